@@ -182,7 +182,9 @@ struct paxos_rtt {
  * @durable: the highest durable lsn that the peer has reported
  * @known: the same, or PAXOS_NUMBER_MAX: two hosts have the id of this peer
  * @instance, @former: of the life that answered last, and the one before
+ * @suspect: when its question named less than @known, 0: it has answered since
  * @asked: stamp of the last Witness to the peer, 0: it was answered
+ * @least: @known when that was sent
  * @next: leader: the next slot to send; candidate: the next page to ask for
  * @acked: leader: the highest slot that the peer voted for in this ballot
  * @told: leader: the highest commit that was sent to the peer
@@ -206,6 +208,8 @@ struct paxos_peer {
 	u64 known;
 	u64 instance;
 	u64 former;
+	u64 suspect;
+	u64 least;
 	u64 next;
 	u64 acked;
 	u64 told;
@@ -407,6 +411,8 @@ bool paxos_core_empty(struct paxos_core *core);
  * some in each call. Returns false if there is no more.
  */
 bool paxos_core_shrink(struct paxos_core *core);
+/* Trim a slot, for want of memory. Returns false if none may go. */
+bool paxos_core_trim(struct paxos_core *core);
 
 /*
  * To restore a core, pass in its records in the order of their lsn, then call

@@ -94,6 +94,31 @@ bool paxos_join_is(const struct paxos_join *join, const struct paxos_part *part)
 	       join->origin.seq == origin->seq;
 }
 
+static u64 join_since(const struct paxos_join *join)
+{
+	return join->missing ? join->heard : 0;
+}
+
+/*
+ * paxos_join_place - which of @count places is for the value of @part
+ *
+ * The one where it has begun; or a free one; or that of the value of which nothing
+ * has come for the longest time, and which the caller must give up.
+ */
+struct paxos_join *paxos_join_place(struct paxos_join *places, u32 count,
+				    const struct paxos_part *part)
+{
+	struct paxos_join *join, *place = places;
+
+	for (join = places; join < places + count; join++) {
+		if (paxos_join_is(join, part))
+			return join;
+		if (join_since(join) < join_since(place))
+			place = join;
+	}
+	return place;
+}
+
 void paxos_join_begin(struct paxos_join *join, const struct paxos_part *part,
 		      void *buffer)
 {

@@ -42,6 +42,7 @@ struct paxos_part {
  * struct paxos_join - a value of which some parts have arrived
  * @origin, @len, @kind: of the value
  * @missing: how many units are missing; 0: this place is free
+ * @heard: when the last part came; for the caller to set
  * @have: which are not
  * @buffer: paxos_join_size() bytes, which the caller provides
  */
@@ -50,6 +51,7 @@ struct paxos_join {
 	u32 len;
 	u8 kind;
 	u32 missing;
+	u64 heard;
 	u64 have[PAXOS_PART_UNITS / 64];
 	u8 *buffer;
 };
@@ -64,6 +66,8 @@ enum paxos_drop paxos_part_decode(const void *datagram, size_t len,
 size_t paxos_join_size(u32 len);
 bool paxos_join_is(const struct paxos_join *join,
 		   const struct paxos_part *part);
+struct paxos_join *paxos_join_place(struct paxos_join *places, u32 count,
+				    const struct paxos_part *part);
 void paxos_join_begin(struct paxos_join *join, const struct paxos_part *part,
 		      void *buffer);
 bool paxos_join_add(struct paxos_join *join, const struct paxos_part *part);

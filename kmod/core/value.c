@@ -93,6 +93,11 @@ bool paxos_core_shrink(struct paxos_core *core)
 	return false;
 }
 
+bool paxos_core_trim(struct paxos_core *core)
+{
+	return paxos_log_trim(core);
+}
+
 bool paxos_core_empty(struct paxos_core *core)
 {
 	struct paxos_log *log = &core->log;

@@ -26,6 +26,7 @@
 #define ASK_TIMES	5		/* then a quorum is enough */
 #define ASK_OFTEN	20		/* then nobody seems to answer */
 #define ASK_AGAIN_US	2000000		/* then; or to find others with its id */
+#define SILENCE_US	4000000		/* two questions without an answer */
 #define LATE_US		10000000	/* answers to a former life end by then */
 
 /* Without a disk there is nothing to witness. */
@@ -71,6 +72,17 @@ static bool witness_old(const struct paxos_core *core,
 	return peer->old && !core->config.level;
 }
 
+/* Another member's disk has less than it had. */
+static void witness_blame(struct paxos_core *core, u8 id, bool lacks)
+{
+	struct paxos_peer *peer = &core->peers[id];
+
+	if (lacks && !peer->lacks)
+		paxos_observe(core, PAXOS_EVENT_FORGOT, id, 0);
+	peer->lacks = lacks;
+	peer->suspect = 0;
+}
+
 static void witness_ask(struct paxos_core *core)
 {
 	u64 others = paxos_config_members(&core->config) &
@@ -83,7 +95,10 @@ static void witness_ask(struct paxos_core *core)
 
 		if (witness_old(core, peer))
 			continue;
+		if (peer->suspect && peer->suspect + SILENCE_US <= core->now)
+			witness_blame(core, id, true);
 		peer->asked = (u32)core->now | 1;
+		peer->least = peer->known;
 		witness_send(core, id, PAXOS_WITNESS, peer->asked, 0);
 	}
 }
@@ -219,21 +234,23 @@ static enum paxos_drop witness_forgot(struct paxos_core *core, u64 known)
 }
 
 /*
- * Has the sender come back with less than it had? A late datagram of the same
- * life says less than is known by now, and nothing is wrong.
+ * Has the sender come back with less than it had? Then its answer names less than was
+ * known when it was asked. But it stops as soon as it is told, and may answer nothing any
+ * more. So if no answer comes, the question of its new life counts. By itself that proves
+ * nothing: it may have come late.
  */
 static void witness_judge(struct paxos_core *core,
 			  const struct paxos_message *message,
 			  struct paxos_peer *peer)
 {
-	bool lacks = message->witness.durable < peer->known;
-
-	if (message->witness.mine == peer->instance &&
-	    message->stamp != peer->asked)
-		return;
-	if (lacks && !peer->lacks)
-		paxos_observe(core, PAXOS_EVENT_FORGOT, message->from, 0);
-	peer->lacks = lacks;
+	if (message->type == PAXOS_WITNESS_REPLY) {
+		if (message->stamp == peer->asked)
+			witness_blame(core, message->from,
+				      message->witness.durable < peer->least);
+	} else if (message->witness.mine != peer->instance &&
+		   message->witness.durable < peer->known && !peer->suspect) {
+		peer->suspect = core->now;
+	}
 }
 
 enum paxos_drop paxos_witness_receive(struct paxos_core *core,

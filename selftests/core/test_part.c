@@ -188,6 +188,45 @@ static void test_other_value(void **state)
 	free(join.buffer);
 }
 
+/* A value of which a part was lost, and @n others that come meanwhile. */
+static bool outlasts(u64 n)
+{
+	struct paxos_join places[4] = {}, *join;
+	struct paxos_part part;
+	u64 now = 1, seq;
+	bool whole;
+	size_t size;
+	u8 *datagram;
+
+	prepare();
+	for (seq = 0; seq <= n + 1; seq++) {
+		item.origin.seq = seq > n ? 0 : seq;
+		datagram = encode(&accept, 0, 64, &size);
+		assert_drop(PAXOS_DROP_NONE,
+			    paxos_part_decode(datagram, size, &part));
+		free(datagram);
+		join = paxos_join_place(places, 4, &part);
+		whole = paxos_join_is(join, &part);
+		if (!whole) {
+			free(join->missing ? join->buffer : NULL);
+			paxos_join_begin(join, &part,
+					 malloc(paxos_join_size(part.item.len)));
+		}
+		join->heard = now++;
+		if (seq && seq <= n)
+			assert_true(add(join, &accept, 0, LEN));
+	}
+	free(join->buffer);
+	return whole;
+}
+
+/* The others need its place only while they are not whole either. */
+static void test_places(void **state)
+{
+	assert_true(outlasts(3));
+	assert_true(outlasts(100));
+}
+
 static enum paxos_drop decode_with(size_t at, u32 with, size_t cut)
 {
 	const __le32 word = cpu_to_le32(with);
@@ -240,6 +279,8 @@ int main(void)
 		TEST("a part that contradicts an earlier one changes nothing",
 		     test_contradiction),
 		TEST("parts of different values do not mix", test_other_value),
+		TEST("a value waits for its parts while others pass",
+		     test_places),
 		TEST("a part lies within its value", test_malformed),
 	};
 

@@ -122,6 +122,8 @@ static void test_older_disk(void **state)
 	assert_int_equal(core_of(c, 3)->state, PAXOS_STOPPED);
 	assert_true(core_of(c, 3)->forgot > disk->durable);
 	assert_true(happened(c, 3, PAXOS_EVENT_FORGOT));
+	/* It answers nothing any more. */
+	run(c, 6000 * MS);
 	assert_true(core_of(c, 1)->peers[3].lacks);
 	assert_true(core_of(c, 2)->peers[3].lacks);
 	cluster_free(c);
@@ -286,6 +288,44 @@ static void test_former_answer(void **state)
 	cluster_free(c);
 }
 
+/* What a whole disk said a while ago is less than is known by now. */
+static void test_late_message(void **state)
+{
+	struct cluster *c = after_work();
+	struct datagram *late;
+	u32 i;
+
+	advance(c, 2000 * MS);
+	deliver(c, PAXOS_WITNESS, 1, 3);
+	late = take(c, PAXOS_WITNESS_REPLY, 3, 1);
+	for (i = 0; i < 5; i++) {
+		propose(c, 1, "x");
+		run(c, 100 * MS);
+	}
+	put(c, late);
+	deliver(c, PAXOS_WITNESS_REPLY, 3, 1);
+	assert_false(happened(c, 1, PAXOS_EVENT_FORGOT));
+
+	/* So is the question of a new life, before it has been asked itself. */
+	host_crash(c, 3);
+	drop(c, ANY, ANY, ANY);
+	start(c, 3);
+	advance(c, 100 * MS);
+	late = take(c, PAXOS_WITNESS, 3, 1);
+	ask(c);
+	assert_true(votes(c, 3));
+	for (i = 0; i < 5; i++) {
+		propose(c, 1, "x");
+		advance(c, 10 * MS);
+		drop(c, PAXOS_WITNESS, 1, ANY);
+		settle(c);
+	}
+	put(c, late);
+	deliver(c, PAXOS_WITNESS, 3, 1);
+	assert_false(happened(c, 1, PAXOS_EVENT_FORGOT));
+	cluster_free(c);
+}
+
 /* During an upgrade: a build that does not know the question is no reason. */
 static void test_old_build(void **state)
 {
@@ -380,6 +420,8 @@ int main(void)
 		TEST("a torn tail is no loss of votes", test_torn_tail),
 		TEST("an answer to a former life does not count",
 		     test_former_answer),
+		TEST("what a member said before is no sign of an older disk",
+		     test_late_message),
 		TEST("an old build cannot be asked", test_old_build),
 		TEST("a host that waits to be added asks seldom",
 		     test_waiting_host),

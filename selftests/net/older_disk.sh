@@ -152,6 +152,7 @@ what_was_heard_is_on_the_disk() {
 	keep 3
 	cluster start 3
 	lead 1
+	until_true is 3 wait none
 	on 3 burst -n 20 more >"$work/acks"
 	all_chosen "$work/acks" 20
 	same_logs 1 2 3

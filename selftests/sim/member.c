@@ -310,9 +310,18 @@ void member_boot(struct member *member)
 		     EVENT_ELECTION, member->id, member->life, NULL);
 }
 
+/* An answer shows that a disk is an older copy, if it is one. */
+static bool accuses(const struct member *member,
+		    const struct paxos_message *message)
+{
+	return message->type == PAXOS_WITNESS_REPLY &&
+	       member->core.peers[message->from].lacks;
+}
+
 void member_receive(struct member *member, const struct paxos_message *message,
 		    u8 expected)
 {
+	bool accused = accuses(member, message);
 	struct sim *sim = member->sim;
 	u32 epoch = member->core.config.epoch;
 	enum paxos_drop drop;
@@ -339,6 +348,11 @@ void member_receive(struct member *member, const struct paxos_message *message,
 		       "member %u in epoch %u, type %u of epoch %u from %u: drop %u",
 		       member->id, epoch, message->type, message->epoch,
 		       message->from, drop);
+	if (!accused && accuses(member, message) &&
+	    !sim->members[message->from]->forgot)
+		broken(sim, LAW_AMNESIA,
+		       "member %u takes the disk of member %u for an older copy",
+		       member->id, message->from);
 	if (member->failed && member->core.state == PAXOS_RUNNING && !drop)
 		trace(sim, "goes on without memory", member->id, 0, 0, 0);
 	if (drop)
