@@ -58,8 +58,7 @@ static int agent_attach(struct paxos_group *group, struct genl_info *info)
 		paxos_notify_agent(group, PAXOS_NL_EVENT_AGENT_ATTACHED,
 				   info->snd_portid);
 	agent->portid = info->snd_portid;
-	agent->waiting = false;
-	agent->retry = 0;
+	paxos_persist_cancel(group);
 	return 0;
 }
 

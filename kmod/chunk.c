@@ -12,14 +12,9 @@
 void *paxos_chunk_alloc(struct paxos_core *core)
 {
 	struct paxos_group *group = paxos_core_group(core);
-	void *chunk = paxos_group_memory(group, CHUNK_LEN, group->payer ?
-					 GFP_NOWAIT : GFP_ATOMIC);
 
-	if (likely(chunk))
-		return chunk;
-	if (group->payer)
-		paxos_group_work(group, &group->memory);
-	return paxos_spare_alloc(group, 0);
+	return paxos_group_memory_now(group, CHUNK_LEN) ?:
+	       paxos_spare_alloc(group, 0);
 }
 
 /* ops->chunk_free */

@@ -95,14 +95,15 @@ static int demux_connect(struct socket *socket, struct socket *bound,
 	};
 	int err;
 
+	/* as fchown() does it; which of them is looked at depends on the kernel */
 	SOCK_INODE(socket)->i_uid = SOCK_INODE(bound)->i_uid;
+	WRITE_ONCE(socket->sk->sk_uid, SOCK_INODE(bound)->i_uid);
 	demux_share_port(socket->sk, true);
 	demux_share_port(bound->sk, true);
-	err = kernel_bind(socket, (struct sockaddr *)&self, sizeof(self));
+	err = kernel_bind(socket, (void *)&self, sizeof(self));
 	demux_share_port(bound->sk, false);
 	demux_share_port(socket->sk, false);
-	return err ?: kernel_connect(socket, (struct sockaddr *)&peer,
-				     sizeof(peer), 0);
+	return err ?: kernel_connect(socket, (void *)&peer, sizeof(peer), 0);
 }
 
 static void demux_do(struct paxos_group *group)

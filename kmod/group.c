@@ -168,7 +168,7 @@ void paxos_group_unlock(struct paxos_group *group)
 
 static void group_timer(struct timer_list *timer)
 {
-	struct paxos_group *group = from_timer(group, timer, timer);
+	struct paxos_group *group = timer_container_of(group, timer, timer);
 	u64 now = paxos_now();
 
 	paxos_group_lock(group);
@@ -405,7 +405,7 @@ static void group_reap(struct paxos_group *group)
 {
 	paxos_demux_close(group);
 	paxos_socket_close(group->socket);
-	del_timer_sync(&group->timer);
+	timer_delete_sync(&group->timer);
 	if (cancel_work_sync(&group->membership))
 		paxos_group_put(group);
 	if (cancel_work_sync(&group->memory))

@@ -7,6 +7,7 @@
 #include <linux/list.h>
 #include <linux/mempool.h>
 #include <linux/mutex.h>
+#include <linux/netlink.h>
 #include <linux/refcount.h>
 #include <linux/skbuff.h>
 #include <linux/spinlock.h>
@@ -115,7 +116,7 @@ struct paxos_path {
 	u64 raise;
 };
 
-struct paxos_joins;
+struct paxos_join;
 
 /**
  * struct paxos_demux - the connected socket: see demux.c
@@ -132,7 +133,7 @@ struct paxos_demux {
 /**
  * struct paxos_agent - the agent that writes this group's records
  * @portid: of its netlink socket, 0: there is no agent
- * @seq: of the PULL that waits
+ * @pull: header of the PULL that waits
  * @waiting: a PULL waits
  * @after: the PULL wants the records after this one
  * @urgent: replies wait for records up to this one
@@ -145,7 +146,7 @@ struct paxos_demux {
  */
 struct paxos_agent {
 	u32 portid;
-	u32 seq;
+	struct nlmsghdr pull;
 	bool waiting;
 	bool stalled;
 	u64 after;
@@ -222,8 +223,9 @@ struct paxos_shown {
  * struct paxos_group - one member of one group, on this host
  *
  * The fields from @net to @stats are written before anybody else sees the
- * group, and constant afterwards. Readers of the RCU pointers hold
- * rcu_read_lock(); writers hold &paxos_net.mutex.
+ * group, and constant afterwards, except @socket: &paxos_net.mutex protects it, as
+ * home.c may open another one. Readers of the RCU pointers hold rcu_read_lock();
+ * writers hold that mutex.
  */
 struct paxos_group {
 	struct net *net;
@@ -264,7 +266,7 @@ struct paxos_group {
 	u64 home_due;			/* when to look for the own address */
 	u64 away;			/* since when it is gone, 0: it is here */
 	struct paxos_path paths[PAXOS_MEMBERS_MAX + 1];
-	struct paxos_joins *joins[PAXOS_MEMBERS_MAX + 1];	/* or NULL */
+	struct paxos_join *joins[PAXOS_MEMBERS_MAX + 1];	/* part.c */
 	struct paxos_demux connected;
 	struct list_head handles;	/* struct paxos_handle */
 	unsigned int held;		/* by how many handles */

@@ -74,9 +74,8 @@ static int home_route(struct paxos_group *group,
 			.flowi6_proto = IPPROTO_UDP,
 		};
 		struct dst_entry *dst =
-			ipv6_stub->ipv6_dst_lookup_flow(group->net,
-							group->socket->sk,
-							&flow, NULL);
+			ip6_dst_lookup_flow(group->net, group->socket->sk,
+					    &flow, NULL);
 
 		if (IS_ERR(dst))
 			return PTR_ERR(dst);

@@ -258,11 +258,9 @@ int paxos_change_make(struct paxos_group *group, struct genl_info *info,
 {
 	const struct paxos_config *now = &group->core.config;
 	struct paxos_member *wanted = &change->wanted;
-	u64 bit = paxos_member_bit(wanted->id);
-	u64 voters = now->voters & ~bit;
-	u64 learners = now->learners & ~bit;
-	struct paxos_config next;
 	u8 q1 = now->q1, q2 = now->q2;
+	u64 bit, voters, learners;
+	struct paxos_config next;
 	int err;
 
 	lockdep_assert_held(&group->lock);
@@ -275,6 +273,9 @@ int paxos_change_make(struct paxos_group *group, struct genl_info *info,
 	err = check_wanted(group, info, change);
 	if (err)
 		return err;
+	bit = paxos_member_bit(wanted->id);
+	voters = now->voters & ~bit;
+	learners = now->learners & ~bit;
 	if (change->role == PAXOS_NL_ROLE_VOTER)
 		voters |= bit;
 	else if (change->role == PAXOS_NL_ROLE_LEARNER)

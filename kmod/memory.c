@@ -123,7 +123,8 @@ void paxos_memory_work(struct work_struct *work)
 	paxos_group_put(group);
 }
 
-static void *value_memory(struct paxos_group *group, u32 len)
+/* Memory for what came in a datagram. */
+void *paxos_group_memory_now(struct paxos_group *group, u32 len)
 {
 	void *value;
 
@@ -141,7 +142,7 @@ struct paxos_value *paxos_value_alloc(struct paxos_core *core, u32 len)
 {
 	struct paxos_group *group = paxos_core_group(core);
 	struct paxos_value *value = value_reuse(group, len) ?:
-				    value_memory(group, len);
+				    paxos_group_memory_now(group, len);
 
 	if (likely(value))
 		value->spare = false;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <net/genetlink.h>
+#include "ack.h"
 #include "core/quorum.h"
 #include "paths.h"
 
@@ -265,29 +266,18 @@ void paxos_notify_chosen(struct paxos_group *group, u64 slot)
 	notify_queue(group, skb, NOTICE_LOG, 0);
 }
 
-/* The waiting command number @seq of @portid fails after all. */
-void paxos_notify_error(struct paxos_group *group, u32 portid, u32 seq, int err)
+/* The waiting @request fails after all; @sentence says why. */
+void paxos_notify_error(struct paxos_group *group,
+			const struct nlmsghdr *request, int err,
+			const char *sentence)
 {
-	struct nlmsgerr *message;
-	struct nlmsghdr *header;
-	struct sk_buff *skb;
+	struct sk_buff *skb = paxos_ack_new(request, err, sentence,
+					    GFP_ATOMIC | __GFP_NOWARN);
 
-	skb = nlmsg_new(sizeof(*message), GFP_ATOMIC | __GFP_NOWARN);
-	if (!skb) {
+	if (skb)
+		notify_queue(group, skb, NOTICE_UNICAST, request->nlmsg_pid);
+	else
 		paxos_drop(group, group->stats, PAXOS_DROP_NOTICE_NOMEM, 0);
-		return;
-	}
-	header = nlmsg_put(skb, portid, seq, NLMSG_ERROR, sizeof(*message),
-			   NLM_F_CAPPED);
-	message = nlmsg_data(header);
-	memset(message, 0, sizeof(*message));
-	message->error = err;
-	message->msg.nlmsg_len = NLMSG_HDRLEN;
-	message->msg.nlmsg_type = paxos_family.id;
-	message->msg.nlmsg_seq = seq;
-	message->msg.nlmsg_pid = portid;
-	nlmsg_end(skb, header);
-	notify_queue(group, skb, NOTICE_UNICAST, portid);
 }
 
 void paxos_notify_queued(struct paxos_group *group)

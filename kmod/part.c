@@ -11,13 +11,7 @@
  */
 #define JOINS_MAX	4		/* values of one member */
 #define JOIN_US		10000000	/* without a part: give the value up */
-
-struct paxos_joins {
-	struct {
-		struct paxos_join join;
-		u64 heard;	/* when the last part came */
-	} values[JOINS_MAX];
-};
+#define TRIM_TRIES	64		/* slots to trim for one */
 
 static void join_free(struct paxos_join *join)
 {
@@ -33,38 +27,44 @@ static void join_abandon(struct paxos_group *group, struct paxos_join *join)
 	join_free(join);
 }
 
+/* If there is no memory, the oldest values make room, as for one that is whole. */
+static void *join_memory(struct paxos_group *group, u32 len)
+{
+	u32 tries = TRIM_TRIES;
+	void *buffer;
+
+	do {
+		buffer = paxos_group_memory_now(group, paxos_join_size(len));
+	} while (!buffer && tries-- && paxos_core_trim(&group->core));
+	return buffer;
+}
+
 /* The place for the value of @part; NULL: there is no memory. */
 static struct paxos_join *join_find(struct paxos_group *group, u8 from,
 				    const struct paxos_part *part, u64 now)
 {
-	struct paxos_joins *joins = group->joins[from];
-	u32 i, at = 0;
+	struct paxos_join *joins = group->joins[from], *join;
 	void *buffer;
 
 	if (!joins) {
-		joins = kzalloc(sizeof(*joins), GFP_ATOMIC | __GFP_NOWARN);
+		joins = kcalloc(JOINS_MAX, sizeof(*joins),
+				GFP_ATOMIC | __GFP_NOWARN);
 		if (!joins)
 			return NULL;
 		group->joins[from] = joins;
 	}
-	for (i = 0; i < JOINS_MAX; i++) {
-		if (paxos_join_is(&joins->values[i].join, part)) {
-			joins->values[i].heard = now;
-			return &joins->values[i].join;
-		}
-		if (joins->values[i].heard < joins->values[at].heard)
-			at = i;
+	join = paxos_join_place(joins, JOINS_MAX, part);
+	if (!paxos_join_is(join, part)) {
+		buffer = join_memory(group, part->item.len);
+		if (!buffer)
+			return NULL;
+		if (join->missing)
+			join_abandon(group, join);
+		paxos_join_begin(join, part, buffer);
+		paxos_group_watch(group, now + JOIN_US);
 	}
-	buffer = paxos_group_memory(group, paxos_join_size(part->item.len),
-				    GFP_ATOMIC);
-	if (!buffer)
-		return NULL;
-	if (joins->values[at].join.missing)
-		join_abandon(group, &joins->values[at].join);
-	paxos_join_begin(&joins->values[at].join, part, buffer);
-	joins->values[at].heard = now;
-	paxos_group_watch(group, now + JOIN_US);
-	return &joins->values[at].join;
+	join->heard = now;
+	return join;
 }
 
 /* Free the places of values of which nothing more comes. */
@@ -74,22 +74,20 @@ void paxos_parts_watch(struct paxos_group *group, u64 now)
 
 	lockdep_assert_held(&group->lock);
 	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++) {
-		struct paxos_joins *joins = group->joins[id];
+		struct paxos_join *joins = group->joins[id];
 		bool used = false;
 
 		for (i = 0; joins && i < JOINS_MAX; i++) {
-			struct paxos_join *join = &joins->values[i].join;
+			struct paxos_join *join = &joins[i];
 
 			if (!join->missing)
 				continue;
-			if (joins->values[i].heard + JOIN_US <= now) {
+			if (join->heard + JOIN_US <= now) {
 				join_abandon(group, join);
-				joins->values[i].heard = 0;
 				continue;
 			}
 			used = true;
-			paxos_group_watch(group,
-					  joins->values[i].heard + JOIN_US);
+			paxos_group_watch(group, join->heard + JOIN_US);
 		}
 		if (joins && !used) {
 			kfree(joins);
@@ -103,11 +101,11 @@ void paxos_parts_free(struct paxos_group *group)
 	unsigned int id, i;
 
 	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++) {
-		struct paxos_joins *joins = group->joins[id];
+		struct paxos_join *joins = group->joins[id];
 
 		for (i = 0; joins && i < JOINS_MAX; i++)
-			if (joins->values[i].join.missing)
-				join_free(&joins->values[i].join);
+			if (joins[i].missing)
+				join_free(&joins[i]);
 		kfree(joins);
 	}
 }

@@ -69,6 +69,7 @@ struct mem_cgroup *paxos_payer_get(const struct net *net);
 void *paxos_value_memory(u32 len, gfp_t gfp);
 void *paxos_group_memory(const struct paxos_group *group, u32 len, gfp_t gfp);
 void paxos_value_release(void *value, u32 len);
+void *paxos_group_memory_now(struct paxos_group *group, u32 len);
 struct paxos_value *paxos_value_make(struct paxos_group *group,
 				     const void *bytes, u32 len, gfp_t gfp);
 
@@ -136,6 +137,7 @@ void paxos_persist_records(struct paxos_core *core);
 struct sk_buff *paxos_persist_answer(struct paxos_group *group, u32 *portid);
 void paxos_persist_watch(struct paxos_group *group, u64 now);
 void paxos_persist_end(struct paxos_group *group);
+void paxos_persist_cancel(struct paxos_group *group);
 u64 paxos_persist_oldest(const struct paxos_group *group);
 /* persist.c: softirqs off */
 void paxos_persist_give(struct paxos_group *group, struct sk_buff *skb,
@@ -147,6 +149,8 @@ int paxos_nl_pull(struct sk_buff *skb, struct genl_info *info);
 int paxos_agent_check(struct paxos_group *group, struct genl_info *info);
 int paxos_agent_named(struct paxos_group *group, struct genl_info *info);
 /* agent.c: process context */
+int paxos_agent_init(void);
+void paxos_agent_exit(void);
 int paxos_record_parse(struct nlattr *attr, struct paxos_record_view *record,
 		       u32 without, struct netlink_ext_ack *extack);
 int paxos_nl_attach(struct sk_buff *skb, struct genl_info *info);
@@ -159,8 +163,6 @@ int paxos_space_put(struct sk_buff *skb, const struct paxos_group *group);
 /* space.c: process context */
 int paxos_nl_checkpoint_get(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_space_set(struct sk_buff *skb, struct genl_info *info);
-int paxos_agent_init(void);
-void paxos_agent_exit(void);
 
 /* event.c: group locked */
 void paxos_event(struct paxos_core *core, enum paxos_event event, u64 slot,
@@ -170,8 +172,9 @@ void paxos_event(struct paxos_core *core, enum paxos_event event, u64 slot,
 void paxos_notify_member(struct paxos_group *group, u8 event, u8 member);
 void paxos_notify_agent(struct paxos_group *group, u8 event, u32 portid);
 void paxos_notify_stalled(struct paxos_group *group, u32 stalled);
-void paxos_notify_error(struct paxos_group *group, u32 portid, u32 seq,
-			int err);
+void paxos_notify_error(struct paxos_group *group,
+			const struct nlmsghdr *request, int err,
+			const char *sentence);
 void paxos_notify_plain(struct paxos_group *group, u8 event);
 void paxos_notify_epoch(struct paxos_group *group, u64 slot);
 void paxos_notify_space(struct paxos_group *group);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/math64.h>
 #include <net/genetlink.h>
+#include "ack.h"
 #include "paths.h"
 #include "policy.h"
 #include "trace.h"
@@ -141,24 +142,37 @@ static void persist_postpone(struct paxos_group *group)
 	paxos_count(group->stats, PAXOS_COUNT_PULL_RETRIES);
 }
 
-/* Write the answer to the waiting PULL into @skb; NULL if there is none. */
+/*
+ * Write the answer to the waiting PULL into @skb; NULL if there is none. Its
+ * @next is the ACK, if one is wanted.
+ */
 static struct sk_buff *persist_fill(struct paxos_group *group,
 				    struct sk_buff *skb)
 {
 	struct paxos_agent *agent = &group->agent;
 	struct batch batch = { .skb = skb };
+	struct sk_buff *ack = NULL;
 	void *header;
 	u64 last;
 
 	lockdep_assert_held(&group->lock);
-	header = genlmsg_put(skb, agent->portid, agent->seq, &paxos_family, 0,
-			     PAXOS_CMD_PULL);
+	if (unlikely(paxos_ack_wanted(&agent->pull))) {
+		ack = paxos_ack_new(&agent->pull, 0, NULL,
+				    GFP_ATOMIC | __GFP_NOWARN);
+		if (!ack) {
+			persist_postpone(group);
+			goto empty;
+		}
+	}
+	header = genlmsg_put(skb, agent->portid, agent->pull.nlmsg_seq,
+			     &paxos_family, 0, PAXOS_CMD_PULL);
 	if (WARN_ON_ONCE(!header))
 		goto empty;
 	last = paxos_core_records(&group->core, agent->after, put_one, &batch);
 	if (!batch.count)
 		goto empty;
 	genlmsg_end(skb, header);
+	skb->next = ack;
 
 	agent->waiting = false;
 	agent->last = last;
@@ -172,6 +186,7 @@ static struct sk_buff *persist_fill(struct paxos_group *group,
 	return skb;
 
 empty:
+	nlmsg_free(ack);
 	nlmsg_free(skb);
 	return NULL;
 }
@@ -204,8 +219,14 @@ struct sk_buff *paxos_persist_answer(struct paxos_group *group, u32 *portid)
 void paxos_persist_give(struct paxos_group *group, struct sk_buff *skb,
 			u32 portid)
 {
-	if (likely(!genlmsg_unicast(group->net, skb, portid)))
+	struct sk_buff *ack = skb->next;
+
+	skb_mark_not_on_list(skb);
+	if (likely(!genlmsg_unicast(group->net, skb, portid))) {
+		paxos_ack_send(group->net, ack, 0);
 		return;
+	}
+	nlmsg_free(ack);
 	/* Its socket is full. If it was closed, the notifier will tell us. */
 	paxos_group_lock(group);
 	if (group->agent.portid == portid && !group->agent.waiting) {
@@ -242,10 +263,24 @@ void paxos_persist_end(struct paxos_group *group)
 {
 	lockdep_assert_held(&group->lock);
 	if (group->agent.waiting)
-		paxos_notify_error(group, group->agent.portid,
-				   group->agent.seq, -ESHUTDOWN);
+		paxos_notify_error(group, &group->agent.pull, -ESHUTDOWN,
+				   "the group is being deleted");
 	group->agent.waiting = false;
 	group->agent.portid = 0;
+}
+
+/* The agent has sent something else, in place of the PULL that waits. */
+void paxos_persist_cancel(struct paxos_group *group)
+{
+	struct paxos_agent *agent = &group->agent;
+
+	lockdep_assert_held(&group->lock);
+	/* whoever set NLM_F_ACK is waiting for it */
+	if (agent->waiting && paxos_ack_wanted(&agent->pull))
+		paxos_notify_error(group, &agent->pull, -ECANCELED,
+				   "another PULL or ATTACH replaces this one");
+	agent->waiting = false;
+	agent->retry = 0;
 }
 
 /* All records up to @lsn are durable; a PULL for the next ones now waits. */
@@ -284,10 +319,10 @@ static int persist_acknowledge(struct paxos_group *group,
 		paxos_group_watch(group, now + PAXOS_STALL_US);
 		paxos_notify_plain(group, PAXOS_NL_EVENT_RESUMED);
 	}
+	paxos_persist_cancel(group);
 	agent->waiting = true;
-	agent->seq = info->snd_seq;
+	agent->pull = paxos_ack_request(info);
 	agent->after = lsn;
-	agent->retry = 0;
 	return 0;
 }
 
@@ -335,5 +370,5 @@ int paxos_nl_pull(struct sk_buff *skb, struct genl_info *info)
 		paxos_persist_give(group, answer, info->snd_portid);
 		local_bh_enable();
 	}
-	return err;
+	return err ?: paxos_ack_later(info);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include <net/genetlink.h>
+#include "ack.h"
 #include "core/quorum.h"
 #include "paths.h"
 #include "policy.h"
@@ -130,7 +131,7 @@ bool paxos_request_cancel(struct paxos_group *group,
  * @request: the core's cookie
  * @answer: allocated with the request, so that no answer is lost for lack of
  *          memory
- * @header: of @answer
+ * @ack: what follows @answer, or NULL
  * @net: of the socket; the group, and therefore the request, ends before it
  * @portid: of the socket; if that is closed meanwhile, the answer is dropped
  * @started: in ns
@@ -139,7 +140,7 @@ bool paxos_request_cancel(struct paxos_group *group,
 struct netlink_request {
 	struct paxos_request request;
 	struct sk_buff *answer;
-	void *header;
+	struct sk_buff *ack;
 	struct net *net;
 	u32 portid;
 	u64 started;
@@ -172,9 +173,10 @@ static void netlink_done(struct paxos_request *request)
 	if (WARN_ON_ONCE(err)) {
 		nlmsg_free(skb);
 	} else {
-		genlmsg_end(skb, waiting->header);
-		genlmsg_unicast(waiting->net, skb, waiting->portid);
+		nlmsg_end(skb, nlmsg_hdr(skb));
+		err = genlmsg_unicast(waiting->net, skb, waiting->portid);
 	}
+	paxos_ack_send(waiting->net, waiting->ack, err);
 	paxos_stages_free(waiting->stages);
 	kfree(waiting);
 }
@@ -188,10 +190,9 @@ static struct netlink_request *netlink_request(struct genl_info *info, u8 cmd)
 	if (!waiting)
 		goto error;
 	waiting->answer = genlmsg_new(NLMSG_ALIGN(256), gfp);
-	if (!waiting->answer)
+	if (!waiting->answer || paxos_ack_reserve(info, gfp, &waiting->ack))
 		goto error;
-	waiting->header = genlmsg_put_reply(waiting->answer, info,
-					    &paxos_family, 0, cmd);
+	genlmsg_put_reply(waiting->answer, info, &paxos_family, 0, cmd);
 	waiting->request.done = netlink_done;
 	waiting->net = genl_info_net(info);
 	waiting->portid = info->snd_portid;
@@ -199,6 +200,8 @@ static struct netlink_request *netlink_request(struct genl_info *info, u8 cmd)
 	return waiting;
 
 error:
+	if (waiting)
+		nlmsg_free(waiting->answer);
 	kfree(waiting);
 	GENL_SET_ERR_MSG(info, "no memory for the request");
 	return NULL;
@@ -297,6 +300,7 @@ static void request_forget(struct netlink_request *waiting)
 {
 	paxos_stages_free(waiting->stages);
 	nlmsg_free(waiting->answer);
+	nlmsg_free(waiting->ack);
 	kfree(waiting);
 }
 
@@ -341,7 +345,7 @@ static int propose_noop(struct paxos_group *group, struct genl_info *info)
 	}
 	paxos_group_unlock(group);
 	if (!err)
-		return 0;
+		return paxos_ack_later(info);
 	request_forget(waiting);
 	return request_refuse(info, group, err);
 }
@@ -386,7 +390,7 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 	paxos_group_unlock(group);
 	paxos_value_drop(made);
 	if (!err)
-		return 0;
+		return paxos_ack_later(info);
 	request_forget(waiting);
 	return request_refuse(info, group, err);
 }
@@ -410,7 +414,7 @@ int paxos_nl_read(struct sk_buff *skb, struct genl_info *info)
 				 paxos_now() + timeout * USEC_PER_MSEC);
 	paxos_group_unlock(group);
 	if (!err)
-		return 0;
+		return paxos_ack_later(info);
 	request_forget(waiting);
 	return request_refuse(info, group, err);
 }
@@ -484,6 +488,8 @@ int paxos_nl_reconfigure(struct sk_buff *skb, struct genl_info *info)
 	if (err) {
 		request_forget(waiting);
 		err = refuse_change(info, group, err);
+	} else {
+		err = paxos_ack_later(info);
 	}
 out:
 	kfree(change);

@@ -102,7 +102,7 @@ void paxos_socket_receive(struct paxos_group *group, struct socket *socket)
 	};
 
 	socket->sk->sk_allocation = GFP_ATOMIC;
-	setup_udp_tunnel_sock(group->net, socket, &tunnel);
+	setup_udp_tunnel_sock(group->net, socket->sk, &tunnel);
 }
 
 /*
@@ -244,7 +244,7 @@ static int socket_transmit4(struct sock *sk, struct sk_buff *skb,
 		return -EAGAIN;
 	udp_tunnel_xmit_skb((struct rtable *)route, sk, skb, self->address.v4,
 			    to->address.v4, 0, ip4_dst_hoplimit(route), 0,
-			    self->port, to->port, false, false);
+			    self->port, to->port, false, false, 0);
 	return 0;
 }
 
@@ -264,7 +264,7 @@ static struct dst_entry *route6_find(struct sock *sk,
 	struct dst_entry *route;
 
 	security_sk_classify_flow(sk, flowi6_to_flowi_common(&flow));
-	route = ipv6_stub->ipv6_dst_lookup_flow(sock_net(sk), sk, &flow, NULL);
+	route = ip6_dst_lookup_flow(sock_net(sk), sk, &flow, NULL);
 	if (!IS_ERR(route))
 		route_set(to, route, rt6_get_cookie((struct rt6_info *)route));
 	return route;
@@ -286,7 +286,7 @@ static int socket_transmit6(struct sock *sk, struct sk_buff *skb,
 	skb->ignore_df = fragment;
 	udp_tunnel6_xmit_skb(route, sk, skb, NULL, &source, &destination, 0,
 			     ip6_dst_hoplimit(route), 0, self->port, to->port,
-			     false);
+			     false, 0);
 	return 0;
 }
 #else

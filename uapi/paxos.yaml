@@ -1,4 +1,4 @@
-# SPDX-License-Identifier: GPL-2.0 WITH Linux-syscall-note
+# SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause)
 #
 # The generic netlink family of paxos.ko, for programs. linux/paxos.h describes it
 # for people; kmod/policy.c has what the kernel checks.

@@ -1,4 +1,4 @@
-# SPDX-License-Identifier: GPL-2.0 WITH Linux-syscall-note
+# SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause)
 #
 # The generic netlink family of paxos_kv.ko, for programs. linux/paxos_kv.h
 # describes it for people; kmod/kv/netlink.c has what the kernel checks.
@@ -326,8 +326,18 @@ attribute-sets:
       -
         name: before
         type: nest
-        nested-attributes: pair
+        nested-attributes: pair-before
         doc: The pair as it was before this event.
+  -
+    name: pair-before
+    subset-of: pair
+    attributes:
+      - name: key
+      - name: value
+      - name: create
+      - name: mod
+      - name: version
+      - name: lease
 
 operations:
   name-prefix: paxos-kv-cmd-

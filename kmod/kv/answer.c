@@ -21,11 +21,38 @@ int kv_answer_new(struct kv_answer *answer, struct net *net, u32 portid,
 
 int kv_answer_send(struct kv_answer *answer)
 {
-	struct sk_buff *skb = answer->skb;
+	struct sk_buff *skb = answer->skb, *ack = answer->ack;
+	int err;
 
 	answer->skb = NULL;
+	answer->ack = NULL;
 	nlmsg_end(skb, nlmsg_hdr(skb));
-	return genlmsg_unicast(answer->net, skb, answer->portid);
+	err = genlmsg_unicast(answer->net, skb, answer->portid);
+	paxos_ack_send(answer->net, ack, err);
+	return err;
+}
+
+/* Free an answer that will not be sent. */
+void kv_answer_free(struct kv_answer *answer)
+{
+	nlmsg_free(answer->skb);
+	nlmsg_free(answer->ack);
+}
+
+/*
+ * A command that has waited is over: send the error with the message of
+ * @extack, or the ACK after its answer, if one is wanted.
+ */
+void kv_answer_end(struct net *net, const struct nlmsghdr *request, int err,
+		   const struct netlink_ext_ack *extack)
+{
+	struct sk_buff *skb;
+
+	if (!err && !paxos_ack_wanted(request))
+		return;
+	skb = paxos_ack_new(request, err, extack->_msg, GFP_NOIO);
+	if (skb)
+		genlmsg_unicast(net, skb, request->nlmsg_pid);
 }
 
 /* What kv_pair_put() takes of an answer, without an operation. */

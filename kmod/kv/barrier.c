@@ -17,8 +17,7 @@
 
 struct kv_waiter {
 	struct list_head node;
-	u32 portid;
-	u32 seq;
+	struct nlmsghdr request;	/* the command, from paxos_ack_request() */
 	u64 until;		/* kv_now_ms() */
 	bool asked;
 	bool gets;
@@ -26,38 +25,15 @@ struct kv_waiter {
 	u8 bytes[];
 };
 
-/* Send an error message for a command that has waited. */
-static void answer_error(struct net *net, const struct kv_waiter *waiter,
-			 int error)
-{
-	struct nlmsgerr *message;
-	struct nlmsghdr *header;
-	struct sk_buff *skb;
-
-	skb = nlmsg_new(sizeof(*message), GFP_NOIO);
-	if (!skb)
-		return;
-	header = nlmsg_put(skb, waiter->portid, waiter->seq, NLMSG_ERROR,
-			   sizeof(*message), NLM_F_CAPPED);
-	message = nlmsg_data(header);
-	memset(message, 0, sizeof(*message));
-	message->error = error;
-	message->msg.nlmsg_len = NLMSG_HDRLEN;
-	message->msg.nlmsg_type = paxos_kv_family.id;
-	message->msg.nlmsg_seq = waiter->seq;
-	message->msg.nlmsg_pid = waiter->portid;
-	nlmsg_end(skb, header);
-	genlmsg_unicast(net, skb, waiter->portid);
-}
-
 static int answer_barrier(struct kv_replica *replica,
-			  const struct kv_waiter *waiter)
+			  const struct nlmsghdr *request)
 {
 	struct kv_answer answer;
 	int err;
 
-	err = kv_answer_new(&answer, replica->net, waiter->portid, waiter->seq,
-			    PAXOS_KV_CMD_BARRIER, KV_ANSWER);
+	err = kv_answer_new(&answer, replica->net, request->nlmsg_pid,
+			    request->nlmsg_seq, PAXOS_KV_CMD_BARRIER,
+			    KV_ANSWER);
 	if (err)
 		return err;
 	err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_REVISION,
@@ -70,17 +46,24 @@ static int answer_barrier(struct kv_replica *replica,
 	return 0;
 }
 
+/* @err: why this host cannot answer, or 0 */
 static void waiter_end(struct kv_replica *replica, struct kv_waiter *waiter,
 		       int err)
 {
+	const struct nlmsghdr *request = &waiter->request;
+	struct netlink_ext_ack extack = { ._msg = NULL };
+
 	lockdep_assert_held(&replica->mutex);
-	if (!err && waiter->gets)
-		err = kv_get_answer(replica, &waiter->get, waiter->portid,
-				    waiter->seq);
-	else if (!err)
-		err = answer_barrier(replica, waiter);
-	if (err)
-		answer_error(replica->net, waiter, err);
+	if (err) {
+		kv_refuse(&extack, err);
+	} else {
+		err = waiter->gets ?
+			kv_get_answer(replica, &waiter->get, request->nlmsg_pid,
+				      request->nlmsg_seq) :
+			answer_barrier(replica, request);
+		kv_get_refuse(&extack, &waiter->get, err);
+	}
+	kv_answer_end(replica->net, request, err, &extack);
 	list_del(&waiter->node);
 	replica->n_waiters--;
 	kfree(waiter);
@@ -232,8 +215,7 @@ static struct kv_waiter *waiter_new(struct genl_info *info,
 	if (!waiter)
 		return NULL;
 	at = waiter->bytes;
-	waiter->portid = info->snd_portid;
-	waiter->seq = info->snd_seq;
+	waiter->request = paxos_ack_request(info);
 	waiter->until = kv_now_ms() +
 			nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]);
 	waiter->asked = false;
@@ -267,7 +249,7 @@ int kv_wait(struct kv_replica *replica, struct genl_info *info,
 	}
 	mutex_unlock(&replica->mutex);
 	if (!err)
-		return 0;
+		return paxos_ack_later(info);
 	kfree(waiter);
 	return kv_refuse(info->extack, err);
 }
@@ -276,7 +258,7 @@ int kv_nl_barrier(struct sk_buff *skb, struct genl_info *info)
 {
 	const struct kv_get nothing = { .show = PAXOS_KV_SHOW_NONE };
 
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_TIMEOUT))
+	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout"))
 		return -EINVAL;
 	return kv_wait(info->user_ptr[0], info, &nothing);
 }

@@ -16,7 +16,7 @@ static void call_put(struct kv_call *call)
 {
 	if (!refcount_dec_and_test(&call->refs))
 		return;
-	nlmsg_free(call->answer.skb);
+	kv_answer_free(&call->answer);
 	kv_replica_put(call->replica);
 	kfree(call);
 }
@@ -162,7 +162,7 @@ int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	int err = 0;
 
 	if (!call) {
-		nlmsg_free(answer->skb);
+		kv_answer_free(answer);
 		return -ENOMEM;
 	}
 	call->request.done = call_done;
@@ -232,19 +232,12 @@ static struct kv_call *call_of(struct kv_replica *replica, const void *bytes,
 	return NULL;
 }
 
-/* Put @call back. False: its user is closing and does not wait any more. */
-static bool call_relist(struct kv_replica *replica, struct kv_call *call)
+static void call_relist(struct kv_replica *replica, struct kv_call *call)
 {
-	bool wanted;
-
 	spin_lock_bh(&replica->lock);
-	wanted = !call->answer.user || !call->answer.user->closing;
-	if (wanted) {
-		list_add_tail(&call->node, &replica->calls);
-		replica->n_calls++;
-	}
+	list_add_tail(&call->node, &replica->calls);
+	replica->n_calls++;
 	spin_unlock_bh(&replica->lock);
-	return wanted;
 }
 
 struct finding {
@@ -319,8 +312,10 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 		skb_trim(skb, before);
 		call->answer.more = false;
 	}
-	if (err == -ENOMEM && call_relist(replica, call))
+	if (err == -ENOMEM) {
+		call_relist(replica, call);
 		return err;
+	}
 	call_answer(call, err ? PAXOS_RESULT_UNKNOWN : PAXOS_RESULT_CHOSEN,
 		    slot, err ? NULL : result);
 	call_put(call);
@@ -344,17 +339,18 @@ static struct kv_call *first_call(struct kv_replica *replica,
 
 /**
  * kv_calls_end() - end calls early: their outcome is unknown
- * @replica: the store
+ * @replica: the store, locked, because kv_call_apply() may put a call back
  * @user: end only calls of this user; NULL: of all
  * @request: end only this request; NULL: all
  *
- * If somebody else has just taken a call out of the list, that one answers it.
+ * If call_done() has just taken a call out of the list, it answers it.
  */
 void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 		  const struct paxos_kv_request *request)
 {
 	struct kv_call *call;
 
+	lockdep_assert_held(&replica->mutex);
 	for (;;) {
 		spin_lock_bh(&replica->lock);
 		call = first_call(replica, user, request);
@@ -366,6 +362,17 @@ void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 		call_answer(call, PAXOS_RESULT_UNKNOWN, 0, NULL);
 		call_put(call);
 	}
+}
+
+/* The same, of an open store. Process context. */
+void kv_user_calls_end(const struct paxos_kv *kv,
+		       const struct paxos_kv_request *request)
+{
+	struct kv_replica *replica = kv->replica;
+
+	mutex_lock(&replica->mutex);
+	kv_calls_end(replica, kv, request);
+	mutex_unlock(&replica->mutex);
 }
 
 static struct kv_call *passed_call(struct kv_replica *replica)

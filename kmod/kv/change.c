@@ -24,6 +24,10 @@ int kv_refuse(struct netlink_ext_ack *extack, int err)
 	case -ENOLINK:
 		NL_SET_ERR_MSG(extack, "no leader is known, or no quorum");
 		break;
+	case -ETIMEDOUT:
+		NL_SET_ERR_MSG(extack,
+			       "this host has not applied everything in time");
+		break;
 	case -ESTALE:
 		NL_SET_ERR_MSG(extack,
 			       "the log begins later than this host's store needs, and there is no snapshot");
@@ -113,10 +117,15 @@ static int change_propose(struct genl_info *info, struct kv_writer *writer)
 
 	err = kv_answer_new(&answer, genl_info_net(info), info->snd_portid,
 			    info->snd_seq, info->genlhdr->cmd, KV_ANSWER);
-	if (!err)
+	if (err)
+		return kv_refuse(info->extack, err);
+	err = paxos_ack_reserve(info, GFP_KERNEL_ACCOUNT, &answer.ack);
+	if (err)
+		kv_answer_free(&answer);
+	else
 		err = kv_call(replica, &answer, writer, GFP_KERNEL_ACCOUNT,
 			      nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]));
-	return err ? kv_refuse(info->extack, err) : 0;
+	return err ? kv_refuse(info->extack, err) : paxos_ack_later(info);
 }
 
 int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
@@ -135,7 +144,7 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	BUILD_BUG_ON(PAXOS_KV_KEY_MAX != KV_KEY_MAX);
 	BUILD_BUG_ON(KV_ENTRY_MAX != PAXOS_VALUE_MAX);
 
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_TIMEOUT))
+	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout"))
 		return -EINVAL;
 	/* an item takes more of the message than of the entry */
 	size = info->nlhdr->nlmsg_len + sizeof(struct kv_header) +
@@ -201,8 +210,8 @@ int kv_nl_numbers(struct sk_buff *skb, struct genl_info *info)
 	u16 attr = numbers_of[info->genlhdr->cmd].attr;
 	u64 number, lease = 0;
 
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_TIMEOUT) ||
-	    GENL_REQ_ATTR_CHECK(info, attr))
+	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout") ||
+	    PAXOS_LACKS(info, attr, "the number for this command"))
 		return -EINVAL;
 	number = nla_get_u64(info->attrs[attr]);
 	if (!number) {
@@ -228,7 +237,7 @@ int kv_nl_history(struct sk_buff *skb, struct genl_info *info)
 	struct kv_writer writer = { .bytes = bytes };
 	u64 number = 0;
 
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_TIMEOUT))
+	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout"))
 		return -EINVAL;
 	if (revisions && period) {
 		NL_SET_ERR_MSG_ATTR(info->extack, period,

@@ -108,8 +108,8 @@ static struct kv_fence *fence_new(struct kv_replica *replica)
 	}
 	spin_lock_init(&fence->lock);
 	INIT_LIST_HEAD(&fence->users);
-	hrtimer_init(&fence->doubt, CLOCK_BOOTTIME, HRTIMER_MODE_ABS_SOFT);
-	fence->doubt.function = fence_doubt;
+	hrtimer_setup(&fence->doubt, fence_doubt, CLOCK_BOOTTIME,
+		      HRTIMER_MODE_ABS_SOFT);
 	/* so that there is always one to stop */
 	kv_keeper_init(&fence->keeper, fence->kv, 0, fence_lost, fence_kept);
 	return fence;

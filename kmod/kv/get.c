@@ -58,7 +58,7 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 	return 0;
 }
 
-/* Set a message that says why this cannot be read. */
+/* Set a message that says why these keys cannot be read, if there is an @err. */
 int kv_get_refuse(struct netlink_ext_ack *extack, const struct kv_get *get,
 		  int err)
 {
@@ -191,8 +191,14 @@ int kv_nl_get(struct sk_buff *skb, struct genl_info *info)
 	if (info->attrs[PAXOS_KV_A_TIMEOUT])
 		return kv_wait(replica, info, &get);
 	mutex_lock(&replica->mutex);
-	err = replica->error ?:
-	      kv_get_answer(replica, &get, info->snd_portid, info->snd_seq);
+	err = replica->error;
+	if (err)
+		kv_refuse(info->extack, err);
+	else
+		err = kv_get_refuse(info->extack, &get,
+				    kv_get_answer(replica, &get,
+						  info->snd_portid,
+						  info->snd_seq));
 	mutex_unlock(&replica->mutex);
-	return kv_get_refuse(info->extack, &get, err);
+	return err;
 }

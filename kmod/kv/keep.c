@@ -101,8 +101,8 @@ void kv_keeper_init(struct paxos_keeper *keeper, struct paxos_kv *kv,
 	atomic64_set(&keeper->safe, 0);
 	init_completion(&keeper->idle);
 	complete_all(&keeper->idle);
-	hrtimer_init(&keeper->timer, CLOCK_BOOTTIME, HRTIMER_MODE_ABS_SOFT);
-	keeper->timer.function = keeper_timer;
+	hrtimer_setup(&keeper->timer, keeper_timer, CLOCK_BOOTTIME,
+		      HRTIMER_MODE_ABS_SOFT);
 }
 
 /**
@@ -129,6 +129,6 @@ void kv_keeper_stop(struct paxos_keeper *keeper)
 {
 	hrtimer_cancel(&keeper->timer);
 	/* a keep under way may still be chosen */
-	kv_calls_end(keeper->kv->replica, keeper->kv, &keeper->request);
+	kv_user_calls_end(keeper->kv, &keeper->request);
 	wait_for_completion(&keeper->idle);
 }

@@ -28,8 +28,10 @@
 #include <net/genetlink.h>
 #include <uapi/linux/paxos.h>
 #include <uapi/linux/paxos_kv.h>
+#include "ack.h"
 #include "compat.h"
 #include "core/store.h"
+#include "policy.h"
 
 struct kv_fence;
 struct paxos_keeper;
@@ -86,8 +88,8 @@ struct kv_age {
  * @refused: it was not even asked, because of this error
  * @asking: it is under way
  * @quorum: the group can decide something, as far as this host knows
- * @caught_up: this host has caught up once; since then @store lacks only what
- *             is under way
+ * @caught_up: this host has caught up since there has been a quorum: @store lacks
+ *             only what is under way
  * @held: locks of kernel subsystems, by their keys: struct kv_held
  * @led: this member led at the last tick
  * @anew: the next tick gives all leases their full time again
@@ -171,6 +173,7 @@ struct paxos_kv {
  * @user: the kernel subsystem that asked; NULL: a netlink command, or nobody
  * @request: of @user
  * @skb: the netlink answer; NULL: there is none, or it was sent
+ * @ack: what follows @skb, or NULL
  * @net: of the socket that asked
  * @portid: of the socket that asked
  * @more: pairs were left out, because there was no room
@@ -179,6 +182,7 @@ struct kv_answer {
 	struct paxos_kv *user;
 	struct paxos_kv_request *request;
 	struct sk_buff *skb;
+	struct sk_buff *ack;
 	struct net *net;
 	u32 portid;
 	bool more;
@@ -238,17 +242,16 @@ struct kv_call {
 /*
  * A netlink command that waits for something to happen, until a time in
  * jiffies. While its revision is 0, it is not known where it begins. @asked: a
- * barrier that will tell is under way. @before: show the pairs before, too.
- * @key is followed by the end of the range, if it @ends, and otherwise is a
- * prefix, or @exact.
+ * barrier that will tell is under way. @request: header of the command. @before:
+ * show the pairs before, too. @key is followed by the end of the range, if it
+ * @ends, and otherwise is a prefix, or @exact.
  */
 struct kv_watch {
 	struct list_head node;
 	struct kv_position position;
 	bool asked;
 	unsigned long until;
-	u32 portid;
-	u32 seq;
+	struct nlmsghdr request;
 	bool exact;
 	bool before;
 	bool ends;
@@ -291,16 +294,21 @@ size_t kv_pair_size(const struct kv_pair *pair);
 int kv_pair_put(struct sk_buff *skb, const struct kv_pair *pair,
 		const struct kv_pair *before, const u16 *operation);
 bool kv_pairs_found(void *context, const struct kv_pair *pair);
+void kv_answer_end(struct net *net, const struct nlmsghdr *request, int err,
+		   const struct netlink_ext_ack *extack);
 /* answer.c: any context but hard interrupt */
 int kv_answer_send(struct kv_answer *answer);
+void kv_answer_free(struct kv_answer *answer);
 
 /* call.c: process context */
 bool kv_call_new(struct kv_replica *replica);
 int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	    struct kv_writer *writer, gfp_t gfp, u32 timeout);
+void kv_user_calls_end(const struct paxos_kv *kv,
+		       const struct paxos_kv_request *request);
+/* call.c: process context, kv_replica.mutex held */
 void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 		  const struct paxos_kv_request *request);
-/* call.c: process context, kv_replica.mutex held */
 int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 		  u32 len, struct kv_result *result);
 void kv_calls_loaded(struct kv_replica *replica, u64 slot);

@@ -183,6 +183,8 @@ static void replica_quorum(void *context, bool there)
 	mutex_lock(&replica->mutex);
 	replica->anew = there;
 	replica->quorum = there;
+	/* once there is one again, this host has to hear what it has missed */
+	replica->caught_up = false;
 	mutex_unlock(&replica->mutex);
 }
 
@@ -287,7 +289,7 @@ static void replica_tick(struct work_struct *work)
 
 	/* stop() does not tell this if the store was stopped before */
 	if (paxos_gone(replica->handle)) {
-		queue_work(system_unbound_wq, &kv_net(replica->net)->gone);
+		queue_work(system_dfl_wq, &kv_net(replica->net)->gone);
 		return;
 	}
 	mutex_lock(&replica->mutex);

@@ -134,6 +134,7 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	replica->store = store;
 	last = !old->views;
 	replica->anew = true;
+	replica->caught_up = false;
 	kv_calls_loaded(replica, slot);
 	kv_held_loaded(replica);
 	kv_watches_tell(replica, true);

@@ -137,7 +137,7 @@ void paxos_kv_close(struct paxos_kv *kv)
 	spin_lock_bh(&replica->lock);
 	kv->closing = true;
 	spin_unlock_bh(&replica->lock);
-	kv_calls_end(replica, kv, NULL);
+	kv_user_calls_end(kv, NULL);
 	wait_var_event(&kv->pending, !atomic_read(&kv->pending));
 	kv_listeners_close(kv);
 	destroy_workqueue(kv->queue);
@@ -377,7 +377,7 @@ static int request_await(struct paxos_kv *kv, struct waiter *waiter, int err)
 		return err;
 	if (!wait_for_completion_killable(&waiter->done))
 		return result_of(&waiter->request);
-	kv_calls_end(kv->replica, kv, &waiter->request);
+	kv_user_calls_end(kv, &waiter->request);
 	wait_for_completion(&waiter->done);
 	return -EINTR;
 }

@@ -60,8 +60,8 @@ static int answer_new(const struct kv_replica *replica,
 		      const struct kv_watch *watch, const struct events *events,
 		      struct kv_answer *answer)
 {
-	return kv_answer_new(answer, replica->net, watch->portid, watch->seq,
-			     PAXOS_KV_CMD_WATCH,
+	return kv_answer_new(answer, replica->net, watch->request.nlmsg_pid,
+			     watch->request.nlmsg_seq, PAXOS_KV_CMD_WATCH,
 			     KV_ANSWER + events->pairs.size);
 }
 
@@ -108,8 +108,15 @@ static int watch_answer(struct kv_replica *replica, struct kv_watch *watch,
 	return 1;
 }
 
-static void watch_drop(struct kv_replica *replica, struct kv_watch *watch)
+/* @err: why it was not answered, or 0 */
+static void watch_drop(struct kv_replica *replica, struct kv_watch *watch,
+		       int err)
 {
+	struct netlink_ext_ack extack = { ._msg = NULL };
+
+	if (err)
+		kv_refuse(&extack, err);
+	kv_answer_end(replica->net, &watch->request, err, &extack);
 	list_del(&watch->node);
 	replica->n_watches--;
 	kfree(watch);
@@ -134,7 +141,7 @@ void kv_watches_tell(struct kv_replica *replica, bool over)
 			continue;
 		err = watch_answer(replica, watch, late);
 		if (err == 1 || over)
-			watch_drop(replica, watch);
+			watch_drop(replica, watch, min(err, 0));
 	}
 }
 
@@ -186,8 +193,8 @@ static int watch_begin(struct kv_replica *replica, struct kv_watch *watch,
 /*
  * A watch without a revision wants what happens from now on. That is not what
  * this host has yet to apply, which is the whole history if it has just begun
- * to hold the store. So until the host has caught up once, such watches wait.
- * Are there any?
+ * to hold the store. So until the host has caught up, such watches wait. Are there
+ * any?
  */
 bool kv_watches_ask(struct kv_replica *replica)
 {
@@ -204,7 +211,7 @@ bool kv_watches_ask(struct kv_replica *replica)
 	return any;
 }
 
-/* Everything that was chosen before the question is here. */
+/* Everything that was chosen before the question is here, and perhaps more. */
 void kv_watches_start(struct kv_replica *replica)
 {
 	struct kv_watch *watch;
@@ -213,7 +220,7 @@ void kv_watches_start(struct kv_replica *replica)
 	replica->caught_up = true;
 	list_for_each_entry(watch, &replica->watches, node)
 		if (watch->asked && !watch->position.revision)
-			watch->position.revision = replica->store->applied + 1;
+			watch->position.revision = replica->question.slot + 1;
 }
 
 static struct kv_watch *watch_new(const struct genl_info *info,
@@ -227,8 +234,7 @@ static struct kv_watch *watch_new(const struct genl_info *info,
 			GFP_KERNEL_ACCOUNT);
 	if (!watch)
 		return NULL;
-	watch->portid = info->snd_portid;
-	watch->seq = info->snd_seq;
+	watch->request = paxos_ack_request(info);
 	watch->until = jiffies + msecs_to_jiffies(timeout);
 	watch->position.revision = range->revision;
 	watch->position.sub = sub ? nla_get_u32(sub) : 0;
@@ -250,7 +256,7 @@ int kv_nl_watch(struct sk_buff *skb, struct genl_info *info)
 	u32 timeout;
 	int err;
 
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_TIMEOUT) ||
+	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout") ||
 	    kv_get_parse(info->attrs, info->extack, &get))
 		return -EINVAL;
 	/* limited, because the socket may be closed meanwhile */
@@ -261,7 +267,8 @@ int kv_nl_watch(struct sk_buff *skb, struct genl_info *info)
 		return kv_refuse(info->extack, -ENOMEM);
 	watch->exact = get.exact;
 	err = watch_begin(replica, watch, timeout > 1, info->extack);
-	if (err)
-		kfree(watch);
+	if (!err)
+		return paxos_ack_later(info);
+	kfree(watch);
 	return min(err, 0);
 }

@@ -36,6 +36,17 @@ bool kv_watchdog_fits(u32 watchdog_ms, u32 ttl)
 	       young_ms(ttl, watchdog_ms) >= ttl / 20;
 }
 
+/* vfs_ioctl() does the same, but newer kernels keep it to themselves. */
+static int watchdog_feed(struct file *watchdog)
+{
+	long err = -ENOTTY;
+
+	if (watchdog->f_op->unlocked_ioctl)
+		err = watchdog->f_op->unlocked_ioctl(watchdog,
+						     WDIOC_KEEPALIVE, 0);
+	return err == -ENOIOCTLCMD ? -ENOTTY : err;
+}
+
 static void feed_now(struct kv_fence *fence)
 {
 	u64 age = kv_now_ms() - kv_keeper_sent(&fence->keeper);
@@ -47,7 +58,7 @@ static void feed_now(struct kv_fence *fence)
 		return;
 	/* first: if this is the last thing that happens here, it is true */
 	fence->fed_young = young;
-	vfs_ioctl(fence->watchdog, WDIOC_KEEPALIVE, 0);
+	watchdog_feed(fence->watchdog);
 }
 
 static void feed_work(struct work_struct *work)
@@ -78,7 +89,7 @@ int kv_watchdog_init(struct kv_fence *fence)
 	INIT_DELAYED_WORK(&fence->feed, feed_work);
 	/* with a thread of its own for when there is no memory for another */
 	fence->queue = alloc_workqueue("paxos_kv_watchdog",
-				       WQ_MEM_RECLAIM | WQ_HIGHPRI, 1);
+				       WQ_MEM_RECLAIM | WQ_HIGHPRI | WQ_PERCPU, 1);
 	return fence->queue ? 0 : -ENOMEM;
 }
 
@@ -113,7 +124,7 @@ int kv_watchdog_give(struct kv_fence *fence, int fd, u32 timeout_ms)
 	if (!file)
 		return -EBADF;
 	err = S_ISCHR(file_inode(file)->i_mode) ?
-		vfs_ioctl(file, WDIOC_KEEPALIVE, 0) : -ENOTTY;
+		watchdog_feed(file) : -ENOTTY;
 	if (err) {
 		fput(file);
 		return err;

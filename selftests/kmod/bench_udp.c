@@ -19,6 +19,7 @@
 #include <net/sock.h>
 #include <net/udp.h>
 #include <net/udp_tunnel.h>
+#include "kmod/compat.h"
 #include "bench.h"
 
 #define HEADROOM	(LL_MAX_HEADER + sizeof(struct iphdr) + \
@@ -76,8 +77,16 @@ static int socket_open(struct net *net, const struct bench_end *here,
 	if (ret)
 		return ret;
 	(*sock)->sk->sk_allocation = GFP_ATOMIC;
-	setup_udp_tunnel_sock(net, *sock, &tunnel);
+	setup_udp_tunnel_sock(net, (*sock)->sk, &tunnel);
 	return 0;
+}
+
+static void socket_close(struct socket *sock)
+{
+	rcu_assign_sk_user_data(sock->sk, NULL);
+	synchronize_rcu();
+	kernel_sock_shutdown(sock, SHUT_RDWR);
+	sock_release(sock);
 }
 
 static struct rtable *route_find(struct sock *sk, __be32 from, __be32 to)
@@ -111,7 +120,7 @@ static int send(struct sock *sk, struct sk_buff *skb, struct dst_cache *cache,
 	}
 	udp_tunnel_xmit_skb(route, sk, skb, from->address, to->address, 0,
 			    ip4_dst_hoplimit(&route->dst), 0, from->port,
-			    to->port, false, false);
+			    to->port, false, false, 0);
 	return 0;
 }
 
@@ -222,7 +231,7 @@ void bench_echo_close(struct bench *bench)
 
 	if (!echo)
 		return;
-	udp_tunnel_sock_release(echo->sock);
+	socket_close(echo->sock);
 	synchronize_rcu();
 	dst_cache_destroy(&echo->route);
 	kfree(echo);
@@ -307,7 +316,7 @@ void bench_client_close(struct bench *bench)
 
 	if (!client)
 		return;
-	udp_tunnel_sock_release(client->sock);
+	socket_close(client->sock);
 	synchronize_rcu();
 	for (i = 0; i < client->n_peers; i++)
 		dst_cache_destroy(&client->peers[i].route);

@@ -89,7 +89,7 @@ static inline void burst_stop(struct burst *burst)
 	spin_lock_bh(&burst->lock);
 	burst->left = 0;
 	spin_unlock_bh(&burst->lock);
-	del_timer_sync(&burst->timer);
+	timer_delete_sync(&burst->timer);
 }
 
 static inline int burst_say(struct burst *burst, char *text, int room)

@@ -4,6 +4,7 @@
  * @every so often there is none where @symbol allocates. What the kernel's fault
  * injection would do, had Debian's kernel been built with it.
  */
+#include <linux/delay.h>
 #include <linux/gfp.h>
 #include <linux/kprobes.h>
 #include <linux/linkage.h>
@@ -17,6 +18,10 @@ MODULE_PARM_DESC(symbol, "that returns NULL");
 static uint every;
 module_param(every, uint, 0444);
 MODULE_PARM_DESC(every, "time it is called; 0: unless it may sleep");
+
+static uint delay;
+module_param(delay, uint, 0444);
+MODULE_PARM_DESC(delay, "ms that it takes to fail, where it may sleep");
 
 static atomic_t calls;
 static atomic_t count;
@@ -49,6 +54,12 @@ static int fail_entry(struct kprobe *probe, struct pt_regs *regs)
 		return 0;
 	}
 	atomic_inc(&count);
+	if (delay) {
+		/* as if memory were being reclaimed; it returns 0, too */
+		regs->di = delay;
+		regs->ip = (unsigned long)msleep_interruptible;
+		return 1;
+	}
 	regs->ax = 0;
 	regs->ip = (unsigned long)fail_return;
 	return 1;

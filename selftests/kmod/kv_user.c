@@ -314,7 +314,7 @@ static int many(struct consumer *user, u32 count, bool backwards)
 
 static void user_close(struct consumer *user)
 {
-	del_timer_sync(&user->burst.timer);
+	timer_delete_sync(&user->burst.timer);
 	paxos_kv_close(user->kv);
 	user->kv = NULL;
 	user->told.watches = false;

@@ -20,6 +20,7 @@
 #include <linux/slab.h>
 #include <linux/workqueue.h>
 #include <net/net_namespace.h>
+#include "kmod/compat.h"
 #include "burst.h"
 #include "device.h"
 #include "sample.h"
@@ -118,7 +119,7 @@ static int stall(struct instance *instance, u32 ms)
 	flush_work(&instance->stall);
 	instance->stall_ms = ms;
 	reinit_completion(&instance->stalled);
-	queue_work(system_unbound_wq, &instance->stall);
+	queue_work(system_dfl_wq, &instance->stall);
 	wait_for_completion(&instance->stalled);
 	return 0;
 }

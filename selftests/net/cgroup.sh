@@ -125,12 +125,17 @@ need_strangers() { [ -e "$work/stranger-2" ] || skip "no hosts of others"; }
 
 a_full_cgroup_holds_fewer_values_and_harms_nobody() {
 	need_strangers
+	# So some values are not whole, and wait for their parts.
+	need_module sch_netem
+	in_namespace "$(<"$work/stranger-1")" \
+		tc qdisc add dev strange1 root netem loss 3%
 	propose_many "$MANY" many
 	until_true both_know $((2 * FEW + MANY))
 	say "leads: $(paid leads), follows: $(paid follows)"
 	pays leads $((MANY * VALUE))
 	pays follows $((LIMIT / 2))
 	pays_less follows $((LIMIT + 1))
+	[ "$(<"$cgroups/paxos-follows/memory.peak")" -le "$LIMIT" ]
 	cat "$cgroups/paxos-follows/memory.events" >&2
 	grep -qx 'oom_kill 0' "$cgroups/paxos-follows/memory.events"
 }

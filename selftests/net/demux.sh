@@ -6,9 +6,12 @@
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
-# sockets I: "LOCAL PEER" of the group's UDP sockets on host I; the bound one has
-# no peer.
-sockets() { quietly_on "$1" ss -Huan | awk '$4 ~ /:7400$/ { print $4, $5 }'; }
+# sockets I [PORT]: "LOCAL PEER" of the group's UDP sockets on host I; the bound one
+# has no peer.
+sockets() {
+	quietly_on "$1" ss -Huan |
+		awk -v port=":${2-7400}$" '$4 ~ port { print $4, $5 }'
+}
 
 # connected I ADDRESS [OWN]: so is host I, from its address OWN, and to nobody else.
 connected() {
@@ -97,6 +100,27 @@ hears_all() {
 		grep -q "$1" "$work/heard"
 }
 
+it_does_not_matter_who_made_the_group() {
+	local i members=()
+	need setpriv
+	for i in 2 3; do
+		members+=(+member "member.id=u8:$i" "member.address=hex:0a4d000$i"
+			member.port=be16:7500 -)
+	done
+	for i in 2 3; do
+		on "$i" setpriv --reuid 65534 --inh-caps +net_admin \
+			--ambient-caps +net_admin \
+			nlsend group-add group=u32:5 cluster=zero:16 key=zero:16 \
+			"self=u8:$i" durability=u8:1 "${members[@]}" | grep '^ok' >&2
+		on "$i" nlsend start group=u32:5 incarnation=u64:1 lsn=u64:0 |
+			grep '^ok' >&2
+	done
+	until_true quietly_on 2 paxosctl campaign --wait -t 2s -g 5
+	until_true sees 3 '10.77.0.3:7500 10.77.0.2:7500'
+	for i in 2 3; do on "$i" paxosctl group del 5; done
+}
+sees() { sockets "$1" 7500 | tee /dev/stderr | grep -qx "$2"; }
+
 nothing_stays_when_the_group_is_deleted() {
 	local i
 	cluster kill 1 2 3
@@ -114,4 +138,5 @@ run_tests \
 	they_follow_addresses \
 	nobody_can_share_the_port \
 	another_programs_socket_is_left_alone \
+	it_does_not_matter_who_made_the_group \
 	nothing_stays_when_the_group_is_deleted

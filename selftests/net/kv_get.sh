@@ -135,12 +135,45 @@ leased() {
 }
 ended() { ask leases "lease=u64:$1" | grep "EKEYEXPIRED .*no lease $1"; }
 
+# It heard a leader again long before it had all that happened meanwhile.
+a_host_that_was_away_begins_a_watch_with_what_happens_next() {
+	local revision
+	ip -n paxos-net link set port2 down
+	until_true is 2 leader null
+	on 1 burst -n 6000 -o 64 -t 60000 -r 60000 away >"$work/away"
+	revision=$(kvj 1 put one last | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
+	ip -n paxos-net link set port2 up
+	until_true begins_after "$revision"
+	not grep . "$work/early"
+}
+begins_after() {
+	local first
+	first=$(ask watch timeout=u32:1 | of revision)
+	[ -n "$first" ] || return 1
+	[ "$first" -eq 0 ] || [ "$first" -gt "$1" ] || echo "$first" >>"$work/early"
+	[ "$first" -gt "$1" ]
+}
+
 # refuses PATTERN [-d] COMMAND ITEM...: the kernel says PATTERN
 refuses() {
 	local pattern=$1 answer
 	shift
 	answer=$(on 2 nlsend -k "$@" group=u32:1)
 	[[ $answer =~ ^$pattern ]] || wrong "it says '$answer', not '$pattern'"
+	[[ $answer != *'(no sentence)' ]] || wrong "it should have a sentence: $*"
+}
+
+what_is_missing_is_named() {
+	local command
+	for command in txn grant keep revoke compact limit history barrier watch; do
+		refuses 'EINVAL -timeout' "$command"
+	done
+	refuses 'EINVAL -ttl' grant timeout=u32:9
+	refuses 'EINVAL -lease' keep timeout=u32:9
+	refuses 'EINVAL -lease' revoke timeout=u32:9
+	refuses 'EINVAL -revision' compact timeout=u32:9
+	refuses 'EINVAL -limit' limit timeout=u32:9
+	refuses 'EINVAL -armed' fence-arm
 }
 
 what_makes_no_sense_is_refused() {
@@ -191,6 +224,8 @@ run_tests a_get_sees_what_another_host_has_just_put \
 	a_get_says_how_much_there_is a_get_is_of_one_revision \
 	what_does_not_fit_comes_with_the_next_get \
 	a_watch_has_an_end_and_the_pairs_before \
+	a_host_that_was_away_begins_a_watch_with_what_happens_next \
 	a_lease_says_what_is_left_of_it what_makes_no_sense_is_refused \
+	what_is_missing_is_named \
 	who_does_not_read_harms_only_itself \
 	without_a_quorum_a_get_waits_in_vain

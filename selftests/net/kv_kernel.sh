@@ -327,6 +327,23 @@ a_slot_without_memory_is_tried_again() {
 	cmp "$work/all-1" "$work/all-3" >&2
 }
 
+who_is_killed_does_not_wait_for_memory() {
+	local pid stays=''
+	use 5
+	at 1 5 open 1 5000
+	tell 5 put poor 0
+	modprobe -q paxos_fail symbol=store_alloc every=1 delay=900 ||
+		skip 'no paxos_fail'
+	tell 5 put poor more &
+	pid=$!
+	until_true not grep -qx 0 /sys/module/paxos_fail/parameters/failed
+	kill -9 "$pid"
+	until_true not kill -0 "$pid" || stays=1
+	rmmod paxos_fail	# else nobody could wait for it
+	[ -z "$stays" ]
+	tell 5 put poor again
+}
+
 closing_ends_what_is_under_way() {
 	use 5
 	at 3 5 open 1 5000
@@ -422,6 +439,7 @@ run_tests it_is_there opening_waits_until_the_group_runs what_one_puts_all_see \
 	a_watch_leaves_nothing_out a_watch_of_compacted_history_ends \
 	full_is_full history_is_kept_as_it_is_told_to many_from_softirqs_end_once_each \
 	a_slot_without_memory_is_tried_again \
+	who_is_killed_does_not_wait_for_memory \
 	closing_ends_what_is_under_way without_a_quorum \
 	a_group_that_goes_ends_it_all modules_go_in_order_only \
 	a_namespace_that_goes_ends_it_all

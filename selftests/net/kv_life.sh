@@ -78,6 +78,9 @@ a_store_goes_with_its_group() {
 and_so_does_one_that_was_of_no_use() {
 	lone 1 0 --log-size 512 --window 64
 	on 1 burst -g "$GROUP" -n 700 -o 32 -t 60000 -r 60000 early >"$work/early"
+	# It was waiting when that was found out.
+	on 1 nlsend -k get "group=u32:$GROUP" timeout=u32:60000 key=text:x |
+		tee -a /dev/stderr | grep '^ESTALE .*begins later'
 	until_true refused 1 'begins later' on 1 paxosctl kv get -g "$GROUP" -s x
 	store_is_there
 	on 1 paxosctl group del "$GROUP"
@@ -132,8 +135,9 @@ many_barriers_take_one_thread() {
 	before=$(workers)
 	for ((i = 0; i < 60; i++)); do
 		quietly_on 2 nlsend -k barrier "group=u32:$GROUP" \
-			timeout=u32:4294967295 >>"$work/asked" || true
+			timeout=u32:4294967295 >>"$work/asked" &
 	done
+	wait	# each gives up after five seconds; the kernel does not
 	say "$before workers before, $(workers) now"
 	[ "$(workers)" -lt $((before + 20)) ]
 	on 2 paxosctl group del "$GROUP"

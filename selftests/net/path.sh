@@ -156,14 +156,19 @@ a_path_with_576_bytes_will_do_and_is_named() {
 	until_true names_narrow 3
 }
 
+# One of them may be noticed before the other.
+both_get_small_datagrams_only() {
+	is 1 wait path && status 1 | grep -q \
+		'"reason":"members 2, 3 answer small datagrams, but none of 512 bytes'
+}
+
 # Heartbeats have 128 bytes, and an empty Accept has 88.
 a_member_that_gets_small_datagrams_only_is_named() {
 	local i
 	narrow 400
 	head -c 3000 /dev/urandom >"$work/value"
 	spawn 1 paxosctl propose -t 120s -f "$work/value"
-	until_true is 1 wait path
-	status 1 | grep -q '"reason":"members 2, 3 answer small datagrams, but none of 512 bytes'
+	until_true both_get_small_datagrams_only
 	for i in 2 3; do
 		on "$i" nft delete table inet narrow
 	done

@@ -102,6 +102,7 @@ class Spec:
 
     def __init__(self, text):
         self.spec = spec = yaml.safe_load(text)
+        self.without_subsets()
         family = spec["name"]
         self.consts, self.enums, self.sets = {}, {}, {}
         for entry in spec["definitions"]:
@@ -124,6 +125,17 @@ class Spec:
         self.commands = self.members(operations["list"], self.prefix, 1)
         self.operations = {c_name(self.prefix, o["name"]): o
                            for o in operations["list"]}
+
+    def without_subsets(self):
+        """A subset has no numbers of its own: put the whole set in its place."""
+        sets = self.spec["attribute-sets"]
+        whole = {group["name"]: group["subset-of"] for group in sets
+                 if "subset-of" in group}
+        sets[:] = [group for group in sets if group["name"] not in whole]
+        for attribute in (a for group in sets for a in group["attributes"]):
+            nest = attribute.get("nested-attributes")
+            if nest in whole:
+                attribute["nested-attributes"] = whole[nest]
 
     @staticmethod
     def members(entries, prefix, at):

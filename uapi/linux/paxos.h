@@ -9,6 +9,11 @@
  * single attribute is to blame, points at it. An attribute may be given only
  * once unless it is marked "repeated".
  *
+ * PROPOSE, READ, RECONFIGURE and PULL answer when there is something to say. With
+ * NLM_F_ACK, the ACK or an error comes last, after the answer, as everywhere in
+ * netlink. Older builds send the ACK of these commands at once. A program that is
+ * for them, too, does not set this flag here: it reads one answer, or an error.
+ *
  * PAXOS_CMD_GROUP_ADD (admin): start a member of a group. With durability sync
  *	the member takes no part until an agent has attached, restored its
  *	records and started it; with durability memory, until it is started.
@@ -265,7 +270,8 @@
  * PAXOS_CMD_PULL: PAXOS_A_GROUP, PAXOS_A_LSN: all records up to here are on
  *	stable storage. Answers with the records that follow: PAXOS_A_RECORD,
  *	repeated. If there are none yet, the answer comes when there are. A
- *	second PULL replaces one that waits.
+ *	second PULL or an ATTACH replaces one that waits, which then ends with
+ *	-ECANCELED if it has NLM_F_ACK.
  *	-ERANGE: that lsn was never given out, or is lower than one that was
  *	acknowledged.
  *

@@ -7,7 +7,10 @@
  * both agree with the kernel's policies. Integers are in host order. "admin"
  * means CAP_NET_ADMIN in the user namespace that owns the network namespace.
  * Every refusal carries an extack message and, if a single attribute is to
- * blame, points at it; only an error that ends a wait (BARRIER) has no message.
+ * blame, points at it.
+ *
+ * Commands with PAXOS_KV_A_TIMEOUT may answer late. With NLM_F_ACK, the ACK or an
+ * error comes last, after the answer; linux/paxos.h says what older builds do.
  *
  * A revision is a slot of the group's log. Every command names
  * PAXOS_KV_A_GROUP: u32. The first command makes this host hold the store: it

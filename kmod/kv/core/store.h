@@ -191,10 +191,10 @@ struct kv_range {
 	u16 prefix_len;
 	u16 end_len;
 	u16 after_len;
+	bool more;
 	u64 revision;
 	u64 limit;
 	u64 count;
-	bool more;
 };
 
 /* read.c */
