@@ -72,6 +72,7 @@ struct config_member {
  * @log_space: LogSpace, in bytes, 0: no limit
  * @snapshot_after: SnapshotAfter, in bytes
  * @snapshots_kept: SnapshotsKept
+ * @feature_level: FeatureLevel
  * @auto_replace: AutoReplace: a host that lost its memory gets a new id
  * @state_directory: StateDirectory, an absolute path
  * @n_members: how many @members there are, in the order of the file
@@ -101,6 +102,7 @@ struct config {
 	uint64_t log_space;
 	uint64_t snapshot_after;
 	uint32_t snapshots_kept;
+	uint8_t feature_level;
 	bool auto_replace;
 	char state_directory[PATH_MAX];
 	unsigned int n_members;

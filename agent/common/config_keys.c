@@ -313,6 +313,16 @@ static int set_snapshots_kept(struct parser *parser, const char *value)
 	return 0;
 }
 
+static int set_feature_level(struct parser *parser, const char *value)
+{
+	uint64_t number;
+
+	if (!config_number(value, UINT8_MAX, &number))
+		return -1;
+	parser->config->feature_level = number;
+	return 0;
+}
+
 static int set_q1(struct parser *parser, const char *value)
 {
 	return parse_member_id(value, &parser->config->q1) ? 0 : -1;
@@ -405,6 +415,7 @@ const struct key config_keys[KEYS_MAX] = {
 	  "from 1M to 1T with its unit, such as 64M" },
 	{ GROUP, "SnapshotsKept", set_snapshots_kept,
 	  "a number from 1 to 100" },
+	{ GROUP, "FeatureLevel", set_feature_level, "a number from 0 to 255" },
 	{ GROUP, "PrepareQuorum", set_q1, "a number of voters" },
 	{ GROUP, "AcceptQuorum", set_q2, "a number of voters" },
 	{ MEMBER, "Id", set_member_id, "a number from 1 to 64" },
@@ -425,6 +436,9 @@ bool config_is_path(const struct key *key)
 	sizeof(((struct config *)NULL)->field)
 #define OTHER "that would be another member, which needs its own agent"
 #define ADDED "it is set when the group is added"
+#define FIRST "the group began with the old value"
+#define MEMBERS \
+	"paxosctl member changes who takes part; the file follows with a restart of the agent"
 
 /* Keys that config_take() does not copy, and why they cannot change. */
 static const struct {
@@ -442,8 +456,8 @@ static const struct {
 	{ "Window", FIELD(window), ADDED },
 	{ "LogSize", FIELD(log_size), ADDED },
 	{ "Memory", FIELD(bytes), "it is set when the agent starts" },
-	{ "PrepareQuorum", FIELD(q1), ADDED },
-	{ "AcceptQuorum", FIELD(q2), ADDED },
+	{ "PrepareQuorum", FIELD(q1), FIRST },
+	{ "AcceptQuorum", FIELD(q2), FIRST },
 	{ "Metrics", FIELD(metrics), "the file is being written" },
 	{ "LogSpace", FIELD(log_space),
 	  "it determines the size of the log's segments" },
@@ -478,13 +492,13 @@ static int keep_members(struct parser *parser, const struct config *running)
 		    !memcmp(&member, was, sizeof(member)))
 			continue;
 		return config_wrong(parser, parser->member_at[i],
-				    "member %u differs from when the agent started: use paxosctl member to change the group's members",
+				    "member %u differs from when the agent started. " MEMBERS,
 				    member.id);
 	}
 	if (config->n_members == running->n_members)
 		return 0;
 	return config_wrong(parser, 0,
-			    "member %u is missing: use paxosctl member to change the group's members",
+			    "member %u is missing. " MEMBERS,
 			    running->members[config->n_members].id);
 }
 

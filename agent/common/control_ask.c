@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The client's side, for paxosctl and for the metrics thread. */
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,19 +8,9 @@
 #include <unistd.h>
 #include "control.h"
 #include "control_dlm.h"
+#include "wrong.h"
 
 #define PATIENCE_S 5
-
-__attribute__((format(printf, 3, 4)))
-static int refuse(char *error, size_t size, const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(error, size, format, args);
-	va_end(args);
-	return -1;
-}
 
 static int connect_agent(uint32_t group, const char *what, char *error,
 			 size_t room)
@@ -42,21 +31,21 @@ static int connect_agent(uint32_t group, const char *what, char *error,
 	    connect(fd, (struct sockaddr *)&address, size) ||
 	    getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &length)) {
 		if (errno == ECONNREFUSED && !strcmp(what, CONTROL_DLM))
-			refuse(error, room,
-			       "no paxos-dlm uses group %u on this host: systemctl start paxos-dlm",
-			       group);
+			wrong(error, room,
+			      "no paxos-dlm uses group %u on this host: systemctl start paxos-dlm",
+			      group);
 		else if (errno == ECONNREFUSED)
-			refuse(error, room,
-			       "no agent of group %u runs in this network namespace; start paxosd",
-			       group);
+			wrong(error, room,
+			      "no agent of group %u runs in this network namespace; start paxosd",
+			      group);
 		else
-			refuse(error, room, "cannot reach the agent: %s",
-			       errno == EAGAIN ? "is it stopped?" :
-						 strerror(errno));
+			wrong(error, room, "cannot reach the agent: %s",
+			      errno == EAGAIN ? "is it stopped?" :
+						strerror(errno));
 	} else if (peer.uid && peer.uid != geteuid()) {
-		refuse(error, room,
-		       "user %u uses the socket name of group %u's agent (process %d)",
-		       peer.uid, group, peer.pid);
+		wrong(error, room,
+		      "user %u uses the socket name of group %u's agent (process %d)",
+		      peer.uid, group, peer.pid);
 	} else {
 		return fd;
 	}
@@ -67,9 +56,9 @@ static int connect_agent(uint32_t group, const char *what, char *error,
 
 static int no_answer(char *error, size_t size, ssize_t n)
 {
-	return refuse(error, size, "the agent does not answer: %s",
-		      errno == EAGAIN ? "is it stopped?" :
-		      n > 0 ? "it has another version" : "it hung up");
+	return wrong(error, size, "the agent does not answer: %s",
+		     errno == EAGAIN ? "is it stopped?" :
+		     n > 0 ? "it has another version" : "it hung up");
 }
 
 /* *n: what recv() returned. -1: the agent cannot be reached, as *error says. */
@@ -164,8 +153,8 @@ int control_ask_key(uint32_t group, const void *key, size_t length,
 	int fd, fault;
 
 	if (!length || length > sizeof(question.key))
-		return refuse(error, size, "a key has 1 to %zu bytes",
-			      sizeof(question.key));
+		return wrong(error, size, "a key has 1 to %zu bytes",
+			     sizeof(question.key));
 	memcpy(question.key, key, length);
 	fd = connect_agent(group, CONTROL_KEYS, error, size);
 	if (fd < 0)

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <linux/genetlink.h>
 #include <linux/paxos_kv.h>
+#include "common/module_missing.h"
 #include "common/netlink.h"
 
 #define SOCKET_BUFFER (4 << 20)
@@ -268,9 +269,8 @@ static int find_family(struct netlink *netlink, const char *name)
 	mnl_attr_put_strz(message, CTRL_ATTR_FAMILY_NAME, name);
 	result = netlink_ask(netlink, take_family, netlink);
 	if (result == -ENOENT)
-		return wrong(netlink, result,
-			     "this kernel has no %s: load the module first (modprobe %s, or insmod %s.ko)",
-			     name, name, name);
+		module_missing_here(name, netlink->error,
+				    sizeof(netlink->error));
 	if (!result && !netlink->family)
 		return wrong(netlink, -EPROTO,
 			     "the kernel did not say which number family %s has",

@@ -29,7 +29,7 @@ struct netlink {
 	uint32_t seq;
 	void *request;
 	void *answer;
-	char error[256];
+	char error[400];
 };
 
 /* Takes one message of an answer; @attrs: its top level by type, or NULL. */

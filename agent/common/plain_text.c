@@ -49,6 +49,20 @@ static size_t blank(const char *at, bool *seen)
 	return 0;
 }
 
+/* The length of the line break at @at, other than a plain one, or 0. */
+static size_t line_break(const char *at)
+{
+	static const char *const breaks[] = {
+		"\r\n", "\r", "\xc2\x85", "\u2028", "\u2029",
+	};
+	size_t i;
+
+	for (i = 0; i < sizeof(breaks) / sizeof(breaks[0]); i++)
+		if (!strncmp(at, breaks[i], strlen(breaks[i])))
+			return strlen(breaks[i]);
+	return 0;
+}
+
 /* The text can only get shorter, so this works in place. */
 static void simplify(char *text)
 {
@@ -57,9 +71,10 @@ static void simplify(char *text)
 	bool seen;
 
 	while (*from) {
-		if (*from == '\r') {
+		length = line_break(from);
+		if (length) {
 			*text++ = '\n';
-			from += 1 + (from[1] == '\n');
+			from += length;
 			continue;
 		}
 		length = (uint8_t)*from < 0x80 ? 0 : blank(from, &seen);
@@ -117,14 +132,34 @@ char *plain_text(const char *bytes, size_t length, const char **fault)
 	return text;
 }
 
+/* Nobody sees these, or a terminal would obey them. */
+static bool is_hidden(const char *character)
+{
+	static const struct {
+		const char *first, *last;
+	} hidden[] = {
+		{ "\xc2\x80", "\xc2\x9f" }, { "\u00ad", "\u00ad" },
+		{ "\u200b", "\u200f" }, { "\u2028", "\u202e" },
+		{ "\u2060", "\u206f" }, { "\ufeff", "\ufeff" },
+	};
+	size_t i, length;
+
+	for (i = 0; i < sizeof(hidden) / sizeof(hidden[0]); i++) {
+		length = strlen(hidden[i].first);
+		if (strncmp(character, hidden[i].first, length) >= 0 &&
+		    strncmp(character, hidden[i].last, length) <= 0)
+			return true;
+	}
+	return (uint8_t)*character < ' ' || *character == 0x7f;
+}
+
 void plain_quote(char *quote, size_t size, const char *text)
 {
 	size_t n = 0, length;
 
 	while (*text && n + 5 < size) {
 		length = plain_character(text);
-		if (length > 1 || (length && (uint8_t)*text >= ' ' &&
-				   *text != 0x7f)) {
+		if (length && !is_hidden(text)) {
 			memcpy(quote + n, text, length);
 			text += length;
 			n += length;

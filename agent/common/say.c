@@ -100,10 +100,7 @@ static void add(struct entry *entry, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(at, room, format, args);
 	va_end(args);
-	/* A value of several lines would need another format. */
-	for (; *at; at++)
-		if (*at == '\n')
-			*at = ' ';
+	at += strlen(at);
 	*at++ = '\n';
 	entry->length = at - entry->text;
 }
@@ -322,6 +319,17 @@ static bool print(const char *line)
 	       write(STDERR_FILENO, line, length) == length;
 }
 
+/*
+ * A sentence may quote a name, or a program. It is one line, the journal takes it
+ * for text, and it does not drive a terminal.
+ */
+static void tame(char *sentence)
+{
+	for (; *sentence; sentence++)
+		if ((unsigned char)*sentence < ' ' || *sentence == 0x7f)
+			*sentence = ' ';
+}
+
 void say_about(int level, struct say_about about, const char *format, ...)
 {
 	const unsigned int before = atomic_exchange(&lost, 0);
@@ -335,6 +343,7 @@ void say_about(int level, struct say_about about, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(sentence, sizeof(sentence), format, args);
 	va_end(args);
+	tame(sentence);
 	if (before)
 		snprintf(also, sizeof(also),
 			 " (%u messages before it were lost)", before);

@@ -3,7 +3,8 @@ PROGRAMS += $(B)/paxos-dlm
 
 DLM_SOURCES := $(wildcard agent/dlm/*.c agent/dlm/*/*.c)
 DLM_HEADERS := $(wildcard agent/dlm/*.h agent/dlm/*/*.h) $(COMMON_HEADERS)
-DLM_COMMON := address config_lines fence_host memory netlink plain_text say
+DLM_COMMON := address config_lines config_table fence_host memory module_missing netlink \
+	plain_text say whole_file
 DLM_LIBS := -lmnl -lsodium -lsystemd -lpthread
 
 $(B)/agent/dlm/%.o: agent/dlm/%.c $(DLM_HEADERS)

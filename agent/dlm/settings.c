@@ -4,114 +4,108 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "common/config_lines.h"
+#include "common/config_table.h"
+#include "common/fence_host.h"
 #include "settings.h"
 
 #define OPTION "FenceOption"
 
-static int set_cluster(struct settings *settings, const char *value)
+static const char *set_cluster(struct settings *settings, const char *value)
 {
 	static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				      "abcdefghijklmnopqrstuvwxyz0123456789-_";
 
-	if (strlen(value) > SETTINGS_CLUSTER ||
+	if (!*value || strlen(value) > SETTINGS_CLUSTER ||
 	    strspn(value, letters) != strlen(value))
-		return -1;
+		return "the name given to mkfs.gfs2 -t before the colon: up to 32 letters, digits, - and _";
 	strcpy(settings->cluster, value);
-	return 0;
+	return NULL;
 }
 
-static int set_group(struct settings *settings, const char *value)
+static const char *set_group(struct settings *settings, const char *value)
 {
 	uint64_t number;
 
 	if (!config_number(value, UINT32_MAX, &number) || !number)
-		return -1;
+		return "the Id of a group of paxosd: a number from 1 to 4294967295";
 	settings->group = number;
-	return 0;
+	return NULL;
 }
 
-static int set_lease(struct settings *settings, const char *value)
+static const char *set_lease(struct settings *settings, const char *value)
 {
-	return config_time(value, SETTINGS_LEASE_MIN, SETTINGS_LEASE_MAX,
-			   &settings->lease);
+	return config_time(value, FENCE_LEASE_MIN, SETTINGS_LEASE_MAX,
+			   &settings->lease) ?
+		       "a time from 4s to 600s, such as 9s" : NULL;
 }
 
-static int set_path(char path[PATH_MAX], const char *value)
+static bool set_path(char path[PATH_MAX], const char *value)
 {
 	if (value[0] != '/' || strlen(value) >= PATH_MAX)
-		return -1;
+		return false;
 	strcpy(path, value);
-	return 0;
+	return true;
 }
 
-static int set_watchdog(struct settings *settings, const char *value)
+static const char *set_watchdog(struct settings *settings, const char *value)
 {
-	return set_path(settings->watchdog, value);
+	return set_path(settings->watchdog, value) ?
+		       NULL : "a device, such as /dev/watchdog";
 }
 
 /* When a host has died, it is too late to notice that it cannot be run. */
-static int set_command(struct settings *settings, const char *value)
+static const char *set_command(struct settings *settings, const char *value)
 {
-	return access(value, X_OK) ? -1 : set_path(settings->command, value);
+	return !access(value, X_OK) && set_path(settings->command, value) ?
+		       NULL :
+		       "the absolute path of a program that exists, without arguments: those are FenceOption lines";
 }
 
 /* The collector reads only files that end in .prom. */
-static int set_metrics(struct settings *settings, const char *value)
+static const char *set_metrics(struct settings *settings, const char *value)
 {
 	const char *end = strrchr(value, '.');
 
-	return end && !strcmp(end, ".prom") ?
-		       set_path(settings->metrics, value) : -1;
+	return end && !strcmp(end, ".prom") && set_path(settings->metrics, value) ?
+		       NULL : "an absolute path that ends in .prom";
 }
 
-static int add(char *list[SETTINGS_LIST], unsigned int *n, const char *value)
+static bool add(char *list[SETTINGS_LIST], unsigned int *n, const char *value)
 {
 	if (*n == SETTINGS_LIST)
-		return -1;
+		return false;
 	list[*n] = strdup(value);
-	return list[*n] ? (*n)++, 0 : -1;
+	return list[*n] && ++*n;
 }
 
-static int add_option(struct settings *settings, const char *value)
+static const char *add_option(struct settings *settings, const char *value)
 {
 	const char *equals = strchr(value, '=');
 
-	return equals && equals > value ?
-		       add(settings->options, &settings->n_options, value) : -1;
+	return equals && equals > value &&
+	       add(settings->options, &settings->n_options, value) ?
+		       NULL :
+		       "NAME=VALUE, as the program takes it on its standard input; up to 64 of them";
 }
 
-static int add_disk(struct settings *settings, const char *value)
+static const char *add_disk(struct settings *settings, const char *value)
 {
-	return value[0] == '/' ?
-		       add(settings->disks, &settings->n_disks, value) : -1;
+	return value[0] == '/' &&
+	       add(settings->disks, &settings->n_disks, value) ?
+		       NULL :
+		       "a device, such as /dev/disk/by-id/wwn-0x5000c500a1b2c3d4; up to 64 of them";
 }
 
-#define PATH	 1	/* in which # may be part of a name */
-#define REPEATED 2
-
-static const struct key {
-	const char *name;
-	unsigned int how;
-	int (*set)(struct settings *settings, const char *value);
-	const char *should;
-} keys[] = {
-	{ "Cluster", 0, set_cluster,
-	  "the name given to mkfs.gfs2 -t before the colon: up to 32 letters, digits, - and _" },
-	{ "Group", 0, set_group,
-	  "the Id of a group of paxosd: a number from 1 to 4294967295" },
-	{ "Lease", 0, set_lease, "a time from 1s to 600s, such as 9s" },
-	{ "Watchdog", PATH, set_watchdog, "a device, such as /dev/watchdog" },
-	{ "FenceCommand", PATH, set_command,
-	  "the absolute path of a program that exists, without arguments: those are FenceOption lines" },
-	{ OPTION, PATH | REPEATED, add_option,
-	  "NAME=VALUE, as the program takes it on its standard input; up to 64 of them" },
-	{ "Disk", PATH | REPEATED, add_disk,
-	  "a device, such as /dev/disk/by-id/wwn-0x5000c500a1b2c3d4; up to 64 of them" },
-	{ "Metrics", PATH, set_metrics, "an absolute path that ends in .prom" },
+static const struct config_key keys[] = {
+	{ "Cluster", 0, set_cluster },
+	{ "Group", 0, set_group },
+	{ "Lease", 0, set_lease },
+	{ "Watchdog", CONFIG_PATH, set_watchdog },
+	{ "FenceCommand", CONFIG_PATH, set_command },
+	{ OPTION, CONFIG_PATH | CONFIG_REPEATED, add_option },
+	{ "Disk", CONFIG_PATH | CONFIG_REPEATED, add_disk },
+	{ "Metrics", CONFIG_PATH, set_metrics },
 };
-
-#define KEYS (sizeof(keys) / sizeof(keys[0]))
 
 /* Options of fence programs hold passwords, and errors go to logs. */
 static const char *secret(const char *line)
@@ -122,68 +116,10 @@ static const char *secret(const char *line)
 		       "(not shown: there may be a password)" : NULL;
 }
 
-static int unknown(struct config_lines *file, const char *name)
-{
-	char known[256] = "";
-	unsigned int i;
-
-	for (i = 0; i < KEYS; i++)
-		snprintf(known + strlen(known), sizeof(known) - strlen(known),
-			 "%s%s", i ? ", " : "", keys[i].name);
-	return config_fault(file, file->line, "unknown key '%s'; there are %s",
-			    name, known);
-}
-
-/* @at: where each key was last set */
-struct reading {
-	struct settings *settings;
-	struct config_lines *file;
-	unsigned int at[KEYS];
-};
-
-static int take(void *arg, char *text)
-{
-	struct reading *reading = arg;
-	struct config_lines *file = reading->file;
-	const struct key *key;
-	char *name, *value;
-	unsigned int i;
-
-	text = config_trim(text);
-	if (!*text || *text == '#' || *text == ';')
-		return 0;
-	if (*text == '[')
-		return config_fault(file, file->line,
-				    "this file has no sections: remove the line. Groups and members are configured for paxosd, in another file");
-	value = strchr(text, '=');
-	if (!value)
-		return config_fault(file, file->line, "this is not 'Key = value'");
-	*value++ = '\0';
-	name = config_trim(text);
-	for (i = 0; i < KEYS && !config_called(name, keys[i].name); i++)
-		;
-	if (i == KEYS)
-		return unknown(file, name);
-	key = &keys[i];
-	if (reading->at[i] && !(key->how & REPEATED))
-		return config_fault(file, file->line,
-				    "a second %s; the first is on line %u",
-				    key->name, reading->at[i]);
-	reading->at[i] = file->line;
-	value = config_value(value, key->how & PATH);
-	if (config_check_value(file, value, key->how == PATH))
-		return -1;
-	if (*value && !key->set(reading->settings, value))
-		return 0;
-	return config_fault(file, file->line, "%s must be %s", key->name,
-			    key->should);
-}
-
 static int parse(struct settings *settings, struct config_lines *file)
 {
-	struct reading reading = { .settings = settings, .file = file };
-
-	if (config_load(file, take, &reading))
+	if (config_read_table(file, keys, sizeof(keys) / sizeof(keys[0]),
+			      settings))
 		return -1;
 	if (!settings->cluster[0])
 		return config_fault(file, 0,

@@ -11,7 +11,6 @@
 #define SETTINGS_FILE	   "/etc/paxos/dlm.conf"
 #define SETTINGS_CLUSTER   32		/* as mkfs.gfs2 has it */
 #define SETTINGS_LEASE	   9000		/* ms */
-#define SETTINGS_LEASE_MIN 1000
 #define SETTINGS_LEASE_MAX 600000
 #define SETTINGS_LIST	   64
 

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 #include "common/say.h"
+#include "common/whole_file.h"
 #include "kernel.h"
 #include "members.h"
 #include "status.h"
@@ -135,32 +134,6 @@ static void answer(struct status *status, int client)
 	free(lockspaces);
 }
 
-/* Readers see either the former file or this one. 0 or -1. */
-static int replace(const char *path, const char *page, size_t size)
-{
-	char new[PATH_MAX + 8];
-	FILE *file;
-	int error;
-
-	snprintf(new, sizeof(new), "%s.new", path);
-	unlink(new);
-	file = fopen(new, "wxe");
-	if (!file)
-		return -1;
-	if (fwrite(page, 1, size, file) == size &&
-	    !fchmod(fileno(file), 0644)) {
-		if (!fclose(file) && !rename(new, path))
-			return 0;
-		error = errno;
-	} else {
-		error = errno;
-		fclose(file);
-	}
-	unlink(new);
-	errno = error;
-	return -1;
-}
-
 /* False: there is nothing to say yet. */
 static bool renew_metrics(struct status *status, bool *failing)
 {
@@ -172,7 +145,7 @@ static bool renew_metrics(struct status *status, bool *failing)
 	if (!lockspaces)
 		return false;
 	page = status_page(&dlm, lockspaces, status->group, &size);
-	if (!page || replace(status->metrics, page, size)) {
+	if (!page || whole_file_write(status->metrics, page, size)) {
 		if (!*failing)
 			say_warning("cannot write %s: %s", status->metrics,
 				    strerror(errno));

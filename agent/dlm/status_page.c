@@ -4,8 +4,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include "common/plain_text.h"
 #include "status.h"
-
 
 static uint64_t members(const struct control_lockspace *ls)
 {
@@ -48,16 +48,25 @@ static const struct {
 	  "How often it went on without a host that had died.", recoveries },
 };
 
-/* Names come from users; in a label, these have to be escaped. */
+/*
+ * Names come from users; in a label, these have to be escaped. One byte that is not
+ * UTF-8 would cost Prometheus the whole page.
+ */
 static void label(FILE *out, const char *name)
 {
-	for (; *name; name++)
-		if (*name == '\n')
+	size_t length;
+
+	for (; *name; name += length ? length : 1) {
+		length = plain_character(name);
+		if (!length)
+			fprintf(out, "\\\\x%02x", (uint8_t)*name);
+		else if (*name == '\n')
 			fputs("\\n", out);
 		else
-			fprintf(out, "%s%c",
+			fprintf(out, "%s%.*s",
 				*name == '"' || *name == '\\' ? "\\" : "",
-				*name);
+				(int)length, name);
+	}
 }
 
 char *status_page(const struct control_dlm *dlm,

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <limits.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <sys/stat.h>
 #include <unistd.h>
 #include "common/say.h"
+#include "common/whole_file.h"
 #include "gateway.h"
 #include "metrics.h"
 #include "wire.h"
@@ -22,32 +21,6 @@ static struct {
 	bool runs;
 } metrics = { .stop = -1 };
 
-/* Readers see either the former file or this one. 0 or -1. */
-static int replace(const char *path, const char *page, size_t size)
-{
-	char new[PATH_MAX + 8];
-	FILE *file;
-	int error;
-
-	snprintf(new, sizeof(new), "%s.new", path);
-	unlink(new);
-	file = fopen(new, "wxe");
-	if (!file)
-		return -1;
-	if (fwrite(page, 1, size, file) == size &&
-	    !fchmod(fileno(file), 0644)) {
-		if (!fclose(file) && !rename(new, path))
-			return 0;
-		error = errno;
-	} else {
-		error = errno;
-		fclose(file);
-	}
-	unlink(new);
-	errno = error;
-	return -1;
-}
-
 static void *run(void *context)
 {
 	const struct gateway *gateway = context;
@@ -59,7 +32,7 @@ static void *run(void *context)
 
 	do {
 		page = metrics_page(&gateway->wire->counters, &size);
-		failed = !page || replace(path, page, size);
+		failed = !page || whole_file_write(path, page, size);
 		if (failed && !failing)
 			say_warning("cannot write %s: %s", path,
 				    strerror(errno));

@@ -3,7 +3,8 @@ PROGRAMS += $(B)/paxos-etcd
 
 ETCD_SOURCES := $(wildcard agent/etcd/*.c agent/etcd/*/*.c)
 ETCD_HEADERS := $(wildcard agent/etcd/*.h agent/etcd/*/*.h) $(COMMON_HEADERS)
-ETCD_COMMON := address config_lines netlink plain_text say
+ETCD_COMMON := address config_lines config_table module_missing netlink plain_text say \
+	whole_file
 ETCD_LIBS := -lnghttp2 -ljansson -lmnl -lsodium -lsystemd -lpthread
 
 $(B)/agent/etcd/%.o: agent/etcd/%.c $(ETCD_HEADERS)

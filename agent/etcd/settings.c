@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
-#include "common/config_lines.h"
+#include "common/config_table.h"
 #include "listen.h"
 #include "message.h"
 #include "settings.h"
@@ -78,82 +78,13 @@ static const char *set_metrics(struct settings *settings, const char *value)
 	return NULL;
 }
 
-#define PATH	 1	/* in which # may be part of a name */
-#define REPEATED 2
-
-static const struct key {
-	const char *name;
-	unsigned int how;
-	/* Returns NULL, or what the value must be. */
-	const char *(*set)(struct settings *settings, const char *value);
-} keys[] = {
+static const struct config_key keys[] = {
 	{ "Group", 0, set_group },
-	{ "Listen", REPEATED, add_listen },
+	{ "Listen", CONFIG_REPEATED, add_listen },
 	{ "Prefix", 0, set_prefix },
 	{ "Advertise", 0, set_advertise },
-	{ "Metrics", PATH, set_metrics },
+	{ "Metrics", CONFIG_PATH, set_metrics },
 };
-
-#define KEYS (sizeof(keys) / sizeof(keys[0]))
-
-/* @at: where each key was last set */
-struct reading {
-	struct settings *settings;
-	struct config_lines *file;
-	unsigned int at[KEYS];
-};
-
-static int unknown(struct config_lines *file, const char *name)
-{
-	char known[256] = "";
-	unsigned int i;
-
-	for (i = 0; i < KEYS; i++)
-		snprintf(known + strlen(known), sizeof(known) - strlen(known),
-			 "%s%s", i ? ", " : "", keys[i].name);
-	return config_fault(file, file->line, "unknown key '%s'; there are %s",
-			    name, known);
-}
-
-static int take(void *arg, char *text)
-{
-	struct reading *reading = arg;
-	struct config_lines *file = reading->file;
-	const struct key *key;
-	const char *should;
-	char *name, *value;
-	unsigned int i;
-
-	text = config_trim(text);
-	if (!*text || *text == '#' || *text == ';')
-		return 0;
-	if (*text == '[')
-		return config_fault(file, file->line,
-				    "this file has no sections: remove the line");
-	value = strchr(text, '=');
-	if (!value)
-		return config_fault(file, file->line,
-				    "this is not 'Key = value'");
-	*value++ = '\0';
-	name = config_trim(text);
-	for (i = 0; i < KEYS && !config_called(name, keys[i].name); i++)
-		;
-	if (i == KEYS)
-		return unknown(file, name);
-	key = &keys[i];
-	if (reading->at[i] && !(key->how & REPEATED))
-		return config_fault(file, file->line,
-				    "a second %s; the first is on line %u",
-				    key->name, reading->at[i]);
-	reading->at[i] = file->line;
-	value = config_value(value, key->how & PATH);
-	if (config_check_value(file, value, key->how & PATH))
-		return -1;
-	should = key->set(reading->settings, value);
-	return should ? config_fault(file, file->line, "%s must be %s",
-				     key->name, should) :
-			0;
-}
 
 /* Clients that ask for the members want a URL; TCP serves more of them. */
 static void find_advertise(struct settings *settings)
@@ -179,9 +110,9 @@ static bool is_absent(const char *path)
 
 static int parse(struct settings *settings, struct config_lines *file)
 {
-	struct reading reading = { .settings = settings, .file = file };
-
-	if (!is_absent(file->path) && config_load(file, take, &reading))
+	if (!is_absent(file->path) &&
+	    config_read_table(file, keys, sizeof(keys) / sizeof(keys[0]),
+			      settings))
 		return -1;
 	if (!settings->n_listen && add_listen(settings, SETTINGS_LISTEN))
 		return config_fault(file, 0, "out of memory");

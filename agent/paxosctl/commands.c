@@ -194,7 +194,8 @@ const struct command commands[] = {
 		.most = 3,
 		.summary = "Replace a host by a fresh one",
 		.about = "Adds NEW, waits until it has caught up, lets it vote if OLD did, removes OLD.\n"
-			 "If it was interrupted, run it again, and it continues.",
+			 "If both have the same ADDRESS and OLD is down, it is removed first. If this was\n"
+			 "interrupted, run it again, and it continues.",
 		.options = member_wait_options,
 		.run = run_member_replace,
 	},

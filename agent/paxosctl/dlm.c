@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include "common/plain_text.h"
 #include "dlm.h"
 #include "view.h"
 
@@ -60,7 +59,6 @@ static void print_text(uint32_t group, const char *reason,
 		"LOCKSPACE", "STATE", "MEMBERS", "DEAD", "GENERATION",
 	};
 	struct table table = { .columns = 5, .right = 0x10 };
-	char name[4 * sizeof(lockspaces->name)];
 	uint32_t i;
 
 	print("group %" PRIu32 ": cluster %s, this is host %u%s\n", group,
@@ -74,8 +72,7 @@ static void print_text(uint32_t group, const char *reason,
 	for (i = 0; i < table.columns; i++)
 		table_cell(&table, "%s", heads[i]);
 	for (i = 0; i < dlm->n; i++) {
-		plain_quote(name, sizeof(name), lockspaces[i].name);
-		table_cell(&table, "%s", name);
+		table_escaped(&table, lockspaces[i].name);
 		table_cell(&table, "%s", state_of(&lockspaces[i]));
 		cell_hosts(&table, lockspaces[i].members);
 		cell_hosts(&table, lockspaces[i].lost);

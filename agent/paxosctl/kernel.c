@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include "common/module_missing.h"
 #include "kernel.h"
 #include "names.h"
 
@@ -25,6 +26,14 @@ static void fail(struct failure *failure, int error, const char *sentence)
 	snprintf(failure->sentence, sizeof(failure->sentence), "%s", sentence);
 }
 
+static void fail_without(const char *module)
+{
+	char why[sizeof(no_connection.sentence)];
+
+	module_missing_here(module, why, sizeof(why));
+	fail(&no_connection, ENOPROTOOPT, why);
+}
+
 static int connect_to(struct kernel *kernel)
 {
 	int fd, on = 1, error;
@@ -43,10 +52,7 @@ static int connect_to(struct kernel *kernel)
 	if (kernel->family >= 0)
 		return 0;
 	if (kernel->family == -NLE_OBJ_NOTFOUND)
-		fail(&no_connection, ENOPROTOOPT,
-		     strcmp(kernel->name, PAXOS_GENL_NAME) ?
-		     "the module paxos_kv is not loaded" :
-		     "the module paxos is not loaded");
+		fail_without(kernel->name);
 	else
 		fail(&no_connection, EPROTO, nl_geterror(kernel->family));
 	return -1;

@@ -16,7 +16,7 @@
  */
 struct failure {
 	int error;
-	char sentence[256];
+	char sentence[400];
 	char blame[256];
 };
 

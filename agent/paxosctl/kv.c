@@ -56,7 +56,7 @@ int store_complain(const struct store *store)
 	if (failure.error == EBADMSG && !*failure.sentence)
 		snprintf(failure.sentence, sizeof(failure.sentence),
 			 "this member's log differs from the others'");
-	if (!store->quiet)
+	if (!store->quiet && failure.error != store->excused)
 		return view_explain(store->arguments, &failure, store->group);
 	return failure.error == ENOLINK ? EXIT_NO_QUORUM : EXIT_ERROR;
 }

@@ -9,13 +9,17 @@
 #define OPTION_RESERVED { "reserved", 0, NULL, \
 	"also keys that belong to other commands" }
 
-/* A group's store: connection and time-out. @quiet: do not complain. */
+/*
+ * A group's store: connection and time-out. @quiet: do not complain; @excused: nor about
+ * this error.
+ */
 struct store {
 	const struct arguments *arguments;
 	struct kernel *kernel;
 	uint32_t group;
 	uint32_t timeout;
 	bool quiet;
+	int excused;
 };
 
 /* The result of a change to the store. */

@@ -129,24 +129,15 @@ static void json_answers(const struct answers *answers, const char *key,
 
 static void cell_value(struct table *table, const struct kv_held *held)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *to = print_to;
+	const bool whole = held->length <= VALUE_SHOWN;
+	char *text;
 
 	if (!held->found) {
 		table_cell(table, "no such key");
 		return;
 	}
-	print_to = open_memstream(&text, &size);
-	if (!print_to)
-		abort();
-	print_escaped(held->value, held->length < VALUE_SHOWN ? held->length :
-							       VALUE_SHOWN);
-	if (held->length > VALUE_SHOWN)
-		print("...");
-	fclose(print_to);
-	print_to = to;
-	table_cell(table, "%s", text);
+	text = text_escaped(held->value, whole ? held->length : VALUE_SHOWN);
+	table_cell(table, "%s%s", text, whole ? "" : "...");
 	free(text);
 }
 

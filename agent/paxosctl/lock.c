@@ -62,6 +62,7 @@ const struct option_spec elect_options[] = {
  * @lease: the lease of @key
  * @token: create revision of @key
  * @safe: until then, as now_ms(), nobody else can hold it
+ * @first: nobody else wanted it when @key was put
  * @deleted: somebody deleted @key, and with it the place in the queue
  * @told: the loss was reported
  * @held: when it was won after a wait, in seconds, until its key says so
@@ -77,6 +78,7 @@ struct lock {
 	uint32_t ttl;
 	uint64_t lease;
 	uint64_t token;
+	bool first;
 	_Atomic uint64_t safe;
 	atomic_bool deleted;
 	bool told;
@@ -227,12 +229,46 @@ static void *keep(void *arg)
 	return NULL;
 }
 
+static void put_item(const struct lock *lock, struct nl_msg *request,
+		     unsigned int section)
+{
+	item_put(request, section, 0, PAXOS_KV_OPERATION_PUT, lock->key,
+		 lock->value, strlen(lock->value), lock->lease);
+}
+
+/* Put the key into the queue; @put->succeeded: nobody else is in it. */
+static int put_key(struct lock *lock, struct changed *put)
+{
+	struct store *store = &lock->store;
+	char end[PREFIX_SIZE];
+	struct nl_msg *request = store_request(store, PAXOS_KV_CMD_TXN);
+	int result;
+
+	/* All keys of the lock are below the first that does not begin like them. */
+	snprintf(end, sizeof(end), "%s", lock->prefix);
+	end[strlen(end) - 1]++;
+	item_put(request, PAXOS_KV_SECTION_IF, PAXOS_KV_TARGET_RANGE_VERSION,
+		 PAXOS_KV_RELATION_EQUAL, lock->prefix, end, strlen(end), 0);
+	put_item(lock, request, PAXOS_KV_SECTION_THEN);
+	put_item(lock, request, PAXOS_KV_SECTION_ELSE);
+	store->excused = EPROTONOSUPPORT;
+	result = store_change(store, request, put);
+	store->excused = 0;
+	if (!result || kernel_failure(store->kernel)->error != EPROTONOSUPPORT)
+		return result;
+	/* Below feature level 2, await() has to look. */
+	request = store_request(store, PAXOS_KV_CMD_TXN);
+	put_item(lock, request, PAXOS_KV_SECTION_THEN);
+	result = store_change(store, request, put);
+	put->succeeded = false;
+	return result;
+}
+
 /* Get a lease, and put the key into the queue. */
 static int enqueue(struct lock *lock)
 {
 	struct changed granted = { 0 }, put = { 0 };
 	uint64_t sent = now_ms();
-	struct nl_msg *request;
 	int result;
 
 	result = change_lease(&lock->store, PAXOS_KV_CMD_GRANT, lock->ttl,
@@ -244,11 +280,9 @@ static int enqueue(struct lock *lock)
 	snprintf(lock->key, sizeof(lock->key), "%s%c%" PRIu64, lock->prefix,
 		 lock->shared ? PAXOS_KEYS_SHARED : PAXOS_KEYS_ALONE,
 		 lock->lease);
-	request = store_request(&lock->store, PAXOS_KV_CMD_TXN);
-	item_put(request, PAXOS_KV_SECTION_THEN, 0, PAXOS_KV_OPERATION_PUT,
-		 lock->key, lock->value, strlen(lock->value), lock->lease);
-	result = store_change(&lock->store, request, &put);
+	result = put_key(lock, &put);
 	lock->token = put.revision;
+	lock->first = put.succeeded;
 	return result;
 }
 
@@ -297,6 +331,8 @@ static int await(struct lock *lock)
 	struct store *store = &lock->store;
 	bool waited = false;
 
+	if (lock->first && safe(lock) && !interrupted)
+		return EXIT_FINE;
 	for (;;) {
 		struct queue queue = { .lock = lock };
 		uint64_t revision = 0;

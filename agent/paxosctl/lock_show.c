@@ -116,7 +116,7 @@ static void show_row(struct table *table, const struct wanted *wanted,
 	table_cell(table, "%s%s", held ? "holds" : "waits",
 		   wanted->shared ? ", shared" : "");
 	if (*wanted->host) {
-		table_cell(table, "%s", wanted->host);
+		table_escaped(table, wanted->host);
 		table_cell(table, "%d", wanted->pid);
 	} else {
 		table_cell(table, "-");

@@ -321,7 +321,7 @@ int run_member_move(const struct arguments *arguments)
 static void advise_removed(const char *id)
 {
 	if (!print_json)
-		print("on its host, once the agent has logged the removal: stop and disable paxosd, then delete its StateDirectory; id %s is never used again\n",
+		print("on its host, once its agent has logged the removal and the others have a leader: stop and disable paxosd, delete the group (paxosctl group del) and the StateDirectory; id %s is never used again\n",
 		      id);
 }
 
@@ -422,6 +422,16 @@ static int check_replace(const struct asking *asking,
 }
 
 /*
+ * A host that got a new disk keeps its address, and the member that it was has to go
+ * before it can be another one there. Nobody misses that member: it cannot vote.
+ */
+static bool is_in_the_way(const struct member_view *was,
+			  const union address *address)
+{
+	return was && is_at(was, address) && was->up.known && !was->up.value;
+}
+
+/*
  * Add, promote, remove: there are never fewer voters than before. Steps that
  * were already done are left out, so that the command can be run again.
  */
@@ -430,6 +440,7 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 {
 	const struct member_view *was, *is;
 	struct group_view view;
+	bool first;
 	int result;
 
 	if (old == new)
@@ -441,8 +452,15 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 	was = find(&view, old);
 	is = find(&view, new);
 	if (!was && !is)
-		return wrong(asking->arguments, "there is no member %u", old);
+		return wrong(asking->arguments, "there is no member %u. If it was removed, run paxosctl member add %u ADDRESS, then promote",
+			     old, new);
 	result = check_replace(asking, was, is, address);
+	first = is_in_the_way(was, address);
+	if (!result && first)
+		result = change_member(asking, old, PAXOS_NL_ROLE_NONE, NULL,
+				       &removed, NULL);
+	if (!result && first)
+		change_settle(asking, view.epoch.value + 1);
 	/* The kernel knows whether @old was removed or never existed. */
 	if (!result && was && !is)
 		result = change_member(asking, new, PAXOS_NL_ROLE_LEARNER,
@@ -450,7 +468,7 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 	if (!result && was && was->role == PAXOS_NL_ROLE_VOTER &&
 	    !(is && is->role == PAXOS_NL_ROLE_VOTER))
 		result = promote(asking, new, wait);
-	if (!result)
+	if (!result && !first)
 		result = change_member(asking, old, PAXOS_NL_ROLE_NONE, NULL,
 				       &removed, NULL);
 	return result;

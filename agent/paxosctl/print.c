@@ -148,6 +148,28 @@ void print_raw(const void *bytes, size_t length)
 	fwrite(bytes, 1, length, out());
 }
 
+char *text_of(void (*printer)(const void *bytes, size_t length),
+	      const void *bytes, size_t length)
+{
+	FILE *before = print_to;
+	char *text = NULL;
+	size_t size;
+
+	print_to = open_memstream(&text, &size);
+	if (!print_to)
+		abort();
+	printer(bytes, length);
+	if (fclose(print_to))
+		abort();
+	print_to = before;
+	return text;
+}
+
+char *text_escaped(const void *bytes, size_t length)
+{
+	return text_of(print_escaped, bytes, length);
+}
+
 const char *print_duration(char text[DURATION_SIZE], uint64_t ns)
 {
 	if (ns < 1000000)
@@ -173,14 +195,17 @@ const char *print_ballot(char text[BALLOT_SIZE], uint64_t ballot)
 
 static void json_escaped(const uint8_t *at, size_t length)
 {
+	size_t n;
+
 	fputc('"', out());
-	for (; length; at++, length--) {
+	for (; length; at += n, length -= n) {
+		n = utf8_length(at, length);
 		if (*at == '"' || *at == '\\')
 			print("\\%c", *at);
-		else if (*at < 0x20 || *at == 0x7f)
-			print("\\u%04x", *at);
+		else if (is_control(at, n))
+			print("\\u%04x", at[n - 1]);
 		else
-			fputc(*at, out());
+			print_raw(at, n);
 	}
 	fputc('"', out());
 }
@@ -301,6 +326,14 @@ void table_cell(struct table *table, const char *format, ...)
 	va_end(args);
 }
 
+void table_escaped(struct table *table, const char *text)
+{
+	char *escaped = text_escaped(text, strlen(text));
+
+	table_cell(table, "%s", escaped);
+	free(escaped);
+}
+
 void table_maybe(struct table *table, struct maybe number)
 {
 	if (number.known)
@@ -309,28 +342,36 @@ void table_maybe(struct table *table, struct maybe number)
 		table_cell(table, "-");
 }
 
+/* In characters, which printf() does not count. */
+static int width_of(const char *text)
+{
+	int width = 0;
+
+	for (; *text; text++)
+		width += (*text & 0xc0) != 0x80;
+	return width;
+}
+
 void table_print(struct table *table, const char *indent)
 {
 	unsigned int last = table->columns - 1, column, i;
-	int width[TABLE_COLUMNS] = { 0 }, length;
+	int width[TABLE_COLUMNS] = { 0 }, pad;
 
 	if (table->columns > TABLE_COLUMNS)
 		abort();
 	for (i = 0; i < table->n_cells; i++) {
-		length = strlen(table->cells[i]);
 		column = i % table->columns;
-		if (width[column] < length)
-			width[column] = length;
+		if (width[column] < width_of(table->cells[i]))
+			width[column] = width_of(table->cells[i]);
 	}
 	for (i = 0; i < table->n_cells; i++) {
 		column = i % table->columns;
+		pad = width[column] - width_of(table->cells[i]);
 		print("%s", column ? "  " : indent);
 		if (table->right & 1U << column)
-			print("%*s", width[column], table->cells[i]);
-		else if (column < last)
-			print("%-*s", width[column], table->cells[i]);
+			print("%*s%s", pad, "", table->cells[i]);
 		else
-			print("%s", table->cells[i]);
+			print("%s%*s", table->cells[i], column < last ? pad : 0, "");
 		if (column == last)
 			print("\n");
 		free(table->cells[i]);

@@ -39,6 +39,10 @@ int print_flush(void);
  */
 void print_escaped(const void *bytes, size_t length);
 void print_raw(const void *bytes, size_t length);
+/* What @printer, or print_escaped(), would print. The caller frees it. */
+char *text_of(void (*printer)(const void *bytes, size_t length),
+	      const void *bytes, size_t length);
+char *text_escaped(const void *bytes, size_t length);
 
 #define DURATION_SIZE 32
 /* "412 us", "3.21 ms", "1.24 s" */
@@ -78,6 +82,8 @@ struct table {
 
 __attribute__((format(printf, 2, 3)))
 void table_cell(struct table *table, const char *format, ...);
+/* Text that a user or another host chose. */
+void table_escaped(struct table *table, const char *text);
 /* A number, or "-" if it is not known. */
 void table_maybe(struct table *table, struct maybe number);
 /* Print the table, each line after @indent, and free the cells. */

@@ -6,7 +6,8 @@ PAXOSCTL_SOURCES := $(filter-out $(PAXOSCTL_TESTS),$(wildcard agent/paxosctl/*.c
 PAXOSCTL_HEADERS := $(wildcard agent/paxosctl/*.h) $(COMMON_HEADERS)
 # The parser of the configuration, which `group add -c` reads, and the way to ask
 # the agent.
-PAXOSCTL_COMMON := address config config_keys config_lines control_ask fence_host plain_text
+PAXOSCTL_COMMON := address config config_keys config_lines control_ask fence_host \
+	module_missing plain_text whole_file
 PAXOSCTL_PACKAGES := libnl-3.0 libnl-genl-3.0 libsodium ncursesw
 PAXOSCTL_CFLAGS = $(shell pkg-config --cflags $(PAXOSCTL_PACKAGES))
 PAXOSCTL_LIBS = $(shell pkg-config --libs $(PAXOSCTL_PACKAGES))
@@ -45,7 +46,8 @@ $(B)/selftests/agent/kv/%.o: kmod/kv/core/%.c $(wildcard kmod/kv/core/*.h)
 
 $(B)/paxosctl-test: $(PAXOSCTL_TEST_OBJECTS)
 	$(call say,LD,$@)$(CC) $(CFLAGS) $(SANITIZE) -o $@ $^ $(PAXOSCTL_LIBS) \
-		-Wl,--wrap=control_ask_key -lcmocka
+		-Wl,--wrap=control_ask_key -Wl,--wrap=store_each -Wl,--wrap=fsync \
+		-lcmocka
 
 # Their layouts are compiled in.
 $(B)/agent/paxosctl/store_entry.o $(B)/selftests/agent/paxosctl/store_entry.o \

@@ -14,6 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "common/control.h"
+#include "common/whole_file.h"
 #include "print.h"
 #include "snapshot.h"
 #include "view.h"
@@ -78,9 +79,8 @@ static int copy_bytes(int from, int to)
 	return n || fsync(to) ? -1 : 0;
 }
 
-/* Copy to @path, completely or not at all. */
-static int copy(const struct arguments *arguments, const char *source,
-		const char *path, uint64_t *size)
+int snapshot_copy(const struct arguments *arguments, const char *source,
+		  const char *path, uint64_t *size)
 {
 	char temporary[4200];
 	struct stat status;
@@ -98,7 +98,8 @@ static int copy(const struct arguments *arguments, const char *source,
 		return wrong(arguments, "%s: %s", path, strerror(errno));
 	}
 	*size = status.st_size;
-	result = copy_bytes(from, to) || rename(temporary, path);
+	result = copy_bytes(from, to) || rename(temporary, path) ||
+		 whole_file_settle(path);
 	if (result) {
 		wrong(arguments, "%s: %s", path, strerror(errno));
 		unlink(temporary);
@@ -121,7 +122,7 @@ static int save(const struct arguments *arguments, uint32_t group,
 	answer.directory[sizeof(answer.directory) - 1] = '\0';
 	snprintf(source, sizeof(source), "%s/%020" PRIu64 ".snapshot",
 		 answer.directory, answer.slot);
-	if (copy(arguments, source, path, &size))
+	if (snapshot_copy(arguments, source, path, &size))
 		return EXIT_ERROR;
 	if (print_json) {
 		json_object(NULL);

@@ -128,18 +128,6 @@ static void print_entry(const void *value, size_t length)
 
 char *store_entry_text(const void *value, size_t length)
 {
-	FILE *before = print_to;
-	char *text = NULL;
-	size_t size;
-
-	if (!kv_entry_ours(value, length))
-		return NULL;
-	print_to = open_memstream(&text, &size);
-	if (!print_to)
-		abort();
-	print_entry(value, length);
-	if (fclose(print_to))
-		abort();
-	print_to = before;
-	return text;
+	return kv_entry_ours(value, length) ?
+		       text_of(print_entry, value, length) : NULL;
 }

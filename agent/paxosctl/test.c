@@ -102,7 +102,8 @@ static void json_is_json(void **state)
 {
 	(void)state;
 	json_object(NULL);
-	json_string("a", "q\"b\\n\n\x7f");
+	/* U+009B would drive a terminal as ESC [ does */
+	json_string("a", "q\"b\\n\n\x7f\xc2\x9b\xc2\xa0");
 	json_bytes("value", "\xff\x00", 2);
 	json_array("list");
 	json_number(NULL, UINT64_MAX);
@@ -113,7 +114,7 @@ static void json_is_json(void **state)
 	json_bool("yes", true);
 	json_end();
 	assert_string_equal(output(),
-			    "{\"a\":\"q\\\"b\\\\n\\u000a\\u007f\","
+			    "{\"a\":\"q\\\"b\\\\n\\u000a\\u007f\\u009b\xc2\xa0\","
 			    "\"value_base64\":\"/wA=\","
 			    "\"list\":[18446744073709551615,{}],"
 			    "\"no\":null,\"yes\":true}\n");
@@ -446,5 +447,6 @@ int main(void)
 	failed = cmocka_run_group_tests_name("paxosctl: words", tests, NULL,
 					     NULL);
 	return failed + test_messages() + test_quorum() + test_child() +
-	       test_entry() + test_fence() + test_dlm();
+	       test_entry() + test_fence() + test_dlm() + test_lock() +
+	       test_snapshot();
 }

@@ -535,10 +535,6 @@ static void advise(char *advice, size_t size, struct kernel *kernel,
 
 	advice[0] = '\0';
 	switch (failure->error) {
-	case ENOPROTOOPT:
-		snprintf(advice, size,
-			 "run modprobe paxos, or insmod the paxos.ko that make module built");
-		break;
 	case EPERM:
 		/* If the kernel says more, it is not about privileges. */
 		if (*failure->sentence)

@@ -465,7 +465,8 @@ static int prepare(struct heart *heart)
 		return -1;
 	}
 	if (election_driver_open(&heart->driver, heart->agent) ||
-	    replacement_driver_open(&heart->replacement, heart->agent))
+	    replacement_driver_open(&heart->replacement, heart->agent) ||
+	    level_driver_open(&heart->level, heart->agent))
 		return -1;
 	heart->next = agent_now();
 	detector_init(&heart->agent->detector, &settings,
@@ -536,6 +537,7 @@ static void loop(struct heart *heart)
 		{ .fd = heart->agent->leave, .events = POLLIN },
 		{ .events = POLLIN },	/* struct control's */
 		{ .events = POLLIN },	/* struct replacement_driver's */
+		{ .events = POLLIN },	/* struct level_driver's */
 		{ .fd = heart->agent->reload, .events = POLLIN },
 	};
 	struct systemd_watchdog watchdog = { 0 };
@@ -552,7 +554,8 @@ static void loop(struct heart *heart)
 		report(heart);
 		events[5].fd = control_wait(&heart->agent->control, agent_now());
 		events[6].fd = replacement_driver_fd(&heart->replacement);
-		if (poll(events, 8, ms) < 0) {
+		events[7].fd = level_driver_fd(&heart->level);
+		if (poll(events, sizeof(events) / sizeof(events[0]), ms) < 0) {
 			if (errno == EINTR)
 				continue;
 			agent_fail(heart->agent, "cannot poll: %s",
@@ -576,9 +579,14 @@ static void loop(struct heart *heart)
 		if (events[6].revents)
 			replacement_driver_answer(&heart->replacement);
 		if (events[7].revents)
+			level_driver_answer(&heart->level);
+		if (events[8].revents)
 			reload(heart);
 		elect(heart);
 		heart_replace(heart);
+		level_driver_step(&heart->level, &heart->members,
+				  &heart->driver.state,
+				  heart_levels(&heart->driver.state) - 1);
 	}
 }
 
@@ -589,6 +597,7 @@ void *heart_run(void *context)
 	if (prepare(&heart))
 		return NULL;
 	loop(&heart);
+	level_driver_close(&heart.level);
 	replacement_driver_close(&heart.replacement);
 	election_driver_close(&heart.driver);
 	close(heart.timer);

@@ -8,6 +8,7 @@
 #include "election/election_driver.h"
 #include "kernel/group.h"
 #include "keys.h"
+#include "level.h"
 #include "members.h"
 #include "recovery/replacement_driver.h"
 
@@ -33,6 +34,7 @@ struct complaint {
  * @keys: the keys of @filter
  * @driver: this member's part in elections
  * @replacement: its part in replacing hosts that lost their memory
+ * @level: its part in FeatureLevel
  * @members: who the members are
  */
 struct heart {
@@ -51,6 +53,7 @@ struct heart {
 	int timer;
 	struct election_driver driver;
 	struct replacement_driver replacement;
+	struct level_driver level;
 	struct complaint drops[HEARTBEAT_DROPS];
 	struct complaint unsent[PAXOS_NL_MEMBERS_MAX + 1];
 };

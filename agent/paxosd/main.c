@@ -8,6 +8,8 @@
 #include <unistd.h>
 #include "agent.h"
 #include "common/say.h"
+#include "first_config.h"
+#include "members.h"
 #include "recovery/new_identity.h"
 #include "snapshot/restore.h"
 #include "wal/log_space.h"
@@ -16,6 +18,8 @@
 
 static const char usage[] =
 	"usage: paxosd init CONFIG     create an empty log for a member that has never voted\n"
+	"       paxosd init CONFIG ADDRESS...\n"
+	"                              the same, and a CONFIG for a new cluster of these hosts\n"
 	"       paxosd join CONFIG     the same on a host that joins an existing group\n"
 	"       paxosd CONFIG          run that member, in the foreground\n"
 	"       paxosd recover [--json] CONFIG [CLUSTER]\n"
@@ -67,6 +71,17 @@ static int run_check(struct agent *agent, const char *path)
 	return 0;
 }
 
+/* The file may have been copied from another host, and Self is still that one's. */
+static void doubt_self(const struct config *config)
+{
+	char error[WAL_ERROR_SIZE];
+	const uint8_t here = members_here(config, error, sizeof(error));
+
+	if (here && here != config->self)
+		say_warning("%s, remove %s and run this again, unless it is for another host",
+			    error, config->state_directory);
+}
+
 /*
  * An existing log stays what it is: a first member's log cannot be used to
  * join, nor that of a host that joined to be a first member.
@@ -106,12 +121,14 @@ static int run_init(struct agent *agent, bool join)
 				  "%s is ready for member %u of group %u",
 			   config->state_directory, config->self,
 			   config->group);
+	if (!result)
+		doubt_self(config);
 	return result < 0 ? -1 : 0;
 }
 
 static void tell_no_log(const struct agent *agent, const char *path)
 {
-	say_error("%s: no log here. If member %u has never voted, run: paxosd init %s. If its disk was lost, it must be replaced under a new id",
+	say_error("%s: no log here. Is its disk mounted? If member %u has never voted, run: paxosd init %s. If its disk was lost, it must be replaced under a new id",
 		  agent->config.state_directory, agent->config.self, path);
 }
 
@@ -173,9 +190,12 @@ static int open_log(struct agent *agent, const char *path)
 
 static int open_kernel(struct agent *agent)
 {
-	if (netlink_open(&agent->attached)) {
+	const int result = netlink_open(&agent->attached);
+
+	if (result) {
 		say_error("%s", agent->attached.error);
-		return -1;
+		/* The module does not come by itself. */
+		return result == -ENOENT ? agent_refuse(agent) : -1;
 	}
 	if (netlink_open(&agent->space)) {
 		say_error("%s", agent->space.error);
@@ -258,6 +278,23 @@ static int run_snapshot(struct agent *agent, int argc, char **argv)
 	return -1;
 }
 
+/* init CONFIG ADDRESS... */
+static int run_first(struct agent *agent, char **argv)
+{
+	char error[WAL_ERROR_SIZE];
+
+	if (first_config_write(argv[0], argv + 1, error, sizeof(error))) {
+		say_error("%s", error);
+		return -1;
+	}
+	if (read_config(&agent->config, argv[0]) || run_init(agent, false))
+		return -1;
+	if (agent->config.n_members > 1)
+		say_notice("copy %s to the other hosts, set Self there, and run: paxosd init %s",
+			   argv[0], argv[0]);
+	return 0;
+}
+
 int main(int argc, char **argv)
 {
 	static struct agent agent = {
@@ -289,6 +326,12 @@ int main(int argc, char **argv)
 		if (sodium_init() < 0)
 			return EXIT_FAILURE;
 		result = run_recover(&agent, argc - 2, argv + 2);
+		goto end;
+	}
+	if (argc > 3 && !strcmp(argv[1], "init") && argv[2][0] != '-') {
+		if (sodium_init() < 0)
+			return EXIT_FAILURE;
+		result = run_first(&agent, argv + 2);
 		goto end;
 	}
 	if (argc < 2 || argc > 3 || path[0] == '-' ||

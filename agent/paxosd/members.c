@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
 #include <string.h>
 #include "common/say.h"
 #include "members.h"
@@ -13,6 +14,42 @@ void members_open(struct members *members, const struct config *config)
 		members->list[i] = config->members[i];
 		members->set |= 1ULL << (config->members[i].id - 1);
 	}
+}
+
+uint8_t members_here(const struct config *config, char *error, size_t size)
+{
+	const struct config_member *self = config_member(config, config->self);
+	char name[ADDRESS_NAME_SIZE];
+	uint8_t here = 0;
+	unsigned int i;
+
+	error[0] = '\0';
+	if (address_here(&self->address))
+		return self->id;
+	for (i = 0; i < config->n_members && !here; i++)
+		if (address_here(&config->members[i].address))
+			here = config->members[i].id;
+	address_name(&self->address, name);
+	if (here)
+		snprintf(error, size, "Self = %u is at %s, and this host has the address of member %u: set Self = %u",
+			 self->id, name, here, here);
+	else
+		snprintf(error, size, "Self = %u is at %s, which is no address of this host (ip address)",
+			 self->id, name);
+	return here;
+}
+
+const char *members_names(uint64_t set, char text[256])
+{
+	size_t n = 0;
+	uint8_t id;
+
+	text[0] = '\0';
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		if (set >> (id - 1) & 1)
+			n += snprintf(text + n, 256 - n, "%s%u", n ? " " : "",
+				      id);
+	return text;
 }
 
 int members_distance(const struct config *config)

@@ -18,6 +18,12 @@ struct members {
 	struct config_member list[PAXOS_NL_MEMBERS_MAX];
 };
 
+/*
+ * The member whose address this host has, or 0. @error: what is wrong with Self, or "".
+ */
+uint8_t members_here(const struct config *config, char *error, size_t size);
+/* Such as "1 3 4", of a set by 1 << (id - 1). */
+const char *members_names(uint64_t set, char text[256]);
 void members_open(struct members *members, const struct config *config);
 /*
  * Take the members from @state. What was chosen wins over the file, which only

@@ -9,10 +9,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 #include "agent.h"
 #include "common/say.h"
+#include "common/whole_file.h"
 #include "metrics.h"
 
 #define EVERY_MS 5000
@@ -45,33 +45,6 @@ static struct nlmsghdr *ask(struct netlink *netlink, uint8_t cmd,
 	return message;
 }
 
-/* Readers see either the former file or this one. 0 or -1. */
-static int replace(const char *path, const char *page, size_t size)
-{
-	char former[PATH_MAX + 8];
-	FILE *file;
-	int error;
-
-	snprintf(former, sizeof(former), "%s.new", path);
-	unlink(former);
-	file = fopen(former, "wxe");
-	if (!file)
-		return -1;
-	/* The collector is another user; and status is public, too. */
-	if (fwrite(page, 1, size, file) == size &&
-	    !fchmod(fileno(file), 0644)) {
-		if (!fclose(file) && !rename(former, path))
-			return 0;
-		error = errno;
-	} else {
-		error = errno;
-		fclose(file);
-	}
-	unlink(former);
-	errno = error;
-	return -1;
-}
-
 static void renew(struct agent *agent, struct netlink *netlink, bool *failing)
 {
 	static struct control_detector detector;
@@ -94,7 +67,7 @@ static void renew(struct agent *agent, struct netlink *netlink, bool *failing)
 	if (config->durability == PAXOS_NL_DURABILITY_SYNC)
 		sources.disk = &agent->disk;
 	page = metrics_page(&sources, &size);
-	if (!page || replace(config->metrics, page, size)) {
+	if (!page || whole_file_write(config->metrics, page, size)) {
 		if (!*failing)
 			say_warning("cannot write %s: %s", config->metrics,
 				    strerror(errno));

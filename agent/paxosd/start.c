@@ -19,6 +19,21 @@
 #include "members.h"
 #include "recovery/heard.h"
 
+/* The kernel cannot listen at the address of Self. It may come later. */
+static int tell_elsewhere(const struct agent *agent)
+{
+	const struct config *config = &agent->config;
+	char error[256];
+
+	if (members_here(config, error, sizeof(error)) && !agent->wal.incarnation)
+		say_error("cannot add group %u: %s, remove %s, whose log was never used, and run paxosd init",
+			  config->group, error, config->state_directory);
+	else
+		say_error("cannot add group %u: %s", config->group,
+			  *error ? error : agent->attached.error);
+	return -1;
+}
+
 static int add_group(struct agent *agent)
 {
 	struct netlink *netlink = &agent->attached;
@@ -31,6 +46,8 @@ static int add_group(struct agent *agent)
 		say_notice("group %u added to the kernel", config->group);
 		return 0;
 	}
+	if (result == -EADDRNOTAVAIL)
+		return tell_elsewhere(agent);
 	if (result != -EEXIST) {
 		say_error("cannot add group %u: %s", config->group,
 			  netlink->error);
@@ -141,6 +158,52 @@ static int restore_records(struct agent *agent, uint64_t *records)
 	return 0;
 }
 
+static struct wal_first first_of(const struct config *config)
+{
+	struct wal_first first = { 0 };
+	unsigned int i, majority;
+
+	for (i = 0; i < config->n_members; i++)
+		if (config->members[i].role == PAXOS_NL_ROLE_VOTER)
+			first.voters |= 1ULL << (config->members[i].id - 1);
+	majority = __builtin_popcountll(first.voters) / 2 + 1;
+	first.q1 = config->q1 ?: majority;
+	first.q2 = config->q2 ?: majority;
+	return first;
+}
+
+/*
+ * Until the members change for the first time, only the file says who votes. With
+ * other voters there, a quorum of this host's need not meet one that has decided
+ * before, or one of the hosts that still have the former file (law 1).
+ */
+static int check_first(struct agent *agent)
+{
+	const struct wal_first first = first_of(&agent->config);
+	const struct wal_first *was = &agent->wal.first;
+	const uint32_t group = agent->config.group;
+	struct group_state state;
+	char names[256];
+
+	if (!was->voters)
+		agent->wal.first = first;
+	if (was->voters == first.voters && was->q1 == first.q1 &&
+	    was->q2 == first.q2)
+		return 0;
+	if (group_get(&agent->attached, group, &state)) {
+		say_error("cannot read the state of group %u: %s", group,
+			  agent->attached.error);
+		return -1;
+	}
+	if (state.epoch != 1)
+		return 0;
+	say_error("group %u began with the voters %s, a PrepareQuorum of %u and an AcceptQuorum of %u, and the configuration has others: put them back. Members are added and removed with paxosctl member, not in the file",
+		  group, members_names(was->voters, names), was->q1, was->q2);
+	/* It would be in the way of the right file. */
+	group_del(&agent->attached, group);
+	return agent_refuse(agent);
+}
+
 static int confirm(struct agent *agent)
 {
 	if (!wal_confirm(&agent->wal, time(NULL)))
@@ -192,7 +255,8 @@ static int start_restored(struct agent *agent, const struct group_state *state)
 		/* Count a life of the agent, for its heartbeats that say so. */
 		return confirm(agent) ? -1 : START_LOST;
 	}
-	if (restore_records(agent, &records) || confirm(agent))
+	if (restore_records(agent, &records) || check_first(agent) ||
+	    confirm(agent))
 		return -1;
 	heard_restore(agent);
 	if (wal_session(wal, state->instance, incarnation)) {
@@ -295,8 +359,8 @@ int start_examined(struct agent *agent, struct group_state *state)
 		return -1;
 	switch (state->state) {
 	case PAXOS_NL_STATE_RESTORING:
-		return restore_records(agent, &records) || confirm(agent) ?
-		       -1 : 0;
+		return restore_records(agent, &records) || check_first(agent) ||
+		       confirm(agent) ? -1 : 0;
 	case PAXOS_NL_STATE_RUNNING:
 		return check_running(agent, state);
 	}

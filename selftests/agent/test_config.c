@@ -199,7 +199,7 @@ static void test_unknown_things(void **state)
 	refuse("[Gruppe]\n", 1, "[Gruppe]",
 	       "unknown section; there are [Group] and [Member]");
 	refuse_group("Colour = red",
-		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, PrepareQuorum, AcceptQuorum");
+		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, FeatureLevel, PrepareQuorum, AcceptQuorum");
 	refuse(GROUP "[Member]\n  Port = 1\n", 7, "Port = 1",
 	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority");
 	refuse_group("Durability sync",
@@ -294,6 +294,9 @@ static void test_bad_values(void **state)
 		{ { "SnapshotsKept = 0", "SnapshotsKept = 101",
 		    "SnapshotsKept = -1", "SnapshotsKept = all" },
 		  "SnapshotsKept must be a number from 1 to 100" },
+		{ { "FeatureLevel = 256", "FeatureLevel = -1",
+		    "FeatureLevel = new" },
+		  "FeatureLevel must be a number from 0 to 255" },
 		{ { "TransferRate = 0", "TransferRate = 1023K",
 		    "TransferRate = 2G", "TransferRate = 8MB/s" },
 		  "TransferRate must be from 1M to 1G a second with its unit, such as 32M" },
@@ -647,7 +650,7 @@ static void test_what_cannot_change_is_refused_with_its_line(void **state)
 		  ":7: 'Window = 16': Window cannot change while" },
 		{ GROUP "LogSize = 8192\n" MEMBERS, ":6: 'LogSize" },
 		{ GROUP "Memory = 32M\n" MEMBERS, ":6: 'Memory" },
-		{ GROUP "PrepareQuorum = 2\n" MEMBERS, ":6: 'PrepareQ" },
+		{ GROUP "PrepareQuorum = 2\n" MEMBERS, ":6: 'PrepareQuorum = 2': PrepareQuorum cannot change while the agent runs: the group began with the old value" },
 		{ GROUP "AcceptQuorum = 2\n" MEMBERS, ":6: 'AcceptQ" },
 		{ GROUP "Metrics = /x.prom\n" MEMBERS, ":6: 'Metrics" },
 		{ GROUP "LogSpace = 1G\n" MEMBERS, ":6: 'LogSpace" },
@@ -655,11 +658,11 @@ static void test_what_cannot_change_is_refused_with_its_line(void **state)
 		{ GROUP "HeartbeatPort = 9000\n" MEMBERS,
 		  ":9: 'Address = 10.0.0.1:7400': member 1 differs" },
 		{ GROUP MEMBERS "[Member]\nId = 3\nAddress = 10.0.0.3:7400\n",
-		  ":14: 'Address = 10.0.0.3:7400': member 3 differs" },
+		  ":14: 'Address = 10.0.0.3:7400': member 3 differs from when the agent started. paxosctl member changes who takes part; the file follows with a restart of the agent" },
 		{ GROUP MEMBERS "Role = learner\n",
 		  ":11: 'Address = 10.0.0.2:7400': member 2 differs" },
 		{ GROUP "[Member]\nId = 1\nAddress = 10.0.0.1:7400\n",
-		  "conf: member 2 is missing" },
+		  "conf: member 2 is missing. paxosctl member" },
 		{ GROUP "Nonsense = 1\n" MEMBERS, ":6: 'Nonsense = 1'" },
 	};
 	static struct config again;
@@ -689,6 +692,7 @@ static void test_files_as_people_have_them(void **state)
 		"\r\nSelf=1\r\nSTATEDIRECTORY = /srv/a/\r\n" MEMBERS,
 		"[Group]\rId=1\rCluster=" CLUSTER "\rKey=" KEY
 		"\rSelf=1\rStateDirectory='/srv/a'\r" MEMBERS,
+		GROUP "StateDirectory = /srv/a\u2028\u2029\xc2\x85" MEMBERS,
 	};
 	unsigned int i;
 
@@ -710,6 +714,9 @@ static void test_files_as_people_have_them(void **state)
 	       "StateDirectory = /srv/b\\xfccher",
 	       "the byte \\xfc is not UTF-8: save the file as UTF-8");
 	refuse(GROUP "Election = \a" "no\n" MEMBERS, 6, "Election = \\x07no",
+	       "Election must be yes or no");
+	refuse(GROUP "Election = \u200e" "no\u202c\n" MEMBERS, 6,
+	       "Election = \\xe2\\x80\\x8eno\\xe2\\x80\\xac",
 	       "Election must be yes or no");
 }
 

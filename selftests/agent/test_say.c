@@ -62,6 +62,17 @@ static void test_a_sentence_is_a_line(void **state)
 	assert_string_equal(heard, expected);
 }
 
+/* journalctl shows such a message as "blob data", and a terminal obeys it. */
+static void test_programs_that_are_quoted_control_nothing(void **state)
+{
+	char heard[200] = "";
+
+	(void)state;
+	say_notice("FenceCommand: %s", "\033[32mPowered OFF\r\nbye\t\177gr\u00fcn");
+	assert_true(read(reads, heard, sizeof(heard) - 1) > 0);
+	assert_string_equal(heard, "paxosd: FenceCommand:  [32mPowered OFF  bye  gr\u00fcn\n");
+}
+
 /* The thread that beats would be silent until somebody reads. */
 static void test_nobody_reads_and_nobody_waits(void **state)
 {
@@ -227,6 +238,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(a_sentence_is_a_line),
+		TEST(programs_that_are_quoted_control_nothing),
 		TEST(nobody_reads_and_nobody_waits),
 		TEST(apart_nothing_is_lost_without_a_word),
 		TEST(a_file_that_takes_nothing_stops_nobody),

@@ -352,6 +352,7 @@ static void old_session(struct fixture *fixture)
 
 	must(fixture, wal_add(&fixture->wal, &record));
 	must(fixture, wal_commit(&fixture->wal));
+	fixture->wal.incarnation = fixture->incarnation;
 }
 
 static void test_doubt_lasts(void **state)
@@ -385,6 +386,34 @@ static void test_doubt_lasts(void **state)
 	live(fixture);
 	assert_int_equal(fixture->wal.doubtful, 0);
 	end(fixture);
+}
+
+/* The log has every configuration but the first, and a file can be edited. */
+static void test_first_voters_are_remembered(void **state)
+{
+	static const struct wal_first first = { 1ULL << 63 | 5, 2, 3 };
+	struct fixture *fixture = *state;
+	unsigned int life;
+
+	live(fixture);
+	assert_int_equal(fixture->wal.first.voters, 0);
+	end(fixture);
+	begin(fixture);
+	must(fixture, confirm(fixture));
+	fixture->wal.first = first;
+	must(fixture, wal_session(&fixture->wal, 9, ++fixture->incarnation));
+	end(fixture);
+	for (life = 0; life < 3; life++) {
+		live(fixture);
+		assert_int_equal(fixture->wal.first.voters, first.voters);
+		assert_int_equal(fixture->wal.first.q1, first.q1);
+		assert_int_equal(fixture->wal.first.q2, first.q2);
+		/* An older build says nothing of it, and the session may go. */
+		old_session(fixture);
+		decide(fixture, 100 * life + 1, 100 * life + 100);
+		cut_all(fixture, UINT64_MAX);
+		end(fixture);
+	}
 }
 
 static void test_no_more_than_asked(void **state)
@@ -512,7 +541,7 @@ static void test_recycles(void **state)
 				wal_used(&fixture->wal) - 1, &cut));
 	must(fixture, wal_trim(&fixture->wal, &cut));
 	assert_true(fixture->wal.spare >= 0);
-	assert_int_equal(wal_zero(&fixture->wal), 0);
+	assert_int_equal(fixture->wal.zeroed, fixture->wal.size);
 	/* What was in it before is not taken for what comes. */
 	decide(fixture, 101, 130);
 	end(fixture);
@@ -943,6 +972,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		TEST(test_goes_and_restores),
 		TEST(test_doubt_lasts),
+		TEST(test_first_voters_are_remembered),
 		TEST(test_no_more_than_asked),
 		TEST(test_open_vote_stays),
 		TEST(test_not_on_disk),

@@ -103,6 +103,53 @@ static void test_step_by_step(void **state)
 	expect_all(fixture);
 }
 
+static void put(struct fixture *fixture)
+{
+	struct record record = records_make(++fixture->written, 100);
+
+	must(fixture, wal_add(&fixture->wal, &record));
+	must(fixture, wal_commit(&fixture->wal));
+}
+
+/* A process that has just started has had no time to write zeros. */
+static void test_segment_in_use(void **state)
+{
+	struct fixture *fixture = *state;
+	unsigned int steps;
+
+	must(fixture, wal_prepare(&fixture->wal));
+	put(fixture);
+	put(fixture);
+	for (steps = 1; wal_zero(&fixture->wal); steps++) {
+		assert_true(steps < 4);
+		put(fixture);
+	}
+	assert_int_equal(fixture->wal.ahead, fixture->wal.size);
+	put(fixture);
+	must(fixture, wal_prepare(&fixture->wal));
+	while (wal_zero(&fixture->wal))
+		;
+	assert_int_equal(fixture->wal.zeroed, fixture->wal.size);
+	assert_int_equal(fixture->wal.end.sequence, 2);
+	expect_all(fixture);
+}
+
+static void test_segment_in_use_fails(void **state)
+{
+	struct fixture *fixture = *state;
+
+	must(fixture, wal_prepare(&fixture->wal));
+	put(fixture);
+	disk_fail(DISK_FDATASYNC, 1, EIO);
+	assert_int_equal(wal_zero(&fixture->wal), -1);
+	assert_false(fixture->wal.failed);
+	/* What it has is safe, and what follows goes into another one. */
+	put(fixture);
+	assert_int_equal(fixture->wal.end.sequence, 3);
+	put(fixture);
+	expect_all(fixture);
+}
+
 static void test_fails(void **state)
 {
 	struct fixture *fixture = *state;
@@ -113,7 +160,7 @@ static void test_fails(void **state)
 	old = fixture->wal.spare;
 	disk_fail(DISK_FDATASYNC, 1, EIO);
 	assert_int_equal(wal_zero(&fixture->wal), -1);
-	assert_non_null(strstr(fixture->wal.error, "spare: cannot fill"));
+	assert_non_null(strstr(fixture->wal.error, "cannot fill spare"));
 	/* That file is never used, and the log is none the worse. */
 	assert_int_equal(fixture->wal.spare, -1);
 	assert_true(fcntl(old, F_GETFD) < 0);
@@ -144,8 +191,12 @@ int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		TEST("space is written ahead step by step", test_step_by_step),
-		TEST("a sync that fails there costs that file", test_fails),
-		TEST("a write that fails there costs that file",
+		TEST("what is left of the segment in use comes first",
+		     test_segment_in_use),
+		TEST("a sync that fails there begins the next segment",
+		     test_segment_in_use_fails),
+		TEST("a sync that fails in the spare costs that file", test_fails),
+		TEST("a write that fails in the spare costs that file",
 		     test_write_fails),
 	};
 

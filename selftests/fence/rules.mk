@@ -2,7 +2,7 @@
 # Tests of agent/dlm/fence.
 FENCE_OBJECTS := $(patsubst agent/%.c,$(B)/agent/%.o, \
 	$(wildcard agent/dlm/fence/*.c agent/dlm/store*.c)) \
-	$(patsubst %,$(B)/agent/common/%.o,address fence_host netlink say)
+	$(patsubst %,$(B)/agent/common/%.o,address fence_host module_missing netlink say)
 FENCE_PURE := $(patsubst %,agent/dlm/fence/%.c,decide program) agent/common/say.c
 TEST_PROGRAMS += $(B)/net/fencing
 UNIT_TESTS += $(B)/selftests/agent/fence/test_decide

@@ -31,7 +31,7 @@ HERALD := $(addprefix $(ROOT)/agent/,common/address.c common/config.c common/con
 $(OUTPUT)/herald: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/herald: LDLIBS += -lsodium
 DLM := $(wildcard $(ROOT)/agent/dlm/store*.c) \
-	$(addprefix $(ROOT)/agent/common/,address.c netlink.c say.c)
+	$(addprefix $(ROOT)/agent/common/,address.c module_missing.c netlink.c say.c)
 PLOCK := $(wildcard $(ROOT)/agent/dlm/plock/*.c) $(addprefix $(ROOT)/selftests/plock/,host.c doubt.c)
 $(OUTPUT)/storing $(OUTPUT)/plocking: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent
 NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_recorder)

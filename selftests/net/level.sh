@@ -78,9 +78,27 @@ a_build_that_is_too_old_ends_and_says_so() {
 }
 too_old() { agent_log "$1" | grep -q 'too old for group' && ! kill -0 "$(agent_pid "$1")"; }
 
+# But only while all know it, and only as far as the leader's file allows.
+a_group_may_take_new_levels_by_itself() {
+	cluster down
+	cluster up 3 --set FeatureLevel=1
+	cluster kill 3
+	until_true is_silent 3
+	lead 1
+	on 1 paxosctl propose 'host 3 has an unknown build'
+	is_level 1 0
+	cluster start 3
+	until_true is_level 1 1
+	agent_log 1 | grep -q 'agreed on feature level 1'
+	sed -i 's/^FeatureLevel = 1/FeatureLevel = 255/' "$PAXOS_RUN/1.conf"
+	kill -HUP "$(agent_pid 1)"
+	until_true is_level 3 2
+}
+
 run_tests \
 	each_member_says_which_build_it_has \
 	all_must_be_heard_before_the_group_agrees \
 	the_group_agrees_on_a_level_for_good \
 	it_outlives_restarts_and_changes_of_the_members \
-	a_build_that_is_too_old_ends_and_says_so
+	a_build_that_is_too_old_ends_and_says_so \
+	a_group_may_take_new_levels_by_itself

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Members that come and go, while values are proposed.
+# Patient: 6.12 and User Mode Linux run it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
@@ -157,13 +158,31 @@ a_dead_host_is_replaced_by_a_fresh_one() {
 		on 1 paxosctl member replace 33 6 10.77.0.6:7400
 }
 
+# The member that it was has to go first.
+a_host_with_a_new_disk_keeps_its_address() {
+	local file=$PAXOS_RUN/6.conf
+	refused 1 'member 6 has that address' \
+		on 1 paxosctl member replace 6 7 10.77.0.6:7400
+	cluster kill 6
+	rm -r "$PAXOS_RUN/state-6"
+	sed -i 's/^Self = 6$/Self = 7/; s/^Id = 6$/Id = 7/' "$file"
+	logged paxosd join "$file"
+	cluster start 6
+	until_true is 1 up 2
+	on 1 paxosctl member replace 6 7 10.77.0.6:7400
+	until_true votes 6 '1 2 7'
+	same_logs 1 2 6
+	on 1 paxosctl member replace 6 7 10.77.0.6:7400 |
+		grep '^member 6 was already removed$' >&2
+}
+
 the_leader_removes_itself() {
 	until_true is 1 up 3	# member 2 was started a moment ago
 	on 1 paxosctl member remove 1
 	until_true is 1 wait member
 	until_true is 2 leader null
 	lead 2
-	until_true votes 6 '2 6'
+	until_true votes 6 '2 7'
 	on 6 paxosctl propose 'without the first'
 	same_logs 2 6
 	refused '[12]' 'learner cannot lead' on 1 paxosctl campaign --wait -t 1s
@@ -176,7 +195,7 @@ all_come_back_in_their_epoch() {
 	cluster start 2 6
 	until_true has_epoch 2 "$epoch"
 	until_true has_epoch 6 "$epoch"
-	until_true votes 6 '2 6'
+	until_true votes 6 '2 7'
 	lead 6
 	on 2 paxosctl propose 'after all'
 	same_logs 2 6
@@ -191,5 +210,6 @@ run_tests \
 	what_may_not_be_is_refused_with_a_reason \
 	five_shrink_to_three_under_load \
 	a_dead_host_is_replaced_by_a_fresh_one \
+	a_host_with_a_new_disk_keeps_its_address \
 	the_leader_removes_itself \
 	all_come_back_in_their_epoch

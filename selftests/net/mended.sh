@@ -38,6 +38,20 @@ another_memory_is_given_by_a_restart() {
 	until_true is 3 leader 1
 }
 
+# Hosts whose files differ would count other quorums, and those need not meet.
+a_file_gives_nobody_a_vote() {
+	local file=$PAXOS_RUN/3.conf
+	cluster kill --agent 3
+	cp "$file" "$work/right"
+	printf '%s\n' '' '[Member]' 'Id = 4' 'Address = 10.77.0.4:7400' >>"$file"
+	refused 3 'it has no member 4' on 3 paxosd "$file"
+	on 3 paxosctl group del 1
+	refused 3 'group 1 began with the voters 1 2 3,' on 3 timeout 30 paxosd "$file"
+	cp "$work/right" "$file"
+	cluster start 3
+	until_true is 3 leader 1
+}
+
 what_cannot_be_given_is_refused_in_words() {
 	cluster kill --agent 3
 	sed -i 's/^Memory = .*/&\nWindow = 64/' "$PAXOS_RUN/3.conf"
@@ -48,4 +62,5 @@ what_cannot_be_given_is_refused_in_words() {
 run_tests \
 	a_wrong_key_is_mended_by_a_restart \
 	another_memory_is_given_by_a_restart \
+	a_file_gives_nobody_a_vote \
 	what_cannot_be_given_is_refused_in_words

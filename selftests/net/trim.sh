@@ -229,19 +229,19 @@ who_comes_back_too_late_says_so_and_is_replaced() {
 killed_at_any_time_nothing_is_lost() {
 	local i before
 	before=$(first 2)
-	spawn 1 burst -n 1000000 -o 64 -l "$LENGTH" -t 60000 -r 60000 kills \
-		>>"$work/acks"
 	for ((i = 0; i < KILLS; i++)); do
+		# Half of what a log holds: however slow host 2 is, it can catch up.
+		spawn 1 burst -n 1000 -o 64 -l "$LENGTH" -t 60000 -r 60000 "kill$i" \
+			>>"$work/acks"
 		await_growth 2
 		sleep "0.$((RANDOM % 10))"
 		cluster kill --agent 2
 		within 2
 		cluster start 2
 		until_true is 2 wait none
+		wait
+		until_true is_even 1 2 5
 	done
-	await_growth 2
-	stop_spawned
-	until_true is_even 1 2 5
 	# All that it knows is from its disk now.
 	cluster kill 2
 	cluster start 2

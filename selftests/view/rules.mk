@@ -12,6 +12,7 @@ UNIT_TESTS += $(B)/selftests/view/test_settings
 
 $(B)/selftests/view/test_settings: selftests/view/test_settings.c \
 		agent/dlm/settings.c agent/common/config_lines.c \
+		agent/common/config_table.c \
 		agent/common/plain_text.c $(DLM_HEADERS)
 	@mkdir -p $(@D)
 	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(SANITIZE) -o $@ $(filter %.c,$^) \
@@ -20,7 +21,7 @@ $(B)/selftests/view/test_settings: selftests/view/test_settings.c \
 UNIT_TESTS += $(B)/selftests/view/test_metrics
 
 $(B)/selftests/view/test_metrics: selftests/view/test_metrics.c \
-		agent/dlm/status_page.c $(DLM_HEADERS)
+		agent/dlm/status_page.c agent/common/plain_text.c $(DLM_HEADERS)
 	@mkdir -p $(@D)
 	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(SANITIZE) -o $@ $(filter %.c,$^) \
-		-lcmocka
+		-lcmocka -lsodium

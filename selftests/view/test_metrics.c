@@ -9,18 +9,21 @@
 
 static void the_page_has_each_lockspace(void **state)
 {
-	static const struct control_dlm dlm = { .n = 2, .armed = 1 };
+	static const struct control_dlm dlm = { .n = 3, .armed = 1 };
 	static const struct control_lockspace lockspaces[] = {
 		{ .state = LOCKSPACE_RUNS, .members = 0x7, .changes = 4,
 		  .recoveries = 1, .name = "one" },
 		{ .state = LOCKSPACE_CHANGES, .members = 0x3,
 		  .name = "a\"b\\c\nd" },
+		/* Prometheus refuses a whole page that is not UTF-8. */
+		{ .state = LOCKSPACE_RUNS, .members = 0x1, .name = "\xc3\xa9\xe9" },
 	};
 	static const char *const lines[] = {
 		"paxos_dlm_armed{group=\"7\"} 1\n",
 		"# TYPE paxos_dlm_lockspace_members gauge\n"
 		"paxos_dlm_lockspace_members{group=\"7\",lockspace=\"one\"} 3\n"
 		"paxos_dlm_lockspace_members{group=\"7\",lockspace=\"a\\\"b\\\\c\\nd\"} 2\n",
+		"paxos_dlm_lockspace_members{group=\"7\",lockspace=\"\xc3\xa9\\\\xe9\"} 1\n",
 		"blocked{group=\"7\",lockspace=\"one\"} 0\n",
 		"blocked{group=\"7\",lockspace=\"a\\\"b\\\\c\\nd\"} 1\n",
 		"changes_total{group=\"7\",lockspace=\"one\"} 4\n",

@@ -23,7 +23,7 @@ static uint64_t now_ms(void)
 	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
 }
 
-/* Write @option with its placeholders replaced, and a newline. */
+/* Write @option with what {id} and the like stand for, and a newline. */
 static void write_option(FILE *to, const char *option,
 			 const struct fence_host *host)
 {

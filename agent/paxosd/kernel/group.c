@@ -563,6 +563,17 @@ int group_change(struct netlink *netlink, uint32_t group, uint8_t id,
 	return netlink_send(netlink);
 }
 
+int group_raise(struct netlink *netlink, uint32_t group, uint8_t level,
+		uint32_t timeout)
+{
+	struct nlmsghdr *message = netlink_begin(netlink, PAXOS_CMD_RECONFIGURE,
+						 group);
+
+	mnl_attr_put_u32(message, PAXOS_A_TIMEOUT, timeout);
+	mnl_attr_put_u8(message, PAXOS_A_LEVEL, level);
+	return netlink_send(netlink);
+}
+
 static int take_change(void *context, const struct nlmsghdr *message,
 		       const struct nlattr *const attrs[])
 {

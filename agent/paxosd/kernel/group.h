@@ -151,6 +151,9 @@ int group_transfer(struct netlink *netlink, uint32_t group, uint8_t to,
  */
 int group_change(struct netlink *netlink, uint32_t group, uint8_t id,
 		 uint8_t role, const union address *address, uint32_t timeout);
+/* The same for a feature level. */
+int group_raise(struct netlink *netlink, uint32_t group, uint8_t level,
+		uint32_t timeout);
 int group_changed(struct netlink *netlink, bool *made);
 
 /*

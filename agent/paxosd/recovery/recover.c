@@ -28,6 +28,7 @@
 #include "kernel/group.h"
 #include "kernel/kernel_learn.h"
 #include "keys.h"
+#include "members.h"
 #include "recovery/recover_log.h"
 
 #define LISTEN_MS	3000	/* and three intervals more */
@@ -58,20 +59,6 @@ struct recovery {
 static uint64_t member_bit(uint8_t id)
 {
 	return 1ULL << (id - 1);
-}
-
-/* Such as "1 3 4". */
-static const char *name_members(uint64_t set, char text[256])
-{
-	size_t n = 0;
-	uint8_t id;
-
-	text[0] = '\0';
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
-		if (set & member_bit(id))
-			n += snprintf(text + n, 256 - n, "%s%u", n ? " " : "",
-				      id);
-	return text;
 }
 
 static void hear(struct recovery *recovery, struct heartbeat_filter *filter)
@@ -141,8 +128,8 @@ static int check_silence(const struct recovery *recovery)
 	if (!kernels && !agents)
 		return 0;
 	say_error("other members are heard (kernels: %s; agents: %s): while one of them lives the cluster is not lost, and two clusters would go on from one log. Bring the quorum back; or switch these hosts off for good, or on each of them stop and disable paxosd, and run paxosctl group del %u. Nothing was changed",
-		  kernels ? name_members(kernels, first) : "none",
-		  agents ? name_members(agents, second) : "none",
+		  kernels ? members_names(kernels, first) : "none",
+		  agents ? members_names(agents, second) : "none",
 		  config->group);
 	return -1;
 }
@@ -420,7 +407,7 @@ static void write_down(const struct recovery *recovery,
 		 " of them no-ops for values that are missing here",
 		 config->group, config->self,
 		 wal_cluster_name(former, done->former),
-		 name_members(former_members(recovery), members),
+		 members_names(former_members(recovery), members),
 		 wal_cluster_name(cluster, done->cluster),
 		 recovery->survivor.configuration.epoch + 1,
 		 recovery->survivor.commit, recovery->records.slot,

@@ -19,6 +19,7 @@
 #include <unistd.h>
 #include "agent.h"
 #include "common/say.h"
+#include "common/whole_file.h"
 #include "snapshot/restore.h"
 #include "wal/log_space.h"
 
@@ -216,21 +217,11 @@ static int make_log(struct agent *agent, const char *directory, uint64_t slot)
 
 static int take_name(const char *from, const char *to)
 {
-	char parent[PATH_MAX], *slash;
-	int fd, result;
-
-	snprintf(parent, sizeof(parent), "%s", to);
-	slash = strrchr(parent, '/');
-	slash[slash == parent] = '\0';
-	fd = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	result = fd < 0 || rename(from, to) || fsync(fd);
-	if (result)
-		say_error(
-			"%s: cannot rename the new directory to this name: %s",
-			to, strerror(errno));
-	if (fd >= 0)
-		close(fd);
-	return result ? -1 : 0;
+	if (!rename(from, to) && !whole_file_settle(to))
+		return 0;
+	say_error("%s: cannot rename the new directory to this name: %s", to,
+		  strerror(errno));
+	return -1;
 }
 
 static int make_state(struct agent *agent, const char *path, uint64_t slot)
@@ -248,6 +239,8 @@ static int make_state(struct agent *agent, const char *path, uint64_t slot)
 	if (rmdir(to) && errno != ENOENT) {
 		say_error("%s: %s", to, errno == ENOTEMPTY ?
 			  "not empty: name another StateDirectory" :
+			  errno == EBUSY ?
+			  "a disk is mounted here: name a directory on it as StateDirectory" :
 			  strerror(errno));
 		return -1;
 	}

@@ -203,26 +203,32 @@ int wal_prepare(struct wal *wal)
 
 int wal_zero(struct wal *wal)
 {
-	uint64_t to = wal->zeroed + WAL_ZERO_SIZE;
+	const bool in_use = wal->fd >= 0 && wal->ahead < wal->size;
+	int *fd = in_use ? &wal->fd : &wal->spare;
+	uint64_t *done = in_use ? &wal->ahead : &wal->zeroed;
+	uint64_t to;
 
-	if (wal->spare < 0 || wal->plain || wal->failed ||
-	    wal->zeroed >= wal->size)
+	if (*fd < 0 || wal->plain || wal->failed || *done >= wal->size)
 		return 0;
+	if (in_use && *done < wal->end.offset)
+		*done = wal->end.offset;
+	to = *done + WAL_ZERO_SIZE;
 	if (to > wal->size)
 		to = wal->size;
-	if (write_zeros(wal->spare, wal->zeroed, to) || fdatasync(wal->spare)) {
+	if (write_zeros(*fd, *done, to) || fdatasync(*fd)) {
 		/*
 		 * A file on which a write or sync has failed is not used any
-		 * more.
+		 * more. What was acknowledged is on the disk.
 		 */
-		wal_wrong(wal, "%s/spare: cannot fill with zeros: %s",
-			  wal->path, strerror(errno));
+		wal_wrong(wal, "%s: cannot fill %s with zeros: %s", wal->path,
+			  in_use ? "the segment in use" : "spare",
+			  strerror(errno));
 		wal->plain = true;
-		close_file(&wal->spare);
+		close_file(fd);
 		return -1;
 	}
-	wal->zeroed = to;
-	return to < wal->size;
+	*done = to;
+	return in_use || to < wal->size;
 }
 
 static void fill_segment(struct wal *wal, struct wal_segment *header)
@@ -390,7 +396,7 @@ static int start_batch(struct wal *wal)
 	return 0;
 }
 
-/* Keep what others ask for later: wal->promised and wal->doubtful. */
+/* Keep what others ask for later: wal->promised, wal->doubtful and wal->first. */
 void wal_note(struct wal *wal, const struct record *record)
 {
 	/* Lamport 2001, 2.2: whoever accepted b has promised b. */
@@ -403,6 +409,13 @@ void wal_note(struct wal *wal, const struct record *record)
 		wal->doubtful = record->slot;
 	else if (record->type == WAL_CHECKPOINT)
 		wal->doubtful = record->seq;
+	if ((record->type == WAL_SESSION || record->type == WAL_CHECKPOINT) &&
+	    record->incarnation)
+		wal->first = (struct wal_first) {
+			.voters = record->incarnation,
+			.q1 = record->kind,
+			.q2 = record->origin,
+		};
 }
 
 int wal_add(struct wal *wal, const struct record *record)
@@ -510,6 +523,7 @@ static int commit_next(struct wal *wal)
 	wal->closed += wal_segment_takes(wal, wal->end.sequence);
 	close_file(&wal->fd);
 	wal->fd = wal->spare;
+	wal->ahead = wal->zeroed;
 	wal->spare = -1;
 	if (!wal->born)
 		wal->born = sequence;
@@ -592,6 +606,9 @@ int wal_session(struct wal *wal, uint64_t instance, uint64_t incarnation)
 	const struct record record = {
 		.type = WAL_SESSION,
 		.slot = wal->doubtful,
+		.incarnation = wal->first.voters,
+		.kind = wal->first.q1,
+		.origin = wal->first.q2,
 		.length = sizeof(session),
 		.value = &session,
 	};

@@ -144,6 +144,20 @@ struct wal_record {
 };
 _Static_assert(sizeof(struct wal_record) == 56, "on disk");
 
+/**
+ * struct wal_first - the configuration before the first that is in the log
+ * @voters: by 1 << (id - 1); 0: not known, the session is of an older build
+ * @q1, @q2: how many of them elect a leader, and choose a value
+ *
+ * It comes from a file that people edit. Sessions and checkpoints keep it where
+ * other records have their incarnation, kind and origin.
+ */
+struct wal_first {
+	uint64_t voters;
+	uint8_t q1;
+	uint8_t q2;
+};
+
 /* The value of a WAL_SESSION. */
 struct wal_session {
 	__le64 instance;
@@ -268,12 +282,14 @@ struct wal_index;
  * @doubtful: the first record that was written before other members had said that
  *	nothing is missing here, or 0: the slot of the last promise or session, or
  *	the seq of a checkpoint after it. An older build leaves 0 in its sessions.
+ * @first: what the group began with; set it before the first session
  * @replays: the log is read again, with @floor, @base and @promised known
  * @recovery: the last one, its time 0: there was none
  * @fd: the segment at @end.sequence, if this process created it, or -1
  * @closed: bytes that the segments before that take on the disk
  * @spare: the file "spare", space for the next segment, or -1
  * @zeroed: bytes of @spare that were written before, so that writes are fast
+ * @ahead: the same of @fd
  * @plain: writing zeros has failed, and is not tried again
  * @durable: the file "durable", or -1
  * @unmarked: its last change may be in the cache only
@@ -305,6 +321,7 @@ struct wal {
 	uint64_t floor;
 	uint64_t promised;
 	uint64_t doubtful;
+	struct wal_first first;
 	bool replays;
 	struct wal_base base;
 	struct wal_recovery recovery;
@@ -313,6 +330,7 @@ struct wal {
 	uint64_t closed;
 	int spare;
 	uint64_t zeroed;
+	uint64_t ahead;
 	bool plain;
 	int durable;
 	bool unmarked;
@@ -380,12 +398,12 @@ int wal_recover(struct wal *wal, const struct wal_recovery *recovery,
 /* Allocate space for the next segment, unless that was done. */
 int wal_prepare(struct wal *wal);
 /*
- * Write zeros into some of that space. The first write to an allocated block
- * costs a commit of the file system's journal, so a batch is on the disk in a
- * fraction of the time if its blocks were written before. Call this when there
- * is nothing else to do; a step takes as long as a large batch. 1: there is
- * more to fill; 0: there is not; -1: it failed, that space is given up, and
- * from then on space is only allocated.
+ * Write zeros into what is left of the segment in use, then into that space. The
+ * first write to an allocated block costs a commit of the file system's journal,
+ * so a batch is on the disk in a fraction of the time if its blocks were written
+ * before. Call this when there is nothing else to do; a step takes as long as a
+ * large batch. 1: there may be more to fill; 0: there is not; -1: it failed,
+ * nothing more is written to that file, and from then on space is only allocated.
  */
 int wal_zero(struct wal *wal);
 /*

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <string.h>
+#include "config_table.h"
+
+/* @at: the line on which each key was last set */
+struct reading {
+	struct config_lines *file;
+	const struct config_key *keys;
+	unsigned int n_keys;
+	struct settings *settings;
+	unsigned int at[CONFIG_KEYS];
+};
+
+static int unknown(const struct reading *reading, const char *name)
+{
+	char known[256] = "";
+	unsigned int i;
+
+	for (i = 0; i < reading->n_keys; i++)
+		snprintf(known + strlen(known), sizeof(known) - strlen(known),
+			 "%s%s", i ? ", " : "", reading->keys[i].name);
+	return config_fault(reading->file, reading->file->line,
+			    "unknown key '%s'; there are %s", name, known);
+}
+
+static int take(void *arg, char *text)
+{
+	struct reading *reading = arg;
+	struct config_lines *file = reading->file;
+	const struct config_key *key;
+	const char *should;
+	char *name, *value;
+	unsigned int i;
+
+	text = config_trim(text);
+	if (!*text || *text == '#' || *text == ';')
+		return 0;
+	if (*text == '[')
+		return config_fault(file, file->line,
+				    "this file has no sections: remove the line. Groups and members are configured for paxosd, in another file");
+	value = strchr(text, '=');
+	if (!value)
+		return config_fault(file, file->line, "this is not 'Key = value'");
+	*value++ = '\0';
+	name = config_trim(text);
+	for (i = 0; i < reading->n_keys; i++)
+		if (config_called(name, reading->keys[i].name))
+			break;
+	if (i == reading->n_keys)
+		return unknown(reading, name);
+	key = &reading->keys[i];
+	if (reading->at[i] && !(key->how & CONFIG_REPEATED))
+		return config_fault(file, file->line,
+				    "a second %s; the first is on line %u",
+				    key->name, reading->at[i]);
+	reading->at[i] = file->line;
+	value = config_value(value, key->how & CONFIG_PATH);
+	if (config_check_value(file, value, key->how == CONFIG_PATH))
+		return -1;
+	should = key->set(reading->settings, value);
+	return should ? config_fault(file, file->line, "%s must be %s",
+				     key->name, should) : 0;
+}
+
+int config_read_table(struct config_lines *file, const struct config_key *keys,
+		      unsigned int n_keys, struct settings *settings)
+{
+	struct reading reading = {
+		.file = file,
+		.keys = keys,
+		.n_keys = n_keys,
+		.settings = settings,
+	};
+
+	return config_load(file, take, &reading);
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_COMMON_CONFIG_TABLE_H
+#define _PAXOS_COMMON_CONFIG_TABLE_H
+
+/* A configuration file of lines "Key = value", without sections. */
+
+#include "config_lines.h"
+
+#define CONFIG_PATH	1	/* in which # may be part of a name */
+#define CONFIG_REPEATED 2
+#define CONFIG_KEYS	16	/* in a table, at most */
+
+struct settings;	/* each program has its own */
+
+/**
+ * struct config_key - a row of the table
+ * @how: CONFIG_...
+ * @set: returns NULL, or what the value must be; an empty one is never right
+ */
+struct config_key {
+	const char *name;
+	unsigned int how;
+	const char *(*set)(struct settings *settings, const char *value);
+};
+
+/* Read @file, which the caller unloads. Returns 0, or -1 with its error set. */
+int config_read_table(struct config_lines *file, const struct config_key *keys,
+		      unsigned int n_keys, struct settings *settings);
+
+#endif

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_COMMON_MODULE_MISSING_H
+#define _PAXOS_COMMON_MODULE_MISSING_H
+
+#include <stddef.h>
+
+/*
+ * Why the running kernel, @release, does not load the module @name when a program
+ * asks for it, and what to do, in one line. All files are looked for below @root.
+ */
+void module_missing(const char *root, const char *release, const char *name,
+		    char *text, size_t size);
+
+/* The same of this host. */
+void module_missing_here(const char *name, char *text, size_t size);
+
+#endif

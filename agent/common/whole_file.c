@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "whole_file.h"
+
+int whole_file_write(const char *path, const char *text, size_t size)
+{
+	char new[PATH_MAX + 8];
+	FILE *file;
+	int error;
+
+	snprintf(new, sizeof(new), "%s.new", path);
+	unlink(new);
+	file = fopen(new, "wxe");
+	if (!file)
+		return -1;
+	if (fwrite(text, 1, size, file) == size &&
+	    !fchmod(fileno(file), 0644)) {
+		if (!fclose(file) && !rename(new, path))
+			return 0;
+		error = errno;
+	} else {
+		error = errno;
+		fclose(file);
+	}
+	unlink(new);
+	errno = error;
+	return -1;
+}
+
+int whole_file_settle(const char *path)
+{
+	char copy[PATH_MAX];
+	int fd, error = 0;
+
+	snprintf(copy, sizeof(copy), "%s", path);
+	fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0)
+		return -1;
+	/* EINVAL: this file system has nothing to sync there */
+	if (fsync(fd) && errno != EINVAL)
+		error = errno;
+	close(fd);
+	errno = error;
+	return error ? -1 : 0;
+}

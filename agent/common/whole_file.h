@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_COMMON_WHOLE_FILE_H
+#define _PAXOS_COMMON_WHOLE_FILE_H
+
+#include <stddef.h>
+
+/*
+ * Write a file that everybody may read, at once: readers see either the former one or this.
+ * 0, or -1 with errno.
+ */
+int whole_file_write(const char *path, const char *text, size_t size);
+/*
+ * Sync the directory of @path, which was just created there, or got that name. Until
+ * then a loss of power may undo it. 0, or -1 with errno.
+ */
+int whole_file_settle(const char *path);
+
+#endif

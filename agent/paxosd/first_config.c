@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include "common/address.h"
+#include "common/config.h"
+#include "common/whole_file.h"
+#include "common/wrong.h"
+#include "first_config.h"
+#include "recovery/configuration.h"
+
+#define PORT 7400
+#define KEY_SIZE sodium_base64_ENCODED_LEN(PAXOS_KEY_SIZE, \
+					   sodium_base64_VARIANT_ORIGINAL)
+
+/* The port may be missing. NULL, or what @text should have been. */
+static const char *parse(union address *address, const char *text)
+{
+	const char *should = address_parse(address, text);
+	char whole[2 * ADDRESS_NAME_SIZE];
+	unsigned int i;
+
+	for (i = 0; should && i < 2; i++) {
+		snprintf(whole, sizeof(whole), i ? "[%s]:%u" : "%s:%u", text,
+			 PORT);
+		if (!address_parse(address, whole))
+			return NULL;
+	}
+	return should;
+}
+
+/* Which of them is this host? 0: none. */
+static int find_self(char *const addresses[], char *error, size_t size)
+{
+	union address address;
+	const char *should;
+	int i, self = 0;
+
+	for (i = 0; addresses[i]; i++) {
+		should = parse(&address, addresses[i]);
+		if (should)
+			return wrong(error, size, "'%s' must be %s",
+				     addresses[i], should);
+		if (!self && address_here(&address))
+			self = i + 1;
+	}
+	return self ?: wrong(error, size,
+			     "none of these addresses is one of this host");
+}
+
+static void print(FILE *file, char *const addresses[], int self)
+{
+	char text[KEY_SIZE], cluster[2 * PAXOS_CLUSTER_SIZE + 1];
+	uint8_t random[PAXOS_KEY_SIZE + PAXOS_CLUSTER_SIZE];
+	char name[ADDRESS_NAME_SIZE];
+	union address address;
+	int i;
+
+	randombytes_buf(random, sizeof(random));
+	sodium_bin2base64(text, sizeof(text), random, PAXOS_KEY_SIZE,
+			  sodium_base64_VARIANT_ORIGINAL);
+	sodium_bin2hex(cluster, sizeof(cluster), random + PAXOS_KEY_SIZE,
+		       PAXOS_CLUSTER_SIZE);
+	fprintf(file,
+		"# See paxosd.conf(5). It is the same on all hosts, except for Self.\n"
+		"[Group]\nId = 1\nCluster = %s\nKey = %s\nSelf = %d\nFeatureLevel = %u\n",
+		cluster, text, self, configuration_level());
+	for (i = 0; addresses[i]; i++) {
+		parse(&address, addresses[i]);
+		fprintf(file, "\n[Member]\nId = %d\nAddress = %s\n", i + 1,
+			address_name(&address, name));
+	}
+	sodium_memzero(random, sizeof(random));
+	sodium_memzero(text, sizeof(text));
+}
+
+int first_config_write(const char *path, char *const addresses[], char *error,
+		       size_t size)
+{
+	static struct config config;
+	const int self = find_self(addresses, error, size);
+	FILE *file;
+	int fd, result;
+
+	if (self < 0)
+		return -1;
+	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (fd < 0 && errno == EEXIST)
+		return wrong(error, size,
+			     "%s exists already; without addresses, paxosd init uses it",
+			     path);
+	file = fd < 0 ? NULL : fdopen(fd, "w");
+	if (!file)
+		return wrong(error, size, "%s: cannot create: %s", path,
+			     strerror(errno));
+	print(file, addresses, self);
+	/* Nobody else has this key yet. */
+	result = fflush(file) || fsync(fd) || whole_file_settle(path) ?
+			 wrong(error, size, "%s: cannot write: %s", path,
+			       strerror(errno)) : 0;
+	fclose(file);
+	if (!result && !config_read(&config, path, error, size))
+		return 0;
+	unlink(path);
+	return -1;
+}
