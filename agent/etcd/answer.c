@@ -49,6 +49,14 @@ static void fail_status(struct call *call, uint8_t status)
 	}
 }
 
+/* Is this a trouble of this host alone? Then the client should ask another one. */
+static bool ours(int error)
+{
+	return error == ENOENT || error == ESHUTDOWN || error == ENOMEM ||
+	       error == EBADMSG || error == EPROTO || error == EDQUOT ||
+	       error == ENOTRECOVERABLE;
+}
+
 void answer_fail(struct call *call, const struct store_answer *answer)
 {
 	switch (-answer->error) {
@@ -64,6 +72,9 @@ void answer_fail(struct call *call, const struct store_answer *answer)
 	case EMSGSIZE:
 		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_LARGE);
 		break;
+	case E2BIG:
+		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_MANY_OPS);
+		break;
 	case ESTALE:
 		call_fail(call, GRPC_OUT_OF_RANGE, SAYS_COMPACTED);
 		break;
@@ -78,11 +89,8 @@ void answer_fail(struct call *call, const struct store_answer *answer)
 			  "etcdserver: the group has not agreed on feature level 2, which this needs: run 'paxosctl level 2'");
 		break;
 	default:
-		/* Clients repeat what was unavailable; most of these do not pass. */
-		call_fail(call, answer->error == -ENOENT ||
-				answer->error == -ESHUTDOWN ||
-				answer->error == -ENOMEM ?
-					GRPC_UNAVAILABLE : GRPC_INTERNAL,
+		call_fail(call, ours(-answer->error) ? GRPC_UNAVAILABLE :
+						       GRPC_INTERNAL,
 			  "etcdserver: the store: %s",
 			  answer->text[0] ? answer->text :
 					    strerror(-answer->error));

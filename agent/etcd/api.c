@@ -23,9 +23,9 @@
 	{ .name = text, .number = number_, .kind = KIND_ENUM,		\
 	  .repeated = true, .offset = offsetof(struct type, member),	\
 	  .names = words }
-#define MESSAGE(type, fields_) const struct message type = {		\
+#define MESSAGE(type, fields_, ...) const struct message type = {	\
 	.size = sizeof(struct type), .fields = fields_,			\
-	.n_fields = sizeof(fields_) / sizeof(fields_[0]),		\
+	.n_fields = sizeof(fields_) / sizeof(fields_[0]), __VA_ARGS__	\
 }
 
 static const char *const alarm_action[] = {
@@ -146,7 +146,7 @@ static const struct field request_op_fields[] = {
 	PART(api_request_op, request_delete_range, "request_delete_range", 3, api_delete_range_request),
 	PART(api_request_op, request_txn, "request_txn", 4, api_txn_request),
 };
-MESSAGE(api_request_op, request_op_fields);
+MESSAGE(api_request_op, request_op_fields, .choice = true);
 
 static const struct field response_op_fields[] = {
 	PART(api_response_op, response_range, "response_range", 1, api_range_response),
@@ -154,7 +154,7 @@ static const struct field response_op_fields[] = {
 	PART(api_response_op, response_delete_range, "response_delete_range", 3, api_delete_range_response),
 	PART(api_response_op, response_txn, "response_txn", 4, api_txn_response),
 };
-MESSAGE(api_response_op, response_op_fields);
+MESSAGE(api_response_op, response_op_fields, .choice = true);
 
 static const struct field compare_fields[] = {
 	ENUM(api_compare, result, "result", 1, compare_result),
@@ -219,7 +219,7 @@ static const struct field watch_request_fields[] = {
 	PART(api_watch_request, cancel_request, "cancel_request", 2, api_watch_cancel_request),
 	PART(api_watch_request, progress_request, "progress_request", 3, api_watch_progress_request),
 };
-MESSAGE(api_watch_request, watch_request_fields);
+MESSAGE(api_watch_request, watch_request_fields, .choice = true);
 
 static const struct field watch_create_request_fields[] = {
 	ONE(api_watch_create_request, key, "key", 1, BYTES),

@@ -39,16 +39,21 @@ static unsigned int value_of(char letter)
 
 bool base64_read(uint8_t *to, size_t *n, const char *text, size_t length)
 {
-	unsigned int value, n_bits = 0;
+	unsigned int value, n_bits = 0, ends = 0;
+	size_t i, letters = 0;
 	uint32_t bits = 0;
-	size_t i;
 
-	if (length && length % 4 == 0 && text[length - 1] == '=')
-		length -= text[length - 2] == '=' ? 2 : 1;
 	*n = 0;
 	for (i = 0; i < length; i++) {
+		if (text[i] == '\r' || text[i] == '\n')
+			continue;
+		letters++;
+		if (text[i] == '=') {
+			ends++;
+			continue;
+		}
 		value = value_of(text[i]);
-		if (value > 63)
+		if (value > 63 || ends)
 			return false;
 		bits = bits << 6 | value;
 		n_bits += 6;
@@ -57,5 +62,5 @@ bool base64_read(uint8_t *to, size_t *n, const char *text, size_t length)
 			to[(*n)++] = bits >> n_bits;
 		}
 	}
-	return length % 4 != 1;
+	return ends ? ends < 3 && letters % 4 == 0 : letters % 4 != 1;
 }

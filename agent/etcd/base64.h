@@ -11,8 +11,8 @@
 /* Writes BASE64_SIZE(@length) letters. */
 void base64_write(char *to, const uint8_t *bytes, size_t length);
 /*
- * Reads either alphabet, with or without = at the end, into @to, which has room for
- * @length bytes. False: it is none.
+ * Reads either alphabet, with or without = at the end and line ends anywhere, into @to,
+ * which has room for @length bytes. False: it is none.
  */
 bool base64_read(uint8_t *to, size_t *n, const char *text, size_t length);
 

@@ -29,13 +29,12 @@ struct call {
 	struct call **link;
 };
 
-const struct method *call_method(const char *path, size_t length)
+const struct method *call_method(struct bytes path)
 {
 	const struct method *method;
 
 	for (method = methods; method->path; method++)
-		if (!strncmp(method->path, path, length) &&
-		    !method->path[length])
+		if (bytes_are(path, method->path))
 			return method;
 	return NULL;
 }
@@ -89,11 +88,14 @@ static void add_timed(struct call *call)
 	wire->timed = call;
 }
 
-static int expire(sd_event_source *source, uint64_t now, void *context)
+static int expire(sd_event_source *source, uint64_t due, void *context)
 {
 	struct wire *wire = context;
 	struct call *call, *old = wire->timed;
+	uint64_t now = due;
 
+	/* The program may have been stopped since. */
+	sd_event_now(wire->gateway->event, CLOCK_MONOTONIC, &now);
 	/* Any of them may end when another one does: always take the first. */
 	if (old)
 		old->link = &old;
@@ -114,24 +116,29 @@ static int expire(sd_event_source *source, uint64_t now, void *context)
 	return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
 
+/* If it runs already, it also looks at calls that have begun since. */
+static int run_clock(struct wire *wire, uint64_t now)
+{
+	if (!wire->clock)
+		return sd_event_add_time(wire->gateway->event, &wire->clock,
+					 CLOCK_MONOTONIC, now + CLOCK_US,
+					 CLOCK_US / 2, expire, wire);
+	if (sd_event_source_get_enabled(wire->clock, NULL))
+		return 0;
+	sd_event_source_set_time(wire->clock, now + CLOCK_US);
+	return sd_event_source_set_enabled(wire->clock, SD_EVENT_ONESHOT);
+}
+
 static void set_deadline(struct call *call, uint64_t timeout)
 {
 	struct wire *wire = call->wire;
 	uint64_t now;
 
 	if (!timeout ||
-	    sd_event_now(wire->gateway->event, CLOCK_MONOTONIC, &now) < 0)
+	    sd_event_now(wire->gateway->event, CLOCK_MONOTONIC, &now) < 0 ||
+	    run_clock(wire, now) < 0)
 		return;
 	call->deadline = now + timeout * 1000;
-	if (!wire->timed) {
-		if (!wire->clock &&
-		    sd_event_add_time(wire->gateway->event, &wire->clock,
-				      CLOCK_MONOTONIC, 0, CLOCK_US / 2, expire,
-				      wire) < 0)
-			return;
-		sd_event_source_set_time(wire->clock, now + CLOCK_US);
-		sd_event_source_set_enabled(wire->clock, SD_EVENT_ONESHOT);
-	}
 	add_timed(call);
 }
 

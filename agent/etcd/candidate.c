@@ -36,12 +36,18 @@ static void begin_item(const struct candidate *candidate,
 		      &candidate->key);
 }
 
+/* Another call with the same lease may have taken the key over, and put it again. */
 static void write_leave(struct store_call *ask, struct nlmsghdr *message)
 {
 	const struct candidate *candidate = (struct candidate *)ask;
 	struct nlattr *item;
 
 	store_put_timeout(ask, message);
+	begin_item(candidate, message, &item, PAXOS_KV_SECTION_IF,
+		   PAXOS_KV_RELATION_EQUAL);
+	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_TARGET, PAXOS_KV_TARGET_MOD);
+	mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, candidate->entered);
+	mnl_attr_nest_end(message, item);
 	begin_item(candidate, message, &item, PAXOS_KV_SECTION_THEN,
 		   PAXOS_KV_OPERATION_DELETE);
 	mnl_attr_nest_end(message, item);
@@ -54,9 +60,16 @@ static void left(struct store_call *ask, const struct store_answer *answer)
 	release((struct candidate *)ask);
 }
 
-/* Nobody waits any more: delete the key. */
+/*
+ * Nobody waits any more: delete the key. If it is not known whether there is one, it stays
+ * until the lease ends, or the client asks again.
+ */
 static void leave(struct candidate *candidate)
 {
+	if (!candidate->entered) {
+		release(candidate);
+		return;
+	}
 	hub_leave(&candidate->watcher);
 	store_forget(candidate->gateway->store, &candidate->range.ask);
 	candidate->ask.cmd = PAXOS_KV_CMD_TXN;
@@ -232,16 +245,17 @@ static void entered(struct store_call *ask, const struct store_answer *answer)
 {
 	struct candidate *candidate = (struct candidate *)ask;
 
-	if (!candidate->call) {
+	if (answer_good(answer)) {
+		candidate->entered =
+			netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
+		candidate->created = created(candidate, answer);
+	}
+	if (!candidate->call)
 		leave(candidate);
-		return;
-	}
-	if (!answer_good(answer)) {
+	else if (!candidate->entered)
 		fail(candidate, answer);
-		return;
-	}
-	candidate->created = created(candidate, answer);
-	look(candidate);
+	else
+		look(candidate);
 }
 
 static void enter(struct candidate *candidate)
@@ -263,8 +277,7 @@ static void write_grant(struct store_call *ask, struct nlmsghdr *message)
 	const struct candidate *candidate = (struct candidate *)ask;
 
 	mnl_attr_put_u64(message, PAXOS_KV_A_TTL, LEASE_TTL * 1000);
-	mnl_attr_put_u64(message, PAXOS_KV_A_LEASE,
-			 space_lease(candidate->lease));
+	space_put_lease(message, candidate->lease);
 	store_put_timeout(ask, message);
 }
 
@@ -272,14 +285,12 @@ static void granted(struct store_call *ask, const struct store_answer *answer)
 {
 	struct candidate *candidate = (struct candidate *)ask;
 
-	if (!candidate->call) {
-		release(candidate);
-	} else if (!answer_good(answer)) {
-		answer_fail(candidate->call, answer);
-		release(candidate);
-	} else {
+	if (!candidate->call)
+		leave(candidate);
+	else if (!answer_good(answer))
+		fail(candidate, answer);
+	else
 		enter(candidate);
-	}
 }
 
 static bool possible(struct call *call, const struct bytes *name, int64_t lease,

@@ -15,7 +15,8 @@
  * struct candidate - somebody who waits; it outlives the call, to delete its key
  * @call: NULL: the client is gone
  * @name, @key, @value, @lease: of its key
- * @created: the revision in which the key was created; 0: not known yet
+ * @entered: the revision in which the key was put; 0: not known yet
+ * @created: the one in which it was created, perhaps by an earlier call
  * @revision: in which it was found to be the first
  * @elected: it is: answer the call; the candidate is freed then
  */
@@ -25,6 +26,7 @@ struct candidate {
 	struct call *call;
 	struct bytes name, key, value;
 	int64_t lease;
+	uint64_t entered;
 	uint64_t created;
 	uint64_t revision;
 	void (*elected)(struct candidate *candidate);

@@ -20,7 +20,7 @@ struct carrier {
 	bool (*full)(void *stream);
 };
 
-const struct method *call_method(const char *path, size_t length);
+const struct method *call_method(struct bytes path);
 
 /* @timeout: in ms; 0: none. NULL: no memory. */
 struct call *call_new(struct wire *wire, const struct method *method,

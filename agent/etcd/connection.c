@@ -12,7 +12,7 @@
 #define READ_SIZE 65536
 #define EVENTS	  128
 
-static const char preface[3] = "PRI";
+static const uint8_t preface[] = { 'P', 'R', 'I' };
 
 static void want(struct connection *connection, int how)
 {
@@ -72,6 +72,26 @@ void connection_roomy(struct connection *connection)
 	wire->roomy = connection;
 }
 
+void connection_keep(struct connection *connection, ssize_t length)
+{
+	connection->kept += length;
+	connection->wire->waiting += length;
+}
+
+bool connection_fits(const struct connection *connection, size_t length)
+{
+	return connection->wire->waiting + connection->kept +
+		       connection->out.length + length <=
+	       WIRE_MOST;
+}
+
+bool connection_surplus(struct connection *connection)
+{
+	if (connection->wire->counters.connections <= WIRE_CONNECTIONS)
+		connection->surplus = false;
+	return connection->surplus;
+}
+
 static void unlist(struct connection *connection)
 {
 	struct connection **at;
@@ -107,7 +127,7 @@ static void connection_end(struct connection *connection)
 }
 
 /* The loop will say that it is closed. */
-static void give_up(struct connection *connection)
+void connection_break(struct connection *connection)
 {
 	connection->failed = true;
 	shutdown(connection->fd, SHUT_RDWR);
@@ -120,14 +140,14 @@ static bool write_out(struct connection *connection)
 	ssize_t n;
 
 	if (out->failed) {
-		give_up(connection);
+		connection_break(connection);
 		return false;
 	}
 	n = send(connection->fd, buffer_at(out), out->length,
 		 MSG_NOSIGNAL | MSG_DONTWAIT);
 	if (n < 0) {
 		if (errno != EAGAIN && errno != EINTR)
-			give_up(connection);
+			connection_break(connection);
 		return false;
 	}
 	connection->wire->counters.sent += n;
@@ -147,7 +167,7 @@ static void flush(struct connection *connection)
 		if (connection->session &&
 		    !connection->protocol->fill(connection->session))
 			connection->last = true;
-		more = connection->out.length;
+		more = connection->out.length || connection->out.failed;
 		connection->blocked = more && !write_out(connection);
 	} while (more && !connection->blocked);
 	connection->wire->waiting +=
@@ -155,12 +175,12 @@ static void flush(struct connection *connection)
 	connection->counted = connection->out.length;
 	if (connection->failed)
 		return;
+	if (connection->blocked != was_blocked)
+		want(connection, EPOLL_CTL_MOD);
 	/* A client that still sends its request has to read why that is refused. */
 	if (connection->last && !connection->blocked)
 		shutdown(connection->fd,
 			 connection->protocol == &http1 ? SHUT_WR : SHUT_RDWR);
-	else if (connection->blocked != was_blocked)
-		want(connection, EPOLL_CTL_MOD);
 }
 
 static int flush_all(sd_event_source *source, void *context)
@@ -185,11 +205,9 @@ static bool begin(struct connection *connection, const uint8_t *bytes,
 	const size_t n = connection->n_early;
 	size_t i;
 
-	for (i = 0; i < length && n + i < sizeof(preface); i++) {
-		connection->early[n + i] = bytes[i];
+	for (i = 0; i < length && n + i < sizeof(preface); i++)
 		if (bytes[i] != preface[n + i])
 			break;
-	}
 	if (i == length && n + i < sizeof(preface)) {
 		connection->n_early = n + i;
 		return true;
@@ -197,8 +215,8 @@ static bool begin(struct connection *connection, const uint8_t *bytes,
 	connection->protocol = n + i == sizeof(preface) ? &http2 : &http1;
 	connection->session = connection->protocol->start(connection);
 	return connection->session &&
-	       (!n || connection->protocol->take(connection->session,
-						 connection->early, n));
+	       (!n ||
+		connection->protocol->take(connection->session, preface, n));
 }
 
 static bool take(struct connection *connection, const uint8_t *bytes,
@@ -307,6 +325,21 @@ void wire_leave(struct wire *wire)
 			connection->protocol->leave(connection->session);
 		connection_dirty(connection);
 	}
+}
+
+bool wire_busy(const struct wire *wire)
+{
+	return wire->calls || wire->waiting || wire->dirty;
+}
+
+void wire_no_leader(struct wire *wire)
+{
+	struct connection *connection;
+
+	for (connection = wire->connections; connection;
+	     connection = connection->next)
+		if (connection->session && connection->protocol->no_leader)
+			connection->protocol->no_leader(connection->session);
 }
 
 void wire_stop(struct gateway *gateway)

@@ -4,6 +4,7 @@
 
 /* One client's socket, whichever protocol it speaks. */
 
+#include <sys/types.h>
 #include "buffer.h"
 #include "wire.h"
 
@@ -19,6 +20,7 @@
  *        ever follow. Must not call services
  * @room: the client has read: tell those that hold back
  * @leave: the server stops: begin nothing new
+ * @no_leader: end calls that need one. NULL: there are none
  * @end: the connection is gone
  */
 struct protocol {
@@ -27,6 +29,7 @@ struct protocol {
 	bool (*fill)(void *session);
 	void (*room)(void *session);
 	void (*leave)(void *session);
+	void (*no_leader)(void *session);
 	void (*end)(void *session);
 };
 
@@ -35,13 +38,14 @@ extern const struct protocol http1, http2;
 /**
  * struct connection - of a client
  * @protocol: NULL until the first bytes tell
- * @early, @n_early: those
+ * @n_early: how many letters of "PRI" those were
  * @out: what the socket did not take yet
  * @counted: part of the wire's @waiting that is for it
+ * @kept: and part that the protocol keeps until there is room in @out
  * @blocked: waits until the socket takes more
  * @last: ends once @out is written
  * @failed: ends in the next turn
- * @surplus: its calls are refused: there are too many clients
+ * @surplus: see connection_surplus()
  * @dirty, @roomy: in these lists of the wire
  */
 struct connection {
@@ -49,7 +53,6 @@ struct connection {
 	int fd;
 	const struct protocol *protocol;
 	void *session;
-	uint8_t early[3];
 	uint8_t n_early;
 	bool blocked;
 	bool last;
@@ -59,6 +62,7 @@ struct connection {
 	bool surplus;
 	struct buffer out;
 	size_t counted;
+	size_t kept;
 	struct connection *next;
 	struct connection **link;
 	struct connection *next_dirty;
@@ -71,5 +75,16 @@ struct connection *connection_new(struct wire *wire, int fd);
 void connection_dirty(struct connection *connection);
 /* Have @room called. */
 void connection_roomy(struct connection *connection);
+/* End it in the next turn: the client must see that something is missing. */
+void connection_break(struct connection *connection);
+/* The protocol keeps @length more bytes for the client, or less. */
+void connection_keep(struct connection *connection, ssize_t length);
+/*
+ * May @length more bytes wait for the client? What waits for it already must be left for
+ * others, too: so one that does not read does not take all.
+ */
+bool connection_fits(const struct connection *connection, size_t length);
+/* There are too many clients, and this one came last: its calls are refused. */
+bool connection_surplus(struct connection *connection);
 
 #endif

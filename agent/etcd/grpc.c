@@ -13,12 +13,6 @@
 #define HEADER(name, value) { (uint8_t *)(name), (uint8_t *)(value),	\
 			      sizeof(name) - 1, sizeof(value) - 1, STATIC }
 
-static bool same(struct bytes bytes, const char *text)
-{
-	return bytes.length == strlen(text) &&
-	       !memcmp(bytes.at, text, bytes.length);
-}
-
 struct stream *grpc_open(struct http2 *http2, int32_t id)
 {
 	struct stream *stream = calloc(1, sizeof(*stream));
@@ -60,19 +54,20 @@ static uint64_t timeout_of(struct bytes value)
 
 void grpc_header(struct stream *stream, struct bytes name, struct bytes value)
 {
-	if (same(name, ":path") && !stream->method && !stream->path) {
-		stream->method =
-			call_method((const char *)value.at, value.length);
+	if (bytes_are(name, ":path") && !stream->method && !stream->path) {
+		stream->method = call_method(value);
 		if (!stream->method)
 			stream->path =
 				strndup((const char *)value.at, value.length);
-	} else if (same(name, ":method")) {
-		stream->post = same(value, "POST");
-	} else if (same(name, "content-type")) {
+	} else if (bytes_are(name, ":method")) {
+		stream->post = bytes_are(value, "POST");
+	} else if (bytes_are(name, "content-type")) {
 		stream->grpc = value.length >= 16 &&
 			       !memcmp(value.at, "application/grpc", 16);
-	} else if (same(name, "grpc-timeout")) {
+	} else if (bytes_are(name, "grpc-timeout")) {
 		stream->timeout = timeout_of(value);
+	} else if (bytes_are(name, "hasleader")) {
+		stream->has_leader = bytes_are(value, "true");
 	}
 }
 
@@ -99,6 +94,7 @@ static int submit_end(struct stream *stream)
 	const nghttp2_nv headers[] = {
 		HEADER(":status", "200"),
 		HEADER("content-type", "application/grpc"),
+		HEADER("grpc-accept-encoding", "identity"),
 		{ (uint8_t *)"grpc-status", (uint8_t *)status, 11,
 		  snprintf(status, sizeof(status), "%d", stream->status % 100),
 		  NGHTTP2_NV_FLAG_NO_COPY_NAME },
@@ -106,10 +102,10 @@ static int submit_end(struct stream *stream)
 		  stream->text ? strlen(stream->text) : 0,
 		  NGHTTP2_NV_FLAG_NO_COPY_NAME },
 	};
-	const size_t n = stream->text ? 4 : 3;
+	const size_t n = stream->text ? 5 : 4;
 
 	return stream->begun ? nghttp2_submit_trailer(session, stream->id,
-						      headers + 2, n - 2) :
+						      headers + 3, n - 3) :
 			       nghttp2_submit_response(session, stream->id,
 						       headers, n, NULL);
 }
@@ -137,12 +133,11 @@ static ssize_t read_data(nghttp2_session *session, int32_t id, uint8_t *bytes,
 
 void grpc_move(struct stream *stream, struct buffer *out, size_t length)
 {
-	struct wire *wire = stream->http2->connection->wire;
 	struct chunk *chunk;
 	size_t n;
 
 	stream->waiting -= length;
-	wire->waiting -= length;
+	connection_keep(stream->http2->connection, -length);
 	while (length) {
 		chunk = stream->first;
 		n = length < chunk->length ? length : chunk->length;
@@ -166,6 +161,7 @@ static void begin_answer(struct stream *stream)
 	static const nghttp2_nv headers[] = {
 		HEADER(":status", "200"),
 		HEADER("content-type", "application/grpc"),
+		HEADER("grpc-accept-encoding", "identity"),
 	};
 	const nghttp2_data_provider provider = {
 		.source.ptr = stream,
@@ -176,7 +172,7 @@ static void begin_answer(struct stream *stream)
 		nghttp2_session_resume_data(stream->http2->session, stream->id);
 	else
 		nghttp2_submit_response(stream->http2->session, stream->id,
-					headers, 2, &provider);
+					headers, 3, &provider);
 	stream->begun = true;
 }
 
@@ -206,13 +202,13 @@ static void end(void *context, enum grpc_status status, const char *text)
 }
 
 /* @tail with what gRPC has before each message. NULL: too much is waiting. */
-static struct chunk *make_chunk(const struct wire *wire,
+static struct chunk *make_chunk(const struct connection *connection,
 				const struct tail *tail)
 {
 	const uint32_t length = htobe32(tail->length);
 	struct chunk *chunk;
 
-	if (tail->failed || wire->waiting + tail->length > 2UL * WIRE_FULL)
+	if (tail->failed || !connection_fits(connection, tail->length))
 		return NULL;
 	chunk = malloc(sizeof(*chunk) + 5 + tail->length);
 	if (!chunk)
@@ -231,26 +227,26 @@ static void reply(void *context, const struct message *message,
 {
 	static struct tail tail;
 	struct stream *stream = context;
-	struct wire *wire = stream->http2->connection->wire;
+	struct connection *connection = stream->http2->connection;
 	struct chunk *chunk;
 
 	if (stream->ended || stream->closed)
 		return;
 	protobuf_write(message, response, &tail);
-	chunk = make_chunk(wire, &tail);
+	chunk = make_chunk(connection, &tail);
 	tail_empty(&tail);
 	if (!chunk) {
-		/* Its call hears that when the stream closes. */
-		finish(stream, GRPC_RESOURCE_EXHAUSTED,
+		/* A write may have been done. Its call hears that when the stream closes. */
+		finish(stream, GRPC_UNAVAILABLE,
 		       "too many answers wait for clients that do not read them");
 		return;
 	}
 	*stream->last = chunk;
 	stream->last = &chunk->next;
 	stream->waiting += chunk->length;
-	wire->waiting += chunk->length;
+	connection_keep(connection, chunk->length);
 	begin_answer(stream);
-	connection_dirty(stream->http2->connection);
+	connection_dirty(connection);
 }
 
 /* Without a service that has a say in it. */
@@ -303,7 +299,7 @@ void grpc_begin(struct stream *stream)
 	}
 	if (wire->leaving)
 		finish(stream, GRPC_UNAVAILABLE, "etcdserver: server stopped");
-	else if (stream->http2->connection->surplus)
+	else if (connection_surplus(stream->http2->connection))
 		finish(stream, GRPC_RESOURCE_EXHAUSTED, "too many connections");
 	else if (stream->method)
 		stream->call = call_new(wire, stream->method, &carrier, stream,
@@ -317,6 +313,10 @@ void grpc_begin(struct stream *stream)
 		       "malformed method name: \"%s\"", path);
 	if (!stream->call)
 		finish(stream, GRPC_RESOURCE_EXHAUSTED, "out of memory");
+	/* Others wait for the store, which says so itself. */
+	stream->needs_leader = stream->has_leader && stream->call &&
+			       stream->method->many_responses;
+	wire->need_leader += stream->needs_leader;
 }
 
 /* What stands before a message is there. */
@@ -429,7 +429,8 @@ void grpc_end(struct stream *stream)
 		stream->first = chunk->next;
 		free(chunk);
 	}
-	connection->wire->waiting -= stream->waiting;
+	connection_keep(connection, -stream->waiting);
+	connection->wire->need_leader -= stream->needs_leader;
 	if (stream->method && stream->method->many_requests)
 		arena_free(stream->arena);
 	*stream->link = stream->next;

@@ -12,13 +12,7 @@
 /* A request, and the beginning of others that a client sends ahead. */
 #define IN_MOST (WIRE_REQUEST + (1 << 20))
 
-static bool is_path(const struct head *head, const char *path)
-{
-	return head->path_length == strlen(path) &&
-	       !memcmp(head->path, path, head->path_length);
-}
-
-static const struct method *find_method(const struct head *head)
+static const struct method *find_method(struct bytes path)
 {
 	static const char *const roots[] = { "/v3/", "/v3beta/", "/v3alpha/" };
 	const struct method *method;
@@ -27,18 +21,16 @@ static const struct method *find_method(const struct head *head)
 
 	for (i = 0; i < sizeof(roots) / sizeof(roots[0]); i++) {
 		length = strlen(roots[i]);
-		if (head->path_length > length &&
-		    !memcmp(head->path, roots[i], length))
+		if (path.length > length && !memcmp(path.at, roots[i], length))
 			break;
 	}
 	if (i == sizeof(roots) / sizeof(roots[0]))
 		return NULL;
+	path.at += length;
+	path.length -= length;
 	for (method = methods; method->path; method++)
 		for (i = 0; i < 2 && method->json[i]; i++)
-			if (strlen(method->json[i]) ==
-				    head->path_length - length &&
-			    !memcmp(method->json[i], head->path + length,
-				    head->path_length - length))
+			if (bytes_are(path, method->json[i]))
 				return method;
 	return NULL;
 }
@@ -58,10 +50,12 @@ static bool begin_call(struct http1 *http1, const struct method *method)
 static void take_health(struct http1 *http1)
 {
 	static const char path[] = "/etcdserverpb.KV/Range";
-	const struct api_range_request request = {
+	const struct bytes bytes = { (const uint8_t *)path, strlen(path) };
+	/* It has to outlive this function. */
+	static const struct api_range_request request = {
 		.key = { (const uint8_t *)"health", 6 },
 	};
-	const struct method *method = call_method(path, strlen(path));
+	const struct method *method = call_method(bytes);
 
 	if (!method)
 		http1_refuse(http1, GRPC_UNIMPLEMENTED, "no keys are served");
@@ -128,7 +122,7 @@ static void take_request(struct http1 *http1, struct bytes body)
 	else if (http1->connection->wire->leaving)
 		http1_refuse(http1, GRPC_UNAVAILABLE,
 			     "etcdserver: server stopped");
-	else if (http1->connection->surplus)
+	else if (connection_surplus(http1->connection))
 		http1_refuse(http1, GRPC_RESOURCE_EXHAUSTED,
 			     "too many connections");
 	else if (http1->version && head->get)
@@ -195,6 +189,8 @@ static int take_chunks(struct http1 *http1)
 		if (memcmp(end + 2 + size, "\r\n", 2))
 			return -1;
 		buffer_add(&http1->body, end + 2, size);
+		if (http1->body.failed)
+			return -1;
 		buffer_drop(in, line + size + 2);
 	}
 }
@@ -239,9 +235,9 @@ static bool take_head(struct http1 *http1)
 		return false;
 	if (head->length > WIRE_REQUEST)
 		return fails(http1, 413, "etcdserver: request is too large");
-	http1->method = find_method(head);
-	http1->version = is_path(head, "/version");
-	http1->health = is_path(head, "/health");
+	http1->method = find_method(head->path);
+	http1->version = bytes_are(head->path, "/version");
+	http1->health = bytes_are(head->path, "/health");
 	http1->has_head = true;
 	buffer_drop(in, head->size);
 	if (head->waits && !in->length) {
@@ -255,7 +251,7 @@ static bool take_head(struct http1 *http1)
 static void work(struct http1 *http1)
 {
 	http1->working = true;
-	while (!http1->call && !http1->ends &&
+	while (!http1->call && !http1->ends && !http1_carrier.full(http1) &&
 	       (http1->in.length || http1->has_head)) {
 		if (!http1->has_head && !take_head(http1))
 			break;

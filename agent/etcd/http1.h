@@ -20,6 +20,7 @@
  * @begun: the client has got the head of the answer
  * @ends: no more requests: the connection ends after the answer
  * @working: requests are being taken right now
+ * @full: too much is waiting for the client: no more requests and answers
  */
 struct http1 {
 	struct connection *connection;

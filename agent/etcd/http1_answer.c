@@ -60,6 +60,9 @@ static void begin(struct http1 *http1, unsigned int code, ssize_t length)
 	char head[256];
 	int n;
 
+	/* Only the end of the connection tells old clients that all is there. */
+	if (length < 0 && http1->head.old)
+		http1->ends = true;
 	n = snprintf(head, sizeof(head),
 		     "HTTP/1.1 %u %s\r\nContent-Type: application/json\r\n%s",
 		     code, reason_of(code),
@@ -81,7 +84,8 @@ void http1_answer(struct http1 *http1, unsigned int code, const char *body,
 		  size_t length)
 {
 	begin(http1, code, length);
-	buffer_add(&http1->connection->out, body, length);
+	if (!http1->head.bare)
+		buffer_add(&http1->connection->out, body, length);
 	connection_dirty(http1->connection);
 }
 
@@ -91,12 +95,8 @@ static void add_line(struct http1 *http1, const struct buffer *line)
 	struct buffer *out = &http1->connection->out;
 	char size[20];
 
-	if (!http1->begun) {
-		/* Only the end of the connection tells old clients that all is there. */
-		if (http1->head.old)
-			http1->ends = true;
+	if (!http1->begun)
 		begin(http1, 200, -1);
-	}
 	snprintf(size, sizeof(size), "%zx\r\n", line->length);
 	if (!http1->head.old)
 		buffer_text(out, size);
@@ -151,25 +151,27 @@ static void reply(void *context, const struct message *message,
 {
 	static struct buffer body;
 	struct http1 *http1 = context;
+	const bool many = http1->method->many_responses;
+	bool fits;
 
 	if (http1->health)
 		return;
-	if (http1->connection->wire->waiting > 2UL * WIRE_FULL) {
-		if (!http1->method->many_responses)
-			http1_refuse(http1, GRPC_RESOURCE_EXHAUSTED,
-				     "too many answers wait for clients that do not read them");
-		return;
-	}
-	if (http1->method->many_responses)
+	if (many)
 		buffer_text(&body, "{\"result\":");
 	json_write(message, response, &body);
-	if (http1->method->many_responses) {
+	if (many)
 		buffer_text(&body, "}\n");
+	fits = !body.failed && connection_fits(http1->connection, body.length);
+	if (many && fits)
 		add_line(http1, &body);
-	} else {
+	else if (fits)
 		http1_answer(http1, 200, (const char *)buffer_at(&body),
 			     body.length);
-	}
+	else if (many)
+		connection_break(http1->connection);
+	else
+		http1_refuse(http1, GRPC_UNAVAILABLE,
+			     "too many answers wait for clients that do not read them");
 	buffer_empty(&body);
 }
 
@@ -211,8 +213,10 @@ static void end(void *context, enum grpc_status status, const char *text)
 static bool full(void *context)
 {
 	struct http1 *http1 = context;
+	const size_t out = http1->connection->out.length;
 
-	if (http1->connection->out.length > WIRE_STREAM_FULL)
+	if (out > WIRE_STREAM_FULL ||
+	    (out && http1->connection->wire->waiting > WIRE_FULL))
 		http1->full = true;
 	return http1->full;
 }

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <stdint.h>
 #include <string.h>
 #include <strings.h>
 #include "http1_head.h"
@@ -37,10 +36,11 @@ static bool read_first(struct head *head, struct word line)
 	if (!cut(&line, ' ', &method) || !cut(&line, ' ', &path) ||
 	    !path.length || path.at[0] != '/')
 		return false;
-	head->path = path.at;
-	head->path_length = cut(&path, '?', &end) ? end.length : path.length;
+	head->path.at = (const uint8_t *)path.at;
+	head->path.length = cut(&path, '?', &end) ? end.length : path.length;
 	head->post = is(method, "POST");
 	head->get = is(method, "GET");
+	head->bare = is(method, "HEAD");
 	head->old = is(line, "HTTP/1.0");
 	head->keep = !head->old;
 	return is(line, "HTTP/1.1") || head->old;

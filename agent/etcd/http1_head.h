@@ -2,8 +2,7 @@
 #ifndef _PAXOS_ETCD_HTTP1_HEAD_H
 #define _PAXOS_ETCD_HTTP1_HEAD_H
 
-#include <stdbool.h>
-#include <stddef.h>
+#include "message.h"
 
 #define HEAD_MOST 16384
 
@@ -12,6 +11,7 @@
  * @size: of all of it
  * @path: without ? and what follows; it stays where it was
  * @length: of the body, if it is not @chunked
+ * @bare: HEAD: the answer has no body
  * @old: HTTP/1.0, which has no chunks
  * @keep: more requests may follow on this connection
  * @waits: the client sends the body only when it is told to (Expect: 100-continue)
@@ -19,11 +19,11 @@
  */
 struct head {
 	size_t size;
-	const char *path;
-	size_t path_length;
+	struct bytes path;
 	size_t length;
 	bool post;
 	bool get;
+	bool bare;
 	bool chunked;
 	bool old;
 	bool keep;

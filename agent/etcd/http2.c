@@ -245,6 +245,17 @@ static void leave(void *session)
 		NGHTTP2_NO_ERROR, NULL, 0);
 }
 
+static void no_leader(void *session)
+{
+	struct http2 *http2 = session;
+	struct stream *stream;
+
+	for (stream = http2->streams; stream; stream = stream->next)
+		if (stream->call && stream->needs_leader)
+			call_abort(stream->call, GRPC_UNAVAILABLE,
+				   "etcdserver: no leader");
+}
+
 static void end(void *session)
 {
 	struct http2 *http2 = session;
@@ -261,5 +272,6 @@ const struct protocol http2 = {
 	.fill = fill,
 	.room = room,
 	.leave = leave,
+	.no_leader = no_leader,
 	.end = end,
 };

@@ -33,6 +33,8 @@ struct chunk {
  * @call: NULL: it has not begun, or has been answered
  * @method: NULL: unknown; @path then names it
  * @timeout: in ms
+ * @has_leader: the client wants it to end when this host has lost the group
+ * @needs_leader: and it may last that long
  * @head, @n_head: what stands before a message: compressed or not, and its length
  * @message: which is being received, of @length bytes, @got so far, in @arena
  * @refused: what the client still sends is ignored
@@ -50,6 +52,8 @@ struct stream {
 	uint64_t timeout;
 	bool post;
 	bool grpc;
+	bool has_leader;
+	bool needs_leader;
 
 	uint8_t head[5];
 	uint8_t n_head;

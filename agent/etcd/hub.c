@@ -21,7 +21,7 @@ enum hub_state {
  * @now: asks for the present revision
  * @pull: the watch; all that happened below @next has been told to all present
  * @hurry: a question for the same that does not wait
- * @waiting: in the order in which they came
+ * @waiting: in the order in which they came; @last: where the next one is put
  * @joined: all others, by key; the last list has those of a range
  * @n_joined: how many; @n_before: how many of them want the pairs before
  * @visited: the next one to be told, while something is being told (@telling)
@@ -35,7 +35,7 @@ static struct hub {
 	struct pull pull, hurry;
 	uint64_t next;
 	sd_event_source *timer;
-	struct watcher *waiting, *visited;
+	struct watcher *waiting, **last, *visited;
 	struct watcher *joined[BUCKETS + 1];
 	size_t n_joined, n_before;
 	bool telling, curious;
@@ -55,6 +55,8 @@ static void unlist(struct watcher *watcher)
 {
 	if (hub.visited == watcher)
 		hub.visited = watcher->next;
+	if (hub.last == &watcher->next)
+		hub.last = watcher->at;
 	*watcher->at = watcher->next;
 	if (watcher->next)
 		watcher->next->at = watcher->at;
@@ -79,6 +81,7 @@ static void add(struct watcher *watcher)
 	     watcher);
 	hub.n_joined++;
 	hub.n_before += pull->before;
+	hub.curious |= watcher->curious;
 }
 
 uint64_t hub_next(const struct watcher *watcher)
@@ -86,6 +89,12 @@ uint64_t hub_next(const struct watcher *watcher)
 	if (watcher->state == WATCHER_PRESENT && watcher->pull.next < hub.next)
 		return hub.next;
 	return watcher->pull.next;
+}
+
+uint64_t hub_present(const struct watcher *watcher)
+{
+	return watcher->state == WATCHER_PRESENT &&
+	       watcher->pull.next <= hub.next ? hub.next - 1 : 0;
 }
 
 void hub_leave(struct watcher *watcher)
@@ -346,11 +355,6 @@ static void start(uint64_t revision)
 	admit_waiting();
 }
 
-static void write_now(struct store_call *ask, struct nlmsghdr *message)
-{
-	store_put_timeout(ask, message);
-}
-
 static void take_now(struct store_call *ask, const struct store_answer *answer)
 {
 	(void)ask;
@@ -367,7 +371,7 @@ static void ask_now(void)
 		return;
 	hub.now.cmd = PAXOS_KV_CMD_BARRIER;
 	hub.now.read = true;
-	hub.now.write = write_now;
+	hub.now.write = store_put_timeout;
 	hub.now.done = take_now;
 	store_ask(hub.gateway->store, &hub.now);
 }
@@ -387,10 +391,9 @@ static void prepare(struct gateway *gateway, struct pull *pull, uint32_t wait)
 
 void hub_join(struct gateway *gateway, struct watcher *watcher)
 {
-	struct watcher **last = &hub.waiting;
-
 	if (!hub.gateway) {
 		hub.gateway = gateway;
+		hub.last = &hub.waiting;
 		prepare(gateway, &hub.pull, WAIT_MS);
 		prepare(gateway, &hub.hurry, 1);
 	}
@@ -399,10 +402,9 @@ void hub_join(struct gateway *gateway, struct watcher *watcher)
 		admit(watcher);
 		return;
 	}
-	while (*last)
-		last = &(*last)->next;
 	watcher->state = WATCHER_WAITS;
-	list(last, watcher);
+	list(hub.last, watcher);
+	hub.last = &watcher->next;
 	if (hub.state == HUB_IDLE)
 		ask_now();
 }

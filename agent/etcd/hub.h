@@ -47,6 +47,11 @@ void hub_join(struct gateway *gateway, struct watcher *watcher);
 void hub_leave(struct watcher *watcher);
 /* All below this revision is known to @watcher. */
 uint64_t hub_next(const struct watcher *watcher);
+/*
+ * The present revision, if that is what @watcher waits at. 0: it has to catch up, or what it
+ * wants is yet to come.
+ */
+uint64_t hub_present(const struct watcher *watcher);
 /* Find out about all revisions that any answer has named so far. */
 void hub_hurry(struct gateway *gateway);
 

@@ -175,8 +175,6 @@ static bool read_field(const struct field *field, void *at, json_t *value,
 {
 	void **message = at;
 
-	if (json_is_null(value))
-		return true;
 	if (field->repeated)
 		return read_list(field, at, value, depth);
 	if (field->kind != KIND_MESSAGE)
@@ -207,6 +205,7 @@ static bool is_called(const char *name, const char *text)
 static bool read_message(const struct message *message, void *to,
 			 json_t *object, unsigned int depth)
 {
+	const struct field *field;
 	const char *name;
 	json_t *value;
 	unsigned int i;
@@ -217,10 +216,13 @@ static bool read_message(const struct message *message, void *to,
 		for (i = 0; i < message->n_fields; i++)
 			if (is_called(message->fields[i].name, name))
 				break;
-		if (i < message->n_fields &&
-		    !read_field(&message->fields[i],
-				(uint8_t *)to + message->fields[i].offset,
-				value, depth))
+		/* Without a value, a field is absent. */
+		if (i == message->n_fields || json_is_null(value))
+			continue;
+		field = &message->fields[i];
+		message_choose(message, to, field);
+		if (!read_field(field, (uint8_t *)to + field->offset, value,
+				depth))
 			return false;
 	}
 	return true;

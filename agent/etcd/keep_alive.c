@@ -11,7 +11,9 @@
  * is told how long it lasts then. 0: there is no such lease.
  */
 
-#define KEEPS_MAX 1024	/* of one client, under way */
+/* Of one client: those that the store is asked for, and all that wait for that. */
+#define ASKED_MAX 256
+#define KEEPS_MAX 65536
 
 struct keeper;
 
@@ -24,40 +26,61 @@ struct keep {
 	uint64_t revision;
 };
 
-/* A client's stream; @closed: it sends no more. */
+/**
+ * struct keeper - a client's stream
+ * @keeps: @n of them in the order in which they came; @last: where the next one is put
+ * @asked: that many were asked for, and @waiting is the first that was not
+ * @closed: the client sends no more
+ */
 struct keeper {
 	struct call *call;
-	struct keep *keeps;
-	unsigned int n;
+	struct keep *keeps, **last, *waiting;
+	unsigned int n, asked;
 	bool closed;
 };
 
+/* It was asked for, so it is one of the first. */
 static void drop(struct keep *keep)
 {
-	struct keep **at = &keep->keeper->keeps;
+	struct keeper *keeper = keep->keeper;
+	struct keep **at = &keeper->keeps;
 
 	while (*at != keep)
 		at = &(*at)->next;
 	*at = keep->next;
-	keep->keeper->n--;
+	if (!*at)
+		keeper->last = at;
+	keeper->n--;
+	keeper->asked--;
 	free(keep);
+}
+
+/* Forget all. */
+static void release(struct keeper *keeper)
+{
+	struct store *store = call_gateway(keeper->call)->store;
+	struct keep *keep;
+
+	while ((keep = keeper->keeps)) {
+		keeper->keeps = keep->next;
+		store_forget(store, &keep->ask);
+		free(keep);
+	}
+	free(keeper);
 }
 
 static void end(struct keeper *keeper, const struct store_answer *failed)
 {
-	struct store *store = call_gateway(keeper->call)->store;
 	struct call *call = keeper->call;
 
-	while (keeper->keeps) {
-		store_forget(store, &keeper->keeps->ask);
-		drop(keeper->keeps);
-	}
-	free(keeper);
+	release(keeper);
 	if (failed)
 		answer_fail(call, failed);
 	else
 		call_end(call);
 }
+
+static void ask_next(struct keeper *keeper);
 
 static void reply(struct keep *keep, uint64_t ttl)
 {
@@ -70,6 +93,7 @@ static void reply(struct keep *keep, uint64_t ttl)
 	};
 
 	drop(keep);
+	ask_next(keeper);
 	call_reply(keeper->call, &response);
 	if (keeper->closed && !keeper->keeps)
 		end(keeper, NULL);
@@ -79,7 +103,7 @@ static void write_keep(struct store_call *ask, struct nlmsghdr *message)
 {
 	const struct keep *keep = (struct keep *)ask;
 
-	mnl_attr_put_u64(message, PAXOS_KV_A_LEASE, space_lease(keep->id));
+	space_put_lease(message, keep->id);
 	if (ask->cmd == PAXOS_KV_CMD_KEEP)
 		store_put_timeout(ask, message);
 }
@@ -113,6 +137,21 @@ static void take_keep(struct store_call *ask, const struct store_answer *answer)
 	store_ask(call_gateway(keep->keeper->call)->store, ask);
 }
 
+/* Have the store keep the next lease, if it is its turn. */
+static void ask_next(struct keeper *keeper)
+{
+	struct keep *keep = keeper->waiting;
+
+	if (!keep || keeper->asked == ASKED_MAX)
+		return;
+	keeper->waiting = keep->next;
+	keeper->asked++;
+	keep->ask.cmd = PAXOS_KV_CMD_KEEP;
+	keep->ask.write = write_keep;
+	keep->ask.done = take_keep;
+	store_ask(call_gateway(keeper->call)->store, &keep->ask);
+}
+
 static struct keeper *keeper_of(struct call *call)
 {
 	void **context = call_context(call);
@@ -121,8 +160,10 @@ static struct keeper *keeper_of(struct call *call)
 	if (keeper)
 		return keeper;
 	keeper = calloc(1, sizeof(*keeper));
-	if (keeper)
+	if (keeper) {
 		keeper->call = call;
+		keeper->last = &keeper->keeps;
+	}
 	*context = keeper;
 	return keeper;
 }
@@ -133,7 +174,7 @@ void lease_keep_alive(struct call *call, const void *message)
 	struct keeper *keeper = keeper_of(call);
 	struct keep *keep = NULL;
 
-	if (keeper && keeper->n < KEEPS_MAX)
+	if (keeper && keeper->n < KEEPS_MAX && !call_full(call))
 		keep = calloc(1, sizeof(*keep));
 	if (!keep) {
 		const struct store_answer busy = { .error = -EAGAIN, .text = "" };
@@ -146,13 +187,12 @@ void lease_keep_alive(struct call *call, const void *message)
 	}
 	keep->keeper = keeper;
 	keep->id = request->id;
-	keep->next = keeper->keeps;
-	keeper->keeps = keep;
+	*keeper->last = keep;
+	keeper->last = &keep->next;
 	keeper->n++;
-	keep->ask.cmd = PAXOS_KV_CMD_KEEP;
-	keep->ask.write = write_keep;
-	keep->ask.done = take_keep;
-	store_ask(call_gateway(call)->store, &keep->ask);
+	if (!keeper->waiting)
+		keeper->waiting = keep;
+	ask_next(keeper);
 }
 
 void lease_keep_alive_closed(struct call *call)
@@ -170,12 +210,8 @@ void lease_keep_alive_closed(struct call *call)
 
 void lease_keep_alive_gone(struct call *call)
 {
-	struct store *store = call_gateway(call)->store;
 	struct keeper *keeper = *call_context(call);
 
-	while (keeper && keeper->keeps) {
-		store_forget(store, &keeper->keeps->ask);
-		drop(keeper->keeps);
-	}
-	free(keeper);
+	if (keeper)
+		release(keeper);
 }

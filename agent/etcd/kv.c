@@ -123,11 +123,6 @@ static void answer_compaction(struct store_call *ask,
 	call_reply(call, &response);
 }
 
-static void write_barrier(struct store_call *ask, struct nlmsghdr *message)
-{
-	store_put_timeout(ask, message);
-}
-
 /* An entry that is refused would take a revision, too. */
 static void take_barrier(struct store_call *ask, const struct store_answer *answer)
 {
@@ -165,7 +160,7 @@ void kv_compact(struct call *call, const void *message)
 	compaction->revision = request->revision;
 	compaction->ask.cmd = PAXOS_KV_CMD_BARRIER;
 	compaction->ask.read = true;
-	compaction->ask.write = write_barrier;
+	compaction->ask.write = store_put_timeout;
 	compaction->ask.done = take_barrier;
 	store_ask(call_gateway(call)->store, &compaction->ask);
 }

@@ -28,7 +28,7 @@ static void write_grant(struct store_call *ask, struct nlmsghdr *message)
 	const struct grant *grant = (struct grant *)ask;
 
 	mnl_attr_put_u64(message, PAXOS_KV_A_TTL, grant->ttl * 1000);
-	mnl_attr_put_u64(message, PAXOS_KV_A_LEASE, space_lease(grant->id));
+	space_put_lease(message, grant->id);
 	store_put_timeout(ask, message);
 }
 
@@ -97,9 +97,8 @@ static void write_lease(struct store_call *ask, struct nlmsghdr *message)
 {
 	const struct about *about = (struct about *)ask;
 
-	mnl_attr_put_u64(message, PAXOS_KV_A_LEASE, space_lease(about->id));
-	if (ask->cmd != PAXOS_KV_CMD_LEASES)
-		store_put_timeout(ask, message);
+	space_put_lease(message, about->id);
+	store_put_timeout(ask, message);
 }
 
 static void answer_revoke(struct store_call *ask,
@@ -120,13 +119,8 @@ static void answer_revoke(struct store_call *ask,
 void lease_revoke(struct call *call, const void *message)
 {
 	const struct api_lease_revoke_request *request = message;
-	struct about *about;
+	struct about *about = answer_take(call, sizeof(*about));
 
-	if (request->id <= 0) {
-		call_fail(call, GRPC_NOT_FOUND, SAYS_NO_LEASE);
-		return;
-	}
-	about = answer_take(call, sizeof(*about));
 	if (!about)
 		return;
 	about->call = call;
@@ -205,7 +199,7 @@ static void write_look(struct store_call *ask, struct nlmsghdr *message)
 {
 	const struct look *look = (struct look *)ask;
 
-	write_lease(ask, message);
+	space_put_lease(message, look->about.id);
 	if (look->keys)
 		mnl_attr_put_u8(message, PAXOS_KV_A_SHOW, PAXOS_KV_SHOW_KEYS);
 }
@@ -242,6 +236,21 @@ static void answer_look(struct store_call *ask, const struct store_answer *answe
 		reply_look(look);
 }
 
+/* This host has heard of all leases that anybody knows: look at this one. */
+static void take_barrier(struct store_call *ask, const struct store_answer *answer)
+{
+	struct look *look = (struct look *)ask;
+
+	if (answer->error) {
+		answer_fail(look->about.call, answer);
+		return;
+	}
+	ask->cmd = PAXOS_KV_CMD_LEASES;
+	ask->write = write_look;
+	ask->done = answer_look;
+	store_ask(call_gateway(look->about.call)->store, ask);
+}
+
 void lease_time_to_live(struct call *call, const void *message)
 {
 	const struct api_lease_time_to_live_request *request = message;
@@ -252,10 +261,10 @@ void lease_time_to_live(struct call *call, const void *message)
 	look->about.call = call;
 	look->about.id = request->id;
 	look->keys = request->keys;
-	look->about.ask.cmd = PAXOS_KV_CMD_LEASES;
+	look->about.ask.cmd = PAXOS_KV_CMD_BARRIER;
 	look->about.ask.read = true;
-	look->about.ask.write = write_look;
-	look->about.ask.done = answer_look;
+	look->about.ask.write = store_put_timeout;
+	look->about.ask.done = take_barrier;
 	store_ask(call_gateway(call)->store, &look->about.ask);
 }
 

@@ -7,12 +7,15 @@
 #include <systemd/sd-daemon.h>
 #include "common/say.h"
 #include "gateway.h"
+#include "leader.h"
 #include "listen.h"
 #include "metrics.h"
 #include "store.h"
 #include "wire.h"
 
 #define LEAVE_US 2000000	/* for calls that are under way */
+#define AGAIN_US 1000000
+#define ERROR_SIZE 1024
 
 static const char usage[] =
 	"usage: paxos-etcd [FILE]       run, in the foreground; FILE: " SETTINGS_FILE "\n"
@@ -31,6 +34,25 @@ static int take_signal(sd_event_source *source,
 	return 0;
 }
 
+/* The group may come at any time. Until then there is one line in the journal. */
+static int wait_for_store(struct gateway *gateway, char *error, size_t size)
+{
+	char said[ERROR_SIZE] = "";
+	int result;
+
+	while ((result = store_start(gateway, error, size)) == EXIT_FAILURE) {
+		store_stop(gateway);
+		if (strcmp(error, said))
+			say_notice("waits to start: %s", error);
+		snprintf(said, sizeof(said), "%s", error);
+		sd_notifyf(0, "STATUS=waits to start: %s", error);
+		if (sd_event_run(gateway->event, AGAIN_US) < 0 ||
+		    gateway->stops)
+			break;
+	}
+	return result;
+}
+
 static int start(struct gateway *gateway, char *error, size_t size)
 {
 	int result;
@@ -44,7 +66,11 @@ static int start(struct gateway *gateway, char *error, size_t size)
 	}
 	if (wire_start(gateway, error, size))
 		return EXIT_FAILURE;
-	result = store_start(gateway, error, size);
+	result = wait_for_store(gateway, error, size);
+	if (!result && leader_start(gateway)) {
+		snprintf(error, size, "cannot start a timer");
+		result = EXIT_FAILURE;
+	}
 	if (!result)
 		result = listen_start(gateway, error, size);
 	if (!result)
@@ -66,20 +92,22 @@ static void leave(struct gateway *gateway)
 		if (sd_event_run(gateway->event, LEAVE_US / 20) < 0)
 			break;
 		sd_event_now(gateway->event, CLOCK_MONOTONIC, &now);
-	} while (gateway->wire->calls && now < end);
+	} while (wire_busy(gateway->wire) && now < end);
 }
 
 static int run(struct gateway *gateway)
 {
-	char error[1024] = "";
+	char error[ERROR_SIZE] = "";
 	int result;
 
 	result = start(gateway, error, sizeof(error));
-	if (result) {
+	if (gateway->stops) {
+		result = EXIT_SUCCESS;
+	} else if (result) {
 		say_error("%s", error);
 	} else {
 		sd_event_set_watchdog(gateway->event, true);
-		sd_notify(0, "READY=1");
+		sd_notify(0, "READY=1\nSTATUS=");
 		say_notice("serving etcd's clients at %s%s",
 			   gateway->wire->given ? "the sockets of systemd" :
 						  gateway->settings.listen[0],
@@ -87,14 +115,21 @@ static int run(struct gateway *gateway)
 					   gateway->settings.n_listen > 1 ?
 				   " and elsewhere" :
 				   "");
-		while (!gateway->stops &&
-		       sd_event_run(gateway->event, UINT64_MAX) >= 0)
-			;
+		while (!gateway->stops && result >= 0)
+			result = sd_event_run(gateway->event, UINT64_MAX);
+		if (result < 0)
+			say_error("cannot wait for clients: %s",
+				  strerror(-result));
+		if (gateway->lost)
+			say_error("the module paxos_kv was removed: this must be started anew");
+		result = result < 0 || gateway->lost ? EXIT_FAILURE :
+						       EXIT_SUCCESS;
 		leave(gateway);
 	}
 	metrics_stop();
 	listen_stop(gateway);
 	wire_stop(gateway);
+	leader_stop(gateway);
 	store_stop(gateway);
 	free(gateway->wire);
 	return result;
@@ -105,7 +140,7 @@ int main(int argc, char **argv)
 	static struct gateway gateway;
 	const bool check = argc > 1 && !strcmp(argv[1], "--check");
 	const char *path = argc > 1 + check ? argv[1 + check] : SETTINGS_FILE;
-	char error[1024];
+	char error[ERROR_SIZE];
 	sigset_t signals;
 	int result;
 

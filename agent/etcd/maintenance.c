@@ -41,7 +41,6 @@ static void answer_status(struct store_call *ask,
 			.length = sizeof(API_VERSION) - 1,
 		},
 		.leader = group->leader,
-		.raft_index = group->commit,
 		.raft_term = group->round,
 		.is_learner = group->learners[group->self],
 	};
@@ -52,6 +51,9 @@ static void answer_status(struct store_call *ask,
 	}
 	response.raft_applied_index =
 		netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
+	/* The group was looked at earlier, and what was applied had been chosen. */
+	response.raft_index = group->commit > response.raft_applied_index ?
+				      group->commit : response.raft_applied_index;
 	response.header = answer_header(gateway, response.raft_applied_index);
 	response.db_size = netlink_u64(answer->attrs[PAXOS_KV_A_USED]);
 	response.db_size_in_use = response.db_size;
@@ -106,6 +108,8 @@ static void hash_page(struct range *range)
 	const struct api_key_value *kv;
 	size_t i;
 
+	if (!range->last.length)
+		hashing->hash = 2166136261;
 	for (i = 0; i < range->n; i++) {
 		kv = &range->kvs[i];
 		hash_bytes(&hashing->hash, kv->key.at, kv->key.length);
@@ -130,7 +134,6 @@ static void start_hash(struct call *call, int64_t revision,
 		return;
 	hashing->all.key = zero;
 	hashing->all.range_end = zero;
-	hashing->hash = 2166136261;
 	range_for(&hashing->range, call);
 	hashing->range.request = &hashing->all;
 	hashing->range.revision = revision > 0 ? revision : 0;

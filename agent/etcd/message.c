@@ -48,6 +48,17 @@ bool field_empty(const struct field *field, const void *at)
 	}
 }
 
+void message_choose(const struct message *message, void *to,
+		    const struct field *field)
+{
+	const struct field *other = message->fields;
+	unsigned int i;
+
+	for (i = 0; message->choice && i < message->n_fields; i++, other++)
+		if (other != field)
+			*(void **)((uint8_t *)to + other->offset) = NULL;
+}
+
 size_t utf8_character(const uint8_t *at, const uint8_t *end)
 {
 	/* By the first byte: length, and what the second one may be. */
@@ -79,15 +90,23 @@ bool is_utf8(struct bytes text)
 	return true;
 }
 
-/* In tests, each piece of memory stands alone, so that ASan sees where it ends. */
-#ifdef ARENA_ALONE
-#define ALONE true
-#else
-#define ALONE false
-#endif
+bool bytes_are(struct bytes bytes, const char *text)
+{
+	return bytes.length == strlen(text) &&
+	       !memcmp(bytes.at, text, bytes.length);
+}
 
-/* Of all arenas together: clients and their calls are many. */
+/*
+ * In tests, each piece of memory stands alone, so that ASan sees where it ends. And there
+ * is less of it for all arenas together: clients and their calls are many.
+ */
+#ifdef ARENA_ALONE
+#define ALONE	 true
+#define ALL_MOST (64 << 20)
+#else
+#define ALONE	 false
 #define ALL_MOST (512 << 20)
+#endif
 
 static size_t all;
 
@@ -149,7 +168,8 @@ static struct block *add_block(struct arena *arena, size_t size)
 {
 	struct block *block;
 
-	if (size > ALL_MOST || all > ALL_MOST - size)
+	/* What one arena has must be left for others, too. */
+	if (size > ALL_MOST || all + arena->taken > ALL_MOST - size)
 		return NULL;
 	block = malloc(sizeof(*block) + size);
 	if (!block)

@@ -56,17 +56,27 @@ struct field {
 	const char *const *names;
 };
 
+/**
+ * struct message - how a struct of @size stands in protobuf and JSON
+ * @choice: the fields, which are messages, are a "oneof": the last that comes is set, and
+ *	    no other
+ */
 struct message {
 	size_t size;
 	const struct field *fields;
 	unsigned int n_fields;
+	bool choice;
 };
 
 /* Of one in the list of a repeated field. */
 size_t item_size(const struct field *field);
 /* Is the member at @at 0, which is the same as absent? */
 bool field_empty(const struct field *field, const void *at);
+/* @field has come: if @message is a choice, forget the others in @to. */
+void message_choose(const struct message *message, void *to,
+		    const struct field *field);
 bool is_utf8(struct bytes text);
+bool bytes_are(struct bytes bytes, const char *text);
 /* The length of the character at @at, which is before @end; 0: it is none. */
 size_t utf8_character(const uint8_t *at, const uint8_t *end);
 

@@ -243,6 +243,7 @@ static bool read_message(struct reader *reader, const struct message *message,
 		    !make_list(reader, field, (struct list *)at, &part, bytes))
 			return false;
 		lists |= 1ULL << next;
+		message_choose(message, to, field);
 		if (!(field->repeated ?
 			      read_items(reader, field, (struct list *)at,
 					 &part, depth) :

@@ -113,13 +113,19 @@ static void release(struct pull *pull)
 	pull->arena = NULL;
 	pull->held = NULL;
 	pull->n_held = 0;
-	/* What was not told yet has to be asked for again. */
-	if (pull->late)
-		pull->next = pull->from;
 	arena_free(pull->late_arena);
 	free(pull->late);
 	pull->late_arena = NULL;
 	pull->late = NULL;
+}
+
+/* What was not told yet has to be asked for again, from revision @next on. */
+static void fail(struct pull *pull, uint64_t next, int error)
+{
+	release(pull);
+	pull->next = next;
+	pull->sub = 0;
+	pull->done(pull, error, NULL, 0);
 }
 
 /* There was a pair before, but the answer does not have it. */
@@ -140,19 +146,22 @@ static void write_before(struct store_call *ask, struct nlmsghdr *message)
 
 static void complete_late(struct pull *pull);
 
-/* If it cannot be read, it was compacted: then the client does without, as with etcd. */
+/* If it was compacted, the client does without, as with etcd. */
 static void take_before(struct store_call *ask, const struct store_answer *answer)
 {
 	struct pull *pull = (struct pull *)ask;
 	struct api_key_value *before = &pull->late[pull->at++].before;
 
-	if (!answer->error && answer->attrs[PAXOS_KV_A_PAIR] &&
-	    space_pair(pull->gateway, answer->attrs[PAXOS_KV_A_PAIR], before,
-		       NULL) &&
-	    !(copy(pull->late_arena, &before->key) &&
-	      copy(pull->late_arena, &before->value)))
-		memset(before, 0, sizeof(*before));
-	complete_late(pull);
+	if (answer->error && answer->error != -ESTALE)
+		fail(pull, pull->next, answer->error);
+	else if (answer->attrs[PAXOS_KV_A_PAIR] &&
+		 space_pair(pull->gateway, answer->attrs[PAXOS_KV_A_PAIR],
+			    before, NULL) &&
+		 !(copy(pull->late_arena, &before->key) &&
+		   copy(pull->late_arena, &before->value)))
+		fail(pull, pull->next, -ENOMEM);
+	else
+		complete_late(pull);
 }
 
 /* Ask for the next pair that is missing; if there is none, tell all. */
@@ -172,36 +181,37 @@ static void complete_late(struct pull *pull)
 	}
 	pull->late_arena = NULL;
 	pull->late = NULL;
+	pull->next = pull->then;
 	pull->done(pull, 0, late, pull->n_late);
 	arena_free(arena);
 	free(late);
 }
 
-/* Are pairs missing among the first @n changes? Then these wait for them. */
-static bool delay(struct pull *pull, uint64_t from, size_t n)
+/* Do the first @n changes have to wait for pairs that are missing? */
+static bool late(const struct pull *pull, size_t n)
 {
-	size_t i = 0;
+	while (n && !lacks_before(&found[n - 1]))
+		n--;
+	return pull->before && n;
+}
 
-	while (i < n && !lacks_before(&found[i]))
-		i++;
-	if (!pull->before || i == n)
-		return false;
-	pull->from = from;
-	pull->at = i;
+/* Keep them until then. Meanwhile they are not told, so @next stays where it was. */
+static bool delay(struct pull *pull, uint64_t next, size_t n)
+{
+	size_t i;
+
+	pull->then = pull->next;
+	pull->next = next;
+	pull->at = 0;
 	pull->n_late = n;
 	pull->late_arena = arena_new(HELD_MAX);
 	pull->late = calloc(n, sizeof(*pull->late));
-	for (i = 0; pull->late_arena && pull->late && i < n; i++)
+	if (!pull->late_arena || !pull->late)
+		return false;
+	for (i = 0; i < n; i++)
 		if (!copy_change(pull->late_arena, &pull->late[i], &found[i]))
-			break;
-	if (i == n)
-		return true;
-	/* Without memory, they have to do without. */
-	arena_free(pull->late_arena);
-	free(pull->late);
-	pull->late_arena = NULL;
-	pull->late = NULL;
-	return false;
+			return false;
+	return true;
 }
 
 /* The first change of revision @next or a later one. */
@@ -262,24 +272,23 @@ static void take_pull(struct store_call *ask, const struct store_answer *answer)
 		arena_free(arena);
 		goto no_memory;
 	}
-	if (delay(pull, before, n))
+	if (!late(pull, n))
+		pull->done(pull, 0, found, n);
+	else if (delay(pull, before, n))
 		complete_late(pull);
 	else
-		pull->done(pull, 0, found, n);
+		fail(pull, before, -ENOMEM);
 	arena_free(arena);
 	return;
 no_memory:
-	/* Begin this revision again. */
-	release(pull);
-	pull->next = before;
-	pull->sub = 0;
-	pull->done(pull, -ENOMEM, NULL, 0);
+	fail(pull, before, -ENOMEM);
 }
 
 void pull_ask(struct pull *pull)
 {
 	pull->ask.cmd = PAXOS_KV_CMD_WATCH;
 	pull->ask.read = true;
+	pull->ask.past = true;
 	pull->ask.write = write_pull;
 	pull->ask.done = take_pull;
 	store_ask(pull->gateway->store, &pull->ask);

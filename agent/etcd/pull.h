@@ -41,7 +41,7 @@ struct pull {
 	struct change *held;
 	size_t n_held;
 
-	uint64_t from;
+	uint64_t then;
 	struct arena *late_arena;
 	struct change *late;
 	size_t n_late, at;

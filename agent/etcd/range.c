@@ -7,11 +7,17 @@
 #include "range.h"
 #include "space.h"
 
+/* Is another order wanted than the store's? */
+static bool sorts(const struct api_range_request *request)
+{
+	return request->sort_target != API_BY_KEY ||
+	       request->sort_order == API_SORT_DESCEND;
+}
+
 /* Does the answer depend on more pairs than its limit says? */
 static bool chooses(const struct api_range_request *request)
 {
-	return request->sort_order != API_SORT_NONE ||
-	       request->sort_target != API_BY_KEY ||
+	return sorts(request) ||
 	       request->min_mod_revision || request->max_mod_revision ||
 	       request->min_create_revision || request->max_create_revision;
 }
@@ -44,6 +50,7 @@ static void write_get(struct store_call *ask, struct nlmsghdr *message)
 	const struct api_range_request *request = range->request;
 	const uint64_t limit = limit_of(range);
 
+	ask->past = range->revision;
 	space_put_range(gateway, message, &request->key, &request->range_end);
 	if (range->last.length)
 		space_put_key(gateway, message, PAXOS_KV_A_AFTER, &range->last);
@@ -127,6 +134,14 @@ static void take_get(struct store_call *ask, const struct store_answer *answer)
 	const size_t before = range->n;
 	bool more;
 
+	if (answer->error == -ESTALE && range->now) {
+		/* What "now" was is compacted already: begin again. */
+		range->last.length = 0;
+		range->n = 0;
+		range->revision = 0;
+		store_ask(range->gateway->store, ask);
+		return;
+	}
 	if (answer->error) {
 		range->done(range, answer);
 		return;
@@ -135,7 +150,7 @@ static void take_get(struct store_call *ask, const struct store_answer *answer)
 	if (!range->last.length)
 		range->count = netlink_u64(answer->attrs[PAXOS_KV_A_COUNT]);
 	if (!range_take(range, answer->message,
-			!range->page && (range->keep || more || before))) {
+			!range->page && (range->keep || more))) {
 		range->done(range, &failed);
 		return;
 	}
@@ -171,6 +186,7 @@ void range_for(struct range *range, struct call *call)
 
 void range_read(struct range *range)
 {
+	range->now = !range->revision;
 	range->ask.cmd = PAXOS_KV_CMD_GET;
 	range->ask.read = true;
 	range->ask.write = write_get;
@@ -235,8 +251,7 @@ void range_answer(struct range *range, struct api_range_response *response)
 	for (i = 0; i < range->n; i++)
 		if (wanted(request, &kvs[i]))
 			kvs[n++] = kvs[i];
-	if (n > 1 && (request->sort_target != API_BY_KEY ||
-		      request->sort_order == API_SORT_DESCEND))
+	if (n > 1 && sorts(request))
 		qsort_r(kvs, n, sizeof(*kvs), order, (void *)request);
 	if (request->limit > 0 && n > (uint64_t)request->limit) {
 		n = request->limit;

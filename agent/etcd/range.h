@@ -18,7 +18,8 @@
  * @quorum: have everything that was chosen before the question
  * @keep: the answer must outlive @done, so the bytes are copied
  * @raw: all pairs are wanted, whatever limit @request has
- * @page: takes the pairs of each answer, which are not collected then; may be NULL
+ * @page: takes the pairs of each answer, which are not collected then; may be NULL. While
+ *	  @last is empty, these are the first ones, perhaps once more
  * @done: @answer says whether it went well
  * @kvs: @n pairs in the order of their keys
  * @count: of all keys in the range
@@ -41,6 +42,7 @@ struct range {
 	size_t n;
 	uint64_t count;
 	bool more;
+	bool now;
 	size_t room;
 	struct bytes last;
 };

@@ -136,6 +136,12 @@ uint64_t space_lease(int64_t id)
 	return id ? PAXOS_KV_LEASE_CHOSEN | id : 0;
 }
 
+void space_put_lease(struct nlmsghdr *message, int64_t id)
+{
+	mnl_attr_put_u64(message, PAXOS_KV_A_LEASE,
+			 PAXOS_KV_LEASE_CHOSEN | (id > 0 ? id : 0));
+}
+
 int64_t space_lease_shown(uint64_t lease)
 {
 	return lease & ~PAXOS_KV_LEASE_CHOSEN;

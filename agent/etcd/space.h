@@ -18,10 +18,6 @@
 
 struct gateway;
 
-#ifndef PAXOS_KV_LEASE_CHOSEN
-#define PAXOS_KV_LEASE_CHOSEN	(1ULL << 63)
-#endif
-
 /* Does the store take a key of this length? */
 bool space_fits(const struct gateway *gateway, const struct bytes *key);
 /* Add the attributes that name a range to a GET or WATCH. */
@@ -49,6 +45,8 @@ bool space_pair(const struct gateway *gateway, const struct nlattr *pair,
 
 /* 0 stays 0. */
 uint64_t space_lease(int64_t id);
+/* Name the lease that a question is about. No lease has an id below 1. */
+void space_put_lease(struct nlmsghdr *message, int64_t id);
 int64_t space_lease_shown(uint64_t lease);
 
 #endif

@@ -32,6 +32,7 @@
  *	    when @idle fires: when nothing else is to be done
  */
 struct store {
+	struct gateway *gateway;
 	struct netlink netlink, status;
 	struct group group;
 	uint64_t group_at;
@@ -69,7 +70,7 @@ const struct group *store_group(struct store *store)
 	return &store->group;
 }
 
-void store_put_timeout(const struct store_call *call, struct nlmsghdr *message)
+void store_put_timeout(struct store_call *call, struct nlmsghdr *message)
 {
 	const uint64_t now = now_us();
 
@@ -330,8 +331,15 @@ static void take_message(struct store *store, const struct nlmsghdr *message)
 		if (mnl_nlmsg_get_payload_len(message) >= sizeof(int))
 			memcpy(&answer.error, mnl_nlmsg_get_payload(message),
 			       sizeof(int));
-		if (message->nlmsg_type == NLMSG_ERROR)
+		if (message->nlmsg_type == NLMSG_ERROR) {
 			answer.text = words(message);
+			/* The log begins too late for this host's store. */
+			if (answer.error == -ESTALE && !call->past)
+				answer.error = -ENOTRECOVERABLE;
+			/* The module says why; without it there is no family. */
+			if (answer.error == -ENOENT && !answer.text[0])
+				store->gateway->stops = store->gateway->lost = true;
+		}
 		finish(store, call, &answer);
 		return;
 	}
@@ -409,6 +417,7 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 		snprintf(error, size, "out of memory");
 		return EXIT_FAILURE;
 	}
+	store->gateway = gateway;
 	if (netlink_open(&store->status)) {
 		snprintf(error, size, "%s", store->status.error);
 		return EXIT_FAILURE;
@@ -436,6 +445,8 @@ void store_stop(struct gateway *gateway)
 
 	if (!store)
 		return;
+	/* Clients that waited for a lock have just left it, for example. */
+	flush(store, store->seq);
 	hub_stop();
 	sd_event_source_disable_unref(store->source);
 	sd_event_source_disable_unref(store->timer);

@@ -26,7 +26,8 @@ struct store_call;
 /**
  * struct store_answer - valid during the callback
  * @error: 0 or a negative errno. -ETIMEDOUT: the outcome is unknown, or there was no
- *         quorum for as long as the question could wait
+ *         quorum for as long as the question could wait. -ENOTRECOVERABLE: this host
+ *         cannot hold the store
  * @text: the kernel's words for it, or ""
  * @message: for attributes that are repeated
  * @attrs: by type
@@ -42,6 +43,7 @@ struct store_answer {
  * struct store_call - a question, in memory of whoever asks, until it is answered
  * @cmd: PAXOS_KV_CMD_...
  * @read: may be asked again if its answer was lost
+ * @past: it names a revision: -ESTALE if that was compacted
  * @write: adds the attributes but for the group, each time that it is sent
  * @part: takes each message of a dump; NULL: this is none
  * @done: takes the answer; @call may then be used again
@@ -50,6 +52,7 @@ struct store_answer {
 struct store_call {
 	uint8_t cmd;
 	bool read;
+	bool past;
 	void (*write)(struct store_call *call, struct nlmsghdr *message);
 	void (*part)(struct store_call *call, const struct store_answer *answer);
 	void (*done)(struct store_call *call, const struct store_answer *answer);
@@ -69,8 +72,8 @@ void store_stop(struct gateway *gateway);
 void store_ask(struct store *store, struct store_call *call);
 /* Its answer is of no interest any more; nothing happens if it was not asked. */
 void store_forget(struct store *store, struct store_call *call);
-/* For @write: PAXOS_KV_A_TIMEOUT, what is left of the question's time. */
-void store_put_timeout(const struct store_call *call, struct nlmsghdr *message);
+/* For @write, or all of it: PAXOS_KV_A_TIMEOUT, what is left of the question's time. */
+void store_put_timeout(struct store_call *call, struct nlmsghdr *message);
 
 /* The latest revision that any answer has named. */
 uint64_t store_seen(const struct store *store);

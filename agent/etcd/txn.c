@@ -5,24 +5,56 @@
 
 #define ROUNDS 100	/* so often may others change a key that it depends on */
 
-static void ask_reads(struct txn *txn);
+static void begin(struct txn *txn);
 
-static void fail(struct txn *txn, int error)
+void txn_fail(struct txn *txn, int error)
 {
-	const struct store_answer failed = { .error = error, .text = "" };
+	const struct store_answer failed = {
+		.error = txn->chosen ? -ETIMEDOUT : error,
+		.text = "",
+	};
 
 	answer_fail(txn->call, &failed);
+}
+
+void *txn_take(struct txn *txn, size_t size)
+{
+	void *memory = arena_take(call_arena(txn->call), size);
+
+	if (!memory)
+		txn_fail(txn, -EMSGSIZE);
+	return memory;
+}
+
+static void begin_again(struct txn *txn)
+{
+	if (++txn->rounds < ROUNDS)
+		begin(txn);
+	else
+		txn_fail(txn, -ETIMEDOUT);
+}
+
+/* Something could not be read. */
+static void fail_read(struct txn *txn)
+{
+	const int error = txn->failed;
+
+	txn->failed = 0;
+	/* If the client itself named what was compacted, it is told so then. */
+	if (txn->reading && error == -ESTALE)
+		begin_again(txn);
+	else
+		txn_fail(txn, error);
 }
 
 static void finish(struct txn *txn)
 {
 	if (txn->failed) {
-		/* It was done, but what it answers cannot be told any more. */
-		fail(txn, -ETIMEDOUT);
+		fail_read(txn);
 		return;
 	}
 	if (!txn_answer(txn)) {
-		fail(txn, -EMSGSIZE);
+		txn_fail(txn, -EMSGSIZE);
 		return;
 	}
 	txn->response.header = answer_header(call_gateway(txn->call),
@@ -38,10 +70,19 @@ void txn_looked(struct txn *txn, int error)
 		finish(txn);
 }
 
+static void look(struct txn *txn)
+{
+	const int looks = txn_look(txn);
+
+	if (looks < 0)
+		txn_fail(txn, -EMSGSIZE);
+	else if (!looks)
+		finish(txn);
+}
+
 static void take_entry(struct store_call *ask, const struct store_answer *answer)
 {
 	struct txn *txn = (struct txn *)ask;
-	int looks;
 
 	if (!answer_good(answer)) {
 		answer_fail(txn->call, answer);
@@ -50,46 +91,54 @@ static void take_entry(struct store_call *ask, const struct store_answer *answer
 	txn->succeeded = netlink_u8(answer->attrs[PAXOS_KV_A_SUCCEEDED]);
 	txn->deleted = netlink_u64(answer->attrs[PAXOS_KV_A_DELETED]);
 	txn->header.revision = netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
+	txn->past = txn->header.revision - 1;
 	if (txn->guarded && !txn->succeeded) {
-		if (++txn->rounds < ROUNDS)
-			ask_reads(txn);
-		else
-			fail(txn, -ETIMEDOUT);
+		begin_again(txn);
 		return;
 	}
-	if (!txn->guarded && !txn_plan(txn))
-		return;
-	looks = txn_look(txn);
-	if (looks < 0)
-		fail(txn, -EMSGSIZE);
-	else if (!looks)
-		finish(txn);
+	txn->chosen = true;
+	if (txn->guarded || txn_plan(txn))
+		look(txn);
 }
 
 static void propose(struct txn *txn)
 {
 	if (!txn_fits(txn)) {
-		fail(txn, -EMSGSIZE);
+		txn_fail(txn, -EMSGSIZE);
 		return;
 	}
 	txn->ask.cmd = PAXOS_KV_CMD_TXN;
+	txn->ask.read = false;
 	txn->ask.write = txn_write;
 	txn->ask.done = take_entry;
 	store_ask(call_gateway(txn->call)->store, &txn->ask);
 }
 
+/* All that has to be read first was. */
+static void go_on(struct txn *txn)
+{
+	if (txn->guarded && !txn_plan(txn))
+		return;
+	if (txn->reading)
+		look(txn);
+	else
+		propose(txn);
+}
+
 static void take_read(struct range *range, const struct store_answer *answer)
 {
-	struct txn *txn = ((struct txn_read *)range)->txn;
+	struct txn_read *read = (struct txn_read *)range;
+	struct txn *txn = read->txn;
 
-	if (answer->error)
+	read->error = answer->error;
+	if (answer->error && !read->request.revision)
 		txn->failed = answer->error;
 	if (--txn->pending)
 		return;
 	if (txn->failed)
-		fail(txn, txn->failed);
-	else if (txn_plan(txn))
-		propose(txn);
+		fail_read(txn);
+	else
+		go_on(txn);
 }
 
 static void ask_reads(struct txn *txn)
@@ -97,6 +146,10 @@ static void ask_reads(struct txn *txn)
 	struct txn_read *read;
 	size_t i;
 
+	if (!txn->n_reads) {
+		go_on(txn);
+		return;
+	}
 	txn->pending = txn->n_reads;
 	for (i = 0; i < txn->n_reads; i++) {
 		read = &txn->reads[i];
@@ -105,13 +158,45 @@ static void ask_reads(struct txn *txn)
 		read->range = (struct range){
 			.request = &read->request,
 			.revision = read->request.revision,
-			.quorum = true,
+			.quorum = !txn->reading,
 			.keep = true,
 			.done = take_read,
 		};
+		if (txn->reading && !read->range.revision)
+			read->range.revision = txn->past;
 		range_for(&read->range, txn->call);
 		range_read(&read->range);
 	}
+}
+
+/* This revision has all that was chosen before the question. */
+static void take_revision(struct store_call *ask,
+			  const struct store_answer *answer)
+{
+	struct txn *txn = (struct txn *)ask;
+
+	if (answer->error) {
+		answer_fail(txn->call, answer);
+		return;
+	}
+	txn->past = netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
+	txn->header.revision = txn->past;
+	/* A store without any entry has no revision that could be named. */
+	txn->reading = txn->past;
+	ask_reads(txn);
+}
+
+static void begin(struct txn *txn)
+{
+	if (!txn->reading) {
+		ask_reads(txn);
+		return;
+	}
+	txn->ask.cmd = PAXOS_KV_CMD_BARRIER;
+	txn->ask.read = true;
+	txn->ask.write = store_put_timeout;
+	txn->ask.done = take_revision;
+	store_ask(call_gateway(txn->call)->store, &txn->ask);
 }
 
 void txn_start(struct call *call, const struct api_txn_request *request,
@@ -124,12 +209,8 @@ void txn_start(struct call *call, const struct api_txn_request *request,
 	txn->call = call;
 	txn->request = request;
 	txn->done = done;
-	if (!txn_gather(txn))
-		return;
-	if (txn->n_reads)
-		ask_reads(txn);
-	else if (!txn->guarded || txn_plan(txn))
-		propose(txn);
+	if (txn_gather(txn))
+		begin(txn);
 }
 
 void txn_one(struct call *call, const struct api_request_op *op, txn_done done)

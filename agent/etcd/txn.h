@@ -5,11 +5,16 @@
 /*
  * Transactions, and all other writes, which are transactions of one operation.
  *
- * Each is one entry of the group's log. If it has transactions inside, or puts that
- * keep a value or a lease, the keys on which that depends are read first: etcd makes
- * all compares before it changes anything, so the outcome of each is known then, and
- * what has to be done is a plain list. The entry names the revision in which each of
- * those keys was last changed. If one has changed, all begins again.
+ * Each is one entry of the group's log. If it has transactions inside, compares the
+ * values of a range, or has puts that keep a value or a lease, the keys on which that
+ * depends are read first: etcd makes all compares before it changes anything, so the
+ * outcome of each is known then, and what has to be done is a plain list. The entry
+ * names the revision in which each of those keys was last changed. If one has changed,
+ * all begins again.
+ *
+ * Only a transaction that has no operations but ranges needs no entry. A quorum says which
+ * revision is the present one, and everything is read there. If it is compacted
+ * meanwhile, all begins again.
  *
  * What an operation answers is computed from the store as it was right before the
  * entry, and from the operations before it.
@@ -25,15 +30,16 @@ struct txn;
 typedef void (*txn_done)(struct txn *txn, struct api_txn_response *response);
 
 /**
- * struct txn_read - a key on which it depends what is done
- * @past: this is about an old revision, and only asks whether it can be read
+ * struct txn_read - a key or a range on which it depends what is done
+ * @request: with a revision, it only asks whether that can be read
+ * @error: if it cannot
  * @used: what is done now does depend on it
  */
 struct txn_read {
 	struct range range;
 	struct api_range_request request;
 	struct txn *txn;
-	bool past;
+	int error;
 	bool used;
 };
 
@@ -61,8 +67,11 @@ struct txn_step {
 /**
  * struct txn - a transaction under way, in memory of @call
  * @done: takes the response and ends the call; after an error it has ended already
+ * @reading: it cannot change anything: there is no entry
+ * @past: what was there before the entry, or is read, is of this revision
  * @guarded: keys are read first: @reads, @n_reads of them
  * @succeeded: not @guarded: the compares held
+ * @chosen: the entry was, and did what it should
  * @steps: what is done, @n_steps
  * @deleted: how many keys the entry has deleted
  * @rounds: how often it has begun again
@@ -74,8 +83,11 @@ struct txn {
 	struct call *call;
 	const struct api_txn_request *request;
 	txn_done done;
+	bool reading;
+	uint64_t past;
 	bool guarded;
 	bool succeeded;
+	bool chosen;
 	struct txn_read *reads;
 	size_t n_reads;
 	struct txn_step *steps;
@@ -94,6 +106,14 @@ void txn_start(struct call *call, const struct api_txn_request *request,
 
 /* The same with one operation, after txn_check(). */
 void txn_one(struct call *call, const struct api_request_op *op, txn_done done);
+
+/*
+ * End the call with an error. If the transaction was done, that is not this one, but says
+ * that the outcome is unknown.
+ */
+void txn_fail(struct txn *txn, int error);
+/* Memory of the call. NULL: the call has ended. */
+void *txn_take(struct txn *txn, size_t size);
 
 /* txn_plan.c: the keys to read first, if any. False: the call has ended. */
 bool txn_gather(struct txn *txn);

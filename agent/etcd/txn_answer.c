@@ -73,14 +73,13 @@ static void set_request(struct api_range_request *request,
 
 int txn_look(struct txn *txn)
 {
-	const uint64_t before = txn->header.revision - 1;
 	struct txn_step *step;
 	struct txn_past *past;
 	size_t i;
 
 	for (i = 0; i < txn->n_steps; i++) {
 		step = &txn->steps[i];
-		if (!before || !needs(txn, step->op))
+		if (!txn->past || !needs(txn, step->op))
 			continue;
 		past = arena_take(call_arena(txn->call), sizeof(*past));
 		if (!past)
@@ -90,7 +89,7 @@ int txn_look(struct txn *txn)
 		set_request(&past->request, step->op);
 		range_for(&past->range, txn->call);
 		past->range.request = &past->request;
-		past->range.revision = before;
+		past->range.revision = txn->past;
 		past->range.keep = true;
 		past->range.done = take_past;
 		if (past->request.revision > 0)

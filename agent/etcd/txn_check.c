@@ -148,11 +148,6 @@ static bool check_compare(struct check *check, const struct api_compare *compare
 	if (compare->result < API_IS_EQUAL || compare->result > API_IS_NOT_EQUAL ||
 	    compare->target < API_ON_VERSION || compare->target > API_ON_LEASE)
 		return refuse(check, "etcdserver: unknown compare");
-	if (compare->range_end.length && compare->target == API_ON_VALUE) {
-		call_fail(check->call, GRPC_UNIMPLEMENTED,
-			  "etcdserver: values over a range of keys cannot be compared");
-		return false;
-	}
 	return space_fits(call_gateway(check->call), &compare->range_end) ||
 	       refuse(check, SAYS_TOO_LARGE);
 }

@@ -9,41 +9,56 @@
  * Room for one more in an array of @n, which begins small: most transactions are. NULL:
  * the call has ended.
  */
-static void *grow(struct call *call, void *array, size_t n, size_t size)
+static void *grow(struct txn *txn, void *array, size_t n, size_t size)
 {
 	void *more;
 
 	if (n == TXN_STEPS) {
-		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_MANY_OPS);
+		call_fail(txn->call, GRPC_INVALID_ARGUMENT, SAYS_TOO_MANY_OPS);
 		return NULL;
 	}
 	/* It is full whenever it has 1, 2, 4, 8 ... */
 	if (n & (n - 1))
 		return array;
-	more = answer_take(call, (n ? 2 * n : 1) * size);
+	more = txn_take(txn, (n ? 2 * n : 1) * size);
 	if (more && n)
 		memcpy(more, array, n * size);
 	return more;
 }
 
-/* Add a key to read; @revision: only see whether that can be read. */
-static bool add_read(struct txn *txn, const struct bytes *key, int64_t revision)
+static const struct bytes no_end;
+
+static bool same_range(const struct api_range_request *request,
+		       const struct bytes *key, const struct bytes *end)
+{
+	return !space_order(&request->key, key) &&
+	       !space_order(&request->range_end, end);
+}
+
+/* Add a range to read; @revision: only see whether that can be read. */
+static bool add_read(struct txn *txn, const struct bytes *key,
+		     const struct bytes *end, int64_t revision, bool values)
 {
 	struct txn_read *read;
 	size_t i;
 
-	for (i = 0; i < txn->n_reads; i++)
-		if (txn->reads[i].request.revision == revision &&
-		    !space_order(&txn->reads[i].request.key, key))
-			return true;
-	read = grow(txn->call, txn->reads, txn->n_reads, sizeof(*read));
+	for (i = 0; i < txn->n_reads; i++) {
+		read = &txn->reads[i];
+		if (read->request.revision != revision ||
+		    !same_range(&read->request, key, end))
+			continue;
+		read->request.keys_only &= !values;
+		return true;
+	}
+	read = grow(txn, txn->reads, txn->n_reads, sizeof(*read));
 	if (!read)
 		return false;
 	txn->reads = read;
 	read = &txn->reads[txn->n_reads++];
 	read->request.key = *key;
+	read->request.range_end = *end;
 	read->request.revision = revision;
-	read->past = revision;
+	read->request.keys_only = !values;
 	return true;
 }
 
@@ -61,9 +76,11 @@ static bool gather_ops(struct txn *txn, const struct list *ops)
 		put = op[i].request_put;
 		range = op[i].request_range;
 		if (put && (put->ignore_value || put->ignore_lease))
-			good = add_read(txn, &put->key, 0);
+			good = add_read(txn, &put->key, &no_end, 0,
+					put->ignore_value);
 		else if (range && range->revision > 0)
-			good = add_read(txn, &range->key, range->revision);
+			good = add_read(txn, &range->key, &no_end,
+					range->revision, false);
 		else if (op[i].request_txn)
 			good = gather(txn, op[i].request_txn);
 	}
@@ -75,16 +92,10 @@ static bool gather(struct txn *txn, const struct api_txn_request *request)
 	const struct api_compare *compare = request->compare.items;
 	size_t i;
 
-	for (i = 0; i < request->compare.n; i++) {
-		/* Keys might appear in the range, which no guard would notice. */
-		if (compare[i].range_end.length) {
-			call_fail(txn->call, GRPC_UNIMPLEMENTED,
-				  "etcdserver: compares over a range of keys do not work with transactions inside others, and with puts that keep a value or lease");
+	for (i = 0; i < request->compare.n; i++)
+		if (!add_read(txn, &compare[i].key, &compare[i].range_end, 0,
+			      compare[i].target == API_ON_VALUE))
 			return false;
-		}
-		if (!add_read(txn, &compare[i].key, 0))
-			return false;
-	}
 	return gather_ops(txn, &request->success) &&
 	       gather_ops(txn, &request->failure);
 }
@@ -103,23 +114,67 @@ static bool ops_depend(const struct list *ops)
 	return false;
 }
 
+/* The store compares the value of one key only. */
+static bool compares_values(const struct list *compares)
+{
+	const struct api_compare *compare = compares->items;
+	size_t i;
+
+	for (i = 0; i < compares->n; i++)
+		if (compare[i].target == API_ON_VALUE &&
+		    compare[i].range_end.length)
+			return true;
+	return false;
+}
+
+static bool only_reads(const struct api_txn_request *request);
+
+static bool ops_only_read(const struct list *ops)
+{
+	const struct api_request_op *op = ops->items;
+	size_t i;
+
+	for (i = 0; i < ops->n; i++)
+		if (!op[i].request_range &&
+		    !(op[i].request_txn && only_reads(op[i].request_txn)))
+			return false;
+	return true;
+}
+
+static bool only_reads(const struct api_txn_request *request)
+{
+	return ops_only_read(&request->success) &&
+	       ops_only_read(&request->failure);
+}
+
 bool txn_gather(struct txn *txn)
 {
-	txn->guarded = ops_depend(&txn->request->success) ||
+	txn->reading = only_reads(txn->request);
+	txn->guarded = txn->reading || compares_values(&txn->request->compare) ||
+		       ops_depend(&txn->request->success) ||
 		       ops_depend(&txn->request->failure);
 	return !txn->guarded || gather(txn, txn->request);
 }
 
-/* The key as it was read; NULL: there was none. */
-static const struct api_key_value *read_of(struct txn *txn,
-					   const struct bytes *key)
+static struct txn_read *find_read(const struct txn *txn, const struct bytes *key,
+				  const struct bytes *end, int64_t revision)
 {
 	struct txn_read *read = txn->reads;
 
-	while (read->past || space_order(&read->request.key, key))
+	while (read->request.revision != revision ||
+	       !same_range(&read->request, key, end))
 		read++;
+	return read;
+}
+
+/* What was read there. */
+static const struct range *read_of(const struct txn *txn, const struct bytes *key,
+				   const struct bytes *end)
+{
+	struct txn_read *read = find_read(txn, key, end, 0);
+
 	read->used = true;
-	return read->range.n ? read->range.kvs : NULL;
+	return &read->range;
 }
 
 static int order_numbers(int64_t a, int64_t b)
@@ -127,6 +182,7 @@ static int order_numbers(int64_t a, int64_t b)
 	return a < b ? -1 : a > b;
 }
 
+/* @kv: NULL: there is none. */
 static bool holds(const struct api_compare *compare,
 		  const struct api_key_value *kv)
 {
@@ -170,11 +226,17 @@ static bool holds(const struct api_compare *compare,
 static bool all_hold(struct txn *txn, const struct api_txn_request *request)
 {
 	const struct api_compare *compare = request->compare.items;
-	size_t i;
+	const struct range *range;
+	size_t i, j;
 
-	for (i = 0; i < request->compare.n; i++)
-		if (!holds(&compare[i], read_of(txn, &compare[i].key)))
+	for (i = 0; i < request->compare.n; i++) {
+		range = read_of(txn, &compare[i].key, &compare[i].range_end);
+		if (!range->n && !holds(&compare[i], NULL))
 			return false;
+		for (j = 0; j < range->n; j++)
+			if (!holds(&compare[i], &range->kvs[j]))
+				return false;
+	}
 	return true;
 }
 
@@ -184,22 +246,33 @@ static bool plan(struct txn *txn, const struct api_txn_request *request,
 static bool plan_put(struct txn *txn, struct txn_step *step)
 {
 	const struct api_put_request *put = step->op->request_put;
-	const struct api_key_value *kv;
+	const struct range *range;
 
 	step->value = put->value;
 	step->lease = put->lease;
 	if (!put->ignore_value && !put->ignore_lease)
 		return true;
-	kv = read_of(txn, &put->key);
-	if (!kv) {
+	range = read_of(txn, &put->key, &no_end);
+	if (!range->n) {
 		call_fail(txn->call, GRPC_INVALID_ARGUMENT, SAYS_KEY_NOT_FOUND);
 		return false;
 	}
 	if (put->ignore_value)
-		step->value = kv->value;
+		step->value = range->kvs->value;
 	if (put->ignore_lease)
-		step->lease = kv->lease;
+		step->lease = range->kvs->lease;
 	return true;
+}
+
+static bool plan_range(struct txn *txn, const struct api_range_request *range)
+{
+	int error = 0;
+
+	if (range->revision > 0)
+		error = find_read(txn, &range->key, &no_end, range->revision)->error;
+	if (error)
+		txn_fail(txn, error);
+	return !error;
 }
 
 static bool plan_op(struct txn *txn, const struct api_request_op *op,
@@ -209,16 +282,18 @@ static bool plan_op(struct txn *txn, const struct api_request_op *op,
 
 	if (op->request_txn) {
 		answer->response_txn =
-			answer_take(txn->call, sizeof(*answer->response_txn));
+			txn_take(txn, sizeof(*answer->response_txn));
 		return answer->response_txn &&
 		       plan(txn, op->request_txn, answer->response_txn);
 	}
-	step = grow(txn->call, txn->steps, txn->n_steps, sizeof(*step));
+	step = grow(txn, txn->steps, txn->n_steps, sizeof(*step));
 	if (!step)
 		return false;
 	txn->steps = step;
 	step += txn->n_steps++;
 	*step = (struct txn_step){ .op = op, .answer = answer };
+	if (op->request_range)
+		return plan_range(txn, op->request_range);
 	return !op->request_put || plan_put(txn, step);
 }
 
@@ -236,7 +311,7 @@ static bool plan(struct txn *txn, const struct api_txn_request *request,
 	ops = response->succeeded ? &request->success : &request->failure;
 	if (!ops->n)
 		return true;
-	answers = answer_take(txn->call, ops->n * sizeof(*answers));
+	answers = txn_take(txn, ops->n * sizeof(*answers));
 	if (!answers)
 		return false;
 	response->responses = (struct list){ .items = answers, .n = ops->n };

@@ -15,14 +15,18 @@ static struct nlattr *begin_item(struct nlmsghdr *message, uint8_t section,
 	return item;
 }
 
+/* @end: of a range, for its targets; or NULL. */
 static void put_compare(const struct txn *txn, struct nlmsghdr *message,
-			const struct bytes *key, uint8_t target, uint8_t relation,
-			uint64_t number)
+			const struct bytes *key, const struct bytes *end,
+			uint8_t target, uint8_t relation, uint64_t number)
 {
 	struct nlattr *item = begin_item(message, PAXOS_KV_SECTION_IF, relation);
+	const struct gateway *gateway = call_gateway(txn->call);
 
 	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_TARGET, target);
-	space_put_key(call_gateway(txn->call), message, PAXOS_KV_A_ITEM_KEY, key);
+	space_put_key(gateway, message, PAXOS_KV_A_ITEM_KEY, key);
+	if (end)
+		space_put_end(gateway, message, PAXOS_KV_A_ITEM_VALUE, end);
 	mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, number);
 	mnl_attr_nest_end(message, item);
 }
@@ -71,7 +75,7 @@ static void write_compare(const struct txn *txn, struct nlmsghdr *message,
 	if (compare->target != API_ON_VALUE && number < 0) {
 		if (compare->result == API_IS_EQUAL ||
 		    compare->result == API_IS_LESS)
-			put_compare(txn, message, &compare->key,
+			put_compare(txn, message, &compare->key, NULL,
 				    PAXOS_KV_TARGET_VERSION,
 				    PAXOS_KV_RELATION_LESS, 0);
 		return;
@@ -169,20 +173,35 @@ static void write_ops(const struct txn *txn, struct nlmsghdr *message,
 	}
 }
 
+/* Nothing has changed in the range of @read, and no key has come or gone. */
+static void write_guard(const struct txn *txn, struct nlmsghdr *message,
+			const struct txn_read *read)
+{
+	const struct api_range_request *request = &read->request;
+	const struct range *range = &read->range;
+	size_t i;
+
+	for (i = 0; i < range->n; i++)
+		put_compare(txn, message, &range->kvs[i].key, NULL,
+			    PAXOS_KV_TARGET_MOD, PAXOS_KV_RELATION_EQUAL,
+			    range->kvs[i].mod_revision);
+	if (request->range_end.length)
+		put_compare(txn, message, &request->key, &request->range_end,
+			    PAXOS_KV_TARGET_RANGE_MOD, PAXOS_KV_RELATION_LESS,
+			    range->revision + 1);
+	else if (!range->n)
+		put_compare(txn, message, &request->key, NULL,
+			    PAXOS_KV_TARGET_MOD, PAXOS_KV_RELATION_EQUAL, 0);
+}
+
 static void write_guarded(const struct txn *txn, struct nlmsghdr *message)
 {
 	const struct txn_step *step = txn->steps;
-	const struct txn_read *read;
 	size_t i;
 
-	for (i = 0; i < txn->n_reads; i++) {
-		read = &txn->reads[i];
-		if (!read->used)
-			continue;
-		put_compare(txn, message, &read->request.key, PAXOS_KV_TARGET_MOD,
-			    PAXOS_KV_RELATION_EQUAL,
-			    read->range.n ? read->range.kvs->mod_revision : 0);
-	}
+	for (i = 0; i < txn->n_reads; i++)
+		if (txn->reads[i].used)
+			write_guard(txn, message, &txn->reads[i]);
 	for (i = 0; i < txn->n_steps; i++)
 		write_op(txn, message, PAXOS_KV_SECTION_THEN, step[i].op,
 			 &step[i].value, step[i].lease);
@@ -230,6 +249,16 @@ static size_t ops_size(const struct list *ops, size_t cost)
 	return size;
 }
 
+static size_t guard_size(const struct txn_read *read, size_t cost)
+{
+	const struct api_range_request *request = &read->request;
+	size_t size = cost + request->key.length + request->range_end.length, i;
+
+	for (i = 0; i < read->range.n; i++)
+		size += cost + read->range.kvs[i].key.length;
+	return size;
+}
+
 /* The store knows exactly, but the question must fit its buffer, too. */
 bool txn_fits(const struct txn *txn)
 {
@@ -241,7 +270,7 @@ bool txn_fits(const struct txn *txn)
 
 	if (txn->guarded) {
 		for (i = 0; i < txn->n_reads; i++)
-			size += cost + txn->reads[i].request.key.length;
+			size += guard_size(&txn->reads[i], cost);
 		for (i = 0; i < txn->n_steps; i++)
 			size += op_size(txn->steps[i].op,
 					txn->steps[i].value.length, cost);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 #include "common/netlink.h"
@@ -27,7 +28,7 @@ struct watch {
 	struct watcher watcher;
 	struct store_call info;
 	struct stream *stream;
-	struct watch *next;
+	struct watch *next, **at;
 	struct watch_wish wish;
 	bool created;
 	bool notify, heard;
@@ -36,6 +37,7 @@ struct watch {
 
 /**
  * struct stream - a client's call
+ * @watches: the latest one first; @by_id: for tsearch()
  * @next_id: for watches whose id the client does not choose; @chosen: it has chosen some
  * @full: the client has to read first
  * @progress: the client asked about this revision; 0: it did not
@@ -45,6 +47,7 @@ struct stream {
 	struct call *call;
 	struct gateway *gateway;
 	struct watch *watches;
+	void *by_id;
 	int64_t next_id;
 	bool chosen;
 	bool full;
@@ -105,14 +108,44 @@ static void take_progress_request(struct stream *stream)
 	report_progress(stream);
 }
 
+static int compare_ids(const void *left, const void *right)
+{
+	const int64_t a = ((const struct watch *)left)->wish.id;
+	const int64_t b = ((const struct watch *)right)->wish.id;
+
+	return (a > b) - (a < b);
+}
+
+static struct watch *find(const struct stream *stream, int64_t id)
+{
+	const struct watch wanted = { .wish.id = id };
+	struct watch **found = tfind(&wanted, &stream->by_id, compare_ids);
+
+	return found ? *found : NULL;
+}
+
+/* False: there is no memory. */
+static bool enlist(struct stream *stream, struct watch *watch)
+{
+	if (!tsearch(watch, &stream->by_id, compare_ids))
+		return false;
+	watch->stream = stream;
+	watch->next = stream->watches;
+	watch->at = &stream->watches;
+	if (watch->next)
+		watch->next->at = &watch->next;
+	stream->watches = watch;
+	return true;
+}
+
 static void drop(struct watch *watch)
 {
 	struct stream *stream = watch->stream;
-	struct watch **at = &stream->watches;
 
-	while (*at != watch)
-		at = &(*at)->next;
-	*at = watch->next;
+	tdelete(watch, &stream->by_id, compare_ids);
+	*watch->at = watch->next;
+	if (watch->next)
+		watch->next->at = watch->at;
 	if (stream->slowest == watch)
 		stream->slowest = watch->next;
 	hub_leave(&watch->watcher);
@@ -128,13 +161,14 @@ static void began(struct watcher *watcher, uint64_t revision)
 		.created = true,
 	};
 
-	if (watch->created)
-		return;
-	watch->created = true;
-	say(watch->stream, &response, revision);
-	/* The others have left before. */
-	if (watch->stream->full)
-		hub_leave(watcher);
+	if (!watch->created) {
+		watch->created = true;
+		say(watch->stream, &response, revision);
+		/* The others have left before. */
+		if (watch->stream->full)
+			hub_leave(watcher);
+	}
+	report_progress(watch->stream);
 }
 
 /* The watch ends, whatever the client thinks. */
@@ -201,15 +235,6 @@ static void lost(struct watcher *watcher)
 	store_ask(watch->stream->gateway->store, &watch->info);
 }
 
-static struct watch *find(const struct stream *stream, int64_t id)
-{
-	struct watch *watch = stream->watches;
-
-	while (watch && watch->wish.id != id)
-		watch = watch->next;
-	return watch;
-}
-
 static void refuse(struct stream *stream, const char *why)
 {
 	struct api_watch_response response = {
@@ -245,9 +270,10 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 		struct api_watch_response response = {
 			.watch_id = watch->wish.id,
 		};
+		const uint64_t revision = hub_present(&watch->watcher);
 
-		if (watch->notify && watch->created && !watch->heard)
-			say(stream, &response, hub_next(&watch->watcher) - 1);
+		if (watch->notify && revision && !watch->heard)
+			say(stream, &response, revision);
 		watch->heard = false;
 	}
 	sd_event_source_set_time(source, usec + NOTIFY_US);
@@ -311,20 +337,23 @@ static void take_create(struct stream *stream,
 	const char *why = mistake(stream, request);
 	struct watch *watch = why ? NULL : new_watch(request);
 
-	if (!watch) {
-		refuse(stream, why ? why : "etcdserver: out of memory");
-		return;
-	}
-	if (watch->wish.id) {
+	if (watch && watch->wish.id) {
 		stream->chosen = true;
-	} else {
+	} else if (watch) {
 		while (stream->chosen && find(stream, stream->next_id))
 			stream->next_id++;
 		watch->wish.id = stream->next_id++;
 	}
-	watch->stream = stream;
-	watch->next = stream->watches;
-	stream->watches = watch;
+	if (!watch || !enlist(stream, watch)) {
+		free(watch);
+		refuse(stream, why ? why : "etcdserver: out of memory");
+		return;
+	}
+	/* The client takes the answer to be about this one, too. */
+	if (stream->progress) {
+		watch->watcher.curious = true;
+		stream->slowest = watch;
+	}
 	if (watch->notify)
 		start_timer(stream);
 	hub_join(stream->gateway, &watch->watcher);

@@ -27,6 +27,7 @@
 #define WIRE_REQUEST	 (2 << 20)	/* bytes; etcd: 1.5 MiB and what is around them */
 #define WIRE_STREAM_FULL (1 << 20)	/* answers that wait for one call's client */
 #define WIRE_FULL	 (256 << 20)	/* and those for all clients */
+#define WIRE_MOST	 (512UL << 20)	/* never more than that: connection_fits() */
 
 struct gateway;
 struct connection;
@@ -45,7 +46,7 @@ struct wire_counters {
  * struct wire - all clients
  * @epoll: their sockets; itself a source of the gateway's loop
  * @later: runs what must not be done just before the loop waits
- * @clock: while there are @timed calls
+ * @clock: runs while there are @timed calls
  * @connections: all
  * @dirty: those that have something to write, or may have
  * @roomy: those with calls that may go on
@@ -53,6 +54,7 @@ struct wire_counters {
  * @listeners: @n_listeners sockets, @given by systemd or not
  * @waiting: bytes of answers that clients have not read yet
  * @calls: under way
+ * @need_leader: how many of them end when this host has lost the group
  * @leaving: no new calls
  */
 struct wire {
@@ -70,6 +72,7 @@ struct wire {
 	bool given;
 	size_t waiting;
 	unsigned int calls;
+	unsigned int need_leader;
 	bool leaving;
 	struct wire_counters counters;
 };
@@ -78,6 +81,10 @@ struct wire {
 int wire_start(struct gateway *gateway, char *error, size_t size);
 /* No new connections and calls; those that wait for events end. */
 void wire_leave(struct wire *wire);
+/* Is a call under way, or its answer? */
+bool wire_busy(const struct wire *wire);
+/* This host has lost the group: those that need a leader end. */
+void wire_no_leader(struct wire *wire);
 /* Ends what is left. */
 void wire_stop(struct gateway *gateway);
 

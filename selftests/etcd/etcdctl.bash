@@ -45,6 +45,12 @@ a_transaction_does_one_or_the_other() {
 		ctl txn | tee "$work/txn"
 	grep -qx FAILURE "$work/txn"
 	[ "$(tail -n 1 "$work/txn")" = 5 ]
+	# Another host has to hear of what was put here before it reads.
+	at=localhost:20000 ctl put balance 20
+	printf '%s\n' 'value("balance") = "20"' '' 'get balance' '' '' |
+		at=localhost:20005 ctl txn | tee "$work/txn"
+	grep -qx SUCCESS "$work/txn"
+	[ "$(tail -n 1 "$work/txn")" = 20 ]
 }
 
 a_watch_sees_all_in_order() {
@@ -124,7 +130,21 @@ clients_go_on_when_a_member_dies() {
 }
 has_all() { [ "$(at=localhost:20010 ctl get --prefix "$1" --keys-only | grep -c .)" -eq 6 ]; }
 
+# So that they can ask another one.
+watches_end_on_a_host_that_has_lost_the_group() {
+	local status=0
+	guest 'scripts/cluster cut 1 2; scripts/cluster cut 1 3'
+	at=localhost:20000 ctl watch x >"$work/watch" 2>&1 || status=$?
+	say "$status: $(<"$work/watch")"
+	[ "$status" -ne 124 ]	# that of timeout
+	grep -q 'watch is canceled' "$work/watch"
+	[ "$(curl -s http://localhost:20000/health)" = '{"health":"false"}' ]
+	guest 'scripts/cluster heal'
+	at=localhost:20000 until_true ctl put after/2 x
+}
+
 check what_is_put_on_one_host_is_got_on_another ranges_are_sorted_and_cut \
 	a_transaction_does_one_or_the_other a_watch_sees_all_in_order \
 	keys_end_with_their_lease a_lock_has_one_holder \
-	an_election_has_one_winner_at_a_time clients_go_on_when_a_member_dies
+	an_election_has_one_winner_at_a_time clients_go_on_when_a_member_dies \
+	watches_end_on_a_host_that_has_lost_the_group

@@ -4,8 +4,10 @@
 #include "client.h"
 #include "etcd/gateway.h"
 #include "etcd/hub.h"
+#include "etcd/wire.h"
 
-static struct gateway gateway = { .settings.prefix = "p/" };
+static struct wire wire;
+static struct gateway gateway = { .settings.prefix = "p/", .wire = &wire };
 
 struct bytes b(const char *text)
 {
@@ -174,6 +176,13 @@ struct gateway *call_gateway(const struct call *call)
 {
 	(void)call;
 	return &gateway;
+}
+
+/* Such calls have ended now. */
+void wire_no_leader(struct wire *unused)
+{
+	(void)unused;
+	wire.need_leader = 0;
 }
 
 struct call *client_call(const char *name, const void *request)

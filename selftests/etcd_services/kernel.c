@@ -13,6 +13,8 @@
 #define CALLS	 65536
 #define LEASES	 64
 #define MESSAGE	 (1 << 20)
+/* What store.c has left for a question, if others wait to travel with it. */
+#define QUESTION (NETLINK_REQUEST_MAX - 3500)
 
 struct kernel kernel;
 
@@ -429,10 +431,13 @@ static int change_lease(uint8_t cmd, const struct nlattr *const attrs[],
 	uint8_t status = 0;
 	size_t i;
 
+	if (!id)
+		return -EINVAL;
 	kernel_begin();
 	if (cmd == PAXOS_KV_CMD_GRANT) {
 		status = ttl ? PAXOS_KV_STATUS_EXISTS : 0;
-		for (i = 0; !ttl && leases[i].id; i++)
+		/* If there are too many, the last one makes room. */
+		for (i = 0; !ttl && leases[i].id && i < LEASES - 1; i++)
 			;
 		if (!ttl) {
 			leases[i].id = id;
@@ -491,12 +496,11 @@ static int reply(const struct nlmsghdr *question, const struct nlattr *const att
 		 uint8_t cmd, struct nlmsghdr *answer)
 {
 	int *fail = cmd == PAXOS_KV_CMD_WATCH ? &kernel.fail_watch : &kernel.fail;
-	const int error = *fail;
+	int error = *fail;
 
-	if (error) {
-		*fail = 0;
+	*fail = 0;
+	if (error)
 		return error;
-	}
 	switch (cmd) {
 	case PAXOS_KV_CMD_GET:
 		return get(attrs, answer);
@@ -516,10 +520,10 @@ static int reply(const struct nlmsghdr *question, const struct nlattr *const att
 		compact(attrs, answer);
 		break;
 	default:
-		change_lease(cmd, attrs, answer);
+		error = change_lease(cmd, attrs, answer);
 	}
 	mnl_attr_put_u64(answer, PAXOS_KV_A_REVISION, kernel.revision);
-	return 0;
+	return error;
 }
 
 static struct nlmsghdr *begin(uint8_t *bytes)
@@ -560,7 +564,7 @@ static void dump(struct store_call *call)
 
 static bool answer_call(size_t i)
 {
-	static uint8_t from[MESSAGE], to[MESSAGE];
+	static uint8_t from[QUESTION], to[MESSAGE];
 	struct store_call *call = calls[i];
 	struct nlmsghdr *question = begin(from), *message = begin(to);
 	struct store_answer answer = { .text = "", .message = message };
@@ -634,7 +638,7 @@ void store_forget(struct store *store, struct store_call *call)
 	}
 }
 
-void store_put_timeout(const struct store_call *call, struct nlmsghdr *message)
+void store_put_timeout(struct store_call *call, struct nlmsghdr *message)
 {
 	(void)call;
 	mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, STORE_TIMEOUT);

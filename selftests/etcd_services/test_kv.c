@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <linux/paxos_kv.h>
+#include <stdio.h>
 #include "client.h"
+#include "etcd/gateway.h"
+#include "etcd/leader.h"
+#include "etcd/wire.h"
 
 /* Ranges, puts, deletions and compaction, as etcd answers them. */
 
@@ -102,6 +106,48 @@ static void test_pages_are_of_one_revision(void **state)
 	client_end(call);
 }
 
+/*
+ * What was read first is compacted between two answers. Who asked for what is there now does
+ * not hear of that.
+ */
+static void test_compacted_between_pages(void **state)
+{
+	struct api_range_request request = { .key = b("a"), .range_end = b("z") };
+	const struct api_hash_request nothing = { .nothing = false };
+	struct call *call;
+	char hash[64];
+
+	(void)state;
+	fill();
+	kernel.pairs = 1;
+	call = client_call("Range", &request);
+	kernel_step();
+	kernel_put("p/b", NULL);
+	kernel.compacted = 17;
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"@17 kvs( key=a create_revision=12 mod_revision=15 version=2 value=4 )"
+		" kvs( key=ba create_revision=14 mod_revision=14 version=1 value=2 ) count=2;");
+	client_end(call);
+	call = client_call("Hash", &nothing);
+	kernel_step();
+	kernel_put("q", "others'");
+	kernel.compacted = 18;
+	kernel_run();
+	snprintf(hash, sizeof(hash), "%s", client_said(call));
+	assert_string_equal(client_ask("Hash", &nothing), hash);
+	client_end(call);
+	request.revision = 18;
+	call = client_call("Range", &request);
+	kernel_step();
+	kernel_put("p/b", "1");
+	kernel.compacted = 19;
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"11 etcdserver: mvcc: required revision has been compacted;");
+	client_end(call);
+}
+
 static const char *keys(struct api_range_request *request)
 {
 	static char text[64];
@@ -140,7 +186,14 @@ static void test_order_and_filters(void **state)
 	request.sort_target = API_BY_KEY;
 	request.limit = 0;
 	assert_string_equal(keys(&request), "ba b a ");
+	/* That order is the store's own, which needs no more than the limit says. */
 	request.sort_order = API_SORT_ASCEND;
+	request.limit = 1;
+	kernel.pairs = 1;
+	kernel.asked[PAXOS_KV_CMD_GET] = 0;
+	assert_string_equal(keys(&request), "a ");
+	assert_int_equal(kernel.asked[PAXOS_KV_CMD_GET], 1);
+	request.limit = 0;
 	request.min_mod_revision = 14;
 	assert_string_equal(keys(&request), "a ba ");
 	request.max_create_revision = 12;
@@ -261,6 +314,36 @@ static void test_errors_of_the_store(void **state)
 	assert_string_equal(put("k", "1"), "14 etcdserver: request timed out;");
 	kernel.fail = -EMSGSIZE;
 	assert_string_equal(put("k", "1"), "3 etcdserver: request is too large;");
+	kernel.fail = -E2BIG;
+	assert_string_equal(put("k", "1"),
+		"3 etcdserver: too many operations in txn request;");
+	/* Other hosts may do better. */
+	kernel.fail = -EBADMSG;
+	assert_string_equal(put("k", "1"), "14 etcdserver: the store: Bad message;");
+	kernel.fail = -ENOTRECOVERABLE;
+	assert_string_equal(put("k", "1"),
+		"14 etcdserver: the store: State not recoverable;");
+}
+
+/* Clients that want a host with a leader leave one that has lost the group. */
+static void test_lost_group(void **state)
+{
+	static const int errors[] = { -ETIMEDOUT, -EBADMSG, -ENOENT };
+	struct gateway *gateway = call_gateway(NULL);
+	size_t i;
+
+	(void)state;
+	for (i = 0; i < 3; i++) {
+		gateway->wire->need_leader = 1;
+		assert_int_equal(leader_start(gateway), 0);
+		kernel.fail = errors[i];
+		while (kernel.fail) {
+			sd_event_run(gateway->event, UINT64_MAX);
+			kernel_run();
+		}
+		assert_int_equal(gateway->wire->need_leader, 0);
+		leader_stop(gateway);
+	}
 }
 
 int main(void)
@@ -270,12 +353,14 @@ int main(void)
 		TEST(test_range_and_prefix),
 		TEST(test_limit_and_pages),
 		TEST(test_pages_are_of_one_revision),
+		TEST(test_compacted_between_pages),
 		TEST(test_order_and_filters),
 		TEST(test_past),
 		TEST(test_put),
 		TEST(test_put_that_keeps),
 		TEST(test_delete),
 		TEST(test_errors_of_the_store),
+		TEST(test_lost_group),
 	};
 
 	return cmocka_run_group_tests_name("etcd's KV", tests, NULL, NULL);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <linux/paxos_kv.h>
 #include <stdio.h>
 #include "client.h"
@@ -59,6 +60,91 @@ static void test_keep_alive(void **state)
 	call = client_call("LeaseKeepAlive", &known);
 	client_end(call);
 	kernel_run();
+}
+
+/*
+ * A client with many leases keeps all of them at once, for example when it has connected again.
+ * There is an end to that, too.
+ */
+static void test_keep_many(void **state)
+{
+	struct call *call = client_call("LeaseKeepAlive", NULL);
+	struct api_lease_keep_alive_request keep = { .id = 0 };
+	const char *said;
+	char id[32];
+
+	(void)state;
+	while (++keep.id <= 5000) {
+		client_send(call, &keep);
+		assert_false(call->ended);
+	}
+	kernel_run();
+	said = client_said(call);
+	for (keep.id = 1; keep.id <= 5000; keep.id++) {
+		snprintf(id, sizeof(id), "ID=%d;", (int)keep.id);
+		said = strstr(said, id);
+		assert_non_null(said);
+	}
+	while (!call->ended)
+		client_send(call, &keep);
+	assert_string_equal(client_said(call), "8 etcdserver: too many requests;");
+	client_end(call);
+}
+
+/* There is no lease 0, and a negative id must not name another one. */
+static void test_ids_that_cannot_be(void **state)
+{
+	static const int64_t ids[] = { 0, -1, INT64_MIN, INT64_MIN + 5 };
+	size_t i;
+
+	(void)state;
+	grant(5);
+	for (i = 0; i < 4; i++) {
+		const struct api_lease_keep_alive_request keep = { .id = ids[i] };
+		const struct api_lease_time_to_live_request look = { .id = ids[i] };
+		const struct api_lease_revoke_request revoke = { .id = ids[i] };
+		struct call *call = client_call("LeaseKeepAlive", &keep);
+
+		kernel_run();
+		assert_null(strstr(client_said(call), "TTL"));
+		assert_false(call->ended);
+		client_end(call);
+		assert_non_null(strstr(client_ask("LeaseTimeToLive", &look), " TTL=-1;"));
+		assert_string_equal(client_ask("LeaseRevoke", &revoke),
+				    "5 etcdserver: requested lease not found;");
+	}
+	assert_string_equal(grant(5), "9 etcdserver: lease already exists;");
+}
+
+/* This host may not have heard of a lease yet that others know. */
+static void test_time_to_live_asks_a_quorum(void **state)
+{
+	const struct api_lease_time_to_live_request look = { .id = 5 };
+	struct call *call;
+
+	(void)state;
+	kernel_hold(PAXOS_KV_CMD_BARRIER, true);
+	call = client_call("LeaseTimeToLive", &look);
+	kernel_run();
+	assert_string_equal(client_said(call), "");
+	grant(5);
+	kernel_hold(PAXOS_KV_CMD_BARRIER, false);
+	kernel_run();
+	assert_string_equal(client_said(call), "@11 ID=5 TTL=4 grantedTTL=9;");
+	client_end(call);
+}
+
+/* A client that asks again and again, and never reads, is sent away. */
+static void test_keep_alive_unread(void **state)
+{
+	const struct api_lease_keep_alive_request keep = { .id = 5 };
+	struct call *call = client_call("LeaseKeepAlive", &keep);
+
+	(void)state;
+	call->full = true;
+	client_send(call, &keep);
+	assert_string_equal(client_said(call), "8 etcdserver: too many requests;");
+	client_end(call);
 }
 
 static struct call *lock(int64_t lease)
@@ -123,6 +209,40 @@ static void test_lock_without_lease(void **state)
 	kernel_run();
 }
 
+/*
+ * A client hangs up and asks again with the same lease. What is left of its first call
+ * must not take the lock from the second one, whichever the store does first.
+ */
+static void test_lock_again(void **state)
+{
+	const struct api_lock_request request = { .name = b("l"), .lease = 11 };
+	struct call *first, *second;
+	int i;
+
+	(void)state;
+	grant(11);
+	for (i = 0; i < 50; i++) {
+		srand(i);
+		kernel.shuffle = true;
+		first = client_call("Lock", &request);
+		kernel_step();
+		client_end(first);
+		second = client_call("Lock", &request);
+		kernel_run();
+		assert_non_null(strstr(client_said(second), "key=l/b;"));
+		assert_non_null(kernel_get("p/l/b", kernel.revision));
+		client_end(second);
+	}
+	/* Nobody knows whether there is a key: it stays, as it may be needed. */
+	kernel.asked[PAXOS_KV_CMD_TXN] = 0;
+	kernel.fail = -ETIMEDOUT;
+	first = client_call("Lock", &request);
+	kernel_run();
+	assert_string_equal(client_said(first), "14 etcdserver: request timed out;");
+	assert_int_equal(kernel.asked[PAXOS_KV_CMD_TXN], 1);
+	client_end(first);
+}
+
 static struct call *campaign(int64_t lease, const char *value)
 {
 	const struct api_campaign_request request = {
@@ -185,6 +305,9 @@ static void test_rest(void **state)
 	(void)state;
 	assert_string_equal(client_ask("Authenticate", &who),
 			    "9 etcdserver: authentication is not enabled;");
+	/* What is known of the group is older than what the store says. */
+	assert_non_null(strstr(client_ask("Status", &who),
+			       " raftIndex=10 raftAppliedIndex=10"));
 	kernel_put("p/a", "1");
 	hash = strstr(client_ask("HashKV", &past), "hash=");
 	assert_non_null(hash);
@@ -202,8 +325,13 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, client_setup, client_teardown)
 		TEST(test_leases),
 		TEST(test_keep_alive),
+		TEST(test_keep_many),
+		TEST(test_ids_that_cannot_be),
+		TEST(test_time_to_live_asks_a_quorum),
+		TEST(test_keep_alive_unread),
 		TEST(test_lock),
 		TEST(test_lock_without_lease),
+		TEST(test_lock_again),
 		TEST(test_election),
 		TEST(test_rest),
 	};

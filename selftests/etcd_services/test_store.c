@@ -212,7 +212,8 @@ static void reply(uint32_t seq, uint8_t outcome, uint64_t revision)
 	turn();
 }
 
-static void refuse(uint32_t seq, int error)
+/* @why: the kernel's words, or NULL */
+static void refuse_why(uint32_t seq, int error, const char *why)
 {
 	uint8_t bytes[256];
 	struct nlmsghdr *message = mnl_nlmsg_put_header(bytes);
@@ -222,8 +223,17 @@ static void refuse(uint32_t seq, int error)
 	message->nlmsg_type = NLMSG_ERROR;
 	message->nlmsg_seq = seq;
 	refusal->error = error;
+	if (why) {
+		message->nlmsg_flags = NLM_F_CAPPED | NLM_F_ACK_TLVS;
+		mnl_attr_put_strz(message, NLMSGERR_ATTR_MSG, why);
+	}
 	send(ends[1], bytes, message->nlmsg_len, 0);
 	turn();
+}
+
+static void refuse(uint32_t seq, int error)
+{
+	refuse_why(seq, error, NULL);
 }
 
 static void test_answers_in_any_order(void **state)
@@ -319,12 +329,67 @@ static void test_lost(void **state)
 	assert_true(read.answered && read.revision == 5);
 }
 
+/* The module always says why it refuses. If it was removed, the kernel does not. */
+static void test_module_is_gone(void **state)
+{
+	struct question question;
+
+	(void)state;
+	ask(&question, PAXOS_KV_CMD_TXN);
+	refuse_why(next()->nlmsg_seq, -ENOENT, "there is no group 1");
+	assert_int_equal(question.error, -ENOENT);
+	assert_false(gateway.stops);
+	ask(&question, PAXOS_KV_CMD_TXN);
+	refuse(next()->nlmsg_seq, -ENOENT);
+	assert_int_equal(question.error, -ENOENT);
+	assert_true(gateway.stops && gateway.lost);
+	gateway.stops = gateway.lost = false;
+}
+
+static void name_revision(struct store_call *call, struct nlmsghdr *message)
+{
+	mnl_attr_put_u64(message, PAXOS_KV_A_REVISION, 5);
+	call->past = true;
+}
+
+/* The kernel has one error for two things, of which only one is about the question. */
+static void test_compacted_or_lost(void **state)
+{
+	struct question question;
+
+	(void)state;
+	ask(&question, PAXOS_KV_CMD_GET);
+	refuse(next()->nlmsg_seq, -ESTALE);
+	assert_int_equal(question.error, -ENOTRECOVERABLE);
+	question = (struct question){
+		.call = { .cmd = PAXOS_KV_CMD_GET, .write = name_revision, .done = take },
+	};
+	store_ask(gateway.store, &question.call);
+	refuse(next()->nlmsg_seq, -ESTALE);
+	assert_int_equal(question.error, -ESTALE);
+}
+
 static void fill(struct store_call *call, struct nlmsghdr *message)
 {
 	static const uint8_t value[3000];
 
 	(void)call;
 	mnl_attr_put(message, PAXOS_KV_A_KEY, sizeof(value), value);
+}
+
+/* The program ends, and has just asked to give up the place of a client that waits. */
+static void test_last_words(void **state)
+{
+	struct question questions[3];
+	int i;
+
+	for (i = 0; i < 3; i++)
+		ask(&questions[i], PAXOS_KV_CMD_TXN);
+	assert_int_equal(sent, 1);
+	store_stop(&gateway);
+	assert_int_equal(sent, 2);
+	gateway.event = sd_event_unref(gateway.event);
+	assert_int_equal(setup(state), 0);
 }
 
 /* More than fits into one batch arrives complete and in order. */
@@ -361,6 +426,9 @@ int main(void)
 		TEST(test_again_unless_unknown),
 		TEST(test_not_sent),
 		TEST(test_lost),
+		TEST(test_module_is_gone),
+		TEST(test_compacted_or_lost),
+		TEST(test_last_words),
 		TEST(test_batches),
 	};
 

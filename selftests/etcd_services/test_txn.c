@@ -66,24 +66,28 @@ static void test_compare_range(void **state)
 	struct api_request_op op = { .request_txn = &request };
 
 	(void)state;
-	assert_string_equal(client_ask("Txn", &request), "@11;");
+	assert_string_equal(client_ask("Txn", &request), "@10;");
 	kernel_put("p/a", "1");
 	kernel_put("p/c", "1");
 	kernel_put("p/c", "2");
-	assert_string_equal(client_ask("Txn", &request), "@15 succeeded=1;");
+	assert_string_equal(client_ask("Txn", &request), "@13 succeeded=1;");
 	kernel_put("p/b", "1");
 	kernel_put("p/b", "2");
-	assert_string_equal(client_ask("Txn", &request), "@18;");
+	assert_string_equal(client_ask("Txn", &request), "@15;");
 	/* To the end of what the client sees. */
 	compare.version = 2;
 	compare.key = b("b");
 	compare.range_end = (struct bytes){ (const uint8_t *)"", 1 };
 	kernel_put("p0", "1");
-	assert_string_equal(client_ask("Txn", &request), "@20 succeeded=1;");
+	assert_string_equal(client_ask("Txn", &request), "@16 succeeded=1;");
 	outer = (struct api_txn_request){ .success = { &op, 1 } };
-	assert_non_null(strstr(client_ask("Txn", &outer), "12 etcdserver: "));
+	assert_non_null(strstr(client_ask("Txn", &outer), "@16 succeeded=1 )"));
+	/* Each value has to do. */
 	compare.target = API_ON_VALUE;
-	assert_non_null(strstr(client_ask("Txn", &request), "12 etcdserver: "));
+	compare.value = b("2");
+	assert_string_equal(client_ask("Txn", &request), "@16 succeeded=1;");
+	kernel_put("p/d", "1");
+	assert_string_equal(client_ask("Txn", &request), "@17;");
 }
 
 static void test_refused(void **state)
@@ -125,6 +129,165 @@ static void test_refused(void **state)
 		"3 etcdserver: too many operations in txn request;");
 	request.success.n = 128;
 	assert_non_null(strstr(client_ask("Txn", &request), "deleted=1"));
+}
+
+/* A revision that cannot be read matters only where it is read. */
+static void test_past_and_future(void **state)
+{
+	struct api_range_request range = { .key = b("a"), .revision = 11 };
+	struct api_compare compare = { .key = b("a"), .version = 2 };
+	struct api_request_op get = { .request_range = &range };
+	const struct api_txn_request request = {
+		.compare = { &compare, 1 },
+		.success = { &get, 1 },
+	};
+
+	(void)state;
+	kernel_put("p/a", "1");
+	kernel_put("p/a", "2");
+	assert_non_null(strstr(client_ask("Txn", &request), "value=1"));
+	range.revision = 99;
+	assert_string_equal(client_ask("Txn", &request),
+		"11 etcdserver: mvcc: required revision is a future revision;");
+	compare.version = 1;
+	assert_string_equal(client_ask("Txn", &request), "@12;");
+}
+
+/*
+ * Without anything that changes keys there is no entry, and all is read at one revision,
+ * whatever others do meanwhile.
+ */
+static void test_reads_are_no_entry(void **state)
+{
+	struct api_compare compare = {
+		.key = b("a"), .range_end = b("c"), .target = API_ON_VERSION, .version = 1,
+	};
+	struct api_range_request ranges[] = { { .key = b("a") }, { .key = b("b") } };
+	struct api_request_op inner = { .request_range = &ranges[1] };
+	struct api_txn_request nested = {
+		.compare = { &compare, 1 },
+		.success = { &inner, 1 },
+	};
+	struct api_request_op ops[] = {
+		{ .request_range = &ranges[0] }, { .request_txn = &nested },
+	};
+	const struct api_txn_request request = {
+		.compare = { &compare, 1 },
+		.success = { ops, 2 },
+	};
+	struct call *call;
+
+	(void)state;
+	kernel_put("p/a", "1");
+	kernel_put("p/b", "2");
+	call = client_call("Txn", &request);
+	while (kernel_step()) {
+		kernel_put("p/a", "3");
+		kernel_put("p/b", NULL);
+	}
+	assert_string_equal(client_said(call),
+		"@12 succeeded=1 responses( response_range( @12"
+		" kvs( key=a create_revision=11 mod_revision=11 version=1 value=1 ) count=1 ) )"
+		" responses( response_txn( @12 succeeded=1 responses( response_range( @12"
+		" kvs( key=b create_revision=12 mod_revision=12 version=1 value=2 ) count=1 ) ) ) );");
+	client_end(call);
+	assert_int_equal(kernel.asked[PAXOS_KV_CMD_TXN], 0);
+	assert_int_equal(kernel.asked[PAXOS_KV_CMD_BARRIER], 1);
+}
+
+/* If that revision is compacted before all was read, a later one does as well. */
+static void test_reads_and_compaction(void **state)
+{
+	struct api_compare compare = { .key = b("a"), .version = 1 };
+	struct api_range_request range = { .key = b("a") };
+	struct api_request_op get = { .request_range = &range };
+	const struct api_txn_request request = {
+		.compare = { &compare, 1 },
+		.success = { &get, 1 },
+		.failure = { &get, 1 },
+	};
+	struct call *call;
+	int steps, i;
+
+	(void)state;
+	for (steps = 1; steps < 3; steps++) {
+		kernel_put("p/a", NULL);
+		kernel_put("p/a", "1");
+		call = client_call("Txn", &request);
+		for (i = 0; i < steps; i++)
+			kernel_step();
+		kernel_put("p/a", "2");
+		kernel.compacted = kernel.revision;
+		kernel_run();
+		assert_non_null(strstr(client_said(call), "responses( response_range"));
+		client_end(call);
+	}
+	/* The client itself wants what is compacted. */
+	range.revision = kernel.revision;
+	call = client_call("Txn", &request);
+	kernel_step();
+	kernel_step();
+	kernel_step();
+	kernel_put("p/a", "3");
+	kernel.compacted = kernel.revision;
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"11 etcdserver: mvcc: required revision has been compacted;");
+	client_end(call);
+	assert_int_equal(kernel.asked[PAXOS_KV_CMD_TXN], 0);
+}
+
+/* A store without any entry is at revision 0, which no question can name. */
+static void test_reads_without_any_entry(void **state)
+{
+	struct api_compare compare = { .key = b("a"), .version = 1 };
+	struct api_range_request range = { .key = b("a"), .keys_only = true };
+	struct api_request_op get = { .request_range = &range };
+	const struct api_txn_request request = {
+		.compare = { &compare, 1 },
+		.success = { &get, 1 },
+	};
+	struct call *call;
+
+	(void)state;
+	kernel.revision = 0;
+	call = client_call("Txn", &request);
+	kernel_step();
+	kernel_put("p/a", "1");
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"@2 succeeded=1 responses( response_range( @2"
+		" kvs( key=a create_revision=1 mod_revision=1 version=1 ) count=1 ) );");
+	client_end(call);
+}
+
+/* Memory ends at any place: what was done is never reported as if it were not. */
+static void test_without_memory(void **state)
+{
+	struct api_put_request put = { .key = b("a"), .value = b("1"), .prev_kv = true };
+	struct api_request_op op = { .request_put = &put };
+	const struct api_txn_request request = { .success = { &op, 1 } };
+	const char *said = "";
+	int unknown = 0;
+	size_t size;
+
+	(void)state;
+	for (size = 16; said[0] != '@'; size += 16) {
+		const uint64_t before = kernel.revision;
+		struct call *call = client_call("Txn", NULL);
+
+		arena_free(call->arena);
+		call->arena = arena_new(size);
+		client_send(call, &request);
+		kernel_run();
+		said = client_said(call);
+		client_end(call);
+		if (said[0] == '@' || kernel.revision == before)
+			continue;
+		assert_string_equal(said, "14 etcdserver: request timed out;");
+		unknown++;
+	}
+	assert_true(unknown > 1);
 }
 
 /* The keys as they are in the middle of a transaction. */
@@ -173,9 +336,9 @@ static int place(const struct bytes *key)
 	return strchr(KEYS, key->at[0]) - KEYS;
 }
 
-static bool holds(const struct api_compare *compare)
+/* For the key at @i, which need not exist. */
+static bool holds_at(const struct api_compare *compare, int i)
 {
-	const int i = place(&compare->key);
 	int64_t order = before.version[i] - compare->version;
 
 	if (compare->target == API_ON_VALUE) {
@@ -193,6 +356,24 @@ static bool holds(const struct api_compare *compare)
 	default:
 		return order > 0;
 	}
+}
+
+static bool holds(const struct api_compare *compare)
+{
+	const int first = place(&compare->key);
+	const int last = compare->range_end.length ? place(&compare->range_end) :
+						     first + 1;
+	int i, n = 0;
+
+	for (i = first; i < last; i++) {
+		if (!before.version[i])
+			continue;
+		if (!holds_at(compare, i))
+			return false;
+		n++;
+	}
+	/* KEYS ends with a key that never exists. */
+	return n || holds_at(compare, sizeof(KEYS) - 1);
 }
 
 static void expect_pairs(const char *name, const struct bytes *key,
@@ -294,6 +475,7 @@ static void do_txn(const struct api_txn_request *txn)
 }
 
 static struct arena *arena;
+static bool only_reads;		/* of the transaction that is drawn */
 
 /* One key, or a range up to a later one. */
 static void draw_range(struct bytes *key, struct bytes *end)
@@ -311,7 +493,8 @@ static void draw_op(struct api_request_op *op, int depth)
 {
 	static const char *const values[] = { "1", "2", "3", "" };
 
-	switch (rand() % (depth ? 4 : 3)) {
+	switch (only_reads ? 2 + rand() % (depth ? 2 : 1) :
+			     rand() % (depth ? 4 : 3)) {
 	case 0:
 		op->request_put = arena_take(arena, sizeof(*op->request_put));
 		op->request_put->key =
@@ -357,8 +540,7 @@ static struct api_txn_request *draw_txn(int depth)
 
 	txn->compare = (struct list){ compare, rand() % 3 };
 	for (i = 0; i < txn->compare.n; i++) {
-		compare[i].key =
-			(struct bytes){ (const uint8_t *)&KEYS[rand() % 4], 1 };
+		draw_range(&compare[i].key, &compare[i].range_end);
 		compare[i].result = rand() % 4;
 		compare[i].target = rand() % 2 ? API_ON_VALUE : API_ON_VERSION;
 		compare[i].version = rand() % 3;
@@ -373,11 +555,14 @@ static void one_round(int *done)
 {
 	const struct api_txn_request *txn;
 	static const char *const other[] = { "p/a", "p/b", "p/c", "p/d" };
+	const unsigned int entries = kernel.asked[PAXOS_KV_CMD_TXN];
 	struct call *call;
 	const char *said;
+	bool entry;
 	int i, at;
 
 	arena = arena_new(1 << 20);
+	only_reads = rand() % 4 == 0;
 	txn = draw_txn(DEPTH);
 	kernel.pairs = 1 + rand() % 4;
 	call = client_call("Txn", txn);
@@ -385,14 +570,18 @@ static void one_round(int *done)
 		/* Not forever, or the transaction would begin again forever. */
 		if (rand() % 4 == 0)
 			kernel_put(other[rand() % 4], rand() % 2 ? "1" : NULL);
+		if (only_reads && rand() % 8 == 0)
+			kernel.compacted = kernel.revision;
 		if (!kernel_step())
 			break;
 	}
 	assert_true(call->ended);
+	entry = kernel.asked[PAXOS_KV_CMD_TXN] > entries;
+	assert_false(entry && only_reads);
 	said = client_said(call);
 	if (said[0] == '@') {
 		revision = strtoull(said + 1, NULL, 10);
-		load(&before, revision - 1);
+		load(&before, revision - entry);
 		now = before;
 		n_expected = 0;
 		expect("@%d", (int)revision);
@@ -441,6 +630,11 @@ int main(void)
 		TEST(test_compare_and_branches),
 		TEST(test_compare_range),
 		TEST(test_refused),
+		TEST(test_past_and_future),
+		TEST(test_reads_are_no_entry),
+		TEST(test_reads_and_compaction),
+		TEST(test_reads_without_any_entry),
+		TEST(test_without_memory),
 		TEST(test_random),
 	};
 

@@ -3,6 +3,7 @@
 #include <linux/paxos_kv.h>
 #include <stdio.h>
 #include "client.h"
+#include "etcd/hub.h"
 
 /*
  * Watches. At random, many of them come and go, begin in the past, and belong to clients
@@ -68,6 +69,28 @@ static void test_present(void **state)
 	client_end(call);
 }
 
+/* Until it is known where "now" is, watches wait, and may go again. */
+static void test_waiting_for_now(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	int i;
+
+	(void)state;
+	kernel_hold(PAXOS_KV_CMD_BARRIER, true);
+	for (i = 0; i < 4; i++)
+		create(call, wish("a", "", 0));
+	cancel(call, 1);
+	cancel(call, 3);
+	create(call, wish("a", "", 0));
+	assert_string_equal(client_said(call),
+			    "@10 watch_id=1 canceled=1; @10 watch_id=3 canceled=1;");
+	kernel_hold(PAXOS_KV_CMD_BARRIER, false);
+	kernel_run();
+	assert_string_equal(client_said(call),
+			    "@10 created=1; @10 watch_id=2 created=1; @10 watch_id=4 created=1;");
+	client_end(call);
+}
+
 static void past_filters_and_before(void)
 {
 	struct call *call = client_call("Watch", NULL);
@@ -115,6 +138,32 @@ static void test_before_by_itself(void **state)
 	(void)state;
 	kernel.brief = true;
 	past_filters_and_before();
+}
+
+/* Nothing is told while such a pair is read, nor is it said to be known. */
+static void test_progress_before_it_is_told(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	struct api_watch_create_request request = wish("a", "", 12);
+
+	(void)state;
+	kernel_put("p/a", "1");
+	kernel_put("p/a", "2");
+	kernel.brief = true;
+	request.prev_kv = true;
+	kernel_hold(PAXOS_KV_CMD_GET, true);
+	create(call, request);
+	ask_progress(call);
+	kernel_run();
+	assert_string_equal(client_said(call), "@12 created=1;");
+	/* Nor is the client to do without it, if the store fails for a moment. */
+	kernel.fail = -ENOENT;
+	kernel_hold(PAXOS_KV_CMD_GET, false);
+	assert_string_equal(client_wait(call),
+		"@12 events( kv( key=a create_revision=11 mod_revision=12 version=2 value=2 )"
+		" prev_kv( key=a create_revision=11 mod_revision=11 version=1 value=1 ) );"
+		" @12 watch_id=-1;");
+	client_end(call);
 }
 
 /* A watch pauses, as another one has filled the stream, while it reads such a pair. */
@@ -213,6 +262,81 @@ static void test_progress(void **state)
 	client_end(call);
 }
 
+/* A client does not wait for its watch to begin before it asks. */
+static void test_progress_at_once(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	struct api_watch_create_request create = wish("a", "", 0);
+	const struct api_watch_request request = { .create_request = &create };
+
+	(void)state;
+	client_send(call, &request);
+	ask_progress(call);
+	kernel_run();
+	assert_string_equal(client_said(call), "@10 created=1; @10 watch_id=-1;");
+	client_end(call);
+}
+
+/* One more watch begins while progress is asked for: it has to hear of its events, too. */
+static void test_progress_of_a_later_watch(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	const struct api_put_request put = { .key = b("x"), .value = b("1") };
+
+	(void)state;
+	create(call, wish("a", "", 0));
+	kernel_hold(PAXOS_KV_CMD_WATCH, true);
+	kernel_put("p/a", "1");
+	kernel_put("p/b", "1");
+	client_ask("Put", &put);
+	ask_progress(call);
+	create(call, wish("b", "", 11));
+	client_said(call);
+	kernel_hold(PAXOS_KV_CMD_WATCH, false);
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"@13 events( kv( key=a create_revision=11 mod_revision=11 version=1 value=1 ) );"
+		" @13 watch_id=1 events( kv( key=b create_revision=12 mod_revision=12 version=1 value=1 ) );"
+		" @13 watch_id=-1;");
+	client_end(call);
+}
+
+/* A client asks while it does not read, and the hub goes on without it for a while. */
+static void test_progress_after_a_pause(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	struct call *other = client_call("Watch", NULL);
+	const struct api_put_request put = { .key = b("x"), .value = b("1") };
+	int i;
+
+	(void)state;
+	create(call, wish("a", "", 0));
+	create(other, wish("z", "", 0));
+	kernel.shuffle = true;
+	kernel.pairs = 1;
+	for (i = 0; i < 50; i++) {
+		srand(i);
+		call->full = true;
+		kernel_put("p/a", "1");
+		kernel_run();
+		kernel_hold(PAXOS_KV_CMD_WATCH, true);
+		kernel_put("p/a", "2");
+		kernel_put("p/a", "3");
+		kernel_put("p/b", "1");
+		client_ask("Put", &put);
+		ask_progress(call);
+		kernel_hold(PAXOS_KV_CMD_WATCH, false);
+		kernel_step();
+		call->full = false;
+		client_said(call);
+		call->method->room(call);
+		kernel_run();
+		assert_non_null(strstr(client_said(call), "watch_id=-1;"));
+	}
+	client_end(call);
+	client_end(other);
+}
+
 static void test_split_revision(void **state)
 {
 	struct call *call = client_call("Watch", NULL);
@@ -240,6 +364,31 @@ static void test_split_revision(void **state)
 		" events( kv( key=f create_revision=12 mod_revision=12 version=1 value=1 ) );"
 		" @13 events( kv( key=a create_revision=11 mod_revision=13 version=2 value=2 ) );");
 	client_end(call);
+}
+
+static void ignore_place(struct watcher *watcher, uint64_t revision)
+{
+	(void)watcher, (void)revision;
+}
+
+/* A client is reminded of the present, and not of a revision that it waits for. */
+static void test_present_revision(void **state)
+{
+	struct watcher future = { .pull = { .key = b("a"), .next = 50 }, .began = ignore_place };
+	struct watcher present = { .pull = { .key = b("a") }, .began = ignore_place };
+
+	(void)state;
+	hub_join(call_gateway(NULL), &present);
+	hub_join(call_gateway(NULL), &future);
+	assert_int_equal(hub_present(&present), 0);
+	kernel_run();
+	kernel_put("p/b", "1");
+	kernel_run();
+	assert_int_equal(hub_present(&present), 11);
+	assert_int_equal(hub_present(&future), 0);
+	hub_leave(&present);
+	hub_leave(&future);
+	assert_int_equal(hub_present(&present), 0);
 }
 
 /* One watch in the kernel, whoever watches. */
@@ -314,6 +463,7 @@ struct told {
 	uint64_t next;		/* the first event that is still to come */
 	size_t events;
 	int unread;		/* answers with events since it stopped reading */
+	bool asks;		/* for progress */
 };
 
 static const char *const keys[KEYS + 1] = { "a", "b", "c", "d", "e", "f", "g" };
@@ -343,6 +493,8 @@ static void take_answer(struct call *call, const void *message)
 
 	if (response->canceled)
 		told->watches = false;
+	else if (response->watch_id == -1)
+		told->asks = false;
 	if (!told->watches)
 		return;
 	if (response->created) {
@@ -399,12 +551,14 @@ static void act(struct told *told)
 			told->call->take = take_answer;
 			told->call->taker = told;
 			told->watches = false;
+			told->asks = false;
 			told->unread = 0;
 		} else {
 			start_watch(told);
 		}
 		break;
 	case 1:
+		told->asks = true;
 		ask_progress(told->call);
 		break;
 	case 2:
@@ -465,6 +619,10 @@ static void test_random(void **state)
 	for (i = 0; i < CLIENTS; i++) {
 		clients[i].call->full = false;
 		clients[i].call->method->room(clients[i].call);
+	}
+	kernel_run();
+	for (i = 0; i < CLIENTS; i++) {
+		assert_false(clients[i].asks);
 		ask_progress(clients[i].call);
 	}
 	kernel_run();
@@ -484,13 +642,19 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, client_setup, client_teardown)
 		TEST(test_present),
+		TEST(test_waiting_for_now),
 		TEST(test_past_filters_and_before),
 		TEST(test_before_by_itself),
+		TEST(test_progress_before_it_is_told),
 		TEST(test_pause_before_it_is_told),
 		TEST(test_before_is_wanted_later),
 		TEST(test_compacted_and_future),
 		TEST(test_progress),
+		TEST(test_progress_at_once),
+		TEST(test_progress_of_a_later_watch),
+		TEST(test_progress_after_a_pause),
 		TEST(test_split_revision),
+		TEST(test_present_revision),
 		TEST(test_many_share_one),
 		TEST(test_errors),
 		TEST(test_random),

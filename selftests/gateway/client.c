@@ -42,8 +42,10 @@ void gateway_close(void)
 
 void gateway_run(void)
 {
+	unsigned int turns = 0;
+
 	while (sd_event_run(gateway.event, 0) > 0)
-		;
+		must(++turns < 100000, "the loop does not rest");
 }
 
 int gateway_connect(void)
@@ -67,7 +69,8 @@ static int take_header(nghttp2_session *session, const nghttp2_frame *frame,
 		       const uint8_t *value, size_t length, uint8_t flags,
 		       void *context)
 {
-	struct client_call *call = call_of(context, frame->hd.stream_id);
+	struct client *client = context;
+	struct client_call *call = call_of(client, frame->hd.stream_id);
 
 	(void)session;
 	(void)length;
@@ -76,6 +79,8 @@ static int take_header(nghttp2_session *session, const nghttp2_frame *frame,
 		call->status = atoi((const char *)value);
 	if (name_length == 12 && !memcmp(name, "grpc-message", 12))
 		snprintf(call->text, sizeof(call->text), "%s", value);
+	if (name_length == 20 && !memcmp(name, "grpc-accept-encoding", 20))
+		client->plain = !strcmp((const char *)value, "identity");
 	return 0;
 }
 

@@ -15,6 +15,7 @@
  * struct client - one connection
  * @calls: what came for each stream; that of id 1 is the first
  * @going: no new calls, says the server
+ * @plain: it has said that it reads no compressed messages
  * @deaf: does not read
  */
 struct client {
@@ -27,6 +28,7 @@ struct client {
 	} calls[CLIENT_CALLS];
 	unsigned int n;
 	bool going;
+	bool plain;
 	bool deaf;
 };
 

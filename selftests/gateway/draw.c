@@ -113,6 +113,7 @@ static void fill(uint64_t *state, const struct message *message, void *to,
 					   arena, depth);
 			continue;
 		}
+		message_choose(message, to, field);
 		if (field->kind == KIND_MESSAGE) {
 			*(void **)at = arena_take(arena, field->message->size);
 			at = *(void **)at;

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "echo.h"
+#include "etcd/leader.h"
 #include "etcd/store.h"
 
 #define KEYS 64
@@ -48,6 +49,17 @@ void store_stop(struct gateway *gateway)
 	echo_clear();
 }
 
+int leader_start(struct gateway *gateway)
+{
+	(void)gateway;
+	return 0;
+}
+
+void leader_stop(struct gateway *gateway)
+{
+	(void)gateway;
+}
+
 static struct pair *find(struct bytes key)
 {
 	unsigned int i;
@@ -68,6 +80,9 @@ static struct api_key_value show(const struct pair *pair)
 	};
 }
 
+static struct call *late;
+static const struct api_range_request *late_request;
+
 static void range(struct call *call, const void *context)
 {
 	const struct api_range_request *request = context;
@@ -77,6 +92,12 @@ static void range(struct call *call, const void *context)
 	struct api_range_response response = { .header = &header };
 
 	echo.taken++;
+	if (echo.late) {
+		echo.late = false;
+		late = call;
+		late_request = request;
+		return;
+	}
 	if (!request->key.length) {
 		call_fail(call, GRPC_INVALID_ARGUMENT,
 			  "etcdserver: key is not provided");
@@ -88,6 +109,14 @@ static void range(struct call *call, const void *context)
 		response.count = 1;
 	}
 	call_reply(call, &response);
+}
+
+struct bytes echo_answer(void)
+{
+	const struct bytes key = late_request->key;
+
+	range(late, late_request);
+	return key;
 }
 
 /* Those who watch, and hold back while their client does not read. */

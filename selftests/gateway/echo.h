@@ -6,8 +6,9 @@
 #include "etcd/call.h"
 #include "etcd/gateway.h"
 
-/* What the methods of echo.c have seen. */
+/* What the methods of echo.c have seen. @late: the next range waits for echo_answer(). */
 struct echo {
+	bool late;
 	unsigned int taken;
 	unsigned int gone;
 	unsigned int closed;
@@ -18,5 +19,7 @@ struct echo {
 extern struct echo echo;
 
 void echo_clear(void);
+/* Answer what waits, as the store does, and return the key that was asked for. */
+struct bytes echo_answer(void);
 
 #endif

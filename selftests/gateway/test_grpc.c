@@ -121,6 +121,7 @@ static void test_refusals(void **state)
 	assert_int_equal(client->calls[n].status, GRPC_UNIMPLEMENTED);
 	assert_string_equal(client->calls[n].text,
 			    "unknown method Sing for service etcdserverpb.KV");
+	assert_true(client->plain);
 	n = run_call(client, RANGE, &nothing, &api_range_request);
 	assert_int_equal(client->calls[n].status, GRPC_INVALID_ARGUMENT);
 	assert_string_equal(client->calls[n].text,
@@ -137,6 +138,27 @@ static void test_refusals(void **state)
 	run_call(client, PUT, &put, &api_put_request);
 	n = run_call(client, RANGE, &get, &api_range_request);
 	assert_value(&client->calls[n], "v");
+	client_close(client);
+}
+
+/* Headers may have any bytes. */
+static void test_path(void **state)
+{
+	struct client *client = client_open();
+	uint8_t path[sizeof(RANGE) + 3] = RANGE;
+	const nghttp2_nv headers[] = {
+		{ (uint8_t *)":method", (uint8_t *)"POST", 7, 4, 0 },
+		{ (uint8_t *)":path", path, 5, sizeof(path), 0 },
+		{ (uint8_t *)"content-type", (uint8_t *)"application/grpc", 12, 16, 0 },
+	};
+
+	(void)state;
+	client->n = 1;
+	client->calls[0].status = -1;
+	assert_int_equal(nghttp2_submit_request(client->session, NULL, headers, 3, NULL, NULL),
+			 1);
+	client_wait(client);
+	assert_int_equal(client->calls[0].status, GRPC_UNIMPLEMENTED);
 	client_close(client);
 }
 
@@ -226,6 +248,59 @@ static void test_deaf(void **state)
 	client_close(other);
 }
 
+/* One that never reads may have half of the memory that is left, and no more. */
+static void test_greedy(void **state)
+{
+	static uint8_t value[1 << 20];
+	const size_t left = 64 << 20, others = WIRE_MOST - left;
+	const struct api_put_request large = {
+		.key = BYTES("k"), .value = { value, sizeof(value) }
+	};
+	struct client *client = client_open(), *other = client_open();
+	unsigned int i, n;
+
+	(void)state;
+	run_call(other, PUT, &large, &api_put_request);
+	client_run(client);
+	gateway_run();
+	client_run(client);
+	gateway.wire->waiting += others;
+	client->deaf = true;
+	for (i = 0; i < 100; i++)
+		client_call(client, RANGE, &get, &api_range_request, NULL, true);
+	client_wait(client);
+	assert_in_range(gateway.wire->waiting - others, left / 4, left / 2);
+	n = run_call(other, RANGE, &get, &api_range_request);
+	assert_int_equal(other->calls[n].status, GRPC_OK);
+	/* A write may have happened: this is how clients are told. */
+	client->deaf = false;
+	for (i = 0; i < 100; i++)
+		client_wait(client);
+	assert_int_equal(client->calls[0].status, GRPC_OK);
+	assert_int_equal(client->calls[99].status, GRPC_UNAVAILABLE);
+	gateway.wire->waiting -= others;
+	assert_int_equal(gateway.wire->waiting, 0);
+	client_close(client);
+	client_close(other);
+}
+
+/* Too many clients: the last ones are served as soon as others have gone. */
+static void test_surplus(void **state)
+{
+	struct client *client;
+	unsigned int n;
+
+	(void)state;
+	gateway.wire->counters.connections += WIRE_CONNECTIONS;
+	client = client_open();
+	n = run_call(client, PUT, &put, &api_put_request);
+	assert_int_equal(client->calls[n].status, GRPC_RESOURCE_EXHAUSTED);
+	gateway.wire->counters.connections -= WIRE_CONNECTIONS;
+	n = run_call(client, PUT, &put, &api_put_request);
+	assert_int_equal(client->calls[n].status, GRPC_OK);
+	client_close(client);
+}
+
 static void test_leave(void **state)
 {
 	struct client *client = client_open();
@@ -242,16 +317,46 @@ static void test_leave(void **state)
 	client_close(client);
 }
 
+/* Before the program ends, clients get the answers to what they have asked. */
+static void test_last_answer(void **state)
+{
+	static uint8_t value[1 << 20];
+	const struct api_put_request large = {
+		.key = BYTES("k"), .value = { value, sizeof(value) }
+	};
+	struct client *client = client_open();
+	unsigned int n;
+
+	(void)state;
+	run_call(client, PUT, &large, &api_put_request);
+	client->deaf = true;
+	n = run_call(client, RANGE, &get, &api_range_request);
+	wire_leave(gateway.wire);
+	gateway_run();
+	assert_int_equal(gateway.wire->calls, 0);
+	assert_true(wire_busy(gateway.wire));
+	client->deaf = false;
+	client_wait(client);
+	assert_int_equal(client->calls[n].status, GRPC_OK);
+	assert_true(client->calls[n].got.length > sizeof(value));
+	assert_false(wire_busy(gateway.wire));
+	client_close(client);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_calls, begin, end),
 		cmocka_unit_test_setup_teardown(test_pieces, begin, end),
 		cmocka_unit_test_setup_teardown(test_refusals, begin, end),
+		cmocka_unit_test_setup_teardown(test_path, begin, end),
 		cmocka_unit_test_setup_teardown(test_deadline, begin, end),
 		cmocka_unit_test_setup_teardown(test_many, begin, end),
 		cmocka_unit_test_setup_teardown(test_deaf, begin, end),
+		cmocka_unit_test_setup_teardown(test_greedy, begin, end),
+		cmocka_unit_test_setup_teardown(test_surplus, begin, end),
 		cmocka_unit_test_setup_teardown(test_leave, begin, end),
+		cmocka_unit_test_setup_teardown(test_last_answer, begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -78,6 +78,27 @@ static void test_calls(void **state)
 	assert_null(gateway.wire->connections);
 }
 
+/* The store may take its time, and look at the question again. */
+static void test_late(void **state)
+{
+	static const char *const questions[] = { "GET /health HTTP/1.1\r\n\r\n", GET };
+	static const char *const keys[] = { "health", "k" };
+	const int fd = gateway_connect();
+	struct bytes key;
+	unsigned int i;
+
+	(void)state;
+	for (i = 0; i < 2; i++) {
+		echo.late = true;
+		assert_string_equal(ask(fd, questions[i]), "");
+		key = echo_answer();
+		assert_int_equal(key.length, strlen(keys[i]));
+		assert_memory_equal(key.at, keys[i], key.length);
+		assert_non_null(strstr(hear(fd), "200 OK"));
+	}
+	close(fd);
+}
+
 /* Cut anywhere, and several at once. */
 static void test_pieces(void **state)
 {
@@ -139,23 +160,46 @@ static void test_streams(void **state)
 	close(other);
 }
 
+/* Some clients send requests ahead, or look at heads alone. */
+static void test_heads(void **state)
+{
+	const int fd = gateway_connect();
+
+	(void)state;
+	assert_string_equal(
+		ask(fd, "HEAD /version HTTP/1.1\r\n\r\nGET /version HTTP/1.1\r\n\r\n"),
+		"HTTP/1.1 405 Method Not Allowed\r\nContent-Type: application/json\r\n"
+		"Content-Length: 71\r\n\r\n" OK "Content-Length: 45\r\n\r\n"
+		"{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}");
+	/* Nothing else than the end tells an old client that there is no answer. */
+	assert_string_equal(
+		ask(fd, "POST /v3/lease/keepalive HTTP/1.0\r\nConnection: keep-alive\r\n\r\n"),
+		OK "Connection: close\r\n\r\n<end>");
+	close(fd);
+}
+
+static const char *large_put(void)
+{
+	static char put[61000];
+	const int n = sprintf(put,
+			      "POST /v3/kv/put HTTP/1.1\r\nContent-Length: 60000\r\n\r\n"
+			      "{\"key\":\"aw==\",\"value\":\"");
+
+	memset(put + n, 'A', 60000 - 25);
+	strcpy(put + n + 60000 - 25, "\"}");
+	return put;
+}
+
 /* One that does not read for a while: the service holds back, and then goes on. */
 static void test_deaf(void **state)
 {
-	static char put[61000];
 	const int fd = gateway_connect(), other = gateway_connect();
 	unsigned int i;
-	int n;
 
 	(void)state;
 	ask(fd, "POST /v3/watch HTTP/1.1\r\nContent-Length: 2\r\n\r\n{}");
-	n = sprintf(put,
-		    "POST /v3/kv/put HTTP/1.1\r\nContent-Length: 60000\r\n\r\n"
-		    "{\"key\":\"aw==\",\"value\":\"");
-	memset(put + n, 'A', 60000 - 25);
-	strcpy(put + n + 60000 - 25, "\"}");
 	for (i = 0; i < 200; i++)
-		assert_non_null(strstr(ask(other, put), "200 OK"));
+		assert_non_null(strstr(ask(other, large_put()), "200 OK"));
 	assert_true(echo.held > 100);
 	assert_int_equal(echo.room, 0);
 	assert_in_range(gateway.wire->waiting, 1, 2 * WIRE_STREAM_FULL);
@@ -163,6 +207,63 @@ static void test_deaf(void **state)
 		hear(fd);
 	assert_int_equal(echo.room, 1);
 	assert_int_equal(gateway.wire->waiting, 0);
+	close(fd);
+	close(other);
+}
+
+/* The same with requests that it sends ahead: they wait. */
+static void test_ahead(void **state)
+{
+	const int fd = gateway_connect();
+	unsigned int i, n = 0;
+	const char *at;
+
+	(void)state;
+	ask(fd, large_put());
+	for (i = 0; i < 100; i++)
+		assert_int_equal(send(fd, GET, strlen(GET), 0), strlen(GET));
+	gateway_run();
+	assert_in_range(gateway.wire->waiting, 1, 2 * WIRE_STREAM_FULL);
+	for (i = 0; i < 100; i++)
+		for (at = hear(fd); (at = strstr(at, "200 OK")); at++)
+			n++;
+	assert_int_equal(n, 100);
+	close(fd);
+}
+
+/* One that has read all and does not hang up leaves the loop alone. */
+static void test_open_end(void **state)
+{
+	static const char last[] =
+		"POST /v3/kv/range HTTP/1.1\r\nConnection: close\r\nContent-Length: 14\r\n\r\n"
+		"{\"key\":\"aw==\"}";
+	const int fd = gateway_connect();
+	unsigned int i;
+
+	(void)state;
+	ask(fd, large_put());
+	for (i = 0; i < 10; i++)
+		assert_int_equal(send(fd, GET, strlen(GET), 0), strlen(GET));
+	assert_int_equal(send(fd, last, strlen(last), 0), strlen(last));
+	for (i = 0; !strstr(hear(fd), "<end>"); i++)
+		assert_true(i < 100);
+	assert_non_null(gateway.wire->connections);
+	close(fd);
+}
+
+/* Without memory for an event, a watch ends: its client begins again where it was. */
+static void test_lost(void **state)
+{
+	const size_t others = WIRE_MOST - 30000;
+	const int fd = gateway_connect(), other = gateway_connect();
+
+	(void)state;
+	ask(fd, "POST /v3/watch HTTP/1.1\r\nContent-Length: 2\r\n\r\n{}");
+	gateway.wire->waiting += others;
+	assert_non_null(strstr(ask(other, large_put()), "200 OK"));
+	assert_string_equal(hear(fd), "<end>");
+	assert_int_equal(echo.gone, 1);
+	gateway.wire->waiting -= others;
 	close(fd);
 	close(other);
 }
@@ -219,10 +320,15 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_calls, begin, end),
+		cmocka_unit_test_setup_teardown(test_late, begin, end),
 		cmocka_unit_test_setup_teardown(test_pieces, begin, end),
 		cmocka_unit_test_setup_teardown(test_chunks, begin, end),
 		cmocka_unit_test_setup_teardown(test_streams, begin, end),
+		cmocka_unit_test_setup_teardown(test_heads, begin, end),
 		cmocka_unit_test_setup_teardown(test_deaf, begin, end),
+		cmocka_unit_test_setup_teardown(test_ahead, begin, end),
+		cmocka_unit_test_setup_teardown(test_open_end, begin, end),
+		cmocka_unit_test_setup_teardown(test_lost, begin, end),
 		cmocka_unit_test_setup_teardown(test_refusals, begin, end),
 	};
 

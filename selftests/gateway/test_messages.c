@@ -185,6 +185,30 @@ static void test_malformed(void **state)
 					      &response, texts[i], arena));
 }
 
+/* Of a "oneof", the last one counts: no service looks at the others. */
+static void test_choice(void **state)
+{
+	static const struct bytes bytes = BYTES(
+		"\x1a\x03\x0a\x01" "c" "\x12\x03\x0a\x01" "a" "\x12\x03\x12\x01" "b");
+	static const char json[] =
+		"{\"request_delete_range\": {\"key\": \"Yw==\"}, \"request_range\": null, "
+		"\"request_put\": {\"key\": \"YQ==\", \"value\": \"Yg==\"}, "
+		"\"request_txn\": null}";
+	struct api_request_op op = { 0 };
+	size_t used;
+	int i;
+
+	(void)state;
+	assert_null(protobuf_read(&api_request_op, &op, bytes, arena));
+	for (i = 0; i < 2; i++) {
+		assert_null(op.request_delete_range);
+		assert_bytes(op.request_put->key, "a");
+		assert_bytes(op.request_put->value, "b");
+		memset(&op, 0, sizeof(op));
+		assert_null(json_read(&api_request_op, &op, BYTES(json), &used, arena));
+	}
+}
+
 /* A transaction in a transaction, and so on, and many that are empty. */
 static void test_bombs(void **state)
 {
@@ -215,6 +239,31 @@ static void test_bombs(void **state)
 		protobuf_read(&api_txn_request, &request,
 			      (struct bytes){ bytes, sizeof(bytes) }, arena),
 		"it takes too much memory");
+}
+
+/* However much some arenas take, there is always a little for others. */
+static void test_arenas(void **state)
+{
+	struct arena *arenas[8], *other;
+	size_t taken, before = 0;
+	unsigned int i;
+
+	(void)state;
+	for (i = 0; i < 8; i++) {
+		arenas[i] = arena_new(MEMORY);
+		for (taken = 0; arena_take(arenas[i], 10000); taken += 10000)
+			;
+		if (!i)
+			assert_true(taken > 30 << 20);
+		else
+			assert_in_range(taken, before / 2 - 20000, before / 2 + 20000);
+		before = taken;
+	}
+	other = arena_new(MEMORY);
+	assert_non_null(arena_take(other, 100000));
+	arena_free(other);
+	while (i)
+		arena_free(arenas[--i]);
 }
 
 static const char *read_json(const struct message *message, void *to,
@@ -278,10 +327,28 @@ static void test_json(void **state)
 		    "{}");
 }
 
+/* Either alphabet, with or without its end, and with the lines that Python makes. */
+static void test_base64(void **state)
+{
+	static const char *const texts[] = {
+		"{\"key\": \"+/8=\"}", "{\"key\": \"-_8\"}", "{\"key\": \"+/8=\\n\"}",
+		"{\"key\": \"+\\r\\n/8\\n=\"}",
+	};
+	struct api_range_request request;
+	unsigned int i;
+
+	(void)state;
+	for (i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+		assert_null(read_json(&api_range_request, &request, texts[i]));
+		assert_bytes(request.key, "\xfb\xff");
+	}
+}
+
 static void test_wrong_json(void **state)
 {
 	static const char *const wrong[] = {
 		"{", "[]", "7", "{\"key\": 7}", "{\"key\": \"*\"}", "{\"key\": \"Zm9vY\"}",
+		"{\"key\": \"Zm8\\n=\\nYQ==\"}", "{\"key\": \"Zm==\\n=\"}", "{\"key\": \"====\"}",
 		"{\"limit\": \"\"}", "{\"limit\": \"1x\"}", "{\"limit\": 1.5}",
 		"{\"limit\": \"99999999999999999999\"}", "{\"keys_only\": 1}",
 		"{\"sort_order\": \"UP\"}", "{\"key\": \"\xff\"}",
@@ -344,12 +411,10 @@ static void test_random(void **state)
 {
 	uint64_t seed = 0, i;
 
-	for (i = 0; i < 2000; i++)
-		round_trip(i);
 	assert_int_equal(getrandom(&seed, 4, 0), 4);
 	printf("# from seed %llu\n", (unsigned long long)seed);
-	for (i = 0; i < 2000; i++) {
-		round_trip(seed + i);
+	for (i = 0; i < 4000; i++) {
+		round_trip(i < 2000 ? i : seed + i);
 		end(state);
 		begin(state);
 	}
@@ -364,8 +429,11 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_numbers, begin, end),
 		cmocka_unit_test_setup_teardown(test_unknown, begin, end),
 		cmocka_unit_test_setup_teardown(test_malformed, begin, end),
+		cmocka_unit_test_setup_teardown(test_choice, begin, end),
 		cmocka_unit_test_setup_teardown(test_bombs, begin, end),
+		cmocka_unit_test_setup_teardown(test_arenas, begin, end),
 		cmocka_unit_test_setup_teardown(test_json, begin, end),
+		cmocka_unit_test_setup_teardown(test_base64, begin, end),
 		cmocka_unit_test_setup_teardown(test_wrong_json, begin, end),
 		cmocka_unit_test_setup_teardown(test_random, begin, end),
 	};

@@ -9,11 +9,11 @@
 pg=/run/pg		# the root of PostgreSQL's programs
 client=10.77.0.100	# who uses the database: the address of the switch
 
-# begin_postgres: after `cluster up`.
+# begin_postgres: after `cluster up 3 --set FeatureLevel=2`.
 begin_postgres() {
 	if [ "${STORE-}" != etcd ]; then
 		modprobe paxos_kv
-		until_true allow_leases
+		until_true is 1 level 2	# for leases
 	fi
 	mkdir -p $pg
 	mount -o ro "$PAXOS_SHARED" $pg
@@ -26,19 +26,19 @@ begin_postgres() {
 	ip -n paxos-net address add $client/24 dev br0
 	(cd $pg/usr/lib/postgresql && echo *) >$pg/srv/version
 }
-# The group is at level 0 until its leader is told otherwise.
-allow_leases() {
-	local i
-	for i in 1 2 3; do
-		! quietly_on $i paxosctl level 2 >&2 || return 0
+# kill_all NETWORK: until nobody is left there, because some begin meanwhile. Others end
+# by themselves, as PostgreSQL's helpers do without it: that is no failure.
+kill_all() {
+	local -a pids
+	while mapfile -t pids < <(ip netns pids "paxos-$1") && [ ${#pids[@]} -gt 0 ]; do
+		kill -KILL "${pids[@]}" || true
+		sleep 0.1
 	done
-	return 1
 }
 end_postgres() {
 	local i
 	for i in net 1 2 3; do
-		[ ! -e "/run/netns/paxos-$i" ] ||
-			ip netns pids "paxos-$i" | xargs -r kill -KILL
+		[ ! -e "/run/netns/paxos-$i" ] || kill_all "$i"
 	done
 	umount -l $pg
 }
@@ -155,7 +155,7 @@ lose_power() {
 		ip -n paxos-net link set "port$i" down
 	done
 	for i; do
-		ip netns pids "paxos-$i" | xargs -r kill -KILL
+		kill_all "$i"
 	done
 	"$cluster" kill "$@"
 }

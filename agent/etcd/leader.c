@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include "gateway.h"
+#include "leader.h"
+#include "store.h"
+#include "wire.h"
+
+#define LOOK_US 3000000	/* etcd: three times its election timeout */
+
+static struct {
+	struct store_call ask;
+	struct gateway *gateway;
+	sd_event_source *timer;
+} leader;
+
+static void take_barrier(struct store_call *ask, const struct store_answer *answer)
+{
+	(void)ask;
+	/* If it is only busy, others would be, too. */
+	if (answer->error && answer->error != -EAGAIN && answer->error != -ENOMEM)
+		wire_no_leader(leader.gateway->wire);
+}
+
+static int look(sd_event_source *source, uint64_t usec, void *context)
+{
+	(void)context;
+	sd_event_source_set_time(source, usec + LOOK_US);
+	if (leader.gateway->wire->need_leader && !leader.ask.asked)
+		store_ask(leader.gateway->store, &leader.ask);
+	return 0;
+}
+
+int leader_start(struct gateway *gateway)
+{
+	int result;
+
+	leader.gateway = gateway;
+	leader.ask = (struct store_call){
+		.cmd = PAXOS_KV_CMD_BARRIER,
+		.read = true,
+		.write = store_put_timeout,
+		.done = take_barrier,
+	};
+	result = sd_event_add_time_relative(gateway->event, &leader.timer,
+					    CLOCK_MONOTONIC, 0, 0, look, NULL);
+	if (result >= 0)
+		result = sd_event_source_set_enabled(leader.timer, SD_EVENT_ON);
+	return result < 0 ? result : 0;
+}
+
+void leader_stop(struct gateway *gateway)
+{
+	if (leader.timer)
+		store_forget(gateway->store, &leader.ask);
+	leader.timer = sd_event_source_disable_unref(leader.timer);
+}
