@@ -17,6 +17,7 @@
 
 #define KEY		"bench/key"
 #define LOCK		"lock/bench/"
+#define LOCK_END	"lock/bench0"
 #define TIMEOUT_MS	10000
 #define TTL_MS		10000
 
@@ -83,6 +84,7 @@ static struct nlmsghdr *timed(struct genl *genl, void *buffer, uint8_t command)
 struct answer {
 	uint64_t revision;
 	uint64_t lease;
+	bool succeeded;
 };
 
 static int on_answer(const struct nlmsghdr *message, void *context)
@@ -105,6 +107,9 @@ static int on_answer(const struct nlmsghdr *message, void *context)
 		case PAXOS_KV_A_REVISION:
 			answer->revision = mnl_attr_get_u64(attribute);
 			break;
+		case PAXOS_KV_A_SUCCEEDED:
+			answer->succeeded = mnl_attr_get_u8(attribute);
+			break;
 		case PAXOS_KV_A_LEASE:
 			answer->lease = mnl_attr_get_u64(attribute);
 			break;
@@ -123,17 +128,13 @@ static struct answer call(struct genl *genl, const struct nlmsghdr *message)
 	return answer;
 }
 
-static struct nlmsghdr *put_request(struct store *store, const char *key,
-				    uint64_t lease)
+static void add_put(struct nlmsghdr *message, const struct store *store,
+		    uint8_t section, const char *key, uint64_t lease)
 {
-	static uint8_t buffer[65536];
-	struct nlmsghdr *message;
 	struct nlattr *nest;
 
-	message = timed(store->genl, buffer, PAXOS_KV_CMD_TXN);
 	nest = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION,
-			PAXOS_KV_SECTION_THEN);
+	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION, section);
 	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT, PAXOS_KV_OPERATION_PUT);
 	mnl_attr_put(message, PAXOS_KV_A_ITEM_KEY, strlen(key), key);
 	mnl_attr_put(message, PAXOS_KV_A_ITEM_VALUE, lease ? 0 : store->size,
@@ -141,19 +142,26 @@ static struct nlmsghdr *put_request(struct store *store, const char *key,
 	if (lease)
 		mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, lease);
 	mnl_attr_nest_end(message, nest);
+}
+
+static struct nlmsghdr *put_request(const struct store *store)
+{
+	static uint8_t buffer[65536];
+	struct nlmsghdr *message = timed(store->genl, buffer, PAXOS_KV_CMD_TXN);
+
+	add_put(message, store, PAXOS_KV_SECTION_THEN, KEY, 0);
 	return message;
 }
 
 static void round_put(struct store *store)
 {
-	call(store->genl, put_request(store, KEY, 0));
+	call(store->genl, put_request(store));
 }
 
-/* The create revisions that a get found, and the size of a value. */
+/* How many pairs a get found, and the size of a value. */
 struct found {
 	uint32_t count;
 	uint32_t size;
-	uint64_t least;
 };
 
 static int on_pair(const struct nlmsghdr *message, void *context)
@@ -171,9 +179,6 @@ static int on_pair(const struct nlmsghdr *message, void *context)
 			if (type == PAXOS_KV_A_PAIR_VALUE)
 				found->size =
 					mnl_attr_get_payload_len(attribute);
-			if (type == PAXOS_KV_A_PAIR_CREATE &&
-			    mnl_attr_get_u64(attribute) < found->least)
-				found->least = mnl_attr_get_u64(attribute);
 		}
 	}
 	/* only of a dump there is more */
@@ -184,7 +189,7 @@ static int on_pair(const struct nlmsghdr *message, void *context)
 static struct found get(struct store *store, struct nlmsghdr *message,
 			const char *key)
 {
-	struct found found = { .least = UINT64_MAX };
+	struct found found = { 0 };
 	int ret;
 
 	mnl_attr_put(message, PAXOS_KV_A_KEY, strlen(key), key);
@@ -232,18 +237,29 @@ static void round_dump(struct store *store)
 static void round_lock_unlock(struct store *store)
 {
 	struct nlmsghdr *message;
-	struct answer granted, put;
+	struct answer granted;
+	struct nlattr *nest;
 	uint8_t buffer[512];
-	struct found found;
 	char key[64];
 
 	message = timed(store->genl, buffer, PAXOS_KV_CMD_GRANT);
 	mnl_attr_put_u64(message, PAXOS_KV_A_TTL, TTL_MS);
 	granted = call(store->genl, message);
 	snprintf(key, sizeof(key), LOCK "x%" PRIu64, granted.lease);
-	put = call(store->genl, put_request(store, key, granted.lease));
-	found = get(store, timed(store->genl, buffer, PAXOS_KV_CMD_GET), LOCK);
-	if (!found.count || found.least != put.revision)
+	message = timed(store->genl, buffer, PAXOS_KV_CMD_TXN);
+	nest = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
+	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION, PAXOS_KV_SECTION_IF);
+	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT,
+			PAXOS_KV_RELATION_EQUAL);
+	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_TARGET,
+			PAXOS_KV_TARGET_RANGE_VERSION);
+	mnl_attr_put(message, PAXOS_KV_A_ITEM_KEY, strlen(LOCK), LOCK);
+	mnl_attr_put(message, PAXOS_KV_A_ITEM_VALUE, strlen(LOCK_END), LOCK_END);
+	mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, 0);
+	mnl_attr_nest_end(message, nest);
+	add_put(message, store, PAXOS_KV_SECTION_THEN, key, granted.lease);
+	add_put(message, store, PAXOS_KV_SECTION_ELSE, key, granted.lease);
+	if (!call(store->genl, message).succeeded)
 		fail("the lock is another's");
 	message = timed(store->genl, buffer, PAXOS_KV_CMD_REVOKE);
 	mnl_attr_put_u64(message, PAXOS_KV_A_LEASE, granted.lease);
@@ -265,7 +281,7 @@ static void round_watch(struct store *store)
 	mnl_attr_put_u64(message, PAXOS_KV_A_REVISION, store->next);
 	seq = message->nlmsg_seq;
 	genl_send(store->watcher, message);
-	message = put_request(store, KEY, 0);
+	message = put_request(store);
 	genl_send(store->genl, message);
 	ret = genl_receive(store->watcher, seq, on_answer, &told);
 	store->ended = place_clock();
@@ -307,8 +323,10 @@ static void begin(const struct run *run)
 	struct genl *genl;
 	int id;
 
-	if (!run->running)
+	if (!run->running) {
 		group_memory_all(BENCH_MEMBERS);
+		group_level(2, BENCH_MEMBERS);
+	}
 	for (id = 1; id <= BENCH_MEMBERS; id++) {
 		genl = genl_open(id, PAXOS_KV_GENL_NAME);
 		call(genl, request(genl, buffer, PAXOS_KV_CMD_INFO, 0));
