@@ -97,13 +97,16 @@ answers() {
 		{ [ -z "$2" ] || grep -q "$2" "$work/answer"; }
 }
 
-# is_clean NAME: its file system needs no repair, with nobody using it. The free space in
-# its `statfs` may be wrong: Linux recovers a journal without that file's lock, and
-# forgets what another host adds at that time.
+# is_clean NAME: its file system needs no repair, with nobody using it, but for what a power
+# cut leaves by itself: at most one file that was about to be made, for each life of a host.
 is_clean() {
+	local i lives=0
+	for i in "${!life[@]}"; do
+		lives=$((lives + life[$i]))
+	done
 	fsck.gfs2 -n -q "$work/$1" >"$work/fsck" 2>&1 || [ $? -eq 4 ] || return
-	! sed '/^The statfs file is wrong:$/,/^The statfs file was not fixed\.$/d' \
-		"$work/fsck" | sed 's/^/# fsck.gfs2: /' | grep .
+	! awk -v most=$lives -f "$top/selftests/dlm/fsck.awk" "$work/fsck" |
+		sed 's/^/# fsck.gfs2: /' | grep .
 }
 
 withdrawn=''
