@@ -44,11 +44,13 @@ help:
 ## module            paxos.ko for the running kernel (KDIR)
 ## install           these, man pages, unit (DESTDIR, PREFIX); uninstall
 ## module_install    paxos.ko
+## deb               Debian packages of all this, in build/deb
 ## demo              five hosts agree, die and come back, in a virtual machine
 ## demo-gfs2         three share a disk with GFS2; one loses power, one its network
 ## demo-patroni      three run PostgreSQL with Patroni; the primary loses its power
 ## check             the tests, in 10 minutes; `scripts/check STAGE` for some
 ## check-612         those with the kernel, on 6.12
+## check-new         those on the newest kernel of Debian's backports
 ## check-long        those that take minutes each
 ## soak              ten minutes at full rate: memory and disk end flat
 ## check-kasan       in User Mode Linux with KASAN, lockdep and kmemleak
@@ -57,6 +59,9 @@ help:
 ##                   check-dlm-long: what takes longer
 ## check-etcd        paxos-etcd, with etcd's own tests and clients
 ## check-upgrade     three that get this build after the released one, under load
+## check-deb         builds the packages twice, and compares and checks them
+## check-debian      the packages in complete Debian 12 and 13, installed, updated and
+##                   removed as an administrator does
 ## check-fresh       the first two on fresh Debian 12 and 13, in chroots
 ## mutants           the core with one rule broken, again and again
 ## unit, fuzz        unit tests; the fuzzers
@@ -88,6 +93,9 @@ all: $(PROGRAMS)
 programs: all $(TEST_PROGRAMS)
 
 module:
+	@[ -e $(KDIR)/Makefile ] || { \
+		echo "There are no headers of this kernel in $(KDIR):" \
+			"apt install linux-headers-$$(uname -r)" >&2; exit 1; }
 	$(MAKE) -C $(KDIR) M=$(CURDIR) modules
 
 unit: $(UNIT_TESTS)
@@ -97,6 +105,8 @@ check:
 	@scripts/check
 check-612:
 	@scripts/check --kernel 6.12 vm
+check-new:
+	@scripts/check --kernel new vm
 check-long:
 	@scripts/check long
 soak:
@@ -113,6 +123,10 @@ check-dlm-long:
 	@scripts/check dlm-long
 check-etcd:
 	@scripts/check etcd
+check-deb:
+	@scripts/check-deb
+check-debian:
+	@selftests/debian/run
 check-fresh:
 	@scripts/check-fresh
 demo:
@@ -128,7 +142,11 @@ bench-failover:
 bench-dlm:
 	@selftests/dlm/bench
 bench-etcd:
-	@selftests/etcd/bench
+	@scripts/bench --etcd
+
+# What names them is changed when it is installed.
+PLACES = s|/usr/sbin|$(PREFIX)/sbin|; s|/etc/paxos|$(SYSCONFDIR)/paxos|
+GENERATOR = $(PREFIX)/lib/systemd/system-generators/paxosd-generator
 
 install: all
 	install -d $(DESTDIR)$(PREFIX)/sbin $(DESTDIR)$(PREFIX)/share/man/man5 \
@@ -136,21 +154,29 @@ install: all
 		$(DESTDIR)$(PREFIX)/share/bash-completion/completions \
 		$(DESTDIR)$(PREFIX)/share/doc/paxos \
 		$(DESTDIR)$(PREFIX)/lib/systemd/system \
+		$(DESTDIR)$(PREFIX)/lib/systemd/system-generators \
 		$(DESTDIR)$(PREFIX)/lib/modules-load.d
 	install -d -m 700 $(DESTDIR)$(SYSCONFDIR)/paxos
 	install -m 755 $(PROGRAMS) $(DESTDIR)$(PREFIX)/sbin
 	install -m 644 agent/*/*.5 $(DESTDIR)$(PREFIX)/share/man/man5
 	install -m 644 agent/*/*.8 $(DESTDIR)$(PREFIX)/share/man/man8
-	install -m 644 agent/paxosctl/completion/paxosctl.bash \
-		$(DESTDIR)$(PREFIX)/share/bash-completion/completions/paxosctl
+	for tool in paxosctl paxosd; do \
+		install -m 644 agent/$$tool/completion/$$tool.bash \
+			$(DESTDIR)$(PREFIX)/share/bash-completion/completions/$$tool || \
+			exit; \
+	done
 	install -m 644 agent/*/*.conf agent/OPERATING.md \
 		$(DESTDIR)$(PREFIX)/share/doc/paxos
 	for unit in agent/*/*.service; do \
-		sed 's|/usr/sbin|$(PREFIX)/sbin|; s|/etc/paxos|$(SYSCONFDIR)/paxos|' \
-			$$unit >$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/} || \
-			exit; \
+		sed '$(PLACES)' $$unit \
+			>$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/} || exit; \
 	done
+	sed '$(PLACES)' agent/paxosd/paxosd-generator >$(DESTDIR)$(GENERATOR)
+	chmod 755 $(DESTDIR)$(GENERATOR)
 	echo paxos >$(DESTDIR)$(PREFIX)/lib/modules-load.d/paxos.conf
+
+deb:
+	@scripts/deb
 
 # The configuration and the state stay: they are not ours to lose.
 uninstall:
@@ -158,10 +184,11 @@ uninstall:
 		$(addprefix sbin/,$(notdir $(PROGRAMS))) \
 		$(addprefix share/man/man5/,$(notdir $(wildcard agent/*/*.5))) \
 		$(addprefix share/man/man8/,$(notdir $(wildcard agent/*/*.8))) \
-		share/bash-completion/completions/paxosctl \
+		$(addprefix share/bash-completion/completions/,paxosctl paxosd) \
 		$(addprefix share/doc/paxos/,$(notdir $(wildcard agent/*/*.conf))) \
 		$(addprefix lib/systemd/system/,$(notdir $(wildcard agent/*/*.service))) \
-		share/doc/paxos/OPERATING.md lib/modules-load.d/paxos.conf)
+		share/doc/paxos/OPERATING.md lib/modules-load.d/paxos.conf) \
+		$(DESTDIR)$(GENERATOR)
 	! [ -d $(DESTDIR)$(PREFIX)/share/doc/paxos ] || \
 		rmdir --ignore-fail-on-non-empty $(DESTDIR)$(PREFIX)/share/doc/paxos
 
@@ -173,4 +200,4 @@ clean:
 	rm -rf $(B)
 
 .DEFAULT_GOAL := all
-.PHONY: all help programs module install uninstall module_install unit check check-612 check-long soak check-kasan check-crash check-upgrade check-dlm check-dlm-long check-etcd check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean
+.PHONY: all help programs module install uninstall module_install deb unit check check-612 check-new check-long soak check-kasan check-crash check-upgrade check-dlm check-dlm-long check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean

@@ -33,7 +33,7 @@ guest_commands=(
 )
 
 # Parts of build/ for tests that run on the host only, as a regex for find.
-host_only='bench-etcd\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
+host_only='gateway\|deb\|selftests/etcd_services\|selftests/view\|bench-etcd\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
 
 # begin_guest: make $work. When the script ends, it removes $work and kills the
 # processes in pids.
@@ -99,13 +99,15 @@ build_programs() {
 		die "make failed"
 }
 
-# build_said OUT MAKE-ARGUMENT...: run make, and add what it says to OUT.said.
+# build_said OUT KDIR MAKE-ARGUMENT...: run make in KDIR, and add what it says to
+# OUT.said. Some kernels need another make (scripts/kernel).
 build_said() {
-	local out=$1
-	shift
+	local out=$1 kdir=$2 make=${2%/*}/make
+	shift 2
+	[ -x "$make" ] || make="make"
 	(
 		set -o pipefail
-		make -s -j"$(nproc)" "$@" 2>&1 | tee -a "$out.said" >&2
+		"$make" -C "$kdir" -s -j"$(nproc)" "$@" 2>&1 | tee -a "$out.said" >&2
 	)
 }
 
@@ -142,14 +144,14 @@ build_modules() {
 		\( -name '*.[chS]' -o -name Kbuild -o -name Makefile \) \
 		! -name '*.mod.c' -print0)
 	find "$out" -xtype l -delete
-	build_said "$out" -C "$kdir" M="$out" "${arguments[@]}" modules ||
+	build_said "$out" "$kdir" M="$out" "${arguments[@]}" modules ||
 		die "building the module for $release failed"
 	if [ -e "$out/selftests/kmod/Kbuild" ]; then
 		# Kbuild does not notice if the symbol versions have changed.
 		[ ! "$out/Module.symvers" -nt \
 			"$out/selftests/kmod/Module.symvers" ] ||
 			rm -f "$out/selftests/kmod/Module.symvers"
-		build_said "$out" -C "$kdir" M="$out/selftests/kmod" \
+		build_said "$out" "$kdir" M="$out/selftests/kmod" \
 			KBUILD_EXTRA_SYMBOLS="$out/Module.symvers" \
 			"${arguments[@]}" modules ||
 			die "building the test modules for $release failed"
