@@ -13,6 +13,8 @@
  * sends the ACK.
  */
 
+#define PAXOS_ANSWER_LOST	"the socket had no room for the answer"
+
 static inline bool paxos_ack_wanted(const struct nlmsghdr *request)
 {
 	return request->nlmsg_flags & NLM_F_ACK;
@@ -69,7 +71,10 @@ static inline struct sk_buff *paxos_ack_new(const struct nlmsghdr *request,
 	return skb;
 }
 
-/* An ACK in reserve, for where memory may be short later. NULL: none is wanted. */
+/*
+ * An ACK in reserve, for where memory may be short later: it says that the answer
+ * was lost, until paxos_ack_send() knows better. NULL: none is wanted.
+ */
 static inline int paxos_ack_reserve(const struct genl_info *info, gfp_t gfp,
 				    struct sk_buff **ack)
 {
@@ -79,20 +84,28 @@ static inline int paxos_ack_reserve(const struct genl_info *info, gfp_t gfp,
 	if (likely(!paxos_ack_wanted(info->nlhdr)))
 		return 0;
 	request = paxos_ack_request(info);
-	*ack = paxos_ack_new(&request, 0, NULL, gfp);
+	*ack = paxos_ack_new(&request, -ENOBUFS, PAXOS_ANSWER_LOST, gfp);
 	return *ack ? 0 : -ENOMEM;
 }
 
-/* Send @ack, unless it is NULL. @err: from sending the answer before it */
-static inline void paxos_ack_send(struct net *net, struct sk_buff *ack, int err)
+/* Send @ack, unless it is NULL. @answered: the answer has reached the socket */
+static inline void paxos_ack_send(struct net *net, struct sk_buff *ack,
+				  bool answered)
 {
 	struct nlmsgerr *message;
+	struct nlmsghdr *header;
 
 	if (likely(!ack))
 		return;
-	message = nlmsg_data(nlmsg_hdr(ack));
-	message->error = err;
-	genlmsg_unicast(net, ack, nlmsg_hdr(ack)->nlmsg_pid);
+	header = nlmsg_hdr(ack);
+	message = nlmsg_data(header);
+	if (answered) {
+		message->error = 0;
+		header->nlmsg_flags &= ~NLM_F_ACK_TLVS;
+		nlmsg_trim(ack, message + 1);
+		nlmsg_end(ack, header);
+	}
+	genlmsg_unicast(net, ack, header->nlmsg_pid);
 }
 
 #endif

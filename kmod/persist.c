@@ -223,7 +223,7 @@ void paxos_persist_give(struct paxos_group *group, struct sk_buff *skb,
 
 	skb_mark_not_on_list(skb);
 	if (likely(!genlmsg_unicast(group->net, skb, portid))) {
-		paxos_ack_send(group->net, ack, 0);
+		paxos_ack_send(group->net, ack, true);
 		return;
 	}
 	nlmsg_free(ack);

@@ -176,7 +176,7 @@ static void netlink_done(struct paxos_request *request)
 		nlmsg_end(skb, nlmsg_hdr(skb));
 		err = genlmsg_unicast(waiting->net, skb, waiting->portid);
 	}
-	paxos_ack_send(waiting->net, waiting->ack, err);
+	paxos_ack_send(waiting->net, waiting->ack, !err);
 	paxos_stages_free(waiting->stages);
 	kfree(waiting);
 }

@@ -19,6 +19,10 @@ int kv_answer_new(struct kv_answer *answer, struct net *net, u32 portid,
 	return 0;
 }
 
+/*
+ * -ENOBUFS: it is lost. Netlink says -EAGAIN of a full socket, but that would tell
+ * the client that nothing was done.
+ */
 int kv_answer_send(struct kv_answer *answer)
 {
 	struct sk_buff *skb = answer->skb, *ack = answer->ack;
@@ -28,8 +32,8 @@ int kv_answer_send(struct kv_answer *answer)
 	answer->ack = NULL;
 	nlmsg_end(skb, nlmsg_hdr(skb));
 	err = genlmsg_unicast(answer->net, skb, answer->portid);
-	paxos_ack_send(answer->net, ack, err);
-	return err;
+	paxos_ack_send(answer->net, ack, !err);
+	return err ? -ENOBUFS : 0;
 }
 
 /* Free an answer that will not be sent. */

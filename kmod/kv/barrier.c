@@ -42,8 +42,7 @@ static int answer_barrier(struct kv_replica *replica,
 		nlmsg_free(answer.skb);
 		return err;
 	}
-	kv_answer_send(&answer);
-	return 0;
+	return kv_answer_send(&answer);
 }
 
 /* @err: why this host cannot answer, or 0 */

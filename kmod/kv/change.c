@@ -21,6 +21,9 @@ int kv_refuse(struct netlink_ext_ack *extack, int err)
 	case -ENOMEM:
 		NL_SET_ERR_MSG(extack, "no memory");
 		break;
+	case -ENOBUFS:
+		NL_SET_ERR_MSG(extack, PAXOS_ANSWER_LOST);
+		break;
 	case -ENOLINK:
 		NL_SET_ERR_MSG(extack, "no leader is known, or no quorum");
 		break;

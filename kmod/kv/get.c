@@ -144,7 +144,7 @@ static int answer_fill(const struct kv_store *store, struct kv_get *get,
  * @portid: of the socket that asked
  * @seq: of the command
  *
- * Return: 0; or an error of kv_get_range(), or -ENOMEM: there is no answer.
+ * Return: 0; or an error of kv_get_range(), -ENOMEM or -ENOBUFS: no answer.
  */
 int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 		  u32 seq)
@@ -176,8 +176,7 @@ int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 		nlmsg_free(answer.skb);
 		return err;
 	}
-	kv_answer_send(&answer);
-	return 0;
+	return kv_answer_send(&answer);
 }
 
 int kv_nl_get(struct sk_buff *skb, struct genl_info *info)

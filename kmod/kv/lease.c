@@ -79,8 +79,7 @@ static int lease_answer(struct kv_replica *replica, const struct genl_info *info
 		nlmsg_free(answer.skb);
 		return err;
 	}
-	kv_answer_send(&answer);
-	return 0;
+	return kv_answer_send(&answer);
 }
 
 int kv_nl_lease(struct sk_buff *skb, struct genl_info *info)

@@ -104,8 +104,7 @@ static int watch_answer(struct kv_replica *replica, struct kv_watch *watch,
 		nlmsg_free(answer.skb);
 		return err;
 	}
-	kv_answer_send(&answer);
-	return 1;
+	return kv_answer_send(&answer) ?: 1;
 }
 
 /* @err: why it was not answered, or 0 */
@@ -140,7 +139,8 @@ void kv_watches_tell(struct kv_replica *replica, bool over)
 		    watch->position.revision > replica->store->applied)
 			continue;
 		err = watch_answer(replica, watch, late);
-		if (err == 1 || over)
+		/* after a lost answer it has passed events that nobody saw */
+		if (err == 1 || err == -ENOBUFS || over)
 			watch_drop(replica, watch, min(err, 0));
 	}
 }

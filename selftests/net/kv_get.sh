@@ -213,6 +213,37 @@ who_does_not_read_harms_only_itself() {
 	grep '^[1-9][0-9]* answers, 0 errors, lost' "$work/slow"
 }
 
+# cramped COMMAND ITEM...: what the ACK says after an answer that had no room
+cramped() { on 2 nlsend -kc "$@" group=u32:1; }
+
+# With EAGAIN a client would repeat the change; with 0 it would take the key for absent.
+an_answer_that_is_lost_is_neither_success_nor_refusal() {
+	local wait=timeout=u32:60000 revision lease i
+	revision=$(kvj 2 put large - <"$work/value" |
+		sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
+	lease=$(ask grant $wait ttl=u64:3600000 | of lease)
+	for i in {1..10}; do
+		ask txn $wait +item item.section=u8:1 item.what=u8:1 \
+			"item.key=text:$(printf %01000d "$i")" "item.number=u64:$lease" - >&2
+	done
+	{
+		cramped txn $wait \
+			+item item.section=u8:1 item.what=u8:1 item.key=text:done - \
+			+item item.section=u8:1 item.what=u8:4 item.key=text:large -
+		cramped get key=text:large
+		cramped get $wait key=text:large
+		cramped watch $wait key=text:large "revision=u64:$revision"
+		cramped leases "lease=u64:$lease" show=u8:1
+	} >"$work/acks"
+	cramped watch $wait key=text:large >>"$work/acks" &
+	until_true a_put_ends $!
+	cat "$work/acks" >&2
+	get key=text:done | says key=done
+	[ "$(sort -u "$work/acks")" != fits ] || skip "this kernel overfills a socket"
+	[ "$(grep -c '^ENOBUFS .*no room' "$work/acks")" -eq 6 ]
+}
+a_put_ends() { kv 2 put large - <"$work/value" && not kill -0 "$1"; }
+
 without_a_quorum_a_get_waits_in_vain() {
 	cluster kill 1 3
 	ask get timeout=u32:2000 key=text:one | grep 'ENOLINK\|ETIMEDOUT' >&2
@@ -228,4 +259,5 @@ run_tests a_get_sees_what_another_host_has_just_put \
 	a_lease_says_what_is_left_of_it what_makes_no_sense_is_refused \
 	what_is_missing_is_named \
 	who_does_not_read_harms_only_itself \
+	an_answer_that_is_lost_is_neither_success_nor_refusal \
 	without_a_quorum_a_get_waits_in_vain

@@ -4,7 +4,7 @@
  * says of it: "ok", or "ERRNO", then "@ATTRIBUTE" that it points at or
  * "-ATTRIBUTE" that it misses, then its sentence.
  *
- * usage: nlsend [-k] [-d|-w|-a] [-n TIMES] COMMAND [ITEM...]
+ * usage: nlsend [-k] [-d|-w|-a|-c] [-n TIMES] COMMAND [ITEM...]
  *
  *   COMMAND       a number, or a name such as group-add
  *   TYPE=u8:N     an attribute; u16, be16, u32, u64 likewise
@@ -17,6 +17,8 @@
  *                 may not be of one moment
  *   -w            the same, and wait for a line when the first part is there
  *   -a            print the answer: "ATTRIBUTE=VALUE ..."; a nest is "pair( ... )"
+ *   -c            the socket has room for an ACK, but not for a large answer;
+ *                 "fits" if this kernel delivers that nevertheless
  *   -n TIMES      send it so often, wait for a line, and only then read: "N
  *                 answers", "N errors", and "lost" if the buffer was full
  *   -k            the family paxos_kv
@@ -32,11 +34,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include <linux/sock_diag.h>
 #include "family.h"
 #include "genl.h"
 
 #define DEPTH_MAX	64
 #define ANSWER_MS	5000
+#define CRAMPED_MS	120000
 
 static const struct family *family = families;
 
@@ -316,6 +320,48 @@ static int send_often(struct mnl_socket *socket, const struct nlmsghdr *message,
 	return 0;
 }
 
+static uint32_t socket_figure(struct mnl_socket *socket, unsigned int which)
+{
+	uint32_t figures[SK_MEMINFO_VARS];
+	socklen_t size = sizeof(figures);
+
+	if (getsockopt(mnl_socket_get_fd(socket), SOL_SOCKET, SO_MEMINFO, figures,
+		       &size))
+		genl_fail("SO_MEMINFO: %s", strerror(errno));
+	return figures[which];
+}
+
+/*
+ * An empty socket takes a message of any size. So the ACK of a no-op stays in it
+ * until the kernel has reacted to @message. Returns true if the answer was lost.
+ */
+static bool send_cramped(struct mnl_socket *socket, const struct nlmsghdr *message)
+{
+	const struct nlmsghdr noop = {
+		.nlmsg_len = sizeof(noop),
+		.nlmsg_type = NLMSG_NOOP,
+		.nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK,
+	};
+	int fd = mnl_socket_get_fd(socket), on = 1, room = 4096, ms;
+	uint32_t taken;
+
+	if (setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &room, sizeof(room)) ||
+	    mnl_socket_setsockopt(socket, NETLINK_NO_ENOBUFS, &on, sizeof(on)) ||
+	    mnl_socket_sendto(socket, &noop, sizeof(noop)) < 0)
+		genl_fail("cannot fill the socket: %s", strerror(errno));
+	taken = socket_figure(socket, SK_MEMINFO_RMEM_ALLOC);
+	if (mnl_socket_sendto(socket, message, message->nlmsg_len) < 0)
+		genl_fail("cannot send: %s", strerror(errno));
+	/* one of both is lost in any case: if not the answer, then its ACK */
+	for (ms = 0; !socket_figure(socket, SK_MEMINFO_DROPS); ms += 10) {
+		if (ms > CRAMPED_MS)
+			genl_fail("no large answer came");
+		usleep(10000);
+	}
+	recv(fd, NULL, 0, 0);
+	return socket_figure(socket, SK_MEMINFO_RMEM_ALLOC) < taken + room;
+}
+
 /* Returns true once the kernel has said its last word. */
 static bool take(const struct nlmsghdr *answer, const struct nlmsghdr *request)
 {
@@ -339,17 +385,19 @@ int main(int argc, char **argv)
 	struct mnl_socket *socket;
 	struct pollfd poll_fd;
 	uint16_t id, flags = NLM_F_ACK;
-	bool waits = false, prints = false;
+	bool waits = false, prints = false, cramped = false;
 	int left, option, times = 0;
 	size_t cut = 0;
 	ssize_t length;
 
-	while ((option = getopt(argc, argv, "+kdwan:")) != -1) {
+	while ((option = getopt(argc, argv, "+kdwacn:")) != -1) {
 		if (option == 'k') {
 			family = &families[1];
 		} else if (option == 'a') {
 			prints = true;
 			flags = 0;
+		} else if (option == 'c') {
+			cramped = true;
 		} else if (option == 'n') {
 			times = genl_number(optarg, 100000);
 			flags = 0;
@@ -363,7 +411,7 @@ int main(int argc, char **argv)
 	argc -= optind;
 	argv += optind;
 	if (argc < 1)
-		genl_fail("usage: nlsend [-k] [-d|-w|-a] [-n TIMES] COMMAND [ITEM...]");
+		genl_fail("usage: nlsend [-k] [-d|-w|-a|-c] [-n TIMES] COMMAND [ITEM...]");
 	socket = genl_open_family(family->name, &id);
 	message = genl_request(request, id, find_command(argv[0]),
 			       flags, 1);
@@ -371,7 +419,11 @@ int main(int argc, char **argv)
 	message->nlmsg_len -= cut;
 	if (times)
 		return send_often(socket, message, times);
-	if (mnl_socket_sendto(socket, message, message->nlmsg_len) < 0)
+	if (cramped && !send_cramped(socket, message)) {
+		puts("fits");
+		return 0;
+	}
+	if (!cramped && mnl_socket_sendto(socket, message, message->nlmsg_len) < 0)
 		genl_fail("cannot send: %s", strerror(errno));
 
 	poll_fd = (struct pollfd){

@@ -13,6 +13,8 @@
  * NLM_F_ACK, the ACK or an error comes last, after the answer, as everywhere in
  * netlink. Older builds send the ACK of these commands at once. A program that is
  * for them, too, does not set this flag here: it reads one answer, or an error.
+ * -ENOBUFS, from recvmsg() or in an ACK, means that the socket had no room for an
+ * answer. That is no refusal: the outcome is unknown.
  *
  * PAXOS_CMD_GROUP_ADD (admin): start a member of a group. With durability sync
  *	the member takes no part until an agent has attached, restored its
