@@ -332,6 +332,7 @@ attribute-sets:
     name: pair-before
     subset-of: pair
     attributes:
+      - name: pad
       - name: key
       - name: value
       - name: create

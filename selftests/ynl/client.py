@@ -50,6 +50,10 @@ def store(kv: Any, error: Any) -> None:
     check("get", bool(answer) and answer["pair"][0]["value"] == b"3", answer)
     answer = kv.do("watch", {**WAIT, "key": b"python", "revision": revision})
     check("watch", bool(answer) and answer["pair"][0]["mod"] == revision, answer)
+    answer = kv.do("txn", {**WAIT, "item": [{**put, "value": b"4"}]})
+    answer = kv.do("watch", {**WAIT, "key": b"python", "before": 1,
+                             "revision": answer["revision"]})
+    check("the pair before", answer["pair"][0]["before"]["mod"] == revision, answer)
     answer = kv.do("barrier", WAIT)
     check("barrier", bool(answer) and answer["revision"] >= revision, answer)
 
