@@ -221,21 +221,21 @@ an_answer_that_is_lost_is_neither_success_nor_refusal() {
 	local wait=timeout=u32:60000 revision lease i
 	revision=$(kvj 2 put large - <"$work/value" |
 		sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
-	lease=$(ask grant $wait ttl=u64:3600000 | of lease)
+	lease=$(ask grant "$wait" ttl=u64:3600000 | of lease)
 	for i in {1..10}; do
-		ask txn $wait +item item.section=u8:1 item.what=u8:1 \
+		ask txn "$wait" +item item.section=u8:1 item.what=u8:1 \
 			"item.key=text:$(printf %01000d "$i")" "item.number=u64:$lease" - >&2
 	done
 	{
-		cramped txn $wait \
+		cramped txn "$wait" \
 			+item item.section=u8:1 item.what=u8:1 item.key=text:done - \
 			+item item.section=u8:1 item.what=u8:4 item.key=text:large -
 		cramped get key=text:large
-		cramped get $wait key=text:large
-		cramped watch $wait key=text:large "revision=u64:$revision"
+		cramped get "$wait" key=text:large
+		cramped watch "$wait" key=text:large "revision=u64:$revision"
 		cramped leases "lease=u64:$lease" show=u8:1
 	} >"$work/acks"
-	cramped watch $wait key=text:large >>"$work/acks" &
+	cramped watch "$wait" key=text:large >>"$work/acks" &
 	until_true a_put_ends $!
 	cat "$work/acks" >&2
 	get key=text:done | says key=done
