@@ -26,8 +26,13 @@ CORE_CFLAGS = $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARN) -Wno-unused-parameter \
 	-Ikmod/shim -Ikmod
 CORE_SOURCES := $(wildcard kmod/core/*.c)
 CORE_HEADERS := $(wildcard kmod/core/*.h kmod/shim/linux/*.h)
+# Most tests take longer to compile than to run, and -Og halves that time. Only what
+# simulations spend their time in is optimised.
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all \
-	-fno-omit-frame-pointer
+	-fno-omit-frame-pointer -Og
+SIMULATED := safe/kmod/%.o safe/selftests/kv/model.o \
+	selftests/agent/paxosd/election/%.o selftests/agent/electorate.o
+$(addprefix $(B)/,$(SIMULATED)): SANITIZE += -O2
 # The core, the store and what tests them are built twice, for all tests together: for
 # speed in build/fast, and under ASan and UBSan in build/safe.
 KV_SOURCES := $(wildcard kmod/kv/core/*.c)

@@ -191,10 +191,10 @@ static void test_other_value(void **state)
 /* A value of which a part was lost, and @n others that come meanwhile. */
 static bool outlasts(u64 n)
 {
-	struct paxos_join places[4] = {}, *join;
+	struct paxos_join places[4] = {}, *join = places;
 	struct paxos_part part;
 	u64 now = 1, seq;
-	bool whole;
+	bool whole = false;
 	size_t size;
 	u8 *datagram;
 
