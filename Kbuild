@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-PAXOS_VERSION := 1.3
+PAXOS_VERSION := 1.4
 ccflags-y := -I$(src)/kmod/include -I$(src) -I$(src)/kmod \
 	-DPAXOS_BUILD='"$(PAXOS_VERSION)"'
 
