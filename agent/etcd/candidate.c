@@ -36,18 +36,33 @@ static void begin_item(const struct candidate *candidate,
 		      &candidate->key);
 }
 
+static void put_equal(const struct candidate *candidate,
+		      struct nlmsghdr *message, const struct bytes *key,
+		      uint8_t target, uint64_t revision)
+{
+	struct nlattr *item = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
+
+	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION, PAXOS_KV_SECTION_IF);
+	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT, PAXOS_KV_RELATION_EQUAL);
+	space_put_key(candidate->gateway, message, PAXOS_KV_A_ITEM_KEY, key);
+	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_TARGET, target);
+	mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, revision);
+	mnl_attr_nest_end(message, item);
+}
+
 /* Another call with the same lease may have taken the key over, and put it again. */
 static void write_leave(struct store_call *ask, struct nlmsghdr *message)
 {
 	const struct candidate *candidate = (struct candidate *)ask;
+	const struct api_key_value *ahead = candidate->ahead;
 	struct nlattr *item;
 
 	store_put_timeout(ask, message);
-	begin_item(candidate, message, &item, PAXOS_KV_SECTION_IF,
-		   PAXOS_KV_RELATION_EQUAL);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_TARGET, PAXOS_KV_TARGET_MOD);
-	mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, candidate->entered);
-	mnl_attr_nest_end(message, item);
+	put_equal(candidate, message, &candidate->key, PAXOS_KV_TARGET_MOD,
+		  candidate->entered);
+	if (ahead)
+		put_equal(candidate, message, &ahead->key,
+			  PAXOS_KV_TARGET_CREATE, ahead->create_revision);
 	begin_item(candidate, message, &item, PAXOS_KV_SECTION_THEN,
 		   PAXOS_KV_OPERATION_DELETE);
 	mnl_attr_nest_end(message, item);
@@ -56,13 +71,32 @@ static void write_leave(struct store_call *ask, struct nlmsghdr *message)
 /* If this cannot be done either, the end of the lease does it. */
 static void left(struct store_call *ask, const struct store_answer *answer)
 {
-	(void)answer;
-	release((struct candidate *)ask);
+	struct candidate *candidate = (struct candidate *)ask;
+
+	if (candidate->ahead && answer_good(answer) &&
+	    !netlink_u8(answer->attrs[PAXOS_KV_A_SUCCEEDED]))
+		look(candidate);
+	else
+		release(candidate);
+}
+
+static void delete_key(struct candidate *candidate,
+		       const struct api_key_value *ahead)
+{
+	candidate->ahead = ahead;
+	candidate->ask.cmd = PAXOS_KV_CMD_TXN;
+	candidate->ask.write = write_leave;
+	candidate->ask.done = left;
+	store_ask(candidate->gateway->store, &candidate->ask);
 }
 
 /*
  * Nobody waits any more: delete the key. If it is not known whether there is one, it stays
  * until the lease ends, or the client asks again.
+ *
+ * If an earlier call created the key, that call may have been granted the lock, on any
+ * host. Such a key is deleted only while another one is ahead of it, which proves that it
+ * has never been the first.
  */
 static void leave(struct candidate *candidate)
 {
@@ -72,10 +106,10 @@ static void leave(struct candidate *candidate)
 	}
 	hub_leave(&candidate->watcher);
 	store_forget(candidate->gateway->store, &candidate->range.ask);
-	candidate->ask.cmd = PAXOS_KV_CMD_TXN;
-	candidate->ask.write = write_leave;
-	candidate->ask.done = left;
-	store_ask(candidate->gateway->store, &candidate->ask);
+	if (candidate->created == candidate->entered)
+		delete_key(candidate, NULL);
+	else
+		look(candidate);
 }
 
 void candidate_gone(struct call *call)
@@ -92,6 +126,10 @@ void candidate_gone(struct call *call)
 
 static void fail(struct candidate *candidate, const struct store_answer *answer)
 {
+	if (!candidate->call) {
+		release(candidate);
+		return;
+	}
 	answer_fail(candidate->call, answer);
 	candidate->call = NULL;
 	leave(candidate);
@@ -156,6 +194,14 @@ static void take_look(struct range *range, const struct store_answer *answer)
 			  kv->create_revision > before->create_revision))
 			before = kv;
 	}
+	if (!candidate->call) {
+		if (own && before &&
+		    (uint64_t)own->mod_revision == candidate->entered)
+			delete_key(candidate, before);
+		else
+			release(candidate);
+		return;
+	}
 	if (own && before) {
 		wait_for(candidate, &before->key);
 		return;
@@ -215,11 +261,7 @@ static void write_enter(struct store_call *ask, struct nlmsghdr *message)
 	struct nlattr *item;
 
 	store_put_timeout(ask, message);
-	begin_item(candidate, message, &item, PAXOS_KV_SECTION_IF,
-		   PAXOS_KV_RELATION_EQUAL);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_TARGET, PAXOS_KV_TARGET_CREATE);
-	mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, 0);
-	mnl_attr_nest_end(message, item);
+	put_equal(candidate, message, &candidate->key, PAXOS_KV_TARGET_CREATE, 0);
 	put_value(candidate, message, PAXOS_KV_SECTION_THEN);
 	begin_item(candidate, message, &item, PAXOS_KV_SECTION_ELSE,
 		   PAXOS_KV_OPERATION_GET);

@@ -19,6 +19,7 @@
  * @created: the one in which it was created, perhaps by an earlier call
  * @revision: in which it was found to be the first
  * @elected: it is: answer the call; the candidate is freed then
+ * @ahead: its key is being deleted, provided that this one still exists; in @arena
  */
 struct candidate {
 	struct store_call ask;
@@ -30,6 +31,7 @@ struct candidate {
 	uint64_t created;
 	uint64_t revision;
 	void (*elected)(struct candidate *candidate);
+	const struct api_key_value *ahead;
 
 	struct range range;
 	struct api_range_request request;
@@ -42,7 +44,7 @@ struct candidate {
 void candidate_start(struct call *call, const struct bytes *name, int64_t lease,
 		     const struct bytes *value,
 		     void (*elected)(struct candidate *candidate));
-/* method.gone of such calls: the key goes, too. */
+/* method.gone of such calls: the key goes, too, unless its lease may hold the lock. */
 void candidate_gone(struct call *call);
 
 /* The range of all keys of @name, in memory of @arena; false: there is none. */

@@ -254,6 +254,113 @@ static struct call *campaign(int64_t lease, const char *value)
 	return call;
 }
 
+static struct call *compete(const char *method, int64_t lease)
+{
+	const struct api_lock_request lock = { .name = b("l"), .lease = lease };
+	const struct api_campaign_request campaign = {
+		.name = b("l"), .lease = lease, .value = b("v"),
+	};
+
+	return strcmp(method, "Lock") ? client_call(method, &campaign) :
+					client_call(method, &lock);
+}
+
+/* The holder asks again, and that call is cancelled or fails, after any step. */
+static void holder_asks_again(const char *method)
+{
+	struct call *holder, *rival, *again;
+	int i, steps;
+
+	grant(10);
+	grant(11);
+	holder = compete(method, 10);
+	rival = compete(method, 11);
+	kernel_run();
+	assert_non_null(strstr(client_said(holder), "key=l/a"));
+	for (i = 0; i < 8; i++) {
+		again = compete(method, 10);
+		for (steps = i / 2; steps; steps--)
+			kernel_step();
+		if (i % 2) {
+			kernel.fail = -ETIMEDOUT;
+			kernel_run();
+			kernel.fail = 0;
+		}
+		client_end(again);
+		kernel_run();
+		assert_non_null(kernel_get("p/l/a", kernel.revision));
+		assert_string_equal(client_said(rival), "");
+	}
+	client_end(holder);
+	client_end(rival);
+	kernel_run();
+}
+
+static void test_holder_locks_again(void **state)
+{
+	(void)state;
+	holder_asks_again("Lock");
+}
+
+static void test_leader_campaigns_again(void **state)
+{
+	(void)state;
+	holder_asks_again("Campaign");
+}
+
+/* Two calls wait with one lease. One is cancelled just as the other gets the lock. */
+static void test_cancel_races_with_grant(void **state)
+{
+	struct call *first, *second;
+	int seed, steps, granted = 0;
+
+	(void)state;
+	grant(11);
+	kernel.shuffle = true;
+	for (seed = 0; seed < 60; seed++) {
+		srand(seed);
+		kernel_put("p/l/b", NULL);
+		kernel_put("p/l/a", "");
+		first = lock(11);
+		second = lock(11);
+		client_end(second);
+		for (steps = seed % 3; steps; steps--)
+			kernel_step();
+		kernel_hold(PAXOS_KV_CMD_TXN, true);
+		kernel_put("p/l/a", NULL);
+		kernel_run();
+		kernel_hold(PAXOS_KV_CMD_TXN, false);
+		kernel_run();
+		if (strstr(client_said(first), "key=l/b")) {
+			assert_non_null(kernel_get("p/l/b", kernel.revision));
+			granted++;
+		}
+		client_end(first);
+	}
+	assert_true(granted);
+}
+
+/* A waiter that asked twice and gave up leaves the queue, even while the queue moves. */
+static void test_waiter_gives_up_twice(void **state)
+{
+	struct call *first, *second;
+
+	(void)state;
+	grant(12);
+	kernel_put("p/l/a", "");
+	kernel_put("p/l/b", "");
+	first = lock(12);
+	second = lock(12);
+	client_end(first);
+	client_end(second);
+	kernel_hold(PAXOS_KV_CMD_TXN, true);
+	kernel_run();
+	kernel_put("p/l/b", NULL);
+	kernel_hold(PAXOS_KV_CMD_TXN, false);
+	kernel_run();
+	assert_null(kernel_get("p/l/c", kernel.revision));
+}
+
 static void test_election(void **state)
 {
 	const struct api_leader_request who = { .name = b("e") };
@@ -332,6 +439,10 @@ int main(void)
 		TEST(test_lock),
 		TEST(test_lock_without_lease),
 		TEST(test_lock_again),
+		TEST(test_holder_locks_again),
+		TEST(test_leader_campaigns_again),
+		TEST(test_cancel_races_with_grant),
+		TEST(test_waiter_gives_up_twice),
 		TEST(test_election),
 		TEST(test_rest),
 	};
