@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <net/if.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +10,7 @@
 #include <unistd.h>
 #include "common/address.h"
 
-#define FORM "an address and port, such as 10.0.0.1:7400 or [fd00::1]:7400"
+#define FORM "a host name or an IP address, with an optional port, such as db1, 10.0.0.1 or [fd00::1]:7400"
 #define UNICAST "a unicast address at which the others reach that host"
 
 static bool parse_port(const char *text, uint16_t *port)
@@ -64,29 +65,144 @@ static const char *parse_ipv6(union address *address, const char *host,
 	return NULL;
 }
 
-const char *address_parse(union address *address, const char *text)
-{
-	bool ipv6 = text[0] == '[';
-	char copy[ADDRESS_NAME_SIZE], *host, *scope, *end;
+/* An address as it was written. @port is 0 if it was left out. */
+struct written {
+	char host[ADDRESS_TEXT_SIZE];
 	uint16_t port;
+	bool ipv6;
+};
+
+static bool split(struct written *written, const char *text)
+{
+	const bool brackets = text[0] == '[';
+	const char *last = strrchr(text, ':');
+	uint16_t port;
+	char *end;
+
+	if (strlen(text) >= sizeof(written->host))
+		return false;
+	strcpy(written->host, text + brackets);
+	written->port = 0;
+	written->ipv6 = brackets || last != strchr(text, ':');
+	/* fd00::1:7400 is a valid address, but hardly the one that was meant. */
+	if (written->ipv6 && !brackets)
+		return !parse_port(last + 1, &port) || port != ADDRESS_PORT;
+	end = strchrnul(written->host, brackets ? ']' : ':');
+	if (brackets) {
+		if (!*end)
+			return false;
+		*end++ = '\0';
+	}
+	if (!*end)
+		return true;
+	if (*end != ':')
+		return false;
+	*end = '\0';
+	return parse_port(end + 1, &written->port);
+}
+
+/* The resolver would take 10.0.1 and 0x7f.1 for addresses; they are typing errors. */
+static bool is_name(const struct written *written)
+{
+	static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+				      "abcdefghijklmnopqrstuvwxyz0123456789-_.";
+	const char *host = written->host;
+	struct in_addr ip;
+
+	return !written->ipv6 && !host[strspn(host, letters)] &&
+	       host[strspn(host, "0123456789.")] && !inet_aton(host, &ip);
+}
+
+static const char *parse_ip(union address *address, struct written *written,
+			    uint16_t port)
+{
+	char *scope = strchr(written->host, '%');
 
 	memset(address, 0, sizeof(*address));
-	if (strlen(text) >= sizeof(copy))
-		return FORM;
-	strcpy(copy, text);
-	host = copy + ipv6;
-	end = strchr(host, ipv6 ? ']' : ':');
-	if (!end || (ipv6 && end[1] != ':') ||
-	    !parse_port(end + 1 + ipv6, &port))
-		return FORM;
-	*end = '\0';
-	address_set_port(address, port);
-	if (!ipv6)
-		return parse_ipv4(address, host);
-	scope = strchr(host, '%');
+	address_set_port(address, written->port ?: port);
+	if (!written->ipv6)
+		return parse_ipv4(address, written->host);
 	if (scope)
 		*scope++ = '\0';
-	return parse_ipv6(address, host, scope);
+	return parse_ipv6(address, written->host, scope);
+}
+
+const char *address_parse(union address *address, const char *text)
+{
+	struct written written;
+
+	return split(&written, text) ? parse_ip(address, &written, ADDRESS_PORT) :
+				       FORM;
+}
+
+bool address_is_name(const char *text)
+{
+	struct written written;
+
+	return split(&written, text) && is_name(&written);
+}
+
+static int rank(const union address *address, int family)
+{
+	return 1 + 2 * !address_loopback(address) +
+	       (address->any.sa_family == family);
+}
+
+/*
+ * All hosts must make the same choice, in whatever order their resolvers answer. So two
+ * equally good addresses are an error.
+ */
+static const char *look_up(union address *address, const char *host,
+			   uint16_t port, int family)
+{
+	static _Thread_local char should[80 + 2 * ADDRESS_NAME_SIZE];
+	const struct addrinfo hints = { .ai_socktype = SOCK_DGRAM };
+	char first[ADDRESS_NAME_SIZE], second[ADDRESS_NAME_SIZE];
+	const char *fault = UNICAST;
+	struct addrinfo *all, *one;
+	struct written written;
+	union address found;
+	int best = 0;
+	const int error = getaddrinfo(host, NULL, &hints, &all);
+
+	if (error) {
+		snprintf(should, sizeof(should), "a host name that resolves (%s)",
+			 error == EAI_SYSTEM ? strerror(errno) : gai_strerror(error));
+		return should;
+	}
+	for (one = all; one; one = one->ai_next) {
+		written = (struct written){ .ipv6 = one->ai_family == AF_INET6 };
+		if (getnameinfo(one->ai_addr, one->ai_addrlen, written.host,
+				sizeof(written.host), NULL, 0, NI_NUMERICHOST) ||
+		    parse_ip(&found, &written, port))
+			continue;
+		if (rank(&found, family) > best) {
+			best = rank(&found, family);
+			*address = found;
+			fault = NULL;
+		} else if (rank(&found, family) == best &&
+			   !address_same(&found, address)) {
+			snprintf(should, sizeof(should),
+				 "a host name with one address (this one has %s and %s)",
+				 address_name(address, first),
+				 address_name(&found, second));
+			fault = should;
+		}
+	}
+	freeaddrinfo(all);
+	return fault;
+}
+
+const char *address_resolve(union address *address, const char *text,
+			    uint16_t port, int family)
+{
+	struct written written;
+
+	if (!split(&written, text))
+		return FORM;
+	if (is_name(&written))
+		return look_up(address, written.host, written.port ?: port, family);
+	return parse_ip(address, &written, port);
 }
 
 const char *address_name(const union address *address, char *name)

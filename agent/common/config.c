@@ -166,7 +166,7 @@ static int read_line(void *arg, char *text)
 	if (!*text || *text == '#' || *text == ';')
 		return 0;
 	if (*text == '[') {
-		text[strcspn(text, "#")] = '\0';
+		text[strcspn(text, "#;")] = '\0';
 		return open_section(parser, config_trim(text));
 	}
 	value = strchr(text, '=');
@@ -188,7 +188,7 @@ static int read_line(void *arg, char *text)
 				    config_keys[i].name, parser->at[i]);
 	parser->at[i] = parser->file.line;
 	parser->file.error[0] = '\0';
-	value = config_value(value, config_is_path(&config_keys[i]));
+	value = config_value(&parser->file, value, config_is_path(&config_keys[i]));
 	if (config_check_value(&parser->file, value,
 			       config_is_path(&config_keys[i])))
 		return -1;
@@ -375,12 +375,18 @@ static int check_loopback(struct parser *parser)
 {
 	const struct config *config = parser->config;
 	unsigned int i, first = 0, n = 0;
+	char name[ADDRESS_NAME_SIZE];
 
 	for (i = 0; i < config->n_members; i++)
 		if (address_loopback(&config->members[i].address) && !n++)
 			first = i;
 	if (!n || n == config->n_members)
 		return 0;
+	if (config->names[first][0])
+		return config_wrong(parser, parser->member_at[first],
+				    "%s resolves to %s, a loopback address, which no other host can reach: correct /etc/hosts, or write the IP address",
+				    config->names[first],
+				    address_name(&config->members[first].address, name));
 	return config_wrong(parser, parser->member_at[first],
 			    "member %u has a loopback address, which no other host can reach, and other members do not",
 			    config->members[first].id);
@@ -403,14 +409,16 @@ static int check(struct parser *parser)
 	if (!voters)
 		return config_wrong(parser, 0,
 				    "all members are learners: nobody votes");
-	if (check_timeouts(parser) || check_quorums(parser, voters) ||
-	    check_addresses(parser) || check_loopback(parser))
+	if (check_timeouts(parser) || check_quorums(parser, voters))
 		return -1;
 	if (!config->state_directory[0])
 		snprintf(config->state_directory,
 			 sizeof(config->state_directory), "/var/lib/paxos/%u",
 			 config->group);
-	return 0;
+	if (parser->offline)
+		return 0;
+	return config_names_resolve(parser) ?: check_addresses(parser) ?:
+	       check_loopback(parser);
 }
 
 static int parse(struct parser *parser)
@@ -425,12 +433,13 @@ static int parse(struct parser *parser)
 	return check(parser);
 }
 
-/* @running: the configuration in use, part of which must not change; or NULL */
 static int read_file(struct config *config, const struct config *running,
-		     const char *path, char *error, size_t size)
+		     bool offline, const char *path, char *error, size_t size)
 {
 	struct parser parser = {
 		.config = config,
+		.running = running,
+		.offline = offline,
 		.file = {
 			.path = path,
 			.error = error,
@@ -459,13 +468,19 @@ static int read_file(struct config *config, const struct config *running,
 int config_read(struct config *config, const char *path, char *error,
 		size_t size)
 {
-	return read_file(config, NULL, path, error, size);
+	return read_file(config, NULL, false, path, error, size);
+}
+
+int config_read_offline(struct config *config, const char *path, char *error,
+			size_t size)
+{
+	return read_file(config, NULL, true, path, error, size);
 }
 
 int config_read_again(struct config *config, const struct config *running,
 		      const char *path, char *error, size_t size)
 {
-	return read_file(config, running, path, error, size);
+	return read_file(config, running, false, path, error, size);
 }
 
 void config_take(struct config *running, const struct config *config)

@@ -5,7 +5,7 @@
 /*
  * The configuration of one member of one group: an INI file like wg-quick's.
  * paxosd runs a member from it, `paxosctl group add -c` starts one without an
- * agent. What uses it needs config.c, config_keys.c, plain_text.c, address.c
+ * agent. What uses it needs config*.c, plain_text.c, address.c, whole_file.c
  * and -lsodium, and nothing else of paxosd.
  */
 
@@ -76,7 +76,9 @@ struct config_member {
  * @auto_replace: AutoReplace: a host that lost its memory gets a new id
  * @state_directory: StateDirectory, an absolute path
  * @n_members: how many @members there are, in the order of the file
- * @warning: a warning to show, or "": other users can read the key
+ * @names: for each of them, its Address if that is a host name, else ""
+ * @unresolved: the file was refused for a name that may resolve later
+ * @warning: a warning to show, or ""
  */
 struct config {
 	uint32_t group;
@@ -107,6 +109,8 @@ struct config {
 	char state_directory[PATH_MAX];
 	unsigned int n_members;
 	struct config_member members[PAXOS_NL_MEMBERS_MAX];
+	char names[PAXOS_NL_MEMBERS_MAX][ADDRESS_TEXT_SIZE];
+	bool unresolved;
 	char warning[PATH_MAX + 128];
 };
 
@@ -121,6 +125,10 @@ struct config {
 int config_read(struct config *config, const char *path, char *error,
 		size_t size);
 
+/* The same early in boot: host names are not resolved, nor addresses compared. */
+int config_read_offline(struct config *config, const char *path, char *error,
+			size_t size);
+
 /*
  * The same for a member that already runs with @running: returns -1 if a
  * setting differs that cannot change while the agent runs.
@@ -134,6 +142,12 @@ int config_read_again(struct config *config, const struct config *running,
  * SnapshotAfter, SnapshotsKept and Priority.
  */
 void config_take(struct config *running, const struct config *config);
+
+/*
+ * Save what the host names resolved to, for a later config_read() without DNS. 0, or -1
+ * with errno.
+ */
+int config_names_save(const struct config *config);
 
 /* The member with @id, or NULL. */
 const struct config_member *config_member(const struct config *config,

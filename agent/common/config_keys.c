@@ -251,11 +251,9 @@ static int set_log_size(struct parser *parser, const char *value)
 
 static int set_memory(struct parser *parser, const char *value)
 {
-	static const char *const units[] = { "K", "M", "G", NULL };
-	static const uint64_t factors[] = { 1 << 10, 1 << 20, 1 << 30 };
 	uint64_t number;
 
-	if (!config_unit(value, units, factors, PAXOS_NL_BYTES_MAX, &number) ||
+	if (!config_size(value, PAXOS_NL_BYTES_MAX, &number) ||
 	    number < PAXOS_NL_BYTES_MIN)
 		return -1;
 	parser->config->bytes = number;
@@ -264,12 +262,13 @@ static int set_memory(struct parser *parser, const char *value)
 
 static int set_transfer_rate(struct parser *parser, const char *value)
 {
-	static const char *const units[] = { "K", "M", "G", NULL };
-	static const uint64_t factors[] = { 1 << 10, 1 << 20, 1 << 30 };
+	const char *per = strchrnul(value, '/');
 	uint64_t number;
+	char size[32];
 
-	if (!config_unit(value, units, factors, CONFIG_TRANSFER_RATE_MAX,
-			&number) ||
+	snprintf(size, sizeof(size), "%.*s", (int)(per - value), value);
+	if ((*per && strcmp(per, "/s")) ||
+	    !config_size(size, CONFIG_TRANSFER_RATE_MAX, &number) ||
 	    number < CONFIG_TRANSFER_RATE_MIN)
 		return -1;
 	parser->config->transfer_rate = number;
@@ -278,11 +277,9 @@ static int set_transfer_rate(struct parser *parser, const char *value)
 
 static int set_log_space(struct parser *parser, const char *value)
 {
-	static const char *const units[] = { "M", "G", "T", NULL };
-	static const uint64_t factors[] = { 1 << 20, 1 << 30, 1ULL << 40 };
 	uint64_t number;
 
-	if (!config_unit(value, units, factors, CONFIG_LOG_SPACE_MAX, &number) ||
+	if (!config_size(value, CONFIG_LOG_SPACE_MAX, &number) ||
 	    number < CONFIG_LOG_SPACE_MIN)
 		return -1;
 	parser->config->log_space = number;
@@ -291,12 +288,9 @@ static int set_log_space(struct parser *parser, const char *value)
 
 static int set_snapshot_after(struct parser *parser, const char *value)
 {
-	static const char *const units[] = { "M", "G", "T", NULL };
-	static const uint64_t factors[] = { 1 << 20, 1 << 30, 1ULL << 40 };
 	uint64_t number;
 
-	if (!config_unit(value, units, factors, CONFIG_SNAPSHOT_AFTER_MAX,
-			&number) ||
+	if (!config_size(value, CONFIG_SNAPSHOT_AFTER_MAX, &number) ||
 	    number < CONFIG_SNAPSHOT_AFTER_MIN)
 		return -1;
 	parser->config->snapshot_after = number;
@@ -369,8 +363,14 @@ static int set_member_priority(struct parser *parser, const char *value)
 
 static int set_member_address(struct parser *parser, const char *value)
 {
-	const char *should = address_parse(&parser->member->address, value);
+	struct config *config = parser->config;
+	const char *should;
 
+	if (address_is_name(value)) {
+		strcpy(config->names[config->n_members], value);
+		return 0;
+	}
+	should = address_parse(&parser->member->address, value);
 	if (!should)
 		return 0;
 	return config_wrong(parser, parser->file.line, "Address must be %s", should);
@@ -420,7 +420,7 @@ const struct key config_keys[KEYS_MAX] = {
 	{ GROUP, "AcceptQuorum", set_q2, "a number of voters" },
 	{ MEMBER, "Id", set_member_id, "a number from 1 to 64" },
 	{ MEMBER, "Address", set_member_address,
-	  "an address and port, such as 10.0.0.1:7400 or [fd00::1]:7400" },
+	  "a host name or an IP address, with an optional port" },
 	{ MEMBER, "Role", set_member_role, "voter or learner" },
 	{ MEMBER, "Priority", set_member_priority, "a number from 0 to 255" },
 };
@@ -521,6 +521,7 @@ int config_keep(struct parser *parser, const struct config *running)
 	/* A key that is in neither list cannot change either. */
 	same = *running;
 	config_take(&same, parser->config);
+	memcpy(same.names, parser->config->names, sizeof(same.names));
 	memcpy(same.warning, parser->config->warning, sizeof(same.warning));
 	if (!memcmp(&same, parser->config, sizeof(same)))
 		return 0;

@@ -28,6 +28,8 @@ bool config_is_path(const struct key *key);
 
 /**
  * struct parser - one reading of one file
+ * @running: the configuration in use, part of which must not change; or NULL
+ * @offline: see config_read_offline()
  * @at: for each of config_keys[], the line that set it in this section, 0: none
  * @group_at: the same for [Group], kept after that section ends
  * @section_at: line on which the current section begins
@@ -37,6 +39,8 @@ bool config_is_path(const struct key *key);
  */
 struct parser {
 	struct config *config;
+	const struct config *running;
+	bool offline;
 	struct config_lines file;
 
 	enum section section;
@@ -59,6 +63,8 @@ int config_wrong(struct parser *parser, unsigned int line, const char *format,
  * the error.
  */
 int config_keep(struct parser *parser, const struct config *running);
+/* Find the addresses of members that have a host name. 0, or -1 with the error. */
+int config_names_resolve(struct parser *parser);
 void config_warn_readable(struct config *config, mode_t mode, const char *path);
 
 #endif

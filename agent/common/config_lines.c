@@ -97,18 +97,50 @@ static const char *const *quotes_of(const char *value)
 	return NULL;
 }
 
-char *config_value(char *value, bool path)
+/* Does @path exist, up to the end of the name that @at is in? */
+static bool exists_through(const char *path, const char *at)
+{
+	char part[PATH_MAX];
+
+	snprintf(part, sizeof(part), "%.*s", (int)(strchrnul(at, '/') - path), path);
+	return !access(part, F_OK);
+}
+
+/*
+ * A ; next to a blank begins a comment. Released builds took it for a part of the value,
+ * so it stays one in a path that exists, and in free text, which may be a password.
+ */
+static char *cut_semicolon(char *value, bool path)
+{
+	char *at;
+
+	if (path && value[0] != '/')
+		return value;
+	for (at = value; (at = strchr(at, ';')); at++) {
+		if (at > value && !strchr(" \t", at[-1]) && !strchr(" \t", at[1]))
+			continue;
+		if (value[0] == '/' && exists_through(value, at))
+			continue;
+		*at = '\0';
+		break;
+	}
+	return config_trim(value);
+}
+
+char *config_value(struct config_lines *file, char *value, bool path)
 {
 	const char *const *quotes;
 	char *end;
 
+	file->quoted = false;
 	value = config_trim(value);
 	quotes = quotes_of(value);
 	end = quotes ? strstr(value + strlen(quotes[0]), quotes[1]) : NULL;
 	if (end) {
 		char *rest = config_trim(end + strlen(quotes[1]));
 
-		if (!*rest || *rest == '#') {
+		if (!*rest || *rest == '#' || *rest == ';') {
+			file->quoted = true;
 			*end = '\0';
 			return value + strlen(quotes[0]);
 		}
@@ -119,7 +151,33 @@ char *config_value(char *value, bool path)
 			*end = '\0';
 			break;
 		}
-	return config_trim(value);
+	return cut_semicolon(config_trim(value), path);
+}
+
+/*
+ * Names of files may contain commas and blanks. So a path ends at a comma with a blank,
+ * or where another path or an address follows, unless a file has just that name.
+ */
+static bool ends_path(const char *path, const char *gap)
+{
+	const size_t length = strspn(gap, CONFIG_SEPARATORS);
+	const char *next = gap + length;
+
+	return ((length > 1 && memchr(gap, ',', length)) || !*next ||
+		*next == '/' || next[strcspn(next, ":/ ,")] == ':') &&
+	       !exists_through(path, gap);
+}
+
+size_t config_item(const struct config_lines *file, const char *list)
+{
+	const char *at = list;
+
+	while (!file->quoted && (at = strpbrk(at, CONFIG_SEPARATORS))) {
+		if (list[0] != '/' || ends_path(list, at))
+			return at - list;
+		at += strspn(at, CONFIG_SEPARATORS);
+	}
+	return strlen(list);
 }
 
 /* A byte from an old code page may stand for any character. */
@@ -143,7 +201,10 @@ static int check_path(struct config_lines *file, const char *path)
 	const char *mark = strchr(path, '#');
 	char before[PATH_MAX];
 
-	if (!mark || !access(path, F_OK))
+	if (path[0] == '/' && path[config_item(file, path)])
+		return config_fault(file, file->line,
+				    "this key takes only one path; if that is one, put quotes around it");
+	if (!mark || file->quoted || !access(path, F_OK))
 		return 0;
 	snprintf(before, sizeof(before), "%.*s", (int)(mark - path), path);
 	if (access(before, F_OK))
@@ -170,8 +231,9 @@ bool config_number(const char *text, uint64_t max, uint64_t *number)
 	return !errno && !*end && *number <= max;
 }
 
-bool config_unit(const char *text, const char *const units[],
-		       const uint64_t factors[], uint64_t max, uint64_t *number)
+/* A number followed by one of the units. */
+static bool config_unit(const char *text, const char *const units[],
+			const uint64_t factors[], uint64_t max, uint64_t *number)
 {
 	size_t digits = strspn(text, "0123456789");
 	char copy[24];
@@ -194,6 +256,31 @@ bool config_unit(const char *text, const char *const units[],
 		return true;
 	}
 	return false;
+}
+
+/* 1.024 is refused: in many countries that means 1024. */
+bool config_size(const char *text, uint64_t max, uint64_t *bytes)
+{
+	static const char units[] = "KMGT";
+	uint64_t whole, hundredths = 0, factor;
+	const char *unit;
+	char *end;
+
+	if (!isdigit((unsigned char)*text))
+		return false;
+	whole = strtoull(text, &end, 10);
+	if (*end == '.')
+		for (end++, factor = 10; factor && isdigit((unsigned char)*end);
+		     factor /= 10)
+			hundredths += factor * (*end++ - '0');
+	end += strspn(end, " ");
+	unit = *end ? strchr(units, toupper((unsigned char)*end++)) : NULL;
+	if (!unit || (*end && strcasecmp(end, "B") && strcasecmp(end, "i") &&
+		      strcasecmp(end, "iB")))
+		return false;
+	factor = 1ULL << 10 * (unit - units + 1);
+	*bytes = whole * factor + hundredths * factor / 100;
+	return whole <= max / factor && *bytes <= max;
 }
 
 int config_time(const char *value, uint32_t min, uint32_t max,

@@ -17,6 +17,7 @@
  * @text: the file as plain text, of @length
  * @lines: 1-based, as written; @n_lines
  * @line: number of the line that is being read
+ * @quoted: its value is in quotes
  * @mode: who may read the file
  */
 struct config_lines {
@@ -30,6 +31,7 @@ struct config_lines {
 	char **lines;
 	unsigned int n_lines;
 	unsigned int line;
+	bool quoted;
 	mode_t mode;
 };
 
@@ -58,14 +60,16 @@ bool config_named(const char *line, const char *name);
  * Remove quotes and a comment. In a path, # begins a comment only after a
  * blank, because it may be part of a name.
  */
-char *config_value(char *value, bool path);
+char *config_value(struct config_lines *file, char *value, bool path);
+/* The length of the first item of a value; CONFIG_SEPARATORS follow it, or nothing. */
+#define CONFIG_SEPARATORS ", \t"
+size_t config_item(const struct config_lines *file, const char *list);
 /* Returns -1 with the error set if @value cannot be what was meant. */
 int config_check_value(struct config_lines *file, const char *value, bool path);
 
 bool config_number(const char *text, uint64_t max, uint64_t *number);
-/* A number followed by one of the units. */
-bool config_unit(const char *text, const char *const units[],
-		 const uint64_t factors[], uint64_t max, uint64_t *number);
+/* "4G", "4GB", "4 GiB" or "1.5G". Units are powers of 1024, from K to T. */
+bool config_size(const char *text, uint64_t max, uint64_t *bytes);
 /* "100ms" or "2s". Returns 0, or -1 if it is none, or not from @min to @max. */
 int config_time(const char *value, uint32_t min, uint32_t max, uint32_t *ms);
 

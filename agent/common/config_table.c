@@ -24,6 +24,22 @@ static int unknown(const struct reading *reading, const char *name)
 			    "unknown key '%s'; there are %s", name, known);
 }
 
+static const char *set_list(const struct reading *reading,
+			    const struct config_key *key, char *list)
+{
+	const char *should;
+	char *item, *end;
+
+	do {
+		item = list;
+		end = item + config_item(reading->file, item);
+		list = end + strspn(end, CONFIG_SEPARATORS);
+		*end = '\0';
+		should = key->set(reading->settings, item);
+	} while (!should && *list);
+	return should;
+}
+
 static int take(void *arg, char *text)
 {
 	struct reading *reading = arg;
@@ -55,10 +71,11 @@ static int take(void *arg, char *text)
 				    "a second %s; the first is on line %u",
 				    key->name, reading->at[i]);
 	reading->at[i] = file->line;
-	value = config_value(value, key->how & CONFIG_PATH);
+	value = config_value(file, value, key->how & CONFIG_PATH);
 	if (config_check_value(file, value, key->how == CONFIG_PATH))
 		return -1;
-	should = key->set(reading->settings, value);
+	should = key->how & CONFIG_LIST ? set_list(reading, key, value) :
+					  key->set(reading->settings, value);
 	return should ? config_fault(file, file->line, "%s must be %s",
 				     key->name, should) : 0;
 }

@@ -103,7 +103,7 @@ static const struct config_key keys[] = {
 	{ "Watchdog", CONFIG_PATH, set_watchdog },
 	{ "FenceCommand", CONFIG_PATH, set_command },
 	{ OPTION, CONFIG_PATH | CONFIG_REPEATED, add_option },
-	{ "Disk", CONFIG_PATH | CONFIG_REPEATED, add_disk },
+	{ "Disk", CONFIG_PATH | CONFIG_REPEATED | CONFIG_LIST, add_disk },
 	{ "Metrics", CONFIG_PATH, set_metrics },
 };
 

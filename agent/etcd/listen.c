@@ -17,6 +17,7 @@
 #include "connection.h"
 #include "listen.h"
 
+#define PORT	2379
 #define BACKLOG 1024
 #define FILES	(WIRE_CONNECTIONS + WIRE_SURPLUS + 64)
 
@@ -26,16 +27,20 @@ union place {
 	union address ip;
 };
 
-const char *listen_check(const char *text)
+const char *listen_parse(char place[LISTEN_SIZE], const char *text)
 {
-	struct sockaddr_un path;
 	union address address;
+	const char *should;
 
 	if (text[0] == '/')
-		return strlen(text) < sizeof(path.sun_path) ? NULL :
-			       "a path of at most 107 bytes";
-	if (address_parse(&address, text) || !address_loopback(&address))
+		return snprintf(place, LISTEN_SIZE, "%s", text) < LISTEN_SIZE ?
+			       NULL : "a path of at most 107 bytes";
+	should = address_resolve(&address, text, PORT, AF_INET);
+	if (should && address_is_name(text))
+		return should;
+	if (should || !address_loopback(&address))
 		return "the path of a unix socket, 127.0.0.1:2379 or [::1]:2379. Other hosts need TLS: etcd.conf(5) shows how to put it in front";
+	address_name(&address, place);
 	return NULL;
 }
 

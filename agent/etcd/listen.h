@@ -9,8 +9,13 @@
 
 #define EXIT_REFUSES 3	/* a person has to mend something; the unit knows it, too */
 
-/* NULL, or what @text should have been: the end of "must be". */
-const char *listen_check(const char *text);
+#define LISTEN_SIZE 108	/* sun_path */
+
+/*
+ * Write the path, or the IP address and port, that @text names into @place. Returns NULL,
+ * or what @text should have been: the end of "must be".
+ */
+const char *listen_parse(char place[LISTEN_SIZE], const char *text);
 /*
  * Listen on what systemd gives, or else on all that the settings name. Returns 0, or the
  * exit status with a sentence in @error.

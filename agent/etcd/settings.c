@@ -23,13 +23,14 @@ static const char *set_group(struct settings *settings, const char *value)
 
 static const char *add_listen(struct settings *settings, const char *value)
 {
-	const char *should = listen_check(value);
+	char place[LISTEN_SIZE];
+	const char *should = listen_parse(place, value);
 
 	if (should)
 		return should;
 	if (settings->n_listen == SETTINGS_LIST)
 		return "there at most 8 times";
-	settings->listen[settings->n_listen] = strdup(value);
+	settings->listen[settings->n_listen] = strdup(place);
 	return settings->listen[settings->n_listen++] ?
 		       NULL :
 		       "shorter: out of memory";
@@ -80,7 +81,7 @@ static const char *set_metrics(struct settings *settings, const char *value)
 
 static const struct config_key keys[] = {
 	{ "Group", 0, set_group },
-	{ "Listen", CONFIG_REPEATED, add_listen },
+	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, add_listen },
 	{ "Prefix", 0, set_prefix },
 	{ "Advertise", 0, set_advertise },
 	{ "Metrics", CONFIG_PATH, set_metrics },

@@ -8,6 +8,7 @@
 #include <strings.h>
 #include <time.h>
 #include "command.h"
+#include "common/config_lines.h"
 #include "print.h"
 
 #define OPTIONS_MAX	24
@@ -257,24 +258,10 @@ int argument_timeout(const struct arguments *arguments, uint32_t *ms)
 
 bool parse_size(const char *text, uint32_t *bytes)
 {
-	static const char units[] = "KMG";
 	uint64_t number;
-	const char *unit;
-	char *end;
 
-	if (text[0] < '0' || text[0] > '9')
-		return false;
-	errno = 0;
-	number = strtoull(text, &end, 10);
-	if (errno || number > UINT32_MAX)
-		return false;
-	if (*end) {
-		unit = strchr(units, *end);
-		if (!unit || end[1])
-			return false;
-		number <<= 10 * (unit - units + 1);
-	}
-	if (number > UINT32_MAX)
+	if (!config_number(text, UINT32_MAX, &number) &&
+	    !config_size(text, UINT32_MAX, &number))
 		return false;
 	*bytes = number;
 	return true;

@@ -51,7 +51,7 @@ const char *parse_member(const char *text, struct config_member *member)
 {
 	static const char form[] =
 		"like 1,10.0.0.1:7400 or 2,[fd00::2]:7400,learner";
-	char copy[128], *address, *role;
+	char copy[ADDRESS_TEXT_SIZE + 16], *address, *role;
 	uint64_t number;
 
 	if (snprintf(copy, sizeof(copy), "%s", text) >= (int)sizeof(copy))
@@ -71,7 +71,7 @@ const char *parse_member(const char *text, struct config_member *member)
 		member->role = PAXOS_NL_ROLE_LEARNER;
 	else if (role && strcmp(role, "voter"))
 		return form;
-	return address_parse(&member->address, address);
+	return address_resolve(&member->address, address, ADDRESS_PORT, AF_INET);
 }
 
 /* Members on the command line replace those in the file. */

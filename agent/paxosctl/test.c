@@ -157,7 +157,7 @@ static void parses_numbers_times_sizes(void **state)
 	assert_true(parse_size("64M", &bytes) && bytes == 64 << 20);
 	assert_true(parse_size("1048576", &bytes) && bytes == 1 << 20);
 	assert_false(parse_size("4G", &bytes));
-	assert_false(parse_size("64MB", &bytes));
+	assert_true(parse_size("64MB", &bytes) && bytes == 64 << 20);
 	assert_false(parse_size("18446744073709551615K", &bytes));
 }
 
@@ -178,7 +178,8 @@ static void parses_members(void **state)
 			    "[fd00::3]:7400");
 	assert_non_null(parse_member("65,10.0.0.3:7400", &member));
 	assert_non_null(parse_member("3", &member));
-	assert_non_null(parse_member("3,10.0.0.3", &member));
+	assert_null(parse_member("3,10.0.0.3", &member));
+	assert_int_equal(address_port(&member.address), 7400);
 	assert_non_null(parse_member("3,10.0.0.3:7400,boss", &member));
 }
 

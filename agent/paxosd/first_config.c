@@ -12,25 +12,8 @@
 #include "first_config.h"
 #include "recovery/configuration.h"
 
-#define PORT 7400
 #define KEY_SIZE sodium_base64_ENCODED_LEN(PAXOS_KEY_SIZE, \
 					   sodium_base64_VARIANT_ORIGINAL)
-
-/* The port may be missing. NULL, or what @text should have been. */
-static const char *parse(union address *address, const char *text)
-{
-	const char *should = address_parse(address, text);
-	char whole[2 * ADDRESS_NAME_SIZE];
-	unsigned int i;
-
-	for (i = 0; should && i < 2; i++) {
-		snprintf(whole, sizeof(whole), i ? "[%s]:%u" : "%s:%u", text,
-			 PORT);
-		if (!address_parse(address, whole))
-			return NULL;
-	}
-	return should;
-}
 
 /* Which of them is this host? 0: none. */
 static int find_self(char *const addresses[], char *error, size_t size)
@@ -40,7 +23,8 @@ static int find_self(char *const addresses[], char *error, size_t size)
 	int i, self = 0;
 
 	for (i = 0; addresses[i]; i++) {
-		should = parse(&address, addresses[i]);
+		should = address_resolve(&address, addresses[i], ADDRESS_PORT,
+					 AF_INET);
 		if (should)
 			return wrong(error, size, "'%s' must be %s",
 				     addresses[i], should);
@@ -68,11 +52,11 @@ static void print(FILE *file, char *const addresses[], int self)
 		"# See paxosd.conf(5). It is the same on all hosts, except for Self.\n"
 		"[Group]\nId = 1\nCluster = %s\nKey = %s\nSelf = %d\nFeatureLevel = %u\n",
 		cluster, text, self, configuration_level());
-	for (i = 0; addresses[i]; i++) {
-		parse(&address, addresses[i]);
+	/* Host names stay names. */
+	for (i = 0; addresses[i]; i++)
 		fprintf(file, "\n[Member]\nId = %d\nAddress = %s\n", i + 1,
-			address_name(&address, name));
-	}
+			address_parse(&address, addresses[i]) ?
+				addresses[i] : address_name(&address, name));
 	sodium_memzero(random, sizeof(random));
 	sodium_memzero(text, sizeof(text));
 }

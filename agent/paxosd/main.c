@@ -28,6 +28,8 @@ static const char usage[] =
 	"       paxosd snapshot restore [--json] CONFIG FILE\n"
 	"                              what paxosctl snapshot runs\n"
 	"       paxosd --check CONFIG  only read the configuration\n"
+	"       paxosd --state-directory CONFIG\n"
+	"                              print its StateDirectory\n"
 	"       paxosd --version\n";
 
 static int read_config(struct config *config, const char *path)
@@ -69,6 +71,19 @@ static int run_check(struct agent *agent, const char *path)
 	       path, config->self, config->group, config->n_members,
 	       config->state_directory);
 	return 0;
+}
+
+/* For the systemd generator, which runs before there is a network. */
+static int run_state_directory(struct config *config, const char *path)
+{
+	char error[WAL_ERROR_SIZE];
+
+	if (config_read_offline(config, path, error, sizeof(error))) {
+		say_error("%s", error);
+		return EXIT_FAILURE;
+	}
+	puts(config->state_directory);
+	return EXIT_SUCCESS;
 }
 
 /* The file may have been copied from another host, and Self is still that one's. */
@@ -225,6 +240,9 @@ static int run_agent(struct agent *agent, const char *path, char **argv)
 	if (open_log(agent, path) || open_kernel(agent) || agent_open(agent))
 		return -1;
 	agent->path = path;
+	if (config_names_save(&agent->filed))
+		say_warning("%s: cannot save the addresses of the host names, so the next start needs DNS: %s",
+			    agent->filed.state_directory, strerror(errno));
 	result = start_group(agent);
 	if (result == START_LOST && agent->config.auto_replace)
 		return lost_memory(agent, argv);
@@ -316,6 +334,8 @@ int main(int argc, char **argv)
 		puts("paxosd " PAXOS_VERSION);
 		return EXIT_SUCCESS;
 	}
+	if (!strcmp(verb, "--state-directory"))
+		return run_state_directory(&agent.config, path);
 	if (argc >= 2 && !strcmp(argv[1], "snapshot")) {
 		if (sodium_init() < 0)
 			return EXIT_FAILURE;
@@ -345,7 +365,8 @@ int main(int argc, char **argv)
 		return EXIT_FAILURE;
 	}
 	if (read_config(&agent.config, path))
-		return strcmp(verb, "run") ? EXIT_FAILURE : EXIT_REFUSES;
+		return strcmp(verb, "run") || agent.config.unresolved ?
+			       EXIT_FAILURE : EXIT_REFUSES;
 	if (!strcmp(verb, "init") || !strcmp(verb, "join"))
 		result = run_init(&agent, !strcmp(verb, "join"));
 	else if (!strcmp(verb, "--check"))

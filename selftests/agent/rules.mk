@@ -8,7 +8,7 @@ AGENT_TEST_OBJECTS := $(patsubst agent/%.c,$(B)/selftests/agent/%.o, \
 AGENT_TEST_OBJECTS += $(PAXOSD_CORE:%=$(B)/selftests/agent/core/%.o)
 AGENT_TEST_HEADERS := $(PAXOSD_HEADERS) $(wildcard selftests/agent/*.h)
 AGENT_TEST_CFLAGS = $(USER_CFLAGS) $(PAXOSD_CFLAGS) $(SANITIZE)
-AGENT_TEST_WRAPS := pwrite pread fdatasync fsync fallocate renameat2 unlinkat
+AGENT_TEST_WRAPS := pwrite pread fdatasync fsync fallocate renameat2 unlinkat getaddrinfo
 AGENT_TEST_WRAP := $(AGENT_TEST_WRAPS:%=-Wl,--wrap=%)
 
 $(B)/selftests/agent/paxosd/%.o: agent/paxosd/%.c $(AGENT_TEST_HEADERS)
@@ -31,7 +31,7 @@ $(B)/selftests/agent/%.o: selftests/agent/%.c $(AGENT_TEST_HEADERS)
 
 $(B)/selftests/agent/test_%: $(B)/selftests/agent/test_%.o \
 		$(B)/selftests/agent/disk.o $(B)/selftests/agent/electorate.o \
-		$(AGENT_TEST_OBJECTS)
+		$(B)/selftests/agent/resolver.o $(AGENT_TEST_OBJECTS)
 	$(call say,LD,$@)$(CC) $(AGENT_TEST_CFLAGS) -o $@ $^ \
 		$(AGENT_TEST_WRAP) -lcmocka $(PAXOSD_LIBS)
 

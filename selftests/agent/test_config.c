@@ -283,7 +283,7 @@ static void test_bad_values(void **state)
 		{ { "LogSize = 16", "LogSize = 4095", "LogSize = 131072" },
 		  "LogSize must be a power of two from 32 to 65536" },
 		{ { "Memory = 1023K", "Memory = 2G", "Memory = 64",
-		    "Memory = 64MB", "Memory = 99999999999999999999G" },
+		    "Memory = 64Mbit", "Memory = 99999999999999999999G" },
 		  "Memory must be from 1M to 1G with its unit, such as 64M" },
 		{ { "LogSpace = 0", "LogSpace = 15M", "LogSpace = 2T",
 		    "LogSpace = 4096" },
@@ -298,7 +298,7 @@ static void test_bad_values(void **state)
 		    "FeatureLevel = new" },
 		  "FeatureLevel must be a number from 0 to 255" },
 		{ { "TransferRate = 0", "TransferRate = 1023K",
-		    "TransferRate = 2G", "TransferRate = 8MB/s" },
+		    "TransferRate = 2G", "TransferRate = 8MB/h" },
 		  "TransferRate must be from 1M to 1G a second with its unit, such as 32M" },
 		{ { "PrepareQuorum = 0", "PrepareQuorum = 65",
 		    "PrepareQuorum = all" },
@@ -344,14 +344,14 @@ static void refuse_address(const char *address, const char *should)
 static void test_addresses(void **state)
 {
 	static const char *const formless[] = {
-		"10.0.0.1", "10.0.0.1:", "10.0.0.1:0", "10.0.0.1:65536",
-		"10.0.0:7400", "host:7400", "fd00::1:7400", "[fd00::1]",
+		"10.0.0.256", "10.0.0.1:", "10.0.0.1:0", "10.0.0.1:65536",
+		"10.0.0:7400", "a b:7400", "fd00::1:7400", "0x7f.1",
 		"[fd00::1]7400", "[fd00::1:7400", "[fd00::g]:7400",
 		"[10.0.0.1]:7400", "10.0.0.1%lo:7400", ":7400", "[]:7400",
 		"10.0.0.1:7400:1", "10.0.0.1: 7400", "10.0.0.1:+7400",
 	};
 	static const char form[] =
-		"an address and port, such as 10.0.0.1:7400 or [fd00::1]:7400";
+		"a host name or an IP address, with an optional port, such as db1, 10.0.0.1 or [fd00::1]:7400";
 	static const char alone[] =
 		"a unicast address at which the others reach that host";
 	char name[ADDRESS_NAME_SIZE];

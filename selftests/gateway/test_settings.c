@@ -71,6 +71,25 @@ static void test_all(void **state)
 	settings_free(&settings);
 }
 
+static void test_list(void **state)
+{
+	static const char *const places[] = {
+		"/run/a", "/run/b", "127.0.0.1:1", "127.0.0.1:2379", "[::1]:2379",
+		"/run/c,d", "/run/e, f",
+	};
+	struct settings settings;
+	unsigned int i;
+
+	(void)state;
+	assert_int_equal(read_text(&settings,
+				   "Listen = /run/a, /run/b,127.0.0.1:1 localhost, ::1 ; all\n"
+				   "Listen = /run/c,d\nListen = '/run/e, f'\n"), 0);
+	assert_int_equal(settings.n_listen, 7);
+	for (i = 0; i < settings.n_listen; i++)
+		assert_string_equal(settings.listen[i], places[i]);
+	settings_free(&settings);
+}
+
 /* Each error names the line, quotes it, and says what should be there. */
 static void test_wrong(void **state)
 {
@@ -78,8 +97,7 @@ static void test_wrong(void **state)
 		{ "Listen = 0.0.0.0:2379", "TLS" },
 		{ "Listen = 192.0.2.1:2379", "TLS" },
 		{ "Listen = [2001:db8::1]:2379", "TLS" },
-		{ "Listen = localhost:2379", "127.0.0.1:2379" },
-		{ "Listen = 127.0.0.1", "127.0.0.1:2379" },
+		{ "Listen = /run/x, 192.0.2.1", "TLS" },
 		{ "Listen =", "127.0.0.1:2379" },
 		{ "Group = 0", "a number from 1" },
 		{ "Prefix = etcd", "end with /" },
@@ -107,6 +125,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_defaults),
 		cmocka_unit_test(test_all),
+		cmocka_unit_test(test_list),
 		cmocka_unit_test(test_wrong),
 	};
 

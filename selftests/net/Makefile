@@ -27,6 +27,7 @@ WAL := $(addprefix $(ROOT)/agent/paxosd/wal/,wal.c segment.c read.c format.c ind
 $(OUTPUT)/logwrites: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/logwrites: LDLIBS += -lsodium -lisal
 HERALD := $(addprefix $(ROOT)/agent/,common/address.c common/config.c common/config_keys.c \
+	common/config_names.c common/whole_file.c \
 	common/config_lines.c common/plain_text.c paxosd/election/heartbeat.c)
 $(OUTPUT)/herald: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/herald: LDLIBS += -lsodium

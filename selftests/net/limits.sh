@@ -83,7 +83,7 @@ addresses_that_no_host_has_are_refused() {
 		'[::]:7400' '[ff02::1]:7400'; do
 		refused 1 'unicast address' add 4 -m "1,$address"
 	done
-	refused 1 'must be an address and port' add 4 -m 1,127.0.0.1:0
+	refused 1 'must be a host name or an IP address' add 4 -m 1,127.0.0.1:0
 	refused 1 'do not mix' add 4 -m 1,127.0.0.1:7400 -m '2,[fd77::2]:7400'
 	refused 1 'the same address and port' \
 		add 4 -m 1,127.0.0.1:7400 -m 2,127.0.0.1:7400

@@ -16,7 +16,7 @@ $(B)/net/logwrites: selftests/net/logwrites.c $(NET_WAL) $(PAXOSD_HEADERS)
 
 # With the agent's own heartbeats.
 NET_HERALD := common/address common/config common/config_keys common/config_lines \
-	common/plain_text paxosd/election/heartbeat
+	common/config_names common/whole_file common/plain_text paxosd/election/heartbeat
 $(B)/net/herald: selftests/net/herald.c $(NET_HERALD:%=$(B)/agent/%.o) $(PAXOSD_HEADERS)
 	@mkdir -p $(@D)
 	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(PAXOSD_CFLAGS) -Iagent -o $@ \

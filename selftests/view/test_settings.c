@@ -72,6 +72,21 @@ static void takes_all_keys(void **state)
 	settings_free(&settings);
 }
 
+static void takes_a_list_of_disks(void **state)
+{
+	struct settings settings;
+
+	(void)state;
+	assert_int_equal(read_text(&settings,
+		"Cluster = d\nDisk = /dev/a, /dev/b,/dev/c /dev/d ; the SAN\n"
+		"FenceCommand = /bin/true\nFenceOption = password=a ; b, c\n"), 0);
+	assert_int_equal(settings.n_disks, 4);
+	assert_string_equal(settings.disks[0], "/dev/a");
+	assert_string_equal(settings.disks[3], "/dev/d");
+	assert_string_equal(settings.options[0], "password=a ; b, c");
+	settings_free(&settings);
+}
+
 /* Notepad, Word and spreadsheets have their own ideas of a text file. */
 static void takes_files_of_other_editors(void **state)
 {
@@ -163,6 +178,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(one_line_is_enough),
 		cmocka_unit_test(takes_all_keys),
+		cmocka_unit_test(takes_a_list_of_disks),
 		cmocka_unit_test(takes_files_of_other_editors),
 		cmocka_unit_test(each_mistake_has_its_sentence),
 		cmocka_unit_test(passwords_stay_out_of_the_log),

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Members whose Address is a host name. A restart must not depend on DNS, which may be
+ * down after a power cut or have dropped a dead host. So the agent keeps the last answers
+ * in its state directory, as lines of "NAME ADDRESS".
+ */
+#include <stdio.h>
+#include <string.h>
+#include "common/config_keys.h"
+#include "common/whole_file.h"
+
+#define CACHE		"/host-names"
+#define LINE_SIZE	(ADDRESS_TEXT_SIZE + ADDRESS_NAME_SIZE + 1)
+
+int config_names_save(const struct config *config)
+{
+	char text[PAXOS_NL_MEMBERS_MAX * LINE_SIZE], name[ADDRESS_NAME_SIZE];
+	char path[PATH_MAX + sizeof(CACHE)];
+	size_t length = 0;
+	unsigned int i;
+
+	for (i = 0; i < config->n_members; i++)
+		if (config->names[i][0])
+			length += sprintf(text + length, "%s %s\n", config->names[i],
+					  address_name(&config->members[i].address,
+						       name));
+	snprintf(path, sizeof(path), "%s" CACHE, config->state_directory);
+	return length ? whole_file_write(path, text, length) : 0;
+}
+
+static bool names_recall(const struct config *config, const char *name,
+			 union address *address)
+{
+	char path[PATH_MAX + sizeof(CACHE)], line[LINE_SIZE], *rest;
+	bool found = false;
+	FILE *file;
+
+	snprintf(path, sizeof(path), "%s" CACHE, config->state_directory);
+	file = fopen(path, "re");
+	if (!file)
+		return false;
+	while (!found && fgets(line, sizeof(line), file) && strchr(line, '\n')) {
+		rest = line;
+		found = !strcmp(strsep(&rest, " "), name) && rest &&
+			!address_parse(address, strsep(&rest, "\n"));
+	}
+	fclose(file);
+	return found;
+}
+
+static int names_resolve_one(struct parser *parser, unsigned int i, int family)
+{
+	struct config *config = parser->config;
+	union address *address = &config->members[i].address;
+	const size_t used = strlen(config->warning);
+	const char *name = config->names[i], *should;
+	char last[ADDRESS_NAME_SIZE];
+
+	should = address_resolve(address, name, ADDRESS_PORT, family);
+	if (!should)
+		return 0;
+	if (!names_recall(config, name, address)) {
+		config->unresolved = true;
+		return config_wrong(parser, parser->member_at[i],
+				    "Address must be %s", should);
+	}
+	snprintf(config->warning + used, sizeof(config->warning) - used,
+		 "%s%s should be %s; using its last known address, %s",
+		 used ? ". " : "", name, should, address_name(address, last));
+	return 0;
+}
+
+/* IPv4, unless a member is known to need IPv6. */
+static int names_family(const struct config *config)
+{
+	unsigned int i;
+
+	for (i = 0; i < config->n_members; i++)
+		if (config->members[i].address.any.sa_family == AF_INET6)
+			return AF_INET6;
+	return AF_INET;
+}
+
+int config_names_resolve(struct parser *parser)
+{
+	const struct config *running = parser->running;
+	struct config *config = parser->config;
+	unsigned int i;
+	int family;
+
+	/* A reload cannot change an address, so it does not ask again. */
+	for (i = 0; running && i < config->n_members; i++)
+		if (config->names[i][0] &&
+		    !strcmp(config->names[i], running->names[i]))
+			config->members[i].address = running->members[i].address;
+	do {
+		family = names_family(config);
+		for (i = 0; i < config->n_members; i++)
+			if (config->names[i][0] &&
+			    config->members[i].address.any.sa_family != family &&
+			    names_resolve_one(parser, i, family))
+				return -1;
+	} while (family != names_family(config));
+	return 0;
+}
