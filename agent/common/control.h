@@ -24,12 +24,14 @@
 #define CONTROL_VERSION		2
 #define CONTROL_PACKET_MAX	65536
 #define CONTROL_GAPS		128
+#define CONTROL_PATIENCE_MS	5000
 
 enum {
 	CONTROL_DETECTOR = 1,
 	CONTROL_SNAPSHOT,
 	CONTROL_SNAPSHOT_TAKE,	/* take one; same answer */
 	CONTROL_GROUP_KEYS,
+	CONTROL_WARNINGS,
 };
 
 struct control_request {
@@ -154,6 +156,28 @@ struct control_group_keys {
 	struct control_group_key members[PAXOS_NL_MEMBERS_MAX];
 };
 
+#define CONTROL_WARNINGS_MAX	16
+#define CONTROL_WARNING_SIZE	768
+
+/**
+ * struct control_warning - a condition that needs an operator
+ * @kind: its name, for programs
+ * @critical: something fails already, or is about to
+ * @text: what is wrong, and what to do
+ */
+struct control_warning {
+	char kind[31];
+	uint8_t critical;
+	char text[CONTROL_WARNING_SIZE];
+};
+
+/* The answer to CONTROL_WARNINGS: @n of them, the most serious first. */
+struct control_warnings {
+	uint32_t version;
+	uint32_t n;
+	struct control_warning warnings[CONTROL_WARNINGS_MAX];
+};
+
 /*
  * A question for kv_quorum.c: what does each member hold under a key? It has a
  * socket of its own, and only root and the user that the agent runs as may ask.
@@ -212,6 +236,13 @@ int control_ask_group_keys(uint32_t group, struct control_group_keys *answer,
 int control_ask_snapshot(uint32_t group, bool take,
 			 struct control_snapshot *answer, char *error,
 			 size_t size);
+
+/*
+ * Ask for the agent's warnings. Returns 0; -ETIMEDOUT if it has not answered
+ * within @ms; -ENOENT if there is no agent, or none that knows the request.
+ */
+int control_ask_warnings(uint32_t group, unsigned int ms,
+			 struct control_warnings *answer);
 
 /* Ask what all members hold under @key; @take gets one answer at a time. */
 int control_ask_key(uint32_t group, const void *key, size_t length,

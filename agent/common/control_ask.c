@@ -10,12 +10,13 @@
 #include "control_dlm.h"
 #include "wrong.h"
 
-#define PATIENCE_S 5
-
-static int connect_agent(uint32_t group, const char *what, char *error,
-			 size_t room)
+static int connect_within(uint32_t group, const char *what, unsigned int ms,
+			  char *error, size_t room)
 {
-	const struct timeval patience = { .tv_sec = PATIENCE_S };
+	const struct timeval patience = {
+		.tv_sec = ms / 1000,
+		.tv_usec = ms % 1000 * 1000,
+	};
 	struct sockaddr_un address;
 	const socklen_t size = control_address(&address, group, what);
 	struct ucred peer;
@@ -52,6 +53,12 @@ static int connect_agent(uint32_t group, const char *what, char *error,
 	if (fd >= 0)
 		close(fd);
 	return -1;
+}
+
+static int connect_agent(uint32_t group, const char *what, char *error,
+			 size_t room)
+{
+	return connect_within(group, what, CONTROL_PATIENCE_MS, error, room);
 }
 
 static int no_answer(char *error, size_t size, ssize_t n)
@@ -124,6 +131,38 @@ int control_ask_snapshot(uint32_t group, bool take,
 		return -1;
 	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION)
 		return no_answer(error, size, n);
+	return 0;
+}
+
+int control_ask_warnings(uint32_t group, unsigned int ms,
+			 struct control_warnings *answer)
+{
+	const struct control_request request = {
+		.version = CONTROL_VERSION,
+		.what = CONTROL_WARNINGS,
+	};
+	struct control_warning *warning;
+	char error[128];
+	ssize_t n = -1;
+	uint32_t i;
+	bool late;
+	int fd;
+
+	errno = 0;
+	fd = connect_within(group, CONTROL_AGENT, ms, error, sizeof(error));
+	if (fd >= 0 && send(fd, &request, sizeof(request), MSG_NOSIGNAL) > 0)
+		n = recv(fd, answer, sizeof(*answer), 0);
+	late = n < 0 && errno == EAGAIN;
+	if (fd >= 0)
+		close(fd);
+	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION ||
+	    answer->n > CONTROL_WARNINGS_MAX)
+		return late ? -ETIMEDOUT : -ENOENT;
+	for (i = 0; i < answer->n; i++) {
+		warning = &answer->warnings[i];
+		warning->kind[sizeof(warning->kind) - 1] = '\0';
+		warning->text[sizeof(warning->text) - 1] = '\0';
+	}
 	return 0;
 }
 

@@ -46,6 +46,8 @@ static const char *const message_ids[SAY_EVENTS] = {
 	[SAY_FORGOT] = "1d7488cfddd24fb882217aa9271112a4",
 	[SAY_DOUBLE] = "0d2eafe16bb5468189aefeea9e45e7ce",
 	[SAY_TOO_OLD] = "dad1783053204114a7c05db8fbdd30f9",
+	[SAY_WARNING] = "e81c94c35b1e47518386dddb20c7cfcc",
+	[SAY_WARNING_OVER] = "c499fcc3a4834068810899c9a162dfd3",
 };
 
 static char own_name[NAME_ROOM] = "paxosd";

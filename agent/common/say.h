@@ -33,6 +33,8 @@ enum say_event {
 	SAY_FORGOT,
 	SAY_DOUBLE,
 	SAY_TOO_OLD,
+	SAY_WARNING,
+	SAY_WARNING_OVER,
 	SAY_EVENTS
 };
 

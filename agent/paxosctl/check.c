@@ -5,6 +5,7 @@
 #include "status.h"
 
 #define TEXT_SIZE	(VIEW_REASON_SIZE + 64)
+#define LINE_SIZE	(TEXT_SIZE + sizeof(struct control_warnings))
 
 /* Its host, its agent, or only its member: it may not be started. */
 static bool is_missing(const struct group_view *view,
@@ -82,16 +83,49 @@ static bool is_wrong(const struct group_view *view, char text[TEXT_SIZE])
 		snprintf(text, TEXT_SIZE, "member %" PRIu64
 			 " lacks slots that will be deleted from the log",
 			 view->space_held.value);
+	else if (view->warnings.silent)
+		snprintf(text, TEXT_SIZE,
+			 "the agent does not answer: is it stopped?");
 	else
 		return false;
 	return true;
 }
 
+static void add_problem(char line[LINE_SIZE], const char *text)
+{
+	const size_t at = strlen(line);
+
+	snprintf(line + at, LINE_SIZE - at, "%s%s", at ? "; " : "", text);
+}
+
+static void add_warnings(char line[LINE_SIZE],
+			 const struct control_warnings *list, bool critical)
+{
+	unsigned int i;
+
+	for (i = 0; i < list->n; i++)
+		if (list->warnings[i].critical == critical)
+			add_problem(line, list->warnings[i].text);
+}
+
+/* A warning may last for weeks, so it must not hide any other problem. */
+static bool find_problems(const struct group_view *view, char line[LINE_SIZE])
+{
+	char text[TEXT_SIZE];
+
+	line[0] = '\0';
+	add_warnings(line, &view->warnings.list, true);
+	if (is_wrong(view, text))
+		add_problem(line, text);
+	add_warnings(line, &view->warnings.list, false);
+	return line[0];
+}
+
 static int check_group(const struct group_view *view)
 {
 	const bool no_quorum = view_no_quorum(view);
-	char text[TEXT_SIZE];
-	const bool wrong = is_wrong(view, text) || no_quorum;
+	char text[LINE_SIZE];
+	const bool wrong = find_problems(view, text) || no_quorum;
 
 	if (print_json) {
 		json_object(NULL);
@@ -102,6 +136,7 @@ static int check_group(const struct group_view *view)
 			json_string("reason", text);
 		else
 			json_null("reason");
+		warnings_json(&view->warnings);
 		json_end();
 	} else if (wrong) {
 		print("group %u: %s\n", view->id, text);

@@ -21,6 +21,14 @@ static uint64_t now_ns(void)
 	return now.tv_sec * 1000000000ULL + now.tv_nsec;
 }
 
+/* Why the member is not healthy, or NULL. */
+static const char *health_problem(const struct health *health)
+{
+	if (health->outcome.outcome != PAXOS_NL_OUTCOME_CHOSEN)
+		return health->outcome.reason;
+	return warnings_critical(&health->view.warnings);
+}
+
 static void json_health(const struct health *health, bool well)
 {
 	const struct group_view *view = &health->view;
@@ -33,7 +41,7 @@ static void json_health(const struct health *health, bool well)
 	if (well)
 		json_null("reason");
 	else
-		json_string("reason", outcome->reason);
+		json_string("reason", health_problem(health));
 	if (view->leader)
 		json_number("leader", view->leader);
 	else
@@ -49,6 +57,7 @@ static void json_health(const struct health *health, bool well)
 	json_maybe("chosen_ns", outcome->chosen);
 	json_maybe("delivered_ns", outcome->delivered);
 	json_maybe("elapsed_ns", outcome->elapsed);
+	warnings_json(&view->warnings);
 	json_end();
 }
 
@@ -64,14 +73,14 @@ int health_print(const struct health *health)
 {
 	const struct group_view *view = &health->view;
 	const struct outcome *outcome = &health->outcome;
-	bool well = outcome->outcome == PAXOS_NL_OUTCOME_CHOSEN;
+	const bool well = !health_problem(health);
 	char text[DURATION_SIZE];
 
 	if (print_json) {
 		json_health(health, well);
-	} else if (well) {
-		print("group %u: fine: slot %" PRIu64 " in %s", view->id,
-		      outcome->slot.value,
+	} else if (outcome->outcome == PAXOS_NL_OUTCOME_CHOSEN) {
+		print("group %u: %s: slot %" PRIu64 " in %s", view->id,
+		      well ? "fine" : "unhealthy", outcome->slot.value,
 		      print_duration(text, health->total));
 		print_stage("netlink", health->netlink);
 		print_stage("accepted", outcome->accepted);
@@ -86,6 +95,8 @@ int health_print(const struct health *health)
 		      name_outcome(outcome->outcome), outcome->reason,
 		      print_duration(text, health->total));
 	}
+	if (!print_json)
+		warnings_print(&view->warnings);
 	if (well)
 		return EXIT_FINE;
 	return outcome->no_quorum ? EXIT_NO_QUORUM : EXIT_ERROR;
@@ -137,9 +148,11 @@ static int examine(struct kernel *kernel, uint32_t group, uint32_t timeout,
 	refused = propose_in_time(kernel, group, timeout, NULL, 0,
 				  &health->outcome);
 	health->total = now_ns() - began;
-	if (refused)
-		return mute(kernel, health);
-	return view_get(kernel, group, &health->view);
+	if (refused ? mute(kernel, health) :
+		      view_get(kernel, group, &health->view))
+		return -1;
+	warnings_get(group, timeout, &health->view.warnings);
+	return 0;
 }
 
 int run_health(const struct arguments *arguments)

@@ -323,6 +323,7 @@ void status_print(const struct group_view *view)
 		print("  waits: %s\n", reason);
 	else if (*view_other_key(view, reason))
 		print("  %s\n", reason);
+	warnings_print(&view->warnings);
 	if (view->from.known)
 		print("  transfers from member %" PRIu64 ": slot %" PRIu64
 		      " of %" PRIu64 "\n", view->from.value,
@@ -482,6 +483,7 @@ void status_print_json(const struct group_view *view)
 	for (i = 0; i < view->n_consumers; i++)
 		json_consumer(view, &view->consumers[i]);
 	json_end();
+	warnings_json(&view->warnings);
 	json_end();
 }
 
@@ -541,10 +543,12 @@ static int print_views(const struct views *views)
 int run_status(const struct arguments *arguments)
 {
 	const char *value = argument(arguments, "group");
+	const bool check = argument(arguments, "check");
 	struct views views = { 0 };
 	struct group_view view;
 	struct kernel *kernel;
 	uint64_t group = 0;
+	unsigned int i;
 	int result;
 
 	if (arguments->n_operands)
@@ -561,10 +565,12 @@ int run_status(const struct arguments *arguments)
 	} else {
 		result = views_get(kernel, &views);
 	}
+	for (i = 0; !result && i < views.n; i++)
+		warnings_get(views.views[i].id,
+			     check ? WARNINGS_VERDICT : WARNINGS_GLANCE,
+			     &views.views[i].warnings);
 	result = result ? view_complain(arguments, kernel, group) :
-		 argument(arguments, "check") ?
-			  status_check(arguments, &views) :
-			  print_views(&views);
+		 check ? status_check(arguments, &views) : print_views(&views);
 	if (!group)
 		views_free(&views);
 	kernel_close(kernel);

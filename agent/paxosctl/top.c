@@ -32,9 +32,11 @@ static int look(struct kernel *kernel, uint32_t group,
 		struct top_sample *sample)
 {
 	sample->at = now_ns();
-	if (view_get(kernel, group, &sample->view))
+	if (view_get(kernel, group, &sample->view) ||
+	    stats_get(kernel, group, &sample->stats))
 		return -1;
-	return stats_get(kernel, group, &sample->stats);
+	warnings_get(group, WARNINGS_GLANCE, &sample->view.warnings);
+	return 0;
 }
 
 /* How much the counter grew per second since @before; 0 if it was reset. */
@@ -181,7 +183,8 @@ static int draw(const struct top_sample *first, const struct top_sample *before,
 			*next++ = '\0';
 		if (!row)
 			attron(A_BOLD);
-		else if (!strncmp(line, "  waits: ", 9))
+		else if (!strncmp(line, "  waits: ", 9) ||
+			 !strncmp(line, "  critical: ", 12))
 			attron(A_REVERSE);
 		mvaddnstr(row++, 0, line, COLS);
 		attrset(A_NORMAL);

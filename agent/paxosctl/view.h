@@ -7,6 +7,7 @@
 #include "common/address.h"
 #include "command.h"
 #include "kernel.h"
+#include "warnings.h"
 
 struct member_view {
 	uint8_t id;
@@ -68,6 +69,7 @@ struct group_view {
 	struct member_view members[PAXOS_NL_MEMBERS_MAX];
 	unsigned int n_consumers;
 	struct consumer_view consumers[PAXOS_NL_CONSUMERS_MAX];
+	struct warnings warnings;	/* only after warnings_get() */
 };
 
 struct views {

@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include "agent.h"
 #include "keys.h"
+#include "warnings.h"
 
 _Static_assert(sizeof(((struct control_snapshot *)NULL)->error) ==
 	       SNAPSHOT_ERROR_SIZE, "copied");
@@ -176,6 +177,15 @@ static void answer_keys(struct agent *agent)
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
+static void answer_warnings(struct agent *agent)
+{
+	static struct control_warnings packet;	/* too large for a stack */
+
+	warnings_list(&packet);
+	send(agent->control.client, &packet, sizeof(packet),
+	     MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 void control_serve(struct agent *agent, uint64_t now)
 {
 	struct control *control = &agent->control;
@@ -194,6 +204,8 @@ void control_serve(struct agent *agent, uint64_t now)
 			answer(agent, now);
 		if (request.what == CONTROL_GROUP_KEYS)
 			answer_keys(agent);
+		if (request.what == CONTROL_WARNINGS)
+			answer_warnings(agent);
 		if (request.what == CONTROL_SNAPSHOT ||
 		    request.what == CONTROL_SNAPSHOT_TAKE)
 			answer_snapshot(agent,

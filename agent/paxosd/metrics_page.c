@@ -11,6 +11,7 @@
 #include <string.h>
 #include <linux/genetlink.h>
 #include "metrics.h"
+#include "warnings.h"
 
 #define ONE 0	/* a whole number */
 #define US 1e-6
@@ -484,6 +485,20 @@ static void put_disk(const struct page *page, const struct metrics_disk *disk)
 		atomic_load(&disk->bytes));
 }
 
+static void put_warnings(const struct page *page)
+{
+	enum warning_kind kind;
+	char labels[48];
+
+	family(page, "warning", "gauge",
+	       "1: a warning, 2: critical, 0: neither. paxosctl status has the remedy.");
+	for (kind = 0; kind < WARNING_KINDS; kind++) {
+		snprintf(labels, sizeof(labels), ",kind=\"%s\"",
+			 warning_name(kind));
+		integer(page, "warning", labels, warning_state(kind).level);
+	}
+}
+
 char *metrics_page(const struct metrics_sources *sources, size_t *size)
 {
 	struct page page = { .group = sources->id };
@@ -500,6 +515,7 @@ char *metrics_page(const struct metrics_sources *sources, size_t *size)
 		put_detector(&page, sources->detector);
 	if (sources->disk)
 		put_disk(&page, sources->disk);
+	put_warnings(&page);
 	if (fclose(page.out)) {
 		free(text);
 		return NULL;

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The only place that knows when to warn: tools and alert rules follow it. */
+
+#include <inttypes.h>
+#include <pthread.h>
+#include <stdarg.h>
+#include "common/say.h"
+#include "warnings.h"
+
+#define WARN_PERCENT	80
+/* A level ends this far below its threshold, so that it does not flap. */
+#define SLACK_PERCENT	2
+
+#define MIB (1024.0 * 1024)
+#define GIB (1024 * MIB)
+
+_Static_assert(WARNING_KINDS <= CONTROL_WARNINGS_MAX, "all fit in a packet");
+
+/**
+ * struct kind - what there is to say about a kind of warning
+ * @name: in JSON and in the metrics; never change one
+ * @over: logged when it ends
+ * @what: can run out
+ * @bytes: it is measured in bytes
+ * @critical: percentage from which it is critical; 0: never
+ * @remedy: what will happen, and what to do
+ */
+static const struct kind {
+	const char *name;
+	const char *over;
+	const char *what;
+	bool bytes;
+	unsigned int critical;
+	const char *remedy;
+} kinds[WARNING_KINDS] = {
+	[WARNING_STATE_DIRECTORY] = {
+		.name = "state_directory",
+		.over = "the state directory is back",
+	},
+	[WARNING_NO_STORE] = {
+		.name = "no_store",
+		.over = "this member holds the store again",
+	},
+	[WARNING_STORE_SPACE] = {
+		.name = "store_space",
+		.over = "the store is no longer short of space",
+		.what = "the store",
+		.bytes = true,
+		.critical = 95,
+		.remedy = "writes fail when it is full. Delete keys, drop history (paxosctl kv compact, kv history) or raise the limit (paxosctl kv limit)",
+	},
+	[WARNING_DISK_SPACE] = {
+		.name = "disk_space",
+		.over = "the log's disk is no longer short of space",
+		.what = "the log's disk",
+		.bytes = true,
+		.remedy = "this member stops voting when it is full. Free space on the file system of StateDirectory, or set a lower LogSpace and restart the agent",
+	},
+	[WARNING_MEMBER_IDS] = {
+		.name = "member_ids",
+		.over = "the group is no longer short of member ids",
+		.what = "the member ids",
+		.remedy = "ids are never reused, and no host can join or be replaced without one. Plan a move to a new cluster (paxosctl snapshot save, snapshot restore)",
+	},
+};
+
+/* The heart thread takes this lock: hold it only to copy. */
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static struct warning_state states[WARNING_KINDS];
+static char texts[WARNING_KINDS][CONTROL_WARNING_SIZE];
+
+static void warning_set(enum warning_kind kind, struct warning_state state,
+			const char *text)
+{
+	enum warning_level was;
+
+	pthread_mutex_lock(&lock);
+	was = states[kind].level;
+	states[kind] = state;
+	snprintf(texts[kind], sizeof(texts[kind]), "%s", text);
+	pthread_mutex_unlock(&lock);
+
+	if (state.level > was)
+		say_about(state.level == WARNING_EARLY ? LOG_WARNING : LOG_ERR,
+			  SAY(.event = SAY_WARNING), "%s", text);
+	else if (was && !state.level)
+		say_about(LOG_NOTICE, SAY(.event = SAY_WARNING_OVER), "%s",
+			  kinds[kind].over);
+}
+
+void warning_raise(enum warning_kind kind, const char *format, ...)
+{
+	const struct warning_state state = { .level = WARNING_CRITICAL };
+	char text[CONTROL_WARNING_SIZE];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	warning_set(kind, state, text);
+}
+
+void warning_clear(enum warning_kind kind)
+{
+	warning_set(kind, (struct warning_state){ .level = WARNING_NONE }, "");
+}
+
+static bool reaches(uint64_t percent, unsigned int threshold, bool did)
+{
+	return threshold && percent + (did ? SLACK_PERCENT : 0) >= threshold;
+}
+
+void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit)
+{
+	const enum warning_level was = warning_state(kind).level;
+	const uint64_t percent = limit ? 100.0 * used / limit : 0;
+	struct warning_state state = { .used = used, .limit = limit };
+	const double unit = limit < GIB ? MIB : GIB;
+	const struct kind *about = &kinds[kind];
+	char text[CONTROL_WARNING_SIZE];
+
+	if (reaches(percent, about->critical, was == WARNING_CRITICAL))
+		state.level = WARNING_CRITICAL;
+	else if (reaches(percent, WARN_PERCENT, was != WARNING_NONE))
+		state.level = WARNING_EARLY;
+	if (about->bytes)
+		snprintf(text, sizeof(text),
+			 "%s is %" PRIu64 " %% full (%.1f of %.1f %s): %s",
+			 about->what, percent, used / unit, limit / unit,
+			 limit < GIB ? "MiB" : "GiB", about->remedy);
+	else
+		snprintf(text, sizeof(text),
+			 "%" PRIu64 " %% of %s are used (%" PRIu64 " of %" PRIu64
+			 "): %s",
+			 percent, about->what, used, limit, about->remedy);
+	warning_set(kind, state, text);
+}
+
+const char *warning_name(enum warning_kind kind)
+{
+	return kinds[kind].name;
+}
+
+struct warning_state warning_state(enum warning_kind kind)
+{
+	struct warning_state state;
+
+	pthread_mutex_lock(&lock);
+	state = states[kind];
+	pthread_mutex_unlock(&lock);
+	return state;
+}
+
+void warnings_list(struct control_warnings *list)
+{
+	struct control_warning *warning;
+	enum warning_kind kind;
+
+	memset(list, 0, sizeof(*list));
+	list->version = CONTROL_VERSION;
+	pthread_mutex_lock(&lock);
+	for (kind = 0; kind < WARNING_KINDS; kind++) {
+		if (!states[kind].level)
+			continue;
+		warning = &list->warnings[list->n++];
+		warning->critical = states[kind].level == WARNING_CRITICAL;
+		snprintf(warning->kind, sizeof(warning->kind), "%s",
+			 kinds[kind].name);
+		memcpy(warning->text, texts[kind], sizeof(warning->text));
+	}
+	pthread_mutex_unlock(&lock);
+}

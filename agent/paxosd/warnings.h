@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_WARNINGS_H
+#define _PAXOSD_WARNINGS_H
+
+/*
+ * Conditions that need an operator, and that only the agent knows of. Each is
+ * logged when it begins and when it is over; meanwhile paxosctl and the metrics
+ * show it. Any thread may call these functions, as often as it likes: none of
+ * them waits for I/O.
+ */
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "common/control.h"
+
+/* The most serious comes first. */
+enum warning_kind {
+	WARNING_STATE_DIRECTORY,
+	WARNING_NO_STORE,
+	WARNING_STORE_SPACE,
+	WARNING_DISK_SPACE,
+	WARNING_MEMBER_IDS,
+	WARNING_KINDS
+};
+
+/* The values of the metric paxos_warning. */
+enum warning_level {
+	WARNING_NONE,
+	WARNING_EARLY,		/* everything still works */
+	WARNING_CRITICAL,
+};
+
+/* @used, @limit: as given to warning_measure(); @limit is 0 without that. */
+struct warning_state {
+	enum warning_level level;
+	uint64_t used;
+	uint64_t limit;
+};
+
+/* Something is broken: say what, and what to do. This is always critical. */
+__attribute__((format(printf, 2, 3)))
+void warning_raise(enum warning_kind kind, const char *format, ...);
+void warning_clear(enum warning_kind kind);
+/* Report the use of something that can run out; raises or clears @kind. */
+void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit);
+
+const char *warning_name(enum warning_kind kind);
+struct warning_state warning_state(enum warning_kind kind);
+/* All that are raised, for paxosctl. */
+void warnings_list(struct control_warnings *list);
+
+#endif
