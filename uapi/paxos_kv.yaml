@@ -28,6 +28,14 @@ definitions:
     name: lease-chosen
     value: 0x8000000000000000
   -
+    type: const
+    name: history-all
+    value: 0x7fffffffffffffff
+  -
+    type: const
+    name: history-auto
+    value: 0x7ffffffffffffffe
+  -
     type: enum
     name: status
     enum-name: paxos-kv-status
@@ -251,6 +259,14 @@ attribute-sets:
         doc: 1 means that each pair has the one before it, too.
         checks:
           max: 1
+      -
+        name: live
+        type: u64
+        doc: Bytes without history, if that is compacted whenever room is needed.
+      -
+        name: full
+        type: u8
+        doc: 1 means that a change was refused for lack of space, and still would be.
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -516,6 +532,8 @@ operations:
             - succeeded
             - history
             - period
+            - live
+            - full
     -
       name: leases
       doc: Dump all leases, or see one with the rest of its time.

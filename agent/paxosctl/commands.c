@@ -395,12 +395,12 @@ const struct command commands[] = {
 	},
 	{
 		.name = "kv history",
-		.operands = "REVISIONS|TIME|all",
+		.operands = "REVISIONS|TIME|all|auto",
 		.least = 1,
 		.most = 1,
 		.summary = "Set how much history is kept, on all hosts",
-		.about = "A number of revisions, a time such as 3600s, or all, which is the default. The\n"
-			 "leader compacts what is older.",
+		.about = "A number of revisions, a time such as 3600s, or all. With auto, the default,\n"
+			 "the oldest history is compacted when the store nears its limit.",
 		.options = kv_change_options,
 		.run = run_kv_history,
 	},

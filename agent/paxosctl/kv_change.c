@@ -356,8 +356,7 @@ static int change_number(const struct arguments *arguments, uint8_t cmd,
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
 	request = store_request(&store, cmd);
-	if (attr)
-		nla_put_u64(request, attr, number);
+	nla_put_u64(request, attr, number);
 	result = store_change(&store, request, &changed);
 	if (!result)
 		print_changed(&changed, false);
@@ -418,14 +417,18 @@ int run_kv_history(const struct arguments *arguments)
 	uint32_t ms;
 
 	if (!strcmp(kept, "all"))
-		return change_number(arguments, PAXOS_KV_CMD_HISTORY, 0, 0);
+		return change_number(arguments, PAXOS_KV_CMD_HISTORY,
+				     PAXOS_KV_A_HISTORY, PAXOS_KV_HISTORY_ALL);
+	if (!strcmp(kept, "auto"))
+		return change_number(arguments, PAXOS_KV_CMD_HISTORY,
+				     PAXOS_KV_A_HISTORY, PAXOS_KV_HISTORY_AUTO);
 	if (parse_number(kept, 1, INT64_MAX, &revisions))
 		return change_number(arguments, PAXOS_KV_CMD_HISTORY,
 				     PAXOS_KV_A_HISTORY, revisions);
 	if (parse_time(kept, &ms))
 		return change_number(arguments, PAXOS_KV_CMD_HISTORY,
 				     PAXOS_KV_A_PERIOD, ms);
-	return wrong(arguments, "'%s': give a number of revisions, such as 10000, a time of up to a day, such as 3600s, or all",
+	return wrong(arguments, "'%s': give a number of revisions, such as 10000, a time of up to a day, such as 3600s, all, or auto",
 		     kept);
 }
 

@@ -141,6 +141,8 @@ static int take_status(struct nlmsghdr *message, void *arg)
 {
 	struct nlattr *attrs[PAXOS_KV_A_MAX + 1];
 	uint64_t revision, compacted, used, limit, revisions = 0, period = 0;
+	struct nlattr *live;
+	bool full;
 
 	(void)arg;
 	if (genlmsg_parse(message, 0, attrs, PAXOS_KV_A_MAX, NULL) ||
@@ -153,6 +155,11 @@ static int take_status(struct nlmsghdr *message, void *arg)
 	limit = nla_get_u64(attrs[PAXOS_KV_A_LIMIT]);
 	if (attrs[PAXOS_KV_A_HISTORY])
 		revisions = nla_get_u64(attrs[PAXOS_KV_A_HISTORY]);
+	/* modules before 1.4 report "all" and "auto" as numbers */
+	if (revisions >= PAXOS_KV_HISTORY_AUTO)
+		revisions = 0;
+	live = attrs[PAXOS_KV_A_LIVE];
+	full = attrs[PAXOS_KV_A_FULL] && nla_get_u8(attrs[PAXOS_KV_A_FULL]);
 	if (attrs[PAXOS_KV_A_PERIOD])
 		period = nla_get_u64(attrs[PAXOS_KV_A_PERIOD]);
 	if (print_json) {
@@ -163,6 +170,10 @@ static int take_status(struct nlmsghdr *message, void *arg)
 		json_number("limit", limit);
 		json_number("history_revisions", revisions);
 		json_number("history_ms", period);
+		json_bool("history_auto", live);
+		if (live)
+			json_number("live", nla_get_u64(live));
+		json_bool("full", full);
 		json_end();
 	} else {
 		print("revision %" PRIu64 ", compacted to %" PRIu64 ", %" PRIu64
@@ -172,7 +183,12 @@ static int take_status(struct nlmsghdr *message, void *arg)
 			print(", keeps %" PRIu64 " revisions", revisions);
 		if (period)
 			print(", keeps %" PRIu64 " ms", period);
-		print("\n");
+		if (live)
+			print(", %" PRIu64 " without history",
+			      nla_get_u64(live));
+		else if (!revisions && !period)
+			print(", all history is kept");
+		print(full ? ", full\n" : "\n");
 	}
 	return 0;
 }

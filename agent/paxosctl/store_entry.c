@@ -114,8 +114,10 @@ static void print_entry(const void *value, size_t length)
 		print("limit %llu", entry.number);
 		break;
 	case KV_HISTORY:
-		if (!entry.number)
+		if (!entry.number || entry.number == KV_HISTORY_ALL)
 			print("history all");
+		else if (entry.number == KV_HISTORY_AUTO)
+			print("history auto");
 		else if (entry.number & KV_HISTORY_MS)
 			print("history %s",
 			      print_duration(text, (entry.number &

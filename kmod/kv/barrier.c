@@ -6,7 +6,7 @@
 /*
  * Waiting until this host has everything that was chosen before, on any member.
  * This is for the command BARRIER, for a GET that waits, for watches that begin
- * there, and for kernel subsystems.
+ * there, for automatic compaction, and for kernel subsystems.
  *
  * Commands wait in a list, and one question to a quorum serves all that came
  * before it. Without a quorum they may wait for long. And users who may have
@@ -99,8 +99,10 @@ void kv_barrier_ask(struct kv_replica *replica)
 	int err;
 
 	lockdep_assert_held(&replica->mutex);
-	if (replica->asking || replica->error ||
-	    (!kv_watches_ask(replica) && list_empty(&replica->waiters)))
+	if (replica->asking || replica->error)
+		return;
+	if (!kv_watches_ask(replica) && list_empty(&replica->waiters) &&
+	    (replica->caught_up || !replica->compact_due))
 		return;
 	list_for_each_entry(waiter, &replica->waiters, node)
 		waiter->asked = true;

@@ -7,6 +7,10 @@
 /*
  * Entries that this host proposes. Whoever asked is answered when the entry was
  * applied, or when this host cannot find out any more what became of it.
+ *
+ * Writers can outrun automatic compaction, which goes through the log as they
+ * do. An entry that was refused only because history fills the store has
+ * changed nothing, so its call is parked, and proposed again once there is room.
  */
 
 /* room that an answer needs after its pairs */
@@ -132,6 +136,22 @@ static void call_done(struct paxos_request *request)
 	call_put(call);
 }
 
+/* A call with one reference, and with room for an entry of @len bytes. */
+static struct kv_call *call_alloc(struct kv_replica *replica, u32 len,
+				  gfp_t gfp)
+{
+	struct kv_call *call = kzalloc(struct_size(call, entry, len), gfp);
+
+	if (!call)
+		return NULL;
+	call->request.done = call_done;
+	call->replica = replica;
+	kref_get(&replica->refs);
+	refcount_set(&call->refs, 1);
+	call->len = len;
+	return call;
+}
+
 /* Do all members of the group know entries of the latest version? */
 bool kv_call_new(struct kv_replica *replica)
 {
@@ -158,17 +178,14 @@ bool kv_call_new(struct kv_replica *replica)
 int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	    struct kv_writer *writer, gfp_t gfp, u32 timeout)
 {
-	struct kv_call *call = kzalloc(sizeof(*call), gfp);
+	struct kv_call *call = call_alloc(replica, 0, gfp);
 	int err = 0;
 
 	if (!call) {
 		kv_answer_free(answer);
 		return -ENOMEM;
 	}
-	call->request.done = call_done;
-	call->replica = replica;
-	kref_get(&replica->refs);
-	refcount_set(&call->refs, 1);
+	call->until = kv_now_ms() + timeout;
 	call->answer = *answer;
 	spin_lock_bh(&replica->lock);
 	if (replica->n_calls >= KV_CALLS_MAX)
@@ -238,6 +255,106 @@ static void call_relist(struct kv_replica *replica, struct kv_call *call)
 	list_add_tail(&call->node, &replica->calls);
 	replica->n_calls++;
 	spin_unlock_bh(&replica->lock);
+}
+
+/*
+ * Hand the answer of @call, which was refused in @slot, to a parked call. That
+ * is a new one, because paxos.ko may still own the request of the old one.
+ */
+static bool call_park(struct kv_call *call, u64 slot, const void *bytes,
+		      u32 len, u64 need)
+{
+	struct kv_replica *replica = call->replica;
+	struct kv_call *again;
+
+	lockdep_assert_held(&replica->mutex);
+	if (!kv_can_fit(replica->store, need))
+		return false;
+	again = call_alloc(replica, len, GFP_NOIO | __GFP_ACCOUNT |
+			   __GFP_NOWARN | __GFP_RETRY_MAYFAIL);
+	if (!again)
+		return false;
+	swap(again->answer, call->answer);
+	again->seq = call->seq;
+	again->until = call->until;
+	again->parked = true;
+	again->refused = slot;
+	again->need = need;
+	memcpy(again->entry, bytes, len);
+	call_relist(replica, again);
+	replica->parked = true;
+	return true;
+}
+
+/*
+ * The parked call whose time is over first, or NULL. @ahead: the bytes needed
+ * by the calls that were resumed and are still under way.
+ */
+static struct kv_call *parked_call(struct kv_replica *replica, u64 *ahead)
+{
+	struct kv_call *call, *first = NULL;
+
+	lockdep_assert_held(&replica->mutex);
+	*ahead = 0;
+	spin_lock_bh(&replica->lock);
+	list_for_each_entry(call, &replica->calls, node) {
+		if (!call->parked)
+			*ahead += call->need;
+		else if (!first || call->until < first->until)
+			first = call;
+	}
+	spin_unlock_bh(&replica->lock);
+	replica->parked = first;
+	return first;
+}
+
+/* After an error @call is still parked; otherwise it may be gone. */
+static int call_resume(struct kv_call *call, u32 timeout)
+{
+	int err;
+
+	call->parked = false;
+	refcount_inc(&call->refs);
+	err = paxos_propose(call->replica->handle, &call->request, call->entry,
+			    call->len, timeout);
+	if (err) {
+		refcount_dec(&call->refs);
+		call->parked = true;
+	}
+	return err;
+}
+
+/**
+ * kv_calls_resume() - propose parked calls again, as far as there is room
+ * @replica: locked, and not stopped
+ *
+ * If a call runs out of time, or can no longer fit, its refusal stands. Resumed
+ * calls take about 1/8 of the limit at a time, to leave room for other hosts.
+ *
+ * Return: the bytes that the next parked call needs; 0: there is none.
+ */
+u64 kv_calls_resume(struct kv_replica *replica)
+{
+	static const struct kv_result refusal = { .status = KV_NO_SPACE };
+	const struct kv_store *store = replica->store;
+	struct kv_call *call;
+	u64 ahead, now;
+
+	while (replica->parked && (call = parked_call(replica, &ahead))) {
+		now = kv_now_ms();
+		if (now >= call->until || !kv_can_fit(store, call->need)) {
+			call_take(replica, call);
+			call_answer(call, PAXOS_RESULT_CHOSEN, call->refused,
+				    &refusal);
+			call_put(call);
+		} else if (ahead > store->limit / 8 ||
+			   store->used + ahead + call->need > store->limit ||
+			   call_resume(call, call->until - now)) {
+			return call->need;
+		}
+		cond_resched();
+	}
+	return 0;
 }
 
 struct finding {
@@ -316,8 +433,11 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 		call_relist(replica, call);
 		return err;
 	}
-	call_answer(call, err ? PAXOS_RESULT_UNKNOWN : PAXOS_RESULT_CHOSEN,
-		    slot, err ? NULL : result);
+	if (err)
+		call_answer(call, PAXOS_RESULT_UNKNOWN, slot, NULL);
+	else if (result->status != KV_NO_SPACE ||
+		 !call_park(call, slot, bytes, len, result->need))
+		call_answer(call, PAXOS_RESULT_CHOSEN, slot, result);
 	call_put(call);
 	return err;
 }

@@ -144,6 +144,8 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	BUILD_BUG_ON((int)PAXOS_KV_RELATION_GREATER != KV_GREATER);
 	BUILD_BUG_ON((int)PAXOS_KV_OPERATION_GET_RANGE != KV_GET_RANGE);
 	BUILD_BUG_ON(PAXOS_KV_LEASE_CHOSEN != KV_LEASE_CHOSEN);
+	BUILD_BUG_ON(PAXOS_KV_HISTORY_ALL != KV_HISTORY_ALL);
+	BUILD_BUG_ON(PAXOS_KV_HISTORY_AUTO != KV_HISTORY_AUTO);
 	BUILD_BUG_ON(PAXOS_KV_KEY_MAX != KV_KEY_MAX);
 	BUILD_BUG_ON(KV_ENTRY_MAX != PAXOS_VALUE_MAX);
 
@@ -256,6 +258,6 @@ int kv_nl_history(struct sk_buff *skb, struct genl_info *info)
 	}
 	if (period && number)
 		number |= KV_HISTORY_MS;
-	kv_entry_numbers(&writer, KV_HISTORY, number, 0);
+	kv_entry_numbers(&writer, KV_HISTORY, number ?: KV_HISTORY_ALL, 0);
 	return change_propose(info, &writer);
 }

@@ -3,9 +3,15 @@
 #include "kv.h"
 
 /*
- * Automatic compaction. The store says how much history it keeps. A leader that
- * can decide something proposes to compact what is older. If the leader's host
- * does not hold the store, another host that does proposes it later.
+ * Automatic compaction. Compactions are ordinary entries, so members of any
+ * build apply them alike.
+ *
+ * By default the oldest history goes when the store nears its limit. That cannot
+ * wait, and the leader may run a build that does not do it, so every host
+ * proposes it. The first proposal takes effect; the others are refused cheaply.
+ *
+ * If the store was told how much history to keep, the leader proposes to compact
+ * what is older. If it does not, another host does so later.
  *
  * Times count from when this member applied a revision. So after a restart, or
  * on a new leader, too much may be kept, but never too little.
@@ -43,37 +49,90 @@ static void history_propose(struct kv_replica *replica, u64 revision, u64 now)
 	kv_entry_numbers(&writer, kv_call_new(replica) ? KV_COMPACT_BELOW :
 							 KV_COMPACT,
 			 revision, 0);
-	if (!kv_call(replica, &nobody, &writer, GFP_NOIO, AGAIN_MS))
+	if (kv_call(replica, &nobody, &writer, GFP_NOIO, AGAIN_MS))
+		replica->compact_at = now + KV_AGAIN_MS;
+	else
 		replica->compact_at = now + AGAIN_MS;
 }
 
 /*
- * A compaction takes a revision itself. So one revision too many is no reason
- * for another compaction.
+ * A host that is still replaying the log proposes nothing: a later entry may
+ * have raised the limit, or asked for all history.
  */
-void kv_history_tick(struct kv_replica *replica, bool leads)
+static bool history_may_propose(const struct kv_replica *replica, u64 now)
+{
+	return replica->caught_up && now >= replica->compact_at;
+}
+
+/* Make room if the store nears its limit. Returns whether it does. */
+static bool history_make_room(struct kv_replica *replica)
+{
+	const struct kv_store *store = replica->store;
+	u64 surplus = kv_surplus(store, kv_calls_resume(replica));
+	u64 now;
+
+	if (!surplus)
+		return false;
+	now = kv_now_ms();
+	if (history_may_propose(replica, now))
+		history_propose(replica, kv_revision_freeing(store, surplus),
+				now);
+	return true;
+}
+
+/* An entry was applied. A fast writer fills a small store between two ticks. */
+void kv_history_applied(struct kv_replica *replica,
+			const struct kv_result *result)
+{
+	const struct kv_store *store = replica->store;
+
+	lockdep_assert_held(&replica->mutex);
+	if (result->need && !kv_can_fit(store, result->need))
+		replica->lacking = result->need;
+	else if (result->empty || kv_can_fit(store, replica->lacking))
+		replica->lacking = 0;
+	if ((result->type == KV_COMPACT || result->type == KV_COMPACT_BELOW) &&
+	    !result->status && kv_history_auto(store))
+		replica->compact_at = 0;
+	history_make_room(replica);
+}
+
+/*
+ * The revision up to which history is older than the store was told to keep;
+ * 0: too little of it is. A compaction takes a revision itself, so one revision
+ * too many is no reason for another compaction.
+ */
+static u64 history_expired(struct kv_replica *replica, u64 now)
 {
 	const struct kv_store *store = replica->store;
 	u64 kept = store->history_kept;
-	u64 now = kv_now_ms();
 	u64 revision, more = 1;
 
-	lockdep_assert_held(&replica->mutex);
-	if (!kept)
-		return;
+	if (kv_history_auto(store))
+		return 0;
 	if (kept & KV_HISTORY_MS) {
 		revision = revision_before(replica, kept & ~KV_HISTORY_MS, now);
 	} else {
 		revision = store->applied > kept ? store->applied - kept : 0;
 		more = max_t(u64, more, kept >> SHARE);
 	}
-	if (revision <= store->compacted + more) {
+	return revision > store->compacted + more ? revision : 0;
+}
+
+void kv_history_tick(struct kv_replica *replica, bool leads)
+{
+	u64 now = kv_now_ms();
+	u64 revision = history_expired(replica, now);
+
+	lockdep_assert_held(&replica->mutex);
+	if (!history_make_room(replica) && !revision) {
 		replica->compact_due = 0;
 		return;
 	}
 	if (!replica->compact_due)
 		replica->compact_due = now;
-	if (now >= replica->compact_at &&
+	kv_barrier_ask(replica);
+	if (revision && history_may_propose(replica, now) &&
 	    (leads || now - replica->compact_due >= OTHERS_MS))
 		history_propose(replica, revision, now);
 }

@@ -95,6 +95,8 @@ struct kv_age {
  * @anew: the next tick gives all leases their full time again
  * @since: the time of every lease begins here or later, in kv_now_ms()
  * @ages: the newest first
+ * @parked: some of @calls may be waiting for room in @store
+ * @lacking: bytes that a refused entry needed, until they fit; 0: none
  * @compact_at: no compaction is proposed before this time
  * @compact_due: since when there has been too much history; 0: there is not
  * @lock: protects @calls, @n_calls, @seq, @loaded, and the slots of calls
@@ -136,6 +138,8 @@ struct kv_replica {
 	bool anew;
 	u64 since;
 	struct kv_age ages[KV_AGES];
+	bool parked;
+	u64 lacking;
 	u64 compact_at;
 	u64 compact_due;
 
@@ -227,7 +231,14 @@ struct kv_pairs {
  * @refs: one for the list, one for done()
  * @seq: as in the entry's header
  * @slot: in which it was chosen; 0: not yet
+ * @until: when its time is over, in kv_now_ms()
  * @answer: for whoever asked
+ * @parked: it waits for a compaction; protected by kv_replica.mutex
+ * @refused: slot in which the entry last found no room; 0: it never did, and
+ *           the fields below are unused
+ * @need: bytes that it needed then
+ * @len: of @entry
+ * @entry: a copy, to propose again
  */
 struct kv_call {
 	struct paxos_request request;
@@ -236,7 +247,13 @@ struct kv_call {
 	refcount_t refs;
 	u64 seq;
 	u64 slot;
+	u64 until;
 	struct kv_answer answer;
+	bool parked;
+	u64 refused;
+	u64 need;
+	u32 len;
+	u8 entry[];
 };
 
 /*
@@ -311,6 +328,7 @@ void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 		  const struct paxos_kv_request *request);
 int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 		  u32 len, struct kv_result *result);
+u64 kv_calls_resume(struct kv_replica *replica);
 void kv_calls_loaded(struct kv_replica *replica, u64 slot);
 
 /* snapshot.c: process context; as struct paxos_handle_ops says */
@@ -414,6 +432,8 @@ void kv_held_applied(struct kv_replica *replica, u64 slot);
 void kv_held_loaded(struct kv_replica *replica);
 
 /* history.c: process context, kv_replica.mutex held */
+void kv_history_applied(struct kv_replica *replica,
+			const struct kv_result *result);
 void kv_history_tick(struct kv_replica *replica, bool leads);
 
 /* watch.c: process context */

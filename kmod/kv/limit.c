@@ -15,6 +15,8 @@ int kv_info(struct kv_replica *replica, struct paxos_kv_info *info)
 	err = kv_replica_able(replica);
 	store = replica->store;
 	kept = store->history_kept;
+	if (kept == KV_HISTORY_ALL || kept == KV_HISTORY_AUTO)
+		kept = 0;
 	*info = (struct paxos_kv_info){
 		.revision = store->applied,
 		.compacted = store->compacted,
@@ -23,6 +25,10 @@ int kv_info(struct kv_replica *replica, struct paxos_kv_info *info)
 		.revisions = kept & KV_HISTORY_MS ? 0 : kept,
 		.period_ms = kept & KV_HISTORY_MS ? kept & ~KV_HISTORY_MS : 0,
 		.leads = replica->led,
+		.automatic = kv_history_auto(store),
+		.full = replica->lacking &&
+			!kv_can_fit(store, replica->lacking),
+		.live = store->live,
 	};
 	mutex_unlock(&replica->mutex);
 	return err;
@@ -65,7 +71,8 @@ EXPORT_SYMBOL_GPL(paxos_kv_limit);
 /**
  * paxos_kv_history() - set how much history is kept, on all hosts
  * @kv: the store
- * @revisions: how many revisions to keep; or
+ * @revisions: how many revisions to keep, or PAXOS_KV_HISTORY_AUTO for the
+ *             default: as many as there is room for; or
  * @period_ms: for how long to keep them. If both are 0, all history is kept.
  *             What is older is compacted, an eighth of the limit at a time
  * @timeout_ms: as for paxos_kv_submit()
@@ -83,6 +90,7 @@ int paxos_kv_history(struct paxos_kv *kv, u64 revisions, u64 period_ms,
 		return -EINVAL;
 	if (period_ms)
 		kept |= KV_HISTORY_MS;
-	return kv_user_numbers(kv, KV_HISTORY, kept, NULL, timeout_ms);
+	return kv_user_numbers(kv, KV_HISTORY, kept ?: KV_HISTORY_ALL, NULL,
+			       timeout_ms);
 }
 EXPORT_SYMBOL_GPL(paxos_kv_history);

@@ -29,7 +29,11 @@ int kv_nl_info(struct sk_buff *skb, struct genl_info *info)
 				PAXOS_KV_A_PAD) ?:
 	      nla_put_u64_64bit(answer.skb, PAXOS_KV_A_LIMIT, is.limit,
 				PAXOS_KV_A_PAD) ?:
-	      nla_put_u8(answer.skb, PAXOS_KV_A_SUCCEEDED, is.leads);
+	      nla_put_u8(answer.skb, PAXOS_KV_A_SUCCEEDED, is.leads) ?:
+	      nla_put_u8(answer.skb, PAXOS_KV_A_FULL, is.full);
+	if (!err && is.automatic)
+		err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_LIVE, is.live,
+					PAXOS_KV_A_PAD);
 	if (!err && is.revisions)
 		err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_HISTORY,
 					is.revisions, PAXOS_KV_A_PAD);

@@ -162,6 +162,7 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 		kv_held_applied(replica, slot);
 	kv_watches_tell(replica, false);
 	kv_listeners_tell(replica, false);
+	kv_history_applied(replica, &result);
 out:
 	mutex_unlock(&replica->mutex);
 }

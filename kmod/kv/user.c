@@ -504,7 +504,7 @@ int kv_user_numbers(struct paxos_kv *kv, enum kv_type type, u64 number,
 	struct waiter waiter;
 	int err;
 
-	if (!number && type != KV_HISTORY)
+	if (!number)
 		return -EINVAL;
 	waiter_init(&waiter, NULL);
 	err = kv_user_submit(kv, &waiter.request, type, number, GFP_NOIO,

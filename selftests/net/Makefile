@@ -16,7 +16,7 @@ $(shell mkdir -p $(OUTPUT))
 TEST_PROGS := $(filter-out lib.sh,$(wildcard *.sh))
 TEST_FILES := lib.sh counted.bash faults.bash device.bash reload.bash acknowledged.awk $(ROOT)/scripts/cluster \
 	$(ROOT)/selftests/released
-TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_recorder udplisten \
+TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking
 LOCAL_HDRS := genl.h recording.h family.h families.h nlfuzz.h
 
@@ -35,7 +35,7 @@ DLM := $(wildcard $(ROOT)/agent/dlm/store*.c) \
 	$(addprefix $(ROOT)/agent/common/,address.c module_missing.c netlink.c say.c)
 PLOCK := $(wildcard $(ROOT)/agent/dlm/plock/*.c) $(addprefix $(ROOT)/selftests/plock/,host.c doubt.c)
 $(OUTPUT)/storing $(OUTPUT)/plocking: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent
-NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_recorder)
+NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_burst kv_recorder)
 $(NETLINK): CFLAGS += -I$(ROOT)/uapi
 $(NETLINK): LDLIBS += -lmnl
 

@@ -355,6 +355,8 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_SHOW] = { "show", 1, .max = 2 },
 	[PAXOS_KV_A_TOTAL] = { "total", 1, .max = 1 },
 	[PAXOS_KV_A_BEFORE] = { "before", 1, .max = 1 },
+	[PAXOS_KV_A_LIVE] = { "live", 8 },
+	[PAXOS_KV_A_FULL] = { "full", 1 },
 };
 static const struct attribute_set paxos_kv_set = {
 	7, PAXOS_KV_A_MAX, paxos_kv_attributes

@@ -72,7 +72,9 @@
  *
  * PAXOS_KV_CMD_HISTORY (admin): how much history is kept; what is older is
  *	compacted. PAXOS_KV_A_HISTORY: u64, revisions, or PAXOS_KV_A_PERIOD:
- *	u64, ms; without either, all of it is kept
+ *	u64, ms; without either, all of it is kept. The default is
+ *	PAXOS_KV_HISTORY_AUTO: the oldest history is compacted when the store
+ *	nears its limit, and a change that needs the room waits for that
  *
  * PAXOS_KV_CMD_BARRIER (admin): answers, within PAXOS_KV_A_TIMEOUT, with a
  *	PAXOS_KV_A_REVISION that has everything that was chosen before the
@@ -126,7 +128,11 @@
  * PAXOS_KV_CMD_INFO (admin): PAXOS_KV_A_REVISION, the last one applied here;
  *	PAXOS_KV_A_COMPACTED: u64; PAXOS_KV_A_USED: u64, bytes, of
  *	PAXOS_KV_A_LIMIT; PAXOS_KV_A_SUCCEEDED: u8, 1: this member leads;
- *	PAXOS_KV_A_HISTORY or PAXOS_KV_A_PERIOD, unless all history is kept
+ *	PAXOS_KV_A_HISTORY or PAXOS_KV_A_PERIOD, if history is limited by them;
+ *	PAXOS_KV_A_LIVE: u64, bytes without history, only with
+ *	PAXOS_KV_HISTORY_AUTO: then this, not USED, says how full the store is;
+ *	PAXOS_KV_A_FULL: u8, 1: a change from any host was refused for lack of
+ *	space, and still would be. A TXN without items resets it on all hosts
  *
  * PAXOS_KV_CMD_LEASES (admin): dumps the leases: PAXOS_KV_A_LEASE,
  *	PAXOS_KV_A_TTL, and PAXOS_KV_A_RENEWED: u64, the revision in which the
@@ -178,6 +184,9 @@
  * so they never meet the ids that are revisions.
  */
 #define PAXOS_KV_LEASE_CHOSEN	0x8000000000000000ULL
+/* Values of PAXOS_KV_A_HISTORY. Modules before 1.4 keep all history for both. */
+#define PAXOS_KV_HISTORY_ALL	0x7fffffffffffffffULL
+#define PAXOS_KV_HISTORY_AUTO	0x7ffffffffffffffeULL
 
 enum paxos_kv_status {
 	PAXOS_KV_STATUS_OK,
@@ -274,6 +283,8 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_SHOW,
 	PAXOS_KV_A_TOTAL,
 	PAXOS_KV_A_BEFORE,
+	PAXOS_KV_A_LIVE,
+	PAXOS_KV_A_FULL,
 	__PAXOS_KV_A_MAX
 };
 

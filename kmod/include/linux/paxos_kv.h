@@ -214,6 +214,9 @@ struct paxos_kv_request {
  * @revisions: how many revisions of history are kept; 0: no such limit
  * @period_ms: how many ms of history are kept; 0: no such limit
  * @leads: this member led a moment ago
+ * @automatic: the oldest history is compacted when the store nears @limit
+ * @full: a change was refused for lack of space, and still would be
+ * @live: the part of @used that is not history
  */
 struct paxos_kv_info {
 	u64 revision;
@@ -223,6 +226,9 @@ struct paxos_kv_info {
 	u64 revisions;
 	u64 period_ms;
 	bool leads;
+	bool automatic;
+	bool full;
+	u64 live;
 };
 
 /**

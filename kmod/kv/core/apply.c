@@ -10,11 +10,15 @@
  * apply_undo() removes the versions of this slot again.
  */
 
-/* An entry that is being applied; @sub: how many versions it has made. */
+/*
+ * An entry that is being applied. @before: bytes that were in use before it;
+ * @sub: how many versions it has made.
+ */
 struct change {
 	struct kv_store *store;
 	struct kv_result *result;
 	u64 slot;
+	u64 before;
 	u32 sub;
 };
 
@@ -41,6 +45,16 @@ static int apply_refuse(struct change *change, enum kv_status status)
 	return 0;
 }
 
+static bool apply_fits(struct change *change, u64 cost)
+{
+	u64 after = change->store->used + cost;
+
+	if (after <= change->store->limit)
+		return true;
+	change->result->need = after - change->before;
+	return false;
+}
+
 static int apply_put(struct change *change, const struct kv_item *item)
 {
 	struct kv_store *store = change->store;
@@ -59,7 +73,7 @@ static int apply_put(struct change *change, const struct kv_item *item)
 
 	if (!key || !key->newest)
 		cost += KV_COST + item->key_len;
-	if (store->used + cost > store->limit)
+	if (!apply_fits(change, cost))
 		return apply_refuse(change, KV_NO_SPACE);
 	if (new.lease && !kv_lease_find(store, new.lease))
 		return apply_refuse(change, KV_NO_LEASE);
@@ -282,6 +296,7 @@ static int apply_transaction(struct change *change,
 				return err;
 		}
 	}
+	result->empty = at == entry->items;
 	return 0;
 }
 
@@ -292,7 +307,7 @@ static int lease_grant(struct change *change, u64 ttl, u64 id)
 
 	if (id && kv_lease_find(store, id))
 		return apply_refuse(change, KV_EXISTS);
-	if (store->used + KV_COST > store->limit)
+	if (!apply_fits(change, KV_COST))
 		return apply_refuse(change, KV_NO_SPACE);
 	if (!id)
 		id = change->slot;
@@ -372,7 +387,7 @@ static int change_by(struct change *change, const struct kv_entry *entry)
 		change->store->limit = entry->number;
 		return 0;
 	case KV_HISTORY:
-		change->store->history_kept = entry->number;
+		change->store->history_kept = entry->number ?: KV_HISTORY_ALL;
 		return 0;
 	}
 	return 0;
@@ -398,6 +413,7 @@ int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 		.store = store,
 		.result = result,
 		.slot = slot,
+		.before = store->used,
 	};
 	struct kv_entry entry;
 	int err;

@@ -35,6 +35,12 @@
 #define KV_ITEMS_MAX	512		/* in one section of a transaction */
 #define KV_HISTORY_MS	0x8000000000000000ULL	/* flag: KV_HISTORY in ms */
 /*
+ * Two numbers of KV_HISTORY that need no feature level: builds before 1.4 take
+ * them for more revisions than a log can have, and propose no compaction.
+ */
+#define KV_HISTORY_ALL	0x7fffffffffffffffULL
+#define KV_HISTORY_AUTO	0x7ffffffffffffffeULL	/* as much as there is room for */
+/*
  * Flag: the lease's id was chosen by whoever asked for it. Without it the id is
  * the slot of the grant, and no slot gets that high. So an id of a slot never
  * comes back, and whoever lost such a lease cannot take a later one for it. An

@@ -104,6 +104,14 @@ static u64 key_cost(const struct kv_key *key)
 	return KV_COST + key->node.len;
 }
 
+/* What @key adds to &kv_store.live. */
+static u64 key_live(const struct kv_key *key)
+{
+	const struct kv_version *version = kv_key_current(key);
+
+	return version ? key_cost(key) + KV_COST + version->value_len : 0;
+}
+
 /**
  * kv_version_add() - add a version at the end of the history
  * @store: must have room for it: the limit is not checked here
@@ -143,6 +151,7 @@ int kv_version_add(struct kv_store *store, const struct kv_version *like,
 		memcpy(version->value, value, like->value_len);
 	kv_index_insert(&store->history, &version->node);
 
+	store->live -= key_live(key);
 	version->key = key;
 	version->newer = NULL;
 	version->older = key->newest;
@@ -153,6 +162,7 @@ int kv_version_add(struct kv_store *store, const struct kv_version *like,
 	key->newest = version;
 	key->versions++;
 	store->used += KV_COST + version->value_len;
+	store->live += key_live(key);
 
 	INIT_LIST_HEAD(&version->leased);
 	lease = version->lease ? kv_lease_find(store, version->lease) : NULL;
@@ -166,6 +176,7 @@ void kv_version_unlink(struct kv_store *store, struct kv_version *version)
 {
 	struct kv_key *key = version->key;
 
+	store->live -= key_live(key);
 	if (version->newer)
 		version->newer->older = version->older;
 	else
@@ -177,6 +188,7 @@ void kv_version_unlink(struct kv_store *store, struct kv_version *version)
 	store->used -= KV_COST + version->value_len;
 	if (!key->newest)
 		store->used -= key_cost(key);
+	store->live += key_live(key);
 	list_del_init(&version->leased);
 }
 
@@ -231,6 +243,7 @@ struct kv_lease *kv_lease_add(struct kv_store *store, u64 id, u64 ttl,
 	kv_index_insert(&store->leases, &lease->node);
 	take_turn(store, lease, turn_height, 0);
 	store->used += KV_COST;
+	store->live += KV_COST;
 	return lease;
 }
 
@@ -245,6 +258,7 @@ void kv_lease_drop(struct kv_store *store, struct kv_lease *lease)
 	kv_index_remove(&store->turns, &lease->turn->node);
 	store->free(lease);
 	store->used -= KV_COST;
+	store->live -= KV_COST;
 }
 
 /* Find a lease. NULL: there never was one with that id, or it has ended. */

@@ -71,8 +71,10 @@ typedef bool (*kv_found)(void *context, const struct kv_pair *pair);
  * @status: enum kv_status
  * @type: enum kv_type, 0 if the entry is not for the store
  * @succeeded: a transaction did its KV_THEN operations
+ * @empty: it is a transaction without any item
  * @deleted: how many keys were deleted
  * @lease: the lease that was granted, kept or revoked
+ * @need: with KV_NO_SPACE: the entry needs at least this many bytes
  * @instance: from the entry's header, to recognise the proposer
  * @seq: from the entry's header, to recognise the proposal
  * @operation: for @found: the place of the current operation in its section
@@ -85,8 +87,10 @@ struct kv_result {
 	u8 status;
 	u8 type;
 	bool succeeded;
+	bool empty;
 	u64 deleted;
 	u64 lease;
+	u64 need;
 	u64 instance;
 	u64 seq;
 	u16 operation;
@@ -134,9 +138,10 @@ struct kv_lease {
  *           @compacted, or the one after it
  * @used: bytes in use, computed with KV_COST, not the memory that is really
  *        taken
+ * @live: the part of @used that no compaction frees: current keys, and leases
  * @limit: of @used; above it nothing can be put, but everything can be deleted
- * @history_kept: the number of the last KV_HISTORY; the caller, who has a
- *                clock, proposes the compactions for it
+ * @history_kept: the number of the last KV_HISTORY, 0 if there was none; the
+ *                caller, who has a clock, proposes the compactions for it
  * @views: how many views are pinned; while there are any, no history is freed
  * @graves: how many versions wait to be freed
  */
@@ -152,11 +157,23 @@ struct kv_store {
 	u64 compacted;
 	u64 watched;
 	u64 used;
+	u64 live;
 	u64 limit;
 	u64 history_kept;
 	u32 views;
 	u64 graves;
 };
+
+/* May history be compacted whenever room is needed? */
+static inline bool kv_history_auto(const struct kv_store *store)
+{
+	return !store->history_kept || store->history_kept == KV_HISTORY_AUTO;
+}
+
+/* compact.c */
+bool kv_can_fit(const struct kv_store *store, u64 need);
+u64 kv_surplus(const struct kv_store *store, u64 need);
+u64 kv_revision_freeing(const struct kv_store *store, u64 bytes);
 
 /* store.c */
 void kv_store_init(struct kv_store *store, void *(*alloc)(size_t size),
