@@ -4,6 +4,10 @@
 
 #include <stddef.h>
 
+/* What programs say after an upgrade if they need more than the old module has. */
+#define MODULE_TOO_OLD \
+	"the loaded kernel module is too old for this: reboot, or reload the modules (see Upgrade in OPERATING.md)"
+
 /*
  * Why the running kernel, @release, does not load the module @name when a program
  * asks for it, and what to do, in one line. All files are looked for below @root.

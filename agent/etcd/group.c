@@ -69,6 +69,7 @@ static int take(void *context, const struct nlmsghdr *message,
 	group->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
 	group->round = netlink_u64(attrs[PAXOS_A_BALLOT]) >> 8;
 	group->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
+	group->too_old = !attrs[PAXOS_A_LEVEL];
 	memset(group->addresses, 0, sizeof(group->addresses));
 	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)

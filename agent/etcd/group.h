@@ -17,6 +17,7 @@
  * @commit: last slot that is known to be chosen, with all before
  * @addresses: by the id of the member; AF_UNSPEC: there is none
  * @learners: those that do not vote
+ * @too_old: the modules predate feature levels, and cannot read ranges of keys
  */
 struct group {
 	uint32_t number;
@@ -27,6 +28,7 @@ struct group {
 	uint64_t commit;
 	union address addresses[PAXOS_NL_MEMBERS_MAX + 1];
 	bool learners[PAXOS_NL_MEMBERS_MAX + 1];
+	bool too_old;
 };
 
 /* Ask about group->number; 0: the only group here. 0, or -1 with a sentence. */

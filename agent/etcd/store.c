@@ -7,6 +7,7 @@
 #include <time.h>
 #include <linux/genetlink.h>
 #include "cluster.h"
+#include "common/module_missing.h"
 #include "common/netlink.h"
 #include "gateway.h"
 #include "group.h"
@@ -429,6 +430,10 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 	store->group.number = gateway->settings.group;
 	if (group_read(&store->group, &store->status, error, size))
 		return EXIT_FAILURE;
+	if (store->group.too_old) {
+		snprintf(error, size, MODULE_TOO_OLD);
+		return EXIT_FAILURE;
+	}
 	result = listen_to(store, gateway->event);
 	if (result < 0) {
 		snprintf(error, size, "cannot listen to the kernel: %s",

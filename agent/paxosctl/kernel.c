@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <linux/paxos_kv.h>
 #include "common/module_missing.h"
 #include "kernel.h"
 #include "names.h"
@@ -194,6 +195,25 @@ void kernel_parse_failure(const struct nlmsghdr *message,
 			      tlvs[NLMSGERR_ATTR_MISS_NEST]);
 }
 
+/*
+ * Netlink itself refuses what an older module does not know, in words that mean
+ * nothing to a user. In the store's family, only enums can be out of range.
+ */
+static void explain_too_old(struct kernel *kernel)
+{
+	struct failure *failure = &kernel->failure;
+	const char *said = failure->sentence;
+
+	if ((failure->error == EOPNOTSUPP && !*said) ||
+	    !strcmp(said, "Unknown attribute type") ||
+	    !strcmp(said, "Unsupported attribute") ||
+	    (!strcmp(said, "integer out of range") &&
+	     !strcmp(kernel->name, PAXOS_KV_GENL_NAME))) {
+		fail(failure, failure->error, MODULE_TOO_OLD);
+		failure->too_old = true;
+	}
+}
+
 /* Returns the number of bytes in *buffer, or -1. */
 static int receive(struct kernel *kernel, unsigned char **buffer)
 {
@@ -230,6 +250,7 @@ static int take(struct kernel *kernel, struct nlmsghdr *message,
 		if (strcmp(kernel->name, PAXOS_GENL_NAME))
 			request = NULL;
 		kernel_parse_failure(message, request, &kernel->failure);
+		explain_too_old(kernel);
 		return kernel->failure.error ? -1 : 0;
 	case NLMSG_OVERRUN:
 		fail(&kernel->failure, ENOBUFS, "messages were lost");

@@ -11,6 +11,7 @@
 /**
  * struct failure - why the kernel did not do what it was asked
  * @error: an errno, 0: it did
+ * @too_old: the module does not know the command, or something in it
  * @sentence: the kernel's own words, "" if it gave none
  * @blame: the attribute that is wrong, in plain words, "" if none is
  */
@@ -18,6 +19,7 @@ struct failure {
 	int error;
 	char sentence[400];
 	char blame[256];
+	bool too_old;
 };
 
 struct kernel;

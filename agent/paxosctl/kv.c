@@ -21,6 +21,7 @@ int store_open(const struct arguments *arguments, struct store *store)
 	store->arguments = arguments;
 	store->kernel = NULL;
 	store->quiet = false;
+	store->optional = false;
 	if (!kernel)
 		return -1;
 	result = argument_timeout(arguments, &store->timeout) ? -1 :
@@ -48,6 +49,13 @@ struct nl_msg *store_request(const struct store *store, uint8_t cmd)
 	return request;
 }
 
+bool store_lacks_feature(const struct store *store)
+{
+	const struct failure *failure = kernel_failure(store->kernel);
+
+	return failure->too_old || failure->error == EPROTONOSUPPORT;
+}
+
 int store_complain(const struct store *store)
 {
 	struct failure failure = *kernel_failure(store->kernel);
@@ -56,7 +64,7 @@ int store_complain(const struct store *store)
 	if (failure.error == EBADMSG && !*failure.sentence)
 		snprintf(failure.sentence, sizeof(failure.sentence),
 			 "this member's log differs from the others'");
-	if (!store->quiet && failure.error != store->excused)
+	if (!store->quiet && !(store->optional && store_lacks_feature(store)))
 		return view_explain(store->arguments, &failure, store->group);
 	return failure.error == ENOLINK ? EXIT_NO_QUORUM : EXIT_ERROR;
 }

@@ -10,8 +10,8 @@
 	"also keys that belong to other commands" }
 
 /*
- * A group's store: connection and time-out. @quiet: do not complain; @excused: nor about
- * this error.
+ * A group's store: connection and time-out. @quiet: do not complain. @optional: do
+ * not complain if store_lacks_feature(), because the caller has a fallback.
  */
 struct store {
 	const struct arguments *arguments;
@@ -19,7 +19,7 @@ struct store {
 	uint32_t group;
 	uint32_t timeout;
 	bool quiet;
-	int excused;
+	bool optional;
 };
 
 /* The result of a change to the store. */
@@ -46,6 +46,8 @@ int value_given(const struct arguments *arguments, unsigned int i,
 int store_open(const struct arguments *arguments, struct store *store);
 void store_close(struct store *store);
 struct nl_msg *store_request(const struct store *store, uint8_t cmd);
+/* Did the last request need a higher feature level, or a newer module? */
+bool store_lacks_feature(const struct store *store);
 /* Say why the kernel refused. Returns an exit status. */
 int store_complain(const struct store *store);
 /*

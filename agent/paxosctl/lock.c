@@ -251,10 +251,10 @@ static int put_key(struct lock *lock, struct changed *put)
 		 PAXOS_KV_RELATION_EQUAL, lock->prefix, end, strlen(end), 0);
 	put_item(lock, request, PAXOS_KV_SECTION_THEN);
 	put_item(lock, request, PAXOS_KV_SECTION_ELSE);
-	store->excused = EPROTONOSUPPORT;
+	store->optional = true;
 	result = store_change(store, request, put);
-	store->excused = 0;
-	if (!result || kernel_failure(store->kernel)->error != EPROTONOSUPPORT)
+	store->optional = false;
+	if (!result || !store_lacks_feature(store))
 		return result;
 	/* Below feature level 2, await() has to look. */
 	request = store_request(store, PAXOS_KV_CMD_TXN);

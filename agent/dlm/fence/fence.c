@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
+#include "common/module_missing.h"
 #include "common/say.h"
 #include "dlm/fence/disks.h"
 #include "dlm/fence/lease.h"
@@ -245,7 +246,8 @@ static int hold(struct fence *fence, char *error, size_t size)
 
 	if (result) {
 		snprintf(error, size, "cannot see this host's lease: %s",
-			 store->netlink.error);
+			 result == -EOPNOTSUPP ? MODULE_TOO_OLD :
+						 store->netlink.error);
 		return result;
 	}
 	if (state.armed) {
