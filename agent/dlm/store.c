@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
+#include <linux/paxos_keys.h>
 #include <linux/paxos_kv.h>
 #include "dlm/store.h"
 #include "dlm/store_watch.h"
@@ -274,6 +275,9 @@ static int show(const struct listing *listing, store_visit visit, void *context)
 			.lease = kept.lease,
 		};
 		pair.value = pair.key + kept.key_length + 1;
+		if (!strncmp(pair.key, PAXOS_KEYS_DLM, strlen(PAXOS_KEYS_DLM)) &&
+		    !paxos_keys_owner(pair.key, kept.key_length, pair.lease))
+			continue;
 		result = visit(context, &pair);
 		if (result)
 			return result;

@@ -60,7 +60,7 @@ void store_close(struct store *store);
  * They are of one revision, which is never older than what an earlier call of this
  * @store returned or changed. With @quorum, they also have everything that was
  * chosen before the call; without, this host is asked alone. After an error,
- * @visit was not called.
+ * @visit was not called. Users' keys below dlm/ are skipped: paxos_keys_owner().
  */
 int store_list(struct store *store, const char *prefix, bool quorum,
 	       store_visit visit, void *context);

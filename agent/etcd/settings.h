@@ -7,10 +7,11 @@
 #include <limits.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <linux/paxos_keys.h>
 
 #define SETTINGS_FILE	"/etc/paxos/etcd.conf"
 #define SETTINGS_LISTEN "/run/paxos-etcd/etcd.sock"
-#define SETTINGS_PREFIX "etcd/"
+#define SETTINGS_PREFIX PAXOS_KEYS_ETCD
 #define SETTINGS_LIST	8
 #define SETTINGS_TEXT	128
 

@@ -335,8 +335,8 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Delete a key, or all keys with a prefix or in a range",
-		.about = "Keys of locks, elections, queues and services are kept, unless --reserved is\n"
-			 "given. --to needs feature level 2.",
+		.about = "Keys that a lock, election, queue, service or the DLM uses are kept, unless\n"
+			 "--reserved is given. --to needs feature level 2.",
 		.options = kv_del_options,
 		.run = run_kv_del,
 	},

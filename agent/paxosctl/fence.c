@@ -6,7 +6,7 @@
 #include <string.h>
 #include <linux/paxos_keys.h>
 #include "fence.h"
-#include "kv.h"
+#include "recipe.h"
 #include "print.h"
 
 #define HOST_KEYS   PAXOS_KEYS_DLM "host/"
@@ -233,9 +233,9 @@ static int find_hosts(const struct store *store, struct fence_view *view)
 	uint64_t revision;
 	int result;
 
-	result = store_each(store, PAXOS_KEYS_FENCE, &revision, take_record,
-			    view) ?:
-		 store_each(store, HOST_KEYS, &revision, take_host, view);
+	result = recipe_each(store, PAXOS_KEYS_FENCE, &revision, take_record,
+			     view) ?:
+		 recipe_each(store, HOST_KEYS, &revision, take_host, view);
 	qsort(view->hosts, view->n, sizeof(*view->hosts), by_id);
 	return result;
 }

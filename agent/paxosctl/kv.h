@@ -2,6 +2,7 @@
 #ifndef _PAXOSCTL_KV_H
 #define _PAXOSCTL_KV_H
 
+#include <linux/paxos_keys.h>
 #include <linux/paxos_kv.h>
 #include "command.h"
 #include "kernel.h"
@@ -88,16 +89,35 @@ int store_wait(const struct store *store, const char *key, size_t length,
 
 /* EXIT_FINE, or EXIT_ERROR after a complaint that @key is too long. */
 int check_key(const struct arguments *arguments, const char *key);
-/*
- * check_own - may this command change @key, or all that begins with it?
- *
- * Without --reserved it must not change what belongs to locks, elections,
- * queues and services. Returns EXIT_FINE, or EXIT_ERROR after a complaint.
+/* For paxos_keys_owner(): would the key be reserved if it had a lease? */
+#define ANY_LEASE	1
+/* What the key of @pair is reserved for. */
+enum paxos_keys_of pair_owner(struct nlattr **pair);
+
+/**
+ * struct operation - what a plain kv command is about to do
+ * @what: enum paxos_kv_operation
+ * @key: or the prefix, or the start of the range
+ * @end: of the range; "": it has none
+ * @lease: of a put
  */
-int check_own(const struct arguments *arguments, const char *key, bool prefix);
-/* The same for all keys from @key on that are below @end; "": there is no end. */
-int check_own_range(const struct arguments *arguments, const char *key,
-		    const char *end);
+struct operation {
+	unsigned int what;
+	const char *key;
+	const char *end;
+	uint64_t lease;
+};
+
+/*
+ * check_operation - refuse to change reserved keys without --reserved
+ *
+ * Adds to *etcd how many keys of etcd's clients a prefix or range would delete.
+ * Returns an exit status, after a complaint unless it is EXIT_FINE.
+ */
+int check_operation(const struct store *store,
+		    const struct operation *operation, uint64_t *etcd);
+/* Warn that @count keys of etcd's clients were deleted, if any. */
+void warn_etcd(const struct store *store, uint64_t count);
 /*
  * check_revoke - may this command end lease @id?
  *
@@ -105,11 +125,9 @@ int check_own_range(const struct arguments *arguments, const char *key,
  * exit status, after a complaint unless it is EXIT_FINE.
  */
 int check_revoke(const struct arguments *arguments, uint64_t id);
-/* Whether both reserved keys and others may begin with @prefix. */
-bool is_mixed(const char *prefix);
-/* Delete the others, in as many revisions as it takes. Like store_change(). */
-int delete_own(const struct store *store, const char *prefix,
-	       struct changed *changed);
+/* Check and carry out kv del. Like store_change(). */
+int delete_checked(const struct store *store, const struct operation *operation,
+		   struct changed *changed);
 /*
  * Add one item of a transaction. @target is 0 except in compares. An item that
  * no entry can hold is cut, but stays so large that the kernel refuses it.
@@ -137,8 +155,11 @@ void pair_print(struct nlattr **attrs);
 int quorum_show(const struct arguments *arguments, uint32_t group,
 		const char *key, uint64_t slot);
 
-/* kv watch, of one key or of all that begin with it. */
-int watch_keys(const struct arguments *arguments, const char *key, bool exact);
+/* Whether to print the event @pair. */
+typedef bool (*event_fn)(const struct store *store, struct nlattr **pair);
+/* kv watch, of one key or of all that begin with it. @wanted may be NULL. */
+int watch_keys(const struct arguments *arguments, const char *key, bool exact,
+	       event_fn wanted);
 
 extern const struct option_spec kv_get_options[];
 extern const struct option_spec kv_put_options[];

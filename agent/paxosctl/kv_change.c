@@ -68,67 +68,59 @@ static void print_changed(const struct changed *changed, bool txn)
 
 int run_kv_put(const struct arguments *arguments)
 {
+	struct operation put = {
+		.what = PAXOS_KV_OPERATION_PUT,
+		.key = arguments->operands[0],
+	};
 	struct changed changed = { 0 };
 	struct nl_msg *request;
-	uint64_t lease = 0;
 	struct store store;
 	const char *value;
+	uint64_t etcd = 0;
 	size_t length;
 	int result;
 
-	if (argument_number(arguments, "lease", 1, UINT64_MAX, &lease) ||
-	    check_key(arguments, arguments->operands[0]) ||
-	    check_own(arguments, arguments->operands[0], false) ||
+	if (argument_number(arguments, "lease", 1, UINT64_MAX, &put.lease) ||
+	    check_key(arguments, put.key) ||
 	    value_given(arguments, 1, &value, &length))
 		return EXIT_ERROR;
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	request = store_request(&store, PAXOS_KV_CMD_TXN);
-	item_put(request, PAXOS_KV_SECTION_THEN, 0, PAXOS_KV_OPERATION_PUT,
-		 arguments->operands[0], value, length, lease);
-	result = store_change(&store, request, &changed);
+	result = check_operation(&store, &put, &etcd);
+	if (!result) {
+		request = store_request(&store, PAXOS_KV_CMD_TXN);
+		item_put(request, PAXOS_KV_SECTION_THEN, 0, put.what, put.key,
+			 value, length, put.lease);
+		result = store_change(&store, request, &changed);
+	}
 	if (!result)
 		print_changed(&changed, false);
 	store_close(&store);
 	return result;
 }
 
-/* @end: NULL unless a range is to be deleted */
-static int delete(const struct store *store, const char *key, bool prefix,
-		  const char *end, struct changed *changed)
-{
-	struct nl_msg *request = store_request(store, PAXOS_KV_CMD_TXN);
-
-	item_put(request, PAXOS_KV_SECTION_THEN, 0,
-		 end ? PAXOS_KV_OPERATION_DELETE_RANGE :
-		 prefix ? PAXOS_KV_OPERATION_DELETE_PREFIX :
-			  PAXOS_KV_OPERATION_DELETE, key, end,
-		 end ? strlen(end) : 0, 0);
-	return store_change(store, request, changed);
-}
-
 int run_kv_del(const struct arguments *arguments)
 {
-	const char *key = arguments->operands[0];
 	const char *end = argument(arguments, "to");
 	bool prefix = argument(arguments, "prefix");
-	bool mixed = prefix && !argument(arguments, "reserved") &&
-		     is_mixed(key);
+	const struct operation del = {
+		.what = end ? PAXOS_KV_OPERATION_DELETE_RANGE :
+			prefix ? PAXOS_KV_OPERATION_DELETE_PREFIX :
+				 PAXOS_KV_OPERATION_DELETE,
+		.key = arguments->operands[0],
+		.end = end,
+	};
 	struct changed changed = { 0 };
 	struct store store;
 	int result;
 
 	if (prefix && end)
 		return wrong(arguments, "give either --prefix or --to");
-	if (check_key(arguments, key) ||
-	    (end ? check_key(arguments, end) ||
-		   check_own_range(arguments, key, end) :
-	     !mixed && check_own(arguments, key, prefix)))
+	if (check_key(arguments, del.key) || (end && check_key(arguments, end)))
 		return EXIT_ERROR;
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	result = mixed ? delete_own(&store, key, &changed) :
-			 delete(&store, key, prefix, end, &changed);
+	result = delete_checked(&store, &del, &changed);
 	if (!result)
 		print_changed(&changed, false);
 	store_close(&store);
@@ -140,11 +132,14 @@ int run_kv_del(const struct arguments *arguments)
 /**
  * struct words - the operands of txn, from the next one on
  * @section: of the transaction
+ * @etcd: by section, how many keys of etcd's clients it would delete
  */
 struct words {
 	const struct arguments *arguments;
 	unsigned int next;
 	unsigned int section;
+	const struct store *store;
+	uint64_t etcd[PAXOS_KV_SECTION_ELSE + 1];
 };
 
 static const char *word(struct words *words)
@@ -237,24 +232,16 @@ static bool acknowledges(const struct words *words, const char *key)
 	return false;
 }
 
-/* May this command do that to @key? @value: of a range: its end */
-static int check_operation(const struct words *words, unsigned int what,
-			   const char *key, const char *value)
+/* May this transaction do that to @key? @end: only of a range */
+static int check_item(struct words *words, unsigned int what, const char *key,
+		      const char *end, uint64_t lease)
 {
-	switch (what) {
-	case PAXOS_KV_OPERATION_DELETE:
-		if (acknowledges(words, key))
-			return EXIT_FINE;
-		break;
-	case PAXOS_KV_OPERATION_GET:
-	case PAXOS_KV_OPERATION_GET_PREFIX:
-	case PAXOS_KV_OPERATION_GET_RANGE:
+	const struct operation operation = { what, key, end, lease };
+
+	if (what == PAXOS_KV_OPERATION_DELETE && acknowledges(words, key))
 		return EXIT_FINE;
-	case PAXOS_KV_OPERATION_DELETE_RANGE:
-		return check_own_range(words->arguments, key, value);
-	}
-	return check_own(words->arguments, key,
-			 what == PAXOS_KV_OPERATION_DELETE_PREFIX);
+	return check_operation(words->store, &operation,
+			       &words->etcd[words->section]);
 }
 
 static int parse_operation(struct words *words, struct nl_msg *request,
@@ -266,6 +253,7 @@ static int parse_operation(struct words *words, struct nl_msg *request,
 	bool range = what == PAXOS_KV_OPERATION_DELETE_RANGE ||
 		     what == PAXOS_KV_OPERATION_GET_RANGE;
 	uint64_t lease = 0;
+	int result;
 
 	if (!what)
 		return wrong(words->arguments,
@@ -286,36 +274,37 @@ static int parse_operation(struct words *words, struct nl_msg *request,
 				     "lease: give the lease's id");
 	}
 	if (check_key(words->arguments, key) ||
-	    (range && check_key(words->arguments, value)) ||
-	    check_operation(words, what, key, value))
+	    (range && check_key(words->arguments, value)))
 		return EXIT_ERROR;
+	result = check_item(words, what, key, value, lease);
+	if (result)
+		return result;
 	if (item_fits(request, words->section, 0, what, key, value,
 		      value ? strlen(value) : 0, lease))
 		return EXIT_FINE;
 	return too_large(words);
 }
 
-static int parse_txn(const struct arguments *arguments, struct nl_msg *request)
+static int parse_txn(struct words *words, struct nl_msg *request)
 {
-	struct words words = { arguments, 0, PAXOS_KV_SECTION_IF };
 	const char *name;
 	int result = 0;
 
-	while (!result && (name = word(&words))) {
-		if (!strcmp(name, "if") && words.section == PAXOS_KV_SECTION_IF)
-			result = parse_compare(&words, request);
+	while (!result && (name = word(words))) {
+		if (!strcmp(name, "if") && words->section == PAXOS_KV_SECTION_IF)
+			result = parse_compare(words, request);
 		else if (!strcmp(name, "then") &&
-			 words.section == PAXOS_KV_SECTION_IF)
-			words.section = PAXOS_KV_SECTION_THEN;
+			 words->section == PAXOS_KV_SECTION_IF)
+			words->section = PAXOS_KV_SECTION_THEN;
 		else if (!strcmp(name, "else") &&
-			 words.section != PAXOS_KV_SECTION_ELSE)
-			words.section = PAXOS_KV_SECTION_ELSE;
-		else if (words.section == PAXOS_KV_SECTION_IF)
-			result = wrong(arguments,
+			 words->section != PAXOS_KV_SECTION_ELSE)
+			words->section = PAXOS_KV_SECTION_ELSE;
+		else if (words->section == PAXOS_KV_SECTION_IF)
+			result = wrong(words->arguments,
 				       "'%s': this must be if or then, as in: %s",
 				       name, TXN_EXAMPLE);
 		else
-			result = parse_operation(&words, request, name);
+			result = parse_operation(words, request, name);
 	}
 	return result;
 }
@@ -325,18 +314,26 @@ int run_kv_txn(const struct arguments *arguments)
 	struct changed changed = { .pair = pair_print };
 	struct nl_msg *request;
 	struct store store;
+	struct words words = {
+		.arguments = arguments,
+		.section = PAXOS_KV_SECTION_IF,
+		.store = &store,
+	};
 	int result;
 
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
 	request = store_request(&store, PAXOS_KV_CMD_TXN);
-	result = parse_txn(arguments, request);
+	result = parse_txn(&words, request);
 	if (result)
 		nlmsg_free(request);
 	else
 		result = store_change(&store, request, &changed);
-	if (!result)
+	if (!result) {
 		print_changed(&changed, true);
+		warn_etcd(&store, words.etcd[changed.succeeded ?
+			  PAXOS_KV_SECTION_THEN : PAXOS_KV_SECTION_ELSE]);
+	}
 	if (!result && changed.more)
 		result = wrong(arguments,
 			       "it found more than fits into an answer");

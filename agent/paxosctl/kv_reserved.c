@@ -1,85 +1,218 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Keys below lock/, elect/, queue/, service/ and dlm/ belong to the commands of
- * those names. Deleting one of them by hand, perhaps with a prefix that is empty by
- * mistake, can give a lock to two holders, so it needs an option.
+ * Changing a reserved key (paxos_keys_owner()) by hand can give a lock to two
+ * holders, so plain kv commands need --reserved for it. This guards against
+ * mistakes; it is not access control. See RESERVED KEYS in paxosctl(8).
  */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <linux/paxos_keys.h>
 #include "kv.h"
 
 #define BATCH_ITEMS	512		/* of a transaction, */
 #define BATCH_BYTES	32000		/* and what fits into one */
 #define ITEM_BYTES	16		/* besides its key */
 
-static const char *const reserved[] = {
-	PAXOS_KEYS_LOCK, PAXOS_KEYS_ELECT, PAXOS_KEYS_QUEUE, PAXOS_KEYS_SERVICE,
-	PAXOS_KEYS_DLM, NULL,
+/* Where the keys of each owner are. Of users' keys, only etcd's matter here. */
+static const struct {
+	const char *prefix;
+	const char *name;
+} owners[] = {
+	[PAXOS_KEYS_OF_USER] = { PAXOS_KEYS_ETCD, "etcd's clients" },
+	[PAXOS_KEYS_OF_LOCK] = { PAXOS_KEYS_LOCK, "a lock" },
+	[PAXOS_KEYS_OF_ELECT] = { PAXOS_KEYS_ELECT, "an election" },
+	[PAXOS_KEYS_OF_QUEUE] = { PAXOS_KEYS_QUEUE, "a queue" },
+	[PAXOS_KEYS_OF_SERVICE] = { PAXOS_KEYS_SERVICE, "a service" },
+	[PAXOS_KEYS_OF_DLM] = { PAXOS_KEYS_DLM, "the DLM" },
 };
 
-static bool begins(const char *text, size_t length, const char *with)
+#define OWNERS (sizeof(owners) / sizeof(*owners))
+
+enum paxos_keys_of pair_owner(struct nlattr **pair)
 {
-	return length >= strlen(with) && !memcmp(text, with, strlen(with));
+	const struct nlattr *key = pair[PAXOS_KV_A_PAIR_KEY];
+
+	return paxos_keys_owner(nla_data(key), nla_len(key),
+				kernel_u64(pair[PAXOS_KV_A_PAIR_LEASE]).value);
 }
 
-/* The reserved name that @key is below, or NULL. */
-static const char *reserved_above(const char *key, size_t length)
+static bool begins(const char *text, const char *with)
 {
-	const char *const *name;
-
-	for (name = reserved; *name; name++)
-		if (begins(key, length, *name))
-			return *name;
-	return NULL;
+	return !strncmp(text, with, strlen(with));
 }
 
-/* The reserved name that begins with @prefix and is longer, or NULL. */
-static const char *reserved_below(const char *prefix)
-{
-	const char *const *name;
+/**
+ * struct own - keys that are to be deleted
+ * @bytes: of all of them, one after the other
+ * @lengths: of each
+ */
+struct own {
+	char *bytes;
+	size_t used;
+	uint16_t *lengths;
+	size_t n;
+};
 
-	for (name = reserved; *name; name++)
-		if (strcmp(*name, prefix) &&
-		    begins(*name, strlen(*name), prefix))
-			return *name;
-	return NULL;
+static void own_add(struct own *own, const char *key, size_t length)
+{
+	/* a power of two: full */
+	if (!(own->n & (own->n - 1))) {
+		size_t room = own->n ? own->n * 2 : 1;
+
+		own->bytes = realloc(own->bytes, room * PAXOS_KV_KEY_MAX);
+		own->lengths = reallocarray(own->lengths, room,
+					    sizeof(*own->lengths));
+		if (!own->bytes || !own->lengths)
+			abort();
+	}
+	memcpy(own->bytes + own->used, key, length);
+	own->used += length;
+	own->lengths[own->n++] = length;
 }
 
-int check_own(const struct arguments *arguments, const char *key, bool prefix)
-{
-	const char *above = reserved_above(key, strlen(key));
-	const char *below = prefix ? reserved_below(key) : NULL;
+/**
+ * struct survey - the keys that an operation would change
+ * @reserved: how many of them are reserved
+ * @owner: of the first of these
+ * @etcd: how many belong to etcd's clients
+ * @own: collects those that are not reserved, or NULL
+ */
+struct survey {
+	const struct operation *operation;
+	uint64_t reserved;
+	enum paxos_keys_of owner;
+	uint64_t etcd;
+	struct own *own;
+};
 
-	if (argument(arguments, "reserved"))
+/* @key may be cut at a NUL byte: that does not change how it sorts here. */
+static bool covers(const struct operation *operation, const char *key)
+{
+	switch (operation->what) {
+	case PAXOS_KV_OPERATION_DELETE_PREFIX:
+		return begins(key, operation->key);
+	case PAXOS_KV_OPERATION_DELETE_RANGE:
+		return strcmp(key, operation->key) >= 0 &&
+		       (!*operation->end || strcmp(key, operation->end) < 0);
+	default:
+		return !strcmp(key, operation->key);
+	}
+}
+
+/* Can the prefix or range of @operation include keys that begin with @prefix? */
+static bool reaches(const struct operation *operation, const char *prefix)
+{
+	return begins(operation->key, prefix) || covers(operation, prefix);
+}
+
+static void take_covered(struct nlattr **pair, void *arg)
+{
+	const uint64_t lease = kernel_u64(pair[PAXOS_KV_A_PAIR_LEASE]).value;
+	const struct nlattr *attr = pair[PAXOS_KV_A_PAIR_KEY];
+	const enum paxos_keys_of owner = pair_owner(pair);
+	char key[PAXOS_KV_KEY_MAX + 1];
+	struct survey *survey = arg;
+
+	nla_strlcpy(key, attr, sizeof(key));
+	/* whoever names the lease of a service may update its address */
+	if (!covers(survey->operation, key) ||
+	    (lease && lease == survey->operation->lease))
+		return;
+	if (owner && !survey->reserved++)
+		survey->owner = owner;
+	if (!owner && survey->own)
+		own_add(survey->own, nla_data(attr), nla_len(attr));
+	survey->etcd += begins(key, PAXOS_KEYS_ETCD);
+}
+
+static int check_one(const struct store *store,
+		     const struct operation *operation)
+{
+	const char *key = operation->key;
+	struct survey survey = {
+		.operation = operation,
+		.owner = paxos_keys_owner(key, strlen(key), 0),
+	};
+	int result = EXIT_FINE;
+	uint64_t revision;
+
+	if (argument(store->arguments, "reserved"))
 		return EXIT_FINE;
-	if (above)
-		return wrong(arguments, "'%s': keys below %s belong to paxosctl %.*s; use --reserved to change them anyway",
-			     key, above, (int)strlen(above) - 1, above);
-	if (prefix && !*key)
-		return wrong(arguments, "an empty prefix matches every key, also those of locks and queues: is a variable unset? --reserved deletes them all");
-	if (below)
-		return wrong(arguments, "'%s' also matches %s, which belongs to paxosctl %.*s: give a longer prefix, or --reserved",
-			     key, below, (int)strlen(below) - 1, below);
+	if (!survey.owner && paxos_keys_owner(key, strlen(key), ANY_LEASE))
+		result = store_each(store, key, &revision, take_covered,
+				    &survey);
+	if (result || !survey.owner)
+		return result;
+	return wrong(store->arguments, "'%s' is a key of %s: choose another name, or use --reserved to change it anyway",
+		     key, owners[survey.owner].name);
+}
+
+static int refuse_many(const struct store *store, const struct survey *survey)
+{
+	const struct operation *operation = survey->operation;
+	const char *name = owners[survey->owner].name;
+
+	if (operation->what == PAXOS_KV_OPERATION_DELETE_RANGE)
+		return wrong(store->arguments, "the range from '%s' to '%s' includes keys of %s: give a smaller range, or --reserved",
+			     operation->key, operation->end, name);
+	return wrong(store->arguments, "'%s': this prefix matches keys of %s: give a longer one, or --reserved",
+		     operation->key, name);
+}
+
+static int check_many(const struct store *store,
+		      const struct operation *operation, uint64_t *etcd)
+{
+	const bool range = operation->what == PAXOS_KV_OPERATION_DELETE_RANGE;
+	const bool forced = argument(store->arguments, "reserved");
+	struct survey survey = { .operation = operation };
+	uint64_t revision;
+	unsigned int i;
+	int result;
+
+	if (!forced && !*operation->key && (!range || !*operation->end))
+		return wrong(store->arguments, "an empty %s matches every key, also those of locks and queues: is a variable unset? --reserved deletes them all",
+			     range ? "start and end" : "prefix");
+	for (i = 0; i < OWNERS; i++) {
+		const char *prefix = owners[i].prefix;
+
+		if (!reaches(operation, prefix) ||
+		    (forced && i != PAXOS_KEYS_OF_USER))
+			continue;
+		if (!range && begins(operation->key, prefix))
+			prefix = operation->key;
+		result = store_each(store, prefix, &revision, take_covered,
+				    &survey);
+		if (result)
+			return result;
+		if (survey.reserved)
+			return refuse_many(store, &survey);
+	}
+	*etcd += survey.etcd;
 	return EXIT_FINE;
 }
 
-int check_own_range(const struct arguments *arguments, const char *key,
-		    const char *end)
+int check_operation(const struct store *store,
+		    const struct operation *operation, uint64_t *etcd)
 {
-	const char *const *name;
-
-	if (argument(arguments, "reserved"))
+	switch (operation->what) {
+	case PAXOS_KV_OPERATION_PUT:
+	case PAXOS_KV_OPERATION_DELETE:
+		return check_one(store, operation);
+	case PAXOS_KV_OPERATION_DELETE_PREFIX:
+	case PAXOS_KV_OPERATION_DELETE_RANGE:
+		return check_many(store, operation, etcd);
+	default:
 		return EXIT_FINE;
-	for (name = reserved; *name; name++)
-		if ((strcmp(key, *name) <= 0 || begins(key, strlen(key), *name)) &&
-		    (!*end || strcmp(end, *name) > 0))
-			return wrong(arguments, "from '%s' to '%s' there are also keys below %s, which belong to paxosctl %.*s: give a smaller range, or --reserved",
-				     key, end, *name, (int)strlen(*name) - 1,
-				     *name);
-	return EXIT_FINE;
+	}
+}
+
+void warn_etcd(const struct store *store, uint64_t count)
+{
+	if (count)
+		(void)wrong(store->arguments, "warning: this deleted %" PRIu64 " key%s of %s, below " PAXOS_KEYS_ETCD "; kv get --prefix --revision shows earlier values until they are compacted",
+			    count, count == 1 ? "" : "s",
+			    owners[PAXOS_KEYS_OF_USER].name);
 }
 
 /* @found: the store has this key */
@@ -117,41 +250,6 @@ int check_revoke(const struct arguments *arguments, uint64_t id)
 		return wrong(arguments, "lease %" PRIu64 " is that of a host which may write to shared disks: it ends by itself once that host is off. Use --reserved to end it now, and to restart the host if it runs",
 			     id);
 	return result;
-}
-
-/**
- * struct own - keys that are to be deleted
- * @bytes: of all of them, one after the other
- * @lengths: of each
- */
-struct own {
-	char *bytes;
-	size_t used;
-	uint16_t *lengths;
-	size_t n;
-};
-
-static void take_own(struct nlattr **pair, void *arg)
-{
-	const void *key = nla_data(pair[PAXOS_KV_A_PAIR_KEY]);
-	size_t length = nla_len(pair[PAXOS_KV_A_PAIR_KEY]);
-	struct own *own = arg;
-
-	if (reserved_above(key, length))
-		return;
-	/* a power of two: full */
-	if (!(own->n & (own->n - 1))) {
-		size_t room = own->n ? own->n * 2 : 1;
-
-		own->bytes = realloc(own->bytes, room * PAXOS_KV_KEY_MAX);
-		own->lengths = reallocarray(own->lengths, room,
-					    sizeof(*own->lengths));
-		if (!own->bytes || !own->lengths)
-			abort();
-	}
-	memcpy(own->bytes + own->used, key, length);
-	own->used += length;
-	own->lengths[own->n++] = length;
 }
 
 static void put_deletion(struct nl_msg *request, const char *key, size_t length)
@@ -198,21 +296,62 @@ static int delete_each(const struct store *store, const struct own *own,
 	return result;
 }
 
-int delete_own(const struct store *store, const char *prefix,
-	       struct changed *changed)
+/*
+ * A prefix such as "lo" meets reserved keys by accident, and spares them. One such
+ * as "lock/door/" aims at them, and is refused.
+ */
+static int delete_own(const struct store *store,
+		      const struct operation *operation,
+		      struct changed *changed)
 {
 	struct own own = { 0 };
+	struct survey survey = { .operation = operation, .own = &own };
 	int result;
 
-	result = store_each(store, prefix, &changed->revision, take_own, &own);
+	result = store_each(store, operation->key, &changed->revision,
+			    take_covered, &survey);
+	if (!result && survey.reserved &&
+	    begins(operation->key, owners[survey.owner].prefix))
+		result = refuse_many(store, &survey);
 	if (!result)
 		result = delete_each(store, &own, changed);
+	if (!result)
+		warn_etcd(store, survey.etcd);
 	free(own.bytes);
 	free(own.lengths);
 	return result;
 }
 
-bool is_mixed(const char *prefix)
+static bool may_meet_reserved(const struct operation *operation)
 {
-	return *prefix && reserved_below(prefix);
+	unsigned int i;
+
+	for (i = PAXOS_KEYS_OF_USER + 1; i < OWNERS; i++)
+		if (reaches(operation, owners[i].prefix))
+			return true;
+	return false;
+}
+
+int delete_checked(const struct store *store, const struct operation *operation,
+		   struct changed *changed)
+{
+	const char *end = operation->end;
+	struct nl_msg *request;
+	uint64_t etcd = 0;
+	int result;
+
+	if (operation->what == PAXOS_KV_OPERATION_DELETE_PREFIX &&
+	    *operation->key && !argument(store->arguments, "reserved") &&
+	    may_meet_reserved(operation))
+		return delete_own(store, operation, changed);
+	result = check_operation(store, operation, &etcd);
+	if (result)
+		return result;
+	request = store_request(store, PAXOS_KV_CMD_TXN);
+	item_put(request, PAXOS_KV_SECTION_THEN, 0, operation->what,
+		 operation->key, end, end ? strlen(end) : 0, 0);
+	result = store_change(store, request, changed);
+	if (!result)
+		warn_etcd(store, etcd);
+	return result;
 }

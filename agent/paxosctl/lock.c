@@ -341,8 +341,8 @@ static int await(struct lock *lock)
 		if (interrupted)
 			return EXIT_ERROR;
 		store->quiet = true;
-		result = store_each(store, lock->prefix, &revision, take_place,
-				    &queue);
+		result = recipe_each(store, lock->prefix, &revision, take_place,
+				     &queue);
 		if (result && safe(lock) && now_ms() < lock->give_up) {
 			pause_for(LOOK_MS);
 			continue;
@@ -584,8 +584,8 @@ static int show(const struct lock *lock)
 	uint64_t revision = 0;
 	int result;
 
-	result = store_each(&lock->store, lock->prefix, &revision, take_winner,
-			    &winner);
+	result = recipe_each(&lock->store, lock->prefix, &revision, take_winner,
+			     &winner);
 	if (result)
 		return result;
 	if (!winner.token)

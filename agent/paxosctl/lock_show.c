@@ -137,7 +137,7 @@ int lock_show(const struct store *store, const char *prefix)
 	int result;
 	size_t i;
 
-	result = store_each(store, prefix, &revision, take_wanted, &wanting);
+	result = recipe_each(store, prefix, &revision, take_wanted, &wanting);
 	if (!result && !wanting.n)
 		result = wrong(store->arguments, "nobody holds it");
 	if (result) {

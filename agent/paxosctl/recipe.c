@@ -47,3 +47,24 @@ int change_lease(const struct store *store, uint8_t cmd, uint64_t number,
 		    number);
 	return store_change(store, request, changed);
 }
+
+struct filter {
+	pair_fn take;
+	void *arg;
+};
+
+static void take_reserved(struct nlattr **pair, void *arg)
+{
+	const struct filter *filter = arg;
+
+	if (pair_owner(pair))
+		filter->take(pair, filter->arg);
+}
+
+int recipe_each(const struct store *store, const char *prefix,
+		uint64_t *revision, pair_fn take, void *arg)
+{
+	struct filter filter = { take, arg };
+
+	return store_each(store, prefix, revision, take_reserved, &filter);
+}

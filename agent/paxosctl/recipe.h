@@ -50,6 +50,9 @@ void lock_owner(char text[LOCK_OWNER_SIZE], time_t since);
 int lock_show(const struct store *store, const char *prefix);
 /* The same for --wait or --timeout of lock and elect. *given: there is one. */
 int argument_wait(const struct arguments *arguments, uint32_t *ms, bool *given);
+/* Like store_each(), but skips the keys that users have put below @prefix. */
+int recipe_each(const struct store *store, const char *prefix,
+		uint64_t *revision, pair_fn take, void *arg);
 /* GRANT, KEEP or REVOKE; like store_change(). */
 int change_lease(const struct store *store, uint8_t cmd, uint64_t number,
 		 struct changed *changed);

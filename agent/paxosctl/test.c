@@ -352,80 +352,6 @@ static void what_no_entry_holds_is_for_the_kernel_to_refuse(void **state)
 	nlmsg_free(request);
 }
 
-static void plain_commands_change_ones_own_keys(void **state)
-{
-	static const struct {
-		const char *key;
-		bool prefix;
-		const char *complaint;	/* NULL: it may */
-	} cases[] = {
-		{ "lock", false, NULL },
-		{ "locks/a", true, NULL },
-		{ "mine", true, NULL },
-		{ "", true, "an empty prefix matches every key" },
-		{ "lock/a/x7", false, "'lock/a/x7': keys below lock/ belong to paxosctl lock; use --reserved" },
-		{ "elect/", true, "belong to paxosctl elect;" },
-		{ "queue/a/item/b", false, "belong to paxosctl queue;" },
-		{ "serv", true, "'serv' also matches service/" },
-		{ "serv", false, NULL },
-	};
-	struct arguments arguments;
-	const char *text;
-	unsigned int i;
-
-	(void)state;
-	assert_int_equal(PARSE(&arguments, "kv", "del", "--prefix"), -1);
-	assert_non_null(strstr(complaint(), "kv del: needs KEY"));
-	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		assert_int_equal(PARSE(&arguments, "kv", "del", "x"), 0);
-		assert_int_equal(check_own(&arguments, cases[i].key,
-					   cases[i].prefix),
-				 cases[i].complaint ? EXIT_ERROR : EXIT_FINE);
-		text = complaint();
-		if (cases[i].complaint)
-			assert_non_null(strstr(text, cases[i].complaint));
-		assert_int_equal(PARSE(&arguments, "kv", "del", "--reserved",
-				       "x"), 0);
-		assert_int_equal(check_own(&arguments, cases[i].key,
-					   cases[i].prefix), EXIT_FINE);
-	}
-}
-
-static void nor_do_ranges_reach_others(void **state)
-{
-	static const struct {
-		const char *key;
-		const char *end;
-		const char *complaint;	/* NULL: it may */
-	} cases[] = {
-		{ "a", "b", NULL },
-		{ "lock0", "queue", NULL },
-		{ "t", "", NULL },
-		{ "f", "lock/", NULL },
-		{ "f", "lock0", "from 'f' to 'lock0' there are also keys below lock/, which belong to paxosctl lock" },
-		{ "lock/a", "lock/b", "belong to paxosctl lock:" },
-		{ "r", "", "belong to paxosctl service:" },
-		{ "", "", "belong to paxosctl lock:" },
-	};
-	struct arguments arguments;
-	unsigned int i;
-
-	(void)state;
-	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		assert_int_equal(PARSE(&arguments, "kv", "del", "x"), 0);
-		assert_int_equal(check_own_range(&arguments, cases[i].key,
-						 cases[i].end),
-				 cases[i].complaint ? EXIT_ERROR : EXIT_FINE);
-		if (cases[i].complaint)
-			assert_non_null(strstr(complaint(),
-					       cases[i].complaint));
-		assert_int_equal(PARSE(&arguments, "kv", "del", "--reserved",
-				       "x"), 0);
-		assert_int_equal(check_own_range(&arguments, cases[i].key,
-						 cases[i].end), EXIT_FINE);
-	}
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -440,13 +366,12 @@ int main(void)
 		TEST(help_knows_families),
 		TEST(completes),
 		TEST(what_no_entry_holds_is_for_the_kernel_to_refuse),
-		TEST(plain_commands_change_ones_own_keys),
-		TEST(nor_do_ranges_reach_others),
 	};
 	int failed;
 
 	failed = cmocka_run_group_tests_name("paxosctl: words", tests, NULL,
 					     NULL);
+	failed += test_reserved();
 	return failed + test_messages() + test_quorum() + test_child() +
 	       test_entry() + test_fence() + test_dlm() + test_lock() +
 	       test_snapshot();

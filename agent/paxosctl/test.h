@@ -9,10 +9,20 @@ int teardown(void **state);
 const char *output(void);
 const char *complaint(void);
 
+/* A fake store for store_each(): in the order of creation, up to a NULL key. */
+struct stored {
+	const char *key;
+	const char *value;
+	unsigned int lease;
+};
+
+extern const struct stored *stored;
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 /* Returns how many failed. */
 int test_messages(void);
+int test_reserved(void);
 int test_child(void);
 int test_quorum(void);
 int test_entry(void);

@@ -85,7 +85,7 @@ static bool take_place(void *context, const struct kv_pair *pair)
 	struct queue *queue = context;
 	const struct paxos_lock *lock = queue->lock;
 
-	if (pair->key_len <= lock->prefix_len)
+	if (!paxos_keys_owner(pair->key, pair->key_len, pair->lease))
 		return true;
 	if (pair->create == lock->token) {
 		queue->here = true;
@@ -329,6 +329,8 @@ static bool take_first(void *context, const struct kv_pair *pair)
 {
 	struct kv_pair *first = context;
 
+	if (!paxos_keys_owner(pair->key, pair->key_len, pair->lease))
+		return true;
 	if (!first->create || pair->create < first->create)
 		*first = *pair;
 	return true;
@@ -396,7 +398,7 @@ EXPORT_SYMBOL_GPL(paxos_elected);
  * @ttl_ms: as for paxos_lock_acquire()
  *
  * To list the instances, read the prefix service/NAME/; to see them come and
- * go, watch it.
+ * go, watch it. Keys without a lease are not instances: see paxos_keys_owner().
  *
  * Context: Process context, sleeps; a fatal signal ends the wait. Not from a
  * callback of @kv.

@@ -48,7 +48,9 @@ then_all_of_it_works() {
 	kv 1 put leased x -l "$SEVEN"
 	[ "$(kv 3 del a --to c)" != '' ]
 	[ "$(kv 2 get --prefix '' | xargs)" = 'c 1 d 1 leased x' ]
-	refused 1 'belong to paxosctl lock' kv 1 del e --to ''
+	kv 1 put --reserved lock/a/x1 ''
+	refused 1 'includes keys of a lock' kv 1 del e --to ''
+	kv 1 del --reserved lock/a/x1
 	kv 1 txn 'then' get-range c e | grep '^d  1' >&2
 }
 

@@ -15,7 +15,7 @@
  *	queue/NAME/item/ID	the item
  *	queue/NAME/claim/ID	somebody was given the item
  *
- * and so does paxos-dlm, which owns all keys below dlm/:
+ * and so does paxos-dlm, with this key among others:
  *
  *	dlm/fence/LEASE		the host with this lease may still write
  *
@@ -23,6 +23,9 @@
  * queue, and the keys in dlm/fence/. The create revision of a key in lock/ or
  * elect/ is its place in the queue and, once nobody is ahead of it, the fencing
  * token.
+ *
+ * Only the keys that paxos_keys_owner() recognises are reserved. Users may keep
+ * their own below the same prefixes, so whoever lists a prefix must skip them.
  */
 #define PAXOS_KEYS_LOCK		"lock/"
 #define PAXOS_KEYS_ELECT	"elect/"
@@ -30,6 +33,8 @@
 #define PAXOS_KEYS_QUEUE	"queue/"
 #define PAXOS_KEYS_DLM		"dlm/"
 #define PAXOS_KEYS_FENCE	"dlm/fence/"
+/* Not reserved: where paxos-etcd keeps its clients' keys by default. */
+#define PAXOS_KEYS_ETCD		"etcd/"
 
 #define PAXOS_KEYS_ALONE	'x'
 #define PAXOS_KEYS_SHARED	's'
@@ -45,5 +50,86 @@
  */
 #define paxos_keys_ahead(mine, shared, other, kind)			\
 	((other) < (mine) && (!(shared) || (kind) == PAXOS_KEYS_ALONE))
+
+enum paxos_keys_of {
+	PAXOS_KEYS_OF_USER,	/* not reserved */
+	PAXOS_KEYS_OF_LOCK,
+	PAXOS_KEYS_OF_ELECT,
+	PAXOS_KEYS_OF_QUEUE,
+	PAXOS_KEYS_OF_SERVICE,
+	PAXOS_KEYS_OF_DLM,
+};
+
+/* In a pattern, N is a name, D a decimal number and H a hexadecimal one. */
+static inline int __paxos_keys_in(char field, char c)
+{
+	if (field == 'N')
+		return c && c != '/';
+	return (c >= '0' && c <= '9') || (field == 'H' && c >= 'a' && c <= 'f');
+}
+
+static inline int __paxos_keys_match(const char *pattern, const char *key,
+				     unsigned int len)
+{
+	unsigned int at = 0, from;
+
+	for (; *pattern; pattern++) {
+		from = at;
+		if (*pattern == 'N' || *pattern == 'D' || *pattern == 'H') {
+			while (at < len && __paxos_keys_in(*pattern, key[at]))
+				at++;
+		} else if (at < len && key[at] == *pattern) {
+			at++;
+		}
+		if (at == from)
+			return 0;
+	}
+	return at == len;
+}
+
+/**
+ * paxos_keys_owner() - what a key of the store is reserved for
+ * @key: any bytes
+ * @len: of @key
+ * @lease: of the key, or 0. An instance of a service may have any name, so only
+ *         its lease distinguishes it from a key such as service/web/config
+ *
+ * Return: the owner, or PAXOS_KEYS_OF_USER if the key is not reserved.
+ */
+static inline enum paxos_keys_of
+paxos_keys_owner(const void *key, unsigned int len, unsigned long long lease)
+{
+	static const struct {
+		enum paxos_keys_of owner;
+		const char *pattern;
+	} keys[] = {
+		{ PAXOS_KEYS_OF_LOCK,		"lock/N/xD" },
+		{ PAXOS_KEYS_OF_LOCK,		"lock/N/sD" },
+		{ PAXOS_KEYS_OF_ELECT,		"elect/N/xD" },
+		{ PAXOS_KEYS_OF_QUEUE,		"queue/N/order/N" },
+		{ PAXOS_KEYS_OF_QUEUE,		"queue/N/item/N" },
+		{ PAXOS_KEYS_OF_QUEUE,		"queue/N/claim/N" },
+		{ PAXOS_KEYS_OF_SERVICE,	"service/N/N" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/cluster/D" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/host/D" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/fence/D" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/fencer/D" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/view/N/members" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/view/N/in/D" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/view/N/left/D" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/view/N/stopped/D" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/ls/N/plock/H" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/ls/N/plocker/D" },
+		{ PAXOS_KEYS_OF_USER,		"" },
+	};
+	unsigned int i = 0;
+
+	while (keys[i].owner &&
+	       !__paxos_keys_match(keys[i].pattern, (const char *)key, len))
+		i++;
+	if (keys[i].owner == PAXOS_KEYS_OF_SERVICE && !lease)
+		return PAXOS_KEYS_OF_USER;
+	return keys[i].owner;
+}
 
 #endif

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Unit tests of reserved keys: which they are, and what is refused. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <string.h>
+#include <cmocka.h>
+#include "kv.h"
+#include "test.h"
+
+const struct stored *stored;
+
+static void show_stored(const struct stored *one, pair_fn take, void *arg)
+{
+	struct nlattr *pair[PAXOS_KV_A_PAIR_MAX + 1];
+	struct nl_msg *message = nlmsg_alloc();
+
+	assert_non_null(message);
+	nla_put(message, PAXOS_KV_A_PAIR_KEY, strlen(one->key), one->key);
+	nla_put(message, PAXOS_KV_A_PAIR_VALUE, strlen(one->value), one->value);
+	nla_put_u64(message, PAXOS_KV_A_PAIR_CREATE, one - stored + 1);
+	nla_put_u64(message, PAXOS_KV_A_PAIR_LEASE, one->lease);
+	assert_int_equal(nlmsg_parse(nlmsg_hdr(message), 0, pair,
+				     PAXOS_KV_A_PAIR_MAX, NULL), 0);
+	take(pair, arg);
+	nlmsg_free(message);
+}
+
+/* In place of the kernel. */
+int __wrap_store_each(const struct store *store, const char *prefix,
+		      uint64_t *revision, pair_fn take, void *arg);
+int __wrap_store_each(const struct store *store, const char *prefix,
+		      uint64_t *revision, pair_fn take, void *arg)
+{
+	const struct stored *one;
+
+	(void)store;
+	for (one = stored; one->key; one++)
+		if (!strncmp(one->key, prefix, strlen(prefix)))
+			show_stored(one, take, arg);
+	*revision = one - stored;
+	return EXIT_FINE;
+}
+
+/* @keys are separated by spaces. */
+static void all_belong_to(enum paxos_keys_of owner, uint64_t lease,
+			  const char *keys)
+{
+	while (*keys) {
+		const int length = strcspn(keys, " ");
+
+		if (paxos_keys_owner(keys, length, lease) != owner)
+			fail_msg("%.*s has another owner", length, keys);
+		keys += length + !!keys[length];
+	}
+}
+
+static void only_what_recipes_write_is_reserved(void **state)
+{
+	(void)state;
+	all_belong_to(PAXOS_KEYS_OF_LOCK, 0, "lock/a/x7 lock/N.D/s18");
+	all_belong_to(PAXOS_KEYS_OF_ELECT, 7, "elect/a/x7");
+	all_belong_to(PAXOS_KEYS_OF_QUEUE, 0,
+		      "queue/a/order/b queue/a/item/b queue/a/claim/b");
+	all_belong_to(PAXOS_KEYS_OF_SERVICE, 7, "service/web/one");
+	all_belong_to(PAXOS_KEYS_OF_DLM, 0,
+		      "dlm/cluster/1 dlm/host/64 dlm/fence/9 dlm/fencer/9 "
+		      "dlm/view/a/members dlm/view/a/in/1 dlm/view/a/left/1 "
+		      "dlm/view/a/stopped/1 dlm/ls/a/plocker/1 "
+		      "dlm/ls/a/plock/00000000000000af");
+	all_belong_to(PAXOS_KEYS_OF_USER, 0, "service/web/config");
+	all_belong_to(PAXOS_KEYS_OF_USER, 7,
+		      "lock lock/ lock/a/ lock/a/x lock//x7 lock/a/x7a "
+		      "lock/a/b/x7 elect/a/s7 queue/a/end queue/a/item/b/c "
+		      "service/web service/web/ service/web/a/b dlm/x "
+		      "dlm/host/1.bak dlm/view/a/note etcd/lock/a/x7");
+	assert_int_equal(paxos_keys_owner("lock/a\0/x7", 10, 7), 0);
+	assert_int_equal(paxos_keys_owner("", 0, 7), 0);
+}
+
+#define PUT(key, lease)	{ PAXOS_KV_OPERATION_PUT, key, NULL, lease }
+#define DEL(key)	{ PAXOS_KV_OPERATION_DELETE, key, NULL, 0 }
+#define PREFIX(key)	{ PAXOS_KV_OPERATION_DELETE_PREFIX, key, NULL, 0 }
+#define RANGE(key, end)	{ PAXOS_KV_OPERATION_DELETE_RANGE, key, end, 0 }
+
+static int checked(const struct operation *operation, bool forced,
+		   uint64_t *etcd)
+{
+	char *argv[] = { "kv", "del", "x", forced ? "--reserved" : NULL, NULL };
+	struct arguments arguments;
+	const struct store store = { .arguments = &arguments };
+	int words;
+
+	assert_int_equal(arguments_parse(&arguments,
+					 command_find(3, argv, &words),
+					 2 + forced, argv + 1), 0);
+	*etcd = 0;
+	return check_operation(&store, operation, etcd);
+}
+
+static void plain_commands_change_only_users_keys(void **state)
+{
+	static const struct stored some[] = {
+		{ "dlm/x", "", 0 }, { "etcd/a", "", 0 }, { "etcd/b", "", 3 },
+		{ "lock/a/x7", "", 7 }, { "service/web/config", "", 0 },
+		{ "service/web/one", "", 8 }, { 0 },
+	};
+	static const struct {
+		struct operation operation;
+		const char *complaint;	/* NULL: it may */
+		uint64_t etcd;
+	} cases[] = {
+		{ PUT("dlm/x", 0), NULL, 0 },
+		{ PUT("service/web/config", 0), NULL, 0 },
+		{ PUT("service/web/on", 9), NULL, 0 },
+		{ PUT("service/web/one", 8), NULL, 0 },
+		{ PUT("service/web/one", 9), "a key of a service", 0 },
+		{ PUT("lock/b/x1", 0), "'lock/b/x1' is a key of a lock", 0 },
+		{ DEL("service/web/one"), "a key of a service", 0 },
+		{ DEL("dlm/fence/5"), "a key of the DLM", 0 },
+		{ PREFIX(""), "an empty prefix matches every key", 2 },
+		{ PREFIX("serv"), "matches keys of a service", 0 },
+		{ PREFIX("service/web/c"), NULL, 0 },
+		{ PREFIX("dlm/"), NULL, 0 },
+		{ PREFIX("e"), NULL, 2 },
+		{ PREFIX("etcd/b"), NULL, 1 },
+		{ RANGE("", ""), "matches every key", 2 },
+		{ RANGE("a", "etcd/b"), NULL, 1 },
+		{ RANGE("f", "lock/a/x7"), NULL, 0 },
+		{ RANGE("lock/a/x7", "m"), "includes keys of a lock", 0 },
+		{ RANGE("lock/b", ""), "includes keys of a service", 0 },
+	};
+	unsigned int i;
+	uint64_t etcd;
+
+	(void)state;
+	stored = some;
+	for (i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		assert_int_equal(checked(&cases[i].operation, false, &etcd),
+				 cases[i].complaint ? EXIT_ERROR : EXIT_FINE);
+		if (cases[i].complaint)
+			assert_non_null(strstr(complaint(), cases[i].complaint));
+		else
+			assert_int_equal(etcd, cases[i].etcd);
+		assert_int_equal(checked(&cases[i].operation, true, &etcd),
+				 EXIT_FINE);
+		assert_int_equal(etcd, cases[i].etcd);
+	}
+}
+
+int test_reserved(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(only_what_recipes_write_is_reserved),
+		TEST(plain_commands_change_only_users_keys),
+	};
+
+	return cmocka_run_group_tests_name("paxosctl: reserved keys", tests,
+					   NULL, NULL);
+}
