@@ -37,6 +37,7 @@
 #define CONFIG_SNAPSHOT_AFTER_DEFAULT	(64U << 20)
 #define CONFIG_SNAPSHOTS_KEPT_MAX	100
 #define CONFIG_SNAPSHOTS_KEPT_DEFAULT	2
+#define CONFIG_RETIRED_MAX	8
 #define CONFIG_MEMORY_DEFAULT	(64U << 20)	/* the kernel's */
 
 struct config_member {
@@ -72,6 +73,7 @@ struct config_member {
  * @log_space: LogSpace, in bytes, 0: no limit
  * @snapshot_after: SnapshotAfter, in bytes
  * @snapshots_kept: SnapshotsKept
+ * @retired: RetiredSubsystems; unused entries are ""
  * @feature_level: FeatureLevel
  * @auto_replace: AutoReplace: a host that lost its memory gets a new id
  * @state_directory: StateDirectory, an absolute path
@@ -104,6 +106,7 @@ struct config {
 	uint64_t log_space;
 	uint64_t snapshot_after;
 	uint32_t snapshots_kept;
+	char retired[CONFIG_RETIRED_MAX][PAXOS_NL_NAME_MAX + 1];
 	uint8_t feature_level;
 	bool auto_replace;
 	char state_directory[PATH_MAX];
@@ -148,6 +151,9 @@ void config_take(struct config *running, const struct config *config);
  * with errno.
  */
 int config_names_save(const struct config *config);
+
+/* Is @name one of RetiredSubsystems? */
+bool config_retires(const struct config *config, const char *name);
 
 /* The member with @id, or NULL. */
 const struct config_member *config_member(const struct config *config,

@@ -297,6 +297,33 @@ static int set_snapshot_after(struct parser *parser, const char *value)
 	return 0;
 }
 
+static int set_retired(struct parser *parser, const char *value)
+{
+	static const char between[] = ", \t";
+	unsigned int n = 0;
+	size_t length;
+
+	do {
+		length = strcspn(value, between);
+		if (!length || length > PAXOS_NL_NAME_MAX ||
+		    n == CONFIG_RETIRED_MAX)
+			return -1;
+		memcpy(parser->config->retired[n++], value, length);
+		value += length + strspn(value + length, between);
+	} while (*value);
+	return 0;
+}
+
+bool config_retires(const struct config *config, const char *name)
+{
+	unsigned int i;
+
+	for (i = 0; i < CONFIG_RETIRED_MAX && *config->retired[i]; i++)
+		if (!strcmp(config->retired[i], name))
+			return true;
+	return false;
+}
+
 static int set_snapshots_kept(struct parser *parser, const char *value)
 {
 	uint64_t number;
@@ -415,6 +442,8 @@ const struct key config_keys[KEYS_MAX] = {
 	  "from 1M to 1T with its unit, such as 64M" },
 	{ GROUP, "SnapshotsKept", set_snapshots_kept,
 	  "a number from 1 to 100" },
+	{ GROUP, "RetiredSubsystems", set_retired,
+	  "a list of 1 to 8 names of up to 15 bytes" },
 	{ GROUP, "FeatureLevel", set_feature_level, "a number from 0 to 255" },
 	{ GROUP, "PrepareQuorum", set_q1, "a number of voters" },
 	{ GROUP, "AcceptQuorum", set_q2, "a number of voters" },
@@ -461,6 +490,8 @@ static const struct {
 	{ "Metrics", FIELD(metrics), "the file is being written" },
 	{ "LogSpace", FIELD(log_space),
 	  "it determines the size of the log's segments" },
+	{ "RetiredSubsystems", FIELD(retired),
+	  "it is set when the agent starts" },
 	{ "AutoReplace", FIELD(auto_replace),
 	  "it is set when the agent starts" },
 };

@@ -232,7 +232,7 @@ static void print_space(const struct group_view *view)
 	if (view->space_held.known)
 		print("  log: when it is full, slots up to %" PRIu64
 		      " will be deleted: member %" PRIu64
-		      " lacks some of them, and would have to be replaced\n",
+		      " lacks some of them, and would need a snapshot to catch up\n",
 		      view->space_goes.value, view->space_held.value);
 }
 

@@ -248,11 +248,12 @@ int agent_run(struct agent *agent)
 			   log_server_run) &&
 	     !start_thread(agent, &agent->transfer_thread, &client,
 			   log_client_run) &&
-	     !start_thread(agent, &agent->snapshot_thread, &snapshot,
-			   snapshot_run) &&
 	     !start_thread(agent, &agent->question_thread, &question,
 			   kv_quorum_run)))
 		start_thread(agent, &agent->heart_thread, &heart, heart_run);
+	if (heart)
+		start_thread(agent, &agent->snapshot_thread, &snapshot,
+			     snapshot_run);
 	if (heart && agent->config.metrics[0])
 		start_thread(agent, &agent->metrics_thread, &metrics,
 			     metrics_run);

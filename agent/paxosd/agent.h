@@ -32,7 +32,8 @@
  *	metrics	writes the file of Metrics, if one is configured
  *	(say.h)	writes everybody's messages to standard error
  *
- * With Durability = memory there are only main, heart, metrics and (say.h).
+ * With Durability = memory there are only main, heart, snapshot, metrics and
+ * (say.h).
  */
 
 /**

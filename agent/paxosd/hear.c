@@ -70,6 +70,7 @@ static void note(struct heart *heart, const struct heartbeat *heartbeat)
 	const uint8_t id = heartbeat->from;
 
 	agent->said[id] = *heartbeat;
+	subsystem_hear(&agent->snapshots, heartbeat->host.subsystem);
 	heart->heard[id] = agent_now();
 	atomic_store(&agent->stored[id], heartbeat->stored + 1);
 	if (heartbeat->durable > atomic_load(&agent->heard[id]))

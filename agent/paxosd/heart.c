@@ -73,6 +73,8 @@ static void send_one(struct heart *heart, const struct config_member *member,
 
 	heartbeat->to = member->id;
 	heartbeat->count = ++heart->sent[member->id];
+	subsystem_announce(&heart->agent->snapshots, heartbeat->count,
+			   heartbeat->host.subsystem);
 	size = heartbeat_encode(bytes, heartbeat, heart->filter.key, more);
 	if (sendto(heart->agent->heart_socket, bytes, size, 0,
 		   &member->heartbeat.any,

@@ -199,7 +199,7 @@ static void test_unknown_things(void **state)
 	refuse("[Gruppe]\n", 1, "[Gruppe]",
 	       "unknown section; there are [Group] and [Member]");
 	refuse_group("Colour = red",
-		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, FeatureLevel, PrepareQuorum, AcceptQuorum");
+		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum");
 	refuse(GROUP "[Member]\n  Port = 1\n", 7, "Port = 1",
 	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority");
 	refuse_group("Durability sync",
@@ -291,6 +291,9 @@ static void test_bad_values(void **state)
 		{ { "SnapshotAfter = 0", "SnapshotAfter = 1023K",
 		    "SnapshotAfter = 2T", "SnapshotAfter = 64" },
 		  "SnapshotAfter must be from 1M to 1T with its unit, such as 64M" },
+		{ { "RetiredSubsystems = ,", "RetiredSubsystems = a b c d e f g h i",
+		    "RetiredSubsystems = a, sixteen_bytes_16" },
+		  "RetiredSubsystems must be a list of 1 to 8 names of up to 15 bytes" },
 		{ { "SnapshotsKept = 0", "SnapshotsKept = 101",
 		    "SnapshotsKept = -1", "SnapshotsKept = all" },
 		  "SnapshotsKept must be a number from 1 to 100" },

@@ -12,11 +12,14 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "agent.h"
 #include "disk.h"
 #include "snapshot/snapshot.h"
 #include "snapshot/store.h"
+#include "snapshot/unused_store.h"
 
 static struct snapshot snapshot;	/* too large for a stack */
+static struct agent agent;
 static char *path;
 static int directory;
 
@@ -25,6 +28,11 @@ static int setup(void **state)
 	(void)state;
 	disk_reset(1);
 	memset(&snapshot, 0, sizeof(snapshot));
+	memset(&agent, 0, sizeof(agent));
+	agent.config.durability = PAXOS_NL_DURABILITY_SYNC;
+	snapshots_init(&agent.snapshots);
+	wal_index_init(&agent.index);
+	snapshot.agent = &agent;
 	path = disk_directory(DISK_MEMORY);
 	directory = open(path, O_RDONLY | O_DIRECTORY);
 	return directory < 0;
@@ -59,8 +67,7 @@ static void add_section(const char *name)
 
 static bool update(void)
 {
-	return awaited_update(&snapshot.awaited, &snapshot.consumers,
-			      &snapshot.content);
+	return subsystem_update(&snapshot);
 }
 
 static void test_who_has_state_and_no_section_is_awaited(void **state)
@@ -94,9 +101,93 @@ static void test_who_has_state_and_no_section_is_awaited(void **state)
 	assert_null(subsystem_missing(&snapshot, &snapshot.consumers));
 }
 
-static void expect(const struct awaited *a, const struct awaited *b)
+static void expect_announced(uint64_t turn, const char *expected)
 {
-	struct awaited found;
+	char name[SNAPSHOT_NAME_MAX + 1] = "";
+
+	subsystem_announce(&agent.snapshots, turn, name);
+	assert_string_equal(name, expected);
+}
+
+static void test_what_others_hold_is_needed_but_not_announced(void **state)
+{
+	(void)state;
+	subsystem_hear(&agent.snapshots, "");
+	assert_false(update());
+	subsystem_hear(&agent.snapshots, "theirs");
+	assert_true(update());
+	assert_string_equal(subsystem_missing(&snapshot, &snapshot.consumers),
+			    "theirs");
+	expect_announced(0, "");
+	add_section("saved");
+	add_consumer("open", 2, true);
+	update();
+	expect_announced(0, "saved");
+	expect_announced(1, "open");
+	expect_announced(2, "saved");
+}
+
+static void test_a_retired_one_is_forgotten(void **state)
+{
+	(void)state;
+	strcpy(agent.config.retired[0], "old");
+	names_add(&snapshot.awaited, "old");
+	subsystem_hear(&agent.snapshots, "old");
+	add_section("old");
+	assert_true(update());
+	assert_int_equal(snapshot.needed.n, 0);
+	expect_announced(0, "");
+}
+
+static void log_value(const char *value)
+{
+	const struct record record = {
+		.type = PAXOS_NL_RECORD_ACCEPT,
+		.value = value,
+		.length = strlen(value),
+	};
+
+	wal_index_add(&agent.index, &record);
+}
+
+static void test_an_entry_in_the_log_makes_the_store_needed(void **state)
+{
+	(void)state;
+	log_value("PXK");
+	log_value("plain PXKV");
+	assert_false(update());
+	assert_true(unused_store_so_far(&snapshot));
+	log_value("PXKV");
+	assert_false(unused_store_so_far(&snapshot));
+	assert_true(update());
+	assert_string_equal(snapshot.awaited.names[0], "kv");
+}
+
+/* Otherwise a store that was lost would come back empty. */
+static void test_a_store_is_unused_only_if_no_slot_is_unknown(void **state)
+{
+	const struct snapshot_about about = { .group = 1, .slot = 9 };
+	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
+	struct snapshot_writer writer = { .fd = -1 };
+
+	(void)state;
+	agent.index.first = 10;
+	assert_false(unused_store_so_far(&snapshot));
+	assert_false(snapshot_create(&writer, directory, &about, "x", 1) ||
+		     unused_store_save(&writer) || snapshot_finish(&writer));
+	snapshot_abandon(&writer);
+	assert_false(snapshot_verify(directory, snapshot_file_name(name, 9),
+				     &snapshot.content, error, sizeof(error)));
+	update();
+	assert_int_equal(snapshot.needed.n, 0);
+	assert_true(unused_store_so_far(&snapshot));
+	agent.index.first = 11;
+	assert_false(unused_store_so_far(&snapshot));
+}
+
+static void expect(const struct names *a, const struct names *b)
+{
+	struct names found;
 
 	awaited_read(directory, &found);
 	if (memcmp(&found, a, sizeof(found)) && memcmp(&found, b, sizeof(found)))
@@ -106,9 +197,9 @@ static void expect(const struct awaited *a, const struct awaited *b)
 /* Wherever the power goes it is what it was, or what it was to be. */
 static void test_it_is_on_the_disk_or_it_was_not_said(void **state)
 {
-	static const struct awaited none, one = { 1, { "kv" } },
+	static const struct names none, one = { 1, { "kv" } },
 		full = { 3, { "kv", "of 15 bytes now", "counted" } };
-	const struct awaited *const steps[] = { &none, &one, &full, &one,
+	const struct names *const steps[] = { &none, &one, &full, &one,
 						&none };
 	uint64_t slots[SNAPSHOTS_LISTED];
 	unsigned int step, call;
@@ -145,6 +236,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_who_has_state_and_no_section_is_awaited),
+		TEST(test_what_others_hold_is_needed_but_not_announced),
+		TEST(test_a_retired_one_is_forgotten),
+		TEST(test_an_entry_in_the_log_makes_the_store_needed),
+		TEST(test_a_store_is_unused_only_if_no_slot_is_unknown),
 		TEST(test_it_is_on_the_disk_or_it_was_not_said),
 	};
 

@@ -136,7 +136,7 @@ a_lease_ends_under_a_new_leader() {
 	until_true gone mortal
 }
 
-# Which holds it from the first command on.
+# Agents leave a module that was unloaded alone until a snapshot needs it.
 a_lease_ends_where_the_leader_does_not_hold_the_store() {
 	local lease
 	until_true rmmod paxos_kv

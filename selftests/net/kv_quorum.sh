@@ -39,7 +39,6 @@ all_hold_the_same() {
 	lead 1
 	modprobe paxos_kv
 	kv 1 put greeting hello
-	# Hosts 2 and 3 hold a store from this question on.
 	until_true all_have_it
 	until_true all_answer_in_JSON
 	[ "$(grep -o '"value":"hello"' "$work/json" | wc -l)" -eq 3 ]

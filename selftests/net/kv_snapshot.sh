@@ -52,8 +52,9 @@ three_hosts_have_a_store() {
 	kv 1 del --prefix history/1
 	kv 1 lease grant 600s | sed -n 's/^lease //p' >"$work/lease"
 	kv 1 put leased value -l "$(<"$work/lease")"
-	# The others hold it, too.
+	# The others hold it, too, without being asked.
 	for i in 2 3; do
+		until_true behind "$i" 0
 		kv "$i" get leased
 	done
 	same_stores 1 2 3

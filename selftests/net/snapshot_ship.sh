@@ -103,9 +103,12 @@ one_that_does_not_end_its_apply_is_given_up() {
 }
 
 what_stands_in_no_snapshot_stays() {
-	local first
+	local first i
 	on 1 paxosctl member remove 4
-	counted 2 close
+	# On all hosts, or host 2 would copy the snapshots of another.
+	for i in 1 2 3; do
+		counted "$i" close
+	done
 	first=$(first 2)
 	while is 2 log_unsaved false; do
 		fill 40 unsaved "$LENGTH"
@@ -115,7 +118,9 @@ what_stands_in_no_snapshot_stays() {
 	grep -q "no snapshot: 'counted' does not have the group open" \
 		"$PAXOS_RUN/2.log"
 	[ "$(first 2)" -le $(($(newest 2) + 1)) ]
-	counted 2 open 1
+	for i in 1 2 3; do
+		counted "$i" open 1
+	done
 	until_true is 2 log_unsaved false
 	fill 100 saved "$LENGTH"
 	until_true begins_behind 2 "$first"

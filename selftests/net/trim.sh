@@ -114,10 +114,10 @@ a_burst_of_more_than_it_stays_within_it() {
 	cat "$work/status" >&2
 	grep -Eq '^  log: [0-9.]+ MiB of 16.0 MiB, from slot [0-9]+ on$' \
 		"$work/status"
-	not grep -q 'have to be replaced' "$work/status"
+	not grep -q 'will be deleted' "$work/status"
 }
 
-# Nobody has any where no kernel subsystem uses the group.
+# Each member takes its own.
 nobody_asks_for_snapshots() {
 	sleep 3
 	not grep 'a client that connected over TCP' "$PAXOS_RUN"/[123].log >&2
@@ -201,9 +201,11 @@ what_a_member_lacks_is_announced_before_it_goes() {
 	within 2
 }
 
-who_comes_back_too_late_says_so_and_is_replaced() {
+who_comes_back_too_late_needs_a_snapshot() {
 	local commit
 	fill "$FILL" later
+	# At first it cannot store one.
+	mkdir "$(directory 3)/snapshot.fetched"
 	cluster start 3
 	commit=$(state 3 commit)
 	until_true is 3 wait behind
@@ -217,6 +219,9 @@ who_comes_back_too_late_says_so_and_is_replaced() {
 	[ "$(state 3 commit)" = "$commit" ]
 	fill 20 without
 	[ "$(state 3 commit)" = "$commit" ]
+	rmdir "$(directory 3)/snapshot.fetched"
+	until_true level 3
+	until_true is 3 log_lacks_below null
 	on 1 paxosctl member remove 3
 	cluster kill 3
 	cluster grow
@@ -258,5 +263,5 @@ run_tests \
 	what_is_left_restores_all_of_it \
 	who_joins_begins_where_the_others_do \
 	what_a_member_lacks_is_announced_before_it_goes \
-	who_comes_back_too_late_says_so_and_is_replaced \
+	who_comes_back_too_late_needs_a_snapshot \
 	killed_at_any_time_nothing_is_lost

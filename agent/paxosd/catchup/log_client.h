@@ -33,8 +33,12 @@ enum end {
  * @trimmed: when the last TRIMMED came
  * @stuck: times in a row that nobody was left to ask
  * @told: when that was last reported
- * @state_from: member that was asked for a snapshot last
- * @state_asked: when that was
+ * @state_least: slot of the snapshot that is being looked for
+ * @state_round: members that were asked for it in this round, by 1 << (id - 1)
+ * @state_failed: one of them gave no proper answer
+ * @state_asked: when the last one was asked
+ * @state_pause: ns from then to the next round
+ * @leap_due: when to try again to continue after a snapshot
  * @values: received in this transfer
  * @patience: ms to wait for a connection, or for bytes
  * @deadline: when everything must be finished, 0: no limit
@@ -55,8 +59,12 @@ struct log_client {
 	struct frame_way asks;
 	struct frame_way answers;
 	int fd;
-	uint8_t state_from;
+	uint64_t state_least;
+	uint64_t state_round;
+	bool state_failed;
 	uint64_t state_asked;
+	uint64_t state_pause;
+	uint64_t leap_due;
 	uint64_t values;
 	int patience;
 	uint64_t deadline;

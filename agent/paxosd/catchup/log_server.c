@@ -330,8 +330,11 @@ static void open_state(const struct server *server, struct guest *guest,
 	char name[SNAPSHOT_FILE_SIZE];
 	struct stat status;
 
-	if (!snapshot_list(directory, slots) || slots[0] < least)
+	if (!snapshot_list(directory, slots) || slots[0] < least) {
+		/* Have one ready when the member asks again. */
+		atomic_store(&server->agent->snapshots.sought, least);
 		return;
+	}
 	guest->state = openat(directory, snapshot_file_name(name, slots[0]),
 			      O_RDONLY | O_CLOEXEC);
 	if (guest->state < 0 || fstat(guest->state, &status)) {

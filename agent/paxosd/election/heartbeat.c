@@ -62,6 +62,7 @@ static size_t encode_more(uint8_t *at, const struct heartbeat_host *host)
 	};
 
 	memcpy(more.build, host->build, sizeof(more.build));
+	memcpy(more.subsystem, host->subsystem, sizeof(more.subsystem));
 	memcpy(at, &more, sizeof(more));
 	return sizeof(more);
 }
@@ -150,6 +151,8 @@ static void decode_more(struct heartbeat_host *host, const uint8_t *bytes,
 	host->level = more.level;
 	host->key = le32toh(more.key);
 	host->also = le32toh(more.also);
+	memcpy(host->subsystem, more.subsystem, sizeof(host->subsystem));
+	host->subsystem[sizeof(host->subsystem) - 1] = '\0';
 }
 
 static bool tag_fits(const uint8_t *bytes, size_t size, const uint8_t key[16])

@@ -80,8 +80,9 @@ struct heartbeat_more {
 	__u8 zero[6];
 	__le32 key;
 	__le32 also;
+	char subsystem[PAXOS_NL_NAME_MAX + 1];
 };
-_Static_assert(sizeof(struct heartbeat_more) == 32, "on the wire");
+_Static_assert(sizeof(struct heartbeat_more) == 48, "on the wire");
 
 /**
  * struct heartbeat_host - what a build since 1.2 says about itself
@@ -91,6 +92,7 @@ _Static_assert(sizeof(struct heartbeat_more) == 32, "on the wire");
  * @level: the feature level on which the group has agreed, as far as it knows
  * @key: heartbeat_key_id() of the key that it uses
  * @also: the same of another key that it accepts; 0: none
+ * @subsystem: one of the kernel subsystems whose state it holds, or ""
  */
 struct heartbeat_host {
 	char build[PAXOS_NL_BUILD_MAX + 1];
@@ -98,6 +100,7 @@ struct heartbeat_host {
 	uint8_t level;
 	uint32_t key;
 	uint32_t also;
+	char subsystem[PAXOS_NL_NAME_MAX + 1];
 };
 
 /**

@@ -244,11 +244,16 @@ static void lacks(struct feed *feed)
 		return;
 	if (least + 1 < consumer->next)
 		least = consumer->next - 1;
+	/* An older one than the newest here would not be kept. */
+	if (least < snapshot->content.about.slot)
+		least = snapshot->content.about.slot;
 	atomic_store(&shared->lacks, least ?: 1);
 	atomic_store(&shared->urgent, consumer->loads);
 	if (atomic_load(&shared->fetching) || atomic_load(&shared->fetched))
 		return;
-	if (snapshot->lacking_id != consumer->id)
+	/* Stopping is final, so wait for as long as there is hope. */
+	if (snapshot->lacking_id != consumer->id ||
+	    (consumer->loads && subsystem_is_elsewhere(snapshot, consumer->name)))
 		snapshot->lacking = 0;
 	snapshot->lacking_id = consumer->id;
 	if (++snapshot->lacking < PATIENT_LOOKS) {

@@ -10,12 +10,13 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 #include "agent.h"
 #include "catchup/log_client.h"
 #include "common/say.h"
 
-#define URGENT_NS	2000000000ULL	/* until another member is asked */
+#define URGENT_NS	2000000000ULL	/* until a member is asked again */
 #define LEISURE_NS	60000000000ULL
 
 /* The part of the copy that has arrived. */
@@ -47,6 +48,22 @@ static enum end put(struct log_client *client, struct copy *copy,
 	return END_DONE;
 }
 
+/* A copy replaces the snapshots here, so it must have all that they have. */
+static enum end check_sections(struct log_client *client,
+			       const struct snapshot_content *content)
+{
+	struct snapshots *snapshots = &client->agent->snapshots;
+	const char *name;
+	struct names saved;
+
+	pthread_mutex_lock(&snapshots->lock);
+	saved = snapshots->saved;
+	pthread_mutex_unlock(&snapshots->lock);
+	name = names_unsaved(&saved, content);
+	return name ? connection_fails(client, "its snapshot lacks '%s'", name) :
+		      END_DONE;
+}
+
 /* The copy is complete: is it right? */
 static enum end take(struct log_client *client, const struct copy *copy)
 {
@@ -63,6 +80,8 @@ static enum end take(struct log_client *client, const struct copy *copy)
 	    memcmp(content.about.cluster, config->cluster,
 		   sizeof(config->cluster)))
 		return connection_fails(client, "its snapshot belongs to another slot, group or cluster");
+	if (check_sections(client, &content))
+		return END_SOURCE;
 	if (snapshot_name_durably(agent->state.directory, SNAPSHOT_FETCHED,
 				  copy->fd, copy->slot))
 		return connection_fails(
@@ -125,45 +144,61 @@ enum end snapshot_fetch(struct log_client *client, uint64_t least,
 	return end;
 }
 
-/* The next member in turn whose agent is heard, 0: there is none. */
+/* A member whose agent is heard, and was not asked in this round; or 0. */
 static uint8_t next_source(const struct log_client *client,
 			   const struct kernel_learn_state *state)
 {
-	uint8_t first = 0, id;
 	unsigned int i;
+	uint8_t id;
 
 	for (i = 0; i < state->n; i++) {
 		id = state->sources[i].id;
-		if (id == client->party.self || !state->sources[i].heard)
-			continue;
-		if (id > client->state_from)
+		if (id != client->party.self && state->sources[i].heard &&
+		    !(client->state_round >> (id - 1) & 1))
 			return id;
-		first = first ?: id;
 	}
-	return first;
+	return 0;
 }
 
+/*
+ * Ask all members in turn, with a pause between two rounds that doubles. If
+ * nothing is known to need a snapshot, one answer from each is enough.
+ */
 enum end snapshot_look(struct log_client *client,
 		       const struct kernel_learn_state *state)
 {
 	struct snapshots *snapshots = &client->agent->snapshots;
+	const bool fetched = atomic_load(&snapshots->fetched);
 	const uint64_t least = atomic_load(&snapshots->lacks);
-	const uint64_t now = agent_now();
 	uint64_t slot;
 	enum end end;
 
-	if (!least || atomic_load(&snapshots->fetched) ||
-	    (client->state_asked && now - client->state_asked <
-	     (atomic_load(&snapshots->urgent) ? URGENT_NS : LEISURE_NS)))
+	if (fetched)
 		return END_DONE;
+	if (!least || least != client->state_least) {
+		client->state_least = least;
+		client->state_pause = URGENT_NS;
+	}
+	if (!least) {
+		client->state_round = 0;
+		return END_DONE;
+	}
+	if (!next_source(client, state) && client->state_round &&
+	    (atomic_load(&snapshots->stands) || client->state_failed) &&
+	    agent_now() - client->state_asked >= client->state_pause) {
+		client->state_round = 0;
+		client->state_failed = false;
+		client->state_pause = MIN(2 * client->state_pause, LEISURE_NS);
+	}
 	client->learn.from = next_source(client, state);
 	if (!client->learn.from)
 		return END_DONE;
-	client->state_from = client->learn.from;
-	client->state_asked = now;
 	end = connection_open(client) ?: connection_greet(client) ?:
 	      snapshot_fetch(client, least, &slot);
 	connection_close(client);
+	client->state_round |= 1ULL << (client->learn.from - 1);
+	client->state_failed |= end != END_DONE;
+	client->state_asked = agent_now();
 	return end;
 }
 
@@ -178,9 +213,9 @@ enum end snapshot_leap(struct log_client *client,
 	enum end end;
 	int refused;
 
-	if (client->state_asked && now - client->state_asked < URGENT_NS)
+	if (now < client->leap_due || !atomic_load(&agent->snapshots.known))
 		return END_DONE;
-	client->state_asked = now;
+	client->leap_due = now + URGENT_NS;
 	end = connection_open(client) ?: connection_greet(client) ?:
 	      snapshot_fetch(client, first - 1, &slot);
 	connection_close(client);
@@ -200,6 +235,7 @@ enum end snapshot_leap(struct log_client *client,
 			"cannot continue after the snapshot at slot %" PRIu64
 			": %s",
 			slot, agent->learn.error);
+		client->leap_due = now + LEISURE_NS;
 		return END_KERNEL;
 	}
 	if (!refused)

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * When a snapshot is taken: when the log has grown by SnapshotAfter since the
- * last one, when it cannot be trimmed before there is one, or when a person
- * asks. None is taken while a consumer is missing that has a section in the
- * last one, because its state is nowhere else.
+ * last one, when it cannot be trimmed before there is one, or when a person or
+ * another member asks. None is taken while a needed subsystem is missing
+ * (subsystem.h); this member then copies the snapshots of others instead.
  */
 
 #include <endian.h>
@@ -21,6 +21,7 @@
 #include "snapshot/snapshot.h"
 #include "snapshot/store.h"
 #include "snapshot/subsystem.h"
+#include "snapshot/unused_store.h"
 
 #define LOOK_MS		100
 #define PULL_MS		2	/* until a consumer may have written more */
@@ -128,6 +129,13 @@ static int fails(struct snapshot *snapshot, const char *format, ...)
 	return -1;
 }
 
+/* No failure: the next look tries again. */
+static int not_yet(struct snapshot *snapshot, const char *why)
+{
+	snprintf(snapshot->error, sizeof(snapshot->error), "%s", why);
+	return -EAGAIN;
+}
+
 /* Copy one consumer's section from the kernel to the disk. */
 static int save_section(struct snapshot *snapshot,
 			struct snapshot_writer *writer,
@@ -165,7 +173,7 @@ static int save_section(struct snapshot *snapshot,
 }
 
 static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
-		const struct consumer_snapshot *begun)
+		const struct consumer_snapshot *begun, bool unused)
 {
 	const struct config *config = &snapshot->agent->config;
 	const struct snapshot_about about = {
@@ -185,7 +193,7 @@ static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 	for (i = 0; i < begun->consumers.n; i++)
 		if (save_section(snapshot, writer, &begun->consumers.list[i]))
 			return -1;
-	if (snapshot_finish(writer))
+	if ((unused && unused_store_save(writer)) || snapshot_finish(writer))
 		return fails(snapshot, "%s", writer->error);
 	return 0;
 }
@@ -194,10 +202,14 @@ static void publish(struct snapshot *snapshot)
 {
 	struct snapshots *shared = &snapshot->agent->snapshots;
 	const struct consumers *consumers = &snapshot->consumers;
+	const bool unused = unused_store_so_far(snapshot);
 	/* A snapshot that lacks a consumer's state cannot replace any slots. */
-	const bool lacks = awaited_lacks(&snapshot->awaited,
-					 &snapshot->content);
-	bool stands = snapshot->content.n || lacks;
+	const bool lacks = names_unsaved(&snapshot->needed, &snapshot->content) ||
+			   (unused && !snapshot_has(&snapshot->content, STORE_NAME));
+	/* The store's first entry may have come since the last look. */
+	bool stands = snapshot->needed.n || unused ||
+		      (atomic_load(&snapshot->agent->index.store_used) &&
+		       !config_retires(&snapshot->agent->config, STORE_NAME));
 	unsigned int i;
 
 	for (i = 0; i < consumers->n; i++)
@@ -208,25 +220,52 @@ static void publish(struct snapshot *snapshot)
 	atomic_store(&shared->known, true);
 }
 
+/* Would a snapshot of @consumers have something that the newest one lacks? */
+static bool is_fresh(const struct snapshot *snapshot,
+		     const struct consumers *consumers)
+{
+	const struct snapshot_content *content = &snapshot->content;
+	unsigned int i;
+
+	for (i = 0; i < consumers->n; i++)
+		if (consumers->list[i].saves &&
+		    !snapshot_has(content, consumers->list[i].name))
+			return true;
+	if (!content->n)
+		return false;
+	/* One of a former cluster does not help hosts that join this one. */
+	return memcmp(content->about.cluster, snapshot->agent->config.cluster,
+		      PAXOS_CLUSTER_SIZE) ||
+	       (!snapshot_has(content, STORE_NAME) &&
+		unused_store_so_far(snapshot));
+}
+
 static int take_begun(struct snapshot *snapshot,
 		      const struct consumer_snapshot *begun)
 {
 	struct agent *agent = snapshot->agent;
-	const char *gone = subsystem_missing(snapshot, &begun->consumers);
 	struct snapshot_writer writer = { .fd = -1 };
 	const uint64_t began = agent_now();
+	const bool unused = !subsystem_is_open(&begun->consumers, STORE_NAME) &&
+			    unused_store_so_far(snapshot);
+	const char *gone = subsystem_missing(snapshot, &begun->consumers);
 	int result;
 
-	if (!begun->consumers.n && !gone)
-		return fails(snapshot, "no kernel subsystem that has snapshots has the group open");
+	if (gone && !subsystem_is_on_disk(snapshot, gone))
+		return fails(snapshot, "this member lacks the state of '%s', and no other member has sent it yet",
+			     gone);
 	if (gone)
-		return fails(snapshot, "'%s' does not have the group open, but its state belongs in the snapshot: load its module (modprobe paxos_%s), or, if that state is not needed any more, stop the agent and remove the files *.snapshot",
+		return fails(snapshot, "'%s' does not have the group open, but its state belongs in the snapshot: load its module (modprobe paxos_%s), or, if that state is not needed any more, see RetiredSubsystems in paxosd.conf(5)",
 			     gone, gone);
+	if (unused && !unused_store_up_to(snapshot, begun->slot))
+		return not_yet(snapshot, "the store is not open yet");
+	/* A person must not mistake an empty store for a backup of plain values. */
+	if (!begun->consumers.n && (!unused || snapshot->requested))
+		return fails(snapshot, "no kernel subsystem that has snapshots has the group open");
 	if (begun->slot == snapshot->content.about.slot &&
-	    !memcmp(snapshot->content.about.cluster, agent->config.cluster,
-		    PAXOS_CLUSTER_SIZE))
+	    !is_fresh(snapshot, &begun->consumers))
 		return 0;
-	result = save(snapshot, &writer, begun);
+	result = save(snapshot, &writer, begun, unused);
 	snapshot_abandon(&writer);
 	if (result)
 		return result;
@@ -253,6 +292,8 @@ static int take(struct snapshot *snapshot)
 
 	result = consumer_begin_snapshot(&agent->consumer, agent->config.group,
 					 port(snapshot), &begun);
+	if (result == -EAGAIN && snapshot->requested)
+		return not_yet(snapshot, agent->consumer.error);
 	if (result)
 		return fails(snapshot, "%s", agent->consumer.error);
 	result = take_begun(snapshot, &begun);
@@ -283,23 +324,15 @@ bool snapshot_has(const struct snapshot_content *content, const char *name)
 static bool is_due(const struct snapshot *snapshot)
 {
 	const struct snapshots *shared = &snapshot->agent->snapshots;
-	const struct consumer *consumer;
-	bool saves = false, fresh = false;
+	const uint64_t sought = atomic_load(&shared->sought);
+	bool saves = false, fresh = is_fresh(snapshot, &snapshot->consumers);
 	unsigned int i;
 
-	/*
-	 * A snapshot of a former cluster does not help hosts that join this
-	 * one.
-	 */
-	fresh = snapshot->content.n &&
-		memcmp(snapshot->content.about.cluster,
-		       snapshot->agent->config.cluster, PAXOS_CLUSTER_SIZE);
-	for (i = 0; i < snapshot->consumers.n; i++) {
-		consumer = &snapshot->consumers.list[i];
-		saves |= consumer->saves;
-		fresh |= consumer->saves &&
-			 !snapshot_has(&snapshot->content, consumer->name);
-	}
+	for (i = 0; i < snapshot->consumers.n; i++)
+		saves |= snapshot->consumers.list[i].saves;
+	fresh |= sought > snapshot->content.about.slot &&
+		 sought <= snapshot->consumers.commit &&
+		 atomic_load(&shared->stands);
 	return snapshot->consumers.commit &&
 	       (!snapshot->failed ||
 		agent_now() - snapshot->failed >= RETRY_NS) &&
@@ -308,46 +341,77 @@ static bool is_due(const struct snapshot *snapshot)
 			atomic_load(&shared->after)));
 }
 
-/* If a person has asked for a snapshot, take it and answer. */
-static void answer(struct snapshot *snapshot)
+static uint32_t requests(struct snapshots *shared)
 {
-	struct snapshots *shared = &snapshot->agent->snapshots;
 	uint32_t asked;
 
 	pthread_mutex_lock(&shared->lock);
 	asked = shared->asked;
 	pthread_mutex_unlock(&shared->lock);
+	return asked;
+}
+
+/*
+ * If a person has asked for a snapshot, take it and answer. A subsystem that was
+ * just loaded gets some time to catch up.
+ */
+static void answer(struct snapshot *snapshot, uint32_t asked)
+{
+	struct snapshots *shared = &snapshot->agent->snapshots;
+	const uint64_t now = agent_now();
+
 	if (asked == shared->done)
 		return;
-	snapshot->told = agent_now();	/* the answer says it, not the log */
+	snapshot->told = now;	/* the answer says it, not the log */
 	snapshot->error[0] = '\0';
-	take(snapshot);
+	snapshot->requested = snapshot->requested ?: now;
+	if (take(snapshot) == -EAGAIN && now - snapshot->requested < PULL_NS)
+		return;
+	snapshot->requested = 0;
 	pthread_mutex_lock(&shared->lock);
 	shared->done = asked;
 	memcpy(shared->error, snapshot->error, sizeof(shared->error));
 	pthread_mutex_unlock(&shared->lock);
 }
 
+static void adopt_fetched(struct snapshot *snapshot)
+{
+	struct snapshots *shared = &snapshot->agent->snapshots;
+
+	if (!atomic_load(&shared->fetched))
+		return;
+	snapshot_newest(snapshot, UINT64_MAX, &snapshot->content);
+	snapshot_prune(snapshot->agent->state.directory,
+		       atomic_load(&shared->kept));
+	atomic_store(&shared->lacks, 0);
+	atomic_store(&shared->fetched, false);
+}
+
 /*
- * If the log begins later than the newest snapshot here, a newer one is needed,
- * provided that there are consumers.
+ * Ask for another member's snapshot if the newest one here does not reach the
+ * log or lacks a subsystem, or if a newer one is wanted and cannot be taken.
  */
 static void look_for_more(struct snapshot *snapshot)
 {
 	struct snapshots *shared = &snapshot->agent->snapshots;
-	const uint64_t first = wal_index_first(&snapshot->agent->index);
-	struct snapshot_content *content = &snapshot->content;
+	const struct consumers *consumers = &snapshot->consumers;
+	const uint64_t base = wal_index_first(&snapshot->agent->index) - 1;
+	const uint64_t slot = snapshot->content.about.slot;
+	const bool missing = subsystem_missing(snapshot, consumers);
+	uint64_t least = 0;
+	unsigned int i;
 
-	if (atomic_exchange(&shared->fetched, false)) {
-		snapshot_newest(snapshot, UINT64_MAX, content);
-		publish(snapshot);
-		snapshot_prune(snapshot->agent->state.directory,
-			       atomic_load(&shared->kept));
-	}
-	if (content->about.slot + 1 < first && atomic_load(&shared->stands))
-		atomic_store(&shared->lacks, first - 1);
-	else if (!atomic_load(&shared->urgent))
-		atomic_store(&shared->lacks, 0);
+	for (i = 0; i < consumers->n; i++)
+		if (consumers->list[i].wants && atomic_load(&shared->urgent))
+			return;		/* feed.c has said what it takes */
+	if (slot < base)
+		least = base;
+	else if (missing && base && snapshot->awaited.n)
+		least = slot;
+	else if (missing && atomic_load(&shared->wanted))
+		least = slot + 1;
+	atomic_store(&shared->urgent, false);
+	atomic_store(&shared->lacks, least);
 }
 
 void snapshot_reject(struct snapshot *snapshot, uint64_t slot)
@@ -413,13 +477,14 @@ static void look(struct snapshot *snapshot)
 {
 	struct agent *agent = snapshot->agent;
 	const struct consumers *consumers = &snapshot->consumers;
+	const uint32_t asked = requests(&agent->snapshots);
 	unsigned int i;
 
-	/* If something is wrong with the group, the disk thread says so. */
-	if (consumer_list(&agent->consumer, agent->config.group,
-			  &snapshot->consumers))
+	adopt_fetched(snapshot);
+	/* If something is wrong with the group, the heart thread says so. */
+	if (subsystem_look(snapshot, asked != agent->snapshots.done) ||
+	    agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		return;
-	subsystem_look(snapshot);
 	publish(snapshot);
 	look_for_divergence(snapshot);
 	look_for_more(snapshot);
@@ -428,7 +493,7 @@ static void look(struct snapshot *snapshot)
 		    (!snapshot->unread ||
 		     agent_now() - snapshot->unread >= RETRY_NS))
 			snapshot_feed(snapshot, &consumers->list[i]);
-	answer(snapshot);
+	answer(snapshot, asked);
 	if (is_due(snapshot))
 		take(snapshot);
 	report(snapshot);

@@ -3,8 +3,8 @@
 #define _PAXOSD_SNAPSHOT_SNAPSHOT_H
 
 /*
- * The thread that takes snapshots, and gives consumers what they lack. It needs
- * Durability = sync.
+ * The thread that takes snapshots, and gives consumers what they lack. With
+ * Durability = memory it only loads the subsystems that other members have.
  */
 
 #include <pthread.h>
@@ -27,12 +27,16 @@ struct agent;
  * @wanted: the log cannot be trimmed without a newer one
  * @lacks: consumers need one at this slot or later, 0: they do not
  * @urgent: a consumer is waiting for that one
+ * @sought: another member asked in vain for one at this slot or later
  * @fetching: the transfer thread is copying one from another member
  * @fetched: it has copied one; the snapshot thread clears this
  * @grown: bytes written to the log in this life of the agent
  * @after: SnapshotAfter
  * @kept: SnapshotsKept
  * @lock: protects what follows
+ * @saved: subsystems with state in the newest snapshot
+ * @here: these, and those with state in this kernel; heartbeats name them
+ * @elsewhere: subsystems that the heartbeats of other members have named
  * @asked: how often a person asked for one
  * @done: how many of these requests were answered
  * @error: why the last of them failed, or ""
@@ -45,12 +49,16 @@ struct snapshots {
 	atomic_bool wanted;
 	_Atomic uint64_t lacks;
 	atomic_bool urgent;
+	_Atomic uint64_t sought;
 	atomic_bool fetching;
 	atomic_bool fetched;
 	_Atomic uint64_t grown;
 	_Atomic uint64_t after;
 	_Atomic uint32_t kept;
 	pthread_mutex_t lock;
+	struct names saved;
+	struct names here;
+	struct names elsewhere;
 	uint32_t asked;
 	uint32_t done;
 	char error[SNAPSHOT_ERROR_SIZE];
@@ -60,9 +68,11 @@ struct snapshots {
  * struct snapshot - the snapshot thread's own state
  * @consumers: at the last look
  * @content: of the newest intact file; about.slot 0: there is none
- * @awaited: consumers with state that is in no file yet
- * @complete: all consumers whose state belongs here were present once since the
- *            start
+ * @needed: subsystems whose state this member must hold; it only grows
+ * @awaited: those of them that are not in @content
+ * @seen: subsystems that had state in this kernel since the agent started
+ * @store_stale: the store has stopped in this kernel for lack of a snapshot
+ * @requested: since when a person's request is being served, or 0
  * @tried: when it was last tried to load a missing one
  * @told_missing: when a failure of that was last logged, 0: it does not fail
  * @damaged: highest slot of a damaged file that was logged
@@ -80,8 +90,11 @@ struct snapshot {
 	struct agent *agent;
 	struct consumers consumers;
 	struct snapshot_content content;
-	struct awaited awaited;
-	bool complete;
+	struct names needed;
+	struct names awaited;
+	struct names seen;
+	bool store_stale;
+	uint64_t requested;
 	uint64_t tried;
 	uint64_t told_missing;
 	uint64_t damaged;

@@ -16,30 +16,14 @@
 #include "common/say.h"
 #include "kernel/kv_lookup.h"
 #include "snapshot/subsystem.h"
+#include "snapshot/unused_store.h"
+#include "warnings.h"
 
 #define AWAITED_NEW	"awaited-new.snapshot"	/* older builds know it, too */
 #define RETRY_NS	5000000000ULL
 #define TELL_NS		600000000000ULL
 
-static bool is_awaited(const struct awaited *awaited, const char *name)
-{
-	unsigned int i;
-
-	for (i = 0; i < awaited->n; i++)
-		if (!strcmp(awaited->names[i], name))
-			return true;
-	return false;
-}
-
-static void add(struct awaited *awaited, const char *name)
-{
-	if (awaited->n < SNAPSHOT_SECTIONS_MAX && *name &&
-	    !is_awaited(awaited, name))
-		snprintf(awaited->names[awaited->n++], sizeof(awaited->names[0]),
-			 "%s", name);
-}
-
-void awaited_read(int directory, struct awaited *awaited)
+void awaited_read(int directory, struct names *awaited)
 {
 	int fd = openat(directory, AWAITED_FILE, O_RDONLY | O_CLOEXEC);
 	char line[SNAPSHOT_NAME_MAX + 2];
@@ -48,7 +32,7 @@ void awaited_read(int directory, struct awaited *awaited)
 	memset(awaited, 0, sizeof(*awaited));
 	while (file && fgets(line, sizeof(line), file)) {
 		line[strcspn(line, "\n")] = '\0';
-		add(awaited, line);
+		names_add(awaited, line);
 	}
 	if (file)
 		fclose(file);
@@ -56,7 +40,7 @@ void awaited_read(int directory, struct awaited *awaited)
 		close(fd);
 }
 
-int awaited_write(int directory, const struct awaited *awaited)
+int awaited_write(int directory, const struct names *awaited)
 {
 	char text[sizeof(awaited->names) + 1] = "";
 	size_t length = 0;
@@ -80,41 +64,99 @@ int awaited_write(int directory, const struct awaited *awaited)
 	       !fsync(directory) ? 0 : -1;
 }
 
-bool awaited_update(struct awaited *awaited, const struct consumers *consumers,
-		    const struct snapshot_content *content)
+void subsystem_announce(struct snapshots *shared, uint64_t turn,
+			char name[SNAPSHOT_NAME_MAX + 1])
 {
-	const struct awaited before = *awaited;
+	if (pthread_mutex_trylock(&shared->lock))
+		return;
+	if (shared->here.n)
+		memcpy(name, shared->here.names[turn % shared->here.n],
+		       sizeof(shared->here.names[0]));
+	pthread_mutex_unlock(&shared->lock);
+}
+
+void subsystem_hear(struct snapshots *shared, const char *name)
+{
+	if (!*name || pthread_mutex_trylock(&shared->lock))
+		return;
+	names_add(&shared->elsewhere, name);
+	pthread_mutex_unlock(&shared->lock);
+}
+
+static bool has_disk(const struct snapshot *snapshot)
+{
+	return snapshot->agent->config.durability == PAXOS_NL_DURABILITY_SYNC;
+}
+
+/* Add @name to @names, unless the configuration says to forget it. */
+static void keep(const struct snapshot *snapshot, struct names *names,
+		 const char *name)
+{
+	if (!config_retires(&snapshot->agent->config, name))
+		names_add(names, name);
+}
+
+static void need_all(struct snapshot *snapshot, const struct names *names)
+{
+	unsigned int i;
+
+	for (i = 0; i < names->n; i++)
+		keep(snapshot, &snapshot->needed, names->names[i]);
+}
+
+/* Tell the other threads what this host has, and learn what other hosts have. */
+static void exchange(struct snapshot *snapshot)
+{
+	const struct snapshot_content *content = &snapshot->content;
+	struct snapshots *shared = &snapshot->agent->snapshots;
+	struct names saved = { 0 }, here;
 	const struct consumer *consumer;
 	unsigned int i;
 
-	awaited->n = 0;
-	for (i = 0; i < before.n; i++)
-		if (!snapshot_has(content, before.names[i]))
-			add(awaited, before.names[i]);
-	for (i = 0; i < consumers->n; i++) {
-		consumer = &consumers->list[i];
-		/* Before its first slot it has no state. */
-		if (consumer->saves && consumer->next > 1 &&
-		    !snapshot_has(content, consumer->name))
-			add(awaited, consumer->name);
+	for (i = 0; i < content->n; i++)
+		if (!unused_store_is(content, i))
+			keep(snapshot, &saved, content->sections[i].name);
+	here = saved;
+	for (i = 0; i < snapshot->consumers.n; i++) {
+		consumer = &snapshot->consumers.list[i];
+		/*
+		 * Before its first slot it has no state. But without a disk,
+		 * the other members must open it as early as possible.
+		 */
+		if (!consumer->saves ||
+		    (consumer->next <= 1 && has_disk(snapshot)))
+			continue;
+		keep(snapshot, &here, consumer->name);
+		names_add(&snapshot->seen, consumer->name);
 	}
-	return awaited->n != before.n ||
-	       memcmp(awaited->names, before.names,
-		      before.n * sizeof(before.names[0]));
+	need_all(snapshot, &here);
+	pthread_mutex_lock(&shared->lock);
+	shared->saved = saved;
+	shared->here = here;
+	need_all(snapshot, &shared->elsewhere);
+	pthread_mutex_unlock(&shared->lock);
 }
 
-bool awaited_lacks(const struct awaited *awaited,
-		   const struct snapshot_content *content)
+bool subsystem_update(struct snapshot *snapshot)
 {
+	struct names *needed = &snapshot->needed;
+	struct names awaited = { 0 };
 	unsigned int i;
 
-	for (i = 0; i < awaited->n; i++)
-		if (!snapshot_has(content, awaited->names[i]))
-			return true;
-	return false;
+	need_all(snapshot, &snapshot->awaited);
+	exchange(snapshot);
+	if (atomic_load(&snapshot->agent->index.store_used))
+		keep(snapshot, needed, STORE_NAME);
+	for (i = 0; i < needed->n; i++)
+		if (!snapshot_has(&snapshot->content, needed->names[i]))
+			names_add(&awaited, needed->names[i]);
+	if (!memcmp(&awaited, &snapshot->awaited, sizeof(awaited)))
+		return false;
+	snapshot->awaited = awaited;
+	return true;
 }
 
-static bool is_there(const struct consumers *consumers, const char *name)
+bool subsystem_is_open(const struct consumers *consumers, const char *name)
 {
 	unsigned int i;
 
@@ -128,17 +170,38 @@ static bool is_there(const struct consumers *consumers, const char *name)
 const char *subsystem_missing(const struct snapshot *snapshot,
 			      const struct consumers *consumers)
 {
-	const struct snapshot_content *content = &snapshot->content;
-	const struct awaited *awaited = &snapshot->awaited;
+	const struct names *needed = &snapshot->needed;
 	unsigned int i;
 
-	for (i = 0; i < content->n; i++)
-		if (!is_there(consumers, content->sections[i].name))
-			return content->sections[i].name;
-	for (i = 0; i < awaited->n; i++)
-		if (!is_there(consumers, awaited->names[i]))
-			return awaited->names[i];
+	for (i = 0; i < needed->n; i++)
+		if (!subsystem_is_open(consumers, needed->names[i]))
+			return needed->names[i];
 	return NULL;
+}
+
+bool subsystem_is_on_disk(const struct snapshot *snapshot, const char *name)
+{
+	const struct snapshot_content *content = &snapshot->content;
+
+	return wal_index_first(&snapshot->agent->index) <=
+	       (snapshot_has(content, name) ? content->about.slot : 0) + 1;
+}
+
+bool subsystem_is_elsewhere(const struct snapshot *snapshot, const char *name)
+{
+	struct agent *agent = snapshot->agent;
+	const uint64_t members = atomic_load(&agent->members);
+	bool announced;
+	uint8_t id;
+
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		if (id != agent->config.self && members >> (id - 1) & 1 &&
+		    !atomic_load(&agent->stored[id]))
+			return true;
+	pthread_mutex_lock(&agent->snapshots.lock);
+	announced = names_have(&agent->snapshots.elsewhere, name);
+	pthread_mutex_unlock(&agent->snapshots.lock);
+	return announced;
 }
 
 static bool is_loaded(const char *family)
@@ -159,7 +222,7 @@ static int load(struct agent *agent, const char *name)
 	int error;
 
 	/* The first question to the store makes this host hold it. */
-	if (!strcmp(name, "kv")) {
+	if (!strcmp(name, STORE_NAME)) {
 		kv_lookup(agent->config.group, "-", 1, &held);
 		return -(int)held.error;
 	}
@@ -180,34 +243,101 @@ static void bring(struct snapshot *snapshot, const char *name)
 	const int error = load(snapshot->agent, name);
 
 	snapshot->tried = now;
-	if (!error)
+	if (!strcmp(name, STORE_NAME))
+		snapshot->store_stale = error == -ESTALE;
+	if (!error || error == -ESTALE)
 		return;
 	if (snapshot->told_missing && now - snapshot->told_missing < TELL_NS)
 		return;
 	snapshot->told_missing = now;
-	say_error("'%s' does not have group %u open, but its state belongs in the snapshots here, and its module cannot be loaded: %s. See what modprobe paxos_%s says. Until it is loaded, no snapshot can be taken, and the log keeps what it needs",
+	say_error("'%s' does not have group %u open, but every member must hold its state, and its module cannot be loaded: %s. See what modprobe paxos_%s says",
 		  name, snapshot->agent->config.group, strerror(-error), name);
 }
 
-void subsystem_look(struct snapshot *snapshot)
+/*
+ * Returns whether anything was tried. A subsystem that a person has unloaded is
+ * left alone until a snapshot needs it, and so is one that could only wait for
+ * its state.
+ */
+static bool bring_missing(struct snapshot *snapshot, bool asked)
 {
-	const struct snapshots *shared = &snapshot->agent->snapshots;
+	const bool wanted = atomic_load(&snapshot->agent->snapshots.wanted);
+	bool tried = false;
 	const char *name;
+	unsigned int i;
 
-	if (awaited_update(&snapshot->awaited, &snapshot->consumers,
-			   &snapshot->content) &&
-	    awaited_write(snapshot->agent->state.directory, &snapshot->awaited))
-		say_warning("%s/%s: cannot write: %s. If this host fails before there is a snapshot, load the modules that use the group by hand",
-			    snapshot->agent->config.state_directory,
-			    AWAITED_FILE, strerror(errno));
-	name = subsystem_missing(snapshot, &snapshot->consumers);
-	if (!name) {
-		snapshot->complete = true;
-		snapshot->told_missing = 0;
-		return;
-	}
-	/* One that a person unloads later is not loaded until it is needed. */
-	if ((!snapshot->complete || atomic_load(&shared->wanted)) &&
-	    (!snapshot->tried || agent_now() - snapshot->tried >= RETRY_NS))
+	if (!asked && snapshot->tried &&
+	    agent_now() - snapshot->tried < RETRY_NS)
+		return false;
+	for (i = 0; i < snapshot->needed.n; i++) {
+		name = snapshot->needed.names[i];
+		if (subsystem_is_open(&snapshot->consumers, name) ||
+		    !subsystem_is_on_disk(snapshot, name) ||
+		    (names_have(&snapshot->seen, name) && !wanted && !asked))
+			continue;
 		bring(snapshot, name);
+		tried = true;
+	}
+	return tried;
+}
+
+/* Returns whether there was a reason to warn. */
+static bool warn_of(const struct snapshot *snapshot, const char *name)
+{
+	const bool stale = snapshot->store_stale && !strcmp(name, STORE_NAME);
+
+	if (!subsystem_is_on_disk(snapshot, name))
+		warning_raise(WARNING_NO_STORE,
+			      "this member lacks the state of '%s' and waits for a snapshot from another: start a member that has it, or restore a backup",
+			      name);
+	else if (subsystem_is_open(&snapshot->consumers, name))
+		return false;
+	else if (!has_disk(snapshot))
+		warning_raise(WARNING_NO_STORE,
+			      "this member does not hold '%s': modprobe paxos_%s. With Durability = memory that helps only while this kernel still has slot 1",
+			      name, name);
+	else if (stale)
+		warning_raise(WARNING_NO_STORE,
+			      "the store stopped here before its snapshot arrived: run rmmod paxos_kv, and the agent loads it again");
+	else
+		return false;	/* status names the module that is missing */
+	return true;
+}
+
+static void warn(const struct snapshot *snapshot)
+{
+	unsigned int i;
+
+	for (i = 0; i < snapshot->needed.n; i++)
+		if (warn_of(snapshot, snapshot->needed.names[i]))
+			return;
+	warning_clear(WARNING_NO_STORE);
+}
+
+static int list(struct snapshot *snapshot)
+{
+	struct agent *agent = snapshot->agent;
+	const int error = consumer_list(&agent->consumer, agent->config.group,
+					&snapshot->consumers);
+
+	if (!error && subsystem_update(snapshot) && has_disk(snapshot) &&
+	    awaited_write(agent->state.directory, &snapshot->awaited))
+		say_warning("%s/%s: cannot write: %s. If this host fails before there is a snapshot, load the modules that use the group by hand",
+			    agent->config.state_directory, AWAITED_FILE,
+			    strerror(errno));
+	return error;
+}
+
+int subsystem_look(struct snapshot *snapshot, bool asked)
+{
+	int error = list(snapshot);
+
+	if (!error && bring_missing(snapshot, asked))
+		error = list(snapshot);
+	if (error)
+		return error;
+	if (!subsystem_missing(snapshot, &snapshot->consumers))
+		snapshot->told_missing = 0;
+	warn(snapshot);
+	return 0;
 }

@@ -55,12 +55,24 @@ static void add_checkpoint(struct wal_index *index, const struct record *record)
 	head->bytes = copy_of(checkpoint + 1, head->length);
 }
 
+void wal_index_value(struct wal_index *index, const void *value,
+		     uint32_t length)
+{
+	static const char magic[] = { 'P', 'X', 'K', 'V' };	/* KV_MAGIC */
+
+	if (!atomic_load(&index->store_used) && length >= sizeof(magic) &&
+	    !memcmp(value, magic, sizeof(magic)))
+		atomic_store(&index->store_used, true);
+}
+
 void wal_index_add(struct wal_index *index, const struct record *record)
 {
 	if (!index)
 		return;
-	if (record->type == PAXOS_NL_RECORD_ACCEPT)
+	if (record->type == PAXOS_NL_RECORD_ACCEPT) {
 		lift(&index->highest, record->slot);
+		wal_index_value(index, record->value, record->length);
+	}
 	if (record->type == PAXOS_NL_RECORD_COMMIT ||
 	    record->type == PAXOS_NL_RECORD_TRIM)
 		lift(&index->added, record->slot);

@@ -10,6 +10,7 @@
  */
 
 #include <pthread.h>
+#include <stdatomic.h>
 #include "wal/wal.h"
 
 #define WAL_STRETCH	(256 << 10)	/* bytes; it ends with a batch */
@@ -58,6 +59,7 @@ struct wal_cut {
 
 /**
  * struct wal_index - the index of the log
+ * @store_used: an entry of the store was seen in this life of the agent
  * @lock: protects the fields below; held only briefly
  * @stretches: @n of them, in order
  * @parts: @n_parts segments, the first one is @begin
@@ -71,6 +73,7 @@ struct wal_cut {
  * @head: a checkpoint that was added, or no bytes; the writer's
  */
 struct wal_index {
+	atomic_bool store_used;
 	pthread_mutex_t lock;
 	struct wal_stretch *stretches;
 	size_t n;
@@ -101,6 +104,9 @@ void wal_index_free(struct wal_index *index);
 void wal_index_add(struct wal_index *index, const struct record *record);
 void wal_index_batch(struct wal_index *index, uint64_t sequence,
 		     uint64_t offset, uint64_t end);
+/* Set @index->store_used if this value is an entry of the store. Any thread. */
+void wal_index_value(struct wal_index *index, const void *value,
+		     uint32_t length);
 /* The segment ends at @end after all. */
 void wal_index_cut(struct wal_index *index, uint64_t sequence, uint64_t end);
 /* The log begins after @base. */

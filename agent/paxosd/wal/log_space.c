@@ -134,7 +134,7 @@ static void tell_lost(struct agent *agent, struct log_space *space)
 		space->lost |= bit;
 		say_warning("the log has reached LogSpace, and slots up to %" PRIu64
 			    " were deleted. Member %u has those up to %" PRIu64
-			    " as far as is known here; if no other member's log goes back that far, replace it: paxosctl member replace %u NEW ADDRESS, on the leader's host",
+			    " as far as is known here; it continues after a snapshot when it is back. If its status says that it cannot, replace it: paxosctl member replace %u NEW ADDRESS, on the leader's host",
 			    first - 1, id, slot, id);
 	}
 }
@@ -161,7 +161,7 @@ static void look_ahead(struct agent *agent, struct log_space *space,
 	snprintf(at, sizeof(at), "at slot %" PRIu64, limit);
 	say_warning("the log takes %" PRIu64 " %% of LogSpace: at 100 %% slots %" PRIu64
 		    " to %" PRIu64
-		    " will be deleted, and member %u, %s, will have to be replaced",
+		    " will be deleted, and member %u, %s, will need a snapshot to catch up",
 		    used * 100 / agent->config.log_space,
 		    wal_index_first(&agent->index), space->goes, least,
 		    stored(agent, least, &limit) ? at :
