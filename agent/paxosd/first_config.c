@@ -52,6 +52,12 @@ static void print(FILE *file, char *const addresses[], int self)
 		"# See paxosd.conf(5). It is the same on all hosts, except for Self.\n"
 		"[Group]\nId = 1\nCluster = %s\nKey = %s\nSelf = %d\nFeatureLevel = %u\n",
 		cluster, text, self, configuration_level());
+	/* Twice the largest Memory, so it is valid with any. */
+	fputs("\n# The oldest log entries are deleted to stay within this size. The store of\n"
+	      "# keys loses nothing: snapshots hold it. Old values of `paxosctl propose`\n"
+	      "# are gone for good. Remove the line to keep the whole log, and for a group\n"
+	      "# with memory durability, which has none.\n"
+	      "LogSpace = 2G\n", file);
 	/* Host names stay names. */
 	for (i = 0; addresses[i]; i++)
 		fprintf(file, "\n[Member]\nId = %d\nAddress = %s\n", i + 1,
