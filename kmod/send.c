@@ -185,6 +185,8 @@ void paxos_send(struct paxos_core *core, const struct paxos_message *message)
 		path->used = true;
 	if (likely(size <= payload) || message->type == PAXOS_PATH)
 		sent = send_whole(group, message, size);
+	else if (WARN_ON_ONCE(!paxos_part_possible(message)))
+		sent = false;
 	else if (path->version == 1)
 		sent = send_fragmented(group, message, size);
 	else

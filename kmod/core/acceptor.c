@@ -136,6 +136,17 @@ void paxos_acceptor_flush(struct paxos_core *core)
 	}
 }
 
+/* Would one more range make the Accepted too large for the leader's path? */
+static bool accepted_full(const struct paxos_core *core)
+{
+	u8 leader = paxos_ballot_member(core->ranges_ballot);
+	size_t size = paxos_wire_front(PAXOS_ACCEPTED) +
+		      (core->n_ranges + 1) * sizeof(struct paxos_wire_range);
+
+	return core->n_ranges == PAXOS_RANGES_MAX ||
+	       size > paxos_core_payload(core, leader);
+}
+
 /* A vote for @slot in @ballot is durable: add it to those to be sent. */
 void paxos_acceptor_voted(struct paxos_core *core, u64 slot, u64 ballot)
 {
@@ -146,8 +157,8 @@ void paxos_acceptor_voted(struct paxos_core *core, u64 slot, u64 ballot)
 		range[-1].count++;
 		return;
 	}
-	if (core->n_ranges == PAXOS_RANGES_MAX ||
-	    (core->n_ranges && core->ranges_ballot != ballot)) {
+	if (core->n_ranges &&
+	    (core->ranges_ballot != ballot || accepted_full(core))) {
 		paxos_acceptor_flush(core);
 		range = core->ranges;
 	}

@@ -11,6 +11,19 @@
 
 static_assert(!(PAXOS_VALUE_MAX % (64 * PAXOS_PART_UNIT)), "whole words");
 
+static bool part_type(u8 type)
+{
+	return type == PAXOS_PROMISE || type == PAXOS_ACCEPT ||
+	       type == PAXOS_CHOSEN || type == PAXOS_FORWARD;
+}
+
+/* Can @message travel in parts? Any other message must fit its path. */
+bool paxos_part_possible(const struct paxos_message *message)
+{
+	return part_type(message->type) && message->count == 1 &&
+	       message->items->len;
+}
+
 /* How much of the value fits, if a datagram may have @size bytes. */
 u32 paxos_part_room(const struct paxos_message *message, u32 size)
 {
@@ -55,8 +68,7 @@ enum paxos_drop paxos_part_decode(const void *datagram, size_t len,
 	if (len < sizeof(header))
 		return PAXOS_DROP_SHORT;
 	memcpy(&header, at, sizeof(header));
-	if (header.type != PAXOS_PROMISE && header.type != PAXOS_ACCEPT &&
-	    header.type != PAXOS_CHOSEN && header.type != PAXOS_FORWARD)
+	if (!part_type(header.type))
 		return PAXOS_DROP_TYPE;
 	part->front = paxos_wire_front(header.type) +
 		      sizeof(struct paxos_wire_item);

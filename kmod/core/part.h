@@ -6,8 +6,8 @@
 #include "wire.h"
 
 /*
- * Messages in parts. Batches and pages are cut so that they fit their path
- * (paxos_page()). So a message that does not fit has a single item, whose value
+ * Messages in parts. Batches, pages and the ranges of an Accepted are cut to fit
+ * their path. So a message that does not fit has a single item, whose value
  * is too long. It is sent as several datagrams. Each of them has the whole
  * message but for the value, of which it has a piece.
  *
@@ -56,6 +56,7 @@ struct paxos_join {
 	u8 *buffer;
 };
 
+bool paxos_part_possible(const struct paxos_message *message);
 u32 paxos_part_room(const struct paxos_message *message, u32 size);
 size_t paxos_part_size(const struct paxos_message *message, u32 len);
 void paxos_part_encode(const struct paxos_message *message, u32 group,

@@ -511,6 +511,30 @@ static void test_stamp_without_vote(void **state)
 	cluster_free(c);
 }
 
+/* Every other Accept is lost, and all votes become durable together. */
+static void test_narrow_path(void **state)
+{
+	struct cluster *c = cluster_of(3);
+	struct paxos_message message;
+	u32 votes = 0;
+	u64 slot;
+
+	core_of(c, 2)->peers[1].payload = 100;
+	disk_slow(c, 2, true);
+	for (slot = 1; slot <= 9; slot += 2)
+		assert_drop(PAXOS_DROP_NONE,
+			    say_accept(c, 1, 2, B(1, 1), slot, "x", 0));
+	disk_slow(c, 2, false);
+	while (queued(c, PAXOS_ACCEPTED, 2, 1)) {
+		assert_in_range(peek(c, PAXOS_ACCEPTED, 2, 1)->len, 1, 100);
+		peek_message(c, PAXOS_ACCEPTED, 2, 1, &message);
+		votes += message.count;
+		deliver_one(c, PAXOS_ACCEPTED, 2, 1);
+	}
+	assert_int_equal(votes, 5);
+	cluster_free(c);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -556,6 +580,8 @@ int main(void)
 		TEST("law 3: who is restoring or stopped is mute", test_mute),
 		TEST("an Accept without a vote leaves no stamp behind",
 		     test_stamp_without_vote),
+		TEST("votes are split into Accepteds that fit the path",
+		     test_narrow_path),
 		TEST("durability in memory answers at once, records nothing",
 		     test_memory),
 	};

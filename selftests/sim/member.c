@@ -286,6 +286,7 @@ void member_boot(struct member *member)
 	member->nomem = 0;
 	member->restoring = false;
 	forget_boot(member);
+	network_paths(member);
 	err = paxos_core_start(&member->core, member->incarnation,
 			       disk_lsn(member), now(member));
 	if (err)

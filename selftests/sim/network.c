@@ -6,6 +6,7 @@
 #include <linux/minmax.h>
 #include <stdlib.h>
 #include <string.h>
+#include "core/part.h"
 #include "sim.h"
 
 static struct packet *packet_new(u8 from, u8 to, u32 len)
@@ -115,9 +116,25 @@ static u32 type_bit(const struct paxos_message *message)
 	return 1U << message->type;
 }
 
+/* In some runs, paths are narrow: down to a Promise with a no-op. */
+void network_paths(struct member *member)
+{
+	const u32 least = paxos_wire_front(PAXOS_PROMISE) +
+			  paxos_wire_item_size(0);
+	struct sim *sim = member->sim;
+
+	if (sim_draw(sim, 700, 0, 8))
+		return;
+	for (u32 to = 1; to <= sim->n; to++)
+		member->core.peers[to].payload =
+			least << sim_draw(sim, 700 + member->id,
+					  member->life + to, 3);
+}
+
 void network_send(struct member *member, const struct paxos_message *message)
 {
 	struct sim *sim = member->sim;
+	u32 payload = paxos_core_payload(&member->core, message->to);
 	size_t size = paxos_wire_size(message);
 	struct paxos_message decoded;
 	struct packet *packet;
@@ -127,12 +144,10 @@ void network_send(struct member *member, const struct paxos_message *message)
 	if (size > PAXOS_DATAGRAM_MAX)
 		broken(sim, LAW_WINDOW, "member %u sends a datagram of %zu bytes",
 		       member->id, size);
-	if (message->count > 1 && message->type != PAXOS_ACCEPTED &&
-	    size > member->core.settings.payload)
+	if (size > payload && !paxos_part_possible(message))
 		broken(sim, LAW_WINDOW,
-		       "member %u packs %u items into %zu bytes, over %u",
-		       member->id, message->count, size,
-		       member->core.settings.payload);
+		       "member %u sends type %u in %zu bytes on a path of %u",
+		       member->id, message->type, size, payload);
 	packet = packet_new(message->from, message->to, size);
 	paxos_wire_encode(message, SIM_GROUP, packet->bytes);
 	drop = paxos_wire_decode(packet->bytes, size, &decoded);
