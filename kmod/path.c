@@ -20,7 +20,11 @@
  * arriving, the search begins anew. The core does not wait for that: it repeats
  * whatever was not answered in datagrams of the first size.
  *
- * A member that is heard, but does not even answer the smallest Path, has a build
+ * No time-out can tell a lost Path from a slow one. So after several tries a
+ * Probe follows, which is small and which every build answers. The size counts as
+ * lost only if that answer comes first, however long the round trip is.
+ *
+ * A member that answers the Probe, but not even the smallest Path, has a build
  * that does not know them. It gets large values in IP fragments.
  */
 #define SIZE_SMALL	(sizeof(struct paxos_wire_header) +		\
@@ -31,6 +35,7 @@
 #define SIZE_STEP	32		/* near enough to a size that was lost */
 #define TRIES		5
 #define TRY_US		100000
+#define TRY_LATE_US	500000		/* Probes get no answer either */
 #define CONFIRM_US	2000000		/* a size that is in use */
 #define RAISE_US	60000000	/* look for more: RFC 8899, 5.1.1 */
 #define NARROW_US	10000000	/* the same, below what any link carries */
@@ -112,13 +117,25 @@ static void path_send(struct paxos_group *group, u8 type, u8 to, u64 nonce,
 	paxos_send(core, &message);
 }
 
+/* The stamp of the Probes that follow the current Path. */
+static u32 path_stamp(const struct paxos_path *path)
+{
+	return (u32)path->nonce | 1;
+}
+
 static void path_try(struct paxos_group *group, u8 id, u64 now)
 {
 	struct paxos_path *path = &group->paths[id];
 
-	path->tries++;
-	path->due = now + TRY_US;
+	if (path->tries < 2 * TRIES) {
+		path->tries++;
+		path->due = now + TRY_US;
+	} else {
+		path->due = now + TRY_LATE_US;
+	}
 	path_send(group, PAXOS_PATH, id, path->nonce, path->tried);
+	if (path->tries > TRIES)
+		paxos_probe_path(group, id, path_stamp(path));
 }
 
 static void path_begin(struct paxos_group *group, u8 id, u32 size, u64 now)
@@ -152,6 +169,20 @@ static void path_lost(struct paxos_group *group, u8 id, u64 now)
 	path_apply(group, id);
 }
 
+/* Has the Probe that @reply answers overtaken a Path? Then that size is lost. */
+bool paxos_path_overtaken(struct paxos_group *group,
+			  const struct paxos_message *reply, u64 now)
+{
+	const struct paxos_path *path = &group->paths[reply->from];
+
+	lockdep_assert_held(&group->lock);
+	if (!path->tried || reply->stamp != path_stamp(path))
+		return false;
+	path_lost(group, reply->from, now);
+	paxos_group_watch(group, now);
+	return true;
+}
+
 /* Is it time to try again what is in use? */
 static bool path_doubtful(const struct paxos_group *group, u8 id, u64 now)
 {
@@ -170,9 +201,9 @@ static void path_step(struct paxos_group *group, u8 id, u64 now)
 	u64 heard = max(group->core.peers[id].heard, group->probes[id].heard);
 	u32 size, most;
 
-	/* Who is silent says nothing about the path. */
+	/* Silence says nothing about the path. An answer may still come. */
 	if (!endpoint || !heard || heard + PAXOS_SILENCE_US <= now) {
-		path->tried = 0;
+		path->tries = 0;
 		path->due = 0;
 		return;
 	}
@@ -186,12 +217,8 @@ static void path_step(struct paxos_group *group, u8 id, u64 now)
 		path->due = now;
 		path_apply(group, id);
 	}
-	if (path->tried && path->due <= now) {
-		if (path->tries < TRIES)
-			path_try(group, id, now);
-		else
-			path_lost(group, id, now);
-	}
+	if (path->tried && path->due <= now)
+		path_try(group, id, now);
 	if (path->tried)
 		return;
 	if (path_doubtful(group, id, now)) {

@@ -202,6 +202,7 @@ int paxos_divergence_put_member(struct sk_buff *skb,
 				const struct paxos_group *group, u8 id);
 
 /* probe.c: group locked */
+void paxos_probe_path(struct paxos_group *group, u8 id, u32 stamp);
 void paxos_probe_watch(struct paxos_group *group, u64 now);
 void paxos_probe_other(struct paxos_group *group, u8 id, u64 now);
 /* probe.c: softirq, group locked */
@@ -225,6 +226,8 @@ void paxos_home_work(struct work_struct *work);
 
 /* path.c: group locked */
 void paxos_path_renew(struct paxos_group *group, u8 id);
+bool paxos_path_overtaken(struct paxos_group *group,
+			  const struct paxos_message *reply, u64 now);
 void paxos_path_watch(struct paxos_group *group, u64 now);
 void paxos_paths_apply(struct paxos_group *group);
 enum paxos_drop paxos_path_receive(struct paxos_group *group,

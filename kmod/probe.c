@@ -54,6 +54,12 @@ void paxos_probe_other(struct paxos_group *group, u8 id, u64 now)
 	probe_send(group, PAXOS_PROBE, id, probe->stamp, true);
 }
 
+/* Do small datagrams reach member @id, while a Path does not? See path.c. */
+void paxos_probe_path(struct paxos_group *group, u8 id, u32 stamp)
+{
+	probe_send(group, PAXOS_PROBE, id, stamp, false);
+}
+
 /* Probe members that were not heard for a while, and set the next deadline. */
 void paxos_probe_watch(struct paxos_group *group, u64 now)
 {
@@ -87,6 +93,8 @@ static enum paxos_drop probe_reply(struct paxos_group *group,
 {
 	struct paxos_probe_seen *probe = &group->probes[message->from];
 
+	if (paxos_path_overtaken(group, message, now))
+		return PAXOS_DROP_NONE;
 	/* Each recent Probe counts once: a recorded answer proves nothing. */
 	if (message->stamp != probe->stamp)
 		return PAXOS_DROP_STALE;

@@ -1,0 +1,91 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The largest messages on the narrowest paths, and paths with long round trips.
+#
+# Native: the simulator checks the size of every message under sanitizers.
+# Patient: it waits for slow paths.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+
+# links_take BYTES I...
+links_take() {
+	local i
+	for i in "${@:2}"; do
+		ip -n "paxos-$i" link set eth0 mtu "$1"
+	done
+}
+
+# path_is I BYTES: to the only other member that runs.
+path_is() { [[ $(status "$1") == *"\"path_bytes\":$2,"* ]]; }
+
+# has_unwritten I COUNT: at least so many records wait for the disk.
+has_unwritten() { (($(state "$1" lsn) - $(state "$1" durable) >= $2)); }
+
+# Each vote is a range of its own, and only 30 ranges fit a datagram.
+scattered_votes_fit_a_link_of_576_bytes() {
+	need nft
+	cluster up 2 --set FeatureLevel=2
+	lead 1
+	until_true is 2 epoch 2
+	lead 1
+	links_take 576 1 2
+	until_true path_is 1 548
+	until_true path_is 2 548
+	# Lose Accepts (4 in byte 9) of odd slots (byte 48).
+	on 2 nft -f - <<-END
+		table inet odd {
+			chain in {
+				type filter hook input priority 0;
+				udp dport 7400 @th,136,8 4 @th,448,8 & 1 == 1 drop
+			}
+		}
+	END
+	kill -STOP "$(agent_pid 2)"
+	spawn 1 burst -n 200 -o 200 -l 300 -r "${PATIENCE}000" \
+		-t "${PATIENCE}000" scattered >"$work/acks"
+	until_true has_unwritten 2 64
+	kill -CONT "$(agent_pid 2)"
+	until_true not has_unwritten 2 1
+	on 2 nft delete table inet odd
+	wait "$!"
+	all_chosen "$work/acks" 200
+}
+
+a_round_trip_of_800_ms_does_not_shrink_the_path() {
+	cluster netem all delay 400ms
+	links_take 1500 1 2
+	until_true path_is 1 1472
+	until_true path_is 2 1472
+}
+
+a_slow_path_that_loses_large_datagrams_is_still_noticed() {
+	ip -n paxos-net link set port2 mtu 1280
+	on 1 burst -n 1 -l 8000 -r "${PATIENCE}000" -t "${PATIENCE}000" large \
+		>"$work/acks"
+	all_chosen "$work/acks" 1
+	until_true path_is 1 1232
+}
+
+the_configuration_of_64_members_passes_the_smallest_IPv6_link() {
+	local i
+	cluster down
+	cluster up 2 -6 --set FeatureLevel=0
+	cluster kill 1 2
+	links_take 1280 1 2
+	for i in {3..63}; do
+		printf '[Member]\nId = %d\nAddress = [fd77::2]:%d\nRole = learner\n' \
+			"$i" $((8000 + 2 * i))
+	done | tee -a "$PAXOS_RUN/1.conf" >>"$PAXOS_RUN/2.conf"
+	cluster start 1 2
+	lead 1
+	on 1 paxosctl member add -t "${PATIENCE}s" 64 '[fd77::2]:9000'
+	until_true is 2 epoch 2
+	on 1 grep -Eq '^Ip6FragCreates\s+0$' /proc/net/snmp6
+}
+
+run_tests \
+	scattered_votes_fit_a_link_of_576_bytes \
+	a_round_trip_of_800_ms_does_not_shrink_the_path \
+	a_slow_path_that_loses_large_datagrams_is_still_noticed \
+	the_configuration_of_64_members_passes_the_smallest_IPv6_link
