@@ -39,6 +39,7 @@ int paxos_agent_check(struct paxos_group *group, struct genl_info *info)
 
 static int agent_attach(struct paxos_group *group, struct genl_info *info)
 {
+	struct nlattr *discreet = info->attrs[PAXOS_A_DISCREET];
 	struct paxos_agent *agent = &group->agent;
 
 	lockdep_assert_held(&group->lock);
@@ -54,6 +55,8 @@ static int agent_attach(struct paxos_group *group, struct genl_info *info)
 	}
 	if (group->core.state == PAXOS_RESTORING)
 		paxos_group_renew(group);
+	if (!discreet || !nla_get_u8(discreet))
+		paxos_core_told(&group->core, ~0ULL);
 	if (!agent->portid)
 		paxos_notify_agent(group, PAXOS_NL_EVENT_AGENT_ATTACHED,
 				   info->snd_portid);

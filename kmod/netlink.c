@@ -289,7 +289,7 @@ static const struct genl_ops family_ops[] = {
 		.cmd = PAXOS_CMD_ATTACH,
 		.flags = GENL_UNS_ADMIN_PERM,
 		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_group_policy,
+		.policy = paxos_attach_policy,
 		.maxattr = PAXOS_A_MAX,
 		.doit = paxos_nl_attach,
 	}, {

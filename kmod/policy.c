@@ -126,6 +126,11 @@ const struct nla_policy paxos_log_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_LAST] = { .type = NLA_U64 },
 };
 
+const struct nla_policy paxos_attach_policy[PAXOS_A_MAX + 1] = {
+	[PAXOS_A_GROUP] = POLICY_GROUP,
+	[PAXOS_A_DISCREET] = NLA_POLICY_MAX(NLA_U8, 1),
+};
+
 const struct nla_policy paxos_restore_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_GROUP] = POLICY_GROUP,
 	[PAXOS_A_RECORD] = NLA_POLICY_NESTED(paxos_record_policy),

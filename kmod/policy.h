@@ -27,6 +27,7 @@ extern const struct nla_policy paxos_group_set_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_propose_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_read_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_log_policy[PAXOS_A_MAX + 1];
+extern const struct nla_policy paxos_attach_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_restore_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_start_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_pull_policy[PAXOS_A_MAX + 1];

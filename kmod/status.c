@@ -256,6 +256,7 @@ static int state_put(struct sk_buff *skb, const struct paxos_group *group,
 	    put_u64(skb, PAXOS_A_COMMIT, core->commit) ||
 	    put_u64(skb, PAXOS_A_LSN, core->lsn) ||
 	    put_u64(skb, PAXOS_A_DURABLE, core->durable) ||
+	    put_u64(skb, PAXOS_A_UNTOLD, paxos_core_untold(core)) ||
 	    nla_put_u32(skb, PAXOS_A_PENDING, paxos_core_pending(core)) ||
 	    nla_put_u32(skb, PAXOS_A_BYTES_USED, core->value_bytes) ||
 	    nla_put_u8(skb, PAXOS_A_UP,

@@ -653,6 +653,18 @@ attribute-sets:
           its key while it works.
         checks:
           exact-len: key-size
+      -
+        name: untold
+        type: u64
+        doc: >-
+          Bit id - 1 for each id that must not be told "durable" yet, because it
+          has not said what it knows of this member's disk.
+      -
+        name: discreet
+        type: u8
+        doc: 1 if the heartbeats of the agent obey "untold".
+        checks:
+          max: 1
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1001,6 +1013,7 @@ operations:
             - mark
             - diverged
             - halted
+            - untold
             - snapshot
             - unsaved
             - missing
@@ -1110,6 +1123,7 @@ operations:
         request:
           attributes:
             - group
+            - discreet
         reply:
           attributes:
             - instance

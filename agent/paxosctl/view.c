@@ -405,9 +405,8 @@ static void say_reason(const struct group_view *view, char *reason)
 	case PAXOS_NL_WAIT_FORGOT:
 		snprintf(reason, VIEW_REASON_SIZE,
 			 "the disk of this member went back in time: it held records up to %" PRIu64
-			 ", and ends with %" PRIu64
-			 ". It has lost votes and stays mute: put the newer files back, or run paxosctl member replace %u NEW ADDRESS on the leader's host",
-			 view->forgot.value, view->durable.value, view->self);
+			 ", and started with fewer. It has lost votes and stays mute: see OLDER COPIES in paxosd(8), or run paxosctl member replace %u NEW ADDRESS",
+			 view->forgot.value, view->self);
 		break;
 	case PAXOS_NL_WAIT_DOUBLE:
 		snprintf(reason, VIEW_REASON_SIZE,

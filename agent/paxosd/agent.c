@@ -18,6 +18,7 @@
 #include "common/memory.h"
 #include "common/say.h"
 #include "kernel/group.h"
+#include "recovery/heard.h"
 #include "systemd.h"
 
 #define HAND_OVER_MS 2000
@@ -183,6 +184,21 @@ static void hand_over(struct agent *agent)
 	poll(events, 3, HAND_OVER_MS);
 }
 
+bool agent_forgot_late(struct agent *agent)
+{
+	const unsigned int self = agent->config.self;
+	const uint64_t lost = atomic_load(&agent->heard[self]);
+
+	if (!lost)
+		return false;
+	agent->refuses = true;
+	agent_fail_as(agent, SAY(.event = SAY_FORGOT, .peer = self),
+		      "the disk of member %u went back in time: it once held records up to %" PRIu64
+		      ", started with fewer, and has voted since. Acknowledged values may be lost: see OLDER COPIES in paxosd(8). Replace the member under a new id: paxosctl member replace %u NEW ADDRESS",
+		      self, lost, self);
+	return true;
+}
+
 bool agent_forgot(struct agent *agent, const struct group_state *state)
 {
 	const unsigned int self = agent->config.self;
@@ -192,6 +208,11 @@ bool agent_forgot(struct agent *agent, const struct group_state *state)
 
 	if (!state->forgot)
 		return false;
+	/* The log has grown past the loss, so a restart would hide it. */
+	if (state->forgot <= ended) {
+		atomic_store(&agent->heard[self], state->forgot);
+		return agent_forgot_late(agent);
+	}
 	agent->refuses = true;
 	if (state->forgot == PAXOS_NL_DOUBLE)
 		agent_fail_as(agent, SAY(.event = SAY_DOUBLE, .peer = self),
@@ -277,8 +298,10 @@ int agent_run(struct agent *agent)
 		pthread_join(agent->transfer_thread, NULL);
 	if (serve)
 		pthread_join(agent->serve_thread, NULL);
-	if (disk)
+	if (disk) {
 		pthread_join(agent->disk_thread, NULL);
+		heard_close(agent);
+	}
 	say_end();
 	return atomic_load(&agent->has_failed) ? -1 : 0;
 }

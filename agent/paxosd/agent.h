@@ -158,6 +158,8 @@ static inline int agent_refuse(struct agent *agent)
  * what happened and how to replace the member. False: the kernel does not say so.
  */
 bool agent_forgot(struct agent *agent, const struct group_state *state);
+/* The same if a late witness has said so, also in a former life: see heard.h. */
+bool agent_forgot_late(struct agent *agent);
 /* Pass SnapshotAfter and SnapshotsKept on to the snapshot thread. */
 void agent_take_snapshots(struct agent *agent);
 /* Name the calling thread, and let the disk and heart threads go first. */

@@ -162,7 +162,10 @@ static void mark(struct agent *agent)
 /* ms until there is something to do besides serving the kernel. */
 static int patience(const struct agent *agent, const struct log_space *space)
 {
-	return agent->wal.unmarked ? IDLE_MS : log_space_wait(agent, space);
+	const int ms = agent->wal.unmarked ? IDLE_MS :
+					     log_space_wait(agent, space);
+
+	return ms < 0 ? HEARD_KEEP_MS : ms;
 }
 
 void *disk_run(void *context)

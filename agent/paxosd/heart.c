@@ -19,6 +19,7 @@
 #include "common/say.h"
 #include "heart.h"
 #include "kernel/group.h"
+#include "recovery/heard.h"
 #include "systemd.h"
 
 #define NS_PER_MS	1000000ULL
@@ -106,9 +107,6 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 		.incarnation = state->incarnation,
 		.commit = state->commit,
 		.applied = state->applied,
-		/* Not before the kernel knows that it lacks nothing. */
-		.durable = state->wait == PAXOS_NL_WAIT_WITNESS ? 0 :
-								  state->durable,
 		.stored = wal_index_chosen(&agent->index),
 		.epoch = state->epoch,
 		.writing = since && now > since ? (now - since) / NS_PER_MS : 0,
@@ -134,6 +132,8 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 		    !(set & 1ULL << (member->id - 1)))
 			continue;
 		heartbeat.to = member->id;
+		heartbeat.durable = state->untold & 1ULL << (member->id - 1) ?
+				    0 : state->durable;
 		election_driver_fill(&heart->driver, kind, &heartbeat);
 		if (agent->wants &&
 		    !(state->voters & 1ULL << (config->self - 1)))
@@ -221,6 +221,7 @@ static int beat(struct heart *heart)
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (state.doubles & 1ULL << (id - 1))
 			atomic_store(&agent->heard[id], PAXOS_NL_DOUBLE);
+	heard_merge(agent, &state);
 	follow_home(agent, &state);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);

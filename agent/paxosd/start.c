@@ -255,6 +255,8 @@ static int start_restored(struct agent *agent, const struct group_state *state)
 		/* Count a life of the agent, for its heartbeats that say so. */
 		return confirm(agent) ? -1 : START_LOST;
 	}
+	if (agent_forgot_late(agent))
+		return -1;
 	if (restore_records(agent, &records) || check_first(agent) ||
 	    confirm(agent))
 		return -1;
@@ -335,6 +337,7 @@ int start_group(struct agent *agent)
 	if (attach_group(agent, &state) || set_group(agent) ||
 	    heart_open(agent) || log_server_open(agent))
 		return -1;
+	heard_load(agent);
 	switch (state.state) {
 	case PAXOS_NL_STATE_RESTORING:
 		return start_restored(agent, &state);
@@ -346,8 +349,10 @@ int start_group(struct agent *agent)
 		return confirm(agent) ? -1 : START_LOST;
 	}
 	if (!group_get(&agent->heart, agent->config.group, &state) &&
-	    agent_forgot(agent, &state))
+	    agent_forgot(agent, &state)) {
+		heard_close(agent);
 		return -1;
+	}
 	return tell_stopped(agent);
 }
 

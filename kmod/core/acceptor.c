@@ -118,7 +118,7 @@ void paxos_acceptor_flush(struct paxos_core *core)
 	if (leader != core->settings.self) {
 		struct paxos_message message = {
 			.stamp = core->accept_stamp,
-			.accepted.durable = core->durable,
+			.accepted.durable = paxos_witness_durable(core, leader),
 			.count = count,
 			.ranges = core->ranges,
 		};

@@ -312,6 +312,7 @@ struct paxos_core {
 	bool vouched;			/* the disk says so, too: it may vote */
 	u64 doubtful;			/* first lsn written before that, or 0 */
 	u64 witnesses;			/* set of members that have answered */
+	u64 told;			/* set that may hear of new records */
 	u64 witness_due;		/* when to ask again */
 	u32 witness_asked;		/* how often, before it was vouched for */
 	u64 forgot;			/* the lsn that this disk lacks, or 0 */
@@ -576,6 +577,13 @@ bool paxos_core_cancel(struct paxos_core *core, void *cookie, bool *sent);
  * was at @durable. If it comes back with less, it will be told (witness.c).
  */
 void paxos_core_heard(struct paxos_core *core, u8 id, u64 durable);
+/*
+ * untold() returns the members that must not hear of core->durable yet, because
+ * what they know is still to be compared with the lsn at the start. A caller that
+ * cannot keep it from @members calls told() first, and so forgoes that check.
+ */
+u64 paxos_core_untold(const struct paxos_core *core);
+void paxos_core_told(struct paxos_core *core, u64 members);
 /* Member @id has a build that does not know Witness. */
 void paxos_core_old(struct paxos_core *core, u8 id);
 

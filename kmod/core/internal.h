@@ -123,7 +123,7 @@ void paxos_witness_renew(struct paxos_core *core);
 void paxos_witness_tick(struct paxos_core *core);
 void paxos_witness_doubt(struct paxos_core *core);
 void paxos_witness_recorded(struct paxos_core *core);
-u64 paxos_witness_durable(const struct paxos_core *core);
+u64 paxos_witness_durable(const struct paxos_core *core, u8 to);
 enum paxos_drop paxos_witness_receive(struct paxos_core *core,
 				      const struct paxos_message *message);
 

@@ -178,7 +178,8 @@ enum paxos_drop paxos_learner_commit(struct paxos_core *core,
 	if (message->type == PAXOS_COMMIT && core->leader == message->from) {
 		struct paxos_message answer = {
 			.stamp = message->stamp,
-			.accepted.durable = paxos_witness_durable(core),
+			.accepted.durable =
+				paxos_witness_durable(core, message->from),
 		};
 
 		paxos_message_send(core, message->from, PAXOS_ACCEPTED,

@@ -15,6 +15,13 @@
  * whoever says it, in whatever message and epoch. "I know of nothing higher"
  * counts only as an answer to a question of this very life.
  *
+ * A witness may be heard only after this member has voted again, and has written
+ * more records than it lost. So what a witness knows is compared with the lsn
+ * that this member started with. That accuses no healthy member, because until a
+ * witness has answered it is told no higher lsn, in any message or heartbeat: if
+ * it knows one, that is from a former life. The votes cast meanwhile cannot be
+ * taken back.
+ *
  * Two hosts with the same id have different instance numbers. If one of them
  * answers, then the other, then the first again, neither can have replaced the
  * other. From then on their lsn is PAXOS_NUMBER_MAX, which no disk reaches, and
@@ -36,8 +43,23 @@ static bool witness_needless(const struct paxos_core *core)
 	       !core->settings.instance;
 }
 
+u64 paxos_core_untold(const struct paxos_core *core)
+{
+	return core->vouched ? ~core->told : ~0ULL;
+}
+
+void paxos_core_told(struct paxos_core *core, u64 members)
+{
+	core->told |= members;
+}
+
+static bool witness_untold(const struct paxos_core *core, u8 id)
+{
+	return paxos_core_untold(core) & paxos_member_bit(id);
+}
+
 /*
- * How far this member's disk is, as it tells others. It may learn before it may
+ * How far this member's disk is, as it tells @to. It may learn before it may
  * vote, and so write beyond the lsn that it once had. Until then it goes by what
  * it started with.
  *
@@ -46,9 +68,9 @@ static bool witness_needless(const struct paxos_core *core)
  * there before. When enough others have answered, another promise ends the doubt.
  * Only when that is on the disk may the member vote.
  */
-u64 paxos_witness_durable(const struct paxos_core *core)
+u64 paxos_witness_durable(const struct paxos_core *core, u8 to)
 {
-	return core->vouched ? core->durable : core->started_lsn;
+	return witness_untold(core, to) ? core->started_lsn : core->durable;
 }
 
 static void witness_send(struct paxos_core *core, u8 to, u8 type, u32 stamp,
@@ -58,7 +80,7 @@ static void witness_send(struct paxos_core *core, u8 to, u8 type, u32 stamp,
 		.stamp = stamp,
 		.witness.mine = core->settings.instance,
 		.witness.yours = yours,
-		.witness.durable = paxos_witness_durable(core),
+		.witness.durable = paxos_witness_durable(core, to),
 		.witness.known = core->peers[to].known,
 	};
 
@@ -151,6 +173,8 @@ void paxos_witness_start(struct paxos_core *core)
 {
 	core->vouched = witness_needless(core);
 	core->whole = core->vouched;
+	if (core->vouched)
+		paxos_core_told(core, ~0ULL);
 	core->witnesses = 0;
 	core->started = core->now;
 	core->started_lsn = core->doubtful ? core->doubtful - 1 : core->durable;
@@ -169,6 +193,13 @@ void paxos_witness_renew(struct paxos_core *core)
 	core->witness_asked = 0;
 	core->witness_due = core->now;
 	paxos_wake(core, core->now);
+}
+
+/* Ask soon: a member learns nothing new of this disk until it has answered. */
+static void witness_hurry(struct paxos_core *core)
+{
+	core->witness_due = min(core->witness_due, core->now + ASK_US);
+	paxos_wake(core, core->witness_due);
 }
 
 void paxos_witness_tick(struct paxos_core *core)
@@ -223,8 +254,16 @@ static void witness_twin(struct paxos_core *core)
 }
 
 /* Another member knows that this one's disk held more. */
-static enum paxos_drop witness_forgot(struct paxos_core *core, u64 known)
+static enum paxos_drop witness_forgot(struct paxos_core *core,
+				      const struct paxos_message *message)
 {
+	u64 known = message->witness.known;
+
+	/* A late witness may never have seen what this member started with. */
+	if (message->type == PAXOS_WITNESS && known <= core->durable &&
+	    paxos_config_has(&core->config, message->from))
+		witness_send(core, message->from, PAXOS_WITNESS_REPLY,
+			     message->stamp, message->witness.mine);
 	core->forgot = known;
 	paxos_observe(core, known == PAXOS_NUMBER_MAX ? PAXOS_EVENT_DOUBLE :
 							PAXOS_EVENT_FORGOT,
@@ -261,8 +300,8 @@ enum paxos_drop paxos_witness_receive(struct paxos_core *core,
 
 	if (witness_needless(core))
 		return PAXOS_DROP_STALE;
-	if (message->witness.known > paxos_witness_durable(core))
-		return witness_forgot(core, message->witness.known);
+	if (message->witness.known > paxos_witness_durable(core, message->from))
+		return witness_forgot(core, message);
 	/* It may be the only message that shows who lacks a configuration. */
 	if (message->epoch != core->config.epoch)
 		paxos_epoch_differs(core, message);
@@ -276,6 +315,8 @@ enum paxos_drop paxos_witness_receive(struct paxos_core *core,
 		witness_send(core, message->from, PAXOS_WITNESS_REPLY,
 			     message->stamp, message->witness.mine);
 		/* It has come up, and will answer, too. */
+		if (core->vouched && witness_untold(core, message->from))
+			witness_hurry(core);
 		if (core->witness_asked >= ASK_OFTEN)
 			paxos_witness_renew(core);
 		return PAXOS_DROP_NONE;
@@ -289,6 +330,7 @@ enum paxos_drop paxos_witness_receive(struct paxos_core *core,
 		witness_compare(core, message->from, message->witness.mine);
 	}
 	core->witnesses |= paxos_member_bit(message->from);
+	paxos_core_told(core, core->witnesses);
 	if (!core->vouched)
 		witness_count(core);
 	return PAXOS_DROP_NONE;
@@ -297,6 +339,8 @@ enum paxos_drop paxos_witness_receive(struct paxos_core *core,
 void paxos_core_old(struct paxos_core *core, u8 id)
 {
 	core->peers[id].old = true;
+	if (witness_old(core, &core->peers[id]))
+		paxos_core_told(core, paxos_member_bit(id));
 	if (core->state == PAXOS_RUNNING && !core->vouched)
 		witness_count(core);
 }

@@ -326,6 +326,56 @@ static void test_late_message(void **state)
 	cluster_free(c);
 }
 
+/* Member 3 starts, votes and writes beyond @lsn; member 2 is not asked. */
+static void vote_beyond(struct cluster *c, u64 lsn)
+{
+	drop(c, ANY, ANY, ANY);
+	start(c, 3);
+	while (!votes(c, 3) || core_of(c, 3)->durable <= lsn) {
+		assert_int_equal(core_of(c, 3)->state, PAXOS_RUNNING);
+		propose(c, 1, "x");
+		advance(c, 100 * MS);
+		drop(c, PAXOS_WITNESS, 2, 3);
+		drop(c, PAXOS_WITNESS, 3, 2);
+		settle(c);
+	}
+}
+
+static void test_late_witness(void **state)
+{
+	struct cluster *c = after_work();
+	u64 known = core_of(c, 2)->peers[3].known;
+
+	host_crash(c, 3);
+	c->wiped = true;
+	put_back(&c->hosts[3]->disk, 3);
+	core_of(c, 1)->peers[3].known = 0;
+	vote_beyond(c, known);
+	advance(c, 2000 * MS);
+	deliver(c, PAXOS_WITNESS, 2, 3);
+	assert_int_equal(core_of(c, 3)->state, PAXOS_STOPPED);
+	assert_int_equal(core_of(c, 3)->forgot, known);
+	deliver(c, PAXOS_WITNESS_REPLY, 3, 2);
+	assert_true(core_of(c, 2)->peers[3].lacks);
+	cluster_free(c);
+}
+
+/* The late witness leads, so it gets the votes of the new life. */
+static void test_late_leader(void **state)
+{
+	struct cluster *c = after_work();
+	u64 beyond = core_of(c, 3)->durable + 100;
+
+	elect(c, 2);
+	host_crash(c, 3);
+	vote_beyond(c, beyond);
+	run(c, 5000 * MS);
+	assert_int_equal(core_of(c, 3)->state, PAXOS_RUNNING);
+	assert_false(happened(c, 2, PAXOS_EVENT_FORGOT));
+	assert_true(core_of(c, 2)->peers[3].known > beyond);
+	cluster_free(c);
+}
+
 /* During an upgrade: a build that does not know the question is no reason. */
 static void test_old_build(void **state)
 {
@@ -422,6 +472,10 @@ int main(void)
 		     test_former_answer),
 		TEST("what a member said before is no sign of an older disk",
 		     test_late_message),
+		TEST("law 3: a late witness is compared with the lsn at the start",
+		     test_late_witness),
+		TEST("a late witness accuses no healthy member",
+		     test_late_leader),
 		TEST("an old build cannot be asked", test_old_build),
 		TEST("a host that waits to be added asks seldom",
 		     test_waiting_host),

@@ -146,6 +146,8 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_AWAY] = { "away", 4 },
 	[PAXOS_A_LEVEL] = { "level", 1 },
 	[PAXOS_A_OTHER_KEY] = { "other-key", BYTES, .min = 16, .max = 16 },
+	[PAXOS_A_UNTOLD] = { "untold", 8 },
+	[PAXOS_A_DISCREET] = { "discreet", 1, .max = 1 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes
@@ -202,6 +204,7 @@ static const struct command paxos_commands[] = {
 	} },
 	{ "attach", PAXOS_CMD_ATTACH, DO | ANSWERS, {
 		PAXOS_A_GROUP,
+		PAXOS_A_DISCREET,
 	} },
 	{ "restore", PAXOS_CMD_RESTORE, DO, {
 		PAXOS_A_GROUP,

@@ -31,8 +31,7 @@ void forget_beat(struct sim *sim)
 		if (from == to || from->status != MEMBER_UP ||
 		    sim->cut[id][to->id])
 			continue;
-		/* who may not vote yet does not say how far it is */
-		if (from->core.vouched)
+		if (!(paxos_core_untold(&from->core) & paxos_member_bit(to->id)))
 			to->heard[id] = max(to->heard[id], from->core.durable);
 		paxos_core_heard(&to->core, id, to->heard[id]);
 	}

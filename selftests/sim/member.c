@@ -354,6 +354,10 @@ void member_receive(struct member *member, const struct paxos_message *message,
 		broken(sim, LAW_AMNESIA,
 		       "member %u takes the disk of member %u for an older copy",
 		       member->id, message->from);
+	if (member->core.forgot && !member->forgot)
+		broken(sim, LAW_AMNESIA,
+		       "member %u takes its own disk for an older copy",
+		       member->id);
 	if (member->failed && member->core.state == PAXOS_RUNNING && !drop)
 		trace(sim, "goes on without memory", member->id, 0, 0, 0);
 	if (drop)

@@ -94,6 +94,8 @@
  *		initialised again. So it has lost votes, and never votes again.
  *		PAXOS_NL_DOUBLE, which no disk reaches: another host takes part
  *		as the same member
+ *	PAXOS_A_UNTOLD: u64, bit id - 1 for each id that must not be told
+ *		PAXOS_A_DURABLE yet: it has not said what it knows of this disk
  *	PAXOS_A_TWIN: u32, ms since another host asked for something as this
  *		member, from the same address
  *	PAXOS_A_AWAY: u32, ms since this host no longer has the address on which
@@ -231,6 +233,9 @@
  * PAXOS_CMD_ATTACH: PAXOS_A_GROUP. -EBUSY: another agent is attached; the
  *	extack message names its port. Answers PAXOS_A_INSTANCE, PAXOS_A_STATE,
  *	PAXOS_A_DURABLE, PAXOS_A_LSN, PAXOS_A_DURABILITY.
+ *	With PAXOS_A_DISCREET (u8, 1) the agent promises that its heartbeats obey
+ *	PAXOS_A_UNTOLD. Without it, a member that answers late cannot reveal an
+ *	older disk, until the group is started again.
  *	If the state is restoring, send all records with RESTORE, then START. If
  *	it is running, look whether the records on the disk are of this
  *	instance: if so, PULL from the last lsn on the disk; if not, leave the
@@ -519,6 +524,8 @@ enum paxos_nl_attr {
 	PAXOS_A_AWAY,
 	PAXOS_A_LEVEL,
 	PAXOS_A_OTHER_KEY,
+	PAXOS_A_UNTOLD,
+	PAXOS_A_DISCREET,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)

@@ -89,6 +89,7 @@ static void take_member(struct group_state *state, const struct nlattr *nest,
 		return;
 	member = &state->members[state->n_members++];
 	member->id = id;
+	member->durable = netlink_u64(attr[PAXOS_A_MEMBER_DURABLE]);
 	netlink_address(&member->address, attr);
 	if (netlink_u8(attr[PAXOS_A_MEMBER_ROLE]) == PAXOS_NL_ROLE_VOTER)
 		state->voters |= 1ULL << (id - 1);
@@ -149,6 +150,9 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->state = netlink_u8(attrs[PAXOS_A_STATE]);
 	state->phase = netlink_u8(attrs[PAXOS_A_PHASE]);
 	state->wait = netlink_u8(attrs[PAXOS_A_WAIT]);
+	/* Modules before 1.4 only say whether they wait for witnesses. */
+	state->untold = state->wait == PAXOS_NL_WAIT_WITNESS ? ~0ULL :
+			netlink_u64(attrs[PAXOS_A_UNTOLD]);
 	state->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
 	state->q1 = netlink_u8(attrs[PAXOS_A_Q1]);
 	state->stalled = netlink_u32(attrs[PAXOS_A_STALLED]);
@@ -199,7 +203,15 @@ int group_del(struct netlink *netlink, uint32_t group)
 int group_attach(struct netlink *netlink, uint32_t group,
 		 struct group_state *state)
 {
+	int error;
+
 	memset(state, 0, sizeof(*state));
+	mnl_attr_put_u8(netlink_begin(netlink, PAXOS_CMD_ATTACH, group),
+			PAXOS_A_DISCREET, 1);
+	error = netlink_ask(netlink, take_state, state);
+	if (error != -EINVAL)
+		return error;
+	/* Modules before 1.4 reject the attribute. */
 	netlink_begin(netlink, PAXOS_CMD_ATTACH, group);
 	return netlink_ask(netlink, take_state, state);
 }

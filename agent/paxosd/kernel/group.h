@@ -12,6 +12,7 @@
 struct group_member {
 	uint8_t id;
 	union address address;
+	uint64_t durable;	/* the highest lsn that it has named */
 };
 
 /**
@@ -28,6 +29,7 @@ struct group_member {
  * @halted: this member applies nothing more because of that
  * @forgot: as PAXOS_A_FORGOT
  * @twin: another host with the same address takes part as this member
+ * @untold: set of the members that must not be told @durable yet
  * @lacks: set of the members whose disks are older copies
  * @doubles: set of the members that two hosts are
  * @level: the feature level on which the group has agreed
@@ -63,6 +65,7 @@ struct group_state {
 	bool halted;
 	uint64_t forgot;
 	bool twin;
+	uint64_t untold;
 	uint64_t lacks;
 	uint64_t doubles;
 	uint8_t level;

@@ -10,7 +10,7 @@
 #include "kernel/group.h"
 #include "recovery/heard.h"
 
-#define KEEP_NS	10000000000ULL
+#define KEEP_NS	(HEARD_KEEP_MS * 1000000ULL)
 
 static uint32_t crc_of(const struct heard_file *file)
 {
@@ -35,19 +35,43 @@ static bool read_file(const struct agent *agent, struct heard_file *file)
 	       le32toh(file->crc) == crc_of(file);
 }
 
+void heard_load(struct agent *agent)
+{
+	const unsigned int self = agent->config.self;
+	struct heard_file file;
+	unsigned int id;
+
+	/* What this host heard under a former id could accuse a healthy member. */
+	if (!read_file(agent, &file) || (file.self && le32toh(file.self) != self))
+		return;
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		if (id != self || file.self)
+			agent->heard[id] = le64toh(file.lsn[id - 1]);
+}
+
+void heard_merge(struct agent *agent, const struct group_state *state)
+{
+	unsigned int i;
+
+	for (i = 0; i < state->n_members; i++) {
+		const struct group_member *member = &state->members[i];
+
+		if (member->id != agent->config.self &&
+		    member->durable > atomic_load(&agent->heard[member->id]))
+			atomic_store(&agent->heard[member->id], member->durable);
+	}
+}
+
 void heard_restore(struct agent *agent)
 {
 	struct group_state state;
-	struct heard_file file;
 	unsigned int i;
 	uint8_t id;
 
-	if (!read_file(agent, &file) ||
-	    group_get(&agent->attached, agent->config.group, &state))
+	if (group_get(&agent->attached, agent->config.group, &state))
 		return;
 	for (i = 0; i < state.n_members; i++) {
 		id = state.members[i].id;
-		agent->heard[id] = le64toh(file.lsn[id - 1]);
 		if (id != agent->config.self && agent->heard[id] &&
 		    group_heard(&agent->attached, agent->config.group, id,
 				agent->heard[id]))
@@ -56,29 +80,45 @@ void heard_restore(struct agent *agent)
 	}
 }
 
-void heard_keep(struct agent *agent, bool idle)
+static void write_file(struct agent *agent, bool sync)
 {
-	const uint64_t now = agent_now();
 	struct heard_file file = { .magic = HEARD_MAGIC };
 	unsigned int id;
 	int fd;
 
-	if (!idle && now < agent->heard_kept + KEEP_NS)
-		return;
-	agent->heard_kept = now;
+	file.self = htole32(agent->config.self);
 	memcpy(file.cluster, agent->config.cluster, sizeof(file.cluster));
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		file.lsn[id - 1] = htole64(atomic_load(&agent->heard[id]));
 	file.crc = htole32(crc_of(&file));
-	if (file.crc == agent->heard_crc)
+	if (file.crc == agent->heard_crc && !sync)
 		return;
 	fd = openat(agent->state.directory, "heard",
 		    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	if (fd < 0 || pwrite(fd, &file, sizeof(file), 0) != sizeof(file))
+	if (fd < 0 || pwrite(fd, &file, sizeof(file), 0) != sizeof(file) ||
+	    (sync && fsync(fd)))
 		say_warning("%s/heard: cannot write: %s. If another member comes back with an older disk while this host is down, this host will not know",
 			    agent->config.state_directory, strerror(errno));
 	else
 		agent->heard_crc = file.crc;
 	if (fd >= 0)
 		close(fd);
+}
+
+void heard_keep(struct agent *agent, bool idle)
+{
+	const uint64_t now = agent_now();
+
+	if (!idle && now < agent->heard_kept + KEEP_NS)
+		return;
+	agent->heard_kept = now;
+	write_file(agent, false);
+}
+
+void heard_close(struct agent *agent)
+{
+	/* After a failure the disk may be at fault, and is left alone. */
+	if (atomic_load(&agent->has_failed) && !agent->heard[agent->config.self])
+		return;
+	write_file(agent, true);
 }

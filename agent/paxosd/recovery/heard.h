@@ -7,8 +7,9 @@
  * and tells a member that comes back with less (kmod/core/witness.c). The file
  * "heard" keeps it while this host is down.
  *
- * The file is rewritten in place and never synced, so the disk thread does not
- * wait for it. An older version of it is still true, and a torn one fails its CRC.
+ * The file is rewritten in place and synced only when the agent ends, so the disk
+ * thread does not wait for it. An older version of it is still true, and a torn one
+ * fails its CRC.
  */
 
 #include <stdbool.h>
@@ -17,23 +18,31 @@
 #include <linux/types.h>
 
 struct agent;
+struct group_state;
 
 #define HEARD_MAGIC	"paxohrd1"
+#define HEARD_KEEP_MS	10000	/* the file lags by at most this */
 
 /**
  * struct heard_file - the whole file, little-endian
- * @lsn: by member, from 1; PAXOS_NL_DOUBLE: two hosts are that member
+ * @lsn: by member, from 1; PAXOS_NL_DOUBLE: two hosts are that member. For
+ *	@self: 0, or the lsn that a late witness has shown it to have lost
+ * @self: the member that heard all this; 0 before version 1.4
  * @crc: CRC32C of all before it
  */
 struct heard_file {
 	__u8 magic[8];
 	__u8 cluster[PAXOS_CLUSTER_SIZE];
 	__le64 lsn[PAXOS_NL_MEMBERS_MAX];
-	__le32 zero;
+	__le32 self;
 	__le32 crc;
 };
 _Static_assert(sizeof(struct heard_file) == 544, "on disk");
 
+/* Read the file, whatever state the group is in, before anything writes it. */
+void heard_load(struct agent *agent);
+/* Add what the kernel has heard, also while no agent ran. The heart thread's. */
+void heard_merge(struct agent *agent, const struct group_state *state);
 /* Tell the kernel what the file says, before START. Failures are not fatal. */
 void heard_restore(struct agent *agent);
 /*
@@ -41,5 +50,7 @@ void heard_restore(struct agent *agent);
  * thread's.
  */
 void heard_keep(struct agent *agent, bool idle);
+/* Write and sync the file, once no other thread runs. */
+void heard_close(struct agent *agent);
 
 #endif
