@@ -121,6 +121,7 @@ _Static_assert(sizeof(struct control_detector) <= CONTROL_PACKET_MAX, "packet");
  * @done: how many of these requests are finished
  * @refused: this user must not TAKE
  * @kept: SnapshotsKept
+ * @lost: the state directory is gone; zero padding before version 1.4
  * @slot: of the newest snapshot, 0: there is none
  * @directory: where the snapshots are
  * @error: why the last request got no snapshot, or ""
@@ -131,6 +132,7 @@ struct control_snapshot {
 	uint32_t done;
 	uint8_t refused;
 	uint8_t kept;
+	uint8_t lost;
 	uint64_t slot;
 	char directory[4096];
 	char error[512];

@@ -219,7 +219,8 @@ const struct command commands[] = {
 		.summary = "Save the state of kernel subsystems to FILE",
 		.about = "A backup of what the subsystems made of the log up to one slot. It covers those\n"
 			 "that have the group open on this host and support snapshots. They keep running.\n"
-			 "The agent keeps its own copy beside its log.",
+			 "The agent keeps its own copy beside its log. FILE may be a pipe, a device, or -\n"
+			 "for standard output.",
 		.options = snapshot_save_options,
 		.run = run_snapshot_save,
 	},

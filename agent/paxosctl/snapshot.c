@@ -10,11 +10,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
+#include <sys/mman.h>
 #include <time.h>
 #include <unistd.h>
 #include "common/control.h"
-#include "common/whole_file.h"
+#include "destination.h"
 #include "print.h"
 #include "snapshot.h"
 #include "view.h"
@@ -25,6 +25,7 @@
 const struct option_spec snapshot_save_options[] = {
 	OPTION_GROUP,
 	{ "wait", 'w', "TIME", "how long it may take (default: 60s)" },
+	{ "rescue", 0, NULL, "read the kernel: needs neither agent nor disk" },
 	OPTION_END
 };
 
@@ -34,7 +35,7 @@ const struct option_spec snapshot_restore_options[] = {
 	OPTION_END
 };
 
-/* Have the agent take one, or say why not. */
+/* Have the agent take one, unless answer->lost, or say why not. */
 static int await(const struct arguments *arguments, uint32_t group,
 		 uint32_t wait, struct control_snapshot *answer)
 {
@@ -47,7 +48,8 @@ static int await(const struct arguments *arguments, uint32_t group,
 	if (answer->refused)
 		return wrong(arguments,
 			     "only root and the user that paxosd runs as may do this");
-	for (ticket = answer->asked; (int32_t)(answer->done - ticket) < 0;) {
+	for (ticket = answer->asked;
+	     !answer->lost && (int32_t)(answer->done - ticket) < 0;) {
 		if (wait < LOOK_EVERY_MS)
 			return wrong(arguments,
 				     "the agent did not finish in time");
@@ -57,83 +59,94 @@ static int await(const struct arguments *arguments, uint32_t group,
 					 sizeof(error)))
 			return wrong(arguments, "%s", error);
 	}
-	if (answer->error[0])
+	if (!answer->lost && answer->error[0])
 		return wrong(arguments, "no snapshot was taken: %s",
 			     answer->error);
 	return EXIT_FINE;
 }
 
-static int copy_bytes(int from, int to)
+/*
+ * Take a snapshot without the agent. It is buffered in memory, because the kernel
+ * does not wait long for a slow reader. Returns the file, or -1 after a complaint.
+ */
+static int open_rescued(const struct arguments *arguments, uint32_t group,
+			uint64_t *slot)
 {
-	static char bytes[1 << 16];
-	ssize_t n, written;
+	const int fd = memfd_create("snapshot", 0);
+	char command[64];
+	FILE *child;
+	bool told;
 
-	while ((n = read(from, bytes, sizeof(bytes))) > 0) {
-		written = write(to, bytes, n);
-		if (written != n) {
-			if (written >= 0)
-				errno = ENOSPC;
-			return -1;
-		}
+	snprintf(command, sizeof(command), "exec paxosd snapshot rescue %u %d",
+		 group, fd);
+	child = fd < 0 ? NULL : popen(command, "r");
+	if (!child) {
+		wrong(arguments, "cannot run paxosd: %s", strerror(errno));
+	} else {
+		told = fscanf(child, "%" SCNu64, slot) == 1;
+		if (!pclose(child) && told)
+			return fd;
+		wrong(arguments, "no snapshot was taken");
 	}
-	return n || fsync(to) ? -1 : 0;
+	if (fd >= 0)
+		close(fd);
+	return -1;
 }
 
-int snapshot_copy(const struct arguments *arguments, const char *source,
-		  const char *path, uint64_t *size)
+/* The same through the agent, if that still has its state directory. */
+static int open_taken(const struct arguments *arguments, uint32_t group,
+		      uint32_t wait, uint64_t *slot)
 {
-	char temporary[4200];
-	struct stat status;
-	int from, to, result;
+	static struct control_snapshot answer;
+	char source[sizeof(answer.directory) + 64];
+	int fd;
 
-	if ((size_t)snprintf(temporary, sizeof(temporary), "%s.XXXXXX", path) >=
-	    sizeof(temporary))
-		return wrong(arguments, "%s: the name is too long", path);
-	from = open(source, O_RDONLY | O_CLOEXEC);
-	if (from < 0 || fstat(from, &status))
-		return wrong(arguments, "%s: %s", source, strerror(errno));
-	to = mkostemp(temporary, O_CLOEXEC);
-	if (to < 0) {
-		close(from);
-		return wrong(arguments, "%s: %s", path, strerror(errno));
+	if (await(arguments, group, wait, &answer))
+		return -1;
+	if (answer.lost) {
+		complain("the state directory is gone: saving what this host's kernel holds. Other members may be further ahead");
+		return open_rescued(arguments, group, slot);
 	}
-	*size = status.st_size;
-	result = copy_bytes(from, to) || rename(temporary, path) ||
-		 whole_file_settle(path);
-	if (result) {
-		wrong(arguments, "%s: %s", path, strerror(errno));
-		unlink(temporary);
-	}
-	close(to);
-	close(from);
-	return result ? EXIT_ERROR : EXIT_FINE;
+	answer.directory[sizeof(answer.directory) - 1] = '\0';
+	snprintf(source, sizeof(source), "%s/%020" PRIu64 ".snapshot",
+		 answer.directory, answer.slot);
+	*slot = answer.slot;
+	fd = open(source, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		wrong(arguments, "%s: %s; --rescue works without that file",
+		      source, strerror(errno));
+	return fd;
 }
 
 static int save(const struct arguments *arguments, uint32_t group,
 		uint32_t wait)
 {
-	static struct control_snapshot answer;
 	const char *path = arguments->operands[0];
-	char source[sizeof(answer.directory) + 64];
-	uint64_t size = 0;
+	uint64_t slot, size;
+	int from, result;
 
-	if (await(arguments, group, wait, &answer))
+	from = argument(arguments, "rescue") ?
+		       open_rescued(arguments, group, &slot) :
+		       open_taken(arguments, group, wait, &slot);
+	if (from < 0)
 		return EXIT_ERROR;
-	answer.directory[sizeof(answer.directory) - 1] = '\0';
-	snprintf(source, sizeof(source), "%s/%020" PRIu64 ".snapshot",
-		 answer.directory, answer.slot);
-	if (snapshot_copy(arguments, source, path, &size))
-		return EXIT_ERROR;
+	size = lseek(from, 0, SEEK_END);
+	result = destination_write(arguments, from, path);
+	close(from);
+	if (result)
+		return result;
+	if (destination_is_output(path))
+		print_to = stderr;
 	if (print_json) {
 		json_object(NULL);
 		json_number("group", group);
-		json_number("slot", answer.slot);
+		json_number("slot", slot);
 		json_number("size", size);
 		json_string("file", path);
 		json_end();
 	} else {
-		print("slot %" PRIu64 ", %" PRIu64 " bytes, in %s\n",
-		      answer.slot, size, path);
+		print("slot %" PRIu64 ", %" PRIu64 " bytes, in %s\n", slot,
+		      size, strcmp(path, "-") ? path : "standard output");
 	}
 	return EXIT_FINE;
 }

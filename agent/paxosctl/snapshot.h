@@ -10,11 +10,4 @@ int run_snapshot_save(const struct arguments *arguments);
 int run_snapshot_show(const struct arguments *arguments);
 int run_snapshot_restore(const struct arguments *arguments);
 
-/*
- * Copy @source to @path, completely or not at all: EXIT_FINE once it is on the
- * disk. *size: in bytes.
- */
-int snapshot_copy(const struct arguments *arguments, const char *source,
-		  const char *path, uint64_t *size);
-
 #endif

@@ -2,6 +2,7 @@
 /* Unit tests of snapshot save: a backup that was reported is on the disk. */
 
 #include <errno.h>
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,8 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "destination.h"
 #include "print.h"
-#include "snapshot.h"
 #include "test.h"
 
 /* The @failing-th fsync() fails; @directories: how many were synced. */
@@ -37,7 +38,7 @@ static void a_backup_is_on_the_disk_with_its_name(void **state)
 	static const struct command command = { .name = "snapshot save" };
 	const struct arguments arguments = { .command = &command };
 	char directory[] = "/tmp/paxosctl-test.XXXXXX", path[64], expected[128];
-	uint64_t size;
+	const int from = open("/proc/self/exe", O_RDONLY);
 	unsigned int i;
 
 	(void)state;
@@ -47,14 +48,14 @@ static void a_backup_is_on_the_disk_with_its_name(void **state)
 		 "paxosctl: snapshot save: %s: Input/output error\n", path);
 	for (i = 1; i <= 2; i++) {
 		failing = i;
-		assert_int_equal(snapshot_copy(&arguments, "/proc/self/exe",
-					       path, &size), EXIT_ERROR);
+		assert_int_equal(destination_write(&arguments, from, path),
+				 EXIT_ERROR);
 		assert_string_equal(complaint(), expected);
 	}
 	directories = 0;
-	assert_int_equal(snapshot_copy(&arguments, "/proc/self/exe", path,
-				       &size), EXIT_FINE);
+	assert_int_equal(destination_write(&arguments, from, path), EXIT_FINE);
 	assert_int_equal(directories, 1);
+	close(from);
 	unlink(path);
 	/* Nothing else was left behind. */
 	assert_int_equal(rmdir(directory), 0);

@@ -204,6 +204,8 @@ void *heart_run(void *agent);
 /* ns that a kernel is silent, besides its agent, until the host is lost. */
 uint64_t heart_kernel_silence(const struct config *config);
 void *disk_run(void *agent);
+/* For the disk thread: writing the log has failed, as agent->wal.error says. */
+void disk_write_failed(struct agent *agent);
 int log_server_open(struct agent *agent);
 /* Listen at @place from now on. Returns 0, or -1 with errno. */
 int log_server_move(struct agent *agent, const union address *place);

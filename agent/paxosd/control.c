@@ -142,6 +142,7 @@ static void answer_snapshot(struct agent *agent, bool take)
 		snapshots->asked++;
 	else
 		packet.refused = take;
+	packet.lost = atomic_load(&agent->state.lost);
 	packet.asked = snapshots->asked;
 	packet.done = snapshots->done;
 	/* Read after done, so that a finished snapshot comes with its slot. */

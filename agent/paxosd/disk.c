@@ -13,10 +13,46 @@
 #include "kernel/group.h"
 #include "recovery/heard.h"
 #include "wal/log_space.h"
+#include "wal/presence.h"
 #include "wal/trim.h"
+#include "warnings.h"
 
 #define IDLE_MS		1000	/* until the end of the log is marked */
 #define FULL_MS		50	/* between two tries if something is full */
+#define CHECK_MS	1000	/* between two checks that the log is there */
+
+/*
+ * While the log is gone, pull nothing, so that no vote leaves this host (law 2).
+ * The agent keeps running in order to report that. Returns false if it is told to
+ * end meanwhile.
+ */
+static bool await_log(struct agent *agent, struct wal_presence *presence)
+{
+	struct pollfd stop = { .fd = agent->stop, .events = POLLIN };
+
+	while (!wal_present(&agent->wal, presence)) {
+		atomic_store(&agent->state.lost, true);
+		warning_raise(WARNING_STATE_DIRECTORY,
+			      "the state directory %s %s, so member %u does not vote. Before this host restarts, run paxosctl snapshot save FILE. Then move the files back, or replace the member: see paxosd(8), A LOST STATE DIRECTORY",
+			      agent->wal.path, presence->fault,
+			      agent->config.self);
+		if (poll(&stop, 1, CHECK_MS) > 0)
+			return false;
+	}
+	if (atomic_exchange(&agent->state.lost, false))
+		warning_clear(WARNING_STATE_DIRECTORY);
+	return true;
+}
+
+/* A busy log may run into its deleted directory before the next check does. */
+void disk_write_failed(struct agent *agent)
+{
+	struct wal_presence presence = { 0 };
+
+	if (await_log(agent, &presence))
+		agent_fail_as(agent, agent_wal_fault(agent), "%s",
+			      agent->wal.error);
+}
 
 static int add_record(void *context, const struct record *record)
 {
@@ -100,7 +136,7 @@ static int serve(struct agent *agent)
 	error = log_space_begin(agent) ?: wal_commit(wal);
 	atomic_store(&agent->writing_since, 0);
 	if (error) {
-		agent_fail_as(agent, agent_wal_fault(agent), "%s", wal->error);
+		disk_write_failed(agent);
 		return error;
 	}
 	metrics_batch(&agent->disk, agent_now() - began, bytes);
@@ -165,7 +201,7 @@ static int patience(const struct agent *agent, const struct log_space *space)
 	const int ms = agent->wal.unmarked ? IDLE_MS :
 					     log_space_wait(agent, space);
 
-	return ms < 0 ? HEARD_KEEP_MS : ms;
+	return ms < 0 ? CHECK_MS : ms;
 }
 
 void *disk_run(void *context)
@@ -176,12 +212,19 @@ void *disk_run(void *context)
 		{ .fd = netlink_fd(&agent->attached), .events = POLLIN },
 	};
 	struct log_space space = { 0 };
+	struct wal_presence presence = { 0 };
 	bool warned = false, more;
+	uint64_t check = 0;
 	int n;
 
 	if (pull(agent))
 		return NULL;
 	for (;;) {
+		if (agent_now() >= check) {
+			if (!await_log(agent, &presence))
+				return NULL;
+			check = agent_now() + CHECK_MS * 1000000ULL;
+		}
 		/* A deleted segment may become the space for the next one. */
 		if (log_space_keep(agent, &space))
 			return NULL;

@@ -125,6 +125,9 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 	/* While this host waits to be added, nobody knows it. */
 	if (!state->epoch)
 		return;
+	/* Without its log it cannot vote: let the others count it as down. */
+	if (atomic_load(&agent->state.lost))
+		return;
 	for (i = 0; i < heart->members.n; i++) {
 		const struct config_member *member = &heart->members.list[i];
 

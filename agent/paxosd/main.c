@@ -11,6 +11,7 @@
 #include "first_config.h"
 #include "members.h"
 #include "recovery/new_identity.h"
+#include "snapshot/rescue.h"
 #include "snapshot/restore.h"
 #include "wal/log_space.h"
 
@@ -26,6 +27,7 @@ static const char usage[] =
 	"                              what paxosctl recover runs\n"
 	"       paxosd snapshot show [--json] FILE\n"
 	"       paxosd snapshot restore [--json] CONFIG FILE\n"
+	"       paxosd snapshot rescue GROUP FD\n"
 	"                              what paxosctl snapshot runs\n"
 	"       paxosd --check CONFIG  only read the configuration\n"
 	"       paxosd --state-directory CONFIG\n"
@@ -143,7 +145,7 @@ static int run_init(struct agent *agent, bool join)
 
 static void tell_no_log(const struct agent *agent, const char *path)
 {
-	say_error("%s: no log here. Is its disk mounted? If member %u has never voted, run: paxosd init %s. If its disk was lost, it must be replaced under a new id",
+	say_error("%s: no log here. Is its disk mounted? If member %u has never voted, run: paxosd init %s. If its disk was lost, it must be replaced under a new id; until this host restarts, paxosctl snapshot save --rescue FILE saves what its kernel holds",
 		  agent->config.state_directory, agent->config.self, path);
 }
 
@@ -279,16 +281,20 @@ static int run_recover(struct agent *agent, int argc, char **argv)
 	return recover(agent, path, name, json);
 }
 
-/* show [--json] FILE, restore [--json] CONFIG FILE */
+/* show [--json] FILE, restore [--json] CONFIG FILE, rescue GROUP FD */
 static int run_snapshot(struct agent *agent, int argc, char **argv)
 {
 	const char *verb = argc ? argv[0] : "";
 	const bool json = argc > 1 && !strcmp(argv[1], "--json");
+	unsigned int group, fd;
 
 	argc -= 1 + json;
 	argv += 1 + json;
 	if (argc == 1 && !strcmp(verb, "show"))
 		return restore_show(argv[0], json);
+	if (argc == 2 && !strcmp(verb, "rescue") &&
+	    sscanf(argv[0], "%u", &group) == 1 && sscanf(argv[1], "%u", &fd) == 1)
+		return snapshot_rescue(group, fd);
 	if (argc == 2 && !strcmp(verb, "restore") && argv[0][0] != '-')
 		return read_config(&agent->config, argv[0]) ?:
 		       restore_member(agent, argv[1], json);

@@ -5,6 +5,7 @@
 /* The state directory: whose it is. Only one agent at a time may use it. */
 
 #include <limits.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -13,11 +14,13 @@
  * @directory: its file descriptor, or -1
  * @lock: file descriptor of its file "lock", or -1
  * @fleeting: it is on a file system in memory
+ * @lost: the log is no longer in it, or it is no longer at its path
  */
 struct state {
 	int directory;
 	int lock;
 	bool fleeting;
+	atomic_bool lost;
 };
 
 /*

@@ -84,9 +84,9 @@ static int put_block(struct snapshot_writer *writer, uint8_t type,
 	       write_all(writer, bytes, length);
 }
 
-int snapshot_create(struct snapshot_writer *writer, int directory,
-		    const struct snapshot_about *about, const void *checkpoint,
-		    uint32_t length)
+int snapshot_begin(struct snapshot_writer *writer, int fd,
+		   const struct snapshot_about *about, const void *checkpoint,
+		   uint32_t length)
 {
 	struct snapshot_header header = {
 		.magic = SNAPSHOT_MAGIC,
@@ -99,22 +99,34 @@ int snapshot_create(struct snapshot_writer *writer, int directory,
 	};
 
 	memset(writer, 0, sizeof(*writer));
-	writer->directory = directory;
+	writer->fd = fd;
 	writer->about = *about;
 	writer->total = ~0U;
 	memcpy(header.cluster, about->cluster, sizeof(header.cluster));
 	writer->seed = wal_crc(~0U, &header,
 			       offsetof(struct snapshot_header, crc));
 	header.crc = htole32(writer->seed);
+	if (length > WAL_CHECKPOINT_MAX)
+		return cannot(writer, "its checkpoint is too large");
+	return write_all(writer, &header, sizeof(header)) ?:
+	       put_block(writer, SNAPSHOT_CHECKPOINT, checkpoint, length);
+}
+
+int snapshot_create(struct snapshot_writer *writer, int directory,
+		    const struct snapshot_about *about, const void *checkpoint,
+		    uint32_t length)
+{
+	int result;
+
+	writer->about = *about;
 	writer->fd = openat(directory, SNAPSHOT_NEW,
 			    O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (writer->fd < 0)
 		return cannot(writer, "cannot create %s: %s", SNAPSHOT_NEW,
 			      strerror(errno));
-	if (length > WAL_CHECKPOINT_MAX)
-		return cannot(writer, "its checkpoint is too large");
-	return write_all(writer, &header, sizeof(header)) ?:
-	       put_block(writer, SNAPSHOT_CHECKPOINT, checkpoint, length);
+	result = snapshot_begin(writer, writer->fd, about, checkpoint, length);
+	writer->directory = directory;
+	return result;
 }
 
 int snapshot_section_begin(struct snapshot_writer *writer, const char *name)
@@ -168,7 +180,7 @@ int snapshot_name_durably(int directory, const char *from, int fd,
 	       fsync(directory) ? -1 : 0;
 }
 
-int snapshot_finish(struct snapshot_writer *writer)
+int snapshot_end(struct snapshot_writer *writer)
 {
 	const struct snapshot_sum sum = {
 		.length = htole64(writer->at),
@@ -176,7 +188,12 @@ int snapshot_finish(struct snapshot_writer *writer)
 		.count = htole32(writer->sections),
 	};
 
-	if (put_block(writer, SNAPSHOT_END, &sum, sizeof(sum)))
+	return put_block(writer, SNAPSHOT_END, &sum, sizeof(sum));
+}
+
+int snapshot_finish(struct snapshot_writer *writer)
+{
+	if (snapshot_end(writer))
 		return -1;
 	if (snapshot_name_durably(writer->directory, SNAPSHOT_NEW, writer->fd,
 				  writer->about.slot))

@@ -136,6 +136,11 @@ int snapshot_bytes(struct snapshot_writer *writer, const void *bytes,
 int snapshot_section_end(struct snapshot_writer *writer);
 int snapshot_finish(struct snapshot_writer *writer);
 void snapshot_abandon(struct snapshot_writer *writer);
+/* In place of create and finish, for an empty file that stays the caller's. */
+int snapshot_begin(struct snapshot_writer *writer, int fd,
+		   const struct snapshot_about *about, const void *checkpoint,
+		   uint32_t length);
+int snapshot_end(struct snapshot_writer *writer);
 /* What has the name @from gets its own, durably. -1 and errno. */
 int snapshot_name_durably(int directory, const char *from, int fd,
 			  uint64_t slot);

@@ -18,14 +18,14 @@
 #include "agent.h"
 #include "common/say.h"
 #include "kernel/group.h"
+#include "snapshot/pull.h"
 #include "snapshot/snapshot.h"
 #include "snapshot/store.h"
 #include "snapshot/subsystem.h"
 #include "snapshot/unused_store.h"
 
 #define LOOK_MS		100
-#define PULL_MS		2	/* until a consumer may have written more */
-#define PULL_NS		10000000000ULL	/* how long that may take */
+#define CATCH_UP_NS	10000000000ULL
 #define RETRY_NS	5000000000ULL
 #define TELL_NS		60000000000ULL
 
@@ -136,42 +136,6 @@ static int not_yet(struct snapshot *snapshot, const char *why)
 	return -EAGAIN;
 }
 
-/* Copy one consumer's section from the kernel to the disk. */
-static int save_section(struct snapshot *snapshot,
-			struct snapshot_writer *writer,
-			const struct consumer *consumer)
-{
-	struct agent *agent = snapshot->agent;
-	struct netlink *netlink = &agent->consumer;
-	uint64_t since = agent_now();
-	uint32_t length;
-	int error;
-
-	if (snapshot_section_begin(writer, consumer->name))
-		return fails(snapshot, "%s", writer->error);
-	for (;;) {
-		error = consumer_pull(netlink, agent->config.group,
-				      port(snapshot), consumer->id,
-				      snapshot->buffer, &length);
-		if (error == -EAGAIN && agent_now() - since >= PULL_NS)
-			return fails(snapshot, "%s has given nothing for %llu s: is its apply() stuck?",
-				     consumer->name, PULL_NS / 1000000000);
-		if (error == -EAGAIN && !snapshot_pauses(snapshot, PULL_MS))
-			continue;
-		since = agent_now();
-		if (error)
-			return fails(snapshot, "%s: %s", consumer->name,
-				     netlink->error);
-		if (!length)
-			break;
-		if (snapshot_bytes(writer, snapshot->buffer, length))
-			return fails(snapshot, "%s", writer->error);
-	}
-	if (snapshot_section_end(writer))
-		return fails(snapshot, "%s", writer->error);
-	return 0;
-}
-
 static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 		const struct consumer_snapshot *begun, bool unused)
 {
@@ -183,17 +147,19 @@ static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 		.slot = begun->slot,
 		.time = time(NULL),
 	};
+	const struct snapshot_pull pull = {
+		.netlink = &snapshot->agent->consumer,
+		.group = config->group,
+		.agent = port(snapshot),
+		.stop = snapshot->agent->stop,
+	};
 	struct snapshot_about whole = about;
-	unsigned int i;
 
 	memcpy(whole.cluster, config->cluster, sizeof(whole.cluster));
 	if (snapshot_create(writer, snapshot->agent->state.directory, &whole,
-			    begun->checkpoint, begun->length))
-		return fails(snapshot, "%s", writer->error);
-	for (i = 0; i < begun->consumers.n; i++)
-		if (save_section(snapshot, writer, &begun->consumers.list[i]))
-			return -1;
-	if ((unused && unused_store_save(writer)) || snapshot_finish(writer))
+			    begun->checkpoint, begun->length) ||
+	    snapshot_pull(&pull, &begun->consumers, writer) ||
+	    (unused && unused_store_save(writer)) || snapshot_finish(writer))
 		return fails(snapshot, "%s", writer->error);
 	return 0;
 }
@@ -233,6 +199,9 @@ static bool is_fresh(const struct snapshot *snapshot,
 			return true;
 	if (!content->n)
 		return false;
+	/* It was deleted, and a trimmed log is useless without it. */
+	if (snapshot_absent(snapshot->agent->state.directory, content->about.slot))
+		return true;
 	/* One of a former cluster does not help hosts that join this one. */
 	return memcmp(content->about.cluster, snapshot->agent->config.cluster,
 		      PAXOS_CLUSTER_SIZE) ||
@@ -290,6 +259,8 @@ static int take(struct snapshot *snapshot)
 	static struct consumer_snapshot begun;	/* too large for a stack */
 	int result;
 
+	if (atomic_load(&agent->state.lost))
+		return fails(snapshot, "the state directory is gone");
 	result = consumer_begin_snapshot(&agent->consumer, agent->config.group,
 					 port(snapshot), &begun);
 	if (result == -EAGAIN && snapshot->requested)
@@ -365,7 +336,7 @@ static void answer(struct snapshot *snapshot, uint32_t asked)
 	snapshot->told = now;	/* the answer says it, not the log */
 	snapshot->error[0] = '\0';
 	snapshot->requested = snapshot->requested ?: now;
-	if (take(snapshot) == -EAGAIN && now - snapshot->requested < PULL_NS)
+	if (take(snapshot) == -EAGAIN && now - snapshot->requested < CATCH_UP_NS)
 		return;
 	snapshot->requested = 0;
 	pthread_mutex_lock(&shared->lock);
@@ -505,17 +476,11 @@ void *snapshot_run(void *context)
 	struct agent *agent = context;
 
 	snapshot.agent = agent;
-	snapshot.buffer = malloc(SNAPSHOT_BYTES_MAX);
 	agent_lower_priority("snapshot");
-	if (!snapshot.buffer) {
-		agent_fail(agent, "out of memory");
-		return NULL;
-	}
 	snapshot_tidy(agent->state.directory);
 	snapshot_newest(&snapshot, UINT64_MAX, &snapshot.content);
 	awaited_read(agent->state.directory, &snapshot.awaited);
 	while (!snapshot_pauses(&snapshot, LOOK_MS))
 		look(&snapshot);
-	free(snapshot.buffer);
 	return NULL;
 }

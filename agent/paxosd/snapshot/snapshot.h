@@ -84,7 +84,6 @@ struct snapshots {
  * @halted: the kernel's value at the last look
  * @shown, @unsaved, @missing: what status shows
  * @error: why the last one failed, or ""
- * @buffer: for one block
  */
 struct snapshot {
 	struct agent *agent;
@@ -109,7 +108,6 @@ struct snapshot {
 	bool unsaved;
 	char missing[SNAPSHOT_NAME_MAX + 1];
 	char error[SNAPSHOT_ERROR_SIZE];
-	uint8_t *buffer;
 };
 
 void snapshots_init(struct snapshots *snapshots);

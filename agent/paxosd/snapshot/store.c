@@ -41,6 +41,14 @@ unsigned int snapshot_list(int directory, uint64_t slots[SNAPSHOTS_LISTED])
 	return n;
 }
 
+bool snapshot_absent(int directory, uint64_t slot)
+{
+	char name[SNAPSHOT_FILE_SIZE];
+
+	return faccessat(directory, snapshot_file_name(name, slot), F_OK, 0) &&
+	       errno == ENOENT;
+}
+
 void snapshot_prune(int directory, unsigned int kept)
 {
 	uint64_t slots[SNAPSHOTS_LISTED];

@@ -4,12 +4,15 @@
 
 /* The snapshots in a state directory. */
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #define SNAPSHOTS_LISTED 128	/* more than can be kept */
 
 /* List the slots of all snapshots, the newest first. Returns how many. */
 unsigned int snapshot_list(int directory, uint64_t slots[SNAPSHOTS_LISTED]);
+/* Is there certainly no snapshot at @slot? */
+bool snapshot_absent(int directory, uint64_t slot);
 /* Delete all but the newest @kept. */
 void snapshot_prune(int directory, unsigned int kept);
 /* Rename it: nothing reads it then, but people can. 0, or -1 and errno. */

@@ -106,7 +106,7 @@ static int trim(struct agent *agent, const struct wal_cut *cut)
 	result = wal_trim(&agent->wal, cut);
 	atomic_store(&agent->writing_since, 0);
 	if (result)
-		agent_fail(agent, "%s", agent->wal.error);
+		disk_write_failed(agent);
 	return result;
 }
 

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_SNAPSHOT_PULL_H
+#define _PAXOSD_SNAPSHOT_PULL_H
+
+#include "kernel/consumer.h"
+
+/**
+ * struct snapshot_pull - where the sections of a snapshot come from
+ * @agent: port of the socket that is attached to @group
+ * @stop: give up when this file descriptor is readable; -1: never
+ */
+struct snapshot_pull {
+	struct netlink *netlink;
+	uint32_t group;
+	uint32_t agent;
+	int stop;
+};
+
+/*
+ * Copy the sections of a snapshot that has begun from the kernel to @writer.
+ * Returns 0, or -1 with a sentence in writer->error.
+ */
+int snapshot_pull(const struct snapshot_pull *pull,
+		  const struct consumers *consumers,
+		  struct snapshot_writer *writer);
+
+#endif

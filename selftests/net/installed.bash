@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# Hosts as an administrator sees them. Each has its own /etc/paxos and
+# /var/lib/paxos, runs what `paxosd init` writes, and has a stand-in for systemctl.
+# They share /var/backups.
+
+export CONF=/etc/paxos/one.conf STATE=/var/lib/paxos/1
+BACKUPS=$PAXOS_RUN/backups
+
+# install_hosts N: a sleeping process holds the mount namespace of each.
+install_hosts() {
+	local i
+	need unshare setpriv
+	cluster up "$1" --no-agents
+	mkdir -p /etc/paxos /var/lib/paxos /var/backups /var/tmp "$BACKUPS"
+	for ((i = 1; i <= $1; i++)); do
+		mkdir "$PAXOS_RUN"/{etc,lib}-"$i"
+		quietly_on "$i" unshare --mount bash -ec "
+			mount --bind $PAXOS_RUN/etc-$i /etc/paxos
+			mount --bind $PAXOS_RUN/lib-$i /var/lib/paxos
+			mount --bind $BACKUPS /var/backups
+			mount --make-shared /var/lib/paxos
+			sleep infinity >/dev/null 2>&1 &
+			echo \$! >$PAXOS_RUN/$i.holder"
+		undo "kill $(<"$PAXOS_RUN/$i.holder")"
+	done
+}
+
+conf_of() { echo "$PAXOS_RUN/etc-$1/one.conf"; }
+
+# shell I LINE: as if typed on host I.
+shell() {
+	echo "host$1# $2" >&2
+	HOST=$1 nsenter --target "$(<"$PAXOS_RUN/$1.holder")" --net --mount \
+		timeout $((3 * PATIENCE)) bash -e -o pipefail -c "$2"
+}
+
+unit_runs() {
+	local threads
+	[ -s "$PAXOS_RUN/$HOST.pid" ] || return
+	threads=("/proc/$(<"$PAXOS_RUN/$HOST.pid")"/task/*/status)
+	grep -qs '^State:.[^Z]' "${threads[@]}"
+}
+
+# As in paxosd@.service, the agent has few capabilities and a mount namespace of
+# its own, with a private temporary directory.
+unit_start() {
+	local end=$((SECONDS + PAXOS_PATIENCE)) log=$PAXOS_RUN/$HOST.log
+	! unit_runs || return 0
+	setsid unshare --mount --propagation slave bash -ec "
+		mount --rbind /var/lib/paxos /var/lib/paxos
+		mount -t tmpfs private /var/tmp
+		exec setpriv --no-new-privs \
+			--bounding-set -all,+net_admin,+sys_nice,+sys_resource,+dac_override \
+			paxosd $CONF" >>"$log" 2>&1 </dev/null &
+	echo $! >"$PAXOS_RUN/$HOST.pid"
+	until paxosctl detector -g 1 >/dev/null 2>&1; do
+		if ! unit_runs || [ $SECONDS -ge $end ]; then
+			tail -n 3 "$log" >&2
+			return 1
+		fi
+		sleep 0.1
+	done
+}
+
+unit_stop() {
+	local end=$((SECONDS + PAXOS_PATIENCE))
+	! unit_runs || kill "$(<"$PAXOS_RUN/$HOST.pid")"
+	while unit_runs; do
+		[ $SECONDS -lt $end ] || return
+		sleep 0.05
+	done
+	: >"$PAXOS_RUN/$HOST.pid"
+}
+
+systemctl() {
+	case $* in
+	'start paxosd@one' | 'enable --now paxosd@one') unit_start ;;
+	'stop paxosd@one' | 'disable --now paxosd@one') unit_stop ;;
+	'restart paxosd@one') unit_stop && unit_start ;;
+	'reload paxosd@one')
+		paxosd --check "$CONF" && kill -HUP "$(<"$PAXOS_RUN/$HOST.pid")"
+		;;
+	*) echo "no stand-in for: systemctl $*" >&2 && false ;;
+	esac
+}
+
+# scp -p hostN:/etc/paxos/NAME PATH
+scp() {
+	[[ $1 == -p && $2 =~ ^host([0-9]):/etc/paxos/(.*) ]] &&
+		cp -p "$PAXOS_RUN/etc-${BASH_REMATCH[1]}/${BASH_REMATCH[2]}" "$3"
+}
+export -f unit_runs unit_start unit_stop systemctl scp
+
+# power_off I...: the disks stay.
+power_off() {
+	local i
+	for i; do
+		! HOST=$i unit_runs || kill -KILL "$(agent_pid "$i")"
+		HOST=$i until_true not unit_runs
+		: >"$PAXOS_RUN/$i.pid"
+		[[ $(quietly_on "$i" paxosctl -j group list) != *'"group":1,'* ]] ||
+			on "$i" paxosctl group del 1
+	done
+}
+
+# wipe I...: as freshly installed.
+wipe() {
+	local i
+	power_off "$@"
+	for i; do
+		rm -rf "${PAXOS_RUN:?}"/{etc,lib}-"$i"/*
+	done
+}
+
+decides() { quietly_on "$1" paxosctl health -t 2s >&2; }
+is_fine() { quietly_on "$1" paxosctl status --check >&2; }
+
+# new_cluster N [SCRIPT]: on hosts 1 to N; sed edits the file with SCRIPT first.
+new_cluster() {
+	local i level
+	shell 1 "paxosd init $CONF $(seq -s ' ' -f 10.77.0.%g "$1")"
+	[ $# -eq 1 ] || sed -i "$2" "$(conf_of 1)"
+	for ((i = 2; i <= $1; i++)); do
+		sed "s/^Self = .*/Self = $i/" "$(conf_of 1)" >"$(conf_of "$i")"
+		shell "$i" "paxosd init $CONF"
+	done
+	for ((i = 1; i <= $1; i++)); do
+		shell "$i" 'systemctl start paxosd@one'
+	done
+	level=$(sed -n 's/^FeatureLevel = //p' "$(conf_of 1)")
+	until_true is 1 level "${level:-0}"
+	until_true decides 1
+}
+
+# holds I KEY VALUE
+holds() { [ "$(quietly_on "$1" paxosctl kv get "$2")" = "$2  $3" ]; }
