@@ -213,6 +213,8 @@ static int config_put(struct sk_buff *skb, const struct paxos_group *group)
 	    nla_put_u8(skb, PAXOS_A_DURABILITY, settings->durability) ||
 	    nla_put_u32(skb, PAXOS_A_EPOCH, config->epoch) ||
 	    nla_put_u8(skb, PAXOS_A_LEVEL, config->level) ||
+	    nla_put_u8(skb, PAXOS_A_REMOVED,
+		       !!(config->gone & paxos_member_bit(settings->self))) ||
 	    nla_put_u8(skb, PAXOS_A_Q1, config->q1) ||
 	    nla_put_u8(skb, PAXOS_A_Q2, config->q2) ||
 	    nla_put_u32(skb, PAXOS_A_WINDOW, settings->window) ||

@@ -665,6 +665,12 @@ attribute-sets:
         doc: 1 if the heartbeats of the agent obey "untold".
         checks:
           max: 1
+      -
+        name: removed
+        type: u8
+        doc: >-
+          1: this host was removed from the group. With 0, a host that is not
+          among the members is still joining.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1014,6 +1020,7 @@ operations:
             - diverged
             - halted
             - untold
+            - removed
             - snapshot
             - unsaved
             - missing

@@ -54,6 +54,8 @@ static bool is_wrong(const struct group_view *view, char text[TEXT_SIZE])
 {
 	unsigned int i;
 
+	if (!standing_is_member(view_standing(view)))
+		return *view_reason(view, text);
 	if (view->diverged.known) {
 		snprintf(text, TEXT_SIZE, "divergence at slot %" PRIu64
 			 ": see paxosctl(8), DIVERGENCE", view->diverged.value);

@@ -50,8 +50,8 @@ void outcome_explain(struct outcome *outcome, const struct group_view *view)
 	}
 	view_reason(view, outcome->reason);
 	/* A host that is not a member counts nobody. */
-	if (view->wait == PAXOS_NL_WAIT_MEMBER) {
-		outcome->removed = view->epoch.value;
+	if (!standing_is_member(view_standing(view))) {
+		outcome->removed = view_standing(view) == STANDING_REMOVED;
 		return;
 	}
 	too_few = outcome->up.value < outcome->needed.value;

@@ -7,7 +7,7 @@ PAXOSCTL_HEADERS := $(wildcard agent/paxosctl/*.h) $(COMMON_HEADERS)
 # The parser of the configuration, which `group add -c` reads, and the way to ask
 # the agent.
 PAXOSCTL_COMMON := address config config_keys config_lines config_names control_ask \
-	fence_host module_missing plain_text whole_file
+	fence_host module_missing plain_text standing whole_file
 PAXOSCTL_PACKAGES := libnl-3.0 libnl-genl-3.0 libsodium ncursesw
 PAXOSCTL_CFLAGS = $(shell pkg-config --cflags $(PAXOSCTL_PACKAGES))
 PAXOSCTL_LIBS = $(shell pkg-config --libs $(PAXOSCTL_PACKAGES))

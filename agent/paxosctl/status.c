@@ -314,20 +314,32 @@ static void print_forgotten(const struct group_view *view)
 	}
 }
 
+static void print_transfer(const struct group_view *view)
+{
+	if (view->from.known)
+		print("  transfers from member %" PRIu64 ": slot %" PRIu64
+		      " of %" PRIu64 "\n", view->from.value,
+		      view->commit.value, view->goal.value);
+}
+
 void status_print(const struct group_view *view)
 {
 	char reason[VIEW_REASON_SIZE];
 
+	/* What such a host knows of leader, quorum and members is not current. */
+	if (!standing_is_member(view_standing(view))) {
+		print("group %u: %s\n", view->id, view_reason(view, reason));
+		warnings_print(&view->warnings);
+		print_transfer(view);
+		return;
+	}
 	print_head(view);
 	if (*view_reason(view, reason))
 		print("  waits: %s\n", reason);
 	else if (*view_other_key(view, reason))
 		print("  %s\n", reason);
 	warnings_print(&view->warnings);
-	if (view->from.known)
-		print("  transfers from member %" PRIu64 ": slot %" PRIu64
-		      " of %" PRIu64 "\n", view->from.value,
-		      view->commit.value, view->goal.value);
+	print_transfer(view);
 	if (view->away.known)
 		print("  this host no longer has the address of member %u (ip address), and reaches no member from another one\n",
 		      view->self);
@@ -463,6 +475,7 @@ void status_print_json(const struct group_view *view)
 	json_maybe("diverged_slot", view->diverged);
 	json_bool("halted", view->halted);
 	json_maybe("forgot_record", view->forgot);
+	json_string("standing", standing_name(view_standing(view)));
 	json_maybe("twin_ms", view->twin);
 	json_maybe("away_ms", view->away);
 	json_maybe("pending", view->pending);

@@ -578,6 +578,7 @@ static void a_proposal_that_fails_is_explained(void **state)
 		message = group_message(cases[i].wait, 2, cases[i].leader);
 		nla_put_u32(message, PAXOS_A_EPOCH, cases[i].epoch);
 		assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+		view.commit.value = 0;	/* or it would be catching up */
 		outcome = cases[i].outcome;
 		outcome_explain(&outcome, &view);
 		assert_int_equal(outcome.no_quorum, cases[i].no_quorum);

@@ -137,6 +137,7 @@ int view_parse(struct nlmsghdr *message, struct group_view *view)
 	view->diverged = kernel_u64(attrs[PAXOS_A_DIVERGED]);
 	view->halted = kernel_u8(attrs[PAXOS_A_HALTED]).value;
 	view->forgot = kernel_u64(attrs[PAXOS_A_FORGOT]);
+	view->removed = kernel_u8(attrs[PAXOS_A_REMOVED]);
 	view->twin = kernel_u32(attrs[PAXOS_A_TWIN]);
 	view->away = kernel_u32(attrs[PAXOS_A_AWAY]);
 
@@ -217,42 +218,6 @@ unsigned int view_voters(const struct group_view *view)
 	return voters;
 }
 
-unsigned int view_needed(const struct group_view *view)
-{
-	struct maybe quorum = view->leader ? view->q2 : view->q1;
-
-	return quorum.value ? quorum.value : view_voters(view) / 2 + 1;
-}
-
-static bool leader_is_down(const struct group_view *view)
-{
-	unsigned int i;
-
-	for (i = 0; i < view->n_members; i++)
-		if (view->members[i].id == view->leader)
-			return view->leader != view->self &&
-			       view->members[i].up.known &&
-			       !view->members[i].up.value;
-	return false;
-}
-
-bool view_no_quorum(const struct group_view *view)
-{
-	bool too_few = view->up.known && view->up.value < view_needed(view);
-
-	switch (view->wait) {
-	case PAXOS_NL_WAIT_QUORUM:
-		return true;
-	case PAXOS_NL_WAIT_PROMISES:
-	case PAXOS_NL_WAIT_LEADER:
-		return too_few;
-	case PAXOS_NL_WAIT_NONE:
-		/* A follower needs to hear only its leader. */
-		return too_few && view->agent.value && leader_is_down(view);
-	}
-	return false;
-}
-
 /*
  * Other members may hear a leader, as in a chain of hosts. And only the agents'
  * configurations say whether they may elect one.
@@ -315,7 +280,7 @@ static void say_reason(const struct group_view *view, char *reason)
 	case PAXOS_NL_WAIT_NONE:
 		if (view_no_quorum(view))
 			snprintf(reason, VIEW_REASON_SIZE, "%s", quorum);
-		else if (leader_is_down(view))
+		else if (view_leader_is_down(view))
 			snprintf(reason, VIEW_REASON_SIZE,
 				 "leader %u is not heard: %s", view->leader,
 				 next_leader(view));
@@ -386,21 +351,13 @@ static void say_reason(const struct group_view *view, char *reason)
 			 "behind: the others no longer hold what this member lacks, and with Durability = memory there is no log: replace it under a new id");
 		break;
 	case PAXOS_NL_WAIT_MEMBER:
-		snprintf(reason, VIEW_REASON_SIZE,
-			 view->epoch.value ?
-			 "this host was removed from the group: once the others have a leader, stop and disable its paxosd, delete the group (paxosctl group del) and its StateDirectory" :
-			 "waiting to be added: run paxosctl member add %u ADDRESS on the leader's host",
-			 view->self);
+	case PAXOS_NL_WAIT_WITNESS:
+		view_say_standing(view, reason);
 		break;
 	case PAXOS_NL_WAIT_MEMORY:
 		snprintf(reason, VIEW_REASON_SIZE,
 			 "this member has lost its memory and its votes, so it stays mute. With AutoReplace the leader's agent brings it back under a new id; otherwise run paxosctl member replace %u NEW ADDRESS on the leader's host",
 			 view->self);
-		break;
-	case PAXOS_NL_WAIT_WITNESS:
-		snprintf(reason, VIEW_REASON_SIZE,
-			 "this member does not vote before a quorum has said that its disk lacks nothing; %u of %u are up",
-			 (unsigned int)view->up.value, view_voters(view));
 		break;
 	case PAXOS_NL_WAIT_FORGOT:
 		snprintf(reason, VIEW_REASON_SIZE,
@@ -429,6 +386,11 @@ const char *view_reason(const struct group_view *view,
 	char other_key[VIEW_REASON_SIZE];
 	size_t length;
 
+	/* Nothing else is worth repairing on such a host. */
+	if (view_standing(view) == STANDING_REMOVED) {
+		view_say_standing(view, reason);
+		return reason;
+	}
 	say_reason(view, reason);
 	length = strlen(reason);
 	if (length && *view_other_key(view, other_key))
@@ -612,10 +574,40 @@ static int complain_of(const struct arguments *arguments,
 		     *failure.blame ? ")" : "", *advice ? "; " : "", advice);
 }
 
+/* Was it refused because this host takes no part, or has no quorum? */
+static bool standing_explains(const struct failure *failure, uint32_t group,
+			      struct group_view *view)
+{
+	/* With a sentence, EPERM is about the member's role. */
+	const bool role = failure->error == EPERM && *failure->sentence;
+	struct kernel *kernel;
+	bool known;
+
+	if (!group || (!role && failure->error != ENOLINK &&
+		       failure->error != EUNATCH))
+		return false;
+	/* The caller's connection has to keep its failure. */
+	kernel = kernel_open();
+	known = kernel && !view_get(kernel, group, view);
+	kernel_close(kernel);
+	if (!known)
+		return false;
+	if (failure->error != ENOLINK)
+		return !standing_is_member(view_standing(view));
+	return view_standing(view) != STANDING_MEMBER || view_no_quorum(view);
+}
+
 int view_complain(const struct arguments *arguments, struct kernel *kernel,
 		  uint32_t group)
 {
-	return complain_of(arguments, kernel, *kernel_failure(kernel), group);
+	const struct failure failure = *kernel_failure(kernel);
+	char reason[VIEW_REASON_SIZE];
+	struct group_view view;
+
+	if (!standing_explains(&failure, group, &view))
+		return complain_of(arguments, kernel, failure, group);
+	wrong(arguments, "group %u: %s", group, view_reason(&view, reason));
+	return view_no_quorum(&view) ? EXIT_NO_QUORUM : EXIT_ERROR;
 }
 
 int view_explain(const struct arguments *arguments,

@@ -5,6 +5,7 @@
 /* A group as the kernel sees it: the answer to PAXOS_CMD_GROUP_GET. */
 
 #include "common/address.h"
+#include "common/standing.h"
 #include "command.h"
 #include "kernel.h"
 #include "warnings.h"
@@ -62,6 +63,7 @@ struct group_view {
 	struct maybe checksum;
 	struct maybe diverged;		/* the lowest slot at which a member differs */
 	bool halted;
+	struct maybe removed;
 	struct maybe forgot;		/* a record that this disk once held */
 	struct maybe twin;		/* ms since another host was this member */
 	struct maybe away;		/* ms since its own address is gone */
@@ -85,11 +87,16 @@ int views_get(struct kernel *kernel, struct views *views);
 void views_free(struct views *views);
 
 unsigned int view_voters(const struct group_view *view);
-/* How many voters the next step needs: Accept with a leader, else Prepare. */
+bool view_leader_is_down(const struct group_view *view);
+enum standing view_standing(const struct group_view *view);
+/* How many voters the next step needs. */
 unsigned int view_needed(const struct group_view *view);
 /* Too few voters are heard for that. */
 bool view_no_quorum(const struct group_view *view);
 #define VIEW_REASON_SIZE 640
+/* Any standing but STANDING_MEMBER in words, with what to do. */
+void view_say_standing(const struct group_view *view,
+		       char reason[VIEW_REASON_SIZE]);
 /*
  * view_other_key - say which members may have another key, and what to do
  *
@@ -117,7 +124,7 @@ int view_choose(const struct arguments *arguments, struct kernel *kernel,
 		uint32_t *group);
 /* Connect to the kernel. NULL after a complaint. */
 struct kernel *view_connect(const struct arguments *arguments);
-/* Say why the kernel refused, and what to do. Returns EXIT_ERROR. */
+/* Say why the kernel refused, and what to do: EXIT_ERROR or EXIT_NO_QUORUM. */
 int view_complain(const struct arguments *arguments, struct kernel *kernel,
 		  uint32_t group);
 /*

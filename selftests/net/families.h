@@ -148,6 +148,7 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_OTHER_KEY] = { "other-key", BYTES, .min = 16, .max = 16 },
 	[PAXOS_A_UNTOLD] = { "untold", 8 },
 	[PAXOS_A_DISCREET] = { "discreet", 1, .max = 1 },
+	[PAXOS_A_REMOVED] = { "removed", 1 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes

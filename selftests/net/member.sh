@@ -185,7 +185,7 @@ the_leader_removes_itself() {
 	until_true votes 6 '2 7'
 	on 6 paxosctl propose 'without the first'
 	same_logs 2 6
-	refused '[12]' 'learner cannot lead' on 1 paxosctl campaign --wait -t 1s
+	refused 1 'this host was removed' on 1 paxosctl campaign --wait -t 1s
 }
 
 all_come_back_in_their_epoch() {

@@ -96,6 +96,8 @@
  *		as the same member
  *	PAXOS_A_UNTOLD: u64, bit id - 1 for each id that must not be told
  *		PAXOS_A_DURABLE yet: it has not said what it knows of this disk
+ *	PAXOS_A_REMOVED: u8, 1: this host was removed from the group. With 0,
+ *		a host that is not among the members is still joining
  *	PAXOS_A_TWIN: u32, ms since another host asked for something as this
  *		member, from the same address
  *	PAXOS_A_AWAY: u32, ms since this host no longer has the address on which
@@ -526,6 +528,7 @@ enum paxos_nl_attr {
 	PAXOS_A_OTHER_KEY,
 	PAXOS_A_UNTOLD,
 	PAXOS_A_DISCREET,
+	PAXOS_A_REMOVED,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <linux/paxos.h>
+#include "standing.h"
+
+enum standing standing_of(const struct standing_facts *facts)
+{
+	if (facts->unconfigured)
+		return STANDING_JOINING;
+	if (facts->listed && facts->wait != PAXOS_NL_WAIT_MEMBER)
+		return facts->wait == PAXOS_NL_WAIT_WITNESS ?
+		       STANDING_STARTING : STANDING_MEMBER;
+	/* A new host replays the configurations from before it was added. */
+	if (facts->tells_removed)
+		return facts->removed ? STANDING_REMOVED : STANDING_JOINING;
+	return facts->wait == PAXOS_NL_WAIT_MEMBER ? STANDING_REMOVED :
+						     STANDING_OUTSIDE;
+}
+
+const char *standing_name(enum standing standing)
+{
+	static const char *const names[STANDINGS] = {
+		[STANDING_MEMBER] = "member",
+		[STANDING_STARTING] = "starting",
+		[STANDING_JOINING] = "joining",
+		[STANDING_REMOVED] = "removed",
+		[STANDING_OUTSIDE] = "outside",
+	};
+
+	return names[standing];
+}
+
+unsigned int standing_needed(const struct standing_facts *facts)
+{
+	/* Witnesses must be a Prepare quorum, even under a leader. */
+	return facts->leader && facts->wait != PAXOS_NL_WAIT_WITNESS ?
+	       facts->q2 : facts->q1;
+}
+
+bool standing_no_quorum(const struct standing_facts *facts)
+{
+	const bool too_few = facts->up < standing_needed(facts);
+
+	if (!standing_is_member(standing_of(facts)))
+		return false;
+	switch (facts->wait) {
+	case PAXOS_NL_WAIT_QUORUM:
+		return true;
+	case PAXOS_NL_WAIT_WITNESS:
+	case PAXOS_NL_WAIT_PROMISES:
+	case PAXOS_NL_WAIT_LEADER:
+		return too_few;
+	case PAXOS_NL_WAIT_NONE:
+		/* A follower needs to hear only its leader. */
+		return too_few && facts->agent && facts->leader_down;
+	}
+	return false;
+}
