@@ -250,6 +250,7 @@ int agent_run(struct agent *agent)
 	const uint64_t one = 1;
 	bool disk = false, heart = false, serve = false, client = false;
 	bool metrics = false, snapshot = false, question = false;
+	bool capacity = false;
 	unsigned int i;
 
 	for (i = 0; i < agent->config.n_members; i++)
@@ -275,6 +276,9 @@ int agent_run(struct agent *agent)
 	if (heart)
 		start_thread(agent, &agent->snapshot_thread, &snapshot,
 			     snapshot_run);
+	if (heart)
+		start_thread(agent, &agent->capacity_thread, &capacity,
+			     capacity_run);
 	if (heart && agent->config.metrics[0])
 		start_thread(agent, &agent->metrics_thread, &metrics,
 			     metrics_run);
@@ -290,6 +294,8 @@ int agent_run(struct agent *agent)
 		pthread_join(agent->heart_thread, NULL);
 	if (metrics)
 		pthread_join(agent->metrics_thread, NULL);
+	if (capacity)
+		pthread_join(agent->capacity_thread, NULL);
 	if (question)
 		pthread_join(agent->question_thread, NULL);
 	if (snapshot)

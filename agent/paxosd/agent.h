@@ -18,7 +18,7 @@
 #include "wal/wal.h"
 
 /*
- * An agent has up to nine threads, so that a slow disk does not make this
+ * An agent has up to ten threads, so that a slow disk does not make this
  * member look dead:
  *
  *	main	starts the others, then waits for a signal or a failed thread
@@ -29,11 +29,12 @@
  *	transfer	fetches the log when this member is behind
  *	snapshot	takes snapshots of consumers, which are kernel
  *		subsystems, and restores them
+ *	capacity	measures what can run out
  *	metrics	writes the file of Metrics, if one is configured
  *	(say.h)	writes everybody's messages to standard error
  *
- * With Durability = memory there are only main, heart, snapshot, metrics and
- * (say.h).
+ * With Durability = memory there are only main, heart, snapshot, capacity,
+ * metrics and (say.h).
  */
 
 /**
@@ -130,6 +131,7 @@ struct agent {
 	pthread_t question_thread;
 	pthread_t transfer_thread;
 	pthread_t snapshot_thread;
+	pthread_t capacity_thread;
 	pthread_t metrics_thread;
 };
 
@@ -210,6 +212,7 @@ int log_server_open(struct agent *agent);
 /* Listen at @place from now on. Returns 0, or -1 with errno. */
 int log_server_move(struct agent *agent, const union address *place);
 void *log_server_run(void *agent);
+void *capacity_run(void *agent);
 void *kv_quorum_run(void *agent);
 void *log_client_run(void *agent);
 

@@ -9,7 +9,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <linux/genetlink.h>
+#include "common/standing.h"
 #include "metrics.h"
 #include "warnings.h"
 
@@ -188,6 +190,53 @@ static void put_wait(const struct page *page, uint8_t wait)
 	}
 }
 
+static struct standing_facts facts_of(const struct nlmsghdr *group)
+{
+	const uint8_t leader = netlink_u8(find(group, PAXOS_A_LEADER));
+	const uint8_t self = netlink_u8(find(group, PAXOS_A_SELF));
+	const struct nlattr *attr, *member[PAXOS_A_MEMBER_MAX + 1];
+	struct standing_facts facts = {
+		.wait = netlink_u8(find(group, PAXOS_A_WAIT)),
+		.up = netlink_u8(find(group, PAXOS_A_UP)),
+		.q1 = netlink_u8(find(group, PAXOS_A_Q1)),
+		.q2 = netlink_u8(find(group, PAXOS_A_Q2)),
+		.unconfigured = !netlink_u32(find(group, PAXOS_A_EPOCH)),
+		.tells_removed = find(group, PAXOS_A_REMOVED),
+		.removed = netlink_u8(find(group, PAXOS_A_REMOVED)),
+		.agent = netlink_u32(find(group, PAXOS_A_AGENT)),
+		.leader = leader,
+	};
+
+	mnl_attr_for_each(attr, group, sizeof(struct genlmsghdr)) {
+		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
+			continue;
+		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
+		if (netlink_u8(member[PAXOS_A_MEMBER_ID]) == self)
+			facts.listed = true;
+		else if (netlink_u8(member[PAXOS_A_MEMBER_ID]) == leader)
+			facts.leader_down =
+				!netlink_u8(member[PAXOS_A_MEMBER_UP]);
+	}
+	return facts;
+}
+
+static void put_standing(const struct page *page, const struct nlmsghdr *group)
+{
+	const struct standing_facts facts = facts_of(group);
+	enum standing i;
+	char labels[32];
+
+	family(page, "no_quorum", "gauge",
+	       "Whether this member lacks a quorum, so that paxosctl exits with 2.");
+	integer(page, "no_quorum", "", standing_no_quorum(&facts));
+	family(page, "standing", "gauge", "This host's place in the group.");
+	for (i = 0; i < STANDINGS; i++) {
+		snprintf(labels, sizeof(labels), ",is=\"%s\"",
+			 standing_name(i));
+		integer(page, "standing", labels, standing_of(&facts) == i);
+	}
+}
+
 static void put_member_gauge(const struct page *page, const struct gauge *gauge,
 			     const struct nlmsghdr *group)
 {
@@ -266,6 +315,7 @@ static void put_group(const struct page *page, const struct nlmsghdr *group)
 	       "Round of the current ballot; grows with each election.");
 	integer(page, "ballot_round", "",
 		netlink_u64(find(group, PAXOS_A_BALLOT)) >> 8);
+	put_standing(page, group);
 	put_wait(page, netlink_u8(find(group, PAXOS_A_WAIT)));
 	for (i = 0; i < ENTRIES(member_gauges); i++)
 		put_member_gauge(page, &member_gauges[i], group);
@@ -485,11 +535,43 @@ static void put_disk(const struct page *page, const struct metrics_disk *disk)
 		atomic_load(&disk->bytes));
 }
 
+static const struct capacity_gauges {
+	enum warning_kind kind;
+	const char *used, *used_help;
+	const char *limit, *limit_help;
+} capacities[] = {
+	{ WARNING_STORE_SPACE,
+	  "store_bytes", "Size of the store, without history that it compacts by itself.",
+	  "store_limit_bytes", "Size that the store may have." },
+	{ WARNING_DISK_SPACE,
+	  "disk_bytes", "Space used on the file system of the log.",
+	  "disk_limit_bytes", "Space used and available there." },
+	{ WARNING_MEMBER_IDS,
+	  "member_ids", "Ids that new members can no longer get.",
+	  "member_ids_limit", "Ids that a group has in its lifetime." },
+};
+
+static void put_capacity(const struct page *page,
+			 const struct capacity_gauges *gauges)
+{
+	const struct warning_state state = warning_state(gauges->kind);
+
+	family(page, gauges->used, "gauge", gauges->used_help);
+	if (state.limit)
+		integer(page, gauges->used, "", state.used);
+	family(page, gauges->limit, "gauge", gauges->limit_help);
+	if (state.limit)
+		integer(page, gauges->limit, "", state.limit);
+}
+
 static void put_warnings(const struct page *page)
 {
 	enum warning_kind kind;
 	char labels[48];
+	unsigned int i;
 
+	for (i = 0; i < ENTRIES(capacities); i++)
+		put_capacity(page, &capacities[i]);
 	family(page, "warning", "gauge",
 	       "1: a warning, 2: critical, 0: neither. paxosctl status has the remedy.");
 	for (kind = 0; kind < WARNING_KINDS; kind++) {
@@ -516,6 +598,10 @@ char *metrics_page(const struct metrics_sources *sources, size_t *size)
 	if (sources->disk)
 		put_disk(&page, sources->disk);
 	put_warnings(&page);
+	/* An agent that is killed leaves its last page behind. */
+	family(&page, "written_timestamp_seconds", "gauge",
+	       "When the agent wrote this page.");
+	integer(&page, "written_timestamp_seconds", "", time(NULL));
 	if (fclose(page.out)) {
 		free(text);
 		return NULL;

@@ -47,7 +47,7 @@ static const struct kind {
 		.what = "the store",
 		.bytes = true,
 		.critical = 95,
-		.remedy = "writes fail when it is full. Delete keys, drop history (paxosctl kv compact, kv history) or raise the limit (paxosctl kv limit)",
+		.remedy = "writes fail when it is full. Delete keys, raise the limit (paxosctl kv limit) or, if you keep history, keep less (paxosctl kv history, kv compact)",
 	},
 	[WARNING_DISK_SPACE] = {
 		.name = "disk_space",
@@ -110,7 +110,8 @@ static bool reaches(uint64_t percent, unsigned int threshold, bool did)
 	return threshold && percent + (did ? SLACK_PERCENT : 0) >= threshold;
 }
 
-void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit)
+void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,
+		     bool refuses)
 {
 	const enum warning_level was = warning_state(kind).level;
 	const uint64_t percent = limit ? 100.0 * used / limit : 0;
@@ -119,15 +120,18 @@ void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit)
 	const struct kind *about = &kinds[kind];
 	char text[CONTROL_WARNING_SIZE];
 
-	if (reaches(percent, about->critical, was == WARNING_CRITICAL))
+	if (refuses ||
+	    reaches(percent, about->critical, was == WARNING_CRITICAL))
 		state.level = WARNING_CRITICAL;
 	else if (reaches(percent, WARN_PERCENT, was != WARNING_NONE))
 		state.level = WARNING_EARLY;
 	if (about->bytes)
 		snprintf(text, sizeof(text),
-			 "%s is %" PRIu64 " %% full (%.1f of %.1f %s): %s",
+			 "%s is %" PRIu64 " %% full (%.1f of %.1f %s)%s: %s",
 			 about->what, percent, used / unit, limit / unit,
-			 limit < GIB ? "MiB" : "GiB", about->remedy);
+			 limit < GIB ? "MiB" : "GiB",
+			 refuses ? " and has refused a write" : "",
+			 about->remedy);
 	else
 		snprintf(text, sizeof(text),
 			 "%" PRIu64 " %% of %s are used (%" PRIu64 " of %" PRIu64

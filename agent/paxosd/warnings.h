@@ -41,8 +41,12 @@ struct warning_state {
 __attribute__((format(printf, 2, 3)))
 void warning_raise(enum warning_kind kind, const char *format, ...);
 void warning_clear(enum warning_kind kind);
-/* Report the use of something that can run out; raises or clears @kind. */
-void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit);
+/*
+ * Report the use of something that can run out; this raises or clears @kind.
+ * @refuses: requests fail for lack of it, whatever the figures say.
+ */
+void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,
+		     bool refuses);
 
 const char *warning_name(enum warning_kind kind);
 struct warning_state warning_state(enum warning_kind kind);

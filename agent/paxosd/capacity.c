@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The thread that measures what can run out; warnings.c judges the figures. A
+ * file system or a busy store may keep it waiting, so it does nothing else. If a
+ * measurement fails, the last one stands.
+ */
+
+#include <poll.h>
+#include <string.h>
+#include <sys/statvfs.h>
+#include "agent.h"
+#include "kernel/consumer.h"
+#include "kernel/group.h"
+#include "recovery/configuration.h"
+#include "warnings.h"
+
+#define EVERY_MS 2000
+
+/**
+ * struct capacity - the thread's own
+ * @group: a socket of the family "paxos"
+ * @store: one of "paxos_kv", once the store is open
+ * @epoch: of the configuration whose ids were counted
+ */
+struct capacity {
+	struct agent *agent;
+	struct netlink group;
+	struct netlink store;
+	uint32_t epoch;
+};
+
+/* As df(1) counts: blocks that are reserved for root are not free. */
+static void measure_disk(const struct agent *agent)
+{
+	struct statvfs disk;
+	uint64_t used;
+
+	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ||
+	    fstatvfs(agent->state.directory, &disk))
+		return;
+	used = disk.f_blocks - disk.f_bfree;
+	warning_measure(WARNING_DISK_SPACE, used * disk.f_frsize,
+			(used + disk.f_bavail) * disk.f_frsize, false);
+}
+
+static int take_store(void *context, const struct nlmsghdr *message,
+		      const struct nlattr *const attrs[])
+{
+	(void)context;
+	(void)message;
+	warning_measure(WARNING_STORE_SPACE,
+			netlink_u64(attrs[PAXOS_KV_A_USED]),
+			netlink_u64(attrs[PAXOS_KV_A_LIMIT]), false);
+	return 0;
+}
+
+static bool has_store(const struct consumers *consumers)
+{
+	unsigned int i;
+
+	for (i = 0; i < consumers->n; i++)
+		if (!strcmp(consumers->list[i].name, "kv"))
+			return true;
+	return false;
+}
+
+static void measure_store(struct capacity *capacity)
+{
+	const uint32_t group = capacity->agent->config.group;
+	struct netlink *store = &capacity->store;
+	struct consumers consumers;
+
+	if (consumer_list(&capacity->group, group, &consumers))
+		return;
+	/* Asking would load the store's module, and open the store. */
+	if (!has_store(&consumers))
+		return;
+	if (store->socket || !netlink_open_kv(store)) {
+		netlink_begin(store, PAXOS_KV_CMD_INFO, group);
+		if (!netlink_ask(store, take_store, NULL))
+			return;
+	}
+	/* A module that was loaded again has another family number. */
+	netlink_close(store);
+}
+
+static void measure_ids(struct capacity *capacity)
+{
+	const struct config *config = &capacity->agent->config;
+	uint8_t checkpoint[WAL_CHECKPOINT_MAX];
+	struct configuration chosen;
+	struct group_state state;
+	uint64_t slot, ids = 0;
+	uint32_t length, i;
+
+	if (group_get(&capacity->group, config->group, &state) ||
+	    state.epoch == capacity->epoch ||
+	    group_checkpoint(&capacity->group, config->group, &slot, checkpoint,
+			     &length))
+		return;
+	capacity->epoch = state.epoch;
+	/* The first configuration is in no checkpoint, and has no former ids. */
+	if (slot && !configuration_of_checkpoint(&chosen, checkpoint, length))
+		ids = chosen.gone;
+	for (i = 0; i < state.n_members; i++)
+		ids |= 1ULL << (state.members[i].id - 1);
+	/* AutoReplace counts up from the highest member, and skips gaps. */
+	for (i = 0; config->auto_replace && i < state.n_members; i++)
+		ids |= (1ULL << (state.members[i].id - 1)) - 1;
+	warning_measure(WARNING_MEMBER_IDS, __builtin_popcountll(ids),
+			PAXOS_NL_MEMBERS_MAX, false);
+}
+
+void *capacity_run(void *context)
+{
+	struct capacity capacity = { .agent = context };
+	struct pollfd stop = { .fd = capacity.agent->stop, .events = POLLIN };
+
+	agent_lower_priority("capacity");
+	do {
+		if (capacity.group.socket || !netlink_open(&capacity.group)) {
+			measure_ids(&capacity);
+			measure_store(&capacity);
+		} else {
+			netlink_close(&capacity.group);
+		}
+		measure_disk(capacity.agent);
+	} while (poll(&stop, 1, EVERY_MS) <= 0);
+	netlink_close(&capacity.store);
+	netlink_close(&capacity.group);
+	return NULL;
+}
