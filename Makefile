@@ -68,6 +68,7 @@ help:
 ## check-debian      the packages in complete Debian 12 and 13, installed, updated and
 ##                   removed as an administrator does
 ## check-fresh       the first two on fresh Debian 12 and 13, in chroots
+## check-monitoring  the alert rules, and the table that metrics-table writes
 ## mutants           the core with one rule broken, again and again
 ## unit, fuzz        unit tests; the fuzzers
 ## bench             instructions and commits a second; bench-detector,
@@ -157,7 +158,7 @@ install: all
 	install -d $(DESTDIR)$(PREFIX)/sbin $(DESTDIR)$(PREFIX)/share/man/man5 \
 		$(DESTDIR)$(PREFIX)/share/man/man8 \
 		$(DESTDIR)$(PREFIX)/share/bash-completion/completions \
-		$(DESTDIR)$(PREFIX)/share/doc/paxos \
+		$(DESTDIR)$(PREFIX)/share/doc/paxos $(DESTDIR)$(PREFIX)/share/paxos \
 		$(DESTDIR)$(PREFIX)/lib/systemd/system \
 		$(DESTDIR)$(PREFIX)/lib/systemd/system-generators \
 		$(DESTDIR)$(PREFIX)/lib/modules-load.d
@@ -170,8 +171,9 @@ install: all
 			$(DESTDIR)$(PREFIX)/share/bash-completion/completions/$$tool || \
 			exit; \
 	done
-	install -m 644 agent/*/*.conf agent/OPERATING.md \
+	install -m 644 agent/*/*.conf agent/OPERATING.md agent/monitoring/METRICS.md \
 		$(DESTDIR)$(PREFIX)/share/doc/paxos
+	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
 	for unit in agent/*/*.service; do \
 		sed '$(PLACES)' $$unit \
 			>$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/} || exit; \
@@ -192,10 +194,12 @@ uninstall:
 		$(addprefix share/bash-completion/completions/,paxosctl paxosd) \
 		$(addprefix share/doc/paxos/,$(notdir $(wildcard agent/*/*.conf))) \
 		$(addprefix lib/systemd/system/,$(notdir $(wildcard agent/*/*.service))) \
+		share/doc/paxos/METRICS.md share/paxos/alerts.yml \
 		share/doc/paxos/OPERATING.md lib/modules-load.d/paxos.conf) \
 		$(DESTDIR)$(GENERATOR)
-	! [ -d $(DESTDIR)$(PREFIX)/share/doc/paxos ] || \
-		rmdir --ignore-fail-on-non-empty $(DESTDIR)$(PREFIX)/share/doc/paxos
+	for dir in $(addprefix $(DESTDIR)$(PREFIX)/share/,doc/paxos paxos); do \
+		! [ -d $$dir ] || rmdir --ignore-fail-on-non-empty $$dir || exit; \
+	done
 
 # Of the running kernel, or of the one that KDIR names.
 module_install: module

@@ -380,8 +380,8 @@ static void put_counter(const struct page *page, const struct counter *counter)
 	static const struct {
 		const char *name, *family, *help;
 	} known[] = {
-		{ "bytes-in", "received_bytes", "Of datagrams." },
-		{ "bytes-out", "sent_bytes", "Of datagrams." },
+		{ "bytes-in", "received_bytes", "Bytes of datagrams received." },
+		{ "bytes-out", "sent_bytes", "Bytes of datagrams sent." },
 		{ "proposals", NULL, "Proposals made on this host." },
 		{ "reads", NULL, "Linearizable reads asked for on this host." },
 		{ "slots-chosen", NULL, "Slots that this host saw chosen." },
@@ -389,7 +389,8 @@ static void put_counter(const struct page *page, const struct counter *counter)
 		{ "records", NULL, "Records for the disk." },
 		{ "pulls", NULL, "How often the agent asked for records." },
 		{ "pull-retries", NULL,
-		  "How often it asked for the same records again." },
+		  "How often the agent asked for the same records again." },
+		{ "spares", NULL, "Values that were kept in spare memory." },
 		{ "transferred", "transferred_slots",
 		  "Slots learnt from another member's log." },
 	};
@@ -545,7 +546,7 @@ static const struct capacity_gauges {
 	  "store_limit_bytes", "Size that the store may have." },
 	{ WARNING_DISK_SPACE,
 	  "disk_bytes", "Space used on the file system of the log.",
-	  "disk_limit_bytes", "Space used and available there." },
+	  "disk_limit_bytes", "Space used plus space available on that file system." },
 	{ WARNING_MEMBER_IDS,
 	  "member_ids", "Ids that new members can no longer get.",
 	  "member_ids_limit", "Ids that a group has in its lifetime." },

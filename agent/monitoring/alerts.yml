@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: GPL-2.0
+# Prometheus alert rules for paxosd, paxos-dlm and paxos-etcd: list this file under
+# rule_files. The agent decides when space is short, so these rules and
+# paxosctl status --check agree. METRICS.md describes the metrics.
+groups:
+  - name: paxos
+    rules:
+      - alert: PaxosAgentDown
+        expr: time() - max_over_time(paxos_written_timestamp_seconds[1d]) > 180
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: paxosd has stopped writing its metrics
+          description: See systemctl status paxosd@NAME and the journal.
+
+      - alert: PaxosNoQuorum
+        expr: paxos_no_quorum == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Too few voters are reachable
+          description: Bring back the members that paxosctl status shows as down.
+
+      - alert: PaxosMemberBlocked
+        expr: |
+          sum without (for) (paxos_waits) > 0
+          unless paxos_no_quorum == 1
+          unless ignoring (is) paxos_standing{is=~"joining|removed|outside"} == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: This member cannot serve requests
+          description: paxosctl status says what it is waiting for.
+
+      - alert: PaxosNotAMember
+        expr: paxos_standing{is=~"joining|removed|outside"} == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: This host runs an agent but is not a member
+          description: Add the host or stop its agent; paxosctl status says how.
+
+      - alert: PaxosMemberDown
+        expr: |
+          (paxos_member_up == 0 or paxos_member_suspected == 1)
+          and ignoring (member, is) paxos_standing{is="member"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Member {{ $labels.member }} is down
+          description: Start its host and agent, or run paxosctl member replace.
+
+      - alert: PaxosMemberLostVotes
+        expr: paxos_member_lacks_record > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Member {{ $labels.member }} has lost votes
+          description: Replace it with paxosctl member replace.
+
+      - alert: PaxosDiverged
+        expr: paxos_member_diverged_slot > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Member {{ $labels.member }} holds a different log
+          description: See paxosctl(8), DIVERGENCE.
+
+      - alert: PaxosFrequentElections
+        expr: changes(paxos_ballot_round[15m]) > 5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The leader keeps changing
+          description: Look for packet loss or overload with paxosctl detector.
+
+      - alert: PaxosStoreFillingUp
+        expr: paxos_warning{kind="store_space"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The store is running out of space
+          description: Delete keys, run paxosctl kv limit, or keep less history.
+
+      - alert: PaxosDiskFillingUp
+        expr: paxos_warning{kind="disk_space"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The log's disk is running out of space
+          description: Free space on it, or set a lower LogSpace.
+
+      - alert: PaxosMemberIdsRunningOut
+        expr: paxos_warning{kind="member_ids"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The group is running out of member ids
+          description: Plan to restore a snapshot into a new cluster.
+
+      - alert: PaxosCritical
+        expr: paxos_warning == 2
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The agent reports a critical problem ({{ $labels.kind }})
+          description: paxosctl status has the cause and the remedy.
+
+      - alert: PaxosLogNotTrimmed
+        expr: paxos_snapshot_failing == 1 or paxos_log_bytes > paxos_log_limit_bytes
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The log cannot be kept within LogSpace
+          description: The agent's journal says why.
+
+      - alert: PaxosSlowDisk
+        expr: histogram_quantile(0.99, rate(paxos_wal_sync_seconds_bucket[5m])) > 0.3
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Syncing the log is slow
+          description: Put StateDirectory on a faster or less busy disk.
+
+      - alert: PaxosConsumerStuck
+        expr: paxos_consumer_stopped > 0 or paxos_consumer_stalled_seconds > 60
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.consumer }} no longer applies the log"
+          description: See paxosctl status and the kernel's log.
+
+      - alert: PaxosLockspaceBlocked
+        expr: paxos_dlm_lockspace_blocked == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Lockspace {{ $labels.lockspace }} is blocked
+          description: paxosctl dlm says what it is waiting for.
+
+      - alert: PaxosEtcdCallsFailing
+        expr: |
+          sum without (method, code) (rate(paxos_etcd_calls_total{code=~"Internal|Unavailable|ResourceExhausted|DataLoss"}[5m]))
+          > 0.05 * sum without (method, code) (rate(paxos_etcd_calls_total[5m]))
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Over 5 % of the calls to paxos-etcd fail
+          description: See paxosctl status --check and the journal of paxos-etcd.

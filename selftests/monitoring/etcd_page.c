@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Print the metrics of a paxos-etcd whose calls have ended in every way. */
+#include <stdio.h>
+#include "etcd/metrics.h"
+#include "etcd/wire.h"
+
+int main(void)
+{
+	static struct wire_counters counters;
+	unsigned int status;
+	const char *page;
+	size_t size;
+
+	for (status = 0; status < WIRE_STATUSES; status++)
+		counters.calls[0][status] = 1;
+	page = metrics_page(&counters, &size);
+	return !page || fputs(page, stdout) < 0;
+}
