@@ -24,6 +24,7 @@ extern const struct stored *stored;
 int test_messages(void);
 int test_reserved(void);
 int test_child(void);
+int test_standing(void);
 int test_quorum(void);
 int test_entry(void);
 int test_fence(void);

@@ -35,6 +35,8 @@ $(B)/selftests/agent/test_%: $(B)/selftests/agent/test_%.o \
 	$(call say,LD,$@)$(CC) $(AGENT_TEST_CFLAGS) -o $@ $^ \
 		$(AGENT_TEST_WRAP) -lcmocka $(PAXOSD_LIBS)
 
+$(B)/selftests/agent/test_warnings: AGENT_TEST_WRAP += -Wl,--wrap=say_about
+
 # These play the kernel and the clock, too.
 $(B)/selftests/agent/test_log_server: AGENT_TEST_WRAP += \
 	-Wl,--wrap=send -Wl,--wrap=agent_now

@@ -28,7 +28,7 @@ all_say() {
 		refused "$2" "$3" quietly_on "$1" paxosctl "${words[@]}" 2>"$work/said" ||
 			{ cat "$work/said" >&2 && failed=1; }
 	done
-	return $failed
+	return "$failed"
 }
 
 # restart I: the whole host, from now on with metrics.

@@ -87,7 +87,7 @@ a_stopped_agent_is_not_fine_and_does_not_hang_the_status() {
 		refused 1 'the agent does not answer|the disk' nobody status --check ||
 		code=$?
 	kill -CONT "$(agent_pid 1)"
-	return $code
+	return "$code"
 }
 
 spend_id() {

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: GPL-2.0
+/* When a warning begins and ends, and how often that is logged. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "common/say.h"
+#include "warnings.h"
+
+static unsigned int said[SAY_EVENTS];
+
+typeof(say_about) __wrap_say_about;
+void __wrap_say_about(int level, struct say_about about, const char *format,
+		      ...)
+{
+	(void)level;
+	(void)format;
+	said[about.event]++;
+}
+
+static void a_figure_that_hovers_at_a_threshold_is_logged_once(void **state)
+{
+	static const struct {
+		unsigned int used, level, begun, over;
+	} steps[] = {
+		{ 799, WARNING_NONE, 0, 0 },
+		{ 800, WARNING_EARLY, 1, 0 },
+		{ 780, WARNING_EARLY, 1, 0 },
+		{ 949, WARNING_EARLY, 1, 0 },
+		{ 950, WARNING_CRITICAL, 2, 0 },
+		{ 930, WARNING_CRITICAL, 2, 0 },
+		{ 2000, WARNING_CRITICAL, 2, 0 },	/* a lowered limit */
+		{ 929, WARNING_EARLY, 2, 0 },
+		{ 779, WARNING_NONE, 2, 1 },
+		{ 799, WARNING_NONE, 2, 1 },
+	};
+	unsigned int i;
+
+	(void)state;
+	for (i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+		warning_measure(WARNING_STORE_SPACE, steps[i].used, 1000, false);
+		assert_int_equal(warning_state(WARNING_STORE_SPACE).level,
+				 steps[i].level);
+		assert_int_equal(said[SAY_WARNING], steps[i].begun);
+		assert_int_equal(said[SAY_WARNING_OVER], steps[i].over);
+	}
+}
+
+static void a_file_system_may_have_no_size_or_a_huge_one(void **state)
+{
+	(void)state;
+	warning_measure(WARNING_DISK_SPACE, 7ULL << 60, 8ULL << 60, false);
+	assert_int_equal(warning_state(WARNING_DISK_SPACE).level, WARNING_EARLY);
+	warning_measure(WARNING_DISK_SPACE, 0, 0, false);
+	assert_int_equal(warning_state(WARNING_DISK_SPACE).level, WARNING_NONE);
+}
+
+static void the_most_serious_is_listed_first(void **state)
+{
+	static struct control_warnings list;
+
+	(void)state;
+	warning_measure(WARNING_MEMBER_IDS, 64, 64, false);
+	warning_measure(WARNING_STORE_SPACE, 1, 2, true);
+	warning_raise(WARNING_STATE_DIRECTORY, "%4096s", "a long path");
+	warnings_list(&list);
+	assert_int_equal(list.n, 3);
+	assert_string_equal(list.warnings[0].kind, "state_directory");
+	assert_true(list.warnings[0].critical);
+	assert_non_null(strstr(list.warnings[1].text, "has refused a write"));
+	assert_true(list.warnings[1].critical);
+	assert_false(list.warnings[2].critical);
+	warning_clear(WARNING_STATE_DIRECTORY);
+	warnings_list(&list);
+	assert_int_equal(list.n, 2);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_figure_that_hovers_at_a_threshold_is_logged_once),
+		cmocka_unit_test(a_file_system_may_have_no_size_or_a_huge_one),
+		cmocka_unit_test(the_most_serious_is_listed_first),
+	};
+
+	return cmocka_run_group_tests_name("warnings", tests, NULL, NULL);
+}
