@@ -46,11 +46,15 @@ static void measure_disk(const struct agent *agent)
 static int take_store(void *context, const struct nlmsghdr *message,
 		      const struct nlattr *const attrs[])
 {
+	/* History that is compacted automatically never takes a key's room. */
+	const struct nlattr *used = attrs[PAXOS_KV_A_LIVE] ?:
+				    attrs[PAXOS_KV_A_USED];
+
 	(void)context;
 	(void)message;
-	warning_measure(WARNING_STORE_SPACE,
-			netlink_u64(attrs[PAXOS_KV_A_USED]),
-			netlink_u64(attrs[PAXOS_KV_A_LIMIT]), false);
+	warning_measure(WARNING_STORE_SPACE, netlink_u64(used),
+			netlink_u64(attrs[PAXOS_KV_A_LIMIT]),
+			netlink_u8(attrs[PAXOS_KV_A_FULL]));
 	return 0;
 }
 

@@ -47,7 +47,7 @@ static const struct kind {
 		.what = "the store",
 		.bytes = true,
 		.critical = 95,
-		.remedy = "writes fail when it is full. Delete keys, raise the limit (paxosctl kv limit) or, if you keep history, keep less (paxosctl kv history, kv compact)",
+		.remedy = "writes fail when it is full. Delete keys, raise the limit (paxosctl kv limit) or, if you keep history, keep less (paxosctl kv history auto, kv compact)",
 	},
 	[WARNING_DISK_SPACE] = {
 		.name = "disk_space",

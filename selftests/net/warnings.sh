@@ -39,7 +39,8 @@ put() { head -c 30000 /dev/zero | ctl kv put -t 60s "$1" >/dev/null; }
 
 measuring_does_not_open_the_store() {
 	need setpriv
-	cluster up 1 --set Election=yes --set LogSpace=16M --set "Metrics=$work/1.prom"
+	cluster up 1 --set Election=yes --set LogSpace=16M --set Memory=8M \
+		--set "Metrics=$work/1.prom"
 	cluster kill 1
 	mv "$STATE" "$work/state"
 	mkdir "$STATE"
@@ -77,6 +78,15 @@ a_full_store_is_not_healthy() {
 	ctl kv limit -t 60s 2M
 	is_over 'the store'
 	ctl health -t 60s
+}
+
+history_counts_only_if_it_is_kept() {
+	local i
+	ctl kv history -t 60s all
+	for i in {1..23}; do put key1; done
+	until_true refused 1 'the store is 8. % full.*kv history auto' nobody status --check
+	ctl kv history -t 60s auto
+	until_true nobody status --check
 }
 
 a_stopped_agent_is_not_fine_and_does_not_hang_the_status() {
@@ -124,6 +134,7 @@ run_tests \
 	the_disk_warns \
 	the_store_warns \
 	a_full_store_is_not_healthy \
+	history_counts_only_if_it_is_kept \
 	a_stopped_agent_is_not_fine_and_does_not_hang_the_status \
 	member_ids_warn_also_after_a_reboot \
 	a_new_cluster_has_all_ids_again
