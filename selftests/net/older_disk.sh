@@ -116,7 +116,7 @@ a_member_that_starts_alone_waits_for_a_quorum() {
 	cluster kill 1 2 3
 	cluster start 2
 	is 2 wait witness
-	says 2 'is waiting for the others'
+	refused 2 'is waiting for the others' on 2 paxosctl status
 	cluster start 3
 	lead 2
 	on 2 paxosctl propose 'two are enough'
