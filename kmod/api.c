@@ -76,12 +76,35 @@ static int handle_propose(struct paxos_handle *handle,
 int paxos_propose(struct paxos_handle *handle, struct paxos_request *request,
 		  const void *bytes, u32 len, u32 timeout_ms)
 {
+	return paxos_propose_reserved(handle, request, bytes, len, timeout_ms,
+				      0);
+}
+EXPORT_SYMBOL_GPL(paxos_propose);
+
+/**
+ * paxos_propose_reserved() - propose a value that others must not crowd out
+ * @handle: as for paxos_propose()
+ * @request: as for paxos_propose()
+ * @bytes: as for paxos_propose()
+ * @len: as for paxos_propose()
+ * @timeout_ms: as for paxos_propose()
+ * @places: how far it may reach into the places of paxos_reserve(), up to
+ *          PAXOS_RESERVE. The rest is left for callers with a higher number
+ *
+ * Context: As paxos_propose().
+ * Return: As paxos_propose().
+ */
+int paxos_propose_reserved(struct paxos_handle *handle,
+			   struct paxos_request *request, const void *bytes,
+			   u32 len, u32 timeout_ms, u8 places)
+{
 	struct paxos_group *group = handle->group;
 	struct paxos_value *made;
 	int err;
 
 	if (len > PAXOS_VALUE_MAX)
 		return -EMSGSIZE;
+	request->places = places;
 	made = paxos_value_make(group, bytes, len, GFP_NOWAIT);
 	paxos_group_lock(group);
 	err = handle_propose(handle, request, bytes, len, &made, timeout_ms);
@@ -89,7 +112,7 @@ int paxos_propose(struct paxos_handle *handle, struct paxos_request *request,
 	paxos_value_drop(made);
 	return err;
 }
-EXPORT_SYMBOL_GPL(paxos_propose);
+EXPORT_SYMBOL_GPL(paxos_propose_reserved);
 
 struct waiter {
 	struct paxos_request request;

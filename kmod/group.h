@@ -248,6 +248,7 @@ struct paxos_group {
 	bool dead;			/* deleted: do not call the core */
 	bool completing;		/* done() calls of @ended are running */
 	bool quorum;			/* there is one, as handles are told */
+	u32 reserving;			/* handles, by paxos_reserve() */
 	u64 armed;			/* when @timer fires, or PAXOS_NEVER */
 	u64 watch;			/* next deadline outside the core */
 	u64 up;				/* members reported as up */

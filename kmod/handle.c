@@ -250,6 +250,30 @@ void paxos_hold(struct paxos_handle *handle, bool hold)
 }
 EXPORT_SYMBOL_GPL(paxos_hold);
 
+static void handle_reserve(struct paxos_handle *handle, bool reserve)
+{
+	lockdep_assert_held(&handle->group->lock);
+	handle->group->reserving += reserve - handle->reserves;
+	handle->reserves = reserve;
+}
+
+/**
+ * paxos_reserve() - set places aside for urgent proposals, or release them
+ * @handle: from paxos_open()
+ * @reserve: true: while this handle is open, the last PAXOS_RESERVE places for
+ *           this member's proposals are only for paxos_propose_reserved()
+ *
+ * Context: As paxos_propose().
+ */
+void paxos_reserve(struct paxos_handle *handle, bool reserve)
+{
+	paxos_group_lock(handle->group);
+	if (!handle->closing)
+		handle_reserve(handle, reserve);
+	paxos_group_unlock(handle->group);
+}
+EXPORT_SYMBOL_GPL(paxos_reserve);
+
 /**
  * paxos_shut() - end all calls on a handle, and refuse new ones
  * @handle: from paxos_open(); paxos_close() must still be called
@@ -268,6 +292,7 @@ void paxos_shut(struct paxos_handle *handle)
 
 	paxos_group_lock(group);
 	handle_hold(handle, false);
+	handle_reserve(handle, false);
 	if (!handle->closing) {
 		handle->closing = true;
 		list_del_init(&handle->node);

@@ -23,6 +23,7 @@
  *        fields from here to @stopped
  * @requests: under way
  * @closing: nothing new is begun
+ * @reserves: see paxos_reserve()
  * @holds: the group cannot be deleted alone
  * @from_now: begin after the end of the log when the group is started
  * @next: the next slot to look at
@@ -47,6 +48,7 @@ struct paxos_handle {
 	struct list_head node;
 	struct list_head requests;
 	bool closing;
+	bool reserves;
 	bool holds;
 	bool from_now;
 	u64 next;

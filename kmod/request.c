@@ -72,6 +72,20 @@ int paxos_group_able(const struct paxos_group *group)
 	return 0;
 }
 
+/* Like paxos_group_able(); -EAGAIN: the places that are left are reserved. */
+static int request_admit(const struct paxos_group *group,
+			 const struct paxos_request *request)
+{
+	const struct paxos_core *core = &group->core;
+	int err = paxos_group_able(group);
+
+	if (!err && group->reserving &&
+	    core->next_seq - core->oldest_seq >=
+	    PAXOS_PENDING_MAX - PAXOS_RESERVE + request->places)
+		return -EAGAIN;
+	return err;
+}
+
 /* Like paxos_propose(); for @made, see struct paxos_item. */
 int paxos_request_propose(struct paxos_group *group,
 			  struct paxos_request *request, const void *bytes,
@@ -82,7 +96,7 @@ int paxos_request_propose(struct paxos_group *group,
 
 	lockdep_assert_held(&group->lock);
 	request->began = now;
-	err = paxos_group_able(group);
+	err = request_admit(group, request);
 	if (!err)
 		err = paxos_core_propose(&group->core, bytes, len, made,
 					 now + (u64)timeout_ms * USEC_PER_MSEC,
@@ -332,7 +346,7 @@ static int propose_noop(struct paxos_group *group, struct genl_info *info)
 	paxos_group_lock(group);
 	now = paxos_now();
 	waiting->request.began = now;
-	err = paxos_group_able(group);
+	err = request_admit(group, &waiting->request);
 	if (!err) {
 		paxos_stages_begin(group, waiting->stages);
 		err = paxos_core_propose_noop(&group->core,

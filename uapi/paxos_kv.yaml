@@ -104,6 +104,12 @@ definitions:
     name-prefix: paxos-kv-show-
     doc: What an answer has of each key.
     entries: [ pairs, keys, none ]
+  -
+    type: enum
+    name: reserve
+    name-prefix: paxos-kv-reserve-
+    enum-name: paxos-kv-reserve
+    entries: [ none, places, half, all ]
 
 attribute-sets:
   -
@@ -267,6 +273,11 @@ attribute-sets:
         name: full
         type: u8
         doc: 1 means that a change was refused for lack of space, and still would be.
+      -
+        name: reserve
+        type: u8
+        enum: reserve
+        doc: What the request may use of the reserved places and room.
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -372,6 +383,7 @@ operations:
             - group
             - timeout
             - item
+            - reserve
         reply: &changed
           attributes:
             - outcome
@@ -394,6 +406,7 @@ operations:
             - timeout
             - ttl
             - lease
+            - reserve
         reply: *changed
     -
       name: keep
@@ -406,6 +419,7 @@ operations:
             - group
             - timeout
             - lease
+            - reserve
         reply: *changed
     -
       name: revoke
@@ -418,6 +432,7 @@ operations:
             - group
             - timeout
             - lease
+            - reserve
         reply: *changed
     -
       name: compact
@@ -453,6 +468,7 @@ operations:
           attributes:
             - group
             - timeout
+            - reserve
         reply:
           attributes:
             - revision
@@ -508,6 +524,7 @@ operations:
             - sub
             - end
             - before
+            - reserve
         reply:
           attributes:
             - pair

@@ -84,6 +84,7 @@ int store_open(struct store *store, uint32_t group)
 	memset(store, 0, sizeof(*store));
 	store->group = group;
 	store->timeout = TIMEOUT_MS;
+	store->reserve = PAXOS_KV_RESERVE_ALL;
 	store->poll = -1;
 	store->timer = -1;
 	result = refused(store, netlink_open_kv(&store->netlink));
@@ -96,6 +97,34 @@ void store_close(struct store *store)
 {
 	store_watches_end(store);
 	netlink_close(&store->netlink);
+}
+
+static int take_probe(void *context, const struct nlmsghdr *message,
+		      const struct nlattr *const attrs[])
+{
+	struct store *store = context;
+
+	(void)message;
+	store->probed = store->netlink.family;
+	store->has_reserve = attrs[PAXOS_KV_A_FULL];
+	return 0;
+}
+
+struct nlmsghdr *store_begin(struct store *store, struct netlink *netlink,
+			     uint8_t cmd, uint32_t timeout)
+{
+	struct nlmsghdr *message;
+
+	if (store->probed != store->netlink.family) {
+		netlink_begin(&store->netlink, PAXOS_KV_CMD_INFO, store->group);
+		if (netlink_ask(&store->netlink, take_probe, store))
+			store->has_reserve = false;
+	}
+	message = netlink_begin(netlink, cmd, store->group);
+	mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, timeout);
+	if (store->has_reserve)
+		mnl_attr_put_u8(message, PAXOS_KV_A_RESERVE, store->reserve);
+	return message;
 }
 
 /* Ask for what takes time: an acknowledgement would come before the answer. */
@@ -208,13 +237,11 @@ int store_applied(struct store *store, uint64_t *revision)
 /* A revision that has all that was chosen before. */
 static int ask_quorum(struct store *store, uint64_t end, uint64_t *revision)
 {
-	struct nlmsghdr *message;
 	int error;
 
 	do {
-		message = netlink_begin(&store->netlink, PAXOS_KV_CMD_BARRIER,
-					store->group);
-		mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, left_ms(end));
+		store_begin(store, &store->netlink, PAXOS_KV_CMD_BARRIER,
+			    left_ms(end));
 		error = ask(store, take_revision, revision);
 	} while (may_pass(store, error, end));
 	if (error == -ENOLINK || error == -ETIMEDOUT)
@@ -398,8 +425,7 @@ static int conclude(struct store *store, const struct outcome *outcome)
 		store->seen = outcome->revision;
 		return outcome->succeeded;
 	case PAXOS_KV_STATUS_NO_SPACE:
-		return wrong(store, -ENOSPC,
-			     "the store is full: allow more with paxosctl kv limit");
+		return wrong(store, -ENOSPC, STORE_FULL);
 	case PAXOS_KV_STATUS_NO_LEASE:
 		return wrong(store, -ENOKEY, "the lease has ended");
 	default:
@@ -424,9 +450,8 @@ int store_txn(struct store *store, const struct store_if *ifs,
 			     "a change of the store has 32 KiB at most");
 	do {
 		memset(&outcome, 0, sizeof(outcome));
-		message = netlink_begin(&store->netlink, PAXOS_KV_CMD_TXN,
-					store->group);
-		mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, left_ms(end));
+		message = store_begin(store, &store->netlink, PAXOS_KV_CMD_TXN,
+				      left_ms(end));
 		for (i = 0; i < n_ifs; i++)
 			put_if(message, &ifs[i]);
 		for (i = 0; i < n_changes; i++)

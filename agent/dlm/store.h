@@ -13,7 +13,10 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <linux/paxos_kv.h>
 #include "common/netlink.h"
+
+#define STORE_FULL "the store is full: allow more with paxosctl kv limit"
 
 struct store_watch;
 
@@ -21,6 +24,9 @@ struct store_watch;
  * struct store - one thread's way to the store of a group
  * @group: its number
  * @timeout: how long one call may take, ms; may be set after store_open()
+ * @reserve: what its requests may use; all of it, unless set after store_open()
+ * @probed: the family that @has_reserve is about
+ * @has_reserve: the module knows PAXOS_KV_A_RESERVE; older ones reject it
  * @seen: the latest revision that this thread knows of. After a store_txn() that
  *	returned 1, it is the @mod of the keys that were put
  * @error: why the last call failed
@@ -32,6 +38,9 @@ struct store_watch;
 struct store {
 	uint32_t group;
 	uint32_t timeout;
+	enum paxos_kv_reserve reserve;
+	uint16_t probed;
+	bool has_reserve;
 	uint64_t seen;
 	char error[256];
 	struct netlink netlink;
@@ -53,6 +62,10 @@ typedef int (*store_visit)(void *context, const struct store_pair *pair);
 
 int store_open(struct store *store, uint32_t group);
 void store_close(struct store *store);
+
+/* Begin a command that waits for up to @timeout ms, with @store->reserve. */
+struct nlmsghdr *store_begin(struct store *store, struct netlink *netlink,
+			     uint8_t cmd, uint32_t timeout);
 
 /*
  * store_list - all pairs whose key begins with @prefix, in the order of the keys

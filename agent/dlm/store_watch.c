@@ -22,6 +22,7 @@
  * @revision: the place to ask for next
  * @sub: and within that revision
  * @asked: the kernel has the question
+ * @crowded: the kernel has just refused it, because too many watches wait
  */
 struct store_watch {
 	struct store_watch *next;
@@ -29,6 +30,7 @@ struct store_watch {
 	uint64_t revision;
 	uint32_t sub;
 	bool asked;
+	bool crowded;
 	char prefix[];
 };
 
@@ -72,9 +74,8 @@ static int watch_ask(struct store *store, struct store_watch *watch)
 	struct nlmsghdr *message;
 	int error;
 
-	message = netlink_begin(&watch->netlink, PAXOS_KV_CMD_WATCH,
-				store->group);
-	mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, WAIT_MS);
+	message = store_begin(store, &watch->netlink, PAXOS_KV_CMD_WATCH,
+			      WAIT_MS);
 	mnl_attr_put(message, PAXOS_KV_A_KEY, strlen(watch->prefix),
 		     watch->prefix);
 	mnl_attr_put_u64(message, PAXOS_KV_A_REVISION, watch->revision);
@@ -134,10 +135,14 @@ static int take_events(void *context, const struct nlmsghdr *message,
 static int watch_take(struct store *store, struct store_watch *watch)
 {
 	struct answer answer = { .watch = watch };
-	int error = netlink_receive(&watch->netlink, take_events, &answer);
+	int error;
 
-	if (error == -EAGAIN)
+	*watch->netlink.error = '\0';
+	error = netlink_receive(&watch->netlink, take_events, &answer);
+	/* without a reason it was a stale message */
+	if (error == -EAGAIN && !*watch->netlink.error)
 		return 0;
+	watch->crowded = error == -EAGAIN;
 	/* the answer is lost; the place is still the same */
 	if (!error || error == -ENOBUFS)
 		error = watch_ask(store, watch);
@@ -156,10 +161,11 @@ static int mend(struct store *store)
 	for (watch = store->watches; watch; watch = watch->next) {
 		if (watch->asked)
 			continue;
-		if (watch_from_now(store, watch))
+		if (watch->crowded || watch_from_now(store, watch))
 			again.it_value.tv_nsec = AGAIN_MS * 1000000L;
 		else
 			news = 1;
+		watch->crowded = false;
 	}
 	timerfd_settime(store->timer, 0, &again, NULL);
 	return news;

@@ -16,8 +16,9 @@
  * 1: every member remembers how far the others' disks were (witness.c)
  * 2: the store has entries of version 2 (kv/core/entry.h). A store of an older
  *    build stops at the first one
+ * 3: the store has entries of version 3, which may use its reserved room
  */
-#define PAXOS_LEVEL		2
+#define PAXOS_LEVEL		3
 
 /* The bit of member @id (1..64) in a set of members. */
 static inline u64 paxos_member_bit(u8 id)

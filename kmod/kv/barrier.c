@@ -241,7 +241,8 @@ int kv_wait(struct kv_replica *replica, struct genl_info *info,
 		return kv_refuse(info->extack, -ENOMEM);
 	mutex_lock(&replica->mutex);
 	err = replica->error;
-	if (!err && replica->n_waiters == KV_WAITERS_MAX)
+	if (!err &&
+	    replica->n_waiters >= KV_WAITERS_MAX + kv_nl_rank(info).places)
 		err = -EAGAIN;
 	if (!err) {
 		list_add_tail(&waiter->node, &replica->waiters);

@@ -152,16 +152,28 @@ static struct kv_call *call_alloc(struct kv_replica *replica, u32 len,
 	return call;
 }
 
-/* Do all members of the group know entries of the latest version? */
+/* Do all members of the group know entries of version 2? */
 bool kv_call_new(struct kv_replica *replica)
 {
 	bool known;
 
 	if (kv_replica_enter(replica))
 		return false;
-	known = paxos_level(replica->handle) >= KV_LEVEL;
+	known = paxos_level(replica->handle) >= 2;
 	kv_replica_leave(replica);
 	return known;
+}
+
+static int call_propose(struct kv_call *call, const void *bytes, u32 len,
+			u32 timeout)
+{
+	struct paxos_handle *handle = call->replica->handle;
+	u8 level = kv_entry_level(bytes, len);
+
+	if (level && level > paxos_level(handle))
+		return -EPROTONOSUPPORT;
+	return paxos_propose_reserved(handle, &call->request, bytes, len,
+				      timeout, call->places);
 }
 
 /**
@@ -169,6 +181,7 @@ bool kv_call_new(struct kv_replica *replica)
  * @replica: the store
  * @answer: sent when the entry was applied or is lost; taken over in any case
  * @writer: the entry, which is signed here
+ * @rank: what it may use of the reserves; of the room only at feature level 3
  * @gfp: for a small allocation
  * @timeout: in ms
  *
@@ -176,7 +189,8 @@ bool kv_call_new(struct kv_replica *replica)
  * -EPROTONOSUPPORT: a member may not know such an entry: @answer is freed.
  */
 int kv_call(struct kv_replica *replica, struct kv_answer *answer,
-	    struct kv_writer *writer, gfp_t gfp, u32 timeout)
+	    struct kv_writer *writer, struct kv_rank rank, gfp_t gfp,
+	    u32 timeout)
 {
 	struct kv_call *call = call_alloc(replica, 0, gfp);
 	int err = 0;
@@ -185,10 +199,11 @@ int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 		kv_answer_free(answer);
 		return -ENOMEM;
 	}
+	call->places = rank.places;
 	call->until = kv_now_ms() + timeout;
 	call->answer = *answer;
 	spin_lock_bh(&replica->lock);
-	if (replica->n_calls >= KV_CALLS_MAX)
+	if (replica->n_calls >= KV_CALLS_MAX + rank.places)
 		err = -EAGAIN;
 	else if (answer->user && answer->user->closing)
 		err = -ESHUTDOWN;
@@ -203,13 +218,9 @@ int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	kv_entry_sign(writer, replica->instance, call->seq);
 	err = kv_replica_enter(replica);
 	if (!err) {
-		if (kv_entry_level(writer->bytes, writer->len) &&
-		    !kv_call_new(replica))
-			err = -EPROTONOSUPPORT;
-		else
-			err = paxos_propose(replica->handle, &call->request,
-					    writer->bytes, writer->len,
-					    timeout);
+		if (rank.reserves && paxos_level(replica->handle) >= 3)
+			kv_entry_reserves(writer, rank.reserves);
+		err = call_propose(call, writer->bytes, writer->len, timeout);
 		kv_replica_leave(replica);
 	}
 	if (err) {
@@ -276,6 +287,7 @@ static bool call_park(struct kv_call *call, u64 slot, const void *bytes,
 		return false;
 	swap(again->answer, call->answer);
 	again->seq = call->seq;
+	again->places = call->places;
 	again->until = call->until;
 	again->parked = true;
 	again->refused = slot;
@@ -315,8 +327,7 @@ static int call_resume(struct kv_call *call, u32 timeout)
 
 	call->parked = false;
 	refcount_inc(&call->refs);
-	err = paxos_propose(call->replica->handle, &call->request, call->entry,
-			    call->len, timeout);
+	err = call_propose(call, call->entry, call->len, timeout);
 	if (err) {
 		refcount_dec(&call->refs);
 		call->parked = true;

@@ -126,7 +126,8 @@ static int change_propose(struct genl_info *info, struct kv_writer *writer)
 	if (err)
 		kv_answer_free(&answer);
 	else
-		err = kv_call(replica, &answer, writer, GFP_KERNEL_ACCOUNT,
+		err = kv_call(replica, &answer, writer, kv_nl_rank(info),
+			      GFP_KERNEL_ACCOUNT,
 			      nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]));
 	return err ? kv_refuse(info->extack, err) : paxos_ack_later(info);
 }

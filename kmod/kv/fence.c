@@ -91,6 +91,18 @@ static enum hrtimer_restart fence_doubt(struct hrtimer *timer)
 	return HRTIMER_NORESTART;
 }
 
+/* Open the store for requests that may use all that is reserved. */
+static struct paxos_kv *fence_user(struct kv_replica *replica)
+{
+	struct paxos_kv *kv;
+
+	kref_get(&replica->refs);
+	kv = kv_user_new(replica);
+	if (!IS_ERR(kv))
+		kv->reserve = PAXOS_KV_RESERVE_ALL;
+	return kv;
+}
+
 static struct kv_fence *fence_new(struct kv_replica *replica)
 {
 	struct kv_fence *fence = kzalloc(sizeof(*fence), GFP_KERNEL);
@@ -100,8 +112,7 @@ static struct kv_fence *fence_new(struct kv_replica *replica)
 		return ERR_PTR(-ENOMEM);
 	if (kv_watchdog_init(fence))
 		goto err_free;
-	kref_get(&replica->refs);
-	fence->kv = kv_user_new(replica);
+	fence->kv = fence_user(replica);
 	if (IS_ERR(fence->kv)) {
 		err = PTR_ERR(fence->kv);
 		goto err_watchdog;
@@ -307,8 +318,20 @@ void kv_fence_end(struct kv_replica *replica)
 	mutex_unlock(&replica->fence_mutex);
 }
 
-static int join(struct kv_replica *replica, struct paxos_kv *kv,
-		struct paxos_fence *fence, u32 ttl_ms)
+static int fence_grant(struct kv_replica *replica, u32 ttl_ms, u64 *lease)
+{
+	struct paxos_kv *kv = fence_user(replica);
+	int err;
+
+	if (IS_ERR(kv))
+		return PTR_ERR(kv);
+	err = paxos_kv_grant(kv, ttl_ms, lease, ttl_ms / 4);
+	paxos_kv_close(kv);
+	return err;
+}
+
+static int join(struct kv_replica *replica, struct paxos_fence *fence,
+		u32 ttl_ms)
 {
 	struct kv_fence *host = replica->fence;
 	u64 sent = kv_now_ms(), lease;
@@ -316,7 +339,7 @@ static int join(struct kv_replica *replica, struct paxos_kv *kv,
 
 	lockdep_assert_held(&replica->fence_mutex);
 	if (!host || fence_is(host, FENCE_LOST)) {
-		err = paxos_kv_grant(kv, ttl_ms, &lease, ttl_ms / 4) ?:
+		err = fence_grant(replica, ttl_ms, &lease) ?:
 		      kv_fence_keep(replica, lease, ttl_ms, sent);
 		if (err)
 			return err;
@@ -363,7 +386,7 @@ int paxos_fence_join(struct paxos_kv *kv, struct paxos_fence *fence,
 	if (ttl_ms < PAXOS_LOCK_TTL_MIN || ttl_ms > FENCE_TTL_MAX)
 		return -EINVAL;
 	mutex_lock(&replica->fence_mutex);
-	err = join(replica, kv, fence, ttl_ms);
+	err = join(replica, fence, ttl_ms);
 	mutex_unlock(&replica->fence_mutex);
 	return err;
 }

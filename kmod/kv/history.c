@@ -42,6 +42,7 @@ static u64 revision_before(struct kv_replica *replica, u64 ms, u64 now)
 
 static void history_propose(struct kv_replica *replica, u64 revision, u64 now)
 {
+	const struct kv_rank rank = { .places = KV_PLACES_COMPACT };
 	struct kv_answer nobody = { .skb = NULL };
 	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_numbers)];
 	struct kv_writer writer = { .bytes = bytes };
@@ -49,7 +50,7 @@ static void history_propose(struct kv_replica *replica, u64 revision, u64 now)
 	kv_entry_numbers(&writer, kv_call_new(replica) ? KV_COMPACT_BELOW :
 							 KV_COMPACT,
 			 revision, 0);
-	if (kv_call(replica, &nobody, &writer, GFP_NOIO, AGAIN_MS))
+	if (kv_call(replica, &nobody, &writer, rank, GFP_NOIO, AGAIN_MS))
 		replica->compact_at = now + KV_AGAIN_MS;
 	else
 		replica->compact_at = now + AGAIN_MS;

@@ -46,6 +46,31 @@ struct paxos_lock;
 #define KV_ANSWER	160		/* bytes of an answer without pairs */
 #define KV_ANSWER_MAX	(48 << 10)	/* enough for any pair, and more */
 
+/*
+ * How many places a request may take beyond those for everybody: among calls,
+ * watches, waiters, and the member's proposals. No kind of request can use up
+ * the places of the kinds after it. Clients of gateways cause only the first
+ * two, because their leases have chosen ids.
+ */
+enum kv_places {
+	KV_PLACES_KEEP_CHOSEN = 32,
+	KV_PLACES_EXPIRE = 48,
+	KV_PLACES_KEEP = 80,
+	KV_PLACES_COMPACT = 88,
+	KV_PLACES_ASKED = 104,
+	KV_PLACES_ALL = PAXOS_RESERVE,
+};
+
+/**
+ * struct kv_rank - what a request may use of all that is reserved
+ * @places: enum kv_places, or 0
+ * @reserves: of room in the store, for kv_ceiling()
+ */
+struct kv_rank {
+	u8 places;
+	u8 reserves;
+};
+
 /**
  * struct kv_net - the stores of a network namespace
  * @mutex: protects @replicas
@@ -92,6 +117,7 @@ struct kv_age {
  *             only what is under way
  * @held: locks of kernel subsystems, by their keys: struct kv_held
  * @led: this member led at the last tick
+ * @reserving: what paxos_reserve() was told last
  * @anew: the next tick gives all leases their full time again
  * @since: the time of every lease begins here or later, in kv_now_ms()
  * @ages: the newest first
@@ -135,6 +161,7 @@ struct kv_replica {
 	bool caught_up;
 	struct kv_index held;
 	bool led;
+	bool reserving;
 	bool anew;
 	u64 since;
 	struct kv_age ages[KV_AGES];
@@ -162,6 +189,7 @@ struct kv_replica {
  * @queue: for its listeners
  * @listeners: struct kv_listener; protected by kv_replica.mutex
  * @pending: how many requests are under way
+ * @reserve: enum paxos_kv_reserve, for all its requests
  * @closing: new requests are refused; protected by kv_replica.lock
  */
 struct paxos_kv {
@@ -169,6 +197,7 @@ struct paxos_kv {
 	struct workqueue_struct *queue;
 	struct list_head listeners;
 	atomic_t pending;
+	u8 reserve;
 	bool closing;
 };
 
@@ -231,6 +260,7 @@ struct kv_pairs {
  * @refs: one for the list, one for done()
  * @seq: as in the entry's header
  * @slot: in which it was chosen; 0: not yet
+ * @places: of its struct kv_rank
  * @until: when its time is over, in kv_now_ms()
  * @answer: for whoever asked
  * @parked: it waits for a compaction; protected by kv_replica.mutex
@@ -247,6 +277,7 @@ struct kv_call {
 	refcount_t refs;
 	u64 seq;
 	u64 slot;
+	u8 places;
 	u64 until;
 	struct kv_answer answer;
 	bool parked;
@@ -320,7 +351,8 @@ void kv_answer_free(struct kv_answer *answer);
 /* call.c: process context */
 bool kv_call_new(struct kv_replica *replica);
 int kv_call(struct kv_replica *replica, struct kv_answer *answer,
-	    struct kv_writer *writer, gfp_t gfp, u32 timeout);
+	    struct kv_writer *writer, struct kv_rank rank, gfp_t gfp,
+	    u32 timeout);
 void kv_user_calls_end(const struct paxos_kv *kv,
 		       const struct paxos_kv_request *request);
 /* call.c: process context, kv_replica.mutex held */
@@ -343,6 +375,12 @@ int kv_refuse(struct netlink_ext_ack *extack, int err);
 int kv_nl_txn(struct sk_buff *skb, struct genl_info *info);
 int kv_nl_numbers(struct sk_buff *skb, struct genl_info *info);
 int kv_nl_history(struct sk_buff *skb, struct genl_info *info);
+
+/* reserve.c: any context */
+struct kv_rank kv_rank_of(u8 reserve, u64 kept);
+struct kv_rank kv_nl_rank(const struct genl_info *info);
+/* reserve.c: process context, kv_replica.mutex held */
+void kv_reserve_tick(struct kv_replica *replica);
 
 /* limit.c: process context */
 int kv_info(struct kv_replica *replica, struct paxos_kv_info *info);

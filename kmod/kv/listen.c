@@ -175,7 +175,7 @@ int paxos_kv_watch(struct paxos_kv *kv, struct paxos_kv_watch *watch,
 
 	mutex_lock(&replica->mutex);
 	err = kv_user_error(replica);
-	if (!err && replica->n_watches == KV_WATCHES_MAX)
+	if (!err && replica->n_watches >= KV_WATCHES_MAX)
 		err = -EAGAIN;
 	if (!err) {
 		listener->position.revision =

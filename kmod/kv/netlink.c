@@ -12,6 +12,7 @@
 #define POLICY_KEY	{ .type = NLA_BINARY, .len = PAXOS_KV_KEY_MAX }
 /* may be what comes right after the longest key */
 #define POLICY_END	{ .type = NLA_BINARY, .len = PAXOS_KV_KEY_MAX + 1 }
+#define POLICY_RESERVE	NLA_POLICY_MAX(NLA_U8, PAXOS_KV_RESERVE_ALL)
 #define POLICY_SHOW	NLA_POLICY_MAX(NLA_U8, PAXOS_KV_SHOW_NONE)
 
 static const struct nla_policy item_policy[PAXOS_KV_A_ITEM_MAX + 1] = {
@@ -29,6 +30,7 @@ static const struct nla_policy txn_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
 	[PAXOS_KV_A_TIMEOUT] = POLICY_TIMEOUT,
 	[PAXOS_KV_A_ITEM] = NLA_POLICY_NESTED(item_policy),
+	[PAXOS_KV_A_RESERVE] = POLICY_RESERVE,
 };
 
 static const struct nla_policy grant_policy[PAXOS_KV_A_MAX + 1] = {
@@ -36,12 +38,14 @@ static const struct nla_policy grant_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_TIMEOUT] = POLICY_TIMEOUT,
 	[PAXOS_KV_A_TTL] = { .type = NLA_U64 },
 	[PAXOS_KV_A_LEASE] = { .type = NLA_U64 },
+	[PAXOS_KV_A_RESERVE] = POLICY_RESERVE,
 };
 
 static const struct nla_policy lease_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
 	[PAXOS_KV_A_TIMEOUT] = POLICY_TIMEOUT,
 	[PAXOS_KV_A_LEASE] = { .type = NLA_U64 },
+	[PAXOS_KV_A_RESERVE] = POLICY_RESERVE,
 };
 
 static const struct nla_policy compact_policy[PAXOS_KV_A_MAX + 1] = {
@@ -66,6 +70,7 @@ static const struct nla_policy history_policy[PAXOS_KV_A_MAX + 1] = {
 static const struct nla_policy barrier_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
 	[PAXOS_KV_A_TIMEOUT] = POLICY_TIMEOUT,
+	[PAXOS_KV_A_RESERVE] = POLICY_RESERVE,
 };
 
 static const struct nla_policy get_policy[PAXOS_KV_A_MAX + 1] = {
@@ -90,6 +95,7 @@ static const struct nla_policy watch_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_SUB] = { .type = NLA_U32 },
 	[PAXOS_KV_A_END] = POLICY_END,
 	[PAXOS_KV_A_BEFORE] = NLA_POLICY_MAX(NLA_U8, 1),
+	[PAXOS_KV_A_RESERVE] = POLICY_RESERVE,
 };
 
 static const struct nla_policy leases_policy[PAXOS_KV_A_MAX + 1] = {

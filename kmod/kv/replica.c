@@ -14,6 +14,7 @@
  * member leads, it proposes the end of leases whose time is over.
  */
 #define TICK_MS		100
+#define EXPIRE_MIN	16
 #define EXPIRE_MS	5000	/* timeout for proposing the end of a lease */
 
 /* If there is no memory the slot waits, and no process is killed for it. */
@@ -235,18 +236,22 @@ int kv_replica_able(struct kv_replica *replica)
 /*
  * Propose the end of a lease. The entry has no effect if the lease was kept
  * since. If the proposal is lost, another one is made EXPIRE_MS later. However
- * many leases end at once, half of the calls are left for users.
+ * many leases end at once, half of the calls are left for users. However
+ * busy users are, EXPIRE_MIN leases end in a tick; @ended have in this one.
  */
-static int lease_expire(struct kv_replica *replica, struct kv_lease *lease)
+static int lease_expire(struct kv_replica *replica, struct kv_lease *lease,
+			u32 ended)
 {
+	const struct kv_rank rank = { .places = KV_PLACES_EXPIRE };
 	struct kv_answer nobody = { .skb = NULL };
 	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_numbers)];
 	struct kv_writer writer = { .bytes = bytes };
 
-	if (READ_ONCE(replica->n_calls) >= KV_CALLS_MAX / 2)
+	if (ended >= EXPIRE_MIN &&
+	    READ_ONCE(replica->n_calls) >= KV_CALLS_MAX / 2)
 		return -EAGAIN;
 	kv_entry_numbers(&writer, KV_REVOKE, lease->id, lease->renewed);
-	return kv_call(replica, &nobody, &writer, GFP_NOIO, EXPIRE_MS);
+	return kv_call(replica, &nobody, &writer, rank, GFP_NOIO, EXPIRE_MS);
 }
 
 /*
@@ -262,6 +267,7 @@ static void watch_leases(struct kv_replica *replica, bool leads)
 {
 	struct kv_lease *lease;
 	u64 now = kv_now_ms();
+	u32 ended = 0;
 	u64 wake;
 
 	if (replica->anew || (leads && !replica->led))
@@ -272,7 +278,7 @@ static void watch_leases(struct kv_replica *replica, bool leads)
 		if (wake <= now && !leads)
 			wake = lease_time(lease, wake);
 		if (wake <= now) {
-			if (lease_expire(replica, lease))
+			if (lease_expire(replica, lease, ended++))
 				break;
 			wake = now + EXPIRE_MS;
 		}
@@ -299,6 +305,7 @@ static void replica_tick(struct work_struct *work)
 			give_up(replica);
 		else
 			watch_leases(replica, leads);
+		kv_reserve_tick(replica);
 		kv_history_tick(replica, leads);
 		replica->led = leads;
 		kv_watches_tell(replica, false);

@@ -251,14 +251,16 @@ int paxos_kv_read(struct paxos_kv *kv, struct paxos_kv_query *query,
 }
 EXPORT_SYMBOL_GPL(paxos_kv_read);
 
-/* Propose what @writer has, for @request. */
+/* Propose what @writer has, for @request. @kept: as for kv_rank_of(). */
 static int request_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
-			  struct kv_writer *writer, gfp_t gfp, u32 timeout_ms)
+			  struct kv_writer *writer, u64 kept, gfp_t gfp,
+			  u32 timeout_ms)
 {
 	struct kv_answer answer = { .user = kv, .request = request };
 	int err;
 
-	err = kv_call(kv->replica, &answer, writer, gfp, timeout_ms);
+	err = kv_call(kv->replica, &answer, writer,
+		      kv_rank_of(kv->reserve, kept), gfp, timeout_ms);
 	return err == -ESTALE ? -ENOTRECOVERABLE : err;
 }
 
@@ -333,7 +335,7 @@ int paxos_kv_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
 		return -ENOMEM;
 	err = write_items(&writer, items, n_items);
 	if (!err)
-		err = request_submit(kv, request, &writer, gfp, timeout_ms);
+		err = request_submit(kv, request, &writer, 0, gfp, timeout_ms);
 	kfree(writer.bytes);
 	return err;
 }
@@ -494,7 +496,8 @@ int kv_user_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
 	struct kv_writer writer = { .bytes = bytes };
 
 	kv_entry_numbers(&writer, type, number, 0);
-	return request_submit(kv, request, &writer, gfp, timeout_ms);
+	return request_submit(kv, request, &writer,
+			      type == KV_KEEP ? number : 0, gfp, timeout_ms);
 }
 
 /* The same, but wait until it has ended. */

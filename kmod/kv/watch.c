@@ -150,7 +150,7 @@ void kv_watches_tell(struct kv_replica *replica, bool over)
  * unless it may @wait; or an error.
  */
 static int watch_begin(struct kv_replica *replica, struct kv_watch *watch,
-		       bool wait, struct netlink_ext_ack *extack)
+		       bool wait, u8 places, struct netlink_ext_ack *extack)
 {
 	u64 first;
 	bool more;
@@ -163,7 +163,7 @@ static int watch_begin(struct kv_replica *replica, struct kv_watch *watch,
 		if (!watch->position.revision && replica->caught_up &&
 		    replica->quorum)
 			watch->position.revision = replica->store->applied + 1;
-		if (!over && replica->n_watches == KV_WATCHES_MAX)
+		if (!over && replica->n_watches >= KV_WATCHES_MAX + places)
 			over = -EAGAIN;
 		err = over ?: watch_answer(replica, watch, false);
 		first = replica->store->watched;
@@ -266,7 +266,8 @@ int kv_nl_watch(struct sk_buff *skb, struct genl_info *info)
 	if (!watch)
 		return kv_refuse(info->extack, -ENOMEM);
 	watch->exact = get.exact;
-	err = watch_begin(replica, watch, timeout > 1, info->extack);
+	err = watch_begin(replica, watch, timeout > 1, kv_nl_rank(info).places,
+			  info->extack);
 	if (!err)
 		return paxos_ack_later(info);
 	kfree(watch);

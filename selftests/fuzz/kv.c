@@ -39,6 +39,7 @@ static void check(struct kv_store *store, u64 slot, const u8 *bytes, u32 len)
 				kv_entry_item(&writer, section, &item);
 			}
 		}
+		kv_entry_reserves(&writer, entry.reserves);
 		kv_entry_sign(&writer, entry.instance, entry.seq);
 		if (writer.err || writer.len != len ||
 		    memcmp(again, bytes, len))

@@ -131,6 +131,8 @@ u32 draw_entry(struct random *random, u64 slot, u8 bytes[KV_ENTRY_MAX])
 		writer.len = random_below(random, 8);
 	if (writer.err)
 		abort();
+	if (writer.len > 23 && slot % 16 == 0)
+		kv_entry_reserves(&writer, 1 + slot / 16 % KV_RESERVES);
 	if (writer.len > 23)
 		kv_entry_sign(&writer, 7, slot);
 	return writer.len;

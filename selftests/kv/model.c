@@ -155,7 +155,7 @@ static int operate(struct model *model, u64 slot, const struct kv_item *item)
 	switch (item->what) {
 	case KV_PUT:
 		add(model, slot, item, false);
-		if (model_used(model) > model->limit)
+		if (model_used(model) > model->ceiling)
 			return KV_NO_SPACE;
 		return item->number && lease_at(model, item->number) < 0 ?
 		       KV_NO_LEASE : KV_OK;
@@ -273,7 +273,7 @@ static int change(struct model *model, u64 slot, const struct kv_entry *entry)
 	case KV_GRANT:
 		if (entry->only && lease_at(model, entry->only) >= 0)
 			return KV_EXISTS;
-		if (model_used(model) + KV_COST > model->limit)
+		if (model_used(model) + KV_COST > model->ceiling)
 			return KV_NO_SPACE;
 		model->leases[model->n_leases].id = entry->only ? entry->only :
 								  slot;
@@ -318,6 +318,8 @@ int model_apply(struct model *model, u64 slot, const void *bytes, u32 len)
 		return KV_FOREIGN;
 	if (kv_entry_decode(bytes, len, &entry))
 		return KV_MALFORMED;
+	model->ceiling = model->limit +
+			 entry.reserves * (model->limit / 2 + KV_RESERVE_MIN);
 	status = change(model, slot, &entry);
 	if (status) {
 		model->n = before;

@@ -32,6 +32,7 @@ struct model {
 	u64 compacted;
 	bool below;	/* and all that happened in that revision is there */
 	u64 limit;
+	u64 ceiling;	/* the limit for the current entry */
 	u64 history_kept;
 	u64 deleted;
 	bool succeeded;

@@ -361,6 +361,7 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_BEFORE] = { "before", 1, .max = 1 },
 	[PAXOS_KV_A_LIVE] = { "live", 8 },
 	[PAXOS_KV_A_FULL] = { "full", 1 },
+	[PAXOS_KV_A_RESERVE] = { "reserve", 1, .max = 3 },
 };
 static const struct attribute_set paxos_kv_set = {
 	7, PAXOS_KV_A_MAX, paxos_kv_attributes
@@ -371,22 +372,26 @@ static const struct command paxos_kv_commands[] = {
 		PAXOS_KV_A_GROUP,
 		PAXOS_KV_A_TIMEOUT,
 		PAXOS_KV_A_ITEM,
+		PAXOS_KV_A_RESERVE,
 	} },
 	{ "grant", PAXOS_KV_CMD_GRANT, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,
 		PAXOS_KV_A_TIMEOUT,
 		PAXOS_KV_A_TTL,
 		PAXOS_KV_A_LEASE,
+		PAXOS_KV_A_RESERVE,
 	} },
 	{ "keep", PAXOS_KV_CMD_KEEP, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,
 		PAXOS_KV_A_TIMEOUT,
 		PAXOS_KV_A_LEASE,
+		PAXOS_KV_A_RESERVE,
 	} },
 	{ "revoke", PAXOS_KV_CMD_REVOKE, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,
 		PAXOS_KV_A_TIMEOUT,
 		PAXOS_KV_A_LEASE,
+		PAXOS_KV_A_RESERVE,
 	} },
 	{ "compact", PAXOS_KV_CMD_COMPACT, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,
@@ -401,6 +406,7 @@ static const struct command paxos_kv_commands[] = {
 	{ "barrier", PAXOS_KV_CMD_BARRIER, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,
 		PAXOS_KV_A_TIMEOUT,
+		PAXOS_KV_A_RESERVE,
 	} },
 	{ "get", PAXOS_KV_CMD_GET, DO | DUMP | ANSWERS, {
 		PAXOS_KV_A_GROUP,
@@ -429,6 +435,7 @@ static const struct command paxos_kv_commands[] = {
 		PAXOS_KV_A_SUB,
 		PAXOS_KV_A_END,
 		PAXOS_KV_A_BEFORE,
+		PAXOS_KV_A_RESERVE,
 	} },
 	{ "info", PAXOS_KV_CMD_INFO, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,

@@ -558,6 +558,32 @@ static void at_random(void)
 	expect(lock(0, 9, 0, WHOLE, true), 0);
 }
 
+static void set_limit(const char *limit)
+{
+	char command[128];
+
+	snprintf(command, sizeof(command),
+		 "nsenter --net=/run/netns/paxos-1 paxosctl kv limit -t %ds %s",
+		 patience, limit);
+	expect(system(command), 0);
+}
+
+/* Needs feature level 3. */
+static void fill_the_store(void)
+{
+	struct op *op;
+
+	expect(lock(0, 1, 0, 9, true), 0);
+	op = wait_for(0, 2, 0, 9, true);
+	/* requests are served in order, so @op is in the store after this one */
+	expect(lock(0, 3, 10, 19, true), 0);
+	set_limit("100");
+	expect(lock(1, 1, 20, 29, true), -ENOLCK);
+	expect(unlock(0, 1, 0, 9), 0);
+	expect(result(op), 0);
+	set_limit("64M");
+}
+
 static const struct {
 	const char *name;
 	void (*run)(void);
@@ -569,6 +595,7 @@ static const struct {
 	{ "server", outlive_a_server },
 	{ "moment", die_at_any_moment },
 	{ "turns", take_turns },
+	{ "full", fill_the_store },
 	{ "cost", cost },
 	{ "random", at_random },
 };

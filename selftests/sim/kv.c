@@ -72,7 +72,8 @@ static u64 apply(struct member *member, struct kv_store *store, u64 slot,
 
 	new = len >= sizeof(struct kv_header) && kv_entry_ours(bytes, len) &&
 	      ((const struct kv_header *)bytes)->version > 1;
-	if (new && epoch_at(sim, slot)->config.level < KV_LEVEL)
+	if (new && epoch_at(sim, slot)->config.level <
+		   ((const struct kv_header *)bytes)->version)
 		broken(sim, LAW_STORE,
 		       "slot %llu stops the store of members with an older build",
 		       U(slot));

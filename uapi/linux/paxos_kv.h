@@ -38,6 +38,13 @@
  * quorum, or this host is not a member; -EUNATCH: there is no agent; -EMSGSIZE:
  * over 32 KiB in all.
  *
+ * Some places among the requests under way are reserved, and from feature level
+ * 3 on so is room above the store's limit. TXN, GRANT, KEEP, REVOKE, BARRIER and
+ * WATCH may use them with PAXOS_KV_A_RESERVE: u8, enum paxos_kv_reserve. Never
+ * set it on behalf of a client. A KEEP has some reserved places without it; fewer
+ * if the lease's id was chosen. Modules that know the attribute answer INFO with
+ * PAXOS_KV_A_FULL.
+ *
  * PAXOS_KV_CMD_TXN (admin): a transaction: PAXOS_KV_A_ITEM, repeated, each
  *	nested. If all compares (section IF) hold, the operations of section
  *	THEN are done, else those of section ELSE, one after the other, all in
@@ -249,6 +256,13 @@ enum paxos_kv_show {
 	PAXOS_KV_SHOW_NONE,	/* only the COUNT */
 };
 
+enum paxos_kv_reserve {
+	PAXOS_KV_RESERVE_NONE,
+	PAXOS_KV_RESERVE_PLACES,	/* most of the places, and no room */
+	PAXOS_KV_RESERVE_HALF,		/* those places, and half of the room */
+	PAXOS_KV_RESERVE_ALL,		/* for fencing and recovery */
+};
+
 enum paxos_kv_attr {
 	PAXOS_KV_A_UNSPEC,
 	PAXOS_KV_A_PAD,
@@ -285,6 +299,7 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_BEFORE,
 	PAXOS_KV_A_LIVE,
 	PAXOS_KV_A_FULL,
+	PAXOS_KV_A_RESERVE,
 	__PAXOS_KV_A_MAX
 };
 

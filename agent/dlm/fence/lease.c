@@ -53,8 +53,7 @@ static int change(struct store *store, uint8_t cmd, uint16_t type,
 	int result;
 
 	memset(changed, 0, sizeof(*changed));
-	message = netlink_begin(netlink, cmd, store->group);
-	mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, store->timeout);
+	message = store_begin(store, netlink, cmd, store->timeout);
 	mnl_attr_put_u64(message, type, number);
 	*netlink->error = '\0';
 	result = netlink_send(netlink);
@@ -68,6 +67,10 @@ static int change(struct store *store, uint8_t cmd, uint16_t type,
 	if (changed->outcome != PAXOS_NL_OUTCOME_CHOSEN) {
 		strcpy(netlink->error, "no quorum in time");
 		return -ENOLINK;
+	}
+	if (changed->status == PAXOS_KV_STATUS_NO_SPACE) {
+		strcpy(netlink->error, STORE_FULL);
+		return -ENOSPC;
 	}
 	if (changed->status != PAXOS_KV_STATUS_OK) {
 		strcpy(netlink->error, "the lease has ended");

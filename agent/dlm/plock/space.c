@@ -206,6 +206,7 @@ static int take_locks(void *context, const struct store_pair *pair)
 	struct inode_locks *locks = context;
 
 	locks->mod = pair->mod;
+	locks->length = pair->length;
 	return locks_decode(&locks->locks, pair->value, pair->length) ?
 		       0 : -EBADMSG;
 }
@@ -221,6 +222,7 @@ static int look(struct space *space, struct store *store, uint64_t inode,
 	int error;
 
 	locks->mod = 0;
+	locks->length = 0;
 	locks->locks.n_held = 0;
 	locks->locks.n_waiting = 0;
 	inode_key(space->name, inode, key);
@@ -243,7 +245,10 @@ int space_look(struct space *space, struct store *store, uint64_t inode,
 	return look(space, store, inode, quorum, locks, &buried);
 }
 
-/* As store_txn(). */
+/*
+ * As store_txn(). Any user can take locks, so these get no reserved room. Giving
+ * them up must work in a full store, but leaves half of that room to recovery.
+ */
 static int put(struct space *space, struct store *store, uint64_t inode,
 	       struct inode_locks *locks)
 {
@@ -252,14 +257,20 @@ static int put(struct space *space, struct store *store, uint64_t inode,
 	const struct store_if ifs[] = {
 		{ key, locks->mod }, { own, space->guard },
 	};
+	const enum paxos_kv_reserve usual = store->reserve;
 	uint8_t value[LOCKS_BYTES];
+	int result;
 
 	inode_key(space->name, inode, key);
 	session_key(space->name, space->self, own);
 	change.length = locks_encode(&locks->locks, value);
 	if (change.length)
 		change.value = value;
-	return store_txn(store, ifs, 2, &change, 1);
+	store->reserve = change.length < locks->length ?
+		PAXOS_KV_RESERVE_HALF : PAXOS_KV_RESERVE_PLACES;
+	result = store_txn(store, ifs, 2, &change, 1);
+	store->reserve = usual;
+	return result;
 }
 
 int space_change(struct space *space, struct store *store, uint64_t inode,

@@ -54,6 +54,7 @@ struct space {
  */
 struct inode_locks {
 	uint64_t mod;
+	uint32_t length;	/* of the value that was read */
 	struct locks locks;
 };
 

@@ -32,7 +32,8 @@
  *   paxos_hold() a person can no longer delete the group alone.
  *
  * Limits: PAXOS_VALUE_MAX bytes for a value; 1024 proposals and 64 reads under
- * way for each group on this host. If a consumer needs slots that the group no
+ * way for each group on this host, of which paxos_reserve() sets PAXOS_RESERVE
+ * proposals aside. If a consumer needs slots that the group no
  * longer holds in memory (GROUP_ADD: log size and bytes), the agent brings them
  * from its disk. If the disk does not have them, or there is no disk
  * (durability memory), the consumer is stopped with -ESTALE.
@@ -47,6 +48,7 @@ struct paxos_snapshot;
 
 #define PAXOS_VALUE_MAX		32768	/* bytes of one value */
 #define PAXOS_VALUE_SPARE	4000	/* bytes that always find memory */
+#define PAXOS_RESERVE		128	/* proposals; see paxos_reserve() */
 #define PAXOS_NAME_MAX		15	/* bytes of a consumer's name */
 
 /* How a proposal ended. */
@@ -74,6 +76,7 @@ struct paxos_request {
 
 	u8 up;
 	u8 needed;
+	u8 places;
 	u32 epoch;
 	u64 began;
 	struct list_head node;
@@ -155,6 +158,10 @@ void paxos_shut(struct paxos_handle *handle);
 void paxos_hold(struct paxos_handle *handle, bool hold);
 int paxos_propose(struct paxos_handle *handle, struct paxos_request *request,
 		  const void *bytes, u32 len, u32 timeout_ms);
+void paxos_reserve(struct paxos_handle *handle, bool reserve);
+int paxos_propose_reserved(struct paxos_handle *handle,
+			   struct paxos_request *request, const void *bytes,
+			   u32 len, u32 timeout_ms, u8 places);
 int paxos_propose_wait(struct paxos_handle *handle, const void *bytes, u32 len,
 		       u32 timeout_ms, u64 *slot);
 int paxos_read_barrier(struct paxos_handle *handle, u32 timeout_ms);

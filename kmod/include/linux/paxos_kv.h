@@ -62,7 +62,9 @@
  *
  * Limits: a key has at most 1024 bytes, an entry (all items, keys and values)
  * PAXOS_VALUE_MAX. For each group on a host, 1024 requests, 64 linearizable
- * reads and 1024 watches can be under way, including those over netlink.
+ * reads and 1024 watches can be under way, including those over netlink. While
+ * the store has leases, PAXOS_RESERVE of the requests are set aside for keeps
+ * and for fencing.
  */
 
 #include <linux/gfp.h>

@@ -20,6 +20,7 @@ struct change {
 	u64 slot;
 	u64 before;
 	u32 sub;
+	u8 reserves;
 };
 
 static void apply_undo(struct change *change)
@@ -49,7 +50,7 @@ static bool apply_fits(struct change *change, u64 cost)
 {
 	u64 after = change->store->used + cost;
 
-	if (after <= change->store->limit)
+	if (after <= kv_ceiling(change->store, change->reserves))
 		return true;
 	change->result->need = after - change->before;
 	return false;
@@ -370,6 +371,7 @@ static int apply_compact(struct change *change, u64 revision, bool below)
 
 static int change_by(struct change *change, const struct kv_entry *entry)
 {
+	change->reserves = entry->reserves;
 	switch (entry->type) {
 	case KV_TXN:
 		return apply_transaction(change, entry);

@@ -33,7 +33,7 @@ u8 kv_entry_level(const void *bytes, u32 len)
 	if (len < sizeof(header) || !kv_entry_ours(bytes, len))
 		return 0;
 	memcpy(&header, bytes, sizeof(header));
-	return header.version > 1 ? KV_LEVEL : 0;
+	return header.version > 1 ? header.version : 0;
 }
 
 /* Read the item at @at, which was checked. Returns where the next one is. */
@@ -102,6 +102,11 @@ static u8 item_version(const struct kv_item *item, enum kv_section section)
 static u8 numbers_version(enum kv_type type, u64 only)
 {
 	return type == KV_COMPACT_BELOW || (type == KV_GRANT && only) ? 2 : 1;
+}
+
+static bool type_takes_room(enum kv_type type)
+{
+	return type == KV_TXN || type == KV_GRANT;
 }
 
 static bool item_fine(const u8 *at, const u8 *end, enum kv_section section,
@@ -198,6 +203,13 @@ int kv_entry_decode(const void *bytes, u32 len, struct kv_entry *entry)
 				      decode_numbers(at, end, entry);
 	if (err)
 		return err;
+	if (header.reserves) {
+		if (header.reserves > KV_RESERVES ||
+		    !type_takes_room(header.type))
+			return -EINVAL;
+		entry->reserves = header.reserves;
+		entry->version = 3;
+	}
 	/* not one that was written for a later version, and no other one */
 	return entry->version == header.version ? 0 : -EINVAL;
 }
@@ -305,6 +317,16 @@ void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 	raise_version(writer, item_version(item, section));
 	count = cpu_to_le16(le16_to_cpu(count) + 1);
 	memcpy(counts + section * sizeof(count), &count, sizeof(count));
+}
+
+/* Let the entry use @reserves, if it is of a type that takes room. */
+void kv_entry_reserves(struct kv_writer *writer, u8 reserves)
+{
+	if (!reserves ||
+	    !type_takes_room(writer->bytes[offsetof(struct kv_header, type)]))
+		return;
+	writer->bytes[offsetof(struct kv_header, reserves)] = reserves;
+	raise_version(writer, 3);
 }
 
 /* Write into the entry who proposes it; do this before proposing it. */

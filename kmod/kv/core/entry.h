@@ -22,14 +22,15 @@
  * build that knows version 1 only, later builds apply just like that, whether
  * the group has agreed on a higher feature level by then or not. Version 2 is
  * proposed only after it has agreed on level 2, because a build that does not
- * know that version would stop.
+ * know that version would stop. In the same way an entry that may use reserved
+ * room has version 3, and needs level 3.
  */
 
 #include <linux/types.h>
 
 #define KV_MAGIC	0x564b5850	/* "PXKV" */
-#define KV_VERSION	2		/* the highest that is known */
-#define KV_LEVEL	2		/* feature level of the group for it */
+#define KV_VERSION	3		/* the highest that is known */
+#define KV_RESERVES	2		/* see kv_ceiling() */
 #define KV_ENTRY_MAX	32768		/* PAXOS_VALUE_MAX */
 #define KV_KEY_MAX	1024
 #define KV_ITEMS_MAX	512		/* in one section of a transaction */
@@ -112,6 +113,7 @@ enum kv_operation {
 
 /**
  * struct kv_header - the beginning of every entry
+ * @reserves: how many reserves a transaction or grant may use (version 3)
  * @instance: which instance of the module has proposed the entry
  * @seq: which proposal of that instance it is. The proposer recognises its
  *       entries by these two fields; the store itself looks at neither
@@ -120,7 +122,8 @@ struct kv_header {
 	__le32 magic;
 	u8 version;
 	u8 type;
-	__le16 zero;
+	u8 reserves;
+	u8 zero;
 	__le64 instance;
 	__le64 seq;
 };
@@ -168,6 +171,7 @@ struct kv_item {
 struct kv_entry {
 	u8 version;
 	u8 type;
+	u8 reserves;
 	u64 instance;
 	u64 seq;
 	u64 number;
@@ -201,6 +205,7 @@ void kv_entry_numbers(struct kv_writer *writer, enum kv_type type, u64 number,
 void kv_entry_txn(struct kv_writer *writer);
 void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 		   const struct kv_item *item);
+void kv_entry_reserves(struct kv_writer *writer, u8 reserves);
 void kv_entry_sign(struct kv_writer *writer, u64 instance, u64 seq);
 
 #endif

@@ -25,6 +25,7 @@
 #include "index.h"
 
 #define KV_LIMIT_DEFAULT	(64U << 20)
+#define KV_RESERVE_MIN		(4U << 20)	/* see kv_ceiling() */
 #define KV_COST			128	/* of each version, key and lease */
 #define KV_SCAN_MAX		1024	/* versions that one kv_watch() reads */
 #define KV_COUNT_MAX		(~0ULL >> 1)	/* above any slot or version */
@@ -168,6 +169,18 @@ struct kv_store {
 static inline bool kv_history_auto(const struct kv_store *store)
 {
 	return !store->history_kept || store->history_kept == KV_HISTORY_AUTO;
+}
+
+/*
+ * Up to how many bytes an entry with @reserves may fill the store. The reserves
+ * lie above the limit. Deletions are never refused, and their marks can add half
+ * of the limit, so each reserve is KV_RESERVE_MIN larger than that.
+ */
+static inline u64 kv_ceiling(const struct kv_store *store, u8 reserves)
+{
+	if (!reserves || store->limit > KV_COUNT_MAX / 2)
+		return store->limit;
+	return store->limit + reserves * (store->limit / 2 + KV_RESERVE_MIN);
 }
 
 /* compact.c */

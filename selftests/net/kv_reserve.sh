@@ -1,0 +1,123 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Fencing, the DLM and lease keeps go on when clients have filled the store, or have
+# taken all places for requests.
+#
+# Native: what it tries is paxos-dlm.
+# Patient: leases that end.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+
+kv() { on 1 paxosctl kv "$1" -t "${PATIENCE}s" "${@:2}"; }
+grant() { field lease "$(on 1 paxosctl -j kv lease grant "$@")"; }
+
+# begin COMMAND...: a part of paxos-dlm on host 1.
+begin() { coproc PART { exec nsenter --net=/run/netns/paxos-1 "$@"; }; }
+tell() { echo "$*" >&"${PART[1]}"; }
+# hears PATTERN: its next line.
+hears() {
+	local line
+	read -r -t "$PATIENCE" line <&"${PART[0]}" && say "$line" && [[ $line =~ ^$1$ ]]
+}
+asked() { tell "${@:2}" && hears "$1"; }
+
+# flood COUNT COMMAND [ATTRIBUTE...]: requests whose answers nobody reads.
+flood() {
+	spawn 1 nlsend -k -n "$1" "$2" group=u32:1 timeout=u32:600000 "${@:3}" </dev/null
+}
+
+below_level_3_there_is_no_reserved_room() {
+	need_module paxos_kv
+	cluster up 3 --set FeatureLevel=2
+	lead 1
+	until_true is 1 level 2
+	kv limit 100
+	begin storing 1
+	asked '0 .*' timeout 60000
+	asked 'ENOSPC.*' put view 0 new
+}
+
+from_level_3_on_the_dlm_writes_to_a_full_store() {
+	until_true on 1 paxosctl level 3
+	begin storing 1
+	asked '0 .*' timeout 60000
+	asked '1 .*' put view 0 new
+	[ "$(on 3 paxosctl kv get view)" = new ]
+	refused 1 'no space' kv put other x
+	refused 1 'no space' kv lease grant 10s
+}
+
+# The fence needs a lease and a key of its own, and a claim on the dead host.
+a_dead_host_is_fenced_although_the_store_is_full() {
+	kv limit 64M
+	kv put --reserved "dlm/fence/$(grant 1s)" \
+		'id=3 life=0000000000000033 lease=9000 watchdog=0 program=0 disks=0 name=dead'
+	kv limit 100
+	printf '#!/bin/sh\ncat >%s\n' "$work/fenced" >"$work/program"
+	chmod 700 "$work/program"
+	begin fencing 1 1 a1 60000 "command=$work/program"
+	hears ready
+	until_true asked ok 'done' 3 33
+	grep nodename=dead "$work/fenced" >&2
+	tell end
+	wait
+}
+
+in_a_full_store_posix_locks_are_refused_but_can_be_released() {
+	kv limit 64M
+	plocking full >&2
+}
+
+no_watch_is_left() {
+	on 1 nlsend -k watch group=u32:1 timeout=u32:1 | grep EAGAIN >&2
+}
+the_dlm_watches_when_clients_have_taken_all_watches() {
+	kv limit 64M
+	flood 1200 watch key=text:never
+	until_true no_watch_is_left
+	begin storing 1
+	asked '0 .*' watch news
+	kv put news x
+	asked news news $((PATIENCE * 1000))
+	no_watch_is_left
+}
+
+# While the agent is stopped nothing is chosen, so every request keeps its place.
+no_kind_of_request_takes_the_places_of_a_more_urgent_one() {
+	local client lock host
+	cluster down
+	cluster up 1 --set FeatureLevel=2
+	lead 1
+	until_true is 1 level 2
+	client=$(grant 600s --id 7) lock=$(grant 600s) host=$(grant 600s)
+	# This is answered by the store's next tick, which sets the places aside.
+	on 1 nlsend -k watch group=u32:1 timeout=u32:2
+	begin storing 1
+	asked '0 .*' timeout 600000
+	kill -STOP "$(agent_pid 1)"
+	flood 1200 txn
+	until_true is 1 pending 896
+	on 1 nlsend propose group=u32:1 timeout=u32:1 value=text:x | grep EAGAIN >&2
+	flood 200 keep "lease=u64:$client"
+	until_true is 1 pending 928
+	flood 200 keep "lease=u64:$lock"
+	until_true is 1 pending 976
+	flood 200 txn reserve=u8:1
+	until_true is 1 pending 1000
+	tell put view 0 new
+	until_true is 1 pending 1001
+	on 1 nlsend -k fence-keep group=u32:1 "lease=u64:$host"
+	until_true is 1 pending 1002
+	kill -CONT "$(agent_pid 1)"
+	hears '1 .*'
+	on 1 nlsend -k fence-keep group=u32:1
+}
+
+run_tests \
+	below_level_3_there_is_no_reserved_room \
+	from_level_3_on_the_dlm_writes_to_a_full_store \
+	a_dead_host_is_fenced_although_the_store_is_full \
+	in_a_full_store_posix_locks_are_refused_but_can_be_released \
+	the_dlm_watches_when_clients_have_taken_all_watches \
+	no_kind_of_request_takes_the_places_of_a_more_urgent_one
