@@ -46,19 +46,19 @@ static bool begin_call(struct http1 *http1, const struct method *method)
 	return http1->call;
 }
 
-/* Calls are served if a key can be read, whether it is there or not. */
+/* Healthy: the list of alarms, which needs a quorum, can be read and is empty. */
 static void take_health(struct http1 *http1)
 {
-	static const char path[] = "/etcdserverpb.KV/Range";
+	static const char path[] = "/etcdserverpb.Maintenance/Alarm";
 	const struct bytes bytes = { (const uint8_t *)path, strlen(path) };
 	/* It has to outlive this function. */
-	static const struct api_range_request request = {
-		.key = { (const uint8_t *)"health", 6 },
+	static const struct api_alarm_request request = {
+		.action = API_ALARM_GET,
 	};
 	const struct method *method = call_method(bytes);
 
 	if (!method)
-		http1_refuse(http1, GRPC_UNIMPLEMENTED, "no keys are served");
+		http1_refuse(http1, GRPC_UNIMPLEMENTED, "no alarms are served");
 	else if (begin_call(http1, method))
 		call_take(http1->call, &request);
 }

@@ -17,6 +17,7 @@
  * @call: NULL: it has not begun, or is answered
  * @method: of it; NULL: there is none at that path
  * @health, @version: somebody asks whether calls are served, or by what
+ * @alarmed: the answer for @health has an alarm that counts
  * @begun: the client has got the head of the answer
  * @ends: no more requests: the connection ends after the answer
  * @working: requests are being taken right now
@@ -32,6 +33,7 @@ struct http1 {
 	const struct method *method;
 	bool health;
 	bool version;
+	bool alarmed;
 	bool begun;
 	bool ends;
 	bool working;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <string.h>
+#include "api.h"
 #include "http1.h"
 #include "json.h"
 
@@ -154,8 +155,12 @@ static void reply(void *context, const struct message *message,
 	const bool many = http1->method->many_responses;
 	bool fits;
 
-	if (http1->health)
+	if (http1->health) {
+		const struct api_alarm_response *list = response;
+
+		http1->alarmed = list->alarms.n && !http1->head.no_alarm;
 		return;
+	}
 	if (many)
 		buffer_text(&body, "{\"result\":");
 	json_write(message, response, &body);
@@ -194,12 +199,13 @@ static void end_lines(struct http1 *http1, enum grpc_status status,
 static void end(void *context, enum grpc_status status, const char *text)
 {
 	struct http1 *http1 = context;
-	const char *health = status ? "{\"health\":\"false\"}" :
+	const bool unwell = status || http1->alarmed;
+	const char *health = unwell ? "{\"health\":\"false\"}" :
 				      "{\"health\":\"true\"}";
 
 	http1->call = NULL;
 	if (http1->health)
-		http1_answer(http1, status ? 503 : 200, health, strlen(health));
+		http1_answer(http1, unwell ? 503 : 200, health, strlen(health));
 	else if (http1->method->many_responses && (http1->begun || !status))
 		end_lines(http1, status, text);
 	else if (!http1->begun)

@@ -38,6 +38,9 @@ static bool read_first(struct head *head, struct word line)
 		return false;
 	head->path.at = (const uint8_t *)path.at;
 	head->path.length = cut(&path, '?', &end) ? end.length : path.length;
+	while (!head->no_alarm && cut(&path, '&', &end))
+		head->no_alarm = is(end, "exclude=NOSPACE");
+	head->no_alarm |= is(path, "exclude=NOSPACE");
 	head->post = is(method, "POST");
 	head->get = is(method, "GET");
 	head->bare = is(method, "HEAD");

@@ -15,6 +15,7 @@
  * @old: HTTP/1.0, which has no chunks
  * @keep: more requests may follow on this connection
  * @waits: the client sends the body only when it is told to (Expect: 100-continue)
+ * @no_alarm: the query has exclude=NOSPACE
  * @page: a web page in somebody's browser asks
  */
 struct head {
@@ -28,6 +29,7 @@ struct head {
 	bool old;
 	bool keep;
 	bool waits;
+	bool no_alarm;
 	bool page;
 };
 

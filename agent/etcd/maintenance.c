@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include "alarm.h"
 #include "common/netlink.h"
 #include "group.h"
 #include "range.h"
@@ -6,11 +8,11 @@
 
 /* etcdserverpb.Maintenance */
 
-/* There are none: what etcd calls alarms, paxosctl shows as the state of the group. */
-void maintenance_alarm(struct call *call, const void *request)
+/* A compaction frees memory at once. etcd's remedy for NOSPACE has this step. */
+void maintenance_defragment(struct call *call, const void *request)
 {
 	struct gateway *gateway = call_gateway(call);
-	const struct api_alarm_response response = {
+	const struct api_compaction_response response = {
 		.header = answer_header(gateway, store_seen(gateway->store)),
 	};
 
@@ -28,18 +30,21 @@ struct info {
 static void answer_status(struct store_call *ask,
 			  const struct store_answer *answer)
 {
-	static struct bytes no_leader = {
+	static const struct bytes no_leader = {
 		.at = (const uint8_t *)"etcdserver: no leader",
 		.length = sizeof("etcdserver: no leader") - 1,
 	};
 	struct call *call = ((struct info *)ask)->call;
 	struct gateway *gateway = call_gateway(call);
 	const struct group *group = store_group(gateway->store);
+	struct bytes errors[2];
+	char alarm[48];
 	struct api_status_response response = {
 		.version = {
 			.at = (const uint8_t *)API_VERSION,
 			.length = sizeof(API_VERSION) - 1,
 		},
+		.errors.items = errors,
 		.leader = group->leader,
 		.raft_term = group->round,
 		.is_learner = group->learners[group->self],
@@ -58,7 +63,14 @@ static void answer_status(struct store_call *ask,
 	response.db_size = netlink_u64(answer->attrs[PAXOS_KV_A_USED]);
 	response.db_size_in_use = response.db_size;
 	if (!group->leader)
-		response.errors = (struct list){ .items = &no_leader, .n = 1 };
+		errors[response.errors.n++] = no_leader;
+	if (alarm_raised(answer))
+		errors[response.errors.n++] = (struct bytes){
+			.at = (const uint8_t *)alarm,
+			.length = snprintf(alarm, sizeof(alarm),
+					   "memberID:%u alarm:NOSPACE ",
+					   group->self),
+		};
 	call_reply(call, &response);
 }
 

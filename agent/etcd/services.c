@@ -63,6 +63,10 @@ const struct method methods[] = {
 
 	{ MAINTENANCE("Alarm"), { "maintenance/alarm" },
 	  &api_alarm_request, &api_alarm_response, .take = maintenance_alarm },
+	/* Its messages look like these: an empty one, and a header alone. */
+	{ MAINTENANCE("Defragment"), { "maintenance/defragment" },
+	  &api_status_request, &api_compaction_response,
+	  .take = maintenance_defragment },
 	{ MAINTENANCE("Status"), { "maintenance/status" },
 	  &api_status_request, &api_status_response,
 	  .take = maintenance_status },

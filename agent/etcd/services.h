@@ -29,6 +29,7 @@ void lease_keep_alive_gone(struct call *call);
 void cluster_member_list(struct call *call, const void *request);
 
 void maintenance_alarm(struct call *call, const void *request);
+void maintenance_defragment(struct call *call, const void *request);
 void maintenance_status(struct call *call, const void *request);
 void maintenance_hash(struct call *call, const void *request);
 void maintenance_hash_kv(struct call *call, const void *request);

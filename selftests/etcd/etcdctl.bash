@@ -143,8 +143,41 @@ watches_end_on_a_host_that_has_lost_the_group() {
 	at=localhost:20000 until_true ctl put after/2 x
 }
 
+health() { curl -s -w ' %{http_code}' "http://localhost:20010/health${1-}"; }
+put_finds_no_space() {
+	at=localhost:20000 ctl put more x >"$work/put" 2>&1 || true
+	grep 'database space exceeded' "$work/put"
+}
+no_alarm() {
+	ctl alarm list >"$work/alarms"
+	[ ! -s "$work/alarms" ]
+	[ "$(health)" = '{"health":"true"} 200' ]
+}
+
+a_full_store_raises_an_alarm_on_all_hosts() {
+	no_alarm
+	guest 'paxosctl kv limit 100'
+	put_finds_no_space
+	at=localhost:20005 ctl alarm list | grep 'alarm:NOSPACE'
+	at=localhost:20005 ctl endpoint status | grep 'alarm:NOSPACE'
+	[ "$(health)" = '{"health":"false"} 503' ]
+	[ "$(health '?a=b&exclude=NOSPACE')" = '{"health":"true"} 200' ]
+	ctl defrag
+	at=localhost:20005 ctl alarm disarm | grep 'alarm:NOSPACE'
+	no_alarm
+	put_finds_no_space
+	ctl alarm list | grep 'alarm:NOSPACE'
+}
+
+the_alarm_ends_when_there_is_room() {
+	guest 'paxosctl kv limit 64M'
+	no_alarm
+	ctl put more x
+}
+
 check what_is_put_on_one_host_is_got_on_another ranges_are_sorted_and_cut \
 	a_transaction_does_one_or_the_other a_watch_sees_all_in_order \
 	keys_end_with_their_lease a_lock_has_one_holder \
+	a_full_store_raises_an_alarm_on_all_hosts the_alarm_ends_when_there_is_room \
 	an_election_has_one_winner_at_a_time clients_go_on_when_a_member_dies \
 	watches_end_on_a_host_that_has_lost_the_group

@@ -510,6 +510,7 @@ static int reply(const struct nlmsghdr *question, const struct nlattr *const att
 		return show_lease(attrs, answer);
 	case PAXOS_KV_CMD_INFO:
 		mnl_attr_put_u64(answer, PAXOS_KV_A_COMPACTED, kernel.compacted);
+		mnl_attr_put_u8(answer, PAXOS_KV_A_FULL, 0);
 		break;
 	case PAXOS_KV_CMD_BARRIER:
 		break;

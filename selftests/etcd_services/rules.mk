@@ -2,7 +2,7 @@
 # Unit tests of the services of paxos-etcd, with a store and clients that are made up.
 ETCD_SERVICE_TESTS := $(patsubst selftests/etcd_services/%.c, \
 	$(B)/selftests/etcd_services/%,$(wildcard selftests/etcd_services/test_*.c))
-ETCD_SERVICES := answer api candidate cluster election hub keep_alive kv leader lease lock \
+ETCD_SERVICES := alarm answer api candidate cluster election hub keep_alive kv leader lease lock \
 	maintenance message observe pull range services space txn txn_answer \
 	txn_check txn_plan txn_write watch watch_events
 ETCD_SERVICE_OBJECTS := $(ETCD_SERVICES:%=$(B)/selftests/etcd_services/etcd/%.o) \

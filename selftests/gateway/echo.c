@@ -82,6 +82,7 @@ static struct api_key_value show(const struct pair *pair)
 
 static struct call *late;
 static const struct api_range_request *late_request;
+static const struct api_alarm_request *late_alarm;
 
 static void range(struct call *call, const void *context)
 {
@@ -232,6 +233,27 @@ static void lock_gone(struct call *call)
 	echo.gone++;
 }
 
+static void alarms(struct call *call, const void *request)
+{
+	const struct api_alarm_response response = { .alarms.n = 0 };
+
+	if (echo.late) {
+		echo.late = false;
+		late = call;
+		late_alarm = request;
+		return;
+	}
+	call_reply(call, &response);
+}
+
+int echo_answer_alarm(void)
+{
+	const int action = late_alarm->action;
+
+	alarms(late, late_alarm);
+	return action;
+}
+
 const struct method methods[] = { { .path = "/etcdserverpb.KV/Range",
 				    .json = { "kv/range" },
 				    .request = &api_range_request,
@@ -265,4 +287,9 @@ const struct method methods[] = { { .path = "/etcdserverpb.KV/Range",
 				    .response = &api_lock_response,
 				    .take = lock,
 				    .gone = lock_gone },
+				  { .path = "/etcdserverpb.Maintenance/Alarm",
+				    .json = { "maintenance/alarm" },
+				    .request = &api_alarm_request,
+				    .response = &api_alarm_response,
+				    .take = alarms },
 				  { 0 } };

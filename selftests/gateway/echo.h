@@ -21,5 +21,7 @@ extern struct echo echo;
 void echo_clear(void);
 /* Answer what waits, as the store does, and return the key that was asked for. */
 struct bytes echo_answer(void);
+/* The same for an Alarm; returns its action. */
+int echo_answer_alarm(void);
 
 #endif

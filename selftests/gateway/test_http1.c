@@ -81,21 +81,20 @@ static void test_calls(void **state)
 /* The store may take its time, and look at the question again. */
 static void test_late(void **state)
 {
-	static const char *const questions[] = { "GET /health HTTP/1.1\r\n\r\n", GET };
-	static const char *const keys[] = { "health", "k" };
 	const int fd = gateway_connect();
 	struct bytes key;
-	unsigned int i;
 
 	(void)state;
-	for (i = 0; i < 2; i++) {
-		echo.late = true;
-		assert_string_equal(ask(fd, questions[i]), "");
-		key = echo_answer();
-		assert_int_equal(key.length, strlen(keys[i]));
-		assert_memory_equal(key.at, keys[i], key.length);
-		assert_non_null(strstr(hear(fd), "200 OK"));
-	}
+	echo.late = true;
+	assert_string_equal(ask(fd, "GET /health HTTP/1.1\r\n\r\n"), "");
+	assert_int_equal(echo_answer_alarm(), API_ALARM_GET);
+	assert_non_null(strstr(hear(fd), "200 OK"));
+	echo.late = true;
+	assert_string_equal(ask(fd, GET), "");
+	key = echo_answer();
+	assert_int_equal(key.length, 1);
+	assert_memory_equal(key.at, "k", 1);
+	assert_non_null(strstr(hear(fd), "200 OK"));
 	close(fd);
 }
 

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * etcd's NOSPACE alarm. Every host's kernel sees in the log that a write was
+ * refused, so all gateways report it, and none of them keeps any state.
+ */
+#include "alarm.h"
+#include "answer.h"
+#include "common/netlink.h"
+#include "group.h"
+#include "services.h"
+
+#define KEY_COST 256	/* what a new key counts, besides its name and value */
+
+struct alarming {
+	struct store_call ask;
+	struct call *call;
+	const struct api_alarm_request *request;
+	bool raised;
+};
+
+bool alarm_raised(const struct store_answer *info)
+{
+	if (info->attrs[PAXOS_KV_A_FULL])
+		return netlink_u8(info->attrs[PAXOS_KV_A_FULL]);
+	/* Modules before 1.4 do not remember refusals. */
+	return netlink_u64(info->attrs[PAXOS_KV_A_USED]) + KEY_COST >=
+	       netlink_u64(info->attrs[PAXOS_KV_A_LIMIT]);
+}
+
+static void alarm_reply(const struct alarming *alarming)
+{
+	struct gateway *gateway = call_gateway(alarming->call);
+	struct api_alarm_member alarm = {
+		.member_id = store_group(gateway->store)->self,
+		.alarm = API_ALARM_NOSPACE,
+	};
+	const struct api_alarm_response response = {
+		.header = answer_header(gateway, store_seen(gateway->store)),
+		.alarms = { .items = &alarm, .n = alarming->raised },
+	};
+
+	call_reply(alarming->call, &response);
+}
+
+static void alarm_ask(struct alarming *alarming, uint8_t cmd)
+{
+	alarming->ask.cmd = cmd;
+	alarming->ask.read = cmd != PAXOS_KV_CMD_TXN;
+	alarming->ask.write = cmd == PAXOS_KV_CMD_INFO ? NULL : store_put_timeout;
+	store_ask(call_gateway(alarming->call)->store, &alarming->ask);
+}
+
+static bool is_about_space(const struct api_alarm_request *request)
+{
+	return request->alarm == API_ALARM_NOSPACE ||
+	       (request->alarm == API_ALARM_NONE &&
+		request->action == API_ALARM_GET);
+}
+
+/* A barrier, then the store's state, then an empty transaction to disarm. */
+static void alarm_step(struct store_call *ask, const struct store_answer *answer)
+{
+	struct alarming *alarming = (struct alarming *)ask;
+	const struct api_alarm_request *request = alarming->request;
+
+	if (!answer_good(answer)) {
+		answer_fail(alarming->call, answer);
+		return;
+	}
+	if (ask->cmd == PAXOS_KV_CMD_BARRIER) {
+		alarm_ask(alarming, PAXOS_KV_CMD_INFO);
+		return;
+	}
+	if (ask->cmd == PAXOS_KV_CMD_INFO) {
+		alarming->raised = is_about_space(request) && alarm_raised(answer);
+		if (alarming->raised && request->action == API_ALARM_DEACTIVATE) {
+			alarm_ask(alarming, PAXOS_KV_CMD_TXN);
+			return;
+		}
+	}
+	alarm_reply(alarming);
+}
+
+void maintenance_alarm(struct call *call, const void *request)
+{
+	struct alarming *alarming = answer_take(call, sizeof(*alarming));
+
+	if (!alarming)
+		return;
+	alarming->call = call;
+	alarming->request = request;
+	alarming->ask.done = alarm_step;
+	alarm_ask(alarming, PAXOS_KV_CMD_BARRIER);
+}

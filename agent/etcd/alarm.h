@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_ETCD_ALARM_H
+#define _PAXOS_ETCD_ALARM_H
+
+#include "store.h"
+
+/* Is NOSPACE raised, according to this answer to PAXOS_KV_CMD_INFO? */
+bool alarm_raised(const struct store_answer *info);
+
+#endif
