@@ -232,6 +232,7 @@ a_watch_of_compacted_history_ends() {
 full_is_full() {
 	use 5
 	at 1 5 open 1 5000
+	tell 5 history 0 0
 	tell 5 limit 1000
 	tell 5 info
 	says 5 limit 1000

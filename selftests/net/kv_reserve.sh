@@ -43,7 +43,7 @@ from_level_3_on_the_dlm_writes_to_a_full_store() {
 	begin storing 1
 	asked '0 .*' timeout 60000
 	asked '1 .*' put view 0 new
-	[ "$(on 3 paxosctl kv get view)" = new ]
+	[ "$(field value "$(on 3 paxosctl -j kv get view)")" = new ]
 	refused 1 'no space' kv put other x
 	refused 1 'no space' kv lease grant 10s
 }
