@@ -97,7 +97,7 @@ u64 kv_revision_freeing(const struct kv_store *store, u64 bytes)
 	for (version = kv_history_seek(store, store->watched, 0); version;
 	     version = kv_history_next(version)) {
 		kv_rest(store);
-		if (version->older)
+		if (version->older && version->older->version)
 			freed += KV_COST + version->older->value_len;
 		if (!version->version)
 			freed += KV_COST;
