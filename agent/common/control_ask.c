@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The client's side, for paxosctl and for the metrics thread. */
+#include <endian.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,6 +9,7 @@
 #include <unistd.h>
 #include "control.h"
 #include "control_dlm.h"
+#include "relay.h"
 #include "wrong.h"
 
 static int connect_within(uint32_t group, const char *what, unsigned int ms,
@@ -35,6 +37,9 @@ static int connect_within(uint32_t group, const char *what, unsigned int ms,
 			wrong(error, room,
 			      "no paxos-dlm uses group %u on this host: systemctl start paxos-dlm",
 			      group);
+		else if (errno == ECONNREFUSED && !strcmp(what, CONTROL_RELAY))
+			wrong(error, room,
+			      "no paxosd of version 1.4 or later runs on this host");
 		else if (errno == ECONNREFUSED)
 			wrong(error, room,
 			      "no agent of group %u runs in this network namespace; start paxosd",
@@ -209,6 +214,53 @@ int control_ask_key(uint32_t group, const void *key, size_t length,
 	} while (!fault && left);
 	close(fd);
 	return fault ? no_answer(error, size, fault) : 0;
+}
+
+static bool take_relayed(int fd, struct relay_answer *answer)
+{
+	const ssize_t n = recv(fd, answer, sizeof(*answer), 0);
+
+	answer->text[sizeof(answer->text) - 1] = '\0';
+	return n == sizeof(*answer);
+}
+
+static void send_relayed(int fd, const struct relay_request *request,
+			 struct relay_answer *answer)
+{
+	/* The agent connects, greets, asks twice, and gives up first. */
+	const struct timeval patience = {
+		.tv_sec = le32toh(request->timeout) / 1000 +
+			  4 * RELAY_PATIENCE_MS / 1000 + PATIENCE_S,
+	};
+
+	if (setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience,
+		       sizeof(patience)) ||
+	    send(fd, request, sizeof(*request), MSG_NOSIGNAL) < 0) {
+		answer->status = RELAY_UNREACHED;
+		no_answer(answer->text, sizeof(answer->text), 0);
+	} else if (!take_relayed(fd, answer)) {
+		answer->status = RELAY_UNKNOWN;
+	}
+}
+
+void control_relay(uint32_t group, const struct relay_request *request,
+		   struct relay_answer *answer)
+{
+	int fd;
+
+	*answer = (struct relay_answer){ .status = RELAY_DECLINED };
+	fd = connect_agent(group, CONTROL_RELAY, answer->text,
+			   sizeof(answer->text));
+	if (fd < 0)
+		return;
+	errno = 0;
+	if (!take_relayed(fd, answer)) {
+		answer->status = RELAY_UNREACHED;
+		no_answer(answer->text, sizeof(answer->text), 0);
+	} else if (answer->status == RELAY_READY) {
+		send_relayed(fd, request, answer);
+	}
+	close(fd);
 }
 
 static int take_lockspaces(int fd, struct control_dlm *dlm,

@@ -26,37 +26,6 @@ int change_begin(struct asking *asking, const struct arguments *arguments)
 	return view_choose(arguments, asking->kernel, &asking->group);
 }
 
-struct nl_msg *change_request(const struct asking *asking)
-{
-	struct nl_msg *request = kernel_request(asking->kernel,
-						PAXOS_CMD_RECONFIGURE);
-
-	nla_put_u32(request, PAXOS_A_GROUP, asking->group);
-	nla_put_u32(request, PAXOS_A_TIMEOUT, asking->timeout);
-	return request;
-}
-
-static int take_change(struct nlmsghdr *message, void *arg)
-{
-	struct nlattr *attrs[PAXOS_A_MAX + 1];
-	struct change *change = arg;
-
-	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_OUTCOME])
-		return -1;
-	change->outcome = nla_get_u8(attrs[PAXOS_A_OUTCOME]);
-	change->slot = kernel_u64(attrs[PAXOS_A_SLOT]);
-	change->elapsed = kernel_u64(attrs[PAXOS_A_ELAPSED]);
-	change->epoch = kernel_u32(attrs[PAXOS_A_EPOCH]);
-	return 0;
-}
-
-int change_ask(const struct asking *asking, struct nl_msg *request,
-	       struct change *change)
-{
-	return kernel_call(asking->kernel, request, REPLY_ONE, take_change,
-			   change);
-}
-
 void change_settle(const struct asking *asking, uint64_t epoch)
 {
 	uint64_t end = now_ms() + asking->timeout;
@@ -92,7 +61,7 @@ int change_refused(const struct asking *asking)
 
 	view_complain(asking->arguments, asking->kernel, asking->group);
 	return error == EHOSTDOWN ||
-	       (error == ENOLINK && lacks_quorum(asking)) ?
+	       ((error == ENOLINK || error == EREMOTE) && lacks_quorum(asking)) ?
 	       EXIT_NO_QUORUM : EXIT_ERROR;
 }
 

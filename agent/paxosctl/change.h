@@ -23,11 +23,6 @@ struct change {
 
 /* Returns 0, or -1 after a complaint. Close asking->kernel in any case. */
 int change_begin(struct asking *asking, const struct arguments *arguments);
-/* To be completed, and given to change_ask(). */
-struct nl_msg *change_request(const struct asking *asking);
-/* Returns 0, or -1 with kernel_failure() set. */
-int change_ask(const struct asking *asking, struct nl_msg *request,
-	       struct change *change);
 /*
  * Wait until this kernel knows a leader in the epoch of the change, itself or
  * another one: the next change would be refused earlier.

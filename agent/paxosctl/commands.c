@@ -118,7 +118,7 @@ const struct command commands[] = {
 		.name = "transfer",
 		.operands = "",
 		.summary = "Hand the lead over to another member",
-		.about = "Run it on the leader's host. The leader proposes nothing more until the other\n"
+		.about = "Run it on any member's host. The leader proposes nothing more until the other\n"
 			 "member knows all that is chosen; then that member campaigns. Proposals that come\n"
 			 "in the meantime wait. If it takes too long, the old leader leads on.",
 		.options = transfer_options,
@@ -138,7 +138,7 @@ const struct command commands[] = {
 		.least = 2,
 		.most = 2,
 		.summary = "Add a host to the group, as a learner",
-		.about = "Run this and the other commands that change members on the leader's host. Run\n"
+		.about = "Run this and the other commands that change members on any member's host. Run\n"
 			 "paxosd join on the new host, before or after this: it learns once both are done.\n"
 			 "Then member promote lets it vote. An id that belonged to a member before is\n"
 			 "refused: take one that was never used.",
@@ -170,8 +170,8 @@ const struct command commands[] = {
 		.most = 2,
 		.summary = "Give a member another address",
 		.about = "First, on that member's host: stop the agent, delete the group (group del), and\n"
-			 "give the host and its configuration the new address. Then run this on the\n"
-			 "leader's host. Then start the agent. The other hosts follow by themselves.",
+			 "give the host and its configuration the new address. Then run this on any\n"
+			 "other host. Then start the agent. The other hosts follow by themselves.",
 		.options = member_options,
 		.run = run_member_move,
 	},
@@ -206,7 +206,7 @@ const struct command commands[] = {
 		.summary = "Show the members' builds; let the group use what is new",
 		.about = "Builds of different age work together. What an older one would not understand is\n"
 			 "used only after the group has agreed on a feature LEVEL that all members know.\n"
-			 "After an upgrade of all hosts, run this with that level on the leader's host.\n"
+			 "After an upgrade of all hosts, run this with that level on any of them.\n"
 			 "There is no way back: an older build cannot take part any more.",
 		.options = level_options,
 		.run = run_level,

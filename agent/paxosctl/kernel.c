@@ -97,6 +97,11 @@ const struct failure *kernel_failure(const struct kernel *kernel)
 	return kernel ? &kernel->failure : &no_connection;
 }
 
+void kernel_set_failure(struct kernel *kernel, const struct failure *failure)
+{
+	kernel->failure = *failure;
+}
+
 struct nl_msg *kernel_request(const struct kernel *kernel, uint8_t cmd)
 {
 	struct nl_msg *request = nlmsg_alloc_size(MESSAGE_SIZE);

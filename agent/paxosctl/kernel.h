@@ -43,6 +43,8 @@ struct kernel *kernel_open(void);
 struct kernel *kernel_open_family(const char *name);
 void kernel_close(struct kernel *kernel);
 const struct failure *kernel_failure(const struct kernel *kernel);
+/* For a failure of an earlier call, or of the kernel of another host. */
+void kernel_set_failure(struct kernel *kernel, const struct failure *failure);
 
 /* A message with room for a value, to be filled and passed to kernel_call(). */
 struct nl_msg *kernel_request(const struct kernel *kernel, uint8_t cmd);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <inttypes.h>
-#include "change.h"
+#include "leader.h"
 #include "level.h"
 #include "view.h"
 
@@ -111,10 +111,12 @@ static void report(const struct asking *asking, uint64_t level,
 static int agree(const struct asking *asking, uint64_t level)
 {
 	struct change change = { .outcome = PAXOS_NL_OUTCOME_CHOSEN };
-	struct nl_msg *request = change_request(asking);
+	const struct relay_request request = {
+		.command = RELAY_LEVEL,
+		.level = level,
+	};
 
-	nla_put_u8(request, PAXOS_A_LEVEL, level);
-	if (change_ask(asking, request, &change)) {
+	if (leader_ask(asking, request, &change)) {
 		if (kernel_failure(asking->kernel)->error != EALREADY)
 			return change_refused(asking);
 		report(asking, level, &change);

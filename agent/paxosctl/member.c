@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
-#include "change.h"
+#include "leader.h"
 #include "log.h"
 #include "member.h"
 #include "names.h"
@@ -80,29 +81,26 @@ static int read_address(const struct arguments *arguments, unsigned int at,
 	return -1;
 }
 
-static struct nl_msg *member_request(const struct asking *asking, uint8_t id,
-				     uint8_t role, const union address *address)
+static struct relay_request member_request(uint8_t id, uint8_t role,
+					   const union address *address)
 {
-	struct nl_msg *request = change_request(asking);
-	struct nlattr *nest;
+	struct relay_request request = {
+		.command = RELAY_MEMBER,
+		.member = id,
+		.role = role,
+	};
 
-	nest = nla_nest_start(request, PAXOS_A_MEMBER);
-	nla_put_u8(request, PAXOS_A_MEMBER_ID, id);
-	nla_put_u8(request, PAXOS_A_MEMBER_ROLE, role);
-	if (address && address->any.sa_family == AF_INET) {
-		nla_put(request, PAXOS_A_MEMBER_ADDRESS, 4,
-			&address->in.sin_addr);
-	} else if (address) {
-		nla_put(request, PAXOS_A_MEMBER_ADDRESS, 16,
-			&address->in6.sin6_addr);
-		if (address->in6.sin6_scope_id)
-			nla_put_u32(request, PAXOS_A_MEMBER_SCOPE,
-				    address->in6.sin6_scope_id);
+	if (!address)
+		return request;
+	request.port = htons(address_port(address));
+	if (address->any.sa_family == AF_INET) {
+		request.address_size = 4;
+		memcpy(request.address, &address->in.sin_addr, 4);
+	} else {
+		request.address_size = 16;
+		memcpy(request.address, &address->in6.sin6_addr, 16);
+		request.scope = htole32(address->in6.sin6_scope_id);
 	}
-	if (address)
-		nla_put_u16(request, PAXOS_A_MEMBER_PORT,
-			    htons(address_port(address)));
-	nla_nest_end(request, nest);
 	return request;
 }
 
@@ -154,8 +152,7 @@ static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
 	struct change change = { 0 };
 	int error;
 
-	if (change_ask(asking, member_request(asking, id, role, address),
-		       &change)) {
+	if (leader_ask(asking, member_request(id, role, address), &change)) {
 		error = kernel_failure(asking->kernel)->error;
 		if (error == EALREADY) {
 			if (busy)
@@ -222,11 +219,6 @@ static const struct member_view *find(const struct group_view *view, uint8_t id)
 	return NULL;
 }
 
-static int no_view(const struct asking *asking)
-{
-	return view_complain(asking->arguments, asking->kernel, asking->group);
-}
-
 static bool is_at(const struct member_view *member, const union address *address)
 {
 	char name[ADDRESS_NAME_SIZE];
@@ -236,16 +228,17 @@ static bool is_at(const struct member_view *member, const union address *address
 
 /*
  * An existing member stays as it is: asked for the role that it has, a leader
- * changes nothing, and another member says who leads.
+ * changes nothing.
  */
 static int add(const struct asking *asking, uint8_t id,
 	       const union address *address)
 {
 	const struct member_view *member;
 	struct group_view view;
+	int result = leader_view(asking, &view);
 
-	if (view_get(asking->kernel, asking->group, &view))
-		return no_view(asking);
+	if (result)
+		return result;
 	member = find(&view, id);
 	if (!member)
 		return change_member(asking, id, PAXOS_NL_ROLE_LEARNER, address,
@@ -293,9 +286,10 @@ static int move(const struct asking *asking, uint8_t id,
 {
 	const struct member_view *member;
 	struct group_view view;
+	int result = leader_view(asking, &view);
 
-	if (view_get(asking->kernel, asking->group, &view))
-		return no_view(asking);
+	if (result)
+		return result;
 	member = find(&view, id);
 	if (!member)
 		return wrong(asking->arguments, "there is no member %u", id);
@@ -447,8 +441,9 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 		return wrong(asking->arguments,
 			     "member %u cannot replace itself: give the fresh host an id that was never used",
 			     old);
-	if (view_get(asking->kernel, asking->group, &view))
-		return no_view(asking);
+	result = leader_view(asking, &view);
+	if (result)
+		return result;
 	was = find(&view, old);
 	is = find(&view, new);
 	if (!was && !is)

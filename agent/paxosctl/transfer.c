@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include "leader.h"
 #include "names.h"
 #include "transfer.h"
 #include "view.h"
@@ -37,36 +39,34 @@ static int report(const struct arguments *arguments,
 	return view->leader == to ? EXIT_FINE : EXIT_ERROR;
 }
 
-/* If this member does not lead, say which one to ask. */
-static int refuse(const struct arguments *arguments, struct kernel *kernel,
-		  const struct group_view *view, uint8_t to)
-{
-	if (view->leader == to)
-		return report(arguments, view, to);
-	if (view->leader && view->leader != view->self)
-		return wrong(arguments, "member %u leads: run this on its host",
-			     view->leader);
-	return view_complain(arguments, kernel, view->id);
-}
-
 static int transfer(const struct arguments *arguments, struct kernel *kernel,
 		    struct kernel *listener, uint8_t to, uint32_t timeout)
 {
-	const uint64_t end = now_ms() + timeout;
+	const struct relay_request request = {
+		.command = RELAY_TRANSFER,
+		.member = to,
+	};
+	struct asking asking = {
+		.arguments = arguments,
+		.kernel = kernel,
+		.timeout = timeout,
+	};
+	struct change change = { 0 };
 	struct group_view view;
-	struct nl_msg *request;
 	uint32_t group;
+	uint64_t end;
 
 	if (view_choose(arguments, kernel, &group))
 		return EXIT_ERROR;
 	if (view_get(kernel, group, &view))
 		return view_complain(arguments, kernel, group);
-	request = kernel_request(kernel, PAXOS_CMD_TRANSFER);
-	nla_put_u32(request, PAXOS_A_GROUP, group);
-	nla_put_u8(request, PAXOS_A_LEADER, to);
-	nla_put_u32(request, PAXOS_A_TIMEOUT, timeout);
-	if (kernel_call(kernel, request, REPLY_ACK, NULL, NULL))
-		return refuse(arguments, kernel, &view, to);
+	if (view.leader == to)
+		return report(arguments, &view, to);
+	asking.group = group;
+	if (leader_ask(&asking, request, &change) &&
+	    kernel_failure(kernel)->error != EALREADY)
+		return change_refused(&asking);
+	end = now_ms() + timeout;
 	do {
 		/* An event only wakes this up: the state counts. */
 		kernel_listen(listener, LOOK_EVERY, NULL, NULL);

@@ -250,7 +250,7 @@ int agent_run(struct agent *agent)
 	const uint64_t one = 1;
 	bool disk = false, heart = false, serve = false, client = false;
 	bool metrics = false, snapshot = false, question = false;
-	bool capacity = false;
+	bool capacity = false, relay = false;
 	unsigned int i;
 
 	for (i = 0; i < agent->config.n_members; i++)
@@ -266,8 +266,6 @@ int agent_run(struct agent *agent)
 		say_warning("cannot start the thread that writes messages: the agent may wait for whoever reads them");
 	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ||
 	    (!start_thread(agent, &agent->disk_thread, &disk, disk_run) &&
-	     !start_thread(agent, &agent->serve_thread, &serve,
-			   log_server_run) &&
 	     !start_thread(agent, &agent->transfer_thread, &client,
 			   log_client_run) &&
 	     !start_thread(agent, &agent->question_thread, &question,
@@ -279,6 +277,9 @@ int agent_run(struct agent *agent)
 	if (heart)
 		start_thread(agent, &agent->capacity_thread, &capacity,
 			     capacity_run);
+	if (heart &&
+	    !start_thread(agent, &agent->serve_thread, &serve, log_server_run))
+		start_thread(agent, &agent->relay_thread, &relay, relay_run);
 	if (heart && agent->config.metrics[0])
 		start_thread(agent, &agent->metrics_thread, &metrics,
 			     metrics_run);
@@ -296,6 +297,8 @@ int agent_run(struct agent *agent)
 		pthread_join(agent->metrics_thread, NULL);
 	if (capacity)
 		pthread_join(agent->capacity_thread, NULL);
+	if (relay)
+		pthread_join(agent->relay_thread, NULL);
 	if (question)
 		pthread_join(agent->question_thread, NULL);
 	if (snapshot)

@@ -129,6 +129,7 @@ struct agent {
 	pthread_t heart_thread;
 	pthread_t serve_thread;
 	pthread_t question_thread;
+	pthread_t relay_thread;
 	pthread_t transfer_thread;
 	pthread_t snapshot_thread;
 	pthread_t capacity_thread;
@@ -214,6 +215,7 @@ int log_server_move(struct agent *agent, const union address *place);
 void *log_server_run(void *agent);
 void *capacity_run(void *agent);
 void *kv_quorum_run(void *agent);
+void *relay_run(void *agent);
 void *log_client_run(void *agent);
 
 #endif

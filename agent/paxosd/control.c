@@ -13,26 +13,29 @@ _Static_assert(sizeof(((struct control_snapshot *)NULL)->error) ==
 
 #define CLIENT_NS	1000000000ULL	/* that a client may take */
 
-int control_open(struct control *control, uint32_t group)
+int control_listen(uint32_t group, const char *what)
 {
 	struct sockaddr_un address;
-	const socklen_t size = control_address(&address, group,
-					       CONTROL_AGENT);
+	const socklen_t size = control_address(&address, group, what);
+	const int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC |
+			      SOCK_NONBLOCK, 0);
 
-	control->client = -1;
-	control->listener = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC |
-				   SOCK_NONBLOCK, 0);
-	if (control->listener < 0)
-		return -1;
-	if (bind(control->listener, (struct sockaddr *)&address, size) ||
-	    listen(control->listener, 8)) {
+	if (fd >= 0 &&
+	    (bind(fd, (struct sockaddr *)&address, size) || listen(fd, 8))) {
 		const int error = errno;
 
-		control_close(control);
+		close(fd);
 		errno = error;
 		return -1;
 	}
-	return 0;
+	return fd;
+}
+
+int control_open(struct control *control, uint32_t group)
+{
+	control->client = -1;
+	control->listener = control_listen(group, CONTROL_AGENT);
+	return control->listener < 0 ? -1 : 0;
 }
 
 static void end_client(struct control *control)

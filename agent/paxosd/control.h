@@ -30,5 +30,7 @@ void control_close(struct control *control);
 int control_wait(struct control *control, uint64_t now);
 /* Call this when that is readable. */
 void control_serve(struct agent *agent, uint64_t now);
+/* A listening socket at control_address(), or -1 with errno. */
+int control_listen(uint32_t group, const char *what);
 
 #endif

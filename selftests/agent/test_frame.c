@@ -584,6 +584,40 @@ static void test_types(void **state)
 	free(pair.at);
 }
 
+static void test_relay(void **state)
+{
+	struct relay_request got, request = { .command = RELAY_MEMBER };
+	struct frame_way later;
+	struct frame frame;
+	struct pair pair;
+	size_t size;
+
+	(void)state;
+	begin(&pair);
+	agree(&pair);
+	memcpy(frame_payload(pair.at), &request, sizeof(request));
+	size = frame_seal(&pair.asks[0], pair.at, FRAME_RELAY, sizeof(request));
+	assert_int_equal(frame_open(&pair.asks[1], pair.at, size, &frame),
+			 FRAME_FINE);
+	assert_int_equal(frame_get_relay(&frame, &got), FRAME_FINE);
+	/* A recording, in this connection and after a recorded greeting. */
+	assert_int_equal(frame_open(&pair.asks[1], pair.at, size, &frame),
+			 FRAME_TAG);
+	pair.nonce[1][0]++;
+	frame_agree(&later, &pair.answers[1], pair.key, pair.nonce[0],
+		    pair.nonce[1]);
+	assert_int_equal(frame_open(&later, pair.at, size, &frame), FRAME_TAG);
+
+	frame.payload = (const uint8_t *)&request;
+	request.address_size = sizeof(request.address) + 1;
+	assert_int_equal(frame_get_relay(&frame, &got), FRAME_MALFORMED);
+	request = (struct relay_request){ .command = RELAY_TRANSFER + 1 };
+	assert_int_equal(frame_get_relay(&frame, &got), FRAME_MALFORMED);
+	frame.length--;
+	assert_int_equal(frame_get_relay(&frame, &got), FRAME_LENGTH);
+	free(pair.at);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -612,6 +646,8 @@ int main(void)
 		{ "what a store holds makes sense, or is refused", test_held,
 		  NULL, NULL, NULL },
 		{ "a key has a length", test_key, NULL, NULL, NULL },
+		{ "a command for the leader is checked, and counts once",
+		  test_relay, NULL, NULL, NULL },
 		{ "unknown types are refused", test_types, NULL, NULL, NULL },
 	};
 

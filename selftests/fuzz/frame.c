@@ -115,6 +115,8 @@ static void check_payload(const struct frame *frame)
 		.group = 1, .self = 2, .members = ~0ULL,
 	};
 	uint8_t nonce[FRAME_NONCE_SIZE], from;
+	struct relay_request request;
+	struct relay_answer answer;
 	uint64_t slot;
 
 	if (frame_get_hello(frame, &party, NULL, &from, nonce) == FRAME_FINE &&
@@ -124,6 +126,12 @@ static void check_payload(const struct frame *frame)
 	if (frame_get_slot(frame, &slot) == FRAME_FINE &&
 	    frame->length != sizeof(struct frame_slot))
 		broken("a slot of another size");
+	if (frame_get_relay(frame, &request) == FRAME_FINE &&
+	    request.address_size > sizeof(request.address))
+		broken("an address that is too long");
+	if (frame_get_relayed(frame, &answer) == FRAME_FINE &&
+	    !memchr(answer.text, 0, sizeof(answer.text)))
+		broken("a text without an end");
 	check_values(frame);
 	check_part(frame);
 	check_held(frame);

@@ -121,8 +121,8 @@ a_lead_goes_to_another_voter_only() {
 	local other
 	await_leader 1 2 3 4 5
 	other=$(others "$leader" | head -n 1)
-	refused 1 "member $leader leads" on "$other" paxosctl transfer \
-		--to "$other" -t 1s
+	refused 1 'not a voter' on "$other" paxosctl transfer --to 9 \
+		-t "${PATIENCE}s"
 	refused 1 'not a voter' on "$leader" paxosctl transfer --to 9
 	refused 1 'name the member' on "$leader" paxosctl transfer
 	on "$leader" paxosctl transfer --to "$leader" |

@@ -31,8 +31,9 @@ all_must_be_heard_before_the_group_agrees() {
 	until_true is_silent 3
 	refused 2 'agent of member 3 is not heard' on 1 paxosctl level 1
 	cluster start 3
-	refused 1 'member 1 leads: ask it' on 2 paxosctl level 1
 	refused 1 'knows levels up to 3' on 1 paxosctl level 4
+	until_true is 2 leader 1
+	refused 1 'knows levels up to' on 2 paxosctl level 200 -t "${PATIENCE}s"
 	refused 1 "not 'new'" on 1 paxosctl level new
 	is_level 1 0
 }

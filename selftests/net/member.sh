@@ -62,7 +62,8 @@ new_voters_make_the_quorum() {
 }
 
 what_may_not_be_is_refused_with_a_reason() {
-	refused 1 'member 1 leads: ask it' on 2 paxosctl member demote 3
+	refused 1 'there is no member 9' \
+		on 2 paxosctl member demote 9 -t "${PATIENCE}s"
 	refused 1 'there is no member 9' on 1 paxosctl member remove 9
 	refused 1 'member 4 exists, with another address' \
 		on 1 paxosctl member add 4 10.77.0.44:7400
@@ -112,8 +113,8 @@ no_vote_is_taken_that_nobody_asked_for() {
 		on 1 paxosctl member replace 3 2 10.77.0.6:7400
 	refused 1 'member 2 is already a voter.*paxosctl member remove 3' \
 		on 1 paxosctl member replace 3 2 10.77.0.2:7400
-	refused 1 'member 1 leads: ask it' \
-		on 2 paxosctl member add 3 10.77.0.3:7400
+	on 2 paxosctl member add 3 10.77.0.3:7400 -t "${PATIENCE}s" |
+		grep 'already exists'
 	votes 1 '1 2 3 4 5'
 }
 

@@ -24,8 +24,8 @@ what_may_not_be_is_refused_with_a_reason() {
 	refused 1 'there is no member 9' \
 		on 1 paxosctl member move 9 10.77.0.9:7400
 	on 1 paxosctl member move 3 10.77.0.3:7400
-	refused 1 'member 1 leads: ask it' \
-		on 2 paxosctl member move 3 10.77.0.33:7400
+	refused 1 'member 2 has that address' \
+		on 2 paxosctl member move 3 10.77.0.2:7400 -t "${PATIENCE}s"
 	is 1 epoch 1
 }
 

@@ -317,6 +317,32 @@ enum frame_fault frame_get_held(const struct frame *frame, struct kv_held *held)
 	return FRAME_FINE;
 }
 
+enum frame_fault frame_get_relay(const struct frame *frame,
+				 struct relay_request *request)
+{
+	if (frame->length != sizeof(*request))
+		return FRAME_LENGTH;
+	memcpy(request, frame->payload, sizeof(*request));
+	/* The kernel checks the rest. */
+	if (request->command < RELAY_MEMBER ||
+	    request->command > RELAY_TRANSFER ||
+	    request->address_size > sizeof(request->address))
+		return FRAME_MALFORMED;
+	return FRAME_FINE;
+}
+
+enum frame_fault frame_get_relayed(const struct frame *frame,
+				   struct relay_answer *answer)
+{
+	if (frame->type != FRAME_RELAYED)
+		return FRAME_TYPE;
+	if (frame->length != sizeof(*answer))
+		return FRAME_LENGTH;
+	memcpy(answer, frame->payload, sizeof(*answer));
+	answer->text[sizeof(answer->text) - 1] = '\0';
+	return FRAME_FINE;
+}
+
 void frame_batch_begin(struct frame_batch *batch, uint8_t *payload,
 		       uint64_t first)
 {

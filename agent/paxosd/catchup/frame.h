@@ -26,6 +26,9 @@
  *
  * KEY asks what the other host's store holds under a key; HELD is the answer.
  *
+ * RELAY carries a command for the leader, and RELAYED the answer: common/relay.h.
+ * An empty RELAY comes first, and asks whether the other agent is ready.
+ *
  * The network is hostile. Each frame ends with a SipHash-2-4 tag over its
  * number in the connection, its header and its payload. The key for HELLOs is
  * derived from the group's; all other frames have one key for each direction,
@@ -40,6 +43,7 @@
 #include <stdint.h>
 #include <linux/paxos.h>
 #include <linux/types.h>
+#include "common/relay.h"
 #include "kernel/kv_lookup.h"
 #include "wal/wal.h"
 
@@ -66,6 +70,8 @@ enum frame_type {
 	FRAME_PART,
 	FRAME_KEY,
 	FRAME_HELD,
+	FRAME_RELAY,
+	FRAME_RELAYED,
 	FRAME_TYPES,
 };
 
@@ -245,6 +251,12 @@ uint32_t frame_put_held(uint8_t *payload, const struct kv_held *held);
 /* Accepts a value only with a key that was found. */
 enum frame_fault frame_get_held(const struct frame *frame,
 				struct kv_held *held);
+
+enum frame_fault frame_get_relay(const struct frame *frame,
+				 struct relay_request *request);
+/* Changes @answer only if the frame is fine. */
+enum frame_fault frame_get_relayed(const struct frame *frame,
+				   struct relay_answer *answer);
 
 /* A payload of VALUES that is being filled. */
 struct frame_batch {

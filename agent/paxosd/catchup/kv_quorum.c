@@ -26,19 +26,12 @@
 /* -1: nobody can ask, but that is no reason for the agent to end. */
 static int open_socket(uint32_t group)
 {
-	struct sockaddr_un address;
-	const socklen_t size = control_address(&address, group, CONTROL_KEYS);
-	int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK,
-			0);
+	const int fd = control_listen(group, CONTROL_KEYS);
 
-	if (fd >= 0 && !bind(fd, (struct sockaddr *)&address, size) &&
-	    !listen(fd, 8))
-		return fd;
-	say_warning("paxosctl kv get --quorum cannot reach this agent: %s",
-		    strerror(errno));
-	if (fd >= 0)
-		close(fd);
-	return -1;
+	if (fd < 0)
+		say_warning("paxosctl kv get --quorum cannot reach this agent: %s",
+			    strerror(errno));
+	return fd;
 }
 
 /* END_DONE: @held is what learn.from answered. */

@@ -4,8 +4,8 @@
 
 /*
  * Shared by log_client.c, log_connection.c and snapshot/fetch.c, which run in
- * the transfer thread, and by kv_quorum.c, whose thread has a struct log_client
- * of its own.
+ * the transfer thread, and by kv_quorum.c and relay/forward.c, whose threads each
+ * have a struct log_client of their own.
  */
 
 #include <stdbool.h>

@@ -2,13 +2,13 @@
 /*
  * The thread that sends this member's log to others that lack more than the
  * kernels hold. It reads what the disk thread has finished, at low priority and
- * no faster than TransferRate, and takes only the index's lock.
+ * no faster than TransferRate, and takes only the index's lock. It also takes the
+ * commands that other members pass on to their leader.
  */
 
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <sodium.h>
 #include <stdlib.h>
@@ -20,6 +20,7 @@
 #include "catchup/frame.h"
 #include "common/say.h"
 #include "keys.h"
+#include "relay/execute.h"
 #include "snapshot/file.h"
 #include "snapshot/store.h"
 #include "wal/chosen.h"
@@ -49,6 +50,7 @@ _Static_assert(PAXOS_KV_KEY_MAX >= sizeof(struct frame_hello), "the longest");
  * @state: the file of that snapshot, or -1
  * @state_slot, @state_at, @state_size: its slot, how much of it was sent, its
  *	size
+ * @command: open while the kernel works on a command that it has passed on
  * @in: the frame that is being received
  * @in_size: bytes of it that have arrived
  * @out: the frame that is being sent; @out_size bytes from @out_at on are left
@@ -68,6 +70,7 @@ struct guest {
 	uint64_t state_at;
 	uint64_t state_size;
 	struct wal_chosen chosen;
+	struct netlink command;
 	uint8_t in[FRAME_ROOM + ASK_SIZE];
 	size_t in_size;
 	uint8_t *out;
@@ -90,63 +93,6 @@ struct server {
 	struct guest guests[GUESTS_MAX];
 };
 
-/*
- * A listening socket at @place, or -1. Segments are small enough for any path:
- * networks that lose larger ones do so without a word.
- */
-static int serve_listen(const union address *place)
-{
-	const int fd = socket(place->any.sa_family,
-			      SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	const int one = 1, segment = FRAME_SEGMENT;
-
-	if (fd >= 0 &&
-	    (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one)) ||
-	     setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
-			sizeof(segment)) ||
-	     bind(fd, &place->any, address_size(place)) ||
-	     listen(fd, GUESTS_MAX))) {
-		close(fd);
-		return -1;
-	}
-	return fd;
-}
-
-int log_server_move(struct agent *agent, const union address *place)
-{
-	int fd;
-
-	if (agent->serve_socket < 0)
-		return 0;
-	fd = serve_listen(place);
-	if (fd < 0)
-		return -1;
-	/* The thread that waits for the old one must notice. */
-	shutdown(agent->serve_socket, SHUT_RDWR);
-	if (dup3(fd, agent->serve_socket, O_CLOEXEC) < 0)
-		abort();
-	close(fd);
-	return 0;
-}
-
-int log_server_open(struct agent *agent)
-{
-	const struct config_member *self = config_member(&agent->config,
-							 agent->config.self);
-	char name[ADDRESS_NAME_SIZE];
-
-	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
-		return 0;
-	agent->serve_socket = serve_listen(&self->heartbeat);
-	if (agent->serve_socket < 0) {
-		say_error("cannot bind TCP %s to send the log to other members: %s",
-			  address_name(&self->heartbeat, name),
-			  strerror(errno));
-		return -1;
-	}
-	return 0;
-}
-
 /* Mark the entry as free. -1 means not open, because 0 is a file descriptor. */
 static void vacate(struct guest *guest)
 {
@@ -163,6 +109,7 @@ static void dismiss(struct guest *guest)
 	if (guest->state >= 0)
 		close(guest->state);
 	wal_chosen_close(&guest->chosen);
+	netlink_close(&guest->command);
 	free(guest->out);
 	vacate(guest);
 }
@@ -220,7 +167,8 @@ static struct guest *place_for(struct server *server)
 		guest = &server->guests[i];
 		if (guest->fd < 0)
 			return guest;
-		if (!guest->id && (!oldest || guest->moved < oldest->moved))
+		if (!guest->id && !guest->command.socket &&
+		    (!oldest || guest->moved < oldest->moved))
 			oldest = guest;
 	}
 	if (oldest)
@@ -411,6 +359,46 @@ static enum frame_fault take_key(struct server *server, struct guest *guest,
 	return FRAME_FINE;
 }
 
+static void send_relayed(struct guest *guest, const struct relay_answer *answer)
+{
+	netlink_close(&guest->command);
+	memcpy(frame_payload(guest->out), answer, sizeof(*answer));
+	send_frame(guest, FRAME_RELAYED, sizeof(*answer));
+}
+
+static enum frame_fault take_relay(struct server *server, struct guest *guest,
+				   const struct frame *frame)
+{
+	struct relay_answer answer = { .status = RELAY_READY };
+	struct relay_request request;
+	enum frame_fault fault;
+
+	if (guest->wants || guest->out_size)
+		return FRAME_TYPE;
+	if (frame->length) {
+		fault = frame_get_relay(frame, &request);
+		if (fault)
+			return fault;
+		if (relay_execute(&guest->command, server->party.group,
+				  guest->fd, &request, &answer))
+			return FRAME_FINE;
+	}
+	send_relayed(guest, &answer);
+	return FRAME_FINE;
+}
+
+static void finish_relay(struct guest *guest)
+{
+	struct relay_answer answer;
+
+	relay_finish(&guest->command, &answer);
+	if (!answer.error)
+		say_about(LOG_NOTICE, SAY(.peer = guest->claims),
+			  "member %u passes on a command of paxosctl",
+			  guest->claims);
+	send_relayed(guest, &answer);
+}
+
 static enum frame_fault take_ask(struct server *server, struct guest *guest,
 				 const struct frame *frame)
 {
@@ -460,6 +448,10 @@ static enum frame_fault take_frame(struct server *server, struct guest *guest)
 		return fault;
 	if (!guest->claims)
 		return take_hello(server, guest, &frame);
+	if (frame.type == FRAME_RELAY)
+		return take_relay(server, guest, &frame);
+	if (server->agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
+		return FRAME_TYPE;
 	return frame.type == FRAME_KEY ? take_key(server, guest, &frame) :
 					 take_ask(server, guest, &frame);
 }
@@ -582,12 +574,14 @@ static void prepare(struct server *server, struct guest *guest)
 	server->budget -= guest->out_size + (guest->chosen.read - before);
 }
 
-/* Which events to wait for on @guest's socket. */
-static short waits_for(const struct guest *guest)
+/* What to wait for: the guest, or the kernel, which answers by the time-out. */
+static struct pollfd waits_for(const struct guest *guest)
 {
-	if (guest->out_size)
-		return POLLOUT;
-	return POLLIN;
+	return (struct pollfd){
+		.fd = guest->command.socket ? netlink_fd(&guest->command) :
+					      guest->fd,
+		.events = guest->out_size ? POLLOUT : POLLIN,
+	};
 }
 
 /*
@@ -606,6 +600,11 @@ static void attend(struct server *server, struct guest *guest, short events)
 {
 	const uint64_t patience = guest->id ? IDLE_NS : HELLO_NS;
 
+	if (guest->command.socket) {
+		if (events)
+			finish_relay(guest);
+		return;
+	}
 	if (events & (POLLERR | POLLNVAL)) {
 		dismiss(guest);
 		return;
@@ -652,11 +651,8 @@ static void loop(struct server *server)
 	unsigned int i;
 
 	for (;;) {
-		for (i = 0; i < GUESTS_MAX; i++) {
-			events[i + 2].fd = server->guests[i].fd;
-			events[i + 2].events = waits_for(&server->guests[i]);
-			events[i + 2].revents = 0;
-		}
+		for (i = 0; i < GUESTS_MAX; i++)
+			events[i + 2] = waits_for(&server->guests[i]);
 		if (poll(events, GUESTS_MAX + 2, time_out(server)) < 0) {
 			if (errno == EINTR)
 				continue;

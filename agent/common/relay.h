@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_COMMON_RELAY_H
+#define _PAXOS_COMMON_RELAY_H
+
+/*
+ * Commands that only the leader's kernel takes, from any host:
+ *
+ *	paxosctl --unix socket--> agent --TCP--> leader's agent --netlink--> kernel
+ *
+ * Both hops carry the same two structures. On each, the receiver first says that
+ * it is ready, so a failure until then certainly changed nothing. Once the
+ * request is sent, a missing answer is an unknown outcome (law 7), and nobody
+ * repeats the request. Over TCP they travel in authenticated frames, which cannot
+ * be replayed: paxosd/catchup/frame.h.
+ */
+
+#include <stdint.h>
+#include <linux/types.h>
+
+#define CONTROL_RELAY		"/relay"
+/* For each step before the request, and for the answer beyond its time-out. */
+#define RELAY_PATIENCE_MS	2000
+
+enum relay_command {
+	RELAY_MEMBER = 1,	/* @member gets @role, and perhaps an address */
+	RELAY_LEVEL,		/* the group agrees on @level */
+	RELAY_TRANSFER,		/* @member takes the lead */
+};
+
+/**
+ * struct relay_request - a command for the leader
+ * @command: enum relay_command
+ * @leader: the member whose kernel is to get it
+ * @address_size: 4 or 16; 0: no address
+ * @timeout: in ms
+ * @scope: of a link-local address, on the host where the command was given
+ */
+struct relay_request {
+	__u8 command;
+	__u8 leader;
+	__u8 member;
+	__u8 role;
+	__u8 level;
+	__u8 address_size;
+	__be16 port;
+	__le32 timeout;
+	__le32 scope;
+	__u8 address[16];
+};
+_Static_assert(sizeof(struct relay_request) == 32, "on the wire");
+
+enum relay_status {
+	RELAY_UNKNOWN,		/* sent, and not answered */
+	RELAY_READY,		/* send the request */
+	RELAY_ANSWERED,		/* by the leader's kernel */
+	RELAY_UNREACHED,	/* not sent; another try may succeed */
+	RELAY_DECLINED,		/* not sent: an agent cannot or will not relay */
+};
+
+/**
+ * struct relay_answer - what became of it
+ * @status: enum relay_status
+ * @outcome, @slot, @elapsed, @epoch: as PAXOS_CMD_RECONFIGURE answers; 0: absent
+ * @error: errno with which the kernel refused, or 0
+ * @text: why it was refused, or not sent
+ */
+struct relay_answer {
+	__u8 status;
+	__u8 outcome;
+	__le16 error;
+	__le32 epoch;
+	__le64 slot;
+	__le64 elapsed;
+	char text[256];
+};
+_Static_assert(sizeof(struct relay_answer) == 280, "on the wire");
+
+/* control_ask.c: have the agent of @group pass @request on. */
+void control_relay(uint32_t group, const struct relay_request *request,
+		   struct relay_answer *answer);
+
+#endif

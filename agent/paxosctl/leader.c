@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <endian.h>
+#include <errno.h>
+#include "leader.h"
+
+#define DECLINED_MAX	3	/* an agent that is just ending hangs up, too */
+
+static void put_member(struct nl_msg *message,
+		       const struct relay_request *request)
+{
+	struct nlattr *nest = nla_nest_start(message, PAXOS_A_MEMBER);
+
+	nla_put_u8(message, PAXOS_A_MEMBER_ID, request->member);
+	nla_put_u8(message, PAXOS_A_MEMBER_ROLE, request->role);
+	if (request->address_size) {
+		nla_put(message, PAXOS_A_MEMBER_ADDRESS, request->address_size,
+			request->address);
+		nla_put_u16(message, PAXOS_A_MEMBER_PORT, request->port);
+	}
+	if (request->scope)
+		nla_put_u32(message, PAXOS_A_MEMBER_SCOPE,
+			    le32toh(request->scope));
+	nla_nest_end(message, nest);
+}
+
+static struct nl_msg *begin(const struct asking *asking, uint8_t cmd)
+{
+	struct nl_msg *message = kernel_request(asking->kernel, cmd);
+
+	nla_put_u32(message, PAXOS_A_GROUP, asking->group);
+	nla_put_u32(message, PAXOS_A_TIMEOUT, asking->timeout);
+	return message;
+}
+
+static int take_outcome(struct nlmsghdr *message, void *arg)
+{
+	struct nlattr *attrs[PAXOS_A_MAX + 1];
+	struct change *change = arg;
+
+	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_OUTCOME])
+		return -1;
+	change->outcome = nla_get_u8(attrs[PAXOS_A_OUTCOME]);
+	change->slot = kernel_u64(attrs[PAXOS_A_SLOT]);
+	change->elapsed = kernel_u64(attrs[PAXOS_A_ELAPSED]);
+	change->epoch = kernel_u32(attrs[PAXOS_A_EPOCH]);
+	return 0;
+}
+
+static int ask_here(const struct asking *asking,
+		    const struct relay_request *request, struct change *change)
+{
+	struct nl_msg *message;
+
+	if (request->command == RELAY_TRANSFER) {
+		message = begin(asking, PAXOS_CMD_TRANSFER);
+		nla_put_u8(message, PAXOS_A_LEADER, request->member);
+		return kernel_call(asking->kernel, message, REPLY_ACK, NULL,
+				   NULL);
+	}
+	message = begin(asking, PAXOS_CMD_RECONFIGURE);
+	if (request->command == RELAY_LEVEL)
+		nla_put_u8(message, PAXOS_A_LEVEL, request->level);
+	else
+		put_member(message, request);
+	return kernel_call(asking->kernel, message, REPLY_ONE, take_outcome,
+			   change);
+}
+
+/* The next command on this host is to see the change. */
+static void await_epoch(const struct asking *asking, uint64_t epoch)
+{
+	const uint64_t end = now_ms() + asking->timeout;
+	struct group_view view;
+
+	while (!view_get(asking->kernel, asking->group, &view) &&
+	       view.epoch.value < epoch && now_ms() < end)
+		change_nap();
+}
+
+static struct maybe unless_zero(uint64_t value)
+{
+	return (struct maybe){ .known = value, .value = value };
+}
+
+/* Returns 0 with @change filled in, or -1 with @failure. */
+static int take_answer(const struct relay_answer *answer, uint8_t leader,
+		       struct change *change, struct failure *failure)
+{
+	if (answer->status == RELAY_UNREACHED ||
+	    answer->status == RELAY_DECLINED) {
+		*failure = (struct failure){ .error = EREMOTE };
+		snprintf(failure->sentence, sizeof(failure->sentence),
+			 "member %u leads: ask it on its own host. The command cannot be passed on from here: %s",
+			 leader, answer->text);
+		return -1;
+	}
+	if (answer->status != RELAY_ANSWERED) {
+		*change = (struct change){ .outcome = PAXOS_NL_OUTCOME_UNKNOWN };
+		return 0;
+	}
+	if (answer->error) {
+		*failure = (struct failure){ .error = le16toh(answer->error) };
+		snprintf(failure->sentence, sizeof(failure->sentence), "%s",
+			 answer->text);
+		return -1;
+	}
+	change->outcome = answer->outcome;
+	change->slot = unless_zero(le64toh(answer->slot));
+	change->elapsed = unless_zero(le64toh(answer->elapsed));
+	change->epoch = unless_zero(le32toh(answer->epoch));
+	return 0;
+}
+
+/* Does this member know a leader, or can it expect to know one soon? */
+static bool takes_part(const struct group_view *view)
+{
+	return view->state == PAXOS_NL_STATE_RUNNING && view->epoch.value &&
+	       view->wait != PAXOS_NL_WAIT_MEMBER && !view_no_quorum(view);
+}
+
+/* Refusals that end when the lead has moved, or another change is through. */
+static bool is_transient(int error)
+{
+	return error == ENOLINK || error == EINPROGRESS || error == EREMOTE;
+}
+
+int leader_ask(const struct asking *asking, struct relay_request request,
+	       struct change *change)
+{
+	const uint64_t end = now_ms() + asking->timeout;
+	struct relay_answer answer;
+	unsigned int declined = 0;
+	struct group_view view;
+	struct failure failure;
+
+	request.timeout = htole32(asking->timeout);
+	for (;; change_nap()) {
+		if (!ask_here(asking, &request, change))
+			return 0;
+		failure = *kernel_failure(asking->kernel);
+		if (!is_transient(failure.error) ||
+		    view_get(asking->kernel, asking->group, &view) ||
+		    !takes_part(&view))
+			break;
+		if (view.leader && view.leader != view.self) {
+			request.leader = view.leader;
+			control_relay(asking->group, &request, &answer);
+			if (!take_answer(&answer, view.leader, change, &failure)) {
+				await_epoch(asking, change->epoch.value);
+				return 0;
+			}
+			declined += answer.status == RELAY_DECLINED;
+		}
+		if (!is_transient(failure.error) || declined == DECLINED_MAX ||
+		    now_ms() >= end)
+			break;
+	}
+	kernel_set_failure(asking->kernel, &failure);
+	return -1;
+}
+
+int leader_view(const struct asking *asking, struct group_view *view)
+{
+	struct kernel *kernel = asking->kernel;
+	struct change read = { 0 };
+
+	if (view_get(kernel, asking->group, view))
+		return change_refused(asking);
+	if (view->leader == view->self || !takes_part(view))
+		return EXIT_FINE;
+	/* A follower may lag: adding a voter that it lacks would demote it. */
+	if (kernel_call(kernel, begin(asking, PAXOS_CMD_READ), REPLY_ONE,
+			take_outcome, &read) ||
+	    view_get(kernel, asking->group, view))
+		return change_refused(asking);
+	if (read.outcome == PAXOS_NL_OUTCOME_CHOSEN)
+		return EXIT_FINE;
+	wrong(asking->arguments,
+	      "nothing was changed: this member could not catch up with a quorum in time. Check paxosctl status");
+	return view_no_quorum(view) ? EXIT_NO_QUORUM : EXIT_ERROR;
+}

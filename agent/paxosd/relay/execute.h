@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_RELAY_EXECUTE_H
+#define _PAXOSD_RELAY_EXECUTE_H
+
+/* The leader's side of common/relay.h. Neither call waits for the group. */
+
+#include "common/netlink.h"
+#include "common/relay.h"
+
+/*
+ * Open @netlink, and give the kernel @request, which came over the socket @from.
+ * True: call relay_finish() once @netlink is readable. False: @answer says why
+ * not. The caller closes @netlink in any case.
+ */
+bool relay_execute(struct netlink *netlink, uint32_t group, int from,
+		   const struct relay_request *request,
+		   struct relay_answer *answer);
+void relay_finish(struct netlink *netlink, struct relay_answer *answer);
+
+#endif
