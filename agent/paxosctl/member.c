@@ -70,15 +70,36 @@ static int read_id(const struct arguments *arguments, unsigned int at,
 }
 
 static int read_address(const struct arguments *arguments, unsigned int at,
-			union address *address)
+			int family, union address *address)
 {
-	const char *should = address_parse(address, arguments->operands[at]);
+	const char *should = address_resolve(address, arguments->operands[at],
+					     ADDRESS_PORT, family);
 
 	if (!should)
 		return 0;
 	wrong(arguments, "the address '%s' must be %s",
 	      arguments->operands[at], should);
 	return -1;
+}
+
+/*
+ * change_begin(), and the address in operand @at. A host name may have both kinds
+ * of address, so it is resolved once the kind that the group uses is known.
+ */
+static int begin_at(struct asking *asking, const struct arguments *arguments,
+		    unsigned int at, union address *address)
+{
+	struct group_view view;
+	bool ipv6;
+
+	if (!address_is_name(arguments->operands[at]))
+		return read_address(arguments, at, AF_UNSPEC, address) ?:
+		       change_begin(asking, arguments);
+	if (change_begin(asking, arguments))
+		return -1;
+	ipv6 = !view_get(asking->kernel, asking->group, &view) &&
+	       view.n_members && view.members[0].address[0] == '[';
+	return read_address(arguments, at, ipv6 ? AF_INET6 : AF_INET, address);
 }
 
 static struct relay_request member_request(uint8_t id, uint8_t role,
@@ -260,8 +281,7 @@ int run_member_add(const struct arguments *arguments)
 	uint8_t id;
 
 	if (!read_id(arguments, 0, &id) &&
-	    !read_address(arguments, 1, &address) &&
-	    !change_begin(&asking, arguments))
+	    !begin_at(&asking, arguments, 1, &address))
 		result = add(&asking, id, &address);
 	kernel_close(asking.kernel);
 	return result;
@@ -304,8 +324,7 @@ int run_member_move(const struct arguments *arguments)
 	uint8_t id;
 
 	if (!read_id(arguments, 0, &id) &&
-	    !read_address(arguments, 1, &address) &&
-	    !change_begin(&asking, arguments))
+	    !begin_at(&asking, arguments, 1, &address))
 		result = move(&asking, id, &address);
 	kernel_close(asking.kernel);
 	return result;
@@ -478,9 +497,8 @@ int run_member_replace(const struct arguments *arguments)
 	uint32_t wait;
 
 	if (!read_id(arguments, 0, &old) && !read_id(arguments, 1, &new) &&
-	    !read_address(arguments, 2, &address) &&
 	    !read_wait(arguments, &wait) &&
-	    !change_begin(&asking, arguments))
+	    !begin_at(&asking, arguments, 2, &address))
 		result = replace(&asking, old, new, &address, wait);
 	kernel_close(asking.kernel);
 	return result;

@@ -121,6 +121,13 @@ without_disks_and_over_IPv6_too() {
 	on 2 paxosctl member list | grep -F '[fd77::1]:7500'
 }
 
+a_host_name_gets_the_kind_of_address_that_the_group_uses() {
+	printf '%s two.test\n' 10.77.0.2 fd77::2 >"$work/hosts"
+	# shellcheck disable=SC2016	# for the inner shell
+	on 1 unshare -m sh -c 'mount --bind "$0" /etc/hosts && exec "$@"' \
+		"$work/hosts" paxosctl member add 2 two.test | grep 'already exists'
+}
+
 run_tests \
 	every_command_works_on_a_follower \
 	commands_work_while_the_lead_moves \
@@ -128,4 +135,5 @@ run_tests \
 	a_command_that_was_not_passed_on_is_never_carried_out \
 	a_lost_answer_is_an_unknown_outcome \
 	a_command_waits_for_the_next_leader \
-	without_disks_and_over_IPv6_too
+	without_disks_and_over_IPv6_too \
+	a_host_name_gets_the_kind_of_address_that_the_group_uses
