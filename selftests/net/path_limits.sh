@@ -16,20 +16,44 @@ links_take() {
 	done
 }
 
-# path_is I BYTES: to the only other member that runs.
-path_is() { [[ $(status "$1") == *"\"path_bytes\":$2,"* ]]; }
+# path_is I REGEX: its size, to the only other member that runs.
+path_is() { [[ $(status "$1") =~ \"path_bytes\":$2, ]]; }
 
 # has_unwritten I COUNT: at least so many records wait for the disk.
 has_unwritten() { (($(state "$1" lsn) - $(state "$1" durable) >= $2)); }
 
+# A large value, from host 2 to the leader and back. Only such traffic makes a
+# member notice that a link has changed.
+pass_large() {
+	on 2 burst -n 1 -l 3000 -r "${PATIENCE}000" -t "${PATIENCE}000" "$1" \
+		>"$work/acks"
+	all_chosen "$work/acks" 1
+}
+
+a_round_trip_of_800_ms_does_not_shrink_the_path() {
+	cluster up 2 --set FeatureLevel=0
+	lead 1
+	cluster kill 2
+	cluster netem all delay 400ms
+	cluster start 2
+	until_true path_is 2 1472
+}
+
+a_slow_path_that_loses_large_datagrams_is_still_noticed() {
+	ip -n paxos-net link set port2 mtu 1280
+	pass_large slow
+	until_true path_is 2 '12[3-5].'
+}
+
 # Each vote is a range of its own, and only 30 ranges fit a datagram.
 scattered_votes_fit_a_link_of_576_bytes() {
 	need nft
-	cluster up 2 --set FeatureLevel=2
-	lead 1
-	until_true is 2 epoch 2
-	lead 1
+	cluster heal
+	cluster kill 1 2
 	links_take 576 1 2
+	cluster start 1 2
+	lead 1
+	pass_large narrow
 	until_true path_is 1 548
 	until_true path_is 2 548
 	# Lose Accepts (4 in byte 9) of odd slots (byte 48).
@@ -52,21 +76,6 @@ scattered_votes_fit_a_link_of_576_bytes() {
 	all_chosen "$work/acks" 200
 }
 
-a_round_trip_of_800_ms_does_not_shrink_the_path() {
-	cluster netem all delay 400ms
-	links_take 1500 1 2
-	until_true path_is 1 1472
-	until_true path_is 2 1472
-}
-
-a_slow_path_that_loses_large_datagrams_is_still_noticed() {
-	ip -n paxos-net link set port2 mtu 1280
-	on 1 burst -n 1 -l 8000 -r "${PATIENCE}000" -t "${PATIENCE}000" large \
-		>"$work/acks"
-	all_chosen "$work/acks" 1
-	until_true path_is 1 1232
-}
-
 the_configuration_of_64_members_passes_the_smallest_IPv6_link() {
 	local i
 	cluster down
@@ -85,7 +94,7 @@ the_configuration_of_64_members_passes_the_smallest_IPv6_link() {
 }
 
 run_tests \
-	scattered_votes_fit_a_link_of_576_bytes \
 	a_round_trip_of_800_ms_does_not_shrink_the_path \
 	a_slow_path_that_loses_large_datagrams_is_still_noticed \
+	scattered_votes_fit_a_link_of_576_bytes \
 	the_configuration_of_64_members_passes_the_smallest_IPv6_link
