@@ -205,11 +205,15 @@ bool agent_forgot(struct agent *agent, const struct group_state *state)
 	const struct wal *wal = &agent->wal;
 	/* It may have learned since. */
 	const uint64_t ended = wal->doubtful ? wal->doubtful - 1 : wal->end.lsn;
+	/* Everybody is untold until it may vote; older modules say 0. */
+	const bool vouched = state->untold && state->untold != ~0ULL;
 
-	if (!state->forgot)
+	/* The verdict is not about files that were put back since. */
+	if (!state->forgot || wal->instance != state->instance)
 		return false;
-	/* The log has grown past the loss, so a restart would hide it. */
-	if (state->forgot <= ended) {
+	/* Then neither a restart nor the newer files make it whole again. */
+	if (state->forgot != PAXOS_NL_DOUBLE &&
+	    (vouched || state->forgot <= ended)) {
 		atomic_store(&agent->heard[self], state->forgot);
 		return agent_forgot_late(agent);
 	}

@@ -260,7 +260,8 @@ static enum paxos_drop witness_forgot(struct paxos_core *core,
 	u64 known = message->witness.known;
 
 	/* A late witness may never have seen what this member started with. */
-	if (message->type == PAXOS_WITNESS && known <= core->durable &&
+	if (message->type == PAXOS_WITNESS && core->vouched &&
+	    known != PAXOS_NUMBER_MAX &&
 	    paxos_config_has(&core->config, message->from))
 		witness_send(core, message->from, PAXOS_WITNESS_REPLY,
 			     message->stamp, message->witness.mine);

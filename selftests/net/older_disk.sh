@@ -92,9 +92,10 @@ the_newer_files_mend_it() {
 	mv "$(state_of 2)" "$work/newer"
 	put_back 2
 	start_mute 2
-	on 2 paxosctl group del 1
 	rm -rf "$(state_of 2)"
 	mv "$work/newer" "$(state_of 2)"
+	refused 3 'paxosctl group del 1' on 2 paxosd "$PAXOS_RUN/2.conf"
+	on 2 paxosctl group del 1
 	cluster start 2
 	until_true on 1 paxosctl propose 'with the newer files'
 	until_true not says 1 'member 2 went back'

@@ -81,20 +81,25 @@ a_lost_file_is_rebuilt_from_the_kernel() {
 	until_true has_noted 1 "$lsn"
 }
 
-# Only member 1 knows of the lost votes. By the time it is heard, member 3 has
-# written more records than it had lost.
-a_late_witness_stops_a_member_with_an_old_disk() {
+# returns_unseen COUNT: member 3 starts from its old disk, and votes so many times
+# before it hears member 1, which alone knows better.
+returns_unseen() {
 	cluster cut 1 2
 	cluster cut 1 3
 	rm -r "$PAXOS_RUN/state-3"
 	mv "$work/old" "$PAXOS_RUN/state-3"
 	cluster start 2 3
 	lead 2
-	decide 2 100
+	decide 2 "$1"
 	cluster heal
 	until_true is 3 wait forgot
 	until_true log_says 3 'went back in time.*has voted since'
 	until_true log_says 1 'disk of member 3 went back in time'
+}
+
+# By then it has written more records than it had lost.
+a_late_witness_stops_a_member_with_an_old_disk() {
+	returns_unseen 100
 }
 
 it_stays_mute_after_a_reboot() {
@@ -106,9 +111,23 @@ it_stays_mute_after_a_reboot() {
 }
 is_agent() { [ -e "/proc/$1/exe" ]; }
 
+# The newer files would pass every witness, and lack the votes cast since.
+the_same_if_it_has_written_less_than_it_lost() {
+	cluster down
+	cluster up 3 --set FeatureLevel=0
+	cluster kill 2 3
+	cp -a "$PAXOS_RUN/state-3" "$work/old"
+	cluster start 3
+	lead 1
+	decide 1 100
+	cluster kill 3
+	returns_unseen 1
+}
+
 run_tests \
 	a_late_witness_accuses_no_healthy_member \
 	restarting_an_agent_keeps_what_it_has_heard \
 	a_lost_file_is_rebuilt_from_the_kernel \
 	a_late_witness_stops_a_member_with_an_old_disk \
-	it_stays_mute_after_a_reboot
+	it_stays_mute_after_a_reboot \
+	the_same_if_it_has_written_less_than_it_lost

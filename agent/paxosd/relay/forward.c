@@ -19,8 +19,8 @@ _Static_assert(sizeof(((struct relay_answer *)NULL)->text) == CLIENT_ERROR_SIZE,
 
 /*
  * Law 5. The user decides: root and the agent's own user can read the group's key
- * anyway. A process of theirs that has given up CAP_NET_ADMIN is refused, too, as
- * the kernel would refuse it.
+ * anyway. The capability only guards against mistakes, because capget() answers
+ * for the caller's own user namespace.
  */
 static bool is_privileged(int client)
 {
