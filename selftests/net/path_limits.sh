@@ -56,18 +56,28 @@ scattered_votes_fit_a_link_of_576_bytes() {
 	pass_large narrow
 	until_true path_is 1 548
 	until_true path_is 2 548
-	# Lose Accepts (4 in byte 9) of odd slots (byte 48).
+	# Lose the long Accepts (4 in byte 9) of odd slots (byte 48). At first lose
+	# votes (5), too: the leader then holds new values back, and sends them all at
+	# once when the first vote arrives.
 	on 2 nft -f - <<-END
 		table inet odd {
 			chain in {
 				type filter hook input priority 0;
-				udp dport 7400 @th,136,8 4 @th,448,8 & 1 == 1 drop
+				udp dport 7400 udp length 400 @th,136,8 4 @th,448,8 & 1 == 1 drop
+			}
+			chain out {
+				type filter hook output priority 0;
+				udp dport 7400 udp length > 64 @th,136,8 5 counter drop
 			}
 		}
 	END
+	spawn 1 paxosctl propose -t "${PATIENCE}s" first
+	until_true has_lost_a_vote
 	kill -STOP "$(agent_pid 2)"
 	spawn 1 burst -n 200 -o 200 -l 300 -r "${PATIENCE}000" \
 		-t "${PATIENCE}000" scattered >"$work/acks"
+	until_true is 1 pending 201
+	on 2 nft flush chain inet odd out
 	until_true has_unwritten 2 64
 	kill -CONT "$(agent_pid 2)"
 	until_true not has_unwritten 2 1
@@ -75,6 +85,7 @@ scattered_votes_fit_a_link_of_576_bytes() {
 	wait "$!"
 	all_chosen "$work/acks" 200
 }
+has_lost_a_vote() { quietly_on 2 nft list chain inet odd out | grep 'packets [1-9]'; }
 
 the_configuration_of_64_members_passes_the_smallest_IPv6_link() {
 	local i
