@@ -112,7 +112,7 @@ a_burst_of_more_than_it_stays_within_it() {
 	agree 1 2 3
 	on 1 paxosctl status >"$work/status"
 	cat "$work/status" >&2
-	grep -Eq '^  log: [0-9.]+ MiB of 16.0 MiB, from slot [0-9]+ on$' \
+	grep -Eq '^  log: [0-9.]+ MiB of 16.0 MiB, from slot [0-9]+ on; snapshot at' \
 		"$work/status"
 	not grep -q 'will be deleted' "$work/status"
 }
