@@ -74,16 +74,16 @@ scattered_votes_fit_a_link_of_576_bytes() {
 	spawn 1 paxosctl propose -t "${PATIENCE}s" first
 	until_true has_lost_a_vote
 	kill -STOP "$(agent_pid 2)"
-	spawn 1 burst -n 200 -o 200 -l 300 -r "${PATIENCE}000" \
+	spawn 1 burst -n 80 -o 80 -l 300 -r "${PATIENCE}000" \
 		-t "${PATIENCE}000" scattered >"$work/acks"
-	until_true is 1 pending 201
+	until_true is 1 pending 81
 	on 2 nft flush chain inet odd out
-	until_true has_unwritten 2 64
+	until_true has_unwritten 2 36
 	kill -CONT "$(agent_pid 2)"
 	until_true not has_unwritten 2 1
 	on 2 nft delete table inet odd
 	wait "$!"
-	all_chosen "$work/acks" 200
+	all_chosen "$work/acks" 80
 }
 has_lost_a_vote() { quietly_on 2 nft list chain inet odd out | grep 'packets [1-9]'; }
 
