@@ -58,11 +58,12 @@ static bool lacks_quorum(const struct asking *asking)
 int change_refused(const struct asking *asking)
 {
 	int error = kernel_failure(asking->kernel)->error;
+	int result = view_complain(asking->arguments, asking->kernel,
+				   asking->group);
 
-	view_complain(asking->arguments, asking->kernel, asking->group);
 	return error == EHOSTDOWN ||
 	       ((error == ENOLINK || error == EREMOTE) && lacks_quorum(asking)) ?
-	       EXIT_NO_QUORUM : EXIT_ERROR;
+	       EXIT_NO_QUORUM : result;
 }
 
 int change_missed(const struct asking *asking, const struct change *change)

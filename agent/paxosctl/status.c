@@ -309,7 +309,7 @@ static void print_forgotten(const struct group_view *view)
 			print("  the disk of member %u went back in time (it held record %" PRIu64
 			      "), so it votes no more:",
 			      member->id, member->lacks.value);
-		print(" run paxosctl member replace %u NEW ADDRESS on the leader's host\n",
+		print(" run paxosctl member replace %u NEW ADDRESS\n",
 		      member->id);
 	}
 }

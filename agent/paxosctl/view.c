@@ -340,7 +340,7 @@ static void say_reason(const struct group_view *view, char *reason)
 			snprintf(reason, VIEW_REASON_SIZE,
 				 "behind: this member lacks slot %" PRIu64
 				 ", and the others' logs begin at slot %" PRIu64
-				 "; replace it: paxosctl member replace %u NEW ADDRESS, on the leader's host",
+				 "; replace it: paxosctl member replace %u NEW ADDRESS, on another host",
 				 view->commit.value + 1, view->trimmed.value,
 				 view->self);
 			break;
@@ -356,18 +356,18 @@ static void say_reason(const struct group_view *view, char *reason)
 		break;
 	case PAXOS_NL_WAIT_MEMORY:
 		snprintf(reason, VIEW_REASON_SIZE,
-			 "this member has lost its memory and its votes, so it stays mute. With AutoReplace the leader's agent brings it back under a new id; otherwise run paxosctl member replace %u NEW ADDRESS on the leader's host",
+			 "this member has lost its memory and its votes, so it stays mute. With AutoReplace the leader's agent brings it back under a new id; otherwise run paxosctl member replace %u NEW ADDRESS on another host",
 			 view->self);
 		break;
 	case PAXOS_NL_WAIT_FORGOT:
 		snprintf(reason, VIEW_REASON_SIZE,
 			 "the disk of this member went back in time: it held records up to %" PRIu64
-			 ", and started with fewer. It has lost votes and stays mute: see OLDER COPIES in paxosd(8), or run paxosctl member replace %u NEW ADDRESS",
+			 ", and started with fewer. It has lost votes and stays mute: see OLDER COPIES in paxosd(8), or run paxosctl member replace %u NEW ADDRESS on another host",
 			 view->forgot.value, view->self);
 		break;
 	case PAXOS_NL_WAIT_DOUBLE:
 		snprintf(reason, VIEW_REASON_SIZE,
-			 "another host takes part as member %u, so both stay mute: stop them, and run paxosctl member replace %u NEW ADDRESS on the leader's host",
+			 "another host takes part as member %u, so both stay mute: stop them, and run paxosctl member replace %u NEW ADDRESS on another host",
 			 view->self, view->self);
 		break;
 	case PAXOS_NL_WAIT_PATH:

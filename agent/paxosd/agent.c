@@ -194,7 +194,7 @@ bool agent_forgot_late(struct agent *agent)
 	agent->refuses = true;
 	agent_fail_as(agent, SAY(.event = SAY_FORGOT, .peer = self),
 		      "the disk of member %u went back in time: it once held records up to %" PRIu64
-		      ", started with fewer, and has voted since. Acknowledged values may be lost: see OLDER COPIES in paxosd(8). Replace the member under a new id: paxosctl member replace %u NEW ADDRESS",
+		      ", started with fewer, and has voted since. Acknowledged values may be lost: see OLDER COPIES in paxosd(8). Replace the member under a new id: paxosctl member replace %u NEW ADDRESS on another host",
 		      self, lost, self);
 	return true;
 }
@@ -220,13 +220,13 @@ bool agent_forgot(struct agent *agent, const struct group_state *state)
 	agent->refuses = true;
 	if (state->forgot == PAXOS_NL_DOUBLE)
 		agent_fail_as(agent, SAY(.event = SAY_DOUBLE, .peer = self),
-			      "another host takes part as member %u of group %u, so this one must not vote again: stop both, and replace the member under a new id: paxosctl member replace %u NEW ADDRESS, on the leader's host",
+			      "another host takes part as member %u of group %u, so this one must not vote again: stop both, and replace the member under a new id: paxosctl member replace %u NEW ADDRESS, on another host",
 			      self, agent->config.group, self);
 	else
 		agent_fail_as(agent, SAY(.event = SAY_FORGOT, .peer = self),
 			      "the disk of member %u went back in time: others know that it held records up to %" PRIu64
 			      ", and %s ended with %" PRIu64
-			      ". It has lost votes and must not vote again. Put the newer files back, or replace the member under a new id: paxosctl member replace %u NEW ADDRESS, on the leader's host",
+			      ". It has lost votes and must not vote again. Put the newer files back, or replace the member under a new id: paxosctl member replace %u NEW ADDRESS, on another host",
 			      self, state->forgot, wal->path,
 			      ended, self);
 	return true;

@@ -217,7 +217,7 @@ static void tell_lost(struct agent *agent)
 	const struct config *config = &agent->config;
 
 	agent->refuses = true;
-	say_error("member %u has lost its votes, and stays mute: with Durability = memory they end with the kernel or the group that held them. Replace it under a new id: paxosctl member replace %u NEW ADDRESS, on the leader's host",
+	say_error("member %u has lost its votes, and stays mute: with Durability = memory they end with the kernel or the group that held them. Replace it under a new id: paxosctl member replace %u NEW ADDRESS, on another host",
 		  config->self, config->self);
 }
 

@@ -313,7 +313,7 @@ static bool is_stuck(struct log_client *client,
 	client->told = now;
 	say_error("member %u lacks slot %" PRIu64
 		  ", and all logs within reach begin later; the first is that of member %u, with slot %" PRIu64
-		  ". Replace it: paxosctl member replace %u NEW ADDRESS, on the leader's host",
+		  ". Replace it: paxosctl member replace %u NEW ADDRESS, on another host",
 		  client->party.self, state->commit + 1, id, first,
 		  client->party.self);
 	return false;

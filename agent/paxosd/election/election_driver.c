@@ -137,11 +137,11 @@ static void tell_forgotten(const struct election_driver *driver,
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
 		if (lacks & 1ULL << (id - 1))
 			say_about(LOG_CRIT, SAY(.event = SAY_FORGOT, .peer = id),
-				  "group %u: the disk of member %u went back in time, so it does not vote again: see its log, and replace it: paxosctl member replace %u NEW ADDRESS, on the leader's host",
+				  "group %u: the disk of member %u went back in time, so it does not vote again: see its log, and replace it: paxosctl member replace %u NEW ADDRESS",
 				  group, id, id);
 		if (doubles & 1ULL << (id - 1))
 			say_about(LOG_CRIT, SAY(.event = SAY_DOUBLE, .peer = id),
-				  "group %u: two hosts take part as member %u, so neither may vote again: stop both, and replace the member: paxosctl member replace %u NEW ADDRESS, on the leader's host",
+				  "group %u: two hosts take part as member %u, so neither may vote again: stop both, and replace the member: paxosctl member replace %u NEW ADDRESS",
 				  group, id, id);
 	}
 }
