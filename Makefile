@@ -63,7 +63,8 @@ help:
 ## check-dlm         three that share GFS2, and lose power, network and daemons;
 ##                   check-dlm-long: what takes longer
 ## check-etcd        paxos-etcd, with etcd's own tests and clients
-## check-upgrade     three that get this build after the released one, under load
+## check-upgrade     three that get this build after released ones, under load
+## check-releases    the programs of each release on the modules of the others
 ## check-deb         builds the packages twice, and compares and checks them
 ## check-debian      the packages in complete Debian 12 and 13, installed, updated and
 ##                   removed as an administrator does
@@ -123,6 +124,8 @@ check-crash:
 	@scripts/check crash
 check-upgrade:
 	@scripts/check upgrade
+check-releases:
+	@scripts/check releases
 check-dlm:
 	@scripts/check dlm
 check-dlm-long:
@@ -209,4 +212,4 @@ clean:
 	rm -rf $(B)
 
 .DEFAULT_GOAL := all
-.PHONY: all help programs module install uninstall module_install deb unit check check-612 check-new check-long soak check-kasan check-crash check-upgrade check-dlm check-dlm-long check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean
+.PHONY: all help programs module install uninstall module_install deb unit check check-612 check-new check-long soak check-kasan check-crash check-upgrade check-releases check-dlm check-dlm-long check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean

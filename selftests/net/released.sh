@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# State directories and a snapshot that the released build has written
+# State directories and snapshots that released builds have written
 # (selftests/released) open whole: each member knows by itself what it knew, and
 # together they go on.
 #
@@ -96,9 +96,64 @@ a_trimmed_log_goes_on_from_its_snapshot() {
 	on 1 paxosctl propose 'and one more'
 }
 
+# opens GROUP LEVEL I...: what 444919a wrote. The last of these members is asked for
+# the log, and all for the store.
+opens() {
+	local group=$1 level=$2 i from
+	shift 2
+	cluster kill 1 2
+	unpack "$group" "$@"
+	cluster start "$@"
+	for i; do
+		same "$group/member-$i" answer_member "$i"
+		is "$i" level "$level"
+	done
+	read -r from _ <"$released/$group/log"
+	same "$group/log" answer_log "$i" --from "$from"
+	same "$group/snapshot" answer_snapshot "$PAXOS_RUN/saved.snapshot"
+	lead 1
+	for i; do
+		same "$group/store" answer_store "$i"
+	done
+	on 1 paxosctl kv put -t 60s one more
+}
+
+a_group_at_feature_level_1_opens() { opens level-1 1 1 2; }
+a_group_at_feature_level_2_opens() { opens level-2 2 1 2; }
+a_trimmed_log_keeps_its_feature_level() { opens level-2-trimmed 2 1; }
+
+a_snapshot_of_feature_level_2_is_restored() {
+	local conf=$PAXOS_RUN/1.conf
+	cluster kill 1
+	rm -rf "$PAXOS_RUN/state-1"
+	one_member 1
+	sed -i "s/^Cluster = .*/Cluster = $(paxosctl gencluster)/" "$conf"
+	on 1 paxosctl snapshot restore -c "$conf" "$PAXOS_RUN/saved.snapshot"
+	cluster start 1
+	lead 1
+	diff <(grep -v '^after ' "$released/level-2-trimmed/store") <(answer_store 1) >&2
+}
+
+# Only the file `heard` tells member 1 that the disk of member 2 was further once.
+what_a_member_had_heard_exposes_an_older_disk() {
+	cluster kill 1
+	unpack level-2 1 2
+	rm -r "$PAXOS_RUN/state-2"
+	tar -xJf "$released/level-1.tar.xz" -C "$PAXOS_RUN" state-2
+	cluster start 1
+	ip -n paxos-net link set port2 up
+	spawn 2 paxosd "$PAXOS_RUN/2.conf"
+	until_true is 2 wait forgot
+}
+
 run_tests \
 	each_member_knows_what_it_knew \
 	they_go_on_together \
 	a_lock_an_election_and_a_queue_are_whose_they_were \
 	a_new_cluster_begins_with_the_snapshot \
-	a_trimmed_log_goes_on_from_its_snapshot
+	a_trimmed_log_goes_on_from_its_snapshot \
+	a_group_at_feature_level_1_opens \
+	a_group_at_feature_level_2_opens \
+	a_trimmed_log_keeps_its_feature_level \
+	a_snapshot_of_feature_level_2_is_restored \
+	what_a_member_had_heard_exposes_an_older_disk
