@@ -240,9 +240,9 @@ const struct command commands[] = {
 		.most = 1,
 		.summary = "Begin a new cluster from a snapshot",
 		.about = "Creates the StateDirectory of the configuration, which must be missing or empty,\n"
-			 "with a log that begins after the snapshot's slot. The configuration names one\n"
-			 "member, this host, and a new Cluster; other hosts join later. What was chosen\n"
-			 "after that slot is lost.",
+			 "from FILE (- for standard input). The configuration names one member, this\n"
+			 "host, and a new Cluster; other hosts join later. What was chosen after the\n"
+			 "snapshot is lost. Slots jump ahead, so that no fencing token repeats.",
 		.options = snapshot_restore_options,
 		.run = run_snapshot_restore,
 	},

@@ -13,6 +13,8 @@ const struct option_spec recover_options[] = {
 	{ "config", 'c', "FILE", "the configuration of this host's member" },
 	{ "confirm", 0, "CLUSTER",
 	  "id of the cluster that ends, to avoid a prompt" },
+	{ "compact", 0, NULL, "drop the store's history, so that watchers start over" },
+	{ "no-gap", 0, NULL, "keep the log; fencing tokens may repeat" },
 	OPTION_END
 };
 
@@ -20,7 +22,9 @@ int run_recover(const struct arguments *arguments)
 {
 	const char *config = argument(arguments, "config");
 	const char *confirm = argument(arguments, "confirm");
-	const char *words[6] = { "paxosd", "recover" };
+	const bool compact = argument(arguments, "compact");
+	const bool no_gap = argument(arguments, "no-gap");
+	const char *words[7] = { "paxosd", "recover" };
 	unsigned int n = 2;
 
 	if (!config)
@@ -30,8 +34,12 @@ int run_recover(const struct arguments *arguments)
 	if (config[0] == '-')
 		return wrong(arguments, "--config must be a file, not '%s'",
 			     config);
+	if (compact && no_gap)
+		return wrong(arguments, "--compact needs the gap: leave out --no-gap");
 	if (print_json)
 		words[n++] = "--json";
+	if (compact || no_gap)
+		words[n++] = compact ? "--compact" : "--no-gap";
 	words[n++] = config;
 	if (confirm)
 		words[n++] = confirm;

@@ -32,6 +32,7 @@ const struct option_spec snapshot_save_options[] = {
 const struct option_spec snapshot_restore_options[] = {
 	{ "config", 'c', "FILE",
 	  "the configuration of the new cluster's member" },
+	{ "compact", 0, NULL, "drop the store's history, so that watchers start over" },
 	OPTION_END
 };
 
@@ -173,16 +174,18 @@ int run_snapshot_save(const struct arguments *arguments)
 static int become(const struct arguments *arguments, const char *verb,
 		  const char *config)
 {
-	const char *words[7] = { "paxosd", "snapshot", verb };
+	const char *words[8] = { "paxosd", "snapshot", verb };
 	const char *path = arguments->operands[0];
 	char *here = NULL;
 	unsigned int n = 3;
 
-	/* It is a file, even if its name begins with -. */
-	if (path[0] == '-' && asprintf(&here, "./%s", path) < 0)
+	/* Except for - itself it is a file, even if its name begins with -. */
+	if (path[0] == '-' && path[1] && asprintf(&here, "./%s", path) < 0)
 		return wrong(arguments, "out of memory");
 	if (print_json)
 		words[n++] = "--json";
+	if (config && argument(arguments, "compact"))
+		words[n++] = "--compact";
 	if (config)
 		words[n++] = config;
 	words[n] = here ?: path;

@@ -261,6 +261,7 @@ int agent_run(struct agent *agent)
 		agent->members |= 1ULL << (agent->config.members[i].id - 1);
 	atomic_store(&agent->transfer_rate, agent->config.transfer_rate);
 	agent_take_snapshots(agent);
+	gap_open(agent);
 	/*
 	 * No vote leaves before the disk thread has written it, and the heart thread
 	 * must not wait for a page from a disk.

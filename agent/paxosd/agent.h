@@ -12,6 +12,7 @@
 #include "election/detector.h"
 #include "election/heartbeat.h"
 #include "metrics.h"
+#include "recovery/gap.h"
 #include "snapshot/snapshot.h"
 #include "state.h"
 #include "wal/index.h"
@@ -71,6 +72,7 @@
  * @failed: an eventfd that tells main that a thread has failed
  * @has_failed: a thread has failed
  * @refuses: it is useless to start again until a person has fixed something
+ * @gap_after: no record is written until a gap follows this slot; 0: none is due
  * @writing_since: when the current write to the disk began, 0: there is none
  * @disk: what the disk thread has done
  * @stored: for each member, 1 + the slot up to which its disk has everything
@@ -116,6 +118,7 @@ struct agent {
 	bool wants;
 	bool refuses;
 	atomic_bool has_failed;
+	_Atomic uint64_t gap_after;
 	_Atomic uint64_t writing_since;
 	struct metrics_disk disk;
 	_Atomic uint32_t transfer_rate;
@@ -200,7 +203,8 @@ int lost_memory(struct agent *agent, char **argv);
  * becomes a cluster of its own. @name: the id of that cluster as a person typed
  * it, or NULL: ask. Returns 0, or -1 after saying why.
  */
-int recover(struct agent *agent, const char *path, const char *name, bool json);
+int recover(struct agent *agent, const char *path, const char *name,
+	    enum gap gap, bool json);
 
 int heart_open(struct agent *agent);
 void *heart_run(void *agent);

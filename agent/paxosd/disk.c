@@ -217,6 +217,9 @@ void *disk_run(void *context)
 	uint64_t check = 0;
 	int n;
 
+	while (atomic_load(&agent->gap_after))
+		if (poll(events, 1, FULL_MS) > 0)
+			return NULL;
 	if (pull(agent))
 		return NULL;
 	for (;;) {

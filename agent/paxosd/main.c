@@ -23,10 +23,10 @@ static const char usage[] =
 	"                              the same, and a CONFIG for a new cluster of these hosts\n"
 	"       paxosd join CONFIG     the same on a host that joins an existing group\n"
 	"       paxosd CONFIG          run that member, in the foreground\n"
-	"       paxosd recover [--json] CONFIG [CLUSTER]\n"
+	"       paxosd recover [--json] [--compact|--no-gap] CONFIG [CLUSTER]\n"
 	"                              what paxosctl recover runs\n"
 	"       paxosd snapshot show [--json] FILE\n"
-	"       paxosd snapshot restore [--json] CONFIG FILE\n"
+	"       paxosd snapshot restore [--json] [--compact] CONFIG FILE\n"
 	"       paxosd snapshot rescue GROUP FD\n"
 	"                              what paxosctl snapshot runs\n"
 	"       paxosd --check CONFIG  only read the configuration\n"
@@ -251,15 +251,28 @@ static int run_agent(struct agent *agent, const char *path, char **argv)
 	return result ? -1 : agent_run(agent);
 }
 
-/* recover [--json] CONFIG [CLUSTER] */
+/* If the next argument is @word, consume it. */
+static bool take_word(int *argc, char ***argv, const char *word)
+{
+	if (!*argc || strcmp(**argv, word))
+		return false;
+	--*argc;
+	++*argv;
+	return true;
+}
+
+/* recover [--json] [--compact|--no-gap] CONFIG [CLUSTER] */
 static int run_recover(struct agent *agent, int argc, char **argv)
 {
-	const bool json = argc && !strcmp(argv[0], "--json");
+	const bool json = take_word(&argc, &argv, "--json");
+	enum gap gap = GAP_KEEPS_HISTORY;
 	const char *path, *name = NULL;
 	int result;
 
-	argc -= json;
-	argv += json;
+	if (take_word(&argc, &argv, "--compact"))
+		gap = GAP_COMPACTS;
+	else if (take_word(&argc, &argv, "--no-gap"))
+		gap = GAP_NONE;
 	if (argc < 1 || argc > 2 || argv[0][0] == '-') {
 		fputs(usage, stderr);
 		return -1;
@@ -278,15 +291,16 @@ static int run_recover(struct agent *agent, int argc, char **argv)
 		return -1;
 	if (!result && open_kernel(agent))
 		return -1;
-	return recover(agent, path, name, json);
+	return recover(agent, path, name, gap, json);
 }
 
-/* show [--json] FILE, restore [--json] CONFIG FILE, rescue GROUP FD */
+/* show [--json] FILE, restore [--json] [--compact] CONFIG FILE, rescue GROUP FD */
 static int run_snapshot(struct agent *agent, int argc, char **argv)
 {
 	const char *verb = argc ? argv[0] : "";
 	const bool json = argc > 1 && !strcmp(argv[1], "--json");
 	unsigned int group, fd;
+	bool compact;
 
 	argc -= 1 + json;
 	argv += 1 + json;
@@ -295,9 +309,10 @@ static int run_snapshot(struct agent *agent, int argc, char **argv)
 	if (argc == 2 && !strcmp(verb, "rescue") &&
 	    sscanf(argv[0], "%u", &group) == 1 && sscanf(argv[1], "%u", &fd) == 1)
 		return snapshot_rescue(group, fd);
+	compact = argc == 3 && take_word(&argc, &argv, "--compact");
 	if (argc == 2 && !strcmp(verb, "restore") && argv[0][0] != '-')
 		return read_config(&agent->config, argv[0]) ?:
-		       restore_member(agent, argv[1], json);
+		       restore_member(agent, argv[1], compact, json);
 	fputs(usage, stderr);
 	return -1;
 }

@@ -96,13 +96,13 @@ static int make_directories(char *path, char *error, size_t size)
 	char *slash = strrchr(path, '/');
 	int parent, result;
 
-	if (slash == path || !access(path, F_OK))
+	if (!slash || !access(path, F_OK))
 		return 0;
 	*slash = '\0';
 	result = make_directories(path, error, size);
 	if (result)
 		return result;
-	parent = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	parent = open(*path ? path : "/", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	*slash = '/';
 	if (parent < 0 || mkdir(path, 0700) || fsync(parent))
 		result = wrong(error, size, "%s: cannot create: %s", path,
@@ -112,10 +112,15 @@ static int make_directories(char *path, char *error, size_t size)
 	return result;
 }
 
+bool state_is_blank(const char *name)
+{
+	return !strcmp(name, ".") || !strcmp(name, "..") ||
+	       !strcmp(name, "lost+found") || !strcmp(name, "lock");
+}
+
 static bool is_ours(const char *name)
 {
-	static const char *const names[] = { ".",     "..",   "lost+found",
-					     "spare", "lock", "durable",
+	static const char *const names[] = { "spare", "durable", "gap",
 					     "joined", "heard", "successor",
 					     "successor.new",
 					     "snapshot.new",
@@ -143,7 +148,11 @@ static int check_content(const char *path, char *error, size_t size)
 		return wrong(error, size, "%s: cannot list: %s", path,
 			     strerror(errno));
 	while (!result && (entry = readdir(list)))
-		if (!is_ours(entry->d_name))
+		if (!strcmp(entry->d_name, STATE_STAGING))
+			result = wrong(error, size,
+				       "%s holds an unfinished restore: unless that is still running, empty the directory",
+				       path);
+		else if (!state_is_blank(entry->d_name) && !is_ours(entry->d_name))
 			result = wrong(error, size,
 				       "%s is not empty, and '%s' in it does not belong to paxosd: set StateDirectory to an empty or a new directory",
 				       path, entry->d_name);

@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#define STATE_STAGING "restore.new"	/* where a restore makes its files */
+
 /**
  * struct state - a state directory that this process has locked
  * @directory: its file descriptor, or -1
@@ -31,6 +33,8 @@ struct state {
 int state_open(struct state *state, const char *path, char *error, size_t size);
 int state_create(struct state *state, const char *path, char *error,
 		 size_t size);
+/* May a directory with this entry count as empty? */
+bool state_is_blank(const char *name);
 bool state_joined(const struct state *state);
 int state_join(const struct state *state, char *error, size_t size);
 void state_close(struct state *state);

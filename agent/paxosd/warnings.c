@@ -37,6 +37,10 @@ static const struct kind {
 		.name = "state_directory",
 		.over = "the state directory is back",
 	},
+	[WARNING_RECOVERY] = {
+		.name = "recovery",
+		.over = "the recovery is complete",
+	},
 	[WARNING_NO_STORE] = {
 		.name = "no_store",
 		.over = "this member holds the store again",

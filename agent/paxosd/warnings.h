@@ -16,6 +16,7 @@
 /* The most serious comes first. */
 enum warning_kind {
 	WARNING_STATE_DIRECTORY,
+	WARNING_RECOVERY,
 	WARNING_NO_STORE,
 	WARNING_STORE_SPACE,
 	WARNING_DISK_SPACE,

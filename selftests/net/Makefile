@@ -19,7 +19,7 @@ TEST_FILES := lib.sh counted.bash faults.bash device.bash reload.bash acknowledg
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking
 LOCAL_HDRS := genl.h recording.h family.h families.h nlfuzz.h
-TEST_FILES += installed.bash
+TEST_FILES += installed.bash runbooks.awk $(ROOT)/agent/OPERATING.md
 
 CFLAGS += -O2 -g -std=gnu11 -D_GNU_SOURCE -Wall -Wextra
 $(OUTPUT)/flood: CFLAGS += -I$(ROOT)/kmod/shim -I$(ROOT)/kmod

@@ -183,11 +183,6 @@ a_new_cluster_begins_with_it() {
 	refused 1 'a block is damaged|too early' on 1 paxosctl snapshot \
 		restore -c "$PAXOS_RUN/1.conf" "$work/bad"
 	not [ -e "$(directory 1)" ]
-	logged mkdir "$(directory 1)"
-	logged mount -t tmpfs none "$(directory 1)"
-	refused 1 'name a directory on it' on 1 paxosctl snapshot restore \
-		-c "$PAXOS_RUN/1.conf" "$file"
-	umount "$(directory 1)"
 	on 1 paxosctl -j snapshot restore -c "$PAXOS_RUN/1.conf" "$file" \
 		>"$work/restored"
 	[ "$(field slot "$(<"$work/restored")")" = "$slot" ]

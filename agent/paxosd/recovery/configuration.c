@@ -74,3 +74,39 @@ size_t configuration_alone(uint8_t bytes[CONFIGURATION_MAX],
 	}
 	return paxos_wire_config_encode(&config, &member, bytes);
 }
+
+size_t configuration_first_checkpoint(uint8_t *bytes, uint64_t slot,
+				      uint8_t level, uint8_t self,
+				      const union address *address)
+{
+	const struct configuration first = { .epoch = 1, .level = level };
+	struct paxos_wire_checkpoint head = { 0 };
+	size_t size = 0;
+
+	/* The first configuration comes from the file, and has no level. */
+	if (level) {
+		size = configuration_alone(bytes + sizeof(head), &first, self,
+					   address);
+		head.config_len = cpu_to_le32(size);
+		head.config_slot = cpu_to_le64(slot);
+		/* No member takes a configuration without a proposer. */
+		head.origin = self;
+		head.incarnation = cpu_to_le64(1);
+		head.seq = cpu_to_le64(1);
+	}
+	memcpy(bytes, &head, sizeof(head));
+	return sizeof(head) + size;
+}
+
+int configuration_checkpoint_level(const void *bytes, size_t length)
+{
+	struct configuration configuration;
+	struct paxos_wire_checkpoint head;
+
+	if (!configuration_of_checkpoint(&configuration, bytes, length))
+		return configuration.level;
+	if (length < sizeof(head))
+		return -1;
+	memcpy(&head, bytes, sizeof(head));
+	return head.config_len ? -1 : 0;
+}

@@ -38,5 +38,14 @@ int configuration_of_checkpoint(struct configuration *configuration,
 size_t configuration_alone(uint8_t bytes[CONFIGURATION_MAX],
 			   const struct configuration *former, uint8_t self,
 			   const union address *address);
+/*
+ * Make the checkpoint of a cluster that begins after @slot, at feature level
+ * @level, with @self alone. All other ids are unused. Returns its length.
+ */
+size_t configuration_first_checkpoint(uint8_t *bytes, uint64_t slot,
+				      uint8_t level, uint8_t self,
+				      const union address *address);
+/* The feature level of a checkpoint; -1: this build cannot read it. */
+int configuration_checkpoint_level(const void *bytes, size_t length);
 
 #endif

@@ -30,6 +30,7 @@
 #include "keys.h"
 #include "members.h"
 #include "recovery/recover_log.h"
+#include "snapshot/advance.h"
 
 #define LISTEN_MS	3000	/* and three intervals more */
 #define LOOK_MS		100
@@ -42,6 +43,7 @@
  * @known: what the others last said that they knew
  * @agents: members whose heartbeats were heard, by 1 << (id - 1)
  * @begun: when listening began
+ * @gap: what the agent is to do when it next starts
  * @restored: this process has restored the group in the kernel, and must delete
  *	it
  */
@@ -51,6 +53,7 @@ struct recovery {
 	struct kernel_learn_state known;
 	uint64_t agents;
 	uint64_t begun;
+	enum gap gap;
 	bool restored;
 	struct recover_log survivor;
 	struct recover_log_records records;
@@ -298,6 +301,13 @@ static void report_log(const struct recovery *recovery)
 	printf("  what was chosen after slot %" PRIu64
 	       " is lost, with every acknowledgement of it\n",
 	       survivor->highest > elsewhere ? survivor->highest : elsewhere);
+	printf("  feature level %u stays\n", survivor->configuration.level);
+	if (recovery->gap == GAP_NONE)
+		printf("  lost slots are used again: revisions and fencing tokens may repeat\n");
+	else
+		printf("  if the group has a store, or another subsystem with snapshots, a snapshot\n"
+		       "  then replaces the log, and slots jump ahead so that no fencing token repeats.\n"
+		       "  If you need plain values from that log, use --no-gap\n");
 }
 
 static void report(const struct recovery *recovery)
@@ -434,6 +444,8 @@ static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 	done->commit = htole64(survivor->commit);
 	done->decided = htole64(recovery->records.slot);
 	done->missing = htole64(survivor->missing);
+	if (gap_order(agent, recovery->gap))
+		return -1;
 	if (group_del(&agent->attached, config->group)) {
 		say_error("cannot delete group %u in the kernel: %s. Nothing was changed",
 			  config->group, agent->attached.error);
@@ -472,12 +484,15 @@ static int run(struct recovery *recovery, const char *path, const char *name,
 	    carry_out(recovery, &done))
 		return -1;
 	tell_done(agent, path, &done, false, json);
+	if (!json && recovery->gap != GAP_COMPACTS)
+		puts(ADVANCE_WATCHERS);
 	return 0;
 }
 
-int recover(struct agent *agent, const char *path, const char *name, bool json)
+int recover(struct agent *agent, const char *path, const char *name,
+	    enum gap gap, bool json)
 {
-	struct recovery recovery = { .agent = agent };
+	struct recovery recovery = { .agent = agent, .gap = gap };
 	int result;
 
 	if (agent->wal.recovery.time &&

@@ -281,16 +281,29 @@ static int read_header(struct snapshot_reader *reader)
 	return 0;
 }
 
-int snapshot_open(struct snapshot_reader *reader, int directory,
-		  const char *path)
+/* Takes over @fd, which may be -1 with errno. */
+static int begin_reading(struct snapshot_reader *reader, int fd,
+			 const char *path)
 {
 	memset(reader, 0, sizeof(*reader));
 	reader->path = path;
-	reader->bytes = malloc(SNAPSHOT_BYTES_MAX);
-	reader->fd = openat(directory, path, O_RDONLY | O_CLOEXEC);
-	if (!reader->bytes || reader->fd < 0)
+	reader->fd = fd;
+	reader->bytes = fd < 0 ? NULL : malloc(SNAPSHOT_BYTES_MAX);
+	if (!reader->bytes)
 		return wrong(reader, 0, "cannot open: %s", strerror(errno));
 	return read_header(reader);
+}
+
+int snapshot_open(struct snapshot_reader *reader, int directory,
+		  const char *path)
+{
+	return begin_reading(reader, openat(directory, path, O_RDONLY | O_CLOEXEC),
+			     path);
+}
+
+int snapshot_open_fd(struct snapshot_reader *reader, int fd, const char *name)
+{
+	return begin_reading(reader, fcntl(fd, F_DUPFD_CLOEXEC, 0), name);
 }
 
 void snapshot_close(struct snapshot_reader *reader)
@@ -445,14 +458,15 @@ static void note(struct snapshot_content *content,
 	content->n++;
 }
 
-int snapshot_verify(int directory, const char *path,
-		    struct snapshot_content *content, char *error, size_t size)
+/* Takes over @fd, like begin_reading(). */
+static int verify_file(int fd, const char *path,
+		       struct snapshot_content *content, char *error, size_t size)
 {
 	struct snapshot_reader reader;
 	int result;
 
 	memset(content, 0, sizeof(*content));
-	result = snapshot_open(&reader, directory, path);
+	result = begin_reading(&reader, fd, path);
 	content->about = reader.about;
 	while (!result) {
 		result = snapshot_read(&reader);
@@ -468,4 +482,18 @@ int snapshot_verify(int directory, const char *path,
 		posix_fadvise(reader.fd, 0, 0, POSIX_FADV_DONTNEED);
 	snapshot_close(&reader);
 	return result;
+}
+
+int snapshot_verify(int directory, const char *path,
+		    struct snapshot_content *content, char *error, size_t size)
+{
+	return verify_file(openat(directory, path, O_RDONLY | O_CLOEXEC), path,
+			   content, error, size);
+}
+
+int snapshot_verify_fd(int fd, const char *name,
+		       struct snapshot_content *content, char *error, size_t size)
+{
+	return verify_file(fcntl(fd, F_DUPFD_CLOEXEC, 0), name, content, error,
+			   size);
 }

@@ -206,6 +206,11 @@ int snapshot_verify(int directory, const char *path,
 		    struct snapshot_content *content, char *error,
 		    size_t size);
 
+/* The same for a seekable file that stays the caller's. @name is for errors. */
+int snapshot_open_fd(struct snapshot_reader *reader, int fd, const char *name);
+int snapshot_verify_fd(int fd, const char *name,
+		       struct snapshot_content *content, char *error, size_t size);
+
 char *snapshot_file_name(char name[SNAPSHOT_FILE_SIZE], uint64_t slot);
 /* The slot of a file of that name; 0: it is no snapshot's. */
 uint64_t snapshot_file_slot(const char *name);

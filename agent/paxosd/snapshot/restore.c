@@ -3,33 +3,60 @@
  * Snapshots outside of a state directory: shows what is in one, and begins a
  * new cluster with one.
  *
- * The new cluster has one member, whose log begins after the snapshot's slot.
- * Its state directory is made under another name and renamed last, so it is
- * there completely or not at all.
+ * The new cluster has one member, whose log begins after a gap (advance.h). Its
+ * state directory may be a mount point, which cannot be renamed. So the files are
+ * made in a subdirectory and then moved up, the first segment last: without that
+ * one, no agent starts from them.
  */
 
-#include <endian.h>
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
 #include "common/say.h"
-#include "common/whole_file.h"
+#include "recovery/configuration.h"
+#include "snapshot/advance.h"
 #include "snapshot/restore.h"
+#include "snapshot/source.h"
 #include "wal/log_space.h"
 
-/*
- * A struct paxos_wire_checkpoint of zeros: it has only the first configuration,
- * has seen no proposals, and does not know the checksum.
- */
-#define CHECKPOINT_EMPTY 40
+/* A verified backup. @level: its feature level, -1: one of a later build. */
+struct backup {
+	int fd;
+	int level;
+	struct snapshot_content content;
+};
 
-static void show_text(const char *path, const struct snapshot_content *content)
+static int backup_open(struct backup *backup, const char *path)
+{
+	struct snapshot_content *content = &backup->content;
+	char error[WAL_ERROR_SIZE];
+
+	backup->fd = source_open(path);
+	if (backup->fd < 0)
+		return -1;
+	if (snapshot_verify_fd(backup->fd, source_name(path), content, error,
+			       sizeof(error))) {
+		say_error("%s", error);
+		close(backup->fd);
+		return -1;
+	}
+	/* A restore by version 1.3 dropped the level; the store may still tell. */
+	backup->level = configuration_checkpoint_level(content->checkpoint,
+						       content->checkpoint_length) ?:
+			advance_store_level(backup->fd);
+	return 0;
+}
+
+static void show_text(const char *path, const struct snapshot_content *content,
+		      int level)
 {
 	const struct snapshot_about *about = &content->about;
 	const time_t when = about->time;
@@ -45,6 +72,10 @@ static void show_text(const char *path, const struct snapshot_content *content)
 	       path, content->size, about->slot, about->group,
 	       wal_cluster_name(cluster, about->cluster), date, about->member,
 	       about->epoch);
+	if (level < 0)
+		printf("  feature level of a later build\n");
+	else
+		printf("  feature level %d\n", level);
 	for (i = 0; i < content->n; i++)
 		printf("  %-15s %" PRIu64 " bytes, CRC32C %08x\n",
 		       content->sections[i].name, content->sections[i].length,
@@ -62,7 +93,7 @@ static void json_name(const char *name)
 			putchar(*name);
 }
 
-static void show_json(const struct snapshot_content *content)
+static void show_json(const struct snapshot_content *content, int level)
 {
 	const struct snapshot_about *about = &content->about;
 	char cluster[WAL_CLUSTER_NAME_SIZE];
@@ -79,28 +110,31 @@ static void show_json(const struct snapshot_content *content)
 		printf("\",\"size\":%" PRIu64 ",\"crc32c\":\"%08x\"}",
 		       content->sections[i].length, content->sections[i].crc);
 	}
-	printf("]}\n");
+	if (level < 0)
+		printf("],\"level\":null}\n");
+	else
+		printf("],\"level\":%d}\n", level);
 }
 
 int restore_show(const char *path, bool json)
 {
-	static struct snapshot_content content;	/* too large for a stack */
-	char error[WAL_ERROR_SIZE];
+	static struct backup backup;	/* too large for a stack */
 
-	if (snapshot_verify(AT_FDCWD, path, &content, error, sizeof(error))) {
-		say_error("%s", error);
+	if (backup_open(&backup, path))
 		return -1;
-	}
 	if (json)
-		show_json(&content);
+		show_json(&backup.content, backup.level);
 	else
-		show_text(path, &content);
+		show_text(source_name(path), &backup.content, backup.level);
+	close(backup.fd);
 	return 0;
 }
 
 static int check_config(const struct config *config,
-			const struct snapshot_content *content)
+			const struct backup *backup)
 {
+	const struct snapshot_content *content = &backup->content;
+
 	if (config->durability == PAXOS_NL_DURABILITY_MEMORY)
 		say_error("with Durability = memory there is no log that could begin with a snapshot");
 	else if (config->n_members != 1 ||
@@ -109,100 +143,66 @@ static int check_config(const struct config *config,
 	else if (!memcmp(config->cluster, content->about.cluster,
 			 sizeof(config->cluster)))
 		say_error("the snapshot comes from this very Cluster: give the new cluster another id, or its members could be mistaken for those of the old one");
+	else if (backup->level < 0 || backup->level > configuration_level())
+		say_error("the snapshot needs a feature level above %u, the highest that this build knows: install the build that took it",
+			  configuration_level());
 	else
 		return 0;
 	return -1;
 }
 
-static int copy_sections(struct snapshot_writer *writer,
-			 struct snapshot_reader *reader)
+/* The header and the checkpoint of the new cluster's first snapshot. */
+static void plan(const struct config *config, const struct backup *backup,
+		 struct snapshot_content *first)
 {
-	int result;
-
-	while ((result = snapshot_read(reader)) > 0) {
-		if (reader->type == SNAPSHOT_SECTION)
-			result = snapshot_section_begin(writer, reader->name);
-		else if (reader->type == SNAPSHOT_DATA)
-			result = snapshot_bytes(writer, reader->bytes,
-						reader->length);
-		else if (reader->type == SNAPSHOT_SECTION_END)
-			result = snapshot_section_end(writer);
-		else
-			result = 0;
-		if (result) {
-			say_error("%s", writer->error);
-			return -1;
-		}
-	}
-	if (result)
-		say_error("%s", reader->error);
-	return result;
-}
-
-/* Copy the sections into a snapshot of the new cluster. */
-static int copy(struct agent *agent, const char *path, uint64_t slot)
-{
-	static const uint8_t checkpoint[CHECKPOINT_EMPTY];
-	const struct config *config = &agent->config;
-	struct snapshot_writer writer = { .fd = -1 };
-	struct snapshot_reader reader;
-	struct snapshot_about about = {
+	first->about = (struct snapshot_about) {
 		.group = config->group,
-		.epoch = 1,
+		.epoch = backup->level ? 2 : 1,
 		.member = config->self,
-		.slot = slot,
+		.slot = advance_slot(&backup->content.about, advance_clock()),
 		.time = time(NULL),
 	};
-	int result;
-
-	memcpy(about.cluster, config->cluster, sizeof(about.cluster));
-	result = snapshot_open(&reader, AT_FDCWD, path);
-	if (result)
-		say_error("%s", reader.error);
-	if (!result &&
-	    snapshot_create(&writer, agent->state.directory, &about, checkpoint,
-			    sizeof(checkpoint))) {
-		say_error("%s", writer.error);
-		result = -1;
-	}
-	result = result ?: copy_sections(&writer, &reader);
-	if (!result && snapshot_finish(&writer)) {
-		say_error("%s", writer.error);
-		result = -1;
-	}
-	snapshot_abandon(&writer);
-	snapshot_close(&reader);
-	return result;
+	memcpy(first->about.cluster, config->cluster, PAXOS_CLUSTER_SIZE);
+	first->checkpoint_length =
+		configuration_first_checkpoint(first->checkpoint,
+					       first->about.slot, backup->level,
+					       config->self,
+					       &config->members[0].address);
 }
 
-/* Create a log that begins after @slot. */
-static int make_log(struct agent *agent, const char *directory, uint64_t slot)
+static void init_log(struct agent *agent, int directory)
 {
-	static const uint8_t checkpoint[CHECKPOINT_EMPTY];
 	const struct config *config = &agent->config;
 	struct wal_identity identity = {
 		.group = config->group,
 		.member = config->self,
 		.durability = config->durability,
 	};
+
+	memcpy(identity.cluster, config->cluster, sizeof(identity.cluster));
+	wal_init(&agent->wal, &identity, config->state_directory, directory);
+	agent->wal.size = log_space_segment(config->log_space);
+}
+
+/* Create a log that begins after the snapshot @first. */
+static int make_log(struct agent *agent, int directory,
+		    const struct snapshot_content *first)
+{
 	const struct record trim = {
 		.type = PAXOS_NL_RECORD_TRIM,
 		.lsn = 1,
-		.slot = slot,
-		.value = checkpoint,
-		.length = sizeof(checkpoint),
+		.slot = first->about.slot,
+		.value = first->checkpoint,
+		.length = first->checkpoint_length,
 	};
 	struct wal *wal = &agent->wal;
 	int result;
 
-	memcpy(identity.cluster, config->cluster, sizeof(identity.cluster));
-	wal_init(wal, &identity, directory, agent->state.directory);
-	wal->size = log_space_segment(config->log_space);
+	init_log(agent, directory);
 	result = wal_create(wal);
 	if (!result) {
 		wal_close(wal);
-		wal_init(wal, &identity, directory, agent->state.directory);
-		wal->size = log_space_segment(config->log_space);
+		init_log(agent, directory);
 		result = wal_open(wal);
 	}
 	if (!result)
@@ -215,67 +215,159 @@ static int make_log(struct agent *agent, const char *directory, uint64_t slot)
 	return result ? -1 : 0;
 }
 
-static int take_name(const char *from, const char *to)
+/*
+ * `paxosd init` is how a configuration gets written, and it also creates a log.
+ * Remove that if it is this member's, and no agent has ever started from it.
+ */
+static void drop_unused_log(struct agent *agent)
 {
-	if (!rename(from, to) && !whole_file_settle(to))
-		return 0;
-	say_error("%s: cannot rename the new directory to this name: %s", to,
-		  strerror(errno));
-	return -1;
+	const int directory = agent->state.directory;
+	struct wal *wal = &agent->wal;
+	char name[WAL_NAME_SIZE];
+
+	init_log(agent, directory);
+	/* If this fails, check_empty() names the file. */
+	if (!state_joined(&agent->state) && !wal_open(wal) &&
+	    wal->end.sequence == 1 && wal->end.offset == WAL_BLOCK) {
+		unlinkat(directory, "durable", 0);
+		unlinkat(directory, wal_segment_name(name, 1), 0);
+	}
+	wal_close(wal);
 }
 
-static int make_state(struct agent *agent, const char *path, uint64_t slot)
+static int check_empty(const char *path)
 {
-	const char *to = agent->config.state_directory;
-	char from[PATH_MAX + 8], error[WAL_ERROR_SIZE];
+	DIR *list = opendir(path);
+	struct dirent *entry;
+	int result = 0;
 
-	snprintf(from, sizeof(from), "%s.new", to);
-	if (!access(from, F_OK)) {
-		say_error("%s exists already: if an interrupted restore has left it, remove it",
-			  from);
+	if (!list) {
+		say_error("%s: cannot list: %s", path, strerror(errno));
 		return -1;
 	}
-	/* An empty directory may have been created in advance. */
-	if (rmdir(to) && errno != ENOENT) {
-		say_error("%s: %s", to, errno == ENOTEMPTY ?
-			  "not empty: name another StateDirectory" :
-			  errno == EBUSY ?
-			  "a disk is mounted here: name a directory on it as StateDirectory" :
+	while (!result && (entry = readdir(list))) {
+		if (state_is_blank(entry->d_name))
+			continue;
+		say_error("%s is not empty ('%s'): move its content away, or name another StateDirectory",
+			  path, entry->d_name);
+		result = -1;
+	}
+	closedir(list);
+	return result;
+}
+
+static int move_up(int staging, int directory, const char *name)
+{
+	return renameat(staging, name, directory, name) ?: fsync(directory);
+}
+
+static int publish(struct agent *agent, int staging, uint64_t slot)
+{
+	const int directory = agent->state.directory;
+	uint64_t sequence = agent->wal.end.sequence;
+	char name[SNAPSHOT_FILE_SIZE];
+	int result;
+
+	result = move_up(staging, directory, snapshot_file_name(name, slot)) ?:
+		 move_up(staging, directory, "durable");
+	for (; !result && sequence; sequence--)
+		result = move_up(staging, directory,
+				 wal_segment_name(name, sequence));
+	if (result)
+		say_error("%s: cannot move the new files here: %s",
+			  agent->config.state_directory, strerror(errno));
+	return result;
+}
+
+/* Remove STATE_STAGING with whatever a failure has left in it, and close it. */
+static void staging_remove(int directory, int staging)
+{
+	DIR *list = fdopendir(staging);
+	struct dirent *entry;
+
+	while (list && (entry = readdir(list)))
+		unlinkat(staging, entry->d_name, 0);
+	if (list)
+		closedir(list);
+	unlinkat(directory, STATE_STAGING, AT_REMOVEDIR);
+}
+
+static int make_state(struct agent *agent, int from,
+		      const struct snapshot_content *first, bool compact)
+{
+	const char *path = agent->config.state_directory;
+	struct state *state = &agent->state;
+	char error[WAL_ERROR_SIZE];
+	int staging = -1, result;
+
+	if (state_create(state, path, error, sizeof(error))) {
+		say_error("%s", error);
+		return -1;
+	}
+	drop_unused_log(agent);
+	if (check_empty(path))
+		return -1;
+	if (!mkdirat(state->directory, STATE_STAGING, 0700))
+		staging = openat(state->directory, STATE_STAGING,
+				 O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (staging < 0) {
+		say_error("%s/%s: cannot create: %s", path, STATE_STAGING,
 			  strerror(errno));
 		return -1;
 	}
-	if (state_create(&agent->state, from, error, sizeof(error))) {
-		say_error("%s", error);
-		return -1;
-	}
-	return copy(agent, path, slot) ?: make_log(agent, from, slot) ?:
-	       take_name(from, to);
+	result = advance_copy(from, staging, first, compact, error,
+			      sizeof(error));
+	if (result)
+		say_error("%s: %s", path, error);
+	result = result ?: make_log(agent, staging, first) ?:
+		 publish(agent, staging, first->about.slot);
+	staging_remove(state->directory, staging);
+	return result;
 }
 
-int restore_member(struct agent *agent, const char *path, bool json)
+static void tell_restored(const struct config *config,
+			  const struct backup *backup, uint64_t next, bool json)
 {
-	static struct snapshot_content content;	/* too large for a stack */
-	const struct config *config = &agent->config;
-	char cluster[WAL_CLUSTER_NAME_SIZE], error[WAL_ERROR_SIZE];
+	const uint64_t slot = backup->content.about.slot;
+	char cluster[WAL_CLUSTER_NAME_SIZE];
 
-	if (snapshot_verify(AT_FDCWD, path, &content, error, sizeof(error))) {
-		say_error("%s", error);
-		return -1;
-	}
-	if (check_config(config, &content) ||
-	    make_state(agent, path, content.about.slot))
-		return -1;
 	wal_cluster_name(cluster, config->cluster);
-	if (json)
+	if (json) {
 		printf("{\"group\":%u,\"member\":%u,\"cluster\":\"%s\",\"slot\":%" PRIu64
-		       "}\n", config->group, config->self, cluster,
-		       content.about.slot);
-	else
-		printf("%s is ready: member %u of group %u, the first of cluster %s, goes on after slot %" PRIu64
-		       "\n\n  1. start paxosd\n"
-		       "  2. load what uses the group, and look at it\n"
-		       "  3. let fresh hosts join: paxosd join there, paxosctl member add here\n",
-		       config->state_directory, config->self, config->group,
-		       cluster, content.about.slot);
+		       ",\"next_slot\":%" PRIu64 ",\"level\":%d}\n",
+		       config->group, config->self, cluster, slot, next,
+		       backup->level);
+		return;
+	}
+	printf("%s is ready: member %u of group %u, the first of cluster %s\n"
+	       "It has the state of slot %" PRIu64 " and feature level %d, and continues at slot %" PRIu64 ".\n\n"
+	       "  1. if this kernel still has the former group: paxosctl group del %u\n"
+	       "  2. start paxosd, and check the data\n"
+	       "  3. let fresh hosts join: paxosd join there, paxosctl member add here\n",
+	       config->state_directory, config->self, config->group, cluster,
+	       slot, backup->level, next, config->group);
+}
+
+int restore_member(struct agent *agent, const char *path, bool compact,
+		   bool json)
+{
+	static struct snapshot_content first;	/* too large for a stack */
+	static struct backup backup;
+	const struct config *config = &agent->config;
+	int result;
+
+	if (backup_open(&backup, path))
+		return -1;
+	result = check_config(config, &backup);
+	if (!result) {
+		plan(config, &backup, &first);
+		result = make_state(agent, backup.fd, &first, compact);
+	}
+	close(backup.fd);
+	if (result)
+		return result;
+	tell_restored(config, &backup, first.about.slot + 1, json);
+	if (!json && !compact)
+		puts(ADVANCE_WATCHERS);
 	return 0;
 }

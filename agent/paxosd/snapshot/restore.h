@@ -12,8 +12,10 @@ struct agent;
 int restore_show(const char *path, bool json);
 /*
  * Begin the log of agent->config's member, the first of a new cluster, with the
- * snapshot in @path. Returns 0, or -1 after saying why.
+ * snapshot in @path. @compact: as for advance_copy().
+ * Returns 0, or -1 after saying why.
  */
-int restore_member(struct agent *agent, const char *path, bool json);
+int restore_member(struct agent *agent, const char *path, bool compact,
+		   bool json);
 
 #endif

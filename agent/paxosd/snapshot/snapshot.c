@@ -263,7 +263,8 @@ static int take(struct snapshot *snapshot)
 		return fails(snapshot, "the state directory is gone");
 	result = consumer_begin_snapshot(&agent->consumer, agent->config.group,
 					 port(snapshot), &begun);
-	if (result == -EAGAIN && snapshot->requested)
+	if (result == -EAGAIN &&
+	    (snapshot->requested || atomic_load(&agent->gap_after)))
 		return not_yet(snapshot, agent->consumer.error);
 	if (result)
 		return fails(snapshot, "%s", agent->consumer.error);
@@ -456,6 +457,7 @@ static void look(struct snapshot *snapshot)
 	if (subsystem_look(snapshot, asked != agent->snapshots.done) ||
 	    agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		return;
+	gap_look(snapshot);
 	publish(snapshot);
 	look_for_divergence(snapshot);
 	look_for_more(snapshot);

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_RECOVERY_GAP_H
+#define _PAXOSD_RECOVERY_GAP_H
+
+/* The gap in the slots that follows a forced recovery. */
+
+#define GAP_FILE "gap"
+
+struct agent;
+struct snapshot;
+
+enum gap {
+	GAP_NONE,
+	GAP_KEEPS_HISTORY,
+	GAP_COMPACTS,
+};
+
+/* Before the log is recovered. 0 once it is durable, or -1 after saying why. */
+int gap_order(const struct agent *agent, enum gap gap);
+/* Before the threads start: set agent->gap_after if a gap is due. */
+void gap_open(struct agent *agent);
+/* For the snapshot thread: leave the gap, as soon as that is possible. */
+void gap_look(struct snapshot *snapshot);
+
+#endif

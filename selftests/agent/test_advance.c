@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What a restored cluster begins with: its first slot and its feature level. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "recovery/configuration.h"
+#include "snapshot/advance.h"
+
+#define US	1000000ULL
+#define TODAY	1800000000ULL
+#define DAY	86400
+
+static void a_century_of_daily_restores_repeats_nothing_and_fits_json(void **state)
+{
+	struct snapshot_about about = { .slot = 1000, .time = TODAY };
+	uint64_t used = about.slot, slot;
+	unsigned int day;
+
+	(void)state;
+	for (day = 1; day < 36525; day++) {
+		slot = advance_slot(&about, (TODAY + 1ULL * day * DAY) * US);
+		assert_in_range(slot, used + 1, 1ULL << 53);
+		used = slot + 900000ULL * DAY;
+		/* Every backup is restored three times. */
+		if (day % 3)
+			continue;
+		about.slot = slot + 1;
+		about.time = TODAY + 1ULL * day * DAY;
+	}
+}
+
+static void a_wrong_clock_still_leaves_a_gap(void **state)
+{
+	const uint64_t clocks[] = { 0, 60 * US, (TODAY - DAY) * US, UINT64_MAX };
+	struct snapshot_about about = { .time = TODAY };
+	unsigned int i;
+
+	(void)state;
+	for (i = 0; i < 8; i++) {
+		about.slot = i < 4 ? 1000 : TODAY * US;
+		assert_in_range(advance_slot(&about, clocks[i % 4]),
+				about.slot + (1ULL << 40), 1ULL << 53);
+	}
+}
+
+static void the_first_checkpoint_has_the_level_and_uses_up_no_id(void **state)
+{
+	static uint8_t bytes[WAL_CHECKPOINT_MAX];
+	struct configuration first;
+	union address address;
+	size_t size = 0;
+	uint8_t level;
+
+	(void)state;
+	assert_null(address_parse(&address, "10.77.0.2:7400"));
+	for (level = 0; level <= configuration_level(); level++) {
+		size = configuration_first_checkpoint(bytes, 7, level, 2, &address);
+		assert_int_equal(configuration_checkpoint_level(bytes, size), level);
+	}
+	assert_int_equal(configuration_of_checkpoint(&first, bytes, size), 0);
+	assert_int_equal(first.voters, 2);
+	assert_int_equal(first.gone, 0);
+	/* What cannot be read is not mistaken for level 0. */
+	assert_int_equal(configuration_checkpoint_level(bytes, size - 1), -1);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_century_of_daily_restores_repeats_nothing_and_fits_json),
+		cmocka_unit_test(a_wrong_clock_still_leaves_a_gap),
+		cmocka_unit_test(the_first_checkpoint_has_the_level_and_uses_up_no_id),
+	};
+
+	return cmocka_run_group_tests_name("advance", tests, NULL, NULL);
+}

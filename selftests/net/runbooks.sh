@@ -1,0 +1,153 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The runbooks of agent/OPERATING.md, as they are written. A test creates the
+# situation, runs the blocks of a section, and checks what the section promises.
+#
+# In a block, a command is a line "hostN# COMMAND"; the rest is sample output. It
+# must succeed, or end in "# exits STATUS". A block that needs more than namespaces
+# follows a line "<!-- tested by PATH -->".
+#
+# Native: it tests the programs and their manual.
+# Patient: it sets up several clusters, and hosts join them.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+. "$here/installed.bash"
+
+manual=$top/agent/OPERATING.md
+[ -e "$manual" ] || manual=$here/OPERATING.md
+awk -f "$here/runbooks.awk" "$manual" >"$work/blocks" || exit
+
+# type_in I COMMAND: an operator would wait for an election to end.
+type_in() {
+	local expected=0 code=0
+	if [[ $2 =~ \#\ exits\ ([0-9]+) ]]; then
+		expected=${BASH_REMATCH[1]}
+	elif [[ $2 =~ ^paxosctl\ (member|level|health|kv) ]]; then
+		until_true decides "$1"
+	fi
+	shell "$1" "$2" </dev/null || code=$?
+	[ "$code" -eq "$expected" ] || wrong "status $code, not $expected: $2"
+}
+
+# runbook SECTION NUMBER...: these blocks of it. Their output is in $work/printed.
+runbook() {
+	local number block host command
+	: >"$work/printed"
+	for number in "${@:2}"; do
+		while IFS=$'\t' read -r -u 3 block host command; do
+			[[ $block == "$1/$number" && $host != block ]] || continue
+			[ "$host" != stray ] || wrong "on which host? $command"
+			echo "$block" >>"$work/ran"
+			type_in "$host" "$command" | tee -a "$work/printed"
+		done 3<"$work/blocks"
+		grep -qxF "$1/$number" "$work/ran" || wrong "'$1' has no block $number"
+	done
+}
+printed() { grep -Eq "$1" "$work/printed"; }
+greets() { until_true holds "$1" greeting 'Hello World'; }
+
+three_hosts() {
+	new_cluster 3
+	until_true on 1 paxosctl kv put greeting 'Hello World'
+	until_true is_fine 1
+}
+
+is_it_well() {
+	install_hosts 4
+	three_hosts
+	runbook 'Is it well?' 1 2
+	printed 'fine: leader'
+}
+
+a_dead_host_is_replaced() {
+	wipe 2
+	until_true is 1 up 2
+	until_true decides 1
+	runbook 'A host is dead' 1
+	runbook 'A host joins' 1
+	runbook 'A host is dead' 2
+	until_true is_fine 4
+	is 4 voters 3
+	greets 4
+}
+
+a_backup_is_taken() {
+	runbook Backups 1
+	printed '^  kv '
+}
+
+one_survivor_goes_on() {
+	wipe 3 4
+	until_true refused 2 'no quorum' quietly_on 1 paxosctl status --check
+	runbook 'The quorum is lost for good' 1 2
+	greets 1
+	is 1 voters 1
+}
+
+a_backup_is_restored_over_a_running_member() {
+	on 1 paxosctl kv put -t 60s greeting 'a mistake'
+	runbook Backups 2
+	printed '^greeting  Hello World$'
+	until_true is_fine 1
+}
+
+a_host_joins_the_restored_cluster() {
+	runbook 'A host joins' 1 2
+	until_true is 4 voters 2
+	greets 4
+}
+
+the_store_is_rescued_without_a_state_directory() {
+	wipe 4
+	rm "$BACKUPS"/*
+	shell 1 "rm -r $STATE"
+	until_true grep -q 'state directory .* was deleted' "$PAXOS_RUN/1.log"
+	runbook 'The state directory is gone' 1
+	runbook Backups 2
+	printed '^greeting  Hello World$'
+}
+
+# An upgraded cluster: its files have no FeatureLevel.
+the_feature_level_is_raised() {
+	wipe 1
+	new_cluster 3 '/^FeatureLevel/d'
+	until_true refused 0 'all members know' quietly_on 3 paxosctl level
+	runbook Upgrade 3
+	until_true is_not 1 level 0
+}
+
+a_host_leaves() {
+	runbook 'A host leaves' 1
+	until_true is 3 wait member
+	until_true decides 1
+	runbook 'A host leaves' 2
+	until_true is_fine 1
+	is 1 voters 2
+}
+
+every_block_is_run_here_or_by_a_named_test() {
+	local block kind suite
+	while IFS=$'\t' read -r block kind suite; do
+		if [ "$kind" != block ] || grep -qxF "$block" "$work/ran"; then
+			continue
+		elif [ -z "$suite" ]; then
+			echo "no test runs block $block"
+		elif [ -d "$top/agent" ] && [ ! -f "$top/$suite" ]; then
+			echo "block $block: there is no $suite"
+		fi
+	done <"$work/blocks" >"$work/untested"
+	not grep . "$work/untested"
+}
+
+run_tests \
+	is_it_well \
+	a_dead_host_is_replaced \
+	a_backup_is_taken \
+	one_survivor_goes_on \
+	a_backup_is_restored_over_a_running_member \
+	a_host_joins_the_restored_cluster \
+	the_store_is_rescued_without_a_state_directory \
+	the_feature_level_is_raised \
+	a_host_leaves \
+	every_block_is_run_here_or_by_a_named_test
