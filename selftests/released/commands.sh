@@ -235,7 +235,7 @@ members_come_and_go() {
 	offers list 10.77.0.33 1 member list
 	ctl 1 member replace "$T" 3 4 10.77.0.4:7400
 	until_true prints before 4 kv get kept
-	offers relay epoch 2 member demote "$T" 4
+	offers relay epoch 2 member promote "$T" 4
 	ctl 1 member remove "$T" 4
 }
 
