@@ -230,7 +230,7 @@ static void send_relayed(int fd, const struct relay_request *request,
 	/* The agent connects, greets, asks twice, and gives up first. */
 	const struct timeval patience = {
 		.tv_sec = le32toh(request->timeout) / 1000 +
-			  4 * RELAY_PATIENCE_MS / 1000 + PATIENCE_S,
+			  (4 * RELAY_PATIENCE_MS + CONTROL_PATIENCE_MS) / 1000,
 	};
 
 	if (setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience,
