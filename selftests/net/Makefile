@@ -18,6 +18,7 @@ TEST_FILES := lib.sh counted.bash faults.bash device.bash reload.bash acknowledg
 	$(ROOT)/selftests/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking
+TEST_GEN_FILES += kv_churn
 LOCAL_HDRS := genl.h recording.h family.h families.h nlfuzz.h
 TEST_FILES += installed.bash runbooks.awk $(ROOT)/agent/OPERATING.md
 
@@ -36,7 +37,7 @@ DLM := $(wildcard $(ROOT)/agent/dlm/store*.c) \
 	$(addprefix $(ROOT)/agent/common/,address.c module_missing.c netlink.c say.c)
 PLOCK := $(wildcard $(ROOT)/agent/dlm/plock/*.c) $(addprefix $(ROOT)/selftests/plock/,host.c doubt.c)
 $(OUTPUT)/storing $(OUTPUT)/plocking: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent
-NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_burst kv_recorder)
+NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_burst kv_churn kv_recorder)
 $(NETLINK): CFLAGS += -I$(ROOT)/uapi
 $(NETLINK): LDLIBS += -lmnl
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # What the namespace tests need beside the tools.
 NET_HELPERS := $(addprefix $(B)/net/,burst failover flood glance herald nlsend nlfuzz logwrites notified journaled recorder kv_burst kv_recorder udplisten)
+NET_HELPERS += $(B)/net/kv_churn
 TEST_PROGRAMS += $(NET_HELPERS)
 
 $(B)/net/flood: selftests/net/flood.c $(CORE_HEADERS)

@@ -1,0 +1,101 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Years in minutes: a cluster from `paxosd init`, with a small log and a small
+# store, takes twenty times their size through host 1, and then loses that host.
+# Until then, no command of the store runs on another host.
+#
+# Native: 320 MiB are decided.
+# Patient: for the same reason.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+. "${BASH_SOURCE[0]%/*}/counted.bash"
+
+LOG=16384 STORE=2048	# KiB
+LAPS=20
+ROUNDS=33		# of kv_churn, 500 KiB each: a lap is more than LOG
+
+kv() { on "$1" paxosctl kv "$2" -t "${PATIENCE}s" "${@:3}"; }
+is_fine() { quietly_on "$1" paxosctl status --check >&2; }
+all_keys() { kv "$1" get --prefix '' | tr -s .; }
+# KiB in all state directories; files come and go meanwhile.
+disk() { { du -skc "$PAXOS_RUN"/state-* 2>"$work/du" || true; } | awk 'END { print $1 }'; }
+# KiB of the kernel and of all processes, without files in memory.
+ram() { echo $(($(memory) - $(awk '/^Shmem:/ { print $2 }' /proc/meminfo))); }
+
+a_cluster_begins_with_paxosd_init() {
+	local i conf=$work/init.conf
+	need unshare
+	cluster up 3 --no-agents --mtu 9000	# jumbo frames only save time
+	sed -i 's/ agents=.*/ agents=1/' "$PAXOS_RUN/hosts"
+	# It also creates the default state directory, which must not stay.
+	mkdir -p /var/lib
+	on 1 unshare --mount sh -c \
+		"mount -t tmpfs none /var/lib && paxosd init $conf 10.77.0.1 10.77.0.2 10.77.0.3"
+	# Memory shrinks with LogSpace, of which it may be half at most.
+	for i in 1 2 3; do
+		sed -e "s|^Self = .*|Self = $i\nStateDirectory = $PAXOS_RUN/state-$i|" \
+			-e "s/^LogSpace = .*/LogSpace = $((LOG / 1024))M\nMemory = $((LOG / 2048))M/" \
+			"$conf" >"$PAXOS_RUN/$i.conf"
+	done
+	cluster start 1 2 3
+	until_true is_fine 1
+	until_true kv 1 limit "$((STORE / 1024))M"
+	until_true kv 1 lease grant 3600s >"$work/granted"
+	sed -n 's/^lease //p' "$work/granted" >"$work/lease"
+	until_true kv 1 put leased 'from the start' -l "$(<"$work/lease")"
+	until_true kv 1 put oldest 'written once'
+}
+
+it_takes_twenty_times_its_limits_through_one_host() {
+	local lap i
+	for ((lap = 0; lap < LAPS; lap++)); do
+		on 1 kv_churn "$(<"$work/lease")" $((lap * ROUNDS + 1)) $(((lap + 1) * ROUNDS))
+		echo "$(disk) $(ram)" >>"$work/series"
+	done
+	for i in 1 2 3; do
+		until_true is_fine "$i"
+	done
+}
+
+# least COLUMN FIRST LAST: of these laps. Use goes up and down; a leak raises its floor.
+least() { sed -n "$2,$3p" "$work/series" | cut -d ' ' -f "$1" | sort -n | sed -n 1p; }
+
+# Between the two periods, each host takes ten times LOG.
+memory_and_disk_use_are_flat() {
+	say 'KiB on the disks and in memory:'
+	cat "$work/series" >&2
+	[ "$(wc -l <"$work/series")" -eq "$LAPS" ]
+	[ "$(least 1 14 20)" -le $((3 * (LOG + 3 * STORE))) ]
+	[ "$(least 1 14 20)" -le $(($(least 1 4 10) + LOG / 2)) ]
+	[ "$(least 2 14 20)" -le $(($(least 2 4 10) + LOG / 2)) ]
+}
+
+has_all_keys() { all_keys "$1" | diff "$work/expected" - >&2; }
+
+every_key_outlives_that_host() {
+	{
+		printf "churn/%d  $((LAPS * ROUNDS)).\n" {0..15}
+		printf '%s\n' 'leased  from the start' 'oldest  written once'
+	} | LC_ALL=C sort >"$work/expected"
+	cluster kill 1
+	rm -r "$(directory 1)"
+	until_true has_all_keys 2
+	until_true has_all_keys 3
+}
+
+and_a_reboot_of_the_others() {
+	cluster kill 2 3
+	cluster start 2 3
+	until_true has_all_keys 2
+	until_true has_all_keys 3
+	until_true kv 2 lease keep "$(<"$work/lease")"
+	until_true on 3 paxosctl lock -t 10s churn -- true
+}
+
+run_tests \
+	a_cluster_begins_with_paxosd_init \
+	it_takes_twenty_times_its_limits_through_one_host \
+	memory_and_disk_use_are_flat \
+	every_key_outlives_that_host \
+	and_a_reboot_of_the_others
