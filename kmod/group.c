@@ -46,7 +46,7 @@ static void group_free(struct paxos_group *group)
 
 	for (i = 0; i <= PAXOS_MEMBERS_MAX; i++) {
 		paxos_endpoint_free(rcu_dereference_raw(group->endpoints[i]));
-		paxos_endpoint_free(rcu_dereference_raw(group->others[i]));
+		kfree(group->roams[i]);
 	}
 	paxos_key_free(rcu_dereference_raw(group->key));
 	paxos_key_free(rcu_dereference_raw(group->other_key));
@@ -206,6 +206,7 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 	group->net = net;
 	group->payer = paxos_payer_get(net);
 	group->id = config->id;
+	group->roaming = config->roaming;
 	group->instance = get_random_u64();
 	settings->instance = (group->instance & PAXOS_NUMBER_MAX) ?: 1;
 	memcpy(group->cluster, config->cluster, sizeof(group->cluster));
@@ -243,6 +244,13 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 	group->stats = paxos_stats_new();
 	if (!group->chunks || !group->deliverable || !group->stats)
 		goto error;
+	for (i = 1; i <= PAXOS_MEMBERS_MAX; i++) {
+		const struct paxos_endpoint *filed =
+			rcu_dereference_raw(group->endpoints[i]);
+
+		if (filed && paxos_roam_add(group, i, filed))
+			goto error;
+	}
 	err = paxos_core_init(&group->core, &group_ops, settings,
 			      &config->config, group->chunks);
 	if (err)
@@ -307,6 +315,7 @@ static int group_enter(struct paxos_net *groups, struct paxos_group *group,
 	}
 	xa_store(&groups->groups, group->id, group, GFP_KERNEL);
 	paxos_group_lock(group);
+	paxos_home_watch(group, paxos_now());
 	paxos_probe_watch(group, paxos_now());
 	paxos_group_unlock(group);
 	groups->count++;

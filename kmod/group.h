@@ -43,7 +43,7 @@ struct paxos_net {
  * @family: AF_INET or AF_INET6, the same for all members of a group
  * @scope: interface of a link-local IPv6 address, or 0
  * @mtu: of the route to @address, 0: not known yet
- * @guess: only a datagram that may have been recorded says that it is there
+ * @confined: it was reached on the member's own interface, and stays there
  * @route: to @address, NULL: not known yet; socket.c
  * @cookie: whether @route still holds
  */
@@ -56,16 +56,44 @@ struct paxos_endpoint {
 		struct in6_addr v6;
 	} address;
 	u32 mtu;
-	bool guess;
+	bool confined;
 	struct dst_entry __rcu *route;
 	u32 cookie;
 	struct rcu_head rcu;
 };
 
-/* A member that was heard from another address: see roam.c. */
-struct paxos_place {
-	u8 id;			/* 0: there is none */
-	struct paxos_endpoint place;	/* without a route */
+/* Who says where a member may be: see roam.c. */
+enum paxos_clue {
+	PAXOS_FILED,		/* GROUP_ADD or GROUP_SET: the agent's file */
+	PAXOS_LOGGED,		/* the configuration in force */
+	PAXOS_TOLD,		/* PEER_SET: another member hears it there */
+	PAXOS_SEEN,		/* a datagram, which may be a recording */
+	PAXOS_CLUES,
+};
+
+/**
+ * struct paxos_candidate - an address at which a silent member is looked for
+ * @place: without a route; family 0: there is none
+ * @stamp: of the Probes without an answer so far, or 0
+ * @answers: how often it has answered since the member was last heard
+ * @idle: rounds of Probes since its last answer
+ */
+struct paxos_candidate {
+	struct paxos_endpoint place;
+	u32 stamp;
+	u8 answers;
+	u8 idle;
+};
+
+/**
+ * struct paxos_roam - the addresses of a member besides its endpoint
+ * @source: where its datagrams come from behind NAT; family 0: the endpoint
+ * @found: the candidate that is to become the endpoint, or NULL
+ */
+struct paxos_roam {
+	struct paxos_endpoint source;
+	struct paxos_candidate candidates[PAXOS_CLUES];
+	struct paxos_candidate *found;
 };
 
 /* What a member's agent says in its heartbeats, as our agent reports it. */
@@ -241,7 +269,6 @@ struct paxos_group {
 	struct paxos_key __rcu *key;
 	struct paxos_key __rcu *other_key;	/* accepted as well, or NULL */
 	struct paxos_endpoint __rcu *endpoints[PAXOS_MEMBERS_MAX + 1];
-	struct paxos_endpoint __rcu *others[PAXOS_MEMBERS_MAX + 1];
 	struct paxos_endpoint first;	/* own address at first; no route */
 
 	spinlock_t lock;	/* protects the fields from here to @core */
@@ -261,9 +288,11 @@ struct paxos_group {
 	struct paxos_divergence divergence;
 	struct paxos_probe_seen probes[PAXOS_MEMBERS_MAX + 1];
 	u64 probe_due;			/* when to probe again */
-	struct paxos_place newcomer;
-	u64 roamed;			/* members that answer from @others */
-	u64 roam_due;			/* ignore newcomers until then */
+	/* Each is set once, with paxos_net.mutex held as well. */
+	struct paxos_roam *roams[PAXOS_MEMBERS_MAX + 1];
+	bool replayed;			/* the configuration is from the disk */
+	u8 roaming;			/* enum paxos_nl_roaming; READ_ONCE() */
+	char interface[IFNAMSIZ];	/* the last one that had @first */
 	u64 home_due;			/* when to look for the own address */
 	u64 away;			/* since when it is gone, 0: it is here */
 	struct paxos_path paths[PAXOS_MEMBERS_MAX + 1];
@@ -304,6 +333,7 @@ struct paxos_group {
 struct paxos_group_config {
 	u32 id;
 	u8 cluster[PAXOS_CLUSTER_SIZE];
+	u8 roaming;
 	struct paxos_settings settings;
 	struct paxos_config config;
 	struct paxos_key *key;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <linux/inetdevice.h>
 #include <net/addrconf.h>
 #include <net/route.h>
 #include "paths.h"
@@ -8,6 +9,12 @@
  * it another one, the member goes on from the address from which the host reaches
  * the others, with the same port. They find it there (roam.c). As soon as the
  * host has the first address again, the member returns to it.
+ *
+ * The administrator chose an interface along with the address, perhaps because
+ * that network is private or encrypted. When it fails, the default route would
+ * carry the values elsewhere. So unless roaming is "any", neither the address nor
+ * the routes may leave it. It is known by name: a tunnel that is set up again has
+ * another index.
  */
 #define LOOK_US		1000000
 #define PATIENCE_US	2000000		/* an address may only be renewed */
@@ -23,10 +30,83 @@ static bool home_is_here(struct net *net, const struct paxos_endpoint *place)
 #endif
 }
 
+/* An interface with the address of @place, or NULL. RCU. */
+static struct net_device *home_device(struct net *net,
+				      const struct paxos_endpoint *place)
+{
+	if (place->family == AF_INET)
+		return __ip_dev_find(net, place->address.v4, false);
+#if IS_ENABLED(CONFIG_IPV6)
+	return ipv6_dev_find(net, &place->address.v6,
+			     dev_get_by_index_rcu(net, place->scope));
+#else
+	return NULL;
+#endif
+}
+
+/* Has @dev the address of @place? In a mesh, several interfaces do. RCU. */
+static bool home_is_on(const struct net_device *dev,
+		       const struct paxos_endpoint *place)
+{
+	const struct in_device *in_dev = __in_dev_get_rcu(dev);
+	const struct in_ifaddr *ifa;
+
+#if IS_ENABLED(CONFIG_IPV6)
+	if (place->family == AF_INET6)
+		return ipv6_chk_addr(dev_net(dev), &place->address.v6, dev, 1);
+#endif
+	if (!in_dev)
+		return false;
+	in_dev_for_each_ifa_rcu(ifa, in_dev)
+		if (ifa->ifa_local == place->address.v4)
+			return true;
+	return false;
+}
+
+/*
+ * paxos_home_permits - may datagrams from @self to @to leave through @dev?
+ *
+ * In routed networks the address is on a loopback or dummy interface, which no
+ * route uses. So other interfaces are allowed for a member that was never reached
+ * through the own one, as long as that is up.
+ */
+bool paxos_home_permits(const struct paxos_group *group,
+			const struct paxos_endpoint *self,
+			struct paxos_endpoint *to, const struct net_device *dev)
+{
+	const struct net_device *home;
+
+	if (READ_ONCE(group->roaming) == PAXOS_NL_ROAMING_ANY ||
+	    dev->flags & IFF_LOOPBACK)
+		return true;
+	if (home_is_on(dev, self)) {
+		WRITE_ONCE(to->confined, true);
+		return true;
+	}
+	home = home_device(group->net, self);
+	return !READ_ONCE(to->confined) && home && netif_running(home);
+}
+
+/* May the member go on from @self, instead of its first address? RCU. */
+static bool home_may_roam(struct paxos_group *group,
+			  const struct paxos_endpoint *self)
+{
+	const u8 roaming = READ_ONCE(group->roaming);
+	const struct net_device *dev;
+
+	if (roaming != PAXOS_NL_ROAMING_INTERFACE)
+		return roaming == PAXOS_NL_ROAMING_ANY;
+	paxos_group_lock(group);
+	dev = dev_get_by_name_rcu(group->net, group->interface);
+	paxos_group_unlock(group);
+	return dev && home_is_on(dev, self);
+}
+
 /* From the timer: has this host still the address on which the member listens? */
 void paxos_home_watch(struct paxos_group *group, u64 now)
 {
 	const struct paxos_endpoint *self;
+	const struct net_device *dev;
 	bool here, returns;
 
 	lockdep_assert_held(&group->lock);
@@ -39,6 +119,9 @@ void paxos_home_watch(struct paxos_group *group, u64 now)
 	here = home_is_here(group->net, self);
 	returns = !paxos_endpoint_same(self, &group->first) &&
 		  home_is_here(group->net, &group->first);
+	dev = home_device(group->net, &group->first);
+	if (dev)
+		strscpy(group->interface, dev->name, sizeof(group->interface));
 	rcu_read_unlock();
 	if (here)
 		group->away = 0;
@@ -83,7 +166,8 @@ static int home_route(struct paxos_group *group,
 		self->address.v6 = flow.saddr;
 #endif
 	}
-	return home_is_here(group->net, self) ? 0 : -EADDRNOTAVAIL;
+	return home_is_here(group->net, self) && home_may_roam(group, self) ?
+	       0 : -EADDRNOTAVAIL;
 }
 
 /* Where can this member listen now? */

@@ -43,29 +43,43 @@ static void endpoint_of(const struct paxos_member *member,
 		memcpy(&endpoint->address.v6, member->address, 16);
 }
 
-/* Member @id of the configuration in force, where it is now. */
-static bool member_find(const struct paxos_group *group, u8 id,
-			struct paxos_member *member)
+/* Member @id as the log has it, or the file if the log has no configuration. */
+static bool member_recorded(const struct paxos_group *group, u8 id,
+			    struct paxos_member *member)
 {
 	const struct paxos_core *core = &group->core;
 	u32 i, count = hweight64(paxos_config_members(&core->config));
-	const struct paxos_endpoint *endpoint;
+	const struct paxos_endpoint *filed;
 
-	lockdep_assert_held(&group->lock);
-	if (!paxos_config_has(&core->config, id))
-		return false;
-	endpoint = rcu_dereference(group->endpoints[id]);
-	if (endpoint) {
-		member_of(endpoint, id, member);
-		return true;
-	}
-	/* A member that was just added has its place a moment later. */
 	for (i = 0; core->config_len && i < count; i++) {
 		paxos_wire_config_member(core->config_bytes, i, member);
 		if (member->id == id)
 			return true;
 	}
-	return false;
+	filed = paxos_roam_place(group, id, PAXOS_FILED);
+	if (filed)
+		member_of(filed, id, member);
+	return filed;
+}
+
+/*
+ * Member @id of the configuration in force, where it answers. A silent one keeps
+ * its address in the log: an outdated file must not undo a move.
+ */
+static bool member_find(const struct paxos_group *group, u8 id,
+			struct paxos_member *member)
+{
+	const struct paxos_endpoint *endpoint;
+
+	lockdep_assert_held(&group->lock);
+	if (!paxos_config_has(&group->core.config, id))
+		return false;
+	endpoint = rcu_dereference(group->endpoints[id]);
+	if (!endpoint || (paxos_roam_place(group, id, PAXOS_LOGGED) &&
+			  !paxos_roam_settled(group, id, paxos_now())))
+		return member_recorded(group, id, member);
+	member_of(endpoint, id, member);
+	return true;
 }
 
 /* Scopes are not compared, because each host has interfaces of its own. */
@@ -191,6 +205,10 @@ static int check_wanted(struct paxos_group *group, struct genl_info *info,
 			    REFUSE(info, -ENOTUNIQ,
 				   "member %u exists, with another address",
 				   id);
+	/* It has roamed there, and the log does not know yet. */
+	if (is && change->addressed && member_recorded(group, id, &other) &&
+	    !member_same_place(&other, wanted))
+		return check_place(group, info, wanted);
 	if (is)
 		return REFUSE(info, -EALREADY, "member %u already has that role", id);
 	/* A member that does not know yet that it is one would not answer. */
@@ -319,34 +337,78 @@ static int scope_here(const struct paxos_endpoint *self,
 	return self->scope ?: to->scope;
 }
 
-/* Set the endpoint of @member, unless it is the same already. */
+static bool member_is_at(const struct paxos_member *member,
+			 const struct paxos_endpoint *endpoint)
+{
+	struct paxos_member there;
+
+	if (!endpoint)
+		return false;
+	member_of(endpoint, member->id, &there);
+	return member_same_place(member, &there);
+}
+
+/*
+ * Is the configuration in force about another network? It is if the file
+ * contradicts it about another member, and nobody is where it says. Then all hosts
+ * have moved, or they are a copy and must leave the original alone.
+ */
+static bool membership_foreign(const struct paxos_group *group)
+{
+	const struct paxos_core *core = &group->core;
+	u32 i, count = hweight64(paxos_config_members(&core->config));
+	const struct paxos_endpoint *filed;
+	struct paxos_member member;
+	bool foreign = false;
+
+	for (i = 0; i < count; i++) {
+		paxos_wire_config_member(core->config_bytes, i, &member);
+		filed = paxos_roam_place(group, member.id, PAXOS_FILED);
+		if (member_is_at(&member, filed) ||
+		    (paxos_roam_settled(group, member.id, paxos_now()) &&
+		     member_is_at(&member,
+				  rcu_dereference(group->endpoints[member.id]))))
+			return false;
+		foreign |= filed && member.id != core->settings.self;
+	}
+	return foreign;
+}
+
+/*
+ * The log's address for @member is a candidate (roam.c). It is used at once only
+ * if the member is silent, and the file has none or is older than this change.
+ */
 static int endpoint_set(struct paxos_group *group,
-			const struct paxos_member *member)
+			const struct paxos_member *member, bool foreign)
 {
 	struct paxos_net *groups = paxos_net(group->net);
-	struct paxos_endpoint *old, *new, *self, *other;
+	struct paxos_endpoint *old, *new, *self;
+	const u8 id = member->id;
 
 	lockdep_assert_held(&groups->mutex);
+	if (paxos_roam_add(group, id, NULL))
+		return -ENOMEM;
 	new = paxos_endpoint_new();
 	if (!new)
 		return -ENOMEM;
 	endpoint_of(member, new);
-	old = rcu_dereference_protected(group->endpoints[member->id],
+	old = rcu_dereference_protected(group->endpoints[id],
 					lockdep_is_held(&groups->mutex));
 	self = rcu_dereference_protected(group->endpoints[group->core.settings.self],
 					 lockdep_is_held(&groups->mutex));
 	if (new->scope)
 		new->scope = scope_here(self, old, new);
-	other = rcu_dereference_protected(group->others[member->id],
-					  lockdep_is_held(&groups->mutex));
-	/* It may have been found elsewhere since. */
-	if ((old && paxos_endpoint_same(old, new)) ||
-	    (other && paxos_endpoint_same(other, new))) {
-		paxos_endpoint_free(new);
-		return 0;
+	paxos_group_lock(group);
+	if (foreign) {
+		paxos_roam_note(group, id, PAXOS_LOGGED, NULL);
+	} else if (paxos_roam_note(group, id, PAXOS_LOGGED, new) &&
+		   !(old && paxos_roam_settled(group, id, paxos_now())) &&
+		   !(group->replayed && paxos_roam_place(group, id, PAXOS_FILED))) {
+		paxos_roam_move(group, id, new);
+		new = NULL;
 	}
-	rcu_assign_pointer(group->endpoints[member->id], new);
-	paxos_roam_other(group, member->id, old);
+	paxos_group_unlock(group);
+	paxos_endpoint_free(new);
 	return 0;
 }
 
@@ -374,6 +436,7 @@ static int endpoints_take(struct paxos_group *group, u8 *bytes)
 	struct paxos_net *groups = paxos_net(group->net);
 	struct paxos_config config;
 	struct paxos_member member;
+	bool foreign;
 	u32 len, i;
 	int err = 0;
 
@@ -382,6 +445,9 @@ static int endpoints_take(struct paxos_group *group, u8 *bytes)
 	paxos_group_lock(group);
 	len = group->dead ? 0 : group->core.config_len;
 	memcpy(bytes, group->core.config_bytes, len);
+	rcu_read_lock();
+	foreign = len && membership_foreign(group);
+	rcu_read_unlock();
 	paxos_group_unlock(group);
 	if (len && !paxos_wire_config_decode(bytes, len, &config))
 		for (i = 0; i < hweight64(paxos_config_members(&config)) &&
@@ -389,7 +455,7 @@ static int endpoints_take(struct paxos_group *group, u8 *bytes)
 			paxos_wire_config_member(bytes, i, &member);
 			/* This member itself listens where it was told to. */
 			if (member.id != group->core.settings.self)
-				err = endpoint_set(group, &member);
+				err = endpoint_set(group, &member, foreign);
 		}
 	mutex_unlock(&groups->mutex);
 	return err;
@@ -456,6 +522,7 @@ void paxos_membership_changed(struct paxos_group *group, u64 slot)
 {
 	lockdep_assert_held(&group->lock);
 	group->up &= paxos_config_members(&group->core.config);
+	group->replayed = group->core.state != PAXOS_RUNNING;
 	paxos_paths_apply(group);
 	paxos_group_work(group, &group->membership);
 	/* What a replay tells was already told before the restart. */

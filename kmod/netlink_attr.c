@@ -257,6 +257,8 @@ int paxos_attr_config(struct genl_info *info,
 		return -EINVAL;
 	}
 	config->id = nla_get_u32(attrs[PAXOS_A_GROUP]);
+	config->roaming = u8_or(attrs[PAXOS_A_ROAMING],
+				PAXOS_NL_ROAMING_INTERFACE);
 	nla_memcpy(config->cluster, attrs[PAXOS_A_CLUSTER],
 		   PAXOS_CLUSTER_SIZE);
 	err = parse_settings(info, &config->settings);
@@ -372,6 +374,27 @@ static void set_bytes(struct paxos_group *group, u32 bytes)
 	} while (more);
 }
 
+/* Takes over the endpoints of @moved. @roaming may be NULL. */
+static void set_addresses(struct paxos_group *group,
+			  struct paxos_endpoint **moved, struct nlattr *roaming)
+{
+	u8 id;
+
+	paxos_group_lock(group);
+	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++) {
+		if (!moved[id])
+			continue;
+		paxos_roam_note(group, id, PAXOS_FILED, moved[id]);
+		paxos_roam_move(group, id, moved[id]);
+		moved[id] = NULL;
+	}
+	if (roaming)
+		WRITE_ONCE(group->roaming, nla_get_u8(roaming));
+	paxos_group_unlock(group);
+	if (roaming)
+		paxos_routes_reset(group);
+}
+
 /* Make the keys of a GROUP_SET; @keys are freed by the caller in any case. */
 static int parse_keys(struct genl_info *info, const struct paxos_group *group,
 		      struct paxos_key *keys[2])
@@ -418,10 +441,7 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 		memalloc_noio_restore(noio);
 	}
 	if (!err) {
-		for (i = 1; i <= PAXOS_MEMBERS_MAX; i++)
-			if (moved[i])
-				moved[i] = SWAP(groups, group->endpoints[i],
-						moved[i]);
+		set_addresses(group, moved, attrs[PAXOS_A_ROAMING]);
 		if (keys[0]) {
 			keys[0] = SWAP(groups, group->key, keys[0]);
 			keys[1] = SWAP(groups, group->other_key, keys[1]);
@@ -443,6 +463,7 @@ static int peer_set(struct paxos_group *group, struct genl_info *info,
 		    struct nlattr *attr)
 {
 	struct nlattr *part[PAXOS_A_MEMBER_MAX + 1];
+	struct paxos_endpoint *told = NULL;
 	struct paxos_agent_seen *seen;
 	u64 now, ago;
 	int err;
@@ -455,12 +476,22 @@ static int peer_set(struct paxos_group *group, struct genl_info *info,
 	if (!part[PAXOS_A_MEMBER_ID])
 		return REFUSE(info, attr, -EINVAL, "a member needs an id");
 	id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);
+	if (part[PAXOS_A_MEMBER_ADDRESS]) {
+		err = paxos_attr_endpoint(info, attr, part, &told);
+		if (err)
+			return err;
+	}
 
 	paxos_group_lock(group);
 	if (!paxos_config_has(&group->core.config, id)) {
 		paxos_group_unlock(group);
+		paxos_endpoint_free(told);
 		return REFUSE(info, attr, -ENOENT, "no member with this id");
 	}
+	/* One at a time: the others may disagree about where it is. */
+	if (told && !paxos_roam_place(group, id, PAXOS_TOLD))
+		paxos_roam_note(group, id, PAXOS_TOLD, told);
+	paxos_endpoint_free(told);
 	now = paxos_now();
 	seen = &group->seen[id];
 	if (part[PAXOS_A_MEMBER_AGENT_HEARD]) {

@@ -107,6 +107,7 @@ int paxos_socket_open(struct paxos_group *group,
 void paxos_socket_receive(struct paxos_group *group, struct socket *socket);
 void paxos_socket_close(struct socket *socket);
 /* socket.c: softirqs off, RCU */
+int paxos_socket_interface(const struct paxos_group *group, u8 id);
 void paxos_socket_transmit(struct paxos_group *group, struct sk_buff *skb,
 			   struct paxos_endpoint *to, bool fragment);
 
@@ -127,8 +128,8 @@ void paxos_drop(struct paxos_group *group, struct paxos_stats __percpu *stats,
 
 /* send.c: group locked */
 void paxos_send(struct paxos_core *core, const struct paxos_message *message);
-void paxos_send_other(struct paxos_core *core,
-		      const struct paxos_message *message);
+void paxos_send_to(struct paxos_core *core, const struct paxos_message *message,
+		   const struct paxos_endpoint *place);
 /* send.c: softirqs off, RCU */
 void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue);
 
@@ -204,21 +205,37 @@ int paxos_divergence_put_member(struct sk_buff *skb,
 /* probe.c: group locked */
 void paxos_probe_path(struct paxos_group *group, u8 id, u32 stamp);
 void paxos_probe_watch(struct paxos_group *group, u64 now);
-void paxos_probe_other(struct paxos_group *group, u8 id, u64 now);
+void paxos_probe_at(struct paxos_group *group, u8 type, u8 to, u32 stamp,
+		    const struct paxos_endpoint *place);
 /* probe.c: softirq, group locked */
 enum paxos_drop paxos_probe_receive(struct paxos_group *group,
 				    const struct paxos_message *message,
 				    u64 now);
 
 /* roam.c: softirq, RCU */
-void paxos_roam_heard(struct paxos_group *group, u8 id,
-		      const struct paxos_endpoint *from, bool answered);
-/* roam.c: process context; paxos_net.mutex */
-void paxos_roam_other(struct paxos_group *group, u8 id,
-		      struct paxos_endpoint *place);
+unsigned int paxos_roam_admit(struct paxos_group *group,
+			      const struct paxos_message *message,
+			      const struct paxos_endpoint *from);
+/* roam.c: group locked */
+bool paxos_roam_settled(const struct paxos_group *group, u8 id, u64 now);
+const struct paxos_endpoint *paxos_roam_place(const struct paxos_group *group,
+					      u8 id, enum paxos_clue clue);
+bool paxos_roam_note(struct paxos_group *group, u8 id, enum paxos_clue clue,
+		     const struct paxos_endpoint *place);
+void paxos_roam_search(struct paxos_group *group, u8 id, u64 now);
+/* roam.c: group locked; paxos_net.mutex */
+void paxos_roam_move(struct paxos_group *group, u8 id,
+		     struct paxos_endpoint *endpoint);
+/* roam.c: process context; paxos_net.mutex, or the group is new */
+int paxos_roam_add(struct paxos_group *group, u8 id,
+		   const struct paxos_endpoint *filed);
 /* roam.c: process context */
 void paxos_roam_work(struct work_struct *work);
 
+/* home.c: RCU */
+bool paxos_home_permits(const struct paxos_group *group,
+			const struct paxos_endpoint *self,
+			struct paxos_endpoint *to, const struct net_device *dev);
 /* home.c: group locked */
 void paxos_home_watch(struct paxos_group *group, u64 now);
 /* home.c: process context */

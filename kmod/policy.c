@@ -42,6 +42,9 @@ const struct nla_policy paxos_member_set_policy[PAXOS_A_MEMBER_MAX + 1] = {
 
 const struct nla_policy paxos_member_peer_policy[PAXOS_A_MEMBER_MAX + 1] = {
 	[PAXOS_A_MEMBER_ID] = POLICY_ID,
+	[PAXOS_A_MEMBER_ADDRESS] = POLICY_ADDRESS,
+	[PAXOS_A_MEMBER_PORT] = { .type = NLA_U16 },
+	[PAXOS_A_MEMBER_SCOPE] = { .type = NLA_U32 },
 	[PAXOS_A_MEMBER_AGENT_HEARD] = { .type = NLA_U32 },
 	[PAXOS_A_MEMBER_COMMIT] = { .type = NLA_U64 },
 	[PAXOS_A_MEMBER_DURABLE] = { .type = NLA_U64 },
@@ -96,6 +99,7 @@ const struct nla_policy paxos_group_add_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_WINDOW] = NLA_POLICY_FULL_RANGE(NLA_U32, &window_range),
 	[PAXOS_A_LOG_SIZE] = NLA_POLICY_FULL_RANGE(NLA_U32, &log_size_range),
 	[PAXOS_A_BYTES] = NLA_POLICY_FULL_RANGE(NLA_U32, &bytes_range),
+	[PAXOS_A_ROAMING] = NLA_POLICY_MAX(NLA_U8, PAXOS_NL_ROAMING_NO),
 	[PAXOS_A_MEMBER] = NLA_POLICY_NESTED(paxos_member_add_policy),
 };
 
@@ -104,6 +108,7 @@ const struct nla_policy paxos_group_set_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_KEY] = NLA_POLICY_EXACT_LEN(PAXOS_KEY_SIZE),
 	[PAXOS_A_OTHER_KEY] = NLA_POLICY_EXACT_LEN(PAXOS_KEY_SIZE),
 	[PAXOS_A_BYTES] = NLA_POLICY_FULL_RANGE(NLA_U32, &bytes_range),
+	[PAXOS_A_ROAMING] = NLA_POLICY_MAX(NLA_U8, PAXOS_NL_ROAMING_NO),
 	[PAXOS_A_MEMBER] = NLA_POLICY_NESTED(paxos_member_set_policy),
 };
 

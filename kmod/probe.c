@@ -7,8 +7,10 @@
  * So the answer does not depend on a leader or on what agents say about each
  * other. No vote depends on it.
  */
-static void probe_send(struct paxos_group *group, u8 type, u8 to, u32 stamp,
-		       bool other)
+
+/* Send a Probe or its answer to @place; NULL: to the member's endpoint. */
+void paxos_probe_at(struct paxos_group *group, u8 type, u8 to, u32 stamp,
+		    const struct paxos_endpoint *place)
 {
 	struct paxos_core *core = &group->core;
 	struct paxos_message message = {
@@ -22,42 +24,13 @@ static void probe_send(struct paxos_group *group, u8 type, u8 to, u32 stamp,
 
 	if (core->state == PAXOS_RUNNING)
 		message.probe.incarnation = core->incarnation;
-	if (other)
-		paxos_send_other(core, &message);
-	else
-		paxos_send(core, &message);
-}
-
-/* To wherever member @id may be: it may not have been found yet. */
-static void probe_send_all(struct paxos_group *group, u8 type, u8 to, u32 stamp)
-{
-	const struct paxos_endpoint *other;
-	bool both;
-
-	rcu_read_lock();
-	other = rcu_dereference(group->others[to]);
-	both = other && (type == PAXOS_PROBE_REPLY || !other->guess);
-	rcu_read_unlock();
-	probe_send(group, type, to, stamp, false);
-	if (both)
-		probe_send(group, type, to, stamp, true);
-}
-
-/* Is member @id at its second place? Whoever answers from there is. */
-void paxos_probe_other(struct paxos_group *group, u8 id, u64 now)
-{
-	struct paxos_probe_seen *probe = &group->probes[id];
-
-	lockdep_assert_held(&group->lock);
-	if (!probe->stamp)
-		probe->stamp = (u32)now | 1;
-	probe_send(group, PAXOS_PROBE, id, probe->stamp, true);
+	paxos_send_to(core, &message, place);
 }
 
 /* Do small datagrams reach member @id, while a Path does not? See path.c. */
 void paxos_probe_path(struct paxos_group *group, u8 id, u32 stamp)
 {
-	probe_send(group, PAXOS_PROBE, id, stamp, false);
+	paxos_probe_at(group, PAXOS_PROBE, id, stamp, NULL);
 }
 
 /* Probe members that were not heard for a while, and set the next deadline. */
@@ -75,13 +48,15 @@ void paxos_probe_watch(struct paxos_group *group, u64 now)
 			u64 heard = max(probe->heard,
 					group->core.peers[id].heard);
 
+			paxos_roam_search(group, id, now);
 			if (heard && now < heard + PAXOS_PROBE_US)
 				continue;
 			/* The answer may come after the next Probe. */
 			if (!probe->stamp || (u32)now - probe->stamp >
 					     PAXOS_AGENT_SILENCE_US)
 				probe->stamp = (u32)now | 1;	/* 0 is none */
-			probe_send_all(group, PAXOS_PROBE, id, probe->stamp);
+			paxos_probe_at(group, PAXOS_PROBE, id, probe->stamp,
+				       NULL);
 		}
 		group->probe_due = now + PAXOS_PROBE_US;
 	}
@@ -128,6 +103,7 @@ enum paxos_drop paxos_probe_receive(struct paxos_group *group,
 		return drop ?: PAXOS_DROP_SENDER;
 	if (message->type == PAXOS_PROBE_REPLY)
 		return probe_reply(group, message, now);
-	probe_send_all(group, PAXOS_PROBE_REPLY, message->from, message->stamp);
+	paxos_probe_at(group, PAXOS_PROBE_REPLY, message->from, message->stamp,
+		       NULL);
 	return PAXOS_DROP_NONE;
 }

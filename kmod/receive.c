@@ -32,6 +32,40 @@ static void source_of(const struct sk_buff *skb, struct paxos_endpoint *from)
 	}
 }
 
+/* Like source_of() and paxos_endpoint_same(), but cheap enough for every datagram. */
+static bool source_is(const struct sk_buff *skb,
+		      const struct paxos_endpoint *endpoint)
+{
+	const struct udphdr *udp = (void *)skb->data;
+
+	if (!endpoint || endpoint->port != udp->source)
+		return false;
+	if (ip_hdr(skb)->version == 4)
+		return endpoint->address.v4 == ip_hdr(skb)->saddr;
+	return ipv6_addr_equal(&endpoint->address.v6, &ipv6_hdr(skb)->saddr) &&
+	       (!endpoint->scope || endpoint->scope == inet6_iif(skb));
+}
+
+static noinline unsigned int source_ask(struct paxos_group *group,
+					const struct sk_buff *skb,
+					const struct paxos_message *message)
+{
+	struct paxos_endpoint from;
+
+	source_of(skb, &from);
+	return paxos_roam_admit(group, message, &from);
+}
+
+/* Why to drop an authentic @message for where it came from, or 0: see roam.c. */
+static unsigned int source_check(struct paxos_group *group,
+				 const struct sk_buff *skb,
+				 const struct paxos_message *message)
+{
+	if (likely(source_is(skb, rcu_dereference(group->endpoints[message->from]))))
+		return PAXOS_DROP_NONE;
+	return source_ask(group, skb, message);
+}
+
 /*
  * The tag is wrong. If the datagram came from a member's address, that member
  * may have another key or cluster id. The status gives this as a hint to
@@ -40,16 +74,11 @@ static void source_of(const struct sk_buff *skb, struct paxos_endpoint *from)
  */
 static void note_foreign(struct paxos_group *group, const struct sk_buff *skb)
 {
-	const struct paxos_endpoint *member;
-	struct paxos_endpoint from;
 	u8 id;
 
-	source_of(skb, &from);
-	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++) {
-		member = rcu_dereference(group->endpoints[id]);
-		if (member && paxos_endpoint_same(member, &from))
+	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++)
+		if (source_is(skb, rcu_dereference(group->endpoints[id])))
 			WRITE_ONCE(group->foreign[id], jiffies ?: 1);
-	}
 }
 
 /*
@@ -138,21 +167,21 @@ static unsigned int group_receive(struct paxos_group *group,
 		note_foreign(group, skb);
 		return PAXOS_DROP_TAG;
 	}
-	if (unlikely(header->part))
-		return paxos_part_receive(group, header, len);
+	if (unlikely(header->part)) {
+		if (header->from > PAXOS_MEMBERS_MAX)
+			return PAXOS_DROP_SENDER;
+		message = (struct paxos_message){
+			.from = header->from,
+			.to = header->to,
+		};
+		return source_check(group, skb, &message) ?:
+		       paxos_part_receive(group, header, len);
+	}
 	reason = paxos_wire_decode(header, len, &message);
 	if (unlikely(reason))
 		return reason;
-	reason = paxos_message_receive(group, &message, len, datagram);
-	/* These come seldom, and from members that cannot reach this one, too. */
-	if (unlikely(message.type >= PAXOS_PROBE && message.type != PAXOS_YIELD)) {
-		struct paxos_endpoint from;
-
-		source_of(skb, &from);
-		paxos_roam_heard(group, message.from, &from, !reason &&
-				 message.type == PAXOS_PROBE_REPLY);
-	}
-	return reason;
+	return source_check(group, skb, &message) ?:
+	       paxos_message_receive(group, &message, len, datagram);
 }
 
 /*

@@ -14,7 +14,16 @@
 struct send_cb {
 	u8 to;
 	bool fragment;	/* IP may fragment it */
-	bool other;	/* to the member's second place: roam.c */
+	bool other;	/* not to the endpoint: see struct send_other_cb */
+};
+
+/* A datagram to a candidate (roam.c), which may be gone when it is sent. */
+struct send_other_cb {
+	struct send_cb cb;
+	bool confined;
+	__be16 port;
+	int scope;
+	struct in6_addr address;	/* of either family */
 };
 
 static struct send_cb *send_cb(struct sk_buff *skb)
@@ -199,17 +208,39 @@ void paxos_send(struct paxos_core *core, const struct paxos_message *message)
 	paxos_count_add(group->stats, PAXOS_COUNT_BYTES_OUT, size);
 }
 
-/* The same, to the second place of the member, if it has one. */
-void paxos_send_other(struct paxos_core *core,
-		      const struct paxos_message *message)
+/* The same for a message without values, to @place; NULL: to the endpoint. */
+void paxos_send_to(struct paxos_core *core, const struct paxos_message *message,
+		   const struct paxos_endpoint *place)
 {
 	struct paxos_group *group = paxos_core_group(core);
 	struct sk_buff *last = skb_peek_tail(&group->out), *skb;
 
+	BUILD_BUG_ON(sizeof(struct send_other_cb) > sizeof(skb->cb));
 	paxos_send(core, message);
 	skb = skb_peek_tail(&group->out);
-	if (skb && skb != last)
-		send_cb(skb)->other = true;
+	if (place && skb && skb != last)
+		*(struct send_other_cb *)skb->cb = (struct send_other_cb){
+			.cb.other = true,
+			.confined = place->confined,
+			.port = place->port,
+			.scope = place->scope,
+			.address = place->address.v6,
+		};
+}
+
+static noinline void send_other(struct paxos_group *group, struct sk_buff *skb)
+{
+	const struct send_other_cb *cb = (struct send_other_cb *)skb->cb;
+	struct paxos_endpoint place = {
+		.family = group->first.family,
+		.port = cb->port,
+		.scope = cb->scope,
+		.address.v6 = cb->address,
+		.confined = cb->confined,
+	};
+
+	paxos_socket_transmit(group, skb, &place, false);
+	dst_release(rcu_dereference(place.route));
 }
 
 /* Pass on to the IP output path what paxos_send() has queued. */
@@ -220,9 +251,11 @@ void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue)
 	while ((skb = __skb_dequeue(queue))) {
 		const struct send_cb cb = *send_cb(skb);
 
-		paxos_socket_transmit(group, skb, cb.other ?
-				      rcu_dereference(group->others[cb.to]) :
-				      rcu_dereference(group->endpoints[cb.to]),
-				      cb.fragment);
+		if (unlikely(cb.other))
+			send_other(group, skb);
+		else
+			paxos_socket_transmit(group, skb,
+					      rcu_dereference(group->endpoints[cb.to]),
+					      cb.fragment);
 	}
 }

@@ -85,9 +85,6 @@ void paxos_routes_reset(struct paxos_group *group)
 		endpoint = rcu_dereference(group->endpoints[id]);
 		if (endpoint)
 			route_set(endpoint, NULL, 0);
-		endpoint = rcu_dereference(group->others[id]);
-		if (endpoint)
-			route_set(endpoint, NULL, 0);
 	}
 	rcu_read_unlock();
 }
@@ -206,7 +203,22 @@ static void note_mtu(struct paxos_endpoint *to, const struct sk_buff *skb,
 		WRITE_ONCE(to->mtu, mtu);
 }
 
-static struct dst_entry *route4_find(struct sock *sk,
+/* Cache @route for @to, unless it leaves through the wrong interface. */
+static struct dst_entry *route_adopt(const struct paxos_group *group,
+				     const struct paxos_endpoint *self,
+				     struct paxos_endpoint *to,
+				     struct dst_entry *route, u32 cookie)
+{
+	if (!paxos_home_permits(group, self, to, READ_ONCE(route->dev))) {
+		dst_release(route);
+		return ERR_PTR(-ENETUNREACH);
+	}
+	route_set(to, route, cookie);
+	return route;
+}
+
+static struct dst_entry *route4_find(const struct paxos_group *group,
+				     struct sock *sk,
 				     const struct paxos_endpoint *self,
 				     struct paxos_endpoint *to)
 {
@@ -223,15 +235,16 @@ static struct dst_entry *route4_find(struct sock *sk,
 	rt = ip_route_output_flow(sock_net(sk), &flow, sk);
 	if (IS_ERR(rt))
 		return ERR_CAST(rt);
-	route_set(to, &rt->dst, 0);
-	return &rt->dst;
+	return route_adopt(group, self, to, &rt->dst, 0);
 }
 
-static int socket_transmit4(struct sock *sk, struct sk_buff *skb,
+static int socket_transmit4(const struct paxos_group *group,
+			    struct sock *sk, struct sk_buff *skb,
 			    const struct paxos_endpoint *self,
 			    struct paxos_endpoint *to, bool fragment)
 {
-	struct dst_entry *route = route_get(to) ?: route4_find(sk, self, to);
+	struct dst_entry *route = route_get(to) ?:
+				  route4_find(group, sk, self, to);
 
 	if (IS_ERR(route))
 		return PTR_ERR(route);
@@ -249,7 +262,8 @@ static int socket_transmit4(struct sock *sk, struct sk_buff *skb,
 }
 
 #if IS_ENABLED(CONFIG_IPV6)
-static struct dst_entry *route6_find(struct sock *sk,
+static struct dst_entry *route6_find(const struct paxos_group *group,
+				     struct sock *sk,
 				     const struct paxos_endpoint *self,
 				     struct paxos_endpoint *to)
 {
@@ -265,16 +279,19 @@ static struct dst_entry *route6_find(struct sock *sk,
 
 	security_sk_classify_flow(sk, flowi6_to_flowi_common(&flow));
 	route = ip6_dst_lookup_flow(sock_net(sk), sk, &flow, NULL);
-	if (!IS_ERR(route))
-		route_set(to, route, rt6_get_cookie((struct rt6_info *)route));
-	return route;
+	if (IS_ERR(route))
+		return route;
+	return route_adopt(group, self, to, route,
+			   rt6_get_cookie((struct rt6_info *)route));
 }
 
-static int socket_transmit6(struct sock *sk, struct sk_buff *skb,
+static int socket_transmit6(const struct paxos_group *group,
+			    struct sock *sk, struct sk_buff *skb,
 			    const struct paxos_endpoint *self,
 			    struct paxos_endpoint *to, bool fragment)
 {
-	struct dst_entry *route = route_get(to) ?: route6_find(sk, self, to);
+	struct dst_entry *route = route_get(to) ?:
+				  route6_find(group, sk, self, to);
 	struct in6_addr source = self->address.v6;
 	struct in6_addr destination = to->address.v6;
 
@@ -290,13 +307,49 @@ static int socket_transmit6(struct sock *sk, struct sk_buff *skb,
 	return 0;
 }
 #else
-static int socket_transmit6(struct sock *sk, struct sk_buff *skb,
+static struct dst_entry *route6_find(const struct paxos_group *group,
+				     struct sock *sk,
+				     const struct paxos_endpoint *self,
+				     struct paxos_endpoint *to)
+{
+	return ERR_PTR(-EAFNOSUPPORT);
+}
+
+static int socket_transmit6(const struct paxos_group *group,
+			    struct sock *sk, struct sk_buff *skb,
 			    const struct paxos_endpoint *self,
 			    struct paxos_endpoint *to, bool fragment)
 {
 	return -EAFNOSUPPORT;
 }
 #endif
+
+/*
+ * The interface to which traffic for member @id is confined. 0: it may take any;
+ * a negative errno: there is no route that it may take.
+ */
+int paxos_socket_interface(const struct paxos_group *group, u8 id)
+{
+	struct paxos_endpoint *to = rcu_dereference(group->endpoints[id]);
+	struct sock *sk = rcu_dereference(group->sock);
+	const struct paxos_endpoint *self;
+	const struct net_device *dev;
+	struct dst_entry *route;
+
+	if (!sk || !to || READ_ONCE(group->roaming) == PAXOS_NL_ROAMING_ANY)
+		return 0;
+	self = rcu_dereference(group->endpoints[group->core.settings.self]);
+	route = route_get(to);
+	if (!route)
+		route = self->family == AF_INET ?
+			route4_find(group, sk, self, to) :
+			route6_find(group, sk, self, to);
+	if (IS_ERR(route))
+		return PTR_ERR(route);
+	dev = READ_ONCE(route->dev);
+	return READ_ONCE(to->confined) && !(dev->flags & IFF_LOOPBACK) ?
+	       dev->ifindex : 0;
+}
 
 /* Send @skb to @endpoint, which may be NULL, and consume it. */
 void paxos_socket_transmit(struct paxos_group *group, struct sk_buff *skb,
@@ -310,8 +363,8 @@ void paxos_socket_transmit(struct paxos_group *group, struct sk_buff *skb,
 	sk = rcu_dereference(group->sock);
 	if (likely(sk && endpoint))
 		err = self->family == AF_INET ?
-		      socket_transmit4(sk, skb, self, endpoint, fragment) :
-		      socket_transmit6(sk, skb, self, endpoint, fragment);
+		      socket_transmit4(group, sk, skb, self, endpoint, fragment) :
+		      socket_transmit6(group, sk, skb, self, endpoint, fragment);
 	if (unlikely(err)) {
 		paxos_drop(group, group->stats, PAXOS_DROP_SEND_ROUTE,
 			   skb->len);

@@ -67,6 +67,7 @@ static const char * const drop_names[PAXOS_DROPS] = {
 	[PAXOS_DROP_SEND_ROUTE] = "send-no-route",
 	[PAXOS_DROP_NOTICE_NOMEM] = "notice-no-memory",
 	[PAXOS_DROP_PARTS] = "parts",
+	[PAXOS_DROP_ELSEWHERE] = "elsewhere",
 };
 
 /* NULL if there is no memory. */

@@ -16,6 +16,7 @@ enum {
 	PAXOS_DROP_SEND_ROUTE,		/* no route to the member */
 	PAXOS_DROP_NOTICE_NOMEM,	/* no memory for a multicast */
 	PAXOS_DROP_PARTS,		/* of a value whose rest never came */
+	PAXOS_DROP_ELSEWHERE,		/* not from the member's address */
 	PAXOS_DROPS,
 };
 

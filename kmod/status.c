@@ -5,8 +5,8 @@
 #include "handle.h"
 #include "policy.h"
 
-/* Size of a GROUP_GET answer. A member takes about 220 bytes, a consumer 52. */
-#define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 256 + \
+/* Size of a GROUP_GET answer. A member takes about 240 bytes, a consumer 52. */
+#define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 280 + \
 			 PAXOS_NL_CONSUMERS_MAX * 64)
 /* How old a status may be when shown to users without privileges. */
 #define SHOWN_US	10000
@@ -60,6 +60,8 @@ static int self_put(struct sk_buff *skb, const struct paxos_core *core)
 {
 	return member_put_u64(skb, PAXOS_A_MEMBER_COMMIT, core->commit) ?:
 	       member_put_u64(skb, PAXOS_A_MEMBER_DURABLE, core->durable) ?:
+	       member_put_u64(skb, PAXOS_A_MEMBER_INSTANCE,
+			      core->settings.instance) ?:
 	       member_put_u64(skb, PAXOS_A_MEMBER_INCARNATION,
 			      core->incarnation);
 }
@@ -93,6 +95,12 @@ static int member_put_lacks(struct sk_buff *skb, const struct paxos_peer *peer)
 			      peer->known : 0);
 }
 
+static int member_put_interface(struct sk_buff *skb, int interface)
+{
+	return interface ? nla_put_u32(skb, PAXOS_A_MEMBER_INTERFACE,
+				       max(interface, 0)) : 0;
+}
+
 static int peer_put(struct sk_buff *skb, const struct paxos_group *group,
 		    u8 id, u64 now)
 {
@@ -107,6 +115,8 @@ static int peer_put(struct sk_buff *skb, const struct paxos_group *group,
 	return paxos_divergence_put_member(skb, group, id) ?:
 	       member_put_path(skb, &group->paths[id]) ?:
 	       member_put_lacks(skb, peer) ?:
+	       member_put_interface(skb, paxos_socket_interface(group, id)) ?:
+	       member_put_u64(skb, PAXOS_A_MEMBER_INSTANCE, peer->instance) ?:
 	       member_put_ago(skb, PAXOS_A_MEMBER_HEARD, heard, now) ?:
 	       foreign_put(skb, group, id, heard, now) ?:
 	       member_put_ago(skb, PAXOS_A_MEMBER_AGENT_HEARD, seen->heard,
@@ -218,6 +228,7 @@ static int config_put(struct sk_buff *skb, const struct paxos_group *group)
 	    nla_put_u8(skb, PAXOS_A_Q1, config->q1) ||
 	    nla_put_u8(skb, PAXOS_A_Q2, config->q2) ||
 	    nla_put_u32(skb, PAXOS_A_WINDOW, settings->window) ||
+	    nla_put_u8(skb, PAXOS_A_ROAMING, group->roaming) ||
 	    nla_put_u32(skb, PAXOS_A_LOG_SIZE, settings->log_size) ||
 	    nla_put_u32(skb, PAXOS_A_BYTES, settings->bytes))
 		return -EMSGSIZE;

@@ -53,6 +53,7 @@
 			 { PAXOS_DROP_SEND_NOMEM, "send-no-memory" }, \
 			 { PAXOS_DROP_SEND_ROUTE, "send-no-route" }, \
 			 { PAXOS_DROP_NOTICE_NOMEM, "notice-no-memory" }, \
+			 { PAXOS_DROP_ELSEWHERE, "elsewhere" }, \
 			 { PAXOS_DROP_PARTS, "parts" })
 
 DECLARE_EVENT_CLASS(paxos_message,

@@ -108,6 +108,21 @@ definitions:
         doc: Nothing is recorded. The group survives the loss of a minority.
   -
     type: enum
+    name: roaming
+    enum-name: paxos-nl-roaming
+    name-prefix: paxos-nl-roaming-
+    entries:
+      -
+        name: interface
+        doc: On the interface of the member's own address.
+      -
+        name: any
+        doc: Wherever the routes lead.
+      -
+        name: "no"
+        doc: Only configured addresses are used.
+  -
+    type: enum
     name: role
     enum-name: paxos-nl-role
     name-prefix: paxos-nl-role-
@@ -671,6 +686,11 @@ attribute-sets:
         doc: >-
           1: this host was removed from the group. With 0, a host that is not
           among the members is still joining.
+      -
+        name: roaming
+        type: u8
+        enum: roaming
+        doc: Where members may change their addresses by themselves.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -797,6 +817,16 @@ attribute-sets:
         name: level
         type: u8
         doc: The highest feature level that this build knows.
+      -
+        name: instance
+        type: u64
+        doc: Identifies the kernel that answers as this member.
+      -
+        name: interface
+        type: u32
+        doc: >-
+          Traffic to it must use this interface. 0: it has no permitted route.
+          Absent: any.
   -
     name: record
     name-prefix: paxos-a-record-
@@ -944,6 +974,7 @@ operations:
             - window
             - log-size
             - bytes
+            - roaming
             - member
     -
       name: group-set
@@ -959,6 +990,7 @@ operations:
             - key
             - other-key
             - bytes
+            - roaming
             - member
     -
       name: group-del
@@ -989,6 +1021,7 @@ operations:
             - window
             - log-size
             - bytes
+            - roaming
             - instance
             - state
             - phase

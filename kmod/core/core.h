@@ -586,6 +586,8 @@ u64 paxos_core_untold(const struct paxos_core *core);
 void paxos_core_told(struct paxos_core *core, u64 members);
 /* Member @id has a build that does not know Witness. */
 void paxos_core_old(struct paxos_core *core, u8 id);
+/* Member @id is heard at another address from now on, and only there. */
+void paxos_core_moved(struct paxos_core *core, u8 id);
 
 /* How many proposals of this member are under way. */
 u32 paxos_core_pending(const struct paxos_core *core);

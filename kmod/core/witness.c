@@ -345,3 +345,17 @@ void paxos_core_old(struct paxos_core *core, u8 id)
 	if (core->state == PAXOS_RUNNING && !core->vouched)
 		witness_count(core);
 }
+
+/*
+ * Hosts that take turns at different addresses are not heard side by side, so they
+ * are no doubles. But the one that takes over may lack votes: ask it at once.
+ */
+void paxos_core_moved(struct paxos_core *core, u8 id)
+{
+	core->peers[id].instance = 0;
+	core->peers[id].former = 0;
+	if (core->state != PAXOS_RUNNING)
+		return;
+	core->witness_due = core->now;
+	paxos_wake(core, core->now);
+}

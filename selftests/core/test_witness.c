@@ -432,6 +432,21 @@ static void answer_as(struct cluster *c, u64 instance)
 	drop(c, ANY, ANY, ANY);
 }
 
+static void test_moved_and_back(void **state)
+{
+	struct cluster *c = after_work();
+
+	answer_as(c, 1001);
+	paxos_core_moved(core_of(c, 1), 3);
+	advance(c, MS);
+	assert_int_equal(queued(c, PAXOS_WITNESS, 1, 3), 1);
+	answer_as(c, 1002);
+	paxos_core_moved(core_of(c, 1), 3);
+	answer_as(c, 1001);
+	assert_false(happened(c, 1, PAXOS_EVENT_DOUBLE));
+	cluster_free(c);
+}
+
 static void test_two_hosts(void **state)
 {
 	struct cluster *c = after_work();
@@ -479,6 +494,8 @@ int main(void)
 		TEST("an old build cannot be asked", test_old_build),
 		TEST("a host that waits to be added asks seldom",
 		     test_waiting_host),
+		TEST("a member that moves and returns is no double",
+		     test_moved_and_back),
 		TEST("two hosts with one id: both stop", test_two_hosts),
 	};
 

@@ -27,6 +27,8 @@ static const struct attribute member_attributes[] = {
 	[PAXOS_A_MEMBER_LACKS] = { "lacks", 8 },
 	[PAXOS_A_MEMBER_BUILD] = { "build", BYTES, .max = 15 },
 	[PAXOS_A_MEMBER_LEVEL] = { "level", 1 },
+	[PAXOS_A_MEMBER_INSTANCE] = { "instance", 8 },
+	[PAXOS_A_MEMBER_INTERFACE] = { "interface", 4 },
 };
 static const struct attribute_set member_set = {
 	0, PAXOS_A_MEMBER_MAX, member_attributes
@@ -149,6 +151,7 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_UNTOLD] = { "untold", 8 },
 	[PAXOS_A_DISCREET] = { "discreet", 1, .max = 1 },
 	[PAXOS_A_REMOVED] = { "removed", 1 },
+	[PAXOS_A_ROAMING] = { "roaming", 1, .max = 2 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes
@@ -167,6 +170,7 @@ static const struct command paxos_commands[] = {
 		PAXOS_A_WINDOW,
 		PAXOS_A_LOG_SIZE,
 		PAXOS_A_BYTES,
+		PAXOS_A_ROAMING,
 		PAXOS_A_MEMBER,
 	} },
 	{ "group-set", PAXOS_CMD_GROUP_SET, DO, {
@@ -174,6 +178,7 @@ static const struct command paxos_commands[] = {
 		PAXOS_A_KEY,
 		PAXOS_A_OTHER_KEY,
 		PAXOS_A_BYTES,
+		PAXOS_A_ROAMING,
 		PAXOS_A_MEMBER,
 	} },
 	{ "group-del", PAXOS_CMD_GROUP_DEL, DO, {

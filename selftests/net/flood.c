@@ -5,8 +5,7 @@
  *
  * usage: flood [OPTION...] outsider|insider|recorded ADDRESS PORT
  *
- * It fails where anything comes back; but recorded ones come from another address
- * than before, so the receiver may ask there, with a Probe, who it is.
+ * It fails if anything comes back.
  *
  *   -k KEY      the group's key in base64    -c CLUSTER  its cluster id in hex
  *   -g GROUP    its id                       -n COUNT    datagrams to send
@@ -45,13 +44,13 @@
 #define PATIENCE	500	/* ms for an answer */
 #define BALLOT		(1000000ULL << 8)
 
-enum reason { SHORT, LONG, VERSION, TYPE, MALFORMED, SENDER, ADDRESSEE, EPOCH,
-	      GROUP, TAG, STALE, REASONS };
+enum reason { SHORT, LONG, VERSION, TYPE, MALFORMED, SENDER, ADDRESSEE,
+	      ELSEWHERE, GROUP, TAG, STALE, REASONS };
 #define INSIDERS STALE	/* reasons that one who has the key may give */
 
 static const char * const names[REASONS] = {
 	"short", "long", "version", "type", "malformed", "sender",
-	"addressee", "epoch", "group", "tag", "stale",
+	"addressee", "elsewhere", "group", "tag", "stale",
 };
 
 struct flood {
@@ -240,8 +239,7 @@ static enum reason insider(struct flood *flood, uint64_t number)
 	case ADDRESSEE:
 		header(flood)->to = PAXOS_MEMBERS_MAX;
 		break;
-	case EPOCH:
-		header(flood)->epoch = cpu_to_le32(2);
+	case ELSEWHERE:		/* only its source is wrong */
 		break;
 	case GROUP:
 		header(flood)->group = cpu_to_le32(flood->group + 1);
@@ -296,22 +294,15 @@ static int connected(const char *address, const char *port)
 }
 
 /* What came meanwhile is still in the socket. */
-static void hear_nothing(int fd, bool probes)
+static void hear_nothing(int fd)
 {
 	struct pollfd answer = { .fd = fd, .events = POLLIN };
-	struct paxos_wire_header header;
+	const int ready = poll(&answer, 1, PATIENCE);
 
-	for (;;) {
-		switch (poll(&answer, 1, PATIENCE)) {
-		case 0:
-			return;
-		case -1:
-			fail("poll: %s", strerror(errno));
-		}
-		if (!probes || recv(fd, &header, sizeof(header), 0) !=
-			       sizeof(header) || header.type != PAXOS_PROBE)
-			fail("it was answered");
-	}
+	if (ready < 0)
+		fail("poll: %s", strerror(errno));
+	if (ready)
+		fail("it was answered");
 }
 
 int main(int argc, char **argv)
@@ -378,7 +369,7 @@ int main(int argc, char **argv)
 			     strerror(errno));
 		sent[reason]++;
 	}
-	hear_nothing(fd, next == recorded);
+	hear_nothing(fd);
 	for (reason = 0; reason < REASONS; reason++)
 		if (sent[reason])
 			printf("%s %llu\n", names[reason],

@@ -72,7 +72,7 @@ who_forgot_learns_it_from_the_log() {
 	grep -F 10.77.0.3: "$PAXOS_RUN/1.conf"
 	cluster start 1 2 3
 	lead 3
-	knows 1 10.77.0.33
+	until_true knows 1 10.77.0.33
 	on 1 paxosctl propose 'after all began anew'
 	same_logs 1 2 3
 }

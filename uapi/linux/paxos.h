@@ -34,6 +34,8 @@
  *	PAXOS_A_LOG_SIZE: u32, how many slots the kernel holds, a power of two,
  *		>= 2 * window
  *	PAXOS_A_BYTES: u32, how many bytes of values the kernel holds at most
+ *	PAXOS_A_ROAMING: u8, enum paxos_nl_roaming: where members may change
+ *		their addresses by themselves (default: interface)
  *	PAXOS_A_MEMBER: nested, repeated, one for each member:
  *		PAXOS_A_MEMBER_ID: u8, 1..64
  *		PAXOS_A_MEMBER_ROLE: u8, enum paxos_nl_role (default: voter)
@@ -45,8 +47,9 @@
  *	-EEXIST: the group already exists; -ENOSPC: too many groups;
  *	-EADDRINUSE, -EADDRNOTAVAIL: from binding the socket.
  *
- * PAXOS_CMD_GROUP_SET (admin): change PAXOS_A_KEY, PAXOS_A_BYTES, or the
- *	addresses and ports of members other than self, in PAXOS_A_MEMBER.
+ * PAXOS_CMD_GROUP_SET (admin): change PAXOS_A_KEY, PAXOS_A_BYTES,
+ *	PAXOS_A_ROAMING, or the addresses and ports of members other than self,
+ *	in PAXOS_A_MEMBER.
  *	PAXOS_A_OTHER_KEY: binary, 16 bytes, beside PAXOS_A_KEY: datagrams with
  *	this key are accepted as well, until PAXOS_A_KEY is set again.
  *
@@ -138,6 +141,10 @@
  *			most 15 bytes; "": 1.1 or older
  *		PAXOS_A_MEMBER_LEVEL: u8, the highest feature level that this
  *			build knows
+ *		PAXOS_A_MEMBER_INSTANCE: u64, identifies the kernel that answers
+ *			as this member; all hosts show the same number
+ *		PAXOS_A_MEMBER_INTERFACE: u32, traffic to it must use this
+ *			interface. 0: it has no permitted route. Absent: any
  *	PAXOS_A_CONSUMER: nested, repeated, one for each kernel subsystem that
  *		applies what the group chooses:
  *		PAXOS_A_CONSUMER_NAME: string, at most 15 bytes
@@ -382,7 +389,8 @@
  *	_COMMIT, _DURABLE (also what a former agent heard), _INCARNATION,
  *	_SUSPECTED, _BUILD, _LEVEL (absent: not known),
  *	_CHECKSUM (u64, of all slots up to its _COMMIT) and _MARK (u64, as
- *	PAXOS_A_MARK).
+ *	PAXOS_A_MARK). _ADDRESS, _PORT and _SCOPE say where to look for a member
+ *	that is silent; it must answer there before the address is used.
  *
  * Multicast group "events" (anybody): PAXOS_CMD_EVENT: PAXOS_A_GROUP,
  *	PAXOS_A_EVENT: u8, enum paxos_nl_event, and what belongs to it:
@@ -529,6 +537,7 @@ enum paxos_nl_attr {
 	PAXOS_A_UNTOLD,
 	PAXOS_A_DISCREET,
 	PAXOS_A_REMOVED,
+	PAXOS_A_ROAMING,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)
@@ -560,6 +569,8 @@ enum paxos_nl_member_attr {
 	PAXOS_A_MEMBER_LACKS,
 	PAXOS_A_MEMBER_BUILD,
 	PAXOS_A_MEMBER_LEVEL,
+	PAXOS_A_MEMBER_INSTANCE,
+	PAXOS_A_MEMBER_INTERFACE,
 	__PAXOS_A_MEMBER_MAX
 };
 #define PAXOS_A_MEMBER_MAX (__PAXOS_A_MEMBER_MAX - 1)
@@ -608,6 +619,12 @@ enum paxos_nl_consumer_attr {
 enum paxos_nl_durability {
 	PAXOS_NL_DURABILITY_SYNC,
 	PAXOS_NL_DURABILITY_MEMORY,
+};
+
+enum paxos_nl_roaming {
+	PAXOS_NL_ROAMING_INTERFACE,	/* on the interface of the own address */
+	PAXOS_NL_ROAMING_ANY,		/* wherever the routes lead */
+	PAXOS_NL_ROAMING_NO,		/* only configured addresses are used */
 };
 
 enum paxos_nl_role {
