@@ -25,7 +25,7 @@ usage() { say "$*"; exit "$STATUS_USAGE"; }
 
 # Commands that the guest gets from the host; busybox supplies the others.
 guest_commands=(
-	bash ip tc ss bridge nft ping kmod
+	bash ip tc ss bridge nft wg ping kmod
 	dmsetup losetup mount mountpoint umount blockdev mke2fs mkfs.xfs mkfs.btrfs e2fsck debugfs fsfreeze
 	unshare nsenter setpriv setsid flock ps pgrep pkill gawk tar grep sed
 	cat cmp cp cut date dd diff env find head ls mktemp od paste seq

@@ -75,6 +75,7 @@ struct config_member {
  * @snapshots_kept: SnapshotsKept
  * @retired: RetiredSubsystems; unused entries are ""
  * @feature_level: FeatureLevel
+ * @roaming: Roaming, enum paxos_nl_roaming
  * @auto_replace: AutoReplace: a host that lost its memory gets a new id
  * @state_directory: StateDirectory, an absolute path
  * @n_members: how many @members there are, in the order of the file
@@ -109,6 +110,7 @@ struct config {
 	char retired[CONFIG_RETIRED_MAX][PAXOS_NL_NAME_MAX + 1];
 	uint8_t feature_level;
 	bool auto_replace;
+	uint8_t roaming;
 	char state_directory[PATH_MAX];
 	unsigned int n_members;
 	struct config_member members[PAXOS_NL_MEMBERS_MAX];

@@ -210,6 +210,19 @@ static int set_election(struct parser *parser, const char *value)
 	return parse_yes(value, &parser->config->election);
 }
 
+static int set_roaming(struct parser *parser, const char *value)
+{
+	if (!strcasecmp(value, "interface"))
+		parser->config->roaming = PAXOS_NL_ROAMING_INTERFACE;
+	else if (!strcasecmp(value, "any"))
+		parser->config->roaming = PAXOS_NL_ROAMING_ANY;
+	else if (!strcasecmp(value, "no"))
+		parser->config->roaming = PAXOS_NL_ROAMING_NO;
+	else
+		return -1;
+	return 0;
+}
+
 static int set_auto_replace(struct parser *parser, const char *value)
 {
 	return parse_yes(value, &parser->config->auto_replace);
@@ -428,6 +441,7 @@ const struct key config_keys[KEYS_MAX] = {
 	  "from 5ms to 600s with its unit, such as 2s" },
 	{ GROUP, "Election", set_election, "yes or no" },
 	{ GROUP, "AutoReplace", set_auto_replace, "yes or no" },
+	{ GROUP, "Roaming", set_roaming, "interface, any or no" },
 	{ GROUP, "HeartbeatPort", set_heartbeat_port,
 	  "a port from 1 to 65535" },
 	{ GROUP, "Window", set_window, "a power of two from 16 to 4096" },
@@ -492,6 +506,7 @@ static const struct {
 	  "it determines the size of the log's segments" },
 	{ "RetiredSubsystems", FIELD(retired),
 	  "it is set when the agent starts" },
+	{ "Roaming", FIELD(roaming), "it is set when the agent starts" },
 	{ "AutoReplace", FIELD(auto_replace),
 	  "it is set when the agent starts" },
 };

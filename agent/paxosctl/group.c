@@ -256,6 +256,8 @@ static struct nl_msg *add_request(struct kernel *kernel,
 		nla_put_u32(request, PAXOS_A_LOG_SIZE, config->log_size);
 	if (config->bytes)
 		nla_put_u32(request, PAXOS_A_BYTES, config->bytes);
+	if (config->roaming)
+		nla_put_u8(request, PAXOS_A_ROAMING, config->roaming);
 	for (i = 0; i < config->n_members; i++)
 		put_member(request, &config->members[i], true);
 	return request;
@@ -343,6 +345,8 @@ int run_group_set(const struct arguments *arguments)
 		nla_put(request, PAXOS_A_KEY, PAXOS_KEY_SIZE, config.key);
 	if (config.bytes)
 		nla_put_u32(request, PAXOS_A_BYTES, config.bytes);
+	if (config.roaming)
+		nla_put_u8(request, PAXOS_A_ROAMING, config.roaming);
 	for (i = 0; i < config.n_members; i++)
 		if (config.members[i].id != config.self)
 			put_member(request, &config.members[i], false);

@@ -57,6 +57,7 @@
  * @consumer: another, the snapshot thread's
  * @heart_socket: UDP, the heart thread's
  * @heart_place: where it is bound
+ * @interfaces: by member, as in struct group_member: see route.h
  * @control: answers paxosctl; the heart thread's
  * @detector: which members are suspected; the heart thread's
  * @said: each member's last heartbeat, with "from" 0 if there was none; the
@@ -103,6 +104,7 @@ struct agent {
 	struct netlink consumer;
 	int heart_socket;
 	union address heart_place;
+	atomic_int interfaces[PAXOS_NL_MEMBERS_MAX + 1];
 	struct control control;
 	struct detector detector;
 	struct heartbeat said[PAXOS_NL_MEMBERS_MAX + 1];

@@ -92,14 +92,63 @@ static void drop(struct heart *heart, enum heartbeat_drop reason,
 	char name[ADDRESS_NAME_SIZE];
 	uint64_t count;
 
-	/* Networks repeat and reorder datagrams. */
-	if (reason == HEARTBEAT_REPLAY)
-		return;
 	if (heart_complain(&heart->drops[reason], &count))
 		say_warning("a datagram from %s is not a heartbeat for this member: %s (%" PRIu64
 			    " of these)",
 			    address_name(address, name),
 			    heartbeat_drop_name(reason), count);
+}
+
+static void tell_copy(struct heart *heart, uint8_t id,
+		      const union address *address)
+{
+	char name[ADDRESS_NAME_SIZE], real[ADDRESS_NAME_SIZE];
+	uint64_t count;
+
+	if (heart_complain(&heart->copies[id], &count))
+		say_about(LOG_WARNING, SAY(.peer = id),
+			  "a second host at %s claims to be member %u, and is ignored while %s answers. If it is a copy, stop it; if the member has moved, run paxosctl group del %u on the old host",
+			  address_name(address, name), id,
+			  address_name(&heart->senders[id].expected, real),
+			  heart->agent->config.group);
+}
+
+/* An authentic heartbeat came from @address. */
+static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
+		      const union address *address)
+{
+	const struct group_state *state = &heart->driver.state;
+	const uint8_t id = heartbeat->from;
+	const bool answers = state->heard[id] < GROUP_SILENT_MS;
+	const bool lost = heartbeat->word.flags & HEARTBEAT_LOST;
+	struct sender *sender = &heart->senders[id];
+	const uint64_t now = agent_now();
+
+	switch (sender_judge(sender, members_find(state, id), heartbeat, address,
+			     now)) {
+	case SENDER_REPLAY:	/* networks repeat and reorder datagrams */
+		return;
+	case SENDER_OTHER:
+		if (answers && sender_lasts(sender, now))
+			tell_copy(heart, id, address);
+		return;
+	case SENDER_UNPROVEN:
+		if (!answers && !lost)
+			return;
+		/* Believe nothing that could stop a member. */
+		heartbeat->durable = 0;
+		heartbeat->checksum = 0;
+		heartbeat->mark = 0;
+		heartbeat->host.level = 0;
+		break;
+	case SENDER_MEMBER:
+		sighting_hear(heart, &heartbeat->host.sighting);
+		break;
+	}
+	if (lost)
+		hear_lost(heart, heartbeat, address);
+	else if (!too_old(heart, heartbeat))
+		note(heart, heartbeat);
 }
 
 void heart_receive(struct heart *heart)
@@ -119,13 +168,9 @@ void heart_receive(struct heart *heart)
 			     0, &address.any, &size);
 		if (n < 0)
 			return;
-		reason = heartbeat_decode(&heart->filter, &heartbeat, bytes, n);
-		if (reason == HEARTBEAT_FINE &&
-		    heartbeat.word.flags & HEARTBEAT_LOST)
-			hear_lost(heart, &heartbeat, &address);
-		else if (reason == HEARTBEAT_FINE &&
-			 !too_old(heart, &heartbeat))
-			note(heart, &heartbeat);
+		reason = heartbeat_open(&heart->filter, &heartbeat, bytes, n);
+		if (reason == HEARTBEAT_FINE)
+			hear_from(heart, &heartbeat, &address);
 		else
 			drop(heart, reason, &address);
 	}

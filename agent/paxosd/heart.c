@@ -20,6 +20,7 @@
 #include "heart.h"
 #include "kernel/group.h"
 #include "recovery/heard.h"
+#include "route.h"
 #include "systemd.h"
 
 #define NS_PER_MS	1000000ULL
@@ -77,9 +78,7 @@ static void send_one(struct heart *heart, const struct config_member *member,
 	subsystem_announce(&heart->agent->snapshots, heartbeat->count,
 			   heartbeat->host.subsystem);
 	size = heartbeat_encode(bytes, heartbeat, heart->filter.key, more);
-	if (sendto(heart->agent->heart_socket, bytes, size, 0,
-		   &member->heartbeat.any,
-		   address_size(&member->heartbeat)) >= 0)
+	if (!route_send(heart->agent, member->id, &member->heartbeat, bytes, size))
 		return;
 	/* If the other host has no agent, that is no fault of this one. */
 	if (errno == ECONNREFUSED || errno == EAGAIN || errno == EINTR)
@@ -98,6 +97,7 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 	struct agent *agent = heart->agent;
 	const struct config *config = &agent->config;
 	const struct group_state *state = &heart->driver.state;
+	const struct group_member *self = members_find(state, config->self);
 	const uint64_t since = atomic_load(&agent->writing_since);
 	const uint64_t now = agent_now();
 	struct heartbeat heartbeat = {
@@ -116,6 +116,7 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 			.level = state->level,
 			.key = heart->keys.uses,
 			.also = heart->keys.also,
+			.instance = self ? self->instance : 0,
 		},
 	};
 	unsigned int i;
@@ -130,8 +131,13 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 		return;
 	for (i = 0; i < heart->members.n; i++) {
 		const struct config_member *member = &heart->members.list[i];
+		const struct config_member host = {
+			.id = member->id,
+			.heartbeat = *sender_address(&heart->senders[member->id],
+						     now),
+		};
 
-		if (member->id == config->self ||
+		if (member->id == config->self || !host.heartbeat.any.sa_family ||
 		    !(set & 1ULL << (member->id - 1)))
 			continue;
 		heartbeat.to = member->id;
@@ -141,13 +147,25 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 		if (agent->wants &&
 		    !(state->voters & 1ULL << (config->self - 1)))
 			heartbeat.word.flags |= HEARTBEAT_WANTS;
-		send_one(heart, member, &heartbeat);
+		heartbeat.host.sighting = sighting_make(heart, member->id);
+		send_one(heart, &host, &heartbeat);
 	}
 }
 
 static bool is_member(const struct heart *heart, uint8_t id)
 {
 	return heart->filter.members >> (id - 1) & 1;
+}
+
+static void expect_members(struct heart *heart)
+{
+	const struct members *members = &heart->members;
+	unsigned int i;
+
+	heart->filter.members = members->set;
+	for (i = 0; i < members->n; i++)
+		sender_expect(&heart->senders[members->list[i].id],
+			      &members->list[i].heartbeat);
 }
 
 /* Listen to the current members. */
@@ -159,7 +177,7 @@ static void follow(struct heart *heart, const struct group_state *state)
 
 	if (!members_follow(&heart->members, &agent->config, state))
 		return;
-	heart->filter.members = heart->members.set;
+	expect_members(heart);
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (is_member(heart, id) && !(was >> (id - 1) & 1))
 			detector_admit(&agent->detector, id,
@@ -226,6 +244,7 @@ static int beat(struct heart *heart)
 			atomic_store(&agent->heard[id], PAXOS_NL_DOUBLE);
 	heard_merge(agent, &state);
 	follow_home(agent, &state);
+	route_follow(agent, &state);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);
 	tell(heart, ~0ULL, ELECTION_BEAT);
@@ -461,7 +480,7 @@ static int prepare(struct heart *heart)
 	heart->filter.group = config->group;
 	heart->filter.self = config->self;
 	members_open(&heart->members, config);
-	heart->filter.members = heart->members.set;
+	expect_members(heart);
 	take_keys(heart);
 	heart->timer = timerfd_create(CLOCK_MONOTONIC,
 				      TFD_CLOEXEC | TFD_NONBLOCK);

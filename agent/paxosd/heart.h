@@ -11,6 +11,7 @@
 #include "level.h"
 #include "members.h"
 #include "recovery/replacement_driver.h"
+#include "sender.h"
 
 #define NS_PER_US	1000ULL
 
@@ -36,6 +37,7 @@ struct complaint {
  * @replacement: its part in replacing hosts that lost their memory
  * @level: its part in FeatureLevel
  * @members: who the members are
+ * @senders: which host each of them is
  */
 struct heart {
 	struct agent *agent;
@@ -50,11 +52,13 @@ struct heart {
 	uint64_t suspected;
 	struct keys keys;
 	struct members members;
+	struct sender senders[PAXOS_NL_MEMBERS_MAX + 1];
 	int timer;
 	struct election_driver driver;
 	struct replacement_driver replacement;
 	struct level_driver level;
 	struct complaint drops[HEARTBEAT_DROPS];
+	struct complaint copies[PAXOS_NL_MEMBERS_MAX + 1];
 	struct complaint unsent[PAXOS_NL_MEMBERS_MAX + 1];
 };
 
@@ -64,5 +68,10 @@ bool heart_complain(struct complaint *complaint, uint64_t *count);
 uint8_t heart_levels(const struct group_state *state);
 /* hear.c: take the heartbeats that have come. */
 void heart_receive(struct heart *heart);
+/* sighting.c: what to tell member @to in its next heartbeat. */
+struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to);
+/* sighting.c: pass on to the kernel what another member has told. */
+void sighting_hear(struct heart *heart,
+		   const struct heartbeat_sighting *sighting);
 
 #endif

@@ -52,6 +52,25 @@ const char *members_names(uint64_t set, char text[256])
 	return text;
 }
 
+const struct group_member *members_find(const struct group_state *state,
+					uint8_t id)
+{
+	unsigned int i;
+
+	for (i = 0; i < state->n_members; i++)
+		if (state->members[i].id == id)
+			return &state->members[i];
+	return NULL;
+}
+
+bool members_same_host(const union address *a, const union address *b)
+{
+	union address same_port = *a;
+
+	address_set_port(&same_port, address_port(b));
+	return address_same(&same_port, b);
+}
+
 int members_distance(const struct config *config)
 {
 	const struct config_member *self = config_member(config, config->self);
@@ -131,9 +150,6 @@ bool members_follow(struct members *members, const struct config *config,
 	if (!state->epoch || is_followed(members, state))
 		return false;
 	for (i = 0; i < state->n_members; i++) {
-		/* Its address comes a moment later: wait for the next beat. */
-		if (!state->members[i].address.any.sa_family)
-			return false;
 		member = &next.list[i];
 		member->id = state->members[i].id;
 		member->address = state->members[i].address;

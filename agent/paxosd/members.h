@@ -26,7 +26,7 @@ uint8_t members_here(const struct config *config, char *error, size_t size);
 const char *members_names(uint64_t set, char text[256]);
 void members_open(struct members *members, const struct config *config);
 /*
- * Take the members from @state. What was chosen wins over the file, which only
+ * Take the members from @state. The kernel knows their addresses; the file only
  * tells where agents use other ports. Returns whether anything changed.
  */
 bool members_follow(struct members *members, const struct config *config,
@@ -38,6 +38,11 @@ bool members_follow(struct members *members, const struct config *config,
  */
 void members_agent(const struct config *config, uint8_t id,
 		   const union address *kernel, union address *agent);
+/* Member @id of @state, or NULL. */
+const struct group_member *members_find(const struct group_state *state,
+					uint8_t id);
+/* Do the addresses differ in their ports at most? */
+bool members_same_host(const union address *a, const union address *b);
 /* How far this host's agent is from its kernel, in ports. */
 int members_distance(const struct config *config);
 

@@ -115,6 +115,29 @@ static int set_group(struct agent *agent)
 	return -1;
 }
 
+/* The group may be older than the file, and the module older than Roaming. */
+static int set_roaming(struct agent *agent)
+{
+	const struct config *config = &agent->config;
+	struct netlink *netlink = &agent->attached;
+	struct group_state state;
+	unsigned int i;
+
+	if (group_get(netlink, config->group, &state) ||
+	    (state.knows_roaming && group_roaming(netlink, config))) {
+		say_error("cannot set Roaming of group %u: %s", config->group,
+			  netlink->error);
+		return -1;
+	}
+	if (!state.knows_roaming && config->roaming == PAXOS_NL_ROAMING_NO)
+		say_warning("Roaming = no has no effect until this host loads a module of version 1.4 or later");
+	/* The kernel refuses those that are no longer members. */
+	for (i = 0; state.knows_roaming && i < config->n_members; i++)
+		group_hint(netlink, config->group, config->members[i].id,
+			   &config->members[i].address);
+	return 0;
+}
+
 struct restore {
 	struct agent *agent;
 	uint64_t records;
@@ -335,7 +358,7 @@ int start_group(struct agent *agent)
 	find_self(agent);
 	/* Ports come last: the kernel's message names another agent best. */
 	if (attach_group(agent, &state) || set_group(agent) ||
-	    heart_open(agent) || log_server_open(agent))
+	    set_roaming(agent) || heart_open(agent) || log_server_open(agent))
 		return -1;
 	heard_load(agent);
 	switch (state.state) {

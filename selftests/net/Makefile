@@ -14,7 +14,7 @@ OUTPUT ?= $(ROOT)/build/kselftest
 $(shell mkdir -p $(OUTPUT))
 
 TEST_PROGS := $(filter-out lib.sh,$(wildcard *.sh))
-TEST_FILES := lib.sh counted.bash faults.bash device.bash reload.bash acknowledged.awk $(ROOT)/scripts/cluster \
+TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash acknowledged.awk $(ROOT)/scripts/cluster \
 	$(ROOT)/selftests/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking

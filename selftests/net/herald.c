@@ -22,7 +22,7 @@ int main(int argc, char **argv)
 		.host = { .build = "9.9" },
 	};
 	uint8_t key[16], bytes[HEARTBEAT_SIZE_MAX];
-	const struct config_member *to;
+	const struct config_member *to, *self;
 	static struct config config;
 	char error[512];
 	size_t size;
@@ -37,6 +37,7 @@ int main(int argc, char **argv)
 		return 1;
 	}
 	to = config_member(&config, atoi(argv[2]));
+	self = config_member(&config, config.self);
 	heartbeat.from = config.self;
 	heartbeat.to = atoi(argv[2]);
 	heartbeat.group = config.group;
@@ -45,8 +46,10 @@ int main(int argc, char **argv)
 	heartbeat_key(key, config.key, config.cluster);
 	size = heartbeat_encode(bytes, &heartbeat, key, true);
 	fd = to ? socket(to->heartbeat.any.sa_family, SOCK_DGRAM, 0) : -1;
-	if (fd < 0 || sendto(fd, bytes, size, 0, &to->heartbeat.any,
-			     address_size(&to->heartbeat)) != (ssize_t)size) {
+	if (fd < 0 ||
+	    bind(fd, &self->heartbeat.any, address_size(&self->heartbeat)) ||
+	    sendto(fd, bytes, size, 0, &to->heartbeat.any,
+		   address_size(&to->heartbeat)) != (ssize_t)size) {
 		perror("herald");
 		return 1;
 	}

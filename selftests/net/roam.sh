@@ -8,21 +8,8 @@
 # Patient: 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
-
-# renumber I ADDRESS: host I loses its address, and gets that one.
-renumber() {
-	ip -n "paxos-$1" addr flush dev eth0 scope global
-	ip -n "paxos-$1" addr add "$2" dev eth0 ${3:+"$3"}
-}
-# at I ADDRESS: host I knows a member there. Without a leader, status returns 2.
-at() {
-	{ quietly_on "$1" paxosctl status || true; } | grep -F " $2 "
-}
-hears_agent() {
-	quietly_on "$1" paxosctl status |
-		awk -v id="$2" '$1 == id && $4 == "up" { found = 1 }
-			END { exit !found }'
-}
+# shellcheck source-path=SCRIPTDIR source=hosts.bash
+. "$here/hosts.bash"
 
 a_host_that_gets_another_address_is_back_by_itself() {
 	local i

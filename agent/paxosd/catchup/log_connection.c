@@ -16,6 +16,7 @@
 #include "kernel/group.h"
 #include "keys.h"
 #include "members.h"
+#include "route.h"
 
 #define TELL_NS		60000000000ULL
 #define FRAME_NS	30000000000ULL	/* for a whole frame, even a slow one */
@@ -90,6 +91,7 @@ static bool locate(struct log_client *client, union address *address)
 
 	if (group_get(client->learn.netlink, config->group, &state))
 		return false;
+	route_follow(agent, &state);
 	for (i = 0; i < state.n_members; i++) {
 		client->party.members |= 1ULL << (state.members[i].id - 1);
 		if (state.members[i].id != id ||
@@ -120,7 +122,8 @@ enum end connection_open(struct log_client *client)
 					strerror(errno));
 	setsockopt(client->fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
 		   sizeof(segment));
-	if (!connect(client->fd, &address->any, address_size(address)))
+	if (!route_bind(client->agent, client->learn.from, client->fd) &&
+	    !connect(client->fd, &address->any, address_size(address)))
 		return END_DONE;
 	if (errno != EINPROGRESS)
 		return connection_fails(client, "cannot connect to TCP %s: %s",

@@ -21,6 +21,7 @@
 #include "common/say.h"
 #include "keys.h"
 #include "relay/execute.h"
+#include "route.h"
 #include "snapshot/file.h"
 #include "snapshot/store.h"
 #include "wal/chosen.h"
@@ -214,14 +215,15 @@ static void send_frame(struct guest *guest, uint8_t type, uint32_t length)
 	guest->out_size = frame_seal(&guest->answers, guest->out, type, length);
 }
 
-/* A member that connects again has given up its former connection. */
+/* A host that connects again has given up its former connection. */
 static void replace_former(struct server *server, const struct guest *guest)
 {
 	unsigned int i;
 
 	for (i = 0; i < GUESTS_MAX; i++)
 		if (&server->guests[i] != guest && server->guests[i].fd >= 0 &&
-		    server->guests[i].id == guest->id)
+		    server->guests[i].id == guest->id &&
+		    route_same_peer(server->guests[i].fd, guest->fd))
 			dismiss(&server->guests[i]);
 }
 
@@ -482,6 +484,8 @@ static void hear(struct server *server, struct guest *guest)
 	fault = take_frame(server, guest);
 	if (fault)
 		distrust(server, guest, fault);
+	else if (route_bind(server->agent, guest->claims, guest->fd))
+		dismiss(guest);
 	else
 		guest->moved = agent_now();
 }

@@ -59,6 +59,8 @@ static size_t encode_more(uint8_t *at, const struct heartbeat_host *host)
 		.level = host->level,
 		.key = htole32(host->key),
 		.also = htole32(host->also),
+		.instance = htole64(host->instance),
+		.sighting = host->sighting,
 	};
 
 	memcpy(more.build, host->build, sizeof(more.build));
@@ -153,6 +155,8 @@ static void decode_more(struct heartbeat_host *host, const uint8_t *bytes,
 	host->also = le32toh(more.also);
 	memcpy(host->subsystem, more.subsystem, sizeof(host->subsystem));
 	host->subsystem[sizeof(host->subsystem) - 1] = '\0';
+	host->instance = le64toh(more.instance);
+	host->sighting = more.sighting;
 }
 
 static bool tag_fits(const uint8_t *bytes, size_t size, const uint8_t key[16])
@@ -182,9 +186,9 @@ static bool is_heard(const struct heartbeat_filter *filter,
 		heartbeat->word.flags & HEARTBEAT_LOST);
 }
 
-enum heartbeat_drop heartbeat_decode(struct heartbeat_filter *filter,
-				     struct heartbeat *heartbeat,
-				     const void *bytes, size_t size)
+enum heartbeat_drop heartbeat_open(const struct heartbeat_filter *filter,
+				   struct heartbeat *heartbeat,
+				   const void *bytes, size_t size)
 {
 	const size_t tagged = size - HEARTBEAT_TAG_SIZE;
 	struct heartbeat_wire wire;
@@ -205,11 +209,27 @@ enum heartbeat_drop heartbeat_decode(struct heartbeat_filter *filter,
 	if (!is_for(filter, heartbeat) || heartbeat->from == filter->self ||
 	    !is_heard(filter, heartbeat))
 		return HEARTBEAT_MEMBER;
-	if (heartbeat->life < filter->last[heartbeat->from].life ||
-	    (heartbeat->life == filter->last[heartbeat->from].life &&
-	     heartbeat->count <= filter->last[heartbeat->from].count))
-		return HEARTBEAT_REPLAY;
-	filter->last[heartbeat->from].life = heartbeat->life;
-	filter->last[heartbeat->from].count = heartbeat->count;
 	return HEARTBEAT_FINE;
+}
+
+bool heartbeat_advance(struct heartbeat_last *last,
+		       const struct heartbeat *heartbeat)
+{
+	if (heartbeat->life < last->life ||
+	    (heartbeat->life == last->life && heartbeat->count <= last->count))
+		return false;
+	last->life = heartbeat->life;
+	last->count = heartbeat->count;
+	return true;
+}
+
+enum heartbeat_drop heartbeat_decode(struct heartbeat_filter *filter,
+				     struct heartbeat *heartbeat,
+				     const void *bytes, size_t size)
+{
+	enum heartbeat_drop drop = heartbeat_open(filter, heartbeat, bytes, size);
+
+	if (!drop && !heartbeat_advance(&filter->last[heartbeat->from], heartbeat))
+		drop = HEARTBEAT_REPLAY;
+	return drop;
 }

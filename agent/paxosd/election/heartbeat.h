@@ -73,6 +73,14 @@ struct heartbeat_wire {
 _Static_assert(sizeof(struct heartbeat_wire) + HEARTBEAT_TAG_SIZE ==
 	       HEARTBEAT_SIZE_MIN, "on the wire");
 
+/* Where the sender's kernel hears member @id; 0: nobody. See sighting.c. */
+struct heartbeat_sighting {
+	__u8 id;
+	__u8 zero[5];
+	__be16 port;
+	__u8 address[16];	/* IPv4: the first four */
+};
+
 struct heartbeat_more {
 	char build[PAXOS_NL_BUILD_MAX + 1];
 	__u8 levels;
@@ -81,8 +89,10 @@ struct heartbeat_more {
 	__le32 key;
 	__le32 also;
 	char subsystem[PAXOS_NL_NAME_MAX + 1];
+	__le64 instance;
+	struct heartbeat_sighting sighting;
 };
-_Static_assert(sizeof(struct heartbeat_more) == 48, "on the wire");
+_Static_assert(sizeof(struct heartbeat_more) == 80, "on the wire");
 
 /**
  * struct heartbeat_host - what a build since 1.2 says about itself
@@ -93,6 +103,8 @@ _Static_assert(sizeof(struct heartbeat_more) == 48, "on the wire");
  * @key: heartbeat_key_id() of the key that it uses
  * @also: the same of another key that it accepts; 0: none
  * @subsystem: one of the kernel subsystems whose state it holds, or ""
+ * @instance: its own PAXOS_A_MEMBER_INSTANCE; 0 before 1.4
+ * @sighting: of a third member
  */
 struct heartbeat_host {
 	char build[PAXOS_NL_BUILD_MAX + 1];
@@ -101,6 +113,8 @@ struct heartbeat_host {
 	uint32_t key;
 	uint32_t also;
 	char subsystem[PAXOS_NL_NAME_MAX + 1];
+	uint64_t instance;
+	struct heartbeat_sighting sighting;
 };
 
 /**
@@ -140,6 +154,12 @@ struct heartbeat {
 	struct election_word word;
 };
 
+/* The newest heartbeat of a sender. */
+struct heartbeat_last {
+	uint64_t life;
+	uint64_t count;
+};
+
 /* Which members and keys to accept, and the last heartbeat of each member. */
 struct heartbeat_filter {
 	uint32_t group;
@@ -148,10 +168,7 @@ struct heartbeat_filter {
 	uint8_t key[16];
 	uint8_t also[16];	/* only if @changes */
 	bool changes;
-	struct {
-		uint64_t life;
-		uint64_t count;
-	} last[PAXOS_NL_MEMBERS_MAX + 1];
+	struct heartbeat_last last[PAXOS_NL_MEMBERS_MAX + 1];
 };
 
 /* Why a heartbeat is ignored. */
@@ -181,7 +198,14 @@ uint32_t heartbeat_key_id(const uint8_t derived[16]);
 size_t heartbeat_encode(uint8_t bytes[HEARTBEAT_SIZE_MAX],
 			const struct heartbeat *heartbeat,
 			const uint8_t key[16], bool more);
-/* Changes @filter only if the heartbeat is fine: then it is the latest one. */
+/* Check and decode a heartbeat, which may still be a replay. */
+enum heartbeat_drop heartbeat_open(const struct heartbeat_filter *filter,
+				   struct heartbeat *heartbeat,
+				   const void *bytes, size_t size);
+/* Is @heartbeat newer than @last? Then it becomes @last. */
+bool heartbeat_advance(struct heartbeat_last *last,
+		       const struct heartbeat *heartbeat);
+/* Both. Changes @filter only if the heartbeat is fine: then it is the latest one. */
 enum heartbeat_drop heartbeat_decode(struct heartbeat_filter *filter,
 				     struct heartbeat *heartbeat,
 				     const void *bytes, size_t size);

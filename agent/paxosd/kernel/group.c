@@ -91,6 +91,11 @@ static void take_member(struct group_state *state, const struct nlattr *nest,
 	member->id = id;
 	member->durable = netlink_u64(attr[PAXOS_A_MEMBER_DURABLE]);
 	netlink_address(&member->address, attr);
+	member->up = netlink_u8(attr[PAXOS_A_MEMBER_UP]);
+	member->instance = netlink_u64(attr[PAXOS_A_MEMBER_INSTANCE]);
+	if (attr[PAXOS_A_MEMBER_INTERFACE])
+		member->interface =
+			(int)netlink_u32(attr[PAXOS_A_MEMBER_INTERFACE]) ?: -1;
 	if (netlink_u8(attr[PAXOS_A_MEMBER_ROLE]) == PAXOS_NL_ROLE_VOTER)
 		state->voters |= 1ULL << (id - 1);
 	if (netlink_u64(attr[PAXOS_A_MEMBER_DIFFERS]))
@@ -162,6 +167,7 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->checksum = netlink_u64(attrs[PAXOS_A_CHECKSUM]);
 	state->mark = netlink_u64(attrs[PAXOS_A_MARK]);
 	state->diverged = netlink_u64(attrs[PAXOS_A_DIVERGED]);
+	state->knows_roaming = attrs[PAXOS_A_ROAMING];
 	state->halted = netlink_u8(attrs[PAXOS_A_HALTED]);
 	state->forgot = netlink_u64(attrs[PAXOS_A_FORGOT]);
 	state->twin = attrs[PAXOS_A_TWIN] &&
@@ -184,6 +190,26 @@ int group_set(struct netlink *netlink, const struct config *config)
 	result = netlink_ask(netlink, NULL, NULL);
 	explicit_bzero(netlink->request, message->nlmsg_len);
 	return result;
+}
+
+int group_roaming(struct netlink *netlink, const struct config *config)
+{
+	mnl_attr_put_u8(netlink_begin(netlink, PAXOS_CMD_GROUP_SET, config->group),
+			PAXOS_A_ROAMING, config->roaming);
+	return netlink_ask(netlink, NULL, NULL);
+}
+
+int group_hint(struct netlink *netlink, uint32_t group, uint8_t id,
+	       const union address *address)
+{
+	struct nlmsghdr *message = netlink_begin(netlink, PAXOS_CMD_PEER_SET,
+						 group);
+	struct nlattr *nest = mnl_attr_nest_start(message, PAXOS_A_MEMBER);
+
+	mnl_attr_put_u8(message, PAXOS_A_MEMBER_ID, id);
+	put_address(message, address);
+	mnl_attr_nest_end(message, nest);
+	return netlink_ask(netlink, NULL, NULL);
 }
 
 int group_get(struct netlink *netlink, uint32_t group,

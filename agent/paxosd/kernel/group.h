@@ -8,11 +8,22 @@
 #include "common/netlink.h"
 #include "wal/wal.h"
 
-/* A member of the configuration in force; family 0: no address yet. */
+#define GROUP_SILENT_MS	1000	/* a kernel that answers is heard more often */
+
+/**
+ * struct group_member - a member of the configuration in force
+ * @address: family 0: not known
+ * @durable: the highest lsn that it has named
+ * @up, @instance: as PAXOS_A_MEMBER_UP and _INSTANCE
+ * @interface: that traffic to it must use; 0: any, -1: there is none
+ */
 struct group_member {
 	uint8_t id;
 	union address address;
-	uint64_t durable;	/* the highest lsn that it has named */
+	uint64_t durable;
+	bool up;
+	int interface;
+	uint64_t instance;
 };
 
 /**
@@ -27,6 +38,7 @@ struct group_member {
  * @diverged: the lowest slot at which another member's log differs, 0: none
  * @differ: set of the members whose logs differ
  * @halted: this member applies nothing more because of that
+ * @knows_roaming: the module takes group_roaming() and group_hint()
  * @forgot: as PAXOS_A_FORGOT
  * @twin: another host with the same address takes part as this member
  * @untold: set of the members that must not be told @durable yet
@@ -63,6 +75,7 @@ struct group_state {
 	uint64_t diverged;
 	uint64_t differ;
 	bool halted;
+	bool knows_roaming;
 	uint64_t forgot;
 	bool twin;
 	uint64_t untold;
@@ -99,6 +112,10 @@ int group_get(struct netlink *netlink, uint32_t group,
 	      struct group_state *state);
 /* Update what can change in a group that exists: its key, and Memory. */
 int group_set(struct netlink *netlink, const struct config *config);
+int group_roaming(struct netlink *netlink, const struct config *config);
+/* If member @id is silent, have the kernel look for it at @address. */
+int group_hint(struct netlink *netlink, uint32_t group, uint8_t id,
+	       const union address *address);
 int group_del(struct netlink *netlink, uint32_t group);
 /*
  * Does the group that exists differ from the configuration? 1: yes, and

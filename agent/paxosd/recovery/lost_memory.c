@@ -18,6 +18,7 @@
 #include "kernel/group.h"
 #include "keys.h"
 #include "recovery/new_identity.h"
+#include "route.h"
 #include "systemd.h"
 
 #define NS_PER_MS 1000000ULL
@@ -35,9 +36,12 @@ static void announce(struct agent *agent, const uint8_t key[16], uint64_t count)
 		.count = count,
 		.word.flags = HEARTBEAT_LOST,
 	};
+	struct group_state state;
 	unsigned int i;
 	size_t size;
 
+	if (!group_get(&agent->attached, config->group, &state))
+		route_follow(agent, &state);
 	/* It names no receiver: the file's members may have been replaced. */
 	size = heartbeat_encode(bytes, &heartbeat, key, false);
 	for (i = 0; i < config->n_members; i++) {
@@ -45,10 +49,7 @@ static void announce(struct agent *agent, const uint8_t key[16], uint64_t count)
 		if (member->id == config->self)
 			continue;
 		/* The answer will show whether it has arrived. */
-		if (sendto(agent->heart_socket, bytes, size, 0,
-			   &member->heartbeat.any,
-			   address_size(&member->heartbeat)) < 0)
-			errno = 0;
+		route_send(agent, member->id, &member->heartbeat, bytes, size);
 	}
 }
 

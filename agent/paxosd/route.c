@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <string.h>
+#include <sys/socket.h>
+#include "kernel/group.h"
+#include "members.h"
+#include "route.h"
+
+void route_follow(struct agent *agent, const struct group_state *state)
+{
+	unsigned int i;
+
+	for (i = 0; i < state->n_members; i++)
+		atomic_store(&agent->interfaces[state->members[i].id],
+			     state->members[i].interface);
+}
+
+/* An interface, 0 for any, or -1 with errno. */
+static int route_interface(struct agent *agent, uint8_t id)
+{
+	const int interface = atomic_load(&agent->interfaces[id]);
+
+	if (interface < 0)
+		errno = ENETUNREACH;
+	return interface;
+}
+
+int route_bind(struct agent *agent, uint8_t id, int fd)
+{
+	const int interface = route_interface(agent, id);
+	socklen_t size = sizeof(int);
+	int bound;
+
+	if (interface <= 0)
+		return interface;
+	/* Only the first binding needs no privilege. */
+	if (!getsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &bound, &size) && bound)
+		return 0;
+	return setsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &interface,
+			  sizeof(interface));
+}
+
+bool route_same_peer(int a, int b)
+{
+	union address peers[2] = { 0 };
+	socklen_t sizes[2] = { sizeof(peers[0]), sizeof(peers[1]) };
+
+	return !getpeername(a, &peers[0].any, &sizes[0]) &&
+	       !getpeername(b, &peers[1].any, &sizes[1]) &&
+	       members_same_host(&peers[0], &peers[1]);
+}
+
+static void route_control(struct msghdr *message, int level, int type,
+			  const void *bytes, size_t size)
+{
+	struct cmsghdr *header = message->msg_control;
+
+	message->msg_controllen = CMSG_SPACE(size);
+	header->cmsg_level = level;
+	header->cmsg_type = type;
+	header->cmsg_len = CMSG_LEN(size);
+	memcpy(CMSG_DATA(header), bytes, size);
+}
+
+/*
+ * One socket serves all members, so each datagram names its interface. It also
+ * names its source: IPv6 would go on sending from an address that is gone.
+ */
+int route_send(struct agent *agent, uint8_t id, const union address *to,
+	       const void *bytes, size_t size)
+{
+	const int interface = route_interface(agent, id);
+	const struct in_pktinfo v4 = {
+		.ipi_ifindex = interface,
+		.ipi_spec_dst = agent->heart_place.in.sin_addr,
+	};
+	const struct in6_pktinfo v6 = {
+		.ipi6_ifindex = interface,
+		.ipi6_addr = agent->heart_place.in6.sin6_addr,
+	};
+	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(v6))] = { 0 };
+	struct iovec payload = { (void *)bytes, size };
+	struct msghdr message = {
+		.msg_name = (void *)to,
+		.msg_namelen = address_size(to),
+		.msg_iov = &payload,
+		.msg_iovlen = 1,
+		.msg_control = control,
+	};
+
+	if (interface < 0)
+		return -1;
+	if (interface && to->any.sa_family == AF_INET)
+		route_control(&message, IPPROTO_IP, IP_PKTINFO, &v4, sizeof(v4));
+	else if (interface)
+		route_control(&message, IPPROTO_IPV6, IPV6_PKTINFO, &v6,
+			      sizeof(v6));
+	return sendmsg(agent->heart_socket, &message, 0) < 0 ? -1 : 0;
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_ROUTE_H
+#define _PAXOSD_ROUTE_H
+
+/*
+ * The kernel decides which interface traffic to a member may use (kmod/home.c).
+ * These functions make the agent's sockets obey. Any thread may call them.
+ */
+
+#include "agent.h"
+
+/* Take the interfaces from what the kernel has just said. */
+void route_follow(struct agent *agent, const struct group_state *state);
+/* Keep the TCP socket @fd on the interface of member @id. 0, or -1 with errno. */
+int route_bind(struct agent *agent, uint8_t id, int fd);
+/* Are two TCP sockets connected to the same host? */
+bool route_same_peer(int a, int b);
+/* Send a heartbeat to member @id at @to. 0, or -1 with errno. */
+int route_send(struct agent *agent, uint8_t id, const union address *to,
+	       const void *bytes, size_t size);
+
+#endif

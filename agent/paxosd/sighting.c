@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Two members that get new addresses at the same time both send to the old ones.
+ * A third member finds both, and introduces them: each heartbeat says where its
+ * sender hears one of the others, in turn. This is only a hint. The kernel uses
+ * the address after the member has answered there (kmod/roam.c).
+ */
+
+#include <string.h>
+#include "heart.h"
+
+struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to)
+{
+	const struct group_state *state = &heart->driver.state;
+	struct heartbeat_sighting sighting = { 0 };
+	const struct group_member *member;
+	const union address *address;
+
+	if (!state->n_members)
+		return sighting;
+	member = &state->members[heart->sent[to] % state->n_members];
+	address = &member->address;
+	if (member->id == to || !address->any.sa_family ||
+	    state->heard[member->id] >= GROUP_SILENT_MS)
+		return sighting;
+	sighting.id = member->id;
+	sighting.port = htons(address_port(address));
+	if (address->any.sa_family == AF_INET)
+		memcpy(sighting.address, &address->in.sin_addr, 4);
+	else
+		memcpy(sighting.address, &address->in6.sin6_addr, 16);
+	return sighting;
+}
+
+void sighting_hear(struct heart *heart,
+		   const struct heartbeat_sighting *sighting)
+{
+	const struct group_state *state = &heart->driver.state;
+	const struct group_member *member = members_find(state, sighting->id);
+	struct agent *agent = heart->agent;
+	/* Family and scope are this host's. */
+	union address address = agent->heart_place;
+
+	if (!member || !state->knows_roaming ||
+	    state->heard[member->id] < GROUP_SILENT_MS)
+		return;
+	address_set_port(&address, ntohs(sighting->port));
+	if (address.any.sa_family == AF_INET)
+		memcpy(&address.in.sin_addr, sighting->address, 4);
+	else
+		memcpy(&address.in6.sin6_addr, sighting->address, 16);
+	/* If this fails, another sighting follows. */
+	if (!address_same(&address, &member->address))
+		group_hint(&agent->heart, agent->config.group, member->id,
+			   &address);
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Heartbeats of a member are told from those of its copy, also behind NAT. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "sender.h"
+
+#define HOME	"10.0.0.3:7401"
+#define NAT	"10.0.0.3:40000"
+#define AWAY	"10.0.0.13:7401"
+
+static struct sender sender;
+static struct group_member member;
+static struct heartbeat heartbeat;
+static uint64_t now;
+
+static const union address *address(const char *text)
+{
+	static union address parsed;
+
+	assert_null(address_parse(&parsed, text));
+	return &parsed;
+}
+
+static int begin(void **state)
+{
+	(void)state;
+	sender = (struct sender){ 0 };
+	member = (struct group_member){ .id = 3, .up = true, .instance = 7 };
+	heartbeat = (struct heartbeat){ .from = 3 };
+	now = 1;
+	sender_expect(&sender, address(HOME));
+	return 0;
+}
+
+static enum sender_verdict beat(const char *from, uint64_t life,
+				uint64_t instance)
+{
+	heartbeat.life = life;
+	heartbeat.count++;
+	heartbeat.host.instance = instance;
+	return sender_judge(&sender, &member, &heartbeat, address(from), now);
+}
+
+static void test_copy_is_ignored(void **state)
+{
+	(void)state;
+	assert_int_equal(beat(AWAY, 9, 8), SENDER_OTHER);
+	assert_false(sender_lasts(&sender, now));
+	now += SENDER_FRESH_NS;
+	assert_int_equal(beat(NAT, 9, 8), SENDER_OTHER);
+	assert_true(sender_lasts(&sender, now));
+	assert_int_equal(beat(HOME, 1, 7), SENDER_MEMBER);
+}
+
+static void test_copy_of_an_older_build(void **state)
+{
+	(void)state;
+	assert_int_equal(beat(AWAY, 9, 0), SENDER_UNPROVEN);
+	assert_int_equal(beat(HOME, 1, 0), SENDER_MEMBER);
+	assert_int_equal(beat(AWAY, 9, 0), SENDER_OTHER);
+}
+
+static void test_copy_cannot_have_the_member_replaced(void **state)
+{
+	(void)state;
+	heartbeat.word.flags = HEARTBEAT_LOST;
+	assert_int_equal(beat(AWAY, 2, 0), SENDER_OTHER);
+	member.up = false;
+	assert_int_equal(beat(AWAY, 2, 0), SENDER_UNPROVEN);
+}
+
+static void test_nat_changes_only_the_port(void **state)
+{
+	(void)state;
+	assert_int_equal(beat(NAT, 1, 7), SENDER_MEMBER);
+	assert_true(address_same(sender_address(&sender, now), address(NAT)));
+	now += SENDER_FRESH_NS;
+	assert_true(address_same(sender_address(&sender, now), address(HOME)));
+	assert_int_equal(beat(AWAY, 1, 7), SENDER_MEMBER);
+	assert_true(address_same(sender_address(&sender, now), address(HOME)));
+}
+
+static void test_replays_count_per_host(void **state)
+{
+	(void)state;
+	assert_int_equal(beat(HOME, 5, 7), SENDER_MEMBER);
+	now += SENDER_FRESH_NS;
+	sender_expect(&sender, address(HOME));
+	assert_int_equal(beat(HOME, 4, 7), SENDER_REPLAY);
+	assert_int_equal(beat(NAT, 4, 0), SENDER_REPLAY);
+	sender_expect(&sender, address(AWAY));
+	assert_int_equal(beat(AWAY, 4, 8), SENDER_MEMBER);
+}
+
+#define TEST(name) cmocka_unit_test_setup(test_##name, begin)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(copy_is_ignored),
+		TEST(copy_of_an_older_build),
+		TEST(copy_cannot_have_the_member_replaced),
+		TEST(nat_changes_only_the_port),
+		TEST(replays_count_per_host),
+	};
+
+	return cmocka_run_group_tests_name("sender", tests, NULL, NULL);
+}

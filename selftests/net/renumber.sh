@@ -1,0 +1,122 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The file, the log and the network disagree about addresses.
+#
+# Native: agents that follow their hosts.
+# Patient: members are looked for during seconds.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+# shellcheck source-path=SCRIPTDIR source=hosts.bash
+. "$here/hosts.bash"
+
+two_hosts_renumbered_at_once_find_each_other() {
+	cluster up 3
+	lead 1
+	ip -n paxos-3 addr flush dev eth0 scope global
+	renumber 2 10.77.0.22/24
+	renumber 3 10.77.0.33/24
+	until_true at 2 10.77.0.33:7400
+	until_true at 3 10.77.0.22:7400
+	until_true hears_agent 2 3
+	until_true hears_agent 3 2
+}
+
+member_move_records_an_address_found_by_roaming() {
+	until_true on 1 paxosctl member move 3 10.77.0.33:7400
+	is 1 epoch 2
+	until_true on 1 paxosctl member move 3 10.77.0.33:7400
+	until_true on 1 paxosctl member move 2 10.77.0.22:7400
+	same_logs 1 2 3
+}
+
+# Each file is right only about its own host, and nobody can introduce them.
+the_log_helps_where_the_files_are_outdated() {
+	until_true is_idle 2
+	cluster kill 1 2 3
+	sed -i 's/10.77.0.2:/10.77.0.22:/' "$PAXOS_RUN/2.conf"
+	sed -i 's/10.77.0.3:/10.77.0.33:/' "$PAXOS_RUN/3.conf"
+	cluster start 2 3
+	lead 2
+	until_true hears_agent 2 3
+}
+
+# behind_NAT OPTION...: what host 2 begins comes from 10.77.0.102, from other ports.
+behind_NAT() {
+	need nft
+	fresh_cluster 2 "$@"
+	cluster kill 1 2
+	ip -n paxos-2 address add 10.77.0.102/24 dev eth0
+	on 2 nft -f - <<-END
+		table ip nat {
+			chain out {
+				type nat hook postrouting priority 100;
+				udp sport 7400 snat to 10.77.0.102:30000
+				udp sport 7401 snat to 10.77.0.102:40000
+			}
+		}
+	END
+}
+both_hear_each_other() {
+	cluster start 2
+	cluster start 1
+	lead 1
+	until_true on 2 paxosctl propose "$(printf '%09000d' 0)"
+	sleep 3		# heartbeats from before the kernels met no longer count
+	until_true hears_agent 1 2
+	until_true hears_agent 2 1
+}
+
+heartbeats_reach_a_host_that_only_NAT_leads_to() {
+	behind_NAT
+	on 1 nft -f - <<-END
+		table ip hidden {
+			chain out {
+				type filter hook output priority 0;
+				ip daddr 10.77.0.2 drop
+			}
+		}
+	END
+	both_hear_each_other
+	at 1 10.77.0.102:30000
+}
+
+source_NAT_needs_no_roaming_if_the_address_is_reachable() {
+	behind_NAT --set Roaming=no
+	both_hear_each_other
+	at 1 10.77.0.2:7400
+}
+
+# Host 2 stays where it was; host 3 roams, and host 1 does not follow.
+Roaming_no_keeps_to_configured_addresses() {
+	fresh_cluster 3 --set Roaming=no
+	cluster kill --agent 3
+	sed -i '/^Roaming/d' "$PAXOS_RUN/3.conf"
+	cluster start 3
+	renumber 2 10.77.0.22/24
+	renumber 3 10.77.0.33/24
+	until_true at 3 10.77.0.33:7400
+	sleep 3
+	at 2 10.77.0.2:7400
+	at 1 10.77.0.3:7400
+	on 1 paxosctl group set 1 -m 3,10.77.0.33:7400
+	lead 1
+}
+
+# As in networks that route to each host: no route uses the address's interface.
+an_address_on_the_loopback_interface_works() {
+	ip -n paxos-2 address add 10.77.0.2/32 dev lo
+	cluster kill 2 3
+	cluster start 2
+	until_true on 2 paxosctl propose routed
+	until_true hears_agent 1 2
+}
+
+run_tests \
+	two_hosts_renumbered_at_once_find_each_other \
+	member_move_records_an_address_found_by_roaming \
+	the_log_helps_where_the_files_are_outdated \
+	heartbeats_reach_a_host_that_only_NAT_leads_to \
+	source_NAT_needs_no_roaming_if_the_address_is_reachable \
+	Roaming_no_keeps_to_configured_addresses \
+	an_address_on_the_loopback_interface_works
