@@ -88,10 +88,14 @@ struct paxos_candidate {
 /**
  * struct paxos_roam - the addresses of a member besides its endpoint
  * @source: where its datagrams come from behind NAT; family 0: the endpoint
+ * @fork: a host that is known to belong to a copy of the group
+ * @fork_until: when to forget that
  * @found: the candidate that is to become the endpoint, or NULL
  */
 struct paxos_roam {
 	struct paxos_endpoint source;
+	struct paxos_endpoint fork;
+	u64 fork_until;
 	struct paxos_candidate candidates[PAXOS_CLUES];
 	struct paxos_candidate *found;
 };

@@ -17,8 +17,9 @@
  * be this host's own: it may have been paused, or cut off from everybody.
  */
 #define ROUNDS_CONFIGURED	3
-#define ROUNDS_FOUND		6	/* outlasts a retry of ARP */
+#define ROUNDS_FOUND		10	/* outlasts the pause between Witnesses */
 #define ROUNDS_IDLE		12	/* then no answer will come */
+#define FORK_US			10000000
 
 /* Give member @id its struct paxos_roam. @filed may be NULL. */
 int paxos_roam_add(struct paxos_group *group, u8 id,
@@ -168,6 +169,11 @@ void paxos_roam_search(struct paxos_group *group, u8 id, u64 now)
 	for (clue = 0; clue < PAXOS_CLUES; clue++) {
 		struct paxos_candidate *candidate = &roam->candidates[clue];
 
+		if (now < roam->fork_until &&
+		    paxos_endpoint_same(&roam->fork, &candidate->place)) {
+			roam_forget(roam, clue);
+			continue;
+		}
 		if (++candidate->idle > ROUNDS_IDLE)
 			roam_forget(roam, clue);
 		if (!candidate->place.family ||
@@ -259,6 +265,18 @@ static void roam_asked(struct paxos_group *group,
 	}
 }
 
+/*
+ * The member has confirmed in this life that our disk lacks nothing. A host that
+ * says otherwise in its name has heard that from a copy of us. If it ever took the
+ * member's place, it would stop us for good.
+ */
+static bool roam_is_fork(const struct paxos_core *core,
+			 const struct paxos_message *witness)
+{
+	return core->witnesses & paxos_member_bit(witness->from) &&
+	       witness->witness.known > core->durable;
+}
+
 static unsigned int roam_judge(struct paxos_group *group,
 			       const struct paxos_message *message,
 			       const struct paxos_endpoint *from)
@@ -287,6 +305,12 @@ static unsigned int roam_judge(struct paxos_group *group,
 		roam_answer(group, message, NULL);
 		if (!paxos_roam_settled(group, id, paxos_now()))
 			roam_asked(group, message, from);
+		break;
+	case PAXOS_WITNESS:
+		if (roam_is_fork(&group->core, message)) {
+			paxos_endpoint_move(&roam->fork, from);
+			roam->fork_until = paxos_now() + FORK_US;
+		}
 		break;
 	case PAXOS_PROBE_REPLY:
 		if (!message->stamp)

@@ -69,7 +69,8 @@ a_copy_with_its_own_addresses_never_contacts_the_original() {
 	start_copy 13
 	until_true on 11 paxosctl propose TEST
 	on 13 burst -n 100 -t 60000 -r 60000 TEST >"$work/acks"
-	sleep 2
+	until_true is_idle 11
+	until_true is_idle 13
 	stop_copies 11 13
 	tallied 11 -eq 0
 	tallied 13 -eq 0
@@ -89,10 +90,13 @@ a_second_instance_neither_displaces_nor_mutes_a_member() {
 		until_true hears_agent "$i" 3
 	done
 	is 13 wait witness
+	# Member 1 can tell that it has run with a copy of member 1.
+	cluster kill 2 3
+	sleep 5
+	at 1 10.77.0.3:7400
 	stop_copies 13
 	# Nothing that it said was kept, either.
-	cluster kill 3
-	cluster start 3
+	cluster start 2 3
 	the_original_works
 }
 

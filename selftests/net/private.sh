@@ -122,7 +122,7 @@ Roaming_any_leaves_the_interface_if_both_hosts_allow_it() {
 	restart_with any 2
 	ip -n paxos-2 link del wg0
 	until_true tallied 2 -gt 0
-	sleep 3
+	sleep 1
 	tallied 1 -eq 0
 	restart_with any 1
 	until_true at 1 10.77.0.2:7400

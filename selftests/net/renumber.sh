@@ -96,7 +96,7 @@ Roaming_no_keeps_to_configured_addresses() {
 	renumber 2 10.77.0.22/24
 	renumber 3 10.77.0.33/24
 	until_true at 3 10.77.0.33:7400
-	sleep 3
+	sleep 4
 	at 2 10.77.0.2:7400
 	at 1 10.77.0.3:7400
 	on 1 paxosctl group set 1 -m 3,10.77.0.33:7400
