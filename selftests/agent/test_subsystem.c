@@ -153,11 +153,11 @@ static void log_value(const char *value)
 static void test_an_entry_in_the_log_makes_the_store_needed(void **state)
 {
 	(void)state;
-	log_value("PXK");
-	log_value("plain PXKV");
+	log_value("PXKV, but too short");
+	log_value("a plain value that contains PXKV");
 	assert_false(update());
 	assert_true(unused_store_so_far(&snapshot));
-	log_value("PXKV");
+	log_value("PXKV and twenty more....");
 	assert_false(unused_store_so_far(&snapshot));
 	assert_true(update());
 	assert_string_equal(snapshot.awaited.names[0], "kv");

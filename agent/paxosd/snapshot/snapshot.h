@@ -70,6 +70,7 @@ struct snapshots {
  * @content: of the newest intact file; about.slot 0: there is none
  * @needed: subsystems whose state this member must hold; it only grows
  * @awaited: those of them that are not in @content
+ * @unwritten: the last attempt to write @awaited to its file failed
  * @seen: subsystems that had state in this kernel since the agent started
  * @store_stale: the store has stopped in this kernel for lack of a snapshot
  * @requested: since when a person's request is being served, or 0
@@ -91,6 +92,7 @@ struct snapshot {
 	struct snapshot_content content;
 	struct names needed;
 	struct names awaited;
+	bool unwritten;
 	struct names seen;
 	bool store_stale;
 	uint64_t requested;

@@ -288,7 +288,7 @@ static bool warn_of(const struct snapshot *snapshot, const char *name)
 
 	if (!subsystem_is_on_disk(snapshot, name))
 		warning_raise(WARNING_NO_STORE,
-			      "this member lacks the state of '%s' and waits for a snapshot from another: start a member that has it, or restore a backup",
+			      "this member lacks the state of '%s' and waits for a snapshot from another: start a member that has it, or restore a backup. If neither helps, see SNAPSHOTS in paxosd(8)",
 			      name);
 	else if (subsystem_is_open(&snapshot->consumers, name))
 		return false;
@@ -314,17 +314,28 @@ static void warn(const struct snapshot *snapshot)
 	warning_clear(WARNING_NO_STORE);
 }
 
+static void write_awaited(struct snapshot *snapshot)
+{
+	const struct agent *agent = snapshot->agent;
+	const bool told = snapshot->unwritten;
+
+	snapshot->unwritten = awaited_write(agent->state.directory,
+					    &snapshot->awaited);
+	if (snapshot->unwritten && !told)
+		say_warning("%s/%s: cannot write: %s. If this host fails before there is a snapshot, load the modules that use the group by hand",
+			    agent->config.state_directory, AWAITED_FILE,
+			    strerror(errno));
+}
+
 static int list(struct snapshot *snapshot)
 {
 	struct agent *agent = snapshot->agent;
 	const int error = consumer_list(&agent->consumer, agent->config.group,
 					&snapshot->consumers);
 
-	if (!error && subsystem_update(snapshot) && has_disk(snapshot) &&
-	    awaited_write(agent->state.directory, &snapshot->awaited))
-		say_warning("%s/%s: cannot write: %s. If this host fails before there is a snapshot, load the modules that use the group by hand",
-			    agent->config.state_directory, AWAITED_FILE,
-			    strerror(errno));
+	if (!error && (subsystem_update(snapshot) || snapshot->unwritten) &&
+	    has_disk(snapshot))
+		write_awaited(snapshot);
 	return error;
 }
 

@@ -59,8 +59,9 @@ void wal_index_value(struct wal_index *index, const void *value,
 		     uint32_t length)
 {
 	static const char magic[] = { 'P', 'X', 'K', 'V' };	/* KV_MAGIC */
+	const uint32_t header = 24;	/* the store ignores shorter values */
 
-	if (!atomic_load(&index->store_used) && length >= sizeof(magic) &&
+	if (!atomic_load(&index->store_used) && length >= header &&
 	    !memcmp(value, magic, sizeof(magic)))
 		atomic_store(&index->store_used, true);
 }
