@@ -94,7 +94,19 @@ static int open_rescued(const struct arguments *arguments, uint32_t group,
 	return -1;
 }
 
-/* The same through the agent, if that still has its state directory. */
+/* Would a snapshot from the kernel hold every subsystem? */
+static bool is_complete(uint32_t group)
+{
+	struct kernel *kernel = kernel_open();
+	struct group_view view;
+	const bool complete = kernel && !view_get(kernel, group, &view) &&
+			      !view.missing[0];
+
+	kernel_close(kernel);
+	return complete;
+}
+
+/* Like open_rescued(), but through the agent, if it has its state directory. */
 static int open_taken(const struct arguments *arguments, uint32_t group,
 		      uint32_t wait, uint64_t *slot)
 {
@@ -104,6 +116,10 @@ static int open_taken(const struct arguments *arguments, uint32_t group,
 
 	if (await(arguments, group, wait, &answer))
 		return -1;
+	if (answer.lost && !is_complete(group)) {
+		wrong(arguments, "the state directory is gone, and a subsystem is not loaded: --rescue saves the others");
+		return -1;
+	}
 	if (answer.lost) {
 		complain("the state directory is gone: saving what this host's kernel holds. Other members may be further ahead");
 		return open_rescued(arguments, group, slot);

@@ -225,7 +225,12 @@ without_a_gap_the_log_stays() {
 	on 1 paxosctl propose -t 60s 'a plain value'
 	rm "$work/numbers"
 	recover_behind --no-gap
+	# As if a gap had been begun, and was then withdrawn.
+	shell 1 "sed '/^Self/a StateDirectory = $STATE.ahead' $CONF >$CONF.ahead
+		paxosctl snapshot restore -c $CONF.ahead /var/backups/one
+		cp $STATE.ahead/0*.snapshot $STATE"
 	start_host
+	not compgen -G "$PAXOS_RUN/lib-1/1/0000[1-9]*.snapshot"
 	log_of 1 | grep 'a plain value'
 }
 

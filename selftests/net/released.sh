@@ -130,6 +130,7 @@ a_snapshot_of_feature_level_2_is_restored() {
 	sed -i "s/^Cluster = .*/Cluster = $(paxosctl gencluster)/" "$conf"
 	on 1 paxosctl snapshot restore -c "$conf" "$PAXOS_RUN/saved.snapshot"
 	cluster start 1
+	is 1 level 2
 	lead 1
 	diff <(grep -v '^after ' "$released/level-2-trimmed/store") <(answer_store 1) >&2
 }

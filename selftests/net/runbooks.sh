@@ -104,6 +104,7 @@ the_store_is_rescued_without_a_state_directory() {
 	shell 1 "rm -r $STATE"
 	until_true grep -q 'state directory .* was deleted' "$PAXOS_RUN/1.log"
 	runbook 'The state directory is gone' 1
+	mv "$BACKUPS"/paxos.{rescue,snapshot}
 	runbook Backups 2
 	printed '^greeting  Hello World$'
 }

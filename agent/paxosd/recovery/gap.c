@@ -76,11 +76,10 @@ void gap_open(struct agent *agent)
 {
 	const uint64_t decided = le64toh(agent->wal.recovery.decided);
 
-	if (order_read(agent) == GAP_NONE)
-		return;
+	/* Even without an order: one that was withdrawn may have left its copy. */
 	if (decided && wal_index_chosen(&agent->index) == decided)
 		atomic_store(&agent->gap_after, decided);
-	else
+	else if (order_read(agent) != GAP_NONE)
 		gap_order(agent, GAP_NONE);
 }
 
@@ -119,7 +118,6 @@ static int gap_skip(struct snapshot *snapshot, uint64_t after)
 		.from = agent->config.self,
 		.goal = content->about.slot,
 	};
-	char name[SNAPSHOT_FILE_SIZE];
 	int error;
 
 	error = kernel_learn_snapshot(&learn, learn.goal, true,
@@ -131,15 +129,24 @@ static int gap_skip(struct snapshot *snapshot, uint64_t after)
 			   learn.goal + 1, after);
 		return 0;
 	}
-	if (error != -ENOTEMPTY)
-		return wrong(snapshot->error, sizeof(snapshot->error), "%s",
-			     agent->consumer.error);
-	/* The order may be withdrawn now, and then the copy must not stay. */
-	unlinkat(agent->state.directory, snapshot_file_name(name, learn.goal), 0);
-	fsync(agent->state.directory);
+	return wrong(snapshot->error, sizeof(snapshot->error), "%s",
+		     error == -ENOTEMPTY ?
+		     "a kernel subsystem that cannot load snapshots has the group open" :
+		     agent->consumer.error);
+}
+
+/* Undo step 3. Without the gap, the copy would seem to cover future slots. */
+static int gap_discard(struct snapshot *snapshot)
+{
+	const int directory = snapshot->agent->state.directory;
+	char name[SNAPSHOT_FILE_SIZE];
+
+	snapshot_file_name(name, snapshot->content.about.slot);
+	if ((unlinkat(directory, name, 0) && errno != ENOENT) || fsync(directory))
+		return wrong(snapshot->error, sizeof(snapshot->error),
+			     "cannot remove %s: %s", name, strerror(errno));
 	snapshot_newest(snapshot, UINT64_MAX, &snapshot->content);
-	return wrong(snapshot->error, sizeof(snapshot->error),
-		     "a kernel subsystem that cannot load snapshots has the group open");
+	return 0;
 }
 
 /* Returns 1: the member may vote; 0: not yet; -1: see snapshot->error. */
@@ -151,7 +158,8 @@ static int gap_step(struct snapshot *snapshot, uint64_t after)
 	if (snapshot->consumers.commit > after)
 		return 1;
 	if (newest > after)
-		return gap_skip(snapshot, after);
+		return gap == GAP_NONE ? gap_discard(snapshot) :
+					 gap_skip(snapshot, after);
 	/* A group of plain values has nothing but its log, and must keep it. */
 	if (gap == GAP_NONE || !snapshot->needed.n)
 		return 1;

@@ -17,7 +17,7 @@ enum gap {
 
 /* Before the log is recovered. 0 once it is durable, or -1 after saying why. */
 int gap_order(const struct agent *agent, enum gap gap);
-/* Before the threads start: set agent->gap_after if a gap is due. */
+/* Before the threads start: set agent->gap_after if a gap may be due. */
 void gap_open(struct agent *agent);
 /* For the snapshot thread: leave the gap, as soon as that is possible. */
 void gap_look(struct snapshot *snapshot);
