@@ -122,7 +122,8 @@ static bool is_ours(const char *name)
 {
 	static const char *const names[] = { "spare", "durable", "gap",
 					     "joined", "heard", "successor",
-					     "successor.new",
+					     "successor.new", "host-names",
+					     "host-names.new",
 					     "snapshot.new",
 					     "snapshot.fetched" };
 	const char *dot = strrchr(name, '.');
