@@ -54,7 +54,9 @@ help:
 ## demo-gfs2         three share a disk with GFS2; one loses power, one its network
 ## demo-patroni      three run PostgreSQL with Patroni; the primary loses its power
 ## check             the tests, in 10 minutes; `scripts/check STAGE` for some
-## check-612         those with the kernel, on 6.12
+## lint              warnings, sparse, checkpatch, shellcheck and the like
+## check-operating   clusters that wear out, lose hosts, move and are restored
+## check-612         the tests with the kernel, on 6.12
 ## check-new         those on the newest kernel of Debian's backports
 ## check-long        those that take minutes each
 ## soak              ten minutes at full rate: memory and disk end flat
@@ -110,6 +112,10 @@ unit: $(UNIT_TESTS)
 
 check:
 	@scripts/check
+lint:
+	@scripts/check static
+check-operating:
+	@scripts/check operating
 check-612:
 	@scripts/check --kernel 6.12 vm
 check-new:
@@ -212,4 +218,4 @@ clean:
 	rm -rf $(B)
 
 .DEFAULT_GOAL := all
-.PHONY: all help programs module install uninstall module_install deb unit check check-612 check-new check-long soak check-kasan check-crash check-upgrade check-releases check-dlm check-dlm-long check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean
+.PHONY: all help programs module install uninstall module_install deb unit check lint check-operating check-612 check-new check-long soak check-kasan check-crash check-upgrade check-releases check-dlm check-dlm-long check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean
