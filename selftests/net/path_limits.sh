@@ -82,6 +82,8 @@ scattered_votes_fit_a_link_of_576_bytes() {
 	kill -CONT "$(agent_pid 2)"
 	until_true not has_unwritten 2 1
 	on 2 nft delete table inet odd
+	# The old leader would fill the gaps one time-out at a time.
+	lead 2
 	wait "$!"
 	all_chosen "$work/acks" 80
 }

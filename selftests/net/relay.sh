@@ -124,7 +124,8 @@ without_disks_and_over_IPv6_too() {
 a_host_name_gets_the_kind_of_address_that_the_group_uses() {
 	printf '%s two.test\n' 10.77.0.2 fd77::2 >"$work/hosts"
 	# shellcheck disable=SC2016	# for the inner shell
-	on 1 unshare -m sh -c 'mount --bind "$0" /etc/hosts && exec "$@"' \
+	on 1 env RESOLV_MULTI=on unshare -m \
+		sh -c 'mount --bind "$0" /etc/hosts && exec "$@"' \
 		"$work/hosts" paxosctl member add 2 two.test | grep 'already exists'
 }
 
