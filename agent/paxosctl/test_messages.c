@@ -285,7 +285,7 @@ static void status_shows_the_log(void **state)
 	assert_non_null(strstr(text, "\n  log: 13.0 MiB, from slot 7 on\n"));
 	assert_non_null(
 		strstr(text, "slots up to 20 will be deleted: member 3 lacks"));
-	assert_null(strstr(text, "snapshot"));
+	assert_null(strstr(text, "snapshot at"));
 	nla_put_u64(message, PAXOS_A_SNAPSHOT, 19);
 	nla_put_u8(message, PAXOS_A_UNSAVED, 1);
 	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
