@@ -459,6 +459,7 @@ static int read_file(struct config *config, const struct config *running,
 	config->snapshots_kept = CONFIG_SNAPSHOTS_KEPT_DEFAULT;
 	error[0] = '\0';
 	result = parse(&parser);
+	config->unresolved = result && parser.looked_up;
 	if (!result && running)
 		result = config_keep(&parser, running);
 	config_unload(&parser.file);

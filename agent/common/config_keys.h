@@ -30,6 +30,7 @@ bool config_is_path(const struct key *key);
  * struct parser - one reading of one file
  * @running: the configuration in use, part of which must not change; or NULL
  * @offline: see config_read_offline()
+ * @looked_up: the resolver was asked, so the same file may be fine later
  * @at: for each of config_keys[], the line that set it in this section, 0: none
  * @group_at: the same for [Group], kept after that section ends
  * @section_at: line on which the current section begins
@@ -41,6 +42,7 @@ struct parser {
 	struct config *config;
 	const struct config *running;
 	bool offline;
+	bool looked_up;
 	struct config_lines file;
 
 	enum section section;

@@ -4,29 +4,15 @@
  * down after a power cut or have dropped a dead host. So the agent keeps the last answers
  * in its state directory, as lines of "NAME ADDRESS".
  */
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 #include "common/config_keys.h"
 #include "common/whole_file.h"
 
 #define CACHE		"/host-names"
 #define LINE_SIZE	(ADDRESS_TEXT_SIZE + ADDRESS_NAME_SIZE + 1)
-
-int config_names_save(const struct config *config)
-{
-	char text[PAXOS_NL_MEMBERS_MAX * LINE_SIZE], name[ADDRESS_NAME_SIZE];
-	char path[PATH_MAX + sizeof(CACHE)];
-	size_t length = 0;
-	unsigned int i;
-
-	for (i = 0; i < config->n_members; i++)
-		if (config->names[i][0])
-			length += sprintf(text + length, "%s %s\n", config->names[i],
-					  address_name(&config->members[i].address,
-						       name));
-	snprintf(path, sizeof(path), "%s" CACHE, config->state_directory);
-	return length ? whole_file_write(path, text, length) : 0;
-}
 
 static bool names_recall(const struct config *config, const char *name,
 			 union address *address)
@@ -48,6 +34,41 @@ static bool names_recall(const struct config *config, const char *name,
 	return found;
 }
 
+static int names_sync(const char *path)
+{
+	const int fd = open(path, O_RDONLY | O_CLOEXEC);
+	const int result = fd < 0 ? -1 : fsync(fd);
+
+	if (fd >= 0)
+		close(fd);
+	return result ?: whole_file_settle(path);
+}
+
+int config_names_save(const struct config *config)
+{
+	char text[PAXOS_NL_MEMBERS_MAX * LINE_SIZE], name[ADDRESS_NAME_SIZE];
+	char path[PATH_MAX + sizeof(CACHE)];
+	bool changed = false;
+	union address saved;
+	size_t length = 0;
+	unsigned int i;
+
+	for (i = 0; i < config->n_members; i++) {
+		const union address *address = &config->members[i].address;
+
+		if (!config->names[i][0])
+			continue;
+		changed |= !names_recall(config, config->names[i], &saved) ||
+			   !address_same(&saved, address);
+		length += sprintf(text + length, "%s %s\n", config->names[i],
+				  address_name(address, name));
+	}
+	if (!changed)
+		return 0;
+	snprintf(path, sizeof(path), "%s" CACHE, config->state_directory);
+	return whole_file_write(path, text, length) ?: names_sync(path);
+}
+
 static int names_resolve_one(struct parser *parser, unsigned int i, int family)
 {
 	struct config *config = parser->config;
@@ -55,15 +76,20 @@ static int names_resolve_one(struct parser *parser, unsigned int i, int family)
 	const size_t used = strlen(config->warning);
 	const char *name = config->names[i], *should;
 	char last[ADDRESS_NAME_SIZE];
+	union address saved;
+	const bool known = names_recall(config, name, &saved);
 
+	parser->looked_up = true;
 	should = address_resolve(address, name, ADDRESS_PORT, family);
+	if (!should && known && address_loopback(address) &&
+	    !address_loopback(&saved))
+		should = "a host name that does not resolve to a loopback address";
 	if (!should)
 		return 0;
-	if (!names_recall(config, name, address)) {
-		config->unresolved = true;
+	if (!known)
 		return config_wrong(parser, parser->member_at[i],
 				    "Address must be %s", should);
-	}
+	*address = saved;
 	snprintf(config->warning + used, sizeof(config->warning) - used,
 		 "%s%s should be %s; using its last known address, %s",
 		 used ? ". " : "", name, should, address_name(address, last));

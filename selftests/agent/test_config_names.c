@@ -103,6 +103,7 @@ static void test_names_that_cannot_serve(void **state)
 	refused(state_line, "blocked", "unicast");
 	refused(state_line, "six", "all members must have IPv4 addresses, or all IPv6");
 	refused(state_line, "one", "member 1 has that address");
+	assert_true(config.unresolved);
 }
 
 /* DNS may be down after a power cut, and a dead host's name may have been deleted. */
@@ -115,6 +116,9 @@ static void test_starts_without_dns(void **state)
 	means("one", "two.example:7500", "10.0.0.5:7400 10.0.0.2:7500");
 	assert_non_null(strstr(config.warning, "two.example:7500"));
 	refused(state_line, "two", "a host name that resolves");
+	/* Without DNS, some systems answer their own name with a loopback address. */
+	resolver_hosts = "one 127.0.1.1";
+	means("one", "two.example:7500", "10.0.0.1:7400 10.0.0.2:7500");
 }
 
 static void test_reload_and_boot_need_no_dns(void **state)
