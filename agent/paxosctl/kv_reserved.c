@@ -108,16 +108,13 @@ static bool reaches(const struct operation *operation, const char *prefix)
 
 static void take_covered(struct nlattr **pair, void *arg)
 {
-	const uint64_t lease = kernel_u64(pair[PAXOS_KV_A_PAIR_LEASE]).value;
 	const struct nlattr *attr = pair[PAXOS_KV_A_PAIR_KEY];
 	const enum paxos_keys_of owner = pair_owner(pair);
 	char key[PAXOS_KV_KEY_MAX + 1];
 	struct survey *survey = arg;
 
 	nla_strlcpy(key, attr, sizeof(key));
-	/* whoever names the lease of a service may update its address */
-	if (!covers(survey->operation, key) ||
-	    (lease && lease == survey->operation->lease))
+	if (!covers(survey->operation, key))
 		return;
 	if (owner && !survey->reserved++)
 		survey->owner = owner;
@@ -139,7 +136,9 @@ static int check_one(const struct store *store,
 
 	if (argument(store->arguments, "reserved"))
 		return EXIT_FINE;
-	if (!survey.owner && paxos_keys_owner(key, strlen(key), ANY_LEASE))
+	/* a put with a lease is a registration, which may replace another */
+	if (!survey.owner && !operation->lease &&
+	    paxos_keys_owner(key, strlen(key), ANY_LEASE))
 		result = store_each(store, key, &revision, take_covered,
 				    &survey);
 	if (result || !survey.owner)
@@ -183,8 +182,11 @@ static int check_many(const struct store *store,
 			prefix = operation->key;
 		result = store_each(store, prefix, &revision, take_covered,
 				    &survey);
-		if (result)
+		if (result && i != PAXOS_KEYS_OF_USER)
 			return result;
+		if (result)
+			(void)wrong(store->arguments, "warning: this may delete keys of %s; they could not be counted",
+				    owners[i].name);
 		if (survey.reserved)
 			return refuse_many(store, &survey);
 	}

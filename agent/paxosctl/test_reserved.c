@@ -113,9 +113,9 @@ static void plain_commands_change_only_users_keys(void **state)
 	} cases[] = {
 		{ PUT("dlm/x", 0), NULL, 0 },
 		{ PUT("service/web/config", 0), NULL, 0 },
-		{ PUT("service/web/on", 9), NULL, 0 },
-		{ PUT("service/web/one", 8), NULL, 0 },
-		{ PUT("service/web/one", 9), "a key of a service", 0 },
+		{ PUT("service/web/on", 0), NULL, 0 },
+		{ PUT("service/web/one", 9), NULL, 0 },
+		{ PUT("service/web/one", 0), "a key of a service", 0 },
 		{ PUT("lock/b/x1", 0), "'lock/b/x1' is a key of a lock", 0 },
 		{ DEL("service/web/one"), "a key of a service", 0 },
 		{ DEL("dlm/fence/5"), "a key of the DLM", 0 },
