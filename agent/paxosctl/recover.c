@@ -13,7 +13,7 @@ const struct option_spec recover_options[] = {
 	{ "config", 'c', "FILE", "the configuration of this host's member" },
 	{ "confirm", 0, "CLUSTER",
 	  "id of the cluster that ends, to avoid a prompt" },
-	{ "compact", 0, NULL, "drop the store's history, so that watchers start over" },
+	{ "compact", 0, NULL, "drop the store's history: watchers start over" },
 	{ "no-gap", 0, NULL, "keep the log; fencing tokens may repeat" },
 	OPTION_END
 };

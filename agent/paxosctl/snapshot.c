@@ -32,7 +32,7 @@ const struct option_spec snapshot_save_options[] = {
 const struct option_spec snapshot_restore_options[] = {
 	{ "config", 'c', "FILE",
 	  "the configuration of the new cluster's member" },
-	{ "compact", 0, NULL, "drop the store's history, so that watchers start over" },
+	{ "compact", 0, NULL, "drop the store's history: watchers start over" },
 	OPTION_END
 };
 
