@@ -98,6 +98,15 @@ groups:
           summary: The log's disk is running out of space
           description: Free space on it, or set a lower LogSpace.
 
+      - alert: PaxosDiskAlmostFull
+        expr: paxos_disk_bytes / paxos_disk_limit_bytes >= 0.95
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The log's disk is almost full, and the member will stop voting
+          description: Free space on it, or set a lower LogSpace.
+
       - alert: PaxosMemberIdsRunningOut
         expr: paxos_warning{kind="member_ids"} == 1
         for: 5m

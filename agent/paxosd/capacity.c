@@ -47,14 +47,17 @@ static int take_store(void *context, const struct nlmsghdr *message,
 		      const struct nlattr *const attrs[])
 {
 	/* History that is compacted automatically never takes a key's room. */
-	const struct nlattr *used = attrs[PAXOS_KV_A_LIVE] ?:
-				    attrs[PAXOS_KV_A_USED];
+	const uint64_t used = netlink_u64(attrs[PAXOS_KV_A_LIVE] ?:
+					  attrs[PAXOS_KV_A_USED]);
+	const uint64_t limit = netlink_u64(attrs[PAXOS_KV_A_LIMIT]);
+	/* Modules before 1.4 do not say whether they have refused a write. */
+	const bool full = attrs[PAXOS_KV_A_FULL] ?
+				  netlink_u8(attrs[PAXOS_KV_A_FULL]) :
+				  used + PAXOS_NL_VALUE_MAX > limit;
 
 	(void)context;
 	(void)message;
-	warning_measure(WARNING_STORE_SPACE, netlink_u64(used),
-			netlink_u64(attrs[PAXOS_KV_A_LIMIT]),
-			netlink_u8(attrs[PAXOS_KV_A_FULL]));
+	warning_measure(WARNING_STORE_SPACE, used, limit, full);
 	return 0;
 }
 
@@ -77,8 +80,10 @@ static void measure_store(struct capacity *capacity)
 	if (consumer_list(&capacity->group, group, &consumers))
 		return;
 	/* Asking would load the store's module, and open the store. */
-	if (!has_store(&consumers))
+	if (!has_store(&consumers)) {
+		warning_clear(WARNING_STORE_SPACE);
 		return;
+	}
 	if (store->socket || !netlink_open_kv(store)) {
 		netlink_begin(store, PAXOS_KV_CMD_INFO, group);
 		if (!netlink_ask(store, take_store, NULL))

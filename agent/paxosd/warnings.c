@@ -22,7 +22,6 @@ _Static_assert(WARNING_KINDS <= CONTROL_WARNINGS_MAX, "all fit in a packet");
  * @over: logged when it ends
  * @what: can run out
  * @bytes: it is measured in bytes
- * @critical: percentage from which it is critical; 0: never
  * @remedy: what will happen, and what to do
  */
 static const struct kind {
@@ -30,7 +29,6 @@ static const struct kind {
 	const char *over;
 	const char *what;
 	bool bytes;
-	unsigned int critical;
 	const char *remedy;
 } kinds[WARNING_KINDS] = {
 	[WARNING_STATE_DIRECTORY] = {
@@ -50,7 +48,6 @@ static const struct kind {
 		.over = "the store is no longer short of space",
 		.what = "the store",
 		.bytes = true,
-		.critical = 95,
 		.remedy = "writes fail when it is full. Delete keys, raise the limit (paxosctl kv limit) or, if you keep history, keep less (paxosctl kv history auto, kv compact)",
 	},
 	[WARNING_DISK_SPACE] = {
@@ -109,11 +106,6 @@ void warning_clear(enum warning_kind kind)
 	warning_set(kind, (struct warning_state){ .level = WARNING_NONE }, "");
 }
 
-static bool reaches(uint64_t percent, unsigned int threshold, bool did)
-{
-	return threshold && percent + (did ? SLACK_PERCENT : 0) >= threshold;
-}
-
 void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,
 		     bool refuses)
 {
@@ -124,17 +116,16 @@ void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,
 	const struct kind *about = &kinds[kind];
 	char text[CONTROL_WARNING_SIZE];
 
-	if (refuses ||
-	    reaches(percent, about->critical, was == WARNING_CRITICAL))
+	if (refuses)
 		state.level = WARNING_CRITICAL;
-	else if (reaches(percent, WARN_PERCENT, was != WARNING_NONE))
+	else if (percent + (was ? SLACK_PERCENT : 0) >= WARN_PERCENT)
 		state.level = WARNING_EARLY;
 	if (about->bytes)
 		snprintf(text, sizeof(text),
 			 "%s is %" PRIu64 " %% full (%.1f of %.1f %s)%s: %s",
 			 about->what, percent, used / unit, limit / unit,
 			 limit < GIB ? "MiB" : "GiB",
-			 refuses ? " and has refused a write" : "",
+			 refuses ? " and refuses writes" : "",
 			 about->remedy);
 	else
 		snprintf(text, sizeof(text),

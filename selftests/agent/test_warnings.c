@@ -27,9 +27,8 @@ static void a_figure_that_hovers_at_a_threshold_is_logged_once(void **state)
 		{ 799, WARNING_NONE, 0, 0 },
 		{ 800, WARNING_EARLY, 1, 0 },
 		{ 780, WARNING_EARLY, 1, 0 },
-		{ 949, WARNING_EARLY, 1, 0 },
-		{ 950, WARNING_CRITICAL, 2, 0 },
-		{ 930, WARNING_CRITICAL, 2, 0 },
+		{ 999, WARNING_EARLY, 1, 0 },
+		{ 1000, WARNING_CRITICAL, 2, 0 },
 		{ 2000, WARNING_CRITICAL, 2, 0 },	/* a lowered limit */
 		{ 929, WARNING_EARLY, 2, 0 },
 		{ 779, WARNING_NONE, 2, 1 },
@@ -39,7 +38,8 @@ static void a_figure_that_hovers_at_a_threshold_is_logged_once(void **state)
 
 	(void)state;
 	for (i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
-		warning_measure(WARNING_STORE_SPACE, steps[i].used, 1000, false);
+		warning_measure(WARNING_STORE_SPACE, steps[i].used, 1000,
+				steps[i].used >= 1000);
 		assert_int_equal(warning_state(WARNING_STORE_SPACE).level,
 				 steps[i].level);
 		assert_int_equal(said[SAY_WARNING], steps[i].begun);
@@ -68,7 +68,7 @@ static void the_most_serious_is_listed_first(void **state)
 	assert_int_equal(list.n, 3);
 	assert_string_equal(list.warnings[0].kind, "state_directory");
 	assert_true(list.warnings[0].critical);
-	assert_non_null(strstr(list.warnings[1].text, "has refused a write"));
+	assert_non_null(strstr(list.warnings[1].text, "refuses writes"));
 	assert_true(list.warnings[1].critical);
 	assert_false(list.warnings[2].critical);
 	warning_clear(WARNING_STATE_DIRECTORY);

@@ -182,6 +182,22 @@ tests:
           - {labels: '{alertname="PaxosCritical",kind="state_directory"}', value: 1}
           - {labels: '{alertname="PaxosCritical",kind="no_store"}', value: 1}
 
+  - name: a disk that keeps filling up becomes critical
+    interval: 1m
+    input_series:
+      - series: paxos_disk_bytes
+        values: 94x9 95x9
+      - series: paxos_disk_limit_bytes
+        values: 100x19
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosDiskAlmostFull"}', value: 1}
+
   - name: a log may use all of LogSpace, but no more
     interval: 1m
     input_series:
