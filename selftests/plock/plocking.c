@@ -579,6 +579,9 @@ static void fill_the_store(void)
 	expect(lock(0, 3, 10, 19, true), 0);
 	set_limit("100");
 	expect(lock(1, 1, 20, 29, true), -ENOLCK);
+	/* neither trimming nor splitting makes the value shorter */
+	expect(unlock(0, 3, 10, 11), 0);
+	expect(unlock(0, 3, 14, 15), 0);
 	expect(unlock(0, 1, 0, 9), 0);
 	expect(result(op), 0);
 	set_limit("64M");

@@ -245,12 +245,29 @@ int space_look(struct space *space, struct store *store, uint64_t inode,
 	return look(space, store, inode, quorum, locks, &buried);
 }
 
+static int nothing(struct locks *locks, const struct lock *want)
+{
+	(void)locks;
+	(void)want;
+	return 0;
+}
+
 /*
- * As store_txn(). Any user can take locks, so these get no reserved room. Giving
- * them up must work in a full store, but leaves half of that room to recovery.
+ * Any user can take locks, so these get no reserved room. Giving them up must work
+ * in a full store, even if that splits one, but leaves half of the room to recovery.
  */
+static enum paxos_kv_reserve reserve_for(space_request request, bool shrinks)
+{
+	if (request == nothing)
+		return PAXOS_KV_RESERVE_ALL;
+	if (!shrinks && (request == locks_lock || request == locks_wait))
+		return PAXOS_KV_RESERVE_PLACES;
+	return PAXOS_KV_RESERVE_HALF;
+}
+
+/* As store_txn(). */
 static int put(struct space *space, struct store *store, uint64_t inode,
-	       struct inode_locks *locks)
+	       space_request request, struct inode_locks *locks)
 {
 	char key[SPACE_KEY_MAX], own[SPACE_KEY_MAX];
 	struct store_change change = { .key = key };
@@ -266,8 +283,7 @@ static int put(struct space *space, struct store *store, uint64_t inode,
 	change.length = locks_encode(&locks->locks, value);
 	if (change.length)
 		change.value = value;
-	store->reserve = change.length < locks->length ?
-		PAXOS_KV_RESERVE_HALF : PAXOS_KV_RESERVE_PLACES;
+	store->reserve = reserve_for(request, change.length < locks->length);
 	result = store_txn(store, ifs, 2, &change, 1);
 	store->reserve = usual;
 	return result;
@@ -300,7 +316,7 @@ int space_change(struct space *space, struct store *store, uint64_t inode,
 		}
 		if (*answer < 0 || (!*answer && !buried))
 			return 0;
-		result = put(space, store, inode, locks);
+		result = put(space, store, inode, request, locks);
 		if (result == 1)
 			return 0;
 		space->doubtful = result == -ETIME;
@@ -331,13 +347,6 @@ static int take_inode(void *context, const struct store_pair *pair)
 	}
 	inodes->of[inodes->n++] = strtoull(strrchr(pair->key, '/') + 1, NULL,
 					   16);
-	return 0;
-}
-
-static int nothing(struct locks *locks, const struct lock *want)
-{
-	(void)locks;
-	(void)want;
 	return 0;
 }
 
