@@ -339,7 +339,8 @@ static int call_resume(struct kv_call *call, u32 timeout)
  * kv_calls_resume() - propose parked calls again, as far as there is room
  * @replica: locked, and not stopped
  *
- * If a call runs out of time, or can no longer fit, its refusal stands. Resumed
+ * If a call can no longer fit, its refusal stands. One that runs out of time has
+ * had no effect, and the store is not full: it ends as not chosen. Resumed
  * calls take about 1/8 of the limit at a time, to leave room for other hosts.
  *
  * Return: the bytes that the next parked call needs; 0: there is none.
@@ -353,10 +354,14 @@ u64 kv_calls_resume(struct kv_replica *replica)
 
 	while (replica->parked && (call = parked_call(replica, &ahead))) {
 		now = kv_now_ms();
-		if (now >= call->until || !kv_can_fit(store, call->need)) {
+		if (!kv_can_fit(store, call->need)) {
 			call_take(replica, call);
 			call_answer(call, PAXOS_RESULT_CHOSEN, call->refused,
 				    &refusal);
+			call_put(call);
+		} else if (now >= call->until) {
+			call_take(replica, call);
+			call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
 			call_put(call);
 		} else if (ahead > store->limit / 8 ||
 			   store->used + ahead + call->need > store->limit ||
