@@ -83,9 +83,9 @@ bool wal_present(const struct wal *wal, struct wal_presence *presence)
 	}
 	if (!segment_present(wal, newest, presence))
 		return false;
-	if (presence->next < wal->floor || presence->next >= newest)
-		presence->next = wal->floor;
-	for (i = 0; i < WAL_PRESENCE_STEP && presence->next < newest; i++) {
+	for (i = 0; i < WAL_PRESENCE_STEP && wal->floor + i < newest; i++) {
+		if (presence->next < wal->floor || presence->next >= newest)
+			presence->next = wal->floor;
 		if (!segment_present(wal, presence->next, presence))
 			return false;
 		presence->next++;
