@@ -155,11 +155,8 @@ void pair_print(struct nlattr **attrs);
 int quorum_show(const struct arguments *arguments, uint32_t group,
 		const char *key, uint64_t slot);
 
-/* Whether to print the event @pair. */
-typedef bool (*event_fn)(const struct store *store, struct nlattr **pair);
-/* kv watch, of one key or of all that begin with it. @wanted may be NULL. */
-int watch_keys(const struct arguments *arguments, const char *key, bool exact,
-	       event_fn wanted);
+/* kv watch, of one key or of all that begin with it. */
+int watch_keys(const struct arguments *arguments, const char *key, bool exact);
 
 extern const struct option_spec kv_get_options[];
 extern const struct option_spec kv_put_options[];

@@ -31,8 +31,6 @@ struct watching {
 	uint64_t revision;
 	uint32_t sub;
 	uint64_t left;
-	const struct store *store;
-	event_fn wanted;
 };
 
 static void print_event(struct nlattr **pair)
@@ -84,8 +82,6 @@ static int take_events(struct nlmsghdr *message, void *arg)
 		    !pair[PAXOS_KV_A_PAIR_VERSION] ||
 		    !pair[PAXOS_KV_A_PAIR_MOD])
 			return -1;
-		if (watching->wanted && !watching->wanted(watching->store, pair))
-			continue;
 		print_event(pair);
 		watching->left--;
 	}
@@ -93,10 +89,9 @@ static int take_events(struct nlmsghdr *message, void *arg)
 }
 
 /* Print events from --from on, until there were --count. */
-int watch_keys(const struct arguments *arguments, const char *key, bool exact,
-	       event_fn wanted)
+int watch_keys(const struct arguments *arguments, const char *key, bool exact)
 {
-	struct watching watching = { .left = UINT64_MAX, .wanted = wanted };
+	struct watching watching = { .left = UINT64_MAX };
 	int result = EXIT_FINE;
 	struct nl_msg *request;
 	struct store store;
@@ -107,7 +102,6 @@ int watch_keys(const struct arguments *arguments, const char *key, bool exact,
 		return EXIT_ERROR;
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	watching.store = &store;
 	while (!result && watching.left) {
 		request = store_request(&store, PAXOS_KV_CMD_WATCH);
 		nla_put_u32(request, PAXOS_KV_A_TIMEOUT, PAUSE_MS);
@@ -140,7 +134,7 @@ int run_kv_watch(const struct arguments *arguments)
 		return EXIT_ERROR;
 	return watch_keys(arguments,
 			  arguments->n_operands ? arguments->operands[0] : "",
-			  !prefix, NULL);
+			  !prefix);
 }
 
 static int take_status(struct nlmsghdr *message, void *arg)

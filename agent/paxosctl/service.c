@@ -323,42 +323,15 @@ int run_service_list(const struct arguments *arguments)
 
 	if (prefix_of(arguments, key) || store_open(arguments, &store))
 		return EXIT_ERROR;
-	result = recipe_each(&store, key, &revision, take_service, NULL);
+	result = store_each(&store, key, &revision, take_service, NULL);
 	store_close(&store);
 	return result;
-}
-
-static void take_listed(struct nlattr **pair, void *arg)
-{
-	*(bool *)arg = pair_owner(pair);
-}
-
-/*
- * An event is about a service if its key is an instance, or was one just before.
- * If the history cannot tell any more, assume so: a departure must not be missed.
- */
-static bool is_of_service(const struct store *store, struct nlattr **pair)
-{
-	const uint64_t mod = nla_get_u64(pair[PAXOS_KV_A_PAIR_MOD]);
-	const struct nlattr *attr = pair[PAXOS_KV_A_PAIR_KEY];
-	char key[PAXOS_KV_KEY_MAX + 1];
-	struct store quiet = *store;
-	bool listed = false;
-
-	if (pair_owner(pair))
-		return true;
-	if (nla_get_u64(pair[PAXOS_KV_A_PAIR_VERSION]) == 1 ||
-	    !paxos_keys_owner(nla_data(attr), nla_len(attr), ANY_LEASE))
-		return false;
-	nla_strlcpy(key, attr, sizeof(key));
-	quiet.quiet = true;
-	return store_known(&quiet, key, mod - 1, take_listed, &listed) || listed;
 }
 
 int run_service_watch(const struct arguments *arguments)
 {
 	char key[RECIPE_KEY];
 
-	return prefix_of(arguments, key) ?:
-	       watch_keys(arguments, key, false, is_of_service);
+	return prefix_of(arguments, key) ? EXIT_ERROR :
+					   watch_keys(arguments, key, false);
 }

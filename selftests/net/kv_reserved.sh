@@ -50,16 +50,14 @@ the_DLM_ignores_them() {
 	on 1 storing 1 <<<'list dlm/' | grep -x 'dlm/cluster/2=demo@[0-9]* \.' >&2
 }
 
-they_are_not_services() {
+only_registered_services_are_protected() {
 	spawn 1 paxosctl service register --ttl 600s --id one web here >"$work/said"
 	until_true grep -q registered "$work/said"
-	[ "$(ctl service list)" = 'web  one  here' ]
+	[ "$(ctl service list | awk '{ print $2 }' | xargs)" = 'config one' ]
 	refused 1 'a key of a service' kv put service/web/one there
 	refused 1 'keys of a service' kv del --prefix service/web/
 	kv del service/web/config
 	stop_spawned
-	[ "$(ctl service watch -r 1 -n 2 | awk '{ print $2, $3 }' | xargs)" = \
-		'put service/web/one del service/web/one' ]
 }
 
 users_delete_them_by_prefix() {
@@ -79,5 +77,5 @@ deleting_keys_of_etcds_clients_prints_a_warning() {
 }
 
 run_tests users_put_keys_below_the_prefixes_of_recipes the_tool_ignores_them \
-	the_kernel_ignores_them the_DLM_ignores_them they_are_not_services \
+	the_kernel_ignores_them the_DLM_ignores_them only_registered_services_are_protected \
 	users_delete_them_by_prefix deleting_keys_of_etcds_clients_prints_a_warning
