@@ -68,6 +68,8 @@ other_users_cannot_have_commands_passed_on() {
 		--ambient-caps +net_admin,+dac_override paxosctl member demote 3
 	refused 1 'CAP_NET_ADMIN|root' on 2 setpriv --bounding-set -net_admin \
 		paxosctl member demote 3
+	refused 1 'CAP_NET_ADMIN|root' on 2 unshare --user --map-root-user \
+		paxosctl member demote 3
 }
 
 a_command_that_was_not_passed_on_is_never_carried_out() {

@@ -17,11 +17,34 @@
 _Static_assert(sizeof(((struct relay_answer *)NULL)->text) == CLIENT_ERROR_SIZE,
 	       "gets the errors of a connection");
 
+#define UID_MAP_SIZE 4096
+
+static size_t read_uid_map(const char *path, char map[UID_MAP_SIZE])
+{
+	FILE *file = fopen(path, "re");
+	size_t length;
+
+	if (!file)
+		return 0;
+	length = fread(map, 1, UID_MAP_SIZE, file);
+	fclose(file);
+	return length;
+}
+
 /*
- * Law 5. The user decides: root and the agent's own user can read the group's key
- * anyway. The capability only guards against mistakes, because capget() answers
- * for the caller's own user namespace.
+ * The agent may not look at ns/user of a more privileged process. But uid_map is
+ * public, and a new namespace cannot have the whole map without CAP_SETUID here.
  */
+static bool shares_users(pid_t pid)
+{
+	char path[32], own[UID_MAP_SIZE], other[UID_MAP_SIZE];
+	const size_t length = read_uid_map("/proc/self/uid_map", own);
+
+	snprintf(path, sizeof(path), "/proc/%d/uid_map", pid);
+	return read_uid_map(path, other) == length && !memcmp(own, other, length);
+}
+
+/* Law 5. capget() answers for the caller's user namespace, which must be ours. */
 static bool is_privileged(int client)
 {
 	struct __user_cap_header_struct header = {
@@ -33,7 +56,7 @@ static bool is_privileged(int client)
 
 	if (!control_trusts(client) ||
 	    getsockopt(client, SOL_SOCKET, SO_PEERCRED, &peer, &size) ||
-	    !peer.pid)
+	    !peer.pid || !shares_users(peer.pid))
 		return false;
 	header.pid = peer.pid;
 	return !syscall(SYS_capget, &header, sets) &&
