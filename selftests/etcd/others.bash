@@ -14,16 +14,24 @@ memory_of_etcd() {
 		awk '{ print int($1 / 1024) }'
 }
 
-# All keys are watched, from the first revision on.
-WATCH='{"create_request":{"key":"AA==","range_end":"AA==","start_revision":1}}'
+# A request to watch all keys from the current revision on. Earlier tests have filled the
+# store, so its first revisions are compacted.
+watch_request() {
+	local revision
+	revision=$(timeout 30 etcdctl --endpoints localhost:20000 get large -w fields |
+		sed -n 's/^"Revision" : //p') || return
+	printf '{"create_request":{"key":"AA==","range_end":"AA==","start_revision":%d}}' \
+		"${revision:?}"
+}
 
 who_never_reads_delays_nobody() {
-	local i fd
+	local i fd watch
 	serve 1 never
+	watch=$(watch_request)
 	for ((i = 0; i < CLIENTS; i++)); do
 		exec {fd}<>/dev/tcp/127.0.0.1/20000
 		printf 'POST /v3/watch HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s' \
-			${#WATCH} "$WATCH" >&"$fd"
+			${#watch} "$watch" >&"$fd"
 	done
 	/usr/bin/python3 selftests/etcd/others.py 20000 put-and-get 600
 	i=$(memory_of_etcd)
@@ -32,9 +40,10 @@ who_never_reads_delays_nobody() {
 }
 
 who_reads_slowly_gets_everything_in_the_end() {
-	local client
+	local client watch
 	serve 1 slow
-	curl -sN --limit-rate 2M -d "$WATCH" http://localhost:20000/v3/watch >"$work/slow" &
+	watch=$(watch_request)
+	curl -sN --limit-rate 2M -d "$watch" http://localhost:20000/v3/watch >"$work/slow" &
 	client=$!
 	/usr/bin/python3 selftests/etcd/others.py 20000 put-and-get 600
 	until_true has_events 600
