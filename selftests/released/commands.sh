@@ -231,6 +231,7 @@ members_come_and_go() {
 	ctl 1 member promote "$T" 3
 	ctl 1 member demote "$T" 3
 	cluster kill 3
+	sleep 1.2	# PAXOS_SILENCE_US: until then, it keeps the address at which it answered
 	until_true ctl 1 member move "$T" 3 10.77.0.33:7400
 	offers list 10.77.0.33 1 member list
 	ctl 1 member replace "$T" 3 4 10.77.0.4:7400
