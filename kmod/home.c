@@ -66,9 +66,10 @@ static bool home_is_on(const struct net_device *dev,
 /*
  * paxos_home_permits - may datagrams from @self to @to leave through @dev?
  *
- * In routed networks the address is on a loopback or dummy interface, which no
- * route uses. So other interfaces are allowed for a member that was never reached
- * through the own one, as long as that is up.
+ * Routes may be asymmetric, or the address on a loopback or dummy interface. So
+ * other interfaces are allowed for a member that was never reached through the own
+ * one, as long as that is up. But a tunnel may merely lack its routes so far: only
+ * another tunnel of its type can stand in for it.
  */
 bool paxos_home_permits(const struct paxos_group *group,
 			const struct paxos_endpoint *self,
@@ -84,7 +85,9 @@ bool paxos_home_permits(const struct paxos_group *group,
 		return true;
 	}
 	home = home_device(group->net, self);
-	return !READ_ONCE(to->confined) && home && netif_running(home);
+	if (READ_ONCE(to->confined) || !home || !netif_running(home))
+		return false;
+	return !(home->flags & IFF_POINTOPOINT) || dev->type == home->type;
 }
 
 /* May the member go on from @self, instead of its first address? RCU. */

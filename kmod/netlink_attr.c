@@ -488,8 +488,7 @@ static int peer_set(struct paxos_group *group, struct genl_info *info,
 		paxos_endpoint_free(told);
 		return REFUSE(info, attr, -ENOENT, "no member with this id");
 	}
-	/* One at a time: the others may disagree about where it is. */
-	if (told && !paxos_roam_place(group, id, PAXOS_TOLD))
+	if (told)
 		paxos_roam_note(group, id, PAXOS_TOLD, told);
 	paxos_endpoint_free(told);
 	now = paxos_now();

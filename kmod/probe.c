@@ -96,8 +96,15 @@ enum paxos_drop paxos_probe_receive(struct paxos_group *group,
 	 * away, or because the last Commit of the old epoch was lost. It may
 	 * hear nothing else that tells it so.
 	 */
-	if (message->epoch != core->config.epoch)
+	if (message->epoch != core->config.epoch) {
+		struct paxos_peer *peer = &core->peers[message->from];
+		const u64 heard = peer->heard;
+
 		drop = paxos_core_receive(core, message, now);
+		/* A stopped group must not hold the member's place: roam.c. */
+		if (!message->probe.incarnation)
+			peer->heard = heard;
+	}
 	if (message->from == core->settings.self ||
 	    !paxos_config_has(&core->config, message->from))
 		return drop ?: PAXOS_DROP_SENDER;

@@ -75,6 +75,28 @@ static bool roam_configured(enum paxos_clue clue)
 	return clue == PAXOS_FILED || clue == PAXOS_LOGGED;
 }
 
+static bool roam_is_endpoint(const struct paxos_group *group, u8 id,
+			     const struct paxos_endpoint *place)
+{
+	const struct paxos_endpoint *endpoint;
+	bool same;
+
+	rcu_read_lock();
+	endpoint = rcu_dereference(group->endpoints[id]);
+	same = place && endpoint && paxos_endpoint_same(endpoint, place);
+	rcu_read_unlock();
+	return same;
+}
+
+/*
+ * Has another member heard @id at its endpoint within ROUNDS_IDLE? Then only our
+ * link to it has failed, and a move would let two hosts vote under one id.
+ */
+static bool roam_confirmed(const struct paxos_group *group, u8 id)
+{
+	return roam_is_endpoint(group, id, paxos_roam_place(group, id, PAXOS_TOLD));
+}
+
 /* @clue puts member @id at @place; NULL: nowhere. Returns whether that is new. */
 bool paxos_roam_note(struct paxos_group *group, u8 id, enum paxos_clue clue,
 		     const struct paxos_endpoint *place)
@@ -85,8 +107,13 @@ bool paxos_roam_note(struct paxos_group *group, u8 id, enum paxos_clue clue,
 	if (!group->roams[id])
 		return false;
 	candidate = &group->roams[id]->candidates[clue];
-	if (place && paxos_endpoint_same(&candidate->place, place))
+	if (clue == PAXOS_TOLD) {
+		/* The others may disagree: one at a time, the endpoint first. */
+		if (candidate->place.family && !roam_is_endpoint(group, id, place))
+			return false;
+	} else if (place && paxos_endpoint_same(&candidate->place, place)) {
 		return false;
+	}
 	memset(candidate, 0, sizeof(*candidate));
 	if (place && place->family == group->first.family &&
 	    (roam_configured(clue) || group->roaming != PAXOS_NL_ROAMING_NO))
@@ -360,6 +387,7 @@ static void roam_do(struct paxos_group *group)
 			return;
 		paxos_group_lock(group);
 		if (roam->found && roam->found->answers &&
+		    !roam_confirmed(group, id) &&
 		    !paxos_roam_settled(group, id, paxos_now())) {
 			paxos_endpoint_move(endpoint, &roam->found->place);
 			endpoint->confined = roam->found->place.confined;

@@ -4,10 +4,16 @@
  * A third member finds both, and introduces them: each heartbeat says where its
  * sender hears one of the others, in turn. This is only a hint. The kernel uses
  * the address after the member has answered there (kmod/roam.c).
+ *
+ * A hint with the member's present address keeps it there. That is given only
+ * while a second host claims its id: the member itself may well need another
+ * address here than elsewhere, for example behind NAT.
  */
 
 #include <string.h>
 #include "heart.h"
+
+#define CONTESTED_NS	30000000000ULL	/* after a second host's heartbeat */
 
 struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to)
 {
@@ -32,6 +38,12 @@ struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to)
 	return sighting;
 }
 
+static bool sighting_contested(const struct sender *sender)
+{
+	return sender->other_heard &&
+	       agent_now() - sender->other_heard < CONTESTED_NS;
+}
+
 void sighting_hear(struct heart *heart,
 		   const struct heartbeat_sighting *sighting)
 {
@@ -50,7 +62,8 @@ void sighting_hear(struct heart *heart,
 	else
 		memcpy(&address.in6.sin6_addr, sighting->address, 16);
 	/* If this fails, another sighting follows. */
-	if (!address_same(&address, &member->address))
+	if (!address_same(&address, &member->address) ||
+	    sighting_contested(&heart->senders[member->id]))
 		group_hint(&agent->heart, agent->config.group, member->id,
 			   &address);
 }

@@ -127,19 +127,26 @@ a_member_moves_to_a_new_machine_while_the_old_one_is_up() {
 	copy 3
 	start_copy 13
 	until_true is 13 state running
+	until_true grep 'second host at 10.77.0.13' "$PAXOS_RUN/2.log"
+	# Member 2 must not choose another host than member 1, even without a link.
+	cluster cut 2 3
 	sleep 7		# three questions of the witnesses
 	is 13 state running
 	at 1 10.77.0.3:7400
+	at 2 10.77.0.3:7400
+	cluster heal
 	on 3 paxosctl group del 1
 	until_true at 1 10.77.0.13:7400
 	until_true is 13 wait none
 	until_true hears_agent 1 3
+	until_true on 1 paxosctl member move 3 10.77.0.13:7400
+	until_true is 13 epoch 2
 	cluster kill 2
 	until_true on 1 paxosctl propose 'with its vote'
 	stop_copies 13
 }
 
-# The old machine starts with its outdated disk while the new one is down.
+# The old machine starts with its outdated disk and epoch while the new one is down.
 an_outdated_instance_does_not_keep_the_member_out() {
 	refused 3 'went back in time' \
 		on 3 timeout "$PATIENCE" paxosd "$PAXOS_RUN/3.conf"

@@ -98,6 +98,10 @@ nothing_takes_the_default_route_when_the_tunnel_loses_its_own() {
 	need_tunnel
 	ip -n paxos-2 route del 10.99.0.0/24
 	is_cut_off 1
+	# As after a boot: these addresses were never reached through the tunnel.
+	on 2 paxosctl group set 1 -m 1,10.99.0.9:7400
+	on 2 paxosctl group set 1 -m 1,10.99.0.1:7400
+	is_cut_off 1
 	ip -n paxos-2 link set wg0 down
 	is_cut_off 1
 }
