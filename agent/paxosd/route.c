@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <net/if.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include "kernel/group.h"
 #include "members.h"
@@ -25,16 +27,29 @@ static int route_interface(struct agent *agent, uint8_t id)
 	return interface;
 }
 
+/*
+ * A bound socket also ignores what arrives on other interfaces, which breaks
+ * asymmetric routes. So only tunnels are bound to. Elsewhere the caller asks
+ * again as it sends, and closes the connection once the route is gone.
+ */
 int route_bind(struct agent *agent, uint8_t id, int fd)
 {
 	const int interface = route_interface(agent, id);
+	const struct linger discard = { .l_onoff = 1 };
+	struct ifreq device = { .ifr_ifindex = interface };
 	socklen_t size = sizeof(int);
 	int bound;
 
+	if (interface < 0)
+		setsockopt(fd, SOL_SOCKET, SO_LINGER, &discard, sizeof(discard));
 	if (interface <= 0)
 		return interface;
 	/* Only the first binding needs no privilege. */
 	if (!getsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &bound, &size) && bound)
+		return 0;
+	if (ioctl(fd, SIOCGIFNAME, &device) || ioctl(fd, SIOCGIFFLAGS, &device))
+		return -1;
+	if (!(device.ifr_flags & IFF_POINTOPOINT))
 		return 0;
 	return setsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &interface,
 			  sizeof(interface));

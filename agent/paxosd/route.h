@@ -11,7 +11,7 @@
 
 /* Take the interfaces from what the kernel has just said. */
 void route_follow(struct agent *agent, const struct group_state *state);
-/* Keep the TCP socket @fd on the interface of member @id. 0, or -1 with errno. */
+/* Confine the TCP socket @fd to the route to member @id. -1 with errno: close it. */
 int route_bind(struct agent *agent, uint8_t id, int fd);
 /* Are two TCP sockets connected to the same host? */
 bool route_same_peer(int a, int b);

@@ -112,6 +112,26 @@ an_address_on_the_loopback_interface_works() {
 	until_true hears_agent 1 2
 }
 
+# Host 2 sends through eth0, and host 1 answers through eth1.
+agents_connect_over_asymmetric_routes() {
+	local i
+	fresh_cluster 2
+	cluster kill 1 2
+	ip link add eth1 netns paxos-1 type veth peer name eth1 netns paxos-2
+	for i in 1 2; do
+		on "$i" tee /proc/sys/net/ipv4/conf/all/rp_filter <<<2
+		ip -n "paxos-$i" address add "10.78.0.$i/24" dev eth1
+		ip -n "paxos-$i" link set eth1 up
+	done
+	ip -n paxos-1 route add 10.77.0.2 via 10.78.0.2
+	cluster start 1 2
+	# A follower passes these commands to the leader over TCP.
+	lead 1
+	until_true on 2 paxosctl member move 2 10.77.0.2:7400
+	lead 2
+	until_true on 1 paxosctl member demote 1
+}
+
 run_tests \
 	two_hosts_renumbered_at_once_find_each_other \
 	member_move_records_an_address_found_by_roaming \
@@ -119,4 +139,5 @@ run_tests \
 	heartbeats_reach_a_host_that_only_NAT_leads_to \
 	source_NAT_needs_no_roaming_if_the_address_is_reachable \
 	Roaming_no_keeps_to_configured_addresses \
-	an_address_on_the_loopback_interface_works
+	an_address_on_the_loopback_interface_works \
+	agents_connect_over_asymmetric_routes

@@ -609,7 +609,8 @@ static void attend(struct server *server, struct guest *guest, short events)
 			finish_relay(guest);
 		return;
 	}
-	if (events & (POLLERR | POLLNVAL)) {
+	if (events & (POLLERR | POLLNVAL) ||
+	    route_bind(server->agent, guest->claims, guest->fd)) {
 		dismiss(guest);
 		return;
 	}
