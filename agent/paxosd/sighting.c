@@ -5,15 +5,13 @@
  * sender hears one of the others, in turn. This is only a hint. The kernel uses
  * the address after the member has answered there (kmod/roam.c).
  *
- * A hint with the member's present address keeps it there. That is given only
- * while a second host claims its id: the member itself may well need another
- * address here than elsewhere, for example behind NAT.
+ * A hint with the member's present address keeps it there, and a copy out. That is
+ * given only if the member has answered there before, so that its instance is
+ * known: behind NAT it may need another address here than elsewhere.
  */
 
 #include <string.h>
 #include "heart.h"
-
-#define CONTESTED_NS	30000000000ULL	/* after a second host's heartbeat */
 
 struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to)
 {
@@ -38,12 +36,6 @@ struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to)
 	return sighting;
 }
 
-static bool sighting_contested(const struct sender *sender)
-{
-	return sender->other_heard &&
-	       agent_now() - sender->other_heard < CONTESTED_NS;
-}
-
 void sighting_hear(struct heart *heart,
 		   const struct heartbeat_sighting *sighting)
 {
@@ -62,8 +54,7 @@ void sighting_hear(struct heart *heart,
 	else
 		memcpy(&address.in6.sin6_addr, sighting->address, 16);
 	/* If this fails, another sighting follows. */
-	if (!address_same(&address, &member->address) ||
-	    sighting_contested(&heart->senders[member->id]))
+	if (!address_same(&address, &member->address) || member->instance)
 		group_hint(&agent->heart, agent->config.group, member->id,
 			   &address);
 }

@@ -127,7 +127,6 @@ a_member_moves_to_a_new_machine_while_the_old_one_is_up() {
 	copy 3
 	start_copy 13
 	until_true is 13 state running
-	until_true grep 'second host at 10.77.0.13' "$PAXOS_RUN/2.log"
 	# Member 2 must not choose another host than member 1, even without a link.
 	cluster cut 2 3
 	sleep 7		# three questions of the witnesses
