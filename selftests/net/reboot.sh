@@ -92,8 +92,8 @@ nor_is_a_snapshot_needed_for_that() {
 	cluster down
 	cluster up 3 --set LogSpace=16M --set Memory=4M
 	lead 1
+	mkdir "$PAXOS_RUN"/state-{1,2,3}/snapshot.new
 	for i in 1 2 3; do
-		mkdir "$(directory "$i")/snapshot.new"
 		on "$i" paxosctl kv put -t 60s "key$i" "of host $i"
 		until_true [ -s "$(directory "$i")/awaited.snapshot" ]
 		[ -z "$(snapshots "$i")" ]
