@@ -24,7 +24,9 @@ const char *source_name(const char *path)
 /* Copy up to @length bytes by way of @bytes. Returns whether all were there. */
 static bool pass(FILE *from, FILE *to, void *bytes, size_t length)
 {
-	return fwrite(bytes, 1, fread(bytes, 1, length, from), to) == length;
+	const size_t got = fread(bytes, 1, length, from);
+
+	return fwrite(bytes, 1, got, to) == length;
 }
 
 /*
