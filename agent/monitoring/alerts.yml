@@ -107,6 +107,15 @@ groups:
           summary: The log's disk is almost full, and the member will stop voting
           description: Free space on it, or set a lower LogSpace.
 
+      - alert: PaxosSecondHost
+        expr: paxos_warning{kind="second_host"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Another host uses a member's id and key
+          description: Stop the copy. paxosctl status has its address.
+
       - alert: PaxosMemberIdsRunningOut
         expr: paxos_warning{kind="member_ids"} == 1
         for: 5m

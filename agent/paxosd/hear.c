@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include "common/say.h"
 #include "heart.h"
+#include "warnings.h"
 #include "recovery/configuration.h"
 
 #define SAY_AGAIN_NS	60000000000ULL	/* until the same warning */
@@ -103,14 +104,13 @@ static void tell_copy(struct heart *heart, uint8_t id,
 		      const union address *address)
 {
 	char name[ADDRESS_NAME_SIZE], real[ADDRESS_NAME_SIZE];
-	uint64_t count;
 
-	if (heart_complain(&heart->copies[id], &count))
-		say_about(LOG_WARNING, SAY(.peer = id),
-			  "a second host at %s claims to be member %u, and is ignored while %s answers. If it is a copy, stop it; if the member has moved, run paxosctl group del %u on the old host",
-			  address_name(address, name), id,
-			  address_name(&heart->senders[id].expected, real),
-			  heart->agent->config.group);
+	heart->copy_heard = agent_now();
+	warning_caution(WARNING_SECOND_HOST,
+			"a second host at %s claims to be member %u, and is ignored while %s answers. If it is a copy, stop it; if the member has moved, run paxosctl group del %u on the old host",
+			address_name(address, name), id,
+			address_name(&heart->senders[id].expected, real),
+			heart->agent->config.group);
 }
 
 /* An authentic heartbeat came from @address. */

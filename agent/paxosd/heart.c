@@ -22,6 +22,7 @@
 #include "recovery/heard.h"
 #include "route.h"
 #include "systemd.h"
+#include "warnings.h"
 
 #define NS_PER_MS	1000000ULL
 #define REPORT_NS	(250 * NS_PER_MS)	/* to the kernel, not more often */
@@ -243,6 +244,11 @@ static int beat(struct heart *heart)
 		if (state.doubles & 1ULL << (id - 1))
 			atomic_store(&agent->heard[id], PAXOS_NL_DOUBLE);
 	heard_merge(agent, &state);
+	if (heart->copy_heard && agent_now() - heart->copy_heard >
+				 SENDER_FRESH_NS + config->timeout_max * NS_PER_MS) {
+		heart->copy_heard = 0;
+		warning_clear(WARNING_SECOND_HOST);
+	}
 	follow_home(agent, &state);
 	route_follow(agent, &state);
 	election_driver_look(&heart->driver, &state);

@@ -38,6 +38,7 @@ struct complaint {
  * @level: its part in FeatureLevel
  * @members: who the members are
  * @senders: which host each of them is
+ * @copy_heard: when a second host was last heard; 0: there is none
  */
 struct heart {
 	struct agent *agent;
@@ -58,7 +59,7 @@ struct heart {
 	struct replacement_driver replacement;
 	struct level_driver level;
 	struct complaint drops[HEARTBEAT_DROPS];
-	struct complaint copies[PAXOS_NL_MEMBERS_MAX + 1];
+	uint64_t copy_heard;
 	struct complaint unsent[PAXOS_NL_MEMBERS_MAX + 1];
 };
 

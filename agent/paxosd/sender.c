@@ -3,6 +3,7 @@
 #include "sender.h"
 
 #define OTHER_GONE_NS	30000000000ULL	/* three of the longest intervals */
+#define SPLIT_NS	(3 * SENDER_FRESH_NS)
 
 static bool sender_fresh(uint64_t when, uint64_t now)
 {
@@ -56,6 +57,7 @@ enum sender_verdict sender_judge(struct sender *sender,
 		if (!sender->other_heard || now - sender->other_heard > OTHER_GONE_NS)
 			sender->other_since = now;
 		sender->other_heard = now;
+		sender->other = *source;
 		return verdict;
 	}
 	if (!heartbeat_advance(&sender->last[verdict], heartbeat))
@@ -65,6 +67,20 @@ enum sender_verdict sender_judge(struct sender *sender,
 	if (verdict == SENDER_MEMBER)
 		sender->proven = now;
 	return verdict;
+}
+
+bool sender_is_split(struct sender *sender, const union address *address,
+		     uint64_t now)
+{
+	if (!sender_fresh(sender->proven, now) ||
+	    !sender_fresh(sender->other_heard, now) ||
+	    !members_same_host(address, &sender->other) ||
+	    members_same_host(address, &sender->expected))
+		return false;
+	if (!sender->split_heard || now - sender->split_heard > SPLIT_NS)
+		sender->split_since = now;
+	sender->split_heard = now;
+	return now - sender->split_since > SPLIT_NS;
 }
 
 const union address *sender_address(const struct sender *sender, uint64_t now)

@@ -27,6 +27,8 @@ enum sender_verdict {
  * @heard: when that was
  * @proven: when the last one came that was certainly the member's
  * @other_since, @other_heard: when another host was first and last heard
+ * @other: where that one is
+ * @split_since, @split_heard: when a third member first and last vouched for it
  * @last: the newest of each kind; apart, so that a copy that was started more
  *	often cannot make the member's heartbeats look like replays
  */
@@ -37,6 +39,9 @@ struct sender {
 	uint64_t proven;
 	uint64_t other_since;
 	uint64_t other_heard;
+	union address other;
+	uint64_t split_since;
+	uint64_t split_heard;
 	struct heartbeat_last last[SENDER_UNPROVEN + 1];
 };
 
@@ -49,6 +54,12 @@ enum sender_verdict sender_judge(struct sender *sender,
 				 const union address *source, uint64_t now);
 /* Is another host ignored for longer than kernels need to follow a restart? */
 bool sender_lasts(const struct sender *sender, uint64_t now);
+/*
+ * A third member hears this one at @address. Do two live hosts take part under
+ * its id, each with some of the members, for longer than any move takes?
+ */
+bool sender_is_split(struct sender *sender, const union address *address,
+		     uint64_t now);
 /* Where to send heartbeats: NAT may have given the agent any port. */
 const union address *sender_address(const struct sender *sender, uint64_t now);
 

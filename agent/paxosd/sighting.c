@@ -8,6 +8,10 @@
  * A hint with the member's present address keeps it there, and a copy out. That is
  * given only if the member has answered there before, so that its instance is
  * known: behind NAT it may need another address here than elsewhere.
+ *
+ * Sightings also reveal that members have chosen different hosts for one id. Then
+ * quorums no longer overlap (law 1), and neither host has all of the member's
+ * votes (law 3). So both are stopped, like two hosts with one address.
  */
 
 #include <string.h>
@@ -45,15 +49,21 @@ void sighting_hear(struct heart *heart,
 	/* Family and scope are this host's. */
 	union address address = agent->heart_place;
 
-	if (!member || !state->knows_roaming ||
-	    state->heard[member->id] < GROUP_SILENT_MS)
+	if (!member || !state->knows_roaming)
 		return;
 	address_set_port(&address, ntohs(sighting->port));
 	if (address.any.sa_family == AF_INET)
 		memcpy(&address.in.sin_addr, sighting->address, 4);
 	else
 		memcpy(&address.in6.sin6_addr, sighting->address, 16);
-	/* If this fails, another sighting follows. */
+	/* If a request fails, another sighting follows. */
+	if (state->heard[member->id] < GROUP_SILENT_MS) {
+		if (member->instance &&
+		    sender_is_split(&heart->senders[member->id], &address, agent_now()))
+			group_heard(&agent->heart, agent->config.group, member->id,
+				    PAXOS_NL_DOUBLE);
+		return;
+	}
 	if (!address_same(&address, &member->address) || member->instance)
 		group_hint(&agent->heart, agent->config.group, member->id,
 			   &address);

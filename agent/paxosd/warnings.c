@@ -43,6 +43,10 @@ static const struct kind {
 		.name = "no_store",
 		.over = "this member holds the store again",
 	},
+	[WARNING_SECOND_HOST] = {
+		.name = "second_host",
+		.over = "no second host is heard any more",
+	},
 	[WARNING_STORE_SPACE] = {
 		.name = "store_space",
 		.over = "the store is no longer short of space",
@@ -89,16 +93,31 @@ static void warning_set(enum warning_kind kind, struct warning_state state,
 			  kinds[kind].over);
 }
 
+static void warning_format(enum warning_kind kind, enum warning_level level,
+			   const char *format, va_list args)
+{
+	char text[CONTROL_WARNING_SIZE];
+
+	vsnprintf(text, sizeof(text), format, args);
+	warning_set(kind, (struct warning_state){ .level = level }, text);
+}
+
 void warning_raise(enum warning_kind kind, const char *format, ...)
 {
-	const struct warning_state state = { .level = WARNING_CRITICAL };
-	char text[CONTROL_WARNING_SIZE];
 	va_list args;
 
 	va_start(args, format);
-	vsnprintf(text, sizeof(text), format, args);
+	warning_format(kind, WARNING_CRITICAL, format, args);
 	va_end(args);
-	warning_set(kind, state, text);
+}
+
+void warning_caution(enum warning_kind kind, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	warning_format(kind, WARNING_EARLY, format, args);
+	va_end(args);
 }
 
 void warning_clear(enum warning_kind kind)

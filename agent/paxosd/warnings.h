@@ -18,6 +18,7 @@ enum warning_kind {
 	WARNING_STATE_DIRECTORY,
 	WARNING_RECOVERY,
 	WARNING_NO_STORE,
+	WARNING_SECOND_HOST,
 	WARNING_STORE_SPACE,
 	WARNING_DISK_SPACE,
 	WARNING_MEMBER_IDS,
@@ -41,6 +42,9 @@ struct warning_state {
 /* Something is broken: say what, and what to do. This is always critical. */
 __attribute__((format(printf, 2, 3)))
 void warning_raise(enum warning_kind kind, const char *format, ...);
+/* The same for a danger while everything still works. */
+__attribute__((format(printf, 2, 3)))
+void warning_caution(enum warning_kind kind, const char *format, ...);
 void warning_clear(enum warning_kind kind);
 /*
  * Report the use of something that can run out; this raises or clears @kind.

@@ -55,6 +55,32 @@ static void test_copy_is_ignored(void **state)
 	assert_int_equal(beat(HOME, 1, 7), SENDER_MEMBER);
 }
 
+/* For @seconds, these hosts send heartbeats, and a third member hears one at @seen. */
+static bool splits(unsigned int seconds, bool home, bool away, const char *seen)
+{
+	bool split = false;
+
+	while (seconds--) {
+		now += 1000000000;
+		if (home)
+			beat(HOME, 1, 7);
+		if (away)
+			beat(AWAY, 9, 8);
+		split |= sender_is_split(&sender, address(seen), now);
+	}
+	return split;
+}
+
+static void test_split_needs_two_hosts_that_take_part(void **state)
+{
+	(void)state;
+	assert_false(splits(60, true, true, HOME));	/* an ignored copy */
+	assert_false(splits(60, false, true, AWAY));	/* a move */
+	assert_false(splits(60, true, false, AWAY));	/* a second address */
+	assert_false(splits(5, true, true, AWAY));
+	assert_true(splits(10, true, true, AWAY));
+}
+
 static void test_copy_of_an_older_build(void **state)
 {
 	(void)state;
@@ -101,6 +127,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(copy_is_ignored),
+		TEST(split_needs_two_hosts_that_take_part),
 		TEST(copy_of_an_older_build),
 		TEST(copy_cannot_have_the_member_replaced),
 		TEST(nat_changes_only_the_port),

@@ -164,6 +164,8 @@ tests:
     input_series:
       - series: paxos_warning{kind="disk_space"}
         values: 0x9 1x9
+      - series: paxos_warning{kind="second_host"}
+        values: 0x9 1x9
       - series: paxos_warning{kind="member_ids"}
         values: 0x9 1x9
       - series: paxos_warning{kind="state_directory"}
@@ -178,6 +180,7 @@ tests:
         eval_time: 16m
         exp_samples:
           - {labels: '{alertname="PaxosDiskFillingUp",kind="disk_space"}', value: 1}
+          - {labels: '{alertname="PaxosSecondHost",kind="second_host"}', value: 1}
           - {labels: '{alertname="PaxosMemberIdsRunningOut",kind="member_ids"}', value: 1}
           - {labels: '{alertname="PaxosCritical",kind="state_directory"}', value: 1}
           - {labels: '{alertname="PaxosCritical",kind="no_store"}', value: 1}

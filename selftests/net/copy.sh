@@ -90,6 +90,7 @@ a_second_instance_neither_displaces_nor_mutes_a_member() {
 		until_true hears_agent "$i" 3
 	done
 	is 13 wait witness
+	until_true refused 1 'a second host at 10.77.0.13' on 1 paxosctl status --check
 	# Member 1 can tell that it has run with a copy of member 1.
 	cluster kill 2 3
 	sleep 5
@@ -98,6 +99,7 @@ a_second_instance_neither_displaces_nor_mutes_a_member() {
 	# Nothing that it said was kept, either.
 	cluster start 2 3
 	the_original_works
+	until_true on 1 paxosctl status --check
 }
 
 # As OPERATING.md says.
@@ -156,9 +158,27 @@ an_outdated_instance_does_not_keep_the_member_out() {
 	until_true hears_agent 1 3
 }
 
+# Member 1 hears the original and member 2 the copy, so two quorums need not overlap.
+two_hosts_that_both_take_part_as_one_member_are_stopped() {
+	drop_hosts 13
+	fresh_cluster 3
+	cluster kill 2 3
+	copy 3
+	sed -i 's/10.77.0.3:/10.77.0.13:/' "$PAXOS_RUN/2.conf"
+	cluster start 3
+	start_copy 13
+	until_true is 13 state running
+	cluster start 2
+	until_true grep 'another host takes part as member 3' "$work/13.log"
+	until_true grep 'another host takes part as member 3' "$PAXOS_RUN/3.log"
+	lead 1
+	until_true on 2 paxosctl propose 'without either'
+}
+
 run_tests \
 	a_copy_with_its_own_addresses_never_contacts_the_original \
 	a_second_instance_neither_displaces_nor_mutes_a_member \
 	a_copy_gets_its_own_cluster_id \
 	a_member_moves_to_a_new_machine_while_the_old_one_is_up \
-	an_outdated_instance_does_not_keep_the_member_out
+	an_outdated_instance_does_not_keep_the_member_out \
+	two_hosts_that_both_take_part_as_one_member_are_stopped
