@@ -156,7 +156,7 @@ no_alarm() {
 
 a_full_store_raises_an_alarm_on_all_hosts() {
 	no_alarm
-	guest 'paxosctl kv limit 100'
+	guest 'paxosctl kv limit -g 1 100'
 	put_finds_no_space
 	at=localhost:20005 ctl alarm list | grep 'alarm:NOSPACE'
 	at=localhost:20005 ctl endpoint status | grep 'alarm:NOSPACE'
@@ -170,7 +170,7 @@ a_full_store_raises_an_alarm_on_all_hosts() {
 }
 
 the_alarm_ends_when_there_is_room() {
-	guest 'paxosctl kv limit 64M'
+	guest 'paxosctl kv limit -g 1 64M'
 	no_alarm
 	ctl put more x
 }
