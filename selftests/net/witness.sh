@@ -91,6 +91,8 @@ returns_unseen() {
 	cluster start 2 3
 	lead 2
 	decide 2 "$1"
+	# Member 3 answers only once before it stops, so its direction heals first.
+	tc -n paxos-net filter del dev port3 ingress
 	cluster heal
 	until_true is 3 wait forgot
 	until_true log_says 3 'went back in time.*has voted since'
