@@ -398,7 +398,7 @@ EXPORT_SYMBOL_GPL(paxos_elected);
  * @ttl_ms: as for paxos_lock_acquire()
  *
  * To list the instances, read the prefix service/NAME/; to see them come and
- * go, watch it. Keys without a lease are not instances: see paxos_keys_owner().
+ * go, watch it.
  *
  * Context: Process context, sleeps; a fatal signal ends the wait. Not from a
  * callback of @kv.
