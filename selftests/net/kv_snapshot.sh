@@ -62,7 +62,7 @@ three_hosts_have_a_store() {
 
 one_comes_back_with_a_snapshot() {
 	revision=$(<"$work/revision")
-	fill "$FILL" filler 1000
+	fill "$FILL" filler 2000	# more than SnapshotAfter
 	until_true behind 2 "$revision"
 	cluster kill 2
 	kv 1 put while 'it is away'

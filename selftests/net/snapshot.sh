@@ -35,7 +35,7 @@ three_hosts_have_a_consumer() {
 it_is_taken_while_values_flow() {
 	local before i
 	before=$(newest 1)
-	fill "$FILL" flow 1000
+	fill "$FILL" flow 2000	# more than SnapshotAfter
 	for i in 1 2 3; do
 		until_true behind "$i" "$before"
 		at_least "$i" begun 2
