@@ -36,6 +36,9 @@ def agree(paxos: Any) -> None:
     answer = paxos.do("reconfigure", {**WAIT, "member": {"id": 2, "role": "none"}})
     check("reconfigure", bool(answer) and answer.get("outcome") == "chosen"
           and answer["epoch"] > 1, answer)
+    # The leader campaigns again in a new epoch; a proposal waits for that.
+    answer = paxos.do("propose", {**WAIT, "value": b"in the new epoch"})
+    check("propose", bool(answer) and answer.get("outcome") == "chosen", answer)
     answer = paxos.do("group-get", GROUP)
     check("group-get", answer["phase"] == "leader", answer)
 
