@@ -15,12 +15,13 @@
  *	queue/NAME/item/ID	the item
  *	queue/NAME/claim/ID	somebody was given the item
  *
- * and so does paxos-dlm, with this key among others:
+ * and so does paxos-dlm, with these keys among others:
  *
  *	dlm/fence/LEASE		the host with this lease may still write
+ *	dlm/maintenance		the leases in dlm/fence/ do not expire
  *
  * Each key belongs to a lease that is kept, except the order and the items of a
- * queue, and the keys in dlm/fence/. The create revision of a key in lock/ or
+ * queue, and these two of paxos-dlm. The create revision of a key in lock/ or
  * elect/ is its place in the queue and, once nobody is ahead of it, the fencing
  * token.
  *
@@ -33,6 +34,7 @@
 #define PAXOS_KEYS_QUEUE	"queue/"
 #define PAXOS_KEYS_DLM		"dlm/"
 #define PAXOS_KEYS_FENCE	"dlm/fence/"
+#define PAXOS_KEYS_MAINTENANCE	"dlm/maintenance"
 /* Not reserved: where paxos-etcd keeps its clients' keys by default. */
 #define PAXOS_KEYS_ETCD		"etcd/"
 
@@ -114,6 +116,8 @@ paxos_keys_owner(const void *key, unsigned int len, unsigned long long lease)
 		{ PAXOS_KEYS_OF_DLM,		"dlm/host/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/fence/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/fencer/D" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/maintenance" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/disk/N/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/view/N/members" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/view/N/in/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/view/N/left/D" },
