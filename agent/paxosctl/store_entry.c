@@ -102,6 +102,10 @@ static void print_entry(const void *value, size_t length)
 	case KV_KEEP:
 		print("lease keep %llu", entry.number);
 		break;
+	case KV_RETIME:
+		print("lease keep %llu for %s", entry.number,
+		      print_duration(text, entry.ttl * 1000000));
+		break;
 	case KV_REVOKE:
 		print("lease %s %llu", entry.only ? "over" : "revoke",
 		      entry.number);

@@ -16,7 +16,8 @@
  * 1: every member remembers how far the others' disks were (witness.c)
  * 2: the store has entries of version 2 (kv/core/entry.h). A store of an older
  *    build stops at the first one
- * 3: the store has entries of version 3, which may use its reserved room
+ * 3: the store has entries of version 3, which may use its reserved room or change
+ *    a lease's time; no member ends a host's lease in maintenance mode
  */
 #define PAXOS_LEVEL		3
 

@@ -111,6 +111,8 @@ u32 draw_entry(struct random *random, u64 slot, u8 bytes[KV_ENTRY_MAX])
 		kv_entry_numbers(&writer, KV_GRANT,
 				 random_between(random, 1, 9000),
 				 lease & KV_LEASE_CHOSEN ? lease : 0);
+	else if (how < 82)
+		kv_entry_retime(&writer, lease, lease, 1 + past);
 	else if (how < 87)
 		kv_entry_numbers(&writer, KV_KEEP, lease, 0);
 	else if (how < 92)

@@ -280,9 +280,12 @@ static int change(struct model *model, u64 slot, const struct kv_entry *entry)
 		model->leases[model->n_leases++].renewed = slot;
 		return KV_OK;
 	case KV_KEEP:
+	case KV_RETIME:
 		at = lease_at(model, entry->number);
 		if (at < 0)
 			return KV_NO_LEASE;
+		if (entry->only && entry->only != model->leases[at].renewed)
+			return KV_RENEWED;
 		model->leases[at].renewed = slot;
 		return KV_OK;
 	case KV_REVOKE:

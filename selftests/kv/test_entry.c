@@ -68,6 +68,10 @@ static void test_numbers(void **state)
 		       "0500000000000000" "0000000000000000");
 	expect_numbers(f, KV_COMPACT_BELOW, 5, 0, 2, HEAD("02", "08")
 		       "0500000000000000" "0000000000000000");
+	kv_entry_retime(&f->writer, 5, 6, 1000);
+	expect(f, 3, HEAD("03", "09")
+	       "0500000000000000" "0600000000000000" "e803000000000000");
+	expect_malformed(f);
 	fixture_free(f);
 }
 

@@ -217,6 +217,35 @@ static void test_compaction(void **state)
 	fixture_free(f);
 }
 
+static int retime(struct fixture *f, u64 lease, u64 renewed, u64 ttl)
+{
+	kv_entry_retime(&f->writer, lease, renewed, ttl);
+	return chosen(f);
+}
+
+static void test_retime(void **state)
+{
+	struct fixture *f = fixture_new(), *copy;
+
+	assert_int_equal(numbers(f, KV_GRANT, 9000, 0), KV_OK);
+	assert_int_equal(retime(f, 1, 1, 60000), KV_OK);
+	assert_int_equal(retime(f, 1, 1, 4000), KV_RENEWED);
+	assert_int_equal(numbers(f, KV_KEEP, 1, 0), KV_OK);
+	assert_int_equal(retime(f, 1, 2, 4000), KV_RENEWED);
+	assert_int_equal(retime(f, 1, 4, 0), KV_MALFORMED);
+	assert_int_equal(retime(f, 1, 0, 4000), KV_MALFORMED);
+	assert_int_equal(numbers(f, KV_RETIME, 1, 4), KV_MALFORMED);
+	assert_int_equal(retime(f, 2, 4, 4000), KV_NO_LEASE);
+	copy = reloaded(f);
+	assert_int_equal(kv_lease_find(&copy->store, 1)->ttl, 60000);
+	assert_int_equal(retime(copy, 1, 4, 4000), KV_OK);
+	assert_int_equal(kv_lease_find(&copy->store, 1)->ttl, 4000);
+	/* it counts as a keep: an expiry that did not know it fails */
+	assert_int_equal(numbers(copy, KV_REVOKE, 1, 4), KV_RENEWED);
+	fixture_free(copy);
+	fixture_free(f);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -227,6 +256,8 @@ int main(void)
 		     test_range),
 		TEST("a compare of a range holds for every key", test_compare),
 		TEST("a watch can begin at the compaction", test_compaction),
+		TEST("a lease gets another time, unless that comes late",
+		     test_retime),
 	};
 
 	return cmocka_run_group_tests_name(__FILE__, tests, NULL, NULL);

@@ -318,14 +318,20 @@ static int lease_grant(struct change *change, u64 ttl, u64 id)
 	return 0;
 }
 
-static int lease_keep(struct change *change, u64 id)
+/* KV_KEEP, or KV_RETIME */
+static int lease_keep(struct change *change, const struct kv_entry *entry)
 {
-	struct kv_lease *lease = kv_lease_find(change->store, id);
+	struct kv_lease *lease = kv_lease_find(change->store, entry->number);
 
 	if (!lease)
 		return apply_refuse(change, KV_NO_LEASE);
+	if (entry->type == KV_RETIME) {
+		if (lease->renewed != entry->only)
+			return apply_refuse(change, KV_RENEWED);
+		lease->ttl = entry->ttl;
+	}
 	lease->renewed = change->slot;
-	change->result->lease = id;
+	change->result->lease = lease->id;
 	return 0;
 }
 
@@ -378,7 +384,8 @@ static int change_by(struct change *change, const struct kv_entry *entry)
 	case KV_GRANT:
 		return lease_grant(change, entry->number, entry->only);
 	case KV_KEEP:
-		return lease_keep(change, entry->number);
+	case KV_RETIME:
+		return lease_keep(change, entry);
 	case KV_REVOKE:
 		return lease_revoke(change, entry->number, entry->only);
 	case KV_COMPACT:

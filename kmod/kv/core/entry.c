@@ -101,6 +101,8 @@ static u8 item_version(const struct kv_item *item, enum kv_section section)
 
 static u8 numbers_version(enum kv_type type, u64 only)
 {
+	if (type == KV_RETIME)
+		return 3;
 	return type == KV_COMPACT_BELOW || (type == KV_GRANT && only) ? 2 : 1;
 }
 
@@ -155,8 +157,10 @@ static int decode_txn(const u8 *at, const u8 *end, struct kv_entry *entry)
 static int decode_numbers(const u8 *at, const u8 *end, struct kv_entry *entry)
 {
 	struct kv_numbers numbers;
+	__le64 ttl;
+	long more = entry->type == KV_RETIME ? sizeof(ttl) : 0;
 
-	if (end - at != sizeof(numbers))
+	if (end - at - more != sizeof(numbers))
 		return -EINVAL;
 	memcpy(&numbers, at, sizeof(numbers));
 	entry->number = le64_to_cpu(numbers.number);
@@ -164,6 +168,11 @@ static int decode_numbers(const u8 *at, const u8 *end, struct kv_entry *entry)
 	entry->version = numbers_version(entry->type, entry->only);
 	if (!entry->number && entry->type != KV_HISTORY)
 		return -EINVAL;
+	if (more) {
+		memcpy(&ttl, at + sizeof(numbers), sizeof(ttl));
+		entry->ttl = le64_to_cpu(ttl);
+		return entry->only && entry->ttl ? 0 : -EINVAL;
+	}
 	if (entry->type == KV_REVOKE || !entry->only)
 		return 0;
 	return entry->type == KV_GRANT && entry->only & KV_LEASE_CHOSEN ?
@@ -265,6 +274,15 @@ void kv_entry_numbers(struct kv_writer *writer, enum kv_type type, u64 number,
 
 	write_header(writer, type, numbers_version(type, only));
 	write_bytes(writer, &numbers, sizeof(numbers));
+}
+
+/* Write a whole KV_RETIME, for a lease that was last renewed in @renewed. */
+void kv_entry_retime(struct kv_writer *writer, u64 lease, u64 renewed, u64 ttl)
+{
+	const __le64 wire = cpu_to_le64(ttl);
+
+	kv_entry_numbers(writer, KV_RETIME, lease, renewed);
+	write_bytes(writer, &wire, sizeof(wire));
 }
 
 /* Begin a transaction; items follow, section by section. */

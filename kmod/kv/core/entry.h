@@ -8,6 +8,7 @@
  *
  *	entry	= header, numbers		grant, keep, revoke, compact,
  *						limit, history
+ *		| header, numbers, ttl		retime
  *		| header, counts, items		transaction: compares, "then"
  *						and "else" operations
  *	item	= fixed part, key, value
@@ -22,8 +23,8 @@
  * build that knows version 1 only, later builds apply just like that, whether
  * the group has agreed on a higher feature level by then or not. Version 2 is
  * proposed only after it has agreed on level 2, because a build that does not
- * know that version would stop. In the same way an entry that may use reserved
- * room has version 3, and needs level 3.
+ * know that version would stop. In the same way KV_RETIME, and an entry that may
+ * use reserved room, have version 3, and need level 3.
  */
 
 #include <linux/types.h>
@@ -52,7 +53,9 @@
 /*
  * A grant without "only" makes the slot the lease's id; otherwise "only" is the
  * id, and has KV_LEASE_CHOSEN (version 2). After KV_COMPACT_BELOW a watch can
- * begin in that revision itself, after KV_COMPACT in the next one.
+ * begin in that revision itself, after KV_COMPACT in the next one. KV_RETIME is a
+ * keep that also sets the ttl. It names the last renewal, so that one that comes
+ * late cannot shorten a lease whose holder has given up on the change.
  */
 enum kv_type {
 	KV_TXN = 1,
@@ -63,6 +66,7 @@ enum kv_type {
 	KV_LIMIT,	/* number: bytes */
 	KV_HISTORY,	/* number: revisions to keep, or ms; 0: all */
 	KV_COMPACT_BELOW,	/* number: revision (version 2) */
+	KV_RETIME,	/* as KV_REVOKE, and a ttl in ms (version 3) */
 	KV_TYPES,
 };
 
@@ -165,6 +169,7 @@ struct kv_item {
 /**
  * struct kv_entry - an entry that was found to be well formed
  * @version: of the entry
+ * @ttl: of KV_RETIME
  * @count: number of items in each section of a transaction
  * @items: the first item, for kv_entry_next()
  */
@@ -176,6 +181,7 @@ struct kv_entry {
 	u64 seq;
 	u64 number;
 	u64 only;
+	u64 ttl;
 	u16 count[KV_SECTIONS];
 	const u8 *items;
 };
@@ -202,6 +208,7 @@ struct kv_writer {
 
 void kv_entry_numbers(struct kv_writer *writer, enum kv_type type, u64 number,
 		      u64 only);
+void kv_entry_retime(struct kv_writer *writer, u64 lease, u64 renewed, u64 ttl);
 void kv_entry_txn(struct kv_writer *writer);
 void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 		   const struct kv_item *item);
