@@ -46,6 +46,22 @@ static int handle_propose(struct paxos_handle *handle,
 	return err;
 }
 
+static int propose_bytes(struct paxos_handle *handle,
+			 struct paxos_request *request, const void *bytes,
+			 u32 len, u32 timeout_ms)
+{
+	struct paxos_group *group = handle->group;
+	struct paxos_value *made;
+	int err;
+
+	made = paxos_value_make(group, bytes, len, GFP_NOWAIT);
+	paxos_group_lock(group);
+	err = handle_propose(handle, request, bytes, len, &made, timeout_ms);
+	paxos_group_unlock(group);
+	paxos_value_drop(made);
+	return err;
+}
+
 /**
  * paxos_propose() - propose a value
  * @handle: of the group
@@ -98,21 +114,41 @@ int paxos_propose_reserved(struct paxos_handle *handle,
 			   struct paxos_request *request, const void *bytes,
 			   u32 len, u32 timeout_ms, u8 places)
 {
-	struct paxos_group *group = handle->group;
-	struct paxos_value *made;
-	int err;
-
 	if (len > PAXOS_VALUE_MAX)
 		return -EMSGSIZE;
 	request->places = places;
-	made = paxos_value_make(group, bytes, len, GFP_NOWAIT);
-	paxos_group_lock(group);
-	err = handle_propose(handle, request, bytes, len, &made, timeout_ms);
-	paxos_group_unlock(group);
-	paxos_value_drop(made);
-	return err;
+	request->vital = false;
+	return propose_bytes(handle, request, bytes, len, timeout_ms);
 }
 EXPORT_SYMBOL_GPL(paxos_propose_reserved);
+
+/**
+ * paxos_propose_vital() - propose a value that this host's life depends on
+ * @handle: as for paxos_propose()
+ * @request: as for paxos_propose()
+ * @bytes: as for paxos_propose()
+ * @len: of @bytes, at most PAXOS_VITAL_MAX
+ * @timeout_ms: as for paxos_propose()
+ *
+ * It may use all reserved places, and needs neither this host's agent nor its
+ * disk: a quorum of the other members is enough. Without a disk this host soon
+ * stops applying values, so rely on done() alone. Keep few of these under way,
+ * because they may exceed the group's memory limit.
+ *
+ * Context: As paxos_propose().
+ * Return: As paxos_propose(), but -EUNATCH only if the group is not started.
+ */
+int paxos_propose_vital(struct paxos_handle *handle,
+			struct paxos_request *request, const void *bytes,
+			u32 len, u32 timeout_ms)
+{
+	if (len > PAXOS_VITAL_MAX)
+		return -EMSGSIZE;
+	request->places = PAXOS_RESERVE;
+	request->vital = true;
+	return propose_bytes(handle, request, bytes, len, timeout_ms);
+}
+EXPORT_SYMBOL_GPL(paxos_propose_vital);
 
 struct waiter {
 	struct paxos_request request;

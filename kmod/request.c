@@ -79,6 +79,9 @@ static int request_admit(const struct paxos_group *group,
 	const struct paxos_core *core = &group->core;
 	int err = paxos_group_able(group);
 
+	/* Proposing needs no disk: the others' votes choose the value. */
+	if (err == -EUNATCH && request->vital)
+		err = 0;
 	if (!err && group->reserving &&
 	    core->next_seq - core->oldest_seq >=
 	    PAXOS_PENDING_MAX - PAXOS_RESERVE + request->places)
@@ -92,15 +95,18 @@ int paxos_request_propose(struct paxos_group *group,
 			  u32 len, struct paxos_value **made, u32 timeout_ms)
 {
 	u64 now = paxos_now();
+	u64 deadline = now + (u64)timeout_ms * USEC_PER_MSEC;
 	int err;
 
 	lockdep_assert_held(&group->lock);
 	request->began = now;
 	err = request_admit(group, request);
-	if (!err)
+	if (!err && unlikely(request->vital))
+		err = paxos_core_propose_vital(&group->core, bytes, len, made,
+					       deadline, request, now);
+	else if (!err)
 		err = paxos_core_propose(&group->core, bytes, len, made,
-					 now + (u64)timeout_ms * USEC_PER_MSEC,
-					 request, now);
+					 deadline, request, now);
 	if (!err)
 		paxos_count(group->stats, PAXOS_COUNT_PROPOSALS);
 	return err;

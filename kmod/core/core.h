@@ -540,6 +540,15 @@ int paxos_core_propose(struct paxos_core *core, const void *bytes, u32 len,
 		       u64 now);
 
 /*
+ * The same for a small value that must not fail for lack of room: it may exceed
+ * settings.bytes, which a member whose disk stands still fills with the values
+ * of others.
+ */
+int paxos_core_propose_vital(struct paxos_core *core, const void *bytes,
+			     u32 len, struct paxos_value **made, u64 deadline,
+			     void *cookie, u64 now);
+
+/*
  * The same for a no-op, which takes a slot like a value, but is delivered to
  * nobody.
  */

@@ -190,8 +190,9 @@ static bool pending_room(struct paxos_core *core)
 
 /* Make @item a proposal of this member, with the next origin. */
 int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
-		      u64 deadline, void *cookie, u64 now)
+		      bool vital, u64 deadline, void *cookie, u64 now)
 {
+	u32 spare = vital ? PAXOS_SPARE_VITAL : core->settings.bytes / 4;
 	struct paxos_pending *pending;
 	struct paxos_value *value;
 
@@ -201,8 +202,7 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 	item->origin.incarnation = core->incarnation;
 	item->origin.seq = core->next_seq;
 	item->origin.member = core->settings.self;
-	value = pending_room(core) ?
-		paxos_value_new(core, item, core->settings.bytes / 4) : NULL;
+	value = pending_room(core) ? paxos_value_new(core, item, spare) : NULL;
 	if (!value) {
 		paxos_call_refused(core);
 		return -ENOMEM;
@@ -217,7 +217,7 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 }
 
 static int forward_propose(struct paxos_core *core, struct paxos_item *item,
-			   u64 deadline, void *cookie, u64 now)
+			   bool vital, u64 deadline, void *cookie, u64 now)
 {
 	int err;
 
@@ -234,7 +234,7 @@ static int forward_propose(struct paxos_core *core, struct paxos_item *item,
 	if (core->role == PAXOS_LEADER ? !core->quorum :
 	    core->role == PAXOS_FOLLOWER && !core->leader)
 		return -ENOLINK;
-	err = paxos_forward_new(core, item, deadline, cookie, now);
+	err = paxos_forward_new(core, item, vital, deadline, cookie, now);
 	if (err)
 		return err;
 	paxos_forward_pump(core);
@@ -253,7 +253,21 @@ int paxos_core_propose(struct paxos_core *core, const void *bytes, u32 len,
 		.made = made,
 	};
 
-	return forward_propose(core, &item, deadline, cookie, now);
+	return forward_propose(core, &item, false, deadline, cookie, now);
+}
+
+int paxos_core_propose_vital(struct paxos_core *core, const void *bytes,
+			     u32 len, struct paxos_value **made, u64 deadline,
+			     void *cookie, u64 now)
+{
+	struct paxos_item item = {
+		.len = len,
+		.kind = PAXOS_DATA,
+		.bytes = bytes,
+		.made = made,
+	};
+
+	return forward_propose(core, &item, true, deadline, cookie, now);
 }
 
 int paxos_core_propose_noop(struct paxos_core *core, u64 deadline,
@@ -261,7 +275,7 @@ int paxos_core_propose_noop(struct paxos_core *core, u64 deadline,
 {
 	struct paxos_item item = { .kind = PAXOS_NOOP };
 
-	return forward_propose(core, &item, deadline, cookie, now);
+	return forward_propose(core, &item, false, deadline, cookie, now);
 }
 
 /* The log holds a forwarded value already: tell the sender, which missed that. */

@@ -10,6 +10,8 @@
 #include "core.h"
 
 /* value.c */
+#define PAXOS_SPARE_VITAL	(~0U)	/* as @spare: the limit does not apply */
+
 struct paxos_value *paxos_value_new(struct paxos_core *core,
 				    const struct paxos_item *item, u32 spare);
 void paxos_value_put(struct paxos_core *core, struct paxos_value *value);
@@ -194,7 +196,7 @@ void paxos_forward_delivered(struct paxos_core *core, u64 slot,
 void paxos_forward_skipped(struct paxos_core *core);
 struct paxos_pending *paxos_pending_at(const struct paxos_core *core, u64 seq);
 int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
-		      u64 deadline, void *cookie, u64 now);
+		      bool vital, u64 deadline, void *cookie, u64 now);
 void paxos_forward_pump(struct paxos_core *core);
 void paxos_forward_adopt(struct paxos_core *core,
 			 const struct paxos_value *value);

@@ -20,7 +20,8 @@ struct paxos_value *paxos_value_new(struct paxos_core *core,
 
 	if (!item->origin.member)
 		return paxos_value_get(&core->noop);
-	while (core->value_bytes + sizeof(*value) + item->len + spare >
+	while (spare != PAXOS_SPARE_VITAL &&
+	       core->value_bytes + sizeof(*value) + item->len + spare >
 	       core->settings.bytes)
 		if (!paxos_log_trim(core)) {
 			/* A replay may still hold values that had already been

@@ -161,6 +161,37 @@ static void test_bytes(void **state)
 	cluster_free(c);
 }
 
+/* What a host's lease rests on. */
+static void test_vital(void **state)
+{
+	struct cluster *c = cluster_make(3);
+	static const char keep[40], text[1000];
+	u32 i;
+	u8 id;
+
+	c->settings.bytes = 16000;
+	for (id = 1; id <= 3; id++) {
+		host_boot(c, id);
+		host_start(c, id);
+	}
+	elect(c, 1);
+	run(c, 10 * MS);
+	disk_slow(c, 3, true);
+	for (i = 0; i < 40; i++) {
+		propose_until(c, 1, text, sizeof(text), c->now + 1000 * MS, NULL);
+		run(c, 50 * MS);
+	}
+	assert_true(core_of(c, 3)->commit < core_of(c, 1)->commit);
+	assert_int_equal(propose(c, 3, "x"), -ENOMEM);
+	assert_int_equal(paxos_core_propose_vital(core_of(c, 3), keep,
+						  sizeof(keep), NULL,
+						  c->now + 1000 * MS,
+						  (void *)keep, c->now), 0);
+	run(c, 50 * MS);
+	assert_outcome(PAXOS_OUTCOME_CHOSEN, c, 3, keep);
+	cluster_free(c);
+}
+
 static void test_nomem(void **state)
 {
 	struct cluster *c = cluster_of(3);
@@ -363,6 +394,8 @@ int main(void)
 		TEST("proposals under way have memory, and give it back",
 		     test_pending_memory),
 		TEST("values take no more bytes than they may", test_bytes),
+		TEST("a member whose disk stands still gets a vital value chosen",
+		     test_vital),
 		TEST("law 4: no memory is -ENOMEM or a lost datagram",
 		     test_nomem),
 		TEST("where there is no memory, chosen values make room",

@@ -49,6 +49,7 @@ struct paxos_snapshot;
 #define PAXOS_VALUE_MAX		32768	/* bytes of one value */
 #define PAXOS_VALUE_SPARE	4000	/* bytes that always find memory */
 #define PAXOS_RESERVE		128	/* proposals; see paxos_reserve() */
+#define PAXOS_VITAL_MAX		128	/* bytes; see paxos_propose_vital() */
 #define PAXOS_NAME_MAX		15	/* bytes of a consumer's name */
 
 /* How a proposal ended. */
@@ -77,6 +78,7 @@ struct paxos_request {
 	u8 up;
 	u8 needed;
 	u8 places;
+	bool vital;
 	u32 epoch;
 	u64 began;
 	struct list_head node;
@@ -162,6 +164,9 @@ void paxos_reserve(struct paxos_handle *handle, bool reserve);
 int paxos_propose_reserved(struct paxos_handle *handle,
 			   struct paxos_request *request, const void *bytes,
 			   u32 len, u32 timeout_ms, u8 places);
+int paxos_propose_vital(struct paxos_handle *handle,
+			struct paxos_request *request, const void *bytes,
+			u32 len, u32 timeout_ms);
 int paxos_propose_wait(struct paxos_handle *handle, const void *bytes, u32 len,
 		       u32 timeout_ms, u64 *slot);
 int paxos_read_barrier(struct paxos_handle *handle, u32 timeout_ms);
