@@ -278,6 +278,16 @@ attribute-sets:
         type: u8
         enum: reserve
         doc: What the request may use of the reserved places and room.
+      -
+        name: waits
+        type: u8
+        doc: 1 means that an armed host waits for a quorum instead of restarting.
+        checks:
+          max: 1
+      -
+        name: took
+        type: u64
+        doc: ms from sending the last keep until it was known to be chosen.
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -602,6 +612,7 @@ operations:
           attributes:
             - group
             - lease
+            - ttl
     -
       name: fence-arm
       doc: Whether this host is restarted if it loses its lease.
@@ -612,6 +623,7 @@ operations:
           attributes:
             - group
             - armed
+            - waits
     -
       name: fence-watchdog
       doc: Give a watchdog to the kernel, or take it back.
@@ -644,3 +656,6 @@ operations:
             - remaining
             - armed
             - timeout
+            - period
+            - took
+            - waits

@@ -15,14 +15,38 @@
  * program: if one dies, the lease is kept, and the next one finds it.
  */
 
+static bool is_armed(const struct kv_fence *fence)
+{
+	lockdep_assert_held(&fence->lock);
+	return fence->armed || !list_empty(&fence->users);
+}
+
+/* Subsystems were promised a restart, whatever a program wants. */
+static bool is_patient(const struct kv_fence *fence)
+{
+	lockdep_assert_held(&fence->lock);
+	return fence->armed && fence->waits && list_empty(&fence->users);
+}
+
 bool kv_fence_armed(struct kv_fence *fence)
 {
 	bool armed;
 
 	spin_lock_bh(&fence->lock);
-	armed = fence->armed || !list_empty(&fence->users);
+	armed = is_armed(fence);
 	spin_unlock_bh(&fence->lock);
 	return armed;
+}
+
+/* Do others count on this host being reset when its time is over? */
+bool kv_fence_timed(struct kv_fence *fence)
+{
+	bool timed;
+
+	spin_lock_bh(&fence->lock);
+	timed = is_armed(fence) && !is_patient(fence);
+	spin_unlock_bh(&fence->lock);
+	return timed;
 }
 
 /*
@@ -46,49 +70,106 @@ static void tell_users(struct kv_fence *fence, bool safe)
 		user->safe(user, safe);
 }
 
-static void fence_lost(struct paxos_keeper *keeper)
+/* The lease has ended, or may end from now on. */
+void kv_fence_lose(struct kv_fence *fence)
 {
-	struct kv_fence *fence = container_of(keeper, struct kv_fence, keeper);
+	bool armed;
 
 	spin_lock_bh(&fence->lock);
 	fence->state = FENCE_LOST;
+	armed = is_armed(fence);
 	spin_unlock_bh(&fence->lock);
-	if (kv_fence_armed(fence))
+	if (armed)
 		restart_host(fence, "the host's lease is lost");
 }
 
 static u64 doubt_at(const struct kv_fence *fence)
 {
-	return kv_keeper_sent(&fence->keeper) + fence->keeper.ttl / 5 * 3;
+	return READ_ONCE(fence->sent) + READ_ONCE(fence->ttl) / 5 * 3;
 }
 
-static void fence_kept(struct paxos_keeper *keeper)
+/**
+ * kv_fence_kept() - a keep was chosen
+ * @fence: of this host
+ * @lease: that the keep names
+ * @sent: when it was sent
+ * @applied: this host has applied it, and the lease was there
+ *
+ * A host without a disk soon stops applying entries, so being chosen has to be
+ * enough. It is, as long as the lease is safe: all slots before the keep's are
+ * chosen by then, and nobody can have proposed the lease's expiry yet.
+ */
+void kv_fence_kept(struct kv_fence *fence, u64 lease, u64 sent, bool applied)
 {
-	struct kv_fence *fence = container_of(keeper, struct kv_fence, keeper);
+	u64 now = kv_now_ms();
+	bool counts;
 
 	spin_lock_bh(&fence->lock);
-	if (fence->state == FENCE_DOUBT)
-		tell_users(fence, true);
-	if (fence->state != FENCE_LOST)
-		fence->state = FENCE_SAFE;
-	spin_unlock_bh(&fence->lock);
-	hrtimer_start(&fence->doubt, ms_to_ktime(doubt_at(fence)),
-		      HRTIMER_MODE_ABS_SOFT);
-	kv_watchdog_feed(fence);
-}
-
-static enum hrtimer_restart fence_doubt(struct hrtimer *timer)
-{
-	struct kv_fence *fence = container_of(timer, struct kv_fence, doubt);
-
-	spin_lock_bh(&fence->lock);
-	/* unless a keep was chosen just now */
-	if (fence->state == FENCE_SAFE && kv_now_ms() >= doubt_at(fence)) {
-		fence->state = FENCE_DOUBT;
-		tell_users(fence, false);
+	if (fence->state == FENCE_NEW)
+		counts = applied;
+	else
+		counts = fence->state != FENCE_LOST && sent > fence->sent &&
+			 (applied || now < kv_fence_lost_at(fence));
+	if (counts && lease == fence->lease) {
+		WRITE_ONCE(fence->sent, sent);
+		fence->took = now - sent;
+		if (now < doubt_at(fence)) {
+			if (fence->state == FENCE_DOUBT)
+				tell_users(fence, true);
+			fence->state = FENCE_SAFE;
+		}
+		kv_watchdog_feed(fence);
 	}
 	spin_unlock_bh(&fence->lock);
-	return HRTIMER_NORESTART;
+}
+
+/* Act on the lease's age. Returns when to look again; 0: the lease is lost. */
+u64 kv_fence_judge(struct kv_fence *fence, u64 now)
+{
+	u64 next;
+
+	spin_lock_bh(&fence->lock);
+	if (fence->state == FENCE_SAFE && now >= doubt_at(fence)) {
+		fence->state = FENCE_DOUBT;
+		tell_users(fence, false);
+		if (is_armed(fence))
+			pr_warn_ratelimited("paxos_kv: group %u: the host's lease was last renewed %llu ms ago: %s\n",
+					    fence->kv->replica->group,
+					    now - fence->sent,
+					    is_patient(fence) ?
+					    "waiting for a quorum" :
+					    "without a quorum this host restarts soon");
+	}
+	if (fence->state == FENCE_SAFE)
+		next = doubt_at(fence);
+	else if (fence->state == FENCE_LOST)
+		next = 0;
+	else
+		next = is_patient(fence) ? U64_MAX : kv_fence_lost_at(fence);
+	spin_unlock_bh(&fence->lock);
+	if (next > now)
+		return next;
+	kv_fence_lose(fence);
+	return 0;
+}
+
+#define RECORD_KEY_SIZE	(sizeof(PAXOS_KEYS_FENCE) + 20)
+
+static int record_key(char key[RECORD_KEY_SIZE], u64 lease)
+{
+	return scnprintf(key, RECORD_KEY_SIZE, PAXOS_KEYS_FENCE "%llu", lease);
+}
+
+/* Is @lease that of an armed host, while the group is in maintenance mode? */
+bool kv_fence_suspended(const struct kv_replica *replica, u64 lease)
+{
+	char key[RECORD_KEY_SIZE];
+	struct kv_pair pair;
+
+	lockdep_assert_held(&replica->mutex);
+	return !kv_get(replica->store, PAXOS_KEYS_MAINTENANCE,
+		       strlen(PAXOS_KEYS_MAINTENANCE), 0, &pair) &&
+	       !kv_get(replica->store, key, record_key(key, lease), 0, &pair);
 }
 
 /* Open the store for requests that may use all that is reserved. */
@@ -119,10 +200,8 @@ static struct kv_fence *fence_new(struct kv_replica *replica)
 	}
 	spin_lock_init(&fence->lock);
 	INIT_LIST_HEAD(&fence->users);
-	hrtimer_setup(&fence->doubt, fence_doubt, CLOCK_BOOTTIME,
-		      HRTIMER_MODE_ABS_SOFT);
-	/* so that there is always one to stop */
-	kv_keeper_init(&fence->keeper, fence->kv, 0, fence_lost, fence_kept);
+	fence->state = FENCE_LOST;
+	kv_renew_init(fence);
 	return fence;
 
 err_watchdog:
@@ -130,12 +209,6 @@ err_watchdog:
 err_free:
 	kfree(fence);
 	return ERR_PTR(err);
-}
-
-static void fence_stop(struct kv_fence *fence)
-{
-	kv_keeper_stop(&fence->keeper);
-	hrtimer_cancel(&fence->doubt);
 }
 
 /* @fence: NULL: there is none any more */
@@ -152,10 +225,10 @@ static void fence_free(struct kv_replica *replica)
 
 	lockdep_assert_held(&replica->fence_mutex);
 	fence_set(replica, NULL);
-	fence_stop(fence);
+	kv_renew_stop(fence);
 	kv_watchdog_exit(fence);
 	paxos_kv_close(fence->kv);
-	kfree(fence);
+	kv_fence_put(fence);
 }
 
 static bool fence_is(struct kv_fence *fence, enum fence_state state)
@@ -182,6 +255,14 @@ void kv_fence_hold(struct kv_fence *fence)
 	kv_replica_leave(replica);
 }
 
+static bool ttl_fits(const struct kv_fence *fence, u64 ttl)
+{
+	if (ttl < PAXOS_LOCK_TTL_MIN || ttl > FENCE_TTL_MAX)
+		return false;
+	return !fence || !fence->watchdog ||
+	       kv_watchdog_fits(fence->watchdog_ms, ttl);
+}
+
 /**
  * kv_fence_keep() - keep a lease as this host's
  * @replica: with @fence_mutex held
@@ -198,48 +279,67 @@ void kv_fence_hold(struct kv_fence *fence)
 int kv_fence_keep(struct kv_replica *replica, u64 lease, u64 ttl, u64 sent)
 {
 	struct kv_fence *fence = replica->fence;
-	u64 now = kv_now_ms();
 
 	lockdep_assert_held(&replica->fence_mutex);
 	if (lease & KV_LEASE_CHOSEN)
 		return -EKEYREJECTED;
-	if (ttl < PAXOS_LOCK_TTL_MIN || ttl > FENCE_TTL_MAX ||
-	    (fence && fence->watchdog &&
-	     !kv_watchdog_fits(fence->watchdog_ms, ttl)))
+	if (!ttl_fits(fence, ttl))
 		return -EINVAL;
 	if (fence && !fence_is(fence, FENCE_LOST))
-		return fence->keeper.lease == lease ? 0 : -EEXIST;
+		return fence->lease == lease ? 0 : -EEXIST;
 	if (!fence) {
 		fence = fence_new(replica);
 		if (IS_ERR(fence))
 			return PTR_ERR(fence);
 		fence_set(replica, fence);
 	}
-	fence_stop(fence);
+	kv_renew_stop(fence);
 	mutex_lock(&replica->mutex);
-	kv_keeper_init(&fence->keeper, fence->kv, ttl, fence_lost, fence_kept);
 	spin_lock_bh(&fence->lock);
 	fence->state = sent ? FENCE_SAFE : FENCE_NEW;
+	fence->lease = lease;
+	fence->took = 0;
+	WRITE_ONCE(fence->sent, sent ?: kv_now_ms());
+	WRITE_ONCE(fence->ttl, ttl);
 	spin_unlock_bh(&fence->lock);
-	hrtimer_start(&fence->doubt, ms_to_ktime((sent ?: now) + ttl / 5 * 3),
-		      HRTIMER_MODE_ABS_SOFT);
-	kv_keeper_start(&fence->keeper, lease, sent ?: now, now);
+	fence->asked = 0;
+	kv_renew_start(fence, ttl);
 	mutex_unlock(&replica->mutex);
 	return 0;
 }
 
-/*
- * A lease was revoked, for example because a program has confirmed that its host
- * is off. If that was this host's, the program was wrong.
+/**
+ * kv_fence_retime() - begin to change the time of this host's lease
+ * @replica: with @fence_mutex held, and with a lease
+ * @ttl: the new time, in ms
+ *
+ * Return: 0; -EINVAL as for kv_fence_keep(); -EUSERS: a subsystem counts on the
+ * present time; -EPROTONOSUPPORT: the group is below feature level 3.
  */
-void kv_fence_revoked(struct kv_replica *replica, u64 lease)
+int kv_fence_retime(struct kv_replica *replica, u64 ttl)
 {
-	lockdep_assert_held(&replica->mutex);
-	if (replica->fence && replica->fence->keeper.lease == lease) {
-		local_bh_disable();
-		fence_lost(&replica->fence->keeper);
-		local_bh_enable();
-	}
+	struct kv_fence *fence = replica->fence;
+	int err;
+
+	lockdep_assert_held(&replica->fence_mutex);
+	if (ttl == fence->wanted)
+		return 0;
+	if (!ttl_fits(fence, ttl))
+		return -EINVAL;
+	if (!list_empty(&fence->users))
+		return -EUSERS;
+	err = kv_replica_enter(replica);
+	if (err)
+		return err;
+	if (paxos_level(replica->handle) < 3)
+		err = -EPROTONOSUPPORT;
+	kv_replica_leave(replica);
+	if (err)
+		return err;
+	mutex_lock(&replica->mutex);
+	kv_renew_start(fence, ttl);
+	mutex_unlock(&replica->mutex);
+	return 0;
 }
 
 /* -EBUSY: somebody relies on the lease, or the watchdog was not taken back. */
@@ -256,24 +356,64 @@ int kv_fence_drop(struct kv_replica *replica)
 	return 0;
 }
 
+/* May others begin to count on this host being reset in time? */
+static int check_safe(const struct kv_fence *fence)
+{
+	u64 now = kv_now_ms();
+
+	lockdep_assert_held(&fence->feeding);
+	lockdep_assert_held(&fence->lock);
+	if (fence->state == FENCE_LOST ||
+	    (now >= kv_fence_lost_at(fence) && !is_patient(fence)))
+		return -EKEYEXPIRED;
+	if (fence->state != FENCE_SAFE || now >= doubt_at(fence))
+		return -EAGAIN;
+	/* else the watchdog might reset the host too late */
+	return fence->watchdog && !fence->fed_young ? -EAGAIN : 0;
+}
+
 /* A subsystem, or a program (@user: NULL), relies on the lease from now on. */
 static int fence_arm(struct kv_fence *fence, struct paxos_fence *user)
 {
+	int err;
+
+	mutex_lock(&fence->feeding);
+	spin_lock_bh(&fence->lock);
+	err = check_safe(fence);
+	if (!err && user && fence->ttl != fence->wanted)
+		err = -EAGAIN;
+	if (!err && user) {
+		user->ttl_ms = fence->ttl;
+		list_add_tail(&user->node, &fence->users);
+	} else if (!err) {
+		fence->armed = true;
+	}
+	spin_unlock_bh(&fence->lock);
+	mutex_unlock(&fence->feeding);
+	return err;
+}
+
+/*
+ * With @waits, an armed host is restarted only when it learns that its lease has
+ * ended, however long that takes. -EUSERS: a subsystem counts on the restart; or
+ * as kv_fence_arm().
+ */
+int kv_fence_wait(struct kv_replica *replica, bool waits)
+{
+	struct kv_fence *fence = replica->fence;
 	int err = 0;
 
-	/* else the watchdog might reset the host too late */
+	lockdep_assert_held(&replica->fence_mutex);
+	if (!fence)
+		return -ENOKEY;
 	mutex_lock(&fence->feeding);
-	if (fence->watchdog && !fence->fed_young)
-		err = -EAGAIN;
 	spin_lock_bh(&fence->lock);
-	if (fence->state == FENCE_LOST || !kv_keeper_safe(&fence->keeper))
-		err = -EKEYEXPIRED;
-	else if (fence->state != FENCE_SAFE)
-		err = -EAGAIN;
-	if (!err && user)
-		list_add_tail(&user->node, &fence->users);
-	else if (!err)
-		fence->armed = true;
+	if (waits && !list_empty(&fence->users))
+		err = -EUSERS;
+	else if (!waits && is_patient(fence))
+		err = check_safe(fence);
+	if (!err)
+		fence->waits = waits;
 	spin_unlock_bh(&fence->lock);
 	mutex_unlock(&fence->feeding);
 	return err;
@@ -346,8 +486,7 @@ static int join(struct kv_replica *replica, struct paxos_fence *fence,
 		host = replica->fence;
 	}
 	fence->host = host;
-	fence->lease = host->keeper.lease;
-	fence->ttl_ms = host->keeper.ttl;
+	fence->lease = host->lease;
 	err = fence_arm(host, fence);
 	kv_fence_hold(host);
 	return err;
@@ -370,8 +509,8 @@ static int join(struct kv_replica *replica, struct paxos_fence *fence,
  * already, which the next try uses:
  * * -EPERM: the group does not belong to the initial user namespace
  * * -EINVAL: @ttl_ms is too short or too long
- * * -EAGAIN: the host's lease has not been kept for a while, or not yet: try
- *   again after a quarter of its time
+ * * -EAGAIN: the host's lease has not been kept for a while, or not yet, or its
+ *   time is being changed: try again after a quarter of its time
  * * -EKEYEXPIRED: it was lost just now
  * * or an error of paxos_kv_grant() or paxos_kv_open()
  */
@@ -415,7 +554,7 @@ void paxos_fence_leave(struct paxos_fence *fence)
 	kv_fence_hold(host);
 	if (!host->taken && !kv_fence_armed(host)) {
 		/* if this fails, the lease ends by itself */
-		kv_keeper_stop(&host->keeper);
+		kv_renew_stop(host);
 		paxos_kv_revoke(host->kv, fence->lease, fence->ttl_ms / 4);
 		kv_fence_drop(replica);
 	}
@@ -444,10 +583,10 @@ EXPORT_SYMBOL_GPL(paxos_fence_safe);
  */
 static int may_write(struct paxos_kv *kv, u64 lease)
 {
-	char key[sizeof(PAXOS_KEYS_FENCE) + 20];
+	char key[RECORD_KEY_SIZE];
 	struct paxos_kv_page page = { .size = 0 };
 	struct paxos_kv_lease is;
-	int len = scnprintf(key, sizeof(key), PAXOS_KEYS_FENCE "%llu", lease);
+	int len = record_key(key, lease);
 	int err;
 
 	err = paxos_kv_lease(kv, lease, &is);

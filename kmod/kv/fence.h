@@ -20,16 +20,25 @@ enum fence_state {
 
 /**
  * struct kv_fence - the lease of this host, in one group
- * @keeper: keeps it
+ * @refs: one for the store, and one for each keep under way
  * @kv: the store
- * @doubt: runs after 3/5 of the lease's time without a keep
  * @taken: a program wants the lease; protected by kv_replica.fence_mutex
  * @held: the group cannot be deleted; protected by kv_replica.fence_mutex
- * @lock: protects the next three fields, with softirqs off
+ * @timer: sends keeps, and watches the lease's age
+ * @keep_at: when it sends the next one
+ * @wanted: the time that the lease is to have; set under both mutexes of the store
+ * @asked: the renewal that the last KV_RETIME named; protected by kv_replica.mutex
+ * @lock: protects the fields from here to @users, with softirqs off
  * @state: of the lease
+ * @lease: its id
+ * @ttl: its time, or @wanted if the lease may already have that shorter one
+ * @sent: when the last keep that counts was sent
+ * @took: how long that keep took
  * @armed: a program wants the host to be restarted if the lease is lost
- * @users: struct paxos_fence, who want the same
- * @feeding: protects the next four fields; taken before @lock
+ * @waits: but only once the lease has really ended
+ * @users: struct paxos_fence, who want the restart in any case; changed under
+ *         kv_replica.fence_mutex, too
+ * @feeding: protects the next five fields; taken before @lock
  * @watchdog: /dev/watchdogN, which a program has opened; or NULL
  * @watchdog_ms: its time-out
  * @fed_young: when it was last fed, the last keep was young enough
@@ -37,15 +46,24 @@ enum fence_state {
  * @feed: feeds it
  */
 struct kv_fence {
-	struct paxos_keeper keeper;
+	struct kref refs;
 	struct paxos_kv *kv;
-	struct hrtimer doubt;
 	bool taken;
 	bool held;
 
-	spinlock_t lock;	/* the state, and who relies on it */
+	struct hrtimer timer;
+	u64 keep_at;
+	u32 wanted;
+	u64 asked;
+
+	spinlock_t lock;	/* the lease, and who relies on it */
 	enum fence_state state;
+	u64 lease;
+	u32 ttl;
+	u64 sent;
+	u64 took;
 	bool armed;
+	bool waits;
 	struct list_head users;
 
 	struct mutex feeding;	/* the watchdog */
@@ -56,21 +74,54 @@ struct kv_fence {
 	struct delayed_work feed;
 };
 
+/* The shortest time that the lease has, or may get without further notice. */
+static inline u32 kv_fence_least(const struct kv_fence *fence)
+{
+	return min(READ_ONCE(fence->ttl), READ_ONCE(fence->wanted));
+}
+
+/* Between two keeps. */
+static inline u32 kv_fence_period(const struct kv_fence *fence)
+{
+	return kv_fence_least(fence) / 8;
+}
+
+/* Until then nobody can have proposed the lease's expiry, with a margin. */
+static inline u64 kv_fence_lost_at(const struct kv_fence *fence)
+{
+	return fence->sent + fence->ttl / 5 * 4;
+}
+
 /* fence.c: process context, kv_replica.fence_mutex held */
 int kv_fence_keep(struct kv_replica *replica, u64 lease, u64 ttl, u64 sent);
+int kv_fence_retime(struct kv_replica *replica, u64 ttl);
 int kv_fence_drop(struct kv_replica *replica);
 int kv_fence_arm(struct kv_replica *replica, bool armed);
+int kv_fence_wait(struct kv_replica *replica, bool waits);
 void kv_fence_hold(struct kv_fence *fence);
 /* fence.c: any context */
 bool kv_fence_armed(struct kv_fence *fence);
+bool kv_fence_timed(struct kv_fence *fence);
+void kv_fence_kept(struct kv_fence *fence, u64 lease, u64 sent, bool applied);
+u64 kv_fence_judge(struct kv_fence *fence, u64 now);
+void kv_fence_lose(struct kv_fence *fence);
+
+/* renew.c: process context */
+void kv_renew_init(struct kv_fence *fence);
+void kv_renew_start(struct kv_fence *fence, u32 ttl);
+void kv_renew_stop(struct kv_fence *fence);
+/* renew.c: any context */
+void kv_fence_put(struct kv_fence *fence);
 
 /* watchdog.c: process context */
 int kv_watchdog_init(struct kv_fence *fence);
 void kv_watchdog_exit(struct kv_fence *fence);
 bool kv_watchdog_fits(u32 watchdog_ms, u32 ttl);
 int kv_watchdog_give(struct kv_fence *fence, int fd, u32 timeout_ms);
+int kv_watchdog_lend(struct kv_fence *fence, u32 timeout_ms);
 struct file *kv_watchdog_take(struct kv_fence *fence);
 /* watchdog.c: any context */
+bool kv_watchdog_young(const struct kv_fence *fence, u32 watchdog_ms, u32 ttl);
 void kv_watchdog_feed(struct kv_fence *fence);
 
 #endif

@@ -41,12 +41,20 @@ static int refuse(struct genl_info *info, int err)
 		GENL_SET_ERR_MSG(info,
 				 "this host relies on its lease: first unmount what uses it");
 		break;
+	case -EUSERS:
+		GENL_SET_ERR_MSG(info,
+				 "a kernel subsystem relies on the host's lease as it is");
+		break;
+	case -EPROTONOSUPPORT:
+		GENL_SET_ERR_MSG(info,
+				 "this needs feature level 3: see paxosctl level");
+		break;
 	case -EAGAIN:
 		GENL_SET_ERR_MSG(info, "the host's lease was not kept lately");
 		break;
 	case -ERANGE:
 		GENL_SET_ERR_MSG(info,
-				 "the watchdog's time-out must be 1/2 to 9/10 of the lease's time");
+				 "the watchdog's time-out must be from 0.5 s to 9/10 of the lease's time");
 		break;
 	case -EINVAL:
 		GENL_SET_ERR_MSG(info,
@@ -88,31 +96,44 @@ static int keep(struct kv_replica *replica, u64 id)
 int kv_nl_fence_keep(struct sk_buff *skb, struct genl_info *info)
 {
 	struct nlattr *lease = info->attrs[PAXOS_KV_A_LEASE];
+	struct nlattr *ttl = info->attrs[PAXOS_KV_A_TTL];
 	struct kv_replica *replica = info->user_ptr[0];
 	int err = may_fence(skb, info);
 
 	if (err)
 		return err;
+	if (ttl && PAXOS_LACKS(info, PAXOS_KV_A_LEASE, "the lease"))
+		return -EINVAL;
 	mutex_lock(&replica->fence_mutex);
 	err = lease ? keep(replica, nla_get_u64(lease)) :
 		      kv_fence_drop(replica);
+	if (!err && ttl)
+		err = kv_fence_retime(replica, nla_get_u64(ttl));
 	mutex_unlock(&replica->fence_mutex);
 	return refuse(info, err);
 }
 
 int kv_nl_fence_arm(struct sk_buff *skb, struct genl_info *info)
 {
+	struct nlattr *armed = info->attrs[PAXOS_KV_A_ARMED];
+	struct nlattr *waits = info->attrs[PAXOS_KV_A_WAITS];
 	struct kv_replica *replica = info->user_ptr[0];
 	int err = may_fence(skb, info);
 
 	if (err)
 		return err;
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_ARMED)) {
+	if (!waits && GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_ARMED)) {
 		GENL_SET_ERR_MSG(info, "armed or not?");
 		return -EINVAL;
 	}
+	if (waits && armed) {
+		NL_SET_ERR_MSG_ATTR(info->extack, waits,
+				    "give either armed or waits, not both");
+		return -EINVAL;
+	}
 	mutex_lock(&replica->fence_mutex);
-	err = kv_fence_arm(replica, nla_get_u8(info->attrs[PAXOS_KV_A_ARMED]));
+	err = armed ? kv_fence_arm(replica, nla_get_u8(armed)) :
+		      kv_fence_wait(replica, nla_get_u8(waits));
 	mutex_unlock(&replica->fence_mutex);
 	return refuse(info, err);
 }
@@ -123,11 +144,6 @@ static int give(struct kv_fence *fence, struct genl_info *info)
 
 	if (!fence)
 		return -ENOKEY;
-	if (fence->watchdog)
-		return -EEXIST;
-	/* it would not be known when it was last fed */
-	if (kv_fence_armed(fence))
-		return -EBUSY;
 	err = kv_watchdog_give(fence,
 			       nla_get_u32(info->attrs[PAXOS_KV_A_WATCHDOG]),
 			       nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]));
@@ -135,16 +151,23 @@ static int give(struct kv_fence *fence, struct genl_info *info)
 	return err;
 }
 
-/* The answer has the watchdog as a new descriptor of the current process. */
+/*
+ * The answer has the watchdog as a new descriptor of the current process. With a
+ * time-out it is only lent.
+ */
 static int take(struct kv_fence *fence, struct genl_info *info)
 {
+	struct nlattr *timeout = info->attrs[PAXOS_KV_A_TIMEOUT];
 	struct kv_answer answer;
 	int fd, err;
 
 	if (!fence || !fence->watchdog)
 		return -ENOENT;
-	if (kv_fence_armed(fence))
+	if (!timeout && kv_fence_armed(fence))
 		return -EBUSY;
+	err = timeout ? kv_watchdog_lend(fence, nla_get_u32(timeout)) : 0;
+	if (err)
+		return err;
 	fd = get_unused_fd_flags(O_CLOEXEC);
 	if (fd < 0)
 		return fd;
@@ -157,7 +180,8 @@ static int take(struct kv_fence *fence, struct genl_info *info)
 	}
 	/* there is room */
 	nla_put_u32(answer.skb, PAXOS_KV_A_WATCHDOG, fd);
-	fd_install(fd, kv_watchdog_take(fence));
+	fd_install(fd, timeout ? get_file(fence->watchdog) :
+				 kv_watchdog_take(fence));
 	kv_fence_hold(fence);
 	return kv_answer_send(&answer);
 }
@@ -180,25 +204,30 @@ int kv_nl_fence_watchdog(struct sk_buff *skb, struct genl_info *info)
 	return refuse(info, err);
 }
 
+static int put_number(struct sk_buff *skb, int type, u64 number)
+{
+	return nla_put_u64_64bit(skb, type, number, PAXOS_KV_A_PAD);
+}
+
 static int put_state(struct sk_buff *skb, struct kv_fence *fence)
 {
-	u64 now = kv_now_ms(), safe;
-	bool lost;
+	u64 now, safe;
+	int err;
 
 	spin_lock_bh(&fence->lock);
-	lost = fence->state == FENCE_LOST;
+	now = kv_now_ms();
+	safe = fence->state == FENCE_LOST ? 0 : kv_fence_lost_at(fence);
+	err = put_number(skb, PAXOS_KV_A_LEASE, fence->lease) ?:
+	      put_number(skb, PAXOS_KV_A_TTL, fence->ttl) ?:
+	      put_number(skb, PAXOS_KV_A_AGE, now - fence->sent) ?:
+	      put_number(skb, PAXOS_KV_A_REMAINING,
+			 safe > now ? safe - now : 0) ?:
+	      put_number(skb, PAXOS_KV_A_PERIOD, kv_fence_period(fence)) ?:
+	      put_number(skb, PAXOS_KV_A_TOOK, fence->took) ?:
+	      nla_put_u8(skb, PAXOS_KV_A_WAITS,
+			 fence->waits && list_empty(&fence->users));
 	spin_unlock_bh(&fence->lock);
-	safe = lost ? 0 : atomic64_read(&fence->keeper.safe);
-	return nla_put_u64_64bit(skb, PAXOS_KV_A_LEASE, fence->keeper.lease,
-				 PAXOS_KV_A_PAD) ?:
-	       nla_put_u64_64bit(skb, PAXOS_KV_A_TTL, fence->keeper.ttl,
-				 PAXOS_KV_A_PAD) ?:
-	       nla_put_u64_64bit(skb, PAXOS_KV_A_AGE,
-				 now - kv_keeper_sent(&fence->keeper),
-				 PAXOS_KV_A_PAD) ?:
-	       nla_put_u64_64bit(skb, PAXOS_KV_A_REMAINING,
-				 safe > now ? safe - now : 0,
-				 PAXOS_KV_A_PAD) ?:
+	return err ?:
 	       nla_put_u8(skb, PAXOS_KV_A_ARMED, kv_fence_armed(fence)) ?:
 	       (fence->watchdog ? nla_put_u32(skb, PAXOS_KV_A_TIMEOUT,
 					      fence->watchdog_ms) : 0);

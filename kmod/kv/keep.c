@@ -3,7 +3,7 @@
 #include <linux/paxos_lock.h>
 
 /*
- * A lease that this host keeps alive, for a lock or for the host itself.
+ * A lease that this host keeps alive for a lock; renew.c keeps the host's own.
  *
  * One timer keeps the lease, and says when it is lost. It proposes from softirq,
  * so the lease depends on no worker, no write-back and no sleep. It runs until
@@ -21,26 +21,17 @@ bool kv_keeper_safe(const struct paxos_keeper *keeper)
 	return kv_now_ms() < atomic64_read(&keeper->safe);
 }
 
-/* When the last keep that was chosen was sent. */
-u64 kv_keeper_sent(const struct paxos_keeper *keeper)
-{
-	return atomic64_read(&keeper->safe) - safe_until(keeper, 0);
-}
-
 static void keep_done(struct paxos_kv_request *request)
 {
 	struct paxos_keeper *keeper =
 		container_of(request, struct paxos_keeper, request);
 
 	if (request->outcome == PAXOS_RESULT_CHOSEN) {
-		if (request->status == KV_OK) {
+		if (request->status == KV_OK)
 			atomic64_set(&keeper->safe,
 				     safe_until(keeper, keeper->sent));
-			if (keeper->kept)
-				keeper->kept(keeper);
-		} else if (request->status == KV_NO_LEASE) {
+		else if (request->status == KV_NO_LEASE)
 			keeper->lost(keeper);
-		}
 	}
 	complete_all(&keeper->idle);	/* from here on @keeper may be gone */
 }
@@ -85,15 +76,12 @@ static enum hrtimer_restart keeper_timer(struct hrtimer *timer)
  * @ttl_ms: time of the lease
  * @lost: the lease may end from now on, or has ended. Softirqs are off. May be
  *        called twice, if a keep finds no lease just when the time is over
- * @kept: a keep was chosen; as @lost; may be NULL
  */
 void kv_keeper_init(struct paxos_keeper *keeper, struct paxos_kv *kv,
-		    u32 ttl_ms, void (*lost)(struct paxos_keeper *keeper),
-		    void (*kept)(struct paxos_keeper *keeper))
+		    u32 ttl_ms, void (*lost)(struct paxos_keeper *keeper))
 {
 	*keeper = (struct paxos_keeper){
 		.lost = lost,
-		.kept = kept,
 		.kv = kv,
 		.request.done = keep_done,
 		.ttl = ttl_ms,

@@ -11,7 +11,7 @@
  *	a netlink command	change.c, read.c, watch.c, barrier.c	process
  *	a kernel subsystem	user.c, listen.c		process; submits
  *							from softirq, too
- *	a lease's time		keep.c		softirq
+ *	a lease's time		keep.c, renew.c	softirq
  *
  * Locks, outermost first: kv_net.mutex; kv_replica.fence_mutex; kv_replica.mutex,
  * which protects the store; kv_replica.lock, which protects the calls, with
@@ -437,19 +437,22 @@ void kv_listeners_tell(struct kv_replica *replica, bool over);
 
 /* keep.c: process context */
 void kv_keeper_init(struct paxos_keeper *keeper, struct paxos_kv *kv,
-		    u32 ttl_ms, void (*lost)(struct paxos_keeper *keeper),
-		    void (*kept)(struct paxos_keeper *keeper));
+		    u32 ttl_ms, void (*lost)(struct paxos_keeper *keeper));
 void kv_keeper_start(struct paxos_keeper *keeper, u64 lease, u64 sent,
 		     u64 keep_at);
 void kv_keeper_stop(struct paxos_keeper *keeper);
 /* keep.c: any context */
 bool kv_keeper_safe(const struct paxos_keeper *keeper);
-u64 kv_keeper_sent(const struct paxos_keeper *keeper);
 
 /* fence.c: process context */
 void kv_fence_end(struct kv_replica *replica);
 /* fence.c: process context, kv_replica.mutex held */
-void kv_fence_revoked(struct kv_replica *replica, u64 lease);
+bool kv_fence_suspended(const struct kv_replica *replica, u64 lease);
+
+/* renew.c: process context, kv_replica.mutex held */
+void kv_renew_applied(struct kv_replica *replica,
+		      const struct kv_result *result);
+void kv_renew_tick(struct kv_replica *replica);
 
 /* fence_command.c: process context */
 int kv_nl_fence_keep(struct sk_buff *skb, struct genl_info *info);

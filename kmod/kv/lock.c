@@ -230,7 +230,7 @@ static int lock_prepare(struct paxos_kv *kv, struct paxos_lock *lock,
 	lock->state = WAITING;
 	spin_lock_init(&lock->lock);
 	init_completion(&lock->woken);
-	kv_keeper_init(&lock->keeper, kv, ttl_ms, lease_lost, NULL);
+	kv_keeper_init(&lock->keeper, kv, ttl_ms, lease_lost);
 	return 0;
 }
 

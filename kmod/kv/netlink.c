@@ -107,11 +107,13 @@ static const struct nla_policy leases_policy[PAXOS_KV_A_MAX + 1] = {
 static const struct nla_policy fence_keep_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
 	[PAXOS_KV_A_LEASE] = { .type = NLA_U64 },
+	[PAXOS_KV_A_TTL] = { .type = NLA_U64 },
 };
 
 static const struct nla_policy fence_arm_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
 	[PAXOS_KV_A_ARMED] = NLA_POLICY_MAX(NLA_U8, 1),
+	[PAXOS_KV_A_WAITS] = NLA_POLICY_MAX(NLA_U8, 1),
 };
 
 static const struct nla_policy fence_watchdog_policy[PAXOS_KV_A_MAX + 1] = {

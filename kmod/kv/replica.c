@@ -154,11 +154,12 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 		goto out;
 	}
 	if (!err && !result.status &&
-	    (result.type == KV_GRANT || result.type == KV_KEEP))
+	    (result.type == KV_GRANT || result.type == KV_KEEP ||
+	     result.type == KV_RETIME))
 		lease_begin(replica->store,
 			    kv_lease_find(replica->store, result.lease));
-	if (!err && !result.status && result.type == KV_REVOKE)
-		kv_fence_revoked(replica, result.lease);
+	if (!err && !result.status && result.lease)
+		kv_renew_applied(replica, &result);
 	if (!err && result.deleted)
 		kv_held_applied(replica, slot);
 	kv_watches_tell(replica, false);
@@ -258,7 +259,8 @@ static int lease_expire(struct kv_replica *replica, struct kv_lease *lease,
  * A new leader cannot know how long the others have waited, so each lease gets
  * its full time again. The same happens when the group can decide again. If the
  * leader's host does not hold the store, other hosts propose the end of a
- * lease, after the same time once more.
+ * lease, after the same time once more, and with a quorum all that time. A
+ * host's lease begins anew instead of ending while fencing is suspended.
  *
  * However many leases there are, only those whose wake time has come are looked
  * at.
@@ -270,14 +272,17 @@ static void watch_leases(struct kv_replica *replica, bool leads)
 	u32 ended = 0;
 	u64 wake;
 
-	if (replica->anew || (leads && !replica->led))
+	if (replica->anew || (leads ? !replica->led : !replica->quorum))
 		replica->since = now;
 	replica->anew = false;
 	while ((lease = kv_lease_woken(replica->store, now))) {
 		wake = kv_lease_deadline(replica, lease);
 		if (wake <= now && !leads)
 			wake = lease_time(lease, wake);
-		if (wake <= now) {
+		if (wake <= now && kv_fence_suspended(replica, lease->id)) {
+			lease->deadline = lease_time(lease, now);
+			wake = lease->deadline;
+		} else if (wake <= now) {
 			if (lease_expire(replica, lease, ended++))
 				break;
 			wake = now + EXPIRE_MS;
@@ -301,10 +306,12 @@ static void replica_tick(struct work_struct *work)
 	}
 	mutex_lock(&replica->mutex);
 	if (!replica->error) {
-		if (halted)
+		if (halted) {
 			give_up(replica);
-		else
+		} else {
 			watch_leases(replica, leads);
+			kv_renew_tick(replica);
+		}
 		kv_reserve_tick(replica);
 		kv_history_tick(replica, leads);
 		replica->led = leads;

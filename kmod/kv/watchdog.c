@@ -17,23 +17,31 @@
  *	age of that keep + time-out of the watchdog
  *
  * after that keep was sent, and a twentieth of the lease's time is left before
- * anybody may end the lease. While the host is not armed, the watchdog is fed
- * in any case.
+ * anybody may end the lease. It is fed often, so that it does not reset the host
+ * much earlier than that. While the host is not armed, or waits for a quorum, the
+ * watchdog is fed in any case.
  */
+
+#define WATCHDOG_MIN_MS	500
 
 static s64 young_ms(s64 ttl, u32 watchdog_ms)
 {
 	return ttl - ttl / 20 - watchdog_ms;
 }
 
-/*
- * Can a watchdog with this time-out protect a lease with this time? Not if no
- * keep is young enough, or if it would reset the host between two keeps.
- */
+/* Can a watchdog protect a lease? Not if no keep would be young enough. */
 bool kv_watchdog_fits(u32 watchdog_ms, u32 ttl)
 {
-	return watchdog_ms >= ttl / 2 &&
+	return watchdog_ms >= WATCHDOG_MIN_MS &&
 	       young_ms(ttl, watchdog_ms) >= ttl / 20;
+}
+
+/* Would a watchdog that is fed now reset the host in time for such a lease? */
+bool kv_watchdog_young(const struct kv_fence *fence, u32 watchdog_ms, u32 ttl)
+{
+	s64 age = kv_now_ms() - READ_ONCE(fence->sent);
+
+	return age <= young_ms(ttl, watchdog_ms);
 }
 
 /* vfs_ioctl() does the same, but newer kernels keep it to themselves. */
@@ -49,12 +57,11 @@ static int watchdog_feed(struct file *watchdog)
 
 static void feed_now(struct kv_fence *fence)
 {
-	u64 age = kv_now_ms() - kv_keeper_sent(&fence->keeper);
-	bool young = (s64)age <= young_ms(fence->keeper.ttl,
-					  fence->watchdog_ms);
+	bool young = kv_watchdog_young(fence, fence->watchdog_ms,
+				       READ_ONCE(fence->ttl));
 
 	lockdep_assert_held(&fence->feeding);
-	if (!young && kv_fence_armed(fence))
+	if (!young && kv_fence_timed(fence))
 		return;
 	/* first: if this is the last thing that happens here, it is true */
 	fence->fed_young = young;
@@ -68,10 +75,12 @@ static void feed_work(struct work_struct *work)
 
 	mutex_lock(&fence->feeding);
 	if (fence->watchdog) {
+		u32 period = min(fence->watchdog_ms / 4,
+				 kv_fence_least(fence) / 10);
+
 		feed_now(fence);
-		/* while the lease is kept, that feeds it before this does */
 		queue_delayed_work(fence->queue, &fence->feed,
-				   msecs_to_jiffies(fence->watchdog_ms / 2));
+				   msecs_to_jiffies(period));
 	}
 	mutex_unlock(&fence->feeding);
 }
@@ -106,36 +115,63 @@ void kv_watchdog_exit(struct kv_fence *fence)
 
 /**
  * kv_watchdog_give() - feed a watchdog from now on
- * @fence: has a lease, and no watchdog
- * @fd: /dev/watchdogN, opened by the current process
+ * @fence: has a lease
+ * @fd: /dev/watchdogN, opened by the current process; or the one that was lent
  * @timeout_ms: the time-out that its driver has taken
  *
- * Return: 0; -ERANGE: @timeout_ms does not fit the lease; -EBADF, -ENOTTY or an
- * error of the driver: @fd is no watchdog that can be fed.
+ * Return: 0; -ERANGE: @timeout_ms does not fit the lease; -EEXIST: there is another
+ * watchdog; -EBUSY: the host is armed; -EBADF, -ENOTTY or an error of the driver:
+ * @fd is no watchdog that can be fed.
  */
 int kv_watchdog_give(struct kv_fence *fence, int fd, u32 timeout_ms)
 {
 	struct file *file;
-	int err;
+	int err = 0;
 
-	if (!kv_watchdog_fits(timeout_ms, fence->keeper.ttl))
+	if (!kv_watchdog_fits(timeout_ms, kv_fence_least(fence)))
 		return -ERANGE;
 	file = fget(fd);
 	if (!file)
 		return -EBADF;
-	err = S_ISCHR(file_inode(file)->i_mode) ?
-		watchdog_feed(file) : -ENOTTY;
-	if (err) {
-		fput(file);
-		return err;
-	}
 	mutex_lock(&fence->feeding);
-	fence->watchdog_ms = timeout_ms;
-	fence->fed_young = false;
-	WRITE_ONCE(fence->watchdog, file);
+	if (fence->watchdog)
+		err = file == fence->watchdog ? 0 : -EEXIST;
+	else if (kv_fence_armed(fence))
+		err = -EBUSY;	/* it is not known when it was last fed */
+	else
+		err = S_ISCHR(file_inode(file)->i_mode) ?
+			watchdog_feed(file) : -ENOTTY;
+	if (!err) {
+		WRITE_ONCE(fence->watchdog_ms, timeout_ms);
+		fence->fed_young = false;
+		if (!fence->watchdog)
+			WRITE_ONCE(fence->watchdog, get_file(file));
+		kv_watchdog_feed(fence);
+	}
 	mutex_unlock(&fence->feeding);
-	queue_delayed_work(fence->queue, &fence->feed, 0);
-	return 0;
+	fput(file);
+	return err;
+}
+
+/*
+ * A program is about to set another time-out, which only user space can do, and
+ * which also feeds the watchdog. Count with the longer of the two until
+ * kv_watchdog_give() tells what the driver took. -EAGAIN: it must not be fed now.
+ */
+int kv_watchdog_lend(struct kv_fence *fence, u32 timeout_ms)
+{
+	int err = 0;
+
+	if (!kv_watchdog_fits(timeout_ms, kv_fence_least(fence)))
+		return -ERANGE;
+	mutex_lock(&fence->feeding);
+	timeout_ms = max(timeout_ms, fence->watchdog_ms);
+	if (kv_watchdog_young(fence, timeout_ms, kv_fence_least(fence)))
+		WRITE_ONCE(fence->watchdog_ms, timeout_ms);
+	else
+		err = -EAGAIN;
+	mutex_unlock(&fence->feeding);
+	return err;
 }
 
 /* The caller feeds or stops it from now on, and must fput() it. NULL: none. */

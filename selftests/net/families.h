@@ -367,6 +367,8 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_LIVE] = { "live", 8 },
 	[PAXOS_KV_A_FULL] = { "full", 1 },
 	[PAXOS_KV_A_RESERVE] = { "reserve", 1, .max = 3 },
+	[PAXOS_KV_A_WAITS] = { "waits", 1, .max = 1 },
+	[PAXOS_KV_A_TOOK] = { "took", 8 },
 };
 static const struct attribute_set paxos_kv_set = {
 	7, PAXOS_KV_A_MAX, paxos_kv_attributes
@@ -460,10 +462,12 @@ static const struct command paxos_kv_commands[] = {
 	{ "fence-keep", PAXOS_KV_CMD_FENCE_KEEP, DO, {
 		PAXOS_KV_A_GROUP,
 		PAXOS_KV_A_LEASE,
+		PAXOS_KV_A_TTL,
 	} },
 	{ "fence-arm", PAXOS_KV_CMD_FENCE_ARM, DO, {
 		PAXOS_KV_A_GROUP,
 		PAXOS_KV_A_ARMED,
+		PAXOS_KV_A_WAITS,
 	} },
 	{ "fence-watchdog", PAXOS_KV_CMD_FENCE_WATCHDOG, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,

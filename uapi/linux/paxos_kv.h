@@ -157,12 +157,21 @@
  *	as this host's; without it, keep none any more, and leave the lease to
  *	end. -EEXIST: the host has another lease; -EKEYEXPIRED: there is no such
  *	lease; -EINVAL: its time is not 1 s to 10 min, or does not fit the
- *	watchdog; -EBUSY: the host is armed or has a watchdog
+ *	watchdog; -EBUSY: the host is armed or has a watchdog.
+ *	PAXOS_KV_A_TTL: the kernel has the group change the lease's time to this
+ *	one, also while the host is armed; FENCE_GET shows when it has.
+ *	-EPROTONOSUPPORT: that needs feature level 3; -EUSERS: a kernel subsystem
+ *	relies on the lease
  *
  * PAXOS_KV_CMD_FENCE_ARM (admin): PAXOS_KV_A_ARMED: u8, 1: if the host's lease is
  *	lost, the kernel restarts the host at once. Meanwhile the group cannot be
  *	deleted. -ENOKEY: the host has no lease; -EKEYEXPIRED: it was lost;
- *	-EAGAIN: it was not kept lately, or not yet
+ *	-EAGAIN: it was not kept lately, or not yet.
+ *	Instead, PAXOS_KV_A_WAITS: u8, 1: an armed host that cannot keep its lease
+ *	goes on trying, and its watchdog is fed. It is restarted only when it
+ *	learns that the lease has ended, so first tell the others that time proves
+ *	nothing. -EUSERS: a kernel subsystem relies on the restart; one that joins
+ *	later overrides the setting. Going back to 0 fails as arming does
  *
  * PAXOS_KV_CMD_FENCE_WATCHDOG (admin): the kernel feeds PAXOS_KV_A_WATCHDOG: u32,
  *	a file descriptor of /dev/watchdogN, from now on. PAXOS_KV_A_TIMEOUT is
@@ -171,13 +180,20 @@
  *	Without PAXOS_KV_A_WATCHDOG, the answer has a new descriptor, and the
  *	caller must feed the watchdog or stop it. -ERANGE: the time-out does not
  *	fit the lease; -EEXIST: there is a watchdog already; -ENOENT: there is
- *	none; -ENOKEY; -EBUSY: the host is armed; or an error of the driver
+ *	none; -ENOKEY; -EBUSY: the host is armed; or an error of the driver.
+ *	To change the time-out, also while the host is armed, send the new one
+ *	without PAXOS_KV_A_WATCHDOG: the kernel goes on feeding, and the answer has
+ *	a descriptor. Set the time-out at once, and give that descriptor back with
+ *	the one that the driver took. -EAGAIN: the lease was not kept lately
  *
  * PAXOS_KV_CMD_FENCE_GET (admin): PAXOS_KV_A_GROUP, and if the host has a lease:
  *	PAXOS_KV_A_LEASE; PAXOS_KV_A_TTL; PAXOS_KV_A_AGE: u64, ms since the last
  *	keep that was chosen was sent; PAXOS_KV_A_REMAINING: u64, ms until the
  *	lease is lost, 0: it is; PAXOS_KV_A_ARMED; and PAXOS_KV_A_TIMEOUT of the
- *	watchdog, if there is one
+ *	watchdog, if there is one. Modules that know PAXOS_KV_A_WAITS answer with
+ *	it; with PAXOS_KV_A_PERIOD: u64, ms between keeps; and with
+ *	PAXOS_KV_A_TOOK: u64, ms that the last keep took. They also know
+ *	FENCE_KEEP with a time, and how to change a watchdog's time-out
  */
 #ifndef _UAPI_LINUX_PAXOS_KV_H
 #define _UAPI_LINUX_PAXOS_KV_H
@@ -300,6 +316,8 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_LIVE,
 	PAXOS_KV_A_FULL,
 	PAXOS_KV_A_RESERVE,
+	PAXOS_KV_A_WAITS,
+	PAXOS_KV_A_TOOK,
 	__PAXOS_KV_A_MAX
 };
 

@@ -21,6 +21,10 @@
  * held is void. A subsystem on another host sees that its keys are gone, calls
  * paxos_fence_void(), and takes over when that returns 0.
  *
+ * The host needs a quorum for that, but neither its own agent nor its log disk.
+ * It is restarted even in maintenance mode (paxos-dlm(8)), which only keeps the
+ * lease from ending.
+ *
  * What this does not cover: a kernel whose timers do not run any more, unless
  * the host has a watchdog (PAXOS_KV_CMD_FENCE_WATCHDOG, which paxos-dlm uses);
  * a virtual machine that is paused, unless its disk refuses it afterwards; and a

@@ -52,7 +52,6 @@ struct kv_held;
 /* A lease that this host keeps. Private: kmod/kv/keep.c */
 struct paxos_keeper {
 	void (*lost)(struct paxos_keeper *keeper);
-	void (*kept)(struct paxos_keeper *keeper);
 	struct paxos_kv *kv;
 	struct paxos_kv_request request;
 	struct completion idle;
