@@ -16,3 +16,17 @@ $(B)/selftests/agent/fence/test_decide: selftests/fence/test_decide.c $(FENCE_PU
 	@mkdir -p $(@D)
 	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(SANITIZE) -o $@ \
 		$(filter %.c,$^) -lcmocka -lsystemd -lpthread
+
+FENCE_PROGRAM := agent/dlm/fence/program.c agent/dlm/fence/program.h agent/common/say.c \
+	$(COMMON_HEADERS)
+UNIT_TESTS += $(B)/selftests/agent/fence/test_program $(B)/selftests/agent/fence/agents
+
+$(B)/selftests/agent/fence/test_program $(B)/selftests/agent/fence/switch_off: \
+		$(B)/selftests/agent/fence/%: selftests/fence/%.c $(FENCE_PROGRAM)
+	@mkdir -p $(@D)
+	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(SANITIZE) -o $@ \
+		$(filter %.c,$^) -lcmocka -lsystemd -lpthread
+
+$(B)/selftests/agent/fence/agents: selftests/fence/agents.py \
+		$(B)/selftests/agent/fence/switch_off
+	@printf '#!/bin/sh\nexec %s\n' '$^' >$@ && chmod +x $@

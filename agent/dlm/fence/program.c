@@ -51,8 +51,12 @@ char *program_input(const struct fence_host *host, const char *const *options,
 
 	if (!to)
 		return NULL;
-	/* of two lines with one name the later one counts: options can differ */
-	fprintf(to, "action=off\nnodename=%s\nplug=%u\n", host->name, host->id);
+	/*
+	 * Of two lines with one name the later one counts: options can differ.
+	 * A device would take our id for a number of its own, of another machine.
+	 */
+	fprintf(to, "action=off\nnodename=%s\nplug=%s\n", host->name,
+		host->name);
 	for (i = 0; i < n_options; i++)
 		write_option(to, options[i], host);
 	if (!fclose(to))

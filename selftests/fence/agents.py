@@ -1,0 +1,128 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0
+"""Debian's fence agents, called as paxos-dlm calls them, against rack.py. Prints TAP.
+
+usage: agents.py SWITCH_OFF
+"""
+
+import os
+import pathlib
+import socket
+import subprocess
+import sys
+import tempfile
+import traceback
+
+sys.dont_write_bytecode = True
+import rack  # noqa: E402
+
+HERE = pathlib.Path(__file__).resolve().parent
+# Host 2 is called beta, but the second machine is another one.
+MACHINES = ("gamma", "alpha", "beta")
+TESTS = []
+
+
+def test(function):
+    TESTS.append(function)
+    return function
+
+
+def fence(agent, port, *options, name="beta"):
+    """Fence host 2. Returns whether that was confirmed, and what the agent said."""
+    done = subprocess.run(
+        [sys.argv[1], "2", name, f"{agents}/usr/sbin/{agent}", f"ipport={port}",
+         "username=admin", f"password={rack.PASSWORD}", "power_wait=0",
+         "login_timeout=50", "shell_timeout=50", "power_timeout=50", *options],
+        env={**os.environ, "PYTHONPATH": f"{agents}/usr/share/fence"},
+        stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    assert done.returncode in (0, 1), done.stdout
+    assert "Traceback" not in done.stdout, done.stdout
+    return done.returncode == 0, done.stdout
+
+
+def virsh(port, *options, **host):
+    return fence("fence_virsh", port, "ip=127.0.0.1", f"ssh_path={work}/ssh",
+                 *options, **host)
+
+
+def ipmilan(port, *options, **host):
+    return fence("fence_ipmilan", port, "ip={name}-ipmi",
+                 f"ipmitool_path={work}/ipmitool", *options, **host)
+
+
+def expect(result, confirmed, words):
+    assert result[0] == confirmed and words in result[1], result
+
+
+@test
+def the_machine_with_the_name_of_the_host_is_switched_off():
+    for agent in virsh, ipmilan:
+        with rack.Rack(*MACHINES) as machines:
+            expect(agent(machines.port), True, "Powered OFF")
+            assert machines.off == {"beta"}, machines.off
+
+
+@test
+def an_option_replaces_the_plug_under_either_name():
+    for option, victim in ("plug={id}", "alpha"), ("port=vm-{name}", "vm-beta"):
+        with rack.Rack(*MACHINES, "vm-beta") as machines:
+            expect(virsh(machines.port, option), True, "Powered OFF")
+            assert machines.off == {victim}, machines.off
+
+
+@test
+def a_machine_that_is_already_off_is_confirmed():
+    for agent in virsh, ipmilan:
+        with rack.Rack(*MACHINES) as machines:
+            machines.off.add("beta")
+            expect(agent(machines.port), True, "Already OFF")
+            assert machines.off == {"beta"}, machines.off
+
+
+@test
+def an_unknown_machine_is_not_confirmed():
+    with rack.Rack(*MACHINES) as machines:
+        expect(virsh(machines.port, name="delta"), False, "existing name")
+        assert not machines.off, machines.off
+
+
+@test
+def a_wrong_password_is_not_confirmed():
+    for agent, words in (virsh, "Unable to connect/login"), (ipmilan, "Failed"):
+        with rack.Rack(*MACHINES) as machines:
+            expect(agent(machines.port, "password=wrong"), False, words)
+            assert not machines.off, machines.off
+
+
+@test
+def an_unreachable_device_is_not_confirmed():
+    with socket.socket() as deaf:
+        deaf.bind(("127.0.0.1", 0))
+        expect(virsh(deaf.getsockname()[1]), False, "Unable to connect/login")
+        expect(ipmilan(deaf.getsockname()[1]), False, "Failed")
+
+
+def run_tests():
+    failed = 0
+    print(f"1..{len(TESTS)}")
+    for number, function in enumerate(TESTS, 1):
+        verdict = "ok"
+        try:
+            function()
+        except AssertionError:
+            print("# " + traceback.format_exc().rstrip().replace("\n", "\n# "))
+            verdict = "not ok"
+            failed += 1
+        print(verdict, number, function.__name__.replace("_", " "))
+    return failed > 0
+
+
+if not __debug__:
+    sys.exit("these tests need assertions: unset PYTHONOPTIMIZE")
+agents = subprocess.check_output([HERE / "unpack-agents"], text=True).strip()
+with tempfile.TemporaryDirectory() as work:
+    for program in "ssh", "ipmitool":
+        script = pathlib.Path(work, program)
+        script.write_text(f'#!/bin/sh\nexec "{HERE}/rack.py" {program} "$@"\n')
+        script.chmod(0o700)
+    sys.exit(run_tests())

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Run a FenceCommand as paxos-dlm does. Status 0: the host is off; 1: it is not.
+ *
+ * usage: switch_off ID NAME COMMAND [OPTION...]
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+#include "dlm/fence/program.h"
+
+int main(int argc, char **argv)
+{
+	struct fence_host host = { .life = 1 };
+	struct program program;
+	char *input;
+	int result;
+
+	if (argc < 4)
+		return 64;
+	host.id = atoi(argv[1]);
+	snprintf(host.name, sizeof(host.name), "%s", argv[2]);
+	input = program_input(&host, (const char *const *)argv + 4, argc - 4);
+	result = !input || program_start(&program, argv[3], input);
+	free(input);
+	if (result)
+		return 70;
+	while ((result = program_look(&program)) == 1)
+		usleep(10000);
+	return result != 0;
+}
