@@ -149,7 +149,7 @@ a_program_ends_the_lease_at_once() {
 	diff - "$work/options" >&2 <<-'END'
 		action=off
 		nodename=dead-3
-		plug=3
+		plug=dead-3
 		ip=bmc-3
 	END
 	grep 'FenceCommand: it is done' "$work/said-1" >&2

@@ -1,8 +1,16 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# A disk with persistent reservations refuses a dead host (agent/dlm/fence/disks.c).
-# It is the kernel's own SCSI target: one file, which two initiators see as two disks.
+# Disks with persistent reservations (agent/dlm/fence/disks.h). The disk is the
+# kernel's own SCSI target: one file, which four initiators see as four devices.
+#
+#	host 1 ------------------- path 1 --.
+#	host 2 -- dm-multipath --- path 2 --+-- the disk
+#	                        `- path 3 --|
+#	a stranger --------------- path 4 --'
+#
+# Host I has the key II. The hosts share a kernel, which would restart if an armed
+# one lost its lease. So a host "dies" by being stopped and losing dlm/host/I.
 #
 # Native: User Mode Linux has no SCSI disks.
 # Patient: 6.12 runs it.
@@ -11,33 +19,146 @@
 
 TARGET=/sys/kernel/config/target
 BACKSTORE=$TARGET/core/fileio_0/paxos
-TTL=20000	# ms
+MULTIPATH=/dev/mapper/paxos-shared
+TTL=60000	# ms
+export HOLD=$work/hold
+pid=()
 
-# seen_by I: the disk as host I sees it.
-seen_by() {
-	local naa=$TARGET/loopback/naa.500140500000000$1/tpgt_1 path disk
-	mkdir -p "$naa/lun/lun_0"
-	undo "rm $naa/lun/lun_0/paxos; rmdir $naa/lun/lun_0 $naa ${naa%/*}"
-	echo "naa.500140500000010$1" >"$naa/nexus"
-	ln -s "$BACKSTORE" "$naa/lun/lun_0/paxos"
-	path=$(<"$naa/address")
-	until_true scanned "$path" >&2
-	disk=$(ls "/sys/bus/scsi/devices/$path:0/block")
-	[ -e "/dev/$disk" ] || mknod "/dev/$disk" b \
-		"$(cut -d: -f1 "/sys/class/block/$disk/dev")" \
-		"$(cut -d: -f2 "/sys/class/block/$disk/dev")"
-	echo "/dev/$disk"
+# --- The disk ---------------------------------------------------------------
+
+port() { echo "$TARGET/loopback/naa.500140500000000$1/tpgt_1"; }
+path() { echo "$(<"$work/path-$1")"; }
+
+add_path() {
+	local port address
+	port=$(port "$1")
+	mkdir -p "$port/lun/lun_0"
+	undo "rm $port/lun/lun_0/paxos; rmdir $port/lun/lun_0 $port ${port%/*}"
+	echo "naa.500140500000010$1" >"$port/nexus"
+	ln -s "$BACKSTORE" "$port/lun/lun_0/paxos"
+	address=$(<"$port/address")
+	until_true scanned "$address"
+	echo "/dev/$(ls "/sys/bus/scsi/devices/$address:0/block")" >"$work/path-$1"
+	until_true writes "$1"
 }
 # the address lacks the LUN
 scanned() { [ -d "/sys/bus/scsi/devices/$1:0/block" ]; }
 
-writes() { dd if=/dev/zero of="$1" bs=4096 count=1 oflag=direct conv=notrunc >&2; }
-fence() { quietly_on "$1" fencing 1 "$1" "$1$1" "$TTL" "disk=$(<"$work/disk-$1")"; }
+# transport PATH online|offline
+transport() { echo "$2" >"$(port "$1")/transport_status"; }
+
+# table PATH...: of a multipath device
+table() {
+	local i
+	printf '0 32768 multipath 0 0 1 1 round-robin 0 %u 1' $#
+	for i; do
+		printf ' %s 1' "$(path "$i")"
+	done
+}
+multipath() {
+	dmsetup reload paxos-shared --table "$(table "$@")"
+	dmsetup resume paxos-shared
+}
+
+writes() {
+	dd if=/dev/zero of="$(path "$1")" bs=4096 count=1 oflag=direct conv=notrunc >&2
+}
+has_key() { grep "Key: 0x0*$1 " "$BACKSTORE/pr/res_pr_registered_i_pts" >&2; }
+reserved() { grep 'SPC-3 Reservation: ' "$BACKSTORE/pr/res_holder" >&2; }
+
+# --- The hosts --------------------------------------------------------------
+
+# start I [SETTING...]: the fence of host I, which is asked through answers.
+start() {
+	local i=$1
+	rm -f "$work/to-$i" "$work/from-$i"
+	mkfifo "$work/to-$i"
+	nsenter "--net=/run/netns/paxos-$i" fencing_held 1 "$i" "$i$i" "$TTL" "${@:2}" \
+		<"$work/to-$i" >"$work/from-$i" 2>"$work/said-$i" &
+	pid[i]=$!
+	eval "exec $((i + 10))>$work/to-$i"
+	until_true [ -s "$work/from-$i" ]
+	grep -qx ready "$work/from-$i" || wrong "$(<"$work/from-$i")"
+}
+with_disk() {
+	if [ "$1" = 1 ]; then
+		start 1 "disk=$(path 1)"
+	else
+		start 2 "disk=$MULTIPATH"
+	fi
+}
+without_disk() { start "$1" command=/bin/false; }
+
+# answers PATTERN I COMMAND...
+answers() {
+	local before line
+	before=$(wc -l <"$work/from-$2")
+	echo "${*:3}" >&$(($2 + 10))
+	until_true has_more_lines "$work/from-$2" "$before" || return
+	line=$(tail -n 1 "$work/from-$2")
+	echo "${*:2} -> $line" >&2
+	# shellcheck disable=SC2053	# a pattern
+	[[ $line == $1 ]]
+}
+has_more_lines() { [ "$(wc -l <"$1")" -gt "$2" ]; }
+arm() { until_true answers ok "$1" arm; }
+end() { answers ended "$1" end && wait "${pid[$1]}"; }
+says() { grep -E "$2" "$work/said-$1" "$work/from-$1" >&2; }
+
+kv() { quietly_on 1 paxosctl kv "$@"; }
+no_keys() {
+	local keys
+	keys=$(kv get --prefix "$1") && [ -z "$keys" ]
+}
+# protected I N: host I says that N disks protect the data.
+protected() { kv get "dlm/host/$1" | grep " disks=$2 " >&2; }
+dies() { kv del --reserved "dlm/host/$1" >&2; }
+# fenced ID: so says host 1.
+fenced() { answers ok 1 'done' "$1" "$1$1"; }
+# waits ID PATTERN: host 1 does, for this reason.
+waits() { answers "*$2*" 1 'done' "$1" "$1$1"; }
+
+# made_up ID SETTINGS: an armed host of an older release; $lease is its lease.
+made_up() {
+	local value="id=$1 life=00000000000000$1$1 lease=9000 $2 name=old"
+	lease=$(field lease "$(quietly_on 1 paxosctl -j kv lease grant 600s)")
+	kv put --reserved --lease "$lease" "dlm/host/$1" "$value" >&2
+	kv put --reserved "dlm/fence/$lease" "$value" >&2
+}
+
+disarm_all() {
+	local i
+	for i in 1 2; do
+		quietly_on "$i" nlsend -k fence-arm group=u32:1 armed=u8:0 >&2 || true
+	done
+}
+# Remove what the last test has left.
+fresh() {
+	disarm_all
+	rm -f "$HOLD" "$HOLD.held"
+	kv del --reserved --prefix dlm/ >&2
+	transport 1 online
+	transport 3 online
+	persist "$(path 4)" clear 44
+	multipath 2
+}
+both_armed() {
+	with_disk 1
+	with_disk 2
+	arm 1
+	arm 2
+	until_true protected 1 1
+	until_true protected 2 1
+}
+
+# --- Tests ------------------------------------------------------------------
 
 there_is_a_disk() {
-	need_module target_core_file
-	need_module tcm_loop
-	need_module sd_mod
+	local i
+	need dmsetup
+	for i in target_core_file tcm_loop sd_mod dm_multipath dm_round_robin; do
+		need_module "$i"
+	done
 	mountpoint -q /sys/kernel/config ||
 		mount -t configfs none /sys/kernel/config
 	# where the target keeps who is registered
@@ -46,54 +167,217 @@ there_is_a_disk() {
 	mkdir -p "$BACKSTORE"
 	undo "rmdir $BACKSTORE ${BACKSTORE%/*}; rm /tmp/shared"
 	echo "fd_dev_name=/tmp/shared,fd_dev_size=16777216" >"$BACKSTORE/control"
+	echo shared >"$BACKSTORE/wwn/vpd_unit_serial"
 	echo 1 >"$BACKSTORE/enable"
-	seen_by 1 >"$work/disk-1"
-	seen_by 2 >"$work/disk-2"
-	writes "$(<"$work/disk-1")"
-	writes "$(<"$work/disk-2")"
+	for i in 1 2 3 4; do
+		add_path "$i"
+	done
+	dmsetup create paxos-shared --table "$(table 2)"
+	undo dmsetup remove paxos-shared
 	cluster up 2
 	lead 1
 }
 
-who_is_not_registered_cannot_write() {
-	coproc fence 1
-	read -r -t "$PATIENCE" answer <&"${COPROC[0]}"
-	[ "$answer" = ready ] || wrong "$answer"
-	writes "$(<"$work/disk-1")"
-	not writes "$(<"$work/disk-2")"
-	echo end >&"${COPROC[1]}"
-	read -r -t "$PATIENCE" answer <&"${COPROC[0]}"
-	[ "$answer" = ended ]
-	# nobody is registered any more
-	writes "$(<"$work/disk-2")"
+a_disk_is_added_and_removed_one_host_at_a_time() {
+	fresh
+	without_disk 1
+	without_disk 2
+	arm 1
+	arm 2
+	end 1
+	with_disk 1
+	writes 2
+	until_true says 1 'not reserved .* host 2 .* Disk line'
+	writes 2
+	protected 1 0
+	end 2
+	with_disk 2
+	until_true protected 1 1
+	until_true protected 2 1
+	not writes 4
+	end 1
+	without_disk 1
+	protected 1 0
+	sleep 2
+	writes 1
+	not writes 4
+	end 2
+	without_disk 2
+	until_true no_keys dlm/disk/
+	writes 1
+	writes 2
+	writes 4
+	not has_key '[12]*'
 }
 
-# Host 2 is registered and writes, until its lease has ended: it was only paused.
-a_dead_host_is_refused_before_it_is_fenced() {
-	local lease value='id=2 life=0000000000000022 lease=9000 watchdog=0 program=0 disks=1 name=two'
-	coproc TWO { fence 2; }
-	read -r -t "$PATIENCE" answer <&"${TWO[0]}"
-	[ "$answer" = ready ] || wrong "$answer"
-	# its place is taken by one that is made up
-	kill -9 "$(pgrep -x fencing)"
-	on 2 nlsend -k fence-keep group=u32:1 >&2
-	writes "$(<"$work/disk-2")"
-	coproc ONE { fence 1; } 2>"$work/one"
-	read -r -t "$PATIENCE" answer <&"${ONE[0]}"
-	[ "$answer" = ready ] || wrong "$answer"
-	writes "$(<"$work/disk-2")"
-	lease=$(field lease "$(quietly_on 1 paxosctl -j kv lease grant 5s)")
-	on 1 paxosctl kv put --reserved --lease "$lease" dlm/host/2 "$value"
-	on 1 paxosctl kv put --reserved "dlm/fence/$lease" "$value"
-	until_true fenced "$lease"
-	not writes "$(<"$work/disk-2")"
-	writes "$(<"$work/disk-1")"
-	grep 'the disks refuse it' "$work/one" >&2
-}
-fenced() {
-	local keys
-	keys=$(quietly_on 1 paxosctl kv get --prefix dlm/fence/) && [ -z "$keys" ]
+a_host_without_the_disk_line_may_not_arm() {
+	fresh
+	with_disk 1
+	until_true protected 1 1
+	writes 1
+	without_disk 2
+	not writes 2
+	not answers ok 2 arm
+	says 2 'host 1 has reserved the disk naa.* add its Disk line'
+	end 1
+	writes 2
+	no_keys dlm/disk/
+	arm 2
 }
 
-run_tests there_is_a_disk who_is_not_registered_cannot_write \
-	a_dead_host_is_refused_before_it_is_fenced
+a_new_path_is_registered_and_a_dead_one_harms_no_other() {
+	fresh
+	both_armed
+	not writes 3
+	multipath 2 3
+	until_true writes 3
+	transport 3 offline
+	end 2
+	with_disk 2
+	writes 2
+	until_true protected 2 1
+	writes 2
+}
+
+lost_keys_are_registered_again_before_the_disk_is_reserved() {
+	fresh
+	both_armed
+	kill -STOP "${pid[2]}"
+	persist "$(path 4)" clear 44
+	until_true has_key 11
+	until_true protected 1 0
+	until_true says 1 'not reserved .* host 2 '
+	writes 2
+	kill -CONT "${pid[2]}"
+	until_true protected 1 1
+	writes 1
+	writes 2
+	not writes 4
+}
+
+only_what_a_person_must_mend_stops_the_daemon() {
+	fresh
+	transport 1 offline
+	with_disk 1
+	until_true says 1 'cannot reach'
+	not answers ok 1 arm
+	end 1
+	transport 1 online
+	persist "$(path 4)" own 44
+	refused 1 'another program has reserved' \
+		quietly_on 1 fencing 1 1 11 "$TTL" "disk=$(path 1)" </dev/null
+	persist "$(path 4)" clear 44
+	start 1 "disk=$work/late"
+	until_true says 1 'cannot reach'
+	ln -s "$(path 1)" "$work/late"
+	arm 1
+	until_true protected 1 1
+}
+
+a_fenced_host_never_registers_again() {
+	fresh
+	multipath 2 3
+	both_armed
+	kill -STOP "${pid[2]}"
+	dies 2
+	until_true fenced 2
+	says 1 'the disks refuse it'
+	not writes 2
+	not writes 3
+	writes 1
+	kill -9 "${pid[2]}"
+	not wait "${pid[2]}"
+	with_disk 2
+	not writes 2
+	until_true says 2 'this host was fenced'
+	not has_key 22
+}
+
+# Host 2 is paused between its last check and the command. Its disk thread hangs
+# there, which does not keep it from fencing others.
+a_host_that_is_about_to_register_does_not_count_as_fenced() {
+	fresh
+	both_armed
+	touch "$HOLD"
+	multipath 2 3
+	until_true [ -e "$HOLD.held" ]
+	kill -STOP "${pid[1]}"
+	made_up 3 'watchdog=8000 program=0 disks=0'
+	kv lease revoke --reserved "$lease" >&2
+	until_true answers ok 2 'done' 3 33
+	kill -STOP "${pid[2]}"
+	kill -CONT "${pid[1]}"
+	dies 2
+	until_true waits 2 'while registering'
+	rm "$HOLD"
+	kill -CONT "${pid[2]}"
+	until_true fenced 2
+	says 2 "registered on .* through $(basename "$(path 3)")"
+	until_true says 2 'this host was fenced'
+	not has_key 22
+	not writes 3
+}
+
+a_disk_that_is_not_reserved_fences_nobody() {
+	fresh
+	without_disk 2
+	with_disk 1
+	arm 1
+	made_up 3 'watchdog=0 program=0 disks=1'
+	kv lease revoke --reserved "$lease" >&2
+	until_true waits 3 'is not reserved'
+	writes 4
+	end 2
+	until_true fenced 3
+	not writes 4
+}
+
+a_host_of_an_older_release_takes_part() {
+	fresh
+	persist "$(path 4)" join 33
+	made_up 3 'watchdog=0 program=0 disks=1'
+	without_disk 2
+	not answers ok 2 arm
+	says 2 'host 3 has reserved'
+	end 2
+	with_disk 1
+	arm 1
+	end 1
+	without_disk 1
+	sleep 2
+	writes 1
+	not writes 2
+	end 1
+	with_disk 1
+	writes 4
+	kv lease revoke --reserved "$lease" >&2
+	until_true fenced 3
+	not writes 4
+	writes 1
+}
+
+a_host_that_is_not_armed_leaves_nothing() {
+	fresh
+	multipath 2 3
+	with_disk 1
+	with_disk 2
+	until_true protected 2 1
+	until_true protected 1 1
+	end 2
+	not has_key 22
+	reserved
+	end 1
+	not has_key 11
+	not reserved
+	no_keys dlm/disk/
+}
+
+run_tests there_is_a_disk a_disk_is_added_and_removed_one_host_at_a_time \
+	a_host_without_the_disk_line_may_not_arm \
+	a_new_path_is_registered_and_a_dead_one_harms_no_other \
+	lost_keys_are_registered_again_before_the_disk_is_reserved \
+	only_what_a_person_must_mend_stops_the_daemon \
+	a_fenced_host_never_registers_again \
+	a_host_that_is_about_to_register_does_not_count_as_fenced \
+	a_disk_that_is_not_reserved_fences_nobody \
+	a_host_of_an_older_release_takes_part a_host_that_is_not_armed_leaves_nothing

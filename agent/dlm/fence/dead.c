@@ -269,24 +269,14 @@ static void look_at_program(struct fence *fence, struct dead *dead)
 
 static bool preempt(struct fence *fence, struct dead *dead)
 {
-	const struct fence_settings *settings = &fence->settings;
 	char error[FENCE_WHY];
 
-	if (now_ms() < dead->again)
-		return false;
-	if (!settings->n_disks) {
-		say_why(fence, dead, "until the disks refuse host %u: it has Disk lines, and this host has none",
-			dead->host.id);
-		return false;
-	}
-	if (!disks_refuse(settings->disks, settings->n_disks, fence->self.life,
-			  dead->host.life, error, sizeof(error))) {
+	if (disks_refuse(fence->disks, &dead->host, error, sizeof(error))) {
 		dead->look.preempted = true;
 		return true;
 	}
 	say_why(fence, dead, "until the disks refuse host %u: %s",
 		dead->host.id, error);
-	dead->again = now_ms() + AGAIN_MS;
 	return false;
 }
 

@@ -295,7 +295,6 @@ static void copy_settings(struct fence *fence,
 		.life = settings->life,
 		.lease_ms = settings->lease_ms,
 		.program = settings->command,
-		.disks = settings->n_disks,
 	};
 	gethostname(name, FENCE_NAME_MAX);
 	for (; *name; name++)
@@ -317,6 +316,7 @@ static void free_list(const char *const *list, unsigned int n)
 
 static void fence_free(struct fence *fence)
 {
+	disks_end(fence->disks, false);
 	store_close(&fence->calls);
 	store_close(&fence->store);
 	netlink_close(&fence->status);
@@ -367,11 +367,7 @@ int fence_start(struct fence **to, const struct fence_settings *settings,
 	pthread_mutex_init(&fence->said, NULL);
 	copy_settings(fence, settings);
 	result = open_all(fence, error, size) ?:
-		 disks_join(settings->disks, settings->n_disks, settings->life,
-			    error, size);
-	/* what a disk cannot do is for a person to change */
-	if (result == -EOPNOTSUPP || result == -EBUSY)
-		result = -EINVAL;
+		 disks_start(&fence->disks, settings, fence->wake, error, size);
 	if (!result)
 		result = hold(fence, error, size);
 	if (!result)
@@ -402,7 +398,10 @@ static int arm(struct fence *fence)
 
 static int take_mod(void *context, const struct store_pair *pair)
 {
-	*(uint64_t *)context = pair->mod;
+	struct store_if *is = context;
+
+	if (!strcmp(pair->key, is->key))
+		is->mod = pair->mod;
 	return 0;
 }
 
@@ -416,8 +415,7 @@ static int put_record(struct fence *fence)
 		.value = value,
 		.length = fence_host_write(&fence->self, value),
 	};
-	int result = store_list(&fence->calls, host, false, take_mod,
-				&there.mod);
+	int result = store_list(&fence->calls, host, false, take_mod, &there);
 
 	if (!result)
 		result = store_txn(&fence->calls, &there, 1, &put, 1);
@@ -435,13 +433,42 @@ static int delete_record(struct fence *fence)
 	return result < 0 ? result : 0;
 }
 
+/* A record that somebody has deleted stays deleted. */
+void fence_publish_disks(struct fence *fence)
+{
+	char key[KEY_MAX], value[FENCE_VALUE_MAX];
+	struct store_if there = { .key = key };
+	struct store_change put = { .key = key, .value = value };
+	struct store *store = &fence->store;
+	const unsigned int n = disks_protecting(fence->disks);
+
+	if (fence->published && n == fence->self.disks)
+		return;
+	pthread_mutex_lock(&fence->arming);
+	fence->self.disks = n;
+	put.length = fence_host_write(&fence->self, value);
+	record_key(fence->lease, key);
+	fence->published = fence->lease &&
+			   !store_list(store, key, true, take_mod, &there) &&
+			   (!there.mod || store_txn(store, &there, 1, &put, 1) == 1) &&
+			   !put_host(fence, store, fence->lease);
+	pthread_mutex_unlock(&fence->arming);
+}
+
 /* The record is there before the host is armed, and until it is disarmed. */
 static int change_armed(struct fence *fence, bool armed)
 {
+	struct lease_state state;
+	char why[FENCE_WHY];
 	int result;
 
 	if (!armed)
 		return delete_record(fence) ?: lease_arm(&fence->calls, false);
+	if ((lease_state(&fence->calls, &state) || !state.armed) &&
+	    !disks_may_arm(fence->disks, &fence->calls, why, sizeof(why))) {
+		say_warning("%s", why);
+		return -EAGAIN;
+	}
 	result = put_record(fence);
 	if (result)
 		return result;
@@ -538,8 +565,8 @@ void fence_end(struct fence *fence)
 	if (!lease_state(&fence->calls, &state) && !state.armed) {
 		if (clear(fence, true) == -EBUSY)
 			say_notice("the watchdog cannot be stopped: the kernel goes on feeding it");
-		disks_leave(fence->settings.disks, fence->settings.n_disks,
-			    fence->self.life);
+		disks_end(fence->disks, true);
+		fence->disks = NULL;
 	}
 	fence_free(fence);
 }

@@ -57,6 +57,7 @@ void *fence_run(void *context)
 
 	while (!fence->ends) {
 		look_after_lease(fence);
+		fence_publish_disks(fence);
 		timeout = dead_look(fence);
 		rest(fence, timeout < LOOK_MS ? timeout : LOOK_MS);
 	}

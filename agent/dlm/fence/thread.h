@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include "dlm/fence/decide.h"
+#include "dlm/fence/disks.h"
 #include "dlm/fence/fence.h"
 #include "dlm/fence/program.h"
 #include "dlm/store.h"
@@ -41,6 +42,8 @@ struct dead {
  * struct fence - all of it
  * @settings: copied
  * @self: this host, as others read it
+ * @disks: their thread
+ * @published: the store has @self.disks
  * @lease: 0: none at the moment
  * @arming: held while the lease, or what depends on it, changes
  * @calls: the store for callers; protected by @asking
@@ -52,6 +55,8 @@ struct dead {
 struct fence {
 	struct fence_settings settings;
 	struct fence_host self;
+	struct disks *disks;
+	bool published;
 	_Atomic uint64_t lease;
 	pthread_mutex_t arming;
 	pthread_mutex_t asking;
@@ -69,6 +74,8 @@ struct fence {
 
 /* fence.c: with @arming held. Take a new lease, and put dlm/host/ID. */
 int fence_renew(struct fence *fence, struct store *store);
+/* Say in the store how many disks protect the data, if that has changed. */
+void fence_publish_disks(struct fence *fence);
 void fence_tell(int fd);
 
 /* thread.c: see to other hosts, until @ends */
