@@ -10,11 +10,11 @@ void fence_times(struct fence_times *times, uint32_t lease, uint32_t watchdog)
 {
 	const uint32_t margin = lease / 20;
 
-	/* the longest that leaves a twentieth for the age of the keep */
+	/* The shortest that all modules take: the rest is for slow commits. */
 	if (!watchdog)
-		watchdog = (lease - 2 * margin) / SECOND * SECOND;
+		watchdog = (lease / 2 + SECOND - 1) / SECOND * SECOND;
 	*times = (struct fence_times){
-		.keep = lease / 4,
+		.keep = lease / 8,
 		.stop = lease / 5 * 3,
 		.restart = lease / 5 * 4,
 		.watchdog = watchdog,
@@ -32,7 +32,7 @@ bool fence_fits(uint32_t lease, uint32_t watchdog, const char *device,
 
 	if (lease < FENCE_LEASE_MIN) {
 		snprintf(error, size,
-			 "Lease = %gs is too short: it is kept every quarter of it, and a new leader may take a second of that: set %us at least",
+			 "Lease = %gs is too short: it must outlast the election of a new leader: set %us at least",
 			 seconds, FENCE_LEASE_MIN / SECOND);
 		return false;
 	}
@@ -46,7 +46,7 @@ bool fence_fits(uint32_t lease, uint32_t watchdog, const char *device,
 	}
 	if (watchdog < lease / 2) {
 		snprintf(error, size,
-			 "Lease = %gs is too long for %s: it resets the host after %g s at the latest, and is fed every quarter of the lease, so a single keep that is lost must not matter: set %us at most",
+			 "Lease = %gs is too long for %s: its time-out is %g s at most, and must be half of the lease: set %us at most",
 			 seconds, device, reset, watchdog * 2 / SECOND);
 		return false;
 	}
@@ -54,14 +54,15 @@ bool fence_fits(uint32_t lease, uint32_t watchdog, const char *device,
 }
 
 static const char format[] =
-	"id=%u life=%016" PRIx64 " lease=%u watchdog=%u program=%u disks=%u name=%s";
+	"id=%u life=%016" PRIx64 " lease=%u watchdog=%u program=%u disks=%u name=%s mode=%u";
 
 size_t fence_host_write(const struct fence_host *host,
 			char text[FENCE_VALUE_MAX])
 {
 	return snprintf(text, FENCE_VALUE_MAX, format, host->id, host->life,
 			host->lease_ms, host->watchdog_ms, host->program,
-			host->disks, host->name);
+			host->disks, *host->name ? host->name : "?",
+			host->mode);
 }
 
 /* Names come from other hosts, and are shown to people. */
@@ -77,18 +78,19 @@ bool fence_host_parse(struct fence_host *host, const void *value,
 		      size_t length)
 {
 	char text[FENCE_VALUE_MAX];
-	unsigned int id, program;
+	unsigned int id, program, mode = FENCE_RESETS;
 
 	memset(host, 0, sizeof(*host));
 	if (length >= sizeof(text) || memchr(value, 0, length))
 		return false;
 	memcpy(text, value, length);
 	text[length] = '\0';
-	if (sscanf(text, "id=%3u life=%16" SCNx64 " lease=%9" SCNu32 " watchdog=%9" SCNu32 " program=%1u disks=%3u name=%64s",
+	if (sscanf(text, "id=%3u life=%16" SCNx64 " lease=%9" SCNu32 " watchdog=%9" SCNu32 " program=%1u disks=%3u name=%64s mode=%1u",
 		   &id, &host->life, &host->lease_ms, &host->watchdog_ms,
-		   &program, &host->disks, host->name) < 6)
+		   &program, &host->disks, host->name, &mode) < 6)
 		return false;
 	host->id = id;
 	host->program = program;
+	host->mode = mode < FENCE_MODES ? mode : FENCE_FREEZES;
 	return id && id <= 64 && host->life && is_name(host->name);
 }

@@ -4,7 +4,7 @@
 
 /*
  * The times of fencing, which all follow from one lease, and what a host says of
- * itself in the store. No I/O. kmod/kv/fence.c and watchdog.c have the same times.
+ * itself in the store. No I/O. kmod/kv/fence.h and watchdog.c have the same times.
  */
 
 #include <stdbool.h>
@@ -19,7 +19,8 @@
  * @stop: subsystems are told to stop writing, after so long without a keep
  * @restart: the kernel restarts the host
  * @watchdog: time-out of the watchdog, in whole seconds
- * @young: the watchdog is fed only by a keep that is no older
+ * @young: the watchdog is fed only while the last keep is no older, so no commit
+ *         may take longer
  * @reset: the watchdog resets the host by then, if the kernel cannot
  * @lease: others may end the lease and take over
  */
@@ -43,6 +44,17 @@ void fence_times(struct fence_times *times, uint32_t lease, uint32_t watchdog);
 bool fence_fits(uint32_t lease, uint32_t watchdog, const char *device,
 		char *error, size_t size);
 
+#define FENCE_HOST_KEYS		"dlm/host/"
+#define FENCE_CLAIM_KEYS	"dlm/fencer/"
+
+/* What an armed host does if it cannot keep its lease. */
+enum fence_mode {
+	FENCE_RESETS,
+	FENCE_FREEZES,		/* it waits for a quorum: OnQuorumLoss = freeze */
+	FENCE_SUSPENDED,	/* the same, because of maintenance mode */
+	FENCE_MODES,
+};
+
 #define FENCE_NAME_MAX	64
 #define FENCE_VALUE_MAX	256
 
@@ -51,10 +63,11 @@ bool fence_fits(uint32_t lease, uint32_t watchdog, const char *device,
  * @id: of the host
  * @life: of the host, from boot to boot; never 0
  * @lease_ms: its Lease
- * @watchdog_ms: time-out of its watchdog; 0: it has none
+ * @watchdog_ms: time-out of its watchdog; 0: none resets it when its lease is over
  * @program: it has a FenceCommand, and so can fence others
- * @disks: on how many disks its key is registered: the key is @life
+ * @disks: how many reserved disks have its key, which is @life
  * @name: its host name, without characters that a terminal would obey
+ * @mode: enum fence_mode; older builds neither write nor read it
  */
 struct fence_host {
 	uint8_t id;
@@ -64,6 +77,7 @@ struct fence_host {
 	bool program;
 	unsigned int disks;
 	char name[FENCE_NAME_MAX + 1];
+	uint8_t mode;
 };
 
 /* Returns the length of the text. */

@@ -39,6 +39,13 @@ static const char *set_lease(struct settings *settings, const char *value)
 		       "a time from 4s to 600s, such as 9s" : NULL;
 }
 
+static const char *set_loss(struct settings *settings, const char *value)
+{
+	settings->freezes = !strcasecmp(value, "freeze");
+	return settings->freezes || !strcasecmp(value, "reset") ?
+		       NULL : "reset or freeze";
+}
+
 static bool set_path(char path[PATH_MAX], const char *value)
 {
 	if (value[0] != '/' || strlen(value) >= PATH_MAX)
@@ -100,6 +107,7 @@ static const struct config_key keys[] = {
 	{ "Cluster", 0, set_cluster },
 	{ "Group", 0, set_group },
 	{ "Lease", 0, set_lease },
+	{ "OnQuorumLoss", 0, set_loss },
 	{ "Watchdog", CONFIG_PATH, set_watchdog },
 	{ "FenceCommand", CONFIG_PATH, set_command },
 	{ OPTION, CONFIG_PATH | CONFIG_REPEATED, add_option },
@@ -127,6 +135,9 @@ static int parse(struct settings *settings, struct config_lines *file)
 	if (settings->n_options && !settings->command[0])
 		return config_fault(file, 0,
 				    "there is " OPTION ", but no FenceCommand that would take it");
+	if (settings->freezes && !settings->command[0] && !settings->n_disks)
+		return config_fault(file, 0,
+				    "OnQuorumLoss = freeze needs a FenceCommand or a Disk: nothing else stops a frozen host from writing");
 	return 0;
 }
 

@@ -5,6 +5,7 @@
 /* dlm.conf: lines "Key = value", without sections. See dlm.conf(5). */
 
 #include <limits.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <stddef.h>
 
@@ -17,6 +18,7 @@
 /**
  * struct settings - what the file says
  * @group: 0: the only one on this host
+ * @freezes: OnQuorumLoss = freeze
  * @watchdog, @command, @metrics: "": not set
  * @options, @disks: lists of @n_options and @n_disks
  */
@@ -24,6 +26,7 @@ struct settings {
 	char cluster[SETTINGS_CLUSTER + 1];
 	uint32_t group;
 	uint32_t lease;
+	bool freezes;
 	char watchdog[PATH_MAX];
 	char command[PATH_MAX];
 	char metrics[PATH_MAX];

@@ -142,6 +142,7 @@ static int start_fence(struct dlm *dlm, char *error, size_t size)
 		.self = dlm->members.self,
 		.life = dlm->life,
 		.lease_ms = settings->lease,
+		.freezes = settings->freezes,
 		.watchdog = settings->watchdog[0] ? settings->watchdog : NULL,
 		.command = settings->command[0] ? settings->command : NULL,
 		.options = (const char *const *)settings->options,

@@ -337,6 +337,28 @@ int store_list(struct store *store, const char *prefix, bool quorum,
 	return result;
 }
 
+struct exact {
+	const char *key;
+	store_visit visit;
+	void *context;
+};
+
+static int take_exact(void *context, const struct store_pair *pair)
+{
+	const struct exact *exact = context;
+
+	return strcmp(pair->key, exact->key) ? 0 :
+	       exact->visit(exact->context, pair);
+}
+
+int store_get(struct store *store, const char *key, bool quorum,
+	      store_visit visit, void *context)
+{
+	struct exact exact = { key, visit, context };
+
+	return store_list(store, key, quorum, take_exact, &exact);
+}
+
 /* --- Changing --------------------------------------------------------------- */
 
 struct outcome {

@@ -78,6 +78,10 @@ struct nlmsghdr *store_begin(struct store *store, struct netlink *netlink,
 int store_list(struct store *store, const char *prefix, bool quorum,
 	       store_visit visit, void *context);
 
+/* The same for @key alone: as a prefix, dlm/host/1 would also find dlm/host/10. */
+int store_get(struct store *store, const char *key, bool quorum,
+	      store_visit visit, void *context);
+
 /* @mod: the revision in which @key was last changed; 0: there is no such key. */
 struct store_if {
 	const char *key;

@@ -11,6 +11,7 @@
 #include "kv.h"
 #include "level.h"
 #include "log.h"
+#include "maintenance.h"
 #include "member.h"
 #include "propose.h"
 #include "recipe.h"
@@ -181,9 +182,9 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Remove a host from the group",
-		.about = "Refused if too few voters would be up. A leader that removes its own host steps\n"
-			 "down. Leave the agent of the removed host running until the others have a leader\n"
-			 "in the new epoch.",
+		.about = "Refused if too few voters would be up, or if the host uses a lockspace of\n"
+			 "paxos-dlm. A leader that removes its own host steps down. Leave the agent of the\n"
+			 "removed host running until the others have a leader in the new epoch.",
 		.options = member_options,
 		.run = run_member_remove,
 	},
@@ -455,6 +456,18 @@ const struct command commands[] = {
 			 "can tell.",
 		.options = fence_options,
 		.run = run_fence,
+	},
+	{
+		.name = "maintenance",
+		.operands = "[on|off]",
+		.most = 1,
+		.summary = "Suspend fencing on all hosts, or resume it",
+		.about = "In maintenance mode no host resets itself, none is fenced, and nothing is\n"
+			 "recovered: the network may fail, and a host that dies blocks the others. on and\n"
+			 "off wait until every host has confirmed; exit status 1 names those that have\n"
+			 "not. Without either, shows the mode.",
+		.options = maintenance_options,
+		.run = run_maintenance,
 	},
 	{
 		.name = "queue push",

@@ -8,9 +8,7 @@
 #include "fence.h"
 #include "recipe.h"
 #include "print.h"
-
-#define HOST_KEYS   PAXOS_KEYS_DLM "host/"
-#define FENCER_KEYS PAXOS_KEYS_DLM "fencer/"
+#include "view.h"
 
 const struct option_spec fence_options[] = {
 	OPTION_GROUP,
@@ -25,13 +23,31 @@ static const char *const states[] = {
 	[FENCING_DUE] = "to be fenced",
 };
 
+static const char *const modes[FENCE_MODES] = {
+	[FENCE_RESETS] = "reset",
+	[FENCE_FREEZES] = "freeze",
+	[FENCE_SUSPENDED] = "maintenance",
+};
+
 /* --- Showing ---------------------------------------------------------------- */
+
+static void find_times(const struct fence_view *view, struct fence_times *times)
+{
+	fence_times(times, view->ttl, view->watchdog);
+	/* as modules do that do not say it */
+	times->keep = view->period ?: view->ttl / 4;
+}
 
 static void print_times(const struct fence_view *view)
 {
 	struct fence_times times;
 
-	fence_times(&times, view->ttl, view->watchdog);
+	find_times(view, &times);
+	if (view->waits) {
+		print("  it is kept every %g s; if that fails, this host waits for a quorum\n",
+		      times.keep / 1000.0);
+		return;
+	}
 	print("  it is kept every %g s; if that fails, then after the last keep\n",
 	      times.keep / 1000.0);
 	print("  %6g s  kernel subsystems are told to stop writing\n",
@@ -51,7 +67,7 @@ static void print_self(const struct fence_view *view)
 		      view->group);
 		return;
 	}
-	if (!view->remaining) {
+	if (!view->remaining && !view->armed) {
 		print("group %" PRIu32 ": this host has lost its lease, while nothing relied on it\n",
 		      view->group);
 		return;
@@ -66,9 +82,9 @@ static void print_hosts(const struct fence_view *view)
 {
 	static const char *const heads[] = {
 		"HOST", "NAME", "STATE", "LEASE", "WATCHDOG", "PROGRAM",
-		"DISKS",
+		"DISKS", "NO QUORUM",
 	};
-	struct table table = { .columns = 7, .right = 0x59 };
+	struct table table = { .columns = 8, .right = 0x59 };
 	unsigned int i;
 
 	for (i = 0; i < table.columns; i++)
@@ -86,6 +102,7 @@ static void print_hosts(const struct fence_view *view)
 			table_cell(&table, "-");
 		table_cell(&table, "%s", host->program ? "yes" : "-");
 		table_cell(&table, "%u", host->disks);
+		table_cell(&table, "%s", modes[host->mode]);
 	}
 	table_print(&table, "");
 }
@@ -107,6 +124,7 @@ static void json_hosts(const struct fence_view *view)
 		json_number("watchdog_ms", host->watchdog_ms);
 		json_bool("program", host->program);
 		json_number("disks", host->disks);
+		json_string("no_quorum", modes[host->mode]);
 		json_end();
 	}
 	json_end();
@@ -116,15 +134,21 @@ static void print_as_json(const struct fence_view *view)
 {
 	struct fence_times times;
 
-	fence_times(&times, view->ttl, view->watchdog);
+	find_times(view, &times);
 	json_object(NULL);
 	json_number("group", view->group);
+	json_bool("maintenance", view->maintenance);
 	if (view->lease) {
 		json_number("lease", view->lease);
 		json_number("lease_ms", view->ttl);
 		json_number("age_ms", view->age);
 		json_number("remaining_ms", view->remaining);
 		json_bool("armed", view->armed);
+		json_bool("waits", view->waits);
+		if (view->period)
+			json_number("took_ms", view->took);
+		else
+			json_null("took_ms");
 		json_number("watchdog_ms", view->watchdog);
 		json_number("keep_ms", times.keep);
 		json_number("stop_ms", times.stop);
@@ -144,6 +168,8 @@ void fence_print(const struct fence_view *view)
 		return;
 	}
 	print_self(view);
+	if (view->maintenance)
+		print("maintenance mode: no host is fenced until paxosctl maintenance off\n");
 	if (view->n) {
 		print("\n");
 		print_hosts(view);
@@ -170,6 +196,10 @@ static int take_self(struct nlmsghdr *message, void *arg)
 	view->remaining = number(attrs[PAXOS_KV_A_REMAINING]);
 	view->armed = attrs[PAXOS_KV_A_ARMED] &&
 		      nla_get_u8(attrs[PAXOS_KV_A_ARMED]);
+	view->waits = attrs[PAXOS_KV_A_WAITS] &&
+		      nla_get_u8(attrs[PAXOS_KV_A_WAITS]);
+	view->period = number(attrs[PAXOS_KV_A_PERIOD]);
+	view->took = number(attrs[PAXOS_KV_A_TOOK]);
 	view->watchdog = attrs[PAXOS_KV_A_TIMEOUT] ?
 		nla_get_u32(attrs[PAXOS_KV_A_TIMEOUT]) : 0;
 	return 0;
@@ -227,17 +257,73 @@ static int by_id(const void *a, const void *b)
 		       (left->lease < right->lease);
 }
 
+static void take_any(struct nlattr **pair, void *arg)
+{
+	(void)pair;
+	*(bool *)arg = true;
+}
+
 /* Records first: a host's own key is older, and ends with its lease. */
-static int find_hosts(const struct store *store, struct fence_view *view)
+int fence_find_hosts(const struct store *store, struct fence_view *view)
 {
 	uint64_t revision;
 	int result;
 
+	view->n = 0;
+	view->maintenance = false;
 	result = recipe_each(store, PAXOS_KEYS_FENCE, &revision, take_record,
 			     view) ?:
-		 recipe_each(store, HOST_KEYS, &revision, take_host, view);
+		 recipe_each(store, FENCE_HOST_KEYS, &revision, take_host,
+			     view) ?:
+		 store_known(store, PAXOS_KEYS_MAINTENANCE, 0, take_any,
+			     &view->maintenance);
 	qsort(view->hosts, view->n, sizeof(*view->hosts), by_id);
 	return result;
+}
+
+/* --- Removing a member ------------------------------------------------------ */
+
+static void take_lease(struct nlattr **pair, void *arg)
+{
+	*(uint64_t *)arg = number(pair[PAXOS_KV_A_PAIR_LEASE]);
+}
+
+/* Any request would make this host hold the store. */
+static bool holds_store(const struct asking *asking)
+{
+	static struct group_view view;
+	unsigned int i;
+
+	if (view_get(asking->kernel, asking->group, &view))
+		return false;
+	for (i = 0; i < view.n_consumers; i++)
+		if (!strcmp(view.consumers[i].name, "kv"))
+			return true;
+	return false;
+}
+
+/* A broken store must not prevent the removal that repairs the group. */
+int fence_check_removal(const struct asking *asking, uint8_t id)
+{
+	struct store store;
+	bool armed = false;
+	uint64_t lease = 0;
+	char key[64];
+
+	if (!holds_store(asking))
+		return EXIT_FINE;
+	if (store_open(asking->arguments, &store))
+		return EXIT_ERROR;
+	store.quiet = true;
+	snprintf(key, sizeof(key), FENCE_HOST_KEYS "%u", id);
+	store_known(&store, key, 0, take_lease, &lease);
+	snprintf(key, sizeof(key), PAXOS_KEYS_FENCE "%" PRIu64, lease);
+	store_known(&store, key, 0, take_any, &armed);
+	store_close(&store);
+	if (!armed)
+		return EXIT_FINE;
+	return wrong(asking->arguments, "host %u is armed, and would be reset: first unmount its shared filesystems. If it is dead, try again when its lease has ended (paxosctl fence)",
+		     id);
 }
 
 /* --- A person says that a host is off --------------------------------------- */
@@ -251,7 +337,7 @@ static int declare_off(const struct store *store, const struct fence_entry *entr
 	snprintf(key, sizeof(key), PAXOS_KEYS_FENCE "%" PRIu64, entry->lease);
 	item_put(request, PAXOS_KV_SECTION_THEN, 0, PAXOS_KV_OPERATION_DELETE,
 		 key, NULL, 0, 0);
-	snprintf(key, sizeof(key), FENCER_KEYS "%" PRIu64, entry->lease);
+	snprintf(key, sizeof(key), FENCE_CLAIM_KEYS "%" PRIu64, entry->lease);
 	item_put(request, PAXOS_KV_SECTION_THEN, 0, PAXOS_KV_OPERATION_DELETE,
 		 key, NULL, 0, 0);
 	return store_change(store, request, &changed);
@@ -268,6 +354,9 @@ static int off(const struct store *store, const struct fence_view *view,
 
 		if (entry->host.id != id)
 			continue;
+		if (entry->state == FENCING_ARMED && view->maintenance)
+			return wrong(store->arguments, "host %" PRIu64 " (%s) keeps its lease in maintenance mode: first run paxosctl maintenance off",
+				     id, entry->host.name);
 		if (entry->state == FENCING_ARMED)
 			return wrong(store->arguments, "host %" PRIu64 " (%s) still has its lease: if it is off, that ends within %g s: try again then",
 				     id, entry->host.name,
@@ -299,7 +388,7 @@ int run_fence(const struct arguments *arguments)
 	if (kernel_call(store.kernel, request, REPLY_ONE, take_self, &view)) {
 		result = store_complain(&store);
 	} else {
-		result = find_hosts(&store, &view);
+		result = fence_find_hosts(&store, &view);
 		if (!host)
 			fence_print(&view);
 		else if (!result)

@@ -2,14 +2,15 @@
 #ifndef _PAXOSCTL_FENCE_H
 #define _PAXOSCTL_FENCE_H
 
-#include "command.h"
+#include "change.h"
 #include "common/fence_host.h"
+#include "kv.h"
 
 #define FENCE_HOSTS 128
 
 enum fencing {
 	FENCING_IDLE,		/* it has a lease, and relies on nothing */
-	FENCING_ARMED,		/* it restarts if it loses its lease */
+	FENCING_ARMED,		/* it uses a lockspace, and has its lease */
 	FENCING_DUE,		/* its lease has ended: it must be fenced */
 };
 
@@ -17,6 +18,10 @@ enum fencing {
  * struct fence_view - what fence shows
  * @lease: of this host; 0: none
  * @ttl, @age, @remaining: of that lease, ms
+ * @period: between two keeps, ms; 0: the module does not say
+ * @took: how long the last keep took, ms
+ * @waits: it waits for a quorum instead of restarting
+ * @maintenance: the group is in maintenance mode
  * @watchdog: time-out of the watchdog that the kernel feeds, ms; 0: none
  * @hosts: all that are known, with the leases that they have or had
  */
@@ -26,7 +31,11 @@ struct fence_view {
 	uint32_t ttl;
 	uint64_t age;
 	uint64_t remaining;
+	uint32_t period;
+	uint64_t took;
 	bool armed;
+	bool waits;
+	bool maintenance;
 	uint32_t watchdog;
 	unsigned int n;
 	struct fence_entry {
@@ -37,6 +46,10 @@ struct fence_view {
 };
 
 void fence_print(const struct fence_view *view);
+/* Ask a quorum for @view->hosts and @view->maintenance. Returns an exit status. */
+int fence_find_hosts(const struct store *store, struct fence_view *view);
+/* EXIT_FINE, or EXIT_ERROR after a complaint that member @id is armed. */
+int fence_check_removal(const struct asking *asking, uint8_t id);
 
 extern const struct option_spec fence_options[];
 int run_fence(const struct arguments *arguments);

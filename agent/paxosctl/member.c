@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+#include "fence.h"
 #include "leader.h"
 #include "log.h"
 #include "member.h"
@@ -294,7 +295,8 @@ static int change_one(const struct arguments *arguments, uint8_t role,
 	int result = EXIT_ERROR;
 	uint8_t id;
 
-	if (!read_id(arguments, 0, &id) && !change_begin(&asking, arguments))
+	if (!read_id(arguments, 0, &id) && !change_begin(&asking, arguments) &&
+	    (role != PAXOS_NL_ROLE_NONE || !fence_check_removal(&asking, id)))
 		result = change_member(&asking, id, role, NULL, doing, NULL);
 	kernel_close(asking.kernel);
 	return result;
@@ -468,7 +470,8 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 	if (!was && !is)
 		return wrong(asking->arguments, "there is no member %u. If it was removed, run paxosctl member add %u ADDRESS, then promote",
 			     old, new);
-	result = check_replace(asking, was, is, address);
+	result = check_replace(asking, was, is, address) ?:
+		 fence_check_removal(asking, old);
 	first = is_in_the_way(was, address);
 	if (!result && first)
 		result = change_member(asking, old, PAXOS_NL_ROLE_NONE, NULL,

@@ -19,6 +19,7 @@ static const struct fence_host host = {
 	.program = true,
 	.disks = 2,
 	.name = "three.example",
+	.mode = FENCE_FREEZES,
 };
 
 /* Whatever the lease is, nobody takes over before the host has stopped. */
@@ -35,14 +36,16 @@ static void each_time_leaves_room_for_the_next(void **state)
 		assert_true(times.stop < times.restart);
 		assert_true(times.restart < times.reset);
 		assert_true(times.reset < times.lease);
-		assert_true(times.young >= lease / 20);
+		assert_true(times.young >= lease / (lease < 4300 ? 5 : 4));
+		/* a blip of a third of the lease, and an election */
+		assert_true(times.keep + lease / 3 + 1300 < times.restart);
 		assert_true(times.watchdog + times.young <= times.reset);
 		assert_int_equal(times.watchdog % 1000, 0);
 		assert_true(fence_fits(lease, times.watchdog, "x", error,
 				       sizeof(error)));
 	}
 	fence_times(&times, 9000, 0);
-	assert_int_equal(times.watchdog, 8000);
+	assert_int_equal(times.watchdog, 5000);
 	assert_int_equal(times.restart, 7200);
 }
 
@@ -88,6 +91,10 @@ static void a_host_is_read_as_it_was_written(void **state)
 	for (i = 0; i < sizeof(wrong) / sizeof(*wrong); i++)
 		assert_false(fence_host_parse(&read, wrong[i],
 					      strlen(wrong[i])));
+	/* as older builds write it */
+	assert_true(fence_host_parse(&read, text, length - strlen(" mode=1")));
+	assert_string_equal(read.name, host.name);
+	assert_int_equal(read.mode, FENCE_RESETS);
 	memset(text, 'x', sizeof(text));
 	assert_false(fence_host_parse(&read, text, sizeof(text)));
 }
@@ -119,8 +126,17 @@ static void shows_times_and_hosts(void **state)
 		"    8.55 s  the watchdog has reset it, if the kernel could not\n"
 		"       9 s  others may take over\n"
 		"\n"
-		"HOST  NAME           STATE         LEASE  WATCHDOG  PROGRAM  DISKS\n"
-		"   3  three.example  to be fenced    9 s       8 s  yes          2\n");
+		"HOST  NAME           STATE         LEASE  WATCHDOG  PROGRAM  DISKS  NO QUORUM\n"
+		"   3  three.example  to be fenced    9 s       8 s  yes          2  freeze\n");
+	view.period = 1125;
+	view.waits = true;
+	view.maintenance = true;
+	view.remaining = 0;
+	fence_print(&view);
+	text = output();
+	assert_non_null(strstr(text, "every 1.125 s; if that fails, this host waits"));
+	assert_non_null(strstr(text, "maintenance mode"));
+	assert_null(strstr(text, "restarts"));
 	print_json = true;
 	fence_print(&view);
 	text = output();

@@ -3,7 +3,7 @@
  * The fence of paxos-dlm alone, for hosts whose kernel has no DLM.
  *
  * usage: fencing GROUP SELF LIFE LEASE_MS [watchdog=PATH|command=PATH|disk=PATH|
- *                option=TEXT]...
+ *                option=TEXT|loss=freeze]...
  *
  * Each line of its input is a command: arm, disarm, lease, done HOST LIFE, end. It
  * answers with a line: "ok", a number, or why not.
@@ -29,6 +29,8 @@ static void set(struct fence_settings *settings, char *text, const char **option
 		settings->command = value;
 	else if (!strcmp(text, "option"))
 		options[settings->n_options++] = value;
+	else if (!strcmp(text, "loss"))
+		settings->freezes = true;
 	else if (!strcmp(text, "disk"))
 		disks[settings->n_disks++] = value;
 	else
@@ -44,10 +46,8 @@ static void answer(struct fence *fence, const char *line)
 
 	if (!strncmp(line, "arm", 3) || !strncmp(line, "disarm", 6)) {
 		result = fence_arm(fence, *line == 'a');
-		if (result)
-			printf("%s\n", strerror(-result));
-		else
-			puts("ok");
+		fence_trouble(fence, why, sizeof(why));
+		puts(!result ? "ok" : *why ? why : strerror(-result));
 	} else if (!strncmp(line, "lease", 5)) {
 		printf("%" PRIu64 "\n", fence_lease(fence));
 	} else if (sscanf(line, "done %u %" SCNx64, &host, &life) == 2) {

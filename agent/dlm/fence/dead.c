@@ -1,26 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <linux/genetlink.h>
 #include <linux/paxos_keys.h>
 #include "common/say.h"
-#include "dlm/fence/disks.h"
 #include "dlm/fence/lease.h"
 #include "dlm/fence/thread.h"
 
 /* Other hosts that were armed: decide.c says what to do, and here it is done. */
 
-#define HOST_KEYS   "dlm/host/"
-#define FENCER_KEYS "dlm/fencer/"
-#define KEY_MAX	    64
-#define SUSPECT_MS  200		/* between looks at who is suspected */
-#define AGAIN_MS    5000	/* until what has failed is tried again */
+#define AGAIN_MS 5000	/* until a FenceCommand that has failed runs again */
+/* After that, whoever claimed to run it has no paxos-dlm any more. */
+#define CLAIM_MS ((PROGRAM_SECONDS + 10) * 1000)
 
 static uint64_t now_ms(void)
 {
@@ -79,10 +74,9 @@ static int take_record(void *context, const struct store_pair *pair)
 	dead->seen = true;
 	dead->look.host = &dead->host;
 	dead->look.ended = true;	/* unless its key is found */
-	dead->look.suspected = false;
-	dead->look.returned = host.id == fence->self.id;
+	dead->look.returned = host.id == fence->settings.self;
 	dead->look.has_program = fence->settings.command;
-	dead->claim = 0;
+	dead->claim_seen = false;
 	return 0;
 }
 
@@ -109,71 +103,59 @@ static int take_host(void *context, const struct store_pair *pair)
 	return 0;
 }
 
-/*
- * The value is "runs ID" or "failed ID", of the host that runs the program. If
- * that is this one, but this thread has not put it, an earlier daemon has.
- */
+/* The value is "runs ID". Older builds leave "failed ID", which claims nothing. */
 static int take_claim(void *context, const struct store_pair *pair)
 {
-	uint64_t lease = lease_of(pair->key, FENCER_KEYS);
+	uint64_t lease = lease_of(pair->key, FENCE_CLAIM_KEYS);
 	struct dead *dead = lease ? find(context, lease) : NULL;
-	const struct fence *fence = context;
-	char text[16], word[8];
-	unsigned int id = 0;
+	char text[16];
 
 	if (!dead)
 		return 0;
+	dead->claim_seen = true;
+	if (dead->claim != pair->mod)
+		dead->claimed_at = now_ms();
 	dead->claim = pair->mod;
-	if (dead->own == pair->mod)
-		return 0;
-	dead->own = 0;
 	snprintf(text, sizeof(text), "%.*s", (int)pair->length,
 		 (const char *)pair->value);
-	if (sscanf(text, "%7s %3u", word, &id) != 2 || id == fence->self.id)
-		dead->look.program = PROGRAM_NONE;
-	else
-		dead->look.program = strcmp(word, "runs") ? PROGRAM_FAILED :
-							    PROGRAM_RUNS;
+	if (sscanf(text, "runs %3hhu", &dead->claimant) != 1)
+		dead->claimant = 0;
 	return 0;
 }
 
-static int take_members(void *context, const struct nlmsghdr *message,
-			const struct nlattr *const attrs[])
+static enum fence_program program_state(const struct fence *fence,
+					const struct dead *dead)
 {
-	const struct nlattr *member[PAXOS_A_MEMBER_MAX + 1], *attr;
-	struct fence *fence = context;
-	unsigned int i;
-
-	if (netlink_u8(attrs[PAXOS_A_LEADER]) != fence->self.id)
-		return 0;
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
-		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
-			continue;
-		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
-		for (i = 0; i < FENCE_HOSTS; i++)
-			if (fence->dead[i].host.id ==
-			    netlink_u8(member[PAXOS_A_MEMBER_ID]))
-				fence->dead[i].look.suspected =
-					netlink_u8(member[PAXOS_A_MEMBER_SUSPECTED]) &&
-					!netlink_u8(member[PAXOS_A_MEMBER_UP]);
-	}
-	return 0;
+	if (dead->off)
+		return PROGRAM_OFF;
+	if (dead->program.pid)
+		return PROGRAM_RUNS;
+	if (!dead->claim || !dead->claimant ||
+	    now_ms() - dead->claimed_at >= CLAIM_MS)
+		return PROGRAM_NONE;
+	return dead->claimant == fence->settings.self ? PROGRAM_CLAIMED :
+							PROGRAM_RUNS;
 }
 
-/* In this order: a host's key is older than its record, and ends with its lease. */
-static int look(struct fence *fence)
+/*
+ * In this order: a host's key is older than its record, and ends with its lease.
+ * Returns how many hosts are not known to be alive, or an error.
+ */
+static int look(struct fence *fence, bool quorum)
 {
 	struct store *store = &fence->store;
+	int result, n = 0;
 	unsigned int i;
-	int result;
 
 	for (i = 0; i < FENCE_HOSTS; i++)
 		fence->dead[i].seen = false;
-	result = store_list(store, PAXOS_KEYS_FENCE, false, take_record,
+	result = store_list(store, PAXOS_KEYS_FENCE, quorum, take_record,
 			    fence) ?:
-		 store_list(store, HOST_KEYS, false, take_host, fence) ?:
-		 store_list(store, FENCER_KEYS, false, take_claim, fence);
-	if (result)
+		 store_list(store, FENCE_HOST_KEYS, false, take_host, fence) ?:
+		 store_list(store, FENCE_CLAIM_KEYS, false, take_claim,
+			    fence) ?:
+		 settle_maintenance(store);
+	if (result < 0)
 		return result;
 	for (i = 0; i < FENCE_HOSTS; i++) {
 		struct dead *dead = &fence->dead[i];
@@ -183,44 +165,53 @@ static int look(struct fence *fence)
 			pthread_mutex_lock(&fence->said);
 			memset(dead, 0, sizeof(*dead));
 			pthread_mutex_unlock(&fence->said);
-		} else if (!dead->claim && !dead->own) {
-			dead->look.program = PROGRAM_NONE;
+			continue;
 		}
+		if (!dead->claim_seen)
+			dead->claim = 0;
+		dead->look.suspended = result;
+		dead->look.program = program_state(fence, dead);
+		n += dead->look.ended || dead->look.returned;
 	}
-	if (!fence->settings.command)
-		return 0;
-	netlink_begin(&fence->status, PAXOS_CMD_GROUP_GET,
-		      fence->settings.group);
-	return netlink_ask(&fence->status, take_members, fence);
+	return n;
 }
 
 /* --- What is done ----------------------------------------------------------- */
 
-/* 1: this host runs the program, and no other does. */
-static int claim(struct fence *fence, struct dead *dead, const char *word)
+static char *key_of(const struct dead *dead, const char *prefix,
+		    char key[FENCE_KEY_MAX])
 {
-	char record[KEY_MAX], key[KEY_MAX], value[16];
+	snprintf(key, FENCE_KEY_MAX, "%s%" PRIu64, prefix, dead->lease);
+	return key;
+}
+
+/* Take the claim, or give it up. True: that was done. */
+static bool claim(struct fence *fence, struct dead *dead, bool take)
+{
+	char record[FENCE_KEY_MAX], key[FENCE_KEY_MAX], value[16];
 	const struct store_if ifs[] = {
-		{ record, dead->mod }, { key, dead->claim },
+		{ key_of(dead, PAXOS_KEYS_FENCE, record), dead->mod },
+		{ key_of(dead, FENCE_CLAIM_KEYS, key), dead->claim },
 	};
-	const struct store_change put = {
+	const struct store_change change = {
 		.key = key,
-		.value = value,
-		.length = snprintf(value, sizeof(value), "%s %u", word,
-				   fence->self.id),
+		.value = take ? value : NULL,
+		.length = snprintf(value, sizeof(value), "runs %u",
+				   fence->settings.self),
 		.lease = fence->lease,
 	};
-	int result;
 
-	if (!put.lease)
-		return 0;
-	snprintf(record, sizeof(record), PAXOS_KEYS_FENCE "%" PRIu64,
-		 dead->lease);
-	snprintf(key, sizeof(key), FENCER_KEYS "%" PRIu64, dead->lease);
-	result = store_txn(&fence->store, ifs, 2, &put, 1);
-	if (result == 1)
-		dead->claim = dead->own = fence->store.seen;
-	return result;
+	return change.lease &&
+	       store_txn(&fence->store, ifs, 2, &change, 1) == 1;
+}
+
+/* Other hosts get their turn: they may reach the device that this one cannot. */
+static void program_failed(struct fence *fence, struct dead *dead)
+{
+	dead->look.failed = true;
+	dead->again = now_ms() + AGAIN_MS;
+	if (dead->claimant == fence->settings.self)
+		claim(fence, dead, false);
 }
 
 static void run_program(struct fence *fence, struct dead *dead)
@@ -229,13 +220,8 @@ static void run_program(struct fence *fence, struct dead *dead)
 	char *input;
 	int result;
 
-	if (now_ms() < dead->again || claim(fence, dead, "runs") != 1)
-		return;
-	dead->look.program = PROGRAM_RUNS;
-	say_warning("host %u (%s) %s: running %s", dead->host.id,
-		    dead->host.name, dead->look.ended ?
-		    "has lost its lease" : "is not heard any more",
-		    settings->command);
+	say_warning("host %u (%s) has lost its lease: running %s",
+		    dead->host.id, dead->host.name, settings->command);
 	input = program_input(&dead->host, settings->options,
 			      settings->n_options);
 	result = input ? program_start(&dead->program, settings->command,
@@ -247,84 +233,110 @@ static void run_program(struct fence *fence, struct dead *dead)
 		return;
 	say_error("FenceCommand = %s: %s", settings->command,
 		  strerror(-result));
-	dead->look.program = PROGRAM_FAILED;
-	dead->again = now_ms() + AGAIN_MS;
+	program_failed(fence, dead);
 }
 
 static void look_at_program(struct fence *fence, struct dead *dead)
 {
 	int result = program_look(&dead->program);
 
-	if (result == 1)
-		return;
-	dead->look.program = result ? PROGRAM_FAILED : PROGRAM_OFF;
-	dead->again = now_ms() + AGAIN_MS;
-	if (result) {
-		claim(fence, dead, "failed");
-		return;
+	if (result < 0) {
+		program_failed(fence, dead);
+	} else if (!result) {
+		dead->off = true;
+		say_notice("host %u (%s) is off: FenceCommand has confirmed it",
+			   dead->host.id, dead->host.name);
 	}
-	say_notice("host %u (%s) is off: FenceCommand has confirmed it",
-		   dead->host.id, dead->host.name);
-}
-
-static bool preempt(struct fence *fence, struct dead *dead)
-{
-	char error[FENCE_WHY];
-
-	if (disks_refuse(fence->disks, &dead->host, error, sizeof(error))) {
-		dead->look.preempted = true;
-		return true;
-	}
-	say_why(fence, dead, "until the disks refuse host %u: %s",
-		dead->host.id, error);
-	return false;
 }
 
 /* From now on others may take over what it held. */
 static void declare_void(struct fence *fence, struct dead *dead)
 {
-	char record[KEY_MAX], key[KEY_MAX];
+	char record[FENCE_KEY_MAX], key[FENCE_KEY_MAX];
 	const struct store_if same = { record, dead->mod };
 	const struct store_change forget[] = {
-		{ .key = record }, { .key = key },
+		{ .key = key_of(dead, PAXOS_KEYS_FENCE, record) },
+		{ .key = key_of(dead, FENCE_CLAIM_KEYS, key) },
 	};
 
-	/* its lease may go on if the host has returned, or is off */
+	/* its lease may go on if the host has returned */
 	if (!dead->look.ended)
 		lease_revoke(&fence->store, dead->lease);
-	snprintf(record, sizeof(record), PAXOS_KEYS_FENCE "%" PRIu64,
-		 dead->lease);
-	snprintf(key, sizeof(key), FENCER_KEYS "%" PRIu64, dead->lease);
 	if (store_txn(&fence->store, &same, 1, forget, 2) != 1)
 		return;
 	say_notice("host %u (%s) is fenced: %s", dead->host.id, dead->host.name,
 		   dead->look.returned ? "it has started anew" :
-		   dead->look.program == PROGRAM_OFF ? "it is off" :
+		   dead->off ? "it is off" :
 		   dead->look.preempted ? "the disks refuse it" :
 		   "its watchdog has reset it");
 	fence_tell(fence->news);
 }
 
-/* True: there is another step to take at once. */
+static void await_program(struct fence *fence, struct dead *dead)
+{
+	const unsigned int id = dead->host.id;
+
+	if (dead->look.failed)
+		say_why(fence, dead, "until FenceCommand, which has failed and is retried, or somebody (paxosctl fence --off %u) confirms that host %u is off",
+			id, id);
+	else
+		say_why(fence, dead, "until FenceCommand has confirmed that host %u is off",
+			id);
+}
+
+/*
+ * Preempting does not abort writes that a disk has already taken. A host that was
+ * reset sent its last one a fifth of its lease ago; others get that time now.
+ */
+static void preempt(struct fence *fence, struct dead *dead, char why[FENCE_WHY])
+{
+	const struct fence_host *host = &dead->host;
+
+	if (!dead->drained_at && disks_refuse(fence->disks, host, why, FENCE_WHY))
+		dead->drained_at = now_ms() +
+				   (host->watchdog_ms ? 0 : host->lease_ms / 5);
+	if (!dead->drained_at)
+		return;
+	dead->look.preempted = now_ms() >= dead->drained_at;
+	snprintf(why, FENCE_WHY, "they may still be finishing its last writes");
+}
+
+/* True: look again at once. */
 static bool take_step(struct fence *fence, struct dead *dead)
 {
-	if (dead->program.pid)
-		look_at_program(fence, dead);
-	switch (fence_decide(&dead->look)) {
+	struct fence_look *look = &dead->look;
+	const unsigned int id = dead->host.id;
+	char disks[FENCE_WHY] = "";
+
+	if (look->ended && !look->returned && !look->suspended &&
+	    dead->host.disks)
+		preempt(fence, dead, disks);
+	switch (fence_decide(look)) {
 	case FENCE_LIVES:
 		break;
+	case FENCE_HOLD:
+		say_why(fence, dead, "until maintenance mode ends (paxosctl maintenance off): host %u is not fenced before",
+			id);
+		break;
+	case FENCE_CLAIM:
+		await_program(fence, dead);
+		/* by the time this is chosen, the host may be back */
+		return now_ms() >= dead->again && claim(fence, dead, true);
 	case FENCE_RUN:
-		run_program(fence, dead);
+		if (now_ms() >= dead->again)
+			run_program(fence, dead);
+		await_program(fence, dead);
 		break;
 	case FENCE_AWAIT_PROGRAM:
-		say_why(fence, dead, "until FenceCommand has confirmed that host %u is off, at most %u s",
-			dead->host.id, PROGRAM_SECONDS);
+		await_program(fence, dead);
 		break;
-	case FENCE_PREEMPT:
-		return preempt(fence, dead);
+	case FENCE_AWAIT_DISKS:
+		say_why(fence, dead, "until the disks refuse host %u: %s", id,
+			disks);
+		break;
 	case FENCE_PERSON:
-		say_why(fence, dead, "until somebody says that host %u is off (paxosctl fence --off %u): it has no watchdog, and this host no FenceCommand",
-			dead->host.id, dead->host.id);
+		say_why(fence, dead, "until somebody says that host %u is off (paxosctl fence --off %u): this host has no FenceCommand, and no watchdog proves it",
+			id, id);
 		break;
 	case FENCE_VOID:
 		declare_void(fence, dead);
@@ -333,23 +345,22 @@ static bool take_step(struct fence *fence, struct dead *dead)
 	return false;
 }
 
-int dead_look(struct fence *fence)
+/* Nothing is done to a host unless a quorum has just confirmed the reason. */
+bool dead_look(struct fence *fence)
 {
-	bool busy = false;
+	bool again = false;
 	unsigned int i;
 
-	if (look(fence))
-		return SUSPECT_MS;
-	for (i = 0; i < FENCE_HOSTS; i++) {
-		struct dead *dead = &fence->dead[i];
-
-		if (!dead->lease)
-			continue;
-		while (take_step(fence, dead))
-			;
-		busy |= dead->look.ended || fence->settings.command;
-	}
-	return busy ? SUSPECT_MS : INT_MAX;
+	for (i = 0; i < FENCE_HOSTS; i++)
+		if (fence->dead[i].program.pid)
+			look_at_program(fence, &fence->dead[i]);
+	if (look(fence, false) <= 0 || look(fence, true) <= 0)
+		return false;
+	/* a claim takes time, which would make the look too old for the next */
+	for (i = 0; i < FENCE_HOSTS && !again; i++)
+		if (fence->dead[i].lease)
+			again = take_step(fence, &fence->dead[i]);
+	return again;
 }
 
 void dead_end(struct fence *fence)

@@ -2,10 +2,9 @@
 #include "dlm/fence/decide.h"
 
 /*
- * Only the leader acts on a suspicion: a host that does not reach the leader
- * cannot keep its lease. Others wait until the lease has ended, and by then a host
- * with a watchdog has stopped for certain, unless it is a virtual machine that is
- * paused. Against those the program is tried first, even so.
+ * Only an expired lease fences. By then a host with a watchdog has stopped for
+ * certain, unless it is a virtual machine that is paused. Whoever sets a
+ * FenceCommand or a Disk has such hosts, so then the watchdog proves nothing.
  */
 enum fence_step fence_decide(const struct fence_look *look)
 {
@@ -13,16 +12,18 @@ enum fence_step fence_decide(const struct fence_look *look)
 
 	if (look->returned)
 		return FENCE_VOID;
+	if (!look->ended)
+		return FENCE_LIVES;
+	if (look->suspended)
+		return FENCE_HOLD;
+	if (look->program == PROGRAM_OFF || (look->preempted && look->failed))
+		return FENCE_VOID;
 	if (look->program == PROGRAM_RUNS)
 		return FENCE_AWAIT_PROGRAM;
-	if (look->program == PROGRAM_NONE && look->has_program &&
-	    (look->ended || look->suspected))
-		return FENCE_RUN;
-	if (!look->ended && look->program != PROGRAM_OFF)
-		return FENCE_LIVES;
-	if (host->disks && !look->preempted)
-		return FENCE_PREEMPT;
-	if (look->program == PROGRAM_OFF || host->watchdog_ms || host->disks)
-		return FENCE_VOID;
-	return look->has_program ? FENCE_RUN : FENCE_PERSON;
+	if (look->has_program)
+		return look->program == PROGRAM_CLAIMED ? FENCE_RUN :
+							  FENCE_CLAIM;
+	if (host->disks)
+		return look->preempted ? FENCE_VOID : FENCE_AWAIT_DISKS;
+	return host->watchdog_ms && !host->program ? FENCE_VOID : FENCE_PERSON;
 }

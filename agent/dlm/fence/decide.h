@@ -8,38 +8,42 @@
 
 /* The FenceCommand against that host. */
 enum fence_program {
-	PROGRAM_NONE,		/* nobody has run it */
+	PROGRAM_NONE,		/* nobody runs it */
+	PROGRAM_CLAIMED,	/* this host may run it */
 	PROGRAM_RUNS,		/* here or on another host */
 	PROGRAM_OFF,		/* it has confirmed that the host is off */
-	PROGRAM_FAILED,		/* it has not */
 };
 
 /**
  * struct fence_look - what is known
  * @host: as it said of itself
  * @ended: its lease has ended
- * @suspected: this host leads the group, and hears neither its kernel nor its agent
  * @returned: the host has started anew since
+ * @suspended: the group is in maintenance mode
  * @program: how far the FenceCommand is
  * @has_program: there is one here
+ * @failed: it has failed here at least once
  * @preempted: every Disk refuses the host
  */
 struct fence_look {
 	const struct fence_host *host;
 	bool ended;
-	bool suspected;
 	bool returned;
+	bool suspended;
 	enum fence_program program;
 	bool has_program;
+	bool failed;
 	bool preempted;
 };
 
 enum fence_step {
 	FENCE_LIVES,		/* nothing to do, as far as anybody knows */
-	FENCE_RUN,		/* run the FenceCommand, unless another host does */
+	FENCE_HOLD,		/* nothing is done in maintenance mode */
+	FENCE_CLAIM,		/* become the one that runs the FenceCommand */
+	FENCE_RUN,
 	FENCE_AWAIT_PROGRAM,
-	FENCE_PREEMPT,		/* have the disks refuse it */
-	FENCE_PERSON,		/* only a person can say that it is off */
+	FENCE_AWAIT_DISKS,
+	FENCE_PERSON,		/* this host cannot tell whether it is off */
 	FENCE_VOID,		/* it cannot write any more */
 };
 

@@ -10,15 +10,14 @@
 #include <linux/paxos_keys.h>
 #include "common/module_missing.h"
 #include "common/say.h"
-#include "dlm/fence/disks.h"
 #include "dlm/fence/lease.h"
 #include "dlm/fence/thread.h"
 #include "dlm/fence/watchdog.h"
 
 /* This host's own lease, and what the rest of paxos-dlm asks. */
 
-#define HOST_KEYS "dlm/host/"
-#define KEY_MAX	  64
+/* Commits may be slow, but whoever stops paxos-dlm waits for calls, too. */
+#define CALL_MS_MAX 4000
 
 void fence_tell(int fd)
 {
@@ -38,32 +37,6 @@ int fence_fd(const struct fence *fence)
 	return fence->news;
 }
 
-static char *host_key(const struct fence *fence, char key[KEY_MAX])
-{
-	snprintf(key, KEY_MAX, HOST_KEYS "%u", fence->self.id);
-	return key;
-}
-
-static char *record_key(uint64_t lease, char key[KEY_MAX])
-{
-	snprintf(key, KEY_MAX, PAXOS_KEYS_FENCE "%" PRIu64, lease);
-	return key;
-}
-
-static int put_host(struct fence *fence, struct store *store, uint64_t lease)
-{
-	char key[KEY_MAX], value[FENCE_VALUE_MAX];
-	const struct store_change put = {
-		.key = host_key(fence, key),
-		.value = value,
-		.length = fence_host_write(&fence->self, value),
-		.lease = lease,
-	};
-	int result = store_txn(store, NULL, 0, &put, 1);
-
-	return result < 0 ? result : 0;
-}
-
 int fence_renew(struct fence *fence, struct store *store)
 {
 	struct lease_state state;
@@ -75,13 +48,17 @@ int fence_renew(struct fence *fence, struct store *store)
 		result = lease_grant(store, fence->self.lease_ms,
 				     &state.lease) ?:
 			 lease_keep(store, state.lease);
-	if (!result)
-		result = put_host(fence, store, state.lease);
 	if (result)
 		return result;
 	fence->lease = state.lease;
-	fence_tell(fence->news);
-	return 0;
+	fence->recorded = false;
+	fence->retimed = false;
+	result = settle_keys(fence, store);
+	if (result)
+		fence->lease = 0;
+	else
+		fence_tell(fence->news);
+	return result;
 }
 
 /* --- Starting --------------------------------------------------------------- */
@@ -114,7 +91,8 @@ static int end_former(struct fence *fence, char *error, size_t size)
 {
 	struct store *store = &fence->calls;
 	struct former former = { .fence = fence };
-	int result = store_list(store, HOST_KEYS, true, find_former, &former);
+	int result = store_list(store, FENCE_HOST_KEYS, true, find_former,
+				&former);
 
 	if (result) {
 		snprintf(error, size, "cannot use the store: %s", store->error);
@@ -225,19 +203,6 @@ static int clear(struct fence *fence, bool ends)
 	return result == -ENOKEY ? 0 : result;
 }
 
-/* Locks depend on it: everything stays as the last daemon has left it. */
-static int take_over(struct fence *fence, const struct lease_state *state)
-{
-	if (state->ttl != fence->settings.lease_ms)
-		say_warning("Lease = %gs will count when this host has left all lockspaces; until then it is %gs",
-			    fence->settings.lease_ms / 1000.0,
-			    state->ttl / 1000.0);
-	fence->self.lease_ms = state->ttl;
-	fence->self.watchdog_ms = state->watchdog;
-	fence->lease = state->lease;
-	return put_host(fence, &fence->calls, state->lease);
-}
-
 static int hold(struct fence *fence, char *error, size_t size)
 {
 	struct store *store = &fence->calls;
@@ -251,15 +216,20 @@ static int hold(struct fence *fence, char *error, size_t size)
 		return result;
 	}
 	if (state.armed) {
-		result = take_over(fence, &state);
+		/* locks depend on it: go on with what the last daemon has left */
+		fence->lease = state.lease;
+		fence->recorded = true;
+	} else {
+		/* if this fails, it is for begin() to say so */
+		clear(fence, false);
+		result = begin(fence, error, size);
 		if (result)
-			snprintf(error, size, "cannot use the store: %s",
-				 store->error);
-		return result;
+			return result;
 	}
-	/* if this fails, it is for begin() to say so */
-	clear(fence, false);
-	return begin(fence, error, size);
+	result = settle(fence, store);
+	if (result)
+		snprintf(error, size, "cannot use the store: %s", store->error);
+	return result;
 }
 
 static char **copy_list(const char *const *list, unsigned int n)
@@ -314,12 +284,12 @@ static void free_list(const char *const *list, unsigned int n)
 	free((void *)list);
 }
 
-static void fence_free(struct fence *fence)
+/* @leave: this host will not write to its disks any more */
+static void fence_free(struct fence *fence, bool leave)
 {
-	disks_end(fence->disks, false);
+	disks_end(fence->disks, leave);
 	store_close(&fence->calls);
 	store_close(&fence->store);
-	netlink_close(&fence->status);
 	free((char *)fence->settings.watchdog);
 	free((char *)fence->settings.command);
 	free_list(fence->settings.options, fence->settings.n_options);
@@ -334,15 +304,21 @@ static void fence_free(struct fence *fence)
 static int open_all(struct fence *fence, char *error, size_t size)
 {
 	const uint32_t group = fence->settings.group;
+	uint32_t timeout = fence->settings.lease_ms / 2;
 	int result;
 
 	fence->news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	fence->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	result = store_open(&fence->calls, group) ?:
 		 store_open(&fence->store, group) ?:
-		 netlink_open(&fence->status) ?:
-		 store_watch(&fence->store, "dlm/fence") ?:
-		 store_watch(&fence->store, HOST_KEYS);
+		 store_watch(&fence->store, PAXOS_KEYS_FENCE) ?:
+		 store_watch(&fence->store, FENCE_CLAIM_KEYS) ?:
+		 store_watch(&fence->store, FENCE_HOST_KEYS) ?:
+		 store_watch(&fence->store, PAXOS_KEYS_MAINTENANCE);
+	if (timeout > CALL_MS_MAX)
+		timeout = CALL_MS_MAX;
+	fence->calls.timeout = timeout;
+	fence->store.timeout = timeout;
 	if (result)
 		snprintf(error, size, "cannot use the store of group %" PRIu32 ": %s",
 			 group, *fence->calls.error ? fence->calls.error :
@@ -366,14 +342,15 @@ int fence_start(struct fence **to, const struct fence_settings *settings,
 	pthread_mutex_init(&fence->asking, NULL);
 	pthread_mutex_init(&fence->said, NULL);
 	copy_settings(fence, settings);
+	fence->unsure = true;
 	result = open_all(fence, error, size) ?:
-		 disks_start(&fence->disks, settings, fence->wake, error, size);
-	if (!result)
-		result = hold(fence, error, size);
+		 disks_start(&fence->disks, settings, fence->wake, error,
+			     size) ?:
+		 hold(fence, error, size);
 	if (!result)
 		result = -pthread_create(&fence->thread, NULL, fence_run, fence);
 	if (result)
-		fence_free(fence);
+		fence_free(fence, false);
 	else
 		*to = fence;
 	return result;
@@ -396,86 +373,56 @@ static int arm(struct fence *fence)
 	return result;
 }
 
-static int take_mod(void *context, const struct store_pair *pair)
+static int set_record(struct fence *fence, bool recorded)
 {
-	struct store_if *is = context;
+	const bool before = fence->recorded;
+	int result;
 
-	if (!strcmp(pair->key, is->key))
-		is->mod = pair->mod;
-	return 0;
+	fence->recorded = recorded;
+	result = settle(fence, &fence->calls);
+	if (result)
+		fence->recorded = before;
+	return result;
 }
 
-/* Only while the lease exists: a record without it would have the host fenced. */
-static int put_record(struct fence *fence)
+static int check_disks(struct fence *fence)
 {
-	char host[KEY_MAX], key[KEY_MAX], value[FENCE_VALUE_MAX];
-	struct store_if there = { .key = host_key(fence, host) };
-	const struct store_change put = {
-		.key = record_key(fence->lease, key),
-		.value = value,
-		.length = fence_host_write(&fence->self, value),
-	};
-	int result = store_list(&fence->calls, host, false, take_mod, &there);
+	char why[FENCE_WHY] = "";
+	const bool may = fence->recorded ||
+			 disks_may_arm(fence->disks, &fence->calls, why,
+				       sizeof(why));
 
-	if (!result)
-		result = store_txn(&fence->calls, &there, 1, &put, 1);
-	return result ? result < 0 ? result : 0 : -EAGAIN;
-}
-
-static int delete_record(struct fence *fence)
-{
-	char key[KEY_MAX];
-	const struct store_change forget = {
-		.key = record_key(fence->lease, key),
-	};
-	int result = store_txn(&fence->calls, NULL, 0, &forget, 1);
-
-	return result < 0 ? result : 0;
-}
-
-/* A record that somebody has deleted stays deleted. */
-void fence_publish_disks(struct fence *fence)
-{
-	char key[KEY_MAX], value[FENCE_VALUE_MAX];
-	struct store_if there = { .key = key };
-	struct store_change put = { .key = key, .value = value };
-	struct store *store = &fence->store;
-	const unsigned int n = disks_protecting(fence->disks);
-
-	if (fence->published && n == fence->self.disks)
-		return;
-	pthread_mutex_lock(&fence->arming);
-	fence->self.disks = n;
-	put.length = fence_host_write(&fence->self, value);
-	record_key(fence->lease, key);
-	fence->published = fence->lease &&
-			   !store_list(store, key, true, take_mod, &there) &&
-			   (!there.mod || store_txn(store, &there, 1, &put, 1) == 1) &&
-			   !put_host(fence, store, fence->lease);
-	pthread_mutex_unlock(&fence->arming);
+	pthread_mutex_lock(&fence->said);
+	snprintf(fence->refusal, sizeof(fence->refusal), "%s", may ? "" : why);
+	pthread_mutex_unlock(&fence->said);
+	return may ? 0 : -EAGAIN;
 }
 
 /* The record is there before the host is armed, and until it is disarmed. */
 static int change_armed(struct fence *fence, bool armed)
 {
-	struct lease_state state;
-	char why[FENCE_WHY];
+	const bool before = fence->recorded;
 	int result;
 
 	if (!armed)
-		return delete_record(fence) ?: lease_arm(&fence->calls, false);
-	if ((lease_state(&fence->calls, &state) || !state.armed) &&
-	    !disks_may_arm(fence->disks, &fence->calls, why, sizeof(why))) {
-		say_warning("%s", why);
-		return -EAGAIN;
-	}
-	result = put_record(fence);
+		return set_record(fence, false) ?:
+		       lease_arm(&fence->calls, false);
+	result = check_disks(fence) ?: set_record(fence, true);
 	if (result)
 		return result;
 	result = arm(fence);
 	if (result)
-		delete_record(fence);
+		set_record(fence, before);
 	return result;
+}
+
+void fence_trouble(struct fence *fence, char *text, size_t size)
+{
+	pthread_mutex_lock(&fence->said);
+	snprintf(text, size, "%s", fence->refusal);
+	pthread_mutex_unlock(&fence->said);
+	if (!*text)
+		disks_trouble(fence->disks, text, size);
 }
 
 int fence_arm(struct fence *fence, bool armed)
@@ -544,10 +491,8 @@ int fence_done(struct fence *fence, uint8_t host, uint64_t life, char *why,
 	pthread_mutex_unlock(&fence->asking);
 	if (!result)
 		return 1;
-	if (result > 0) {
+	if (result > 0)
 		say_why(fence, &question, why, size);
-		fence_tell(fence->wake);
-	}
 	return 0;
 }
 
@@ -556,17 +501,15 @@ int fence_done(struct fence *fence, uint8_t host, uint64_t life, char *why,
 void fence_end(struct fence *fence)
 {
 	struct lease_state state;
+	bool leave;
 
 	fence->ends = true;
 	fence_tell(fence->wake);
 	pthread_join(fence->thread, NULL);
 	dead_end(fence);
 	/* an armed host goes on, and the next daemon takes it over */
-	if (!lease_state(&fence->calls, &state) && !state.armed) {
-		if (clear(fence, true) == -EBUSY)
-			say_notice("the watchdog cannot be stopped: the kernel goes on feeding it");
-		disks_end(fence->disks, true);
-		fence->disks = NULL;
-	}
-	fence_free(fence);
+	leave = !lease_state(&fence->calls, &state) && !state.armed;
+	if (leave && clear(fence, true) == -EBUSY)
+		say_notice("the watchdog cannot be stopped: the kernel goes on feeding it");
+	fence_free(fence, leave);
 }

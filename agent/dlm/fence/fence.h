@@ -34,6 +34,7 @@ struct fence;
  * @self: this host's id in the group
  * @life: of this host, from boot to boot; never 0
  * @lease_ms: Lease
+ * @freezes: OnQuorumLoss = freeze
  * @watchdog: Watchdog; NULL: the first one there is
  * @command: FenceCommand; NULL: none
  * @options: FenceOption, lines for @command. "{id}" stands for the id of the
@@ -49,6 +50,7 @@ struct fence_settings {
 	uint8_t self;
 	uint64_t life;
 	uint32_t lease_ms;
+	bool freezes;
 	const char *watchdog;
 	const char *command;
 	const char *const *options;
@@ -81,10 +83,12 @@ uint64_t fence_lease(struct fence *fence);
  */
 int fence_arm(struct fence *fence, bool armed);
 
+/* Why the host could not be armed, or what is wrong with its disks; or "". */
+void fence_trouble(struct fence *fence, char *text, size_t size);
+
 /*
  * The lease of @host, whose life was @life, has ended: has it certainly stopped
- * writing? 1: yes. 0: not yet; @why says what it waits for and for how long at
- * most. The first call makes the thread see to it.
+ * writing? 1: yes. 0: not yet; @why says what it waits for.
  */
 int fence_done(struct fence *fence, uint8_t host, uint64_t life, char *why,
 	       size_t size);

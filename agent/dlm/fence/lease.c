@@ -16,6 +16,8 @@ static int take_state(void *context, const struct nlmsghdr *message,
 		.remaining = netlink_u64(attrs[PAXOS_KV_A_REMAINING]),
 		.watchdog = netlink_u32(attrs[PAXOS_KV_A_TIMEOUT]),
 		.armed = netlink_u8(attrs[PAXOS_KV_A_ARMED]),
+		.waits = netlink_u8(attrs[PAXOS_KV_A_WAITS]),
+		.adjustable = attrs[PAXOS_KV_A_WAITS],
 	};
 	return 0;
 }
@@ -97,7 +99,7 @@ int lease_revoke(struct store *store, uint64_t lease)
 		      &changed);
 }
 
-int lease_keep(struct store *store, uint64_t lease)
+int lease_retime(struct store *store, uint64_t lease, uint32_t ttl)
 {
 	struct nlmsghdr *message = netlink_begin(&store->netlink,
 						 PAXOS_KV_CMD_FENCE_KEEP,
@@ -105,17 +107,34 @@ int lease_keep(struct store *store, uint64_t lease)
 
 	if (lease)
 		mnl_attr_put_u64(message, PAXOS_KV_A_LEASE, lease);
+	if (ttl)
+		mnl_attr_put_u64(message, PAXOS_KV_A_TTL, ttl);
 	return netlink_ask(&store->netlink, NULL, NULL);
 }
 
-int lease_arm(struct store *store, bool armed)
+int lease_keep(struct store *store, uint64_t lease)
+{
+	return lease_retime(store, lease, 0);
+}
+
+static int set_flag(struct store *store, uint16_t type, bool set)
 {
 	struct nlmsghdr *message = netlink_begin(&store->netlink,
 						 PAXOS_KV_CMD_FENCE_ARM,
 						 store->group);
 
-	mnl_attr_put_u8(message, PAXOS_KV_A_ARMED, armed);
+	mnl_attr_put_u8(message, type, set);
 	return netlink_ask(&store->netlink, NULL, NULL);
+}
+
+int lease_arm(struct store *store, bool armed)
+{
+	return set_flag(store, PAXOS_KV_A_ARMED, armed);
+}
+
+int lease_wait(struct store *store, bool waits)
+{
+	return set_flag(store, PAXOS_KV_A_WAITS, waits);
 }
 
 int lease_give_watchdog(struct store *store, int fd, uint32_t timeout)
@@ -138,12 +157,20 @@ static int take_fd(void *context, const struct nlmsghdr *message,
 	return 0;
 }
 
-int lease_take_watchdog(struct store *store)
+int lease_borrow_watchdog(struct store *store, uint32_t timeout)
 {
+	struct nlmsghdr *message = netlink_begin(&store->netlink,
+						 PAXOS_KV_CMD_FENCE_WATCHDOG,
+						 store->group);
 	int fd = -EPROTO, result;
 
-	netlink_begin(&store->netlink, PAXOS_KV_CMD_FENCE_WATCHDOG,
-		      store->group);
+	if (timeout)
+		mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, timeout);
 	result = netlink_ask(&store->netlink, take_fd, &fd);
 	return result ?: fd;
+}
+
+int lease_take_watchdog(struct store *store)
+{
+	return lease_borrow_watchdog(store, 0);
 }

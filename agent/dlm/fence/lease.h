@@ -12,6 +12,8 @@
  * @ttl: its time, ms
  * @remaining: ms until it is lost; 0: it is
  * @watchdog: time-out of the watchdog that the kernel feeds, ms; 0: none
+ * @waits: if it is armed, the host waits for a quorum instead of restarting
+ * @adjustable: the module knows the last three functions below
  */
 struct lease_state {
 	uint64_t lease;
@@ -19,6 +21,8 @@ struct lease_state {
 	uint64_t remaining;
 	uint32_t watchdog;
 	bool armed;
+	bool waits;
+	bool adjustable;
 };
 
 /* Results are 0 or a negative errno, with store->netlink.error set. */
@@ -33,5 +37,11 @@ int lease_arm(struct store *store, bool armed);
 int lease_give_watchdog(struct store *store, int fd, uint32_t timeout);
 /* Returns a descriptor. */
 int lease_take_watchdog(struct store *store);
+
+/* Returns a descriptor, to set @timeout with and to give back. */
+int lease_borrow_watchdog(struct store *store, uint32_t timeout);
+/* The kernel changes the lease's time in the background. */
+int lease_retime(struct store *store, uint64_t lease, uint32_t ttl);
+int lease_wait(struct store *store, bool waits);
 
 #endif

@@ -265,9 +265,8 @@ int reservation_release(const struct path *path, uint64_t key)
 /*
  * Without aborting what the disk has already taken from the dead host, which it may
  * still finish: Linux' own target hangs in PREEMPT AND ABORT where it queues commands
- * (tcm_loop, on 6.1), and this thread would hang with it. The dead host sent nothing
- * for most of a lease when this is called, so only a disk that takes longer for a
- * write could do harm.
+ * (tcm_loop, on 6.1), and this thread would hang with it. dead.c gives those writes a
+ * fifth of a lease, so only a disk that takes longer for one could do harm.
  */
 int reservation_preempt(const struct path *path, uint64_t key, uint64_t dead)
 {

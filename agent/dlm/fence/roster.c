@@ -7,7 +7,6 @@
 #include <linux/paxos_keys.h>
 #include "dlm/fence/roster.h"
 
-#define HOST_KEYS	"dlm/host/"
 #define KEY_MAX		(PATHS_WWID + 32)
 #define VALUE_MAX	(ROSTER_DEVICE + 128)
 
@@ -72,7 +71,7 @@ int roster_read(struct roster *roster, struct store *store, bool quorum)
 	int result;
 
 	memset(roster, 0, sizeof(*roster));
-	result = store_list(store, HOST_KEYS, quorum, take_host, roster);
+	result = store_list(store, FENCE_HOST_KEYS, quorum, take_host, roster);
 	roster->revision = store->seen;
 	return result ?:
 	       store_list(store, PAXOS_KEYS_FENCE, false, take_host, roster) ?:
@@ -137,7 +136,7 @@ static struct store_if if_host(const struct roster_host *host, char key[KEY_MAX]
 	if (host->record)
 		snprintf(key, KEY_MAX, PAXOS_KEYS_FENCE "%" PRIu64, host->lease);
 	else
-		snprintf(key, KEY_MAX, HOST_KEYS "%u", host->host.id);
+		snprintf(key, KEY_MAX, FENCE_HOST_KEYS "%u", host->host.id);
 	return (struct store_if){ key, host->mod };
 }
 

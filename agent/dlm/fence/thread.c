@@ -17,12 +17,10 @@ static void look_after_lease(struct fence *fence)
 	if (lease_state(&fence->store, &state) || state.armed ||
 	    (fence->lease && state.lease == fence->lease && state.remaining))
 		return;
-	pthread_mutex_lock(&fence->arming);
 	if (fence->lease)
 		say_warning("this host's lease has ended, while it used no lockspace");
 	if (!fence_renew(fence, &fence->store))
 		say_notice("this host has a new lease");
-	pthread_mutex_unlock(&fence->arming);
 }
 
 static void rest(struct fence *fence, int timeout)
@@ -53,13 +51,14 @@ static void rest(struct fence *fence, int timeout)
 void *fence_run(void *context)
 {
 	struct fence *fence = context;
-	int timeout;
 
 	while (!fence->ends) {
+		pthread_mutex_lock(&fence->arming);
 		look_after_lease(fence);
-		fence_publish_disks(fence);
-		timeout = dead_look(fence);
-		rest(fence, timeout < LOOK_MS ? timeout : LOOK_MS);
+		/* if this fails, the next round does what is left */
+		settle(fence, &fence->store);
+		pthread_mutex_unlock(&fence->arming);
+		rest(fence, dead_look(fence) ? 0 : LOOK_MS);
 	}
 	return NULL;
 }

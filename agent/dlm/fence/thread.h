@@ -12,6 +12,7 @@
 
 #define FENCE_HOSTS	64
 #define FENCE_WHY	256
+#define FENCE_KEY_MAX	64
 
 /**
  * struct dead - a host that was armed, until it is disarmed or fenced
@@ -20,10 +21,15 @@
  * @host: what is said there
  * @look: what is known; its @host points here
  * @claim: revision of dlm/fencer/LEASE; 0: there is no such key
- * @own: the revision in which this thread has put it; 0: it has not
+ * @claimed_at: when that revision was first seen, ms of CLOCK_MONOTONIC
+ * @claimant: the host that is about to run the FenceCommand, or runs it; 0: none
  * @program: the FenceCommand, if it runs here
- * @again: when to try again what has failed, ms of CLOCK_MONOTONIC
+ * @off: it has confirmed that the host is off
+ * @again: when to run it again, after it has failed
+ * @drained_at: when the disks, which refuse it, are done with its writes; 0: they
+ *              do not refuse it yet
  * @why: what its fencing waits for; protected by fence.said
+ * @seen, @claim_seen: its keys were found in this look
  */
 struct dead {
 	uint64_t lease;
@@ -31,57 +37,76 @@ struct dead {
 	struct fence_host host;
 	struct fence_look look;
 	uint64_t claim;
-	uint64_t own;
+	uint64_t claimed_at;
+	uint8_t claimant;
 	struct program program;
+	bool off;
 	uint64_t again;
+	uint64_t drained_at;
 	char why[FENCE_WHY];
 	bool seen;
+	bool claim_seen;
 };
 
 /**
  * struct fence - all of it
  * @settings: copied
- * @self: this host, as others read it
- * @disks: their thread
- * @published: the store has @self.disks
  * @lease: 0: none at the moment
- * @arming: held while the lease, or what depends on it, changes
+ * @disks: persistent reservations
+ * @arming: protects the next six fields; held while the lease changes
+ * @self: this host, as others read it
+ * @recorded: it is to have a record in dlm/fence/
+ * @unsure: a change of its keys may still be chosen
+ * @tuned: the watchdog has been asked for the time-out that fits Lease
+ * @retimed: the kernel has been asked to give the lease that time
+ * @warned: what has been logged once; see settle.c
  * @calls: the store for callers; protected by @asking
  * @store: the thread's
- * @status: the thread's, to ask for the members
  * @dead: the thread's, but for what it says
+ * @refusal: why the host could not be armed; protected by @said
  * @news: tells callers; @wake: tells the thread
  */
 struct fence {
 	struct fence_settings settings;
-	struct fence_host self;
-	struct disks *disks;
-	bool published;
 	_Atomic uint64_t lease;
+	struct disks *disks;
+
 	pthread_mutex_t arming;
+	struct fence_host self;
+	bool recorded;
+	bool unsure;
+	bool tuned;
+	bool retimed;
+	unsigned int warned;
+
 	pthread_mutex_t asking;
 	struct store calls;
 
 	pthread_t thread;
 	atomic_bool ends;
 	struct store store;
-	struct netlink status;
 	struct dead dead[FENCE_HOSTS];
 	pthread_mutex_t said;
+	char refusal[FENCE_WHY];
 	int news;
 	int wake;
 };
 
 /* fence.c: with @arming held. Take a new lease, and put dlm/host/ID. */
 int fence_renew(struct fence *fence, struct store *store);
-/* Say in the store how many disks protect the data, if that has changed. */
-void fence_publish_disks(struct fence *fence);
 void fence_tell(int fd);
+
+/* settle.c: with @arming held. Make this host's keys say @self and @recorded. */
+int settle_keys(struct fence *fence, struct store *store);
+/* The same, after the kernel was told what settings and maintenance mode want. */
+int settle(struct fence *fence, struct store *store);
+/* Returns 1 in maintenance mode, 0, or an error. */
+int settle_maintenance(struct store *store);
 
 /* thread.c: see to other hosts, until @ends */
 void *fence_run(void *context);
-/* dead.c: one look at all that were armed. Returns when to look again, ms. */
-int dead_look(struct fence *fence);
+/* dead.c: one look at all that were armed. True: look again at once. */
+bool dead_look(struct fence *fence);
 /* Their programs end, too. */
 void dead_end(struct fence *fence);
 

@@ -15,11 +15,24 @@ static int fail(int fd, int result)
 	return result;
 }
 
+int watchdog_set(int fd, uint32_t timeout)
+{
+	int seconds = timeout / 1000;
+
+	/* some drivers have a fixed time-out, or take another one than this */
+	if (ioctl(fd, WDIOC_SETTIMEOUT, &seconds) && errno != EOPNOTSUPP &&
+	    errno != EINVAL && errno != ENOTTY)
+		return -errno;
+	if (ioctl(fd, WDIOC_GETTIMEOUT, &seconds) || seconds < 1)
+		return 0;
+	return seconds * 1000;
+}
+
 int watchdog_open(const char *device, uint32_t lease, uint32_t *timeout,
 		  char *error, size_t size)
 {
 	struct fence_times times;
-	int fd, seconds;
+	int fd, taken;
 
 	/* not /dev/watchdog0, which old drivers lack */
 	if (!device)
@@ -39,20 +52,18 @@ int watchdog_open(const char *device, uint32_t lease, uint32_t *timeout,
 		return code == ENOENT || code == ENXIO ? -ENODEV : -code;
 	}
 	fence_times(&times, lease, 0);
-	seconds = times.watchdog / 1000;
-	/* some drivers have a fixed time-out, or take another one than this */
-	if (ioctl(fd, WDIOC_SETTIMEOUT, &seconds) && errno != EOPNOTSUPP &&
-	    errno != EINVAL && errno != ENOTTY) {
-		snprintf(error, size, "%s does not take a time-out of %d s: %s",
-			 device, seconds, strerror(errno));
-		return fail(fd, -errno);
+	taken = watchdog_set(fd, times.watchdog);
+	if (taken < 0) {
+		snprintf(error, size, "%s does not take a time-out of %u s: %s",
+			 device, times.watchdog / 1000, strerror(-taken));
+		return fail(fd, taken);
 	}
-	if (ioctl(fd, WDIOC_GETTIMEOUT, &seconds) || seconds < 1) {
+	if (!taken) {
 		snprintf(error, size, "%s does not tell its time-out, so no lease is known to be safe: name another one with Watchdog =",
 			 device);
 		return fail(fd, -EINVAL);
 	}
-	*timeout = seconds * 1000U;
+	*timeout = taken;
 	if (!fence_fits(lease, *timeout, device, error, size))
 		return fail(fd, -EINVAL);
 	return fd;

@@ -17,6 +17,9 @@
 int watchdog_open(const char *device, uint32_t lease, uint32_t *timeout,
 		  char *error, size_t size);
 
+/* Returns the time-out that the driver has taken; 0: unknown; or an error. */
+int watchdog_set(int fd, uint32_t timeout);
+
 /* Close @fd so that the watchdog stops. */
 void watchdog_stop(int fd);
 /* Whether this one can be stopped; if so, it does not run until it is fed. */

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Keeps three things in step: what dlm.conf and maintenance mode want, what this
+ * host's kernel does, and what the host's keys tell the others. The keys never
+ * promise more than the kernel does: they stop naming a watchdog before the kernel
+ * waits for a quorum, and name it again only after the kernel has stopped that.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include <linux/paxos_keys.h>
+#include "common/module_missing.h"
+#include "common/say.h"
+#include "dlm/fence/lease.h"
+#include "dlm/fence/thread.h"
+#include "dlm/fence/watchdog.h"
+
+enum {
+	WARNED_LEASE = 1,
+	WARNED_MODE = 2,
+	WARNED_WATCHDOG = 4,
+};
+
+static bool first_time(struct fence *fence, unsigned int warning)
+{
+	const bool first = !(fence->warned & warning);
+
+	fence->warned |= warning;
+	return first;
+}
+
+/* --- The host's keys -------------------------------------------------------- */
+
+/* A key that should have the value of @change, or not exist. */
+struct key {
+	const struct store_change *change;
+	uint64_t mod;
+	bool same;
+};
+
+static int take_key(void *context, const struct store_pair *pair)
+{
+	struct key *key = context;
+	const struct store_change *change = key->change;
+
+	key->mod = pair->mod;
+	key->same = change->value && pair->lease == change->lease &&
+		    pair->length == change->length &&
+		    !memcmp(pair->value, change->value, pair->length);
+	return 0;
+}
+
+static int read_key(struct store *store, const struct store_change *change,
+		    struct key *key)
+{
+	*key = (struct key){ .change = change, .same = !change->value };
+	return store_get(store, change->key, false, take_key, key);
+}
+
+/*
+ * One transaction, which rewrites dlm/host/ID and compares its revision. So there
+ * is no record unless the lease exists, and a change that comes late fails.
+ */
+int settle_keys(struct fence *fence, struct store *store)
+{
+	char host_key[FENCE_KEY_MAX], record_key[FENCE_KEY_MAX];
+	char value[FENCE_VALUE_MAX];
+	const uint32_t length = fence_host_write(&fence->self, value);
+	const struct store_change changes[] = {
+		{ host_key, value, length, fence->lease },
+		{ record_key, fence->recorded ? value : NULL, length, 0 },
+	};
+	struct store_if unchanged = { .key = host_key };
+	struct key host, record;
+	int result;
+
+	snprintf(host_key, sizeof(host_key), FENCE_HOST_KEYS "%u",
+		 fence->self.id);
+	snprintf(record_key, sizeof(record_key), PAXOS_KEYS_FENCE "%" PRIu64,
+		 changes[0].lease);
+	result = read_key(store, &changes[0], &host) ?:
+		 read_key(store, &changes[1], &record);
+	if (result || (host.same && record.same && !fence->unsure))
+		return result;
+	unchanged.mod = host.mod;
+	result = store_txn(store, &unchanged, 1, changes, 2);
+	fence->unsure = result != 1;
+	if (result)
+		return result < 0 ? result : 0;
+	snprintf(store->error, sizeof(store->error),
+		 "%s was changed meanwhile", host_key);
+	return -EAGAIN;
+}
+
+/* --- Lease ------------------------------------------------------------------ */
+
+static void tune_watchdog(struct fence *fence, struct store *store,
+			  uint32_t before)
+{
+	struct fence_times times;
+	int fd, taken;
+
+	fence_times(&times, fence->settings.lease_ms, 0);
+	fence->tuned = times.watchdog == before;
+	fd = fence->tuned ? -1 : lease_borrow_watchdog(store, times.watchdog);
+	if (fd < 0)
+		return;
+	taken = watchdog_set(fd, times.watchdog);
+	if (taken <= 0 || lease_give_watchdog(store, fd, taken)) {
+		watchdog_set(fd, before);
+		lease_give_watchdog(store, fd, before);
+	}
+	close(fd);
+	fence->tuned = true;
+}
+
+/* The watchdog is made shorter before the lease, and longer after it. */
+static void settle_time(struct fence *fence, struct store *store,
+			const struct lease_state *state)
+{
+	const uint32_t ttl = fence->settings.lease_ms;
+	const char *why = MODULE_TOO_OLD;
+
+	if (state->adjustable) {
+		if (state->watchdog && !fence->tuned && ttl <= state->ttl) {
+			tune_watchdog(fence, store, state->watchdog);
+			if (!fence->tuned)
+				return;
+		}
+		fence->retimed = fence->retimed ||
+				 !lease_retime(store, fence->lease, ttl);
+		why = store->netlink.error;
+	}
+	if (!fence->retimed && state->ttl != ttl &&
+	    first_time(fence, WARNED_LEASE))
+		say_warning("Lease = %gs cannot replace %gs while this host uses lockspaces: %s",
+			    ttl / 1000.0, state->ttl / 1000.0, why);
+}
+
+/* Some drivers have a fixed time-out, and older builds chose a long one. */
+static void check_watchdog(struct fence *fence, const struct lease_state *state)
+{
+	struct fence_times times;
+
+	fence_times(&times, state->ttl, state->watchdog);
+	if (state->watchdog && times.young < state->ttl / 4 &&
+	    (fence->tuned || !state->adjustable) &&
+	    first_time(fence, WARNED_WATCHDOG))
+		say_warning("the watchdog's time-out of %g s leaves commits only %g s before it resets this host: restart paxos-dlm with nothing mounted, or set Lease = %us",
+			    state->watchdog / 1000.0, times.young / 1000.0,
+			    (state->watchdog * 10 / 7 + 999) / 1000);
+}
+
+/* --- Maintenance mode and freezing ------------------------------------------ */
+
+static int take_any(void *context, const struct store_pair *pair)
+{
+	(void)context;
+	(void)pair;
+	return 1;
+}
+
+int settle_maintenance(struct store *store)
+{
+	return store_get(store, PAXOS_KEYS_MAINTENANCE, false, take_any, NULL);
+}
+
+static enum fence_mode wanted_mode(const struct fence *fence, bool maintenance)
+{
+	const struct fence_settings *settings = &fence->settings;
+
+	if (maintenance)
+		return FENCE_SUSPENDED;
+	return settings->freezes && (settings->command || fence->self.disks) ?
+		       FENCE_FREEZES : FENCE_RESETS;
+}
+
+/* @timed: the kernel resets the host in time, and will not be told otherwise */
+static int announce(struct fence *fence, struct store *store,
+		    enum fence_mode wanted, bool timed)
+{
+	struct fence_host *self = &fence->self;
+	struct lease_state state;
+	int result = lease_state(store, &state);
+
+	if (result)
+		return result;
+	check_watchdog(fence, &state);
+	if (self->lease_ms != state.ttl && state.ttl == fence->settings.lease_ms)
+		say_notice("this host's lease is %g s now", state.ttl / 1000.0);
+	self->lease_ms = state.ttl;
+	self->watchdog_ms = timed ? state.watchdog : 0;
+	self->mode = state.waits ? wanted ?: FENCE_SUSPENDED : FENCE_RESETS;
+	return settle_keys(fence, store);
+}
+
+int settle(struct fence *fence, struct store *store)
+{
+	const int maintenance = settle_maintenance(store);
+	struct lease_state state;
+	enum fence_mode wanted;
+	int result;
+
+	if (!fence->lease)
+		return -ENOLINK;
+	result = maintenance < 0 ? maintenance : lease_state(store, &state);
+	if (result)
+		return result;
+	settle_time(fence, store, &state);
+	fence->self.disks = disks_protecting(fence->disks);
+	wanted = wanted_mode(fence, maintenance);
+	if (!state.adjustable) {
+		if (wanted && first_time(fence, WARNED_MODE))
+			say_warning("this host still resets without a quorum: %s",
+				    MODULE_TOO_OLD);
+		return announce(fence, store, FENCE_RESETS, true);
+	}
+	if (!wanted)
+		return announce(fence, store, wanted, !lease_wait(store, false));
+	result = announce(fence, store, wanted, false);
+	if (result || state.waits)
+		return result;
+	if (!lease_wait(store, true))
+		return announce(fence, store, wanted, false);
+	if (first_time(fence, WARNED_MODE))
+		say_warning("this host still resets without a quorum: %s",
+			    store->netlink.error);
+	return 0;
+}
