@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/statvfs.h>
 #include "agent.h"
+#include "fencing.h"
 #include "kernel/consumer.h"
 #include "kernel/group.h"
 #include "recovery/configuration.h"
@@ -21,12 +22,14 @@
  * @group: a socket of the family "paxos"
  * @store: one of "paxos_kv", once the store is open
  * @epoch: of the configuration whose ids were counted
+ * @fencing: what earlier looks at the hosts' leases found
  */
 struct capacity {
 	struct agent *agent;
 	struct netlink group;
 	struct netlink store;
 	uint32_t epoch;
+	struct fencing fencing;
 };
 
 /* As df(1) counts: blocks that are reserved for root are not free. */
@@ -82,12 +85,16 @@ static void measure_store(struct capacity *capacity)
 	/* Asking would load the store's module, and open the store. */
 	if (!has_store(&consumers)) {
 		warning_clear(WARNING_STORE_SPACE);
+		fencing_clear(&capacity->fencing);
 		return;
 	}
 	if (store->socket || !netlink_open_kv(store)) {
 		netlink_begin(store, PAXOS_KV_CMD_INFO, group);
-		if (!netlink_ask(store, take_store, NULL))
+		if (!netlink_ask(store, take_store, NULL)) {
+			fencing_measure(&capacity->fencing, &capacity->group,
+					store, group);
 			return;
+		}
 	}
 	/* A module that was loaded again has another family number. */
 	netlink_close(store);

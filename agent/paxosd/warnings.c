@@ -47,6 +47,22 @@ static const struct kind {
 		.name = "second_host",
 		.over = "no second host is heard any more",
 	},
+	[WARNING_UNFENCED] = {
+		.name = "unfenced",
+		.over = "no host waits to be fenced any more",
+	},
+	[WARNING_SLOW_LEASE] = {
+		.name = "slow_lease",
+		.over = "this host's lease is renewed in time again",
+	},
+	[WARNING_MAINTENANCE] = {
+		.name = "maintenance",
+		.over = "maintenance mode has ended",
+	},
+	[WARNING_NO_SPARE] = {
+		.name = "no_spare_voter",
+		.over = "this host no longer depends on every voter",
+	},
 	[WARNING_STORE_SPACE] = {
 		.name = "store_space",
 		.over = "the store is no longer short of space",

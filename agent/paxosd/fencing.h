@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_FENCING_H
+#define _PAXOSD_FENCING_H
+
+/* Warnings about fencing. They need no paxos-dlm on this host. */
+
+#include "common/netlink.h"
+
+/**
+ * struct fencing - what earlier looks found; begins as zeros
+ * @slow: for how many more looks a slow lease is reported
+ * @unfenced: in how many looks in a row a dead host was not fenced
+ */
+struct fencing {
+	unsigned int slow;
+	unsigned int unfenced;
+};
+
+/* One look, every few seconds. @kernel and @store: sockets of both families. */
+void fencing_measure(struct fencing *fencing, struct netlink *kernel,
+		     struct netlink *store, uint32_t group);
+/* This host has no store, and so no lease. */
+void fencing_clear(struct fencing *fencing);
+
+#endif
