@@ -48,6 +48,7 @@ static void group_free(struct paxos_group *group)
 		paxos_endpoint_free(rcu_dereference_raw(group->endpoints[i]));
 		kfree(group->roams[i]);
 	}
+	paxos_links_free(group);
 	paxos_key_free(rcu_dereference_raw(group->key));
 	paxos_key_free(rcu_dereference_raw(group->other_key));
 	kfree_skb(group->shown.status);
@@ -180,6 +181,7 @@ static void group_timer(struct timer_list *timer)
 			paxos_members_watch(group, now);
 			paxos_persist_watch(group, now);
 			paxos_probe_watch(group, now);
+			paxos_link_watch(group, now);
 			paxos_path_watch(group, now);
 			paxos_parts_watch(group, now);
 			paxos_home_watch(group, now);
@@ -390,6 +392,7 @@ static void group_kill(struct paxos_net *groups, struct paxos_group *group)
 	rcu_assign_sk_user_data(group->socket->sk, NULL);
 	if (group->connected.socket)
 		rcu_assign_sk_user_data(group->connected.socket->sk, NULL);
+	paxos_links_kill(group);
 }
 
 /* Free the values in the log of a dead group, which may be a gigabyte. */
@@ -414,6 +417,7 @@ static void group_reap(struct paxos_group *group)
 {
 	paxos_demux_close(group);
 	paxos_socket_close(group->socket);
+	paxos_links_reap(group);
 	timer_delete_sync(&group->timer);
 	if (cancel_work_sync(&group->membership))
 		paxos_group_put(group);

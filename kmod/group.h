@@ -22,6 +22,7 @@
 #include <uapi/linux/paxos.h>
 
 struct mem_cgroup;
+struct paxos_links;
 struct paxos_request;
 
 /*
@@ -44,6 +45,7 @@ struct paxos_net {
  * @scope: interface of a link-local IPv6 address, or 0
  * @mtu: of the route to @address, 0: not known yet
  * @confined: it was reached on the member's own interface, and stays there
+ * @barred: the host there is not known to be the member: link.c
  * @route: to @address, NULL: not known yet; socket.c
  * @cookie: whether @route still holds
  */
@@ -57,9 +59,18 @@ struct paxos_endpoint {
 	} address;
 	u32 mtu;
 	bool confined;
+	bool barred;
 	struct dst_entry __rcu *route;
 	u32 cookie;
 	struct rcu_head rcu;
+};
+
+/* How a datagram gets to a member. */
+enum paxos_way {
+	PAXOS_WAY_FIRST,		/* to its endpoint */
+	PAXOS_WAY_SECOND,		/* to its second address: link.c */
+	PAXOS_LINKS,
+	PAXOS_WAY_OTHER = PAXOS_LINKS,	/* to a candidate: roam.c */
 };
 
 /* Who says where a member may be: see roam.c. */
@@ -274,6 +285,7 @@ struct paxos_group {
 	struct paxos_key __rcu *other_key;	/* accepted as well, or NULL */
 	struct paxos_endpoint __rcu *endpoints[PAXOS_MEMBERS_MAX + 1];
 	struct paxos_endpoint first;	/* own address at first; no route */
+	struct paxos_links __rcu *links;	/* set once; or NULL */
 
 	spinlock_t lock;	/* protects the fields from here to @core */
 	bool dead;			/* deleted: do not call the core */
@@ -299,6 +311,7 @@ struct paxos_group {
 	char interface[IFNAMSIZ];	/* the last one that had @first */
 	u64 home_due;			/* when to look for the own address */
 	u64 away;			/* since when it is gone, 0: it is here */
+	u8 ways[PAXOS_MEMBERS_MAX + 1];	/* the link in use: enum paxos_way */
 	struct paxos_path paths[PAXOS_MEMBERS_MAX + 1];
 	struct paxos_join *joins[PAXOS_MEMBERS_MAX + 1];	/* part.c */
 	struct paxos_demux connected;

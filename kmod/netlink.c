@@ -397,6 +397,13 @@ static const struct genl_ops family_ops[] = {
 		.policy = paxos_snapshot_policy,
 		.maxattr = PAXOS_A_MAX,
 		.doit = paxos_nl_snapshot_end,
+	}, {
+		.cmd = PAXOS_CMD_LINKS_SET,
+		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = NEEDS_GROUP,
+		.policy = paxos_links_set_policy,
+		.maxattr = PAXOS_A_MAX,
+		.doit = paxos_nl_links_set,
 	},
 };
 

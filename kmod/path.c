@@ -195,8 +195,7 @@ static bool path_doubtful(const struct paxos_group *group, u8 id, u64 now)
 
 static void path_step(struct paxos_group *group, u8 id, u64 now)
 {
-	const struct paxos_endpoint *endpoint =
-		rcu_dereference(group->endpoints[id]);
+	const struct paxos_endpoint *endpoint = paxos_link_endpoint(group, id);
 	struct paxos_path *path = &group->paths[id];
 	u64 heard = max(group->core.peers[id].heard, group->probes[id].heard);
 	u32 size, most;

@@ -107,8 +107,11 @@ int paxos_socket_open(struct paxos_group *group,
 void paxos_socket_receive(struct paxos_group *group, struct socket *socket);
 void paxos_socket_close(struct socket *socket);
 /* socket.c: softirqs off, RCU */
-int paxos_socket_interface(const struct paxos_group *group, u8 id);
+int paxos_socket_interface(const struct paxos_group *group, struct sock *sk,
+			   const struct paxos_endpoint *self,
+			   struct paxos_endpoint *to);
 void paxos_socket_transmit(struct paxos_group *group, struct sk_buff *skb,
+			   struct sock *sk, const struct paxos_endpoint *self,
 			   struct paxos_endpoint *to, bool fragment);
 
 /* demux.c: group locked */
@@ -130,6 +133,8 @@ void paxos_drop(struct paxos_group *group, struct paxos_stats __percpu *stats,
 void paxos_send(struct paxos_core *core, const struct paxos_message *message);
 void paxos_send_to(struct paxos_core *core, const struct paxos_message *message,
 		   const struct paxos_endpoint *place);
+void paxos_send_on(struct paxos_core *core, const struct paxos_message *message,
+		   enum paxos_way way);
 /* send.c: softirqs off, RCU */
 void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue);
 
@@ -231,6 +236,39 @@ int paxos_roam_add(struct paxos_group *group, u8 id,
 		   const struct paxos_endpoint *filed);
 /* roam.c: process context */
 void paxos_roam_work(struct work_struct *work);
+
+/* link.c: any context */
+bool paxos_link_is_probe(const struct paxos_message *message);
+/* link.c: softirqs off, RCU */
+bool paxos_link_admits(const struct paxos_group *group, u8 id,
+		       const struct paxos_endpoint *from);
+void paxos_link_transmit(struct paxos_group *group, struct sk_buff *skb, u8 id,
+			 bool fragment);
+/* link.c: group locked */
+void paxos_link_watch(struct paxos_group *group, u64 now);
+void paxos_link_renew(struct paxos_group *group, u8 id);
+enum paxos_drop paxos_link_receive(struct paxos_group *group,
+				   const struct paxos_message *message, u64 now);
+void paxos_link_seen(struct paxos_group *group,
+		     const struct paxos_message *probe,
+		     const struct paxos_endpoint *from);
+const struct paxos_endpoint *paxos_link_found(const struct paxos_group *group,
+					      u8 id);
+bool paxos_link_bars(const struct paxos_group *group, u8 id,
+		     const struct paxos_endpoint *source,
+		     const struct paxos_endpoint *from);
+const struct paxos_endpoint *paxos_link_endpoint(const struct paxos_group *group,
+						 u8 id);
+/* link.c: group locked, RCU */
+int paxos_link_put(struct sk_buff *skb, const struct paxos_group *group, u8 id,
+		   u64 now);
+
+/* link_set.c: process context */
+int paxos_nl_links_set(struct sk_buff *skb, struct genl_info *info);
+void paxos_links_kill(struct paxos_group *group);
+void paxos_links_reap(struct paxos_group *group);
+/* link_set.c: nobody else uses the group any more */
+void paxos_links_free(struct paxos_group *group);
 
 /* home.c: RCU */
 bool paxos_home_permits(const struct paxos_group *group,

@@ -37,6 +37,7 @@ extern const struct nla_policy paxos_feed_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_snapshot_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_snapshot_pull_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_peer_set_policy[PAXOS_A_MAX + 1];
+extern const struct nla_policy paxos_links_set_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_transfer_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_reconfigure_policy[PAXOS_A_MAX + 1];
 

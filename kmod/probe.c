@@ -91,6 +91,8 @@ enum paxos_drop paxos_probe_receive(struct paxos_group *group,
 	lockdep_assert_held(&group->lock);
 	if (message->to != core->settings.self)
 		return PAXOS_DROP_ADDRESSEE;
+	if (paxos_link_is_probe(message))
+		return paxos_link_receive(group, message, now);
 	/*
 	 * One of the two members has missed a configuration, because it was
 	 * away, or because the last Commit of the old epoch was lost. It may

@@ -53,6 +53,8 @@ static noinline unsigned int source_ask(struct paxos_group *group,
 	struct paxos_endpoint from;
 
 	source_of(skb, &from);
+	if (paxos_link_admits(group, message->from, &from))
+		return PAXOS_DROP_NONE;
 	return paxos_roam_admit(group, message, &from);
 }
 
@@ -61,7 +63,10 @@ static unsigned int source_check(struct paxos_group *group,
 				 const struct sk_buff *skb,
 				 const struct paxos_message *message)
 {
-	if (likely(source_is(skb, rcu_dereference(group->endpoints[message->from]))))
+	const struct paxos_endpoint *endpoint =
+		rcu_dereference(group->endpoints[message->from]);
+
+	if (likely(source_is(skb, endpoint) && !READ_ONCE(endpoint->barred)))
 		return PAXOS_DROP_NONE;
 	return source_ask(group, skb, message);
 }

@@ -167,6 +167,7 @@ void paxos_roam_move(struct paxos_group *group, u8 id,
 	group->probes[id].stamp = 0;	/* the former host may yet answer */
 	paxos_core_moved(&group->core, id);
 	paxos_path_renew(group, id);
+	paxos_link_renew(group, id);
 }
 
 /* Only the administrator may move a member to another interface: home.c. */
@@ -317,6 +318,12 @@ static unsigned int roam_judge(struct paxos_group *group,
 		return PAXOS_DROP_ADDRESSEE;
 	if (id == group->core.settings.self)
 		return PAXOS_DROP_SENDER;
+	if (paxos_link_is_probe(message)) {
+		paxos_link_seen(group, message, from);
+		return PAXOS_DROP_NONE;
+	}
+	if (roam && paxos_link_bars(group, id, &roam->source, from))
+		return PAXOS_DROP_ELSEWHERE;
 	if (roam && paxos_endpoint_same(&roam->source, from))
 		return PAXOS_DROP_NONE;
 	/* An unknown host may reveal a newer epoch, but not stop this member. */
@@ -375,6 +382,7 @@ unsigned int paxos_roam_admit(struct paxos_group *group,
 static void roam_do(struct paxos_group *group)
 {
 	struct paxos_endpoint *endpoint = NULL;
+	const struct paxos_endpoint *found;
 	struct paxos_roam *roam;
 	u8 id;
 
@@ -388,9 +396,13 @@ static void roam_do(struct paxos_group *group)
 		paxos_group_lock(group);
 		if (roam->found && roam->found->answers &&
 		    !roam_confirmed(group, id) &&
-		    !paxos_roam_settled(group, id, paxos_now())) {
-			paxos_endpoint_move(endpoint, &roam->found->place);
-			endpoint->confined = roam->found->place.confined;
+		    !paxos_roam_settled(group, id, paxos_now()))
+			found = &roam->found->place;
+		else
+			found = paxos_link_found(group, id);
+		if (found) {
+			paxos_endpoint_move(endpoint, found);
+			endpoint->confined = found->confined;
 			paxos_roam_move(group, id, endpoint);
 			endpoint = NULL;
 		}

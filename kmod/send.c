@@ -14,7 +14,7 @@
 struct send_cb {
 	u8 to;
 	bool fragment;	/* IP may fragment it */
-	bool other;	/* not to the endpoint: see struct send_other_cb */
+	u8 way;		/* enum paxos_way; _OTHER: see struct send_other_cb */
 };
 
 /* A datagram to a candidate (roam.c), which may be gone when it is sent. */
@@ -95,7 +95,11 @@ static bool send_queue(struct paxos_group *group, struct sk_buff *skb,
 		paxos_drop(group, group->stats, PAXOS_DROP_SEND_NOMEM, size);
 		return false;
 	}
-	*send_cb(skb) = (struct send_cb){ .to = to, .fragment = fragment };
+	*send_cb(skb) = (struct send_cb){
+		.to = to,
+		.fragment = fragment,
+		.way = group->ways[to],
+	};
 	__skb_queue_tail(&group->out, skb);
 	return true;
 }
@@ -208,24 +212,53 @@ void paxos_send(struct paxos_core *core, const struct paxos_message *message)
 	paxos_count_add(group->stats, PAXOS_COUNT_BYTES_OUT, size);
 }
 
-/* The same for a message without values, to @place; NULL: to the endpoint. */
-void paxos_send_to(struct paxos_core *core, const struct paxos_message *message,
-		   const struct paxos_endpoint *place)
+/* Queue a message without values. Returns its datagram, or NULL. */
+static struct sk_buff *send_one(struct paxos_core *core,
+				const struct paxos_message *message)
 {
 	struct paxos_group *group = paxos_core_group(core);
 	struct sk_buff *last = skb_peek_tail(&group->out), *skb;
 
-	BUILD_BUG_ON(sizeof(struct send_other_cb) > sizeof(skb->cb));
 	paxos_send(core, message);
 	skb = skb_peek_tail(&group->out);
-	if (place && skb && skb != last)
+	return skb != last ? skb : NULL;
+}
+
+/* Send a message without values on the link @way, whichever is in use. */
+void paxos_send_on(struct paxos_core *core, const struct paxos_message *message,
+		   enum paxos_way way)
+{
+	struct sk_buff *skb = send_one(core, message);
+
+	if (skb)
+		send_cb(skb)->way = way;
+}
+
+/* Send a message without values to @place; NULL: on the link in use. */
+void paxos_send_to(struct paxos_core *core, const struct paxos_message *message,
+		   const struct paxos_endpoint *place)
+{
+	struct sk_buff *skb = send_one(core, message);
+
+	BUILD_BUG_ON(sizeof(struct send_other_cb) > sizeof(skb->cb));
+	if (place && skb)
 		*(struct send_other_cb *)skb->cb = (struct send_other_cb){
-			.cb.other = true,
+			.cb.way = PAXOS_WAY_OTHER,
 			.confined = place->confined,
 			.port = place->port,
 			.scope = place->scope,
 			.address = place->address.v6,
 		};
+}
+
+static void send_first(struct paxos_group *group, struct sk_buff *skb,
+		       struct paxos_endpoint *to, bool fragment)
+{
+	const u8 self = group->core.settings.self;
+
+	paxos_socket_transmit(group, skb, rcu_dereference(group->sock),
+			      rcu_dereference(group->endpoints[self]), to,
+			      fragment);
 }
 
 static noinline void send_other(struct paxos_group *group, struct sk_buff *skb)
@@ -239,7 +272,7 @@ static noinline void send_other(struct paxos_group *group, struct sk_buff *skb)
 		.confined = cb->confined,
 	};
 
-	paxos_socket_transmit(group, skb, &place, false);
+	send_first(group, skb, &place, false);
 	dst_release(rcu_dereference(place.route));
 }
 
@@ -251,11 +284,13 @@ void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue)
 	while ((skb = __skb_dequeue(queue))) {
 		const struct send_cb cb = *send_cb(skb);
 
-		if (unlikely(cb.other))
-			send_other(group, skb);
+		if (likely(cb.way == PAXOS_WAY_FIRST))
+			send_first(group, skb,
+				   rcu_dereference(group->endpoints[cb.to]),
+				   cb.fragment);
+		else if (cb.way == PAXOS_WAY_SECOND)
+			paxos_link_transmit(group, skb, cb.to, cb.fragment);
 		else
-			paxos_socket_transmit(group, skb,
-					      rcu_dereference(group->endpoints[cb.to]),
-					      cb.fragment);
+			send_other(group, skb);
 	}
 }

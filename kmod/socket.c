@@ -5,7 +5,7 @@
 #include <net/ip6_route.h>
 #include <net/route.h>
 #include <net/udp_tunnel.h>
-#include "paths.h"
+#include "link.h"
 
 /* An endpoint without an address yet, or NULL. */
 struct paxos_endpoint *paxos_endpoint_new(void)
@@ -83,6 +83,9 @@ void paxos_routes_reset(struct paxos_group *group)
 	rcu_read_lock();
 	for (id = 0; id <= PAXOS_MEMBERS_MAX; id++) {
 		endpoint = rcu_dereference(group->endpoints[id]);
+		if (endpoint)
+			route_set(endpoint, NULL, 0);
+		endpoint = paxos_link_second(group, id);
 		if (endpoint)
 			route_set(endpoint, NULL, 0);
 	}
@@ -325,20 +328,18 @@ static int socket_transmit6(const struct paxos_group *group,
 #endif
 
 /*
- * The interface to which traffic for member @id is confined. 0: it may take any;
+ * The interface to which traffic from @self to @to is confined. 0: it may take any;
  * a negative errno: there is no route that it may take.
  */
-int paxos_socket_interface(const struct paxos_group *group, u8 id)
+int paxos_socket_interface(const struct paxos_group *group, struct sock *sk,
+			   const struct paxos_endpoint *self,
+			   struct paxos_endpoint *to)
 {
-	struct paxos_endpoint *to = rcu_dereference(group->endpoints[id]);
-	struct sock *sk = rcu_dereference(group->sock);
-	const struct paxos_endpoint *self;
 	const struct net_device *dev;
 	struct dst_entry *route;
 
 	if (!sk || !to || READ_ONCE(group->roaming) == PAXOS_NL_ROAMING_ANY)
 		return 0;
-	self = rcu_dereference(group->endpoints[group->core.settings.self]);
 	route = route_get(to);
 	if (!route)
 		route = self->family == AF_INET ?
@@ -351,16 +352,13 @@ int paxos_socket_interface(const struct paxos_group *group, u8 id)
 	       dev->ifindex : 0;
 }
 
-/* Send @skb to @endpoint, which may be NULL, and consume it. */
+/* Send @skb from @self to @endpoint, and consume it. @sk and @endpoint may be NULL. */
 void paxos_socket_transmit(struct paxos_group *group, struct sk_buff *skb,
+			   struct sock *sk, const struct paxos_endpoint *self,
 			   struct paxos_endpoint *endpoint, bool fragment)
 {
-	struct paxos_endpoint *self;
-	struct sock *sk;
 	int err = -ENOENT;
 
-	self = rcu_dereference(group->endpoints[group->core.settings.self]);
-	sk = rcu_dereference(group->sock);
 	if (likely(sk && endpoint))
 		err = self->family == AF_INET ?
 		      socket_transmit4(group, sk, skb, self, endpoint, fragment) :

@@ -5,8 +5,8 @@
 #include "handle.h"
 #include "policy.h"
 
-/* Size of a GROUP_GET answer. A member takes about 240 bytes, a consumer 52. */
-#define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 280 + \
+/* Size of a GROUP_GET answer. A member takes up to 340 bytes, a consumer 52. */
+#define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 340 + \
 			 PAXOS_NL_CONSUMERS_MAX * 64)
 /* How old a status may be when shown to users without privileges. */
 #define SHOWN_US	10000
@@ -95,8 +95,14 @@ static int member_put_lacks(struct sk_buff *skb, const struct paxos_peer *peer)
 			      peer->known : 0);
 }
 
-static int member_put_interface(struct sk_buff *skb, int interface)
+static int member_put_interface(struct sk_buff *skb,
+				const struct paxos_group *group, u8 id)
 {
+	const u8 self = group->core.settings.self;
+	int interface = paxos_socket_interface(group, rcu_dereference(group->sock),
+					       rcu_dereference(group->endpoints[self]),
+					       rcu_dereference(group->endpoints[id]));
+
 	return interface ? nla_put_u32(skb, PAXOS_A_MEMBER_INTERFACE,
 				       max(interface, 0)) : 0;
 }
@@ -115,7 +121,7 @@ static int peer_put(struct sk_buff *skb, const struct paxos_group *group,
 	return paxos_divergence_put_member(skb, group, id) ?:
 	       member_put_path(skb, &group->paths[id]) ?:
 	       member_put_lacks(skb, peer) ?:
-	       member_put_interface(skb, paxos_socket_interface(group, id)) ?:
+	       member_put_interface(skb, group, id) ?:
 	       member_put_u64(skb, PAXOS_A_MEMBER_INSTANCE, peer->instance) ?:
 	       member_put_ago(skb, PAXOS_A_MEMBER_HEARD, heard, now) ?:
 	       foreign_put(skb, group, id, heard, now) ?:
@@ -146,6 +152,7 @@ static int member_put(struct sk_buff *skb, const struct paxos_group *group,
 	    address_put(skb, rcu_dereference(group->endpoints[id])) ||
 	    nla_put_u8(skb, PAXOS_A_MEMBER_UP, up) ||
 	    paxos_build_put(skb, group, id) ||
+	    paxos_link_put(skb, group, id, now) ||
 	    (id == core->settings.self ?
 	     self_put(skb, core) :
 	     peer_put(skb, group, id, now)))

@@ -827,6 +827,34 @@ attribute-sets:
         doc: >-
           Traffic to it must use this interface. 0: it has no permitted route.
           Absent: any.
+      -
+        name: second-address
+        type: binary
+        doc: As given to links-set.
+      -
+        name: second-port
+        type: u16
+        byte-order: big-endian
+      -
+        name: second-interface
+        type: u32
+        doc: As "interface", for traffic to the second address.
+      -
+        name: link
+        type: u8
+        doc: >-
+          The link in use: 1 between the first addresses, 2 between the second
+          ones. Absent: there is only one link to it.
+      -
+        name: links-up
+        type: u8
+        doc: Bit link - 1 for each link on which it has answered within a second.
+      -
+        name: links-barred
+        type: u8
+        doc: >-
+          The same for a link that is ignored: it is not known to lead to the
+          same host as the link in use.
   -
     name: record
     name-prefix: paxos-a-record-
@@ -1416,6 +1444,18 @@ operations:
           attributes:
             - group
             - agent
+    -
+      name: links-set
+      doc: >-
+        Replace the second addresses of all members. Unless this member has one,
+        none is used.
+      attribute-set: paxos
+      flags: [ uns-admin-perm ]
+      do:
+        request:
+          attributes:
+            - group
+            - member
 
 mcast-groups:
   list:

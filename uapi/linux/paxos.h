@@ -53,6 +53,13 @@
  *	PAXOS_A_OTHER_KEY: binary, 16 bytes, beside PAXOS_A_KEY: datagrams with
  *	this key are accepted as well, until PAXOS_A_KEY is set again.
  *
+ * PAXOS_CMD_LINKS_SET (admin): PAXOS_A_GROUP, PAXOS_A_MEMBER, repeated: the
+ *	second addresses of all members that have one, in PAXOS_A_MEMBER_ID,
+ *	_ADDRESS and _PORT. They replace the former ones, and must not be
+ *	link-local. An id need not be a member yet. Unless this member is among
+ *	them, none is used. It listens on its own even before the host has it.
+ *	-EADDRINUSE: from binding the socket.
+ *
  * PAXOS_CMD_GROUP_DEL (admin): PAXOS_A_GROUP. Requests under way end. -EBUSY: a
  *	kernel subsystem needs the group, as for this host's lease.
  *
@@ -145,6 +152,18 @@
  *			as this member; all hosts show the same number
  *		PAXOS_A_MEMBER_INTERFACE: u32, traffic to it must use this
  *			interface. 0: it has no permitted route. Absent: any
+ *		PAXOS_A_MEMBER_SECOND_ADDRESS: binary, as given to LINKS_SET
+ *		PAXOS_A_MEMBER_SECOND_PORT: be16, the same
+ *		PAXOS_A_MEMBER_SECOND_INTERFACE: u32, as _INTERFACE, for traffic
+ *			to that address
+ *		PAXOS_A_MEMBER_LINK: u8, the link in use: 1 between the first
+ *			addresses, 2 between the second ones. Absent, like the
+ *			next two: there is only one link to it
+ *		PAXOS_A_MEMBER_LINKS_UP: u8, bit link - 1 for each link on which
+ *			it has answered within a second
+ *		PAXOS_A_MEMBER_LINKS_BARRED: u8, the same for a link that is
+ *			ignored: it is not known to lead to the same host as the
+ *			link in use
  *	PAXOS_A_CONSUMER: nested, repeated, one for each kernel subsystem that
  *		applies what the group chooses:
  *		PAXOS_A_CONSUMER_NAME: string, at most 15 bytes
@@ -456,6 +475,7 @@ enum paxos_nl_cmd {
 	PAXOS_CMD_SNAPSHOT_BEGIN,
 	PAXOS_CMD_SNAPSHOT_PULL,
 	PAXOS_CMD_SNAPSHOT_END,
+	PAXOS_CMD_LINKS_SET,
 	__PAXOS_CMD_MAX
 };
 #define PAXOS_CMD_MAX (__PAXOS_CMD_MAX - 1)
@@ -571,6 +591,12 @@ enum paxos_nl_member_attr {
 	PAXOS_A_MEMBER_LEVEL,
 	PAXOS_A_MEMBER_INSTANCE,
 	PAXOS_A_MEMBER_INTERFACE,
+	PAXOS_A_MEMBER_SECOND_ADDRESS,
+	PAXOS_A_MEMBER_SECOND_PORT,
+	PAXOS_A_MEMBER_SECOND_INTERFACE,
+	PAXOS_A_MEMBER_LINK,
+	PAXOS_A_MEMBER_LINKS_UP,
+	PAXOS_A_MEMBER_LINKS_BARRED,
 	__PAXOS_A_MEMBER_MAX
 };
 #define PAXOS_A_MEMBER_MAX (__PAXOS_A_MEMBER_MAX - 1)
