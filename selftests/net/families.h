@@ -29,6 +29,12 @@ static const struct attribute member_attributes[] = {
 	[PAXOS_A_MEMBER_LEVEL] = { "level", 1 },
 	[PAXOS_A_MEMBER_INSTANCE] = { "instance", 8 },
 	[PAXOS_A_MEMBER_INTERFACE] = { "interface", 4 },
+	[PAXOS_A_MEMBER_SECOND_ADDRESS] = { "second-address", BYTES },
+	[PAXOS_A_MEMBER_SECOND_PORT] = { "second-port", 2 },
+	[PAXOS_A_MEMBER_SECOND_INTERFACE] = { "second-interface", 4 },
+	[PAXOS_A_MEMBER_LINK] = { "link", 1 },
+	[PAXOS_A_MEMBER_LINKS_UP] = { "links-up", 1 },
+	[PAXOS_A_MEMBER_LINKS_BARRED] = { "links-barred", 1 },
 };
 static const struct attribute_set member_set = {
 	0, PAXOS_A_MEMBER_MAX, member_attributes
@@ -299,6 +305,10 @@ static const struct command paxos_commands[] = {
 		PAXOS_A_GROUP,
 		PAXOS_A_AGENT,
 	} },
+	{ "links-set", PAXOS_CMD_LINKS_SET, DO, {
+		PAXOS_A_GROUP,
+		PAXOS_A_MEMBER,
+	} },
 };
 
 static const struct attribute item_attributes[] = {
@@ -480,10 +490,10 @@ static const struct command paxos_kv_commands[] = {
 };
 
 static const struct family families[] = {
-	{ 0, "paxos", &paxos_set, paxos_commands, 27, 0 },
-	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 16, 27 },
+	{ 0, "paxos", &paxos_set, paxos_commands, 28, 0 },
+	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 16, 28 },
 };
 
 #define FAMILIES 2
-#define COMMANDS 43
+#define COMMANDS 44
 #define ATTRIBUTE_SETS 8

@@ -49,6 +49,7 @@ every_command_wants_its_group() {
 		start incarnation=u64:1 lsn=u64:0
 		pull lsn=u64:0
 		peer-set
+		links-set
 		resign
 		transfer leader=u8:2 timeout=u32:1000
 		learn agent=u32:1 from=u8:2 goal=u64:9

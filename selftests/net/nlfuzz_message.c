@@ -320,7 +320,7 @@ static bool fits(struct fuzz *fuzz, const struct attribute_set *set,
 		return type == PAXOS_A_MEMBER_ADDRESS ||
 		       type == PAXOS_A_MEMBER_PORT ||
 		       (type == PAXOS_A_MEMBER_ROLE &&
-			cmd != PAXOS_CMD_GROUP_SET);
+			cmd != PAXOS_CMD_GROUP_SET && cmd != PAXOS_CMD_LINKS_SET);
 	}
 	if (is(set, &paxos_set))
 		switch (type) {
