@@ -558,6 +558,40 @@ static void test_priority_orders_and_zero_never_stands(void **state)
 	assert_int_equal(world.campaigns, 1);
 }
 
+static void test_priority_zero_does_not_stay_leader(void **state)
+{
+	unsigned int seed;
+
+	(void)state;
+	for (seed = 1; seed <= SEEDS; seed++) {
+		settled(3, 100, seed);
+		electorate_set(&world, 3, 0, true);
+		electorate_run(&world, 1000);
+		electorate_campaign(&world, 3);
+		electorate_run(&world, 1000);
+		assert_int_equal(electorate_leader(&world), 3);
+		electorate_run(&world, 3000);
+		assert_in_range(electorate_leader(&world), 1, 2);
+	}
+}
+
+static void test_priority_zero_leads_until_another_can(void **state)
+{
+	uint8_t id;
+
+	(void)state;
+	electorate_init(&world, 3, 100, 1);
+	for (id = 1; id <= 3; id++)
+		electorate_set(&world, id, 0, true);
+	electorate_campaign(&world, 3);
+	electorate_run(&world, 30000);
+	assert_int_equal(electorate_leader(&world), 3);
+	assert_int_equal(world.transfers, 0);
+	electorate_set(&world, 2, 1, true);
+	electorate_run(&world, 3000);
+	assert_int_equal(electorate_leader(&world), 2);
+}
+
 static void test_left_to_a_person_it_does_nothing(void **state)
 {
 	uint8_t id;
@@ -841,6 +875,8 @@ int main(void)
 		TEST(in_memory_a_leader_needs_no_agent),
 		TEST(all_agents_asleep_wake_without_a_change),
 		TEST(priority_orders_and_zero_never_stands),
+		TEST(priority_zero_does_not_stay_leader),
+		TEST(priority_zero_leads_until_another_can),
 		TEST(left_to_a_person_it_does_nothing),
 		TEST(learner_mute_and_stalled_do_not_campaign),
 		TEST(a_stalled_disk_hands_the_lead_over),

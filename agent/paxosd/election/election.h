@@ -44,7 +44,7 @@ enum election_flag {
  * @kind: enum election_kind
  * @leader: the leader that the sender hears and that can commit; 0: none
  * @flags: of enum election_flag
- * @priority: higher is preferred; 0: never campaigns by itself
+ * @priority: higher is preferred; 0: never campaigns, nor stays leader
  * @round: in an Ask a number that the asker chose; in Grant and Refuse that of
  *	the Ask; else from round_trip_tell()
  * @ballot: of the leader that the sender's kernel follows, or its own

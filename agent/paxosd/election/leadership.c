@@ -6,6 +6,7 @@
 #define PENALTY_HANDS_OVER	3
 #define TRANSFER_TIMEOUT	SECOND
 #define TRANSFER_PAUSE		(10 * SECOND)
+#define TIEBREAKER_LEAD		(2 * SECOND)	/* so that paxosctl sees it lead */
 
 /*
  * How long another member must have reached more. Members notice one by one
@@ -126,9 +127,11 @@ static uint8_t successor(const struct election *election, bool more)
 }
 
 /* Is there a reason to hand the lead over, if another member can take it? */
-static bool should_hand_over(const struct election *election)
+static bool should_hand_over(const struct election *election, uint64_t now)
 {
 	return election->leaving ||
+	       (!election->settings.priority &&
+		now - election->led >= TIEBREAKER_LEAD) ||
 	       election->penalty >= PENALTY_HANDS_OVER ||
 	       (election->settings.sync && election->kernel.stalled >=
 		stall_limit(election) / MS);
@@ -161,7 +164,7 @@ void leadership_step(struct election *election, uint64_t now,
 	if (election->transferred || lacks_quorum(election) ||
 	    (!election->leaving && now < election->transfer_next))
 		return;
-	if (should_hand_over(election))
+	if (should_hand_over(election, now))
 		out->client = successor(election, false);
 	else if (election->outreached &&
 		 now - election->outreached >= outreach_limit(election))
