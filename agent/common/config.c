@@ -392,6 +392,44 @@ static int check_loopback(struct parser *parser)
 			    config->members[first].id);
 }
 
+static int check_second(struct parser *parser, unsigned int index)
+{
+	struct config *config = parser->config;
+	struct config_member *member = &config->members[index];
+	const unsigned int line = parser->second_at[index];
+	unsigned int i;
+
+	address_set_port(&member->second, address_port(&member->address));
+	if (member->second.any.sa_family != member->address.any.sa_family)
+		return config_wrong(parser, line,
+				    "Address and SecondAddress must both be IPv4, or both IPv6");
+	if (address_loopback(&member->second) && !address_loopback(&member->address))
+		return config_wrong(parser, line,
+				    "no other host can reach a loopback address");
+	for (i = 0; i < config->n_members; i++) {
+		const struct config_member *other = &config->members[i];
+
+		if (address_same(&member->second, &other->address))
+			return config_wrong(parser, line,
+					    "that is the Address of member %u: use one on another network",
+					    other->id);
+		if (i < index && address_same(&member->second, &other->second))
+			return config_wrong(parser, line,
+					    "member %u has that address", other->id);
+	}
+	return 0;
+}
+
+static int check_seconds(struct parser *parser)
+{
+	unsigned int i;
+
+	for (i = 0; i < parser->config->n_members; i++)
+		if (parser->second_at[i] && check_second(parser, i))
+			return -1;
+	return 0;
+}
+
 static int check(struct parser *parser)
 {
 	struct config *config = parser->config;
@@ -418,7 +456,7 @@ static int check(struct parser *parser)
 	if (parser->offline)
 		return 0;
 	return config_names_resolve(parser) ?: check_addresses(parser) ?:
-	       check_loopback(parser);
+	       check_loopback(parser) ?: check_seconds(parser);
 }
 
 static int parse(struct parser *parser)
@@ -509,8 +547,10 @@ void config_take(struct config *running, const struct config *config)
 		/* This host may have got another id than the file says. */
 		member = config_member(config, id == running->self ?
 						       config->self : id);
-		if (member)
-			running->members[i].priority = member->priority;
+		if (!member)
+			continue;
+		running->members[i].priority = member->priority;
+		running->members[i].second = member->second;
 	}
 }
 

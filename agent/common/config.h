@@ -43,9 +43,10 @@
 struct config_member {
 	uint8_t id;			/* 1..64 */
 	uint8_t role;			/* enum paxos_nl_role */
-	uint8_t priority;		/* to lead; 0: only if asked to */
+	uint8_t priority;		/* to lead; 0: hands the lead on */
 	union address address;	/* the kernel's */
 	union address heartbeat;	/* the agent's */
+	union address second;	/* the kernel's on link 2; family 0: none */
 };
 
 /**
@@ -144,7 +145,7 @@ int config_read_again(struct config *config, const struct config *running,
 /*
  * Copy the settings that can change from @config to @running: Key, OtherKey,
  * Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, TransferRate,
- * SnapshotAfter, SnapshotsKept and Priority.
+ * SnapshotAfter, SnapshotsKept, Priority and SecondAddress.
  */
 void config_take(struct config *running, const struct config *config);
 

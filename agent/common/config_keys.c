@@ -416,6 +416,28 @@ static int set_member_address(struct parser *parser, const char *value)
 	return config_wrong(parser, parser->file.line, "Address must be %s", should);
 }
 
+/* Only IPv6 has colons without a port, and then at least two. */
+static bool has_port(const char *address)
+{
+	const char *colon = strchr(address, ':');
+
+	return strstr(address, "]:") || (colon && !strchr(colon + 1, ':'));
+}
+
+static int set_member_second(struct parser *parser, const char *value)
+{
+	union address *second = &parser->member->second;
+
+	parser->second_at[parser->config->n_members] = parser->file.line;
+	if (address_is_name(value) || has_port(value) ||
+	    address_parse(second, value))
+		return -1;
+	if (second->any.sa_family == AF_INET6 && second->in6.sin6_scope_id)
+		return config_wrong(parser, parser->file.line,
+				    "SecondAddress cannot be link-local");
+	return 0;
+}
+
 const struct key config_keys[KEYS_MAX] = {
 	{ GROUP, "Id", set_id, "a number from 1 to 4294967295" },
 	{ GROUP, "Cluster", set_cluster,
@@ -466,6 +488,8 @@ const struct key config_keys[KEYS_MAX] = {
 	  "a host name or an IP address, with an optional port" },
 	{ MEMBER, "Role", set_member_role, "voter or learner" },
 	{ MEMBER, "Priority", set_member_priority, "a number from 0 to 255" },
+	{ MEMBER, "SecondAddress", set_member_second,
+	  "a host's IP address without a port: it has the ports of Address" },
 };
 
 bool config_is_path(const struct key *key)
@@ -534,6 +558,7 @@ static int keep_members(struct parser *parser, const struct config *running)
 		const struct config_member *was = &running->members[i];
 
 		member.priority = was->priority;
+		member.second = was->second;
 		if (i < running->n_members &&
 		    !memcmp(&member, was, sizeof(member)))
 			continue;

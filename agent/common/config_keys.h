@@ -36,6 +36,7 @@ bool config_is_path(const struct key *key);
  * @section_at: line on which the current section begins
  * @group_section: line of [Group], 0: none so far
  * @member_at: line of each member's Address, by the member's index
+ * @second_at: the same for its SecondAddress
  * @private: the file itself holds a key
  */
 struct parser {
@@ -51,6 +52,7 @@ struct parser {
 	unsigned int at[KEYS_MAX];
 	unsigned int group_at[KEYS_MAX];
 	unsigned int member_at[PAXOS_NL_MEMBERS_MAX];
+	unsigned int second_at[PAXOS_NL_MEMBERS_MAX];
 	struct config_member *member;
 	uint16_t heartbeat_port;
 	bool private;

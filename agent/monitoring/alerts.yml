@@ -55,6 +55,17 @@ groups:
           summary: Member {{ $labels.member }} is down
           description: Start its host and agent, or run paxosctl member replace.
 
+      - alert: PaxosLinkDown
+        expr: |
+          paxos_member_link_up == 0
+          and ignoring (link) max without (link) (paxos_member_link_up) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Link {{ $labels.link }} to member {{ $labels.member }} is down
+          description: The other link has no backup. paxosctl status shows the address.
+
       - alert: PaxosMemberLostVotes
         expr: paxos_member_lacks_record > 0
         labels:

@@ -11,6 +11,7 @@
 #include "control.h"
 #include "election/detector.h"
 #include "election/heartbeat.h"
+#include "links.h"
 #include "metrics.h"
 #include "recovery/gap.h"
 #include "snapshot/snapshot.h"
@@ -58,6 +59,7 @@
  * @heart_socket: UDP, the heart thread's
  * @heart_place: where it is bound
  * @interfaces: by member, as in struct group_member: see route.h
+ * @links: the sockets on the second link
  * @control: answers paxosctl; the heart thread's
  * @detector: which members are suspected; the heart thread's
  * @said: each member's last heartbeat, with "from" 0 if there was none; the
@@ -104,7 +106,8 @@ struct agent {
 	struct netlink consumer;
 	int heart_socket;
 	union address heart_place;
-	atomic_int interfaces[PAXOS_NL_MEMBERS_MAX + 1];
+	atomic_int interfaces[PAXOS_NL_MEMBERS_MAX + 1][LINKS];
+	struct links links;
 	struct control control;
 	struct detector detector;
 	struct heartbeat said[PAXOS_NL_MEMBERS_MAX + 1];
@@ -208,6 +211,8 @@ int lost_memory(struct agent *agent, char **argv);
 int recover(struct agent *agent, const char *path, const char *name,
 	    enum gap gap, bool json);
 
+/* A socket for heartbeats at @place, or -1. */
+int heart_listen(const union address *place, enum link link);
 int heart_open(struct agent *agent);
 void *heart_run(void *agent);
 /* ns that a kernel is silent, besides its agent, until the host is lost. */
@@ -215,6 +220,8 @@ uint64_t heart_kernel_silence(const struct config *config);
 void *disk_run(void *agent);
 /* For the disk thread: writing the log has failed, as agent->wal.error says. */
 void disk_write_failed(struct agent *agent);
+/* A listening socket at @place, or -1. */
+int log_server_listen(const union address *place, enum link link);
 int log_server_open(struct agent *agent);
 /* Listen at @place from now on. Returns 0, or -1 with errno. */
 int log_server_move(struct agent *agent, const union address *place);

@@ -151,8 +151,29 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 		note(heart, heartbeat);
 }
 
-void heart_receive(struct heart *heart)
+/* The same on @link. The kernel knows at the end of which links the member is. */
+static void hear_on(struct heart *heart, enum link link,
+		    struct heartbeat *heartbeat, const union address *address)
 {
+	const struct group_member *member =
+		members_find(&heart->driver.state, heartbeat->from);
+	const bool barred = member && member->links_barred & 1 << link;
+	union address second;
+
+	if (link == LINK_FIRST) {
+		/* A member that has lost its memory answers on no link. */
+		if (!barred || !member->links_up)
+			hear_from(heart, heartbeat, address);
+	} else if (!barred && links_agent(&heart->agent->config, member, &second) &&
+		   address_same(address, &second)) {
+		hear_from(heart, heartbeat, &heart->senders[member->id].expected);
+	}
+}
+
+void heart_receive(struct heart *heart, enum link link)
+{
+	const int fd = link == LINK_FIRST ? heart->agent->heart_socket :
+					    heart->agent->links.heart_socket;
 	uint8_t bytes[HEARTBEAT_SIZE_MAX + 1];
 	struct heartbeat heartbeat;
 	enum heartbeat_drop reason;
@@ -164,13 +185,12 @@ void heart_receive(struct heart *heart)
 	for (i = 0; i < RECEIVE_MAX; i++) {
 		size = sizeof(address);
 		memset(&address, 0, sizeof(address));
-		n = recvfrom(heart->agent->heart_socket, bytes, sizeof(bytes),
-			     0, &address.any, &size);
+		n = recvfrom(fd, bytes, sizeof(bytes), 0, &address.any, &size);
 		if (n < 0)
 			return;
 		reason = heartbeat_open(&heart->filter, &heartbeat, bytes, n);
 		if (reason == HEARTBEAT_FINE)
-			hear_from(heart, &heartbeat, &address);
+			hear_on(heart, link, &heartbeat, &address);
 		else
 			drop(heart, reason, &address);
 	}

@@ -29,13 +29,12 @@
 #define KERNEL_SILENCE	(250 * NS_PER_MS)	/* of a leader's */
 #define SHORT_INTERVAL	50			/* ms */
 
-/* A socket for heartbeats at @place, or -1. */
-static int heart_listen(const union address *place)
+int heart_listen(const union address *place, enum link link)
 {
 	const int fd = socket(place->any.sa_family,
 			      SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
-	if (fd >= 0 && bind(fd, &place->any, address_size(place))) {
+	if (fd >= 0 && route_listen(fd, place, link)) {
 		close(fd);
 		return -1;
 	}
@@ -49,7 +48,7 @@ int heart_open(struct agent *agent)
 	char name[ADDRESS_NAME_SIZE];
 
 	agent->heart_place = self->heartbeat;
-	agent->heart_socket = heart_listen(&self->heartbeat);
+	agent->heart_socket = heart_listen(&self->heartbeat, LINK_FIRST);
 	if (agent->heart_socket < 0) {
 		say_error("cannot bind %s for heartbeats: %s",
 			  address_name(&self->heartbeat, name),
@@ -63,6 +62,16 @@ int heart_open(struct agent *agent)
 	return 0;
 }
 
+static bool send_second(struct heart *heart, uint8_t id, const void *bytes,
+			size_t size)
+{
+	union address place;
+
+	return links_agent(&heart->agent->config,
+			   members_find(&heart->driver.state, id), &place) &&
+	       !route_send(heart->agent, id, LINK_SECOND, &place, bytes, size);
+}
+
 static void send_one(struct heart *heart, const struct config_member *member,
 		     struct heartbeat *heartbeat)
 {
@@ -73,13 +82,16 @@ static void send_one(struct heart *heart, const struct config_member *member,
 	char name[ADDRESS_NAME_SIZE];
 	uint64_t count;
 	size_t size;
+	bool sent;
 
 	heartbeat->to = member->id;
 	heartbeat->count = ++heart->sent[member->id];
 	subsystem_announce(&heart->agent->snapshots, heartbeat->count,
 			   heartbeat->host.subsystem);
 	size = heartbeat_encode(bytes, heartbeat, heart->filter.key, more);
-	if (!route_send(heart->agent, member->id, &member->heartbeat, bytes, size))
+	sent = send_second(heart, member->id, bytes, size);
+	if (!route_send(heart->agent, member->id, LINK_FIRST, &member->heartbeat,
+			bytes, size) || sent)
 		return;
 	/* If the other host has no agent, that is no fault of this one. */
 	if (errno == ECONNREFUSED || errno == EAGAIN || errno == EINTR)
@@ -207,7 +219,7 @@ static void follow_home(struct agent *agent, const struct group_state *state)
 		members_agent(&agent->config, self, kernel, &place);
 	if (!place.any.sa_family || address_same(&place, &agent->heart_place))
 		return;
-	fd = heart_listen(&place);
+	fd = heart_listen(&place, LINK_FIRST);
 	if (fd < 0)
 		return;		/* the next beat tries again */
 	if (dup3(fd, agent->heart_socket, O_CLOEXEC) < 0)
@@ -251,6 +263,7 @@ static int beat(struct heart *heart)
 	}
 	follow_home(agent, &state);
 	route_follow(agent, &state);
+	links_follow(agent, &state);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);
 	tell(heart, ~0ULL, ELECTION_BEAT);
@@ -524,6 +537,22 @@ static bool change_keys(struct heart *heart, const struct config *next)
 	return false;
 }
 
+/* Have the kernel take what is new. False: it has the old keys and links. */
+static bool change_kernel(struct heart *heart)
+{
+	struct agent *agent = heart->agent;
+	struct config next = agent->config;
+	bool changed;
+
+	config_take(&next, &agent->fresh);
+	changed = links_reload(agent, &next);
+	explicit_bzero(&next, sizeof(next));
+	if (!changed || change_keys(heart, &agent->fresh))
+		return changed;
+	links_reload(agent, &agent->config);
+	return false;
+}
+
 static void take_config(struct heart *heart)
 {
 	struct agent *agent = heart->agent;
@@ -552,7 +581,7 @@ static void reload(struct heart *heart)
 	if (read(agent->reload, &count, sizeof(count)) < 0)
 		return;
 	agent->refusal[0] = '\0';
-	if (change_keys(heart, &agent->fresh))
+	if (change_kernel(heart))
 		take_config(heart);
 	if (write(agent->reloaded, &one, sizeof(one)) < 0)
 		abort();
@@ -570,6 +599,7 @@ static void loop(struct heart *heart)
 		{ .events = POLLIN },	/* struct replacement_driver's */
 		{ .events = POLLIN },	/* struct level_driver's */
 		{ .fd = heart->agent->reload, .events = POLLIN },
+		{ .events = POLLIN },	/* struct links' */
 	};
 	struct systemd_watchdog watchdog = { 0 };
 	uint64_t wait, sign;
@@ -586,6 +616,7 @@ static void loop(struct heart *heart)
 		events[5].fd = control_wait(&heart->agent->control, agent_now());
 		events[6].fd = replacement_driver_fd(&heart->replacement);
 		events[7].fd = level_driver_fd(&heart->level);
+		events[9].fd = heart->agent->links.heart_socket;
 		if (poll(events, sizeof(events) / sizeof(events[0]), ms) < 0) {
 			if (errno == EINTR)
 				continue;
@@ -600,7 +631,9 @@ static void loop(struct heart *heart)
 		if (events[1].revents && due(heart))
 			return;
 		if (events[2].revents)
-			heart_receive(heart);
+			heart_receive(heart, LINK_FIRST);
+		if (events[9].revents)
+			heart_receive(heart, LINK_SECOND);
 		if (events[4].revents) {
 			election_driver_leave(&heart->driver);
 			events[4].fd = -1;

@@ -67,8 +67,8 @@ struct heart {
 bool heart_complain(struct complaint *complaint, uint64_t *count);
 /* hear.c: 1 + the highest feature level that both kernel and agent know. */
 uint8_t heart_levels(const struct group_state *state);
-/* hear.c: take the heartbeats that have come. */
-void heart_receive(struct heart *heart);
+/* hear.c: take the heartbeats that have come on @link. */
+void heart_receive(struct heart *heart, enum link link);
 /* sighting.c: what to tell member @to in its next heartbeat. */
 struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to);
 /* sighting.c: pass on to the kernel what another member has told. */

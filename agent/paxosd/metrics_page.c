@@ -12,6 +12,7 @@
 #include <time.h>
 #include <linux/genetlink.h>
 #include "common/standing.h"
+#include "kernel/group.h"
 #include "metrics.h"
 #include "warnings.h"
 
@@ -256,6 +257,27 @@ static void put_member_gauge(const struct page *page, const struct gauge *gauge,
 	}
 }
 
+static void put_links(const struct page *page, const struct nlmsghdr *group)
+{
+	const struct nlattr *attr, *member[PAXOS_A_MEMBER_MAX + 1];
+	unsigned int link;
+	char labels[32];
+
+	family(page, "member_link_up", "gauge",
+	       "Whether the member answers on this link; absent: there is only one link to it.");
+	mnl_attr_for_each(attr, group, sizeof(struct genlmsghdr)) {
+		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
+			continue;
+		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
+		for (link = 0; member[PAXOS_A_MEMBER_LINKS_UP] && link < LINKS; link++) {
+			snprintf(labels, sizeof(labels), ",member=\"%u\",link=\"%u\"",
+				 netlink_u8(member[PAXOS_A_MEMBER_ID]), link + 1);
+			integer(page, "member_link_up", labels,
+				netlink_u8(member[PAXOS_A_MEMBER_LINKS_UP]) >> link & 1);
+		}
+	}
+}
+
 static const struct gauge consumer_gauges[] = {
 	{ PAXOS_A_CONSUMER_APPLIED, ONE, "consumer_applied_slot",
 	  "Slots up to this one are applied by the kernel subsystem." },
@@ -319,6 +341,7 @@ static void put_group(const struct page *page, const struct nlmsghdr *group)
 	put_wait(page, netlink_u8(find(group, PAXOS_A_WAIT)));
 	for (i = 0; i < ENTRIES(member_gauges); i++)
 		put_member_gauge(page, &member_gauges[i], group);
+	put_links(page, group);
 	for (i = 0; i < ENTRIES(consumer_gauges); i++)
 		put_consumer_gauge(page, &consumer_gauges[i], group);
 }

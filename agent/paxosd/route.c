@@ -10,17 +10,29 @@
 
 void route_follow(struct agent *agent, const struct group_state *state)
 {
-	unsigned int i;
+	unsigned int i, link;
 
 	for (i = 0; i < state->n_members; i++)
-		atomic_store(&agent->interfaces[state->members[i].id],
-			     state->members[i].interface);
+		for (link = 0; link < LINKS; link++)
+			atomic_store(&agent->interfaces[state->members[i].id][link],
+				     state->members[i].interfaces[link]);
+}
+
+int route_listen(int fd, const union address *place, enum link link)
+{
+	const int one = 1;
+
+	/* It holds for IPv6, too. */
+	if (link == LINK_SECOND &&
+	    setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &one, sizeof(one)))
+		return -1;
+	return bind(fd, &place->any, address_size(place));
 }
 
 /* An interface, 0 for any, or -1 with errno. */
-static int route_interface(struct agent *agent, uint8_t id)
+static int route_interface(struct agent *agent, uint8_t id, enum link link)
 {
-	const int interface = atomic_load(&agent->interfaces[id]);
+	const int interface = atomic_load(&agent->interfaces[id][link]);
 
 	if (interface < 0)
 		errno = ENETUNREACH;
@@ -32,9 +44,9 @@ static int route_interface(struct agent *agent, uint8_t id)
  * asymmetric routes. So only tunnels are bound to. Elsewhere the caller asks
  * again as it sends, and closes the connection once the route is gone.
  */
-int route_bind(struct agent *agent, uint8_t id, int fd)
+int route_bind(struct agent *agent, uint8_t id, enum link link, int fd)
 {
-	const int interface = route_interface(agent, id);
+	const int interface = route_interface(agent, id, link);
 	const struct linger discard = { .l_onoff = 1 };
 	struct ifreq device = { .ifr_ifindex = interface };
 	socklen_t size = sizeof(int);
@@ -81,17 +93,21 @@ static void route_control(struct msghdr *message, int level, int type,
  * One socket serves all members, so each datagram names its interface. It also
  * names its source: IPv6 would go on sending from an address that is gone.
  */
-int route_send(struct agent *agent, uint8_t id, const union address *to,
-	       const void *bytes, size_t size)
+int route_send(struct agent *agent, uint8_t id, enum link link,
+	       const union address *to, const void *bytes, size_t size)
 {
-	const int interface = route_interface(agent, id);
+	const bool first = link == LINK_FIRST;
+	const union address *from = first ? &agent->heart_place :
+					    &agent->links.place;
+	const int fd = first ? agent->heart_socket : agent->links.heart_socket;
+	const int interface = route_interface(agent, id, link);
 	const struct in_pktinfo v4 = {
 		.ipi_ifindex = interface,
-		.ipi_spec_dst = agent->heart_place.in.sin_addr,
+		.ipi_spec_dst = from->in.sin_addr,
 	};
 	const struct in6_pktinfo v6 = {
 		.ipi6_ifindex = interface,
-		.ipi6_addr = agent->heart_place.in6.sin6_addr,
+		.ipi6_addr = from->in6.sin6_addr,
 	};
 	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(v6))] = { 0 };
 	struct iovec payload = { (void *)bytes, size };
@@ -110,5 +126,5 @@ int route_send(struct agent *agent, uint8_t id, const union address *to,
 	else if (interface)
 		route_control(&message, IPPROTO_IPV6, IPV6_PKTINFO, &v6,
 			      sizeof(v6));
-	return sendmsg(agent->heart_socket, &message, 0) < 0 ? -1 : 0;
+	return sendmsg(fd, &message, 0) < 0 ? -1 : 0;
 }

@@ -11,12 +11,14 @@
 
 /* Take the interfaces from what the kernel has just said. */
 void route_follow(struct agent *agent, const struct group_state *state);
-/* Confine the TCP socket @fd to the route to member @id. -1 with errno: close it. */
-int route_bind(struct agent *agent, uint8_t id, int fd);
+/* Like bind(). On the second link, the host need not have the address yet. */
+int route_listen(int fd, const union address *place, enum link link);
+/* Confine the TCP socket @fd to @link to member @id. -1 with errno: close it. */
+int route_bind(struct agent *agent, uint8_t id, enum link link, int fd);
 /* Are two TCP sockets connected to the same host? */
 bool route_same_peer(int a, int b);
 /* Send a heartbeat to member @id at @to. 0, or -1 with errno. */
-int route_send(struct agent *agent, uint8_t id, const union address *to,
-	       const void *bytes, size_t size);
+int route_send(struct agent *agent, uint8_t id, enum link link,
+	       const union address *to, const void *bytes, size_t size);
 
 #endif

@@ -358,7 +358,8 @@ int start_group(struct agent *agent)
 	find_self(agent);
 	/* Ports come last: the kernel's message names another agent best. */
 	if (attach_group(agent, &state) || set_group(agent) ||
-	    set_roaming(agent) || heart_open(agent) || log_server_open(agent))
+	    set_roaming(agent) || heart_open(agent) || log_server_open(agent) ||
+	    links_open(agent))
 		return -1;
 	heard_load(agent);
 	switch (state.state) {

@@ -204,7 +204,7 @@ static void test_unknown_things(void **state)
 	refuse_group("Colour = red",
 		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum");
 	refuse(GROUP "[Member]\n  Port = 1\n", 7, "Port = 1",
-	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority");
+	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority, SecondAddress");
 	refuse_group("Durability sync",
 		     "neither a [Section] nor 'Key = value'");
 	refuse("\nId = 1\n", 2, "Id = 1",
@@ -634,6 +634,45 @@ static void test_what_can_change_is_taken(void **state)
 	assert_memory_equal(&config, &before, sizeof(config));
 }
 
+static void refuse_second(const char *value, const char *should)
+{
+	char text[512], line[64];
+
+	snprintf(line, sizeof(line), "SecondAddress = %s", value);
+	snprintf(text, sizeof(text), GROUP "[Member]\nId = 1\nAddress = 10.0.0.1\n"
+		 "SecondAddress = 10.1.0.1\n[Member]\nId = 2\nAddress = 10.0.0.2\n%s\n",
+		 line);
+	refuse(text, 13, line, should);
+}
+
+static void test_second_address(void **state)
+{
+	static const char form[] =
+		"SecondAddress must be a host's IP address without a port: it has the ports of Address";
+	static struct config again;
+	char name[ADDRESS_NAME_SIZE];
+
+	(void)state;
+	refuse_second("db2", form);
+	refuse_second("10.1.0.2:7400", form);
+	refuse_second("[fd00::2]:7400", form);
+	refuse_second("224.0.0.1", form);
+	refuse_second("fe80::2%lo", "SecondAddress cannot be link-local");
+	refuse_second("fd00::2",
+		      "Address and SecondAddress must both be IPv4, or both IPv6");
+	refuse_second("127.0.0.1", "no other host can reach a loopback address");
+	refuse_second("10.0.0.2",
+		      "that is the Address of member 2: use one on another network");
+	refuse_second("10.1.0.1", "member 1 has that address");
+
+	take(GROUP "[Member]\nId = 1\nAddress = 10.0.0.1:7500\n");
+	assert_int_equal(read_again(GROUP "[Member]\nId = 1\nSecondAddress = 10.1.0.1\n"
+				    "Address = 10.0.0.1:7500\n", &again), 0);
+	config_take(&config, &again);
+	assert_string_equal(address_name(&config.members[0].second, name),
+			    "10.1.0.1:7500");
+}
+
 /* Each with the line that it is on, or with the file where it has none. */
 static void test_what_cannot_change_is_refused_with_its_line(void **state)
 {
@@ -839,6 +878,7 @@ int main(void)
 		TEST(loopback),
 		TEST(example_shows_the_defaults),
 		TEST(what_can_change_is_taken),
+		TEST(second_address),
 		TEST(what_cannot_change_is_refused_with_its_line),
 	};
 

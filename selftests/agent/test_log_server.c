@@ -105,6 +105,7 @@ static int setup(void **state)
 	config->self = records_identity.member;
 	atomic_store(&agent.members, 1 << (config->self - 1) | 1 << (ASKER - 1));
 	atomic_store(&agent.transfer_rate, 1 << 20);
+	agent.links.serve_events = -1;
 	/* It gets a name of its own. */
 	agent.serve_socket = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC |
 				    SOCK_NONBLOCK, 0);

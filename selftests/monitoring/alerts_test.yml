@@ -107,6 +107,26 @@ tests:
           - {labels: '{alertname="PaxosMemberDown",member="2"}', value: 1}
           - {labels: '{alertname="PaxosMemberDown",member="3"}', value: 1}
 
+  - name: a link is down only if the other one is up
+    interval: 1m
+    input_series:
+      - series: paxos_member_link_up{member="2",link="1"}
+        values: 1x10
+      - series: paxos_member_link_up{member="2",link="2"}
+        values: 1 0x9
+      - series: paxos_member_link_up{member="3",link="1"}
+        values: 0x10
+      - series: paxos_member_link_up{member="3",link="2"}
+        values: 0x10
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="PaxosLinkDown",link="2",member="2"}', value: 1}
+
   - name: lost votes and divergence fire at once
     interval: 1m
     input_series:

@@ -11,14 +11,15 @@
 #include "agent.h"
 #include "catchup/frame.h"
 #include "common/say.h"
+#include "route.h"
 
 #define BACKLOG	8
 
 /*
- * A listening socket at @place, or -1. Segments are small enough for any path:
- * networks that lose larger ones do so without a word.
+ * Segments are small enough for any path: networks that lose larger ones do so
+ * without a word.
  */
-static int serve_listen(const union address *place)
+int log_server_listen(const union address *place, enum link link)
 {
 	const int fd = socket(place->any.sa_family,
 			      SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -28,7 +29,7 @@ static int serve_listen(const union address *place)
 	    (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one)) ||
 	     setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
 			sizeof(segment)) ||
-	     bind(fd, &place->any, address_size(place)) ||
+	     route_listen(fd, place, link) ||
 	     listen(fd, BACKLOG))) {
 		close(fd);
 		return -1;
@@ -42,7 +43,7 @@ int log_server_move(struct agent *agent, const union address *place)
 
 	if (agent->serve_socket < 0)
 		return 0;
-	fd = serve_listen(place);
+	fd = log_server_listen(place, LINK_FIRST);
 	if (fd < 0)
 		return -1;
 	/* The thread that waits for the old one must notice. */
@@ -59,7 +60,7 @@ int log_server_open(struct agent *agent)
 							 agent->config.self);
 	char name[ADDRESS_NAME_SIZE];
 
-	agent->serve_socket = serve_listen(&self->heartbeat);
+	agent->serve_socket = log_server_listen(&self->heartbeat, LINK_FIRST);
 	/* A member without a log can do without the port. */
 	if (agent->serve_socket < 0 &&
 	    agent->config.durability == PAXOS_NL_DURABILITY_MEMORY) {

@@ -11,6 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "catchup/frame.h"
+#include "kernel/group.h"
 #include "kernel/kernel_learn.h"
 
 /* Why a transfer ended. */
@@ -33,6 +34,7 @@ enum end {
  * @trimmed: when the last TRIMMED came
  * @stuck: times in a row that nobody was left to ask
  * @told: when that was last reported
+ * @link: on which @fd is connected
  * @state_least: slot of the snapshot that is being looked for
  * @state_round: members that were asked for it in this round, by 1 << (id - 1)
  * @state_failed: one of them gave no proper answer
@@ -59,6 +61,7 @@ struct log_client {
 	struct frame_way asks;
 	struct frame_way answers;
 	int fd;
+	enum link link;
 	uint64_t state_least;
 	uint64_t state_round;
 	bool state_failed;

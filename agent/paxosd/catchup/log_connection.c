@@ -20,6 +20,7 @@
 
 #define TELL_NS		60000000000ULL
 #define FRAME_NS	30000000000ULL	/* for a whole frame, even a slow one */
+#define LOOK_MS		250		/* whether the link is lost */
 
 /* Wait for @ms. True: the agent ends. */
 bool client_stops(struct log_client *client, int ms)
@@ -55,6 +56,13 @@ enum end connection_fails(struct log_client *client, const char *format, ...)
 	return END_SOURCE;
 }
 
+/* Is the link of the connection down, and the other one up? */
+static bool link_is_lost(const struct log_client *client)
+{
+	return atomic_load(&client->agent->links.lost[client->learn.from]) ==
+	       client->link;
+}
+
 /* Wait until the socket is ready for @events. Returns why not, or END_DONE. */
 static enum end await(struct log_client *client, short events)
 {
@@ -62,13 +70,17 @@ static enum end await(struct log_client *client, short events)
 		{ .fd = client->agent->stop, .events = POLLIN },
 		{ .fd = client->fd, .events = events },
 	};
-	int n;
+	int n, left = client->patience;
 
 	if (client->deadline && agent_now() >= client->deadline)
 		return connection_fails(client, "it is too slow");
-	do
-		n = poll(fds, 2, client->patience);
-	while (n < 0 && errno == EINTR);
+	do {
+		n = poll(fds, 2, left < LOOK_MS ? left : LOOK_MS);
+		if (!n && link_is_lost(client))
+			return connection_fails(client, "link %u is down",
+						client->link + 1);
+		left -= n ? 0 : LOOK_MS;
+	} while (n < 0 ? errno == EINTR : !n && left > 0);
 	if (n < 0)
 		return connection_fails(client, "cannot poll: %s",
 				    strerror(errno));
@@ -98,12 +110,16 @@ static bool locate(struct log_client *client, union address *address)
 		    !state.members[i].address.any.sa_family)
 			continue;
 		found = true;
-		members_agent(config, id, &state.members[i].address, address);
+		client->link = state.members[i].link;
+		if (client->link == LINK_FIRST)
+			members_agent(config, id, &state.members[i].address, address);
+		else
+			found = links_agent(config, &state.members[i], address);
 	}
 	return found;
 }
 
-enum end connection_open(struct log_client *client)
+static enum end connection_try(struct log_client *client)
 {
 	const int segment = FRAME_SEGMENT;
 	union address where, *address = &where;
@@ -122,7 +138,7 @@ enum end connection_open(struct log_client *client)
 					strerror(errno));
 	setsockopt(client->fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
 		   sizeof(segment));
-	if (!route_bind(client->agent, client->learn.from, client->fd) &&
+	if (!route_bind(client->agent, client->learn.from, client->link, client->fd) &&
 	    !connect(client->fd, &address->any, address_size(address)))
 		return END_DONE;
 	if (errno != EINPROGRESS)
@@ -136,6 +152,21 @@ enum end connection_open(struct log_client *client)
 		return connection_fails(client, "cannot connect to TCP %s: %s",
 				    name, strerror(error));
 	return END_DONE;
+}
+
+/* The link may fail before the kernel has noticed. Then take the other one. */
+enum end connection_open(struct log_client *client)
+{
+	const enum end end = connection_try(client);
+	const enum link tried = client->link;
+	union address address;
+
+	if (end != END_SOURCE || !locate(client, &address) || client->link == tried)
+		return end;
+	connection_close(client);
+	if (client->error)
+		client->error[0] = '\0';
+	return connection_try(client);
 }
 
 enum end connection_send(struct log_client *client, uint8_t type,

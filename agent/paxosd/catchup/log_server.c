@@ -39,7 +39,7 @@ _Static_assert(PAXOS_KV_KEY_MAX >= sizeof(struct frame_hello), "the longest");
 
 /**
  * struct guest - a connection from another member
- * @fd: -1: this entry is free
+ * @fd, @link: the socket, and on which link it is; -1: this entry is free
  * @claims: the member that its HELLO names, 0: there was no HELLO
  * @id: the same, once it has shown that it has the key; else 0
  * @moved: when it connected, or when bytes last went in or out
@@ -58,6 +58,7 @@ _Static_assert(PAXOS_KV_KEY_MAX >= sizeof(struct frame_hello), "the longest");
  */
 struct guest {
 	int fd;
+	enum link link;
 	uint8_t claims;
 	uint8_t id;
 	uint64_t moved;
@@ -192,13 +193,11 @@ static bool greet_with(struct server *server, struct guest *guest, bool other)
 	return true;
 }
 
-static void welcome(struct server *server)
+static void welcome(struct server *server, enum link link)
 {
+	const int fd = links_accept(server->agent, link);
 	struct guest *guest;
-	int fd;
 
-	fd = accept4(server->agent->serve_socket, NULL, NULL,
-		     SOCK_CLOEXEC | SOCK_NONBLOCK);
 	if (fd < 0)
 		return;
 	guest = place_for(server);
@@ -206,6 +205,7 @@ static void welcome(struct server *server)
 		close(fd);
 		return;
 	}
+	guest->link = link;
 	greet_with(server, guest, false);
 }
 
@@ -484,7 +484,7 @@ static void hear(struct server *server, struct guest *guest)
 	fault = take_frame(server, guest);
 	if (fault)
 		distrust(server, guest, fault);
-	else if (route_bind(server->agent, guest->claims, guest->fd))
+	else if (route_bind(server->agent, guest->claims, guest->link, guest->fd))
 		dismiss(guest);
 	else
 		guest->moved = agent_now();
@@ -610,7 +610,7 @@ static void attend(struct server *server, struct guest *guest, short events)
 		return;
 	}
 	if (events & (POLLERR | POLLNVAL) ||
-	    route_bind(server->agent, guest->claims, guest->fd)) {
+	    route_bind(server->agent, guest->claims, guest->link, guest->fd)) {
 		dismiss(guest);
 		return;
 	}
@@ -649,16 +649,17 @@ static int time_out(const struct server *server)
 static void loop(struct server *server)
 {
 	struct agent *agent = server->agent;
-	struct pollfd events[GUESTS_MAX + 2] = {
+	struct pollfd events[GUESTS_MAX + 3] = {
 		{ .fd = agent->stop, .events = POLLIN },
 		{ .fd = agent->serve_socket, .events = POLLIN },
+		{ .fd = agent->links.serve_events, .events = POLLIN },
 	};
 	unsigned int i;
 
 	for (;;) {
 		for (i = 0; i < GUESTS_MAX; i++)
-			events[i + 2] = waits_for(&server->guests[i]);
-		if (poll(events, GUESTS_MAX + 2, time_out(server)) < 0) {
+			events[i + 3] = waits_for(&server->guests[i]);
+		if (poll(events, GUESTS_MAX + 3, time_out(server)) < 0) {
 			if (errno == EINTR)
 				continue;
 			agent_fail(agent, "cannot poll: %s", strerror(errno));
@@ -669,10 +670,10 @@ static void loop(struct server *server)
 		refill(server);
 		for (i = 0; i < GUESTS_MAX; i++)
 			if (server->guests[i].fd >= 0)
-				attend(server, &server->guests[i],
-				       events[i + 2].revents);
-		if (events[1].revents)
-			welcome(server);
+				attend(server, &server->guests[i], events[i + 3].revents);
+		for (i = 0; i < LINKS; i++)
+			if (events[i + 1].revents)
+				welcome(server, i);
 	}
 }
 

@@ -4,26 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 #include <linux/genetlink.h>
-#include "kernel/group.h"
+#include "kernel/addresses.h"
 
 #define RESTORE_BATCH (64 << 10)
-
-static void put_address(struct nlmsghdr *message, const union address *address)
-{
-	if (address->any.sa_family == AF_INET)
-		mnl_attr_put(message, PAXOS_A_MEMBER_ADDRESS,
-			     sizeof(address->in.sin_addr),
-			     &address->in.sin_addr);
-	else
-		mnl_attr_put(message, PAXOS_A_MEMBER_ADDRESS,
-			     sizeof(address->in6.sin6_addr),
-			     &address->in6.sin6_addr);
-	mnl_attr_put_u16(message, PAXOS_A_MEMBER_PORT,
-			 htons(address_port(address)));
-	if (address->any.sa_family == AF_INET6 && address->in6.sin6_scope_id)
-		mnl_attr_put_u32(message, PAXOS_A_MEMBER_SCOPE,
-				 address->in6.sin6_scope_id);
-}
 
 /* @address: NULL: the member keeps its address. */
 static void put_member(struct nlmsghdr *message, uint8_t id, uint8_t role,
@@ -34,7 +17,7 @@ static void put_member(struct nlmsghdr *message, uint8_t id, uint8_t role,
 	mnl_attr_put_u8(message, PAXOS_A_MEMBER_ID, id);
 	mnl_attr_put_u8(message, PAXOS_A_MEMBER_ROLE, role);
 	if (address)
-		put_address(message, address);
+		group_put_address(message, address);
 	mnl_attr_nest_end(message, nest);
 }
 
@@ -93,9 +76,7 @@ static void take_member(struct group_state *state, const struct nlattr *nest,
 	netlink_address(&member->address, attr);
 	member->up = netlink_u8(attr[PAXOS_A_MEMBER_UP]);
 	member->instance = netlink_u64(attr[PAXOS_A_MEMBER_INSTANCE]);
-	if (attr[PAXOS_A_MEMBER_INTERFACE])
-		member->interface =
-			(int)netlink_u32(attr[PAXOS_A_MEMBER_INTERFACE]) ?: -1;
+	group_take_links(member, attr);
 	if (netlink_u8(attr[PAXOS_A_MEMBER_ROLE]) == PAXOS_NL_ROLE_VOTER)
 		state->voters |= 1ULL << (id - 1);
 	if (netlink_u64(attr[PAXOS_A_MEMBER_DIFFERS]))
@@ -196,19 +177,6 @@ int group_roaming(struct netlink *netlink, const struct config *config)
 {
 	mnl_attr_put_u8(netlink_begin(netlink, PAXOS_CMD_GROUP_SET, config->group),
 			PAXOS_A_ROAMING, config->roaming);
-	return netlink_ask(netlink, NULL, NULL);
-}
-
-int group_hint(struct netlink *netlink, uint32_t group, uint8_t id,
-	       const union address *address)
-{
-	struct nlmsghdr *message = netlink_begin(netlink, PAXOS_CMD_PEER_SET,
-						 group);
-	struct nlattr *nest = mnl_attr_nest_start(message, PAXOS_A_MEMBER);
-
-	mnl_attr_put_u8(message, PAXOS_A_MEMBER_ID, id);
-	put_address(message, address);
-	mnl_attr_nest_end(message, nest);
 	return netlink_ask(netlink, NULL, NULL);
 }
 

@@ -10,20 +10,34 @@
 
 #define GROUP_SILENT_MS	1000	/* a kernel that answers is heard more often */
 
+/* The links to a member. People and the kernel count them from 1. */
+enum link {
+	LINK_FIRST,
+	LINK_SECOND,
+	LINKS,
+};
+
 /**
  * struct group_member - a member of the configuration in force
  * @address: family 0: not known
  * @durable: the highest lsn that it has named
  * @up, @instance: as PAXOS_A_MEMBER_UP and _INSTANCE
- * @interface: that traffic to it must use; 0: any, -1: there is none
+ * @interfaces: that traffic to it must use, by link; 0: any, -1: there is none
+ * @second: its address on the second link; family 0: there is no such link
+ * @link: the one in use
+ * @links_up, @links_barred: as PAXOS_A_MEMBER_LINKS_UP and _BARRED
  */
 struct group_member {
 	uint8_t id;
 	union address address;
 	uint64_t durable;
 	bool up;
-	int interface;
+	int interfaces[LINKS];
 	uint64_t instance;
+	union address second;
+	enum link link;
+	uint8_t links_up;
+	uint8_t links_barred;
 };
 
 /**
@@ -113,6 +127,8 @@ int group_get(struct netlink *netlink, uint32_t group,
 /* Update what can change in a group that exists: its key, and Memory. */
 int group_set(struct netlink *netlink, const struct config *config);
 int group_roaming(struct netlink *netlink, const struct config *config);
+/* Set all second addresses. -EOPNOTSUPP: the module is too old. */
+int group_links(struct netlink *netlink, const struct config *config);
 /* If member @id is silent, have the kernel look for it at @address. */
 int group_hint(struct netlink *netlink, uint32_t group, uint8_t id,
 	       const union address *address);

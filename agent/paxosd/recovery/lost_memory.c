@@ -49,7 +49,8 @@ static void announce(struct agent *agent, const uint8_t key[16], uint64_t count)
 		if (member->id == config->self)
 			continue;
 		/* The answer will show whether it has arrived. */
-		route_send(agent, member->id, &member->heartbeat, bytes, size);
+		route_send(agent, member->id, LINK_FIRST, &member->heartbeat, bytes,
+			   size);
 	}
 }
 

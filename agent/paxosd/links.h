@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_LINKS_H
+#define _PAXOSD_LINKS_H
+
+/*
+ * The agent's sockets on this host's SecondAddress. The kernel probes both links to
+ * each member and chooses one (kmod/link.c). TCP follows that choice. Heartbeats
+ * take both links, so losing one makes nobody suspicious.
+ */
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include "kernel/group.h"
+
+struct agent;
+
+/**
+ * struct links - all but @serve_events and @lost belong to the heart thread
+ * @place: where the sockets are bound; family 0: there are none
+ * @heart_socket: UDP, or -1
+ * @serve_socket: TCP, or -1; the serve thread accepts from it with @lock
+ * @serve_events: an epoll that is readable when @serve_socket is
+ * @lost: by member, the link that is down while the other is up; or LINKS
+ */
+struct links {
+	union address place;
+	int heart_socket;
+	pthread_mutex_t lock;
+	int serve_socket;
+	int serve_events;
+	atomic_uchar lost[PAXOS_NL_MEMBERS_MAX + 1];
+};
+
+/* At the start. 0, or -1 after saying why. */
+int links_open(struct agent *agent);
+/* Use the second addresses of @config. False: agent->refusal says why not. */
+bool links_reload(struct agent *agent, const struct config *config);
+/* Note which links are lost, and log what has changed. */
+void links_follow(struct agent *agent, const struct group_state *state);
+/* Find the agent of @member on the second link. False: there is no such link. */
+bool links_agent(const struct config *config, const struct group_member *member,
+		 union address *place);
+/* Accept a TCP connection on @link. The socket, or -1. */
+int links_accept(struct agent *agent, enum link link);
+
+#endif
