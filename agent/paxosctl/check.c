@@ -110,6 +110,23 @@ static void add_warnings(char line[LINE_SIZE],
 			add_problem(line, list->warnings[i].text);
 }
 
+static void add_links(char line[LINE_SIZE], const struct group_view *view)
+{
+	char text[TEXT_SIZE];
+	unsigned int i;
+
+	for (i = 0; i < view->n_members; i++) {
+		const struct member_view *member = &view->members[i];
+		const unsigned int link = view_lost_link(member);
+
+		if (!link)
+			continue;
+		snprintf(text, sizeof(text), "link %u to member %u (%s) is down",
+			 link, member->id, view_link_address(member, link));
+		add_problem(line, text);
+	}
+}
+
 /* A warning may last for weeks, so it must not hide any other problem. */
 static bool find_problems(const struct group_view *view, char line[LINE_SIZE])
 {
@@ -119,6 +136,7 @@ static bool find_problems(const struct group_view *view, char line[LINE_SIZE])
 	add_warnings(line, &view->warnings.list, true);
 	if (is_wrong(view, text))
 		add_problem(line, text);
+	add_links(line, view);
 	add_warnings(line, &view->warnings.list, false);
 	return line[0];
 }

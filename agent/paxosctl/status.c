@@ -135,6 +135,16 @@ static bool builds_differ(const struct group_view *view)
 	return false;
 }
 
+static bool has_links(const struct group_view *view)
+{
+	unsigned int i;
+
+	for (i = 0; i < view->n_members; i++)
+		if (view->members[i].second[0])
+			return true;
+	return false;
+}
+
 static void print_members(const struct group_view *view, const char *indent)
 {
 	static const char *const heads[] = {
@@ -144,7 +154,11 @@ static void print_members(const struct group_view *view, const char *indent)
 	/* With Durability = memory there is no disk. */
 	const bool disk = view->durability != PAXOS_NL_DURABILITY_MEMORY;
 	const bool builds = builds_differ(view);
-	struct table table = { .columns = 8 + disk + builds, .right = 0xe1 };
+	const bool links = has_links(view);
+	struct table table = {
+		.columns = 8 + disk + builds + 2 * links,
+		.right = 0xe1,
+	};
 	const struct member_view *member;
 	unsigned int i;
 	bool self;
@@ -157,6 +171,10 @@ static void print_members(const struct group_view *view, const char *indent)
 	}
 	if (builds)
 		table_cell(&table, "BUILD");
+	if (links) {
+		table_cell(&table, "SECOND");
+		table_cell(&table, "LINK");
+	}
 	for (i = 0; i < view->n_members; i++) {
 		member = &view->members[i];
 		self = member->id == view->self;
@@ -173,6 +191,10 @@ static void print_members(const struct group_view *view, const char *indent)
 				    self ? view->durable : member->durable);
 		if (builds)
 			table_cell(&table, "%s", view_build(member));
+		if (links) {
+			table_cell(&table, "%s", *member->second ? member->second : "-");
+			table_maybe(&table, member->link);
+		}
 	}
 	table_print(&table, indent);
 }
@@ -272,6 +294,20 @@ static void print_paths(const struct group_view *view)
 	}
 }
 
+static void print_links(const struct group_view *view)
+{
+	unsigned int i;
+
+	for (i = 0; i < view->n_members; i++) {
+		const struct member_view *member = &view->members[i];
+		const unsigned int link = view_lost_link(member);
+
+		if (link)
+			print("  link %u to member %u (%s) is down\n", link,
+			      member->id, view_link_address(member, link));
+	}
+}
+
 /* Members that cannot read the log any more since the group uses what is new. */
 static void print_too_old(const struct group_view *view)
 {
@@ -344,6 +380,7 @@ void status_print(const struct group_view *view)
 		print("  this host no longer has the address of member %u (ip address), and reaches no member from another one\n",
 		      view->self);
 	print_space(view);
+	print_links(view);
 	print_paths(view);
 	print_forgotten(view);
 	print_too_old(view);
@@ -360,6 +397,25 @@ static void json_ballot(const char *name, struct maybe ballot)
 		json_string(name, print_ballot(text, ballot.value));
 	else
 		json_null(name);
+}
+
+static void json_links(const struct member_view *member)
+{
+	unsigned int link;
+
+	if (member->second[0])
+		json_string("second_address", member->second);
+	else
+		json_null("second_address");
+	json_maybe("link", member->link);
+	for (link = 1; link <= 2; link++) {
+		const char *name = link == 1 ? "link1_up" : "link2_up";
+
+		if (member->link.known)
+			json_bool(name, member->links_up >> (link - 1) & 1);
+		else
+			json_null(name);
+	}
 }
 
 void status_json_member(const struct group_view *view,
@@ -400,6 +456,7 @@ void status_json_member(const struct group_view *view,
 	json_maybe("durable", self ? view->durable : member->durable);
 	json_maybe("incarnation",
 		   self ? view->incarnation : member->incarnation);
+	json_links(member);
 	json_end();
 }
 

@@ -7,10 +7,9 @@
 #include "names.h"
 #include "view.h"
 
-static void parse_address(struct nlattr **attrs, char *name)
+static void parse_address(struct nlattr *ip, struct nlattr *port,
+			  struct nlattr *scope, char *name)
 {
-	struct nlattr *ip = attrs[PAXOS_A_MEMBER_ADDRESS];
-	struct nlattr *port = attrs[PAXOS_A_MEMBER_PORT];
 	union address address;
 
 	if (!ip || !port)
@@ -22,8 +21,7 @@ static void parse_address(struct nlattr **attrs, char *name)
 	} else if (nla_len(ip) == 16) {
 		address.in6.sin6_family = AF_INET6;
 		nla_memcpy(&address.in6.sin6_addr, ip, 16);
-		address.in6.sin6_scope_id =
-			kernel_u32(attrs[PAXOS_A_MEMBER_SCOPE]).value;
+		address.in6.sin6_scope_id = kernel_u32(scope).value;
 	} else {
 		return;
 	}
@@ -40,7 +38,12 @@ static int parse_member(struct nlattr *nest, struct member_view *member)
 	memset(member, 0, sizeof(*member));
 	member->id = nla_get_u8(attrs[PAXOS_A_MEMBER_ID]);
 	member->role = kernel_u8(attrs[PAXOS_A_MEMBER_ROLE]).value;
-	parse_address(attrs, member->address);
+	parse_address(attrs[PAXOS_A_MEMBER_ADDRESS], attrs[PAXOS_A_MEMBER_PORT],
+		      attrs[PAXOS_A_MEMBER_SCOPE], member->address);
+	parse_address(attrs[PAXOS_A_MEMBER_SECOND_ADDRESS],
+		      attrs[PAXOS_A_MEMBER_SECOND_PORT], NULL, member->second);
+	member->link = kernel_u8(attrs[PAXOS_A_MEMBER_LINK]);
+	member->links_up = kernel_u8(attrs[PAXOS_A_MEMBER_LINKS_UP]).value;
 	member->up = kernel_u8(attrs[PAXOS_A_MEMBER_UP]);
 	member->heard = kernel_u32(attrs[PAXOS_A_MEMBER_HEARD]);
 	member->agent_heard = kernel_u32(attrs[PAXOS_A_MEMBER_AGENT_HEARD]);
@@ -246,6 +249,17 @@ static void say_path(const struct group_view *view, char *reason)
 	snprintf(reason, VIEW_REASON_SIZE,
 		 "member%s %s answer%s small datagrams, but none of 512 bytes, so values do not arrive: look for a firewall or an MTU below 576 on the way",
 		 n > 1 ? "s" : "", n ? ids : "?", n > 1 ? "" : "s");
+}
+
+unsigned int view_lost_link(const struct member_view *member)
+{
+	return member->links_up == 1 ? 2 : member->links_up == 2 ? 1 : 0;
+}
+
+const char *view_link_address(const struct member_view *member,
+			      unsigned int link)
+{
+	return link == 1 ? member->address : member->second;
 }
 
 /* Anybody can fake another key, so this is only likely. */

@@ -14,6 +14,9 @@ struct member_view {
 	uint8_t id;
 	uint8_t role;
 	char address[ADDRESS_NAME_SIZE];
+	char second[ADDRESS_NAME_SIZE];		/* on link 2, or "" */
+	struct maybe link;			/* in use, if there are two */
+	uint8_t links_up;			/* bit link - 1 */
 	struct maybe up;
 	struct maybe heard;			/* ms */
 	struct maybe agent_heard;		/* ms */
@@ -108,6 +111,11 @@ const char *view_other_key(const struct group_view *view,
 /* Why nothing can be decided, in one line, or "" if it can. */
 const char *view_reason(const struct group_view *view,
 			char reason[VIEW_REASON_SIZE]);
+/* The member's link, 1 or 2, that is down while the other is up; or 0. */
+unsigned int view_lost_link(const struct member_view *member);
+/* Its address on @link. */
+const char *view_link_address(const struct member_view *member,
+			      unsigned int link);
 /* The member's build in words; "-" if it is not known. */
 const char *view_build(const struct member_view *member);
 void view_json_build(const struct member_view *member);
