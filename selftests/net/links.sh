@@ -1,0 +1,107 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Three hosts on two networks lose either one, and go on as if nothing had happened.
+#
+# Native: its times are those of leases.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+. "${BASH_SOURCE[0]%/*}/links.bash"
+. "${BASH_SOURCE[0]%/*}/reload.bash"
+
+granted() { field lease "$(quietly_on "$1" paxosctl -j kv lease grant 4s)"; }
+leases() { quietly_on 1 paxosctl kv lease list >"$work/leases"; }
+lives() { leases && grep -qw "$1" "$work/leases"; }
+gone() { leases && not grep -qw "$1" "$work/leases"; }
+measures() {
+	grep -x "paxos_member_link_up{.*member=\"2\",link=\"$1\"} $2" "$work/1.prom"
+}
+is_heard() { [ "$(of "$@")" -lt 500 ]; }
+
+a_running_cluster_gets_its_second_link_host_by_host() {
+	local i
+	cluster up 3 --links 2 --set Election=yes --set TimeoutMin=3s --set TimeoutMax=4s
+	set_key 1 Metrics "$work/1.prom"
+	for i in 1 2 3; do
+		cp "$PAXOS_RUN/$i.conf" "$work/$i.conf"
+		sed -i /^SecondAddress/d "$PAXOS_RUN/$i.conf"
+	done
+	cluster kill --agent 1
+	cluster start 1
+	reload 2
+	reload 3
+	lead 1
+	until_true fine 1
+	shows 1 2 link null
+	shows 2 1 second_address null
+	state 1 ballot >"$work/ballot"
+
+	sed 's/10\.78\.0\.1$/10.78.0.9/' "$work/1.conf" >"$PAXOS_RUN/1.conf"
+	refuses 1
+	agent_log 1 | grep '10.78.0.9:7400, is no address of this host'
+	for i in 1 2 3; do
+		cp "$work/$i.conf" "$PAXOS_RUN/$i.conf"
+		reload $i
+		[ $i -ne 2 ] || until_true complains 1 "$(lost 2 3)"
+	done
+	until_true fine 1 2 3
+	shows 1 2 second_address 10.78.0.2:7400
+	is 1 ballot "$(<"$work/ballot")"
+}
+
+# survives LINK [--silent]: the network is lost under load, for longer than a lease.
+survives() {
+	local link=$1 lease other i
+	lease=$(granted 2)
+	[ "$(on 2 nlsend -k fence-keep group=u32:1 "lease=u64:$lease")" = ok ]
+	spawn 3 burst -n 1000000 -o 2 -p 50 -l 2000 load >/dev/null
+	await_growth 1
+	cluster unplug "${@:2}" "$link"
+	other=$(granted 1)
+	until_true complains 1 "$(lost "$link" 2); $(lost "$link" 3)"
+	shows 1 2 link $((3 - link))
+	shows 1 2 "link${link}_up" false
+	on 3 paxosctl status | grep -x "  $(lost "$link" 1)"
+	until_true gone "$other"
+	lives "$lease"
+	await_growth 2
+	until_true is_heard 2 1 agent_heard_ms
+	until_true measures "$link" 0
+	measures $((3 - link)) 1
+	agent_log 1 | grep -F "$(lost "$link" 2)"
+	cluster heal
+	until_true fine 1 2 3
+	lives "$lease"
+	[ "$(on 2 nlsend -k fence-keep group=u32:1)" = ok ]
+	for i in 1 2 3; do
+		is $i ballot "$(<"$work/ballot")"
+	done
+}
+
+the_first_network_loses_every_packet() { survives 1 --silent; }
+the_second_network_loses_its_carrier() { survives 2; }
+
+traffic_returns_to_the_first_link() { until_true shows 1 2 link 1; }
+
+kernels_change_links_without_their_agents() {
+	cluster kill --agent 2
+	cluster unplug 1 2
+	until_true shows 2 1 link1_up false
+	until_true is_heard 2 1 heard_ms
+	until_true is_heard 1 2 heard_ms
+	until_true is 2 leader 1
+	cluster start 2
+}
+
+agents_connect_over_the_second_link() {
+	on 2 paxosctl transfer --to 3
+	until_true leads 3
+	agent_log 1 | grep 'member 2 passes on a command'
+}
+
+run_tests a_running_cluster_gets_its_second_link_host_by_host \
+	the_first_network_loses_every_packet \
+	traffic_returns_to_the_first_link \
+	the_second_network_loses_its_carrier \
+	kernels_change_links_without_their_agents \
+	agents_connect_over_the_second_link
