@@ -192,6 +192,26 @@ static void test_an_answer_that_cannot_arrive_is_not_given(void **state)
 	assert_int_equal(out.grant, 0x2);
 }
 
+static void test_an_outdated_asker_passes_if_nobody_else_could_lead(void **state)
+{
+	const struct election_word word = {
+		.kind = ELECTION_ASK, .round = 3, .priority = 100, .commit = 3,
+		.hears = ALL, .flags = ELECTION_ABLE,
+	};
+
+	(void)state;
+	election.settings.priority = 0;
+	lose_leader();
+	kernel.first = 5;
+	election_hear(&election, 2, &word, now);
+	step(1);
+	assert_int_equal(out.grant, 0);
+	/* Members 3 and 4 could have led. */
+	election_suspect(&election, 0x1c, 0x1c);
+	step(1);
+	assert_int_equal(out.grant, 0x2);
+}
+
 static void test_who_cannot_promise_grants_nothing(void **state)
 {
 	(void)state;
@@ -347,6 +367,7 @@ int main(void)
 		TEST(who_slept_refuses),
 		TEST(one_at_a_time_and_the_better_of_two),
 		TEST(an_answer_that_cannot_arrive_is_not_given),
+		TEST(an_outdated_asker_passes_if_nobody_else_could_lead),
 		TEST(who_cannot_promise_grants_nothing),
 		TEST(a_running_phase_1_is_let_pass),
 		TEST(its_own_phase_1_lets_nobody_pass_and_is_not_begun_anew),

@@ -366,6 +366,26 @@ static bool is_held(const struct election *election, uint8_t id, uint64_t now)
 	       !(election->silent_agents & bit(held));
 }
 
+/* Does the member that said @word lack slots that are gone from this kernel? */
+static bool is_outdated(const struct election *election,
+			const struct election_word *word)
+{
+	return word->commit + 1 < election->kernel.first;
+}
+
+/* Could a member lead that is not outdated? */
+static bool has_better(const struct election *election)
+{
+	const uint64_t heard = election_hears(election);
+	uint8_t id;
+
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		if (heard & bit(id) && election->peers[id].word.flags & ELECTION_ABLE &&
+		    !is_outdated(election, &election->peers[id].word))
+			return true;
+	return is_able(election);
+}
+
 /* May @id campaign, as far as this member is concerned? */
 static bool lets_pass(const struct election *election, uint8_t id,
 		      uint64_t now)
@@ -377,9 +397,11 @@ static bool lets_pass(const struct election *election, uint8_t id,
 	if (election->leader || now < election->blind_until ||
 	    !can_promise(election) || !votes(election, id))
 		return false;
-	/* It would not hear the answer, or would lack slots that are gone. */
-	if (!(word->hears & bit(self)) ||
-	    word->commit + 1 < election->kernel.first)
+	/* It would not hear the answer. */
+	if (!(word->hears & bit(self)))
+		return false;
+	/* Without a leader, only a campaign tells it to fetch what it lacks. */
+	if (is_outdated(election, word) && has_better(election))
 		return false;
 	if (!is_held(election, id, now))
 		return true;
