@@ -91,21 +91,29 @@ static bool link_same_host(const struct paxos_link_pair *pair)
 	       pair->link[PAXOS_WAY_SECOND].instance;
 }
 
+/* Another host may have taken the member's place on a link that was gone. */
+static bool link_is_barred(const struct paxos_link_pair *pair,
+			   enum paxos_way way, enum paxos_way used)
+{
+	return way != used &&
+	       (!link_same_host(pair) || pair->link[way].behind >= BEHIND_GONE);
+}
+
 /* Send to member @id on @way, and hear only the host at its end. */
 static void link_use(struct paxos_group *group, u8 id, enum paxos_way way)
 {
 	struct paxos_endpoint *second = paxos_link_second(group, id);
 	struct paxos_endpoint *first = link_first(group, id);
-	const bool same = link_same_host(&paxos_links(group)->pairs[id]);
+	const struct paxos_link_pair *pair = &paxos_links(group)->pairs[id];
 
 	if (first)
-		WRITE_ONCE(first->barred, !same && way != PAXOS_WAY_FIRST);
+		WRITE_ONCE(first->barred, link_is_barred(pair, PAXOS_WAY_FIRST, way));
 	if (second)
-		WRITE_ONCE(second->barred, !same && way != PAXOS_WAY_SECOND);
+		WRITE_ONCE(second->barred, link_is_barred(pair, PAXOS_WAY_SECOND, way));
 	if (group->ways[id] == way)
 		return;
 	group->ways[id] = way;
-	if (!same) {
+	if (!link_same_host(pair)) {
 		group->probes[id].stamp = 0;
 		paxos_core_moved(&group->core, id);
 	}
