@@ -127,6 +127,42 @@ groups:
           summary: Another host uses a member's id and key
           description: Stop the copy. paxosctl status has its address.
 
+      - alert: PaxosHostNotFenced
+        expr: paxos_warning{kind="unfenced"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A dead host is not fenced, and its lockspaces wait
+          description: See paxosctl dlm. If the host is off, run paxosctl fence --off.
+
+      - alert: PaxosSlowLease
+        expr: paxos_warning{kind="slow_lease"} == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: This host's lease is renewed slowly
+          description: Check the log disks and the network, or raise Lease in dlm.conf.
+
+      - alert: PaxosNoSpareVoter
+        expr: paxos_warning{kind="no_spare_voter"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: This host loses its lease if any voter stops
+          description: Add a tie-breaker.
+
+      - alert: PaxosMaintenanceLeftOn
+        expr: paxos_warning{kind="maintenance"} == 1
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: Fencing has been suspended for two hours
+          description: Run paxosctl maintenance off.
+
       - alert: PaxosMemberIdsRunningOut
         expr: paxos_warning{kind="member_ids"} == 1
         for: 5m

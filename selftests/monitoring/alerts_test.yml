@@ -205,6 +205,35 @@ tests:
           - {labels: '{alertname="PaxosCritical",kind="state_directory"}', value: 1}
           - {labels: '{alertname="PaxosCritical",kind="no_store"}', value: 1}
 
+  - name: fencing; maintenance mode may last a while
+    interval: 1m
+    input_series:
+      - series: paxos_warning{kind="unfenced"}
+        values: 0x9 1x150
+      - series: paxos_warning{kind="slow_lease"}
+        values: 0x9 1x150
+      - series: paxos_warning{kind="no_spare_voter"}
+        values: 0x9 1x150
+      - series: paxos_warning{kind="maintenance"}
+        values: 0x9 1x150
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PaxosHostNotFenced",kind="unfenced"}', value: 1}
+          - {labels: '{alertname="PaxosSlowLease",kind="slow_lease"}', value: 1}
+          - {labels: '{alertname="PaxosNoSpareVoter",kind="no_spare_voter"}', value: 1}
+      - expr: *firing
+        eval_time: 140m
+        exp_samples:
+          - {labels: '{alertname="PaxosHostNotFenced",kind="unfenced"}', value: 1}
+          - {labels: '{alertname="PaxosSlowLease",kind="slow_lease"}', value: 1}
+          - {labels: '{alertname="PaxosNoSpareVoter",kind="no_spare_voter"}', value: 1}
+          - {labels: '{alertname="PaxosMaintenanceLeftOn",kind="maintenance"}', value: 1}
+
   - name: a disk that keeps filling up becomes critical
     interval: 1m
     input_series:
