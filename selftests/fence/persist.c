@@ -2,7 +2,8 @@
 /*
  * Change a disk's persistent reservations behind the back of paxos-dlm.
  *
- * usage: persist DEVICE join KEY	register and reserve, as older releases do
+ * usage: persist DEVICE register KEY
+ *        persist DEVICE join KEY	register and reserve, as older releases do
  *        persist DEVICE own KEY	reserve it as another program would
  *        persist DEVICE clear KEY	remove all keys, and the reservation
  */
@@ -41,6 +42,8 @@ int main(int argc, char **argv)
 	reservation.key = clear.key;
 	if (ask(fd, IOC_PR_REGISTER, &registration))
 		return 1;
+	if (!strcmp(argv[2], "register"))
+		return 0;
 	if (!strcmp(argv[2], "clear"))
 		return ask(fd, IOC_PR_CLEAR, &clear);
 	if (!strcmp(argv[2], "own"))

@@ -356,6 +356,66 @@ a_host_of_an_older_release_takes_part() {
 	writes 1
 }
 
+# nvme_host N: connect as this host, which makes path N. One at a time, or the kernel
+# would take them for paths of one host.
+nvme_host() {
+	local id=00000000-0000-0000-0000-00000000000$1
+	nvme_disconnect
+	echo "transport=tcp,traddr=127.0.0.1,trsvcid=4420,nqn=paxos,hostid=$id,hostnqn=nqn.2026-01.paxos:$1" \
+		>/dev/nvme-fabrics
+	until_true compgen -G '/dev/nvme*n1' >"$work/path-$1"
+	until_true dd "if=$(path "$1")" of=/dev/null bs=4096 count=1 iflag=direct
+}
+nvme_disconnect() {
+	local name
+	for name in /sys/class/nvme/*/subsysnqn; do
+		! grep -qsx paxos "$name" || echo 1 >"${name%/*}/delete_controller"
+	done
+}
+
+an_nvme_disk_refuses_a_dead_host() {
+	local nvmet=/sys/kernel/config/nvmet subsystem namespace port
+	subsystem=$nvmet/subsystems/paxos port=$nvmet/ports/1
+	namespace=$subsystem/namespaces/1
+	not compgen -G '/dev/nvme*n1' >&2 || skip 'this machine has NVMe disks'
+	need_module nvme_tcp
+	need_module nvmet_tcp
+	mkdir "$subsystem" "$namespace" "$port"
+	undo "rm -f $port/subsystems/paxos /tmp/nvme; rmdir $port $namespace $subsystem"
+	[ -e "$namespace/resv_enable" ] || skip 'the NVMe target has no reservations'
+	truncate -s 16M /tmp/nvme
+	echo 1 >"$subsystem/attr_allow_any_host"
+	echo /tmp/nvme >"$namespace/device_path"
+	echo 1 | tee "$namespace"/{buffered_io,resv_enable} >&2
+	echo 1 >"$namespace/enable"
+	echo tcp >"$port/addr_trtype"
+	echo ipv4 >"$port/addr_adrfam"
+	echo 127.0.0.1 >"$port/addr_traddr"
+	echo 4420 >"$port/addr_trsvcid"
+	ip link set lo up
+	ln -s "$subsystem" "$port/subsystems/paxos"
+	undo nvme_disconnect
+	fresh
+	nvme_host 6
+	persist "$(path 6)" join 33
+	writes 6
+	made_up 3 'watchdog=0 program=0 disks=1'
+	nvme_host 5
+	not writes 5
+	# the key of an earlier life
+	persist "$(path 5)" register 99
+	start 1 "disk=$(path 5)"
+	until_true protected 1 1
+	kv lease revoke --reserved "$lease" >&2
+	until_true fenced 3
+	writes 5
+	kill -9 "${pid[1]}"
+	not wait "${pid[1]}"
+	nvme_host 6
+	not writes 6
+}
+
+# This one is last: a group with an armed host cannot be deleted.
 a_host_that_is_not_armed_leaves_nothing() {
 	fresh
 	multipath 2 3
@@ -380,4 +440,5 @@ run_tests there_is_a_disk a_disk_is_added_and_removed_one_host_at_a_time \
 	a_fenced_host_never_registers_again \
 	a_host_that_is_about_to_register_does_not_count_as_fenced \
 	a_disk_that_is_not_reserved_fences_nobody \
-	a_host_of_an_older_release_takes_part a_host_that_is_not_armed_leaves_nothing
+	a_host_of_an_older_release_takes_part an_nvme_disk_refuses_a_dead_host \
+	a_host_that_is_not_armed_leaves_nothing

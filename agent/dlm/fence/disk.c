@@ -191,7 +191,7 @@ static bool announce(struct disk_round *round, struct announcement *next,
 static void check_paths(struct disk *disk, uint64_t life, struct paths *lacking)
 {
 	const unsigned int copies = reservation_count(&disk->state, life);
-	ino_t good[PATHS_MAX];
+	ino_t good[PATHS_MAX] = { 0 };
 	unsigned int i, n = 0;
 
 	if (copies != disk->copies || ++disk->looks > CHECK_LOOKS) {
@@ -262,17 +262,18 @@ static void register_paths(struct disk *disk, struct disk_round *round,
 
 /* --- Releasing -------------------------------------------------------------- */
 
+/* A disk that does not count this host as a holder ignores the command. */
 static int release(struct disk *disk, uint64_t life)
 {
-	int result = 0;
+	int result;
 
-	if (disk->state.held) {
-		result = on_any_path(disk, life, reservation_release);
-		if (!result)
-			say_notice("released %s: no host needs its reservation",
-				   disk->device);
-	}
-	return result;
+	if (!disk->state.held)
+		return 0;
+	result = on_any_path(disk, life, reservation_release) ?: disk_read(disk);
+	if (result || disk->state.held)
+		return result ?: -EAGAIN;
+	say_notice("released %s: no host needs its reservation", disk->device);
+	return 0;
 }
 
 static void unregister(const struct disk *disk, uint64_t life)
