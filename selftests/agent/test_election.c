@@ -666,6 +666,25 @@ static void test_stalled_everywhere_nobody_is_better(void **state)
 	assert_int_equal(world.campaigns, 0);
 }
 
+/* A record of the leader waits for two writes, and the others are between two. */
+static void test_slow_everywhere_nobody_is_better(void **state)
+{
+	uint8_t id, leader = settled(3, 100, 1);
+	unsigned int write;
+
+	(void)state;
+	for (write = 0; write < 40; write++) {
+		for (id = 1; id <= 3; id++) {
+			world.hosts[id].stalled = true;
+			if (id != leader || write % 2 == 0)
+				world.hosts[id].stalled_since = world.now;
+		}
+		electorate_run(&world, 700);
+	}
+	assert_int_equal(world.transfers, 0);
+	assert_int_equal(world.campaigns, 0);
+}
+
 static void test_who_leaves_hands_the_lead_over(void **state)
 {
 	unsigned int seed, ms;
@@ -881,6 +900,7 @@ int main(void)
 		TEST(learner_mute_and_stalled_do_not_campaign),
 		TEST(a_stalled_disk_hands_the_lead_over),
 		TEST(stalled_everywhere_nobody_is_better),
+		TEST(slow_everywhere_nobody_is_better),
 		TEST(who_leaves_hands_the_lead_over),
 		TEST(who_keeps_losing_gives_way),
 		TEST(after_any_faults_a_leader_comes_and_stays),

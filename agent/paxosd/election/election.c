@@ -290,6 +290,8 @@ void election_hear(struct election *election, uint8_t from,
 
 	peer->word = *word;
 	peer->heard = now;
+	peer->slowest = most(leadership_slowest(peer, now), word->writing * MS);
+	peer->slowest_at = now;
 	if (has_slept(election, now))
 		peer->trip.stamp = 0;
 	else if (word->kind == ELECTION_BEAT)

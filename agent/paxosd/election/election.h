@@ -121,6 +121,8 @@ struct election_kernel {
  * @asked: when that came, 0: none, or it was granted
  * @due: that Ask has no answer yet
  * @trip: round trip to it
+ * @slowest: ns of a long write of its disk lately; see leadership_slowest()
+ * @slowest_at: when that was heard
  */
 struct election_peer {
 	struct election_word word;
@@ -129,6 +131,8 @@ struct election_peer {
 	uint64_t asked;
 	bool due;
 	struct round_trip trip;
+	uint64_t slowest;
+	uint64_t slowest_at;
 };
 
 /**

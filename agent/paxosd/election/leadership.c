@@ -19,6 +19,13 @@ static uint64_t outreach_limit(const struct election *election)
 		    3 * SECOND);
 }
 
+uint64_t leadership_slowest(const struct election_peer *peer, uint64_t now)
+{
+	const uint64_t faded = (now - peer->slowest_at) / 8;
+
+	return peer->slowest > faded ? peer->slowest - faded : 0;
+}
+
 void leadership_blame(struct election *election, uint64_t now)
 {
 	if (election->penalty < PENALTY_MAX)
@@ -95,6 +102,19 @@ static bool reaches_more(const struct election *election, uint8_t id)
 	       by_other & ~by_own & ~served(election, by_other);
 }
 
+/*
+ * Is this leader's disk slow, and that of member @id not much faster? A change of
+ * leader would then stop all commits for several slow writes, and gain nothing.
+ */
+static bool is_as_slow(const struct election *election, uint8_t id)
+{
+	const uint64_t stalled = election->kernel.stalled * MS;
+
+	return !election->leaving && stalled >= stall_limit(election) &&
+	       4 * leadership_slowest(&election->peers[id], election->stepped) >
+	       stalled;
+}
+
 /* The member that should lead instead, or 0. @more: it must reach more. */
 static uint8_t successor(const struct election *election, bool more)
 {
@@ -110,7 +130,7 @@ static uint8_t successor(const struct election *election, bool more)
 		    election->silent_hosts & bit(id) ||
 		    !(word->flags & ELECTION_ABLE) ||
 		    word->leader != election->settings.self ||
-		    2 * word->writing >= limit ||
+		    2 * word->writing >= limit || is_as_slow(election, id) ||
 		    (more && !reaches_more(election, id)))
 			continue;
 		hears = __builtin_popcountll(word->hears &

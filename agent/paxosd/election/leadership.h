@@ -52,6 +52,8 @@ uint64_t election_hears(const struct election *election);
 bool election_prefers(const struct election_word *a, uint8_t a_id,
 		      const struct election_word *b, uint8_t b_id);
 
+/* How long the writes of @peer have taken lately, in ns. It fades with time. */
+uint64_t leadership_slowest(const struct election_peer *peer, uint64_t now);
 /* This member's lead or campaign failed: prefer others for a while. */
 void leadership_blame(struct election *election, uint64_t now);
 /* Notice when this member begins or stops to lead. */
