@@ -24,6 +24,7 @@ export PAXOS_RUN=${PAXOS_RUN:-/run/paxos-cluster}
 SKIP=4		# the kernel's number for it
 PATIENCE=${PAXOS_PATIENCE:-180}	# seconds that a condition may take; only failures take so long
 export PAXOS_PATIENCE=$PATIENCE
+POLL=0.05	# seconds between two looks at it
 slow=${PAXOS_SLOW:-}
 [ "${PAXOS_GUEST-}" != uml ] || slow=1
 
@@ -168,7 +169,7 @@ until_true() {
 			wrong "not within $PATIENCE s: $*"
 			return
 		fi
-		sleep 0.05
+		sleep $POLL
 	done
 }
 
