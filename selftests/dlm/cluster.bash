@@ -10,6 +10,7 @@ export TZ=UTC	# as the guests have it
 
 LEASE=9		# seconds, of dlm.conf; and further lines of it
 lines=()
+links=1		# how many networks connect the hosts
 
 # share FILE...: the shared disk; each FILE is a partition. It has a log of all that
 # hosts read and write, with times of this machine's clock.
@@ -55,13 +56,17 @@ make_ocfs2() {
 }
 
 power_on() {
-	local i
+	local i peer
 	for i; do
 		[ -e "$work/disk-$i" ] || format "$i"
 		more=(--shared "${scsi:-nbd+unix:///host$i?socket=$work/shared}"
 			--watchdog --monitor "$work/monitor-$i")
-		boot "$i" "$work/disk-$i" selftests/dlm/host "$i" "$MAILBOX" \
-			"${orders[$i]}" $LEASE "${lines[@]}"
+		for peer in 1 2 3; do
+			[ "$links" -eq 1 ] || [ "$peer" -eq "$i" ] ||
+				more+=(--wire "$work/second-$i-$peer:$work/second-$peer-$i")
+		done
+		boot "$i" "$work/disk-$i" "LINKS=$links" selftests/dlm/host "$i" \
+			"$MAILBOX" "${orders[$i]}" $LEASE "${lines[@]}"
 	done
 }
 
