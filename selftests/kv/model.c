@@ -277,6 +277,7 @@ static int change(struct model *model, u64 slot, const struct kv_entry *entry)
 			return KV_NO_SPACE;
 		model->leases[model->n_leases].id = entry->only ? entry->only :
 								  slot;
+		model->leases[model->n_leases].ttl = entry->number;
 		model->leases[model->n_leases++].renewed = slot;
 		return KV_OK;
 	case KV_KEEP:
@@ -284,8 +285,10 @@ static int change(struct model *model, u64 slot, const struct kv_entry *entry)
 		at = lease_at(model, entry->number);
 		if (at < 0)
 			return KV_NO_LEASE;
-		if (entry->only && entry->only != model->leases[at].renewed)
+		if (entry->only && entry->only != model->leases[at].renewed &&
+		    entry->ttl <= model->leases[at].ttl)
 			return KV_RENEWED;
+		model->leases[at].ttl = entry->ttl ?: model->leases[at].ttl;
 		model->leases[at].renewed = slot;
 		return KV_OK;
 	case KV_REVOKE:

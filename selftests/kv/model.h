@@ -27,6 +27,7 @@ struct model {
 	struct {
 		u64 id;
 		u64 renewed;
+		u64 ttl;
 	} leases[MODEL_LEASES];
 	u32 n_leases;
 	u64 compacted;

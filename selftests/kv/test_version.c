@@ -242,6 +242,8 @@ static void test_retime(void **state)
 	assert_int_equal(kv_lease_find(&copy->store, 1)->ttl, 4000);
 	/* it counts as a keep: an expiry that did not know it fails */
 	assert_int_equal(numbers(copy, KV_REVOKE, 1, 4), KV_RENEWED);
+	/* when commits are slow, a keep is always ahead of it */
+	assert_int_equal(retime(copy, 1, 4, 4001), KV_OK);
 	fixture_free(copy);
 	fixture_free(f);
 }

@@ -326,7 +326,7 @@ static int lease_keep(struct change *change, const struct kv_entry *entry)
 	if (!lease)
 		return apply_refuse(change, KV_NO_LEASE);
 	if (entry->type == KV_RETIME) {
-		if (lease->renewed != entry->only)
+		if (entry->ttl <= lease->ttl && lease->renewed != entry->only)
 			return apply_refuse(change, KV_RENEWED);
 		lease->ttl = entry->ttl;
 	}

@@ -54,8 +54,8 @@
  * A grant without "only" makes the slot the lease's id; otherwise "only" is the
  * id, and has KV_LEASE_CHOSEN (version 2). After KV_COMPACT_BELOW a watch can
  * begin in that revision itself, after KV_COMPACT in the next one. KV_RETIME is a
- * keep that also sets the ttl. It names the last renewal, so that one that comes
- * late cannot shorten a lease whose holder has given up on the change.
+ * keep that also sets the ttl. Unless it makes the ttl longer, it must name the last
+ * renewal: one that comes late must not shorten a lease behind its holder's back.
  */
 enum kv_type {
 	KV_TXN = 1,
