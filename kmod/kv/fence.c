@@ -65,7 +65,8 @@ static void tell_users(struct kv_fence *fence, bool safe)
 {
 	struct paxos_fence *user;
 
-	lockdep_assert_held(&fence->lock);
+	lockdep_assert_held(&fence->telling);
+	lockdep_assert_not_held(&fence->lock);
 	list_for_each_entry(user, &fence->users, node)
 		user->safe(user, safe);
 }
@@ -113,40 +114,55 @@ void kv_fence_kept(struct kv_fence *fence, u64 lease, u64 sent, bool applied)
 	if (counts && lease == fence->lease) {
 		WRITE_ONCE(fence->sent, sent);
 		fence->took = now - sent;
-		if (now < doubt_at(fence)) {
-			if (fence->state == FENCE_DOUBT)
-				tell_users(fence, true);
+		if (fence->state == FENCE_NEW)
 			fence->state = FENCE_SAFE;
-		}
 		kv_watchdog_feed(fence);
 	}
 	spin_unlock_bh(&fence->lock);
 }
 
-/* Act on the lease's age. Returns when to look again; 0: the lease is lost. */
+/* Returns when to look again, which may be in the past. */
+static u64 state_update(struct kv_fence *fence, u64 now)
+{
+	lockdep_assert_held(&fence->lock);
+	if (fence->state == FENCE_LOST)
+		return 0;
+	if (fence->state == FENCE_NEW)
+		return kv_fence_lost_at(fence);
+	if (now < doubt_at(fence)) {
+		fence->state = FENCE_SAFE;
+		return doubt_at(fence);
+	}
+	if (fence->state == FENCE_SAFE && is_armed(fence))
+		pr_warn_ratelimited("paxos_kv: group %u: the host's lease was last renewed %llu ms ago: %s\n",
+				    fence->kv->replica->group, now - fence->sent,
+				    is_patient(fence) ? "waiting for a quorum" :
+				    "without a quorum this host restarts soon");
+	fence->state = FENCE_DOUBT;
+	if (is_patient(fence))
+		return now + FENCE_RETRY_MS;
+	return min(now + FENCE_RETRY_MS, kv_fence_lost_at(fence));
+}
+
+/*
+ * Act on the lease's age. Returns when to look again; 0: the lease is lost.
+ * Subsystems are told from here only, and without @fence->lock: if they propose,
+ * that may end a keep.
+ */
 u64 kv_fence_judge(struct kv_fence *fence, u64 now)
 {
+	enum fence_state before, after;
 	u64 next;
 
-	spin_lock_bh(&fence->lock);
-	if (fence->state == FENCE_SAFE && now >= doubt_at(fence)) {
-		fence->state = FENCE_DOUBT;
-		tell_users(fence, false);
-		if (is_armed(fence))
-			pr_warn_ratelimited("paxos_kv: group %u: the host's lease was last renewed %llu ms ago: %s\n",
-					    fence->kv->replica->group,
-					    now - fence->sent,
-					    is_patient(fence) ?
-					    "waiting for a quorum" :
-					    "without a quorum this host restarts soon");
-	}
-	if (fence->state == FENCE_SAFE)
-		next = doubt_at(fence);
-	else if (fence->state == FENCE_LOST)
-		next = 0;
-	else
-		next = is_patient(fence) ? U64_MAX : kv_fence_lost_at(fence);
-	spin_unlock_bh(&fence->lock);
+	spin_lock_bh(&fence->telling);
+	spin_lock(&fence->lock);
+	before = fence->state;
+	next = state_update(fence, now);
+	after = fence->state;
+	spin_unlock(&fence->lock);
+	if (after != before)
+		tell_users(fence, after == FENCE_SAFE);
+	spin_unlock_bh(&fence->telling);
 	if (next > now)
 		return next;
 	kv_fence_lose(fence);
@@ -198,6 +214,7 @@ static struct kv_fence *fence_new(struct kv_replica *replica)
 		err = PTR_ERR(fence->kv);
 		goto err_watchdog;
 	}
+	spin_lock_init(&fence->telling);
 	spin_lock_init(&fence->lock);
 	INIT_LIST_HEAD(&fence->users);
 	fence->state = FENCE_LOST;
@@ -373,12 +390,14 @@ static int check_safe(const struct kv_fence *fence)
 }
 
 /* A subsystem, or a program (@user: NULL), relies on the lease from now on. */
-static int fence_arm(struct kv_fence *fence, struct paxos_fence *user)
+static int fence_arm(struct kv_fence *fence, struct paxos_fence *user,
+		     bool waits)
 {
 	int err;
 
 	mutex_lock(&fence->feeding);
-	spin_lock_bh(&fence->lock);
+	spin_lock_bh(&fence->telling);
+	spin_lock(&fence->lock);
 	err = check_safe(fence);
 	if (!err && user && fence->ttl != fence->wanted)
 		err = -EAGAIN;
@@ -387,8 +406,10 @@ static int fence_arm(struct kv_fence *fence, struct paxos_fence *user)
 		list_add_tail(&user->node, &fence->users);
 	} else if (!err) {
 		fence->armed = true;
+		fence->waits = waits;
 	}
-	spin_unlock_bh(&fence->lock);
+	spin_unlock(&fence->lock);
+	spin_unlock_bh(&fence->telling);
 	mutex_unlock(&fence->feeding);
 	return err;
 }
@@ -420,10 +441,13 @@ int kv_fence_wait(struct kv_replica *replica, bool waits)
 }
 
 /*
+ * Arming also sets @waits, so that a program that knows nothing of waiting gets the
+ * restart that it counts on.
+ *
  * -ENOKEY: the host has no lease; -EKEYEXPIRED: it has lost it; -EAGAIN: its
  * last keep, or the first one, has yet to be chosen.
  */
-int kv_fence_arm(struct kv_replica *replica, bool armed)
+int kv_fence_arm(struct kv_replica *replica, bool armed, bool waits)
 {
 	struct kv_fence *fence = replica->fence;
 	int err = 0;
@@ -432,7 +456,7 @@ int kv_fence_arm(struct kv_replica *replica, bool armed)
 	if (!fence)
 		return armed ? -ENOKEY : 0;
 	if (armed) {
-		err = fence_arm(fence, NULL);
+		err = fence_arm(fence, NULL, waits);
 	} else {
 		spin_lock_bh(&fence->lock);
 		fence->armed = false;
@@ -487,7 +511,7 @@ static int join(struct kv_replica *replica, struct paxos_fence *fence,
 	}
 	fence->host = host;
 	fence->lease = host->lease;
-	err = fence_arm(host, fence);
+	err = fence_arm(host, fence, false);
 	kv_fence_hold(host);
 	return err;
 }
@@ -548,9 +572,11 @@ void paxos_fence_leave(struct paxos_fence *fence)
 	struct kv_replica *replica = host->kv->replica;
 
 	mutex_lock(&replica->fence_mutex);
-	spin_lock_bh(&host->lock);
+	spin_lock_bh(&host->telling);
+	spin_lock(&host->lock);
 	list_del(&fence->node);
-	spin_unlock_bh(&host->lock);
+	spin_unlock(&host->lock);
+	spin_unlock_bh(&host->telling);
 	kv_fence_hold(host);
 	if (!host->taken && !kv_fence_armed(host)) {
 		/* if this fails, the lease ends by itself */

@@ -10,6 +10,7 @@
 struct file;
 
 #define FENCE_TTL_MAX	600000		/* ms */
+#define FENCE_RETRY_MS	100		/* while the lease is not being kept */
 
 enum fence_state {
 	FENCE_NEW,	/* no keep was chosen yet */
@@ -28,6 +29,7 @@ enum fence_state {
  * @keep_at: when it sends the next one
  * @wanted: the time that the lease is to have; set under both mutexes of the store
  * @asked: the renewal that the last KV_RETIME named; protected by kv_replica.mutex
+ * @telling: held while @users are told; taken before @lock
  * @lock: protects the fields from here to @users, with softirqs off
  * @state: of the lease
  * @lease: its id
@@ -37,10 +39,11 @@ enum fence_state {
  * @armed: a program wants the host to be restarted if the lease is lost
  * @waits: but only once the lease has really ended
  * @users: struct paxos_fence, who want the restart in any case; changed under
- *         kv_replica.fence_mutex, too
- * @feeding: protects the next five fields; taken before @lock
+ *         kv_replica.fence_mutex and @telling, too
+ * @feeding: protects the next six fields; taken before @telling
  * @watchdog: /dev/watchdogN, which a program has opened; or NULL
- * @watchdog_ms: its time-out
+ * @watchdog_ms: its time-out; while that is being changed, the longest it may be
+ * @shortest_ms: and the shortest
  * @fed_young: when it was last fed, the last keep was young enough
  * @queue: for @feed
  * @feed: feeds it
@@ -56,6 +59,7 @@ struct kv_fence {
 	u32 wanted;
 	u64 asked;
 
+	spinlock_t telling;	/* callbacks of @users */
 	spinlock_t lock;	/* the lease, and who relies on it */
 	enum fence_state state;
 	u64 lease;
@@ -69,6 +73,7 @@ struct kv_fence {
 	struct mutex feeding;	/* the watchdog */
 	struct file *watchdog;
 	u32 watchdog_ms;
+	u32 shortest_ms;
 	bool fed_young;
 	struct workqueue_struct *queue;
 	struct delayed_work feed;
@@ -96,7 +101,7 @@ static inline u64 kv_fence_lost_at(const struct kv_fence *fence)
 int kv_fence_keep(struct kv_replica *replica, u64 lease, u64 ttl, u64 sent);
 int kv_fence_retime(struct kv_replica *replica, u64 ttl);
 int kv_fence_drop(struct kv_replica *replica);
-int kv_fence_arm(struct kv_replica *replica, bool armed);
+int kv_fence_arm(struct kv_replica *replica, bool armed, bool waits);
 int kv_fence_wait(struct kv_replica *replica, bool waits);
 void kv_fence_hold(struct kv_fence *fence);
 /* fence.c: any context */

@@ -126,13 +126,9 @@ int kv_nl_fence_arm(struct sk_buff *skb, struct genl_info *info)
 		GENL_SET_ERR_MSG(info, "armed or not?");
 		return -EINVAL;
 	}
-	if (waits && armed) {
-		NL_SET_ERR_MSG_ATTR(info->extack, waits,
-				    "give either armed or waits, not both");
-		return -EINVAL;
-	}
 	mutex_lock(&replica->fence_mutex);
-	err = armed ? kv_fence_arm(replica, nla_get_u8(armed)) :
+	err = armed ? kv_fence_arm(replica, nla_get_u8(armed),
+				   waits && nla_get_u8(waits)) :
 		      kv_fence_wait(replica, nla_get_u8(waits));
 	mutex_unlock(&replica->fence_mutex);
 	return refuse(info, err);

@@ -10,7 +10,6 @@
  * Nothing on that path sleeps, or needs the agent, the disk or the store.
  */
 
-#define RETRY_MS	100	/* while there is no leader */
 /* In the seq of a keep, which no call has; the rest is when it was sent. */
 #define SEQ_RENEWAL	BIT_ULL(63)
 
@@ -87,8 +86,8 @@ static enum hrtimer_restart renew_timer(struct hrtimer *timer)
 	if (!next)
 		return HRTIMER_NORESTART;
 	if (now >= fence->keep_at)
-		fence->keep_at = now + (renewal_send(fence, now) ? RETRY_MS :
-					kv_fence_period(fence));
+		fence->keep_at = now + (renewal_send(fence, now) ?
+					FENCE_RETRY_MS : kv_fence_period(fence));
 	/* if a keep succeeds before that, the timer is merely early */
 	hrtimer_set_expires(timer, ms_to_ktime(min(fence->keep_at, next)));
 	return HRTIMER_RESTART;
@@ -160,8 +159,8 @@ static bool ttl_set(struct kv_fence *fence, u32 ttl)
 /*
  * Give the lease the time that is wanted. This host never counts with a longer
  * one than the store has or may get: it takes a shorter time before it proposes
- * it, and a longer one after it has applied it. The entry names the last renewal,
- * so its outcome is known as soon as there is another renewal.
+ * it, and a longer one after it has applied it. An entry cannot shorten the lease
+ * any more once there is a renewal after the one that it names.
  */
 static void renew_retime(struct kv_fence *fence, const struct kv_lease *lease)
 {

@@ -75,7 +75,7 @@ static void feed_work(struct work_struct *work)
 
 	mutex_lock(&fence->feeding);
 	if (fence->watchdog) {
-		u32 period = min(fence->watchdog_ms / 4,
+		u32 period = min(fence->shortest_ms / 4,
 				 kv_fence_least(fence) / 10);
 
 		feed_now(fence);
@@ -143,6 +143,7 @@ int kv_watchdog_give(struct kv_fence *fence, int fd, u32 timeout_ms)
 			watchdog_feed(file) : -ENOTTY;
 	if (!err) {
 		WRITE_ONCE(fence->watchdog_ms, timeout_ms);
+		fence->shortest_ms = timeout_ms;
 		fence->fed_young = false;
 		if (!fence->watchdog)
 			WRITE_ONCE(fence->watchdog, get_file(file));
@@ -155,8 +156,8 @@ int kv_watchdog_give(struct kv_fence *fence, int fd, u32 timeout_ms)
 
 /*
  * A program is about to set another time-out, which only user space can do, and
- * which also feeds the watchdog. Count with the longer of the two until
- * kv_watchdog_give() tells what the driver took. -EAGAIN: it must not be fed now.
+ * which also feeds the watchdog. Allow for both until kv_watchdog_give() tells what
+ * the driver took: the program may die first. -EAGAIN: it must not be fed now.
  */
 int kv_watchdog_lend(struct kv_fence *fence, u32 timeout_ms)
 {
@@ -165,6 +166,8 @@ int kv_watchdog_lend(struct kv_fence *fence, u32 timeout_ms)
 	if (!kv_watchdog_fits(timeout_ms, kv_fence_least(fence)))
 		return -ERANGE;
 	mutex_lock(&fence->feeding);
+	fence->shortest_ms = min(timeout_ms, fence->shortest_ms);
+	kv_watchdog_feed(fence);
 	timeout_ms = max(timeout_ms, fence->watchdog_ms);
 	if (kv_watchdog_young(fence, timeout_ms, kv_fence_least(fence)))
 		WRITE_ONCE(fence->watchdog_ms, timeout_ms);

@@ -65,6 +65,7 @@ in_maintenance_mode_the_switch_can_be_rebooted() {
 it_outlasts_the_daemons() {
 	on 1 paxosctl maintenance on
 	restart 1
+	arm 1
 	kernel_has 1 waits 1
 	[[ $(on 2 paxosctl -j maintenance) == *'"maintenance":true,"unconfirmed":[]'* ]]
 	on 1 paxosctl maintenance off
@@ -80,7 +81,7 @@ a_host_that_does_not_confirm_is_named() {
 
 nobody_is_fenced_in_maintenance_mode() {
 	on 1 paxosctl maintenance on
-	dead 4 3000 'watchdog=8000 program=0 disks=0'
+	dead 4 3000 'watchdog=0 program=1 disks=0'
 	sleep 10
 	alive "$lease"
 	refused 1 'maintenance off' on 1 paxosctl fence --off 4
@@ -103,6 +104,41 @@ the_lease_changes_while_hosts_are_armed() {
 		if [ $TTL = 60000 ]; then blip 20 1; else sleep 6; fi
 		has_lease 1
 	done
+}
+
+# Between its two steps, a daemon may die. The watchdog still has 5 s then.
+a_watchdog_that_is_lent_is_fed_for_either_time_out() {
+	local lease
+	end 1
+	lease=$(<"$work/lease-1")
+	[ "$(on 1 nlsend -k fence-keep group=u32:1 "lease=u64:$lease" ttl=u64:120000)" = ok ]
+	until_true kernel_has 1 ttl 120000
+	[ "$(on 1 nlsend -k fence-watchdog group=u32:1 timeout=u32:60000)" = ok ]
+	sleep 14
+	fence 1
+	until_true shows 1 '"lease_ms":9000,.*"watchdog_ms":5000,"keep_ms"'
+}
+
+# It is slow commits that make people raise it.
+the_lease_is_raised_while_commits_are_slow() {
+	end 2
+	tc -n paxos-net qdisc add dev port2 root netem delay 1300ms
+	[ "$(on 2 nlsend -k fence-keep group=u32:1 "lease=u64:$(<"$work/lease-2")" \
+		ttl=u64:10000)" = ok ]
+	until_true kernel_has 2 ttl 10000
+	tc -n paxos-net qdisc del dev port2 root
+	fence 2 "command=$work/program"
+	until_true kernel_has 2 ttl 9000
+}
+
+# As a paxos-dlm does that knows nothing of waiting.
+plain_arming_ends_the_waiting() {
+	end 2
+	[ "$(on 2 nlsend -k fence-arm group=u32:1 waits=u8:1)" = ok ]
+	kernel_has 2 waits 1
+	[ "$(on 2 nlsend -k fence-arm group=u32:1 armed=u8:1)" = ok ]
+	kernel_has 2 waits 0
+	fence 2 "command=$work/program"
 }
 
 # Host 1 never hears that maintenance is over, so its watchdog goes on being fed.
@@ -188,6 +224,8 @@ run_tests below_level_3_nothing_of_this_is_offered three_hosts_are_armed \
 	in_maintenance_mode_the_switch_can_be_rebooted it_outlasts_the_daemons \
 	a_host_that_does_not_confirm_is_named nobody_is_fenced_in_maintenance_mode \
 	the_lease_changes_while_hosts_are_armed \
+	a_watchdog_that_is_lent_is_fed_for_either_time_out \
+	the_lease_is_raised_while_commits_are_slow plain_arming_ends_the_waiting \
 	a_host_that_missed_the_end_of_maintenance_is_not_taken_for_reset \
 	frozen_hosts_wait_for_the_quorum a_frozen_host_that_stays_away_is_fenced \
 	an_armed_group_of_two_is_warned_of with_a_tie_breaker_either_host_may_die

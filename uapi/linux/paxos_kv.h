@@ -159,7 +159,8 @@
  *	lease; -EINVAL: its time is not 1 s to 10 min, or does not fit the
  *	watchdog; -EBUSY: the host is armed or has a watchdog.
  *	PAXOS_KV_A_TTL: the kernel has the group change the lease's time to this
- *	one, also while the host is armed; FENCE_GET shows when it has.
+ *	one, also while the host is armed; FENCE_GET shows a longer time when the
+ *	group has agreed on it, and a shorter one as soon as the host keeps to it.
  *	-EPROTONOSUPPORT: that needs feature level 3; -EUSERS: a kernel subsystem
  *	relies on the lease
  *
@@ -167,11 +168,12 @@
  *	lost, the kernel restarts the host at once. Meanwhile the group cannot be
  *	deleted. -ENOKEY: the host has no lease; -EKEYEXPIRED: it was lost;
  *	-EAGAIN: it was not kept lately, or not yet.
- *	Instead, PAXOS_KV_A_WAITS: u8, 1: an armed host that cannot keep its lease
- *	goes on trying, and its watchdog is fed. It is restarted only when it
- *	learns that the lease has ended, so first tell the others that time proves
- *	nothing. -EUSERS: a kernel subsystem relies on the restart; one that joins
- *	later overrides the setting. Going back to 0 fails as arming does
+ *	PAXOS_KV_A_WAITS: u8, alone or with ARMED; arming without it resets it.
+ *	1: an armed host that cannot keep its lease goes on trying, and its
+ *	watchdog is fed. It is restarted only when it learns that the lease has
+ *	ended, so first tell the others that time proves nothing. -EUSERS: a
+ *	kernel subsystem relies on the restart; one that joins later overrides the
+ *	setting. Going back to 0 fails as arming does
  *
  * PAXOS_KV_CMD_FENCE_WATCHDOG (admin): the kernel feeds PAXOS_KV_A_WATCHDOG: u32,
  *	a file descriptor of /dev/watchdogN, from now on. PAXOS_KV_A_TIMEOUT is

@@ -117,6 +117,7 @@ static int give_watchdog(struct fence *fence, int fd, char *error, size_t size)
 					 fence->self.watchdog_ms);
 
 	if (!result) {
+		fence->tuned = true;
 		close(fd);
 		return 0;
 	}

@@ -117,24 +117,30 @@ int lease_keep(struct store *store, uint64_t lease)
 	return lease_retime(store, lease, 0);
 }
 
-static int set_flag(struct store *store, uint16_t type, bool set)
+int lease_arm(struct store *store, bool armed)
+{
+	struct nlmsghdr *message;
+	struct lease_state state;
+	int result = lease_state(store, &state);
+
+	if (result)
+		return result;
+	message = netlink_begin(&store->netlink, PAXOS_KV_CMD_FENCE_ARM,
+				store->group);
+	mnl_attr_put_u8(message, PAXOS_KV_A_ARMED, armed);
+	if (state.waits)
+		mnl_attr_put_u8(message, PAXOS_KV_A_WAITS, 1);
+	return netlink_ask(&store->netlink, NULL, NULL);
+}
+
+int lease_wait(struct store *store, bool waits)
 {
 	struct nlmsghdr *message = netlink_begin(&store->netlink,
 						 PAXOS_KV_CMD_FENCE_ARM,
 						 store->group);
 
-	mnl_attr_put_u8(message, type, set);
+	mnl_attr_put_u8(message, PAXOS_KV_A_WAITS, waits);
 	return netlink_ask(&store->netlink, NULL, NULL);
-}
-
-int lease_arm(struct store *store, bool armed)
-{
-	return set_flag(store, PAXOS_KV_A_ARMED, armed);
-}
-
-int lease_wait(struct store *store, bool waits)
-{
-	return set_flag(store, PAXOS_KV_A_WAITS, waits);
 }
 
 int lease_give_watchdog(struct store *store, int fd, uint32_t timeout)

@@ -32,6 +32,7 @@ int lease_grant(struct store *store, uint32_t ttl, uint64_t *lease);
 int lease_revoke(struct store *store, uint64_t lease);
 /* @lease 0: keep none any more. */
 int lease_keep(struct store *store, uint64_t lease);
+/* Whether the host waits for a quorum stays as it is. */
 int lease_arm(struct store *store, bool armed);
 /* The kernel feeds the watchdog from now on; the caller closes @fd. */
 int lease_give_watchdog(struct store *store, int fd, uint32_t timeout);
