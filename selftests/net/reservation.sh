@@ -274,6 +274,27 @@ only_what_a_person_must_mend_stops_the_daemon() {
 	until_true protected 1 1
 }
 
+# Otherwise the others would take a watchdog for proof, and leave the key where it is.
+a_reserved_disk_counts_while_it_is_away_and_while_another_is_added() {
+	fresh
+	multipath 3
+	both_armed
+	end 2
+	transport 3 offline
+	with_disk 2
+	until_true says 2 'cannot reach'
+	protected 2 1
+	transport 3 online
+	end 2
+	start 2 "disk=$MULTIPATH" "disk=$work/another"
+	until_true says 2 'cannot reach .*another'
+	protected 2 1
+	kill -STOP "${pid[2]}"
+	dies 2
+	until_true fenced 2
+	not writes 3
+}
+
 a_fenced_host_never_registers_again() {
 	fresh
 	multipath 2 3
@@ -437,6 +458,7 @@ run_tests there_is_a_disk a_disk_is_added_and_removed_one_host_at_a_time \
 	a_new_path_is_registered_and_a_dead_one_harms_no_other \
 	lost_keys_are_registered_again_before_the_disk_is_reserved \
 	only_what_a_person_must_mend_stops_the_daemon \
+	a_reserved_disk_counts_while_it_is_away_and_while_another_is_added \
 	a_fenced_host_never_registers_again \
 	a_host_that_is_about_to_register_does_not_count_as_fenced \
 	a_disk_that_is_not_reserved_fences_nobody \

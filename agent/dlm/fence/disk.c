@@ -349,8 +349,8 @@ static void look_in_vain(struct disk *disk, struct disk_round *round, int error,
 
 	disk->ready = false;
 	disk->n_good = 0;
-	if (disk_explain(disk->device, error, round->why))
-		disk->protects = false;
+	disk->protects = !disk_explain(disk->device, error, round->why) &&
+			 said.wanted && said.reserved;
 	if (!roster_host(&round->roster, round->life, false))
 		return;
 	if (!disk->wanted && error == -ENOENT && !others_want(disk, round))

@@ -57,6 +57,7 @@ struct refusal {
  * @leave: and to unregister first
  * @ready: this host is registered on the disks of all @lines
  * @protecting: the answer of disks_protecting()
+ * @all_protect: and its other one
  * @trouble: the answer of disks_trouble()
  * @refusals: by the host's id, less one
  */
@@ -80,6 +81,7 @@ struct disks {
 	bool leave;
 	bool ready;
 	unsigned int protecting;
+	bool all_protect;
 	char trouble[DISK_WHY];
 	struct refusal refusals[HOSTS];
 };
@@ -245,9 +247,22 @@ static bool refuse_older(struct disks *disks, const struct fence_host *dead,
 	return !*why;
 }
 
+/* How many disks protect the data from the host with @life, by its own word. */
+static unsigned int count_reserved(const struct roster *roster, uint64_t life)
+{
+	unsigned int i, n = 0;
+
+	for (i = 0; i < roster->n_said; i++)
+		n += roster->said[i].life == life && roster->said[i].wanted &&
+		     roster->said[i].reserved;
+	return n;
+}
+
 static bool refuse(struct disks *disks, const struct roster *roster,
 		   const struct fence_host *dead, char why[DISK_WHY])
 {
+	/* A disk that is still being added need not hold up those that protect. */
+	const bool enough = count_reserved(roster, dead->life) >= dead->disks;
 	unsigned int i, n = 0;
 
 	if (dead->life == disks->life || roster_host(roster, dead->life, false) ||
@@ -261,7 +276,8 @@ static bool refuse(struct disks *disks, const struct roster *roster,
 		const struct announcement *said = &roster->said[i];
 		struct disk *disk = find(disks, said->wwid);
 
-		if (said->life != dead->life || !said->wanted)
+		if (said->life != dead->life || !said->wanted ||
+		    (enough && !said->reserved))
 			continue;
 		n++;
 		if (!disk)
@@ -334,14 +350,13 @@ static void publish(struct disks *disks, const struct disk_round *round, bool al
 			continue;
 		ready &= disks->disk[i].ready;
 		all &= disks->disk[i].protects;
-		protecting++;
+		protecting += disks->disk[i].protects;
 	}
-	if (!all)
-		protecting = 0;
 	pthread_mutex_lock(&disks->lock);
 	news = ready != disks->ready || protecting != disks->protecting;
 	disks->ready = ready;
 	disks->protecting = protecting;
+	disks->all_protect = all;
 	if (!round->again && strcmp(disks->trouble, round->why)) {
 		strcpy(disks->trouble, round->why);
 		if (*round->why)
@@ -496,12 +511,13 @@ bool disks_may_arm(struct disks *disks, struct store *store, char *why,
 	return may;
 }
 
-unsigned int disks_protecting(struct disks *disks)
+unsigned int disks_protecting(struct disks *disks, bool *all)
 {
 	unsigned int n;
 
 	pthread_mutex_lock(&disks->lock);
 	n = disks->protecting;
+	*all = disks->all_protect;
 	pthread_mutex_unlock(&disks->lock);
 	return n;
 }
@@ -541,6 +557,21 @@ static int copy_lines(struct disks *disks, const struct fence_settings *settings
 	return 0;
 }
 
+/* The first look may take long; until then, what the last daemon said holds. */
+static int recall_protection(struct disks *disks)
+{
+	struct roster roster;
+	const int result = roster_read(&roster, &disks->store, false);
+	const struct roster_host *record = roster_host(&roster, disks->life, true);
+
+	if (!result && record) {
+		disks->protecting = record->host.disks;
+		disks->all_protect = record->host.disks >= disks->n_lines;
+	}
+	roster_free(&roster);
+	return result;
+}
+
 int disks_start(struct disks **to, const struct fence_settings *settings,
 		int news, char *error, size_t size)
 {
@@ -556,7 +587,7 @@ int disks_start(struct disks **to, const struct fence_settings *settings,
 	pthread_mutex_init(&disks->lock, NULL);
 	pthread_cond_init(&disks->changed, NULL);
 	result = store_open(&disks->store, settings->group) ?:
-		 copy_lines(disks, settings) ?:
+		 copy_lines(disks, settings) ?: recall_protection(disks) ?:
 		 -pthread_create(&disks->thread, NULL, disks_run, disks);
 	if (result) {
 		snprintf(error, size, "cannot look after the disks: %s",

@@ -60,13 +60,15 @@ bool disks_may_arm(struct disks *disks, struct store *store, char *why,
 /**
  * disks_protecting() - do the disks protect the data from this host?
  * @disks: from disks_start()
+ * @all: set if that holds for every Disk line
  *
- * The answer stays as it was while a disk or the quorum cannot be reached.
+ * The answer stays as it was while a disk or the quorum cannot be reached, also
+ * across a restart of this program.
  *
- * Return: the number of disks in Disk lines if all are reserved and have this
- * host's key, otherwise 0.
+ * Return: the number of disks in Disk lines that are reserved and have this
+ * host's key.
  */
-unsigned int disks_protecting(struct disks *disks);
+unsigned int disks_protecting(struct disks *disks, bool *all);
 
 /**
  * disks_trouble() - what the status should say about the disks

@@ -96,6 +96,7 @@ int settle_keys(struct fence *fence, struct store *store)
 
 /* --- Lease ------------------------------------------------------------------ */
 
+/* Also if the kernel has the right time-out: the last daemon may have died here. */
 static void tune_watchdog(struct fence *fence, struct store *store,
 			  uint32_t before)
 {
@@ -103,14 +104,14 @@ static void tune_watchdog(struct fence *fence, struct store *store,
 	int fd, taken;
 
 	fence_times(&times, fence->settings.lease_ms, 0);
-	fence->tuned = times.watchdog == before;
-	fd = fence->tuned ? -1 : lease_borrow_watchdog(store, times.watchdog);
+	fd = lease_borrow_watchdog(store, times.watchdog);
 	if (fd < 0)
 		return;
 	taken = watchdog_set(fd, times.watchdog);
 	if (taken <= 0 || lease_give_watchdog(store, fd, taken)) {
-		watchdog_set(fd, before);
-		lease_give_watchdog(store, fd, before);
+		taken = watchdog_set(fd, before);
+		if (taken > 0)
+			lease_give_watchdog(store, fd, taken);
 	}
 	close(fd);
 	fence->tuned = true;
@@ -167,13 +168,15 @@ int settle_maintenance(struct store *store)
 	return store_get(store, PAXOS_KEYS_MAINTENANCE, false, take_any, NULL);
 }
 
-static enum fence_mode wanted_mode(const struct fence *fence, bool maintenance)
+/* @reserved: the host has Disk lines, and all of these disks are */
+static enum fence_mode wanted_mode(const struct fence *fence, bool maintenance,
+				   bool reserved)
 {
 	const struct fence_settings *settings = &fence->settings;
 
 	if (maintenance)
 		return FENCE_SUSPENDED;
-	return settings->freezes && (settings->command || fence->self.disks) ?
+	return settings->freezes && (settings->command || reserved) ?
 		       FENCE_FREEZES : FENCE_RESETS;
 }
 
@@ -202,6 +205,7 @@ int settle(struct fence *fence, struct store *store)
 	struct lease_state state;
 	enum fence_mode wanted;
 	int result;
+	bool all;
 
 	if (!fence->lease)
 		return -ENOLINK;
@@ -209,8 +213,8 @@ int settle(struct fence *fence, struct store *store)
 	if (result)
 		return result;
 	settle_time(fence, store, &state);
-	fence->self.disks = disks_protecting(fence->disks);
-	wanted = wanted_mode(fence, maintenance);
+	fence->self.disks = disks_protecting(fence->disks, &all);
+	wanted = wanted_mode(fence, maintenance, all && fence->self.disks);
 	if (!state.adjustable) {
 		if (wanted && first_time(fence, WARNED_MODE))
 			say_warning("this host still resets without a quorum: %s",
