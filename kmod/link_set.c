@@ -13,7 +13,7 @@
 })
 
 static bool links_same(const struct paxos_endpoint *a,
-			const struct paxos_endpoint *b)
+		       const struct paxos_endpoint *b)
 {
 	return a && b && paxos_endpoint_same(a, b);
 }
@@ -133,7 +133,7 @@ static int links_take(struct genl_info *info, struct paxos_group *group,
 		rcu_assign_pointer(group->links, links);
 	}
 	stays = links_same(seconds[self],
-			    rcu_dereference_raw(links->pairs[self].second));
+			   rcu_dereference_raw(links->pairs[self].second));
 	err = stays ? 0 : links_listen(info, group, seconds[self]);
 	if (err)
 		return err;
