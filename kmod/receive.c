@@ -59,9 +59,9 @@ static noinline unsigned int source_ask(struct paxos_group *group,
 }
 
 /* Why to drop an authentic @message for where it came from, or 0: see roam.c. */
-static unsigned int source_check(struct paxos_group *group,
-				 const struct sk_buff *skb,
-				 const struct paxos_message *message)
+static __always_inline unsigned int
+source_check(struct paxos_group *group, const struct sk_buff *skb,
+	     const struct paxos_message *message)
 {
 	const struct paxos_endpoint *endpoint =
 		rcu_dereference(group->endpoints[message->from]);
