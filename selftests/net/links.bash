@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
+# shellcheck disable=SC2154 # work is from lib.sh
 #
 # For tests of clusters with two networks: scripts/cluster up --links 2.
 

@@ -30,8 +30,8 @@ a_running_cluster_gets_its_second_link_host_by_host() {
 	cluster start 1
 	reload 2
 	reload 3
+	until_true fine 1 2 3
 	lead 1
-	until_true fine 1
 	shows 1 2 link null
 	shows 2 1 second_address null
 	state 1 ballot >"$work/ballot"
@@ -41,8 +41,8 @@ a_running_cluster_gets_its_second_link_host_by_host() {
 	agent_log 1 | grep '10.78.0.9:7400, is no address of this host'
 	for i in 1 2 3; do
 		cp "$work/$i.conf" "$PAXOS_RUN/$i.conf"
-		reload $i
-		[ $i -ne 2 ] || until_true complains 1 "$(lost 2 3)"
+		reload "$i"
+		[ "$i" -ne 2 ] || until_true complains 1 "$(lost 2 3)"
 	done
 	until_true fine 1 2 3
 	shows 1 2 second_address 10.78.0.2:7400
@@ -74,7 +74,7 @@ survives() {
 	lives "$lease"
 	[ "$(on 2 nlsend -k fence-keep group=u32:1)" = ok ]
 	for i in 1 2 3; do
-		is $i ballot "$(<"$work/ballot")"
+		is "$i" ballot "$(<"$work/ballot")"
 	done
 }
 

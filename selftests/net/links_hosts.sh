@@ -39,6 +39,25 @@ a_host_reboots_and_catches_up_without_the_first_network() {
 	until_true fine 1 2 3
 }
 
+a_transfer_goes_on_when_its_link_is_lost() {
+	local i
+	for i in 1 2; do
+		set_key "$i" TransferRate 1M
+		reload "$i"
+	done
+	cluster kill 3
+	until_true on 1 paxosctl propose 'without host 3 again'
+	on 1 burst -n 200 -l 30000 -r $((PATIENCE * 1000)) large >"$work/large"
+	all_chosen "$work/large" 200
+	cluster start 3
+	until_true is_not 3 transfer_from null
+	cluster unplug --silent 1
+	until_true is_even 1 2 3
+	agent_log 3 | grep 'the transfer from member . ends: link 1 is down'
+	cluster heal
+	until_true fine 1 2 3
+}
+
 a_host_starts_without_its_second_address() {
 	cluster kill 3
 	ip -n paxos-3 address flush dev eth1
@@ -92,6 +111,7 @@ copy_on() {
 	cluster unplug "$link" 3
 	until_true complains 1 "$(lost "$link" 3)"
 	until_true complains 2 "$(lost "$link" 3)"
+	until_true is_idle 3
 
 	drop_hosts 13
 	ip netns add paxos-13
@@ -106,7 +126,7 @@ copy_on() {
 	until_true shows 13 1 "link${link}_up" true
 	before=$(elsewhere)
 	until_true more_elsewhere $((before + 10))
-	complains 1 "$(lost "$link" 3)"
+	until_true complains 1 "$(lost "$link" 3)"
 	shows 1 3 link $((3 - link))
 	is 13 wait witness
 	commits 3
@@ -161,6 +181,7 @@ a_link_in_use_can_be_removed() {
 
 run_tests each_link_has_its_own_path_size \
 	a_host_reboots_and_catches_up_without_the_first_network \
+	a_transfer_goes_on_when_its_link_is_lost \
 	a_host_starts_without_its_second_address \
 	the_second_link_does_not_take_the_default_route \
 	a_new_first_address_is_found \

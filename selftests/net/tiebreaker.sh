@@ -24,7 +24,7 @@ it_hands_on_a_lead_that_it_was_given() {
 	echo 'Priority = 0' >>"$PAXOS_RUN/3.conf"
 	reload 3
 	log_lines 3 'member 3 campaigns' >"$work/campaigns"
-	lead 1
+	until_true big_host_leads
 	comes_back on 1 paxosctl transfer --to 3
 }
 
