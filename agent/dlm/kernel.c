@@ -18,6 +18,9 @@
 
 #define CONFIG	  "/sys/kernel/config"
 #define CLUSTER	  CONFIG "/dlm/cluster"
+#define COMMS	  CLUSTER "/comms"
+#define SPACES	  CLUSTER "/spaces"
+#define NOTE	  ".paxos-"
 #define LOCKSPACE "/sys/kernel/dlm"
 #define MONITOR	  "/dev/dlm-monitor"
 #define GFS2	  "/sys/fs/gfs2"
@@ -133,6 +136,124 @@ static bool take_name(const char *name, uint8_t *id, struct view_host *host)
 	       sscanf(name + end, "-%" SCNu64, &host->since) == 1;
 }
 
+/* --- Directories of hosts ---------------------------------------------------- */
+
+/* In this section, @space is the name of a lockspace, or NO_SPACE for comms. */
+#define NO_SPACE ""
+
+static char *parent_path(char path[PATH_MAX], const char *space)
+{
+	return *space ? path_of(path, SPACES "/%s/nodes", space) :
+			path_of(path, COMMS);
+}
+
+static char *note_path(char path[PATH_MAX], const char *space, uint8_t id,
+		       const struct view_host *host)
+{
+	return path_of(path, SPACES "/" NOTE "%u-%016" PRIx64 "-%" PRIu64 ":%s",
+		       id, host->life, host->since, space);
+}
+
+/* The next note about @space; false: there is none. */
+static bool next_note(DIR *spaces, const char *space, uint8_t *id,
+		      struct view_host *host)
+{
+	const struct dirent *entry;
+	const char *colon;
+
+	while (spaces && (entry = readdir(spaces))) {
+		colon = strchr(entry->d_name, ':');
+		if (colon && !strcmp(colon + 1, space) &&
+		    !strncmp(entry->d_name, NOTE, strlen(NOTE)) &&
+		    take_name(entry->d_name + strlen(NOTE), id, host))
+			return true;
+	}
+	return false;
+}
+
+static char *number_path(char path[PATH_MAX], const char *space, uint8_t id)
+{
+	char parent[PATH_MAX];
+
+	return path_of(path, "%s/%u", parent_path(parent, space), id);
+}
+
+/* The directory that release 444919a made for the host, or else today's. */
+static char *host_path(char path[PATH_MAX], const char *space, uint8_t id,
+		       const struct view_host *host)
+{
+	if (*space)
+		path_of(path, SPACES "/%s/nodes/%u-%016" PRIx64 "-%" PRIu64,
+			space, id, host->life, host->since);
+	else
+		path_of(path, COMMS "/%u-%016" PRIx64, id, host->life);
+	return access(path, F_OK) ? number_path(path, space, id) : path;
+}
+
+static void read_hosts(const char *space, struct view_host hosts[VIEW_HOSTS])
+{
+	DIR *directory = opendir(SPACES);
+	struct view_host host;
+	char path[PATH_MAX];
+	const char *name;
+	uint8_t id;
+
+	memset(hosts, 0, VIEW_HOSTS * sizeof(*hosts));
+	while (next_note(directory, space, &id, &host))
+		if (!access(number_path(path, space, id), F_OK))
+			hosts[id] = host;
+	if (directory)
+		closedir(directory);
+
+	directory = opendir(parent_path(path, space));
+	while ((name = next(directory)))
+		if (take_name(name, &id, &host))
+			hosts[id] = host;
+	if (directory)
+		closedir(directory);
+}
+
+static int drop_notes(const char *space, uint8_t id)
+{
+	DIR *spaces = opendir(SPACES);
+	struct view_host host;
+	char path[PATH_MAX];
+	int result = 0;
+	uint8_t other;
+
+	while (next_note(spaces, space, &other, &host))
+		if (other == id)
+			result |= drop(note_path(path, space, id, &host));
+	if (spaces)
+		closedir(spaces);
+	return result;
+}
+
+/*
+ * The note is made before the directory and removed after it. So whenever this
+ * process is killed, each directory has exactly one note.
+ */
+static int add_host(const char *space, uint8_t id, const struct view_host *host)
+{
+	char path[PATH_MAX], attribute[PATH_MAX];
+
+	if (drop_notes(space, id) || make(note_path(path, space, id, host)) ||
+	    make(number_path(path, space, id)))
+		return -1;
+	/* Kernels before 6.13 ignore the directory's name. */
+	return put(path_of(attribute, "%s/nodeid", path), "%u", id);
+}
+
+static int drop_host(const char *space, uint8_t id,
+		     const struct view_host *host)
+{
+	char path[PATH_MAX];
+
+	return drop(host_path(path, space, id, host)) ?: drop_notes(space, id);
+}
+
+/* --- The cluster ------------------------------------------------------------- */
+
 static void load_module(void)
 {
 	static char *const command[] = { "modprobe", "-q", "dlm", NULL };
@@ -151,22 +272,24 @@ static void load_module(void)
 /* Hosts that another program told the kernel of would be in the way. */
 static int clear_hosts(char *error, size_t size)
 {
+	struct view_host ours[VIEW_HOSTS];
 	char path[PATH_MAX];
-	struct view_host host;
 	const char *name;
+	unsigned long id;
 	int result = 0;
 	DIR *comms;
-	uint8_t id;
 
-	comms = opendir(CLUSTER "/comms");
+	read_hosts(NO_SPACE, ours);
+	comms = opendir(COMMS);
 	while (!result && (name = next(comms))) {
-		if (take_name(name, &id, &host))
+		id = strtoul(name, NULL, 10);
+		if (id < VIEW_HOSTS && ours[id].life)
 			continue;
 		if (!is_empty(LOCKSPACE)) {
 			snprintf(error, size, "the kernel's lockspaces belong to another program, such as dlm_controld: unmount what uses them and stop it, or restart this host");
 			result = -1;
 		} else {
-			drop(path_of(path, CLUSTER "/comms/%s", name));
+			drop(path_of(path, COMMS "/%s", name));
 		}
 	}
 	if (comms)
@@ -226,27 +349,6 @@ int kernel_monitor(char *error, size_t size)
 	return fd;
 }
 
-/* The directory of host @id below comms, in @path; false: there is none. */
-static bool find_host(uint8_t id, char path[PATH_MAX], uint64_t *life)
-{
-	DIR *comms = opendir(CLUSTER "/comms");
-	struct view_host host;
-	const char *name;
-	bool found = false;
-	uint8_t other;
-
-	while (!found && (name = next(comms))) {
-		found = take_name(name, &other, &host) && other == id;
-		if (found) {
-			path_of(path, CLUSTER "/comms/%s", name);
-			*life = host.life;
-		}
-	}
-	if (comms)
-		closedir(comms);
-	return found;
-}
-
 static int put_address(const char *host, const union address *address)
 {
 	struct sockaddr_storage storage = { .ss_family = AF_UNSPEC };
@@ -267,40 +369,42 @@ static int put_address(const char *host, const union address *address)
 int kernel_host(uint8_t id, uint64_t life, const union address *address,
 		bool self)
 {
-	char path[PATH_MAX], attribute[PATH_MAX + 8];
-	uint64_t former;
+	const struct view_host host = { .life = life };
+	char path[PATH_MAX], attribute[PATH_MAX];
+	struct view_host known[VIEW_HOSTS];
 
-	if (find_host(id, path, &former)) {
-		if (former == life)
-			return put_address(path, address);
-		if (drop(path))
+	read_hosts(NO_SPACE, known);
+	if (known[id].life != life) {
+		if (known[id].life && drop_host(NO_SPACE, id, &known[id]))
+			return -1;
+		if (add_host(NO_SPACE, id, &host))
 			return -1;
 	}
-	path_of(path, CLUSTER "/comms/%u-%016" PRIx64, id, life);
-	if (make(path))
+	if (put_address(host_path(path, NO_SPACE, id, &host), address))
 		return -1;
-	snprintf(attribute, sizeof(attribute), "%s/nodeid", path);
-	if (put(attribute, "%u", id) || put_address(path, address))
-		return -1;
-	snprintf(attribute, sizeof(attribute), "%s/local", path);
-	return self ? put(attribute, "1") : 0;
+	return self ? put(path_of(attribute, "%s/local", path), "1") : 0;
 }
 
 void kernel_host_moved(uint8_t id, const union address *address)
 {
+	struct view_host known[VIEW_HOSTS];
 	char path[PATH_MAX];
-	uint64_t life;
 
-	if (find_host(id, path, &life))
-		put_address(path, address);
+	read_hosts(NO_SPACE, known);
+	if (known[id].life)
+		put_address(host_path(path, NO_SPACE, id, &known[id]), address);
 }
 
 void kernel_host_died(uint8_t id, uint64_t life)
 {
-	char path[PATH_MAX];
+	struct view_host known[VIEW_HOSTS];
 
-	drop(path_of(path, CLUSTER "/comms/%u-%016" PRIx64, id, life));
+	read_hosts(NO_SPACE, known);
+	if (known[id].life == life)
+		drop_host(NO_SPACE, id, &known[id]);
 }
+
+/* --- Lockspaces -------------------------------------------------------------- */
 
 void kernel_lockspaces(void (*visit)(void *context, const char *name),
 		       void *context)
@@ -323,34 +427,7 @@ bool kernel_has(const char *name)
 
 void kernel_members(const char *name, struct view_host hosts[VIEW_HOSTS])
 {
-	char path[PATH_MAX];
-	DIR *nodes = opendir(path_of(path, CLUSTER "/spaces/%s/nodes", name));
-	struct view_host host;
-	const char *node;
-	uint8_t id;
-
-	memset(hosts, 0, VIEW_HOSTS * sizeof(*hosts));
-	while ((node = next(nodes)))
-		if (take_name(node, &id, &host))
-			hosts[id] = host;
-	if (nodes)
-		closedir(nodes);
-}
-
-static char *node_path(char path[PATH_MAX], const char *name, uint8_t id,
-		       const struct view_host *host)
-{
-	return path_of(path, CLUSTER "/spaces/%s/nodes/%u-%016" PRIx64 "-%" PRIu64,
-		       name, id, host->life, host->since);
-}
-
-static int add_node(const char *name, uint8_t id, const struct view_host *host)
-{
-	char path[PATH_MAX], attribute[PATH_MAX + 8];
-
-	node_path(path, name, id, host);
-	snprintf(attribute, sizeof(attribute), "%s/nodeid", path);
-	return make(path) || put(attribute, "%u", id) ? -1 : 0;
+	read_hosts(name, hosts);
 }
 
 int kernel_set_members(const char *name,
@@ -361,15 +438,15 @@ int kernel_set_members(const char *name,
 	int result;
 	uint8_t id;
 
-	result = make(path_of(path, CLUSTER "/spaces/%s", name));
+	result = make(path_of(path, SPACES "/%s", name));
 	kernel_members(name, known);
 	for (id = 1; id < VIEW_HOSTS; id++) {
 		if (view_same(&known[id], &hosts[id]))
 			continue;
-		if (known[id].life)
-			result |= drop(node_path(path, name, id, &known[id]));
-		if (hosts[id].life)
-			result |= add_node(name, id, &hosts[id]);
+		if (known[id].life && drop_host(name, id, &known[id]))
+			result = -1;
+		else if (hosts[id].life)
+			result |= add_host(name, id, &hosts[id]);
 	}
 	return result;
 }
@@ -416,7 +493,7 @@ int kernel_forget(const char *name)
 	static const struct view_host nobody[VIEW_HOSTS];
 	char path[PATH_MAX];
 
-	if (access(path_of(path, CLUSTER "/spaces/%s", name), F_OK))
+	if (access(path_of(path, SPACES "/%s", name), F_OK))
 		return 0;
 	return kernel_set_members(name, nobody) || drop(path) ? -1 : 0;
 }

@@ -4,12 +4,21 @@
 
 /*
  * What the kernel's DLM wants to be told, below /sys/kernel/config/dlm and
- * /sys/kernel/dlm. It asks for a number of each host and lockspace, and lets user
- * space choose the names of directories. So these say which life of a host the
- * kernel knows, and whoever comes after this process can read it there.
+ * /sys/kernel/dlm. It knows hosts by number only:
  *
- *	cluster/comms/ID-LIFE			a host, and where it is
- *	cluster/spaces/NAME/nodes/ID-LIFE-SINCE	a member of a lockspace
+ *	cluster/comms/ID			a host, and where it is
+ *	cluster/spaces/NAME/nodes/ID		a member of a lockspace
+ *
+ * Whoever comes after this process must know which life of a host that is. So each
+ * of these has a note: an empty directory below spaces, where the kernel accepts
+ * any name and ignores what is no lockspace. Unlike a file in /run, a note lasts
+ * exactly as long as the kernel's own state. Without its directory it means nothing.
+ *
+ *	cluster/spaces/.paxos-ID-LIFE-0:		of a host
+ *	cluster/spaces/.paxos-ID-LIFE-SINCE:NAME	of a member
+ *
+ * Release 444919a named the directories themselves ID-LIFE and ID-LIFE-SINCE,
+ * which Linux refuses since 6.13. Those are used until their hosts go.
  *
  * If the directory below comms is still the one that a member joined with, the
  * kernel takes that member for one that left; else its journal is recovered.
