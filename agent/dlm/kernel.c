@@ -451,6 +451,28 @@ int kernel_set_members(const char *name,
 	return result;
 }
 
+static char *recover_path(char path[PATH_MAX], const char *name, uint8_t id)
+{
+	return path_of(path, SPACES "/%s/nodes/%u/release_recover", name, id);
+}
+
+bool kernel_recovers_living(const char *name, uint8_t self)
+{
+	char path[PATH_MAX];
+
+	return !access(recover_path(path, name, self), F_OK);
+}
+
+int kernel_recover_living(const char *name, uint8_t id)
+{
+	char path[PATH_MAX];
+
+	/* It is gone if an earlier attempt got as far as removing it. */
+	if (access(recover_path(path, name, id), F_OK))
+		return 0;
+	return put(path, "1");
+}
+
 int kernel_stop(const char *name)
 {
 	char path[PATH_MAX];
@@ -535,4 +557,16 @@ void kernel_withdrawals(void)
 	}
 	if (directory)
 		closedir(directory);
+}
+
+bool kernel_withdrew(const char *cluster, const char *name)
+{
+	char path[PATH_MAX], text[8];
+
+	get(path_of(path, GFS2 "/%s:%s/withdraw", cluster, name), text,
+	    sizeof(text));
+	/* The same kernels have made this file write-only. */
+	return !strcmp(text, "1") &&
+	       get(path_of(path, GFS2 "/%s:%s/lock_module/withdraw", cluster,
+			   name), text, sizeof(text)) < 0;
 }

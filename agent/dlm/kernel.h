@@ -56,6 +56,10 @@ bool kernel_has(const char *name);
 void kernel_members(const char *name, struct view_host hosts[VIEW_HOSTS]);
 int kernel_set_members(const char *name,
 		       const struct view_host hosts[VIEW_HOSTS]);
+/* Can it recover a member that leaves? Since Linux 6.18. */
+bool kernel_recovers_living(const char *name, uint8_t self);
+/* Have it recover this member when kernel_set_members() removes it. */
+int kernel_recover_living(const char *name, uint8_t id);
 
 int kernel_stop(const char *name);
 int kernel_start(const char *name);
@@ -72,9 +76,14 @@ int kernel_forget(const char *name);
 uint8_t kernel_waits(const char *name, bool *recovers);
 
 /*
- * A GFS2 that has withdrawn has handed its journal to the others, and waits for a
- * word before it leaves its lockspace. Say it to all that do.
+ * Before Linux 6.19, a GFS2 that has withdrawn has handed its journal to the others,
+ * and waits for a word before it leaves its lockspace. Say it to all that do.
  */
 void kernel_withdrawals(void);
+/*
+ * Later ones leave by themselves, with a dirty journal. Has the GFS2 of this
+ * lockspace done that? Its event says so, too, but may have been lost.
+ */
+bool kernel_withdrew(const char *cluster, const char *name);
 
 #endif

@@ -104,7 +104,7 @@ static void online(struct dlm *dlm, const char *name)
 	ls->kernel.self.since = now_ms(CLOCK_BOOTTIME);
 }
 
-static void offline(struct dlm *dlm, const char *name)
+static void offline(struct dlm *dlm, const char *name, bool recover)
 {
 	struct lockspace *ls = find(dlm, name, strlen(name));
 
@@ -113,6 +113,7 @@ static void offline(struct dlm *dlm, const char *name)
 	ls->joins = false;
 	ls->leaves = true;
 	ls->kernel.self.life = 0;
+	ls->kernel.withdrew |= recover;
 }
 
 /* A running lockspace goes on; for that, everybody has to stop once. */
@@ -128,7 +129,7 @@ static void take_over(void *context, const char *name)
 	if (is_here(ls)) {
 		/* Only events were lost. */
 		if (pending == UEVENT_OFFLINE && !ls->leaves)
-			offline(dlm, name);
+			offline(dlm, name, false);
 		else if (pending == UEVENT_ONLINE && !ls->joins)
 			online(dlm, name);
 		return;
@@ -139,7 +140,7 @@ static void take_over(void *context, const char *name)
 		say_warning("lockspace %s: the kernel knows this host as another life of itself",
 			    name);
 	if (pending == UEVENT_OFFLINE) {
-		offline(dlm, name);
+		offline(dlm, name, false);
 	} else if (pending == UEVENT_ONLINE || !self->life ||
 		   !kernel_id(name)) {
 		online(dlm, name);
@@ -168,7 +169,7 @@ void lockspaces_hear(struct dlm *dlm)
 		if (event.what == UEVENT_ONLINE)
 			online(dlm, event.name);
 		else if (event.what == UEVENT_OFFLINE)
-			offline(dlm, event.name);
+			offline(dlm, event.name, event.recover);
 		else if (event.what == UEVENT_WITHDRAWN)
 			kernel_withdrawals();
 	}
@@ -255,6 +256,23 @@ static int join(struct dlm *dlm, struct lockspace *ls)
 	return change(dlm, ls);
 }
 
+/* The process that wants to join gets an error. */
+static int refuse(struct lockspace *ls)
+{
+	say_error("lockspace %s: cannot join, because its GFS2 has withdrawn on this host: restart the host first",
+		  ls->name);
+	kernel_event_done(ls->name, -ESTALE);
+	ls->joins = false;
+	ls->kernel.self.life = 0;
+	return 0;
+}
+
+static int leave(struct dlm *dlm, struct lockspace *ls)
+{
+	ls->kernel.withdrew |= kernel_withdrew(dlm->settings.cluster, ls->name);
+	return change(dlm, ls);
+}
+
 /* The store knows that this host has left: let the process go on. */
 static int end_leaving(struct dlm *dlm, struct lockspace *ls)
 {
@@ -265,7 +283,11 @@ static int end_leaving(struct dlm *dlm, struct lockspace *ls)
 		kernel_event_done(ls->name, 0);
 	}
 	ls->leaves = false;
-	say_notice("lockspace %s: left", ls->name);
+	if (ls->kernel.withdrew)
+		say_warning("lockspace %s: left, because its GFS2 has withdrawn: the other hosts recover its journal. Restart this host before it mounts that filesystem again, and check it with fsck.gfs2 while no host has it mounted",
+			    ls->name);
+	else
+		say_notice("lockspace %s: left", ls->name);
 	return 0;
 }
 
@@ -341,18 +363,30 @@ static uint64_t mask(const struct view_host hosts[VIEW_HOSTS])
 	return bits;
 }
 
+/* A host that has withdrawn keeps its connection: other lockspaces need it. */
+static int tell_lost(const struct lockspace *ls)
+{
+	const uint64_t living = ls->kernel.recovers_living ? ls->plan.withdrawn : 0;
+	int result = 0;
+	uint8_t id;
+
+	for (id = 1; id < VIEW_HOSTS; id++) {
+		if (living & view_bit(id))
+			result |= kernel_recover_living(ls->name, id);
+		else if (ls->plan.hosts & view_bit(id))
+			kernel_host_died(id, ls->kernel.knows[id].life);
+	}
+	return result;
+}
+
 static int start(struct dlm *dlm, struct lockspace *ls)
 {
 	struct view_kernel *kernel = &ls->kernel;
 	const struct view_keys *keys = &ls->keys;
 	const uint64_t died = ls->plan.hosts;
 	char members[256], dead[256];
-	uint8_t id;
 
-	for (id = 1; id < VIEW_HOSTS; id++)
-		if (died & view_bit(id))
-			kernel_host_died(id, kernel->knows[id].life);
-	if (kernel_set_members(ls->name, keys->view.in) ||
+	if (tell_lost(ls) || kernel_set_members(ls->name, keys->view.in) ||
 	    (ls->joins && kernel_set_id(ls->name, keys->number)) ||
 	    kernel_start(ls->name)) {
 		/* The others may have started: they must stop for this host. */
@@ -401,10 +435,12 @@ static int step(struct dlm *dlm, struct lockspace *ls)
 	ls->why[0] = '\0';
 	/* It may go without an event, when nobody could have answered one. */
 	if (ls->kernel.self.life && !kernel_has(ls->name))
-		offline(dlm, ls->name);
+		offline(dlm, ls->name, false);
 	if (ls->damaged)
 		return wait_for(ls, "because a key below " PREFIX "%s/ makes no sense here: is a later paxos-dlm in use elsewhere?",
 				ls->name);
+	ls->kernel.recovers_living = kernel_recovers_living(ls->name,
+							    ls->kernel.id);
 	view_next(&ls->keys, &ls->kernel, fenced, &asks, &plan);
 	if (plan.step != ls->plan.step || plan.hosts != ls->plan.hosts)
 		ls->since = now_ms(CLOCK_MONOTONIC);
@@ -417,6 +453,9 @@ static int step(struct dlm *dlm, struct lockspace *ls)
 			tell_members(dlm, ls);
 		return 0;
 	case VIEW_LEAVE:
+		return leave(dlm, ls);
+	case VIEW_REFUSE:
+		return refuse(ls);
 	case VIEW_PROPOSE:
 		return change(dlm, ls);
 	case VIEW_JOIN:
@@ -427,7 +466,10 @@ static int step(struct dlm *dlm, struct lockspace *ls)
 		return wait_for(ls, "until host %s has stopped: paxos-dlm must run there",
 				list(plan.hosts, hosts));
 	case VIEW_AWAIT_FENCE:
-		return 0;
+		if (!plan.withdrawn)
+			return 0;
+		return wait_for(ls, "until host %s is restarted: its GFS2 has withdrawn, and this kernel is too old to recover a host that is up",
+				list(plan.withdrawn, hosts));
 	case VIEW_START:
 		return start(dlm, ls);
 	}

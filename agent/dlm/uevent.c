@@ -57,6 +57,7 @@ static void take(struct uevent *event, const char *text, size_t length)
 	if (!name || strlen(name + 1) >= sizeof(event->name))
 		return;
 	strcpy(event->name, name + 1);
+	event->recover = !strcmp(value_of(text, length, "RELEASE_RECOVER"), "1");
 	if (!strcmp(subsystem, "dlm") && !strcmp(action, "online"))
 		event->what = UEVENT_ONLINE;
 	else if (!strcmp(subsystem, "dlm") && offline)

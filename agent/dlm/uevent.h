@@ -7,6 +7,7 @@
  * leaves it, waits until it is told that this was done.
  */
 
+#include <stdbool.h>
 #include <stddef.h>
 #include "kernel.h"
 
@@ -20,6 +21,7 @@ enum uevent_what {
 struct uevent {
 	enum uevent_what what;
 	char name[2 * KERNEL_NAME_MAX + 1];	/* of the lockspace or GFS2 */
+	bool recover;	/* it leaves with something that others must recover */
 };
 
 int uevent_open(char *error, size_t size);

@@ -33,6 +33,23 @@ bool view_died(const struct view_keys *keys, uint8_t id,
 	       !(in->life == host->life && in->since >= host->since);
 }
 
+static bool withdrew(const struct view_keys *keys, uint8_t id, uint64_t life)
+{
+	return keys->left[id].life == life && !keys->left[id].since;
+}
+
+/* Those of @among whose stay in @hosts ended in that way. */
+static uint64_t withdrawn(const struct view_keys *keys,
+			  const struct view_host *hosts, uint64_t among)
+{
+	uint8_t id;
+
+	for (id = 1; id < VIEW_HOSTS; id++)
+		if (!withdrew(keys, id, hosts[id].life))
+			among &= ~view_bit(id);
+	return among;
+}
+
 /* The hosts that are in now; and who died, until it is fenced. */
 static void propose(const struct view_keys *keys, view_fenced fenced,
 		    void *context, struct view *view)
@@ -66,7 +83,12 @@ static uint64_t not_stopped(const struct view_keys *keys)
 	return hosts;
 }
 
-static uint64_t not_fenced(const struct view_keys *keys, view_fenced fenced,
+/*
+ * A host that has withdrawn writes no more. It is waited for only by a kernel that
+ * has to recover it, and can do that only by dropping the connection to it.
+ */
+static uint64_t not_fenced(const struct view_keys *keys,
+			   const struct view_kernel *kernel, view_fenced fenced,
 			   void *context)
 {
 	const struct view_host *lost;
@@ -75,6 +97,10 @@ static uint64_t not_fenced(const struct view_keys *keys, view_fenced fenced,
 
 	for (id = 1; id < VIEW_HOSTS; id++) {
 		lost = &keys->view.lost[id];
+		if (withdrew(keys, id, lost->life) &&
+		    (kernel->recovers_living ||
+		     kernel->knows[id].life != lost->life))
+			continue;
 		if (lost->life && view_died(keys, id, lost) &&
 		    !fenced(context, id, lost->life))
 			hosts |= view_bit(id);
@@ -104,12 +130,14 @@ void view_next(const struct view_keys *keys, const struct view_kernel *kernel,
 	const uint8_t self = kernel->id;
 
 	plan->hosts = 0;
+	plan->withdrawn = 0;
 	if (!kernel->self.life) {
 		plan->step = keys->in[self].life ? VIEW_LEAVE : VIEW_RUNS;
 		return;
 	}
 	if (!view_same(&keys->in[self], &kernel->self)) {
-		plan->step = VIEW_JOIN;
+		plan->step = withdrew(keys, self, kernel->life) ? VIEW_REFUSE :
+								  VIEW_JOIN;
 		return;
 	}
 	if (!same_hosts(keys->view.in, keys->in) ||
@@ -129,11 +157,13 @@ void view_next(const struct view_keys *keys, const struct view_kernel *kernel,
 	if (plan->hosts)
 		return;
 	plan->step = VIEW_AWAIT_FENCE;
-	plan->hosts = not_fenced(keys, fenced, context);
+	plan->hosts = not_fenced(keys, kernel, fenced, context);
+	plan->withdrawn = withdrawn(keys, keys->view.lost, plan->hosts);
 	if (plan->hosts)
 		return;
 	plan->step = VIEW_START;
 	plan->hosts = to_recover(keys, kernel);
+	plan->withdrawn = withdrawn(keys, kernel->knows, plan->hosts);
 }
 
 /* --- What it says in the store ------------------------------------------------ */
@@ -188,12 +218,15 @@ void view_change(const struct view_keys *keys, const struct view_kernel *kernel,
 		 const struct view_plan *plan, struct view_change *change)
 {
 	const uint8_t id = kernel->id;
+	struct view_host stay = keys->in[id];
 	char *text = change->text;
 
 	change->n_ifs = change->n_puts = 0;
 	switch (plan->step) {
 	case VIEW_LEAVE:
-		write_host(&keys->in[id], text);
+		if (kernel->withdrew)
+			stay.since = 0;
+		write_host(&stay, text);
 		add_if(change, "in/%u", id, keys->in_mod[id]);
 		add_put(change, "in/%u", id, true, false);
 		add_put(change, "stopped/%u", id, true, false);

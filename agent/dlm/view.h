@@ -20,6 +20,13 @@
  *	in/ID		this host wants to be in; belongs to its lease
  *	left/ID		this host has left, and there is nothing to recover
  *	stopped/ID	the generation that this host has stopped for
+ *
+ * Since Linux 6.19 a GFS2 that withdraws stops writing and leaves with a dirty
+ * journal. Its host then puts its life into left/ID, with 0 for "since". That covers
+ * no stay, so a paxos-dlm that does not know this takes the host for dead, and
+ * recovers it once it is fenced. A kernel with release_recover does so at once.
+ * That life never joins again: a member that is removed and added in one step is
+ * not recovered.
  */
 
 #include <stdbool.h>
@@ -71,6 +78,8 @@ struct view_keys {
  * @useless: no generation up to this one can be started: this kernel may have
  *	been started with it and was stopped since
  * @knows: the hosts that the kernel was last told of
+ * @withdrew: it leaves with something that the others must recover
+ * @recovers_living: it can recover a member whose host is still up
  */
 struct view_kernel {
 	uint8_t id;
@@ -79,11 +88,14 @@ struct view_kernel {
 	uint64_t generation;
 	uint64_t useless;
 	struct view_host knows[VIEW_HOSTS];
+	bool withdrew;
+	bool recovers_living;
 };
 
 enum view_step {
 	VIEW_RUNS,		/* nothing to do; or it has left */
-	VIEW_LEAVE,		/* view_change(): out, and nothing to recover */
+	VIEW_LEAVE,		/* view_change(): out */
+	VIEW_REFUSE,		/* it has withdrawn, and must not join again */
 	VIEW_JOIN,		/* view_change(): in */
 	VIEW_PROPOSE,		/* view_change(): a new view */
 	VIEW_STOP,		/* stop the kernel, then view_change() says so */
@@ -96,6 +108,7 @@ struct view_plan {
 	enum view_step step;
 	struct view view;
 	uint64_t hosts;		/* bit ID - 1 */
+	uint64_t withdrawn;	/* those of @hosts that have withdrawn */
 };
 
 /**

@@ -30,12 +30,14 @@ struct content {
 };
 
 /* How a stay ended, as it really was. */
-enum end { GOES_ON, LEFT, DIED };
+enum end { GOES_ON, LEFT, WITHDREW, DIED };
 
 struct stay {
 	uint8_t id;
 	struct view_host host;
 	enum end end;
+	bool unmounted;
+	bool dirty;		/* its GFS2 has given up, and writes no more */
 	uint64_t generation;	/* that its kernel was last started with */
 };
 
@@ -47,11 +49,13 @@ struct stay {
  * @kernel: what that program knows; @real: what is true of the kernel
  * @wanted: a filesystem is mounted
  * @leaves: its unmounting waits
+ * @withdrew: in this life
+ * @old: its kernel can only recover hosts that are fenced
  * @leased: the life whose lease the store still has; 0: none
  */
 struct host {
 	bool up, cut, daemon;
-	bool wanted, leaves;
+	bool wanted, leaves, withdrew, old;
 	uint64_t life;
 	uint64_t leased;
 	uint64_t seen;
@@ -151,14 +155,19 @@ static struct stay *stay_of(struct hosts *hosts, uint8_t id,
 
 static void note_left(struct hosts *hosts, uint8_t id, const char *value)
 {
+	struct stay *stay = hosts->stays + hosts->n_stays - 1;
 	struct view_host host;
-	struct stay *stay;
 
 	assert_int_equal(sscanf(value, "%" SCNx64 ":%" SCNu64, &host.life,
 				&host.since), 2);
-	stay = stay_of(hosts, id, &host);
-	must(hosts, stay && stay->end != DIED, "a dead host leaves");
-	stay->end = LEFT;
+	/* A withdrawal names no stay: it is the last one of that life. */
+	while (!host.since && stay->host.life != host.life)
+		stay--;
+	if (host.since)
+		stay = stay_of(hosts, id, &host);
+	/* The change may arrive after the host has died. */
+	must(hosts, stay && stay->unmounted, "a host leaves that did not want to");
+	stay->end = stay->dirty ? WITHDREW : LEFT;
 }
 
 static bool apply(struct hosts *hosts, uint8_t id, uint64_t life,
@@ -249,7 +258,8 @@ static void check_start(struct hosts *hosts, uint8_t self,
 			     self, id);
 			continue;
 		}
-		must(hosts, stay_of(hosts, id, &host->real.self)->end == LEFT,
+		must(hosts, stay_of(hosts, id, &host->real.self)->end == LEFT ||
+			    host->withdrew,
 		     "host %u starts without host %u, which may still write",
 		     self, id);
 	}
@@ -257,10 +267,12 @@ static void check_start(struct hosts *hosts, uint8_t self,
 
 /*
  * What a dead host held is recovered; what a host gave back is not, unless it has
- * restarted since and has left once more: nobody remembers the first time then.
+ * restarted since and has left once more, or has withdrawn since: nobody remembers
+ * the first time then.
  */
 static void check_recovery(struct hosts *hosts, const struct host *host,
-			   const struct view_keys *keys, uint64_t recovers)
+			   const struct view_keys *keys,
+			   const struct view_plan *plan)
 {
 	uint8_t id;
 
@@ -270,13 +282,20 @@ static void check_recovery(struct hosts *hosts, const struct host *host,
 				  !view_same(known, &keys->view.in[id]);
 		const bool died = gone &&
 				  stay_of(hosts, id, known)->end != LEFT;
-		const bool recovered = recovers & view_bit(id);
+		const bool recovered = plan->hosts & view_bit(id);
+		const bool living = !host->old && plan->withdrawn & view_bit(id);
 
 		must(hosts, recovered || !died, "host %u died, and nobody cares",
 		     id);
-		must(hosts, died || !recovered ||
+		must(hosts, died || !recovered || hosts->host[id].withdrew ||
 			    hosts->host[id].life != known->life,
 		     "host %u has left, and is recovered", id);
+		must(hosts, !recovered || living ||
+			    fenced(hosts, id, known->life),
+		     "host %u is up, and loses its connection", id);
+		must(hosts, !recovered || keys->view.in[id].life != known->life,
+		     "host %u is removed and added: the kernel recovers nothing",
+		     id);
 		hosts->recovered += recovered;
 	}
 }
@@ -290,7 +309,7 @@ static void start(struct hosts *hosts, uint8_t id, const struct view_keys *keys,
 	struct stay *stay = stay_of(hosts, id, &host->real.self);
 
 	check_start(hosts, id, keys);
-	check_recovery(hosts, host, keys, plan->hosts);
+	check_recovery(hosts, host, keys, plan);
 	host->real.generation = keys->generation;
 	memcpy(host->real.knows, keys->view.in, sizeof(host->real.knows));
 	memcpy(host->kernel.knows, keys->view.in, sizeof(host->kernel.knows));
@@ -346,6 +365,12 @@ static void look(struct hosts *hosts, uint8_t id)
 		if (host->leaves)
 			left(host);
 		break;
+	case VIEW_REFUSE:
+		must(hosts, host->withdrew, "host %u may not join", id);
+		host->wanted = false;
+		host->kernel.self.life = 0;
+		left(host);
+		break;
 	case VIEW_STOP:
 		host->real.generation = 0;
 		host->kernel.generation = 0;
@@ -392,7 +417,26 @@ void hosts_leave(struct hosts *hosts, unsigned int id)
 		return;
 	host->wanted = false;
 	host->leaves = true;
+	stay_of(hosts, id, &host->real.self)->unmounted = true;
 	host->kernel.self.life = 0;
+}
+
+void hosts_withdraw(struct hosts *hosts, unsigned int id)
+{
+	struct host *host = &hosts->host[id];
+
+	if (!host->wanted || !host->daemon || !host->real.generation)
+		return;
+	hosts_leave(hosts, id);
+	stay_of(hosts, id, &host->real.self)->dirty = true;
+	host->withdrew = true;
+	host->kernel.withdrew = true;
+}
+
+void hosts_use_old_kernel(struct hosts *hosts, unsigned int id)
+{
+	hosts->host[id].old = true;
+	hosts->host[id].kernel.recovers_living = false;
 }
 
 void hosts_die(struct hosts *hosts, unsigned int id)
@@ -406,7 +450,7 @@ void hosts_die(struct hosts *hosts, unsigned int id)
 	if (stay && stay->end == GOES_ON)
 		stay->end = DIED;
 	host->up = host->cut = host->daemon = false;
-	host->wanted = host->leaves = false;
+	host->wanted = host->leaves = host->withdrew = false;
 	memset(&host->real, 0, sizeof(host->real));
 }
 
@@ -420,6 +464,8 @@ static void start_daemon(struct hosts *hosts, uint8_t id)
 	memset(&host->kernel, 0, sizeof(host->kernel));
 	host->kernel.id = id;
 	host->kernel.life = host->life;
+	host->kernel.withdrew = host->withdrew;
+	host->kernel.recovers_living = !host->old;
 	memcpy(host->kernel.knows, host->real.knows, sizeof(host->real.knows));
 	if (!host->wanted)
 		return;
@@ -464,6 +510,8 @@ static void random_fault(struct hosts *hosts, uint8_t id)
 		hosts->host[id].cut = hosts->host[id].up;
 	else if (what < faults->death + faults->cut + faults->kill)
 		hosts_kill(hosts, id);
+	else if (what >= 1000 - faults->withdrawal)
+		hosts_withdraw(hosts, id);
 }
 
 /* Whatever else may happen to a host in its time. */
@@ -610,6 +658,9 @@ void hosts_heal(struct hosts *hosts)
 		      hosts->pending[hosts->n_pending].life,
 		      &hosts->pending[hosts->n_pending].change);
 	}
+	for (id = 1; id <= HOSTS; id++)
+		if (hosts->host[id].withdrew)
+			hosts_die(hosts, id);
 	hosts_settle(hosts);
 	for (id = 1; id <= HOSTS; id++) {
 		hosts_boot(hosts, id);

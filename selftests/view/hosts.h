@@ -19,12 +19,14 @@
  * @cut: a host is cut off, and goes on writing until it is reset
  * @kill: paxos-dlm dies; the kernel stops the lockspace
  * @late: a change of the store is made long after its answer was given up
+ * @withdrawal: a GFS2 leaves with a dirty journal
  */
 struct faults {
 	unsigned int death;
 	unsigned int cut;
 	unsigned int kill;
 	unsigned int late;
+	unsigned int withdrawal;
 };
 
 struct hosts;
@@ -40,6 +42,9 @@ bool hosts_settled(const struct hosts *hosts);
 /* For tests of one story. */
 void hosts_join(struct hosts *hosts, unsigned int id);
 void hosts_leave(struct hosts *hosts, unsigned int id);
+void hosts_withdraw(struct hosts *hosts, unsigned int id);
+/* From now on its kernel has no release_recover. */
+void hosts_use_old_kernel(struct hosts *hosts, unsigned int id);
 void hosts_die(struct hosts *hosts, unsigned int id);
 void hosts_boot(struct hosts *hosts, unsigned int id);
 void hosts_kill(struct hosts *hosts, unsigned int id);

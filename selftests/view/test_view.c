@@ -147,6 +147,49 @@ static void a_new_program_takes_over(void **state)
 	tell(program_dies, 0, 0);
 }
 
+static void withdraws(struct hosts *hosts)
+{
+	hosts_withdraw(hosts, 2);
+}
+
+static void a_host_that_withdraws_is_recovered_while_it_is_up(void **state)
+{
+	(void)state;
+	tell(withdraws, 2, 2);
+}
+
+static void withdraws_and_mounts(struct hosts *hosts)
+{
+	unsigned int i;
+
+	hosts_withdraw(hosts, 2);
+	for (i = 0; i < 20; i++) {
+		hosts_go_on(hosts, 6);
+		hosts_join(hosts, 2);
+	}
+}
+
+static void mounting_again_does_not_hide_a_withdrawal(void **state)
+{
+	(void)state;
+	tell(withdraws_and_mounts, 2, 2);
+}
+
+static void withdraws_beside_an_old_kernel(struct hosts *hosts)
+{
+	hosts_use_old_kernel(hosts, 3);
+	hosts_withdraw(hosts, 2);
+	hosts_go_on(hosts, 1000);
+	assert_false(hosts_settled(hosts));
+	hosts_die(hosts, 2);
+}
+
+static void an_old_kernel_recovers_it_after_its_restart(void **state)
+{
+	(void)state;
+	tell(withdraws_beside_an_old_kernel, 2, 2);
+}
+
 /* SEED=N repeats one run. */
 static void no_order_of_events_breaks_a_law(void **state)
 {
@@ -155,6 +198,7 @@ static void no_order_of_events_breaks_a_law(void **state)
 		{ .death = 5 },
 		{ .kill = 10, .late = 50 },
 		{ .death = 3, .cut = 5, .kill = 5, .late = 100 },
+		{ .death = 3, .kill = 5, .late = 50, .withdrawal = 10 },
 	};
 	const char *one = getenv("SEED");
 	uint64_t seed = one ? strtoull(one, NULL, 10) : 1;
@@ -163,8 +207,10 @@ static void no_order_of_events_breaks_a_law(void **state)
 
 	(void)state;
 	for (; seed <= last; seed++) {
-		struct hosts *hosts = hosts_new(seed, &kinds[seed % 4]);
+		struct hosts *hosts = hosts_new(seed, &kinds[seed % 5]);
 
+		if (seed % 2)
+			hosts_use_old_kernel(hosts, 1);
 		for (i = 0; i < EVENTS; i++)
 			hosts_event(hosts);
 		hosts_heal(hosts);
@@ -233,6 +279,9 @@ int main(void)
 		cmocka_unit_test(the_last_one_recovers_two),
 		cmocka_unit_test(two_of_three_return_after_all_lost_power),
 		cmocka_unit_test(a_new_program_takes_over),
+		cmocka_unit_test(a_host_that_withdraws_is_recovered_while_it_is_up),
+		cmocka_unit_test(mounting_again_does_not_hide_a_withdrawal),
+		cmocka_unit_test(an_old_kernel_recovers_it_after_its_restart),
 		cmocka_unit_test(no_order_of_events_breaks_a_law),
 		cmocka_unit_test(what_makes_no_sense_is_refused),
 		cmocka_unit_test(the_largest_view_survives_the_store),
