@@ -565,8 +565,9 @@ bool kernel_withdrew(const char *cluster, const char *name)
 
 	get(path_of(path, GFS2 "/%s:%s/withdraw", cluster, name), text,
 	    sizeof(text));
+	if (strcmp(text, "1"))
+		return false;
 	/* The same kernels have made this file write-only. */
-	return !strcmp(text, "1") &&
-	       get(path_of(path, GFS2 "/%s:%s/lock_module/withdraw", cluster,
-			   name), text, sizeof(text)) < 0;
+	path_of(path, GFS2 "/%s:%s/lock_module/withdraw", cluster, name);
+	return get(path, text, sizeof(text)) < 0 && errno == EACCES;
 }
