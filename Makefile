@@ -63,7 +63,10 @@ help:
 ## check-kasan       in User Mode Linux with KASAN, lockdep and kmemleak
 ## check-crash       three virtual machines whose power is cut
 ## check-dlm         three that share GFS2, and lose power, network and daemons;
-##                   check-dlm-long: what takes longer
+##                   check-dlm-long: what takes longer;
+##                   check-dlm-kernels: on 6.1, 6.12 and the newest kernel;
+##                   check-dlm-new: one machine mounts GFS2 on the newest kernel
+## check-storage     GFS2, OCFS2, shared LVM and clustered MD in a complete Debian
 ## check-etcd        paxos-etcd, with etcd's own tests and clients
 ## check-upgrade     three that get this build after released ones, under load
 ## check-releases    the programs of each release on the modules of the others
@@ -136,6 +139,12 @@ check-dlm:
 	@scripts/check dlm
 check-dlm-long:
 	@scripts/check dlm-long
+check-dlm-kernels:
+	@scripts/check dlm-kernels
+check-dlm-new:
+	@scripts/check --kernel new dlm-alone
+check-storage:
+	@selftests/debian/storage
 check-etcd:
 	@scripts/check etcd
 check-deb:
@@ -170,6 +179,7 @@ install: all
 		$(DESTDIR)$(PREFIX)/share/doc/paxos $(DESTDIR)$(PREFIX)/share/paxos \
 		$(DESTDIR)$(PREFIX)/lib/systemd/system \
 		$(DESTDIR)$(PREFIX)/lib/systemd/system-generators \
+		$(DESTDIR)$(PREFIX)/lib/udev/rules.d \
 		$(DESTDIR)$(PREFIX)/lib/modules-load.d
 	install -d -m 700 $(DESTDIR)$(SYSCONFDIR)/paxos
 	install -m 755 $(PROGRAMS) $(DESTDIR)$(PREFIX)/sbin
@@ -181,7 +191,8 @@ install: all
 			exit; \
 	done
 	install -m 644 agent/*/*.conf agent/OPERATING.md agent/monitoring/METRICS.md \
-		$(DESTDIR)$(PREFIX)/share/doc/paxos
+		agent/dlm/filesystems.md $(DESTDIR)$(PREFIX)/share/doc/paxos
+	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
 	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
 	for unit in agent/*/*.service; do \
 		sed '$(PLACES)' $$unit \
@@ -204,6 +215,7 @@ uninstall:
 		$(addprefix share/doc/paxos/,$(notdir $(wildcard agent/*/*.conf))) \
 		$(addprefix lib/systemd/system/,$(notdir $(wildcard agent/*/*.service))) \
 		share/doc/paxos/METRICS.md share/paxos/alerts.yml \
+		share/doc/paxos/filesystems.md lib/udev/rules.d/51-paxos-dlm.rules \
 		share/doc/paxos/OPERATING.md lib/modules-load.d/paxos.conf) \
 		$(DESTDIR)$(GENERATOR)
 	for dir in $(addprefix $(DESTDIR)$(PREFIX)/share/,doc/paxos paxos); do \
@@ -218,4 +230,4 @@ clean:
 	rm -rf $(B)
 
 .DEFAULT_GOAL := all
-.PHONY: all help programs module install uninstall module_install deb unit check lint check-operating check-612 check-new check-long soak check-kasan check-crash check-upgrade check-releases check-dlm check-dlm-long check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean
+.PHONY: all help programs module install uninstall module_install deb unit check lint check-operating check-612 check-new check-long soak check-kasan check-crash check-upgrade check-releases check-dlm check-dlm-long check-dlm-kernels check-dlm-new check-storage check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean
