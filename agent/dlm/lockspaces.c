@@ -249,11 +249,13 @@ static int arm(struct dlm *dlm, bool armed)
 static int join(struct dlm *dlm, struct lockspace *ls)
 {
 	const int error = arm(dlm, true);
+	char why[sizeof(ls->why)];
 
-	if (error)
-		return wait_for(ls, "for the fence of this host: %s",
-				strerror(-error));
-	return change(dlm, ls);
+	if (!error)
+		return change(dlm, ls);
+	fence_trouble(dlm->fence, why, sizeof(why));
+	return wait_for(ls, "for the fence of this host: %s",
+			*why ? why : strerror(-error));
 }
 
 /* The process that wants to join gets an error. */
