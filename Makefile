@@ -62,6 +62,7 @@ help:
 ## soak              ten minutes at full rate: memory and disk end flat
 ## check-kasan       in User Mode Linux with KASAN, lockdep and kmemleak
 ## check-crash       three virtual machines whose power is cut
+## check-fence       fencing with the default lease, in virtual time
 ## check-dlm         three that share GFS2, and lose power, network and daemons;
 ##                   check-dlm-long: what takes longer;
 ##                   check-dlm-kernels: on 6.1, 6.12 and the newest kernel;
@@ -135,6 +136,8 @@ check-upgrade:
 	@scripts/check upgrade
 check-releases:
 	@scripts/check releases
+check-fence:
+	@scripts/check fence
 check-dlm:
 	@scripts/check dlm
 check-dlm-long:
@@ -191,7 +194,8 @@ install: all
 			exit; \
 	done
 	install -m 644 agent/*/*.conf agent/OPERATING.md agent/monitoring/METRICS.md \
-		agent/dlm/filesystems.md $(DESTDIR)$(PREFIX)/share/doc/paxos
+		agent/dlm/filesystems.md agent/dlm/fencing.md \
+		$(DESTDIR)$(PREFIX)/share/doc/paxos
 	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
 	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
 	for unit in agent/*/*.service; do \
@@ -215,6 +219,7 @@ uninstall:
 		$(addprefix share/doc/paxos/,$(notdir $(wildcard agent/*/*.conf))) \
 		$(addprefix lib/systemd/system/,$(notdir $(wildcard agent/*/*.service))) \
 		share/doc/paxos/METRICS.md share/paxos/alerts.yml \
+		share/doc/paxos/fencing.md \
 		share/doc/paxos/filesystems.md lib/udev/rules.d/51-paxos-dlm.rules \
 		share/doc/paxos/OPERATING.md lib/modules-load.d/paxos.conf) \
 		$(DESTDIR)$(GENERATOR)
@@ -230,4 +235,4 @@ clean:
 	rm -rf $(B)
 
 .DEFAULT_GOAL := all
-.PHONY: all help programs module install uninstall module_install deb unit check lint check-operating check-612 check-new check-long soak check-kasan check-crash check-upgrade check-releases check-dlm check-dlm-long check-dlm-kernels check-dlm-new check-storage check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean
+.PHONY: all help programs module install uninstall module_install deb unit check lint check-operating check-612 check-new check-long soak check-kasan check-crash check-upgrade check-releases check-fence check-dlm check-dlm-long check-dlm-kernels check-dlm-new check-storage check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean
