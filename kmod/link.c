@@ -14,12 +14,14 @@
  *
  * A member is still one host (roam.c). The answers name the kernel that gave them,
  * and the idle link is barred unless it leads to the same kernel as the one in
- * use. Another kernel takes over only when the member has fallen silent.
+ * use. Another kernel takes over only when the member has fallen silent, no other
+ * member hears it on the link in use, and no fork of it is known.
  */
 #define ROUND_US	100000
 #define BEHIND_LOST	3	/* two Probes in a row had no answer */
 #define BEHIND_GONE	10
 #define STEADY		30	/* answers until the first link is used again */
+#define VACANT		30	/* outlasts the pauses between hints and Witnesses */
 
 /*
  * All other stamps have one of the two lowest bits set, in older builds, too. Those
@@ -130,6 +132,7 @@ void paxos_link_renew(struct paxos_group *group, u8 id)
 		return;
 	memset(links->pairs[id].link, 0, sizeof(links->pairs[id].link));
 	memset(&links->pairs[id].moved, 0, sizeof(links->pairs[id].moved));
+	links->pairs[id].vacant = 0;
 	link_use(group, id, PAXOS_WAY_FIRST);
 }
 
@@ -177,15 +180,14 @@ void paxos_link_watch(struct paxos_group *group, u64 now)
 }
 
 /* @way has just answered. Should it be the link in use? */
-static bool link_is_better(const struct paxos_group *group, u8 id,
-			   const struct paxos_link_pair *pair,
-			   enum paxos_way way, u64 now)
+static bool link_is_better(const struct paxos_link_pair *pair,
+			   enum paxos_way way)
 {
 	const struct paxos_link *other = &pair->link[!way];
 
 	if (!link_same_host(pair))
 		return other->behind >= BEHIND_GONE &&
-		       !paxos_roam_settled(group, id, now);
+		       pair->vacant >= (other->instance ? VACANT : BEHIND_GONE);
 	return other->behind >= BEHIND_LOST ||
 	       (way == PAXOS_WAY_FIRST && pair->link[way].steady >= STEADY);
 }
@@ -218,8 +220,12 @@ static enum paxos_drop link_answered(struct paxos_group *group,
 	other->behind = min(other->behind + 1, BEHIND_GONE);
 	if (other->behind >= BEHIND_LOST)
 		other->steady = 0;
-	link_use(group, id,
-		 link_is_better(group, id, pair, way, now) ? way : group->ways[id]);
+	if (way == group->ways[id] || paxos_roam_settled(group, id, now) ||
+	    paxos_roam_forked(group, id, now))
+		pair->vacant = 0;
+	else
+		pair->vacant = min(pair->vacant + 1, VACANT);
+	link_use(group, id, link_is_better(pair, way) ? way : group->ways[id]);
 	return PAXOS_DROP_NONE;
 }
 
@@ -288,6 +294,25 @@ const struct paxos_endpoint *paxos_link_found(const struct paxos_group *group,
 
 	return link_first_is_gone(pair) && pair->moved.answers ?
 	       &pair->moved.place : NULL;
+}
+
+/*
+ * Another member hears member @id at @place. If that is on the link in use, only our
+ * way there has failed, and a change would let two hosts vote under one id.
+ *
+ * Returns the hint for roam.c, which knows first addresses only.
+ */
+const struct paxos_endpoint *paxos_link_told(struct paxos_group *group, u8 id,
+					     const struct paxos_endpoint *place)
+{
+	struct paxos_link_pair *pair = link_pair(group, id);
+
+	if (!pair)
+		return place;
+	if (paxos_endpoint_same(place, paxos_link_endpoint(group, id)))
+		pair->vacant = 0;
+	return paxos_endpoint_same(place, paxos_link_second(group, id)) ?
+	       link_first(group, id) : place;
 }
 
 /* Is @from the second address of member @id, with the member itself there? */

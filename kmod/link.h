@@ -27,11 +27,13 @@ struct paxos_link {
  * @second: its second address, or NULL; written like &paxos_group.endpoints
  * @link: by enum paxos_way; protected by the group's lock, like @moved
  * @moved: may be its new first address; it is if @moved.answers is not 0
+ * @vacant: answers on the idle link since anything spoke against a change to it
  */
 struct paxos_link_pair {
 	struct paxos_endpoint __rcu *second;
 	struct paxos_link link[PAXOS_LINKS];
 	struct paxos_candidate moved;
+	u8 vacant;
 };
 
 /**

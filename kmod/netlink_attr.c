@@ -489,7 +489,8 @@ static int peer_set(struct paxos_group *group, struct genl_info *info,
 		return REFUSE(info, attr, -ENOENT, "no member with this id");
 	}
 	if (told)
-		paxos_roam_note(group, id, PAXOS_TOLD, told);
+		paxos_roam_note(group, id, PAXOS_TOLD,
+				paxos_link_told(group, id, told));
 	paxos_endpoint_free(told);
 	now = paxos_now();
 	seen = &group->seen[id];

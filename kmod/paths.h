@@ -222,6 +222,7 @@ unsigned int paxos_roam_admit(struct paxos_group *group,
 			      const struct paxos_message *message,
 			      const struct paxos_endpoint *from);
 /* roam.c: group locked */
+bool paxos_roam_forked(const struct paxos_group *group, u8 id, u64 now);
 bool paxos_roam_settled(const struct paxos_group *group, u8 id, u64 now);
 const struct paxos_endpoint *paxos_roam_place(const struct paxos_group *group,
 					      u8 id, enum paxos_clue clue);
@@ -254,6 +255,8 @@ void paxos_link_seen(struct paxos_group *group,
 		     const struct paxos_endpoint *from);
 const struct paxos_endpoint *paxos_link_found(const struct paxos_group *group,
 					      u8 id);
+const struct paxos_endpoint *paxos_link_told(struct paxos_group *group, u8 id,
+					     const struct paxos_endpoint *place);
 bool paxos_link_bars(const struct paxos_group *group, u8 id,
 		     const struct paxos_endpoint *source,
 		     const struct paxos_endpoint *from);

@@ -59,6 +59,13 @@ bool paxos_roam_settled(const struct paxos_group *group, u8 id, u64 now)
 	       (probe->runs && roam_recent(probe->heard, now));
 }
 
+/* Was a host heard lately that must never take the place of member @id? */
+bool paxos_roam_forked(const struct paxos_group *group, u8 id, u64 now)
+{
+	lockdep_assert_held(&group->lock);
+	return group->roams[id] && now < group->roams[id]->fork_until;
+}
+
 /* Where @clue puts member @id, or NULL. */
 const struct paxos_endpoint *paxos_roam_place(const struct paxos_group *group,
 					      u8 id, enum paxos_clue clue)
@@ -305,6 +312,18 @@ static bool roam_is_fork(const struct paxos_core *core,
 	       witness->witness.known > core->durable;
 }
 
+static void roam_note_fork(struct paxos_group *group,
+			   const struct paxos_message *message,
+			   const struct paxos_endpoint *from)
+{
+	struct paxos_roam *roam = group->roams[message->from];
+
+	if (message->type != PAXOS_WITNESS || !roam_is_fork(&group->core, message))
+		return;
+	paxos_endpoint_move(&roam->fork, from);
+	roam->fork_until = paxos_now() + FORK_US;
+}
+
 static unsigned int roam_judge(struct paxos_group *group,
 			       const struct paxos_message *message,
 			       const struct paxos_endpoint *from)
@@ -322,8 +341,10 @@ static unsigned int roam_judge(struct paxos_group *group,
 		paxos_link_seen(group, message, from);
 		return PAXOS_DROP_NONE;
 	}
-	if (roam && paxos_link_bars(group, id, &roam->source, from))
+	if (roam && paxos_link_bars(group, id, &roam->source, from)) {
+		roam_note_fork(group, message, from);
 		return PAXOS_DROP_ELSEWHERE;
+	}
 	if (roam && paxos_endpoint_same(&roam->source, from))
 		return PAXOS_DROP_NONE;
 	/* An unknown host may reveal a newer epoch, but not stop this member. */
@@ -341,10 +362,7 @@ static unsigned int roam_judge(struct paxos_group *group,
 			roam_asked(group, message, from);
 		break;
 	case PAXOS_WITNESS:
-		if (roam_is_fork(&group->core, message)) {
-			paxos_endpoint_move(&roam->fork, from);
-			roam->fork_until = paxos_now() + FORK_US;
-		}
+		roam_note_fork(group, message, from);
 		break;
 	case PAXOS_PROBE_REPLY:
 		if (!message->stamp)

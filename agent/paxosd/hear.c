@@ -100,16 +100,24 @@ static void drop(struct heart *heart, enum heartbeat_drop reason,
 			    heartbeat_drop_name(reason), count);
 }
 
-static void tell_copy(struct heart *heart, uint8_t id,
-		      const union address *address)
+/* Another host than member @id has sent a heartbeat from @address. */
+static void hear_other(struct heart *heart, uint8_t id,
+		       const union address *address)
 {
+	const struct group_state *state = &heart->driver.state;
+	const struct group_member *member = members_find(state, id);
 	char name[ADDRESS_NAME_SIZE], real[ADDRESS_NAME_SIZE];
+	union address used = heart->senders[id].expected;
 
+	if (state->heard[id] >= GROUP_SILENT_MS ||
+	    !sender_lasts(&heart->senders[id], agent_now()))
+		return;
+	if (member && member->link == LINK_SECOND)
+		links_agent(&heart->agent->config, member, &used);
 	heart->copy_heard = agent_now();
 	warning_caution(WARNING_SECOND_HOST,
 			"a second host at %s claims to be member %u, and is ignored while %s answers. If it is a copy, stop it; if the member has moved, run paxosctl group del %u on the old host",
-			address_name(address, name), id,
-			address_name(&heart->senders[id].expected, real),
+			address_name(address, name), id, address_name(&used, real),
 			heart->agent->config.group);
 }
 
@@ -129,8 +137,7 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 	case SENDER_REPLAY:	/* networks repeat and reorder datagrams */
 		return;
 	case SENDER_OTHER:
-		if (answers && sender_lasts(sender, now))
-			tell_copy(heart, id, address);
+		hear_other(heart, id, address);
 		return;
 	case SENDER_UNPROVEN:
 		if (!answers && !lost)
@@ -155,19 +162,26 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 static void hear_on(struct heart *heart, enum link link,
 		    struct heartbeat *heartbeat, const union address *address)
 {
-	const struct group_member *member =
-		members_find(&heart->driver.state, heartbeat->from);
+	const uint8_t id = heartbeat->from;
+	const struct group_member *member = members_find(&heart->driver.state, id);
 	const bool barred = member && member->links_barred & 1 << link;
+	struct sender *sender = &heart->senders[id];
 	union address second;
 
-	if (link == LINK_FIRST) {
-		/* A member that has lost its memory answers on no link. */
-		if (!barred || !member->links_up)
-			hear_from(heart, heartbeat, address);
-	} else if (!barred && links_agent(&heart->agent->config, member, &second) &&
-		   address_same(address, &second)) {
-		hear_from(heart, heartbeat, &heart->senders[member->id].expected);
+	if (link == LINK_SECOND) {
+		if (!links_agent(&heart->agent->config, member, &second) ||
+		    !address_same(address, &second))
+			return;
+		heart->has_second |= 1ULL << (id - 1);
 	}
+	if (!barred)
+		hear_from(heart, heartbeat,
+			  link == LINK_FIRST ? address : &sender->expected);
+	else if (sender_judge_barred(sender, member, heartbeat, address, agent_now()))
+		hear_other(heart, id, address);
+	/* A member that has lost its memory answers on no link. */
+	else if (link == LINK_FIRST && !member->links_up)
+		hear_from(heart, heartbeat, address);
 }
 
 void heart_receive(struct heart *heart, enum link link)

@@ -38,6 +38,7 @@ struct complaint {
  * @level: its part in FeatureLevel
  * @members: who the members are
  * @senders: which host each of them is
+ * @has_second: members that were ever heard on link 2, by 1 << (id - 1)
  * @copy_heard: when a second host was last heard; 0: there is none
  */
 struct heart {
@@ -59,6 +60,7 @@ struct heart {
 	struct replacement_driver replacement;
 	struct level_driver level;
 	struct complaint drops[HEARTBEAT_DROPS];
+	uint64_t has_second;
 	uint64_t copy_heard;
 	struct complaint unsent[PAXOS_NL_MEMBERS_MAX + 1];
 };

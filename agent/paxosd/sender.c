@@ -41,6 +41,27 @@ static enum sender_verdict sender_identify(const struct sender *sender,
 	return SENDER_UNPROVEN;
 }
 
+static void sender_note_other(struct sender *sender, const union address *source,
+			      bool barred, uint64_t now)
+{
+	if (!sender->other_heard || now - sender->other_heard > OTHER_GONE_NS)
+		sender->other_since = now;
+	sender->other_heard = now;
+	sender->other = *source;
+	sender->other_barred = barred;
+}
+
+bool sender_judge_barred(struct sender *sender, const struct group_member *member,
+			 const struct heartbeat *heartbeat,
+			 const union address *source, uint64_t now)
+{
+	if (!member->instance || !heartbeat->host.instance ||
+	    member->instance == heartbeat->host.instance)
+		return false;
+	sender_note_other(sender, source, true, now);
+	return true;
+}
+
 enum sender_verdict sender_judge(struct sender *sender,
 				 const struct group_member *member,
 				 const struct heartbeat *heartbeat,
@@ -54,10 +75,7 @@ enum sender_verdict sender_judge(struct sender *sender,
 	if (verdict == SENDER_UNPROVEN && !heartbeat_advance(&proven, heartbeat))
 		return SENDER_REPLAY;
 	if (verdict == SENDER_OTHER) {
-		if (!sender->other_heard || now - sender->other_heard > OTHER_GONE_NS)
-			sender->other_since = now;
-		sender->other_heard = now;
-		sender->other = *source;
+		sender_note_other(sender, source, false, now);
 		return verdict;
 	}
 	if (!heartbeat_advance(&sender->last[verdict], heartbeat))
@@ -75,7 +93,7 @@ bool sender_is_split(struct sender *sender, const union address *address,
 	if (!sender_fresh(sender->proven, now) ||
 	    !sender_fresh(sender->other_heard, now) ||
 	    !members_same_host(address, &sender->other) ||
-	    members_same_host(address, &sender->expected))
+	    (!sender->other_barred && members_same_host(address, &sender->expected)))
 		return false;
 	if (!sender->split_heard || now - sender->split_heard > SPLIT_NS)
 		sender->split_since = now;

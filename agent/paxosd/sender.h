@@ -28,6 +28,7 @@ enum sender_verdict {
  * @proven: when the last one came that was certainly the member's
  * @other_since, @other_heard: when another host was first and last heard
  * @other: where that one is
+ * @other_barred: at the member's own address, on the link that is not in use
  * @split_since, @split_heard: when a third member first and last vouched for it
  * @last: the newest of each kind; apart, so that a copy that was started more
  *	often cannot make the member's heartbeats look like replays
@@ -40,6 +41,7 @@ struct sender {
 	uint64_t other_since;
 	uint64_t other_heard;
 	union address other;
+	bool other_barred;
 	uint64_t split_since;
 	uint64_t split_heard;
 	struct heartbeat_last last[SENDER_UNPROVEN + 1];
@@ -52,6 +54,10 @@ enum sender_verdict sender_judge(struct sender *sender,
 				 const struct group_member *member,
 				 const struct heartbeat *heartbeat,
 				 const union address *source, uint64_t now);
+/* The same on a link that the kernel bars. True: it is another host's. */
+bool sender_judge_barred(struct sender *sender, const struct group_member *member,
+			 const struct heartbeat *heartbeat,
+			 const union address *source, uint64_t now);
 /* Is another host ignored for longer than kernels need to follow a restart? */
 bool sender_lasts(const struct sender *sender, uint64_t now);
 /*

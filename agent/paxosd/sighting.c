@@ -9,6 +9,9 @@
  * given only if the member has answered there before, so that its instance is
  * known: behind NAT it may need another address here than elsewhere.
  *
+ * With two links, a sighting names the address on the link in use: a copy may be at
+ * the end of the other one.
+ *
  * Sightings also reveal that members have chosen different hosts for one id. Then
  * quorums no longer overlap (law 1), and neither host has all of the member's
  * votes (law 3). So both are stopped, like two hosts with one address.
@@ -27,7 +30,10 @@ struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to)
 	if (!state->n_members)
 		return sighting;
 	member = &state->members[heart->sent[to] % state->n_members];
-	address = &member->address;
+	/* To an agent without link 2, a second address would look like a move. */
+	if (member->link == LINK_SECOND && !(heart->has_second & 1ULL << (to - 1)))
+		return sighting;
+	address = member->link == LINK_SECOND ? &member->second : &member->address;
 	if (member->id == to || !address->any.sa_family ||
 	    state->heard[member->id] >= GROUP_SILENT_MS)
 		return sighting;
@@ -64,7 +70,8 @@ void sighting_hear(struct heart *heart,
 				    PAXOS_NL_DOUBLE);
 		return;
 	}
-	if (!address_same(&address, &member->address) || member->instance)
+	if (member->instance || (!address_same(&address, &member->address) &&
+				 !address_same(&address, &member->second)))
 		group_hint(&agent->heart, agent->config.group, member->id,
 			   &address);
 }

@@ -95,45 +95,136 @@ a_new_first_address_is_found() {
 elsewhere() { drops 1 | awk '$1 == "elsewhere" { n = $2 } END { print n + 0 }'; }
 more_elsewhere() { [ "$(elsewhere)" -gt "$1" ]; }
 
+# copy_state I: for host 1I, a copy of host I.
+copy_state() {
+	cluster kill --agent "$1"
+	rm -rf "$work/state-1$1"
+	cp -a "$PAXOS_RUN/state-$1" "$work/state-1$1"
+	sed "s|^StateDirectory = .*|StateDirectory = $work/state-1$1|" \
+		"$PAXOS_RUN/$1.conf" >"$work/1$1.conf"
+	cluster start "$1"
+	drop_hosts "1$1"
+	ip netns add "paxos-1$1"
+	undo drop_hosts "1$1"
+}
+start_copy() { spawn "$1" paxosd "$work/$1.conf" 2>"$work/$1.log"; }
+
+# wire_copy LINK: host 13 gets the addresses of host 3, and is on that network only.
+wire_copy() {
+	ip -n paxos-net link add port13 up master "br$(($1 - 1))" type veth \
+		peer name "eth$(($1 - 1))" netns paxos-13
+	printf '%s\n' 'link set lo up' \
+		"link add eth$((2 - $1)) up type veth peer name spare" \
+		"link set eth$(($1 - 1)) up" \
+		'address add 10.77.0.3/24 dev eth0' \
+		'address add 10.78.0.3/24 dev eth1' | ip -n paxos-13 -batch -
+}
+
 # copy_on LINK: host 13, a copy of host 3, takes its place on that network.
 copy_on() {
 	local link=$1 before
 	fresh_cluster 3 --links 2
 	lead 1
 	until_true is_idle 3
-	cluster kill --agent 3
-	rm -rf "$work/state-13"
-	cp -a "$PAXOS_RUN/state-3" "$work/state-13"
-	sed "s|^StateDirectory = .*|StateDirectory = $work/state-13|" \
-		"$PAXOS_RUN/3.conf" >"$work/13.conf"
-	cluster start 3
+	copy_state 3
 	until_true fine 1 2 3
 	cluster unplug "$link" 3
 	until_true complains 1 "$(lost "$link" 3)"
 	until_true complains 2 "$(lost "$link" 3)"
 	until_true is_idle 3
 
-	drop_hosts 13
-	ip netns add paxos-13
-	undo drop_hosts 13
-	ip -n paxos-net link add port13 up master "br$((link - 1))" type veth \
-		peer name "eth$((link - 1))" netns paxos-13
-	printf '%s\n' 'link set lo up' "link add eth$((2 - link)) up type veth" \
-		"link set eth$((link - 1)) up" \
-		'address add 10.77.0.3/24 dev eth0' \
-		'address add 10.78.0.3/24 dev eth1' | ip -n paxos-13 -batch -
-	spawn 13 paxosd "$work/13.conf" 2>"$work/13.log"
+	wire_copy "$link"
+	start_copy 13
 	until_true shows 13 1 "link${link}_up" true
 	before=$(elsewhere)
 	until_true more_elsewhere $((before + 10))
-	until_true complains 1 "$(lost "$link" 3)"
+	shows 1 3 "link${link}_up" false
 	shows 1 3 link $((3 - link))
 	is 13 wait witness
 	commits 3
+
+	# Member 2 still hears the original, so member 1 must not turn to the copy.
+	cluster unplug $((3 - link)) 1
+	sleep 7
+	shows 1 3 link $((3 - link))
+	shows 2 3 link $((3 - link))
+	is 13 wait witness
+	commits 1
+	until_true refused 1 "a second host at 10.$((76 + link)).0.3:7401" \
+		on 2 paxosctl status --check
 }
 
 a_copy_on_the_second_network_is_not_heard() { copy_on 2; }
 a_copy_on_the_first_network_does_not_displace_the_member() { copy_on 1; }
+
+# It has run with a copy of member 1, and would say that member 1 has lost votes.
+a_copy_that_ran_ahead_does_not_replace_a_silent_member() {
+	fresh_cluster 3 --links 2
+	until_true is_idle 3
+	copy_state 1
+	copy_state 3
+	until_true fine 1 2 3
+	cluster unplug 2 3
+	wire_copy 2
+	ip -n paxos-net link set port13 down
+	ip -n paxos-13 link set spare netns paxos-11
+	printf '%s\n' 'link set lo up' 'link set spare up' \
+		'address add 10.77.0.1/24 dev spare' | ip -n paxos-11 -batch -
+	start_copy 11
+	start_copy 13
+	lead 11
+	on 11 burst -n 100 -r $((PATIENCE * 1000)) ahead >"$work/ahead"
+	until_true is_idle 11
+	until_true is_idle 13
+	stop_spawned
+	on 11 paxosctl group del 1
+	on 13 paxosctl group del 1
+	ip -n paxos-net link set port13 up
+	start_copy 13
+	until_true shows 13 1 link 2
+	until_true grep 'a second host at 10.78.0.3' "$PAXOS_RUN/1.log"
+	cluster kill 3
+	sleep 7
+	shows 1 3 link 1
+	is 1 state running
+	lead 1
+	commits 1
+}
+
+# Member 1 never hears the original, so nothing keeps it from the copy.
+two_hosts_that_take_part_on_different_links_are_stopped() {
+	fresh_cluster 3 --links 2
+	until_true is_idle 3
+	cluster kill 1 2
+	copy_state 3
+	cluster unplug 2 3
+	wire_copy 2
+	start_copy 13
+	cluster start 2
+	until_true shows 2 3 link1_up true
+	cluster unplug --silent 1 1
+	cluster start 1
+	until_true grep 'another host takes part as member 3' "$PAXOS_RUN/3.log"
+}
+
+# The others last heard it on link 1. Neither may keep the other from link 2.
+a_host_returns_after_the_first_network_has_failed() {
+	fresh_cluster 3 --links 2
+	lead 1
+	until_true fine 1 2 3
+	cluster kill 3
+	cluster unplug --silent 1
+	cluster unplug --silent 2 1
+	cluster start 3
+	until_true shows 2 3 link2_up true
+	ip -n paxos-net link set second1 master br1
+	until_true shows 1 3 link2_up true
+	lead 1
+	commits 3
+	not grep 'a second host' "$PAXOS_RUN"/[12].log
+	cluster heal
+	until_true fine 1 2 3
+}
 
 # refuses_links PATTERN ITEM...
 refuses_links() {
@@ -187,6 +278,9 @@ run_tests each_link_has_its_own_path_size \
 	a_new_first_address_is_found \
 	a_copy_on_the_second_network_is_not_heard \
 	a_copy_on_the_first_network_does_not_displace_the_member \
+	a_copy_that_ran_ahead_does_not_replace_a_silent_member \
+	two_hosts_that_take_part_on_different_links_are_stopped \
+	a_host_returns_after_the_first_network_has_failed \
 	the_kernel_refuses_bad_addresses \
 	ipv6_and_memory_work_the_same \
 	a_link_in_use_can_be_removed
