@@ -66,6 +66,15 @@ groups:
           summary: Link {{ $labels.link }} to member {{ $labels.member }} is down
           description: The other link has no backup. paxosctl status shows the address.
 
+      - alert: PaxosSecondLinkUnusable
+        expr: paxos_warning{kind="second_link"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: This host would not survive the loss of a network
+          description: paxosctl status has the cause and the remedy.
+
       - alert: PaxosMemberLostVotes
         expr: paxos_member_lacks_record > 0
         labels:

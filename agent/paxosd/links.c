@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include "agent.h"
 #include "members.h"
+#include "warnings.h"
 
 static void links_close(int heart, int serve)
 {
@@ -57,6 +58,15 @@ static bool links_is_new(const struct links *links, const union address *place)
 	return memcmp(place, &links->place, sizeof(*place));
 }
 
+static void links_warn(const struct links *links)
+{
+	if (links->unsupported)
+		warning_caution(WARNING_SECOND_LINK,
+				"SecondAddress has no effect, because the loaded module is too old: this host has only one link. Load a newer module");
+	else
+		warning_clear(WARNING_SECOND_LINK);
+}
+
 /* False: nothing was changed, and agent->refusal says why. */
 static bool links_set(struct agent *agent, struct netlink *netlink,
 		      const struct config *config)
@@ -79,8 +89,8 @@ static bool links_set(struct agent *agent, struct netlink *netlink,
 			 "the kernel refuses SecondAddress: %s", netlink->error);
 		goto error;
 	}
-	if (error && place.any.sa_family)
-		say_warning("SecondAddress has no effect until this host loads a newer module");
+	agent->links.unsupported = error && place.any.sa_family;
+	links_warn(&agent->links);
 	if (moves)
 		links_move(&agent->links, &place, heart, serve);
 	return true;

@@ -21,6 +21,7 @@ struct agent;
  * @serve_socket: TCP, or -1; the serve thread accepts from it with @lock
  * @serve_events: an epoll that is readable when @serve_socket is
  * @lost: by member, the link that is down while the other is up; or LINKS
+ * @unsupported: there is a SecondAddress, but the module knows only one link
  */
 struct links {
 	union address place;
@@ -29,6 +30,7 @@ struct links {
 	int serve_socket;
 	int serve_events;
 	atomic_uchar lost[PAXOS_NL_MEMBERS_MAX + 1];
+	bool unsupported;
 };
 
 /* At the start. 0, or -1 after saying why. */

@@ -43,6 +43,10 @@ static const struct kind {
 		.name = "no_store",
 		.over = "this member holds the store again",
 	},
+	[WARNING_SECOND_LINK] = {
+		.name = "second_link",
+		.over = "the warning about the second link no longer applies",
+	},
 	[WARNING_SECOND_HOST] = {
 		.name = "second_host",
 		.over = "no second host is heard any more",

@@ -37,6 +37,10 @@ $(B)/selftests/agent/test_%: $(B)/selftests/agent/test_%.o \
 
 $(B)/selftests/agent/test_warnings: AGENT_TEST_WRAP += -Wl,--wrap=say_about
 
+$(B)/selftests/agent/test_links: AGENT_TEST_WRAP += \
+	-Wl,--wrap=group_links -Wl,--wrap=heart_listen \
+	-Wl,--wrap=log_server_listen
+
 # These play the kernel and the clock, too.
 $(B)/selftests/agent/test_log_server: AGENT_TEST_WRAP += \
 	-Wl,--wrap=send -Wl,--wrap=agent_now

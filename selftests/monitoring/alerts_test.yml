@@ -186,6 +186,8 @@ tests:
         values: 0x9 1x9
       - series: paxos_warning{kind="second_host"}
         values: 0x9 1x9
+      - series: paxos_warning{kind="second_link"}
+        values: 0x9 1x9
       - series: paxos_warning{kind="member_ids"}
         values: 0x9 1x9
       - series: paxos_warning{kind="state_directory"}
@@ -201,6 +203,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosDiskFillingUp",kind="disk_space"}', value: 1}
           - {labels: '{alertname="PaxosSecondHost",kind="second_host"}', value: 1}
+          - {labels: '{alertname="PaxosSecondLinkUnusable",kind="second_link"}', value: 1}
           - {labels: '{alertname="PaxosMemberIdsRunningOut",kind="member_ids"}', value: 1}
           - {labels: '{alertname="PaxosCritical",kind="state_directory"}', value: 1}
           - {labels: '{alertname="PaxosCritical",kind="no_store"}', value: 1}
