@@ -174,6 +174,7 @@ static void hear_on(struct heart *heart, enum link link,
 			return;
 		heart->has_second |= 1ULL << (id - 1);
 	}
+	links_hear(&heart->agent->links, id, link, agent_now());
 	if (!barred)
 		hear_from(heart, heartbeat,
 			  link == LINK_FIRST ? address : &sender->expected);

@@ -263,7 +263,7 @@ static int beat(struct heart *heart)
 	}
 	follow_home(agent, &state);
 	route_follow(agent, &state);
-	links_follow(agent, &state);
+	links_follow(agent, &state, heart->suspected);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);
 	tell(heart, ~0ULL, ELECTION_BEAT);

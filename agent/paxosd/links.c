@@ -9,6 +9,10 @@
 #include "members.h"
 #include "warnings.h"
 
+/* Both must be reached: heartbeats may be rare, or come in a burst. */
+#define GAP_COUNT	10
+#define GAP_NS		5000000000ULL
+
 static void links_close(int heart, int serve)
 {
 	if (heart >= 0)
@@ -58,11 +62,32 @@ static bool links_is_new(const struct links *links, const union address *place)
 	return memcmp(place, &links->place, sizeof(*place));
 }
 
+/* Find a link that carries the kernel's datagrams, but no heartbeats. */
+static bool links_find_gap(const struct links *links, unsigned int *id,
+			   unsigned int *link)
+{
+	for (*id = 1; *id <= PAXOS_NL_MEMBERS_MAX; ++*id) {
+		for (*link = 0; *link < LINKS; ++*link) {
+			const struct link_gap *gap = &links->gaps[*id][*link];
+
+			if (gap->count >= GAP_COUNT && gap->last - gap->first >= GAP_NS)
+				return true;
+		}
+	}
+	return false;
+}
+
 static void links_warn(const struct links *links)
 {
+	unsigned int id, link;
+
 	if (links->unsupported)
 		warning_caution(WARNING_SECOND_LINK,
 				"SecondAddress has no effect, because the loaded module is too old: this host has only one link. Load a newer module");
+	else if (links_find_gap(links, &id, &link))
+		warning_caution(WARNING_SECOND_LINK,
+				"no heartbeats of member %u arrive on link %u, although its kernel answers there. Open port %u for UDP and TCP on that network",
+				id, link + 1, address_port(&links->place));
 	else
 		warning_clear(WARNING_SECOND_LINK);
 }
@@ -161,7 +186,34 @@ static void links_tell(const struct group_member *member, enum link lost,
 			  "link %u to member %u is up again", was + 1, member->id);
 }
 
-void links_follow(struct agent *agent, const struct group_state *state)
+void links_hear(struct links *links, uint8_t id, enum link link, uint64_t now)
+{
+	struct link_gap *gap = &links->gaps[id][!link];
+
+	links->gaps[id][link].count = 0;
+	if (!gap->count++)
+		gap->first = now;
+	gap->last = now;
+}
+
+/* A link that is down, or an agent that is, has its own report. */
+static void links_check_gaps(struct links *links, const struct group_state *state,
+			     uint64_t suspected)
+{
+	const struct group_member *member;
+	uint8_t id;
+
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
+		member = members_find(state, id);
+		if (!member || member->links_up != (1 << LINKS) - 1 ||
+		    suspected & 1ULL << (id - 1))
+			memset(links->gaps[id], 0, sizeof(links->gaps[id]));
+	}
+	links_warn(links);
+}
+
+void links_follow(struct agent *agent, const struct group_state *state,
+		  uint64_t suspected)
 {
 	unsigned int i;
 
@@ -176,6 +228,7 @@ void links_follow(struct agent *agent, const struct group_state *state)
 		if (lost != was)
 			links_tell(member, lost, was);
 	}
+	links_check_gaps(&agent->links, state, suspected);
 }
 
 bool links_agent(const struct config *config, const struct group_member *member,

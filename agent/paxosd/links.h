@@ -15,6 +15,17 @@
 struct agent;
 
 /**
+ * struct link_gap - a member's heartbeats that came only on the other link
+ * @count: how many, since the last one on this link
+ * @first, @last: when
+ */
+struct link_gap {
+	uint64_t count;
+	uint64_t first;
+	uint64_t last;
+};
+
+/**
  * struct links - all but @serve_events and @lost belong to the heart thread
  * @place: where the sockets are bound; family 0: there are none
  * @heart_socket: UDP, or -1
@@ -22,6 +33,7 @@ struct agent;
  * @serve_events: an epoll that is readable when @serve_socket is
  * @lost: by member, the link that is down while the other is up; or LINKS
  * @unsupported: there is a SecondAddress, but the module knows only one link
+ * @gaps: by member and link, while the kernel says that both links are up
  */
 struct links {
 	union address place;
@@ -31,14 +43,18 @@ struct links {
 	int serve_events;
 	atomic_uchar lost[PAXOS_NL_MEMBERS_MAX + 1];
 	bool unsupported;
+	struct link_gap gaps[PAXOS_NL_MEMBERS_MAX + 1][LINKS];
 };
 
 /* At the start. 0, or -1 after saying why. */
 int links_open(struct agent *agent);
 /* Use the second addresses of @config. False: agent->refusal says why not. */
 bool links_reload(struct agent *agent, const struct config *config);
-/* Note which links are lost, and log what has changed. */
-void links_follow(struct agent *agent, const struct group_state *state);
+/* A heartbeat of member @id has come on @link. */
+void links_hear(struct links *links, uint8_t id, enum link link, uint64_t now);
+/* Note which links are lost, and tell what has changed. @suspected: silent agents. */
+void links_follow(struct agent *agent, const struct group_state *state,
+		  uint64_t suspected);
 /* Find the agent of @member on the second link. False: there is no such link. */
 bool links_agent(const struct config *config, const struct group_member *member,
 		 union address *place);

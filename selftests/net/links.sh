@@ -83,6 +83,27 @@ the_second_network_loses_its_carrier() { survives 2; }
 
 traffic_returns_to_the_first_link() { until_true shows 1 2 link 1; }
 
+a_firewall_that_drops_only_heartbeats_is_reported() {
+	local link
+	need nft
+	not grep 'no heartbeats' "$PAXOS_RUN"/[123].log
+	for link in 2 1; do
+		on 1 nft -f - <<-END
+			table inet wall {
+				chain in {
+					type filter hook input priority 0;
+					ip saddr 10.$((76 + link)).0.2 udp dport 7401 drop
+				}
+			}
+		END
+		until_true refused 1 "no heartbeats of member 2 arrive on link $link" \
+			on 1 paxosctl status --check
+		until_true grep '^paxos_warning{.*kind="second_link"} 1$' "$work/1.prom"
+		on 1 nft delete table inet wall
+		until_true fine 1 2 3
+	done
+}
+
 kernels_change_links_without_their_agents() {
 	cluster kill --agent 2
 	cluster unplug 1 2
@@ -103,5 +124,6 @@ run_tests a_running_cluster_gets_its_second_link_host_by_host \
 	the_first_network_loses_every_packet \
 	traffic_returns_to_the_first_link \
 	the_second_network_loses_its_carrier \
+	a_firewall_that_drops_only_heartbeats_is_reported \
 	kernels_change_links_without_their_agents \
 	agents_connect_over_the_second_link
