@@ -120,10 +120,22 @@ agents_connect_over_the_second_link() {
 	agent_log 1 | grep 'member 2 passes on a command'
 }
 
+# Without a source address, a connection would take the dead default route.
+connections_follow_the_routing_rule_of_the_second_address() {
+	printf '%s\n' 'route add 10.78.0.0/24 dev eth1 table 2' \
+		'rule add from 10.78.0.2 lookup 2' 'route del 10.78.0.0/24' \
+		'route add default via 10.77.0.1' | ip -n paxos-2 -batch -
+	until_true is 2 leader 3
+	on 2 paxosctl transfer --to 1
+	until_true leads 1
+	agent_log 3 | grep 'member 2 passes on a command'
+}
+
 run_tests a_running_cluster_gets_its_second_link_host_by_host \
 	the_first_network_loses_every_packet \
 	traffic_returns_to_the_first_link \
 	the_second_network_loses_its_carrier \
 	a_firewall_that_drops_only_heartbeats_is_reported \
 	kernels_change_links_without_their_agents \
-	agents_connect_over_the_second_link
+	agents_connect_over_the_second_link \
+	connections_follow_the_routing_rule_of_the_second_address

@@ -91,8 +91,12 @@ static enum end await(struct log_client *client, short events)
 	return END_DONE;
 }
 
-/* Find the member's agent where the kernel, not the file, says that it is. */
-static bool locate(struct log_client *client, union address *address)
+/*
+ * Find the member's agent where the kernel, not the file, says that it is.
+ * @second: gets this host's second address, if it has one.
+ */
+static bool locate(struct log_client *client, union address *address,
+		   union address *second)
 {
 	struct agent *agent = client->agent;
 	const struct config *config = &agent->config;
@@ -106,6 +110,8 @@ static bool locate(struct log_client *client, union address *address)
 	route_follow(agent, &state);
 	for (i = 0; i < state.n_members; i++) {
 		client->party.members |= 1ULL << (state.members[i].id - 1);
+		if (state.members[i].id == config->self)
+			*second = state.members[i].second;
 		if (state.members[i].id != id ||
 		    !state.members[i].address.any.sa_family)
 			continue;
@@ -122,13 +128,13 @@ static bool locate(struct log_client *client, union address *address)
 static enum end connection_try(struct log_client *client)
 {
 	const int segment = FRAME_SEGMENT;
-	union address where, *address = &where;
+	union address where, *address = &where, second = { 0 };
 	char name[ADDRESS_NAME_SIZE];
 	socklen_t size = sizeof(int);
 	int error = 0;
 	enum end end;
 
-	if (!locate(client, address))
+	if (!locate(client, address, &second))
 		return connection_fails(client, "its address is not known");
 	address_name(address, name);
 	client->fd = socket(address->any.sa_family,
@@ -138,6 +144,13 @@ static enum end connection_try(struct log_client *client)
 					strerror(errno));
 	setsockopt(client->fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
 		   sizeof(segment));
+	/* Routing rules may choose the second network by the source address. */
+	if (client->link == LINK_SECOND && second.any.sa_family) {
+		address_set_port(&second, 0);
+		if (bind(client->fd, &second.any, address_size(&second)))
+			return connection_fails(client, "cannot bind to SecondAddress: %s",
+						strerror(errno));
+	}
 	if (!route_bind(client->agent, client->learn.from, client->link, client->fd) &&
 	    !connect(client->fd, &address->any, address_size(address)))
 		return END_DONE;
@@ -159,9 +172,10 @@ enum end connection_open(struct log_client *client)
 {
 	const enum end end = connection_try(client);
 	const enum link tried = client->link;
-	union address address;
+	union address address, second;
 
-	if (end != END_SOURCE || !locate(client, &address) || client->link == tried)
+	if (end != END_SOURCE || !locate(client, &address, &second) ||
+	    client->link == tried)
 		return end;
 	connection_close(client);
 	if (client->error)
