@@ -88,10 +88,10 @@ static int links_listen(struct genl_info *info, struct paxos_group *group,
 				       &socket);
 		if (err)
 			goto error;
-		paxos_socket_receive(group, socket);
 		err = links_bind(socket, self);
 		if (err)
 			goto error_socket;
+		paxos_socket_receive(group, socket);
 	}
 	links->socket = socket;
 	rcu_assign_pointer(links->sock, socket ? socket->sk : NULL);
