@@ -294,6 +294,16 @@ static void print_paths(const struct group_view *view)
 	}
 }
 
+static bool any_link_is_up(const struct group_view *view)
+{
+	unsigned int i;
+
+	for (i = 0; i < view->n_members; i++)
+		if (view->members[i].links_up)
+			return true;
+	return false;
+}
+
 static void print_links(const struct group_view *view)
 {
 	unsigned int i;
@@ -376,7 +386,7 @@ void status_print(const struct group_view *view)
 		print("  %s\n", reason);
 	warnings_print(&view->warnings);
 	print_transfer(view);
-	if (view->away.known)
+	if (view->away.known && !any_link_is_up(view))
 		print("  this host no longer has the address of member %u (ip address), and reaches no member from another one\n",
 		      view->self);
 	print_space(view);

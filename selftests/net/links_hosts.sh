@@ -81,6 +81,20 @@ the_second_link_does_not_take_the_default_route() {
 	until_true fine 1 2 3
 }
 
+says_cut_off() { table_of "$1" | grep 'reaches no member'; }
+
+a_host_without_its_first_address_is_not_called_cut_off() {
+	ip -n paxos-3 address flush dev eth0 scope global
+	until_true is_not 3 away_ms null
+	until_true shows 3 1 link 2
+	not says_cut_off 3
+	cluster unplug 2 3
+	until_true says_cut_off 3
+	ip -n paxos-3 address add 10.77.0.3/24 dev eth0
+	cluster heal
+	until_true fine 1 2 3
+}
+
 # The member is never silent, because the second link works.
 a_new_first_address_is_found() {
 	renumber 3 10.77.0.33/24
@@ -275,6 +289,7 @@ run_tests each_link_has_its_own_path_size \
 	a_transfer_goes_on_when_its_link_is_lost \
 	a_host_starts_without_its_second_address \
 	the_second_link_does_not_take_the_default_route \
+	a_host_without_its_first_address_is_not_called_cut_off \
 	a_new_first_address_is_found \
 	a_copy_on_the_second_network_is_not_heard \
 	a_copy_on_the_first_network_does_not_displace_the_member \
