@@ -43,7 +43,7 @@ all_go_on() {
 nobody_was_fenced() {
 	all_go_on && each '1 2 3' end_files && count_calls '1 2 3' &&
 		count_replays '1 2 3' && [ "$calls" -eq 0 ] &&
-		[ "$replays" -eq "$replayed" ] && all_show '1 2 3' 1
+		[ "$replays" -eq "$replayed" ] && shows 1 1
 }
 
 a_fence_command_is_added_and_the_lease_changed_while_all_write() {
@@ -93,11 +93,12 @@ one_harmless_event_of_each_kind_fences_nobody() {
 }
 
 a_hundred_harmless_events_fence_nobody() {
-	local n
+	local n PATIENCE=900	# to read all of their files
 	RANDOM=${SEED:-1}
 	all_work random || return
 	for ((n = 0; n < 100; n++)); do
 		event $((RANDOM % KINDS)) $((RANDOM % 3 + 1)) && all_go_on || return
+		[ $((n % 10)) -ne 9 ] || say "$((n + 1)) events, $SECONDS s"
 	done
 	nobody_was_fenced
 }
