@@ -174,6 +174,8 @@ a_copy_on_the_first_network_does_not_displace_the_member() { copy_on 1; }
 # It has run with a copy of member 1, and would say that member 1 has lost votes.
 a_copy_that_ran_ahead_does_not_replace_a_silent_member() {
 	fresh_cluster 3 --links 2
+	lead 1
+	until_true is_idle 1
 	until_true is_idle 3
 	copy_state 1
 	copy_state 3
