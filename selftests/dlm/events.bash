@@ -93,7 +93,8 @@ one_harmless_event_of_each_kind_fences_nobody() {
 }
 
 a_hundred_harmless_events_fence_nobody() {
-	local n PATIENCE=900	# to read all of their files
+	# shellcheck disable=SC2034 # until_true needs it, to read all of their files
+	local n PATIENCE=900
 	RANDOM=${SEED:-1}
 	all_work random || return
 	for ((n = 0; n < 100; n++)); do

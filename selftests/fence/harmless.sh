@@ -67,7 +67,7 @@ three_hosts_are_armed() {
 	done
 	until_true hands_to 1
 	for i in 1 2 3; do
-		[ "$i" -ne 3 ] || watchdog
+		[ "$i" -ne 3 ] || watchdog soft_noboot=0
 		fence "$i" "command=$work/program"
 		arm "$i"
 		ask "$i" lease >"$work/lease-$i"
@@ -90,7 +90,7 @@ a_blip_under_a_third_of_the_lease_changes_nothing() {
 one_lost_network_costs_no_lease() {
 	local network
 	for network in 1 2; do
-		cluster unplug --silent $network
+		cluster unplug --silent "$network"
 		sleep 8
 		unharmed
 		warns 3 "link $network to member"
@@ -104,12 +104,12 @@ takes() { [ "$(kernel 3 took)" -ge "$1" ]; }
 commits_may_take_a_quarter_of_the_lease_and_are_warned_of() {
 	local ms
 	for ((ms = 200; ms < 2000; ms += 50)); do
-		delay $ms
+		delay "$ms"
 		sleep 4
 		say "$ms ms a request: a keep took $(kernel 3 took) ms"
 		! takes $((TTL / 4)) || break
 	done
-	[ $ms -lt 2000 ]
+	[ "$ms" -lt 2000 ]
 	until_true warns 3 "renewing this host's lease took"
 	sleep 15
 	delay 0

@@ -6,8 +6,6 @@
 #
 #	scripts/vm --icount -- selftests/fence/links.sh
 
-# shellcheck disable=SC2317 # run_tests calls the functions
-
 # shellcheck source-path=SCRIPTDIR source=../net/lib.sh
 . "${BASH_SOURCE[0]%/*}/../net/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=../net/links.bash

@@ -36,7 +36,7 @@ three_hosts_are_armed() {
 	program 0
 	fence 2 "command=$work/program"
 	fence 3 "command=$work/program"
-	watchdog
+	watchdog soft_noboot=0
 	fence 1
 	all arm
 	all note_lease
@@ -98,10 +98,10 @@ the_lease_changes_while_hosts_are_armed() {
 	for TTL in 60000 4000 9000; do
 		restart 1
 		until_true shows 2 "\"host\":1,[^}]*\"lease_ms\":$TTL,\"watchdog_ms\":$((
-			(TTL + 1999) / 2000 * 1000)),"
+			(TTL + 1999) / 2000))000,"
 		[[ $(on 2 nlsend -k -a leases group=u32:1 "lease=u64:$(<"$work/lease-1")") == \
 			*" ttl=$TTL "* ]]
-		if [ $TTL = 60000 ]; then blip 20 1; else sleep 6; fi
+		if [ "$TTL" = 60000 ]; then blip 20 1; else sleep 6; fi
 		has_lease 1
 	done
 }

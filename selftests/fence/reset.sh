@@ -21,7 +21,7 @@ look_on() {
 	local n lease others
 	lease=$(kernel 3 lease)
 	for ((n = 0; n < 300; n++)); do
-		others=wait
+		others='wait'
 		alive "$lease" || others=act
 		echo "<2>fence: age $(kernel 3 age) others $others" >/dev/kmsg
 		sleep 0.1
