@@ -30,6 +30,9 @@ static void check(struct kv_store *store, u64 slot, const u8 *bytes, u32 len)
 		at = entry.items;
 		if (entry.type == KV_TXN)
 			kv_entry_txn(&writer);
+		else if (entry.type == KV_RETIME)
+			kv_entry_retime(&writer, entry.number, entry.only,
+					entry.ttl);
 		else
 			kv_entry_numbers(&writer, entry.type, entry.number,
 					 entry.only);
