@@ -36,7 +36,7 @@ share_scsi() {
 		--timeout 3600 -- selftests/dlm/target $target \
 		>"$work/target" 2>"$work/target-said" </dev/null &
 	disk[scsi]=$!
-	until grep -q serves "$work/target"; do
+	until grep -qs serves "$work/target"; do
 		kill -0 "${disk[scsi]}" || return
 		sleep 0.2
 	done
