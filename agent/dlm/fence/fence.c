@@ -228,6 +228,11 @@ static int hold(struct fence *fence, char *error, size_t size)
 			return result;
 	}
 	result = settle(fence, store);
+	if (result == -ENOKEY && state.armed) {
+		say_warning("%s: the other hosts take this one for dead. Restart it",
+			    store->error);
+		return 0;
+	}
 	if (result)
 		snprintf(error, size, "cannot use the store: %s", store->error);
 	return result;

@@ -84,6 +84,12 @@ int settle_keys(struct fence *fence, struct store *store)
 		 read_key(store, &changes[1], &record);
 	if (result || (host.same && record.same && !fence->unsure))
 		return result;
+	/* The others take an armed host without this key for dead, and may act. */
+	if (fence->recorded && !host.mod) {
+		snprintf(store->error, sizeof(store->error), "%s is gone",
+			 host_key);
+		return -ENOKEY;
+	}
 	unchanged.mod = host.mod;
 	result = store_txn(store, &unchanged, 1, changes, 2);
 	fence->unsure = result != 1;
