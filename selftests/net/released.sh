@@ -138,6 +138,7 @@ a_snapshot_of_feature_level_2_is_restored() {
 # Only the file `heard` tells member 1 that the disk of member 2 was further once.
 what_a_member_had_heard_exposes_an_older_disk() {
 	cluster kill 1
+	no_divergence
 	unpack level-2 1 2
 	rm -r "$PAXOS_RUN/state-2"
 	tar -xJf "$released/level-1.tar.xz" -C "$PAXOS_RUN" state-2
@@ -145,6 +146,10 @@ what_a_member_had_heard_exposes_an_older_disk() {
 	ip -n paxos-net link set port2 up
 	spawn 2 paxosd "$PAXOS_RUN/2.conf"
 	until_true is 2 wait forgot
+	# That disk also has another log, which member 1 may have noticed by now.
+	stop_spawned
+	cluster kill 1
+	rm "$PAXOS_RUN/1.log"
 }
 
 run_tests \
