@@ -25,6 +25,7 @@ refusal() {
 	571c539:*:@(check|show|range|lease-id)) echo 'unknown option' ;;
 	571c539:*:@(keys|levels|agree|list|gencluster|fence|dlm)) echo 'unknown subcommand' ;;
 	571c539:*:init) echo 'usage' ;;
+	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
 	# and its modules these.
 	*:571c539:levels) echo 'knows no feature levels' ;;
 	today:571c539:@(agree|range|lease-id|fence|paxos-dlm|paxos-etcd))
@@ -32,6 +33,7 @@ refusal() {
 	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
 	444919a:571c539:range) echo 'integer out of range' ;;
 	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
+	today:*:maintenance) echo 'needs feature level 3' ;;
 	# Only today's agents pass commands on to the leader.
 	@(571c539|444919a):*:relay) echo 'member 1 leads' ;;
 	# A bug of 444919a.
@@ -213,6 +215,7 @@ the_etcd_gateway_serves() {
 the_DLM_daemon_gets_its_lease() {
 	local why
 	offers fence 'has no lease' 1 fence "$T"
+	offers maintenance 'mode is off' 1 maintenance "$T" off
 	why=$(refusal dlm)
 	refused 1 "${why:-paxos-dlm}" ctl 1 dlm
 	mkdir -p /run/paxos-dlm
