@@ -9,6 +9,8 @@ export STATUS_USAGE=64 STATUS_LOG=70 STATUS_DIED=71 STATUS_TIMEOUT=124
 
 # The caller sets work to a directory, which it removes at its end.
 : "${work=}"
+# Make targets that the caller wants instead of all programs and test modules.
+targets=''
 
 self=${0##*/}
 top=$(cd "${BASH_SOURCE[0]%/*}/.." && pwd -P)
@@ -90,12 +92,14 @@ run_guest() {
 
 # build_programs: build the agent, the tool and test programs into build/.
 build_programs() {
+	local -a goals
+	read -ra goals <<<"${targets:-programs}"
 	[ -e "$top/Makefile" ] || {
 		say "no Makefile yet: no programs built"
 		return 0
 	}
 	mkdir -p "$top/build"
-	flock "$top/build/.programs.lock" make -s -j"$(nproc)" -C "$top" programs >&2 ||
+	flock "$top/build/.programs.lock" make -s -j"$(nproc)" -C "$top" "${goals[@]}" >&2 ||
 		die "make failed"
 }
 
@@ -146,7 +150,7 @@ build_modules() {
 	find "$out" -xtype l -delete
 	build_said "$out" "$kdir" M="$out" "${arguments[@]}" modules ||
 		die "building the module for $release failed"
-	if [ -e "$out/selftests/kmod/Kbuild" ]; then
+	if [ -z "$targets" ]; then
 		# Kbuild does not notice if the symbol versions have changed.
 		[ ! "$out/Module.symvers" -nt \
 			"$out/selftests/kmod/Module.symvers" ] ||
@@ -330,6 +334,9 @@ project_archive() {
 			-exec cp -t "$stage/usr/lib/modules/$release/extra" {} +
 	fi
 	depmod -b "$stage/usr" "$release"
+	# Without its cache, the dynamic linker tries dozens of paths for each program.
+	mkdir -p "$stage/etc"
+	cp /etc/ld.so.cache "$stage/etc/"
 	pack "$stage" >"$work/project.cpio"
 }
 

@@ -4,7 +4,7 @@
 # With the default time-outs, losing either network under load costs no election.
 # A host that stands still for 200 ms does cost one, so this needs a virtual clock:
 #
-#	scripts/vm --icount -- selftests/fence/links.sh
+#	scripts/vm --virtual 0 -- selftests/fence/links.sh
 
 # shellcheck source-path=SCRIPTDIR source=../net/lib.sh
 . "${BASH_SOURCE[0]%/*}/../net/lib.sh"
