@@ -103,7 +103,8 @@ a_watch_goes_on_or_is_told_that_it_cannot() {
 # The whole cluster is lost; the backup is not.
 a_new_cluster_begins_with_a_backup() {
 	local file=$work/backup lease new
-	lease=$(kv 1 lease grant 5s | sed -n 's/^lease //p')
+	# It must outlast the backup, and after the restore an election.
+	lease=$(kv 1 lease grant "$(term 15s 90s)" | sed -n 's/^lease //p')
 	kv 1 put short lived -l "$lease"
 	revision=$(<"$work/revision")
 	kv 1 get --prefix '' >"$work/kept"
