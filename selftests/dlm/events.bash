@@ -84,7 +84,7 @@ KINDS=6
 
 one_harmless_event_of_each_kind_fences_nobody() {
 	local n
-	RANDOM=${SEED:-1}
+	RANDOM=${PAXOS_SEED:-1}
 	all_work each || return
 	for ((n = 0; n < KINDS; n++)); do
 		event $n $((n % 3 + 1)) && all_go_on || return
@@ -95,7 +95,7 @@ one_harmless_event_of_each_kind_fences_nobody() {
 a_hundred_harmless_events_fence_nobody() {
 	# shellcheck disable=SC2034 # until_true needs it, to read all of their files
 	local n PATIENCE=900
-	RANDOM=${SEED:-1}
+	RANDOM=${PAXOS_SEED:-1}
 	all_work random || return
 	for ((n = 0; n < 100; n++)); do
 		event $((RANDOM % KINDS)) $((RANDOM % 3 + 1)) && all_go_on || return

@@ -4,7 +4,7 @@
 # Ordinary events must cost no host its lease. Three hosts are armed with the default
 # lease and a FenceCommand. They have two networks, and host 3 has a watchdog.
 #
-# EVENTS random events come last (20), drawn from SEED (1).
+# EVENTS random events come last (20), drawn from PAXOS_SEED (1).
 
 . "${BASH_SOURCE[0]%/*}/hosts.bash"
 
@@ -186,7 +186,7 @@ event() {
 
 random_events_cost_no_lease() {
 	local n
-	RANDOM=${SEED:-1}
+	RANDOM=$SEED
 	for ((n = 0; n < ${EVENTS:-20}; n++)); do
 		event
 		unharmed

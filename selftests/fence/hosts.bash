@@ -9,7 +9,7 @@
 . "${BASH_SOURCE[0]%/*}/../net/lib.sh"
 
 TTL=9000	# ms: the default
-POLL=0.4	# looking costs instructions, and waiting does not
+POLL=400	# looking costs instructions, and waiting does not
 
 # hosts N [OPTION...]: a group as paxosd init sets it up. Host 1 leads.
 hosts() {

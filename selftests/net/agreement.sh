@@ -58,7 +58,7 @@ a_follower_takes_over_and_the_log_goes_on() {
 	before=$(state 1 ballot)
 	lead 4
 	until_true is 1 leader 4
-	[ "$(state 4 ballot)" != "$before" ]
+	is_not 4 ballot "$before"
 	on 2 paxosctl propose 'after the change'
 	same_logs 1 2 3 4 5
 	grep -q '  after the change$' "$work/log-1"

@@ -78,7 +78,7 @@ three_hosts_compare_their_logs() {
 	fill 300
 	all_compared 1 2 3
 	checksum_same 1 2 3
-	[ "$(state 1 checksum)" != null ]
+	is_not 1 checksum null
 }
 
 a_restart_is_no_divergence() {

@@ -139,7 +139,7 @@ who_resigned_is_replaced() {
 	ballot=$(state "$leader" ballot)
 	[ "$(on "$leader" nlsend resign group=u32:1)" = ok ]
 	await_leader 1 2 3 4 5
-	[ "$(state "$leader" ballot)" != "$ballot" ]
+	is_not "$leader" ballot "$ballot"
 }
 
 # end_leader [SIGNAL]: it hands its lead over first, even if SIGNAL follows.

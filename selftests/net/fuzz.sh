@@ -15,7 +15,7 @@ nobody=(setpriv --reuid 65534 --regid 65534 --clear-groups --inh-caps=-all
 
 # Its rounds are told to the kernel's log, which outlives the kernel.
 an_ordinary_user_says_anything() {
-	local seed=${PAXOS_FUZZ_SEED:-$RANDOM} code=0
+	local seed=${PAXOS_FUZZ_SEED:-$SEED} code=0
 	need setpriv unshare
 	need_module paxos_kv
 	"${nobody[@]}" unshare --user true || skip "no user namespaces"

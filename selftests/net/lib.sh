@@ -24,7 +24,8 @@ export PAXOS_RUN=${PAXOS_RUN:-/run/paxos-cluster}
 SKIP=4		# the kernel's number for it
 PATIENCE=${PAXOS_PATIENCE:-180}	# seconds that a condition may take; only failures take so long
 export PAXOS_PATIENCE=$PATIENCE
-POLL=0.05	# seconds between two looks at it
+POLL=50		# ms between two looks at it, growing to 400
+SEED=${PAXOS_SEED:-1}
 slow=${PAXOS_SLOW:-}
 [ "${PAXOS_GUEST-}" != uml ] || slow=1
 
@@ -45,7 +46,12 @@ scaled() {
 
 say() { echo "# $*" >&2; }
 # not COMMAND...: `!` would keep a failure from ending the test.
-not() { ! "$@"; }
+not() {
+	local code=0
+	"$@" || code=$?
+	# 126 and 127: it could not be run.
+	[ $code -ne 0 ] && [ $code -ne 126 ] && [ $code -ne 127 ]
+}
 skip() { say "SKIP: $*"; echo "$*" >"$work/skip"; exit $SKIP; }
 wrong() { say "$*"; return 1; }
 
@@ -132,11 +138,18 @@ status() {
 	[ $code -eq 0 ] || [ $code -eq 2 ]
 }
 
-# state I NAME: one field of the status.
+# read_state I NAME: set $seen to one field of the status. Subshells are slow under
+# emulation, and this needs none.
+read_state() {
+	local json file=$work/status-$BASHPID
+	status "$1" >"$file" && read -r json <"$file" &&
+		field "$2" "$json" >"$file" && read -r seen <"$file"
+}
+
+# state I NAME: print it.
 state() {
-	local json
-	json=$(status "$1")
-	field "$2" "$json"
+	local seen
+	read_state "$1" "$2" && echo "$seen"
 }
 
 # drops I: "REASON COUNT" of all datagrams dropped on host I, of no group too.
@@ -159,9 +172,16 @@ log_of() { quietly_on "$1" paxosctl log -g 1; }
 
 # --- Waiting ----------------------------------------------------------------
 
+# nap MS: sleep without starting a process.
+nap() {
+	local seconds
+	printf -v seconds %d.%03d $(($1 / 1000)) $(($1 % 1000))
+	read -rt "$seconds" <>"$work/silence" || [ $? -gt 128 ]
+}
+
 # until_true COMMAND...: poll it; PATIENCE is the bound.
 until_true() {
-	local end=$((SECONDS + PATIENCE))
+	local end=$((SECONDS + PATIENCE)) poll=$POLL
 	echo "+ until_true $*" >&2
 	until "$@" 2>"$work/poll"; do
 		if [ $SECONDS -ge $end ]; then
@@ -169,17 +189,24 @@ until_true() {
 			wrong "not within $PATIENCE s: $*"
 			return
 		fi
-		sleep $POLL
+		nap "$poll"
+		poll=$((poll < 320 ? poll * 5 / 4 : 400))
 	done
 }
 
 # is I NAME VALUE: so says the status of host I.
-is() { [ "$(state "$1" "$2")" = "$3" ]; }
-is_not() { ! is "$@"; }
+is() {
+	local seen
+	read_state "$1" "$2" && [ "$seen" = "$3" ]
+}
+is_not() {
+	local seen
+	read_state "$1" "$2" && [ "$seen" != "$3" ]
+}
 # knows_leader I: host I does, and it is $leader.
 knows_leader() {
-	leader=$(state "$1" leader)
-	[ "$leader" != null ]
+	local seen
+	read_state "$1" leader && leader=$seen && [ "$leader" != null ]
 }
 leads() { is "$1" phase leader; }
 
@@ -203,9 +230,9 @@ is_even() {
 # is_idle I: nothing is left to write there, nothing under way, and so it stays.
 is_idle() {
 	local json lsn
-	lsn=$(state "$1" lsn)
-	sleep 1.5	# a lone commit record waits a second
-	json=$(status "$1")
+	lsn=$(state "$1" lsn) || return
+	nap 1500	# a lone commit record waits a second
+	json=$(status "$1") || return
 	[ "$(field lsn "$json")" = "$lsn" ] &&
 		[ "$(field durable "$json")" = "$lsn" ] &&
 		[ "$(field pending "$json")" = 0 ]
@@ -213,7 +240,10 @@ is_idle() {
 
 # await_growth I: something is chosen that host I did not know.
 await_growth() { until_true grows_from "$1" "$(state "$1" commit)"; }
-grows_from() { [ "$(state "$1" commit)" -gt "$2" ]; }
+grows_from() {
+	local seen
+	read_state "$1" commit && [ "$seen" -gt "$2" ]
+}
 
 # --- Agreement --------------------------------------------------------------
 
@@ -273,6 +303,7 @@ refused() {
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/paxos-net.XXXXXX")
 : >"$work/counts"
+mkfifo "$work/silence"
 # undo COMMAND: at the end of the file, the last one first.
 undo() { echo "$*" >>"$work/undo"; }
 
@@ -368,11 +399,14 @@ run_one() {
 		set -eE -o pipefail
 		trap fault ERR
 		trap end_test EXIT
+		RANDOM=$((SEED + number))
 		"$name"
 	) >"$work/out" 2>&1
 	code=$?
 	name=${name//_/ }
 	counts=$(counts)
+	# Other commands exit with 4, too.
+	[ $code -ne $SKIP ] || [ -e "$work/skip" ] || code=1
 	case $code in
 	0) echo "ok $number $name${counts:+ $counts}" ;;
 	"$SKIP")

@@ -39,7 +39,7 @@ decide() {
 }
 # In hundredths of a second.
 uptime() { tr -d . </proc/uptime | cut -d' ' -f1; }
-transfers() { [ "$(state 3 transfer_from)" != null ]; }
+transfers() { is_not 3 transfer_from null; }
 # $from gives.
 gives() {
 	from=$(state 3 transfer_from)

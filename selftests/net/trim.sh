@@ -184,7 +184,7 @@ what_a_member_lacks_is_announced_before_it_goes() {
 	# A little at a time: nothing goes that was not said to.
 	while [ "$(first 1)" -le "$known" ]; do
 		within 1
-		[ "$(state 1 log_held_by)" != 3 ] ||
+		is_not 1 log_held_by 3 ||
 			went=$(state 1 log_goes)
 		fill 40 away
 	done
