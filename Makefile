@@ -18,29 +18,50 @@ endif
 
 WARN := -Wall -Wextra -Werror -Wmissing-prototypes -Wstrict-prototypes
 CFLAGS ?= -O2 -g
-USER_CFLAGS = $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARN) -Iuapi \
+USER_CFLAGS = $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARN) -Iuapi -Iagent \
 	-DPAXOS_VERSION='"$(VERSION)"'
 # The core outside the kernel: shim headers stand in for linux/*.h. Callbacks, and
 # cmocka's tests, need not use all that they are given; the kernel is built so, too.
+CORE_INCLUDES := -Ikmod/shim -Ikmod
 CORE_CFLAGS = $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARN) -Wno-unused-parameter \
-	-Ikmod/shim -Ikmod
-CORE_SOURCES := $(wildcard kmod/core/*.c)
-CORE_HEADERS := $(wildcard kmod/core/*.h kmod/shim/linux/*.h)
+	$(CORE_INCLUDES)
 # Most tests take longer to compile than to run, and -Og halves that time. Only what
 # simulations spend their time in is optimised.
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all \
 	-fno-omit-frame-pointer -Og
-SIMULATED := safe/kmod/%.o safe/selftests/kv/model.o \
-	selftests/agent/paxosd/election/%.o selftests/agent/electorate.o
-$(addprefix $(B)/,$(SIMULATED)): SANITIZE += -O2
-# The core, the store and what tests them are built twice, for all tests together: for
-# speed in build/fast, and under ASan and UBSan in build/safe.
+
+# A source is compiled twice at most, for all programs together: as it is shipped in
+# build/fast, and under ASan and UBSan in build/safe. These name the objects of sources,
+# with or without .c, or of patterns.
+fast = $(patsubst %,$(B)/fast/%.o,$(basename $(1)))
+safe = $(patsubst %,$(B)/safe/%.o,$(basename $(1)))
+both = $(call fast,$(1)) $(call safe,$(1))
+# Rooms change these for their objects: USER_CFLAGS or CORE_CFLAGS, and what is added.
+BASE_CFLAGS = $(USER_CFLAGS)
+MORE_CFLAGS :=
+
+# Recipes. $(call compile,FLAGS), $(call link,LIBRARIES), $(call link_safe,LIBRARIES)
+define compile
+@mkdir -p $(@D)
+$(call say,CC,$@)$(CC) $(BASE_CFLAGS) $(MORE_CFLAGS) $(1) -MMD -MP -c -o $@ $<
+endef
+define link
+@mkdir -p $(@D)
+$(call say,LD,$@)$(CC) $(CFLAGS) -o $@ $^ $(1)
+endef
+link_safe = $(call link,$(SANITIZE) $(1))
+# Calls of these functions go to the test's __wrap_ ones.
+wrap = $(1:%=-Wl,--wrap=%)
+
+CORE_SOURCES := $(wildcard kmod/core/*.c)
 KV_SOURCES := $(wildcard kmod/kv/core/*.c)
-KV_HEADERS := $(wildcard kmod/kv/core/*.h)
-CORE_FAST := $(CORE_SOURCES:%.c=$(B)/fast/%.o)
-CORE_SAFE := $(CORE_SOURCES:%.c=$(B)/safe/%.o)
-KV_FAST := $(KV_SOURCES:%.c=$(B)/fast/%.o)
-KV_SAFE := $(KV_SOURCES:%.c=$(B)/safe/%.o)
+CORE_FAST := $(call fast,$(CORE_SOURCES))
+CORE_SAFE := $(call safe,$(CORE_SOURCES))
+KV_FAST := $(call fast,$(KV_SOURCES))
+KV_SAFE := $(call safe,$(KV_SOURCES))
+$(call both,kmod/%): BASE_CFLAGS = $(CORE_CFLAGS)
+$(call safe,kmod/% selftests/kv/model agent/paxosd/election/% \
+	selftests/agent/electorate): SANITIZE += -O2
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -90,14 +111,14 @@ TEST_PROGRAMS :=
 UNIT_TESTS :=
 include $(sort $(wildcard agent/*/rules.mk selftests/*/rules.mk))
 
-CORE_USERS := $(CORE_HEADERS) $(KV_HEADERS) \
-	$(wildcard selftests/core/*.h selftests/fuzz/*.h selftests/kv/*.h selftests/sim/*.h)
-$(B)/fast/%.o: %.c $(CORE_USERS)
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(CORE_CFLAGS) -c -o $@ $<
-$(B)/safe/%.o: %.c $(CORE_USERS)
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(CORE_CFLAGS) $(SANITIZE) -c -o $@ $<
+$(B)/fast/%.o: %.c Makefile
+	$(call compile)
+$(B)/safe/%.o: %.c Makefile
+	$(call compile,$(SANITIZE))
+# They print the version.
+$(call both,$(wildcard agent/*/main.c)): Kbuild
+-include $(shell find $(B)/fast $(B)/safe -name '*.d' 2>/dev/null)
+.SUFFIXES:
 # Objects are kept, also those that only a pattern names.
 .SECONDARY:
 

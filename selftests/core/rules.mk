@@ -2,17 +2,15 @@
 # Unit tests of kmod/core: one program a subject, and the transcripts.
 CORE_TESTS := $(patsubst selftests/core/%.c,$(B)/core/%, \
 	$(wildcard selftests/core/test_*.c))
-CORE_HARNESS := $(addprefix $(B)/safe/selftests/core/,harness.o describe.o)
+CORE_HARNESS := selftests/core/harness.c selftests/core/describe.c
 
-$(B)/core/test_%: $(B)/safe/selftests/core/test_%.o \
-		$(B)/safe/selftests/core/unit.o $(CORE_HARNESS) $(CORE_SAFE)
-	@mkdir -p $(@D)
-	$(call say,LD,$@)$(CC) $(CORE_CFLAGS) $(SANITIZE) -o $@ $^ -lcmocka
-
-$(B)/core/transcript: $(B)/safe/selftests/core/transcript.o $(CORE_HARNESS) \
+$(call both,selftests/core/%): BASE_CFLAGS = $(CORE_CFLAGS)
+$(CORE_TESTS): $(B)/%: $(call safe,selftests/% selftests/core/unit $(CORE_HARNESS)) \
 		$(CORE_SAFE)
-	@mkdir -p $(@D)
-	$(call say,LD,$@)$(CC) $(CORE_CFLAGS) $(SANITIZE) -o $@ $^
+	$(call link_safe,-lcmocka)
+
+$(B)/core/transcript: $(call safe,selftests/core/transcript $(CORE_HARNESS)) $(CORE_SAFE)
+	$(call link_safe)
 
 # A test as the others are: a program in build/ that is run without arguments.
 $(B)/core/golden: $(B)/core/transcript selftests/core/golden.sh

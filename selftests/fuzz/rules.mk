@@ -2,55 +2,38 @@
 # Fuzz targets over kmod/core: as unit tests with random inputs, and for
 # FUZZ_SECONDS each with libFuzzer where clang has it.
 FUZZ_SECONDS ?= 60
-FUZZ_CORE_TARGETS := $(B)/fuzz/fuzz-wire $(B)/fuzz/fuzz-core
-FUZZ_TARGETS := $(FUZZ_CORE_TARGETS) $(B)/fuzz/fuzz-frame $(B)/fuzz/fuzz-kv
-FUZZ_SOURCES = selftests/fuzz/make.c $(CORE_SOURCES)
-FUZZ_HARNESS = selftests/core/harness.c selftests/core/describe.c
-FUZZ_HEADERS = $(CORE_HEADERS) $(wildcard selftests/fuzz/*.h selftests/core/*.h)
+FUZZ_TARGETS := $(addprefix $(B)/fuzz/fuzz-,wire core frame kv)
 CLANG ?= clang
 
-FUZZ_DRIVER := $(addprefix $(B)/safe/selftests/fuzz/,driver.o make.o)
+# The sources of each target.
+FUZZ_WIRE := selftests/fuzz/wire.c selftests/fuzz/make.c $(CORE_SOURCES)
+FUZZ_CORE := selftests/fuzz/core.c selftests/fuzz/make.c $(CORE_HARNESS) $(CORE_SOURCES)
+FUZZ_FRAME := selftests/fuzz/frame.c agent/paxosd/catchup/frame.c
+FUZZ_KV := selftests/fuzz/kv.c selftests/kv/draw.c $(KV_SOURCES)
 
-$(B)/fuzz/fuzz-wire: $(B)/safe/selftests/fuzz/wire.o
-$(B)/fuzz/fuzz-core: $(B)/safe/selftests/fuzz/core.o $(CORE_HARNESS)
-$(FUZZ_CORE_TARGETS): $(FUZZ_DRIVER) $(CORE_SAFE)
-	@mkdir -p $(@D)
-	$(call say,LD,$@)$(CC) $(CORE_CFLAGS) $(SANITIZE) -o $@ $^
+$(call safe,$(addprefix selftests/fuzz/,driver make wire core kv)): \
+	BASE_CFLAGS = $(CORE_CFLAGS)
+$(B)/fuzz/fuzz-wire: $(call safe,$(FUZZ_WIRE))
+$(B)/fuzz/fuzz-core: $(call safe,$(FUZZ_CORE))
+$(B)/fuzz/fuzz-kv: $(call safe,$(FUZZ_KV))
+$(B)/fuzz/clang-wire: $(FUZZ_WIRE)
+$(B)/fuzz/clang-core: $(FUZZ_CORE)
+$(B)/fuzz/clang-kv: $(FUZZ_KV)
+$(addprefix $(B)/fuzz/clang-,wire core kv): FUZZ_CFLAGS = $(CORE_CFLAGS)
 
 # What agents say over TCP: with the agent's headers, not the core's.
-FUZZ_FRAME = agent/paxosd/catchup/frame.c
-FUZZ_FRAME_CFLAGS = $(USER_CFLAGS) $(PAXOSD_CFLAGS)
-$(B)/fuzz/fuzz-frame: selftests/fuzz/frame.c $(FUZZ_FRAME) $(PAXOSD_HEADERS) \
-		$(B)/safe/selftests/fuzz/driver.o
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(FUZZ_FRAME_CFLAGS) $(SANITIZE) -o $@ \
-		$(filter %.c %.o,$^) -lsodium
+$(call safe,selftests/fuzz/frame): MORE_CFLAGS = $(PAXOSD_CFLAGS)
+$(B)/fuzz/fuzz-frame: $(call safe,$(FUZZ_FRAME))
+$(B)/fuzz/clang-frame: $(FUZZ_FRAME)
+$(B)/fuzz/clang-frame: FUZZ_CFLAGS = $(USER_CFLAGS) $(PAXOSD_CFLAGS)
+$(B)/fuzz/fuzz-frame $(B)/fuzz/clang-frame: FUZZ_LIBS = -lsodium
 
-$(B)/fuzz/clang-frame: selftests/fuzz/frame.c $(FUZZ_FRAME) \
-		$(PAXOSD_HEADERS)
-	@mkdir -p $(@D)
-	$(call say,CLANG,$@)$(CLANG) $(FUZZ_FRAME_CFLAGS) $(FUZZ_CLANG) -o $@ \
-		$(filter %.c,$^) -lsodium
-
-# The store of kmod/kv: entries and snapshots.
-FUZZ_KV = selftests/fuzz/kv.c selftests/kv/draw.c $(wildcard kmod/kv/core/*.c)
-FUZZ_KV_HEADERS = $(wildcard kmod/kv/core/*.h selftests/kv/*.h)
-$(B)/fuzz/fuzz-kv: $(addprefix $(B)/safe/selftests/,fuzz/kv.o fuzz/driver.o kv/draw.o) \
-		$(KV_SAFE)
-	@mkdir -p $(@D)
-	$(call say,LD,$@)$(CC) $(CORE_CFLAGS) $(SANITIZE) -o $@ $^
-
-$(B)/fuzz/clang-kv: $(FUZZ_KV) $(FUZZ_KV_HEADERS)
-	@mkdir -p $(@D)
-	$(call say,CLANG,$@)$(CLANG) $(CORE_CFLAGS) $(FUZZ_CLANG) -o $@ \
-		$(filter %.c,$^)
-
-$(B)/fuzz/clang-wire: selftests/fuzz/wire.c
-$(B)/fuzz/clang-core: selftests/fuzz/core.c $(FUZZ_HARNESS)
-$(B)/fuzz/clang-wire $(B)/fuzz/clang-core: $(FUZZ_SOURCES) $(FUZZ_HEADERS)
-	@mkdir -p $(@D)
-	$(call say,CLANG,$@)$(CLANG) $(CORE_CFLAGS) $(FUZZ_CLANG) -o $@ \
-		$(filter %.c,$^)
+$(B)/fuzz/fuzz-%: $(call safe,selftests/fuzz/driver)
+	$(call link_safe,$(FUZZ_LIBS))
+# Its twin has the same sources, and knows their headers.
+$(B)/fuzz/clang-%: $(B)/fuzz/fuzz-%
+	$(call say,CLANG,$@)$(CLANG) $(FUZZ_CFLAGS) $(FUZZ_CLANG) -o $@ \
+		$(filter %.c,$^) $(FUZZ_LIBS)
 
 FUZZ_CLANG = -Wno-gnu-variable-sized-type-not-at-end \
 	-fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all

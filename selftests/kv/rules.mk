@@ -3,10 +3,10 @@
 KV_TESTS := $(patsubst selftests/kv/%.c,$(B)/kv/%, \
 	$(wildcard selftests/kv/test_*.c))
 
-$(B)/kv/test_%: $(B)/safe/selftests/kv/test_%.o $(KV_SAFE) \
-		$(addprefix $(B)/safe/selftests/kv/,store.o draw.o model.o)
-	@mkdir -p $(@D)
-	$(call say,LD,$@)$(CC) $(CORE_CFLAGS) $(SANITIZE) -o $@ $^ -lcmocka
+$(call both,selftests/kv/%): BASE_CFLAGS = $(CORE_CFLAGS)
+$(KV_TESTS): $(B)/kv/%: $(call safe,$(addprefix selftests/kv/,% store draw model)) \
+		$(KV_SAFE)
+	$(call link_safe,-lcmocka)
 
 UNIT_TESTS += $(KV_TESTS)
 unit-kv: $(KV_TESTS)

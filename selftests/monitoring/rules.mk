@@ -2,15 +2,14 @@
 # Each of these prints a daemon's metrics, with the daemon's own objects.
 MONITORING_PAGES := $(addprefix $(B)/agent/monitoring/,paxosd_page dlm_page etcd_page)
 
-$(B)/agent/monitoring/paxosd_page: $(addprefix $(B)/agent/, \
-	paxosd/metrics_page.o paxosd/warnings.o common/standing.o common/netlink.o \
-	common/module_missing.o common/say.o)
-$(B)/agent/monitoring/dlm_page: $(B)/agent/dlm/status_page.o $(B)/agent/common/plain_text.o
-$(B)/agent/monitoring/etcd_page: $(filter-out %/main.o,$(ETCD_SOURCES:%.c=$(B)/%.o)) \
-	$(ETCD_COMMON:%=$(B)/agent/common/%.o)
-$(MONITORING_PAGES): $(B)/agent/monitoring/%: selftests/monitoring/%.c
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(PAXOSD_CFLAGS) -o $@ $^ $(ETCD_LIBS)
+$(B)/agent/monitoring/paxosd_page: $(call fast,$(addprefix agent/,paxosd/metrics_page \
+	paxosd/warnings common/standing common/netlink common/module_missing common/say))
+$(B)/agent/monitoring/dlm_page: $(call fast,agent/dlm/status_page agent/common/plain_text)
+$(B)/agent/monitoring/etcd_page: $(call fast,$(filter-out %/main.c,$(ETCD_SOURCES)) \
+	$(ETCD_COMMON))
+$(call fast,selftests/monitoring/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)
+$(MONITORING_PAGES): $(B)/agent/%: $(call fast,selftests/%)
+	$(call link,$(ETCD_LIBS))
 
 check-monitoring: $(MONITORING_PAGES)
 	@selftests/monitoring/check.py $(<D)

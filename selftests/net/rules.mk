@@ -4,30 +4,22 @@ NET_HELPERS := $(addprefix $(B)/net/,burst failover flood glance herald nlsend n
 NET_HELPERS += $(B)/net/kv_churn
 TEST_PROGRAMS += $(NET_HELPERS)
 
-$(B)/net/flood: selftests/net/flood.c $(CORE_HEADERS)
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(CORE_CFLAGS) -o $@ $< -lsodium
+$(NET_HELPERS): $(B)/%: $(call fast,selftests/%)
+	$(call link,$(NET_LIBS))
 
-# With the agent's own log.
-NET_WAL := $(patsubst %,$(B)/agent/paxosd/wal/%.o,wal segment read format index trim)
-$(B)/net/logwrites: selftests/net/logwrites.c $(NET_WAL) $(PAXOSD_HEADERS)
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(PAXOSD_CFLAGS) -o $@ \
-		$(filter %.c %.o,$^) -lsodium -lisal
+NET_NETLINK := $(filter-out %/flood %/herald %/logwrites,$(NET_HELPERS))
+$(NET_NETLINK): $(call fast,selftests/net/genl)
+$(NET_NETLINK): NET_LIBS := -lmnl
+$(B)/net/nlfuzz: $(call fast,selftests/net/nlfuzz_message selftests/net/nlfuzz_answer)
+$(B)/net/recorder $(B)/net/kv_recorder: $(call fast,selftests/net/recording)
 
-# With the agent's own heartbeats.
-NET_HERALD := common/address common/config common/config_keys common/config_lines \
-	common/config_names common/whole_file common/plain_text paxosd/election/heartbeat
-$(B)/net/herald: selftests/net/herald.c $(NET_HERALD:%=$(B)/agent/%.o) $(PAXOSD_HEADERS)
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(PAXOSD_CFLAGS) -Iagent -o $@ \
-		$(filter %.c %.o,$^) -lsodium
+$(call fast,selftests/net/flood): BASE_CFLAGS = $(CORE_CFLAGS)
+$(B)/net/flood $(B)/net/herald: NET_LIBS := -lsodium
 
-$(B)/net/nlfuzz: $(addprefix selftests/net/,nlfuzz_message.c nlfuzz_answer.c nlfuzz.h)
-$(B)/net/nlfuzz $(B)/net/nlsend: selftests/net/family.h selftests/net/families.h
-$(B)/net/recorder $(B)/net/kv_recorder: selftests/net/recording.c \
-		selftests/net/recording.h
-$(B)/net/%: selftests/net/%.c selftests/net/genl.c selftests/net/genl.h \
-		uapi/linux/paxos.h uapi/linux/paxos_kv.h
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(USER_CFLAGS) -o $@ $(filter %.c,$^) -lmnl
+# With the agent's own log, and its own heartbeats.
+$(call fast,selftests/net/logwrites selftests/net/herald): MORE_CFLAGS = $(PAXOSD_CFLAGS)
+$(B)/net/logwrites: $(call fast,$(addprefix agent/paxosd/wal/,wal segment read format \
+	index trim))
+$(B)/net/logwrites: NET_LIBS := -lsodium -lisal
+$(B)/net/herald: $(call fast,$(addprefix agent/common/,address config config_keys \
+	config_lines config_names whole_file plain_text) agent/paxosd/election/heartbeat)

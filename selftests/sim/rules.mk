@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # The simulator, twice: for speed, and under ASan and UBSan; and its mutants.
-SIM_OBJECTS := $(patsubst %.c,%.o,$(wildcard selftests/sim/*.c)) \
-	selftests/kv/draw.o
+SIM_SOURCES := $(wildcard selftests/sim/*.c) selftests/kv/draw.c $(CORE_SOURCES) \
+	$(KV_SOURCES)
 SIM_MUTANTS := $(patsubst selftests/sim/mutants/%.patch,%, \
 	$(wildcard selftests/sim/mutants/*.patch))
 # Those that are caught soonest, of different laws.
@@ -13,12 +13,11 @@ SIM_SAMPLE := vote-before-durable duplicate-vote commit-of-another-ballot \
 	no-barrier phase-1-skipped-after-change removed-member-counted \
 	waiting-host-votes mute-member-speaks resigned-leads-on yield-for-ever
 
-$(B)/sim/sim: $(SIM_OBJECTS:%=$(B)/fast/%) $(CORE_FAST) $(KV_FAST)
-	@mkdir -p $(@D)
-	$(call say,LD,$@)$(CC) $(CORE_CFLAGS) -o $@ $^
-$(B)/sim/sim-safe: $(SIM_OBJECTS:%=$(B)/safe/%) $(CORE_SAFE) $(KV_SAFE)
-	@mkdir -p $(@D)
-	$(call say,LD,$@)$(CC) $(CORE_CFLAGS) $(SANITIZE) -o $@ $^
+$(call both,selftests/sim/%): BASE_CFLAGS = $(CORE_CFLAGS)
+$(B)/sim/sim: $(call fast,$(SIM_SOURCES))
+	$(call link)
+$(B)/sim/sim-safe: $(call safe,$(SIM_SOURCES))
+	$(call link_safe)
 
 sim: $(B)/sim/sim $(B)/sim/sim-safe
 check-sim: sim

@@ -1,27 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0
 # Unit tests of paxos-dlm: who is in a lockspace, and its configuration.
-UNIT_TESTS += $(B)/selftests/view/test_view
+VIEW_TESTS := $(addprefix $(B)/selftests/view/,test_view test_settings test_metrics)
+UNIT_TESTS += $(VIEW_TESTS)
 
-$(B)/selftests/view/test_view: selftests/view/test_view.c selftests/view/hosts.c \
-		agent/dlm/view.c agent/dlm/view.h selftests/view/hosts.h
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(SANITIZE) -Iselftests/view -o $@ \
-		$(filter %.c,$^) -lcmocka
-
-UNIT_TESTS += $(B)/selftests/view/test_settings
-
-$(B)/selftests/view/test_settings: selftests/view/test_settings.c \
-		agent/dlm/settings.c agent/common/config_lines.c \
-		agent/common/config_table.c \
-		agent/common/plain_text.c $(DLM_HEADERS)
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(SANITIZE) -o $@ $(filter %.c,$^) \
-		-lcmocka -lsodium
-
-UNIT_TESTS += $(B)/selftests/view/test_metrics
-
-$(B)/selftests/view/test_metrics: selftests/view/test_metrics.c \
-		agent/dlm/status_page.c agent/common/plain_text.c $(DLM_HEADERS)
-	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(USER_CFLAGS) $(SANITIZE) -o $@ $(filter %.c,$^) \
-		-lcmocka -lsodium
+$(VIEW_TESTS): $(B)/%: $(call safe,%)
+	$(call link_safe,-lcmocka -lsodium)
+$(B)/selftests/view/test_view: $(call safe,selftests/view/hosts agent/dlm/view)
+$(B)/selftests/view/test_settings: $(call safe,agent/dlm/settings \
+	$(addprefix agent/common/,config_lines config_table plain_text))
+$(B)/selftests/view/test_metrics: $(call safe,agent/dlm/status_page \
+	agent/common/plain_text)
