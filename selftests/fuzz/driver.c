@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Random inputs for a fuzz target where libFuzzer is not: some of a fixed
- * seed, some of a fresh one that is printed.
+ * seed, and as many of the next ones, or of PAXOS_SEED.
  *
  * usage: TARGET [--runs N] [--seed N]	a run is one input
  *        TARGET FILE...		inputs that libFuzzer found
@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
+#include "../seed.h"
 #include "fuzz.h"
 
 #define FIXED	20261122
@@ -98,9 +98,7 @@ int main(int argc, char **argv)
 		runs(name, seed, count);
 	} else if (count) {
 		runs(name, FIXED, count);
-		if (getrandom(&seed, 4, 0) != 4)
-			seed = 1;
-		runs(name, seed, count);
+		runs(name, test_seed(FIXED + count), count);
 	}
 	return status;
 }

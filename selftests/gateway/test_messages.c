@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <cmocka.h>
+#include "../seed.h"
 #include "draw.h"
 #include "etcd/api.h"
 #include "etcd/json.h"
@@ -409,10 +409,8 @@ static void round_trip(uint64_t seed)
 
 static void test_random(void **state)
 {
-	uint64_t seed = 0, i;
+	uint64_t seed = test_seed(0), i;
 
-	assert_int_equal(getrandom(&seed, 4, 0), 4);
-	printf("# from seed %llu\n", (unsigned long long)seed);
 	for (i = 0; i < 4000; i++) {
 		round_trip(i < 2000 ? i : seed + i);
 		end(state);

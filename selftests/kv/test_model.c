@@ -5,7 +5,7 @@
  */
 #include <errno.h>
 #include <stdio.h>
-#include <sys/random.h>
+#include "../seed.h"
 #include "model.h"
 #include "store.h"
 
@@ -290,16 +290,7 @@ static void test_fixed(void **state)
 
 static void test_fresh(void **state)
 {
-	const char *asked = getenv("SEED");
-	u64 seed = 0;
-
-	if (asked)
-		seed = strtoull(asked, NULL, 0);
-	else if (getrandom(&seed, 4, 0) != 4)
-		seed = 1;
-	printf("# SEED=%llu\n", (unsigned long long)seed);
-	fflush(stdout);
-	run(seed);
+	run(test_seed(FIXED + RUNS));
 }
 
 int main(void)

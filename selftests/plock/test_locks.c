@@ -9,8 +9,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <cmocka.h>
+#include "../seed.h"
 #include "dlm/plock/locks.h"
 
 #define OWNERS	5
@@ -400,21 +400,11 @@ static void run(uint64_t from)
 	}
 }
 
-/* LOCKS_SEED repeats what failed. */
 static void random_requests_do_what_a_model_does(void **state)
 {
-	const char *given = getenv("LOCKS_SEED");
-	uint64_t fresh = 0;
-
 	(void)state;
 	run(FIXED);
-	if (given)
-		fresh = strtoull(given, NULL, 0);
-	else if (getrandom(&fresh, 4, 0) != 4)
-		fresh = 1;
-	printf("# LOCKS_SEED=%llu\n", (unsigned long long)fresh);
-	fflush(stdout);
-	run(fresh);
+	run(test_seed(FIXED + RUNS));
 }
 
 int main(void)
