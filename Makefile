@@ -25,10 +25,12 @@ USER_CFLAGS = $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARN) -Iuapi -Iagent \
 CORE_INCLUDES := -Ikmod/shim -Ikmod
 CORE_CFLAGS = $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARN) -Wno-unused-parameter \
 	$(CORE_INCLUDES)
-# Most tests take longer to compile than to run, and -Og halves that time. Only what
-# simulations spend their time in is optimised.
+# Most tests take longer to compile than to run: -Og halves that time, and -g1, which is
+# enough for files and lines in a report, saves another fifth. For variables in a
+# debugger: make clean, then SAFE_DEBUG=-g.
+SAFE_DEBUG ?= -g1
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all \
-	-fno-omit-frame-pointer -Og
+	-fno-omit-frame-pointer -Og -g0 $(SAFE_DEBUG)
 
 # A source is compiled twice at most, for all programs together: as it is shipped in
 # build/fast, and under ASan and UBSan in build/safe. These name the objects of sources,
@@ -60,8 +62,9 @@ CORE_SAFE := $(call safe,$(CORE_SOURCES))
 KV_FAST := $(call fast,$(KV_SOURCES))
 KV_SAFE := $(call safe,$(KV_SOURCES))
 $(call both,kmod/%): BASE_CFLAGS = $(CORE_CFLAGS)
-$(call safe,kmod/% selftests/kv/model agent/paxosd/election/% \
-	selftests/agent/electorate): SANITIZE += -O2
+# Only what simulations spend their time in is optimised.
+$(call safe,kmod/% agent/paxosd/election/% selftests/agent/electorate \
+	selftests/kv/model selftests/sim/settle): SANITIZE += -O2
 
 help:
 	@sed -n 's/^## //p' Makefile
