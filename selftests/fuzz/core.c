@@ -86,7 +86,9 @@ static void forget(struct cluster *c)
 	u64 slot;
 
 	for (slot = 1; slot <= SLOTS_MAX; slot++) {
-		free(c->chosen[slot].bytes);
+		/* ASan records the stack even of free(NULL). */
+		if (c->chosen[slot].bytes)
+			free(c->chosen[slot].bytes);
 		c->chosen[slot] = (struct chosen){ 0 };
 	}
 	c->n_changes = 0;

@@ -3,9 +3,15 @@
 #include <string.h>
 #include "model.h"
 
+/* Keys are a few bytes long, and each call of ASan's memcmp() is slow. */
 static bool same_key(const struct model_event *event, const u8 *key, u16 len)
 {
-	return event->key_len == len && !memcmp(event->key, key, len);
+	if (event->key_len != len)
+		return false;
+	for (u16 i = 0; i < len; i++)
+		if (event->key[i] != key[i])
+			return false;
+	return true;
 }
 
 bool model_get(const struct model *model, const u8 *key, u16 len, u64 revision,
@@ -69,7 +75,7 @@ u64 model_used(const struct model *model)
 		if (forgotten(model, i))
 			continue;
 		used += KV_COST + event->value_len;
-		for (u32 j = 0; j < i; j++)
+		for (u32 j = 0; first && j < i; j++)
 			first &= !same_key(&model->events[j], event->key,
 					   event->key_len) ||
 				 forgotten(model, j);
