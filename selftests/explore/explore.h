@@ -29,6 +29,7 @@ extern struct bounds {
 	u8 changes[MEMBERS];
 	u8 crashes[MEMBERS];
 	u32 to[5];		/* changes: voters, and learners << 8 */
+	u32 depth;		/* the most steps after the beginning; 0: any */
 } bounds;
 
 void fail(const char *law);

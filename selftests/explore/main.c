@@ -59,6 +59,10 @@ static bool bound_read(const char *argument)
 			names[i].digits[k] = digits[k] - '0';
 		return true;
 	}
+	if (len == 5 && !memcmp(argument, "depth", len)) {
+		bounds.depth = strtoul(digits, NULL, 10);
+		return count < 10 && !strchr(digits, ',');
+	}
 	for (i = 0; bounds.to[i]; i++)
 		;
 	if (len != 2 || memcmp(argument, "to", len) ||

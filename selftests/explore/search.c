@@ -13,6 +13,7 @@ static u64 found_size;
 static u64 found_room;
 static struct map seen;
 static bool electing;		/* nothing happens but what a leader needs */
+static u32 depth;		/* steps to the groups that are being found */
 
 static u64 group_size(const struct group *group)
 {
@@ -130,6 +131,8 @@ static void go(const struct group *from, u32 i, u32 input)
 		law = law_group(&to);
 	if (law) {
 		trace(&to);
+		/* Any depth includes the whole of the first election. */
+		printf("depth=%u\n", electing ? 1 : depth);
 		fail(law);
 	}
 	group_add(&to);
@@ -201,22 +204,31 @@ static void go_on(const struct group *from)
 	}
 }
 
-/* Find everything that may come after @first, and return the last of it. */
-static struct group search_from(struct group first)
+/*
+ * Find everything that may come after @group, and leave the last of it there.
+ * False if there is more, beyond bounds.depth.
+ */
+static bool search_from(struct group *group)
 {
-	struct group group;
-	u64 at;
+	u64 at, deeper = 0;
 
 	seen = (struct map){ 0 };
 	found_size = 0;
-	first.at = 0;
-	first.input = 0;
-	group_add(&first);
-	for (at = 0; at < found_size; at += group_size(&group)) {
-		group = group_at(at);
-		go_on(&group);
+	depth = 0;
+	group->at = 0;
+	group->input = 0;
+	group_add(group);
+	for (at = 0; at < found_size; at += group_size(group)) {
+		if (at == deeper) {
+			if (!electing && bounds.depth && depth == bounds.depth)
+				return false;
+			depth++;
+			deeper = found_size;
+		}
+		*group = group_at(at);
+		go_on(group);
 	}
-	return group;
+	return true;
 }
 
 void search(void)
@@ -227,9 +239,13 @@ void search(void)
 	for (i = 0; i < bounds.members; i++)
 		group.members[i] = member_first(i + 1);
 	electing = true;
-	group = search_from(group);
+	search_from(&group);
 	electing = false;
-	search_from(group);
+	if (!search_from(&group)) {
+		printf("holds to depth %u: %llu states\n", depth,
+		       (unsigned long long)seen.count);
+		return;
+	}
 	printf("closed: %llu states\n", (unsigned long long)seen.count);
 	audit();
 }
