@@ -24,18 +24,6 @@ ln -s "$(type -P etcdctl)" "$work/bin/etcdctl"
 run "$(printf '%s\n' "${all[@]}" | grep -vxE "$NEW" | paste -sd '|')"
 run "$NEW" PAXOS_NEW=1
 
-# These two interrupt a program a tenth of a second after its start. Where this machine is
-# too busy for that, it dies by the signal, before it has asked anybody anything.
-for name in TestCtlV3Elect TestCtlV3Lock; do
-	for _ in 1 2 3 4; do
-		! sed -n "/^=== RUN  *$name\$/,/^=== RUN/p" "$work/e2e" |
-			grep -aq '_test.go:80: signal: interrupt' || {
-			sed -i "/^=== RUN  *$name\$/,/^--- /d" "$work/e2e"
-			run $name
-		}
-	done
-done
-
 # passed NAME: or show what it said.
 passed() {
 	! grep -aq "^--- PASS: $1 " "$work/e2e" || return 0
