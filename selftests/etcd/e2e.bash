@@ -8,13 +8,13 @@
 # These count the revisions of a store that nobody has used.
 NEW='TestCtlV3Compact|TestCtlV3CompactPhysical|TestCtlV3GetRev|TestV3CurlTxn'
 program=$(selftests/etcd/build)
-fixtures=/usr/share/gocode/src/go.etcd.io/etcd/integration/fixtures
+source=/usr/share/gocode/src/go.etcd.io/etcd
 mapfile -t all <selftests/etcd/e2e-tests
 
 # run PATTERN [VARIABLE=VALUE]: these tests. What they say goes to the log.
 run() {
 	env "${@:2}" TMPDIR="$work" "$program" -bin-dir "$work/bin" \
-		-cert-dir "$fixtures" -test.v -test.run "^($1)\$" \
+		-cert-dir "$source/integration/fixtures" -test.v -test.run "^($1)\$" \
 		>>"$work/e2e" 2>&1 </dev/null || true
 }
 
@@ -24,21 +24,25 @@ ln -s "$(type -P etcdctl)" "$work/bin/etcdctl"
 run "$(printf '%s\n' "${all[@]}" | grep -vxE "$NEW" | paste -sd '|')"
 run "$NEW" PAXOS_NEW=1
 
+# said NAME: what that test wrote.
+said() { LC_ALL=C sed -n "/^=== RUN  *$1\$/,/^--- /p" "$work/e2e"; }
 # passed NAME: or show what it said.
 passed() {
 	! grep -aq "^--- PASS: $1 " "$work/e2e" || return 0
-	sed -n "/^=== RUN  *$1\$/,/^=== RUN/p" "$work/e2e"
+	said "$1"
 	return 1
 }
 for name in "${all[@]}"; do
 	eval "$name() { passed $name; }"
 done
-# The last of its four formats must show the ids of the cluster and the member that etcd
-# derives from its own flags.
+# Only its last format, protobuf, may fail, and the answer must have the key and the value.
 [ -n "${real-}" ] || TestCtlV3GetFormat() {
-	sed -n '/^=== RUN  *TestCtlV3GetFormat$/,/^--- /p' "$work/e2e" >"$work/format"
-	cat "$work/format"
-	[ "$(grep -ac '_test.go:' "$work/format")" -eq 1 ]
-	grep -aq '_test.go:[0-9]*: #3: ' "$work/format"
+	local line file=ctl_v3_kv_test.go
+	said TestCtlV3GetFormat | tee "$work/format"
+	grep -aq '^--- FAIL: ' "$work/format" || wrong 'it was expected to fail'
+	line=$(sed -n '/^func getFormatTest/,/^}/{/Errorf/=}' "$source/tests/e2e/$file")
+	[ "$(grep -ac '\.go:[0-9]*: ' "$work/format")" -eq 1 ]
+	LC_ALL=C grep -aPzq "(?s) $file:$line: #3: .*abc.*123" "$work/format"
+	xfail 'expects the cluster and member ids that etcd derives from its flags'
 }
 check "${all[@]}"

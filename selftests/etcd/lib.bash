@@ -6,10 +6,12 @@
 
 PATIENCE=60	# seconds that a condition may take; only failures take so long
 export ETCDCTL_API=3
-: "${work:?}" "${number=0}" "${failed=0}"
+: "${work:?}" "${number=0}" "${failed=0}" "${xfailed=0}"
 
 say() { echo "# $*" >&2; }
 wrong() { say "$*"; return 1; }
+# xfail REASON: the test has seen its known failure, and no other.
+xfail() { echo "$*" >"$work/xfail-$number"; }
 
 # guest COMMAND: a line for a shell on host 1.
 guest() {
@@ -76,7 +78,11 @@ check() {
 			"$name"
 		) >"$work/said" 2>&1 </dev/null
 		code=$?
-		if [ $code -eq 0 ]; then
+		if [ $code -eq 0 ] && [ -e "$work/xfail-$number" ]; then
+			echo "ok $number ${name//_/ } # XFAIL $(<"$work/xfail-$number")"
+			xfailed=$((xfailed + 1))
+			continue
+		elif [ $code -eq 0 ]; then
 			echo "ok $number ${name//_/ }"
 			continue
 		fi
