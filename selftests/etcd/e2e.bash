@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# etcd's own end-to-end tests, those that need neither TLS towards clients nor users.
+# etcd's own end-to-end tests, except those about TLS or users.
 
 : "${work:?}"
 
