@@ -11,7 +11,9 @@ ctl() {
 }
 
 what_is_put_on_one_host_is_got_on_another() {
-	serve 1 ctl && serve 2 ctl && serve 3 ctl
+	serve 1 ctl
+	serve 2 ctl
+	serve 3 ctl
 	at=localhost:20000 ctl put greeting 'hello, world'
 	[ "$(at=localhost:20005 ctl get greeting --print-value-only)" = 'hello, world' ]
 	[ "$(at=localhost:20010 ctl put greeting again --prev-kv | sed -n 3p)" = \
@@ -81,7 +83,7 @@ keys_end_with_their_lease() {
 	ctl lease revoke "$lease"
 	is_gone mortal
 }
-is_gone() { [ -z "$(ctl get "$1")" ]; }
+is_gone() { ctl get "$1" >"$work/got" && [ ! -s "$work/got" ]; }
 
 # Each adds one to the number in a file, which only a lock makes right.
 a_lock_has_one_holder() {
