@@ -23,6 +23,10 @@ ln -s "${real:-$PWD/selftests/etcd/etcd}" "$work/bin/etcd"
 ln -s "$(type -P etcdctl)" "$work/bin/etcdctl"
 run "$(printf '%s\n' "${all[@]}" | grep -vxE "$NEW" | paste -sd '|')"
 run "$NEW" PAXOS_NEW=1
+# The heartbeats of their groups would slow down all later tests.
+# shellcheck disable=SC2016 # for the guest's shell
+[ -n "${real-}" ] || guest 'for group in /run/paxos-cluster/group-*; do for i in 1 2 3; do
+	nsenter --net=/run/netns/paxos-$i paxosctl group del "${group##*-}"; done; done' >&2
 
 # said NAME: what that test wrote.
 said() { LC_ALL=C sed -n "/^=== RUN  *$1\$/,/^--- /p" "$work/e2e"; }

@@ -43,7 +43,7 @@ until_true() {
 serve() {
 	local fd line
 	exec {fd}<>/dev/tcp/127.0.0.1/20099
-	echo "cd /paxos && exec selftests/etcd/member $1 $2" >&"$fd"
+	echo "cd /paxos && . selftests/etcd/member $1 $2" >&"$fd"
 	while IFS= read -r line <&"$fd"; do
 		[ "$line" != published ] || return 0
 		say "$line"
