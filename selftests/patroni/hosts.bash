@@ -2,12 +2,13 @@
 # shellcheck shell=bash
 #
 # PostgreSQL with Patroni on the hosts of scripts/cluster: what `failover` and `demo`
-# share. Sourced in the guest, where $PAXOS_SHARED has the programs and $PAXOS_DISK is
-# for what the hosts write, after ../net/lib.sh. With STORE=etcd they use Debian's etcd.
+# share. Sourced in the guest, where $PAXOS_SHARED has the programs, after
+# ../net/lib.sh. With STORE=etcd they use Debian's etcd.
 
 : "${top:?}" "${cluster:?}"	# of lib.sh
 pg=/run/pg		# the root of PostgreSQL's programs
 client=10.77.0.100	# who uses the database: the address of the switch
+observer=10.77.0.101	# this shell
 
 # begin_postgres: after `cluster up 3 --set FeatureLevel=2`.
 begin_postgres() {
@@ -17,13 +18,20 @@ begin_postgres() {
 	fi
 	mkdir -p $pg
 	mount -o ro "$PAXOS_SHARED" $pg
-	mke2fs -q -t ext4 "$PAXOS_DISK"
-	mount "$PAXOS_DISK" $pg/srv
+	# A host that loses its power keeps its page cache, so a disk would only cost time.
+	mount -t tmpfs -o mode=755,size=1G srv $pg/srv
 	mount -t tmpfs -o mode=1777 tmp $pg/tmp
 	mount --rbind /dev $pg/dev
 	mount --bind /proc $pg/proc
 	mount --bind "$top" $pg/paxos
 	ip -n paxos-net address add $client/24 dev br0
+	# So that this shell can ask Patroni without starting a program.
+	ip -batch - <<-END
+		link add observer type veth peer name observer netns paxos-net
+		address add $observer/24 dev observer
+		link set observer up
+	END
+	ip -n paxos-net link set observer master br0 up
 	(cd $pg/usr/lib/postgresql && echo *) >$pg/srv/version
 }
 # kill_all NETWORK: until nobody is left there, because some begin meanwhile. Others end
@@ -32,7 +40,7 @@ kill_all() {
 	local -a pids
 	while mapfile -t pids < <(ip netns pids "paxos-$1") && [ ${#pids[@]} -gt 0 ]; do
 		kill -KILL "${pids[@]}" || true
-		sleep 0.1
+		nap 100
 	done
 }
 end_postgres() {
@@ -46,12 +54,13 @@ end_postgres() {
 # as_postgres NETWORK COMMAND...: with Debian's programs, and the network of that host,
 # or of the client's (net).
 as_postgres() {
-	local network=$1
+	local network=$1 version
 	shift
+	read -r version <$pg/srv/version
 	nsenter "--net=/run/netns/paxos-$network" \
 		unshare --root $pg --wd /tmp --setgid 100 --setuid 100 \
 		env HOME=/tmp PGCONNECT_TIMEOUT=5 PGUSER=postgres PGDATABASE=postgres \
-		PATH="/usr/lib/postgresql/$(<$pg/srv/version)/bin:/usr/bin:/bin" "$@"
+		PATH="/usr/lib/postgresql/$version/bin:/usr/bin:/bin" "$@"
 }
 
 # configure I: as in agent/etcd/patroni.md, but with shorter times, and without passwords.
@@ -93,6 +102,9 @@ postgresql:
   data_dir: /srv/$i/data
   bin_dir: /usr/lib/postgresql/$version/bin
   pgpass: /srv/$i/pgpass
+  basebackup:
+    - checkpoint: fast
+    - no-manifest
   authentication:
     superuser:
       username: postgres
@@ -167,16 +179,20 @@ restore_power() {
 
 # wait_for COMMAND...: ask rarely, because that costs as much as what is waited for.
 wait_for() { until_true slowly "$@"; }
-slowly() { "$@" || { sleep 1 && return 1; }; }
+slowly() { "$@" || { nap 600 && return 1; }; }
 
 # is_a ROLE I...: primary, replica or sync, by Patroni's own word; of any of these hosts.
 is_a() {
-	local i
+	local i code
 	for i in "${@:2}"; do
-		! timeout 5 nsenter --net=/run/netns/paxos-net bash -c "
-			exec 3<>/dev/tcp/10.77.0.$i/8008 &&
-			printf 'GET /$1 HTTP/1.0\r\n\r\n' >&3 &&
-			read -r _ code _ <&3 && [ \$code = 200 ]" || return 0
+		# A host without power has no role, and asking it takes seconds.
+		[ ! -e "$PAXOS_RUN/killed-$i" ] || continue
+		# A subshell, because of SIGPIPE.
+		! (
+			exec 3<>"/dev/tcp/10.77.0.$i/8008" &&
+				printf 'GET /%s HTTP/1.0\r\n\r\n' "$1" >&3 &&
+				read -rt 5 _ code _ <&3 && [ "$code" = 200 ]
+		) || return 0
 	done
 	return 1
 }
@@ -192,7 +208,7 @@ find() {
 form_cluster() {
 	start_stores 1 2 3
 	start_patroni 1
-	wait_for test -e "$pg/srv/1/data/PG_VERSION"
+	until_true test -e "$pg/srv/1/data/PG_VERSION"
 	start_patroni 2 3
 	wait_for is_a primary 1
 	wait_for is_a replica 2
@@ -220,8 +236,12 @@ stop_writer() { pkill -f selftests/patroni/writer; }
 
 count() { wc -l <"$rows"; }
 # more_than N: so many were acknowledged.
-more_than() { [ "$(count)" -gt "$1" ]; }
-keeps_writing() { wait_for more_than $(($(count) + 10)); }
+more_than() {
+	local -a next
+	mapfile -s "$1" -n 1 next <"$rows"
+	[ ${#next[@]} -gt 0 ]
+}
+keeps_writing() { until_true more_than $(($(count) + 10)); }
 
 # has_all_rows I: host I has each row that was acknowledged before.
 has_all_rows() {
