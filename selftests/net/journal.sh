@@ -162,7 +162,7 @@ without_journald_it_is_lines_as_ever() {
 	kill -TERM $!
 	wait
 	JOURNAL_STREAM=1:1 spawn 3 paxosd "$PAXOS_RUN/3.conf" 2>"$work/lines"
-	until_true grep -qE '^[0-9]{4}(-[0-9]{2}){2} [0-9:]{8} paxosd: member 3 of group 1 runs' "$work/lines"
+	until_true grep -qE '^[0-9]{4}(-[0-9]{2}){2} [0-9:]{8} paxosd: member 3 of group 1 still runs' "$work/lines"
 	kill -TERM $!
 	wait
 }
