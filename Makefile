@@ -77,12 +77,12 @@ help:
 ## demo              five hosts agree, die and come back, in a virtual machine
 ## demo-gfs2         three share a disk with GFS2; one loses power, one its network
 ## demo-patroni      three run PostgreSQL with Patroni; the primary loses its power
-## check             the tests, in 10 minutes; `scripts/check STAGE` for some
+## check             the tests that a user needs; `scripts/check --help` to choose others
 ## lint              warnings, sparse, checkpatch, shellcheck and the like
-## check-operating   clusters that wear out, lose hosts, move and are restored
-## check-612         the tests with the kernel, on 6.12
-## check-new         those on the newest kernel of Debian's backports
-## check-long        those that take minutes each
+## check-release     every test of selftests/manifest, with fresh seeds; it takes hours
+## check-net         every namespace test; check-612, check-new: on 6.12, on the newest kernel
+## check-operating   those of clusters that wear out, lose hosts, move and are restored
+## check-long        those that wait for long time-outs, and larger groups of the explorer
 ## soak              ten minutes at full rate: memory and disk end flat
 ## check-kasan       in User Mode Linux with KASAN, lockdep and kmemleak
 ## check-crash       three virtual machines whose power is cut
@@ -135,51 +135,44 @@ module:
 			"apt install linux-headers-$$(uname -r)" >&2; exit 1; }
 	$(MAKE) -C $(KDIR) M=$(CURDIR) modules
 
-unit: $(UNIT_TESTS)
-	@scripts/unit $^
+# For selftests/manifest.
+list-unit:
+	@echo $(UNIT_TESTS:$(B)/%=%)
 
 check:
-	@scripts/check
-lint:
-	@scripts/check static
-check-operating:
-	@scripts/check operating
-check-612:
-	@scripts/check --kernel 6.12 vm
-check-new:
-	@scripts/check --kernel new vm
-check-long:
-	@scripts/check long
-soak:
-	@scripts/check soak
-check-kasan:
-	@scripts/check kasan
-check-crash:
-	@scripts/check crash
-check-upgrade:
-	@scripts/check upgrade
-check-releases:
-	@scripts/check releases
-check-fence:
-	@scripts/check fence
-check-dlm:
-	@scripts/check dlm
-check-dlm-long:
-	@scripts/check dlm-long
-check-dlm-kernels:
-	@scripts/check dlm-kernels
-check-dlm-new:
-	@scripts/check --kernel new dlm-alone
-check-storage:
-	@selftests/debian/storage
-check-etcd:
-	@scripts/check etcd
-check-deb:
-	@scripts/check-deb
-check-debian:
-	@selftests/debian/run
-check-fresh:
-	@scripts/check-fresh
+	@scripts/check check $(ALSO)
+check-release:
+	@PAXOS_SEED=$${PAXOS_SEED:-$$(date +%s)} scripts/check check ci release
+
+# What these targets give to scripts/check.
+CHECKS := unit lint soak $(addprefix check-,net 612 new operating long kasan crash upgrade \
+	releases fence dlm dlm-long dlm-kernels dlm-new storage etcd deb debian fresh)
+unit: WHAT = unit
+lint: WHAT = lint
+soak: WHAT = --kernel own net-full/soak
+soak: export V = 1
+check-net: WHAT = net net-smp
+check-612: WHAT = --kernel 6.12 module net net-smp
+check-new: WHAT = --kernel new module net net-smp
+check-operating: WHAT = operating
+check-long: WHAT = long model/check-explore-long
+check-kasan: WHAT = uml
+check-crash: WHAT = crash
+check-upgrade: WHAT = upgrade
+check-releases: WHAT = released
+check-fence: WHAT = fence
+check-dlm: WHAT = dlm/short
+check-dlm-long: WHAT = dlm/long
+check-dlm-kernels: WHAT = dlm/short dlm/alone dlm/takeover dlm-kernels
+check-dlm-new: WHAT = --kernel new dlm/alone
+check-storage: WHAT = packages/storage
+check-etcd: WHAT = etcd
+check-deb: WHAT = packages/deb
+check-debian: WHAT = packages/debian
+check-fresh: WHAT = packages/fresh
+$(CHECKS):
+	@scripts/check $(WHAT)
+
 demo:
 	@scripts/demo
 demo-gfs2:
@@ -259,4 +252,6 @@ clean:
 	rm -rf $(B)
 
 .DEFAULT_GOAL := all
-.PHONY: all help programs module install uninstall module_install deb unit check lint check-operating check-612 check-new check-long soak check-kasan check-crash check-upgrade check-releases check-fence check-dlm check-dlm-long check-dlm-kernels check-dlm-new check-storage check-etcd check-deb check-debian check-fresh demo demo-gfs2 demo-patroni bench bench-failover bench-dlm bench-etcd clean
+.PHONY: all help programs module install uninstall module_install deb list-unit check \
+	check-release $(CHECKS) demo demo-gfs2 demo-patroni bench bench-failover bench-dlm \
+	bench-etcd clean

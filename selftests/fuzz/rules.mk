@@ -46,7 +46,7 @@ fuzz: $(FUZZ_TARGETS)
 			2>$(B)/fuzz/probe.log; then \
 		$(MAKE) --no-print-directory fuzz-clang; \
 	else \
-		echo "clang has no libFuzzer (scripts/deps test): random inputs"; \
+		echo "clang has no libFuzzer (scripts/deps fuzz): random inputs"; \
 		for target in $(FUZZ_TARGETS); do \
 			$$target --runs 20000 || exit 1; \
 		done; \

@@ -6,8 +6,6 @@
 #	paxos-1 fe80::1%eth0 ---- eth0%fe80::2 paxos-2
 #
 # Their interfaces have other numbers, as on real hosts.
-#
-# Native: what it tries is the agents.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

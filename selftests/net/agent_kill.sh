@@ -3,9 +3,6 @@
 #
 # Agents die, stop and find other agents, in the midst of proposals. What the
 # cluster acknowledged is there afterwards, on every host.
-#
-# Native: what it tries is the agents and their disks.
-# Patient: agents die again and again; 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -3,9 +3,6 @@
 #
 # Where backups go and come from, and what a cluster that was restored or recovered
 # inherits: the feature level, but none of the numbers that were given out.
-#
-# Native: it tests the programs.
-# Patient: it restores and recovers several times, and a host joins.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "$here/installed.bash"

@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Several hosts want to lead at once, again and again.
-#
-# Native: there it takes two minutes.
-# Patient: 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -7,8 +7,6 @@
 #
 #	leading (user namespace) --- veth --- following (another)
 #	cgroup `leads`                        cgroup `follows`, limited
-#
-# Patient: it fills a cgroup with datagrams.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

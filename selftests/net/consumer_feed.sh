@@ -4,8 +4,6 @@
 # What a consumer lacks and its kernel no longer holds is brought by an agent
 # that gives up, and taken by a consumer that fails. The agent is stopped, and
 # nlsend speaks in its name, or it finds a consumer that refuses.
-#
-# Patient: it fills a log until the kernel has forgotten its beginning.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"

@@ -3,9 +3,6 @@
 #
 # Copies of members, with the key and the cluster id of the original, on the same
 # switch. Host 1I at 10.77.0.1I is the copy of host I.
-#
-# Native: it runs up to six agents.
-# Patient: it waits to see that nothing happens.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=hosts.bash

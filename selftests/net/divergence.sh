@@ -3,9 +3,6 @@
 #
 # Three hosts, and the memory of one of them fails: it is found out, says so and
 # stops; who restarts, joins or begins after a slot is no divergence.
-#
-# Native: it needs kprobes.
-# Patient: hosts that start and join, for a minute; 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"

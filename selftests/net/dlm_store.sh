@@ -4,9 +4,6 @@
 # The store as the threads of paxos-dlm use it: what a change says that was made,
 # refused or lost, and that no watch misses anything, whatever becomes of the store
 # on this host.
-#
-# Native: what it tries is paxos-dlm.
-# Patient: leases that end; 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"

@@ -4,9 +4,6 @@
 # Hosts far apart, and hosts with slow disks, find a leader in few campaigns.
 #
 # The state of all hosts is on one ext4, on dm-delay over a loop.
-#
-# Native: what it tries is the agents.
-# Patient: its failures last as long as failures do.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

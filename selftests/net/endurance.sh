@@ -4,9 +4,6 @@
 # Years in minutes: a cluster from `paxosd init`, with a small log and a small
 # store, takes twenty times their size through host 1, and then loses that host.
 # Until then, no command of the store runs on another host.
-#
-# Native: 320 MiB are decided.
-# Patient: for the same reason.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"

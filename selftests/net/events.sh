@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # What happens is told to those who watch, and counted.
-#
-# Patient: it waits for each event to come by itself.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

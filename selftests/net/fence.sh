@@ -4,9 +4,6 @@
 # The lease of a host: the kernel keeps it without a program, feeds a watchdog, and
 # tells subsystems in time (include/linux/paxos_fence.h, through
 # selftests/kmod/kv_lock.c). That a host really restarts is for selftests/fence.
-#
-# Native: its times are those of leases.
-# Patient: an armed host that is starved restarts the machine.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"

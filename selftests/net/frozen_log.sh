@@ -5,9 +5,6 @@
 # beats on, and says it all later.
 #
 # Standard error of host 3's agent is on an ext4 of its own, on a loop.
-#
-# Native: what it tries is the agents.
-# Patient: a file system stays frozen for longer than any time-out.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

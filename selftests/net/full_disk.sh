@@ -4,9 +4,6 @@
 # A disk that others fill: what the log has reserved it can write, on each file
 # system that is supported. So a full disk is noticed before a segment is needed,
 # not by a write that fails.
-#
-# Native: what it tries is the agent and its disk.
-# Patient: three file systems, each with 20 MiB of values.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -3,9 +3,6 @@
 #
 # paxosctl health: a commit that changes nothing, stage by stage, and what it
 # says where there is none.
-#
-# Native: what it tries is the tool.
-# Patient: a disk that is slow; 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -3,9 +3,6 @@
 #
 # Every member holds what the group stores, whichever host the clients use, and
 # trims its log only behind a snapshot of it.
-#
-# Native: it tests the agents and their disks.
-# Patient: the logs are filled three times.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"

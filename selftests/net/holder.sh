@@ -3,10 +3,6 @@
 #
 # Who holds a lock, was elected or offers a service has a key in the store. Plain
 # commands do not touch it, and who loses it all the same learns of it at once.
-#
-# Native: it is the tool that is tried.
-#
-# Patient: most of its tests wait until a lease ends.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

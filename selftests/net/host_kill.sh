@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Whole hosts die, memory and all, and come back from their disks.
-#
-# Native: what it tries is the agents and their disks.
-# Patient: hosts die and come back; 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # How much of the kernel's memory a group takes on each of its hosts while it is idle.
-#
-# Native: elsewhere the kernel's own debugging takes more than the group.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

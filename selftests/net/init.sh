@@ -3,8 +3,6 @@
 #
 # paxosd init and paxosd join: a log where there is none, once. Whatever is there
 # already stays what it is.
-#
-# Native: what it tries is the agent.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -4,7 +4,6 @@
 # Nobody gets in: datagrams without the right tag, and datagrams with the right
 # tag that are wrong otherwise, change nothing, are not answered and are all
 # counted by reason.
-# Patient: it sends many datagrams, one by one; 6.12 and User Mode Linux run it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -3,9 +3,6 @@
 #
 # What the agent tells the journal: entries with fields, and events that a
 # program can wait for.
-#
-# Native: agents and what they say.
-# Long: hosts come and go to have something to say.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The group gets another key while everything runs, one host after the other.
-#
-# Native: what it tries is the agents.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=reload.bash

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # By default history gives way when the store nears its limit, at any feature level.
-#
-# Patient: its writers keep the processors busy
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -4,8 +4,6 @@
 # The store of a host begins with the first command on its group. It ends with the
 # group, the namespace and the module, whatever was asked of it; and outside the
 # initial user namespace it is paid for, and has bounds.
-#
-# Patient: stores come and go with their groups, which takes them seconds each.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -6,9 +6,6 @@
 #
 #	host 1 .. 3    processes I and I + 10 on host I (kv_recorder.c)
 #
-# Native: its times are those of a machine that is not slow.
-# Patient: clients and faults for a minute.
-#
 # kv_linearizable_long.sh does the same with more faults, for longer.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"

@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # paxosctl kv get --quorum: what each of three hosts' stores holds of a key.
-#
-# Native: what it tries is the agents and the tool.
-# Patient: members that are asked and do not answer.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

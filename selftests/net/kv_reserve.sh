@@ -3,9 +3,6 @@
 #
 # Fencing, the DLM and lease keeps go on when clients have filled the store, or have
 # taken all places for requests.
-#
-# Native: what it tries is paxos-dlm.
-# Patient: leases that end.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

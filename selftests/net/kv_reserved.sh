@@ -3,8 +3,6 @@
 #
 # Users keep their own keys next to those of locks, elections, queues, services and
 # the DLM, and neither disturbs the other. holder.sh tests what stays protected.
-#
-# Native: it mostly tests the tool.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"

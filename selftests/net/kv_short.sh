@@ -3,8 +3,6 @@
 #
 # What kernel subsystems have of the store, each of it once: for kernels that are
 # slow, where kv_kernel.sh and kv_lock.sh do not run, and look more closely.
-#
-# Patient: memory that fails makes stores try again, later and later.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"

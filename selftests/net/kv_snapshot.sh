@@ -3,8 +3,6 @@
 #
 # Snapshots of paxos_kv.ko's store: whoever lacks the log after it has the same
 # keys, history, leases and locks as the others.
-#
-# Patient: 6.12 and User Mode Linux run it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"

@@ -3,8 +3,6 @@
 #
 # Builds of different age: which one each member has, and the feature level on which
 # the group agrees once all of them know it. selftests/upgrade has old builds.
-#
-# Native: what it tries is the agents and the tool.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

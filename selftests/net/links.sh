@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Three hosts on two networks lose either one, and go on as if nothing had happened.
-#
-# Native: its times are those of leases.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/links.bash"

@@ -3,8 +3,6 @@
 #
 # What holds for one link holds for two: a member is one host, its traffic stays on the
 # chosen interfaces, and no datagram exceeds its path.
-#
-# Long: it restarts hosts, and waits to see that nothing happens.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/hosts.bash"

@@ -6,8 +6,6 @@
 # same leader. With memory the follower's kernel votes each time that it is asked,
 # and is asked once, so no commit waits for it; with sync it is silent, and the
 # others are a quorum. How long commits took is shown, too.
-#
-# Long: agents stand still for 10 s.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

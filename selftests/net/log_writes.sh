@@ -4,8 +4,6 @@
 # The power goes at each write that the disk of a write-ahead log saw, as
 # dm-log-writes recorded them: whatever was acknowledged up to there is in the
 # log that is found then, and what is found is no damage.
-#
-# Long: each write is replayed, mounted and read.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

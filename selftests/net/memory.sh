@@ -3,8 +3,6 @@
 #
 # durability=memory: answers at once, needs no disk, survives the loss of a
 # minority; who lost its memory does not vote again under its old id (law 3).
-#
-# Patient: groups in memory are killed and replaced one after the other.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -3,9 +3,6 @@
 #
 # A configuration that was mended holds once the agent has started again, also in
 # a kernel that has the group from before.
-#
-# Native: what it tries is the agents.
-# Patient: agents are stopped and started with other files.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

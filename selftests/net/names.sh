@@ -3,8 +3,6 @@
 #
 # Host names stand wherever an address does. The hosts have an /etc/hosts of their own,
 # and no name server.
-#
-# Native: what it tries are the programs.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -3,9 +3,6 @@
 #
 # A disk that went back in time has lost votes, and its member does not vote again.
 # The others know how far it was.
-#
-# Native: what it tries is the agents and their disks.
-# Patient: 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Networks that are split, in part or in one direction only.
-#
-# Native: what it tries is the protocol.
-# Patient: members are cut off for longer than any time-out, several times.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -3,9 +3,6 @@
 #
 # Any value on any path: networks lose large datagrams without a word, and values
 # pass all the same.
-#
-# Native: there it takes minutes; values.sh has values of all sizes.
-# Patient: 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The largest messages on the narrowest paths, and paths with long round trips.
-#
-# Native: the simulator checks the size of every message under sanitizers.
-# Patient: it waits for slow paths.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

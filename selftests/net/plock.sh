@@ -3,9 +3,6 @@
 #
 # POSIX locks across three hosts: the server of agent/dlm/plock and the store are
 # real, the kernels that ask are played (selftests/plock).
-#
-# Native: what it tries is paxos-dlm.
-# Patient: hosts that die; 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
@@ -22,12 +19,12 @@ a_server_that_dies_forgets_nothing() { plocking server >&2; }
 and_does_so_at_no_moment() { plocking moment >&2; }
 a_lock_and_an_unlock_are_one_transaction_each() { plocking cost >&2; }
 nobody_ever_has_what_another_one_has() {
-	PLOCK_STEPS=$(scaled 1500) plocking random >&2
+	PLOCK_STEPS=$(scaled 1500) plocking random "$SEED" >&2
 }
 
 nor_if_nobody_knows_what_became_of_a_change() {
 	PLOCK_DOUBT=1 plocking turns >&2
-	PLOCK_DOUBT=1 PLOCK_STEPS=$(scaled 1500) plocking random >&2
+	PLOCK_DOUBT=1 PLOCK_STEPS=$(scaled 1500) plocking random "$SEED" >&2
 }
 
 run_tests locks_exclude_each_other_on_all_hosts \

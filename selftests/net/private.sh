@@ -7,9 +7,6 @@
 #	        eth0 10.77.0.1, fd77::1 ---- 10.77.0.2, fd77::2 eth0
 #
 # eth0 is the public network, and has the default routes.
-#
-# Native: it needs WireGuard.
-# Patient: it waits to see that nothing happens.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=hosts.bash

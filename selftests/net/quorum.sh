@@ -3,9 +3,6 @@
 #
 # Without a quorum nothing is decided, everybody who asks is told so, and
 # nothing is lost. With the sets of voters that were asked for, it is decided.
-#
-# Native: what it tries is the protocol.
-# Patient: members come and go; 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -4,9 +4,6 @@
 # All hosts reboot, and nobody loads what used the group: paxosd does, as no
 # snapshot can be taken without, and where it cannot, says so. No LogSpace is
 # ever a reason to fall silent.
-#
-# Native: what it tries is the agents and their disks.
-# Patient: some 80 MiB are decided.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"

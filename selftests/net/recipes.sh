@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # What is made of the store, from the shell: elections, queues, services.
-#
-# Native: it is the tool that is tried, and its times are those of leases.
-# Patient: two minutes of leases that end.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

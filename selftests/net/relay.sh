@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Commands for the leader work on any host: the agents pass them on.
-#
-# Native: it tests the agents and the tool.
-# Patient: member.sh, move.sh and level.sh each relay a command, too.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

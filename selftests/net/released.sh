@@ -4,8 +4,6 @@
 # State directories and snapshots that released builds have written
 # (selftests/released) open whole: each member knows by itself what it knew, and
 # together they go on.
-#
-# Native: what it tries is the agents and their disks.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 released=$top/selftests/released

@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The file, the log and the network disagree about addresses.
-#
-# Native: agents that follow their hosts.
-# Patient: members are looked for during seconds.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=hosts.bash

@@ -11,9 +11,6 @@
 #
 # Host I has the key II. The hosts share a kernel, which would restart if an armed
 # one lost its lease. So a host "dies" by being stopped and losing dlm/host/I.
-#
-# Native: User Mode Linux has no SCSI disks.
-# Patient: 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

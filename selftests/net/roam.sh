@@ -3,9 +3,6 @@
 #
 # Members are found where they are: hosts get other addresses, and nobody types a
 # command.
-#
-# Native: agents that follow their hosts.
-# Patient: 6.12 runs it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=hosts.bash

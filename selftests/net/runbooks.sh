@@ -7,9 +7,6 @@
 # In a block, a command is a line "hostN# COMMAND"; the rest is sample output. It
 # must succeed, or end in "# exits STATUS". A block that needs more than namespaces
 # follows a line "<!-- tested by PATH -->".
-#
-# Native: it tests the programs and their manual.
-# Patient: it sets up several clusters, and hosts join them.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "$here/installed.bash"

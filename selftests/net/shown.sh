@@ -3,8 +3,6 @@
 #
 # What paxosctl shows: to monitoring whether all is well, and to people who holds a
 # lock, what an entry did to the store, and what to type instead.
-#
-# Native: what it tries is the tool.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

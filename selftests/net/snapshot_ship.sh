@@ -3,8 +3,6 @@
 #
 # Snapshots where the log is trimmed: who is too far behind gets one, whole, and
 # what stands in no snapshot stays in the log.
-#
-# Long: some 60 MiB are decided.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"

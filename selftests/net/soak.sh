@@ -5,7 +5,7 @@
 # is trimmed after them: memory and disk end flat. Prints the series. One counts;
 # the other is a store, whose history is kept for 5 s, with a watch and a lock.
 #
-# Long: ten minutes; PAXOS_SOAK is another number of seconds.
+# It takes ten minutes, or PAXOS_SOAK seconds.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"

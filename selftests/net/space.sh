@@ -3,9 +3,6 @@
 #
 # LogSpace is set on all hosts of a group whose logs are larger already: it goes
 # on, and they shrink.
-#
-# Native: what it tries is the agents and their disks.
-# Patient: each of three logs is filled twice.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

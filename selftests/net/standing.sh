@@ -3,9 +3,6 @@
 #
 # A host that is joining, starting or removed says so, whichever command is
 # used, and only the lack of a quorum has exit status 2.
-#
-# Native: it tests the tool.
-# Patient: dozens of commands wait for their time-outs.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

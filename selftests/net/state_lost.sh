@@ -3,9 +3,6 @@
 #
 # The state directory disappears under a running agent. The ways in which single
 # files can go are in selftests/agent/test_wal_presence.c.
-#
-# Native: it tests the agent.
-# Patient: it waits for checks, metrics and elections.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "$here/installed.bash"

@@ -5,8 +5,6 @@
 # by nobody or was announced, and a log that begins later is as good as another.
 #
 # Host 3 is the one that is away.
-#
-# Long: some 200 MiB are decided.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

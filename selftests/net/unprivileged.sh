@@ -3,8 +3,6 @@
 #
 # Who may what: anybody may look, only CAP_NET_ADMIN in the user namespace that
 # owns the network namespace may change or read what was agreed.
-#
-# Native: what it tries is permissions.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -3,9 +3,6 @@
 #
 # Whatever can run out warns at 80 %, wherever an operator looks, and the remedy
 # that the warning names ends it.
-#
-# Native: it tests the agent and the tool.
-# Patient: each step waits for a measurement and for the metrics.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -3,9 +3,6 @@
 #
 # What members know of each other's disks outlasts their agents, and counts even if
 # it comes late. older_disk.sh has the simple cases.
-#
-# Native: it tests the agents and their disks.
-# Patient: it restarts hosts many times.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

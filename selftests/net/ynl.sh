@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The kernel's own netlink clients drive both families from the YAML in uapi.
-# Patient: they have to be fetched first; 6.12 and User Mode Linux run it.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Read selftests/manifest, whose first lines describe the format."""
+
+import configparser
+import subprocess
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+TIERS = ("check", "ci", "release")
+KEYS = {"deps", "offered", "prepare", "run", "kernels", "batch", "alone", "skips",
+        "xfails", "exists", "tests", "repeats"}
+
+
+class ManifestError(Exception):
+    """The manifest is malformed, or lacks what was asked for."""
+
+
+@dataclass(frozen=True)
+class Test:
+    name: str
+    tier: str
+    seconds: int
+    labels: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Suite:
+    name: str
+    deps: tuple[str, ...]
+    offered: str
+    prepare: tuple[str, ...]
+    run: str
+    kernels: tuple[str, ...]
+    batch: bool
+    alone: bool
+    skips: tuple[str, ...]
+    xfails: tuple[str, ...]
+    exists: str
+    tests: tuple[Test, ...]
+
+
+def lines(section: configparser.SectionProxy, key: str) -> tuple[str, ...]:
+    return tuple(line for line in section.get(key, "").splitlines() if line)
+
+
+def parse_test(suite: str, line: str) -> Test:
+    words = line.split()
+    if len(words) < 3 or words[0] not in TIERS or not words[1].isdecimal():
+        raise ManifestError(f"[{suite}]: '{line}' is not 'TIER SECONDS NAME [LABEL...]'; "
+                            f"tiers are {', '.join(TIERS)}")
+    return Test(words[2], words[0], int(words[1]), tuple(words[3:]))
+
+
+def matches(suite: Suite, test: Test, word: str) -> bool:
+    return word in (test.tier, suite.name, f"{suite.name}/{test.name}", *test.labels)
+
+
+def select(suites: list[Suite], words: list[str]) -> list[Suite]:
+    """The suites, with only those tests that one of the words names."""
+    for word in words:
+        if not any(matches(s, t, word) for s in suites for t in s.tests):
+            raise ManifestError(f"'{word}' is no tier, suite, label or SUITE/TEST; "
+                                "scripts/check --list shows them")
+    narrowed = (replace(s, tests=tuple(t for t in s.tests
+                                       if any(matches(s, t, word) for word in words)))
+                for s in suites)
+    return [suite for suite in narrowed if suite.tests]
+
+
+def parse_suite(section: configparser.SectionProxy, earlier: list[Suite]) -> Suite:
+    for key in section:
+        if key not in KEYS:
+            raise ManifestError(f"[{section.name}]: unknown key '{key}'")
+    tests = [parse_test(section.name, line) for line in lines(section, "tests")]
+    for suite in select(earlier, section.get("repeats", "").split()):
+        tests += (replace(test, tier="release", labels=()) for test in suite.tests)
+    if not tests or "run" not in section:
+        raise ManifestError(f"[{section.name}] needs tests and a run command")
+    return Suite(
+        name=section.name,
+        deps=tuple(section.get("deps", "").split()),
+        offered=section.get("offered", ""),
+        prepare=lines(section, "prepare"),
+        run=" ".join(lines(section, "run")),
+        kernels=tuple(section.get("kernels", "own").split()),
+        batch=section.getboolean("batch", False),
+        alone=section.getboolean("alone", False),
+        skips=lines(section, "skips"),
+        xfails=lines(section, "xfails"),
+        exists=" ".join(lines(section, "exists")),
+        tests=tuple(tests))
+
+
+def read(path: Path) -> list[Suite]:
+    parser = configparser.ConfigParser(interpolation=None, delimiters=("=",))
+    suites: list[Suite] = []
+    try:
+        parser.read_string(path.read_text(encoding="utf-8"), str(path))
+        for name in parser.sections():
+            suites.append(parse_suite(parser[name], suites))
+    except (OSError, ValueError, configparser.Error) as error:
+        raise ManifestError(str(error)) from error
+    return suites
+
+
+def unlisted(suites: list[Suite]) -> list[str]:
+    """Tests that exist in the tree and not in the manifest."""
+    listed = {suite.name for suite in suites}
+    listed |= {test.name for suite in suites for test in suite.tests}
+    missing: list[str] = []
+    for suite in suites:
+        if not suite.exists:
+            continue
+        found = subprocess.run(["bash", "-eo", "pipefail", "-c", suite.exists],
+                               stdout=subprocess.PIPE, text=True, check=False)
+        if found.returncode or not found.stdout.split():
+            raise ManifestError(f"[{suite.name}]: '{suite.exists}' finds no tests")
+        missing += (name for name in found.stdout.split() if name not in listed)
+    return missing

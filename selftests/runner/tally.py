@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Count the verdicts in TAP output."""
+
+import re
+from dataclasses import dataclass, field
+
+from manifest import Suite
+
+VERDICT = re.compile(r"(not )?ok(?: \d+)?(?: -)?(?: (.*?))??(?: ?# (SKIP|XFAIL)\b ?(.*))?",
+                     re.IGNORECASE)
+EMPTY_PLAN = re.compile(r"1\.\.0\b.*")
+
+
+@dataclass
+class Tally:
+    passed: int = 0
+    failed: list[str] = field(default_factory=list)
+    skipped: list[str] = field(default_factory=list)
+    xfailed: list[str] = field(default_factory=list)
+
+    def add(self, other: "Tally") -> None:
+        self.passed += other.passed
+        self.failed += other.failed
+        self.skipped += other.skipped
+        self.xfailed += other.xfailed
+
+    def __str__(self) -> str:
+        skipped = f", {len(self.skipped)} skipped" if self.skipped else ""
+        return f"{self.passed} passed, {len(self.failed)} failed{skipped}"
+
+
+def count(suite: Suite, title: str, output: list[str], trouble: str) -> Tally:
+    """Judge one test's output. trouble says how its command failed, if it did."""
+    tally = Tally()
+    for line in output:
+        if EMPTY_PLAN.fullmatch(line):
+            tally.failed.append(f"{title}: ran nothing: {line}")
+        verdict = VERDICT.fullmatch(line)
+        if not verdict:
+            continue
+        negative, name, directive, reason = verdict.groups("")
+        what = f"{title}: {name}"
+        directive = directive.upper()
+        if directive == "SKIP" and name in suite.skips and not negative:
+            tally.skipped.append(f"{what} ({reason})")
+        elif directive == "XFAIL" and name in suite.xfails and not negative:
+            tally.xfailed.append(f"{what} ({reason})")
+        elif directive:
+            tally.failed.append(f"{what}: undeclared {directive} ({reason})")
+        elif negative:
+            tally.failed.append(what)
+        else:
+            tally.passed += 1
+    if not tally.failed and (trouble or tally == Tally()):
+        tally.failed.append(f"{title}: {trouble or 'no verdict'}")
+    return tally

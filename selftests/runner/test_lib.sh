@@ -1,0 +1,68 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The helpers of ../net/lib.sh, without a kernel: none of them turns a failure into
+# a pass.
+# shellcheck disable=SC2317	# called by name
+
+# shellcheck source-path=SCRIPTDIR source=../net/lib.sh
+. "${BASH_SOURCE[0]%/*}/../net/lib.sh"
+trap 'rm -rf "$work"' EXIT
+PAXOS_RUN=$work/run
+mend() { :; }
+
+# verdict FUNCTION: the last line that run_one prints for it.
+verdict() {
+	local failed=0
+	run_one "$1" 1 >"$work/verdict"
+	tail -n 1 "$work/verdict"
+}
+exits_with_4() { (exit 4); }
+skips() { skip 'no disk'; }
+
+only_skip_skips() {
+	local work=$work/inner
+	mkdir "$work"
+	set +eE
+	trap - ERR
+	verdict exits_with_4 >"$work/first"
+	verdict skips >"$work/second"
+	grep -x 'not ok 1 exits with 4' "$work/first" &&
+		grep -x 'ok 1 skips # SKIP no disk' "$work/second"
+}
+
+predicates_follow_the_status() {
+	quietly_on() { echo '{"leader":2,"wait":"none","commit":7}'; }
+	is 1 wait none
+	is_not 1 wait disk
+	not is_not 1 wait none
+	not is_not 1 missing none
+	knows_leader 1
+	[ "$leader" = 2 ]
+	grows_from 1 6
+	not grows_from 1 7
+}
+
+no_predicate_holds_if_paxosctl_fails() {
+	quietly_on() { return 1; }
+	not is 1 wait ''
+	not is_not 1 wait none
+	not knows_leader 1
+	not grows_from 1 0
+	not is_even 1
+	not is_idle 1
+}
+
+a_missing_command_is_no_refusal() {
+	not false
+	if not true || not no-such-command; then
+		return 1
+	fi
+}
+
+failed=0 number=0
+for name in only_skip_skips predicates_follow_the_status \
+	no_predicate_holds_if_paxosctl_fails a_missing_command_is_no_refusal; do
+	run_one $name $((++number))
+done
+[ $failed -eq 0 ]

@@ -1,0 +1,136 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+"""The runner, with small manifests: nothing passes that did not run and pass."""
+
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import traceback
+from pathlib import Path
+
+MAIN = Path(__file__).resolve().with_name("main.py")
+
+
+def start(text, *words):
+    Path("manifest").write_text(text)
+    return subprocess.Popen([sys.executable, "-B", MAIN, "--manifest", "manifest", *words],
+                            env=os.environ | {"OWN_KERNEL": "6.1", "V": ""}, text=True,
+                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+
+def expect(text, status, last, *words, says=""):
+    runner = start(text, *words)
+    output = runner.communicate()[0]
+    assert runner.returncode == status, output
+    assert last is None or output.splitlines()[-1] == last, output
+    assert says in output, output
+
+
+def suite(run, more="", tests="check 1 a", name="s"):
+    return f"[{name}]\nrun = {run}\ntests = {tests}\n{more}\n"
+
+
+def test_verdicts_are_added_up():
+    expect(suite("echo ok 1 x; echo ok - y; echo ok; echo okay"), 0, "3 passed, 0 failed")
+    expect(suite("echo ok 1 x; echo not ok 2 y"), 1, "1 passed, 1 failed",
+           says="# failed: s/a: y")
+
+
+def test_a_bad_status_or_silence_fails():
+    expect(suite("echo ok 1 x; exit 4"), 1, "1 passed, 1 failed", says="status 4")
+    expect(suite("true"), 1, "0 passed, 1 failed", says="no verdict")
+    expect(suite("echo ok 1 x; echo '1..0 # SKIP needs root'"), 1, "1 passed, 1 failed")
+
+
+def test_only_declared_skips_pass_and_they_are_in_the_last_line():
+    run = "echo ok 1 x; echo 'ok 2 y z # SKIP no disk'"
+    expect(suite(run), 1, "1 passed, 1 failed", says="undeclared SKIP")
+    expect(suite(run, "skips = y"), 1, "1 passed, 1 failed")
+    expect(suite(run, "skips = y z"), 0, "1 passed, 0 failed, 1 skipped", says="no disk")
+    expect(suite("echo 'not ok 1 y # SKIP'", "skips = y"), 1, "0 passed, 1 failed")
+
+
+def test_an_expected_failure_is_declared_and_does_not_count_as_passed():
+    run = "echo ok 1 x; echo 'ok 2 y # XFAIL other ids'"
+    expect(suite(run), 1, "1 passed, 1 failed", says="undeclared XFAIL")
+    expect(suite(run, "xfails = y"), 0, "1 passed, 0 failed",
+           says="# expected failure: s/a: y (other ids)")
+
+
+def test_an_unlisted_test_fails():
+    expect(suite("echo ok", "exists = echo a"), 0, "1 passed, 0 failed")
+    expect(suite("echo ok", "exists = echo a b"), 1, "1 passed, 1 failed",
+           says="b is not in manifest")
+    expect(suite("echo ok", "exists = false"), 64, None, says="finds no tests")
+
+
+def test_tests_are_chosen_by_tier_suite_label_or_name():
+    text = suite('echo "ok - $1"', tests="check 1 a\n ci 1 b red\n release 1 c red")
+    for words, passed in ((), 1), (("check", "ci"), 2), (("s",), 3), (("red",), 2), (("s/c",), 1):
+        expect(text, 0, f"{passed} passed, 0 failed", *words)
+    expect(text, 64, None, "blue", says="'blue' is no tier")
+
+
+def test_a_suite_repeats_tests_on_each_kernel():
+    text = suite("echo ok", tests="check 1 a red\n ci 1 b") + (
+        '[t]\nrun = echo "ok - $KERNEL"; echo "$1 $KERNEL" >>ran\n'
+        "repeats = red\nkernels = own 6.1 new\n")
+    expect(text, 0, "2 passed, 0 failed", "release")
+    assert sorted(Path("ran").read_text().splitlines()) == ["a 6.1", "a new"]
+
+
+def test_what_a_batch_did_not_reach_fails():
+    text = suite("echo '# a'; echo ok; echo '# b'; echo ok", "batch = yes",
+                 "check 3 a\n check 2 b\n check 1 c")
+    expect(text, 1, "2 passed, 1 failed", says="s/c: not run")
+
+
+def test_a_failure_in_a_batch_is_not_blamed_on_its_last_test():
+    run, tests = "echo not ok; echo '# b'; echo ok; exit ", "check 2 a\n check 1 b"
+    expect(suite(run + "1", "batch = yes", tests), 1, "1 passed, 1 failed")
+    expect(suite(run + "70", "batch = yes", tests), 1, "1 passed, 2 failed")
+
+
+def test_a_failed_preparation_fails_and_only_an_offer_skips():
+    other = suite("echo ok", name="t")
+    expect(suite("echo ok", "prepare = exit 4") + other, 1, "1 passed, 1 failed")
+    expect(suite("echo ok", "offered = exit 4") + other, 0, "1 passed, 0 failed, 1 skipped")
+    expect(suite("echo ok", "offered = exit 1") + other, 0, "2 passed, 0 failed")
+
+
+def test_jobs_that_run_alone_do_not_overlap():
+    expect(suite("mkdir busy; sleep 0.2; rmdir busy; echo ok", "alone = yes",
+                 "check 1 a\n check 1 b\n check 1 c"), 0, "3 passed, 0 failed", "--jobs", "3")
+
+
+def test_an_interrupt_ends_the_jobs():
+    os.mkfifo("pipe")
+    runner = start(suite("(echo runs; sleep 600) >pipe"))
+    with open("pipe") as pipe:
+        assert pipe.readline() == "runs\n"
+        runner.send_signal(signal.SIGTERM)
+        assert pipe.read() == ""
+    runner.communicate()
+    assert runner.returncode == 130
+
+
+def test_a_malformed_manifest_is_refused():
+    expect(suite("true", tests="weekly 1 a"), 64, None, says="'weekly 1 a' is not")
+    expect(suite("true", "skip = x"), 64, None, says="unknown key 'skip'")
+    expect("[s]\nrun = true\n", 64, None, says="needs tests")
+
+
+failed = False
+for number, name in enumerate([n for n in globals() if n.startswith("test_")], 1):
+    verdict = "ok"
+    with tempfile.TemporaryDirectory() as directory:
+        os.chdir(directory)
+        try:
+            globals()[name]()
+        except AssertionError:
+            print("# " + traceback.format_exc().replace("\n", "\n# "))
+            verdict, failed = "not ok", True
+    print(verdict, number, name.removeprefix("test_").replace("_", " "))
+sys.exit(failed)
