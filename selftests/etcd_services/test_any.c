@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <linux/paxos_kv.h>
 #include <stdio.h>
+#include "../seed.h"
 #include "client.h"
 #include "etcd/message.h"
 #include "etcd/protobuf.h"
@@ -146,10 +147,9 @@ static void one_round(unsigned int n_methods)
 
 static void test_any(void **state)
 {
-	const char *seed = getenv("SEED");
 	unsigned int n_methods = 0, i;
 
-	random_state = seed ? strtoull(seed, NULL, 10) : 1;
+	random_state = test_seed(1);
 	srand(random_state);
 	while (methods[n_methods].path)
 		n_methods++;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/paxos_kv.h>
 #include <stdio.h>
+#include "../seed.h"
 #include "client.h"
 
 /*
@@ -605,11 +606,10 @@ static void one_round(int *done)
 
 static void test_random(void **state)
 {
-	const char *seed = getenv("SEED");
 	int i, done = 0;
 
 	(void)state;
-	srand(seed ? atoi(seed) : 1);
+	srand(test_seed(1));
 	kernel.shuffle = true;
 	for (i = 0; i < ROUNDS; i++) {
 		one_round(&done);

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <linux/paxos_kv.h>
 #include <stdio.h>
+#include "../seed.h"
 #include "client.h"
 #include "etcd/hub.h"
 
@@ -593,13 +594,12 @@ static void write_some(void)
 
 static void test_random(void **state)
 {
-	const char *seed = getenv("SEED");
 	struct told clients[CLIENTS] = { { NULL } };
 	size_t events = 0;
 	int i, j;
 
 	(void)state;
-	srand(seed ? atoi(seed) : 1);
+	srand(test_seed(1));
 	kernel.shuffle = true;
 	for (i = 0; i < CLIENTS; i++) {
 		clients[i].call = client_call("Watch", NULL);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "../seed.h"
 #include "dlm/view.h"
 #include "hosts.h"
 
@@ -201,8 +202,8 @@ static void no_order_of_events_breaks_a_law(void **state)
 		{ .death = 3, .kill = 5, .late = 50, .withdrawal = 10 },
 	};
 	const char *one = getenv("SEED");
-	uint64_t seed = one ? strtoull(one, NULL, 10) : 1;
-	const uint64_t last = one ? seed : RUNS;
+	uint64_t seed = one ? strtoull(one, NULL, 10) : test_seed(1);
+	const uint64_t last = one ? seed : seed + RUNS - 1;
 	unsigned int i;
 
 	(void)state;
