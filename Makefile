@@ -79,8 +79,9 @@ help:
 ## demo-patroni      three run PostgreSQL with Patroni; the primary loses its power
 ## check             the tests that a user needs; `scripts/check --help` to choose others
 ## lint              warnings, sparse, checkpatch, shellcheck and the like
-## check-release     every test of selftests/manifest, with fresh seeds; it takes hours
-## check-net         every namespace test; check-612, check-new: on 6.12, on the newest kernel
+## check-release     every test of selftests/manifest, with fresh seeds (hours; as root)
+## check-net         every namespace test, with reduced counts;
+##                   check-612, check-new: on 6.12, on the newest kernel
 ## check-operating   those of clusters that wear out, lose hosts, move and are restored
 ## check-long        those that wait for long time-outs, and larger groups of the explorer
 ## soak              ten minutes at full rate: memory and disk end flat
@@ -135,9 +136,10 @@ module:
 			"apt install linux-headers-$$(uname -r)" >&2; exit 1; }
 	$(MAKE) -C $(KDIR) M=$(CURDIR) modules
 
-# For selftests/manifest.
+# For selftests/manifest: the unit tests, and sources of tests that no rule builds.
 list-unit:
-	@echo $(UNIT_TESTS:$(B)/%=%)
+	@echo $(UNIT_TESTS:$(B)/%=%) $(foreach source,$(wildcard selftests/*/test_*.c), \
+		$(if $(filter %/$(notdir $(source:.c=)),$(UNIT_TESTS)),,$(source)))
 
 check:
 	@scripts/check check $(ALSO)
@@ -165,11 +167,11 @@ check-dlm: WHAT = dlm/short
 check-dlm-long: WHAT = dlm/long
 check-dlm-kernels: WHAT = dlm/short dlm/alone dlm/takeover dlm-kernels
 check-dlm-new: WHAT = --kernel new dlm/alone
-check-storage: WHAT = packages/storage
+check-storage: WHAT = storage
 check-etcd: WHAT = etcd
-check-deb: WHAT = packages/deb
-check-debian: WHAT = packages/debian
-check-fresh: WHAT = packages/fresh
+check-deb: WHAT = deb
+check-debian: WHAT = debian/packages
+check-fresh: WHAT = debian/fresh
 $(CHECKS):
 	@scripts/check $(WHAT)
 

@@ -35,7 +35,7 @@ guest_commands=(
 )
 
 # Parts of build/ for tests that run on the host only, as a regex for find.
-host_only='logs\|paxosctl-test\|selftests/plock\|gateway\|deb\|selftests/etcd_services\|selftests/view\|bench-etcd\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
+host_only='logs\|paxosctl-test\|selftests/plock\|gateway\|deb[^/]*\|selftests/etcd_services\|selftests/view\|bench-etcd\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
 
 # begin_guest: make $work. When the script ends, it removes $work and kills the
 # processes in pids.
@@ -238,8 +238,6 @@ base_archive() {
 	# pthread_cancel() loads this library by name, so ldd does not list it.
 	file=$(ldconfig -p | awk '/libgcc_s.so.1 .*x86-64/ { print $NF; exit }')
 	[ -z "$file" ] || copy_program "$root" "$file"
-	[ ! -d /usr/lib/locale/C.utf8 ] ||
-		cp -r --parents /usr/lib/locale/C.utf8 "$root"
 	for command in modprobe insmod rmmod lsmod modinfo depmod; do
 		ln -s ../bin/kmod "$root/usr/sbin/$command"
 	done

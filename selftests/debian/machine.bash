@@ -73,7 +73,7 @@ built() {
 # The last line, and the exit status.
 total() {
 	local passed failed
-	passed=$(grep -c '^ok ' "$work/all") || true
+	passed=$(awk '/^ok / && !/# SKIP/ { n++ } END { print n + 0 }' "$work/all")
 	failed=$(grep -c '^not ok ' "$work/all") || true
 	sed -n 's/^not ok [0-9]* /# failed: /p' "$work/all"
 	echo "$passed passed, $failed failed"

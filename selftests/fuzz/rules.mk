@@ -41,6 +41,7 @@ FUZZ_PROBE = int LLVMFuzzerTestOneInput(void *b, long n) { return !b * n; }
 
 # What libFuzzer finds stays in build/fuzz; give it to the target as argument.
 fuzz: $(FUZZ_TARGETS)
+	@scripts/deps fuzz
 	@mkdir -p $(addprefix $(B)/fuzz/corpus-,wire core frame kv $(FUZZ_MORE))
 	@if echo '$(FUZZ_PROBE)' | $(CLANG) -fsanitize=fuzzer -xc -o $(B)/fuzz/probe - \
 			2>$(B)/fuzz/probe.log; then \

@@ -59,8 +59,8 @@ class Job:
     def run(self, logs: Path) -> Iterator[Result]:
         """Yield a result for each test. In a batch, a line '# NAME' begins the next."""
         waiting = list(self.tests)
-        # Only jobs that run alone depend on the clock. The others give way to them.
-        command = ["nice", "-n", "0" if self.suite.alone else "19",
+        # Jobs that do not depend on the clock give way to those that do.
+        command = ["nice", "-n", "19" if self.suite.clock == "none" else "0",
                    "bash", "-eo", "pipefail", "-c", self.suite.run, self.suite.name,
                    *(test.name for test in waiting)]
         limit = max(LEAST_LIMIT, 10 * self.seconds)

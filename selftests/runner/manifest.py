@@ -7,7 +7,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 TIERS = ("check", "ci", "release")
-KEYS = {"deps", "offered", "prepare", "run", "kernels", "batch", "alone", "skips",
+CLOCKS = ("alone", "shared", "none")
+KEYS = {"deps", "offered", "prepare", "run", "kernels", "batch", "clock", "skips",
         "xfails", "exists", "tests", "repeats"}
 
 
@@ -32,7 +33,7 @@ class Suite:
     run: str
     kernels: tuple[str, ...]
     batch: bool
-    alone: bool
+    clock: str
     skips: tuple[str, ...]
     xfails: tuple[str, ...]
     exists: str
@@ -72,10 +73,15 @@ def parse_suite(section: configparser.SectionProxy, earlier: list[Suite]) -> Sui
         if key not in KEYS:
             raise ManifestError(f"[{section.name}]: unknown key '{key}'")
     tests = [parse_test(section.name, line) for line in lines(section, "tests")]
+    skips = lines(section, "skips")
     for suite in select(earlier, section.get("repeats", "").split()):
+        skips += suite.skips
         tests += (replace(test, tier="release", labels=()) for test in suite.tests)
     if not tests or "run" not in section:
         raise ManifestError(f"[{section.name}] needs tests and a run command")
+    clock = section.get("clock", "none")
+    if clock not in CLOCKS:
+        raise ManifestError(f"[{section.name}]: clock is one of {', '.join(CLOCKS)}")
     return Suite(
         name=section.name,
         deps=tuple(section.get("deps", "").split()),
@@ -84,8 +90,8 @@ def parse_suite(section: configparser.SectionProxy, earlier: list[Suite]) -> Sui
         run=" ".join(lines(section, "run")),
         kernels=tuple(section.get("kernels", "own").split()),
         batch=section.getboolean("batch", False),
-        alone=section.getboolean("alone", False),
-        skips=lines(section, "skips"),
+        clock=clock,
+        skips=skips,
         xfails=lines(section, "xfails"),
         exists=" ".join(lines(section, "exists")),
         tests=tuple(tests))
@@ -105,15 +111,16 @@ def read(path: Path) -> list[Suite]:
 
 def unlisted(suites: list[Suite]) -> list[str]:
     """Tests that exist in the tree and not in the manifest."""
-    listed = {suite.name for suite in suites}
-    listed |= {test.name for suite in suites for test in suite.tests}
     missing: list[str] = []
     for suite in suites:
         if not suite.exists:
             continue
+        listed = {test.name for other in suites for test in other.tests
+                  if other.name.partition("-")[0] == suite.name}
         found = subprocess.run(["bash", "-eo", "pipefail", "-c", suite.exists],
                                stdout=subprocess.PIPE, text=True, check=False)
         if found.returncode or not found.stdout.split():
             raise ManifestError(f"[{suite.name}]: '{suite.exists}' finds no tests")
-        missing += (name for name in found.stdout.split() if name not in listed)
+        missing += (f"{suite.name}/{name}" for name in found.stdout.split()
+                    if name not in listed)
     return missing

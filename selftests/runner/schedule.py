@@ -8,7 +8,7 @@ from collections.abc import Generator
 from pathlib import Path
 
 from job import Job, Result
-from manifest import Suite, Test
+from manifest import CLOCKS, Suite, Test
 
 # Seconds of tests that share one boot, which takes ten.
 BATCH = 200
@@ -25,9 +25,14 @@ def divide(suite: Suite, kernel: str) -> list[Job]:
     return [Job(suite, kernel, batch) for batch in batches if batch]
 
 
+def collide(one: Job, other: Job) -> bool:
+    clocks = {one.suite.clock, other.suite.clock}
+    return "alone" in clocks and "none" not in clocks
+
+
 def run(jobs: list[Job], width: int, logs: Path) -> Generator[Result, None, None]:
-    """Run width jobs at a time, the longest first, and at most one that runs alone."""
-    waiting = sorted(jobs, key=lambda job: (not job.suite.alone, -job.seconds))
+    """Run width jobs at a time, first those that need the clock, and the longest."""
+    waiting = sorted(jobs, key=lambda job: (CLOCKS.index(job.suite.clock), -job.seconds))
     running: dict[Job, threading.Thread] = {}
     news: queue.Queue[Result | Job | Exception] = queue.Queue()
 
@@ -41,8 +46,8 @@ def run(jobs: list[Job], width: int, logs: Path) -> Generator[Result, None, None
 
     try:
         while waiting or running:
-            busy = any(job.suite.alone for job in running)
-            ready = [job for job in waiting if not (busy and job.suite.alone)]
+            ready = [job for job in waiting
+                     if not any(collide(job, other) for other in running)]
             if ready and len(running) < width:
                 waiting.remove(ready[0])
                 running[ready[0]] = threading.Thread(target=work, args=(ready[0],))

@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 
 from manifest import Suite
 
-VERDICT = re.compile(r"(not )?ok(?: \d+)?(?: -)?(?: (.*?))??(?: ?# (SKIP|XFAIL)\b ?(.*))?",
-                     re.IGNORECASE)
-EMPTY_PLAN = re.compile(r"1\.\.0\b.*")
+VERDICT = re.compile(r"(not )?ok(?: \d+)?(?: -)?(?: (.*?))??"
+                     r"(?: *# *(SKIP|XFAIL|TODO)\S* *(.*))?", re.IGNORECASE)
+PLAN = re.compile(r"1\.\.(\d+)(?: .*)?")
 
 
 @dataclass
@@ -32,16 +32,21 @@ class Tally:
 def count(suite: Suite, title: str, output: list[str], trouble: str) -> Tally:
     """Judge one test's output. trouble says how its command failed, if it did."""
     tally = Tally()
+    missing = 0
     for line in output:
-        if EMPTY_PLAN.fullmatch(line):
-            tally.failed.append(f"{title}: ran nothing: {line}")
+        plan = PLAN.fullmatch(line)
+        if plan:
+            missing = max(missing, 0) + int(plan[1])
+        if line.startswith("Bail out!") or (plan and int(plan[1]) == 0):
+            tally.failed.append(f"{title}: {line}")
         verdict = VERDICT.fullmatch(line)
         if not verdict:
             continue
+        missing -= 1
         negative, name, directive, reason = verdict.groups("")
         what = f"{title}: {name}"
         directive = directive.upper()
-        if directive == "SKIP" and name in suite.skips and not negative:
+        if directive == "SKIP" and f"{name}: {reason}" in suite.skips and not negative:
             tally.skipped.append(f"{what} ({reason})")
         elif directive == "XFAIL" and name in suite.xfails and not negative:
             tally.xfailed.append(f"{what} ({reason})")
@@ -51,6 +56,8 @@ def count(suite: Suite, title: str, output: list[str], trouble: str) -> Tally:
             tally.failed.append(what)
         else:
             tally.passed += 1
+    if missing > 0 and not trouble:
+        trouble = f"{missing} planned tests did not run"
     if not tally.failed and (trouble or tally == Tally()):
         tally.failed.append(f"{title}: {trouble or 'no verdict'}")
     return tally

@@ -44,12 +44,20 @@ def test_a_bad_status_or_silence_fails():
     expect(suite("echo ok 1 x; echo '1..0 # SKIP needs root'"), 1, "1 passed, 1 failed")
 
 
+def test_output_that_ends_early_fails():
+    expect(suite("echo 1..2; echo ok 1; echo ok 2"), 0, "2 passed, 0 failed")
+    expect(suite("echo 1..5; echo ok 1"), 1, "1 passed, 1 failed", says="4 planned")
+    expect(suite("echo ok 1; echo 'Bail out! no'"), 1, "1 passed, 1 failed")
+
+
 def test_only_declared_skips_pass_and_they_are_in_the_last_line():
     run = "echo ok 1 x; echo 'ok 2 y z # SKIP no disk'"
     expect(suite(run), 1, "1 passed, 1 failed", says="undeclared SKIP")
-    expect(suite(run, "skips = y"), 1, "1 passed, 1 failed")
-    expect(suite(run, "skips = y z"), 0, "1 passed, 0 failed, 1 skipped", says="no disk")
-    expect(suite("echo 'not ok 1 y # SKIP'", "skips = y"), 1, "0 passed, 1 failed")
+    expect(suite(run, "skips = y z: no root"), 1, "1 passed, 1 failed")
+    for directive in "#SKIP", "# skipped: no disk", "# TODO":
+        expect(suite(f"echo 'ok 1 x {directive}'"), 1, "0 passed, 1 failed")
+    expect(suite(run, "skips = y z: no disk"), 0, "1 passed, 0 failed, 1 skipped", says="no disk")
+    expect(suite("echo 'not ok 1 y # SKIP no'", "skips = y: no"), 1, "0 passed, 1 failed")
 
 
 def test_an_expected_failure_is_declared_and_does_not_count_as_passed():
@@ -62,7 +70,10 @@ def test_an_expected_failure_is_declared_and_does_not_count_as_passed():
 def test_an_unlisted_test_fails():
     expect(suite("echo ok", "exists = echo a"), 0, "1 passed, 0 failed")
     expect(suite("echo ok", "exists = echo a b"), 1, "1 passed, 1 failed",
-           says="b is not in manifest")
+           says="s/b is not in manifest")
+    for name, status in ("s-more", 0), ("other", 1):
+        expect(suite("echo ok", "exists = echo a b") + suite("echo ok", "", "check 1 b", name),
+               status, f"2 passed, {status} failed")
     expect(suite("echo ok", "exists = false"), 64, None, says="finds no tests")
 
 
@@ -101,8 +112,9 @@ def test_a_failed_preparation_fails_and_only_an_offer_skips():
 
 
 def test_jobs_that_run_alone_do_not_overlap():
-    expect(suite("mkdir busy; sleep 0.2; rmdir busy; echo ok", "alone = yes",
-                 "check 1 a\n check 1 b\n check 1 c"), 0, "3 passed, 0 failed", "--jobs", "3")
+    run = "mkdir busy; sleep 0.2; rmdir busy; echo ok"
+    expect(suite(run, "clock = alone", "check 1 a\n check 1 b") +
+           suite(run, "clock = shared", name="t"), 0, "3 passed, 0 failed", "--jobs", "3")
 
 
 def test_an_interrupt_ends_the_jobs():
