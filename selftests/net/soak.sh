@@ -85,7 +85,7 @@ flat() {
 }
 
 memory_and_disk_end_flat() {
-	local i end=$((SECONDS + TIME)) began=$SECONDS most=0 used pids=()
+	local i end=$((SECONDS + TIME)) began=$SECONDS most=0 used looks pids=()
 	spawn 1 burst -n 100000000 -o 64 -l 200 -t 60000 -r 60000 soak \
 		>/dev/null
 	writer 2 &
@@ -95,7 +95,8 @@ memory_and_disk_end_flat() {
 	spawn 2 paxosctl lock soak -- sleep 86400
 	pids+=($!)
 	say "seconds slots disk_KiB snapshots memory_KiB agents_KiB store_KiB"
-	while ((SECONDS < end)); do
+	# However slow the machine is, each third of the series has three looks.
+	for ((looks = 0; SECONDS < end || looks < 9; looks++)); do
 		sleep "$STEP"
 		used=0
 		for i in 1 2 3; do
