@@ -392,6 +392,9 @@ counts() {
 	: >"$work/counts"
 }
 
+# Every subshell has to be given its seed.
+draw_from() { RANDOM=$1; }
+
 run_one() {
 	local name=$1 number=$2 code counts
 	rm -f "$work/skip"
@@ -399,7 +402,7 @@ run_one() {
 		set -eE -o pipefail
 		trap fault ERR
 		trap end_test EXIT
-		RANDOM=$((SEED + number))
+		draw_from $((SEED + number))
 		"$name"
 	) >"$work/out" 2>&1
 	code=$?
