@@ -26,6 +26,28 @@ class Result:
     log: Path
 
 
+class Transcript:
+    """The output of one test. Its log can be followed while it runs."""
+
+    def __init__(self, suite: Suite, title: str, logs: Path) -> None:
+        self.suite = suite
+        self.title = title
+        self.began = time.monotonic()
+        self.lines: list[str] = []
+        self.log = logs / f"{title}.log"
+        self.log.parent.mkdir(parents=True, exist_ok=True)
+        self.file = self.log.open("w", buffering=1, encoding="utf-8")
+
+    def add(self, line: str) -> None:
+        self.lines.append(line)
+        print(line, file=self.file)
+
+    def judge(self, trouble: str) -> Result:
+        self.file.close()
+        return Result(self.title, count(self.suite, self.title, self.lines, trouble),
+                      time.monotonic() - self.began, self.log)
+
+
 class Job:
     def __init__(self, suite: Suite, kernel: str, tests: list[Test]) -> None:
         self.suite = suite
@@ -47,14 +69,8 @@ class Job:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(self.process.pid, signal.SIGTERM)
 
-    def judge(self, test: Test, output: list[str], trouble: str, began: float,
-              logs: Path) -> Result:
-        title = self.title(test)
-        log = logs / f"{title}.log"
-        log.parent.mkdir(parents=True, exist_ok=True)
-        log.write_text("".join(f"{line}\n" for line in output), encoding="utf-8")
-        return Result(title, count(self.suite, title, output, trouble),
-                      time.monotonic() - began, log)
+    def begin(self, test: Test, logs: Path) -> Transcript:
+        return Transcript(self.suite, self.title(test), logs)
 
     def run(self, logs: Path) -> Iterator[Result]:
         """Yield a result for each test. In a batch, a line '# NAME' begins the next."""
@@ -67,9 +83,7 @@ class Job:
         timer = threading.Timer(limit, self.stop)
         timer.daemon = True
         timer.start()
-        test = waiting.pop(0)
-        output: list[str] = []
-        began = time.monotonic()
+        transcript = self.begin(waiting.pop(0), logs)
         explained = False
         with subprocess.Popen(command, env=os.environ | {"KERNEL": self.kernel},
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
@@ -81,11 +95,11 @@ class Job:
             for line in process.stdout or ():
                 line = line.rstrip("\n")
                 if waiting and line == f"# {waiting[0].name}":
-                    result = self.judge(test, output, "", began, logs)
+                    result = transcript.judge("")
                     explained |= bool(result.tally.failed)
                     yield result
-                    test, output, began = waiting.pop(0), [], time.monotonic()
-                output.append(line)
+                    transcript = self.begin(waiting.pop(0), logs)
+                transcript.add(line)
         self.process = None
         timer.cancel()
         trouble = f"ended with status {process.returncode}"
@@ -93,7 +107,6 @@ class Job:
             trouble = f"stopped after {limit} s"
         elif process.returncode == 0 or (process.returncode == 1 and explained):
             trouble = ""
-        yield self.judge(test, output, trouble, began, logs)
+        yield transcript.judge(trouble)
         for test in waiting:
-            yield self.judge(test, [], "not run: its batch ended early",
-                             time.monotonic(), logs)
+            yield self.begin(test, logs).judge("not run: its batch ended early")
