@@ -310,7 +310,7 @@ shuffle() {
 
 # Each of them once, and three beside others.
 all_of_it_mixed() {
-	local seed=$SEED pid i
+	local seed=${SEED:?} pid i
 	local beside=(stall_disk pause_agent step_clock)
 	local faults=(kill_leader kill_agent partition_leader cut_one_way
 		lossy_links change_members replace_host restart_modules)
