@@ -46,7 +46,7 @@ boot() {
 	done
 	log=$i-${life[$i]}
 	rm -f "$work/pid-$i"
-	"$top/scripts/vm" --as-built --kernel "${kernel?}" --cpus 1 --mem 512 \
+	"$top/scripts/vm" --as-built --kernel "${kernel?}" --cpus 1 --mem 1024 \
 		--system "$work/system" --disk "$on" "${wires[@]}" \
 		"${more[@]}" --pid "$work/pid-$i" \
 		--timeout 3600 -- env "KEY=$key" "CLUSTER=$cluster" "$@" \

@@ -31,7 +31,7 @@ share_scsi() {
 	while [ -n "$(ss -Hltn "sport = :$port")" ]; do
 		port=$((port + 1))
 	done
-	"$top/scripts/vm" --as-built --kernel "$kernel" --cpus 1 --mem 512 \
+	"$top/scripts/vm" --as-built --kernel "$kernel" --cpus 1 --mem 1024 \
 		--system "$work/system" --disk "$1" --forward "$port:3260" \
 		--timeout 3600 -- selftests/dlm/target $target \
 		>"$work/target" 2>"$work/target-said" </dev/null &
