@@ -36,7 +36,7 @@ def count(suite: Suite, title: str, output: list[str], trouble: str) -> Tally:
     for line in output:
         plan = PLAN.fullmatch(line)
         if plan:
-            missing = max(missing, 0) + int(plan[1])
+            missing += int(plan[1])
         if line.startswith("Bail out!") or (plan and int(plan[1]) == 0):
             tally.failed.append(f"{title}: {line}")
         verdict = VERDICT.fullmatch(line)

@@ -46,6 +46,7 @@ def test_a_bad_status_or_silence_fails():
 
 def test_output_that_ends_early_fails():
     expect(suite("echo 1..2; echo ok 1; echo ok 2"), 0, "2 passed, 0 failed")
+    expect(suite("echo ok 1; echo ok 2; echo 1..2"), 0, "2 passed, 0 failed")
     expect(suite("echo 1..5; echo ok 1"), 1, "1 passed, 1 failed", says="4 planned")
     expect(suite("echo ok 1; echo 'Bail out! no'"), 1, "1 passed, 1 failed")
 
