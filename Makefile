@@ -113,14 +113,16 @@ help:
 PROGRAMS := $(B)/paxosd $(B)/paxosctl
 TEST_PROGRAMS :=
 UNIT_TESTS :=
-include $(sort $(wildcard agent/*/rules.mk selftests/*/rules.mk))
+# $(call agent,NAME): the files of that name in the rooms of agent/.
+agent = $(wildcard agent/*/$(1) agent/gateway/*/$(1))
+include $(sort $(call agent,rules.mk) $(wildcard selftests/*/rules.mk))
 
 $(B)/fast/%.o: %.c Makefile
 	$(call compile)
 $(B)/safe/%.o: %.c Makefile
 	$(call compile,$(SANITIZE))
 # They print the version.
-$(call both,$(wildcard agent/*/main.c)): Kbuild
+$(call both,$(call agent,main.c)): Kbuild
 -include $(shell find $(B)/fast $(B)/safe -name '*.d' 2>/dev/null)
 .SUFFIXES:
 # Objects are kept, also those that only a pattern names.
@@ -205,19 +207,19 @@ install: all
 		$(DESTDIR)$(PREFIX)/lib/modules-load.d
 	install -d -m 700 $(DESTDIR)$(SYSCONFDIR)/paxos
 	install -m 755 $(PROGRAMS) $(DESTDIR)$(PREFIX)/sbin
-	install -m 644 agent/*/*.5 $(DESTDIR)$(PREFIX)/share/man/man5
-	install -m 644 agent/*/*.8 $(DESTDIR)$(PREFIX)/share/man/man8
+	install -m 644 $(call agent,*.5) $(DESTDIR)$(PREFIX)/share/man/man5
+	install -m 644 $(call agent,*.8) $(DESTDIR)$(PREFIX)/share/man/man8
 	for tool in paxosctl paxosd; do \
 		install -m 644 agent/$$tool/completion/$$tool.bash \
 			$(DESTDIR)$(PREFIX)/share/bash-completion/completions/$$tool || \
 			exit; \
 	done
-	install -m 644 agent/*/*.conf agent/OPERATING.md agent/monitoring/METRICS.md \
+	install -m 644 $(call agent,*.conf) agent/OPERATING.md agent/monitoring/METRICS.md \
 		agent/dlm/filesystems.md agent/dlm/fencing.md \
 		$(DESTDIR)$(PREFIX)/share/doc/paxos
 	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
 	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
-	for unit in agent/*/*.service; do \
+	for unit in $(call agent,*.service); do \
 		sed '$(PLACES)' $$unit \
 			>$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/} || exit; \
 	done
@@ -232,11 +234,11 @@ deb:
 uninstall:
 	rm -f $(addprefix $(DESTDIR)$(PREFIX)/, \
 		$(addprefix sbin/,$(notdir $(PROGRAMS))) \
-		$(addprefix share/man/man5/,$(notdir $(wildcard agent/*/*.5))) \
-		$(addprefix share/man/man8/,$(notdir $(wildcard agent/*/*.8))) \
+		$(addprefix share/man/man5/,$(notdir $(call agent,*.5))) \
+		$(addprefix share/man/man8/,$(notdir $(call agent,*.8))) \
 		$(addprefix share/bash-completion/completions/,paxosctl paxosd) \
-		$(addprefix share/doc/paxos/,$(notdir $(wildcard agent/*/*.conf))) \
-		$(addprefix lib/systemd/system/,$(notdir $(wildcard agent/*/*.service))) \
+		$(addprefix share/doc/paxos/,$(notdir $(call agent,*.conf))) \
+		$(addprefix lib/systemd/system/,$(notdir $(call agent,*.service))) \
 		share/doc/paxos/METRICS.md share/paxos/alerts.yml \
 		share/doc/paxos/fencing.md \
 		share/doc/paxos/filesystems.md lib/udev/rules.d/51-paxos-dlm.rules \

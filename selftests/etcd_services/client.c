@@ -2,9 +2,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include "client.h"
-#include "etcd/gateway.h"
-#include "etcd/hub.h"
-#include "etcd/wire.h"
+#include "gateway/gateway.h"
+#include "gateway/hub.h"
+#include "gateway/wire.h"
 
 static struct wire wire;
 static struct gateway gateway = { .settings.prefix = "p/", .wire = &wire };

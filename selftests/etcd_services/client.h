@@ -2,7 +2,7 @@
 #ifndef _SELFTESTS_ETCD_CLIENT_H
 #define _SELFTESTS_ETCD_CLIENT_H
 
-/* Clients: they stand behind agent/etcd/call.h, and write down what they are told. */
+/* Clients: they stand behind agent/gateway/call.h, and write down what they are told. */
 
 #include <stdarg.h>
 #include <setjmp.h>
@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "etcd/api.h"
-#include "etcd/call.h"
+#include "gateway/etcd/api.h"
+#include "gateway/call.h"
 #include "kernel.h"
 
 /**

@@ -5,9 +5,9 @@
 #include <string.h>
 #include <linux/genetlink.h>
 #include "common/netlink.h"
-#include "etcd/gateway.h"
-#include "etcd/group.h"
-#include "etcd/store.h"
+#include "gateway/gateway.h"
+#include "gateway/group.h"
+#include "gateway/store.h"
 #include "kernel.h"
 
 #define CALLS	 65536

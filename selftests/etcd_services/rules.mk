@@ -2,9 +2,10 @@
 # Unit tests of the services of paxos-etcd, with a store and clients that are made up.
 ETCD_SERVICE_TESTS := $(patsubst selftests/etcd_services/%.c, \
 	$(B)/selftests/etcd_services/%,$(wildcard selftests/etcd_services/test_*.c))
-ETCD_SERVICES := $(addprefix agent/etcd/,alarm answer api candidate cluster election hub \
-	keep_alive kv leader lease lock maintenance message observe pull range services \
-	space txn txn_answer txn_check txn_plan txn_write watch watch_events)
+ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate cluster \
+	election keep_alive kv lease lock maintenance observe range services space txn \
+	txn_answer txn_check txn_plan txn_write watch watch_events) \
+	$(addprefix agent/gateway/,hub leader message pull)
 
 $(call safe,selftests/etcd_services/%): MORE_CFLAGS = -Iselftests
 $(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% agent/common/netlink \
@@ -15,10 +16,10 @@ $(filter-out %/test_store,$(ETCD_SERVICE_TESTS)): $(call safe,$(ETCD_SERVICES) \
 
 # This one sends bytes, as clients do.
 $(B)/selftests/etcd_services/test_any: $(call safe,selftests/gateway/draw \
-	agent/etcd/protobuf_read agent/etcd/protobuf_write)
+	agent/gateway/protobuf_read agent/gateway/protobuf_write)
 
 # This one is the kernel itself.
-$(B)/selftests/etcd_services/test_store: $(call safe,agent/etcd/store)
+$(B)/selftests/etcd_services/test_store: $(call safe,agent/gateway/store)
 $(B)/selftests/etcd_services/test_store: ETCD_WRAPS := netlink_open netlink_open_kv \
 	netlink_close netlink_fd mnl_socket_sendto recv
 

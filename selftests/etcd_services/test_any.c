@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include "../seed.h"
 #include "client.h"
-#include "etcd/message.h"
-#include "etcd/protobuf.h"
+#include "gateway/message.h"
+#include "gateway/protobuf.h"
 #include "gateway/draw.h"
 
 /*

@@ -3,9 +3,9 @@
 #include <linux/paxos_kv.h>
 #include <stdio.h>
 #include "client.h"
-#include "etcd/gateway.h"
-#include "etcd/leader.h"
-#include "etcd/wire.h"
+#include "gateway/gateway.h"
+#include "gateway/leader.h"
+#include "gateway/wire.h"
 
 /* Ranges, puts, deletions and compaction, as etcd answers them. */
 

@@ -10,11 +10,11 @@
 #include <sys/socket.h>
 #include <linux/genetlink.h>
 #include "common/netlink.h"
-#include "etcd/cluster.h"
-#include "etcd/gateway.h"
-#include "etcd/group.h"
-#include "etcd/hub.h"
-#include "etcd/store.h"
+#include "gateway/etcd/cluster.h"
+#include "gateway/gateway.h"
+#include "gateway/group.h"
+#include "gateway/hub.h"
+#include "gateway/store.h"
 
 /*
  * Questions to the kernel and their answers. A pair of sockets stands in for netlink; the

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "etcd/json.h"
-#include "etcd/protobuf.h"
+#include "gateway/json.h"
+#include "gateway/protobuf.h"
 #include "gateway/client.h"
 #include "gateway/draw.h"
 

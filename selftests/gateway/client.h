@@ -6,8 +6,8 @@
 
 #include <nghttp2/nghttp2.h>
 #include "echo.h"
-#include "etcd/buffer.h"
-#include "etcd/wire.h"
+#include "gateway/buffer.h"
+#include "gateway/wire.h"
 
 #define CLIENT_CALLS 16384
 

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "draw.h"
-#include "etcd/api.h"
+#include "gateway/etcd/api.h"
 
 #define DEPTH 6
 

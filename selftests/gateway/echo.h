@@ -2,9 +2,9 @@
 #ifndef _PAXOS_GATEWAY_ECHO_H
 #define _PAXOS_GATEWAY_ECHO_H
 
-#include "etcd/api.h"
-#include "etcd/call.h"
-#include "etcd/gateway.h"
+#include "gateway/etcd/api.h"
+#include "gateway/call.h"
+#include "gateway/gateway.h"
 
 /* What the methods of echo.c have seen. @late: the next range waits for echo_answer(). */
 struct echo {

@@ -1,18 +1,18 @@
 # SPDX-License-Identifier: GPL-2.0
 # The way from a client's socket to etcd's methods, without a store: echo.c has some.
-GATEWAY_SOURCES := $(addprefix agent/etcd/,api base64 buffer call connection grpc http1 \
-	http1_answer http1_head http2 json_read json_write listen message metrics \
-	metrics_page protobuf_read protobuf_write settings) $(ETCD_COMMON) \
+GATEWAY_SOURCES := $(addprefix agent/gateway/,base64 buffer call connection grpc http1 \
+	http1_answer http1_head http2 json_read json_write listen message protobuf_read \
+	protobuf_write etcd/api etcd/metrics etcd/metrics_page etcd/settings) $(ETCD_COMMON) \
 	selftests/gateway/echo
 GATEWAY_CLIENT := selftests/gateway/client selftests/gateway/draw
 
 # Here each piece of an arena stands alone; selftests/etcd_services has the real ones.
 GATEWAY_SAFE := $(patsubst %/message.o,%/message-alone.o,$(call safe,$(GATEWAY_SOURCES)))
-$(call safe,agent/etcd/message-alone): agent/etcd/message.c Makefile
+$(call safe,agent/gateway/message-alone): agent/gateway/message.c Makefile
 	$(call compile,$(SANITIZE) -DARENA_ALONE)
 
 # The program itself, for clients that nobody here wrote.
-$(B)/gateway/paxos-etcd: $(call safe,agent/etcd/main) $(GATEWAY_SAFE)
+$(B)/gateway/paxos-etcd: $(call safe,agent/gateway/etcd/main) $(GATEWAY_SAFE)
 	$(call link_safe,$(ETCD_LIBS))
 
 GATEWAY_TESTS := $(patsubst selftests/gateway/%.c,$(B)/gateway/%, \

@@ -10,9 +10,9 @@
 #include <cmocka.h>
 #include "../seed.h"
 #include "draw.h"
-#include "etcd/api.h"
-#include "etcd/json.h"
-#include "etcd/protobuf.h"
+#include "gateway/etcd/api.h"
+#include "gateway/json.h"
+#include "gateway/protobuf.h"
 
 #define BYTES(text) ((struct bytes){ (const uint8_t *)(text), sizeof(text) - 1 })
 #define MEMORY (256 << 20)

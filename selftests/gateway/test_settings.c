@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "etcd/settings.h"
+#include "gateway/etcd/settings.h"
 
 static char path[] = "/tmp/paxos-etcd-conf.XXXXXX";
 static char error[1024];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Print the metrics of a paxos-etcd whose calls have ended in every way. */
 #include <stdio.h>
-#include "etcd/metrics.h"
-#include "etcd/wire.h"
+#include "gateway/etcd/metrics.h"
+#include "gateway/wire.h"
 
 int main(void)
 {

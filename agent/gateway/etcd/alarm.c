@@ -6,7 +6,7 @@
 #include "alarm.h"
 #include "answer.h"
 #include "common/netlink.h"
-#include "group.h"
+#include "gateway/group.h"
 #include "services.h"
 
 #define KEY_COST 256	/* what a new key counts, besides its name and value */

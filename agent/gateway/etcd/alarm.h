@@ -2,7 +2,7 @@
 #ifndef _PAXOS_ETCD_ALARM_H
 #define _PAXOS_ETCD_ALARM_H
 
-#include "store.h"
+#include "gateway/store.h"
 
 /* Is NOSPACE raised, according to this answer to PAXOS_KV_CMD_INFO? */
 bool alarm_raised(const struct store_answer *info);

@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 #include <time.h>
 #include <linux/genetlink.h>
-#include "cluster.h"
+#include "etcd/cluster.h"
 #include "common/module_missing.h"
 #include "common/netlink.h"
 #include "gateway.h"

@@ -8,7 +8,7 @@
  * one pointer is set.
  */
 
-#include "message.h"
+#include "gateway/message.h"
 
 /* The release of etcd whose API this is, for clients that ask. */
 #define API_VERSION "3.4.23"

@@ -8,7 +8,7 @@
  * pair before that is large; here it is read by itself.
  */
 
-#include "answer.h"
+#include "etcd/answer.h"
 
 /* A key was put or, if kv.version is 0, deleted. @before.version 0: there was none. */
 struct change {

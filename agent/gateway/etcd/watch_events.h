@@ -2,7 +2,7 @@
 #ifndef _PAXOS_ETCD_WATCH_EVENTS_H
 #define _PAXOS_ETCD_WATCH_EVENTS_H
 
-#include "pull.h"
+#include "gateway/pull.h"
 
 /**
  * struct watch_wish - what a client wants to be told by a watch

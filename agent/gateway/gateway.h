@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 #include <systemd/sd-event.h>
-#include "settings.h"
+#include "etcd/settings.h"
 
 struct store;
 struct wire;

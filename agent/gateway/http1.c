@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "api.h"
+#include "etcd/api.h"
 #include "http1.h"
 #include "json.h"
 

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include "call.h"
+#include "gateway/call.h"
 #include "metrics.h"
-#include "wire.h"
+#include "gateway/wire.h"
 
 static const char *const statuses[WIRE_STATUSES] = {
 	"OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound",

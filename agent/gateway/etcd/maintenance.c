@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include "alarm.h"
 #include "common/netlink.h"
-#include "group.h"
+#include "gateway/group.h"
 #include "range.h"
 #include "services.h"
 

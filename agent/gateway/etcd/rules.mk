@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 PROGRAMS += $(B)/paxos-etcd
 
-ETCD_SOURCES := $(wildcard agent/etcd/*.c agent/etcd/*/*.c)
+ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c)
 ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table \
 	module_missing netlink plain_text say whole_file)
 ETCD_LIBS := -lnghttp2 -ljansson -lmnl -lsodium -lsystemd -lpthread

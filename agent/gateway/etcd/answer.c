@@ -3,7 +3,7 @@
 #include <string.h>
 #include "answer.h"
 #include "common/netlink.h"
-#include "group.h"
+#include "gateway/group.h"
 
 struct api_response_header *answer_header(struct gateway *gateway,
 					  uint64_t revision)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <string.h>
-#include "api.h"
+#include "etcd/api.h"
 #include "http1.h"
 #include "json.h"
 

@@ -8,7 +8,7 @@
  * lowest create revision has it; the others wait for the one right before them.
  */
 
-#include "hub.h"
+#include "gateway/hub.h"
 #include "range.h"
 
 /**

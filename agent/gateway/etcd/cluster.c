@@ -7,7 +7,7 @@
 #include "answer.h"
 #include "cluster.h"
 #include "common/netlink.h"
-#include "group.h"
+#include "gateway/group.h"
 #include "services.h"
 
 /*

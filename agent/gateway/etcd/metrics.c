@@ -9,9 +9,9 @@
 #include <unistd.h>
 #include "common/say.h"
 #include "common/whole_file.h"
-#include "gateway.h"
+#include "gateway/gateway.h"
 #include "metrics.h"
-#include "wire.h"
+#include "gateway/wire.h"
 
 #define RENEW_MS 5000
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "common/netlink.h"
-#include "hub.h"
+#include "gateway/hub.h"
 #include "services.h"
 #include "space.h"
 #include "watch_events.h"
