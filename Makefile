@@ -63,8 +63,8 @@ KV_FAST := $(call fast,$(KV_SOURCES))
 KV_SAFE := $(call safe,$(KV_SOURCES))
 $(call both,kmod/%): BASE_CFLAGS = $(CORE_CFLAGS)
 # Only what simulations spend their time in is optimised.
-$(call safe,kmod/% agent/paxosd/election/% selftests/agent/electorate \
-	selftests/kv/model selftests/sim/settle): SANITIZE += -O2
+$(call safe,kmod/% agent/paxosd/election/% selftests/agent/paxosd/electorate \
+	selftests/kmod/kv/model selftests/kmod/sim/settle): SANITIZE += -O2
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -115,7 +115,12 @@ TEST_PROGRAMS :=
 UNIT_TESTS :=
 # $(call agent,NAME): the files of that name in the rooms of agent/.
 agent = $(wildcard agent/*/$(1) agent/gateway/*/$(1))
-include $(sort $(call agent,rules.mk) $(wildcard selftests/*/rules.mk))
+# $(call selftests,NAME): the same in selftests/.
+selftests = $(wildcard $(addsuffix /$(1),selftests/* selftests/*/* selftests/*/*/*))
+# Those of selftests/kmod come first: the others add to the fuzzers.
+KMOD_RULES := $(sort $(filter selftests/kmod/%,$(call selftests,rules.mk)))
+include $(sort $(call agent,rules.mk)) $(KMOD_RULES) \
+	$(sort $(filter-out $(KMOD_RULES),$(call selftests,rules.mk)))
 
 $(B)/fast/%.o: %.c Makefile
 	$(call compile)
@@ -140,7 +145,7 @@ module:
 
 # For selftests/manifest: the unit tests, and sources of tests that no rule builds.
 list-unit:
-	@echo $(UNIT_TESTS:$(B)/%=%) $(foreach source,$(wildcard selftests/*/test_*.c), \
+	@echo $(UNIT_TESTS:$(B)/%=%) $(foreach source,$(call selftests,test_*.c), \
 		$(if $(filter %/$(notdir $(source:.c=)),$(UNIT_TESTS)),,$(source)))
 
 check:
@@ -180,15 +185,15 @@ $(CHECKS):
 demo:
 	@scripts/demo
 demo-gfs2:
-	@selftests/dlm/demo
+	@selftests/agent/dlm/demo
 demo-patroni:
-	@selftests/patroni/demo
+	@selftests/agent/gateway/patroni/demo
 bench:
 	@scripts/bench
 bench-failover:
 	@scripts/bench-failover
 bench-dlm:
-	@selftests/dlm/bench
+	@selftests/agent/dlm/bench
 bench-etcd:
 	@scripts/bench --etcd
 

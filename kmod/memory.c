@@ -24,7 +24,7 @@ struct mem_cgroup *paxos_payer_get(const struct net *net)
  * Memory for a value of @len bytes. A value that is too large for a slab gets
  * whole pages: rounded up to a power of two, values of 32 KiB would take 64
  * KiB. This is a function of its own so that a test can make it fail
- * (selftests/kmod/fail.c).
+ * (selftests/kmod/modules/fail.c).
  */
 noinline void *paxos_value_memory(u32 len, gfp_t gfp)
 {

@@ -35,7 +35,7 @@ guest_commands=(
 )
 
 # Parts of build/ for tests that run on the host only, as a regex for find.
-host_only='logs\|paxosctl-test\|selftests/plock\|gateway\|deb[^/]*\|selftests/etcd_services\|selftests/view\|bench-etcd\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
+host_only='logs\|paxosctl-test\|gateway\|deb[^/]*\|bench-etcd\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
 
 # begin_guest: make $work. When the script ends, it removes $work and kills the
 # processes in pids.
@@ -137,7 +137,7 @@ build_modules() {
 	flock 8
 	[ -d "$out" ] || rm -f "$out.said"
 	mkdir -p "$out"
-	for part in Kbuild kmod uapi selftests/kmod; do
+	for part in Kbuild kmod uapi selftests/kmod/modules; do
 		[ ! -e "$top/$part" ] || parts+=("$part")
 	done
 	while IFS= read -r -d '' part; do
@@ -148,14 +148,16 @@ build_modules() {
 		\( -name '*.[chS]' -o -name Kbuild -o -name Makefile \) \
 		! -name '*.mod.c' -print0)
 	find "$out" -xtype l -delete
+	# Older commits built the test modules here, and guests get every module of $out.
+	rm -f "$out"/selftests/kmod/*.ko
 	build_said "$out" "$kdir" M="$out" "${arguments[@]}" modules ||
 		die "building the module for $release failed"
 	if [ -z "$targets" ]; then
 		# Kbuild does not notice if the symbol versions have changed.
 		[ ! "$out/Module.symvers" -nt \
-			"$out/selftests/kmod/Module.symvers" ] ||
-			rm -f "$out/selftests/kmod/Module.symvers"
-		build_said "$out" "$kdir" M="$out/selftests/kmod" \
+			"$out/selftests/kmod/modules/Module.symvers" ] ||
+			rm -f "$out/selftests/kmod/modules/Module.symvers"
+		build_said "$out" "$kdir" M="$out/selftests/kmod/modules" \
 			KBUILD_EXTRA_SYMBOLS="$out/Module.symvers" \
 			"${arguments[@]}" modules ||
 			die "building the test modules for $release failed"

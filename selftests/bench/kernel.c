@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
-#include "../kmod/bench_uapi.h"
+#include "../kmod/modules/bench_uapi.h"
 #include "datagram.h"
 #include "group.h"
 #include "datagram.h"

@@ -2,7 +2,7 @@
 #include <getopt.h>
 #include <stdlib.h>
 #include <string.h>
-#include "../kmod/bench_uapi.h"
+#include "../kmod/modules/bench_uapi.h"
 #include "durable.h"
 #include "group.h"
 #include "kernel.h"

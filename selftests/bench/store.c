@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
-#include "../kmod/bench_uapi.h"
+#include "../kmod/modules/bench_uapi.h"
 #include "genl.h"
 #include "group.h"
 #include "kernel.h"

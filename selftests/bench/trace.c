@@ -6,7 +6,7 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include "../kmod/bench_uapi.h"
+#include "../kmod/modules/bench_uapi.h"
 #include "bench.h"
 
 #define DEPTH_MAX	256

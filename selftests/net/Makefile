@@ -15,7 +15,7 @@ $(shell mkdir -p $(OUTPUT))
 
 TEST_PROGS := $(filter-out lib.sh,$(wildcard *.sh))
 TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash acknowledged.awk $(ROOT)/scripts/cluster \
-	$(ROOT)/selftests/released
+	$(ROOT)/selftests/cluster/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking
 TEST_GEN_FILES += kv_churn
@@ -35,7 +35,7 @@ $(OUTPUT)/herald: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxos
 $(OUTPUT)/herald: LDLIBS += -lsodium
 DLM := $(wildcard $(ROOT)/agent/dlm/store*.c) \
 	$(addprefix $(ROOT)/agent/common/,address.c module_missing.c netlink.c say.c)
-PLOCK := $(wildcard $(ROOT)/agent/dlm/plock/*.c) $(addprefix $(ROOT)/selftests/plock/,host.c doubt.c)
+PLOCK := $(wildcard $(ROOT)/agent/dlm/plock/*.c) $(addprefix $(ROOT)/selftests/agent/dlm/plock/,host.c doubt.c)
 $(OUTPUT)/storing $(OUTPUT)/plocking: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent
 NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_burst kv_churn kv_recorder)
 $(NETLINK): CFLAGS += -I$(ROOT)/uapi
@@ -48,10 +48,10 @@ $(OUTPUT)/recorder $(OUTPUT)/kv_recorder: recording.c
 $(OUTPUT)/nlfuzz: nlfuzz_message.c nlfuzz_answer.c
 $(OUTPUT)/logwrites: $(WAL)
 $(OUTPUT)/herald: $(HERALD)
-$(OUTPUT)/linearizable: $(addprefix $(ROOT)/selftests/linearizability/,main.c history.c \
+$(OUTPUT)/linearizable: $(addprefix $(ROOT)/selftests/cluster/linearizability/,main.c history.c \
 		model.c search.c)
 	$(LINK.c) $^ -ljansson -o $@
-$(OUTPUT)/storing: $(ROOT)/selftests/plock/storing.c $(DLM)
+$(OUTPUT)/storing: $(ROOT)/selftests/agent/dlm/plock/storing.c $(DLM)
 	$(LINK.c) $^ -lmnl -o $@
-$(OUTPUT)/plocking: $(ROOT)/selftests/plock/plocking.c $(DLM) $(PLOCK)
+$(OUTPUT)/plocking: $(ROOT)/selftests/agent/dlm/plock/plocking.c $(DLM) $(PLOCK)
 	$(LINK.c) $^ -lmnl -lpthread -Wl,--wrap=store_txn -o $@

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Kernel subsystems consume the log: include/linux/paxos.h, through a counter
-# that selftests/kmod/sample_main.c offers as a file. Each open file is one.
+# that selftests/kmod/modules/sample_main.c offers as a file. Each open file is one.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"

@@ -3,7 +3,7 @@
 #
 # shellcheck disable=SC2154	# work: lib.sh's
 #
-# paxos_counted.ko, the consumer that counts (selftests/kmod), and snapshots.
+# paxos_counted.ko, the consumer that counts (selftests/kmod/modules), and snapshots.
 
 need_counted() {
 	need_module paxos_counted

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Consumers in the kernel: each open file of a device is one (selftests/kmod).
+# Consumers in the kernel: each open file of a device is one (selftests/kmod/modules).
 
 # device FD NAME: one of /dev/NAME.
 device() {

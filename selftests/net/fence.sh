@@ -3,7 +3,7 @@
 #
 # The lease of a host: the kernel keeps it without a program, feeds a watchdog, and
 # tells subsystems in time (include/linux/paxos_fence.h, through
-# selftests/kmod/kv_lock.c). That a host really restarts is for selftests/fence.
+# selftests/kmod/modules/kv_lock.c). That a host really restarts is for selftests/agent/dlm/fence.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"

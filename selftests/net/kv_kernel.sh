@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Kernel subsystems use the store: include/linux/paxos_kv.h, through
-# selftests/kmod/kv_user.c. Each open file is one of them.
+# selftests/kmod/modules/kv_user.c. Each open file is one of them.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Kernel subsystems hold locks, are elected, offer services and share queues:
-# include/linux/paxos_lock.h and paxos_queue.h, through selftests/kmod/kv_lock.c.
+# include/linux/paxos_lock.h and paxos_queue.h, through selftests/kmod/modules/kv_lock.c.
 # Each open file is one of them. What the tool has of those is the same. All hosts
 # share a clock, so that the order of what happens on several can be told.
 

@@ -3,7 +3,7 @@
  * One client of a store of paxos_kv.ko: registers, locks and queues, by the
  * keys of kmod/kv/README.md; a lock's lease is kept as agent/paxosctl/lock.c
  * keeps it. What it does and sees it writes as
- * selftests/linearizability/README.md says.
+ * selftests/cluster/linearizability/README.md says.
  *
  * usage: kv_recorder [OPTION...] HISTORY PROCESS
  *

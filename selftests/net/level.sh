@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Builds of different age: which one each member has, and the feature level on which
-# the group agrees once all of them know it. selftests/upgrade has old builds.
+# the group agrees once all of them know it. selftests/cluster/upgrade has old builds.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

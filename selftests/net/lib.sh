@@ -14,7 +14,7 @@
 set -u
 umask 077	# keys
 here=$(cd "${BASH_SOURCE[1]%/*}" && pwd -P)
-top=$(cd "$here/../.." && pwd -P)
+top=$(cd "${BASH_SOURCE[0]%/*}/../.." && pwd -P)
 PATH=$top/build:$top/build/net:$here:$PATH:/usr/sbin:/sbin
 cluster=$top/scripts/cluster
 # Beside the tests where the kernel's runner installed them.

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # POSIX locks across three hosts: the server of agent/dlm/plock and the store are
-# real, the kernels that ask are played (selftests/plock).
+# real, the kernels that ask are played (selftests/agent/dlm/plock).
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

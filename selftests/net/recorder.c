@@ -2,7 +2,7 @@
 /*
  * One client of registers and locks that live in a group's log: each change is
  * a proposed value, and the state is what the log up to some slot makes of it.
- * What it does and sees it writes as selftests/linearizability/README.md says.
+ * What it does and sees it writes as selftests/cluster/linearizability/README.md says.
  *
  * usage: recorder [OPTION...] HISTORY PROCESS
  *

@@ -4,7 +4,7 @@
 
 /*
  * What the clients of linearizable.sh and kv_linearizable.sh share: options, a
- * loop, and lines as selftests/linearizability/README.md has them.
+ * loop, and lines as selftests/cluster/linearizability/README.md has them.
  *
  *   -g GROUP   the group (1)
  *   -s SECONDS how long (10)

@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # State directories and snapshots that released builds have written
-# (selftests/released) open whole: each member knows by itself what it knew, and
+# (selftests/cluster/released) open whole: each member knows by itself what it knew, and
 # together they go on.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
-released=$top/selftests/released
+released=$top/selftests/cluster/released
 # Beside the tests where the kernel's runner installed them.
 [ -d "$released" ] || released=$here/released
-# shellcheck source=../released/answers.bash
+# shellcheck source=../cluster/released/answers.bash
 . "$released/answers.bash"
 . "${BASH_SOURCE[0]%/*}/counted.bash"
 

@@ -4,7 +4,7 @@
 # Snapshots of what a kernel subsystem holds: taken while values flow, loaded
 # where the kernel no longer has the slots, shipped, restored.
 #
-# The subsystem is paxos_counted.ko (selftests/kmod): it counts what it applies,
+# The subsystem is paxos_counted.ko (selftests/kmod/modules): it counts what it applies,
 # and sums it up in order.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"

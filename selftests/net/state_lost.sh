@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The state directory disappears under a running agent. The ways in which single
-# files can go are in selftests/agent/test_wal_presence.c.
+# files can go are in selftests/agent/paxosd/test_wal_presence.c.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "$here/installed.bash"

@@ -27,7 +27,7 @@ generated_C_has_the_answer_of_each_call() {
 the_python_library_has_the_answer_of_each_call() {
 	[ -x "$ynl/client" ] || skip "no clients here (make ynl)"
 	copy_specifications
-	python "$top/selftests/ynl/client.py" "$ynl/tools" "$work" >&2
+	python "$top/selftests/uapi/ynl/client.py" "$ynl/tools" "$work" >&2
 }
 
 the_command_line_tool_has_them_too() {

@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# What the tests of this directory share. Each is a function, run in a shell of its own
+# with `set -e`; its name is what it shows.
+
+PATIENCE=60	# seconds that a condition may take; only failures take so long
+export ETCDCTL_API=3
+: "${work:?}" "${number=0}" "${failed=0}" "${xfailed=0}"
+
+say() { echo "# $*" >&2; }
+wrong() { say "$*"; return 1; }
+# xfail REASON: the test has seen its known failure, and no other.
+xfail() { echo "$*" >"$work/xfail-$number"; }
+
+# guest COMMAND: a line for a shell on host 1.
+guest() {
+	local fd line status=''
+	exec {fd}<>/dev/tcp/127.0.0.1/20099
+	printf '%s\n' "cd /paxos; PATH=\$PWD/build:\$PATH" \
+		"($1) </dev/null 2>&1; echo \"status \$?\"; exit" >&"$fd"
+	while IFS= read -r line <&"$fd"; do
+		[ -z "$status" ] || echo "$status"
+		status=$line
+	done
+	exec {fd}>&-
+	[ "$status" = 'status 0' ]
+}
+
+until_true() {
+	local end=$((SECONDS + PATIENCE))
+	until "$@" 2>"$work/poll"; do
+		if [ $SECONDS -ge $end ]; then
+			cat "$work/poll" >&2
+			wrong "not within $PATIENCE s: $*"
+			return
+		fi
+		sleep 0.1
+	done
+}
+
+# serve HOST PREFIX: start paxos-etcd there, with an empty store.
+serve() {
+	local fd line
+	exec {fd}<>/dev/tcp/127.0.0.1/20099
+	echo "cd /paxos && . selftests/agent/gateway/etcd/member $1 $2" >&"$fd"
+	while IFS= read -r line <&"$fd"; do
+		[ "$line" != published ] || return 0
+		say "$line"
+	done
+	wrong "paxos-etcd on host $1 ended"
+}
+
+fault() {
+	local code=$? i
+	say "status $code: $BASH_COMMAND"
+	for ((i = 1; i < ${#FUNCNAME[@]} - 2; i++)); do
+		say "  ${BASH_SOURCE[i]##*/}:${BASH_LINENO[i - 1]} ${FUNCNAME[i]}"
+	done
+}
+
+end_test() {
+	local -a pids
+	mapfile -t pids < <(jobs -p)
+	[ ${#pids[@]} -eq 0 ] || kill -9 "${pids[@]}" 2>"$work/kill" || true
+	wait
+}
+
+# check FUNCTION...: each a test.
+check() {
+	local name code
+	for name; do
+		number=$((number + 1))
+		(
+			set -eE -o pipefail
+			trap fault ERR
+			trap end_test EXIT
+			"$name"
+		) >"$work/said" 2>&1 </dev/null
+		code=$?
+		if [ $code -eq 0 ] && [ -e "$work/xfail-$number" ]; then
+			echo "ok $number ${name//_/ } # XFAIL $(<"$work/xfail-$number")"
+			xfailed=$((xfailed + 1))
+			continue
+		elif [ $code -eq 0 ]; then
+			echo "ok $number ${name//_/ }"
+			continue
+		fi
+		tail -n 60 "$work/said" | cut -c1-400 | sed 's/^\([^#]\)/# \1/'
+		echo "not ok $number ${name//_/ }"
+		failed=$((failed + 1))
+		reasons+=("${name//_/ }")
+	done
+}

@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-2.0
+# Unit tests of the services of paxos-etcd, with a store and clients that are made up.
+ETCD_SERVICE_TESTS := $(patsubst selftests/agent/gateway/etcd_services/%.c, \
+	$(B)/selftests/agent/gateway/etcd_services/%,$(wildcard selftests/agent/gateway/etcd_services/test_*.c))
+ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate cluster \
+	election keep_alive kv lease lock maintenance observe range services space txn \
+	txn_answer txn_check txn_plan txn_write watch watch_events) \
+	$(addprefix agent/gateway/,hub leader message pull)
+
+$(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent
+$(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% agent/common/netlink \
+		agent/common/module_missing)
+	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(ETCD_WRAPS)))
+$(filter-out %/test_store,$(ETCD_SERVICE_TESTS)): $(call safe,$(ETCD_SERVICES) \
+	agent/common/address $(addprefix selftests/agent/gateway/etcd_services/,kernel client))
+
+# This one sends bytes, as clients do.
+$(B)/selftests/agent/gateway/etcd_services/test_any: $(call safe,selftests/agent/gateway/draw \
+	agent/gateway/protobuf_read agent/gateway/protobuf_write)
+
+# This one is the kernel itself.
+$(B)/selftests/agent/gateway/etcd_services/test_store: $(call safe,agent/gateway/store)
+$(B)/selftests/agent/gateway/etcd_services/test_store: ETCD_WRAPS := netlink_open netlink_open_kv \
+	netlink_close netlink_fd mnl_socket_sendto recv
+
+UNIT_TESTS += $(ETCD_SERVICE_TESTS)
+unit-etcd-services: $(ETCD_SERVICE_TESTS)
+	@for test in $^; do $$test || exit; done
+.PHONY: unit-etcd-services

@@ -1,0 +1,664 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <linux/paxos_kv.h>
+#include <stdio.h>
+#include "../../../seed.h"
+#include "client.h"
+#include "gateway/hub.h"
+
+/*
+ * Watches. At random, many of them come and go, begin in the past, and belong to clients
+ * that do not read for a while: each client must hear of everything that it asked for,
+ * once and in order, and of no revision in two answers.
+ */
+
+static struct api_watch_create_request wish(const char *key, const char *end,
+					    int64_t start)
+{
+	return (struct api_watch_create_request){
+		.key = b(key), .range_end = b(end), .start_revision = start,
+	};
+}
+
+static void create(struct call *call, struct api_watch_create_request create)
+{
+	const struct api_watch_request request = { .create_request = &create };
+
+	client_send(call, &request);
+	kernel_run();
+}
+
+static void cancel(struct call *call, int64_t id)
+{
+	struct api_watch_cancel_request cancel = { .watch_id = id };
+	const struct api_watch_request request = { .cancel_request = &cancel };
+
+	client_send(call, &request);
+	kernel_run();
+}
+
+static void ask_progress(struct call *call)
+{
+	struct api_watch_progress_request progress = { .nothing = false };
+	const struct api_watch_request request = { .progress_request = &progress };
+
+	client_send(call, &request);
+}
+
+static void test_present(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+
+	(void)state;
+	kernel_put("p/a", "0");
+	create(call, wish("a", "", 0));
+	assert_string_equal(client_said(call), "@11 created=1;");
+	kernel_put("p/a", "1");
+	kernel_put("p/b", "1");
+	kernel_put("p/a", NULL);
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"@14 events( kv( key=a create_revision=11 mod_revision=12 version=2 value=1 ) )"
+		" events( type=1 kv( key=a mod_revision=14 ) );");
+	cancel(call, 3);
+	assert_string_equal(client_said(call), "");
+	cancel(call, 0);
+	assert_string_equal(client_said(call), "@11 canceled=1;");
+	kernel_put("p/a", "1");
+	kernel_run();
+	assert_string_equal(client_said(call), "");
+	client_end(call);
+}
+
+/* Until it is known where "now" is, watches wait, and may go again. */
+static void test_waiting_for_now(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	int i;
+
+	(void)state;
+	kernel_hold(PAXOS_KV_CMD_BARRIER, true);
+	for (i = 0; i < 4; i++)
+		create(call, wish("a", "", 0));
+	cancel(call, 1);
+	cancel(call, 3);
+	create(call, wish("a", "", 0));
+	assert_string_equal(client_said(call),
+			    "@10 watch_id=1 canceled=1; @10 watch_id=3 canceled=1;");
+	kernel_hold(PAXOS_KV_CMD_BARRIER, false);
+	kernel_run();
+	assert_string_equal(client_said(call),
+			    "@10 created=1; @10 watch_id=2 created=1; @10 watch_id=4 created=1;");
+	client_end(call);
+}
+
+static void past_filters_and_before(void)
+{
+	struct call *call = client_call("Watch", NULL);
+	struct api_watch_create_request request = wish("a", "b", 12);
+	int32_t filter = API_FILTER_NOPUT;
+
+	kernel_put("p/a", "1");
+	kernel_put("p/a", "2");
+	kernel_put("p/a", NULL);
+	request.prev_kv = true;
+	create(call, request);
+	assert_string_equal(client_said(call),
+		"@13 created=1;"
+		" @13 events( kv( key=a create_revision=11 mod_revision=12 version=2 value=2 )"
+		" prev_kv( key=a create_revision=11 mod_revision=11 version=1 value=1 ) )"
+		" events( type=1 kv( key=a mod_revision=13 )"
+		" prev_kv( key=a create_revision=11 mod_revision=12 version=2 value=2 ) );");
+	cancel(call, 0);
+	request.prev_kv = false;
+	request.filters = (struct list){ &filter, 1 };
+	request.watch_id = 7;
+	client_said(call);
+	create(call, request);
+	assert_string_equal(client_said(call),
+		"@13 watch_id=7 created=1;"
+		" @13 watch_id=7 events( type=1 kv( key=a mod_revision=13 ) );");
+	create(call, request);
+	assert_string_equal(client_said(call),
+		"@13 watch_id=-1 created=1 canceled=1"
+		" cancel_reason=mvcc: duplicate watch ID provided on the WatchStream;");
+	create(call, wish("b", "a", 0));
+	assert_non_null(strstr(client_said(call), "watcher range is empty"));
+	client_end(call);
+}
+
+static void test_past_filters_and_before(void **state)
+{
+	(void)state;
+	past_filters_and_before();
+}
+
+/* The kernel leaves out pairs that are too large. */
+static void test_before_by_itself(void **state)
+{
+	(void)state;
+	kernel.brief = true;
+	past_filters_and_before();
+}
+
+/* Nothing is told while such a pair is read, nor is it said to be known. */
+static void test_progress_before_it_is_told(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	struct api_watch_create_request request = wish("a", "", 12);
+
+	(void)state;
+	kernel_put("p/a", "1");
+	kernel_put("p/a", "2");
+	kernel.brief = true;
+	request.prev_kv = true;
+	kernel_hold(PAXOS_KV_CMD_GET, true);
+	create(call, request);
+	ask_progress(call);
+	kernel_run();
+	assert_string_equal(client_said(call), "@12 created=1;");
+	/* Nor is the client to do without it, if the store fails for a moment. */
+	kernel.fail = -ENOENT;
+	kernel_hold(PAXOS_KV_CMD_GET, false);
+	assert_string_equal(client_wait(call),
+		"@12 events( kv( key=a create_revision=11 mod_revision=12 version=2 value=2 )"
+		" prev_kv( key=a create_revision=11 mod_revision=11 version=1 value=1 ) );"
+		" @12 watch_id=-1;");
+	client_end(call);
+}
+
+/* A watch pauses, as another one has filled the stream, while it reads such a pair. */
+static void test_pause_before_it_is_told(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	struct api_watch_create_request request = wish("b", "", 13);
+
+	(void)state;
+	kernel_put("p/a", "1");
+	kernel_put("p/b", "1");
+	kernel_put("p/b", "2");
+	create(call, wish("a", "", 0));
+	kernel.brief = true;
+	request.prev_kv = true;
+	kernel_hold(PAXOS_KV_CMD_GET, true);
+	create(call, request);
+	client_said(call);
+	call->full = true;
+	kernel_put("p/a", "2");
+	kernel_run();
+	assert_non_null(strstr(client_said(call), "key=a"));
+	kernel_hold(PAXOS_KV_CMD_GET, false);
+	kernel_run();
+	assert_string_equal(client_said(call), "");
+	call->full = false;
+	call->method->room(call);
+	kernel_run();
+	assert_non_null(strstr(client_said(call), "prev_kv( key=b"));
+	client_end(call);
+}
+
+/* A watch for the pairs before joins others, for which the kernel did not say them. */
+static void test_before_is_wanted_later(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	struct api_watch_create_request request = wish("a", "", 0);
+
+	(void)state;
+	kernel_put("p/a", "1");
+	create(call, request);
+	request.prev_kv = true;
+	create(call, request);
+	client_said(call);
+	kernel_put("p/a", "2");
+	kernel_run();
+	assert_non_null(strstr(client_said(call), "prev_kv( key=a"));
+	client_end(call);
+}
+
+static void test_compacted_and_future(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+
+	(void)state;
+	kernel_put("p/a", "1");
+	kernel_put("p/a", "2");
+	kernel.compacted = 12;
+	create(call, wish("a", "", 11));
+	assert_string_equal(client_said(call),
+		"@12 created=1; @12 canceled=1 compact_revision=12;");
+	create(call, wish("a", "", 12));
+	assert_non_null(strstr(client_said(call), "value=2"));
+	cancel(call, 1);
+	create(call, wish("a", "", 14));
+	client_said(call);
+	kernel_put("p/a", "13");
+	kernel_run();
+	assert_string_equal(client_said(call), "");
+	kernel_put("p/a", "14");
+	kernel_run();
+	assert_non_null(strstr(client_said(call), "value=14"));
+	client_end(call);
+}
+
+static void test_progress(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	const struct api_put_request put = { .key = b("x"), .value = b("1") };
+
+	(void)state;
+	create(call, wish("a", "", 0));
+	client_said(call);
+	kernel_hold(PAXOS_KV_CMD_WATCH, true);
+	kernel_put("p/a", "1");
+	client_ask("Put", &put);	/* 12 */
+	ask_progress(call);
+	kernel_run();
+	/* Revision 11 is not told yet. */
+	assert_string_equal(client_said(call), "");
+	kernel_hold(PAXOS_KV_CMD_WATCH, false);
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"@12 events( kv( key=a create_revision=11 mod_revision=11 version=1 value=1 ) );"
+		" @12 watch_id=-1;");
+	client_end(call);
+}
+
+/* A client does not wait for its watch to begin before it asks. */
+static void test_progress_at_once(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	struct api_watch_create_request create = wish("a", "", 0);
+	const struct api_watch_request request = { .create_request = &create };
+
+	(void)state;
+	client_send(call, &request);
+	ask_progress(call);
+	kernel_run();
+	assert_string_equal(client_said(call), "@10 created=1; @10 watch_id=-1;");
+	client_end(call);
+}
+
+/* One more watch begins while progress is asked for: it has to hear of its events, too. */
+static void test_progress_of_a_later_watch(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	const struct api_put_request put = { .key = b("x"), .value = b("1") };
+
+	(void)state;
+	create(call, wish("a", "", 0));
+	kernel_hold(PAXOS_KV_CMD_WATCH, true);
+	kernel_put("p/a", "1");
+	kernel_put("p/b", "1");
+	client_ask("Put", &put);
+	ask_progress(call);
+	create(call, wish("b", "", 11));
+	client_said(call);
+	kernel_hold(PAXOS_KV_CMD_WATCH, false);
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"@13 events( kv( key=a create_revision=11 mod_revision=11 version=1 value=1 ) );"
+		" @13 watch_id=1 events( kv( key=b create_revision=12 mod_revision=12 version=1 value=1 ) );"
+		" @13 watch_id=-1;");
+	client_end(call);
+}
+
+/* A client asks while it does not read, and the hub goes on without it for a while. */
+static void test_progress_after_a_pause(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	struct call *other = client_call("Watch", NULL);
+	const struct api_put_request put = { .key = b("x"), .value = b("1") };
+	int i;
+
+	(void)state;
+	create(call, wish("a", "", 0));
+	create(other, wish("z", "", 0));
+	kernel.shuffle = true;
+	kernel.pairs = 1;
+	for (i = 0; i < 50; i++) {
+		srand(i);
+		call->full = true;
+		kernel_put("p/a", "1");
+		kernel_run();
+		kernel_hold(PAXOS_KV_CMD_WATCH, true);
+		kernel_put("p/a", "2");
+		kernel_put("p/a", "3");
+		kernel_put("p/b", "1");
+		client_ask("Put", &put);
+		ask_progress(call);
+		kernel_hold(PAXOS_KV_CMD_WATCH, false);
+		kernel_step();
+		call->full = false;
+		client_said(call);
+		call->method->room(call);
+		kernel_run();
+		assert_non_null(strstr(client_said(call), "watch_id=-1;"));
+	}
+	client_end(call);
+	client_end(other);
+}
+
+static void test_split_revision(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	char key[] = "p/?";
+	int i;
+
+	(void)state;
+	create(call, wish("a", "z", 0));
+	client_said(call);
+	kernel.pairs = 2;
+	kernel_put("p/a", "0");
+	kernel_begin();
+	for (i = 0; i < 5; i++) {
+		key[2] = 'b' + i;
+		kernel_put_also(key, "1", 0);
+	}
+	kernel_put("p/a", "2");
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"@11 events( kv( key=a create_revision=11 mod_revision=11 version=1 value=0 ) );"
+		" @12 events( kv( key=b create_revision=12 mod_revision=12 version=1 value=1 ) )"
+		" events( kv( key=c create_revision=12 mod_revision=12 version=1 value=1 ) )"
+		" events( kv( key=d create_revision=12 mod_revision=12 version=1 value=1 ) )"
+		" events( kv( key=e create_revision=12 mod_revision=12 version=1 value=1 ) )"
+		" events( kv( key=f create_revision=12 mod_revision=12 version=1 value=1 ) );"
+		" @13 events( kv( key=a create_revision=11 mod_revision=13 version=2 value=2 ) );");
+	client_end(call);
+}
+
+static void ignore_place(struct watcher *watcher, uint64_t revision)
+{
+	(void)watcher, (void)revision;
+}
+
+/* A client is reminded of the present, and not of a revision that it waits for. */
+static void test_present_revision(void **state)
+{
+	struct watcher future = { .pull = { .key = b("a"), .next = 50 }, .began = ignore_place };
+	struct watcher present = { .pull = { .key = b("a") }, .began = ignore_place };
+
+	(void)state;
+	hub_join(call_gateway(NULL), &present);
+	hub_join(call_gateway(NULL), &future);
+	assert_int_equal(hub_present(&present), 0);
+	kernel_run();
+	kernel_put("p/b", "1");
+	kernel_run();
+	assert_int_equal(hub_present(&present), 11);
+	assert_int_equal(hub_present(&future), 0);
+	hub_leave(&present);
+	hub_leave(&future);
+	assert_int_equal(hub_present(&present), 0);
+}
+
+/* One watch in the kernel, whoever watches. */
+static void test_many_share_one(void **state)
+{
+	struct call *calls[100];
+	unsigned int asked;
+	int i;
+
+	(void)state;
+	for (i = 0; i < 100; i++) {
+		calls[i] = client_call("Watch", NULL);
+		create(calls[i], wish("a", "b", 0));
+		client_said(calls[i]);
+	}
+	asked = kernel.asked[PAXOS_KV_CMD_WATCH];
+	kernel_put("p/a", "1");
+	kernel_run();
+	assert_int_equal(kernel.asked[PAXOS_KV_CMD_WATCH], asked + 1);
+	for (i = 0; i < 100; i++) {
+		assert_non_null(strstr(client_said(calls[i]), "value=1"));
+		client_end(calls[i]);
+	}
+}
+
+/* The kernel fails: what happens meanwhile is told later, and once. */
+static void test_errors(void **state)
+{
+	struct call *present = client_call("Watch", NULL);
+	struct call *past = client_call("Watch", NULL);
+
+	(void)state;
+	create(present, wish("a", "", 0));
+	client_said(present);
+	kernel_put("p/a", "1");
+	kernel.fail_watch = -ENOENT;
+	kernel_step();
+	kernel_put("p/a", "2");
+	create(past, wish("a", "", 11));
+	assert_string_equal(client_said(past), "");
+	assert_non_null(strstr(client_wait(present), "value=2 ) );"));
+	assert_string_equal(client_said(present), "");
+	assert_non_null(strstr(client_wait(past), "value=2 ) );"));
+	client_end(past);
+	past = client_call("Watch", NULL);
+	kernel_hold(PAXOS_KV_CMD_WATCH, true);
+	create(past, wish("a", "", 11));
+	assert_string_equal(client_said(past), "@12 created=1;");
+	kernel_hold(PAXOS_KV_CMD_WATCH, false);
+	/* The kernel's watch is asked first, then the one that catches up. */
+	kernel.fail_watch = -ENOENT;
+	kernel_step();
+	kernel.fail_watch = -ENOENT;
+	kernel_step();
+	assert_non_null(strstr(client_wait(past), "value=2 ) );"));
+	kernel_put("p/a", "3");
+	assert_non_null(strstr(client_wait(present), "value=3 ) );"));
+	assert_non_null(strstr(client_wait(past), "value=3 ) );"));
+	client_end(present);
+	client_end(past);
+}
+
+#define CLIENTS 8
+#define STEPS	10000
+#define KEYS	6
+
+/* What a client has been told. @seen: all up to this revision. */
+struct told {
+	struct call *call;
+	bool watches;
+	int first, last;	/* keys */
+	uint64_t next;		/* the first event that is still to come */
+	size_t events;
+	int unread;		/* answers with events since it stopped reading */
+	bool asks;		/* for progress */
+};
+
+static const char *const keys[KEYS + 1] = { "a", "b", "c", "d", "e", "f", "g" };
+
+static const struct version *next_event(const struct told *told, uint64_t from,
+					size_t *i)
+{
+	for (; *i < kernel.n; ++*i) {
+		const struct version *version = &kernel.history[*i];
+		const int key = version->key[2] - 'a';
+
+		if (version->revision >= from && key >= told->first &&
+		    key < told->last)
+			return &kernel.history[(*i)++];
+	}
+	return NULL;
+}
+
+static void take_answer(struct call *call, const void *message)
+{
+	const struct api_watch_response *response = message;
+	const struct api_event *event = response->events.items;
+	const uint64_t revision = response->header->revision;
+	struct told *told = call->taker;
+	const struct version *version;
+	size_t at = 0, i;
+
+	if (response->canceled)
+		told->watches = false;
+	else if (response->watch_id == -1)
+		told->asks = false;
+	if (!told->watches)
+		return;
+	if (response->created) {
+		if (!told->next)
+			told->next = revision + 1;
+		return;
+	}
+	/* The gateway notices after the first one. */
+	if (response->events.n)
+		assert_true(!call->full || !told->unread++);
+	for (i = 0; i < response->events.n; i++) {
+		version = next_event(told, told->next, &at);
+		assert_non_null(version);
+		assert_true(event[i].kv->mod_revision == (int64_t)version->revision);
+		assert_memory_equal(event[i].kv->key.at, version->key + 2, 1);
+		assert_int_equal(event[i].type == API_EVENT_DELETE,
+				 !version->version);
+		told->events++;
+	}
+	/* Nothing up to this revision may be missing. */
+	version = next_event(told, told->next, &at);
+	assert_true(!version || version->revision > revision);
+	if (told->next <= revision)
+		told->next = revision + 1;
+}
+
+static void start_watch(struct told *told)
+{
+	struct api_watch_create_request create = { .prev_kv = rand() % 2 };
+	const struct api_watch_request request = { .create_request = &create };
+
+	told->first = rand() % KEYS;
+	told->last = told->first + 1 + rand() % (KEYS - told->first);
+	told->next = rand() % 2 ? 0 : 1 + rand() % (kernel.revision + 3);
+	if (told->next && told->next < kernel.compacted)
+		told->next = kernel.compacted;
+	create.start_revision = told->next;
+	create.key = b(keys[told->first]);
+	create.range_end = b(keys[told->last]);
+	told->watches = true;
+	client_send(told->call, &request);
+}
+
+static void act(struct told *told)
+{
+	struct api_watch_cancel_request cancel = { .watch_id = 0 };
+	const struct api_watch_request request = { .cancel_request = &cancel };
+
+	switch (rand() % 8) {
+	case 0:
+		if (told->watches) {
+			client_end(told->call);
+			told->call = client_call("Watch", NULL);
+			told->call->take = take_answer;
+			told->call->taker = told;
+			told->watches = false;
+			told->asks = false;
+			told->unread = 0;
+		} else {
+			start_watch(told);
+		}
+		break;
+	case 1:
+		told->asks = true;
+		ask_progress(told->call);
+		break;
+	case 2:
+		told->call->full = true;
+		break;
+	case 3:
+	case 4:
+		if (told->call->full) {
+			told->call->full = false;
+			told->unread = 0;
+			told->call->method->room(told->call);
+		}
+		break;
+	case 5:
+		/* Ids count up, so this ends the first watch alone. */
+		if (rand() % 8 == 0)
+			client_send(told->call, &request);
+	}
+}
+
+static void write_some(void)
+{
+	char key[] = "p/?";
+	int i;
+
+	kernel_begin();
+	for (i = rand() % 5; i; i--) {
+		key[2] = 'a' + rand() % KEYS;
+		kernel_put_also(key, rand() % 3 ? "v" : NULL, 0);
+	}
+}
+
+static void test_random(void **state)
+{
+	struct told clients[CLIENTS] = { { NULL } };
+	size_t events = 0;
+	int i, j;
+
+	(void)state;
+	srand(test_seed(1));
+	kernel.shuffle = true;
+	for (i = 0; i < CLIENTS; i++) {
+		clients[i].call = client_call("Watch", NULL);
+		clients[i].call->take = take_answer;
+		clients[i].call->taker = &clients[i];
+	}
+	for (i = 0; i < STEPS; i++) {
+		kernel.pairs = 1 + rand() % 3;
+		kernel.brief = rand() % 2;
+		if (rand() % 20 == 0 && kernel.n < 800)
+			write_some();
+		if (rand() % 4 == 0)
+			act(&clients[rand() % CLIENTS]);
+		for (j = rand() % 6; j; j--)
+			kernel_step();
+	}
+	for (i = 0; i < CLIENTS; i++) {
+		clients[i].call->full = false;
+		clients[i].call->method->room(clients[i].call);
+	}
+	kernel_run();
+	for (i = 0; i < CLIENTS; i++) {
+		assert_false(clients[i].asks);
+		ask_progress(clients[i].call);
+	}
+	kernel_run();
+	for (i = 0; i < CLIENTS; i++) {
+		size_t at = 0;
+
+		if (clients[i].watches)
+			assert_null(next_event(&clients[i], clients[i].next, &at));
+		events += clients[i].events;
+		client_end(clients[i].call);
+	}
+	assert_true(events > 500);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+#define TEST(name) cmocka_unit_test_setup_teardown(name, client_setup, client_teardown)
+		TEST(test_present),
+		TEST(test_waiting_for_now),
+		TEST(test_past_filters_and_before),
+		TEST(test_before_by_itself),
+		TEST(test_progress_before_it_is_told),
+		TEST(test_pause_before_it_is_told),
+		TEST(test_before_is_wanted_later),
+		TEST(test_compacted_and_future),
+		TEST(test_progress),
+		TEST(test_progress_at_once),
+		TEST(test_progress_of_a_later_watch),
+		TEST(test_progress_after_a_pause),
+		TEST(test_split_revision),
+		TEST(test_present_revision),
+		TEST(test_many_share_one),
+		TEST(test_errors),
+		TEST(test_random),
+	};
+
+	return cmocka_run_group_tests_name("etcd's watches", tests, NULL, NULL);
+}

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-2.0
+# The way from a client's socket to etcd's methods, without a store: echo.c has some.
+GATEWAY_SOURCES := $(addprefix agent/gateway/,base64 buffer call connection grpc http1 \
+	http1_answer http1_head http2 json_read json_write listen message protobuf_read \
+	protobuf_write etcd/api etcd/metrics etcd/metrics_page etcd/settings) $(ETCD_COMMON) \
+	selftests/agent/gateway/echo
+GATEWAY_CLIENT := selftests/agent/gateway/client selftests/agent/gateway/draw
+
+# Here each piece of an arena stands alone; selftests/agent/gateway/etcd_services has the real ones.
+GATEWAY_SAFE := $(patsubst %/message.o,%/message-alone.o,$(call safe,$(GATEWAY_SOURCES)))
+$(call safe,agent/gateway/message-alone): agent/gateway/message.c Makefile
+	$(call compile,$(SANITIZE) -DARENA_ALONE)
+
+# The program itself, for clients that nobody here wrote.
+$(B)/gateway/paxos-etcd: $(call safe,agent/gateway/etcd/main) $(GATEWAY_SAFE)
+	$(call link_safe,$(ETCD_LIBS))
+
+GATEWAY_TESTS := $(patsubst selftests/agent/gateway/%.c,$(B)/gateway/%, \
+	$(wildcard selftests/agent/gateway/test_*.c))
+$(GATEWAY_TESTS): $(B)/%: $(call safe,selftests/agent/% $(GATEWAY_CLIENT)) $(GATEWAY_SAFE)
+	$(call link_safe,-lcmocka $(ETCD_LIBS))
+
+UNIT_TESTS += $(GATEWAY_TESTS)
+
+# In the way of selftests/kmod/fuzz, whose rules come first.
+FUZZ_TARGETS += $(B)/fuzz/fuzz-gateway
+FUZZ_MORE += gateway
+
+$(call safe,selftests/kmod/fuzz/gateway): MORE_CFLAGS = -Iselftests/agent
+$(B)/fuzz/fuzz-gateway: $(call safe,selftests/kmod/fuzz/gateway $(GATEWAY_CLIENT)) \
+	$(GATEWAY_SAFE)
+$(B)/fuzz/clang-gateway: $(addsuffix .c,selftests/kmod/fuzz/gateway $(GATEWAY_CLIENT) \
+	$(GATEWAY_SOURCES))
+$(B)/fuzz/clang-gateway: FUZZ_CFLAGS = $(USER_CFLAGS) -Iselftests/agent -DARENA_ALONE
+$(B)/fuzz/fuzz-gateway $(B)/fuzz/clang-gateway: FUZZ_LIBS = $(ETCD_LIBS)
+
+fuzz: $(B)/fuzz/fuzz-gateway
+fuzz-clang: $(B)/fuzz/clang-gateway
+UNIT_TESTS += $(B)/fuzz/fuzz-gateway
+
+$(B)/gateway/clients: selftests/agent/gateway/clients $(B)/gateway/paxos-etcd
+	@printf '#!/bin/sh\nexec %s\n' '$^' >$@ && chmod +x $@
+UNIT_TESTS += $(B)/gateway/clients

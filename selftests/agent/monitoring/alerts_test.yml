@@ -1,0 +1,346 @@
+# SPDX-License-Identifier: GPL-2.0
+# For promtool test rules. Each step lists all alerts that fire, so no other may.
+rule_files:
+  - ../../../agent/monitoring/alerts.yml
+tests:
+  - name: an agent that is killed leaves its file behind
+    interval: 1m
+    input_series:
+      - series: paxos_written_timestamp_seconds
+        values: 0+60x10 600x20
+    promql_expr_test:
+      - expr: &firing sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosAgentDown"}', value: 1}
+
+  - name: an agent that stops removes its file
+    interval: 1m
+    input_series:
+      - series: paxos_written_timestamp_seconds
+        values: 0+60x10 stale
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 120m
+        exp_samples:
+          - {labels: '{alertname="PaxosAgentDown"}', value: 1}
+
+  - name: a lost quorum is one alert, and it ends
+    interval: 1m
+    input_series:
+      - series: paxos_no_quorum
+        values: 0x9 1x10 0x9
+      - series: paxos_waits{for="witness"}
+        values: 0x9 1x10 0x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="PaxosNoQuorum"}', value: 1}
+      - expr: *firing
+        eval_time: 22m
+        exp_samples: []
+
+  - name: a member is blocked even if the reason keeps changing
+    interval: 1m
+    input_series:
+      - series: paxos_no_quorum
+        values: 0x20
+      - series: paxos_waits{for="leader"}
+        values: 0x9 1 0 1 0 1 0 1
+      - series: paxos_waits{for="promises"}
+        values: 0x9 0 1 0 1 0 1 0
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosMemberBlocked"}', value: 1}
+
+  - name: a joining host pages nobody
+    interval: 1m
+    input_series:
+      - series: paxos_standing{is="joining"}
+        values: 1x90
+      - series: paxos_standing{is="member"}
+        values: 0x90
+      - series: paxos_waits{for="member"}
+        values: 1x90
+      - series: paxos_member_up{member="2"}
+        values: 0x90
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="PaxosNotAMember",is="joining"}', value: 1}
+
+  - name: a reboot is no alert, a dead host or agent is
+    interval: 1m
+    input_series:
+      - series: paxos_standing{is="member"}
+        values: 1x90
+      - series: paxos_member_up{member="2"}
+        values: 1x5 0x2 1 0x20
+      - series: paxos_member_suspected{member="3"}
+        values: 0x9 1x20
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 8m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosMemberDown",member="2"}', value: 1}
+          - {labels: '{alertname="PaxosMemberDown",member="3"}', value: 1}
+
+  - name: a link is down only if the other one is up
+    interval: 1m
+    input_series:
+      - series: paxos_member_link_up{member="2",link="1"}
+        values: 1x10
+      - series: paxos_member_link_up{member="2",link="2"}
+        values: 1 0x9
+      - series: paxos_member_link_up{member="3",link="1"}
+        values: 0x10
+      - series: paxos_member_link_up{member="3",link="2"}
+        values: 0x10
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="PaxosLinkDown",link="2",member="2"}', value: 1}
+
+  - name: lost votes and divergence fire at once
+    interval: 1m
+    input_series:
+      - series: paxos_member_lacks_record{member="2"}
+        values: _ _ 43
+      - series: paxos_member_diverged_slot{member="3"}
+        values: 0 0 128
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="PaxosMemberLostVotes",member="2"}', value: 1}
+          - {labels: '{alertname="PaxosDiverged",member="3"}', value: 1}
+
+  - name: a few elections are normal
+    interval: 1m
+    input_series:
+      - series: paxos_ballot_round
+        values: 1 2 3 4x20 5+1x20
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="PaxosFrequentElections"}', value: 1}
+
+  - name: the store warns, becomes critical, and recovers
+    interval: 1m
+    input_series:
+      - series: paxos_warning{kind="store_space"}
+        values: 0x9 1x9 2x9 0x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosStoreFillingUp",kind="store_space"}', value: 1}
+      - expr: *firing
+        eval_time: 22m
+        exp_samples:
+          - {labels: '{alertname="PaxosCritical",kind="store_space"}', value: 1}
+      - expr: *firing
+        eval_time: 31m
+        exp_samples: []
+
+  - name: the other warnings of the agent
+    interval: 1m
+    input_series:
+      - series: paxos_warning{kind="disk_space"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="second_host"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="second_link"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="member_ids"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="state_directory"}
+        values: 0x9 2x9
+      - series: paxos_warning{kind="no_store"}
+        values: 0x9 2x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosDiskFillingUp",kind="disk_space"}', value: 1}
+          - {labels: '{alertname="PaxosSecondHost",kind="second_host"}', value: 1}
+          - {labels: '{alertname="PaxosSecondLinkUnusable",kind="second_link"}', value: 1}
+          - {labels: '{alertname="PaxosMemberIdsRunningOut",kind="member_ids"}', value: 1}
+          - {labels: '{alertname="PaxosCritical",kind="state_directory"}', value: 1}
+          - {labels: '{alertname="PaxosCritical",kind="no_store"}', value: 1}
+
+  - name: fencing; maintenance mode may last a while
+    interval: 1m
+    input_series:
+      - series: paxos_warning{kind="unfenced"}
+        values: 0x9 1x150
+      - series: paxos_warning{kind="slow_lease"}
+        values: 0x9 1x150
+      - series: paxos_warning{kind="no_spare_voter"}
+        values: 0x9 1x150
+      - series: paxos_warning{kind="maintenance"}
+        values: 0x9 1x150
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PaxosHostNotFenced",kind="unfenced"}', value: 1}
+          - {labels: '{alertname="PaxosSlowLease",kind="slow_lease"}', value: 1}
+          - {labels: '{alertname="PaxosNoSpareVoter",kind="no_spare_voter"}', value: 1}
+      - expr: *firing
+        eval_time: 140m
+        exp_samples:
+          - {labels: '{alertname="PaxosHostNotFenced",kind="unfenced"}', value: 1}
+          - {labels: '{alertname="PaxosSlowLease",kind="slow_lease"}', value: 1}
+          - {labels: '{alertname="PaxosNoSpareVoter",kind="no_spare_voter"}', value: 1}
+          - {labels: '{alertname="PaxosMaintenanceLeftOn",kind="maintenance"}', value: 1}
+
+  - name: a disk that keeps filling up becomes critical
+    interval: 1m
+    input_series:
+      - series: paxos_disk_bytes
+        values: 94x9 95x9
+      - series: paxos_disk_limit_bytes
+        values: 100x19
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosDiskAlmostFull"}', value: 1}
+
+  - name: a log may use all of LogSpace, but no more
+    interval: 1m
+    input_series:
+      - series: paxos_log_bytes
+        values: 100x19 110x19 75x30
+      - series: paxos_log_limit_bytes
+        values: 100x70
+      - series: paxos_snapshot_failing
+        values: 0x44 1x25
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 19m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 39m
+        exp_samples:
+          - {labels: '{alertname="PaxosLogNotTrimmed"}', value: 1}
+      - expr: *firing
+        eval_time: 44m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="PaxosLogNotTrimmed"}', value: 1}
+
+  - name: a disk becomes slow
+    interval: 1m
+    input_series:
+      - series: paxos_wal_sync_seconds_bucket{le="0.3"}
+        values: 0+100x20 2090+90x20
+      - series: paxos_wal_sync_seconds_bucket{le="1"}
+        values: 0+100x41
+      - series: paxos_wal_sync_seconds_bucket{le="+Inf"}
+        values: 0+100x41
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="PaxosSlowDisk"}', value: 1}
+
+  - name: consumers stop or stall
+    interval: 1m
+    input_series:
+      - series: paxos_consumer_stopped{consumer="kv",n="1"}
+        values: _x5 116x9
+      - series: paxos_consumer_stalled_seconds{consumer="kv",n="2"}
+        values: 2x5 62+60x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="PaxosConsumerStuck",consumer="kv",n="1"}', value: 1}
+          - {labels: '{alertname="PaxosConsumerStuck",consumer="kv",n="2"}', value: 1}
+
+  - name: a lockspace may recover, but not for long
+    interval: 1m
+    input_series:
+      - series: paxos_dlm_lockspace_blocked{lockspace="data"}
+        values: 0x4 1 0 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="PaxosLockspaceBlocked",lockspace="data"}', value: 1}
+
+  - name: only the gateway's own failures count
+    interval: 1m
+    input_series:
+      - series: paxos_etcd_calls_total{code="OK"}
+        values: 0+100x41
+      - series: paxos_etcd_calls_total{code="NotFound"}
+        values: 0+50x41
+      - series: paxos_etcd_calls_total{code="Unavailable"}
+        values: 0+1x20 40+20x20
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="PaxosEtcdCallsFailing"}', value: 1}

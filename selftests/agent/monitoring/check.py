@@ -1,0 +1,111 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+"""Check that the daemons' metrics, their table and the alert rules agree.
+
+usage: check.py PAGES [--write]
+
+PAGES is the directory of the *_page programs. --write renews the table instead.
+"""
+import difflib
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import yaml
+
+TOP = Path(__file__).resolve().parents[3]
+TABLE = TOP / "agent/monitoring/METRICS.md"
+RULES = TOP / "agent/monitoring/alerts.yml"
+TESTS = TOP / "selftests/agent/monitoring/alerts_test.yml"
+MARK = "<!-- make metrics-table writes the rest of this file -->\n"
+SELECTOR = re.compile(r"\b(paxos_\w+)(?:\{(.*?)\})?")
+MATCHER = re.compile(r'(\w+)[=!~]+"(.*?)"')
+# Labels whose values depend on the cluster.
+FREE = {"group", "member", "consumer", "n", "lockspace"}
+
+
+def pages(directory):
+    stats = (TOP / "kmod/stats.c").read_text()
+    counters = re.findall(r'\[PAXOS_COUNT_\w+\] = "(.*)"', stats)
+    return {daemon: subprocess.check_output([f"{directory}/{program}", *args], text=True)
+            for daemon, program, args in (("paxosd", "paxosd_page", counters),
+                                          ("paxos-dlm", "dlm_page", []),
+                                          ("paxos-etcd", "etcd_page", []))}
+
+
+def series(text):
+    """{name: {label: values}} of all samples or selectors in text."""
+    found = {}
+    for name, matchers in SELECTOR.findall(re.sub(r"(?m)^#.*", "", text)):
+        labels = found.setdefault(name, {})
+        for label, values in MATCHER.findall(matchers):
+            labels.setdefault(label, set()).update(values.split("|"))
+    return found
+
+
+def table(daemon, page):
+    written = series(page)
+    text = f"\n## {daemon}\n\n| metric | type | labels | meaning |\n|---|---|---|---|\n"
+    for name, meaning, kind in sorted(re.findall(r"# HELP (\S+) (.*)\n# TYPE \1 (.*)", page)):
+        labels = written[name + "_count" if kind == "histogram" else name]
+        shown = ", ".join(f"`{label}`" for label in labels if label != "group")
+        text += f"| `{name}` | {kind} | {shown} | {meaning} |\n"
+    return text
+
+
+def unwritten(path, written):
+    """What path selects, though no daemon writes it."""
+    for name, labels in series(path.read_text()).items():
+        if name not in written:
+            yield f"{path.name}: no daemon writes {name}"
+            continue
+        for label, values in labels.items():
+            if label not in written[name]:
+                yield f"{path.name}: {name} has no label {label}"
+            elif label not in FREE:
+                for value in values - written[name][label]:
+                    yield f'{path.name}: {name} never has {label}="{value}"'
+
+
+def promtool(*args, page=""):
+    done = subprocess.run([TOP / "scripts/promtool", *args], input=page, text=True,
+                          capture_output=True, check=False)
+    if done.returncode:
+        yield f"promtool {args[0]} {args[1]}:\n{done.stdout}{done.stderr}"
+
+
+def problems(page, manual):
+    written = series(page)
+    diff = list(difflib.unified_diff(TABLE.read_text().splitlines(), manual.splitlines(),
+                                     TABLE.name, "the daemons", n=0, lineterm=""))
+    if diff:
+        yield "\n".join([*diff, "run make metrics-table"])
+    for kind in written["paxos_warning"]["kind"]:
+        if f"| `{kind}` |" not in manual:
+            yield f"{TABLE.name}: the warning {kind} is not described"
+    for path in RULES, TESTS:
+        yield from unwritten(path, written)
+    for group in yaml.safe_load(RULES.read_text())["groups"]:
+        for rule in group["rules"]:
+            if f'alertname="{rule["alert"]}"' not in TESTS.read_text():
+                yield f"{TESTS.name}: {rule['alert']} never fires"
+    yield from promtool("check", "metrics", page=page)
+    yield from promtool("check", "rules", "--lint-fatal", RULES)
+    yield from promtool("test", "rules", TESTS)
+
+
+def main():
+    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--write"]):
+        return __doc__
+    found = pages(sys.argv[1])
+    manual = TABLE.read_text().split(MARK)[0] + MARK
+    manual += "".join(table(daemon, page) for daemon, page in found.items())
+    if sys.argv[2:]:
+        TABLE.write_text(manual)
+        return None
+    return "\n".join(problems("".join(found.values()), manual)) or None
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,18 @@
+# SPDX-License-Identifier: GPL-2.0
+# Each of these prints a daemon's metrics, with the daemon's own objects.
+MONITORING_PAGES := $(addprefix $(B)/agent/monitoring/,paxosd_page dlm_page etcd_page)
+
+$(B)/agent/monitoring/paxosd_page: $(call fast,$(addprefix agent/,paxosd/metrics_page \
+	paxosd/warnings common/standing common/netlink common/module_missing common/say))
+$(B)/agent/monitoring/dlm_page: $(call fast,agent/dlm/status_page agent/common/plain_text)
+$(B)/agent/monitoring/etcd_page: $(call fast,$(filter-out %/main.c,$(ETCD_SOURCES)) \
+	$(ETCD_COMMON))
+$(call fast,selftests/agent/monitoring/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)
+$(MONITORING_PAGES): $(B)/agent/%: $(call fast,selftests/agent/%)
+	$(call link,$(ETCD_LIBS))
+
+check-monitoring: $(MONITORING_PAGES)
+	@selftests/agent/monitoring/check.py $(<D)
+metrics-table: $(MONITORING_PAGES)
+	@selftests/agent/monitoring/check.py $(<D) --write
+.PHONY: check-monitoring metrics-table

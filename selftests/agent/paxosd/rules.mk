@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: GPL-2.0
+# Unit tests of agent/paxosd: one program a subject, linked with all of the
+# agent but its main(). What a test wants to fail is wrapped by the linker.
+AGENT_TESTS := $(patsubst selftests/agent/paxosd/%.c,$(B)/selftests/agent/paxosd/%, \
+	$(wildcard selftests/agent/paxosd/test_*.c))
+AGENT_WRAPS := pwrite pread fdatasync fsync fallocate renameat2 unlinkat getaddrinfo
+
+$(call safe,selftests/agent/paxosd/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)
+$(AGENT_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/paxosd/,disk electorate \
+		resolver) $(filter-out %/main.c,$(PAXOSD_SOURCES)))
+	$(call link_safe,$(call wrap,$(AGENT_WRAPS)) -lcmocka $(PAXOSD_LIBS))
+
+$(B)/selftests/agent/paxosd/test_warnings: AGENT_WRAPS += say_about
+$(B)/selftests/agent/paxosd/test_links: AGENT_WRAPS += group_links heart_listen \
+	log_server_listen
+# These play the kernel and the clock, too.
+$(B)/selftests/agent/paxosd/test_log_server: AGENT_WRAPS += send agent_now
+$(B)/selftests/agent/paxosd/test_log_space: AGENT_WRAPS += group_checkpoint group_space \
+	netlink_port agent_now
+
+UNIT_TESTS += $(AGENT_TESTS)
+
+unit-agent: $(AGENT_TESTS)
+	@for test in $^; do $$test || exit; done
+.PHONY: unit-agent

@@ -1,0 +1,321 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Every command and daemon of one build, on the modules of another. Hosts start with the
+# build of the modules, and then get the other programs as from `apt install`.
+#
+# usage: commands.sh PROGRAMS MODULES     (`guest` runs it)
+
+: "${PAXOS_SHARE:?this replaces programs and state; use selftests/cluster/released/run}"
+# shellcheck source=../../net/lib.sh
+. "${BASH_SOURCE[0]%/*}/../../net/lib.sh"
+# shellcheck source=../../net/counted.bash
+. "$top/selftests/net/counted.bash"
+
+shopt -s extglob
+programs=$1 modules=$2
+T=--timeout=${PATIENCE}s
+TTL=--ttl=600s
+
+# refusal FEATURE: what this pair says instead of offering FEATURE. Everything that
+# is not listed here must work.
+refusal() {
+	case $programs:$modules:$1 in
+	# The programs of 571c539 lack these,
+	571c539:*:@(check|show|range|lease-id)) echo 'unknown option' ;;
+	571c539:*:@(keys|levels|agree|list|gencluster|fence|dlm)) echo 'unknown subcommand' ;;
+	571c539:*:init) echo 'usage' ;;
+	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
+	# and its modules these.
+	*:571c539:levels) echo 'knows no feature levels' ;;
+	today:571c539:@(agree|range|lease-id|fence|paxos-dlm|paxos-etcd))
+		echo 'module is too old for this' ;;
+	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
+	444919a:571c539:range) echo 'integer out of range' ;;
+	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
+	today:*:maintenance) echo 'needs feature level 3' ;;
+	# Only today's agents pass commands on to the leader.
+	@(571c539|444919a):*:relay) echo 'member 1 leads' ;;
+	# A bug of 444919a.
+	444919a:571c539:lock) echo 'integer out of range' ;;
+	esac
+}
+
+# --- Builds -----------------------------------------------------------------
+
+install_programs() {
+	rm -f "$top"/build/paxos*
+	ln -s "$PAXOS_SHARE/$1"/programs/* "$top/build"
+}
+
+tried() { echo "$* " >>"$work/tried"; }
+# ctl I WORD...: paxosctl on host I.
+ctl() {
+	tried "${@:2}"
+	on "$1" paxosctl "${@:2}"
+}
+# prints PATTERN I WORD...: it succeeds, and prints that.
+prints() {
+	local out
+	out=$(ctl "${@:2}") || wrong "it failed: $out" || return
+	[[ $out =~ $1 ]] || wrong "it should print '$1': $out"
+}
+# offers FEATURE PATTERN I WORD...: the same, unless a refusal is expected.
+offers() {
+	local why
+	why=$(refusal "$1")
+	if [ -n "$why" ]; then
+		refused 1 "$why" ctl "${@:3}"
+	else
+		prints "${@:2}"
+	fi
+}
+# background FILE I WORD...: a command that does not end by itself.
+background() {
+	tried "${@:3}"
+	spawn "$2" paxosctl "${@:3}" >"$work/$1"
+}
+# daemon NAME LINE...: start it on host 1 with this configuration.
+daemon() {
+	[ -e "$top/build/$1" ] || skip "$programs has no $1"
+	tried "$1"
+	printf '%s\n' "${@:2}" >"$work/$1.conf"
+	"$1" --check "$work/$1.conf"
+	spawn 1 "$1" "$work/$1.conf" 2>"$work/said"
+}
+has_said() { grep -E "$1" "$work/said" >&2 || wrong "$(<"$work/said")"; }
+
+# --- Tests ------------------------------------------------------------------
+
+ask_agents() {
+	prints leader 1 status
+	until_true offers check fine 1 status --check
+	prints . 2 health "$T"
+	prints PHI 1 detector
+	prints before 2 kv get "$T" --quorum kept
+	rm -f "$work/saved"
+	ctl 1 snapshot save "$work/saved"
+}
+
+# Where a filesystem uses the DLM, the package does not restart them.
+the_tool_works_with_the_agents_that_still_run() {
+	install_programs "$modules"
+	cluster up 2
+	lead 1
+	on 1 paxosctl kv put "$T" kept before
+	install_programs "$programs"
+	ask_agents
+}
+
+new_agents_take_over() {
+	tried paxosd
+	paxosd --check "$PAXOS_RUN/1.conf"
+	cluster kill --agent 1 2
+	cluster start 1 2
+	until_true ctl 1 campaign --wait
+	ask_agents
+	offers keys USES 1 keys
+}
+
+is_watched() { ctl 2 propose "$T" hello && grep hello "$work/events"; }
+
+the_log_is_written_and_read() {
+	background events 1 watch --log
+	until_true is_watched
+	prints hello 1 read "$T"
+	prints hello 1 log
+	prints leader 1 top -n 1 -i 100ms
+	prints accept 1 stats --all
+	ctl 1 transfer "$T" --to 2
+	lead 1
+}
+
+the_store_is_used() {
+	local lease
+	lease=$(field lease "$(ctl 1 kv lease grant "$T" -j 600s)")
+	ctl 2 kv put "$T" -l "$lease" a one
+	ctl 1 kv lease keep "$T" "$lease"
+	prints '600000 ms' 1 kv lease list
+	prints '^then' 2 kv txn "$T" if value a = one 'then' put b two put e three
+	prints 'a  one.b  two' 1 kv get "$T" --prefix ''
+	prints 'put  b  two' 1 kv watch b -r 1 -n 1
+	prints '1 deleted' 1 kv lease revoke "$T" "$lease"
+	prints '1 deleted' 2 kv del "$T" --prefix e
+	ctl 1 kv compact "$T" "$lease"
+	ctl 1 kv history "$T" 10000
+	ctl 1 kv history "$T" all
+	ctl 1 kv limit "$T" 32M
+	prints 33554432 1 kv status
+}
+
+locks_are_held() {
+	offers lock 'PAXOS_TOKEN=[1-9]' 1 lock "$TTL" door -- env
+	offers lock inner 2 lock "$TTL" -s door -- \
+		paxosctl lock "$TTL" -s door -- echo inner
+	offers lock '^me  token' 2 elect "$TTL" -v me office -- \
+		paxosctl elect office --show
+	[ -z "$(refusal lock)" ] || return 0
+	offers show holds 1 lock "$TTL" door -- paxosctl lock door --show
+	refused 1 others ctl 1 lock "$TTL" door -- \
+		paxosctl lock "$TTL" -t 1ms door -- true
+}
+
+queues_and_services_are_used() {
+	local id token
+	ctl 1 queue push "$T" jobs item
+	prints '^1' 2 queue len "$T" jobs
+	read -r id token _ < <(ctl 2 queue pop "$T" "$TTL" jobs)
+	ctl 1 queue ack "$T" jobs "$id" "$token"
+	background service 1 service register "$T" "$TTL" --id one web here
+	until_true prints 'web  one  here' 2 service list
+	stop_spawned
+	prints 'put  service/web/one.*del  service/web/one' 2 \
+		service watch -r "$token" -n 2
+}
+
+the_feature_level_is_raised() {
+	offers levels 'feature level 0' 1 level
+	until_true offers agree 'level 2' 1 level "$T" 2
+	offers range '1 deleted' 1 kv del "$T" b --to c
+	offers lease-id 9223372036854775815 1 kv lease grant "$T" --id 7 600s
+	offers lock held 1 lock "$TTL" door -- echo held
+}
+
+# etcd PATH JSON: the gateway's answer, with its HTTP head.
+etcd() {
+	# shellcheck disable=SC2016	# expanded there
+	printf 'POST /v3/%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s' \
+		"$1" ${#2} "$2" | quietly_on 1 timeout "$PATIENCE" \
+		bash -c 'exec 3<>/dev/tcp/127.0.0.1/2379; cat >&3; cat <&3'
+}
+# answers PATTERN PATH JSON
+answers() { refused 0 "$1" etcd "$2" "$3"; }
+
+the_etcd_gateway_serves() {
+	local why lease
+	daemon paxos-etcd 'Listen = 127.0.0.1:2379'
+	why=$(refusal paxos-etcd)
+	until_true has_said "${why:-serving}"
+	[ -z "$why" ] || return 0
+	answers '200 OK' kv/put '{"key":"YQ==","value":"Yg=="}'
+	why=$(refusal etcd-range)
+	answers "${why:-Yg==}" kv/range '{"key":"YQ=="}'
+	[ -z "$why" ] || return 0
+	answers '"deleted":"1"' kv/deleterange '{"key":"YQ==","range_end":"eg=="}'
+	lease=$(field ID "$(etcd lease/grant '{"TTL":600}')")
+	answers '"TTL":"600"' lease/keepalive "{\"ID\":$lease}"
+	answers '"key"' lock/lock "{\"name\":\"YQ==\",\"lease\":$lease}"
+	answers '200 OK' lease/revoke "{\"ID\":$lease}"
+	answers dbSize maintenance/status '{}'
+	answers '200 OK' maintenance/alarm '{}'
+	stop_spawned
+}
+
+# It joins no lockspace, so it is never armed: the hosts share a kernel.
+the_DLM_daemon_gets_its_lease() {
+	local why
+	offers fence 'has no lease' 1 fence "$T"
+	offers maintenance 'mode is off' 1 maintenance "$T" off
+	why=$(refusal dlm)
+	refused 1 "${why:-paxos-dlm}" ctl 1 dlm
+	mkdir -p /run/paxos-dlm
+	daemon paxos-dlm 'Cluster = demo' 'Lease = 120s' "FenceCommand = $(type -P false)"
+	need_module dlm
+	why=$(refusal paxos-dlm)
+	until_true has_said "${why:-is ready}"
+	offers fence 'has a lease of 120 s' 1 fence "$T"
+	until_true prints "${why:-demo}" 1 dlm
+	stop_spawned
+}
+
+members_come_and_go() {
+	cluster grow 2
+	ctl 1 member add "$T" 3 10.77.0.3:7400
+	ctl 1 member promote "$T" 3
+	ctl 1 member demote "$T" 3
+	cluster kill 3
+	sleep 1.2	# PAXOS_SILENCE_US: until then, it keeps the address at which it answered
+	until_true ctl 1 member move "$T" 3 10.77.0.33:7400
+	offers list 10.77.0.33 1 member list
+	ctl 1 member replace "$T" 3 4 10.77.0.4:7400
+	until_true prints before 4 kv get kept
+	offers relay epoch 2 member promote "$T" 4
+	ctl 1 member remove "$T" 4
+}
+
+# restart_as CLUSTER: host 1 is its only member, and has the store.
+restart_as() {
+	sed -i "s/^Cluster = .*/Cluster = $1/" "$PAXOS_RUN/1.conf"
+	cluster start 1
+	lead 1
+	until_true prints before 1 kv get kept
+	ctl 1 kv put "$T" more keys
+	cluster kill 1
+}
+
+a_survivor_recovers() {
+	local out
+	cluster kill 2 4
+	cluster kill --agent 1
+	out=$(ctl 1 recover -j -c "$PAXOS_RUN/1.conf" --confirm "$(config_of 1 Cluster)")
+	restart_as "$(field cluster "$out")"
+}
+
+a_backup_is_restored() {
+	local id=0123456789abcdef0123456789abcdef
+	prints slot 1 snapshot show "$work/saved"
+	offers gencluster '^[0-9a-f]{32}$' 1 gencluster
+	rm -r "$PAXOS_RUN/state-1"
+	one_member 1
+	sed -i "s/^Cluster = .*/Cluster = $id/" "$PAXOS_RUN/1.conf"
+	ctl 1 snapshot restore -c "$PAXOS_RUN/1.conf" "$work/saved"
+	restart_as "$id"
+}
+
+# The file names the highest feature level that the programs know.
+a_new_cluster_runs_with_what_init_writes() {
+	local why
+	why=$(refusal init)
+	if [ -n "$why" ]; then
+		refused '[1-9]*' "$why" on 2 paxosd init "$work/new.conf" 10.77.0.2
+		return
+	fi
+	rm -rf /var/lib/paxos
+	mkdir -p /var/lib/paxos
+	on 2 paxosd init "$work/new.conf" 10.77.0.2
+	spawn 2 paxosd "$work/new.conf"
+	until_true ctl 2 kv put new cluster
+	stop_spawned
+}
+
+a_group_runs_without_an_agent() {
+	ctl 3 genkey >"$work/key"
+	ctl 3 group add 7 --cluster "$(config_of 1 Cluster)" -k "$work/key" -s 1 \
+		-d memory -m 1,10.77.0.3:7407
+	ctl 3 start
+	ctl 3 group set 7 --memory 8M
+	prints '"group":7' 3 group list -j
+	ctl 3 campaign --wait "$T"
+	ctl 3 propose "$T" alone
+	ctl 3 group del 7
+}
+
+no_command_or_daemon_was_left_out() {
+	local name all
+	all=$'\n'$(<"$work/tried")
+	paxosctl --help | sed -nE 's/^  ([a-z-]+( [a-z-]+)?)( .*)?$/\1/p' >"$work/all"
+	grep -x 'kv lease' "$work/all"
+	find "$PAXOS_SHARE/$programs/programs" -type f ! -name paxosctl -printf '%f\n' \
+		>>"$work/all"
+	while read -r name; do
+		[[ $all == *$'\n'"$name "* ]] || wrong "no test here runs '$name'"
+	done <"$work/all"
+}
+
+run_tests the_tool_works_with_the_agents_that_still_run new_agents_take_over \
+	the_log_is_written_and_read the_store_is_used locks_are_held \
+	queues_and_services_are_used the_feature_level_is_raised \
+	the_etcd_gateway_serves the_DLM_daemon_gets_its_lease members_come_and_go \
+	a_survivor_recovers a_backup_is_restored \
+	a_new_cluster_runs_with_what_init_writes a_group_runs_without_an_agent \
+	no_command_or_daemon_was_left_out

@@ -1,6 +1,0 @@
-# SPDX-License-Identifier: GPL-2.0
-# What uses the shared file systems.
-TEST_PROGRAMS += $(B)/dlm/files
-
-$(B)/dlm/files: $(call fast,selftests/dlm/files)
-	$(call link)

@@ -1,7 +1,0 @@
-# SPDX-License-Identifier: GPL-2.0
-# The kernel's own netlink clients, for selftests/net/ynl.sh. It is skipped if this
-# machine's archive does not have them (status 4).
-$(B)/ynl/client: scripts/ynl $(wildcard selftests/ynl/* uapi/*.yaml uapi/linux/*.h)
-	$(call say,YNL,$(@D))selftests/ynl/build $(@D) || [ $$? -eq 4 ]
-ynl: $(B)/ynl/client
-.PHONY: ynl
