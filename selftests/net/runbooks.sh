@@ -53,7 +53,7 @@ three_hosts() {
 is_it_well() {
 	install_hosts 4
 	three_hosts
-	runbook 'Is it well?' 1 2
+	runbook 'Health checks' 1 2
 	printed 'fine: leader'
 }
 
@@ -111,7 +111,7 @@ the_feature_level_is_raised() {
 	wipe 1
 	new_cluster 3 '/^FeatureLevel/d'
 	until_true refused 0 'all members know' quietly_on 3 paxosctl level
-	runbook Upgrade 3
+	runbook 'Feature levels' 1
 	until_true is_not 1 level 0
 }
 
