@@ -220,7 +220,7 @@ install: all
 			exit; \
 	done
 	install -m 644 $(call agent,*.conf) agent/OPERATING.md agent/monitoring/METRICS.md \
-		agent/dlm/filesystems.md agent/dlm/fencing.md \
+		agent/dlm/filesystems.md agent/dlm/fencing.md agent/gateway/etcd/patroni.md \
 		$(DESTDIR)$(PREFIX)/share/doc/paxos
 	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
 	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
@@ -245,7 +245,7 @@ uninstall:
 		$(addprefix share/doc/paxos/,$(notdir $(call agent,*.conf))) \
 		$(addprefix lib/systemd/system/,$(notdir $(call agent,*.service))) \
 		share/doc/paxos/METRICS.md share/paxos/alerts.yml \
-		share/doc/paxos/fencing.md \
+		share/doc/paxos/fencing.md share/doc/paxos/patroni.md \
 		share/doc/paxos/filesystems.md lib/udev/rules.d/51-paxos-dlm.rules \
 		share/doc/paxos/OPERATING.md lib/modules-load.d/paxos.conf) \
 		$(DESTDIR)$(GENERATOR)
