@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include "base64.h"
+#include "common/utf8.h"
 #include "json.h"
 
 #define NUMBER_SIZE 24
@@ -14,7 +15,7 @@ void json_write_text(struct bytes text, struct buffer *out)
 
 	buffer_add(out, "\"", 1);
 	while (at < end) {
-		n = utf8_character(at, end);
+		n = utf8_length(at, end - at);
 		if (n && *at >= ' ' && *at != '"' && *at != '\\' &&
 		    *at != 0x7f) {
 			at += n;

@@ -59,37 +59,6 @@ void message_choose(const struct message *message, void *to,
 			*(void **)((uint8_t *)to + other->offset) = NULL;
 }
 
-size_t utf8_character(const uint8_t *at, const uint8_t *end)
-{
-	/* By the first byte: length, and what the second one may be. */
-	const size_t n = *at < 0x80 ? 1 : *at < 0xc2 ? 0 : *at < 0xe0 ? 2 :
-			 *at < 0xf0 ? 3 : *at < 0xf5 ? 4 : 0;
-	const uint8_t min = *at == 0xe0 ? 0xa0 : *at == 0xf0 ? 0x90 : 0x80;
-	const uint8_t max = *at == 0xed ? 0x9f : *at == 0xf4 ? 0x8f : 0xbf;
-	size_t i;
-
-	if (!n || n > (size_t)(end - at) ||
-	    (n > 1 && (at[1] < min || at[1] > max)))
-		return 0;
-	for (i = 2; i < n; i++)
-		if ((at[i] & 0xc0) != 0x80)
-			return 0;
-	return n;
-}
-
-bool is_utf8(struct bytes text)
-{
-	const uint8_t *at = text.at, *const end = at + text.length;
-	size_t n;
-
-	for (; at < end; at += n) {
-		n = utf8_character(at, end);
-		if (!n)
-			return false;
-	}
-	return true;
-}
-
 bool bytes_are(struct bytes bytes, const char *text)
 {
 	return bytes.length == strlen(text) &&

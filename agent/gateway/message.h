@@ -75,10 +75,7 @@ bool field_empty(const struct field *field, const void *at);
 /* @field has come: if @message is a choice, forget the others in @to. */
 void message_choose(const struct message *message, void *to,
 		    const struct field *field);
-bool is_utf8(struct bytes text);
 bool bytes_are(struct bytes bytes, const char *text);
-/* The length of the character at @at, which is before @end; 0: it is none. */
-size_t utf8_character(const uint8_t *at, const uint8_t *end);
 
 /*
  * An arena: memory that is given back all at once.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
+#include "common/utf8.h"
 #include "protobuf.h"
 
 enum wire {
@@ -128,7 +129,8 @@ static bool read_value(struct reader *reader, const struct field *field,
 	if (field->kind == KIND_MESSAGE)
 		return read_message(reader, field->message, at, part->bytes,
 				    depth + 1);
-	if (field->kind == KIND_STRING && !is_utf8(part->bytes))
+	if (field->kind == KIND_STRING &&
+	    !utf8_valid(part->bytes.at, part->bytes.length))
 		return fails(reader, "a string field contains invalid UTF-8");
 	*(struct bytes *)at = part->bytes;
 	return true;

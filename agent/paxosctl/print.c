@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include "common/utf8.h"
 #include "print.h"
 
 #define JSON_DEPTH 8
@@ -55,57 +56,6 @@ int print_flush(void)
 	return -1;
 }
 
-/* The length of the character that starts here, 0 if it is not UTF-8. */
-static size_t utf8_length(const uint8_t *at, size_t left)
-{
-	static const uint32_t least[] = { 0, 0, 0x80, 0x800, 0x10000 };
-	uint32_t code;
-	size_t n, i;
-
-	if (at[0] < 0x80)
-		return 1;
-	if (at[0] >= 0xc2 && at[0] < 0xe0)
-		n = 2;
-	else if (at[0] >= 0xe0 && at[0] < 0xf0)
-		n = 3;
-	else if (at[0] >= 0xf0 && at[0] < 0xf5)
-		n = 4;
-	else
-		return 0;
-	if (left < n)
-		return 0;
-	code = at[0] & (0xff >> (n + 1));
-	for (i = 1; i < n; i++) {
-		if ((at[i] & 0xc0) != 0x80)
-			return 0;
-		code = code << 6 | (at[i] & 0x3f);
-	}
-	if (code < least[n] || code > 0x10ffff ||
-	    (code >= 0xd800 && code < 0xe000))
-		return 0;
-	return n;
-}
-
-static bool is_utf8(const uint8_t *at, size_t left)
-{
-	size_t n;
-
-	for (; left; at += n, left -= n) {
-		n = utf8_length(at, left);
-		if (!n)
-			return false;
-	}
-	return true;
-}
-
-/* Would a terminal take it for a command? */
-static bool is_control(const uint8_t *at, size_t n)
-{
-	if (n == 1)
-		return at[0] < 0x20 || at[0] == 0x7f;
-	return n == 2 && at[0] == 0xc2 && at[1] < 0xa0;
-}
-
 /* How many bytes from @at on can be printed as they are. */
 static size_t plain_length(const uint8_t *at, size_t length)
 {
@@ -134,7 +84,7 @@ void print_escaped(const void *bytes, size_t length)
 		letter = *at ? strchr(letters, *at) : NULL;
 		if (n == 1 && letter && (letter - letters) % 2 == 0) {
 			print("\\%c", letter[1]);
-		} else if (!n || is_control(at, n)) {
+		} else if (!n || utf8_control(at, n)) {
 			n = 1;
 			print("\\x%02x", *at);
 		} else {
@@ -202,7 +152,7 @@ static void json_escaped(const uint8_t *at, size_t length)
 		n = utf8_length(at, length);
 		if (*at == '"' || *at == '\\')
 			print("\\%c", *at);
-		else if (is_control(at, n))
+		else if (utf8_control(at, n))
 			print("\\u%04x", at[n - 1]);
 		else
 			print_raw(at, n);
@@ -294,7 +244,7 @@ void json_bytes(const char *name, const void *bytes, size_t length)
 						sodium_base64_VARIANT_ORIGINAL);
 	char base64[64], *text;
 
-	if (is_utf8(bytes, length)) {
+	if (utf8_valid(bytes, length)) {
 		json_name(name);
 		json_escaped(bytes, length);
 		return;
