@@ -7,16 +7,12 @@
 #include <sys/eventfd.h>
 #include <time.h>
 #include <unistd.h>
-#include "common/say.h"
-#include "common/whole_file.h"
 #include "kernel.h"
 #include "members.h"
 #include "status.h"
 
 #define CLIENT_MS  1000	/* that one may take */
-#define METRICS_MS 5000
 #define LEADER_MS  2000	/* until there is a new one */
-#define WAIT_MS	   1000
 #define SILENT_MS  30000
 
 static uint64_t now_ms(void)
@@ -69,8 +65,10 @@ static void look(struct status *status, const struct control_dlm *dlm,
 	struct members members;
 	uint32_t i;
 
+	pthread_mutex_lock(&status->asking);
 	if (members_get(&status->netlink, status->group, &members))
 		memset(&members, 0, sizeof(members));
+	pthread_mutex_unlock(&status->asking);
 	for (i = 0; i < dlm->n; i++) {
 		if (lockspaces[i].state != LOCKSPACE_RUNS)
 			continue;
@@ -134,26 +132,15 @@ static void answer(struct status *status, int client)
 	free(lockspaces);
 }
 
-/* False: there is nothing to say yet. */
-static bool renew_metrics(struct status *status, bool *failing)
+static bool fill_metrics(FILE *out, void *context)
 {
+	struct status *status = context;
 	struct control_dlm dlm;
 	struct control_lockspace *lockspaces = last(status, &dlm);
-	size_t size;
-	char *page;
 
 	if (!lockspaces)
 		return false;
-	page = status_page(&dlm, lockspaces, status->group, &size);
-	if (!page || whole_file_write(status->metrics, page, size)) {
-		if (!*failing)
-			say_warning("cannot write %s: %s", status->metrics,
-				    strerror(errno));
-		*failing = true;
-	} else {
-		*failing = false;
-	}
-	free(page);
+	status_page(out, &dlm, lockspaces, status->group);
 	free(lockspaces);
 	return true;
 }
@@ -165,17 +152,10 @@ static void *run(void *context)
 		{ .fd = status->stop, .events = POLLIN },
 		{ .fd = status->listener, .events = POLLIN },
 	};
-	uint64_t due = now_ms();
-	bool failing = false;
 	int client;
 
 	while (!waits[0].revents) {
-		const uint64_t now = now_ms();
-
-		if (status->metrics[0] && now >= due &&
-		    renew_metrics(status, &failing))
-			due = now + METRICS_MS;
-		if (poll(waits, 2, WAIT_MS) <= 0 || !waits[1].revents)
+		if (poll(waits, 2, -1) <= 0 || !waits[1].revents)
 			continue;
 		client = accept4(status->listener, NULL, NULL, SOCK_CLOEXEC);
 		if (client >= 0) {
@@ -183,9 +163,6 @@ static void *run(void *context)
 			close(client);
 		}
 	}
-	/* Outdated metrics are worse than none. */
-	if (status->metrics[0])
-		unlink(status->metrics);
 	return NULL;
 }
 
@@ -197,7 +174,10 @@ int status_start(struct status *status, uint32_t group, const char *metrics,
 	int result;
 
 	status->group = group;
-	status->metrics = metrics;
+	status->metrics = (struct metrics_file){
+		.path = metrics, .fill = fill_metrics, .context = status,
+	};
+	pthread_mutex_init(&status->asking, NULL);
 	pthread_mutex_init(&status->lock, NULL);
 	if (netlink_open(&status->netlink)) {
 		snprintf(error, size, "%s", status->netlink.error);
@@ -221,7 +201,7 @@ int status_start(struct status *status, uint32_t group, const char *metrics,
 		snprintf(error, size, "cannot start a thread: %s",
 			 strerror(result));
 	status->runs = !result;
-	return result ? -1 : 0;
+	return result ? -1 : metrics_start(&status->metrics, error, size);
 }
 
 void status_say(struct status *status, const struct control_dlm *dlm,
@@ -244,6 +224,7 @@ void status_end(struct status *status)
 
 	if (status->runs && write(status->stop, &one, sizeof(one)) > 0)
 		pthread_join(status->thread, NULL);
+	metrics_stop(&status->metrics);
 	netlink_close(&status->netlink);
 	free(status->lockspaces);
 }

@@ -9,14 +9,14 @@
 
 #include <pthread.h>
 #include "common/control_dlm.h"
+#include "common/metrics.h"
 #include "common/netlink.h"
 
 /**
  * struct status - the last word of the main thread, and who hands it on
  * @lock: protects the next 3 fields
  * @said: when, in ms
- * @netlink: of the thread
- * @metrics: file of Metrics, or ""
+ * @asking: protects @netlink, which this thread shares with that of @metrics
  * @stop: readable when the thread has to end
  */
 struct status {
@@ -25,8 +25,9 @@ struct status {
 	struct control_lockspace *lockspaces;
 	uint64_t said;
 
-	const char *metrics;
+	struct metrics_file metrics;
 	uint32_t group;
+	pthread_mutex_t asking;
 	struct netlink netlink;
 	int listener;
 	int stop;
@@ -42,9 +43,8 @@ void status_say(struct status *status, const struct control_dlm *dlm,
 		struct control_lockspace *lockspaces);
 void status_end(struct status *status);
 
-/* The page for Prometheus, which the caller frees; or NULL. */
-char *status_page(const struct control_dlm *dlm,
-		  const struct control_lockspace *lockspaces, uint32_t group,
-		  size_t *size);
+/* Print the page for Prometheus. */
+void status_page(FILE *out, const struct control_dlm *dlm,
+		 const struct control_lockspace *lockspaces, uint32_t group);
 
 #endif

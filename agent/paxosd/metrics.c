@@ -5,17 +5,17 @@
  */
 
 #include <errno.h>
-#include <poll.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include "agent.h"
+#include "common/metrics.h"
 #include "common/say.h"
-#include "common/whole_file.h"
 #include "metrics.h"
 
-#define EVERY_MS 5000
+struct reporter {
+	const struct agent *agent;
+	struct netlink netlink;
+};
 
 /* Keep the kernel's answer. */
 static int keep(void *context, const struct nlmsghdr *message,
@@ -45,13 +45,14 @@ static struct nlmsghdr *ask(struct netlink *netlink, uint8_t cmd,
 	return message;
 }
 
-static void renew(struct agent *agent, struct netlink *netlink, bool *failing)
+static bool fill(FILE *out, void *context)
 {
 	static struct control_detector detector;
-	const struct config *config = &agent->config;
-	struct nlmsghdr *group = ask(netlink, PAXOS_CMD_GROUP_GET,
+	struct reporter *reporter = context;
+	const struct config *config = &reporter->agent->config;
+	struct nlmsghdr *group = ask(&reporter->netlink, PAXOS_CMD_GROUP_GET,
 				     config->group);
-	struct nlmsghdr *stats = ask(netlink, PAXOS_CMD_STATS_GET,
+	struct nlmsghdr *stats = ask(&reporter->netlink, PAXOS_CMD_STATS_GET,
 				     config->group);
 	struct metrics_sources sources = {
 		.id = config->group,
@@ -59,44 +60,32 @@ static void renew(struct agent *agent, struct netlink *netlink, bool *failing)
 		.stats = stats,
 	};
 	char error[256];
-	size_t size;
-	char *page;
 
 	if (!control_ask(config->group, &detector, error, sizeof(error)))
 		sources.detector = &detector;
 	if (config->durability == PAXOS_NL_DURABILITY_SYNC)
-		sources.disk = &agent->disk;
-	page = metrics_page(&sources, &size);
-	if (!page || whole_file_write(config->metrics, page, size)) {
-		if (!*failing)
-			say_warning("cannot write %s: %s", config->metrics,
-				    strerror(errno));
-		*failing = true;
-	} else {
-		*failing = false;
-	}
-	free(page);
+		sources.disk = &reporter->agent->disk;
+	metrics_print(out, &sources);
 	free(group);
 	free(stats);
+	return true;
 }
 
 void *metrics_run(void *context)
 {
-	struct agent *agent = context;
-	struct pollfd stop = { .fd = agent->stop, .events = POLLIN };
-	struct netlink netlink;
-	bool failing = false;
+	struct reporter reporter = { .agent = context };
+	const struct metrics_file file = {
+		.path = reporter.agent->config.metrics,
+		.fill = fill,
+		.context = &reporter,
+		.stop = reporter.agent->stop,
+	};
 
 	agent_lower_priority("metrics");
-	if (netlink_open(&netlink)) {
-		say_warning("cannot write metrics: %s", netlink.error);
-	} else {
-		do
-			renew(agent, &netlink, &failing);
-		while (poll(&stop, 1, EVERY_MS) <= 0);
-		/* Outdated metrics are worse than none. */
-		unlink(agent->config.metrics);
-	}
-	netlink_close(&netlink);
+	if (netlink_open(&reporter.netlink))
+		say_warning("cannot write metrics: %s", reporter.netlink.error);
+	else
+		metrics_renew(&file);
+	netlink_close(&reporter.netlink);
 	return NULL;
 }

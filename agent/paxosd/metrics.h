@@ -2,14 +2,11 @@
 #ifndef _PAXOSD_METRICS_H
 #define _PAXOSD_METRICS_H
 
-/*
- * Metrics for Prometheus: a page in its text format, for the textfile collector
- * of node_exporter. No other thread waits for this one.
- */
+/* What paxosd reports to Prometheus. */
 
 #include <stdatomic.h>
-#include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include "common/netlink.h"
 #include "control.h"
 
@@ -49,8 +46,7 @@ struct metrics_sources {
 	const struct metrics_disk *disk;
 };
 
-/* Returns the page, to be freed, and its @size, or NULL: out of memory. */
-char *metrics_page(const struct metrics_sources *sources, size_t *size);
+void metrics_print(FILE *out, const struct metrics_sources *sources);
 
 /* Writes the file of Metrics every few seconds, and removes it at the end. */
 void *metrics_run(void *agent);

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * The page for Prometheus, in its text format 0.0.4: base units, and all
- * samples of a family in a row. No sockets, no files.
- */
+/* The page for Prometheus, in base units. No sockets, no files. */
 
 #include <ctype.h>
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <linux/genetlink.h>
+#include "common/metrics.h"
 #include "common/standing.h"
 #include "kernel/group.h"
 #include "metrics.h"
@@ -35,11 +31,6 @@ void metrics_batch(struct metrics_disk *disk, uint64_t ns, uint64_t bytes)
 	atomic_fetch_add(&disk->ns, ns);
 	atomic_fetch_add(&disk->bytes, bytes);
 }
-
-struct page {
-	FILE *out;
-	uint32_t group;
-};
 
 /* A number that the kernel gives for the group or for a member. */
 struct gauge {
@@ -117,29 +108,8 @@ static const struct gauge member_gauges[] = {
 
 #define ENTRIES(array) (sizeof(array) / sizeof((array)[0]))
 
-static void family(const struct page *page, const char *name, const char *type,
-		   const char *help)
-{
-	fprintf(page->out, "# HELP paxos_%s %s\n# TYPE paxos_%s %s\n", name,
-		help, name, type);
-}
-
-static void integer(const struct page *page, const char *name,
-		    const char *labels, uint64_t value)
-{
-	fprintf(page->out, "paxos_%s{group=\"%" PRIu32 "\"%s} %" PRIu64 "\n",
-		name, page->group, labels, value);
-}
-
-static void number(const struct page *page, const char *name,
-		   const char *labels, double value)
-{
-	fprintf(page->out, "paxos_%s{group=\"%" PRIu32 "\"%s} %.9g\n", name,
-		page->group, labels, value);
-}
-
-static void gauge_sample(const struct page *page, const struct gauge *gauge,
-			 const char *labels, const struct nlattr *attr)
+static void gauge_sample(struct metrics_page *page, const struct gauge *gauge,
+			 const struct nlattr *attr)
 {
 	uint64_t value = netlink_u64(attr);
 
@@ -148,9 +118,9 @@ static void gauge_sample(const struct page *page, const struct gauge *gauge,
 	else if (mnl_attr_get_payload_len(attr) == sizeof(uint32_t))
 		value = netlink_u32(attr);
 	if (gauge->unit != 0)
-		number(page, gauge->name, labels, value * gauge->unit);
+		metrics_number(page, value * gauge->unit);
 	else
-		integer(page, gauge->name, labels, value);
+		metrics_integer(page, value);
 }
 
 static const struct nlattr *find(const struct nlmsghdr *message, uint16_t type)
@@ -164,7 +134,7 @@ static const struct nlattr *find(const struct nlmsghdr *message, uint16_t type)
 }
 
 /* Why nothing is decided: one sample for each reason, 1 for the current one. */
-static void put_wait(const struct page *page, uint8_t wait)
+static void put_wait(struct metrics_page *page, uint8_t wait)
 {
 	static const char *const reasons[] = {
 		[PAXOS_NL_WAIT_AGENT] = "agent",
@@ -181,13 +151,12 @@ static void put_wait(const struct page *page, uint8_t wait)
 		[PAXOS_NL_WAIT_FORGOT] = "forgot",
 		[PAXOS_NL_WAIT_DOUBLE] = "double",
 	};
-	char labels[32];
 	unsigned int i;
 
-	family(page, "waits", "gauge", "What this member waits for.");
+	metrics_family(page, "waits", "gauge", "What this member waits for.");
 	for (i = 1; i < ENTRIES(reasons); i++) {
-		snprintf(labels, sizeof(labels), ",for=\"%s\"", reasons[i]);
-		integer(page, "waits", labels, wait == i);
+		metrics_label(page, "for", "%s", reasons[i]);
+		metrics_integer(page, wait == i);
 	}
 }
 
@@ -221,59 +190,57 @@ static struct standing_facts facts_of(const struct nlmsghdr *group)
 	return facts;
 }
 
-static void put_standing(const struct page *page, const struct nlmsghdr *group)
+static void put_standing(struct metrics_page *page, const struct nlmsghdr *group)
 {
 	const struct standing_facts facts = facts_of(group);
 	enum standing i;
-	char labels[32];
 
-	family(page, "no_quorum", "gauge",
-	       "Whether this member lacks a quorum, so that paxosctl exits with 2.");
-	integer(page, "no_quorum", "", standing_no_quorum(&facts));
-	family(page, "standing", "gauge", "This host's place in the group.");
+	metrics_single(page, "no_quorum", "gauge",
+		       "Whether this member lacks a quorum, so that paxosctl exits with 2.",
+		       standing_no_quorum(&facts));
+	metrics_family(page, "standing", "gauge",
+		       "This host's place in the group.");
 	for (i = 0; i < STANDINGS; i++) {
-		snprintf(labels, sizeof(labels), ",is=\"%s\"",
-			 standing_name(i));
-		integer(page, "standing", labels, standing_of(&facts) == i);
+		metrics_label(page, "is", "%s", standing_name(i));
+		metrics_integer(page, standing_of(&facts) == i);
 	}
 }
 
-static void put_member_gauge(const struct page *page, const struct gauge *gauge,
+static void put_member_gauge(struct metrics_page *page, const struct gauge *gauge,
 			     const struct nlmsghdr *group)
 {
 	const struct nlattr *attr, *member[PAXOS_A_MEMBER_MAX + 1];
-	char labels[32];
 
-	family(page, gauge->name, "gauge", gauge->help);
+	metrics_family(page, gauge->name, "gauge", gauge->help);
 	mnl_attr_for_each(attr, group, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
 			continue;
 		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
 		if (!member[gauge->attr])
 			continue;
-		snprintf(labels, sizeof(labels), ",member=\"%u\"",
-			 netlink_u8(member[PAXOS_A_MEMBER_ID]));
-		gauge_sample(page, gauge, labels, member[gauge->attr]);
+		metrics_label(page, "member", "%u",
+			      netlink_u8(member[PAXOS_A_MEMBER_ID]));
+		gauge_sample(page, gauge, member[gauge->attr]);
 	}
 }
 
-static void put_links(const struct page *page, const struct nlmsghdr *group)
+static void put_links(struct metrics_page *page, const struct nlmsghdr *group)
 {
 	const struct nlattr *attr, *member[PAXOS_A_MEMBER_MAX + 1];
 	unsigned int link;
-	char labels[32];
 
-	family(page, "member_link_up", "gauge",
-	       "Whether the member answers on this link; absent: there is only one link to it.");
+	metrics_family(page, "member_link_up", "gauge",
+		       "Whether the member answers on this link; absent: there is only one link to it.");
 	mnl_attr_for_each(attr, group, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
 			continue;
 		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
 		for (link = 0; member[PAXOS_A_MEMBER_LINKS_UP] && link < LINKS; link++) {
-			snprintf(labels, sizeof(labels), ",member=\"%u\",link=\"%u\"",
-				 netlink_u8(member[PAXOS_A_MEMBER_ID]), link + 1);
-			integer(page, "member_link_up", labels,
-				netlink_u8(member[PAXOS_A_MEMBER_LINKS_UP]) >> link & 1);
+			metrics_label(page, "member", "%u",
+				      netlink_u8(member[PAXOS_A_MEMBER_ID]));
+			metrics_label(page, "link", "%u", link + 1);
+			metrics_integer(page,
+					netlink_u8(member[PAXOS_A_MEMBER_LINKS_UP]) >> link & 1);
 		}
 	}
 }
@@ -288,16 +255,16 @@ static const struct gauge consumer_gauges[] = {
 };
 
 /* Several subsystems may have the same name, so they are numbered. */
-static void put_consumer_gauge(const struct page *page,
+static void put_consumer_gauge(struct metrics_page *page,
 			       const struct gauge *gauge,
 			       const struct nlmsghdr *group)
 {
 	const struct nlattr *attr, *consumer[PAXOS_A_CONSUMER_MAX + 1];
 	const struct nlattr *name;
-	char labels[80], text[32];
+	char text[32];
 	unsigned int i, n = 0;
 
-	family(page, gauge->name, "gauge", gauge->help);
+	metrics_family(page, gauge->name, "gauge", gauge->help);
 	mnl_attr_for_each(attr, group, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) != PAXOS_A_CONSUMER)
 			continue;
@@ -311,13 +278,13 @@ static void put_consumer_gauge(const struct page *page,
 		for (i = 0; text[i]; i++)
 			if (!isalnum((unsigned char)text[i]))
 				text[i] = '_';
-		snprintf(labels, sizeof(labels), ",consumer=\"%s\",n=\"%u\"",
-			 text, n);
-		gauge_sample(page, gauge, labels, consumer[gauge->attr]);
+		metrics_label(page, "consumer", "%s", text);
+		metrics_label(page, "n", "%u", n);
+		gauge_sample(page, gauge, consumer[gauge->attr]);
 	}
 }
 
-static void put_group(const struct page *page, const struct nlmsghdr *group)
+static void put_group(struct metrics_page *page, const struct nlmsghdr *group)
 {
 	const struct nlattr *attr;
 	unsigned int i;
@@ -326,17 +293,16 @@ static void put_group(const struct page *page, const struct nlmsghdr *group)
 		attr = find(group, group_gauges[i].attr);
 		if (!attr)
 			continue;
-		family(page, group_gauges[i].name, "gauge",
-		       group_gauges[i].help);
-		gauge_sample(page, &group_gauges[i], "", attr);
+		metrics_family(page, group_gauges[i].name, "gauge",
+			       group_gauges[i].help);
+		gauge_sample(page, &group_gauges[i], attr);
 	}
-	family(page, "leads", "gauge", "Whether this member is the leader.");
-	integer(page, "leads", "", netlink_u8(find(group, PAXOS_A_PHASE)) ==
-				   PAXOS_NL_PHASE_LEADER);
-	family(page, "ballot_round", "gauge",
-	       "Round of the current ballot; grows with each election.");
-	integer(page, "ballot_round", "",
-		netlink_u64(find(group, PAXOS_A_BALLOT)) >> 8);
+	metrics_single(page, "leads", "gauge",
+		       "Whether this member is the leader.",
+		       netlink_u8(find(group, PAXOS_A_PHASE)) == PAXOS_NL_PHASE_LEADER);
+	metrics_single(page, "ballot_round", "gauge",
+		       "Round of the current ballot; grows with each election.",
+		       netlink_u64(find(group, PAXOS_A_BALLOT)) >> 8);
 	put_standing(page, group);
 	put_wait(page, netlink_u8(find(group, PAXOS_A_WAIT)));
 	for (i = 0; i < ENTRIES(member_gauges); i++)
@@ -379,26 +345,26 @@ static const char *without_end(char *text, size_t size, const char *name,
 	return text;
 }
 
-static void put_messages(const struct page *page, const struct nlmsghdr *stats,
+static void put_messages(struct metrics_page *page, const struct nlmsghdr *stats,
 			 const char *end, const char *name, const char *help)
 {
 	const struct nlattr *attr;
 	struct counter counter;
-	char type[32], labels[64];
+	char type[32];
 
-	family(page, name, "counter", help);
+	metrics_family(page, name, "counter", help);
 	mnl_attr_for_each(attr, stats, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) != PAXOS_A_COUNTER ||
 		    !take_counter(attr, &counter) ||
 		    !without_end(type, sizeof(type), counter.name, end))
 			continue;
-		snprintf(labels, sizeof(labels), ",type=\"%s\"", type);
-		integer(page, name, labels, counter.value);
+		metrics_label(page, "type", "%s", type);
+		metrics_integer(page, counter.value);
 	}
 }
 
 /* The others have a family each: "slots-chosen" is slots_chosen_total. */
-static void put_counter(const struct page *page, const struct counter *counter)
+static void put_counter(struct metrics_page *page, const struct counter *counter)
 {
 	static const struct {
 		const char *name, *family, *help;
@@ -430,36 +396,29 @@ static void put_counter(const struct page *page, const struct counter *counter)
 	for (i = 0; name[i]; i++)
 		if (!isalnum((unsigned char)name[i]))
 			name[i] = '_';
-	family(page, name, "counter", help);
-	integer(page, name, "", counter->value);
+	metrics_single(page, name, "counter", help, counter->value);
 }
 
 /* The kernel's bucket i counts what took less than 2^i us. */
-static void put_latency(const struct page *page, const struct nlattr *attr,
+static void put_latency(struct metrics_page *page, const struct nlattr *attr,
 			uint64_t us)
 {
 	uint64_t buckets[PAXOS_NL_LATENCIES], count = 0;
-	char labels[32];
 	unsigned int i;
 
 	if (!attr || mnl_attr_get_payload_len(attr) != sizeof(buckets))
 		return;
 	memcpy(buckets, mnl_attr_get_payload(attr), sizeof(buckets));
-	family(page, "proposal_seconds", "histogram",
-	       "Time from a proposal of this host until it was chosen.");
+	metrics_family(page, "proposal_seconds", "histogram",
+		       "Time from a proposal of this host until it was chosen.");
 	for (i = 0; i < PAXOS_NL_LATENCIES - 1; i++) {
 		count += buckets[i];
-		snprintf(labels, sizeof(labels), ",le=\"%.9g\"",
-			 (1U << i) * US);
-		integer(page, "proposal_seconds_bucket", labels, count);
+		metrics_bucket(page, (1U << i) * US, count);
 	}
-	count += buckets[i];
-	integer(page, "proposal_seconds_bucket", ",le=\"+Inf\"", count);
-	number(page, "proposal_seconds_sum", "", us * US);
-	integer(page, "proposal_seconds_count", "", count);
+	metrics_totals(page, us * US, count + buckets[i]);
 }
 
-static void put_stats(const struct page *page, const struct nlmsghdr *stats)
+static void put_stats(struct metrics_page *page, const struct nlmsghdr *stats)
 {
 	const struct nlattr *attr;
 	struct counter counter;
@@ -482,40 +441,38 @@ static void put_stats(const struct page *page, const struct nlmsghdr *stats)
 			put_counter(page, &counter);
 	}
 	put_latency(page, find(stats, PAXOS_A_LATENCY), us);
-	family(page, "dropped_total", "counter",
-	       "Datagrams dropped, and other things given up, by reason.");
+	metrics_family(page, "dropped_total", "counter",
+		       "Datagrams dropped, and other things given up, by reason.");
 	mnl_attr_for_each(attr, stats, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) != PAXOS_A_DROP ||
 		    !take_counter(attr, &counter))
 			continue;
-		snprintf(text, sizeof(text), ",reason=\"%s\"", counter.name);
-		integer(page, "dropped_total", text, counter.value);
+		metrics_label(page, "reason", "%s", counter.name);
+		metrics_integer(page, counter.value);
 	}
 }
 
-static void put_peers(const struct page *page,
+static void put_peers(struct metrics_page *page,
 		      const struct control_detector *detector, const char *name,
 		      const char *type, const char *help, size_t offset,
 		      double unit)
 {
-	char labels[32];
 	unsigned int i;
 
-	family(page, name, type, help);
+	metrics_family(page, name, type, help);
 	for (i = 0; i < detector->n; i++) {
 		const struct control_peer *peer = &detector->peers[i];
 		const void *at = (const char *)peer + offset;
 
-		snprintf(labels, sizeof(labels), ",member=\"%u\"", peer->id);
+		metrics_label(page, "member", "%u", peer->id);
 		if (unit != 0)
-			number(page, name, labels,
-			       *(const uint32_t *)at * unit);
+			metrics_number(page, *(const uint32_t *)at * unit);
 		else
-			integer(page, name, labels, *(const uint64_t *)at);
+			metrics_integer(page, *(const uint64_t *)at);
 	}
 }
 
-static void put_detector(const struct page *page,
+static void put_detector(struct metrics_page *page,
 			 const struct control_detector *detector)
 {
 	put_peers(page, detector, "detector_timeout_seconds", "gauge",
@@ -530,33 +487,27 @@ static void put_detector(const struct page *page,
 	put_peers(page, detector, "detector_failures_total", "counter",
 		  "Silences that were failures.",
 		  offsetof(struct control_peer, failures), 0);
-	family(page, "detector_local_health", "gauge",
-	       "Intervals added to time-outs because this agent runs late; 0: none.");
-	integer(page, "detector_local_health", "", detector->health);
+	metrics_single(page, "detector_local_health", "gauge",
+		       "Intervals added to time-outs because this agent runs late; 0: none.",
+		       detector->health);
 }
 
-static void put_disk(const struct page *page, const struct metrics_disk *disk)
+static void put_disk(struct metrics_page *page, const struct metrics_disk *disk)
 {
 	uint64_t count = 0;
-	char labels[32];
 	unsigned int i;
 
-	family(page, "wal_sync_seconds", "histogram",
-	       "Time from the write of a batch to the end of its fdatasync.");
+	metrics_family(page, "wal_sync_seconds", "histogram",
+		       "Time from the write of a batch to the end of its fdatasync.");
 	for (i = 0; i < METRICS_BOUNDS; i++) {
 		count += atomic_load(&disk->batches[i]);
-		snprintf(labels, sizeof(labels), ",le=\"%g\"",
-			 metrics_bounds[i] * US);
-		integer(page, "wal_sync_seconds_bucket", labels, count);
+		metrics_bucket(page, metrics_bounds[i] * US, count);
 	}
 	count += atomic_load(&disk->batches[METRICS_BOUNDS]);
-	integer(page, "wal_sync_seconds_bucket", ",le=\"+Inf\"", count);
-	number(page, "wal_sync_seconds_sum", "", atomic_load(&disk->ns) * 1e-9);
-	integer(page, "wal_sync_seconds_count", "", count);
-	family(page, "wal_written_bytes_total", "counter",
-	       "Bytes of batches written to the log.");
-	integer(page, "wal_written_bytes_total", "",
-		atomic_load(&disk->bytes));
+	metrics_totals(page, atomic_load(&disk->ns) * 1e-9, count);
+	metrics_single(page, "wal_written_bytes_total", "counter",
+		       "Bytes of batches written to the log.",
+		       atomic_load(&disk->bytes));
 }
 
 static const struct capacity_gauges {
@@ -575,44 +526,40 @@ static const struct capacity_gauges {
 	  "member_ids_limit", "Ids that a group has in its lifetime." },
 };
 
-static void put_capacity(const struct page *page,
+static void put_capacity(struct metrics_page *page,
 			 const struct capacity_gauges *gauges)
 {
 	const struct warning_state state = warning_state(gauges->kind);
 
-	family(page, gauges->used, "gauge", gauges->used_help);
+	metrics_family(page, gauges->used, "gauge", gauges->used_help);
 	if (state.limit)
-		integer(page, gauges->used, "", state.used);
-	family(page, gauges->limit, "gauge", gauges->limit_help);
+		metrics_integer(page, state.used);
+	metrics_family(page, gauges->limit, "gauge", gauges->limit_help);
 	if (state.limit)
-		integer(page, gauges->limit, "", state.limit);
+		metrics_integer(page, state.limit);
 }
 
-static void put_warnings(const struct page *page)
+static void put_warnings(struct metrics_page *page)
 {
 	enum warning_kind kind;
-	char labels[48];
 	unsigned int i;
 
 	for (i = 0; i < ENTRIES(capacities); i++)
 		put_capacity(page, &capacities[i]);
-	family(page, "warning", "gauge",
-	       "1: a warning, 2: critical, 0: neither. paxosctl status has the remedy.");
+	metrics_family(page, "warning", "gauge",
+		       "1: a warning, 2: critical, 0: neither. paxosctl status has the remedy.");
 	for (kind = 0; kind < WARNING_KINDS; kind++) {
-		snprintf(labels, sizeof(labels), ",kind=\"%s\"",
-			 warning_name(kind));
-		integer(page, "warning", labels, warning_state(kind).level);
+		metrics_label(page, "kind", "%s", warning_name(kind));
+		metrics_integer(page, warning_state(kind).level);
 	}
 }
 
-char *metrics_page(const struct metrics_sources *sources, size_t *size)
+void metrics_print(FILE *out, const struct metrics_sources *sources)
 {
-	struct page page = { .group = sources->id };
-	char *text = NULL;
+	struct metrics_page page = {
+		.out = out, .prefix = "paxos_", .group = sources->id,
+	};
 
-	page.out = open_memstream(&text, size);
-	if (!page.out)
-		return NULL;
 	if (sources->group)
 		put_group(&page, sources->group);
 	if (sources->stats)
@@ -623,12 +570,6 @@ char *metrics_page(const struct metrics_sources *sources, size_t *size)
 		put_disk(&page, sources->disk);
 	put_warnings(&page);
 	/* An agent that is killed leaves its last page behind. */
-	family(&page, "written_timestamp_seconds", "gauge",
-	       "When the agent wrote this page.");
-	integer(&page, "written_timestamp_seconds", "", time(NULL));
-	if (fclose(page.out)) {
-		free(text);
-		return NULL;
-	}
-	return text;
+	metrics_single(&page, "written_timestamp_seconds", "gauge",
+		       "When the agent wrote this page.", time(NULL));
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/signalfd.h>
 #include <systemd/sd-daemon.h>
+#include "common/metrics.h"
 #include "common/say.h"
 #include "gateway/gateway.h"
 #include "gateway/leader.h"
@@ -22,6 +23,8 @@ static const char usage[] =
 	"       paxos-etcd --check [FILE]\n"
 	"                               only read the configuration\n"
 	"       paxos-etcd --version\n";
+
+static struct metrics_file metrics = { .fill = metrics_fill };
 
 static int take_signal(sd_event_source *source,
 		       const struct signalfd_siginfo *signal, void *context)
@@ -73,8 +76,10 @@ static int start(struct gateway *gateway, char *error, size_t size)
 	}
 	if (!result)
 		result = listen_start(gateway, error, size);
+	metrics.path = gateway->settings.metrics;
+	metrics.context = &gateway->wire->counters;
 	if (!result)
-		result = metrics_start(gateway, error, size);
+		result = metrics_start(&metrics, error, size);
 	return result < 0 ? EXIT_FAILURE : result;
 }
 
@@ -126,7 +131,7 @@ static int run(struct gateway *gateway)
 						       EXIT_SUCCESS;
 		leave(gateway);
 	}
-	metrics_stop();
+	metrics_stop(&metrics);
 	listen_stop(gateway);
 	wire_stop(gateway);
 	leader_stop(gateway);

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The page for Prometheus, in its text format 0.0.4. No sockets, no files. */
+/* The page for Prometheus. No sockets, no files. */
 
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
+#include "common/metrics.h"
 #include "gateway/call.h"
 #include "metrics.h"
 #include "gateway/wire.h"
@@ -15,69 +13,45 @@ static const char *const statuses[WIRE_STATUSES] = {
 	"Unauthenticated",
 };
 
-static const struct {
-	const char *name;
-	const char *type;
-	const char *help;
-	size_t offset;
-} families[] = {
-	{ "connections", "gauge", "Clients that are connected.",
-	  offsetof(struct wire_counters, connections) },
-	{ "connections_total", "counter", "Clients that have connected.",
-	  offsetof(struct wire_counters, accepted) },
-	{ "received_bytes_total", "counter", "Bytes that came from clients.",
-	  offsetof(struct wire_counters, received) },
-	{ "sent_bytes_total", "counter", "Bytes that went to clients.",
-	  offsetof(struct wire_counters, sent) },
-};
-
 /* The loop counts while this thread reads. */
 static uint64_t read_counter(const uint64_t *counter)
 {
 	return __atomic_load_n(counter, __ATOMIC_RELAXED);
 }
 
-static void add_calls(FILE *out, const struct wire_counters *counters)
+static void add_calls(struct metrics_page *page,
+		      const struct wire_counters *counters)
 {
 	unsigned int method, status;
 	uint64_t n;
 
-	fputs("# HELP paxos_etcd_calls_total Calls that have ended, by gRPC status.\n"
-	      "# TYPE paxos_etcd_calls_total counter\n",
-	      out);
+	metrics_family(page, "calls_total", "counter",
+		       "Calls that have ended, by gRPC status.");
 	for (method = 0; method < WIRE_METHODS && methods[method].path;
 	     method++)
 		for (status = 0; status < WIRE_STATUSES; status++) {
 			n = read_counter(&counters->calls[method][status]);
-			if (n || !status)
-				fprintf(out,
-					"paxos_etcd_calls_total{method=\"%s\",code=\"%s\"} %" PRIu64
-					"\n",
-					methods[method].path + 1,
-					statuses[status], n);
+			if (!n && status)
+				continue;
+			metrics_label(page, "method", "%s", methods[method].path + 1);
+			metrics_label(page, "code", "%s", statuses[status]);
+			metrics_integer(page, n);
 		}
 }
 
-char *metrics_page(const struct wire_counters *counters, size_t *size)
+bool metrics_fill(FILE *out, void *context)
 {
-	char *text = NULL;
-	FILE *out = open_memstream(&text, size);
-	unsigned int i;
+	struct metrics_page page = { .out = out, .prefix = "paxos_etcd_" };
+	const struct wire_counters *counters = context;
 
-	if (!out)
-		return NULL;
-	for (i = 0; i < sizeof(families) / sizeof(families[0]); i++)
-		fprintf(out,
-			"# HELP paxos_etcd_%s %s\n# TYPE paxos_etcd_%s %s\n"
-			"paxos_etcd_%s %" PRIu64 "\n",
-			families[i].name, families[i].help, families[i].name,
-			families[i].type, families[i].name,
-			read_counter((const uint64_t *)((const char *)counters +
-							families[i].offset)));
-	add_calls(out, counters);
-	if (fclose(out)) {
-		free(text);
-		return NULL;
-	}
-	return text;
+	metrics_single(&page, "connections", "gauge", "Clients that are connected.",
+		       read_counter(&counters->connections));
+	metrics_single(&page, "connections_total", "counter", "Clients that have connected.",
+		       read_counter(&counters->accepted));
+	metrics_single(&page, "received_bytes_total", "counter", "Bytes that came from clients.",
+		       read_counter(&counters->received));
+	metrics_single(&page, "sent_bytes_total", "counter", "Bytes that went to clients.",
+		       read_counter(&counters->sent));
+	add_calls(&page, counters);
+	return true;
 }

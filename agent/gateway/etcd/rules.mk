@@ -3,7 +3,7 @@ PROGRAMS += $(B)/paxos-etcd
 
 ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c)
 ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table \
-	module_missing netlink plain_text say whole_file)
+	metrics_file metrics_page module_missing netlink plain_text say whole_file)
 ETCD_LIBS := -lnghttp2 -ljansson -lmnl -lsodium -lsystemd -lpthread
 
 $(B)/paxos-etcd: $(call fast,$(ETCD_SOURCES) $(ETCD_COMMON))

@@ -7,8 +7,7 @@ int main(void)
 {
 	const struct control_lockspace lockspace = { .name = "data" };
 	const struct control_dlm dlm = { .n = 1 };
-	size_t size;
-	const char *page = status_page(&dlm, &lockspace, 1, &size);
 
-	return !page || fputs(page, stdout) < 0;
+	status_page(stdout, &dlm, &lockspace, 1);
+	return !!fflush(stdout);
 }

@@ -8,11 +8,9 @@ int main(void)
 {
 	static struct wire_counters counters;
 	unsigned int status;
-	const char *page;
-	size_t size;
 
 	for (status = 0; status < WIRE_STATUSES; status++)
 		counters.calls[0][status] = 1;
-	page = metrics_page(&counters, &size);
-	return !page || fputs(page, stdout) < 0;
+	metrics_fill(stdout, &counters);
+	return !!fflush(stdout);
 }

@@ -75,13 +75,11 @@ int main(int argc, char **argv)
 		.detector = &detector,
 		.disk = &disk,
 	};
-	const char *page;
-	size_t size;
 
 	(void)argc;
 	warning_measure(WARNING_STORE_SPACE, 1, 2, false);
 	warning_measure(WARNING_DISK_SPACE, 1, 2, false);
 	warning_measure(WARNING_MEMBER_IDS, 1, 2, false);
-	page = metrics_page(&sources, &size);
-	return !page || fputs(page, stdout) < 0;
+	metrics_print(stdout, &sources);
+	return !!fflush(stdout);
 }

@@ -9,4 +9,4 @@ $(B)/selftests/agent/dlm/view/test_view: $(call safe,selftests/agent/dlm/view/ho
 $(B)/selftests/agent/dlm/view/test_settings: $(call safe,agent/dlm/settings \
 	$(addprefix agent/common/,config_lines config_table plain_text))
 $(B)/selftests/agent/dlm/view/test_metrics: $(call safe,agent/dlm/status_page \
-	agent/common/plain_text)
+	agent/common/metrics_page)

@@ -30,10 +30,13 @@ static void the_page_has_each_lockspace(void **state)
 		"recoveries_total{group=\"7\",lockspace=\"one\"} 1\n",
 	};
 	size_t size, i;
-	char *page = status_page(&dlm, lockspaces, 7, &size);
+	char *page;
+	FILE *out = open_memstream(&page, &size);
 
 	(void)state;
-	assert_non_null(page);
+	assert_non_null(out);
+	status_page(out, &dlm, lockspaces, 7);
+	assert_int_equal(fclose(out), 0);
 	assert_int_equal(strlen(page), size);
 	for (i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
 		if (!strstr(page, lines[i]))
