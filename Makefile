@@ -127,7 +127,7 @@ $(B)/fast/%.o: %.c Makefile
 $(B)/safe/%.o: %.c Makefile
 	$(call compile,$(SANITIZE))
 # They print the version.
-$(call both,$(call agent,main.c)): Kbuild
+$(call both,agent/paxosctl/main agent/common/daemon): Kbuild
 -include $(shell find $(B)/fast $(B)/safe -name '*.d' 2>/dev/null)
 .SUFFIXES:
 # Objects are kept, also those that only a pattern names.

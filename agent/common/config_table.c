@@ -92,3 +92,25 @@ int config_read_table(struct config_lines *file, const struct config_key *keys,
 
 	return config_load(file, take, &reading);
 }
+
+const char *config_set_group(uint32_t *group, const char *value)
+{
+	uint64_t number;
+
+	if (!config_number(value, UINT32_MAX, &number) || !number)
+		return "the Id of a group of paxosd: a number from 1 to 4294967295";
+	*group = number;
+	return NULL;
+}
+
+/* The collector reads only files that end in .prom. */
+const char *config_set_metrics(char path[PATH_MAX], const char *value)
+{
+	const char *end = strrchr(value, '.');
+
+	if (value[0] != '/' || strlen(value) >= PATH_MAX || !end ||
+	    strcmp(end, ".prom"))
+		return "an absolute path that ends in .prom";
+	strcpy(path, value);
+	return NULL;
+}

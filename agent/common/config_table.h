@@ -4,6 +4,7 @@
 
 /* A configuration file of lines "Key = value", without sections. */
 
+#include <limits.h>
 #include "config_lines.h"
 
 #define CONFIG_PATH	1	/* in which # may be part of a name */
@@ -27,5 +28,9 @@ struct config_key {
 /* Read @file, which the caller unloads. Returns 0, or -1 with its error set. */
 int config_read_table(struct config_lines *file, const struct config_key *keys,
 		      unsigned int n_keys, struct settings *settings);
+
+/* For @set: the keys Group and Metrics, which all of these files have. */
+const char *config_set_group(uint32_t *group, const char *value);
+const char *config_set_metrics(char path[PATH_MAX], const char *value);
 
 #endif

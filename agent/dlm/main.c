@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-#include <sys/signalfd.h>
 #include <unistd.h>
 #include "common/memory.h"
 #include "common/say.h"
@@ -13,12 +10,6 @@
 #include "kernel.h"
 #include "lockspaces.h"
 #include "start.h"
-
-static const char usage[] =
-	"usage: paxos-dlm [FILE]        run, in the foreground; FILE: " SETTINGS_FILE "\n"
-	"       paxos-dlm --check [FILE]\n"
-	"                               only read the configuration\n"
-	"       paxos-dlm --version\n";
 
 /* Events that a file descriptor only counts. */
 static void take_news(int fd)
@@ -48,39 +39,15 @@ static void run(struct dlm *dlm, int signals)
 	}
 }
 
-/* Blocked before any thread starts, so that all signals arrive here. */
-static int open_signals(void)
-{
-	sigset_t set;
-
-	sigemptyset(&set);
-	sigaddset(&set, SIGTERM);
-	sigaddset(&set, SIGINT);
-	sigprocmask(SIG_BLOCK, &set, NULL);
-	return signalfd(-1, &set, SFD_CLOEXEC);
-}
-
 int main(int argc, char **argv)
 {
 	static struct dlm dlm = { .monitor = -1, .events = -1 };
-	const bool check = argc > 1 && !strcmp(argv[1], "--check");
-	const char *path = argc > 1 + check ? argv[1 + check] : SETTINGS_FILE;
-	char error[START_ERROR];
+	char error[DAEMON_ERROR];
 	int result, signals;
+	const char *path;
+	bool check;
 
-	if (argc == 2 && !strcmp(path, "--help")) {
-		fputs(usage, stdout);
-		return EXIT_SUCCESS;
-	}
-	if (argc == 2 && !strcmp(path, "--version")) {
-		puts("paxos-dlm " PAXOS_VERSION);
-		return EXIT_SUCCESS;
-	}
-	if (argc > 2 + check || path[0] == '-') {
-		fputs(usage, stderr);
-		return EXIT_FAILURE;
-	}
-	say_as("paxos-dlm");
+	path = daemon_arguments(argc, argv, "paxos-dlm", SETTINGS_FILE, &check);
 	if (settings_read(&dlm.settings, path, error, sizeof(error))) {
 		say_error("%s", error);
 		return check ? EXIT_FAILURE : EXIT_REFUSES;
@@ -91,11 +58,10 @@ int main(int argc, char **argv)
 		return EXIT_SUCCESS;
 	}
 	say_with_times();
-	signals = open_signals();
+	signals = daemon_signals(0);
 	/* Files that wait for a lock may be what memory is written back to. */
 	memory_stay();
-	if (say_apart())
-		say_warning("cannot start the thread that writes messages: lockspaces may wait for whoever reads them");
+	daemon_say_apart("lockspaces");
 	result = start(&dlm, signals, error, sizeof(error));
 	if (!result)
 		run(&dlm, signals);

@@ -24,12 +24,7 @@ static const char *set_cluster(struct settings *settings, const char *value)
 
 static const char *set_group(struct settings *settings, const char *value)
 {
-	uint64_t number;
-
-	if (!config_number(value, UINT32_MAX, &number) || !number)
-		return "the Id of a group of paxosd: a number from 1 to 4294967295";
-	settings->group = number;
-	return NULL;
+	return config_set_group(&settings->group, value);
 }
 
 static const char *set_lease(struct settings *settings, const char *value)
@@ -68,13 +63,9 @@ static const char *set_command(struct settings *settings, const char *value)
 		       "the absolute path of a program that exists, without arguments: those are FenceOption lines";
 }
 
-/* The collector reads only files that end in .prom. */
 static const char *set_metrics(struct settings *settings, const char *value)
 {
-	const char *end = strrchr(value, '.');
-
-	return end && !strcmp(end, ".prom") && set_path(settings->metrics, value) ?
-		       NULL : "an absolute path that ends in .prom";
+	return config_set_metrics(settings->metrics, value);
 }
 
 static bool add(char *list[SETTINGS_LIST], unsigned int *n, const char *value)

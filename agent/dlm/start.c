@@ -290,21 +290,17 @@ static void say_waits(struct dlm *dlm, const char *why)
 	if (dlm->status.runs)
 		status_say(&dlm->status, &head,
 			   calloc(1, sizeof(struct control_lockspace)));
-	sd_notifyf(0, "STATUS=waits to start: %s\nEXTEND_TIMEOUT_USEC=60000000",
-		   why);
+	daemon_waits(why);
+	sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000");
 }
 
 int start(struct dlm *dlm, int signals, char *error, size_t size)
 {
 	struct pollfd stop = { .fd = signals, .events = POLLIN };
-	char said[START_ERROR] = "";
 	int result;
 
 	dlm->life = read_life();
 	while ((result = try(dlm, error, size)) == EXIT_FAILURE) {
-		if (strcmp(error, said))
-			say_notice("waits to start: %s", error);
-		snprintf(said, sizeof(said), "%s", error);
 		say_waits(dlm, error);
 		if (poll(&stop, 1, AGAIN_MS) > 0)
 			return START_STOPPED;

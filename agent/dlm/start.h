@@ -4,10 +4,9 @@
 
 /* From settings to a program that serves the kernel, or why not; and the end. */
 
+#include "common/daemon.h"
 #include "dlm.h"
 
-#define START_ERROR  1024
-#define EXIT_REFUSES 3	/* a person has to mend something; the unit knows it, too */
 #define START_STOPPED -1
 
 /*

@@ -5,9 +5,8 @@
 /* Where clients connect: see Listen in etcd.conf(5). */
 
 #include <stddef.h>
+#include "common/daemon.h"
 #include "gateway.h"
-
-#define EXIT_REFUSES 3	/* a person has to mend something; the unit knows it, too */
 
 #define LISTEN_SIZE 108	/* sun_path */
 

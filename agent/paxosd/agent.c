@@ -15,6 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
+#include "common/daemon.h"
 #include "common/memory.h"
 #include "common/say.h"
 #include "kernel/group.h"
@@ -69,16 +70,9 @@ void agent_lower_priority(const char *name)
 
 int agent_open(struct agent *agent)
 {
-	sigset_t set;
-
 	/* The process that reads our messages may end. */
 	signal(SIGPIPE, SIG_IGN);
-	sigemptyset(&set);
-	sigaddset(&set, SIGTERM);
-	sigaddset(&set, SIGINT);
-	sigaddset(&set, SIGHUP);
-	sigprocmask(SIG_BLOCK, &set, NULL);
-	agent->signals = signalfd(-1, &set, SFD_CLOEXEC);
+	agent->signals = daemon_signals(SIGHUP);
 	agent->leave = eventfd(0, EFD_CLOEXEC);
 	agent->left = eventfd(0, EFD_CLOEXEC);
 	agent->reload = eventfd(0, EFD_CLOEXEC);
@@ -267,8 +261,7 @@ int agent_run(struct agent *agent)
 	 * must not wait for a page from a disk.
 	 */
 	memory_stay();
-	if (say_apart())
-		say_warning("cannot start the thread that writes messages: the agent may wait for whoever reads them");
+	daemon_say_apart("the agent");
 	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ||
 	    (!start_thread(agent, &agent->disk_thread, &disk, disk_run) &&
 	     !start_thread(agent, &agent->transfer_thread, &client,

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "agent.h"
+#include "common/daemon.h"
 #include "common/say.h"
 #include "first_config.h"
 #include "members.h"
@@ -14,8 +15,6 @@
 #include "snapshot/rescue.h"
 #include "snapshot/restore.h"
 #include "wal/log_space.h"
-
-#define EXIT_REFUSES 3	/* paxosd.8 and the unit name it, too */
 
 static const char usage[] =
 	"usage: paxosd init CONFIG     create an empty log for a member that has never voted\n"
@@ -347,14 +346,7 @@ int main(int argc, char **argv)
 	const char *path = argv[argc - 1];
 	int result, failure = EXIT_FAILURE;
 
-	if (argc == 2 && !strcmp(path, "--help")) {
-		fputs(usage, stdout);
-		return EXIT_SUCCESS;
-	}
-	if (argc == 2 && !strcmp(path, "--version")) {
-		puts("paxosd " PAXOS_VERSION);
-		return EXIT_SUCCESS;
-	}
+	daemon_help(argc, argv, "paxosd", usage);
 	if (!strcmp(verb, "--state-directory"))
 		return run_state_directory(&agent.config, path);
 	if (argc >= 2 && !strcmp(argv[1], "snapshot")) {

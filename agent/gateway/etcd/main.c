@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/signalfd.h>
 #include <systemd/sd-daemon.h>
+#include "common/daemon.h"
 #include "common/metrics.h"
 #include "common/say.h"
 #include "gateway/gateway.h"
@@ -16,39 +15,28 @@
 
 #define LEAVE_US 2000000	/* for calls that are under way */
 #define AGAIN_US 1000000
-#define ERROR_SIZE 1024
-
-static const char usage[] =
-	"usage: paxos-etcd [FILE]       run, in the foreground; FILE: " SETTINGS_FILE "\n"
-	"       paxos-etcd --check [FILE]\n"
-	"                               only read the configuration\n"
-	"       paxos-etcd --version\n";
 
 static struct metrics_file metrics = { .fill = metrics_fill };
 
-static int take_signal(sd_event_source *source,
-		       const struct signalfd_siginfo *signal, void *context)
+static int take_signal(sd_event_source *source, int fd, uint32_t revents,
+		       void *context)
 {
 	struct gateway *gateway = context;
 
-	(void)source;
-	(void)signal;
+	(void)fd;
+	(void)revents;
 	gateway->stops = true;
-	return 0;
+	return sd_event_source_set_enabled(source, SD_EVENT_OFF);
 }
 
 /* The group may come at any time. Until then there is one line in the journal. */
 static int wait_for_store(struct gateway *gateway, char *error, size_t size)
 {
-	char said[ERROR_SIZE] = "";
 	int result;
 
 	while ((result = store_start(gateway, error, size)) == EXIT_FAILURE) {
 		store_stop(gateway);
-		if (strcmp(error, said))
-			say_notice("waits to start: %s", error);
-		snprintf(said, sizeof(said), "%s", error);
-		sd_notifyf(0, "STATUS=waits to start: %s", error);
+		daemon_waits(error);
 		if (sd_event_run(gateway->event, AGAIN_US) < 0 ||
 		    gateway->stops)
 			break;
@@ -60,13 +48,6 @@ static int start(struct gateway *gateway, char *error, size_t size)
 {
 	int result;
 
-	if (sd_event_add_signal(gateway->event, NULL, SIGTERM, take_signal,
-				gateway) < 0 ||
-	    sd_event_add_signal(gateway->event, NULL, SIGINT, take_signal,
-				gateway) < 0) {
-		snprintf(error, size, "cannot wait for signals");
-		return EXIT_FAILURE;
-	}
 	if (wire_start(gateway, error, size))
 		return EXIT_FAILURE;
 	result = wait_for_store(gateway, error, size);
@@ -102,7 +83,7 @@ static void leave(struct gateway *gateway)
 
 static int run(struct gateway *gateway)
 {
-	char error[ERROR_SIZE] = "";
+	char error[DAEMON_ERROR] = "";
 	int result;
 
 	result = start(gateway, error, sizeof(error));
@@ -143,25 +124,12 @@ static int run(struct gateway *gateway)
 int main(int argc, char **argv)
 {
 	static struct gateway gateway;
-	const bool check = argc > 1 && !strcmp(argv[1], "--check");
-	const char *path = argc > 1 + check ? argv[1 + check] : SETTINGS_FILE;
-	char error[ERROR_SIZE];
-	sigset_t signals;
-	int result;
+	char error[DAEMON_ERROR];
+	int result, signals;
+	const char *path;
+	bool check;
 
-	if (argc == 2 && !strcmp(path, "--help")) {
-		fputs(usage, stdout);
-		return EXIT_SUCCESS;
-	}
-	if (argc == 2 && !strcmp(path, "--version")) {
-		puts("paxos-etcd " PAXOS_VERSION);
-		return EXIT_SUCCESS;
-	}
-	if (argc > 2 + check || path[0] == '-') {
-		fputs(usage, stderr);
-		return EXIT_FAILURE;
-	}
-	say_as("paxos-etcd");
+	path = daemon_arguments(argc, argv, "paxos-etcd", SETTINGS_FILE, &check);
 	if (settings_read(&gateway.settings, path, error, sizeof(error))) {
 		say_error("%s", error);
 		return check ? EXIT_FAILURE : EXIT_REFUSES;
@@ -173,14 +141,11 @@ int main(int argc, char **argv)
 		return EXIT_SUCCESS;
 	}
 	say_with_times();
-	sigemptyset(&signals);
-	sigaddset(&signals, SIGTERM);
-	sigaddset(&signals, SIGINT);
-	sigprocmask(SIG_BLOCK, &signals, NULL);
-	if (say_apart())
-		say_warning(
-			"cannot start the thread that writes messages: clients may wait for whoever reads them");
-	if (sd_event_default(&gateway.event) < 0) {
+	signals = daemon_signals(0);
+	daemon_say_apart("clients");
+	if (sd_event_default(&gateway.event) < 0 ||
+	    sd_event_add_io(gateway.event, NULL, signals, EPOLLIN, take_signal,
+			    &gateway) < 0) {
 		say_error("cannot make an event loop");
 		return EXIT_FAILURE;
 	}

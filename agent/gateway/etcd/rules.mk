@@ -2,7 +2,7 @@
 PROGRAMS += $(B)/paxos-etcd
 
 ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c)
-ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table \
+ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table daemon \
 	metrics_file metrics_page module_missing netlink plain_text say whole_file)
 ETCD_LIBS := -lnghttp2 -ljansson -lmnl -lsodium -lsystemd -lpthread
 

@@ -13,12 +13,7 @@
 
 static const char *set_group(struct settings *settings, const char *value)
 {
-	uint64_t number;
-
-	if (!config_number(value, UINT32_MAX, &number) || !number)
-		return "the Id of a group of paxosd: a number from 1 to 4294967295";
-	settings->group = number;
-	return NULL;
+	return config_set_group(&settings->group, value);
 }
 
 static const char *add_listen(struct settings *settings, const char *value)
@@ -67,16 +62,9 @@ static const char *set_advertise(struct settings *settings, const char *value)
 	return NULL;
 }
 
-/* The collector reads only files that end in .prom. */
 static const char *set_metrics(struct settings *settings, const char *value)
 {
-	const char *end = strrchr(value, '.');
-
-	if (value[0] != '/' || strlen(value) >= sizeof(settings->metrics) ||
-	    !end || strcmp(end, ".prom"))
-		return "an absolute path that ends in .prom";
-	strcpy(settings->metrics, value);
-	return NULL;
+	return config_set_metrics(settings->metrics, value);
 }
 
 static const struct config_key keys[] = {
