@@ -110,25 +110,23 @@ static void add_line(struct http1 *http1, const struct buffer *line)
 static void write_error(struct buffer *out, enum grpc_status status,
 			unsigned int code, const char *text, bool in_stream)
 {
-	const struct bytes bytes = { (const uint8_t *)text, strlen(text) };
-	char number[128];
-
+	json_into(out);
+	json_object(NULL);
 	if (in_stream) {
-		snprintf(number, sizeof(number),
-			 "{\"error\":{\"grpc_code\":%d,\"http_code\":%u,\"message\":",
-			 status, code);
-		buffer_text(out, number);
-		json_write_text(bytes, out);
-		snprintf(number, sizeof(number), ",\"http_status\":\"%s\"}}\n",
-			 reason_of(code));
+		json_object("error");
+		json_number("grpc_code", status);
+		json_number("http_code", code);
+		json_text("message", text, strlen(text));
+		json_string("http_status", reason_of(code));
+		json_end();
 	} else {
-		buffer_text(out, "{\"error\":");
-		json_write_text(bytes, out);
-		buffer_text(out, ",\"message\":");
-		json_write_text(bytes, out);
-		snprintf(number, sizeof(number), ",\"code\":%d}", status);
+		json_text("error", text, strlen(text));
+		json_text("message", text, strlen(text));
+		json_number("code", status);
 	}
-	buffer_text(out, number);
+	json_end();
+	if (!in_stream)
+		json_chomp();
 }
 
 void http1_refuse_as(struct http1 *http1, unsigned int code,
@@ -161,11 +159,14 @@ static void reply(void *context, const struct message *message,
 		http1->alarmed = list->alarms.n && !http1->head.no_alarm;
 		return;
 	}
-	if (many)
-		buffer_text(&body, "{\"result\":");
-	json_write(message, response, &body);
-	if (many)
-		buffer_text(&body, "}\n");
+	if (many) {
+		json_into(&body);
+		json_object(NULL);
+		json_message("result", message, response);
+		json_end();
+	} else {
+		json_write(message, response, &body);
+	}
 	fits = !body.failed && connection_fits(http1->connection, body.length);
 	if (many && fits)
 		add_line(http1, &body);

@@ -8,6 +8,7 @@
  */
 
 #include "buffer.h"
+#include "common/json.h"
 #include "message.h"
 
 /*
@@ -17,8 +18,13 @@
  */
 const char *json_read(const struct message *message, void *to, struct bytes text,
 		      size_t *used, struct arena *arena);
+
+/* From now on, the functions of common/json.h add to @out. */
+void json_into(struct buffer *out);
+void json_message(const char *name, const struct message *message, const void *from);
+/* Take back the line break that ended the outermost object. */
+void json_chomp(void);
+/* All three: add one message to @out, without a line break. */
 void json_write(const struct message *message, const void *from, struct buffer *out);
-/* In quotes. */
-void json_write_text(struct bytes text, struct buffer *out);
 
 #endif

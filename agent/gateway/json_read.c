@@ -1,40 +1,48 @@
 // SPDX-License-Identifier: GPL-2.0
+/* yajl reports each token, which goes straight into the struct: no tree is built. */
 #include <errno.h>
-#include <jansson.h>
+#include <sodium.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "base64.h"
+#include <yajl/yajl_parse.h>
+#include "common/utf8.h"
 #include "json.h"
 
-#define MEMORY (64 << 20)	/* of what jansson makes of one message */
+#define MEMORY (64 << 20)	/* that one message may take */
 #define DEPTH  64
+#define UNUSED __attribute__((unused))
+
+enum token { IS_NULL, IS_FALSE, IS_TRUE, IS_NUMBER, IS_STRING, IS_OBJECT, IS_ARRAY };
+
+/**
+ * struct level - a message that is being read into @to
+ * @field: whose value comes next; NULL: an unknown one
+ * @in_list: the items of @field come next
+ */
+struct level {
+	const struct message *message;
+	uint8_t *to;
+	const struct field *field;
+	bool in_list;
+};
 
 /**
  * struct reader - of one message and those in it
  * @left: what may still be taken from @arena
+ * @depth: how many of @levels are open
+ * @skipped: how many objects and arrays are open in the value of an unknown field
  * @why: what is wrong
  */
 static struct reader {
 	struct arena *arena;
 	size_t left;
+	struct level levels[DEPTH + 1];
+	unsigned int depth;
+	size_t skipped;
 	char why[256];
 } reader;
-
-static void *take(size_t size)
-{
-	if (size > reader.left)
-		return NULL;
-	reader.left -= size;
-	return arena_take(reader.arena, size);
-}
-
-/* It goes with the arena. */
-static void forget(void *memory)
-{
-	(void)memory;
-}
 
 __attribute__((format(printf, 1, 2)))
 static bool fails(const char *format, ...)
@@ -47,7 +55,18 @@ static bool fails(const char *format, ...)
 	return false;
 }
 
-/* @text is a number from @min to @max; those of 64 bits without a sign are cast. */
+static void *take(size_t size)
+{
+	void *memory = size > reader.left ? NULL : arena_take(reader.arena, size);
+
+	if (memory)
+		reader.left -= size;
+	else
+		fails("it takes too much memory");
+	return memory;
+}
+
+/* Numbers of 64 bits without a sign are cast. */
 static bool read_digits(const char *text, bool sign, int64_t *number)
 {
 	char *end;
@@ -62,15 +81,13 @@ static bool read_digits(const char *text, bool sign, int64_t *number)
 	       (sign || text[0] != '-');
 }
 
-static bool read_number(const struct field *field, void *at, json_t *value)
+static bool read_number(const struct field *field, void *at, const char *text)
 {
 	const bool sign = field->kind == KIND_INT64 ||
 			  field->kind == KIND_INT32;
-	int64_t number = json_integer_value(value);
+	int64_t number;
 
-	if (json_is_string(value) ?
-	    !read_digits(json_string_value(value), sign, &number) :
-	    !json_is_integer(value) || (!sign && number < 0))
+	if (!read_digits(text, sign, &number))
 		return fails("%s must be a number", field->name);
 	if (field->kind == KIND_INT64 || field->kind == KIND_UINT64) {
 		*(int64_t *)at = number;
@@ -82,179 +99,262 @@ static bool read_number(const struct field *field, void *at, json_t *value)
 	return true;
 }
 
-static bool read_enum(const struct field *field, void *at, json_t *value)
+static bool read_enum(const struct field *field, int32_t *at, enum token token,
+		      const char *text)
 {
-	const char *text = json_string_value(value);
-	int32_t i;
+	int64_t number;
 
-	if (json_is_integer(value) &&
-	    json_integer_value(value) == (int32_t)json_integer_value(value)) {
-		*(int32_t *)at = json_integer_value(value);
+	if (token == IS_NUMBER && read_digits(text, true, &number) &&
+	    number == (int32_t)number) {
+		*at = number;
 		return true;
 	}
-	for (i = 0; text && field->names[i]; i++)
-		if (!strcmp(field->names[i], text)) {
-			*(int32_t *)at = i;
+	for (*at = 0; field->names[*at]; ++*at)
+		if (!strcmp(field->names[*at], text))
 			return true;
-		}
-	return fails("%s has no value \"%.64s\"", field->name, text ?: "");
+	return fails("%s has no value \"%.64s\"", field->name,
+		     token == IS_STRING ? text : "");
 }
 
-static bool read_bytes(const struct field *field, struct bytes *bytes,
-		       json_t *value)
+/*
+ * Clients send either alphabet, with or without padding, with line breaks, and with
+ * stray bits at the end. libsodium is strict, so it gets whole groups of one alphabet.
+ * @text has room for 3 more bytes.
+ */
+static bool read_base64(struct bytes *bytes, uint8_t *to, char *text, size_t length)
 {
-	const size_t length = json_string_length(value);
-	uint8_t *at;
+	size_t i, n = 0, pads = 0;
 
-	if (!json_is_string(value))
-		return fails("%s must be a string", field->name);
-	if (field->kind == KIND_STRING) {
-		bytes->at = (const uint8_t *)json_string_value(value);
-		bytes->length = length;
-		return true;
+	for (i = 0; i < length; i++) {
+		if (text[i] == '\r' || text[i] == '\n')
+			continue;
+		if (text[i] == '=')
+			pads++;
+		else if (pads || text[i] & 0x80)
+			return false;
+		else
+			text[n++] = text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i];
 	}
-	at = take(length);
-	if (!at)
-		return fails("it takes too much memory");
-	bytes->at = at;
-	return base64_read(at, &bytes->length, json_string_value(value),
-			   length) ||
-	       fails("%s must be base64", field->name);
+	memset(text + n, 'A', 3);
+	*bytes = (struct bytes){ to, n * 3 / 4 };
+	return n % 4 != 1 && (!pads || pads == -n % 4) &&
+	       !sodium_base642bin(to, length + 1, text, n + -n % 4, NULL, NULL, NULL,
+				  sodium_base64_VARIANT_ORIGINAL);
 }
 
-static bool read_message(const struct message *message, void *to,
-			 json_t *object, unsigned int depth);
-
-/* @at: of the value, or of the message itself. */
-static bool read_value(const struct field *field, void *at, json_t *value,
-		       unsigned int depth)
+static bool read_scalar(const struct field *field, void *at, enum token token,
+			const void *from, size_t length)
 {
+	char *text = take(length + 3);
+	uint8_t *to;
+
+	if (!text)
+		return false;
+	memcpy(text, from, length);
 	switch (field->kind) {
 	case KIND_BOOL:
-		*(bool *)at = json_is_true(value);
-		return json_is_boolean(value) ||
+		*(bool *)at = token == IS_TRUE;
+		return token == IS_TRUE || token == IS_FALSE ||
 		       fails("%s must be true or false", field->name);
 	case KIND_ENUM:
-		return read_enum(field, at, value);
-	case KIND_BYTES:
+		return read_enum(field, at, token, text);
 	case KIND_STRING:
-		return read_bytes(field, at, value);
-	case KIND_MESSAGE:
-		return json_is_object(value) ?
-			       read_message(field->message, at, value,
-					    depth + 1) :
-			       fails("%s must be an object", field->name);
+		*(struct bytes *)at = (struct bytes){ (uint8_t *)text, length };
+		return (token == IS_STRING && utf8_valid(from, length)) ||
+		       fails("%s must be a string", field->name);
+	case KIND_BYTES:
+		if (token != IS_STRING)
+			return fails("%s must be a string", field->name);
+		to = take(length + 1);
+		return to && (read_base64(at, to, text, length) ||
+			      fails("%s must be base64", field->name));
 	default:
-		return read_number(field, at, value);
+		return read_number(field, at, text);
 	}
 }
 
-static bool read_list(const struct field *field, struct list *list,
-		      json_t *value, unsigned int depth)
+/* Returns the new item. The list is full whenever its length is a power of two. */
+static void *append(struct list *list, size_t size)
 {
-	const size_t n = json_array_size(value), size = item_size(field);
-	uint8_t *items;
-	size_t i;
+	void *items;
 
-	if (!json_is_array(value))
-		return fails("%s must be a list", field->name);
-	items = take(n * size);
-	if (!items)
-		return fails("it takes too much memory");
-	list->items = items;
-	list->n = n;
-	for (i = 0; i < n; i++)
-		if (!read_value(field, items + i * size,
-				json_array_get(value, i), depth))
-			return false;
-	return true;
+	if (!(list->n & (list->n - 1))) {
+		items = take((2 * list->n ?: 1) * size);
+		if (!items)
+			return NULL;
+		if (list->n)
+			memcpy(items, list->items, list->n * size);
+		list->items = items;
+	}
+	return (uint8_t *)list->items + list->n++ * size;
 }
 
-static bool read_field(const struct field *field, void *at, json_t *value,
-		       unsigned int depth)
+static bool read_value(enum token token, const void *text, size_t length)
 {
-	void **message = at;
+	struct level *level;
+	const struct field *field;
+	void *at;
 
-	if (field->repeated)
-		return read_list(field, at, value, depth);
+	if (!reader.depth) {
+		reader.depth = 1;
+		return token == IS_OBJECT || fails("it must be an object");
+	}
+	level = &reader.levels[reader.depth - 1];
+	field = level->field;
+	/* Without a value, a field is absent. */
+	if (!field || (token == IS_NULL && !level->in_list)) {
+		reader.skipped += token >= IS_OBJECT;
+		return true;
+	}
+	message_choose(level->message, level->to, field);
+	at = level->to + field->offset;
+	if (level->in_list) {
+		at = append(at, item_size(field));
+	} else if (field->repeated) {
+		*(struct list *)at = (struct list){ 0 };
+		level->in_list = true;
+		return token == IS_ARRAY || fails("%s must be a list", field->name);
+	} else if (field->kind == KIND_MESSAGE) {
+		void **member = at;
+
+		*member = take(field->message->size);
+		at = *member;
+	}
+	if (!at)
+		return false;
 	if (field->kind != KIND_MESSAGE)
-		return read_value(field, at, value, depth);
-	*message = take(field->message->size);
-	return *message ? read_value(field, *message, value, depth) :
-			  fails("it takes too much memory");
+		return read_scalar(field, at, token, text, length);
+	if (token != IS_OBJECT)
+		return fails("%s must be an object", field->name);
+	if (reader.depth > DEPTH)
+		return fails("it is nested too deep");
+	reader.levels[reader.depth++] = (struct level){ .message = field->message, .to = at };
+	return true;
 }
 
 /* "range_end" may also be "rangeEnd". */
-static bool is_called(const char *name, const char *text)
+static bool is_called(const char *name, struct bytes key)
 {
-	const char *camel = text, *at = name;
+	size_t i;
 
-	if (!strcmp(name, text))
+	if (bytes_are(key, name))
 		return true;
-	for (; *at; at++, camel++) {
-		if (*at == '_' && at[1] >= 'a' && at[1] <= 'z') {
-			if (*camel != *++at - 'a' + 'A')
+	for (i = 0; *name && i < key.length; name++, i++) {
+		if (*name == '_' && name[1] >= 'a' && name[1] <= 'z') {
+			if (key.at[i] != *++name - 'a' + 'A')
 				return false;
-		} else if (*at != *camel) {
+		} else if (key.at[i] != *name) {
 			return false;
 		}
 	}
-	return !*camel;
+	return !*name && i == key.length;
 }
 
-static bool read_message(const struct message *message, void *to,
-			 json_t *object, unsigned int depth)
+static int on_key(void *context UNUSED, const uint8_t *key, size_t length)
 {
-	const struct field *field;
-	const char *name;
-	json_t *value;
+	struct level *level = &reader.levels[reader.depth - 1];
+	const struct message *message = level->message;
 	unsigned int i;
 
-	if (depth > DEPTH)
-		return fails("it is nested too deep");
-	json_object_foreach(object, name, value) {
-		for (i = 0; i < message->n_fields; i++)
-			if (is_called(message->fields[i].name, name))
-				break;
-		/* Without a value, a field is absent. */
-		if (i == message->n_fields || json_is_null(value))
-			continue;
-		field = &message->fields[i];
-		message_choose(message, to, field);
-		if (!read_field(field, (uint8_t *)to + field->offset, value,
-				depth))
-			return false;
-	}
+	level->field = NULL;
+	for (i = 0; !reader.skipped && !level->field && i < message->n_fields; i++)
+		if (is_called(message->fields[i].name, (struct bytes){ key, length }))
+			level->field = &message->fields[i];
 	return true;
+}
+
+static int on_end(void *context UNUSED)
+{
+	struct level *level = &reader.levels[reader.depth - 1];
+
+	if (reader.skipped)
+		reader.skipped--;
+	else if (level->in_list)
+		level->in_list = false;
+	else
+		reader.depth--;
+	return true;
+}
+
+static int on_null(void *context UNUSED)
+{
+	return read_value(IS_NULL, "", 0);
+}
+
+static int on_bool(void *context UNUSED, int truth)
+{
+	return read_value(truth ? IS_TRUE : IS_FALSE, "", 0);
+}
+
+static int on_number(void *context UNUSED, const char *text, size_t length)
+{
+	return read_value(IS_NUMBER, text, length);
+}
+
+static int on_string(void *context UNUSED, const uint8_t *text, size_t length)
+{
+	return read_value(IS_STRING, text, length);
+}
+
+static int on_object(void *context UNUSED)
+{
+	return read_value(IS_OBJECT, "", 0);
+}
+
+static int on_array(void *context UNUSED)
+{
+	return read_value(IS_ARRAY, "", 0);
+}
+
+/* The syntax is wrong after @length bytes of @text. */
+static void explain(yajl_handle parser, const uint8_t *text, size_t length)
+{
+	char *why = (char *)yajl_get_error(parser, false, NULL, 0);
+	unsigned int line = 1, column = 0;
+
+	for (; length; length--, text++) {
+		line += *text == '\n';
+		column = *text == '\n' ? 0 : column + 1;
+	}
+	fails("line %u, column %u: %s", line, column, why ? strtok(why, "\n") : "");
+	yajl_free_error(parser, (uint8_t *)why);
 }
 
 const char *json_read(const struct message *message, void *to,
 		      struct bytes text, size_t *used, struct arena *arena)
 {
-	json_error_t error;
-	json_t *object;
-	size_t blank;
+	static const yajl_callbacks callbacks = {
+		.yajl_null = on_null, .yajl_boolean = on_bool,
+		.yajl_number = on_number, .yajl_string = on_string,
+		.yajl_start_map = on_object, .yajl_map_key = on_key, .yajl_end_map = on_end,
+		.yajl_start_array = on_array, .yajl_end_array = on_end,
+	};
+	yajl_handle parser;
+	yajl_status status;
+	size_t length;
 
-	for (blank = 0; blank < text.length &&
-			strchr(" \t\r\n", text.at[blank]) && text.at[blank];
-	     blank++)
+	for (length = 0; length < text.length &&
+			 strchr(" \t\r\n", text.at[length]) && text.at[length];
+	     length++)
 		;
 	*used = 0;
-	if (blank == text.length)
+	if (length == text.length)
 		return NULL;
-	reader.arena = arena;
-	reader.left = MEMORY;
-	reader.why[0] = '\0';
-	json_set_alloc_funcs(take, forget);
-	object = json_loadb((const char *)text.at, text.length,
-			    JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, &error);
-	if (!object)
-		fails("line %d, column %d: %s", error.line, error.column,
-		      error.text);
-	else if (!json_is_object(object))
-		fails("it must be an object");
-	else if (read_message(message, to, object, 0))
-		*used = error.position;
-	json_set_alloc_funcs(malloc, free);
+	reader = (struct reader){
+		.arena = arena,
+		.left = MEMORY,
+		.levels = { { .message = message, .to = to } },
+	};
+	parser = yajl_alloc(&callbacks, NULL, NULL);
+	yajl_config(parser, yajl_allow_trailing_garbage, true);
+	status = yajl_parse(parser, text.at, text.length);
+	length = yajl_get_bytes_consumed(parser);
+	if (status == yajl_status_ok)
+		status = yajl_complete_parse(parser);
+	if (status == yajl_status_ok)
+		*used = length;
+	else if (!reader.why[0])
+		explain(parser, text.at, length);
+	yajl_free(parser);
 	return reader.why[0] ? reader.why : NULL;
 }

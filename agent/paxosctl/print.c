@@ -1,24 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <inttypes.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include "common/utf8.h"
 #include "print.h"
 
-#define JSON_DEPTH 8
-
 bool print_json;
 FILE *print_to;
 FILE *complain_to;
-
-/* Depth of the JSON that is open, what closes each level, and whether it has
- * a first element yet.
- */
-static unsigned int depth;
-static char closers[JSON_DEPTH];
-static bool filled[JSON_DEPTH];
 
 static FILE *out(void)
 {
@@ -143,74 +133,9 @@ const char *print_ballot(char text[BALLOT_SIZE], uint64_t ballot)
 	return text;
 }
 
-static void json_escaped(const uint8_t *at, size_t length)
+void json_output(const void *bytes, size_t length)
 {
-	size_t n;
-
-	fputc('"', out());
-	for (; length; at += n, length -= n) {
-		n = utf8_length(at, length);
-		if (*at == '"' || *at == '\\')
-			print("\\%c", *at);
-		else if (utf8_control(at, n))
-			print("\\u%04x", at[n - 1]);
-		else
-			print_raw(at, n);
-	}
-	fputc('"', out());
-}
-
-static void json_name(const char *name)
-{
-	if (depth) {
-		if (filled[depth - 1])
-			fputc(',', out());
-		filled[depth - 1] = true;
-	}
-	if (name)
-		print("\"%s\":", name);
-}
-
-static void json_open(const char *name, char opener, char closer)
-{
-	if (depth == JSON_DEPTH)
-		abort();
-	json_name(name);
-	fputc(opener, out());
-	closers[depth] = closer;
-	filled[depth] = false;
-	depth++;
-}
-
-void json_object(const char *name)
-{
-	json_open(name, '{', '}');
-}
-
-void json_array(const char *name)
-{
-	json_open(name, '[', ']');
-}
-
-void json_end(void)
-{
-	if (!depth)
-		abort();
-	fputc(closers[--depth], out());
-	if (!depth)
-		fputc('\n', out());
-}
-
-void json_number(const char *name, uint64_t number)
-{
-	json_name(name);
-	print("%" PRIu64, number);
-}
-
-void json_decimal(const char *name, double number)
-{
-	json_name(name);
-	print("%.3f", number);
+	print_raw(bytes, length);
 }
 
 void json_maybe(const char *name, struct maybe number)
@@ -219,45 +144,6 @@ void json_maybe(const char *name, struct maybe number)
 		json_number(name, number.value);
 	else
 		json_null(name);
-}
-
-void json_bool(const char *name, bool truth)
-{
-	json_name(name);
-	print("%s", truth ? "true" : "false");
-}
-
-void json_string(const char *name, const char *text)
-{
-	json_bytes(name, text, strlen(text));
-}
-
-void json_null(const char *name)
-{
-	json_name(name);
-	print("null");
-}
-
-void json_bytes(const char *name, const void *bytes, size_t length)
-{
-	size_t size = sodium_base64_ENCODED_LEN(length,
-						sodium_base64_VARIANT_ORIGINAL);
-	char base64[64], *text;
-
-	if (utf8_valid(bytes, length)) {
-		json_name(name);
-		json_escaped(bytes, length);
-		return;
-	}
-	text = malloc(size);
-	if (!text)
-		abort();
-	sodium_bin2base64(text, size, bytes, length,
-			  sodium_base64_VARIANT_ORIGINAL);
-	snprintf(base64, sizeof(base64), "%s_base64", name);
-	json_name(base64);
-	print("\"%s\"", text);
-	free(text);
 }
 
 void table_cell(struct table *table, const char *format, ...)

@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include "common/json.h"
 
 /* A number that the kernel may not have given. */
 struct maybe {
@@ -51,20 +52,8 @@ const char *print_duration(char text[DURATION_SIZE], uint64_t ns);
 /* "7.2": round 7 of member 2. "none" for ballot 0. */
 const char *print_ballot(char text[BALLOT_SIZE], uint64_t ballot);
 
-/* @name is NULL in an array, and for the outermost object. */
-void json_object(const char *name);
-void json_array(const char *name);
-/* Ends the innermost object or array; the outermost ends its line too. */
-void json_end(void);
-void json_number(const char *name, uint64_t number);
-/* With three decimals; @number must be finite. */
-void json_decimal(const char *name, double number);
+/* The number, or null. */
 void json_maybe(const char *name, struct maybe number);
-void json_bool(const char *name, bool truth);
-void json_string(const char *name, const char *text);
-void json_null(const char *name);
-/* As "name" if the bytes are UTF-8, otherwise as "name_base64". */
-void json_bytes(const char *name, const void *bytes, size_t length);
 
 #define TABLE_COLUMNS 12
 /**

@@ -114,7 +114,7 @@ static void json_is_json(void **state)
 	json_bool("yes", true);
 	json_end();
 	assert_string_equal(output(),
-			    "{\"a\":\"q\\\"b\\\\n\\u000a\\u007f\\u009b\xc2\xa0\","
+			    "{\"a\":\"q\\\"b\\\\n\\n\\u007f\\u009b\xc2\xa0\","
 			    "\"value_base64\":\"/wA=\","
 			    "\"list\":[18446744073709551615,{}],"
 			    "\"no\":null,\"yes\":true}\n");

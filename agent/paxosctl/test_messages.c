@@ -533,7 +533,7 @@ static void entries_are_printed(void **state)
 			    "{\"group\":7,\"slot\":9,\"ballot\":\"3.1\","
 			    "\"kind\":\"data\",\"origin\":2,"
 			    "\"incarnation\":0,\"seq\":5,"
-			    "\"value\":\"a\\u000a\\\"b\",\"kv\":null}\n");
+			    "\"value\":\"a\\n\\\"b\",\"kv\":null}\n");
 	entry.kind = PAXOS_NL_KIND_NOOP;
 	entry_print(&entry);
 	assert_string_equal(output(), "9  (no-op)\n");

@@ -3,8 +3,8 @@ PROGRAMS += $(B)/paxos-etcd
 
 ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c)
 ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table daemon \
-	metrics_file metrics_page module_missing netlink plain_text say whole_file)
-ETCD_LIBS := -lnghttp2 -ljansson -lmnl -lsodium -lsystemd -lpthread
+	json metrics_file metrics_page module_missing netlink plain_text say whole_file)
+ETCD_LIBS := -lnghttp2 -lyajl -lmnl -lsodium -lsystemd -lpthread
 
 $(B)/paxos-etcd: $(call fast,$(ETCD_SOURCES) $(ETCD_COMMON))
 	$(call link,$(ETCD_LIBS))

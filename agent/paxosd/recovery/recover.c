@@ -24,6 +24,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
+#include "common/json.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "kernel/kernel_learn.h"
@@ -358,31 +359,30 @@ static int check_name(const struct recovery *recovery, const char *name,
 	return -1;
 }
 
-static void json_text(const struct agent *agent,
-		      const struct wal_recovery *done, bool before)
+static void print_json(const struct agent *agent,
+		       const struct wal_recovery *done, bool before)
 {
 	char former[WAL_CLUSTER_NAME_SIZE], cluster[WAL_CLUSTER_NAME_SIZE];
 	const uint64_t gone = le64toh(done->members) &
 			      ~member_bit(agent->config.self);
-	const char *comma = "";
 	uint8_t id;
 
-	printf("{\"group\":%u,\"member\":%u,\"done\":\"%s\",\"time\":%" PRIu64
-	       ",\"former_cluster\":\"%s\",\"cluster\":\"%s\",\"commit\":%" PRIu64
-	       ",\"decided\":%" PRIu64 ",\"missing\":%" PRIu64 ",\"gone\":[",
-	       agent->config.group, agent->config.self,
-	       before ? "before" : "now", (uint64_t)le64toh(done->time),
-	       wal_cluster_name(former, done->former),
-	       wal_cluster_name(cluster, done->cluster),
-	       (uint64_t)le64toh(done->commit),
-	       (uint64_t)le64toh(done->decided),
-	       (uint64_t)le64toh(done->missing));
+	json_object(NULL);
+	json_number("group", agent->config.group);
+	json_number("member", agent->config.self);
+	json_string("done", before ? "before" : "now");
+	json_number("time", le64toh(done->time));
+	json_string("former_cluster", wal_cluster_name(former, done->former));
+	json_string("cluster", wal_cluster_name(cluster, done->cluster));
+	json_number("commit", le64toh(done->commit));
+	json_number("decided", le64toh(done->decided));
+	json_number("missing", le64toh(done->missing));
+	json_array("gone");
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
-		if (gone & member_bit(id)) {
-			printf("%s%u", comma, id);
-			comma = ",";
-		}
-	printf("]}\n");
+		if (gone & member_bit(id))
+			json_number(NULL, id);
+	json_end();
+	json_end();
 }
 
 static void tell_done(const struct agent *agent, const char *path,
@@ -391,7 +391,7 @@ static void tell_done(const struct agent *agent, const char *path,
 	char cluster[WAL_CLUSTER_NAME_SIZE];
 
 	if (json) {
-		json_text(agent, done, before);
+		print_json(agent, done, before);
 		return;
 	}
 	wal_cluster_name(cluster, done->cluster);

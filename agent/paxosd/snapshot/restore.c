@@ -20,6 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
+#include "common/json.h"
 #include "common/say.h"
 #include "recovery/configuration.h"
 #include "snapshot/advance.h"
@@ -82,38 +83,37 @@ static void show_text(const char *path, const struct snapshot_content *content,
 		       content->sections[i].crc);
 }
 
-/* These names come from kernel code, but escape them anyway. */
-static void json_name(const char *name)
-{
-	for (; *name; name++)
-		if (*name < ' ' || *name == '"' || *name == '\\' ||
-		    *name == 127)
-			printf("\\u%04x", (unsigned char)*name);
-		else
-			putchar(*name);
-}
-
 static void show_json(const struct snapshot_content *content, int level)
 {
 	const struct snapshot_about *about = &content->about;
 	char cluster[WAL_CLUSTER_NAME_SIZE];
+	char crc[9];
 	unsigned int i;
 
-	printf("{\"slot\":%" PRIu64 ",\"group\":%u,\"cluster\":\"%s\",\"time\":%" PRIu64
-	       ",\"member\":%u,\"epoch\":%u,\"size\":%" PRIu64 ",\"sections\":[",
-	       about->slot, about->group,
-	       wal_cluster_name(cluster, about->cluster), about->time,
-	       about->member, about->epoch, content->size);
+	json_object(NULL);
+	json_number("slot", about->slot);
+	json_number("group", about->group);
+	json_string("cluster", wal_cluster_name(cluster, about->cluster));
+	json_number("time", about->time);
+	json_number("member", about->member);
+	json_number("epoch", about->epoch);
+	json_number("size", content->size);
+	json_array("sections");
 	for (i = 0; i < content->n; i++) {
-		printf("%s{\"name\":\"", i ? "," : "");
-		json_name(content->sections[i].name);
-		printf("\",\"size\":%" PRIu64 ",\"crc32c\":\"%08x\"}",
-		       content->sections[i].length, content->sections[i].crc);
+		json_object(NULL);
+		json_text("name", content->sections[i].name,
+			  strlen(content->sections[i].name));
+		json_number("size", content->sections[i].length);
+		snprintf(crc, sizeof(crc), "%08x", content->sections[i].crc);
+		json_string("crc32c", crc);
+		json_end();
 	}
+	json_end();
 	if (level < 0)
-		printf("],\"level\":null}\n");
+		json_null("level");
 	else
-		printf("],\"level\":%d}\n", level);
+		json_number("level", level);
+	json_end();
 }
 
 int restore_show(const char *path, bool json)
@@ -333,10 +333,14 @@ static void tell_restored(const struct config *config,
 
 	wal_cluster_name(cluster, config->cluster);
 	if (json) {
-		printf("{\"group\":%u,\"member\":%u,\"cluster\":\"%s\",\"slot\":%" PRIu64
-		       ",\"next_slot\":%" PRIu64 ",\"level\":%d}\n",
-		       config->group, config->self, cluster, slot, next,
-		       backup->level);
+		json_object(NULL);
+		json_number("group", config->group);
+		json_number("member", config->self);
+		json_string("cluster", cluster);
+		json_number("slot", slot);
+		json_number("next_slot", next);
+		json_signed("level", backup->level);
+		json_end();
 		return;
 	}
 	printf("%s is ready: member %u of group %u, the first of cluster %s\n"

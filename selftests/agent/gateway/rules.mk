@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 # The way from a client's socket to etcd's methods, without a store: echo.c has some.
-GATEWAY_SOURCES := $(addprefix agent/gateway/,base64 buffer call connection grpc http1 \
+GATEWAY_SOURCES := $(addprefix agent/gateway/,buffer call connection grpc http1 \
 	http1_answer http1_head http2 json_read json_write listen message protobuf_read \
 	protobuf_write etcd/api etcd/metrics_page etcd/settings) $(ETCD_COMMON) \
 	selftests/agent/gateway/echo

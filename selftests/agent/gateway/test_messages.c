@@ -322,7 +322,7 @@ static void test_json(void **state)
 	assert_json(&api_compare, &compare,
 		    "{\"result\":77,\"target\":\"MOD\"}");
 	assert_json(&api_watch_response, &watch,
-		    "{\"cancel_reason\":\"a\\u0022\\u000a\\ufffd\"}");
+		    "{\"cancel_reason\":\"a\\\"\\n\\ufffd\"}");
 	assert_json(&api_range_response, &(struct api_range_response){ 0 },
 		    "{}");
 }
@@ -332,7 +332,7 @@ static void test_base64(void **state)
 {
 	static const char *const texts[] = {
 		"{\"key\": \"+/8=\"}", "{\"key\": \"-_8\"}", "{\"key\": \"+/8=\\n\"}",
-		"{\"key\": \"+\\r\\n/8\\n=\"}",
+		"{\"key\": \"+\\r\\n/8\\n=\"}", "{\"key\": \"+_9=\"}",
 	};
 	struct api_range_request request;
 	unsigned int i;
@@ -352,6 +352,8 @@ static void test_wrong_json(void **state)
 		"{\"limit\": \"\"}", "{\"limit\": \"1x\"}", "{\"limit\": 1.5}",
 		"{\"limit\": \"99999999999999999999\"}", "{\"keys_only\": 1}",
 		"{\"sort_order\": \"UP\"}", "{\"key\": \"\xff\"}",
+		"{\"key\": \"Zm\\u00e9\"}", "{\"key\": \"Zm9\\u0000\"}", "{\"key\": \"\\ud800\"}",
+		"{\"other\": [{\"key\": 1}", "{\"key\": [\"Zm9v\"]}",
 	};
 	struct api_range_request request;
 	unsigned int i;
