@@ -61,6 +61,8 @@ CORE_FAST := $(call fast,$(CORE_SOURCES))
 CORE_SAFE := $(call safe,$(CORE_SOURCES))
 KV_FAST := $(call fast,$(KV_SOURCES))
 KV_SAFE := $(call safe,$(KV_SOURCES))
+# The client library, as our own programs link it: see agent/lib/rules.mk.
+LIB := agent/lib/whole agent/lib/module_missing
 $(call both,kmod/%): BASE_CFLAGS = $(CORE_CFLAGS)
 # Only what simulations spend their time in is optimised.
 $(call safe,kmod/% agent/paxosd/election/% selftests/agent/paxosd/electorate \

@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <linux/genetlink.h>
 #include <linux/paxos_kv.h>
-#include "common/module_missing.h"
+#include "lib/module_missing.h"
 #include "common/netlink.h"
 
 #define SOCKET_BUFFER (4 << 20)

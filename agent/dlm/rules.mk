@@ -3,8 +3,8 @@ PROGRAMS += $(B)/paxos-dlm
 
 DLM_SOURCES := $(wildcard agent/dlm/*.c agent/dlm/*/*.c)
 DLM_COMMON := $(addprefix agent/common/,address config_lines config_table daemon \
-	fence_host memory metrics_file metrics_page module_missing netlink plain_text say \
-	whole_file)
+	fence_host memory metrics_file metrics_page netlink plain_text say \
+	whole_file) $(LIB)
 DLM_LIBS := -lmnl -lsodium -lsystemd -lpthread
 
 $(B)/paxos-dlm: $(call fast,$(DLM_SOURCES) $(DLM_COMMON))

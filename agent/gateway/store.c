@@ -7,7 +7,7 @@
 #include <time.h>
 #include <linux/genetlink.h>
 #include "etcd/cluster.h"
-#include "common/module_missing.h"
+#include "lib/module_missing.h"
 #include "common/netlink.h"
 #include "gateway.h"
 #include "group.h"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <linux/paxos_kv.h>
-#include "common/module_missing.h"
+#include "lib/module_missing.h"
 #include "kernel.h"
 #include "names.h"
 

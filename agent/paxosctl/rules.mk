@@ -6,9 +6,9 @@ PAXOSCTL_TESTS := $(wildcard agent/paxosctl/test*.c)
 # the agent. What an entry of the store says is known to the store.
 PAXOSCTL_SOURCES := $(filter-out $(PAXOSCTL_TESTS),$(wildcard agent/paxosctl/*.c)) \
 	kmod/kv/core/entry $(addprefix agent/common/,address config config_keys \
-	config_lines config_names control_ask fence_host json module_missing plain_text \
-	standing whole_file)
-PAXOSCTL_PACKAGES := libnl-3.0 libnl-genl-3.0 libsodium ncursesw yajl
+	config_lines config_names control_ask fence_host json plain_text \
+	standing whole_file) $(LIB)
+PAXOSCTL_PACKAGES := libmnl libnl-3.0 libnl-genl-3.0 libsodium ncursesw yajl
 PAXOSCTL_CFLAGS = $(shell pkg-config --cflags $(PAXOSCTL_PACKAGES))
 PAXOSCTL_LIBS = $(shell pkg-config --libs $(PAXOSCTL_PACKAGES))
 

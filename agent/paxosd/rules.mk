@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # What the agent knows of configurations is the core's.
 PAXOSD_SOURCES := $(wildcard agent/common/*.c agent/paxosd/*.c agent/paxosd/*/*.c) \
-	kmod/core/config.c kmod/core/wire_config.c
+	kmod/core/config.c kmod/core/wire_config.c $(LIB)
 PAXOSD_LIBS := -lmnl -lsodium -lisal -lsystemd -lyajl -lm -lpthread
 PAXOSD_CFLAGS := -Iagent/paxosd
 

@@ -8,7 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
-#include "common/module_missing.h"
+#include "lib/module_missing.h"
 #include "common/say.h"
 #include "dlm/fence/lease.h"
 #include "dlm/fence/thread.h"

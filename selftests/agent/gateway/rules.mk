@@ -30,7 +30,7 @@ $(call safe,selftests/kmod/fuzz/gateway): MORE_CFLAGS = -Iselftests/agent
 $(B)/fuzz/fuzz-gateway: $(call safe,selftests/kmod/fuzz/gateway $(GATEWAY_CLIENT)) \
 	$(GATEWAY_SAFE)
 $(B)/fuzz/clang-gateway: $(addsuffix .c,selftests/kmod/fuzz/gateway $(GATEWAY_CLIENT) \
-	$(GATEWAY_SOURCES))
+	$(filter-out $(LIB),$(GATEWAY_SOURCES)) agent/lib/module_missing)
 $(B)/fuzz/clang-gateway: FUZZ_CFLAGS = $(USER_CFLAGS) -Iselftests/agent -DARENA_ALONE
 $(B)/fuzz/fuzz-gateway $(B)/fuzz/clang-gateway: FUZZ_LIBS = $(ETCD_LIBS)
 

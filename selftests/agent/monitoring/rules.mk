@@ -4,7 +4,7 @@ MONITORING_PAGES := $(addprefix $(B)/agent/monitoring/,paxosd_page dlm_page etcd
 
 $(B)/agent/monitoring/paxosd_page: $(call fast,$(addprefix agent/,paxosd/metrics_page \
 	paxosd/warnings common/metrics_page common/standing \
-	common/netlink common/module_missing common/say))
+	common/netlink lib/module_missing common/say))
 $(B)/agent/monitoring/dlm_page: $(call fast,agent/dlm/status_page agent/common/metrics_page)
 $(B)/agent/monitoring/etcd_page: $(call fast,$(filter-out %/main.c,$(ETCD_SOURCES)) \
 	$(ETCD_COMMON))

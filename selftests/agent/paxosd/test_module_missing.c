@@ -12,7 +12,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <cmocka.h>
-#include "common/module_missing.h"
+#include "lib/module_missing.h"
 #include "disk.h"
 
 #define RELEASE "6.1.0-9-amd64"

@@ -6,7 +6,7 @@ UNIT_TESTS += $(addprefix $(FENCE_UNIT)/,test_decide test_program agents)
 
 $(B)/net/fencing $(B)/net/fencing_held: $(call fast,selftests/agent/dlm/fence/fencing \
 		$(wildcard agent/dlm/fence/*.c agent/dlm/store*.c) \
-		$(addprefix agent/common/,address fence_host module_missing netlink say))
+		$(addprefix agent/common/,address fence_host netlink say) $(LIB))
 	$(call link,-lmnl -lsystemd -lpthread $(call wrap,$(FENCE_WRAPS)))
 $(B)/net/fencing_held: $(call fast,selftests/agent/dlm/fence/hold_register)
 $(B)/net/fencing_held: FENCE_WRAPS := ioctl

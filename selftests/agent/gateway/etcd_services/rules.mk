@@ -9,7 +9,7 @@ ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate clus
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent
 $(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% agent/common/netlink \
-		agent/common/module_missing)
+		agent/lib/module_missing)
 	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(ETCD_WRAPS)))
 $(filter-out %/test_store,$(ETCD_SERVICE_TESTS)): $(call safe,$(ETCD_SERVICES) \
 	agent/common/address $(addprefix selftests/agent/gateway/etcd_services/,kernel client))

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * The kernel loads a module by itself when a program asks for its netlink family, and
  * does not say why it could not. But the reason can be seen in files.
@@ -13,7 +13,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 #include <unistd.h>
-#include "common/module_missing.h"
+#include "lib/module_missing.h"
 
 #define SIGNATURE "~Module signature appended~\n"
 #define EFI_SECURE_BOOT \

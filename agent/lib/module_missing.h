@@ -1,6 +1,6 @@
-/* SPDX-License-Identifier: GPL-2.0 */
-#ifndef _PAXOS_COMMON_MODULE_MISSING_H
-#define _PAXOS_COMMON_MODULE_MISSING_H
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#ifndef _PAXOS_LIB_MODULE_MISSING_H
+#define _PAXOS_LIB_MODULE_MISSING_H
 
 #include <stddef.h>
 

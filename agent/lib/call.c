@@ -1,0 +1,372 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/* The life of a call: its attempts, the retry policy, and its results. */
+#include <stdlib.h>
+#include "client.h"
+#include "module_missing.h"
+
+#define PAUSE_MS	20
+#define PAUSE_MAX_MS	200
+
+struct paxos_call *call_new(struct paxos_client *client, size_t size,
+			    uint32_t timeout, paxos_callback callback,
+			    void *context)
+{
+	struct paxos_call *call = malloc(size);
+
+	if (!call)
+		return NULL;
+	*call = (struct paxos_call){
+		.client = client,
+		.callback = callback,
+		.context = context,
+		.timeout = timeout ?: client->timeout,
+		.begun = client_now(),
+		.floor = client->seen,
+	};
+	call->deadline = call->begun + call->timeout;
+	TAILQ_INSERT_TAIL(&client->calls, call, all);
+	return call;
+}
+
+void call_free(struct paxos_call *call)
+{
+	struct paxos_client *client = call->client;
+
+	paxos_cancel(call->child);
+	if (call->dispose)
+		call->dispose(call);
+	if (call->state == CALL_DUE)
+		TAILQ_REMOVE(&client->due, call, line);
+	lane_leave(call);
+	TAILQ_REMOVE(&client->calls, call, all);
+	free(call->text);
+	free(call);
+}
+
+void paxos_cancel(struct paxos_call *call)
+{
+	struct paxos_client *client;
+
+	if (!call)
+		return;
+	client = call->client;
+	call->callback = NULL;
+	if (call->state == CALL_SENT || call == client->current)
+		return;
+	call_free(call);
+}
+
+/* The callback may cancel @call, but it is freed only afterwards. */
+static void deliver(struct paxos_call *call, struct paxos_result *result)
+{
+	struct paxos_client *client = call->client;
+	struct paxos_call *outer = client->current;
+
+	if (!result->text || !*result->text)
+		result->text = result->error ? strerror(-result->error) : "";
+	client->current = call;
+	if (call->callback)
+		call->callback(call->context, result);
+	client->current = outer;
+}
+
+void call_finish(struct paxos_call *call, struct paxos_result *result)
+{
+	result->partial = false;
+	deliver(call, result);
+	call_free(call);
+}
+
+void call_remember(struct paxos_call *call, int error, const char *text)
+{
+	free(call->text);
+	call->error = error;
+	call->text = text ? strdup(text) : NULL;
+}
+
+struct paxos_call *call_end_at(struct paxos_call *call, uint64_t when, int error,
+			       const char *text)
+{
+	call_remember(call, error, text);
+	call->ends = true;
+	call->state = CALL_PAUSED;
+	client_wake(call, when);
+	return call;
+}
+
+struct paxos_call *call_sleep(struct paxos_client *client, uint64_t until,
+			      paxos_callback callback, void *context)
+{
+	struct paxos_call *call = call_new(client, sizeof(*call), 0, callback,
+					   context);
+
+	return call ? call_end_at(call, until, 0, NULL) : NULL;
+}
+
+/* The one retry policy: what certainly did nothing, for a reason that can pass. */
+static bool transient(const struct paxos_call *call, int error)
+{
+	if (call->traits & ONCE || (call->traits & DUMPS && call->delivered))
+		return false;
+	switch (-error) {
+	case ENOLINK:
+	case EUNATCH:
+	case EAGAIN:
+	case ENOMEM:
+		return true;
+	case ETIMEDOUT:
+	case ENOBUFS:
+		return !(call->traits & CHANGES);
+	case EBUSY:	/* the socket's previous dump is still draining */
+		return call->traits & DUMPS;
+	case ESTALE:	/* the revision that the probe chose is gone already */
+	case ERANGE:
+		return call->op == PAXOS_OP_LIST && !(call->traits & PAST) &&
+		       call->stage == STAGE_MAIN;
+	default:
+		return false;
+	}
+}
+
+void call_refused(struct paxos_call *call, int error, const char *text)
+{
+	const uint64_t now = client_now();
+	uint64_t pause = (now - call->begun) / 16;
+
+	if (pause < PAUSE_MS || pause > PAUSE_MAX_MS)
+		pause = pause < PAUSE_MS ? PAUSE_MS : PAUSE_MAX_MS;
+	if (!call->callback || !transient(call, error) ||
+	    now + pause >= call->deadline) {
+		call_end_at(call, 0, error, text);
+		return;
+	}
+	call_remember(call, error, text);
+	call->state = CALL_PAUSED;
+	call->stage = call->first;
+	/* Rounded, so that the timer serves many calls at once. */
+	client_wake(call, (now + pause) / 10 * 10);
+}
+
+static void attempt(struct paxos_call *call)
+{
+	int error;
+
+	if (call->stage != STAGE_MAIN)
+		encode_probe(call);
+	error = lane_queue(call);
+	if (error)
+		call_refused(call, error, NULL);
+	else
+		client_wake(call, call->deadline);
+}
+
+/* The timer has found @call sent, and no answer has come. */
+void call_lost(struct paxos_call *call)
+{
+	if (call->traits & CHANGES)
+		call_remember(call, PAXOS_UNKNOWN,
+			 "no answer in time: it may still take effect");
+	else
+		call_remember(call, -ETIMEDOUT, "no answer from the kernel in time");
+	call->ends = !transient(call, call->error);
+	call->stage = call->first;
+}
+
+static void renew(struct paxos_call *call)
+{
+	call->begun = client_now();
+	call->deadline = call->begun + call->timeout;
+}
+
+void call_due(struct paxos_call *call)
+{
+	struct paxos_result result = { .error = call->error, .text = call->text };
+
+	if (call->callback && !call->ends) {
+		if (call->flags & PAXOS_F_FOLLOW && call->error == -ETIMEDOUT)
+			renew(call);
+		if (client_now() < call->deadline) {
+			attempt(call);
+			return;
+		}
+		if (!call->error) {
+			result.error = -EAGAIN;
+			result.text = "too many requests are in flight";
+		}
+	}
+	call_finish(call, &result);
+}
+
+struct paxos_call *paxos_submit(struct paxos_client *client,
+				const struct paxos_request *request,
+				paxos_callback callback, void *context)
+{
+	const enum family family = encode_family(request->op);
+	const char *text = NULL;
+	struct paxos_call *call;
+	char why[TEXT_SIZE];
+	bool alone;
+	int error;
+
+	if (request->op >= PAXOS_OP_PUSH && request->op <= PAXOS_OP_LENGTH)
+		return queue_submit(client, request, callback, context);
+	error = encode_check(request, &text);
+	if (!error && (!client->families[family] || !client->group)) {
+		error = family_find(client, family, why);
+		text = why;
+	}
+	call = call_new(client, sizeof(*call) + (error ? 0 : encode_size(request)),
+			request->timeout, callback, context);
+	if (!call)
+		return NULL;
+	if (error)
+		return call_end_at(call, 0, error, text);
+	encode(call, request);
+	alone = !client->n_busy;
+	attempt(call);
+	if (alone || !(client->batch || client->dispatching))
+		paxos_client_flush(client);
+	return call;
+}
+
+/* Netlink itself refuses what an old module does not know, in words of its own. */
+static bool too_old(int error, const char *text)
+{
+	return (error == -EOPNOTSUPP && !*text) ||
+	       !strcmp(text, "Unknown attribute type") ||
+	       !strcmp(text, "Unsupported attribute") ||
+	       !strcmp(text, "integer out of range");
+}
+
+/* Can it be sent again at once, in a form that this kernel takes? */
+static bool adapt(struct paxos_call *call, struct paxos_result *result,
+		  char why[TEXT_SIZE])
+{
+	struct message *message = call_message(call);
+	int error;
+
+	if (too_old(result->error, result->text)) {
+		result->error = -EOPNOTSUPP;
+		result->text = MODULE_TOO_OLD;
+		if (!message->reserve)
+			return false;
+		message->header->nlmsg_len -= MNL_ALIGN(message->reserve->nla_len);
+		message->reserve = NULL;
+		return true;
+	}
+	/* The module gives a reason. Without one, it was unloaded. */
+	if (result->error != -ENOENT || *result->text)
+		return false;
+	error = family_find(call->client, call->family, why);
+	if (error) {
+		result->error = error;
+		result->text = why;
+	}
+	return !error && !call->delivered &&
+	       message->header->nlmsg_type != call->client->families[call->family];
+}
+
+static void failed(struct paxos_call *call, struct paxos_result *result)
+{
+	char why[TEXT_SIZE];
+	int error;
+
+	if (call->callback && adapt(call, result, why)) {
+		error = lane_queue(call);
+		if (error)
+			call_refused(call, error, NULL);
+	} else if (transient(call, result->error)) {
+		call_refused(call, result->error, result->text);
+	} else {
+		call_finish(call, result);
+	}
+}
+
+static void set(struct nlattr *attr, const void *value)
+{
+	memcpy(mnl_attr_get_payload(attr), value, mnl_attr_get_payload_len(attr));
+}
+
+static void probed(struct paxos_call *call, struct paxos_result *result)
+{
+	if (call->op == PAXOS_OP_LIST && result->revision < call->floor) {
+		/* A replica that was just loaded again is still catching up. */
+		if (call->stage == STAGE_QUORUM) {
+			result->error = -ESTALE;
+			result->text = "the store is older than it was: the group was created again";
+			call_finish(call, result);
+			return;
+		}
+		call->stage = STAGE_QUORUM;
+	} else {
+		call->stage = STAGE_MAIN;
+		if (call->main.revision) {
+			call->revision = result->revision;
+			set(call->main.revision, &call->revision);
+		}
+	}
+	attempt(call);
+}
+
+static void follow(struct paxos_call *call, struct paxos_result *result)
+{
+	set(call->main.revision, &result->revision);
+	set(call->main.sub, &result->sub);
+	if (result->revision)
+		call->traits |= PAST;
+	result->partial = true;
+	if (result->n_pairs)
+		deliver(call, result);
+	if (!call->callback) {
+		call_free(call);
+		return;
+	}
+	call_remember(call, 0, NULL);
+	renew(call);
+	attempt(call);
+}
+
+/* One message of a dump. However slow its reader is, it has time for the next. */
+static void take_part(struct paxos_call *call, struct paxos_result *result)
+{
+	if (result->error) {
+		/* The rest must still drain. */
+		call->ends = true;
+		call_remember(call, result->error, result->text);
+	} else if (!call->ends && (result->n_pairs || call->op == PAXOS_OP_LEASES)) {
+		call->delivered = true;
+		result->partial = true;
+		deliver(call, result);
+	}
+	call->wake = client_now() + call->timeout + GRACE_MS;
+}
+
+void call_answered(struct paxos_call *call, const struct nlmsghdr *answer)
+{
+	struct paxos_client *client = call->client;
+	const bool dump = call->traits & DUMPS && call->stage == STAGE_MAIN;
+	struct paxos_result result = { .text = "" };
+
+	decode(call, answer, &result);
+	if (dump)
+		result.revision = call->revision;
+	if (dump && answer->nlmsg_type >= NLMSG_MIN_TYPE) {
+		take_part(call, &result);
+		return;
+	}
+	lane_leave(call);
+	/* A watch names the next revision, which need not exist. */
+	if (call->family == FAMILY_KV && call->op != PAXOS_OP_WATCH && !dump &&
+	    result.revision > client->seen)
+		client->seen = result.revision;
+	if (!call->callback || call->ends)
+		call_due(call);
+	else if (result.error)
+		failed(call, &result);
+	else if (call->stage != STAGE_MAIN)
+		probed(call, &result);
+	else if (call->flags & PAXOS_F_FOLLOW)
+		follow(call, &result);
+	else
+		call_finish(call, &result);
+}

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#ifndef _PAXOS_LIB_CLIENT_H
+#define _PAXOS_LIB_CLIENT_H
+
+/*
+ * Inside the library. A call goes this way, and around again if it is retried:
+ *
+ *	encode.c -> call.c -> lane.c -> kernel -> lane.c -> decode.c -> call.c
+ */
+
+#include <sys/queue.h>
+#include <libmnl/libmnl.h>
+#include <linux/genetlink.h>
+#include <linux/paxos.h>
+#include "paxosclient.h"
+
+#define TEXT_SIZE	400
+#define ANSWER_SIZE	(128 << 10)	/* the kernel sends 48 KiB and a header at most */
+#define SEQ_BUCKETS	1024
+/* The kernel ends a request by its deadline; the timer is for answers that get lost. */
+#define GRACE_MS	2000
+
+enum family { FAMILY_KV, FAMILY_LOG, FAMILIES };
+
+/* Requests of one lane are sent in order. Each lane has its own socket. */
+enum {
+	LANE_MAIN,
+	LANE_KEEP,	/* renewals wait behind nothing else */
+	LANE_HISTORY,	/* watches that catch up delay nothing else */
+	LANE_SLOW,	/* from here on: dumps, and watches that wait */
+	LANES = 64,
+};
+
+enum trait {
+	CHANGES = 1 << 0,	/* cannot be repeated if its answer is lost */
+	DUMPS = 1 << 1,
+	LARGE = 1 << 2,		/* its answer can have pairs */
+	WAITS = 1 << 3,		/* a watch: the kernel may hold it for its whole time */
+	ONCE = 1 << 4,		/* never retried */
+	PAST = 1 << 5,		/* names a revision or a slot */
+};
+
+enum call_state {
+	CALL_IDLE,	/* in no list but the client's */
+	CALL_PAUSED,	/* until @wake; then it ends if @ends, or is sent again */
+	CALL_DUE,	/* @wake has passed: in client->due */
+	CALL_QUEUED,	/* in its lane's queue */
+	CALL_SENT,
+};
+
+/* A dump is preceded by a question for the revision to read. */
+enum stage { STAGE_MAIN, STAGE_LOCAL, STAGE_QUORUM };
+
+/**
+ * struct message - a request, and what is changed in it between attempts
+ * @timeout, @revision, @sub: attributes, or NULL
+ * @reserve: the last attribute, or NULL
+ */
+struct message {
+	struct nlmsghdr *header;
+	struct nlattr *timeout, *revision, *sub, *reserve;
+};
+
+/**
+ * struct paxos_call - one allocation, with its messages behind it
+ * @all: in client->calls
+ * @line: in a lane's queue, or in client->due
+ * @chain: in client->sent
+ * @callback: NULL: it was cancelled, but its answer still needs room
+ * @child: of a recipe, which sends nothing itself: its current step
+ * @dispose: of a recipe: frees what it holds
+ * @first: the stage that each attempt starts with
+ * @begun: when it was submitted; @deadline: when its time is up
+ * @wake: when the timer looks at it
+ * @floor: what the client had seen when it was submitted
+ * @revision: the one that a dump reads
+ * @cost: of its answer, in the receive buffer of @lane
+ * @ends, @error, @text: the result of a paused call; @text is allocated
+ * @delivered: a partial result was, so a dump cannot start again
+ * @probe: the request of the stage before @main
+ */
+struct paxos_call {
+	TAILQ_ENTRY(paxos_call) all, line;
+	LIST_ENTRY(paxos_call) chain;
+	struct paxos_client *client;
+	paxos_callback callback;
+	void *context;
+	struct paxos_call *child;
+	void (*dispose)(struct paxos_call *call);
+	enum paxos_op op;
+	enum family family;
+	enum call_state state;
+	enum stage stage, first;
+	unsigned int traits, flags;
+	uint32_t timeout, seq;
+	uint64_t begun, deadline, wake;
+	uint64_t floor, revision;
+	struct lane *lane;
+	size_t cost;
+	bool ends, delivered;
+	int error;
+	char *text;
+	struct paxos_bytes space;
+	struct message main, probe;
+};
+
+TAILQ_HEAD(calls, paxos_call);
+
+/**
+ * struct lane - a socket, whose receive buffer has room for every answer that can come
+ * @size: of that buffer
+ * @used: the cost of the calls that are sent; @booked: and of those in @queue
+ */
+struct lane {
+	struct mnl_socket *socket;
+	size_t size, used, booked;
+	struct calls queue;
+};
+
+/**
+ * struct paxos_client - see paxos_client_open()
+ * @poll: an epoll descriptor, with the lanes and @timer
+ * @armed: when @timer fires; 0: it is not set
+ * @families: their numbers; 0: not looked up yet
+ * @n_busy: calls that are queued or sent, except for watches that wait
+ * @unflushed: bit i: lane i may have something to send
+ * @current: the call whose partial result is being delivered
+ * @pairs: memory for the pairs of one answer
+ * @result: of the last blocking call; @failure: stands in if there is no memory
+ */
+struct paxos_client {
+	uint32_t group, timeout, seq;
+	enum paxos_kv_reserve reserve;
+	bool batch, dispatching;
+	int poll, timer;
+	uint64_t armed, seen;
+	uint16_t families[FAMILIES];
+	unsigned int n_busy;
+	uint64_t unflushed;
+	struct calls calls, due;
+	struct paxos_call *current;
+	void *answer;
+	struct paxos_pair *pairs;
+	size_t n_pairs;
+	struct paxos_result *result, failure;
+	struct lane lanes[LANES];
+	LIST_HEAD(, paxos_call) sent[SEQ_BUCKETS];
+};
+
+/* client.c. The clock goes on while the host is suspended, as those of others do. */
+uint64_t client_now(void);
+void client_wake(struct paxos_call *call, uint64_t when);
+
+/* call.c. @size: of a structure that begins with the call; the rest is not cleared. */
+struct paxos_call *call_new(struct paxos_client *client, size_t size,
+			    uint32_t timeout, paxos_callback callback,
+			    void *context);
+void call_free(struct paxos_call *call);
+void call_remember(struct paxos_call *call, int error, const char *text);
+/* Deliver the final result, and free @call. */
+void call_finish(struct paxos_call *call, struct paxos_result *result);
+/* End it with @error at @when (0: the next dispatch). Returns @call. */
+struct paxos_call *call_end_at(struct paxos_call *call, uint64_t when, int error,
+			       const char *text);
+/* A call that only waits. */
+struct paxos_call *call_sleep(struct paxos_client *client, uint64_t until,
+			      paxos_callback callback, void *context);
+/* It certainly did nothing: retry it later, or end it at the next dispatch. */
+void call_refused(struct paxos_call *call, int error, const char *text);
+void call_due(struct paxos_call *call);
+void call_answered(struct paxos_call *call, const struct nlmsghdr *answer);
+void call_lost(struct paxos_call *call);
+
+static inline struct message *call_message(struct paxos_call *call)
+{
+	return call->stage == STAGE_MAIN ? &call->main : &call->probe;
+}
+
+/* encode.c */
+size_t encode_size(const struct paxos_request *request);
+enum family encode_family(enum paxos_op op);
+int encode_check(const struct paxos_request *request, const char **text);
+void encode(struct paxos_call *call, const struct paxos_request *request);
+void encode_probe(struct paxos_call *call);
+struct nlmsghdr *encode_header(void *memory, uint8_t cmd);
+
+/* decode.c */
+void decode(struct paxos_call *call, const struct nlmsghdr *answer,
+	    struct paxos_result *result);
+int decode_error(const struct nlmsghdr *answer, const char **text);
+
+/* lane.c */
+struct mnl_socket *lane_socket(void);
+int lane_queue(struct paxos_call *call);
+void lane_leave(struct paxos_call *call);
+void lane_receive(struct paxos_client *client, struct lane *lane);
+
+/* family.c: find the number of @family, and the group if none was named. */
+int family_find(struct paxos_client *client, enum family family,
+		char text[TEXT_SIZE]);
+
+/* blocking.c */
+const struct paxos_result *blocking_failure(struct paxos_client *client,
+					    int error);
+
+/* queue.c */
+struct paxos_call *queue_submit(struct paxos_client *client,
+				const struct paxos_request *request,
+				paxos_callback callback, void *context);
+
+/* Can it be part of a key of linux/paxos_keys.h? */
+static inline bool name_valid(struct paxos_bytes name)
+{
+	return name.length && name.length <= PAXOS_NAME_MAX &&
+	       !memchr(name.at, '/', name.length) &&
+	       !memchr(name.at, 0, name.length);
+}
+
+#endif

@@ -1,0 +1,389 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/* Requests as netlink messages. This is the only encoder of a transaction. */
+#include "client.h"
+
+#define FIXED_SIZE	256	/* of a message, but for its keys, value and items */
+#define PROBE_SIZE	64
+#define ITEM_SIZE	64	/* the same of an item */
+#define ITEMS_MAX	512	/* in a section */
+
+/* Which attributes a command has. */
+enum {
+	TIMED = 1 << 0,
+	RESERVES = 1 << 1,
+	KEYS = 1 << 2,
+	LEASE = 1 << 3,
+};
+
+/* @ttl, @number: the attributes for these fields of the request */
+static const struct command {
+	uint8_t cmd, traits, has, ttl, number;
+} commands[] = {
+	[PAXOS_OP_PROPOSE] = { PAXOS_CMD_PROPOSE, CHANGES, TIMED, 0, 0 },
+	[PAXOS_OP_LOG] = { PAXOS_CMD_LOG_GET, DUMPS, 0, 0, 0 },
+	[PAXOS_OP_TXN] = { PAXOS_KV_CMD_TXN, CHANGES, TIMED | RESERVES, 0, 0 },
+	[PAXOS_OP_GET] = { PAXOS_KV_CMD_GET, LARGE, KEYS, 0, 0 },
+	[PAXOS_OP_LIST] = { PAXOS_KV_CMD_GET, DUMPS, KEYS, 0, 0 },
+	[PAXOS_OP_WATCH] = { PAXOS_KV_CMD_WATCH, LARGE, KEYS | TIMED | RESERVES, 0, 0 },
+	[PAXOS_OP_BARRIER] = { PAXOS_KV_CMD_BARRIER, 0, TIMED | RESERVES, 0, 0 },
+	[PAXOS_OP_INFO] = { PAXOS_KV_CMD_INFO, 0, 0, 0, 0 },
+	[PAXOS_OP_GRANT] = { PAXOS_KV_CMD_GRANT, CHANGES, TIMED | RESERVES | LEASE,
+			     PAXOS_KV_A_TTL, 0 },
+	[PAXOS_OP_KEEP] = { PAXOS_KV_CMD_KEEP, CHANGES, TIMED | RESERVES | LEASE, 0, 0 },
+	[PAXOS_OP_REVOKE] = { PAXOS_KV_CMD_REVOKE, CHANGES, TIMED | RESERVES | LEASE,
+			      0, 0 },
+	[PAXOS_OP_LEASE] = { PAXOS_KV_CMD_LEASES, 0, LEASE, 0, 0 },
+	[PAXOS_OP_LEASES] = { PAXOS_KV_CMD_LEASES, DUMPS, 0, 0, 0 },
+	[PAXOS_OP_COMPACT] = { PAXOS_KV_CMD_COMPACT, CHANGES, TIMED, 0, 0 },
+	[PAXOS_OP_LIMIT] = { PAXOS_KV_CMD_LIMIT, CHANGES, TIMED, 0, PAXOS_KV_A_LIMIT },
+	[PAXOS_OP_HISTORY] = { PAXOS_KV_CMD_HISTORY, CHANGES, TIMED,
+			       PAXOS_KV_A_PERIOD, PAXOS_KV_A_HISTORY },
+	[PAXOS_OP_FENCE_GET] = { PAXOS_KV_CMD_FENCE_GET, ONCE, 0, 0, 0 },
+	[PAXOS_OP_FENCE_KEEP] = { PAXOS_KV_CMD_FENCE_KEEP, CHANGES | ONCE, LEASE,
+				  PAXOS_KV_A_TTL, 0 },
+	[PAXOS_OP_FENCE_ARM] = { PAXOS_KV_CMD_FENCE_ARM, CHANGES | ONCE, 0, 0, 0 },
+	[PAXOS_OP_FENCE_WAITS] = { PAXOS_KV_CMD_FENCE_ARM, CHANGES | ONCE, 0, 0, 0 },
+	[PAXOS_OP_FENCE_GIVE] = { PAXOS_KV_CMD_FENCE_WATCHDOG, CHANGES | ONCE, 0, 0, 0 },
+	[PAXOS_OP_FENCE_TAKE] = { PAXOS_KV_CMD_FENCE_WATCHDOG, CHANGES | ONCE, 0, 0, 0 },
+};
+
+enum family encode_family(enum paxos_op op)
+{
+	return op == PAXOS_OP_PROPOSE || op == PAXOS_OP_LOG ? FAMILY_LOG :
+							      FAMILY_KV;
+}
+
+static bool is_range(const struct paxos_item *item)
+{
+	if (item->section == PAXOS_KV_SECTION_IF)
+		return item->target >= PAXOS_KV_TARGET_RANGE_VERSION;
+	return item->what >= PAXOS_KV_OPERATION_DELETE_RANGE;
+}
+
+static bool has_value(const struct paxos_item *item)
+{
+	if (item->section == PAXOS_KV_SECTION_IF)
+		return item->target == PAXOS_KV_TARGET_VALUE;
+	return item->what == PAXOS_KV_OPERATION_PUT;
+}
+
+static bool finds(const struct paxos_item *item)
+{
+	return item->section != PAXOS_KV_SECTION_IF &&
+	       (item->what == PAXOS_KV_OPERATION_GET ||
+		item->what == PAXOS_KV_OPERATION_GET_PREFIX ||
+		item->what == PAXOS_KV_OPERATION_GET_RANGE);
+}
+
+static int refuse(const char **text, int error, const char *why)
+{
+	*text = why;
+	return error;
+}
+
+#define KEY_TOO_LONG	"a key has 1024 bytes at most"
+#define TXN_TOO_LARGE	"a transaction has at most 32768 bytes"
+
+/* @room: for a key. The end of a range may be what follows the longest key. */
+static int check_items(const struct paxos_request *request, size_t room,
+		       const char **text)
+{
+	const struct paxos_item *item;
+	size_t bytes = 0, i;
+
+	if (request->n_items > 3 * ITEMS_MAX)
+		return refuse(text, -E2BIG, "a section has at most 512 items");
+	for (i = 0; i < request->n_items; i++) {
+		item = &request->items[i];
+		if (item->section > PAXOS_KV_SECTION_ELSE ||
+		    item->target > PAXOS_KV_TARGET_RANGE_LEASE ||
+		    item->what > PAXOS_KV_OPERATION_GET_RANGE)
+			return refuse(text, -EINVAL, "the item makes no sense");
+		if (item->key.length > room ||
+		    (is_range(item) && item->value.length > room + 1))
+			return refuse(text, -ENAMETOOLONG, KEY_TOO_LONG);
+		if (item->value.length > PAXOS_NL_VALUE_MAX)
+			return refuse(text, -EMSGSIZE, TXN_TOO_LARGE);
+		bytes += request->space.length * (1 + is_range(item)) +
+			 item->key.length + item->value.length;
+	}
+	/* The kernel knows exactly; this keeps the message within a socket's buffer. */
+	return bytes > 2 * PAXOS_NL_VALUE_MAX ?
+		       refuse(text, -EMSGSIZE, TXN_TOO_LARGE) : 0;
+}
+
+/* What no message can hold, or what the kernel would refuse in obscure words. */
+int encode_check(const struct paxos_request *request, const char **text)
+{
+	static const uint64_t none[MNL_ARRAY_SIZE(request->reserved)];
+	const uint32_t watching = PAXOS_F_BEFORE | PAXOS_F_NOWAIT | PAXOS_F_FOLLOW;
+	const size_t room = PAXOS_KV_KEY_MAX - request->space.length;
+	const uint32_t flags = request->flags;
+
+	if (request->op >= MNL_ARRAY_SIZE(commands) || !commands[request->op].cmd ||
+	    flags >= PAXOS_F_WAITS << 1 ||
+	    memcmp(request->reserved, none, sizeof(none)))
+		return refuse(text, -EINVAL,
+			      "this version of the library does not know the request");
+	if ((flags & watching && request->op != PAXOS_OP_WATCH) ||
+	    (flags & PAXOS_F_NOWAIT && flags & PAXOS_F_FOLLOW) ||
+	    (flags & PAXOS_F_PREFIX && flags & PAXOS_F_RANGE) ||
+	    (request->op == PAXOS_OP_LIST && flags & ~(PAXOS_F_PREFIX | PAXOS_F_LOCAL)))
+		return refuse(text, -EINVAL, "the flags do not fit the request");
+	if (request->space.length > PAXOS_KV_KEY_MAX || request->key.length > room ||
+	    request->after.length > room || request->end.length > room + 1)
+		return refuse(text, -ENAMETOOLONG, KEY_TOO_LONG);
+	if (request->value.length > PAXOS_NL_VALUE_MAX)
+		return refuse(text, -EMSGSIZE, "a value has 32768 bytes at most");
+	return check_items(request, room, text);
+}
+
+/* Of all that encode() puts behind the call. */
+size_t encode_size(const struct paxos_request *request)
+{
+	const size_t space = request->space.length;
+	size_t size = PROBE_SIZE + FIXED_SIZE + 4 * space + request->key.length +
+		      request->end.length + request->after.length +
+		      request->value.length;
+	size_t i;
+
+	for (i = 0; i < request->n_items; i++)
+		size += ITEM_SIZE + 2 * space + request->items[i].key.length +
+			request->items[i].value.length;
+	return size;
+}
+
+struct nlmsghdr *encode_header(void *memory, uint8_t cmd)
+{
+	struct nlmsghdr *header = mnl_nlmsg_put_header(memory);
+	struct genlmsghdr *generic =
+		mnl_nlmsg_put_extra_header(header, sizeof(*generic));
+
+	header->nlmsg_flags = NLM_F_REQUEST;
+	generic->cmd = cmd;
+	generic->version = 1;
+	return header;
+}
+
+/* An attribute of @head and @tail together. */
+static struct nlattr *put(struct nlmsghdr *header, uint16_t type,
+			  struct paxos_bytes head, struct paxos_bytes tail)
+{
+	struct nlattr *attr = mnl_nlmsg_get_payload_tail(header);
+	const size_t length = head.length + tail.length;
+	uint8_t *at = (uint8_t *)(attr + 1);
+
+	attr->nla_type = type;
+	attr->nla_len = MNL_ATTR_HDRLEN + length;
+	if (length)
+		memset(at + MNL_ALIGN(length) - MNL_ALIGNTO, 0, MNL_ALIGNTO);
+	if (head.length)
+		memcpy(at, head.at, head.length);
+	if (tail.length)
+		memcpy(at + head.length, tail.at, tail.length);
+	header->nlmsg_len += MNL_ALIGN(attr->nla_len);
+	return attr;
+}
+
+static const struct paxos_bytes nothing;
+
+#define PUT(header, type, kind, number) \
+	put(header, type, nothing, \
+	    (struct paxos_bytes){ &(kind){ number }, sizeof(kind) })
+
+static void put_if(struct nlmsghdr *header, uint16_t type, uint64_t number)
+{
+	if (type && number)
+		PUT(header, type, uint64_t, number);
+}
+
+/* A range without an end stops at the first key after its @space. */
+static void put_end(struct nlmsghdr *header, uint16_t type,
+		    struct paxos_bytes space, struct paxos_bytes end)
+{
+	const uint8_t *at = space.at;
+	uint8_t last;
+
+	while (!end.length && space.length) {
+		last = at[--space.length] + 1;
+		end = (struct paxos_bytes){ &last, !!last };
+	}
+	put(header, type, space, end);
+}
+
+static void put_item(struct nlmsghdr *header, struct paxos_bytes space,
+		     const struct paxos_item *item)
+{
+	struct nlattr *nest = mnl_attr_nest_start(header, PAXOS_KV_A_ITEM);
+
+	PUT(header, PAXOS_KV_A_ITEM_SECTION, uint8_t, item->section);
+	if (item->target)
+		PUT(header, PAXOS_KV_A_ITEM_TARGET, uint8_t, item->target);
+	PUT(header, PAXOS_KV_A_ITEM_WHAT, uint8_t, item->what);
+	put(header, PAXOS_KV_A_ITEM_KEY, space, item->key);
+	if (is_range(item))
+		put_end(header, PAXOS_KV_A_ITEM_VALUE, space, item->value);
+	else if (has_value(item))
+		put(header, PAXOS_KV_A_ITEM_VALUE, nothing, item->value);
+	put_if(header, PAXOS_KV_A_ITEM_NUMBER, item->number);
+	mnl_attr_nest_end(header, nest);
+}
+
+static void put_keys(struct nlmsghdr *header, const struct paxos_request *request)
+{
+	put(header, PAXOS_KV_A_KEY, request->space, request->key);
+	if (request->flags & PAXOS_F_RANGE)
+		put_end(header, PAXOS_KV_A_END, request->space, request->end);
+	else if (!(request->flags & PAXOS_F_PREFIX))
+		PUT(header, PAXOS_KV_A_EXACT, uint8_t, 1);
+	if (request->op == PAXOS_OP_WATCH)
+		return;
+	if (request->after.length)
+		put(header, PAXOS_KV_A_AFTER, request->space, request->after);
+	put_if(header, PAXOS_KV_A_COUNT, request->limit);
+}
+
+static void put_show(struct nlmsghdr *header, uint32_t flags)
+{
+	if (flags & (PAXOS_F_COUNT | PAXOS_F_KEYS))
+		PUT(header, PAXOS_KV_A_SHOW, uint8_t,
+		    flags & PAXOS_F_COUNT ? PAXOS_KV_SHOW_NONE : PAXOS_KV_SHOW_KEYS);
+}
+
+/* Add what only one command has. Returns what more it has of TIMED and RESERVES. */
+static unsigned int put_own(struct paxos_call *call,
+			    const struct paxos_request *request)
+{
+	struct nlmsghdr *header = call->main.header;
+	const uint32_t flags = request->flags;
+	size_t i;
+
+	switch (request->op) {
+	case PAXOS_OP_PROPOSE:
+		put(header, PAXOS_A_VALUE, nothing, request->value);
+		break;
+	case PAXOS_OP_LOG:
+		put_if(header, PAXOS_A_FIRST, request->revision);
+		/* Beyond the commit, the log may have gaps. */
+		call->main.revision = PUT(header, PAXOS_A_LAST, uint64_t, 0);
+		call->first = STAGE_QUORUM;
+		break;
+	case PAXOS_OP_TXN:
+		for (i = 0; i < request->n_items; i++) {
+			put_item(header, request->space, &request->items[i]);
+			call->traits |= finds(&request->items[i]) ? LARGE : 0;
+		}
+		break;
+	case PAXOS_OP_GET:
+		put_if(header, PAXOS_KV_A_REVISION, request->revision);
+		put_show(header, flags);
+		if (flags & (PAXOS_F_TOTAL | PAXOS_F_COUNT))
+			PUT(header, PAXOS_KV_A_TOTAL, uint8_t, 1);
+		return flags & PAXOS_F_LOCAL ? 0 : TIMED;
+	case PAXOS_OP_LIST:
+		call->revision = request->revision;
+		put_if(header, PAXOS_KV_A_REVISION, request->revision);
+		if (!request->revision)
+			call->main.revision = PUT(header, PAXOS_KV_A_REVISION,
+						  uint64_t, 0);
+		call->first = !(flags & PAXOS_F_LOCAL) ? STAGE_QUORUM :
+			      request->revision ? STAGE_MAIN : STAGE_LOCAL;
+		break;
+	case PAXOS_OP_WATCH:
+		call->main.revision = PUT(header, PAXOS_KV_A_REVISION, uint64_t,
+					  request->revision);
+		call->main.sub = PUT(header, PAXOS_KV_A_SUB, uint32_t, request->sub);
+		if (flags & PAXOS_F_BEFORE)
+			PUT(header, PAXOS_KV_A_BEFORE, uint8_t, 1);
+		call->traits |= flags & PAXOS_F_NOWAIT ? 0 : WAITS;
+		break;
+	case PAXOS_OP_LEASE:
+		put_show(header, flags & PAXOS_F_KEYS);
+		call->traits |= flags & PAXOS_F_KEYS ? LARGE : 0;
+		break;
+	case PAXOS_OP_COMPACT:
+		PUT(header, PAXOS_KV_A_REVISION, uint64_t, request->revision);
+		break;
+	case PAXOS_OP_FENCE_ARM:
+		PUT(header, PAXOS_KV_A_ARMED, uint8_t, !!request->number);
+		if (flags & PAXOS_F_WAITS)
+			PUT(header, PAXOS_KV_A_WAITS, uint8_t, 1);
+		break;
+	case PAXOS_OP_FENCE_WAITS:
+		PUT(header, PAXOS_KV_A_WAITS, uint8_t, !!request->number);
+		break;
+	case PAXOS_OP_FENCE_GIVE:
+		PUT(header, PAXOS_KV_A_WATCHDOG, uint32_t, request->number);
+		/* fall through */
+	case PAXOS_OP_FENCE_TAKE:
+		if (request->ttl)
+			PUT(header, PAXOS_KV_A_TIMEOUT, uint32_t, request->ttl);
+		break;
+	default:
+		break;
+	}
+	return 0;
+}
+
+static void begin(struct paxos_call *call, struct message *message, void *memory,
+		  uint8_t cmd)
+{
+	*message = (struct message){ .header = encode_header(memory, cmd) };
+	PUT(message->header,
+	    call->family == FAMILY_KV ? PAXOS_KV_A_GROUP : PAXOS_A_GROUP,
+	    uint32_t, call->client->group);
+}
+
+static void end(struct paxos_call *call, struct message *message, unsigned int has)
+{
+	if (has & TIMED)
+		message->timeout = PUT(message->header,
+				       call->family == FAMILY_KV ?
+				       PAXOS_KV_A_TIMEOUT : PAXOS_A_TIMEOUT,
+				       uint32_t, 0);
+	if (has & RESERVES && call->client->reserve)
+		message->reserve = PUT(message->header, PAXOS_KV_A_RESERVE, uint8_t,
+				       call->client->reserve);
+}
+
+/* Behind @call come its probe, its message and a copy of its space. */
+void encode(struct paxos_call *call, const struct paxos_request *request)
+{
+	const struct command *command = &commands[request->op];
+	struct nlmsghdr *header;
+
+	call->op = request->op;
+	call->flags = request->flags;
+	call->family = encode_family(request->op);
+	call->traits = command->traits | (request->revision ? PAST : 0);
+	begin(call, &call->main, (char *)(call + 1) + PROBE_SIZE, command->cmd);
+	header = call->main.header;
+	if (command->traits & DUMPS)
+		header->nlmsg_flags |= NLM_F_DUMP;
+	/* Some of these have no answer. The others ask for no ACK: linux/paxos.h. */
+	if (command->traits & ONCE)
+		header->nlmsg_flags |= NLM_F_ACK;
+	if (command->has & KEYS)
+		put_keys(header, request);
+	put_if(header, command->has & LEASE ? PAXOS_KV_A_LEASE : 0, request->lease);
+	put_if(header, command->ttl, request->ttl);
+	put_if(header, command->number, request->number);
+	end(call, &call->main, command->has | put_own(call, request));
+	call->stage = call->first;
+	if (request->space.length)
+		call->space = (struct paxos_bytes){
+			memcpy(mnl_nlmsg_get_payload_tail(header),
+			       request->space.at, request->space.length),
+			request->space.length,
+		};
+}
+
+void encode_probe(struct paxos_call *call)
+{
+	const struct command *command =
+		&commands[call->stage == STAGE_LOCAL ? PAXOS_OP_INFO : PAXOS_OP_BARRIER];
+	const bool log = call->family == FAMILY_LOG;
+
+	begin(call, &call->probe, call + 1, log ? PAXOS_CMD_READ : command->cmd);
+	end(call, &call->probe, log ? TIMED : command->has);
+}

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/*
+ * Sockets and flow control. Netlink drops an answer that does not fit in the receive
+ * buffer, so a request is sent only while there is room for its largest possible
+ * answer. Requests that hold their room for long get further sockets, so they cannot
+ * starve the others, even with the small buffers of a user namespace.
+ */
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include "client.h"
+
+/* What the kernel charges for an answer: a power of two, and an sk_buff. */
+#define COST_SMALL	(4 << 10)
+#define COST_LARGE	(66 << 10)
+#define BUFFER		(32 << 20)	/* a limit, not an allocation */
+#define BUFFER_HISTORY	(1 << 20)
+/* Netlink copies messages up to this size without mapping memory for them. */
+#define BATCH_BYTES	3500
+#define BATCH		64
+#define RECEIVE_MAX	64		/* datagrams of a lane in one dispatch */
+
+struct mnl_socket *lane_socket(void)
+{
+	struct mnl_socket *socket;
+	int one = 1, error;
+
+	socket = mnl_socket_open2(NETLINK_GENERIC, SOCK_CLOEXEC);
+	if (!socket)
+		return NULL;
+	if (mnl_socket_bind(socket, 0, MNL_SOCKET_AUTOPID)) {
+		error = errno;
+		mnl_socket_close(socket);
+		errno = error;
+		return NULL;
+	}
+	mnl_socket_setsockopt(socket, NETLINK_EXT_ACK, &one, sizeof(one));
+	mnl_socket_setsockopt(socket, NETLINK_CAP_ACK, &one, sizeof(one));
+	return socket;
+}
+
+static int lane_open(struct paxos_client *client, struct lane *lane)
+{
+	struct epoll_event event = { .events = EPOLLIN, .data.ptr = lane };
+	int size = lane - client->lanes == LANE_HISTORY ? BUFFER_HISTORY : BUFFER;
+	struct mnl_socket *socket = lane_socket();
+	socklen_t length = sizeof(size);
+	int fd, error;
+
+	if (!socket)
+		return -errno;
+	fd = mnl_socket_get_fd(socket);
+	if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &size, length))
+		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, length);
+	if (getsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, &length) ||
+	    epoll_ctl(client->poll, EPOLL_CTL_ADD, fd, &event)) {
+		error = -errno;
+		mnl_socket_close(socket);
+		return error;
+	}
+	*lane = (struct lane){ .socket = socket, .size = size };
+	TAILQ_INIT(&lane->queue);
+	return 0;
+}
+
+/* An empty buffer takes any answer. A socket runs one dump at a time. */
+static bool fits(const struct lane *lane, size_t taken, size_t cost)
+{
+	return !taken || (cost && taken + cost <= lane->size);
+}
+
+/* @cost 0: a dump, which needs the lane to itself */
+static struct lane *choose(struct paxos_call *call, size_t cost)
+{
+	struct lane *lanes = call->client->lanes;
+	unsigned int i;
+
+	if (cost && !(call->traits & WAITS))
+		return &lanes[call->op == PAXOS_OP_KEEP ? LANE_KEEP :
+			      call->op == PAXOS_OP_WATCH ? LANE_HISTORY :
+							   LANE_MAIN];
+	for (i = LANE_SLOW; i < LANES; i++)
+		if (fits(&lanes[i], lanes[i].booked, cost))
+			return &lanes[i];
+	return NULL;
+}
+
+/* Queue @call, which is idle. 0, or an error: -EAGAIN if all lanes are taken. */
+int lane_queue(struct paxos_call *call)
+{
+	struct paxos_client *client = call->client;
+	const unsigned int traits = call->stage == STAGE_MAIN ? call->traits : 0;
+	const size_t cost = traits & DUMPS ? 0 :
+			    traits & LARGE ? COST_LARGE : COST_SMALL;
+	struct lane *lane = choose(call, cost);
+	int error;
+
+	if (!lane)
+		return -EAGAIN;
+	error = lane->socket ? 0 : lane_open(client, lane);
+	if (error)
+		return error;
+	call->lane = lane;
+	call->cost = cost ?: lane->size;
+	call->state = CALL_QUEUED;
+	lane->booked += call->cost;
+	client->n_busy += !(call->traits & WAITS);
+	client->unflushed |= 1ULL << (lane - client->lanes);
+	TAILQ_INSERT_TAIL(&lane->queue, call, line);
+	return 0;
+}
+
+/* Make @call idle, if it is queued or sent. */
+void lane_leave(struct paxos_call *call)
+{
+	struct paxos_client *client = call->client;
+	struct lane *lane = call->lane;
+
+	if (call->state == CALL_QUEUED) {
+		TAILQ_REMOVE(&lane->queue, call, line);
+	} else if (call->state == CALL_SENT) {
+		LIST_REMOVE(call, chain);
+		lane->used -= call->cost;
+	} else {
+		return;
+	}
+	call->state = CALL_IDLE;
+	lane->booked -= call->cost;
+	client->n_busy -= !(call->traits & WAITS);
+	if (!TAILQ_EMPTY(&lane->queue))
+		client->unflushed |= 1ULL << (lane - client->lanes);
+}
+
+static struct nlmsghdr *depart(struct paxos_call *call, uint64_t now)
+{
+	struct paxos_client *client = call->client;
+	const struct message *message = call_message(call);
+	/* A watch with a time-out of 1 does not wait. */
+	uint32_t left = call->deadline > now + 2 ? call->deadline - now : 2;
+
+	if (call->flags & PAXOS_F_NOWAIT)
+		left = 1;
+	if (message->timeout)
+		memcpy(mnl_attr_get_payload(message->timeout), &left, sizeof(left));
+	TAILQ_REMOVE(&call->lane->queue, call, line);
+	call->lane->used += call->cost;
+	call->state = CALL_SENT;
+	call->seq = ++client->seq;
+	LIST_INSERT_HEAD(&client->sent[call->seq % SEQ_BUCKETS], call, chain);
+	client_wake(call, (call->deadline > now ? call->deadline : now) + GRACE_MS);
+	message->header->nlmsg_seq = call->seq;
+	message->header->nlmsg_type = client->families[call->family];
+	return message->header;
+}
+
+/* Send one batch. False: there is nothing to send, or no room for its answer. */
+static bool send_batch(struct lane *lane)
+{
+	struct paxos_call *batch[BATCH], *call;
+	struct iovec parts[BATCH];
+	struct msghdr datagram = { .msg_iov = parts };
+	size_t bytes = 0, n = 0, length;
+	uint64_t now = 0;
+	int error;
+
+	while (n < BATCH && (call = TAILQ_FIRST(&lane->queue)) &&
+	       fits(lane, lane->used, call->cost)) {
+		length = call_message(call)->header->nlmsg_len;
+		if (n && bytes + length > BATCH_BYTES)
+			break;
+		now = now ?: client_now();
+		parts[n] = (struct iovec){ depart(call, now), length };
+		batch[n++] = call;
+		bytes += length;
+	}
+	datagram.msg_iovlen = n;
+	if (!n || sendmsg(mnl_socket_get_fd(lane->socket), &datagram,
+			  MSG_NOSIGNAL) >= 0)
+		return n;
+	/* The kernel has seen none of them. */
+	error = errno == ENOBUFS || errno == EINTR ? -ENOMEM : -errno;
+	while (n--) {
+		call = batch[n];
+		lane_leave(call);
+		call_refused(call, error, NULL);
+	}
+	return true;
+}
+
+void paxos_client_flush(struct paxos_client *client)
+{
+	unsigned int i;
+
+	while (client->unflushed) {
+		i = __builtin_ctzll(client->unflushed);
+		while (send_batch(&client->lanes[i]))
+			;
+		client->unflushed &= ~(1ULL << i);
+	}
+}
+
+static void take(struct paxos_client *client, const struct nlmsghdr *answer)
+{
+	struct paxos_call *call;
+
+	LIST_FOREACH(call, &client->sent[answer->nlmsg_seq % SEQ_BUCKETS], chain)
+		if (call->seq == answer->nlmsg_seq) {
+			call_answered(call, answer);
+			return;
+		}
+}
+
+/*
+ * The kernel had no memory for some answer. Reads are sent again; a change may still
+ * get its answer, and otherwise ends as unknown when its time is up.
+ */
+static void overrun(struct paxos_client *client, const struct lane *lane)
+{
+	struct paxos_call *call;
+
+	TAILQ_FOREACH(call, &client->calls, all)
+		if (call->state == CALL_SENT && call->lane == lane &&
+		    !(call->traits & CHANGES))
+			client_wake(call, 0);
+}
+
+void lane_receive(struct paxos_client *client, struct lane *lane)
+{
+	const struct nlmsghdr *answer;
+	unsigned int i = 0;
+	int length;
+
+	do {
+		length = recv(mnl_socket_get_fd(lane->socket), client->answer,
+			      ANSWER_SIZE, MSG_DONTWAIT);
+		if (length < 0 && errno == ENOBUFS)
+			overrun(client, lane);
+		if (length <= 0)
+			return;
+		for (answer = client->answer; mnl_nlmsg_ok(answer, length);
+		     answer = mnl_nlmsg_next(answer, &length))
+			take(client, answer);
+	} while (lane->used && ++i < RECEIVE_MAX);
+}
