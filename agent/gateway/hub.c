@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include "common/netlink.h"
 #include "hub.h"
-#include "etcd/space.h"
+#include "space.h"
 
 #define WAIT_MS	 50000	/* the kernel's watch ends after that, and begins again */
 #define AGAIN_US 200000	/* after an error */

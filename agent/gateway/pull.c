@@ -5,7 +5,7 @@
 #include <linux/genetlink.h>
 #include "common/netlink.h"
 #include "pull.h"
-#include "etcd/space.h"
+#include "space.h"
 
 /* No revision is larger: it changes what the store holds, once. */
 #define HELD_MAX (1UL << 30)

@@ -8,7 +8,7 @@
 #include "candidate.h"
 #include "common/netlink.h"
 #include "lease.h"
-#include "space.h"
+#include "gateway/space.h"
 
 #define LEASE_TTL 60		/* seconds, of a lease that the client did not bring */
 #define ID_SIZE	  20		/* "/", 16 digits and a 0 */

@@ -4,7 +4,7 @@
 #include "answer.h"
 #include "common/netlink.h"
 #include "services.h"
-#include "space.h"
+#include "gateway/space.h"
 
 /*
  * LeaseKeepAlive: a client sends an id whenever the lease's time is to begin again, and

@@ -2,7 +2,7 @@
 #include "common/netlink.h"
 #include "range.h"
 #include "services.h"
-#include "space.h"
+#include "gateway/space.h"
 #include "txn.h"
 
 /* etcdserverpb.KV */

@@ -6,7 +6,7 @@
 #include "lease.h"
 #include "range.h"
 #include "services.h"
-#include "space.h"
+#include "gateway/space.h"
 
 /*
  * etcdserverpb.Lease. Times are in seconds there and in milliseconds in the store.

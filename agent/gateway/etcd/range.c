@@ -5,7 +5,7 @@
 #include <linux/genetlink.h>
 #include "common/netlink.h"
 #include "range.h"
-#include "space.h"
+#include "gateway/space.h"
 
 /* Is another order wanted than the store's? */
 static bool sorts(const struct api_range_request *request)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "space.h"
+#include "gateway/space.h"
 #include "txn.h"
 
 /*

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
-#include "space.h"
+#include "gateway/space.h"
 #include "txn.h"
 
 /* What a transaction does: the list of its operations, without others inside. */

@@ -5,7 +5,7 @@
 #include "common/netlink.h"
 #include "gateway/hub.h"
 #include "services.h"
-#include "space.h"
+#include "gateway/space.h"
 #include "watch_events.h"
 
 /*

@@ -3,9 +3,9 @@
 ETCD_SERVICE_TESTS := $(patsubst selftests/agent/gateway/etcd_services/%.c, \
 	$(B)/selftests/agent/gateway/etcd_services/%,$(wildcard selftests/agent/gateway/etcd_services/test_*.c))
 ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate cluster \
-	election keep_alive kv lease lock maintenance observe range services space txn \
+	election keep_alive kv lease lock maintenance observe range services txn \
 	txn_answer txn_check txn_plan txn_write watch watch_events) \
-	$(addprefix agent/gateway/,hub leader message pull)
+	$(addprefix agent/gateway/,hub leader message pull space)
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent
 $(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% agent/common/netlink \

@@ -14,7 +14,7 @@
 #include <stdbool.h>
 #include <libmnl/libmnl.h>
 #include <linux/paxos_kv.h>
-#include "api.h"
+#include "etcd/api.h"
 
 struct gateway;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 #include "common/netlink.h"
-#include "gateway/gateway.h"
+#include "gateway.h"
 #include "space.h"
 
 bool space_fits(const struct gateway *gateway, const struct bytes *key)
