@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <stdlib.h>
-#include "common/netlink.h"
 #include "hub.h"
-#include "space.h"
 
 #define WAIT_MS	 50000	/* the kernel's watch ends after that, and begins again */
 #define AGAIN_US 200000	/* after an error */
@@ -63,13 +61,13 @@ static void unlist(struct watcher *watcher)
 }
 
 /* FNV-1a */
-static struct watcher **bucket(const struct bytes *key)
+static struct watcher **bucket(struct bytes key)
 {
 	uint32_t hash = 2166136261;
 	size_t i;
 
-	for (i = 0; i < key->length; i++)
-		hash = (hash ^ key->at[i]) * 16777619;
+	for (i = 0; i < key.length; i++)
+		hash = (hash ^ key.at[i]) * 16777619;
 	return &hub.joined[(hash ^ hash >> 16) % BUCKETS];
 }
 
@@ -77,7 +75,7 @@ static void add(struct watcher *watcher)
 {
 	const struct pull *pull = &watcher->pull;
 
-	list(pull->end.length ? &hub.joined[BUCKETS] : bucket(&pull->key),
+	list(pull->end.length ? &hub.joined[BUCKETS] : bucket(pull->key),
 	     watcher);
 	hub.n_joined++;
 	hub.n_before += pull->before;
@@ -159,6 +157,12 @@ static void arrive(struct watcher *watcher)
 	}
 }
 
+/* After the other errors, it is enough to ask again. */
+static bool fatal(int error)
+{
+	return error && error != -EAGAIN && !store_timed_out(error);
+}
+
 static void caught(struct pull *pull, int error, const struct change *changes,
 		   size_t n)
 {
@@ -169,7 +173,7 @@ static void caught(struct pull *pull, int error, const struct change *changes,
 		watcher->lost(watcher);
 		return;
 	}
-	if (error && error != -ETIMEDOUT) {
+	if (fatal(error)) {
 		/* It goes on when the hub begins anew. */
 		pull_end(pull);
 		watcher->state = WATCHER_WRONG;
@@ -189,7 +193,7 @@ static void caught(struct pull *pull, int error, const struct change *changes,
 static void catch_up(struct watcher *watcher)
 {
 	watcher->state = WATCHER_BEHIND;
-	watcher->pull.wait = 1;
+	watcher->pull.wait = 0;
 	watcher->pull.done = caught;
 	pull_ask(&watcher->pull);
 }
@@ -234,8 +238,10 @@ static void tell(struct watcher *watcher, const struct change *changes, size_t n
 	size_t i, wanted = 0;
 
 	for (i = 0; i < n; i++) {
-		if ((uint64_t)changes[i].kv.mod_revision < first ||
-		    !space_has(&pull->key, &pull->end, &changes[i].kv.key))
+		const struct bytes key = from_store(changes[i].kv.key);
+
+		if (changes[i].kv.mod < first ||
+		    !space_has(&pull->key, &pull->end, &key))
 			continue;
 		if (wanted == room) {
 			const size_t more = room ? 2 * room : 64;
@@ -264,12 +270,14 @@ static void tell(struct watcher *watcher, const struct change *changes, size_t n
 static void tell_list(struct watcher *watcher, const struct change *changes,
 		      size_t n, uint64_t next)
 {
+	const struct bytes key = from_store(changes->kv.key);
+
 	for (; watcher; watcher = hub.visited) {
 		hub.visited = watcher->next;
 		if (watcher->state != WATCHER_PRESENT ||
 		    watcher->round == hub.round ||
 		    (!watcher->pull.end.length &&
-		     space_order(&watcher->pull.key, &changes->kv.key)))
+		     space_order(&watcher->pull.key, &key)))
 			continue;
 		watcher->round = hub.round;
 		tell(watcher, changes, n, next);
@@ -301,7 +309,7 @@ static void take_changes(struct pull *pull, int error,
 	const uint64_t next = pull->next;
 	size_t i;
 
-	if (error && error != -ETIMEDOUT) {
+	if (fatal(error)) {
 		/* All have to look for themselves what they missed. */
 		rest();
 		return;
@@ -312,8 +320,8 @@ static void take_changes(struct pull *pull, int error,
 		if (n)
 			tell_list(hub.joined[BUCKETS], changes, n, next);
 		for (i = 0; i < n; i++)
-			tell_list(*bucket(&changes[i].kv.key), changes + i,
-				  n - i, next);
+			tell_list(*bucket(from_store(changes[i].kv.key)),
+				  changes + i, n - i, next);
 		hub.next = next;
 		if (hub.curious)
 			tell_curious();
@@ -355,25 +363,21 @@ static void start(uint64_t revision)
 	admit_waiting();
 }
 
-static void take_now(struct store_call *ask, const struct store_answer *answer)
+static void take_now(struct store_call *ask, const struct paxos_result *answer)
 {
 	(void)ask;
 	if (answer->error)
 		rest();
 	else
-		start(netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]));
+		start(answer->revision);
 }
 
 static void ask_now(void)
 {
 	hub.state = HUB_ASKS;
-	if (hub.now.asked)
-		return;
-	hub.now.cmd = PAXOS_KV_CMD_BARRIER;
-	hub.now.read = true;
-	hub.now.write = store_put_timeout;
-	hub.now.done = take_now;
-	store_ask(hub.gateway->store, &hub.now);
+	if (!hub.now.asked)
+		store_ask_op(hub.gateway->store, &hub.now, PAXOS_OP_BARRIER,
+			     take_now);
 }
 
 static void prepare(struct gateway *gateway, struct pull *pull, uint32_t wait)
@@ -395,7 +399,7 @@ void hub_join(struct gateway *gateway, struct watcher *watcher)
 		hub.gateway = gateway;
 		hub.last = &hub.waiting;
 		prepare(gateway, &hub.pull, WAIT_MS);
-		prepare(gateway, &hub.hurry, 1);
+		prepare(gateway, &hub.hurry, 0);
 	}
 	watcher->pull.gateway = gateway;
 	if (hub.state == HUB_RUNS && !hub.telling) {

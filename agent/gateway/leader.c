@@ -13,7 +13,7 @@ static struct {
 	sd_event_source *timer;
 } leader;
 
-static void take_barrier(struct store_call *ask, const struct store_answer *answer)
+static void take_barrier(struct store_call *ask, const struct paxos_result *answer)
 {
 	(void)ask;
 	/* If it is only busy, others would be, too. */
@@ -26,7 +26,8 @@ static int look(sd_event_source *source, uint64_t usec, void *context)
 	(void)context;
 	sd_event_source_set_time(source, usec + LOOK_US);
 	if (leader.gateway->wire->need_leader && !leader.ask.asked)
-		store_ask(leader.gateway->store, &leader.ask);
+		store_ask_op(leader.gateway->store, &leader.ask, PAXOS_OP_BARRIER,
+			     take_barrier);
 	return 0;
 }
 
@@ -35,12 +36,6 @@ int leader_start(struct gateway *gateway)
 	int result;
 
 	leader.gateway = gateway;
-	leader.ask = (struct store_call){
-		.cmd = PAXOS_KV_CMD_BARRIER,
-		.read = true,
-		.write = store_put_timeout,
-		.done = take_barrier,
-	};
 	result = sd_event_add_time_relative(gateway->event, &leader.timer,
 					    CLOCK_MONOTONIC, 0, 0, look, NULL);
 	if (result >= 0)

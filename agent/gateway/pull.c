@@ -2,10 +2,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <linux/genetlink.h>
-#include "common/netlink.h"
 #include "pull.h"
-#include "space.h"
 
 /* No revision is larger: it changes what the store holds, once. */
 #define HELD_MAX (1UL << 30)
@@ -13,19 +10,6 @@
 /* Changes of the answer that is being looked at; used again for each. */
 static struct change *found;
 static size_t n_found, found_room;
-
-static void write_pull(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct pull *pull = (struct pull *)ask;
-
-	space_put_range(pull->gateway, message, &pull->key, &pull->end);
-	mnl_attr_put_u64(message, PAXOS_KV_A_REVISION, pull->next);
-	if (pull->sub)
-		mnl_attr_put_u32(message, PAXOS_KV_A_SUB, pull->sub);
-	if (pull->before)
-		mnl_attr_put_u8(message, PAXOS_KV_A_BEFORE, 1);
-	mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, pull->wait);
-}
 
 static struct change *add_found(void)
 {
@@ -43,26 +27,25 @@ static struct change *add_found(void)
 	return &found[n_found++];
 }
 
-static bool find(const struct pull *pull, const struct nlmsghdr *message)
+static bool find(const struct paxos_result *answer)
 {
-	const struct nlattr *attr, *before;
+	const struct paxos_pair *pair = answer->pairs;
 	struct change *change;
+	size_t i;
 
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
-		if (mnl_attr_get_type(attr) != PAXOS_KV_A_PAIR)
-			continue;
+	for (i = 0; i < answer->n_pairs; i++) {
 		change = add_found();
 		if (!change)
 			return false;
-		if (!space_pair(pull->gateway, attr, &change->kv, &before))
-			n_found--;
-		else if (before)
-			space_pair(pull->gateway, before, &change->before, NULL);
+		change->kv = pair[i];
+		change->kv.before = NULL;
+		if (pair[i].before)
+			change->before = *pair[i].before;
 	}
 	return true;
 }
 
-static bool copy(struct arena *arena, struct bytes *bytes)
+static bool copy(struct arena *arena, struct paxos_bytes *bytes)
 {
 	uint8_t *to;
 
@@ -134,34 +117,33 @@ static bool lacks_before(const struct change *change)
 	return change->kv.version != 1 && !change->before.version;
 }
 
-static void write_before(struct store_call *ask, struct nlmsghdr *message)
-{
-	static const struct bytes none;
-	const struct pull *pull = (struct pull *)ask;
-	const struct api_key_value *kv = &pull->late[pull->at].kv;
-
-	space_put_range(pull->gateway, message, &kv->key, &none);
-	mnl_attr_put_u64(message, PAXOS_KV_A_REVISION, kv->mod_revision - 1);
-}
-
 static void complete_late(struct pull *pull);
 
 /* If it was compacted, the client does without, as with etcd. */
-static void take_before(struct store_call *ask, const struct store_answer *answer)
+static void take_before(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct pull *pull = (struct pull *)ask;
-	struct api_key_value *before = &pull->late[pull->at++].before;
+	struct paxos_pair *before = &pull->late[pull->at++].before;
 
+	if (answer->n_pairs)
+		*before = *answer->pairs;
 	if (answer->error && answer->error != -ESTALE)
 		fail(pull, pull->next, answer->error);
-	else if (answer->attrs[PAXOS_KV_A_PAIR] &&
-		 space_pair(pull->gateway, answer->attrs[PAXOS_KV_A_PAIR],
-			    before, NULL) &&
-		 !(copy(pull->late_arena, &before->key) &&
-		   copy(pull->late_arena, &before->value)))
+	else if (!copy(pull->late_arena, &before->key) ||
+		 !copy(pull->late_arena, &before->value))
 		fail(pull, pull->next, -ENOMEM);
 	else
 		complete_late(pull);
+}
+
+static void ask_before(struct pull *pull, const struct paxos_pair *kv)
+{
+	struct paxos_request request = space_request(pull->gateway, PAXOS_OP_GET);
+
+	request.flags = PAXOS_F_LOCAL;
+	request.key = kv->key;
+	request.revision = kv->mod - 1;
+	store_ask(pull->gateway->store, &pull->ask, &request, take_before);
 }
 
 /* Ask for the next pair that is missing; if there is none, tell all. */
@@ -173,10 +155,7 @@ static void complete_late(struct pull *pull)
 	while (pull->at < pull->n_late && !lacks_before(&late[pull->at]))
 		pull->at++;
 	if (pull->at < pull->n_late) {
-		pull->ask.cmd = PAXOS_KV_CMD_GET;
-		pull->ask.write = write_before;
-		pull->ask.done = take_before;
-		store_ask(pull->gateway->store, &pull->ask);
+		ask_before(pull, &late[pull->at].kv);
 		return;
 	}
 	pull->late_arena = NULL;
@@ -219,7 +198,7 @@ static size_t complete(uint64_t next)
 {
 	size_t n = n_found;
 
-	while (n && (uint64_t)found[n - 1].kv.mod_revision >= next)
+	while (n && found[n - 1].kv.mod >= next)
 		n--;
 	return n;
 }
@@ -238,7 +217,7 @@ static bool join(const struct pull *pull)
 	return true;
 }
 
-static void take_pull(struct store_call *ask, const struct store_answer *answer)
+static void take_pull(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct pull *pull = (struct pull *)ask;
 	const uint64_t before = pull->next;
@@ -250,10 +229,10 @@ static void take_pull(struct store_call *ask, const struct store_answer *answer)
 		pull->done(pull, answer->error, NULL, 0);
 		return;
 	}
-	if (!find(pull, answer->message))
+	if (!find(answer))
 		goto no_memory;
-	pull->next = netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
-	pull->sub = netlink_u32(answer->attrs[PAXOS_KV_A_SUB]);
+	pull->next = answer->revision;
+	pull->sub = answer->sub;
 	if (pull->next == before) {
 		/* Still the same revision. */
 		if (!hold(pull, found, n_found))
@@ -286,12 +265,15 @@ no_memory:
 
 void pull_ask(struct pull *pull)
 {
-	pull->ask.cmd = PAXOS_KV_CMD_WATCH;
-	pull->ask.read = true;
-	pull->ask.past = true;
-	pull->ask.write = write_pull;
-	pull->ask.done = take_pull;
-	store_ask(pull->gateway->store, &pull->ask);
+	struct paxos_request request = space_range(pull->gateway, PAXOS_OP_WATCH,
+						   &pull->key, &pull->end);
+
+	request.revision = pull->next;
+	request.sub = pull->sub;
+	request.timeout = pull->wait;
+	request.flags |= (pull->before ? PAXOS_F_BEFORE : 0) |
+			 (pull->wait ? 0 : PAXOS_F_NOWAIT);
+	store_ask(pull->gateway->store, &pull->ask, &request, take_pull);
 }
 
 void pull_end(struct pull *pull)

@@ -8,20 +8,21 @@
  * pair before that is large; here it is read by itself.
  */
 
-#include "etcd/answer.h"
+#include "gateway.h"
+#include "space.h"
+#include "store.h"
 
 /* A key was put or, if kv.version is 0, deleted. @before.version 0: there was none. */
 struct change {
-	struct api_key_value kv;
-	struct api_key_value before;
+	struct paxos_pair kv, before;
 };
 
 /**
  * struct pull - whoever asks owns it, and clears it first
- * @key, @end: the range, as for struct api_range_request
+ * @key, @end: the range, as in space.h
  * @next: the first revision that is wanted; then, the first that is not complete yet
  * @before: also ask for the pairs before
- * @wait: how long the store may wait for something to happen, in ms; 1: not at all
+ * @wait: how long the store may wait for something to happen, in ms
  * @done: takes @n changes, all below @next, which are valid until it returns. It may
  *        be none. @error: a negative errno; -ESTALE: some of it was compacted
  * The rest belongs to pull.c.

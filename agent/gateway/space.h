@@ -1,52 +1,54 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-#ifndef _PAXOS_ETCD_SPACE_H
-#define _PAXOS_ETCD_SPACE_H
+#ifndef _PAXOS_GATEWAY_SPACE_H
+#define _PAXOS_GATEWAY_SPACE_H
 
 /*
  * The part of the store that clients see. Their keys have the prefix of the settings,
  * and their leases the ids that PAXOS_KV_LEASE_CHOSEN marks: so nobody reaches keys
  * and leases of others. Clients know of neither.
  *
- * A range is etcd's: without an end it is one key, and an end of one 0 byte means
- * all keys from the first on.
+ * A range without an end is one key, and an end of one 0 byte means all keys from the
+ * first on.
  */
 
-#include <stdbool.h>
-#include <libmnl/libmnl.h>
-#include <linux/paxos_kv.h>
-#include "etcd/api.h"
+#include "lib/paxosclient.h"
+#include "message.h"
 
 struct gateway;
 
+static inline struct paxos_bytes to_store(const struct bytes *bytes)
+{
+	return (struct paxos_bytes){ bytes->at, bytes->length };
+}
+
+static inline struct bytes from_store(struct paxos_bytes bytes)
+{
+	return (struct bytes){ bytes.at, bytes.length };
+}
+
 /* Does the store take a key of this length? */
 bool space_fits(const struct gateway *gateway, const struct bytes *key);
-/* Add the attributes that name a range to a GET or WATCH. */
-void space_put_range(const struct gateway *gateway, struct nlmsghdr *message,
-		     const struct bytes *key, const struct bytes *end);
-/* Add a key, or its end, as an attribute of @type. */
-void space_put_key(const struct gateway *gateway, struct nlmsghdr *message,
-		   uint16_t type, const struct bytes *key);
-void space_put_end(const struct gateway *gateway, struct nlmsghdr *message,
-		   uint16_t type, const struct bytes *end);
+/* A request whose keys are the clients'. */
+struct paxos_request space_request(const struct gateway *gateway,
+				   enum paxos_op op);
+/* The same for a GET or WATCH of a range, and for a transaction. */
+struct paxos_request space_range(const struct gateway *gateway, enum paxos_op op,
+				 const struct bytes *key, const struct bytes *end);
+struct paxos_request space_txn(const struct gateway *gateway,
+			       const struct paxos_item *items, size_t n);
+/* The end of a range, as the library takes it. */
+struct paxos_bytes space_end(const struct bytes *end);
 
-/* Is @key within the range? */
+/* Is @other within the range? */
 bool space_has(const struct bytes *key, const struct bytes *end,
 	       const struct bytes *other);
 /* Their order: < 0, 0 or > 0. */
 int space_order(const struct bytes *a, const struct bytes *b);
 
-/*
- * What a PAXOS_KV_A_PAIR says, as clients see it. The bytes stay where they are.
- * False: the key is none of theirs. @before: the pair before it, if there is one and
- * it is not NULL.
- */
-bool space_pair(const struct gateway *gateway, const struct nlattr *pair,
-		struct api_key_value *kv, const struct nlattr **before);
-
-/* 0 stays 0. */
+/* The lease of a key: 0 stays 0. */
 uint64_t space_lease(int64_t id);
-/* Name the lease that a question is about. No lease has an id below 1. */
-void space_put_lease(struct nlmsghdr *message, int64_t id);
+/* The lease that a request is about. No lease has an id below 1. */
+uint64_t space_lease_named(int64_t id);
 int64_t space_lease_shown(uint64_t lease);
 
 #endif

@@ -198,6 +198,12 @@ void paxos_client_flush(struct paxos_client *client)
 	}
 }
 
+bool paxos_client_unflushed(const struct paxos_client *client)
+{
+	/* A dispatch ends with a flush. */
+	return client->unflushed && !client->dispatching;
+}
+
 static void take(struct paxos_client *client, const struct nlmsghdr *answer)
 {
 	struct paxos_call *call;

@@ -308,6 +308,8 @@ int paxos_client_dispatch(struct paxos_client *client, int timeout);
  */
 void paxos_client_set_batch(struct paxos_client *client, bool batch);
 void paxos_client_flush(struct paxos_client *client);
+/* Is a flush due? */
+bool paxos_client_unflushed(const struct paxos_client *client);
 
 /*
  * Start a call; @request is copied. @callback gets any partial results and then exactly

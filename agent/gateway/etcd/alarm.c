@@ -5,7 +5,6 @@
  */
 #include "alarm.h"
 #include "answer.h"
-#include "common/netlink.h"
 #include "gateway/group.h"
 #include "services.h"
 
@@ -15,16 +14,16 @@ struct alarming {
 	struct store_call ask;
 	struct call *call;
 	const struct api_alarm_request *request;
+	enum paxos_op op;
 	bool raised;
 };
 
-bool alarm_raised(const struct store_answer *info)
+bool alarm_raised(const struct paxos_result *info)
 {
-	if (info->attrs[PAXOS_KV_A_FULL])
-		return netlink_u8(info->attrs[PAXOS_KV_A_FULL]);
+	if (info->info.knows_full)
+		return info->info.full;
 	/* Modules before 1.4 do not remember refusals. */
-	return netlink_u64(info->attrs[PAXOS_KV_A_USED]) + KEY_COST >=
-	       netlink_u64(info->attrs[PAXOS_KV_A_LIMIT]);
+	return info->info.used + KEY_COST >= info->info.limit;
 }
 
 static void alarm_reply(const struct alarming *alarming)
@@ -42,12 +41,13 @@ static void alarm_reply(const struct alarming *alarming)
 	call_reply(alarming->call, &response);
 }
 
-static void alarm_ask(struct alarming *alarming, uint8_t cmd)
+static void alarm_step(struct store_call *ask, const struct paxos_result *answer);
+
+static void alarm_ask(struct alarming *alarming, enum paxos_op op)
 {
-	alarming->ask.cmd = cmd;
-	alarming->ask.read = cmd != PAXOS_KV_CMD_TXN;
-	alarming->ask.write = cmd == PAXOS_KV_CMD_INFO ? NULL : store_put_timeout;
-	store_ask(call_gateway(alarming->call)->store, &alarming->ask);
+	alarming->op = op;
+	store_ask_op(call_gateway(alarming->call)->store, &alarming->ask, op,
+		     alarm_step);
 }
 
 static bool is_about_space(const struct api_alarm_request *request)
@@ -58,23 +58,23 @@ static bool is_about_space(const struct api_alarm_request *request)
 }
 
 /* A barrier, then the store's state, then an empty transaction to disarm. */
-static void alarm_step(struct store_call *ask, const struct store_answer *answer)
+static void alarm_step(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct alarming *alarming = (struct alarming *)ask;
 	const struct api_alarm_request *request = alarming->request;
 
-	if (!answer_good(answer)) {
+	if (answer->error) {
 		answer_fail(alarming->call, answer);
 		return;
 	}
-	if (ask->cmd == PAXOS_KV_CMD_BARRIER) {
-		alarm_ask(alarming, PAXOS_KV_CMD_INFO);
+	if (alarming->op == PAXOS_OP_BARRIER) {
+		alarm_ask(alarming, PAXOS_OP_INFO);
 		return;
 	}
-	if (ask->cmd == PAXOS_KV_CMD_INFO) {
+	if (alarming->op == PAXOS_OP_INFO) {
 		alarming->raised = is_about_space(request) && alarm_raised(answer);
 		if (alarming->raised && request->action == API_ALARM_DEACTIVATE) {
-			alarm_ask(alarming, PAXOS_KV_CMD_TXN);
+			alarm_ask(alarming, PAXOS_OP_TXN);
 			return;
 		}
 	}
@@ -89,6 +89,5 @@ void maintenance_alarm(struct call *call, const void *request)
 		return;
 	alarming->call = call;
 	alarming->request = request;
-	alarming->ask.done = alarm_step;
-	alarm_ask(alarming, PAXOS_KV_CMD_BARRIER);
+	alarm_ask(alarming, PAXOS_OP_BARRIER);
 }

@@ -5,6 +5,6 @@
 #include "gateway/store.h"
 
 /* Is NOSPACE raised, according to this answer to PAXOS_KV_CMD_INFO? */
-bool alarm_raised(const struct store_answer *info);
+bool alarm_raised(const struct paxos_result *info);
 
 #endif

@@ -2,8 +2,8 @@
 #include <errno.h>
 #include <string.h>
 #include "answer.h"
-#include "common/netlink.h"
 #include "gateway/group.h"
+#include "gateway/space.h"
 
 struct api_response_header *answer_header(struct gateway *gateway,
 					  uint64_t revision)
@@ -18,35 +18,16 @@ struct api_response_header *answer_header(struct gateway *gateway,
 	return &header;
 }
 
-bool answer_good(const struct store_answer *answer)
+struct api_key_value answer_pair(const struct paxos_pair *pair)
 {
-	return !answer->error && !netlink_u8(answer->attrs[PAXOS_KV_A_STATUS]);
-}
-
-/* The entry was chosen, but did nothing. */
-static void fail_status(struct call *call, uint8_t status)
-{
-	switch (status) {
-	case PAXOS_KV_STATUS_NO_SPACE:
-		call_fail(call, GRPC_RESOURCE_EXHAUSTED, SAYS_NO_SPACE);
-		break;
-	case PAXOS_KV_STATUS_NO_LEASE:
-		call_fail(call, GRPC_NOT_FOUND, SAYS_NO_LEASE);
-		break;
-	case PAXOS_KV_STATUS_COMPACTED:
-		call_fail(call, GRPC_OUT_OF_RANGE, SAYS_COMPACTED);
-		break;
-	case PAXOS_KV_STATUS_FUTURE:
-		call_fail(call, GRPC_OUT_OF_RANGE, SAYS_FUTURE);
-		break;
-	case PAXOS_KV_STATUS_EXISTS:
-		call_fail(call, GRPC_FAILED_PRECONDITION, SAYS_LEASE_EXISTS);
-		break;
-	default:
-		call_fail(call, GRPC_INTERNAL,
-			  "etcdserver: the store refused the request (status %u)",
-			  status);
-	}
+	return (struct api_key_value){
+		.key = from_store(pair->key),
+		.value = from_store(pair->value),
+		.create_revision = pair->create,
+		.mod_revision = pair->mod,
+		.version = pair->version,
+		.lease = space_lease_shown(pair->lease),
+	};
 }
 
 /* Is this a trouble of this host alone? Then the client should ask another one. */
@@ -54,14 +35,17 @@ static bool ours(int error)
 {
 	return error == ENOENT || error == ESHUTDOWN || error == ENOMEM ||
 	       error == EBADMSG || error == EPROTO || error == EDQUOT ||
-	       error == ENOTRECOVERABLE;
+	       error == ENOTRECOVERABLE || error == ENOPROTOOPT;
 }
 
-void answer_fail(struct call *call, const struct store_answer *answer)
+void answer_fail(struct call *call, const struct paxos_result *answer)
 {
-	switch (-answer->error) {
-	case 0:
-		fail_status(call, netlink_u8(answer->attrs[PAXOS_KV_A_STATUS]));
+	switch (store_timed_out(answer->error) ? ETIMEDOUT : -answer->error) {
+	case ENOSPC:
+		call_fail(call, GRPC_RESOURCE_EXHAUSTED, SAYS_NO_SPACE);
+		break;
+	case EEXIST:
+		call_fail(call, GRPC_FAILED_PRECONDITION, SAYS_LEASE_EXISTS);
 		break;
 	case ETIMEDOUT:
 		call_fail(call, GRPC_UNAVAILABLE, SAYS_TIMEOUT);
@@ -70,6 +54,7 @@ void answer_fail(struct call *call, const struct store_answer *answer)
 		call_fail(call, GRPC_RESOURCE_EXHAUSTED, SAYS_TOO_MANY);
 		break;
 	case EMSGSIZE:
+	case ENAMETOOLONG:
 		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_LARGE);
 		break;
 	case E2BIG:

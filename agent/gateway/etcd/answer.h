@@ -30,10 +30,11 @@
 struct api_response_header *answer_header(struct gateway *gateway,
 					  uint64_t revision);
 
-/* Did the store do what was asked? */
-bool answer_good(const struct store_answer *answer);
-/* End @call with the error that says why not. */
-void answer_fail(struct call *call, const struct store_answer *answer);
+/* A pair as clients see it. The bytes stay where they are. */
+struct api_key_value answer_pair(const struct paxos_pair *pair);
+
+/* End @call with etcd's error for that of the store. */
+void answer_fail(struct call *call, const struct paxos_result *answer);
 /*
  * Memory of the call. NULL: the call has ended with an error, and must not be used
  * any more.

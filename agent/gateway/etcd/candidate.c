@@ -4,9 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <linux/genetlink.h>
+#include <linux/paxos.h>
 #include "candidate.h"
-#include "common/netlink.h"
 #include "lease.h"
 #include "gateway/space.h"
 
@@ -25,69 +24,36 @@ static void release(struct candidate *candidate)
 	free(candidate);
 }
 
-static void begin_item(const struct candidate *candidate,
-		       struct nlmsghdr *message, struct nlattr **item,
-		       uint8_t section, uint8_t what)
-{
-	*item = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION, section);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT, what);
-	space_put_key(candidate->gateway, message, PAXOS_KV_A_ITEM_KEY,
-		      &candidate->key);
-}
-
-static void put_equal(const struct candidate *candidate,
-		      struct nlmsghdr *message, const struct bytes *key,
-		      uint8_t target, uint64_t revision)
-{
-	struct nlattr *item = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
-
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION, PAXOS_KV_SECTION_IF);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT, PAXOS_KV_RELATION_EQUAL);
-	space_put_key(candidate->gateway, message, PAXOS_KV_A_ITEM_KEY, key);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_TARGET, target);
-	mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, revision);
-	mnl_attr_nest_end(message, item);
-}
-
-/* Another call with the same lease may have taken the key over, and put it again. */
-static void write_leave(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct candidate *candidate = (struct candidate *)ask;
-	const struct api_key_value *ahead = candidate->ahead;
-	struct nlattr *item;
-
-	store_put_timeout(ask, message);
-	put_equal(candidate, message, &candidate->key, PAXOS_KV_TARGET_MOD,
-		  candidate->entered);
-	if (ahead)
-		put_equal(candidate, message, &ahead->key,
-			  PAXOS_KV_TARGET_CREATE, ahead->create_revision);
-	begin_item(candidate, message, &item, PAXOS_KV_SECTION_THEN,
-		   PAXOS_KV_OPERATION_DELETE);
-	mnl_attr_nest_end(message, item);
-}
-
 /* If this cannot be done either, the end of the lease does it. */
-static void left(struct store_call *ask, const struct store_answer *answer)
+static void left(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct candidate *candidate = (struct candidate *)ask;
 
-	if (candidate->ahead && answer_good(answer) &&
-	    !netlink_u8(answer->attrs[PAXOS_KV_A_SUCCEEDED]))
+	if (candidate->ahead && !answer->error && !answer->succeeded)
 		look(candidate);
 	else
 		release(candidate);
 }
 
+/* Another call with the same lease may have taken the key over, and put it again. */
 static void delete_key(struct candidate *candidate,
 		       const struct api_key_value *ahead)
 {
+	const struct paxos_bytes key = to_store(&candidate->key);
+	struct paxos_request request;
+	struct paxos_item items[3];
+	size_t n = 0;
+
 	candidate->ahead = ahead;
-	candidate->ask.cmd = PAXOS_KV_CMD_TXN;
-	candidate->ask.write = write_leave;
-	candidate->ask.done = left;
-	store_ask(candidate->gateway->store, &candidate->ask);
+	items[n++] = paxos_if(PAXOS_KV_TARGET_MOD, key, PAXOS_KV_RELATION_EQUAL,
+			      candidate->entered);
+	if (ahead)
+		items[n++] = paxos_if(PAXOS_KV_TARGET_CREATE, to_store(&ahead->key),
+				      PAXOS_KV_RELATION_EQUAL,
+				      ahead->create_revision);
+	items[n++] = paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE, key);
+	request = space_txn(candidate->gateway, items, n);
+	store_ask(candidate->gateway->store, &candidate->ask, &request, left);
 }
 
 /*
@@ -124,7 +90,7 @@ void candidate_gone(struct call *call)
 		leave(candidate);
 }
 
-static void fail(struct candidate *candidate, const struct store_answer *answer)
+static void fail(struct candidate *candidate, const struct paxos_result *answer)
 {
 	if (!candidate->call) {
 		release(candidate);
@@ -174,7 +140,7 @@ static void wait_for(struct candidate *candidate, const struct bytes *key)
 	hub_join(candidate->gateway, watcher);
 }
 
-static void take_look(struct range *range, const struct store_answer *answer)
+static void take_look(struct range *range, const struct paxos_result *answer)
 {
 	struct candidate *candidate = (struct candidate *)
 		((char *)range - offsetof(struct candidate, range));
@@ -218,7 +184,7 @@ static void take_look(struct range *range, const struct store_answer *answer)
 /* Who is before this one? */
 static void look(struct candidate *candidate)
 {
-	static const struct store_answer no_memory = { .error = -EMSGSIZE };
+	static const struct paxos_result no_memory = { .error = -EMSGSIZE };
 
 	arena_free(candidate->arena);
 	candidate->arena = arena_new(ROUND_MAX);
@@ -241,56 +207,20 @@ static void look(struct candidate *candidate)
 	range_read(&candidate->range);
 }
 
-static void put_value(const struct candidate *candidate,
-		      struct nlmsghdr *message, uint8_t section)
+static uint64_t created(const struct paxos_result *answer)
 {
-	struct nlattr *item;
-
-	begin_item(candidate, message, &item, section, PAXOS_KV_OPERATION_PUT);
-	mnl_attr_put(message, PAXOS_KV_A_ITEM_VALUE, candidate->value.length,
-		     candidate->value.at);
-	mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER,
-			 space_lease(candidate->lease));
-	mnl_attr_nest_end(message, item);
+	if (answer->succeeded)
+		return answer->revision;
+	return answer->n_pairs ? answer->pairs->create : 0;
 }
 
-/* The same lease may have the key already: then it keeps its place. */
-static void write_enter(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct candidate *candidate = (struct candidate *)ask;
-	struct nlattr *item;
-
-	store_put_timeout(ask, message);
-	put_equal(candidate, message, &candidate->key, PAXOS_KV_TARGET_CREATE, 0);
-	put_value(candidate, message, PAXOS_KV_SECTION_THEN);
-	begin_item(candidate, message, &item, PAXOS_KV_SECTION_ELSE,
-		   PAXOS_KV_OPERATION_GET);
-	mnl_attr_nest_end(message, item);
-	put_value(candidate, message, PAXOS_KV_SECTION_ELSE);
-}
-
-static uint64_t created(const struct candidate *candidate,
-			const struct store_answer *answer)
-{
-	struct api_key_value kv;
-
-	if (netlink_u8(answer->attrs[PAXOS_KV_A_SUCCEEDED]))
-		return netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
-	if (!answer->attrs[PAXOS_KV_A_PAIR] ||
-	    !space_pair(candidate->gateway, answer->attrs[PAXOS_KV_A_PAIR], &kv,
-			NULL))
-		return 0;
-	return kv.create_revision;
-}
-
-static void entered(struct store_call *ask, const struct store_answer *answer)
+static void entered(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct candidate *candidate = (struct candidate *)ask;
 
-	if (answer_good(answer)) {
-		candidate->entered =
-			netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
-		candidate->created = created(candidate, answer);
+	if (!answer->error) {
+		candidate->entered = answer->revision;
+		candidate->created = created(answer);
 	}
 	if (!candidate->call)
 		leave(candidate);
@@ -298,6 +228,24 @@ static void entered(struct store_call *ask, const struct store_answer *answer)
 		fail(candidate, answer);
 	else
 		look(candidate);
+}
+
+/* The same lease may have the key already: then it keeps its place. */
+static void put_key(struct candidate *candidate)
+{
+	const struct paxos_bytes key = to_store(&candidate->key);
+	const struct paxos_bytes value = to_store(&candidate->value);
+	const uint64_t lease = space_lease(candidate->lease);
+	const struct paxos_item items[] = {
+		paxos_if(PAXOS_KV_TARGET_CREATE, key, PAXOS_KV_RELATION_EQUAL, 0),
+		paxos_put(PAXOS_KV_SECTION_THEN, key, value, lease),
+		paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, key),
+		paxos_put(PAXOS_KV_SECTION_ELSE, key, value, lease),
+	};
+	const struct paxos_request request =
+		space_txn(candidate->gateway, items, sizeof(items) / sizeof(*items));
+
+	store_ask(candidate->gateway->store, &candidate->ask, &request, entered);
 }
 
 static void enter(struct candidate *candidate)
@@ -308,28 +256,16 @@ static void enter(struct candidate *candidate)
 	snprintf(id, sizeof(id), "/%" PRIx64, (uint64_t)candidate->lease);
 	memcpy(key + candidate->name.length, id, strlen(id));
 	candidate->key.length = candidate->name.length + strlen(id);
-	candidate->ask.cmd = PAXOS_KV_CMD_TXN;
-	candidate->ask.write = write_enter;
-	candidate->ask.done = entered;
-	store_ask(candidate->gateway->store, &candidate->ask);
+	put_key(candidate);
 }
 
-static void write_grant(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct candidate *candidate = (struct candidate *)ask;
-
-	mnl_attr_put_u64(message, PAXOS_KV_A_TTL, LEASE_TTL * 1000);
-	space_put_lease(message, candidate->lease);
-	store_put_timeout(ask, message);
-}
-
-static void granted(struct store_call *ask, const struct store_answer *answer)
+static void granted(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct candidate *candidate = (struct candidate *)ask;
 
 	if (!candidate->call)
 		leave(candidate);
-	else if (!answer_good(answer))
+	else if (answer->error)
 		fail(candidate, answer);
 	else
 		enter(candidate);
@@ -383,10 +319,12 @@ void candidate_start(struct call *call, const struct bytes *name, int64_t lease,
 		enter(candidate);
 		return;
 	}
-	candidate->ask.cmd = PAXOS_KV_CMD_GRANT;
-	candidate->ask.write = write_grant;
-	candidate->ask.done = granted;
-	store_ask(candidate->gateway->store, &candidate->ask);
+	store_ask(candidate->gateway->store, &candidate->ask,
+		  &(struct paxos_request){
+			.op = PAXOS_OP_GRANT,
+			.ttl = LEASE_TTL * 1000,
+			.lease = space_lease_named(candidate->lease),
+		  }, granted);
 }
 
 bool candidate_range(struct arena *arena, const struct bytes *name,

@@ -3,11 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <linux/genetlink.h>
 #include "answer.h"
 #include "cluster.h"
-#include "common/netlink.h"
 #include "gateway/group.h"
+#include "gateway/space.h"
 #include "services.h"
 
 /*
@@ -30,80 +29,46 @@ struct advertisement {
 	char key[sizeof(URLS) + ID_SIZE];
 };
 
-static void write_url(struct store_call *ask, struct nlmsghdr *message)
+static void advertise(struct advertisement *ours);
+
+static void wrote_url(struct store_call *ask, const struct paxos_result *answer)
 {
-	const struct advertisement *ours = (struct advertisement *)ask;
-	const char *url = ours->gateway->settings.advertise;
-	struct nlattr *item;
-
-	store_put_timeout(ask, message);
-	item = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION, PAXOS_KV_SECTION_THEN);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT, PAXOS_KV_OPERATION_PUT);
-	mnl_attr_put(message, PAXOS_KV_A_ITEM_KEY, strlen(ours->key), ours->key);
-	mnl_attr_put(message, PAXOS_KV_A_ITEM_VALUE, strlen(url), url);
-	mnl_attr_nest_end(message, item);
-}
-
-static void wrote_url(struct store_call *ask, const struct store_answer *answer)
-{
-	struct advertisement *ours = (struct advertisement *)ask;
-
 	/* It took a while to find out that there is no quorum. */
-	if (answer->error == -ETIMEDOUT)
-		store_ask(ours->gateway->store, ask);
-}
-
-static void write_look(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct advertisement *ours = (struct advertisement *)ask;
-
-	mnl_attr_put(message, PAXOS_KV_A_KEY, strlen(ours->key), ours->key);
-	mnl_attr_put_u8(message, PAXOS_KV_A_EXACT, 1);
-	store_put_timeout(ask, message);
+	if (store_timed_out(answer->error))
+		advertise((struct advertisement *)ask);
 }
 
 /* An entry is only worth it if the URL has changed. */
-static void looked(struct store_call *ask, const struct store_answer *answer)
+static void looked(struct store_call *ask, const struct paxos_result *answer)
 {
-	const struct nlattr *pair[PAXOS_KV_A_PAIR_MAX + 1] = { NULL };
 	struct advertisement *ours = (struct advertisement *)ask;
 	const char *url = ours->gateway->settings.advertise;
-	const struct nlattr *is;
+	const struct paxos_item put = paxos_put(PAXOS_KV_SECTION_THEN,
+						paxos_string(ours->key),
+						paxos_string(url), 0);
 
-	if (answer->error) {
+	if (answer->error)
 		wrote_url(ask, answer);
-		return;
-	}
-	if (answer->attrs[PAXOS_KV_A_PAIR])
-		netlink_parse_nested(answer->attrs[PAXOS_KV_A_PAIR], pair,
-				     PAXOS_KV_A_PAIR_MAX);
-	is = pair[PAXOS_KV_A_PAIR_VALUE];
-	if (is && mnl_attr_get_payload_len(is) == strlen(url) &&
-	    !memcmp(mnl_attr_get_payload(is), url, strlen(url)))
-		return;
-	ask->cmd = PAXOS_KV_CMD_TXN;
-	ask->read = false;
-	ask->write = write_url;
-	ask->done = wrote_url;
-	store_ask(ours->gateway->store, ask);
+	else if (!answer->n_pairs || !bytes_are(from_store(answer->pairs->value), url))
+		store_ask(ours->gateway->store, ask, &(struct paxos_request){
+			.op = PAXOS_OP_TXN, .items = &put, .n_items = 1,
+		}, wrote_url);
+}
+
+static void advertise(struct advertisement *ours)
+{
+	store_ask(ours->gateway->store, &ours->ask, &(struct paxos_request){
+		.op = PAXOS_OP_GET, .key = paxos_string(ours->key),
+	}, looked);
 }
 
 void cluster_start(struct gateway *gateway)
 {
 	static struct advertisement ours;
 
-	ours = (struct advertisement){
-		.gateway = gateway,
-		.ask = {
-			.cmd = PAXOS_KV_CMD_GET,
-			.read = true,
-			.write = write_look,
-			.done = looked,
-		},
-	};
+	ours = (struct advertisement){ .gateway = gateway };
 	url_key(ours.key, sizeof(ours.key), store_group(gateway->store)->self);
-	store_ask(gateway->store, &ours.ask);
+	advertise(&ours);
 }
 
 /* What belongs to one member of the list. */
@@ -120,38 +85,22 @@ struct listing {
 	struct member more[PAXOS_NL_MEMBERS_MAX + 1];
 };
 
-static void write_listing(struct store_call *ask, struct nlmsghdr *message)
-{
-	(void)ask;
-	mnl_attr_put(message, PAXOS_KV_A_KEY, strlen(URLS), URLS);
-}
-
 static struct bytes text(const char *text)
 {
 	return (struct bytes){ .at = (const uint8_t *)text,
 			       .length = strlen(text) };
 }
 
-static void take_url(struct listing *listing, const struct nlattr *pair)
+static void take_url(struct listing *listing, const struct paxos_pair *pair)
 {
-	const struct nlattr *attrs[PAXOS_KV_A_PAIR_MAX + 1];
-	const struct nlattr *key, *url;
-	char name[sizeof(URLS) + ID_SIZE];
+	char name[ID_SIZE];
 	unsigned long id;
 
-	netlink_parse_nested(pair, attrs, PAXOS_KV_A_PAIR_MAX);
-	key = attrs[PAXOS_KV_A_PAIR_KEY];
-	url = attrs[PAXOS_KV_A_PAIR_VALUE];
-	if (!key || !url || mnl_attr_get_payload_len(key) >= sizeof(name))
-		return;
-	snprintf(name, sizeof(name), "%.*s", mnl_attr_get_payload_len(key),
-		 mnl_attr_get_str(key));
-	id = strtoul(name + strlen(URLS), NULL, 10);
-	if (id <= PAXOS_NL_MEMBERS_MAX)
-		listing->more[id].client_url = (struct bytes){
-			.at = mnl_attr_get_payload(url),
-			.length = mnl_attr_get_payload_len(url),
-		};
+	snprintf(name, sizeof(name), "%.*s", (int)pair->key.length,
+		 (const char *)pair->key.at);
+	id = strtoul(name, NULL, 10);
+	if (pair->key.length < sizeof(name) && id <= PAXOS_NL_MEMBERS_MAX)
+		listing->more[id].client_url = from_store(pair->value);
 }
 
 static void show_member(struct listing *listing, struct api_member *shown,
@@ -175,7 +124,7 @@ static void show_member(struct listing *listing, struct api_member *shown,
 }
 
 static void answer_listing(struct store_call *ask,
-			   const struct store_answer *answer)
+			   const struct paxos_result *answer)
 {
 	struct listing *listing = (struct listing *)ask;
 	struct gateway *gateway = call_gateway(listing->call);
@@ -184,16 +133,15 @@ static void answer_listing(struct store_call *ask,
 		.header = answer_header(gateway, store_seen(gateway->store)),
 		.members = { .items = listing->members },
 	};
-	const struct nlattr *attr;
 	unsigned int id;
+	size_t i;
 
 	if (answer->error) {
 		answer_fail(listing->call, answer);
 		return;
 	}
-	mnl_attr_for_each(attr, answer->message, sizeof(struct genlmsghdr))
-		if (mnl_attr_get_type(attr) == PAXOS_KV_A_PAIR)
-			take_url(listing, attr);
+	for (i = 0; i < answer->n_pairs; i++)
+		take_url(listing, &answer->pairs[i]);
 	listing->more[group->self].client_url = text(gateway->settings.advertise);
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (group->addresses[id].any.sa_family != AF_UNSPEC)
@@ -211,9 +159,9 @@ void cluster_member_list(struct call *call, const void *request)
 	if (!listing)
 		return;
 	listing->call = call;
-	listing->ask.cmd = PAXOS_KV_CMD_GET;
-	listing->ask.read = true;
-	listing->ask.write = write_listing;
-	listing->ask.done = answer_listing;
-	store_ask(call_gateway(call)->store, &listing->ask);
+	store_ask(call_gateway(call)->store, &listing->ask, &(struct paxos_request){
+		.op = PAXOS_OP_GET,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL,
+		.space = paxos_string(URLS),
+	}, answer_listing);
 }

@@ -114,7 +114,7 @@ void election_resign(struct call *call, const void *message)
 		  answer_resign);
 }
 
-static void answer_leader(struct range *range, const struct store_answer *answer)
+static void answer_leader(struct range *range, const struct paxos_result *answer)
 {
 	struct api_range_response found = { .count = 0 };
 	struct api_leader_response response;

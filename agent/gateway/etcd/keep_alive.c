@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include "answer.h"
-#include "common/netlink.h"
 #include "services.h"
 #include "gateway/space.h"
 
@@ -69,7 +68,7 @@ static void release(struct keeper *keeper)
 	free(keeper);
 }
 
-static void end(struct keeper *keeper, const struct store_answer *failed)
+static void end(struct keeper *keeper, const struct paxos_result *failed)
 {
 	struct call *call = keeper->call;
 
@@ -99,42 +98,35 @@ static void reply(struct keep *keep, uint64_t ttl)
 		end(keeper, NULL);
 }
 
-static void write_keep(struct store_call *ask, struct nlmsghdr *message)
+static void ask_about(struct keep *keep, enum paxos_op op, store_done done)
 {
-	const struct keep *keep = (struct keep *)ask;
-
-	space_put_lease(message, keep->id);
-	if (ask->cmd == PAXOS_KV_CMD_KEEP)
-		store_put_timeout(ask, message);
+	store_ask(call_gateway(keep->keeper->call)->store, &keep->ask,
+		  &(struct paxos_request){
+			.op = op, .lease = space_lease_named(keep->id),
+		  }, done);
 }
 
-static void take_time(struct store_call *ask, const struct store_answer *answer)
+static void take_time(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct keep *keep = (struct keep *)ask;
 
 	if (answer->error && answer->error != -EKEYEXPIRED)
 		end(keep->keeper, answer);
 	else
-		reply(keep, netlink_u64(answer->attrs[PAXOS_KV_A_TTL]));
+		reply(keep, answer->ttl);
 }
 
-static void take_keep(struct store_call *ask, const struct store_answer *answer)
+static void take_keep(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct keep *keep = (struct keep *)ask;
 
-	if (answer->error) {
-		end(keep->keeper, answer);
-		return;
-	}
-	keep->revision = netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
-	if (!answer_good(answer)) {
+	keep->revision = answer->revision;
+	if (answer->error == -EKEYEXPIRED)
 		reply(keep, 0);
-		return;
-	}
-	ask->cmd = PAXOS_KV_CMD_LEASES;
-	ask->read = true;
-	ask->done = take_time;
-	store_ask(call_gateway(keep->keeper->call)->store, ask);
+	else if (answer->error)
+		end(keep->keeper, answer);
+	else
+		ask_about(keep, PAXOS_OP_LEASE, take_time);
 }
 
 /* Have the store keep the next lease, if it is its turn. */
@@ -146,10 +138,7 @@ static void ask_next(struct keeper *keeper)
 		return;
 	keeper->waiting = keep->next;
 	keeper->asked++;
-	keep->ask.cmd = PAXOS_KV_CMD_KEEP;
-	keep->ask.write = write_keep;
-	keep->ask.done = take_keep;
-	store_ask(call_gateway(keeper->call)->store, &keep->ask);
+	ask_about(keep, PAXOS_OP_KEEP, take_keep);
 }
 
 static struct keeper *keeper_of(struct call *call)
@@ -177,7 +166,7 @@ void lease_keep_alive(struct call *call, const void *message)
 	if (keeper && keeper->n < KEEPS_MAX && !call_full(call))
 		keep = calloc(1, sizeof(*keep));
 	if (!keep) {
-		const struct store_answer busy = { .error = -EAGAIN, .text = "" };
+		const struct paxos_result busy = { .error = -EAGAIN, .text = "" };
 
 		if (keeper)
 			end(keeper, &busy);

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "common/netlink.h"
 #include "range.h"
 #include "services.h"
 #include "gateway/space.h"
@@ -7,7 +6,7 @@
 
 /* etcdserverpb.KV */
 
-static void answer_range(struct range *range, const struct store_answer *answer)
+static void answer_range(struct range *range, const struct paxos_result *answer)
 {
 	struct gateway *gateway = call_gateway(range->call);
 	struct api_range_response response = { .header = NULL };
@@ -100,46 +99,35 @@ struct compaction {
 	uint64_t revision;
 };
 
-static void write_compaction(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct compaction *compaction = (struct compaction *)ask;
-
-	mnl_attr_put_u64(message, PAXOS_KV_A_REVISION, compaction->revision);
-	store_put_timeout(ask, message);
-}
-
 static void answer_compaction(struct store_call *ask,
-			      const struct store_answer *answer)
+			      const struct paxos_result *answer)
 {
 	struct call *call = ((struct compaction *)ask)->call;
 	struct api_compaction_response response;
 
-	if (!answer_good(answer)) {
+	if (answer->error) {
 		answer_fail(call, answer);
 		return;
 	}
 	response.header = answer_header(call_gateway(call),
-			netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]));
+					answer->revision);
 	call_reply(call, &response);
 }
 
 /* An entry that is refused would take a revision, too. */
-static void take_barrier(struct store_call *ask, const struct store_answer *answer)
+static void take_barrier(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct compaction *compaction = (struct compaction *)ask;
 	struct call *call = compaction->call;
 
 	if (answer->error) {
 		answer_fail(call, answer);
-	} else if (compaction->revision >
-		   netlink_u64(answer->attrs[PAXOS_KV_A_REVISION])) {
+	} else if (compaction->revision > answer->revision) {
 		call_fail(call, GRPC_OUT_OF_RANGE, SAYS_FUTURE);
 	} else {
-		ask->cmd = PAXOS_KV_CMD_COMPACT;
-		ask->read = false;
-		ask->write = write_compaction;
-		ask->done = answer_compaction;
-		store_ask(call_gateway(call)->store, ask);
+		store_ask(call_gateway(call)->store, ask, &(struct paxos_request){
+			.op = PAXOS_OP_COMPACT, .revision = compaction->revision,
+		}, answer_compaction);
 	}
 }
 
@@ -158,9 +146,6 @@ void kv_compact(struct call *call, const void *message)
 		return;
 	compaction->call = call;
 	compaction->revision = request->revision;
-	compaction->ask.cmd = PAXOS_KV_CMD_BARRIER;
-	compaction->ask.read = true;
-	compaction->ask.write = store_put_timeout;
-	compaction->ask.done = take_barrier;
-	store_ask(call_gateway(call)->store, &compaction->ask);
+	store_ask_op(call_gateway(call)->store, &compaction->ask, PAXOS_OP_BARRIER,
+		     take_barrier);
 }

@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/random.h>
-#include "common/netlink.h"
 #include "lease.h"
 #include "range.h"
 #include "services.h"
@@ -23,17 +22,8 @@ struct grant {
 	int64_t id;
 };
 
-static void write_grant(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct grant *grant = (struct grant *)ask;
-
-	mnl_attr_put_u64(message, PAXOS_KV_A_TTL, grant->ttl * 1000);
-	space_put_lease(message, grant->id);
-	store_put_timeout(ask, message);
-}
-
 static void answer_grant(struct store_call *ask,
-			 const struct store_answer *answer)
+			 const struct paxos_result *answer)
 {
 	const struct grant *grant = (struct grant *)ask;
 	struct api_lease_grant_response response = {
@@ -41,12 +31,12 @@ static void answer_grant(struct store_call *ask,
 		.ttl = grant->ttl,
 	};
 
-	if (!answer_good(answer)) {
+	if (answer->error) {
 		answer_fail(grant->call, answer);
 		return;
 	}
 	response.header = answer_header(call_gateway(grant->call),
-			netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]));
+					answer->revision);
 	call_reply(grant->call, &response);
 }
 
@@ -80,10 +70,11 @@ void lease_grant(struct call *call, const void *message)
 	grant->call = call;
 	grant->id = request->id ? request->id : lease_draw();
 	grant->ttl = request->ttl < TTL_MIN ? TTL_MIN : request->ttl;
-	grant->ask.cmd = PAXOS_KV_CMD_GRANT;
-	grant->ask.write = write_grant;
-	grant->ask.done = answer_grant;
-	store_ask(call_gateway(call)->store, &grant->ask);
+	store_ask(call_gateway(call)->store, &grant->ask, &(struct paxos_request){
+		.op = PAXOS_OP_GRANT,
+		.ttl = grant->ttl * 1000,
+		.lease = space_lease_named(grant->id),
+	}, answer_grant);
 }
 
 /* A question about one lease. */
@@ -93,26 +84,18 @@ struct about {
 	int64_t id;
 };
 
-static void write_lease(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct about *about = (struct about *)ask;
-
-	space_put_lease(message, about->id);
-	store_put_timeout(ask, message);
-}
-
 static void answer_revoke(struct store_call *ask,
-			  const struct store_answer *answer)
+			  const struct paxos_result *answer)
 {
 	struct call *call = ((struct about *)ask)->call;
 	struct api_lease_revoke_response response;
 
-	if (!answer_good(answer)) {
+	if (answer->error) {
 		answer_fail(call, answer);
 		return;
 	}
 	response.header = answer_header(call_gateway(call),
-			netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]));
+					answer->revision);
 	call_reply(call, &response);
 }
 
@@ -124,11 +107,9 @@ void lease_revoke(struct call *call, const void *message)
 	if (!about)
 		return;
 	about->call = call;
-	about->id = request->id;
-	about->ask.cmd = PAXOS_KV_CMD_REVOKE;
-	about->ask.write = write_lease;
-	about->ask.done = answer_revoke;
-	store_ask(call_gateway(call)->store, &about->ask);
+	store_ask(call_gateway(call)->store, &about->ask, &(struct paxos_request){
+		.op = PAXOS_OP_REVOKE, .lease = space_lease_named(request->id),
+	}, answer_revoke);
 }
 
 /**
@@ -171,7 +152,7 @@ static bool show_keys(struct look *look, const struct api_key_value *kvs, size_t
 	return true;
 }
 
-static void take_all(struct range *range, const struct store_answer *answer)
+static void take_all(struct range *range, const struct paxos_result *answer)
 {
 	struct look *look = (struct look *)((char *)range -
 					    offsetof(struct look, range));
@@ -195,16 +176,7 @@ static void look_at_all(struct look *look)
 	range_read(&look->range);
 }
 
-static void write_look(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct look *look = (struct look *)ask;
-
-	space_put_lease(message, look->about.id);
-	if (look->keys)
-		mnl_attr_put_u8(message, PAXOS_KV_A_SHOW, PAXOS_KV_SHOW_KEYS);
-}
-
-static void answer_look(struct store_call *ask, const struct store_answer *answer)
+static void answer_look(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct look *look = (struct look *)ask;
 	struct api_lease_time_to_live_response *response = &look->response;
@@ -220,16 +192,16 @@ static void answer_look(struct store_call *ask, const struct store_answer *answe
 		answer_fail(look->about.call, answer);
 		return;
 	}
-	response->ttl = netlink_u64(answer->attrs[PAXOS_KV_A_REMAINING]) / 1000;
-	response->granted_ttl = netlink_u64(answer->attrs[PAXOS_KV_A_TTL]) / 1000;
-	if (netlink_u8(answer->attrs[PAXOS_KV_A_MORE])) {
+	response->ttl = answer->remaining / 1000;
+	response->granted_ttl = answer->ttl / 1000;
+	if (answer->more) {
 		look_at_all(look);
 		return;
 	}
 	range_for(&range, look->about.call);
-	if (!range_take(&range, answer->message, false)) {
+	if (!range_take(&range, answer, false)) {
 		answer_fail(look->about.call,
-			    &(struct store_answer){ .error = -EMSGSIZE });
+			    &(struct paxos_result){ .error = -EMSGSIZE });
 		return;
 	}
 	if (show_keys(look, range.kvs, range.n))
@@ -237,18 +209,18 @@ static void answer_look(struct store_call *ask, const struct store_answer *answe
 }
 
 /* This host has heard of all leases that anybody knows: look at this one. */
-static void take_barrier(struct store_call *ask, const struct store_answer *answer)
+static void take_barrier(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct look *look = (struct look *)ask;
+	const struct gateway *gateway = call_gateway(look->about.call);
+	struct paxos_request request = space_request(gateway, PAXOS_OP_LEASE);
 
-	if (answer->error) {
+	request.lease = space_lease_named(look->about.id);
+	request.flags = look->keys ? PAXOS_F_KEYS : 0;
+	if (answer->error)
 		answer_fail(look->about.call, answer);
-		return;
-	}
-	ask->cmd = PAXOS_KV_CMD_LEASES;
-	ask->write = write_look;
-	ask->done = answer_look;
-	store_ask(call_gateway(look->about.call)->store, ask);
+	else
+		store_ask(gateway->store, ask, &request, answer_look);
 }
 
 void lease_time_to_live(struct call *call, const void *message)
@@ -261,11 +233,8 @@ void lease_time_to_live(struct call *call, const void *message)
 	look->about.call = call;
 	look->about.id = request->id;
 	look->keys = request->keys;
-	look->about.ask.cmd = PAXOS_KV_CMD_BARRIER;
-	look->about.ask.read = true;
-	look->about.ask.write = store_put_timeout;
-	look->about.ask.done = take_barrier;
-	store_ask(call_gateway(call)->store, &look->about.ask);
+	store_ask_op(call_gateway(call)->store, &look->about.ask, PAXOS_OP_BARRIER,
+		     take_barrier);
 }
 
 /* A LeaseLeases; @room: in the list. */
@@ -277,10 +246,8 @@ struct leases {
 	bool failed;
 };
 
-static void take_lease(struct store_call *ask, const struct store_answer *answer)
+static void take_lease(struct leases *leases, uint64_t id)
 {
-	struct leases *leases = (struct leases *)ask;
-	const uint64_t id = netlink_u64(answer->attrs[PAXOS_KV_A_LEASE]);
 	struct api_lease_status *items;
 
 	if (!(id & PAXOS_KV_LEASE_CHOSEN) || leases->failed)
@@ -302,15 +269,19 @@ static void take_lease(struct store_call *ask, const struct store_answer *answer
 }
 
 static void answer_leases(struct store_call *ask,
-			  const struct store_answer *answer)
+			  const struct paxos_result *answer)
 {
 	struct leases *leases = (struct leases *)ask;
 	struct gateway *gateway = call_gateway(leases->call);
 	struct api_lease_leases_response response = { .leases = leases->found };
 
+	if (answer->partial) {
+		take_lease(leases, answer->lease);
+		return;
+	}
 	if (answer->error || leases->failed) {
 		answer_fail(leases->call, answer->error ? answer :
-			    &(struct store_answer){ .error = -EMSGSIZE });
+			    &(struct paxos_result){ .error = -EMSGSIZE });
 		return;
 	}
 	response.header = answer_header(gateway, store_seen(gateway->store));
@@ -325,8 +296,6 @@ void lease_leases(struct call *call, const void *message)
 	if (!leases)
 		return;
 	leases->call = call;
-	leases->ask.cmd = PAXOS_KV_CMD_LEASES;
-	leases->ask.part = take_lease;
-	leases->ask.done = answer_leases;
-	store_ask(call_gateway(call)->store, &leases->ask);
+	store_ask_op(call_gateway(call)->store, &leases->ask, PAXOS_OP_LEASES,
+		     answer_leases);
 }

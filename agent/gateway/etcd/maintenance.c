@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include "alarm.h"
-#include "common/netlink.h"
 #include "gateway/group.h"
 #include "range.h"
 #include "services.h"
@@ -28,7 +27,7 @@ struct info {
 };
 
 static void answer_status(struct store_call *ask,
-			  const struct store_answer *answer)
+			  const struct paxos_result *answer)
 {
 	static const struct bytes no_leader = {
 		.at = (const uint8_t *)"etcdserver: no leader",
@@ -54,13 +53,12 @@ static void answer_status(struct store_call *ask,
 		answer_fail(call, answer);
 		return;
 	}
-	response.raft_applied_index =
-		netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
+	response.raft_applied_index = answer->revision;
 	/* The group was looked at earlier, and what was applied had been chosen. */
 	response.raft_index = group->commit > response.raft_applied_index ?
 				      group->commit : response.raft_applied_index;
 	response.header = answer_header(gateway, response.raft_applied_index);
-	response.db_size = netlink_u64(answer->attrs[PAXOS_KV_A_USED]);
+	response.db_size = answer->info.used;
 	response.db_size_in_use = response.db_size;
 	if (!group->leader)
 		errors[response.errors.n++] = no_leader;
@@ -74,15 +72,10 @@ static void answer_status(struct store_call *ask,
 	call_reply(call, &response);
 }
 
-static void ask_info(struct call *call, struct info *info,
-		     void (*done)(struct store_call *ask,
-				  const struct store_answer *answer))
+static void ask_info(struct call *call, struct info *info, store_done done)
 {
 	info->call = call;
-	info->ask.cmd = PAXOS_KV_CMD_INFO;
-	info->ask.read = true;
-	info->ask.done = done;
-	store_ask(call_gateway(call)->store, &info->ask);
+	store_ask_op(call_gateway(call)->store, &info->ask, PAXOS_OP_INFO, done);
 }
 
 void maintenance_status(struct call *call, const void *request)
@@ -137,7 +130,7 @@ static void hash_page(struct range *range)
 
 static void start_hash(struct call *call, int64_t revision,
 		       void (*done)(struct range *range,
-				    const struct store_answer *answer))
+				    const struct paxos_result *answer))
 {
 	static const struct bytes zero = { .at = (const uint8_t *)"", .length = 1 };
 	struct hashing *hashing = answer_take(call, sizeof(*hashing));
@@ -154,7 +147,7 @@ static void start_hash(struct call *call, int64_t revision,
 	range_read(&hashing->range);
 }
 
-static void answer_hash(struct range *range, const struct store_answer *answer)
+static void answer_hash(struct range *range, const struct paxos_result *answer)
 {
 	struct api_hash_response response = {
 		.hash = ((struct hashing *)range)->hash,
@@ -176,7 +169,7 @@ void maintenance_hash(struct call *call, const void *request)
 }
 
 static void answer_hash_kv(struct store_call *ask,
-			   const struct store_answer *answer)
+			   const struct paxos_result *answer)
 {
 	struct info *info = (struct info *)ask;
 
@@ -184,15 +177,12 @@ static void answer_hash_kv(struct store_call *ask,
 		answer_fail(info->call, answer);
 		return;
 	}
-	info->hash.compact_revision =
-		netlink_u64(answer->attrs[PAXOS_KV_A_COMPACTED]);
-	info->hash.header =
-		answer_header(call_gateway(info->call),
-			      netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]));
+	info->hash.compact_revision = answer->info.compacted;
+	info->hash.header = answer_header(call_gateway(info->call), answer->revision);
 	call_reply(info->call, &info->hash);
 }
 
-static void take_hash(struct range *range, const struct store_answer *answer)
+static void take_hash(struct range *range, const struct paxos_result *answer)
 {
 	struct hashing *hashing = (struct hashing *)range;
 

@@ -42,7 +42,7 @@ static void release(struct observer *observer)
 	free(observer);
 }
 
-static void fail(struct observer *observer, const struct store_answer *answer)
+static void fail(struct observer *observer, const struct paxos_result *answer)
 {
 	answer_fail(observer->call, answer);
 	release(observer);
@@ -76,7 +76,9 @@ static void changed(struct watcher *watcher, const struct change *changes,
 			break;
 	}
 	if (observer->leader && i == n) {
-		say(observer, &last->kv, last->kv.mod_revision);
+		const struct api_key_value kv = answer_pair(&last->kv);
+
+		say(observer, &kv, last->kv.mod);
 		return;
 	}
 	hub_leave(watcher);
@@ -93,7 +95,7 @@ static void began(struct watcher *watcher, uint64_t revision)
 	(void)watcher, (void)revision;
 }
 
-static void take_look(struct range *range, const struct store_answer *answer)
+static void take_look(struct range *range, const struct paxos_result *answer)
 {
 	struct observer *observer = (struct observer *)
 		((char *)range - offsetof(struct observer, range));
@@ -128,7 +130,7 @@ static void take_look(struct range *range, const struct store_answer *answer)
 /* Who leads? */
 static void look(struct observer *observer)
 {
-	static const struct store_answer no_memory = { .error = -EMSGSIZE };
+	static const struct paxos_result no_memory = { .error = -EMSGSIZE };
 
 	arena_free(observer->arena);
 	observer->arena = arena_new(ROUND_MAX);

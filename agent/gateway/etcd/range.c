@@ -2,8 +2,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <linux/genetlink.h>
-#include "common/netlink.h"
 #include "range.h"
 #include "gateway/space.h"
 
@@ -32,40 +30,34 @@ static uint64_t limit_of(const struct range *range)
 	return request->limit;
 }
 
-static uint8_t shown(const struct range *range)
+static uint32_t shown(const struct range *range)
 {
 	const struct api_range_request *request = range->request;
 
 	if (request->count_only && !range->raw)
-		return PAXOS_KV_SHOW_NONE;
+		return PAXOS_F_COUNT;
 	if (request->keys_only && request->sort_target != API_BY_VALUE)
-		return PAXOS_KV_SHOW_KEYS;
-	return PAXOS_KV_SHOW_PAIRS;
+		return PAXOS_F_KEYS;
+	return 0;
 }
 
-static void write_get(struct store_call *ask, struct nlmsghdr *message)
-{
-	const struct range *range = (struct range *)ask;
-	const struct gateway *gateway = range->gateway;
-	const struct api_range_request *request = range->request;
-	const uint64_t limit = limit_of(range);
+static void take_get(struct store_call *ask, const struct paxos_result *answer);
 
-	ask->past = range->revision;
-	space_put_range(gateway, message, &request->key, &request->range_end);
-	if (range->last.length)
-		space_put_key(gateway, message, PAXOS_KV_A_AFTER, &range->last);
-	if (range->revision)
-		mnl_attr_put_u64(message, PAXOS_KV_A_REVISION, range->revision);
-	if (range->quorum)
-		store_put_timeout(ask, message);
-	if (limit)
-		mnl_attr_put_u64(message, PAXOS_KV_A_COUNT, limit - range->n);
-	if (shown(range) != PAXOS_KV_SHOW_PAIRS)
-		mnl_attr_put_u8(message, PAXOS_KV_A_SHOW, shown(range));
+static void ask_page(struct range *range)
+{
+	const uint64_t limit = limit_of(range);
+	struct paxos_request get = space_range(range->gateway, PAXOS_OP_GET,
+					       &range->request->key,
+					       &range->request->range_end);
+
+	get.after = to_store(&range->last);
+	get.revision = range->revision;
+	get.limit = limit ? limit - range->n : 0;
+	get.flags |= shown(range) | (range->quorum ? 0 : PAXOS_F_LOCAL);
 	/* Without a limit, all are counted here. */
-	if ((limit && !range->last.length) ||
-	    shown(range) == PAXOS_KV_SHOW_NONE)
-		mnl_attr_put_u8(message, PAXOS_KV_A_TOTAL, 1);
+	if (limit && !range->last.length)
+		get.flags |= PAXOS_F_TOTAL;
+	store_ask(range->gateway->store, &range->ask, &get, take_get);
 }
 
 static bool make_room(struct range *range, size_t more)
@@ -100,24 +92,19 @@ static bool keep_bytes(struct range *range, struct bytes *bytes)
 	return true;
 }
 
-bool range_take(struct range *range, const struct nlmsghdr *message, bool keep)
+bool range_take(struct range *range, const struct paxos_result *answer, bool keep)
 {
-	const struct gateway *gateway = range->gateway;
-	const struct nlattr *attr;
 	struct api_key_value *kv;
-	size_t n = 0;
+	size_t i;
 
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr))
-		n += mnl_attr_get_type(attr) == PAXOS_KV_A_PAIR;
-	if (!n)
-		return true;
-	if (!make_room(range, n))
+	if (!make_room(range, answer->n_pairs))
 		return false;
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
-		kv = &range->kvs[range->n];
-		if (mnl_attr_get_type(attr) != PAXOS_KV_A_PAIR ||
-		    !space_pair(gateway, attr, kv, NULL))
+	for (i = 0; i < answer->n_pairs; i++) {
+		/* The prefix by itself is no client's key. */
+		if (!answer->pairs[i].key.length)
 			continue;
+		kv = &range->kvs[range->n];
+		*kv = answer_pair(&answer->pairs[i]);
 		if (keep && (!keep_bytes(range, &kv->key) ||
 			     !keep_bytes(range, &kv->value)))
 			return false;
@@ -126,9 +113,9 @@ bool range_take(struct range *range, const struct nlmsghdr *message, bool keep)
 	return true;
 }
 
-static void take_get(struct store_call *ask, const struct store_answer *answer)
+static void take_get(struct store_call *ask, const struct paxos_result *answer)
 {
-	struct store_answer failed = { .error = -EMSGSIZE, .text = "" };
+	struct paxos_result failed = { .error = -EMSGSIZE, .text = "" };
 	struct range *range = (struct range *)ask;
 	const uint64_t limit = limit_of(range);
 	const size_t before = range->n;
@@ -139,22 +126,21 @@ static void take_get(struct store_call *ask, const struct store_answer *answer)
 		range->last.length = 0;
 		range->n = 0;
 		range->revision = 0;
-		store_ask(range->gateway->store, ask);
+		ask_page(range);
 		return;
 	}
 	if (answer->error) {
 		range->done(range, answer);
 		return;
 	}
-	more = netlink_u8(answer->attrs[PAXOS_KV_A_MORE]);
+	more = answer->more;
 	if (!range->last.length)
-		range->count = netlink_u64(answer->attrs[PAXOS_KV_A_COUNT]);
-	if (!range_take(range, answer->message,
-			!range->page && (range->keep || more))) {
+		range->count = answer->count;
+	if (!range_take(range, answer, !range->page && (range->keep || more))) {
 		range->done(range, &failed);
 		return;
 	}
-	range->revision = netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
+	range->revision = answer->revision;
 	range->more = more && limit && range->n >= limit;
 	if (range->page)
 		range->page(range);
@@ -169,10 +155,10 @@ static void take_get(struct store_call *ask, const struct store_answer *answer)
 			}
 		}
 		range->quorum = false;
-		store_ask(range->gateway->store, ask);
+		ask_page(range);
 		return;
 	}
-	if (!limit && shown(range) != PAXOS_KV_SHOW_NONE)
+	if (!limit && shown(range) != PAXOS_F_COUNT)
 		range->count = range->n;
 	range->done(range, answer);
 }
@@ -187,11 +173,7 @@ void range_for(struct range *range, struct call *call)
 void range_read(struct range *range)
 {
 	range->now = !range->revision;
-	range->ask.cmd = PAXOS_KV_CMD_GET;
-	range->ask.read = true;
-	range->ask.write = write_get;
-	range->ask.done = take_get;
-	store_ask(range->gateway->store, &range->ask);
+	ask_page(range);
 }
 
 static bool wanted(const struct api_range_request *request,

@@ -36,7 +36,7 @@ struct range {
 	bool keep;
 	bool raw;
 	void (*page)(struct range *range);
-	void (*done)(struct range *range, const struct store_answer *answer);
+	void (*done)(struct range *range, const struct paxos_result *answer);
 
 	struct api_key_value *kvs;
 	size_t n;
@@ -54,7 +54,7 @@ void range_read(struct range *range);
  * Add the pairs of any answer, whose bytes stay where they are unless @keep. False: there
  * is no memory for them.
  */
-bool range_take(struct range *range, const struct nlmsghdr *message, bool keep);
+bool range_take(struct range *range, const struct paxos_result *answer, bool keep);
 /* Make etcd's answer of the pairs. */
 void range_answer(struct range *range, struct api_range_response *response);
 

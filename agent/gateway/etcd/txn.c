@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include "common/netlink.h"
 #include "txn.h"
 
 #define ROUNDS 100	/* so often may others change a key that it depends on */
@@ -9,8 +8,8 @@ static void begin(struct txn *txn);
 
 void txn_fail(struct txn *txn, int error)
 {
-	const struct store_answer failed = {
-		.error = txn->chosen ? -ETIMEDOUT : error,
+	const struct paxos_result failed = {
+		.error = txn->chosen ? PAXOS_UNKNOWN : error,
 		.text = "",
 	};
 
@@ -80,17 +79,17 @@ static void look(struct txn *txn)
 		finish(txn);
 }
 
-static void take_entry(struct store_call *ask, const struct store_answer *answer)
+static void take_entry(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct txn *txn = (struct txn *)ask;
 
-	if (!answer_good(answer)) {
+	if (answer->error) {
 		answer_fail(txn->call, answer);
 		return;
 	}
-	txn->succeeded = netlink_u8(answer->attrs[PAXOS_KV_A_SUCCEEDED]);
-	txn->deleted = netlink_u64(answer->attrs[PAXOS_KV_A_DELETED]);
-	txn->header.revision = netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
+	txn->succeeded = answer->succeeded;
+	txn->deleted = answer->count;
+	txn->header.revision = answer->revision;
 	txn->past = txn->header.revision - 1;
 	if (txn->guarded && !txn->succeeded) {
 		begin_again(txn);
@@ -103,15 +102,9 @@ static void take_entry(struct store_call *ask, const struct store_answer *answer
 
 static void propose(struct txn *txn)
 {
-	if (!txn_fits(txn)) {
-		txn_fail(txn, -EMSGSIZE);
-		return;
-	}
-	txn->ask.cmd = PAXOS_KV_CMD_TXN;
-	txn->ask.read = false;
-	txn->ask.write = txn_write;
-	txn->ask.done = take_entry;
-	store_ask(call_gateway(txn->call)->store, &txn->ask);
+	const struct paxos_request entry = txn_write(txn);
+
+	store_ask(call_gateway(txn->call)->store, &txn->ask, &entry, take_entry);
 }
 
 /* All that has to be read first was. */
@@ -125,7 +118,7 @@ static void go_on(struct txn *txn)
 		propose(txn);
 }
 
-static void take_read(struct range *range, const struct store_answer *answer)
+static void take_read(struct range *range, const struct paxos_result *answer)
 {
 	struct txn_read *read = (struct txn_read *)range;
 	struct txn *txn = read->txn;
@@ -171,7 +164,7 @@ static void ask_reads(struct txn *txn)
 
 /* This revision has all that was chosen before the question. */
 static void take_revision(struct store_call *ask,
-			  const struct store_answer *answer)
+			  const struct paxos_result *answer)
 {
 	struct txn *txn = (struct txn *)ask;
 
@@ -179,7 +172,7 @@ static void take_revision(struct store_call *ask,
 		answer_fail(txn->call, answer);
 		return;
 	}
-	txn->past = netlink_u64(answer->attrs[PAXOS_KV_A_REVISION]);
+	txn->past = answer->revision;
 	txn->header.revision = txn->past;
 	/* A store without any entry has no revision that could be named. */
 	txn->reading = txn->past;
@@ -188,15 +181,11 @@ static void take_revision(struct store_call *ask,
 
 static void begin(struct txn *txn)
 {
-	if (!txn->reading) {
+	if (txn->reading)
+		store_ask_op(call_gateway(txn->call)->store, &txn->ask,
+			     PAXOS_OP_BARRIER, take_revision);
+	else
 		ask_reads(txn);
-		return;
-	}
-	txn->ask.cmd = PAXOS_KV_CMD_BARRIER;
-	txn->ask.read = true;
-	txn->ask.write = store_put_timeout;
-	txn->ask.done = take_revision;
-	store_ask(call_gateway(txn->call)->store, &txn->ask);
 }
 
 void txn_start(struct call *call, const struct api_txn_request *request,

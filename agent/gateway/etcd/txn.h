@@ -120,9 +120,8 @@ bool txn_gather(struct txn *txn);
 /* What is to be done, as far as is known: steps and response. As above. */
 bool txn_plan(struct txn *txn);
 
-/* txn_write.c: the entry, as store_call.write; is it small enough? */
-void txn_write(struct store_call *ask, struct nlmsghdr *message);
-bool txn_fits(const struct txn *txn);
+/* txn_write.c: the entry, whose items are valid until the next call of this. */
+struct paxos_request txn_write(const struct txn *txn);
 
 /* txn_answer.c: ask for what the answers need: how much that is, or -1: no memory. */
 int txn_look(struct txn *txn);

@@ -9,7 +9,7 @@
  * in the same entry are done upon that.
  */
 
-static void take_past(struct range *range, const struct store_answer *answer)
+static void take_past(struct range *range, const struct paxos_result *answer)
 {
 	txn_looked(((struct txn_past *)range)->txn, answer->error);
 }

@@ -2,7 +2,6 @@
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
-#include "common/netlink.h"
 #include "gateway/hub.h"
 #include "services.h"
 #include "gateway/space.h"
@@ -211,11 +210,11 @@ static void changed(struct watcher *watcher, const struct change *changes,
 
 /* From here on there is history. Certainly not where the watch has just failed. */
 static void take_compacted(struct store_call *ask,
-			   const struct store_answer *answer)
+			   const struct paxos_result *answer)
 {
 	struct watch *watch = (struct watch *)((char *)ask -
 					       offsetof(struct watch, info));
-	uint64_t first = netlink_u64(answer->attrs[PAXOS_KV_A_COMPACTED]);
+	uint64_t first = answer->info.compacted;
 
 	if (first <= watch->watcher.pull.next)
 		first = watch->watcher.pull.next + 1;
@@ -229,10 +228,8 @@ static void lost(struct watcher *watcher)
 {
 	struct watch *watch = (struct watch *)watcher;
 
-	watch->info.cmd = PAXOS_KV_CMD_INFO;
-	watch->info.read = true;
-	watch->info.done = take_compacted;
-	store_ask(watch->stream->gateway->store, &watch->info);
+	store_ask_op(watch->stream->gateway->store, &watch->info, PAXOS_OP_INFO,
+		     take_compacted);
 }
 
 static void refuse(struct stream *stream, const char *why)

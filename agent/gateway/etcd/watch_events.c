@@ -51,10 +51,13 @@ int watch_send(struct call *call, const struct watch_wish *wish,
 	struct api_watch_response response = { .watch_id = wish->id };
 	static struct api_event *events;
 	static size_t room;
+	struct api_key_value *kv;
 	size_t i, wanted = 0, at, length;
 
+	/* Two pairs for each event follow the events. */
 	if (n > room) {
-		struct api_event *more = realloc(events, n * sizeof(*more));
+		struct api_event *more =
+			realloc(events, n * (sizeof(*more) + 2 * sizeof(*kv)));
 
 		if (!more)
 			return -1;
@@ -67,11 +70,13 @@ int watch_send(struct call *call, const struct watch_wish *wish,
 
 		if (put ? wish->no_puts : wish->no_deletes)
 			continue;
+		kv = (struct api_key_value *)(events + room) + 2 * wanted;
+		kv[0] = answer_pair(&change->kv);
+		kv[1] = answer_pair(&change->before);
 		events[wanted++] = (struct api_event){
 			.type = put ? API_EVENT_PUT : API_EVENT_DELETE,
-			.kv = (struct api_key_value *)&change->kv,
-			.prev_kv = wish->before && change->before.version ?
-				(struct api_key_value *)&change->before : NULL,
+			.kv = &kv[0],
+			.prev_kv = wish->before && kv[1].version ? &kv[1] : NULL,
 		};
 	}
 	response.header = answer_header(call_gateway(call), revision);

@@ -2,6 +2,7 @@
 #ifndef _PAXOS_ETCD_WATCH_EVENTS_H
 #define _PAXOS_ETCD_WATCH_EVENTS_H
 
+#include "answer.h"
 #include "gateway/pull.h"
 
 /**

@@ -5,21 +5,21 @@
 #include <string.h>
 #include <linux/genetlink.h>
 #include "common/netlink.h"
-#include "gateway/gateway.h"
 #include "gateway/group.h"
 #include "gateway/store.h"
 #include "kernel.h"
+#include "lib/client.h"
 
 #define CALLS	 65536
 #define LEASES	 64
 #define MESSAGE	 (1 << 20)
-/* What store.c has left for a question, if others wait to travel with it. */
-#define QUESTION (NETLINK_REQUEST_MAX - 3500)
 
 struct kernel kernel;
 
 static struct store_call *calls[CALLS];
+static struct paxos_call *requests[CALLS];
 static size_t n_calls;
+static struct paxos_client client = { .group = 1 };
 static bool held[32];
 static uint64_t seen;
 static struct {
@@ -40,7 +40,11 @@ void kernel_stop(void)
 	memset(&kernel, 0, sizeof(kernel));
 	memset(leases, 0, sizeof(leases));
 	memset(held, 0, sizeof(held));
-	n_calls = 0;
+	while (n_calls)
+		free(requests[--n_calls]);
+	free(client.pairs);
+	client.pairs = NULL;
+	client.n_pairs = 0;
 }
 
 void kernel_hold(uint8_t cmd, bool hold)
@@ -231,7 +235,7 @@ static int watch(const struct nlattr *const attrs[], struct nlmsghdr *answer)
 		put_pair(answer, version, 0, old);
 		shown++;
 	}
-	if (!shown && netlink_u32(attrs[PAXOS_KV_A_TIMEOUT]) > 1)
+	if (!shown && !netlink_u32(attrs[PAXOS_KV_A_TIMEOUT]))
 		return 1;
 	if (i < kernel.n) {
 		revision = kernel.history[i].revision;
@@ -378,6 +382,23 @@ static uint8_t operate(const struct nlattr *const item[], const char *key,
 	return PAXOS_KV_STATUS_MALFORMED;
 }
 
+static size_t entry_size(const struct nlmsghdr *question)
+{
+	const struct nlattr *attr, *part;
+	size_t size = 0;
+
+	mnl_attr_for_each(attr, question, sizeof(struct genlmsghdr)) {
+		if (mnl_attr_get_type(attr) != PAXOS_KV_A_ITEM)
+			continue;
+		size += 16;
+		mnl_attr_for_each_nested(part, attr)
+			if (mnl_attr_get_type(part) == PAXOS_KV_A_ITEM_KEY ||
+			    mnl_attr_get_type(part) == PAXOS_KV_A_ITEM_VALUE)
+				size += mnl_attr_get_payload_len(part);
+	}
+	return size;
+}
+
 static int transact(const struct nlmsghdr *question, struct nlmsghdr *answer)
 {
 	const struct nlattr *item[PAXOS_KV_A_ITEM_MAX + 1], *attr;
@@ -387,6 +408,8 @@ static int transact(const struct nlmsghdr *question, struct nlmsghdr *answer)
 	char key[KERNEL_KEY];
 	uint8_t section, status = 0;
 
+	if (entry_size(question) > PAXOS_NL_VALUE_MAX)
+		return -EMSGSIZE;
 	kernel_begin();
 	mnl_attr_for_each(attr, question, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) != PAXOS_KV_A_ITEM || status)
@@ -515,7 +538,7 @@ static int reply(const struct nlmsghdr *question, const struct nlattr *const att
 	case PAXOS_KV_CMD_BARRIER:
 		break;
 	case PAXOS_KV_CMD_TXN:
-		transact(question, answer);
+		error = transact(question, answer);
 		break;
 	case PAXOS_KV_CMD_COMPACT:
 		compact(attrs, answer);
@@ -531,6 +554,7 @@ static struct nlmsghdr *begin(uint8_t *bytes)
 {
 	struct nlmsghdr *message = mnl_nlmsg_put_header(bytes);
 
+	message->nlmsg_type = NLMSG_MIN_TYPE;
 	mnl_nlmsg_put_extra_header(message, sizeof(struct genlmsghdr));
 	return message;
 }
@@ -543,55 +567,61 @@ static void parse(const struct nlmsghdr *message, const struct nlattr **attrs)
 		attrs[mnl_attr_get_type(attr)] = attr;
 }
 
-/* The answer of a dump has one message for each lease. */
 static void dump(struct store_call *call)
 {
-	static uint8_t bytes[1024];
-	const struct store_answer over = { .text = "" };
+	struct paxos_result lease = { .text = "", .partial = true };
 	size_t i;
 
 	for (i = 0; i < LEASES; i++) {
-		struct nlmsghdr *message = begin(bytes);
-		struct store_answer answer = { .text = "", .message = message };
-
-		if (!leases[i].id)
-			continue;
-		mnl_attr_put_u64(message, PAXOS_KV_A_LEASE, leases[i].id);
-		parse(message, answer.attrs);
-		call->part(call, &answer);
+		lease.lease = leases[i].id;
+		if (lease.lease)
+			call->done(call, &lease);
 	}
-	call->done(call, &over);
+}
+
+static void unlist(size_t i)
+{
+	calls[i]->asked = false;
+	free(requests[i]);
+	n_calls--;
+	memmove(&calls[i], &calls[i + 1], (n_calls - i) * sizeof(*calls));
+	memmove(&requests[i], &requests[i + 1], (n_calls - i) * sizeof(*requests));
+}
+
+/* False: it has to wait. */
+static bool respond(struct paxos_call *request, struct nlmsghdr *message,
+		    struct paxos_result *answer)
+{
+	const struct nlmsghdr *question = request->main.header;
+	const struct genlmsghdr *header = mnl_nlmsg_get_payload(question);
+	const struct nlattr *attrs[PAXOS_KV_A_MAX + 1] = { NULL };
+
+	if (held[header->cmd])
+		return false;
+	parse(question, attrs);
+	if (request->op != PAXOS_OP_LEASES)
+		answer->error = reply(question, attrs, header->cmd, message);
+	if (answer->error == 1)
+		return false;
+	kernel.asked[header->cmd]++;
+	if (!answer->error)
+		decode(request, message, answer);
+	if (request->op != PAXOS_OP_WATCH && answer->revision > seen)
+		seen = answer->revision;
+	return true;
 }
 
 static bool answer_call(size_t i)
 {
-	static uint8_t from[QUESTION], to[MESSAGE];
+	static uint8_t to[MESSAGE] __attribute__((aligned(8)));
+	struct paxos_result answer = { .text = "", .error = requests[i]->error };
 	struct store_call *call = calls[i];
-	struct nlmsghdr *question = begin(from), *message = begin(to);
-	struct store_answer answer = { .text = "", .message = message };
-	const struct nlattr *attrs[PAXOS_KV_A_MAX + 1] = { NULL };
 
-	if (held[call->cmd])
+	if (!answer.error && !respond(requests[i], begin(to), &answer))
 		return false;
-	if (call->write)
-		call->write(call, question);
-	parse(question, attrs);
-	if (!call->part) {
-		answer.error = reply(question, attrs, call->cmd, message);
-		if (answer.error == 1)
-			return false;
-	}
-	kernel.asked[call->cmd]++;
-	memmove(&calls[i], &calls[i + 1], (--n_calls - i) * sizeof(*calls));
-	call->asked = false;
-	if (call->part) {
+	if (requests[i]->op == PAXOS_OP_LEASES)
 		dump(call);
-		return true;
-	}
-	parse(message, answer.attrs);
-	if (call->cmd != PAXOS_KV_CMD_WATCH && !answer.error &&
-	    netlink_u64(answer.attrs[PAXOS_KV_A_REVISION]) > seen)
-		seen = netlink_u64(answer.attrs[PAXOS_KV_A_REVISION]);
+	unlist(i);
 	call->done(call, &answer);
 	/* Answers are valid for a moment only. */
 	memset(to, 0xee, 4096);
@@ -616,12 +646,27 @@ void kernel_run(void)
 		;
 }
 
-void store_ask(struct store *store, struct store_call *call)
+void store_ask(struct store *store, struct store_call *call,
+	       const struct paxos_request *request, store_done done)
 {
+	const char *text;
+	const int error = encode_check(request, &text);
+	struct paxos_call *encoded =
+		calloc(1, sizeof(*encoded) + (error ? 0 : encode_size(request)));
+
 	(void)store;
 	if (call->asked || n_calls == CALLS)
 		abort();
+	encoded->client = &client;
+	encoded->error = error;
+	if (!error)
+		encode(encoded, request);
+	/* The library sets this when it sends; here 0 means that a watch waits. */
+	if (!error && request->flags & PAXOS_F_NOWAIT)
+		*(uint32_t *)mnl_attr_get_payload(encoded->main.timeout) = 1;
 	call->asked = true;
+	call->done = done;
+	requests[n_calls] = encoded;
 	calls[n_calls++] = call;
 }
 
@@ -630,19 +675,9 @@ void store_forget(struct store *store, struct store_call *call)
 	size_t i;
 
 	(void)store;
-	for (i = 0; call->asked && i < n_calls; i++) {
-		if (calls[i] != call)
-			continue;
-		memmove(&calls[i], &calls[i + 1],
-			(--n_calls - i) * sizeof(*calls));
-		call->asked = false;
-	}
-}
-
-void store_put_timeout(struct store_call *call, struct nlmsghdr *message)
-{
-	(void)call;
-	mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, STORE_TIMEOUT);
+	for (i = 0; call->asked && i < n_calls; i++)
+		if (calls[i] == call)
+			unlist(i);
 }
 
 uint64_t store_seen(const struct store *store)

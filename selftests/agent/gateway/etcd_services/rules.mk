@@ -8,20 +8,14 @@ ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate clus
 	$(addprefix agent/gateway/,hub leader message pull space)
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent
-$(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% agent/common/netlink \
-		agent/lib/module_missing)
-	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(ETCD_WRAPS)))
-$(filter-out %/test_store,$(ETCD_SERVICE_TESTS)): $(call safe,$(ETCD_SERVICES) \
-	agent/common/address $(addprefix selftests/agent/gateway/etcd_services/,kernel client))
+$(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% $(ETCD_SERVICES) agent/common/address \
+		agent/common/netlink $(addprefix agent/lib/,decode encode module_missing) \
+		$(addprefix selftests/agent/gateway/etcd_services/,kernel client))
+	$(call link_safe,-lcmocka -lmnl -lsystemd)
 
 # This one sends bytes, as clients do.
 $(B)/selftests/agent/gateway/etcd_services/test_any: $(call safe,selftests/agent/gateway/draw \
 	agent/gateway/protobuf_read agent/gateway/protobuf_write)
-
-# This one is the kernel itself.
-$(B)/selftests/agent/gateway/etcd_services/test_store: $(call safe,agent/gateway/store)
-$(B)/selftests/agent/gateway/etcd_services/test_store: ETCD_WRAPS := netlink_open netlink_open_kv \
-	netlink_close netlink_fd mnl_socket_sendto recv
 
 UNIT_TESTS += $(ETCD_SERVICE_TESTS)
 unit-etcd-services: $(ETCD_SERVICE_TESTS)
