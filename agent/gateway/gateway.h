@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 #include <systemd/sd-event.h>
-#include "etcd/settings.h"
+#include "settings.h"
 
 struct store;
 struct wire;

@@ -15,7 +15,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <systemd/sd-event.h>
-#include "etcd/settings.h"
+#include "settings.h"
 
 #define WIRE_METHODS  64
 #define WIRE_STATUSES 17	/* of enum grpc_status */

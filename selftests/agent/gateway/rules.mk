@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # The way from a client's socket to etcd's methods, without a store: echo.c has some.
 GATEWAY_SOURCES := $(addprefix agent/gateway/,buffer call connection grpc http1 \
-	http1_answer http1_head http2 json_read json_write listen message protobuf_read \
-	protobuf_write etcd/api etcd/metrics_page etcd/settings) $(ETCD_COMMON) \
+	http1_head http2 json_read json_write listen message metrics protobuf_read \
+	protobuf_write settings etcd/api etcd/http) $(ETCD_COMMON) \
 	selftests/agent/gateway/echo
 GATEWAY_CLIENT := selftests/agent/gateway/client selftests/agent/gateway/draw
 
@@ -12,7 +12,7 @@ $(call safe,agent/gateway/message-alone): agent/gateway/message.c Makefile
 	$(call compile,$(SANITIZE) -DARENA_ALONE)
 
 # The program itself, for clients that nobody here wrote.
-$(B)/gateway/paxos-etcd: $(call safe,agent/gateway/etcd/main) $(GATEWAY_SAFE)
+$(B)/gateway/paxos-etcd: $(call safe,agent/gateway/main) $(GATEWAY_SAFE)
 	$(call link_safe,$(ETCD_LIBS))
 
 GATEWAY_TESTS := $(patsubst selftests/agent/gateway/%.c,$(B)/gateway/%, \

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "gateway/etcd/settings.h"
+#include "gateway/settings.h"
 
 static char path[] = "/tmp/paxos-etcd-conf.XXXXXX";
 static char error[1024];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Print the metrics of a paxos-etcd whose calls have ended in every way. */
 #include <stdio.h>
-#include "gateway/etcd/metrics.h"
+#include "gateway/metrics.h"
 #include "gateway/wire.h"
 
 int main(void)

@@ -6,12 +6,12 @@
 #include "common/daemon.h"
 #include "common/metrics.h"
 #include "common/say.h"
-#include "gateway/gateway.h"
-#include "gateway/leader.h"
-#include "gateway/listen.h"
+#include "gateway.h"
+#include "leader.h"
+#include "listen.h"
 #include "metrics.h"
-#include "gateway/store.h"
-#include "gateway/wire.h"
+#include "store.h"
+#include "wire.h"
 
 #define LEAVE_US 2000000	/* for calls that are under way */
 #define AGAIN_US 1000000

@@ -7,8 +7,8 @@
 #include <unistd.h>
 #include <linux/paxos_keys.h>
 #include "common/config_table.h"
-#include "gateway/listen.h"
-#include "gateway/message.h"
+#include "listen.h"
+#include "message.h"
 #include "settings.h"
 
 static const char *set_group(struct settings *settings, const char *value)

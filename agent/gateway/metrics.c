@@ -2,9 +2,9 @@
 /* The page for Prometheus. No sockets, no files. */
 
 #include "common/metrics.h"
-#include "gateway/call.h"
+#include "call.h"
 #include "metrics.h"
-#include "gateway/wire.h"
+#include "wire.h"
 
 static const char *const statuses[WIRE_STATUSES] = {
 	"OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound",

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <string.h>
-#include "etcd/api.h"
-#include "http1.h"
-#include "json.h"
+#include "api.h"
+#include "gateway/http1.h"
+#include "gateway/json.h"
 
 /* As etcd's gateway has them. */
 static unsigned int code_of(enum grpc_status status)
