@@ -14,7 +14,7 @@
 struct call;
 struct gateway;
 
-/* Of gRPC; the JSON gateway makes HTTP statuses of them, as etcd's does. */
+/* Of gRPC; for HTTP/1, the dialect makes statuses of HTTP of them. */
 enum grpc_status {
 	GRPC_OK = 0,
 	GRPC_CANCELLED = 1,
@@ -36,10 +36,9 @@ enum grpc_status {
 };
 
 /**
- * struct method - one of etcd's
+ * struct method - one that the gateway serves
  * @path: of gRPC, "/etcdserverpb.KV/Range"
- * @json: of the JSON gateway, "kv/range", which stands below /v3/, /v3beta/ and
- *        /v3alpha/; up to two
+ * @json: up to two paths for HTTP/1, "kv/range", which the dialect looks up
  * @request: its messages
  * @response: its messages
  * @many_requests: the client sends any number of requests
@@ -77,7 +76,7 @@ extern const struct method methods[];
  * Without @many_responses this ends the call: @call is gone, and its arena.
  */
 void call_reply(struct call *call, const void *response);
-/* End the call with an error, in etcd's own words where clients look at them. */
+/* End the call with an error, in the service's own words where clients look at them. */
 __attribute__((format(printf, 3, 4)))
 void call_fail(struct call *call, enum grpc_status status, const char *format, ...);
 /* End a call with @many_responses well. */

@@ -2,7 +2,7 @@
 #ifndef _PAXOS_ETCD_GATEWAY_H
 #define _PAXOS_ETCD_GATEWAY_H
 
-/* What all parts of paxos-etcd share. One thread runs them all, in @event's loop. */
+/* What all parts of a gateway share. One thread runs them all, in @event's loop. */
 
 #include <stdbool.h>
 #include <systemd/sd-event.h>
@@ -14,7 +14,7 @@ struct wire;
 /**
  * struct gateway - one process
  * @event: sockets and timers of every part are sources of this loop
- * @settings: of etcd.conf
+ * @settings: of its configuration file
  * @store: the group's store in the kernel (store.h)
  * @wire: the clients (wire.h)
  * @stops: a signal came, or @lost

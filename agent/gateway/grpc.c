@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "dialect.h"
 #include "http2.h"
 #include "protobuf.h"
 
@@ -298,7 +299,7 @@ void grpc_begin(struct stream *stream)
 		return;
 	}
 	if (wire->leaving)
-		finish(stream, GRPC_UNAVAILABLE, "etcdserver: server stopped");
+		finish(stream, GRPC_UNAVAILABLE, dialect.stopped);
 	else if (connection_surplus(stream->http2->connection))
 		finish(stream, GRPC_RESOURCE_EXHAUSTED, "too many connections");
 	else if (stream->method)

@@ -2,149 +2,137 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "etcd/api.h"
+#include "dialect.h"
 #include "http1.h"
-#include "json.h"
 
-#define VERSION "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}"
-
-#define MESSAGE_MEMORY (64 << 20)
 /* A request, and the beginning of others that a client sends ahead. */
 #define IN_MOST (WIRE_REQUEST + (1 << 20))
 
-static const struct method *find_method(struct bytes path)
+const char *http1_reason(unsigned int code)
 {
-	static const char *const roots[] = { "/v3/", "/v3beta/", "/v3alpha/" };
-	const struct method *method;
-	size_t length;
+	static const struct {
+		unsigned int code;
+		const char *text;
+	} reasons[] = {
+		{ 200, "OK" }, { 400, "Bad Request" }, { 401, "Unauthorized" },
+		{ 403, "Forbidden" }, { 404, "Not Found" },
+		{ 405, "Method Not Allowed" }, { 408, "Request Timeout" },
+		{ 409, "Conflict" }, { 412, "Precondition Failed" },
+		{ 413, "Request Entity Too Large" },
+		{ 429, "Too Many Requests" }, { 500, "Internal Server Error" },
+		{ 501, "Not Implemented" }, { 503, "Service Unavailable" },
+		{ 504, "Gateway Timeout" },
+	};
 	unsigned int i;
 
-	for (i = 0; i < sizeof(roots) / sizeof(roots[0]); i++) {
-		length = strlen(roots[i]);
-		if (path.length > length && !memcmp(path.at, roots[i], length))
-			break;
-	}
-	if (i == sizeof(roots) / sizeof(roots[0]))
-		return NULL;
-	path.at += length;
-	path.length -= length;
-	for (method = methods; method->path; method++)
-		for (i = 0; i < 2 && method->json[i]; i++)
-			if (bytes_are(path, method->json[i]))
-				return method;
-	return NULL;
+	for (i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++)
+		if (reasons[i].code == code)
+			return reasons[i].text;
+	return "";
 }
 
-static bool begin_call(struct http1 *http1, const struct method *method)
+/* @length: of the body; -1: it comes in chunks. */
+static void begin(struct http1 *http1, unsigned int code, ssize_t length)
 {
-	http1->method = method;
-	http1->call = call_new(http1->connection->wire, method, &http1_carrier,
-			       http1, 0);
-	if (!http1->call)
-		http1_refuse(http1, GRPC_RESOURCE_EXHAUSTED,
-			     "too many requests at a time");
-	return http1->call;
+	struct buffer *out = &http1->connection->out;
+	char head[256];
+	int n;
+
+	/* Only the end of the connection tells old clients that all is there. */
+	if (length < 0 && http1->head.old)
+		http1->ends = true;
+	n = snprintf(head, sizeof(head),
+		     "HTTP/1.1 %u %s\r\nContent-Type: application/json\r\n%s",
+		     code, http1_reason(code),
+		     http1->ends     ? "Connection: close\r\n" :
+		     http1->head.old ? "Connection: keep-alive\r\n" :
+				       "");
+	if (length >= 0)
+		n += snprintf(head + n, sizeof(head) - n,
+			      "Content-Length: %zd\r\n", length);
+	else if (!http1->head.old)
+		n += snprintf(head + n, sizeof(head) - n,
+			      "Transfer-Encoding: chunked\r\n");
+	buffer_add(out, head, n);
+	buffer_add(out, "\r\n", 2);
+	http1->begun = true;
 }
 
-/* Healthy: the list of alarms, which needs a quorum, can be read and is empty. */
-static void take_health(struct http1 *http1)
+void http1_answer(struct http1 *http1, unsigned int code, const char *body,
+		  size_t length)
 {
-	static const char path[] = "/etcdserverpb.Maintenance/Alarm";
-	const struct bytes bytes = { (const uint8_t *)path, strlen(path) };
-	/* It has to outlive this function. */
-	static const struct api_alarm_request request = {
-		.action = API_ALARM_GET,
-	};
-	const struct method *method = call_method(bytes);
-
-	if (!method)
-		http1_refuse(http1, GRPC_UNIMPLEMENTED, "no alarms are served");
-	else if (begin_call(http1, method))
-		call_take(http1->call, &request);
+	begin(http1, code, length);
+	if (!http1->head.bare)
+		buffer_add(&http1->connection->out, body, length);
+	connection_dirty(http1->connection);
 }
 
-/* Without a request, all of its fields are 0. */
-static void take_one(struct http1 *http1, struct bytes body)
+void http1_part(struct http1 *http1, const struct buffer *part)
 {
-	struct arena *arena = call_arena(http1->call);
-	const struct message *message = http1->method->request;
-	void *request = arena_take(arena, message->size);
-	const char *why = "out of memory";
-	size_t used;
+	struct buffer *out = &http1->connection->out;
+	char size[20];
 
-	if (request)
-		why = json_read(message, request, body, &used, arena);
-	if (why)
-		call_abort(http1->call, GRPC_INVALID_ARGUMENT, "%s", why);
-	else
-		call_take(http1->call, request);
+	if (!http1->begun)
+		begin(http1, 200, -1);
+	snprintf(size, sizeof(size), "%zx\r\n", part->length);
+	if (!http1->head.old)
+		buffer_text(out, size);
+	buffer_add(out, buffer_at(part), part->length);
+	if (!http1->head.old)
+		buffer_add(out, "\r\n", 2);
+	connection_dirty(http1->connection);
 }
 
-/* One after the other stands there. */
-static void take_many(struct http1 *http1, struct bytes body)
+void http1_end_parts(struct http1 *http1)
 {
-	const struct message *message = http1->method->request;
-	struct arena *arena;
-	const char *why;
-	void *request;
-	size_t used;
+	if (!http1->begun)
+		begin(http1, 200, -1);
+	if (!http1->head.old)
+		buffer_text(&http1->connection->out, "0\r\n\r\n");
+}
 
-	do {
-		arena = arena_new(MESSAGE_MEMORY);
-		request = arena ? arena_take(arena, message->size) : NULL;
-		why = "out of memory";
-		used = 0;
-		if (request)
-			why = json_read(message, request, body, &used, arena);
-		if (why)
-			call_abort(http1->call, GRPC_INVALID_ARGUMENT, "%s",
-				   why);
-		else if (used)
-			call_take(http1->call, request);
-		arena_free(arena);
-		body.at += used;
-		body.length -= used;
-	} while (http1->call && used);
-	if (http1->call)
-		call_closed(http1->call);
+void http1_call_ended(struct http1 *http1)
+{
+	http1->call = NULL;
+	connection_dirty(http1->connection);
+	/* There may be another request already. */
+	if (!http1->working && http1->in.length)
+		connection_roomy(http1->connection);
+}
+
+bool http1_full(void *context)
+{
+	struct http1 *http1 = context;
+	const size_t out = http1->connection->out.length;
+
+	if (out > WIRE_STREAM_FULL ||
+	    (out && http1->connection->wire->waiting > WIRE_FULL))
+		http1->full = true;
+	return http1->full;
 }
 
 static void take_request(struct http1 *http1, struct bytes body)
 {
-	const struct head *head = &http1->head;
-
 	http1->has_head = false;
 	http1->begun = false;
-	http1->ends = !head->keep || http1->connection->wire->leaving;
-	if (head->page)
-		http1_refuse(http1, GRPC_PERMISSION_DENIED,
-			     "web pages may not use this");
+	http1->ends = !http1->head.keep || http1->connection->wire->leaving;
+	if (http1->head.page)
+		dialect.refuse(http1, 403, GRPC_PERMISSION_DENIED,
+			       "web pages may not use this");
 	else if (http1->connection->wire->leaving)
-		http1_refuse(http1, GRPC_UNAVAILABLE,
-			     "etcdserver: server stopped");
+		dialect.refuse(http1, 503, GRPC_UNAVAILABLE, dialect.stopped);
 	else if (connection_surplus(http1->connection))
-		http1_refuse(http1, GRPC_RESOURCE_EXHAUSTED,
-			     "too many connections");
-	else if (http1->version && head->get)
-		http1_answer(http1, 200, VERSION, strlen(VERSION));
-	else if (http1->health && head->get)
-		take_health(http1);
-	else if (http1->health || http1->version ||
-		 (http1->method && !head->post))
-		http1_refuse_as(http1, 405, GRPC_UNIMPLEMENTED,
-				"Method Not Allowed");
-	else if (!http1->method)
-		http1_refuse(http1, GRPC_NOT_FOUND, "Not Found");
-	else if (begin_call(http1, http1->method))
-		(http1->method->many_requests ? take_many : take_one)(http1,
-								      body);
+		dialect.refuse(http1, 429, GRPC_RESOURCE_EXHAUSTED,
+			       "too many connections");
+	else
+		dialect.request(http1, body);
 }
 
 /* The client has sent what ends the connection. */
 static bool fails(struct http1 *http1, unsigned int code, const char *text)
 {
 	http1->ends = true;
-	http1_refuse_as(http1, code, GRPC_INVALID_ARGUMENT, text);
+	dialect.refuse(http1, code, GRPC_INVALID_ARGUMENT, text);
 	buffer_empty(&http1->in);
 	return false;
 }
@@ -234,10 +222,9 @@ static bool take_head(struct http1 *http1)
 	if (!result)
 		return false;
 	if (head->length > WIRE_REQUEST)
-		return fails(http1, 413, "etcdserver: request is too large");
-	http1->method = find_method(head->path);
-	http1->version = bytes_are(head->path, "/version");
-	http1->health = bytes_are(head->path, "/health");
+		return fails(http1, 413, dialect.too_large);
+	buffer_empty(&http1->target);
+	buffer_add(&http1->target, head->target.at, head->target.length);
 	http1->has_head = true;
 	buffer_drop(in, head->size);
 	if (head->waits && !in->length) {
@@ -251,7 +238,7 @@ static bool take_head(struct http1 *http1)
 static void work(struct http1 *http1)
 {
 	http1->working = true;
-	while (!http1->call && !http1->ends && !http1_carrier.full(http1) &&
+	while (!http1->call && !http1->ends && !http1_full(http1) &&
 	       (http1->in.length || http1->has_head)) {
 		if (!http1->has_head && !take_head(http1))
 			break;
@@ -312,8 +299,7 @@ static void leave(void *session)
 
 	http1->ends = true;
 	if (http1->call && http1->method->many_responses)
-		call_abort(http1->call, GRPC_UNAVAILABLE,
-			   "etcdserver: server stopped");
+		call_abort(http1->call, GRPC_UNAVAILABLE, dialect.stopped);
 }
 
 static void end(void *session)
@@ -326,6 +312,7 @@ static void end(void *session)
 	if (call)
 		call_gone(call);
 	buffer_free(&http1->in);
+	buffer_free(&http1->target);
 	buffer_free(&http1->body);
 	free(http1);
 }

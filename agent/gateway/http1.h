@@ -2,7 +2,7 @@
 #ifndef _PAXOS_ETCD_HTTP1_H
 #define _PAXOS_ETCD_HTTP1_H
 
-/* Inside of the HTTP/1 connection: http1.c takes requests, http1_answer.c answers. */
+/* A connection of HTTP/1. What its requests mean is up to the dialect. */
 
 #include "carrier.h"
 #include "connection.h"
@@ -12,12 +12,11 @@
  * struct http1 - a connection, with one request at a time
  * @in: what came, and is not used yet
  * @head: of the request
+ * @target: its path and query
  * @body: of one that comes in chunks
  * @has_head: its body is awaited
  * @call: NULL: it has not begun, or is answered
- * @method: of it; NULL: there is none at that path
- * @health, @version: somebody asks whether calls are served, or by what
- * @alarmed: the answer for @health has an alarm that counts
+ * @method: of @call
  * @begun: the client has got the head of the answer
  * @ends: no more requests: the connection ends after the answer
  * @working: requests are being taken right now
@@ -27,28 +26,28 @@ struct http1 {
 	struct connection *connection;
 	struct buffer in;
 	struct head head;
+	struct buffer target;
 	struct buffer body;
 	bool has_head;
 	struct call *call;
 	const struct method *method;
-	bool health;
-	bool version;
-	bool alarmed;
 	bool begun;
 	bool ends;
 	bool working;
 	bool full;
 };
 
-extern const struct carrier http1_carrier;
-
 /* @body: JSON */
 void http1_answer(struct http1 *http1, unsigned int code, const char *body,
 		  size_t length);
-/* An error that JSON clients of etcd understand. */
-void http1_refuse(struct http1 *http1, enum grpc_status status, const char *text);
-/* The same, with an HTTP status of its own. */
-void http1_refuse_as(struct http1 *http1, unsigned int code, enum grpc_status status,
-		     const char *text);
+/* Send one part of an answer of unknown length, with status 200; end that answer. */
+void http1_part(struct http1 *http1, const struct buffer *part);
+void http1_end_parts(struct http1 *http1);
+/* "Not Found" for 404. */
+const char *http1_reason(unsigned int code);
+
+/* For the dialect's struct carrier: @full, and the last thing that @end does. */
+bool http1_full(void *context);
+void http1_call_ended(struct http1 *http1);
 
 #endif

@@ -31,16 +31,12 @@ static bool cut(struct word *text, char end, struct word *word)
 
 static bool read_first(struct head *head, struct word line)
 {
-	struct word method, path, end;
+	struct word method, path;
 
 	if (!cut(&line, ' ', &method) || !cut(&line, ' ', &path) ||
 	    !path.length || path.at[0] != '/')
 		return false;
-	head->path.at = (const uint8_t *)path.at;
-	head->path.length = cut(&path, '?', &end) ? end.length : path.length;
-	while (!head->no_alarm && cut(&path, '&', &end))
-		head->no_alarm = is(end, "exclude=NOSPACE");
-	head->no_alarm |= is(path, "exclude=NOSPACE");
+	head->target = (struct bytes){ (const uint8_t *)path.at, path.length };
 	head->post = is(method, "POST");
 	head->get = is(method, "GET");
 	head->bare = is(method, "HEAD");

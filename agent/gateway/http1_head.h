@@ -9,18 +9,17 @@
 /**
  * struct head - the first line of a request, and its headers as far as they matter
  * @size: of all of it
- * @path: without ? and what follows; it stays where it was
+ * @target: path and query; it stays where it was
  * @length: of the body, if it is not @chunked
  * @bare: HEAD: the answer has no body
  * @old: HTTP/1.0, which has no chunks
  * @keep: more requests may follow on this connection
  * @waits: the client sends the body only when it is told to (Expect: 100-continue)
- * @no_alarm: the query has exclude=NOSPACE
  * @page: a web page in somebody's browser asks
  */
 struct head {
 	size_t size;
-	struct bytes path;
+	struct bytes target;
 	size_t length;
 	bool post;
 	bool get;
@@ -29,7 +28,6 @@ struct head {
 	bool old;
 	bool keep;
 	bool waits;
-	bool no_alarm;
 	bool page;
 };
 

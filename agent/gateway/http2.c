@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include <string.h>
+#include "dialect.h"
 #include "http2.h"
 
 #define STREAM_WINDOW	  (1 << 20)
@@ -237,8 +238,7 @@ static void leave(void *session)
 	/* Others will still be answered. */
 	for (stream = http2->streams; stream; stream = stream->next)
 		if (stream->call && stream->method->many_responses)
-			call_abort(stream->call, GRPC_UNAVAILABLE,
-				   "etcdserver: server stopped");
+			call_abort(stream->call, GRPC_UNAVAILABLE, dialect.stopped);
 	nghttp2_submit_goaway(
 		http2->session, NGHTTP2_FLAG_NONE,
 		nghttp2_session_get_last_proc_stream_id(http2->session),
@@ -252,8 +252,7 @@ static void no_leader(void *session)
 
 	for (stream = http2->streams; stream; stream = stream->next)
 		if (stream->call && stream->needs_leader)
-			call_abort(stream->call, GRPC_UNAVAILABLE,
-				   "etcdserver: no leader");
+			call_abort(stream->call, GRPC_UNAVAILABLE, dialect.no_leader);
 }
 
 static void end(void *session)

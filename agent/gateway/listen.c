@@ -15,9 +15,9 @@
 #include "common/address.h"
 #include "common/say.h"
 #include "connection.h"
+#include "dialect.h"
 #include "listen.h"
 
-#define PORT	2379
 #define BACKLOG 1024
 #define FILES	(WIRE_CONNECTIONS + WIRE_SURPLUS + 64)
 
@@ -29,17 +29,22 @@ union place {
 
 const char *listen_parse(char place[LISTEN_SIZE], const char *text)
 {
+	static char local[256];
 	union address address;
 	const char *should;
 
 	if (text[0] == '/')
 		return snprintf(place, LISTEN_SIZE, "%s", text) < LISTEN_SIZE ?
 			       NULL : "a path of at most 107 bytes";
-	should = address_resolve(&address, text, PORT, AF_INET);
+	should = address_resolve(&address, text, dialect.port, AF_INET);
 	if (should && address_is_name(text))
 		return should;
-	if (should || !address_loopback(&address))
-		return "the path of a unix socket, 127.0.0.1:2379 or [::1]:2379. Other hosts need TLS: etcd.conf(5) shows how to put it in front";
+	if (should || !address_loopback(&address)) {
+		snprintf(local, sizeof(local),
+			 "the path of a unix socket, 127.0.0.1:%u or [::1]:%u. Other hosts need TLS: %s.conf(5) shows how to put it in front",
+			 dialect.port, dialect.port, dialect.name);
+		return local;
+	}
 	address_name(&address, place);
 	return NULL;
 }
@@ -224,8 +229,8 @@ static int take_given(struct gateway *gateway, char *error, size_t size)
 		    !is_loopback(&place)) {
 			snprintf(
 				error, size,
-				"the socket unit must have up to %d unix sockets and loopback addresses: other hosts need TLS, see etcd.conf(5)",
-				SETTINGS_LIST);
+				"the socket unit must have up to %d unix sockets and loopback addresses: other hosts need TLS, see %s.conf(5)",
+				SETTINGS_LIST, dialect.name);
 			return -EXIT_REFUSES;
 		}
 		if (watch(gateway, SD_LISTEN_FDS_START + i)) {

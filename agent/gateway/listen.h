@@ -2,7 +2,7 @@
 #ifndef _PAXOS_ETCD_LISTEN_H
 #define _PAXOS_ETCD_LISTEN_H
 
-/* Where clients connect: see Listen in etcd.conf(5). */
+/* Where clients connect: see Listen in the manual of the configuration file. */
 
 #include <stddef.h>
 #include "common/daemon.h"

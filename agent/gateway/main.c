@@ -6,6 +6,7 @@
 #include "common/daemon.h"
 #include "common/metrics.h"
 #include "common/say.h"
+#include "dialect.h"
 #include "gateway.h"
 #include "leader.h"
 #include "listen.h"
@@ -94,7 +95,7 @@ static int run(struct gateway *gateway)
 	} else {
 		sd_event_set_watchdog(gateway->event, true);
 		sd_notify(0, "READY=1\nSTATUS=");
-		say_notice("serving etcd's clients at %s%s",
+		say_notice("serving %s's clients at %s%s", dialect.name,
 			   gateway->wire->given ? "the sockets of systemd" :
 						  gateway->settings.listen[0],
 			   !gateway->wire->given &&
@@ -129,7 +130,7 @@ int main(int argc, char **argv)
 	const char *path;
 	bool check;
 
-	path = daemon_arguments(argc, argv, "paxos-etcd", SETTINGS_FILE, &check);
+	path = daemon_arguments(argc, argv, dialect.program, dialect.file, &check);
 	if (settings_read(&gateway.settings, path, error, sizeof(error))) {
 		say_error("%s", error);
 		return check ? EXIT_FAILURE : EXIT_REFUSES;

@@ -2,7 +2,7 @@
 /* The page for Prometheus. No sockets, no files. */
 
 #include "common/metrics.h"
-#include "call.h"
+#include "dialect.h"
 #include "metrics.h"
 #include "wire.h"
 
@@ -41,9 +41,11 @@ static void add_calls(struct metrics_page *page,
 
 bool metrics_fill(FILE *out, void *context)
 {
-	struct metrics_page page = { .out = out, .prefix = "paxos_etcd_" };
 	const struct wire_counters *counters = context;
+	char prefix[32];
+	struct metrics_page page = { .out = out, .prefix = prefix };
 
+	snprintf(prefix, sizeof(prefix), "paxos_%s_", dialect.name);
 	metrics_single(&page, "connections", "gauge", "Clients that are connected.",
 		       read_counter(&counters->connections));
 	metrics_single(&page, "connections_total", "counter", "Clients that have connected.",

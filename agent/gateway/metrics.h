@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-#ifndef _PAXOS_ETCD_METRICS_H
-#define _PAXOS_ETCD_METRICS_H
+#ifndef _PAXOS_GATEWAY_METRICS_H
+#define _PAXOS_GATEWAY_METRICS_H
 
 #include <stdbool.h>
 #include <stdio.h>

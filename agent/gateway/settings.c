@@ -6,17 +6,16 @@
 #include <string.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
-#include "common/config_table.h"
+#include "dialect.h"
 #include "listen.h"
-#include "message.h"
 #include "settings.h"
 
-static const char *set_group(struct settings *settings, const char *value)
+const char *settings_group(struct settings *settings, const char *value)
 {
 	return config_set_group(&settings->group, value);
 }
 
-static const char *add_listen(struct settings *settings, const char *value)
+const char *settings_listen(struct settings *settings, const char *value)
 {
 	char place[LISTEN_SIZE];
 	const char *should = listen_parse(place, value);
@@ -32,12 +31,13 @@ static const char *add_listen(struct settings *settings, const char *value)
 }
 
 /* Clients must not touch what paxosctl and paxos-dlm keep in the same store. */
-static const char *set_prefix(struct settings *settings, const char *value)
+const char *settings_prefix(struct settings *settings, const char *value)
 {
 	static const char *const others[] = {
 		PAXOS_KEYS_LOCK,    PAXOS_KEYS_ELECT, PAXOS_KEYS_QUEUE,
 		PAXOS_KEYS_SERVICE, PAXOS_KEYS_DLM,
 	};
+	static char should[SETTINGS_TEXT];
 	const size_t length = strlen(value);
 	unsigned int i;
 
@@ -46,67 +46,35 @@ static const char *set_prefix(struct settings *settings, const char *value)
 			return "another one: locks, elections, queues, services and the DLM have lock/, elect/, queue/, service/ and dlm/";
 
 	if (length < 2 || length > 64 || value[length - 1] != '/' ||
-	    value[0] == '/')
-		return "up to 64 bytes that end with /, such as etcd/";
+	    value[0] == '/') {
+		snprintf(should, sizeof(should),
+			 "up to 64 bytes that end with /, such as %s", dialect.prefix);
+		return should;
+	}
 	strcpy(settings->prefix, value);
 	return NULL;
 }
 
-static const char *set_advertise(struct settings *settings, const char *value)
-{
-	if (strlen(value) >= sizeof(settings->advertise) ||
-	    (strncmp(value, "http://", 7) && strncmp(value, "https://", 8) &&
-	     strncmp(value, "unix://", 7)))
-		return "a URL, such as https://db1.example.com:2379";
-	strcpy(settings->advertise, value);
-	return NULL;
-}
-
-static const char *set_metrics(struct settings *settings, const char *value)
+const char *settings_metrics(struct settings *settings, const char *value)
 {
 	return config_set_metrics(settings->metrics, value);
-}
-
-static const struct config_key keys[] = {
-	{ "Group", 0, set_group },
-	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, add_listen },
-	{ "Prefix", 0, set_prefix },
-	{ "Advertise", 0, set_advertise },
-	{ "Metrics", CONFIG_PATH, set_metrics },
-};
-
-/* Clients that ask for the members want a URL; TCP serves more of them. */
-static void find_advertise(struct settings *settings)
-{
-	const char *listen = settings->listen[0];
-	unsigned int i;
-
-	for (i = 0; i < settings->n_listen; i++)
-		if (settings->listen[i][0] != '/') {
-			listen = settings->listen[i];
-			break;
-		}
-	snprintf(settings->advertise, sizeof(settings->advertise), "%s%s",
-		 listen[0] == '/' ? "unix://" : "http://", listen);
 }
 
 /* The defaults serve, so the usual file need not be there. */
 static bool is_absent(const char *path)
 {
-	return !strcmp(path, SETTINGS_FILE) && access(path, F_OK) &&
+	return !strcmp(path, dialect.file) && access(path, F_OK) &&
 	       errno == ENOENT;
 }
 
 static int parse(struct settings *settings, struct config_lines *file)
 {
 	if (!is_absent(file->path) &&
-	    config_read_table(file, keys, sizeof(keys) / sizeof(keys[0]),
-			      settings))
+	    config_read_table(file, dialect.keys, dialect.n_keys, settings))
 		return -1;
-	if (!settings->n_listen && add_listen(settings, SETTINGS_LISTEN))
+	if (!settings->n_listen && settings_listen(settings, dialect.listen))
 		return config_fault(file, 0, "out of memory");
-	if (!settings->advertise[0])
-		find_advertise(settings);
+	dialect.complete(settings);
 	return 0;
 }
 
@@ -119,7 +87,7 @@ int settings_read(struct settings *settings, const char *path, char *error,
 	int result;
 
 	memset(settings, 0, sizeof(*settings));
-	strcpy(settings->prefix, SETTINGS_PREFIX);
+	strcpy(settings->prefix, dialect.prefix);
 	result = parse(settings, &file);
 	config_unload(&file);
 	if (result)

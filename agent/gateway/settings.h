@@ -1,17 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-#ifndef _PAXOS_ETCD_SETTINGS_H
-#define _PAXOS_ETCD_SETTINGS_H
+#ifndef _PAXOS_GATEWAY_SETTINGS_H
+#define _PAXOS_GATEWAY_SETTINGS_H
 
-/* etcd.conf: lines "Key = value", without sections. See etcd.conf(5). */
+/* A gateway's configuration file: lines "Key = value", without sections. */
 
 #include <limits.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <linux/paxos_keys.h>
 
-#define SETTINGS_FILE	"/etc/paxos/etcd.conf"
-#define SETTINGS_LISTEN "/run/paxos-etcd/etcd.sock"
-#define SETTINGS_PREFIX PAXOS_KEYS_ETCD
 #define SETTINGS_LIST	8
 #define SETTINGS_TEXT	128
 
@@ -20,7 +16,7 @@
  * @group: 0: the only one on this host
  * @listen: list of @n_listen: paths of unix sockets, and loopback addresses with port
  * @prefix: of all keys of clients in the store
- * @advertise: the URL by which clients reach this member; never ""
+ * @advertise: how clients reach this member, as the dialect spells it; never ""
  * @metrics: "": not set
  */
 struct settings {
@@ -36,5 +32,11 @@ struct settings {
 int settings_read(struct settings *settings, const char *path, char *error,
 		  size_t size);
 void settings_free(struct settings *settings);
+
+/* For the dialect's table: the keys that every gateway has. */
+const char *settings_group(struct settings *settings, const char *value);
+const char *settings_listen(struct settings *settings, const char *value);
+const char *settings_prefix(struct settings *settings, const char *value);
+const char *settings_metrics(struct settings *settings, const char *value);
 
 #endif

@@ -5,7 +5,7 @@
 /*
  * The clients: their connections, and the calls that come through them.
  *
- *	listen.c -> connection.c -> http2.c (gRPC) or http1.c (JSON) -> call.c -> methods
+ *	listen.c -> connection.c -> http2.c (gRPC) or http1.c -> call.c -> methods
  *
  * What is answered in one turn of the loop is written before the loop waits again, with
  * one write for each connection. Services are never called from there.

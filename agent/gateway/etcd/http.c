@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include "api.h"
-#include "gateway/http1.h"
 #include "gateway/json.h"
+#include "http.h"
+
+#define VERSION	  "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}"
+#define HEALTHY	  "{\"health\":\"true\"}"
+#define UNHEALTHY "{\"health\":\"false\"}"
+
+#define MESSAGE_MEMORY (64 << 20)
 
 /* As etcd's gateway has them. */
 static unsigned int code_of(enum grpc_status status)
@@ -31,82 +37,6 @@ static unsigned int code_of(enum grpc_status status)
 	return status < WIRE_STATUSES ? codes[status] : 500;
 }
 
-static const char *reason_of(unsigned int code)
-{
-	static const struct {
-		unsigned int code;
-		const char *text;
-	} reasons[] = {
-		{ 200, "OK" }, { 400, "Bad Request" }, { 401, "Unauthorized" },
-		{ 403, "Forbidden" }, { 404, "Not Found" },
-		{ 405, "Method Not Allowed" }, { 408, "Request Timeout" },
-		{ 409, "Conflict" }, { 412, "Precondition Failed" },
-		{ 413, "Request Entity Too Large" },
-		{ 429, "Too Many Requests" }, { 500, "Internal Server Error" },
-		{ 501, "Not Implemented" }, { 503, "Service Unavailable" },
-		{ 504, "Gateway Timeout" },
-	};
-	unsigned int i;
-
-	for (i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++)
-		if (reasons[i].code == code)
-			return reasons[i].text;
-	return "";
-}
-
-/* @length: of the body; -1: it comes in chunks. */
-static void begin(struct http1 *http1, unsigned int code, ssize_t length)
-{
-	struct buffer *out = &http1->connection->out;
-	char head[256];
-	int n;
-
-	/* Only the end of the connection tells old clients that all is there. */
-	if (length < 0 && http1->head.old)
-		http1->ends = true;
-	n = snprintf(head, sizeof(head),
-		     "HTTP/1.1 %u %s\r\nContent-Type: application/json\r\n%s",
-		     code, reason_of(code),
-		     http1->ends     ? "Connection: close\r\n" :
-		     http1->head.old ? "Connection: keep-alive\r\n" :
-				       "");
-	if (length >= 0)
-		n += snprintf(head + n, sizeof(head) - n,
-			      "Content-Length: %zd\r\n", length);
-	else if (!http1->head.old)
-		n += snprintf(head + n, sizeof(head) - n,
-			      "Transfer-Encoding: chunked\r\n");
-	buffer_add(out, head, n);
-	buffer_add(out, "\r\n", 2);
-	http1->begun = true;
-}
-
-void http1_answer(struct http1 *http1, unsigned int code, const char *body,
-		  size_t length)
-{
-	begin(http1, code, length);
-	if (!http1->head.bare)
-		buffer_add(&http1->connection->out, body, length);
-	connection_dirty(http1->connection);
-}
-
-/* One line of an answer that has many. */
-static void add_line(struct http1 *http1, const struct buffer *line)
-{
-	struct buffer *out = &http1->connection->out;
-	char size[20];
-
-	if (!http1->begun)
-		begin(http1, 200, -1);
-	snprintf(size, sizeof(size), "%zx\r\n", line->length);
-	if (!http1->head.old)
-		buffer_text(out, size);
-	buffer_add(out, buffer_at(line), line->length);
-	if (!http1->head.old)
-		buffer_add(out, "\r\n", 2);
-	connection_dirty(http1->connection);
-}
-
 static void write_error(struct buffer *out, enum grpc_status status,
 			unsigned int code, const char *text, bool in_stream)
 {
@@ -117,7 +47,7 @@ static void write_error(struct buffer *out, enum grpc_status status,
 		json_number("grpc_code", status);
 		json_number("http_code", code);
 		json_text("message", text, strlen(text));
-		json_string("http_status", reason_of(code));
+		json_string("http_status", http1_reason(code));
 		json_end();
 	} else {
 		json_text("error", text, strlen(text));
@@ -129,8 +59,8 @@ static void write_error(struct buffer *out, enum grpc_status status,
 		json_chomp();
 }
 
-void http1_refuse_as(struct http1 *http1, unsigned int code,
-		     enum grpc_status status, const char *text)
+void http_refuse(struct http1 *http1, unsigned int code, enum grpc_status status,
+		 const char *text)
 {
 	struct buffer body = { 0 };
 
@@ -139,10 +69,9 @@ void http1_refuse_as(struct http1 *http1, unsigned int code,
 	buffer_free(&body);
 }
 
-void http1_refuse(struct http1 *http1, enum grpc_status status,
-		  const char *text)
+static void refuse(struct http1 *http1, enum grpc_status status, const char *text)
 {
-	http1_refuse_as(http1, code_of(status), status, text);
+	http_refuse(http1, code_of(status), status, text);
 }
 
 static void reply(void *context, const struct message *message,
@@ -153,12 +82,6 @@ static void reply(void *context, const struct message *message,
 	const bool many = http1->method->many_responses;
 	bool fits;
 
-	if (http1->health) {
-		const struct api_alarm_response *list = response;
-
-		http1->alarmed = list->alarms.n && !http1->head.no_alarm;
-		return;
-	}
 	if (many) {
 		json_into(&body);
 		json_object(NULL);
@@ -169,67 +92,192 @@ static void reply(void *context, const struct message *message,
 	}
 	fits = !body.failed && connection_fits(http1->connection, body.length);
 	if (many && fits)
-		add_line(http1, &body);
+		http1_part(http1, &body);
 	else if (fits)
 		http1_answer(http1, 200, (const char *)buffer_at(&body),
 			     body.length);
 	else if (many)
 		connection_break(http1->connection);
 	else
-		http1_refuse(http1, GRPC_UNAVAILABLE,
-			     "too many answers wait for clients that do not read them");
+		refuse(http1, GRPC_UNAVAILABLE,
+		       "too many answers wait for clients that do not read them");
 	buffer_empty(&body);
-}
-
-static void end_lines(struct http1 *http1, enum grpc_status status,
-		      const char *text)
-{
-	struct buffer line = { 0 };
-
-	if (status) {
-		write_error(&line, status, code_of(status), text, true);
-		add_line(http1, &line);
-		buffer_free(&line);
-	} else if (!http1->begun) {
-		begin(http1, 200, -1);
-	}
-	if (!http1->head.old)
-		buffer_text(&http1->connection->out, "0\r\n\r\n");
 }
 
 static void end(void *context, enum grpc_status status, const char *text)
 {
 	struct http1 *http1 = context;
-	const bool unwell = status || http1->alarmed;
-	const char *health = unwell ? "{\"health\":\"false\"}" :
-				      "{\"health\":\"true\"}";
+	struct buffer line = { 0 };
 
-	http1->call = NULL;
-	if (http1->health)
-		http1_answer(http1, unwell ? 503 : 200, health, strlen(health));
-	else if (http1->method->many_responses && (http1->begun || !status))
-		end_lines(http1, status, text);
-	else if (!http1->begun)
-		http1_refuse(http1, status, text);
-	connection_dirty(http1->connection);
-	/* There may be another request already. */
-	if (!http1->working && http1->in.length)
-		connection_roomy(http1->connection);
+	if (http1->method->many_responses && (http1->begun || !status)) {
+		if (status) {
+			write_error(&line, status, code_of(status), text, true);
+			http1_part(http1, &line);
+			buffer_free(&line);
+		}
+		http1_end_parts(http1);
+	} else if (!http1->begun) {
+		refuse(http1, status, text);
+	}
+	http1_call_ended(http1);
 }
 
-static bool full(void *context)
+/* Does the query have exclude=NOSPACE? */
+static bool excludes_alarm(const struct http1 *http1)
+{
+	static const char word[] = "exclude=NOSPACE";
+	const char *at = (const char *)buffer_at(&http1->target);
+	const char *const end = at + http1->target.length, *next;
+
+	for (at = memchr(at, '?', end - at); at; at = next) {
+		at++;
+		next = memchr(at, '&', end - at);
+		if ((next ?: end) - at == sizeof(word) - 1 &&
+		    !strncasecmp(at, word, sizeof(word) - 1))
+			return true;
+	}
+	return false;
+}
+
+static void health_reply(void *context, const struct message *message,
+			 const void *response)
+{
+	const struct api_alarm_response *list = response;
+
+	(void)message;
+	if (!list->alarms.n || excludes_alarm(context))
+		http1_answer(context, 200, HEALTHY, strlen(HEALTHY));
+}
+
+static void health_end(void *context, enum grpc_status status, const char *text)
 {
 	struct http1 *http1 = context;
-	const size_t out = http1->connection->out.length;
 
-	if (out > WIRE_STREAM_FULL ||
-	    (out && http1->connection->wire->waiting > WIRE_FULL))
-		http1->full = true;
-	return http1->full;
+	(void)status;
+	(void)text;
+	if (!http1->begun)
+		http1_answer(http1, 503, UNHEALTHY, strlen(UNHEALTHY));
+	http1_call_ended(http1);
 }
 
-const struct carrier http1_carrier = {
-	.reply = reply,
-	.end = end,
-	.full = full,
-};
+static const struct carrier json_carrier = { reply, end, http1_full };
+static const struct carrier health_carrier = { health_reply, health_end, http1_full };
+
+static const struct method *find_method(struct bytes path)
+{
+	static const char *const roots[] = { "/v3/", "/v3beta/", "/v3alpha/" };
+	const struct method *method;
+	size_t length;
+	unsigned int i;
+
+	for (i = 0; i < sizeof(roots) / sizeof(roots[0]); i++) {
+		length = strlen(roots[i]);
+		if (path.length > length && !memcmp(path.at, roots[i], length))
+			break;
+	}
+	if (i == sizeof(roots) / sizeof(roots[0]))
+		return NULL;
+	path.at += length;
+	path.length -= length;
+	for (method = methods; method->path; method++)
+		for (i = 0; i < 2 && method->json[i]; i++)
+			if (bytes_are(path, method->json[i]))
+				return method;
+	return NULL;
+}
+
+static bool begin_call(struct http1 *http1, const struct method *method,
+		       const struct carrier *carrier)
+{
+	http1->method = method;
+	http1->call = call_new(http1->connection->wire, method, carrier, http1, 0);
+	if (!http1->call)
+		refuse(http1, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
+	return http1->call;
+}
+
+/* Healthy: the list of alarms, which needs a quorum, can be read and is empty. */
+static void take_health(struct http1 *http1)
+{
+	static const char path[] = "/etcdserverpb.Maintenance/Alarm";
+	const struct bytes bytes = { (const uint8_t *)path, strlen(path) };
+	/* It has to outlive this function. */
+	static const struct api_alarm_request request = {
+		.action = API_ALARM_GET,
+	};
+	const struct method *method = call_method(bytes);
+
+	if (!method)
+		refuse(http1, GRPC_UNIMPLEMENTED, "no alarms are served");
+	else if (begin_call(http1, method, &health_carrier))
+		call_take(http1->call, &request);
+}
+
+/* Without a request, all of its fields are 0. */
+static void take_one(struct http1 *http1, struct bytes body)
+{
+	struct arena *arena = call_arena(http1->call);
+	const struct message *message = http1->method->request;
+	void *request = arena_take(arena, message->size);
+	const char *why = "out of memory";
+	size_t used;
+
+	if (request)
+		why = json_read(message, request, body, &used, arena);
+	if (why)
+		call_abort(http1->call, GRPC_INVALID_ARGUMENT, "%s", why);
+	else
+		call_take(http1->call, request);
+}
+
+/* One after the other stands there. */
+static void take_many(struct http1 *http1, struct bytes body)
+{
+	const struct message *message = http1->method->request;
+	struct arena *arena;
+	const char *why;
+	void *request;
+	size_t used;
+
+	do {
+		arena = arena_new(MESSAGE_MEMORY);
+		request = arena ? arena_take(arena, message->size) : NULL;
+		why = "out of memory";
+		used = 0;
+		if (request)
+			why = json_read(message, request, body, &used, arena);
+		if (why)
+			call_abort(http1->call, GRPC_INVALID_ARGUMENT, "%s",
+				   why);
+		else if (used)
+			call_take(http1->call, request);
+		arena_free(arena);
+		body.at += used;
+		body.length -= used;
+	} while (http1->call && used);
+	if (http1->call)
+		call_closed(http1->call);
+}
+
+void http_request(struct http1 *http1, struct bytes body)
+{
+	const uint8_t *target = buffer_at(&http1->target);
+	const uint8_t *query = memchr(target, '?', http1->target.length);
+	const struct bytes path = {
+		target, query ? (size_t)(query - target) : http1->target.length,
+	};
+	const struct method *method = find_method(path);
+	const bool version = bytes_are(path, "/version");
+	const bool health = bytes_are(path, "/health");
+
+	if (version && http1->head.get)
+		http1_answer(http1, 200, VERSION, strlen(VERSION));
+	else if (health && http1->head.get)
+		take_health(http1);
+	else if (health || version || (method && !http1->head.post))
+		http_refuse(http1, 405, GRPC_UNIMPLEMENTED, "Method Not Allowed");
+	else if (!method)
+		refuse(http1, GRPC_NOT_FOUND, "Not Found");
+	else if (begin_call(http1, method, &json_carrier))
+		(method->many_requests ? take_many : take_one)(http1, body);
+}
