@@ -1,34 +1,26 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include "dialect.h"
 #include "http1.h"
 
+#define HEAD_MOST 16384
 /* A request, and the beginning of others that a client sends ahead. */
 #define IN_MOST (WIRE_REQUEST + (1 << 20))
 
 const char *http1_reason(unsigned int code)
 {
-	static const struct {
-		unsigned int code;
-		const char *text;
-	} reasons[] = {
-		{ 200, "OK" }, { 400, "Bad Request" }, { 401, "Unauthorized" },
-		{ 403, "Forbidden" }, { 404, "Not Found" },
-		{ 405, "Method Not Allowed" }, { 408, "Request Timeout" },
-		{ 409, "Conflict" }, { 412, "Precondition Failed" },
-		{ 413, "Request Entity Too Large" },
-		{ 429, "Too Many Requests" }, { 500, "Internal Server Error" },
-		{ 501, "Not Implemented" }, { 503, "Service Unavailable" },
-		{ 504, "Gateway Timeout" },
-	};
-	unsigned int i;
+	/* The library has a newer name for this one. */
+	return code == 413 ? "Request Entity Too Large" : http_status_str(code);
+}
 
-	for (i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++)
-		if (reasons[i].code == code)
-			return reasons[i].text;
-	return "";
+/* HTTP/1.0 has no chunks. */
+static bool is_old(const struct http1 *http1)
+{
+	return http1->parser.http_major == 1 && !http1->parser.http_minor;
 }
 
 /* @length: of the body; -1: it comes in chunks. */
@@ -39,18 +31,18 @@ static void begin(struct http1 *http1, unsigned int code, ssize_t length)
 	int n;
 
 	/* Only the end of the connection tells old clients that all is there. */
-	if (length < 0 && http1->head.old)
+	if (length < 0 && is_old(http1))
 		http1->ends = true;
 	n = snprintf(head, sizeof(head),
 		     "HTTP/1.1 %u %s\r\nContent-Type: application/json\r\n%s",
 		     code, http1_reason(code),
-		     http1->ends     ? "Connection: close\r\n" :
-		     http1->head.old ? "Connection: keep-alive\r\n" :
-				       "");
+		     http1->ends   ? "Connection: close\r\n" :
+		     is_old(http1) ? "Connection: keep-alive\r\n" :
+				     "");
 	if (length >= 0)
 		n += snprintf(head + n, sizeof(head) - n,
 			      "Content-Length: %zd\r\n", length);
-	else if (!http1->head.old)
+	else if (!is_old(http1))
 		n += snprintf(head + n, sizeof(head) - n,
 			      "Transfer-Encoding: chunked\r\n");
 	buffer_add(out, head, n);
@@ -62,7 +54,7 @@ void http1_answer(struct http1 *http1, unsigned int code, const char *body,
 		  size_t length)
 {
 	begin(http1, code, length);
-	if (!http1->head.bare)
+	if (http1->parser.method != HTTP_HEAD)
 		buffer_add(&http1->connection->out, body, length);
 	connection_dirty(http1->connection);
 }
@@ -75,10 +67,10 @@ void http1_part(struct http1 *http1, const struct buffer *part)
 	if (!http1->begun)
 		begin(http1, 200, -1);
 	snprintf(size, sizeof(size), "%zx\r\n", part->length);
-	if (!http1->head.old)
+	if (!is_old(http1))
 		buffer_text(out, size);
 	buffer_add(out, buffer_at(part), part->length);
-	if (!http1->head.old)
+	if (!is_old(http1))
 		buffer_add(out, "\r\n", 2);
 	connection_dirty(http1->connection);
 }
@@ -87,7 +79,7 @@ void http1_end_parts(struct http1 *http1)
 {
 	if (!http1->begun)
 		begin(http1, 200, -1);
-	if (!http1->head.old)
+	if (!is_old(http1))
 		buffer_text(&http1->connection->out, "0\r\n\r\n");
 }
 
@@ -111,12 +103,15 @@ bool http1_full(void *context)
 	return http1->full;
 }
 
-static void take_request(struct http1 *http1, struct bytes body)
+static void take_request(struct http1 *http1)
 {
+	const struct bytes body = { buffer_at(&http1->body), http1->body.length };
+
 	http1->has_head = false;
 	http1->begun = false;
-	http1->ends = !http1->head.keep || http1->connection->wire->leaving;
-	if (http1->head.page)
+	http1->ends = !http_should_keep_alive(&http1->parser) ||
+		      http1->connection->wire->leaving;
+	if (http1->page)
 		dialect.refuse(http1, 403, GRPC_PERMISSION_DENIED,
 			       "web pages may not use this");
 	else if (http1->connection->wire->leaving)
@@ -126,6 +121,7 @@ static void take_request(struct http1 *http1, struct bytes body)
 			       "too many connections");
 	else
 		dialect.request(http1, body);
+	buffer_empty(&http1->body);
 }
 
 /* The client has sent what ends the connection. */
@@ -137,109 +133,131 @@ static bool fails(struct http1 *http1, unsigned int code, const char *text)
 	return false;
 }
 
-/*
- * Add chunks that are complete to the body. Returns 1 if that was the last one, 0 while
- * something is missing, -1 if these are none.
- */
-static int take_chunks(struct http1 *http1)
+static int on_url(http_parser *parser, const char *at, size_t length)
 {
-	struct buffer *in = &http1->in;
-	const char *text, *end;
-	size_t size, line;
-	char *rest;
+	struct http1 *http1 = parser->data;
 
-	for (;;) {
-		text = (const char *)buffer_at(in);
-		end = in->length ? memmem(text, in->length, "\r\n", 2) : NULL;
-		if (!end)
-			return in->length > 1024 ? -1 : 0;
-		line = end + 2 - text;
-		/* strtoul() would take blanks and signs. */
-		if (!strchr("0123456789abcdefABCDEF", *text) || !*text)
-			return -1;
-		size = strtoul(text, &rest, 16);
-		if (rest > end ||
-		    (*rest != '\r' && *rest != ';' && *rest != ' ') ||
-		    size > WIRE_REQUEST ||
-		    http1->body.length + size > WIRE_REQUEST)
-			return -1;
-		if (!size) {
-			/* Headers after it are possible, and unheard of. */
-			if (in->length < line + 2)
-				return 0;
-			if (memcmp(end + 2, "\r\n", 2))
-				return -1;
-			buffer_drop(in, line + 2);
-			return 1;
-		}
-		if (in->length < line + size + 2)
-			return 0;
-		if (memcmp(end + 2 + size, "\r\n", 2))
-			return -1;
-		buffer_add(&http1->body, end + 2, size);
-		if (http1->body.failed)
-			return -1;
-		buffer_drop(in, line + size + 2);
-	}
+	buffer_add(&http1->target, at, length);
+	return http1->target.failed || *at != '/';
+}
+
+/* The parser gets a head only when all of it has come, so a name is in one piece. */
+static int on_name(http_parser *parser, const char *at, size_t length)
+{
+	struct http1 *http1 = parser->data;
+
+	http1->waits |= length == 6 && !strncasecmp(at, "Expect", length);
+	http1->page |= length == 6 && !strncasecmp(at, "Origin", length);
+	/* A blank there is what smugglers use. */
+	return !!memchr(at, ' ', length);
+}
+
+static int on_head(http_parser *parser)
+{
+	http_parser_pause(parser, true);
+	return 0;
+}
+
+static int on_chunk(http_parser *parser)
+{
+	struct http1 *http1 = parser->data;
+
+	if (is_old(http1) || parser->content_length > WIRE_REQUEST - http1->body.length)
+		return -1;
+	http1->chunk = parser->content_length;
+	http_parser_pause(parser, true);
+	return 0;
+}
+
+static int on_body(http_parser *parser, const char *at, size_t length)
+{
+	struct http1 *http1 = parser->data;
+
+	buffer_add(&http1->body, at, length);
+	return http1->body.failed;
+}
+
+static int on_end(http_parser *parser)
+{
+	struct http1 *http1 = parser->data;
+
+	http1->complete = true;
+	http_parser_pause(parser, true);
+	return 0;
+}
+
+/* Parse up to @length bytes, until the parser pauses. Returns how many it has used. */
+static size_t parse(struct http1 *http1, size_t length)
+{
+	static const http_parser_settings callbacks = {
+		.on_url = on_url, .on_header_field = on_name, .on_headers_complete = on_head,
+		.on_chunk_header = on_chunk, .on_body = on_body, .on_message_complete = on_end,
+	};
+
+	http_parser_pause(&http1->parser, false);
+	return http_parser_execute(&http1->parser, &callbacks,
+				   (const char *)buffer_at(&http1->in), length);
 }
 
 /* Returns false if more has to come first. */
 static bool take_body(struct http1 *http1)
 {
-	const size_t length = http1->head.length;
+	static const char malformed[] = "malformed or too large chunks";
+	const http_parser *parser = &http1->parser;
 	struct buffer *in = &http1->in;
-	struct bytes body;
-	int result;
+	size_t used;
 
-	if (!http1->head.chunked) {
-		if (in->length < length)
+	while (!http1->complete) {
+		if (in->length < (http1->chunk ? http1->chunk + 2 : 1))
 			return false;
-		body = (struct bytes){ buffer_at(in), length };
-		take_request(http1, body);
-		buffer_drop(in, length);
-		return true;
+		/* The parser skips the line breaks around a chunk without looking. */
+		if (http1->chunk && memcmp(buffer_at(in) + http1->chunk, "\r\n", 2))
+			return fails(http1, 400, malformed);
+		http1->chunk = 0;
+		used = parse(http1, in->length);
+		if ((parser->http_errno && parser->http_errno != HPE_PAUSED) ||
+		    (http1->chunk && buffer_at(in)[used - 1] != '\n'))
+			return fails(http1, 400, malformed);
+		buffer_drop(in, used);
 	}
-	result = take_chunks(http1);
-	if (result < 0)
-		return fails(http1, 400, "malformed or too large chunks");
-	if (!result)
-		return false;
-	body = (struct bytes){ buffer_at(&http1->body), http1->body.length };
-	take_request(http1, body);
-	buffer_empty(&http1->body);
+	take_request(http1);
 	return true;
 }
 
 static bool take_head(struct http1 *http1)
 {
-	struct head *head = &http1->head;
 	struct buffer *in = &http1->in;
-	const int result =
-		head_read(head, (const char *)buffer_at(in), in->length);
+	const uint8_t *text = buffer_at(in);
+	const uint8_t *end = memmem(text, in->length, "\r\n\r\n", 4);
+	const size_t size = end ? end + 4 - text : 0;
+	http_parser *parser = &http1->parser;
 
-	if (result < 0)
-		return fails(http1, 400, "this is no HTTP request");
-	if (!result)
+	if (!end && in->length <= HEAD_MOST && !memchr(text, 0, in->length))
 		return false;
-	if (head->length > WIRE_REQUEST)
-		return fails(http1, 413, dialect.too_large);
+	http_parser_init(parser, HTTP_REQUEST);
+	parser->data = http1;
 	buffer_empty(&http1->target);
-	buffer_add(&http1->target, head->target.at, head->target.length);
+	http1->complete = http1->waits = http1->page = false;
+	/* The parser pauses before the last byte of the head. */
+	if (!end || parse(http1, size) != size - 1 || parser->http_errno != HPE_PAUSED ||
+	    parser->http_major != 1 || parser->http_minor > 1)
+		return fails(http1, 400, "this is no HTTP request");
+	if (parser->content_length > WIRE_REQUEST && parser->content_length != ULLONG_MAX)
+		return fails(http1, 413, dialect.too_large);
 	http1->has_head = true;
-	buffer_drop(in, head->size);
-	if (head->waits && !in->length) {
+	if (http1->waits && in->length == size) {
 		buffer_text(&http1->connection->out,
 			    "HTTP/1.1 100 Continue\r\n\r\n");
 		connection_dirty(http1->connection);
 	}
+	buffer_drop(in, size - 1);
 	return true;
 }
 
 static void work(struct http1 *http1)
 {
 	http1->working = true;
-	while (!http1->call && !http1->ends && !http1_full(http1) &&
-	       (http1->in.length || http1->has_head)) {
+	while (!http1->call && !http1->ends && !http1_full(http1) && http1->in.length) {
 		if (!http1->has_head && !take_head(http1))
 			break;
 		if (!take_body(http1))

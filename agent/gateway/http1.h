@@ -4,17 +4,21 @@
 
 /* A connection of HTTP/1. What its requests mean is up to the dialect. */
 
+#include <http_parser.h>
 #include "carrier.h"
 #include "connection.h"
-#include "http1_head.h"
 
 /**
  * struct http1 - a connection, with one request at a time
  * @in: what came, and is not used yet
- * @head: of the request
+ * @parser: of the request; has its method and version
  * @target: its path and query
- * @body: of one that comes in chunks
+ * @body: as much as has come
+ * @chunk: the size of the chunk that comes next, or 0
  * @has_head: its body is awaited
+ * @complete: all of the body has come
+ * @waits: the client sends the body only when it is told to (Expect: 100-continue)
+ * @page: a web page in somebody's browser asks
  * @call: NULL: it has not begun, or is answered
  * @method: of @call
  * @begun: the client has got the head of the answer
@@ -25,10 +29,14 @@
 struct http1 {
 	struct connection *connection;
 	struct buffer in;
-	struct head head;
+	http_parser parser;
 	struct buffer target;
 	struct buffer body;
+	size_t chunk;
 	bool has_head;
+	bool complete;
+	bool waits;
+	bool page;
 	struct call *call;
 	const struct method *method;
 	bool begun;

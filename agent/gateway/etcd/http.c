@@ -267,14 +267,16 @@ void http_request(struct http1 *http1, struct bytes body)
 		target, query ? (size_t)(query - target) : http1->target.length,
 	};
 	const struct method *method = find_method(path);
+	const bool get = http1->parser.method == HTTP_GET;
+	const bool post = http1->parser.method == HTTP_POST;
 	const bool version = bytes_are(path, "/version");
 	const bool health = bytes_are(path, "/health");
 
-	if (version && http1->head.get)
+	if (version && get)
 		http1_answer(http1, 200, VERSION, strlen(VERSION));
-	else if (health && http1->head.get)
+	else if (health && get)
 		take_health(http1);
-	else if (health || version || (method && !http1->head.post))
+	else if (health || version || (method && !post))
 		http_refuse(http1, 405, GRPC_UNIMPLEMENTED, "Method Not Allowed");
 	else if (!method)
 		refuse(http1, GRPC_NOT_FOUND, "Not Found");

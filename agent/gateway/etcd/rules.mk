@@ -4,7 +4,7 @@ PROGRAMS += $(B)/paxos-etcd
 ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c)
 ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table daemon \
 	json metrics_file metrics_page netlink plain_text say whole_file) $(LIB)
-ETCD_LIBS := -lnghttp2 -lyajl -lmnl -lsodium -lsystemd -lpthread
+ETCD_LIBS := -lnghttp2 -lhttp_parser -lyajl -lmnl -lsodium -lsystemd -lpthread
 
 $(B)/paxos-etcd: $(call fast,$(ETCD_SOURCES) $(ETCD_COMMON))
 	$(call link,$(ETCD_LIBS))

@@ -132,6 +132,11 @@ static void test_chunks(void **state)
 			"Expect: 100-continue\r\n\r\n"),
 		"HTTP/1.1 100 Continue\r\n\r\n");
 	assert_non_null(strstr(ask(fd, "{\"key\":\"aw==\"}"), GOT));
+	/* curl --http2 offers an upgrade, which is ignored. */
+	assert_non_null(strstr(ask(fd, "POST /v3/kv/range HTTP/1.1\r\nConnection: Upgrade\r\n"
+				       "Upgrade: h2c\r\nContent-Length: 14\r\n\r\n"
+				       "{\"key\":\"aw==\"}"), GOT));
+	assert_non_null(strstr(ask(fd, GET), GOT));
 	close(fd);
 }
 
@@ -297,6 +302,14 @@ static void test_refusals(void **state)
 		  "400 Bad", "no HTTP", true },
 		{ "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n-1\r\n",
 		  "400 Bad", "chunks", true },
+		{ "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\r\naXY0\r\n\r\n",
+		  "400 Bad", "chunks", true },
+		{ "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\rXa\r\n0\r\n\r\n",
+		  "400 Bad", "chunks", true },
+		{ "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n200001\r\n",
+		  "400 Bad", "chunks", true },
+		{ "POST / HTTP/1.1\r\nContent-Length: 4\r\n\rX\r\n\r\n",
+		  "400 Bad", "no HTTP", true },
 		{ "POST / HTTP/2.0\r\n\r\n", "400 Bad", "no HTTP", true },
 		{ "\r\n\r\n", "400 Bad", "no HTTP", true },
 	};
