@@ -12,6 +12,7 @@
 
 #define MEMORY (64 << 20)	/* that one message may take */
 #define DEPTH  64
+#define SKIP_DEPTH 2048	/* of unknown values: yajl has no limit of its own */
 #define UNUSED __attribute__((unused))
 
 enum token { IS_NULL, IS_FALSE, IS_TRUE, IS_NUMBER, IS_STRING, IS_OBJECT, IS_ARRAY };
@@ -204,7 +205,7 @@ static bool read_value(enum token token, const void *text, size_t length)
 	/* Without a value, a field is absent. */
 	if (!field || (token == IS_NULL && !level->in_list)) {
 		reader.skipped += token >= IS_OBJECT;
-		return true;
+		return reader.skipped <= SKIP_DEPTH || fails("it is nested too deep");
 	}
 	message_choose(level->message, level->to, field);
 	at = level->to + field->offset;

@@ -355,6 +355,7 @@ static void test_wrong_json(void **state)
 		"{\"key\": \"Zm\\u00e9\"}", "{\"key\": \"Zm9\\u0000\"}", "{\"key\": \"\\ud800\"}",
 		"{\"other\": [{\"key\": 1}", "{\"key\": [\"Zm9v\"]}",
 	};
+	char deep[4096] = "{\"unheard_of\": ";
 	struct api_range_request request;
 	unsigned int i;
 
@@ -362,6 +363,9 @@ static void test_wrong_json(void **state)
 	for (i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
 		if (!read_json(&api_range_request, &request, wrong[i]))
 			fail_msg("accepted: %s", wrong[i]);
+	memset(deep + strlen(deep), '[', 3000);
+	assert_string_equal(read_json(&api_range_request, &request, deep),
+			    "it is nested too deep");
 }
 
 static void assert_same(const struct message *message, const void *a,
