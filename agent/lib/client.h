@@ -27,7 +27,8 @@ enum {
 	LANE_MAIN,
 	LANE_KEEP,	/* renewals wait behind nothing else */
 	LANE_HISTORY,	/* watches that catch up delay nothing else */
-	LANE_SLOW,	/* from here on: dumps, and watches that wait */
+	LANE_DUMP,	/* eight for dumps, which run one at a time on each */
+	LANE_WAIT = LANE_DUMP + 8,	/* the rest for watches that wait */
 	LANES = 64,
 };
 

@@ -62,10 +62,20 @@ static int lane_open(struct paxos_client *client, struct lane *lane)
 	return 0;
 }
 
-/* An empty buffer takes any answer. A socket runs one dump at a time. */
+/* An empty buffer takes any answer. A dump costs all of it. */
 static bool fits(const struct lane *lane, size_t taken, size_t cost)
 {
-	return !taken || (cost && taken + cost <= lane->size);
+	return !taken || taken + cost <= lane->size;
+}
+
+static struct lane *least_booked(struct lane *lane, const struct lane *end)
+{
+	struct lane *least = lane;
+
+	while (least->booked && ++lane < end)
+		if (lane->booked < least->booked)
+			least = lane;
+	return least;
 }
 
 /* @cost 0: a dump, which needs the lane to itself */
@@ -74,11 +84,13 @@ static struct lane *choose(struct paxos_call *call, size_t cost)
 	struct lane *lanes = call->client->lanes;
 	unsigned int i;
 
-	if (cost && !(call->traits & WAITS))
+	if (!cost)
+		return least_booked(lanes + LANE_DUMP, lanes + LANE_WAIT);
+	if (!(call->traits & WAITS))
 		return &lanes[call->op == PAXOS_OP_KEEP ? LANE_KEEP :
 			      call->op == PAXOS_OP_WATCH ? LANE_HISTORY :
 							   LANE_MAIN];
-	for (i = LANE_SLOW; i < LANES; i++)
+	for (i = LANE_WAIT; i < LANES; i++)
 		if (fits(&lanes[i], lanes[i].booked, cost))
 			return &lanes[i];
 	return NULL;
