@@ -252,6 +252,12 @@ static void decode_log(struct paxos_call *call, const char *from, const char *en
 	result->n_pairs = 1;
 }
 
+/* If a request names a revision, only these words tell this ESTALE from a compaction. */
+static bool lacks_snapshot(const char *text)
+{
+	return strstr(text, "the log begins later");
+}
+
 /* Some errors mean two things in the kernel, and one here. */
 static void decode_refusal(struct paxos_call *call, const struct nlmsghdr *answer,
 			   struct paxos_result *result)
@@ -263,7 +269,7 @@ static void decode_refusal(struct paxos_call *call, const struct nlmsghdr *answe
 	result->error = decode_error(answer, &result->text);
 	if (result->error == -ENOBUFS)
 		lose(call, result);
-	else if (result->error == -ESTALE && !past)
+	else if (result->error == -ESTALE && (!past || lacks_snapshot(result->text)))
 		result->error = -ENOTRECOVERABLE;
 	else if (result->error == -ERANGE && call->op == PAXOS_OP_LOG)
 		result->error = -ESTALE;
