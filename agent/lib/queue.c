@@ -169,13 +169,23 @@ static void acknowledge(struct job *job, uint64_t token)
 
 static void list(struct job *job);
 
+/* Each attempt has the whole time-out, however long the pop has waited. */
+static void start_over(void *context, const struct paxos_result *result)
+{
+	struct job *job = context;
+
+	(void)result;
+	job->call.deadline = client_now() + job->call.timeout;
+	list(job);
+}
+
 static void list_again(void *context, const struct paxos_result *result)
 {
 	struct job *job = context;
 
 	job->call.child = NULL;
 	if (result->error == -ESTALE || stepped(job, result))
-		list(job);
+		start_over(job, result);
 }
 
 /* A fresh lease for each attempt, so that a claim lasts its whole time. */
@@ -186,7 +196,7 @@ static void drop_lease(void *context, const struct paxos_result *result)
 	if (stepped(job, result))
 		step(job, (struct paxos_request){
 			.op = PAXOS_OP_REVOKE, .lease = job->lease,
-		}, list_again);
+		}, start_over);
 }
 
 static void claimed(void *context, const struct paxos_result *result)
