@@ -237,7 +237,9 @@ static bool take_head(struct http1 *http1)
 	http_parser_init(parser, HTTP_REQUEST);
 	parser->data = http1;
 	buffer_empty(&http1->target);
-	http1->complete = http1->waits = http1->page = false;
+	http1->complete = false;
+	http1->waits = false;
+	http1->page = false;
 	/* The parser pauses before the last byte of the head. */
 	if (!end || parse(http1, size) != size - 1 || parser->http_errno != HPE_PAUSED ||
 	    parser->http_major != 1 || parser->http_minor > 1)

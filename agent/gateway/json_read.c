@@ -129,12 +129,13 @@ static bool read_base64(struct bytes *bytes, uint8_t *to, char *text, size_t len
 	for (i = 0; i < length; i++) {
 		if (text[i] == '\r' || text[i] == '\n')
 			continue;
-		if (text[i] == '=')
+		if (text[i] == '=') {
 			pads++;
-		else if (pads || text[i] & 0x80)
+			continue;
+		}
+		if (pads || text[i] & 0x80)
 			return false;
-		else
-			text[n++] = text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i];
+		text[n++] = text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i];
 	}
 	memset(text + n, 'A', 3);
 	*bytes = (struct bytes){ to, n * 3 / 4 };
@@ -317,7 +318,9 @@ static void explain(yajl_handle parser, const uint8_t *text, size_t length)
 		line += *text == '\n';
 		column = *text == '\n' ? 0 : column + 1;
 	}
-	fails("line %u, column %u: %s", line, column, why ? strtok(why, "\n") : "");
+	if (why)
+		why[strcspn(why, "\n")] = '\0';
+	fails("line %u, column %u: %s", line, column, why ?: "");
 	yajl_free_error(parser, (uint8_t *)why);
 }
 
@@ -332,12 +335,10 @@ const char *json_read(const struct message *message, void *to,
 	};
 	yajl_handle parser;
 	yajl_status status;
-	size_t length;
+	size_t length = 0;
 
-	for (length = 0; length < text.length &&
-			 strchr(" \t\r\n", text.at[length]) && text.at[length];
-	     length++)
-		;
+	while (length < text.length && memchr(" \t\r\n", text.at[length], 4))
+		length++;
 	*used = 0;
 	if (length == text.length)
 		return NULL;
