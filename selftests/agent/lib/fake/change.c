@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The commands that become entries, as in kmod/kv/change.c and call.c. */
+#include "fake.h"
+
+#define ANSWER_REST	160	/* KV_ANSWER */
+
+static u8 entry[KV_ENTRY_MAX];
+
+struct finding {
+	struct nlmsghdr *answer;
+	struct kv_result result;
+	bool more;
+};
+
+static bool found(void *context, const struct kv_pair *pair)
+{
+	struct finding *finding = context;
+
+	finding->more |= finding->answer->nlmsg_len + pair_size(pair) + 8 + ANSWER_REST >
+			 ANSWER_MAX;
+	if (!finding->more)
+		pair_put(finding->answer, pair, NULL, &finding->result.operation);
+	return !finding->more;
+}
+
+static u64 apply(struct request *request, const struct kv_writer *writer,
+		 struct finding *finding)
+{
+	u64 slot;
+
+	*finding = (struct finding){
+		.answer = answer_begin(request->header),
+		.result = { .found = found, .context = finding },
+	};
+	slot = replica_apply(request->replica, writer->bytes, writer->len, &finding->result);
+	if (finding->result.status) {
+		finding->answer = answer_begin(request->header);
+		finding->more = false;
+	}
+	return slot;
+}
+
+static int propose(struct request *request, struct kv_writer *writer)
+{
+	const u8 reserve = number(request->attrs[PAXOS_KV_A_RESERVE]);
+	struct replica *replica = request->replica;
+	struct finding finding;
+	const struct kv_result *result = &finding.result;
+	u64 slot;
+	int error;
+
+	if (reserve >= PAXOS_KV_RESERVE_HALF && fake.level >= 3)
+		kv_entry_reserves(writer, reserve == PAXOS_KV_RESERVE_ALL ? KV_RESERVES : 1);
+	if (kv_entry_level(writer->bytes, writer->len) > fake.level)
+		return refuse(request, -EPROTONOSUPPORT,
+			      "this needs feature level 2: once all hosts have this build, run: paxosctl level 2");
+	/* An entry that only history keeps out waits for a compaction. */
+	do
+		slot = apply(request, writer, &finding);
+	while (result->status == KV_NO_SPACE && kv_can_fit(&replica->store, result->need) &&
+	       replica_make_room(replica, result->need));
+	mnl_attr_put_u8(finding.answer, PAXOS_KV_A_OUTCOME, PAXOS_NL_OUTCOME_CHOSEN);
+	mnl_attr_put_u8(finding.answer, PAXOS_KV_A_STATUS, result->status);
+	mnl_attr_put_u64(finding.answer, PAXOS_KV_A_REVISION, slot);
+	mnl_attr_put_u8(finding.answer, PAXOS_KV_A_SUCCEEDED, result->succeeded);
+	mnl_attr_put_u64(finding.answer, PAXOS_KV_A_DELETED, result->deleted);
+	mnl_attr_put_u64(finding.answer, PAXOS_KV_A_LEASE, result->lease);
+	if (finding.more)
+		mnl_attr_put_u8(finding.answer, PAXOS_KV_A_MORE, 1);
+	error = answer_send(request->port, finding.answer);
+	watches_tell(replica);
+	replica_make_room(replica, 0);
+	return error;
+}
+
+static int parse_item(struct request *request, const struct nlattr *nest,
+		      struct kv_writer *writer)
+{
+	const struct nlattr *part[PAXOS_KV_A_ITEM_MAX + 1] = { NULL }, *attr;
+	struct kv_item item = { .key = NULL };
+	u8 section;
+
+	mnl_attr_for_each_nested(attr, nest) {
+		if (mnl_attr_get_type(attr) > PAXOS_KV_A_ITEM_MAX)
+			return refuse(request, -EINVAL, "Unknown attribute type");
+		if (part[mnl_attr_get_type(attr)])
+			return refuse(request, -EINVAL, "an item can have this only once");
+		part[mnl_attr_get_type(attr)] = attr;
+	}
+	section = number(part[PAXOS_KV_A_ITEM_SECTION]);
+	item.what = number(part[PAXOS_KV_A_ITEM_WHAT]);
+	item.target = number(part[PAXOS_KV_A_ITEM_TARGET]);
+	item.number = number(part[PAXOS_KV_A_ITEM_NUMBER]);
+	if (part[PAXOS_KV_A_ITEM_KEY]) {
+		item.key = mnl_attr_get_payload(part[PAXOS_KV_A_ITEM_KEY]);
+		item.key_len = mnl_attr_get_payload_len(part[PAXOS_KV_A_ITEM_KEY]);
+	}
+	if (part[PAXOS_KV_A_ITEM_VALUE]) {
+		item.value = mnl_attr_get_payload(part[PAXOS_KV_A_ITEM_VALUE]);
+		item.value_len = mnl_attr_get_payload_len(part[PAXOS_KV_A_ITEM_VALUE]);
+	}
+	if (section >= KV_SECTIONS || item.target >= KV_TARGETS || item.what >= KV_OPERATIONS)
+		return refuse(request, -ERANGE, "integer out of range");
+	if (item.key_len > KV_KEY_MAX)
+		return refuse(request, -ERANGE, "Attribute failed policy validation");
+	if (!part[PAXOS_KV_A_ITEM_SECTION] || !part[PAXOS_KV_A_ITEM_WHAT])
+		return refuse(request, -EINVAL,
+			      "an item needs a section, and a relation or operation");
+	kv_entry_item(writer, section, &item);
+	if (!writer->err)
+		return 0;
+	return refuse(request, writer->err,
+		      writer->err == -EMSGSIZE ? "a transaction has at most 32768 bytes" :
+		      writer->err == -E2BIG ? "a section has at most 512 items" :
+					      "the item makes no sense, or is out of order");
+}
+
+int change_txn(struct request *request)
+{
+	struct kv_writer writer = { .bytes = entry };
+	const struct nlattr *attr;
+	int error = 0;
+
+	kv_entry_txn(&writer);
+	mnl_attr_for_each(attr, request->header, GENL_HDRLEN)
+		if (!error && mnl_attr_get_type(attr) == PAXOS_KV_A_ITEM)
+			error = parse_item(request, attr, &writer);
+	return error ?: propose(request, &writer);
+}
+
+int change_numbers(struct request *request)
+{
+	static const struct {
+		u8 type, attr;
+	} of[] = {
+		[PAXOS_KV_CMD_GRANT] = { KV_GRANT, PAXOS_KV_A_TTL },
+		[PAXOS_KV_CMD_KEEP] = { KV_KEEP, PAXOS_KV_A_LEASE },
+		[PAXOS_KV_CMD_REVOKE] = { KV_REVOKE, PAXOS_KV_A_LEASE },
+		[PAXOS_KV_CMD_COMPACT] = { KV_COMPACT, PAXOS_KV_A_REVISION },
+		[PAXOS_KV_CMD_LIMIT] = { KV_LIMIT, PAXOS_KV_A_LIMIT },
+	};
+	const struct nlattr *attr = request->attrs[of[request->cmd].attr], *chosen = NULL;
+	struct kv_writer writer = { .bytes = entry };
+	u8 type = of[request->cmd].type;
+
+	if (!number(attr))
+		return refuse(request, -EINVAL, attr ? "must not be 0" :
+			      "the number for this command must be given");
+	if (type == KV_GRANT)
+		chosen = request->attrs[PAXOS_KV_A_LEASE];
+	if (chosen && !(number(chosen) & KV_LEASE_CHOSEN))
+		return refuse(request, -EINVAL,
+			      "an id below 2^63 is a slot, and cannot be chosen");
+	if (type == KV_COMPACT && fake.level >= 2)
+		type = KV_COMPACT_BELOW;
+	kv_entry_numbers(&writer, type, number(attr), number(chosen));
+	return propose(request, &writer);
+}
+
+int change_history(struct request *request)
+{
+	const struct nlattr *revisions = request->attrs[PAXOS_KV_A_HISTORY];
+	const struct nlattr *period = request->attrs[PAXOS_KV_A_PERIOD];
+	struct kv_writer writer = { .bytes = entry };
+	u64 kept = number(revisions ?: period);
+
+	if (revisions && period)
+		return refuse(request, -EINVAL, "give either revisions or a period, not both");
+	if (kept & KV_HISTORY_MS)
+		return refuse(request, -EINVAL, "too long: leave this out to keep all history");
+	if (period && kept)
+		kept |= KV_HISTORY_MS;
+	kv_entry_numbers(&writer, KV_HISTORY, kept ?: KV_HISTORY_ALL, 0);
+	return propose(request, &writer);
+}

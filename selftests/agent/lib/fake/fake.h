@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _FAKE_H
+#define _FAKE_H
+
+/*
+ * A fake kernel: netlink messages go in, and answers queue up on a port. It has no
+ * descriptors and no clock; server.c and ../harness.c add those.
+ *
+ *	request.c -> group.c, change.c, read.c, watch.c -> port.c
+ *				  `-> replica.c -> kmod/kv/core
+ */
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/queue.h>
+#include <libmnl/libmnl.h>
+#include <linux/genetlink.h>
+#include <linux/paxos.h>
+#include <linux/paxos_kv.h>
+#include "kv/core/store.h"
+
+#define FAKE_GROUPS	16
+#define FAKE_TICK_MS	20
+#define FAKE_LOG	4096		/* slots that LOG_GET still has */
+#define ANSWER_MAX	(48 << 10)	/* as in kmod/kv/kv.h */
+#define WATCHES_MAX	1024		/* the same */
+#define TEXT_MAX	120
+#define LATER		1		/* a command will answer later */
+
+struct datagram {
+	STAILQ_ENTRY(datagram) next;
+	size_t length;
+	u8 bytes[];
+};
+
+/**
+ * struct port - the kernel's side of a netlink socket
+ * @member: whose host the socket is on
+ * @size: of its receive buffer, of which @queue takes @used
+ * @overrun: an answer did not fit, which the next recv() must say
+ * @changed: called when there is something new to receive
+ */
+struct port {
+	STAILQ_HEAD(, datagram) queue;
+	u8 member;
+	size_t size, used;
+	bool overrun;
+	struct request *dump;
+	void (*changed)(struct port *port);
+};
+
+/**
+ * struct replica - a group, whose members all see every entry at once
+ * @lacking: bytes that a refused change needed
+ * @aged: the revision at @aged_at, for history that is kept for a period
+ */
+struct replica {
+	TAILQ_HEAD(, request) watches;
+	struct kv_store store;
+	struct datagram *log[FAKE_LOG];
+	unsigned int n_watches[PAXOS_NL_MEMBERS_MAX + 1];
+	u64 lacking, aged, aged_at;
+};
+
+/**
+ * struct request - a command; one that waits or dumps is kept with its message
+ * @text: why it was refused
+ * @page: of a dump: adds messages. LATER: there are more; 0: the end; or an error
+ * @position: where a watch or a dump goes on; a dump of keys, after @last
+ * @shown: keys that a dump has given
+ * @until: when a watch answers anyway
+ */
+struct request {
+	TAILQ_ENTRY(request) next;
+	struct port *port;
+	const struct nlmsghdr *header;
+	const struct nlattr *attrs[PAXOS_A_MAX + 1];
+	struct replica *replica;
+	u8 cmd;
+	char text[TEXT_MAX];
+	int (*page)(struct request *request);
+	struct kv_position position;
+	u8 *last;
+	u16 last_len;
+	u64 shown, until;
+};
+
+/**
+ * struct fake - all of the kernel; the caller may change these at any time
+ * @members: 1 to this; the first one leads
+ * @groups: 1 to this exist
+ * @level: their feature level
+ * @attr_max: the last attribute that paxos_kv knows; a lower one makes an old module
+ * @log_family, @kv_family: their numbers; 0: that module is not loaded
+ * @now: in ms, as fake_tick() was told
+ * @overruns: answers that did not fit in their socket
+ */
+struct fake {
+	unsigned int members, groups, level, attr_max;
+	u16 log_family, kv_family;
+	u64 now, overruns;
+	struct replica replicas[FAKE_GROUPS];
+};
+
+extern struct fake fake;
+
+/* replica.c */
+void fake_start(u64 now);
+void fake_stop(void);
+/* Call it every FAKE_TICK_MS, and before requests. */
+void fake_tick(u64 now);
+/* Choose and apply a value. Returns its slot. */
+u64 replica_apply(struct replica *replica, const void *bytes, u32 len,
+		  struct kv_result *result);
+/* Compact if history is in the way, or of @need more bytes. False: it is not. */
+bool replica_make_room(struct replica *replica, u64 need);
+u64 replica_first(const struct replica *replica);
+
+/* request.c */
+void fake_request(struct port *port, const struct nlmsghdr *header);
+#define refuse(request, error, ...) (snprintf((request)->text, TEXT_MAX, __VA_ARGS__), (error))
+u64 number(const struct nlattr *attr);
+/* A copy for free(). */
+struct request *request_keep(const struct request *request);
+
+/* port.c */
+void *must_alloc(size_t size);
+void port_open(struct port *port, u8 member, size_t size,
+	       void (*changed)(struct port *port));
+void port_close(struct port *port);
+/* Remove the first datagram, as recv() does. A dump goes on. */
+void port_pop(struct port *port);
+/* An ACK or an error. */
+void port_ack(struct port *port, const struct nlmsghdr *request, int error,
+	      const char *text);
+/* Only one answer is written at a time. */
+struct nlmsghdr *answer_begin(const struct nlmsghdr *request);
+/* 0 or -ENOBUFS. */
+int answer_send(struct port *port, const struct nlmsghdr *answer);
+int dump_start(struct request *request, int (*page)(struct request *request));
+/* False: the page is full. */
+bool dump_add(struct nlmsghdr *answer);
+
+/**
+ * struct pairs - the pairs of one answer
+ * @history: where to find the previous pairs, or NULL
+ * @keys: without values
+ * @size: as the module counts it
+ */
+struct pairs {
+	struct nlmsghdr *answer;
+	const struct kv_store *history;
+	bool keys, more;
+	size_t size;
+};
+
+/* pair.c */
+size_t pair_size(const struct kv_pair *pair);
+void pair_put(struct nlmsghdr *answer, const struct kv_pair *pair,
+	      const struct kv_pair *before, const u16 *operation);
+bool pairs_found(void *pairs, const struct kv_pair *pair);
+
+/* The commands. 0: done; LATER; or an error from refuse(). */
+int group_family(struct request *request);
+int group_get(struct request *request);
+int group_propose(struct request *request);
+int group_read(struct request *request);
+int group_log(struct request *request);
+int change_txn(struct request *request);
+int change_numbers(struct request *request);
+int change_history(struct request *request);
+int read_range(struct request *request, struct kv_range *range);
+int read_get(struct request *request);
+int read_barrier(struct request *request);
+int read_info(struct request *request);
+int read_leases(struct request *request);
+int watch_start(struct request *request);
+void watches_tell(struct replica *replica);
+void watches_drop(struct replica *replica, const struct port *port);
+
+static inline bool is_dump(const struct request *request)
+{
+	return (request->header->nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
+}
+
+#endif

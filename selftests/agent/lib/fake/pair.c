@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Pairs in answers, with the size limits of kmod/kv/answer.c. */
+#include "fake.h"
+
+size_t pair_size(const struct kv_pair *pair)
+{
+	return 3 * MNL_ATTR_HDRLEN + MNL_ALIGN(pair->key_len) +
+	       MNL_ALIGN(pair->value_len) + 4 * (MNL_ATTR_HDRLEN + sizeof(u64));
+}
+
+static struct nlattr *nest_pair(struct nlmsghdr *answer, u16 type,
+				const struct kv_pair *pair)
+{
+	struct nlattr *nest = mnl_attr_nest_start(answer, type);
+
+	mnl_attr_put(answer, PAXOS_KV_A_PAIR_KEY, pair->key_len, pair->key);
+	mnl_attr_put(answer, PAXOS_KV_A_PAIR_VALUE, pair->value_len, pair->value);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_PAIR_CREATE, pair->create);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_PAIR_MOD, pair->mod);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_PAIR_VERSION, pair->version);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_PAIR_LEASE, pair->lease);
+	return nest;
+}
+
+void pair_put(struct nlmsghdr *answer, const struct kv_pair *pair,
+	      const struct kv_pair *before, const u16 *operation)
+{
+	struct nlattr *nest = nest_pair(answer, PAXOS_KV_A_PAIR, pair);
+
+	if (operation)
+		mnl_attr_put_u32(answer, PAXOS_KV_A_PAIR_OPERATION, *operation);
+	if (before)
+		mnl_attr_nest_end(answer, nest_pair(answer, PAXOS_KV_A_PAIR_BEFORE, before));
+	mnl_attr_nest_end(answer, nest);
+}
+
+/* kv_found, for struct pairs. The first pair always fits. */
+bool pairs_found(void *context, const struct kv_pair *pair)
+{
+	struct pairs *pairs = context;
+	struct kv_pair shown = *pair, before;
+	size_t size;
+	bool both;
+
+	if (pairs->keys)
+		shown.value_len = 0;
+	size = pair_size(&shown);
+	both = pairs->history && pair->version != 1 && pair->mod > 1 &&
+	       !kv_get(pairs->history, pair->key, pair->key_len, pair->mod - 1, &before) &&
+	       size + pair_size(&before) <= ANSWER_MAX;
+	if (both)
+		size += pair_size(&before);
+	pairs->more = pairs->size && pairs->size + size > ANSWER_MAX;
+	if (pairs->more)
+		return false;
+	pairs->size += size;
+	pair_put(pairs->answer, &shown, both ? &before : NULL, NULL);
+	return true;
+}

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: GPL-2.0
+/* GET, BARRIER, INFO and LEASES. No member lags, so nothing waits. */
+#include <string.h>
+#include "fake.h"
+
+static const void *bytes_of(const struct nlattr *attr, u16 *length)
+{
+	*length = attr ? mnl_attr_get_payload_len(attr) : 0;
+	return attr ? mnl_attr_get_payload(attr) : NULL;
+}
+
+/* Which keys a GET or a WATCH names. */
+int read_range(struct request *request, struct kv_range *range)
+{
+	const struct nlattr **attrs = request->attrs;
+
+	*range = (struct kv_range){
+		.revision = number(attrs[PAXOS_KV_A_REVISION]),
+		.limit = number(attrs[PAXOS_KV_A_COUNT]),
+	};
+	range->prefix = bytes_of(attrs[PAXOS_KV_A_KEY], &range->prefix_len) ?: "";
+	range->end = bytes_of(attrs[PAXOS_KV_A_END], &range->end_len);
+	range->after = bytes_of(attrs[PAXOS_KV_A_AFTER], &range->after_len);
+	if (number(attrs[PAXOS_KV_A_EXACT]) && (range->after || range->end))
+		return refuse(request, -EINVAL, "%s cannot be given with an exact key",
+			      range->after ? "'after'" : "an end");
+	return 0;
+}
+
+static int find(struct request *request, struct kv_range *range, kv_found found,
+		void *context)
+{
+	const struct kv_store *store = &request->replica->store;
+	struct kv_pair pair;
+	int error;
+
+	if (number(request->attrs[PAXOS_KV_A_EXACT])) {
+		error = kv_get(store, range->prefix, range->prefix_len, range->revision, &pair);
+		range->count = !error && found(context, &pair);
+	} else {
+		error = kv_get_range(store, range, found, context);
+	}
+	if (error == -ESTALE || error == -ERANGE)
+		return refuse(request, error, "revision %llu %s", range->revision,
+			      error == -ESTALE ? "was compacted" : "is yet to come");
+	if (error == -EINVAL)
+		return refuse(request, error, range->end ? "'after' is before the first key" :
+			      "'after' does not begin with the key");
+	return 0;
+}
+
+static bool dump_found(void *context, const struct kv_pair *pair)
+{
+	struct request *dump = context;
+	struct nlmsghdr *answer = answer_begin(dump->header);
+
+	pair_put(answer, pair, NULL, NULL);
+	if (!dump_add(answer))
+		return false;
+	dump->last = dump->last ?: must_alloc(KV_KEY_MAX);
+	dump->last_len = pair->key_len;
+	memcpy(dump->last, pair->key, pair->key_len);
+	return true;
+}
+
+static int keys_page(struct request *dump)
+{
+	const struct nlattr **attrs = dump->attrs;
+	struct kv_range range;
+	int error = read_range(dump, &range);
+
+	if (attrs[PAXOS_KV_A_TIMEOUT] || attrs[PAXOS_KV_A_END] || attrs[PAXOS_KV_A_SHOW] ||
+	    attrs[PAXOS_KV_A_TOTAL])
+		return refuse(dump, -EINVAL, "a dump takes no timeout, end, show or total");
+	if (dump->last) {
+		range.after = dump->last;
+		range.after_len = dump->last_len;
+	}
+	range.revision = range.revision ?: dump->position.revision;
+	if (range.limit)
+		range.limit -= dump->shown;
+	error = error ?: find(dump, &range, dump_found, dump);
+	dump->shown += range.count;
+	return error ?: range.more && (!range.limit || range.count < range.limit);
+}
+
+static bool any_found(void *context, const struct kv_pair *pair)
+{
+	return true;
+}
+
+int read_get(struct request *request)
+{
+	const u8 show = number(request->attrs[PAXOS_KV_A_SHOW]);
+	const u64 applied = request->replica->store.applied;
+	struct pairs pairs = { .keys = show == PAXOS_KV_SHOW_KEYS };
+	struct kv_range range;
+	int error;
+
+	if (is_dump(request)) {
+		request->position.revision = applied;
+		return dump_start(request, keys_page);
+	}
+	pairs.answer = answer_begin(request->header);
+	error = read_range(request, &range);
+	if (!error && show != PAXOS_KV_SHOW_NONE)
+		error = find(request, &range, pairs_found, &pairs);
+	mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_REVISION, range.revision ?: applied);
+	if (range.more)
+		mnl_attr_put_u8(pairs.answer, PAXOS_KV_A_MORE, 1);
+	if (!error && (show == PAXOS_KV_SHOW_NONE || number(request->attrs[PAXOS_KV_A_TOTAL]))) {
+		range.limit = 0;
+		if (range.more || show == PAXOS_KV_SHOW_NONE)
+			error = find(request, &range, any_found, NULL);
+		mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_COUNT, range.count);
+	}
+	return error ?: answer_send(request->port, pairs.answer);
+}
+
+int read_barrier(struct request *request)
+{
+	struct nlmsghdr *answer = answer_begin(request->header);
+
+	mnl_attr_put_u64(answer, PAXOS_KV_A_REVISION, request->replica->store.applied);
+	return answer_send(request->port, answer);
+}
+
+int read_info(struct request *request)
+{
+	const struct replica *replica = request->replica;
+	const struct kv_store *store = &replica->store;
+	struct nlmsghdr *answer = answer_begin(request->header);
+	const u64 kept = store->history_kept;
+
+	mnl_attr_put_u32(answer, PAXOS_KV_A_GROUP, number(request->attrs[PAXOS_KV_A_GROUP]));
+	mnl_attr_put_u64(answer, PAXOS_KV_A_REVISION, store->applied);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_COMPACTED, store->compacted);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_USED, store->used);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_LIMIT, store->limit);
+	mnl_attr_put_u8(answer, PAXOS_KV_A_SUCCEEDED, request->port->member == 1);
+	if (fake.attr_max >= PAXOS_KV_A_FULL)
+		mnl_attr_put_u8(answer, PAXOS_KV_A_FULL,
+				replica->lacking && !kv_can_fit(store, replica->lacking));
+	if (kv_history_auto(store))
+		mnl_attr_put_u64(answer, PAXOS_KV_A_LIVE, store->live);
+	else if (kept & KV_HISTORY_MS)
+		mnl_attr_put_u64(answer, PAXOS_KV_A_PERIOD, kept & ~KV_HISTORY_MS);
+	else if (kept != KV_HISTORY_ALL)
+		mnl_attr_put_u64(answer, PAXOS_KV_A_HISTORY, kept);
+	return answer_send(request->port, answer);
+}
+
+static struct nlmsghdr *lease_answer(struct request *request, const struct kv_lease *lease)
+{
+	struct nlmsghdr *answer = answer_begin(request->header);
+
+	mnl_attr_put_u64(answer, PAXOS_KV_A_LEASE, lease->id);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_TTL, lease->ttl);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_RENEWED, lease->renewed);
+	return answer;
+}
+
+static int leases_page(struct request *dump)
+{
+	const struct kv_lease *lease;
+
+	if (dump->attrs[PAXOS_KV_A_LEASE] || dump->attrs[PAXOS_KV_A_SHOW])
+		return refuse(dump, -EINVAL, "a dump has all leases: it takes no lease or show");
+	while ((lease = kv_lease_after(&dump->replica->store, dump->position.revision))) {
+		if (!dump_add(lease_answer(dump, lease)))
+			return LATER;
+		dump->position.revision = lease->id;
+	}
+	return 0;
+}
+
+int read_leases(struct request *request)
+{
+	const u64 id = number(request->attrs[PAXOS_KV_A_LEASE]);
+	const struct kv_lease *lease = kv_lease_find(&request->replica->store, id);
+	struct pairs pairs = { .keys = true };
+
+	if (is_dump(request))
+		return dump_start(request, leases_page);
+	if (!request->attrs[PAXOS_KV_A_LEASE])
+		return refuse(request, -EINVAL, "a lease must be named, or all be dumped");
+	if (!lease)
+		return refuse(request, -EKEYEXPIRED, "there is no lease %llu", id);
+	pairs.answer = lease_answer(request, lease);
+	mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_REMAINING,
+			 lease->deadline > fake.now ? lease->deadline - fake.now : 0);
+	if (number(request->attrs[PAXOS_KV_A_SHOW]) == PAXOS_KV_SHOW_KEYS)
+		kv_lease_keys(lease, pairs_found, &pairs);
+	if (pairs.more)
+		mnl_attr_put_u8(pairs.answer, PAXOS_KV_A_MORE, 1);
+	return answer_send(request->port, pairs.answer);
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What kmod/kv does by itself around the core: leases run out, and history goes. */
+#include <string.h>
+#include "fake.h"
+
+struct fake fake;
+
+void fake_start(u64 now)
+{
+	struct replica *replica;
+
+	fake = (struct fake){
+		.members = 3,
+		.groups = 1,
+		.level = KV_VERSION,
+		.attr_max = PAXOS_KV_A_MAX,
+		.log_family = 32,
+		.kv_family = 33,
+		.now = now,
+	};
+	for (replica = fake.replicas; replica < fake.replicas + FAKE_GROUPS; replica++) {
+		kv_store_init(&replica->store, must_alloc, free, 1);
+		TAILQ_INIT(&replica->watches);
+	}
+}
+
+/* Close the ports first. */
+void fake_stop(void)
+{
+	struct replica *replica;
+	unsigned int i;
+
+	for (replica = fake.replicas; replica < fake.replicas + FAKE_GROUPS; replica++) {
+		for (i = 0; i < FAKE_LOG && i <= replica->store.applied; i++)
+			free(replica->log[i]);
+		kv_store_clear(&replica->store);
+	}
+}
+
+/* The lowest slot that the log still has. */
+u64 replica_first(const struct replica *replica)
+{
+	const u64 last = replica->store.applied;
+
+	return last > FAKE_LOG ? last - FAKE_LOG + 1 : 1;
+}
+
+static void lease_begin(struct kv_store *store, struct kv_lease *lease)
+{
+	if (__builtin_add_overflow(fake.now, lease->ttl, &lease->deadline))
+		lease->deadline = UINT64_MAX;
+	kv_lease_wake(store, lease, lease->deadline);
+}
+
+u64 replica_apply(struct replica *replica, const void *bytes, u32 len,
+		  struct kv_result *result)
+{
+	struct datagram *value = must_alloc(sizeof(*value) + len);
+	struct kv_store *store = &replica->store;
+	const u64 slot = store->applied + 1;
+
+	value->length = len;
+	memcpy(value->bytes, bytes, len);
+	free(replica->log[slot % FAKE_LOG]);
+	replica->log[slot % FAKE_LOG] = value;
+	/* Only a proposed value that passes for an entry of a later version fails. */
+	if (kv_apply(store, slot, value->bytes, len, result))
+		abort();
+	if (!result->status && (result->type == KV_GRANT || result->type == KV_KEEP))
+		lease_begin(store, kv_lease_find(store, result->lease));
+	if (result->need && !kv_can_fit(store, result->need))
+		replica->lacking = result->need;
+	else if (result->empty || kv_can_fit(store, replica->lacking))
+		replica->lacking = 0;
+	return slot;
+}
+
+static void propose(struct replica *replica, enum kv_type type, u64 number)
+{
+	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_numbers)];
+	struct kv_writer writer = { .bytes = bytes };
+	struct kv_result result = { .found = NULL };
+
+	kv_entry_numbers(&writer, type, number, 0);
+	replica_apply(replica, bytes, writer.len, &result);
+}
+
+static void compact(struct replica *replica, u64 revision)
+{
+	propose(replica, fake.level >= 2 ? KV_COMPACT_BELOW : KV_COMPACT, revision);
+}
+
+bool replica_make_room(struct replica *replica, u64 need)
+{
+	const u64 surplus = kv_surplus(&replica->store, need);
+
+	if (surplus)
+		compact(replica, kv_revision_freeing(&replica->store, surplus));
+	return surplus;
+}
+
+static void history_tick(struct replica *replica)
+{
+	const struct kv_store *store = &replica->store;
+	const u64 kept = store->history_kept & ~KV_HISTORY_MS;
+	u64 revision = 0, more = 1;
+
+	if (kv_history_auto(store))
+		return;
+	if (!(store->history_kept & KV_HISTORY_MS)) {
+		revision = store->applied > kept ? store->applied - kept : 0;
+		more = kept / 8 ?: 1;
+	} else if (fake.now - replica->aged_at >= kept) {
+		revision = replica->aged;
+		replica->aged = store->applied;
+		replica->aged_at = fake.now;
+	}
+	if (revision > store->compacted + more)
+		compact(replica, revision);
+}
+
+void fake_tick(u64 now)
+{
+	const bool due = now / FAKE_TICK_MS != fake.now / FAKE_TICK_MS;
+	struct replica *replica;
+	struct kv_lease *lease;
+
+	fake.now = now;
+	for (replica = fake.replicas; due && replica < fake.replicas + fake.groups;
+	     replica++) {
+		while ((lease = kv_lease_woken(&replica->store, now)))
+			propose(replica, KV_REVOKE, lease->id);
+		watches_tell(replica);
+		history_tick(replica);
+	}
+}
