@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Queues. */
+#include "harness.h"
+
+#define PUSH(name, what) REQUEST(PUSH, .key = S("q"), .id = S(name), .value = S(what))
+#define POP(...)	 REQUEST(POP, .key = S("q"), __VA_ARGS__)
+#define ACK(name, token) REQUEST(ACK, .key = S("q"), .id = S(name), .revision = token)
+
+static void assert_length(u64 count, u64 claimed)
+{
+	const struct paxos_result *result = works(REQUEST(LENGTH, .key = S("q")));
+
+	assert_int_equal(result->count, count);
+	assert_int_equal(result->claimed, claimed);
+}
+
+static void assert_no_lease(void)
+{
+	assert_null(kv_lease_after(&fake.replicas[0].store, 0));
+}
+
+static u64 pop(const char *item)
+{
+	const struct paxos_result *result = works(POP(.ttl = 1000));
+
+	assert_string_equal(show(result), item);
+	return result->revision;
+}
+
+static void test_first_in_first_out(void **state)
+{
+	u64 first, second;
+
+	fails(-ENODATA, POP());
+	works(PUSH("z", "1"));
+	works(PUSH("a", "2"));
+	first = pop("z=1");
+	assert_length(2, 1);
+	second = pop("a=2");
+	fails(-EBUSY, POP());
+	fails(-EKEYEXPIRED, ACK("a", first));
+	works(ACK("a", second));
+	fails(-EKEYEXPIRED, ACK("a", second));
+	works(ACK("z", first));
+	assert_int_equal(works(REQUEST(LIST, .flags = PAXOS_F_PREFIX))->n_pairs, 0);
+	assert_no_lease();
+}
+
+static void test_an_item_comes_again_when_its_claim_ends(void **state)
+{
+	u64 token;
+
+	works(PUSH("a", "1"));
+	works(PUSH("b", "2"));
+	token = pop("a=1");
+	run(1100);
+	assert_length(2, 0);
+	fails(-EKEYEXPIRED, ACK("a", token));
+	assert_true(pop("a=1") > token);
+	fails(-EKEYEXPIRED, ACK("a", token));
+}
+
+static void test_pushing_again_settles_an_unknown_outcome(void **state)
+{
+	inject(FAULT_UNKNOWN, PAXOS_KV_CMD_TXN, 1);
+	fails(PAXOS_UNKNOWN, PUSH("a", "1"));
+	assert_false(works(PUSH("a", "2"))->succeeded);
+	assert_true(works(PUSH("b", "2"))->succeeded);
+	pop("a=1");
+}
+
+static void test_a_pop_waits(void **state)
+{
+	const u64 begun = fake.now;
+	struct outcome waiting;
+
+	fails(-ENODATA, POP(.number = 700));
+	assert_in_range(fake.now - begun, 700, 800);
+	submit(&waiting, POP(.number = UINT64_MAX, .ttl = 1000));
+	run(150000);
+	works(PUSH("a", "1"));
+	run(0);
+	assert_string_equal(waiting.shown, "a=1");
+	/* The end of a claim wakes it, too. */
+	assert_string_equal(show(works(POP(.number = 5000))), "a=1");
+}
+
+static void test_each_item_goes_to_one_of_many(void **state)
+{
+	struct outcome pops[6];
+	unsigned int i, j;
+
+	for (i = 0; i < 6; i++)
+		submit(&pops[i], POP(.number = 10000));
+	run(0);
+	for (i = 0; i < 6; i++)
+		works(PUSH(filler(i + 1), ""));
+	run(0);
+	for (i = 0; i < 6; i++) {
+		assert_ended(&pops[i], 0);
+		for (j = 0; j < i; j++)
+			assert_string_not_equal(pops[i].shown, pops[j].shown);
+		pops[i].shown[strlen(pops[i].shown) - 1] = '\0';
+		works(ACK(pops[i].shown, pops[i].last.revision));
+		strcat(pops[i].shown, "=");
+	}
+	assert_no_lease();
+}
+
+static void test_an_unknown_claim_is_given_back(void **state)
+{
+	works(PUSH("a", "1"));
+	inject(FAULT_UNKNOWN, PAXOS_KV_CMD_TXN, 1);
+	fails(PAXOS_UNKNOWN, POP());
+	assert_no_lease();
+	pop("a=1");
+}
+
+/* A rival is faster, and the loser is so slow that its lease has run out. */
+static void test_a_pop_that_loses_goes_on(void **state)
+{
+	struct outcome slow;
+
+	works(PUSH("a", "1"));
+	works(PUSH("b", "2"));
+	inject(FAULT_HOLD, PAXOS_KV_CMD_TXN, 1);
+	submit(&slow, POP(.ttl = 100));
+	run(200);
+	pop("a=1");
+	release(0);
+	run(0);
+	assert_ended(&slow, 0);
+	assert_string_equal(slow.shown, "b=2");
+}
+
+/* It lists the claims, and then the items at the same revision. */
+static void test_a_pop_that_has_waited_outlives_a_compaction(void **state)
+{
+	struct outcome waiting;
+
+	submit(&waiting, POP(.number = 30000));
+	run(20000);
+	inject(FAULT_HOLD, PAXOS_KV_CMD_GET, 2);
+	works(PUSH("a", "1"));
+	run(0);
+	release(0);
+	run(0);
+	works(REQUEST(COMPACT, .revision = works(PUT("k", "1"))->revision));
+	release(0);
+	run(100);
+	assert_ended(&waiting, 0);
+}
+
+static void test_a_place_without_an_item_is_forgotten(void **state)
+{
+	works(PUT("queue/q/order/not/ours", ""));
+	works(PUT("queue/q/order/", ""));
+	works(PUT("queue/q/order/lost", ""));
+	works(PUSH("a", "1"));
+	pop("a=1");
+	assert_length(1, 1);
+}
+
+static void test_names_and_sizes(void **state)
+{
+	const struct paxos_bytes longest = S(filler(PAXOS_NAME_MAX));
+	const struct paxos_result *result;
+
+	fails(-EINVAL, PUSH("", "1"));
+	fails(-EINVAL, PUSH("a/b", "1"));
+	fails(-EINVAL, PUSH(filler(PAXOS_NAME_MAX + 1), "1"));
+	fails(-EINVAL, REQUEST(POP));
+	fails(-EINVAL, ACK("a", 0));
+	fails(-EMSGSIZE, PUSH("a", filler(32768)));
+	works(REQUEST(PUSH, .key = longest, .id = longest, .value = S(filler(30000))));
+	result = works(REQUEST(POP, .key = longest));
+	assert_int_equal(result->pairs->value.length, 30000);
+	works(REQUEST(ACK, .key = longest, .id = result->pairs->key, .revision = result->revision));
+}
+
+static void test_a_pop_is_cancelled_at_any_step(void **state)
+{
+	struct outcome outcome = { .finals = 0 };
+	unsigned int steps, i;
+
+	works(PUSH("a", "1"));
+	for (steps = 0; !outcome.finals; steps++) {
+		run(200);
+		submit(&outcome, POP(.ttl = 100));
+		for (i = 0; i < steps && !outcome.finals; i++)
+			paxos_client_dispatch(client, -1);
+		if (!outcome.finals)
+			paxos_cancel(outcome.call);
+	}
+	assert_true(steps > 2);
+	assert_string_equal(outcome.shown, "a=1");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(test_first_in_first_out),
+		TEST(test_an_item_comes_again_when_its_claim_ends),
+		TEST(test_pushing_again_settles_an_unknown_outcome),
+		TEST(test_a_pop_waits),
+		TEST(test_each_item_goes_to_one_of_many),
+		TEST(test_an_unknown_claim_is_given_back),
+		TEST(test_a_pop_that_loses_goes_on),
+		TEST(test_a_pop_that_has_waited_outlives_a_compaction),
+		TEST(test_a_place_without_an_item_is_forgotten),
+		TEST(test_names_and_sizes),
+		TEST(test_a_pop_is_cancelled_at_any_step),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
