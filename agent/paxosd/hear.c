@@ -55,7 +55,12 @@ static bool too_old(struct heart *heart, const struct heartbeat *heartbeat)
 	const uint8_t levels = heart_levels(state);
 	struct agent *agent = heart->agent;
 
-	if (!state->instance || heartbeat->host.level < levels)
+	/*
+	 * The kernel names its level only in this member's own entry. A joining
+	 * host has none while it replays the epochs before it was added.
+	 */
+	if (!members_find(state, agent->config.self) ||
+	    heartbeat->host.level < levels)
 		return false;
 	agent->refuses = true;
 	agent_fail_as(agent, SAY(.event = SAY_TOO_OLD, .peer = heartbeat->from),

@@ -94,10 +94,22 @@ a_group_may_take_new_levels_by_itself() {
 	until_true is_level 3 3
 }
 
+# The log has epochs that do not list the new host, and its link keeps it there for seconds.
+a_joining_host_does_not_take_itself_for_an_old_build() {
+	until_true on 1 burst -n 100 -l 30000 -r "${PATIENCE}000" history >/dev/null
+	cluster grow
+	tc -n paxos-net qdisc add dev port4 root netem rate 8mbit limit 10000
+	until_true on 1 paxosctl member add 4 10.77.0.4
+	until_true has_joined_or_given_up 4
+	not grep 'too old for group' "$PAXOS_RUN/4.log"
+}
+has_joined_or_given_up() { too_old "$1" || is_even 1 "$1"; }
+
 run_tests \
 	each_member_says_which_build_it_has \
 	all_must_be_heard_before_the_group_agrees \
 	the_group_agrees_on_a_level_for_good \
 	it_outlives_restarts_and_changes_of_the_members \
 	a_build_that_is_too_old_ends_and_says_so \
-	a_group_may_take_new_levels_by_itself
+	a_group_may_take_new_levels_by_itself \
+	a_joining_host_does_not_take_itself_for_an_old_build
