@@ -318,11 +318,13 @@ static void put(struct client *client, unsigned int i, const char *name,
 	result = result_of(end, client->answer.succeeded);
 	if (swap) {
 		record(&client->is, "cas", name, result,
-		       ",\"expected\":%s,\"value\":\"%s\"",
-		       quoted(known->value), value);
+		       ",\"expected\":%s,\"value\":\"%s\",\"revision\":%" PRIu64,
+		       quoted(known->value), value, client->answer.revision);
 		return;
 	}
-	record(&client->is, "put", name, result, ",\"value\":\"%s\"", value);
+	record(&client->is, "put", name, result,
+	       ",\"value\":\"%s\",\"revision\":%" PRIu64, value,
+	       client->answer.revision);
 }
 
 static const char *token_of(const struct lock *lock)
