@@ -85,6 +85,7 @@ help:
 ## check-net         every namespace test, with reduced counts;
 ##                   check-612, check-new: on 6.12, on the newest kernel
 ## check-operating   those of clusters that wear out, lose hosts, move and are restored
+## check-chaos       faults, operations and clients, all at once (SEED, MINUTES, SCHEDULE)
 ## check-long        those that wait for long time-outs, and larger groups of the explorer
 ## soak              ten minutes at full rate: memory and disk end flat
 ## check-kasan       in User Mode Linux with KASAN, lockdep and kmemleak
@@ -183,6 +184,10 @@ check-debian: WHAT = debian/packages
 check-fresh: WHAT = debian/fresh
 $(CHECKS):
 	@scripts/check $(WHAT)
+check-chaos:
+	@scripts/deps build test vm
+	@selftests/net/chaos/run $(SEED:%=--seed %) $(MINUTES:%=--minutes %) \
+		$(SCHEDULE:%=--schedule %)
 
 demo:
 	@scripts/demo
@@ -264,5 +269,5 @@ clean:
 
 .DEFAULT_GOAL := all
 .PHONY: all help programs module install uninstall module_install deb list-unit check \
-	check-release $(CHECKS) demo demo-gfs2 demo-patroni bench bench-failover bench-dlm \
+	check-release check-chaos $(CHECKS) demo demo-gfs2 demo-patroni bench bench-failover bench-dlm \
 	bench-etcd clean

@@ -13,7 +13,8 @@ ROOT := $(realpath ../..)
 OUTPUT ?= $(ROOT)/build/kselftest
 $(shell mkdir -p $(OUTPUT))
 
-TEST_PROGS := $(filter-out lib.sh,$(wildcard *.sh))
+# chaos.sh needs the whole tree.
+TEST_PROGS := $(filter-out lib.sh chaos.sh,$(wildcard *.sh))
 TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash acknowledged.awk $(ROOT)/scripts/cluster \
 	$(ROOT)/selftests/cluster/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \

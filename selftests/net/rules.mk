@@ -23,3 +23,10 @@ $(B)/net/logwrites: $(call fast,$(addprefix agent/paxosd/wal/,wal segment read f
 $(B)/net/logwrites: NET_LIBS := -lsodium -lisal
 $(B)/net/herald: $(call fast,$(addprefix agent/common/,address config config_keys \
 	config_lines config_names whole_file plain_text) agent/paxosd/election/heartbeat)
+
+# The clients of chaos.sh that talk to paxos-etcd.
+NET_ETCD := $(B)/net/etcd_recorder $(B)/net/etcd_watcher
+TEST_PROGRAMS += $(NET_ETCD)
+$(NET_ETCD): $(B)/net/%: $(call fast,$(addprefix selftests/net/,chaos/clients/% \
+	chaos/clients/etcd_call genl recording))
+	$(call link,-ljansson -lsodium -lmnl)
