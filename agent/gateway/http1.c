@@ -319,7 +319,8 @@ static void leave(void *session)
 
 	http1->ends = true;
 	if (http1->call && http1->method->many_responses)
-		call_abort(http1->call, GRPC_UNAVAILABLE, dialect.stopped);
+		call_abort(http1->call, GRPC_UNAVAILABLE, "%s",
+			   dialect.stopped);
 }
 
 static void end(void *session)
