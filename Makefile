@@ -7,6 +7,8 @@ V ?= 0
 CC ?= gcc
 PREFIX ?= /usr
 SYSCONFDIR ?= /etc
+LIBDIR ?= $(PREFIX)/lib/$(shell $(CC) -print-multiarch)
+INCLUDEDIR ?= $(PREFIX)/include
 DESTDIR ?=
 KDIR ?= /lib/modules/$(shell uname -r)/build
 
@@ -70,10 +72,10 @@ $(call safe,kmod/% agent/paxosd/election/% selftests/agent/paxosd/electorate \
 
 help:
 	@sed -n 's/^## //p' Makefile
-## all               paxosd, paxosctl, paxos-dlm and paxos-etcd (the default)
+## all               paxosd, paxosctl, paxos-dlm, paxos-etcd and libpaxosclient (the default)
 ## programs          these, and what tests them
 ## module            paxos.ko for the running kernel (KDIR)
-## install           these, man pages, unit (DESTDIR, PREFIX); uninstall
+## install           these, headers, man pages, units (DESTDIR, PREFIX, LIBDIR); uninstall
 ## module_install    paxos.ko
 ## deb               Debian packages of all this, in build/deb
 ## demo              five hosts agree, die and come back, in a virtual machine
@@ -136,7 +138,7 @@ $(call both,agent/paxosctl/main agent/common/daemon): Kbuild
 # Objects are kept, also those that only a pattern names.
 .SECONDARY:
 
-all: $(PROGRAMS)
+all: $(PROGRAMS) $(LIB_SHARED)
 
 programs: all $(TEST_PROGRAMS)
 
@@ -208,7 +210,9 @@ bench-etcd:
 PLACES = s|/usr/sbin|$(PREFIX)/sbin|; s|/etc/paxos|$(SYSCONFDIR)/paxos|
 GENERATOR = $(PREFIX)/lib/systemd/system-generators/paxosd-generator
 
-install: all
+install: install-programs install-lib
+
+install-programs: $(PROGRAMS)
 	install -d $(DESTDIR)$(PREFIX)/sbin $(DESTDIR)$(PREFIX)/share/man/man5 \
 		$(DESTDIR)$(PREFIX)/share/man/man8 \
 		$(DESTDIR)$(PREFIX)/share/bash-completion/completions \
@@ -243,7 +247,7 @@ deb:
 	@scripts/deb
 
 # The configuration and the state stay: they are not ours to lose.
-uninstall:
+uninstall: uninstall-lib
 	rm -f $(addprefix $(DESTDIR)$(PREFIX)/, \
 		$(addprefix sbin/,$(notdir $(PROGRAMS))) \
 		$(addprefix share/man/man5/,$(notdir $(call agent,*.5))) \
@@ -268,6 +272,6 @@ clean:
 	rm -rf $(B)
 
 .DEFAULT_GOAL := all
-.PHONY: all help programs module install uninstall module_install deb list-unit check \
-	check-release check-chaos $(CHECKS) demo demo-gfs2 demo-patroni bench bench-failover bench-dlm \
-	bench-etcd clean
+.PHONY: all help programs module install install-programs uninstall module_install deb \
+	list-unit check check-release check-chaos $(CHECKS) demo demo-gfs2 demo-patroni \
+	bench bench-failover bench-dlm bench-etcd clean
