@@ -19,7 +19,7 @@ TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash
 	$(ROOT)/selftests/cluster/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking
-TEST_GEN_FILES += kv_churn
+TEST_GEN_FILES += kv_churn application elect
 LOCAL_HDRS := genl.h recording.h family.h families.h nlfuzz.h
 TEST_FILES += installed.bash links.bash runbooks.awk $(ROOT)/agent/OPERATING.md
 
@@ -56,3 +56,7 @@ $(OUTPUT)/storing: $(ROOT)/selftests/agent/dlm/plock/storing.c $(DLM)
 	$(LINK.c) $^ -lmnl -o $@
 $(OUTPUT)/plocking: $(ROOT)/selftests/agent/dlm/plock/plocking.c $(DLM) $(PLOCK)
 	$(LINK.c) $^ -lmnl -lpthread -Wl,--wrap=store_txn -o $@
+$(OUTPUT)/application: application.c
+$(OUTPUT)/elect: $(ROOT)/agent/lib/examples/elect.c
+$(OUTPUT)/application $(OUTPUT)/elect: $(wildcard $(ROOT)/agent/lib/*.c)
+	$(LINK.c) $(addprefix -I$(ROOT)/,uapi agent agent/lib) $(filter %.c,$^) -lmnl -o $@

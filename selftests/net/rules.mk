@@ -16,6 +16,15 @@ $(B)/net/recorder $(B)/net/kv_recorder: $(call fast,selftests/net/recording)
 $(call fast,selftests/net/flood): BASE_CFLAGS = $(CORE_CFLAGS)
 $(B)/net/flood $(B)/net/herald: NET_LIBS := -lsodium
 
+# These use the shared library, as applications do.
+NET_APPLICATIONS := $(B)/net/application $(B)/net/elect
+TEST_PROGRAMS += $(NET_APPLICATIONS)
+$(call fast,selftests/net/application agent/lib/examples/elect): MORE_CFLAGS = -Iagent/lib
+$(B)/net/application: $(call fast,selftests/net/application) $(LIB_SHARED)
+$(B)/net/elect: $(call fast,agent/lib/examples/elect) $(LIB_SHARED)
+$(NET_APPLICATIONS):
+	$(call link,-Xlinker -rpath='$$ORIGIN/..')
+
 # With the agent's own log, and its own heartbeats.
 $(call fast,selftests/net/logwrites selftests/net/herald): MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(B)/net/logwrites: $(call fast,$(addprefix agent/paxosd/wal/,wal segment read format \
