@@ -69,6 +69,8 @@ struct method {
 
 /* All that are served (services.c); ends with one without a path. */
 extern const struct method methods[];
+/* Called once, when the store is open and before the first call. */
+void methods_start(struct gateway *gateway);
 
 /*
  * call_reply - send @response, which is copied

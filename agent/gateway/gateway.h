@@ -17,8 +17,7 @@ struct wire;
  * @settings: of its configuration file
  * @store: the group's store in the kernel (store.h)
  * @wire: the clients (wire.h)
- * @stops: a signal came, or @lost
- * @lost: the store's module was removed: this process can only begin again
+ * @stops: a signal came
  */
 struct gateway {
 	sd_event *event;
@@ -26,7 +25,6 @@ struct gateway {
 	struct store *store;
 	struct wire *wire;
 	bool stops;
-	bool lost;
 };
 
 #endif

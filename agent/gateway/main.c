@@ -56,8 +56,10 @@ static int start(struct gateway *gateway, char *error, size_t size)
 		snprintf(error, size, "cannot start a timer");
 		result = EXIT_FAILURE;
 	}
-	if (!result)
+	if (!result) {
+		methods_start(gateway);
 		result = listen_start(gateway, error, size);
+	}
 	metrics.path = gateway->settings.metrics;
 	metrics.context = &gateway->wire->counters;
 	if (!result)
@@ -107,10 +109,7 @@ static int run(struct gateway *gateway)
 		if (result < 0)
 			say_error("cannot wait for clients: %s",
 				  strerror(-result));
-		if (gateway->lost)
-			say_error("the module paxos_kv was removed: this must be started anew");
-		result = result < 0 || gateway->lost ? EXIT_FAILURE :
-						       EXIT_SUCCESS;
+		result = result < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 		leave(gateway);
 	}
 	metrics_stop(&metrics);

@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
-#include "etcd/cluster.h"
 #include "gateway.h"
 #include "group.h"
 #include "hub.h"
@@ -182,7 +181,6 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 		snprintf(error, size, "%s", info->text);
 		return EXIT_FAILURE;
 	}
-	cluster_start(gateway);
 	return 0;
 }
 

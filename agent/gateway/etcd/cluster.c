@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include "answer.h"
-#include "cluster.h"
 #include "gateway/group.h"
 #include "gateway/space.h"
 #include "services.h"
@@ -62,7 +61,8 @@ static void advertise(struct advertisement *ours)
 	}, looked);
 }
 
-void cluster_start(struct gateway *gateway)
+/* Clients learn from any member where else they can go, so tell the others our URL. */
+void methods_start(struct gateway *gateway)
 {
 	static struct advertisement ours;
 

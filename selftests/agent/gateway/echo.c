@@ -49,6 +49,11 @@ void store_stop(struct gateway *gateway)
 	echo_clear();
 }
 
+void methods_start(struct gateway *gateway)
+{
+	(void)gateway;
+}
+
 int leader_start(struct gateway *gateway)
 {
 	(void)gateway;
