@@ -13,7 +13,7 @@
 #define COST_SMALL	(4 << 10)
 #define COST_LARGE	(66 << 10)
 #define BUFFER		(32 << 20)	/* a limit, not an allocation */
-#define BUFFER_HISTORY	(1 << 20)
+#define BUFFER_HISTORY	(256 << 10)	/* a few answers, so that a dispatch stays short */
 /* Netlink copies messages up to this size without mapping memory for them. */
 #define BATCH_BYTES	3500
 #define BATCH		64
