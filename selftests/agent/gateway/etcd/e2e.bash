@@ -9,7 +9,7 @@
 NEW='TestCtlV3Compact|TestCtlV3CompactPhysical|TestCtlV3GetRev|TestV3CurlTxn'
 program=$(selftests/agent/gateway/etcd/build)
 source=/usr/share/gocode/src/go.etcd.io/etcd
-mapfile -t all <selftests/agent/gateway/etcd/e2e-tests
+mapfile -t names <selftests/agent/gateway/etcd/e2e-tests
 
 # run PATTERN [VARIABLE=VALUE]: these tests. What they say goes to the log.
 run() {
@@ -21,11 +21,11 @@ run() {
 mkdir "$work/bin"
 ln -s "${real:-$PWD/selftests/agent/gateway/etcd/etcd}" "$work/bin/etcd"
 ln -s "$(type -P etcdctl)" "$work/bin/etcdctl"
-run "$(printf '%s\n' "${all[@]}" | grep -vxE "$NEW" | paste -sd '|')"
+run "$(printf '%s\n' "${names[@]}" | grep -vxE "$NEW" | paste -sd '|')"
 run "$NEW" PAXOS_NEW=1
 # The heartbeats of their groups would slow down all later tests.
 # shellcheck disable=SC2016 # for the guest's shell
-[ -n "${real-}" ] || guest 'for group in /run/paxos-cluster/group-*; do for i in 1 2 3; do
+[ -n "${real-}${PAXOS_NATIVE-}" ] || guest 'for group in /run/paxos-cluster/group-*; do for i in 1 2 3; do
 	nsenter --net=/run/netns/paxos-$i paxosctl group del "${group##*-}"; done; done' >&2
 
 # said NAME: what that test wrote.
@@ -36,7 +36,7 @@ passed() {
 	said "$1"
 	return 1
 }
-for name in "${all[@]}"; do
+for name in "${names[@]}"; do
 	eval "$name() { passed $name; }"
 done
 # Only its last format, protobuf, may fail, and the answer must have the key and the value.
@@ -49,4 +49,4 @@ done
 	LC_ALL=C grep -aPzq "(?s) $file:$line: #3: .*abc.*123" "$work/format"
 	xfail 'expects the cluster and member ids that etcd derives from its flags'
 }
-check "${all[@]}"
+check "${names[@]}"

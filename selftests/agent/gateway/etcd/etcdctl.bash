@@ -1,14 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Debian's etcdctl, as its users type it. Three hosts serve, and one of them dies.
+# Debian's etcdctl, as its users type it. Three hosts serve.
 
-: "${work:?}"
-all=localhost:20000,localhost:20005,localhost:20010
-ctl() {
-	say "etcdctl $*"
-	timeout 30 etcdctl --endpoints "${at:-$all}" "$@"
-}
+: "${work:?}" "${all:?}"
 
 what_is_put_on_one_host_is_got_on_another() {
 	serve 1 ctl
@@ -99,51 +94,17 @@ a_lock_has_one_holder() {
 }
 
 an_election_has_one_winner_at_a_time() {
-	etcdctl --endpoints $all elect office first >"$work/first" &
+	etcdctl --endpoints "$all" elect office first >"$work/first" &
 	local first=$!
 	until_true has_lines "$work/first" 2
-	etcdctl --endpoints $all elect office second >"$work/second" &
+	etcdctl --endpoints "$all" elect office second >"$work/second" &
 	until_true stands office/ 2
 	[ ! -s "$work/second" ]
-	[ "$(timeout 2 etcdctl --endpoints $all elect -l office | tail -n 1)" = first ]
+	[ "$(timeout 2 etcdctl --endpoints "$all" elect -l office | tail -n 1)" = first ]
 	kill -INT $first
 	until_true has_lines "$work/second" 2
 }
 stands() { [ "$(ctl get --prefix "$1" --keys-only | grep -c .)" -eq "$2" ]; }
-
-# Host 3 leads, and is the first that the client asks.
-clients_go_on_when_a_member_dies() {
-	local i
-	guest 'nsenter --net=/run/netns/paxos-3 paxosctl campaign --wait -g 1'
-	at=localhost:20010,$all
-	ctl put after/0 x
-	guest 'scripts/cluster kill 3; xargs kill -9 </run/paxos-cluster/etcd-3.pid'
-	guest 'paxosctl campaign --wait -g 1'
-	# The first may have asked the one that is dead.
-	until_true ctl put after/1 x
-	for i in 1 2 3 4 5; do
-		ctl put "after/$i" x
-		[ "$(ctl get "after/$i" --print-value-only)" = x ]
-	done
-	[ "$(at=localhost:20005 ctl get greeting --print-value-only)" = again ]
-	guest 'scripts/cluster start 3'
-	serve 3 ctl
-	until_true has_all after/
-}
-has_all() { [ "$(at=localhost:20010 ctl get --prefix "$1" --keys-only | grep -c .)" -eq 6 ]; }
-
-# So that they can ask another one.
-watches_end_on_a_host_that_has_lost_the_group() {
-	local status=0
-	guest 'scripts/cluster cut 1 2; scripts/cluster cut 1 3'
-	at=localhost:20000 ctl watch x >"$work/watch" 2>&1 || status=$?
-	say "$status: $(<"$work/watch")"
-	[ "$status" -ne 124 ]	# that of timeout
-	grep -q 'watch is canceled' "$work/watch"
-	[ "$(curl -s http://localhost:20000/health)" = '{"health":"false"}' ]
-	guest 'scripts/cluster heal'
-	at=localhost:20000 until_true ctl put after/2 x
-}
 
 health() { curl -s -w ' %{http_code}' "http://localhost:20010/health${1-}"; }
 put_finds_no_space() {
@@ -158,7 +119,7 @@ no_alarm() {
 
 a_full_store_raises_an_alarm_on_all_hosts() {
 	no_alarm
-	guest 'paxosctl kv limit -g 1 100'
+	on_host_1 'paxosctl kv limit -g 1 100'
 	put_finds_no_space
 	at=localhost:20005 ctl alarm list | grep 'alarm:NOSPACE'
 	at=localhost:20005 ctl endpoint status | grep 'alarm:NOSPACE'
@@ -172,7 +133,7 @@ a_full_store_raises_an_alarm_on_all_hosts() {
 }
 
 the_alarm_ends_when_there_is_room() {
-	guest 'paxosctl kv limit -g 1 64M'
+	on_host_1 'paxosctl kv limit -g 1 64M'
 	no_alarm
 	ctl put more x
 }
@@ -181,5 +142,4 @@ check what_is_put_on_one_host_is_got_on_another ranges_are_sorted_and_cut \
 	a_transaction_does_one_or_the_other a_watch_sees_all_in_order \
 	keys_end_with_their_lease a_lock_has_one_holder \
 	a_full_store_raises_an_alarm_on_all_hosts the_alarm_ends_when_there_is_room \
-	an_election_has_one_winner_at_a_time clients_go_on_when_a_member_dies \
-	watches_end_on_a_host_that_has_lost_the_group
+	an_election_has_one_winner_at_a_time

@@ -13,6 +13,13 @@ wrong() { say "$*"; return 1; }
 # xfail REASON: the test has seen its known failure, and no other.
 xfail() { echo "$*" >"$work/xfail-$number"; }
 
+# ctl ARGUMENT...: etcdctl, with the endpoints in $at or with all three.
+all=localhost:20000,localhost:20005,localhost:20010
+ctl() {
+	say "etcdctl $*"
+	timeout 30 etcdctl --endpoints "${at:-$all}" "$@"
+}
+
 # guest COMMAND: a line for a shell on host 1.
 guest() {
 	local fd line status=''
@@ -25,6 +32,16 @@ guest() {
 	done
 	exec {fd}>&-
 	[ "$status" = 'status 0' ]
+}
+
+# on_host_1 COMMAND: the same, but also on the fake kernel. It may use $PAXOS_RUN.
+on_host_1() {
+	if [ -z "${PAXOS_NATIVE-}" ]; then
+		guest "$1"
+	else
+		PATH=$PWD/build:$PATH LD_PRELOAD=$PWD/build/fake/preload.so \
+			PAXOS_FAKE=$PAXOS_RUN/1 bash -c "$1" </dev/null 2>&1
+	fi
 }
 
 until_true() {
@@ -42,8 +59,13 @@ until_true() {
 # serve HOST PREFIX: start paxos-etcd there, with an empty store.
 serve() {
 	local fd line
-	exec {fd}<>/dev/tcp/127.0.0.1/20099
-	echo "cd /paxos && . selftests/agent/gateway/etcd/member $1 $2" >&"$fd"
+	if [ -n "${PAXOS_NATIVE-}" ]; then
+		# It outlives this test, whose shell must not wait for it.
+		exec {fd}< <("$PAXOS_NATIVE" "$1" "$2" </dev/null 2>&1 &)
+	else
+		exec {fd}<>/dev/tcp/127.0.0.1/20099
+		echo "cd /paxos && . selftests/agent/gateway/etcd/member $1 $2" >&"$fd"
+	fi
 	while IFS= read -r line <&"$fd"; do
 		[ "$line" != published ] || return 0
 		say "$line"

@@ -9,8 +9,8 @@ CLIENTS=20
 
 # memory_of_etcd: of the process on host 1, in MiB.
 memory_of_etcd() {
-	guest 'xargs -I PID sed -n "s/^VmRSS: *//p" /proc/PID/status \
-		</run/paxos-cluster/etcd-1.pid' |
+	# shellcheck disable=SC2016 # for the shell there
+	on_host_1 'sed -n "s/^VmRSS: *//p" "/proc/$(<"$PAXOS_RUN/etcd-1.pid")/status"' |
 		awk '{ print int($1 / 1024) }'
 }
 
