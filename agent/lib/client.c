@@ -103,6 +103,7 @@ struct paxos_client *paxos_client_open(uint32_t group)
 		return NULL;
 	client->group = group;
 	client->timeout = PAXOS_TIMEOUT;
+	client->autoload = true;
 	TAILQ_INIT(&client->calls);
 	TAILQ_INIT(&client->due);
 	client->poll = epoll_create1(EPOLL_CLOEXEC);
@@ -151,6 +152,11 @@ void paxos_client_set_reserve(struct paxos_client *client,
 			      enum paxos_kv_reserve reserve)
 {
 	client->reserve = reserve;
+}
+
+void paxos_client_set_autoload(struct paxos_client *client, bool autoload)
+{
+	client->autoload = autoload;
 }
 
 void paxos_client_set_batch(struct paxos_client *client, bool batch)

@@ -132,7 +132,7 @@ struct lane {
 struct paxos_client {
 	uint32_t group, timeout, seq;
 	enum paxos_kv_reserve reserve;
-	bool batch, dispatching;
+	bool autoload, batch, dispatching;
 	int poll, timer;
 	uint64_t armed, seen;
 	uint16_t families[FAMILIES];

@@ -6,8 +6,12 @@
 
 #define PAGE_MAX	(32 << 10)	/* of a dump */
 
-/* Of the answers' attributes of @type: how many there are, and the last one. */
+/*
+ * Of the answers' attributes of @type: how many there are, and the last one. With @name,
+ * answers about other families do not count.
+ */
 struct found {
+	const char *name;
 	uint16_t type;
 	unsigned int n;
 	uint32_t last;
@@ -19,6 +23,10 @@ static int take(const struct nlmsghdr *answer, void *context)
 	const struct nlattr *attr;
 
 	mnl_attr_for_each(attr, answer, GENL_HDRLEN) {
+		/* A family's name comes before its number. */
+		if (found->name && mnl_attr_get_type(attr) == CTRL_ATTR_FAMILY_NAME &&
+		    strcmp(mnl_attr_get_str(attr), found->name))
+			break;
 		if (mnl_attr_get_type(attr) != found->type)
 			continue;
 		found->n++;
@@ -52,20 +60,26 @@ static int find_number(struct paxos_client *client, enum family family,
 		       char text[TEXT_SIZE])
 {
 	const char *name = family == FAMILY_KV ? PAXOS_KV_GENL_NAME : PAXOS_GENL_NAME;
-	struct found found = { .type = CTRL_ATTR_FAMILY_ID };
+	struct found found = { .name = name, .type = CTRL_ATTR_FAMILY_ID };
 	uint32_t memory[16] = { 0 };
 	struct nlmsghdr *request = encode_header(memory, CTRL_CMD_GETFAMILY);
 	int error;
 
 	request->nlmsg_type = GENL_ID_CTRL;
-	mnl_attr_put_strz(request, CTRL_ATTR_FAMILY_NAME, name);
+	/* Asking by name loads the module; a dump of all families does not. */
+	if (client->autoload)
+		mnl_attr_put_strz(request, CTRL_ATTR_FAMILY_NAME, name);
+	else
+		request->nlmsg_flags |= NLM_F_DUMP;
 	error = ask(request, &found);
 	if (error == -ENOENT) {
 		module_missing_here(name, text, TEXT_SIZE);
 		return -ENOPROTOOPT;
 	}
-	if (!error && !found.n)
-		return -EPROTO;
+	if (!error && !found.n) {
+		snprintf(text, TEXT_SIZE, "the module %s is not loaded", name);
+		return -ENOPROTOOPT;
+	}
 	if (!error)
 		client->families[family] = found.last;
 	return error;

@@ -292,6 +292,11 @@ void paxos_client_set_timeout(struct paxos_client *client, uint32_t timeout);
 /* Use reserved places and room, if the module has any. Never on behalf of others. */
 void paxos_client_set_reserve(struct paxos_client *client,
 			      enum paxos_kv_reserve reserve);
+/*
+ * By default a request has the kernel load a module that is missing. Without @autoload
+ * it fails with -ENOPROTOOPT instead, so that a monitor never undoes an rmmod.
+ */
+void paxos_client_set_autoload(struct paxos_client *client, bool autoload);
 /* The highest revision that this client has seen to exist. */
 uint64_t paxos_client_seen(const struct paxos_client *client);
 
