@@ -16,18 +16,19 @@
 #include "warnings.h"
 
 #define EVERY_MS 2000
+#define CALL_MS	 200	/* the agent waits for this thread when it stops */
 
 /**
  * struct capacity - the thread's own
  * @group: a socket of the family "paxos"
- * @store: one of "paxos_kv", once the store is open
+ * @store: a client, while the store is open
  * @epoch: of the configuration whose ids were counted
  * @fencing: what earlier looks at the hosts' leases found
  */
 struct capacity {
 	struct agent *agent;
 	struct netlink group;
-	struct netlink store;
+	struct paxos_client *store;
 	uint32_t epoch;
 	struct fencing fencing;
 };
@@ -46,22 +47,22 @@ static void measure_disk(const struct agent *agent)
 			(used + disk.f_bavail) * disk.f_frsize, false);
 }
 
-static int take_store(void *context, const struct nlmsghdr *message,
-		      const struct nlattr *const attrs[])
+static int measure_space(struct paxos_client *store)
 {
+	const struct paxos_result *result =
+		paxos_call(store, &(struct paxos_request){ .op = PAXOS_OP_INFO });
 	/* History that is compacted automatically never takes a key's room. */
-	const uint64_t used = netlink_u64(attrs[PAXOS_KV_A_LIVE] ?:
-					  attrs[PAXOS_KV_A_USED]);
-	const uint64_t limit = netlink_u64(attrs[PAXOS_KV_A_LIMIT]);
+	const uint64_t used = result->info.automatic ? result->info.live :
+						       result->info.used;
+	const uint64_t limit = result->info.limit;
 	/* Modules before 1.4 do not say whether they have refused a write. */
-	const bool full = attrs[PAXOS_KV_A_FULL] ?
-				  netlink_u8(attrs[PAXOS_KV_A_FULL]) :
+	const bool full = result->info.knows_full ?
+				  result->info.full :
 				  used + PAXOS_NL_VALUE_MAX > limit;
 
-	(void)context;
-	(void)message;
-	warning_measure(WARNING_STORE_SPACE, used, limit, full);
-	return 0;
+	if (!result->error)
+		warning_measure(WARNING_STORE_SPACE, used, limit, full);
+	return result->error;
 }
 
 static bool has_store(const struct consumers *consumers)
@@ -77,27 +78,29 @@ static bool has_store(const struct consumers *consumers)
 static void measure_store(struct capacity *capacity)
 {
 	const uint32_t group = capacity->agent->config.group;
-	struct netlink *store = &capacity->store;
 	struct consumers consumers;
 
 	if (consumer_list(&capacity->group, group, &consumers))
 		return;
-	/* Asking would load the store's module, and open the store. */
+	/* Asking would open the store. */
 	if (!has_store(&consumers)) {
 		warning_clear(WARNING_STORE_SPACE);
 		fencing_clear(&capacity->fencing);
 		return;
 	}
-	if (store->socket || !netlink_open_kv(store)) {
-		netlink_begin(store, PAXOS_KV_CMD_INFO, group);
-		if (!netlink_ask(store, take_store, NULL)) {
-			fencing_measure(&capacity->fencing, &capacity->group,
-					store, group);
-			return;
-		}
-	}
-	/* A module that was loaded again has another family number. */
-	netlink_close(store);
+	capacity->store = capacity->store ?: paxos_client_open(group);
+	if (!capacity->store)
+		return;
+	paxos_client_set_timeout(capacity->store, CALL_MS);
+	/* Somebody may be unloading the module right now. */
+	paxos_client_set_autoload(capacity->store, false);
+	if (!measure_space(capacity->store) &&
+	    !fencing_measure(&capacity->fencing, &capacity->group,
+			     capacity->store, group))
+		return;
+	/* A client refuses a store that is older than one that it has seen. */
+	paxos_client_close(capacity->store);
+	capacity->store = NULL;
 }
 
 static void measure_ids(struct capacity *capacity)
@@ -142,7 +145,7 @@ void *capacity_run(void *context)
 		}
 		measure_disk(capacity.agent);
 	} while (poll(&stop, 1, EVERY_MS) <= 0);
-	netlink_close(&capacity.store);
+	paxos_client_close(capacity.store);
 	netlink_close(&capacity.group);
 	return NULL;
 }

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <linux/genetlink.h>
 #include <linux/paxos_keys.h>
-#include <linux/paxos_kv.h>
 #include "common/fence_host.h"
 #include "fencing.h"
 #include "warnings.h"
@@ -28,19 +25,20 @@ struct keys {
 	struct fence_host unfenced;
 };
 
-static int take_own(void *context, const struct nlmsghdr *message,
-		    const struct nlattr *const attrs[])
+static int read_own(struct paxos_client *store, struct own *own)
 {
-	(void)message;
-	*(struct own *)context = (struct own){
-		.armed = netlink_u8(attrs[PAXOS_KV_A_ARMED]),
-		.waits = netlink_u8(attrs[PAXOS_KV_A_WAITS]),
-		.ttl = netlink_u64(attrs[PAXOS_KV_A_TTL]),
-		.watchdog = netlink_u32(attrs[PAXOS_KV_A_TIMEOUT]),
-		.age = netlink_u64(attrs[PAXOS_KV_A_AGE]),
-		.took = netlink_u64(attrs[PAXOS_KV_A_TOOK]),
+	const struct paxos_result *result =
+		paxos_call(store, &(struct paxos_request){ .op = PAXOS_OP_FENCE_GET });
+
+	*own = (struct own){
+		.armed = result->fence.armed,
+		.waits = result->fence.waits,
+		.ttl = result->ttl,
+		.watchdog = result->fence.watchdog,
+		.age = result->fence.age,
+		.took = result->fence.took,
 	};
-	return 0;
+	return result->error;
 }
 
 static void judge_lease(struct fencing *fencing, const struct own *own)
@@ -107,49 +105,36 @@ static bool begins(const char *key, const char *prefix)
 	return !strncmp(key, prefix, strlen(prefix));
 }
 
-static int take_key(void *context, const struct nlmsghdr *message,
-		    const struct nlattr *const attrs[])
+static void take_key(struct keys *keys, const struct paxos_pair *pair)
 {
-	const struct nlattr *pair[PAXOS_KV_A_PAIR_MAX + 1], *name, *value;
-	struct keys *keys = context;
+	const char *key = pair->key.at;
 	struct fence_host host;
-	char key[64];
 
-	(void)message;
-	if (!attrs[PAXOS_KV_A_PAIR])
-		return -EPROTO;
-	netlink_parse_nested(attrs[PAXOS_KV_A_PAIR], pair, PAXOS_KV_A_PAIR_MAX);
-	name = pair[PAXOS_KV_A_PAIR_KEY];
-	value = pair[PAXOS_KV_A_PAIR_VALUE];
-	if (!name || !value)
-		return -EPROTO;
-	if (!paxos_keys_owner(mnl_attr_get_payload(name),
-			      mnl_attr_get_payload_len(name), 0))
-		return 0;
-	snprintf(key, sizeof(key), "%.*s", mnl_attr_get_payload_len(name),
-		 (const char *)mnl_attr_get_payload(name));
+	if (!paxos_keys_owner(key, pair->key.length, 0))
+		return;
 	if (!strcmp(key, PAXOS_KEYS_MAINTENANCE))
 		keys->maintenance = true;
 	else if (begins(key, FENCE_HOST_KEYS) && keys->n < PAXOS_NL_MEMBERS_MAX)
-		keys->leases[keys->n++] =
-			netlink_u64(pair[PAXOS_KV_A_PAIR_LEASE]);
+		keys->leases[keys->n++] = pair->lease;
 	else if (begins(key, PAXOS_KEYS_FENCE) &&
 		 !is_alive(keys, strtoull(key + strlen(PAXOS_KEYS_FENCE), NULL,
 					  10)) &&
-		 fence_host_parse(&host, mnl_attr_get_payload(value),
-				  mnl_attr_get_payload_len(value)))
+		 fence_host_parse(&host, pair->value.at, pair->value.length))
 		keys->unfenced = host;
-	return 0;
 }
 
-static int list(struct netlink *store, uint32_t group, const char *prefix,
-		struct keys *keys)
+static int list(struct paxos_client *store, const char *prefix, struct keys *keys)
 {
-	struct nlmsghdr *message = netlink_begin(store, PAXOS_KV_CMD_GET, group);
+	const struct paxos_result *result = paxos_call(store, &(struct paxos_request){
+		.op = PAXOS_OP_LIST,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL,
+		.key = paxos_string(prefix),
+	});
+	size_t i;
 
-	message->nlmsg_flags |= NLM_F_DUMP;
-	mnl_attr_put(message, PAXOS_KV_A_KEY, strlen(prefix), prefix);
-	return netlink_ask(store, take_key, keys);
+	for (i = 0; i < result->n_pairs; i++)
+		take_key(keys, &result->pairs[i]);
+	return result->error;
 }
 
 static void judge_keys(struct fencing *fencing, const struct keys *keys)
@@ -171,22 +156,24 @@ static void judge_keys(struct fencing *fencing, const struct keys *keys)
 	}
 }
 
-void fencing_measure(struct fencing *fencing, struct netlink *kernel,
-		     struct netlink *store, uint32_t group)
+int fencing_measure(struct fencing *fencing, struct netlink *kernel,
+		    struct paxos_client *store, uint32_t group)
 {
 	struct keys keys = { .n = 0 };
 	struct own own;
+	int error;
 
-	netlink_begin(store, PAXOS_KV_CMD_FENCE_GET, group);
-	if (!netlink_ask(store, take_own, &own)) {
+	if (!read_own(store, &own)) {
 		judge_lease(fencing, &own);
 		netlink_begin(kernel, PAXOS_CMD_GROUP_GET, group);
 		netlink_ask(kernel, take_group, &own);
 	}
-	if (!list(store, group, FENCE_HOST_KEYS, &keys) &&
-	    !list(store, group, PAXOS_KEYS_FENCE, &keys) &&
-	    !list(store, group, PAXOS_KEYS_MAINTENANCE, &keys))
+	error = list(store, FENCE_HOST_KEYS, &keys) ?:
+		list(store, PAXOS_KEYS_FENCE, &keys) ?:
+		list(store, PAXOS_KEYS_MAINTENANCE, &keys);
+	if (!error)
 		judge_keys(fencing, &keys);
+	return error;
 }
 
 void fencing_clear(struct fencing *fencing)

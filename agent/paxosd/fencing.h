@@ -5,6 +5,7 @@
 /* Warnings about fencing. They need no paxos-dlm on this host. */
 
 #include "common/netlink.h"
+#include "lib/paxosclient.h"
 
 /**
  * struct fencing - what earlier looks found; begins as zeros
@@ -16,9 +17,9 @@ struct fencing {
 	unsigned int unfenced;
 };
 
-/* One look, every few seconds. @kernel and @store: sockets of both families. */
-void fencing_measure(struct fencing *fencing, struct netlink *kernel,
-		     struct netlink *store, uint32_t group);
+/* One look, every few seconds. Returns 0, or why the keys could not be read. */
+int fencing_measure(struct fencing *fencing, struct netlink *kernel,
+		    struct paxos_client *store, uint32_t group);
 /* This host has no store, and so no lease. */
 void fencing_clear(struct fencing *fencing);
 
