@@ -223,7 +223,7 @@ static int change(struct dlm *dlm, struct lockspace *ls)
 	}
 	result = store_txn(&dlm->store, ifs, change.n_ifs, changes,
 			   change.n_puts);
-	if (result >= 0 || result == -ETIME)
+	if (result >= 0 || result == PAXOS_UNKNOWN)
 		return 1;
 	return wait_for(ls, "for the group: %s", dlm->store.error);
 }

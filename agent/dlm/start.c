@@ -221,7 +221,7 @@ static int check_cluster(struct dlm *dlm, char *error, size_t size)
 
 static int open_store(struct dlm *dlm, char *error, size_t size)
 {
-	if (dlm->store.netlink.socket ||
+	if (dlm->store.client ||
 	    (!store_open(&dlm->store, dlm->members.group) &&
 	     !store_watch(&dlm->store, "dlm/view/")))
 		return 0;
@@ -333,8 +333,7 @@ void end(struct dlm *dlm)
 	if (dlm->fence)
 		fence_end(dlm->fence);
 	status_end(&dlm->status);
-	if (dlm->store.netlink.socket)
-		store_close(&dlm->store);
+	store_close(&dlm->store);
 	netlink_close(&dlm->netlink);
 	settings_free(&dlm->settings);
 }

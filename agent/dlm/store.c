@@ -1,487 +1,247 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <errno.h>
-#include <inttypes.h>
-#include <stdarg.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-#include <time.h>
 #include <unistd.h>
+#include <sys/epoll.h>
+#include <sys/timerfd.h>
 #include <linux/paxos_keys.h>
-#include <linux/paxos_kv.h>
 #include "dlm/store.h"
-#include "dlm/store_watch.h"
 
 #define TIMEOUT_MS	2000
-#define PAUSE_MS	20	/* until there may be a leader again */
-#define ITEM_ROOM	64	/* of a transaction, besides key and value */
+#define WAIT_MS		60000	/* of a watch: the longest that the kernel allows */
+#define AGAIN_MS	200	/* if there is no store to watch */
 
-__attribute__((format(printf, 3, 4)))
-static int wrong(struct store *store, int error, const char *format, ...)
+/* @call NULL: it has ended, and must begin again. */
+struct store_watch {
+	struct store_watch *next;
+	struct paxos_call *call;
+	char prefix[];
+};
+
+static int fail(struct store *store, int error, const char *text)
 {
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(store->error, sizeof(store->error), format, args);
-	va_end(args);
+	snprintf(store->error, sizeof(store->error), "%s",
+		 text ?: strerror(-error));
 	return error;
-}
-
-/* The kernel's own words. */
-static int refused(struct store *store, int error)
-{
-	return error ? wrong(store, error, "%s", store->netlink.error) : 0;
-}
-
-static uint64_t now_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
-}
-
-/* Was the module loaded anew? Then its family has another number. */
-static bool find_again(struct store *store)
-{
-	struct netlink netlink;
-
-	if (netlink_open_kv(&netlink) ||
-	    netlink.family == store->netlink.family) {
-		netlink_close(&netlink);
-		return false;
-	}
-	netlink_close(&store->netlink);
-	store->netlink = netlink;
-	return true;
-}
-
-/* Is it worth another try within this call? Nothing was changed, if so. */
-static bool may_pass(struct store *store, int error, uint64_t end)
-{
-	const struct timespec pause = { .tv_nsec = PAUSE_MS * 1000000L };
-
-	if (error == -ENOENT)
-		return find_again(store);
-	if ((error != -ENOLINK && error != -EUNATCH && error != -EAGAIN) ||
-	    now_ms() + PAUSE_MS >= end)
-		return false;
-	nanosleep(&pause, NULL);
-	return true;
-}
-
-static uint32_t left_ms(uint64_t end)
-{
-	uint64_t now = now_ms();
-
-	return now < end ? end - now : 1;
 }
 
 int store_open(struct store *store, uint32_t group)
 {
-	int result;
+	struct epoll_event event = { .events = EPOLLIN };
 
-	memset(store, 0, sizeof(*store));
-	store->group = group;
-	store->timeout = TIMEOUT_MS;
-	store->reserve = PAXOS_KV_RESERVE_ALL;
-	store->poll = -1;
-	store->timer = -1;
-	result = refused(store, netlink_open_kv(&store->netlink));
-	if (!result)
-		result = store_watches_begin(store);
-	return result;
+	*store = (struct store){ .client = paxos_client_open(group) };
+	if (!store->client)
+		return fail(store, -errno, NULL);
+	store->watcher = paxos_client_open(group);
+	store->poll = epoll_create1(EPOLL_CLOEXEC);
+	store->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+	if (!store->watcher || store->poll < 0 || store->timer < 0 ||
+	    epoll_ctl(store->poll, EPOLL_CTL_ADD, store->timer, &event) ||
+	    epoll_ctl(store->poll, EPOLL_CTL_ADD,
+		      paxos_client_fd(store->watcher), &event))
+		return fail(store, -errno, NULL);
+	paxos_client_set_timeout(store->client, TIMEOUT_MS);
+	paxos_client_set_reserve(store->client, PAXOS_KV_RESERVE_ALL);
+	paxos_client_set_reserve(store->watcher, PAXOS_KV_RESERVE_ALL);
+	return 0;
 }
 
 void store_close(struct store *store)
 {
-	store_watches_end(store);
-	netlink_close(&store->netlink);
+	if (!store->client)
+		return;
+	while (store->watches)
+		store_unwatch(store, store->watches->prefix);
+	if (store->timer >= 0)
+		close(store->timer);
+	if (store->poll >= 0)
+		close(store->poll);
+	paxos_client_close(store->watcher);
+	paxos_client_close(store->client);
+	store->client = NULL;
 }
 
-static int take_probe(void *context, const struct nlmsghdr *message,
-		      const struct nlattr *const attrs[])
+const struct paxos_result *store_call(struct store *store,
+				      struct paxos_request request)
 {
-	struct store *store = context;
+	const struct paxos_result *result = paxos_call(store->client, &request);
 
-	(void)message;
-	store->probed = store->netlink.family;
-	store->has_reserve = attrs[PAXOS_KV_A_FULL];
-	return 0;
+	if (result->error == -ENOSPC)
+		fail(store, result->error,
+		     "the store is full: allow more with paxosctl kv limit");
+	else if (result->error)
+		fail(store, result->error, result->text);
+	return result;
 }
 
-struct nlmsghdr *store_begin(struct store *store, struct netlink *netlink,
-			     uint8_t cmd, uint32_t timeout)
+static int list(struct store *store, const char *key, uint32_t flags,
+		bool quorum, store_visit visit, void *context)
 {
-	struct nlmsghdr *message;
+	const struct paxos_result *result = store_call(store, (struct paxos_request){
+		.op = PAXOS_OP_LIST,
+		.flags = flags | (quorum ? 0 : PAXOS_F_LOCAL),
+		.key = paxos_string(key),
+	});
+	int stop = 0;
+	size_t i;
 
-	if (store->probed != store->netlink.family) {
-		netlink_begin(&store->netlink, PAXOS_KV_CMD_INFO, store->group);
-		if (netlink_ask(&store->netlink, take_probe, store))
-			store->has_reserve = false;
-	}
-	message = netlink_begin(netlink, cmd, store->group);
-	mnl_attr_put_u32(message, PAXOS_KV_A_TIMEOUT, timeout);
-	if (store->has_reserve)
-		mnl_attr_put_u8(message, PAXOS_KV_A_RESERVE, store->reserve);
-	return message;
-}
-
-/* Ask for what takes time: an acknowledgement would come before the answer. */
-static int ask(struct store *store, netlink_visit visit, void *context)
-{
-	int error = netlink_send(&store->netlink);
-
-	if (error)
-		return error;
-	/* if there is a reason, the kernel says it; else it was a stale message */
-	*store->netlink.error = '\0';
-	do
-		error = netlink_receive(&store->netlink, visit, context);
-	while (error == -EAGAIN && !*store->netlink.error);
-	return error;
-}
-
-/* --- Looking ---------------------------------------------------------------- */
-
-/* A pair as it came; its key, a 0 and its value follow. */
-struct kept {
-	uint64_t create, mod, lease;
-	uint32_t key_length, length;
-};
-
-/* All that a list has, before anybody sees any of it. */
-struct listing {
-	char *bytes;
-	size_t used, room;
-};
-
-static size_t kept_size(const struct kept *kept)
-{
-	size_t size = sizeof(*kept) + kept->key_length + 1 + kept->length;
-
-	return (size + 7) & ~(size_t)7;
-}
-
-static int listing_add(struct listing *listing, const struct kept *kept,
-		       const void *key, const void *value)
-{
-	size_t size = kept_size(kept);
-	char *at;
-
-	if (listing->room - listing->used < size) {
-		size_t room = 2 * listing->room + size;
-
-		at = realloc(listing->bytes, room);
-		if (!at)
-			return -ENOMEM;
-		listing->bytes = at;
-		listing->room = room;
-	}
-	at = listing->bytes + listing->used;
-	listing->used += size;
-	memcpy(at, kept, sizeof(*kept));
-	at += sizeof(*kept);
-	memcpy(at, key, kept->key_length);
-	at[kept->key_length] = '\0';
-	memcpy(at + kept->key_length + 1, value, kept->length);
-	return 0;
-}
-
-static int take_pair(void *context, const struct nlmsghdr *message,
-		     const struct nlattr *const attrs[])
-{
-	const struct nlattr *pair[PAXOS_KV_A_PAIR_MAX + 1];
-	const struct nlattr *key, *value;
-	struct kept kept;
-
-	(void)message;
-	if (!attrs[PAXOS_KV_A_PAIR])
-		return -EPROTO;
-	netlink_parse_nested(attrs[PAXOS_KV_A_PAIR], pair, PAXOS_KV_A_PAIR_MAX);
-	key = pair[PAXOS_KV_A_PAIR_KEY];
-	value = pair[PAXOS_KV_A_PAIR_VALUE];
-	if (!key || !value)
-		return -EPROTO;
-	kept = (struct kept){
-		.create = netlink_u64(pair[PAXOS_KV_A_PAIR_CREATE]),
-		.mod = netlink_u64(pair[PAXOS_KV_A_PAIR_MOD]),
-		.lease = netlink_u64(pair[PAXOS_KV_A_PAIR_LEASE]),
-		.key_length = mnl_attr_get_payload_len(key),
-		.length = mnl_attr_get_payload_len(value),
-	};
-	return listing_add(context, &kept, mnl_attr_get_payload(key),
-			   mnl_attr_get_payload(value));
-}
-
-static int take_revision(void *context, const struct nlmsghdr *message,
-			 const struct nlattr *const attrs[])
-{
-	(void)message;
-	*(uint64_t *)context = netlink_u64(attrs[PAXOS_KV_A_REVISION]);
-	return 0;
-}
-
-int store_applied(struct store *store, uint64_t *revision)
-{
-	int error;
-
-	do {
-		netlink_begin(&store->netlink, PAXOS_KV_CMD_INFO,
-			      store->group);
-		error = netlink_ask(&store->netlink, take_revision, revision);
-	} while (error == -ENOENT && find_again(store));
-	return refused(store, error);
-}
-
-/* A revision that has all that was chosen before. */
-static int ask_quorum(struct store *store, uint64_t end, uint64_t *revision)
-{
-	int error;
-
-	do {
-		store_begin(store, &store->netlink, PAXOS_KV_CMD_BARRIER,
-			    left_ms(end));
-		error = ask(store, take_revision, revision);
-	} while (may_pass(store, error, end));
-	if (error == -ENOLINK || error == -ETIMEDOUT)
-		return wrong(store, -ENOLINK, "no quorum answers");
-	return refused(store, error);
-}
-
-/*
- * Which revision to read. A store that this host has just begun to hold again is
- * older than what its answers were.
- */
-static int choose_revision(struct store *store, bool quorum, uint64_t end,
-			   uint64_t *revision)
-{
-	int error;
-
-	if (!quorum) {
-		error = store_applied(store, revision);
-		if (error || *revision >= store->seen)
-			return error;
-	}
-	error = ask_quorum(store, end, revision);
-	if (!error && *revision < store->seen)
-		return wrong(store, -ESTALE,
-			     "the store was at revision %" PRIu64 ", and is at %" PRIu64 " now",
-			     store->seen, *revision);
-	return error;
-}
-
-static int list(struct store *store, const char *prefix, uint64_t revision,
-		struct listing *listing)
-{
-	struct nlmsghdr *message;
-
-	listing->used = 0;
-	message = netlink_begin(&store->netlink, PAXOS_KV_CMD_GET,
-				store->group);
-	message->nlmsg_flags |= NLM_F_DUMP;
-	mnl_attr_put(message, PAXOS_KV_A_KEY, strlen(prefix), prefix);
-	mnl_attr_put_u64(message, PAXOS_KV_A_REVISION, revision);
-	return refused(store, netlink_ask(&store->netlink, take_pair, listing));
-}
-
-static int show(const struct listing *listing, store_visit visit, void *context)
-{
-	struct store_pair pair;
-	struct kept kept;
-	size_t at;
-	int result;
-
-	for (at = 0; at < listing->used; at += kept_size(&kept)) {
-		memcpy(&kept, listing->bytes + at, sizeof(kept));
-		pair = (struct store_pair){
-			.key = listing->bytes + at + sizeof(kept),
-			.length = kept.length,
-			.create = kept.create,
-			.mod = kept.mod,
-			.lease = kept.lease,
+	if (result->error)
+		return result->error;
+	store->seen = result->revision;
+	for (i = 0; i < result->n_pairs && !stop; i++) {
+		const struct paxos_pair *from = &result->pairs[i];
+		const struct store_pair pair = {
+			from->key.at, from->value.at, from->value.length,
+			from->create, from->mod, from->lease,
 		};
-		pair.value = pair.key + kept.key_length + 1;
-		if (!strncmp(pair.key, PAXOS_KEYS_DLM, strlen(PAXOS_KEYS_DLM)) &&
-		    !paxos_keys_owner(pair.key, kept.key_length, pair.lease))
-			continue;
-		result = visit(context, &pair);
-		if (result)
-			return result;
+
+		if (strncmp(pair.key, PAXOS_KEYS_DLM, strlen(PAXOS_KEYS_DLM)) ||
+		    paxos_keys_owner(pair.key, from->key.length, pair.lease))
+			stop = visit(context, &pair);
 	}
-	return 0;
+	return stop;
 }
 
 int store_list(struct store *store, const char *prefix, bool quorum,
 	       store_visit visit, void *context)
 {
-	uint64_t end = now_ms() + store->timeout, revision = 0;
-	struct listing listing = { 0 };
-	int result;
-
-	if (strlen(prefix) > PAXOS_KV_KEY_MAX)
-		return wrong(store, -ENAMETOOLONG, "'%.32s...': a key has %d bytes at most",
-			     prefix, PAXOS_KV_KEY_MAX);
-	do {
-		result = choose_revision(store, quorum, end, &revision);
-		if (!result)
-			result = list(store, prefix, revision, &listing);
-		/* compacted, or loaded anew, in between */
-	} while ((result == -ESTALE || result == -ERANGE) &&
-		 may_pass(store, -EAGAIN, end));
-	if (!result) {
-		store->seen = revision;
-		result = show(&listing, visit, context);
-	}
-	free(listing.bytes);
-	return result;
-}
-
-struct exact {
-	const char *key;
-	store_visit visit;
-	void *context;
-};
-
-static int take_exact(void *context, const struct store_pair *pair)
-{
-	const struct exact *exact = context;
-
-	return strcmp(pair->key, exact->key) ? 0 :
-	       exact->visit(exact->context, pair);
+	return list(store, prefix, PAXOS_F_PREFIX, quorum, visit, context);
 }
 
 int store_get(struct store *store, const char *key, bool quorum,
 	      store_visit visit, void *context)
 {
-	struct exact exact = { key, visit, context };
-
-	return store_list(store, key, quorum, take_exact, &exact);
+	return list(store, key, 0, quorum, visit, context);
 }
 
-/* --- Changing --------------------------------------------------------------- */
-
-struct outcome {
-	bool any;
-	uint8_t outcome, status, succeeded;
-	uint64_t revision;
-};
-
-static int take_outcome(void *context, const struct nlmsghdr *message,
-			const struct nlattr *const attrs[])
+static struct paxos_item item_of(const struct store_change *change)
 {
-	struct outcome *outcome = context;
+	const struct paxos_bytes value = { change->value, change->length };
+	const struct paxos_bytes key = paxos_string(change->key);
 
-	(void)message;
-	outcome->any = attrs[PAXOS_KV_A_OUTCOME];
-	outcome->outcome = netlink_u8(attrs[PAXOS_KV_A_OUTCOME]);
-	outcome->status = netlink_u8(attrs[PAXOS_KV_A_STATUS]);
-	outcome->succeeded = netlink_u8(attrs[PAXOS_KV_A_SUCCEEDED]);
-	outcome->revision = netlink_u64(attrs[PAXOS_KV_A_REVISION]);
-	return 0;
-}
-
-static void put_if(struct nlmsghdr *message, const struct store_if *is)
-{
-	struct nlattr *item = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
-
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION, PAXOS_KV_SECTION_IF);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_TARGET, PAXOS_KV_TARGET_MOD);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT,
-			PAXOS_KV_RELATION_EQUAL);
-	mnl_attr_put(message, PAXOS_KV_A_ITEM_KEY, strlen(is->key), is->key);
-	mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, is->mod);
-	mnl_attr_nest_end(message, item);
-}
-
-static void put_change(struct nlmsghdr *message,
-		       const struct store_change *change)
-{
-	struct nlattr *item = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
-
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION,
-			PAXOS_KV_SECTION_THEN);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT,
-			change->value ? PAXOS_KV_OPERATION_PUT :
-					PAXOS_KV_OPERATION_DELETE);
-	mnl_attr_put(message, PAXOS_KV_A_ITEM_KEY, strlen(change->key),
-		     change->key);
-	if (change->value) {
-		mnl_attr_put(message, PAXOS_KV_A_ITEM_VALUE, change->length,
-			     change->value);
-		if (change->lease)
-			mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER,
-					 change->lease);
-	}
-	mnl_attr_nest_end(message, item);
-}
-
-/* Does the request have room? What the kernel refuses is its own matter. */
-static bool fits(const struct store_if *ifs, unsigned int n_ifs,
-		 const struct store_change *changes, unsigned int n_changes)
-{
-	size_t size = ITEM_ROOM;
-	unsigned int i;
-
-	for (i = 0; i < n_ifs && size < NETLINK_REQUEST_MAX; i++)
-		size += ITEM_ROOM + strlen(ifs[i].key);
-	for (i = 0; i < n_changes && size < NETLINK_REQUEST_MAX; i++) {
-		if (changes[i].value && changes[i].length > PAXOS_NL_VALUE_MAX)
-			return false;
-		size += ITEM_ROOM + strlen(changes[i].key) +
-			(changes[i].value ? changes[i].length : 0);
-	}
-	return size < NETLINK_REQUEST_MAX;
-}
-
-static int conclude(struct store *store, const struct outcome *outcome)
-{
-	if (outcome->outcome == PAXOS_NL_OUTCOME_NOT_CHOSEN)
-		return wrong(store, -ENOLINK,
-			     "not chosen: no quorum in time");
-	if (!outcome->any || outcome->outcome != PAXOS_NL_OUTCOME_CHOSEN)
-		return wrong(store, -ETIME,
-			     "no answer in time: it may still be chosen");
-	switch (outcome->status) {
-	case PAXOS_KV_STATUS_OK:
-		store->seen = outcome->revision;
-		return outcome->succeeded;
-	case PAXOS_KV_STATUS_NO_SPACE:
-		return wrong(store, -ENOSPC, STORE_FULL);
-	case PAXOS_KV_STATUS_NO_LEASE:
-		return wrong(store, -ENOKEY, "the lease has ended");
-	default:
-		return wrong(store, -EPROTO,
-			     "the store did not understand the change (status %u)",
-			     outcome->status);
-	}
+	if (change->value)
+		return paxos_put(PAXOS_KV_SECTION_THEN, key, value, change->lease);
+	return paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE, key);
 }
 
 int store_txn(struct store *store, const struct store_if *ifs,
 	      unsigned int n_ifs, const struct store_change *changes,
 	      unsigned int n_changes)
 {
-	uint64_t end = now_ms() + store->timeout;
-	struct outcome outcome;
-	struct nlmsghdr *message;
+	struct paxos_item *items = calloc(n_ifs + n_changes, sizeof(*items));
+	const struct paxos_result *result;
 	unsigned int i;
+
+	if (!items)
+		return fail(store, -ENOMEM, NULL);
+	for (i = 0; i < n_ifs; i++)
+		items[i] = paxos_if(PAXOS_KV_TARGET_MOD, paxos_string(ifs[i].key),
+				    PAXOS_KV_RELATION_EQUAL, ifs[i].mod);
+	for (i = 0; i < n_changes; i++)
+		items[n_ifs + i] = item_of(&changes[i]);
+	result = store_call(store, (struct paxos_request){
+		.op = PAXOS_OP_TXN, .items = items, .n_items = n_ifs + n_changes,
+	});
+	free(items);
+	if (result->error)
+		return result->error;
+	store->seen = result->revision;
+	return result->succeeded;
+}
+
+/* --- Watches ---------------------------------------------------------------- */
+
+static void watch_answered(void *context, const struct paxos_result *result)
+{
+	struct store_watch *watch = context;
+
+	if (!result->partial)
+		watch->call = NULL;
+}
+
+/* From what this host has applied by now, which needs no quorum. */
+static int watch_begin(struct store *store, struct store_watch *watch)
+{
+	const struct paxos_result *now =
+		store_call(store, (struct paxos_request){ .op = PAXOS_OP_INFO });
+
+	if (now->error)
+		return now->error;
+	watch->call = paxos_submit(store->watcher, &(struct paxos_request){
+		.op = PAXOS_OP_WATCH,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_FOLLOW,
+		.timeout = WAIT_MS,
+		.key = paxos_string(watch->prefix),
+		.revision = now->revision + 1,
+	}, watch_answered, watch);
+	return watch->call ? 0 : fail(store, -ENOMEM, NULL);
+}
+
+static struct store_watch **watch_find(struct store *store, const char *prefix)
+{
+	struct store_watch **at = &store->watches;
+
+	while (*at && strcmp((*at)->prefix, prefix))
+		at = &(*at)->next;
+	return at;
+}
+
+int store_watch(struct store *store, const char *prefix)
+{
+	struct store_watch **at = watch_find(store, prefix);
 	int error;
 
-	if (!fits(ifs, n_ifs, changes, n_changes))
-		return wrong(store, -EMSGSIZE,
-			     "a change of the store has 32 KiB at most");
-	do {
-		memset(&outcome, 0, sizeof(outcome));
-		message = store_begin(store, &store->netlink, PAXOS_KV_CMD_TXN,
-				      left_ms(end));
-		for (i = 0; i < n_ifs; i++)
-			put_if(message, &ifs[i]);
-		for (i = 0; i < n_changes; i++)
-			put_change(message, &changes[i]);
-		error = ask(store, take_outcome, &outcome);
-	} while (may_pass(store, error, end));
-	/* the answer is lost, not the request */
-	if (error == -ENOBUFS)
-		return wrong(store, -ETIME, "%s", store->netlink.error);
-	return error ? refused(store, error) : conclude(store, &outcome);
+	if (*at)
+		return 0;
+	*at = calloc(1, sizeof(**at) + strlen(prefix) + 1);
+	if (!*at)
+		return fail(store, -ENOMEM, NULL);
+	strcpy((*at)->prefix, prefix);
+	error = watch_begin(store, *at);
+	if (error)
+		store_unwatch(store, prefix);
+	return error;
+}
+
+void store_unwatch(struct store *store, const char *prefix)
+{
+	struct store_watch **at = watch_find(store, prefix), *watch = *at;
+
+	if (!watch)
+		return;
+	*at = watch->next;
+	paxos_cancel(watch->call);
+	free(watch);
+}
+
+int store_fd(const struct store *store)
+{
+	return store->poll;
+}
+
+/*
+ * Whatever the watcher has to do counts as news. So while the kernel refuses a watch
+ * because too many wait, each retry makes the caller look for itself.
+ */
+int store_changed(struct store *store)
+{
+	struct pollfd work = { paxos_client_fd(store->watcher), POLLIN, 0 };
+	struct itimerspec again = { 0 };
+	struct store_watch *watch;
+	bool news = false;
+
+	while (poll(&work, 1, 0) > 0 && !paxos_client_dispatch(store->watcher, 0))
+		news = true;
+	for (watch = store->watches; watch; watch = watch->next) {
+		if (watch->call)
+			continue;
+		if (watch_begin(store, watch))
+			again.it_value.tv_nsec = AGAIN_MS * 1000000L;
+		else
+			news = true;
+	}
+	/* This also clears a timer that has fired. */
+	timerfd_settime(store->timer, 0, &again, NULL);
+	return news && store->watches;
 }

@@ -3,47 +3,34 @@
 #define _PAXOS_DLM_STORE_H
 
 /*
- * The store of paxos_kv as the threads of paxos-dlm use it: compare-and-put, and
+ * The client library as the threads of paxos-dlm use it: compare-and-put, and
  * watches. Each thread has a store of its own, so nobody waits for another's
  * answer.
  *
- * Errors are negative errnos, and store->error says them as a sentence. -ENOLINK:
- * no leader or no quorum; -EUNATCH: no agent; -ENOENT: no such group.
+ * Errors are those of lib/paxosclient.h, and store->error says them as a sentence.
  */
 
-#include <stdbool.h>
-#include <stdint.h>
-#include <linux/paxos_kv.h>
-#include "common/netlink.h"
-
-#define STORE_FULL "the store is full: allow more with paxosctl kv limit"
+#include "lib/paxosclient.h"
 
 struct store_watch;
 
 /**
  * struct store - one thread's way to the store of a group
- * @group: its number
- * @timeout: how long one call may take, ms; may be set after store_open()
- * @reserve: what its requests may use; all of it, unless set after store_open()
- * @probed: the family that @has_reserve is about
- * @has_reserve: the module knows PAXOS_KV_A_RESERVE; older ones reject it
- * @seen: the latest revision that this thread knows of. After a store_txn() that
+ * @client: for blocking calls; they may take 2 s and use all of the reserve, unless
+ *	that is changed. NULL: the store is not open
+ * @seen: the revision of the last list or transaction. After a store_txn() that
  *	returned 1, it is the @mod of the keys that were put
  * @error: why the last call failed
- * @netlink: for questions
- * @watches: each with a socket of its own
- * @poll: readable when a watch has something
+ * @watcher: for @watches. A blocking call on the same client would take their
+ *	answers, and leave store_fd() silent
+ * @poll: readable when @watcher or @timer is
  * @timer: when to try again to watch
  */
 struct store {
-	uint32_t group;
-	uint32_t timeout;
-	enum paxos_kv_reserve reserve;
-	uint16_t probed;
-	bool has_reserve;
+	struct paxos_client *client;
 	uint64_t seen;
 	char error[256];
-	struct netlink netlink;
+	struct paxos_client *watcher;
 	struct store_watch *watches;
 	int poll;
 	int timer;
@@ -57,15 +44,16 @@ struct store_pair {
 	uint64_t create, mod, lease;
 };
 
-/* A result other than 0 ends the list, and is returned. */
+/* It must not use the store. A result other than 0 ends the list, and is returned. */
 typedef int (*store_visit)(void *context, const struct store_pair *pair);
 
+/* Close it even if this fails. A store that is all zeros may be closed, too. */
 int store_open(struct store *store, uint32_t group);
 void store_close(struct store *store);
 
-/* Begin a command that waits for up to @timeout ms, with @store->reserve. */
-struct nlmsghdr *store_begin(struct store *store, struct netlink *netlink,
-			     uint8_t cmd, uint32_t timeout);
+/* paxos_call(), which also sets @store->error. */
+const struct paxos_result *store_call(struct store *store,
+				      struct paxos_request request);
 
 /*
  * store_list - all pairs whose key begins with @prefix, in the order of the keys
@@ -100,10 +88,8 @@ struct store_change {
  * store_txn - one transaction: if all @ifs hold, make all @changes
  *
  * Returns 1: done; 0: a compare failed, and nothing was changed; or an error.
- * -ETIME: nobody knows. It may have been done, or may yet be: even after a later
- * transaction, if the compares hold again by then. -ENOSPC: the store is full;
- * -ENOKEY: there is no such lease; -EMSGSIZE: it has over 32 KiB in all. After
- * every error but -ETIME, nothing was changed and never will be.
+ * PAXOS_UNKNOWN: it may have been done, or may yet be: even after a later
+ * transaction, if the compares hold again by then.
  */
 int store_txn(struct store *store, const struct store_if *ifs,
 	      unsigned int n_ifs, const struct store_change *changes,

@@ -34,8 +34,7 @@ HERALD := $(addprefix $(ROOT)/agent/,common/address.c common/config.c common/con
 	common/config_lines.c common/plain_text.c paxosd/election/heartbeat.c)
 $(OUTPUT)/herald: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/herald: LDLIBS += -lsodium
-DLM := $(wildcard $(ROOT)/agent/dlm/store*.c) \
-	$(addprefix $(ROOT)/agent/common/,address.c module_missing.c netlink.c say.c)
+DLM := $(wildcard $(ROOT)/agent/lib/*.c) $(addprefix $(ROOT)/agent/,dlm/store.c common/say.c)
 PLOCK := $(wildcard $(ROOT)/agent/dlm/plock/*.c) $(addprefix $(ROOT)/selftests/agent/dlm/plock/,host.c doubt.c)
 $(OUTPUT)/storing $(OUTPUT)/plocking: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent
 NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_burst kv_churn kv_recorder)

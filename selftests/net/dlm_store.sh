@@ -85,7 +85,7 @@ without_a_quorum_it_says_what_is_certain() {
 	cluster kill 2 3
 	asked '0 .*' timeout 3000
 	asked '(ENOLINK|ETIME): .*' put a/q "$(mod)" lost
-	asked 'ENOLINK: no quorum answers' list a/ quorum
+	asked '(ENOLINK|ETIMEDOUT): .*' list a/ quorum
 	asked 'a/q=before@.*' list a/q
 	cluster start 2 3
 	lead 1

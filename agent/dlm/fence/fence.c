@@ -8,7 +8,6 @@
 #include <time.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
-#include "lib/module_missing.h"
 #include "common/say.h"
 #include "dlm/fence/lease.h"
 #include "dlm/fence/thread.h"
@@ -107,7 +106,11 @@ static int end_former(struct fence *fence, char *error, size_t size)
 		return -EEXIST;
 	}
 	result = lease_revoke(store, former.lease);
-	return result == -ENOKEY ? 0 : result;
+	if (!result || result == -EKEYEXPIRED)
+		return 0;
+	snprintf(error, size, "cannot end this host's former lease: %s",
+		 store->error);
+	return result;
 }
 
 /* The watchdog is given to the kernel as soon as there is a lease. */
@@ -122,7 +125,7 @@ static int give_watchdog(struct fence *fence, int fd, char *error, size_t size)
 		return 0;
 	}
 	snprintf(error, size, "the kernel does not take the watchdog: %s",
-		 fence->calls.netlink.error);
+		 fence->calls.error);
 	watchdog_stop(fd);
 	return result;
 }
@@ -168,9 +171,7 @@ static int begin(struct fence *fence, char *error, size_t size)
 	}
 	result = fence_renew(fence, store);
 	if (result)
-		snprintf(error, size, "no lease for this host: %s",
-			 *store->netlink.error ? store->netlink.error :
-						 store->error);
+		snprintf(error, size, "no lease for this host: %s", store->error);
 	if (watchdog < 0)
 		return result;
 	if (!result)
@@ -200,8 +201,7 @@ static int clear(struct fence *fence, bool ends)
 	}
 	if (watchdog >= 0)
 		watchdog_stop(watchdog);
-	result = lease_keep(store, 0) ?: lease_revoke(store, state.lease);
-	return result == -ENOKEY ? 0 : result;
+	return lease_keep(store, 0) ?: lease_revoke(store, state.lease);
 }
 
 static int hold(struct fence *fence, char *error, size_t size)
@@ -212,8 +212,7 @@ static int hold(struct fence *fence, char *error, size_t size)
 
 	if (result) {
 		snprintf(error, size, "cannot see this host's lease: %s",
-			 result == -EOPNOTSUPP ? MODULE_TOO_OLD :
-						 store->netlink.error);
+			 store->error);
 		return result;
 	}
 	if (state.armed) {
@@ -228,7 +227,7 @@ static int hold(struct fence *fence, char *error, size_t size)
 			return result;
 	}
 	result = settle(fence, store);
-	if (result == -ENOKEY && state.armed) {
+	if (result == -EKEYEXPIRED && state.armed) {
 		say_warning("%s: the other hosts take this one for dead. Restart it",
 			    store->error);
 		return 0;
@@ -321,15 +320,17 @@ static int open_all(struct fence *fence, char *error, size_t size)
 		 store_watch(&fence->store, FENCE_CLAIM_KEYS) ?:
 		 store_watch(&fence->store, FENCE_HOST_KEYS) ?:
 		 store_watch(&fence->store, PAXOS_KEYS_MAINTENANCE);
-	if (timeout > CALL_MS_MAX)
-		timeout = CALL_MS_MAX;
-	fence->calls.timeout = timeout;
-	fence->store.timeout = timeout;
-	if (result)
+	if (result) {
 		snprintf(error, size, "cannot use the store of group %" PRIu32 ": %s",
 			 group, *fence->calls.error ? fence->calls.error :
 						      fence->store.error);
-	return result;
+		return result;
+	}
+	if (timeout > CALL_MS_MAX)
+		timeout = CALL_MS_MAX;
+	paxos_client_set_timeout(fence->calls.client, timeout);
+	paxos_client_set_timeout(fence->store.client, timeout);
+	return 0;
 }
 
 int fence_start(struct fence **to, const struct fence_settings *settings,

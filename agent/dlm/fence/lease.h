@@ -25,10 +25,13 @@ struct lease_state {
 	bool adjustable;
 };
 
-/* Results are 0 or a negative errno, with store->netlink.error set. */
+/*
+ * Results are 0 or a negative errno, with store->error set. A grant or a revocation
+ * is retried, and may end as PAXOS_UNKNOWN; the other commands are sent once.
+ */
 int lease_state(struct store *store, struct lease_state *state);
 int lease_grant(struct store *store, uint32_t ttl, uint64_t *lease);
-/* -ENOKEY: it has already ended. */
+/* -EKEYEXPIRED: it has already ended. */
 int lease_revoke(struct store *store, uint64_t lease);
 /* @lease 0: keep none any more. */
 int lease_keep(struct store *store, uint64_t lease);

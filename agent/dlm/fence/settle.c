@@ -88,7 +88,7 @@ int settle_keys(struct fence *fence, struct store *store)
 	if (fence->recorded && !host.mod) {
 		snprintf(store->error, sizeof(store->error), "%s is gone",
 			 host_key);
-		return -ENOKEY;
+		return -EKEYEXPIRED;
 	}
 	unchanged.mod = host.mod;
 	result = store_txn(store, &unchanged, 1, changes, 2);
@@ -138,7 +138,7 @@ static void settle_time(struct fence *fence, struct store *store,
 		}
 		fence->retimed = fence->retimed ||
 				 !lease_retime(store, fence->lease, ttl);
-		why = store->netlink.error;
+		why = store->error;
 	}
 	if (!fence->retimed && state->ttl != ttl &&
 	    first_time(fence, WARNED_LEASE))
@@ -236,6 +236,6 @@ int settle(struct fence *fence, struct store *store)
 		return announce(fence, store, wanted, false);
 	if (first_time(fence, WARNED_MODE))
 		say_warning("this host still resets without a quorum: %s",
-			    store->netlink.error);
+			    store->error);
 	return 0;
 }

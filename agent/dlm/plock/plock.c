@@ -86,8 +86,6 @@ int plocks_start_at(struct plocks **plocks, const struct plocks_place *place,
 	new->life = life;
 	new->last = &new->news;
 	new->wake = -1;
-	new->store.poll = new->store.timer = -1;
-	new->asks.poll = new->asks.timer = -1;
 	pthread_mutex_init(&new->lock, NULL);
 	result = begin(new, place->journal, error, size);
 	if (result)

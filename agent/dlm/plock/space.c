@@ -101,7 +101,7 @@ int space_end_others(const char *name, struct store *store,
 			return 0;
 		/* another host may be faster */
 		result = store_txn(store, ifs, n, changes, n);
-	} while (!result || result == -ETIME);
+	} while (!result || result == PAXOS_UNKNOWN);
 	return result < 0 ? result : 0;
 }
 
@@ -130,7 +130,7 @@ int space_enter(struct space *space, struct store *store)
 		if (result)
 			return result;
 		result = renew(space, store, sessions.of[space->self].mod);
-	} while (!result || result == -ETIME);
+	} while (!result || result == PAXOS_UNKNOWN);
 	if (result < 0)
 		return result;
 	space->session = sessions.of[space->self].create ?: store->seen;
@@ -150,7 +150,7 @@ static int make_certain(struct space *space, struct store *store)
 		if (result || !space->session)
 			return result;
 		result = renew(space, store, space->guard);
-	} while (!result || result == -ETIME);
+	} while (!result || result == PAXOS_UNKNOWN);
 	if (result < 0)
 		return result;
 	space->doubtful = false;
@@ -171,7 +171,7 @@ int space_leave(struct space *space, struct store *store)
 			return result;
 		is.mod = space->guard;
 		result = store_txn(store, &is, 1, &change, 1);
-	} while (!result || result == -ETIME);
+	} while (!result || result == PAXOS_UNKNOWN);
 	return result < 0 ? result : 0;
 }
 
@@ -274,7 +274,6 @@ static int put(struct space *space, struct store *store, uint64_t inode,
 	const struct store_if ifs[] = {
 		{ key, locks->mod }, { own, space->guard },
 	};
-	const enum paxos_kv_reserve usual = store->reserve;
 	uint8_t value[LOCKS_BYTES];
 	int result;
 
@@ -283,9 +282,10 @@ static int put(struct space *space, struct store *store, uint64_t inode,
 	change.length = locks_encode(&locks->locks, value);
 	if (change.length)
 		change.value = value;
-	store->reserve = reserve_for(request, change.length < locks->length);
+	paxos_client_set_reserve(store->client,
+				 reserve_for(request, change.length < locks->length));
 	result = store_txn(store, ifs, 2, &change, 1);
-	store->reserve = usual;
+	paxos_client_set_reserve(store->client, PAXOS_KV_RESERVE_ALL);
 	return result;
 }
 
@@ -319,7 +319,7 @@ int space_change(struct space *space, struct store *store, uint64_t inode,
 		result = put(space, store, inode, request, locks);
 		if (result == 1)
 			return 0;
-		space->doubtful = result == -ETIME;
+		space->doubtful = result == PAXOS_UNKNOWN;
 		if (!result)
 			result = learn_sessions(space, store);
 		if (result && !space->doubtful)

@@ -5,8 +5,8 @@ TEST_PROGRAMS += $(B)/net/fencing $(B)/net/fencing_held $(B)/net/persist
 UNIT_TESTS += $(addprefix $(FENCE_UNIT)/,test_decide test_program agents)
 
 $(B)/net/fencing $(B)/net/fencing_held: $(call fast,selftests/agent/dlm/fence/fencing \
-		$(wildcard agent/dlm/fence/*.c agent/dlm/store*.c) \
-		$(addprefix agent/common/,address fence_host netlink say) $(LIB))
+		$(wildcard agent/dlm/fence/*.c) agent/dlm/store \
+		$(addprefix agent/common/,fence_host say) $(LIB))
 	$(call link,-lmnl -lsystemd -lpthread $(call wrap,$(FENCE_WRAPS)))
 $(B)/net/fencing_held: $(call fast,selftests/agent/dlm/fence/hold_register)
 $(B)/net/fencing_held: FENCE_WRAPS := ioctl

@@ -86,5 +86,5 @@ int __wrap_store_txn(struct store *store, const struct store_if *ifs,
 		__real_store_txn(store, ifs, n_ifs, changes, n_changes);
 	store->seen = seen;
 	snprintf(store->error, sizeof(store->error), "nobody knows");
-	return -ETIME;
+	return PAXOS_UNKNOWN;
 }

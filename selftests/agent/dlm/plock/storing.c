@@ -84,7 +84,7 @@ static void obey(char *line)
 			word[n] = "";
 	}
 	if (!strcmp(word[0], "timeout"))
-		say(!(store.timeout = atoi(word[1])));
+		say((paxos_client_set_timeout(store.client, atoi(word[1])), 0));
 	else if (!strcmp(word[0], "put"))
 		change(word[1], word[2], word[3]);
 	else if (!strcmp(word[0], "del"))
