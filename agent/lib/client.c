@@ -46,6 +46,7 @@ static void expire(struct paxos_client *client)
 	client->armed = 0;
 	/* Callbacks may cancel any call, so none runs during this walk. */
 	TAILQ_FOREACH(call, &client->calls, all) {
+		/* cppcheck-suppress uninitvar ; TAILQ_FOREACH() sets it */
 		if (call->state == CALL_IDLE)
 			continue;
 		if (call->wake > now) {

@@ -145,7 +145,7 @@ struct paxos_client {
 	size_t n_pairs;
 	struct paxos_result *result, failure;
 	struct lane lanes[LANES];
-	LIST_HEAD(, paxos_call) sent[SEQ_BUCKETS];
+	LIST_HEAD(call_chain, paxos_call) sent[SEQ_BUCKETS];
 };
 
 /* client.c. The clock goes on while the host is suspended, as those of others do. */

@@ -189,7 +189,7 @@ static const struct paxos_bytes nothing;
 
 #define PUT(header, type, kind, number) \
 	put(header, type, nothing, \
-	    (struct paxos_bytes){ &(kind){ number }, sizeof(kind) })
+	    (struct paxos_bytes){ (kind[]){ number }, sizeof(kind) })
 
 static void put_if(struct nlmsghdr *header, uint16_t type, uint64_t number)
 {

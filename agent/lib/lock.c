@@ -429,7 +429,8 @@ int paxos_lock_set(struct paxos_lock *lock, struct paxos_bytes value)
 	if (value.length)
 		memcpy(copy, value.at, value.length);
 	free((void *)lock->value.at);
-	lock->value = (struct paxos_bytes){ copy, value.length };
+	lock->value.at = copy;
+	lock->value.length = value.length;
 	lock->dirty = true;
 	if (next) {
 		paxos_cancel(lock->keeper);
