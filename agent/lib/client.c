@@ -87,8 +87,11 @@ int paxos_client_dispatch(struct paxos_client *client, int timeout)
 		else
 			timer = true;
 	/* Last, because a process that was stopped finds both, and answers win. */
-	if (timer)
+	if (timer) {
+		/* A stage that an answer has just queued must not expire unsent. */
+		paxos_client_flush(client);
 		expire(client);
+	}
 	client->dispatching = false;
 	paxos_client_flush(client);
 	return 0;
