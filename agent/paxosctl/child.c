@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A command and all that it starts: they end when their owner says so, or when
- * the owner itself is killed.
+ * the owner itself is killed, or when their time is up.
  *
  * The command's process group is in the background of the terminal, so signals
  * from the keyboard come to this process. It passes on those that end the
@@ -15,6 +15,7 @@
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
+#include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -135,11 +136,12 @@ static void pass_on(pid_t command, int signal)
  * command leaves behind, so that it can end all of it, even if the owner is
  * gone. It leads the process group, so that the group's id cannot be reused.
  */
-static void guard(int end, pid_t owner, char **words)
+static void guard(int end, int limit, pid_t owner, char **words)
 {
 	struct pollfd polled[] = {
 		{ .fd = end, .events = POLLIN },
 		{ .events = POLLIN },
+		{ .fd = limit, .events = POLLIN },
 	};
 	struct signalfd_siginfo info;
 	sigset_t signals;
@@ -158,13 +160,13 @@ static void guard(int end, pid_t owner, char **words)
 	if (command < 0)
 		give_up(end, owner);
 	do {
-		poll(polled, 2, -1);
+		poll(polled, COUNT(polled), -1);
 		if (polled[1].revents &&
 		    read(polled[1].fd, &info, sizeof(info)) > 0)
 			report(end, owner, &command);
-		if (!polled[0].revents)
+		if (!polled[0].revents && !polled[2].revents)
 			continue;
-		if (recv(end, &order, 1, 0) != 1) {
+		if (polled[2].revents || recv(end, &order, 1, 0) != 1) {
 			end_descendants();
 			break;
 		}
@@ -184,7 +186,16 @@ static bool tell_guard(const struct child *child, char order)
 	return true;
 }
 
-int child_start(struct child *child, char **words)
+void child_limit(const struct child *child, uint64_t until)
+{
+	const struct itimerspec at = {
+		.it_value = { until / 1000, until % 1000 * 1000000 },
+	};
+
+	timerfd_settime(child->limit, TFD_TIMER_ABSTIME, &at, NULL);
+}
+
+int child_start(struct child *child, char **words, uint64_t until)
 {
 	const pid_t owner = getpid();
 	int ends[2];
@@ -193,22 +204,30 @@ int child_start(struct child *child, char **words)
 	child->lent = false;
 	/* if an inherited SIG_IGN stayed, waitpid() would find no child */
 	signal(SIGCHLD, SIG_DFL);
-	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends))
+	child->limit = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
+	if (child->limit < 0)
 		return -1;
+	child_limit(child, until);
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends))
+		goto close_limit;
 	child->group = fork();
 	if (!child->group) {
 		close(ends[1]);
-		guard(ends[0], owner, words);
+		guard(ends[0], child->limit, owner, words);
 	}
 	close(ends[0]);
 	child->guard = ends[1];
-	if (child->group < 0) {
-		close(child->guard);
-		return -1;
-	}
+	if (child->group < 0)
+		goto close_guard;
 	setpgid(child->group, child->group);
 	child->terminal = open("/dev/tty", O_RDWR | O_CLOEXEC);
 	return 0;
+
+close_guard:
+	close(child->guard);
+close_limit:
+	close(child->limit);
+	return -1;
 }
 
 static void lend_terminal(struct child *child)
@@ -236,7 +255,7 @@ bool child_ended(struct child *child, int *status)
 			child->wants = true;
 	}
 	if (!length) {
-		/* somebody killed the guard, and the command died with it */
+		/* its time was up, or somebody killed the guard */
 		*status = SIGKILL;
 		return true;
 	}
@@ -245,15 +264,19 @@ bool child_ended(struct child *child, int *status)
 	return false;
 }
 
-void child_pause(const struct child *child, uint64_t ms)
+void child_pause(const struct child *child, int fd, int ms)
 {
-	const struct timespec wait = {
-		.tv_sec = ms / 1000,
-		.tv_nsec = ms % 1000 * 1000000L,
+	struct pollfd polled[] = {
+		{ signalfd(-1, &child->signals, SFD_CLOEXEC), POLLIN, 0 },
+		{ fd, POLLIN, 0 },
 	};
-	int signal = sigtimedwait(&child->signals, NULL, &wait);
+	int signal;
 	size_t i;
 
+	poll(polled, COUNT(polled), ms);
+	if (polled[0].fd >= 0)
+		close(polled[0].fd);
+	signal = sigtimedwait(&child->signals, NULL, &(struct timespec){ 0 });
 	for (i = 0; i < COUNT(passed_on); i++)
 		if (signal == passed_on[i])
 			tell_guard(child, signal);
@@ -287,4 +310,5 @@ void child_release(struct child *child)
 	(void)tell_guard(child, LEAVE);
 	waitpid(child->group, NULL, 0);
 	close(child->guard);
+	close(child->limit);
 }

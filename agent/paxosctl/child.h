@@ -15,6 +15,7 @@
  * @signals: signals that child_pause() handles
  * @guard: socket to the guard, which reports the command's state and takes
  *	orders
+ * @limit: a timer; the guard kills the command when it expires
  * @terminal: of the session; -1: none
  * @wants: it has stopped because it needs the terminal
  * @lent: it has got the terminal
@@ -23,6 +24,7 @@ struct child {
 	pid_t group;
 	sigset_t signals;
 	int guard;
+	int limit;
 	int terminal;
 	bool wants;
 	bool lent;
@@ -38,16 +40,22 @@ void heed_hangup(sigset_t *signals);
 /*
  * child_block - leave the signals of a terminal to child_pause()
  *
- * None of them stops this process, whatever other threads do meanwhile.
+ * None of them stops this process.
  */
 void child_block(struct child *child);
 /*
  * child_start - run the command @words until it, or this process, ends
  *
  * SIGCHLD must be blocked: it comes when the command's state changes. Returns
- * 0, or -1 with errno.
+ * 0, or -1 with errno. @until: as for child_limit().
  */
-int child_start(struct child *child, char **words);
+int child_start(struct child *child, char **words, uint64_t until);
+/*
+ * child_limit - have the command killed at @until, as now_ms(); 0: never
+ *
+ * That happens even if this process is stopped then, or stuck in a system call.
+ */
+void child_limit(const struct child *child, uint64_t until);
 /*
  * child_ended - has the command ended? Then *status is as from waitpid()
  *
@@ -56,11 +64,11 @@ int child_start(struct child *child, char **words);
  */
 bool child_ended(struct child *child, int *status);
 /*
- * child_pause - wait for @ms, or until something may have happened
+ * child_pause - wait for @ms, until @fd (-1: none) is readable, or for a signal
  *
  * Signals that would end this process go to the command's group.
  */
-void child_pause(const struct child *child, uint64_t ms);
+void child_pause(const struct child *child, int fd, int ms);
 /* Kill the command and all that it started, in any group or session. */
 void child_kill(const struct child *child);
 /* Call this after it has ended or was killed. What it left running stays. */

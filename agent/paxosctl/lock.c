@@ -400,7 +400,7 @@ static int supervise(struct lock *lock, struct child *child)
 			return WIFEXITED(status) ? WEXITSTATUS(status) :
 						   128 + WTERMSIG(status);
 		/* The lock may be taken away earlier, or the host may sleep. */
-		child_pause(child, until - now < LOOK_MS ? until - now :
+		child_pause(child, -1, until - now < LOOK_MS ? until - now :
 							   LOOK_MS);
 	}
 }
@@ -419,7 +419,7 @@ static int hold(struct lock *lock, char **words)
 	/* this process may have been stopped meanwhile */
 	if (!safe(lock))
 		return ended_before(lock);
-	if (child_start(&child, words))
+	if (child_start(&child, words, 0))
 		return wrong(lock->store.arguments, "cannot fork: %s",
 			     strerror(errno));
 	result = supervise(lock, &child);

@@ -99,7 +99,7 @@ static bool is_well(const struct service *service, bool *ended)
 
 	if (!service->check)
 		return true;
-	if (child_start(&child, service->check))
+	if (child_start(&child, service->check, 0))
 		return false;
 	while (!child_ended(&child, &status)) {
 		now = now_ms();

@@ -11,6 +11,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "child.h"
+#include "command.h"
 #include "test.h"
 
 #define PATIENCE_MS	20000
@@ -27,7 +28,7 @@ static int run(struct child *child)
 			return WIFEXITED(status) ? WEXITSTATUS(status) :
 						   128 + WTERMSIG(status);
 		}
-		child_pause(child, LOOK_MS);
+		child_pause(child, -1, LOOK_MS);
 	}
 	child_kill(child);
 	return -1;
@@ -39,7 +40,7 @@ static int shell(const char *script)
 	struct child child;
 
 	child_block(&child);
-	return child_start(&child, words) ? -1 : run(&child);
+	return child_start(&child, words, 0) ? -1 : run(&child);
 }
 
 static void its_end_is_seen(void **state)
@@ -62,7 +63,7 @@ static void what_ends_this_process_goes_to_the_command(void **state)
 	(void)state;
 	for (i = 0; i < sizeof(signals) / sizeof(*signals); i++) {
 		child_block(&child);
-		assert_int_equal(child_start(&child, words), 0);
+		assert_int_equal(child_start(&child, words, 0), 0);
 		raise(SIGTSTP);		/* which has no effect */
 		raise(signals[i]);
 		assert_int_equal(run(&child), 128 + signals[i]);
@@ -77,9 +78,9 @@ static void also_to_one_that_left_the_group(void **state)
 
 	(void)state;
 	child_block(&child);
-	assert_int_equal(child_start(&child, words), 0);
+	assert_int_equal(child_start(&child, words, 0), 0);
 	/* until it has left the group */
-	child_pause(&child, 500);
+	child_pause(&child, -1, 500);
 	raise(SIGTERM);
 	assert_int_equal(run(&child), 128 + SIGTERM);
 }
@@ -98,9 +99,9 @@ static void what_was_ignored_stays_ignored(void **state)
 	sigprocmask(SIG_SETMASK, &none, NULL);
 	signal(SIGHUP, SIG_IGN);
 	child_block(&child);
-	assert_int_equal(child_start(&child, words), 0);
+	assert_int_equal(child_start(&child, words, 0), 0);
 	/* until it sleeps */
-	child_pause(&child, 500);
+	child_pause(&child, -1, 500);
 	raise(SIGHUP);
 	assert_int_equal(run(&child), 0);
 	signal(SIGHUP, SIG_DFL);
@@ -134,7 +135,7 @@ static void all_that_it_started_is_killed_with_it(void **state)
 	dup2(ready[1], 8);
 	close(ready[1]);
 	child_block(&child);
-	assert_int_equal(child_start(&child, words), 0);
+	assert_int_equal(child_start(&child, words, 0), 0);
 	close(8);
 	close(pipes[1]);
 	assert_int_equal(read(ready[0], &byte, 1), 1);
@@ -143,6 +144,24 @@ static void all_that_it_started_is_killed_with_it(void **state)
 	assert_true(ends(pipes[0]));
 	close(pipes[0]);
 	close(ready[0]);
+}
+
+/* This process does nothing meanwhile, as if it were stuck. */
+static void it_is_killed_when_its_time_is_up(void **state)
+{
+	char *words[] = { "sleep", "600", NULL };
+	struct child child;
+	int pipes[2];
+
+	(void)state;
+	assert_int_equal(pipe(pipes), 0);
+	child_block(&child);
+	assert_int_equal(child_start(&child, words, now_ms() + 600000), 0);
+	close(pipes[1]);
+	child_limit(&child, now_ms() + 100);
+	assert_true(ends(pipes[0]));
+	assert_int_equal(run(&child), 128 + SIGKILL);
+	close(pipes[0]);
 }
 
 static void all_of_it_ends_with_this_process(void **state)
@@ -163,7 +182,7 @@ static void all_of_it_ends_with_this_process(void **state)
 
 		dup2(ready[1], STDOUT_FILENO);
 		child_block(&child);
-		if (child_start(&child, words))
+		if (child_start(&child, words, 0))
 			_exit(1);
 		run(&child);
 		_exit(1);
@@ -268,6 +287,7 @@ int test_child(void)
 		TEST(also_to_one_that_left_the_group),
 		TEST(what_was_ignored_stays_ignored),
 		TEST(all_that_it_started_is_killed_with_it),
+		TEST(it_is_killed_when_its_time_is_up),
 		TEST(all_of_it_ends_with_this_process),
 		TEST(what_it_leaves_behind_is_left_alone),
 		TEST(it_has_the_terminal_when_it_wants_it),
