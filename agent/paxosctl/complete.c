@@ -5,7 +5,7 @@
  * completed.
  */
 #include <string.h>
-#include <linux/paxos_kv.h>
+#include "lib/paxosclient.h"
 #include "view.h"
 
 #define KEYS_MAX 200	/* that are offered */
@@ -68,27 +68,33 @@ static bool is_harmless(const char *key, size_t length)
 	return length && *key != '-';
 }
 
-static int take_key(struct nlmsghdr *message, void *arg)
+static void offer_keys_of(uint32_t group, const char *start)
 {
-	struct nlattr *pair[PAXOS_KV_A_PAIR_MAX + 1];
-	struct nlattr *attrs[PAXOS_KV_A_MAX + 1], *key;
+	struct paxos_client *client = paxos_client_open(group);
+	const struct paxos_result *keys;
+	size_t i;
 
-	if (genlmsg_parse(message, 0, attrs, PAXOS_KV_A_MAX, NULL) ||
-	    !attrs[PAXOS_KV_A_PAIR] ||
-	    nla_parse_nested(pair, PAXOS_KV_A_PAIR_MAX, attrs[PAXOS_KV_A_PAIR],
-			     NULL))
-		return -1;
-	key = pair[PAXOS_KV_A_PAIR_KEY];
-	if (key && is_harmless(nla_data(key), nla_len(key)))
-		offer(nla_data(key), nla_len(key), arg);
-	return 0;
+	if (!client)
+		return;
+	keys = paxos_call(client, &(struct paxos_request){
+		.op = PAXOS_OP_LIST,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL,
+		.key = paxos_string(start),
+		.limit = KEYS_MAX,
+	});
+	for (i = 0; i < keys->n_pairs; i++) {
+		const struct paxos_bytes key = keys->pairs[i].key;
+
+		if (is_harmless(key.at, key.length))
+			offer(key.at, key.length, start);
+	}
+	paxos_client_close(client);
 }
 
 /* Only of stores that this host holds: asking makes it hold another one. */
 static void offer_keys(const char *start)
 {
-	struct kernel *kernel = kernel_open(), *kv;
-	struct nl_msg *request;
+	struct kernel *kernel = kernel_open();
 	struct views views;
 	unsigned int i, j;
 
@@ -96,20 +102,10 @@ static void offer_keys(const char *start)
 		kernel_close(kernel);
 		return;
 	}
-	kv = kernel_open_family(PAXOS_KV_GENL_NAME);
-	for (i = 0; kv && i < views.n; i++)
-		for (j = 0; j < views.views[i].n_consumers; j++) {
-			if (strcmp(views.views[i].consumers[j].name, "kv"))
-				continue;
-			request = kernel_request(kv, PAXOS_KV_CMD_GET);
-			nla_put_u32(request, PAXOS_KV_A_GROUP,
-				    views.views[i].id);
-			nla_put(request, PAXOS_KV_A_KEY, strlen(start), start);
-			nla_put_u64(request, PAXOS_KV_A_COUNT, KEYS_MAX);
-			kernel_call(kv, request, REPLY_DUMP, take_key,
-				    (void *)start);
-		}
-	kernel_close(kv);
+	for (i = 0; i < views.n; i++)
+		for (j = 0; j < views.views[i].n_consumers; j++)
+			if (!strcmp(views.views[i].consumers[j].name, "kv"))
+				offer_keys_of(views.views[i].id, start);
 	views_free(&views);
 	kernel_close(kernel);
 }

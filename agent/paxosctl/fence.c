@@ -178,65 +178,49 @@ void fence_print(const struct fence_view *view)
 
 /* --- Asking ----------------------------------------------------------------- */
 
-static uint64_t number(const struct nlattr *attr)
+static void take_self(struct fence_view *view, const struct paxos_result *self)
 {
-	return attr ? nla_get_u64(attr) : 0;
+	view->lease = self->lease;
+	view->ttl = self->ttl;
+	view->age = self->fence.age;
+	view->remaining = self->remaining;
+	view->armed = self->fence.armed;
+	view->waits = self->fence.waits;
+	view->period = self->fence.period;
+	view->took = self->fence.took;
+	view->watchdog = self->fence.watchdog;
 }
 
-static int take_self(struct nlmsghdr *message, void *arg)
-{
-	struct nlattr *attrs[PAXOS_KV_A_MAX + 1];
-	struct fence_view *view = arg;
-
-	if (genlmsg_parse(message, 0, attrs, PAXOS_KV_A_MAX, NULL))
-		return -1;
-	view->lease = number(attrs[PAXOS_KV_A_LEASE]);
-	view->ttl = number(attrs[PAXOS_KV_A_TTL]);
-	view->age = number(attrs[PAXOS_KV_A_AGE]);
-	view->remaining = number(attrs[PAXOS_KV_A_REMAINING]);
-	view->armed = attrs[PAXOS_KV_A_ARMED] &&
-		      nla_get_u8(attrs[PAXOS_KV_A_ARMED]);
-	view->waits = attrs[PAXOS_KV_A_WAITS] &&
-		      nla_get_u8(attrs[PAXOS_KV_A_WAITS]);
-	view->period = number(attrs[PAXOS_KV_A_PERIOD]);
-	view->took = number(attrs[PAXOS_KV_A_TOOK]);
-	view->watchdog = attrs[PAXOS_KV_A_TIMEOUT] ?
-		nla_get_u32(attrs[PAXOS_KV_A_TIMEOUT]) : 0;
-	return 0;
-}
-
-static void add_host(struct fence_view *view, struct nlattr **pair,
+static void add_host(struct fence_view *view, const struct paxos_pair *pair,
 		     uint64_t lease, enum fencing state)
 {
-	struct nlattr *value = pair[PAXOS_KV_A_PAIR_VALUE];
 	struct fence_entry *entry = view->hosts;
 	unsigned int i;
 
 	for (i = 0; i < view->n && view->hosts[i].lease != lease; i++)
 		;
 	if (i == FENCE_HOSTS ||
-	    !fence_host_parse(&entry[i].host, nla_data(value), nla_len(value)))
+	    !fence_host_parse(&entry[i].host, pair->value.at, pair->value.length))
 		return;
 	entry[i].lease = lease;
 	entry[i].state = state;
 	view->n += i == view->n;
 }
 
-static void take_record(struct nlattr **pair, void *arg)
+static void take_record(const struct paxos_pair *pair, void *arg)
 {
-	const struct nlattr *key = pair[PAXOS_KV_A_PAIR_KEY];
 	const int prefix = strlen(PAXOS_KEYS_FENCE);
 	char text[24];
 
-	snprintf(text, sizeof(text), "%.*s", nla_len(key) - prefix,
-		 (const char *)nla_data(key) + prefix);
+	snprintf(text, sizeof(text), "%.*s", (int)pair->key.length - prefix,
+		 (const char *)pair->key.at + prefix);
 	add_host(arg, pair, strtoull(text, NULL, 10), FENCING_DUE);
 }
 
 /* A host that has both a lease and a record is armed. */
-static void take_host(struct nlattr **pair, void *arg)
+static void take_host(const struct paxos_pair *pair, void *arg)
 {
-	const uint64_t lease = number(pair[PAXOS_KV_A_PAIR_LEASE]);
+	const uint64_t lease = pair->lease;
 	struct fence_view *view = arg;
 	enum fencing state = FENCING_IDLE;
 	unsigned int i;
@@ -257,36 +241,26 @@ static int by_id(const void *a, const void *b)
 		       (left->lease < right->lease);
 }
 
-static void take_any(struct nlattr **pair, void *arg)
-{
-	(void)pair;
-	*(bool *)arg = true;
-}
-
 /* Records first: a host's own key is older, and ends with its lease. */
-int fence_find_hosts(const struct store *store, struct fence_view *view)
+int fence_find_hosts(struct store *store, struct fence_view *view)
 {
-	uint64_t revision;
+	const struct paxos_request mode = {
+		.op = PAXOS_OP_LIST,
+		.flags = PAXOS_F_LOCAL,
+		.key = paxos_string(PAXOS_KEYS_MAINTENANCE),
+	};
 	int result;
 
 	view->n = 0;
-	view->maintenance = false;
-	result = recipe_each(store, PAXOS_KEYS_FENCE, &revision, take_record,
-			     view) ?:
-		 recipe_each(store, FENCE_HOST_KEYS, &revision, take_host,
-			     view) ?:
-		 store_known(store, PAXOS_KEYS_MAINTENANCE, 0, take_any,
-			     &view->maintenance);
+	result = recipe_each(store, PAXOS_KEYS_FENCE, take_record, view) ?:
+		 recipe_each(store, FENCE_HOST_KEYS, take_host, view) ?:
+		 store_call(store, &mode);
+	view->maintenance = !result && store->result->n_pairs;
 	qsort(view->hosts, view->n, sizeof(*view->hosts), by_id);
 	return result;
 }
 
 /* --- Removing a member ------------------------------------------------------ */
-
-static void take_lease(struct nlattr **pair, void *arg)
-{
-	*(uint64_t *)arg = number(pair[PAXOS_KV_A_PAIR_LEASE]);
-}
 
 /* Any request would make this host hold the store. */
 static bool holds_store(const struct asking *asking)
@@ -305,20 +279,20 @@ static bool holds_store(const struct asking *asking)
 /* A broken store must not prevent the removal that repairs the group. */
 int fence_check_removal(const struct asking *asking, uint8_t id)
 {
+	const struct paxos_result *host;
 	struct store store;
-	bool armed = false;
-	uint64_t lease = 0;
 	char key[64];
+	bool armed;
 
 	if (!holds_store(asking))
 		return EXIT_FINE;
 	if (store_open(asking->arguments, &store))
 		return EXIT_ERROR;
-	store.quiet = true;
 	snprintf(key, sizeof(key), FENCE_HOST_KEYS "%u", id);
-	store_known(&store, key, 0, take_lease, &lease);
-	snprintf(key, sizeof(key), PAXOS_KEYS_FENCE "%" PRIu64, lease);
-	store_known(&store, key, 0, take_any, &armed);
+	host = store_known(&store, key, 0);
+	snprintf(key, sizeof(key), PAXOS_KEYS_FENCE "%" PRIu64,
+		 host->n_pairs ? host->pairs->lease : 0);
+	armed = store_known(&store, key, 0)->n_pairs;
 	store_close(&store);
 	if (!armed)
 		return EXIT_FINE;
@@ -328,23 +302,21 @@ int fence_check_removal(const struct asking *asking, uint8_t id)
 
 /* --- A person says that a host is off --------------------------------------- */
 
-static int declare_off(const struct store *store, const struct fence_entry *entry)
+static int declare_off(struct store *store, const struct fence_entry *entry)
 {
-	struct nl_msg *request = store_request(store, PAXOS_KV_CMD_TXN);
-	struct changed changed = { 0 };
-	char key[64];
+	struct paxos_item items[2];
+	char record[64], claim[64];
 
-	snprintf(key, sizeof(key), PAXOS_KEYS_FENCE "%" PRIu64, entry->lease);
-	item_put(request, PAXOS_KV_SECTION_THEN, 0, PAXOS_KV_OPERATION_DELETE,
-		 key, NULL, 0, 0);
-	snprintf(key, sizeof(key), FENCE_CLAIM_KEYS "%" PRIu64, entry->lease);
-	item_put(request, PAXOS_KV_SECTION_THEN, 0, PAXOS_KV_OPERATION_DELETE,
-		 key, NULL, 0, 0);
-	return store_change(store, request, &changed);
+	snprintf(record, sizeof(record), PAXOS_KEYS_FENCE "%" PRIu64, entry->lease);
+	snprintf(claim, sizeof(claim), FENCE_CLAIM_KEYS "%" PRIu64, entry->lease);
+	items[0] = paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE,
+			    paxos_string(record));
+	items[1] = items[0];
+	items[1].key = paxos_string(claim);
+	return store_txn(store, items, 2);
 }
 
-static int off(const struct store *store, const struct fence_view *view,
-	       uint64_t id)
+static int off(struct store *store, const struct fence_view *view, uint64_t id)
 {
 	unsigned int i, n = 0;
 	int result = EXIT_FINE;
@@ -375,7 +347,6 @@ static int off(const struct store *store, const struct fence_view *view,
 int run_fence(const struct arguments *arguments)
 {
 	static struct fence_view view;
-	struct nl_msg *request;
 	struct store store;
 	uint64_t host = 0;
 	int result;
@@ -384,10 +355,10 @@ int run_fence(const struct arguments *arguments)
 	    store_open(arguments, &store))
 		return EXIT_ERROR;
 	view.group = store.group;
-	request = store_request(&store, PAXOS_KV_CMD_FENCE_GET);
-	if (kernel_call(store.kernel, request, REPLY_ONE, take_self, &view)) {
-		result = store_complain(&store);
-	} else {
+	result = store_call(&store,
+			    &(struct paxos_request){ .op = PAXOS_OP_FENCE_GET });
+	if (!result) {
+		take_self(&view, store.result);
 		result = fence_find_hosts(&store, &view);
 		if (!host)
 			fence_print(&view);

@@ -47,7 +47,7 @@ struct fence_view {
 
 void fence_print(const struct fence_view *view);
 /* Ask a quorum for @view->hosts and @view->maintenance. Returns an exit status. */
-int fence_find_hosts(const struct store *store, struct fence_view *view);
+int fence_find_hosts(struct store *store, struct fence_view *view);
 /* EXIT_FINE, or EXIT_ERROR after a complaint that member @id is armed. */
 int fence_check_removal(const struct asking *asking, uint8_t id);
 

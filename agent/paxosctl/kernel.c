@@ -4,7 +4,6 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <linux/paxos_kv.h>
 #include "lib/module_missing.h"
 #include "kernel.h"
 #include "names.h"
@@ -13,7 +12,6 @@
 
 struct kernel {
 	struct nl_sock *sock;
-	const char *name;	/* of the family */
 	int family;
 	struct failure failure;
 };
@@ -49,23 +47,22 @@ static int connect_to(struct kernel *kernel)
 	(void)setsockopt(fd, SOL_NETLINK, NETLINK_EXT_ACK, &on, sizeof(on));
 	(void)setsockopt(fd, SOL_NETLINK, NETLINK_CAP_ACK, &on, sizeof(on));
 	nl_socket_enable_msg_peek(kernel->sock);
-	kernel->family = genl_ctrl_resolve(kernel->sock, kernel->name);
+	kernel->family = genl_ctrl_resolve(kernel->sock, PAXOS_GENL_NAME);
 	if (kernel->family >= 0)
 		return 0;
 	if (kernel->family == -NLE_OBJ_NOTFOUND)
-		fail_without(kernel->name);
+		fail_without(PAXOS_GENL_NAME);
 	else
 		fail(&no_connection, EPROTO, nl_geterror(kernel->family));
 	return -1;
 }
 
-struct kernel *kernel_open_family(const char *name)
+struct kernel *kernel_open(void)
 {
 	struct kernel *kernel = calloc(1, sizeof(*kernel));
 
 	if (!kernel)
 		abort();
-	kernel->name = name;
 	kernel->sock = nl_socket_alloc();
 	if (!kernel->sock)
 		abort();
@@ -77,11 +74,6 @@ struct kernel *kernel_open_family(const char *name)
 		return NULL;
 	}
 	return kernel;
-}
-
-struct kernel *kernel_open(void)
-{
-	return kernel_open_family(PAXOS_GENL_NAME);
 }
 
 void kernel_close(struct kernel *kernel)
@@ -202,7 +194,7 @@ void kernel_parse_failure(const struct nlmsghdr *message,
 
 /*
  * Netlink itself refuses what an older module does not know, in words that mean
- * nothing to a user. In the store's family, only enums can be out of range.
+ * nothing to a user.
  */
 static void explain_too_old(struct kernel *kernel)
 {
@@ -211,12 +203,8 @@ static void explain_too_old(struct kernel *kernel)
 
 	if ((failure->error == EOPNOTSUPP && !*said) ||
 	    !strcmp(said, "Unknown attribute type") ||
-	    !strcmp(said, "Unsupported attribute") ||
-	    (!strcmp(said, "integer out of range") &&
-	     !strcmp(kernel->name, PAXOS_KV_GENL_NAME))) {
+	    !strcmp(said, "Unsupported attribute"))
 		fail(failure, failure->error, MODULE_TOO_OLD);
-		failure->too_old = true;
-	}
 }
 
 /* Returns the number of bytes in *buffer, or -1. */
@@ -251,9 +239,6 @@ static int take(struct kernel *kernel, struct nlmsghdr *message,
 	case NLMSG_DONE:
 	case NLMSG_ERROR:
 		*more = false;
-		/* attributes have names only in the first family */
-		if (strcmp(kernel->name, PAXOS_GENL_NAME))
-			request = NULL;
 		kernel_parse_failure(message, request, &kernel->failure);
 		explain_too_old(kernel);
 		return kernel->failure.error ? -1 : 0;
@@ -279,7 +264,7 @@ static void find_again(struct kernel *kernel)
 
 	if (kernel->failure.error != ENOENT || *kernel->failure.sentence)
 		return;
-	family = genl_ctrl_resolve(kernel->sock, kernel->name);
+	family = genl_ctrl_resolve(kernel->sock, PAXOS_GENL_NAME);
 	if (family >= 0)
 		kernel->family = family;
 }

@@ -11,7 +11,6 @@
 /**
  * struct failure - why the kernel did not do what it was asked
  * @error: an errno, 0: it did
- * @too_old: the module does not know the command, or something in it
  * @sentence: the kernel's own words, "" if it gave none
  * @blame: the attribute that is wrong, in plain words, "" if none is
  */
@@ -19,7 +18,6 @@ struct failure {
 	int error;
 	char sentence[400];
 	char blame[256];
-	bool too_old;
 };
 
 struct kernel;
@@ -39,8 +37,6 @@ enum reply {
  * kernel_failure(NULL) then says why.
  */
 struct kernel *kernel_open(void);
-/* The same for another family, such as PAXOS_KV_GENL_NAME. */
-struct kernel *kernel_open_family(const char *name);
 void kernel_close(struct kernel *kernel);
 const struct failure *kernel_failure(const struct kernel *kernel);
 /* For a failure of an earlier call, or of the kernel of another host. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* kv put, del, txn, lease, compact, limit, history: what is proposed. */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <linux/paxos_keys.h>
 #include "kv.h"
@@ -46,14 +46,14 @@ const struct option_spec kv_change_options[] = {
 	OPTION_END
 };
 
-static void print_changed(const struct changed *changed, bool txn)
+static void print_changed(const struct paxos_result *changed, bool txn)
 {
 	if (print_json) {
 		json_object(NULL);
 		json_number("revision", changed->revision);
 		if (txn)
 			json_bool("succeeded", changed->succeeded);
-		json_number("deleted", changed->deleted);
+		json_number("deleted", changed->count);
 		if (changed->lease)
 			json_number("lease", changed->lease);
 		json_end();
@@ -61,8 +61,8 @@ static void print_changed(const struct changed *changed, bool txn)
 	}
 	if (txn)
 		print("%s, ", changed->succeeded ? "then" : "else");
-	if (changed->deleted)
-		print("%" PRIu64 " deleted, ", changed->deleted);
+	if (changed->count)
+		print("%" PRIu64 " deleted, ", changed->count);
 	print("revision %" PRIu64 "\n", changed->revision);
 }
 
@@ -72,29 +72,24 @@ int run_kv_put(const struct arguments *arguments)
 		.what = PAXOS_KV_OPERATION_PUT,
 		.key = arguments->operands[0],
 	};
-	struct changed changed = { 0 };
-	struct nl_msg *request;
+	struct paxos_bytes value;
+	struct paxos_item item;
 	struct store store;
-	const char *value;
 	uint64_t etcd = 0;
-	size_t length;
 	int result;
 
 	if (argument_number(arguments, "lease", 1, UINT64_MAX, &put.lease) ||
 	    check_key(arguments, put.key) ||
-	    value_given(arguments, 1, &value, &length))
+	    value_given(arguments, 1, &value))
 		return EXIT_ERROR;
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	result = check_operation(&store, &put, &etcd);
-	if (!result) {
-		request = store_request(&store, PAXOS_KV_CMD_TXN);
-		item_put(request, PAXOS_KV_SECTION_THEN, 0, put.what, put.key,
-			 value, length, put.lease);
-		result = store_change(&store, request, &changed);
-	}
+	item = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(put.key), value,
+			 put.lease);
+	result = check_operation(&store, &put, &etcd) ?:
+		 store_txn(&store, &item, 1);
 	if (!result)
-		print_changed(&changed, false);
+		print_changed(store.result, false);
 	store_close(&store);
 	return result;
 }
@@ -110,7 +105,7 @@ int run_kv_del(const struct arguments *arguments)
 		.key = arguments->operands[0],
 		.end = end,
 	};
-	struct changed changed = { 0 };
+	struct paxos_result changed = { 0 };
 	struct store store;
 	int result;
 
@@ -124,7 +119,7 @@ int run_kv_del(const struct arguments *arguments)
 	if (!result)
 		print_changed(&changed, false);
 	store_close(&store);
-	if (!result && !prefix && !end && !changed.deleted)
+	if (!result && !prefix && !end && !changed.count)
 		return wrong(arguments, "no such key");
 	return result;
 }
@@ -132,13 +127,16 @@ int run_kv_del(const struct arguments *arguments)
 /**
  * struct words - the operands of txn, from the next one on
  * @section: of the transaction
+ * @items: what was parsed so far; there is room for one per operand
  * @etcd: by section, how many keys of etcd's clients it would delete
  */
 struct words {
 	const struct arguments *arguments;
 	unsigned int next;
 	unsigned int section;
-	const struct store *store;
+	struct store *store;
+	struct paxos_item *items;
+	size_t n_items;
 	uint64_t etcd[PAXOS_KV_SECTION_ELSE + 1];
 };
 
@@ -160,15 +158,9 @@ static unsigned int place(const char *text, const char *const *names)
 	return 0;
 }
 
-static int too_large(const struct words *words)
-{
-	return wrong(words->arguments,
-		     "a transaction may have a little less than 32768 bytes");
-}
-
 #define TXN_EXAMPLE	"if value greeting = hello then put greeting bye"
 
-static int parse_compare(struct words *words, struct nl_msg *request)
+static int parse_compare(struct words *words)
 {
 	const char *target = word(words), *key = word(words);
 	const char *relation = word(words), *text = word(words);
@@ -194,12 +186,15 @@ static int parse_compare(struct words *words, struct nl_msg *request)
 			     target, key, relation, text, key, relation, text);
 	if (check_key(words->arguments, key))
 		return EXIT_ERROR;
-	if (item_fits(request, PAXOS_KV_SECTION_IF, on,
-		      place(relation, kv_relations), key,
-		      on == PAXOS_KV_TARGET_VALUE ? text : NULL,
-		      strlen(text), number))
-		return EXIT_FINE;
-	return too_large(words);
+	words->items[words->n_items++] = (struct paxos_item){
+		.section = PAXOS_KV_SECTION_IF,
+		.target = on,
+		.what = place(relation, kv_relations),
+		.key = paxos_string(key),
+		.value = paxos_string(on == PAXOS_KV_TARGET_VALUE ? text : ""),
+		.number = number,
+	};
+	return EXIT_FINE;
 }
 
 /*
@@ -244,8 +239,7 @@ static int check_item(struct words *words, unsigned int what, const char *key,
 			       &words->etcd[words->section]);
 }
 
-static int parse_operation(struct words *words, struct nl_msg *request,
-			   const char *name)
+static int parse_operation(struct words *words, const char *name)
 {
 	unsigned int what = place(name, kv_operations);
 	const char *key = word(words), *value = NULL;
@@ -253,7 +247,6 @@ static int parse_operation(struct words *words, struct nl_msg *request,
 	bool range = what == PAXOS_KV_OPERATION_DELETE_RANGE ||
 		     what == PAXOS_KV_OPERATION_GET_RANGE;
 	uint64_t lease = 0;
-	int result;
 
 	if (!what)
 		return wrong(words->arguments,
@@ -276,23 +269,24 @@ static int parse_operation(struct words *words, struct nl_msg *request,
 	if (check_key(words->arguments, key) ||
 	    (range && check_key(words->arguments, value)))
 		return EXIT_ERROR;
-	result = check_item(words, what, key, value, lease);
-	if (result)
-		return result;
-	if (item_fits(request, words->section, 0, what, key, value,
-		      value ? strlen(value) : 0, lease))
-		return EXIT_FINE;
-	return too_large(words);
+	words->items[words->n_items++] = (struct paxos_item){
+		.section = words->section,
+		.what = what,
+		.key = paxos_string(key),
+		.value = paxos_string(value ?: ""),
+		.number = lease,
+	};
+	return check_item(words, what, key, value, lease);
 }
 
-static int parse_txn(struct words *words, struct nl_msg *request)
+static int parse_txn(struct words *words)
 {
 	const char *name;
 	int result = 0;
 
 	while (!result && (name = word(words))) {
 		if (!strcmp(name, "if") && words->section == PAXOS_KV_SECTION_IF)
-			result = parse_compare(words, request);
+			result = parse_compare(words);
 		else if (!strcmp(name, "then") &&
 			 words->section == PAXOS_KV_SECTION_IF)
 			words->section = PAXOS_KV_SECTION_THEN;
@@ -304,96 +298,70 @@ static int parse_txn(struct words *words, struct nl_msg *request)
 				       "'%s': this must be if or then, as in: %s",
 				       name, TXN_EXAMPLE);
 		else
-			result = parse_operation(words, request, name);
+			result = parse_operation(words, name);
 	}
 	return result;
 }
 
 int run_kv_txn(const struct arguments *arguments)
 {
-	struct changed changed = { .pair = pair_print };
-	struct nl_msg *request;
 	struct store store;
 	struct words words = {
 		.arguments = arguments,
 		.section = PAXOS_KV_SECTION_IF,
 		.store = &store,
 	};
+	size_t i;
 	int result;
 
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	request = store_request(&store, PAXOS_KV_CMD_TXN);
-	result = parse_txn(&words, request);
-	if (result)
-		nlmsg_free(request);
-	else
-		result = store_change(&store, request, &changed);
+	words.items = calloc(arguments->n_operands + 1, sizeof(*words.items));
+	if (!words.items)
+		abort();
+	result = parse_txn(&words) ?:
+		 store_txn(&store, words.items, words.n_items);
 	if (!result) {
-		print_changed(&changed, true);
-		warn_etcd(&store, words.etcd[changed.succeeded ?
+		for (i = 0; i < store.result->n_pairs; i++)
+			pair_print(&store.result->pairs[i]);
+		print_changed(store.result, true);
+		warn_etcd(&store, words.etcd[store.result->succeeded ?
 			  PAXOS_KV_SECTION_THEN : PAXOS_KV_SECTION_ELSE]);
 	}
-	if (!result && changed.more)
+	if (!result && store.result->more)
 		result = wrong(arguments,
 			       "it found more than fits into an answer");
+	free(words.items);
 	store_close(&store);
 	return result;
 }
 
-/* @attr 0: without a number */
-static int change_number(const struct arguments *arguments, uint8_t cmd,
-			 int attr, uint64_t number)
+static int change(const struct arguments *arguments,
+		  const struct paxos_request *request)
 {
-	struct changed changed = { 0 };
-	struct nl_msg *request;
 	struct store store;
 	int result;
 
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	request = store_request(&store, cmd);
-	nla_put_u64(request, attr, number);
-	result = store_change(&store, request, &changed);
-	if (!result)
-		print_changed(&changed, false);
-	store_close(&store);
-	return result;
-}
-
-/* @id: 0: the group chooses it */
-static int grant(const struct arguments *arguments, uint32_t ttl, uint64_t id)
-{
-	struct changed changed = { 0 };
-	struct nl_msg *request;
-	struct store store;
-	int result;
-
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	request = store_request(&store, PAXOS_KV_CMD_GRANT);
-	nla_put_u64(request, PAXOS_KV_A_TTL, ttl);
-	if (id)
-		nla_put_u64(request, PAXOS_KV_A_LEASE,
-			    id | PAXOS_KV_LEASE_CHOSEN);
-	result = store_change(&store, request, &changed);
-	if (!result && !print_json)
-		print("lease %" PRIu64 "\n", changed.lease);
+	result = store_call(&store, request);
+	if (!result && request->op == PAXOS_OP_GRANT && !print_json)
+		print("lease %" PRIu64 "\n", store.result->lease);
 	else if (!result)
-		print_changed(&changed, false);
+		print_changed(store.result, false);
 	store_close(&store);
 	return result;
 }
 
 int run_kv_compact(const struct arguments *arguments)
 {
-	uint64_t revision;
+	struct paxos_request request = { .op = PAXOS_OP_COMPACT };
 
-	if (!parse_number(arguments->operands[0], 1, UINT64_MAX, &revision))
+	if (!parse_number(arguments->operands[0], 1, UINT64_MAX,
+			  &request.revision))
 		return wrong(arguments, "'%s' is not a revision",
 			     arguments->operands[0]);
-	return change_number(arguments, PAXOS_KV_CMD_COMPACT,
-			     PAXOS_KV_A_REVISION, revision);
+	return change(arguments, &request);
 }
 
 int run_kv_limit(const struct arguments *arguments)
@@ -403,69 +371,55 @@ int run_kv_limit(const struct arguments *arguments)
 	if (!parse_size(arguments->operands[0], &bytes) || !bytes)
 		return wrong(arguments, "'%s' is not a size such as 64M",
 			     arguments->operands[0]);
-	return change_number(arguments, PAXOS_KV_CMD_LIMIT, PAXOS_KV_A_LIMIT,
-			     bytes);
+	return change(arguments, &(struct paxos_request){
+		.op = PAXOS_OP_LIMIT, .number = bytes,
+	});
 }
 
 int run_kv_history(const struct arguments *arguments)
 {
+	struct paxos_request request = { .op = PAXOS_OP_HISTORY };
 	const char *kept = arguments->operands[0];
-	uint64_t revisions;
-	uint32_t ms;
+	uint32_t ms = 0;
 
 	if (!strcmp(kept, "all"))
-		return change_number(arguments, PAXOS_KV_CMD_HISTORY,
-				     PAXOS_KV_A_HISTORY, PAXOS_KV_HISTORY_ALL);
-	if (!strcmp(kept, "auto"))
-		return change_number(arguments, PAXOS_KV_CMD_HISTORY,
-				     PAXOS_KV_A_HISTORY, PAXOS_KV_HISTORY_AUTO);
-	if (parse_number(kept, 1, INT64_MAX, &revisions))
-		return change_number(arguments, PAXOS_KV_CMD_HISTORY,
-				     PAXOS_KV_A_HISTORY, revisions);
-	if (parse_time(kept, &ms))
-		return change_number(arguments, PAXOS_KV_CMD_HISTORY,
-				     PAXOS_KV_A_PERIOD, ms);
-	return wrong(arguments, "'%s': give a number of revisions, such as 10000, a time of up to a day, such as 3600s, all, or auto",
-		     kept);
+		request.number = PAXOS_KV_HISTORY_ALL;
+	else if (!strcmp(kept, "auto"))
+		request.number = PAXOS_KV_HISTORY_AUTO;
+	else if (!parse_number(kept, 1, INT64_MAX, &request.number) &&
+		 !parse_time(kept, &ms))
+		return wrong(arguments, "'%s': give a number of revisions, such as 10000, a time of up to a day, such as 3600s, all, or auto",
+			     kept);
+	request.ttl = ms;
+	return change(arguments, &request);
 }
 
-static int take_lease(struct nlmsghdr *message, void *arg)
+static bool print_lease(void *arg, const struct paxos_result *one)
 {
-	struct nlattr *attrs[PAXOS_KV_A_MAX + 1];
-	uint64_t lease, ttl, renewed;
-
 	(void)arg;
-	if (genlmsg_parse(message, 0, attrs, PAXOS_KV_A_MAX, NULL) ||
-	    !attrs[PAXOS_KV_A_LEASE] || !attrs[PAXOS_KV_A_TTL] ||
-	    !attrs[PAXOS_KV_A_RENEWED])
-		return -1;
-	lease = nla_get_u64(attrs[PAXOS_KV_A_LEASE]);
-	ttl = nla_get_u64(attrs[PAXOS_KV_A_TTL]);
-	renewed = nla_get_u64(attrs[PAXOS_KV_A_RENEWED]);
 	if (print_json) {
 		json_object(NULL);
-		json_number("lease", lease);
-		json_number("ttl_ms", ttl);
-		json_number("renewed", renewed);
+		json_number("lease", one->lease);
+		json_number("ttl_ms", one->ttl);
+		json_number("renewed", one->renewed);
 		json_end();
 	} else {
 		print("%" PRIu64 "  %" PRIu64 " ms, kept in revision %" PRIu64
-		      "\n", lease, ttl, renewed);
+		      "\n", one->lease, one->ttl, one->renewed);
 	}
-	return 0;
+	return true;
 }
 
 static int list_leases(const struct arguments *arguments)
 {
+	const struct paxos_request request = { .op = PAXOS_OP_LEASES };
 	struct store store;
-	int result = EXIT_FINE;
+	int result;
 
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	if (kernel_call(store.kernel,
-			store_request(&store, PAXOS_KV_CMD_LEASES), REPLY_DUMP,
-			take_lease, NULL))
-		result = store_complain(&store);
+	store.result = paxos_call_each(store.client, &request, print_lease, NULL);
+	result = store_complain(&store, store.result->error, store.result->text);
 	store_close(&store);
 	return result;
 }
@@ -477,7 +431,6 @@ int run_kv_lease(const struct arguments *arguments)
 			      arguments->operands[1] : "";
 	uint64_t id = 0;
 	uint32_t ttl;
-	int result;
 
 	if (!strcmp(what, "list") && !*operand)
 		return list_leases(arguments);
@@ -487,7 +440,11 @@ int run_kv_lease(const struct arguments *arguments)
 				     operand);
 		if (argument_number(arguments, "id", 1, UINT64_MAX, &id))
 			return EXIT_ERROR;
-		return grant(arguments, ttl, id);
+		return change(arguments, &(struct paxos_request){
+			.op = PAXOS_OP_GRANT,
+			.ttl = ttl,
+			.lease = id ? id | PAXOS_KV_LEASE_CHOSEN : 0,
+		});
 	}
 	if (strcmp(what, "keep") && strcmp(what, "revoke"))
 		return wrong(arguments, "'%s': this must be grant TTL, keep ID, revoke ID or list",
@@ -495,10 +452,8 @@ int run_kv_lease(const struct arguments *arguments)
 	if (!parse_number(operand, 1, UINT64_MAX, &id))
 		return wrong(arguments, "%s '%s': give the lease's id", what,
 			     operand);
-	if (*what == 'k')
-		return change_number(arguments, PAXOS_KV_CMD_KEEP,
-				     PAXOS_KV_A_LEASE, id);
-	result = check_revoke(arguments, id);
-	return result ?: change_number(arguments, PAXOS_KV_CMD_REVOKE,
-				       PAXOS_KV_A_LEASE, id);
+	return (*what == 'k' ? EXIT_FINE : check_revoke(arguments, id)) ?:
+	       change(arguments, &(struct paxos_request){
+		.op = *what == 'k' ? PAXOS_OP_KEEP : PAXOS_OP_REVOKE, .lease = id,
+	});
 }

@@ -29,12 +29,9 @@ static const struct {
 
 #define OWNERS (sizeof(owners) / sizeof(*owners))
 
-enum paxos_keys_of pair_owner(struct nlattr **pair)
+enum paxos_keys_of pair_owner(const struct paxos_pair *pair)
 {
-	const struct nlattr *key = pair[PAXOS_KV_A_PAIR_KEY];
-
-	return paxos_keys_owner(nla_data(key), nla_len(key),
-				kernel_u64(pair[PAXOS_KV_A_PAIR_LEASE]).value);
+	return paxos_keys_owner(pair->key.at, pair->key.length, pair->lease);
 }
 
 static bool begins(const char *text, const char *with)
@@ -42,33 +39,26 @@ static bool begins(const char *text, const char *with)
 	return !strncmp(text, with, strlen(with));
 }
 
-/**
- * struct own - keys that are to be deleted
- * @bytes: of all of them, one after the other
- * @lengths: of each
- */
+/* Deletions, each with a copy of its key. */
 struct own {
-	char *bytes;
-	size_t used;
-	uint16_t *lengths;
+	struct paxos_item *items;
 	size_t n;
 };
 
-static void own_add(struct own *own, const char *key, size_t length)
+static void own_add(struct own *own, struct paxos_bytes key)
 {
-	/* a power of two: full */
-	if (!(own->n & (own->n - 1))) {
-		size_t room = own->n ? own->n * 2 : 1;
+	void *copy = malloc(key.length);
 
-		own->bytes = realloc(own->bytes, room * PAXOS_KV_KEY_MAX);
-		own->lengths = reallocarray(own->lengths, room,
-					    sizeof(*own->lengths));
-		if (!own->bytes || !own->lengths)
-			abort();
-	}
-	memcpy(own->bytes + own->used, key, length);
-	own->used += length;
-	own->lengths[own->n++] = length;
+	/* a power of two: full */
+	if (!(own->n & (own->n - 1)))
+		own->items = reallocarray(own->items, own->n * 2 ?: 1,
+					  sizeof(*own->items));
+	if (!own->items || !copy)
+		abort();
+	memcpy(copy, key.at, key.length);
+	key.at = copy;
+	own->items[own->n++] = paxos_do(PAXOS_KV_SECTION_THEN,
+					PAXOS_KV_OPERATION_DELETE, key);
 }
 
 /**
@@ -106,25 +96,24 @@ static bool reaches(const struct operation *operation, const char *prefix)
 	return begins(operation->key, prefix) || covers(operation, prefix);
 }
 
-static void take_covered(struct nlattr **pair, void *arg)
+static void take_covered(const struct paxos_pair *pair, void *arg)
 {
-	const struct nlattr *attr = pair[PAXOS_KV_A_PAIR_KEY];
 	const enum paxos_keys_of owner = pair_owner(pair);
 	char key[PAXOS_KV_KEY_MAX + 1];
 	struct survey *survey = arg;
 
-	nla_strlcpy(key, attr, sizeof(key));
+	snprintf(key, sizeof(key), "%.*s", (int)pair->key.length,
+		 (const char *)pair->key.at);
 	if (!covers(survey->operation, key))
 		return;
 	if (owner && !survey->reserved++)
 		survey->owner = owner;
 	if (!owner && survey->own)
-		own_add(survey->own, nla_data(attr), nla_len(attr));
+		own_add(survey->own, pair->key);
 	survey->etcd += begins(key, PAXOS_KEYS_ETCD);
 }
 
-static int check_one(const struct store *store,
-		     const struct operation *operation)
+static int check_one(struct store *store, const struct operation *operation)
 {
 	const char *key = operation->key;
 	struct survey survey = {
@@ -132,15 +121,13 @@ static int check_one(const struct store *store,
 		.owner = paxos_keys_owner(key, strlen(key), 0),
 	};
 	int result = EXIT_FINE;
-	uint64_t revision;
 
 	if (argument(store->arguments, "reserved"))
 		return EXIT_FINE;
 	/* a put with a lease is a registration, which may replace another */
 	if (!survey.owner && !operation->lease &&
 	    paxos_keys_owner(key, strlen(key), ANY_LEASE))
-		result = store_each(store, key, &revision, take_covered,
-				    &survey);
+		result = store_each(store, key, take_covered, &survey);
 	if (result || !survey.owner)
 		return result;
 	return wrong(store->arguments, "'%s' is a key of %s: choose another name, or use --reserved to change it anyway",
@@ -159,13 +146,12 @@ static int refuse_many(const struct store *store, const struct survey *survey)
 		     operation->key, name);
 }
 
-static int check_many(const struct store *store,
+static int check_many(struct store *store,
 		      const struct operation *operation, uint64_t *etcd)
 {
 	const bool range = operation->what == PAXOS_KV_OPERATION_DELETE_RANGE;
 	const bool forced = argument(store->arguments, "reserved");
 	struct survey survey = { .operation = operation };
-	uint64_t revision;
 	unsigned int i;
 	int result;
 
@@ -180,8 +166,7 @@ static int check_many(const struct store *store,
 			continue;
 		if (!range && begins(operation->key, prefix))
 			prefix = operation->key;
-		result = store_each(store, prefix, &revision, take_covered,
-				    &survey);
+		result = store_each(store, prefix, take_covered, &survey);
 		if (result && i != PAXOS_KEYS_OF_USER)
 			return result;
 		if (result)
@@ -194,7 +179,7 @@ static int check_many(const struct store *store,
 	return EXIT_FINE;
 }
 
-int check_operation(const struct store *store,
+int check_operation(struct store *store,
 		    const struct operation *operation, uint64_t *etcd)
 {
 	switch (operation->what) {
@@ -217,110 +202,71 @@ void warn_etcd(const struct store *store, uint64_t count)
 			    owners[PAXOS_KEYS_OF_USER].name);
 }
 
-/* @found: the store has this key */
-struct record {
-	char key[sizeof(PAXOS_KEYS_FENCE) + 20];
-	bool found;
-};
-
-static void take_record(struct nlattr **pair, void *arg)
-{
-	const struct nlattr *key = pair[PAXOS_KV_A_PAIR_KEY];
-	struct record *record = arg;
-
-	/* that of lease 1 is also a prefix of that of lease 10 */
-	record->found |= nla_len(key) == (int)strlen(record->key);
-}
-
 int check_revoke(const struct arguments *arguments, uint64_t id)
 {
-	struct record record = { .found = false };
+	char key[sizeof(PAXOS_KEYS_FENCE) + 20];
 	struct store store;
-	uint64_t revision;
 	int result;
 
 	if (argument(arguments, "reserved"))
 		return EXIT_FINE;
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	snprintf(record.key, sizeof(record.key), PAXOS_KEYS_FENCE "%" PRIu64,
-		 id);
-	result = store_each(&store, record.key, &revision, take_record,
-			    &record);
+	snprintf(key, sizeof(key), PAXOS_KEYS_FENCE "%" PRIu64, id);
+	result = store_call(&store, &(struct paxos_request){
+		.op = PAXOS_OP_LIST, .key = paxos_string(key),
+	});
+	if (!result && store.result->n_pairs)
+		result = wrong(arguments, "lease %" PRIu64 " is that of a host which may write to shared disks: it ends by itself once that host is off. Use --reserved to end it now, and to restart the host if it runs",
+			       id);
 	store_close(&store);
-	if (!result && record.found)
-		return wrong(arguments, "lease %" PRIu64 " is that of a host which may write to shared disks: it ends by itself once that host is off. Use --reserved to end it now, and to restart the host if it runs",
-			     id);
 	return result;
 }
 
-static void put_deletion(struct nl_msg *request, const char *key, size_t length)
+/* Run these deletions in as many transactions as they need. */
+static int delete_each(struct store *store, const struct paxos_item *items,
+		       size_t n, struct paxos_result *deleted)
 {
-	struct nlattr *nest = nla_nest_start(request, PAXOS_KV_A_ITEM);
-
-	if (!nest ||
-	    nla_put_u8(request, PAXOS_KV_A_ITEM_SECTION,
-		       PAXOS_KV_SECTION_THEN) ||
-	    nla_put_u8(request, PAXOS_KV_A_ITEM_WHAT,
-		       PAXOS_KV_OPERATION_DELETE) ||
-	    nla_put(request, PAXOS_KV_A_ITEM_KEY, length, key))
-		abort();
-	nla_nest_end(request, nest);
-}
-
-/*
- * Delete them one by one: a range would include reserved keys, also those that
- * are added meanwhile.
- */
-static int delete_each(const struct store *store, const struct own *own,
-		       struct changed *changed)
-{
-	const char *key = own->bytes;
 	size_t i = 0, first, bytes;
-	uint64_t deleted = 0;
 	int result = EXIT_FINE;
 
-	while (!result && i < own->n) {
-		struct nl_msg *request = store_request(store,
-						       PAXOS_KV_CMD_TXN);
-
-		for (first = i, bytes = 0;
-		     i < own->n && i - first < BATCH_ITEMS &&
-		     bytes + ITEM_BYTES + own->lengths[i] <= BATCH_BYTES; i++) {
-			put_deletion(request, key, own->lengths[i]);
-			bytes += ITEM_BYTES + own->lengths[i];
-			key += own->lengths[i];
+	while (!result && i < n) {
+		for (first = i, bytes = 0; i < n && i - first < BATCH_ITEMS; i++) {
+			bytes += ITEM_BYTES + items[i].key.length;
+			if (bytes > BATCH_BYTES)
+				break;
 		}
-		result = store_change(store, request, changed);
-		deleted += changed->deleted;
+		result = store_txn(store, items + first, i - first);
+		deleted->revision = store->result->revision;
+		deleted->count += store->result->count;
 	}
-	changed->deleted = deleted;
 	return result;
 }
 
 /*
  * A prefix such as "lo" meets reserved keys by accident, and spares them. One such
- * as "lock/door/" aims at them, and is refused.
+ * as "lock/door/" aims at them, and is refused. Keys are deleted one by one: a range
+ * would include reserved keys, also those that are added meanwhile.
  */
-static int delete_own(const struct store *store,
-		      const struct operation *operation,
-		      struct changed *changed)
+static int delete_own(struct store *store, const struct operation *operation,
+		      struct paxos_result *deleted)
 {
 	struct own own = { 0 };
 	struct survey survey = { .operation = operation, .own = &own };
 	int result;
 
-	result = store_each(store, operation->key, &changed->revision,
-			    take_covered, &survey);
+	result = store_each(store, operation->key, take_covered, &survey);
+	deleted->revision = store->result->revision;
 	if (!result && survey.reserved &&
 	    begins(operation->key, owners[survey.owner].prefix))
 		result = refuse_many(store, &survey);
 	if (!result)
-		result = delete_each(store, &own, changed);
+		result = delete_each(store, own.items, own.n, deleted);
 	if (!result)
 		warn_etcd(store, survey.etcd);
-	free(own.bytes);
-	free(own.lengths);
+	while (own.n)
+		free((void *)own.items[--own.n].key.at);
+	free(own.items);
 	return result;
 }
 
@@ -334,25 +280,24 @@ static bool may_meet_reserved(const struct operation *operation)
 	return false;
 }
 
-int delete_checked(const struct store *store, const struct operation *operation,
-		   struct changed *changed)
+int delete_checked(struct store *store, const struct operation *operation,
+		   struct paxos_result *deleted)
 {
-	const char *end = operation->end;
-	struct nl_msg *request;
+	const struct paxos_item item = {
+		.section = PAXOS_KV_SECTION_THEN,
+		.what = operation->what,
+		.key = paxos_string(operation->key),
+		.value = paxos_string(operation->end ?: ""),
+	};
 	uint64_t etcd = 0;
 	int result;
 
 	if (operation->what == PAXOS_KV_OPERATION_DELETE_PREFIX &&
 	    *operation->key && !argument(store->arguments, "reserved") &&
 	    may_meet_reserved(operation))
-		return delete_own(store, operation, changed);
-	result = check_operation(store, operation, &etcd);
-	if (result)
-		return result;
-	request = store_request(store, PAXOS_KV_CMD_TXN);
-	item_put(request, PAXOS_KV_SECTION_THEN, 0, operation->what,
-		 operation->key, end, end ? strlen(end) : 0, 0);
-	result = store_change(store, request, changed);
+		return delete_own(store, operation, deleted);
+	result = check_operation(store, operation, &etcd) ?:
+		 delete_each(store, &item, 1, deleted);
 	if (!result)
 		warn_etcd(store, etcd);
 	return result;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* kv watch, which repeatedly asks for the next events; and kv status. */
+/* kv watch and kv status. */
 #include <errno.h>
 #include <inttypes.h>
-#include <string.h>
 #include "kv.h"
 #include "print.h"
 
@@ -23,102 +22,64 @@ const struct option_spec kv_status_options[] = {
 	OPTION_END
 };
 
-/**
- * struct watching - how far a watch has come
- * @left: events to print before it ends
- */
-struct watching {
-	uint64_t revision;
-	uint32_t sub;
-	uint64_t left;
-};
-
-static void print_event(struct nlattr **pair)
+static void print_event(const struct paxos_pair *pair)
 {
-	struct nlattr *key = pair[PAXOS_KV_A_PAIR_KEY];
-	struct nlattr *value = pair[PAXOS_KV_A_PAIR_VALUE];
-	bool put = nla_get_u64(pair[PAXOS_KV_A_PAIR_VERSION]);
-	uint64_t mod = nla_get_u64(pair[PAXOS_KV_A_PAIR_MOD]);
+	const bool put = pair->version;
 
 	if (print_json) {
 		json_object(NULL);
 		json_string("event", put ? "put" : "del");
-		json_number("revision", mod);
-		json_bytes("key", nla_data(key), nla_len(key));
+		json_number("revision", pair->mod);
+		json_bytes("key", pair->key.at, pair->key.length);
 		if (put)
-			json_bytes("value", nla_data(value), nla_len(value));
+			json_bytes("value", pair->value.at, pair->value.length);
 		json_end();
 		return;
 	}
-	print("%" PRIu64 "  %s  ", mod, put ? "put" : "del");
-	print_escaped(nla_data(key), nla_len(key));
+	print("%" PRIu64 "  %s  ", pair->mod, put ? "put" : "del");
+	print_escaped(pair->key.at, pair->key.length);
 	if (put) {
 		print("  ");
-		print_escaped(nla_data(value), nla_len(value));
+		print_escaped(pair->value.at, pair->value.length);
 	}
 	print("\n");
 }
 
-static int take_events(struct nlmsghdr *message, void *arg)
+/* @arg: how many events are left to print */
+static bool take_events(void *arg, const struct paxos_result *events)
 {
-	struct nlattr *pair[PAXOS_KV_A_PAIR_MAX + 1];
-	struct nlattr *attrs[PAXOS_KV_A_MAX + 1], *attr;
-	struct watching *watching = arg;
-	int left;
+	uint64_t *left = arg;
+	size_t i;
 
-	if (genlmsg_parse(message, 0, attrs, PAXOS_KV_A_MAX, NULL) ||
-	    !attrs[PAXOS_KV_A_REVISION] || !attrs[PAXOS_KV_A_SUB])
-		return -1;
-	watching->revision = nla_get_u64(attrs[PAXOS_KV_A_REVISION]);
-	watching->sub = nla_get_u32(attrs[PAXOS_KV_A_SUB]);
-	attr = genlmsg_attrdata(nlmsg_data(message), 0);
-	left = genlmsg_attrlen(nlmsg_data(message), 0);
-	nla_for_each_attr(attr, attr, left, left) {
-		if (nla_type(attr) != PAXOS_KV_A_PAIR || !watching->left)
-			continue;
-		if (nla_parse_nested(pair, PAXOS_KV_A_PAIR_MAX, attr, NULL) ||
-		    !pair[PAXOS_KV_A_PAIR_KEY] ||
-		    !pair[PAXOS_KV_A_PAIR_VALUE] ||
-		    !pair[PAXOS_KV_A_PAIR_VERSION] ||
-		    !pair[PAXOS_KV_A_PAIR_MOD])
-			return -1;
-		print_event(pair);
-		watching->left--;
-	}
-	return 0;
+	for (i = 0; i < events->n_pairs && *left; i++, --*left)
+		print_event(&events->pairs[i]);
+	return *left && !print_flush();
 }
 
 /* Print events from --from on, until there were --count. */
 int watch_keys(const struct arguments *arguments, const char *key, bool exact)
 {
-	struct watching watching = { .left = UINT64_MAX };
-	int result = EXIT_FINE;
-	struct nl_msg *request;
+	struct paxos_request request = {
+		.op = PAXOS_OP_WATCH,
+		.flags = PAXOS_F_FOLLOW | (exact ? 0 : PAXOS_F_PREFIX),
+		.key = paxos_string(key),
+		.timeout = PAUSE_MS,
+	};
+	const struct paxos_result *end;
+	uint64_t left = UINT64_MAX;
 	struct store store;
+	int result;
 
 	if (argument_number(arguments, "from", 1, UINT64_MAX,
-			    &watching.revision) ||
-	    argument_number(arguments, "count", 1, UINT64_MAX, &watching.left))
+			    &request.revision) ||
+	    argument_number(arguments, "count", 1, UINT64_MAX, &left) ||
+	    store_open(arguments, &store))
 		return EXIT_ERROR;
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	while (!result && watching.left) {
-		request = store_request(&store, PAXOS_KV_CMD_WATCH);
-		nla_put_u32(request, PAXOS_KV_A_TIMEOUT, PAUSE_MS);
-		if (*key)
-			nla_put(request, PAXOS_KV_A_KEY, strlen(key), key);
-		if (exact)
-			nla_put_u8(request, PAXOS_KV_A_EXACT, 1);
-		if (watching.revision)
-			nla_put_u64(request, PAXOS_KV_A_REVISION,
-				    watching.revision);
-		nla_put_u32(request, PAXOS_KV_A_SUB, watching.sub);
-		if (kernel_call(store.kernel, request, REPLY_ONE, take_events,
-				&watching))
-			result = store_complain(&store);
-		else if (print_flush())
-			result = EXIT_ERROR;
-	}
+	end = paxos_call_each(store.client, &request, take_events, &left);
+	if (end->error == -ECANCELED)
+		result = left ? EXIT_ERROR : EXIT_FINE;
+	else
+		result = store_complain(&store, end->error, end->text);
 	store_close(&store);
 	return result;
 }
@@ -137,72 +98,49 @@ int run_kv_watch(const struct arguments *arguments)
 			  !prefix);
 }
 
-static int take_status(struct nlmsghdr *message, void *arg)
+static void print_status(const struct paxos_result *status)
 {
-	struct nlattr *attrs[PAXOS_KV_A_MAX + 1];
-	uint64_t revision, compacted, used, limit, revisions = 0, period = 0;
-	struct nlattr *live;
-	bool full;
+	const typeof(status->info) *info = &status->info;
 
-	(void)arg;
-	if (genlmsg_parse(message, 0, attrs, PAXOS_KV_A_MAX, NULL) ||
-	    !attrs[PAXOS_KV_A_REVISION] || !attrs[PAXOS_KV_A_COMPACTED] ||
-	    !attrs[PAXOS_KV_A_USED] || !attrs[PAXOS_KV_A_LIMIT])
-		return -1;
-	revision = nla_get_u64(attrs[PAXOS_KV_A_REVISION]);
-	compacted = nla_get_u64(attrs[PAXOS_KV_A_COMPACTED]);
-	used = nla_get_u64(attrs[PAXOS_KV_A_USED]);
-	limit = nla_get_u64(attrs[PAXOS_KV_A_LIMIT]);
-	if (attrs[PAXOS_KV_A_HISTORY])
-		revisions = nla_get_u64(attrs[PAXOS_KV_A_HISTORY]);
-	/* modules before 1.4 report "all" and "auto" as numbers */
-	if (revisions >= PAXOS_KV_HISTORY_AUTO)
-		revisions = 0;
-	live = attrs[PAXOS_KV_A_LIVE];
-	full = attrs[PAXOS_KV_A_FULL] && nla_get_u8(attrs[PAXOS_KV_A_FULL]);
-	if (attrs[PAXOS_KV_A_PERIOD])
-		period = nla_get_u64(attrs[PAXOS_KV_A_PERIOD]);
 	if (print_json) {
 		json_object(NULL);
-		json_number("revision", revision);
-		json_number("compacted", compacted);
-		json_number("used", used);
-		json_number("limit", limit);
-		json_number("history_revisions", revisions);
-		json_number("history_ms", period);
-		json_bool("history_auto", live);
-		if (live)
-			json_number("live", nla_get_u64(live));
-		json_bool("full", full);
+		json_number("revision", status->revision);
+		json_number("compacted", info->compacted);
+		json_number("used", info->used);
+		json_number("limit", info->limit);
+		json_number("history_revisions", info->revisions);
+		json_number("history_ms", info->period);
+		json_bool("history_auto", info->automatic);
+		if (info->automatic)
+			json_number("live", info->live);
+		json_bool("full", info->full);
 		json_end();
-	} else {
-		print("revision %" PRIu64 ", compacted to %" PRIu64 ", %" PRIu64
-		      " of %" PRIu64 " bytes", revision, compacted, used,
-		      limit);
-		if (revisions)
-			print(", keeps %" PRIu64 " revisions", revisions);
-		if (period)
-			print(", keeps %" PRIu64 " ms", period);
-		if (live)
-			print(", %" PRIu64 " without history",
-			      nla_get_u64(live));
-		else if (!revisions && !period)
-			print(", all history is kept");
-		print(full ? ", full\n" : "\n");
+		return;
 	}
-	return 0;
+	print("revision %" PRIu64 ", compacted to %" PRIu64 ", %" PRIu64
+	      " of %" PRIu64 " bytes", status->revision, info->compacted,
+	      info->used, info->limit);
+	if (info->revisions)
+		print(", keeps %" PRIu64 " revisions", info->revisions);
+	if (info->period)
+		print(", keeps %" PRIu64 " ms", info->period);
+	if (info->automatic)
+		print(", %" PRIu64 " without history", info->live);
+	else if (!info->revisions && !info->period)
+		print(", all history is kept");
+	print(info->full ? ", full\n" : "\n");
 }
 
 int run_kv_status(const struct arguments *arguments)
 {
 	struct store store;
-	int result = EXIT_FINE;
+	int result;
 
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	if (kernel_call(store.kernel, store_request(&store, PAXOS_KV_CMD_INFO),
-			REPLY_ONE, take_status, NULL))
-		result = store_complain(&store);
+	result = store_call(&store, &(struct paxos_request){ .op = PAXOS_OP_INFO });
+	if (!result)
+		print_status(store.result);
 	store_close(&store);
 	return result;
 }

@@ -39,15 +39,13 @@ struct wanting {
 	size_t n;
 };
 
-static void take_wanted(struct nlattr **pair, void *arg)
+static void take_wanted(const struct paxos_pair *pair, void *arg)
 {
-	struct nlattr *key = pair[PAXOS_KV_A_PAIR_KEY];
-	struct nlattr *value = pair[PAXOS_KV_A_PAIR_VALUE];
 	struct wanting *wanting = arg;
 	char text[LOCK_OWNER_SIZE];
 	struct wanted *wanted;
 
-	if ((size_t)nla_len(key) <= wanting->prefix)
+	if (pair->key.length <= wanting->prefix)
 		return;
 	wanting->list = reallocarray(wanting->list, wanting->n + 1,
 				     sizeof(*wanting->list));
@@ -55,11 +53,11 @@ static void take_wanted(struct nlattr **pair, void *arg)
 		abort();
 	wanted = &wanting->list[wanting->n++];
 	memset(wanted, 0, sizeof(*wanted));
-	wanted->token = nla_get_u64(pair[PAXOS_KV_A_PAIR_CREATE]);
-	wanted->shared = ((const char *)nla_data(key))[wanting->prefix] ==
+	wanted->token = pair->create;
+	wanted->shared = ((const char *)pair->key.at)[wanting->prefix] ==
 			 PAXOS_KEYS_SHARED;
-	snprintf(text, sizeof(text), "%.*s", nla_len(value),
-		 (const char *)nla_data(value));
+	snprintf(text, sizeof(text), "%.*s", (int)pair->value.length,
+		 (const char *)pair->value.at);
 	/* kernel subsystems and older builds do not say who they are */
 	if (sscanf(text, "host=%63s pid=%d since=%lld", wanted->host,
 		   &wanted->pid, &wanted->since) != 3)
@@ -126,18 +124,17 @@ static void show_row(struct table *table, const struct wanted *wanted,
 	table_cell(table, "%" PRIu64, wanted->token);
 }
 
-int lock_show(const struct store *store, const char *prefix)
+int lock_show(struct store *store, const char *prefix)
 {
 	static const char *const heads[] = {
 		"", "HOST", "PROCESS", "SINCE", "TOKEN",
 	};
 	struct table table = { .columns = 5, .right = 0x14 };
 	struct wanting wanting = { .prefix = strlen(prefix) };
-	uint64_t revision = 0;
 	int result;
 	size_t i;
 
-	result = recipe_each(store, prefix, &revision, take_wanted, &wanting);
+	result = recipe_each(store, prefix, take_wanted, &wanting);
 	if (!result && !wanting.n)
 		result = wrong(store->arguments, "nobody holds it");
 	if (result) {

@@ -35,16 +35,15 @@ static int check_level(const struct arguments *arguments)
 }
 
 /* It must work in a store that is full, or flooded with requests. */
-static int switch_mode(const struct store *store, bool on)
+static int switch_mode(struct store *store, bool on)
 {
-	struct nl_msg *request = store_request(store, PAXOS_KV_CMD_TXN);
-	struct changed changed = { 0 };
+	const struct paxos_bytes key = paxos_string(PAXOS_KEYS_MAINTENANCE);
+	const struct paxos_item item = on ?
+		paxos_put(PAXOS_KV_SECTION_THEN, key, paxos_string("on"), 0) :
+		paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE, key);
 
-	nla_put_u8(request, PAXOS_KV_A_RESERVE, PAXOS_KV_RESERVE_ALL);
-	item_put(request, PAXOS_KV_SECTION_THEN, 0,
-		 on ? PAXOS_KV_OPERATION_PUT : PAXOS_KV_OPERATION_DELETE,
-		 PAXOS_KEYS_MAINTENANCE, on ? "on" : NULL, on ? 2 : 0, 0);
-	return store_change(store, request, &changed);
+	paxos_client_set_reserve(store->client, PAXOS_KV_RESERVE_ALL);
+	return store_txn(store, &item, 1);
 }
 
 /* Has this host yet to follow the group's mode? A dead one need not. */

@@ -5,10 +5,10 @@
 
 int check_name(const struct arguments *arguments, const char *name)
 {
-	if (*name && strlen(name) <= NAME_LENGTH && !strchr(name, '/'))
+	if (*name && strlen(name) <= PAXOS_NAME_MAX && !strchr(name, '/'))
 		return EXIT_FINE;
 	return wrong(arguments, "'%s': a name has 1 to %d bytes, and no /",
-		     name, NAME_LENGTH);
+		     name, PAXOS_NAME_MAX);
 }
 
 int argument_ttl(const struct arguments *arguments, const char *option,
@@ -37,23 +37,12 @@ int argument_wait(const struct arguments *arguments, uint32_t *ms, bool *given)
 		     text);
 }
 
-int change_lease(const struct store *store, uint8_t cmd, uint64_t number,
-		 struct changed *changed)
-{
-	struct nl_msg *request = store_request(store, cmd);
-
-	nla_put_u64(request, cmd == PAXOS_KV_CMD_GRANT ? PAXOS_KV_A_TTL :
-							 PAXOS_KV_A_LEASE,
-		    number);
-	return store_change(store, request, changed);
-}
-
 struct filter {
 	pair_fn take;
 	void *arg;
 };
 
-static void take_reserved(struct nlattr **pair, void *arg)
+static void take_reserved(const struct paxos_pair *pair, void *arg)
 {
 	const struct filter *filter = arg;
 
@@ -61,10 +50,9 @@ static void take_reserved(struct nlattr **pair, void *arg)
 		filter->take(pair, filter->arg);
 }
 
-int recipe_each(const struct store *store, const char *prefix,
-		uint64_t *revision, pair_fn take, void *arg)
+int recipe_each(struct store *store, const char *prefix, pair_fn take, void *arg)
 {
 	struct filter filter = { take, arg };
 
-	return store_each(store, prefix, revision, take_reserved, &filter);
+	return store_each(store, prefix, take_reserved, &filter);
 }

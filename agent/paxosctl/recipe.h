@@ -8,7 +8,6 @@
 #include <linux/paxos_keys.h>
 #include "kv.h"
 
-#define NAME_LENGTH	255
 #define RECIPE_KEY	1024
 #define TTL_MS		10000
 #define TTL_MIN_MS	1000
@@ -47,14 +46,10 @@ int argument_ttl(const struct arguments *arguments, const char *option,
 /* lock_show.c: what the key of a lock tells others about this process. */
 void lock_owner(char text[LOCK_OWNER_SIZE], time_t since);
 /* Show who holds the lock of @prefix and who waits. Returns an exit status. */
-int lock_show(const struct store *store, const char *prefix);
+int lock_show(struct store *store, const char *prefix);
 /* The same for --wait or --timeout of lock and elect. *given: there is one. */
 int argument_wait(const struct arguments *arguments, uint32_t *ms, bool *given);
 /* Like store_each(), but skips the keys that users have put below @prefix. */
-int recipe_each(const struct store *store, const char *prefix,
-		uint64_t *revision, pair_fn take, void *arg);
-/* GRANT, KEEP or REVOKE; like store_change(). */
-int change_lease(const struct store *store, uint8_t cmd, uint64_t number,
-		 struct changed *changed);
+int recipe_each(struct store *store, const char *prefix, pair_fn take, void *arg);
 
 #endif

@@ -115,32 +115,45 @@ static bool is_well(const struct service *service, bool *ended)
 	return WIFEXITED(status) && !WEXITSTATUS(status);
 }
 
+static struct paxos_item registration(const struct service *service,
+				      uint64_t lease)
+{
+	return paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(service->key),
+			 paxos_string(service->address), lease);
+}
+
 static int enter(struct service *service)
 {
-	struct changed granted = { 0 }, put = { 0 };
-	struct nl_msg *request;
+	struct store *store = &service->store;
+	struct paxos_item put;
 	int result;
 
-	result = change_lease(&service->store, PAXOS_KV_CMD_GRANT, service->ttl,
-			      &granted);
+	result = store_call(store, &(struct paxos_request){
+		.op = PAXOS_OP_GRANT, .ttl = service->ttl,
+	});
 	if (result)
 		return result;
-	request = store_request(&service->store, PAXOS_KV_CMD_TXN);
-	item_put(request, PAXOS_KV_SECTION_THEN, 0, PAXOS_KV_OPERATION_PUT,
-		 service->key, service->address, strlen(service->address),
-		 granted.lease);
-	result = store_change(&service->store, request, &put);
+	put = registration(service, store->result->lease);
+	result = store_txn(store, &put, 1);
 	if (result)
 		return result;
-	service->lease = granted.lease;
-	service->put = put.revision;
+	service->lease = put.number;
+	service->put = store->result->revision;
 	return EXIT_FINE;
 }
 
-static void take_there(struct nlattr **pair, void *arg)
+/* Was the first change to the key its deletion? False if the history is gone. */
+static bool was_deleted(const struct service *service)
 {
-	(void)pair;
-	*(bool *)arg = true;
+	const struct paxos_result *events;
+
+	events = paxos_call(service->store.client, &(struct paxos_request){
+		.op = PAXOS_OP_WATCH,
+		.flags = PAXOS_F_NOWAIT,
+		.key = paxos_string(service->key),
+		.revision = service->put + 1,
+	});
+	return events->n_pairs && !events->pairs->version;
 }
 
 /*
@@ -150,54 +163,42 @@ static void take_there(struct nlattr **pair, void *arg)
  */
 static int list_again(struct service *service, uint64_t revision)
 {
-	struct changed changed = { 0 };
-	struct nl_msg *request;
-	bool there = false;
+	const struct paxos_item items[] = {
+		paxos_if(PAXOS_KV_TARGET_VERSION, paxos_string(service->key),
+			 PAXOS_KV_RELATION_EQUAL, 0),
+		registration(service, service->lease),
+	};
+	struct store *store = &service->store;
+	const struct paxos_result *known;
 
-	if (store_known(&service->store, service->key, revision, take_there,
-			&there) || there)
+	known = store_known(store, service->key, revision);
+	if (store_complain(store, known->error, known->text) || known->n_pairs)
 		return EXIT_FINE;
-	if (store_deleted(&service->store, service->key, service->put))
-		return wrong(service->store.arguments,
+	if (was_deleted(service))
+		return wrong(store->arguments,
 			     "it is not listed any more: its key was deleted");
-	request = store_request(&service->store, PAXOS_KV_CMD_TXN);
-	item_put(request, PAXOS_KV_SECTION_IF, PAXOS_KV_TARGET_VERSION,
-		 PAXOS_KV_RELATION_EQUAL, service->key, NULL, 0, 0);
-	item_put(request, PAXOS_KV_SECTION_THEN, 0, PAXOS_KV_OPERATION_PUT,
-		 service->key, service->address, strlen(service->address),
-		 service->lease);
-	if (!store_change(&service->store, request, &changed) &&
-	    changed.succeeded)
-		service->put = changed.revision;
+	if (!store_txn(store, items, 2) && store->result->succeeded)
+		service->put = store->result->revision;
 	return EXIT_FINE;
 }
 
 /* If this fails, it is tried again later. EXIT_ERROR: the service ends. */
 static int renew(struct service *service)
 {
-	struct changed kept = { 0 };
+	const struct paxos_request keep = {
+		.op = PAXOS_OP_KEEP, .lease = service->lease,
+	};
 
 	if (!service->lease) {
 		if (!enter(service))
 			complain("service: registered again");
 		return EXIT_FINE;
 	}
-	if (!change_lease(&service->store, PAXOS_KV_CMD_KEEP, service->lease,
-			  &kept))
-		return list_again(service, kept.revision);
-	if (kept.status == PAXOS_KV_STATUS_NO_LEASE)
+	if (!store_call(&service->store, &keep))
+		return list_again(service, service->store.result->revision);
+	if (service->store.result->error == -EKEYEXPIRED)
 		service->lease = 0;
 	return EXIT_FINE;
-}
-
-static void leave(struct service *service)
-{
-	struct changed revoked = { 0 };
-
-	if (service->lease)
-		(void)change_lease(&service->store, PAXOS_KV_CMD_REVOKE,
-				   service->lease, &revoked);
-	service->lease = 0;
 }
 
 /* Serve until a signal comes. */
@@ -215,7 +216,7 @@ static int serve(struct service *service)
 	result = ended ? EXIT_FINE : enter(service);
 	if (result || ended)
 		return result;
-	service->store.timeout = service->ttl / 3;
+	paxos_client_set_timeout(service->store.client, service->ttl / 3);
 	print("registered\n");
 	if (print_flush())
 		return EXIT_ERROR;
@@ -229,7 +230,10 @@ static int serve(struct service *service)
 		else if (was)
 			complain("service: its check fails; its lease is not renewed");
 	}
-	leave(service);
+	if (service->lease)
+		store_call(&service->store, &(struct paxos_request){
+			.op = PAXOS_OP_REVOKE, .lease = service->lease,
+		});
 	return result;
 }
 
@@ -242,7 +246,7 @@ int run_service_register(const struct arguments *arguments)
 						     NULL,
 		.ttl = TTL_MS,
 	};
-	char host[NAME_LENGTH + 1] = "";
+	char host[PAXOS_NAME_MAX + 1] = "";
 	int result;
 
 	if (!id && gethostname(host, sizeof(host) - 1))
@@ -281,12 +285,10 @@ static int prefix_of(const struct arguments *arguments, char key[RECIPE_KEY])
 
 #define PREFIX	(sizeof(PAXOS_KEYS_SERVICE) - 1)
 
-static void take_service(struct nlattr **pair, void *arg)
+static void take_service(const struct paxos_pair *pair, void *arg)
 {
-	struct nlattr *value = pair[PAXOS_KV_A_PAIR_VALUE];
-	struct nlattr *attr = pair[PAXOS_KV_A_PAIR_KEY];
-	const char *key = nla_data(attr), *slash;
-	size_t length = nla_len(attr);
+	const char *key = pair->key.at, *slash;
+	size_t length = pair->key.length;
 
 	(void)arg;
 	if (length <= PREFIX)
@@ -300,9 +302,8 @@ static void take_service(struct nlattr **pair, void *arg)
 		json_object(NULL);
 		json_bytes("name", key, slash - key);
 		json_bytes("id", slash + 1, key + length - slash - 1);
-		json_bytes("address", nla_data(value), nla_len(value));
-		json_number("revision",
-			    nla_get_u64(pair[PAXOS_KV_A_PAIR_CREATE]));
+		json_bytes("address", pair->value.at, pair->value.length);
+		json_number("revision", pair->create);
 		json_end();
 		return;
 	}
@@ -310,20 +311,19 @@ static void take_service(struct nlattr **pair, void *arg)
 	print("  ");
 	print_escaped(slash + 1, key + length - slash - 1);
 	print("  ");
-	print_escaped(nla_data(value), nla_len(value));
+	print_escaped(pair->value.at, pair->value.length);
 	print("\n");
 }
 
 int run_service_list(const struct arguments *arguments)
 {
 	char key[RECIPE_KEY];
-	uint64_t revision = 0;
 	struct store store;
 	int result;
 
 	if (prefix_of(arguments, key) || store_open(arguments, &store))
 		return EXIT_ERROR;
-	result = store_each(&store, key, &revision, take_service, NULL);
+	result = store_each(&store, key, take_service, NULL);
 	store_close(&store);
 	return result;
 }

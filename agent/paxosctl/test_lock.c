@@ -22,7 +22,7 @@ static void names_of_hosts_are_only_text(void **state)
 		{ PREFIX "note", "a user's key", 0 },
 		{ 0 },
 	};
-	const struct store store = { 0 };
+	struct store store = { 0 };
 
 	(void)state;
 	stored = some;

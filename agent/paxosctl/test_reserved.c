@@ -11,35 +11,23 @@
 
 const struct stored *stored;
 
-static void show_stored(const struct stored *one, pair_fn take, void *arg)
-{
-	struct nlattr *pair[PAXOS_KV_A_PAIR_MAX + 1];
-	struct nl_msg *message = nlmsg_alloc();
-
-	assert_non_null(message);
-	nla_put(message, PAXOS_KV_A_PAIR_KEY, strlen(one->key), one->key);
-	nla_put(message, PAXOS_KV_A_PAIR_VALUE, strlen(one->value), one->value);
-	nla_put_u64(message, PAXOS_KV_A_PAIR_CREATE, one - stored + 1);
-	nla_put_u64(message, PAXOS_KV_A_PAIR_LEASE, one->lease);
-	assert_int_equal(nlmsg_parse(nlmsg_hdr(message), 0, pair,
-				     PAXOS_KV_A_PAIR_MAX, NULL), 0);
-	take(pair, arg);
-	nlmsg_free(message);
-}
-
 /* In place of the kernel. */
-int __wrap_store_each(const struct store *store, const char *prefix,
-		      uint64_t *revision, pair_fn take, void *arg);
-int __wrap_store_each(const struct store *store, const char *prefix,
-		      uint64_t *revision, pair_fn take, void *arg)
+int __wrap_store_each(struct store *store, const char *prefix, pair_fn take,
+		      void *arg);
+int __wrap_store_each(struct store *store, const char *prefix, pair_fn take,
+		      void *arg)
 {
 	const struct stored *one;
 
 	(void)store;
 	for (one = stored; one->key; one++)
 		if (!strncmp(one->key, prefix, strlen(prefix)))
-			show_stored(one, take, arg);
-	*revision = one - stored;
+			take(&(struct paxos_pair){
+				.key = paxos_string(one->key),
+				.value = paxos_string(one->value),
+				.create = one - stored + 1,
+				.lease = one->lease,
+			}, arg);
 	return EXIT_FINE;
 }
 
@@ -89,7 +77,7 @@ static int checked(const struct operation *operation, bool forced,
 {
 	char *argv[] = { "kv", "del", "x", forced ? "--reserved" : NULL, NULL };
 	struct arguments arguments;
-	const struct store store = { .arguments = &arguments };
+	struct store store = { .arguments = &arguments };
 	int words;
 
 	assert_int_equal(arguments_parse(&arguments,

@@ -109,16 +109,31 @@ what_was_popped_is_nobodys_when_its_key_is_deleted() {
 	refused 1 'not yours any more' on 1 paxosctl queue ack jobs "$id" "$token"
 }
 
-# Nobody could tell the holder, which was stopped.
-what_ends_after_the_lock_was_lost_is_no_success() {
+the_command_of_a_stopped_holder_is_killed_in_time() {
 	local holder
+	# shellcheck disable=SC2016	# there
+	spawn 2 paxosctl lock --ttl 6s door -- \
+		sh -c 'echo $$ >"$0"; exec sleep 600' "$work/pid" 2>"$work/said"
+	holder=$!
+	until_true test -s "$work/pid"
+	kill -STOP "$holder"
+	on 3 paxosctl lock -t "${PATIENCE}s" door -- test ! -e "/proc/$(<"$work/pid")"
+	kill -CONT "$holder"
+	ends_with 1 "$holder"
+	grep 'the lock is lost; the command was killed' "$work/said" >&2
+}
+
+# Nobody could kill the command: the holder was stopped, and so was its guard.
+what_ends_after_the_lock_was_lost_is_no_success() {
+	local holder guard
 	# shellcheck disable=SC2016	# there
 	spawn 2 paxosctl lock --ttl 2s door -- sh -c \
 		'touch "$0"; until [ -e "$1" ]; do sleep 0.05; done; touch "$2"' \
 		"$work/held" "$work/go" "$work/done" 2>"$work/said"
 	holder=$!
 	until_true test -e "$work/held"
-	kill -STOP "$holder"
+	read -r guard _ <<<"$(<"/proc/$holder/task/$holder/children")"
+	kill -STOP "$holder" "$guard"
 	on 3 paxosctl lock -t "${PATIENCE}s" door -- touch "$work/go"
 	until_true test -e "$work/done"
 	kill -CONT "$holder"
@@ -185,6 +200,7 @@ run_tests three_hosts_have_a_store plain_commands_spare_what_is_held \
 	who_holds_it_is_ended_when_its_key_is_deleted \
 	who_waits_for_it_is_told_that_its_key_was_deleted \
 	what_was_popped_is_nobodys_when_its_key_is_deleted \
+	the_command_of_a_stopped_holder_is_killed_in_time \
 	what_ends_after_the_lock_was_lost_is_no_success \
 	a_service_ends_when_its_key_is_deleted \
 	a_service_outlives_its_terminal_under_nohup \
