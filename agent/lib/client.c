@@ -82,10 +82,10 @@ int paxos_client_dispatch(struct paxos_client *client, int timeout)
 		return -errno;
 	client->dispatching = true;
 	for (i = 0; i < n; i++)
+		timer |= !events[i].data.ptr;
+	for (i = 0; i < n; i++)
 		if (events[i].data.ptr)
-			lane_receive(client, events[i].data.ptr);
-		else
-			timer = true;
+			lane_receive(client, events[i].data.ptr, timer);
 	/* Last, because a process that was stopped finds both, and answers win. */
 	if (timer) {
 		/* A stage that an answer has just queued must not expire unsent. */

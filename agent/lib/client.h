@@ -110,11 +110,12 @@ TAILQ_HEAD(calls, paxos_call);
 /**
  * struct lane - a socket, whose receive buffer has room for every answer that can come
  * @size: of that buffer
- * @used: the cost of the calls that are sent; @booked: and of those in @queue
+ * @used: the cost of the @n_sent calls that are sent; @booked: and of those in @queue
  */
 struct lane {
 	struct mnl_socket *socket;
 	size_t size, used, booked;
+	unsigned int n_sent;
 	struct calls queue;
 };
 
@@ -194,7 +195,8 @@ int decode_error(const struct nlmsghdr *answer, const char **text);
 struct mnl_socket *lane_socket(void);
 int lane_queue(struct paxos_call *call);
 void lane_leave(struct paxos_call *call);
-void lane_receive(struct paxos_client *client, struct lane *lane);
+/* With @all, it reads enough for every call that is sent, instead of a few answers. */
+void lane_receive(struct paxos_client *client, struct lane *lane, bool all);
 
 /* family.c: find the number of @family, and the group if none was named. */
 int family_find(struct paxos_client *client, enum family family,

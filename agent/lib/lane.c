@@ -132,6 +132,7 @@ void lane_leave(struct paxos_call *call)
 	} else if (call->state == CALL_SENT) {
 		LIST_REMOVE(call, chain);
 		lane->used -= call->cost;
+		lane->n_sent--;
 	} else {
 		return;
 	}
@@ -155,6 +156,7 @@ static struct nlmsghdr *depart(struct paxos_call *call, uint64_t now)
 		memcpy(mnl_attr_get_payload(message->timeout), &left, sizeof(left));
 	TAILQ_REMOVE(&call->lane->queue, call, line);
 	call->lane->used += call->cost;
+	call->lane->n_sent++;
 	call->state = CALL_SENT;
 	call->seq = ++client->seq;
 	LIST_INSERT_HEAD(&client->sent[call->seq % SEQ_BUCKETS], call, chain);
@@ -241,10 +243,10 @@ static void overrun(struct paxos_client *client, const struct lane *lane)
 			client_wake(call, 0);
 }
 
-void lane_receive(struct paxos_client *client, struct lane *lane)
+void lane_receive(struct paxos_client *client, struct lane *lane, bool all)
 {
+	unsigned int left = RECEIVE_MAX + (all ? lane->n_sent : 0);
 	const struct nlmsghdr *answer;
-	unsigned int i = 0;
 	int length;
 
 	do {
@@ -257,5 +259,5 @@ void lane_receive(struct paxos_client *client, struct lane *lane)
 		for (answer = client->answer; mnl_nlmsg_ok(answer, length);
 		     answer = mnl_nlmsg_next(answer, &length))
 			take(client, answer);
-	} while (lane->used && ++i < RECEIVE_MAX);
+	} while (lane->used && --left);
 }

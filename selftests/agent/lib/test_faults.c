@@ -165,13 +165,17 @@ static void test_no_answer_at_all(void **state)
 static void test_an_answer_beats_the_timer(void **state)
 {
 	const u64 later = fake.now + 60000;
-	struct outcome put;
+	/* More than one dispatch usually reads. */
+	static struct outcome puts[100];
+	unsigned int i;
 
-	submit(&put, PUT("a", "1"));
+	for (i = 0; i < MNL_ARRAY_SIZE(puts); i++)
+		submit(&puts[i], PUT("a", "1"));
 	while (fake.now < later)
 		clock_step(later);
 	run(0);
-	assert_ended(&put, 0);
+	for (i = 0; i < MNL_ARRAY_SIZE(puts); i++)
+		assert_ended(&puts[i], 0);
 }
 
 static void test_a_follower_outlives_lost_answers(void **state)
