@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <linux/genetlink.h>
-#include <linux/paxos_kv.h>
 #include "lib/module_missing.h"
 #include "common/netlink.h"
 
@@ -289,9 +288,9 @@ static void set_buffers(int fd)
 		setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &size, sizeof(size));
 }
 
-static int open_family(struct netlink *netlink, const char *name)
+int netlink_open(struct netlink *netlink)
 {
-	int one = 1, result;
+	int one = 1;
 
 	memset(netlink, 0, sizeof(*netlink));
 	netlink->request = malloc(NETLINK_REQUEST_MAX);
@@ -310,18 +309,7 @@ static int open_family(struct netlink *netlink, const char *name)
 	mnl_socket_setsockopt(netlink->socket, NETLINK_CAP_ACK, &one,
 			      sizeof(one));
 	set_buffers(netlink_fd(netlink));
-	result = find_family(netlink, name);
-	return result;
-}
-
-int netlink_open(struct netlink *netlink)
-{
-	return open_family(netlink, PAXOS_GENL_NAME);
-}
-
-int netlink_open_kv(struct netlink *netlink)
-{
-	return open_family(netlink, PAXOS_KV_GENL_NAME);
+	return find_family(netlink, PAXOS_GENL_NAME);
 }
 
 void netlink_close(struct netlink *netlink)

@@ -2,7 +2,7 @@
 #ifndef _PAXOS_COMMON_NETLINK_H
 #define _PAXOS_COMMON_NETLINK_H
 
-/* Requests and answers over a generic netlink socket to one of our families. */
+/* Requests and answers over a generic netlink socket to the family "paxos". */
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -38,8 +38,6 @@ typedef int (*netlink_visit)(void *context, const struct nlmsghdr *message,
 
 /* Results are 0 or a negative errno, with netlink->error set. */
 int netlink_open(struct netlink *netlink);
-/* The same for the family "paxos_kv"; -ENOENT: its module is not loaded. */
-int netlink_open_kv(struct netlink *netlink);
 void netlink_close(struct netlink *netlink);
 int netlink_fd(const struct netlink *netlink);
 uint32_t netlink_port(const struct netlink *netlink);

@@ -4,7 +4,7 @@
 
 #include "gateway/store.h"
 
-/* Is NOSPACE raised, according to this answer to PAXOS_KV_CMD_INFO? */
+/* Is NOSPACE raised, according to this answer to PAXOS_OP_INFO? */
 bool alarm_raised(const struct paxos_result *info);
 
 #endif
