@@ -1,10 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-UNIT_TESTS += $(B)/paxosctl-test
-
-PAXOSCTL_TESTS := $(wildcard agent/paxosctl/test*.c)
 # With the parser of the configuration, which `group add -c` reads, and the way to ask
 # the agent. What an entry of the store says is known to the store.
-PAXOSCTL_SOURCES := $(filter-out $(PAXOSCTL_TESTS),$(wildcard agent/paxosctl/*.c)) \
+PAXOSCTL_SOURCES := $(wildcard agent/paxosctl/*.c) \
 	kmod/kv/core/entry $(addprefix agent/common/,address config config_keys \
 	config_lines config_names control_ask fence_host json plain_text \
 	standing whole_file) $(LIB)
@@ -13,13 +10,7 @@ PAXOSCTL_CFLAGS = $(shell pkg-config --cflags $(PAXOSCTL_PACKAGES))
 PAXOSCTL_LIBS = $(shell pkg-config --libs $(PAXOSCTL_PACKAGES))
 
 $(call both,agent/paxosctl/%): MORE_CFLAGS = $(PAXOSCTL_CFLAGS)
-$(call both,agent/paxosctl/store_entry agent/paxosctl/test_entry): \
-	BASE_CFLAGS += $(CORE_INCLUDES)
+$(call both,agent/paxosctl/store_entry): BASE_CFLAGS += $(CORE_INCLUDES)
 
 $(B)/paxosctl: $(call fast,$(PAXOSCTL_SOURCES))
 	$(call link,$(PAXOSCTL_LIBS))
-
-$(B)/paxosctl-test: $(call safe,$(filter-out %/main.c,$(PAXOSCTL_SOURCES)) \
-		$(PAXOSCTL_TESTS))
-	$(call link_safe,$(PAXOSCTL_LIBS) -lcmocka \
-		$(call wrap,control_ask_key store_each fsync))

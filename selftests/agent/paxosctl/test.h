@@ -2,7 +2,7 @@
 #ifndef _PAXOSCTL_TEST_H
 #define _PAXOSCTL_TEST_H
 
-/* Shared by test.c and test_*.c: each test begins with nothing printed. */
+/* Shared by all files here: each test begins with nothing printed. */
 int setup(void **state);
 int teardown(void **state);
 /* What was printed, and complained about, since the last call. */
