@@ -8,8 +8,8 @@ $(call fast,agent/lib/%): MORE_CFLAGS = -fPIC -fno-semantic-interposition
 $(call fast,agent/lib/whole): $(call fast,$(LIB_SOURCES))
 $(call safe,agent/lib/whole): $(call safe,$(LIB_SOURCES))
 $(call both,agent/lib/whole):
-	$(call say,LD,$@)$(CC) -r -nostdlib -o $@.all $^ && \
-		objcopy --wildcard --keep-global-symbol='paxos_*' $@.all $@
+	$(call say,LD,$@)$(CC) -r -nostdlib -o $(@:.o=-all.o) $^ && \
+		objcopy --wildcard --keep-global-symbol='paxos_*' $(@:.o=-all.o) $@
 
 # The same objects for applications. README.md says when the number changes.
 LIB_SONAME := libpaxosclient.so.1
