@@ -61,6 +61,7 @@ const struct paxos_result *blocking_failure(struct paxos_client *client, int err
 	client->failure = (struct paxos_result){
 		.error = error,
 		.text = strerror(-error),
+		.fence.descriptor = -1,
 	};
 	return &client->failure;
 }

@@ -64,6 +64,8 @@ static void deliver(struct paxos_call *call, struct paxos_result *result)
 
 	if (!result->text || !*result->text)
 		result->text = result->error ? strerror(-result->error) : "";
+	if (result->error)
+		result->fence.descriptor = -1;
 	client->current = call;
 	if (call->callback)
 		call->callback(call->context, result);
@@ -116,7 +118,9 @@ static bool transient(const struct paxos_call *call, int error)
 		return true;
 	case ETIMEDOUT:
 	case ENOBUFS:
-		return !(call->traits & CHANGES);
+		/* A watch from "now" would start later, and miss events. */
+		return !(call->traits & CHANGES) &&
+		       (call->op != PAXOS_OP_WATCH || call->traits & PAST);
 	case EBUSY:	/* the socket's previous dump is still draining */
 		return call->traits & DUMPS;
 	case ESTALE:	/* the revision that the probe chose is gone already */
@@ -191,7 +195,7 @@ void call_due(struct paxos_call *call)
 		}
 		if (!call->error) {
 			result.error = -EAGAIN;
-			result.text = "too many requests are in flight";
+			result.text = "not sent in time: too many requests are in flight";
 		}
 	}
 	call_finish(call, &result);
@@ -208,9 +212,9 @@ struct paxos_call *paxos_submit(struct paxos_client *client,
 	bool alone;
 	int error;
 
-	if (request->op >= PAXOS_OP_PUSH && request->op <= PAXOS_OP_LENGTH)
-		return queue_submit(client, request, callback, context);
 	error = encode_check(request, &text);
+	if (!error && request->op >= PAXOS_OP_PUSH && request->op <= PAXOS_OP_LENGTH)
+		return queue_submit(client, request, callback, context);
 	if (!error && (!client->families[family] || !client->group)) {
 		error = family_find(client, family, why);
 		text = why;
@@ -226,6 +230,7 @@ struct paxos_call *paxos_submit(struct paxos_client *client,
 	attempt(call);
 	if (alone || !(client->batch || client->dispatching))
 		paxos_client_flush(client);
+	call->waited = true;
 	return call;
 }
 
@@ -341,9 +346,25 @@ static void take_part(struct paxos_call *call, struct paxos_result *result)
 	call->wake = client_now() + call->timeout + GRACE_MS;
 }
 
-void call_answered(struct paxos_call *call, const struct nlmsghdr *answer)
+static void note_revision(const struct paxos_call *call,
+			  const struct paxos_result *result)
 {
 	struct paxos_client *client = call->client;
+	const bool latest = call->traits & CHANGES || call->op == PAXOS_OP_BARRIER ||
+			    call->stage == STAGE_QUORUM;
+
+	/* A watch names the next revision, which need not exist. */
+	if (call->family != FAMILY_KV || call->op == PAXOS_OP_WATCH ||
+	    call->traits & ONCE)
+		return;
+	/* If a quorum knows less than this client did, the group was created again. */
+	if (result->revision > client->seen ||
+	    (latest && !result->error && result->revision < call->floor))
+		client->seen = result->revision;
+}
+
+void call_answered(struct paxos_call *call, const struct nlmsghdr *answer)
+{
 	const bool dump = call->traits & DUMPS && call->stage == STAGE_MAIN;
 	struct paxos_result result = { .text = "" };
 
@@ -355,10 +376,8 @@ void call_answered(struct paxos_call *call, const struct nlmsghdr *answer)
 		return;
 	}
 	lane_leave(call);
-	/* A watch names the next revision, which need not exist. */
-	if (call->family == FAMILY_KV && call->op != PAXOS_OP_WATCH && !dump &&
-	    result.revision > client->seen)
-		client->seen = result.revision;
+	if (!dump)
+		note_revision(call, &result);
 	if (!call->callback || call->ends)
 		call_due(call);
 	else if (result.error)

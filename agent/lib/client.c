@@ -53,8 +53,11 @@ static void expire(struct paxos_client *client)
 			next = call->wake < next ? call->wake : next;
 			continue;
 		}
-		if (call->state == CALL_SENT)
+		if (call->state == CALL_SENT) {
+			if (call->callback && now < call->deadline)
+				lane_keep_room(call);
 			call_lost(call);
+		}
 		lane_leave(call);
 		call->state = CALL_DUE;
 		TAILQ_INSERT_TAIL(&client->due, call, line);

@@ -26,9 +26,11 @@ enum family { FAMILY_KV, FAMILY_LOG, FAMILIES };
 enum {
 	LANE_MAIN,
 	LANE_KEEP,	/* renewals wait behind nothing else */
+	LANE_LOCAL,	/* what the kernel answers at once waits for no quorum */
 	LANE_HISTORY,	/* watches that catch up delay nothing else */
-	LANE_DUMP,	/* eight for dumps, which run one at a time on each */
-	LANE_WAIT = LANE_DUMP + 8,	/* the rest for watches that wait */
+	LANE_KEY,	/* dumps of one key, such as the check after a lock's renewal */
+	LANE_DUMP,	/* six for other dumps, which run one at a time on each */
+	LANE_WAIT = LANE_DUMP + 6,	/* the rest for watches that wait */
 	LANES = 64,
 };
 
@@ -78,6 +80,7 @@ struct message {
  * @cost: of its answer, in the receive buffer of @lane
  * @ends, @error, @text: the result of a paused call; @text is allocated
  * @delivered: a partial result was, so a dump cannot start again
+ * @waited: paxos_submit() has returned
  * @probe: the request of the stage before @main
  */
 struct paxos_call {
@@ -98,7 +101,7 @@ struct paxos_call {
 	uint64_t floor, revision;
 	struct lane *lane;
 	size_t cost;
-	bool ends, delivered;
+	bool ends, delivered, waited;
 	int error;
 	char *text;
 	struct paxos_bytes space;
@@ -193,8 +196,11 @@ int decode_error(const struct nlmsghdr *answer, const char **text);
 
 /* lane.c */
 struct mnl_socket *lane_socket(void);
+/* Open the sockets that renewals need. 0 or an error. */
+int lane_prepare(struct paxos_client *client);
 int lane_queue(struct paxos_call *call);
 void lane_leave(struct paxos_call *call);
+void lane_keep_room(struct paxos_call *call);
 /* With @all, it reads enough for every call that is sent, instead of a few answers. */
 void lane_receive(struct paxos_client *client, struct lane *lane, bool all);
 

@@ -81,6 +81,8 @@ static int refuse(const char **text, int error, const char *why)
 	return error;
 }
 
+static const uint8_t none[sizeof(struct paxos_request)];
+
 #define KEY_TOO_LONG	"a key has 1024 bytes at most"
 #define TXN_TOO_LARGE	"a transaction has at most 32768 bytes"
 
@@ -97,7 +99,8 @@ static int check_items(const struct paxos_request *request, size_t room,
 		item = &request->items[i];
 		if (item->section > PAXOS_KV_SECTION_ELSE ||
 		    item->target > PAXOS_KV_TARGET_RANGE_LEASE ||
-		    item->what > PAXOS_KV_OPERATION_GET_RANGE)
+		    item->what > PAXOS_KV_OPERATION_GET_RANGE ||
+		    memcmp(item->reserved, none, sizeof(item->reserved)))
 			return refuse(text, -EINVAL, "the item makes no sense");
 		if (item->key.length > room ||
 		    (is_range(item) && item->value.length > room + 1))
@@ -115,14 +118,13 @@ static int check_items(const struct paxos_request *request, size_t room,
 /* What no message can hold, or what the kernel would refuse in obscure words. */
 int encode_check(const struct paxos_request *request, const char **text)
 {
-	static const uint64_t none[MNL_ARRAY_SIZE(request->reserved)];
 	const uint32_t watching = PAXOS_F_BEFORE | PAXOS_F_NOWAIT | PAXOS_F_FOLLOW;
 	const size_t room = PAXOS_KV_KEY_MAX - request->space.length;
 	const uint32_t flags = request->flags;
 
-	if (request->op >= MNL_ARRAY_SIZE(commands) || !commands[request->op].cmd ||
+	if (!request->op || request->op >= MNL_ARRAY_SIZE(commands) ||
 	    flags >= PAXOS_F_WAITS << 1 ||
-	    memcmp(request->reserved, none, sizeof(none)))
+	    memcmp(request->reserved, none, sizeof(request->reserved)))
 		return refuse(text, -EINVAL,
 			      "this version of the library does not know the request");
 	if ((flags & watching && request->op != PAXOS_OP_WATCH) ||

@@ -42,10 +42,13 @@ static int lane_open(struct paxos_client *client, struct lane *lane)
 {
 	struct epoll_event event = { .events = EPOLLIN, .data.ptr = lane };
 	int size = lane - client->lanes == LANE_HISTORY ? BUFFER_HISTORY : BUFFER;
-	struct mnl_socket *socket = lane_socket();
 	socklen_t length = sizeof(size);
+	struct mnl_socket *socket;
 	int fd, error;
 
+	if (lane->socket)
+		return 0;
+	socket = lane_socket();
 	if (!socket)
 		return -errno;
 	fd = mnl_socket_get_fd(socket);
@@ -60,6 +63,13 @@ static int lane_open(struct paxos_client *client, struct lane *lane)
 	*lane = (struct lane){ .socket = socket, .size = size };
 	TAILQ_INIT(&lane->queue);
 	return 0;
+}
+
+int lane_prepare(struct paxos_client *client)
+{
+	return lane_open(client, &client->lanes[LANE_KEEP]) ?:
+	       lane_open(client, &client->lanes[LANE_LOCAL]) ?:
+	       lane_open(client, &client->lanes[LANE_KEY]);
 }
 
 /* An empty buffer takes any answer. A dump costs all of it. */
@@ -84,8 +94,13 @@ static struct lane *choose(struct paxos_call *call, size_t cost)
 	struct lane *lanes = call->client->lanes;
 	unsigned int i;
 
+	if (!cost && call->op == PAXOS_OP_LIST && !(call->flags & PAXOS_F_PREFIX))
+		return &lanes[LANE_KEY];
 	if (!cost)
 		return least_booked(lanes + LANE_DUMP, lanes + LANE_WAIT);
+	/* Only requests that wait for the group have a time-out in the kernel. */
+	if (!call_message(call)->timeout)
+		return &lanes[LANE_LOCAL];
 	if (!(call->traits & WAITS))
 		return &lanes[call->op == PAXOS_OP_KEEP ? LANE_KEEP :
 			      call->op == PAXOS_OP_WATCH ? LANE_HISTORY :
@@ -108,9 +123,9 @@ int lane_queue(struct paxos_call *call)
 
 	if (!lane)
 		return -EAGAIN;
-	error = lane->socket ? 0 : lane_open(client, lane);
+	error = lane_open(client, lane);
 	if (error)
-		return error;
+		return error == -EMFILE || error == -ENFILE ? -EAGAIN : error;
 	call->lane = lane;
 	call->cost = cost ?: lane->size;
 	call->state = CALL_QUEUED;
@@ -141,6 +156,35 @@ void lane_leave(struct paxos_call *call)
 	client->n_busy -= !(call->traits & WAITS);
 	if (!TAILQ_EMPTY(&lane->queue))
 		client->unflushed |= 1ULL << (lane - client->lanes);
+}
+
+/*
+ * @call is about to be sent again, but its first answer may still come. A cancelled call
+ * takes over its room until then.
+ */
+void lane_keep_room(struct paxos_call *call)
+{
+	struct paxos_client *client = call->client;
+	struct paxos_call *heir;
+
+	/* A dump cannot overflow: the kernel makes each page when there is room. */
+	if (call->traits & DUMPS && call->stage == STAGE_MAIN)
+		return;
+	heir = call_new(client, sizeof(*heir), 0, NULL, NULL);
+	if (!heir)
+		return;
+	heir->op = call->op;
+	heir->family = call->family;
+	heir->stage = call->stage;
+	heir->traits = call->traits;
+	heir->seq = call->seq;
+	heir->lane = call->lane;
+	heir->cost = call->cost;
+	heir->state = CALL_SENT;
+	LIST_INSERT_AFTER(call, heir, chain);
+	LIST_REMOVE(call, chain);
+	call->state = CALL_IDLE;
+	client_wake(heir, call->deadline + GRACE_MS);
 }
 
 static struct nlmsghdr *depart(struct paxos_call *call, uint64_t now)
@@ -182,6 +226,13 @@ static bool send_batch(struct lane *lane)
 		if (n && bytes + length > BATCH_BYTES)
 			break;
 		now = now ?: client_now();
+		/* With no time left, a certain "not done" would become unknown. */
+		if (call->traits & CHANGES && call->waited && now >= call->deadline) {
+			lane_leave(call);
+			call->state = CALL_PAUSED;
+			client_wake(call, 0);
+			continue;
+		}
 		parts[n] = (struct iovec){ depart(call, now), length };
 		batch[n++] = call;
 		bytes += length;
@@ -238,9 +289,19 @@ static void overrun(struct paxos_client *client, const struct lane *lane)
 	struct paxos_call *call;
 
 	TAILQ_FOREACH(call, &client->calls, all)
-		if (call->state == CALL_SENT && call->lane == lane &&
+		if (call->state == CALL_SENT && call->lane == lane && call->callback &&
 		    !(call->traits & CHANGES))
 			client_wake(call, 0);
+}
+
+/* Only a later kernel can send an answer this large. Returns its new length. */
+static int make_lost(struct nlmsghdr *answer)
+{
+	answer->nlmsg_type = NLMSG_ERROR;
+	answer->nlmsg_flags = 0;
+	answer->nlmsg_len = NLMSG_LENGTH(sizeof(struct nlmsgerr));
+	((struct nlmsgerr *)(answer + 1))->error = -ENOBUFS;
+	return answer->nlmsg_len;
 }
 
 void lane_receive(struct paxos_client *client, struct lane *lane, bool all)
@@ -251,11 +312,14 @@ void lane_receive(struct paxos_client *client, struct lane *lane, bool all)
 
 	do {
 		length = recv(mnl_socket_get_fd(lane->socket), client->answer,
-			      ANSWER_SIZE, MSG_DONTWAIT);
+			      ANSWER_SIZE, MSG_DONTWAIT | MSG_TRUNC);
+		/* Until the socket is empty, netlink drops more answers. */
 		if (length < 0 && errno == ENOBUFS)
 			overrun(client, lane);
-		if (length <= 0)
+		else if (length <= 0)
 			return;
+		if (length > ANSWER_SIZE)
+			length = make_lost(client->answer);
 		for (answer = client->answer; mnl_nlmsg_ok(answer, length);
 		     answer = mnl_nlmsg_next(answer, &length))
 			take(client, answer);

@@ -7,8 +7,9 @@
  * A lease cannot end before its time has passed since the last renewal was chosen, which
  * is later than when it was sent. The lock counts as lost a fifth of that time earlier.
  *
- * Three chains of calls run side by side: @waiter, until nobody is ahead; @keeper, which
- * renews the lease and checks that the key still exists; and @expiry.
+ * Four chains of calls run side by side: @waiter, until nobody is ahead; @keeper, which
+ * renews the lease and checks the key; @watcher, which wakes it when the key changes; and
+ * @expiry.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -18,16 +19,21 @@
 
 #define TTL_MIN_MS	1000
 #define AGAIN_MS	100
+#define WATCH_MS	10000
 #define SPACE_SIZE	(sizeof(PAXOS_KEYS_ELECT) + PAXOS_NAME_MAX + 1)
 #define KEY_SIZE	24	/* a letter and a lease */
 
 /**
  * struct paxos_lock - see paxos_lock_start()
  * @space: lock/NAME/; @key: its own, within that
- * @value: of @key; @dirty: the store has an older one
+ * @value: that @key is to have
+ * @mod: of @key at the last check; 0: it is gone. @differs: it had another value
+ * @again: something has changed since the current renewal began
+ * @begun: when it was started
  * @sent: when the last grant or renewal was; @safe: until then the lease holds
- * @renewed: the revision of that renewal
+ * @renewed: the revision of the last check
  * @resting: @keeper only waits for the next renewal
+ * @waiting: in paxos_lock_wait(), which frees it if it was @freed meanwhile
  * @tried: the first attempt to get the lock is over
  * @here: the current listing has @key
  * @ahead: create revision of the last key before it, which is @rival; 0: none
@@ -36,13 +42,13 @@ struct paxos_lock {
 	struct paxos_client *client;
 	void (*changed)(void *context, struct paxos_lock *lock);
 	void *context;
-	struct paxos_call *waiter, *keeper, *expiry;
+	struct paxos_call *waiter, *keeper, *watcher, *expiry;
 	enum paxos_lock_state state;
 	char space[SPACE_SIZE], key[KEY_SIZE], rival[KEY_SIZE];
 	struct paxos_bytes value;
 	uint32_t ttl;
-	uint64_t lease, token, sent, safe, renewed, ahead;
-	bool shared, dirty, resting, tried, here;
+	uint64_t lease, token, mod, begun, sent, safe, renewed, ahead;
+	bool shared, differs, again, resting, waiting, freed, tried, here;
 	int error;
 	char text[TEXT_SIZE];
 };
@@ -51,9 +57,11 @@ static void stop(struct paxos_lock *lock)
 {
 	paxos_cancel(lock->waiter);
 	paxos_cancel(lock->keeper);
+	paxos_cancel(lock->watcher);
 	paxos_cancel(lock->expiry);
 	lock->waiter = NULL;
 	lock->keeper = NULL;
+	lock->watcher = NULL;
 	lock->expiry = NULL;
 	lock->resting = false;
 }
@@ -94,7 +102,7 @@ static bool step(struct paxos_lock *lock, struct paxos_call **chain,
 		 struct paxos_request request, paxos_callback callback)
 {
 	request.space = paxos_string(lock->space);
-	request.timeout = lock->ttl / 4;
+	request.timeout = request.timeout ?: lock->ttl / 4;
 	*chain = paxos_submit(lock->client, &request, callback, lock);
 	if (*chain)
 		return true;
@@ -110,6 +118,23 @@ static bool sleep_until(struct paxos_lock *lock, struct paxos_call **chain,
 		return true;
 	end(lock, -ENOMEM, "out of memory");
 	return false;
+}
+
+/*
+ * The kernel keeps a cancelled watch until its time is up, and has room for only so many.
+ * So a lock that is short-lived asks for short ones.
+ */
+static bool watch(struct paxos_lock *lock, struct paxos_call **chain, const char *key,
+		  uint64_t revision, paxos_callback callback)
+{
+	const uint64_t wait = client_now() - lock->begun + AGAIN_MS;
+
+	return step(lock, chain, (struct paxos_request){
+		.op = PAXOS_OP_WATCH,
+		.key = paxos_string(key),
+		.revision = revision,
+		.timeout = wait < WATCH_MS ? wait : WATCH_MS,
+	}, callback);
 }
 
 static void expired(void *context, const struct paxos_result *result)
@@ -133,56 +158,52 @@ static void renew_soon(struct paxos_lock *lock)
 	sleep_until(lock, &lock->keeper, client_now() + lock->ttl / 16, renew);
 }
 
-static void rested(void *context, const struct paxos_result *result)
+/* Have the keeper look at the key as soon as it can. */
+static void wake_keeper(struct paxos_lock *lock)
+{
+	lock->again = true;
+	if (lock->resting)
+		client_wake(lock->keeper, 0);
+}
+
+static void key_changed(void *context, const struct paxos_result *result)
 {
 	struct paxos_lock *lock = context;
 
-	lock->resting = false;
-	if (result->error && result->error != -ESTALE)
-		renew_soon(lock);
-	else
-		renew(lock, result);
+	lock->watcher = NULL;
+	if (result->n_pairs)
+		wake_keeper(lock);
+	else if (!result->error)
+		watch(lock, &lock->watcher, lock->key, result->revision, key_changed);
 }
 
-/* Until the next renewal is due, or something happens to the key. */
+/* Until the next renewal is due. A watch that has ended starts again here. */
 static bool rest(struct paxos_lock *lock)
 {
 	lock->resting = true;
-	return step(lock, &lock->keeper, (struct paxos_request){
-		.op = PAXOS_OP_WATCH,
-		.key = paxos_string(lock->key),
-		.revision = lock->renewed + 1,
-	}, rested);
+	return sleep_until(lock, &lock->keeper,
+			   lock->again ? 0 : lock->sent + lock->ttl / 4, renew) &&
+	       (lock->watcher ||
+		watch(lock, &lock->watcher, lock->key, lock->renewed + 1, key_changed));
 }
 
 static void value_set(void *context, const struct paxos_result *result)
 {
-	struct paxos_lock *lock = context;
-
-	if (result->error) {
-		lock->dirty = true;
-		renew_soon(lock);
-		return;
-	}
-	/* If the key was deleted before this, the watch must still see that. */
-	if (result->succeeded)
-		lock->renewed = result->revision;
-	if (lock->dirty)
-		renew(lock, result);
+	if (result->error || !result->succeeded)
+		renew_soon(context);
 	else
-		rest(lock);
+		rest(context);
 }
 
+/* The compare keeps an earlier put with an unknown outcome from undoing a later one. */
 static void set_value(struct paxos_lock *lock)
 {
 	const struct paxos_bytes key = paxos_string(lock->key);
 	const struct paxos_item items[] = {
-		paxos_if(PAXOS_KV_TARGET_CREATE, key, PAXOS_KV_RELATION_EQUAL,
-			 lock->token),
+		paxos_if(PAXOS_KV_TARGET_MOD, key, PAXOS_KV_RELATION_EQUAL, lock->mod),
 		paxos_put(PAXOS_KV_SECTION_THEN, key, lock->value, lock->lease),
 	};
 
-	lock->dirty = false;
 	step(lock, &lock->keeper, (struct paxos_request){
 		.op = PAXOS_OP_TXN, .items = items, .n_items = MNL_ARRAY_SIZE(items),
 	}, value_set);
@@ -191,11 +212,13 @@ static void set_value(struct paxos_lock *lock)
 /* A renewal counts only if the key is known to have existed after it. */
 static void checked(void *context, const struct paxos_result *result)
 {
+	const struct paxos_pair *pair = result->pairs;
 	struct paxos_lock *lock = context;
 
 	if (result->partial) {
-		if (result->pairs->create == lock->token)
-			lock->renewed = result->revision;
+		lock->mod = pair->create == lock->token ? pair->mod : 0;
+		lock->differs = pair->value.length != lock->value.length ||
+				memcmp(pair->value.at, lock->value.at, pair->value.length);
 		return;
 	}
 	lock->keeper = NULL;
@@ -203,11 +226,12 @@ static void checked(void *context, const struct paxos_result *result)
 		end(lock, -EKEYEXPIRED, RAN_OUT);
 	} else if (result->error) {
 		renew_soon(lock);
-	} else if (lock->renewed != result->revision) {
+	} else if (!lock->mod) {
 		end(lock, -EIDRM, "its key was deleted");
 	} else {
+		lock->renewed = result->revision;
 		lock->safe = lock->sent + lock->ttl / 5 * 4;
-		if (lock->dirty)
+		if (lock->differs)
 			set_value(lock);
 		else
 			rest(lock);
@@ -237,6 +261,9 @@ static void renew(void *context, const struct paxos_result *result)
 
 	(void)result;
 	lock->sent = client_now();
+	lock->resting = false;
+	lock->again = false;
+	lock->mod = 0;
 	step(lock, &lock->keeper, (struct paxos_request){
 		.op = PAXOS_OP_KEEP, .lease = lock->lease,
 	}, renewed);
@@ -284,9 +311,9 @@ static void rival_changed(void *context, const struct paxos_result *result)
 {
 	struct paxos_lock *lock = context;
 
-	if (result->partial)
-		paxos_cancel(lock->waiter);
-	if (result->error && result->error != -ESTALE)
+	if (!result->error && !result->n_pairs)
+		watch(lock, &lock->waiter, lock->rival, result->revision, rival_changed);
+	else if (result->error && result->error != -ESTALE)
 		look_soon(lock, result);
 	else
 		look(lock, result);
@@ -312,12 +339,8 @@ static void looked(void *context, const struct paxos_result *result)
 		end(lock, -EIDRM, "its key was deleted");
 	else if (!lock->ahead)
 		become(lock, PAXOS_LOCK_HELD);
-	else if (step(lock, &lock->waiter, (struct paxos_request){
-			.op = PAXOS_OP_WATCH,
-			.flags = PAXOS_F_FOLLOW,
-			.key = paxos_string(lock->rival),
-			.revision = result->revision + 1,
-		 }, rival_changed))
+	else if (watch(lock, &lock->waiter, lock->rival, result->revision + 1,
+		       rival_changed))
 		become(lock, PAXOS_LOCK_WAITING);
 }
 
@@ -344,8 +367,7 @@ static void entered(struct paxos_lock *lock, const struct paxos_result *result,
 	}
 	lock->token = result->revision;
 	lock->renewed = result->revision;
-	if (!sleep_until(lock, &lock->expiry, lock->safe, expired) ||
-	    !(lock->dirty ? sleep_until(lock, &lock->keeper, 0, renew) : rest(lock)))
+	if (!sleep_until(lock, &lock->expiry, lock->safe, expired) || !rest(lock))
 		return;
 	if (alone && is_safe(lock))
 		become(lock, PAXOS_LOCK_HELD);
@@ -369,7 +391,7 @@ static void enter(struct paxos_lock *lock, bool compare, paxos_callback callback
 		paxos_put(PAXOS_KV_SECTION_ELSE, key, lock->value, lock->lease),
 	};
 
-	lock->dirty = false;
+	lock->again = false;
 	step(lock, &lock->waiter, (struct paxos_request){
 		.op = PAXOS_OP_TXN,
 		.items = compare ? items : items + 1,
@@ -414,29 +436,19 @@ static bool name_space(char space[SPACE_SIZE], bool election, const char *name)
 
 int paxos_lock_set(struct paxos_lock *lock, struct paxos_bytes value)
 {
-	struct paxos_call *next = NULL;
 	void *copy;
 
 	if (value.length > PAXOS_LOCK_VALUE_MAX)
 		return -EMSGSIZE;
 	copy = malloc(value.length + 1);
-	if (copy && lock->resting)
-		next = call_sleep(lock->client, 0, renew, lock);
-	if (!copy || (lock->resting && !next)) {
-		free(copy);
+	if (!copy)
 		return -ENOMEM;
-	}
 	if (value.length)
 		memcpy(copy, value.at, value.length);
 	free((void *)lock->value.at);
 	lock->value.at = copy;
 	lock->value.length = value.length;
-	lock->dirty = true;
-	if (next) {
-		paxos_cancel(lock->keeper);
-		lock->keeper = next;
-		lock->resting = false;
-	}
+	wake_keeper(lock);
 	return 0;
 }
 
@@ -454,10 +466,11 @@ paxos_lock_start(struct paxos_client *client, enum paxos_lock_kind kind,
 	lock->client = client;
 	lock->shared = kind == PAXOS_LOCK_SHARED;
 	lock->ttl = ttl;
-	lock->sent = client_now();
+	lock->begun = client_now();
+	lock->sent = lock->begun;
 	if (kind <= PAXOS_LOCK_ELECTION && ttl >= TTL_MIN_MS &&
 	    name_space(lock->space, kind == PAXOS_LOCK_ELECTION, name))
-		error = paxos_lock_set(lock, value);
+		error = paxos_lock_set(lock, value) ?: lane_prepare(client);
 	if (error || !step(lock, &lock->waiter, (struct paxos_request){
 			.op = PAXOS_OP_GRANT, .ttl = ttl,
 		     }, granted)) {
@@ -498,7 +511,7 @@ int paxos_lock_error(const struct paxos_lock *lock, const char **text)
 	return ran_out ? -EKEYEXPIRED : lock->error;
 }
 
-int paxos_lock_wait(struct paxos_lock *lock, int timeout)
+static int await(struct paxos_lock *lock, int timeout)
 {
 	const uint64_t until = client_now() + timeout;
 	int64_t left = -1;
@@ -519,6 +532,20 @@ int paxos_lock_wait(struct paxos_lock *lock, int timeout)
 	return error;
 }
 
+int paxos_lock_wait(struct paxos_lock *lock, int timeout)
+{
+	int error;
+
+	if (lock->client->dispatching)
+		return -EDEADLK;
+	lock->waiting = true;
+	error = await(lock, timeout);
+	lock->waiting = false;
+	if (lock->freed)
+		free(lock);
+	return error;
+}
+
 static void ignore(void *context, const struct paxos_result *result)
 {
 	(void)context;
@@ -536,7 +563,12 @@ static struct paxos_request leave(struct paxos_lock *lock)
 
 	stop(lock);
 	free((void *)lock->value.at);
-	free(lock);
+	if (lock->state != PAXOS_LOCK_ENDED)
+		note(lock, -ECANCELED, "it was freed");
+	lock->state = PAXOS_LOCK_ENDED;
+	lock->freed = true;
+	if (!lock->waiting)
+		free(lock);
 	return request;
 }
 
@@ -555,9 +587,14 @@ int paxos_lock_release(struct paxos_lock *lock)
 	const int lost = paxos_lock_state(lock) == PAXOS_LOCK_ENDED ?
 				 paxos_lock_error(lock, NULL) : 0;
 	const bool entered = lock->token;
-	const struct paxos_request request = leave(lock);
 	const struct paxos_result *result;
+	struct paxos_request request;
 
+	if (client->dispatching) {
+		paxos_lock_free(lock);
+		return -EDEADLK;
+	}
+	request = leave(lock);
 	if (!request.lease)
 		return lost;
 	result = paxos_call(client, &request);

@@ -76,8 +76,9 @@ static inline struct paxos_bytes paxos_string(const char *string)
  * @PAXOS_OP_GET: one page of keys: @key, @end, @after, @revision, @limit; @revision,
  *	@pairs, @more, @count. Linearizable unless PAXOS_F_LOCAL
  * @PAXOS_OP_LIST: the same for any number of keys, all from one @revision, in partial
- *	results. Of the flags it takes PREFIX and LOCAL. Even with LOCAL it is never older
- *	than what the client has seen. Unlike GET, it works with every released module
+ *	results. Of the flags it takes PREFIX and LOCAL, and it never sets @more. Even
+ *	with LOCAL it is never older than what the client has seen. Unlike GET, it works
+ *	with every released module
  * @PAXOS_OP_WATCH: the changes to @key, @end from @revision (0: now) and @sub on, as
  *	soon as there are any or the time is up; @pairs, and the @revision and @sub to
  *	continue with. A deletion has version 0
@@ -158,12 +159,13 @@ enum paxos_flag {
  * @section: enum paxos_kv_section
  * @target: enum paxos_kv_target in a compare, else 0
  * @what: enum paxos_kv_relation in a compare, else enum paxos_kv_operation
+ * @reserved: 0
  * @key: or a prefix, or the start of a range
  * @value: to put or to compare with; or the end of a range, empty if it has none
  * @number: to compare with; or the lease of a put; or the limit of a get
  */
 struct paxos_item {
-	uint8_t section, target, what;
+	uint8_t section, target, what, reserved[5];
 	struct paxos_bytes key, value;
 	uint64_t number;
 };
@@ -174,7 +176,7 @@ static inline struct paxos_item paxos_if(enum paxos_kv_target target,
 					 uint64_t number)
 {
 	const struct paxos_item item = {
-		PAXOS_KV_SECTION_IF, (uint8_t)target, (uint8_t)relation,
+		PAXOS_KV_SECTION_IF, (uint8_t)target, (uint8_t)relation, { 0 },
 		key, { NULL, 0 }, number,
 	};
 
@@ -187,7 +189,7 @@ static inline struct paxos_item paxos_put(enum paxos_kv_section section,
 					  uint64_t lease)
 {
 	const struct paxos_item item = {
-		(uint8_t)section, 0, PAXOS_KV_OPERATION_PUT, key, value, lease,
+		(uint8_t)section, 0, PAXOS_KV_OPERATION_PUT, { 0 }, key, value, lease,
 	};
 
 	return item;
@@ -199,7 +201,7 @@ static inline struct paxos_item paxos_do(enum paxos_kv_section section,
 					 struct paxos_bytes key)
 {
 	const struct paxos_item item = {
-		(uint8_t)section, 0, (uint8_t)operation, key, { NULL, 0 }, 0,
+		(uint8_t)section, 0, (uint8_t)operation, { 0 }, key, { NULL, 0 }, 0,
 	};
 
 	return item;
@@ -364,7 +366,7 @@ enum paxos_lock_state {
  * Queue for the lock @name, under a lease of @ttl (at least 1000), with a @value for
  * others to read. The client must be dispatched several times per @ttl to renew the
  * lease. @changed, which may be NULL, is called when the state changes, and may free
- * the lock. NULL with errno: EINVAL, EMSGSIZE, ENOMEM.
+ * the lock. NULL with errno: EINVAL, EMSGSIZE, or no memory or descriptors.
  */
 struct paxos_lock *
 paxos_lock_start(struct paxos_client *client, enum paxos_lock_kind kind,
