@@ -17,7 +17,8 @@ struct wire;
  * @settings: of its configuration file
  * @store: the group's store in the kernel (store.h)
  * @wire: the clients (wire.h)
- * @stops: a signal came
+ * @stops: a signal came, or @lost
+ * @lost: the store's module was unloaded
  */
 struct gateway {
 	sd_event *event;
@@ -25,6 +26,7 @@ struct gateway {
 	struct store *store;
 	struct wire *wire;
 	bool stops;
+	bool lost;
 };
 
 #endif

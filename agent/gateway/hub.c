@@ -338,12 +338,28 @@ static void take_changes(struct pull *pull, int error,
 		hub.state = HUB_IDLE;
 }
 
+/* The group was created again: the revisions that watchers know mean nothing in it. */
+static void lose_all(void)
+{
+	struct watcher *watcher;
+	size_t i;
+
+	for (i = 0; i <= BUCKETS; i++) {
+		while ((watcher = hub.joined[i])) {
+			hub_leave(watcher);
+			watcher->lost(watcher);
+		}
+	}
+}
+
 /* Whoever was present before an error may have missed something. */
 static void start(uint64_t revision)
 {
 	struct watcher *watcher;
 	size_t i;
 
+	if (revision + 1 < hub.next)
+		lose_all();
 	for (i = 0; i <= BUCKETS; i++) {
 		for (watcher = hub.joined[i]; watcher; watcher = watcher->next) {
 			if (watcher->state == WATCHER_PRESENT)

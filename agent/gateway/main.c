@@ -109,7 +109,10 @@ static int run(struct gateway *gateway)
 		if (result < 0)
 			say_error("cannot wait for clients: %s",
 				  strerror(-result));
-		result = result < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+		if (gateway->lost)
+			say_error("the module paxos_kv was removed: this must be started anew");
+		result = result < 0 || gateway->lost ? EXIT_FAILURE :
+						       EXIT_SUCCESS;
 		leave(gateway);
 	}
 	metrics_stop(&metrics);

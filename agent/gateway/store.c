@@ -17,6 +17,7 @@
  * @starved: calls for which there was no memory; @idle fails them
  */
 struct store {
+	struct gateway *gateway;
 	struct paxos_client *client;
 	struct netlink status;
 	struct group group;
@@ -69,6 +70,10 @@ static void answered(void *context, const struct paxos_result *answer)
 {
 	struct store_call *call = context;
 
+	if (answer->error == -ENOPROTOOPT) {
+		call->store->gateway->lost = true;
+		call->store->gateway->stops = true;
+	}
 	call->asked = answer->partial;
 	call->done(call, answer);
 }
@@ -77,6 +82,7 @@ void store_ask(struct store *store, struct store_call *call,
 	       const struct paxos_request *request, store_done done)
 {
 	call->asked = true;
+	call->store = store;
 	call->done = done;
 	call->call = paxos_submit(store->client, request, answered, call);
 	if (!call->call) {
@@ -156,6 +162,7 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 		snprintf(error, size, "out of memory");
 		return EXIT_FAILURE;
 	}
+	store->gateway = gateway;
 	if (netlink_open(&store->status)) {
 		snprintf(error, size, "%s", store->status.error);
 		return EXIT_FAILURE;
@@ -181,6 +188,8 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 		snprintf(error, size, "%s", info->text);
 		return EXIT_FAILURE;
 	}
+	/* From now on, never undo an rmmod. */
+	paxos_client_set_autoload(store->client, false);
 	return 0;
 }
 

@@ -21,6 +21,7 @@ typedef void (*store_done)(struct store_call *call,
 /* A request in the caller's memory, cleared at first. @asked: it is in flight. */
 struct store_call {
 	bool asked;
+	struct store *store;
 	store_done done;
 	struct paxos_call *call;
 	struct store_call *next;

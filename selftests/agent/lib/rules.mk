@@ -6,7 +6,8 @@ LIB_WRAPS := $(addprefix mnl_socket_,open2 bind setsockopt get_fd sendto close) 
 
 $(LIB_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/lib/,harness sockets clock) \
 		$(FAKE_SOURCES) $(LIB)) $(KV_SAFE)
-	$(call link_safe,-lcmocka -lmnl $(call wrap,$(LIB_WRAPS)))
+	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(LIB_WRAPS)))
+$(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway/store)
 
 UNIT_TESTS += $(LIB_TESTS)
 unit-lib: $(LIB_TESTS)

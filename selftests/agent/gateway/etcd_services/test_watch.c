@@ -452,6 +452,20 @@ static void test_errors(void **state)
 	client_end(past);
 }
 
+/* Its next revision is far in the new group's future, so it would miss events in silence. */
+static void test_group_created_again(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+
+	(void)state;
+	create(call, wish("a", "", 0));
+	client_said(call);
+	kernel.revision = 3;
+	kernel.fail_watch = -ESHUTDOWN;
+	assert_non_null(strstr(client_wait(call), "canceled=1"));
+	client_end(call);
+}
+
 #define CLIENTS 8
 #define STEPS	10000
 #define KEYS	6
@@ -649,6 +663,7 @@ int main(void)
 		TEST(test_pause_before_it_is_told),
 		TEST(test_before_is_wanted_later),
 		TEST(test_compacted_and_future),
+		TEST(test_group_created_again),
 		TEST(test_progress),
 		TEST(test_progress_at_once),
 		TEST(test_progress_of_a_later_watch),

@@ -165,7 +165,7 @@ bool pairs_found(void *pairs, const struct kv_pair *pair);
 int group_family(struct request *request);
 int group_get(struct request *request);
 int group_propose(struct request *request);
-int group_read(struct request *request);
+int group_barrier(struct request *request);
 int group_log(struct request *request);
 int change_txn(struct request *request);
 int change_numbers(struct request *request);

@@ -14,23 +14,40 @@ static bool is_named(const struct nlattr *attr, const char *name)
 	       !strcmp(mnl_attr_get_str(attr), name);
 }
 
+static struct nlmsghdr *family(const struct request *request, const char *name, u16 id)
+{
+	struct nlmsghdr *answer = answer_begin(request->header);
+	struct genlmsghdr *generic = mnl_nlmsg_get_payload(answer);
+
+	generic->cmd = CTRL_CMD_NEWFAMILY;
+	mnl_attr_put_strz(answer, CTRL_ATTR_FAMILY_NAME, name);
+	mnl_attr_put_u16(answer, CTRL_ATTR_FAMILY_ID, id);
+	mnl_attr_put_u32(answer, CTRL_ATTR_VERSION, 1);
+	return answer;
+}
+
+static int family_page(struct request *dump)
+{
+	if (fake.log_family)
+		dump_add(family(dump, PAXOS_GENL_NAME, fake.log_family));
+	if (fake.kv_family)
+		dump_add(family(dump, PAXOS_KV_GENL_NAME, fake.kv_family));
+	return 0;
+}
+
 int group_family(struct request *request)
 {
 	const struct nlattr *name = request->attrs[CTRL_ATTR_FAMILY_NAME];
 	const u16 id = is_named(name, PAXOS_GENL_NAME) ? fake.log_family :
 		       is_named(name, PAXOS_KV_GENL_NAME) ? fake.kv_family : 0;
-	struct nlmsghdr *answer = answer_begin(request->header);
-	struct genlmsghdr *generic = mnl_nlmsg_get_payload(answer);
 
-	if (request->cmd != CTRL_CMD_GETFAMILY || is_dump(request))
+	if (request->cmd != CTRL_CMD_GETFAMILY)
 		return -EOPNOTSUPP;
+	if (is_dump(request))
+		return dump_start(request, family_page);
 	if (!id)
 		return -ENOENT;
-	generic->cmd = CTRL_CMD_NEWFAMILY;
-	mnl_attr_put_strz(answer, CTRL_ATTR_FAMILY_NAME, mnl_attr_get_str(name));
-	mnl_attr_put_u16(answer, CTRL_ATTR_FAMILY_ID, id);
-	mnl_attr_put_u32(answer, CTRL_ATTR_VERSION, 1);
-	return answer_send(request->port, answer);
+	return answer_send(request->port, family(request, mnl_attr_get_str(name), id));
 }
 
 static struct nlmsghdr *describe(const struct request *request, u32 group)
@@ -85,7 +102,7 @@ int group_get(struct request *request)
 	return answer_send(request->port, describe(request, number(request->attrs[PAXOS_A_GROUP])));
 }
 
-int group_read(struct request *request)
+int group_barrier(struct request *request)
 {
 	struct nlmsghdr *answer = answer_begin(request->header);
 
@@ -105,7 +122,7 @@ int group_propose(struct request *request)
 		return refuse(request, -EMSGSIZE, "a value has 32768 bytes at most");
 	replica_apply(request->replica, mnl_attr_get_payload(value),
 		      mnl_attr_get_payload_len(value), &result);
-	return group_read(request);
+	return group_barrier(request);
 }
 
 static int log_page(struct request *dump)

@@ -35,7 +35,7 @@ static const struct command kv_commands[PAXOS_KV_CMD_MAX + 1] = {
 static const struct command log_commands[PAXOS_CMD_MAX + 1] = {
 	[PAXOS_CMD_GROUP_GET] = { group_get, false, 0 },
 	[PAXOS_CMD_PROPOSE] = { group_propose, true, 0 },
-	[PAXOS_CMD_READ] = { group_read, true, 0 },
+	[PAXOS_CMD_READ] = { group_barrier, true, 0 },
 	[PAXOS_CMD_LOG_GET] = { group_log, false, 0 },
 };
 
