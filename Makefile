@@ -18,7 +18,7 @@ else
 say =
 endif
 
-WARN := -Wall -Wextra -Werror -Wmissing-prototypes -Wstrict-prototypes
+WARN := -Wall -Wextra -Werror -Wmissing-prototypes -Wstrict-prototypes -Wformat-security
 CFLAGS ?= -O2 -g
 USER_CFLAGS = $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARN) -Iuapi -Iagent \
 	-DPAXOS_VERSION='"$(VERSION)"'
