@@ -574,9 +574,13 @@ static struct paxos_request leave(struct paxos_lock *lock)
 
 void paxos_lock_free(struct paxos_lock *lock)
 {
-	struct paxos_client *client = lock->client;
-	const struct paxos_request request = leave(lock);
+	struct paxos_request request;
+	struct paxos_client *client;
 
+	if (!lock)
+		return;
+	client = lock->client;
+	request = leave(lock);
 	if (request.lease)
 		paxos_submit(client, &request, ignore, NULL);
 }

@@ -399,7 +399,7 @@ int paxos_lock_set(struct paxos_lock *lock, struct paxos_bytes value);
  * error of the revocation, and the lease runs out by itself.
  */
 int paxos_lock_release(struct paxos_lock *lock);
-/* The same without blocking, and without a result. */
+/* The same without blocking, and without a result. NULL is ignored. */
 void paxos_lock_free(struct paxos_lock *lock);
 /*
  * Who has won the election @name: one pair, with the token in @create; none if nobody

@@ -39,6 +39,7 @@ static void a_release_in_a_callback_still_ends_the_lease(void **state)
 {
 	int error = 0;
 
+	paxos_lock_free(NULL);
 	paxos_lock_start(client, PAXOS_LOCK_ELECTION, "l", S(""), 60000,
 			 release_when_held, &error);
 	run(100);
