@@ -39,3 +39,6 @@ TEST_PROGRAMS += $(NET_ETCD)
 $(NET_ETCD): $(B)/net/%: $(call fast,$(addprefix selftests/net/,chaos/clients/% \
 	chaos/clients/etcd_call genl recording))
 	$(call link,-ljansson -lsodium -lmnl)
+
+.PHONY: chaos-programs
+chaos-programs: all $(NET_ETCD) $(addprefix $(B)/net/,burst kv_recorder linearizable)
