@@ -14,7 +14,7 @@
 . "$here/chaos/play.bash"
 
 # The default loses the only host that clients have used.
-SEED=${PAXOS_SEED:-3}
+SEED=${PAXOS_SEED:-10}
 schedule=${PAXOS_SCHEDULE:-$("$here/chaos/schedule" "$SEED")}
 echo "$schedule" | tee "$work/schedule" | sed 's/^\([^#]\)/#   \1/'
 [ -z "${PAXOS_SHARE-}" ] || undo "cp -r $work/{schedule,kept/*} $PAXOS_SHARE"
