@@ -240,6 +240,7 @@ struct paxos_pending {
 	u64 retry;		/* when to forward again */
 	u64 ballot;		/* in which this member proposed it as leader */
 	bool sent;		/* so it may have been chosen */
+	u8 copies;		/* that were forwarded at a short interval */
 };
 
 struct paxos_read {

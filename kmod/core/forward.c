@@ -69,6 +69,23 @@ static void pending_expire(struct paxos_core *core,
 						   PAXOS_OUTCOME_NOT_CHOSEN, 0);
 }
 
+/*
+ * A follower measures no round trips, so its time-out is the initial one, or dates from
+ * when it led and may be far too short now. Copies of every proposal at that pace can
+ * keep a busy leader from ever catching up. So back off to the initial time-out.
+ */
+static u64 forward_timeout(struct paxos_core *core, struct paxos_pending *pending)
+{
+	u64 timeout = paxos_peer_timeout(&core->peers[core->leader]);
+	u64 longer = timeout << 2 * pending->copies;
+
+	if (longer < PAXOS_RTO_INITIAL_US) {
+		pending->copies++;
+		return longer;
+	}
+	return max_t(u64, timeout, PAXOS_RTO_INITIAL_US);
+}
+
 static void forward_send(struct paxos_core *core, struct paxos_pending *pending)
 {
 	struct paxos_item item;
@@ -82,8 +99,7 @@ static void forward_send(struct paxos_core *core, struct paxos_pending *pending)
 	if (pending->retry)
 		core->peers[core->leader].doubt = true;
 	pending->sent = true;
-	pending->retry = core->now +
-			 paxos_peer_timeout(&core->peers[core->leader]);
+	pending->retry = core->now + forward_timeout(core, pending);
 	paxos_wake(core, pending->retry);
 	paxos_message_send(core, core->leader, PAXOS_FORWARD, core->ballot,
 			   &message);

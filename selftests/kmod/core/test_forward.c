@@ -92,6 +92,29 @@ static void test_lost_forward(void **state)
 	cluster_free(c);
 }
 
+/* It has measured a short round trip, but commits are slow now: copies must not add to that. */
+static void test_former_leader_backs_off(void **state)
+{
+	struct cluster *c = led(3);
+	u32 i, copies = 0;
+
+	propose(c, 1, "measured");
+	advance(c, 100);
+	settle(c);
+	elect(c, 2);
+	run(c, 10 * MS);
+	propose(c, 1, "x");
+	for (i = 0; i < 900; i++) {
+		copies += drop(c, PAXOS_FORWARD, 1, 2);
+		settle(c);
+		advance(c, MS);
+	}
+	assert_in_range(copies, 5, 8);
+	run(c, 200 * MS);
+	assert_outcome(PAXOS_OUTCOME_CHOSEN, c, 1, "x");
+	cluster_free(c);
+}
+
 static void test_lost_done(void **state)
 {
 	struct cluster *c = led(3);
@@ -463,6 +486,8 @@ int main(void)
 		TEST("a no-op given to two leaders ends once",
 		     test_noop_two_leaders),
 		TEST("a lost Forward is sent again", test_lost_forward),
+		TEST("a former leader repeats a Forward less and less often",
+		     test_former_leader_backs_off),
 		TEST("a lost Done is made good", test_lost_done),
 		TEST("pitfall: duplicates: a Forward that comes twice is proposed once",
 		     test_duplicate_forward),
