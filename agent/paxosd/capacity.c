@@ -98,7 +98,7 @@ static void measure_store(struct capacity *capacity)
 	    !fencing_measure(&capacity->fencing, &capacity->group,
 			     capacity->store, group))
 		return;
-	/* A client refuses a store that is older than one that it has seen. */
+	/* A client that has seen a later store would wait for a quorum each time. */
 	paxos_client_close(capacity->store);
 	capacity->store = NULL;
 }

@@ -8,6 +8,7 @@ $(LIB_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/lib/,harness soc
 		$(FAKE_SOURCES) $(LIB)) $(KV_SAFE)
 	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(LIB_WRAPS)))
 $(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway/store)
+$(B)/selftests/agent/lib/test_dlm: $(call safe,agent/dlm/store)
 
 UNIT_TESTS += $(LIB_TESTS)
 unit-lib: $(LIB_TESTS)
