@@ -141,15 +141,33 @@ static int on_url(http_parser *parser, const char *at, size_t length)
 	return http1->target.failed || *at != '/';
 }
 
+static bool is_word(const char *at, size_t length, const char *word)
+{
+	return length == strlen(word) && !strncasecmp(at, word, length);
+}
+
 /* The parser gets a head only when all of it has come, so a name is in one piece. */
 static int on_name(http_parser *parser, const char *at, size_t length)
 {
 	struct http1 *http1 = parser->data;
 
-	http1->waits |= length == 6 && !strncasecmp(at, "Expect", length);
-	http1->page |= length == 6 && !strncasecmp(at, "Origin", length);
+	http1->field = is_word(at, length, "Expect") ? FIELD_EXPECT :
+		       is_word(at, length, "Transfer-Encoding") ? FIELD_CODING :
+								  FIELD_OTHER;
+	http1->page |= is_word(at, length, "Origin");
 	/* A blank there is what smugglers use. */
 	return !!memchr(at, ' ', length);
+}
+
+static int on_value(http_parser *parser, const char *at, size_t length)
+{
+	struct http1 *http1 = parser->data;
+
+	while (length && at[length - 1] == ' ')
+		length--;
+	if (http1->field == FIELD_EXPECT)
+		http1->waits = is_word(at, length, "100-continue");
+	return http1->field == FIELD_CODING && !is_word(at, length, "chunked");
 }
 
 static int on_head(http_parser *parser)
@@ -164,7 +182,7 @@ static int on_chunk(http_parser *parser)
 
 	if (is_old(http1) || parser->content_length > WIRE_REQUEST - http1->body.length)
 		return -1;
-	http1->chunk = parser->content_length;
+	http1->chunk = parser->content_length + 2;
 	http_parser_pause(parser, true);
 	return 0;
 }
@@ -190,7 +208,8 @@ static int on_end(http_parser *parser)
 static size_t parse(struct http1 *http1, size_t length)
 {
 	static const http_parser_settings callbacks = {
-		.on_url = on_url, .on_header_field = on_name, .on_headers_complete = on_head,
+		.on_url = on_url, .on_header_field = on_name, .on_header_value = on_value,
+		.on_headers_complete = on_head,
 		.on_chunk_header = on_chunk, .on_body = on_body, .on_message_complete = on_end,
 	};
 
@@ -208,10 +227,13 @@ static bool take_body(struct http1 *http1)
 	size_t used;
 
 	while (!http1->complete) {
-		if (in->length < (http1->chunk ? http1->chunk + 2 : 1))
+		if (in->length < (http1->chunk ?: 1))
 			return false;
-		/* The parser skips the line breaks around a chunk without looking. */
-		if (http1->chunk && memcmp(buffer_at(in) + http1->chunk, "\r\n", 2))
+		/*
+		 * The parser skips the line breaks around a chunk without looking. After
+		 * the last one, this also refuses trailers.
+		 */
+		if (http1->chunk && memcmp(buffer_at(in) + http1->chunk - 2, "\r\n", 2))
 			return fails(http1, 400, malformed);
 		http1->chunk = 0;
 		used = parse(http1, in->length);
@@ -224,10 +246,28 @@ static bool take_body(struct http1 *http1)
 	return true;
 }
 
+/*
+ * The parser takes bare line feeds and folded lines, which a proxy may read otherwise, and
+ * refuses tabs after a value. Make tabs blanks; false: a line is not plain.
+ */
+static bool tidy_head(uint8_t *text, size_t size)
+{
+	size_t i;
+
+	for (i = 1; i < size; i++) {
+		if (text[i] == '\t')
+			text[i] = ' ';
+		if ((text[i - 1] == '\r') != (text[i] == '\n') ||
+		    (text[i - 1] == '\n' && text[i] == ' '))
+			return false;
+	}
+	return true;
+}
+
 static bool take_head(struct http1 *http1)
 {
 	struct buffer *in = &http1->in;
-	const uint8_t *text = buffer_at(in);
+	uint8_t *text = (uint8_t *)buffer_at(in);
 	const uint8_t *end = memmem(text, in->length, "\r\n\r\n", 4);
 	const size_t size = end ? end + 4 - text : 0;
 	http_parser *parser = &http1->parser;
@@ -241,13 +281,13 @@ static bool take_head(struct http1 *http1)
 	http1->waits = false;
 	http1->page = false;
 	/* The parser pauses before the last byte of the head. */
-	if (!end || parse(http1, size) != size - 1 || parser->http_errno != HPE_PAUSED ||
-	    parser->http_major != 1 || parser->http_minor > 1)
+	if (!end || !tidy_head(text, size) || parse(http1, size) != size - 1 ||
+	    parser->http_errno != HPE_PAUSED || parser->http_major != 1 || parser->http_minor > 1)
 		return fails(http1, 400, "this is no HTTP request");
 	if (parser->content_length > WIRE_REQUEST && parser->content_length != ULLONG_MAX)
 		return fails(http1, 413, dialect.too_large);
 	http1->has_head = true;
-	if (http1->waits && in->length == size) {
+	if (http1->waits && !is_old(http1) && in->length == size) {
 		buffer_text(&http1->connection->out,
 			    "HTTP/1.1 100 Continue\r\n\r\n");
 		connection_dirty(http1->connection);

@@ -14,7 +14,8 @@
  * @parser: of the request; has its method and version
  * @target: its path and query
  * @body: as much as has come
- * @chunk: the size of the chunk that comes next, or 0
+ * @chunk: the size of the chunk that comes next with its line break, or 0
+ * @field: of the head, whose value comes next
  * @has_head: its body is awaited
  * @complete: all of the body has come
  * @waits: the client sends the body only when it is told to (Expect: 100-continue)
@@ -33,6 +34,7 @@ struct http1 {
 	struct buffer target;
 	struct buffer body;
 	size_t chunk;
+	enum { FIELD_OTHER, FIELD_EXPECT, FIELD_CODING } field;
 	bool has_head;
 	bool complete;
 	bool waits;

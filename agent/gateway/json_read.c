@@ -162,8 +162,7 @@ static bool read_scalar(const struct field *field, void *at, enum token token,
 		return read_enum(field, at, token, text);
 	case KIND_STRING:
 		*(struct bytes *)at = (struct bytes){ (uint8_t *)text, length };
-		return (token == IS_STRING && utf8_valid(from, length)) ||
-		       fails("%s must be a string", field->name);
+		return token == IS_STRING || fails("%s must be a string", field->name);
 	case KIND_BYTES:
 		if (token != IS_STRING)
 			return fails("%s must be a string", field->name);
@@ -203,8 +202,14 @@ static bool read_value(enum token token, const void *text, size_t length)
 	}
 	level = &reader.levels[reader.depth - 1];
 	field = level->field;
-	/* Without a value, a field is absent. */
-	if (!field || (token == IS_NULL && !level->in_list)) {
+	/* Without a value, a field is absent, whatever it had before. */
+	if (field && token == IS_NULL && !level->in_list) {
+		memset(level->to + field->offset, 0,
+		       field->repeated ? sizeof(struct list) :
+		       field->kind == KIND_MESSAGE ? sizeof(void *) : item_size(field));
+		return true;
+	}
+	if (!field) {
 		reader.skipped += token >= IS_OBJECT;
 		return reader.skipped <= SKIP_DEPTH || fails("it is nested too deep");
 	}
@@ -252,6 +257,12 @@ static bool is_called(const char *name, struct bytes key)
 	return !*name && i == key.length;
 }
 
+/* yajl lets overlong forms and lone surrogates pass. */
+static bool is_text(const uint8_t *text, size_t length)
+{
+	return utf8_valid(text, length) || fails("a string is not UTF-8");
+}
+
 static int on_key(void *context UNUSED, const uint8_t *key, size_t length)
 {
 	struct level *level = &reader.levels[reader.depth - 1];
@@ -262,7 +273,7 @@ static int on_key(void *context UNUSED, const uint8_t *key, size_t length)
 	for (i = 0; !reader.skipped && !level->field && i < message->n_fields; i++)
 		if (is_called(message->fields[i].name, (struct bytes){ key, length }))
 			level->field = &message->fields[i];
-	return true;
+	return is_text(key, length);
 }
 
 static int on_end(void *context UNUSED)
@@ -295,7 +306,7 @@ static int on_number(void *context UNUSED, const char *text, size_t length)
 
 static int on_string(void *context UNUSED, const uint8_t *text, size_t length)
 {
-	return read_value(IS_STRING, text, length);
+	return is_text(text, length) && read_value(IS_STRING, text, length);
 }
 
 static int on_object(void *context UNUSED)
