@@ -169,6 +169,7 @@ static int lost(struct lock *lock, int error, bool killed)
 static int supervise(struct lock *lock, struct child *child, uint64_t until)
 {
 	struct paxos_client *client = lock->store.client;
+	uint64_t later;
 	int status;
 
 	for (;;) {
@@ -182,8 +183,11 @@ static int supervise(struct lock *lock, struct child *child, uint64_t until)
 		if (ended)
 			return WIFEXITED(status) ? WEXITSTATUS(status) :
 						   128 + WTERMSIG(status);
-		until = safe_until(lock);
-		child_limit(child, until);
+		later = safe_until(lock);
+		child_limit(child, later);
+		/* Otherwise the guard may have acted on the former deadline. */
+		if (now_ms() < until)
+			until = later;
 		child_pause(child, paxos_client_fd(client), LOOK_MS);
 		paxos_client_dispatch(client, 0);
 	}
