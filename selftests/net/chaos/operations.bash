@@ -32,10 +32,12 @@ trim() {
 		until_true writes_past "$1" "$i" "$slot"
 	done
 }
+# It backs off while nothing is chosen: see "Known failures" in README.md.
 writes_past() {
 	local seen
 	read_state "$2" log_first && [ "$seen" -gt "$3" ] && return
-	quietly_on "$1" burst -n 64 -o 8 -l 30000 -t 2000 trim >"$work/trim"
+	decides "$1" || return
+	quietly_on "$1" burst -n 24 -o 8 -l 30000 -t 2000 trim >"$work/trim"
 	return 1
 }
 
