@@ -30,7 +30,8 @@ struct link_gap {
  * @place: where the sockets are bound; family 0: there are none
  * @heart_socket: UDP, or -1
  * @serve_socket: TCP, or -1; the serve thread accepts from it with @lock
- * @serve_events: an epoll that is readable when @serve_socket is
+ * @serve_events: an epoll that is readable when @serve_socket is, or the first link's
+ *	socket after it has moved
  * @lost: by member, the link that is down while the other is up; or LINKS
  * @unsupported: there is a SecondAddress, but the module knows only one link
  * @gaps: by member and link, while the kernel says that both links are up

@@ -36,6 +36,9 @@ the_leader_may_move_too() {
 	until_true at 2 10.77.0.11:7400
 	until_true at 3 10.77.0.11:7400
 	until_true on 2 paxosctl propose 'to the leader, elsewhere'
+	# Its agent accepts connections there, and so hangs up on one that says nothing.
+	until_true hears_agent 2 1
+	on 2 timeout 60 bash -c 'cat </dev/tcp/10.77.0.11/7401'
 	same_logs 1 2 3
 }
 

@@ -6,6 +6,7 @@
 #include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include "agent.h"
@@ -39,6 +40,7 @@ int log_server_listen(const union address *place, enum link link)
 
 int log_server_move(struct agent *agent, const union address *place)
 {
+	struct epoll_event event = { .events = EPOLLIN };
 	int fd;
 
 	if (agent->serve_socket < 0)
@@ -46,7 +48,14 @@ int log_server_move(struct agent *agent, const union address *place)
 	fd = log_server_listen(place, LINK_FIRST);
 	if (fd < 0)
 		return -1;
-	/* The thread that waits for the old one must notice. */
+	/*
+	 * A poll() that has begun stays on the old socket's wait queue, whatever becomes
+	 * of the descriptor. The serve thread also polls this epoll, which wakes it.
+	 */
+	if (epoll_ctl(agent->links.serve_events, EPOLL_CTL_ADD, fd, &event)) {
+		close(fd);
+		return -1;
+	}
 	shutdown(agent->serve_socket, SHUT_RDWR);
 	if (dup3(fd, agent->serve_socket, O_CLOEXEC) < 0)
 		abort();
