@@ -100,6 +100,11 @@ new_address() {
 	i=$(next_host "$1")
 	until_true on "$i" paxosctl member move "$(id_of "$1")" "$2"
 	until_true lists "$i" " $2:7400 "
+	# Until they are restarted, the agents would refuse to reload their files.
+	for i in "${HOSTS[@]}"; do
+		until_true killed "$i" paxosd
+		until_true quietly_on "$i" paxosctl detector >/dev/null
+	done
 }
 lists() { [[ $(quietly_on "$1" paxosctl member list) == *"$2"* ]]; }
 
