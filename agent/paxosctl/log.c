@@ -82,15 +82,15 @@ static unsigned int config_epoch(const struct entry *entry)
 }
 
 /* There, too: 16 bytes, then 28 for each member, beginning with id and role. */
-bool entry_votes(const struct entry *entry, uint8_t id)
+uint8_t entry_role(const struct entry *entry, uint8_t id)
 {
 	const uint8_t *bytes = entry->value;
 	size_t at;
 
 	for (at = 16; at + 28 <= entry->length; at += 28)
 		if (bytes[at] == id)
-			return bytes[at + 1] == PAXOS_NL_ROLE_VOTER;
-	return false;
+			return bytes[at + 1];
+	return PAXOS_NL_ROLE_NONE;
 }
 
 int log_each(struct kernel *kernel, uint32_t group, answer_fn take, void *arg)

@@ -26,8 +26,8 @@ struct entry {
 };
 
 int entry_parse(struct nlmsghdr *message, struct entry *entry);
-/* If it is a configuration: does it let @id vote? */
-bool entry_votes(const struct entry *entry, uint8_t id);
+/* If it is a configuration: the role of @id, enum paxos_nl_role. */
+uint8_t entry_role(const struct entry *entry, uint8_t id);
 /* Visit all that this host still holds of the log. Like kernel_call(). */
 int log_each(struct kernel *kernel, uint32_t group, answer_fn take, void *arg);
 /* "7  Hello World" */

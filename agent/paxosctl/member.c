@@ -370,12 +370,14 @@ int run_member_promote(const struct arguments *arguments)
 
 /**
  * struct joining - whether the last change let a member vote
+ * @role: the last one that it had, if the log holds any
  * @voted: before that change
  * @votes: since
  * @changes: configurations that the log still holds, two at most
  */
 struct joining {
 	uint8_t id;
+	uint8_t role;
 	bool voted;
 	bool votes;
 	unsigned int changes;
@@ -385,15 +387,34 @@ static int take_joining(struct nlmsghdr *message, void *arg)
 {
 	struct joining *joining = arg;
 	struct entry entry;
+	uint8_t role;
 
 	if (entry_parse(message, &entry))
 		return -1;
 	if (entry.kind != PAXOS_NL_KIND_CONFIG)
 		return 0;
 	joining->voted = joining->votes;
-	joining->votes = entry_votes(&entry, joining->id);
+	role = entry_role(&entry, joining->id);
+	joining->votes = role == PAXOS_NL_ROLE_VOTER;
+	if (role != PAXOS_NL_ROLE_NONE)
+		joining->role = role;
 	joining->changes += joining->changes < 2;
 	return 0;
+}
+
+static struct joining read_joining(const struct asking *asking, uint8_t id)
+{
+	const struct joining nothing = { .id = id, .role = PAXOS_NL_ROLE_NONE };
+	struct joining joining;
+	int result;
+
+	/* it may be trimmed meanwhile */
+	do {
+		joining = nothing;
+		result = log_each(asking->kernel, asking->group, take_joining,
+				  &joining);
+	} while (result && kernel_failure(asking->kernel)->error == EINTR);
+	return result ? nothing : joining;
 }
 
 /*
@@ -403,17 +424,22 @@ static int take_joining(struct nlmsghdr *message, void *arg)
  */
 static bool joined_last(const struct asking *asking, uint8_t id)
 {
-	struct joining joining;
-	int result;
+	const struct joining joining = read_joining(asking, id);
 
-	/* it may be trimmed meanwhile */
-	do {
-		joining = (struct joining){ .id = id };
-		result = log_each(asking->kernel, asking->group, take_joining,
-				  &joining);
-	} while (result && kernel_failure(asking->kernel)->error == EINTR);
-	return !result && joining.changes == 2 && joining.votes &&
-	       !joining.voted;
+	return joining.changes == 2 && joining.votes && !joining.voted;
+}
+
+/* @old was removed first, and @new is still a learner: is it to have a vote? */
+static int inherit(const struct asking *asking, uint8_t old, uint8_t new,
+		   uint32_t wait)
+{
+	const uint8_t role = read_joining(asking, old).role;
+
+	if (role == PAXOS_NL_ROLE_NONE)
+		return wrong(asking->arguments,
+			     "member %u is a learner, and the log does not say whether member %u voted. If it did, run paxosctl member promote %u",
+			     new, old, new);
+	return role == PAXOS_NL_ROLE_VOTER ? promote(asking, new, wait) : EXIT_FINE;
 }
 
 /* Refuse what would take a vote away and give nobody one. */
@@ -488,6 +514,8 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 	if (!result && !first)
 		result = change_member(asking, old, PAXOS_NL_ROLE_NONE, NULL,
 				       &removed, NULL);
+	if (!result && !was && is->role == PAXOS_NL_ROLE_LEARNER)
+		result = inherit(asking, old, new, wait);
 	return result;
 }
 

@@ -202,6 +202,22 @@ all_come_back_in_their_epoch() {
 	on 6 paxosctl log >&2
 }
 
+# At the same address, the old member goes first. Then only the log says that it voted.
+a_replacement_that_began_with_the_removal_goes_on() {
+	cluster down
+	cluster up 3
+	lead 1
+	cluster grow
+	until_true on 1 paxosctl member remove 3
+	until_true on 1 paxosctl member add 4 10.77.0.4:7400
+	until_true is_even 1 4
+	refused 1 'If it did, run paxosctl member promote 4' \
+		on 1 paxosctl member replace 3 4 10.77.0.4:7400
+	until_true on 1 paxosctl member remove 2
+	until_true on 1 paxosctl member replace 2 4 10.77.0.4:7400
+	until_true votes 1 '1 4'
+}
+
 run_tests \
 	three_grow_to_five_under_load \
 	new_voters_make_the_quorum \
@@ -212,4 +228,5 @@ run_tests \
 	a_dead_host_is_replaced_by_a_fresh_one \
 	a_host_with_a_new_disk_keeps_its_address \
 	the_leader_removes_itself \
-	all_come_back_in_their_epoch
+	all_come_back_in_their_epoch \
+	a_replacement_that_began_with_the_removal_goes_on
