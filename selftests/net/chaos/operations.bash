@@ -32,12 +32,10 @@ trim() {
 		until_true writes_past "$1" "$i" "$slot"
 	done
 }
-# It backs off while nothing is chosen: see "Known failures" in README.md.
 writes_past() {
 	local seen
 	read_state "$2" log_first && [ "$seen" -gt "$3" ] && return
-	decides "$1" || return
-	quietly_on "$1" burst -n 24 -o 8 -l 30000 -t 2000 trim >"$work/trim"
+	quietly_on "$1" burst -n 64 -o 8 -l 30000 -t 2000 trim >"$work/trim"
 	return 1
 }
 
@@ -127,7 +125,18 @@ replace() {
 	fi
 	shell "$1" "paxosd join $CONF"
 	boot "$1"
-	until_true on "$other" paxosctl member replace --wait 10s "$old" "$new" "$(address "$1")"
+	until_true replaced "$other" "$old" "$new" "$(address "$1")"
 	until_true is "$1" self "$new"
 	until_true is "$1" voters ${#HOSTS[@]}
+}
+# replaced I OLD NEW ADDRESS: after an interruption, it may name the command to run next.
+replaced() {
+	local said
+	said=$(on "$1" paxosctl member replace --wait 10s "${@:2}" 2>&1) && return
+	say "$said"
+	case $said in
+	*'run paxosctl member add'*) on "$1" paxosctl member add "${@:3}" ;;
+	*'run paxosctl member promote'*) on "$1" paxosctl member promote --wait 10s "$3" ;;
+	esac
+	return 1
 }
