@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 #include "agent.h"
 #include "common/daemon.h"
@@ -346,6 +347,8 @@ int main(int argc, char **argv)
 	const char *path = argv[argc - 1];
 	int result, failure = EXIT_FAILURE;
 
+	/* After lost_memory() has started it again, its name would be "exe". */
+	prctl(PR_SET_NAME, program_invocation_short_name);
 	daemon_help(argc, argv, "paxosd", usage);
 	if (!strcmp(verb, "--state-directory"))
 		return run_state_directory(&agent.config, path);

@@ -50,6 +50,7 @@ one_that_lost_its_memory_gets_another_id_and_votes() {
 	until_true is "$lost" self 4
 	until_true is "$lost" wait none
 	agent_log "$lost" | grep 'lost its memory, and is member 4 from now on'
+	[ "$(<"/proc/$(agent_pid "$lost")/comm")" = paxosd ]
 	on "$lost" paxosctl propose 'by who forgot'
 	same_logs 1 2 3
 	acknowledged "$work/acks" 1 2 3
