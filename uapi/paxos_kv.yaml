@@ -288,6 +288,33 @@ attribute-sets:
         name: took
         type: u64
         doc: ms from sending the last keep until it was known to be chosen.
+      -
+        name: data
+        type: binary
+        doc: A part of a value.
+        multi-attr: true
+      -
+        name: large
+        type: u8
+        doc: 1 means that a pair may have the size of its value instead of the value.
+        checks:
+          max: 1
+      -
+        name: offset
+        type: u32
+        doc: Where to begin within a value.
+      -
+        name: oldest
+        type: u8
+        doc: 1 means only the key that was created first.
+        checks:
+          max: 1
+      -
+        name: unless
+        type: binary
+        doc: Pass over a key if another exists that has this in place of the prefix.
+        checks:
+          max-len: key-max
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -365,6 +392,14 @@ attribute-sets:
         type: nest
         nested-attributes: pair-before
         doc: The pair as it was before this event.
+      -
+        name: size
+        type: u32
+        doc: The length of a value that was left out.
+      -
+        name: sub
+        type: u32
+        doc: Place within the revision, by which that value is read.
   -
     name: pair-before
     subset-of: pair
@@ -376,6 +411,8 @@ attribute-sets:
       - name: mod
       - name: version
       - name: lease
+      - name: size
+      - name: sub
 
 operations:
   name-prefix: paxos-kv-cmd-
@@ -394,6 +431,8 @@ operations:
             - timeout
             - item
             - reserve
+            - data
+            - large
         reply: &changed
           attributes:
             - outcome
@@ -500,6 +539,9 @@ operations:
             - end
             - show
             - total
+            - large
+            - oldest
+            - unless
         reply:
           attributes:
             - revision
@@ -515,6 +557,7 @@ operations:
             - revision
             - count
             - after
+            - large
         reply:
           attributes:
             - pair
@@ -535,6 +578,7 @@ operations:
             - end
             - before
             - reserve
+            - large
         reply:
           attributes:
             - pair
@@ -659,3 +703,18 @@ operations:
             - period
             - took
             - waits
+    -
+      name: value
+      doc: A part of a value that was left out of a pair.
+      attribute-set: paxos-kv
+      flags: [ uns-admin-perm ]
+      do:
+        request:
+          attributes:
+            - group
+            - revision
+            - sub
+            - offset
+        reply:
+          attributes:
+            - data

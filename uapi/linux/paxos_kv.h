@@ -36,7 +36,16 @@
  *
  * -EAGAIN: too many requests are under way; -ENOLINK: there is no leader or no
  * quorum, or this host is not a member; -EUNATCH: there is no agent; -EMSGSIZE:
- * over 32 KiB in all.
+ * a value is over PAXOS_KV_VALUE_MAX, or the transaction, with 16 bytes for each
+ * item and 32 for itself, is over PAXOS_KV_TXN_MAX. Below feature level 4 that
+ * limit is PAXOS_KV_SMALL_MAX.
+ *
+ * A value of more than PAXOS_KV_SMALL_MAX bytes is large, and fits in no answer.
+ * TXN, GET and WATCH take PAXOS_KV_A_LARGE: u8, 1: a pair may have, instead of its
+ * value, PAXOS_KV_A_PAIR_SIZE: u32, the value's length, and PAXOS_KV_A_PAIR_SUB:
+ * u32, for PAXOS_KV_CMD_VALUE. Without it, a GET or WATCH that meets a large value
+ * fails with -EMSGSIZE, and a TXN ends its pairs there, with PAXOS_KV_A_MORE.
+ * Modules that know these attributes, and OLDEST, have PAXOS_KV_CMD_VALUE.
  *
  * Some places among the requests under way are reserved, and from feature level
  * 3 on so is room above the store's limit. TXN, GRANT, KEEP, REVOKE, BARRIER and
@@ -60,6 +69,10 @@
  *	PAXOS_KV_A_ITEM_NUMBER: u64, to compare with; or the lease of a PUT; or
  *		how many keys GET_PREFIX finds at most
  *
+ *	An attribute holds less than 64 KiB. PAXOS_KV_A_DATA: binary, repeated,
+ *	right after an item, continues that item's value. The transaction is one
+ *	message however large it is, so raise the socket's SO_SNDBUF for it.
+ *
  * PAXOS_KV_CMD_GRANT (admin): PAXOS_KV_A_TTL: u64, ms: begin a lease. If it is
  *	not kept for that long it ends, and its keys are deleted.
  *	PAXOS_KV_A_LEASE: the id that it is to have, with PAXOS_KV_LEASE_CHOSEN;
@@ -72,10 +85,15 @@
  * PAXOS_KV_CMD_COMPACT (admin): forget the history up to PAXOS_KV_A_REVISION,
  *	which can still be read. On feature level 2 a watch can begin there, too,
  *	otherwise at the next one
- * PAXOS_KV_CMD_KEEP (admin): the time of PAXOS_KV_A_LEASE begins again
+ * PAXOS_KV_CMD_KEEP (admin): the time of PAXOS_KV_A_LEASE begins again. A keep
+ *	does not wait for long work on earlier entries. If it overtakes any, its
+ *	PAXOS_KV_A_REVISION is the last one that this host has applied. From feature
+ *	level 4 on, keeps that come in quick succession wait up to 10 ms to share a
+ *	revision
  * PAXOS_KV_CMD_REVOKE (admin): PAXOS_KV_A_LEASE ends now
  * PAXOS_KV_CMD_LIMIT (admin): PAXOS_KV_A_LIMIT: u64, how many bytes the store
- *	may have. -EPERM: more than 64 MiB, outside the initial user namespace
+ *	may have. -EPERM: more than 64 MiB, outside the initial user namespace;
+ *	-EFBIG: it is raised above both 64 MiB and half of this host's RAM
  *
  * PAXOS_KV_CMD_HISTORY (admin): how much history is kept; what is older is
  *	compacted. PAXOS_KV_A_HISTORY: u64, revisions, or PAXOS_KV_A_PERIOD:
@@ -109,7 +127,12 @@
  *		this one, instead of a prefix. If it is empty, there is no end;
  *	PAXOS_KV_A_SHOW: u8, enum paxos_kv_show;
  *	PAXOS_KV_A_TOTAL: u8, 1: the answer has PAXOS_KV_A_COUNT: how many such
- *		keys there are, even if it has room for fewer
+ *		keys there are, even if it has room for fewer;
+ *	PAXOS_KV_A_OLDEST: u8, 1: of these keys, only the one that was created
+ *		first, or the first in order if several were. TOTAL still counts
+ *		all of them. Not with EXACT;
+ *	PAXOS_KV_A_UNLESS: binary, with OLDEST and a prefix: pass over a key if
+ *		another exists that has this in place of the prefix
  *
  *	PAXOS_KV_A_PAIR_KEY: binary, PAXOS_KV_A_PAIR_VALUE: binary,
  *	PAXOS_KV_A_PAIR_CREATE: u64, PAXOS_KV_A_PAIR_MOD: u64, the revisions in
@@ -118,6 +141,12 @@
  *	PAXOS_KV_A_PAIR_LEASE: u64;
  *	PAXOS_KV_A_PAIR_OPERATION: u32, the operation of a transaction that
  *		found it
+ *
+ * PAXOS_KV_CMD_VALUE (admin): a part of the value of the pair whose PAIR_MOD is
+ *	PAXOS_KV_A_REVISION and whose PAIR_SUB is PAXOS_KV_A_SUB. The answer comes
+ *	at once, and has PAXOS_KV_A_DATA: as much as fits from PAXOS_KV_A_OFFSET:
+ *	u32 (default: 0) on. -ESTALE: the value was replaced and compacted since;
+ *	-ERANGE: that revision does not exist yet; -EINVAL: the value is shorter
  *
  * PAXOS_KV_CMD_WATCH (admin): what happened to keys, which are named as for
  *	GET, from PAXOS_KV_A_REVISION on (default: from now on, which a quorum
@@ -129,8 +158,9 @@
  *	With a TIMEOUT of 1 it answers at once, whether something has happened or
  *	not. PAXOS_KV_A_BEFORE: u8, 1: each pair also has PAXOS_KV_A_PAIR_BEFORE,
  *	the pair as it was before that revision, unless there was none, or it was
- *	compacted, or both are larger than 48 KiB.
- *	-ESTALE: some of it was compacted; -EAGAIN: too many watches wait.
+ *	compacted, or, without PAXOS_KV_A_LARGE, it is large or both are larger than
+ *	48 KiB.
+ *	-ESTALE: some of it was compacted; -EAGAIN: too many watches wait (16384).
  *
  * PAXOS_KV_CMD_INFO (admin): PAXOS_KV_A_REVISION, the last one applied here;
  *	PAXOS_KV_A_COMPACTED: u64; PAXOS_KV_A_USED: u64, bytes, of
@@ -204,6 +234,9 @@
 #define PAXOS_KV_GENL_VERSION	1
 
 #define PAXOS_KV_KEY_MAX	1024
+#define PAXOS_KV_SMALL_MAX	32768
+#define PAXOS_KV_VALUE_MAX	1572864	/* 1.5 MiB */
+#define PAXOS_KV_TXN_MAX	1638400	/* 64 KiB more */
 /*
  * This flag is in the ids of leases that were chosen with GRANT, and only there:
  * so they never meet the ids that are revisions.
@@ -320,6 +353,11 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_RESERVE,
 	PAXOS_KV_A_WAITS,
 	PAXOS_KV_A_TOOK,
+	PAXOS_KV_A_DATA,
+	PAXOS_KV_A_LARGE,
+	PAXOS_KV_A_OFFSET,
+	PAXOS_KV_A_OLDEST,
+	PAXOS_KV_A_UNLESS,
 	__PAXOS_KV_A_MAX
 };
 
@@ -350,6 +388,8 @@ enum paxos_kv_pair_attr {
 	PAXOS_KV_A_PAIR_LEASE,
 	PAXOS_KV_A_PAIR_OPERATION,
 	PAXOS_KV_A_PAIR_BEFORE,
+	PAXOS_KV_A_PAIR_SIZE,
+	PAXOS_KV_A_PAIR_SUB,
 	__PAXOS_KV_A_PAIR_MAX
 };
 
@@ -373,6 +413,7 @@ enum paxos_kv_cmd {
 	PAXOS_KV_CMD_FENCE_ARM,
 	PAXOS_KV_CMD_FENCE_WATCHDOG,
 	PAXOS_KV_CMD_FENCE_GET,
+	PAXOS_KV_CMD_VALUE,
 	__PAXOS_KV_CMD_MAX
 };
 
