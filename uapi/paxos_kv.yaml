@@ -25,6 +25,18 @@ definitions:
     value: 1024
   -
     type: const
+    name: small-max
+    value: 32768
+  -
+    type: const
+    name: value-max
+    value: 1572864
+  -
+    type: const
+    name: txn-max
+    value: 1638400
+  -
+    type: const
     name: lease-chosen
     value: 0x8000000000000000
   -

@@ -102,6 +102,15 @@ static void print_entry(const void *value, size_t length)
 	case KV_KEEP:
 		print("lease keep %llu", entry.number);
 		break;
+	case KV_KEEPS:
+		print("lease keep");
+		for (uint32_t i = 0; i < entry.number; i++)
+			print(" %llu", kv_entry_lease(&entry, i));
+		break;
+	case KV_FRAGMENT:
+		print("fragment %llu of %u of a transaction of %llu bytes", entry.only + 1,
+		      kv_fragment_last(entry.number) + 1, entry.number);
+		break;
 	case KV_RETIME:
 		print("lease keep %llu for %s", entry.number,
 		      print_duration(text, entry.ttl * 1000000));

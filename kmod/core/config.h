@@ -18,8 +18,10 @@
  *    build stops at the first one
  * 3: the store has entries of version 3, which may use its reserved room or change
  *    a lease's time; no member ends a host's lease in maintenance mode
+ * 4: the store has entries of version 4: fragments of large transactions, and
+ *    keeps of many leases
  */
-#define PAXOS_LEVEL		3
+#define PAXOS_LEVEL		4
 
 /* The bit of member @id (1..64) in a set of members. */
 static inline u64 paxos_member_bit(u8 id)

@@ -63,14 +63,24 @@ void kv_answer_end(struct net *net, const struct nlmsghdr *request, int err,
 size_t kv_pair_size(const struct kv_pair *pair)
 {
 	return nla_total_size(0) + nla_total_size(pair->key_len) +
-	       nla_total_size(pair->value_len) + 4 * nla_total_size_64bit(8);
+	       (pair->value ? nla_total_size(pair->value_len) :
+			      2 * nla_total_size(4)) +
+	       4 * nla_total_size_64bit(8);
+}
+
+static int value_put(struct sk_buff *skb, const struct kv_pair *pair)
+{
+	if (pair->value)
+		return nla_put(skb, PAXOS_KV_A_PAIR_VALUE, pair->value_len,
+			       pair->value);
+	return nla_put_u32(skb, PAXOS_KV_A_PAIR_SIZE, pair->value_len) ?:
+	       nla_put_u32(skb, PAXOS_KV_A_PAIR_SUB, pair->sub);
 }
 
 static int pair_fill(struct sk_buff *skb, const struct kv_pair *pair)
 {
 	return nla_put(skb, PAXOS_KV_A_PAIR_KEY, pair->key_len, pair->key) ?:
-	       nla_put(skb, PAXOS_KV_A_PAIR_VALUE, pair->value_len,
-		       pair->value) ?:
+	       value_put(skb, pair) ?:
 	       nla_put_u64_64bit(skb, PAXOS_KV_A_PAIR_CREATE, pair->create,
 				 PAXOS_KV_A_PAIR_PAD) ?:
 	       nla_put_u64_64bit(skb, PAXOS_KV_A_PAIR_MOD, pair->mod,
@@ -131,26 +141,32 @@ static bool pair_before(const struct kv_store *store,
 
 /*
  * kv_found: add @pair to struct kv_pairs, or measure it. An answer has at least
- * one pair, which always fits.
+ * one pair, which always fits, unless that is refused.
  */
 bool kv_pairs_found(void *context, const struct kv_pair *pair)
 {
 	struct kv_pairs *pairs = context;
 	struct kv_pair shown = *pair, before;
-	size_t size, more = 0;
+	size_t size;
 	bool both;
 
 	if (pairs->keys)
 		shown.value_len = 0;
+	pairs->refused = kv_pair_large(&shown) && !pairs->large;
+	if (pairs->refused)
+		return false;
+	if (kv_pair_large(&shown))
+		kv_pair_shorten(&shown);
 	size = kv_pair_size(&shown);
 	both = pair_before(pairs->history, pair, &before);
-	if (both) {
-		more = kv_pair_size(&before);
-		/* who asks can still read it by itself */
-		both = size + more <= KV_ANSWER_MAX;
+	if (both && (kv_pair_large(&before) ||
+		     size + kv_pair_size(&before) > KV_ANSWER_MAX)) {
+		/* who takes no sizes can still ask for it by itself */
+		both = pairs->large;
+		kv_pair_shorten(&before);
 	}
 	if (both)
-		size += more;
+		size += kv_pair_size(&before);
 	pairs->more = pairs->size && pairs->size + size > KV_ANSWER_MAX;
 	if (pairs->more)
 		return false;

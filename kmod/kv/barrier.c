@@ -53,6 +53,9 @@ static void waiter_end(struct kv_replica *replica, struct kv_waiter *waiter,
 	struct netlink_ext_ack extack = { ._msg = NULL };
 
 	lockdep_assert_held(&replica->mutex);
+	/* first, because a get may rest */
+	list_del(&waiter->node);
+	replica->n_waiters--;
 	if (err) {
 		kv_refuse(&extack, err);
 	} else {
@@ -63,8 +66,6 @@ static void waiter_end(struct kv_replica *replica, struct kv_waiter *waiter,
 		kv_get_refuse(&extack, &waiter->get, err);
 	}
 	kv_answer_end(replica->net, request, err, &extack);
-	list_del(&waiter->node);
-	replica->n_waiters--;
 	kfree(waiter);
 }
 
@@ -212,7 +213,8 @@ static struct kv_waiter *waiter_new(struct genl_info *info,
 	u8 *at;
 
 	waiter = kmalloc(sizeof(*waiter) + range->prefix_len + range->end_len +
-			 range->after_len, GFP_KERNEL_ACCOUNT);
+			 range->after_len + get->choice.unless_len,
+			 GFP_KERNEL_ACCOUNT);
 	if (!waiter)
 		return NULL;
 	at = waiter->bytes;
@@ -227,6 +229,8 @@ static struct kv_waiter *waiter_new(struct genl_info *info,
 	waiter->get.range.end = waiter_keep(&at, range->end, range->end_len);
 	waiter->get.range.after = waiter_keep(&at, range->after,
 					      range->after_len);
+	waiter->get.choice.unless = waiter_keep(&at, get->choice.unless,
+						get->choice.unless_len);
 	return waiter;
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/bottom_half.h>
+#include <linux/mm.h>
 #include <linux/slab.h>
 #include <linux/wait_bit.h>
 #include "kv.h"
@@ -15,14 +16,17 @@
 
 /* room that an answer needs after its pairs */
 #define ANSWER_REST	KV_ANSWER
+#define ANSWER_SHORT	64	/* bytes of a value that is never left out */
 
 static void call_put(struct kv_call *call)
 {
 	if (!refcount_dec_and_test(&call->refs))
 		return;
 	kv_answer_free(&call->answer);
+	if (call->len > KV_ENTRY_MAX)
+		atomic_sub(call->len, &call->replica->upload.held);
 	kv_replica_put(call->replica);
-	kfree(call);
+	kvfree(call);
 }
 
 /* A request has ended; @user may be gone when this returns. */
@@ -111,39 +115,48 @@ static bool call_take(struct kv_replica *replica, struct kv_call *call)
 }
 
 /*
+ * The proposal of @call's entry has ended with this enum paxos_result.
+ *
  * An entry that was chosen is also applied here, and answered then. But if it
  * came in a snapshot, this host does not know what it did.
  */
-static void call_done(struct paxos_request *request)
+void kv_call_done(struct kv_call *call, u8 result, u64 slot)
 {
-	struct kv_call *call = container_of(request, struct kv_call, request);
-	bool chosen = request->result == PAXOS_RESULT_CHOSEN, mine;
+	bool chosen = result == PAXOS_RESULT_CHOSEN, mine;
 	struct kv_replica *replica = call->replica;
 
 	spin_lock_bh(&replica->lock);
 	if (chosen)
-		call->slot = request->slot;
+		call->slot = slot;
 	mine = !list_empty(&call->node) &&
 	       (!chosen || call->slot <= replica->loaded);
 	if (mine)
 		call_unlist(replica, call);
 	spin_unlock_bh(&replica->lock);
 	if (mine) {
-		call_answer(call, chosen ? PAXOS_RESULT_UNKNOWN :
-				  request->result, 0, NULL);
+		call_answer(call, chosen ? PAXOS_RESULT_UNKNOWN : result, 0, NULL);
 		call_put(call);
 	}
 	call_put(call);
+}
+
+static void call_done(struct paxos_request *request)
+{
+	kv_call_done(container_of(request, struct kv_call, request),
+		     request->result, request->slot);
 }
 
 /* A call with one reference, and with room for an entry of @len bytes. */
 static struct kv_call *call_alloc(struct kv_replica *replica, u32 len,
 				  gfp_t gfp)
 {
-	struct kv_call *call = kzalloc(struct_size(call, entry, len), gfp);
+	struct kv_call *call = kv_memory(struct_size(call, entry, len), gfp);
 
 	if (!call)
 		return NULL;
+	memset(call, 0, sizeof(*call));
+	if (len > KV_ENTRY_MAX)
+		atomic_add(len, &replica->upload.held);
 	call->request.done = call_done;
 	call->replica = replica;
 	kref_get(&replica->refs);
@@ -152,16 +165,16 @@ static struct kv_call *call_alloc(struct kv_replica *replica, u32 len,
 	return call;
 }
 
-/* Do all members of the group know entries of version 2? */
-bool kv_call_new(struct kv_replica *replica)
+/* The feature level of the group; 0 if the store is useless. */
+u8 kv_level(struct kv_replica *replica)
 {
-	bool known;
+	u8 level;
 
 	if (kv_replica_enter(replica))
-		return false;
-	known = paxos_level(replica->handle) >= 2;
+		return 0;
+	level = paxos_level(replica->handle);
 	kv_replica_leave(replica);
-	return known;
+	return level;
 }
 
 static int call_propose(struct kv_call *call, const void *bytes, u32 len,
@@ -172,6 +185,14 @@ static int call_propose(struct kv_call *call, const void *bytes, u32 len,
 
 	if (level && level > paxos_level(handle))
 		return -EPROTONOSUPPORT;
+	if (len > KV_ENTRY_MAX) {
+		if (bytes != call->entry)
+			memcpy(call->entry, bytes, len);
+		kv_upload(call);
+		return 0;
+	}
+	if (call->lease && kv_batch_join(call, timeout))
+		return 0;
 	return paxos_propose_reserved(handle, &call->request, bytes, len,
 				      timeout, call->places);
 }
@@ -180,9 +201,9 @@ static int call_propose(struct kv_call *call, const void *bytes, u32 len,
  * kv_call() - propose an entry
  * @replica: the store
  * @answer: sent when the entry was applied or is lost; taken over in any case
- * @writer: the entry, which is signed here
+ * @writer: the entry, which is signed here; large only at feature level 4
  * @rank: what it may use of the reserves; of the room only at feature level 3
- * @gfp: for a small allocation
+ * @gfp: for the call, and for a copy of a large entry
  * @timeout: in ms
  *
  * Return: 0: @answer will be sent, once. An error of paxos_propose(), or
@@ -192,7 +213,8 @@ int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	    struct kv_writer *writer, struct kv_rank rank, gfp_t gfp,
 	    u32 timeout)
 {
-	struct kv_call *call = call_alloc(replica, 0, gfp);
+	u32 large = writer->len > KV_ENTRY_MAX ? writer->len : 0;
+	struct kv_call *call = call_alloc(replica, large, gfp);
 	int err = 0;
 
 	if (!call) {
@@ -200,10 +222,12 @@ int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 		return -ENOMEM;
 	}
 	call->places = rank.places;
+	call->lease = rank.kept;
 	call->until = kv_now_ms() + timeout;
 	call->answer = *answer;
 	spin_lock_bh(&replica->lock);
-	if (replica->n_calls >= KV_CALLS_MAX + rank.places)
+	if (replica->n_calls >= KV_CALLS_MAX + rank.places ||
+	    (large && atomic_read(&replica->upload.held) > KV_UPLOAD_MAX))
 		err = -EAGAIN;
 	else if (answer->user && answer->user->closing)
 		err = -ESHUTDOWN;
@@ -246,7 +270,8 @@ static struct kv_call *call_of(struct kv_replica *replica, const void *bytes,
 	if (len < sizeof(header) || !kv_entry_ours(bytes, len))
 		return NULL;
 	memcpy(&header, bytes, sizeof(header));
-	if (le64_to_cpu(header.instance) != replica->instance)
+	if (le64_to_cpu(header.instance) != replica->instance ||
+	    header.type == KV_KEEPS || kv_entry_partial(bytes, len))
 		return NULL;
 	spin_lock_bh(&replica->lock);
 	list_for_each_entry(call, &replica->calls, node) {
@@ -258,6 +283,66 @@ static struct kv_call *call_of(struct kv_replica *replica, const void *bytes,
 	}
 	spin_unlock_bh(&replica->lock);
 	return NULL;
+}
+
+/**
+ * kv_calls_kept() - answer the keeps of an entry of this host
+ * @replica: locked
+ * @seq: of the entry
+ * @ahead: 0: it was just applied. Otherwise it is yet to be applied in this slot,
+ *         and only the keeps are answered that kv_ahead() has found to succeed
+ */
+void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead)
+{
+	const struct kv_store *store = replica->store;
+	struct kv_call *call, *next, *first = NULL, **last = &first;
+	const struct kv_lease *lease;
+	struct kv_result result;
+
+	lockdep_assert_held(&replica->mutex);
+	spin_lock_bh(&replica->lock);
+	list_for_each_entry_safe(call, next, &replica->calls, node) {
+		if (call->seq != seq)
+			continue;
+		lease = ahead ? kv_lease_find(store, call->lease) : NULL;
+		if (ahead && (!lease || lease->ahead != ahead))
+			continue;
+		call_unlist(replica, call);
+		*last = call;
+		last = &call->next;
+	}
+	spin_unlock_bh(&replica->lock);
+	for (call = first; call; call = next) {
+		next = call->next;
+		if (kv_lease_find(store, call->lease))
+			result = (struct kv_result){ .lease = call->lease };
+		else
+			result = (struct kv_result){ .status = KV_NO_LEASE };
+		call_answer(call, PAXOS_RESULT_CHOSEN, store->applied, &result);
+		call_put(call);
+	}
+}
+
+/* A keep whose time is over does not wait for the rest of its batch. */
+void kv_calls_tick(struct kv_replica *replica)
+{
+	struct kv_call *call, *next, *first = NULL;
+	u64 now = kv_now_ms();
+
+	spin_lock_bh(&replica->lock);
+	list_for_each_entry_safe(call, next, &replica->calls, node) {
+		if (!call->shares || call->slot || now < call->until)
+			continue;
+		call_unlist(replica, call);
+		call->next = first;
+		first = call;
+	}
+	spin_unlock_bh(&replica->lock);
+	for (call = first; call; call = next) {
+		next = call->next;
+		call_answer(call, PAXOS_RESULT_UNKNOWN, 0, NULL);
+		call_put(call);
+	}
 }
 
 static void call_relist(struct kv_replica *replica, struct kv_call *call)
@@ -279,8 +364,12 @@ static bool call_park(struct kv_call *call, u64 slot, const void *bytes,
 	struct kv_call *again;
 
 	lockdep_assert_held(&replica->mutex);
-	if (!kv_can_fit(replica->store, need))
+	if (replica->error || !kv_can_fit(replica->store, need))
 		return false;
+	if (call->len > KV_ENTRY_MAX) {
+		bytes = call->entry;
+		len = call->len;
+	}
 	again = call_alloc(replica, len, GFP_NOIO | __GFP_ACCOUNT |
 			   __GFP_NOWARN | __GFP_RETRY_MAYFAIL);
 	if (!again)
@@ -398,15 +487,20 @@ static bool call_found(void *context, const struct kv_pair *pair)
 	struct finding *finding = context;
 	struct kv_answer *answer = &finding->call->answer;
 	struct sk_buff *skb = answer->skb;
+	struct kv_pair shown = *pair;
 
 	if (answer->user) {
-		struct paxos_kv_page *page = answer->request->page;
+		struct kv_filling filling = { answer->user, answer->request->page };
 
-		return kv_page_add(page, pair, finding->result->operation);
+		return kv_filling_add(&filling, pair, finding->result->operation);
 	}
-	if (answer->more ||
-	    !answer_grow(skb, kv_pair_size(pair) + nla_total_size(4)) ||
-	    kv_pair_put(skb, pair, NULL, &finding->result->operation)) {
+	/* leave room for the sizes of further values */
+	if (answer->large && pair->value_len > ANSWER_SHORT &&
+	    skb->len + pair->value_len > KV_ENTRY_MAX)
+		kv_pair_shorten(&shown);
+	if (answer->more || (shown.value && kv_pair_large(pair)) ||
+	    !answer_grow(skb, kv_pair_size(&shown) + nla_total_size(4)) ||
+	    kv_pair_put(skb, &shown, NULL, &finding->result->operation)) {
 		answer->more = true;
 		return false;
 	}
@@ -415,7 +509,7 @@ static bool call_found(void *context, const struct kv_pair *pair)
 
 /**
  * kv_call_apply() - apply a value, and answer if this host has proposed it
- * @replica: locked
+ * @replica: locked; it may rest
  * @slot: of the value
  * @bytes: the value
  * @len: of @bytes
@@ -439,18 +533,22 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 	result->found = skb || page ? call_found : NULL;
 	result->context = &finding;
 	err = kv_apply(replica->store, slot, bytes, len, result);
+	if (!err && result->type == KV_KEEPS && result->instance == replica->instance)
+		kv_calls_kept(replica, result->seq, 0);
 	if (!call)
 		return err;
 	if (skb && (err || result->status)) {
 		skb_trim(skb, before);
 		call->answer.more = false;
 	}
-	if (err == -ENOMEM) {
+	if (err == -ENOMEM && !replica->error) {
 		call_relist(replica, call);
 		return err;
 	}
 	if (err)
 		call_answer(call, PAXOS_RESULT_UNKNOWN, slot, NULL);
+	else if (result->status == KV_INCOMPLETE)
+		call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
 	else if (result->status != KV_NO_SPACE ||
 		 !call_park(call, slot, bytes, len, result->need))
 		call_answer(call, PAXOS_RESULT_CHOSEN, slot, result);
@@ -479,7 +577,8 @@ static struct kv_call *first_call(struct kv_replica *replica,
  * @user: end only calls of this user; NULL: of all
  * @request: end only this request; NULL: all
  *
- * If call_done() has just taken a call out of the list, it answers it.
+ * A call that kv_call_done() or kv_call_apply() has taken out of the list is
+ * answered there.
  */
 void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 		  const struct paxos_kv_request *request)

@@ -50,6 +50,10 @@ int kv_refuse(struct netlink_ext_ack *extack, int err)
 		NL_SET_ERR_MSG(extack,
 			       "this needs feature level 2: once all hosts have this build, run: paxosctl level 2");
 		break;
+	case -EMSGSIZE:
+		NL_SET_ERR_MSG(extack,
+			       "a value is larger than this program can read: upgrade it");
+		break;
 	case -EBADMSG:
 		NL_SET_ERR_MSG(extack,
 			       "this member's log differs from the others'");
@@ -58,6 +62,25 @@ int kv_refuse(struct netlink_ext_ack *extack, int err)
 		NL_SET_ERR_MSG(extack, "the request was refused");
 	}
 	return err;
+}
+
+/* Set a message if @writer could not take @attr. */
+static int item_refuse(struct genl_info *info, const struct nlattr *attr,
+		       const struct kv_writer *writer)
+{
+	if (writer->err == -EMSGSIZE && writer->large)
+		NL_SET_ERR_MSG_ATTR(info->extack, attr,
+				    "a value has at most 1572864 bytes, and a transaction 1638400");
+	else if (writer->err == -EMSGSIZE)
+		NL_SET_ERR_MSG_ATTR(info->extack, attr,
+				    "a transaction has at most 32768 bytes below feature level 4");
+	else if (writer->err == -E2BIG)
+		NL_SET_ERR_MSG_ATTR(info->extack, attr,
+				    "a section has at most 512 items");
+	else if (writer->err)
+		NL_SET_ERR_MSG_ATTR(info->extack, attr,
+				    "the item makes no sense, or is out of order");
+	return writer->err;
 }
 
 static int parse_item(struct genl_info *info, struct nlattr *attr,
@@ -99,16 +122,7 @@ static int parse_item(struct genl_info *info, struct nlattr *attr,
 		item.value_len = nla_len(part[PAXOS_KV_A_ITEM_VALUE]);
 	}
 	kv_entry_item(writer, section, &item);
-	if (writer->err == -EMSGSIZE)
-		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a transaction has at most 32768 bytes");
-	else if (writer->err == -E2BIG)
-		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a section has at most 512 items");
-	else if (writer->err)
-		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "the item makes no sense, or is out of order");
-	return writer->err;
+	return item_refuse(info, attr, writer);
 }
 
 /* Propose what @writer has. The answer comes later. */
@@ -122,6 +136,7 @@ static int change_propose(struct genl_info *info, struct kv_writer *writer)
 			    info->snd_seq, info->genlhdr->cmd, KV_ANSWER);
 	if (err)
 		return kv_refuse(info->extack, err);
+	answer.large = kv_nl_flag(info->attrs[PAXOS_KV_A_LARGE]);
 	err = paxos_ack_reserve(info, GFP_KERNEL_ACCOUNT, &answer.ack);
 	if (err)
 		kv_answer_free(&answer);
@@ -149,20 +164,28 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	BUILD_BUG_ON(PAXOS_KV_HISTORY_AUTO != KV_HISTORY_AUTO);
 	BUILD_BUG_ON(PAXOS_KV_KEY_MAX != KV_KEY_MAX);
 	BUILD_BUG_ON(KV_ENTRY_MAX != PAXOS_VALUE_MAX);
+	BUILD_BUG_ON(KV_ENTRY_MAX != PAXOS_KV_SMALL_MAX);
+	BUILD_BUG_ON(KV_VALUE_MAX != PAXOS_KV_VALUE_MAX);
+	BUILD_BUG_ON(KV_TXN_MAX != PAXOS_KV_TXN_MAX);
 
 	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout"))
 		return -EINVAL;
 	/* an item takes more of the message than of the entry */
 	size = info->nlhdr->nlmsg_len + sizeof(struct kv_header) +
 	       sizeof(struct kv_counts);
-	writer.bytes = kvmalloc(min_t(size_t, size, KV_ENTRY_MAX), GFP_KERNEL);
+	writer.large = size > KV_ENTRY_MAX && kv_level(info->user_ptr[0]) >= 4;
+	size = min_t(size_t, size, writer.large ? KV_TXN_MAX : KV_ENTRY_MAX);
+	writer.bytes = kvmalloc(size, GFP_KERNEL);
 	if (!writer.bytes)
 		return kv_refuse(info->extack, -ENOMEM);
 	kv_entry_txn(&writer);
 	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
-		if (nla_type(attr) != PAXOS_KV_A_ITEM)
-			continue;
-		err = parse_item(info, attr, &writer);
+		if (nla_type(attr) == PAXOS_KV_A_ITEM) {
+			err = parse_item(info, attr, &writer);
+		} else if (nla_type(attr) == PAXOS_KV_A_DATA) {
+			kv_entry_extend(&writer, nla_data(attr), nla_len(attr));
+			err = item_refuse(info, attr, &writer);
+		}
 		if (err)
 			break;
 	}
@@ -227,9 +250,12 @@ int kv_nl_numbers(struct sk_buff *skb, struct genl_info *info)
 	}
 	if (type == KV_LIMIT && check_limit(info, info->attrs[attr]))
 		return -EPERM;
+	if (type == KV_LIMIT &&
+	    kv_limit_check(info->user_ptr[0], number, info->extack))
+		return -EFBIG;
 	if (type == KV_GRANT && chosen_lease(info, &lease))
 		return -EINVAL;
-	if (type == KV_COMPACT && kv_call_new(info->user_ptr[0]))
+	if (type == KV_COMPACT && kv_level(info->user_ptr[0]) >= 2)
 		type = KV_COMPACT_BELOW;
 	kv_entry_numbers(&writer, type, number, lease);
 	return change_propose(info, &writer);

@@ -3,8 +3,11 @@
 
 /*
  * GET without a dump: one answer, at once or after a barrier. The keys are
- * looked up twice, first to see how large the answer must be.
+ * looked up twice, first to see how large the answer must be. And VALUE, for
+ * what does not fit there.
  */
+
+#define VALUE_PART	32000	/* with all headers, within 32 KiB */
 
 /**
  * kv_get_parse() - see which keys a command names, and what it wants of them
@@ -20,6 +23,7 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 	struct nlattr *key = attrs[PAXOS_KV_A_KEY];
 	struct nlattr *end = attrs[PAXOS_KV_A_END];
 	struct nlattr *after = attrs[PAXOS_KV_A_AFTER];
+	struct nlattr *unless = attrs[PAXOS_KV_A_UNLESS];
 	struct kv_range *range = &get->range;
 
 	*get = (struct kv_get){ .range.prefix = "" };
@@ -45,6 +49,17 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 		get->show = nla_get_u8(attrs[PAXOS_KV_A_SHOW]);
 	if (attrs[PAXOS_KV_A_TOTAL])
 		get->total = nla_get_u8(attrs[PAXOS_KV_A_TOTAL]);
+	get->large = kv_nl_flag(attrs[PAXOS_KV_A_LARGE]);
+	get->oldest = kv_nl_flag(attrs[PAXOS_KV_A_OLDEST]);
+	if (unless) {
+		get->choice.unless = nla_data(unless);
+		get->choice.unless_len = nla_len(unless);
+	}
+	if ((get->oldest && get->exact) || (unless && (!get->oldest || end))) {
+		NL_SET_ERR_MSG(extack,
+			       "'oldest' needs several keys, and 'unless' needs it and a prefix");
+		return -EINVAL;
+	}
 	if (get->exact && after) {
 		NL_SET_ERR_MSG(extack,
 			       "'after' cannot be given with an exact key");
@@ -78,19 +93,24 @@ int kv_get_refuse(struct netlink_ext_ack *extack, const struct kv_get *get,
 }
 
 /* Call @found for the keys; @get->range says what came of it. */
-int kv_get_find(const struct kv_store *store, struct kv_get *get,
-		kv_found found, void *context)
+int kv_get_find(struct kv_store *store, struct kv_get *get, kv_found found,
+		void *context)
 {
 	struct kv_range *range = &get->range;
 	struct kv_pair pair;
 	int err;
 
-	if (!get->exact)
+	if (get->oldest) {
+		err = kv_get_oldest(store, range, &get->choice, &pair);
+	} else if (get->exact) {
+		range->at = range->revision ?: store->applied;
+		range->count = 0;
+		range->more = false;
+		err = kv_get(store, range->prefix, range->prefix_len,
+			     range->revision, &pair);
+	} else {
 		return kv_get_range(store, range, found, context);
-	range->count = 0;
-	range->more = false;
-	err = kv_get(store, range->prefix, range->prefix_len, range->revision,
-		     &pair);
+	}
 	if (err)
 		return err == -ENOENT ? 0 : err;
 	range->more = !found(context, &pair);
@@ -104,27 +124,26 @@ static bool any_found(void *context, const struct kv_pair *pair)
 }
 
 /* How many keys there are, whatever the answer has room for. */
-static int get_total(const struct kv_store *store, const struct kv_get *get,
-		     u64 *total)
+static int get_total(struct kv_store *store, struct kv_get *get, u64 *total)
 {
 	struct kv_get all = *get;
 	int err;
 
-	all.range.limit = 0;
-	err = kv_get_find(store, &all, any_found, NULL);
+	err = get->exact ? kv_get_find(store, &all, any_found, NULL) :
+			   kv_count(store, &all.range);
+	get->range.at = all.range.at;
 	*total = all.range.count;
 	return err;
 }
 
-static int answer_fill(const struct kv_store *store, struct kv_get *get,
+static int answer_fill(struct kv_store *store, struct kv_get *get,
 		       struct kv_pairs *pairs, const u64 *total)
 {
 	struct sk_buff *skb = pairs->skb;
 	bool more = get->range.more;
 	int err;
 
-	err = nla_put_u64_64bit(skb, PAXOS_KV_A_REVISION,
-				get->range.revision ?: store->applied,
+	err = nla_put_u64_64bit(skb, PAXOS_KV_A_REVISION, get->range.at,
 				PAXOS_KV_A_PAD);
 	if (!err && total)
 		err = nla_put_u64_64bit(skb, PAXOS_KV_A_COUNT, *total,
@@ -139,29 +158,37 @@ static int answer_fill(const struct kv_store *store, struct kv_get *get,
 
 /**
  * kv_get_answer() - answer a GET
- * @replica: locked
+ * @replica: locked; it may rest
  * @get: what it wants
  * @portid: of the socket that asked
  * @seq: of the command
  *
- * Return: 0; or an error of kv_get_range(), -ENOMEM or -ENOBUFS: no answer.
+ * Return: 0; or an error of kv_get_range(), -EMSGSIZE, -ENOMEM or -ENOBUFS: no
+ * answer.
  */
 int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 		  u32 seq)
 {
-	struct kv_pairs pairs = { .keys = get->show == PAXOS_KV_SHOW_KEYS };
-	const struct kv_store *store = replica->store;
+	struct kv_pairs pairs = {
+		.keys = get->show == PAXOS_KV_SHOW_KEYS,
+		.large = get->large,
+	};
+	struct kv_store *store = replica->store;
 	bool total = get->total || get->show == PAXOS_KV_SHOW_NONE;
 	struct kv_answer answer;
 	u64 count;
 	int err = 0;
 
 	lockdep_assert_held(&replica->mutex);
-	if (get->show != PAXOS_KV_SHOW_NONE)
+	if (get->show != PAXOS_KV_SHOW_NONE) {
 		err = kv_get_find(store, get, kv_pairs_found, &pairs);
+		get->range.again = true;
+	}
+	if (pairs.refused && !pairs.size)
+		return -EMSGSIZE;
 	count = get->range.count;
 	if (!err && total &&
-	    (get->range.more || get->show == PAXOS_KV_SHOW_NONE))
+	    (get->range.more || get->oldest || get->show == PAXOS_KV_SHOW_NONE))
 		err = get_total(store, get, &count);
 	if (!err)
 		err = kv_answer_new(&answer, replica->net, portid, seq,
@@ -198,6 +225,58 @@ int kv_nl_get(struct sk_buff *skb, struct genl_info *info)
 				    kv_get_answer(replica, &get,
 						  info->snd_portid,
 						  info->snd_seq));
+	mutex_unlock(&replica->mutex);
+	return err;
+}
+
+static int value_answer(struct kv_replica *replica, struct genl_info *info,
+			const struct kv_pair *pair, u32 offset)
+{
+	u32 len = min_t(u32, pair->value_len - offset, VALUE_PART);
+	struct kv_answer answer;
+	int err;
+
+	err = kv_answer_new(&answer, replica->net, info->snd_portid, info->snd_seq,
+			    PAXOS_KV_CMD_VALUE, nla_total_size(len));
+	if (err)
+		return err;
+	err = nla_put(answer.skb, PAXOS_KV_A_DATA, len, pair->value + offset);
+	if (WARN_ON_ONCE(err)) {
+		nlmsg_free(answer.skb);
+		return err;
+	}
+	return kv_answer_send(&answer);
+}
+
+int kv_nl_value(struct sk_buff *skb, struct genl_info *info)
+{
+	struct nlattr *from = info->attrs[PAXOS_KV_A_OFFSET];
+	struct kv_replica *replica = info->user_ptr[0];
+	u32 offset = from ? nla_get_u32(from) : 0;
+	struct kv_get get = { .exact = true };
+	struct kv_pair pair;
+	int err;
+
+	if (PAXOS_LACKS(info, PAXOS_KV_A_REVISION, "a revision") ||
+	    PAXOS_LACKS(info, PAXOS_KV_A_SUB, "a place within the revision"))
+		return -EINVAL;
+	get.range.revision = nla_get_u64(info->attrs[PAXOS_KV_A_REVISION]);
+	mutex_lock(&replica->mutex);
+	err = replica->error;
+	if (err) {
+		kv_refuse(info->extack, err);
+		goto out;
+	}
+	err = kv_get_placed(replica->store, get.range.revision,
+			    nla_get_u32(info->attrs[PAXOS_KV_A_SUB]), &pair);
+	if (!err && offset > pair.value_len) {
+		NL_SET_ERR_MSG_ATTR(info->extack, from, "the value is shorter");
+		err = -EINVAL;
+		goto out;
+	}
+	err = kv_get_refuse(info->extack, &get,
+			    err ?: value_answer(replica, info, &pair, offset));
+out:
 	mutex_unlock(&replica->mutex);
 	return err;
 }

@@ -7,15 +7,23 @@
 
 /*
  * The locks of this host, by their keys. If a key is deleted, its lock is lost,
- * even if the lease goes on. The lease is a part of the name, because one
- * service may be registered twice.
+ * even if the lease goes on. One service may be registered twice, so a key may
+ * have several.
  */
 struct kv_held {
 	struct paxos_lock *lock;
-	struct kv_node node;	/* named by key and lease; last field */
+	struct kv_node node;
 };
 
 #define node_held(at)	container_of(at, struct kv_held, node)
+
+static int held_order(const struct kv_node *node, const void *place)
+{
+	const struct paxos_lock *lock = node_held(node)->lock;
+	const struct kv_pair *pair = place;
+
+	return kv_order_bytes(lock->key, lock->key_len, pair->key, pair->key_len);
+}
 
 static bool is_there(const struct kv_replica *replica,
 		     const struct paxos_lock *lock)
@@ -29,25 +37,17 @@ static bool is_there(const struct kv_replica *replica,
 int kv_held_add(struct paxos_lock *lock)
 {
 	struct kv_replica *replica = lock->kv->replica;
-	u8 name[sizeof(lock->key) + sizeof(u64)];
-	u16 len = lock->key_len + sizeof(u64);
-	struct kv_held *held;
-	int err = -ENOMEM;
-	u8 height;
+	const struct kv_pair place = { .key = lock->key, .key_len = lock->key_len };
+	struct kv_held *held = kmalloc(sizeof(*held), GFP_NOIO);
+	int err;
 
-	memcpy(name, lock->key, lock->key_len);
-	kv_name_u64(name + lock->key_len, lock->keeper.lease);
+	if (!held)
+		return -ENOMEM;
+	held->lock = lock;
 	mutex_lock(&replica->mutex);
-	height = kv_index_height(&replica->held);
-	held = kmalloc(offsetof(struct kv_held, node) +
-		       kv_node_size(height, len), GFP_NOIO);
-	if (held) {
-		held->lock = lock;
-		kv_node_init(&held->node, height, name, len);
-		kv_index_insert(&replica->held, &held->node);
-		lock->held = held;
-		err = is_there(replica, lock) ? 0 : -EKEYEXPIRED;
-	}
+	kv_tree_insert(&replica->held, &held->node, held_order, &place, NULL);
+	lock->held = held;
+	err = is_there(replica, lock) ? 0 : -EKEYEXPIRED;
 	mutex_unlock(&replica->mutex);
 	return err;
 }
@@ -59,7 +59,7 @@ void kv_held_remove(struct paxos_lock *lock)
 	if (!lock->held)
 		return;
 	mutex_lock(&replica->mutex);
-	kv_index_remove(&replica->held, &lock->held->node);
+	kv_tree_remove(&replica->held, &lock->held->node, NULL);
 	mutex_unlock(&replica->mutex);
 	kfree(lock->held);
 	lock->held = NULL;
@@ -80,25 +80,26 @@ static bool lock_event(void *context, const struct kv_pair *pair)
 
 	if (pair->version)
 		return true;
-	for (node = kv_index_seek(&replica->held, pair->key, pair->key_len);
-	     node && node->len >= pair->key_len &&
-	     !memcmp(kv_node_name(node), pair->key, pair->key_len);
-	     node = node->next[0])
-		if (node->len == pair->key_len + sizeof(u64))
-			take_away(node_held(node)->lock);
+	for (node = kv_tree_seek(&replica->held, held_order, pair);
+	     node && !held_order(node, pair); node = kv_tree_step(node, 1))
+		take_away(node_held(node)->lock);
 	return true;
 }
 
-/* Keys were deleted in @slot, which is the last one that was applied. */
+/* Keys were deleted in @slot, which is the last one that was applied. It may rest. */
 void kv_held_applied(struct kv_replica *replica, u64 slot)
 {
 	struct kv_position at = { .revision = slot };
+	u32 steps = 0;
+	int count;
 
 	lockdep_assert_held(&replica->mutex);
-	while (replica->held.head[0] && at.revision == slot &&
-	       kv_watch(replica->store, &at, "", 0, false, lock_event,
-			replica) >= 0)
-		cond_resched();
+	while (replica->held.root && at.revision == slot) {
+		count = kv_watch(replica->store, &at, &kv_all_keys, lock_event, replica);
+		if (count < 0)
+			break;
+		kv_step(replica->store, &steps, count);
+	}
 }
 
 /* A snapshot was loaded, so events are not known: which keys still exist? */
@@ -107,7 +108,8 @@ void kv_held_loaded(struct kv_replica *replica)
 	struct kv_node *node;
 
 	lockdep_assert_held(&replica->mutex);
-	for (node = replica->held.head[0]; node; node = node->next[0])
+	for (node = kv_tree_end(replica->held.root, 0); node;
+	     node = kv_tree_step(node, 1))
 		if (!is_there(replica, node_held(node)->lock))
 			take_away(node_held(node)->lock);
 }

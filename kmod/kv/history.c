@@ -47,8 +47,8 @@ static void history_propose(struct kv_replica *replica, u64 revision, u64 now)
 	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_numbers)];
 	struct kv_writer writer = { .bytes = bytes };
 
-	kv_entry_numbers(&writer, kv_call_new(replica) ? KV_COMPACT_BELOW :
-							 KV_COMPACT,
+	kv_entry_numbers(&writer, kv_level(replica) >= 2 ? KV_COMPACT_BELOW :
+							   KV_COMPACT,
 			 revision, 0);
 	if (kv_call(replica, &nobody, &writer, rank, GFP_NOIO, AGAIN_MS))
 		replica->compact_at = now + KV_AGAIN_MS;
@@ -81,6 +81,28 @@ static bool history_make_room(struct kv_replica *replica)
 	return true;
 }
 
+/* Remove, beside apply(), what compactions have left, and use the room. */
+void kv_history_sweep_work(struct work_struct *work)
+{
+	struct kv_replica *replica = container_of(work, struct kv_replica, sweep);
+
+	mutex_lock(&replica->mutex);
+	while (!replica->error && kv_sweep_due(replica->store)) {
+		kv_sweep(replica->store);
+		history_make_room(replica);
+		mutex_unlock(&replica->mutex);
+		cond_resched();
+		mutex_lock(&replica->mutex);
+	}
+	mutex_unlock(&replica->mutex);
+}
+
+static void history_sweep(struct kv_replica *replica)
+{
+	if (kv_sweep_due(replica->store))
+		queue_work(replica->queue, &replica->sweep);
+}
+
 /* An entry was applied. A fast writer fills a small store between two ticks. */
 void kv_history_applied(struct kv_replica *replica,
 			const struct kv_result *result)
@@ -93,8 +115,11 @@ void kv_history_applied(struct kv_replica *replica,
 	else if (result->empty || kv_can_fit(store, replica->lacking))
 		replica->lacking = 0;
 	if ((result->type == KV_COMPACT || result->type == KV_COMPACT_BELOW) &&
-	    !result->status && kv_history_auto(store))
-		replica->compact_at = 0;
+	    !result->status) {
+		if (kv_history_auto(store))
+			replica->compact_at = 0;
+		history_sweep(replica);
+	}
 	history_make_room(replica);
 }
 
@@ -126,6 +151,7 @@ void kv_history_tick(struct kv_replica *replica, bool leads)
 	u64 revision = history_expired(replica, now);
 
 	lockdep_assert_held(&replica->mutex);
+	history_sweep(replica);
 	if (!history_make_room(replica) && !revision) {
 		replica->compact_due = 0;
 		return;

@@ -11,17 +11,22 @@
  *	a netlink command	change.c, read.c, watch.c, barrier.c	process
  *	a kernel subsystem	user.c, listen.c		process; submits
  *							from softirq, too
- *	a lease's time		keep.c, renew.c	softirq
+ *	a lease's time		keep.c, renew.c, batch.c	softirq
+ *	a fragment was chosen	upload.c	work
  *
  * Locks, outermost first: kv_net.mutex; kv_replica.fence_mutex; kv_replica.mutex,
  * which protects the store; kv_replica.lock, which protects the calls, with
- * softirqs off.
+ * softirqs off. Whatever "may rest" drops kv_replica.mutex now and then
+ * (overtake.c). The store is not replaced meanwhile, but anything else may happen.
  */
 
+#include <linux/hrtimer.h>
 #include <linux/kref.h>
+#include <linux/mm.h>
 #include <linux/mutex.h>
 #include <linux/paxos.h>
 #include <linux/paxos_kv.h>
+#include <linux/slab.h>
 #include <linux/spinlock.h>
 #include <linux/workqueue.h>
 #include <linux/xarray.h>
@@ -33,18 +38,22 @@
 #include "core/store.h"
 #include "policy.h"
 
+struct kv_call;
 struct kv_fence;
+struct kv_replica;
 struct paxos_keeper;
 struct paxos_lock;
 
 #define KV_CALLS_MAX	1024
-#define KV_WATCHES_MAX	1024
+#define KV_WATCHES_MAX	16384
 #define KV_WAITERS_MAX	1024
 #define KV_LIMIT_FOREIGN	KV_LIMIT_DEFAULT	/* kv_replica.foreign */
+#define KV_UPLOAD_MAX	(64 << 20)	/* bytes of large calls */
+#define KV_UPLOAD_WINDOW	4	/* as many as a receiver joins at once */
 #define KV_AGES		16
 #define KV_AGAIN_MS	100		/* until a slot tries again */
 #define KV_ANSWER	160		/* bytes of an answer without pairs */
-#define KV_ANSWER_MAX	(48 << 10)	/* enough for any pair, and more */
+#define KV_ANSWER_MAX	(48 << 10)	/* enough for any small pair */
 
 /*
  * How many places a request may take beyond those for everybody: among calls,
@@ -63,10 +72,12 @@ enum kv_places {
 
 /**
  * struct kv_rank - what a request may use of all that is reserved
+ * @kept: the lease that the request keeps, or 0
  * @places: enum kv_places, or 0
  * @reserves: of room in the store, for kv_ceiling()
  */
 struct kv_rank {
+	u64 kept;
 	u8 places;
 	u8 reserves;
 };
@@ -90,6 +101,67 @@ struct kv_age {
 };
 
 /**
+ * struct kv_batch - keeps that wait to share an entry; see kv_replica.lock
+ * @calls: struct kv_call, by their line
+ * @count: how many those are
+ * @seq: of all of them, and of their entry
+ * @begun: when the first one came
+ * @last: when the last keep came, whether it joined or not
+ * @alone: how many more keeps go alone
+ * @backoff: what @alone was set to last
+ * @timer: sends them
+ */
+struct kv_batch {
+	struct list_head calls;
+	u32 count;
+	u64 seq;
+	ktime_t begun;
+	ktime_t last;
+	u32 alone;
+	u32 backoff;
+	struct hrtimer timer;
+};
+
+/* A fragment of @call under way; free if that is NULL. @landed: it has ended. */
+struct kv_flight {
+	struct paxos_request request;
+	struct kv_call *call;
+	bool landed;
+};
+
+/**
+ * struct kv_upload - calls whose transactions are cut into fragments
+ * @held: bytes of all such calls
+ * @arrived: struct kv_call, by their line; protected by kv_replica.lock
+ * @work: the only one to use the fields below
+ * @calls: the same, in turn, until their last fragment is proposed
+ * @flights: the other fragments that are under way
+ * @bytes: for writing a fragment; NULL until one is needed
+ */
+struct kv_upload {
+	atomic_t held;
+	struct list_head arrived;
+	struct work_struct work;
+	struct list_head calls;
+	struct kv_flight flights[KV_UPLOAD_WINDOW];
+	u8 *bytes;
+};
+
+/**
+ * struct kv_sleeper - what all kinds of watches have; see kv_replica.mutex
+ * @span: the keys
+ * @position: the next event to look at; revision 0: not known yet
+ * @asleep: it is in &kv_replica.sleepers
+ * @wake: it no longer is, and there is an event at @position. Must not rest
+ */
+struct kv_sleeper {
+	struct kv_span span;
+	struct kv_position position;
+	bool asleep;
+	void (*wake)(struct kv_replica *replica, struct kv_sleeper *sleeper);
+};
+
+/**
  * struct kv_replica - the store of a group on this host
  * @refs: one for kv_net, one for each user
  * @net: of the group; valid while @error is 0 or there are @users
@@ -98,12 +170,18 @@ struct kv_age {
  *           one
  * @handle: of the group; closed when kv_net releases the store
  * @users: how many use @handle and @net at this moment
- * @queue: for @catch_up, which waits, and for @tick
+ * @queue: for @catch_up, which waits, and for @tick, @sweep and @upload
  * @catch_up: the end of @question
- * @mutex: protects the fields from here to @compact_due
+ * @sweep: removes what was compacted
+ * @mutex: protects the fields from here to @peeked
  * @store: what was applied; replaced when a snapshot is loaded
  * @error: why the store is useless now; set by apply() and stop()
- * @watches: struct kv_watch, which wait
+ * @replacing: a snapshot waits to replace @store, so nobody rests any more
+ * @watches: struct kv_watch, by when their time is over
+ * @starting: those of them that do not know yet where to begin
+ * @woken: those that may have events
+ * @sleepers: struct kv_sleeper, of watches and listeners
+ * @told: they were woken for all events up to this revision
  * @listeners: struct kv_listener
  * @n_watches: how many watches and listeners there are
  * @waiters: struct kv_waiter
@@ -125,12 +203,17 @@ struct kv_age {
  * @lacking: bytes that a refused entry needed, until they fit; 0: none
  * @compact_at: no compaction is proposed before this time
  * @compact_due: since when there has been too much history; 0: there is not
- * @lock: protects @calls, @n_calls, @seq, @loaded, and the slots of calls
+ * @horizon: what was chosen at the last rest
+ * @overtook: slot of the last keep that was answered before it was applied
+ * @peeked: a value that was not applied yet
+ * @lock: protects @calls, @n_calls, @seq, @loaded, @batch, and the slots of calls
  * @calls: struct kv_call whose entries were not applied yet
  * @n_calls: how many calls there are
  * @seq: of the last call
  * @loaded: entries up to this slot came in a snapshot
  * @instance: random; marks the entries that were proposed by @calls
+ * @batch: keeps that are not proposed yet
+ * @upload: large transactions that are not wholly proposed yet
  * @tick: runs every 100 ms
  * @fence_mutex: protects @fence and its use
  * @fence: the lease of this host; NULL: none. Set under both mutexes
@@ -144,11 +227,17 @@ struct kv_replica {
 	atomic_t users;
 	struct workqueue_struct *queue;
 	struct work_struct catch_up;
+	struct work_struct sweep;
 
 	struct mutex mutex;	/* the store, and who watches it */
 	struct kv_store *store;
 	int error;
-	struct list_head watches;
+	bool replacing;
+	struct kv_tree watches;
+	struct list_head starting;
+	struct list_head woken;
+	struct kv_tree sleepers;
+	u64 told;
 	struct list_head listeners;
 	u32 n_watches;
 	struct list_head waiters;
@@ -159,7 +248,7 @@ struct kv_replica {
 	bool asking;
 	bool quorum;
 	bool caught_up;
-	struct kv_index held;
+	struct kv_tree held;
 	bool led;
 	bool reserving;
 	bool anew;
@@ -169,6 +258,9 @@ struct kv_replica {
 	u64 lacking;
 	u64 compact_at;
 	u64 compact_due;
+	u64 horizon;
+	u64 overtook;
+	u8 peeked[KV_KEEPS_SIZE];
 
 	spinlock_t lock;	/* the calls under way */
 	struct list_head calls;
@@ -176,6 +268,8 @@ struct kv_replica {
 	u64 seq;
 	u64 loaded;
 	u64 instance;
+	struct kv_batch batch;
+	struct kv_upload upload;
 
 	struct delayed_work tick;
 
@@ -190,6 +284,7 @@ struct kv_replica {
  * @listeners: struct kv_listener; protected by kv_replica.mutex
  * @pending: how many requests are under way
  * @reserve: enum paxos_kv_reserve, for all its requests
+ * @large: it may be given large values
  * @closing: new requests are refused; protected by kv_replica.lock
  */
 struct paxos_kv {
@@ -198,6 +293,7 @@ struct paxos_kv {
 	struct list_head listeners;
 	atomic_t pending;
 	u8 reserve;
+	bool large;
 	bool closing;
 };
 
@@ -209,6 +305,7 @@ struct paxos_kv {
  * @ack: what follows @skb, or NULL
  * @net: of the socket that asked
  * @portid: of the socket that asked
+ * @large: a pair may have the size of its value instead of the value
  * @more: pairs were left out, because there was no room
  */
 struct kv_answer {
@@ -218,19 +315,26 @@ struct kv_answer {
 	struct sk_buff *ack;
 	struct net *net;
 	u32 portid;
+	bool large;
 	bool more;
 };
 
 /**
  * struct kv_get - which keys a command names, and what it wants of them
  * @range: the keys; with @exact, its prefix is the key
+ * @choice: for @oldest
  * @exact: one key
+ * @oldest: only the key that was created first
+ * @large: as in struct kv_answer
  * @total: say how many there are, too
  * @show: enum paxos_kv_show
  */
 struct kv_get {
 	struct kv_range range;
+	struct kv_choice choice;
 	bool exact;
+	bool oldest;
+	bool large;
 	bool total;
 	u8 show;
 };
@@ -241,14 +345,18 @@ struct kv_get {
  * @size: bytes of the pairs
  * @history: set: show each pair with the one before it, from this store
  * @keys: values are empty
+ * @large: as in struct kv_answer
  * @more: there was no room for all
+ * @refused: the next one is large, and cannot be shown
  */
 struct kv_pairs {
 	struct sk_buff *skb;
 	size_t size;
 	const struct kv_store *history;
 	bool keys;
+	bool large;
 	bool more;
+	bool refused;
 };
 
 /**
@@ -263,12 +371,18 @@ struct kv_pairs {
  * @places: of its struct kv_rank
  * @until: when its time is over, in kv_now_ms()
  * @answer: for whoever asked
+ * @lease: that it keeps; 0: it is no keep
+ * @shares: it has joined a batch
+ * @line: in a batch, or in &kv_replica.upload
+ * @next: among the calls that kv_calls_kept() or kv_calls_tick() answers
+ * @sent: how many fragments of @entry were proposed
+ * @flying: how many of them are under way
+ * @failed: no more will be proposed
  * @parked: it waits for a compaction; protected by kv_replica.mutex
- * @refused: slot in which the entry last found no room; 0: it never did, and
- *           the fields below are unused
+ * @refused: slot in which the entry last found no room; 0: it never did
  * @need: bytes that it needed then
  * @len: of @entry
- * @entry: a copy, to propose again
+ * @entry: a copy, if it is large or is to be proposed again
  */
 struct kv_call {
 	struct paxos_request request;
@@ -280,6 +394,13 @@ struct kv_call {
 	u8 places;
 	u64 until;
 	struct kv_answer answer;
+	u64 lease;
+	bool shares;
+	struct list_head line;
+	struct kv_call *next;
+	u8 sent;
+	u8 flying;
+	bool failed;
 	bool parked;
 	u64 refused;
 	u64 need;
@@ -287,26 +408,43 @@ struct kv_call {
 	u8 entry[];
 };
 
-/*
- * A netlink command that waits for something to happen, until a time in
- * jiffies. While its revision is 0, it is not known where it begins. @asked: a
- * barrier that will tell is under way. @request: header of the command. @before:
- * show the pairs before, too. @key is followed by the end of the range, if it
- * @ends, and otherwise is a prefix, or @exact.
+/**
+ * struct kv_filling - a page that is being filled by kv_filling_found()
+ * @kv: whose page it is
+ * @page: the page
+ * @need: bytes that the pair needs which did not fit
+ * @refused: that pair is large, and @kv takes no such
  */
-struct kv_watch {
-	struct list_head node;
-	struct kv_position position;
-	bool asked;
-	unsigned long until;
-	struct nlmsghdr request;
-	bool exact;
-	bool before;
-	bool ends;
-	u16 key_len;
-	u16 end_len;
-	u8 key[];
+struct kv_filling {
+	const struct paxos_kv *kv;
+	struct paxos_kv_page *page;
+	size_t need;
+	bool refused;
 };
+
+/* For kvfree(). Unlike kvmalloc() of older kernels, it takes any @gfp. */
+static inline void *kv_memory(size_t size, gfp_t gfp)
+{
+	return gfpflags_allow_blocking(gfp) ? kvmalloc(size, gfp) :
+					      kmalloc(size, gfp);
+}
+
+/* Is this u8 given, and not 0? */
+static inline bool kv_nl_flag(const struct nlattr *attr)
+{
+	return attr && nla_get_u8(attr);
+}
+
+static inline bool kv_pair_large(const struct kv_pair *pair)
+{
+	return pair->value_len > PAXOS_KV_SMALL_MAX;
+}
+
+/* Show the size of @pair's value instead of the value. */
+static inline void kv_pair_shorten(struct kv_pair *pair)
+{
+	pair->value = NULL;
+}
 
 #define PAXOS_KV_REFUSE_GROUP(extack, attr)				\
 	PAXOS_REFUSE_FMT(extack, "no group %u in this network namespace", \
@@ -331,6 +469,22 @@ bool kv_store_foreign(const struct kv_replica *replica,
 struct kv_store *kv_store_new(bool foreign);
 void kv_store_free(struct kv_store *store);
 
+/* overtake.c: process context */
+void kv_store_rest(struct kv_store *store);
+int kv_overtaken_await(struct kv_replica *replica, u32 timeout);
+
+/* batch.c, upload.c: any context but hard interrupt */
+void kv_batch_init(struct kv_batch *batch);
+bool kv_batch_join(struct kv_call *call, u32 timeout);
+void kv_upload_init(struct kv_upload *upload);
+void kv_upload(struct kv_call *call);
+void kv_upload_kick(struct kv_replica *replica);
+
+/* wake.c: process context, kv_replica.mutex held */
+void kv_sleep(struct kv_replica *replica, struct kv_sleeper *sleeper);
+void kv_rouse(struct kv_replica *replica, struct kv_sleeper *sleeper);
+void kv_wake_applied(struct kv_replica *replica);
+
 /* replica.c: process context, kv_replica.mutex held */
 u64 kv_lease_deadline(const struct kv_replica *replica,
 		      const struct kv_lease *lease);
@@ -349,13 +503,17 @@ int kv_answer_send(struct kv_answer *answer);
 void kv_answer_free(struct kv_answer *answer);
 
 /* call.c: process context */
-bool kv_call_new(struct kv_replica *replica);
+u8 kv_level(struct kv_replica *replica);
 int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	    struct kv_writer *writer, struct kv_rank rank, gfp_t gfp,
 	    u32 timeout);
 void kv_user_calls_end(const struct paxos_kv *kv,
 		       const struct paxos_kv_request *request);
+/* call.c: any context but hard interrupt */
+void kv_call_done(struct kv_call *call, u8 result, u64 slot);
 /* call.c: process context, kv_replica.mutex held */
+void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead);
+void kv_calls_tick(struct kv_replica *replica);
 void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 		  const struct paxos_kv_request *request);
 int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
@@ -383,6 +541,8 @@ struct kv_rank kv_nl_rank(const struct genl_info *info);
 void kv_reserve_tick(struct kv_replica *replica);
 
 /* limit.c: process context */
+int kv_limit_check(struct kv_replica *replica, u64 bytes,
+		   struct netlink_ext_ack *extack);
 int kv_info(struct kv_replica *replica, struct paxos_kv_info *info);
 
 /* barrier.c: process context */
@@ -401,9 +561,10 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 int kv_get_refuse(struct netlink_ext_ack *extack, const struct kv_get *get,
 		  int err);
 int kv_nl_get(struct sk_buff *skb, struct genl_info *info);
-/* get.c: process context, kv_replica.mutex held */
-int kv_get_find(const struct kv_store *store, struct kv_get *get,
-		kv_found found, void *context);
+int kv_nl_value(struct sk_buff *skb, struct genl_info *info);
+/* get.c: process context, kv_replica.mutex held; they may rest */
+int kv_get_find(struct kv_store *store, struct kv_get *get, kv_found found,
+		void *context);
 int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 		  u32 seq);
 
@@ -422,8 +583,10 @@ int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb);
 struct paxos_kv *kv_user_new(struct kv_replica *replica);
 int kv_user_error(struct kv_replica *replica);
 void kv_page_clear(struct paxos_kv_page *page);
-bool kv_page_add(struct paxos_kv_page *page, const struct kv_pair *pair,
-		 u16 operation);
+bool kv_filling_add(struct kv_filling *filling, const struct kv_pair *pair,
+		    u16 operation);
+bool kv_filling_found(void *filling, const struct kv_pair *pair);
+int kv_filling_error(const struct kv_filling *filling);
 int kv_user_numbers(struct paxos_kv *kv, enum kv_type type, u64 number,
 		    u64 *lease, u32 timeout_ms);
 /* user.c: any context but hard interrupt */
@@ -433,7 +596,7 @@ int kv_user_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
 /* listen.c: process context */
 void kv_listeners_close(struct paxos_kv *kv);
 /* listen.c: process context, kv_replica.mutex held */
-void kv_listeners_tell(struct kv_replica *replica, bool over);
+void kv_listeners_wake(struct kv_replica *replica);
 
 /* keep.c: process context */
 void kv_keeper_init(struct paxos_keeper *keeper, struct paxos_kv *kv,
@@ -472,6 +635,8 @@ void kv_held_remove(struct paxos_lock *lock);
 void kv_held_applied(struct kv_replica *replica, u64 slot);
 void kv_held_loaded(struct kv_replica *replica);
 
+/* history.c: process context */
+void kv_history_sweep_work(struct work_struct *work);
 /* history.c: process context, kv_replica.mutex held */
 void kv_history_applied(struct kv_replica *replica,
 			const struct kv_result *result);
@@ -482,6 +647,8 @@ int kv_nl_watch(struct sk_buff *skb, struct genl_info *info);
 /* watch.c: process context, kv_replica.mutex held */
 bool kv_watches_ask(struct kv_replica *replica);
 void kv_watches_start(struct kv_replica *replica);
-void kv_watches_tell(struct kv_replica *replica, bool over);
+void kv_watches_tell(struct kv_replica *replica);
+void kv_watches_tick(struct kv_replica *replica);
+void kv_watches_end(struct kv_replica *replica);
 
 #endif

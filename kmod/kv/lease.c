@@ -60,7 +60,7 @@ static int lease_answer(struct kv_replica *replica, const struct genl_info *info
 
 	lockdep_assert_held(&replica->mutex);
 	if (keys)
-		kv_lease_keys(lease, kv_pairs_found, &pairs);
+		kv_lease_keys(replica->store, lease, kv_pairs_found, &pairs);
 	err = kv_answer_new(&answer, replica->net, info->snd_portid,
 			    info->snd_seq, PAXOS_KV_CMD_LEASES,
 			    KV_ANSWER + pairs.size);
@@ -74,7 +74,7 @@ static int lease_answer(struct kv_replica *replica, const struct genl_info *info
 	pairs.skb = answer.skb;
 	pairs.size = 0;
 	if (!err && keys)
-		kv_lease_keys(lease, kv_pairs_found, &pairs);
+		kv_lease_keys(replica->store, lease, kv_pairs_found, &pairs);
 	if (WARN_ON_ONCE(err)) {
 		nlmsg_free(answer.skb);
 		return err;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/export.h>
+#include <linux/mm.h>
 #include "kv.h"
 
 /* linux/paxos_kv.h: how much a store may hold, and how full it is. */
@@ -51,6 +52,26 @@ int paxos_kv_info(struct paxos_kv *kv, struct paxos_kv_info *info)
 }
 EXPORT_SYMBOL_GPL(paxos_kv_info);
 
+/*
+ * May the limit become @bytes? The allocator rounds sizes up to a power of two, so
+ * a store can take twice what it counts. The limit may always be lowered.
+ */
+int kv_limit_check(struct kv_replica *replica, u64 bytes,
+		   struct netlink_ext_ack *extack)
+{
+	u64 ram = (u64)totalram_pages() << PAGE_SHIFT, present;
+
+	mutex_lock(&replica->mutex);
+	present = replica->store->limit;
+	mutex_unlock(&replica->mutex);
+	if (bytes <= max3(ram / 2, present, (u64)KV_LIMIT_DEFAULT))
+		return 0;
+	PAXOS_REFUSE_FMT(extack,
+			 "a store can take twice its limit, and this host has %llu MiB of RAM",
+			 ram >> 20);
+	return -EFBIG;
+}
+
 /**
  * paxos_kv_limit() - set how much a store may hold, on all hosts
  * @kv: the store
@@ -60,11 +81,13 @@ EXPORT_SYMBOL_GPL(paxos_kv_info);
  * @timeout_ms: as for paxos_kv_submit()
  *
  * Context: As paxos_kv_txn().
- * Return: As paxos_kv_txn(); -EINVAL: @bytes is 0.
+ * Return: As paxos_kv_txn(); -EINVAL: @bytes is 0; -EFBIG: it is higher than
+ * before, than 64 MiB and than half of this host's RAM.
  */
 int paxos_kv_limit(struct paxos_kv *kv, u64 bytes, u32 timeout_ms)
 {
-	return kv_user_numbers(kv, KV_LIMIT, bytes, NULL, timeout_ms);
+	return kv_limit_check(kv->replica, bytes, NULL) ?:
+	       kv_user_numbers(kv, KV_LIMIT, bytes, NULL, timeout_ms);
 }
 EXPORT_SYMBOL_GPL(paxos_kv_limit);
 

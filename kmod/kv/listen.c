@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <linux/delay.h>
 #include <linux/export.h>
 #include <linux/mm.h>
 #include <linux/sched/mm.h>
@@ -15,32 +16,23 @@
  * @watch: provided by the subsystem
  * @kv: the subsystem's store
  * @node: in &kv_replica.listeners until the watch has ended. kv_replica.mutex
- *        protects the fields from here to @position
+ *        protects the fields from here to @sleeper
  * @mine: in &paxos_kv.listeners
- * @position: the next event to look at
+ * @sleeper: its keys, and the next event to look at
  * @work: tells what happened; on the queue of @kv
- * @page: used by @work
- * @exact: watch @key alone, not all keys that begin with it
- * @key_len: of @key
- * @key: of @key_len bytes
+ * @page: used by @work; it has no memory until there is an event
+ * @key: the key or prefix
  */
 struct kv_listener {
 	struct paxos_kv_watch *watch;
 	struct paxos_kv *kv;
 	struct list_head node;
 	struct list_head mine;
-	struct kv_position position;
+	struct kv_sleeper sleeper;
 	struct work_struct work;
 	struct paxos_kv_page page;
-	bool exact;
-	u16 key_len;
-	u8 key[KV_KEY_MAX];
+	u8 key[];
 };
-
-static bool listener_found(void *context, const struct kv_pair *pair)
-{
-	return kv_page_add(context, pair, 0);
-}
 
 static void listener_drop(struct kv_listener *listener)
 {
@@ -49,14 +41,17 @@ static void listener_drop(struct kv_listener *listener)
 	lockdep_assert_held(&replica->mutex);
 	if (list_empty(&listener->node))
 		return;
+	kv_rouse(replica, &listener->sleeper);
 	list_del_init(&listener->node);
 	replica->n_watches--;
 }
 
 /* 1: there may be events; 0: there are none now; an error: the watch ends. */
-static int listener_collect(struct kv_listener *listener)
+static int listener_collect(struct kv_listener *listener,
+			    struct kv_filling *filling)
 {
 	struct kv_replica *replica = listener->kv->replica;
+	struct kv_sleeper *sleeper = &listener->sleeper;
 	int err = kv_user_error(replica);
 	int count;
 
@@ -64,33 +59,51 @@ static int listener_collect(struct kv_listener *listener)
 	kv_page_clear(&listener->page);
 	if (err)
 		return err;
-	if (listener->position.revision > replica->store->applied)
+	kv_rouse(replica, sleeper);
+	if (sleeper->position.revision > replica->store->applied) {
+		kv_sleep(replica, sleeper);
 		return 0;
-	count = kv_watch(replica->store, &listener->position, listener->key,
-			 listener->key_len, listener->exact, listener_found,
-			 &listener->page);
+	}
+	count = kv_watch(replica->store, &sleeper->position, &sleeper->span,
+			 kv_filling_found, filling);
+	if (!count && filling->refused)
+		return -EMSGSIZE;
 	return count < 0 ? count : 1;
+}
+
+/* False: there is no memory, and the page has none. */
+static bool listener_resize(struct kv_listener *listener, size_t size)
+{
+	struct paxos_kv_page *page = &listener->page;
+
+	kvfree(page->bytes);
+	page->bytes = size ? kvmalloc(size, GFP_KERNEL | __GFP_NOWARN) : NULL;
+	page->size = page->bytes ? size : 0;
+	return page->bytes;
 }
 
 /* Tell a part of the history. False: there is nothing more to tell for now. */
 static bool listener_tell(struct kv_listener *listener)
 {
 	struct kv_replica *replica = listener->kv->replica;
+	struct kv_filling filling = { listener->kv, &listener->page };
 	struct paxos_kv_watch *watch = listener->watch;
 	int there = 0;
 	u64 next;
 
 	mutex_lock(&replica->mutex);
 	if (!list_empty(&listener->node))
-		there = listener_collect(listener);
+		there = listener_collect(listener, &filling);
 	if (there < 0)
 		listener_drop(listener);
-	next = listener->position.revision;
+	next = listener->sleeper.position.revision;
 	mutex_unlock(&replica->mutex);
 	if (there > 0 && listener->page.count)
 		watch->events(watch, &listener->page, next);
 	else if (there < 0)
 		watch->end(watch, there);
+	else if (filling.need && !listener_resize(listener, max(filling.need, PAGE)))
+		msleep(KV_AGAIN_MS);
 	return there > 0;
 }
 
@@ -102,19 +115,28 @@ static void listener_work(struct work_struct *work)
 
 	while (listener_tell(listener))
 		cond_resched();
+	if (listener->page.size > PAGE)
+		listener_resize(listener, 0);
 	memalloc_noio_restore(noio);
 }
 
-/* Wake the listeners that may have events; if it is @over, wake all. */
-void kv_listeners_tell(struct kv_replica *replica, bool over)
+static void listener_wake(struct kv_replica *replica, struct kv_sleeper *sleeper)
+{
+	struct kv_listener *listener =
+		container_of(sleeper, struct kv_listener, sleeper);
+
+	queue_work(listener->kv->queue, &listener->work);
+}
+
+/* Wake all listeners: the store has ended, or was replaced. */
+void kv_listeners_wake(struct kv_replica *replica)
 {
 	struct kv_listener *listener;
 
 	lockdep_assert_held(&replica->mutex);
 	list_for_each_entry(listener, &replica->listeners, node) {
-		if (over ||
-		    listener->position.revision <= replica->store->applied)
-			queue_work(listener->kv->queue, &listener->work);
+		kv_rouse(replica, &listener->sleeper);
+		listener_wake(replica, &listener->sleeper);
 	}
 }
 
@@ -153,20 +175,18 @@ int paxos_kv_watch(struct paxos_kv *kv, struct paxos_kv_watch *watch,
 
 	if (key_len > KV_KEY_MAX || (!prefix && !key_len))
 		return -EINVAL;
-	listener = kzalloc(sizeof(*listener), GFP_NOIO);
+	listener = kzalloc(struct_size(listener, key, key_len), GFP_NOIO);
 	if (!listener)
 		return -ENOMEM;
-	listener->page.size = PAGE;
-	listener->page.bytes = kvmalloc(PAGE, GFP_NOIO);
-	if (!listener->page.bytes) {
-		kfree(listener);
-		return -ENOMEM;
-	}
 	listener->watch = watch;
 	listener->kv = kv;
 	INIT_WORK(&listener->work, listener_work);
-	listener->exact = !prefix;
-	listener->key_len = key_len;
+	listener->sleeper.wake = listener_wake;
+	listener->sleeper.span = (struct kv_span){
+		.key = listener->key,
+		.key_len = key_len,
+		.reach = prefix ? KV_REACH_PREFIX : KV_REACH_EXACT,
+	};
 	if (key_len)
 		memcpy(listener->key, key, key_len);
 	/* this host may have to apply entries that are already past */
@@ -178,7 +198,7 @@ int paxos_kv_watch(struct paxos_kv *kv, struct paxos_kv_watch *watch,
 	if (!err && replica->n_watches >= KV_WATCHES_MAX)
 		err = -EAGAIN;
 	if (!err) {
-		listener->position.revision =
+		listener->sleeper.position.revision =
 			revision ?: replica->store->applied + 1;
 		watch->listener = listener;
 		list_add_tail(&listener->node, &replica->listeners);

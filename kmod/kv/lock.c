@@ -119,7 +119,7 @@ static int ahead_look(struct queue *queue)
 	err = kv_user_error(replica);
 	if (!err)
 		err = kv_get_range(replica->store, &range, take_place, queue);
-	queue->revision = replica->store->applied;
+	queue->revision = range.at;
 	mutex_unlock(&replica->mutex);
 	return err;
 }
@@ -325,15 +325,9 @@ int paxos_elect(struct paxos_kv *kv, struct paxos_lock *lock, const char *name,
 }
 EXPORT_SYMBOL_GPL(paxos_elect);
 
-static bool take_first(void *context, const struct kv_pair *pair)
+static bool is_candidate(void *context, const struct kv_pair *pair)
 {
-	struct kv_pair *first = context;
-
-	if (!paxos_keys_owner(pair->key, pair->key_len, pair->lease))
-		return true;
-	if (!first->create || pair->create < first->create)
-		*first = *pair;
-	return true;
+	return paxos_keys_owner(pair->key, pair->key_len, pair->lease);
 }
 
 /**
@@ -357,7 +351,9 @@ int paxos_elected(struct paxos_kv *kv, const char *name, size_t name_len,
 	struct kv_replica *replica = kv->replica;
 	char prefix[PAXOS_LOCK_NAME_MAX + 32];
 	struct kv_range range = { .prefix = prefix };
-	struct kv_pair first = { .create = 0 };
+	const struct kv_choice choice = { .fits = is_candidate };
+	struct kv_filling filling = { kv, page };
+	struct kv_pair first;
 	int err;
 
 	kv_page_clear(page);
@@ -372,11 +368,9 @@ int paxos_elected(struct paxos_kv *kv, const char *name, size_t name_len,
 	mutex_lock(&replica->mutex);
 	err = kv_user_error(replica);
 	if (!err)
-		err = kv_get_range(replica->store, &range, take_first, &first);
-	if (!err && !first.create)
-		err = -ENOENT;
-	if (!err && !kv_page_add(page, &first, 0))
-		err = -ENOSPC;
+		err = kv_get_oldest(replica->store, &range, &choice, &first);
+	if (!err && !kv_filling_found(&filling, &first))
+		err = kv_filling_error(&filling);
 	mutex_unlock(&replica->mutex);
 	return err;
 }

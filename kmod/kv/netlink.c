@@ -13,6 +13,7 @@
 /* may be what comes right after the longest key */
 #define POLICY_END	{ .type = NLA_BINARY, .len = PAXOS_KV_KEY_MAX + 1 }
 #define POLICY_RESERVE	NLA_POLICY_MAX(NLA_U8, PAXOS_KV_RESERVE_ALL)
+#define POLICY_FLAG	NLA_POLICY_MAX(NLA_U8, 1)
 #define POLICY_SHOW	NLA_POLICY_MAX(NLA_U8, PAXOS_KV_SHOW_NONE)
 
 static const struct nla_policy item_policy[PAXOS_KV_A_ITEM_MAX + 1] = {
@@ -31,6 +32,8 @@ static const struct nla_policy txn_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_TIMEOUT] = POLICY_TIMEOUT,
 	[PAXOS_KV_A_ITEM] = NLA_POLICY_NESTED(item_policy),
 	[PAXOS_KV_A_RESERVE] = POLICY_RESERVE,
+	[PAXOS_KV_A_DATA] = { .type = NLA_BINARY },
+	[PAXOS_KV_A_LARGE] = POLICY_FLAG,
 };
 
 static const struct nla_policy grant_policy[PAXOS_KV_A_MAX + 1] = {
@@ -84,6 +87,16 @@ static const struct nla_policy get_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_END] = POLICY_END,
 	[PAXOS_KV_A_SHOW] = POLICY_SHOW,
 	[PAXOS_KV_A_TOTAL] = NLA_POLICY_MAX(NLA_U8, 1),
+	[PAXOS_KV_A_LARGE] = POLICY_FLAG,
+	[PAXOS_KV_A_OLDEST] = POLICY_FLAG,
+	[PAXOS_KV_A_UNLESS] = POLICY_KEY,
+};
+
+static const struct nla_policy value_policy[PAXOS_KV_A_MAX + 1] = {
+	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
+	[PAXOS_KV_A_REVISION] = { .type = NLA_U64 },
+	[PAXOS_KV_A_SUB] = { .type = NLA_U32 },
+	[PAXOS_KV_A_OFFSET] = { .type = NLA_U32 },
 };
 
 static const struct nla_policy watch_policy[PAXOS_KV_A_MAX + 1] = {
@@ -96,6 +109,7 @@ static const struct nla_policy watch_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_END] = POLICY_END,
 	[PAXOS_KV_A_BEFORE] = NLA_POLICY_MAX(NLA_U8, 1),
 	[PAXOS_KV_A_RESERVE] = POLICY_RESERVE,
+	[PAXOS_KV_A_LARGE] = POLICY_FLAG,
 };
 
 static const struct nla_policy leases_policy[PAXOS_KV_A_MAX + 1] = {
@@ -263,6 +277,12 @@ static const struct genl_ops family_ops[] = {
 		.policy = group_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_fence_get,
+	}, {
+		.cmd = PAXOS_KV_CMD_VALUE,
+		.flags = GENL_UNS_ADMIN_PERM,
+		.policy = value_policy,
+		.maxattr = PAXOS_KV_A_MAX,
+		.doit = kv_nl_value,
 	},
 };
 

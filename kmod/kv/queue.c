@@ -124,14 +124,12 @@ EXPORT_SYMBOL_GPL(paxos_queue_push);
  * struct choice - the first item that nobody has
  * @store: of the queue
  * @all: prefixes of the keys; an id is written after them
- * @create: the item's place; 0: no item was found
  * @id_len: of @id
  * @id: of the item
  */
 struct choice {
 	const struct kv_store *store;
 	struct keys all;
-	u64 create;
 	u16 id_len;
 	char id[PAXOS_QUEUE_NAME_MAX];
 };
@@ -154,21 +152,14 @@ static u16 id_of(const struct keys *all, const struct kv_pair *place)
 	return kv_name_fits(place->key + skip, id_len) ? id_len : 0;
 }
 
-static bool queue_choose(void *context, const struct kv_pair *place)
+static bool queue_fits(void *context, const struct kv_pair *place)
 {
 	struct choice *choice = context;
 	struct keys *all = &choice->all;
-	const u8 *id = place->key + all->order.len;
 	u16 id_len = id_of(all, place);
 
-	if (!id_len || (choice->create && place->create > choice->create) ||
-	    queue_has(choice->store, &all->claim, id, id_len) ||
-	    !queue_has(choice->store, &all->item, id, id_len))
-		return true;
-	choice->create = place->create;
-	choice->id_len = id_len;
-	memcpy(choice->id, id, id_len);
-	return true;
+	return id_len && queue_has(choice->store, &all->item,
+				   place->key + all->order.len, id_len);
 }
 
 /* Call @found for all items of the queue, as far as this host knows. */
@@ -193,11 +184,30 @@ static int queue_walk(struct kv_replica *replica, struct choice *choice,
 /* Choose an item that seems free; a transaction will find out whether it is. */
 static int queue_look(struct kv_replica *replica, struct choice *choice)
 {
+	const struct keys *all = &choice->all;
+	struct kv_range range = {
+		.prefix = all->order.bytes,
+		.prefix_len = all->order.len,
+	};
+	const struct kv_choice unclaimed = {
+		.unless = all->claim.bytes,
+		.unless_len = all->claim.len,
+		.fits = queue_fits,
+		.context = choice,
+	};
+	struct kv_pair place;
 	int err;
 
-	choice->create = 0;
-	err = queue_walk(replica, choice, queue_choose, choice);
-	return err ?: choice->create ? 0 : -ENOENT;
+	mutex_lock(&replica->mutex);
+	choice->store = replica->store;
+	err = kv_user_error(replica) ?:
+	      kv_get_oldest(replica->store, &range, &unclaimed, &place);
+	if (!err) {
+		choice->id_len = id_of(all, &place);
+		memcpy(choice->id, place.key + all->order.len, choice->id_len);
+	}
+	mutex_unlock(&replica->mutex);
+	return err;
 }
 
 /* 1: somebody else was faster. */
@@ -253,7 +263,7 @@ static int try_pop(struct paxos_kv *kv, const struct keys *keys, u32 ttl_ms,
  *          paxos_queue_keep() in time
  * @claim: filled, for paxos_queue_ack()
  * @page: emptied; then its only pair has the item. PAXOS_KV_PAGE_MIN is enough
- *        for any item
+ *        for any item that is not large: see paxos_kv_allow_large()
  * @timeout_ms: for each step, as for paxos_kv_submit()
  *
  * Context: Process context, sleeps; a fatal signal ends it. Not from done().
@@ -392,7 +402,8 @@ int paxos_queue_keep(struct paxos_kv *kv, const char *name, size_t name_len,
 
 	if (IS_ERR(keys))
 		return PTR_ERR(keys);
-	err = paxos_kv_keep(kv, claim->lease, timeout_ms);
+	err = paxos_kv_keep(kv, claim->lease, timeout_ms) ?:
+	      kv_overtaken_await(replica, timeout_ms);
 	if (!err) {
 		/* this host has applied the keep, and everything before it */
 		mutex_lock(&replica->mutex);

@@ -96,8 +96,11 @@ static void dump_room(struct netlink_callback *cb, const struct get_dump *dump)
 static bool pair_measured(void *context, const struct kv_pair *pair)
 {
 	struct get_dump *dump = context;
+	struct kv_pair shown = *pair;
 
-	dump->need = kv_pair_size(pair);
+	if (kv_pair_large(pair))
+		kv_pair_shorten(&shown);
+	dump->need = kv_pair_size(&shown);
 	return false;
 }
 
@@ -106,9 +109,10 @@ static int dump_parse(struct get_dump *dump, struct netlink_callback *cb)
 	struct nlattr **attrs = paxos_dump_attrs(cb);
 
 	if (attrs[PAXOS_KV_A_TIMEOUT] || attrs[PAXOS_KV_A_END] ||
-	    attrs[PAXOS_KV_A_SHOW] || attrs[PAXOS_KV_A_TOTAL]) {
+	    attrs[PAXOS_KV_A_SHOW] || attrs[PAXOS_KV_A_TOTAL] ||
+	    attrs[PAXOS_KV_A_OLDEST]) {
 		NL_SET_ERR_MSG(cb->extack,
-			       "a dump takes no timeout, end, show or total");
+			       "a dump takes no timeout, end, show, total or oldest");
 		return -EINVAL;
 	}
 	return kv_get_parse(attrs, cb->extack, &dump->get);
@@ -172,13 +176,19 @@ static bool get_found(void *context, const struct kv_pair *pair)
 {
 	struct get_message *message = context;
 	struct get_dump *dump = message->dump;
+	struct kv_pair shown = *pair;
 	void *header;
 
+	if (kv_pair_large(pair)) {
+		if (!dump->get.large)
+			return false;
+		kv_pair_shorten(&shown);
+	}
 	header = genlmsg_put(message->skb,
 			     NETLINK_CB(message->cb->skb).portid,
 			     message->cb->nlh->nlmsg_seq, &paxos_kv_family,
 			     NLM_F_MULTI, PAXOS_KV_CMD_GET);
-	if (!header || kv_pair_put(message->skb, pair, NULL, NULL)) {
+	if (!header || kv_pair_put(message->skb, &shown, NULL, NULL)) {
 		if (header)
 			genlmsg_cancel(message->skb, header);
 		return pair_measured(dump, pair);
@@ -193,7 +203,7 @@ static bool get_found(void *context, const struct kv_pair *pair)
 /* All pages are of the same revision as the first one. */
 static int dump_next(struct get_dump *dump, struct get_message *message)
 {
-	const struct kv_store *store = dump->replica->store;
+	struct kv_store *store = dump->replica->store;
 	struct kv_range *range = &dump->get.range;
 	u64 limit = range->limit;
 	int err;

@@ -6,6 +6,7 @@
 #include <linux/random.h>
 #include <linux/slab.h>
 #include <linux/user_namespace.h>
+#include <linux/vmalloc.h>
 #include <linux/wait_bit.h>
 #include "kv.h"
 
@@ -17,10 +18,19 @@
 #define EXPIRE_MIN	16
 #define EXPIRE_MS	5000	/* timeout for proposing the end of a lease */
 
-/* If there is no memory the slot waits, and no process is killed for it. */
+/*
+ * If there is no memory the slot waits, and no process is killed for it. Large
+ * values are not rounded up to a power of two.
+ */
+static void *store_memory(size_t size, gfp_t gfp)
+{
+	gfp |= __GFP_NOWARN | __GFP_RETRY_MAYFAIL;
+	return size > 2 * KV_ENTRY_MAX ? __vmalloc(size, gfp) : kvmalloc(size, gfp);
+}
+
 static void *store_alloc(size_t size)
 {
-	return kvmalloc(size, GFP_KERNEL | __GFP_NOWARN | __GFP_RETRY_MAYFAIL);
+	return store_memory(size, GFP_KERNEL);
 }
 
 /*
@@ -30,8 +40,7 @@ static void *store_alloc(size_t size)
  */
 static void *charged_alloc(size_t size)
 {
-	return kvmalloc(size, GFP_KERNEL_ACCOUNT | __GFP_NOWARN |
-			      __GFP_RETRY_MAYFAIL);
+	return store_memory(size, GFP_KERNEL_ACCOUNT);
 }
 
 static void store_free(void *memory)
@@ -39,32 +48,9 @@ static void store_free(void *memory)
 	kvfree(memory);
 }
 
-static void store_rest(void)
-{
-	cond_resched();
-}
-
 u64 kv_now_ms(void)
 {
 	return ktime_to_ms(ktime_get_boottime());
-}
-
-struct kv_store *kv_store_new(bool foreign)
-{
-	struct kv_store *store = kmalloc(sizeof(*store), GFP_KERNEL);
-
-	if (!store)
-		return NULL;
-	kv_store_init(store, foreign ? charged_alloc : store_alloc, store_free,
-		      get_random_u64());
-	store->rest = store_rest;
-	return store;
-}
-
-void kv_store_free(struct kv_store *store)
-{
-	kv_store_clear(store);
-	kfree(store);
 }
 
 static u64 lease_time(const struct kv_lease *lease, u64 begun)
@@ -73,18 +59,36 @@ static u64 lease_time(const struct kv_lease *lease, u64 begun)
 }
 
 /*
- * The time of a lease begins when the grant or keep is applied here, so the
+ * The time of a lease begins when the grant or keep is seen here, so the
  * lease never ends too early. It still wakes when it was to wake before, and is
  * put off then.
  */
 static void lease_begin(struct kv_store *store, struct kv_lease *lease)
 {
-	if (!lease)
-		return;
 	lease->deadline = lease_time(lease, kv_now_ms());
 	/* a keep has beaten its end, for which somebody may wait */
 	if (lease->wake > lease->deadline)
 		kv_lease_wake(store, lease, lease->deadline);
+}
+
+/* Set its context to the replica when it becomes that one's store. */
+struct kv_store *kv_store_new(bool foreign)
+{
+	struct kv_store *store = kmalloc(sizeof(*store), GFP_KERNEL);
+
+	if (!store)
+		return NULL;
+	kv_store_init(store, foreign ? charged_alloc : store_alloc, store_free);
+	store->rest = kv_store_rest;
+	store->renew = lease_begin;
+	return store;
+}
+
+void kv_store_free(struct kv_store *store)
+{
+	store->context = NULL;
+	kv_store_clear(store);
+	kfree(store);
 }
 
 /* When the time of @lease is over, as far as this host knows. */
@@ -99,8 +103,8 @@ static void give_up(struct kv_replica *replica)
 {
 	lockdep_assert_held(&replica->mutex);
 	kv_calls_end(replica, NULL, NULL);
-	kv_watches_tell(replica, true);
-	kv_listeners_tell(replica, true);
+	kv_watches_end(replica);
+	kv_listeners_wake(replica);
 }
 
 /* From now on this host cannot use anything of the group. */
@@ -153,18 +157,16 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 		replica_stop(replica, -EDQUOT);
 		goto out;
 	}
-	if (!err && !result.status &&
-	    (result.type == KV_GRANT || result.type == KV_KEEP ||
-	     result.type == KV_RETIME))
-		lease_begin(replica->store,
-			    kv_lease_find(replica->store, result.lease));
 	if (!err && !result.status && result.lease)
 		kv_renew_applied(replica, &result);
 	if (!err && result.deleted)
 		kv_held_applied(replica, slot);
-	kv_watches_tell(replica, false);
-	kv_listeners_tell(replica, false);
-	kv_history_applied(replica, &result);
+	if (!err)
+		kv_wake_applied(replica);
+	kv_watches_tell(replica);
+	/* all that may have rested */
+	if (!replica->error)
+		kv_history_applied(replica, &result);
 out:
 	mutex_unlock(&replica->mutex);
 }
@@ -263,13 +265,13 @@ static int lease_expire(struct kv_replica *replica, struct kv_lease *lease,
  * host's lease begins anew instead of ending while fencing is suspended.
  *
  * However many leases there are, only those whose wake time has come are looked
- * at.
+ * at. It may rest.
  */
 static void watch_leases(struct kv_replica *replica, bool leads)
 {
 	struct kv_lease *lease;
 	u64 now = kv_now_ms();
-	u32 ended = 0;
+	u32 ended = 0, steps = 0;
 	u64 wake;
 
 	if (replica->anew || (leads ? !replica->led : !replica->quorum))
@@ -288,7 +290,7 @@ static void watch_leases(struct kv_replica *replica, bool leads)
 			wake = now + EXPIRE_MS;
 		}
 		kv_lease_wake(replica->store, lease, wake);
-		cond_resched();
+		kv_step(replica->store, &steps, 1);
 	}
 }
 
@@ -305,18 +307,22 @@ static void replica_tick(struct work_struct *work)
 		return;
 	}
 	mutex_lock(&replica->mutex);
+	if (!replica->error && !halted) {
+		watch_leases(replica, leads);
+		kv_watches_tick(replica);
+	}
+	/* those two may have rested */
 	if (!replica->error) {
-		if (halted) {
+		if (halted)
 			give_up(replica);
-		} else {
-			watch_leases(replica, leads);
+		else
 			kv_renew_tick(replica);
-		}
 		kv_reserve_tick(replica);
 		kv_history_tick(replica, leads);
 		replica->led = leads;
-		kv_watches_tell(replica, false);
 		kv_waiters_tell(replica, halted ? -EBADMSG : 0);
+		kv_calls_tick(replica);
+		kv_upload_kick(replica);
 	}
 	mutex_unlock(&replica->mutex);
 	queue_delayed_work(replica->queue, &replica->tick,
@@ -330,6 +336,7 @@ static void replica_free(struct kref *refs)
 
 	if (replica->store)
 		kv_store_free(replica->store);
+	kvfree(replica->upload.bytes);
 	kfree(replica);
 }
 
@@ -353,18 +360,21 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 	mutex_init(&replica->mutex);
 	mutex_init(&replica->fence_mutex);
 	spin_lock_init(&replica->lock);
-	INIT_LIST_HEAD(&replica->watches);
+	INIT_LIST_HEAD(&replica->starting);
+	INIT_LIST_HEAD(&replica->woken);
 	INIT_LIST_HEAD(&replica->listeners);
 	INIT_LIST_HEAD(&replica->waiters);
 	INIT_LIST_HEAD(&replica->calls);
-	kv_index_init(&replica->held, get_random_u64());
+	kv_batch_init(&replica->batch);
+	kv_upload_init(&replica->upload);
+	INIT_WORK(&replica->sweep, kv_history_sweep_work);
 	INIT_DELAYED_WORK(&replica->tick, replica_tick);
 	INIT_WORK(&replica->catch_up, kv_catch_up);
 	replica->instance = get_random_u64();
 	replica->store = kv_store_new(replica->foreign);
 	/* a queue of its own: other stores cannot delay its leases */
 	replica->queue = alloc_workqueue("paxos_kv_%u",
-					 WQ_MEM_RECLAIM | WQ_UNBOUND, 2, group);
+					 WQ_MEM_RECLAIM | WQ_UNBOUND, 4, group);
 	handle = replica->store && replica->queue ?
 		paxos_open(net, group, 1, &replica_ops, replica, 0) :
 		ERR_PTR(-ENOMEM);
@@ -374,7 +384,10 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 		kv_replica_put(replica);
 		return ERR_CAST(handle);
 	}
+	mutex_lock(&replica->mutex);
 	replica->handle = handle;
+	replica->store->context = replica;
+	mutex_unlock(&replica->mutex);
 	queue_delayed_work(replica->queue, &replica->tick, 0);
 	return replica;
 }
@@ -397,6 +410,8 @@ static void replica_close(struct kv_replica *replica)
 	/* pairs with kv_replica_enter() */
 	smp_mb();
 	wait_var_event(&replica->users, !atomic_read(&replica->users));
+	hrtimer_cancel(&replica->batch.timer);
+	kv_upload_kick(replica);
 	destroy_workqueue(replica->queue);
 	paxos_close(replica->handle);
 	kv_replica_put(replica);

@@ -7,12 +7,13 @@
 struct kv_rank kv_rank_of(u8 reserve, u64 kept)
 {
 	static const struct kv_rank ranks[] = {
-		[PAXOS_KV_RESERVE_PLACES] = { KV_PLACES_ASKED, 0 },
-		[PAXOS_KV_RESERVE_HALF] = { KV_PLACES_ASKED, KV_RESERVES / 2 },
-		[PAXOS_KV_RESERVE_ALL] = { KV_PLACES_ALL, KV_RESERVES },
+		[PAXOS_KV_RESERVE_PLACES] = { 0, KV_PLACES_ASKED, 0 },
+		[PAXOS_KV_RESERVE_HALF] = { 0, KV_PLACES_ASKED, KV_RESERVES / 2 },
+		[PAXOS_KV_RESERVE_ALL] = { 0, KV_PLACES_ALL, KV_RESERVES },
 	};
 	struct kv_rank rank = ranks[reserve];
 
+	rank.kept = kept;
 	if (kept && !reserve)
 		rank.places = kept & KV_LEASE_CHOSEN ? KV_PLACES_KEEP_CHOSEN :
 						       KV_PLACES_KEEP;

@@ -131,14 +131,22 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	}
 	mutex_lock(&replica->mutex);
 	old = replica->store;
+	for (replica->replacing = true; old->resting; ) {
+		mutex_unlock(&replica->mutex);
+		msleep(KV_AGAIN_MS);
+		mutex_lock(&replica->mutex);
+	}
+	replica->replacing = false;
 	replica->store = store;
+	store->context = old->context;
 	last = !old->views;
 	replica->anew = true;
 	replica->caught_up = false;
 	kv_calls_loaded(replica, slot);
 	kv_held_loaded(replica);
-	kv_watches_tell(replica, true);
-	kv_listeners_tell(replica, false);
+	kv_watches_end(replica);
+	kv_listeners_wake(replica);
+	replica->told = store->applied;
 	mutex_unlock(&replica->mutex);
 	if (last)
 		kv_store_free(old);

@@ -28,15 +28,18 @@ void kv_page_clear(struct paxos_kv_page *page)
 }
 
 /* False: there is no room for this pair, nor for any after it. */
-bool kv_page_add(struct paxos_kv_page *page, const struct kv_pair *pair,
-		 u16 operation)
+bool kv_filling_add(struct kv_filling *filling, const struct kv_pair *pair,
+		    u16 operation)
 {
+	struct paxos_kv_page *page = filling->page;
 	struct paxos_kv_pair *copy = page->bytes + page->used;
 	size_t len = (size_t)pair->key_len + pair->value_len;
 	size_t size = ALIGN(sizeof(*copy) + len, sizeof(u64));
 	u8 *bytes = (u8 *)(copy + 1);
 
-	if (page->more || size > page->size - page->used) {
+	filling->refused = kv_pair_large(pair) && !filling->kv->large;
+	if (page->more || filling->refused || size > page->size - page->used) {
+		filling->need = size;
 		page->more = true;
 		return false;
 	}
@@ -57,6 +60,20 @@ bool kv_page_add(struct paxos_kv_page *page, const struct kv_pair *pair,
 	page->used += size;
 	page->count++;
 	return true;
+}
+
+/* kv_found */
+bool kv_filling_found(void *filling, const struct kv_pair *pair)
+{
+	return kv_filling_add(filling, pair, 0);
+}
+
+/* Why the page has not taken even the first pair; or 0. */
+int kv_filling_error(const struct kv_filling *filling)
+{
+	if (filling->page->count || !filling->need)
+		return 0;
+	return filling->refused ? -EMSGSIZE : -ENOSPC;
 }
 
 /*
@@ -147,27 +164,36 @@ void paxos_kv_close(struct paxos_kv *kv)
 }
 EXPORT_SYMBOL_GPL(paxos_kv_close);
 
-static bool read_found(void *context, const struct kv_pair *pair)
+/**
+ * paxos_kv_allow_large() - take values of more than PAXOS_KV_SMALL_MAX bytes
+ * @kv: the store, before anything is read or watched
+ *
+ * Without this, a read or a watch that meets such a value fails with -EMSGSIZE,
+ * and the pairs that a transaction finds end before it. PAXOS_KV_PAGE_LARGE is
+ * enough for any pair.
+ *
+ * Context: Any.
+ */
+void paxos_kv_allow_large(struct paxos_kv *kv)
 {
-	return kv_page_add(context, pair, 0);
+	kv->large = true;
 }
+EXPORT_SYMBOL_GPL(paxos_kv_allow_large);
 
 static int read_one(const struct kv_store *store,
-		    const struct paxos_kv_query *query,
-		    struct paxos_kv_page *page)
+		    const struct paxos_kv_query *query, struct kv_filling *filling)
 {
 	struct kv_pair pair;
 	int err;
 
 	err = kv_get(store, query->key, query->key_len, query->revision, &pair);
-	if (err)
-		return err;
-	return kv_page_add(page, &pair, 0) ? 0 : -ENOSPC;
+	if (!err)
+		kv_filling_found(filling, &pair);
+	return err;
 }
 
-static int read_range(const struct kv_store *store,
-		      const struct paxos_kv_query *query,
-		      struct paxos_kv_page *page)
+static int read_range(struct kv_store *store, const struct paxos_kv_query *query,
+		      struct kv_filling *filling)
 {
 	struct kv_range range = {
 		.prefix = query->key,
@@ -179,15 +205,17 @@ static int read_range(const struct kv_store *store,
 	};
 	int err;
 
-	err = kv_get_range(store, &range, read_found, page);
-	page->more = range.more;
-	return err ?: range.more && !range.count ? -ENOSPC : 0;
+	err = kv_get_range(store, &range, kv_filling_found, filling);
+	filling->page->more = range.more;
+	return err;
 }
 
-static int read_page(struct kv_replica *replica, struct paxos_kv_query *query,
+static int read_page(struct paxos_kv *kv, struct paxos_kv_query *query,
 		     struct paxos_kv_page *page)
 {
-	const struct kv_store *store = replica->store;
+	struct kv_filling filling = { kv, page };
+	struct kv_replica *replica = kv->replica;
+	struct kv_store *store = replica->store;
 	int err;
 
 	lockdep_assert_held(&replica->mutex);
@@ -196,8 +224,9 @@ static int read_page(struct kv_replica *replica, struct paxos_kv_query *query,
 		return err;
 	if (!query->revision)
 		query->revision = store->applied;
-	return query->prefix ? read_range(store, query, page) :
-			       read_one(store, query, page);
+	err = query->prefix ? read_range(store, query, &filling) :
+			      read_one(store, query, &filling);
+	return err ?: kv_filling_error(&filling);
 }
 
 /**
@@ -215,6 +244,7 @@ static int read_page(struct kv_replica *replica, struct paxos_kv_query *query,
  * Return: 0, or
  * * -ENOENT: no such key
  * * -ENOSPC: @page is too small for the first pair
+ * * -EMSGSIZE: the first pair is large: see paxos_kv_allow_large()
  * * -ESTALE: the revision was compacted
  * * -ERANGE: the revision does not exist yet
  * * -ENOLINK: no quorum answered in time
@@ -245,7 +275,7 @@ int paxos_kv_read(struct paxos_kv *kv, struct paxos_kv_query *query,
 			return kv_user_error(replica) ?: err;
 	}
 	mutex_lock(&replica->mutex);
-	err = read_page(replica, query, page);
+	err = read_page(kv, query, page);
 	mutex_unlock(&replica->mutex);
 	return err;
 }
@@ -305,7 +335,8 @@ static int write_items(struct kv_writer *writer,
  * @request: provided by the caller, with done() set, and page if it has a get
  * @items: copied before this returns, with everything to which they point
  * @n_items: how many @items there are
- * @gfp: for memory; GFP_ATOMIC if the caller must not sleep
+ * @gfp: for memory; GFP_ATOMIC if the caller must not sleep, which a large
+ *       transaction is likely to fail with
  * @timeout_ms: the request ends after this time at the latest, unless it was
  *              chosen and this host has yet to apply it
  *
@@ -328,15 +359,16 @@ int paxos_kv_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
 	struct kv_writer writer = { .section = KV_IF };
 	int err;
 
-	if (size > KV_ENTRY_MAX)
+	writer.large = size > KV_ENTRY_MAX;
+	if (writer.large && (size > KV_TXN_MAX || kv_level(kv->replica) < 4))
 		return -EMSGSIZE;
-	writer.bytes = kmalloc(size, gfp);
+	writer.bytes = kv_memory(size, gfp);
 	if (!writer.bytes)
 		return -ENOMEM;
 	err = write_items(&writer, items, n_items);
 	if (!err)
 		err = request_submit(kv, request, &writer, 0, gfp, timeout_ms);
-	kfree(writer.bytes);
+	kvfree(writer.bytes);
 	return err;
 }
 EXPORT_SYMBOL_GPL(paxos_kv_submit);
@@ -545,6 +577,9 @@ EXPORT_SYMBOL_GPL(paxos_kv_grant);
  * @lease: id of the lease
  * @timeout_ms: as for paxos_kv_submit()
  *
+ * It does not wait for long work on earlier entries, so this host may not have
+ * applied those when it returns.
+ *
  * Context: As paxos_kv_txn().
  * Return: As paxos_kv_txn(); -EKEYEXPIRED: the lease has ended.
  */
@@ -581,7 +616,7 @@ EXPORT_SYMBOL_GPL(paxos_kv_revoke);
  */
 int paxos_kv_compact(struct paxos_kv *kv, u64 revision, u32 timeout_ms)
 {
-	return kv_user_numbers(kv, kv_call_new(kv->replica) ?
+	return kv_user_numbers(kv, kv_level(kv->replica) >= 2 ?
 				   KV_COMPACT_BELOW : KV_COMPACT,
 			       revision, NULL, timeout_ms);
 }

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <linux/jiffies.h>
 #include <linux/minmax.h>
 #include <linux/slab.h>
 #include <linux/string.h>
@@ -12,57 +11,55 @@
  * told so.
  */
 #define WATCH_MAX_MS	60000U
+#define ANSWER_STEPS	32	/* for kv_step(): a look and an answer */
 
-/* Events for the answer of a watch, or their size. */
-struct events {
-	const struct kv_watch *watch;
-	struct kv_pairs pairs;
+/**
+ * struct kv_watch - a netlink command that waits for something to happen
+ * @sleeper: its keys, which are in @key, and its position
+ * @turn: in &kv_replica.watches
+ * @node: in &kv_replica.starting, in &kv_replica.woken, or in no list
+ * @until: when its time is over, in kv_now_ms()
+ * @request: header of the command
+ * @asked: a barrier is under way that will tell where it begins
+ * @before: show the pairs before, too
+ * @large: as in struct kv_answer
+ * @key: followed by the end of the range
+ */
+struct kv_watch {
+	struct kv_sleeper sleeper;
+	struct kv_node turn;
+	struct list_head node;
+	u64 until;
+	struct nlmsghdr request;
+	bool asked;
+	bool before;
+	bool large;
+	u8 key[];
 };
 
-static int key_order(const struct kv_pair *pair, const u8 *key, u16 len)
-{
-	return memcmp(pair->key, key, min(pair->key_len, len)) ?:
-	       (int)pair->key_len - (int)len;
-}
-
-/* Is the key within a range that has an end? */
-static bool watch_covers(const struct kv_watch *watch,
-			 const struct kv_pair *pair)
-{
-	const u8 *end = watch->key + watch->key_len;
-
-	return key_order(pair, watch->key, watch->key_len) >= 0 &&
-	       (!watch->end_len || key_order(pair, end, watch->end_len) < 0);
-}
-
-static bool watch_found(void *context, const struct kv_pair *pair)
-{
-	struct events *events = context;
-
-	if (events->watch->ends && !watch_covers(events->watch, pair))
-		return true;
-	return kv_pairs_found(&events->pairs, pair);
-}
+#define turn_watch(at)	container_of(at, struct kv_watch, turn)
 
 /* Look at a part of the history, from @position on. */
 static int watch_look(struct kv_replica *replica, struct kv_watch *watch,
-		      struct kv_position *position, struct events *events)
+		      struct kv_position *position, struct kv_pairs *pairs)
 {
-	events->watch = watch;
-	events->pairs.history = watch->before ? replica->store : NULL;
-	events->pairs.size = 0;
-	return kv_watch(replica->store, position, watch->key,
-			watch->ends ? 0 : watch->key_len, watch->exact,
-			watch_found, events);
+	int count;
+
+	pairs->history = watch->before ? replica->store : NULL;
+	pairs->large = watch->large;
+	pairs->size = 0;
+	count = kv_watch(replica->store, position, &watch->sleeper.span,
+			 kv_pairs_found, pairs);
+	return !count && pairs->refused ? -EMSGSIZE : count;
 }
 
 static int answer_new(const struct kv_replica *replica,
-		      const struct kv_watch *watch, const struct events *events,
+		      const struct kv_watch *watch, const struct kv_pairs *pairs,
 		      struct kv_answer *answer)
 {
 	return kv_answer_new(answer, replica->net, watch->request.nlmsg_pid,
 			     watch->request.nlmsg_seq, PAXOS_KV_CMD_WATCH,
-			     KV_ANSWER + events->pairs.size);
+			     KV_ANSWER + pairs->size);
 }
 
 /*
@@ -70,40 +67,42 @@ static int answer_new(const struct kv_replica *replica,
  * asks for the same again.
  */
 static int watch_answer(struct kv_replica *replica, struct kv_watch *watch,
-			bool over)
+			bool over, u32 *steps)
 {
-	struct events events = { .pairs.size = 0 };
-	struct kv_position next = watch->position;
+	struct kv_position *position = &watch->sleeper.position;
+	struct kv_pairs pairs = { .size = 0 };
+	struct kv_position next = *position;
 	struct kv_answer answer;
 	int err = 0;
 
 	if (next.revision)
-		err = watch_look(replica, watch, &next, &events);
+		err = watch_look(replica, watch, &next, &pairs);
 	/* if the time is over, the user hears of an error when asking again */
 	if (err < 0 && !over)
 		return err;
-	if (!events.pairs.size)
-		watch->position = next;
-	if (!events.pairs.size && !over)
+	if (!pairs.size)
+		*position = next;
+	if (!pairs.size && !over)
 		return 0;
-	err = answer_new(replica, watch, &events, &answer);
+	err = answer_new(replica, watch, &pairs, &answer);
 	/* if there is no memory for more, the user is told to ask again */
 	if (err && over) {
-		events.pairs.size = 0;
-		err = answer_new(replica, watch, &events, &answer);
+		pairs.size = 0;
+		err = answer_new(replica, watch, &pairs, &answer);
 	}
 	if (err)
 		return err;
-	events.pairs.skb = answer.skb;
-	if (events.pairs.size)
-		watch_look(replica, watch, &watch->position, &events);
+	pairs.skb = answer.skb;
+	if (pairs.size)
+		watch_look(replica, watch, position, &pairs);
 	err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_REVISION,
-				watch->position.revision, PAXOS_KV_A_PAD) ?:
-	      nla_put_u32(answer.skb, PAXOS_KV_A_SUB, watch->position.sub);
+				position->revision, PAXOS_KV_A_PAD) ?:
+	      nla_put_u32(answer.skb, PAXOS_KV_A_SUB, position->sub);
 	if (WARN_ON_ONCE(err)) {
 		nlmsg_free(answer.skb);
 		return err;
 	}
+	*steps += pairs.size / 256;
 	return kv_answer_send(&answer) ?: 1;
 }
 
@@ -116,32 +115,115 @@ static void watch_drop(struct kv_replica *replica, struct kv_watch *watch,
 	if (err)
 		kv_refuse(&extack, err);
 	kv_answer_end(replica->net, &watch->request, err, &extack);
+	kv_rouse(replica, &watch->sleeper);
+	kv_tree_remove(&replica->watches, &watch->turn, NULL);
 	list_del(&watch->node);
 	replica->n_watches--;
 	kfree(watch);
 }
 
-/*
- * Answer the watches that have events or whose time is over; if there is no
- * memory, do it at the next tick. A waiting watch is near the end of history.
- * If a compaction reaches it, it is told when it asks again.
- */
-void kv_watches_tell(struct kv_replica *replica, bool over)
+static int turn_order(const struct kv_node *node, const void *until)
 {
-	struct kv_watch *watch, *next;
-	bool late;
+	return kv_order_numbers(turn_watch(node)->until, *(const u64 *)until);
+}
+
+static void watch_until(struct kv_replica *replica, struct kv_watch *watch,
+			u64 until)
+{
+	watch->until = until;
+	kv_tree_insert(&replica->watches, &watch->turn, turn_order, &until, NULL);
+}
+
+static void watch_wake(struct kv_replica *replica, struct kv_sleeper *sleeper)
+{
+	list_move_tail(&container_of(sleeper, struct kv_watch, sleeper)->node,
+		       &replica->woken);
+}
+
+/*
+ * Answer @watch if it has events or its time is @over, or let it go on waiting. A
+ * watch that has met an error is told so when it asks again. If there is no memory
+ * for any answer, the next tick tries again.
+ */
+static void watch_serve(struct kv_replica *replica, struct kv_watch *watch,
+			bool over, u32 *steps)
+{
+	struct kv_sleeper *sleeper = &watch->sleeper;
 	int err;
 
+	kv_rouse(replica, sleeper);
+	list_del_init(&watch->node);
+	err = watch_answer(replica, watch, over, steps);
+	if (err < 0 && err != -ENOBUFS && !over)
+		err = watch_answer(replica, watch, true, steps);
+	/* after a lost answer it has passed events that nobody saw */
+	if (err == 1 || err == -ENOBUFS) {
+		watch_drop(replica, watch, min(err, 0));
+	} else if (err) {
+		kv_tree_remove(&replica->watches, &watch->turn, NULL);
+		watch_until(replica, watch, kv_now_ms() + 1);
+	} else if (sleeper->position.revision <= replica->store->applied) {
+		watch_wake(replica, sleeper);
+	} else {
+		kv_sleep(replica, sleeper);
+	}
+}
+
+/* Answer the watches that were woken. It may rest. */
+void kv_watches_tell(struct kv_replica *replica)
+{
+	struct kv_watch *watch;
+	u32 steps = 0;
+
 	lockdep_assert_held(&replica->mutex);
-	list_for_each_entry_safe(watch, next, &replica->watches, node) {
-		late = over || time_after_eq(jiffies, watch->until);
-		if (!late &&
-		    watch->position.revision > replica->store->applied)
-			continue;
-		err = watch_answer(replica, watch, late);
-		/* after a lost answer it has passed events that nobody saw */
-		if (err == 1 || err == -ENOBUFS || over)
-			watch_drop(replica, watch, min(err, 0));
+	while ((watch = list_first_entry_or_null(&replica->woken, struct kv_watch,
+						 node))) {
+		watch_serve(replica, watch, false, &steps);
+		kv_step(replica->store, &steps, ANSWER_STEPS);
+	}
+}
+
+/* Answer those whose time is over. It may rest. */
+void kv_watches_tick(struct kv_replica *replica)
+{
+	u64 now = kv_now_ms();
+	struct kv_node *first;
+	u32 steps = 0;
+
+	lockdep_assert_held(&replica->mutex);
+	while ((first = kv_tree_end(replica->watches.root, 0)) &&
+	       turn_watch(first)->until <= now) {
+		watch_serve(replica, turn_watch(first), true, &steps);
+		kv_step(replica->store, &steps, ANSWER_STEPS);
+	}
+}
+
+/* Answer all watches, with what they have. */
+void kv_watches_end(struct kv_replica *replica)
+{
+	struct kv_watch *watch;
+	u32 steps = 0;
+
+	lockdep_assert_held(&replica->mutex);
+	while (replica->watches.root) {
+		watch = turn_watch(replica->watches.root);
+		kv_rouse(replica, &watch->sleeper);
+		watch_drop(replica, watch,
+			   min(watch_answer(replica, watch, true, &steps), 0));
+		cond_resched();
+	}
+}
+
+/* @watch has seen all that was applied, or does not know where to begin. */
+static void watch_wait(struct kv_replica *replica, struct kv_watch *watch)
+{
+	watch_until(replica, watch, watch->until);
+	replica->n_watches++;
+	if (watch->sleeper.position.revision) {
+		kv_sleep(replica, &watch->sleeper);
+	} else {
+		list_add_tail(&watch->node, &replica->starting);
+		kv_barrier_ask(replica);
 	}
 }
 
@@ -152,6 +234,8 @@ void kv_watches_tell(struct kv_replica *replica, bool over)
 static int watch_begin(struct kv_replica *replica, struct kv_watch *watch,
 		       bool wait, u8 places, struct netlink_ext_ack *extack)
 {
+	struct kv_position *position = &watch->sleeper.position;
+	u32 steps = 0;
 	u64 first;
 	bool more;
 	int err, over;
@@ -160,24 +244,20 @@ static int watch_begin(struct kv_replica *replica, struct kv_watch *watch,
 		/* all of the history at once would delay apply() */
 		mutex_lock(&replica->mutex);
 		over = replica->error;
-		if (!watch->position.revision && replica->caught_up &&
+		if (!position->revision && replica->caught_up &&
 		    replica->quorum)
-			watch->position.revision = replica->store->applied + 1;
+			position->revision = replica->store->applied + 1;
 		if (!over && replica->n_watches >= KV_WATCHES_MAX + places)
 			over = -EAGAIN;
-		err = over ?: watch_answer(replica, watch, false);
+		err = over ?: watch_answer(replica, watch, false, &steps);
 		first = replica->store->watched;
-		more = !err && watch->position.revision &&
-		       watch->position.revision <= replica->store->applied;
+		more = !err && position->revision &&
+		       position->revision <= replica->store->applied;
 		/* it has to be found out where "now" is, so that waits */
-		if (!err && !more && !wait && watch->position.revision)
-			err = watch_answer(replica, watch, true);
-		if (!err && !more) {
-			list_add_tail(&watch->node, &replica->watches);
-			replica->n_watches++;
-			if (!watch->position.revision)
-				kv_barrier_ask(replica);
-		}
+		if (!err && !more && !wait && position->revision)
+			err = watch_answer(replica, watch, true, &steps);
+		if (!err && !more)
+			watch_wait(replica, watch);
 		mutex_unlock(&replica->mutex);
 		cond_resched();
 	} while (more);
@@ -199,33 +279,36 @@ static int watch_begin(struct kv_replica *replica, struct kv_watch *watch,
 bool kv_watches_ask(struct kv_replica *replica)
 {
 	struct kv_watch *watch;
-	bool any = false;
 
 	lockdep_assert_held(&replica->mutex);
-	list_for_each_entry(watch, &replica->watches, node) {
-		if (watch->position.revision)
-			continue;
+	list_for_each_entry(watch, &replica->starting, node)
 		watch->asked = true;
-		any = true;
-	}
-	return any;
+	return !list_empty(&replica->starting);
 }
 
-/* Everything that was chosen before the question is here, and perhaps more. */
+/*
+ * Everything that was chosen before the question is here, and perhaps more. It may
+ * rest.
+ */
 void kv_watches_start(struct kv_replica *replica)
 {
-	struct kv_watch *watch;
+	struct kv_watch *watch, *next;
 
 	lockdep_assert_held(&replica->mutex);
 	replica->caught_up = true;
-	list_for_each_entry(watch, &replica->watches, node)
-		if (watch->asked && !watch->position.revision)
-			watch->position.revision = replica->question.slot + 1;
+	list_for_each_entry_safe(watch, next, &replica->starting, node) {
+		if (!watch->asked)
+			continue;
+		watch->sleeper.position.revision = replica->question.slot + 1;
+		watch_wake(replica, &watch->sleeper);
+	}
+	kv_watches_tell(replica);
 }
 
 static struct kv_watch *watch_new(const struct genl_info *info,
-				  const struct kv_range *range, u32 timeout)
+				  const struct kv_get *get, u32 timeout)
 {
+	const struct kv_range *range = &get->range;
 	struct nlattr *sub = info->attrs[PAXOS_KV_A_SUB];
 	struct nlattr *before = info->attrs[PAXOS_KV_A_BEFORE];
 	struct kv_watch *watch;
@@ -235,16 +318,24 @@ static struct kv_watch *watch_new(const struct genl_info *info,
 	if (!watch)
 		return NULL;
 	watch->request = paxos_ack_request(info);
-	watch->until = jiffies + msecs_to_jiffies(timeout);
-	watch->position.revision = range->revision;
-	watch->position.sub = sub ? nla_get_u32(sub) : 0;
+	watch->until = kv_now_ms() + timeout;
+	INIT_LIST_HEAD(&watch->node);
+	watch->sleeper.wake = watch_wake;
+	watch->sleeper.position.revision = range->revision;
+	watch->sleeper.position.sub = sub ? nla_get_u32(sub) : 0;
 	watch->before = before && nla_get_u8(before);
-	watch->ends = range->end;
-	watch->key_len = range->prefix_len;
-	watch->end_len = range->end_len;
+	watch->large = get->large;
+	watch->sleeper.span = (struct kv_span){
+		.key = watch->key,
+		.key_len = range->prefix_len,
+		.end = watch->key + range->prefix_len,
+		.end_len = range->end_len,
+		.reach = range->end ? KV_REACH_BELOW :
+			 get->exact ? KV_REACH_EXACT : KV_REACH_PREFIX,
+	};
 	memcpy(watch->key, range->prefix, range->prefix_len);
 	if (range->end)
-		memcpy(watch->key + watch->key_len, range->end, range->end_len);
+		memcpy(watch->key + range->prefix_len, range->end, range->end_len);
 	return watch;
 }
 
@@ -262,10 +353,9 @@ int kv_nl_watch(struct sk_buff *skb, struct genl_info *info)
 	/* limited, because the socket may be closed meanwhile */
 	timeout = min(nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]),
 		      WATCH_MAX_MS);
-	watch = watch_new(info, &get.range, timeout);
+	watch = watch_new(info, &get, timeout);
 	if (!watch)
 		return kv_refuse(info->extack, -ENOMEM);
-	watch->exact = get.exact;
 	err = watch_begin(replica, watch, timeout > 1, kv_nl_rank(info).places,
 			  info->extack);
 	if (!err)

@@ -20,7 +20,7 @@
 #define CLOCK_MAX	(7ULL << 50)	/* 2219 */
 #define BLIND_GAP	(1ULL << 40)
 
-/* The start of the store's section: SAVED_HEAD in kmod/kv/core/snapshot.c. */
+/* The start of the store's section: SAVED_HEAD in kmod/kv/core/saved.h. */
 struct store_head {
 	__le64 what;
 	__le32 version;
@@ -65,14 +65,14 @@ uint8_t advance_store_level(int from)
 {
 	const struct store_head *head = NULL;
 	struct snapshot_reader reader;
-	uint8_t level;
+	uint32_t version;
 
 	if (!snapshot_open_fd(&reader, from, "the snapshot"))
 		while (!head && snapshot_read(&reader) > 0)
 			head = store_head(&reader);
-	level = head && le32toh(head->version) >= 2 ? 2 : 0;
+	version = head ? le32toh(head->version) : 1;
 	snapshot_close(&reader);
-	return level;
+	return version >= 3 ? 4 : version == 2 ? 2 : 0;
 }
 
 static int copy_block(struct snapshot_writer *writer,

@@ -7,7 +7,7 @@
 #define AGAIN_MS	20
 
 /*
- * An empty store in version 1 of kmod/kv/core/snapshot.c, which every build
+ * An empty store in version 1 of kmod/kv/core/saved.h, which every build
  * loads: two records of 48 bytes.
  */
 static const uint8_t image[96] = {

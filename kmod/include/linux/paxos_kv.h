@@ -22,8 +22,8 @@
  * - An outcome may be unknown: this host cannot tell whether the change was
  *   made. A transaction that compares first can be tried again without harm.
  * - If a host has no memory for what a slot puts, its store waits at that slot.
- *   A put and a transaction allocate up to 32 KiB with GFP_NOIO. So do not use
- *   the store on the path that writes memory back.
+ *   A put and a transaction allocate their size with GFP_NOIO. So do not use the
+ *   store on the path that writes memory back.
  *
  * Errors of all calls, if they can occur there:
  *
@@ -41,7 +41,8 @@
  *			changed
  *	-EDQUOT		the store is larger than allowed outside the initial
  *			user namespace
- *	-EMSGSIZE	over PAXOS_VALUE_MAX bytes in all
+ *	-EMSGSIZE	over the limits below; or a read has met a large value
+ *			without paxos_kv_allow_large()
  *	-EINVAL		an item makes no sense, or is out of order
  *	-E2BIG		over 512 items in a section
  *	-EPROTONOSUPPORT  a range, before the group has agreed on feature level 2
@@ -60,9 +61,11 @@
  *	-ESTALE		history was already compacted up to there
  *	-ERANGE		that revision does not exist yet
  *
- * Limits: a key has at most 1024 bytes, an entry (all items, keys and values)
- * PAXOS_VALUE_MAX. For each group on a host, 1024 requests, 64 linearizable
- * reads and 1024 watches can be under way, including those over netlink. While
+ * Limits: a key has at most 1024 bytes, a value PAXOS_KV_VALUE_MAX, and a
+ * transaction (all items, keys and values) PAXOS_KV_TXN_MAX; below feature level 4,
+ * PAXOS_KV_SMALL_MAX. For each group on a host, 1024 requests, of which the large
+ * ones have 64 MiB together, 64 linearizable reads and 16384 watches can be under
+ * way, including those over netlink. While
  * the store has leases, PAXOS_RESERVE of the requests are set aside for keeps
  * and for fencing.
  */
@@ -104,7 +107,7 @@ struct paxos_kv_pair {
 /**
  * struct paxos_kv_page - memory of the caller, and the pairs copied there
  * @bytes: aligned like a pointer
- * @size: of @bytes. PAXOS_KV_PAGE_MIN is enough for any pair
+ * @size: of @bytes. PAXOS_KV_PAGE_MIN is enough for any pair that is not large
  * @used: how many of @bytes are in use
  * @count: how many pairs there are
  * @more: there are more pairs than fit
@@ -118,6 +121,7 @@ struct paxos_kv_page {
 };
 
 #define PAXOS_KV_PAGE_MIN	(PAXOS_VALUE_MAX + 128)
+#define PAXOS_KV_PAGE_LARGE	(PAXOS_KV_VALUE_MAX + PAXOS_KV_KEY_MAX + 128)
 
 static inline size_t paxos_kv_pair_size(const struct paxos_kv_pair *pair)
 {
@@ -260,7 +264,7 @@ struct paxos_kv_lease {
  *          this watch and paxos_kv_close()
  * @end: no more events will come. -ESTALE: the next events were compacted (read
  *       the keys, and watch from the revision after the one that was read);
- *       -ESHUTDOWN, -ENOTRECOVERABLE, -EPROTO, -EBADMSG: as above.
+ *       -EMSGSIZE, -ESHUTDOWN, -ENOTRECOVERABLE, -EPROTO, -EBADMSG: as above.
  *       Called like @events, at most once; paxos_kv_unwatch() must still be
  *       called
  * @listener: belongs to the store
@@ -279,6 +283,7 @@ struct paxos_kv_watch {
 /* The kernel-doc is with the functions: kmod/kv/user.c, listen.c, limit.c. */
 struct paxos_kv *paxos_kv_open(struct net *net, u32 group, u32 timeout_ms);
 void paxos_kv_close(struct paxos_kv *kv);
+void paxos_kv_allow_large(struct paxos_kv *kv);
 int paxos_kv_read(struct paxos_kv *kv, struct paxos_kv_query *query,
 		  struct paxos_kv_page *page, u32 timeout_ms);
 int paxos_kv_submit(struct paxos_kv *kv, struct paxos_kv_request *request,

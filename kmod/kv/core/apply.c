@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/errno.h>
-#include <linux/minmax.h>
-#include <linux/string.h>
 #include "internal.h"
 
 /*
@@ -10,29 +8,38 @@
  * apply_undo() removes the versions of this slot again.
  */
 
-/*
- * An entry that is being applied. @before: bytes that were in use before it;
- * @sub: how many versions it has made.
+/**
+ * struct change - an entry that is being applied
+ * @store: changes
+ * @result: so far
+ * @slot: of the entry
+ * @first: the first version that it has made
+ * @ended: the lease that it ends
+ * @after: with KV_NO_SPACE: how many bytes the store would have had
+ * @sub: how many versions it has made
+ * @steps: since the last rest
+ * @reserves: that it may use
  */
 struct change {
 	struct kv_store *store;
 	struct kv_result *result;
 	u64 slot;
-	u64 before;
+	struct kv_version *first;
+	struct kv_lease *ended;
+	u64 after;
 	u32 sub;
+	u32 steps;
 	u8 reserves;
 };
 
 static void apply_undo(struct change *change)
 {
-	struct kv_version *version;
+	struct kv_store *store = change->store;
 
-	while (change->sub) {
-		version = kv_history_seek(change->store, change->slot,
-					  --change->sub);
-		kv_rest(change->store);
-		kv_version_unlink(change->store, version);
-		kv_version_free(change->store, version);
+	for (; change->sub; change->sub--) {
+		kv_version_undo(store,
+				kv_placed(kv_tree_end(store->history.root, 1)));
+		kv_step(store, &change->steps, 1);
 	}
 }
 
@@ -46,14 +53,38 @@ static int apply_refuse(struct change *change, enum kv_status status)
 	return 0;
 }
 
-static bool apply_fits(struct change *change, u64 cost)
+/* Is there room for @cost bytes, and for a key of @key_len if it is new? */
+static bool apply_fits(struct change *change, u64 cost, const struct kv_key *key,
+		       u16 key_len)
 {
-	u64 after = change->store->used + cost;
+	struct kv_store *store = change->store;
 
-	if (after <= kv_ceiling(change->store, change->reserves))
-		return true;
-	change->result->need = after - change->before;
-	return false;
+	for (;;) {
+		change->after = store->used + cost;
+		if (key_len && !kv_key_counts(key))
+			change->after += KV_COST + key_len;
+		if (change->after <= kv_ceiling(store, change->reserves))
+			return true;
+		if (!kv_sweep_one(store))
+			return false;
+		kv_step(store, &change->steps, 1);
+	}
+}
+
+static int apply_version(struct change *change, struct kv_key *key,
+			 struct kv_pair *pair)
+{
+	struct kv_version *version;
+
+	pair->mod = change->slot;
+	pair->sub = change->sub;
+	version = kv_version_add(change->store, key, pair);
+	if (!version)
+		return -ENOMEM;
+	if (!change->sub++)
+		change->first = version;
+	kv_step(change->store, &change->steps, 1 + pair->value_len / 1024);
+	return 0;
 }
 
 static int apply_put(struct change *change, const struct kv_item *item)
@@ -61,28 +92,21 @@ static int apply_put(struct change *change, const struct kv_item *item)
 	struct kv_store *store = change->store;
 	struct kv_key *key = kv_key_find(store, item->key, item->key_len);
 	const struct kv_version *old = kv_key_current(key);
-	const struct kv_version new = {
-		.revision = change->slot,
-		.sub = change->sub,
+	struct kv_pair new = {
+		.key = item->key,
+		.key_len = item->key_len,
+		.value = item->value,
+		.value_len = item->value_len,
 		.create = old ? old->create : change->slot,
 		.version = old ? old->version + 1 : 1,
 		.lease = item->number,
-		.value_len = item->value_len,
 	};
-	u64 cost = KV_COST + item->value_len;
-	int err;
 
-	if (!key || !key->newest)
-		cost += KV_COST + item->key_len;
-	if (!apply_fits(change, cost))
+	if (!apply_fits(change, KV_COST + item->value_len, key, item->key_len))
 		return apply_refuse(change, KV_NO_SPACE);
 	if (new.lease && !kv_lease_find(store, new.lease))
 		return apply_refuse(change, KV_NO_LEASE);
-	err = kv_version_add(store, &new, item->key, item->key_len,
-			     item->value);
-	if (!err)
-		change->sub++;
-	return err;
+	return apply_version(change, key, &new);
 }
 
 /*
@@ -91,183 +115,80 @@ static int apply_put(struct change *change, const struct kv_item *item)
  */
 static int apply_delete(struct change *change, struct kv_key *key)
 {
-	const struct kv_version mark = {
-		.revision = change->slot,
-		.sub = change->sub,
-	};
-	int err;
+	struct kv_pair mark = { .version = 0 };
 
 	if (!kv_key_current(key))
 		return 0;
-	err = kv_version_add(change->store, &mark, kv_node_name(&key->node),
-			     key->node.len, NULL);
-	if (err)
-		return err;
-	change->sub++;
 	change->result->deleted++;
-	return 0;
+	return apply_version(change, key, &mark);
 }
 
-/* Is @key, which is not below the one of @item, meant by it? */
-static bool key_within(const struct kv_key *key, const struct kv_item *item)
+/* False: the caller wants no more. */
+static bool apply_get(struct change *change, const struct kv_key *key)
 {
-	return item->what == KV_DELETE_RANGE || item->what == KV_GET_RANGE ?
-	       kv_key_below(key, item->value, item->value_len) :
-	       kv_key_has_prefix(key, item->key, item->key_len);
+	const struct kv_version *version = kv_key_current(key);
+	struct kv_result *result = change->result;
+	struct kv_pair pair;
+
+	if (!version || !result->found)
+		return false;
+	kv_version_pair(version, &pair);
+	if (!result->found(result->context, &pair))
+		return false;
+	kv_step(change->store, &change->steps, 1 + pair.value_len / 1024);
+	return true;
 }
 
-static int apply_delete_keys(struct change *change, const struct kv_item *item)
+/* Delete or get the keys of a prefix or range. */
+static int apply_keys(struct change *change, const struct kv_item *item)
 {
+	bool range = item->what == KV_DELETE_RANGE || item->what == KV_GET_RANGE;
+	bool gets = item->what == KV_GET_PREFIX || item->what == KV_GET_RANGE;
+	struct kv_walk walk = {
+		.store = change->store,
+		.span = {
+			.key = item->key,
+			.key_len = item->key_len,
+			.end = item->value,
+			.end_len = item->value_len,
+			.reach = range ? KV_REACH_BELOW : KV_REACH_PREFIX,
+		},
+		.revision = change->slot,
+		.passes = kv_walk_absent,
+	};
 	struct kv_key *key;
+	u64 count = 0;
 	int err = 0;
 
-	for (key = kv_key_seek(change->store, item->key, item->key_len);
-	     !err && key && key_within(key, item); key = kv_key_next(key)) {
-		err = apply_delete(change, key);
-		kv_rest(change->store);
-	}
-	return err;
-}
-
-static void apply_get(struct change *change, const struct kv_item *item)
-{
-	struct kv_result *result = change->result;
-	const struct kv_version *version;
-	struct kv_pair pair;
-
-	version = kv_key_current(kv_key_find(change->store, item->key,
-					     item->key_len));
-	if (!version || !result->found)
-		return;
-	kv_version_pair(version, &pair);
-	result->found(result->context, &pair);
-}
-
-static void apply_get_keys(struct change *change, const struct kv_item *item)
-{
-	struct kv_result *result = change->result;
-	const struct kv_version *version;
-	const struct kv_key *key;
-	struct kv_pair pair;
-	u64 count = 0;
-
-	if (!result->found)
-		return;
-	for (key = kv_key_seek(change->store, item->key, item->key_len);
-	     key && key_within(key, item); key = kv_key_next(key)) {
-		kv_rest(change->store);
-		version = kv_key_current(key);
-		if (!version)
+	for (key = kv_walk_first(&walk); key && !err;
+	     key = kv_walk_next(&walk, key)) {
+		if (!kv_key_current(key))
 			continue;
-		kv_version_pair(version, &pair);
-		if ((item->number && count++ == item->number) ||
-		    !result->found(result->context, &pair))
+		if (!gets)
+			err = apply_delete(change, key);
+		else if (!apply_get(change, key) || ++count == item->number)
 			break;
 	}
+	kv_step(change->store, &change->steps, 1);
+	return err;
 }
 
 static int apply_operation(struct change *change, const struct kv_item *item)
 {
+	struct kv_store *store = change->store;
+
 	switch (item->what) {
 	case KV_PUT:
 		return apply_put(change, item);
 	case KV_DELETE:
 		return apply_delete(change,
-				    kv_key_find(change->store, item->key,
-						item->key_len));
-	case KV_DELETE_PREFIX:
-	case KV_DELETE_RANGE:
-		return apply_delete_keys(change, item);
+				    kv_key_find(store, item->key, item->key_len));
 	case KV_GET:
-		apply_get(change, item);
+		apply_get(change, kv_key_find(store, item->key, item->key_len));
 		return 0;
-	case KV_GET_PREFIX:
-	case KV_GET_RANGE:
-		apply_get_keys(change, item);
-		return 0;
-	}
-	return 0;
-}
-
-static int order_numbers(u64 a, u64 b)
-{
-	return a < b ? -1 : a > b;
-}
-
-static int order_bytes(const u8 *a, u32 a_len, const u8 *b, u32 b_len)
-{
-	int first = memcmp(a, b, min(a_len, b_len));
-
-	return first ?: order_numbers(a_len, b_len);
-}
-
-/* Of a key; @version is NULL if it is missing. */
-static bool version_holds(const struct kv_version *version,
-			  const struct kv_item *item)
-{
-	int sign = 0;
-
-	switch (item->target) {
-	case KV_ON_VERSION:
-	case KV_ON_RANGE_VERSION:
-		sign = order_numbers(version ? version->version : 0,
-				     item->number);
-		break;
-	case KV_ON_CREATE:
-	case KV_ON_RANGE_CREATE:
-		sign = order_numbers(version ? version->create : 0,
-				     item->number);
-		break;
-	case KV_ON_MOD:
-	case KV_ON_RANGE_MOD:
-		sign = order_numbers(version ? version->revision : 0,
-				     item->number);
-		break;
-	case KV_ON_LEASE:
-	case KV_ON_RANGE_LEASE:
-		sign = order_numbers(version ? version->lease : 0,
-				     item->number);
-		break;
-	case KV_ON_VALUE:
-		if (!version)
-			return false;
-		sign = order_bytes(version->value, version->value_len,
-				   item->value, item->value_len);
-		break;
-	}
-	switch (item->what) {
-	case KV_EQUAL:
-		return !sign;
-	case KV_NOT_EQUAL:
-		return sign;
-	case KV_LESS:
-		return sign < 0;
 	default:
-		return sign > 0;
+		return apply_keys(change, item);
 	}
-}
-
-static bool condition_holds(const struct kv_store *store,
-			    const struct kv_item *item)
-{
-	const struct kv_version *version;
-	const struct kv_key *key;
-	bool any = false;
-
-	if (item->target <= KV_ON_VALUE) {
-		key = kv_key_find(store, item->key, item->key_len);
-		return version_holds(kv_key_current(key), item);
-	}
-	for (key = kv_key_seek(store, item->key, item->key_len);
-	     key && kv_key_below(key, item->value, item->value_len);
-	     key = kv_key_next(key)) {
-		kv_rest(store);
-		version = kv_key_current(key);
-		if (version && !version_holds(version, item))
-			return false;
-		any |= !!version;
-	}
-	return any || version_holds(NULL, item);
 }
 
 static int apply_transaction(struct change *change,
@@ -279,10 +200,12 @@ static int apply_transaction(struct change *change,
 	int section, i, err;
 	bool taken;
 
+	change->reserves = entry->reserves;
 	result->succeeded = true;
 	for (i = 0; i < entry->count[KV_IF]; i++) {
 		at = kv_entry_next(at, true, &item);
-		result->succeeded &= condition_holds(change->store, &item);
+		result->succeeded = result->succeeded &&
+			kv_compare_holds(change->store, &item, &change->steps);
 	}
 	for (section = KV_THEN; section < KV_SECTIONS; section++) {
 		taken = section == KV_THEN ? result->succeeded :
@@ -301,19 +224,49 @@ static int apply_transaction(struct change *change,
 	return 0;
 }
 
-/* @id: 0: the slot, which no lease can have */
-static int lease_grant(struct change *change, u64 ttl, u64 id)
+/* The last fragment has come. Unless there is an error, the others go with it. */
+static int apply_joined(struct change *change, const struct kv_entry *last)
 {
 	struct kv_store *store = change->store;
+	u8 *bytes = store->alloc(last->number);
+	struct kv_entry txn;
+	int err;
 
-	if (id && kv_lease_find(store, id))
-		return apply_refuse(change, KV_EXISTS);
-	if (!apply_fits(change, KV_COST))
-		return apply_refuse(change, KV_NO_SPACE);
-	if (!id)
-		id = change->slot;
-	if (!kv_lease_add(store, id, ttl, change->slot))
+	if (!bytes)
 		return -ENOMEM;
+	change->result->type = KV_TXN;
+	if (kv_fragments_join(store, last, bytes)) {
+		kv_step(store, &change->steps, last->number / 1024);
+		err = kv_entry_decode_joined(bytes, last->number, &txn);
+		if (err == -EINVAL)
+			err = apply_refuse(change, KV_MALFORMED);
+		else if (!err)
+			err = apply_transaction(change, &txn);
+	} else {
+		err = apply_refuse(change, KV_INCOMPLETE);
+	}
+	store->free(bytes);
+	if (!err)
+		kv_fragments_drop(store, last);
+	return err;
+}
+
+/* Without an id in the entry, it is the slot, which no lease can have. */
+static int lease_grant(struct change *change, const struct kv_entry *entry)
+{
+	struct kv_store *store = change->store;
+	u64 id = entry->only ?: change->slot;
+	struct kv_lease *lease;
+
+	change->reserves = entry->reserves;
+	if (entry->only && kv_lease_find(store, id))
+		return apply_refuse(change, KV_EXISTS);
+	if (!apply_fits(change, KV_COST, NULL, 0))
+		return apply_refuse(change, KV_NO_SPACE);
+	lease = kv_lease_add(store, id, entry->number, change->slot);
+	if (!lease)
+		return -ENOMEM;
+	kv_lease_renew(store, lease, change->slot);
 	change->result->lease = id;
 	return 0;
 }
@@ -330,9 +283,22 @@ static int lease_keep(struct change *change, const struct kv_entry *entry)
 			return apply_refuse(change, KV_RENEWED);
 		lease->ttl = entry->ttl;
 	}
-	lease->renewed = change->slot;
+	kv_lease_renew(change->store, lease, change->slot);
 	change->result->lease = lease->id;
 	return 0;
+}
+
+static void leases_keep(struct change *change, const struct kv_entry *entry)
+{
+	struct kv_lease *lease;
+	u32 i;
+
+	for (i = 0; i < entry->number; i++) {
+		lease = kv_lease_find(change->store, kv_entry_lease(entry, i));
+		if (lease)
+			kv_lease_renew(change->store, lease, change->slot);
+	}
+	change->steps += entry->number;
 }
 
 /*
@@ -350,15 +316,12 @@ static int lease_revoke(struct change *change, u64 id, u64 only)
 		return apply_refuse(change, KV_NO_LEASE);
 	if (only && lease->renewed != only)
 		return apply_refuse(change, KV_RENEWED);
-	list_for_each_entry(version, &lease->versions, leased) {
-		kv_rest(change->store);
-		if (version->newer)
-			continue;
+	list_for_each_entry(version, &lease->versions, list) {
 		err = apply_delete(change, version->key);
 		if (err)
 			return err;
 	}
-	kv_lease_drop(change->store, lease);
+	change->ended = lease;
 	change->result->lease = id;
 	return 0;
 }
@@ -371,21 +334,29 @@ static int apply_compact(struct change *change, u64 revision, bool below)
 		return apply_refuse(change, KV_FUTURE);
 	if (revision <= store->compacted)
 		return apply_refuse(change, KV_COMPACTED);
-	kv_compact(store, change->slot, revision, below);
+	kv_compact(store, revision, below);
+	change->steps += store->slice;
 	return 0;
 }
 
 static int change_by(struct change *change, const struct kv_entry *entry)
 {
-	change->reserves = entry->reserves;
 	switch (entry->type) {
 	case KV_TXN:
 		return apply_transaction(change, entry);
 	case KV_GRANT:
-		return lease_grant(change, entry->number, entry->only);
+		return lease_grant(change, entry);
 	case KV_KEEP:
 	case KV_RETIME:
 		return lease_keep(change, entry);
+	case KV_KEEPS:
+		leases_keep(change, entry);
+		return 0;
+	case KV_FRAGMENT:
+		if (entry->only == kv_fragment_last(entry->number))
+			return apply_joined(change, entry);
+		change->steps += KV_FRAGMENT_LEN / 1024;
+		return kv_fragment_add(change->store, change->slot, entry);
 	case KV_REVOKE:
 		return lease_revoke(change, entry->number, entry->only);
 	case KV_COMPACT:
@@ -402,9 +373,37 @@ static int change_by(struct change *change, const struct kv_entry *entry)
 	return 0;
 }
 
+static int apply_entry(struct change *change, const void *bytes, u32 len)
+{
+	struct kv_result *result = change->result;
+	struct kv_store *store = change->store;
+	struct kv_entry entry;
+	int err = kv_entry_decode(bytes, len, &entry);
+
+	if (err == -EPROTO)
+		return err;
+	result->type = entry.type;
+	result->instance = entry.instance;
+	result->seq = entry.seq;
+	err = err ? apply_refuse(change, KV_MALFORMED) : change_by(change, &entry);
+	if (err || result->status) {
+		apply_undo(change);
+		result->succeeded = false;
+		result->deleted = 0;
+		if (result->status == KV_NO_SPACE)
+			result->need = change->after - store->used;
+		return err;
+	}
+	if (change->first)
+		kv_settle(store, change->first, &change->steps);
+	if (change->ended)
+		kv_lease_drop(store, change->ended);
+	return 0;
+}
+
 /**
  * kv_apply() - apply the next value of the log
- * @store: gets the state after @slot
+ * @store: gets the state after @slot; it may rest
  * @slot: slot of the value, above the last one that was applied
  * @bytes: the value, even if it is not for the store
  * @len: length of @bytes
@@ -422,10 +421,8 @@ int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 		.store = store,
 		.result = result,
 		.slot = slot,
-		.before = store->used,
 	};
-	struct kv_entry entry;
-	int err;
+	int err = 0;
 
 	*result = (struct kv_result){
 		.found = result->found,
@@ -433,29 +430,17 @@ int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 	};
 	if (slot <= store->applied || slot > KV_COUNT_MAX)
 		return -ESTALE;
-	if (!kv_entry_ours(bytes, len)) {
+	/* many short entries rest as one long one does, but between themselves */
+	kv_step(store, &store->steps, 1);
+	if (kv_entry_ours(bytes, len))
+		err = apply_entry(&change, bytes, len);
+	else
 		result->status = KV_FOREIGN;
-		store->applied = slot;
-		return 0;
-	}
-	err = kv_entry_decode(bytes, len, &entry);
-	if (err == -EPROTO)
+	store->steps += change.steps;
+	if (err)
 		return err;
-	result->type = entry.type;
-	result->instance = entry.instance;
-	result->seq = entry.seq;
-	if (err) {
-		result->status = KV_MALFORMED;
-	} else {
-		err = change_by(&change, &entry);
-		if (err || result->status) {
-			apply_undo(&change);
-			result->succeeded = false;
-			result->deleted = 0;
-		}
-		if (err)
-			return err;
-	}
+	if (store->n_fragments)
+		kv_fragments_expire(store, slot);
 	store->applied = slot;
 	return 0;
 }

@@ -3,56 +3,117 @@
 #include "internal.h"
 
 /*
- * The oldest version that is left in a chain is useless for reads at or after
- * @revision if the next version existed by then, or if it marks a deletion.
+ * A compaction only sets a mark. What is behind the mark is swept in slices, at
+ * whatever pace suits this member, and freed when no view or resting call needs
+ * it. Nothing that members agree on depends on that pace: an entry is refused for
+ * lack of room only after everything has been swept.
  */
-static bool version_useless(const struct kv_version *version, u64 revision)
-{
-	return !version->version ||
-	       (version->newer && version->newer->revision <= revision);
-}
+#define FREEING_MAX	65536	/* versions that one automatic compaction frees */
 
-/*
- * Go on from the oldest version, so that each one is the last of its chain. If
- * @below, what was made in @revision itself stays, whatever became of it.
+/**
+ * kv_settle() - see which versions a revision has made past
+ * @store: the store, which may rest
+ * @first: the first version of the newest revision
+ * @steps: for kv_step()
+ *
+ * KV_COMPACT_BELOW of this revision removes what it replaced, but not what it made
+ * itself. So those versions come after the others.
  */
-void kv_compact(struct kv_store *store, u64 slot, u64 revision, bool below)
+void kv_settle(struct kv_store *store, struct kv_version *first, u32 *steps)
 {
-	struct kv_version *version, *next;
-	u64 last = below ? revision - 1 : revision;
+	struct kv_version *version, *old, *own = NULL;
 
-	for (version = kv_history_seek(store, 0, 0);
-	     version && version->revision <= last; version = next) {
-		next = kv_history_next(version);
-		kv_rest(store);
-		if (version->died || !version_useless(version, revision))
-			continue;
-		kv_version_unlink(store, version);
-		if (store->views) {
-			version->died = slot;
-			store->graves++;
-		} else {
-			kv_version_free(store, version);
-		}
+	for (version = first; version; version = kv_history_next(version)) {
+		old = kv_older(version);
+		if (old && old->version && old->revision < first->revision)
+			list_move_tail(&old->list, &store->past);
+		if (!own && (!version->version ||
+			     (old && old->revision == first->revision)))
+			own = version;
+		kv_step(store, steps, 1);
 	}
-	store->compacted = revision;
-	store->watched = last + 1;
+	for (version = own; version; version = kv_history_next(version)) {
+		old = kv_older(version);
+		if (old && old->version && old->revision == first->revision)
+			list_move_tail(&old->list, &store->past);
+		if (!version->version)
+			list_add_tail(&version->list, &store->past);
+		kv_step(store, steps, 1);
+	}
 }
 
-/* The last view is gone: free the versions that only views saw. */
-void kv_bury(struct kv_store *store)
+/* Has a compaction to @mark removed @version? */
+bool kv_compacted(const struct kv_version *version, const struct kv_mark *mark)
 {
-	struct kv_version *version, *next;
+	const struct kv_version *newer;
 
-	for (version = kv_history_seek(store, 0, 0); version && store->graves;
-	     version = next) {
-		next = kv_history_next(version);
-		kv_rest(store);
-		if (!version->died)
-			continue;
-		kv_version_free(store, version);
+	if (version->revision >= mark->watched)
+		return false;
+	if (!version->version)
+		return true;
+	newer = kv_newer(version);
+	return newer && newer->revision <= mark->compacted;
+}
+
+static bool past_due(const struct kv_store *store)
+{
+	return !list_empty(&store->past) &&
+	       kv_compacted(list_version(store->past.next), &store->due);
+}
+
+static bool graves_due(const struct kv_store *store)
+{
+	return store->graves && !store->views && !store->resting;
+}
+
+/* What @version stops counting for when it is swept, after all older ones. */
+static u64 version_cost(const struct kv_version *version)
+{
+	return KV_COST + version->value_len +
+	       (version == version->key->newest ? kv_key_cost(version->key) : 0);
+}
+
+/* Stop counting one version, and free nothing. False: none is left. */
+bool kv_sweep_one(struct kv_store *store)
+{
+	struct kv_version *version;
+
+	if (!past_due(store))
+		return false;
+	version = list_version(store->past.next);
+	store->used -= version_cost(version);
+	version->swept = true;
+	list_move_tail(&version->list, &store->swept);
+	store->graves++;
+	return true;
+}
+
+/* Would kv_sweep() do anything? */
+bool kv_sweep_due(const struct kv_store *store)
+{
+	return past_due(store) || graves_due(store);
+}
+
+/* Do one slice of what compactions have left to do. */
+void kv_sweep(struct kv_store *store)
+{
+	u32 steps = 0;
+
+	while (steps < store->slice && kv_sweep_one(store))
+		steps++;
+	for (steps = 0; steps < store->slice && graves_due(store); steps++) {
+		kv_version_free(store, list_version(store->swept.next));
 		store->graves--;
 	}
+}
+
+/* If @below, what was made in @revision itself stays, whatever became of it. */
+void kv_compact(struct kv_store *store, u64 revision, bool below)
+{
+	store->compacted = revision;
+	store->watched = below ? revision : revision + 1;
+	store->due = (struct kv_mark){ store->compacted, store->watched };
+	kv_sweep(store);
 }
 
 /* Is there room for @need more bytes, at least after automatic compaction? */
@@ -79,7 +140,7 @@ u64 kv_surplus(const struct kv_store *store, u64 need)
 	u64 room = store->limit - min(store->live, store->limit);
 	u64 history = store->used - store->live;
 
-	if (!kv_history_auto(store))
+	if (!kv_history_auto(store) || past_due(store))
 		return 0;
 	if (need && need <= room && history > room - need)
 		room -= need;
@@ -88,24 +149,20 @@ u64 kv_surplus(const struct kv_store *store, u64 need)
 	return history > room - room / 8 ? history - room / 8 * 5 : 0;
 }
 
-/* How far to compact in order to free @bytes, or as many as possible. */
+/* How far to compact in order to free @bytes, or a good part of them. */
 u64 kv_revision_freeing(const struct kv_store *store, u64 bytes)
 {
 	const struct kv_version *version;
-	u64 freed = 0;
+	u32 left = FREEING_MAX;
+	u64 freed = 0, revision;
 
-	for (version = kv_history_seek(store, store->watched, 0); version;
-	     version = kv_history_next(version)) {
-		kv_rest(store);
-		if (version->older && version->older->version)
-			freed += KV_COST + version->older->value_len;
-		if (!version->version)
-			freed += KV_COST;
-		if (!version->version && !version->newer)
-			freed += KV_COST + version->key->node.len;
+	list_for_each_entry(version, &store->past, list) {
+		freed += version_cost(version);
+		if (freed < bytes && --left)
+			continue;
+		revision = (version->version ? kv_newer(version) : version)->revision;
 		/* KV_COMPACT_BELOW spares what its own revision made */
-		if (freed >= bytes)
-			return min(version->revision + 1, store->applied);
+		return min(max(revision, store->compacted) + 1, store->applied);
 	}
 	return store->applied;
 }

@@ -52,6 +52,15 @@ const u8 *kv_entry_next(const u8 *at, bool compare, struct kv_item *item)
 	return item->value + item->value_len;
 }
 
+/* Lease @i of a KV_KEEPS. */
+u64 kv_entry_lease(const struct kv_entry *entry, u32 i)
+{
+	__le64 id;
+
+	memcpy(&id, entry->items + i * sizeof(id), sizeof(id));
+	return le64_to_cpu(id);
+}
+
 /* The end of a range may be what comes right after the longest key. */
 static bool range_fine(const struct kv_item *item)
 {
@@ -101,6 +110,8 @@ static u8 item_version(const struct kv_item *item, enum kv_section section)
 
 static u8 numbers_version(enum kv_type type, u64 only)
 {
+	if (type == KV_FRAGMENT)
+		return 4;
 	if (type == KV_RETIME)
 		return 3;
 	return type == KV_COMPACT_BELOW || (type == KV_GRANT && only) ? 2 : 1;
@@ -124,7 +135,8 @@ static bool item_fine(const u8 *at, const u8 *end, enum kv_section section,
 	need = sizeof(wire) + (u64)le16_to_cpu(wire.key_len) +
 	       le32_to_cpu(wire.value_len);
 	if (need > (u64)(end - at) || wire.zero ||
-	    le16_to_cpu(wire.key_len) > KV_KEY_MAX)
+	    le16_to_cpu(wire.key_len) > KV_KEY_MAX ||
+	    le32_to_cpu(wire.value_len) > KV_VALUE_MAX)
 		return false;
 	*next = kv_entry_next(at, section == KV_IF, &item);
 	*version = max(*version, item_version(&item, section));
@@ -179,24 +191,67 @@ static int decode_numbers(const u8 *at, const u8 *end, struct kv_entry *entry)
 	       0 : -EINVAL;
 }
 
-/**
- * kv_entry_decode() - check and decode a whole entry
- * @bytes: the entry, for which kv_entry_ours() is true; @entry points into it
- * @len: length of @bytes
- * @entry: filled in
- *
- * Return: 0; -EPROTO: of a later version; -EINVAL: malformed. Even then the
- * type, instance and seq of @entry are set; they are 0 if there is no whole
- * header.
- */
-int kv_entry_decode(const void *bytes, u32 len, struct kv_entry *entry)
+static int decode_keeps(const u8 *at, const u8 *end, struct kv_entry *entry)
+{
+	u32 len = end - at, i;
+
+	entry->version = 4;
+	entry->items = at;
+	entry->number = len / sizeof(u64);
+	if (len % sizeof(u64) || entry->number < 2 ||
+	    entry->number > KV_KEEPS_MAX)
+		return -EINVAL;
+	for (i = 0; i < entry->number; i++)
+		if (!kv_entry_lease(entry, i))
+			return -EINVAL;
+	return 0;
+}
+
+static u32 fragment_len(u32 len, u32 index)
+{
+	return min_t(u32, len - index * KV_FRAGMENT_LEN, KV_FRAGMENT_LEN);
+}
+
+static int decode_fragment(const u8 *at, const u8 *end, struct kv_entry *entry)
+{
+	struct kv_numbers numbers;
+
+	if (end - at < (long)sizeof(numbers))
+		return -EINVAL;
+	memcpy(&numbers, at, sizeof(numbers));
+	entry->version = 4;
+	entry->items = at + sizeof(numbers);
+	entry->number = le64_to_cpu(numbers.number);
+	entry->only = le64_to_cpu(numbers.only);
+	if (entry->number <= KV_ENTRY_MAX || entry->number > KV_TXN_MAX ||
+	    entry->only > kv_fragment_last(entry->number))
+		return -EINVAL;
+	return end - entry->items == fragment_len(entry->number, entry->only) ?
+	       0 : -EINVAL;
+}
+
+static int decode_body(const u8 *at, const u8 *end, struct kv_entry *entry)
+{
+	switch (entry->type) {
+	case KV_TXN:
+		return decode_txn(at, end, entry);
+	case KV_KEEPS:
+		return decode_keeps(at, end, entry);
+	case KV_FRAGMENT:
+		return decode_fragment(at, end, entry);
+	default:
+		return decode_numbers(at, end, entry);
+	}
+}
+
+static int decode(const void *bytes, u32 len, u32 most, struct kv_entry *entry)
 {
 	const u8 *at = bytes, *end = at + len;
 	struct kv_header header;
 	int err;
 
 	memset(entry, 0, sizeof(*entry));
-	if (len < sizeof(header) || len > KV_ENTRY_MAX)
+	if (len < sizeof(header) || len > most)
 		return -EINVAL;
 	memcpy(&header, at, sizeof(header));
 	at += sizeof(header);
@@ -208,8 +263,7 @@ int kv_entry_decode(const void *bytes, u32 len, struct kv_entry *entry)
 	if (header.zero || !header.type || header.type >= KV_TYPES)
 		return -EINVAL;
 	entry->version = 1;
-	err = header.type == KV_TXN ? decode_txn(at, end, entry) :
-				      decode_numbers(at, end, entry);
+	err = decode_body(at, end, entry);
 	if (err)
 		return err;
 	if (header.reserves) {
@@ -223,9 +277,46 @@ int kv_entry_decode(const void *bytes, u32 len, struct kv_entry *entry)
 	return entry->version == header.version ? 0 : -EINVAL;
 }
 
+/**
+ * kv_entry_decode() - check and decode a whole entry
+ * @bytes: the entry, for which kv_entry_ours() is true; @entry points into it
+ * @len: length of @bytes
+ * @entry: filled in
+ *
+ * Return: 0; -EPROTO: of a later version; -EINVAL: malformed. Even then the
+ * type, instance and seq of @entry are set; they are 0 if there is no whole
+ * header.
+ */
+int kv_entry_decode(const void *bytes, u32 len, struct kv_entry *entry)
+{
+	return decode(bytes, len, KV_ENTRY_MAX, entry);
+}
+
+/* The same for fragments that were joined. They must make a transaction. */
+int kv_entry_decode_joined(const void *bytes, u32 len, struct kv_entry *entry)
+{
+	int err = decode(bytes, len, KV_TXN_MAX, entry);
+
+	if (!kv_entry_ours(bytes, len))
+		return -EINVAL;
+	return err ?: entry->type == KV_TXN ? 0 : -EINVAL;
+}
+
+/* Is this entry a fragment, but not the last one of its transaction? */
+bool kv_entry_partial(const void *bytes, u32 len)
+{
+	struct kv_entry entry;
+
+	return len == KV_FRAGMENT_SIZE && !kv_entry_decode(bytes, len, &entry) &&
+	       entry.type == KV_FRAGMENT &&
+	       entry.only < kv_fragment_last(entry.number);
+}
+
 static void write_bytes(struct kv_writer *writer, const void *bytes, u32 len)
 {
-	if (!writer->err && len > KV_ENTRY_MAX - writer->len)
+	u32 most = writer->large ? KV_TXN_MAX : KV_ENTRY_MAX;
+
+	if (!writer->err && len > most - writer->len)
 		writer->err = -EMSGSIZE;
 	if (writer->err)
 		return;
@@ -258,6 +349,7 @@ static void write_header(struct kv_writer *writer, enum kv_type type,
 
 	writer->version = version;
 	writer->len = 0;
+	writer->last = 0;
 	writer->section = KV_IF;
 	writer->err = 0;
 	write_bytes(writer, &header, sizeof(header));
@@ -283,6 +375,31 @@ void kv_entry_retime(struct kv_writer *writer, u64 lease, u64 renewed, u64 ttl)
 
 	kv_entry_numbers(writer, KV_RETIME, lease, renewed);
 	write_bytes(writer, &wire, sizeof(wire));
+}
+
+/* Write a whole entry that keeps @count leases: 1 to KV_KEEPS_MAX. */
+void kv_entry_keeps(struct kv_writer *writer, const u64 *leases, u32 count)
+{
+	__le64 id;
+
+	if (count == 1) {
+		kv_entry_numbers(writer, KV_KEEP, *leases, 0);
+		return;
+	}
+	write_header(writer, KV_KEEPS, 4);
+	while (count--) {
+		id = cpu_to_le64(*leases++);
+		write_bytes(writer, &id, sizeof(id));
+	}
+}
+
+/* Write fragment @index of a transaction whose @len is above KV_ENTRY_MAX. */
+void kv_entry_fragment(struct kv_writer *writer, const void *txn, u32 len,
+		       u32 index)
+{
+	kv_entry_numbers(writer, KV_FRAGMENT, len, index);
+	write_bytes(writer, txn + index * KV_FRAGMENT_LEN,
+		    fragment_len(len, index));
 }
 
 /* Begin a transaction; items follow, section by section. */
@@ -327,6 +444,9 @@ void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 		writer->err = -E2BIG;
 		return;
 	}
+	if (item->value_len > KV_VALUE_MAX)
+		writer->err = -EMSGSIZE;
+	writer->last = writer->len;
 	write_bytes(writer, &wire, sizeof(wire));
 	write_bytes(writer, item->key, item->key_len);
 	write_bytes(writer, item->value, item->value_len);
@@ -335,6 +455,30 @@ void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 	raise_version(writer, item_version(item, section));
 	count = cpu_to_le16(le16_to_cpu(count) + 1);
 	memcpy(counts + section * sizeof(count), &count, sizeof(count));
+}
+
+/* Append to the value of the last item. Errors are as for kv_entry_item(). */
+void kv_entry_extend(struct kv_writer *writer, const void *bytes, u32 len)
+{
+	u8 *at = writer->bytes + writer->last;
+	bool compare = writer->section == KV_IF;
+	struct kv_item item;
+	__le32 value_len;
+
+	if (!writer->err && !writer->last)
+		writer->err = -EINVAL;
+	write_bytes(writer, bytes, len);
+	if (writer->err)
+		return;
+	kv_entry_next(at, compare, &item);
+	item.value_len += len;
+	if (item.value_len > KV_VALUE_MAX)
+		writer->err = -EMSGSIZE;
+	else if (!(compare ? compare_fine(&item) : operation_fine(&item)))
+		writer->err = -EINVAL;
+	value_len = cpu_to_le32(item.value_len);
+	memcpy(at + offsetof(struct kv_wire_item, value_len), &value_len,
+	       sizeof(value_len));
 }
 
 /* Let the entry use @reserves, if it is of a type that takes room. */

@@ -11,6 +11,8 @@
  *		| header, numbers, ttl		retime
  *		| header, counts, items		transaction: compares, "then"
  *						and "else" operations
+ *		| header, leases		keeps
+ *		| header, numbers, bytes	fragment
  *	item	= fixed part, key, value
  *
  * A value without the magic belongs to somebody else. An entry of a later
@@ -24,15 +26,25 @@
  * the group has agreed on a higher feature level by then or not. Version 2 is
  * proposed only after it has agreed on level 2, because a build that does not
  * know that version would stop. In the same way KV_RETIME, and an entry that may
- * use reserved room, have version 3, and need level 3.
+ * use reserved room, have version 3, and need level 3; KV_KEEPS and KV_FRAGMENT
+ * have version 4, and need level 4.
+ *
+ * A transaction that is longer than an entry is written just the same, and cut
+ * into fragments. These have the same instance and seq. The store holds them until
+ * the last one comes, and applies the whole transaction in the slot of that one.
+ * The others may come in any order, and with any entries in between.
  */
 
 #include <linux/types.h>
 
 #define KV_MAGIC	0x564b5850	/* "PXKV" */
-#define KV_VERSION	3		/* the highest that is known */
+#define KV_VERSION	4		/* the highest that is known */
 #define KV_RESERVES	2		/* see kv_ceiling() */
 #define KV_ENTRY_MAX	32768		/* PAXOS_VALUE_MAX */
+#define KV_TXN_MAX	1638400		/* of all fragments together */
+#define KV_VALUE_MAX	1572864
+#define KV_FRAGMENT_LEN	32000		/* with all headers, within 32 KiB */
+#define KV_KEEPS_MAX	256		/* leases in one KV_KEEPS */
 #define KV_KEY_MAX	1024
 #define KV_ITEMS_MAX	512		/* in one section of a transaction */
 #define KV_HISTORY_MS	0x8000000000000000ULL	/* flag: KV_HISTORY in ms */
@@ -67,6 +79,8 @@ enum kv_type {
 	KV_HISTORY,	/* number: revisions to keep, or ms; 0: all */
 	KV_COMPACT_BELOW,	/* number: revision (version 2) */
 	KV_RETIME,	/* as KV_REVOKE, and a ttl in ms (version 3) */
+	KV_KEEPS,	/* 2 or more leases; keeps those that exist (version 4) */
+	KV_FRAGMENT,	/* number: bytes of all; only: which, from 0 (version 4) */
 	KV_TYPES,
 };
 
@@ -171,7 +185,8 @@ struct kv_item {
  * @version: of the entry
  * @ttl: of KV_RETIME
  * @count: number of items in each section of a transaction
- * @items: the first item, for kv_entry_next()
+ * @items: the first item, for kv_entry_next(); the @number leases of KV_KEEPS,
+ *         for kv_entry_lease(); or the bytes of a fragment
  */
 struct kv_entry {
 	u8 version;
@@ -189,11 +204,27 @@ struct kv_entry {
 bool kv_entry_ours(const void *bytes, u32 len);
 u8 kv_entry_level(const void *bytes, u32 len);
 int kv_entry_decode(const void *bytes, u32 len, struct kv_entry *entry);
+int kv_entry_decode_joined(const void *bytes, u32 len, struct kv_entry *entry);
 const u8 *kv_entry_next(const u8 *at, bool compare, struct kv_item *item);
+u64 kv_entry_lease(const struct kv_entry *entry, u32 i);
+bool kv_entry_partial(const void *bytes, u32 len);
+
+/* The longest KV_KEEPS, and the longest KV_FRAGMENT. */
+#define KV_KEEPS_SIZE	(sizeof(struct kv_header) + KV_KEEPS_MAX * sizeof(u64))
+#define KV_FRAGMENT_SIZE \
+	(sizeof(struct kv_header) + sizeof(struct kv_numbers) + KV_FRAGMENT_LEN)
+
+/* The index of the last fragment of a transaction of @len bytes. */
+static inline u32 kv_fragment_last(u32 len)
+{
+	return (len - 1) / KV_FRAGMENT_LEN;
+}
 
 /**
  * struct kv_writer - an entry that is being written
  * @bytes: buffer of the caller, with KV_ENTRY_MAX bytes
+ * @large: set by the caller: it has up to KV_TXN_MAX bytes instead
+ * @last: where the last item begins; 0: there is none
  * @section: section of the last item
  * @version: of the entry, as far as it is written
  * @err: the first error, or 0; after an error do not use the entry
@@ -201,6 +232,8 @@ const u8 *kv_entry_next(const u8 *at, bool compare, struct kv_item *item);
 struct kv_writer {
 	u8 *bytes;
 	u32 len;
+	u32 last;
+	bool large;
 	u8 section;
 	u8 version;
 	int err;
@@ -209,9 +242,13 @@ struct kv_writer {
 void kv_entry_numbers(struct kv_writer *writer, enum kv_type type, u64 number,
 		      u64 only);
 void kv_entry_retime(struct kv_writer *writer, u64 lease, u64 renewed, u64 ttl);
+void kv_entry_keeps(struct kv_writer *writer, const u64 *leases, u32 count);
+void kv_entry_fragment(struct kv_writer *writer, const void *txn, u32 len,
+		       u32 index);
 void kv_entry_txn(struct kv_writer *writer);
 void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 		   const struct kv_item *item);
+void kv_entry_extend(struct kv_writer *writer, const void *bytes, u32 len);
 void kv_entry_reserves(struct kv_writer *writer, u8 reserves);
 void kv_entry_sign(struct kv_writer *writer, u64 instance, u64 seq);
 

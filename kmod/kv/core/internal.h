@@ -6,128 +6,178 @@
 
 /**
  * struct kv_key - a key that has versions
- * @newest: the first version of its chain; NULL: all were compacted away, and
- *          only a view still sees them
- * @versions: how many versions of the key the history has
+ * @node: in &kv_store.keys
+ * @chain: its versions, the oldest first
+ * @newest: the last of them
+ * @changed: of the keys in its subtree: the revision of the newest version
+ * @first: the lowest create revision of those that exist; ~0: none does
+ * @count: how many of them exist
+ * @len: of @name
+ * @name: the key
  */
 struct kv_key {
+	struct kv_node node;
+	struct kv_tree chain;
 	struct kv_version *newest;
-	u64 versions;
-	struct kv_node node;	/* named by the key; last */
+	u64 changed;
+	u64 first;
+	u32 count;
+	u16 len;
+	u8 name[];
 };
 
 /**
  * struct kv_version - a key from one revision to the next, or its deletion
- * @died: slot of the compaction that removed it; older views still see it
- * @leased: in &kv_lease.versions
- * @value: stored after the name of @node
+ * @place: in &kv_store.history, by @revision and @sub
+ * @link: in &kv_key.chain
+ * @list: in &kv_lease.versions or in no list, then in &kv_store.past, and at
+ *        last in &kv_store.swept
+ * @swept: it counts no longer. If it is the newest one, neither does its key
  */
 struct kv_version {
+	struct kv_node place;
+	struct kv_node link;
+	struct list_head list;
 	struct kv_key *key;
-	struct kv_version *newer;
-	struct kv_version *older;
 	u64 revision;
 	u64 create;
 	u64 version;
 	u64 lease;
-	u64 died;
 	u32 sub;
-	u32 value_len;
-	struct list_head leased;
-	u8 *value;
-	struct kv_node node;	/* named by @revision and @sub; last */
+	u32 value_len:31;
+	u32 swept:1;
+	u8 value[];
 };
 
-/* When a lease is to be woken. */
-struct kv_turn {
-	struct kv_lease *lease;
-	struct kv_node node;	/* named by its wake and id; last */
+/**
+ * struct kv_fragment - a part of a transaction that waits for the last one
+ * @list: in &kv_store.fragments
+ * @slot: in which it came
+ * @total: bytes of the transaction
+ * @refs: one for the list, one for each view
+ */
+struct kv_fragment {
+	struct list_head list;
+	u64 instance;
+	u64 seq;
+	u64 slot;
+	u32 total;
+	u32 index;
+	u32 refs;
+	u8 bytes[KV_FRAGMENT_LEN];
 };
 
-#define KV_PLACE_LEN	12
-#define KV_TURN_LEN	16
+#define KV_FRAGMENTS_MAX	1024
+#define KV_FRAGMENT_AGE		(1U << 20)	/* slots */
 
-#define node_key(at)		list_entry(at, struct kv_key, node)
-#define node_version(at)	list_entry(at, struct kv_version, node)
-#define node_lease(at)		list_entry(at, struct kv_lease, node)
-#define node_turn(at)		list_entry(at, struct kv_turn, node)
+#define node_key(at)	list_entry(at, struct kv_key, node)
+#define list_version(at) list_entry(at, struct kv_version, list)
 
-static inline void kv_rest(const struct kv_store *store)
+static inline struct kv_version *kv_placed(const struct kv_node *node)
 {
-	if (store->rest)
-		store->rest();
+	return node ? list_entry(node, struct kv_version, place) : NULL;
 }
 
-static inline void kv_place(u8 *name, u64 revision, u32 sub)
+static inline struct kv_version *kv_linked(const struct kv_node *node)
 {
-	u8 low[8];
-	int i;
-
-	kv_name_u64(name, revision);
-	kv_name_u64(low, sub);
-	for (i = 0; i < 4; i++)
-		name[8 + i] = low[4 + i];
-}
-
-/* The first version in the history at or after this place, or NULL. */
-static inline struct kv_version *kv_history_seek(const struct kv_store *store,
-						 u64 revision, u32 sub)
-{
-	u8 name[KV_PLACE_LEN];
-	struct kv_node *node;
-
-	kv_place(name, revision, sub);
-	node = kv_index_seek(&store->history, name, sizeof(name));
-	return node ? node_version(node) : NULL;
+	return node ? list_entry(node, struct kv_version, link) : NULL;
 }
 
 static inline struct kv_version *kv_history_next(const struct kv_version *at)
 {
-	return at->node.next[0] ? node_version(at->node.next[0]) : NULL;
+	return kv_placed(kv_tree_step(&at->place, 1));
 }
 
-static inline struct kv_key *kv_key_find(const struct kv_store *store,
-					 const void *key, u16 len)
+static inline struct kv_version *kv_older(const struct kv_version *version)
 {
-	struct kv_node *node = kv_index_find(&store->keys, key, len);
-
-	return node ? node_key(node) : NULL;
+	return kv_linked(kv_tree_step(&version->link, 0));
 }
 
-/* The first key at or after @prefix, whether it has that prefix or not. */
-static inline struct kv_key *kv_key_seek(const struct kv_store *store,
-					 const void *prefix, u16 len)
+static inline struct kv_version *kv_newer(const struct kv_version *version)
 {
-	struct kv_node *node = kv_index_seek(&store->keys, prefix, len);
-
-	return node ? node_key(node) : NULL;
+	return kv_linked(kv_tree_step(&version->link, 1));
 }
 
-static inline struct kv_key *kv_key_next(const struct kv_key *at)
-{
-	return at->node.next[0] ? node_key(at->node.next[0]) : NULL;
-}
-
-/* The current version; NULL: there is no such key now. */
+/* The newest version, of whole entries or not; NULL: there is no such key. */
 static inline struct kv_version *kv_key_current(const struct kv_key *key)
 {
 	return key && key->newest && key->newest->version ? key->newest : NULL;
 }
 
+static inline u64 kv_key_cost(const struct kv_key *key)
+{
+	return KV_COST + key->len;
+}
+
+/* Does @key count against the limit? */
+static inline bool kv_key_counts(const struct kv_key *key)
+{
+	return key && key->newest && !key->newest->swept;
+}
+
 /* store.c */
-bool kv_key_has_prefix(const struct kv_key *key, const void *prefix, u16 len);
-bool kv_key_below(const struct kv_key *key, const void *end, u16 len);
+struct kv_key *kv_key_find(const struct kv_store *store, const void *name,
+			   u16 len);
+struct kv_key *kv_key_seek(const struct kv_store *store, const void *name,
+			   u16 len);
+struct kv_version *kv_key_at(const struct kv_key *key, u64 revision);
+struct kv_version *kv_history_seek(const struct kv_store *store, u64 revision,
+				   u32 sub);
 void kv_version_pair(const struct kv_version *version, struct kv_pair *pair);
-int kv_version_add(struct kv_store *store, const struct kv_version *like,
-		   const void *key, u16 key_len, const void *value);
-void kv_version_unlink(struct kv_store *store, struct kv_version *version);
+struct kv_version *kv_version_add(struct kv_store *store, struct kv_key *key,
+				  const struct kv_pair *pair);
+void kv_version_undo(struct kv_store *store, struct kv_version *version);
 void kv_version_free(struct kv_store *store, struct kv_version *version);
+
+/* lease.c */
 struct kv_lease *kv_lease_add(struct kv_store *store, u64 id, u64 ttl,
 			      u64 renewed);
+void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 slot);
 void kv_lease_drop(struct kv_store *store, struct kv_lease *lease);
+void kv_leases_clear(struct kv_store *store);
+
+/**
+ * struct kv_walk - a walk over the keys of a span, in order
+ * @store: rests now and then
+ * @span: the keys
+ * @revision: the one that is read
+ * @steps: since the last rest
+ * @passes: says whether to leave out all keys in the subtree of @top
+ */
+struct kv_walk {
+	struct kv_store *store;
+	struct kv_span span;
+	u64 revision;
+	u32 steps;
+	bool (*passes)(struct kv_walk *walk, const struct kv_key *top);
+};
+
+/* walk.c */
+bool kv_walk_absent(struct kv_walk *walk, const struct kv_key *top);
+struct kv_key *kv_walk_first(struct kv_walk *walk);
+struct kv_key *kv_walk_next(struct kv_walk *walk, const struct kv_key *key);
+
+/* read.c */
+int kv_range_walk(struct kv_store *store, struct kv_range *range,
+		  struct kv_walk *walk, struct kv_key **first);
+
+/* compare.c */
+bool kv_compare_holds(struct kv_store *store, const struct kv_item *item,
+		      u32 *steps);
 
 /* compact.c */
-void kv_compact(struct kv_store *store, u64 slot, u64 revision, bool below);
-void kv_bury(struct kv_store *store);
+void kv_settle(struct kv_store *store, struct kv_version *first, u32 *steps);
+bool kv_compacted(const struct kv_version *version, const struct kv_mark *mark);
+void kv_compact(struct kv_store *store, u64 revision, bool below);
+bool kv_sweep_one(struct kv_store *store);
+
+/* fragment.c */
+int kv_fragment_add(struct kv_store *store, u64 slot,
+		    const struct kv_entry *entry);
+void kv_fragment_put(struct kv_store *store, struct kv_fragment *fragment);
+bool kv_fragments_join(const struct kv_store *store, const struct kv_entry *last,
+		       u8 *txn);
+void kv_fragments_drop(struct kv_store *store, const struct kv_entry *last);
+void kv_fragments_expire(struct kv_store *store, u64 slot);
 
 #endif

@@ -5,6 +5,8 @@
 
 #define node_span(at)	list_entry(at, struct kv_span, node)
 
+const struct kv_span kv_all_keys = { .reach = KV_REACH_BELOW };
+
 /* Is the key beyond the end of @span? */
 bool kv_span_ends_before(const struct kv_span *span, const void *key, u32 len)
 {

@@ -36,6 +36,8 @@ struct kv_span {
 	u8 reach;
 };
 
+extern const struct kv_span kv_all_keys;
+
 bool kv_span_ends_before(const struct kv_span *span, const void *key, u32 len);
 bool kv_span_has(const struct kv_span *span, const void *key, u32 len);
 void kv_spans_add(struct kv_tree *spans, struct kv_span *span);

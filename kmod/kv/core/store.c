@@ -1,75 +1,131 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <linux/errno.h>
 #include <linux/minmax.h>
 #include <linux/string.h>
 #include "internal.h"
 
 /**
  * kv_store_init() - make an empty store, as before the first slot
- * @store: filled in
+ * @store: filled in; it must not be moved afterwards
  * @alloc: see struct kv_store
  * @free: see struct kv_store
- * @seed: a number that whoever chooses the keys cannot guess
  */
 void kv_store_init(struct kv_store *store, void *(*alloc)(size_t size),
-		   void (*free)(void *memory), u64 seed)
+		   void (*free)(void *memory))
 {
 	memset(store, 0, sizeof(*store));
 	store->alloc = alloc;
 	store->free = free;
+	store->slice = KV_SLICE;
 	store->limit = KV_LIMIT_DEFAULT;
-	kv_index_init(&store->keys, seed);
-	kv_index_init(&store->history, seed + 1);
-	kv_index_init(&store->leases, seed + 2);
-	kv_index_init(&store->turns, seed + 3);
+	INIT_LIST_HEAD(&store->past);
+	INIT_LIST_HEAD(&store->swept);
+	INIT_LIST_HEAD(&store->fragments);
 }
 
-/* Free everything in @store. No view of it may be pinned. */
+/* Free everything in @store. No view may be pinned, nor anybody else use it. */
 void kv_store_clear(struct kv_store *store)
 {
-	struct kv_node *node, *next;
+	struct kv_node *node;
+	u32 steps = 0;
 
-	for (node = store->history.head[0]; node; node = next) {
-		next = node->next[0];
-		store->free(node_version(node));
-		kv_rest(store);
+	while ((node = kv_tree_pluck(&store->history))) {
+		store->free(kv_placed(node));
+		kv_step(store, &steps, 1);
 	}
-	for (node = store->keys.head[0]; node; node = next) {
-		next = node->next[0];
+	while ((node = kv_tree_pluck(&store->keys))) {
 		store->free(node_key(node));
-		kv_rest(store);
+		kv_step(store, &steps, 1);
 	}
-	for (node = store->leases.head[0]; node; node = next) {
-		next = node->next[0];
-		store->free(node_lease(node));
-		kv_rest(store);
-	}
+	kv_leases_clear(store);
+	kv_fragments_expire(store, ~0ULL);
 }
 
-bool kv_key_has_prefix(const struct kv_key *key, const void *prefix, u16 len)
+/* Let others run. Whatever whole entries have made is still there afterwards. */
+void kv_rest(struct kv_store *store)
 {
-	return key->node.len >= len &&
-	       !memcmp(kv_node_name(&key->node), prefix, len);
+	if (!store->rest)
+		return;
+	store->resting++;
+	store->rest(store);
+	store->resting--;
 }
 
-/* Is @key before @end? If @end is empty, there is no end. */
-bool kv_key_below(const struct kv_key *key, const void *end, u16 len)
-{
-	int order;
+struct name {
+	const void *bytes;
+	u16 len;
+};
 
-	if (!len)
-		return true;
-	order = memcmp(kv_node_name(&key->node), end, min(key->node.len, len));
-	return order < 0 || (!order && key->node.len < len);
+static int key_order(const struct kv_node *node, const void *place)
+{
+	const struct kv_key *key = node_key(node);
+	const struct name *name = place;
+
+	return kv_order_bytes(key->name, key->len, name->bytes, name->len);
+}
+
+struct kv_key *kv_key_find(const struct kv_store *store, const void *name,
+			   u16 len)
+{
+	const struct name place = { name, len };
+	struct kv_node *node = kv_tree_find(&store->keys, key_order, &place);
+
+	return node ? node_key(node) : NULL;
+}
+
+/* The first key at or after @name, or NULL. */
+struct kv_key *kv_key_seek(const struct kv_store *store, const void *name,
+			   u16 len)
+{
+	const struct name place = { name, len };
+	struct kv_node *node = kv_tree_seek(&store->keys, key_order, &place);
+
+	return node ? node_key(node) : NULL;
+}
+
+/* @key, which may be NULL, as it was after @revision; NULL: it did not exist. */
+struct kv_version *kv_key_at(const struct kv_key *key, u64 revision)
+{
+	struct kv_version *then = key ? key->newest : NULL;
+	struct kv_node *node;
+	bool made;
+
+	if (then && then->revision > revision) {
+		then = NULL;
+		for (node = key->chain.root; node; node = node->child[made]) {
+			made = kv_linked(node)->revision <= revision;
+			if (made)
+				then = kv_linked(node);
+		}
+	}
+	return then && then->version ? then : NULL;
+}
+
+static int history_order(const struct kv_node *node, const void *place)
+{
+	const struct kv_version *version = kv_placed(node);
+	const struct kv_position *position = place;
+
+	return kv_order_numbers(version->revision, position->revision) ?:
+	       kv_order_numbers(version->sub, position->sub);
+}
+
+/* The first version in the history at or after this place, or NULL. */
+struct kv_version *kv_history_seek(const struct kv_store *store, u64 revision,
+				   u32 sub)
+{
+	const struct kv_position place = { revision, sub };
+
+	return kv_placed(kv_tree_seek(&store->history, history_order, &place));
 }
 
 void kv_version_pair(const struct kv_version *version, struct kv_pair *pair)
 {
 	*pair = (struct kv_pair){
-		.key = kv_node_name(&version->key->node),
-		.key_len = version->key->node.len,
+		.key = version->key->name,
+		.key_len = version->key->len,
 		.value = version->value,
 		.value_len = version->value_len,
+		.sub = version->sub,
 		.create = version->create,
 		.mod = version->revision,
 		.version = version->version,
@@ -77,31 +133,64 @@ void kv_version_pair(const struct kv_version *version, struct kv_pair *pair)
 	};
 }
 
+static void key_sum(struct kv_node *node)
+{
+	struct kv_key *key = node_key(node);
+	const struct kv_version *version = kv_key_current(key);
+	const struct kv_key *child;
+	int side;
+
+	key->changed = key->newest ? key->newest->revision : 0;
+	key->first = version ? version->create : ~0ULL;
+	key->count = !!version;
+	for (side = 0; side < 2; side++) {
+		if (!node->child[side])
+			continue;
+		child = node_key(node->child[side]);
+		key->changed = max(key->changed, child->changed);
+		key->first = min(key->first, child->first);
+		key->count += child->count;
+	}
+}
+
+/*
+ * @key has a new version after @old, which is NULL if it did not exist. As far as
+ * possible the summaries are changed without a look at other keys' versions.
+ */
+static void key_changed(struct kv_key *key, const struct kv_version *old)
+{
+	const struct kv_version *new = kv_key_current(key);
+	bool gone = old && (!new || new->create != old->create);
+	u64 revision = key->newest->revision;
+	struct kv_node *node;
+
+	for (node = &key->node; node; node = kv_parent(node)) {
+		key = node_key(node);
+		if (gone && key->first == old->create) {
+			key_sum(node);
+			continue;
+		}
+		key->changed = revision;
+		key->count += !!new - !!old;
+		if (new && new->create < key->first)
+			key->first = new->create;
+	}
+}
+
 static struct kv_key *key_add(struct kv_store *store, const void *name, u16 len)
 {
-	u8 height = kv_index_height(&store->keys);
+	const struct name place = { name, len };
 	struct kv_key *key;
 
-	key = store->alloc(offsetof(struct kv_key, node) +
-			   kv_node_size(height, len));
+	key = store->alloc(max(sizeof(*key), offsetof(struct kv_key, name) + len));
 	if (!key)
 		return NULL;
+	key->chain.root = NULL;
 	key->newest = NULL;
-	key->versions = 0;
-	kv_node_init(&key->node, height, name, len);
-	kv_index_insert(&store->keys, &key->node);
+	key->len = len;
+	memcpy(key->name, name, len);
+	kv_tree_insert(&store->keys, &key->node, key_order, &place, key_sum);
 	return key;
-}
-
-static void key_drop(struct kv_store *store, struct kv_key *key)
-{
-	kv_index_remove(&store->keys, &key->node);
-	store->free(key);
-}
-
-static u64 key_cost(const struct kv_key *key)
-{
-	return KV_COST + key->node.len;
 }
 
 /* What @key adds to &kv_store.live. */
@@ -109,223 +198,91 @@ static u64 key_live(const struct kv_key *key)
 {
 	const struct kv_version *version = kv_key_current(key);
 
-	return version ? key_cost(key) + KV_COST + version->value_len : 0;
+	return version ? kv_key_cost(key) + KV_COST + version->value_len : 0;
 }
 
 /**
  * kv_version_add() - add a version at the end of the history
  * @store: must have room for it: the limit is not checked here
- * @like: has its revision, sub, create, version, lease and value_len
- * @name: the key
- * @len: length of @name
- * @value: @like->value_len bytes
+ * @key: its key; NULL: the store has no such key yet
+ * @pair: all about the version
  *
- * Return: 0, or -ENOMEM: nothing is changed.
+ * After the last version of a revision, call kv_settle().
+ *
+ * Return: the version; NULL: there is no memory, and nothing is changed.
  */
-int kv_version_add(struct kv_store *store, const struct kv_version *like,
-		   const void *name, u16 len, const void *value)
+struct kv_version *kv_version_add(struct kv_store *store, struct kv_key *key,
+				  const struct kv_pair *pair)
 {
-	u8 height = kv_index_height(&store->history);
-	size_t size = offsetof(struct kv_version, node) +
-		      kv_node_size(height, KV_PLACE_LEN);
-	struct kv_key *key = kv_key_find(store, name, len);
+	const struct kv_version *old = kv_key_current(key);
 	struct kv_version *version;
 	struct kv_lease *lease;
-	u8 place[KV_PLACE_LEN];
 
-	version = store->alloc(size + like->value_len);
+	version = store->alloc(sizeof(*version) + pair->value_len);
 	if (!version)
-		return -ENOMEM;
+		return NULL;
 	if (!key)
-		key = key_add(store, name, len);
+		key = key_add(store, pair->key, pair->key_len);
 	if (!key) {
 		store->free(version);
-		return -ENOMEM;
+		return NULL;
 	}
-	*version = *like;
-	version->died = 0;
-	kv_place(place, like->revision, like->sub);
-	kv_node_init(&version->node, height, place, sizeof(place));
-	version->value = (u8 *)version + size;
-	if (like->value_len)
-		memcpy(version->value, value, like->value_len);
-	kv_index_insert(&store->history, &version->node);
-
-	store->live -= key_live(key);
 	version->key = key;
-	version->newer = NULL;
-	version->older = key->newest;
-	if (key->newest)
-		key->newest->newer = version;
-	else
-		store->used += key_cost(key);
-	key->newest = version;
-	key->versions++;
-	store->used += KV_COST + version->value_len;
-	store->live += key_live(key);
+	version->revision = pair->mod;
+	version->create = pair->create;
+	version->version = pair->version;
+	version->lease = pair->lease;
+	version->sub = pair->sub;
+	version->value_len = pair->value_len;
+	version->swept = false;
+	if (pair->value_len)
+		memcpy(version->value, pair->value, pair->value_len);
+	kv_tree_append(&store->history, &version->place);
+	kv_tree_link(&key->chain, &version->link,
+		     key->newest ? &key->newest->link : NULL, 1, NULL);
 
-	INIT_LIST_HEAD(&version->leased);
-	lease = version->lease ? kv_lease_find(store, version->lease) : NULL;
+	if (!kv_key_counts(key))
+		store->used += kv_key_cost(key);
+	store->used += KV_COST + version->value_len;
+	store->live -= key_live(key);
+	key->newest = version;
+	store->live += key_live(key);
+	key_changed(key, old);
+
+	INIT_LIST_HEAD(&version->list);
+	lease = pair->lease && pair->version ?
+		kv_lease_find(store, pair->lease) : NULL;
 	if (lease)
-		list_add_tail(&version->leased, &lease->versions);
-	return 0;
+		list_add_tail(&version->list, &lease->versions);
+	return version;
 }
 
-/* Remove @version, which is at one end of its chain, from the state. */
-void kv_version_unlink(struct kv_store *store, struct kv_version *version)
+/* Take back the last kv_version_add(), before kv_settle(). */
+void kv_version_undo(struct kv_store *store, struct kv_version *version)
 {
 	struct kv_key *key = version->key;
 
 	store->live -= key_live(key);
-	if (version->newer)
-		version->newer->older = version->older;
-	else
-		key->newest = version->older;
-	if (version->older)
-		version->older->newer = version->newer;
-	version->newer = NULL;
-	version->older = NULL;
-	store->used -= KV_COST + version->value_len;
-	if (!key->newest)
-		store->used -= key_cost(key);
+	key->newest = kv_older(version);
 	store->live += key_live(key);
-	list_del_init(&version->leased);
+	store->used -= KV_COST + version->value_len;
+	if (!kv_key_counts(key))
+		store->used -= kv_key_cost(key);
+	kv_tree_update(&key->node, key_sum);
+	kv_version_free(store, version);
 }
 
-/* Free @version, which was unlinked and which no view sees any more. */
+/* Free @version, which counts no longer, and its key if it was the last one. */
 void kv_version_free(struct kv_store *store, struct kv_version *version)
 {
 	struct kv_key *key = version->key;
 
-	kv_index_remove(&store->history, &version->node);
+	list_del_init(&version->list);
+	kv_tree_remove(&store->history, &version->place, NULL);
+	kv_tree_remove(&key->chain, &version->link, NULL);
+	if (!key->chain.root) {
+		kv_tree_remove(&store->keys, &key->node, key_sum);
+		store->free(key);
+	}
 	store->free(version);
-	if (!--key->versions)
-		key_drop(store, key);
-}
-
-static void take_turn(struct kv_store *store, struct kv_lease *lease, u8 height,
-		      u64 time)
-{
-	u8 name[KV_TURN_LEN];
-
-	lease->wake = time;
-	kv_name_u64(name, time);
-	kv_name_u64(name + 8, lease->id);
-	kv_node_init(&lease->turn->node, height, name, sizeof(name));
-	kv_index_insert(&store->turns, &lease->turn->node);
-}
-
-/* Add a lease. Returns NULL if there is no memory. */
-struct kv_lease *kv_lease_add(struct kv_store *store, u64 id, u64 ttl,
-			      u64 renewed)
-{
-	u8 height = kv_index_height(&store->leases);
-	u8 turn_height = kv_index_height(&store->turns);
-	struct kv_lease *lease;
-	u8 name[8];
-	size_t size;
-
-	size = offsetof(struct kv_lease, node) +
-	       kv_node_size(height, sizeof(name));
-	lease = store->alloc(size + offsetof(struct kv_turn, node) +
-			     kv_node_size(turn_height, KV_TURN_LEN));
-	if (!lease)
-		return NULL;
-	lease->turn = (void *)lease + size;
-	lease->turn->lease = lease;
-	lease->id = id;
-	lease->ttl = ttl;
-	lease->renewed = renewed;
-	lease->deadline = 0;
-	INIT_LIST_HEAD(&lease->versions);
-	kv_name_u64(name, id);
-	kv_node_init(&lease->node, height, name, sizeof(name));
-	kv_index_insert(&store->leases, &lease->node);
-	take_turn(store, lease, turn_height, 0);
-	store->used += KV_COST;
-	store->live += KV_COST;
-	return lease;
-}
-
-/* Remove @lease. Versions that were made under it stay in the history. */
-void kv_lease_drop(struct kv_store *store, struct kv_lease *lease)
-{
-	while (!list_empty(&lease->versions)) {
-		list_del_init(lease->versions.next);
-		kv_rest(store);
-	}
-	kv_index_remove(&store->leases, &lease->node);
-	kv_index_remove(&store->turns, &lease->turn->node);
-	store->free(lease);
-	store->used -= KV_COST;
-	store->live -= KV_COST;
-}
-
-/* Find a lease. NULL: there never was one with that id, or it has ended. */
-struct kv_lease *kv_lease_find(const struct kv_store *store, u64 id)
-{
-	struct kv_node *node;
-	u8 name[8];
-
-	kv_name_u64(name, id);
-	node = kv_index_find(&store->leases, name, sizeof(name));
-	return node ? node_lease(node) : NULL;
-}
-
-/* The lease with the lowest id above @id, or NULL. */
-struct kv_lease *kv_lease_after(const struct kv_store *store, u64 id)
-{
-	struct kv_node *node;
-	u8 name[8];
-
-	if (id == ~0ULL)
-		return NULL;
-	kv_name_u64(name, id + 1);
-	node = kv_index_seek(&store->leases, name, sizeof(name));
-	return node ? node_lease(node) : NULL;
-}
-
-/* The lease after @lease, without a search, or NULL. */
-struct kv_lease *kv_lease_next(const struct kv_lease *lease)
-{
-	struct kv_node *next = lease->node.next[0];
-
-	return next ? node_lease(next) : NULL;
-}
-
-/* Make kv_lease_woken() return @lease at @time, and not before. */
-void kv_lease_wake(struct kv_store *store, struct kv_lease *lease, u64 time)
-{
-	kv_index_remove(&store->turns, &lease->turn->node);
-	take_turn(store, lease, lease->turn->node.height, time);
-}
-
-/* The first lease that was to be woken by @now, or NULL. */
-struct kv_lease *kv_lease_woken(const struct kv_store *store, u64 now)
-{
-	const struct kv_node *first = store->turns.head[0];
-	struct kv_lease *lease = first ? node_turn(first)->lease : NULL;
-
-	return lease && lease->wake <= now ? lease : NULL;
-}
-
-/*
- * Call @found for the keys of @lease, in the order in which they were put.
- * Returns how many it took.
- */
-int kv_lease_keys(const struct kv_lease *lease, kv_found found, void *context)
-{
-	const struct kv_version *version;
-	struct kv_pair pair;
-	int count = 0;
-
-	list_for_each_entry(version, &lease->versions, leased) {
-		if (version->newer)
-			continue;
-		kv_version_pair(version, &pair);
-		if (!found(context, &pair))
-			break;
-		count++;
-	}
-	return count;
 }

@@ -7,27 +7,29 @@
  * did comes out. It has no clock, lock, thread or random number, so after the
  * same slot it is the same at every member.
  *
- * A revision is a slot. Each key has a chain of versions, the newest first. All
- * versions together, in the order in which they were made, are the history. A
- * watch reads the history, and a snapshot is made of it. A compaction to
- * revision C removes all versions that had a newer one at C, and deletions up
- * to C. The versions that were current at C stay, and so does everything later.
- * KV_COMPACT_BELOW also keeps what happened in C itself, so that a watch can
- * begin there.
+ * A revision is a slot. Each key has a chain of versions. All versions together,
+ * in the order in which they were made, are the history. A watch reads the
+ * history, and a snapshot is made of it. A compaction to revision C removes all
+ * versions that had a newer one at C, and deletions up to C. The versions that
+ * were current at C stay, and so does everything later. KV_COMPACT_BELOW also
+ * keeps what happened in C itself, so that a watch can begin there.
  *
- * The caller serialises all calls on one store. The caller also keeps the time:
- * a lease has a time to live, but only an entry ends it.
+ * The caller serialises all calls on one store, except that a long call rests
+ * after each slice of its work, and others may run then. They see the store as it
+ * was after the last whole entry. The caller also keeps the time: a lease has a
+ * time to live, but only an entry ends it.
  */
 
 #include <linux/list.h>
 #include <linux/types.h>
 #include "entry.h"
-#include "index.h"
+#include "span.h"
 
 #define KV_LIMIT_DEFAULT	(64U << 20)
 #define KV_RESERVE_MIN		(4U << 20)	/* see kv_ceiling() */
 #define KV_COST			128	/* of each version, key and lease */
 #define KV_SCAN_MAX		1024	/* versions that one kv_watch() reads */
+#define KV_SLICE		2048	/* steps, each about one key's worth of work */
 #define KV_COUNT_MAX		(~0ULL >> 1)	/* above any slot or version */
 
 /* What became of an entry. Unless this is KV_OK, it changed nothing. */
@@ -41,6 +43,7 @@ enum kv_status {
 	KV_COMPACTED,		/* that revision was compacted already */
 	KV_FUTURE,		/* that revision is yet to come */
 	KV_EXISTS,		/* there is a lease with that id */
+	KV_INCOMPLETE,		/* an earlier fragment is missing */
 	KV_STATUSES,
 };
 
@@ -48,6 +51,7 @@ enum kv_status {
  * struct kv_pair - a key as it was at a revision, or an event
  * @create: revision in which the key was created
  * @mod: revision of this version
+ * @sub: its place within @mod
  * @version: number of this version, 1 at @create; 0: @mod deleted the key
  * @lease: 0: none
  *
@@ -58,6 +62,7 @@ struct kv_pair {
 	const u8 *value;
 	u16 key_len;
 	u32 value_len;
+	u32 sub;
 	u64 create;
 	u64 mod;
 	u64 version;
@@ -70,11 +75,12 @@ typedef bool (*kv_found)(void *context, const struct kv_pair *pair);
 /**
  * struct kv_result - what an entry did
  * @status: enum kv_status
- * @type: enum kv_type, 0 if the entry is not for the store
+ * @type: enum kv_type, 0 if the entry is not for the store; KV_TXN for the last
+ *        fragment of one
  * @succeeded: a transaction did its KV_THEN operations
  * @empty: it is a transaction without any item
  * @deleted: how many keys were deleted
- * @lease: the lease that was granted, kept or revoked
+ * @lease: the one lease that was granted, kept or revoked
  * @need: with KV_NO_SPACE: the entry needs at least this many bytes
  * @instance: from the entry's header, to recognise the proposer
  * @seq: from the entry's header, to recognise the proposal
@@ -99,71 +105,121 @@ struct kv_result {
 	void *context;
 };
 
-struct kv_turn;
-
 /**
  * struct kv_lease - a lease, which deletes its keys when it ends
+ * @node: in &kv_store.leases
  * @id: slot in which it was granted; or it has KV_LEASE_CHOSEN
  * @ttl: time to live in ms
  * @renewed: slot in which it was last granted or kept
- * @deadline: for the caller, who has a clock. This field, @wake and @turn are
- *            not part of the state
+ * @versions: its keys, in the order in which they were put
+ * @deadline: for the caller, who has a clock. The fields from here on are not
+ *            part of the state
  * @wake: when kv_lease_woken() returns it; 0: at once
- * @turn: stored after the lease in memory
- * @versions: versions made under it, in order; the current ones are its keys
+ * @turn: in &kv_store.turns
+ * @ahead: the last slot in which kv_ahead() found that it will be kept
+ * @doubt: an entry up to this slot may end it
  */
 struct kv_lease {
+	struct kv_node node;
 	u64 id;
 	u64 ttl;
 	u64 renewed;
+	struct list_head versions;
 	u64 deadline;
 	u64 wake;
-	struct kv_turn *turn;
-	struct list_head versions;
-	struct kv_node node;	/* named by @id; last */
+	struct kv_node turn;
+	u64 ahead;
+	u64 doubt;
+};
+
+/* The compacted and watched of a store, as a compaction has set them. */
+struct kv_mark {
+	u64 compacted;
+	u64 watched;
 };
 
 /**
  * struct kv_store - all of the state
  * @alloc: allocates memory, which need not be cleared; returns NULL if it fails
  * @free: frees that memory
- * @rest: set by the caller, may be NULL: lets others run. It is called at each
- *        step of anything that takes longer the larger the store is
- * @keys: struct kv_key, by key
+ * @rest: set by the caller, may be NULL: called after each slice of long work.
+ *        Meanwhile anything may be done with the store, except to clear it, and
+ *        except a second kv_apply() or kv_view_pin() during one of these two
+ * @renew: set by the caller, may be NULL: @lease was granted or kept
+ * @context: for the caller
+ * @slice: steps between two rests; tests make it small
+ * @steps: that whole entries have taken since the last rest
+ * @resting: how many calls are in @rest; meanwhile no history is freed
+ * @keys: struct kv_key, by name
  * @history: struct kv_version, by revision and place in it
+ * @past: the versions that are not current, in the order in which compactions
+ *        remove them
+ * @swept: versions that a compaction has removed, and that wait to be freed
+ * @graves: how many those are
  * @leases: struct kv_lease, by id
- * @turns: struct kv_turn, by the time at which each lease is to be woken
+ * @turns: the same, by the time at which each is to be woken
+ * @fragments: struct kv_fragment, the oldest first
+ * @n_fragments: how many those are
+ * @large: there has been a fragment, so there may be large values
  * @applied: slot of the last value that was applied
  * @compacted: 0, or the first revision that can still be read
  * @watched: the first revision from which on nothing is missing in the history:
  *           @compacted, or the one after it
+ * @due: how far kv_sweep() goes. A snapshot that was loaded stays whole until
+ *       the next compaction, even if a restore has raised its @compacted
  * @used: bytes in use, computed with KV_COST, not the memory that is really
- *        taken
+ *        taken. It includes what kv_sweep() has yet to remove
  * @live: the part of @used that no compaction frees: current keys, and leases
  * @limit: of @used; above it nothing can be put, but everything can be deleted
  * @history_kept: the number of the last KV_HISTORY, 0 if there was none; the
  *                caller, who has a clock, proposes the compactions for it
  * @views: how many views are pinned; while there are any, no history is freed
- * @graves: how many versions wait to be freed
+ * @ahead: the last slot that kv_ahead() has seen
+ * @doubt: the last one of these that may end a lease
  */
 struct kv_store {
 	void *(*alloc)(size_t size);
 	void (*free)(void *memory);
-	void (*rest)(void);
-	struct kv_index keys;
-	struct kv_index history;
-	struct kv_index leases;
-	struct kv_index turns;
+	void (*rest)(struct kv_store *store);
+	void (*renew)(struct kv_store *store, struct kv_lease *lease);
+	void *context;
+	u32 slice;
+	u32 steps;
+	u32 resting;
+	struct kv_tree keys;
+	struct kv_tree history;
+	struct list_head past;
+	struct list_head swept;
+	u64 graves;
+	struct kv_tree leases;
+	struct kv_tree turns;
+	struct list_head fragments;
+	u32 n_fragments;
+	bool large;
 	u64 applied;
 	u64 compacted;
 	u64 watched;
+	struct kv_mark due;
 	u64 used;
 	u64 live;
 	u64 limit;
 	u64 history_kept;
 	u32 views;
-	u64 graves;
+	u64 ahead;
+	u64 doubt;
 };
+
+void kv_rest(struct kv_store *store);
+
+/* A call has done @more steps of work, after *@steps since its last rest. */
+static inline void kv_step(struct kv_store *store, u32 *steps, u32 more)
+{
+	*steps += more;
+	if (*steps < store->slice)
+		return;
+	*steps = 0;
+	kv_rest(store);
+}
 
 /* May history be compacted whenever room is needed? */
 static inline bool kv_history_auto(const struct kv_store *store)
@@ -184,23 +240,32 @@ static inline u64 kv_ceiling(const struct kv_store *store, u8 reserves)
 }
 
 /* compact.c */
+bool kv_sweep_due(const struct kv_store *store);
+void kv_sweep(struct kv_store *store);
 bool kv_can_fit(const struct kv_store *store, u64 need);
 u64 kv_surplus(const struct kv_store *store, u64 need);
 u64 kv_revision_freeing(const struct kv_store *store, u64 bytes);
 
 /* store.c */
 void kv_store_init(struct kv_store *store, void *(*alloc)(size_t size),
-		   void (*free)(void *memory), u64 seed);
+		   void (*free)(void *memory));
 void kv_store_clear(struct kv_store *store);
+
+/* lease.c */
 struct kv_lease *kv_lease_find(const struct kv_store *store, u64 id);
 struct kv_lease *kv_lease_after(const struct kv_store *store, u64 id);
 struct kv_lease *kv_lease_next(const struct kv_lease *lease);
 void kv_lease_wake(struct kv_store *store, struct kv_lease *lease, u64 time);
 struct kv_lease *kv_lease_woken(const struct kv_store *store, u64 now);
-int kv_lease_keys(const struct kv_lease *lease, kv_found found, void *context);
+int kv_lease_keys(const struct kv_store *store, const struct kv_lease *lease,
+		  kv_found found, void *context);
 
 /* apply.c */
 int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
+	     struct kv_result *result);
+
+/* ahead.c */
+int kv_ahead(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 	     struct kv_result *result);
 
 /**
@@ -211,6 +276,9 @@ int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
  * @after: only keys after this one; NULL: all
  * @revision: read the keys as they were then; 0: now
  * @limit: how many keys to read at most; 0: all
+ * @again: read as of @at, even if that was compacted during a rest. Only for a
+ *         caller who has let nobody else run since the call that set @at
+ * @at: out: the revision that was read
  * @count: out: how many were found
  * @more: out: there are more
  */
@@ -222,16 +290,40 @@ struct kv_range {
 	u16 end_len;
 	u16 after_len;
 	bool more;
+	bool again;
 	u64 revision;
 	u64 limit;
+	u64 at;
 	u64 count;
 };
 
 /* read.c */
 int kv_get(const struct kv_store *store, const void *key, u16 len, u64 revision,
 	   struct kv_pair *pair);
-int kv_get_range(const struct kv_store *store, struct kv_range *range,
-		 kv_found found, void *context);
+int kv_get_placed(const struct kv_store *store, u64 revision, u32 sub,
+		  struct kv_pair *pair);
+int kv_get_range(struct kv_store *store, struct kv_range *range, kv_found found,
+		 void *context);
+int kv_count(struct kv_store *store, struct kv_range *range);
+
+/**
+ * struct kv_choice - which keys kv_get_oldest() may find
+ * @unless: NULL; or only keys for which none exists that has this in place of the
+ *          prefix of the range
+ * @unless_len: of @unless
+ * @fits: NULL; or only keys for which it returns true
+ * @context: for @fits
+ */
+struct kv_choice {
+	const void *unless;
+	u16 unless_len;
+	bool (*fits)(void *context, const struct kv_pair *pair);
+	void *context;
+};
+
+/* oldest.c */
+int kv_get_oldest(struct kv_store *store, struct kv_range *range,
+		  const struct kv_choice *choice, struct kv_pair *pair);
 
 /* Where a watch is: the next event that it has not looked at. */
 struct kv_position {
@@ -240,17 +332,16 @@ struct kv_position {
 };
 
 int kv_watch(const struct kv_store *store, struct kv_position *position,
-	     const void *prefix, u16 prefix_len, bool exact, kv_found found,
-	     void *context);
+	     const struct kv_span *span, kv_found found, void *context);
 
-/* snapshot.c */
+/* snapshot.c, load.c */
 #define KV_PIECE_MAX	40960	/* bytes of a piece of a snapshot */
 
 struct kv_view;
 
 struct kv_view *kv_view_pin(struct kv_store *store);
-int kv_view_read(const struct kv_store *store, struct kv_view *view,
-		 void *bytes, size_t size);
+int kv_view_read(struct kv_store *store, struct kv_view *view, void *bytes,
+		 size_t size);
 void kv_view_unpin(struct kv_store *store, struct kv_view *view);
 int kv_store_load(struct kv_store *store,
 		  int (*read)(void *context, void *bytes, size_t len),

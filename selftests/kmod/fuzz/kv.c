@@ -76,7 +76,7 @@ static void load(const u8 *bytes, size_t len)
 	struct file file = { bytes, bytes + len };
 	struct kv_store store;
 
-	kv_store_init(&store, malloc, free, len);
+	kv_store_init(&store, malloc, free);
 	if (!kv_store_load(&store, take, NULL, &file))
 		digest(&store);
 	kv_store_clear(&store);
@@ -94,7 +94,7 @@ int LLVMFuzzerTestOneInput(const u8 *bytes, size_t size)
 	u8 *copy;
 	int len;
 
-	kv_store_init(&store, malloc, free, size);
+	kv_store_init(&store, malloc, free);
 	check(&store, slot++, bytes, size);
 	random_seed(&random, input_u16(&in));
 	while (in.at < in.end && slot < 64) {

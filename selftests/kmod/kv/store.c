@@ -16,7 +16,7 @@ struct fixture *fixture_new(void)
 {
 	struct fixture *fixture = calloc(1, sizeof(*fixture));
 
-	kv_store_init(&fixture->store, memory_get, free, 1);
+	kv_store_init(&fixture->store, memory_get, free);
 	fixture->slot = 1;
 	fixture->writer.bytes = fixture->bytes;
 	return fixture;
@@ -173,11 +173,15 @@ const char *get(struct fixture *fixture, const char *key, u64 revision)
 const char *watch(struct fixture *fixture, struct kv_position *position,
 		  const char *prefix, bool exact)
 {
+	const struct kv_span span = {
+		.key = (const u8 *)prefix,
+		.key_len = strlen(prefix),
+		.reach = exact ? KV_REACH_EXACT : KV_REACH_PREFIX,
+	};
 	int count;
 
 	text_begin();
-	count = kv_watch(&fixture->store, position, prefix, strlen(prefix),
-			 exact, add_event, NULL);
+	count = kv_watch(&fixture->store, position, &span, add_event, NULL);
 	return count < 0 ? error(count) : text;
 }
 

@@ -137,7 +137,7 @@ static void test_rests(void **state)
 	rests = 0;
 	kv_store_clear(&f->store);
 	rested("the end of the store");
-	kv_store_init(&f->store, memory_get, free, 1);
+	kv_store_init(&f->store, memory_get, free);
 	fixture_free(f);
 }
 

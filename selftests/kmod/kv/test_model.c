@@ -206,7 +206,7 @@ static void restore(struct saved *saved, u64 slot, u64 expected)
 	struct kv_store copy;
 	struct kv_result result = { 0 };
 
-	kv_store_init(&copy, memory_get, free, slot);
+	kv_store_init(&copy, memory_get, free);
 	assert_int_equal(kv_store_load(&copy, saved_read, NULL, saved), 0);
 	assert_int_equal(copy.applied, slot);
 	while (++slot <= SLOTS)
@@ -232,8 +232,8 @@ static void run(u64 seed)
 	random_seed(&random, seed);
 	memset(&model, 0, sizeof(model));
 	model.limit = KV_LIMIT_DEFAULT;
-	kv_store_init(&store, memory_get, free, seed);
-	kv_store_init(&poor, memory_get, free, seed + 1);
+	kv_store_init(&store, memory_get, free);
+	kv_store_init(&poor, memory_get, free);
 	for (i = 0; i < VIEWS; i++)
 		pinned[i] = random_between(&random, 1, SLOTS - 100);
 	for (u64 slot = 1; slot <= SLOTS; slot++) {

@@ -173,8 +173,7 @@ void kv_load(struct member *member)
 		kv_view_unpin(&member->store, member->view);
 	member->view = NULL;
 	kv_store_clear(&member->store);
-	kv_store_init(&member->store, memory_get, free,
-		      sim_draw(sim, member->id, member->life, ~0ULL));
+	kv_store_init(&member->store, memory_get, free);
 	member->saved.at = 0;
 	err = kv_store_load(&member->store, take, NULL, &member->saved);
 	if (err || member->store.applied != member->saved.slot)
@@ -189,8 +188,7 @@ void kv_boot(struct member *member)
 {
 	struct sim *sim = member->sim;
 
-	kv_store_init(&member->store, memory_get, free,
-		      sim_draw(sim, member->id, member->life, ~0ULL));
+	kv_store_init(&member->store, memory_get, free);
 	if (member->saved.len && sim_draw(sim, member->id, member->life, 4))
 		kv_load(member);
 }
@@ -212,7 +210,7 @@ void kv_replay(struct sim *sim)
 	struct kv_store store;
 	u64 last = 0, hash;
 
-	kv_store_init(&store, memory_get, free, sim->settings.seed);
+	kv_store_init(&store, memory_get, free);
 	for (u64 number = 1; number <= sim->chosen_prefix; number++) {
 		struct slot *slot = observer_slot(sim, number);
 

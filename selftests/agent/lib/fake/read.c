@@ -30,7 +30,7 @@ int read_range(struct request *request, struct kv_range *range)
 static int find(struct request *request, struct kv_range *range, kv_found found,
 		void *context)
 {
-	const struct kv_store *store = &request->replica->store;
+	struct kv_store *store = &request->replica->store;
 	struct kv_pair pair;
 	int error;
 
@@ -190,7 +190,7 @@ int read_leases(struct request *request)
 	mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_REMAINING,
 			 lease->deadline > fake.now ? lease->deadline - fake.now : 0);
 	if (number(request->attrs[PAXOS_KV_A_SHOW]) == PAXOS_KV_SHOW_KEYS)
-		kv_lease_keys(lease, pairs_found, &pairs);
+		kv_lease_keys(&request->replica->store, lease, pairs_found, &pairs);
 	if (pairs.more)
 		mnl_attr_put_u8(pairs.answer, PAXOS_KV_A_MORE, 1);
 	return answer_send(request->port, pairs.answer);

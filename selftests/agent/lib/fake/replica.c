@@ -5,6 +5,13 @@
 
 struct fake fake;
 
+static void lease_begin(struct kv_store *store, struct kv_lease *lease)
+{
+	if (__builtin_add_overflow(fake.now, lease->ttl, &lease->deadline))
+		lease->deadline = UINT64_MAX;
+	kv_lease_wake(store, lease, lease->deadline);
+}
+
 void fake_start(u64 now)
 {
 	struct replica *replica;
@@ -19,7 +26,8 @@ void fake_start(u64 now)
 		.now = now,
 	};
 	for (replica = fake.replicas; replica < fake.replicas + FAKE_GROUPS; replica++) {
-		kv_store_init(&replica->store, must_alloc, free, 1);
+		kv_store_init(&replica->store, must_alloc, free);
+		replica->store.renew = lease_begin;
 		TAILQ_INIT(&replica->watches);
 	}
 }
@@ -45,13 +53,6 @@ u64 replica_first(const struct replica *replica)
 	return last > FAKE_LOG ? last - FAKE_LOG + 1 : 1;
 }
 
-static void lease_begin(struct kv_store *store, struct kv_lease *lease)
-{
-	if (__builtin_add_overflow(fake.now, lease->ttl, &lease->deadline))
-		lease->deadline = UINT64_MAX;
-	kv_lease_wake(store, lease, lease->deadline);
-}
-
 u64 replica_apply(struct replica *replica, const void *bytes, u32 len,
 		  struct kv_result *result)
 {
@@ -66,8 +67,8 @@ u64 replica_apply(struct replica *replica, const void *bytes, u32 len,
 	/* Only a proposed value that passes for an entry of a later version fails. */
 	if (kv_apply(store, slot, value->bytes, len, result))
 		abort();
-	if (!result->status && (result->type == KV_GRANT || result->type == KV_KEEP))
-		lease_begin(store, kv_lease_find(store, result->lease));
+	while (kv_sweep_due(store))
+		kv_sweep(store);
 	if (result->need && !kv_can_fit(store, result->need))
 		replica->lacking = result->need;
 	else if (result->empty || kv_can_fit(store, replica->lacking))

@@ -6,51 +6,37 @@
 
 #define WATCH_MAX_MS	60000
 
-struct events {
-	struct kv_range range;
-	struct pairs pairs;
-};
-
-static int order(const struct kv_pair *pair, const void *key, u16 len)
-{
-	return memcmp(pair->key, key, min(pair->key_len, len)) ?: pair->key_len - len;
-}
-
-static bool found(void *context, const struct kv_pair *pair)
-{
-	struct events *events = context;
-	const struct kv_range *range = &events->range;
-
-	if (range->end && (order(pair, range->prefix, range->prefix_len) < 0 ||
-			   (range->end_len && order(pair, range->end, range->end_len) >= 0)))
-		return true;
-	return pairs_found(&events->pairs, pair);
-}
-
 /* With @over it answers even if there are no events. */
 static int look(struct request *watch, bool over)
 {
 	const struct kv_store *store = &watch->replica->store;
-	struct events events = { .pairs.answer = answer_begin(watch->header) };
-	const struct kv_range *range = &events.range;
-	int error = read_range(watch, &events.range);
+	struct pairs pairs = { .answer = answer_begin(watch->header) };
+	struct kv_range range;
+	int error = read_range(watch, &range);
+	const struct kv_span span = {
+		.key = range.prefix,
+		.key_len = range.prefix_len,
+		.end = range.end,
+		.end_len = range.end_len,
+		.reach = range.end ? KV_REACH_BELOW :
+			 number(watch->attrs[PAXOS_KV_A_EXACT]) ? KV_REACH_EXACT :
+								  KV_REACH_PREFIX,
+	};
 
 	if (number(watch->attrs[PAXOS_KV_A_BEFORE]))
-		events.pairs.history = store;
-	while (error >= 0 && !events.pairs.size && watch->position.revision <= store->applied)
-		error = kv_watch(store, &watch->position, range->prefix,
-				 range->end ? 0 : range->prefix_len,
-				 number(watch->attrs[PAXOS_KV_A_EXACT]), found, &events);
+		pairs.history = store;
+	while (error >= 0 && !pairs.size && watch->position.revision <= store->applied)
+		error = kv_watch(store, &watch->position, &span, pairs_found, &pairs);
 	if (error == -ESTALE)
 		return refuse(watch, error, "compacted: history begins after revision %llu",
 			      store->watched - 1);
 	if (error < 0)
 		return error;
-	if (!events.pairs.size && !over)
+	if (!pairs.size && !over)
 		return LATER;
-	mnl_attr_put_u64(events.pairs.answer, PAXOS_KV_A_REVISION, watch->position.revision);
-	mnl_attr_put_u32(events.pairs.answer, PAXOS_KV_A_SUB, watch->position.sub);
-	return answer_send(watch->port, events.pairs.answer);
+	mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_REVISION, watch->position.revision);
+	mnl_attr_put_u32(pairs.answer, PAXOS_KV_A_SUB, watch->position.sub);
+	return answer_send(watch->port, pairs.answer);
 }
 
 int watch_start(struct request *request)

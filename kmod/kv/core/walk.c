@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "internal.h"
+
+/*
+ * A walk leaves out whole subtrees that their summaries show to be of no interest,
+ * such as deleted keys. It still returns some keys of that kind, on its way from
+ * one subtree to the next.
+ */
+
+/* For &kv_walk.passes: none of these keys exists in the walk's revision. */
+bool kv_walk_absent(struct kv_walk *walk, const struct kv_key *top)
+{
+	return !top->count && top->changed <= walk->revision;
+}
+
+static struct kv_key *walk_within(const struct kv_walk *walk, struct kv_key *key)
+{
+	return key && !kv_span_ends_before(&walk->span, key->name, key->len) ?
+	       key : NULL;
+}
+
+struct kv_key *kv_walk_first(struct kv_walk *walk)
+{
+	return walk_within(walk, kv_key_seek(walk->store, walk->span.key,
+					     walk->span.key_len));
+}
+
+static bool walk_enters(struct kv_walk *walk, const struct kv_node *node)
+{
+	return node && !walk->passes(walk, node_key(node));
+}
+
+/* A key that only the entry under way has made may be gone after a rest. */
+static bool key_lasts(const struct kv_store *store, const struct kv_key *key)
+{
+	return key->newest->revision <= store->applied ||
+	       kv_linked(kv_tree_end(key->chain.root, 0))->revision <=
+	       store->applied;
+}
+
+/* The next key after @key, or NULL. The store may rest. */
+struct kv_key *kv_walk_next(struct kv_walk *walk, const struct kv_key *key)
+{
+	const struct kv_node *from = &key->node;
+	struct kv_node *node;
+
+	if (key_lasts(walk->store, key))
+		kv_step(walk->store, &walk->steps, 1);
+	node = from->child[1];
+	if (walk_enters(walk, node)) {
+		while (walk_enters(walk, node->child[0]))
+			node = node->child[0];
+	} else {
+		while ((node = kv_parent(from)) && node->child[1] == from)
+			from = node;
+	}
+	return walk_within(walk, node ? node_key(node) : NULL);
+}

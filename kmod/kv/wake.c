@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "kv.h"
+
+/*
+ * Watches that have seen all there is sleep in an interval tree. An entry wakes
+ * only those whose keys it changes, and costs the others nothing. So the position
+ * of a sleeping watch is not kept up: it has also seen all up to
+ * &kv_replica.told.
+ */
+
+/* @sleeper has looked at all that was applied. */
+void kv_sleep(struct kv_replica *replica, struct kv_sleeper *sleeper)
+{
+	lockdep_assert_held(&replica->mutex);
+	sleeper->asleep = true;
+	kv_spans_add(&replica->sleepers, &sleeper->span);
+}
+
+/* Take @sleeper out of the tree, if it is there, without a call of its wake(). */
+void kv_rouse(struct kv_replica *replica, struct kv_sleeper *sleeper)
+{
+	lockdep_assert_held(&replica->mutex);
+	if (!sleeper->asleep)
+		return;
+	sleeper->asleep = false;
+	kv_spans_remove(&replica->sleepers, &sleeper->span);
+	if (sleeper->position.revision <= replica->told)
+		sleeper->position = (struct kv_position){ replica->told + 1 };
+}
+
+struct waking {
+	struct kv_replica *replica;
+	u32 steps;
+};
+
+/* kv_found: one event. A watch that begins later sleeps on. */
+static bool wake_event(void *context, const struct kv_pair *pair)
+{
+	struct waking *waking = context;
+	struct kv_replica *replica = waking->replica;
+	struct kv_span *span, *next;
+	struct kv_sleeper *sleeper;
+
+	if (waking->steps++ >= KV_SLICE)
+		return false;
+	for (span = kv_spans_find(&replica->sleepers, NULL, pair->key,
+				  pair->key_len); span; span = next) {
+		next = kv_spans_find(&replica->sleepers, span, pair->key,
+				     pair->key_len);
+		waking->steps++;
+		sleeper = container_of(span, struct kv_sleeper, span);
+		if (sleeper->position.revision > pair->mod ||
+		    (sleeper->position.revision == pair->mod &&
+		     sleeper->position.sub > pair->sub))
+			continue;
+		kv_rouse(replica, sleeper);
+		sleeper->position = (struct kv_position){ pair->mod, pair->sub };
+		sleeper->wake(replica, sleeper);
+	}
+	return true;
+}
+
+/* Wake those for whom the entry that was just applied has events. It may rest. */
+void kv_wake_applied(struct kv_replica *replica)
+{
+	struct kv_store *store = replica->store;
+	struct kv_position at = { .revision = store->applied };
+	struct waking waking = { .replica = replica };
+
+	lockdep_assert_held(&replica->mutex);
+	while (replica->sleepers.root && at.revision == store->applied &&
+	       kv_watch(store, &at, &kv_all_keys, wake_event, &waking) >= 0)
+		kv_step(store, &waking.steps, 0);
+	replica->told = store->applied;
+}
