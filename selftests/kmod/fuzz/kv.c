@@ -16,20 +16,42 @@ static void broken(const char *what)
 	abort();
 }
 
+static void write_keeps(struct kv_writer *writer, const struct kv_entry *entry)
+{
+	u64 leases[KV_KEEPS_MAX];
+
+	for (u32 i = 0; i < entry->number; i++)
+		leases[i] = kv_entry_lease(entry, i);
+	kv_entry_keeps(writer, leases, entry->number);
+}
+
+static void write_fragment(struct kv_writer *writer, const struct kv_entry *entry,
+			   u32 len)
+{
+	static u8 txn[KV_TXN_MAX];
+
+	memcpy(txn + entry->only * KV_FRAGMENT_LEN, entry->items, len);
+	kv_entry_fragment(writer, txn, entry->number, entry->only);
+}
+
 static void check(struct kv_store *store, u64 slot, const u8 *bytes, u32 len)
 {
 	static u8 again[KV_ENTRY_MAX];
 	struct kv_writer writer = { .bytes = again };
-	struct kv_result result = { 0 };
+	struct kv_result result = { 0 }, early;
 	struct kv_entry entry;
 	struct kv_item item;
 	const u8 *at;
-	int err;
+	int err, kept;
 
 	if (kv_entry_ours(bytes, len) && !kv_entry_decode(bytes, len, &entry)) {
 		at = entry.items;
 		if (entry.type == KV_TXN)
 			kv_entry_txn(&writer);
+		else if (entry.type == KV_KEEPS)
+			write_keeps(&writer, &entry);
+		else if (entry.type == KV_FRAGMENT)
+			write_fragment(&writer, &entry, bytes + len - at);
 		else if (entry.type == KV_RETIME)
 			kv_entry_retime(&writer, entry.number, entry.only,
 					entry.ttl);
@@ -48,7 +70,10 @@ static void check(struct kv_store *store, u64 slot, const u8 *bytes, u32 len)
 		    memcmp(again, bytes, len))
 			broken("it encodes to other bytes");
 	}
+	kept = kv_ahead(store, slot, bytes, len, &early);
 	err = kv_apply(store, slot, bytes, len, &result);
+	if (kept > 0 && (err || result.status))
+		broken("a keep that was promised has failed");
 	if (err && err != -EPROTO)
 		broken("it cannot be applied");
 	if (!err && store->applied != slot)
@@ -85,7 +110,7 @@ static void load(const u8 *bytes, size_t len)
 /* A few entries as they may be, then with some bytes changed. */
 int LLVMFuzzerTestOneInput(const u8 *bytes, size_t size)
 {
-	static u8 entry[KV_ENTRY_MAX], piece[KV_PIECE_MAX];
+	static u8 entry[KV_ENTRY_MAX], piece[8 * KV_PIECE_MAX];
 	struct input in = { bytes, bytes + size };
 	struct random random;
 	struct kv_store store;
@@ -95,12 +120,13 @@ int LLVMFuzzerTestOneInput(const u8 *bytes, size_t size)
 	int len;
 
 	kv_store_init(&store, malloc, free);
+	store.slice = 1 + size % 4;
 	check(&store, slot++, bytes, size);
 	random_seed(&random, input_u16(&in));
 	while (in.at < in.end && slot < 64) {
 		len = draw_entry(&random, slot, entry);
 		for (u32 flips = input_u8(&in) % 4; len && flips; flips--)
-			entry[input_u16(&in) % len] ^= input_u8(&in);
+			entry[input_u16(&in) % (len < 512 ? len : 128)] ^= input_u8(&in);
 		if (len && input_u8(&in) % 8 == 0)
 			len -= input_u8(&in) % len;
 		copy = malloc(len ? len : 1);	/* to its last byte */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What clients might propose at random, and what a store comes to. */
 #include <stdlib.h>
+#include <string.h>
 #include "draw.h"
 
 /* a, b, c, or one of these and another: some are prefixes of others. */
@@ -98,21 +99,63 @@ static void draw_txn(struct random *random, u64 slot, struct kv_writer *writer)
 	}
 }
 
+static void draw_keeps(struct random *random, u64 slot, struct kv_writer *writer)
+{
+	u64 leases[8];
+	u32 count = random_between(random, 2, 8);
+
+	for (u32 i = 0; i < count; i++)
+		leases[i] = draw_lease(random, slot);
+	kv_entry_keeps(writer, leases, count);
+}
+
+/*
+ * Any fragment of the transaction with this @seq. Some put a large value, some only
+ * would, and some are no transaction.
+ */
+static void draw_fragment(struct random *random, u64 seq, struct kv_writer *writer)
+{
+	static u8 txn[3 * KV_FRAGMENT_LEN], value[2 * KV_FRAGMENT_LEN];
+	struct kv_writer whole = { .bytes = txn, .large = true };
+	struct kv_item put = {
+		.what = KV_PUT,
+		.key = (const u8 *)"abc" + seq % 3,
+		.key_len = 1,
+		.value = value,
+		.value_len = 2,
+	};
+
+	for (size_t i = 0; i < sizeof(value); i += 999)
+		value[i] = seq + i;
+	kv_entry_txn(&whole);
+	kv_entry_item(&whole, KV_THEN, &put);
+	put.value_len = seq % 5 ? KV_ENTRY_MAX + seq % 2 : sizeof(value);
+	kv_entry_item(&whole, seq % 4 < 2 ? KV_THEN : KV_ELSE, &put);
+	kv_entry_reserves(&whole, seq % 8 < 4);
+	kv_entry_fragment(writer, txn, whole.len + (seq % 7 == 6 ? -1 : 0),
+			  random_below(random, kv_fragment_last(whole.len) + 1));
+}
+
 u32 draw_entry(struct random *random, u64 slot, u8 bytes[KV_ENTRY_MAX])
 {
 	struct kv_writer writer = { .bytes = bytes };
 	u64 how = random_below(random, 100);
 	u64 past = draw_slot(random, slot);
 	u64 lease = draw_lease(random, slot);
+	u64 seq = how == 73 || how == 74 ? slot / 128 : slot;
 
-	if (how < 75)
+	if (how < 73)
 		draw_txn(random, slot, &writer);
+	else if (how < 75)
+		draw_fragment(random, seq, &writer);
 	else if (how < 81)
 		kv_entry_numbers(&writer, KV_GRANT,
 				 random_between(random, 1, 9000),
 				 lease & KV_LEASE_CHOSEN ? lease : 0);
 	else if (how < 82)
 		kv_entry_retime(&writer, lease, lease, 1 + past);
+	else if (how < 84)
+		draw_keeps(random, slot, &writer);
 	else if (how < 87)
 		kv_entry_numbers(&writer, KV_KEEP, lease, 0);
 	else if (how < 92)
@@ -136,23 +179,25 @@ u32 draw_entry(struct random *random, u64 slot, u8 bytes[KV_ENTRY_MAX])
 	if (writer.len > 23 && slot % 16 == 0)
 		kv_entry_reserves(&writer, 1 + slot / 16 % KV_RESERVES);
 	if (writer.len > 23)
-		kv_entry_sign(&writer, 7, slot);
+		kv_entry_sign(&writer, 7, seq);
 	return writer.len;
 }
 
-/* FNV-1a, of the snapshot. */
+/* A hash of the snapshot, like FNV-1a but by words. */
 u64 digest(struct kv_store *store)
 {
-	static u8 piece[KV_PIECE_MAX];
+	static u64 piece[KV_PIECE_MAX / sizeof(u64) + 1];
 	struct kv_view *view = kv_view_pin(store);
 	u64 hash = 0xcbf29ce484222325;
 	int len;
 
 	if (!view)
 		abort();
-	while ((len = kv_view_read(store, view, piece, sizeof(piece))) > 0)
-		for (int i = 0; i < len; i++)
-			hash = (hash ^ piece[i]) * 0x100000001b3;
+	while ((len = kv_view_read(store, view, piece, KV_PIECE_MAX)) > 0) {
+		memset((u8 *)piece + len, 0, sizeof(u64));
+		for (size_t i = 0; i * sizeof(u64) < (size_t)len; i++)
+			hash = random_rotate(hash ^ piece[i], 29) * 0x100000001b3;
+	}
 	kv_view_unpin(store, view);
 	return hash;
 }

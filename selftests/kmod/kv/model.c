@@ -105,10 +105,10 @@ static void add(struct model *model, u64 slot, const struct kv_item *item,
 		.lease = deleted ? 0 : item->number,
 		.key_len = item->key_len,
 		.value_len = deleted ? 0 : item->value_len,
+		.value = item->value,
 		.deleted = deleted,
 	};
 	memcpy(event->key, item->key, item->key_len);
-	memcpy(event->value, item->value, event->value_len);
 	model->deleted += deleted;
 }
 
@@ -269,6 +269,50 @@ static int revoke(struct model *model, u64 slot, const struct kv_entry *entry)
 	return KV_OK;
 }
 
+static bool same_txn(const struct kv_entry *a, const struct kv_entry *b)
+{
+	return a->instance == b->instance && a->seq == b->seq && a->number == b->number;
+}
+
+static u64 ceiling(const struct model *model, const struct kv_entry *entry)
+{
+	return model->limit + entry->reserves * (model->limit / 2 + KV_RESERVE_MIN);
+}
+
+static int fragment(struct model *model, u64 slot, const struct kv_entry *entry)
+{
+	u32 left = 0, have = 0, at = entry->only * KV_FRAGMENT_LEN;
+	struct kv_entry txn;
+	u8 *bytes;
+
+	if (model->n_fragments + model->n_joined == MODEL_FRAGMENTS)
+		abort();
+	if (at + KV_FRAGMENT_LEN < entry->number) {
+		model->fragments[model->n_fragments++] = *entry;
+		return KV_OK;
+	}
+	bytes = malloc(entry->number);
+	model->joined[model->n_joined++] = bytes;
+	memcpy(bytes + at, entry->items, entry->number - at);
+	for (u32 i = 0; i < model->n_fragments; i++) {
+		const struct kv_entry *one = &model->fragments[i];
+
+		if (!same_txn(one, entry)) {
+			model->fragments[left++] = *one;
+			continue;
+		}
+		memcpy(bytes + one->only * KV_FRAGMENT_LEN, one->items, KV_FRAGMENT_LEN);
+		have |= 1 << one->only;
+	}
+	model->n_fragments = left;
+	if (have + 1 != 1U << entry->only)
+		return KV_INCOMPLETE;
+	if (kv_entry_decode_joined(bytes, entry->number, &txn))
+		return KV_MALFORMED;
+	model->ceiling = ceiling(model, &txn);
+	return transact(model, slot, &txn);
+}
+
 static int change(struct model *model, u64 slot, const struct kv_entry *entry)
 {
 	int at;
@@ -297,6 +341,15 @@ static int change(struct model *model, u64 slot, const struct kv_entry *entry)
 		model->leases[at].ttl = entry->ttl ?: model->leases[at].ttl;
 		model->leases[at].renewed = slot;
 		return KV_OK;
+	case KV_KEEPS:
+		for (u32 i = 0; i < entry->number; i++) {
+			at = lease_at(model, kv_entry_lease(entry, i));
+			if (at >= 0)
+				model->leases[at].renewed = slot;
+		}
+		return KV_OK;
+	case KV_FRAGMENT:
+		return fragment(model, slot, entry);
 	case KV_REVOKE:
 		return revoke(model, slot, entry);
 	case KV_COMPACT:
@@ -318,6 +371,14 @@ static int change(struct model *model, u64 slot, const struct kv_entry *entry)
 	return KV_MALFORMED;
 }
 
+void model_reset(struct model *model)
+{
+	while (model->n_joined)
+		free(model->joined[--model->n_joined]);
+	memset(model, 0, sizeof(*model));
+	model->limit = KV_LIMIT_DEFAULT;
+}
+
 int model_apply(struct model *model, u64 slot, const void *bytes, u32 len)
 {
 	u32 before = model->n;
@@ -330,8 +391,7 @@ int model_apply(struct model *model, u64 slot, const void *bytes, u32 len)
 		return KV_FOREIGN;
 	if (kv_entry_decode(bytes, len, &entry))
 		return KV_MALFORMED;
-	model->ceiling = model->limit +
-			 entry.reserves * (model->limit / 2 + KV_RESERVE_MIN);
+	model->ceiling = ceiling(model, &entry);
 	status = change(model, slot, &entry);
 	if (status) {
 		model->n = before;

@@ -10,6 +10,7 @@
  */
 #define MODEL_EVENTS	40000
 #define MODEL_LEASES	4000
+#define MODEL_FRAGMENTS	200
 
 struct model_event {
 	u64 revision;
@@ -18,7 +19,7 @@ struct model_event {
 	u32 value_len;
 	bool deleted;
 	u8 key[4];
-	u8 value[256];
+	const u8 *value;	/* in the entry */
 };
 
 struct model {
@@ -30,6 +31,10 @@ struct model {
 		u64 ttl;
 	} leases[MODEL_LEASES];
 	u32 n_leases;
+	struct kv_entry fragments[MODEL_FRAGMENTS];	/* too few to expire */
+	u32 n_fragments;
+	u8 *joined[MODEL_FRAGMENTS];
+	u32 n_joined;
 	u64 compacted;
 	bool below;	/* and all that happened in that revision is there */
 	u64 limit;
@@ -39,7 +44,8 @@ struct model {
 	bool succeeded;
 };
 
-/* Its status. */
+void model_reset(struct model *model);
+/* Its status. @bytes must stay until the next reset. */
 int model_apply(struct model *model, u64 slot, const void *bytes, u32 len);
 u64 model_used(const struct model *model);
 

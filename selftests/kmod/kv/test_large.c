@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Stores that are large, leases that are many, and numbers that are far. */
+/* Leases that are many, and numbers that are far. */
 #include <errno.h>
 #include <stdio.h>
 #include "store.h"
@@ -94,53 +94,6 @@ static void test_wakes(void **state)
 	fixture_free(f);
 }
 
-static int rests;
-
-static void rest(void)
-{
-	rests++;
-}
-
-static void rested(const char *what)
-{
-	if (rests < MANY)
-		fail_msg("%s: %d rests", what, rests);
-	rests = 0;
-}
-
-static void test_rests(void **state)
-{
-	struct fixture *f = fixture_new();
-	struct kv_view *view;
-	char name[16];
-
-	f->store.rest = rest;
-	numbers(f, KV_GRANT, 1000, 0);
-	for (int i = 0; i < MANY; i++) {
-		snprintf(name, sizeof(name), "%d", i);
-		put(f, name, "", 1);
-	}
-	assert_int_equal(rests, 0);
-	range(f, "x", 0, 0, NULL, NULL);
-	assert_int_equal(rests, 0);
-	numbers(f, KV_REVOKE, 1, 0);
-	rested("the end of a lease");
-	range(f, "", 0, 0, NULL, NULL);
-	rested("a range that finds nothing");
-	view = kv_view_pin(&f->store);
-	numbers(f, KV_COMPACT, f->store.applied, 0);
-	rested("a compaction");
-	kv_view_unpin(&f->store, view);
-	rested("the end of a view");
-	for (int i = 0; i < MANY; i++)
-		numbers(f, KV_GRANT, 1000, 0);
-	rests = 0;
-	kv_store_clear(&f->store);
-	rested("the end of the store");
-	kv_store_init(&f->store, memory_get, free);
-	fixture_free(f);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -148,7 +101,6 @@ int main(void)
 		TEST("nor is a slot", test_last_slot),
 		TEST("leases are woken in turn, and none too early",
 		     test_wakes),
-		TEST("what takes long lets others run", test_rests),
 	};
 
 	return cmocka_run_group_tests_name(__FILE__, tests, NULL, NULL);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Random logs: the store is what a naive model of it is, at every member, and
- * a snapshot at any slot and the rest of the log make the same store.
+ * a snapshot at any slot and the rest of the log make the same store. However
+ * long work is sliced, whoever looks in between sees whole entries only.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -94,14 +95,82 @@ static bool walk_pair(void *context, const struct kv_pair *pair)
 	return true;
 }
 
+/* Key @i of all that there may be, of up to three letters; 0: there is none. */
+static u16 nth_key(int i, u8 key[4])
+{
+	u16 len = i < 4 ? 1 : i < 16 ? 2 : 3;
+
+	for (int j = 0; j < len; j++) {
+		key[j] = 'a' - 1 + (i >> 2 * (len - 1 - j) & 3);
+		if (key[j] < 'a')
+			return 0;
+	}
+	return len;
+}
+
+/*
+ * How many keys have the prefix of @range in @revision. @oldest gets the one that
+ * @choice leads to, or version 0.
+ */
+static u32 model_count(const struct kv_range *range, u64 revision,
+		       const struct kv_choice *choice, struct kv_pair *oldest)
+{
+	struct kv_pair pair, other;
+	u8 key[4], sibling[8];
+	u32 count = 0;
+
+	oldest->version = 0;
+	for (int i = 1; i < 64; i++) {
+		u16 len = nth_key(i, key), rest = len - range->prefix_len;
+
+		if (!len || len < range->prefix_len ||
+		    memcmp(key, range->prefix, range->prefix_len) ||
+		    !model_get(&model, key, len, revision, &pair))
+			continue;
+		count++;
+		if (choice->unless) {
+			memcpy(mempcpy(sibling, choice->unless, choice->unless_len),
+			       key + range->prefix_len, rest);
+			if (model_get(&model, sibling, choice->unless_len + rest,
+				      revision, &other))
+				continue;
+		}
+		if (!oldest->version || pair.create < oldest->create ||
+		    (pair.create == oldest->create &&
+		     kv_order_bytes(key, len, oldest->key, oldest->key_len) < 0))
+			*oldest = pair;
+	}
+	return count;
+}
+
+/* The count and the oldest key of @range, which has @keys keys. */
+static void check_summaries(struct random *random, struct kv_store *store,
+			    struct kv_range *range, u64 revision, u32 keys)
+{
+	struct kv_choice choice = { .unless = NULL };
+	struct kv_pair got, is;
+	u8 unless[4];
+
+	if (random_below(random, 2)) {
+		choice.unless = unless;
+		choice.unless_len = draw_key(random, unless) % 3;
+	}
+	range->after = NULL;
+	assert_int_equal(model_count(range, revision, &choice, &is), keys);
+	assert_int_equal(kv_count(store, range), 0);
+	assert_int_equal(range->count, keys);
+	assert_int_equal(kv_get_oldest(store, range, &choice, &got),
+			 is.version ? 0 : -ENOENT);
+	if (is.version)
+		same(&got, &is);
+}
+
 /* All keys of a prefix, page by page, each page of another size. */
-static void check_range(struct random *random, const struct kv_store *store)
+static void check_range(struct random *random, struct kv_store *store)
 {
 	struct walk walk = { .revision = draw_revision(random, store) };
 	struct kv_range range = { .revision = walk.revision };
-	struct kv_pair pair;
-	u8 prefix[4], key[4] = { 0 };
-	u32 count = 0;
+	u8 prefix[4];
 
 	if ((walk.revision && walk.revision < model.compacted) ||
 	    walk.revision > store->applied)
@@ -116,20 +185,7 @@ static void check_range(struct random *random, const struct kv_store *store)
 		assert_int_equal(kv_get_range(store, &range, walk_pair, &walk),
 				 0);
 	} while (range.more);
-	/* every key that there may be, of up to three letters of a, b, c */
-	for (int i = 1; i < 64; i++) {
-		u16 len = i < 4 ? 1 : i < 16 ? 2 : 3;
-		bool fine = true;
-
-		for (int j = 0; j < len; j++) {
-			key[j] = 'a' - 1 + (i >> 2 * (len - 1 - j) & 3);
-			fine &= key[j] >= 'a';
-		}
-		count += fine && len >= range.prefix_len &&
-			 !memcmp(key, prefix, range.prefix_len) &&
-			 model_get(&model, key, len, walk.revision, &pair);
-	}
-	assert_int_equal(walk.count, count);
+	check_summaries(random, store, &range, walk.revision, walk.count);
 }
 
 static bool walk_event(void *context, const struct kv_pair *pair)
@@ -163,10 +219,12 @@ static void check_watch(struct random *random, const struct kv_store *store)
 		.revision = random_between(random, 1, store->applied + 1),
 	};
 	struct kv_position position = { .revision = walk.revision };
+	struct kv_span span = { .key = walk.prefix, .reach = KV_REACH_PREFIX };
 	u32 count = 0;
 	int taken;
 
 	walk.prefix_len = draw_key(random, walk.prefix) % 3;
+	span.key_len = walk.prefix_len;
 	for (u32 i = 0; i < model.n; i++)
 		count += model.events[i].revision >= walk.revision &&
 			 model.events[i].key_len >= walk.prefix_len &&
@@ -174,8 +232,7 @@ static void check_watch(struct random *random, const struct kv_store *store)
 				 walk.prefix_len);
 	do {
 		walk.room = random_between(random, 1, 20);
-		taken = kv_watch(store, &position, walk.prefix, walk.prefix_len,
-				 false, walk_event, &walk);
+		taken = kv_watch(store, &position, &span, walk_event, &walk);
 		if (walk.revision < model.compacted + !model.below) {
 			assert_int_equal(taken, -ESTALE);
 			return;
@@ -185,33 +242,129 @@ static void check_watch(struct random *random, const struct kv_store *store)
 	assert_int_equal(walk.count, count);
 }
 
+/* For each slot: how many leases kv_ahead() has said that it will keep. */
+static int promised[SLOTS + 1];
+static u64 overtaken, looks;
+
+static void look_ahead(struct kv_store *store, u64 last)
+{
+	u64 slot = store->ahead > store->applied ? store->ahead : store->applied;
+	struct kv_result result;
+
+	while (++slot <= last && slot <= SLOTS)
+		promised[slot] = kv_ahead(store, slot, entries[slot].bytes,
+					  entries[slot].len, &result);
+}
+
+/* After the model has applied @slot. */
+static void check_promise(u64 slot)
+{
+	struct kv_entry entry;
+	int kept = 0;
+
+	if (!promised[slot])
+		return;
+	overtaken++;
+	kv_entry_decode(entries[slot].bytes, entries[slot].len, &entry);
+	for (u32 i = 0; i < (entry.type == KV_KEEPS ? entry.number : 1); i++)
+		for (u32 j = 0; j < model.n_leases; j++)
+			kept += model.leases[j].renewed == slot &&
+				model.leases[j].id == (entry.type == KV_KEEPS ?
+					kv_entry_lease(&entry, i) : entry.number);
+	assert_true(kept >= promised[slot]);
+}
+
+/* In the middle of an entry, which the model has yet to apply. */
+static void rest_and_look(struct kv_store *store)
+{
+	struct random *random = store->context;
+
+	if (store->resting > 1 || store->views)
+		return;
+	look_ahead(store, store->applied + random_below(random, 100));
+	if (!random_below(random, 8))
+		kv_sweep(store);
+	if (random_below(random, 64))
+		return;
+	looks++;
+	check_get(random, store);
+	check_range(random, store);
+	check_watch(random, store);
+}
+
 /* A member that is short of memory at times: it tries again. */
-static void apply_poor(struct random *random, struct kv_store *store, u64 slot)
+static struct kv_result apply_poor(struct random *random, struct kv_store *store,
+				   u64 slot)
 {
 	struct kv_result result = { 0 };
 	int err;
 
+	store->rest = rest_and_look;
 	do {
 		memory_left = random_below(random, 4);
 		err = kv_apply(store, slot, entries[slot].bytes,
 			       entries[slot].len, &result);
 		memory_left = 0;
 	} while (err == -ENOMEM);
+	store->rest = NULL;
 	assert_int_equal(err, 0);
+	return result;
+}
+
+static void apply_next(struct kv_store *store)
+{
+	struct kv_result result = { 0 };
+	u64 slot = store->applied + 1;
+
+	if (slot <= SLOTS)
+		assert_int_equal(kv_apply(store, slot, entries[slot].bytes,
+					  entries[slot].len, &result), 0);
+}
+
+/* In the middle of a read. */
+static void rest_and_apply(struct kv_store *store)
+{
+	if (store->resting == 1) {
+		apply_next(store);
+		kv_sweep(store);
+	}
+}
+
+/* Reads stay of one revision while the log, compactions and all, goes on. */
+static void read_meanwhile(struct random *random, u64 expected)
+{
+	struct kv_store store;
+
+	kv_store_init(&store, memory_get, free);
+	store.slice = 1;
+	while (store.applied < SLOTS) {
+		struct walk walk = { .room = 64 };
+		struct kv_range range = { .prefix = walk.prefix };
+
+		store.rest = NULL;
+		apply_next(&store);
+		store.rest = rest_and_apply;
+		walk.revision = store.applied;
+		range.prefix_len = draw_key(random, walk.prefix) % 2;
+		assert_int_equal(kv_get_range(&store, &range, walk_pair, &walk), 0);
+		range.again = true;
+		check_summaries(random, &store, &range, walk.revision, walk.count);
+	}
+	store.rest = NULL;
+	assert_true(digest(&store) == expected);
+	kv_store_clear(&store);
 }
 
 /* Whatever comes between the pieces. */
 static void restore(struct saved *saved, u64 slot, u64 expected)
 {
 	struct kv_store copy;
-	struct kv_result result = { 0 };
 
 	kv_store_init(&copy, memory_get, free);
 	assert_int_equal(kv_store_load(&copy, saved_read, NULL, saved), 0);
 	assert_int_equal(copy.applied, slot);
-	while (++slot <= SLOTS)
-		assert_int_equal(kv_apply(&copy, slot, entries[slot].bytes,
-					  entries[slot].len, &result), 0);
+	while (copy.applied < SLOTS)
+		apply_next(&copy);
 	assert_true(digest(&copy) == expected);
 	kv_store_clear(&copy);
 }
@@ -225,15 +378,17 @@ static void run(u64 seed)
 	u64 pinned[VIEWS];
 	static u8 bytes[KV_ENTRY_MAX];
 	struct kv_store store, poor;
-	struct kv_result result = { 0 };
+	struct kv_result result = { 0 }, slow;
 	struct random random;
 	int status, i;
 
 	random_seed(&random, seed);
-	memset(&model, 0, sizeof(model));
-	model.limit = KV_LIMIT_DEFAULT;
+	model_reset(&model);
+	memset(promised, 0, sizeof(promised));
 	kv_store_init(&store, memory_get, free);
 	kv_store_init(&poor, memory_get, free);
+	poor.slice = 1;
+	poor.context = &random;
 	for (i = 0; i < VIEWS; i++)
 		pinned[i] = random_between(&random, 1, SLOTS - 100);
 	for (u64 slot = 1; slot <= SLOTS; slot++) {
@@ -242,6 +397,11 @@ static void run(u64 seed)
 		entry->len = draw_entry(&random, slot, bytes);
 		entry->bytes = malloc(entry->len + 1);
 		memcpy(entry->bytes, bytes, entry->len);
+	}
+	for (u64 slot = 1; slot <= SLOTS; slot++) {
+		struct entry *entry = &entries[slot];
+
+		slow = apply_poor(&random, &poor, slot);
 		assert_int_equal(kv_apply(&store, slot, entry->bytes,
 					  entry->len, &result), 0);
 		status = model_apply(&model, slot, entry->bytes, entry->len);
@@ -249,8 +409,13 @@ static void run(u64 seed)
 		assert_int_equal(result.deleted, model.deleted);
 		assert_int_equal(result.succeeded, model.succeeded);
 		statuses[status]++;
-		apply_poor(&random, &poor, slot);
-		assert_int_equal(poor.used, store.used);
+		check_promise(slot);
+		assert_int_equal(slow.status, status);
+		assert_int_equal(slow.need, result.need);
+		assert_int_equal(poor.live, store.live);
+		if (!kv_sweep_due(&poor))
+			assert_int_equal(poor.used, store.used);
+		assert_int_equal(store.n_fragments, model.n_fragments);
 		assert_int_equal(store.history_kept, model.history_kept);
 		check_get(&random, &store);
 		if (slot % 16 == 0) {
@@ -273,6 +438,7 @@ static void run(u64 seed)
 		restore(&saved[i], pinned[i], digest(&store));
 		free(saved[i].bytes);
 	}
+	read_meanwhile(&random, digest(&store));
 	kv_store_clear(&store);
 	kv_store_clear(&poor);
 	for (u64 slot = 1; slot <= SLOTS; slot++)
@@ -286,6 +452,7 @@ static void test_fixed(void **state)
 	/* what never happened was not tested */
 	for (int i = 0; i < KV_STATUSES; i++)
 		assert_true(statuses[i] > 0);
+	assert_true(overtaken > 0 && looks > 0);
 }
 
 static void test_fresh(void **state)
