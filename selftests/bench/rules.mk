@@ -25,3 +25,11 @@ bench-detector: $(DETECTOR_BENCH)
 	@gnuplot -e "from='$(<D)'" selftests/bench/detector/plot.gp \
 		>$(B)/detector.svg && echo "plot: $(B)/detector.svg"
 .PHONY: bench-detector
+
+# The store at scale, through the client library.
+SCALE_OBJECTS := $(call fast,$(wildcard selftests/bench/scale/*.c))
+TEST_PROGRAMS += $(B)/net/scale
+
+$(SCALE_OBJECTS): BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent/lib
+$(B)/net/scale: $(SCALE_OBJECTS) $(call fast,selftests/bench/place $(LIB))
+	$(call link,-lmnl)

@@ -336,6 +336,8 @@ static const struct attribute pair_attributes[] = {
 	[PAXOS_KV_A_PAIR_LEASE] = { "lease", 8 },
 	[PAXOS_KV_A_PAIR_OPERATION] = { "operation", 4 },
 	[PAXOS_KV_A_PAIR_BEFORE] = { "before", NEST, .nest = &pair_set },
+	[PAXOS_KV_A_PAIR_SIZE] = { "size", 4 },
+	[PAXOS_KV_A_PAIR_SUB] = { "sub", 4 },
 };
 static const struct attribute_set pair_set = {
 	6, PAXOS_KV_A_PAIR_MAX, pair_attributes
@@ -379,6 +381,11 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_RESERVE] = { "reserve", 1, .max = 3 },
 	[PAXOS_KV_A_WAITS] = { "waits", 1, .max = 1 },
 	[PAXOS_KV_A_TOOK] = { "took", 8 },
+	[PAXOS_KV_A_DATA] = { "data", BYTES },
+	[PAXOS_KV_A_LARGE] = { "large", 1, .max = 1 },
+	[PAXOS_KV_A_OFFSET] = { "offset", 4 },
+	[PAXOS_KV_A_OLDEST] = { "oldest", 1, .max = 1 },
+	[PAXOS_KV_A_UNLESS] = { "unless", BYTES, .max = 1024 },
 };
 static const struct attribute_set paxos_kv_set = {
 	7, PAXOS_KV_A_MAX, paxos_kv_attributes
@@ -390,6 +397,8 @@ static const struct command paxos_kv_commands[] = {
 		PAXOS_KV_A_TIMEOUT,
 		PAXOS_KV_A_ITEM,
 		PAXOS_KV_A_RESERVE,
+		PAXOS_KV_A_DATA,
+		PAXOS_KV_A_LARGE,
 	} },
 	{ "grant", PAXOS_KV_CMD_GRANT, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,
@@ -436,12 +445,16 @@ static const struct command paxos_kv_commands[] = {
 		PAXOS_KV_A_END,
 		PAXOS_KV_A_SHOW,
 		PAXOS_KV_A_TOTAL,
+		PAXOS_KV_A_LARGE,
+		PAXOS_KV_A_OLDEST,
+		PAXOS_KV_A_UNLESS,
 		PAXOS_KV_A_GROUP,
 		PAXOS_KV_A_KEY,
 		PAXOS_KV_A_EXACT,
 		PAXOS_KV_A_REVISION,
 		PAXOS_KV_A_COUNT,
 		PAXOS_KV_A_AFTER,
+		PAXOS_KV_A_LARGE,
 	} },
 	{ "watch", PAXOS_KV_CMD_WATCH, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,
@@ -453,6 +466,7 @@ static const struct command paxos_kv_commands[] = {
 		PAXOS_KV_A_END,
 		PAXOS_KV_A_BEFORE,
 		PAXOS_KV_A_RESERVE,
+		PAXOS_KV_A_LARGE,
 	} },
 	{ "info", PAXOS_KV_CMD_INFO, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,
@@ -487,13 +501,19 @@ static const struct command paxos_kv_commands[] = {
 	{ "fence-get", PAXOS_KV_CMD_FENCE_GET, DO | ANSWERS, {
 		PAXOS_KV_A_GROUP,
 	} },
+	{ "value", PAXOS_KV_CMD_VALUE, DO | ANSWERS, {
+		PAXOS_KV_A_GROUP,
+		PAXOS_KV_A_REVISION,
+		PAXOS_KV_A_SUB,
+		PAXOS_KV_A_OFFSET,
+	} },
 };
 
 static const struct family families[] = {
 	{ 0, "paxos", &paxos_set, paxos_commands, 28, 0 },
-	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 16, 28 },
+	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 17, 28 },
 };
 
 #define FAMILIES 2
-#define COMMANDS 44
+#define COMMANDS 45
 #define ATTRIBUTE_SETS 8

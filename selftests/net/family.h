@@ -41,7 +41,7 @@ struct attribute_set {
  */
 enum { DO = 1, DUMP = 2, ANSWERS = 4 };
 
-#define COMMAND_ATTRIBUTES 16
+#define COMMAND_ATTRIBUTES 24
 
 struct command {
 	const char *name;

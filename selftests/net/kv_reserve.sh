@@ -71,7 +71,7 @@ no_watch_is_left() {
 }
 the_dlm_watches_when_clients_have_taken_all_watches() {
 	kv limit 64M
-	flood 1200 watch key=text:never
+	flood 16500 watch key=text:never
 	until_true no_watch_is_left
 	begin storing 1
 	asked '0 .*' watch news

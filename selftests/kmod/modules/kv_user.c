@@ -8,6 +8,7 @@
  *	close
  *	put KEY VALUE LEASE		all that wait: WAIT_MS
  *	large KEY BYTES			put zeros
+ *	allow				large values from now on
  *	get KEY | known KEY		linearizable | serializable
  *	at KEY REVISION
  *	range PREFIX SIZE		by pages of so many bytes
@@ -214,6 +215,18 @@ static int put_zeros(struct consumer *user, const char *key, u32 len)
 	return err;
 }
 
+static int allow_large(struct consumer *user)
+{
+	void *bytes = kvmalloc(PAXOS_KV_PAGE_LARGE, GFP_KERNEL);
+
+	if (!bytes)
+		return -ENOMEM;
+	kvfree(user->page.bytes);
+	user->page = (struct paxos_kv_page){ bytes, PAXOS_KV_PAGE_LARGE };
+	paxos_kv_allow_large(user->kv);
+	return 0;
+}
+
 static int read_at(struct consumer *user, const char *key, u64 revision)
 {
 	struct paxos_kv_query query = {
@@ -361,6 +374,8 @@ static int command(struct consumer *user, const char *word, const char *key,
 	}
 	if (!strcmp(word, "large"))
 		return put_zeros(user, key, m);
+	if (!strcmp(word, "allow"))
+		return allow_large(user);
 	if (!strcmp(word, "get") || !strcmp(word, "known"))
 		return paxos_kv_get(kv, key, len, !strcmp(word, "known"),
 				    &user->page, user->wait);

@@ -1,0 +1,108 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# In the guest: the store at scale. Prints lines of NAME SIZE FIGURE.
+#
+# usage: selftests/bench/scale/guest.sh PART...
+#
+#   keys[=SIZE,...]   costs and stalls by the number of keys, with one member
+#   crowds            queues, locks, watches and versions, with one member
+#   leases            10,000 kept leases, with three durable members
+#   large[=COUNT]     so many values of 1.5 MiB, with three durable members. Then one
+#                     restarts, and all read them
+
+set -euo pipefail
+PATH=$PWD/build:$PWD/build/net:$PATH
+. selftests/net/device.bash
+
+on() { nsenter "--net=/run/netns/paxos-$1" "${@:2}"; }
+await() {
+	local end=$((SECONDS + 3600))
+	until "$@" >/run/awaited 2>&1; do
+		[ $SECONDS -lt $end ] || { cat /run/awaited >&2 && return 1; }
+		sleep 0.2
+	done
+}
+field() { grep -o "\"$1\":[0-9]*" | sed -n '1s/.*://p'; }
+slab() { awk '$1 == "SUnreclaim:" { print $2 * 1024 }' /proc/meminfo; }
+at_level() { [ "$(on "$1" paxosctl -j status 1 | field level)" -ge 4 ]; }
+
+# up MEMBERS DURABILITY LIMIT
+up() {
+	local i
+	scripts/cluster up "$1" --durability "$2" --set FeatureLevel=255 >&2
+	await on 1 paxosctl campaign -w
+	for ((i = 1; i <= $1; i++)); do
+		await at_level $i
+		await on $i paxosctl kv status
+	done
+	on 1 paxosctl kv limit "$3" >&2
+}
+
+keys() {
+	local size have=0 empty lease
+	up 1 memory 1G
+	on 1 paxosctl propose 'no lease has the id 1' >&2
+	empty=$(slab)
+	for size in ${1//,/ }; do
+		on 1 scale fill $have "$size"
+		have=$size
+		echo "bytes_per_key $size $((($(slab) - empty) / size))"
+		on 1 scale costs "$size"
+		on 1 scale stall compares "$size"
+	done
+	on 1 scale stall walks "$size"
+	on 1 scale stall delete "$size"
+	on 1 scale stall recount "$size"
+	on 1 scale stall compact "$size"
+	lease=$(on 1 paxosctl -j kv lease grant 3600s | field lease)
+	on 1 scale fill 0 "$size" "$lease"
+	on 1 scale stall revoke "$size"
+}
+
+crowds() {
+	up 1 memory 64M
+	modprobe paxos_kv_lock
+	device 5 paxos_kv_lock
+	on 1 scale queue 100
+	on 1 scale queue 10000
+	on 1 scale lock 10000
+	on 1 scale watches 10
+	on 1 scale watches 10000
+	on 1 scale previous 10
+	on 1 scale previous 10000
+}
+
+leases() {
+	up 3 sync 64M
+	on 1 scale leases 10000 3333 2
+}
+
+large() {
+	local i
+	up 3 sync $(($1 * 3 / 2 + 64))M
+	on 2 scale large "$1"
+	echo "used $1 $(on 2 paxosctl -j kv status | field used)"
+	scripts/cluster kill 3 >&2
+	scripts/cluster start 3 >&2
+	for i in 1 3; do
+		await on $i paxosctl kv get probe
+		on $i scale verify "$1"
+	done
+}
+
+if [ -n "${PAXOS_DISK-}" ]; then
+	mkfs.ext4 -q "$PAXOS_DISK"
+	mount "$PAXOS_DISK" /mnt
+	export PAXOS_RUN=/mnt/cluster
+fi
+for part; do
+	case $part in
+	keys) keys 10000,30000,100000,300000,1000000 ;;
+	large) large 16 ;;
+	keys=* | large=*) "${part%=*}" "${part#*=}" ;;
+	crowds | leases) "$part" ;;
+	*) echo "unknown part '$part'" >&2 && exit 64 ;;
+	esac
+	scripts/cluster down >&2
+done

@@ -1,0 +1,141 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# What the module does for large stores: keeps overtake long entries and share
+# entries, many watches wait, and large values reach only readers who know them.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+. "${BASH_SOURCE[0]%/*}/device.bash"
+
+KEYS=3000
+LARGEST=1572864
+
+kv() { on "$1" paxosctl kv "$2" -t "${PATIENCE}s" "${@:3}"; }
+# ask I COMMAND ATTRIBUTE...: over netlink, as it stands.
+ask() { on "$1" nlsend -k -a "$2" group=u32:1 "${@:3}" | tee /dev/stderr; }
+# figure NAME COMMAND...: that of selftests/bench/scale.
+figure() { "${@:2}" | tee /dev/stderr | awk -v name="$1" '$1 == name { print $3 }'; }
+user() { device "$2" paxos_kv_user && at "$1" "$2" open 1 5000; }
+
+below_level_4_nothing_is_large_or_shared() {
+	need_module paxos_kv_user
+	cluster up 3 --set FeatureLevel=3
+	lead 1
+	until_true is 2 level 3
+	user 2 5
+	fails 'Message too long' tell 5 large big 40000
+	[ "$(figure keeps_per_entry on 2 scale leases 20 0 1)" -eq 1 ]
+	until_true on 1 paxosctl level 4
+	until_true is 2 level 4
+}
+
+keeps_of_many_leases_share_entries() {
+	[ "$(figure keeps_per_entry on 2 scale leases 300 0 1)" -ge 10 ]
+}
+
+keeps_overtake_a_long_entry() {
+	on 2 scale fill 0 $KEYS
+	[ "$(figure overtook on 2 scale stall walks $KEYS)" -ge 1 ]
+}
+
+a_large_deletion_is_swept_beside_the_log() {
+	on 2 scale stall delete $KEYS >&2
+	on 2 scale stall recount $KEYS >&2
+	on 2 scale stall compact $KEYS >&2
+}
+
+each_of_many_watches_is_woken_by_its_own_key() {
+	on 2 scale watches 1100 >&2
+}
+
+the_oldest_key_may_have_to_lack_a_sibling() {
+	local key
+	for key in order/c order/a order/b claim/c; do
+		kv 2 put "$key" x
+	done
+	[[ $(ask 2 get key=text:order/ oldest=u8:1 total=u8:1) == *count=3*key=order/c* ]]
+	[[ $(ask 2 get key=text:order/ oldest=u8:1 unless=text:claim/) == *key=order/a* ]]
+	[[ $(ask 2 get key=text:order/ unless=text:claim/) == EINVAL* ]]
+}
+
+a_subsystem_gets_large_values_only_if_it_allows_them() {
+	user 2 5
+	user 1 6
+	tell 6 allow
+	tell 5 watch big 0
+	tell 6 watch big 0
+	fails 'Message too long' tell 5 large big $((LARGEST + 1))
+	tell 5 large big $LARGEST
+	fails 'Message too long' tell 5 get big
+	fails 'Message too long' tell 5 range big 60000
+	until_true says 5 end -90
+	says 5 events 0
+	tell 6 get big
+	says 6 bytes $LARGEST
+	until_true says 6 events 1
+}
+
+so_does_a_program() {
+	local pair mod
+	[[ $(ask 2 get key=text:big) == EMSGSIZE* ]]
+	on 2 nlsend -k -d get group=u32:1 key=text:big | grep ^EMSGSIZE >&2
+	pair=$(ask 2 get key=text:big large=u8:1)
+	[[ $pair =~ size=$LARGEST\ sub=0.*mod=([0-9]+) && $pair != *value=* ]]
+	mod=${BASH_REMATCH[1]}
+	[[ $(ask 2 watch key=text:big timeout=u32:1 "revision=u64:$mod") == EMSGSIZE* ]]
+	pair=("revision=u64:$mod" sub=u32:0)
+	[[ $(ask 2 value "${pair[@]}" offset=u32:$((LARGEST - 1))) == *data=* ]]
+	[[ $(ask 2 value "${pair[@]}" offset=u32:$((LARGEST + 1))) == EINVAL* ]]
+	kv 2 del big
+	kv 2 compact "$(field revision "$(on 2 paxosctl -j kv put after x)")"
+	[[ $(ask 2 value "${pair[@]}") == ESTALE* ]]
+}
+
+a_large_put_waits_for_the_room_that_history_takes() {
+	local i
+	user 2 5
+	kv 2 del --prefix w/
+	kv 2 limit 500K
+	for i in 1 2 3 4 5; do
+		tell 5 large big 120000
+	done
+	fails 'No space' tell 5 large big 400000
+}
+
+a_limit_beyond_the_hosts_memory_is_refused() {
+	[[ $(ask 2 limit timeout=u32:5000 limit=u64:$((1 << 40))) == EFBIG*'MiB of RAM'* ]]
+}
+
+# Its last fragment is never sent, so the outcome is known.
+a_large_put_without_a_quorum_is_not_chosen() {
+	user 1 5
+	tell 5 wait 300
+	cluster cut 1 2
+	cluster cut 1 3
+	fails 'canceled' tell 5 large never 100000
+	cluster heal
+	until_true lead 1
+	tell 5 wait 30000
+	fails 'No such file' tell 5 get never
+}
+
+a_group_goes_in_the_middle_of_a_large_put() {
+	local pid
+	user 1 5
+	cluster cut 1 2
+	cluster cut 1 3
+	tell 5 large never 300000 &
+	pid=$!
+	until_true is_not 1 pending 0
+	cluster down
+	not wait "$pid"
+}
+
+run_tests below_level_4_nothing_is_large_or_shared keeps_of_many_leases_share_entries \
+	keeps_overtake_a_long_entry a_large_deletion_is_swept_beside_the_log \
+	each_of_many_watches_is_woken_by_its_own_key \
+	the_oldest_key_may_have_to_lack_a_sibling \
+	a_subsystem_gets_large_values_only_if_it_allows_them so_does_a_program \
+	a_large_put_waits_for_the_room_that_history_takes \
+	a_limit_beyond_the_hosts_memory_is_refused \
+	a_large_put_without_a_quorum_is_not_chosen a_group_goes_in_the_middle_of_a_large_put
