@@ -111,7 +111,8 @@ help:
 ## bench             instructions and commits a second; bench-detector,
 ##                   bench-failover: how fast and how wrong failures are noticed;
 ##                   bench-dlm: how soon others write after a host has died;
-##                   bench-etcd: paxos-etcd against etcd
+##                   bench-etcd: paxos-etcd against etcd;
+##                   bench-store: the store at a million keys
 
 # What hosts get is PROGRAMS. Rooms add what tests run beside it to
 # TEST_PROGRAMS, and what is a test to UNIT_TESTS.
@@ -203,6 +204,8 @@ bench-failover:
 	@scripts/bench-failover
 bench-dlm:
 	@selftests/agent/dlm/bench
+bench-store:
+	@scripts/bench-store
 bench-etcd:
 	@scripts/bench --etcd
 
@@ -274,4 +277,4 @@ clean:
 .DEFAULT_GOAL := all
 .PHONY: all help programs module install install-programs uninstall module_install deb \
 	list-unit check check-release check-chaos $(CHECKS) demo demo-gfs2 demo-patroni \
-	bench bench-failover bench-dlm bench-etcd clean
+	bench bench-failover bench-dlm bench-etcd bench-store clean

@@ -78,6 +78,10 @@ static u64 apply(struct member *member, struct kv_store *store, u64 slot,
 		       "slot %llu stops the store of members with an older build",
 		       U(slot));
 	sim->totals.kv_new += new;
+	/* members sweep at different paces */
+	store->slice = 1 + member->id % 3 * 8;
+	if (slot % 8 == member->id % 8)
+		kv_sweep(store);
 	memory_left = sim_draw(sim, member->id + 10 * member->life, slot, 8);
 	do {
 		err = kv_apply(store, slot, bytes, len, &result);
@@ -90,7 +94,7 @@ static u64 apply(struct member *member, struct kv_store *store, u64 slot,
 	hash = mix(hash, result.status);
 	hash = mix(hash, result.succeeded);
 	hash = mix(hash, result.deleted);
-	hash = mix(hash, store->used);
+	hash = mix(hash, store->live);
 	if (slot % DIGEST_EVERY == 0)
 		hash = mix(hash, digest(store));
 	return hash;
@@ -198,6 +202,8 @@ void kv_gone(struct member *member)
 	if (member->view)
 		kv_view_unpin(&member->store, member->view);
 	member->view = NULL;
+	while (kv_sweep_due(&member->store))
+		kv_sweep(&member->store);
 	if (member->store.graves)
 		broken(member->sim, LAW_MEMORY,
 		       "member %u keeps what no view sees", member->id);
