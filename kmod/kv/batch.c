@@ -166,8 +166,9 @@ bool kv_batch_join(struct kv_call *call, u32 timeout)
 	u32 count = 0;
 	bool joins;
 
+	/* without a quorum the caller should hear the reason, and at once */
 	if (call->places > KV_PLACES_KEEP || timeout < TIMEOUT_MIN ||
-	    paxos_level(replica->handle) < 4)
+	    !READ_ONCE(replica->quorum) || paxos_level(replica->handle) < 4)
 		return false;
 	spin_lock_bh(&replica->lock);
 	joins = batch_open(replica, call);

@@ -364,7 +364,7 @@ static bool call_park(struct kv_call *call, u64 slot, const void *bytes,
 	struct kv_call *again;
 
 	lockdep_assert_held(&replica->mutex);
-	if (replica->error || !kv_can_fit(replica->store, need))
+	if (call->ended || !kv_can_fit(replica->store, need))
 		return false;
 	if (call->len > KV_ENTRY_MAX) {
 		bytes = call->entry;
@@ -462,9 +462,11 @@ u64 kv_calls_resume(struct kv_replica *replica)
 	return 0;
 }
 
+/* @refused: a get has found a large value, which the caller does not take. */
 struct finding {
 	struct kv_call *call;
 	struct kv_result *result;
+	bool refused;
 };
 
 /*
@@ -489,16 +491,18 @@ static bool call_found(void *context, const struct kv_pair *pair)
 	struct sk_buff *skb = answer->skb;
 	struct kv_pair shown = *pair;
 
+	if (kv_pair_large(pair) && !(answer->user ? answer->user->large : answer->large))
+		finding->refused = true;
 	if (answer->user) {
 		struct kv_filling filling = { answer->user, answer->request->page };
 
 		return kv_filling_add(&filling, pair, finding->result->operation);
 	}
 	/* leave room for the sizes of further values */
-	if (answer->large && pair->value_len > ANSWER_SHORT &&
-	    skb->len + pair->value_len > KV_ENTRY_MAX)
+	if (kv_pair_large(pair) || (answer->large && pair->value_len > ANSWER_SHORT &&
+				    skb->len + pair->value_len > KV_ENTRY_MAX))
 		kv_pair_shorten(&shown);
-	if (answer->more || (shown.value && kv_pair_large(pair)) ||
+	if (answer->more || finding->refused ||
 	    !answer_grow(skb, kv_pair_size(&shown) + nla_total_size(4)) ||
 	    kv_pair_put(skb, &shown, NULL, &finding->result->operation)) {
 		answer->more = true;
@@ -532,20 +536,23 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 	kv_page_clear(page);
 	result->found = skb || page ? call_found : NULL;
 	result->context = &finding;
+	replica->applying = call;
 	err = kv_apply(replica->store, slot, bytes, len, result);
+	replica->applying = NULL;
 	if (!err && result->type == KV_KEEPS && result->instance == replica->instance)
 		kv_calls_kept(replica, result->seq, 0);
 	if (!call)
 		return err;
-	if (skb && (err || result->status)) {
+	if (skb && (err || result->status || finding.refused)) {
 		skb_trim(skb, before);
 		call->answer.more = false;
 	}
-	if (err == -ENOMEM && !replica->error) {
+	if (err == -ENOMEM && !call->ended) {
 		call_relist(replica, call);
 		return err;
 	}
-	if (err)
+	/* it would take a missing pair for a missing key, and an error for no change */
+	if (err || (finding.refused && !result->status))
 		call_answer(call, PAXOS_RESULT_UNKNOWN, slot, NULL);
 	else if (result->status == KV_INCOMPLETE)
 		call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
@@ -556,6 +563,13 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 	return err;
 }
 
+static bool call_is(const struct kv_call *call, const struct paxos_kv *user,
+		    const struct paxos_kv_request *request)
+{
+	return (!user || call->answer.user == user) &&
+	       (!request || call->answer.request == request);
+}
+
 static struct kv_call *first_call(struct kv_replica *replica,
 				  const struct paxos_kv *user,
 				  const struct paxos_kv_request *request)
@@ -564,8 +578,7 @@ static struct kv_call *first_call(struct kv_replica *replica,
 
 	lockdep_assert_held(&replica->lock);
 	list_for_each_entry(call, &replica->calls, node) {
-		if ((!user || call->answer.user == user) &&
-		    (!request || call->answer.request == request))
+		if (call_is(call, user, request))
 			return call;
 	}
 	return NULL;
@@ -586,6 +599,8 @@ void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 	struct kv_call *call;
 
 	lockdep_assert_held(&replica->mutex);
+	if (replica->applying && call_is(replica->applying, user, request))
+		replica->applying->ended = true;
 	for (;;) {
 		spin_lock_bh(&replica->lock);
 		call = first_call(replica, user, request);

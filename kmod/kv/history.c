@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/minmax.h>
+#include <linux/sched.h>
 #include "kv.h"
 
 /*
@@ -20,6 +21,7 @@
 #define OTHERS_MS	5000	/* how long others leave it to the leader */
 #define SHARE		3	/* compact when 1/8 more than needed is there */
 #define AGE_LEAST_MS	100
+#define SWEEP_WAITS	100	/* jiffies for which readers may hold up a sweep */
 
 /* Note the current revision, and return the one of @ms ago. */
 static u64 revision_before(struct kv_replica *replica, u64 ms, u64 now)
@@ -81,25 +83,40 @@ static bool history_make_room(struct kv_replica *replica)
 	return true;
 }
 
-/* Remove, beside apply(), what compactions have left, and use the room. */
+/*
+ * Remove, beside apply(), what compactions have left, and use the room. Nothing is
+ * freed while anybody rests, and long reads that overlap could go on for ever. So
+ * after a while they run without rests, until the sweep is over.
+ */
 void kv_history_sweep_work(struct work_struct *work)
 {
 	struct kv_replica *replica = container_of(work, struct kv_replica, sweep);
+	u32 waits = 0;
+	bool due;
 
 	mutex_lock(&replica->mutex);
-	while (!replica->error && kv_sweep_due(replica->store)) {
-		kv_sweep(replica->store);
-		history_make_room(replica);
+	while (!replica->error && kv_sweep_left(replica->store)) {
+		due = kv_sweep_due(replica->store);
+		if (due) {
+			kv_sweep(replica->store);
+			history_make_room(replica);
+		} else if (++waits == SWEEP_WAITS) {
+			replica->draining++;
+		}
 		mutex_unlock(&replica->mutex);
-		cond_resched();
+		if (due)
+			cond_resched();
+		else
+			schedule_timeout_uninterruptible(1);
 		mutex_lock(&replica->mutex);
 	}
+	replica->draining -= waits >= SWEEP_WAITS;
 	mutex_unlock(&replica->mutex);
 }
 
 static void history_sweep(struct kv_replica *replica)
 {
-	if (kv_sweep_due(replica->store))
+	if (kv_sweep_left(replica->store))
 		queue_work(replica->queue, &replica->sweep);
 }
 

@@ -176,7 +176,9 @@ struct kv_sleeper {
  * @mutex: protects the fields from here to @peeked
  * @store: what was applied; replaced when a snapshot is loaded
  * @error: why the store is useless now; set by apply() and stop()
- * @replacing: a snapshot waits to replace @store, so nobody rests any more
+ * @applier: the task that is in apply(), or NULL
+ * @applying: the call whose entry is being applied, or NULL
+ * @draining: how many wait until nobody rests; meanwhile only @applier does
  * @watches: struct kv_watch, by when their time is over
  * @starting: those of them that do not know yet where to begin
  * @woken: those that may have events
@@ -232,7 +234,9 @@ struct kv_replica {
 	struct mutex mutex;	/* the store, and who watches it */
 	struct kv_store *store;
 	int error;
-	bool replacing;
+	struct task_struct *applier;
+	struct kv_call *applying;
+	u32 draining;
 	struct kv_tree watches;
 	struct list_head starting;
 	struct list_head woken;
@@ -378,6 +382,7 @@ struct kv_pairs {
  * @sent: how many fragments of @entry were proposed
  * @flying: how many of them are under way
  * @failed: no more will be proposed
+ * @ended: kv_calls_end() has come while it was being applied
  * @parked: it waits for a compaction; protected by kv_replica.mutex
  * @refused: slot in which the entry last found no room; 0: it never did
  * @need: bytes that it needed then
@@ -401,6 +406,7 @@ struct kv_call {
 	u8 sent;
 	u8 flying;
 	bool failed;
+	bool ended;
 	bool parked;
 	u64 refused;
 	u64 need;
@@ -437,7 +443,7 @@ static inline bool kv_nl_flag(const struct nlattr *attr)
 
 static inline bool kv_pair_large(const struct kv_pair *pair)
 {
-	return pair->value_len > PAXOS_KV_SMALL_MAX;
+	return pair->key_len + pair->value_len > PAXOS_KV_SMALL_MAX;
 }
 
 /* Show the size of @pair's value instead of the value. */

@@ -56,7 +56,7 @@ void kv_store_rest(struct kv_store *store)
 		overtake(replica);
 		kv_replica_leave(replica);
 	}
-	if (replica->replacing) {
+	if (replica->draining && current != replica->applier) {
 		cond_resched();
 		return;
 	}

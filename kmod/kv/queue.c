@@ -231,7 +231,7 @@ static int queue_take(struct paxos_kv *kv, const struct keys *keys,
 			       timeout_ms);
 
 	if (err)
-		return err;
+		return err == -ETIME && page->more ? -EMSGSIZE : err;
 	if (!request.succeeded)
 		return 1;
 	claim->token = request.revision;
@@ -270,6 +270,7 @@ static int try_pop(struct paxos_kv *kv, const struct keys *keys, u32 ttl_ms,
  * Return: 0, or
  * * -ENOENT: there is no item that nobody has
  * * -ENOSPC: @page is too small, and nothing was claimed; or the store is full
+ * * -EMSGSIZE: the item is large, and nothing was claimed
  * * -EINVAL: the name or time is not valid
  * * or an error of paxos_kv_read(), paxos_kv_grant() or paxos_kv_txn(): then it
  *   may take @ttl_ms until the item can be popped again

@@ -137,6 +137,7 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 	int err = 0;
 
 	mutex_lock(&replica->mutex);
+	replica->applier = current;
 	while (!replica->error) {
 		err = kv_call_apply(replica, slot, bytes, len, &result);
 		if (err != -ENOMEM)
@@ -168,6 +169,7 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 	if (!replica->error)
 		kv_history_applied(replica, &result);
 out:
+	replica->applier = NULL;
 	mutex_unlock(&replica->mutex);
 }
 
@@ -187,7 +189,7 @@ static void replica_quorum(void *context, bool there)
 
 	mutex_lock(&replica->mutex);
 	replica->anew = there;
-	replica->quorum = there;
+	WRITE_ONCE(replica->quorum, there);
 	/* once there is one again, this host has to hear what it has missed */
 	replica->caught_up = false;
 	mutex_unlock(&replica->mutex);

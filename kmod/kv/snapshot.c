@@ -131,12 +131,13 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	}
 	mutex_lock(&replica->mutex);
 	old = replica->store;
-	for (replica->replacing = true; old->resting; ) {
+	replica->draining++;
+	while (old->resting) {
 		mutex_unlock(&replica->mutex);
 		msleep(KV_AGAIN_MS);
 		mutex_lock(&replica->mutex);
 	}
-	replica->replacing = false;
+	replica->draining--;
 	replica->store = store;
 	store->context = old->context;
 	last = !old->views;

@@ -78,7 +78,8 @@ static bool fragment_send(struct kv_call *call, struct paxos_request *request)
 			return true;
 		kv_replica_leave(replica);
 	}
-	call->failed = err != -EAGAIN && err != -ENOMEM;
+	call->failed = err != -EAGAIN && err != -ENOMEM && err != -ENOLINK &&
+		       err != -EUNATCH;
 	return false;
 }
 

@@ -165,12 +165,12 @@ void paxos_kv_close(struct paxos_kv *kv)
 EXPORT_SYMBOL_GPL(paxos_kv_close);
 
 /**
- * paxos_kv_allow_large() - take values of more than PAXOS_KV_SMALL_MAX bytes
+ * paxos_kv_allow_large() - take pairs of more than PAXOS_KV_SMALL_MAX bytes
  * @kv: the store, before anything is read or watched
  *
  * Without this, a read or a watch that meets such a value fails with -EMSGSIZE,
- * and the pairs that a transaction finds end before it. PAXOS_KV_PAGE_LARGE is
- * enough for any pair.
+ * and a transaction that finds one takes effect, but ends as unknown.
+ * PAXOS_KV_PAGE_LARGE is enough for any pair.
  *
  * Context: Any.
  */

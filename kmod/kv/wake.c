@@ -56,6 +56,10 @@ static bool wake_event(void *context, const struct kv_pair *pair)
 		kv_rouse(replica, sleeper);
 		sleeper->position = (struct kv_position){ pair->mod, pair->sub };
 		sleeper->wake(replica, sleeper);
+		/* after a rest this event comes again, for those who still sleep */
+		waking->steps += 4 + (span->key_len + span->end_len) / 16;
+		if (next && waking->steps >= KV_SLICE)
+			return false;
 	}
 	return true;
 }

@@ -46,6 +46,7 @@ a_large_deletion_is_swept_beside_the_log() {
 
 each_of_many_watches_is_woken_by_its_own_key() {
 	on 2 scale watches 1100 >&2
+	on 2 scale stall wake 500 >&2
 }
 
 the_oldest_key_may_have_to_lack_a_sibling() {
@@ -68,6 +69,7 @@ a_subsystem_gets_large_values_only_if_it_allows_them() {
 	tell 5 large big $LARGEST
 	fails 'Message too long' tell 5 get big
 	fails 'Message too long' tell 5 range big 60000
+	fails 'Timer expired' tell 5 cas big 0 x
 	until_true says 5 end -90
 	says 5 events 0
 	tell 6 get big
@@ -79,6 +81,9 @@ so_does_a_program() {
 	local pair mod
 	[[ $(ask 2 get key=text:big) == EMSGSIZE* ]]
 	on 2 nlsend -k -d get group=u32:1 key=text:big | grep ^EMSGSIZE >&2
+	# A queue's worker must not take the item for an empty one.
+	[ "$(ask 2 txn timeout=u32:5000 +item section=u8:1 what=u8:4 key=text:big - |
+		grep -o 'outcome=.*')" = outcome=3 ]
 	pair=$(ask 2 get key=text:big large=u8:1)
 	[[ $pair =~ size=$LARGEST\ sub=0.*mod=([0-9]+) && $pair != *value=* ]]
 	mod=${BASH_REMATCH[1]}

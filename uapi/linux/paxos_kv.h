@@ -40,11 +40,11 @@
  * item and 32 for itself, is over PAXOS_KV_TXN_MAX. Below feature level 4 that
  * limit is PAXOS_KV_SMALL_MAX.
  *
- * A value of more than PAXOS_KV_SMALL_MAX bytes is large, and fits in no answer.
+ * A value is large if it has more than PAXOS_KV_SMALL_MAX bytes with its key.
  * TXN, GET and WATCH take PAXOS_KV_A_LARGE: u8, 1: a pair may have, instead of its
  * value, PAXOS_KV_A_PAIR_SIZE: u32, the value's length, and PAXOS_KV_A_PAIR_SUB:
  * u32, for PAXOS_KV_CMD_VALUE. Without it, a GET or WATCH that meets a large value
- * fails with -EMSGSIZE, and a TXN ends its pairs there, with PAXOS_KV_A_MORE.
+ * fails with -EMSGSIZE, and a TXN takes effect, but its outcome is UNKNOWN.
  * Modules that know these attributes, and OLDEST, have PAXOS_KV_CMD_VALUE.
  *
  * Some places among the requests under way are reserved, and from feature level

@@ -94,15 +94,24 @@ bool kv_sweep_due(const struct kv_store *store)
 	return past_due(store) || graves_due(store);
 }
 
+/* Would it, if nobody rested? */
+bool kv_sweep_left(const struct kv_store *store)
+{
+	return past_due(store) || (store->graves && !store->views);
+}
+
 /* Do one slice of what compactions have left to do. */
 void kv_sweep(struct kv_store *store)
 {
+	struct kv_version *version;
 	u32 steps = 0;
 
 	while (steps < store->slice && kv_sweep_one(store))
 		steps++;
 	for (steps = 0; steps < store->slice && graves_due(store); steps++) {
-		kv_version_free(store, list_version(store->swept.next));
+		version = list_version(store->swept.next);
+		steps += version->value_len / 4096;
+		kv_version_free(store, version);
 		store->graves--;
 	}
 }

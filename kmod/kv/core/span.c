@@ -24,31 +24,37 @@ bool kv_span_has(const struct kv_span *span, const void *key, u32 len)
 	       !kv_span_ends_before(span, key, len);
 }
 
-/*
- * The end of a span as a string of symbols: bytes, and then one that says whether
- * it ends before that key (-2), after it (-1), or after all that begin with it (256).
- */
-static int end_symbol(const struct kv_span *span, u32 at)
+/* The key at which @span ends. */
+static const u8 *end_key(const struct kv_span *span, u32 *len)
 {
-	bool below = span->reach == KV_REACH_BELOW;
+	*len = span->reach == KV_REACH_BELOW ? span->end_len : span->key_len;
+	return span->reach == KV_REACH_BELOW ? span->end : span->key;
+}
 
-	if (at < (below ? span->end_len : span->key_len))
-		return (below ? span->end : span->key)[at];
-	if (below)
+/*
+ * What stands for a byte after that key, when ends are compared: the span ends
+ * before the key (-2), after it (-1), or after all that begin with it (256).
+ */
+static int end_symbol(const struct kv_span *span)
+{
+	if (span->reach == KV_REACH_BELOW)
 		return span->end_len ? -2 : 256;
 	return span->reach == KV_REACH_EXACT ? -1 : 256;
 }
 
 static bool ends_later(const struct kv_span *span, const struct kv_span *other)
 {
-	int ours, theirs;
-	u32 at = 0;
+	u32 our_len, their_len, len;
+	const u8 *ours = end_key(span, &our_len);
+	const u8 *theirs = end_key(other, &their_len);
+	int sign;
 
-	do {
-		ours = end_symbol(span, at);
-		theirs = end_symbol(other, at++);
-	} while (ours == theirs && ours >= 0 && ours < 256);
-	return ours > theirs;
+	len = min(our_len, their_len);
+	sign = kv_order_bytes(ours, len, theirs, len);
+	if (sign)
+		return sign > 0;
+	return (len < our_len ? ours[len] : end_symbol(span)) >
+	       (len < their_len ? theirs[len] : end_symbol(other));
 }
 
 static void span_sum(struct kv_node *node)

@@ -29,6 +29,7 @@ void kv_store_clear(struct kv_store *store)
 	u32 steps = 0;
 
 	while ((node = kv_tree_pluck(&store->history))) {
+		steps += kv_placed(node)->value_len / 4096;
 		store->free(kv_placed(node));
 		kv_step(store, &steps, 1);
 	}

@@ -241,6 +241,7 @@ static inline u64 kv_ceiling(const struct kv_store *store, u8 reserves)
 
 /* compact.c */
 bool kv_sweep_due(const struct kv_store *store);
+bool kv_sweep_left(const struct kv_store *store);
 void kv_sweep(struct kv_store *store);
 bool kv_can_fit(const struct kv_store *store, u64 need);
 u64 kv_surplus(const struct kv_store *store, u64 need);

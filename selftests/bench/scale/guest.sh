@@ -69,6 +69,7 @@ crowds() {
 	on 1 scale lock 10000
 	on 1 scale watches 10
 	on 1 scale watches 10000
+	on 1 scale stall wake 10000
 	on 1 scale previous 10
 	on 1 scale previous 10000
 }

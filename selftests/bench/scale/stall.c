@@ -123,6 +123,26 @@ static void recount(uint64_t size)
 		fail("the count is wrong");
 }
 
+static void woken(void *context, const struct paxos_result *result)
+{
+	if (!result->n_pairs)
+		fail("a watch has ended without its event");
+	++*(uint64_t *)context;
+}
+
+/* One put for so many watches. */
+static void wake(uint64_t size)
+{
+	const uint64_t next = CALL(INFO)->revision + 1;
+	uint64_t count = 0;
+
+	for (uint64_t i = 0; i < size; i++)
+		submit(REQUEST(WATCH, .key = key_of(0), .revision = next), woken, &count);
+	put(key_of(0), value_of(64, 0));
+	while (count < size)
+		paxos_client_dispatch(client, -1);
+}
+
 /* Until the memory is free. */
 static void compact(uint64_t size)
 {
@@ -143,6 +163,7 @@ static const struct {
 	{ "revoke", revoke_all },
 	{ "recount", recount },
 	{ "compact", compact },
+	{ "wake", wake },
 };
 
 void run_stall(const char *what, uint64_t size)

@@ -141,6 +141,19 @@ static void test_snapshot(void **state)
 	fixture_free(f);
 }
 
+static void test_sweep(void **state)
+{
+	struct fixture *f = fixture_new();
+	u32 last = write_put(KV_VALUE_MAX);
+
+	for (u32 i = 0; i < 9 * (last + 1); i++)
+		send(f, 1, i % (last + 1));
+	numbers(f, KV_COMPACT, f->store.applied, 0);
+	assert_in_range(f->store.graves, 1, 7);
+	kv_sweep(&f->store);
+	fixture_free(f);
+}
+
 static void test_later(void **state)
 {
 	struct fixture *f = fixture_new();
@@ -163,6 +176,7 @@ int main(void)
 		TEST("lengths at the edges, and beyond", test_lengths),
 		TEST("abandoned fragments go by number and by age", test_abandoned),
 		TEST("snapshots have large values and fragments", test_snapshot),
+		TEST("a slice frees only a few large values", test_sweep),
 		TEST("a transaction of a later version stops the store", test_later),
 	};
 
