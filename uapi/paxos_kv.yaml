@@ -303,8 +303,9 @@ attribute-sets:
       -
         name: data
         type: binary
-        doc: A part of a value.
-        multi-attr: true
+        doc: >-
+          A part of a value. A transaction may have any number after each item,
+          but YNL's generator has no repeated binaries.
       -
         name: large
         type: u8
