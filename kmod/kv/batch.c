@@ -184,3 +184,11 @@ bool kv_batch_join(struct kv_call *call, u32 timeout)
 		batch_send(replica, &calls, count);
 	return joins;
 }
+
+/* A keep was proposed by itself. The time that this took is no pause between keeps. */
+void kv_batch_passed(struct kv_replica *replica)
+{
+	spin_lock_bh(&replica->lock);
+	replica->batch.last = ktime_get();
+	spin_unlock_bh(&replica->lock);
+}

@@ -180,8 +180,11 @@ u8 kv_level(struct kv_replica *replica)
 static int call_propose(struct kv_call *call, const void *bytes, u32 len,
 			u32 timeout)
 {
-	struct paxos_handle *handle = call->replica->handle;
+	struct kv_replica *replica = call->replica;
+	struct paxos_handle *handle = replica->handle;
 	u8 level = kv_entry_level(bytes, len);
+	bool keeps = call->lease;
+	int err;
 
 	if (level && level > paxos_level(handle))
 		return -EPROTONOSUPPORT;
@@ -191,10 +194,13 @@ static int call_propose(struct kv_call *call, const void *bytes, u32 len,
 		kv_upload(call);
 		return 0;
 	}
-	if (call->lease && kv_batch_join(call, timeout))
+	if (keeps && kv_batch_join(call, timeout))
 		return 0;
-	return paxos_propose_reserved(handle, &call->request, bytes, len,
-				      timeout, call->places);
+	err = paxos_propose_reserved(handle, &call->request, bytes, len, timeout,
+				     call->places);
+	if (keeps)
+		kv_batch_passed(replica);
+	return err;
 }
 
 /**

@@ -482,6 +482,7 @@ int kv_overtaken_await(struct kv_replica *replica, u32 timeout);
 /* batch.c, upload.c: any context but hard interrupt */
 void kv_batch_init(struct kv_batch *batch);
 bool kv_batch_join(struct kv_call *call, u32 timeout);
+void kv_batch_passed(struct kv_replica *replica);
 void kv_upload_init(struct kv_upload *upload);
 void kv_upload(struct kv_call *call);
 void kv_upload_kick(struct kv_replica *replica);

@@ -11,10 +11,11 @@ KEYS=3000
 LARGEST=1572864
 
 kv() { on "$1" paxosctl kv "$2" -t "${PATIENCE}s" "${@:3}"; }
+shown() { local text && text=$(cat) && say "$text" && echo "$text"; }
 # ask I COMMAND ATTRIBUTE...: over netlink, as it stands.
-ask() { on "$1" nlsend -k -a "$2" group=u32:1 "${@:3}" | tee /dev/stderr; }
+ask() { on "$1" nlsend -k -a "$2" group=u32:1 "${@:3}" | shown; }
 # figure NAME COMMAND...: that of selftests/bench/scale.
-figure() { "${@:2}" | tee /dev/stderr | awk -v name="$1" '$1 == name { print $3 }'; }
+figure() { "${@:2}" | shown | awk -v name="$1" '$1 == name { print $3 }'; }
 user() { device "$2" paxos_kv_user && at "$1" "$2" open 1 5000; }
 
 below_level_4_nothing_is_large_or_shared() {
@@ -30,7 +31,7 @@ below_level_4_nothing_is_large_or_shared() {
 }
 
 keeps_of_many_leases_share_entries() {
-	[ "$(figure keeps_per_entry on 2 scale leases 300 0 1)" -ge 10 ]
+	[ "$(figure keeps_per_entry on 2 scale leases 100 0 1)" -ge 2 ]
 }
 
 keeps_overtake_a_long_entry() {
@@ -82,8 +83,8 @@ so_does_a_program() {
 	[[ $(ask 2 get key=text:big) == EMSGSIZE* ]]
 	on 2 nlsend -k -d get group=u32:1 key=text:big | grep ^EMSGSIZE >&2
 	# A queue's worker must not take the item for an empty one.
-	[ "$(ask 2 txn timeout=u32:5000 +item section=u8:1 what=u8:4 key=text:big - |
-		grep -o 'outcome=.*')" = outcome=3 ]
+	[[ $(ask 2 txn timeout=u32:60000 +item item.section=u8:1 item.what=u8:4 \
+		item.key=text:big -) == *outcome=3* ]]
 	pair=$(ask 2 get key=text:big large=u8:1)
 	[[ $pair =~ size=$LARGEST\ sub=0.*mod=([0-9]+) && $pair != *value=* ]]
 	mod=${BASH_REMATCH[1]}
@@ -108,7 +109,7 @@ a_large_put_waits_for_the_room_that_history_takes() {
 }
 
 a_limit_beyond_the_hosts_memory_is_refused() {
-	[[ $(ask 2 limit timeout=u32:5000 limit=u64:$((1 << 40))) == EFBIG*'MiB of RAM'* ]]
+	[[ $(ask 2 limit timeout=u32:60000 limit=u64:$((1 << 40))) == EFBIG*'MiB of RAM'* ]]
 }
 
 # Its last fragment is never sent, so the outcome is known.

@@ -173,7 +173,7 @@ static void granted(void *context, const struct paxos_result *result)
 	count_end(NULL, result);
 }
 
-/* The keeps are spread evenly, as those of many separate clients are. */
+/* The keeps are spread evenly, as those of many separate clients are; or come at once. */
 void run_leases(const uint64_t *number)
 {
 	const uint64_t count = number[0], keeps = count * number[2];
@@ -186,6 +186,7 @@ void run_leases(const uint64_t *number)
 			await_ends(i + 1);
 	}
 	first = CALL(INFO)->revision;
+	paxos_client_set_batch(client, !number[1]);
 	before = busy();
 	start = place_clock();
 	for (uint64_t i = 0; i < keeps; i++) {
@@ -193,7 +194,8 @@ void run_leases(const uint64_t *number)
 		clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME,
 				&(struct timespec){ due / 1000000000, due % 1000000000 }, NULL);
 		submit(REQUEST(KEEP, .lease = leases[i % count]), count_end, NULL);
-		paxos_client_dispatch(client, 0);
+		if (number[1])
+			paxos_client_dispatch(client, 0);
 	}
 	await_ends(count + keeps);
 	report("keep", count, (int64_t)(busy() - before) / (int64_t)keeps);
