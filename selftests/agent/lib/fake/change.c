@@ -3,24 +3,47 @@
 #include "fake.h"
 
 #define ANSWER_REST	160	/* KV_ANSWER */
+#define ANSWER_SHORT	64	/* bytes of a value that is never left out */
 
-static u8 entry[KV_ENTRY_MAX];
+static u8 entry[KV_TXN_MAX];
 
 struct finding {
 	struct nlmsghdr *answer;
 	struct kv_result result;
-	bool more;
+	bool large, more;
 };
 
 static bool found(void *context, const struct kv_pair *pair)
 {
 	struct finding *finding = context;
+	const size_t used = finding->answer->nlmsg_len;
+	struct kv_pair shown = *pair;
 
-	finding->more |= finding->answer->nlmsg_len + pair_size(pair) + 8 + ANSWER_REST >
-			 ANSWER_MAX;
+	if (finding->large && pair->value_len > ANSWER_SHORT &&
+	    used + pair->value_len > KV_ENTRY_MAX)
+		shown.value = NULL;
+	finding->more |= (shown.value && pair->value_len > PAXOS_KV_SMALL_MAX) ||
+			 used + pair_size(&shown) + 8 + ANSWER_REST > ANSWER_MAX;
 	if (!finding->more)
-		pair_put(finding->answer, pair, NULL, &finding->result.operation);
+		pair_put(finding->answer, &shown, NULL, &finding->result.operation);
 	return !finding->more;
+}
+
+/* As kmod/kv/upload.c does. Returns the slot of the last fragment. */
+static u64 upload(struct replica *replica, const struct kv_writer *txn,
+		  struct kv_result *result)
+{
+	static u8 bytes[KV_FRAGMENT_SIZE];
+	struct kv_writer writer;
+	u64 slot = 0;
+	u32 i;
+
+	for (i = 0; i <= kv_fragment_last(txn->len); i++) {
+		writer = (struct kv_writer){ .bytes = bytes };
+		kv_entry_fragment(&writer, txn->bytes, txn->len, i);
+		slot = replica_apply(replica, bytes, writer.len, result);
+	}
+	return slot;
 }
 
 static u64 apply(struct request *request, const struct kv_writer *writer,
@@ -31,8 +54,13 @@ static u64 apply(struct request *request, const struct kv_writer *writer,
 	*finding = (struct finding){
 		.answer = answer_begin(request->header),
 		.result = { .found = found, .context = finding },
+		.large = number(request->attrs[PAXOS_KV_A_LARGE]),
 	};
-	slot = replica_apply(request->replica, writer->bytes, writer->len, &finding->result);
+	if (writer->len > KV_ENTRY_MAX)
+		slot = upload(request->replica, writer, &finding->result);
+	else
+		slot = replica_apply(request->replica, writer->bytes, writer->len,
+				     &finding->result);
 	if (finding->result.status) {
 		finding->answer = answer_begin(request->header);
 		finding->more = false;
@@ -73,6 +101,24 @@ static int propose(struct request *request, struct kv_writer *writer)
 	return error;
 }
 
+static const char *size_limit(const struct kv_writer *writer)
+{
+	if (writer->large)
+		return "a value has at most 1572864 bytes, and a transaction 1638400";
+	return fake_large() ? "a transaction has at most 32768 bytes below feature level 4" :
+			      "a transaction has at most 32768 bytes";
+}
+
+static int item_refuse(struct request *request, const struct kv_writer *writer)
+{
+	if (!writer->err)
+		return 0;
+	return refuse(request, writer->err, "%s",
+		      writer->err == -EMSGSIZE ? size_limit(writer) :
+		      writer->err == -E2BIG ? "a section has at most 512 items" :
+					      "the item makes no sense, or is out of order");
+}
+
 static int parse_item(struct request *request, const struct nlattr *nest,
 		      struct kv_writer *writer)
 {
@@ -107,25 +153,34 @@ static int parse_item(struct request *request, const struct nlattr *nest,
 		return refuse(request, -EINVAL,
 			      "an item needs a section, and a relation or operation");
 	kv_entry_item(writer, section, &item);
-	if (!writer->err)
-		return 0;
-	return refuse(request, writer->err,
-		      writer->err == -EMSGSIZE ? "a transaction has at most 32768 bytes" :
-		      writer->err == -E2BIG ? "a section has at most 512 items" :
-					      "the item makes no sense, or is out of order");
+	return item_refuse(request, writer);
 }
 
 int change_txn(struct request *request)
 {
-	struct kv_writer writer = { .bytes = entry };
+	struct kv_writer writer = { .bytes = entry, .large = fake.level >= 4 && fake_large() };
 	const struct nlattr *attr;
 	int error = 0;
 
 	kv_entry_txn(&writer);
-	mnl_attr_for_each(attr, request->header, GENL_HDRLEN)
-		if (!error && mnl_attr_get_type(attr) == PAXOS_KV_A_ITEM)
+	mnl_attr_for_each(attr, request->header, GENL_HDRLEN) {
+		if (mnl_attr_get_type(attr) == PAXOS_KV_A_ITEM) {
 			error = parse_item(request, attr, &writer);
-	return error ?: propose(request, &writer);
+		} else if (mnl_attr_get_type(attr) == PAXOS_KV_A_DATA) {
+			kv_entry_extend(&writer, mnl_attr_get_payload(attr),
+					mnl_attr_get_payload_len(attr));
+			error = item_refuse(request, &writer);
+		}
+		if (error)
+			return error;
+	}
+	return propose(request, &writer);
+}
+
+static bool ram_holds(const struct replica *replica, u64 limit)
+{
+	return !fake_large() || limit <= fake.ram / 2 || limit <= KV_LIMIT_DEFAULT ||
+	       limit <= replica->store.limit;
 }
 
 int change_numbers(struct request *request)
@@ -146,6 +201,10 @@ int change_numbers(struct request *request)
 	if (!number(attr))
 		return refuse(request, -EINVAL, attr ? "must not be 0" :
 			      "the number for this command must be given");
+	if (type == KV_LIMIT && !ram_holds(request->replica, number(attr)))
+		return refuse(request, -EFBIG,
+			      "a store can take twice its limit, and this host has %llu MiB of RAM",
+			      fake.ram >> 20);
 	if (type == KV_GRANT)
 		chosen = request->attrs[PAXOS_KV_A_LEASE];
 	if (chosen && !(number(chosen) & KV_LEASE_CHOSEN))

@@ -24,7 +24,7 @@
 #define FAKE_TICK_MS	20
 #define FAKE_LOG	4096		/* slots that LOG_GET still has */
 #define ANSWER_MAX	(48 << 10)	/* as in kmod/kv/kv.h */
-#define WATCHES_MAX	1024		/* the same */
+#define WATCHES_MAX	16384		/* the same */
 #define TEXT_MAX	120
 #define LATER		1		/* a command will answer later */
 
@@ -92,6 +92,7 @@ struct request {
  * @groups: 1 to this exist
  * @level: their feature level
  * @attr_max: the last attribute that paxos_kv knows; a lower one makes an old module
+ * @ram: of each host, in bytes
  * @log_family, @kv_family: their numbers; 0: that module is not loaded
  * @now: in ms, as fake_tick() was told
  * @overruns: answers that did not fit in their socket
@@ -99,11 +100,17 @@ struct request {
 struct fake {
 	unsigned int members, groups, level, attr_max;
 	u16 log_family, kv_family;
-	u64 now, overruns;
+	u64 ram, now, overruns;
 	struct replica replicas[FAKE_GROUPS];
 };
 
 extern struct fake fake;
+
+/* Does the module know large values? */
+static inline bool fake_large(void)
+{
+	return fake.attr_max >= PAXOS_KV_A_LARGE;
+}
 
 /* replica.c */
 void fake_start(u64 now);
@@ -146,16 +153,19 @@ bool dump_add(struct nlmsghdr *answer);
  * struct pairs - the pairs of one answer
  * @history: where to find the previous pairs, or NULL
  * @keys: without values
+ * @large: the reader takes a size instead of a value; otherwise that is @refused
  * @size: as the module counts it
  */
 struct pairs {
 	struct nlmsghdr *answer;
 	const struct kv_store *history;
-	bool keys, more;
+	bool keys, large, refused, more;
 	size_t size;
 };
 
-/* pair.c */
+#define TOO_LARGE_TO_READ "a value is larger than this program can read: upgrade it"
+
+/* pair.c. A pair whose value is NULL is shown with its size. */
 size_t pair_size(const struct kv_pair *pair);
 void pair_put(struct nlmsghdr *answer, const struct kv_pair *pair,
 	      const struct kv_pair *before, const u16 *operation);
@@ -172,6 +182,7 @@ int change_numbers(struct request *request);
 int change_history(struct request *request);
 int read_range(struct request *request, struct kv_range *range);
 int read_get(struct request *request);
+int read_value(struct request *request);
 int read_barrier(struct request *request);
 int read_info(struct request *request);
 int read_leases(struct request *request);

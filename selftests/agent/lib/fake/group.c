@@ -14,6 +14,20 @@ static bool is_named(const struct nlattr *attr, const char *name)
 	       !strcmp(mnl_attr_get_str(attr), name);
 }
 
+static void put_commands(struct nlmsghdr *answer, u32 last)
+{
+	struct nlattr *all = mnl_attr_nest_start(answer, CTRL_ATTR_OPS), *one;
+	u32 cmd;
+
+	for (cmd = 1; cmd <= last; cmd++) {
+		one = mnl_attr_nest_start(answer, cmd);
+		mnl_attr_put_u32(answer, CTRL_ATTR_OP_ID, cmd);
+		mnl_attr_put_u32(answer, CTRL_ATTR_OP_FLAGS, GENL_CMD_CAP_DO);
+		mnl_attr_nest_end(answer, one);
+	}
+	mnl_attr_nest_end(answer, all);
+}
+
 static struct nlmsghdr *family(const struct request *request, const char *name, u16 id)
 {
 	struct nlmsghdr *answer = answer_begin(request->header);
@@ -23,6 +37,8 @@ static struct nlmsghdr *family(const struct request *request, const char *name, 
 	mnl_attr_put_strz(answer, CTRL_ATTR_FAMILY_NAME, name);
 	mnl_attr_put_u16(answer, CTRL_ATTR_FAMILY_ID, id);
 	mnl_attr_put_u32(answer, CTRL_ATTR_VERSION, 1);
+	put_commands(answer, id == fake.log_family ? PAXOS_CMD_MAX :
+			     fake_large() ? PAXOS_KV_CMD_MAX : PAXOS_KV_CMD_FENCE_GET);
 	return answer;
 }
 

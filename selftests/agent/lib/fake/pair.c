@@ -4,8 +4,11 @@
 
 size_t pair_size(const struct kv_pair *pair)
 {
-	return 3 * MNL_ATTR_HDRLEN + MNL_ALIGN(pair->key_len) +
-	       MNL_ALIGN(pair->value_len) + 4 * (MNL_ATTR_HDRLEN + sizeof(u64));
+	const size_t value = pair->value ? MNL_ATTR_HDRLEN + MNL_ALIGN(pair->value_len) :
+					   2 * (MNL_ATTR_HDRLEN + sizeof(u32));
+
+	return 2 * MNL_ATTR_HDRLEN + MNL_ALIGN(pair->key_len) + value +
+	       4 * (MNL_ATTR_HDRLEN + sizeof(u64));
 }
 
 static struct nlattr *nest_pair(struct nlmsghdr *answer, u16 type,
@@ -14,7 +17,12 @@ static struct nlattr *nest_pair(struct nlmsghdr *answer, u16 type,
 	struct nlattr *nest = mnl_attr_nest_start(answer, type);
 
 	mnl_attr_put(answer, PAXOS_KV_A_PAIR_KEY, pair->key_len, pair->key);
-	mnl_attr_put(answer, PAXOS_KV_A_PAIR_VALUE, pair->value_len, pair->value);
+	if (pair->value) {
+		mnl_attr_put(answer, PAXOS_KV_A_PAIR_VALUE, pair->value_len, pair->value);
+	} else {
+		mnl_attr_put_u32(answer, PAXOS_KV_A_PAIR_SIZE, pair->value_len);
+		mnl_attr_put_u32(answer, PAXOS_KV_A_PAIR_SUB, pair->sub);
+	}
 	mnl_attr_put_u64(answer, PAXOS_KV_A_PAIR_CREATE, pair->create);
 	mnl_attr_put_u64(answer, PAXOS_KV_A_PAIR_MOD, pair->mod);
 	mnl_attr_put_u64(answer, PAXOS_KV_A_PAIR_VERSION, pair->version);
@@ -34,7 +42,7 @@ void pair_put(struct nlmsghdr *answer, const struct kv_pair *pair,
 	mnl_attr_nest_end(answer, nest);
 }
 
-/* kv_found, for struct pairs. The first pair always fits. */
+/* kv_found, for struct pairs. The first pair always fits, unless it is refused. */
 bool pairs_found(void *context, const struct kv_pair *pair)
 {
 	struct pairs *pairs = context;
@@ -44,10 +52,19 @@ bool pairs_found(void *context, const struct kv_pair *pair)
 
 	if (pairs->keys)
 		shown.value_len = 0;
+	if (shown.value_len > PAXOS_KV_SMALL_MAX)
+		shown.value = NULL;
+	pairs->refused = !shown.value && !pairs->large;
+	if (pairs->refused)
+		return false;
 	size = pair_size(&shown);
 	both = pairs->history && pair->version != 1 && pair->mod > 1 &&
-	       !kv_get(pairs->history, pair->key, pair->key_len, pair->mod - 1, &before) &&
-	       size + pair_size(&before) <= ANSWER_MAX;
+	       !kv_get(pairs->history, pair->key, pair->key_len, pair->mod - 1, &before);
+	if (both && (before.value_len > PAXOS_KV_SMALL_MAX ||
+		     size + pair_size(&before) > ANSWER_MAX)) {
+		both = pairs->large;
+		before.value = NULL;
+	}
 	if (both)
 		size += pair_size(&before);
 	pairs->more = pairs->size && pairs->size + size > ANSWER_MAX;

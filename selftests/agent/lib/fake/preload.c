@@ -17,6 +17,7 @@
 #include <linux/netlink.h>
 
 #define FILES	65536
+#define PIECE	(128 << 10)	/* fits in the default buffer of a Unix socket */
 
 #define REAL(name) ({					\
 	static typeof(name) *real;			\
@@ -97,19 +98,35 @@ int setsockopt(int fd, int level, int name, const void *value, socklen_t length)
 }
 
 /* A message to the kernel never meets a full queue, or a signal. */
-ssize_t sendmsg(int fd, const struct msghdr *message, int flags)
+static ssize_t send_parts(int fd, struct iovec *parts, size_t n, int flags)
 {
-	struct msghdr plain = *message;
+	const struct msghdr plain = { .msg_iov = parts, .msg_iovlen = n };
 	ssize_t sent;
 
-	if (!is_fake(fd))
-		return REAL(sendmsg)(fd, message, flags);
-	plain.msg_name = NULL;
-	plain.msg_namelen = 0;
 	while ((sent = REAL(sendmsg)(fd, &plain, flags | MSG_NOSIGNAL)) < 0 &&
 	       (errno == EAGAIN || errno == EINTR))
 		poll(&(struct pollfd){ .fd = fd, .events = POLLOUT }, 1, -1);
 	return sent;
+}
+
+/* The server joins the pieces of a long message. */
+ssize_t sendmsg(int fd, const struct msghdr *message, int flags)
+{
+	struct iovec rest, piece;
+
+	if (!is_fake(fd))
+		return REAL(sendmsg)(fd, message, flags);
+	if (message->msg_iovlen != 1)
+		return send_parts(fd, message->msg_iov, message->msg_iovlen, flags);
+	for (rest = *message->msg_iov; rest.iov_len; rest.iov_len -= piece.iov_len) {
+		piece = rest;
+		if (piece.iov_len > PIECE)
+			piece.iov_len = PIECE;
+		if (send_parts(fd, &piece, 1, flags) < 0)
+			return -1;
+		rest.iov_base = (char *)rest.iov_base + piece.iov_len;
+	}
+	return message->msg_iov->iov_len;
 }
 
 ssize_t sendto(int fd, const void *bytes, size_t size, int flags,

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
-/* GET, BARRIER, INFO and LEASES. No member lags, so nothing waits. */
+/* GET, VALUE, BARRIER, INFO and LEASES. No member lags, so nothing waits. */
+#include <linux/minmax.h>
 #include <string.h>
 #include "fake.h"
+
+#define VALUE_PART	32000	/* as in kmod/kv/get.c */
 
 static const void *bytes_of(const struct nlattr *attr, u16 *length)
 {
@@ -21,25 +24,19 @@ int read_range(struct request *request, struct kv_range *range)
 	range->prefix = bytes_of(attrs[PAXOS_KV_A_KEY], &range->prefix_len) ?: "";
 	range->end = bytes_of(attrs[PAXOS_KV_A_END], &range->end_len);
 	range->after = bytes_of(attrs[PAXOS_KV_A_AFTER], &range->after_len);
+	if (number(attrs[PAXOS_KV_A_OLDEST]) ?
+	    number(attrs[PAXOS_KV_A_EXACT]) || (attrs[PAXOS_KV_A_UNLESS] && range->end) :
+	    !!attrs[PAXOS_KV_A_UNLESS])
+		return refuse(request, -EINVAL,
+			      "'oldest' needs several keys, and 'unless' needs it and a prefix");
 	if (number(attrs[PAXOS_KV_A_EXACT]) && (range->after || range->end))
 		return refuse(request, -EINVAL, "%s cannot be given with an exact key",
 			      range->after ? "'after'" : "an end");
 	return 0;
 }
 
-static int find(struct request *request, struct kv_range *range, kv_found found,
-		void *context)
+static int get_refuse(struct request *request, const struct kv_range *range, int error)
 {
-	struct kv_store *store = &request->replica->store;
-	struct kv_pair pair;
-	int error;
-
-	if (number(request->attrs[PAXOS_KV_A_EXACT])) {
-		error = kv_get(store, range->prefix, range->prefix_len, range->revision, &pair);
-		range->count = !error && found(context, &pair);
-	} else {
-		error = kv_get_range(store, range, found, context);
-	}
 	if (error == -ESTALE || error == -ERANGE)
 		return refuse(request, error, "revision %llu %s", range->revision,
 			      error == -ESTALE ? "was compacted" : "is yet to come");
@@ -49,12 +46,37 @@ static int find(struct request *request, struct kv_range *range, kv_found found,
 	return 0;
 }
 
+static int find(struct request *request, struct kv_range *range, kv_found found,
+		void *context)
+{
+	struct kv_store *store = &request->replica->store;
+	struct kv_choice choice = { .fits = NULL };
+	struct kv_pair pair;
+	int error;
+
+	choice.unless = bytes_of(request->attrs[PAXOS_KV_A_UNLESS], &choice.unless_len);
+	if (number(request->attrs[PAXOS_KV_A_OLDEST]))
+		error = kv_get_oldest(store, range, &choice, &pair);
+	else if (number(request->attrs[PAXOS_KV_A_EXACT]))
+		error = kv_get(store, range->prefix, range->prefix_len, range->revision, &pair);
+	else
+		return get_refuse(request, range, kv_get_range(store, range, found, context));
+	range->count = !error && found(context, &pair);
+	range->more = !error && !range->count;
+	return get_refuse(request, range, error);
+}
+
 static bool dump_found(void *context, const struct kv_pair *pair)
 {
 	struct request *dump = context;
 	struct nlmsghdr *answer = answer_begin(dump->header);
+	struct kv_pair shown = *pair;
 
-	pair_put(answer, pair, NULL, NULL);
+	if (pair->value_len > PAXOS_KV_SMALL_MAX)
+		shown.value = NULL;
+	if (!shown.value && !number(dump->attrs[PAXOS_KV_A_LARGE]))
+		return false;
+	pair_put(answer, &shown, NULL, NULL);
 	if (!dump_add(answer))
 		return false;
 	dump->last = dump->last ?: must_alloc(KV_KEY_MAX);
@@ -70,8 +92,8 @@ static int keys_page(struct request *dump)
 	int error = read_range(dump, &range);
 
 	if (attrs[PAXOS_KV_A_TIMEOUT] || attrs[PAXOS_KV_A_END] || attrs[PAXOS_KV_A_SHOW] ||
-	    attrs[PAXOS_KV_A_TOTAL])
-		return refuse(dump, -EINVAL, "a dump takes no timeout, end, show or total");
+	    attrs[PAXOS_KV_A_TOTAL] || attrs[PAXOS_KV_A_OLDEST])
+		return refuse(dump, -EINVAL, "a dump takes no timeout, end, show, total or oldest");
 	if (dump->last) {
 		range.after = dump->last;
 		range.after_len = dump->last_len;
@@ -80,6 +102,8 @@ static int keys_page(struct request *dump)
 	if (range.limit)
 		range.limit -= dump->shown;
 	error = error ?: find(dump, &range, dump_found, dump);
+	if (!error && range.more && !range.count)
+		return refuse(dump, -EMSGSIZE, TOO_LARGE_TO_READ);
 	dump->shown += range.count;
 	return error ?: range.more && (!range.limit || range.count < range.limit);
 }
@@ -87,6 +111,14 @@ static int keys_page(struct request *dump)
 static bool any_found(void *context, const struct kv_pair *pair)
 {
 	return true;
+}
+
+/* How many keys there are, whatever the answer has room for. */
+static int count(struct request *request, struct kv_range *range)
+{
+	if (number(request->attrs[PAXOS_KV_A_EXACT]))
+		return find(request, range, any_found, NULL);
+	return get_refuse(request, range, kv_count(&request->replica->store, range));
 }
 
 int read_get(struct request *request)
@@ -102,19 +134,43 @@ int read_get(struct request *request)
 		return dump_start(request, keys_page);
 	}
 	pairs.answer = answer_begin(request->header);
+	pairs.large = number(request->attrs[PAXOS_KV_A_LARGE]);
 	error = read_range(request, &range);
 	if (!error && show != PAXOS_KV_SHOW_NONE)
 		error = find(request, &range, pairs_found, &pairs);
+	if (pairs.refused && !pairs.size)
+		return refuse(request, -EMSGSIZE, TOO_LARGE_TO_READ);
 	mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_REVISION, range.revision ?: applied);
 	if (range.more)
 		mnl_attr_put_u8(pairs.answer, PAXOS_KV_A_MORE, 1);
 	if (!error && (show == PAXOS_KV_SHOW_NONE || number(request->attrs[PAXOS_KV_A_TOTAL]))) {
-		range.limit = 0;
-		if (range.more || show == PAXOS_KV_SHOW_NONE)
-			error = find(request, &range, any_found, NULL);
+		error = count(request, &range);
 		mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_COUNT, range.count);
 	}
 	return error ?: answer_send(request->port, pairs.answer);
+}
+
+int read_value(struct request *request)
+{
+	const struct nlattr **attrs = request->attrs;
+	const struct kv_range range = { .revision = number(attrs[PAXOS_KV_A_REVISION]) };
+	const u32 offset = number(attrs[PAXOS_KV_A_OFFSET]);
+	struct nlmsghdr *answer = answer_begin(request->header);
+	struct kv_pair pair;
+	int error;
+
+	if (!attrs[PAXOS_KV_A_REVISION] || !attrs[PAXOS_KV_A_SUB])
+		return refuse(request, -EINVAL, "%s must be given", attrs[PAXOS_KV_A_REVISION] ?
+			      "a place within the revision" : "a revision");
+	error = kv_get_placed(&request->replica->store, range.revision,
+			      number(attrs[PAXOS_KV_A_SUB]), &pair);
+	if (error)
+		return get_refuse(request, &range, error);
+	if (offset > pair.value_len)
+		return refuse(request, -EINVAL, "the value is shorter");
+	mnl_attr_put(answer, PAXOS_KV_A_DATA, min_t(u32, pair.value_len - offset, VALUE_PART),
+		     pair.value + offset);
+	return answer_send(request->port, answer);
 }
 
 int read_barrier(struct request *request)

@@ -21,6 +21,7 @@ void fake_start(u64 now)
 		.groups = 1,
 		.level = KV_VERSION,
 		.attr_max = PAXOS_KV_A_MAX,
+		.ram = 16ULL << 30,
 		.log_family = 32,
 		.kv_family = 33,
 		.now = now,

@@ -15,7 +15,8 @@ struct command {
 };
 
 static const struct command kv_commands[PAXOS_KV_CMD_MAX + 1] = {
-	[PAXOS_KV_CMD_TXN] = { change_txn, true, TIMED | A(ITEM) | A(RESERVE) },
+	[PAXOS_KV_CMD_TXN] = { change_txn, true,
+			       TIMED | A(ITEM) | A(RESERVE) | A(DATA) | A(LARGE) },
 	[PAXOS_KV_CMD_GRANT] = { change_numbers, true,
 				 TIMED | A(TTL) | A(LEASE) | A(RESERVE) },
 	[PAXOS_KV_CMD_KEEP] = { change_numbers, true, TIMED | A(LEASE) | A(RESERVE) },
@@ -25,9 +26,12 @@ static const struct command kv_commands[PAXOS_KV_CMD_MAX + 1] = {
 	[PAXOS_KV_CMD_HISTORY] = { change_history, true, TIMED | A(HISTORY) | A(PERIOD) },
 	[PAXOS_KV_CMD_BARRIER] = { read_barrier, true, TIMED | A(RESERVE) },
 	[PAXOS_KV_CMD_GET] = { read_get, false,
-			       TIMED | KEYS | A(COUNT) | A(AFTER) | A(SHOW) | A(TOTAL) },
+			       TIMED | KEYS | A(COUNT) | A(AFTER) | A(SHOW) | A(TOTAL) |
+			       A(LARGE) | A(OLDEST) | A(UNLESS) },
+	[PAXOS_KV_CMD_VALUE] = { read_value, false,
+				 A(GROUP) | A(REVISION) | A(SUB) | A(OFFSET) },
 	[PAXOS_KV_CMD_WATCH] = { watch_start, true,
-				 TIMED | KEYS | A(SUB) | A(BEFORE) | A(RESERVE) },
+				 TIMED | KEYS | A(SUB) | A(BEFORE) | A(RESERVE) | A(LARGE) },
 	[PAXOS_KV_CMD_INFO] = { read_info, false, A(GROUP) },
 	[PAXOS_KV_CMD_LEASES] = { read_leases, false, A(GROUP) | A(LEASE) | A(SHOW) },
 };
@@ -47,6 +51,9 @@ static const struct policy {
 	[PAXOS_KV_A_GROUP] = { 4, 4, 1, UINT32_MAX },
 	[PAXOS_KV_A_TIMEOUT] = { 4, 4, 1, UINT32_MAX },
 	[PAXOS_KV_A_SUB] = { 4, 4, 0, UINT32_MAX },
+	[PAXOS_KV_A_OFFSET] = { 4, 4, 0, UINT32_MAX },
+	[PAXOS_KV_A_LARGE] = { 1, 1, 0, 1 },
+	[PAXOS_KV_A_OLDEST] = { 1, 1, 0, 1 },
 	[PAXOS_KV_A_EXACT] = { 1, 1, 0, 1 },
 	[PAXOS_KV_A_TOTAL] = { 1, 1, 0, 1 },
 	[PAXOS_KV_A_BEFORE] = { 1, 1, 0, 1 },
@@ -54,8 +61,10 @@ static const struct policy {
 	[PAXOS_KV_A_RESERVE] = { 1, 1, 0, PAXOS_KV_RESERVE_ALL },
 	[PAXOS_KV_A_KEY] = { 0, PAXOS_KV_KEY_MAX, 0, 0 },
 	[PAXOS_KV_A_AFTER] = { 0, PAXOS_KV_KEY_MAX, 0, 0 },
+	[PAXOS_KV_A_UNLESS] = { 0, PAXOS_KV_KEY_MAX, 0, 0 },
 	[PAXOS_KV_A_END] = { 0, PAXOS_KV_KEY_MAX + 1, 0, 0 },
 	[PAXOS_KV_A_ITEM] = { 0, UINT16_MAX, 0, 0 },
+	[PAXOS_KV_A_DATA] = { 0, UINT16_MAX, 0, 0 },
 };
 
 /* Of any size; 0 if there is no @attr. */
@@ -136,7 +145,8 @@ static int run(struct request *request)
 		return parse(request, 0) ?: group_family(request);
 	if (!kv && family != fake.log_family)
 		return -ENOENT;
-	if (request->cmd > (kv ? PAXOS_KV_CMD_MAX : PAXOS_CMD_MAX))
+	if (request->cmd > (kv ? PAXOS_KV_CMD_MAX : PAXOS_CMD_MAX) ||
+	    (kv && request->cmd == PAXOS_KV_CMD_VALUE && !fake_large()))
 		return -EOPNOTSUPP;
 	command = &(kv ? kv_commands : log_commands)[request->cmd];
 	error = command->run ? parse(request, command->takes) : -EOPNOTSUPP;

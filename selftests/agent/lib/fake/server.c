@@ -6,6 +6,7 @@
 #include <err.h>
 #include <getopt.h>
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 #include <sys/epoll.h>
@@ -15,11 +16,19 @@
 
 #define USAGE "usage: paxos-fake [--members N] [--groups N] [--level N] DIRECTORY"
 
-/* @waiting: in the list of those with something to send; @blocked: its socket is full */
+#define MESSAGE_MAX	(4 << 20)
+#define PEER_READ	(256 << 10)
+
+/*
+ * @waiting: in the list of those with something to send; @blocked: its socket is full;
+ * @joined: a long message, of which @length bytes have come
+ */
 struct peer {
 	struct port port;
 	int fd;
 	bool listens, waiting, blocked;
+	struct nlmsghdr *joined;
+	size_t length;
 
 	SLIST_ENTRY(peer) next;
 };
@@ -71,6 +80,7 @@ static void peer_free(struct peer *peer)
 		SLIST_REMOVE(&waiting, peer, peer, next);
 	port_close(&peer->port);
 	close(peer->fd);
+	free(peer->joined);
 	free(peer);
 }
 
@@ -92,9 +102,31 @@ static void flush(void)
 	}
 }
 
+/* False: these bytes are not a piece of a longer message. */
+static bool join(struct peer *peer, const void *bytes, size_t length)
+{
+	const struct nlmsghdr *header = bytes;
+
+	if (!peer->joined) {
+		if (length < sizeof(*header) || header->nlmsg_len <= length ||
+		    header->nlmsg_len > MESSAGE_MAX)
+			return false;
+		peer->joined = must_alloc(header->nlmsg_len + PEER_READ);
+		peer->length = 0;
+	}
+	memcpy((u8 *)peer->joined + peer->length, bytes, length);
+	peer->length += length;
+	if (peer->length >= peer->joined->nlmsg_len) {
+		fake_request(&peer->port, peer->joined);
+		free(peer->joined);
+		peer->joined = NULL;
+	}
+	return true;
+}
+
 static void serve(struct peer *peer, u32 events)
 {
-	static u32 bytes[(256 << 10) / sizeof(u32)];
+	static u32 bytes[PEER_READ / sizeof(u32)];
 	const struct nlmsghdr *header;
 	int length, fd;
 
@@ -113,6 +145,8 @@ static void serve(struct peer *peer, u32 events)
 		peer_free(peer);
 		return;
 	}
+	if (length > 0 && join(peer, bytes, length))
+		return;
 	for (header = (void *)bytes; mnl_nlmsg_ok(header, length);
 	     header = mnl_nlmsg_next(header, &length))
 		fake_request(&peer->port, header);

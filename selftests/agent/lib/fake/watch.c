@@ -25,13 +25,17 @@ static int look(struct request *watch, bool over)
 
 	if (number(watch->attrs[PAXOS_KV_A_BEFORE]))
 		pairs.history = store;
-	while (error >= 0 && !pairs.size && watch->position.revision <= store->applied)
+	pairs.large = number(watch->attrs[PAXOS_KV_A_LARGE]);
+	while (error >= 0 && !pairs.size && !pairs.refused &&
+	       watch->position.revision <= store->applied)
 		error = kv_watch(store, &watch->position, &span, pairs_found, &pairs);
 	if (error == -ESTALE)
 		return refuse(watch, error, "compacted: history begins after revision %llu",
 			      store->watched - 1);
 	if (error < 0)
 		return error;
+	if (!pairs.size && pairs.refused)
+		return refuse(watch, -EMSGSIZE, TOO_LARGE_TO_READ);
 	if (!pairs.size && !over)
 		return LATER;
 	mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_REVISION, watch->position.revision);
