@@ -24,6 +24,7 @@ struct paxos_call *call_new(struct paxos_client *client, size_t size,
 		.floor = client->seen,
 	};
 	call->deadline = call->begun + call->timeout;
+	STAILQ_INIT(&call->backlog);
 	TAILQ_INSERT_TAIL(&client->calls, call, all);
 	return call;
 }
@@ -35,6 +36,8 @@ void call_free(struct paxos_call *call)
 	paxos_cancel(call->child);
 	if (call->dispose)
 		call->dispose(call);
+	if (call_parked(call))
+		fetch_drop(call);
 	if (call->state == CALL_DUE)
 		TAILQ_REMOVE(&client->due, call, line);
 	lane_leave(call);
@@ -123,10 +126,10 @@ static bool transient(const struct paxos_call *call, int error)
 		       (call->op != PAXOS_OP_WATCH || call->traits & PAST);
 	case EBUSY:	/* the socket's previous dump is still draining */
 		return call->traits & DUMPS;
-	case ESTALE:	/* the revision that the probe chose is gone already */
+	case ESTALE:	/* what was "now" a moment ago is gone already */
 	case ERANGE:
-		return call->op == PAXOS_OP_LIST && !(call->traits & PAST) &&
-		       call->stage == STAGE_MAIN;
+		return (call->op == PAXOS_OP_LIST || call->op == PAXOS_OP_GET) &&
+		       !(call->traits & PAST) && call->stage == STAGE_MAIN;
 	default:
 		return false;
 	}
@@ -201,30 +204,40 @@ void call_due(struct paxos_call *call)
 	call_finish(call, &result);
 }
 
-struct paxos_call *paxos_submit(struct paxos_client *client,
-				const struct paxos_request *request,
-				paxos_callback callback, void *context)
+static struct paxos_call *call_fail(struct paxos_client *client, int error,
+				    const char *text, paxos_callback callback,
+				    void *context)
+{
+	struct paxos_call *call = call_new(client, sizeof(*call), 0, callback, context);
+
+	return call ? call_end_at(call, 0, error, text) : NULL;
+}
+
+struct paxos_call *call_submit(struct paxos_client *client,
+			       const struct paxos_request *request,
+			       paxos_callback callback, void *context)
 {
 	const enum family family = encode_family(request->op);
-	const char *text = NULL;
+	/* Then look again: the module may have been upgraded since. */
+	const bool beyond = !client->large && encode_uploads(request);
 	struct paxos_call *call;
 	char why[TEXT_SIZE];
 	bool alone;
 	int error;
 
-	error = encode_check(request, &text);
-	if (!error && request->op >= PAXOS_OP_PUSH && request->op <= PAXOS_OP_LENGTH)
-		return queue_submit(client, request, callback, context);
-	if (!error && (!client->families[family] || !client->group)) {
+	if (!client->families[family] || !client->group || beyond) {
 		error = family_find(client, family, why);
-		text = why;
+		if (error)
+			return call_fail(client, error, why, callback, context);
 	}
-	call = call_new(client, sizeof(*call) + (error ? 0 : encode_size(request)),
+	if (beyond && !client->large)
+		return call_fail(client, -EMSGSIZE,
+				 "a transaction has at most 32768 bytes with the loaded module: upgrade it",
+				 callback, context);
+	call = call_new(client, sizeof(*call) + encode_size(request),
 			request->timeout, callback, context);
 	if (!call)
 		return NULL;
-	if (error)
-		return call_end_at(call, 0, error, text);
 	encode(call, request);
 	alone = !client->n_busy;
 	attempt(call);
@@ -232,6 +245,20 @@ struct paxos_call *paxos_submit(struct paxos_client *client,
 		paxos_client_flush(client);
 	call->waited = true;
 	return call;
+}
+
+struct paxos_call *paxos_submit(struct paxos_client *client,
+				const struct paxos_request *request,
+				paxos_callback callback, void *context)
+{
+	const char *text = NULL;
+	const int error = encode_check(request, &text);
+
+	if (error)
+		return call_fail(client, error, text, callback, context);
+	if (request->op >= PAXOS_OP_PUSH && request->op <= PAXOS_OP_LENGTH)
+		return queue_submit(client, request, callback, context);
+	return call_submit(client, request, callback, context);
 }
 
 /* Netlink itself refuses what an old module does not know, in words of its own. */
@@ -255,8 +282,7 @@ static bool adapt(struct paxos_call *call, struct paxos_result *result,
 		result->text = MODULE_TOO_OLD;
 		if (!message->reserve)
 			return false;
-		message->header->nlmsg_len -= MNL_ALIGN(message->reserve->nla_len);
-		message->reserve = NULL;
+		message->reserve = 0;
 		return true;
 	}
 	/* The module gives a reason. Without one, it was unloaded. */
@@ -350,8 +376,9 @@ static void note_revision(const struct paxos_call *call,
 			  const struct paxos_result *result)
 {
 	struct paxos_client *client = call->client;
-	const bool latest = call->traits & CHANGES || call->op == PAXOS_OP_BARRIER ||
-			    call->stage == STAGE_QUORUM;
+	/* A keep that overtakes other entries names only what this host has applied. */
+	const bool latest = (call->traits & CHANGES && call->op != PAXOS_OP_KEEP) ||
+			    call->op == PAXOS_OP_BARRIER || call->stage == STAGE_QUORUM;
 
 	/* A watch names the next revision, which need not exist. */
 	if (call->family != FAMILY_KV || call->op == PAXOS_OP_WATCH ||
@@ -363,29 +390,51 @@ static void note_revision(const struct paxos_call *call,
 		client->seen = result->revision;
 }
 
-void call_answered(struct paxos_call *call, const struct nlmsghdr *answer)
+void call_take(struct paxos_call *call, const struct nlmsghdr *answer,
+	       struct paxos_result *result)
 {
-	const bool dump = call->traits & DUMPS && call->stage == STAGE_MAIN;
-	struct paxos_result result = { .text = "" };
+	const bool dump = call_dumps(call);
 
-	decode(call, answer, &result);
 	if (dump)
-		result.revision = call->revision;
+		result->revision = call->revision;
 	if (dump && answer->nlmsg_type >= NLMSG_MIN_TYPE) {
-		take_part(call, &result);
+		take_part(call, result);
 		return;
 	}
 	lane_leave(call);
 	if (!dump)
-		note_revision(call, &result);
-	if (!call->callback || call->ends)
+		note_revision(call, result);
+	if (call->ends && call->error == -ESTALE && transient(call, call->error)) {
+		call->ends = false;
+		call_refused(call, -ESTALE, "a value was compacted while it was read");
+	} else if (!call->callback || call->ends) {
 		call_due(call);
-	else if (result.error)
-		failed(call, &result);
-	else if (call->stage != STAGE_MAIN)
-		probed(call, &result);
-	else if (call->flags & PAXOS_F_FOLLOW)
-		follow(call, &result);
-	else
-		call_finish(call, &result);
+	} else if (result->error) {
+		failed(call, result);
+	} else if (call->stage != STAGE_MAIN) {
+		probed(call, result);
+	} else if (call->flags & PAXOS_F_FOLLOW) {
+		follow(call, result);
+	} else {
+		call_finish(call, result);
+	}
+}
+
+void call_answered(struct paxos_call *call, const struct nlmsghdr *answer)
+{
+	struct paxos_result result = { .text = "" };
+
+	if (call_parked(call)) {
+		if (fetch_park(call, answer))
+			return;
+		fetch_drop(call);
+		call->ends = true;
+		call_remember(call, -ENOMEM, NULL);
+	}
+	if (decode(call, answer, &result) && call->callback && !call->ends) {
+		if (fetch_park(call, answer))
+			return;
+		fetch_fail(call, &result, 0, -ENOMEM, "");
+	}
+	call_take(call, answer, &result);
 }

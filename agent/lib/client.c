@@ -28,6 +28,11 @@ static void arm(struct paxos_client *client, uint64_t when)
 	timerfd_settime(client->timer, TFD_TIMER_ABSTIME, &at, NULL);
 }
 
+void client_stir(struct paxos_client *client)
+{
+	arm(client, 1);
+}
+
 void client_wake(struct paxos_call *call, uint64_t when)
 {
 	/* 0 would stop the timer. */
@@ -47,7 +52,7 @@ static void expire(struct paxos_client *client)
 	/* Callbacks may cancel any call, so none runs during this walk. */
 	TAILQ_FOREACH(call, &client->calls, all) {
 		/* cppcheck-suppress uninitvar ; TAILQ_FOREACH() sets it */
-		if (call->state == CALL_IDLE)
+		if (call->state == CALL_IDLE || call_parked(call))
 			continue;
 		if (call->wake > now) {
 			next = call->wake < next ? call->wake : next;
@@ -95,6 +100,7 @@ int paxos_client_dispatch(struct paxos_client *client, int timeout)
 		paxos_client_flush(client);
 		expire(client);
 	}
+	fetch_next(client);
 	client->dispatching = false;
 	paxos_client_flush(client);
 	return 0;
@@ -113,6 +119,7 @@ struct paxos_client *paxos_client_open(uint32_t group)
 	client->autoload = true;
 	TAILQ_INIT(&client->calls);
 	TAILQ_INIT(&client->due);
+	TAILQ_INIT(&client->fetch.calls);
 	client->poll = epoll_create1(EPOLL_CLOEXEC);
 	client->timer = timerfd_create(CLOCK_BOOTTIME,
 				       TFD_CLOEXEC | TFD_NONBLOCK);

@@ -6,6 +6,8 @@
  * Inside the library. A call goes this way, and around again if it is retried:
  *
  *	encode.c -> call.c -> lane.c -> kernel -> lane.c -> decode.c -> call.c
+ *
+ * An answer that lacks large values waits in fetch.c before call.c gets its result.
  */
 
 #include <sys/queue.h>
@@ -20,6 +22,10 @@
 /* The kernel ends a request by its deadline; the timer is for answers that get lost. */
 #define GRACE_MS	2000
 
+/* For call_submit() only. */
+#define OP_VALUE	0		/* the part from @number on, as one pair's value */
+#define F_OLDEST	(1U << 31)	/* GET: with @end as PAXOS_KV_A_UNLESS */
+
 enum family { FAMILY_KV, FAMILY_LOG, FAMILIES };
 
 /* Requests of one lane are sent in order. Each lane has its own socket. */
@@ -28,6 +34,8 @@ enum {
 	LANE_KEEP,	/* renewals wait behind nothing else */
 	LANE_LOCAL,	/* what the kernel answers at once waits for no quorum */
 	LANE_HISTORY,	/* watches that catch up delay nothing else */
+	LANE_UPLOAD,	/* large transactions */
+	LANE_VALUE,	/* parts of large values */
 	LANE_KEY,	/* dumps of one key, such as the check after a lock's renewal */
 	LANE_DUMP,	/* six for other dumps, which run one at a time on each */
 	LANE_WAIT = LANE_DUMP + 6,	/* the rest for watches that wait */
@@ -41,6 +49,7 @@ enum trait {
 	WAITS = 1 << 3,		/* a watch: the kernel may hold it for its whole time */
 	ONCE = 1 << 4,		/* never retried */
 	PAST = 1 << 5,		/* names a revision or a slot */
+	UPLOADS = 1 << 6,	/* a transaction that is larger than an entry */
 };
 
 enum call_state {
@@ -57,17 +66,28 @@ enum stage { STAGE_MAIN, STAGE_LOCAL, STAGE_QUORUM };
 /**
  * struct message - a request, and what is changed in it between attempts
  * @timeout, @revision, @sub: attributes, or NULL
- * @reserve: the last attribute, or NULL
+ * @length: without what encode_options() adds: @reserve unless it is 0, and if the
+ *	    message takes @sizes instead of large values, that it does
  */
 struct message {
 	struct nlmsghdr *header;
-	struct nlattr *timeout, *revision, *sub, *reserve;
+	struct nlattr *timeout, *revision, *sub;
+	uint32_t length;
+	uint8_t reserve;
+	bool sizes;
 };
+
+/* A copy of an answer, which follows it. */
+struct parked {
+	STAILQ_ENTRY(parked) next;
+};
+
+STAILQ_HEAD(backlog, parked);
 
 /**
  * struct paxos_call - one allocation, with its messages behind it
  * @all: in client->calls
- * @line: in a lane's queue, or in client->due
+ * @line: in a lane's queue, in client->due, or with a @backlog in client->fetch.calls
  * @chain: in client->sent
  * @callback: NULL: it was cancelled, but its answer still needs room
  * @child: of a recipe, which sends nothing itself: its current step
@@ -81,6 +101,7 @@ struct message {
  * @ends, @error, @text: the result of a paused call; @text is allocated
  * @delivered: a partial result was, so a dump cannot start again
  * @waited: paxos_submit() has returned
+ * @backlog: an answer that lacks values, and the messages of its dump that came after it
  * @probe: the request of the stage before @main
  */
 struct paxos_call {
@@ -105,6 +126,7 @@ struct paxos_call {
 	int error;
 	char *text;
 	struct paxos_bytes space;
+	struct backlog backlog;
 	struct message main, probe;
 };
 
@@ -114,12 +136,31 @@ TAILQ_HEAD(calls, paxos_call);
  * struct lane - a socket, whose receive buffer has room for every answer that can come
  * @size: of that buffer
  * @used: the cost of the @n_sent calls that are sent; @booked: and of those in @queue
+ * @held: it is not read for now
  */
 struct lane {
 	struct mnl_socket *socket;
 	size_t size, used, booked;
 	unsigned int n_sent;
+	bool held;
 	struct calls queue;
+};
+
+/**
+ * struct fetch - the values that answers lack
+ * @calls: that have such answers; the first one's is being completed in @result
+ * @pairs: memory for that: its pairs, the pairs before them, and the values
+ * @at: twice the index of the current pair, plus 1 for the pair before it
+ * @to: where its value goes, of which @offset bytes have come
+ * @step: the request for the next part
+ */
+struct fetch {
+	struct calls calls;
+	struct paxos_result result;
+	struct paxos_pair *pairs;
+	size_t at, offset;
+	char *to;
+	struct paxos_call *step;
 };
 
 /**
@@ -127,6 +168,7 @@ struct lane {
  * @poll: an epoll descriptor, with the lanes and @timer
  * @armed: when @timer fires; 0: it is not set
  * @families: their numbers; 0: not looked up yet
+ * @large: the store's module knows large values
  * @n_busy: calls that are queued or sent, except for watches that wait
  * @unflushed: bit i: lane i may have something to send
  * @current: the call whose partial result is being delivered
@@ -136,7 +178,7 @@ struct lane {
 struct paxos_client {
 	uint32_t group, timeout, seq;
 	enum paxos_kv_reserve reserve;
-	bool autoload, batch, dispatching;
+	bool autoload, batch, dispatching, large;
 	int poll, timer;
 	uint64_t armed, seen;
 	uint16_t families[FAMILIES];
@@ -148,18 +190,25 @@ struct paxos_client {
 	struct paxos_pair *pairs;
 	size_t n_pairs;
 	struct paxos_result *result, failure;
+	struct fetch fetch;
 	struct lane lanes[LANES];
 	LIST_HEAD(call_chain, paxos_call) sent[SEQ_BUCKETS];
 };
 
 /* client.c. The clock goes on while the host is suspended, as those of others do. */
 uint64_t client_now(void);
+/* Make a dispatch due. */
+void client_stir(struct paxos_client *client);
 void client_wake(struct paxos_call *call, uint64_t when);
 
 /* call.c. @size: of a structure that begins with the call; the rest is not cleared. */
 struct paxos_call *call_new(struct paxos_client *client, size_t size,
 			    uint32_t timeout, paxos_callback callback,
 			    void *context);
+/* paxos_submit() without its checks, and without queues. */
+struct paxos_call *call_submit(struct paxos_client *client,
+			       const struct paxos_request *request,
+			       paxos_callback callback, void *context);
 void call_free(struct paxos_call *call);
 void call_remember(struct paxos_call *call, int error, const char *text);
 /* Deliver the final result, and free @call. */
@@ -174,7 +223,20 @@ struct paxos_call *call_sleep(struct paxos_client *client, uint64_t until,
 void call_refused(struct paxos_call *call, int error, const char *text);
 void call_due(struct paxos_call *call);
 void call_answered(struct paxos_call *call, const struct nlmsghdr *answer);
+/* Go on with the @result of @answer, which lacks no value. */
+void call_take(struct paxos_call *call, const struct nlmsghdr *answer,
+	       struct paxos_result *result);
 void call_lost(struct paxos_call *call);
+
+static inline bool call_dumps(const struct paxos_call *call)
+{
+	return call->traits & DUMPS && call->stage == STAGE_MAIN;
+}
+
+static inline bool call_parked(const struct paxos_call *call)
+{
+	return !STAILQ_EMPTY(&call->backlog);
+}
 
 static inline struct message *call_message(struct paxos_call *call)
 {
@@ -182,17 +244,34 @@ static inline struct message *call_message(struct paxos_call *call)
 }
 
 /* encode.c */
+bool encode_uploads(const struct paxos_request *request);
 size_t encode_size(const struct paxos_request *request);
 enum family encode_family(enum paxos_op op);
 int encode_check(const struct paxos_request *request, const char **text);
 void encode(struct paxos_call *call, const struct paxos_request *request);
 void encode_probe(struct paxos_call *call);
+/* Before it is sent: add the attributes that not every module knows. */
+void encode_options(struct paxos_call *call);
 struct nlmsghdr *encode_header(void *memory, uint8_t cmd);
 
-/* decode.c */
-void decode(struct paxos_call *call, const struct nlmsghdr *answer,
+/*
+ * decode.c. True: some pairs have only the length of their value, whose @at is NULL, and
+ * its place in the revision, in PAIR_SUB().
+ */
+#define PAIR_SUB(pair)	((pair)->reserved[0])
+bool decode(struct paxos_call *call, const struct nlmsghdr *answer,
 	    struct paxos_result *result);
 int decode_error(const struct nlmsghdr *answer, const char **text);
+
+/* fetch.c. Keep @answer until its values have come. False: there is no memory. */
+bool fetch_park(struct paxos_call *call, const struct nlmsghdr *answer);
+/* Pair @i of @result cannot have its value: make of @result what the caller is to get. */
+void fetch_fail(struct paxos_call *call, struct paxos_result *result, size_t i,
+		int error, const char *text);
+/* Forget the backlog of @call, which has one. */
+void fetch_drop(struct paxos_call *call);
+/* Start on the next answer, unless one is being completed. */
+void fetch_next(struct paxos_client *client);
 
 /* lane.c */
 struct mnl_socket *lane_socket(void);
@@ -200,6 +279,7 @@ struct mnl_socket *lane_socket(void);
 int lane_prepare(struct paxos_client *client);
 int lane_queue(struct paxos_call *call);
 void lane_leave(struct paxos_call *call);
+void lane_hold(struct paxos_client *client, struct lane *lane, bool hold);
 void lane_keep_room(struct paxos_call *call);
 /* With @all, it reads enough for every call that is sent, instead of a few answers. */
 void lane_receive(struct paxos_client *client, struct lane *lane, bool all);

@@ -78,6 +78,10 @@ static bool decode_pair(const struct nlattr *nest, struct paxos_bytes space,
 		.lease = number(attrs[PAXOS_KV_A_PAIR_LEASE]),
 		.operation = number(attrs[PAXOS_KV_A_PAIR_OPERATION]),
 	};
+	if (attrs[PAXOS_KV_A_PAIR_SIZE]) {
+		pair->value = (struct paxos_bytes){ NULL, number(attrs[PAXOS_KV_A_PAIR_SIZE]) };
+		PAIR_SUB(pair) = number(attrs[PAXOS_KV_A_PAIR_SUB]);
+	}
 	if (pair->key.length < space.length ||
 	    (space.length && memcmp(pair->key.at, space.at, space.length)))
 		return false;
@@ -181,11 +185,52 @@ static void decode_fence(const struct nlattr *const attrs[],
 		result->fence.descriptor = number(attrs[PAXOS_KV_A_WATCHDOG]);
 }
 
-static void decode_store(struct paxos_call *call, const char *from, const char *end,
+/* The result is one value without a key. */
+static void decode_value(struct paxos_call *call, const struct nlattr *value,
+			 struct paxos_result *result)
+{
+	if (!make_room(call->client, 1)) {
+		lose(call, result);
+		return;
+	}
+	*call->client->pairs = (struct paxos_pair){
+		.key = bytes(NULL),
+		.value = bytes(value),
+		.mod = result->revision,
+	};
+	result->pairs = call->client->pairs;
+	result->n_pairs = 1;
+}
+
+/* Returns whether a value is missing. */
+static bool decode_pairs(struct paxos_call *call, const char *from, const char *end,
+			 size_t n, struct paxos_result *result)
+{
+	struct paxos_pair *pair = call->client->pairs;
+	const struct nlattr *attr;
+	bool lacks = false;
+
+	result->pairs = pair;
+	for_each_attr(attr, from, end) {
+		if (type_of(attr) != PAXOS_KV_A_PAIR ||
+		    !decode_pair(attr, call->space, pair, pair + n))
+			continue;
+		/* The kernel's dumps always have values. */
+		if (call->op == PAXOS_OP_LIST && call->flags & PAXOS_F_KEYS) {
+			pair->value = bytes(NULL);
+			PAIR_SUB(pair) = 0;
+		}
+		lacks |= !pair->value.at || (pair->before && !pair->before->value.at);
+		pair++;
+	}
+	result->n_pairs = pair - result->pairs;
+	return lacks;
+}
+
+static bool decode_store(struct paxos_call *call, const char *from, const char *end,
 			 struct paxos_result *result)
 {
 	const struct nlattr *attrs[PAXOS_KV_A_MAX + 1] = { NULL }, *attr;
-	struct paxos_pair *pairs;
 	size_t n = 0;
 
 	for_each_attr(attr, from, end) {
@@ -208,19 +253,14 @@ static void decode_store(struct paxos_call *call, const char *from, const char *
 		decode_fence(attrs, result);
 	decode_status(result, number(attrs[PAXOS_KV_A_STATUS]));
 	decode_outcome(result, attrs[PAXOS_KV_A_OUTCOME]);
+	if (call->op == OP_VALUE)
+		decode_value(call, attrs[PAXOS_KV_A_DATA], result);
 	if (!n || result->error)
-		return;
-	if (!make_room(call->client, 2 * n)) {
-		lose(call, result);
-		return;
-	}
-	pairs = call->client->pairs;
-	for_each_attr(attr, from, end)
-		if (type_of(attr) == PAXOS_KV_A_PAIR)
-			result->n_pairs += decode_pair(attr, call->space,
-						       &pairs[result->n_pairs],
-						       &pairs[n + result->n_pairs]);
-	result->pairs = pairs;
+		return false;
+	if (make_room(call->client, 2 * n))
+		return decode_pairs(call, from, end, n, result);
+	lose(call, result);
+	return false;
 }
 
 static void decode_log(struct paxos_call *call, const char *from, const char *end,
@@ -237,19 +277,8 @@ static void decode_log(struct paxos_call *call, const char *from, const char *en
 		return;
 	if (result->error)
 		refuse(result, -ENOLINK, "no quorum in time");
-	if (number(attrs[PAXOS_A_KIND]) != PAXOS_NL_KIND_DATA)
-		return;
-	if (!make_room(call->client, 1)) {
-		lose(call, result);
-		return;
-	}
-	*call->client->pairs = (struct paxos_pair){
-		.key = bytes(NULL),
-		.value = bytes(attrs[PAXOS_A_VALUE]),
-		.mod = result->revision,
-	};
-	result->pairs = call->client->pairs;
-	result->n_pairs = 1;
+	if (number(attrs[PAXOS_A_KIND]) == PAXOS_NL_KIND_DATA)
+		decode_value(call, attrs[PAXOS_A_VALUE], result);
 }
 
 /* If a request names a revision, only these words tell this ESTALE from a compaction. */
@@ -277,7 +306,7 @@ static void decode_refusal(struct paxos_call *call, const struct nlmsghdr *answe
 		result->text = "this member's log differs from the others'";
 }
 
-void decode(struct paxos_call *call, const struct nlmsghdr *answer,
+bool decode(struct paxos_call *call, const struct nlmsghdr *answer,
 	    struct paxos_result *result)
 {
 	const char *from = (const char *)answer + NLMSG_HDRLEN + GENL_HDRLEN;
@@ -287,9 +316,10 @@ void decode(struct paxos_call *call, const struct nlmsghdr *answer,
 	if (answer->nlmsg_type < NLMSG_MIN_TYPE)
 		decode_refusal(call, answer, result);
 	else if (call->family == FAMILY_KV)
-		decode_store(call, from, end, result);
+		return decode_store(call, from, end, result);
 	else
 		decode_log(call, from, end, result);
 	if (answer->nlmsg_flags & NLM_F_DUMP_INTR && call->op == PAXOS_OP_LOG)
 		refuse(result, -ESTALE, "the log was trimmed while it was read");
+	return false;
 }

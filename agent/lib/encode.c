@@ -6,6 +6,7 @@
 #define PROBE_SIZE	64
 #define ITEM_SIZE	64	/* the same of an item */
 #define ITEMS_MAX	512	/* in a section */
+#define OPTIONS_SIZE	16	/* what encode_options() adds at most */
 
 /* Which attributes a command has. */
 enum {
@@ -13,18 +14,21 @@ enum {
 	RESERVES = 1 << 1,
 	KEYS = 1 << 2,
 	LEASE = 1 << 3,
+	SIZES = 1 << 4,
 };
 
 /* @ttl, @number: the attributes for these fields of the request */
 static const struct command {
 	uint8_t cmd, traits, has, ttl, number;
 } commands[] = {
+	[OP_VALUE] = { PAXOS_KV_CMD_VALUE, LARGE, 0, 0, 0 },
 	[PAXOS_OP_PROPOSE] = { PAXOS_CMD_PROPOSE, CHANGES, TIMED, 0, 0 },
 	[PAXOS_OP_LOG] = { PAXOS_CMD_LOG_GET, DUMPS, 0, 0, 0 },
 	[PAXOS_OP_TXN] = { PAXOS_KV_CMD_TXN, CHANGES, TIMED | RESERVES, 0, 0 },
-	[PAXOS_OP_GET] = { PAXOS_KV_CMD_GET, LARGE, KEYS, 0, 0 },
-	[PAXOS_OP_LIST] = { PAXOS_KV_CMD_GET, DUMPS, KEYS, 0, 0 },
-	[PAXOS_OP_WATCH] = { PAXOS_KV_CMD_WATCH, LARGE, KEYS | TIMED | RESERVES, 0, 0 },
+	[PAXOS_OP_GET] = { PAXOS_KV_CMD_GET, LARGE, KEYS | SIZES, 0, 0 },
+	[PAXOS_OP_LIST] = { PAXOS_KV_CMD_GET, DUMPS, KEYS | SIZES, 0, 0 },
+	[PAXOS_OP_WATCH] = { PAXOS_KV_CMD_WATCH, LARGE,
+			     KEYS | TIMED | RESERVES | SIZES, 0, 0 },
 	[PAXOS_OP_BARRIER] = { PAXOS_KV_CMD_BARRIER, 0, TIMED | RESERVES, 0, 0 },
 	[PAXOS_OP_INFO] = { PAXOS_KV_CMD_INFO, 0, 0, 0, 0 },
 	[PAXOS_OP_GRANT] = { PAXOS_KV_CMD_GRANT, CHANGES, TIMED | RESERVES | LEASE,
@@ -84,14 +88,34 @@ static int refuse(const char **text, int error, const char *why)
 static const uint8_t none[sizeof(struct paxos_request)];
 
 #define KEY_TOO_LONG	"a key has 1024 bytes at most"
-#define TXN_TOO_LARGE	"a transaction has at most 32768 bytes"
+#define TXN_TOO_LARGE	"a value has at most 1572864 bytes, and a transaction 1638400"
+
+/* Of the keys and values of a transaction. The kernel adds a little. */
+static size_t txn_bytes(const struct paxos_request *request)
+{
+	const struct paxos_item *item;
+	size_t bytes = 0, i;
+
+	for (i = 0; i < request->n_items; i++) {
+		item = &request->items[i];
+		bytes += request->space.length * (1 + is_range(item)) + item->key.length;
+		if (is_range(item) || has_value(item))
+			bytes += item->value.length;
+	}
+	return bytes;
+}
+
+bool encode_uploads(const struct paxos_request *request)
+{
+	return request->op == PAXOS_OP_TXN && txn_bytes(request) > PAXOS_KV_SMALL_MAX;
+}
 
 /* @room: for a key. The end of a range may be what follows the longest key. */
 static int check_items(const struct paxos_request *request, size_t room,
 		       const char **text)
 {
 	const struct paxos_item *item;
-	size_t bytes = 0, i;
+	size_t i;
 
 	if (request->n_items > 3 * ITEMS_MAX)
 		return refuse(text, -E2BIG, "a section has at most 512 items");
@@ -105,13 +129,11 @@ static int check_items(const struct paxos_request *request, size_t room,
 		if (item->key.length > room ||
 		    (is_range(item) && item->value.length > room + 1))
 			return refuse(text, -ENAMETOOLONG, KEY_TOO_LONG);
-		if (item->value.length > PAXOS_NL_VALUE_MAX)
+		if (item->value.length > PAXOS_KV_VALUE_MAX)
 			return refuse(text, -EMSGSIZE, TXN_TOO_LARGE);
-		bytes += request->space.length * (1 + is_range(item)) +
-			 item->key.length + item->value.length;
 	}
 	/* The kernel knows exactly; this keeps the message within a socket's buffer. */
-	return bytes > 2 * PAXOS_NL_VALUE_MAX ?
+	return txn_bytes(request) > PAXOS_KV_TXN_MAX ?
 		       refuse(text, -EMSGSIZE, TXN_TOO_LARGE) : 0;
 }
 
@@ -119,6 +141,7 @@ static int check_items(const struct paxos_request *request, size_t room,
 int encode_check(const struct paxos_request *request, const char **text)
 {
 	const uint32_t watching = PAXOS_F_BEFORE | PAXOS_F_NOWAIT | PAXOS_F_FOLLOW;
+	const uint32_t listing = PAXOS_F_PREFIX | PAXOS_F_LOCAL | PAXOS_F_KEYS;
 	const size_t room = PAXOS_KV_KEY_MAX - request->space.length;
 	const uint32_t flags = request->flags;
 
@@ -130,12 +153,12 @@ int encode_check(const struct paxos_request *request, const char **text)
 	if ((flags & watching && request->op != PAXOS_OP_WATCH) ||
 	    (flags & PAXOS_F_NOWAIT && flags & PAXOS_F_FOLLOW) ||
 	    (flags & PAXOS_F_PREFIX && flags & PAXOS_F_RANGE) ||
-	    (request->op == PAXOS_OP_LIST && flags & ~(PAXOS_F_PREFIX | PAXOS_F_LOCAL)))
+	    (request->op == PAXOS_OP_LIST && flags & ~listing))
 		return refuse(text, -EINVAL, "the flags do not fit the request");
 	if (request->space.length > PAXOS_KV_KEY_MAX || request->key.length > room ||
 	    request->after.length > room || request->end.length > room + 1)
 		return refuse(text, -ENAMETOOLONG, KEY_TOO_LONG);
-	if (request->value.length > PAXOS_NL_VALUE_MAX)
+	if (request->op != PAXOS_OP_PUSH && request->value.length > PAXOS_NL_VALUE_MAX)
 		return refuse(text, -EMSGSIZE, "a value has 32768 bytes at most");
 	return check_items(request, room, text);
 }
@@ -144,15 +167,12 @@ int encode_check(const struct paxos_request *request, const char **text)
 size_t encode_size(const struct paxos_request *request)
 {
 	const size_t space = request->space.length;
-	size_t size = PROBE_SIZE + FIXED_SIZE + 4 * space + request->key.length +
-		      request->end.length + request->after.length +
-		      request->value.length;
-	size_t i;
+	const size_t bytes = txn_bytes(request);
 
-	for (i = 0; i < request->n_items; i++)
-		size += ITEM_SIZE + 2 * space + request->items[i].key.length +
-			request->items[i].value.length;
-	return size;
+	return PROBE_SIZE + FIXED_SIZE + OPTIONS_SIZE + 4 * space + request->key.length +
+	       request->end.length + request->after.length + request->value.length +
+	       request->n_items * ITEM_SIZE + bytes +
+	       bytes / PAXOS_KV_SMALL_MAX * MNL_ATTR_HDRLEN;
 }
 
 struct nlmsghdr *encode_header(void *memory, uint8_t cmd)
@@ -213,10 +233,24 @@ static void put_end(struct nlmsghdr *header, uint16_t type,
 	put(header, type, space, end);
 }
 
+/* As much of @value as goes into one attribute; the rest stays. */
+static struct paxos_bytes piece(struct paxos_bytes *value)
+{
+	struct paxos_bytes first = *value;
+
+	if (first.length > PAXOS_KV_SMALL_MAX) {
+		first.length = PAXOS_KV_SMALL_MAX;
+		value->at = (const char *)value->at + first.length;
+	}
+	value->length -= first.length;
+	return first;
+}
+
 static void put_item(struct nlmsghdr *header, struct paxos_bytes space,
 		     const struct paxos_item *item)
 {
 	struct nlattr *nest = mnl_attr_nest_start(header, PAXOS_KV_A_ITEM);
+	struct paxos_bytes value = has_value(item) ? item->value : nothing;
 
 	PUT(header, PAXOS_KV_A_ITEM_SECTION, uint8_t, item->section);
 	if (item->target)
@@ -226,9 +260,11 @@ static void put_item(struct nlmsghdr *header, struct paxos_bytes space,
 	if (is_range(item))
 		put_end(header, PAXOS_KV_A_ITEM_VALUE, space, item->value);
 	else if (has_value(item))
-		put(header, PAXOS_KV_A_ITEM_VALUE, nothing, item->value);
+		put(header, PAXOS_KV_A_ITEM_VALUE, nothing, piece(&value));
 	put_if(header, PAXOS_KV_A_ITEM_NUMBER, item->number);
 	mnl_attr_nest_end(header, nest);
+	while (value.length)
+		put(header, PAXOS_KV_A_DATA, nothing, piece(&value));
 }
 
 static void put_keys(struct nlmsghdr *header, const struct paxos_request *request)
@@ -252,7 +288,7 @@ static void put_show(struct nlmsghdr *header, uint32_t flags)
 		    flags & PAXOS_F_COUNT ? PAXOS_KV_SHOW_NONE : PAXOS_KV_SHOW_KEYS);
 }
 
-/* Add what only one command has. Returns what more it has of TIMED and RESERVES. */
+/* Add what only one command has. Returns what more it has of TIMED and SIZES. */
 static unsigned int put_own(struct paxos_call *call,
 			    const struct paxos_request *request)
 {
@@ -260,7 +296,12 @@ static unsigned int put_own(struct paxos_call *call,
 	const uint32_t flags = request->flags;
 	size_t i;
 
-	switch (request->op) {
+	switch ((unsigned int)request->op) {
+	case OP_VALUE:
+		PUT(header, PAXOS_KV_A_REVISION, uint64_t, request->revision);
+		PUT(header, PAXOS_KV_A_SUB, uint32_t, request->sub);
+		PUT(header, PAXOS_KV_A_OFFSET, uint32_t, request->number);
+		break;
 	case PAXOS_OP_PROPOSE:
 		put(header, PAXOS_A_VALUE, nothing, request->value);
 		break;
@@ -275,12 +316,18 @@ static unsigned int put_own(struct paxos_call *call,
 			put_item(header, request->space, &request->items[i]);
 			call->traits |= finds(&request->items[i]) ? LARGE : 0;
 		}
-		break;
+		if (header->nlmsg_len > PAXOS_KV_SMALL_MAX && encode_uploads(request))
+			call->traits |= UPLOADS;
+		return call->traits & LARGE ? SIZES : 0;
 	case PAXOS_OP_GET:
 		put_if(header, PAXOS_KV_A_REVISION, request->revision);
 		put_show(header, flags);
 		if (flags & (PAXOS_F_TOTAL | PAXOS_F_COUNT))
 			PUT(header, PAXOS_KV_A_TOTAL, uint8_t, 1);
+		if (flags & F_OLDEST) {
+			PUT(header, PAXOS_KV_A_OLDEST, uint8_t, 1);
+			put(header, PAXOS_KV_A_UNLESS, request->space, request->end);
+		}
 		return flags & PAXOS_F_LOCAL ? 0 : TIMED;
 	case PAXOS_OP_LIST:
 		call->revision = request->revision;
@@ -343,9 +390,20 @@ static void end(struct paxos_call *call, struct message *message, unsigned int h
 				       call->family == FAMILY_KV ?
 				       PAXOS_KV_A_TIMEOUT : PAXOS_A_TIMEOUT,
 				       uint32_t, 0);
-	if (has & RESERVES && call->client->reserve)
-		message->reserve = PUT(message->header, PAXOS_KV_A_RESERVE, uint8_t,
-				       call->client->reserve);
+	message->length = message->header->nlmsg_len;
+	message->reserve = has & RESERVES ? call->client->reserve : 0;
+	message->sizes = has & SIZES;
+}
+
+void encode_options(struct paxos_call *call)
+{
+	const struct message *message = call_message(call);
+
+	message->header->nlmsg_len = message->length;
+	if (message->reserve)
+		PUT(message->header, PAXOS_KV_A_RESERVE, uint8_t, message->reserve);
+	if (message->sizes && call->client->large)
+		PUT(message->header, PAXOS_KV_A_LARGE, uint8_t, 1);
 }
 
 /* Behind @call come its probe, its message and a copy of its space. */
@@ -374,7 +432,7 @@ void encode(struct paxos_call *call, const struct paxos_request *request)
 	call->stage = call->first;
 	if (request->space.length)
 		call->space = (struct paxos_bytes){
-			memcpy(mnl_nlmsg_get_payload_tail(header),
+			memcpy((char *)header + header->nlmsg_len + OPTIONS_SIZE,
 			       request->space.at, request->space.length),
 			request->space.length,
 		};

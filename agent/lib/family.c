@@ -8,14 +8,27 @@
 
 /*
  * Of the answers' attributes of @type: how many there are, and the last one. With @name,
- * answers about other families do not count.
+ * answers about other families do not count. @large: that family has PAXOS_KV_CMD_VALUE.
  */
 struct found {
 	const char *name;
 	uint16_t type;
 	unsigned int n;
 	uint32_t last;
+	bool large;
 };
+
+static bool has_command(const struct nlattr *commands, uint32_t cmd)
+{
+	const struct nlattr *command, *attr;
+
+	mnl_attr_for_each_nested(command, commands)
+		mnl_attr_for_each_nested(attr, command)
+			if (mnl_attr_get_type(attr) == CTRL_ATTR_OP_ID &&
+			    mnl_attr_get_u32(attr) == cmd)
+				return true;
+	return false;
+}
 
 static int take(const struct nlmsghdr *answer, void *context)
 {
@@ -27,6 +40,8 @@ static int take(const struct nlmsghdr *answer, void *context)
 		if (found->name && mnl_attr_get_type(attr) == CTRL_ATTR_FAMILY_NAME &&
 		    strcmp(mnl_attr_get_str(attr), found->name))
 			break;
+		if (found->name && mnl_attr_get_type(attr) == CTRL_ATTR_OPS)
+			found->large = has_command(attr, PAXOS_KV_CMD_VALUE);
 		if (mnl_attr_get_type(attr) != found->type)
 			continue;
 		found->n++;
@@ -82,6 +97,8 @@ static int find_number(struct paxos_client *client, enum family family,
 	}
 	if (!error)
 		client->families[family] = found.last;
+	if (!error && family == FAMILY_KV)
+		client->large = found.large;
 	return error;
 }
 

@@ -14,10 +14,15 @@
 #define COST_LARGE	(66 << 10)
 #define BUFFER		(32 << 20)	/* a limit, not an allocation */
 #define BUFFER_HISTORY	(256 << 10)	/* a few answers, so that a dispatch stays short */
+#define BUFFER_SEND	PAXOS_KV_TXN_MAX	/* the kernel doubles it */
+#define UPLOADS_MAX	8		/* in flight; the kernel takes them in turn */
 /* Netlink copies messages up to this size without mapping memory for them. */
 #define BATCH_BYTES	3500
 #define BATCH		64
 #define RECEIVE_MAX	64		/* datagrams of a lane in one dispatch */
+
+#define SEND_BUFFER_SMALL \
+	"too large for a socket in a user namespace: raise net.core.wmem_max to 1048576"
 
 struct mnl_socket *lane_socket(void)
 {
@@ -38,6 +43,13 @@ struct mnl_socket *lane_socket(void)
 	return socket;
 }
 
+/* Outside the initial user namespace, a sysctl limits this. */
+static void grow_buffer(int fd, int forced, int plain, int size)
+{
+	if (setsockopt(fd, SOL_SOCKET, forced, &size, sizeof(size)))
+		setsockopt(fd, SOL_SOCKET, plain, &size, sizeof(size));
+}
+
 static int lane_open(struct paxos_client *client, struct lane *lane)
 {
 	struct epoll_event event = { .events = EPOLLIN, .data.ptr = lane };
@@ -52,8 +64,9 @@ static int lane_open(struct paxos_client *client, struct lane *lane)
 	if (!socket)
 		return -errno;
 	fd = mnl_socket_get_fd(socket);
-	if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &size, length))
-		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, length);
+	grow_buffer(fd, SO_RCVBUFFORCE, SO_RCVBUF, size);
+	if (lane - client->lanes == LANE_UPLOAD)
+		grow_buffer(fd, SO_SNDBUFFORCE, SO_SNDBUF, BUFFER_SEND);
 	if (getsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, &length) ||
 	    epoll_ctl(client->poll, EPOLL_CTL_ADD, fd, &event)) {
 		error = -errno;
@@ -98,6 +111,10 @@ static struct lane *choose(struct paxos_call *call, size_t cost)
 		return &lanes[LANE_KEY];
 	if (!cost)
 		return least_booked(lanes + LANE_DUMP, lanes + LANE_WAIT);
+	if (call->op == OP_VALUE)
+		return &lanes[LANE_VALUE];
+	if (call->traits & UPLOADS)
+		return &lanes[LANE_UPLOAD];
 	/* Only requests that wait for the group have a time-out in the kernel. */
 	if (!call_message(call)->timeout)
 		return &lanes[LANE_LOCAL];
@@ -128,6 +145,8 @@ int lane_queue(struct paxos_call *call)
 		return error == -EMFILE || error == -ENFILE ? -EAGAIN : error;
 	call->lane = lane;
 	call->cost = cost ?: lane->size;
+	if (traits & UPLOADS && cost < lane->size / UPLOADS_MAX)
+		call->cost = lane->size / UPLOADS_MAX;
 	call->state = CALL_QUEUED;
 	lane->booked += call->cost;
 	client->n_busy += !(call->traits & WAITS);
@@ -148,6 +167,8 @@ void lane_leave(struct paxos_call *call)
 		LIST_REMOVE(call, chain);
 		lane->used -= call->cost;
 		lane->n_sent--;
+		if (lane->held)
+			lane_hold(client, lane, false);
 	} else {
 		return;
 	}
@@ -156,6 +177,20 @@ void lane_leave(struct paxos_call *call)
 	client->n_busy -= !(call->traits & WAITS);
 	if (!TAILQ_EMPTY(&lane->queue))
 		client->unflushed |= 1ULL << (lane - client->lanes);
+}
+
+/* Stop reading a dump, or go on. Even without events, epoll would report an error. */
+void lane_hold(struct paxos_client *client, struct lane *lane, bool hold)
+{
+	struct epoll_event event = {
+		.events = hold ? EPOLLONESHOT : EPOLLIN,
+		.data.ptr = lane,
+	};
+
+	if (lane->held != hold)
+		epoll_ctl(client->poll, EPOLL_CTL_MOD, mnl_socket_get_fd(lane->socket),
+			  &event);
+	lane->held = hold;
 }
 
 /*
@@ -168,7 +203,7 @@ void lane_keep_room(struct paxos_call *call)
 	struct paxos_call *heir;
 
 	/* A dump cannot overflow: the kernel makes each page when there is room. */
-	if (call->traits & DUMPS && call->stage == STAGE_MAIN)
+	if (call_dumps(call))
 		return;
 	heir = call_new(client, sizeof(*heir), 0, NULL, NULL);
 	if (!heir)
@@ -222,6 +257,7 @@ static bool send_batch(struct lane *lane)
 
 	while (n < BATCH && (call = TAILQ_FIRST(&lane->queue)) &&
 	       fits(lane, lane->used, call->cost)) {
+		encode_options(call);
 		length = call_message(call)->header->nlmsg_len;
 		if (n && bytes + length > BATCH_BYTES)
 			break;
@@ -246,7 +282,7 @@ static bool send_batch(struct lane *lane)
 	while (n--) {
 		call = batch[n];
 		lane_leave(call);
-		call_refused(call, error, NULL);
+		call_refused(call, error, error == -EMSGSIZE ? SEND_BUFFER_SMALL : NULL);
 	}
 	return true;
 }
@@ -310,6 +346,8 @@ void lane_receive(struct paxos_client *client, struct lane *lane, bool all)
 	const struct nlmsghdr *answer;
 	int length;
 
+	if (lane->held)
+		return;
 	do {
 		length = recv(mnl_socket_get_fd(lane->socket), client->answer,
 			      ANSWER_SIZE, MSG_DONTWAIT | MSG_TRUNC);
@@ -323,5 +361,5 @@ void lane_receive(struct paxos_client *client, struct lane *lane, bool all)
 		for (answer = client->answer; mnl_nlmsg_ok(answer, length);
 		     answer = mnl_nlmsg_next(answer, &length))
 			take(client, answer);
-	} while (lane->used && --left);
+	} while (lane->used && !lane->held && --left);
 }

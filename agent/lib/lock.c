@@ -7,9 +7,10 @@
  * A lease cannot end before its time has passed since the last renewal was chosen, which
  * is later than when it was sent. The lock counts as lost a fifth of that time earlier.
  *
- * Four chains of calls run side by side: @waiter, until nobody is ahead; @keeper, which
- * renews the lease and checks the key; @watcher, which wakes it when the key changes; and
- * @expiry.
+ * Five chains of calls run side by side: @waiter, until nobody is ahead; @keeper, which
+ * renews the lease and checks the key; @watcher, which wakes it when the key changes;
+ * @setter, which changes the key's value; and @expiry. Writes and barriers can wait for
+ * seconds behind a long entry, so the keeper uses neither.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -42,7 +43,7 @@ struct paxos_lock {
 	struct paxos_client *client;
 	void (*changed)(void *context, struct paxos_lock *lock);
 	void *context;
-	struct paxos_call *waiter, *keeper, *watcher, *expiry;
+	struct paxos_call *waiter, *keeper, *watcher, *setter, *expiry;
 	enum paxos_lock_state state;
 	char space[SPACE_SIZE], key[KEY_SIZE], rival[KEY_SIZE];
 	struct paxos_bytes value;
@@ -58,10 +59,12 @@ static void stop(struct paxos_lock *lock)
 	paxos_cancel(lock->waiter);
 	paxos_cancel(lock->keeper);
 	paxos_cancel(lock->watcher);
+	paxos_cancel(lock->setter);
 	paxos_cancel(lock->expiry);
 	lock->waiter = NULL;
 	lock->keeper = NULL;
 	lock->watcher = NULL;
+	lock->setter = NULL;
 	lock->expiry = NULL;
 	lock->resting = false;
 }
@@ -189,10 +192,13 @@ static bool rest(struct paxos_lock *lock)
 
 static void value_set(void *context, const struct paxos_result *result)
 {
-	if (result->error || !result->succeeded)
-		renew_soon(context);
-	else
-		rest(context);
+	struct paxos_lock *lock = context;
+	const uint64_t soon = client_now() + lock->ttl / 16;
+
+	lock->setter = NULL;
+	/* The next check tries again. */
+	if (!result->succeeded && lock->resting && soon < lock->keeper->wake)
+		client_wake(lock->keeper, soon);
 }
 
 /* The compare keeps an earlier put with an unknown outcome from undoing a later one. */
@@ -204,12 +210,12 @@ static void set_value(struct paxos_lock *lock)
 		paxos_put(PAXOS_KV_SECTION_THEN, key, lock->value, lock->lease),
 	};
 
-	step(lock, &lock->keeper, (struct paxos_request){
+	step(lock, &lock->setter, (struct paxos_request){
 		.op = PAXOS_OP_TXN, .items = items, .n_items = MNL_ARRAY_SIZE(items),
 	}, value_set);
 }
 
-/* A renewal counts only if the key is known to have existed after it. */
+/* A renewal counts only if this host still has the key after it. */
 static void checked(void *context, const struct paxos_result *result)
 {
 	const struct paxos_pair *pair = result->pairs;
@@ -231,10 +237,8 @@ static void checked(void *context, const struct paxos_result *result)
 	} else {
 		lock->renewed = result->revision;
 		lock->safe = lock->sent + lock->ttl / 5 * 4;
-		if (lock->differs)
+		if (rest(lock) && lock->differs && !lock->setter)
 			set_value(lock);
-		else
-			rest(lock);
 	}
 }
 

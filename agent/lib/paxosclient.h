@@ -24,6 +24,7 @@
  *	-ESTALE		 that revision was compacted, or that slot was trimmed
  *	-ERANGE		 that revision does not exist yet
  *	-ENAMETOOLONG, -EMSGSIZE, -E2BIG: a key, the request, its number of items
+ *	-EFBIG		 this host's RAM cannot hold that limit
  *	-EPROTONOSUPPORT the group needs a higher feature level
  *	-EOPNOTSUPP	 the loaded module is too old
  *	-ENOPROTOOPT	 the module cannot be loaded
@@ -32,6 +33,9 @@
  *
  * The first four are retried until the request's time is up. linux/paxos_kv.h lists
  * what else the kernel can refuse.
+ *
+ * From feature level 4 on, a value has up to PAXOS_KV_VALUE_MAX bytes and a transaction
+ * up to PAXOS_KV_TXN_MAX. Results have whole values only, about 4 MiB of them at most.
  */
 
 #include <errno.h>
@@ -76,16 +80,17 @@ static inline struct paxos_bytes paxos_string(const char *string)
  * @PAXOS_OP_GET: one page of keys: @key, @end, @after, @revision, @limit; @revision,
  *	@pairs, @more, @count. Linearizable unless PAXOS_F_LOCAL
  * @PAXOS_OP_LIST: the same for any number of keys, all from one @revision, in partial
- *	results. Of the flags it takes PREFIX and LOCAL, and it never sets @more. Even
- *	with LOCAL it is never older than what the client has seen. Unlike GET, it works
- *	with every released module
+ *	results. Of the flags it takes PREFIX, LOCAL and KEYS, and it never sets @more.
+ *	Even with LOCAL it is never older than what the client has seen. Unlike GET, it
+ *	works with every released module
  * @PAXOS_OP_WATCH: the changes to @key, @end from @revision (0: now) and @sub on, as
  *	soon as there are any or the time is up; @pairs, and the @revision and @sub to
  *	continue with. A deletion has version 0
  * @PAXOS_OP_BARRIER: wait until this host has all that was chosen before; @revision
  * @PAXOS_OP_INFO: the state of this host's replica; @revision, @info
  * @PAXOS_OP_GRANT: start a lease: @ttl, and @lease to choose its id; @lease, @revision
- * @PAXOS_OP_KEEP: renew @lease; @revision
+ * @PAXOS_OP_KEEP: renew @lease; @revision. If the renewal has overtaken earlier changes,
+ *	that is the last one that this host has applied
  * @PAXOS_OP_REVOKE: end @lease; @revision, @count of deleted keys
  * @PAXOS_OP_LEASE: what this host knows of @lease; @ttl, @remaining, @renewed, and with
  *	PAXOS_F_KEYS @pairs and @more

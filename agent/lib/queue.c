@@ -72,7 +72,8 @@ static void step(struct job *job, struct paxos_request request,
 {
 	request.space = paxos_string(job->space);
 	request.timeout = request.timeout ?: job->call.timeout;
-	job->call.child = paxos_submit(job->call.client, &request, callback, job);
+	job->call.child = (request.flags & F_OLDEST ? call_submit : paxos_submit)
+				(job->call.client, &request, callback, job);
 	if (!job->call.child)
 		call_end_at(&job->call, 0, -ENOMEM, NULL);
 }
@@ -168,6 +169,7 @@ static void acknowledge(struct job *job, uint64_t token)
 }
 
 static void list(struct job *job);
+static void look(struct job *job);
 
 /* Each attempt has the whole time-out, however long the pop has waited. */
 static void start_over(void *context, const struct paxos_result *result)
@@ -176,7 +178,7 @@ static void start_over(void *context, const struct paxos_result *result)
 
 	(void)result;
 	job->call.deadline = client_now() + job->call.timeout;
-	list(job);
+	look(job);
 }
 
 static void list_again(void *context, const struct paxos_result *result)
@@ -358,6 +360,42 @@ static void list(struct job *job)
 	}, take_claim);
 }
 
+static void take_oldest(void *context, const struct paxos_result *result)
+{
+	struct job *job = context;
+	char id[NAME_SIZE];
+
+	/* Only a listing passes over the keys of others. */
+	if (result->error == -EOPNOTSUPP || (result->n_pairs && !id_of(result->pairs, id))) {
+		list(job);
+		return;
+	}
+	if (!stepped(job, result))
+		return;
+	job->revision = result->revision;
+	job->result.count = result->count;
+	job->oldest = result->n_pairs ? result->pairs->create : 0;
+	if (job->oldest)
+		name_item(job, paxos_string(id));
+	listed(job);
+}
+
+/* Find the oldest free item. */
+static void look(struct job *job)
+{
+	const struct paxos_client *client = job->call.client;
+
+	if (client->families[FAMILY_KV] && !client->large)
+		list(job);
+	else
+		step(job, (struct paxos_request){
+			.op = PAXOS_OP_GET,
+			.flags = F_OLDEST | PAXOS_F_PREFIX | PAXOS_F_KEYS | PAXOS_F_TOTAL,
+			.key = paxos_string(PAXOS_KEYS_ORDER "/"),
+			.end = paxos_string(PAXOS_KEYS_CLAIM "/"),
+		}, take_oldest);
+}
+
 struct paxos_call *queue_submit(struct paxos_client *client,
 				const struct paxos_request *request,
 				paxos_callback callback, void *context)
@@ -387,6 +425,8 @@ struct paxos_call *queue_submit(struct paxos_client *client,
 		push(job, request->value);
 	else if (request->op == PAXOS_OP_ACK)
 		acknowledge(job, request->revision);
+	else if (request->op == PAXOS_OP_POP)
+		look(job);
 	else
 		list(job);
 	return &job->call;

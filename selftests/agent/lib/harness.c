@@ -5,7 +5,7 @@
 
 #define CLIENTS		8
 #define SPINS		100000
-#define FILLER		(64 << 10)
+#define FILLER		(2 << 20)
 
 struct paxos_client *client;
 static struct paxos_client *clients[CLIENTS];

@@ -38,14 +38,15 @@ struct fault {
 /**
  * struct kernel - what tests set and see
  * @draw: may set @fault, before each datagram
- * @buffer: the largest receive buffer that a new socket gets
+ * @buffer: the largest buffer that a new socket gets
  * @requests: how many came of each command; @sends: in how many datagrams
+ * @received: bytes of all answers
  * @held: requests that wait for release()
  */
 struct kernel {
 	struct fault fault;
 	void (*draw)(void);
-	size_t buffer;
+	size_t buffer, received;
 	unsigned int requests[256], sends, held;
 };
 
@@ -113,7 +114,7 @@ const struct paxos_result *expect(int error, const struct paxos_request *request
 
 /* The pairs as "key=value key=value". Valid until the next call. */
 const char *show(const struct paxos_result *result);
-/* @length times the letter x, up to 64 KiB. */
+/* @length times the letter x, up to 2 MiB. */
 const char *filler(size_t length);
 /* Put PREFIX00000 and so on, with values of @length. */
 void fill(const char *prefix, unsigned int count, size_t length);

@@ -19,11 +19,12 @@ typeof(getsockopt) __wrap_getsockopt;
 typeof(sendmsg) __wrap_sendmsg;
 typeof(recv) __wrap_recv;
 
-/* @fd: an eventfd, which is @readable when the port is */
+/* @fd: an eventfd, which is @readable when the port is; @send: its send buffer */
 struct mnl_socket {
 	struct port port;
 	int fd;
 	bool readable;
+	size_t send;
 };
 
 struct kernel kernel;
@@ -48,7 +49,7 @@ struct mnl_socket *__wrap_mnl_socket_open2(int bus, int flags)
 {
 	struct mnl_socket *socket = must_alloc(sizeof(*socket));
 
-	*socket = (struct mnl_socket){ .fd = eventfd(0, EFD_NONBLOCK) };
+	*socket = (struct mnl_socket){ .fd = eventfd(0, EFD_NONBLOCK), .send = SMALL_BUFFER / 2 };
 	assert_in_range(socket->fd, 0, FILES - 1);
 	port_open(&socket->port, 1, min(kernel.buffer, SMALL_BUFFER / 2), changed);
 	sockets[socket->fd] = socket;
@@ -95,8 +96,12 @@ int __wrap_mnl_socket_get_fd(const struct mnl_socket *socket)
 
 int __wrap_setsockopt(int fd, int level, int name, const void *value, socklen_t length)
 {
+	const size_t size = min(kernel.buffer, *(const int *)value * 2UL);
+
 	if (name == SO_RCVBUF || name == SO_RCVBUFFORCE)
-		sockets[fd]->port.size = min(kernel.buffer, *(const int *)value * 2UL);
+		sockets[fd]->port.size = size;
+	if (name == SO_SNDBUF || name == SO_SNDBUFFORCE)
+		sockets[fd]->send = size;
 	return 0;
 }
 
@@ -215,7 +220,7 @@ void overrun_all(void)
 
 ssize_t __wrap_sendmsg(int fd, const struct msghdr *message, int flags)
 {
-	static u32 bytes[SMALL_BUFFER / 2 / sizeof(u32)];
+	static u32 bytes[2 * PAXOS_KV_TXN_MAX / sizeof(u32)];
 	const struct nlmsghdr *header = (void *)bytes;
 	size_t i, sent = 0;
 	int left;
@@ -225,6 +230,10 @@ ssize_t __wrap_sendmsg(int fd, const struct msghdr *message, int flags)
 		memcpy((u8 *)bytes + sent, message->msg_iov[i].iov_base,
 		       message->msg_iov[i].iov_len);
 		sent += message->msg_iov[i].iov_len;
+	}
+	if (sent > sockets[fd]->send - 32) {
+		errno = EMSGSIZE;
+		return -1;
 	}
 	if (kernel.draw)
 		kernel.draw();
@@ -259,6 +268,7 @@ ssize_t __wrap_recv(int fd, void *bytes, size_t size, int flags)
 		length = datagram->length;
 		assert_true(datagram->length <= size);
 		memcpy(bytes, datagram->bytes, length);
+		kernel.received += length;
 		port_pop(port);
 	} else {
 		assert_true(flags & MSG_DONTWAIT);

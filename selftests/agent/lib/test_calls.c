@@ -218,7 +218,7 @@ static void test_large_answers_never_overflow(void **state)
 	run(0);
 	for (i = 0; i < MANY; i++) {
 		assert_ended(&many[i], 0);
-		assert_int_equal(many[i].pairs, 2);
+		assert_int_equal(many[i].pairs, i % MNL_ARRAY_SIZE(requests) == 3 ? 3 : 2);
 	}
 }
 
@@ -283,6 +283,24 @@ static void test_waiting_watches_starve_nothing(void **state)
 	}
 }
 
+static void test_one_client_has_all_the_watches_of_its_host(void **state)
+{
+	struct outcome *watches = calloc(WATCHES_MAX + 1, sizeof(*watches));
+	unsigned int i;
+
+	for (i = 0; i <= WATCHES_MAX; i++)
+		submit(&watches[i], REQUEST(WATCH, .key = S("w"), .revision = 1,
+					    .timeout = i < WATCHES_MAX ? 30000 : 50));
+	run(100);
+	assert_ended(&watches[WATCHES_MAX], -EAGAIN);
+	works(PUT("w", "1"));
+	run(0);
+	for (i = 0; i < WATCHES_MAX; i++)
+		assert_string_equal(watches[i].shown, "w=1");
+	assert_int_equal(fake.replicas[0].n_watches[1], 0);
+	free(watches);
+}
+
 static void test_dumps_starve_nothing(void **state)
 {
 	struct outcome put, watch;
@@ -340,6 +358,7 @@ int main(void)
 		TEST(test_cancelled_calls_never_overflow),
 		TEST(test_a_call_without_room_times_out),
 		TEST(test_waiting_watches_starve_nothing),
+		TEST(test_one_client_has_all_the_watches_of_its_host),
 		TEST(test_dumps_starve_nothing),
 		TEST(test_renewals_wait_for_nothing),
 	};

@@ -74,6 +74,58 @@ static void renewals_do_not_wait_for_a_watch(void **state)
 	paxos_lock_free(lock);
 }
 
+/* The host is applying a long entry: only keeps and local reads are answered. */
+static void renewals_wait_for_no_write_and_no_barrier(void **state)
+{
+	static const unsigned int commands[] = { PAXOS_KV_CMD_BARRIER, PAXOS_KV_CMD_TXN };
+	struct paxos_lock *lock = hold(client, PAXOS_LOCK_ELECTION, 1000);
+	unsigned int i;
+
+	for (i = 0; i < 2; i++) {
+		inject(FAULT_HOLD, .cmd = commands[i], .times = ALWAYS);
+		paxos_lock_set(lock, S(filler(i + 1)));
+		run(10000);
+		assert_int_equal(paxos_lock_state(lock), PAXOS_LOCK_HELD);
+	}
+	inject(FAULT_NONE, 0);
+	while (kernel.held)
+		release(0);
+	run(100);
+	assert_string_equal(paxos_election_leader(client, "l")->pairs->value.at, "xx");
+	paxos_lock_free(lock);
+}
+
+/* The replica was loaded again, and a keep overtakes what it has yet to apply. */
+static void a_keep_never_lowers_what_was_seen(void **state)
+{
+	const u64 now = fake.now;
+	u64 seen;
+
+	fill("k", 10, 1);
+	seen = paxos_client_seen(client);
+	fake_stop();
+	fake_start(now);
+	works(REQUEST(KEEP, .lease = paxos_call(client_new(1),
+						REQUEST(GRANT, .ttl = 1000))->lease));
+	assert_int_equal(paxos_client_seen(client), seen);
+}
+
+static void the_ten_thousandth_lock_costs_what_the_first_does(void **state)
+{
+	size_t first = 0;
+	unsigned int i;
+
+	works(REQUEST(INFO));
+	for (i = 0; i < 10000; i++) {
+		kernel.received = 0;
+		assert_int_equal(paxos_lock_release(hold(client, PAXOS_LOCK_EXCLUSIVE, 10000)), 0);
+		run(0);
+		first = first ?: kernel.received;
+	}
+	/* Its key has more digits. */
+	assert_in_range(kernel.received, first, first + first / 10);
+}
+
 static void a_late_value_does_not_replace_a_newer_one(void **state)
 {
 	struct paxos_lock *lock = hold(client, PAXOS_LOCK_ELECTION, 20000);
@@ -183,6 +235,9 @@ int main(void)
 		TEST(a_release_in_a_callback_still_ends_the_lease),
 		TEST(slow_reads_delay_neither_locks_nor_local_reads),
 		TEST(renewals_do_not_wait_for_a_watch),
+		TEST(renewals_wait_for_no_write_and_no_barrier),
+		TEST(a_keep_never_lowers_what_was_seen),
+		TEST(the_ten_thousandth_lock_costs_what_the_first_does),
 		TEST(a_late_value_does_not_replace_a_newer_one),
 		TEST(attempts_leave_few_watches_in_the_kernel),
 		TEST(a_watch_from_now_fails_rather_than_skips),

@@ -133,11 +133,12 @@ static void test_a_pop_that_loses_goes_on(void **state)
 	assert_string_equal(slow.shown, "b=2");
 }
 
-/* It lists the claims, and then the items at the same revision. */
+/* With an old module it lists the claims, and then the items at the same revision. */
 static void test_a_pop_that_has_waited_outlives_a_compaction(void **state)
 {
 	struct outcome waiting;
 
+	fake.attr_max = PAXOS_KV_A_TOOK;
 	submit(&waiting, POP(.number = 30000));
 	run(20000);
 	inject(FAULT_HOLD, PAXOS_KV_CMD_GET, 2);
@@ -171,11 +172,39 @@ static void test_names_and_sizes(void **state)
 	fails(-EINVAL, PUSH(filler(PAXOS_NAME_MAX + 1), "1"));
 	fails(-EINVAL, REQUEST(POP));
 	fails(-EINVAL, ACK("a", 0));
-	fails(-EMSGSIZE, PUSH("a", filler(32768)));
-	works(REQUEST(PUSH, .key = longest, .id = longest, .value = S(filler(30000))));
+	fails(-EMSGSIZE, PUSH("a", filler(PAXOS_KV_VALUE_MAX + 1)));
+	works(REQUEST(PUSH, .key = longest, .id = longest, .value = S(filler(PAXOS_KV_VALUE_MAX))));
 	result = works(REQUEST(POP, .key = longest));
-	assert_int_equal(result->pairs->value.length, 30000);
+	assert_int_equal(result->pairs->value.length, PAXOS_KV_VALUE_MAX);
 	works(REQUEST(ACK, .key = longest, .id = result->pairs->key, .revision = result->revision));
+}
+
+/* Bytes of answers for a pop, once the queue has grown to @length. */
+static size_t pop_cost(unsigned int from, unsigned int length)
+{
+	char id[20];
+
+	for (; from < length; from++) {
+		snprintf(id, sizeof(id), "%05u", 99999 - from);
+		works(PUSH(id, "1"));
+	}
+	kernel.received = 0;
+	works(POP());
+	return kernel.received;
+}
+
+static void test_a_pop_costs_the_same_in_a_long_queue(void **state)
+{
+	const size_t few = pop_cost(0, 100);
+
+	assert_int_equal(pop_cost(100, 10000), few);
+	pop("99997=1");
+}
+
+static void test_an_old_module_has_the_same_order(void **state)
+{
+	fake.attr_max = PAXOS_KV_A_TOOK;
+	test_first_in_first_out(state);
 }
 
 static void test_a_pop_is_cancelled_at_any_step(void **state)
@@ -186,11 +215,16 @@ static void test_a_pop_is_cancelled_at_any_step(void **state)
 	works(PUSH("a", "1"));
 	for (steps = 0; !outcome.finals; steps++) {
 		run(200);
+		inject(FAULT_HOLD, 0, ALWAYS);
 		submit(&outcome, POP(.ttl = 100));
-		for (i = 0; i < steps && !outcome.finals; i++)
-			paxos_client_dispatch(client, -1);
-		if (!outcome.finals)
-			paxos_cancel(outcome.call);
+		for (i = 0; i < steps && !outcome.finals; i++) {
+			release(0);
+			run(0);
+		}
+		if (outcome.finals)
+			continue;
+		paxos_cancel(outcome.call);
+		release(0);
 	}
 	assert_true(steps > 2);
 	assert_string_equal(outcome.shown, "a=1");
@@ -209,6 +243,8 @@ int main(void)
 		TEST(test_a_pop_that_has_waited_outlives_a_compaction),
 		TEST(test_a_place_without_an_item_is_forgotten),
 		TEST(test_names_and_sizes),
+		TEST(test_a_pop_costs_the_same_in_a_long_queue),
+		TEST(test_an_old_module_has_the_same_order),
 		TEST(test_a_pop_is_cancelled_at_any_step),
 	};
 

@@ -135,6 +135,7 @@ static void test_the_limits_of_values_and_items(void **state)
 	static struct paxos_item items[2000];
 	unsigned int i;
 
+	fake.level = 3;
 	works(PUT("a", filler(32700)));
 	assert_int_equal(works(REQUEST(GET, .key = S("a")))->pairs->value.length, 32700);
 	fails(-EMSGSIZE, PUT("a", filler(32768)));
@@ -177,7 +178,10 @@ static void test_a_page_says_that_there_is_more(void **state)
 	result = works(REQUEST(GET, .flags = ALL, .after = result->pairs[1].key));
 	assert_string_equal(result->pairs->key.at, "k00002");
 	result = works(REQUEST(TXN, ITEMS(paxos_do(THEN, PAXOS_KV_OPERATION_GET_PREFIX, S("k")))));
-	assert_true(result->more && result->n_pairs == 2);
+	assert_true(!result->more && result->n_pairs == 5);
+	fill("k", 1000, 1);
+	result = works(REQUEST(TXN, ITEMS(paxos_do(THEN, PAXOS_KV_OPERATION_GET_PREFIX, S("k")))));
+	assert_true(result->more && result->n_pairs > 500);
 }
 
 static void delete_all(struct outcome *outcome)
