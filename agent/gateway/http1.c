@@ -9,7 +9,7 @@
 
 #define HEAD_MOST 16384
 /* A request, and the beginning of others that a client sends ahead. */
-#define IN_MOST (WIRE_REQUEST + (1 << 20))
+#define IN_MOST (WIRE_BODY + (1 << 20))
 
 const char *http1_reason(unsigned int code)
 {
@@ -180,7 +180,7 @@ static int on_chunk(http_parser *parser)
 {
 	struct http1 *http1 = parser->data;
 
-	if (is_old(http1) || parser->content_length > WIRE_REQUEST - http1->body.length)
+	if (is_old(http1) || parser->content_length > WIRE_BODY - http1->body.length)
 		return -1;
 	http1->chunk = parser->content_length + 2;
 	http_parser_pause(parser, true);
@@ -284,7 +284,7 @@ static bool take_head(struct http1 *http1)
 	if (!end || !tidy_head(text, size) || parse(http1, size) != size - 1 ||
 	    parser->http_errno != HPE_PAUSED || parser->http_major != 1 || parser->http_minor > 1)
 		return fails(http1, 400, "this is no HTTP request");
-	if (parser->content_length > WIRE_REQUEST && parser->content_length != ULLONG_MAX)
+	if (parser->content_length > WIRE_BODY && parser->content_length != ULLONG_MAX)
 		return fails(http1, 413, dialect.too_large);
 	http1->has_head = true;
 	if (http1->waits && !is_old(http1) && in->length == size) {

@@ -5,7 +5,6 @@
 
 #define WAIT_MS	 50000	/* the kernel's watch ends after that, and begins again */
 #define AGAIN_US 200000	/* after an error */
-#define BUCKETS	 4096	/* for watchers of one key; a power of two */
 
 enum hub_state {
 	HUB_IDLE,	/* nobody watches */
@@ -20,10 +19,10 @@ enum hub_state {
  * @pull: the watch; all that happened below @next has been told to all present
  * @hurry: a question for the same that does not wait
  * @waiting: in the order in which they came; @last: where the next one is put
- * @joined: all others, by key; the last list has those of a range
+ * @joined: all others, except those that are @due to be told of changes
+ * @spans: the keys of both
  * @n_joined: how many; @n_before: how many of them want the pairs before
  * @visited: the next one to be told, while something is being told (@telling)
- * @round: counts these times
  * @curious: some want to know even if nothing happens
  */
 static struct hub {
@@ -34,10 +33,10 @@ static struct hub {
 	uint64_t next;
 	sd_event_source *timer;
 	struct watcher *waiting, **last, *visited;
-	struct watcher *joined[BUCKETS + 1];
+	struct watcher *joined, *due;
+	struct kv_tree spans;
 	size_t n_joined, n_before;
 	bool telling, curious;
-	uint64_t round;
 } hub;
 
 static void list(struct watcher **at, struct watcher *watcher)
@@ -60,23 +59,26 @@ static void unlist(struct watcher *watcher)
 		watcher->next->at = watcher->at;
 }
 
-/* FNV-1a */
-static struct watcher **bucket(struct bytes key)
+static void move(struct watcher **to, struct watcher *watcher)
 {
-	uint32_t hash = 2166136261;
-	size_t i;
-
-	for (i = 0; i < key.length; i++)
-		hash = (hash ^ key.at[i]) * 16777619;
-	return &hub.joined[(hash ^ hash >> 16) % BUCKETS];
+	unlist(watcher);
+	list(to, watcher);
 }
 
 static void add(struct watcher *watcher)
 {
 	const struct pull *pull = &watcher->pull;
+	const struct paxos_bytes end = space_end(&pull->end);
 
-	list(pull->end.length ? &hub.joined[BUCKETS] : bucket(pull->key),
-	     watcher);
+	watcher->span = (struct kv_span){
+		.key = pull->key.at,
+		.key_len = pull->key.length,
+		.end = end.at,
+		.end_len = end.length,
+		.reach = pull->end.length ? KV_REACH_BELOW : KV_REACH_EXACT,
+	};
+	kv_spans_add(&hub.spans, &watcher->span);
+	list(&hub.joined, watcher);
 	hub.n_joined++;
 	hub.n_before += pull->before;
 	hub.curious |= watcher->curious;
@@ -102,6 +104,7 @@ void hub_leave(struct watcher *watcher)
 	watcher->pull.next = hub_next(watcher);
 	unlist(watcher);
 	if (watcher->state != WATCHER_WAITS) {
+		kv_spans_remove(&hub.spans, &watcher->span);
 		hub.n_joined--;
 		hub.n_before -= watcher->pull.before;
 	}
@@ -266,21 +269,26 @@ static void tell(struct watcher *watcher, const struct change *changes, size_t n
 	watcher->changed(watcher, some, wanted);
 }
 
-/* All of a list that has not been told in this round. */
-static void tell_list(struct watcher *watcher, const struct change *changes,
-		      size_t n, uint64_t next)
+/* Callbacks change the tree, so first find all whom @changes concern. */
+static void tell_all(const struct change *changes, size_t n, uint64_t next)
 {
-	const struct bytes key = from_store(changes->kv.key);
+	struct kv_span *span = NULL;
+	struct watcher *watcher;
+	size_t i = n;
 
-	for (; watcher; watcher = hub.visited) {
-		hub.visited = watcher->next;
-		if (watcher->state != WATCHER_PRESENT ||
-		    watcher->round == hub.round ||
-		    (!watcher->pull.end.length &&
-		     space_order(&watcher->pull.key, &key)))
-			continue;
-		watcher->round = hub.round;
-		tell(watcher, changes, n, next);
+	while (i--) {
+		const struct paxos_bytes key = changes[i].kv.key;
+
+		while ((span = kv_spans_find(&hub.spans, span, key.at, key.length))) {
+			watcher = (void *)((char *)span - offsetof(struct watcher, span));
+			watcher->first = i;
+			move(&hub.due, watcher);
+		}
+	}
+	while ((watcher = hub.due)) {
+		move(&hub.joined, watcher);
+		if (watcher->state == WATCHER_PRESENT)
+			tell(watcher, changes + watcher->first, n - watcher->first, next);
 	}
 }
 
@@ -288,18 +296,15 @@ static void tell_list(struct watcher *watcher, const struct change *changes,
 static void tell_curious(void)
 {
 	struct watcher *watcher;
-	size_t i;
 
 	hub.curious = false;
-	for (i = 0; i <= BUCKETS; i++) {
-		for (watcher = hub.joined[i]; watcher; watcher = hub.visited) {
-			hub.visited = watcher->next;
-			if (!watcher->curious)
-				continue;
-			hub.curious = true;
-			if (watcher->state == WATCHER_PRESENT)
-				watcher->changed(watcher, NULL, 0);
-		}
+	for (watcher = hub.joined; watcher; watcher = hub.visited) {
+		hub.visited = watcher->next;
+		if (!watcher->curious)
+			continue;
+		hub.curious = true;
+		if (watcher->state == WATCHER_PRESENT)
+			watcher->changed(watcher, NULL, 0);
 	}
 }
 
@@ -307,7 +312,6 @@ static void take_changes(struct pull *pull, int error,
 			 const struct change *changes, size_t n)
 {
 	const uint64_t next = pull->next;
-	size_t i;
 
 	if (fatal(error)) {
 		/* All have to look for themselves what they missed. */
@@ -316,12 +320,7 @@ static void take_changes(struct pull *pull, int error,
 	}
 	if (next > hub.next) {
 		hub.telling = true;
-		hub.round++;
-		if (n)
-			tell_list(hub.joined[BUCKETS], changes, n, next);
-		for (i = 0; i < n; i++)
-			tell_list(*bucket(from_store(changes[i].kv.key)),
-				  changes + i, n - i, next);
+		tell_all(changes, n, next);
 		hub.next = next;
 		if (hub.curious)
 			tell_curious();
@@ -342,13 +341,10 @@ static void take_changes(struct pull *pull, int error,
 static void lose_all(void)
 {
 	struct watcher *watcher;
-	size_t i;
 
-	for (i = 0; i <= BUCKETS; i++) {
-		while ((watcher = hub.joined[i])) {
-			hub_leave(watcher);
-			watcher->lost(watcher);
-		}
+	while ((watcher = hub.joined)) {
+		hub_leave(watcher);
+		watcher->lost(watcher);
 	}
 }
 
@@ -356,21 +352,18 @@ static void lose_all(void)
 static void start(uint64_t revision)
 {
 	struct watcher *watcher;
-	size_t i;
 
 	if (revision + 1 < hub.next)
 		lose_all();
-	for (i = 0; i <= BUCKETS; i++) {
-		for (watcher = hub.joined[i]; watcher; watcher = watcher->next) {
-			if (watcher->state == WATCHER_PRESENT)
-				watcher->pull.next = hub_next(watcher);
-			else if (watcher->state != WATCHER_WRONG)
-				continue;
-			if (watcher->pull.next <= revision)
-				catch_up(watcher);
-			else
-				watcher->state = WATCHER_PRESENT;
-		}
+	for (watcher = hub.joined; watcher; watcher = watcher->next) {
+		if (watcher->state == WATCHER_PRESENT)
+			watcher->pull.next = hub_next(watcher);
+		else if (watcher->state != WATCHER_WRONG)
+			continue;
+		if (watcher->pull.next <= revision)
+			catch_up(watcher);
+		else
+			watcher->state = WATCHER_PRESENT;
 	}
 	hub.next = revision + 1;
 	pull_end(&hub.pull);

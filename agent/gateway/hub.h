@@ -8,6 +8,7 @@
  * just leaves, and later joins again at the same place: nothing is kept for him.
  */
 
+#include "kv/core/span.h"
 #include "pull.h"
 
 enum watcher_state {
@@ -39,7 +40,8 @@ struct watcher {
 	bool curious;
 
 	enum watcher_state state;
-	uint64_t round;
+	struct kv_span span;
+	size_t first;
 	struct watcher *next, **at;
 };
 

@@ -25,6 +25,7 @@
 #define WIRE_SURPLUS	 64		/* more, which are told so */
 #define WIRE_STREAMS	 16384		/* of one connection */
 #define WIRE_REQUEST	 (2 << 20)	/* bytes; etcd: 1.5 MiB and what is around them */
+#define WIRE_BODY	 (3 << 20)	/* of HTTP/1, where bytes are in base64 */
 #define WIRE_STREAM_FULL (1 << 20)	/* answers that wait for one call's client */
 #define WIRE_FULL	 (256 << 20)	/* and those for all clients */
 #define WIRE_MOST	 (512UL << 20)	/* never more than that: connection_fits() */

@@ -279,7 +279,7 @@ static bool possible(struct call *call, const struct bytes *name, int64_t lease,
 	if (lease < 0)
 		call_fail(call, GRPC_NOT_FOUND, SAYS_NO_LEASE);
 	else if (!space_fits(call_gateway(call), &key) ||
-		 value->length > PAXOS_NL_VALUE_MAX)
+		 value->length > PAXOS_KV_VALUE_MAX)
 		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_LARGE);
 	else
 		return true;

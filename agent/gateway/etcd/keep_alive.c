@@ -22,7 +22,6 @@ struct keep {
 	struct keeper *keeper;
 	struct keep *next;
 	int64_t id;
-	uint64_t revision;
 };
 
 /**
@@ -84,9 +83,10 @@ static void ask_next(struct keeper *keeper);
 static void reply(struct keep *keep, uint64_t ttl)
 {
 	struct keeper *keeper = keep->keeper;
+	struct gateway *gateway = call_gateway(keeper->call);
+	/* Not the keep's own revision: it may be older than one that was reported. */
 	const struct api_lease_keep_alive_response response = {
-		.header = answer_header(call_gateway(keeper->call),
-					keep->revision),
+		.header = answer_header(gateway, store_seen(gateway->store)),
 		.id = keep->id,
 		.ttl = ttl / 1000,
 	};
@@ -120,7 +120,6 @@ static void take_keep(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct keep *keep = (struct keep *)ask;
 
-	keep->revision = answer->revision;
 	if (answer->error == -EKEYEXPIRED)
 		reply(keep, 0);
 	else if (answer->error)

@@ -66,6 +66,27 @@ a_watch_sees_all_in_order() {
 }
 has_lines() { [ "$(wc -l <"$1")" -ge "$2" ]; }
 
+a_value_has_up_to_one_and_a_half_mib() {
+	local revision watcher
+	seq 300000 | tr '\n' ' ' >"$work/numbers"
+	head -c 1572864 "$work/numbers" >"$work/large"
+	revision=$(at=localhost:20000 ctl put large -w fields <"$work/large" |
+		sed -n 's/^"Revision" : //p')
+	echo | cat "$work/large" - >"$work/line"
+	at=localhost:20005 ctl get large --print-value-only | cmp - "$work/line"
+	printf '{"key":"bGFyZ2U=","value":"%s"}' "$(base64 -w 0 "$work/large")" |
+		curl -sf --data-binary @- http://localhost:20010/v3/kv/put
+	etcdctl --endpoints localhost:20005 watch large --prev-kv --rev "$revision" \
+		>"$work/watch" &
+	watcher=$!
+	until_true has_lines "$work/watch" 8
+	kill $watcher
+	sed -n '3p; 6p; 8p' "$work/watch" | cmp - <(cat "$work/line"{,,})
+	ctl put large <"$work/line" >"$work/put" 2>&1 || true
+	grep 'request is too large' "$work/put"
+	ctl del large --prev-kv | tail -n 1 | cmp - "$work/line"
+}
+
 keys_end_with_their_lease() {
 	local lease
 	lease=$(ctl lease grant 3 | awk '{ print $2 }')
@@ -140,6 +161,6 @@ the_alarm_ends_when_there_is_room() {
 
 check what_is_put_on_one_host_is_got_on_another ranges_are_sorted_and_cut \
 	a_transaction_does_one_or_the_other a_watch_sees_all_in_order \
-	keys_end_with_their_lease a_lock_has_one_holder \
+	a_value_has_up_to_one_and_a_half_mib keys_end_with_their_lease a_lock_has_one_holder \
 	a_full_store_raises_an_alarm_on_all_hosts the_alarm_ends_when_there_is_room \
 	an_election_has_one_winner_at_a_time

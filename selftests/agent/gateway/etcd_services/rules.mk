@@ -5,13 +5,17 @@ ETCD_SERVICE_TESTS := $(patsubst selftests/agent/gateway/etcd_services/%.c, \
 ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate cluster \
 	election keep_alive kv lease lock maintenance observe range services txn \
 	txn_answer txn_check txn_plan txn_write watch watch_events) \
-	$(addprefix agent/gateway/,hub leader message pull space)
+	$(addprefix agent/gateway/,hub leader message pull space) $(ETCD_SPANS)
 
-$(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent
+$(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \
+	$(CORE_INCLUDES)
 $(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% $(ETCD_SERVICES) agent/common/address \
 		agent/common/netlink $(addprefix agent/lib/,decode encode module_missing) \
 		$(addprefix selftests/agent/gateway/etcd_services/,kernel client))
-	$(call link_safe,-lcmocka -lmnl -lsystemd)
+	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(ETCD_WRAPS)))
+
+# It counts how often keys are compared.
+$(B)/selftests/agent/gateway/etcd_services/test_watch: ETCD_WRAPS = kv_order_bytes space_has
 
 # This one sends bytes, as clients do.
 $(B)/selftests/agent/gateway/etcd_services/test_any: $(call safe,selftests/agent/gateway/draw \

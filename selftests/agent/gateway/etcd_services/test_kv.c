@@ -325,6 +325,23 @@ static void test_errors_of_the_store(void **state)
 		"14 etcdserver: the store: State not recoverable;");
 }
 
+/* The store counts the keys; the gateway reads no more than it was asked for. */
+static void test_a_page_with_its_count_is_one_question(void **state)
+{
+	const struct api_range_request page = { .key = b("k"), .range_end = b("l"), .limit = 5 };
+	char key[16];
+	int i;
+
+	(void)state;
+	for (i = 0; i < 300; i++) {
+		snprintf(key, sizeof(key), "p/k%03d", i);
+		kernel_put(key, "");
+	}
+	kernel.pairs = 10;
+	assert_non_null(strstr(client_ask("Range", &page), "more=1 count=300;"));
+	assert_int_equal(kernel.asked[PAXOS_KV_CMD_GET], 1);
+}
+
 /* Clients that want a host with a leader leave one that has lost the group. */
 static void test_lost_group(void **state)
 {
@@ -354,6 +371,7 @@ int main(void)
 		TEST(test_limit_and_pages),
 		TEST(test_pages_are_of_one_revision),
 		TEST(test_compacted_between_pages),
+		TEST(test_a_page_with_its_count_is_one_question),
 		TEST(test_order_and_filters),
 		TEST(test_past),
 		TEST(test_put),

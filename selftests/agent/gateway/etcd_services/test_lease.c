@@ -54,12 +54,37 @@ static void test_keep_alive(void **state)
 	call->method->closed(call);
 	kernel_run();
 	/* What is known of a lease takes one more question. */
-	assert_string_equal(client_said(call), "@13 ID=6; @12 ID=5 TTL=9;end;");
+	assert_string_equal(client_said(call), "@13 ID=6; @13 ID=5 TTL=9;end;");
 	client_end(call);
 	/* One who hangs up while the store is asked. */
 	call = client_call("LeaseKeepAlive", &known);
 	client_end(call);
 	kernel_run();
+}
+
+static void test_keeps_pass_what_waits(void **state)
+{
+	const struct api_lease_keep_alive_request keep = { .id = 5 };
+	const struct api_put_request put = { .key = b("a") };
+	const struct api_range_request range = { .key = b("a") };
+	struct call *calls[3];
+	int i;
+
+	(void)state;
+	grant(5);
+	kernel_hold(PAXOS_KV_CMD_TXN, true);
+	kernel_hold(PAXOS_KV_CMD_GET, true);
+	kernel_hold(PAXOS_KV_CMD_BARRIER, true);
+	calls[0] = client_call("Put", &put);
+	calls[1] = client_call("Range", &range);
+	calls[2] = client_call("LeaseKeepAlive", &keep);
+	kernel_run();
+	assert_string_equal(client_said(calls[2]), "@12 ID=5 TTL=9;");
+	kernel_hold(PAXOS_KV_CMD_TXN, false);
+	kernel_hold(PAXOS_KV_CMD_GET, false);
+	kernel_run();
+	for (i = 0; i < 3; i++)
+		client_end(calls[i]);
 }
 
 /*
@@ -432,6 +457,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, client_setup, client_teardown)
 		TEST(test_leases),
 		TEST(test_keep_alive),
+		TEST(test_keeps_pass_what_waits),
 		TEST(test_keep_many),
 		TEST(test_ids_that_cannot_be),
 		TEST(test_time_to_live_asks_a_quorum),

@@ -70,6 +70,46 @@ static void test_present(void **state)
 	client_end(call);
 }
 
+static unsigned int comparisons;
+
+typeof(kv_order_bytes) __wrap_kv_order_bytes, __real_kv_order_bytes;
+typeof(space_has) __wrap_space_has, __real_space_has;
+
+int __wrap_kv_order_bytes(const void *a, u32 a_len, const void *b, u32 b_len)
+{
+	comparisons++;
+	return __real_kv_order_bytes(a, a_len, b, b_len);
+}
+
+bool __wrap_space_has(const struct bytes *key, const struct bytes *end, const struct bytes *other)
+{
+	comparisons++;
+	return __real_space_has(key, end, other);
+}
+
+static void test_a_put_passes_unrelated_ranges(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+	char key[16], end[16];
+	int i;
+
+	(void)state;
+	for (i = 0; i < 10000; i++) {
+		snprintf(key, sizeof(key), "%05d/", i);
+		snprintf(end, sizeof(end), "%05d0", i);
+		create(call, wish(key, end, 0));
+	}
+	client_said(call);
+	comparisons = 0;
+	kernel_put("p/07777/a", "1");
+	kernel_put("p/05000-", "1");
+	kernel_run();
+	assert_string_equal(client_said(call),
+		"@12 watch_id=7777 events( kv( key=07777/a create_revision=11 mod_revision=11 version=1 value=1 ) );");
+	assert_in_range(comparisons, 1, 100);
+	client_end(call);
+}
+
 /* Until it is known where "now" is, watches wait, and may go again. */
 static void test_waiting_for_now(void **state)
 {
@@ -671,6 +711,7 @@ int main(void)
 		TEST(test_split_revision),
 		TEST(test_present_revision),
 		TEST(test_many_share_one),
+		TEST(test_a_put_passes_unrelated_ranges),
 		TEST(test_errors),
 		TEST(test_random),
 	};
