@@ -32,6 +32,7 @@ enum {
 	CONTROL_SNAPSHOT_TAKE,	/* take one; same answer */
 	CONTROL_GROUP_KEYS,
 	CONTROL_WARNINGS,
+	CONTROL_RAM,
 };
 
 struct control_request {
@@ -158,6 +159,20 @@ struct control_group_keys {
 	struct control_group_key members[PAXOS_NL_MEMBERS_MAX];
 };
 
+/* Another member, which may be @heard. @mib: its RAM; 0: it has not said. */
+struct control_member_ram {
+	uint8_t id;
+	uint8_t heard;
+	uint32_t mib;
+};
+
+/* The answer to CONTROL_RAM, with @n members. */
+struct control_ram {
+	uint32_t version;
+	uint32_t n;
+	struct control_member_ram members[PAXOS_NL_MEMBERS_MAX];
+};
+
 #define CONTROL_WARNINGS_MAX	16
 #define CONTROL_WARNING_SIZE	768
 
@@ -233,6 +248,10 @@ int control_ask(uint32_t group, struct control_detector *answer, char *error,
 /* The same about the group's keys. */
 int control_ask_group_keys(uint32_t group, struct control_group_keys *answer,
 			   char *error, size_t size);
+
+/* The same about the other members' RAM. */
+int control_ask_ram(uint32_t group, struct control_ram *answer, char *error,
+		    size_t size);
 
 /* The same about snapshots; @take: have one taken, too. */
 int control_ask_snapshot(uint32_t group, bool take,

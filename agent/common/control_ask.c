@@ -125,6 +125,19 @@ int control_ask_group_keys(uint32_t group, struct control_group_keys *answer,
 	return 0;
 }
 
+int control_ask_ram(uint32_t group, struct control_ram *answer, char *error,
+		    size_t size)
+{
+	ssize_t n;
+
+	if (exchange(group, CONTROL_RAM, answer, sizeof(*answer), &n, error, size))
+		return -1;
+	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION ||
+	    answer->n > PAXOS_NL_MEMBERS_MAX)
+		return no_answer(error, size, n);
+	return 0;
+}
+
 int control_ask_snapshot(uint32_t group, bool take,
 			 struct control_snapshot *answer, char *error,
 			 size_t size)

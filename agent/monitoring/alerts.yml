@@ -109,6 +109,15 @@ groups:
           summary: The store is running out of space
           description: Delete keys, run paxosctl kv limit, or keep less history.
 
+      - alert: PaxosStoreExceedsRam
+        expr: paxos_warning{kind="store_ram"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: This host's RAM cannot hold a full store
+          description: Add RAM, or lower the limit with paxosctl kv limit.
+
       - alert: PaxosDiskFillingUp
         expr: paxos_warning{kind="disk_space"} == 1
         for: 5m

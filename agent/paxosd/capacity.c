@@ -12,6 +12,7 @@
 #include "fencing.h"
 #include "kernel/consumer.h"
 #include "kernel/group.h"
+#include "ram.h"
 #include "recovery/configuration.h"
 #include "warnings.h"
 
@@ -60,9 +61,11 @@ static int measure_space(struct paxos_client *store)
 				  result->info.full :
 				  used + PAXOS_NL_VALUE_MAX > limit;
 
-	if (!result->error)
-		warning_measure(WARNING_STORE_SPACE, used, limit, full);
-	return result->error;
+	if (result->error)
+		return result->error;
+	warning_measure(WARNING_STORE_SPACE, used, limit, full);
+	ram_judge(limit);
+	return 0;
 }
 
 static bool has_store(const struct consumers *consumers)
@@ -85,6 +88,7 @@ static void measure_store(struct capacity *capacity)
 	/* Asking would open the store. */
 	if (!has_store(&consumers)) {
 		warning_clear(WARNING_STORE_SPACE);
+		warning_clear(WARNING_STORE_RAM);
 		fencing_clear(&capacity->fencing);
 		return;
 	}

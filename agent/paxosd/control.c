@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include "agent.h"
 #include "keys.h"
+#include "ram.h"
 #include "warnings.h"
 
 _Static_assert(sizeof(((struct control_snapshot *)NULL)->error) ==
@@ -190,6 +191,15 @@ static void answer_warnings(struct agent *agent)
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
+static void answer_ram(struct agent *agent, uint64_t now)
+{
+	struct control_ram packet;
+
+	ram_list(agent, now, &packet);
+	send(agent->control.client, &packet, sizeof(packet),
+	     MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 void control_serve(struct agent *agent, uint64_t now)
 {
 	struct control *control = &agent->control;
@@ -210,6 +220,8 @@ void control_serve(struct agent *agent, uint64_t now)
 			answer_keys(agent);
 		if (request.what == CONTROL_WARNINGS)
 			answer_warnings(agent);
+		if (request.what == CONTROL_RAM)
+			answer_ram(agent, now);
 		if (request.what == CONTROL_SNAPSHOT ||
 		    request.what == CONTROL_SNAPSHOT_TAKE)
 			answer_snapshot(agent,

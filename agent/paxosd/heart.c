@@ -19,6 +19,7 @@
 #include "common/say.h"
 #include "heart.h"
 #include "kernel/group.h"
+#include "ram.h"
 #include "recovery/heard.h"
 #include "route.h"
 #include "systemd.h"
@@ -129,6 +130,7 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 			.level = state->level,
 			.key = heart->keys.uses,
 			.also = heart->keys.also,
+			.ram = ram_mib(),
 			.instance = self ? self->instance : 0,
 		},
 	};

@@ -67,6 +67,10 @@ static const struct kind {
 		.name = "no_spare_voter",
 		.over = "this host no longer depends on every voter",
 	},
+	[WARNING_STORE_RAM] = {
+		.name = "store_ram",
+		.over = "this host's RAM is no longer too small for the store's limit",
+	},
 	[WARNING_STORE_SPACE] = {
 		.name = "store_space",
 		.over = "the store is no longer short of space",

@@ -57,6 +57,7 @@ static size_t encode_more(uint8_t *at, const struct heartbeat_host *host)
 	struct heartbeat_more more = {
 		.levels = host->levels,
 		.level = host->level,
+		.ram = htole32(host->ram),
 		.key = htole32(host->key),
 		.also = htole32(host->also),
 		.instance = htole64(host->instance),
@@ -151,6 +152,7 @@ static void decode_more(struct heartbeat_host *host, const uint8_t *bytes,
 	host->build[sizeof(host->build) - 1] = '\0';
 	host->levels = more.levels;
 	host->level = more.level;
+	host->ram = le32toh(more.ram);
 	host->key = le32toh(more.key);
 	host->also = le32toh(more.also);
 	memcpy(host->subsystem, more.subsystem, sizeof(host->subsystem));

@@ -85,7 +85,8 @@ struct heartbeat_more {
 	char build[PAXOS_NL_BUILD_MAX + 1];
 	__u8 levels;
 	__u8 level;
-	__u8 zero[6];
+	__u8 zero[2];
+	__le32 ram;
 	__le32 key;
 	__le32 also;
 	char subsystem[PAXOS_NL_NAME_MAX + 1];
@@ -100,6 +101,7 @@ _Static_assert(sizeof(struct heartbeat_more) == 80, "on the wire");
  * @levels: 1 + the highest feature level that kernel and agent know; 0 in a
  *	heartbeat of an older agent
  * @level: the feature level on which the group has agreed, as far as it knows
+ * @ram: of its host, in MiB; 0 in a heartbeat of an older agent
  * @key: heartbeat_key_id() of the key that it uses
  * @also: the same of another key that it accepts; 0: none
  * @subsystem: one of the kernel subsystems whose state it holds, or ""
@@ -110,6 +112,7 @@ struct heartbeat_host {
 	char build[PAXOS_NL_BUILD_MAX + 1];
 	uint8_t levels;
 	uint8_t level;
+	uint32_t ram;
 	uint32_t key;
 	uint32_t also;
 	char subsystem[PAXOS_NL_NAME_MAX + 1];

@@ -33,7 +33,7 @@ void kv_lookup(uint32_t group, const void *key, size_t length,
 	held->applied = result->revision;
 	pair = held->applied && result->n_pairs ? result->pairs : NULL;
 	if (pair && pair->value.length > sizeof(held->value)) {
-		held->error = EPROTO;
+		held->error = EMSGSIZE;
 	} else if (pair) {
 		held->found = true;
 		held->length = pair->value.length;

@@ -158,6 +158,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosFrequentElections"}', value: 1}
 
+  - name: a host has too little RAM for the store
+    interval: 1m
+    input_series:
+      - series: paxos_warning{kind="store_ram"}
+        values: 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="PaxosStoreExceedsRam",kind="store_ram"}', value: 1}
+
   - name: the store warns, becomes critical, and recovers
     interval: 1m
     input_series:

@@ -174,6 +174,7 @@ static void test_later_build(void **state)
 	(void)state;
 	sent.host = (struct heartbeat_host) {
 		.build = "2.0-rc1", .levels = 9, .level = 7, .key = 5, .also = 6,
+		.ram = 70000,
 	};
 	wire_size = heartbeat_encode(wire, &sent, filter.key, true) -
 		    HEARTBEAT_TAG_SIZE;
@@ -188,6 +189,7 @@ static void test_later_build(void **state)
 	assert_int_equal(heard.host.level, 7);
 	assert_int_equal(heard.host.key, 5);
 	assert_int_equal(heard.host.also, 6);
+	assert_int_equal(heard.host.ram, 70000);
 }
 
 /* While the key is changed, two are accepted. */

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 #include "common/say.h"
+#include "ram.h"
 #include "warnings.h"
 
 static unsigned int said[SAY_EVENTS];
@@ -76,12 +77,24 @@ static void the_most_serious_is_listed_first(void **state)
 	assert_int_equal(list.n, 2);
 }
 
+static void a_limit_above_half_of_the_ram_is_a_warning(void **state)
+{
+	const uint64_t half = (uint64_t)ram_mib() << 19;
+
+	(void)state;
+	ram_judge(half + (1 << 20));
+	assert_int_equal(warning_state(WARNING_STORE_RAM).level, WARNING_EARLY);
+	ram_judge(half);
+	assert_int_equal(warning_state(WARNING_STORE_RAM).level, WARNING_NONE);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_figure_that_hovers_at_a_threshold_is_logged_once),
 		cmocka_unit_test(a_file_system_may_have_no_size_or_a_huge_one),
 		cmocka_unit_test(the_most_serious_is_listed_first),
+		cmocka_unit_test(a_limit_above_half_of_the_ram_is_a_warning),
 	};
 
 	return cmocka_run_group_tests_name("warnings", tests, NULL, NULL);

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
+#include <stdatomic.h>
+#include <sys/sysinfo.h>
+#include "agent.h"
+#include "common/store_ram.h"
+#include "ram.h"
+#include "warnings.h"
+
+static _Atomic uint32_t measured;
+
+static uint32_t ram_measure(void)
+{
+	struct sysinfo host;
+
+	if (!sysinfo(&host))
+		atomic_store(&measured, (uint64_t)host.totalram * host.mem_unit >> 20);
+	return atomic_load(&measured);
+}
+
+uint32_t ram_mib(void)
+{
+	return atomic_load(&measured) ?: ram_measure();
+}
+
+void ram_judge(uint64_t limit)
+{
+	const uint32_t mib = ram_measure();
+
+	if (!mib || store_ram_holds(mib, limit))
+		warning_clear(WARNING_STORE_RAM);
+	else
+		warning_caution(WARNING_STORE_RAM,
+				"the store can take twice its limit of %" PRIu64 " MiB, and this host has %u MiB of RAM: it may run out of memory as the store fills. Add RAM, or lower the limit (paxosctl kv limit)",
+				limit >> 20, mib);
+}
+
+void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list)
+{
+	const uint64_t members = atomic_load(&agent->members);
+	struct control_member_ram *member;
+	uint8_t id;
+
+	memset(list, 0, sizeof(*list));
+	list->version = CONTROL_VERSION;
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
+		if (id == agent->config.self || !(members >> (id - 1) & 1))
+			continue;
+		member = &list->members[list->n++];
+		member->id = id;
+		member->heard = agent->said[id].from &&
+				!detector_suspects(&agent->detector, id, now / 1000);
+		member->mib = agent->said[id].host.ram;
+	}
+}
