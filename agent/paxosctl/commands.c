@@ -328,6 +328,8 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 2,
 		.summary = "Set the value of a key; print the revision",
+		.about = "Without VALUE, or with -, the value is read from standard input. It may have\n"
+			 "1.5 MiB, or about 32 KiB below feature level 4.",
 		.options = kv_put_options,
 		.run = run_kv_put,
 	},
@@ -350,9 +352,9 @@ const struct command commands[] = {
 		.summary = "Compare, then do one thing or another, in one revision",
 		.about = "[if TARGET KEY RELATION VALUE]... [then OPERATION...] [else OPERATION...]\n"
 			 "TARGET: value, or version, create, mod, lease (numbers, 0 if there is no such\n"
-			 "key). RELATION: = != < >. OPERATION: put KEY VALUE [lease ID], del KEY,\n"
-			 "del-prefix PREFIX, del-range KEY END, get KEY, get-prefix PREFIX,\n"
-			 "get-range KEY END.\n"
+			 "key). RELATION: = != < >. OPERATION: put KEY VALUE [lease ID],\n"
+			 "put-file KEY FILE [lease ID], del KEY, del-prefix PREFIX, del-range KEY END,\n"
+			 "get KEY, get-prefix PREFIX, get-range KEY END.\n"
 			 "  kv txn if version lock = 0 then put lock me else get lock",
 		.options = kv_txn_options,
 		.run = run_kv_txn,

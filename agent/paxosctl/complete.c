@@ -78,7 +78,7 @@ static void offer_keys_of(uint32_t group, const char *start)
 		return;
 	keys = paxos_call(client, &(struct paxos_request){
 		.op = PAXOS_OP_LIST,
-		.flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL | PAXOS_F_KEYS,
 		.key = paxos_string(start),
 		.limit = KEYS_MAX,
 	});

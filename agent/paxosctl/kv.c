@@ -6,8 +6,6 @@
 #include "kv.h"
 #include "view.h"
 
-#define VALUE_ROOM	32769	/* one more than any entry holds */
-
 int store_open(const struct arguments *arguments, struct store *store)
 {
 	struct kernel *kernel = view_connect(arguments);
@@ -33,6 +31,7 @@ int store_open(const struct arguments *arguments, struct store *store)
 void store_close(struct store *store)
 {
 	paxos_client_close(store->client);
+	values_free();
 }
 
 /* Also say what the group waits for, if it still waits. */
@@ -62,6 +61,7 @@ int store_complain(const struct store *store, int error, const char *text)
 			return not_chosen(store, false, text);
 		break;
 	case -ENOSPC:
+	case -EFBIG:
 	case -EKEYEXPIRED:
 	case -EEXIST:
 	case -ENODATA:
@@ -146,26 +146,6 @@ const char *const kv_operations[] = {
 	"put", "del", "del-prefix", "get", "get-prefix", "del-range",
 	"get-range", NULL,
 };
-
-int value_given(const struct arguments *arguments, unsigned int i,
-		struct paxos_bytes *value)
-{
-	static char standard_input[VALUE_ROOM];
-
-	*value = paxos_string(arguments->n_operands > i ?
-			      arguments->operands[i] : "-");
-	if (!strcmp(value->at, "-")) {
-		value->length = fread(standard_input, 1, VALUE_ROOM, stdin);
-		if (ferror(stdin))
-			return wrong(arguments, "cannot read standard input: %s",
-				     strerror(errno));
-		value->at = standard_input;
-	}
-	if (value->length < VALUE_ROOM)
-		return EXIT_FINE;
-	return wrong(arguments,
-		     "a value and its keys may have a little less than 32768 bytes");
-}
 
 int check_key(const struct arguments *arguments, const char *key)
 {

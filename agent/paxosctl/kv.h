@@ -9,6 +9,7 @@
 
 #define OPTION_RESERVED { "reserved", 0, NULL, \
 	"also keys that belong to other commands" }
+#define OPTION_VALUE_FILE { "file", 'f', "FILE", "read the value from this file" }
 
 /* A group's store. @result: of the last request, and valid until the next one. */
 struct store {
@@ -20,13 +21,17 @@ struct store {
 };
 
 /*
- * value_given - get operand @i, or standard input if it is missing or "-"
+ * value_given - get operand @i; or else --file; or else standard input, also for "-"
  *
- * Returns EXIT_FINE with *value, which stays valid, and *length; or EXIT_ERROR
- * after a complaint.
+ * Returns EXIT_FINE with *value, which stays valid until values_free(); or
+ * EXIT_ERROR after a complaint.
  */
 int value_given(const struct arguments *arguments, unsigned int i,
 		struct paxos_bytes *value);
+/* The same for the file @path, or for "-". */
+int value_read(const struct arguments *arguments, const char *path,
+	       struct paxos_bytes *value);
+void values_free(void);
 /* Returns 0, or -1 after a complaint. */
 int store_open(const struct arguments *arguments, struct store *store);
 void store_close(struct store *store);
@@ -100,6 +105,13 @@ void pair_print(const struct paxos_pair *pair);
  */
 int quorum_show(const struct arguments *arguments, uint32_t group,
 		const char *key, uint64_t slot);
+
+/*
+ * kv limit: can the RAM of each other member that is heard hold a store of @limit
+ * bytes, which has @present now? Returns an exit status, and warns of what is unknown.
+ */
+int limit_check(const struct arguments *arguments, uint32_t group, uint64_t limit,
+		uint64_t present);
 
 /* kv watch, of one key or of all that begin with it. */
 int watch_keys(const struct arguments *arguments, const char *key, bool exact);

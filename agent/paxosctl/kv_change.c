@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <linux/paxos_keys.h>
+#include "common/config_lines.h"
 #include "kv.h"
 #include "print.h"
 
@@ -12,6 +13,7 @@ const struct option_spec kv_put_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
 	{ "lease", 'l', "LEASE", "delete the key when this lease ends" },
+	OPTION_VALUE_FILE,
 	OPTION_RESERVED,
 	OPTION_END
 };
@@ -241,22 +243,24 @@ static int check_item(struct words *words, unsigned int what, const char *key,
 
 static int parse_operation(struct words *words, const char *name)
 {
-	unsigned int what = place(name, kv_operations);
+	const bool file = !strcmp(name, "put-file");
+	unsigned int what = place(file ? "put" : name, kv_operations);
 	const char *key = word(words), *value = NULL;
 	bool put = what == PAXOS_KV_OPERATION_PUT;
 	bool range = what == PAXOS_KV_OPERATION_DELETE_RANGE ||
 		     what == PAXOS_KV_OPERATION_GET_RANGE;
+	struct paxos_bytes bytes;
 	uint64_t lease = 0;
 
 	if (!what)
 		return wrong(words->arguments,
-			     "'%s': this must be put, del, del-prefix, del-range, get, get-prefix or get-range, as in: %s",
+			     "'%s': this must be put, put-file, del, del-prefix, del-range, get, get-prefix or get-range, as in: %s",
 			     name, TXN_EXAMPLE);
 	if (put || range)
 		value = word(words);
 	if (!key || ((put || range) && !value))
 		return wrong(words->arguments, "%s: give the key%s", name,
-			     put ? " and its value" :
+			     file ? " and the file" : put ? " and its value" :
 			     range ? " and the end of the range, or ''" : "");
 	if (put && words->next < words->arguments->n_operands &&
 	    !strcmp(words->arguments->operands[words->next], "lease")) {
@@ -269,11 +273,14 @@ static int parse_operation(struct words *words, const char *name)
 	if (check_key(words->arguments, key) ||
 	    (range && check_key(words->arguments, value)))
 		return EXIT_ERROR;
+	bytes = paxos_string(value ?: "");
+	if (file && value_read(words->arguments, value, &bytes))
+		return EXIT_ERROR;
 	words->items[words->n_items++] = (struct paxos_item){
 		.section = words->section,
 		.what = what,
 		.key = paxos_string(key),
-		.value = paxos_string(value ?: ""),
+		.value = bytes,
 		.number = lease,
 	};
 	return check_item(words, what, key, value, lease);
@@ -366,14 +373,24 @@ int run_kv_compact(const struct arguments *arguments)
 
 int run_kv_limit(const struct arguments *arguments)
 {
-	uint32_t bytes;
+	struct paxos_request request = { .op = PAXOS_OP_LIMIT };
+	const char *size = arguments->operands[0];
+	struct store store;
+	int result;
 
-	if (!parse_size(arguments->operands[0], &bytes) || !bytes)
-		return wrong(arguments, "'%s' is not a size such as 64M",
-			     arguments->operands[0]);
-	return change(arguments, &(struct paxos_request){
-		.op = PAXOS_OP_LIMIT, .number = bytes,
-	});
+	if ((!config_number(size, INT64_MAX, &request.number) &&
+	     !config_size(size, INT64_MAX, &request.number)) || !request.number)
+		return wrong(arguments, "'%s' is not a size such as 64M", size);
+	if (store_open(arguments, &store))
+		return EXIT_ERROR;
+	result = store_call(&store, &(struct paxos_request){ .op = PAXOS_OP_INFO }) ?:
+		 limit_check(arguments, store.group, request.number,
+			     store.result->info.limit) ?:
+		 store_call(&store, &request);
+	if (!result)
+		print_changed(store.result, false);
+	store_close(&store);
+	return result;
 }
 
 int run_kv_history(const struct arguments *arguments)

@@ -80,6 +80,8 @@ static const char *why(const struct control_held *held)
 		return "its log differs from the others'";
 	case ESTALE:
 		return "its log begins too late for its store";
+	case EMSGSIZE:
+		return "its value has more than 32 KiB";
 	default:
 		return strerror(held->held.error);
 	}
@@ -199,6 +201,10 @@ static int judge(const struct arguments *arguments,
 				     "conflict: members %u and %u cannot both be right; see paxosctl(8), DIVERGENCE",
 				     answers->of[i]->member,
 				     answers->latest->member);
+	for (i = 0; i < answers->n; i++)
+		if (answers->of[i]->held.error == EMSGSIZE)
+			return wrong(arguments,
+				     "--quorum cannot compare values of more than 32 KiB");
 	if (slot && answers->heard > answers->voters / 2 &&
 	    answers->latest->held.applied >= slot)
 		return answers->latest->held.found ? EXIT_FINE :

@@ -14,6 +14,7 @@ const struct option_spec queue_push_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
 	{ "id", 0, "NAME", "ID of the item; pushing it again does nothing" },
+	OPTION_VALUE_FILE,
 	OPTION_END
 };
 

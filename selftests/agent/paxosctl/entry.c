@@ -70,6 +70,20 @@ static void operations_read_as_they_were_typed(void **state)
 	expect("lease revoke 12");
 }
 
+static void shared_keeps_and_fragments_say_what_they_are(void **state)
+{
+	static const uint8_t txn[2 * KV_FRAGMENT_LEN + 1];
+	static const u64 leases[] = { 7, 12, KV_LEASE_CHOSEN | 5 };
+
+	(void)state;
+	kv_entry_keeps(&writer, leases, 3);
+	expect("lease keep 7 12 9223372036854775813");
+	kv_entry_fragment(&writer, txn, sizeof(txn), 0);
+	expect("fragment 1 of 3 of a transaction of 64001 bytes");
+	kv_entry_fragment(&writer, txn, sizeof(txn), 2);
+	expect("fragment 3 of 3 of a transaction of 64001 bytes");
+}
+
 static void what_cannot_be_read_is_said_to_be_so(void **state)
 {
 	char *found;
@@ -89,6 +103,7 @@ int test_entry(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(operations_read_as_they_were_typed),
+		TEST(shared_keeps_and_fragments_say_what_they_are),
 		TEST(what_cannot_be_read_is_said_to_be_so),
 	};
 

@@ -105,6 +105,14 @@ static void who_is_behind_is_no_conflict(void **state)
 	output();
 }
 
+static void a_large_value_is_not_taken_for_a_lost_quorum(void **state)
+{
+	(void)state;
+	answer(12, 0, NULL)->held.error = EMSGSIZE;
+	assert_int_equal(shown(12), EXIT_ERROR);
+	assert_non_null(strstr(complaint(), "more than 32 KiB"));
+}
+
 /* @second is member 2's: it and member 1, the latest, cannot both be right. */
 static void both_cannot_be_right(uint64_t applied, uint64_t mod,
 				 const char *second)
@@ -174,6 +182,7 @@ int test_quorum(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(who_is_behind_is_no_conflict),
+		TEST(a_large_value_is_not_taken_for_a_lost_quorum),
 		TEST(another_value_at_the_same_slot_is_a_conflict),
 		TEST(what_it_must_have_applied_is_a_conflict),
 		TEST(a_conflict_is_in_json),

@@ -27,6 +27,7 @@ int test_child(void);
 int test_standing(void);
 int test_quorum(void);
 int test_entry(void);
+int test_sizes(void);
 int test_fence(void);
 int test_dlm(void);
 int test_lock(void);

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: GPL-2.0
+/* kv limit: the kernel checks this host's RAM, and the agent knows the others'. */
+#include "common/control.h"
+#include "common/store_ram.h"
+#include "kv.h"
+
+int limit_check(const struct arguments *arguments, uint32_t group, uint64_t limit,
+		uint64_t present)
+{
+	const struct control_member_ram *member;
+	int result = EXIT_FINE;
+	struct control_ram ram;
+	char error[256];
+
+	if (limit <= present || limit <= STORE_LIMIT_DEFAULT)
+		return EXIT_FINE;
+	if (control_ask_ram(group, &ram, error, sizeof(error))) {
+		(void)wrong(arguments, "warning: the other members' RAM is unknown: %s",
+			    error);
+		return EXIT_FINE;
+	}
+	for (member = ram.members; member < ram.members + ram.n; member++) {
+		if (!member->heard || !member->mib)
+			(void)wrong(arguments, "warning: the RAM of member %u is unknown: %s",
+				    member->id,
+				    member->heard ? "its agent is older" : "it is not heard");
+		else if (!store_ram_holds(member->mib, limit))
+			result = wrong(arguments,
+				       "a store can take twice its limit, and member %u has %u MiB of RAM",
+				       member->id, member->mib);
+	}
+	return result;
+}
