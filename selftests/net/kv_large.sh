@@ -1,0 +1,87 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Values of 1.5 MiB, from paxosctl through the log to every host, and back.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+
+kv() { on "$1" paxosctl kv "$2" -t 60s "${@:3}"; }
+MOST=1572864
+
+# holds I: by get, by list and by watch, byte for byte.
+holds() {
+	kv "$1" get --raw large | cmp - "$work/value"
+	kv "$1" get --raw --prefix lar | cmp - "$work/value"
+	kv "$1" watch large -r "$(<"$work/revision")" -n 1 | cmp - "$work/event"
+}
+
+below_level_4_it_is_refused() {
+	need_module paxos_kv
+	cluster up 3 --mtu 9000
+	lead 1
+	head -c $((MOST / 4 * 3)) /dev/urandom | base64 -w 0 >"$work/value"
+	refused 1 '32768 bytes below feature level 4' kv 2 put large -f "$work/value"
+	until_true on 1 paxosctl level 4
+	until_true is 2 level 4
+}
+
+one_byte_more_is_refused() {
+	echo | cat "$work/value" - >"$work/more"
+	refused 1 "more than $MOST bytes" kv 2 put large <"$work/more"
+	refused 1 'a transaction 1638400' \
+		kv 2 txn 'then' put-file a "$work/value" put-file b "$work/value"
+	refused 1 'no such key' kv 2 get large
+}
+
+# The links are slow, so that its fragments take a while.
+small_writes_get_in_between_its_fragments() {
+	local put
+	cluster netem 2 rate 8mbit
+	spawn 2 paxosctl kv put -t 60s large -f "$work/value" >"$work/put"
+	put=$!
+	while kill -0 $put 2>"$work/gone"; do
+		quietly_on 2 paxosctl kv put -t 60s small 1 >"$work/small"
+	done
+	wait $put
+	cluster heal
+	sed -n 's/^revision //p' "$work/put" >"$work/revision"
+	log_of 1 | sed -n '/fragment 2 of 50/,/fragment 49 of 50/p' | grep -c 'put small' >&2
+}
+
+every_host_has_it_byte_for_byte() {
+	local i
+	{
+		printf '%s  put  large  ' "$(<"$work/revision")"
+		cat "$work/more"
+	} >"$work/event"
+	for i in 1 2 3; do
+		holds "$i"
+	done
+	refused 1 'cannot compare values of more than 32 KiB' kv 3 get --quorum large
+}
+
+a_queue_carries_any_bytes() {
+	head -c $MOST /dev/urandom >"$work/item"
+	on 3 paxosctl queue push -t 60s jobs <"$work/item"
+	on 3 paxosctl queue push jobs --id a second
+	on 2 paxosctl queue pop -t 60s --ttl 600s --raw jobs | cmp - "$work/item"
+	[ "$(on 1 paxosctl queue pop --raw jobs)" = second ]
+}
+
+a_limit_is_refused_for_the_ram_of_another_member() {
+	refused 1 'member 3 has [0-9]+ MiB of RAM' kv 2 limit 1T
+	kv 2 limit 65M
+}
+
+it_survives_a_snapshot_and_a_restart() {
+	on 3 paxosctl snapshot save "$work/saved"
+	[ "$(stat -c %s "$work/saved")" -gt $((2 * MOST)) ]
+	cluster kill 3
+	cluster start 3
+	holds 3
+}
+
+run_tests below_level_4_it_is_refused one_byte_more_is_refused \
+	small_writes_get_in_between_its_fragments every_host_has_it_byte_for_byte \
+	a_queue_carries_any_bytes a_limit_is_refused_for_the_ram_of_another_member \
+	it_survives_a_snapshot_and_a_restart
