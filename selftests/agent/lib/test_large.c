@@ -236,11 +236,12 @@ static void test_small_requests_pass_large_ones(void **state)
 	works(REQUEST(GET, .key = S("a")));
 	assert_in_range(kernel.requests[VALUE], 1, 150);
 	run(0);
-	inject(FAULT_HOLD, PAXOS_KV_CMD_TXN, 8);
+	inject(FAULT_HOLD, PAXOS_KV_CMD_TXN, ALWAYS);
 	for (i = 0; i < 20; i++)
 		submit(&writes[i], PUT_LARGE("k", 100000));
-	works(PUT("a", "2"));
 	assert_int_equal(kernel.held, 8);
+	inject(FAULT_NONE, 0);
+	works(PUT("a", "2"));
 	while (kernel.held)
 		release(0);
 	run(0);
