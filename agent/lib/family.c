@@ -22,11 +22,13 @@ static bool has_command(const struct nlattr *commands, uint32_t cmd)
 {
 	const struct nlattr *command, *attr;
 
-	mnl_attr_for_each_nested(command, commands)
-		mnl_attr_for_each_nested(attr, command)
+	mnl_attr_for_each_nested(command, commands) {
+		mnl_attr_for_each_nested(attr, command) {
 			if (mnl_attr_get_type(attr) == CTRL_ATTR_OP_ID &&
 			    mnl_attr_get_u32(attr) == cmd)
 				return true;
+		}
+	}
 	return false;
 }
 

@@ -19,7 +19,7 @@ below_level_4_it_is_refused() {
 	need_module paxos_kv
 	cluster up 3 --mtu 9000
 	lead 1
-	head -c $((MOST / 4 * 3)) /dev/urandom | base64 -w 0 >"$work/value"
+	head -c $((MOST * 3 / 4)) /dev/urandom | base64 -w 0 >"$work/value"
 	refused 1 '32768 bytes below feature level 4' kv 2 put large -f "$work/value"
 	until_true on 1 paxosctl level 4
 	until_true is 2 level 4
@@ -39,10 +39,10 @@ small_writes_get_in_between_its_fragments() {
 	cluster netem 2 rate 8mbit
 	spawn 2 paxosctl kv put -t 60s large -f "$work/value" >"$work/put"
 	put=$!
-	while kill -0 $put 2>"$work/gone"; do
+	while kill -0 "$put" 2>"$work/gone"; do
 		quietly_on 2 paxosctl kv put -t 60s small 1 >"$work/small"
 	done
-	wait $put
+	wait "$put"
 	cluster heal
 	sed -n 's/^revision //p' "$work/put" >"$work/revision"
 	log_of 1 | sed -n '/fragment 2 of 50/,/fragment 49 of 50/p' | grep -c 'put small' >&2
@@ -61,7 +61,7 @@ every_host_has_it_byte_for_byte() {
 }
 
 a_queue_carries_any_bytes() {
-	head -c $MOST /dev/urandom >"$work/item"
+	head -c "$MOST" /dev/urandom >"$work/item"
 	on 3 paxosctl queue push -t 60s jobs <"$work/item"
 	on 3 paxosctl queue push jobs --id a second
 	on 2 paxosctl queue pop -t 60s --ttl 600s --raw jobs | cmp - "$work/item"

@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0
 PROGRAMS += $(B)/paxos-etcd
 
-ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c)
+# The hub finds watchers as the store does.
+ETCD_SPANS := kmod/kv/core/span.c kmod/kv/core/tree.c
+ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c) $(ETCD_SPANS)
 ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table daemon \
 	json metrics_file metrics_page netlink plain_text say whole_file) $(LIB)
 ETCD_LIBS := -lnghttp2 -lhttp_parser -lyajl -lmnl -lsodium -lsystemd -lpthread
-# The hub finds watchers as the store does.
-ETCD_SPANS := kmod/kv/core/span kmod/kv/core/tree
 
 $(call both,agent/gateway/%): BASE_CFLAGS += $(CORE_INCLUDES)
 
-$(B)/paxos-etcd: $(call fast,$(ETCD_SOURCES) $(ETCD_SPANS) $(ETCD_COMMON))
+$(B)/paxos-etcd: $(call fast,$(ETCD_SOURCES) $(ETCD_COMMON))
 	$(call link,$(ETCD_LIBS))

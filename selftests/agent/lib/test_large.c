@@ -5,7 +5,8 @@
 #define MOST		PAXOS_KV_VALUE_MAX
 #define ALL		PAXOS_F_PREFIX
 #define VALUE		PAXOS_KV_CMD_VALUE
-#define GET_ALL(prefix)	REQUEST(TXN, ITEMS(paxos_do(THEN, PAXOS_KV_OPERATION_GET_PREFIX, S(prefix))))
+#define GET_ALL(prefix) \
+	REQUEST(TXN, ITEMS(paxos_do(THEN, PAXOS_KV_OPERATION_GET_PREFIX, S(prefix))))
 
 size_t __sanitizer_get_current_allocated_bytes(void);
 
@@ -121,7 +122,8 @@ static void test_a_follower_outlives_an_upgrade_of_the_module(void **state)
 	struct outcome follow;
 
 	fake.attr_max = PAXOS_KV_A_TOOK;
-	submit(&follow, REQUEST(WATCH, .flags = ALL | PAXOS_F_FOLLOW, .revision = 1, .timeout = 100));
+	submit(&follow, REQUEST(WATCH, .flags = ALL | PAXOS_F_FOLLOW, .revision = 1,
+				.timeout = 100));
 	fake.attr_max = PAXOS_KV_A_MAX;
 	fake.kv_family++;
 	run(200);
@@ -231,7 +233,8 @@ static void test_small_requests_pass_large_ones(void **state)
 
 	put("k", MOST);
 	for (i = 0; i < 20; i++)
-		submit(&reads[i], i % 2 ? REQUEST(GET, .key = S("k")) : REQUEST(LIST, .key = S("k")));
+		submit(&reads[i], i % 2 ? REQUEST(GET, .key = S("k")) :
+					  REQUEST(LIST, .key = S("k")));
 	works(PUT("a", "1"));
 	works(REQUEST(GET, .key = S("a")));
 	assert_in_range(kernel.requests[VALUE], 1, 150);
@@ -338,7 +341,8 @@ static void test_cancelling_lets_the_next_one_have_its_value(void **state)
 	fill("k-", 100, 1000);
 	inject(FAULT_HOLD, VALUE, 1);
 	for (i = 0; i < 4; i++) {
-		submit(&reads[i], i == 1 ? REQUEST(LIST, .flags = ALL) : REQUEST(GET, .key = S("k")));
+		submit(&reads[i], i == 1 ? REQUEST(LIST, .flags = ALL) :
+					   REQUEST(GET, .key = S("k")));
 		run(0);
 	}
 	for (i = 3; i--;)
