@@ -10,7 +10,7 @@ static u8 entry[KV_TXN_MAX];
 struct finding {
 	struct nlmsghdr *answer;
 	struct kv_result result;
-	bool large, more;
+	bool large, refused, more;
 };
 
 static bool found(void *context, const struct kv_pair *pair)
@@ -22,7 +22,8 @@ static bool found(void *context, const struct kv_pair *pair)
 	if (finding->large && pair->value_len > ANSWER_SHORT &&
 	    used + pair->value_len > KV_ENTRY_MAX)
 		shown.value = NULL;
-	finding->more |= (shown.value && pair->value_len > PAXOS_KV_SMALL_MAX) ||
+	finding->refused |= pair->value_len > PAXOS_KV_SMALL_MAX && !finding->large;
+	finding->more |= finding->refused ||
 			 used + pair_size(&shown) + 8 + ANSWER_REST > ANSWER_MAX;
 	if (!finding->more)
 		pair_put(finding->answer, &shown, NULL, &finding->result.operation);
@@ -61,11 +62,31 @@ static u64 apply(struct request *request, const struct kv_writer *writer,
 	else
 		slot = replica_apply(request->replica, writer->bytes, writer->len,
 				     &finding->result);
-	if (finding->result.status) {
+	if (finding->result.status || finding->refused) {
 		finding->answer = answer_begin(request->header);
 		finding->more = false;
 	}
 	return slot;
+}
+
+static void put_result(const struct finding *finding, u64 slot)
+{
+	const struct kv_result *result = &finding->result;
+	struct nlmsghdr *answer = finding->answer;
+
+	/* The reader would take a missing pair for a missing key. */
+	if (finding->refused && !result->status) {
+		mnl_attr_put_u8(answer, PAXOS_KV_A_OUTCOME, PAXOS_NL_OUTCOME_UNKNOWN);
+		return;
+	}
+	mnl_attr_put_u8(answer, PAXOS_KV_A_OUTCOME, PAXOS_NL_OUTCOME_CHOSEN);
+	mnl_attr_put_u8(answer, PAXOS_KV_A_STATUS, result->status);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_REVISION, slot);
+	mnl_attr_put_u8(answer, PAXOS_KV_A_SUCCEEDED, result->succeeded);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_DELETED, result->deleted);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_LEASE, result->lease);
+	if (finding->more)
+		mnl_attr_put_u8(answer, PAXOS_KV_A_MORE, 1);
 }
 
 static int propose(struct request *request, struct kv_writer *writer)
@@ -87,14 +108,7 @@ static int propose(struct request *request, struct kv_writer *writer)
 		slot = apply(request, writer, &finding);
 	while (result->status == KV_NO_SPACE && kv_can_fit(&replica->store, result->need) &&
 	       replica_make_room(replica, result->need));
-	mnl_attr_put_u8(finding.answer, PAXOS_KV_A_OUTCOME, PAXOS_NL_OUTCOME_CHOSEN);
-	mnl_attr_put_u8(finding.answer, PAXOS_KV_A_STATUS, result->status);
-	mnl_attr_put_u64(finding.answer, PAXOS_KV_A_REVISION, slot);
-	mnl_attr_put_u8(finding.answer, PAXOS_KV_A_SUCCEEDED, result->succeeded);
-	mnl_attr_put_u64(finding.answer, PAXOS_KV_A_DELETED, result->deleted);
-	mnl_attr_put_u64(finding.answer, PAXOS_KV_A_LEASE, result->lease);
-	if (finding.more)
-		mnl_attr_put_u8(finding.answer, PAXOS_KV_A_MORE, 1);
+	put_result(&finding, slot);
 	error = answer_send(request->port, finding.answer);
 	watches_tell(replica);
 	replica_make_room(replica, 0);
