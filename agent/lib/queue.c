@@ -212,10 +212,14 @@ static void claimed(void *context, const struct paxos_result *result)
 	struct paxos_result popped = *result;
 	struct paxos_pair item;
 
-	if (result->error) {
+	if (result->succeeded && result->more) {
+		popped.error = -EAGAIN;
+		popped.text = "the item could not be read: it will be delivered again";
+	}
+	if (popped.error) {
 		/* The caller gets no item, so a claim must not outlive this call. */
-		call_remember(&job->call, result->error, result->text);
-		job->result.error = result->error;
+		call_remember(&job->call, popped.error, popped.text);
+		job->result.error = popped.error;
 		job->result.text = job->call.text;
 		revoke_and_finish(job);
 	} else if (!result->n_pairs) {

@@ -116,6 +116,15 @@ static void test_an_unknown_claim_is_given_back(void **state)
 	pop("a=1");
 }
 
+static void test_an_item_that_cannot_be_read_is_given_back(void **state)
+{
+	works(PUSH("a", filler(40000)));
+	inject(FAULT_REFUSE, PAXOS_KV_CMD_VALUE, 1, -ESHUTDOWN, "not now");
+	fails(-EAGAIN, POP());
+	assert_no_lease();
+	assert_int_equal(works(POP())->pairs->value.length, 40000);
+}
+
 /* A rival is faster, and the loser is so slow that its lease has run out. */
 static void test_a_pop_that_loses_goes_on(void **state)
 {
@@ -239,6 +248,7 @@ int main(void)
 		TEST(test_a_pop_waits),
 		TEST(test_each_item_goes_to_one_of_many),
 		TEST(test_an_unknown_claim_is_given_back),
+		TEST(test_an_item_that_cannot_be_read_is_given_back),
 		TEST(test_a_pop_that_loses_goes_on),
 		TEST(test_a_pop_that_has_waited_outlives_a_compaction),
 		TEST(test_a_place_without_an_item_is_forgotten),
