@@ -78,10 +78,9 @@ static bool decode_pair(const struct nlattr *nest, struct paxos_bytes space,
 		.lease = number(attrs[PAXOS_KV_A_PAIR_LEASE]),
 		.operation = number(attrs[PAXOS_KV_A_PAIR_OPERATION]),
 	};
-	if (attrs[PAXOS_KV_A_PAIR_SIZE]) {
+	if (attrs[PAXOS_KV_A_PAIR_SIZE])
 		pair->value = (struct paxos_bytes){ NULL, number(attrs[PAXOS_KV_A_PAIR_SIZE]) };
-		PAIR_SUB(pair) = number(attrs[PAXOS_KV_A_PAIR_SUB]);
-	}
+	PAIR_SUB(pair) = number(attrs[PAXOS_KV_A_PAIR_SUB]);
 	if (pair->key.length < space.length ||
 	    (space.length && memcmp(pair->key.at, space.at, space.length)))
 		return false;

@@ -118,14 +118,6 @@ static size_t missing(const struct paxos_pair *pair)
 	return pair && !pair->value.at ? pair->value.length : 0;
 }
 
-/* Can a watch go on with pair @i? Only a pair that lacks its value says where it is. */
-static bool resumes(const struct paxos_result *result, size_t i)
-{
-	const struct paxos_pair *pair = &result->pairs[i];
-
-	return missing(pair) || pair->mod != pair[-1].mod;
-}
-
 /* Cut @result down to RESULT_MAX. Returns how many bytes it lacks then. */
 static size_t trim(const struct paxos_call *call, struct paxos_result *result)
 {
@@ -134,12 +126,11 @@ static size_t trim(const struct paxos_call *call, struct paxos_result *result)
 
 	for (i = 0; i < result->n_pairs; i++, pair++) {
 		more = missing(pair) + missing(pair->before);
-		if (!i || bytes + more <= RESULT_MAX)
-			bytes += more;
-		else if (call->op != PAXOS_OP_WATCH || resumes(result, i))
+		if (i && bytes + more > RESULT_MAX)
 			break;
-		else if (more)
-			pair->before = NULL;
+		bytes += more;
+		if (!missing(pair))
+			PAIR_SUB(pair) = 0;
 	}
 	if (i == result->n_pairs)
 		return bytes;

@@ -238,7 +238,7 @@ struct paxos_request {
  * @version: 1 when it is created; 0: it was deleted
  * @lease: 0: none
  * @before: with PAXOS_F_BEFORE: the previous pair, unless there was none, it was
- *	    compacted, or the two do not fit in one result
+ *	    compacted, or an old module cannot fit the two in one result
  * @operation: in a transaction: the position in its section of the get that found it
  * @reserved: for later versions
  */

@@ -121,6 +121,9 @@ int kv_pair_put(struct sk_buff *skb, const struct kv_pair *pair,
 	err = pair_fill(skb, pair);
 	if (!err && operation)
 		err = nla_put_u32(skb, PAXOS_KV_A_PAIR_OPERATION, *operation);
+	/* a reader that cannot hold all those values goes on from here */
+	if (!err && before && !before->value && pair->value)
+		err = nla_put_u32(skb, PAXOS_KV_A_PAIR_SUB, pair->sub);
 	if (!err && before)
 		err = before_put(skb, before);
 	if (err) {
@@ -166,7 +169,7 @@ bool kv_pairs_found(void *context, const struct kv_pair *pair)
 		kv_pair_shorten(&before);
 	}
 	if (both)
-		size += kv_pair_size(&before);
+		size += kv_pair_size(&before) + (before.value ? 0 : nla_total_size(4));
 	pairs->more = pairs->size && pairs->size + size > KV_ANSWER_MAX;
 	if (pairs->more)
 		return false;

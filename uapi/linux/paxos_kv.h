@@ -159,7 +159,7 @@
  *	not. PAXOS_KV_A_BEFORE: u8, 1: each pair also has PAXOS_KV_A_PAIR_BEFORE,
  *	the pair as it was before that revision, unless there was none, or it was
  *	compacted, or, without PAXOS_KV_A_LARGE, it is large or both are larger than
- *	48 KiB.
+ *	48 KiB. If it has a size instead of its value, the event has a PAIR_SUB.
  *	-ESTALE: some of it was compacted; -EAGAIN: too many watches wait (16384).
  *
  * PAXOS_KV_CMD_INFO (admin): PAXOS_KV_A_REVISION, the last one applied here;

@@ -178,17 +178,20 @@ static void test_a_watch_goes_on_where_its_result_ended(void **state)
 	assert_int_equal(works(&watch)->n_pairs, 0);
 }
 
-/* A deletion does not say where in its revision it is, so the result cannot end there. */
-static void test_previous_pairs_that_do_not_fit_are_left_out(void **state)
+static void test_a_watch_goes_on_in_the_middle_of_a_deletion(void **state)
 {
 	const struct paxos_result *result;
 
 	put_many(3);
 	result = works(REQUEST(TXN, ITEMS(paxos_do(THEN, PAXOS_KV_OPERATION_DELETE_PREFIX, S("")))));
 	result = works(REQUEST(WATCH, .flags = ALL | PAXOS_F_BEFORE, .revision = result->revision));
-	assert_int_equal(result->n_pairs, 3);
+	assert_int_equal(result->n_pairs, 2);
+	assert_int_equal(result->pairs[1].reserved[0], 0);
 	assert_whole(result->pairs[1].before, MOST - 1);
-	assert_null(result->pairs[2].before);
+	result = works(REQUEST(WATCH, .flags = ALL | PAXOS_F_BEFORE, .revision = result->revision,
+			       .sub = result->sub));
+	assert_int_equal(result->n_pairs, 1);
+	assert_whole(result->pairs->before, MOST - 2);
 }
 
 static size_t most_memory;
@@ -366,7 +369,7 @@ int main(void)
 		TEST(test_a_follower_outlives_an_upgrade_of_the_module),
 		TEST(test_pages_end_at_four_mib),
 		TEST(test_a_watch_goes_on_where_its_result_ended),
-		TEST(test_previous_pairs_that_do_not_fit_are_left_out),
+		TEST(test_a_watch_goes_on_in_the_middle_of_a_deletion),
 		TEST(test_a_listing_holds_one_value_at_a_time),
 		TEST(test_small_requests_pass_large_ones),
 		TEST(test_a_lock_outlives_values_that_are_slow_to_come),

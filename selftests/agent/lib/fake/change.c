@@ -17,12 +17,13 @@ static bool found(void *context, const struct kv_pair *pair)
 {
 	struct finding *finding = context;
 	const size_t used = finding->answer->nlmsg_len;
+	const bool large = pair->key_len + pair->value_len > PAXOS_KV_SMALL_MAX;
 	struct kv_pair shown = *pair;
 
-	if (finding->large && pair->value_len > ANSWER_SHORT &&
-	    used + pair->value_len > KV_ENTRY_MAX)
+	if (large || (finding->large && pair->value_len > ANSWER_SHORT &&
+		      used + pair->value_len > KV_ENTRY_MAX))
 		shown.value = NULL;
-	finding->refused |= pair->value_len > PAXOS_KV_SMALL_MAX && !finding->large;
+	finding->refused |= large && !finding->large;
 	finding->more |= finding->refused ||
 			 used + pair_size(&shown) + 8 + ANSWER_REST > ANSWER_MAX;
 	if (!finding->more)

@@ -37,6 +37,8 @@ void pair_put(struct nlmsghdr *answer, const struct kv_pair *pair,
 
 	if (operation)
 		mnl_attr_put_u32(answer, PAXOS_KV_A_PAIR_OPERATION, *operation);
+	if (before && !before->value && pair->value)
+		mnl_attr_put_u32(answer, PAXOS_KV_A_PAIR_SUB, pair->sub);
 	if (before)
 		mnl_attr_nest_end(answer, nest_pair(answer, PAXOS_KV_A_PAIR_BEFORE, before));
 	mnl_attr_nest_end(answer, nest);
@@ -52,7 +54,7 @@ bool pairs_found(void *context, const struct kv_pair *pair)
 
 	if (pairs->keys)
 		shown.value_len = 0;
-	if (shown.value_len > PAXOS_KV_SMALL_MAX)
+	if (shown.key_len + shown.value_len > PAXOS_KV_SMALL_MAX)
 		shown.value = NULL;
 	pairs->refused = !shown.value && !pairs->large;
 	if (pairs->refused)
@@ -60,13 +62,13 @@ bool pairs_found(void *context, const struct kv_pair *pair)
 	size = pair_size(&shown);
 	both = pairs->history && pair->version != 1 && pair->mod > 1 &&
 	       !kv_get(pairs->history, pair->key, pair->key_len, pair->mod - 1, &before);
-	if (both && (before.value_len > PAXOS_KV_SMALL_MAX ||
+	if (both && (before.key_len + before.value_len > PAXOS_KV_SMALL_MAX ||
 		     size + pair_size(&before) > ANSWER_MAX)) {
 		both = pairs->large;
 		before.value = NULL;
 	}
 	if (both)
-		size += pair_size(&before);
+		size += pair_size(&before) + (before.value ? 0 : 2 * sizeof(u32));
 	pairs->more = pairs->size && pairs->size + size > ANSWER_MAX;
 	if (pairs->more)
 		return false;

@@ -72,7 +72,7 @@ static bool dump_found(void *context, const struct kv_pair *pair)
 	struct nlmsghdr *answer = answer_begin(dump->header);
 	struct kv_pair shown = *pair;
 
-	if (pair->value_len > PAXOS_KV_SMALL_MAX)
+	if (pair->key_len + pair->value_len > PAXOS_KV_SMALL_MAX)
 		shown.value = NULL;
 	if (!shown.value && !number(dump->attrs[PAXOS_KV_A_LARGE]))
 		return false;
