@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# What durable.sh and etcd.sh share. Sourced, in the guest: makes the three
-# hosts of topology.sh, with one ext4 file system on $PAXOS_DISK at /mnt, and in
-# each host an agent with its directory there. The first leads.
+# Agents on the three hosts of topology.sh. Sourced, in the guest.
 
 at() { local i=$1 && shift && nsenter "--net=/run/netns/bench$i" "$@"; }
 
@@ -20,40 +18,56 @@ await() {
 	done
 }
 
-# Who syncs a file is counted where the file system is asked to.
-tracing=/sys/kernel/tracing
-syncs() { awk '$1 == "bench_sync" { print $2 }' $tracing/kprobe_profile; }
+# Each agent has its directory in /mnt/HOST. The first leads.
+agents_start() {
+	local i j
+	for i in 1 2 3; do
+		mkdir -m 700 "/mnt/$i/state"
+		{
+			cat <<-END
+				[Group]
+				Id = 9
+				Cluster = 7468652062656e63682773206f776e00
+				Key = dGhlIGJlbmNoJ3Mga2V5AA==
+				Self = $i
+				StateDirectory = /mnt/$i/state
+			END
+			for j in 1 2 3; do
+				printf '[Member]\nId = %s\nAddress = 10.9.0.%s:7777\n' \
+					$j $j
+			done
+		} >"/run/bench$i.conf"
+		chmod 600 "/run/bench$i.conf"
+		{
+			at $i build/paxosd init "/run/bench$i.conf"
+			exec nsenter "--net=/run/netns/bench$i" \
+				build/paxosd "/run/bench$i.conf"
+		} >>/run/agents 2>&1 &
+		agents+=($!)
+	done
+	await 30 at 1 build/paxosctl campaign -w -g 9
+}
 
-selftests/bench/topology.sh
-mkfs.ext4 -q "$PAXOS_DISK"
-mount "$PAXOS_DISK" /mnt
-echo 'p:bench_sync ext4_sync_file' >$tracing/kprobe_events
-echo 1 >$tracing/events/kprobes/bench_sync/enable
+agents_stop() {
+	[ ${#agents[@]} -eq 0 ] || kill "${agents[@]}"
+	wait
+	agents=()
+}
 
 agents=()
-for i in 1 2 3; do
-	mkdir -m 700 "/mnt/$i"
-	{
-		cat <<-END
-			[Group]
-			Id = 9
-			Cluster = 7468652062656e63682773206f776e00
-			Key = dGhlIGJlbmNoJ3Mga2V5AA==
-			Self = $i
-			StateDirectory = /mnt/$i
-		END
-		for j in 1 2 3; do
-			printf '[Member]\nId = %s\nAddress = 10.9.0.%s:7777\n' \
-				$j $j
-		done
-	} >"/run/bench$i.conf"
-	chmod 600 "/run/bench$i.conf"
-	{
-		at $i build/paxosd init "/run/bench$i.conf"
-		exec nsenter "--net=/run/netns/bench$i" \
-			build/paxosd "/run/bench$i.conf"
-	} >>/run/agents 2>&1 &
-	agents+=($!)
-done
-trap 'kill "${agents[@]}"; wait' EXIT
-await 30 at 1 build/paxosctl campaign -w -g 9
+trap agents_stop EXIT
+
+# Who syncs a file is counted where the file system is asked to.
+tracing=/sys/kernel/tracing
+syncs() { awk '$1 ~ /^bench_/ { n += $2 } END { print n }' $tracing/kprobe_profile; }
+
+# The hosts, and their agents with one ext4 file system on $PAXOS_DISK at /mnt.
+agents_on_one_disk() {
+	selftests/bench/topology.sh
+	mkfs.ext4 -q "$PAXOS_DISK"
+	mount "$PAXOS_DISK" /mnt
+	mkdir /mnt/{1,2,3}
+	echo 'p:bench_sync ext4_sync_file' >$tracing/kprobe_events
+	echo 1 >$tracing/events/kprobes/enable
+	agents_start
+}

@@ -54,6 +54,7 @@ void fail(const char *format, ...)
 
 /* samples.c: prints "KEY SIZE MEDIAN P10 P90 ROUNDS" */
 void samples_print(const char *key, const struct run *run, uint64_t *samples);
+void samples_sort(uint64_t *samples, uint32_t n);
 
 /* trace.c */
 struct bench_step;

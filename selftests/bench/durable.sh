@@ -15,6 +15,7 @@ bench=build/selftests/bench/bench
 modprobe -a veth paxos
 # shellcheck source-path=SCRIPTDIR source=agents.sh
 . selftests/bench/agents.sh
+agents_on_one_disk
 $bench -n 16 -d 1 load >/run/warmup
 
 for outstanding; do

@@ -29,6 +29,7 @@ modprobe -a veth paxos_kv
 nothing=$(memory)
 # shellcheck source-path=SCRIPTDIR source=agents.sh
 . selftests/bench/agents.sh
+agents_on_one_disk
 for i in 1 2 3; do
 	printf '%s\n' 'Listen = 127.0.0.1:2381' >"/run/gateway$i.conf"
 	at $i build/paxos-etcd "/run/gateway$i.conf" >>/run/agents 2>&1 &

@@ -8,6 +8,7 @@
 #include "kernel.h"
 #include "replica.h"
 #include "store.h"
+#include "sync.h"
 
 static void echo(const char *key, const struct run *run)
 {
@@ -64,6 +65,11 @@ static const struct {
 	{ "commit", commit },
 	{ "commit_5", commit_5 },
 	{ "commit_user", group_commit_user },
+	{ "commit_sync", sync_commit },
+	{ "sync_write", sync_write },
+	{ "sync_request", sync_request },
+	{ "pipeline", sync_pipeline },
+	{ "idle", sync_idle },
 	{ "userspace_accept", replica_accept },
 	{ "userspace_accept_sockets", replica_accept_sockets },
 	{ "userspace_commit", replica_commit },
@@ -90,6 +96,9 @@ static void usage(void)
 	      "       bench [-g] [-s BYTES] [-r ROUNDS] [-w WARM-UP] netlink.KEY\n"
 	      "       bench [-s BYTES] -n OUTSTANDING -d SECONDS load\n"
 	      "       bench [-s BYTES] -d SECONDS -f FILE raw\n"
+	      "       bench -s BYTES [-r ROUNDS] -f FILE sync_write|sync_request\n"
+	      "       bench [-s BYTES] [-r ROUNDS] -n OUTSTANDING pipeline\n"
+	      "       bench -d SECONDS idle\n"
 	      "keys:", stderr);
 	for (i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
 		fprintf(stderr, " %s", keys[i].key);

@@ -117,6 +117,7 @@ END {
 			cost(store_keys[i], "kernel", 1024),
 			cost(store_keys[i], "netlink", 1024)
 	print ""
+	sync_table()
 	printf "%-26s %9s %9s %9s\n", "durable, outstanding", "commits/s",
 		"per sync", "raw/s"
 	for (i = 1; i <= loads; i++)
@@ -131,6 +132,7 @@ END {
 	for (i = 1; i <= n; i++)
 		printf "  \"%s\": {\"64\": %d, \"1024\": %d},\n", keys[i],
 			median[keys[i], 64], median[keys[i], 1024] >json
+	printf "%s", sync_json() >json
 	for (i = 1; i <= stores; i++)
 		printf "%s", store_json(store_keys[i]) >json
 	printf "%s", pair_json("etcd_ratio", etcd["put", 1] / ours["put", 1],

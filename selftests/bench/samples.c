@@ -9,12 +9,17 @@ static int compare(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
+void samples_sort(uint64_t *samples, uint32_t n)
+{
+	qsort(samples, n, sizeof(*samples), compare);
+}
+
 void samples_print(const char *key, const struct run *run, uint64_t *samples)
 {
 	uint32_t n = run->rounds;
 
 	samples += run->warmup;
-	qsort(samples, n, sizeof(*samples), compare);
+	samples_sort(samples, n);
 	printf("%s %u %llu %llu %llu %u\n", key, run->size,
 	       (unsigned long long)samples[n / 2],
 	       (unsigned long long)samples[n / 10],

@@ -31,6 +31,10 @@ int bench_commit_run(struct bench *bench, struct bench_rounds *request);
 /* bench_kv.c: as above */
 int bench_kv_run(struct bench *bench, const struct bench_kv *request);
 
+/* bench_load.c: as above */
+int bench_load_run(struct bench *bench, const struct bench_load *request);
+u64 bench_busy(void);
+
 /* bench_trace.c */
 int bench_trace_open(u32 n_steps);
 void bench_trace_round(void);

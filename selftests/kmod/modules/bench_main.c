@@ -40,6 +40,7 @@ static int bench_command(struct bench *bench, unsigned int command,
 		struct bench_client client;
 		struct bench_rounds rounds;
 		struct bench_kv kv;
+		struct bench_load load;
 	} request;
 	int ret;
 
@@ -54,6 +55,10 @@ static int bench_command(struct bench *bench, unsigned int command,
 		return bench_client_open(bench, &request.client);
 	case BENCH_KV:
 		return bench_kv_run(bench, &request.kv);
+	case BENCH_LOAD:
+		return bench_load_run(bench, &request.load);
+	case BENCH_BUSY:
+		return put_user(bench_busy(), (u64 __user *)at);
 	case BENCH_ROUNDS:
 	case BENCH_COMMITS:
 		if (!request.rounds.rounds ||

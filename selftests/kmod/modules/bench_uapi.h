@@ -129,11 +129,29 @@ struct bench_kv {
 	__u32 operation;
 };
 
+/**
+ * struct bench_load - proposals, of which many are under way at any time
+ * @rounds: how many in all
+ * @outstanding: how many at any time
+ * @size: of a value
+ * @group: of this namespace
+ */
+struct bench_load {
+	__u32 rounds;
+	__u32 outstanding;
+	__u32 size;
+	__u32 group;
+};
+
 #define BENCH_ECHO	_IOW('p', 1, struct bench_echo)
 #define BENCH_CLIENT	_IOW('p', 2, struct bench_client)
 #define BENCH_ROUNDS	_IOWR('p', 3, struct bench_rounds)
 #define BENCH_COMMITS	_IOWR('p', 4, struct bench_rounds)
 #define BENCH_KV	_IOW('p', 5, struct bench_kv)
+#define BENCH_LOAD	_IOW('p', 6, struct bench_load)
+/* How many ns the first processor has not slept since it booted. */
+#define BENCH_BUSY	_IOR('p', 7, __u64)
+#define BENCH_OUTSTANDING_MAX	1024
 #define BENCH_ROUNDS_MAX	1000000
 #define BENCH_STEPS_MAX		(16U << 20)
 

@@ -1,0 +1,81 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# In the guest, under --icount: three members with their agents, each with ext4 on
+# a disk of its own. First the disks take 20 us for a request; then 1 ms, with a
+# write cache and FUA.
+#
+# usage: selftests/bench/sync.sh ROUNDS SECONDS
+#
+# Prints what sync.h says, with "fast." or "slow." before each key. A segment
+# holds 4,095 batches, so more ROUNDS than that include a change of segments.
+
+set -euo pipefail
+rounds=$1 seconds=$2
+disks=/sys/kernel/config/nullb
+# shellcheck source-path=SCRIPTDIR source=agents.sh
+. selftests/bench/agents.sh
+
+# disk_mount HOST NANOSECONDS CACHE-MIB
+disk_mount() {
+	local disk=$disks/bench$1 name=bench$1 setting
+	mkdir "$disk"
+	for setting in memory_backed=1 size=256 irqmode=2 "completion_nsec=$2" \
+		"cache_size=$3" power=1; do
+		echo "${setting#*=}" >"$disk/${setting%=*}"
+	done
+	[ -e "/dev/$name" ] || name=nullb$(<"$disk/index")
+	echo none >"/sys/block/$name/queue/scheduler"
+	mkfs.ext4 -q -b 4096 -N 256 -J size=16 \
+		-E lazy_itable_init=0,lazy_journal_init=1 "/dev/$name"
+	mkdir -p "/mnt/$1"
+	mount "/dev/$name" "/mnt/$1"
+}
+
+# group_up NANOSECONDS CACHE-MIB
+group_up() {
+	local i
+	for i in 1 2 3; do
+		disk_mount $i "$@"
+	done
+	agents_start
+	# New agents first write zeros ahead of their logs.
+	sleep 4
+}
+
+group_down() {
+	local i
+	agents_stop
+	for i in 1 2 3; do
+		at $i build/paxosctl group del 9 >/run/deleted
+		umount "/mnt/$i"
+		rmdir "$disks/bench$i"
+	done
+}
+
+bench() {
+	printf %s "$speed."
+	build/selftests/bench/bench -f /mnt/1/raw -w 10 "$@"
+}
+
+modprobe -a veth paxos_kv paxos_bench ext4
+modprobe null_blk nr_devices=0
+mountpoint -q /sys/kernel/config || mount -t configfs configfs /sys/kernel/config
+selftests/bench/topology.sh
+
+speed=fast
+group_up 20000 0
+bench -d "$seconds" idle
+bench -s 4096 -r $((rounds / 16)) sync_write
+bench -s 4096 -r $((rounds / 16)) sync_request
+bench -s 64 -r "$rounds" commit_sync
+bench -s 1024 -r $((rounds / 8)) commit_sync
+group_down
+
+speed=slow
+group_up 1000000 16
+bench -s 4096 -r $((rounds / 64)) sync_request
+bench -s 64 -r "$rounds" commit_sync
+bench -n 64 -r $((rounds * 2)) pipeline
+bench -n 1024 -r $((rounds * 8)) pipeline
+group_down
