@@ -57,9 +57,10 @@ agents_stop() {
 agents=()
 trap agents_stop EXIT
 
-# Who syncs a file is counted where the file system is asked to.
+# Who syncs a file is counted where the file system is asked to. The virtual disk
+# has no FUA, so a direct, synchronous write gets there, too.
 tracing=/sys/kernel/tracing
-syncs() { awk '$1 ~ /^bench_/ { n += $2 } END { print n }' $tracing/kprobe_profile; }
+syncs() { awk '$1 == "bench_sync" { print $2 }' $tracing/kprobe_profile; }
 
 # The hosts, and their agents with one ext4 file system on $PAXOS_DISK at /mnt.
 agents_on_one_disk() {
@@ -68,6 +69,6 @@ agents_on_one_disk() {
 	mount "$PAXOS_DISK" /mnt
 	mkdir /mnt/{1,2,3}
 	echo 'p:bench_sync ext4_sync_file' >$tracing/kprobe_events
-	echo 1 >$tracing/events/kprobes/enable
+	echo 1 >$tracing/events/kprobes/bench_sync/enable
 	agents_start
 }

@@ -30,7 +30,7 @@ function sync_row(name, small, large, text) {
 }
 
 function sync_latency(disk, key) {
-	key = disk ".commit_sync" SUBSEP 64
+	key = disk ".steady.commit_sync" SUBSEP 64
 	sync_row("commit_sync, " disk " disk", sync_p50[key], sync_p99[key],
 		target(key, sync_p99[key] / sync_p50[key], "p50", 2, 1))
 }
@@ -43,7 +43,8 @@ function sync_table(commit, request) {
 	sync_row("commit_sync", sync_cost[commit, 64], sync_cost[commit, 1024],
 		target(commit, sync_cost[commit, 64] / sync_floor(64), "sync_floor",
 			1.5, 1))
-	sync_row("  mean, with new segments", sync_mean[commit, 64], "", "")
+	sync_row("  mean, with new segments", sync_mean["fast.steady.commit_sync", 64],
+		"", "")
 	sync_row("idle, in a second", sync_idle, "",
 		"at most 4000000" verdict(sync_idle <= 4e6))
 	sync_row("sync, ns", "p50", "p99", "")
@@ -51,7 +52,7 @@ function sync_table(commit, request) {
 	sync_latency("slow")
 	sync_row("one request, slow disk", request, sync_p99["slow.sync_request", 4096],
 		"commit_sync takes " target(commit,
-			sync_p50["slow.commit_sync", 64] / request, "this", 1.2, 1))
+			sync_p50["slow.steady.commit_sync", 64] / request, "this", 1.2, 1))
 	sync_row("sync, outstanding", 64, 1024, "")
 	sync_row("commits/s, slow disk", int(sync_rate[64]), int(sync_rate[1024]),
 		target(commit, sync_rate[1024] / sync_rate[64], "64", 1.7, 0))
@@ -71,8 +72,8 @@ function sync_json() {
 	return sync_sizes_json("commit_sync", sync_cost["fast.commit_sync", 64],
 			sync_cost["fast.commit_sync", 1024]) \
 		sync_sizes_json("sync_floor", sync_floor(64), sync_floor(1024)) \
-		sync_latency_json("sync_fast_ns", "fast.commit_sync" SUBSEP 64) \
-		sync_latency_json("sync_slow_ns", "slow.commit_sync" SUBSEP 64) \
+		sync_latency_json("sync_fast_ns", "fast.steady.commit_sync" SUBSEP 64) \
+		sync_latency_json("sync_slow_ns", "slow.steady.commit_sync" SUBSEP 64) \
 		sync_latency_json("sync_request_ns", "slow.sync_request" SUBSEP 4096) \
 		sync_sizes_json("sync_per_s_by_outstanding", sync_rate[64],
 			sync_rate[1024]) \

@@ -8,7 +8,8 @@
 # usage: selftests/bench/sync.sh ROUNDS SECONDS
 #
 # Prints what sync.h says, with "fast." or "slow." before each key. A segment
-# holds 4,095 batches, so more ROUNDS than that include a change of segments.
+# holds 4,095 batches. With more ROUNDS than that, the "steady." keys cover a whole
+# one, during which the agents prepare the next.
 
 set -euo pipefail
 rounds=$1 seconds=$2
@@ -68,14 +69,18 @@ group_up 20000 0
 bench -d "$seconds" idle
 bench -s 4096 -r $((rounds / 16)) sync_write
 bench -s 4096 -r $((rounds / 16)) sync_request
-bench -s 64 -r "$rounds" commit_sync
+bench -s 64 -r $((rounds / 2)) commit_sync
 bench -s 1024 -r $((rounds / 8)) commit_sync
+# From here on, the agents have no time to write zeros in advance.
+speed=fast.steady
+bench -s 64 -w $((rounds * 3 / 8)) -r "$rounds" commit_sync
 group_down
 
 speed=slow
 group_up 1000000 16
 bench -s 4096 -r $((rounds / 64)) sync_request
-bench -s 64 -r "$rounds" commit_sync
 bench -n 64 -r $((rounds * 2)) pipeline
 bench -n 1024 -r $((rounds * 8)) pipeline
+speed=slow.steady
+bench -s 64 -w $((rounds * 2 / 3)) -r "$rounds" commit_sync
 group_down
