@@ -331,6 +331,8 @@ struct paxos_core {
 	u64 commit;			/* slots up to it were delivered */
 	struct paxos_record commit_record;
 	u64 commit_durable;		/* of the durable commit record */
+	u64 commit_given;		/* of the one on its way to the disk */
+	u64 commit_given_lsn;		/* 0: there is none */
 	u64 commit_flush;		/* when to write it, even if alone */
 	/* the highest commit that others report: fetch up to it */
 	u64 commit_known;

@@ -88,6 +88,9 @@ u64 paxos_core_records(struct paxos_core *core, u64 after,
 {
 	struct paxos_record *record;
 
+	/* The caller asks again, so what it was given may never be written. */
+	if (core->commit_given_lsn > after)
+		core->commit_given_lsn = 0;
 	list_for_each_entry(record, &core->records, node) {
 		struct paxos_record_view out;
 
@@ -97,8 +100,25 @@ u64 paxos_core_records(struct paxos_core *core, u64 after,
 		if (!emit(context, &out))
 			break;
 		after = record->lsn;
+		if (record == &core->commit_record) {
+			core->commit_given = out.slot;
+			core->commit_given_lsn = after;
+		}
 	}
 	return after;
+}
+
+/*
+ * Under load the commit moves during each write, and its record then leaves its
+ * place in the list. The disk has the earlier one all the same, so the slots that
+ * it covers may be trimmed.
+ */
+static void record_commit_written(struct paxos_core *core)
+{
+	if (!core->commit_given_lsn || core->commit_given_lsn > core->durable)
+		return;
+	core->commit_durable = max(core->commit_durable, core->commit_given);
+	core->commit_given_lsn = 0;
 }
 
 int paxos_core_durable(struct paxos_core *core, u64 lsn, u64 now)
@@ -109,6 +129,7 @@ int paxos_core_durable(struct paxos_core *core, u64 lsn, u64 now)
 		return 0;
 	core->now = max(core->now, now);
 	core->durable = lsn;
+	record_commit_written(core);
 	paxos_observe(core, PAXOS_EVENT_DURABLE, lsn, 0);
 
 	while (!list_empty(&core->records)) {

@@ -622,6 +622,78 @@ static void test_commit_behind_values(void **state)
 	cluster_free(c);
 }
 
+static void test_commit_moves_during_write(void **state)
+{
+	struct cluster *c = cluster_make(3);
+	u64 slot;
+
+	c->settings.window = 4;
+	c->settings.log_size = 8;
+	c->wiped = true;	/* the others vote on no disk */
+	host_boot(c, 1);
+	disk_slow(c, 1, true);
+	host_start(c, 1);
+	for (slot = 1; slot <= 40; slot++) {
+		disk_write(c, 1);
+		assert_drop(PAXOS_DROP_NONE,
+			    say_accept(c, 2, 1, B(1, 2), slot, "value", slot - 1));
+		disk_sync(c, 1);
+	}
+	host_crash(c, 1);
+	host_restart(c, 1);
+	assert_int_equal(core_of(c, 1)->commit, 38);
+	cluster_free(c);
+}
+
+static bool emit_values(void *context, const struct paxos_record_view *record)
+{
+	return record->type != PAXOS_RECORD_COMMIT;
+}
+
+static bool emit_all(void *context, const struct paxos_record_view *record)
+{
+	return true;
+}
+
+/* Records for the value of @slot, then for the commit, and no vote. */
+static void hear_chosen(struct cluster *c, u64 slot)
+{
+	const struct paxos_item item = item_make(slot, B(1, 2), 2, slot, "value");
+
+	c->wiped = true;
+	assert_drop(PAXOS_DROP_NONE, say_chosen(c, 2, 1, 1, &item, 1));
+}
+
+static void test_commit_given_and_lost(void **state)
+{
+	struct cluster *c = slow_acceptor();
+	struct paxos_core *core = core_of(c, 1);
+	u64 last;
+
+	hear_chosen(c, 1);
+	/* This answer never reaches the agent. */
+	last = paxos_core_records(core, 0, emit_all, NULL);
+	hear_chosen(c, 2);
+	/* The next one has a later record, but no room for the commit. */
+	assert_true(paxos_core_records(core, 0, emit_values, NULL) > last);
+	assert_int_equal(paxos_core_durable(core, core->lsn - 1, c->now), 0);
+	assert_int_equal(core->commit_durable, 0);
+	cluster_free(c);
+}
+
+static void test_commit_given_and_not_synced(void **state)
+{
+	struct cluster *c = slow_acceptor();
+	struct paxos_core *core = core_of(c, 1);
+	u64 last;
+
+	hear_chosen(c, 1);
+	last = paxos_core_records(core, 0, emit_all, NULL);
+	assert_int_equal(paxos_core_durable(core, last - 1, c->now), 0);
+	assert_int_equal(core->commit_durable, 0);
+	cluster_free(c);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -673,6 +745,12 @@ int main(void)
 		     test_commit_before_accept),
 		TEST("a commit record stands after the values that it speaks of",
 		     test_commit_behind_values),
+		TEST("the log is trimmed although the commit moves during each write",
+		     test_commit_moves_during_write),
+		TEST("a commit record that was handed out and lost does not count",
+		     test_commit_given_and_lost),
+		TEST("nor does one that is not on the disk yet",
+		     test_commit_given_and_not_synced),
 	};
 
 	return RUN_TESTS(tests);
