@@ -192,6 +192,7 @@ struct paxos_rtt {
  * @deadline: when to send again; PAXOS_NEVER: no answer is due
  * @payload: how many bytes a datagram to the peer may have; the caller's to set,
  *           0: as many as settings.payload says
+ * @resent: leader: stamp of the last Accept that was sent after a time-out
  * @retries: repeats in a row without an answer; each one doubles the time-out
  * @doubt: an answer did not come in time. Until the caller has found out whether
  *         @payload is still right, it counts only if it is below
@@ -217,6 +218,7 @@ struct paxos_peer {
 	u64 deadline;
 	u32 payload;
 	u32 asked;
+	u32 resent;
 	u8 retries;
 	bool doubt;
 	bool old;

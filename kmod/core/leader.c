@@ -294,9 +294,35 @@ void paxos_leader_resend(struct paxos_core *core, u8 to)
 	peer->doubt = true;
 	count = paxos_page(core, to, &first, last, accept_takes);
 	accept_items(core, to, count);
+	peer->resent = (u32)core->now | 1;
 	if (peer->retries < 255)
 		peer->retries++;
 	deadline_arm(core, peer, peer->next - 1);
+}
+
+/*
+ * @to has answered what was sent again. That was sent after everything else, so
+ * the votes that are still missing will not come. A full queue drops many Accepts
+ * in a row: send a burst of them now, instead of one after each time-out.
+ */
+static void leader_repair(struct paxos_core *core, u8 to)
+{
+	const u64 end = core->peers[to].next;
+	u64 slot = core->commit + 1;
+	u64 run;
+
+	while (slot < end) {
+		for (run = slot; run < end; run++)
+			if (!lacks_vote(core, run, paxos_log_entry(&core->log, run), to))
+				break;
+		while (slot < run) {
+			if (core->burst >= core->settings.burst)
+				return;
+			accept_items(core, to,
+				     paxos_page(core, to, &slot, run - 1, accept_takes));
+		}
+		slot++;
+	}
 }
 
 /* @from has durably accepted slots @first to @last in this ballot. */
@@ -353,6 +379,8 @@ enum paxos_drop paxos_leader_accepted(struct paxos_core *core,
 		paxos_leader_voted(core, message->from, first, last);
 		peer->acked = max(peer->acked, last);
 	}
+	if (peer->retries && message->stamp == peer->resent)
+		leader_repair(core, message->from);
 	peer->retries = 0;
 	paxos_learner_advance(core);
 	/* The last answer alone does not count: an older Accept may be lost. */

@@ -172,6 +172,67 @@ static void test_emptied(void **state)
 	cluster_free(c);
 }
 
+/* All that host 1 has sent to 2 was lost, and it has sent the first slot again. */
+static struct cluster *timed_out(u32 *stamp)
+{
+	struct cluster *c = undecided(VALUES);
+	const struct paxos_core *core = core_of(c, 1);
+	struct paxos_message again;
+
+	say_promise(c, 2, 1, core->ballot, 1, NULL, 0);
+	while (!core->peers[2].retries) {
+		drop(c, ANY, ANY, ANY);
+		tick(c);
+	}
+	assert_int_equal(queued(c, PAXOS_ACCEPT, 1, 2), 1);
+	peek_message(c, PAXOS_ACCEPT, 1, 2, &again);
+	*stamp = again.stamp;
+	drop(c, ANY, ANY, ANY);
+	return c;
+}
+
+/* Host 2 votes for slots 1 and 3, in its answer to the Accept of @stamp. */
+static void vote(struct cluster *c, u32 stamp)
+{
+	struct paxos_message message =
+		message_make(c, PAXOS_ACCEPTED, 2, 1, core_of(c, 1)->ballot);
+	struct paxos_range ranges[] = { { 1, 1 }, { 3, 1 } };
+
+	message.stamp = stamp;
+	message.count = 2;
+	message.ranges = ranges;
+	assert_drop(PAXOS_DROP_NONE, inject(c, &message));
+}
+
+static void test_repair(void **state)
+{
+	struct paxos_message message;
+	struct paxos_item item;
+	u32 stamp, n = 0;
+	struct cluster *c = timed_out(&stamp);
+
+	vote(c, stamp);
+	while (queued(c, PAXOS_ACCEPT, 1, 2)) {
+		peek_message(c, PAXOS_ACCEPT, 1, 2, &message);
+		paxos_wire_item(message.body, &item);
+		assert_int_equal(item.slot, n ? n + 3 : 2);
+		n++;
+		assert_true(deliver_one(c, PAXOS_ACCEPT, 1, 2));
+	}
+	assert_int_equal(n, PAXOS_BURST / PAXOS_VALUE_MAX);
+	cluster_free(c);
+}
+
+static void test_late_answer(void **state)
+{
+	u32 stamp;
+	struct cluster *c = timed_out(&stamp);
+
+	vote(c, stamp - 2);
+	assert_int_equal(queued(c, PAXOS_ACCEPT, 1, 2), 0);
+	cluster_free(c);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -184,6 +245,9 @@ int main(void)
 		     test_gap_closes),
 		TEST("what a stopped member holds goes part by part",
 		     test_emptied),
+		TEST("after a loss, one answer brings a burst of what has no vote",
+		     test_repair),
+		TEST("an answer that was only late brings nothing", test_late_answer),
 	};
 
 	return RUN_TESTS(tests);
