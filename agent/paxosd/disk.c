@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <string.h>
+#include <sys/socket.h>
 #include "agent.h"
 #include "common/say.h"
 #include "kernel/group.h"
@@ -17,6 +18,7 @@
 #include "wal/trim.h"
 #include "warnings.h"
 
+#define BUSY_MS		10	/* until the end of the log is noted */
 #define IDLE_MS		1000	/* until the end of the log is marked */
 #define FULL_MS		50	/* between two tries if something is full */
 #define CHECK_MS	1000	/* between two checks that the log is there */
@@ -105,10 +107,10 @@ static int pull(struct agent *agent)
 	       !poll(&stop, 1, FULL_MS));
 	if (error)
 		fail_pull(agent, error);
-	return error;
+	return error ? -1 : 0;
 }
 
-/* The kernel has answered: records, or an error. */
+/* Write the records that come within BUSY_MS. -EAGAIN: none came. */
 static int serve(struct agent *agent)
 {
 	struct wal *wal = &agent->wal;
@@ -119,7 +121,7 @@ static int serve(struct agent *agent)
 	wal->error[0] = '\0';
 	error = group_records(&agent->attached, add_record, wal);
 	if (error == -EAGAIN)
-		return 0;
+		return error;
 	if (error == -ENOBUFS)
 		return pull(agent);
 	if (error && wal->error[0]) {
@@ -153,6 +155,13 @@ static void tell_exceeds(const struct agent *agent)
 		say_warning("the log takes all of LogSpace, with values that are not chosen yet and cannot be deleted: it grows beyond LogSpace until they are chosen");
 }
 
+static void fill(struct agent *agent, bool idle)
+{
+	if (wal_fill(&agent->wal, idle))
+		say_warning("%s. The log will continue in another file",
+			    agent->wal.error);
+}
+
 /* Allocate space for the next segment while this one has some left. */
 static void look_ahead(struct agent *agent, const struct log_space *space,
 		       bool *warned)
@@ -166,9 +175,10 @@ static void look_ahead(struct agent *agent, const struct log_space *space,
 		say_warning("%s. When the segment in use is full, member %u falls silent",
 			    agent->wal.error, agent->config.self);
 	*warned = exceeds || short_of;
+	fill(agent, false);
 }
 
-/* Idle: write zeros to some of the space for the next segment. */
+/* Idle: write zeros to some of the space that the next batches take. */
 static bool write_ahead(struct agent *agent)
 {
 	int more;
@@ -180,6 +190,13 @@ static bool write_ahead(struct agent *agent)
 		say_warning("%s. The log will continue in another file",
 			    agent->wal.error);
 	return more > 0;
+}
+
+static void note_end(struct agent *agent)
+{
+	atomic_store(&agent->writing_since, agent_now());
+	wal_note_end(&agent->wal);
+	atomic_store(&agent->writing_since, 0);
 }
 
 /* Idle for a while: sync the end marker. */
@@ -204,26 +221,69 @@ static int patience(const struct agent *agent, const struct log_space *space)
 	return ms < 0 ? CHECK_MS : ms;
 }
 
-void *disk_run(void *context)
+/* Wait for the kernel, and use the time. 1: it has answered; -1: the thread ends. */
+static int await_records(struct agent *agent, const struct log_space *space)
 {
-	struct agent *agent = context;
 	struct pollfd events[] = {
 		{ .fd = agent->stop, .events = POLLIN },
 		{ .fd = netlink_fd(&agent->attached), .events = POLLIN },
 	};
-	struct log_space space = { 0 };
-	struct wal_presence presence = { 0 };
-	bool warned = false, more;
-	uint64_t check = 0;
+	bool more;
 	int n;
 
+	note_end(agent);
+	n = poll(events, 2, 0);
+	if (!n) {
+		more = write_ahead(agent);
+		n = poll(events, 2, more ? 0 : patience(agent, space));
+		if (!n && !more) {
+			mark(agent);
+			heard_keep(agent, true);
+			fill(agent, true);
+		}
+	}
+	if (n < 0 && errno != EINTR) {
+		agent_fail(agent, "cannot poll: %s", strerror(errno));
+		return -1;
+	}
+	if (n <= 0)
+		return 0;
+	return events[0].revents ? -1 : 1;
+}
+
+static int limit_receive(struct agent *agent)
+{
+	const struct timeval limit = { .tv_usec = BUSY_MS * 1000 };
+
+	if (!setsockopt(netlink_fd(&agent->attached), SOL_SOCKET, SO_RCVTIMEO,
+			&limit, sizeof(limit)))
+		return 0;
+	agent_fail(agent, "cannot set a timeout: %s", strerror(errno));
+	return -1;
+}
+
+/*
+ * While batches follow each other, one costs three system calls: the receive, the
+ * write and the PULL. What await_records() does is done once in BUSY_MS then.
+ */
+void *disk_run(void *context)
+{
+	struct agent *agent = context;
+	struct pollfd stop = { .fd = agent->stop, .events = POLLIN };
+	struct log_space space = { 0 };
+	struct wal_presence presence = { 0 };
+	uint64_t check = 0, busy_until = 0, now;
+	bool warned = false;
+	int result;
+
 	while (atomic_load(&agent->gap_after))
-		if (poll(events, 1, FULL_MS) > 0)
+		if (poll(&stop, 1, FULL_MS) > 0)
 			return NULL;
-	if (pull(agent))
+	if (limit_receive(agent) || pull(agent))
 		return NULL;
 	for (;;) {
-		if (agent_now() >= check) {
+		now = agent_now();
+		if (now >= check) {
 			if (!await_log(agent, &presence))
 				return NULL;
 			check = agent_now() + CHECK_MS * 1000000ULL;
@@ -235,31 +295,23 @@ void *disk_run(void *context)
 		heard_keep(agent, false);
 		/* Write nothing for now: a snapshot will make room. */
 		if (log_space_waits(agent, &space)) {
-			if (poll(events, 1, FULL_MS) > 0)
+			note_end(agent);
+			if (poll(&stop, 1, FULL_MS) > 0)
 				return NULL;
 			continue;
 		}
-		n = poll(events, 2, 0);
-		if (!n) {
-			more = write_ahead(agent);
-			n = poll(events, 2,
-				 more ? 0 : patience(agent, &space));
-			if (!n && !more) {
-				mark(agent);
-				heard_keep(agent, true);
-			}
-		}
-		if (!n)
-			continue;
-		if (n < 0) {
-			if (errno == EINTR)
+		if (now >= busy_until || wal_zero_is_due(&agent->wal)) {
+			result = await_records(agent, &space);
+			if (result < 0)
+				return NULL;
+			if (!result)
 				continue;
-			agent_fail(agent, "cannot poll: %s", strerror(errno));
-			return NULL;
+			busy_until = agent_now() + BUSY_MS * 1000000ULL;
 		}
-		if (events[0].revents)
-			return NULL;
-		if (events[1].revents && serve(agent))
+		result = serve(agent);
+		if (result == -EAGAIN)
+			busy_until = 0;
+		else if (result)
 			return NULL;
 	}
 }

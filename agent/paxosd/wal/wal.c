@@ -30,6 +30,7 @@
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
+#include "wal/file.h"
 #include "wal/index.h"
 #include "wal/trim.h"
 #include "wal/wal.h"
@@ -98,56 +99,13 @@ int wal_failed(struct wal *wal, const char *what)
 			 wal->path, what, strerror(errno));
 }
 
-/* Write everything, or return -1. */
-static int write_all(int fd, const uint8_t *bytes, size_t size, off_t offset)
-{
-	ssize_t n;
-
-	while (size) {
-		n = pwrite(fd, bytes, size, offset);
-		if (n < 0)
-			return -1;
-		if (!n) {
-			errno = ENOSPC;
-			return -1;
-		}
-		bytes += n;
-		size -= n;
-		offset += n;
-	}
-	return 0;
-}
-
-static int close_file(int *fd)
-{
-	int result = 0;
-
-	if (*fd >= 0)
-		result = close(*fd);
-	*fd = -1;
-	return result;
-}
-
-static int write_zeros(int fd, uint64_t from, uint64_t to)
-{
-	static const uint8_t zeros[1 << 16];
-	size_t size;
-
-	for (; from < to; from += size) {
-		size = to - from < sizeof(zeros) ? to - from : sizeof(zeros);
-		if (write_all(fd, zeros, size, from))
-			return -1;
-	}
-	return 0;
-}
-
 /* File systems without fallocate() get zeros. */
 static int allot(struct wal *wal, uint64_t size)
 {
 	wal->zeroed = 0;
 	if (!fallocate(wal->spare, 0, 0, size))
 		return 0;
-	if (errno != EOPNOTSUPP || write_zeros(wal->spare, 0, size))
+	if (errno != EOPNOTSUPP || wal_file_zero(wal->spare, 0, size))
 		return -1;
 	wal->zeroed = size;
 	return 0;
@@ -186,7 +144,7 @@ static int make_spare(struct wal *wal, uint64_t size)
 	if (!allot(wal, size))
 		return 0;
 	saved = errno;
-	close_file(&wal->spare);
+	wal_file_close(&wal->spare);
 	unlinkat(wal->directory, "spare", 0);
 	errno = saved;
 	return -1;
@@ -199,36 +157,6 @@ int wal_prepare(struct wal *wal)
 	return wal_wrong(wal,
 			 "%s: no space for the next segment of %" PRIu64 " MiB: %s",
 			 wal->path, wal->size >> 20, strerror(errno));
-}
-
-int wal_zero(struct wal *wal)
-{
-	const bool in_use = wal->fd >= 0 && wal->ahead < wal->size;
-	int *fd = in_use ? &wal->fd : &wal->spare;
-	uint64_t *done = in_use ? &wal->ahead : &wal->zeroed;
-	uint64_t to;
-
-	if (*fd < 0 || wal->plain || wal->failed || *done >= wal->size)
-		return 0;
-	if (in_use && *done < wal->end.offset)
-		*done = wal->end.offset;
-	to = *done + WAL_ZERO_SIZE;
-	if (to > wal->size)
-		to = wal->size;
-	if (write_zeros(*fd, *done, to) || fdatasync(*fd)) {
-		/*
-		 * A file on which a write or sync has failed is not used any
-		 * more. What was acknowledged is on the disk.
-		 */
-		wal_wrong(wal, "%s: cannot fill %s with zeros: %s", wal->path,
-			  in_use ? "the segment in use" : "spare",
-			  strerror(errno));
-		wal->plain = true;
-		close_file(fd);
-		return -1;
-	}
-	*done = to;
-	return in_use || to < wal->size;
 }
 
 static void fill_segment(struct wal *wal, struct wal_segment *header)
@@ -278,7 +206,7 @@ static int name_segment(struct wal *wal, const uint8_t *bytes, size_t size)
 	char name[WAL_NAME_SIZE];
 
 	wal_segment_name(name, wal->end.sequence + 1);
-	if (write_all(wal->spare, bytes, size, 0))
+	if (wal_file_write(wal->spare, bytes, size, 0))
 		return wal_failed(wal, "cannot write the log");
 	if (fdatasync(wal->spare))
 		return wal_failed(wal, "fdatasync of the log failed");
@@ -317,9 +245,9 @@ static int put_durable(struct wal *wal)
 		.lives = htole64(wal->lives),
 	};
 
+	wal->unnoted = false;
 	durable.crc = htole32(wal_durable_crc(wal, &durable));
-	return write_all(wal->durable, (const uint8_t *)&durable,
-			 sizeof(durable), 0);
+	return wal_file_write(wal->durable, &durable, sizeof(durable), 0);
 }
 
 /* After a failure, a torn tail may be hard to tell from damage; no more. */
@@ -328,6 +256,12 @@ static void write_durable(struct wal *wal)
 	wal->unmarked = true;
 	if (put_durable(wal))
 		errno = 0;
+}
+
+void wal_note_end(struct wal *wal)
+{
+	if (wal->unnoted)
+		write_durable(wal);
 }
 
 int wal_mark(struct wal *wal)
@@ -462,6 +396,17 @@ int wal_add(struct wal *wal, const struct record *record)
 	return 0;
 }
 
+/* Most batches are small, and find most of their padding left by the last one. */
+static void pad_batch(struct wal *wal)
+{
+	const bool small = wal->filled < WAL_BLOCK;
+	const uint32_t end = wal_blocks(wal->filled) - (small ? wal->blank : 0);
+
+	if (wal->filled < end)
+		memset(wal->batch + WAL_BLOCK + wal->filled, 0, end - wal->filled);
+	wal->blank = small ? WAL_BLOCK - wal->filled : 0;
+}
+
 /* The CRCs need the segment's salt, so they are computed last. */
 static void seal_batch(struct wal *wal, uint64_t sequence, uint64_t offset,
 		       uint32_t previous_crc)
@@ -478,7 +423,7 @@ static void seal_batch(struct wal *wal, uint64_t sequence, uint64_t offset,
 		record->crc = htole32(wal_crc(wal->seed, at + start,
 					      size - start));
 	}
-	memset(end, 0, wal_blocks(wal->filled) - wal->filled);
+	pad_batch(wal);
 	memset(batch, 0, sizeof(*batch));
 	batch->magic = htole32(WAL_BATCH_MAGIC);
 	batch->length = htole32(wal->filled - sizeof(*batch));
@@ -494,14 +439,23 @@ static void seal_batch(struct wal *wal, uint64_t sequence, uint64_t offset,
 
 static int commit_here(struct wal *wal)
 {
-	uint8_t *batch = wal->batch + WAL_BLOCK;
+	const uint8_t *batch = wal->batch + WAL_BLOCK;
+	const size_t size = wal_blocks(wal->filled);
+	int result;
 
 	seal_batch(wal, wal->end.sequence, wal->end.offset, wal->end.crc);
-	if (write_all(wal->fd, batch, wal_blocks(wal->filled),
-		      wal->end.offset))
-		return wal_failed(wal, "cannot write the log");
-	if (fdatasync(wal->fd))
-		return wal_failed(wal, "fdatasync of the log failed");
+	if (wal->direct) {
+		result = wal_file_put(wal->fd, batch, size, wal->end.offset);
+		if (result < 0)
+			return wal_failed(wal, "cannot write the log");
+		wal->direct = !result;
+	}
+	if (!wal->direct) {
+		if (wal_file_write(wal->fd, batch, size, wal->end.offset))
+			return wal_failed(wal, "cannot write the log");
+		if (fdatasync(wal->fd))
+			return wal_failed(wal, "fdatasync of the log failed");
+	}
 	wal->last = wal->end;
 	return 0;
 }
@@ -511,8 +465,10 @@ static int commit_next(struct wal *wal)
 	struct wal_segment *header = (void *)wal->batch;
 	const uint64_t sequence = wal->end.sequence + 1;
 
+	wal_fill_end(wal);
 	if (wal->spare < 0 && make_spare(wal, wal->size))
 		return wal_failed(wal, "no space for the next segment");
+	wal->direct = wal_file_direct(wal->spare);
 	fill_segment(wal, header);
 	wal->seed = wal_salt_seed(header->salt);
 	seal_batch(wal, sequence, WAL_BLOCK, le32toh(header->crc));
@@ -521,7 +477,7 @@ static int commit_next(struct wal *wal)
 	if (wal->fd < 0)
 		shorten(wal);
 	wal->closed += wal_segment_takes(wal, wal->end.sequence);
-	close_file(&wal->fd);
+	wal_file_close(&wal->fd);
 	wal->fd = wal->spare;
 	wal->ahead = wal->zeroed;
 	wal->spare = -1;
@@ -536,6 +492,7 @@ static int commit_next(struct wal *wal)
 
 int wal_commit(struct wal *wal)
 {
+	const bool turns = wal_turns(wal);
 	const struct wal_batch *batch;
 	int result;
 
@@ -543,7 +500,7 @@ int wal_commit(struct wal *wal)
 		return wal_wrong(wal, "%s: the log failed before", wal->path);
 	if (!wal->filled)
 		return 0;
-	result = wal_turns(wal) ? commit_next(wal) : commit_here(wal);
+	result = turns ? commit_next(wal) : commit_here(wal);
 	if (result)
 		return result;
 	batch = (const void *)(wal->batch + WAL_BLOCK);
@@ -554,7 +511,11 @@ int wal_commit(struct wal *wal)
 	wal->end.lsn = wal->lsn;
 	wal->filled = 0;
 	wal->confirmed = true;
-	write_durable(wal);
+	wal->unnoted = true;
+	wal->unmarked = true;
+	/* Nothing else would tell that the newest segment is missing. */
+	if (turns)
+		write_durable(wal);
 	return 0;
 }
 
@@ -650,8 +611,9 @@ int wal_recover(struct wal *wal, const struct wal_recovery *recovery,
 		if (wal_add(wal, &records[i]))
 			return -1;
 	}
+	wal_note_end(wal);
 	memcpy(wal->identity.cluster, recovery->cluster, PAXOS_CLUSTER_SIZE);
-	close_file(&wal->fd);
+	wal_file_close(&wal->fd);
 	if (wal_commit(wal))
 		return -1;
 	wal->recovery = *recovery;
@@ -662,11 +624,13 @@ int wal_recover(struct wal *wal, const struct wal_recovery *recovery,
 
 void wal_close(struct wal *wal)
 {
+	wal_fill_end(wal);
+	wal_note_end(wal);
 	if (wal->durable >= 0 && !wal->failed && fdatasync(wal->durable))
 		wal->failed = true;
-	close_file(&wal->durable);
-	close_file(&wal->fd);
-	close_file(&wal->spare);
+	wal_file_close(&wal->durable);
+	wal_file_close(&wal->fd);
+	wal_file_close(&wal->spare);
 	free(wal->batch);
 	wal->batch = NULL;
 }

@@ -16,9 +16,10 @@
  * A segment is a struct wal_segment in a block of its own, and batches after
  * it. A batch begins at the start of a block: a struct wal_batch and its
  * records, each a struct wal_record and its value, padded to 8 bytes. All
- * integers are little-endian. A batch is what one PULL brought: one write and
- * one fdatasync. No batch shares a block with another, so a write that a loss
- * of power cut short harms nothing that was acknowledged before.
+ * integers are little-endian. A batch is what one PULL brought: one direct,
+ * synchronous write, or a write and an fdatasync (file.c). No batch shares a
+ * block with another, so a write that a loss of power cut short harms nothing
+ * that was acknowledged before, whether sectors have 512 or 4,096 bytes.
  *
  * Every CRC32C but the header's starts from the segment's random salt: old
  * content of the same blocks does not pass.
@@ -46,6 +47,9 @@
  */
 
 #include <limits.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -57,7 +61,7 @@
 #define WAL_BLOCK		4096
 #define WAL_SEGMENT_SIZE	(16 << 20)	/* of a new one */
 #define WAL_SEGMENT_MAX		(64 << 20)	/* the largest to be read */
-#define WAL_ZERO_SIZE		(256 << 10)	/* of a step of wal_zero() */
+#define WAL_ZERO_SIZE		(256 << 10)	/* of a write of zeros */
 #define WAL_BATCH_MAX		(1 << 20)	/* with its header and padding */
 #define WAL_BATCH_MAGIC		0x48435442	/* "BTCH" */
 #define WAL_NAME_SIZE		32
@@ -99,7 +103,7 @@ struct wal_segment {
 _Static_assert(sizeof(struct wal_segment) == 80, "on disk");
 
 /**
- * struct wal_batch - the header of the records of one fdatasync
+ * struct wal_batch - the header of the records of one write
  * @crc: of what follows in this header
  * @length: bytes of the records
  * @count: of the records
@@ -209,11 +213,10 @@ _Static_assert(sizeof(struct wal_recovery) == 72, "on disk");
  * @end: up to here it was on the disk
  * @lives: rises whenever an agent begins to run here
  *
- * It is rewritten in place after each fdatasync of the log, but synced only
- * when there is time: an older version of it is still true, and a torn one
- * fails its CRC. After a loss of power, however, it may not know the end of the
- * log. If the last batch there is damaged, too, it is taken for one that was
- * torn.
+ * It is rewritten in place with each new segment and by wal_note_end(), but synced
+ * only when there is time: an older version of it is still true, and a torn one
+ * fails its CRC. After a crash, however, it may not know the end of the log. If
+ * the last batch there is damaged, too, it is taken for one that was torn.
  */
 struct wal_durable {
 	__u8 magic[8];
@@ -263,6 +266,36 @@ struct wal_base {
 	uint8_t bytes[WAL_CHECKPOINT_MAX];
 };
 
+/**
+ * struct wal_filler - the thread that fills the spare with zeros
+ * @used: the log's owner calls wal_fill()
+ * @runs: it was started, and not joined yet
+ * @tried: the segment that was in use when it could not be started
+ * @seen: the end of the log at the last call of wal_fill()
+ * @allowed: bytes for its next step; UINT64_MAX: it goes on without a pause
+ * @wake: posted when @allowed or @stop is set
+ * @stop: tells it to end after this step
+ * @ended: it has
+ * @fd, @size: of the spare
+ * @done: bytes that are filled; the thread's own while it @runs
+ * @error: why it failed, until that is reported; likewise
+ */
+struct wal_filler {
+	pthread_t thread;
+	bool used;
+	bool runs;
+	uint64_t tried;
+	uint64_t seen;
+	_Atomic uint64_t allowed;
+	sem_t wake;
+	atomic_bool stop;
+	atomic_bool ended;
+	int fd;
+	uint64_t size;
+	uint64_t done;
+	int error;
+};
+
 struct wal_index;
 
 /**
@@ -286,18 +319,22 @@ struct wal_index;
  * @replays: the log is read again, with @floor, @base and @promised known
  * @recovery: the last one, its time 0: there was none
  * @fd: the segment at @end.sequence, if this process created it, or -1
+ * @direct: a batch goes to @fd with wal_file_put()
  * @closed: bytes that the segments before that take on the disk
  * @spare: the file "spare", space for the next segment, or -1
  * @zeroed: bytes of @spare that were written before, so that writes are fast
- * @ahead: the same of @fd
+ * @filler: writes more of them; @spare must stay open while it runs
+ * @ahead: like @zeroed, of @fd
  * @plain: writing zeros has failed, and is not tried again
  * @durable: the file "durable", or -1
- * @unmarked: its last change may be in the cache only
+ * @unnoted: it names an earlier end
+ * @unmarked: the same of what the disk has of it
  * @index: where slots are, for other threads that read the log, or NULL
  * @seed: CRC of the salt of @fd
  * @size: of a new segment
  * @batch: the batch that is being filled, after a block for a segment's header
  * @filled: bytes in it, its header included; 0: no batch has begun
+ * @blank: bytes at the end of its first block that the last batch left zero
  * @count: records in it
  * @born: the first segment that this process created, 0: none yet
  * @full: do not allocate the next segment yet: a deleted one may be reused
@@ -327,18 +364,22 @@ struct wal {
 	struct wal_recovery recovery;
 
 	int fd;
+	bool direct;
 	uint64_t closed;
 	int spare;
 	uint64_t zeroed;
+	struct wal_filler filler;
 	uint64_t ahead;
 	bool plain;
 	int durable;
+	bool unnoted;
 	bool unmarked;
 	struct wal_index *index;
 	uint32_t seed;
 	uint64_t size;
 	uint8_t *batch;
 	uint32_t filled;
+	uint32_t blank;
 	uint32_t count;
 	uint64_t lsn;
 	uint64_t born;
@@ -398,14 +439,25 @@ int wal_recover(struct wal *wal, const struct wal_recovery *recovery,
 /* Allocate space for the next segment, unless that was done. */
 int wal_prepare(struct wal *wal);
 /*
- * Write zeros into what is left of the segment in use, then into that space. The
- * first write to an allocated block costs a commit of the file system's journal,
- * so a batch is on the disk in a fraction of the time if its blocks were written
- * before. Call this when there is nothing else to do; a step takes as long as a
- * large batch. 1: there may be more to fill; 0: there is not; -1: it failed,
- * nothing more is written to that file, and from then on space is only allocated.
+ * Have a thread write zeros into that space (zero.c): a few for each batch, or
+ * if the log is @idle, until the next batch comes. Never waits; call it after each
+ * batch. -1: the thread has failed, its file is not used, and from then on space is
+ * only allocated.
+ */
+int wal_fill(struct wal *wal, bool idle);
+/* End that thread, if it runs. Waits for one of its steps. */
+void wal_fill_end(struct wal *wal);
+/*
+ * Write zeros where that thread does not: into what is left of the segment in
+ * use, and into the spare if it has no thread. Call this when there is nothing
+ * else to do; a step takes as long as a large batch. 1: there may be more to fill;
+ * 0: there is not; -1: it failed, nothing more is written to that file, and from
+ * then on space is only allocated.
  */
 int wal_zero(struct wal *wal);
+bool wal_zero_is_due(const struct wal *wal);
+/* Let "durable" name the end of the log, in the cache. Call this soon after a batch. */
+void wal_note_end(struct wal *wal);
 /*
  * Let "durable" survive a loss of power. Call this when there has been nothing
  * else to do for a while. -1: it may not survive, and nothing else is wrong.
@@ -417,7 +469,7 @@ int wal_mark(struct wal *wal);
 char *wal_cluster_name(char name[WAL_CLUSTER_NAME_SIZE],
 		       const uint8_t cluster[PAXOS_CLUSTER_SIZE]);
 
-/* Shared by wal.c, read.c and trim.c. */
+/* Shared by wal.c, read.c, trim.c and zero.c. */
 __attribute__((format(printf, 2, 3)))
 int wal_wrong(struct wal *wal, const char *format, ...);
 int wal_failed(struct wal *wal, const char *what);

@@ -2,14 +2,20 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/magic.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 #include "disk.h"
 
 #define SECTOR 512
+#define BLOCK 4096
+#define FILES 1024
 
 ssize_t __real_pwrite(int fd, const void *bytes, size_t size, off_t offset);
 int __real_fdatasync(int fd);
@@ -27,6 +33,12 @@ ssize_t __real_pread(int fd, void *bytes, size_t size, off_t offset);
 ssize_t __wrap_pread(int fd, void *bytes, size_t size, off_t offset);
 int __real_unlinkat(int directory, const char *name, int flags);
 int __wrap_unlinkat(int directory, const char *name, int flags);
+ssize_t __wrap_pwritev2(int fd, const struct iovec *parts, int n, off_t offset,
+			int flags);
+int __real_fstatfs(int fd, struct statfs *system);
+int __wrap_fstatfs(int fd, struct statfs *system);
+int __real_fcntl(int fd, int command, ...);
+int __wrap_fcntl(int fd, int command, ...);
 
 /* What a sector held before a write that was not synced. */
 struct before {
@@ -52,6 +64,7 @@ static unsigned int countdown[DISK_CALLS], cut_countdown;
 static int errors[DISK_CALLS];
 static bool is_cut;
 static uint32_t state = 1;
+static ino_t directs[FILES];	/* by descriptor, if it has O_DIRECT */
 
 uint32_t disk_random(uint32_t below)
 {
@@ -205,8 +218,108 @@ static void remember(int fd, off_t offset, size_t size)
 	}
 }
 
+enum disk_kind disk_kind;
+
+int __wrap_fstatfs(int fd, struct statfs *system)
+{
+	const int result = __real_fstatfs(fd, system);
+
+	if (disk_kind)
+		system->f_type = disk_kind == DISK_FUSE ? FUSE_SUPER_MAGIC :
+				 disk_kind == DISK_LARGE_SECTORS ? XFS_SUPER_MAGIC :
+								   EXT4_SUPER_MAGIC;
+	return result;
+}
+
+static bool is_direct(int fd)
+{
+	return disk_kind && fd >= 0 && fd < FILES && directs[fd] &&
+	       directs[fd] == inode_of(fd);
+}
+
+int __wrap_fcntl(int fd, int command, ...)
+{
+	va_list arguments;
+	long argument;
+
+	if (command == F_GETFL)
+		return __real_fcntl(fd, command) | (is_direct(fd) ? O_DIRECT : 0);
+	va_start(arguments, command);
+	argument = va_arg(arguments, long);
+	va_end(arguments);
+	if (!disk_kind || command != F_SETFL || fd < 0 || fd >= FILES)
+		return __real_fcntl(fd, command, argument);
+	if (argument & O_DIRECT && disk_kind == DISK_NO_DIRECT) {
+		errno = EINVAL;
+		return -1;
+	}
+	directs[fd] = argument & O_DIRECT ? inode_of(fd) : 0;
+	return 0;
+}
+
+static bool refuses(int fd, const void *bytes, size_t size, off_t offset)
+{
+	if (!is_direct(fd) || (disk_kind != DISK_LARGE_SECTORS &&
+			       !(((uintptr_t)bytes | size | offset) % BLOCK)))
+		return false;
+	errno = EINVAL;
+	return true;
+}
+
+/* These sectors are on the disk, and no others. */
+static void keep(int fd, off_t offset, size_t size)
+{
+	const ino_t inode = inode_of(fd);
+	struct before **at = &befores, *before;
+
+	while ((before = *at)) {
+		if (before->inode != inode || before->offset < offset ||
+		    before->offset + SECTOR > (off_t)(offset + size)) {
+			at = &before->next;
+			continue;
+		}
+		*at = before->next;
+		close(before->fd);
+		free(before);
+	}
+}
+
+ssize_t __wrap_pwritev2(int fd, const struct iovec *parts, int n, off_t offset,
+			int flags)
+{
+	size_t size = parts->iov_len;
+	ssize_t written;
+	int verdict;
+
+	if (n != 1)
+		abort();
+	if (flags && disk_kind == DISK_NO_DSYNC) {
+		errno = EOPNOTSUPP;
+		return -1;
+	}
+	if (refuses(fd, parts->iov_base, size, offset))
+		return -1;
+	verdict = gate(DISK_PWRITE);
+	if (verdict < 0)
+		return -1;
+	if (verdict == 2)
+		size /= 2;
+	remember(fd, offset, size);
+	written = __real_pwrite(fd, parts->iov_base, size, offset);
+	/* The power went while the disk was at it. */
+	if (verdict == 1) {
+		errno = EIO;
+		return -1;
+	}
+	if (written > 0 && flags & RWF_DSYNC && disk_kind != DISK_FUSE)
+		keep(fd, offset, written);
+	return written;
+}
+
 ssize_t __wrap_pwrite(int fd, const void *bytes, size_t size, off_t offset)
 {
+	if (refuses(fd, bytes, size, offset))
+		return -1;
 	switch (gate(DISK_PWRITE)) {
 	case -1:
 		return -1;

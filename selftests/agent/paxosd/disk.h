@@ -3,17 +3,18 @@
 #define _SELFTESTS_AGENT_DISK_H
 
 /*
- * A disk that fails. pwrite(), pread(), fdatasync(), fsync(), fallocate(),
- * renameat2() and unlinkat() go through here. What was written and not synced is
- * lost, sector by sector and at random, when the power goes or an fdatasync
- * fails; renames and removals likewise until the directory was synced.
+ * A disk that fails. pwrite(), pwritev2(), pread(), fdatasync(), fsync(),
+ * fallocate(), renameat2() and unlinkat() go through here. What was written and not
+ * synced is lost, sector by sector and at random, when the power goes or an
+ * fdatasync fails; renames and removals likewise until the directory was synced.
+ * RWF_DSYNC syncs only what that call writes, as FUA does.
  */
 
 #include <stdbool.h>
 #include <stdint.h>
 
 enum disk_call {
-	DISK_PWRITE,
+	DISK_PWRITE,		/* and pwritev2() */
 	DISK_FDATASYNC,
 	DISK_FSYNC,
 	DISK_FALLOCATE,
@@ -39,6 +40,19 @@ void disk_restart(void);
 uint32_t disk_random(uint32_t below);
 /* As NFS, 9p and Ceph: renameat2() knows no flags. */
 extern bool disk_renames_plainly;
+
+/* What fstatfs() says, and what becomes of O_DIRECT and RWF_DSYNC. */
+enum disk_kind {
+	DISK_AS_IT_IS,
+	DISK_DIRECT,		/* ext4; direct writes must be whole blocks */
+	DISK_NO_DIRECT,		/* ext4 that refuses the flag */
+	DISK_LARGE_SECTORS,	/* XFS that takes it, and refuses the writes */
+	DISK_NO_DSYNC,		/* ext4 that refuses RWF_DSYNC */
+	DISK_FUSE,		/* takes both, and syncs nothing */
+	DISK_KINDS,
+};
+
+extern enum disk_kind disk_kind;
 
 /* A fresh directory, and its end with all that is in it. */
 #define DISK_MEMORY	"/dev/shm"	/* fast, and without O_DIRECT */

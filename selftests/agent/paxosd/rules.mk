@@ -3,7 +3,8 @@
 # agent but its main(). What a test wants to fail is wrapped by the linker.
 AGENT_TESTS := $(patsubst selftests/agent/paxosd/%.c,$(B)/selftests/agent/paxosd/%, \
 	$(wildcard selftests/agent/paxosd/test_*.c))
-AGENT_WRAPS := pwrite pread fdatasync fsync fallocate renameat2 unlinkat getaddrinfo
+AGENT_WRAPS := pwrite pread fdatasync fsync fallocate renameat2 unlinkat getaddrinfo \
+	pwritev2 fstatfs fcntl
 
 $(call safe,selftests/agent/paxosd/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(AGENT_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/paxosd/,disk electorate \
@@ -13,6 +14,8 @@ $(AGENT_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/paxosd/,disk e
 $(B)/selftests/agent/paxosd/test_warnings: AGENT_WRAPS += say_about
 $(B)/selftests/agent/paxosd/test_links: AGENT_WRAPS += group_links heart_listen \
 	log_server_listen
+$(B)/selftests/agent/paxosd/test_wal_fill: AGENT_WRAPS += pthread_create pthread_join \
+	sem_wait
 # These play the kernel and the clock, too.
 $(B)/selftests/agent/paxosd/test_log_server: AGENT_WRAPS += send agent_now
 $(B)/selftests/agent/paxosd/test_log_space: AGENT_WRAPS += group_checkpoint group_space \

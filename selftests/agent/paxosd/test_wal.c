@@ -45,10 +45,12 @@ static void test_one_write_and_one_sync_a_batch(void **state)
 	live(fixture);
 	commit(fixture, 1, 10);
 	must(fixture, wal_prepare(&fixture->wal));
-	disk_fail(DISK_PWRITE, 3, EIO);	/* the log, "durable", and no more */
+	disk_fail(DISK_PWRITE, 2, EIO);
 	disk_fail(DISK_FDATASYNC, 2, EIO);
 	disk_fail(DISK_FSYNC, 1, EIO);
 	commit(fixture, 20, 10);
+	assert_int_equal(pwrite(-1, "", 0, 0), -1);
+	assert_int_equal(errno, EIO);	/* so this was the second */
 	disk_reset(1);
 }
 

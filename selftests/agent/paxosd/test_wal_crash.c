@@ -3,7 +3,7 @@
  * The process dies or the power goes at every call to the disk, again and again
  * over one log. With the power goes, at random, what was not synced. What was
  * acknowledged must be there, in order, and nothing else but the batch that was
- * under way.
+ * under way. Each life finds another kind of file system.
  *
  * usage: test_wal_crash [SEED]: that seed alone, and a line for each life
  */
@@ -61,6 +61,8 @@ static void live(struct crash *crash)
 			return;
 		while (disk_random(2) && wal_zero(wal) > 0)
 			;
+		if (!disk_random(3))
+			wal_note_end(wal);
 	}
 }
 
@@ -93,6 +95,7 @@ static void run(uint32_t seed, bool verbose)
 	unsigned int i;
 
 	disk_reset(seed);
+	disk_kind = DISK_AS_IT_IS;
 	path = disk_directory(DISK_MEMORY);
 	directory = open(path, O_RDONLY | O_DIRECTORY);
 	wal_init(&crash.wal, &records_identity, path, directory);
@@ -102,6 +105,7 @@ static void run(uint32_t seed, bool verbose)
 		wal_init(&crash.wal, &records_identity, path, directory);
 		crash.wal.size = 6 * WAL_BLOCK;
 		read_back(&crash);
+		disk_kind = disk_random(2) ? DISK_DIRECT : disk_random(DISK_KINDS);
 		if (disk_random(4))
 			disk_cut(1 + disk_random(CALLS_MAX));
 		else

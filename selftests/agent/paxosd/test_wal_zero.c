@@ -177,7 +177,7 @@ static void test_write_fails(void **state)
 	struct fixture *fixture = *state;
 
 	must(fixture, wal_prepare(&fixture->wal));
-	disk_fail(DISK_PWRITE, 2, ENOSPC);
+	disk_fail(DISK_PWRITE, 1, ENOSPC);
 	assert_int_equal(wal_zero(&fixture->wal), -1);
 	assert_int_equal(fixture->wal.spare, -1);
 	must(fixture, wal_prepare(&fixture->wal));
