@@ -8,6 +8,7 @@
 /* Size of a GROUP_GET answer. A member takes up to 340 bytes, a consumer 52. */
 #define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 340 + \
 			 PAXOS_NL_CONSUMERS_MAX * 64)
+#define STATUS_SIZE_USUAL(members)	(512 + (members) * 340)
 /* How old a status may be when shown to users without privileges. */
 #define SHOWN_US	10000
 
@@ -398,14 +399,14 @@ static int status_put(struct sk_buff *skb, struct paxos_group *group,
 	       status_take(skb, group) : status_show(skb, group);
 }
 
-int paxos_nl_group_get(struct sk_buff *skb, struct genl_info *info)
+static int status_reply(struct sk_buff *skb, struct genl_info *info, size_t size)
 {
 	struct paxos_group *group = info->user_ptr[0];
 	struct sk_buff *answer;
 	void *header;
 	int err;
 
-	answer = genlmsg_new(STATUS_SIZE, GFP_KERNEL);
+	answer = genlmsg_new(size, GFP_KERNEL);
 	if (!answer)
 		return paxos_no_memory(info);
 	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
@@ -415,11 +416,27 @@ int paxos_nl_group_get(struct sk_buff *skb, struct genl_info *info)
 		nlmsg_free(answer);
 		if (err == -ENOMEM)
 			return paxos_no_memory(info);
-		GENL_SET_ERR_MSG(info, "the group is being deleted");
+		if (err == -ENOENT)
+			GENL_SET_ERR_MSG(info, "the group is being deleted");
 		return err;
 	}
 	genlmsg_end(answer, header);
 	return genlmsg_reply(answer, info);
+}
+
+/*
+ * An agent asks ten times a second, and many kernels zero what they allocate. So
+ * first try a size that is enough unless there are many consumers.
+ */
+int paxos_nl_group_get(struct sk_buff *skb, struct genl_info *info)
+{
+	const struct paxos_group *group = info->user_ptr[0];
+	const struct paxos_config *config = &group->core.config;
+	u64 members = READ_ONCE(config->voters) | READ_ONCE(config->learners);
+	int err;
+
+	err = status_reply(skb, info, STATUS_SIZE_USUAL(hweight64(members)));
+	return err == -EMSGSIZE ? status_reply(skb, info, STATUS_SIZE) : err;
 }
 
 int paxos_nl_group_start(struct netlink_callback *cb)

@@ -95,6 +95,18 @@ what_was_added_before_a_read_is_in_it_wherever() {
 	says 8 sum $((sum + 100))
 }
 
+the_status_has_room_for_all_consumers() {
+	local fd
+	alone 1 7 512
+	for ((fd = 20; fd < 84; fd++)); do
+		consume $fd
+	done
+	# shellcheck disable=SC2016	# expanded there
+	quietly_on 1 bash -ec 'for fd in {20..83}; do echo open 7 1 5000 >&$fd; done'
+	[ "$(quietly_on 1 paxosctl -j status 7 | grep -o '"consumer":' | wc -l)" -eq 64 ]
+	on 1 paxosctl group del 7
+}
+
 # is_written I: its disk knows of all that its kernel does.
 is_written() { [ "$(state "$1" lsn)" = "$(state "$1" durable)" ]; }
 
@@ -437,6 +449,7 @@ run_tests \
 	opening_waits_until_the_group_runs \
 	a_wait_that_is_killed_ends \
 	what_was_added_before_a_read_is_in_it_wherever \
+	the_status_has_room_for_all_consumers \
 	from_now_on_is_from_when_the_group_starts \
 	views_come_with_the_configurations \
 	what_finds_no_memory_takes_the_reserve \
