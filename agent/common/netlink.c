@@ -34,19 +34,19 @@ uint32_t netlink_port(const struct netlink *netlink)
 
 uint64_t netlink_u64(const struct nlattr *attr)
 {
-	return attr && mnl_attr_get_payload_len(attr) >= sizeof(uint64_t) ?
+	return attr && attr->nla_len >= NLA_HDRLEN + sizeof(uint64_t) ?
 		       mnl_attr_get_u64(attr) : 0;
 }
 
 uint32_t netlink_u32(const struct nlattr *attr)
 {
-	return attr && mnl_attr_get_payload_len(attr) >= sizeof(uint32_t) ?
+	return attr && attr->nla_len >= NLA_HDRLEN + sizeof(uint32_t) ?
 		       mnl_attr_get_u32(attr) : 0;
 }
 
 uint8_t netlink_u8(const struct nlattr *attr)
 {
-	return attr && mnl_attr_get_payload_len(attr) >= sizeof(uint8_t) ?
+	return attr && attr->nla_len >= NLA_HDRLEN + sizeof(uint8_t) ?
 		       mnl_attr_get_u8(attr) : 0;
 }
 
@@ -56,9 +56,9 @@ void netlink_parse_nested(const struct nlattr *nest,
 	const struct nlattr *attr;
 
 	memset(attrs, 0, (max + 1) * sizeof(*attrs));
-	mnl_attr_for_each_nested(attr, nest)
-		if (mnl_attr_get_type(attr) <= max)
-			attrs[mnl_attr_get_type(attr)] = attr;
+	netlink_for_each_in(attr, nest, NLA_HDRLEN, nest->nla_len)
+		if (netlink_type(attr) <= max)
+			attrs[netlink_type(attr)] = attr;
 }
 
 void netlink_address(union address *address, const struct nlattr *attr[])
@@ -146,9 +146,9 @@ static int take_message(struct netlink *netlink, const struct nlmsghdr *message,
 		return ending(netlink, message);
 	if (message->nlmsg_type < NLMSG_MIN_TYPE)
 		return 1;
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr))
-		if (mnl_attr_get_type(attr) <= PAXOS_A_MAX)
-			attrs[mnl_attr_get_type(attr)] = attr;
+	netlink_for_each(attr, message)
+		if (netlink_type(attr) <= PAXOS_A_MAX)
+			attrs[netlink_type(attr)] = attr;
 	result = visit ? visit(context, message, attrs) : 0;
 	return result ?: 1;
 }

@@ -7,7 +7,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stddef.h>
 #include <libmnl/libmnl.h>
+#include <linux/genetlink.h>
 #include <linux/paxos.h>
 #include "common/address.h"
 
@@ -57,6 +59,32 @@ int netlink_ask(struct netlink *netlink, netlink_visit visit, void *context);
 int netlink_send(struct netlink *netlink);
 int netlink_receive(struct netlink *netlink, netlink_visit visit,
 		    void *context);
+
+/* @attr if it lies before @end, whole; else NULL. */
+static inline const struct nlattr *netlink_attr_at(const void *attr, const void *end)
+{
+	const struct nlattr *header = attr;
+	const ptrdiff_t left = (const char *)end - (const char *)attr;
+
+	return left >= NLA_HDRLEN && header->nla_len >= NLA_HDRLEN &&
+	       header->nla_len <= left ? header : NULL;
+}
+
+static inline uint16_t netlink_type(const struct nlattr *attr)
+{
+	return attr->nla_type & NLA_TYPE_MASK;
+}
+
+/*
+ * The attributes from byte @first to byte @size of @whole. libmnl's loops call the
+ * library five times for each, and a status has a hundred.
+ */
+#define netlink_for_each_in(attr, whole, first, size)				\
+	for (const char *_at = (const char *)(whole) + (first),			\
+			*_end = (const char *)(whole) + (size);			\
+	     ((attr) = netlink_attr_at(_at, _end)); _at += NLA_ALIGN((attr)->nla_len))
+#define netlink_for_each(attr, message) \
+	netlink_for_each_in(attr, message, NLMSG_LENGTH(GENL_HDRLEN), (message)->nlmsg_len)
 
 /* Sort the attributes of @nest by type; unknown ones are left out. */
 void netlink_parse_nested(const struct nlattr *nest,

@@ -20,11 +20,12 @@
 #include "wal/wal.h"
 
 /*
- * An agent has up to ten threads, so that a slow disk does not make this
+ * An agent has up to eleven threads, so that a slow disk does not make this
  * member look dead:
  *
  *	main	starts the others, then waits for a signal or a failed thread
- *	disk	PULL, write, fdatasync, PULL
+ *	disk	PULL, write, sync, PULL
+ *	zero	writes zeros into the next segment of the log, and ends
  *	heart	sends and receives heartbeats, and drives elections
  *	serve	sends the log to members that are behind
  *	question	asks all members' stores about a key
@@ -75,6 +76,7 @@
  * @failed: an eventfd that tells main that a thread has failed
  * @has_failed: a thread has failed
  * @refuses: it is useless to start again until a person has fixed something
+ * @quiet: nothing has happened in the group for a while: see quiet.h
  * @gap_after: no record is written until a gap follows this slot; 0: none is due
  * @writing_since: when the current write to the disk began, 0: there is none
  * @disk: what the disk thread has done
@@ -123,6 +125,7 @@ struct agent {
 	bool wants;
 	bool refuses;
 	atomic_bool has_failed;
+	atomic_bool quiet;
 	_Atomic uint64_t gap_after;
 	_Atomic uint64_t writing_since;
 	struct metrics_disk disk;

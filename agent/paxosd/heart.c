@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -254,7 +253,7 @@ static int beat(struct heart *heart)
 	}
 	if (agent_forgot(agent, &state))
 		return -1;
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+	for (id = 1; state.doubles && id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (state.doubles & 1ULL << (id - 1))
 			atomic_store(&agent->heard[id], PAXOS_NL_DOUBLE);
 	heard_merge(agent, &state);
@@ -268,6 +267,7 @@ static int beat(struct heart *heart)
 	links_follow(agent, &state, heart->suspected);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);
+	atomic_store(&agent->quiet, quiet_look(&heart->quiet, &state, agent_now()));
 	tell(heart, ~0ULL, ELECTION_BEAT);
 	return 0;
 }
@@ -348,7 +348,7 @@ static void elect(struct heart *heart)
 
 	election_driver_refresh(&heart->driver);
 	suspect(heart, agent_now(), &agents, &hosts, &next);
-	election_driver_step(&heart->driver, agents, hosts, next, &out);
+	election_driver_step(&heart->driver, agents, hosts, next, heart->next, &out);
 	tell(heart, out.ask, ELECTION_ASK);
 	tell(heart, out.grant, ELECTION_GRANT);
 	tell(heart, out.refuse, ELECTION_REFUSE);
@@ -589,13 +589,27 @@ static void reload(struct heart *heart)
 		abort();
 }
 
+/* ms until something is due before the next beat; -1: nothing is. */
+static int patience(struct heart *heart, struct systemd_watchdog *watchdog)
+{
+	const uint64_t suspicion = watch(heart);
+	const uint64_t now = agent_now();
+	const uint64_t sign = systemd_beat(watchdog, now) / NS_PER_US;
+	const uint64_t wait = suspicion < sign ? suspicion : sign;
+
+	if (heart->next <= now || wait > (heart->next - now) / NS_PER_US)
+		return -1;
+	/* Rounded up, or the last millisecond would be spent spinning. */
+	return wait / 1000 + 1;
+}
+
 static void loop(struct heart *heart)
 {
 	struct pollfd events[] = {
 		{ .fd = heart->agent->stop, .events = POLLIN },
 		{ .fd = heart->timer, .events = POLLIN },
 		{ .fd = heart->agent->heart_socket, .events = POLLIN },
-		{ .fd = heart->driver.timer, .events = POLLIN },
+		{ .events = POLLIN },	/* struct election_driver's */
 		{ .fd = heart->agent->leave, .events = POLLIN },
 		{ .events = POLLIN },	/* struct control's */
 		{ .events = POLLIN },	/* struct replacement_driver's */
@@ -604,17 +618,13 @@ static void loop(struct heart *heart)
 		{ .events = POLLIN },	/* struct links' */
 	};
 	struct systemd_watchdog watchdog = { 0 };
-	uint64_t wait, sign;
 	int ms;
 
 	systemd_watch(&watchdog, agent_now());
 	for (;;) {
-		wait = watch(heart);
-		sign = systemd_beat(&watchdog, agent_now()) / NS_PER_US;
-		/* Rounded up, or the last millisecond would be spent spinning. */
-		wait = (wait < sign ? wait : sign) / 1000 + 1;
-		ms = wait < INT_MAX ? (int)wait : -1;
+		ms = patience(heart, &watchdog);
 		report(heart);
+		events[3].fd = election_driver_fd(&heart->driver);
 		events[5].fd = control_wait(&heart->agent->control, agent_now());
 		events[6].fd = replacement_driver_fd(&heart->replacement);
 		events[7].fd = level_driver_fd(&heart->level);

@@ -10,6 +10,7 @@
 #include "keys.h"
 #include "level.h"
 #include "members.h"
+#include "quiet.h"
 #include "recovery/replacement_driver.h"
 #include "sender.h"
 
@@ -37,6 +38,7 @@ struct complaint {
  * @replacement: its part in replacing hosts that lost their memory
  * @level: its part in FeatureLevel
  * @members: who the members are
+ * @quiet: for agent->quiet
  * @senders: which host each of them is
  * @has_second: members that were ever heard on link 2, by 1 << (id - 1)
  * @copy_heard: when a second host was last heard; 0: there is none
@@ -54,6 +56,7 @@ struct heart {
 	uint64_t suspected;
 	struct keys keys;
 	struct members members;
+	struct quiet quiet;
 	struct sender senders[PAXOS_NL_MEMBERS_MAX + 1];
 	int timer;
 	struct election_driver driver;

@@ -140,15 +140,13 @@ static void tell_members(const struct members *members,
 bool members_follow(struct members *members, const struct config *config,
 		    const struct group_state *state)
 {
-	struct members next = {
-		.epoch = state->epoch,
-		.n = state->n_members,
-	};
 	struct config_member *member;
+	struct members next;
 	unsigned int i;
 
 	if (!state->epoch || is_followed(members, state))
 		return false;
+	next = (struct members){ .epoch = state->epoch, .n = state->n_members };
 	for (i = 0; i < state->n_members; i++) {
 		member = &next.list[i];
 		member->id = state->members[i].id;

@@ -125,7 +125,7 @@ uint64_t election_hears(const struct election *election)
 	uint64_t set = bit(election->settings.self);
 	uint8_t id;
 
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+	for_each_member(id, election->kernel.voters)
 		if (election->peers[id].heard)
 			set |= bit(id);
 	return set & ~election->silent_agents & election->kernel.voters;
@@ -141,12 +141,10 @@ static void measure(struct election *election, uint64_t now)
 
 	if (slow >= limit)
 		slow = 0;
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
+	for_each_member(id, heard) {
 		const struct election_peer *peer = &election->peers[id];
 		const uint64_t writing = peer->word.writing * MS;
 
-		if (!(heard & bit(id)))
-			continue;
 		trip = most(trip, peer->trip.ns);
 		/*
 		 * Do not wait for a stalled disk. A busy one first finishes its

@@ -33,6 +33,8 @@ int election_driver_open(struct election_driver *driver, struct agent *agent)
 	const struct election_settings settings = settings_of(&agent->config);
 
 	driver->agent = agent;
+	driver->armed = UINT64_MAX;
+	randombytes_buf(&driver->random, sizeof(driver->random));
 	driver->timer = timerfd_create(CLOCK_MONOTONIC,
 				       TFD_CLOEXEC | TFD_NONBLOCK);
 	if (driver->timer < 0) {
@@ -99,7 +101,7 @@ static void tell_divergence(const struct election_driver *driver,
 	const uint64_t fresh = state->differ & ~was->differ;
 	uint8_t id;
 
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+	for (id = 1; fresh && id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (fresh & 1ULL << (id - 1))
 			say_about(LOG_CRIT,
 				  SAY(.event = SAY_DIVERGED, .peer = id,
@@ -134,7 +136,7 @@ static void tell_forgotten(const struct election_driver *driver,
 			      .peer = driver->agent->config.self),
 			  "group %u: another host with this one's address takes part as member %u, too. It has a copy of this disk: stop it, and delete its StateDirectory",
 			  group, driver->agent->config.self);
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
+	for (id = 1; (lacks || doubles) && id <= PAXOS_NL_MEMBERS_MAX; id++) {
 		if (lacks & 1ULL << (id - 1))
 			say_about(LOG_CRIT, SAY(.event = SAY_FORGOT, .peer = id),
 				  "group %u: the disk of member %u went back in time, so it does not vote again: see its log, and replace it: paxosctl member replace %u NEW ADDRESS",
@@ -167,7 +169,9 @@ void election_driver_look(struct election_driver *driver,
 	tell_divergence(driver, state);
 	tell_forgotten(driver, state);
 	election_kernel(&driver->election, &kernel);
-	driver->state = *state;
+	memcpy(&driver->state, state,
+	       offsetof(struct group_state, members) +
+	       state->n_members * sizeof(state->members[0]));
 	driver->looked = agent_now();
 	driver->urgent = false;
 }
@@ -224,18 +228,24 @@ static void look_again(struct election_driver *driver)
 		election_driver_look(driver, &state);
 }
 
+int election_driver_fd(const struct election_driver *driver)
+{
+	return driver->armed == UINT64_MAX ? -1 : driver->timer;
+}
+
 void election_driver_refresh(struct election_driver *driver)
 {
 	uint64_t times;
 
-	if (read(driver->timer, &times, sizeof(times)) < 0)
+	if (driver->armed == UINT64_MAX ||
+	    read(driver->timer, &times, sizeof(times)) < 0)
 		times = 0;	/* something else has happened */
 	if (driver->urgent ||
 	    (times && agent_now() - driver->looked > NS_PER_MS))
 		look_again(driver);
 }
 
-static void set_timer(const struct election_driver *driver, uint64_t when)
+static void set_timer(struct election_driver *driver, uint64_t when)
 {
 	const struct itimerspec at = {
 		.it_value.tv_sec = when / 1000000000,
@@ -243,6 +253,9 @@ static void set_timer(const struct election_driver *driver, uint64_t when)
 	};
 	const struct itimerspec never = { 0 };
 
+	if (when == UINT64_MAX && driver->armed == UINT64_MAX)
+		return;
+	driver->armed = when;
 	timerfd_settime(driver->timer, TFD_TIMER_ABSTIME,
 			when == UINT64_MAX ? &never : &at, NULL);
 }
@@ -257,15 +270,16 @@ static void tell_left(struct election_driver *driver)
 }
 
 void election_driver_step(struct election_driver *driver, uint64_t agents,
-			  uint64_t hosts, uint64_t next,
+			  uint64_t hosts, uint64_t next, uint64_t beat,
 			  struct election_out *out)
 {
 	struct election *election = &driver->election;
-	uint64_t random;
 
-	randombytes_buf(&random, sizeof(random));
 	election_suspect(election, agents, hosts);
-	election_step(election, agent_now(), random, out);
+	election_step(election, agent_now(), driver->random, out);
+	/* While there is a leader, it is not used. */
+	if (!election->leader)
+		randombytes_buf(&driver->random, sizeof(driver->random));
 	driver->agent->penalty = election->penalty;
 	if (out->resign || out->client || out->campaign) {
 		act(driver, out);
@@ -273,7 +287,9 @@ void election_driver_step(struct election_driver *driver, uint64_t agents,
 	}
 	if (out->left && !driver->told)
 		tell_left(driver);
-	set_timer(driver, out->wake < next ? out->wake : next);
+	if (out->wake < next)
+		next = out->wake;
+	set_timer(driver, next < beat ? next : UINT64_MAX);
 }
 
 void election_driver_leave(struct election_driver *driver)

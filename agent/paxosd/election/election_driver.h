@@ -18,6 +18,8 @@
  * @leader: the one that was last logged, 0: none
  * @renewed: when the configuration last changed
  * @timer: a timerfd; expires when election_driver_step() is due
+ * @armed: when that is, or UINT64_MAX
+ * @random: for the next step
  * @urgent: a word came that needs the kernel's current state
  * @told: agent->left was written
  */
@@ -29,6 +31,8 @@ struct election_driver {
 	uint8_t leader;
 	uint64_t renewed;
 	int timer;
+	uint64_t armed;
+	uint64_t random;
 	bool urgent;
 	bool told;
 };
@@ -46,15 +50,18 @@ void election_driver_hear(struct election_driver *driver,
 /* The election's part of a heartbeat to @heartbeat->to. */
 void election_driver_fill(const struct election_driver *driver, uint8_t kind,
 			  struct heartbeat *heartbeat);
+/* Readable when a step is due; -1: none is before the next beat. */
+int election_driver_fd(const struct election_driver *driver);
 /* Ask the kernel for its state, if there is a reason to. */
 void election_driver_refresh(struct election_driver *driver);
 /*
  * @agents, @hosts: the members whose agent, or whose agent and kernel, are
- * silent; @next: when there will be another. Does what is to be done in the
- * kernel; the caller sends the words that @out asks for.
+ * silent; @next: when there will be another; @beat: when the caller calls again
+ * anyway, with the kernel's state. Does what is to be done in the kernel; the
+ * caller sends the words that @out asks for.
  */
 void election_driver_step(struct election_driver *driver, uint64_t agents,
-			  uint64_t hosts, uint64_t next,
+			  uint64_t hosts, uint64_t next, uint64_t beat,
 			  struct election_out *out);
 /* The agent is to end: hand the lead over, then write to agent->left. */
 void election_driver_leave(struct election_driver *driver);

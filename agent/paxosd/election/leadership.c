@@ -58,9 +58,8 @@ static uint64_t heard_by(const struct election *election, uint8_t id)
 	uint64_t set = own & bit(id) ? bit(self) : 0;
 	uint8_t from;
 
-	for (from = 1; from <= PAXOS_NL_MEMBERS_MAX; from++)
-		if (from != self && own & bit(from) &&
-		    election->peers[from].word.hears & bit(id))
+	for_each_member(from, own)
+		if (from != self && election->peers[from].word.hears & bit(id))
 			set |= bit(from);
 	return set;
 }
@@ -72,8 +71,8 @@ static uint64_t served(const struct election *election, uint64_t set)
 	uint64_t served = 0;
 	uint8_t id;
 
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
-		if (set & bit(id) && election->peers[id].word.leader == self)
+	for_each_member(id, set)
+		if (election->peers[id].word.leader == self)
 			served |= bit(id);
 	return served;
 }
@@ -123,10 +122,10 @@ static uint8_t successor(const struct election *election, bool more)
 	int hears, most_heard = 0;
 	uint8_t id, best = 0;
 
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
+	for_each_member(id, heard) {
 		const struct election_word *word = &election->peers[id].word;
 
-		if (id == election->settings.self || !(heard & bit(id)) ||
+		if (id == election->settings.self ||
 		    election->silent_hosts & bit(id) ||
 		    !(word->flags & ELECTION_ABLE) ||
 		    word->leader != election->settings.self ||

@@ -18,6 +18,11 @@ static inline uint64_t bit(uint8_t id)
 	return 1ULL << (id - 1);
 }
 
+/* Loop over the members of @set, as @id, in rising order. */
+#define for_each_member(id, set)						\
+	for (uint64_t _rest = (set);						\
+	     _rest && ((id) = __builtin_ctzll(_rest) + 1, true); _rest &= _rest - 1)
+
 static inline uint64_t most(uint64_t a, uint64_t b)
 {
 	return a > b ? a : b;

@@ -71,7 +71,7 @@ static void take_member(struct group_state *state, const struct nlattr *nest,
 	    state->n_members == PAXOS_NL_MEMBERS_MAX)
 		return;
 	member = &state->members[state->n_members++];
-	member->id = id;
+	*member = (struct group_member){ .id = id };
 	member->durable = netlink_u64(attr[PAXOS_A_MEMBER_DURABLE]);
 	netlink_address(&member->address, attr);
 	member->up = netlink_u8(attr[PAXOS_A_MEMBER_UP]);
@@ -104,6 +104,7 @@ static void take_consumer(struct group_state *state, const struct nlattr *nest)
 
 	netlink_parse_nested(nest, attr, PAXOS_A_CONSUMER_MAX);
 	applied = netlink_u64(attr[PAXOS_A_CONSUMER_APPLIED]);
+	state->n_consumers++;
 	if (applied < state->applied)
 		state->applied = applied;
 }
@@ -120,11 +121,11 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	memset(state->heard, 0xff, sizeof(state->heard));
 	state->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
 	state->applied = state->commit;
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
-		if (mnl_attr_get_type(attr) == PAXOS_A_MEMBER)
+	netlink_for_each(attr, message) {
+		if (netlink_type(attr) == PAXOS_A_MEMBER)
 			take_member(state, attr,
 				    netlink_u8(attrs[PAXOS_A_SELF]));
-		if (mnl_attr_get_type(attr) == PAXOS_A_CONSUMER)
+		if (netlink_type(attr) == PAXOS_A_CONSUMER)
 			take_consumer(state, attr);
 	}
 	state->instance = netlink_u64(attrs[PAXOS_A_INSTANCE]);
@@ -183,9 +184,18 @@ int group_roaming(struct netlink *netlink, const struct config *config)
 int group_get(struct netlink *netlink, uint32_t group,
 	      struct group_state *state)
 {
-	memset(state, 0, sizeof(*state));
+	int result;
+
+	memset(state, 0, offsetof(struct group_state, members));
 	netlink_begin(netlink, PAXOS_CMD_GROUP_GET, group);
-	return netlink_ask(netlink, take_state, state);
+	/* One message answers this, so it needs no acknowledgement. */
+	result = netlink_send(netlink);
+	if (result)
+		return result;
+	do
+		result = netlink_receive(netlink, take_state, state);
+	while (result == -EAGAIN);
+	return result;
 }
 
 int group_del(struct netlink *netlink, uint32_t group)
@@ -639,8 +649,8 @@ static int take_records(void *context, const struct nlmsghdr *message,
 	int result;
 
 	(void)attrs;	/* there are many of one type */
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
-		if (mnl_attr_get_type(attr) != PAXOS_A_RECORD)
+	netlink_for_each(attr, message) {
+		if (netlink_type(attr) != PAXOS_A_RECORD)
 			continue;
 		result = take_record(context, attr);
 		if (result)

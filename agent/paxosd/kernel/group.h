@@ -63,6 +63,8 @@ struct group_member {
  * @build: the name of that build
  * @agreed: the highest slot at which another member had the same checksum
  * @heard: ms since each member's kernel was heard, UINT32_MAX: never
+ * @n_consumers: kernel subsystems that have the group open
+ * @members: only the first @n_members are set; it must be the last field
  *
  * ATTACH fills in only @instance, @state, @durable and @lsn.
  */
@@ -100,6 +102,7 @@ struct group_state {
 	char build[PAXOS_NL_BUILD_MAX + 1];
 	uint64_t agreed;
 	uint32_t heard[PAXOS_NL_MEMBERS_MAX + 1];
+	unsigned int n_consumers;
 	unsigned int n_members;
 	struct group_member members[PAXOS_NL_MEMBERS_MAX];
 };

@@ -25,6 +25,7 @@
 #include "snapshot/unused_store.h"
 
 #define LOOK_MS		100
+#define QUIET_LOOKS	10	/* in a quiet group, only one of so many is made */
 #define CATCH_UP_NS	10000000000ULL
 #define RETRY_NS	5000000000ULL
 #define TELL_NS		60000000000ULL
@@ -346,6 +347,14 @@ static void answer(struct snapshot *snapshot, uint32_t asked)
 	pthread_mutex_unlock(&shared->lock);
 }
 
+static bool is_quiet(struct agent *agent)
+{
+	struct snapshots *shared = &agent->snapshots;
+
+	return atomic_load(&agent->quiet) && requests(shared) == shared->done &&
+	       !atomic_load(&shared->wanted) && !atomic_load(&shared->fetched);
+}
+
 static void adopt_fetched(struct snapshot *snapshot)
 {
 	struct snapshots *shared = &snapshot->agent->snapshots;
@@ -482,7 +491,8 @@ void *snapshot_run(void *context)
 	snapshot_tidy(agent->state.directory);
 	snapshot_newest(&snapshot, UINT64_MAX, &snapshot.content);
 	awaited_read(agent->state.directory, &snapshot.awaited);
-	while (!snapshot_pauses(&snapshot, LOOK_MS))
-		look(&snapshot);
+	for (unsigned int i = 0; !snapshot_pauses(&snapshot, LOOK_MS); i++)
+		if (!(i % QUIET_LOOKS) || !is_quiet(agent))
+			look(&snapshot);
 	return NULL;
 }
