@@ -99,7 +99,7 @@ the_status_has_room_for_all_consumers() {
 	local fd
 	alone 1 7 512
 	for ((fd = 20; fd < 84; fd++)); do
-		consume $fd
+		consume "$fd"
 	done
 	# shellcheck disable=SC2016	# expanded there
 	quietly_on 1 bash -ec 'for fd in {20..83}; do echo open 7 1 5000 >&$fd; done'
