@@ -142,7 +142,6 @@ static int serve(struct agent *agent)
 		return error;
 	}
 	metrics_batch(&agent->disk, agent_now() - began, bytes);
-	atomic_fetch_add(&agent->snapshots.grown, bytes);
 	return pull(agent);
 }
 

@@ -29,6 +29,7 @@
 #define SNAPSHOT_MAGIC		"paxossnp"
 #define SNAPSHOT_VERSION	1
 #define SNAPSHOT_BYTES_MAX	PAXOS_NL_VALUE_MAX	/* of a block */
+#define SNAPSHOT_LARGE		(64 << 20)	/* takes seconds, or minutes */
 #define SNAPSHOT_NAME_MAX	15
 #define SNAPSHOT_SECTIONS_MAX	64
 #define SNAPSHOT_FILE_SIZE	40	/* of a file's name */

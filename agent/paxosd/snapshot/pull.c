@@ -37,6 +37,8 @@ static int pull_section(const struct snapshot_pull *pull,
 			return 0;
 		if (snapshot_bytes(writer, bytes, length))
 			return -1;
+		if (pull->size && writer->at > atomic_load(pull->size))
+			atomic_store(pull->size, writer->at);
 	}
 }
 

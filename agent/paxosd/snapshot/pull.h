@@ -2,18 +2,21 @@
 #ifndef _PAXOSD_SNAPSHOT_PULL_H
 #define _PAXOSD_SNAPSHOT_PULL_H
 
+#include <stdatomic.h>
 #include "kernel/consumer.h"
 
 /**
  * struct snapshot_pull - where the sections of a snapshot come from
  * @agent: port of the socket that is attached to @group
  * @stop: give up when this file descriptor is readable; -1: never
+ * @size: is raised to the bytes that were written, for other threads; or NULL
  */
 struct snapshot_pull {
 	struct netlink *netlink;
 	uint32_t group;
 	uint32_t agent;
 	int stop;
+	_Atomic uint64_t *size;
 };
 
 /*

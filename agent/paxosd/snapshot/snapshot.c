@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * When a snapshot is taken: when the log has grown by SnapshotAfter since the
- * last one, when it cannot be trimmed before there is one, or when a person or
+ * When a snapshot is taken: when the log has grown enough since the last one
+ * (pace.h), when it cannot be trimmed before there is one, or when a person or
  * another member asks. None is taken while a needed subsystem is missing
  * (subsystem.h); this member then copies the snapshots of others instead.
  */
@@ -18,6 +18,7 @@
 #include "agent.h"
 #include "common/say.h"
 #include "kernel/group.h"
+#include "snapshot/pace.h"
 #include "snapshot/pull.h"
 #include "snapshot/snapshot.h"
 #include "snapshot/store.h"
@@ -153,6 +154,7 @@ static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 		.group = config->group,
 		.agent = port(snapshot),
 		.stop = snapshot->agent->stop,
+		.size = &snapshot->agent->snapshots.size,
 	};
 	struct snapshot_about whole = about;
 
@@ -183,6 +185,7 @@ static void publish(struct snapshot *snapshot)
 		stands |= consumers->list[i].saves;
 	atomic_store(&shared->slot,
 		     lacks ? 0 : snapshot->content.about.slot);
+	atomic_store(&shared->size, snapshot->content.size);
 	atomic_store(&shared->stands, stands);
 	atomic_store(&shared->known, true);
 }
@@ -256,7 +259,6 @@ static int take_begun(struct snapshot *snapshot,
 static int take(struct snapshot *snapshot)
 {
 	struct agent *agent = snapshot->agent;
-	const uint64_t grown = atomic_load(&agent->snapshots.grown);
 	static struct consumer_snapshot begun;	/* too large for a stack */
 	int result;
 
@@ -275,7 +277,6 @@ static int take(struct snapshot *snapshot)
 		return fails(snapshot, "%s", agent->consumer.error);
 	if (result)
 		return result;
-	snapshot->grown = grown;
 	snapshot->failed = 0;
 	snapshot->told = 0;
 	atomic_store(&agent->snapshots.fails, false);
@@ -298,20 +299,20 @@ static bool is_due(const struct snapshot *snapshot)
 {
 	const struct snapshots *shared = &snapshot->agent->snapshots;
 	const uint64_t sought = atomic_load(&shared->sought);
+	const uint64_t slot = snapshot->content.about.slot;
 	bool saves = false, fresh = is_fresh(snapshot, &snapshot->consumers);
 	unsigned int i;
 
 	for (i = 0; i < snapshot->consumers.n; i++)
 		saves |= snapshot->consumers.list[i].saves;
-	fresh |= sought > snapshot->content.about.slot &&
-		 sought <= snapshot->consumers.commit &&
+	fresh |= sought > slot && sought <= snapshot->consumers.commit &&
 		 atomic_load(&shared->stands);
 	return snapshot->consumers.commit &&
 	       (!snapshot->failed ||
 		agent_now() - snapshot->failed >= RETRY_NS) &&
 	       (fresh || atomic_load(&shared->wanted) ||
-		(saves && atomic_load(&shared->grown) - snapshot->grown >=
-			atomic_load(&shared->after)));
+		(saves && snapshot->consumers.commit > slot &&
+		 pace_is_due(snapshot->agent, slot, snapshot->content.size)));
 }
 
 static uint32_t requests(struct snapshots *shared)
@@ -489,6 +490,9 @@ void *snapshot_run(void *context)
 	snapshot.agent = agent;
 	agent_lower_priority("snapshot");
 	snapshot_tidy(agent->state.directory);
+	/* The log must know its room before a large file has been verified. */
+	atomic_store(&agent->snapshots.size,
+		     snapshot_newest_size(agent->state.directory));
 	snapshot_newest(&snapshot, UINT64_MAX, &snapshot.content);
 	awaited_read(agent->state.directory, &snapshot.awaited);
 	for (unsigned int i = 0; !snapshot_pauses(&snapshot, LOOK_MS); i++)

@@ -21,6 +21,7 @@ struct agent;
 /**
  * struct snapshots - what the snapshot thread shares with others
  * @slot: of the newest intact snapshot, 0: there is none
+ * @size: of that snapshot, or of the next one once it is larger
  * @stands: the log must keep what comes after @slot: consumers need it
  * @known: the consumers are known; until then nothing is trimmed
  * @fails: the last attempt to take one failed
@@ -30,7 +31,6 @@ struct agent;
  * @sought: another member asked in vain for one at this slot or later
  * @fetching: the transfer thread is copying one from another member
  * @fetched: it has copied one; the snapshot thread clears this
- * @grown: bytes written to the log in this life of the agent
  * @after: SnapshotAfter
  * @kept: SnapshotsKept
  * @lock: protects what follows
@@ -43,6 +43,7 @@ struct agent;
  */
 struct snapshots {
 	_Atomic uint64_t slot;
+	_Atomic uint64_t size;
 	atomic_bool stands;
 	atomic_bool known;
 	atomic_bool fails;
@@ -52,7 +53,6 @@ struct snapshots {
 	_Atomic uint64_t sought;
 	atomic_bool fetching;
 	atomic_bool fetched;
-	_Atomic uint64_t grown;
 	_Atomic uint64_t after;
 	_Atomic uint32_t kept;
 	pthread_mutex_t lock;
@@ -77,7 +77,6 @@ struct snapshots {
  * @tried: when it was last tried to load a missing one
  * @told_missing: when a failure of that was last logged, 0: it does not fail
  * @damaged: highest slot of a damaged file that was logged
- * @grown: snapshots.grown when the newest was taken
  * @failed: when taking one last failed
  * @told: when that was last logged
  * @unread: when it last failed to give a consumer what it lacks
@@ -99,7 +98,6 @@ struct snapshot {
 	uint64_t tried;
 	uint64_t told_missing;
 	uint64_t damaged;
-	uint64_t grown;
 	uint64_t failed;
 	uint64_t told;
 	uint64_t unread;

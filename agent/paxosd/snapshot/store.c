@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include "snapshot/file.h"
 #include "snapshot/store.h"
@@ -39,6 +40,18 @@ unsigned int snapshot_list(int directory, uint64_t slots[SNAPSHOTS_LISTED])
 	else if (fd >= 0)
 		close(fd);
 	return n;
+}
+
+uint64_t snapshot_newest_size(int directory)
+{
+	uint64_t slots[SNAPSHOTS_LISTED];
+	char name[SNAPSHOT_FILE_SIZE];
+	struct stat status;
+
+	if (!snapshot_list(directory, slots) ||
+	    fstatat(directory, snapshot_file_name(name, slots[0]), &status, 0))
+		return 0;
+	return status.st_size;
 }
 
 bool snapshot_absent(int directory, uint64_t slot)

@@ -11,6 +11,8 @@
 
 /* List the slots of all snapshots, the newest first. Returns how many. */
 unsigned int snapshot_list(int directory, uint64_t slots[SNAPSHOTS_LISTED]);
+/* The size of the newest, whether it is intact or not; 0: there is none. */
+uint64_t snapshot_newest_size(int directory);
 /* Is there certainly no snapshot at @slot? */
 bool snapshot_absent(int directory, uint64_t slot);
 /* Delete all but the newest @kept. */

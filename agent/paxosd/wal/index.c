@@ -145,8 +145,10 @@ static void add_batch(struct wal_index *index, uint64_t sequence,
 		last = &index->stretches[index->n++];
 		last->sequence = sequence;
 		last->offset = offset;
+		last->before = index->bytes;
 	}
 	last->highest = index->highest;
+	last->commit = index->added;
 }
 
 static bool is_new(const struct wal_index *index, uint64_t sequence,
@@ -179,6 +181,7 @@ void wal_index_batch(struct wal_index *index, uint64_t sequence,
 	if (is_new(index, sequence, end)) {
 		part = add_part(index, sequence);
 		add_batch(index, sequence, offset);
+		index->bytes += end - offset;
 		part->end = end;
 		part->highest = index->highest;
 		index->commit = index->added;
@@ -387,6 +390,25 @@ uint64_t wal_index_first(struct wal_index *index)
 	first = index->first;
 	pthread_mutex_unlock(&index->lock);
 	return first;
+}
+
+uint64_t wal_index_since(struct wal_index *index, uint64_t slot)
+{
+	size_t low = 0, high, middle;
+	uint64_t bytes = 0;
+
+	pthread_mutex_lock(&index->lock);
+	for (high = index->n; low < high;) {
+		middle = low + (high - low) / 2;
+		if (index->stretches[middle].commit < slot)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	if (low < index->n)
+		bytes = index->bytes - index->stretches[low].before;
+	pthread_mutex_unlock(&index->lock);
+	return bytes;
 }
 
 uint64_t wal_index_begins(struct wal_index *index, uint8_t *bytes,

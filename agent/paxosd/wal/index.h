@@ -5,7 +5,7 @@
 /*
  * Where in the log the slots' values are, and how much of the log is on the
  * disk: for threads that read the log while another one writes it. Built when
- * the log is read at the start, updated while it is written. 24 bytes for each
+ * the log is read at the start, updated while it is written. 40 bytes for each
  * stretch.
  */
 
@@ -20,11 +20,15 @@
  * @sequence: of the segment
  * @offset: of the first one
  * @highest: slot whose value is in it or anywhere before it
+ * @commit: the highest commit in it or before it
+ * @before: &wal_index.bytes when it began
  */
 struct wal_stretch {
 	uint64_t sequence;
 	uint64_t offset;
 	uint64_t highest;
+	uint64_t commit;
+	uint64_t before;
 };
 
 /**
@@ -63,6 +67,7 @@ struct wal_cut {
  * @lock: protects the fields below; held only briefly
  * @stretches: @n of them, in order
  * @parts: @n_parts segments, the first one is @begin
+ * @bytes: that all batches so far take on the disk, deleted ones included
  * @commit: slots up to here are chosen, according to the log
  * @first: from this slot on the log has all chosen values
  * @base: the checkpoint after which the log begins, @base_length bytes
@@ -80,6 +85,7 @@ struct wal_index {
 	uint64_t begin;
 	struct wal_part *parts;
 	size_t n_parts;
+	uint64_t bytes;
 	uint64_t commit;
 	uint64_t first;
 	uint8_t *base;
@@ -135,6 +141,8 @@ bool wal_index_limit(struct wal_index *index, uint64_t sequence, uint64_t *end,
 		     bool *last);
 uint64_t wal_index_chosen(struct wal_index *index);
 uint64_t wal_index_first(struct wal_index *index);
+/* Bytes of the batches since @slot was chosen, up to a stretch too many. */
+uint64_t wal_index_since(struct wal_index *index, uint64_t slot);
 /*
  * Copy the checkpoint after which the log begins to @bytes, which has room for
  * WAL_CHECKPOINT_MAX. Returns its slot, or 0: the log begins with slot 1.

@@ -10,15 +10,21 @@
  * after their newest snapshot. A newer snapshot is then asked for, and waited
  * for briefly. LogSpace limits what is kept, but never stops the member: if
  * nothing can be deleted, the log grows beyond it, and a warning says so.
+ *
+ * A large store needs a larger log (snapshot/pace.h). It gets that, with a
+ * warning, unless the disk is nearly full.
  */
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include "agent.h"
 #include "common/say.h"
 #include "kernel/group.h"
+#include "snapshot/pace.h"
 #include "wal/log_space.h"
 #include "wal/trim.h"
+#include "warnings.h"
 
 #define LOOK_NS		1000000000ULL
 #define LOOK_MS		1000
@@ -26,6 +32,7 @@
 #define EARLY_NS	(3 * LOOK_NS)	/* at the start, to hear the others */
 #define PATIENT_NS	(10 * LOOK_NS)	/* for a snapshot to make room */
 #define SEGMENT_MIN	(1 << 20)
+#define TIGHT_PERCENT	95		/* of the disk */
 
 uint64_t log_space_segment(uint64_t bound)
 {
@@ -150,7 +157,7 @@ static void look_ahead(struct agent *agent, struct log_space *space,
 
 	space->held = 0;
 	space->goes = 0;
-	if (!least || used <= LOG_SPACE_SOFT(agent->config.log_space) ||
+	if (!least || used <= LOG_SPACE_SOFT(space->bound) ||
 	    !wal_may_cut(wal, UINT64_MAX, used - 1, &cut) || cut.slot <= limit)
 		return;
 	space->held = least;
@@ -162,7 +169,7 @@ static void look_ahead(struct agent *agent, struct log_space *space,
 	say_warning("the log takes %" PRIu64 " %% of LogSpace: at 100 %% slots %" PRIu64
 		    " to %" PRIu64
 		    " will be deleted, and member %u, %s, will need a snapshot to catch up",
-		    used * 100 / agent->config.log_space,
+		    used * 100 / space->bound,
 		    wal_index_first(&agent->index), space->goes, least,
 		    stored(agent, least, &limit) ? at :
 		    "not heard since this agent began");
@@ -173,7 +180,7 @@ static void report(struct agent *agent, const struct log_space *space)
 	const struct group_space state = {
 		.agent = netlink_port(&agent->attached),
 		.used = wal_used(&agent->wal),
-		.bound = agent->config.log_space,
+		.bound = space->bound,
 		.first = wal_index_first(&agent->index),
 		.goes = space->goes,
 		.held = space->held,
@@ -201,10 +208,37 @@ static void ask_for_snapshot(struct agent *agent, uint64_t needed,
 			     cut.slot > needed);
 }
 
+static bool disk_is_tight(void)
+{
+	const struct warning_state disk = warning_state(WARNING_DISK_SPACE);
+
+	return disk.used > disk.limit / 100 * TIGHT_PERCENT;
+}
+
+static uint64_t log_bound(const struct agent *agent)
+{
+	const uint64_t size = atomic_load(&agent->snapshots.size);
+
+	return disk_is_tight() ? agent->config.log_space :
+				 MAX(agent->config.log_space, pace_log_space(size));
+}
+
+static void tell_raised(const struct agent *agent, struct log_space *space)
+{
+	space->raised &= space->bound > agent->config.log_space;
+	if (space->raised || space->bound == agent->config.log_space ||
+	    wal_used(&agent->wal) <= agent->config.log_space)
+		return;
+	space->raised = true;
+	say_warning("the log takes more than LogSpace, and may take %" PRIu64
+		    " MiB for now: see THE LOG'S SPACE in paxosd(8)",
+		    space->bound >> 20);
+}
+
 static int make_room(struct agent *agent, struct log_space *space)
 {
 	const uint64_t needed = snapshot_limit(agent);
-	const uint64_t bound = agent->config.log_space;
+	const uint64_t bound = log_bound(agent);
 	struct wal *wal = &agent->wal;
 	uint64_t next = wal->spare < 0 ? wal->size : 0, limit;
 	struct wal_cut cut;
@@ -226,6 +260,8 @@ static int make_room(struct agent *agent, struct log_space *space)
 		if (trim(agent, &cut))
 			return -1;
 	}
+	space->bound = bound;
+	tell_raised(agent, space);
 	wal->full = wal->spare < 0 && wal_used(wal) + wal->size > bound;
 	if (!wal->full)
 		space->full = 0;
@@ -260,7 +296,8 @@ int log_space_keep(struct agent *agent, struct log_space *space)
 		space->since = now;
 	if (sequence == space->sequence &&
 	    ((!space->held && !space->early &&
-	      !atomic_load(&agent->snapshots.wanted) && !agent->wal.full) ||
+	      !atomic_load(&agent->snapshots.wanted) && !agent->wal.full &&
+	      space->bound == agent->config.log_space) ||
 	     now - space->looked < look_after(agent, space)))
 		return 0;
 	space->early = now - space->since < EARLY_NS;
@@ -283,6 +320,7 @@ bool log_space_exceeds(const struct agent *agent, const struct log_space *space)
 bool log_space_waits(const struct agent *agent, const struct log_space *space)
 {
 	return agent->wal.full && !log_space_exceeds(agent, space) &&
+	       atomic_load(&agent->snapshots.size) < SNAPSHOT_LARGE &&
 	       (atomic_load(&agent->snapshots.wanted) ||
 		!atomic_load(&agent->snapshots.known));
 }

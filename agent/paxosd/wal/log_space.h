@@ -18,6 +18,8 @@ struct agent;
  * @sequence: of the last segment when it was last looked at
  * @looked: when that was
  * @since: when it was first looked at
+ * @bound: LogSpace, or more if the log needs it; 0: no limit
+ * @raised: it was logged that the log takes more than LogSpace for that reason
  * @early: just started: do not report members that were not heard yet
  * @full: since when there is no room for the next segment, 0: there is
  * @forced: something was deleted that a member may lack
@@ -30,6 +32,8 @@ struct log_space {
 	uint64_t sequence;
 	uint64_t looked;
 	uint64_t since;
+	uint64_t bound;
+	bool raised;
 	bool early;
 	uint64_t full;
 	bool forced;
@@ -51,7 +55,7 @@ int log_space_keep(struct agent *agent, struct log_space *space);
 /*
  * The log is full, but can perhaps be trimmed soon: once there is a newer
  * snapshot, or once it is known that nobody needs one. Nothing is written until
- * then.
+ * then, unless the snapshot is large: that wait would cost the host its lease.
  */
 bool log_space_waits(const struct agent *agent, const struct log_space *space);
 /* Waiting did not help, or nothing can go: the log grows beyond LogSpace. */

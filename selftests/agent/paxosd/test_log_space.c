@@ -16,6 +16,7 @@
 #include "disk.h"
 #include "kernel/group.h"
 #include "records.h"
+#include "snapshot/pace.h"
 #include "wal/log_space.h"
 #include "wal/trim.h"
 
@@ -389,6 +390,99 @@ static void test_no_snapshot_is_asked_for_that_nobody_needs(void **state)
 	end();
 }
 
+/* A batch takes whole blocks, however little it holds. */
+static void test_a_snapshot_is_due_by_the_bytes_on_the_disk(void **state)
+{
+	struct fixture *fixture = *state;
+	unsigned int batches;
+
+	begin(fixture, 0, true);
+	atomic_store(&agent.snapshots.after, 1 << 20);
+	for (batches = 0; !pace_is_due(&agent, 0, 0); batches++) {
+		assert_true(batches < (1 << 20) / WAL_BLOCK);
+		put(fixture, PAXOS_NL_RECORD_ACCEPT, ++fixture->slot, 64);
+		put(fixture, PAXOS_NL_RECORD_COMMIT, fixture->slot, 0);
+		must(wal_commit(&agent.wal));
+	}
+	assert_false(pace_is_due(&agent, fixture->slot, 0));
+	end();
+}
+
+static void test_a_restart_does_not_put_a_snapshot_off(void **state)
+{
+	struct fixture *fixture = *state;
+	struct log_space space = { 0 };
+	unsigned int life;
+
+	for (life = 1; life <= 6; life++) {
+		begin(fixture, 0, life % 2);
+		atomic_store(&agent.snapshots.after, 1 << 20);
+		write_slots(fixture, &space, 32, true);	/* 256 KiB */
+		if (life != 4)
+			assert_int_equal(pace_is_due(&agent, 32, 0), life > 4);
+		end();
+	}
+}
+
+/* Take snapshots of @size as the snapshot thread does. Returns their bytes. */
+static uint64_t write_and_save(struct fixture *fixture, uint64_t size,
+			       unsigned int count)
+{
+	struct log_space space = { 0 };
+	uint64_t slot = kernel_commit, saved = 0;
+
+	atomic_store(&agent.snapshots.after, SIZE);
+	atomic_store(&agent.snapshots.size, size);
+	consumers(true, slot);
+	while (count--) {
+		must(log_space_keep(&agent, &space));
+		if (atomic_load(&agent.snapshots.wanted) ||
+		    pace_is_due(&agent, slot, size)) {
+			slot = kernel_commit;
+			saved += size;
+			atomic_store(&agent.snapshots.wanted, false);
+			consumers(true, slot);
+		}
+		write_slots(fixture, &space, 1, true);
+	}
+	return saved;
+}
+
+static void test_snapshots_write_less_than_the_log_at_any_size(void **state)
+{
+	struct fixture *fixture = *state;
+	const unsigned int slots = 1600;
+	uint64_t size, saved;
+
+	begin(fixture, BOUND, true);
+	for (size = BOUND / 2; size <= 4 * BOUND; size *= 2) {
+		saved = write_and_save(fixture, size, slots);
+		assert_in_range(saved, size, slots * wal_blocks(LENGTH));
+		assert_true(fixture->most <= 2 * size + START);
+	}
+	/* The store has shrunk, and LogSpace holds again. */
+	write_and_save(fixture, SIZE, 100);
+	assert_true(wal_used(&agent.wal) <= BOUND);
+	end();
+}
+
+/* Ten seconds are not enough for it, and too much for a lease. */
+static void test_a_large_snapshot_is_not_waited_for(void **state)
+{
+	struct fixture *fixture = *state;
+	struct log_space space = { 0 };
+
+	begin(fixture, BOUND, true);
+	consumers(true, 10);
+	for (must(log_space_keep(&agent, &space));
+	     !log_space_waits(&agent, &space);
+	     must(log_space_keep(&agent, &space)))
+		write_slots(fixture, &space, 1, true);
+	atomic_store(&agent.snapshots.size, SNAPSHOT_LARGE);
+	assert_false(log_space_waits(&agent, &space));
+	end();
+}
+
 #define TEST(function) \
 	cmocka_unit_test_setup_teardown(function, setup, teardown)
 
@@ -403,6 +497,10 @@ int main(void)
 		TEST(test_no_snapshot_stops_nobody),
 		TEST(test_what_is_not_chosen_stops_nobody),
 		TEST(test_no_snapshot_is_asked_for_that_nobody_needs),
+		TEST(test_a_snapshot_is_due_by_the_bytes_on_the_disk),
+		TEST(test_a_restart_does_not_put_a_snapshot_off),
+		TEST(test_snapshots_write_less_than_the_log_at_any_size),
+		TEST(test_a_large_snapshot_is_not_waited_for),
 	};
 
 	return cmocka_run_group_tests_name("space", tests, NULL, NULL);
