@@ -19,7 +19,6 @@
 #include "common/plain_text.h"
 
 #define WINDOW_DEFAULT 1024 /* the kernel's */
-#define LOG_DEFAULT    4096
 #define KEY_RUN	       22
 
 /*
@@ -249,7 +248,7 @@ static int check_group(struct parser *parser)
 {
 	struct config *config = parser->config;
 	uint32_t window = config->window ?: WINDOW_DEFAULT;
-	uint32_t log_size = config->log_size ?: LOG_DEFAULT;
+	uint32_t log_size = config->log_size ?: CONFIG_LOG_SIZE_DEFAULT;
 
 	if (!parser->group_section)
 		return config_wrong(parser, 0, "there is no [Group] section");

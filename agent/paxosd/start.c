@@ -18,6 +18,8 @@
 #include "kernel/group.h"
 #include "members.h"
 #include "recovery/heard.h"
+#include "wal/log_space.h"
+#include "wal/summary.h"
 
 /* The kernel cannot listen at the address of Self. It may come later. */
 static int tell_elsewhere(const struct agent *agent)
@@ -163,7 +165,8 @@ static int restore_records(struct agent *agent, uint64_t *records)
 	int result;
 
 	group_restore_begin(&agent->attached, agent->config.group);
-	result = wal_replay(&agent->wal, restore_record, &restore);
+	result = wal_replay_recent(&agent->wal, log_space_old(agent),
+				   restore_record, &restore);
 	if (result && !restore.result) {
 		say_about(LOG_ERR, agent_wal_fault(agent), "%s",
 			  agent->wal.error);

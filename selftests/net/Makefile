@@ -27,7 +27,7 @@ CFLAGS += -O2 -g -std=gnu11 -D_GNU_SOURCE -Wall -Wextra
 $(OUTPUT)/flood: CFLAGS += -I$(ROOT)/kmod/shim -I$(ROOT)/kmod
 $(OUTPUT)/flood: LDLIBS += -lsodium
 WAL := $(addprefix $(ROOT)/agent/paxosd/wal/,wal.c segment.c read.c format.c index.c trim.c \
-	file.c zero.c)
+	file.c zero.c summary.c)
 $(OUTPUT)/logwrites: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/logwrites: LDLIBS += -lsodium -lisal
 HERALD := $(addprefix $(ROOT)/agent/,common/address.c common/config.c common/config_keys.c \

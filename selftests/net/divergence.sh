@@ -125,7 +125,7 @@ consumers_on_two_hosts() {
 		"$PAXOS_RUN/state-3/$LATER"
 }
 LATER=00000000000000100000.snapshot
-snapshots() { (cd "$PAXOS_RUN/state-3" && printf '%s\n' *.snapshot); }
+snapshots() { (cd "$PAXOS_RUN/state-3" && printf '%s\n' [0-9]*.snapshot); }
 
 one_of_them_is_found_out() {
 	local slot

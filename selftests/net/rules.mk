@@ -28,7 +28,7 @@ $(NET_APPLICATIONS):
 # With the agent's own log, and its own heartbeats.
 $(call fast,selftests/net/logwrites selftests/net/herald): MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(B)/net/logwrites: $(call fast,$(addprefix agent/paxosd/wal/,wal segment read format \
-	index trim file zero))
+	index trim file zero summary))
 $(B)/net/logwrites: NET_LIBS := -lsodium -lisal
 $(B)/net/herald: $(call fast,$(addprefix agent/common/,address config config_keys \
 	config_lines config_names whole_file plain_text) agent/paxosd/election/heartbeat)

@@ -24,6 +24,8 @@
 #include "snapshot/store.h"
 #include "snapshot/subsystem.h"
 #include "snapshot/unused_store.h"
+#include "wal/log_space.h"
+#include "wal/summary.h"
 
 #define LOOK_MS		100
 #define QUIET_LOOKS	10	/* in a quiet group, only one of so many is made */
@@ -455,6 +457,21 @@ static void report(struct snapshot *snapshot)
 	snprintf(snapshot->missing, sizeof(snapshot->missing), "%s", missing);
 }
 
+/* A start still verifies what the kernel and its subsystems will be given. */
+static void summarize(struct snapshot *snapshot)
+{
+	struct agent *agent = snapshot->agent;
+	const uint64_t saved = atomic_load(&agent->snapshots.slot);
+	uint64_t limit = log_space_old(agent);
+
+	if (snapshot->needed.n && saved < limit)
+		limit = saved;
+	if (!atomic_load(&agent->state.lost) && wal_summary_keep(&agent->wal, limit))
+		say_warning("%s/%s: cannot write: %s. The next start will read more of the log",
+			    agent->config.state_directory, WAL_SUMMARY,
+			    strerror(errno));
+}
+
 static void look(struct snapshot *snapshot)
 {
 	struct agent *agent = snapshot->agent;
@@ -480,6 +497,7 @@ static void look(struct snapshot *snapshot)
 	if (is_due(snapshot))
 		take(snapshot);
 	report(snapshot);
+	summarize(snapshot);
 }
 
 void *snapshot_run(void *context)

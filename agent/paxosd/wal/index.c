@@ -55,14 +55,18 @@ static void add_checkpoint(struct wal_index *index, const struct record *record)
 	head->bytes = copy_of(checkpoint + 1, head->length);
 }
 
-void wal_index_value(struct wal_index *index, const void *value,
-		     uint32_t length)
+static bool is_store_entry(const void *value, uint32_t length)
 {
 	static const char magic[] = { 'P', 'X', 'K', 'V' };	/* KV_MAGIC */
 	const uint32_t header = 24;	/* the store ignores shorter values */
 
-	if (!atomic_load(&index->store_used) && length >= header &&
-	    !memcmp(value, magic, sizeof(magic)))
+	return length >= header && !memcmp(value, magic, sizeof(magic));
+}
+
+void wal_index_value(struct wal_index *index, const void *value,
+		     uint32_t length)
+{
+	if (!atomic_load(&index->store_used) && is_store_entry(value, length))
 		atomic_store(&index->store_used, true);
 }
 
@@ -73,6 +77,8 @@ void wal_index_add(struct wal_index *index, const struct record *record)
 	if (record->type == PAXOS_NL_RECORD_ACCEPT) {
 		lift(&index->highest, record->slot);
 		wal_index_value(index, record->value, record->length);
+		if (is_store_entry(record->value, record->length))
+			atomic_store(&index->store_slot, index->highest);
 	}
 	if (record->type == PAXOS_NL_RECORD_COMMIT ||
 	    record->type == PAXOS_NL_RECORD_TRIM)
@@ -201,6 +207,16 @@ void wal_index_batch(struct wal_index *index, uint64_t sequence,
 	pthread_mutex_unlock(&index->lock);
 }
 
+void wal_index_skip(struct wal_index *index, uint64_t sequence,
+		    const struct wal_part *part)
+{
+	lift(&index->highest, part->highest);
+	lift(&index->added, part->commit);
+	index->head = *part;
+	index->head.bytes = part->slot ? copy_of(part->bytes, part->length) : NULL;
+	wal_index_batch(index, sequence, WAL_BLOCK, part->end);
+}
+
 static struct wal_part *part_of(struct wal_index *index, uint64_t sequence)
 {
 	return sequence >= index->begin &&
@@ -221,17 +237,30 @@ void wal_index_cut(struct wal_index *index, uint64_t sequence, uint64_t end)
 	pthread_mutex_unlock(&index->lock);
 }
 
-void wal_index_base(struct wal_index *index, const struct wal_base *base)
+static void follow(struct wal_index *index, const struct wal_base *base)
 {
-	if (!index)
-		return;
-	pthread_mutex_lock(&index->lock);
 	if (base->slot >= index->first)
 		set_base(index, base->slot,
 			 copy_of(base->bytes, base->length), base->length);
 	/* The record of this commit may have been in a segment that is gone. */
 	lift(&index->added, base->slot);
 	lift(&index->commit, base->slot);
+}
+
+void wal_index_follows(struct wal_index *index, const struct wal_base *base)
+{
+	pthread_mutex_lock(&index->lock);
+	follow(index, base);
+	pthread_mutex_unlock(&index->lock);
+}
+
+void wal_index_base(struct wal_index *index, const struct wal_base *base)
+{
+	if (!index)
+		return;
+	pthread_mutex_lock(&index->lock);
+	follow(index, base);
+	index->trimmed = *base;
 	pthread_mutex_unlock(&index->lock);
 }
 
@@ -262,8 +291,9 @@ void wal_index_drop(struct wal_index *index, uint64_t floor,
 {
 	if (!index)
 		return;
-	wal_index_base(index, base);
 	pthread_mutex_lock(&index->lock);
+	follow(index, base);
+	index->trimmed = *base;
 	drop_parts(index, floor);
 	pthread_mutex_unlock(&index->lock);
 }
@@ -331,6 +361,29 @@ bool wal_index_plan(struct wal_index *index, uint64_t limit, uint64_t floor,
 		cut->floor = floor;
 	pthread_mutex_unlock(&index->lock);
 	return cut->floor;
+}
+
+bool wal_index_recent(struct wal_index *index, uint64_t limit,
+		      struct wal_cut *cut)
+{
+	const struct wal_part *part = NULL;
+	size_t n;
+
+	pthread_mutex_lock(&index->lock);
+	if (limit > index->commit)
+		limit = index->commit;
+	for (n = index->n_parts; n && !part;)
+		if (index->parts[--n].bytes && index->parts[n].slot <= limit)
+			part = &index->parts[n];
+	if (!part || part->slot < index->first)
+		n = 0;
+	while (n && !stands_for(index, part->slot, &index->parts[n - 1]))
+		n--;
+	if (n)
+		*cut = (struct wal_cut){ index->begin + n, part->slot,
+					 part->bytes, part->length };
+	pthread_mutex_unlock(&index->lock);
+	return n;
 }
 
 bool wal_index_find(struct wal_index *index, uint64_t slot, uint64_t *sequence,

@@ -64,6 +64,8 @@ struct wal_cut {
 /**
  * struct wal_index - the index of the log
  * @store_used: an entry of the store was seen in this life of the agent
+ * @store_slot: the highest slot for which such an entry was added
+ * @summarized: the summary on the disk covers the segments below this one
  * @lock: protects the fields below; held only briefly
  * @stretches: @n of them, in order
  * @parts: @n_parts segments, the first one is @begin
@@ -71,6 +73,8 @@ struct wal_cut {
  * @commit: slots up to here are chosen, according to the log
  * @first: from this slot on the log has all chosen values
  * @base: the checkpoint after which the log begins, @base_length bytes
+ * @trimmed: stands for the deleted segments; @base may be a later one, if the
+ *           kernel has skipped slots since
  * @highest: the highest slot whose value was added; the writer's
  * @added: the highest commit that was added; the writer's
  * @begun: the slot of a trim that was added, with @trim_length bytes at @trim;
@@ -79,6 +83,8 @@ struct wal_cut {
  */
 struct wal_index {
 	atomic_bool store_used;
+	_Atomic uint64_t store_slot;
+	uint64_t summarized;
 	pthread_mutex_t lock;
 	struct wal_stretch *stretches;
 	size_t n;
@@ -90,6 +96,7 @@ struct wal_index {
 	uint64_t first;
 	uint8_t *base;
 	uint32_t base_length;
+	struct wal_base trimmed;
 
 	uint64_t highest;
 	uint64_t added;
@@ -115,7 +122,12 @@ void wal_index_value(struct wal_index *index, const void *value,
 		     uint32_t length);
 /* The segment ends at @end after all. */
 void wal_index_cut(struct wal_index *index, uint64_t sequence, uint64_t end);
-/* The log begins after @base. */
+/* Add a segment without reading it. It becomes one stretch. */
+void wal_index_skip(struct wal_index *index, uint64_t sequence,
+		    const struct wal_part *part);
+/* The log begins after @base, or later. */
+void wal_index_follows(struct wal_index *index, const struct wal_base *base);
+/* The same, because segments were deleted. */
 void wal_index_base(struct wal_index *index, const struct wal_base *base);
 /* Forget the segments below @floor: the log begins after @base. */
 void wal_index_drop(struct wal_index *index, uint64_t floor,
@@ -129,6 +141,12 @@ bool wal_index_heads(struct wal_index *index);
  */
 bool wal_index_plan(struct wal_index *index, uint64_t limit, uint64_t floor,
 		    struct wal_cut *cut);
+/*
+ * The latest cut up to slot @limit that needs no record: its checkpoint is in a
+ * segment from its floor on. Only the writer may use cut->bytes. False: none.
+ */
+bool wal_index_recent(struct wal_index *index, uint64_t limit,
+		      struct wal_cut *cut);
 
 /*
  * For readers. wal_index_find(): where to start reading for the values of @slot

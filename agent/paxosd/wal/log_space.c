@@ -44,16 +44,12 @@ uint64_t log_space_segment(uint64_t bound)
 }
 
 /*
- * Each segment begins with a checkpoint. But the first segment of a life is
- * begun before the kernel has one, and if LogSpace is new, earlier segments
- * have none either.
+ * Each segment gets a checkpoint, also without LogSpace: a restart begins at one.
+ * The first segment of a life is begun before the kernel has one.
  */
 static bool needs_checkpoint(struct agent *agent)
 {
-	return wal_turns(&agent->wal) ||
-	       (!wal_index_heads(&agent->index) &&
-		wal_used(&agent->wal) >
-			LOG_SPACE_SOFT(agent->config.log_space));
+	return wal_turns(&agent->wal) || !wal_index_heads(&agent->index);
 }
 
 int log_space_begin(struct agent *agent)
@@ -62,13 +58,21 @@ int log_space_begin(struct agent *agent)
 	uint32_t length;
 	uint64_t slot;
 
-	if (!agent->config.log_space || !needs_checkpoint(agent))
+	if (!needs_checkpoint(agent))
 		return 0;
 	/* A segment without one is kept until a later one has a checkpoint. */
 	if (group_checkpoint(&agent->space, agent->config.group, &slot, bytes,
 			     &length) || !slot)
 		return 0;
 	return wal_checkpoint(&agent->wal, slot, bytes, length);
+}
+
+uint64_t log_space_old(struct agent *agent)
+{
+	const uint64_t held = agent->config.log_size ?: CONFIG_LOG_SIZE_DEFAULT;
+	const uint64_t commit = wal_index_chosen(&agent->index);
+
+	return commit > held ? commit - held : 0;
 }
 
 /* The slot up to which @id has the log on its disk; false: not heard yet. */

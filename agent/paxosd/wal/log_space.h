@@ -45,6 +45,8 @@ struct log_space {
 
 /* The size of a segment if the log may take @bound bytes; 0: no limit. */
 uint64_t log_space_segment(uint64_t bound);
+/* Slots up to this one are older than what a kernel holds. Any thread. */
+uint64_t log_space_old(struct agent *agent);
 /* Add a checkpoint to the batch that is being filled, if it needs one. */
 int log_space_begin(struct agent *agent);
 /*

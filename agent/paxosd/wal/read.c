@@ -12,6 +12,7 @@
 #include <unistd.h>
 #include "wal/index.h"
 #include "wal/segment.h"
+#include "wal/summary.h"
 #include "wal/trim.h"
 #include "wal/wal.h"
 
@@ -100,6 +101,7 @@ static enum batch read_batch(struct wal *wal, const struct segment *segment,
 {
 	const uint64_t offset = place->offset;
 	const struct wal_batch *batch = batch_at(segment, offset);
+	struct wal_index *index = wal->replays ? NULL : wal->index;
 	const struct wal_record *disk;
 	const uint8_t *at, *start, *end;
 	struct record record;
@@ -137,7 +139,7 @@ static enum batch read_batch(struct wal *wal, const struct segment *segment,
 			*result = -1;
 			return BATCH_WRONG;
 		}
-		wal_index_add(wal->index, &record);
+		wal_index_add(index, &record);
 		*result = visit ? visit(context, &record) : 0;
 		if (*result)
 			return BATCH_ENOUGH;
@@ -147,7 +149,7 @@ static enum batch read_batch(struct wal *wal, const struct segment *segment,
 	place->offset = wal_blocks(end - segment->bytes);
 	place->crc = le32toh(batch->crc);
 	place->lsn = lsn;
-	wal_index_batch(wal->index, segment->sequence, offset, place->offset);
+	wal_index_batch(index, segment->sequence, offset, place->offset);
 	return BATCH_WHOLE;
 }
 
@@ -290,9 +292,13 @@ static int walk_segments(struct wal *wal, uint64_t lowest, uint64_t highest,
 	return result;
 }
 
-/* Read all segments. @lacks: the highest one that is missing. */
+/*
+ * Read all segments that no summary covers. @lacks: the highest one that is
+ * missing.
+ */
 static int walk(struct wal *wal, uint64_t *lacks)
 {
+	struct wal_summary *summary;
 	uint64_t first, highest;
 	int result;
 
@@ -311,7 +317,12 @@ static int walk(struct wal *wal, uint64_t *lacks)
 	}
 	first = segment_first(wal, highest);
 	*lacks = first - 1;
-	result = walk_segments(wal, first, highest, NULL, NULL);
+	summary = wal_summary_load(wal, first);
+	result = walk_segments(wal, summary ? summary->from : first, highest,
+			       NULL, NULL);
+	if (!result && summary)
+		result = wal_summary_apply(wal, summary);
+	free(summary);
 	if (!result && wal->base.slot)
 		wal_index_base(wal->index, &wal->base);
 	return result;
@@ -416,14 +427,14 @@ static int replay_one(void *context, const struct record *record)
 	return replay->visit ? replay->visit(replay->context, record) : 0;
 }
 
-/* Visit the base, with the lsn of the last record that was deleted. */
-static int replay_base(struct wal *wal, wal_visit visit, void *context)
+/* Visit the base, with the lsn of the last record that it stands for. */
+static int replay_base(struct wal *wal, const struct wal_cut *base,
+		       uint64_t promised, wal_visit visit, void *context)
 {
-	const struct wal_base *base = &wal->base;
 	struct record record = {
 		.type = PAXOS_NL_RECORD_TRIM,
 		.slot = base->slot,
-		.ballot = base->promised,
+		.ballot = promised,
 		.length = base->length,
 		.value = base->bytes,
 	};
@@ -432,7 +443,7 @@ static int replay_base(struct wal *wal, wal_visit visit, void *context)
 
 	if (!base->slot || !visit)
 		return 0;
-	if (!segment_load(wal, &segment, wal->floor) &&
+	if (!segment_load(wal, &segment, base->floor) &&
 	    !segment_check(wal, &segment)) {
 		record.lsn = le64toh(segment.header->lsn);
 		result = visit(context, &record);
@@ -441,9 +452,10 @@ static int replay_base(struct wal *wal, wal_visit visit, void *context)
 	return result;
 }
 
-int wal_replay(struct wal *wal, wal_visit visit, void *context)
+static int replay_from(struct wal *wal, const struct wal_cut *base,
+		       uint64_t promised, wal_visit visit, void *context)
 {
-	struct replay replay = { wal->base.slot, visit, context };
+	struct replay replay = { base->slot, visit, context };
 	const struct wal_place end = wal->end, last = wal->last;
 	const uint64_t instance = wal->instance;
 	const uint64_t incarnation = wal->incarnation;
@@ -452,9 +464,9 @@ int wal_replay(struct wal *wal, wal_visit visit, void *context)
 	wal->replays = true;
 	wal->instance = 0;
 	wal->incarnation = 0;
-	result = replay_base(wal, visit, context);
+	result = replay_base(wal, base, promised, visit, context);
 	if (!result)
-		result = walk_segments(wal, wal->floor, end.sequence,
+		result = walk_segments(wal, base->floor, end.sequence,
 				       replay_one, &replay);
 	wal->replays = false;
 	wal->end = end;
@@ -462,4 +474,23 @@ int wal_replay(struct wal *wal, wal_visit visit, void *context)
 	wal->instance = instance;
 	wal->incarnation = incarnation;
 	return result;
+}
+
+int wal_replay(struct wal *wal, wal_visit visit, void *context)
+{
+	const struct wal_base *base = &wal->base;
+	const struct wal_cut cut = { wal->floor, base->slot, base->bytes,
+				     base->length };
+
+	return replay_from(wal, &cut, base->promised, visit, context);
+}
+
+int wal_replay_recent(struct wal *wal, uint64_t limit, wal_visit visit,
+		      void *context)
+{
+	struct wal_cut cut;
+
+	if (!wal_index_recent(wal->index, limit, &cut) || cut.floor <= wal->floor)
+		return wal_replay(wal, visit, context);
+	return replay_from(wal, &cut, wal->promised, visit, context);
 }

@@ -403,7 +403,7 @@ void wal_init(struct wal *wal, const struct wal_identity *identity,
 /* Create an empty log. 1: there is one of this identity already. */
 int wal_create(struct wal *wal);
 /*
- * Read and verify the whole log. Writes nothing. -ENOENT: there is no log;
+ * Read and verify the log (summary.h). Writes nothing. -ENOENT: there is no log;
  * -ESTALE: it was recovered, and belongs to @recovery.cluster now.
  */
 int wal_open(struct wal *wal);

@@ -16,6 +16,7 @@ $(B)/selftests/agent/paxosd/test_links: AGENT_WRAPS += group_links heart_listen 
 	log_server_listen
 $(B)/selftests/agent/paxosd/test_wal_fill: AGENT_WRAPS += pthread_create pthread_join \
 	sem_wait
+$(B)/selftests/agent/paxosd/test_wal_summary: AGENT_WRAPS += segment_load
 # These play the kernel and the clock, too.
 $(B)/selftests/agent/paxosd/test_log_server: AGENT_WRAPS += send agent_now
 $(B)/selftests/agent/paxosd/test_log_space: AGENT_WRAPS += group_checkpoint group_space \

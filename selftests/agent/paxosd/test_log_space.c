@@ -483,6 +483,26 @@ static void test_a_large_snapshot_is_not_waited_for(void **state)
 	end();
 }
 
+static void test_without_log_space_a_restart_has_a_checkpoint(void **state)
+{
+	struct fixture *fixture = *state;
+	struct log_space space = { 0 };
+	struct wal_cut cut;
+	unsigned int life;
+
+	/* None of them fills a segment. */
+	for (life = 0; life < 10; life++) {
+		begin(fixture, 0, true);
+		write_slots(fixture, &space, 3, true);
+		end();
+	}
+	begin(fixture, 0, true);
+	assert_true(wal_index_recent(&agent.index, UINT64_MAX, &cut));
+	assert_true(cut.slot > 24);
+	assert_int_equal(wal_index_first(&agent.index), 1);
+	end();
+}
+
 #define TEST(function) \
 	cmocka_unit_test_setup_teardown(function, setup, teardown)
 
@@ -501,6 +521,7 @@ int main(void)
 		TEST(test_a_restart_does_not_put_a_snapshot_off),
 		TEST(test_snapshots_write_less_than_the_log_at_any_size),
 		TEST(test_a_large_snapshot_is_not_waited_for),
+		TEST(test_without_log_space_a_restart_has_a_checkpoint),
 	};
 
 	return cmocka_run_group_tests_name("space", tests, NULL, NULL);

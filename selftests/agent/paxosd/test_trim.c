@@ -16,6 +16,7 @@
 #include "disk.h"
 #include "records.h"
 #include "wal/chosen.h"
+#include "wal/summary.h"
 #include "wal/trim.h"
 
 #define SEEDS 60
@@ -44,6 +45,7 @@ struct fixture {
 	struct votes written;
 	uint64_t incarnation;
 	uint64_t cuts;
+	uint64_t recent;	/* a replay may leave out slots up to this one */
 };
 
 static void lift(uint64_t *highest, uint64_t to)
@@ -218,7 +220,7 @@ static void begin(struct fixture *fixture)
 	memset(&found, 0, sizeof(found));
 	open_again(fixture);
 	must(fixture, wal_open(&fixture->wal));
-	must(fixture, wal_replay(&fixture->wal, note, &found));
+	must(fixture, wal_replay_recent(&fixture->wal, fixture->recent, note, &found));
 	assert_true(found.lsn <= fixture->wal.end.lsn);
 	found.lsn = fixture->wal.end.lsn;	/* as START says */
 	check(fixture, &found);
@@ -910,6 +912,9 @@ static void crash(struct fixture *fixture)
 				return;
 		}
 		check_used(wal);
+		fixture->recent = disk_random(2 * fixture->acknowledged.commit + 1);
+		if (!disk_random(4) && wal_summary_keep(wal, fixture->recent))
+			return;
 		if (!disk_random(3) && wal_prepare(wal))
 			return;
 		while (disk_random(2) && wal_zero(wal) > 0)

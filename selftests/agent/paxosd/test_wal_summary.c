@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A start reads the recent part of the log, and knows as much as if it had read
+ * all of it. test_trim.c cuts the power meanwhile.
+ */
+#include <endian.h>
+#include "wal/chosen.h"
+#include "wal/segment.h"
+#include "wal/summary.h"
+#include "wal/trim.h"
+#include "wal_fixture.h"
+
+#define PROMISE	(99 << 8)
+#define RECENT	10	/* slots; a segment holds 4 */
+
+typeof(segment_load) __real_segment_load, __wrap_segment_load;
+
+static struct wal_index index_;		/* too large for a stack */
+static uint64_t slots;
+static unsigned int loads;
+
+int __wrap_segment_load(struct wal *wal, struct segment *segment,
+			uint64_t sequence)
+{
+	loads++;
+	return __real_segment_load(wal, segment, sequence);
+}
+
+static int reopen(struct fixture *fixture)
+{
+	wal_close(&fixture->wal);
+	wal_index_free(&index_);
+	wal_index_init(&index_);
+	begin(fixture);
+	fixture->wal.index = &index_;
+	loads = 0;
+	return wal_open(&fixture->wal) ?: wal_confirm(&fixture->wal, 0);
+}
+
+static void record(struct fixture *fixture, uint8_t type, uint64_t slot,
+		   uint64_t ballot, const char *value)
+{
+	static uint64_t lsn;
+	const struct record added = {
+		.type = type, .lsn = ++lsn, .slot = slot, .ballot = ballot,
+		.value = value, .length = strlen(value),
+	};
+
+	must(fixture, wal_add(&fixture->wal, &added));
+}
+
+static void decide(struct fixture *fixture, unsigned int count, const char *value)
+{
+	struct wal *wal = &fixture->wal;
+
+	while (count--) {
+		record(fixture, PAXOS_NL_RECORD_ACCEPT, ++slots, 257, value);
+		record(fixture, PAXOS_NL_RECORD_COMMIT, slots, 0, "");
+		if (wal_turns(wal))
+			must(fixture, wal_checkpoint(wal, slots, &slots, sizeof(slots)));
+		must(fixture, wal_commit(wal));
+	}
+}
+
+static void age(struct fixture *fixture, unsigned int count)
+{
+	decide(fixture, count, "plain");
+	assert_int_equal(wal_summary_keep(&fixture->wal, slots - RECENT), 0);
+}
+
+static int setup_log(void **state)
+{
+	if (setup(state))
+		return -1;
+	slots = 0;
+	wal_index_init(&index_);
+	create(*state);
+	return reopen(*state) ?: wal_session(&fixture_of(state)->wal, 9, 1);
+}
+
+static int teardown_log(void **state)
+{
+	wal_index_free(&index_);
+	return teardown(state);
+}
+
+/* What a kernel would have after the replay. */
+struct kernel {
+	uint64_t base;
+	uint64_t commit;
+	uint64_t promised;
+};
+
+static int restore(void *context, const struct record *restored)
+{
+	struct kernel *kernel = context;
+
+	if (restored->type == PAXOS_NL_RECORD_TRIM)
+		kernel->base = restored->slot;
+	if (restored->type == PAXOS_NL_RECORD_COMMIT)
+		kernel->commit = restored->slot;
+	if (restored->ballot > kernel->promised)
+		kernel->promised = restored->ballot;
+	return 0;
+}
+
+static void expect_values(struct fixture *fixture, uint64_t first)
+{
+	const struct record *value;
+	struct wal_chosen chosen;
+	int result;
+
+	assert_int_equal(wal_index_first(&index_), first);
+	assert_int_equal(wal_chosen_open(&chosen, &index_, fixture->path,
+					 fixture->directory), 0);
+	for (wal_chosen_seek(&chosen, first); !wal_chosen_done(&chosen);) {
+		result = wal_chosen_peek(&chosen, &value);
+		assert_in_range(result, 0, 1);
+		if (!result)
+			continue;
+		assert_int_equal(value->slot, first++);
+		wal_chosen_take(&chosen);
+	}
+	assert_int_equal(first, slots + 1);
+	wal_chosen_close(&chosen);
+}
+
+static void a_start_reads_as_little_of_an_old_log_as_of_a_young_one(void **state)
+{
+	struct fixture *fixture = *state;
+	struct kernel kernel;
+	unsigned int count;
+
+	record(fixture, PAXOS_NL_RECORD_PROMISE, 0, PROMISE, "");
+	for (count = 40; count <= 640; count *= 4) {
+		age(fixture, count);
+		must(fixture, reopen(fixture));
+		memset(&kernel, 0, sizeof(kernel));
+		must(fixture, wal_replay_recent(&fixture->wal, slots - RECENT,
+						restore, &kernel));
+		assert_in_range(loads, 1, 12);
+		assert_in_range(kernel.base, 1, slots - RECENT);
+		assert_int_equal(kernel.commit, slots);
+		assert_int_equal(kernel.promised, PROMISE);
+		assert_int_equal(fixture->wal.incarnation, 1);
+		expect_values(fixture, 1);
+	}
+}
+
+static void an_old_entry_of_the_store_is_not_forgotten(void **state)
+{
+	struct fixture *fixture = *state;
+	unsigned int life;
+
+	age(fixture, 40);
+	must(fixture, reopen(fixture));
+	assert_false(atomic_load(&index_.store_used));
+	decide(fixture, 1, "PXKV and the rest of a header");
+	for (life = 0; life < 2; life++) {
+		age(fixture, 40);
+		must(fixture, reopen(fixture));
+		assert_true(atomic_load(&index_.store_used));
+	}
+}
+
+static void what_was_not_read_can_be_trimmed_and_stays_so(void **state)
+{
+	struct fixture *fixture = *state;
+	struct wal_cut cut;
+
+	age(fixture, 100);
+	must(fixture, reopen(fixture));
+	assert_true(wal_may_cut(&fixture->wal, 50, 0, &cut));
+	assert_memory_equal(cut.bytes, &cut.slot, sizeof(cut.slot));
+	must(fixture, wal_trim(&fixture->wal, &cut));
+	must(fixture, reopen(fixture));
+	expect_values(fixture, cut.slot + 1);
+	/* Now the record of that trim is in a segment that is not read. */
+	age(fixture, 100);
+	must(fixture, reopen(fixture));
+	assert_int_equal(fixture->wal.floor, cut.floor);
+	assert_int_equal(fixture->wal.base.slot, cut.slot);
+	expect_values(fixture, cut.slot + 1);
+}
+
+static void slots_that_the_kernel_skipped_are_not_offered(void **state)
+{
+	struct fixture *fixture = *state;
+
+	age(fixture, 20);
+	slots = 1000;
+	record(fixture, PAXOS_NL_RECORD_TRIM, slots, 0, "a checkpoint");
+	age(fixture, 40);
+	must(fixture, reopen(fixture));
+	expect_values(fixture, 1001);
+}
+
+static void a_recovery_is_remembered(void **state)
+{
+	struct fixture *fixture = *state;
+	struct wal_recovery recovery = { .time = htole64(4711) };
+
+	memcpy(recovery.cluster, records_identity.cluster, PAXOS_CLUSTER_SIZE);
+	must(fixture, wal_recover(&fixture->wal, &recovery, NULL, 0));
+	age(fixture, 40);
+	must(fixture, reopen(fixture));
+	assert_memory_equal(&fixture->wal.recovery, &recovery, sizeof(recovery));
+}
+
+static void a_summary_that_is_damaged_or_cut_short_is_ignored(void **state)
+{
+	struct fixture *fixture = *state;
+	struct image image;
+	size_t size, i;
+
+	age(fixture, 24);
+	image = take(fixture, WAL_SUMMARY);
+	for (size = image.size, i = 0; i < 2 * size; i++) {
+		image.size = i % 2 ? size : i / 2;
+		image.bytes[i / 2] ^= 1;
+		put(fixture, &image);
+		image.bytes[i / 2] ^= 1;
+		must(fixture, reopen(fixture));
+		assert_int_equal(loads, fixture->wal.end.sequence);
+	}
+	free(image.bytes);
+}
+
+static void the_summary_of_another_log_is_ignored(void **state)
+{
+	struct image image;
+
+	age(*state, 40);
+	image = take(*state, WAL_SUMMARY);
+	teardown_log(state);
+	assert_int_equal(setup_log(state), 0);
+	decide(*state, 40, "others");
+	put(*state, &image);
+	free(image.bytes);
+	must(*state, reopen(*state));
+	assert_int_equal(loads, fixture_of(state)->wal.end.sequence);
+}
+
+static void a_missing_segment_is_still_damage(void **state)
+{
+	age(*state, 40);
+	drop(*state, "0000000004.wal");
+	assert_int_equal(reopen(*state), -1);
+	assert_non_null(strstr(fixture_of(state)->wal.error, "4.wal: damaged"));
+}
+
+static void a_log_that_is_shorter_than_its_summary_is_damaged(void **state)
+{
+	struct fixture *fixture = *state;
+	char name[WAL_NAME_SIZE];
+	struct image image;
+
+	decide(fixture, 40, "plain");
+	image = take(fixture, wal_segment_name(name, fixture->wal.end.sequence));
+	age(fixture, 1);
+	put(fixture, &image);
+	free(image.bytes);
+	drop(fixture, "durable");
+	assert_int_equal(reopen(fixture), -1);
+	assert_true(fixture->wal.damaged);
+}
+
+#define TEST(function) \
+	cmocka_unit_test_setup_teardown(function, setup_log, teardown_log)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(a_start_reads_as_little_of_an_old_log_as_of_a_young_one),
+		TEST(an_old_entry_of_the_store_is_not_forgotten),
+		TEST(what_was_not_read_can_be_trimmed_and_stays_so),
+		TEST(slots_that_the_kernel_skipped_are_not_offered),
+		TEST(a_recovery_is_remembered),
+		TEST(a_summary_that_is_damaged_or_cut_short_is_ignored),
+		TEST(the_summary_of_another_log_is_ignored),
+		TEST(a_missing_segment_is_still_damage),
+		TEST(a_log_that_is_shorter_than_its_summary_is_damaged),
+	};
+
+	return cmocka_run_group_tests_name("summary", tests, NULL, NULL);
+}
