@@ -491,7 +491,6 @@ static int read_file(struct config *config, const struct config *running,
 	config->adaptive = true;
 	config->threshold = CONFIG_THRESHOLD_DEFAULT;
 	config->election = true;
-	config->transfer_rate = CONFIG_TRANSFER_RATE_DEFAULT;
 	config->snapshot_after = CONFIG_SNAPSHOT_AFTER_DEFAULT;
 	config->snapshots_kept = CONFIG_SNAPSHOTS_KEPT_DEFAULT;
 	error[0] = '\0';

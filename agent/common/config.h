@@ -29,7 +29,6 @@
 #define CONFIG_LOG_SIZE_DEFAULT		4096		/* the kernel's */
 #define CONFIG_TRANSFER_RATE_MIN	(1U << 20)	/* bytes a second */
 #define CONFIG_TRANSFER_RATE_MAX	(1U << 30)
-#define CONFIG_TRANSFER_RATE_DEFAULT	(8U << 20)
 
 #define CONFIG_LOG_SPACE_MIN	(16U << 20)	/* bytes */
 #define CONFIG_LOG_SPACE_MAX	(1ULL << 40)
@@ -70,7 +69,7 @@ struct config_member {
  * @timeout_min: TimeoutMin, in ms, never 0
  * @timeout_max: TimeoutMax, in ms, above @timeout_min
  * @election: Election: the agents elect a leader by themselves
- * @transfer_rate: TransferRate, in bytes a second
+ * @transfer_rate: TransferRate, in bytes a second, 0: it follows the load
  * @metrics: Metrics, an absolute path that ends in .prom, or ""
  * @log_space: LogSpace, in bytes, 0: no limit
  * @snapshot_after: SnapshotAfter, in bytes

@@ -279,6 +279,8 @@ static int set_transfer_rate(struct parser *parser, const char *value)
 	uint64_t number;
 	char size[32];
 
+	if (!strcasecmp(value, "auto"))
+		return 0;
 	snprintf(size, sizeof(size), "%.*s", (int)(per - value), value);
 	if ((*per && strcmp(per, "/s")) ||
 	    !config_size(size, CONFIG_TRANSFER_RATE_MAX, &number) ||
@@ -471,7 +473,7 @@ const struct key config_keys[KEYS_MAX] = {
 	{ GROUP, "Memory", set_memory,
 	  "from 1M to 1G with its unit, such as 64M" },
 	{ GROUP, "TransferRate", set_transfer_rate,
-	  "from 1M to 1G a second with its unit, such as 32M" },
+	  "auto, or from 1M to 1G a second with its unit, such as 32M" },
 	{ GROUP, "LogSpace", set_log_space,
 	  "from 16M to 1T with its unit, such as 4G" },
 	{ GROUP, "SnapshotAfter", set_snapshot_after,

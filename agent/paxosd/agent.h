@@ -82,11 +82,13 @@
  * @disk: what the disk thread has done
  * @stored: for each member, 1 + the slot up to which its disk has everything
  *          that is chosen; 0: it was not heard yet
+ * @held: for each member that is catching up from this one, the first slot that
+ *        it needs; else 0
  * @heard: for each member, the highest lsn that it had on its disk, as it said
  * @heard_kept: when the disk thread last looked whether that must be stored
  * @heard_crc: of what it stored
  * @wants: this host got a new id after it lost its memory, and wants to vote
- * @transfer_rate: TransferRate
+ * @transfer_rate: TransferRate, 0: not set
  * @snapshots: what other threads see of the snapshot thread, and ask it for
  * @members: the members, by 1 << (id - 1): first the file's, then the chosen
  *           ones
@@ -133,6 +135,7 @@ struct agent {
 	struct snapshots snapshots;
 	_Atomic uint64_t members;
 	_Atomic uint64_t stored[PAXOS_NL_MEMBERS_MAX + 1];
+	_Atomic uint64_t held[PAXOS_NL_MEMBERS_MAX + 1];
 	_Atomic uint64_t heard[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t heard_kept;
 	uint32_t heard_crc;

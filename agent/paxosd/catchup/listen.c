@@ -18,7 +18,7 @@
 
 /*
  * Segments are small enough for any path: networks that lose larger ones do so
- * without a word.
+ * without a word. The last frame of an answer must not wait for an ACK.
  */
 int log_server_listen(const union address *place, enum link link)
 {
@@ -28,6 +28,7 @@ int log_server_listen(const union address *place, enum link link)
 
 	if (fd >= 0 &&
 	    (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one)) ||
+	     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one)) ||
 	     setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
 			sizeof(segment)) ||
 	     route_listen(fd, place, link) ||

@@ -15,6 +15,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include "agent.h"
@@ -28,14 +29,15 @@
 #define NS_PER_S	1000000000ULL
 #define LOOK_MS		1000	/* is this member behind? */
 #define PATIENT_LOOKS	5	/* before it gives up */
-#define ROOM_MS		20	/* until the kernel has room again */
+#define ROOM_MS		2	/* until the kernel has room again */
+#define ROOM_MAX_MS	20
 #define TELL_NS		(60 * NS_PER_S)
 
 /* Give the values to the kernel; try again until it has room. */
 static enum end hand_over(struct log_client *client)
 {
 	struct netlink *netlink = client->learn.netlink;
-	int error;
+	int error, pause = ROOM_MS;
 
 	for (;;) {
 		error = kernel_learn_send(&client->learn);
@@ -54,8 +56,9 @@ static enum end hand_over(struct log_client *client)
 			return connection_fails(client, "%s", netlink->error);
 		if (error != -EAGAIN && error != -ENOMEM && error != -ENOBUFS)
 			return END_KERNEL;
-		if (client_stops(client, ROOM_MS))
+		if (client_stops(client, pause))
 			return END_STOP;
+		pause = MIN(2 * pause, ROOM_MAX_MS);
 	}
 }
 
@@ -238,7 +241,9 @@ static enum end transfer_from(struct log_client *client,
 {
 	struct agent *agent = client->agent;
 	const uint8_t from = client->learn.from;
-	uint64_t had;
+	/* With so few slots to go, the kernels are sure to hold them. */
+	const uint64_t few = (agent->config.log_size ?: CONFIG_LOG_SIZE_DEFAULT) / 4;
+	uint64_t got = 0, had;
 	enum end end;
 
 	client->learn.agent = state->agent;
@@ -257,20 +262,22 @@ static enum end transfer_from(struct log_client *client,
 		end = take_snapshot(client);
 		state->behind = false;
 	}
-	while (!end && state->behind) {
+	/* Under load, each round brings what was chosen during the one before. */
+	while (!end && (state->behind || got > few)) {
 		had = client->values;
 		end = ask(client, state->commit + 1);
 		if (end ||
 		    kernel_learn_get(&agent->learn, agent->config.group, state))
 			break;
+		got = client->values - had;
+		if (got || !state->behind)
+			continue;
 		/* Its kernel may know slots that never reach its disk. */
-		if (state->behind && client->values == had) {
-			client->failures[from]++;
-			if (choose(client, state) != from)
-				break;
-		}
+		client->failures[from]++;
+		if (choose(client, state) != from)
+			break;
 		/* Everything on its disk has arrived; the rest is too new. */
-		if (state->behind && client_stops(client, LOOK_MS))
+		if (client_stops(client, LOOK_MS))
 			end = END_STOP;
 	}
 	connection_close(client);

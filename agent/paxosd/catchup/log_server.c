@@ -18,6 +18,8 @@
 #include <unistd.h>
 #include "agent.h"
 #include "catchup/frame.h"
+#include "catchup/hold.h"
+#include "catchup/rate.h"
 #include "common/say.h"
 #include "keys.h"
 #include "relay/execute.h"
@@ -26,7 +28,6 @@
 #include "snapshot/store.h"
 #include "wal/chosen.h"
 
-#define NS_PER_MS	1000000ULL
 #define NS_PER_S	1000000000ULL
 #define GUESTS_MAX	8
 #define HELLO_NS	(3 * NS_PER_S)	/* for a client to say who it is */
@@ -82,15 +83,15 @@ struct guest {
 
 /**
  * struct server - the thread's own
- * @budget: bytes that may be sent now; below 0 nothing may
- * @refilled: when @budget last grew
+ * @holds: by member; @holding: one of them is active
  * @told: when a warning was last logged
  */
 struct server {
 	struct agent *agent;
 	struct frame_party party;
-	int64_t budget;
-	uint64_t refilled;
+	struct transfer_budget budget;
+	struct log_hold holds[PAXOS_NL_MEMBERS_MAX + 1];
+	bool holding;
 	uint64_t told;
 	struct guest guests[GUESTS_MAX];
 };
@@ -256,7 +257,7 @@ static void send_trimmed(const struct server *server, struct guest *guest)
 }
 
 /* Send the checkpoint of the slots before this log, if it was trimmed. */
-static void send_snapshot(const struct server *server, struct guest *guest)
+static void send_snapshot(struct server *server, struct guest *guest)
 {
 	uint8_t *payload = frame_payload(guest->out);
 	uint32_t length = 0;
@@ -264,15 +265,18 @@ static void send_snapshot(const struct server *server, struct guest *guest)
 
 	slot = wal_index_begins(&server->agent->index,
 				payload + sizeof(struct frame_slot), &length);
-	if (slot)
-		send_frame(guest, FRAME_SNAPSHOT,
-			   frame_put_snapshot(payload, slot, length));
-	else
+	if (!slot) {
 		send_trimmed(server, guest);
+		return;
+	}
+	send_frame(guest, FRAME_SNAPSHOT,
+		   frame_put_snapshot(payload, slot, length));
+	hold_begin(&server->holds[guest->id], slot);
+	hold_linger(&server->holds[guest->id], 0);
 }
 
 /* Open the newest snapshot, if it is at slot @least or later. */
-static void open_state(const struct server *server, struct guest *guest,
+static void open_state(struct server *server, struct guest *guest,
 		       uint64_t least)
 {
 	const int directory = server->agent->state.directory;
@@ -296,6 +300,7 @@ static void open_state(const struct server *server, struct guest *guest,
 	guest->state_slot = slots[0];
 	guest->state_at = 0;
 	guest->state_size = status.st_size;
+	hold_begin(&server->holds[guest->id], guest->state_slot);
 }
 
 /*
@@ -328,7 +333,7 @@ static void send_part(struct server *server, struct guest *guest)
 	send_frame(guest, FRAME_PART,
 		   frame_put_part(payload, guest->state_slot, guest->state_at,
 				  guest->state_size, n));
-	server->budget -= guest->out_size;
+	server->budget.left -= guest->out_size;
 	guest->state_at += n;
 	if (guest->state_at < guest->state_size)
 		return;
@@ -336,6 +341,7 @@ static void send_part(struct server *server, struct guest *guest)
 	close(guest->state);
 	guest->state = -1;
 	guest->wants = false;
+	hold_linger(&server->holds[guest->id], guest->state_size);
 }
 
 /*
@@ -428,10 +434,13 @@ static enum frame_fault take_ask(struct server *server, struct guest *guest,
 	}
 	guest->wants = true;
 	guest->asks_state = frame->type == FRAME_STATE;
-	if (guest->asks_state)
+	if (guest->asks_state) {
 		open_state(server, guest, slot);
-	else
-		wal_chosen_seek(&guest->chosen, slot);
+		return FRAME_FINE;
+	}
+	wal_chosen_seek(&guest->chosen, slot);
+	if (!wal_chosen_trimmed(&guest->chosen))
+		hold_begin(&server->holds[guest->id], slot - 1);
 	return FRAME_FINE;
 }
 
@@ -505,21 +514,6 @@ static void flush(struct guest *guest)
 	guest->moved = agent_now();
 }
 
-static void refill(struct server *server)
-{
-	const uint64_t rate = atomic_load(&server->agent->transfer_rate);
-	const uint64_t now = agent_now();
-	const uint64_t ms = (now - server->refilled) / NS_PER_MS;
-	const int64_t most = rate / 10;
-
-	if (!ms)
-		return;
-	server->refilled += ms * NS_PER_MS;
-	server->budget += ms < 1000 ? (int64_t)(rate * ms / 1000) : most;
-	if (server->budget > most)
-		server->budget = most;
-}
-
 /* Put as many values into a frame as fit, if there are any. 0 or -1. */
 static int fill_values(struct guest *guest, uint64_t goal)
 {
@@ -575,7 +569,7 @@ static void prepare(struct server *server, struct guest *guest)
 		dismiss(guest);
 		return;
 	}
-	server->budget -= guest->out_size + (guest->chosen.read - before);
+	server->budget.left -= guest->out_size + (guest->chosen.read - before);
 }
 
 /* What to wait for: the guest, or the kernel, which answers by the time-out. */
@@ -597,7 +591,7 @@ static struct pollfd waits_for(const struct guest *guest)
 static bool may_have_more(const struct server *server,
 			  const struct guest *guest)
 {
-	return server->budget > 0 || agent_now() - guest->moved >= SIGN_NS;
+	return server->budget.left > 0 || agent_now() - guest->moved >= SIGN_NS;
 }
 
 static void attend(struct server *server, struct guest *guest, short events)
@@ -640,9 +634,20 @@ static int time_out(const struct server *server)
 			continue;
 		guests = true;
 		if (guest->wants && !guest->out_size)
-			return server->budget > 0 ? 0 : 10;
+			return server->budget.left > 0 ? 0 : 10;
 	}
-	return guests ? 1000 : -1;
+	return guests || server->holding ? 1000 : -1;
+}
+
+static uint64_t connected_members(const struct server *server)
+{
+	uint64_t members = 0;
+	unsigned int i;
+
+	for (i = 0; i < GUESTS_MAX; i++)
+		if (server->guests[i].id)
+			members |= 1ULL << (server->guests[i].id - 1);
+	return members;
 }
 
 /* Each guest that wants something gets one frame in turn. */
@@ -667,10 +672,13 @@ static void loop(struct server *server)
 		}
 		if (events[0].revents)
 			return;
-		refill(server);
+		budget_refill(&server->budget, atomic_load(&agent->transfer_rate),
+			      agent_now(), wal_index_bytes(&agent->index));
 		for (i = 0; i < GUESTS_MAX; i++)
 			if (server->guests[i].fd >= 0)
 				attend(server, &server->guests[i], events[i + 3].revents);
+		server->holding = holds_update(agent, server->holds,
+					       connected_members(server));
 		for (i = 0; i < LINKS; i++)
 			if (events[i + 1].revents)
 				welcome(server, i);
@@ -684,7 +692,8 @@ void *log_server_run(void *context)
 	struct server server = {
 		.agent = agent,
 		.party = { .group = config->group, .self = config->self },
-		.refilled = agent_now(),
+		.budget = { .refilled = agent_now(),
+			    .logged = wal_index_bytes(&agent->index) },
 	};
 	unsigned int i;
 

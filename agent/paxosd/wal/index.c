@@ -445,6 +445,16 @@ uint64_t wal_index_first(struct wal_index *index)
 	return first;
 }
 
+uint64_t wal_index_bytes(struct wal_index *index)
+{
+	uint64_t bytes;
+
+	pthread_mutex_lock(&index->lock);
+	bytes = index->bytes;
+	pthread_mutex_unlock(&index->lock);
+	return bytes;
+}
+
 uint64_t wal_index_since(struct wal_index *index, uint64_t slot)
 {
 	size_t low = 0, high, middle;

@@ -159,6 +159,7 @@ bool wal_index_limit(struct wal_index *index, uint64_t sequence, uint64_t *end,
 		     bool *last);
 uint64_t wal_index_chosen(struct wal_index *index);
 uint64_t wal_index_first(struct wal_index *index);
+uint64_t wal_index_bytes(struct wal_index *index);
 /* Bytes of the batches since @slot was chosen, up to a stretch too many. */
 uint64_t wal_index_since(struct wal_index *index, uint64_t slot);
 /*

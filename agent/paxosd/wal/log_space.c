@@ -11,14 +11,16 @@
  * for briefly. LogSpace limits what is kept, but never stops the member: if
  * nothing can be deleted, the log grows beyond it, and a warning says so.
  *
- * A large store needs a larger log (snapshot/pace.h). It gets that, with a
- * warning, unless the disk is nearly full.
+ * A large store needs a larger log (snapshot/pace.h), and a member that is
+ * catching up may need twice as much again (catchup/hold.h). They get that, with
+ * a warning, unless the disk is nearly full.
  */
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/param.h>
 #include "agent.h"
+#include "catchup/hold.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "snapshot/pace.h"
@@ -219,12 +221,24 @@ static bool disk_is_tight(void)
 	return disk.used > disk.limit / 100 * TIGHT_PERCENT;
 }
 
-static uint64_t log_bound(const struct agent *agent)
+/* Bytes that the next segment will add. A deleted one may have become its space. */
+static uint64_t next_takes(const struct wal *wal)
 {
-	const uint64_t size = atomic_load(&agent->snapshots.size);
+	return wal->spare < 0 ? wal->size : 0;
+}
 
-	return disk_is_tight() ? agent->config.log_space :
-				 MAX(agent->config.log_space, pace_log_space(size));
+/* Delete slots up to @limit, whoever lacks them, to stay within @bound. */
+static int force_room(struct agent *agent, struct log_space *space,
+		      uint64_t limit, uint64_t bound)
+{
+	struct wal *wal = &agent->wal;
+	struct wal_cut cut;
+
+	if (wal_used(wal) + next_takes(wal) <= bound ||
+	    !wal_may_cut(wal, limit, bound - next_takes(wal), &cut))
+		return 0;
+	space->forced = true;
+	return trim(agent, &cut);
 }
 
 static void tell_raised(const struct agent *agent, struct log_space *space)
@@ -242,28 +256,30 @@ static void tell_raised(const struct agent *agent, struct log_space *space)
 static int make_room(struct agent *agent, struct log_space *space)
 {
 	const uint64_t needed = snapshot_limit(agent);
-	const uint64_t bound = log_bound(agent);
+	uint64_t bound = agent->config.log_space, hold = UINT64_MAX, limit;
 	struct wal *wal = &agent->wal;
-	uint64_t next = wal->spare < 0 ? wal->size : 0, limit;
+	const uint64_t next = next_takes(wal);
 	struct wal_cut cut;
 	uint8_t least;
 
+	if (!disk_is_tight()) {
+		bound = MAX(bound, pace_log_space(atomic_load(&agent->snapshots.size)));
+		hold = holds_limit(agent);
+	}
 	limit = all_have(agent, &least);
-	if (limit > needed)
-		limit = needed;
+	limit = MIN(limit, MIN(needed, hold));
 	if (wal_used(wal) + next > LOG_SPACE_SOFT(bound) &&
 	    wal_may_cut(wal, limit, LOG_SPACE_SOFT(bound) - next, &cut) &&
 	    trim(agent, &cut))
 		return -1;
-	/* A deleted segment may already have become its space. */
-	next = wal->spare < 0 ? wal->size : 0;
-	ask_for_snapshot(agent, needed, LOG_SPACE_SOFT(bound) - next);
-	if (wal_used(wal) + next > bound &&
-	    wal_may_cut(wal, needed, bound - next, &cut)) {
-		space->forced = true;
-		if (trim(agent, &cut))
+	ask_for_snapshot(agent, needed, LOG_SPACE_SOFT(bound) - next_takes(wal));
+	if (hold != UINT64_MAX) {
+		if (force_room(agent, space, MIN(needed, hold), bound))
 			return -1;
+		bound *= 2;
 	}
+	if (force_room(agent, space, needed, bound))
+		return -1;
 	space->bound = bound;
 	tell_raised(agent, space);
 	wal->full = wal->spare < 0 && wal_used(wal) + wal->size > bound;

@@ -305,7 +305,7 @@ static void test_bad_values(void **state)
 		  "FeatureLevel must be a number from 0 to 255" },
 		{ { "TransferRate = 0", "TransferRate = 1023K",
 		    "TransferRate = 2G", "TransferRate = 8MB/h" },
-		  "TransferRate must be from 1M to 1G a second with its unit, such as 32M" },
+		  "TransferRate must be auto, or from 1M to 1G a second with its unit, such as 32M" },
 		{ { "PrepareQuorum = 0", "PrepareQuorum = 65",
 		    "PrepareQuorum = all" },
 		  "PrepareQuorum must be a number of voters" },

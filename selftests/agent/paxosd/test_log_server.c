@@ -17,6 +17,8 @@
 #include <unistd.h>
 #include "agent.h"
 #include "catchup/frame.h"
+#include "catchup/hold.h"
+#include "catchup/rate.h"
 #include "disk.h"
 #include "records.h"
 
@@ -251,6 +253,53 @@ static void test_is_heard_while_it_reads(void **state)
 	stop(thread);
 }
 
+static void test_holds_the_log_after_the_snapshot_that_it_sends(void **state)
+{
+	const struct snapshot_about about = { .slot = 77 };
+	struct snapshot_writer writer;
+	static struct asker asker;
+	pthread_t thread;
+
+	(void)state;
+	assert_int_equal(snapshot_create(&writer, agent.state.directory, &about,
+					 "", 0) ?: snapshot_finish(&writer), 0);
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent),
+			 0);
+	greet(&asker);
+	tell(&asker, FRAME_STATE, frame_put_slot(frame_payload(asker.buffer), 1));
+	assert_int_equal(await(&asker).type, FRAME_PART);
+	close(asker.fd);
+	stop(thread);
+	assert_int_equal(holds_limit(&agent), about.slot);
+}
+
+/* Bytes that may be read and sent in a second in which the log grows by @load. */
+static uint64_t allowed(uint64_t rate, uint64_t load)
+{
+	struct transfer_budget budget = { 0 };
+	uint64_t sum = 0, tick;
+
+	for (tick = 1; tick <= 100; tick++) {
+		budget_refill(&budget, rate, tick * NS_PER_S / 100, tick * load / 100);
+		sum += budget.left;
+		budget.left = 0;
+	}
+	return sum;
+}
+
+static void test_the_default_rate_outruns_any_load(void **state)
+{
+	uint64_t load;
+
+	(void)state;
+	/* 8 GiB within three minutes. */
+	assert_true(allowed(0, 0) * 180 > 8ULL << 30);
+	for (load = 1 << 20; load <= 4ULL << 30; load *= 4) {
+		assert_true(allowed(0, load) / 2 > 2 * load);
+		assert_in_range(allowed(8 << 20, load), 7 << 20, 8 << 20);
+	}
+}
+
 #define TEST(function) \
 	cmocka_unit_test_setup_teardown(function, setup, teardown)
 
@@ -259,6 +308,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_ends_and_closes_its_own),
 		TEST(test_is_heard_while_it_reads),
+		TEST(test_holds_the_log_after_the_snapshot_that_it_sends),
+		cmocka_unit_test(test_the_default_rate_outruns_any_load),
 	};
 
 	return cmocka_run_group_tests_name("serve", tests, NULL, NULL);

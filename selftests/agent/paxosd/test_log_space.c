@@ -13,12 +13,14 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 #include "agent.h"
+#include "catchup/hold.h"
 #include "disk.h"
 #include "kernel/group.h"
 #include "records.h"
 #include "snapshot/pace.h"
 #include "wal/log_space.h"
 #include "wal/trim.h"
+#include "warnings.h"
 
 #define BOUND	(LOG_SPACE_SEGMENTS * SIZE)
 #define SIZE	(16 * WAL_BLOCK)	/* of a segment */
@@ -503,6 +505,63 @@ static void test_without_log_space_a_restart_has_a_checkpoint(void **state)
 	end();
 }
 
+/* A new member begins to copy the snapshot at the slot that is returned. */
+static uint64_t begin_copy(struct fixture *fixture, struct log_space *space,
+			   struct log_hold *holds)
+{
+	begin(fixture, BOUND, true);
+	consumers(false, 0);
+	atomic_store(&agent.members, 1 << (AWAY - 1));
+	atomic_store(&agent.stored[AWAY], 1);
+	write_slots(fixture, space, 200, true);
+	hold_begin(&holds[AWAY], kernel_commit);
+	assert_true(holds_update(&agent, holds, 1 << (AWAY - 1)));
+	return kernel_commit;
+}
+
+static void test_the_log_stays_for_a_member_that_copies_a_snapshot(void **state)
+{
+	struct log_hold holds[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };
+	struct fixture *fixture = *state;
+	struct log_space space = { 0 };
+	const uint64_t slot = begin_copy(fixture, &space, holds);
+
+	assert_int_equal(write_slots(fixture, &space, 150, true), 0);
+	/* It hangs up, and verifies its 8 GiB. */
+	hold_linger(&holds[AWAY], 8ULL << 30);
+	now += 300 * 1000000000ULL;
+	assert_true(holds_update(&agent, holds, 0));
+	write_slots(fixture, &space, 30, true);
+	assert_true(wal_used(&agent.wal) > BOUND);
+	assert_true(wal_index_first(&agent.index) <= slot + 1);
+	/* It never comes back. */
+	now += 300 * 1000000000ULL;
+	assert_false(holds_update(&agent, holds, 0));
+	must(log_space_keep(&agent, &space));
+	assert_true(wal_used(&agent.wal) <= BOUND);
+	end();
+}
+
+static void test_a_slow_copy_cannot_fill_the_disk(void **state)
+{
+	struct log_hold holds[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };
+	struct fixture *fixture = *state;
+	struct log_space space = { 0 };
+
+	begin_copy(fixture, &space, holds);
+	assert_int_equal(write_slots(fixture, &space, 600, true), 0);
+	assert_in_range(fixture->most, BOUND + START, 2 * BOUND);
+	assert_true(wal_used(&agent.wal) <= BOUND);
+	end();
+	memset(&space, 0, sizeof(space));
+	warning_measure(WARNING_DISK_SPACE, 960, 1000, false);
+	begin_copy(fixture, &space, holds);
+	write_slots(fixture, &space, 200, true);
+	warning_clear(WARNING_DISK_SPACE);
+	assert_true(fixture->most <= BOUND + START);
+	end();
+}
+
 #define TEST(function) \
 	cmocka_unit_test_setup_teardown(function, setup, teardown)
 
@@ -522,6 +581,8 @@ int main(void)
 		TEST(test_snapshots_write_less_than_the_log_at_any_size),
 		TEST(test_a_large_snapshot_is_not_waited_for),
 		TEST(test_without_log_space_a_restart_has_a_checkpoint),
+		TEST(test_the_log_stays_for_a_member_that_copies_a_snapshot),
+		TEST(test_a_slow_copy_cannot_fill_the_disk),
 	};
 
 	return cmocka_run_group_tests_name("space", tests, NULL, NULL);
