@@ -33,6 +33,7 @@ enum {
 	CONTROL_GROUP_KEYS,
 	CONTROL_WARNINGS,
 	CONTROL_RAM,
+	CONTROL_PROGRESS,
 };
 
 struct control_request {
@@ -195,6 +196,30 @@ struct control_warnings {
 	struct control_warning warnings[CONTROL_WARNINGS_MAX];
 };
 
+#define CONTROL_WORKS_MAX	8
+
+/**
+ * struct control_work - something long that the agent is doing
+ * @name: for programs
+ * @unit: of @done and @total: "bytes" or "slots"
+ * @total: 0: not known; it may grow
+ * @text: all of that, for people
+ */
+struct control_work {
+	char name[24];
+	char unit[8];
+	uint64_t done;
+	uint64_t total;
+	char text[128];
+};
+
+/* The answer to CONTROL_PROGRESS: @n of them. */
+struct control_progress {
+	uint32_t version;
+	uint32_t n;
+	struct control_work works[CONTROL_WORKS_MAX];
+};
+
 /*
  * A question for kv_quorum.c: what does each member hold under a key? It has a
  * socket of its own, and only root and the user that the agent runs as may ask.
@@ -264,6 +289,13 @@ int control_ask_snapshot(uint32_t group, bool take,
  */
 int control_ask_warnings(uint32_t group, unsigned int ms,
 			 struct control_warnings *answer);
+
+/* The same for its long work. After an error, answer->n is 0. */
+int control_ask_progress(uint32_t group, unsigned int ms,
+			 struct control_progress *answer);
+
+/* Has its work on snapshot files got on since the last call? @mark begins as 0. */
+bool control_has_moved(uint32_t group, uint64_t *mark);
 
 /* Ask what all members hold under @key; @take gets one answer at a time. */
 int control_ask_key(uint32_t group, const void *key, size_t length,

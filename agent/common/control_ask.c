@@ -12,6 +12,8 @@
 #include "relay.h"
 #include "wrong.h"
 
+#define MOVED_MS 100	/* for an answer that is asked for again soon */
+
 static int connect_within(uint32_t group, const char *what, unsigned int ms,
 			  char *error, size_t room)
 {
@@ -152,30 +154,76 @@ int control_ask_snapshot(uint32_t group, bool take,
 	return 0;
 }
 
-int control_ask_warnings(uint32_t group, unsigned int ms,
-			 struct control_warnings *answer)
+/* 0: @size bytes have arrived; or -ETIMEDOUT, or -ENOENT. */
+static int ask_within(uint32_t group, uint32_t what, unsigned int ms,
+		      void *answer, size_t size)
 {
 	const struct control_request request = {
 		.version = CONTROL_VERSION,
-		.what = CONTROL_WARNINGS,
+		.what = what,
 	};
-	struct control_warning *warning;
 	char error[128];
 	ssize_t n = -1;
-	uint32_t i;
 	bool late;
 	int fd;
 
 	errno = 0;
 	fd = connect_within(group, CONTROL_AGENT, ms, error, sizeof(error));
 	if (fd >= 0 && send(fd, &request, sizeof(request), MSG_NOSIGNAL) > 0)
-		n = recv(fd, answer, sizeof(*answer), 0);
+		n = recv(fd, answer, size, 0);
 	late = n < 0 && errno == EAGAIN;
 	if (fd >= 0)
 		close(fd);
-	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION ||
-	    answer->n > CONTROL_WARNINGS_MAX)
+	if (n != (ssize_t)size)
 		return late ? -ETIMEDOUT : -ENOENT;
+	return 0;
+}
+
+int control_ask_progress(uint32_t group, unsigned int ms,
+			 struct control_progress *answer)
+{
+	int error = ask_within(group, CONTROL_PROGRESS, ms, answer, sizeof(*answer));
+	struct control_work *work;
+
+	if (!error &&
+	    (answer->version != CONTROL_VERSION || answer->n > CONTROL_WORKS_MAX))
+		error = -ENOENT;
+	if (error)
+		answer->n = 0;
+	for (work = answer->works; work < answer->works + answer->n; work++) {
+		work->name[sizeof(work->name) - 1] = '\0';
+		work->unit[sizeof(work->unit) - 1] = '\0';
+		work->text[sizeof(work->text) - 1] = '\0';
+	}
+	return error;
+}
+
+bool control_has_moved(uint32_t group, uint64_t *mark)
+{
+	const uint64_t before = *mark;
+	struct control_progress answer;
+	uint32_t i;
+
+	if (control_ask_progress(group, MOVED_MS, &answer))
+		return false;
+	for (*mark = 0, i = 0; i < answer.n; i++)
+		if (!strcmp(answer.works[i].unit, "bytes"))
+			*mark += answer.works[i].done;
+	return *mark != before;
+}
+
+int control_ask_warnings(uint32_t group, unsigned int ms,
+			 struct control_warnings *answer)
+{
+	const int error = ask_within(group, CONTROL_WARNINGS, ms, answer,
+				     sizeof(*answer));
+	struct control_warning *warning;
+	uint32_t i;
+
+	if (error)
+		return error;
+	if (answer->version != CONTROL_VERSION || answer->n > CONTROL_WARNINGS_MAX)
+		return -ENOENT;
 	for (i = 0; i < answer->n; i++) {
 		warning = &answer->warnings[i];
 		warning->kind[sizeof(warning->kind) - 1] = '\0';

@@ -119,7 +119,7 @@ groups:
           description: Add RAM, or lower the limit with paxosctl kv limit.
 
       - alert: PaxosDiskFillingUp
-        expr: paxos_warning{kind="disk_space"} == 1
+        expr: paxos_warning{kind="disk_space"} == 1 or paxos_warning{kind="snapshot_space"} == 1
         for: 5m
         labels:
           severity: warning

@@ -4,7 +4,7 @@
 PAXOSCTL_SOURCES := $(wildcard agent/paxosctl/*.c) \
 	kmod/kv/core/entry $(addprefix agent/common/,address config config_keys \
 	config_lines config_names control_ask fence_host json plain_text \
-	standing whole_file) $(LIB)
+	scratch standing whole_file) $(LIB)
 PAXOSCTL_PACKAGES := libmnl libnl-3.0 libnl-genl-3.0 libsodium ncursesw yajl
 PAXOSCTL_CFLAGS = $(shell pkg-config --cflags $(PAXOSCTL_PACKAGES))
 PAXOSCTL_LIBS = $(shell pkg-config --libs $(PAXOSCTL_PACKAGES))

@@ -10,10 +10,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <time.h>
 #include <unistd.h>
 #include "common/control.h"
+#include "common/scratch.h"
 #include "destination.h"
 #include "print.h"
 #include "snapshot.h"
@@ -24,7 +24,7 @@
 
 const struct option_spec snapshot_save_options[] = {
 	OPTION_GROUP,
-	{ "wait", 'w', "TIME", "how long it may take (default: 60s)" },
+	{ "wait", 'w', "TIME", "how long it may take (default: until it stalls for 60s)" },
 	{ "rescue", 0, NULL, "read the kernel: needs neither agent nor disk" },
 	OPTION_END
 };
@@ -42,6 +42,7 @@ static int await(const struct arguments *arguments, uint32_t group,
 {
 	const struct timespec nap = { .tv_nsec = LOOK_EVERY_MS * 1000000 };
 	char error[512];
+	uint64_t mark = 0;
 	uint32_t ticket;
 
 	if (control_ask_snapshot(group, true, answer, error, sizeof(error)))
@@ -51,6 +52,8 @@ static int await(const struct arguments *arguments, uint32_t group,
 			     "only root and the user that paxosd runs as may do this");
 	for (ticket = answer->asked;
 	     !answer->lost && (int32_t)(answer->done - ticket) < 0;) {
+		if (!argument(arguments, "wait") && control_has_moved(group, &mark))
+			wait = WAIT_DEFAULT_MS;
 		if (wait < LOOK_EVERY_MS)
 			return wrong(arguments,
 				     "the agent did not finish in time");
@@ -67,13 +70,13 @@ static int await(const struct arguments *arguments, uint32_t group,
 }
 
 /*
- * Take a snapshot without the agent. It is buffered in memory, because the kernel
+ * Take a snapshot without the agent. It goes to a scratch file, because the kernel
  * does not wait long for a slow reader. Returns the file, or -1 after a complaint.
  */
 static int open_rescued(const struct arguments *arguments, uint32_t group,
 			uint64_t *slot)
 {
-	const int fd = memfd_create("snapshot", 0);
+	const int fd = scratch_open();
 	char command[64];
 	FILE *child;
 	bool told;

@@ -366,6 +366,7 @@ static void print_transfer(const struct group_view *view)
 		print("  transfers from member %" PRIu64 ": slot %" PRIu64
 		      " of %" PRIu64 "\n", view->from.value,
 		      view->commit.value, view->goal.value);
+	progress_print(&view->progress);
 }
 
 void status_print(const struct group_view *view)
@@ -564,6 +565,7 @@ void status_print_json(const struct group_view *view)
 		json_consumer(view, &view->consumers[i]);
 	json_end();
 	warnings_json(&view->warnings);
+	progress_json(&view->progress);
 	json_end();
 }
 
@@ -645,10 +647,13 @@ int run_status(const struct arguments *arguments)
 	} else {
 		result = views_get(kernel, &views);
 	}
-	for (i = 0; !result && i < views.n; i++)
+	for (i = 0; !result && i < views.n; i++) {
 		warnings_get(views.views[i].id,
 			     check ? WARNINGS_VERDICT : WARNINGS_GLANCE,
 			     &views.views[i].warnings);
+		progress_get(views.views[i].id, &views.views[i].warnings,
+			     &views.views[i].progress);
+	}
 	result = result ? view_complain(arguments, kernel, group) :
 		 check ? status_check(arguments, &views) : print_views(&views);
 	if (!group)

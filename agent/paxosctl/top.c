@@ -36,6 +36,7 @@ static int look(struct kernel *kernel, uint32_t group,
 	    stats_get(kernel, group, &sample->stats))
 		return -1;
 	warnings_get(group, WARNINGS_GLANCE, &sample->view.warnings);
+	progress_get(group, &sample->view.warnings, &sample->view.progress);
 	return 0;
 }
 

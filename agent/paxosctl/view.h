@@ -8,6 +8,7 @@
 #include "common/standing.h"
 #include "command.h"
 #include "kernel.h"
+#include "progress.h"
 #include "warnings.h"
 
 struct member_view {
@@ -75,6 +76,7 @@ struct group_view {
 	unsigned int n_consumers;
 	struct consumer_view consumers[PAXOS_NL_CONSUMERS_MAX];
 	struct warnings warnings;	/* only after warnings_get() */
+	struct progress progress;	/* only after progress_get() */
 };
 
 struct views {

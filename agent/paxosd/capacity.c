@@ -8,12 +8,14 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/statvfs.h>
+#include <unistd.h>
 #include "agent.h"
 #include "fencing.h"
 #include "kernel/consumer.h"
 #include "kernel/group.h"
 #include "ram.h"
 #include "recovery/configuration.h"
+#include "snapshot/pace.h"
 #include "warnings.h"
 
 #define EVERY_MS 2000
@@ -35,7 +37,7 @@ struct capacity {
 };
 
 /* As df(1) counts: blocks that are reserved for root are not free. */
-static void measure_disk(const struct agent *agent)
+static void measure_disk(struct agent *agent)
 {
 	struct statvfs disk;
 	uint64_t used;
@@ -46,6 +48,9 @@ static void measure_disk(const struct agent *agent)
 	used = disk.f_blocks - disk.f_bfree;
 	warning_measure(WARNING_DISK_SPACE, used * disk.f_frsize,
 			(used + disk.f_bavail) * disk.f_frsize, false);
+	/* A snapshot that is being written has taken some of its room already. */
+	if (disk.f_blocks && faccessat(agent->state.directory, SNAPSHOT_NEW, F_OK, 0))
+		pace_check_room(agent, (uint64_t)disk.f_bavail * disk.f_frsize);
 }
 
 static int measure_space(struct paxos_client *store)

@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include "agent.h"
 #include "keys.h"
+#include "progress.h"
 #include "ram.h"
 #include "warnings.h"
 
@@ -200,6 +201,15 @@ static void answer_ram(struct agent *agent, uint64_t now)
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
+static void answer_progress(struct agent *agent)
+{
+	struct control_progress packet;
+
+	progress_list(&packet);
+	send(agent->control.client, &packet, sizeof(packet),
+	     MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 void control_serve(struct agent *agent, uint64_t now)
 {
 	struct control *control = &agent->control;
@@ -222,6 +232,8 @@ void control_serve(struct agent *agent, uint64_t now)
 			answer_warnings(agent);
 		if (request.what == CONTROL_RAM)
 			answer_ram(agent, now);
+		if (request.what == CONTROL_PROGRESS)
+			answer_progress(agent);
 		if (request.what == CONTROL_SNAPSHOT ||
 		    request.what == CONTROL_SNAPSHOT_TAKE)
 			answer_snapshot(agent,

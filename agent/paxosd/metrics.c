@@ -11,6 +11,7 @@
 #include "common/metrics.h"
 #include "common/say.h"
 #include "metrics.h"
+#include "progress.h"
 
 struct reporter {
 	const struct agent *agent;
@@ -54,10 +55,13 @@ static bool fill(FILE *out, void *context)
 				     config->group);
 	struct nlmsghdr *stats = ask(&reporter->netlink, PAXOS_CMD_STATS_GET,
 				     config->group);
+	struct control_progress progress;
 	struct metrics_sources sources = {
 		.id = config->group,
 		.group = group,
 		.stats = stats,
+		.progress = &progress,
+		.snapshot_size = atomic_load(&reporter->agent->snapshots.size),
 	};
 	char error[256];
 
@@ -65,6 +69,7 @@ static bool fill(FILE *out, void *context)
 		sources.detector = &detector;
 	if (config->durability == PAXOS_NL_DURABILITY_SYNC)
 		sources.disk = &reporter->agent->disk;
+	progress_list(&progress);
 	metrics_print(out, &sources);
 	free(group);
 	free(stats);

@@ -37,6 +37,8 @@ void metrics_batch(struct metrics_disk *disk, uint64_t ns, uint64_t bytes);
  * @stats: answer to STATS_GET
  * @detector: of the agent
  * @disk: NULL with durability in memory
+ * @progress: of long work
+ * @snapshot_size: see &snapshots.size
  */
 struct metrics_sources {
 	uint32_t id;
@@ -44,6 +46,8 @@ struct metrics_sources {
 	const struct nlmsghdr *stats;
 	const struct control_detector *detector;
 	const struct metrics_disk *disk;
+	const struct control_progress *progress;
+	uint64_t snapshot_size;
 };
 
 void metrics_print(FILE *out, const struct metrics_sources *sources);

@@ -510,6 +510,19 @@ static void put_disk(struct metrics_page *page, const struct metrics_disk *disk)
 		       atomic_load(&disk->bytes));
 }
 
+static void put_progress(struct metrics_page *page,
+			 const struct control_progress *progress)
+{
+	const struct control_work *work;
+
+	metrics_family(page, "progress_ratio", "gauge",
+		       "How much of some long work is done; 0 if its size is not known; absent: it is not under way.");
+	for (work = progress->works; work < progress->works + progress->n; work++) {
+		metrics_label(page, "work", "%s", work->name);
+		metrics_number(page, work->total ? (double)work->done / work->total : 0);
+	}
+}
+
 static const struct capacity_gauges {
 	enum warning_kind kind;
 	const char *used, *used_help;
@@ -566,8 +579,14 @@ void metrics_print(FILE *out, const struct metrics_sources *sources)
 		put_stats(&page, sources->stats);
 	if (sources->detector)
 		put_detector(&page, sources->detector);
-	if (sources->disk)
+	if (sources->disk) {
 		put_disk(&page, sources->disk);
+		metrics_single(&page, "snapshot_bytes", "gauge",
+			       "Size of the newest snapshot, or of the next one once it is larger.",
+			       sources->snapshot_size);
+	}
+	if (sources->progress)
+		put_progress(&page, sources->progress);
 	put_warnings(&page);
 	/* An agent that is killed leaves its last page behind. */
 	metrics_single(&page, "written_timestamp_seconds", "gauge",

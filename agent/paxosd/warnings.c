@@ -85,6 +85,10 @@ static const struct kind {
 		.bytes = true,
 		.remedy = "this member stops voting when it is full. Free space on the file system of StateDirectory, or set a lower LogSpace and restart the agent",
 	},
+	[WARNING_SNAPSHOT_SPACE] = {
+		.name = "snapshot_space",
+		.over = "the log's disk has room for the next snapshot again",
+	},
 	[WARNING_MEMBER_IDS] = {
 		.name = "member_ids",
 		.over = "the group is no longer short of member ids",

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Overwrites a key in the store of group 1 as fast as it can. Fails unless every
- * put succeeds.
+ * put succeeds. With KEYS, it writes that many keys in turn: KEY/0, KEY/1 ...
  *
- * usage: kv_burst KEY COUNT BYTES AT-ONCE
+ * usage: kv_burst KEY COUNT BYTES AT-ONCE [KEYS]
  */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 #include <linux/paxos_kv.h>
@@ -62,19 +63,25 @@ static bool succeeded(struct mnl_socket *socket)
 
 int main(int argc, char **argv)
 {
-	uint32_t left, size, most, flying = 0, paused = 0;
+	uint32_t left, size, most, flying = 0, paused = 0, keys, sent = 0;
+	char key[PAXOS_KV_KEY_MAX + 1];
 	struct mnl_socket *socket;
 	uint16_t family;
 
-	if (argc != 5)
-		genl_fail("usage: kv_burst KEY COUNT BYTES AT-ONCE");
+	if (argc != 5 && argc != 6)
+		genl_fail("usage: kv_burst KEY COUNT BYTES AT-ONCE [KEYS]");
 	left = genl_number(argv[2], UINT32_MAX);
 	size = genl_number(argv[3], PAXOS_NL_VALUE_MAX);
 	most = genl_number(argv[4], 128);
+	keys = argv[5] ? genl_number(argv[5], UINT32_MAX) : 0;
 	socket = genl_open_family(PAXOS_KV_GENL_NAME, &family);
 	for (; left; flying--) {
-		for (; flying < most && flying < left; flying++)
-			put(socket, family, argv[1], size);
+		for (; flying < most && flying < left; flying++) {
+			if (keys)
+				snprintf(key, sizeof(key), "%s/%u", argv[1],
+					 sent++ % keys);
+			put(socket, family, keys ? key : argv[1], size);
+		}
 		if (succeeded(socket))
 			left--;
 		else if (paused++ < TIMEOUT_MS / 10)

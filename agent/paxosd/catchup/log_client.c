@@ -24,6 +24,7 @@
 #include "common/say.h"
 #include "kernel/group.h"
 #include "kernel/kernel_learn.h"
+#include "progress.h"
 
 #define PATIENCE_MS	10000
 #define NS_PER_S	1000000000ULL
@@ -104,6 +105,8 @@ static enum end take_values(struct log_client *client,
 		return handing.end;
 	client->failures[client->learn.from] = 0;
 	*next += count;
+	progress_step(WORK_COPY_LOG, client->values,
+		      client->values + client->learn.goal + 1 - *next);
 	return END_DONE;
 }
 
@@ -281,6 +284,7 @@ static enum end transfer_from(struct log_client *client,
 			end = END_STOP;
 	}
 	connection_close(client);
+	progress_end(WORK_COPY_LOG);
 	if (client->values)
 		say_about(LOG_NOTICE, SAY(.peer = client->learn.from),
 			  "member %u sent %" PRIu64 " values%s",

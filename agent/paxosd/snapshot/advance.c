@@ -12,6 +12,7 @@
 #include <string.h>
 #include <time.h>
 #include "common/say.h"
+#include "progress.h"
 #include "snapshot/advance.h"
 #include "snapshot/unused_store.h"
 
@@ -107,8 +108,11 @@ int advance_copy(int from, int directory, const struct snapshot_content *to,
 	result = snapshot_open_fd(&reader, from, "the snapshot") ?:
 		 snapshot_create(&writer, directory, &to->about, to->checkpoint,
 				 to->checkpoint_length);
-	while (!result && (result = snapshot_read(&reader)) > 0)
+	while (!result && (result = snapshot_read(&reader)) > 0) {
 		result = copy_block(&writer, &reader, compact);
+		progress_step(WORK_WRITE_SNAPSHOT, reader.at, reader.size);
+	}
+	progress_end(WORK_WRITE_SNAPSHOT);
 	result = result ?: snapshot_finish(&writer);
 	if (result)
 		snprintf(error, size, "%s",

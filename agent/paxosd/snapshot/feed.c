@@ -11,13 +11,16 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 #include "agent.h"
 #include "common/say.h"
 #include "kernel/kernel_learn.h"
+#include "progress.h"
+#include "snapshot/pull.h"
 #include "snapshot/snapshot.h"
+#include "snapshot/verified.h"
 #include "wal/chosen.h"
 
-#define ROOM_MS		5	/* until the consumer may have room */
 #define MORE_MS		20	/* until more may be on the disk */
 #define LACKS_MS	1000	/* until it is looked at again */
 #define STUCK_S		30	/* how long it may have no room */
@@ -90,7 +93,7 @@ static bool choose(struct feed *feed)
 static int await_room(struct feed *feed, uint64_t since)
 {
 	if (agent_now() - since < STUCK_S * 1000000000ULL)
-		return snapshot_pauses(feed->snapshot, ROOM_MS);
+		return snapshot_naps(feed->snapshot->agent->stop, since);
 	say_warning("'%s' has taken nothing of what it lacks for %d s: is its apply() stuck?",
 		    feed->consumer->name, STUCK_S);
 	return -ETIMEDOUT;
@@ -123,10 +126,11 @@ static int send_sections(struct feed *feed, struct snapshot_reader *reader)
 		if (reader->type != SNAPSHOT_DATA)
 			continue;
 		error = send_section(feed, reader->bytes, reader->length);
-		if (error)
-			return error;
+		if (error || snapshot_pauses(feed->snapshot, 0))
+			return error ?: 1;
+		progress_step(WORK_LOAD_SNAPSHOT, reader->at, reader->size);
 	}
-	/* It was intact a moment ago. */
+	/* It was intact when it was verified. */
 	say_about(LOG_ERR, SAY(.event = SAY_LOG_DAMAGED), "%s",
 		  result ? reader->error : "a section is gone");
 	return -EIO;
@@ -145,6 +149,9 @@ static int load(struct feed *feed)
 	} else {
 		result = send_sections(feed, &reader);
 	}
+	progress_end(WORK_LOAD_SNAPSHOT);
+	if (result == -EIO)
+		verified_forget();
 	if (reader.fd >= 0)
 		posix_fadvise(reader.fd, 0, 0, POSIX_FADV_DONTNEED);
 	snapshot_close(&reader);
@@ -203,6 +210,10 @@ static int walk(struct feed *feed, struct wal_chosen *chosen)
 			n++;
 		}
 		result = n ? send_values(feed) : 0;
+		result = result ?: snapshot_pauses(feed->snapshot, 0);
+		progress_step(WORK_APPLY_LOG, chosen->next - 1 - feed->slot,
+			      MAX(wal_index_chosen(chosen->index), feed->slot) -
+			      feed->slot);
 		/* A newer snapshot replaces what was deleted. */
 		if (!result && wal_chosen_trimmed(chosen))
 			return -ESTALE;
@@ -222,6 +233,7 @@ static int replay(struct feed *feed)
 			     agent->state.directory)) {
 		wal_chosen_seek(&chosen, feed->slot + 1);
 		result = walk(feed, &chosen);
+		progress_end(WORK_APPLY_LOG);
 		if (result == -EIO)
 			say_about(LOG_ERR, SAY(.event = SAY_LOG_DAMAGED),
 				  "cannot give %s what it lacks: %s",

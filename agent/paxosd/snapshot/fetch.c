@@ -15,6 +15,10 @@
 #include "agent.h"
 #include "catchup/log_client.h"
 #include "common/say.h"
+#include "progress.h"
+#include "snapshot/flush.h"
+#include "snapshot/store.h"
+#include "snapshot/verified.h"
 
 #define URGENT_NS	2000000000ULL	/* until a member is asked again */
 #define LEISURE_NS	60000000000ULL
@@ -39,12 +43,20 @@ static enum end put(struct log_client *client, struct copy *copy,
 	    (copy->at && (slot != copy->slot || size != copy->size)))
 		return connection_fails(client, "it sent something %s",
 					frame_fault_name(FRAME_MALFORMED));
-	if (pwrite(copy->fd, bytes, length, offset) != length)
+	if (!offset && size >= SNAPSHOT_LARGE && !flush_has_room(copy->fd, size))
+		return connection_fails(client, "its snapshot of %" PRIu64
+					" MiB would leave no room for the log in %s",
+					size >> 20,
+					client->agent->config.state_directory);
+	errno = ENOSPC;		/* of a short write */
+	if (pwrite(copy->fd, bytes, length, offset) != length ||
+	    flush_behind(copy->fd, offset + length, length))
 		return connection_fails(client, "cannot write the snapshot: %s",
 					strerror(errno));
 	copy->slot = slot;
 	copy->size = size;
 	copy->at += length;
+	progress_step(WORK_COPY_SNAPSHOT, copy->at, size);
 	return END_DONE;
 }
 
@@ -87,6 +99,7 @@ static enum end take(struct log_client *client, const struct copy *copy)
 		return connection_fails(
 			client, "cannot sync the snapshot to the disk: %s",
 			strerror(errno));
+	verified_note(agent->state.directory, &content);
 	say_about(LOG_NOTICE,
 		  SAY(.peer = client->learn.from, .slot = copy->slot),
 		  "member %u sent its snapshot at slot %" PRIu64 ", %" PRIu64
@@ -112,6 +125,7 @@ static enum end get(struct log_client *client, struct copy *copy)
 					      client, "it sent something %s",
 					      frame_fault_name(FRAME_TYPE));
 	} while (!end && copy->at < copy->size);
+	progress_end(WORK_COPY_SNAPSHOT);
 	return end ?: take(client, copy);
 }
 
@@ -202,13 +216,29 @@ enum end snapshot_look(struct log_client *client,
 	return end;
 }
 
+/* Is the newest snapshot here of this cluster, and at slot @least or later? */
+static bool is_here(const struct agent *agent, uint64_t least,
+		    struct snapshot_content *content)
+{
+	const int directory = agent->state.directory;
+	uint64_t slots[SNAPSHOTS_LISTED];
+	char error[WAL_ERROR_SIZE];
+
+	return snapshot_list(directory, slots) && slots[0] >= least &&
+	       !verified_get(directory, slots[0], content, error, sizeof(error)) &&
+	       content->about.slot == slots[0] &&
+	       content->about.group == agent->config.group &&
+	       !memcmp(content->about.cluster, agent->config.cluster,
+		       PAXOS_CLUSTER_SIZE);
+}
+
 enum end snapshot_leap(struct log_client *client,
 		       const struct kernel_learn_state *state, uint64_t first)
 {
 	static struct snapshot_content content;	/* too large for a stack */
 	struct agent *agent = client->agent;
 	const uint64_t now = agent_now();
-	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
+	char error[WAL_ERROR_SIZE];
 	uint64_t slot;
 	enum end end;
 	int refused;
@@ -216,15 +246,18 @@ enum end snapshot_leap(struct log_client *client,
 	if (now < client->leap_due || !atomic_load(&agent->snapshots.known))
 		return END_DONE;
 	client->leap_due = now + URGENT_NS;
-	end = connection_open(client) ?: connection_greet(client) ?:
-	      snapshot_fetch(client, first - 1, &slot);
-	connection_close(client);
-	if (end || slot <= state->commit)
-		return end;
-	if (snapshot_verify(agent->state.directory,
-			    snapshot_file_name(name, slot), &content, error,
-			    sizeof(error)))
-		return connection_fails(client, "%s", error);
+	/* It may have been copied for a consumer, or for an earlier attempt. */
+	if (!is_here(agent, MAX(first - 1, state->commit + 1), &content)) {
+		end = connection_open(client) ?: connection_greet(client) ?:
+		      snapshot_fetch(client, first - 1, &slot);
+		connection_close(client);
+		if (end || slot <= state->commit)
+			return end;
+		if (verified_get(agent->state.directory, slot, &content, error,
+				 sizeof(error)))
+			return connection_fails(client, "%s", error);
+	}
+	slot = content.about.slot;
 	client->learn.agent = state->agent;
 	refused = kernel_learn_snapshot(&client->learn, slot, true,
 					content.checkpoint,

@@ -7,8 +7,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
+#include "progress.h"
 #include "snapshot/file.h"
+#include "snapshot/flush.h"
 
 char *snapshot_file_name(char name[SNAPSHOT_FILE_SIZE], uint64_t slot)
 {
@@ -56,6 +59,8 @@ static int write_all(struct snapshot_writer *writer, const void *bytes,
 			return cannot(writer, "cannot write: %s",
 				      n ? strerror(errno) : "no space");
 		writer->at += n;
+		if (flush_behind(writer->fd, writer->at, n))
+			return cannot(writer, "cannot write: %s", strerror(errno));
 	}
 	return 0;
 }
@@ -285,12 +290,16 @@ static int read_header(struct snapshot_reader *reader)
 static int begin_reading(struct snapshot_reader *reader, int fd,
 			 const char *path)
 {
+	struct stat status;
+
 	memset(reader, 0, sizeof(*reader));
 	reader->path = path;
 	reader->fd = fd;
 	reader->bytes = fd < 0 ? NULL : malloc(SNAPSHOT_BYTES_MAX);
 	if (!reader->bytes)
 		return wrong(reader, 0, "cannot open: %s", strerror(errno));
+	if (!fstat(fd, &status))
+		reader->size = status.st_size;
 	return read_header(reader);
 }
 
@@ -473,8 +482,10 @@ static int verify_file(int fd, const char *path,
 		if (result <= 0)
 			break;
 		note(content, &reader);
+		progress_step(WORK_VERIFY_SNAPSHOT, reader.at, reader.size);
 		result = 0;
 	}
+	progress_end(WORK_VERIFY_SNAPSHOT);
 	content->size = reader.at;
 	if (result)
 		snprintf(error, size, "%s", reader.error);

@@ -149,6 +149,7 @@ int snapshot_name_durably(int directory, const char *from, int fd,
 /**
  * struct snapshot_reader - one that is being read, block by block
  * @path: for errors
+ * @size: of the file
  * @type: of the last block
  * @bytes: of it, @length of them
  * @name: of the section that is being read
@@ -157,6 +158,7 @@ int snapshot_name_durably(int directory, const char *from, int fd,
 struct snapshot_reader {
 	int fd;
 	const char *path;
+	uint64_t size;
 	uint32_t seed;
 	uint64_t at;
 	uint32_t total;

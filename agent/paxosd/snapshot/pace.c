@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
+#include <sys/param.h>
 #include "agent.h"
 #include "snapshot/pace.h"
+#include "warnings.h"
 
 /* The index counts whole blocks, and knows what earlier lives have written. */
 bool pace_is_due(struct agent *agent, uint64_t slot, uint64_t size)
@@ -9,4 +12,21 @@ bool pace_is_due(struct agent *agent, uint64_t slot, uint64_t size)
 
 	return grown >= atomic_load(&agent->snapshots.after) &&
 	       grown >= pace_distance(size);
+}
+
+/* The older snapshots are deleted only after the next one has been verified. */
+void pace_check_room(struct agent *agent, uint64_t free)
+{
+	const uint64_t size = atomic_load(&agent->snapshots.size);
+	const uint64_t log = wal_index_since(&agent->index, 0);
+	const uint64_t needed = size + MAX(log, pace_distance(size)) - log;
+
+	if (size < SNAPSHOT_LARGE || free >= needed)
+		warning_clear(WARNING_SNAPSHOT_SPACE);
+	else
+		warning_caution(WARNING_SNAPSHOT_SPACE,
+				"the next snapshot and the log until then need %" PRIu64
+				" MiB, and the log's disk has %" PRIu64
+				" MiB free: without a snapshot the log cannot be trimmed. Free space on the file system of StateDirectory, or lower SnapshotsKept",
+				needed >> 20, free >> 20);
 }

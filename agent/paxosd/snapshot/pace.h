@@ -26,6 +26,8 @@ static inline uint64_t pace_log_space(uint64_t size)
 	return 2 * size;
 }
 
+/* Warn if @free bytes on the disk will not last until the next one is complete. */
+void pace_check_room(struct agent *agent, uint64_t free);
 /* Has the log grown enough since the snapshot at @slot, of @size bytes? */
 bool pace_is_due(struct agent *agent, uint64_t slot, uint64_t size);
 

@@ -20,6 +20,12 @@ struct snapshot_pull {
 };
 
 /*
+ * The kernel's stream has had no bytes, or no room, from @since on: wait a
+ * little. True: @stop is readable.
+ */
+bool snapshot_naps(int stop, uint64_t since);
+
+/*
  * Copy the sections of a snapshot that has begun from the kernel to @writer.
  * Returns 0, or -1 with a sentence in writer->error.
  */

@@ -13,13 +13,14 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
+#include "common/control.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "snapshot/pull.h"
 #include "snapshot/rescue.h"
 
 #define BUSY_MS		100	/* the agent may be taking one of its own */
-#define BUSY_TRIES	600
+#define BUSY_TRIES	600	/* while that makes no progress */
 
 struct rescue {
 	struct snapshot_pull pull;
@@ -51,6 +52,7 @@ static int rescue_begin(struct rescue *rescue)
 	struct snapshot_pull *pull = &rescue->pull;
 	struct group_state state;
 	int error, tries = 0;
+	uint64_t mark = 0;
 
 	netlink_begin(pull->netlink, PAXOS_CMD_GROUP_GET, pull->group);
 	error = netlink_ask(pull->netlink, take_group, rescue);
@@ -60,11 +62,13 @@ static int rescue_begin(struct rescue *rescue)
 	}
 	if (error)
 		return error;
-	do
+	do {
 		error = consumer_begin_snapshot(pull->netlink, pull->group,
 						pull->agent, &rescue->begun);
-	while (error == -EBUSY && ++tries < BUSY_TRIES &&
-	       !poll(NULL, 0, BUSY_MS));
+		if (error == -EBUSY && control_has_moved(pull->group, &mark))
+			tries = 0;
+	} while (error == -EBUSY && ++tries < BUSY_TRIES &&
+		 !poll(NULL, 0, BUSY_MS));
 	return error;
 }
 

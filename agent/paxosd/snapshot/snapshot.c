@@ -24,6 +24,7 @@
 #include "snapshot/store.h"
 #include "snapshot/subsystem.h"
 #include "snapshot/unused_store.h"
+#include "snapshot/verified.h"
 #include "wal/log_space.h"
 #include "wal/summary.h"
 
@@ -31,6 +32,7 @@
 #define QUIET_LOOKS	10	/* in a quiet group, only one of so many is made */
 #define CATCH_UP_NS	10000000000ULL
 #define RETRY_NS	5000000000ULL
+#define RETRY_BYTE_NS	30	/* more for each wasted byte: 4 minutes for 8 GiB */
 #define TELL_NS		60000000000ULL
 
 void snapshots_init(struct snapshots *snapshots)
@@ -85,9 +87,9 @@ static bool verify(struct snapshot *snapshot, uint64_t slot,
 	const struct config *config = &snapshot->agent->config;
 	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE] = "";
 
-	if (!snapshot_verify(snapshot->agent->state.directory,
-			     snapshot_file_name(name, slot), content, error,
-			     sizeof(error)) &&
+	snapshot_file_name(name, slot);
+	if (!verified_get(snapshot->agent->state.directory, slot, content, error,
+			  sizeof(error)) &&
 	    content->about.slot == slot && is_ours(snapshot, &content->about))
 		return true;
 	if (slot > snapshot->damaged)
@@ -215,12 +217,11 @@ static bool is_fresh(const struct snapshot *snapshot,
 		unused_store_so_far(snapshot));
 }
 
+/* Returns 1: it was written; 0: the newest one is as good; or an error. */
 static int take_begun(struct snapshot *snapshot,
 		      const struct consumer_snapshot *begun)
 {
-	struct agent *agent = snapshot->agent;
 	struct snapshot_writer writer = { .fd = -1 };
-	const uint64_t began = agent_now();
 	const bool unused = !subsystem_is_open(&begun->consumers, STORE_NAME) &&
 			    unused_store_so_far(snapshot);
 	const char *gone = subsystem_missing(snapshot, &begun->consumers);
@@ -242,8 +243,16 @@ static int take_begun(struct snapshot *snapshot,
 		return 0;
 	result = save(snapshot, &writer, begun, unused);
 	snapshot_abandon(&writer);
-	if (result)
-		return result;
+	snapshot->wasted = result ? writer.at : 0;
+	return result ?: 1;
+}
+
+static int adopt_taken(struct snapshot *snapshot,
+		       const struct consumer_snapshot *begun, uint64_t began)
+{
+	struct agent *agent = snapshot->agent;
+
+	verified_forget();
 	if (!verify(snapshot, begun->slot, &snapshot->content))
 		return fails(snapshot,
 			     "the file that was written cannot be read");
@@ -261,6 +270,7 @@ static int take_begun(struct snapshot *snapshot,
 static int take(struct snapshot *snapshot)
 {
 	struct agent *agent = snapshot->agent;
+	const uint64_t began = agent_now();
 	static struct consumer_snapshot begun;	/* too large for a stack */
 	int result;
 
@@ -275,8 +285,11 @@ static int take(struct snapshot *snapshot)
 		return fails(snapshot, "%s", agent->consumer.error);
 	result = take_begun(snapshot, &begun);
 	if (consumer_end_snapshot(&agent->consumer, agent->config.group,
-				  port(snapshot)) && !result)
+				  port(snapshot)) && result >= 0)
 		return fails(snapshot, "%s", agent->consumer.error);
+	/* The consumers need not hold their views while the file is verified. */
+	if (result > 0)
+		result = adopt_taken(snapshot, &begun, began);
 	if (result)
 		return result;
 	snapshot->failed = 0;
@@ -311,7 +324,8 @@ static bool is_due(const struct snapshot *snapshot)
 		 atomic_load(&shared->stands);
 	return snapshot->consumers.commit &&
 	       (!snapshot->failed ||
-		agent_now() - snapshot->failed >= RETRY_NS) &&
+		agent_now() - snapshot->failed >=
+			RETRY_NS + snapshot->wasted * RETRY_BYTE_NS) &&
 	       (fresh || atomic_load(&shared->wanted) ||
 		(saves && snapshot->consumers.commit > slot &&
 		 pace_is_due(snapshot->agent, slot, snapshot->content.size)));

@@ -78,6 +78,7 @@ struct snapshots {
  * @told_missing: when a failure of that was last logged, 0: it does not fail
  * @damaged: highest slot of a damaged file that was logged
  * @failed: when taking one last failed
+ * @wasted: bytes that were written for it
  * @told: when that was last logged
  * @unread: when it last failed to give a consumer what it lacks
  * @lacking: how many looks in a row found nothing of what @lacking_id lacks
@@ -99,6 +100,7 @@ struct snapshot {
 	uint64_t told_missing;
 	uint64_t damaged;
 	uint64_t failed;
+	uint64_t wasted;
 	uint64_t told;
 	uint64_t unread;
 	unsigned int lacking;

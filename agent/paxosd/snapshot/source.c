@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A backup is read twice: all of it is verified before anything is created. So
- * one that is not in a regular file is first copied into memory.
+ * one that is not in a regular file is first copied into one.
  */
 
 #include <endian.h>
@@ -9,10 +9,10 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "common/say.h"
+#include "common/scratch.h"
 #include "snapshot/file.h"
 #include "snapshot/source.h"
 
@@ -63,7 +63,7 @@ static int make_seekable(FILE *from)
 		return -1;
 	if (S_ISREG(status.st_mode) && !ftello(from))
 		return dup(fileno(from));
-	fd = memfd_create("snapshot", MFD_CLOEXEC);
+	fd = scratch_open();
 	to = fd < 0 ? NULL : fdopen(fd, "w");
 	if (!to)
 		return -1;
@@ -90,7 +90,10 @@ int source_open(const char *path)
 			  source_name(path));
 	} else {
 		fd = make_seekable(from);
-		if (fd < 0)
+		if (fd < 0 && errno == ENOSPC)
+			say_error("%s: no room for a copy: set TMPDIR to a directory that has some",
+				  source_name(path));
+		else if (fd < 0)
 			say_error("%s: cannot read: %s", source_name(path),
 				  strerror(errno));
 	}

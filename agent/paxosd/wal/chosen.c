@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 #include "wal/chosen.h"
 
@@ -35,8 +36,8 @@ int wal_chosen_open(struct wal_chosen *chosen, struct wal_index *index,
 	chosen->directory = directory;
 	chosen->fd = -1;
 	chosen->held = calloc(WAL_CHOSEN_AHEAD, sizeof(*chosen->held));
-	chosen->batch = aligned_alloc(WAL_BLOCK, WAL_BATCH_MAX);
-	return chosen->held && chosen->batch ? 0 : -1;
+	chosen->window = aligned_alloc(WAL_BLOCK, WAL_BATCH_MAX);
+	return chosen->held && chosen->window ? 0 : -1;
 }
 
 static void leave_segment(struct wal_chosen *chosen)
@@ -64,7 +65,7 @@ void wal_chosen_close(struct wal_chosen *chosen)
 	leave_segment(chosen);
 	forget(chosen);
 	free(chosen->held);
-	free(chosen->batch);
+	free(chosen->window);
 	memset(chosen, 0, sizeof(*chosen));
 	chosen->fd = -1;
 }
@@ -111,7 +112,6 @@ static int read_all(struct wal_chosen *chosen, void *bytes, size_t size,
 {
 	const ssize_t n = pread(chosen->fd, bytes, size, offset);
 
-	chosen->read += size;
 	if (n == (ssize_t)size)
 		return 0;
 	return wrong(chosen, "cannot read: %s",
@@ -132,6 +132,9 @@ static int enter_segment(struct wal_chosen *chosen, uint64_t sequence,
 			    O_RDONLY | O_CLOEXEC);
 	if (chosen->fd < 0)
 		return wrong(chosen, "cannot open: %s", strerror(errno));
+	chosen->from = 0;
+	chosen->to = 0;
+	posix_fadvise(chosen->fd, 0, 0, POSIX_FADV_RANDOM);
 	if (read_all(chosen, &header, sizeof(header), 0))
 		return -1;
 	if (memcmp(header.magic, WAL_MAGIC, sizeof(header.magic)) ||
@@ -169,26 +172,46 @@ static int take_records(struct wal_chosen *chosen,
 	return 0;
 }
 
-static int read_batch(struct wal_chosen *chosen)
+/* The first @size bytes of the next batch, or NULL. The segment ends at @end. */
+static const void *window_of(struct wal_chosen *chosen, size_t size, uint64_t end)
 {
-	const struct wal_batch *batch = (const void *)chosen->batch;
+	const uint64_t offset = chosen->offset;
+
+	if (offset + size > chosen->to) {
+		size = MAX(size, MIN(end - offset, WAL_STRETCH));
+		chosen->to = 0;
+		if (read_all(chosen, chosen->window, size, offset))
+			return NULL;
+		chosen->from = offset;
+		chosen->to = offset + size;
+	}
+	return chosen->window + (offset - chosen->from);
+}
+
+static int read_batch(struct wal_chosen *chosen, uint64_t end)
+{
+	const void *block = window_of(chosen, WAL_BLOCK, end);
+	const struct wal_batch *batch;
 	size_t size;
 
-	if (read_all(chosen, chosen->batch, WAL_BLOCK, chosen->offset))
+	if (!block)
 		return -1;
-	batch = wal_batch_at(chosen->batch, WAL_BLOCK, chosen->seed,
-			     chosen->sequence, chosen->offset);
+	batch = wal_batch_at(block, WAL_BLOCK, chosen->seed, chosen->sequence,
+			     chosen->offset);
 	if (!batch)
 		return wrong(chosen, "the records are damaged now");
 	size = wal_blocks(sizeof(*batch) + le32toh(batch->length));
 	if (size > WAL_BATCH_MAX)
 		return wrong(chosen, "there are too many records");
-	if (size > WAL_BLOCK &&
-	    read_all(chosen, chosen->batch + WAL_BLOCK, size - WAL_BLOCK,
-		     chosen->offset + WAL_BLOCK))
+	batch = window_of(chosen, size, end);
+	if (!batch)
 		return -1;
+	/* It may have been read again, from a segment that was reused meanwhile. */
+	if (wal_blocks(sizeof(*batch) + le32toh(batch->length)) != size)
+		return wrong(chosen, "the records are damaged now");
 	if (take_records(chosen, batch))
 		return -1;
+	chosen->read += size;
 	chosen->offset += size;
 	return 0;
 }
@@ -235,7 +258,7 @@ static int read_on(struct wal_chosen *chosen)
 	if (!wal_index_limit(chosen->index, chosen->sequence, &end, &last))
 		return wrong(chosen, "the segment is gone");
 	if (chosen->offset < end)
-		return read_batch(chosen) ? -1 : 1;
+		return read_batch(chosen, end) ? -1 : 1;
 	if (last)
 		return 0;
 	return enter_segment(chosen, chosen->sequence + 1, WAL_BLOCK) ? -1 : 1;

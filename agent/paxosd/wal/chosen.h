@@ -7,9 +7,9 @@
  * writes it. A slot's value is the last one that was accepted before a commit
  * covers the slot.
  *
- * It reads only what is on the disk according to the index, one batch at a time
- * and through the page cache. The file was written and synced in this life, or
- * verified past the cache at its start. Checksums are verified again.
+ * It reads only what is on the disk according to the index, and verifies the
+ * checksums. It reads ahead by itself: the kernel would go on into blocks that are
+ * being written, perhaps past the page cache.
  */
 
 #include "wal/index.h"
@@ -26,8 +26,8 @@
  * @next: the slot to return next
  * @commit: up to this slot the values in @held are final
  * @held: values of slots from @next on, by slot modulo WAL_CHOSEN_AHEAD
- * @batch: of WAL_BATCH_MAX bytes
- * @read: bytes read so far
+ * @window: WAL_BATCH_MAX bytes; has those of the segment from @from to @to
+ * @read: bytes of the batches so far
  * @error: why wal_chosen_peek() returned -1
  */
 struct wal_chosen {
@@ -41,7 +41,9 @@ struct wal_chosen {
 	uint64_t next;
 	uint64_t commit;
 	struct record **held;
-	uint8_t *batch;
+	uint8_t *window;
+	uint64_t from;
+	uint64_t to;
 	uint64_t read;
 	char error[WAL_ERROR_SIZE];
 };

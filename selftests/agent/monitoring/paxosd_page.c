@@ -67,6 +67,10 @@ static const struct nlmsghdr *stats_answer(char **names)
 int main(int argc, char **argv)
 {
 	static const struct control_detector detector = { .n = 1 };
+	static const struct control_progress progress = {
+		.n = 1,
+		.works = { { .name = "copy_snapshot", .done = 1, .total = 2 } },
+	};
 	static struct metrics_disk disk;
 	const struct metrics_sources sources = {
 		.id = 1,
@@ -74,6 +78,7 @@ int main(int argc, char **argv)
 		.stats = stats_answer(argv + 1),
 		.detector = &detector,
 		.disk = &disk,
+		.progress = &progress,
 	};
 
 	(void)argc;

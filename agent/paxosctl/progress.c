@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "print.h"
+#include "progress.h"
+
+void progress_get(uint32_t group, const struct warnings *warnings,
+		  struct progress *progress)
+{
+	progress->list.n = 0;
+	progress->known = warnings->known &&
+			  !control_ask_progress(group, WARNINGS_GLANCE,
+						&progress->list);
+}
+
+void progress_print(const struct progress *progress)
+{
+	unsigned int i;
+
+	for (i = 0; i < progress->list.n; i++)
+		print("  %s\n", progress->list.works[i].text);
+}
+
+void progress_json(const struct progress *progress)
+{
+	const struct control_work *work;
+	unsigned int i;
+
+	if (!progress->known) {
+		json_null("progress");
+		return;
+	}
+	json_array("progress");
+	for (i = 0; i < progress->list.n; i++) {
+		work = &progress->list.works[i];
+		json_object(NULL);
+		json_string("work", work->name);
+		json_string("unit", work->unit);
+		json_number("done", work->done);
+		json_maybe("total", (struct maybe){ work->total, work->total });
+		json_end();
+	}
+	json_end();
+}

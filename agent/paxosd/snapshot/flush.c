@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+#include "snapshot/file.h"
+#include "snapshot/flush.h"
+
+#define LOG_RESERVE	(4ULL * WAL_SEGMENT_SIZE)
+
+bool flush_has_room(int fd, uint64_t more)
+{
+	struct statvfs disk;
+
+	/* Some file systems tell no size. */
+	return fstatvfs(fd, &disk) || !disk.f_blocks ||
+	       (uint64_t)(geteuid() ? disk.f_bavail : disk.f_bfree) *
+		       disk.f_frsize >= more + LOG_RESERVE;
+}
+
+int flush_behind(int fd, uint64_t end, uint64_t length)
+{
+	if (end / FLUSH_STEP == (end - length) / FLUSH_STEP)
+		return 0;
+	if (fdatasync(fd))
+		return -1;
+	posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+	if (end < SNAPSHOT_LARGE || flush_has_room(fd, FLUSH_STEP))
+		return 0;
+	errno = ENOSPC;
+	return -1;
+}
