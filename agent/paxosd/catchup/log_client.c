@@ -29,6 +29,7 @@
 #define PATIENCE_MS	10000
 #define NS_PER_S	1000000000ULL
 #define LOOK_MS		1000	/* is this member behind? */
+#define SOON_MS		20	/* the same after a step forward; it doubles */
 #define PATIENT_LOOKS	5	/* before it gives up */
 #define ROOM_MS		2	/* until the kernel has room again */
 #define ROOM_MAX_MS	20
@@ -302,10 +303,13 @@ static bool is_stuck(struct log_client *client,
 {
 	const uint64_t now = agent_now();
 	const uint8_t id = choose_first(client, state);
+	const bool tries = now >= client->leap_due &&
+			   atomic_load(&client->agent->snapshots.known);
 	uint64_t first;
 
 	/* Other members may soon be heard. */
-	if (!id || ++client->stuck < PATIENT_LOOKS)
+	client->stuck += id && client->pause == LOOK_MS;
+	if (!id || client->stuck < PATIENT_LOOKS)
 		return false;
 	if (!state->commit) {
 		client->learn.from = id;
@@ -313,13 +317,16 @@ static bool is_stuck(struct log_client *client,
 	}
 	client->learn.from = id;
 	first = client->first[id];
-	if (snapshot_leap(client, state, first) == END_STOP ||
-	    !client->first[id])
+	if (tries && snapshot_leap(client, state, first) == END_STOP)
 		return false;
+	if (!client->first[id]) {
+		client->pause = SOON_MS;
+		return false;
+	}
 	client->learn.from = 0;
 	client->learn.agent = state->agent;
 	kernel_learn_trimmed(&client->learn, first);
-	if (client->told && now - client->told < TELL_NS)
+	if (!tries || (client->told && now - client->told < TELL_NS))
 		return false;
 	client->told = now;
 	say_error("member %u lacks slot %" PRIu64
@@ -335,9 +342,11 @@ static void loop(struct log_client *client)
 	struct agent *agent = client->agent;
 	struct kernel_learn_state state;
 	bool begins;
+	enum end end;
 	uint8_t from;
 
-	while (!client_stops(client, LOOK_MS)) {
+	while (!client_stops(client, client->pause)) {
+		client->pause = MIN(2 * client->pause, LOOK_MS);
 		if (kernel_learn_get(&agent->learn, agent->config.group,
 				     &state))
 			continue;
@@ -353,9 +362,16 @@ static void loop(struct log_client *client)
 		from = choose(client, &state);
 		client->learn.from = from;
 		begins = !from && is_stuck(client, &state);
-		if ((begins || from) &&
-		    transfer_from(client, &state, begins) == END_STOP)
+		if (!begins && !from)
+			continue;
+		end = transfer_from(client, &state, begins);
+		if (end == END_STOP)
 			return;
+		/* Under load, the others' logs move on while this member waits. */
+		if (end == END_TRIMMED || (!end && (begins || client->values)))
+			client->pause = SOON_MS;
+		else
+			client->pause = LOOK_MS;
 	}
 }
 
@@ -369,6 +385,7 @@ void *log_client_run(void *context)
 		.learn = { .netlink = &agent->learn, .group = config->group },
 		.fd = -1,
 		.patience = PATIENCE_MS,
+		.pause = LOOK_MS,
 		.buffer = malloc(FRAME_ROOM + FRAME_SIZE_MAX),
 	};
 	unsigned int i;

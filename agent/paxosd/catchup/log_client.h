@@ -42,6 +42,7 @@ enum end {
  * @state_pause: ns from then to the next round
  * @leap_due: when to try again to continue after a snapshot
  * @values: received in this transfer
+ * @pause: ms until the next look whether this member is behind
  * @patience: ms to wait for a connection, or for bytes
  * @deadline: when everything must be finished, 0: no limit
  * @error: gets the reason of a failure, CLIENT_ERROR_SIZE bytes; NULL: it is
@@ -69,6 +70,7 @@ struct log_client {
 	uint64_t state_pause;
 	uint64_t leap_due;
 	uint64_t values;
+	int pause;
 	int patience;
 	uint64_t deadline;
 	char *error;
@@ -99,7 +101,10 @@ enum end snapshot_fetch(struct log_client *client, uint64_t least,
 /* If a consumer lacks values that are not on this disk, ask another member. */
 enum end snapshot_look(struct log_client *client,
 		       const struct kernel_learn_state *state);
-/* Nobody's log holds what this member lacks: go on after a snapshot. */
+/*
+ * Nobody's log holds what this member lacks: go on after a snapshot. Not before
+ * client->leap_due, nor before the consumers are known.
+ */
 enum end snapshot_leap(struct log_client *client,
 		       const struct kernel_learn_state *state, uint64_t first);
 

@@ -243,8 +243,6 @@ enum end snapshot_leap(struct log_client *client,
 	enum end end;
 	int refused;
 
-	if (now < client->leap_due || !atomic_load(&agent->snapshots.known))
-		return END_DONE;
 	client->leap_due = now + URGENT_NS;
 	/* It may have been copied for a consumer, or for an earlier attempt. */
 	if (!is_here(agent, MAX(first - 1, state->commit + 1), &content)) {
@@ -271,10 +269,12 @@ enum end snapshot_leap(struct log_client *client,
 		client->leap_due = now + LEISURE_NS;
 		return END_KERNEL;
 	}
-	if (!refused)
+	if (!refused) {
 		say_warning("no log within reach holds slot %" PRIu64
 			    ": member %u continues after the snapshot at slot %" PRIu64,
 			    state->commit + 1, agent->config.self, slot);
+		client->leap_due = 0;
+	}
 	memset(client->first, 0, sizeof(client->first));
 	return END_DONE;
 }
