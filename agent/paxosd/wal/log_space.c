@@ -34,6 +34,7 @@
 #define EARLY_NS	(3 * LOOK_NS)	/* at the start, to hear the others */
 #define PATIENT_NS	(10 * LOOK_NS)	/* for a snapshot to make room */
 #define SEGMENT_MIN	(1 << 20)
+#define STEP_SEGMENTS	16		/* deleted between two batches */
 #define TIGHT_PERCENT	95		/* of the disk */
 
 uint64_t log_space_segment(uint64_t bound)
@@ -227,18 +228,33 @@ static uint64_t next_takes(const struct wal *wal)
 	return wal->spare < 0 ? wal->size : 0;
 }
 
-/* Delete slots up to @limit, whoever lacks them, to stay within @bound. */
+/*
+ * Delete slots up to @limit, to stay within @bound. Votes wait meanwhile, so if
+ * much can go, only a part goes now. Returns 1 if something was deleted, 0, or -1.
+ */
+static int shrink(struct agent *agent, struct log_space *space, uint64_t limit,
+		  uint64_t bound)
+{
+	struct wal *wal = &agent->wal;
+	const uint64_t step = wal->lowest + STEP_SEGMENTS;
+	struct wal_cut cut;
+
+	if (space->more || wal_used(wal) + next_takes(wal) <= bound ||
+	    !wal_index_plan(wal->index, limit, step, &cut) ||
+	    !wal_may_cut(wal, cut.slot, bound - next_takes(wal), &cut))
+		return 0;
+	space->more = cut.floor >= step;
+	return trim(agent, &cut) ?: 1;
+}
+
+/* The same, whoever lacks these slots. Returns 0 or -1. */
 static int force_room(struct agent *agent, struct log_space *space,
 		      uint64_t limit, uint64_t bound)
 {
-	struct wal *wal = &agent->wal;
-	struct wal_cut cut;
+	const int result = shrink(agent, space, limit, bound);
 
-	if (wal_used(wal) + next_takes(wal) <= bound ||
-	    !wal_may_cut(wal, limit, bound - next_takes(wal), &cut))
-		return 0;
-	space->forced = true;
-	return trim(agent, &cut);
+	space->forced |= result > 0;
+	return MIN(result, 0);
 }
 
 static void tell_raised(const struct agent *agent, struct log_space *space)
@@ -258,8 +274,6 @@ static int make_room(struct agent *agent, struct log_space *space)
 	const uint64_t needed = snapshot_limit(agent);
 	uint64_t bound = agent->config.log_space, hold = UINT64_MAX, limit;
 	struct wal *wal = &agent->wal;
-	const uint64_t next = next_takes(wal);
-	struct wal_cut cut;
 	uint8_t least;
 
 	if (!disk_is_tight()) {
@@ -268,9 +282,8 @@ static int make_room(struct agent *agent, struct log_space *space)
 	}
 	limit = all_have(agent, &least);
 	limit = MIN(limit, MIN(needed, hold));
-	if (wal_used(wal) + next > LOG_SPACE_SOFT(bound) &&
-	    wal_may_cut(wal, limit, LOG_SPACE_SOFT(bound) - next, &cut) &&
-	    trim(agent, &cut))
+	space->more = false;
+	if (shrink(agent, space, limit, LOG_SPACE_SOFT(bound)) < 0)
 		return -1;
 	ask_for_snapshot(agent, needed, LOG_SPACE_SOFT(bound) - next_takes(wal));
 	if (hold != UINT64_MAX) {
@@ -282,12 +295,13 @@ static int make_room(struct agent *agent, struct log_space *space)
 		return -1;
 	space->bound = bound;
 	tell_raised(agent, space);
-	wal->full = wal->spare < 0 && wal_used(wal) + wal->size > bound;
+	wal->full = !space->more && wal->spare < 0 &&
+		    wal_used(wal) + wal->size > bound;
 	if (!wal->full)
 		space->full = 0;
 	else if (!space->full)
 		space->full = agent_now();
-	if (space->early)
+	if (space->early || space->more)
 		return 0;
 	tell_lost(agent, space);
 	limit = all_have(agent, &least);
@@ -314,7 +328,7 @@ int log_space_keep(struct agent *agent, struct log_space *space)
 
 	if (!space->since)
 		space->since = now;
-	if (sequence == space->sequence &&
+	if (sequence == space->sequence && !space->more &&
 	    ((!space->held && !space->early &&
 	      !atomic_load(&agent->snapshots.wanted) && !agent->wal.full &&
 	      space->bound == agent->config.log_space) ||
@@ -348,6 +362,6 @@ bool log_space_waits(const struct agent *agent, const struct log_space *space)
 int log_space_wait(const struct agent *agent, const struct log_space *space)
 {
 	return agent->config.log_space &&
-	       (space->held || space->early || agent->wal.full ||
+	       (space->held || space->early || space->more || agent->wal.full ||
 		atomic_load(&agent->snapshots.wanted)) ? LOOK_MS : -1;
 }

@@ -22,6 +22,7 @@ struct agent;
  * @raised: it was logged that the log takes more than LogSpace for that reason
  * @early: just started: do not report members that were not heard yet
  * @full: since when there is no room for the next segment, 0: there is
+ * @more: the last look deleted only a part of what can go
  * @forced: something was deleted that a member may lack
  * @held: the member that keeps the log from being trimmed, 0: none
  * @goes: slots up to here will be deleted when the log is full
@@ -36,6 +37,7 @@ struct log_space {
 	bool raised;
 	bool early;
 	uint64_t full;
+	bool more;
 	bool forced;
 	uint8_t held;
 	uint64_t goes;

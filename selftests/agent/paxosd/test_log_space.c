@@ -562,6 +562,24 @@ static void test_a_slow_copy_cannot_fill_the_disk(void **state)
 	end();
 }
 
+/* Votes wait while segments are deleted, and gigabytes may become free at once. */
+static void test_much_is_deleted_in_steps(void **state)
+{
+	struct fixture *fixture = *state;
+	struct log_space space = { 0 };
+	uint64_t before;
+
+	fill(fixture, 8 * BOUND);
+	begin(fixture, BOUND, false);
+	consumers(false, 0);
+	while ((before = wal_used(&agent.wal)) > BOUND) {
+		must(log_space_keep(&agent, &space));
+		assert_in_range(before - wal_used(&agent.wal), 1, 20 * SIZE);
+		assert_false(log_space_waits(&agent, &space));
+	}
+	end();
+}
+
 #define TEST(function) \
 	cmocka_unit_test_setup_teardown(function, setup, teardown)
 
@@ -583,6 +601,7 @@ int main(void)
 		TEST(test_without_log_space_a_restart_has_a_checkpoint),
 		TEST(test_the_log_stays_for_a_member_that_copies_a_snapshot),
 		TEST(test_a_slow_copy_cannot_fill_the_disk),
+		TEST(test_much_is_deleted_in_steps),
 	};
 
 	return cmocka_run_group_tests_name("space", tests, NULL, NULL);
