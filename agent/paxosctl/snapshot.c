@@ -24,7 +24,7 @@
 
 const struct option_spec snapshot_save_options[] = {
 	OPTION_GROUP,
-	{ "wait", 'w', "TIME", "how long it may take (default: until it stalls for 60s)" },
+	{ "wait", 'w', "TIME", "the time limit (default: 60s without progress)" },
 	{ "rescue", 0, NULL, "read the kernel: needs neither agent nor disk" },
 	OPTION_END
 };
