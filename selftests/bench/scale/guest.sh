@@ -8,8 +8,9 @@
 #   keys[=SIZE,...]   costs and stalls by the number of keys, with one member
 #   crowds            queues, locks, watches and versions, with one member
 #   leases            10,000 kept leases, with three durable members
-#   large[=COUNT]     so many values of 1.5 MiB, with three durable members. Then one
-#                     restarts, and all read them
+#   large[=COUNT]     so many values of 1.5 MiB, with three durable members
+#   huge[=COUNT]      the same with one, 2 GiB of them. It restarts from its disk, a second
+#                     member joins, and both read all values
 
 set -euo pipefail
 PATH=$PWD/build:$PWD/build/net:$PATH
@@ -25,12 +26,13 @@ await() {
 }
 field() { grep -o "\"$1\":[0-9]*" | sed -n '1s/.*://p'; }
 slab() { awk '$1 == "SUnreclaim:" { print $2 * 1024 }' /proc/meminfo; }
+available() { awk '$1 == "MemAvailable:" { print int($2 / 1024) }' /proc/meminfo; }
 at_level() { [ "$(on "$1" paxosctl -j status 1 | field level)" -ge 4 ]; }
 
-# up MEMBERS DURABILITY LIMIT
+# up MEMBERS DURABILITY LIMIT [OPTION...]
 up() {
 	local i
-	scripts/cluster up "$1" --durability "$2" --set FeatureLevel=255 >&2
+	scripts/cluster up "$1" --durability "$2" --set FeatureLevel=255 "${@:4}" >&2
 	await on 1 paxosctl campaign -w
 	for ((i = 1; i <= $1; i++)); do
 		await at_level $i
@@ -80,16 +82,34 @@ leases() {
 }
 
 large() {
-	local i
 	up 3 sync $(($1 * 3 / 2 + 64))M
 	on 2 scale large "$1"
-	echo "used $1 $(on 2 paxosctl -j kv status | field used)"
-	scripts/cluster kill 3 >&2
-	scripts/cluster start 3 >&2
-	for i in 1 3; do
-		await on $i paxosctl kv get probe
-		on $i scale verify "$1"
-	done
+	on 1 scale verify "$1"
+}
+
+# serves HOST NAME COUNT: wait until it has all, and say how long that took.
+serves() {
+	local began=$SECONDS
+	await on "$1" paxosctl kv get probe
+	echo "$2_s $3 $((SECONDS - began))"
+	on "$1" scale verify "$3"
+}
+
+huge() {
+	local empty
+	up 1 sync $(($1 * 3 / 2 + 64))M --set Election=yes --set LogSpace=1G --mtu 9000
+	empty=$(available)
+	on 1 scale large "$1"
+	echo "used_mib $1 $(($(on 1 paxosctl -j kv status | field used) >> 20))"
+	echo "ram_mib $1 $((empty - $(available)))"
+	scripts/cluster kill 1 >&2
+	scripts/cluster start 1 >&2
+	serves 1 restart "$1"
+	scripts/cluster grow >&2
+	on 1 paxosctl member add 2 10.77.0.2:7400 >&2 &
+	serves 2 join "$1"
+	wait
+	cat "${PAXOS_RUN:-/run/paxos-cluster}"/?.log >&2
 }
 
 if [ -n "${PAXOS_DISK-}" ]; then
@@ -101,7 +121,8 @@ for part; do
 	case $part in
 	keys) keys 10000,30000,100000,300000,1000000 ;;
 	large) large 16 ;;
-	keys=* | large=*) "${part%=*}" "${part#*=}" ;;
+	huge) huge 1366 ;;
+	keys=* | large=* | huge=*) "${part%=*}" "${part#*=}" ;;
 	crowds | leases) "$part" ;;
 	*) echo "unknown part '$part'" >&2 && exit 64 ;;
 	esac
