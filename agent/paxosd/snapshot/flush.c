@@ -8,14 +8,19 @@
 
 #define LOG_RESERVE	(4ULL * WAL_SEGMENT_SIZE)
 
-bool flush_has_room(int fd, uint64_t more)
+uint64_t flush_room(int fd)
 {
 	struct statvfs disk;
 
 	/* Some file systems tell no size. */
-	return fstatvfs(fd, &disk) || !disk.f_blocks ||
-	       (uint64_t)(geteuid() ? disk.f_bavail : disk.f_bfree) *
-		       disk.f_frsize >= more + LOG_RESERVE;
+	if (fstatvfs(fd, &disk) || !disk.f_blocks)
+		return INT64_MAX;
+	return (uint64_t)(geteuid() ? disk.f_bavail : disk.f_bfree) * disk.f_frsize;
+}
+
+bool flush_has_room(int fd, uint64_t more)
+{
+	return flush_room(fd) >= more + LOG_RESERVE;
 }
 
 int flush_behind(int fd, uint64_t end, uint64_t length)

@@ -12,6 +12,8 @@
 
 #define FLUSH_STEP	(8 << 20)
 
+/* Bytes that are free on the file system of @fd; very many if it does not tell. */
+uint64_t flush_room(int fd);
 /* Would the log have room left after @more bytes of the file @fd? */
 bool flush_has_room(int fd, uint64_t more);
 /*

@@ -13,7 +13,7 @@
  *
  * A large store needs a larger log (snapshot/pace.h), and a member that is
  * catching up may need twice as much again (catchup/hold.h). They get that, with
- * a warning, unless the disk is nearly full.
+ * a warning, as far as the disk still has room for the next snapshot then.
  */
 
 #include <inttypes.h>
@@ -23,6 +23,7 @@
 #include "catchup/hold.h"
 #include "common/say.h"
 #include "kernel/group.h"
+#include "snapshot/flush.h"
 #include "snapshot/pace.h"
 #include "wal/log_space.h"
 #include "wal/trim.h"
@@ -35,7 +36,7 @@
 #define PATIENT_NS	(10 * LOOK_NS)	/* for a snapshot to make room */
 #define SEGMENT_MIN	(1 << 20)
 #define STEP_SEGMENTS	16		/* deleted between two batches */
-#define TIGHT_PERCENT	95		/* of the disk */
+#define SPARE_SEGMENTS	4		/* left free on the disk */
 
 uint64_t log_space_segment(uint64_t bound)
 {
@@ -215,11 +216,14 @@ static void ask_for_snapshot(struct agent *agent, uint64_t needed,
 			     cut.slot > needed);
 }
 
-static bool disk_is_tight(void)
+/* How far the log's limit may be raised. The next snapshot may be a little larger. */
+static uint64_t bound_most(struct agent *agent)
 {
-	const struct warning_state disk = warning_state(WARNING_DISK_SPACE);
+	const uint64_t size = atomic_load(&agent->snapshots.size);
+	const uint64_t spare = size + size / 4 + SPARE_SEGMENTS * agent->wal.size;
+	const uint64_t all = wal_used(&agent->wal) + flush_room(agent->wal.directory);
 
-	return disk.used > disk.limit / 100 * TIGHT_PERCENT;
+	return MAX(agent->config.log_space, all > spare ? all - spare : 0);
 }
 
 /* Bytes that the next segment will add. A deleted one may have become its space. */
@@ -272,14 +276,12 @@ static void tell_raised(const struct agent *agent, struct log_space *space)
 static int make_room(struct agent *agent, struct log_space *space)
 {
 	const uint64_t needed = snapshot_limit(agent);
-	uint64_t bound = agent->config.log_space, hold = UINT64_MAX, limit;
+	const uint64_t most = bound_most(agent), hold = holds_limit(agent);
+	uint64_t bound = pace_log_space(atomic_load(&agent->snapshots.size)), limit;
 	struct wal *wal = &agent->wal;
 	uint8_t least;
 
-	if (!disk_is_tight()) {
-		bound = MAX(bound, pace_log_space(atomic_load(&agent->snapshots.size)));
-		hold = holds_limit(agent);
-	}
+	bound = MIN(MAX(bound, agent->config.log_space), most);
 	limit = all_have(agent, &least);
 	limit = MIN(limit, MIN(needed, hold));
 	space->more = false;
@@ -289,7 +291,7 @@ static int make_room(struct agent *agent, struct log_space *space)
 	if (hold != UINT64_MAX) {
 		if (force_room(agent, space, MIN(needed, hold), bound))
 			return -1;
-		bound *= 2;
+		bound = MIN(2 * bound, most);
 	}
 	if (force_room(agent, space, needed, bound))
 		return -1;

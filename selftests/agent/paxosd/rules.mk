@@ -21,7 +21,7 @@ $(B)/selftests/agent/paxosd/test_wal_summary: AGENT_WRAPS += segment_load
 $(B)/selftests/agent/paxosd/test_snapshot_large: AGENT_WRAPS += consumer_pull agent_now \
 	say_about fstatvfs
 $(B)/selftests/agent/paxosd/test_log_server: AGENT_WRAPS += send agent_now
-$(B)/selftests/agent/paxosd/test_log_space: AGENT_WRAPS += group_checkpoint group_space \
+$(B)/selftests/agent/paxosd/test_log_space: AGENT_WRAPS += group_checkpoint group_space fstatvfs \
 	netlink_port agent_now
 
 UNIT_TESTS += $(AGENT_TESTS)

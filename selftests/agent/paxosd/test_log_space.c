@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #include "agent.h"
 #include "catchup/hold.h"
@@ -35,6 +36,7 @@ int __wrap_group_space(struct netlink *netlink, uint32_t group,
 		       const struct group_space *space);
 uint32_t __wrap_netlink_port(const struct netlink *netlink);
 uint64_t __wrap_agent_now(void);
+int __wrap_fstatvfs(int fd, struct statvfs *disk);
 
 struct fixture {
 	char *path;
@@ -45,6 +47,8 @@ struct fixture {
 
 static struct agent agent;	/* too large for a stack */
 static uint64_t kernel_commit, now;
+static uint64_t disk_size;	/* for the log and the next snapshot; 0: any */
+static bool no_checkpoints;	/* as released builds write without LogSpace */
 
 /* As the kernel says it: slots up to its commit. */
 int __wrap_group_checkpoint(struct netlink *netlink, uint32_t group,
@@ -52,7 +56,7 @@ int __wrap_group_checkpoint(struct netlink *netlink, uint32_t group,
 {
 	(void)netlink;
 	(void)group;
-	*slot = kernel_commit;
+	*slot = no_checkpoints ? 0 : kernel_commit;
 	*length = 100;
 	memset(bytes, 1, *length);
 	return 0;
@@ -78,6 +82,17 @@ uint64_t __wrap_agent_now(void)
 	return now;
 }
 
+int __wrap_fstatvfs(int fd, struct statvfs *disk)
+{
+	const uint64_t used = wal_used(&agent.wal);
+
+	(void)fd;
+	*disk = (struct statvfs){ .f_frsize = 1, .f_blocks = disk_size };
+	disk->f_bfree = used < disk_size ? disk_size - used : 0;
+	disk->f_bavail = disk->f_bfree;
+	return 0;
+}
+
 static int setup(void **state)
 {
 	struct fixture *fixture = calloc(1, sizeof(*fixture));
@@ -85,6 +100,7 @@ static int setup(void **state)
 	disk_reset(1);
 	now = 1000000000000ULL;
 	kernel_commit = 0;
+	disk_size = 0;
 	fixture->path = disk_directory(DISK_MEMORY);
 	memset(&agent, 0, sizeof(agent));
 	agent.failed = eventfd(0, EFD_CLOEXEC);
@@ -468,6 +484,18 @@ static void test_snapshots_write_less_than_the_log_at_any_size(void **state)
 	end();
 }
 
+static void test_a_larger_log_leaves_room_for_the_snapshot(void **state)
+{
+	struct fixture *fixture = *state;
+	const uint64_t size = 2 * BOUND;
+
+	disk_size = size + 3 * BOUND / 2;
+	begin(fixture, BOUND, true);
+	write_and_save(fixture, size, 800);
+	assert_true(fixture->most <= disk_size - size);
+	end();
+}
+
 /* Ten seconds are not enough for it, and too much for a lease. */
 static void test_a_large_snapshot_is_not_waited_for(void **state)
 {
@@ -554,10 +582,9 @@ static void test_a_slow_copy_cannot_fill_the_disk(void **state)
 	assert_true(wal_used(&agent.wal) <= BOUND);
 	end();
 	memset(&space, 0, sizeof(space));
-	warning_measure(WARNING_DISK_SPACE, 960, 1000, false);
+	disk_size = BOUND + 4 * SIZE;
 	begin_copy(fixture, &space, holds);
 	write_slots(fixture, &space, 200, true);
-	warning_clear(WARNING_DISK_SPACE);
 	assert_true(fixture->most <= BOUND + START);
 	end();
 }
@@ -580,6 +607,26 @@ static void test_much_is_deleted_in_steps(void **state)
 	end();
 }
 
+static void test_a_log_with_only_one_checkpoint_shrinks(void **state)
+{
+	struct fixture *fixture = *state;
+	struct log_space space = { 0 };
+	unsigned int steps;
+
+	no_checkpoints = true;
+	fill(fixture, 8 * BOUND);
+	no_checkpoints = false;
+	begin(fixture, BOUND, false);
+	consumers(false, 0);
+	write_slots(fixture, &space, 3, true);
+	for (steps = 0; steps < 16; steps++) {
+		now += 1000000000;
+		must(log_space_keep(&agent, &space));
+	}
+	assert_true(wal_used(&agent.wal) <= BOUND);
+	end();
+}
+
 #define TEST(function) \
 	cmocka_unit_test_setup_teardown(function, setup, teardown)
 
@@ -597,11 +644,13 @@ int main(void)
 		TEST(test_a_snapshot_is_due_by_the_bytes_on_the_disk),
 		TEST(test_a_restart_does_not_put_a_snapshot_off),
 		TEST(test_snapshots_write_less_than_the_log_at_any_size),
+		TEST(test_a_larger_log_leaves_room_for_the_snapshot),
 		TEST(test_a_large_snapshot_is_not_waited_for),
 		TEST(test_without_log_space_a_restart_has_a_checkpoint),
 		TEST(test_the_log_stays_for_a_member_that_copies_a_snapshot),
 		TEST(test_a_slow_copy_cannot_fill_the_disk),
 		TEST(test_much_is_deleted_in_steps),
+		TEST(test_a_log_with_only_one_checkpoint_shrinks),
 	};
 
 	return cmocka_run_group_tests_name("space", tests, NULL, NULL);
