@@ -171,7 +171,8 @@ static void caught(struct pull *pull, int error, const struct change *changes,
 {
 	struct watcher *watcher = (struct watcher *)pull;
 
-	if (error == -ESTALE) {
+	/* A revision that is too large to hold would be so each time. */
+	if (error == -ESTALE || error == -ENOMEM) {
 		hub_leave(watcher);
 		watcher->lost(watcher);
 		return;

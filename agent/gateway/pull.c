@@ -4,7 +4,7 @@
 #include <string.h>
 #include "pull.h"
 
-/* No revision is larger: it changes what the store holds, once. */
+/* Of one revision; what all arenas may have together is the tighter limit. */
 #define HELD_MAX (1UL << 30)
 
 /* Changes of the answer that is being looked at; used again for each. */

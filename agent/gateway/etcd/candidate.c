@@ -151,6 +151,10 @@ static void take_look(struct range *range, const struct paxos_result *answer)
 		fail(candidate, answer);
 		return;
 	}
+	/* The put has replaced a large value, which was compacted before it was read. */
+	for (i = 0; !candidate->created && i < range->n; i++)
+		if ((uint64_t)range->kvs[i].mod_revision == candidate->entered)
+			candidate->created = range->kvs[i].create_revision;
 	for (i = 0; i < range->n; i++) {
 		kv = &range->kvs[i];
 		if ((uint64_t)kv->create_revision == candidate->created)

@@ -280,6 +280,27 @@ static void test_compacted_and_future(void **state)
 	client_end(call);
 }
 
+/* It would fail again at the same revision, and stall without a word. */
+static void test_too_large_to_hold(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+
+	(void)state;
+	kernel_put("p/a", "1");
+	create(call, wish("b", "", 0));
+	client_said(call);
+	kernel_hold(PAXOS_KV_CMD_WATCH, true);
+	create(call, wish("a", "", 11));
+	kernel_hold(PAXOS_KV_CMD_WATCH, false);
+	/* First the hub's own watch fails, then the one that catches up. */
+	kernel.fail_watch = -ENOMEM;
+	kernel_step();
+	kernel.fail_watch = -ENOMEM;
+	kernel_run();
+	assert_non_null(strstr(client_said(call), "canceled=1"));
+	client_end(call);
+}
+
 static void test_progress(void **state)
 {
 	struct call *call = client_call("Watch", NULL);
@@ -703,6 +724,7 @@ int main(void)
 		TEST(test_pause_before_it_is_told),
 		TEST(test_before_is_wanted_later),
 		TEST(test_compacted_and_future),
+		TEST(test_too_large_to_hold),
 		TEST(test_group_created_again),
 		TEST(test_progress),
 		TEST(test_progress_at_once),
