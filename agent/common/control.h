@@ -274,7 +274,7 @@ int control_ask(uint32_t group, struct control_detector *answer, char *error,
 int control_ask_group_keys(uint32_t group, struct control_group_keys *answer,
 			   char *error, size_t size);
 
-/* The same about the other members' RAM. */
+/* The same about the members' RAM. */
 int control_ask_ram(uint32_t group, struct control_ram *answer, char *error,
 		    size_t size);
 

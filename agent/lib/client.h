@@ -94,7 +94,7 @@ STAILQ_HEAD(backlog, parked);
  * @dispose: of a recipe: frees what it holds
  * @first: the stage that each attempt starts with
  * @begun: when it was submitted; @deadline: when its time is up
- * @wake: when the timer looks at it
+ * @wake: when the timer looks at it; @parked: when it began to wait for large values
  * @floor: what the client had seen when it was submitted
  * @revision: the one that a dump reads
  * @cost: of its answer, in the receive buffer of @lane
@@ -118,7 +118,7 @@ struct paxos_call {
 	enum stage stage, first;
 	unsigned int traits, flags;
 	uint32_t timeout, seq;
-	uint64_t begun, deadline, wake;
+	uint64_t begun, deadline, wake, parked;
 	uint64_t floor, revision;
 	struct lane *lane;
 	size_t cost;

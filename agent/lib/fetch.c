@@ -22,8 +22,10 @@ bool fetch_park(struct paxos_call *call, const struct nlmsghdr *answer)
 	if (!parked)
 		return false;
 	memcpy(parked + 1, answer, answer->nlmsg_len);
-	if (!call_parked(call))
+	if (!call_parked(call)) {
 		TAILQ_INSERT_TAIL(&call->client->fetch.calls, call, line);
+		call->parked = client_now();
+	}
 	STAILQ_INSERT_TAIL(&call->backlog, parked, next);
 	/* A dump of one key is as good as over, and the checks of locks need its lane. */
 	if (!call_dumps(call) || answer->nlmsg_type < NLMSG_MIN_TYPE)
@@ -46,6 +48,7 @@ static void unpark(struct paxos_call *call, struct backlog *backlog)
 		fetch->pairs = NULL;
 	}
 	TAILQ_REMOVE(&fetch->calls, call, line);
+	call->deadline += client_now() - call->parked;
 	STAILQ_INIT(backlog);
 	STAILQ_CONCAT(backlog, &call->backlog);
 	if (call->state != CALL_SENT)

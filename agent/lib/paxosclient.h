@@ -35,7 +35,7 @@
  * what else the kernel can refuse.
  *
  * From feature level 4 on, a value has up to PAXOS_KV_VALUE_MAX bytes and a transaction
- * up to PAXOS_KV_TXN_MAX. Results have whole values only, about 4 MiB of them at most.
+ * up to PAXOS_KV_TXN_MAX. Results have whole values only.
  */
 
 #include <errno.h>

@@ -126,6 +126,15 @@ int store_each(struct store *store, const char *prefix, pair_fn take, void *arg)
 	}, take, arg);
 }
 
+int store_each_key(struct store *store, const char *prefix, pair_fn take, void *arg)
+{
+	return list(store, &(struct paxos_request){
+		.op = PAXOS_OP_LIST,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_KEYS,
+		.key = paxos_string(prefix),
+	}, take, arg);
+}
+
 const struct paxos_result *store_known(struct store *store, const char *key,
 				       uint64_t revision)
 {

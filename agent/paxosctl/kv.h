@@ -46,6 +46,8 @@ int store_txn(struct store *store, const struct paxos_item *items, size_t n);
 typedef void (*pair_fn)(const struct paxos_pair *pair, void *arg);
 /* The same for all keys with @prefix; linearizable. */
 int store_each(struct store *store, const char *prefix, pair_fn take, void *arg);
+/* The same without the values. */
+int store_each_key(struct store *store, const char *prefix, pair_fn take, void *arg);
 /* Read @key as this host knows it, in @revision (0: now). Does not complain. */
 const struct paxos_result *store_known(struct store *store, const char *key,
 				       uint64_t revision);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* kv limit: the kernel checks this host's RAM, and the agent knows the others'. */
+/* kv limit: the kernel checks only this host's RAM, but the agent knows all members'. */
 #include "common/control.h"
 #include "common/store_ram.h"
 #include "kv.h"

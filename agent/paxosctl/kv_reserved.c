@@ -127,7 +127,7 @@ static int check_one(struct store *store, const struct operation *operation)
 	/* a put with a lease is a registration, which may replace another */
 	if (!survey.owner && !operation->lease &&
 	    paxos_keys_owner(key, strlen(key), ANY_LEASE))
-		result = store_each(store, key, take_covered, &survey);
+		result = store_each_key(store, key, take_covered, &survey);
 	if (result || !survey.owner)
 		return result;
 	return wrong(store->arguments, "'%s' is a key of %s: choose another name, or use --reserved to change it anyway",
@@ -166,7 +166,7 @@ static int check_many(struct store *store,
 			continue;
 		if (!range && begins(operation->key, prefix))
 			prefix = operation->key;
-		result = store_each(store, prefix, take_covered, &survey);
+		result = store_each_key(store, prefix, take_covered, &survey);
 		if (result && i != PAXOS_KEYS_OF_USER)
 			return result;
 		if (result)
@@ -255,7 +255,7 @@ static int delete_own(struct store *store, const struct operation *operation,
 	struct survey survey = { .operation = operation, .own = &own };
 	int result;
 
-	result = store_each(store, operation->key, take_covered, &survey);
+	result = store_each_key(store, operation->key, take_covered, &survey);
 	deleted->revision = store->result->revision;
 	if (!result && survey.reserved &&
 	    begins(operation->key, owners[survey.owner].prefix))

@@ -44,10 +44,15 @@ void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list)
 	memset(list, 0, sizeof(*list));
 	list->version = CONTROL_VERSION;
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
-		if (id == agent->config.self || !(members >> (id - 1) & 1))
+		if (!(members >> (id - 1) & 1))
 			continue;
 		member = &list->members[list->n++];
 		member->id = id;
+		if (id == agent->config.self) {
+			member->heard = true;
+			member->mib = ram_measure();
+			continue;
+		}
 		member->heard = agent->said[id].from &&
 				!detector_suspects(&agent->detector, id, now / 1000);
 		member->mib = agent->said[id].host.ram;

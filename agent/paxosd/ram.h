@@ -13,7 +13,7 @@ struct control_ram;
 uint32_t ram_mib(void);
 /* Measure it again, and warn if it cannot hold a store of @limit bytes. */
 void ram_judge(uint64_t limit);
-/* What the other members' heartbeats say. Heart thread; @now is in ns. */
+/* This host's, and what the others' heartbeats say. Heart thread; @now is in ns. */
 void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list);
 
 #endif

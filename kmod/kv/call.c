@@ -16,7 +16,6 @@
 
 /* room that an answer needs after its pairs */
 #define ANSWER_REST	KV_ANSWER
-#define ANSWER_SHORT	64	/* bytes of a value that is never left out */
 
 static void call_put(struct kv_call *call)
 {
@@ -504,9 +503,8 @@ static bool call_found(void *context, const struct kv_pair *pair)
 
 		return kv_filling_add(&filling, pair, finding->result->operation);
 	}
-	/* leave room for the sizes of further values */
-	if (kv_pair_large(pair) || (answer->large && pair->value_len > ANSWER_SHORT &&
-				    skb->len + pair->value_len > KV_ENTRY_MAX))
+	if (kv_pair_large(pair) ||
+	    (answer->large && !answer_grow(skb, kv_pair_size(pair) + nla_total_size(4))))
 		kv_pair_shorten(&shown);
 	if (answer->more || finding->refused ||
 	    !answer_grow(skb, kv_pair_size(&shown) + nla_total_size(4)) ||

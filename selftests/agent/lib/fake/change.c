@@ -3,7 +3,6 @@
 #include "fake.h"
 
 #define ANSWER_REST	160	/* KV_ANSWER */
-#define ANSWER_SHORT	64	/* bytes of a value that is never left out */
 
 static u8 entry[KV_TXN_MAX];
 
@@ -20,8 +19,7 @@ static bool found(void *context, const struct kv_pair *pair)
 	const bool large = pair->key_len + pair->value_len > PAXOS_KV_SMALL_MAX;
 	struct kv_pair shown = *pair;
 
-	if (large || (finding->large && pair->value_len > ANSWER_SHORT &&
-		      used + pair->value_len > KV_ENTRY_MAX))
+	if (large || (finding->large && used + pair_size(pair) + 8 + ANSWER_REST > ANSWER_MAX))
 		shown.value = NULL;
 	finding->refused |= large && !finding->large;
 	finding->more |= finding->refused ||
