@@ -87,27 +87,26 @@ large() {
 	on 1 scale verify "$1"
 }
 
-# serves HOST NAME COUNT: wait until it has all, and say how long that took.
+# serves HOST COUNT: wait until it has all values, and check them.
 serves() {
-	local began=$SECONDS
 	await on "$1" paxosctl kv get probe
-	echo "$2_s $3 $((SECONDS - began))"
-	on "$1" scale verify "$3"
+	on "$1" scale verify "$2" >&2
 }
 
+# The guest's clock jumps while it waits for a real disk, so no time is a figure here.
 huge() {
 	local empty
 	up 1 sync $(($1 * 3 / 2 + 64))M --set Election=yes --set LogSpace=1G --mtu 9000
 	empty=$(available)
-	on 1 scale large "$1"
+	on 1 scale large "$1" >&2
 	echo "used_mib $1 $(($(on 1 paxosctl -j kv status | field used) >> 20))"
 	echo "ram_mib $1 $((empty - $(available)))"
 	scripts/cluster kill 1 >&2
 	scripts/cluster start 1 >&2
-	serves 1 restart "$1"
+	serves 1 "$1"
 	scripts/cluster grow >&2
 	on 1 paxosctl member add 2 10.77.0.2:7400 >&2 &
-	serves 2 join "$1"
+	serves 2 "$1"
 	wait
 	cat "${PAXOS_RUN:-/run/paxos-cluster}"/?.log >&2
 }
