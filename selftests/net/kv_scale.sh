@@ -35,14 +35,14 @@ keeps_of_many_leases_share_entries() {
 }
 
 keeps_overtake_a_long_entry() {
-	on 2 scale fill 0 $KEYS
-	[ "$(figure overtook on 2 scale stall walks $KEYS)" -ge 1 ]
+	on 2 scale fill 0 "$KEYS"
+	[ "$(figure overtook on 2 scale stall walks "$KEYS")" -ge 1 ]
 }
 
 a_large_deletion_is_swept_beside_the_log() {
-	on 2 scale stall delete $KEYS >&2
-	on 2 scale stall recount $KEYS >&2
-	on 2 scale stall compact $KEYS >&2
+	on 2 scale stall delete "$KEYS" >&2
+	on 2 scale stall recount "$KEYS" >&2
+	on 2 scale stall compact "$KEYS" >&2
 }
 
 each_of_many_watches_is_woken_by_its_own_key() {
@@ -67,14 +67,14 @@ a_subsystem_gets_large_values_only_if_it_allows_them() {
 	tell 5 watch big 0
 	tell 6 watch big 0
 	fails 'Message too long' tell 5 large big $((LARGEST + 1))
-	tell 5 large big $LARGEST
+	tell 5 large big "$LARGEST"
 	fails 'Message too long' tell 5 get big
 	fails 'Message too long' tell 5 range big 60000
 	fails 'Timer expired' tell 5 cas big 0 x
 	until_true says 5 end -90
 	says 5 events 0
 	tell 6 get big
-	says 6 bytes $LARGEST
+	says 6 bytes "$LARGEST"
 	until_true says 6 events 1
 }
 

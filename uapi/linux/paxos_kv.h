@@ -142,8 +142,8 @@
  *	PAXOS_KV_A_PAIR_OPERATION: u32, the operation of a transaction that
  *		found it
  *
- * PAXOS_KV_CMD_VALUE (admin): a part of the value of the pair whose PAIR_MOD is
- *	PAXOS_KV_A_REVISION and whose PAIR_SUB is PAXOS_KV_A_SUB. The answer comes
+ * PAXOS_KV_CMD_VALUE (admin): a part of the value of a pair. Give its PAIR_MOD as
+ *	PAXOS_KV_A_REVISION, its PAIR_SUB as PAXOS_KV_A_SUB. The answer comes
  *	at once, and has PAXOS_KV_A_DATA: as much as fits from PAXOS_KV_A_OFFSET:
  *	u32 (default: 0) on. -ESTALE: the value was replaced and compacted since;
  *	-ERANGE: that revision does not exist yet; -EINVAL: the value is shorter

@@ -68,7 +68,7 @@ struct kv_fragment {
 };
 
 #define KV_FRAGMENTS_MAX	1024
-#define KV_FRAGMENT_AGE		(1U << 20)	/* slots */
+#define KV_FRAGMENT_AGE		1048576	/* slots */
 
 #define node_key(at)	list_entry(at, struct kv_key, node)
 #define list_version(at) list_entry(at, struct kv_version, list)

@@ -47,7 +47,7 @@ keys() {
 	on 1 paxosctl propose 'no lease has the id 1' >&2
 	empty=$(slab)
 	for size in ${1//,/ }; do
-		on 1 scale fill $have "$size"
+		on 1 scale fill "$have" "$size"
 		have=$size
 		echo "bytes_per_key $size $((($(slab) - empty) / size))"
 		on 1 scale costs "$size"
