@@ -235,6 +235,7 @@ static void advance(unsigned int socket)
 	static const uint8_t uses[] = {
 		PAXOS_KV_CMD_TXN, PAXOS_KV_CMD_TXN, PAXOS_KV_CMD_GRANT,
 		PAXOS_KV_CMD_KEEP, PAXOS_KV_CMD_BARRIER, PAXOS_KV_CMD_WATCH,
+		PAXOS_KV_CMD_GET, PAXOS_KV_CMD_VALUE,
 	};
 	const struct memory *memory = fuzz_memory(&fuzz);
 	const uint64_t *now = memory->now;

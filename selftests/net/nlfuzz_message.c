@@ -164,13 +164,21 @@ static uint64_t kv_number(struct fuzz *fuzz, unsigned int type)
 	case PAXOS_KV_A_LEASE:
 		return known;
 	case PAXOS_KV_A_REVISION:
+		if (fuzz->command->cmd == PAXOS_KV_CMD_VALUE)
+			return known;
 		return known ? 1 + fuzz_draw(fuzz, known) : 0;
+	case PAXOS_KV_A_SUB:
+	case PAXOS_KV_A_OFFSET:
+		return one_in(fuzz, 4) ? fuzz_draw(fuzz, 100) : 0;
 	case PAXOS_KV_A_LIMIT:
 		return 1 << (20 + fuzz_draw(fuzz, 6));
 	case PAXOS_KV_A_EXACT:
 	case PAXOS_KV_A_SHOW:
 	case PAXOS_KV_A_TOTAL:
 	case PAXOS_KV_A_BEFORE:
+	case PAXOS_KV_A_RESERVE:
+	case PAXOS_KV_A_LARGE:
+	case PAXOS_KV_A_OLDEST:
 		return fuzz_draw(fuzz, paxos_kv_attributes[type].max + 1);
 	default:
 		return 1 + fuzz_draw(fuzz, 3000);
@@ -352,7 +360,13 @@ static bool fits(struct fuzz *fuzz, const struct attribute_set *set,
 		case PAXOS_KV_A_SHOW:
 		case PAXOS_KV_A_TOTAL:
 		case PAXOS_KV_A_BEFORE:
-			return cmd == PAXOS_KV_CMD_COMPACT || one_in(fuzz, 3);
+		case PAXOS_KV_A_LARGE:
+			return cmd == PAXOS_KV_CMD_COMPACT || cmd == PAXOS_KV_CMD_VALUE ||
+			       one_in(fuzz, 3);
+		case PAXOS_KV_A_DATA:
+		case PAXOS_KV_A_OLDEST:
+		case PAXOS_KV_A_UNLESS:
+			return one_in(fuzz, 6);
 		case PAXOS_KV_A_TIMEOUT:	/* what a dump refuses */
 			return cmd != PAXOS_KV_CMD_GET || one_in(fuzz, 2);
 		case PAXOS_KV_A_LEASE:
