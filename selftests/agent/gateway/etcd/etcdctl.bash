@@ -76,12 +76,13 @@ a_value_has_up_to_one_and_a_half_mib() {
 	at=localhost:20005 ctl get large --print-value-only | cmp - "$work/line"
 	printf '{"key":"bGFyZ2U=","value":"%s"}' "$(base64 -w 0 "$work/large")" |
 		curl -sf --data-binary @- http://localhost:20010/v3/kv/put
+	: >"$work/events"
 	etcdctl --endpoints localhost:20005 watch large --prev-kv --rev "$revision" \
-		>"$work/watch" &
+		>"$work/events" &
 	watcher=$!
-	until_true has_lines "$work/watch" 8
+	until_true has_lines "$work/events" 8
 	kill $watcher
-	sed -n '3p; 6p; 8p' "$work/watch" | cmp - <(cat "$work/line"{,,})
+	sed -n '3p; 6p; 8p' "$work/events" | cmp - <(cat "$work/line"{,,})
 	ctl put large <"$work/line" >"$work/put" 2>&1 || true
 	grep 'request is too large' "$work/put"
 	ctl del large --prev-kv | tail -n 1 | cmp - "$work/line"
