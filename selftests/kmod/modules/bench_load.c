@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A proposer in the kernel that keeps many proposals under way. */
+#include <linux/kernel_stat.h>
 #include <linux/llist.h>
 #include <linux/mm.h>
 #include <linux/paxos.h>
