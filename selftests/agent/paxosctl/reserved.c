@@ -31,6 +31,14 @@ int __wrap_store_each(struct store *store, const char *prefix, pair_fn take,
 	return EXIT_FINE;
 }
 
+int __wrap_store_each_key(struct store *store, const char *prefix, pair_fn take,
+			  void *arg);
+int __wrap_store_each_key(struct store *store, const char *prefix, pair_fn take,
+			  void *arg)
+{
+	return __wrap_store_each(store, prefix, take, arg);
+}
+
 /* @keys are separated by spaces. */
 static void all_belong_to(enum paxos_keys_of owner, uint64_t lease,
 			  const char *keys)
