@@ -20,6 +20,7 @@ from tally import Tally
 
 NOT_OFFERED = 4  # status of scripts/kernel and scripts/deps
 TAIL = 120  # lines shown of a log with failures
+RECAP = 8  # those of them that are repeated at the end
 
 
 def say(text: str) -> None:
@@ -60,14 +61,20 @@ def prepare(suites: list[Suite], total: Tally) -> list[Job]:
     return jobs
 
 
+def quote(result: Result, most: int | None) -> None:
+    """Print a test's log up to its first failed verdict: the lines before it explain it."""
+    output = result.log.read_text(encoding="utf-8").splitlines()
+    end = next((i + 1 for i, line in enumerate(output) if line.startswith("not ok")),
+               len(output))
+    for line in output[max(0, end - most) if most else 0:end]:
+        say(f"#   {line}")
+
+
 def report(result: Result, number: int, of: int) -> None:
-    if result.tally.failed or os.environ.get("V", "0") not in ("", "0"):
-        output = result.log.read_text(encoding="utf-8").splitlines()
-        # The lines before a failed verdict explain it.
-        end = next((i + 1 for i, line in enumerate(output) if line.startswith("not ok")),
-                   len(output))
-        for line in output[max(0, end - TAIL) if result.tally.failed else 0:end]:
-            say(f"#   {line}")
+    if result.tally.failed:
+        quote(result, TAIL)
+    elif os.environ.get("V", "0") not in ("", "0"):
+        quote(result, None)
     verdict = "not ok" if result.tally.failed else "ok"
     where = f"; see {result.log}" if result.tally.failed else ""
     say(f"[{number}/{of}] {verdict} {result.title}: {result.tally}, "
@@ -85,11 +92,17 @@ def run(suites: list[Suite], unlisted: list[str], options: argparse.Namespace) -
     jobs = prepare(suites, total)
     tests = sum(len(job.tests) for job in jobs)
     say(f"# prepared in {time.monotonic() - began:.0f} s; logs go to {options.logs}")
+    failures: list[Result] = []
     with contextlib.closing(schedule.run(jobs, options.jobs, options.logs)) as results:
         for number, result in enumerate(results, 1):
             report(result, number, tests)
             total.add(result.tally)
+            if result.tally.failed:
+                failures.append(result)
     # Once more at the end, where a truncated log still has them.
+    for result in failures:
+        say(f"# from {result.log}:")
+        quote(result, RECAP)
     for word, names in (("expected failure", total.xfailed), ("skipped", total.skipped),
                         ("failed", total.failed)):
         for name in names:

@@ -38,6 +38,11 @@ def test_verdicts_are_added_up():
            says="# failed: s/a: y")
 
 
+def test_the_cause_of_a_failure_is_repeated_at_the_end():
+    expect(suite("echo '# the cause'; echo not ok 1 y; echo ok 2 z"), 1, "1 passed, 1 failed",
+           says="#   # the cause\n#   not ok 1 y\n# failed: s/a: y\n")
+
+
 def test_a_bad_status_or_silence_fails():
     expect(suite("echo ok 1 x; exit 4"), 1, "1 passed, 1 failed", says="status 4")
     expect(suite("true"), 1, "0 passed, 1 failed", says="no verdict")
