@@ -19,6 +19,12 @@ void memory_stay(void)
 {
 	const struct rlimit none = { RLIM_INFINITY, RLIM_INFINITY };
 
+	/*
+	 * Sooner or later, khugepaged would replace the few pages that a thread uses
+	 * with 2 MiB of locked memory. This fails only where it is filtered, and then
+	 * costs nothing but that memory.
+	 */
+	prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0);
 	if (setrlimit(RLIMIT_MEMLOCK, &none) || mlockall(MCL_CURRENT) ||
 	    mlockall(MCL_FUTURE | MCL_ONFAULT) ||
 	    prctl(PR_SET_IO_FLUSHER, 1, 0, 0, 0))

@@ -33,6 +33,9 @@ waits_for_no_memory() {
 	local pid=${1% } noio=$((0x80000)) threads
 	grep '^VmLck:' "/proc/$pid/status" >&2
 	[ "$(awk '/^VmLck:/ { print $2 }' "/proc/$pid/status")" -gt 500 ]
+	# A huge page would lock 2 MiB of a stack, of which a few KiB are used.
+	grep '^THP_enabled:' "/proc/$pid/status" >&2
+	grep -q '^THP_enabled:.0$' "/proc/$pid/status"
 	threads=("/proc/$pid/task"/*/stat)
 	[ ${#threads[@]} -gt 5 ]
 	awk -v noio="$noio" '!(int($9 / noio) % 2) { print; found = 1 }
