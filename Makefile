@@ -100,7 +100,8 @@ help:
 ## check-storage     GFS2, OCFS2, shared LVM and clustered MD in a complete Debian
 ## check-etcd        paxos-etcd, with etcd's own tests and clients
 ## check-upgrade     three that get this build after released ones, under load
-## check-releases    the programs of each release on the modules of the others
+## check-releases    the programs of each release on the modules of the others, and
+##                   its kernel consumers with today's headers
 ## check-deb         builds the packages twice, and compares and checks them
 ## check-debian      the packages in complete Debian 12 and 13, installed, updated and
 ##                   removed as an administrator does
@@ -174,7 +175,7 @@ check-long: WHAT = long model/check-explore-long
 check-kasan: WHAT = uml
 check-crash: WHAT = crash
 check-upgrade: WHAT = upgrade
-check-releases: WHAT = released
+check-releases: WHAT = released consumers
 check-fence: WHAT = fence
 check-dlm: WHAT = dlm/short
 check-dlm-long: WHAT = dlm/long
