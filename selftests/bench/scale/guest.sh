@@ -9,8 +9,8 @@
 #   crowds            queues, locks, watches and versions, with one member
 #   leases            10,000 kept leases, with three durable members
 #   large[=COUNT]     so many values of 1.5 MiB, with three durable members
-#   huge[=COUNT]      the same with one, 2 GiB of them. It restarts from its disk, a second
-#                     member joins, and both read all values
+#   huge[=COUNT]      the same with one, 2 GiB of them. It restarts from a snapshot of them
+#                     all, a second member joins, and both read all values
 
 set -euo pipefail
 PATH=$PWD/build:$PWD/build/net:$PATH
@@ -101,6 +101,7 @@ huge() {
 	on 1 scale large "$1" >&2
 	echo "used_mib $1 $(($(on 1 paxosctl -j kv status | field used) >> 20))"
 	echo "ram_mib $1 $((empty - $(available)))"
+	on 1 paxosctl snapshot save - >/dev/null
 	scripts/cluster kill 1 >&2
 	scripts/cluster start 1 >&2
 	serves 1 "$1"
