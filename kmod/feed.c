@@ -476,8 +476,11 @@ int paxos_consumer_put(struct sk_buff *skb,
 	return 0;
 }
 
-/* Consumers that do not save snapshots and lack nothing are left out. */
-int paxos_nl_consumer_get(struct sk_buff *skb, struct genl_info *info)
+/*
+ * Answer with room for @most consumers, or return -EMSGSIZE. Those that do not save
+ * snapshots and lack nothing are left out.
+ */
+static int consumers_reply(struct genl_info *info, unsigned int most)
 {
 	struct paxos_group *group = info->user_ptr[0];
 	struct paxos_consumer *consumer;
@@ -486,8 +489,7 @@ int paxos_nl_consumer_get(struct sk_buff *skb, struct genl_info *info)
 	u32 n = 0;
 	int err;
 
-	answer = genlmsg_new(128 + PAXOS_NL_CONSUMERS_MAX * PAXOS_CONSUMER_SIZE,
-			     GFP_KERNEL);
+	answer = genlmsg_new(128 + most * PAXOS_CONSUMER_SIZE, GFP_KERNEL);
 	if (!answer)
 		return paxos_no_memory(info);
 	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
@@ -503,10 +505,19 @@ int paxos_nl_consumer_get(struct sk_buff *skb, struct genl_info *info)
 		n++;
 	}
 	paxos_group_unlock(group);
-	if (WARN_ON_ONCE(err)) {
+	if (err) {
+		WARN_ON_ONCE(most == PAXOS_NL_CONSUMERS_MAX);
 		nlmsg_free(answer);
 		return err;
 	}
 	genlmsg_end(answer, header);
 	return genlmsg_reply(answer, info);
+}
+
+/* An agent keeps asking, and many kernels zero what they allocate: begin small. */
+int paxos_nl_consumer_get(struct sk_buff *skb, struct genl_info *info)
+{
+	int err = consumers_reply(info, 4);
+
+	return err == -EMSGSIZE ? consumers_reply(info, PAXOS_NL_CONSUMERS_MAX) : err;
 }
