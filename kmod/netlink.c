@@ -241,13 +241,13 @@ static const struct genl_ops family_ops[] = {
 		.flags = GENL_UNS_ADMIN_PERM,
 		.internal_flags = NEEDS_GROUP,
 		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_MAX,
+		.maxattr = PAXOS_A_GROUP,
 		.doit = group_del,
 	}, {
 		.cmd = PAXOS_CMD_GROUP_GET,
 		.internal_flags = NEEDS_GROUP,
 		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_MAX,
+		.maxattr = PAXOS_A_GROUP,
 		.doit = paxos_nl_group_get,
 		.start = paxos_nl_group_start,
 		.dumpit = paxos_nl_group_dump,
@@ -277,13 +277,13 @@ static const struct genl_ops family_ops[] = {
 		.flags = GENL_UNS_ADMIN_PERM,
 		.internal_flags = NEEDS_GROUP,
 		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_MAX,
+		.maxattr = PAXOS_A_GROUP,
 		.doit = netlink_campaign,
 	}, {
 		.cmd = PAXOS_CMD_STATS_GET,
 		.internal_flags = TAKES_GROUP,
 		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_MAX,
+		.maxattr = PAXOS_A_GROUP,
 		.doit = stats_get,
 	}, {
 		.cmd = PAXOS_CMD_ATTACH,
@@ -325,7 +325,7 @@ static const struct genl_ops family_ops[] = {
 		.flags = GENL_UNS_ADMIN_PERM,
 		.internal_flags = NEEDS_GROUP,
 		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_MAX,
+		.maxattr = PAXOS_A_GROUP,
 		.doit = netlink_resign,
 	}, {
 		.cmd = PAXOS_CMD_TRANSFER,
@@ -353,7 +353,7 @@ static const struct genl_ops family_ops[] = {
 		.flags = GENL_UNS_ADMIN_PERM,
 		.internal_flags = NEEDS_GROUP,
 		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_MAX,
+		.maxattr = PAXOS_A_GROUP,
 		.doit = paxos_nl_checkpoint_get,
 	}, {
 		.cmd = PAXOS_CMD_SPACE_SET,
@@ -367,7 +367,7 @@ static const struct genl_ops family_ops[] = {
 		.flags = GENL_UNS_ADMIN_PERM,
 		.internal_flags = NEEDS_GROUP,
 		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_MAX,
+		.maxattr = PAXOS_A_GROUP,
 		.doit = paxos_nl_consumer_get,
 	}, {
 		.cmd = PAXOS_CMD_CONSUMER_FEED,

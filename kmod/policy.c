@@ -82,7 +82,7 @@ const struct nla_policy paxos_record_policy[PAXOS_A_RECORD_MAX + 1] = {
 	},
 };
 
-const struct nla_policy paxos_group_policy[PAXOS_A_MAX + 1] = {
+const struct nla_policy paxos_group_policy[PAXOS_A_GROUP + 1] = {
 	[PAXOS_A_GROUP] = POLICY_GROUP,
 };
 

@@ -21,7 +21,7 @@ static inline int paxos_no_memory(struct genl_info *info)
 }
 
 /* The attributes of each command; uapi/paxos.yaml says the same. */
-extern const struct nla_policy paxos_group_policy[PAXOS_A_MAX + 1];
+extern const struct nla_policy paxos_group_policy[PAXOS_A_GROUP + 1];
 extern const struct nla_policy paxos_group_add_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_group_set_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_propose_policy[PAXOS_A_MAX + 1];

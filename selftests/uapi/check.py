@@ -174,6 +174,8 @@ class Kernel:
                                      r"\s*=\s*\{(.*?)\n\};", code, re.S):
             self.policies[name] = {attr: self.policy(value) for attr, value in
                                    self.entries(body)}
+        self.maxattrs = dict(re.findall(r"const struct nla_policy\s+(\w+)"
+                                        r"\[(\w+) \+ 1\]\s*=", code))
         self.operations = {}
         match = re.search(r"struct genl_(?:small_)?ops\s+\w+\[\]\s*=\s*\{(.*?)\n\};",
                           code, re.S)
@@ -429,7 +431,8 @@ class Comparison:
                 for attr in theirs.get(key, {}).get("request", {}) \
                         .get("attributes", []):
                     wanted.add(c_name(PREFIX, "-a-", attr))
-            if ours.get("maxattr") != f"{PREFIX}_A_MAX":
+            # With a higher one, the kernel would read past the policy.
+            if ours.get("maxattr") != self.kernel.maxattrs.get(ours.get("policy")):
                 self.complain(f"{command}: maxattr is {ours.get('maxattr')}")
             self.policy(command, ours.get("policy"), theirs["attribute-set"],
                         wanted)
@@ -533,6 +536,7 @@ MUTATIONS = (
      "name: nl-window-max\n    value: 8192", "PAXOS_NL_WINDOW_MAX"),
     (SPEC, r"version: 1", "version: 2", "version"),
     (SPEC, r"            - elapsed\n", "            - elapsd\n", "elapsd"),
+    (KERNEL, r"(\.maxattr = )PAXOS_A_GROUP", r"\1PAXOS_A_MAX", "maxattr"),
     (KERNEL, r"\t\[PAXOS_A_EPOCH\] = [^\n]*\n", "", "PAXOS_A_EPOCH"),
     (KERNEL, r"(\[PAXOS_A_FIRST\] = \{ \.type = )NLA_U64", r"\1NLA_U32",
      "PAXOS_A_FIRST"),
