@@ -66,7 +66,10 @@ static bool links_is_new(const struct links *links, const union address *place)
 static bool links_find_gap(const struct links *links, unsigned int *id,
 			   unsigned int *link)
 {
-	for (*id = 1; *id <= PAXOS_NL_MEMBERS_MAX; ++*id) {
+	uint64_t rest;
+
+	for (rest = links->counted; rest; rest &= rest - 1) {
+		*id = __builtin_ctzll(rest) + 1;
 		for (*link = 0; *link < LINKS; ++*link) {
 			const struct link_gap *gap = &links->gaps[*id][*link];
 
@@ -190,6 +193,7 @@ void links_hear(struct links *links, uint8_t id, enum link link, uint64_t now)
 {
 	struct link_gap *gap = &links->gaps[id][!link];
 
+	links->counted |= 1ULL << (id - 1);
 	links->gaps[id][link].count = 0;
 	if (!gap->count++)
 		gap->first = now;
@@ -200,15 +204,16 @@ void links_hear(struct links *links, uint8_t id, enum link link, uint64_t now)
 static void links_check_gaps(struct links *links, const struct group_state *state,
 			     uint64_t suspected)
 {
-	const struct group_member *member;
-	uint8_t id;
+	uint64_t both = 0, rest;
+	unsigned int i;
 
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
-		member = members_find(state, id);
-		if (!member || member->links_up != (1 << LINKS) - 1 ||
-		    suspected & 1ULL << (id - 1))
-			memset(links->gaps[id], 0, sizeof(links->gaps[id]));
-	}
+	for (i = 0; i < state->n_members; i++)
+		if (state->members[i].links_up == (1 << LINKS) - 1)
+			both |= 1ULL << (state->members[i].id - 1);
+	both &= ~suspected;
+	for (rest = links->counted & ~both; rest; rest &= rest - 1)
+		memset(links->gaps[__builtin_ctzll(rest) + 1], 0, sizeof(links->gaps[0]));
+	links->counted &= both;
 	links_warn(links);
 }
 

@@ -35,6 +35,7 @@ struct link_gap {
  * @lost: by member, the link that is down while the other is up; or LINKS
  * @unsupported: there is a SecondAddress, but the module knows only one link
  * @gaps: by member and link, while the kernel says that both links are up
+ * @counted: the members whose @gaps are not all zero, by 1 << (id - 1)
  */
 struct links {
 	union address place;
@@ -45,6 +46,7 @@ struct links {
 	atomic_uchar lost[PAXOS_NL_MEMBERS_MAX + 1];
 	bool unsupported;
 	struct link_gap gaps[PAXOS_NL_MEMBERS_MAX + 1][LINKS];
+	uint64_t counted;
 };
 
 /* At the start. 0, or -1 after saying why. */

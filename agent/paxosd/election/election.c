@@ -301,6 +301,7 @@ void election_hear(struct election *election, uint8_t from,
 		peer->round = word->round;
 		peer->asked = now;
 		peer->due = true;
+		election->askers |= bit(from);
 		break;
 	case ELECTION_GRANT:
 		if (word->round != election->round)
@@ -434,7 +435,7 @@ static void answer(struct election *election, uint64_t now,
 {
 	uint8_t id, best = 0;
 
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
+	for_each_member(id, election->askers) {
 		struct election_peer *peer = &election->peers[id];
 
 		if (peer->asked && now - peer->asked >= ask_memory(election))
@@ -442,6 +443,8 @@ static void answer(struct election *election, uint64_t now,
 		if (peer->due)
 			out->refuse |= bit(id);
 		peer->due = false;
+		if (!peer->asked)
+			election->askers &= ~bit(id);
 		if (peer->asked && lets_pass(election, id, now) &&
 		    (!best ||
 		     election_prefers(&peer->word, id,

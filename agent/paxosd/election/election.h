@@ -161,6 +161,7 @@ struct election_out {
  * struct election - all of its state
  * @silent_agents: members whose agent is suspected
  * @silent_hosts: members of which neither agent nor kernel is heard
+ * @askers: members whose Ask may still need an answer
  * @stepped: when election_step() last ran
  * @blind_until: until then it does not know who is alive, after its start or a
  *	sleep
@@ -200,6 +201,7 @@ struct election {
 	struct election_peer peers[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t silent_agents;
 	uint64_t silent_hosts;
+	uint64_t askers;
 	uint64_t stepped;
 	uint64_t blind_until;
 	uint8_t leader;
