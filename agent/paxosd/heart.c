@@ -204,8 +204,9 @@ static void follow(struct heart *heart, const struct group_state *state)
  * it there: the new sockets get the numbers of the old ones, so no other thread
  * has to know.
  */
-static void follow_home(struct agent *agent, const struct group_state *state)
+static void follow_home(struct heart *heart, const struct group_state *state)
 {
+	struct agent *agent = heart->agent;
 	const uint8_t self = agent->config.self;
 	char name[ADDRESS_NAME_SIZE];
 	const union address *kernel = NULL;
@@ -226,6 +227,7 @@ static void follow_home(struct agent *agent, const struct group_state *state)
 	if (dup3(fd, agent->heart_socket, O_CLOEXEC) < 0)
 		abort();
 	close(fd);
+	pollset_reset(&heart->pollset);
 	agent->heart_place = place;
 	if (log_server_move(agent, &place))
 		say_warning("cannot bind TCP %s to send the log to other members: %s",
@@ -262,7 +264,7 @@ static int beat(struct heart *heart)
 		heart->copy_heard = 0;
 		warning_clear(WARNING_SECOND_HOST);
 	}
-	follow_home(agent, &state);
+	follow_home(heart, &state);
 	route_follow(agent, &state);
 	links_follow(agent, &state, heart->suspected);
 	election_driver_look(&heart->driver, &state);
@@ -459,15 +461,12 @@ static void set_timer(struct heart *heart)
 	timerfd_settime(heart->timer, TFD_TIMER_ABSTIME, &when, NULL);
 }
 
-/* The timer has run out. */
+/* The timer has run out. Setting it again clears it, so it is not read. */
 static int due(struct heart *heart)
 {
 	const uint64_t interval = heart->agent->config.interval * NS_PER_MS;
 	const uint64_t now = agent_now();
-	uint64_t times;
 
-	if (read(heart->timer, &times, sizeof(times)) < 0)
-		return 0;
 	heart->late = now > heart->next ? now - heart->next : 0;
 	heart->next += interval;
 	if (heart->next <= now)
@@ -585,6 +584,8 @@ static void reload(struct heart *heart)
 	agent->refusal[0] = '\0';
 	if (change_kernel(heart))
 		take_config(heart);
+	/* The second link may have a new socket. */
+	pollset_reset(&heart->pollset);
 	if (write(agent->reloaded, &one, sizeof(one)) < 0)
 		abort();
 }
@@ -609,7 +610,7 @@ static void loop(struct heart *heart)
 		{ .fd = heart->agent->stop, .events = POLLIN },
 		{ .fd = heart->timer, .events = POLLIN },
 		{ .fd = heart->agent->heart_socket, .events = POLLIN },
-		{ .events = POLLIN },	/* struct election_driver's */
+		{ .fd = heart->driver.timer, .events = POLLIN },
 		{ .fd = heart->agent->leave, .events = POLLIN },
 		{ .events = POLLIN },	/* struct control's */
 		{ .events = POLLIN },	/* struct replacement_driver's */
@@ -624,12 +625,12 @@ static void loop(struct heart *heart)
 	for (;;) {
 		ms = patience(heart, &watchdog);
 		report(heart);
-		events[3].fd = election_driver_fd(&heart->driver);
 		events[5].fd = control_wait(&heart->agent->control, agent_now());
 		events[6].fd = replacement_driver_fd(&heart->replacement);
 		events[7].fd = level_driver_fd(&heart->level);
 		events[9].fd = heart->agent->links.heart_socket;
-		if (poll(events, sizeof(events) / sizeof(events[0]), ms) < 0) {
+		if (pollset_wait(&heart->pollset, events,
+				 sizeof(events) / sizeof(events[0]), ms) < 0) {
 			if (errno == EINTR)
 				continue;
 			agent_fail(heart->agent, "cannot poll: %s",
@@ -676,6 +677,7 @@ void *heart_run(void *context)
 	level_driver_close(&heart.level);
 	replacement_driver_close(&heart.replacement);
 	election_driver_close(&heart.driver);
+	pollset_reset(&heart.pollset);
 	close(heart.timer);
 	return NULL;
 }

@@ -10,6 +10,7 @@
 #include "keys.h"
 #include "level.h"
 #include "members.h"
+#include "pollset.h"
 #include "quiet.h"
 #include "recovery/replacement_driver.h"
 #include "sender.h"
@@ -41,6 +42,7 @@ struct complaint {
  * @quiet: for agent->quiet
  * @senders: which host each of them is
  * @has_second: members that were ever heard on link 2, by 1 << (id - 1)
+ * @pollset: what the thread waits for
  * @copy_heard: when a second host was last heard; 0: there is none
  */
 struct heart {
@@ -59,6 +61,7 @@ struct heart {
 	struct quiet quiet;
 	struct sender senders[PAXOS_NL_MEMBERS_MAX + 1];
 	int timer;
+	struct pollset pollset;
 	struct election_driver driver;
 	struct replacement_driver replacement;
 	struct level_driver level;

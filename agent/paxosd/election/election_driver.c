@@ -228,11 +228,6 @@ static void look_again(struct election_driver *driver)
 		election_driver_look(driver, &state);
 }
 
-int election_driver_fd(const struct election_driver *driver)
-{
-	return driver->armed == UINT64_MAX ? -1 : driver->timer;
-}
-
 void election_driver_refresh(struct election_driver *driver)
 {
 	uint64_t times;

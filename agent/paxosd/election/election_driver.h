@@ -50,8 +50,6 @@ void election_driver_hear(struct election_driver *driver,
 /* The election's part of a heartbeat to @heartbeat->to. */
 void election_driver_fill(const struct election_driver *driver, uint8_t kind,
 			  struct heartbeat *heartbeat);
-/* Readable when a step is due; -1: none is before the next beat. */
-int election_driver_fd(const struct election_driver *driver);
 /* Ask the kernel for its state, if there is a reason to. */
 void election_driver_refresh(struct election_driver *driver);
 /*
