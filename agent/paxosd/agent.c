@@ -81,7 +81,7 @@ int agent_open(struct agent *agent)
 	agent->failed = eventfd(0, EFD_CLOEXEC);
 	if (agent->signals >= 0 && agent->leave >= 0 && agent->left >= 0 &&
 	    agent->reload >= 0 && agent->reloaded >= 0 && agent->stop >= 0 &&
-	    agent->failed >= 0)
+	    agent->failed >= 0 && !quiet_open(agent))
 		return 0;
 	say_error("cannot create file descriptors: %s", strerror(errno));
 	return -1;
@@ -254,6 +254,7 @@ int agent_run(struct agent *agent)
 	for (i = 0; i < agent->config.n_members; i++)
 		agent->members |= 1ULL << (agent->config.members[i].id - 1);
 	atomic_store(&agent->transfer_rate, agent->config.transfer_rate);
+	atomic_store(&agent->interval, agent->config.interval);
 	agent_take_snapshots(agent);
 	gap_open(agent);
 	/*

@@ -13,6 +13,7 @@
 #include "election/heartbeat.h"
 #include "links.h"
 #include "metrics.h"
+#include "quiet.h"
 #include "recovery/gap.h"
 #include "snapshot/snapshot.h"
 #include "state.h"
@@ -72,6 +73,7 @@
  * @left: an eventfd: the lead was handed over, or cannot be
  * @reload: an eventfd that tells the heart thread to take @fresh
  * @reloaded: an eventfd: it has taken @fresh
+ * @stirred: eventfds that tell the threads that rest that @quiet has ended
  * @stop: an eventfd that tells all threads to end
  * @failed: an eventfd that tells main that a thread has failed
  * @has_failed: a thread has failed
@@ -89,9 +91,11 @@
  * @heard_crc: of what it stored
  * @wants: this host got a new id after it lost its memory, and wants to vote
  * @transfer_rate: TransferRate, 0: not set
+ * @interval: Interval, in ms
  * @snapshots: what other threads see of the snapshot thread, and ask it for
  * @members: the members, by 1 << (id - 1): first the file's, then the chosen
  *           ones
+ * @epoch: of @members; 0: they are the file's
  */
 struct agent {
 	struct config config;
@@ -122,6 +126,7 @@ struct agent {
 	int left;
 	int reload;
 	int reloaded;
+	int stirred[QUIET_THREADS];
 	int stop;
 	int failed;
 	bool wants;
@@ -132,8 +137,10 @@ struct agent {
 	_Atomic uint64_t writing_since;
 	struct metrics_disk disk;
 	_Atomic uint32_t transfer_rate;
+	_Atomic uint32_t interval;
 	struct snapshots snapshots;
 	_Atomic uint64_t members;
+	_Atomic uint32_t epoch;
 	_Atomic uint64_t stored[PAXOS_NL_MEMBERS_MAX + 1];
 	_Atomic uint64_t held[PAXOS_NL_MEMBERS_MAX + 1];
 	_Atomic uint64_t heard[PAXOS_NL_MEMBERS_MAX + 1];

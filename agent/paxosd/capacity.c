@@ -121,7 +121,8 @@ static void measure_ids(struct capacity *capacity)
 	uint64_t slot, ids = 0;
 	uint32_t length, i;
 
-	if (group_get(&capacity->group, config->group, &state) ||
+	if ((capacity->epoch && capacity->epoch == atomic_load(&capacity->agent->epoch)) ||
+	    group_get(&capacity->group, config->group, &state) ||
 	    state.epoch == capacity->epoch ||
 	    group_checkpoint(&capacity->group, config->group, &slot, checkpoint,
 			     &length))

@@ -156,6 +156,8 @@ static void answer_snapshot(struct agent *agent, bool take)
 	if (!packet.error[0])
 		memcpy(packet.error, snapshots->error, sizeof(packet.error));
 	pthread_mutex_unlock(&snapshots->lock);
+	if (packet.asked != packet.done)
+		quiet_tell(agent, false);
 	send(client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 

@@ -197,6 +197,7 @@ static void follow(struct heart *heart, const struct group_state *state)
 			detector_admit(&agent->detector, id,
 				       agent_now() / NS_PER_US);
 	atomic_store(&agent->members, heart->members.set);
+	atomic_store(&agent->epoch, heart->members.epoch);
 }
 
 /*
@@ -269,7 +270,7 @@ static int beat(struct heart *heart)
 	links_follow(agent, &state, heart->suspected);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);
-	atomic_store(&agent->quiet, quiet_look(&heart->quiet, &state, agent_now()));
+	quiet_tell(agent, quiet_look(&heart->quiet, &state, agent_now()));
 	tell(heart, ~0ULL, ELECTION_BEAT);
 	return 0;
 }
@@ -564,6 +565,8 @@ static void take_config(struct heart *heart)
 	pthread_mutex_unlock(&agent->key_lock);
 	take_keys(heart);
 	atomic_store(&agent->transfer_rate, agent->config.transfer_rate);
+	atomic_store(&agent->interval, agent->config.interval);
+	quiet_tell(agent, false);
 	agent_take_snapshots(agent);
 	settings = settings_of(&agent->config);
 	detector_configure(&agent->detector, &settings);

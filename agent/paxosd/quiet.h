@@ -11,6 +11,15 @@
 
 #define QUIET_AFTER_NS	2000000000ULL
 
+struct agent;
+
+/* The threads that rest meanwhile. */
+enum quiet_thread {
+	QUIET_SNAPSHOT,
+	QUIET_TRANSFER,
+	QUIET_THREADS,
+};
+
 /* What the kernel last said, and since when. Begin with zeros. */
 struct quiet {
 	uint64_t commit;
@@ -20,5 +29,17 @@ struct quiet {
 
 /* Has all been well and unchanged for QUIET_AFTER_NS, up to @state? */
 bool quiet_look(struct quiet *quiet, const struct group_state *state, uint64_t now);
+
+/* 0, or -1 with errno. */
+int quiet_open(struct agent *agent);
+/*
+ * For the heart thread: set agent->quiet, and wake the threads if it ends. It also
+ * ends if one thread has left work for another in struct snapshots.
+ */
+void quiet_tell(struct agent *agent, bool quiet);
+/* End the current or the next wait of one thread. */
+void quiet_wake(struct agent *agent, enum quiet_thread thread);
+/* Wait to be woken, at most for @ms if that is not -1. True: the agent ends. */
+bool quiet_wait(struct agent *agent, enum quiet_thread thread, int ms);
 
 #endif

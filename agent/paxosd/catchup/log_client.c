@@ -337,6 +337,21 @@ static bool is_stuck(struct log_client *client,
 	return false;
 }
 
+/*
+ * A member that is behind is not quiet. Leave it to the heart thread to notice that,
+ * if it looks as often as this one. True: the agent ends.
+ */
+static bool rests(struct log_client *client)
+{
+	struct agent *agent = client->agent;
+
+	if (!atomic_load(&agent->quiet) || atomic_load(&agent->interval) > LOOK_MS ||
+	    atomic_load(&agent->snapshots.lacks))
+		return false;
+	client->pause = SOON_MS;
+	return quiet_wait(agent, QUIET_TRANSFER, -1);
+}
+
 static void loop(struct log_client *client)
 {
 	struct agent *agent = client->agent;
@@ -354,6 +369,8 @@ static void loop(struct log_client *client)
 			return;
 		if (!state.behind) {
 			client->stuck = 0;
+			if (rests(client))
+				return;
 			continue;
 		}
 		/* A member may return with an old disk, and a longer log. */

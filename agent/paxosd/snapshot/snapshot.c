@@ -29,7 +29,7 @@
 #include "wal/summary.h"
 
 #define LOOK_MS		100
-#define QUIET_LOOKS	10	/* in a quiet group, only one of so many is made */
+#define QUIET_LOOK_MS	1000
 #define CATCH_UP_NS	10000000000ULL
 #define RETRY_NS	5000000000ULL
 #define RETRY_BYTE_NS	30	/* more for each wasted byte: 4 minutes for 8 GiB */
@@ -364,12 +364,12 @@ static void answer(struct snapshot *snapshot, uint32_t asked)
 	pthread_mutex_unlock(&shared->lock);
 }
 
-static bool is_quiet(struct agent *agent)
+static int pause_ms(struct agent *agent)
 {
 	struct snapshots *shared = &agent->snapshots;
 
-	return atomic_load(&agent->quiet) && requests(shared) == shared->done &&
-	       !atomic_load(&shared->wanted) && !atomic_load(&shared->fetched);
+	return atomic_load(&agent->quiet) && requests(shared) == shared->done ?
+	       QUIET_LOOK_MS : LOOK_MS;
 }
 
 static void adopt_fetched(struct snapshot *snapshot)
@@ -442,6 +442,10 @@ static void look_for_divergence(struct snapshot *snapshot)
 	struct group_state state;
 	unsigned int i, n;
 
+	/* A member that has halted is not quiet, from the next heartbeat on. */
+	if (!was && atomic_load(&agent->quiet) &&
+	    atomic_load(&agent->interval) <= QUIET_LOOK_MS)
+		return;
 	if (group_get(&agent->consumer, agent->config.group, &state))
 		return;
 	snapshot->halted = state.halted;
@@ -527,8 +531,11 @@ void *snapshot_run(void *context)
 		     snapshot_newest_size(agent->state.directory));
 	snapshot_newest(&snapshot, UINT64_MAX, &snapshot.content);
 	awaited_read(agent->state.directory, &snapshot.awaited);
-	for (unsigned int i = 0; !snapshot_pauses(&snapshot, LOOK_MS); i++)
-		if (!(i % QUIET_LOOKS) || !is_quiet(agent))
-			look(&snapshot);
+	while (!quiet_wait(agent, QUIET_SNAPSHOT, pause_ms(agent))) {
+		look(&snapshot);
+		/* That may last for ever, so it does not end the quiet. */
+		if (atomic_load(&agent->snapshots.lacks))
+			quiet_wake(agent, QUIET_TRANSFER);
+	}
 	return NULL;
 }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* When the snapshot thread may stop asking the kernel. */
+/* When threads may stop asking the kernel, and what wakes them. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <setjmp.h>
 #include <cmocka.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+#include "agent.h"
 #include "quiet.h"
 
 static const struct group_state well = { .commit = 7, .applied = 7, .n_consumers = 1 };
@@ -60,12 +63,57 @@ static void test_a_new_group_is_not_quiet_at_once(void **unused)
 	assert_false(quiet_look(&quiet, &state, 5 * QUIET_AFTER_NS));
 }
 
+/* Would all threads that rest wake now? Each of them then does, once. */
+static bool wakes(struct agent *agent)
+{
+	unsigned int i, n = 0;
+
+	for (i = 0; i < QUIET_THREADS; i++) {
+		struct pollfd event = { .fd = agent->stirred[i], .events = POLLIN };
+
+		n += poll(&event, 1, 0);
+		assert_false(quiet_wait(agent, i, 0));
+		assert_int_equal(poll(&event, 1, 0), 0);
+	}
+	assert_true(!n || n == QUIET_THREADS);
+	return n;
+}
+
+static void test_threads_wake_when_it_ends_or_work_is_left(void **unused)
+{
+	static struct agent agent;
+	unsigned int i;
+
+	(void)unused;
+	agent.stop = eventfd(0, 0);
+	assert_int_equal(quiet_open(&agent), 0);
+	for (i = 0; i < 3; i++) {
+		snapshots_init(&agent.snapshots);
+		/* Perhaps nobody will ever have one. */
+		agent.snapshots.lacks = 1;
+		quiet_tell(&agent, true);
+		quiet_tell(&agent, true);
+		assert_true(agent.quiet);
+		assert_false(wakes(&agent));
+		agent.snapshots.wanted = i == 1;
+		agent.snapshots.fetched = i == 2;
+		quiet_tell(&agent, i);
+		assert_false(agent.quiet);
+		assert_true(wakes(&agent));
+		quiet_tell(&agent, i);
+		assert_false(wakes(&agent));
+	}
+	eventfd_write(agent.stop, 1);
+	assert_true(quiet_wait(&agent, QUIET_TRANSFER, -1));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_news_ends_the_quiet_for_a_while),
 		cmocka_unit_test(test_trouble_ends_it_for_as_long_as_it_lasts),
 		cmocka_unit_test(test_a_new_group_is_not_quiet_at_once),
+		cmocka_unit_test(test_threads_wake_when_it_ends_or_work_is_left),
 	};
 
 	return cmocka_run_group_tests_name("quiet", tests, NULL, NULL);
