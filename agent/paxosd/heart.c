@@ -352,9 +352,12 @@ static void elect(struct heart *heart)
 	election_driver_refresh(&heart->driver);
 	suspect(heart, agent_now(), &agents, &hosts, &next);
 	election_driver_step(&heart->driver, agents, hosts, next, heart->next, &out);
-	tell(heart, out.ask, ELECTION_ASK);
-	tell(heart, out.grant, ELECTION_GRANT);
-	tell(heart, out.refuse, ELECTION_REFUSE);
+	if (out.ask)
+		tell(heart, out.ask, ELECTION_ASK);
+	if (out.grant)
+		tell(heart, out.grant, ELECTION_GRANT);
+	if (out.refuse)
+		tell(heart, out.refuse, ELECTION_REFUSE);
 	if (out.tell || out.left)
 		tell(heart, ~0ULL, ELECTION_BEAT);
 }

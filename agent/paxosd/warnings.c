@@ -150,7 +150,11 @@ void warning_caution(enum warning_kind kind, const char *format, ...)
 
 void warning_clear(enum warning_kind kind)
 {
-	warning_set(kind, (struct warning_state){ .level = WARNING_NONE }, "");
+	const struct warning_state was = warning_state(kind);
+
+	/* Callers do this whenever they find all well, some in every beat. */
+	if (was.level || was.used || was.limit)
+		warning_set(kind, (struct warning_state){ .level = WARNING_NONE }, "");
 }
 
 void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,

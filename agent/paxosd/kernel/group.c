@@ -91,8 +91,8 @@ static void take_member(struct group_state *state, const struct nlattr *nest,
 		state->heard[id] = netlink_u32(attr[PAXOS_A_MEMBER_HEARD]);
 	if (id == self && attr[PAXOS_A_MEMBER_BUILD]) {
 		state->levels = netlink_u8(attr[PAXOS_A_MEMBER_LEVEL]) + 1;
-		snprintf(state->build, sizeof(state->build), "%s",
-			 mnl_attr_get_str(attr[PAXOS_A_MEMBER_BUILD]));
+		strncpy(state->build, mnl_attr_get_str(attr[PAXOS_A_MEMBER_BUILD]),
+			sizeof(state->build) - 1);
 	}
 }
 
