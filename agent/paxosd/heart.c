@@ -398,8 +398,11 @@ static void report(struct heart *heart)
 			.level = said->host.levels ? said->host.levels - 1 : 0,
 		};
 	}
-	/* Report it all again; if the group is gone, the next beat notices. */
-	if (n && group_peers(&agent->heart, agent->config.group, peers, n))
+	/*
+	 * Report it all again; if the group is gone, the next beat notices. Only a
+	 * turn needs an acknowledgement: the next heartbeats bring the rest anew.
+	 */
+	if (n && group_peers(&agent->heart, agent->config.group, peers, n, heart->turned))
 		return;
 	heart->news = false;
 	heart->turned = 0;

@@ -463,7 +463,7 @@ static void put_heard(struct nlmsghdr *message, const struct group_peer *peer)
 }
 
 int group_peers(struct netlink *netlink, uint32_t group,
-		const struct group_peer *peers, unsigned int n)
+		const struct group_peer *peers, unsigned int n, bool confirm)
 {
 	struct nlmsghdr *message = netlink_begin(netlink, PAXOS_CMD_PEER_SET,
 						 group);
@@ -479,7 +479,7 @@ int group_peers(struct netlink *netlink, uint32_t group,
 			put_heard(message, &peers[i]);
 		mnl_attr_nest_end(message, nest);
 	}
-	return netlink_ask(netlink, NULL, NULL);
+	return confirm ? netlink_ask(netlink, NULL, NULL) : netlink_send(netlink);
 }
 
 int group_heard(struct netlink *netlink, uint32_t group, uint8_t id,

@@ -152,8 +152,9 @@ int group_restore_end(struct netlink *netlink);
 /* @doubtful: as in struct wal */
 int group_start(struct netlink *netlink, uint32_t group, uint64_t incarnation,
 		uint64_t lsn, uint64_t doubtful);
+/* Without @confirm, a refusal goes unnoticed: the next request skips it as stale. */
 int group_peers(struct netlink *netlink, uint32_t group,
-		const struct group_peer *peers, unsigned int n);
+		const struct group_peer *peers, unsigned int n, bool confirm);
 
 /*
  * Get a checkpoint: what the slots up to @slot have left behind. @bytes has
