@@ -121,9 +121,19 @@ any_other_error_is_told_and_ends_it() {
 	has_all
 }
 
+# The kernel's first answer to the agent has room for only a few of them.
+forty_that_lack_slots_at_once_all_get_them() {
+	kill -STOP "$(agent_pid 1)"
+	counted 1 crowd 1
+	kill -CONT "$(agent_pid 1)"
+	until_true says 1 crowd $((40 * $(tells 1 count)))
+	counted 1 close
+}
+
 run_tests \
 	a_consumer_has_a_snapshot_and_lacks_what_is_behind \
 	what_does_not_fit_is_refused_with_a_sentence \
 	a_load_that_is_given_up_begins_anew \
 	a_moment_without_memory_is_not_the_end \
-	any_other_error_is_told_and_ends_it
+	any_other_error_is_told_and_ends_it \
+	forty_that_lack_slots_at_once_all_get_them

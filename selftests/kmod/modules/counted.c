@@ -21,7 +21,10 @@
  *	pad BYTES	a snapshot has so many more, which depend on the sum
  *	slow MS		each apply() takes so long
  *	refuse ERRNO	snapshot_load() returns that, 0: it does not
+ *	crowd GROUP	open CROWD more handles, which only count, until close
  */
+
+#define CROWD	40
 
 /* What a snapshot begins with. */
 struct state {
@@ -34,6 +37,8 @@ struct state {
 struct counted {
 	struct mutex mutex;	/* open and close */
 	struct paxos_handle *handle;
+	struct paxos_handle *crowd[CROWD];
+	atomic64_t crowd_count;
 	struct net *net;
 	spinlock_t lock;	/* what follows */
 	struct state state;
@@ -215,9 +220,46 @@ static const struct paxos_handle_ops ops = {
 	.snapshot_load = load,
 };
 
+static void crowd_apply(void *context, u64 slot, const void *bytes, u32 len)
+{
+	atomic64_inc(context);
+}
+
+static const struct paxos_handle_ops crowd_ops = {
+	.name = "crowd",
+	.apply = crowd_apply,
+};
+
+static int open_crowd(struct counted *counted, u32 group)
+{
+	struct paxos_handle *handle;
+	int i, err = 0;
+
+	mutex_lock(&counted->mutex);
+	for (i = 0; i < CROWD && !err; i++) {
+		if (counted->crowd[i])
+			continue;
+		handle = paxos_open(counted->net, group, 1, &crowd_ops,
+				    &counted->crowd_count, 0);
+		err = PTR_ERR_OR_ZERO(handle);
+		if (!err)
+			counted->crowd[i] = handle;
+	}
+	mutex_unlock(&counted->mutex);
+	return err;
+}
+
 static void close_handle(struct counted *counted)
 {
+	int i;
+
 	mutex_lock(&counted->mutex);
+	for (i = 0; i < CROWD; i++) {
+		if (counted->crowd[i])
+			paxos_close(counted->crowd[i]);
+		counted->crowd[i] = NULL;
+	}
+	atomic64_set(&counted->crowd_count, 0);
 	if (counted->handle)
 		paxos_close(counted->handle);
 	counted->handle = NULL;
@@ -267,6 +309,7 @@ static int show(struct seq_file *seq, void *unused)
 		   counted->stopped, counted->beside, counted->gap / 1000,
 		   counted->held / 1000);
 	seq_printf(seq, "faulty %d\n", counted->faulty);
+	seq_printf(seq, "crowd %lld\n", atomic64_read(&counted->crowd_count));
 	spin_unlock(&counted->lock);
 	return 0;
 }
@@ -280,6 +323,8 @@ static int command(struct file *file, char *text, size_t size)
 
 	if (sscanf(text, "open %u %llu", &group, &first) >= 1)
 		return open_handle(counted, group, first);
+	if (sscanf(text, "crowd %u", &group) == 1)
+		return open_crowd(counted, group);
 	if (sscanf(text, "pad %llu", &number) == 1)
 		counted->state.pad = number;
 	else if (sscanf(text, "slow %llu", &number) == 1)
