@@ -21,7 +21,6 @@
 #define OTHERS_MS	5000	/* how long others leave it to the leader */
 #define SHARE		3	/* compact when 1/8 more than needed is there */
 #define AGE_LEAST_MS	100
-#define SWEEP_WAITS	100	/* jiffies for which readers may hold up a sweep */
 
 /* Note the current revision, and return the one of @ms ago. */
 static u64 revision_before(struct kv_replica *replica, u64 ms, u64 now)
@@ -84,14 +83,12 @@ static bool history_make_room(struct kv_replica *replica)
 }
 
 /*
- * Remove, beside apply(), what compactions have left, and use the room. Nothing is
- * freed while anybody rests, and long reads that overlap could go on for ever. So
- * after a while they run without rests, until the sweep is over.
+ * Remove, beside apply(), what compactions have left, and use the room. That may
+ * have to wait for a long entry, or for reads that began before the compaction.
  */
 void kv_history_sweep_work(struct work_struct *work)
 {
 	struct kv_replica *replica = container_of(work, struct kv_replica, sweep);
-	u32 waits = 0;
 	bool due;
 
 	mutex_lock(&replica->mutex);
@@ -100,8 +97,6 @@ void kv_history_sweep_work(struct work_struct *work)
 		if (due) {
 			kv_sweep(replica->store);
 			history_make_room(replica);
-		} else if (++waits == SWEEP_WAITS) {
-			replica->draining++;
 		}
 		mutex_unlock(&replica->mutex);
 		if (due)
@@ -110,7 +105,6 @@ void kv_history_sweep_work(struct work_struct *work)
 			schedule_timeout_uninterruptible(1);
 		mutex_lock(&replica->mutex);
 	}
-	replica->draining -= waits >= SWEEP_WAITS;
 	mutex_unlock(&replica->mutex);
 }
 

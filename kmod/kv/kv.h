@@ -17,7 +17,8 @@
  * Locks, outermost first: kv_net.mutex; kv_replica.fence_mutex; kv_replica.mutex,
  * which protects the store; kv_replica.lock, which protects the calls, with
  * softirqs off. Whatever "may rest" drops kv_replica.mutex now and then
- * (overtake.c). The store is not replaced meanwhile, but anything else may happen.
+ * (overtake.c). Anything may happen meanwhile. If a snapshot replaces the store, the
+ * old one stays until the mutex is released for good.
  */
 
 #include <linux/hrtimer.h>
@@ -175,10 +176,9 @@ struct kv_sleeper {
  * @sweep: removes what was compacted
  * @mutex: protects the fields from here to @peeked
  * @store: what was applied; replaced when a snapshot is loaded
+ * @replaced: the one before, while kv_snapshot_load() waits for those who rest in it
  * @error: why the store is useless now; set by apply() and stop()
- * @applier: the task that is in apply(), or NULL
  * @applying: the call whose entry is being applied, or NULL
- * @draining: how many wait until nobody rests; meanwhile only @applier does
  * @watches: struct kv_watch, by when their time is over
  * @starting: those of them that do not know yet where to begin
  * @woken: those that may have events
@@ -233,10 +233,9 @@ struct kv_replica {
 
 	struct mutex mutex;	/* the store, and who watches it */
 	struct kv_store *store;
+	struct kv_store *replaced;
 	int error;
-	struct task_struct *applier;
 	struct kv_call *applying;
-	u32 draining;
 	struct kv_tree watches;
 	struct list_head starting;
 	struct list_head woken;

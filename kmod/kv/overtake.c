@@ -56,10 +56,6 @@ void kv_store_rest(struct kv_store *store)
 		overtake(replica);
 		kv_replica_leave(replica);
 	}
-	if (replica->draining && current != replica->applier) {
-		cond_resched();
-		return;
-	}
 	mutex_unlock(&replica->mutex);
 	cond_resched();
 	mutex_lock(&replica->mutex);

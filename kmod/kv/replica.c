@@ -137,7 +137,6 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 	int err = 0;
 
 	mutex_lock(&replica->mutex);
-	replica->applier = current;
 	while (!replica->error) {
 		err = kv_call_apply(replica, slot, bytes, len, &result);
 		if (err != -ENOMEM)
@@ -169,7 +168,6 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 	if (!replica->error)
 		kv_history_applied(replica, &result);
 out:
-	replica->applier = NULL;
 	mutex_unlock(&replica->mutex);
 }
 
@@ -279,7 +277,8 @@ static void watch_leases(struct kv_replica *replica, bool leads)
 	if (replica->anew || (leads ? !replica->led : !replica->quorum))
 		replica->since = now;
 	replica->anew = false;
-	while ((lease = kv_lease_woken(replica->store, now))) {
+	/* after a rest the leases may be those of a snapshot, whose time has not begun */
+	while (!replica->anew && (lease = kv_lease_woken(replica->store, now))) {
 		wake = kv_lease_deadline(replica, lease);
 		if (wake <= now && !leads)
 			wake = lease_time(lease, wake);

@@ -7,7 +7,7 @@
 /*
  * Snapshots: a view of the store is pinned, and written out piece by piece
  * while apply() goes on. A snapshot that is loaded replaces the store. The old
- * store stays until its last view is released.
+ * store stays until its last view is released, and its last read has ended.
  */
 struct pin {
 	struct kv_store *store;
@@ -67,7 +67,8 @@ void kv_snapshot_end(void *context, void *view)
 
 	mutex_lock(&replica->mutex);
 	kv_view_unpin(pin->store, pin->view);
-	last = pin->store != replica->store && !pin->store->views;
+	last = pin->store != replica->store && pin->store != replica->replaced &&
+	       !pin->store->views;
 	mutex_unlock(&replica->mutex);
 	if (last)
 		kv_store_free(pin->store);
@@ -101,6 +102,20 @@ static bool load_again(void *context)
 	return !READ_ONCE(loading->replica->error);
 }
 
+/* Wait for the reads in @old; new ones are of its successor. True: it may be freed. */
+static bool store_retire(struct kv_replica *replica, struct kv_store *old)
+{
+	lockdep_assert_held(&replica->mutex);
+	replica->replaced = old;
+	while (old->resting) {
+		mutex_unlock(&replica->mutex);
+		msleep(KV_AGAIN_MS);
+		mutex_lock(&replica->mutex);
+	}
+	replica->replaced = NULL;
+	return !old->views;
+}
+
 /*
  * Watches are answered with what they had. They continue in the history that
  * was loaded, or are told that it was compacted.
@@ -131,16 +146,8 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	}
 	mutex_lock(&replica->mutex);
 	old = replica->store;
-	replica->draining++;
-	while (old->resting) {
-		mutex_unlock(&replica->mutex);
-		msleep(KV_AGAIN_MS);
-		mutex_lock(&replica->mutex);
-	}
-	replica->draining--;
 	replica->store = store;
 	store->context = old->context;
-	last = !old->views;
 	replica->anew = true;
 	replica->caught_up = false;
 	kv_calls_loaded(replica, slot);
@@ -148,6 +155,7 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	kv_watches_end(replica);
 	kv_listeners_wake(replica);
 	replica->told = store->applied;
+	last = store_retire(replica, old);
 	mutex_unlock(&replica->mutex);
 	if (last)
 		kv_store_free(old);

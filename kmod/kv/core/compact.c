@@ -61,9 +61,24 @@ static bool past_due(const struct kv_store *store)
 	       kv_compacted(list_version(store->past.next), &store->due);
 }
 
-static bool graves_due(const struct kv_store *store)
+/*
+ * How far the calls that rest let history be freed. A read begins at a revision
+ * that is not compacted, so only those hold up a grave that began before it was one.
+ */
+static struct kv_mark resters_mark(const struct kv_store *store)
 {
-	return store->graves && !store->views && !store->resting;
+	const struct kv_rester *rester;
+	u64 revision = KV_COUNT_MAX;
+
+	list_for_each_entry(rester, &store->resters, list)
+		revision = min(revision, rester->revision);
+	return (struct kv_mark){ revision, revision + 1 };
+}
+
+static bool graves_due(const struct kv_store *store, const struct kv_mark *mark)
+{
+	return store->graves && !store->views &&
+	       kv_compacted(list_version(store->swept.next), mark);
 }
 
 /* What @version stops counting for when it is swept, after all older ones. */
@@ -91,7 +106,9 @@ bool kv_sweep_one(struct kv_store *store)
 /* Would kv_sweep() do anything? */
 bool kv_sweep_due(const struct kv_store *store)
 {
-	return past_due(store) || graves_due(store);
+	const struct kv_mark mark = resters_mark(store);
+
+	return past_due(store) || graves_due(store, &mark);
 }
 
 /* Would it, if nobody rested? */
@@ -103,12 +120,13 @@ bool kv_sweep_left(const struct kv_store *store)
 /* Do one slice of what compactions have left to do. */
 void kv_sweep(struct kv_store *store)
 {
+	const struct kv_mark mark = resters_mark(store);
 	struct kv_version *version;
 	u32 steps = 0;
 
 	while (steps < store->slice && kv_sweep_one(store))
 		steps++;
-	for (steps = 0; steps < store->slice && graves_due(store); steps++) {
+	for (steps = 0; steps < store->slice && graves_due(store, &mark); steps++) {
 		version = list_version(store->swept.next);
 		steps += version->value_len / 4096;
 		kv_version_free(store, version);

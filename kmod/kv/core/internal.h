@@ -67,6 +67,12 @@ struct kv_fragment {
 	u8 bytes[KV_FRAGMENT_LEN];
 };
 
+/* A call that rests. It needs the history from @revision on; 0: all that is there. */
+struct kv_rester {
+	struct list_head list;
+	u64 revision;
+};
+
 #define KV_FRAGMENTS_MAX	1024
 #define KV_FRAGMENT_AGE		1048576	/* slots */
 
@@ -141,6 +147,7 @@ void kv_leases_clear(struct kv_store *store);
  * @store: rests now and then
  * @span: the keys
  * @revision: the one that is read
+ * @needs: for kv_rest(): @revision in a read, 0 in an entry
  * @steps: since the last rest
  * @passes: says whether to leave out all keys in the subtree of @top
  */
@@ -148,6 +155,7 @@ struct kv_walk {
 	struct kv_store *store;
 	struct kv_span span;
 	u64 revision;
+	u64 needs;
 	u32 steps;
 	bool (*passes)(struct kv_walk *walk, const struct kv_key *top);
 };

@@ -17,6 +17,7 @@ void kv_store_init(struct kv_store *store, void *(*alloc)(size_t size),
 	store->free = free;
 	store->slice = KV_SLICE;
 	store->limit = KV_LIMIT_DEFAULT;
+	INIT_LIST_HEAD(&store->resters);
 	INIT_LIST_HEAD(&store->past);
 	INIT_LIST_HEAD(&store->swept);
 	INIT_LIST_HEAD(&store->fragments);
@@ -41,14 +42,21 @@ void kv_store_clear(struct kv_store *store)
 	kv_fragments_expire(store, ~0ULL);
 }
 
-/* Let others run. Whatever whole entries have made is still there afterwards. */
-void kv_rest(struct kv_store *store)
+/*
+ * Let others run. Of what whole entries have made, all is still there afterwards
+ * that a compaction to @revision would leave.
+ */
+void kv_rest(struct kv_store *store, u64 revision)
 {
+	struct kv_rester rester = { .revision = revision };
+
 	if (!store->rest)
 		return;
+	list_add_tail(&rester.list, &store->resters);
 	store->resting++;
 	store->rest(store);
 	store->resting--;
+	list_del_init(&rester.list);
 }
 
 struct name {

@@ -149,7 +149,8 @@ struct kv_mark {
  * @context: for the caller
  * @slice: steps between two rests; tests make it small
  * @steps: that whole entries have taken since the last rest
- * @resting: how many calls are in @rest; meanwhile no history is freed
+ * @resting: how many calls are in @rest
+ * @resters: those calls: struct kv_rester. No history is freed that one may need
  * @keys: struct kv_key, by name
  * @history: struct kv_version, by revision and place in it
  * @past: the versions that are not current, in the order in which compactions
@@ -186,6 +187,7 @@ struct kv_store {
 	u32 slice;
 	u32 steps;
 	u32 resting;
+	struct list_head resters;
 	struct kv_tree keys;
 	struct kv_tree history;
 	struct list_head past;
@@ -209,7 +211,7 @@ struct kv_store {
 	u64 doubt;
 };
 
-void kv_rest(struct kv_store *store);
+void kv_rest(struct kv_store *store, u64 revision);
 
 /* A call has done @more steps of work, after *@steps since its last rest. */
 static inline void kv_step(struct kv_store *store, u32 *steps, u32 more)
@@ -218,7 +220,7 @@ static inline void kv_step(struct kv_store *store, u32 *steps, u32 more)
 	if (*steps < store->slice)
 		return;
 	*steps = 0;
-	kv_rest(store);
+	kv_rest(store, 0);
 }
 
 /* May history be compacted whenever room is needed? */

@@ -30,12 +30,18 @@ static bool walk_enters(struct kv_walk *walk, const struct kv_node *node)
 	return node && !walk->passes(walk, node_key(node));
 }
 
-/* A key that only the entry under way has made may be gone after a rest. */
-static bool key_lasts(const struct kv_store *store, const struct kv_key *key)
+/*
+ * Is @key still there after a rest? Not for sure if only the entry under way has
+ * made it, or if it was deleted before all that the walk needs. A walk meets only
+ * few such keys in a row.
+ */
+static bool key_lasts(const struct kv_walk *walk, const struct kv_key *key)
 {
-	return key->newest->revision <= store->applied ||
-	       kv_linked(kv_tree_end(key->chain.root, 0))->revision <=
-	       store->applied;
+	const struct kv_version *version = key->newest;
+
+	while (version && version->revision > walk->store->applied)
+		version = kv_older(version);
+	return version && (version->version || version->revision > walk->needs);
 }
 
 /* The next key after @key, or NULL. The store may rest. */
@@ -44,8 +50,10 @@ struct kv_key *kv_walk_next(struct kv_walk *walk, const struct kv_key *key)
 	const struct kv_node *from = &key->node;
 	struct kv_node *node;
 
-	if (key_lasts(walk->store, key))
-		kv_step(walk->store, &walk->steps, 1);
+	if (++walk->steps >= walk->store->slice && key_lasts(walk, key)) {
+		walk->steps = 0;
+		kv_rest(walk->store, walk->needs);
+	}
 	node = from->child[1];
 	if (walk_enters(walk, node)) {
 		while (walk_enters(walk, node->child[0]))

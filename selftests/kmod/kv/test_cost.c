@@ -192,6 +192,43 @@ static void test_compaction(void **state)
 	assert_int_equal(f->store.used, f->store.live);
 }
 
+static u64 graves_left;
+
+static void rest_and_sweep(struct kv_store *store)
+{
+	while (kv_sweep_due(store))
+		kv_sweep(store);
+	graves_left = store->graves;
+}
+
+static struct fixture *compacting;
+
+static void rest_and_compact(struct kv_store *store)
+{
+	store->rest = NULL;
+	numbers(compacting, KV_COMPACT, store->applied, 0);
+	store->rest = rest_and_sweep;
+}
+
+static void test_sweep_beside_read(void **state)
+{
+	struct fixture *f = *state;
+	u64 then;
+
+	for (u32 i = 0; i < MANY; i += 2)
+		delete(f, name("k/", i));
+	then = f->store.applied;
+	for (u32 i = 1; i < MANY; i += 4)
+		delete(f, name("k/", i));
+	/* it walks among the keys that are being freed, and sees those that must stay */
+	compacting = f;
+	f->store.rest = rest_and_compact;
+	assert_int_equal(count(f, then), MANY / 2);
+	assert_int_equal(graves_left, 2 * (MANY / 4));
+	rest_and_sweep(&f->store);
+	assert_int_equal(graves_left, 0);
+}
+
 static void test_refusal(void **state)
 {
 	struct fixture *f = *state;
@@ -213,6 +250,7 @@ int main(void)
 		TEST("compares of revisions pass over keys; others rest", test_compares),
 		TEST("the oldest key is found without a walk", test_oldest),
 		TEST("a compaction costs what it frees, in slices", test_compaction),
+		TEST("a read holds up only the history that it needs", test_sweep_beside_read),
 		TEST("a large entry is undone in slices", test_refusal),
 	};
 
