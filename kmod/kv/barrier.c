@@ -193,44 +193,20 @@ int kv_barrier(struct kv_replica *replica, u32 timeout)
 	return err;
 }
 
-/* Keep a part of the command, which is gone when it is answered. */
-static const void *waiter_keep(u8 **at, const void *bytes, u16 len)
-{
-	u8 *kept = *at;
-
-	if (!bytes)
-		return NULL;
-	memcpy(kept, bytes, len);
-	*at += len;
-	return kept;
-}
-
 static struct kv_waiter *waiter_new(struct genl_info *info,
 				    const struct kv_get *get)
 {
-	const struct kv_range *range = &get->range;
 	struct kv_waiter *waiter;
-	u8 *at;
 
-	waiter = kmalloc(sizeof(*waiter) + range->prefix_len + range->end_len +
-			 range->after_len + get->choice.unless_len,
-			 GFP_KERNEL_ACCOUNT);
+	waiter = kmalloc(sizeof(*waiter) + kv_get_size(get), GFP_KERNEL_ACCOUNT);
 	if (!waiter)
 		return NULL;
-	at = waiter->bytes;
 	waiter->request = paxos_ack_request(info);
 	waiter->until = kv_now_ms() +
 			nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]);
 	waiter->asked = false;
 	waiter->gets = info->genlhdr->cmd == PAXOS_KV_CMD_GET;
-	waiter->get = *get;
-	waiter->get.range.prefix = waiter_keep(&at, range->prefix,
-					       range->prefix_len);
-	waiter->get.range.end = waiter_keep(&at, range->end, range->end_len);
-	waiter->get.range.after = waiter_keep(&at, range->after,
-					      range->after_len);
-	waiter->get.choice.unless = waiter_keep(&at, get->choice.unless,
-						get->choice.unless_len);
+	kv_get_copy(&waiter->get, waiter->bytes, get);
 	return waiter;
 }
 

@@ -2,9 +2,9 @@
 #include "kv.h"
 
 /*
- * GET without a dump: one answer, at once or after a barrier. The keys are
- * looked up twice, first to see how large the answer must be. And VALUE, for
- * what does not fit there.
+ * GET without a dump: one answer: at once, from a worker if it is long, or after a
+ * barrier. The keys are looked up twice, first to see how large the answer must be.
+ * And VALUE, for what does not fit there.
  */
 
 #define VALUE_PART	32000	/* with all headers, within 32 KiB */
@@ -71,6 +71,37 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 		return -EINVAL;
 	}
 	return 0;
+}
+
+/* How many bytes kv_get_copy() needs. */
+size_t kv_get_size(const struct kv_get *get)
+{
+	return get->range.prefix_len + get->range.end_len + get->range.after_len +
+	       get->choice.unless_len;
+}
+
+static const void *part_copy(u8 **at, const void *bytes, u16 len)
+{
+	u8 *copy = *at;
+
+	if (!bytes)
+		return NULL;
+	memcpy(copy, bytes, len);
+	*at += len;
+	return copy;
+}
+
+/* Copy @get, and its keys into @bytes: the command is gone when it is answered. */
+void kv_get_copy(struct kv_get *to, u8 *bytes, const struct kv_get *get)
+{
+	const struct kv_range *range = &get->range;
+
+	*to = *get;
+	to->range.prefix = part_copy(&bytes, range->prefix, range->prefix_len);
+	to->range.end = part_copy(&bytes, range->end, range->end_len);
+	to->range.after = part_copy(&bytes, range->after, range->after_len);
+	to->choice.unless = part_copy(&bytes, get->choice.unless,
+				      get->choice.unless_len);
 }
 
 /* Set a message that says why these keys cannot be read, if there is an @err. */
@@ -198,6 +229,7 @@ int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 	if (err)
 		return err;
 	pairs.skb = answer.skb;
+	get->range.budget = 0;
 	err = answer_fill(store, get, &pairs, total ? &count : NULL);
 	if (WARN_ON_ONCE(err)) {
 		nlmsg_free(answer.skb);
@@ -206,25 +238,77 @@ int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 	return kv_answer_send(&answer);
 }
 
+static int get_run(struct kv_replica *replica, struct kv_get *get,
+		   const struct nlmsghdr *request, struct netlink_ext_ack *extack)
+{
+	int err = replica->error;
+
+	lockdep_assert_held(&replica->mutex);
+	if (err)
+		return kv_refuse(extack, err);
+	err = kv_get_answer(replica, get, request->nlmsg_pid, request->nlmsg_seq);
+	return err == -EINPROGRESS ? err : kv_get_refuse(extack, get, err);
+}
+
+struct long_get {
+	struct kv_aside aside;
+	struct nlmsghdr request;	/* from paxos_ack_request() */
+	struct kv_get get;		/* its keys are in @bytes */
+	u8 bytes[];
+};
+
+static void long_get_run(struct kv_replica *replica, struct kv_aside *aside)
+{
+	struct long_get *later = container_of(aside, struct long_get, aside);
+	struct netlink_ext_ack extack = { ._msg = NULL };
+	int err;
+
+	mutex_lock(&replica->mutex);
+	err = kv_replica_able(replica);
+	if (err)
+		kv_refuse(&extack, err);
+	else
+		err = get_run(replica, &later->get, &later->request, &extack);
+	mutex_unlock(&replica->mutex);
+	kv_answer_end(replica->net, &later->request, err, &extack);
+	kfree(later);
+}
+
+/* Have a worker begin @get anew. False: the caller has to. */
+static bool get_set_aside(struct kv_replica *replica, const struct kv_get *get,
+			  const struct nlmsghdr *request)
+{
+	struct long_get *later = kmalloc(sizeof(*later) + kv_get_size(get),
+					 GFP_KERNEL_ACCOUNT);
+
+	if (!later)
+		return false;
+	later->request = *request;
+	kv_get_copy(&later->get, later->bytes, get);
+	if (kv_set_aside(replica, &later->aside, long_get_run))
+		return true;
+	kfree(later);
+	return false;
+}
+
 int kv_nl_get(struct sk_buff *skb, struct genl_info *info)
 {
+	const struct nlmsghdr request = paxos_ack_request(info);
 	struct kv_replica *replica = info->user_ptr[0];
-	struct kv_get get;
+	struct kv_get get, brief;
 	int err;
 
 	if (kv_get_parse(info->attrs, info->extack, &get))
 		return -EINVAL;
 	if (info->attrs[PAXOS_KV_A_TIMEOUT])
 		return kv_wait(replica, info, &get);
+	brief = get;
+	brief.range.budget = KV_SLICE;
 	mutex_lock(&replica->mutex);
-	err = replica->error;
-	if (err)
-		kv_refuse(info->extack, err);
-	else
-		err = kv_get_refuse(info->extack, &get,
-				    kv_get_answer(replica, &get,
-						  info->snd_portid,
-						  info->snd_seq));
+	err = get_run(replica, &brief, &request, info->extack);
+	if (err == -EINPROGRESS)
+		err = get_set_aside(replica, &get, &request) ? paxos_ack_later(info) :
+		      get_run(replica, &get, &request, info->extack);
 	mutex_unlock(&replica->mutex);
 	return err;
 }

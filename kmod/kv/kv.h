@@ -13,6 +13,7 @@
  *							from softirq, too
  *	a lease's time		keep.c, renew.c, batch.c	softirq
  *	a fragment was chosen	upload.c	work
+ *	a long get or watch	aside.c		work
  *
  * Locks, outermost first: kv_net.mutex; kv_replica.fence_mutex; kv_replica.mutex,
  * which protects the store; kv_replica.lock, which protects the calls, with
@@ -51,6 +52,7 @@ struct paxos_lock;
 #define KV_LIMIT_FOREIGN	KV_LIMIT_DEFAULT	/* kv_replica.foreign */
 #define KV_UPLOAD_MAX	(64 << 20)	/* bytes of large calls */
 #define KV_UPLOAD_WINDOW	4	/* as many as a receiver joins at once */
+#define KV_ASIDE_WORKERS	4
 #define KV_AGES		16
 #define KV_AGAIN_MS	100		/* until a slot tries again */
 #define KV_ANSWER	160		/* bytes of an answer without pairs */
@@ -162,6 +164,13 @@ struct kv_sleeper {
 	void (*wake)(struct kv_replica *replica, struct kv_sleeper *sleeper);
 };
 
+/* A command that a worker goes on with: see kv_set_aside(). */
+struct kv_aside {
+	struct work_struct work;
+	struct kv_replica *replica;
+	void (*run)(struct kv_replica *replica, struct kv_aside *aside);
+};
+
 /**
  * struct kv_replica - the store of a group on this host
  * @refs: one for kv_net, one for each user
@@ -172,6 +181,8 @@ struct kv_sleeper {
  * @handle: of the group; closed when kv_net releases the store
  * @users: how many use @handle and @net at this moment
  * @queue: for @catch_up, which waits, and for @tick, @sweep and @upload
+ * @asides: for struct kv_aside
+ * @n_aside: how many of those have not ended
  * @catch_up: the end of @question
  * @sweep: removes what was compacted
  * @mutex: protects the fields from here to @peeked
@@ -228,6 +239,8 @@ struct kv_replica {
 	struct paxos_handle *handle;
 	atomic_t users;
 	struct workqueue_struct *queue;
+	struct workqueue_struct *asides;
+	atomic_t n_aside;
 	struct work_struct catch_up;
 	struct work_struct sweep;
 
@@ -478,6 +491,10 @@ void kv_store_free(struct kv_store *store);
 void kv_store_rest(struct kv_store *store);
 int kv_overtaken_await(struct kv_replica *replica, u32 timeout);
 
+/* aside.c: process context, kv_replica.mutex held */
+bool kv_set_aside(struct kv_replica *replica, struct kv_aside *aside,
+		  void (*run)(struct kv_replica *replica, struct kv_aside *aside));
+
 /* batch.c, upload.c: any context but hard interrupt */
 void kv_batch_init(struct kv_batch *batch);
 bool kv_batch_join(struct kv_call *call, u32 timeout);
@@ -566,6 +583,8 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 		 struct kv_get *get);
 int kv_get_refuse(struct netlink_ext_ack *extack, const struct kv_get *get,
 		  int err);
+size_t kv_get_size(const struct kv_get *get);
+void kv_get_copy(struct kv_get *to, u8 *bytes, const struct kv_get *get);
 int kv_nl_get(struct sk_buff *skb, struct genl_info *info);
 int kv_nl_value(struct sk_buff *skb, struct genl_info *info);
 /* get.c: process context, kv_replica.mutex held; they may rest */

@@ -376,12 +376,16 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 	/* a queue of its own: other stores cannot delay its leases */
 	replica->queue = alloc_workqueue("paxos_kv_%u",
 					 WQ_MEM_RECLAIM | WQ_UNBOUND, 4, group);
-	handle = replica->store && replica->queue ?
+	replica->asides = alloc_workqueue("paxos_kv_aside_%u", WQ_UNBOUND,
+					  KV_ASIDE_WORKERS, group);
+	handle = replica->store && replica->queue && replica->asides ?
 		paxos_open(net, group, 1, &replica_ops, replica, 0) :
 		ERR_PTR(-ENOMEM);
 	if (IS_ERR(handle)) {
 		if (replica->queue)
 			destroy_workqueue(replica->queue);
+		if (replica->asides)
+			destroy_workqueue(replica->asides);
 		kv_replica_put(replica);
 		return ERR_CAST(handle);
 	}
@@ -414,6 +418,7 @@ static void replica_close(struct kv_replica *replica)
 	hrtimer_cancel(&replica->batch.timer);
 	kv_upload_kick(replica);
 	destroy_workqueue(replica->queue);
+	destroy_workqueue(replica->asides);
 	paxos_close(replica->handle);
 	kv_replica_put(replica);
 }

@@ -16,10 +16,13 @@
 /**
  * struct kv_watch - a netlink command that waits for something to happen
  * @sleeper: its keys, which are in @key, and its position
+ * @aside: while a worker looks through the history for it
  * @turn: in &kv_replica.watches
  * @node: in &kv_replica.starting, in &kv_replica.woken, or in no list
  * @until: when its time is over, in kv_now_ms()
  * @request: header of the command
+ * @places: of its struct kv_rank
+ * @waits: it is not to be answered as soon as it has seen all there is
  * @asked: a barrier is under way that will tell where it begins
  * @before: show the pairs before, too
  * @large: as in struct kv_answer
@@ -27,10 +30,13 @@
  */
 struct kv_watch {
 	struct kv_sleeper sleeper;
+	struct kv_aside aside;
 	struct kv_node turn;
 	struct list_head node;
 	u64 until;
 	struct nlmsghdr request;
+	u8 places;
+	bool waits;
 	bool asked;
 	bool before;
 	bool large;
@@ -227,12 +233,14 @@ static void watch_wait(struct kv_replica *replica, struct kv_watch *watch)
 	}
 }
 
+static void watch_go_on(struct kv_replica *replica, struct kv_aside *aside);
+
 /*
- * Look at a new watch. 0: it waits; 1: it was answered, which happens at once
- * unless it may @wait; or an error.
+ * Look at a new watch. If there is no end after so many @looks, set it aside; 0:
+ * never. Returns 0: it will be answered later; 1: it was answered; or an error.
  */
 static int watch_begin(struct kv_replica *replica, struct kv_watch *watch,
-		       bool wait, u8 places, struct netlink_ext_ack *extack)
+		       u32 looks, struct netlink_ext_ack *extack)
 {
 	struct kv_position *position = &watch->sleeper.position;
 	u32 steps = 0;
@@ -247,17 +255,19 @@ static int watch_begin(struct kv_replica *replica, struct kv_watch *watch,
 		if (!position->revision && replica->caught_up &&
 		    replica->quorum)
 			position->revision = replica->store->applied + 1;
-		if (!over && replica->n_watches >= KV_WATCHES_MAX + places)
+		if (!over && replica->n_watches >= KV_WATCHES_MAX + watch->places)
 			over = -EAGAIN;
 		err = over ?: watch_answer(replica, watch, false, &steps);
 		first = replica->store->watched;
 		more = !err && position->revision &&
 		       position->revision <= replica->store->applied;
 		/* it has to be found out where "now" is, so that waits */
-		if (!err && !more && !wait && position->revision)
+		if (!err && !more && !watch->waits && position->revision)
 			err = watch_answer(replica, watch, true, &steps);
 		if (!err && !more)
 			watch_wait(replica, watch);
+		if (more && looks && !--looks)
+			more = !kv_set_aside(replica, &watch->aside, watch_go_on);
 		mutex_unlock(&replica->mutex);
 		cond_resched();
 	} while (more);
@@ -268,6 +278,19 @@ static int watch_begin(struct kv_replica *replica, struct kv_watch *watch,
 	else if (err < 0)
 		kv_refuse(extack, err);
 	return err;
+}
+
+static void watch_go_on(struct kv_replica *replica, struct kv_aside *aside)
+{
+	struct kv_watch *watch = container_of(aside, struct kv_watch, aside);
+	struct netlink_ext_ack extack = { ._msg = NULL };
+	int err = kv_replica_able(replica);
+
+	err = err ? kv_refuse(&extack, err) : watch_begin(replica, watch, 0, &extack);
+	if (!err)
+		return;
+	kv_answer_end(replica->net, &watch->request, min(err, 0), &extack);
+	kfree(watch);
 }
 
 /*
@@ -319,6 +342,8 @@ static struct kv_watch *watch_new(const struct genl_info *info,
 		return NULL;
 	watch->request = paxos_ack_request(info);
 	watch->until = kv_now_ms() + timeout;
+	watch->waits = timeout > 1;
+	watch->places = kv_nl_rank(info).places;
 	INIT_LIST_HEAD(&watch->node);
 	watch->sleeper.wake = watch_wake;
 	watch->sleeper.position.revision = range->revision;
@@ -356,8 +381,7 @@ int kv_nl_watch(struct sk_buff *skb, struct genl_info *info)
 	watch = watch_new(info, &get, timeout);
 	if (!watch)
 		return kv_refuse(info->extack, -ENOMEM);
-	err = watch_begin(replica, watch, timeout > 1, kv_nl_rank(info).places,
-			  info->extack);
+	err = watch_begin(replica, watch, KV_SLICE / KV_SCAN_MAX, info->extack);
 	if (!err)
 		return paxos_ack_later(info);
 	kfree(watch);

@@ -119,8 +119,8 @@
  *
  *	Without NLM_F_DUMP, one message has as much as it can:
  *	PAXOS_KV_A_REVISION, of which all of it is; PAXOS_KV_A_PAIR, repeated;
- *	and PAXOS_KV_A_MORE: u8, 1: there is more after the last one. Then there
- *	are also
+ *	and PAXOS_KV_A_MORE: u8, 1: there is more after the last one. If it takes
+ *	long, later commands may be answered first. Then there are also
  *	PAXOS_KV_A_TIMEOUT: u32, ms: first wait until this host has all that was
  *		chosen before, as BARRIER does, with its errors;
  *	PAXOS_KV_A_END: binary: the keys from PAXOS_KV_A_KEY on that are below
@@ -155,8 +155,9 @@
  *	after PAXOS_KV_A_TIMEOUT (at most a minute), with PAXOS_KV_A_PAIR,
  *	repeated, and with the REVISION and SUB to ask for next, so that nothing
  *	is missed. If that REVISION is 0, no quorum has said yet where "now" is.
- *	With a TIMEOUT of 1 it answers at once, whether something has happened or
- *	not. PAXOS_KV_A_BEFORE: u8, 1: each pair also has PAXOS_KV_A_PAIR_BEFORE,
+ *	With a TIMEOUT of 1 it does not wait for something to happen; but if it has
+ *	much history to look through, later commands may be answered first.
+ *	PAXOS_KV_A_BEFORE: u8, 1: each pair also has PAXOS_KV_A_PAIR_BEFORE,
  *	the pair as it was before that revision, unless there was none, or it was
  *	compacted, or, without PAXOS_KV_A_LARGE, it is large or both are larger than
  *	48 KiB. If it has a size instead of its value, the event has a PAIR_SUB.

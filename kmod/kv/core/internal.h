@@ -149,6 +149,8 @@ void kv_leases_clear(struct kv_store *store);
  * @revision: the one that is read
  * @needs: for kv_rest(): @revision in a read, 0 in an entry
  * @steps: since the last rest
+ * @budget: as in struct kv_range
+ * @looks: how many keys it has left behind
  * @passes: says whether to leave out all keys in the subtree of @top
  */
 struct kv_walk {
@@ -157,8 +159,16 @@ struct kv_walk {
 	u64 revision;
 	u64 needs;
 	u32 steps;
+	u32 budget;
+	u64 looks;
 	bool (*passes)(struct kv_walk *walk, const struct kv_key *top);
 };
+
+/* Has @walk ended because its budget was used up? */
+static inline bool kv_walk_spent(const struct kv_walk *walk)
+{
+	return walk->budget && walk->looks > walk->budget;
+}
 
 /* walk.c */
 bool kv_walk_absent(struct kv_walk *walk, const struct kv_key *top);

@@ -85,6 +85,7 @@ int kv_range_walk(struct kv_store *store, struct kv_range *range,
 	walk->store = store;
 	walk->revision = range->at;
 	walk->needs = range->at;
+	walk->budget = range->budget;
 	walk->span = (struct kv_span){
 		.key = range->prefix,
 		.key_len = range->prefix_len,
@@ -121,7 +122,7 @@ int kv_range_walk(struct kv_store *store, struct kv_range *range,
  * @context: for @found
  *
  * Return: 0; -ESTALE, -ERANGE: as for kv_get(); -EINVAL: @after does not have
- * the prefix, or is before the range.
+ * the prefix, or is before the range; -EINPROGRESS: @range->budget was too small.
  */
 int kv_get_range(struct kv_store *store, struct kv_range *range, kv_found found,
 		 void *context)
@@ -144,7 +145,7 @@ int kv_get_range(struct kv_store *store, struct kv_range *range, kv_found found,
 		range->count++;
 		walk.steps += pair.value_len / 1024;
 	}
-	return err;
+	return kv_walk_spent(&walk) ? -EINPROGRESS : err;
 }
 
 struct counting {
@@ -187,7 +188,7 @@ int kv_count(struct kv_store *store, struct kv_range *range)
 	for (; key; key = kv_walk_next(&counting.walk, key))
 		counting.count += !!kv_key_at(key, range->at);
 	range->count = counting.count;
-	return err;
+	return kv_walk_spent(&counting.walk) ? -EINPROGRESS : err;
 }
 
 /**

@@ -281,6 +281,7 @@ int kv_ahead(struct kv_store *store, u64 slot, const void *bytes, u32 len,
  * @limit: how many keys to read at most; 0: all
  * @again: read as of @at, even if that was compacted during a rest. Only for a
  *         caller who has let nobody else run since the call that set @at
+ * @budget: give up after a look at so many keys; 0: never
  * @at: out: the revision that was read
  * @count: out: how many were found
  * @more: out: there are more
@@ -294,6 +295,7 @@ struct kv_range {
 	u16 after_len;
 	bool more;
 	bool again;
+	u32 budget;
 	u64 revision;
 	u64 limit;
 	u64 at;

@@ -50,6 +50,9 @@ struct kv_key *kv_walk_next(struct kv_walk *walk, const struct kv_key *key)
 	const struct kv_node *from = &key->node;
 	struct kv_node *node;
 
+	walk->looks++;
+	if (kv_walk_spent(walk))
+		return NULL;
 	if (++walk->steps >= walk->store->slice && key_lasts(walk, key)) {
 		walk->steps = 0;
 		kv_rest(walk->store, walk->needs);

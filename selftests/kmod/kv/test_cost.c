@@ -162,6 +162,24 @@ static void test_oldest(void **state)
 	assert_int_equal(kv_get_oldest(&f->store, &keys, &unclaimed, &pair), -ENOENT);
 }
 
+static void test_budget(void **state)
+{
+	struct kv_range keys = { .prefix = "k/", .prefix_len = 2, .budget = FEW };
+	const struct kv_choice none = { "k/", 2, NULL, NULL };
+	struct fixture *f = *state;
+	struct kv_pair pair;
+
+	assert_int_equal(kv_count(&f->store, &keys), 0);
+	assert_int_equal(keys.count, MANY);
+	assert_int_equal(kv_get_oldest(&f->store, &keys, &none, &pair), -EINPROGRESS);
+	keys.revision = 2;
+	steps();
+	assert_int_equal(kv_count(&f->store, &keys), -EINPROGRESS);
+	assert_int_equal(steps(), FEW);
+	assert_int_equal(kv_get_range(&f->store, &keys, fits, NULL), -EINPROGRESS);
+	assert_int_equal(steps(), FEW);
+}
+
 static void test_compaction(void **state)
 {
 	struct fixture *f = *state;
@@ -249,6 +267,7 @@ int main(void)
 		TEST("deleted keys cost nothing", test_deleted),
 		TEST("compares of revisions pass over keys; others rest", test_compares),
 		TEST("the oldest key is found without a walk", test_oldest),
+		TEST("a read beyond its budget fails, and has no partial result", test_budget),
 		TEST("a compaction costs what it frees, in slices", test_compaction),
 		TEST("a read holds up only the history that it needs", test_sweep_beside_read),
 		TEST("a large entry is undone in slices", test_refusal),
