@@ -81,7 +81,8 @@ struct genl *genl_open(int member, const char *name)
 	uint8_t buffer[1024];
 	uint16_t family = 0;
 
-	place_enter(member);
+	if (member)
+		place_enter(member);
 	genl->socket = mnl_socket_open2(NETLINK_GENERIC, SOCK_CLOEXEC);
 	if (!genl->socket ||
 	    mnl_socket_bind(genl->socket, 0, MNL_SOCKET_AUTOPID))

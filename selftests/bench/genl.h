@@ -9,7 +9,7 @@ struct genl;
 
 /*
  * A netlink socket for the family @name in the namespace of @member, where the
- * process then is.
+ * process then is; 0: in the present one.
  */
 struct genl *genl_open(int member, const char *name);
 void genl_close(struct genl *genl);

@@ -31,5 +31,5 @@ SCALE_OBJECTS := $(call fast,$(wildcard selftests/bench/scale/*.c))
 TEST_PROGRAMS += $(B)/net/scale
 
 $(SCALE_OBJECTS): BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent/lib
-$(B)/net/scale: $(SCALE_OBJECTS) $(call fast,selftests/bench/place $(LIB))
+$(B)/net/scale: $(SCALE_OBJECTS) $(call fast,selftests/bench/genl selftests/bench/place $(LIB))
 	$(call link,-lmnl)

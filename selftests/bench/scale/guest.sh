@@ -6,6 +6,7 @@
 # usage: selftests/bench/scale/guest.sh PART...
 #
 #   keys[=SIZE,...]   costs and stalls by the number of keys, with one member
+#   reads[=SIZE]      long reads beside a process that reads and keeps, with one member
 #   crowds            queues, locks, watches and versions, with one member
 #   leases            10,000 kept leases, with three durable members
 #   large[=COUNT]     so many values of 1.5 MiB, with three durable members
@@ -60,6 +61,13 @@ keys() {
 	lease=$(on 1 paxosctl -j kv lease grant 3600s | field lease)
 	on 1 scale fill 0 "$size" "$lease"
 	on 1 scale stall revoke "$size"
+}
+
+reads() {
+	up 1 memory 1G
+	on 1 scale past "$1"
+	on 1 scale own "$1"
+	on 1 scale overlap "$1"
 }
 
 crowds() {
@@ -120,9 +128,10 @@ fi
 for part; do
 	case $part in
 	keys) keys 10000,30000,100000,300000,1000000 ;;
+	reads) reads 1000000 ;;
 	large) large 16 ;;
 	huge) huge 1366 ;;
-	keys=* | large=* | huge=*) "${part%=*}" "${part#*=}" ;;
+	keys=* | reads=* | large=* | huge=*) "${part%=*}" "${part#*=}" ;;
 	crowds | leases) "$part" ;;
 	*) echo "unknown part '$part'" >&2 && exit 64 ;;
 	esac

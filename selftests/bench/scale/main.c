@@ -6,6 +6,9 @@
  * usage: scale fill FROM TO [LEASE]   put these keys, with values of 64 bytes
  *        scale costs KEYS             put, get, count and page among so many keys
  *        scale stall WHAT KEYS        how long WHAT delays a keep; see stall.c
+ *        scale past KEYS             put a mark and then so many keys, for the next two
+ *        scale own KEYS              how long a process's own long reads delay its keep
+ *        scale overlap KEYS          a short read and a keep, while long ones hold up a sweep
  *        scale queue ITEMS            a pop from so many, also in the kernel
  *        scale lock TIMES             the first and the last acquisitions
  *        scale watches COUNT          a put beside so many unrelated watches
@@ -110,6 +113,9 @@ static const struct {
 	{ "leases", run_leases },
 	{ "large", run_large },
 	{ "verify", run_verify },
+	{ "past", run_past },
+	{ "overlap", run_overlap },
+	{ "own", run_own },
 };
 
 int main(int argc, char **argv)

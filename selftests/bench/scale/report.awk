@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # Lines of NAME SIZE FIGURE as a table: a row for each name, with its target.
 
-$1 != "overtook" {
+$1 !~ /^(overtook|readers_at_sweep)/ {
 	if (!($1 in first)) {
 		names[++n] = $1
 		first[$1] = $3

@@ -42,6 +42,9 @@ void run_previous(const uint64_t *number);
 void run_leases(const uint64_t *number);
 void run_large(const uint64_t *number);
 void run_verify(const uint64_t *number);
+void run_past(const uint64_t *number);
+void run_overlap(const uint64_t *number);
+void run_own(const uint64_t *number);
 void run_stall(const char *what, uint64_t size);
 
 /* stall.c: a second process keeps a lease, or with @puts puts a key, every 5 ms. */
