@@ -2,12 +2,14 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # What the module does for large stores: keeps overtake long entries and share
-# entries, many watches wait, and large values reach only readers who know them.
+# entries, long reads hold up nobody, many watches wait, and large values reach only
+# readers who know them.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"
 
 KEYS=3000
+MANY=20000	# ten slices
 LARGEST=1572864
 
 kv() { on "$1" paxosctl kv "$2" -t "${PATIENCE}s" "${@:3}"; }
@@ -137,6 +139,62 @@ a_group_goes_in_the_middle_of_a_large_put() {
 	not wait "$pid"
 }
 
+# The scheduler decides, so once is enough. If they run in the system call, it is never.
+own_reads_overtaken() {
+	on 1 scale own "$MANY" | shown >"$work/own" &&
+		[ "$(grep -c '^overtook_.* [1-9]$' "$work/own")" -eq 2 ]
+}
+
+a_short_read_overtakes_long_ones_of_its_own_process() {
+	cluster up 1 --durability memory --set FeatureLevel=4
+	lead 1
+	until_true is 1 level 4
+	on 1 scale past "$MANY"
+	until_true own_reads_overtaken
+}
+
+long_reads_that_overlap_do_not_starve_the_sweep() {
+	[ "$(figure readers_at_sweep on 1 scale overlap "$MANY")" -eq 6 ]
+}
+
+# long_entry FD COMPARES: it is being applied when this returns, because a keep has
+# overtaken it. In the end it lacks the room that history takes, so its call would be
+# parked and proposed again.
+long_entry() {
+	local lease
+	user 1 "$1"
+	tell "$1" limit $((64 << 20))
+	tell "$1" grant 3600000
+	lease=$(said "$1" lease)
+	tell "$1" large pad 16000
+	tell "$1" large pad 16000
+	tell "$1" info
+	tell "$1" limit $(($(said "$1" used) + 8000))
+	tell "$1" long "$2" 16000
+	tell "$1" keep "$lease"
+}
+# refusal_stood FD: the call has ended once, with PAXOS_KV_STATUS_NO_SPACE.
+refusal_stood() {
+	shown <&"$1" >"$work/said"
+	[ "$(grep -cxE 'chosen 1|twice 0|status 3' "$work/said")" -eq 3 ]
+}
+
+a_subsystem_closes_the_store_in_the_middle_of_its_long_entry() {
+	long_entry 5 8
+	tell 5 close
+	refusal_stood 5
+	refused 1 'no such key' kv 1 get long
+}
+
+a_group_goes_in_the_middle_of_a_long_entry() {
+	long_entry 5 48
+	on 1 paxosctl group del 1
+	until_true says 5 chosen 1
+	refusal_stood 5
+	fails 'shutdown' tell 5 get long
+	tell 5 close
+}
+
 run_tests below_level_4_nothing_is_large_or_shared keeps_of_many_leases_share_entries \
 	keeps_overtake_a_long_entry a_large_deletion_is_swept_beside_the_log \
 	each_of_many_watches_is_woken_by_its_own_key \
@@ -144,4 +202,8 @@ run_tests below_level_4_nothing_is_large_or_shared keeps_of_many_leases_share_en
 	a_subsystem_gets_large_values_only_if_it_allows_them so_does_a_program \
 	a_large_put_waits_for_the_room_that_history_takes \
 	a_limit_beyond_the_hosts_memory_is_refused \
-	a_large_put_without_a_quorum_is_not_chosen a_group_goes_in_the_middle_of_a_large_put
+	a_large_put_without_a_quorum_is_not_chosen a_group_goes_in_the_middle_of_a_large_put \
+	a_short_read_overtakes_long_ones_of_its_own_process \
+	long_reads_that_overlap_do_not_starve_the_sweep \
+	a_subsystem_closes_the_store_in_the_middle_of_its_long_entry \
+	a_group_goes_in_the_middle_of_a_long_entry

@@ -25,6 +25,9 @@
  *	slow MS				each call of the watch takes so long
  *	burst COUNT AT_ONCE		put "burst/N" COUNT times, from softirqs: where
  *					one ends, the next begins
+ *	long COMPARES BYTES		begin a transaction that looks at all keys so
+ *					often, and then puts zeros into "long"; it is
+ *					counted as a burst is, and has a "status"
  */
 #include <linux/delay.h>
 #include <linux/err.h>
@@ -80,6 +83,7 @@ struct consumer {
 	struct burst burst;
 	struct putting *putting;
 	u32 at_once;
+	struct putting lengthy;
 	struct told told;
 };
 
@@ -141,6 +145,58 @@ static int put_many(struct consumer *user, u64 count, u32 at_once)
 	user->at_once = at_once;
 	mod_timer(&user->burst.timer, jiffies);
 	return 0;
+}
+
+static void long_done(struct paxos_kv_request *request)
+{
+	struct putting *putting =
+		container_of(request, struct putting, request);
+
+	burst_ended(&putting->user->burst, &putting->under_way,
+		    request->outcome);
+}
+
+static int long_begin(struct consumer *user, u32 compares, u32 len)
+{
+	struct putting *putting = &user->lengthy;
+	struct paxos_kv_item *items;
+	int err = -ENOMEM;
+	void *bytes;
+	u32 i;
+
+	if (user->putting || READ_ONCE(putting->under_way) || compares > AT_ONCE_MAX)
+		return -EINVAL;
+	items = kvcalloc(compares + 1, sizeof(*items), GFP_KERNEL);
+	bytes = kvzalloc(len, GFP_KERNEL);
+	if (!items || !bytes)
+		goto out;
+	for (i = 0; i < compares; i++)
+		items[i] = (struct paxos_kv_item){
+			.section = PAXOS_KV_SECTION_IF,
+			.target = PAXOS_KV_TARGET_RANGE_LEASE,
+			.what = PAXOS_KV_RELATION_EQUAL,
+			.key = " ",
+			.key_len = 1,
+		};
+	items[i] = (struct paxos_kv_item){
+		.section = PAXOS_KV_SECTION_THEN,
+		.what = PAXOS_KV_OPERATION_PUT,
+		.key = "long",
+		.key_len = 4,
+		.value = bytes,
+		.value_len = len,
+	};
+	putting->user = user;
+	putting->request.done = long_done;
+	putting->under_way = true;
+	err = paxos_kv_submit(user->kv, &putting->request, items, compares + 1,
+			      GFP_KERNEL, user->wait);
+	if (err)
+		putting->under_way = false;
+out:
+	kvfree(bytes);
+	kvfree(items);
+	return err;
 }
 
 static void told_events(struct paxos_kv_watch *watch,
@@ -424,6 +480,8 @@ static int command(struct consumer *user, const char *word, const char *key,
 	}
 	if (!strcmp(word, "burst"))
 		return put_many(user, n, m);
+	if (!strcmp(word, "long"))
+		return long_begin(user, n, m);
 	return -EINVAL;
 }
 
@@ -497,6 +555,8 @@ static ssize_t user_read(struct file *file, char __user *to, size_t size,
 	mutex_lock(&user->lock);
 	n = say_results(user, text, sizeof(text));
 	n += say_info(&user->info, text + n, sizeof(text) - n);
+	n += scnprintf(text + n, sizeof(text) - n, "status %u\n",
+		       user->lengthy.request.status);
 	mutex_unlock(&user->lock);
 	n += say_told(&user->told, text + n, sizeof(text) - n);
 	n += burst_say(&user->burst, text + n, sizeof(text) - n);
