@@ -142,8 +142,11 @@ static int enter(struct service *service)
 	return EXIT_FINE;
 }
 
-/* Was the first change to the key its deletion? False if the history is gone. */
-static bool was_deleted(const struct service *service)
+/*
+ * 1: the first change to the key was its deletion; 0: it was not, or the history is
+ * gone; or the error that kept this from being known.
+ */
+static int was_deleted(const struct service *service)
 {
 	const struct paxos_result *events;
 
@@ -153,6 +156,8 @@ static bool was_deleted(const struct service *service)
 		.key = paxos_string(service->key),
 		.revision = service->put + 1,
 	});
+	if (events->error && events->error != -ESTALE)
+		return events->error;
 	return events->n_pairs && !events->pairs->version;
 }
 
@@ -170,11 +175,15 @@ static int list_again(struct service *service, uint64_t revision)
 	};
 	struct store *store = &service->store;
 	const struct paxos_result *known;
+	int deleted;
 
 	known = store_known(store, service->key, revision);
 	if (store_complain(store, known->error, known->text) || known->n_pairs)
 		return EXIT_FINE;
-	if (was_deleted(service))
+	deleted = was_deleted(service);
+	if (deleted < 0)
+		return EXIT_FINE;	/* the next renewal looks again */
+	if (deleted)
 		return wrong(store->arguments,
 			     "it is not listed any more: its key was deleted");
 	if (!store_txn(store, items, 2) && store->result->succeeded)
