@@ -56,6 +56,10 @@ void kv_store_rest(struct kv_store *store)
 		overtake(replica);
 		kv_replica_leave(replica);
 	}
+	if (kv_rester_hoards(store)) {
+		cond_resched();
+		return;
+	}
 	mutex_unlock(&replica->mutex);
 	cond_resched();
 	mutex_lock(&replica->mutex);

@@ -100,6 +100,7 @@ bool kv_sweep_one(struct kv_store *store)
 	version->swept = true;
 	list_move_tail(&version->list, &store->swept);
 	store->graves++;
+	store->buried += KV_COST + version->value_len;
 	return true;
 }
 
@@ -117,6 +118,19 @@ bool kv_sweep_left(const struct kv_store *store)
 	return past_due(store) || (store->graves && !store->views);
 }
 
+/*
+ * For &kv_store.rest: is its caller a read that keeps more memory from being freed
+ * than the store's limit? If writers went on beside it, that would have no bound.
+ */
+bool kv_rester_hoards(const struct kv_store *store)
+{
+	const u64 revision = list_entry(store->resters.prev, struct kv_rester, list)->revision;
+	const struct kv_mark mark = { revision, revision + 1 };
+
+	return revision && store->buried > store->limit && !store->views &&
+	       !graves_due(store, &mark);
+}
+
 /* Do one slice of what compactions have left to do. */
 void kv_sweep(struct kv_store *store)
 {
@@ -129,6 +143,7 @@ void kv_sweep(struct kv_store *store)
 	for (steps = 0; steps < store->slice && graves_due(store, &mark); steps++) {
 		version = list_version(store->swept.next);
 		steps += version->value_len / 4096;
+		store->buried -= KV_COST + version->value_len;
 		kv_version_free(store, version);
 		store->graves--;
 	}

@@ -157,6 +157,7 @@ struct kv_mark {
  *        remove them
  * @swept: versions that a compaction has removed, and that wait to be freed
  * @graves: how many those are
+ * @buried: the memory that they take, without their keys
  * @leases: struct kv_lease, by id
  * @turns: the same, by the time at which each is to be woken
  * @fragments: struct kv_fragment, the oldest first
@@ -193,6 +194,7 @@ struct kv_store {
 	struct list_head past;
 	struct list_head swept;
 	u64 graves;
+	u64 buried;
 	struct kv_tree leases;
 	struct kv_tree turns;
 	struct list_head fragments;
@@ -244,6 +246,7 @@ static inline u64 kv_ceiling(const struct kv_store *store, u8 reserves)
 /* compact.c */
 bool kv_sweep_due(const struct kv_store *store);
 bool kv_sweep_left(const struct kv_store *store);
+bool kv_rester_hoards(const struct kv_store *store);
 void kv_sweep(struct kv_store *store);
 bool kv_can_fit(const struct kv_store *store, u64 need);
 u64 kv_surplus(const struct kv_store *store, u64 need);
