@@ -5,9 +5,10 @@
 /*
  * A netlink command runs in the system call of its sender, who can send no keep
  * meanwhile. So a get or a watch that needs more than a slice is set aside: a worker
- * does it, and the answer comes later.
+ * does it, and the answer comes later. Beyond ASIDE_MAX the sender does its own work
+ * again, which slows it down: a longer queue would hold requests that nobody awaits.
  */
-#define ASIDE_MAX	1024
+#define ASIDE_MAX	64
 
 static void aside_work(struct work_struct *work)
 {

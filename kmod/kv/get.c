@@ -278,9 +278,11 @@ static void long_get_run(struct kv_replica *replica, struct kv_aside *aside)
 static bool get_set_aside(struct kv_replica *replica, const struct kv_get *get,
 			  const struct nlmsghdr *request)
 {
-	struct long_get *later = kmalloc(sizeof(*later) + kv_get_size(get),
-					 GFP_KERNEL_ACCOUNT);
+	struct long_get *later;
 
+	/* apply() waits for the lock, and writeback may wait for apply() */
+	lockdep_assert_held(&replica->mutex);
+	later = kmalloc(sizeof(*later) + kv_get_size(get), GFP_NOIO | __GFP_ACCOUNT);
 	if (!later)
 		return false;
 	later->request = *request;
@@ -303,7 +305,7 @@ int kv_nl_get(struct sk_buff *skb, struct genl_info *info)
 	if (info->attrs[PAXOS_KV_A_TIMEOUT])
 		return kv_wait(replica, info, &get);
 	brief = get;
-	brief.range.budget = KV_SLICE;
+	brief.range.budget = KV_SLICE - 1;	/* it gives up before it would rest */
 	mutex_lock(&replica->mutex);
 	err = get_run(replica, &brief, &request, info->extack);
 	if (err == -EINPROGRESS)

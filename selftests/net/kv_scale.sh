@@ -153,6 +153,10 @@ a_short_read_overtakes_long_ones_of_its_own_process() {
 	until_true own_reads_overtaken
 }
 
+more_long_reads_than_are_set_aside_are_all_answered() {
+	on 1 scale flood "$MANY" 0 >&2
+}
+
 long_reads_that_overlap_do_not_starve_the_sweep() {
 	[ "$(figure readers_at_sweep on 1 scale overlap "$MANY")" -eq 6 ]
 }
@@ -195,6 +199,19 @@ a_group_goes_in_the_middle_of_a_long_entry() {
 	tell 5 close
 }
 
+a_group_goes_while_reads_are_set_aside() {
+	cluster down
+	cluster up 1 --durability memory --set FeatureLevel=4
+	lead 1
+	until_true is 1 level 4
+	on 1 scale past "$MANY"
+	on 1 scale flood "$MANY" 79 >&2
+	on 1 paxosctl group del 1
+	# Its workers have ended.
+	until_true rmmod paxos_kv_user
+	until_true rmmod paxos_kv
+}
+
 run_tests below_level_4_nothing_is_large_or_shared keeps_of_many_leases_share_entries \
 	keeps_overtake_a_long_entry a_large_deletion_is_swept_beside_the_log \
 	each_of_many_watches_is_woken_by_its_own_key \
@@ -204,6 +221,7 @@ run_tests below_level_4_nothing_is_large_or_shared keeps_of_many_leases_share_en
 	a_limit_beyond_the_hosts_memory_is_refused \
 	a_large_put_without_a_quorum_is_not_chosen a_group_goes_in_the_middle_of_a_large_put \
 	a_short_read_overtakes_long_ones_of_its_own_process \
+	more_long_reads_than_are_set_aside_are_all_answered \
 	long_reads_that_overlap_do_not_starve_the_sweep \
 	a_subsystem_closes_the_store_in_the_middle_of_its_long_entry \
-	a_group_goes_in_the_middle_of_a_long_entry
+	a_group_goes_in_the_middle_of_a_long_entry a_group_goes_while_reads_are_set_aside

@@ -155,8 +155,8 @@
  *	after PAXOS_KV_A_TIMEOUT (at most a minute), with PAXOS_KV_A_PAIR,
  *	repeated, and with the REVISION and SUB to ask for next, so that nothing
  *	is missed. If that REVISION is 0, no quorum has said yet where "now" is.
- *	With a TIMEOUT of 1 it does not wait for something to happen; but if it has
- *	much history to look through, later commands may be answered first.
+ *	With a TIMEOUT of 1 it does not wait for something to happen. Looking through
+ *	much history may outlast any TIMEOUT, and later commands may be answered first.
  *	PAXOS_KV_A_BEFORE: u8, 1: each pair also has PAXOS_KV_A_PAIR_BEFORE,
  *	the pair as it was before that revision, unless there was none, or it was
  *	compacted, or, without PAXOS_KV_A_LARGE, it is large or both are larger than

@@ -8,6 +8,7 @@
  *        scale stall WHAT KEYS        how long WHAT delays a keep; see stall.c
  *        scale past KEYS             put a mark and then so many keys, for the next two
  *        scale own KEYS              how long a process's own long reads delay its keep
+ *        scale flood KEYS LEFT       send many long reads; end when LEFT are unanswered
  *        scale overlap KEYS          a short read and a keep, while long ones hold up a sweep
  *        scale queue ITEMS            a pop from so many, also in the kernel
  *        scale lock TIMES             the first and the last acquisitions
@@ -114,6 +115,7 @@ static const struct {
 	{ "large", run_large },
 	{ "verify", run_verify },
 	{ "past", run_past },
+	{ "flood", run_flood },
 	{ "overlap", run_overlap },
 	{ "own", run_own },
 };

@@ -13,6 +13,7 @@
 
 #define READERS		6
 #define OWN		8
+#define FLOOD		80	/* more than the kernel sets aside */
 #define PAUSE_US	5000
 /* Readers stop by themselves, so that a sweep which they starve is a failure and no hang. */
 #define READS_MAX	200
@@ -191,4 +192,18 @@ void run_own(const uint64_t *number)
 	    REQUEST(WATCH, .key = paxos_string("quiet"), .revision = revision,
 		    .flags = PAXOS_F_NOWAIT), watched);
 	CALL(REVOKE, .lease = lease);
+}
+
+void run_flood(const uint64_t *number)
+{
+	const uint64_t revision = past().mod;
+	unsigned int left = FLOOD;
+
+	for (int i = 0; i < FLOOD; i++)
+		submit(REQUEST(GET, .key = paxos_string(PREFIX), .revision = revision,
+			       .flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL | PAXOS_F_COUNT),
+		       counted, &left);
+	while (left > number[1])
+		paxos_client_dispatch(client, -1);
+	report("flood_left", number[0], left);
 }

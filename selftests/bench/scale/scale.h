@@ -44,6 +44,7 @@ void run_large(const uint64_t *number);
 void run_verify(const uint64_t *number);
 void run_past(const uint64_t *number);
 void run_overlap(const uint64_t *number);
+void run_flood(const uint64_t *number);
 void run_own(const uint64_t *number);
 void run_stall(const char *what, uint64_t size);
 
