@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include "agent.h"
+#include "election/leadership.h"
 #include "members.h"
 #include "warnings.h"
 
@@ -66,10 +67,7 @@ static bool links_is_new(const struct links *links, const union address *place)
 static bool links_find_gap(const struct links *links, unsigned int *id,
 			   unsigned int *link)
 {
-	uint64_t rest;
-
-	for (rest = links->counted; rest; rest &= rest - 1) {
-		*id = __builtin_ctzll(rest) + 1;
+	for_each_member(*id, links->counted) {
 		for (*link = 0; *link < LINKS; ++*link) {
 			const struct link_gap *gap = &links->gaps[*id][*link];
 
@@ -204,15 +202,15 @@ void links_hear(struct links *links, uint8_t id, enum link link, uint64_t now)
 static void links_check_gaps(struct links *links, const struct group_state *state,
 			     uint64_t suspected)
 {
-	uint64_t both = 0, rest;
-	unsigned int i;
+	uint64_t both = 0;
+	unsigned int i, id;
 
 	for (i = 0; i < state->n_members; i++)
 		if (state->members[i].links_up == (1 << LINKS) - 1)
 			both |= 1ULL << (state->members[i].id - 1);
 	both &= ~suspected;
-	for (rest = links->counted & ~both; rest; rest &= rest - 1)
-		memset(links->gaps[__builtin_ctzll(rest) + 1], 0, sizeof(links->gaps[0]));
+	for_each_member(id, links->counted & ~both)
+		memset(links->gaps[id], 0, sizeof(links->gaps[id]));
 	links->counted &= both;
 	links_warn(links);
 }
