@@ -123,6 +123,7 @@ static void connection_end(struct connection *connection)
 	buffer_free(&connection->out);
 	connection->wire->waiting -= connection->counted;
 	connection->wire->counters.connections--;
+	free(connection->peer);
 	free(connection);
 }
 

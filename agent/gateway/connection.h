@@ -37,6 +37,7 @@ extern const struct protocol http1, http2;
 
 /**
  * struct connection - of a client
+ * @peer: the common name in the client's certificate, which was verified; or NULL
  * @protocol: NULL until the first bytes tell
  * @n_early: how many letters of "PRI" those were
  * @out: what the socket did not take yet
@@ -51,6 +52,7 @@ extern const struct protocol http1, http2;
 struct connection {
 	struct wire *wire;
 	int fd;
+	char *peer;
 	const struct protocol *protocol;
 	void *session;
 	uint8_t n_early;

@@ -24,7 +24,8 @@ static bool is_old(const struct http1 *http1)
 }
 
 /* @length: of the body; -1: it comes in chunks. */
-static void begin(struct http1 *http1, unsigned int code, ssize_t length)
+static void begin(struct http1 *http1, unsigned int code, const char *type,
+		  ssize_t length)
 {
 	struct buffer *out = &http1->connection->out;
 	char head[256];
@@ -34,8 +35,8 @@ static void begin(struct http1 *http1, unsigned int code, ssize_t length)
 	if (length < 0 && is_old(http1))
 		http1->ends = true;
 	n = snprintf(head, sizeof(head),
-		     "HTTP/1.1 %u %s\r\nContent-Type: application/json\r\n%s",
-		     code, http1_reason(code),
+		     "HTTP/1.1 %u %s\r\nContent-Type: %s\r\n%s",
+		     code, http1_reason(code), type,
 		     http1->ends   ? "Connection: close\r\n" :
 		     is_old(http1) ? "Connection: keep-alive\r\n" :
 				     "");
@@ -50,10 +51,10 @@ static void begin(struct http1 *http1, unsigned int code, ssize_t length)
 	http1->begun = true;
 }
 
-void http1_answer(struct http1 *http1, unsigned int code, const char *body,
-		  size_t length)
+void http1_answer_as(struct http1 *http1, unsigned int code, const char *type,
+		     const char *body, size_t length)
 {
-	begin(http1, code, length);
+	begin(http1, code, type, length);
 	if (http1->parser.method != HTTP_HEAD)
 		buffer_add(&http1->connection->out, body, length);
 	connection_dirty(http1->connection);
@@ -65,7 +66,7 @@ void http1_part(struct http1 *http1, const struct buffer *part)
 	char size[20];
 
 	if (!http1->begun)
-		begin(http1, 200, -1);
+		begin(http1, 200, HTTP1_JSON, -1);
 	snprintf(size, sizeof(size), "%zx\r\n", part->length);
 	if (!is_old(http1))
 		buffer_text(out, size);
@@ -78,7 +79,7 @@ void http1_part(struct http1 *http1, const struct buffer *part)
 void http1_end_parts(struct http1 *http1)
 {
 	if (!http1->begun)
-		begin(http1, 200, -1);
+		begin(http1, 200, HTTP1_JSON, -1);
 	if (!is_old(http1))
 		buffer_text(&http1->connection->out, "0\r\n\r\n");
 }

@@ -47,9 +47,18 @@ struct http1 {
 	bool full;
 };
 
-/* @body: JSON */
-void http1_answer(struct http1 *http1, unsigned int code, const char *body,
-		  size_t length);
+#define HTTP1_JSON "application/json"
+
+/* @type: the Content-Type of @body */
+void http1_answer_as(struct http1 *http1, unsigned int code, const char *type,
+		     const char *body, size_t length);
+
+static inline void http1_answer(struct http1 *http1, unsigned int code,
+				const char *body, size_t length)
+{
+	http1_answer_as(http1, code, HTTP1_JSON, body, length);
+}
+
 /* Send one part of an answer of unknown length, with status 200; end that answer. */
 void http1_part(struct http1 *http1, const struct buffer *part);
 void http1_end_parts(struct http1 *http1);
