@@ -10,8 +10,12 @@
 
 #include "gateway/message.h"
 
-/* The release of etcd whose API this is, for clients that ask. */
-#define API_VERSION "3.4.23"
+/*
+ * The release of etcd whose API this is. Clients choose features by it, and
+ * kubeadm 1.34 refuses anything before 3.5.24.
+ */
+#define API_SERIES  "3.5"
+#define API_VERSION API_SERIES ".30"
 
 enum api_alarm_action {
 	API_ALARM_GET = 0,

@@ -5,7 +5,8 @@
 #include "gateway/json.h"
 #include "http.h"
 
-#define VERSION	  "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}"
+#define VERSION	  "{\"etcdserver\":\"" API_VERSION "\","	\
+		  "\"etcdcluster\":\"" API_SERIES ".0\"}"
 #define HEALTHY	  "{\"health\":\"true\"}"
 #define UNHEALTHY "{\"health\":\"false\"}"
 

@@ -69,7 +69,7 @@ static void test_calls(void **state)
 	assert_string_equal(
 		ask(fd, "GET /version HTTP/1.1\r\nContent-Length: 2\r\n\r\n{}"),
 		OK "Content-Length: 45\r\n\r\n"
-		   "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}");
+		   "{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}");
 	assert_string_equal(ask(fd, "GET /health?x=y HTTP/1.0\r\n\r\n"),
 			    OK "Connection: close\r\nContent-Length: 17\r\n\r\n"
 			    "{\"health\":\"true\"}<end>");
@@ -174,7 +174,7 @@ static void test_heads(void **state)
 		ask(fd, "HEAD /version HTTP/1.1\r\n\r\nGET /version HTTP/1.1\r\n\r\n"),
 		"HTTP/1.1 405 Method Not Allowed\r\nContent-Type: application/json\r\n"
 		"Content-Length: 71\r\n\r\n" OK "Content-Length: 45\r\n\r\n"
-		"{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}");
+		"{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}");
 	/* Nothing else than the end tells an old client that there is no answer. */
 	assert_string_equal(
 		ask(fd, "POST /v3/lease/keepalive HTTP/1.0\r\nConnection: keep-alive\r\n\r\n"),
