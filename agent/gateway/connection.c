@@ -8,6 +8,9 @@
 #include <unistd.h>
 #include "connection.h"
 #include "gateway.h"
+#include "probation.h"
+#include "tls.h"
+#include "tls_files.h"
 
 #define READ_SIZE 65536
 #define EVENTS	  128
@@ -47,6 +50,20 @@ struct connection *connection_new(struct wire *wire, int fd)
 	connection->surplus = wire->counters.connections >= WIRE_CONNECTIONS;
 	wire->counters.connections++;
 	wire->counters.accepted++;
+	return connection;
+}
+
+struct connection *connection_accept(struct wire *wire, int fd, enum wire_kind kind)
+{
+	struct connection *connection = connection_new(wire, fd);
+
+	if (!connection || kind == WIRE_PLAIN)
+		return connection;
+	connection->monitor = kind == WIRE_MONITOR;
+	if (kind == WIRE_TLS && !tls_begin(connection))
+		connection_break(connection);
+	else
+		probation_begin(connection);
 	return connection;
 }
 
@@ -116,11 +133,15 @@ static void unlist(struct connection *connection)
 static void connection_end(struct connection *connection)
 {
 	close(connection->fd);
+	probation_end(connection);
 	if (connection->session)
 		connection->protocol->end(connection->session);
 	/* Calls that ended have made it dirty once more. */
 	unlist(connection);
+	if (connection->tls)
+		tls_end(connection);
 	buffer_free(&connection->out);
+	buffer_free(&connection->sealed);
 	connection->wire->waiting -= connection->counted;
 	connection->wire->counters.connections--;
 	free(connection->peer);
@@ -134,12 +155,21 @@ void connection_break(struct connection *connection)
 	shutdown(connection->fd, SHUT_RDWR);
 }
 
+static size_t unsent(const struct connection *connection)
+{
+	return connection->out.length + connection->sealed.length;
+}
+
 /* Returns false if the socket takes no more. */
 static bool write_out(struct connection *connection)
 {
 	struct buffer *out = &connection->out;
 	ssize_t n;
 
+	if (connection->tls && !out->failed) {
+		tls_seal(connection);
+		out = &connection->sealed;
+	}
 	if (out->failed) {
 		connection_break(connection);
 		return false;
@@ -156,6 +186,14 @@ static bool write_out(struct connection *connection)
 	return !out->length;
 }
 
+void connection_hang_up(struct connection *connection)
+{
+	if (connection->tls && !connection->failed && !unsent(connection) &&
+	    tls_close(connection))
+		write_out(connection);
+	connection_break(connection);
+}
+
 static void flush(struct connection *connection)
 {
 	const bool was_blocked = connection->blocked;
@@ -168,12 +206,12 @@ static void flush(struct connection *connection)
 		if (connection->session &&
 		    !connection->protocol->fill(connection->session))
 			connection->last = true;
-		more = connection->out.length || connection->out.failed;
+		more = unsent(connection) || connection->out.failed || connection->sealed.failed ||
+		       (connection->last && connection->tls && tls_close(connection));
 		connection->blocked = more && !write_out(connection);
 	} while (more && !connection->blocked);
-	connection->wire->waiting +=
-		connection->out.length - connection->counted;
-	connection->counted = connection->out.length;
+	connection->wire->waiting += unsent(connection) - connection->counted;
+	connection->counted = unsent(connection);
 	if (connection->failed)
 		return;
 	if (connection->blocked != was_blocked)
@@ -181,7 +219,7 @@ static void flush(struct connection *connection)
 	/* A client that still sends its request has to read why that is refused. */
 	if (connection->last && !connection->blocked)
 		shutdown(connection->fd,
-			 connection->protocol == &http1 ? SHUT_WR : SHUT_RDWR);
+			 connection->protocol == &http2 ? SHUT_RDWR : SHUT_WR);
 }
 
 static int flush_all(sd_event_source *source, void *context)
@@ -213,7 +251,7 @@ static bool begin(struct connection *connection, const uint8_t *bytes,
 		connection->n_early = n + i;
 		return true;
 	}
-	connection->protocol = n + i == sizeof(preface) ? &http2 : &http1;
+	connection->protocol = n + i == sizeof(preface) && !connection->monitor ? &http2 : &http1;
 	connection->session = connection->protocol->start(connection);
 	return connection->session &&
 	       (!n ||
@@ -244,14 +282,20 @@ static void take_event(struct connection *connection, uint32_t events)
 	if (events & ~EPOLLOUT) {
 		n = recv(connection->fd, bytes, sizeof(bytes), MSG_DONTWAIT);
 		if (!n || (n < 0 && errno != EAGAIN && errno != EINTR)) {
+			if (connection->tls)
+				tls_abandon(connection,
+					    "the client hung up: does it trust this server's certificate?");
 			connection_end(connection);
 			return;
 		}
 		if (n > 0 && !connection->last) {
 			connection->wire->counters.received += n;
-			if (!take(connection, bytes, n))
+			if (!(connection->tls ? tls_take(connection, bytes, n, take) :
+						take(connection, bytes, n)))
 				connection->last = true;
 		}
+		if (n > 0)
+			probation_received(connection, n);
 	}
 	connection_dirty(connection);
 }
@@ -295,6 +339,7 @@ int wire_start(struct gateway *gateway, char *error, size_t size)
 		goto fail;
 	gateway->wire = wire;
 	wire->gateway = gateway;
+	TAILQ_INIT(&wire->probation);
 	wire->epoll = epoll_create1(EPOLL_CLOEXEC);
 	result = -errno;
 	if (wire->epoll < 0)
@@ -313,6 +358,24 @@ int wire_start(struct gateway *gateway, char *error, size_t size)
 fail:
 	snprintf(error, size, "cannot wait for clients: %s", strerror(-result));
 	return -1;
+}
+
+void wire_use_tls(struct wire *wire, struct tls_files *files)
+{
+	struct connection *connection;
+
+	/* Sessions keep the old credentials alive, but only the newest list is consulted. */
+	if (wire->tls_files) {
+		free(wire->tls_files->revoked);
+		wire->tls_files->revoked = NULL;
+		wire->tls_files->n_revoked = 0;
+		tls_files_put(wire->tls_files);
+	}
+	wire->tls_files = files;
+	wire->counters.tls_expires = files->valid_until;
+	for (connection = wire->connections; connection; connection = connection->next)
+		if (connection->tls && !connection->failed && tls_now_revoked(connection))
+			connection_break(connection);
 }
 
 void wire_leave(struct wire *wire)
@@ -350,8 +413,14 @@ void wire_stop(struct gateway *gateway)
 	if (!wire)
 		return;
 	flush_all(NULL, wire);
-	while (wire->connections)
+	while (wire->connections) {
+		if (wire->connections->tls)
+			connection_hang_up(wire->connections);
 		connection_end(wire->connections);
+	}
+	tls_files_put(wire->tls_files);
+	wire->tls_files = NULL;
+	wire->probation_clock = sd_event_source_disable_unref(wire->probation_clock);
 	sd_event_source_disable_unref(wire->clock);
 	sd_event_source_disable_unref(wire->later);
 	sd_event_source_disable_unref(wire->source);

@@ -38,9 +38,12 @@ extern const struct protocol http1, http2;
 /**
  * struct connection - of a client
  * @peer: the common name in the client's certificate, which was verified; or NULL
+ * @tls: NULL for plain text
+ * @monitor: it came to MetricsListen: HTTP/1 only, and the dialect must serve no data
  * @protocol: NULL until the first bytes tell
  * @n_early: how many letters of "PRI" those were
  * @out: what the socket did not take yet
+ * @sealed: with TLS, what has left @out and is encrypted
  * @counted: part of the wire's @waiting that is for it
  * @kept: and part that the protocol keeps until there is room in @out
  * @blocked: waits until the socket takes more
@@ -48,11 +51,14 @@ extern const struct protocol http1, http2;
  * @failed: ends in the next turn
  * @surplus: see connection_surplus()
  * @dirty, @roomy: in these lists of the wire
+ * @deadline: of its probation, during which it has @received so many bytes; 0: it has none
  */
 struct connection {
 	struct wire *wire;
 	int fd;
 	char *peer;
+	struct tls *tls;
+	bool monitor;
 	const struct protocol *protocol;
 	void *session;
 	uint8_t n_early;
@@ -63,22 +69,30 @@ struct connection {
 	bool roomy;
 	bool surplus;
 	struct buffer out;
+	struct buffer sealed;
 	size_t counted;
 	size_t kept;
 	struct connection *next;
 	struct connection **link;
 	struct connection *next_dirty;
 	struct connection *next_roomy;
+	TAILQ_ENTRY(connection) on_probation;
+	uint64_t deadline;
+	size_t received;
 };
 
 /* Take over @fd, a connected socket that does not block. NULL: it is closed. */
 struct connection *connection_new(struct wire *wire, int fd);
+/* The same for a client of a listener. */
+struct connection *connection_accept(struct wire *wire, int fd, enum wire_kind kind);
 /* There may be something to write when the turn ends. */
 void connection_dirty(struct connection *connection);
 /* Have @room called. */
 void connection_roomy(struct connection *connection);
 /* End it in the next turn: the client must see that something is missing. */
 void connection_break(struct connection *connection);
+/* The same, but in good order if all output is written. */
+void connection_hang_up(struct connection *connection);
 /* The protocol keeps @length more bytes for the client, or less. */
 void connection_keep(struct connection *connection, ssize_t length);
 /*

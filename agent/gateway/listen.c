@@ -17,6 +17,8 @@
 #include "connection.h"
 #include "dialect.h"
 #include "listen.h"
+#include "place.h"
+#include "probation.h"
 
 #define BACKLOG 1024
 #define FILES	(WIRE_CONNECTIONS + WIRE_SURPLUS + 64)
@@ -26,28 +28,6 @@ union place {
 	struct sockaddr_un path;
 	union address ip;
 };
-
-const char *listen_parse(char place[LISTEN_SIZE], const char *text)
-{
-	static char local[256];
-	union address address;
-	const char *should;
-
-	if (text[0] == '/')
-		return snprintf(place, LISTEN_SIZE, "%s", text) < LISTEN_SIZE ?
-			       NULL : "a path of at most 107 bytes";
-	should = address_resolve(&address, text, dialect.port, AF_INET);
-	if (should && address_is_name(text))
-		return should;
-	if (should || !address_loopback(&address)) {
-		snprintf(local, sizeof(local),
-			 "the path of a unix socket, 127.0.0.1:%u or [::1]:%u. Other hosts need TLS: %s.conf(5) shows how to put it in front",
-			 dialect.port, dialect.port, dialect.name);
-		return local;
-	}
-	address_name(&address, place);
-	return NULL;
-}
 
 static bool is_loopback(const union place *place)
 {
@@ -76,7 +56,8 @@ static int take_client(sd_event_source *source, int fd, uint32_t revents,
 		       void *context)
 {
 	static const int on = 1;
-	struct wire *wire = context;
+	const struct listener *listener = context;
+	struct wire *wire = listener->wire;
 	int client;
 
 	(void)source;
@@ -87,6 +68,8 @@ static int take_client(sd_event_source *source, int fd, uint32_t revents,
 			turn_away(fd);
 		return 0;
 	}
+	if (wire->counters.connections >= WIRE_CONNECTIONS)
+		probation_make_room(wire);
 	if (wire->counters.connections >= WIRE_CONNECTIONS + WIRE_SURPLUS) {
 		close(client);
 		return 0;
@@ -94,25 +77,28 @@ static int take_client(sd_event_source *source, int fd, uint32_t revents,
 	/* Fails on a unix socket, which needs neither. */
 	setsockopt(client, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 	setsockopt(client, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-	connection_new(wire, client);
+	connection_accept(wire, client, listener->kind);
 	return 0;
 }
 
 /* Takes over @fd. 0, or -1 with errno. */
-static int watch(struct gateway *gateway, int fd)
+static int watch(struct gateway *gateway, int fd, enum wire_kind kind)
 {
+	struct wire *wire = gateway->wire;
+	struct listener *listener = &wire->listeners[wire->n_listeners];
 	sd_event_source *source;
 	int result;
 
 	result = sd_event_add_io(gateway->event, &source, fd, EPOLLIN,
-				 take_client, gateway->wire);
+				 take_client, listener);
 	if (result < 0) {
 		close(fd);
 		errno = -result;
 		return -1;
 	}
 	sd_event_source_set_io_fd_own(source, true);
-	gateway->wire->listeners[gateway->wire->n_listeners++] = source;
+	*listener = (struct listener){ wire, source, kind };
+	wire->n_listeners++;
 	return 0;
 }
 
@@ -187,17 +173,38 @@ static int open_path(const char *path, char *error, size_t size)
 	return -EXIT_FAILURE;
 }
 
-static int open_port(const char *text, char *error, size_t size)
+/* [::] takes IPv4 as well, unless 0.0.0.0 is listed with the same port. */
+static bool has_ipv4_wildcard(char *const *places, unsigned int n, uint16_t port)
+{
+	union address address;
+
+	while (n--)
+		if (places[n][0] != '/' && !place_address(places[n], &address) &&
+		    address.any.sa_family == AF_INET && !address.in.sin_addr.s_addr &&
+		    address_port(&address) == port)
+			return true;
+	return false;
+}
+
+static int open_port(const char *key, char *const *places, unsigned int n, const char *text,
+		     char *error, size_t size)
 {
 	static const int on = 1;
 	union address address;
-	int fd, result;
+	const char *should = place_address(text, &address);
+	int fd, result, only;
 
-	address_parse(&address, text);
+	if (should) {
+		snprintf(error, size, "%s = %s: this must be %s", key, text, should);
+		return -EXIT_FAILURE;
+	}
+	only = has_ipv4_wildcard(places, n, address_port(&address));
 	fd = socket(address.any.sa_family,
 		    SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (fd >= 0 &&
 	    !setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) &&
+	    (address.any.sa_family == AF_INET ||
+	     !setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only, sizeof(only))) &&
 	    !bind(fd, &address.any, address_size(&address)) &&
 	    !listen(fd, BACKLOG))
 		return fd;
@@ -205,41 +212,57 @@ static int open_port(const char *text, char *error, size_t size)
 	if (errno == EADDRINUSE)
 		snprintf(
 			error, size,
-			"Listen = %s: another program listens there: stop it, or choose another port",
-			text);
+			"%s = %s: another program listens there: stop it, or choose another port",
+			key, text);
 	else
-		snprintf(error, size, "Listen = %s: %s", text, strerror(errno));
+		snprintf(error, size, "%s = %s: %s", key, text, strerror(errno));
 	if (fd >= 0)
 		close(fd);
 	return result;
 }
 
-/* Sockets of a .socket unit. Returns how many there are, or less than 0. */
+/* Why the socket @fd of systemd cannot be used, or NULL. */
+static const char *refuse_given(const struct settings *settings, int fd, bool tls)
+{
+	union place place;
+	socklen_t length = sizeof(place);
+
+	if (getsockname(fd, &place.any, &length))
+		return "passes something that is not a socket";
+	if (tls && !settings->certificate[0])
+		return "has FileDescriptorName=https, so Certificate must be set";
+	if (!tls && !is_loopback(&place) && !settings->allow_plaintext)
+		return "lets other hosts connect without TLS: give it FileDescriptorName=https, or set AllowPlaintext = yes";
+	return NULL;
+}
+
+/* Sockets of .socket units. Returns how many there are, or less than 0. */
 static int take_given(struct gateway *gateway, char *error, size_t size)
 {
-	const int n = sd_listen_fds(1);
-	union place place;
-	socklen_t length;
-	int i;
+	char **names = NULL;
+	const int n = sd_listen_fds_with_names(1, &names);
+	const char *why = n > SETTINGS_LIST ? "has more than 8 sockets" : NULL;
+	int i, result = why ? -EXIT_REFUSES : n;
 
 	for (i = 0; i < n; i++) {
-		length = sizeof(place);
-		if (i == SETTINGS_LIST ||
-		    getsockname(SD_LISTEN_FDS_START + i, &place.any, &length) ||
-		    !is_loopback(&place)) {
-			snprintf(
-				error, size,
-				"the socket unit must have up to %d unix sockets and loopback addresses: other hosts need TLS, see %s.conf(5)",
-				SETTINGS_LIST, dialect.name);
-			return -EXIT_REFUSES;
-		}
-		if (watch(gateway, SD_LISTEN_FDS_START + i)) {
+		const bool tls = !strcmp(names[i], "https");
+
+		free(names[i]);
+		if (result < 0)
+			continue;
+		why = refuse_given(&gateway->settings, SD_LISTEN_FDS_START + i, tls);
+		if (why) {
+			result = -EXIT_REFUSES;
+		} else if (watch(gateway, SD_LISTEN_FDS_START + i, tls ? WIRE_TLS : WIRE_PLAIN)) {
 			snprintf(error, size, "cannot listen: %s",
 				 strerror(errno));
-			return -EXIT_FAILURE;
+			result = -EXIT_FAILURE;
 		}
 	}
-	return n;
+	free(names);
+	if (why)
+		snprintf(error, size, "the socket unit %s; see %s.conf(5)", why, dialect.name);
+	return result;
 }
 
 /* Many clients are many files. */
@@ -258,30 +281,76 @@ static void allow_files(void)
 			(unsigned long)files.rlim_cur, FILES);
 }
 
-int listen_start(struct gateway *gateway, char *error, size_t size)
+static int open_all(struct gateway *gateway, bool monitor, char *const *places, unsigned int n,
+		    char *error, size_t size)
 {
-	const struct settings *settings = &gateway->settings;
-	int result = take_given(gateway, error, size);
+	const char *key = monitor ? "MetricsListen" : "Listen";
 	unsigned int i;
+	int result;
 
-	allow_files();
-	gateway->wire->given = result > 0;
-	if (result)
-		return result < 0 ? -result : 0;
-	for (i = 0; i < settings->n_listen; i++) {
-		const char *text = settings->listen[i];
+	for (i = 0; i < n; i++) {
+		const char *text = places[i];
 
 		result = text[0] == '/' ? open_path(text, error, size) :
-					  open_port(text, error, size);
+					  open_port(key, places, n, text, error, size);
 		if (result < 0)
 			return -result;
-		if (watch(gateway, result)) {
-			snprintf(error, size, "Listen = %s: %s", text,
+		if (watch(gateway, result,
+			  monitor ? WIRE_MONITOR : place_is_tls(text) ? WIRE_TLS : WIRE_PLAIN)) {
+			snprintf(error, size, "%s = %s: %s", key, text,
 				 strerror(errno));
 			return EXIT_FAILURE;
 		}
 	}
 	return 0;
+}
+
+/* Point out what protects less than the administrator may think. */
+static void warn_if_open(const struct gateway *gateway)
+{
+	const struct settings *settings = &gateway->settings;
+	const struct wire *wire = gateway->wire;
+	char name[ADDRESS_NAME_SIZE];
+	bool any_tls = false;
+	union place place;
+	socklen_t length;
+	unsigned int i;
+
+	for (i = 0; i < wire->n_listeners; i++) {
+		const struct listener *listener = &wire->listeners[i];
+		const bool tls = listener->kind == WIRE_TLS;
+
+		any_tls |= tls;
+		length = sizeof(place);
+		if (listener->kind == WIRE_MONITOR || (tls && settings->client_ca[0]) ||
+		    getsockname(sd_event_source_get_io_fd(listener->source), &place.any, &length) ||
+		    is_loopback(&place))
+			continue;
+		say_warning("%s %s: unless authentication is enabled, anyone who can reach it can read and change all keys",
+			    address_name(&place.ip, name),
+			    tls ? "has TLS but no ClientCA" : "has no TLS");
+	}
+	if (settings->certificate[0] && !any_tls)
+		say_warning("Certificate is set, but no listener uses TLS: write Listen = https://...");
+}
+
+int listen_start(struct gateway *gateway, char *error, size_t size)
+{
+	const struct settings *settings = &gateway->settings;
+	int result = take_given(gateway, error, size);
+
+	allow_files();
+	gateway->wire->given = result > 0;
+	if (result < 0)
+		return -result;
+	result = result ? 0 : open_all(gateway, false, settings->listen, settings->n_listen,
+				       error, size);
+	if (!result)
+		result = open_all(gateway, true, settings->metrics_listen,
+				  settings->n_metrics_listen, error, size);
+	if (!result)
+		warn_if_open(gateway);
+	return result;
 }
 
 void listen_stop(struct gateway *gateway)
@@ -292,7 +361,7 @@ void listen_stop(struct gateway *gateway)
 	int fd;
 
 	while (wire && wire->n_listeners) {
-		sd_event_source *source = wire->listeners[--wire->n_listeners];
+		sd_event_source *source = wire->listeners[--wire->n_listeners].source;
 
 		memset(&place, 0, sizeof(place));
 		length = sizeof(place);

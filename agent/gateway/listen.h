@@ -8,15 +8,8 @@
 #include "common/daemon.h"
 #include "gateway.h"
 
-#define LISTEN_SIZE 108	/* sun_path */
-
 /*
- * Write the path, or the IP address and port, that @text names into @place. Returns NULL,
- * or what @text should have been: the end of "must be".
- */
-const char *listen_parse(char place[LISTEN_SIZE], const char *text);
-/*
- * Listen on what systemd gives, or else on all that the settings name. Returns 0, or the
+ * Listen on what systemd gives, or else on Listen; and on MetricsListen. Returns 0, or the
  * exit status with a sentence in @error.
  */
 int listen_start(struct gateway *gateway, char *error, size_t size);

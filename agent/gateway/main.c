@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/signalfd.h>
 #include <systemd/sd-daemon.h>
+#include <unistd.h>
 #include "common/daemon.h"
 #include "common/metrics.h"
 #include "common/say.h"
@@ -12,6 +15,8 @@
 #include "listen.h"
 #include "metrics.h"
 #include "store.h"
+#include "tls_files.h"
+#include "tls_reload.h"
 #include "wire.h"
 
 #define LEAVE_US 2000000	/* for calls that are under way */
@@ -23,9 +28,13 @@ static int take_signal(sd_event_source *source, int fd, uint32_t revents,
 		       void *context)
 {
 	struct gateway *gateway = context;
+	struct signalfd_siginfo signal;
 
-	(void)fd;
 	(void)revents;
+	if (read(fd, &signal, sizeof(signal)) == sizeof(signal) && signal.ssi_signo == SIGHUP) {
+		tls_reload_now();
+		return 0;
+	}
 	gateway->stops = true;
 	return sd_event_source_set_enabled(source, SD_EVENT_OFF);
 }
@@ -51,7 +60,7 @@ static int start(struct gateway *gateway, char *error, size_t size)
 
 	if (wire_start(gateway, error, size))
 		return EXIT_FAILURE;
-	result = wait_for_store(gateway, error, size);
+	result = tls_reload_start(gateway, error, size) ?: wait_for_store(gateway, error, size);
 	if (!result && leader_start(gateway)) {
 		snprintf(error, size, "cannot start a timer");
 		result = EXIT_FAILURE;
@@ -117,11 +126,30 @@ static int run(struct gateway *gateway)
 	}
 	metrics_stop(&metrics);
 	listen_stop(gateway);
+	tls_reload_stop(gateway);
 	wire_stop(gateway);
 	leader_stop(gateway);
 	store_stop(gateway);
 	free(gateway->wire);
 	return result;
+}
+
+static int check_files(const struct settings *settings, const char *path)
+{
+	struct tls_files *files = NULL;
+	char error[DAEMON_ERROR];
+	bool fine = true;
+
+	if (settings->certificate[0]) {
+		files = tls_files_read(settings, error, sizeof(error));
+		fine = files && tls_files_current(files, settings, error, sizeof(error));
+	}
+	tls_files_put(files);
+	if (fine)
+		printf("%s: fine: clients connect to %s\n", path, settings->listen[0]);
+	else
+		say_error("%s: %s", path, error);
+	return fine ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 int main(int argc, char **argv)
@@ -138,13 +166,12 @@ int main(int argc, char **argv)
 		return check ? EXIT_FAILURE : EXIT_REFUSES;
 	}
 	if (check) {
-		printf("%s: fine: clients connect to %s\n", path,
-		       gateway.settings.listen[0]);
+		result = check_files(&gateway.settings, path);
 		settings_free(&gateway.settings);
-		return EXIT_SUCCESS;
+		return result;
 	}
 	say_with_times();
-	signals = daemon_signals(0);
+	signals = daemon_signals(SIGHUP);
 	daemon_say_apart("clients");
 	if (sd_event_default(&gateway.event) < 0 ||
 	    sd_event_add_io(gateway.event, NULL, signals, EPOLLIN, take_signal,

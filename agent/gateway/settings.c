@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <ctype.h>
 #include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
 #include "dialect.h"
-#include "listen.h"
+#include "place.h"
 #include "settings.h"
 
 const char *settings_group(struct settings *settings, const char *value)
@@ -15,19 +17,76 @@ const char *settings_group(struct settings *settings, const char *value)
 	return config_set_group(&settings->group, value);
 }
 
-const char *settings_listen(struct settings *settings, const char *value)
+static const char *add_place(char **places, unsigned int *n, const char *value)
 {
-	char place[LISTEN_SIZE];
-	const char *should = listen_parse(place, value);
+	char place[PLACE_SIZE];
+	const char *should = place_parse(place, value);
 
 	if (should)
 		return should;
-	if (settings->n_listen == SETTINGS_LIST)
+	if (*n == SETTINGS_LIST)
 		return "there at most 8 times";
-	settings->listen[settings->n_listen] = strdup(place);
-	return settings->listen[settings->n_listen++] ?
-		       NULL :
-		       "shorter: out of memory";
+	places[*n] = strdup(place);
+	return places[(*n)++] ? NULL : "shorter: out of memory";
+}
+
+const char *settings_listen(struct settings *settings, const char *value)
+{
+	return add_place(settings->listen, &settings->n_listen, value);
+}
+
+const char *settings_metrics_listen(struct settings *settings, const char *value)
+{
+	const char *port = strrchr(value, ':');
+
+	/* The default port is that of the clients. */
+	if (value[0] == '/' || place_is_tls(value) || !port || !isdigit((unsigned char)port[1]) ||
+	    strchr(port, ']'))
+		return "an address and a port for plain HTTP, such as 127.0.0.1:2381";
+	return add_place(settings->metrics_listen, &settings->n_metrics_listen, value);
+}
+
+const char *settings_allow_plaintext(struct settings *settings, const char *value)
+{
+	settings->allow_plaintext = !strcasecmp(value, "yes") || !strcasecmp(value, "true");
+	return settings->allow_plaintext || !strcasecmp(value, "no") ||
+	       !strcasecmp(value, "false") ? NULL : "yes or no";
+}
+
+static const char *set_path(char path[PATH_MAX], const char *value)
+{
+	if (value[0] != '/' || strlen(value) >= PATH_MAX)
+		return "the absolute path of a file";
+	strcpy(path, value);
+	return NULL;
+}
+
+const char *settings_certificate(struct settings *settings, const char *value)
+{
+	return set_path(settings->certificate, value);
+}
+
+const char *settings_private_key(struct settings *settings, const char *value)
+{
+	return set_path(settings->private_key, value);
+}
+
+const char *settings_client_ca(struct settings *settings, const char *value)
+{
+	return set_path(settings->client_ca, value);
+}
+
+const char *settings_revocation_list(struct settings *settings, const char *value)
+{
+	return set_path(settings->revocation_list, value);
+}
+
+const char *settings_cipher_priority(struct settings *settings, const char *value)
+{
+	if (!value[0] || strlen(value) >= sizeof(settings->cipher_priority))
+		return "a GnuTLS priority string of at most 511 bytes";
+	strcpy(settings->cipher_priority, value);
+	return NULL;
 }
 
 /* Clients must not touch what paxosctl and paxos-dlm keep in the same store. */
@@ -67,6 +126,30 @@ static bool is_absent(const char *path)
 	       errno == ENOENT;
 }
 
+static int check_tls(const struct settings *settings, struct config_lines *file)
+{
+	const char *needs = settings->private_key[0] ? "PrivateKey" :
+			    settings->client_ca[0] ? "ClientCA" :
+			    settings->cipher_priority[0] ? "CipherPriority" : NULL;
+	unsigned int i;
+
+	for (i = 0; i < settings->n_listen; i++) {
+		const char *place = settings->listen[i];
+
+		if (place_is_tls(place))
+			needs = "Listen with https://";
+		else if (place_is_public(place) && !settings->allow_plaintext)
+			return config_fault(file, 0,
+					    "Listen = %s lets other hosts connect without TLS: write https://%s and set Certificate, or set AllowPlaintext = yes",
+					    place, place);
+	}
+	if (needs && !settings->certificate[0])
+		return config_fault(file, 0, "%s needs Certificate, which is not set", needs);
+	if (settings->revocation_list[0] && !settings->client_ca[0])
+		return config_fault(file, 0, "RevocationList needs ClientCA, which is not set");
+	return 0;
+}
+
 static int parse(struct settings *settings, struct config_lines *file)
 {
 	if (!is_absent(file->path) &&
@@ -74,6 +157,8 @@ static int parse(struct settings *settings, struct config_lines *file)
 		return -1;
 	if (!settings->n_listen && settings_listen(settings, dialect.listen))
 		return config_fault(file, 0, "out of memory");
+	if (check_tls(settings, file))
+		return -1;
 	dialect.complete(settings);
 	return 0;
 }
@@ -99,4 +184,6 @@ void settings_free(struct settings *settings)
 {
 	while (settings->n_listen)
 		free(settings->listen[--settings->n_listen]);
+	while (settings->n_metrics_listen)
+		free(settings->metrics_listen[--settings->n_metrics_listen]);
 }

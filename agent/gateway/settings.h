@@ -5,6 +5,7 @@
 /* A gateway's configuration file: lines "Key = value", without sections. */
 
 #include <limits.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -14,7 +15,10 @@
 /**
  * struct settings - what the file says
  * @group: 0: the only one on this host
- * @listen: list of @n_listen: paths of unix sockets, and loopback addresses with port
+ * @listen: list of @n_listen: places, as place.h describes them
+ * @metrics_listen: likewise
+ * @allow_plaintext: also beyond loopback
+ * @certificate, @private_key, @client_ca, @revocation_list, @cipher_priority: "": not set
  * @prefix: of all keys of clients in the store
  * @advertise: how clients reach this member, as the dialect spells it; never ""
  * @metrics: "": not set
@@ -23,6 +27,14 @@ struct settings {
 	uint32_t group;
 	char *listen[SETTINGS_LIST];
 	unsigned int n_listen;
+	char *metrics_listen[SETTINGS_LIST];
+	unsigned int n_metrics_listen;
+	bool allow_plaintext;
+	char certificate[PATH_MAX];
+	char private_key[PATH_MAX];
+	char client_ca[PATH_MAX];
+	char revocation_list[PATH_MAX];
+	char cipher_priority[4 * SETTINGS_TEXT];
 	char prefix[SETTINGS_TEXT];
 	char advertise[SETTINGS_TEXT];
 	char metrics[PATH_MAX];
@@ -36,6 +48,13 @@ void settings_free(struct settings *settings);
 /* For the dialect's table: the keys that every gateway has. */
 const char *settings_group(struct settings *settings, const char *value);
 const char *settings_listen(struct settings *settings, const char *value);
+const char *settings_metrics_listen(struct settings *settings, const char *value);
+const char *settings_allow_plaintext(struct settings *settings, const char *value);
+const char *settings_certificate(struct settings *settings, const char *value);
+const char *settings_private_key(struct settings *settings, const char *value);
+const char *settings_client_ca(struct settings *settings, const char *value);
+const char *settings_revocation_list(struct settings *settings, const char *value);
+const char *settings_cipher_priority(struct settings *settings, const char *value);
 const char *settings_prefix(struct settings *settings, const char *value);
 const char *settings_metrics(struct settings *settings, const char *value);
 

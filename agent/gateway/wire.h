@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/queue.h>
 #include <systemd/sd-event.h>
 #include "settings.h"
 
@@ -33,6 +34,14 @@
 struct gateway;
 struct connection;
 struct call;
+struct tls_files;
+
+/* What a listening socket serves. */
+enum wire_kind {
+	WIRE_PLAIN,
+	WIRE_TLS,
+	WIRE_MONITOR,	/* MetricsListen */
+};
 
 /* What metrics.c reads from another thread. */
 struct wire_counters {
@@ -40,6 +49,9 @@ struct wire_counters {
 	uint64_t accepted;
 	uint64_t received;
 	uint64_t sent;
+	uint64_t tls_failures;		/* of handshakes */
+	uint64_t tls_expires;		/* the certificate in use, in Unix time; 0: no TLS */
+	uint64_t tls_reload_failed;	/* 1 if the last reload did */
 	uint64_t calls[WIRE_METHODS][WIRE_STATUSES];
 };
 
@@ -52,7 +64,9 @@ struct wire_counters {
  * @dirty: those that have something to write, or may have
  * @roomy: those with calls that may go on
  * @timed: calls with a deadline
- * @listeners: @n_listeners sockets, @given by systemd or not
+ * @probation: @n_probation connections, oldest first, and the @probation_clock that ends them
+ * @tls_files: for new TLS connections, or NULL
+ * @listeners: @n_listeners sockets; those for clients are @given by systemd or not
  * @waiting: bytes of answers that clients have not read yet
  * @calls: under way
  * @need_leader: how many of them end when this host has lost the group
@@ -68,7 +82,15 @@ struct wire {
 	struct connection *dirty;
 	struct connection *roomy;
 	struct call *timed;
-	sd_event_source *listeners[SETTINGS_LIST];
+	TAILQ_HEAD(, connection) probation;
+	unsigned int n_probation;
+	sd_event_source *probation_clock;
+	struct tls_files *tls_files;
+	struct listener {
+		struct wire *wire;
+		sd_event_source *source;
+		enum wire_kind kind;
+	} listeners[2 * SETTINGS_LIST];
 	unsigned int n_listeners;
 	bool given;
 	size_t waiting;
@@ -80,6 +102,8 @@ struct wire {
 
 /* 0, or -1 with a sentence in @error. */
 int wire_start(struct gateway *gateway, char *error, size_t size);
+/* Take over @files for new connections, and end those whose certificates they revoke. */
+void wire_use_tls(struct wire *wire, struct tls_files *files);
 /* No new connections and calls; those that wait for events end. */
 void wire_leave(struct wire *wire);
 /* Is a call under way, or its answer? */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <stdio.h>
 #include <string.h>
 #include <linux/paxos_keys.h>
 #include "gateway/dialect.h"
+#include "gateway/place.h"
 #include "gateway/settings.h"
 #include "http.h"
 
@@ -19,12 +19,24 @@ static const char *set_advertise(struct settings *settings, const char *value)
 static const struct config_key keys[] = {
 	{ "Group", 0, settings_group },
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
+	{ "AllowPlaintext", 0, settings_allow_plaintext },
+	{ "Certificate", CONFIG_PATH, settings_certificate },
+	{ "PrivateKey", CONFIG_PATH, settings_private_key },
+	{ "ClientCA", CONFIG_PATH, settings_client_ca },
+	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
+	{ "CipherPriority", 0, settings_cipher_priority },
 	{ "Prefix", 0, settings_prefix },
 	{ "Advertise", 0, set_advertise },
 	{ "Metrics", CONFIG_PATH, settings_metrics },
+	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
 };
 
-/* Clients that ask for the members want a URL; TCP serves more of them. */
+static int reach(const char *place)
+{
+	return 4 * place_is_public(place) + 2 * place_is_tls(place) + (place[0] != '/');
+}
+
+/* Clients that ask for the members want the URL that serves most of them. */
 static void find_advertise(struct settings *settings)
 {
 	const char *listen = settings->listen[0];
@@ -32,13 +44,41 @@ static void find_advertise(struct settings *settings)
 
 	if (settings->advertise[0])
 		return;
-	for (i = 0; i < settings->n_listen; i++)
-		if (settings->listen[i][0] != '/') {
+	for (i = 1; i < settings->n_listen; i++)
+		if (reach(settings->listen[i]) > reach(listen))
 			listen = settings->listen[i];
-			break;
-		}
-	snprintf(settings->advertise, sizeof(settings->advertise), "%s%s",
-		 listen[0] == '/' ? "unix://" : "http://", listen);
+	place_url(listen, settings->advertise, sizeof(settings->advertise));
+}
+
+/* One of these pages, or one of the checks below /livez/ and /readyz/. */
+static bool is_for_monitors(const struct http1 *http1)
+{
+	static const char *const pages[] = {
+		"/metrics", "/health", "/livez", "/readyz", "/version",
+	};
+	const uint8_t *target = buffer_at(&http1->target);
+	const size_t length = http1->target.length;
+	size_t i, n;
+
+	for (i = 0; i < sizeof(pages) / sizeof(pages[0]); i++) {
+		n = strlen(pages[i]);
+		if (length >= n && !memcmp(target, pages[i], n) &&
+		    (length == n || target[n] == '?' || target[n] == '/'))
+			return http1->parser.method == HTTP_GET;
+	}
+	return false;
+}
+
+static void take_request(struct http1 *http1, struct bytes body)
+{
+	const bool monitor = http1->connection->monitor;
+
+	/* Its probation would end it in the middle of a later request. */
+	http1->ends |= monitor;
+	if (monitor && !is_for_monitors(http1))
+		http_refuse(http1, 404, GRPC_NOT_FOUND, "Not Found");
+	else
+		http_request(http1, body);
 }
 
 const struct dialect dialect = {
@@ -54,6 +94,6 @@ const struct dialect dialect = {
 	.stopped = "etcdserver: server stopped",
 	.no_leader = "etcdserver: no leader",
 	.too_large = "etcdserver: request is too large",
-	.request = http_request,
+	.request = take_request,
 	.refuse = http_refuse,
 };

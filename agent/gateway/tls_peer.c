@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <string.h>
+#include "tls_peer.h"
+
+#define NAME_MOST 1024
+
+/* ASN.1's UTF8String, PrintableString, TeletexString and IA5String */
+static bool is_text(const gnutls_x509_ava_st *part)
+{
+	return (part->value_tag == 12 || part->value_tag == 19 || part->value_tag == 20 ||
+		part->value_tag == 22) &&
+	       part->value.size && part->value.size <= NAME_MOST &&
+	       !memchr(part->value.data, 0, part->value.size);
+}
+
+static bool is_common_name(const gnutls_x509_ava_st *part)
+{
+	static const char oid[] = GNUTLS_OID_X520_COMMON_NAME;
+
+	return strnlen((const char *)part->oid.data, part->oid.size) == strlen(oid) &&
+	       !memcmp(part->oid.data, oid, strlen(oid));
+}
+
+/* gnutls_x509_crt_get_dn_by_oid() would return the name with escapes. */
+static char *common_name(gnutls_x509_crt_t certificate)
+{
+	gnutls_x509_ava_st part, name = { 0 };
+	gnutls_x509_dn_t subject;
+	int i, j, found = 0;
+
+	if (gnutls_x509_crt_get_subject(certificate, &subject))
+		return NULL;
+	for (i = 0; !gnutls_x509_dn_get_rdn_ava(subject, i, 0, &part); i++)
+		for (j = 0; !gnutls_x509_dn_get_rdn_ava(subject, i, j, &part); j++)
+			if (is_common_name(&part)) {
+				name = part;
+				found++;
+			}
+	return found == 1 && is_text(&name) ?
+		       strndup((const char *)name.value.data, name.value.size) : NULL;
+}
+
+static const char *status_text(unsigned int status)
+{
+	if (status & (GNUTLS_CERT_SIGNER_NOT_FOUND | GNUTLS_CERT_SIGNER_NOT_CA))
+		return "was not issued by a CA in ClientCA";
+	if (status & GNUTLS_CERT_INSECURE_ALGORITHM)
+		return "is signed with an insecure algorithm or too short a key";
+	if (status & GNUTLS_CERT_SIGNATURE_FAILURE)
+		return "was not signed by the CA of that name in ClientCA";
+	if (status & GNUTLS_CERT_EXPIRED)
+		return "has expired, or that of its CA has";
+	if (status & GNUTLS_CERT_NOT_ACTIVATED)
+		return "is not valid yet: check the clocks";
+	if (status & GNUTLS_CERT_PURPOSE_MISMATCH)
+		return "is not for clients: its extended key usage lacks clientAuth";
+	return status ? "violates a constraint of its CA, or has an unknown critical extension" :
+			NULL;
+}
+
+const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session)
+{
+	gnutls_typed_vdata_st purpose = { .type = GNUTLS_DT_KEY_PURPOSE_OID,
+					  .data = (unsigned char *)GNUTLS_KP_TLS_WWW_CLIENT };
+	unsigned int n = 0, status;
+	const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &n);
+	gnutls_x509_crt_t certificate;
+	int result;
+
+	if (!chain || !n)
+		return "is missing";
+	if (n > TLS_CHAIN)
+		return "comes with a chain of more than 8";
+	result = gnutls_certificate_verify_peers(session, &purpose, 1, &status);
+	if (!result && status)
+		return status_text(status);
+	for (; !result && peer->n_chain < n; peer->n_chain++) {
+		result = gnutls_x509_crt_init(&certificate);
+		if (result)
+			break;
+		result = gnutls_x509_crt_import(certificate, &chain[peer->n_chain],
+						GNUTLS_X509_FMT_DER) ?:
+			 tls_identify(certificate, &peer->chain[peer->n_chain]);
+		if (!result && !peer->n_chain)
+			peer->name = common_name(certificate);
+		gnutls_x509_crt_deinit(certificate);
+	}
+	return result ? "cannot be parsed" : NULL;
+}
+
+bool tls_peer_revoked(const struct tls_peer *peer, const struct tls_files *files)
+{
+	unsigned int i;
+
+	for (i = 0; i < peer->n_chain; i++)
+		if (tls_revoked(files, &peer->chain[i]))
+			return true;
+	return false;
+}

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_GATEWAY_TLS_PEER_H
+#define _PAXOS_GATEWAY_TLS_PEER_H
+
+/* Who a client is, according to its certificate. */
+
+#include "tls_files.h"
+
+#define TLS_CHAIN 8
+
+/**
+ * struct tls_peer - all 0 at first
+ * @name: its common name, which the caller frees. NULL: it has none, or no unambiguous one
+ * @chain: the @n_chain certificates that it sent
+ */
+struct tls_peer {
+	char *name;
+	struct tls_id chain[TLS_CHAIN];
+	unsigned int n_chain;
+};
+
+/*
+ * Verify the client against the CAs of @session, and fill in @peer. Returns NULL, or what is
+ * wrong, as the end of a sentence that begins with "its certificate".
+ */
+const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session);
+bool tls_peer_revoked(const struct tls_peer *peer, const struct tls_files *files);
+
+#endif
