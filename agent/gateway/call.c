@@ -39,9 +39,15 @@ const struct method *call_method(struct bytes path)
 	return NULL;
 }
 
+/* In the counters. WIRE_METHODS or more: it has none. */
+static size_t index_of(const struct method *method)
+{
+	return method->page ? WIRE_METHODS : (size_t)(method - methods);
+}
+
 static void count(const struct call *call, enum grpc_status status)
 {
-	const size_t i = call->method - methods;
+	const size_t i = index_of(call->method);
 
 	if (i < WIRE_METHODS && status < WIRE_STATUSES)
 		call->wire->counters.calls[i][status]++;
@@ -159,6 +165,8 @@ struct call *call_new(struct wire *wire, const struct method *method,
 	call->carrier = carrier;
 	call->stream = stream;
 	wire->calls++;
+	if (index_of(method) < WIRE_METHODS)
+		wire->counters.started[index_of(method)]++;
 	set_deadline(call, timeout);
 	return call;
 }

@@ -50,6 +50,7 @@ enum grpc_status {
  * @gone: the client does not listen any more. When this returns, @call is gone, too.
  *        NULL: the call lives until it is answered, into the void
  * @room: the client has read again after call_full() was true. May be NULL
+ * @page: it is not in methods[], but a page for monitoring: open to all, and not counted
  *
  * A call whose request was refused before @take is unknown to the service: none of the
  * others is called.
@@ -65,6 +66,7 @@ struct method {
 	void (*closed)(struct call *call);
 	void (*gone)(struct call *call);
 	void (*room)(struct call *call);
+	bool page;
 };
 
 /* All that are served (services.c); ends with one without a path. */

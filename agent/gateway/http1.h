@@ -5,6 +5,7 @@
 /* A connection of HTTP/1. What its requests mean is up to the dialect. */
 
 #include <http_parser.h>
+#include <string.h>
 #include "carrier.h"
 #include "connection.h"
 
@@ -46,6 +47,17 @@ struct http1 {
 	bool working;
 	bool full;
 };
+
+/* The request's target without its query. */
+static inline struct bytes http1_path(const struct http1 *http1)
+{
+	const uint8_t *target = buffer_at(&http1->target);
+	const uint8_t *query = memchr(target, '?', http1->target.length);
+
+	return (struct bytes){
+		target, query ? (size_t)(query - target) : http1->target.length,
+	};
+}
 
 #define HTTP1_JSON "application/json"
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The page for Prometheus. No sockets, no files. */
 
+#include <string.h>
+#include <time.h>
 #include "common/metrics.h"
 #include "dialect.h"
 #include "metrics.h"
@@ -55,5 +57,57 @@ bool metrics_fill(FILE *out, void *context)
 	metrics_single(&page, "sent_bytes_total", "counter", "Bytes that went to clients.",
 		       read_counter(&counters->sent));
 	add_calls(&page, counters);
+	/* A gateway that is killed leaves its last page behind. */
+	metrics_single(&page, "written_timestamp_seconds", "gauge",
+		       "When the gateway wrote this page.", time(NULL));
 	return true;
+}
+
+uint64_t metrics_running(const struct wire_counters *counters,
+			 const struct method *method)
+{
+	unsigned int status;
+	uint64_t n;
+
+	if (!method || method - methods >= WIRE_METHODS)
+		return 0;
+	n = counters->started[method - methods];
+	for (status = 0; status < WIRE_STATUSES; status++)
+		n -= counters->calls[method - methods][status];
+	return n;
+}
+
+static void label_method(struct metrics_page *page, const struct method *method)
+{
+	static const char *const types[2][2] = {
+		{ "unary", "server_stream" }, { "client_stream", "bidi_stream" },
+	};
+	const char *service = method->path + 1, *slash = strchr(service, '/');
+
+	metrics_label(page, "grpc_method", "%s", slash + 1);
+	metrics_label(page, "grpc_service", "%.*s", (int)(slash - service), service);
+	metrics_label(page, "grpc_type", "%s",
+		      types[method->many_requests][method->many_responses]);
+}
+
+/* As go-grpc-prometheus names them. */
+void metrics_fill_grpc(FILE *out, const struct wire_counters *counters)
+{
+	struct metrics_page page = { .out = out, .prefix = "grpc_server_" };
+	unsigned int i, status;
+
+	metrics_family(&page, "started_total", "counter", "Calls that have begun.");
+	for (i = 0; i < WIRE_METHODS && methods[i].path; i++) {
+		label_method(&page, &methods[i]);
+		metrics_integer(&page, counters->started[i]);
+	}
+	metrics_family(&page, "handled_total", "counter", "Calls that have ended.");
+	for (i = 0; i < WIRE_METHODS && methods[i].path; i++)
+		for (status = 0; status < WIRE_STATUSES; status++) {
+			if (!counters->calls[i][status] && status)
+				continue;
+			metrics_label(&page, "grpc_code", "%s", statuses[status]);
+			label_method(&page, &methods[i]);
+			metrics_integer(&page, counters->calls[i][status]);
+		}
 }

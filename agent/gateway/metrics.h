@@ -3,9 +3,20 @@
 #define _PAXOS_GATEWAY_METRICS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
+
+struct method;
+struct wire_counters;
 
 /* Print the page for Prometheus. @context: a struct wire_counters. */
 bool metrics_fill(FILE *out, void *context);
+
+/* These are for the loop's thread, and not for the file: their names are common. */
+void metrics_fill_grpc(FILE *out, const struct wire_counters *counters);
+void metrics_fill_process(FILE *out);
+/* How many calls of @method are under way. It may be NULL. */
+uint64_t metrics_running(const struct wire_counters *counters,
+			 const struct method *method);
 
 #endif

@@ -245,3 +245,12 @@ groups:
         annotations:
           summary: Over 5 % of the calls to paxos-etcd fail
           description: See paxosctl status --check and the journal of paxos-etcd.
+
+      - alert: PaxosEtcdDown
+        expr: time() - max_over_time(paxos_etcd_written_timestamp_seconds[1d]) > 180
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: paxos-etcd has stopped reporting its metrics
+          description: See systemctl status paxos-etcd and the journal.

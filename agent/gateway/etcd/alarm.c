@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * etcd's NOSPACE alarm. Every host's kernel sees in the log that a write was
- * refused, so all gateways report it, and none of them keeps any state.
+ * refused, so all gateways report it.
  */
 #include "alarm.h"
 #include "answer.h"
@@ -18,12 +18,28 @@ struct alarming {
 	bool raised;
 };
 
-bool alarm_raised(const struct paxos_result *info)
+static bool is_full(const struct paxos_result *info)
 {
 	if (info->info.knows_full)
 		return info->info.full;
 	/* Modules before 1.4 do not remember refusals. */
 	return info->info.used + KEY_COST >= info->info.limit;
+}
+
+/*
+ * etcd's remedy is to compact, defragment and disarm, and its last step expects to find
+ * the alarm. So one that we have reported outlasts a compaction, until the next entry.
+ */
+bool alarm_raised(const struct paxos_result *info)
+{
+	static uint64_t revision, compacted;
+
+	if (!is_full(info))
+		return revision && info->revision == revision + 1 &&
+		       info->info.compacted > compacted;
+	revision = info->revision;
+	compacted = info->info.compacted;
+	return true;
 }
 
 static void alarm_reply(const struct alarming *alarming)
@@ -81,10 +97,22 @@ static void alarm_step(struct store_call *ask, const struct paxos_result *answer
 	alarm_reply(alarming);
 }
 
-void maintenance_alarm(struct call *call, const void *request)
+void maintenance_alarm(struct call *call, const void *message)
 {
-	struct alarming *alarming = answer_take(call, sizeof(*alarming));
+	const struct api_alarm_request *request = message;
+	struct alarming *alarming;
 
+	if (request->action < API_ALARM_GET || request->action > API_ALARM_DEACTIVATE) {
+		call_fail(call, GRPC_INVALID_ARGUMENT, "unknown alarm action %d",
+			  request->action);
+		return;
+	}
+	if (request->action == API_ALARM_ACTIVATE && request->alarm != API_ALARM_NONE) {
+		call_fail(call, GRPC_UNIMPLEMENTED,
+			  "paxos-etcd does not let clients raise alarms: to stop the store from growing, run 'paxosctl kv limit'");
+		return;
+	}
+	alarming = answer_take(call, sizeof(*alarming));
 	if (!alarming)
 		return;
 	alarming->call = call;

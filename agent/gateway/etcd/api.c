@@ -26,6 +26,10 @@ static const char *const filter_type[] = {
 	"NOPUT", "NODELETE", NULL
 };
 
+static const char *const health_status[] = {
+	"UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN", NULL
+};
+
 static const char *const sort_order[] = {
 	"NONE", "ASCEND", "DESCEND", NULL
 };
@@ -299,7 +303,10 @@ static const struct field member_fields[] = {
 };
 MESSAGE(api_member, member_fields);
 
-const struct message api_member_list_request = { .size = sizeof(struct api_member_list_request) };
+static const struct field member_list_request_fields[] = {
+	ONE(api_member_list_request, linearizable, "linearizable", 1, BOOL),
+};
+MESSAGE(api_member_list_request, member_list_request_fields);
 
 static const struct field member_list_response_fields[] = {
 	PART(api_member_list_response, header, "header", 1, api_response_header),
@@ -325,6 +332,16 @@ static const struct field alarm_response_fields[] = {
 	PARTS(api_alarm_response, alarms, "alarms", 2, api_alarm_member),
 };
 MESSAGE(api_alarm_response, alarm_response_fields);
+
+static const struct field health_request_fields[] = {
+	ONE(api_health_request, service, "service", 1, STRING),
+};
+MESSAGE(api_health_request, health_request_fields);
+
+static const struct field health_response_fields[] = {
+	ENUM(api_health_response, status, "status", 1, health_status),
+};
+MESSAGE(api_health_response, health_response_fields);
 
 const struct message api_status_request = { .size = sizeof(struct api_status_request) };
 

@@ -54,6 +54,13 @@ enum api_filter_type {
 	API_FILTER_NODELETE = 1,
 };
 
+enum api_health_status {
+	API_HEALTH_UNKNOWN = 0,
+	API_SERVING = 1,
+	API_NOT_SERVING = 2,
+	API_SERVICE_UNKNOWN = 3,
+};
+
 enum api_sort_order {
 	API_SORT_NONE = 0,
 	API_SORT_ASCEND = 1,
@@ -306,7 +313,7 @@ struct api_member {
 };
 
 struct api_member_list_request {
-	bool nothing;
+	bool linearizable;
 };
 
 struct api_member_list_response {
@@ -328,6 +335,14 @@ struct api_alarm_member {
 struct api_alarm_response {
 	struct api_response_header *header;
 	struct list alarms;	/* of struct api_alarm_member */
+};
+
+struct api_health_request {
+	struct bytes service;
+};
+
+struct api_health_response {
+	int32_t status;	/* enum api_health_status */
 };
 
 struct api_status_request {
@@ -462,6 +477,8 @@ extern const struct message api_member_list_response;
 extern const struct message api_alarm_request;
 extern const struct message api_alarm_member;
 extern const struct message api_alarm_response;
+extern const struct message api_health_request;
+extern const struct message api_health_response;
 extern const struct message api_status_request;
 extern const struct message api_status_response;
 extern const struct message api_authenticate_request;

@@ -151,17 +151,49 @@ static void answer_listing(struct store_call *ask,
 	call_reply(listing->call, &response);
 }
 
-void cluster_member_list(struct call *call, const void *request)
+void cluster_member_list(struct call *call, const void *message)
 {
+	const struct api_member_list_request *request = message;
 	struct listing *listing = answer_take(call, sizeof(*listing));
 
-	(void)request;
 	if (!listing)
 		return;
 	listing->call = call;
 	store_ask(call_gateway(call)->store, &listing->ask, &(struct paxos_request){
 		.op = PAXOS_OP_GET,
-		.flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL,
+		.flags = PAXOS_F_PREFIX | (request->linearizable ? 0 : PAXOS_F_LOCAL),
 		.space = paxos_string(URLS),
 	}, answer_listing);
+}
+
+/* A member is a whole host, with locks and fencing: not for etcd's clients to change. */
+static void refuse_change(struct call *call, const char *command)
+{
+	call_fail(call, GRPC_UNIMPLEMENTED,
+		  "paxos-etcd does not change members: run 'paxosctl member %s' on a member",
+		  command);
+}
+
+void cluster_member_add(struct call *call, const void *request)
+{
+	(void)request;
+	refuse_change(call, "add ID ADDRESS");
+}
+
+void cluster_member_remove(struct call *call, const void *request)
+{
+	(void)request;
+	refuse_change(call, "remove ID");
+}
+
+void cluster_member_update(struct call *call, const void *request)
+{
+	(void)request;
+	refuse_change(call, "move ID ADDRESS");
+}
+
+void cluster_member_promote(struct call *call, const void *request)
+{
+	(void)request;
+	refuse_change(call, "promote ID");
 }

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
-#include <strings.h>
 #include "api.h"
 #include "gateway/json.h"
 #include "http.h"
+#include "pages.h"
 
 #define VERSION	  "{\"etcdserver\":\"" API_VERSION "\","	\
 		  "\"etcdcluster\":\"" API_SERIES ".0\"}"
-#define HEALTHY	  "{\"health\":\"true\"}"
-#define UNHEALTHY "{\"health\":\"false\"}"
 
 #define MESSAGE_MEMORY (64 << 20)
 
@@ -25,7 +23,7 @@ static unsigned int code_of(enum grpc_status status)
 		[GRPC_ALREADY_EXISTS] = 409,
 		[GRPC_PERMISSION_DENIED] = 403,
 		[GRPC_RESOURCE_EXHAUSTED] = 429,
-		[GRPC_FAILED_PRECONDITION] = 412,
+		[GRPC_FAILED_PRECONDITION] = 400,
 		[GRPC_ABORTED] = 409,
 		[GRPC_OUT_OF_RANGE] = 400,
 		[GRPC_UNIMPLEMENTED] = 501,
@@ -123,46 +121,7 @@ static void end(void *context, enum grpc_status status, const char *text)
 	http1_call_ended(http1);
 }
 
-/* Does the query have exclude=NOSPACE? */
-static bool excludes_alarm(const struct http1 *http1)
-{
-	static const char word[] = "exclude=NOSPACE";
-	const char *at = (const char *)buffer_at(&http1->target);
-	const char *const end = at + http1->target.length, *next;
-
-	for (at = memchr(at, '?', end - at); at; at = next) {
-		at++;
-		next = memchr(at, '&', end - at);
-		if ((next ?: end) - at == sizeof(word) - 1 &&
-		    !strncasecmp(at, word, sizeof(word) - 1))
-			return true;
-	}
-	return false;
-}
-
-static void health_reply(void *context, const struct message *message,
-			 const void *response)
-{
-	const struct api_alarm_response *list = response;
-
-	(void)message;
-	if (!list->alarms.n || excludes_alarm(context))
-		http1_answer(context, 200, HEALTHY, strlen(HEALTHY));
-}
-
-static void health_end(void *context, enum grpc_status status, const char *text)
-{
-	struct http1 *http1 = context;
-
-	(void)status;
-	(void)text;
-	if (!http1->begun)
-		http1_answer(http1, 503, UNHEALTHY, strlen(UNHEALTHY));
-	http1_call_ended(http1);
-}
-
 static const struct carrier json_carrier = { reply, end, http1_full };
-static const struct carrier health_carrier = { health_reply, health_end, http1_full };
 
 static const struct method *find_method(struct bytes path)
 {
@@ -187,31 +146,19 @@ static const struct method *find_method(struct bytes path)
 	return NULL;
 }
 
-static bool begin_call(struct http1 *http1, const struct method *method,
-		       const struct carrier *carrier)
+static bool begin_call(struct http1 *http1, const struct method *method)
 {
 	http1->method = method;
-	http1->call = call_new(http1->connection->wire, method, carrier, http1, 0);
+	http1->call = call_new(http1->connection->wire, method, &json_carrier, http1, 0);
 	if (!http1->call)
 		refuse(http1, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
 	return http1->call;
 }
 
-/* Healthy: the list of alarms, which needs a quorum, can be read and is empty. */
-static void take_health(struct http1 *http1)
+static void take_page(struct http1 *http1)
 {
-	static const char path[] = "/etcdserverpb.Maintenance/Alarm";
-	const struct bytes bytes = { (const uint8_t *)path, strlen(path) };
-	/* It has to outlive this function. */
-	static const struct api_alarm_request request = {
-		.action = API_ALARM_GET,
-	};
-	const struct method *method = call_method(bytes);
-
-	if (!method)
-		refuse(http1, GRPC_UNIMPLEMENTED, "no alarms are served");
-	else if (begin_call(http1, method, &health_carrier))
-		call_take(http1->call, &request);
+	if (begin_call(http1, &pages_method))
+		call_take(http1->call, http1);
 }
 
 /* Without a request, all of its fields are 0. */
@@ -262,25 +209,21 @@ static void take_many(struct http1 *http1, struct bytes body)
 
 void http_request(struct http1 *http1, struct bytes body)
 {
-	const uint8_t *target = buffer_at(&http1->target);
-	const uint8_t *query = memchr(target, '?', http1->target.length);
-	const struct bytes path = {
-		target, query ? (size_t)(query - target) : http1->target.length,
-	};
+	const struct bytes path = http1_path(http1);
 	const struct method *method = find_method(path);
 	const bool get = http1->parser.method == HTTP_GET;
 	const bool post = http1->parser.method == HTTP_POST;
 	const bool version = bytes_are(path, "/version");
-	const bool health = bytes_are(path, "/health");
+	const bool page = pages_have(http1);
 
 	if (version && get)
 		http1_answer(http1, 200, VERSION, strlen(VERSION));
-	else if (health && get)
-		take_health(http1);
-	else if (health || version || (method && !post))
+	else if (page && get)
+		take_page(http1);
+	else if (page || version || (method && !post))
 		http_refuse(http1, 405, GRPC_UNIMPLEMENTED, "Method Not Allowed");
 	else if (!method)
 		refuse(http1, GRPC_NOT_FOUND, "Not Found");
-	else if (begin_call(http1, method, &json_carrier))
+	else if (begin_call(http1, method))
 		(method->many_requests ? take_many : take_one)(http1, body);
 }

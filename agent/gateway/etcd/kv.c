@@ -2,6 +2,7 @@
 #include "range.h"
 #include "services.h"
 #include "gateway/space.h"
+#include "gateway/wire.h"
 #include "txn.h"
 
 /* etcdserverpb.KV */
@@ -50,8 +51,23 @@ void kv_range(struct call *call, const void *message)
 	range_read(range);
 }
 
+static void count_writes(struct call *call, const struct api_txn_response *response)
+{
+	struct wire_counters *counters = &call_gateway(call)->wire->counters;
+	const struct api_response_op *ops = response->responses.items;
+	size_t i;
+
+	for (i = 0; i < response->responses.n; i++) {
+		counters->puts += !!ops[i].response_put;
+		counters->deletes += !!ops[i].response_delete_range;
+		if (ops[i].response_txn)
+			count_writes(call, ops[i].response_txn);
+	}
+}
+
 static void answer_txn(struct txn *txn, struct api_txn_response *response)
 {
+	count_writes(txn->call, response);
 	call_reply(txn->call, response);
 }
 
@@ -65,6 +81,7 @@ static void answer_put(struct txn *txn, struct api_txn_response *response)
 {
 	const struct api_response_op *only = response->responses.items;
 
+	count_writes(txn->call, response);
 	only->response_put->header = response->header;
 	call_reply(txn->call, only->response_put);
 }
@@ -80,6 +97,7 @@ static void answer_delete(struct txn *txn, struct api_txn_response *response)
 {
 	const struct api_response_op *only = response->responses.items;
 
+	count_writes(txn->call, response);
 	only->response_delete_range->header = response->header;
 	call_reply(txn->call, only->response_delete_range);
 }

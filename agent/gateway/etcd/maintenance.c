@@ -7,7 +7,10 @@
 
 /* etcdserverpb.Maintenance */
 
-/* A compaction frees memory at once. etcd's remedy for NOSPACE has this step. */
+/*
+ * etcd's remedy for NOSPACE has this step. There is nothing to wait for: the kernel frees
+ * compacted history by itself, and refuses no write for space that is yet to be freed.
+ */
 void maintenance_defragment(struct call *call, const void *request)
 {
 	struct gateway *gateway = call_gateway(call);
@@ -17,6 +20,13 @@ void maintenance_defragment(struct call *call, const void *request)
 
 	(void)request;
 	call_reply(call, &response);
+}
+
+void maintenance_downgrade(struct call *call, const void *request)
+{
+	(void)request;
+	call_fail(call, GRPC_UNIMPLEMENTED,
+		  "paxos-etcd has no cluster version to downgrade: 'paxosctl level' shows the group's feature level");
 }
 
 /* A question about the store itself; @hash: to answer when it is known. */
@@ -59,7 +69,7 @@ static void answer_status(struct store_call *ask,
 				      group->commit : response.raft_applied_index;
 	response.header = answer_header(gateway, response.raft_applied_index);
 	response.db_size = answer->info.used;
-	response.db_size_in_use = response.db_size;
+	response.db_size_in_use = alarm_in_use(answer);
 	if (!group->leader)
 		errors[response.errors.n++] = no_leader;
 	if (alarm_raised(answer))
@@ -177,7 +187,7 @@ static void answer_hash_kv(struct store_call *ask,
 		answer_fail(info->call, answer);
 		return;
 	}
-	info->hash.compact_revision = answer->info.compacted;
+	info->hash.compact_revision = (int64_t)answer->info.compacted ?: -1;
 	info->hash.header = answer_header(call_gateway(info->call), answer->revision);
 	call_reply(info->call, &info->hash);
 }

@@ -16,6 +16,7 @@ void auth_authenticate(struct call *call, const void *request)
 #define CLUSTER(name)	  "/etcdserverpb.Cluster/" name
 #define MAINTENANCE(name) "/etcdserverpb.Maintenance/" name
 #define AUTH(name)	  "/etcdserverpb.Auth/" name
+#define HEALTH(name)	  "/grpc.health.v1.Health/" name
 #define LOCK(name)	  "/v3lockpb.Lock/" name
 #define ELECTION(name)	  "/v3electionpb.Election/" name
 
@@ -60,6 +61,22 @@ const struct method methods[] = {
 	{ CLUSTER("MemberList"), { "cluster/member/list" },
 	  &api_member_list_request, &api_member_list_response,
 	  .take = cluster_member_list },
+	/* These are always refused, so their fields are not read. */
+	{ CLUSTER("MemberAdd"), { "cluster/member/add" },
+	  &api_status_request, &api_compaction_response,
+	  .take = cluster_member_add },
+	{ CLUSTER("MemberRemove"), { "cluster/member/remove" },
+	  &api_status_request, &api_compaction_response,
+	  .take = cluster_member_remove },
+	{ CLUSTER("MemberUpdate"), { "cluster/member/update" },
+	  &api_status_request, &api_compaction_response,
+	  .take = cluster_member_update },
+	{ CLUSTER("MemberPromote"), { "cluster/member/promote" },
+	  &api_status_request, &api_compaction_response,
+	  .take = cluster_member_promote },
+	{ MAINTENANCE("Downgrade"), { "maintenance/downgrade" },
+	  &api_status_request, &api_compaction_response,
+	  .take = maintenance_downgrade },
 
 	{ MAINTENANCE("Alarm"), { "maintenance/alarm" },
 	  &api_alarm_request, &api_alarm_response, .take = maintenance_alarm },
@@ -72,13 +89,20 @@ const struct method methods[] = {
 	  .take = maintenance_status },
 	{ MAINTENANCE("Hash"), { NULL },
 	  &api_hash_request, &api_hash_response, .take = maintenance_hash },
-	{ MAINTENANCE("HashKV"), { "maintenance/hash" },
+	/* etcd 3.4 has it at the second path. Without a revision it answers as Hash does. */
+	{ MAINTENANCE("HashKV"), { "maintenance/hashkv", "maintenance/hash" },
 	  &api_hash_kv_request, &api_hash_kv_response,
 	  .take = maintenance_hash_kv },
 
 	{ AUTH("Authenticate"), { "auth/authenticate" },
 	  &api_authenticate_request, &api_authenticate_response,
 	  .take = auth_authenticate },
+
+	{ HEALTH("Check"), { NULL },
+	  &api_health_request, &api_health_response, .take = health_check },
+	{ HEALTH("Watch"), { NULL },
+	  &api_health_request, &api_health_response, .many_responses = true,
+	  .take = health_watch, .gone = health_watch_gone },
 
 	{ LOCK("Lock"), { "lock/lock" },
 	  &api_lock_request, &api_lock_response,

@@ -27,14 +27,23 @@ void lease_keep_alive_closed(struct call *call);
 void lease_keep_alive_gone(struct call *call);
 
 void cluster_member_list(struct call *call, const void *request);
+void cluster_member_add(struct call *call, const void *request);
+void cluster_member_remove(struct call *call, const void *request);
+void cluster_member_update(struct call *call, const void *request);
+void cluster_member_promote(struct call *call, const void *request);
 
 void maintenance_alarm(struct call *call, const void *request);
 void maintenance_defragment(struct call *call, const void *request);
+void maintenance_downgrade(struct call *call, const void *request);
 void maintenance_status(struct call *call, const void *request);
 void maintenance_hash(struct call *call, const void *request);
 void maintenance_hash_kv(struct call *call, const void *request);
 
 void auth_authenticate(struct call *call, const void *request);
+
+void health_check(struct call *call, const void *request);
+void health_watch(struct call *call, const void *request);
+void health_watch_gone(struct call *call);
 
 void lock_lock(struct call *call, const void *request);
 void lock_unlock(struct call *call, const void *request);

@@ -5,6 +5,7 @@
 #include "gateway/hub.h"
 #include "services.h"
 #include "gateway/space.h"
+#include "gateway/wire.h"
 #include "watch_events.h"
 
 /*
@@ -134,6 +135,7 @@ static bool enlist(struct stream *stream, struct watch *watch)
 	if (watch->next)
 		watch->next->at = &watch->next;
 	stream->watches = watch;
+	stream->gateway->wire->counters.watches++;
 	return true;
 }
 
@@ -142,6 +144,7 @@ static void drop(struct watch *watch)
 	struct stream *stream = watch->stream;
 
 	tdelete(watch, &stream->by_id, compare_ids);
+	stream->gateway->wire->counters.watches--;
 	*watch->at = watch->next;
 	if (watch->next)
 		watch->next->at = watch->at;

@@ -87,7 +87,6 @@ static struct api_key_value show(const struct pair *pair)
 
 static struct call *late;
 static const struct api_range_request *late_request;
-static const struct api_alarm_request *late_alarm;
 
 static void range(struct call *call, const void *context)
 {
@@ -238,25 +237,28 @@ static void lock_gone(struct call *call)
 	echo.gone++;
 }
 
-static void alarms(struct call *call, const void *request)
+void probe_start(struct probe *probe, struct gateway *gateway, unsigned int what,
+		 void (*done)(struct probe *probe))
 {
-	const struct api_alarm_response response = { .alarms.n = 0 };
-
-	if (echo.late) {
-		echo.late = false;
-		late = call;
-		late_alarm = request;
-		return;
-	}
-	call_reply(call, &response);
+	probe->gateway = gateway;
+	probe->done = done;
+	probe->group = &echo.group;
+	echo.probe = probe;
+	echo.probed = what;
+	if (!echo.late)
+		done(probe);
 }
 
-int echo_answer_alarm(void)
+void probe_stop(struct probe *probe)
 {
-	const int action = late_alarm->action;
+	(void)probe;
+	echo.gone++;
+}
 
-	alarms(late, late_alarm);
-	return action;
+uint64_t probe_leader_changes(struct gateway *gateway)
+{
+	(void)gateway;
+	return 1;
 }
 
 const struct method methods[] = { { .path = "/etcdserverpb.KV/Range",
@@ -292,9 +294,4 @@ const struct method methods[] = { { .path = "/etcdserverpb.KV/Range",
 				    .response = &api_lock_response,
 				    .take = lock,
 				    .gone = lock_gone },
-				  { .path = "/etcdserverpb.Maintenance/Alarm",
-				    .json = { "maintenance/alarm" },
-				    .request = &api_alarm_request,
-				    .response = &api_alarm_response,
-				    .take = alarms },
 				  { 0 } };

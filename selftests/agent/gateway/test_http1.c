@@ -71,8 +71,8 @@ static void test_calls(void **state)
 		OK "Content-Length: 45\r\n\r\n"
 		   "{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}");
 	assert_string_equal(ask(fd, "GET /health?x=y HTTP/1.0\r\n\r\n"),
-			    OK "Connection: close\r\nContent-Length: 17\r\n\r\n"
-			    "{\"health\":\"true\"}<end>");
+			    OK "Connection: close\r\nContent-Length: 29\r\n\r\n"
+			    "{\"health\":\"true\",\"reason\":\"\"}<end>");
 	close(fd);
 	gateway_run();
 	assert_null(gateway.wire->connections);
@@ -87,7 +87,7 @@ static void test_late(void **state)
 	(void)state;
 	echo.late = true;
 	assert_string_equal(ask(fd, "GET /health HTTP/1.1\r\n\r\n"), "");
-	assert_int_equal(echo_answer_alarm(), API_ALARM_GET);
+	echo.probe->done(echo.probe);
 	assert_non_null(strstr(hear(fd), "200 OK"));
 	echo.late = true;
 	assert_string_equal(ask(fd, GET), "");

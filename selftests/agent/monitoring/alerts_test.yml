@@ -355,3 +355,22 @@ tests:
         eval_time: 40m
         exp_samples:
           - {labels: '{alertname="PaxosEtcdCallsFailing"}', value: 1}
+
+  - name: one gateway is killed and leaves its file, one is gone, and one runs
+    interval: 1m
+    input_series:
+      - series: paxos_etcd_written_timestamp_seconds{instance="killed"}
+        values: 0+60x10 600x20
+      - series: paxos_etcd_written_timestamp_seconds{instance="gone"}
+        values: 0+60x10 stale
+      - series: paxos_etcd_written_timestamp_seconds{instance="runs"}
+        values: 0+60x30
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PaxosEtcdDown", instance="killed"}', value: 1}
+          - {labels: '{alertname="PaxosEtcdDown", instance="gone"}', value: 1}

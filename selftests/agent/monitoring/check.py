@@ -19,7 +19,7 @@ TABLE = TOP / "agent/monitoring/METRICS.md"
 RULES = TOP / "agent/monitoring/alerts.yml"
 TESTS = TOP / "selftests/agent/monitoring/alerts_test.yml"
 MARK = "<!-- make metrics-table writes the rest of this file -->\n"
-SELECTOR = re.compile(r"\b(paxos_\w+)(?:\{(.*?)\})?")
+SELECTOR = re.compile(r"\b((?:paxos|etcd|grpc|process)_\w+)(?:\{(.*?)\})?")
 MATCHER = re.compile(r'(\w+)[=!~]+"(.*?)"')
 # Labels whose values depend on the cluster.
 FREE = {"group", "member", "consumer", "n", "lockspace"}
@@ -61,6 +61,8 @@ def unwritten(path, written):
             yield f"{path.name}: no daemon writes {name}"
             continue
         for label, values in labels.items():
+            if label == "instance":  # Prometheus adds it
+                continue
             if label not in written[name]:
                 yield f"{path.name}: {name} has no label {label}"
             elif label not in FREE:

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Print the metrics of a paxos-etcd whose calls have ended in every way. */
+/* Print /metrics of a paxos-etcd whose calls have ended in every way. */
 #include <stdio.h>
-#include "gateway/metrics.h"
+#include "gateway/etcd/prometheus.h"
 #include "gateway/wire.h"
 
 int main(void)
 {
-	static struct wire_counters counters;
+	static struct wire wire;
+	static struct gateway gateway = { .wire = &wire };
+	static const struct group group = { .self = 1, .leader = 1 };
+	static const struct probe probe = { .gateway = &gateway, .group = &group };
 	unsigned int status;
 
 	for (status = 0; status < WIRE_STATUSES; status++)
-		counters.calls[0][status] = 1;
-	metrics_fill(stdout, &counters);
+		wire.counters.calls[0][status] = 1;
+	prometheus_fill(stdout, &probe, 1);
 	return !!fflush(stdout);
 }

@@ -136,7 +136,7 @@ put_finds_no_space() {
 no_alarm() {
 	ctl alarm list >"$work/alarms"
 	[ ! -s "$work/alarms" ]
-	[ "$(health)" = '{"health":"true"} 200' ]
+	[ "$(health)" = '{"health":"true","reason":""} 200' ]
 }
 
 a_full_store_raises_an_alarm_on_all_hosts() {
@@ -145,8 +145,8 @@ a_full_store_raises_an_alarm_on_all_hosts() {
 	put_finds_no_space
 	at=localhost:20005 ctl alarm list | grep 'alarm:NOSPACE'
 	at=localhost:20005 ctl endpoint status | grep 'alarm:NOSPACE'
-	[ "$(health)" = '{"health":"false"} 503' ]
-	[ "$(health '?a=b&exclude=NOSPACE')" = '{"health":"true"} 200' ]
+	[ "$(health)" = $'{"health":"false","reason":"ALARM NOSPACE"}\n 503' ]
+	[ "$(health '?a=b&exclude=NOSPACE')" = '{"health":"true","reason":""} 200' ]
 	ctl defrag
 	at=localhost:20005 ctl alarm disarm | grep 'alarm:NOSPACE'
 	no_alarm

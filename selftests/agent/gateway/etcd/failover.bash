@@ -39,7 +39,7 @@ watches_end_on_a_host_that_has_lost_the_group() {
 	say "$status: $(<"$work/watch")"
 	[ "$status" -ne 124 ]	# that of timeout
 	grep -q 'watch is canceled' "$work/watch"
-	[ "$(curl -s http://localhost:20000/health)" = '{"health":"false"}' ]
+	[[ $(curl -s http://localhost:20000/health) == '{"health":"false",'* ]]
 	guest 'scripts/cluster heal'
 	at=localhost:20000 until_true ctl put after/2 x
 }

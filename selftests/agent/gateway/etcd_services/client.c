@@ -190,7 +190,7 @@ struct call *client_call(const char *name, const void *request)
 	struct call *call = calloc(1, sizeof(*call));
 	const struct method *method = methods;
 
-	while (strcmp(strrchr(method->path, '/') + 1, name))
+	while (strcmp(strrchr(method->path, '/') + 1, name) && strcmp(method->path, name))
 		method++;
 	call->method = method;
 	call->arena = arena_new(16 << 20);

@@ -38,7 +38,7 @@ struct call {
 int client_setup(void **state);
 int client_teardown(void **state);
 
-/* Begin a call of the method whose path ends with @name. */
+/* Begin a call of the method whose path is @name, or ends with it. */
 struct call *client_call(const char *name, const void *request);
 /* Another request of it. */
 void client_send(struct call *call, const void *request);

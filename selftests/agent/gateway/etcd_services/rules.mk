@@ -5,6 +5,7 @@ ETCD_SERVICE_TESTS := $(patsubst selftests/agent/gateway/etcd_services/%.c, \
 ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate cluster \
 	election keep_alive kv lease lock maintenance observe range services txn \
 	txn_answer txn_check txn_plan txn_write watch watch_events) \
+	$(addprefix agent/gateway/etcd/,health probe) \
 	$(addprefix agent/gateway/,hub leader message pull space) $(ETCD_SPANS)
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \

@@ -132,7 +132,7 @@ static void one_round(unsigned int n_methods)
 		*call = NULL;
 	}
 	if (!*call)
-		*call = client_call(strrchr(methods[draw(n_methods)].path, '/') + 1, NULL);
+		*call = client_call(methods[draw(n_methods)].path, NULL);
 	else if (!(*call)->method->many_requests)
 		return;
 	send_any(*call);

@@ -443,7 +443,8 @@ static void test_rest(void **state)
 	kernel_put("p/a", "1");
 	hash = strstr(client_ask("HashKV", &past), "hash=");
 	assert_non_null(hash);
-	snprintf(before, sizeof(before), "%s", hash);
+	assert_non_null(strstr(hash, " compact_revision=-1;"));
+	snprintf(before, sizeof(before), "%.*s", (int)strcspn(hash, " "), hash);
 	kernel_put("q", "others'");
 	assert_non_null(strstr(client_ask("Hash", &past), before));
 	kernel_put("p/a", "2");
