@@ -13,6 +13,7 @@
  * struct call - see call.h; lives in its own @arena
  * @stream: of @carrier; NULL: nobody listens any more
  * @taken: the service knows it
+ * @resume, @waiter: of call_wait()
  * @deadline: in us; 0: none
  * @next, @link: in the wire's list of timed calls
  */
@@ -24,6 +25,8 @@ struct call {
 	const struct carrier *carrier;
 	void *stream;
 	bool taken;
+	void (*resume)(void *context);
+	void *waiter;
 	uint64_t deadline;
 	struct call *next;
 	struct call **link;
@@ -187,14 +190,26 @@ void call_closed(struct call *call)
 		call_end(call);
 }
 
+/* This may end the call. */
+static void end_wait(struct call *call)
+{
+	void (*resume)(void *context) = call->resume;
+
+	call->resume = NULL;
+	if (resume)
+		resume(call->waiter);
+}
+
 void call_gone(struct call *call)
 {
 	if (call->stream)
 		count(call, GRPC_CANCELLED);
 	call->stream = NULL;
 	untime(call);
-	if (call->taken && !call->method->gone)
+	if (call->taken && !call->method->gone) {
+		end_wait(call);
 		return;
+	}
 	if (call->taken)
 		call->method->gone(call);
 	call_free(call);
@@ -217,6 +232,8 @@ void call_room(struct call *call)
 {
 	if (call->method->room)
 		call->method->room(call);
+	else
+		end_wait(call);
 }
 
 void call_reply(struct call *call, const void *response)
@@ -245,6 +262,34 @@ void call_end(struct call *call)
 {
 	hang_up(call, GRPC_OK, "");
 	call_free(call);
+}
+
+bool call_takes_parts(const struct call *call)
+{
+	return call->stream && call->carrier->part;
+}
+
+bool call_part(struct call *call, struct bytes part)
+{
+	return call->stream && call->carrier->part(call->stream, part);
+}
+
+void call_discard_parts(struct call *call)
+{
+	if (call->stream)
+		call->carrier->discard(call->stream);
+}
+
+void call_announce(struct call *call, size_t length)
+{
+	if (call->stream)
+		call->carrier->announce(call->stream, length);
+}
+
+void call_wait(struct call *call, void (*resume)(void *context), void *context)
+{
+	call->resume = resume;
+	call->waiter = context;
 }
 
 bool call_full(const struct call *call)

@@ -86,6 +86,22 @@ void call_fail(struct call *call, enum grpc_status status, const char *format, .
 /* End a call with @many_responses well. */
 void call_end(struct call *call);
 
+/*
+ * A single response may be sent in parts of encoded protobuf instead, followed by
+ * call_end(). After call_fail(), the client is left with an incomplete message and the error.
+ *
+ * call_takes_parts(): false for JSON, and once the client has left.
+ * call_part(): until call_announce(), parts are only held; false: there is no room for it.
+ * call_discard_parts(): drop those that are held.
+ * call_announce(): all parts, held and to come, have @length bytes. Sending starts.
+ * call_wait(): after call_full(), call @resume once when there is room or the client has left.
+ */
+bool call_takes_parts(const struct call *call);
+bool call_part(struct call *call, struct bytes part);
+void call_discard_parts(struct call *call);
+void call_announce(struct call *call, size_t length);
+void call_wait(struct call *call, void (*resume)(void *context), void *context);
+
 /* Too much is waiting for this client: hold back until @room. */
 bool call_full(const struct call *call);
 /* Memory that lives as long as the call; NULL is never returned. */

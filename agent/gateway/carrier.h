@@ -12,12 +12,16 @@
  * @reply: one, of the method's response type
  * @end: there are no more. @stream has no call afterwards
  * @full: see call_full()
+ * @part, @discard, @announce: see call_takes_parts(); may be NULL
  */
 struct carrier {
 	void (*reply)(void *stream, const struct message *message,
 		      const void *response);
 	void (*end)(void *stream, enum grpc_status status, const char *text);
 	bool (*full)(void *stream);
+	bool (*part)(void *stream, struct bytes part);
+	void (*discard)(void *stream);
+	void (*announce)(void *stream, size_t length);
 };
 
 const struct method *call_method(struct bytes path);

@@ -202,25 +202,59 @@ static void end(void *context, enum grpc_status status, const char *text)
 	finish(stream, status, text);
 }
 
-/* @tail with what gRPC has before each message. NULL: too much is waiting. */
-static struct chunk *make_chunk(const struct connection *connection,
-				const struct tail *tail)
+/* @bytes, after @head bytes that the caller sets. NULL: too much is waiting. */
+static struct chunk *make_chunk(struct stream *stream, size_t head, struct bytes bytes)
 {
-	const uint32_t length = htobe32(tail->length);
+	struct connection *connection = stream->http2->connection;
 	struct chunk *chunk;
 
-	if (tail->failed || !connection_fits(connection, tail->length))
+	if (!connection_fits(connection, bytes.length))
 		return NULL;
-	chunk = malloc(sizeof(*chunk) + 5 + tail->length);
+	chunk = malloc(sizeof(*chunk) + head + bytes.length);
 	if (!chunk)
 		return NULL;
 	chunk->next = NULL;
 	chunk->at = 0;
-	chunk->length = 5 + tail->length;
-	chunk->bytes[0] = 0;
-	memcpy(chunk->bytes + 1, &length, sizeof(length));
-	memcpy(chunk->bytes + 5, tail_at(tail), tail->length);
+	chunk->length = head + bytes.length;
+	memcpy(chunk->bytes + head, bytes.at, bytes.length);
+	stream->waiting += chunk->length;
+	connection_keep(connection, chunk->length);
 	return chunk;
+}
+
+/* The same, after what gRPC puts before a message of @length bytes. */
+static struct chunk *make_first_chunk(struct stream *stream, size_t length,
+				      struct bytes bytes)
+{
+	struct chunk *chunk = make_chunk(stream, 5, bytes);
+	const uint32_t big_endian = htobe32(length);
+
+	if (chunk) {
+		chunk->bytes[0] = 0;
+		memcpy(chunk->bytes + 1, &big_endian, sizeof(big_endian));
+	}
+	return chunk;
+}
+
+static void append(struct stream *stream, struct chunk *chunk)
+{
+	if (chunk) {
+		*stream->last = chunk;
+		stream->last = &chunk->next;
+	}
+}
+
+/* Send the chunks, or end the stream if one was not @made. */
+static void send_chunks(struct stream *stream, bool made)
+{
+	if (!made) {
+		/* A write may have been done. Its call hears that when the stream closes. */
+		finish(stream, GRPC_UNAVAILABLE,
+		       "too many answers wait for clients that do not read them");
+		return;
+	}
+	begin_answer(stream);
+	connection_dirty(stream->http2->connection);
 }
 
 static void reply(void *context, const struct message *message,
@@ -228,26 +262,68 @@ static void reply(void *context, const struct message *message,
 {
 	static struct tail tail;
 	struct stream *stream = context;
-	struct connection *connection = stream->http2->connection;
-	struct chunk *chunk;
+	struct chunk *chunk = NULL;
 
 	if (stream->ended || stream->closed)
 		return;
 	protobuf_write(message, response, &tail);
-	chunk = make_chunk(connection, &tail);
+	if (!tail.failed)
+		chunk = make_first_chunk(stream, tail.length,
+					 (struct bytes){ tail_at(&tail), tail.length });
 	tail_empty(&tail);
-	if (!chunk) {
-		/* A write may have been done. Its call hears that when the stream closes. */
-		finish(stream, GRPC_UNAVAILABLE,
-		       "too many answers wait for clients that do not read them");
-		return;
+	append(stream, chunk);
+	send_chunks(stream, chunk);
+}
+
+static bool part(void *context, struct bytes bytes)
+{
+	struct stream *stream = context;
+	struct chunk *chunk;
+
+	if (stream->ended || stream->closed)
+		return false;
+	if (!stream->begun && (stream->waiting > WIRE_STREAM_HELD ||
+			       stream->http2->connection->wire->waiting > WIRE_HELD))
+		return false;
+	if (!bytes.length)
+		return true;
+	chunk = make_chunk(stream, 0, bytes);
+	append(stream, chunk);
+	if (stream->begun)
+		send_chunks(stream, chunk);
+	return chunk;
+}
+
+static void discard(void *context)
+{
+	struct stream *stream = context;
+	struct chunk *chunk;
+
+	while (stream->first) {
+		chunk = stream->first;
+		stream->first = chunk->next;
+		free(chunk);
 	}
-	*stream->last = chunk;
-	stream->last = &chunk->next;
-	stream->waiting += chunk->length;
-	connection_keep(connection, chunk->length);
-	begin_answer(stream);
-	connection_dirty(connection);
+	stream->last = &stream->first;
+	connection_keep(stream->http2->connection, -stream->waiting);
+	stream->waiting = 0;
+}
+
+static void announce(void *context, size_t length)
+{
+	struct stream *stream = context;
+	struct chunk *chunk;
+
+	if (stream->ended || stream->closed)
+		return;
+	chunk = make_first_chunk(stream, length, (struct bytes){ (const uint8_t *)"", 0 });
+	if (chunk && stream->first) {
+		chunk->next = stream->first;
+		stream->first = chunk;
+	} else {
+		append(stream, chunk);
+	}
+	send_chunks(stream, chunk);
 }
 
 /* Without a service that has a say in it. */
@@ -282,6 +358,9 @@ static const struct carrier carrier = {
 	.reply = reply,
 	.end = end,
 	.full = full,
+	.part = part,
+	.discard = discard,
+	.announce = announce,
 };
 
 void grpc_begin(struct stream *stream)
@@ -415,7 +494,6 @@ void grpc_end(struct stream *stream)
 {
 	struct connection *connection = stream->http2->connection;
 	struct call *call = stream->call;
-	struct chunk *chunk;
 
 	if (call && stream->http2->filling) {
 		stream->closed = true;
@@ -425,12 +503,7 @@ void grpc_end(struct stream *stream)
 	stream->closed = true;
 	if (call)
 		call_gone(call);
-	while (stream->first) {
-		chunk = stream->first;
-		stream->first = chunk->next;
-		free(chunk);
-	}
-	connection_keep(connection, -stream->waiting);
+	discard(stream);
 	connection->wire->need_leader -= stream->needs_leader;
 	if (stream->method && stream->method->many_requests)
 		arena_free(stream->arena);

@@ -29,6 +29,8 @@
 #define WIRE_BODY	 (3 << 20)	/* of HTTP/1, where bytes are in base64 */
 #define WIRE_STREAM_FULL (1 << 20)	/* answers that wait for one call's client */
 #define WIRE_FULL	 (256 << 20)	/* and those for all clients */
+#define WIRE_STREAM_HELD (8 << 20)	/* parts of a response whose length is not known yet */
+#define WIRE_HELD	 (64 << 20)	/* none is held while more waits for all clients */
 #define WIRE_MOST	 (512UL << 20)	/* never more than that: connection_fits() */
 
 struct gateway;

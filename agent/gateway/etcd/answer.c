@@ -57,6 +57,10 @@ void answer_fail(struct call *call, const struct paxos_result *answer)
 	case ENAMETOOLONG:
 		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_LARGE);
 		break;
+	case EOVERFLOW:
+		call_fail(call, GRPC_RESOURCE_EXHAUSTED,
+			  "etcdserver: the result does not fit in the gateway's memory (256 MiB for each call): read it in pages, or in key order with gRPC's Range");
+		break;
 	case E2BIG:
 		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_MANY_OPS);
 		break;

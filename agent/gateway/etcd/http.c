@@ -121,7 +121,9 @@ static void end(void *context, enum grpc_status status, const char *text)
 	http1_call_ended(http1);
 }
 
-static const struct carrier json_carrier = { reply, end, http1_full };
+static const struct carrier json_carrier = {
+	.reply = reply, .end = end, .full = http1_full,
+};
 
 static const struct method *find_method(struct bytes path)
 {

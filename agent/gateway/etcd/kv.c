@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "list.h"
 #include "range.h"
 #include "services.h"
 #include "gateway/space.h"
@@ -11,17 +12,13 @@ static void answer_range(struct range *range, const struct paxos_result *answer)
 {
 	struct gateway *gateway = call_gateway(range->call);
 	struct api_range_response response = { .header = NULL };
-	uint64_t revision = range->revision;
 
 	if (answer->error) {
 		answer_fail(range->call, answer);
 		return;
 	}
-	/* Whoever reads the past is also told where the present is. */
-	if (range->request->revision > 0 && store_seen(gateway->store) > revision)
-		revision = store_seen(gateway->store);
 	range_answer(range, &response);
-	response.header = answer_header(gateway, revision);
+	response.header = range_header(gateway, range->request, range->revision);
 	call_reply(range->call, &response);
 }
 
@@ -40,6 +37,8 @@ void kv_range(struct call *call, const void *message)
 		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_LARGE);
 		return;
 	}
+	if (list_start(call, request))
+		return;
 	range = answer_take(call, sizeof(*range));
 	if (!range)
 		return;

@@ -5,19 +5,22 @@
 #include "range.h"
 #include "gateway/space.h"
 
-/* Is another order wanted than the store's? */
-static bool sorts(const struct api_range_request *request)
+bool range_sorts(const struct api_range_request *request)
 {
 	return request->sort_target != API_BY_KEY ||
 	       request->sort_order == API_SORT_DESCEND;
 }
 
+bool range_filters(const struct api_range_request *request)
+{
+	return request->min_mod_revision || request->max_mod_revision ||
+	       request->min_create_revision || request->max_create_revision;
+}
+
 /* Does the answer depend on more pairs than its limit says? */
 static bool chooses(const struct api_range_request *request)
 {
-	return sorts(request) ||
-	       request->min_mod_revision || request->max_mod_revision ||
-	       request->min_create_revision || request->max_create_revision;
+	return range_sorts(request) || range_filters(request);
 }
 
 static uint64_t limit_of(const struct range *range)
@@ -115,7 +118,7 @@ bool range_take(struct range *range, const struct paxos_result *answer, bool kee
 
 static void take_get(struct store_call *ask, const struct paxos_result *answer)
 {
-	struct paxos_result failed = { .error = -EMSGSIZE, .text = "" };
+	struct paxos_result failed = { .error = -EOVERFLOW, .text = "" };
 	struct range *range = (struct range *)ask;
 	const uint64_t limit = limit_of(range);
 	const size_t before = range->n;
@@ -176,8 +179,8 @@ void range_read(struct range *range)
 	ask_page(range);
 }
 
-static bool wanted(const struct api_range_request *request,
-		   const struct api_key_value *kv)
+bool range_wants(const struct api_range_request *request,
+		 const struct api_key_value *kv)
 {
 	return (!request->max_mod_revision ||
 		kv->mod_revision <= request->max_mod_revision) &&
@@ -220,6 +223,16 @@ static int order(const void *left, const void *right, void *context)
 	return request->sort_order == API_SORT_DESCEND ? -result : result;
 }
 
+struct api_response_header *range_header(struct gateway *gateway,
+					 const struct api_range_request *request,
+					 uint64_t revision)
+{
+	/* Whoever reads the past is also told where the present is. */
+	if (request->revision > 0 && store_seen(gateway->store) > revision)
+		revision = store_seen(gateway->store);
+	return answer_header(gateway, revision);
+}
+
 void range_answer(struct range *range, struct api_range_response *response)
 {
 	const struct api_range_request *request = range->request;
@@ -231,9 +244,9 @@ void range_answer(struct range *range, struct api_range_response *response)
 	if (request->count_only)
 		return;
 	for (i = 0; i < range->n; i++)
-		if (wanted(request, &kvs[i]))
+		if (range_wants(request, &kvs[i]))
 			kvs[n++] = kvs[i];
-	if (n > 1 && sorts(request))
+	if (n > 1 && range_sorts(request))
 		qsort_r(kvs, n, sizeof(*kvs), order, (void *)request);
 	if (request->limit > 0 && n > (uint64_t)request->limit) {
 		n = request->limit;

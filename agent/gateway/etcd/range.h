@@ -57,5 +57,16 @@ void range_read(struct range *range);
 bool range_take(struct range *range, const struct paxos_result *answer, bool keep);
 /* Make etcd's answer of the pairs. */
 void range_answer(struct range *range, struct api_range_response *response);
+/* The header of a response that was read at @revision. */
+struct api_response_header *range_header(struct gateway *gateway,
+					 const struct api_range_request *request,
+					 uint64_t revision);
+
+/* Does @request want another order than the store's? */
+bool range_sorts(const struct api_range_request *request);
+/* Does it filter by revision, and does @kv pass? */
+bool range_filters(const struct api_range_request *request);
+bool range_wants(const struct api_range_request *request,
+		 const struct api_key_value *kv);
 
 #endif

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include "client.h"
+#include "gateway/etcd/list.h"
 #include "gateway/gateway.h"
 #include "gateway/hub.h"
 #include "gateway/wire.h"
@@ -155,6 +156,13 @@ void call_end(struct call *call)
 	assert_false(call->ended);
 	say(call, "end;");
 	call->ended = true;
+}
+
+/* These clients take whole responses only. ../lists.py tests lists in parts. */
+bool list_start(struct call *call, const struct api_range_request *request)
+{
+	(void)call, (void)request;
+	return false;
 }
 
 bool call_full(const struct call *call)
