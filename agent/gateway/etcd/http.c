@@ -50,8 +50,8 @@ static void write_error(struct buffer *out, enum grpc_status status,
 		json_end();
 	} else {
 		json_text("error", text, strlen(text));
-		json_text("message", text, strlen(text));
 		json_number("code", status);
+		json_text("message", text, strlen(text));
 	}
 	json_end();
 	if (!in_stream)
