@@ -1,52 +1,96 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# etcd's own end-to-end tests, except those about TLS or users.
+# etcd's own end-to-end tests. e2e-tests says which run where, and why the others do not.
 
 : "${work:?}"
+here=selftests/agent/gateway/etcd
+# shellcheck source=trixie.bash
+. $here/trixie.bash
+JOBS=6 # they mostly sleep
 
-# These count the revisions of a store that nobody has used.
-NEW='TestCtlV3Compact|TestCtlV3CompactPhysical|TestCtlV3GetRev|TestV3CurlTxn'
-program=$(selftests/agent/gateway/etcd/build)
-source=/usr/share/gocode/src/go.etcd.io/etcd
-mapfile -t names <selftests/agent/gateway/etcd/e2e-tests
+mkdir -p "$work/e2e/bin"
+ln -s "$source/tests/fixtures" "$work/e2e"
+ln -s "$trixie"/usr/bin/etcd{ctl,utl} "$work/e2e/bin"
+ln -s "$($here/build)" "$work/e2e/bin/e2e"
+if [ -n "${real-}" ]; then
+	ln -s "$trixie/usr/bin/etcd" "$work/e2e/bin"
+else
+	ln -s "$PWD/$here/etcd" "$work/e2e/bin"
+fi
 
-# run PATTERN [VARIABLE=VALUE]: these tests. What they say goes to the log.
-run() {
-	env "${@:2}" TMPDIR="$work" "$program" -bin-dir "$work/bin" \
-		-cert-dir "$source/integration/fixtures" -test.v -test.run "^($1)\$" \
-		>>"$work/e2e" 2>&1 </dev/null || true
+# Give each test the first line of e2e-tests that matches its name.
+declare -A how=() detail=()
+tests=() unused=() excluded=0
+mapfile -t unlisted < <(sed -n 's/^func \(Test\w*\)(t \*testing.T).*/\1/p' \
+	"$source"/tests/e2e/*_test.go | sort -u)
+while read -r pattern kind rest; do
+	left=()
+	for name in "${unlisted[@]}"; do
+		if [[ ! $name =~ ^Test(${pattern%%/*})$ ]]; then
+			left+=("$name")
+		elif [ "$kind" = exclude ]; then
+			excluded=$((excluded + 1))
+		elif [[ ${real:+real}${PAXOS_NATIVE:+native}:$kind != @(:native|native:guest) &&
+			$name =~ ${PAXOS_E2E-} ]]; then
+			tests+=("$name${pattern#"${pattern%%/*}"}")
+			how[$name]=$kind detail[$name]=$rest
+		fi
+	done
+	[ ${#left[@]} -lt ${#unlisted[@]} ] || unused+=("$pattern")
+	unlisted=("${left[@]}")
+done < <(grep '^[^#]' $here/e2e-tests)
+say "e2e: ${#tests[@]} tests run here, $excluded are excluded"
+
+every_test_of_etcd_runs_or_has_a_reason_not_to() {
+	[ ${#unlisted[@]} -eq 0 ] || wrong "not in e2e-tests: ${unlisted[*]}"
+	[ ${#unused[@]} -eq 0 ] || wrong "these match no test: ${unused[*]}"
 }
+check every_test_of_etcd_runs_or_has_a_reason_not_to
 
-mkdir "$work/bin"
-ln -s "${real:-$PWD/selftests/agent/gateway/etcd/etcd}" "$work/bin/etcd"
-ln -s "$(type -P etcdctl)" "$work/bin/etcdctl"
-run "$(printf '%s\n' "${names[@]}" | grep -vxE "$NEW" | paste -sd '|')"
-run "$NEW" PAXOS_NEW=1
-# The heartbeats of their groups would slow down all later tests.
-# shellcheck disable=SC2016 # for the guest's shell
-[ -n "${real-}${PAXOS_NATIVE-}" ] || guest 'for group in /run/paxos-cluster/group-*; do for i in 1 2 3; do
-	nsenter --net=/run/netns/paxos-$i paxosctl group del "${group##*-}"; done; done' >&2
+if [ -z "${real-}${PAXOS_NATIVE-}" ]; then
+	for test in "${tests[@]}"; do
+		if [ "${how[${test%%/*}]}" != new ]; then
+			$here/e2e-test "$work/e2e" "$test"
+			continue
+		fi
+		PAXOS_NEW=1 $here/e2e-test "$work/e2e" "$test"
+		# The heartbeats of its groups would slow down all later tests.
+		# shellcheck disable=SC2016 # for the guest's shell
+		guest 'for group in /run/paxos-cluster/group-*/1.conf; do
+			group=${group%/*}; rm "$group/1.conf"
+			for i in 1 2 3; do
+				nsenter --net=/run/netns/paxos-$i paxosctl group del "${group##*-}"
+			done; done' >&2
+	done
+elif unshare -rn true; then
+	printf '%s\n' "${tests[@]}" | xargs -d '\n' -n 1 -P $JOBS unshare -rn $here/e2e-test "$work/e2e"
+else
+	printf '%s\n' "${tests[@]}" | xargs -d '\n' -n 1 $here/e2e-test "$work/e2e"
+fi
 
-# said NAME: what that test wrote.
-said() { LC_ALL=C sed -n "/^=== RUN  *$1\$/,/^--- /p" "$work/e2e"; }
-# passed NAME: or show what it said.
+# Go also reports a pass if no subtest matched, or if they were skipped.
 passed() {
-	! grep -aq "^--- PASS: $1 " "$work/e2e" || return 0
-	said "$1"
-	return 1
+	grep -av 'logger.go:' "$work/e2e/$1" || true
+	grep -aq "^--- PASS: $1 " "$work/e2e/$1"
+	! grep -aq -e '--- SKIP' -e 'no tests to run' "$work/e2e/$1"
 }
-for name in "${names[@]}"; do
-	eval "$name() { passed $name; }"
+
+# It reports one error, which matches the regular expression in e2e-tests.
+failed_as_expected() {
+	grep -av 'logger.go:' "$work/e2e/$1" || true
+	grep -aq "^--- FAIL: $1 " "$work/e2e/$1" || wrong 'it was expected to fail'
+	grep -aE '^ +\w+_test\.go:[0-9]+: ' "$work/e2e/$1" | grep -av ' ctl_v3_test.go:' >"$work/errors"
+	[ "$(wc -l <"$work/errors")" -eq 1 ]
+	LC_ALL=C grep -aPzq "(?s)${detail[$1]%% # *}" "$work/e2e/$1"
+	xfail "${detail[$1]#* # }"
+}
+
+for name in "${tests[@]%%/*}"; do
+	if [[ ${how[$name]} == xfail && -z ${real-} ]]; then
+		eval "$name() { failed_as_expected $name; }"
+	else
+		eval "$name() { passed $name; }"
+	fi
 done
-# Only its last format, protobuf, may fail, and the answer must have the key and the value.
-[ -n "${real-}" ] || TestCtlV3GetFormat() {
-	local line file=ctl_v3_kv_test.go
-	said TestCtlV3GetFormat | tee "$work/format"
-	grep -aq '^--- FAIL: ' "$work/format" || wrong 'it was expected to fail'
-	line=$(sed -n '/^func getFormatTest/,/^}/{/Errorf/=}' "$source/tests/e2e/$file")
-	[ "$(grep -ac '\.go:[0-9]*: ' "$work/format")" -eq 1 ]
-	LC_ALL=C grep -aPzq "(?s) $file:$line: #3: .*abc.*123" "$work/format"
-	xfail 'expects the cluster and member ids that etcd derives from its flags'
-}
-check "${names[@]}"
+check "${tests[@]%%/*}"

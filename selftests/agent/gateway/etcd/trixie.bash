@@ -6,6 +6,8 @@
 trixie=$(scripts/unpack trixie golang-go golang-etcd-server-dev etcd-client etcd-server) || exit
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/paxos
 goroot=$(realpath "$trixie/usr/lib/go")
+# shellcheck disable=SC2034 # for those who source this file
+source=$trixie/usr/share/gocode/src/go.etcd.io/etcd
 
 # go COMMAND ARGUMENT...: $gopath may hold more packages. These flags shorten the build.
 go() {
