@@ -37,6 +37,10 @@ definitions:
     value: 1638400
   -
     type: const
+    name: nests-max
+    value: 256
+  -
+    type: const
     name: lease-chosen
     value: 0x8000000000000000
   -
@@ -63,6 +67,7 @@ definitions:
       - compacted
       - future
       - exists
+      - no-key
   -
     type: enum
     name: section
@@ -87,6 +92,7 @@ definitions:
       - range-create
       - range-mod
       - range-lease
+      - range-value
   -
     type: enum
     name: relation
@@ -109,6 +115,13 @@ definitions:
       - get-prefix
       - delete-range
       - get-range
+      - put-value
+      - put-lease
+      - touch
+      - nest
+      - otherwise
+      - end
+      - readable
   -
     type: enum
     name: show
@@ -328,6 +341,10 @@ attribute-sets:
         doc: Pass over a key if another exists that has this in place of the prefix.
         checks:
           max-len: key-max
+      -
+        name: held
+        type: binary
+        doc: A bit for each nested transaction that was reached; set if its compares held.
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -353,7 +370,7 @@ attribute-sets:
         type: u8
         doc: An enum relation in a compare, else an enum operation.
         checks:
-          max: 7
+          max: 14
       -
         name: key
         type: binary
@@ -456,6 +473,7 @@ operations:
             - lease
             - pair
             - more
+            - held
     -
       name: grant
       doc: Begin a lease.

@@ -145,6 +145,7 @@ static void decode_status(struct paxos_result *result, uint64_t status)
 			-ESTALE, "it is already compacted up to there" },
 		[PAXOS_KV_STATUS_FUTURE] = { -ERANGE, "that revision does not exist yet" },
 		[PAXOS_KV_STATUS_EXISTS] = { -EEXIST, "there is a lease with that id" },
+		[PAXOS_KV_STATUS_NO_KEY] = { -ENOKEY, "there is no such key" },
 	};
 
 	if (status >= MNL_ARRAY_SIZE(statuses))
@@ -246,6 +247,8 @@ static bool decode_store(struct paxos_call *call, const char *from, const char *
 	result->ttl = number(attrs[PAXOS_KV_A_TTL]);
 	result->remaining = number(attrs[PAXOS_KV_A_REMAINING]);
 	result->renewed = number(attrs[PAXOS_KV_A_RENEWED]);
+	if (bytes(attrs[PAXOS_KV_A_HELD]).length == sizeof(result->held))
+		memcpy(result->held, attrs[PAXOS_KV_A_HELD] + 1, sizeof(result->held));
 	if (call->op == PAXOS_OP_INFO)
 		decode_info(attrs, result);
 	if (call->op >= PAXOS_OP_FENCE_GET)

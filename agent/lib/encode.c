@@ -4,7 +4,7 @@
 
 #define FIXED_SIZE	256	/* of a message, but for its keys, value and items */
 #define PROBE_SIZE	64
-#define ITEM_SIZE	64	/* the same of an item */
+#define ITEM_SIZE	72	/* the same of an item */
 #define ITEMS_MAX	512	/* in a section */
 #define OPTIONS_SIZE	16	/* what encode_options() adds at most */
 
@@ -57,23 +57,42 @@ enum family encode_family(enum paxos_op op)
 							      FAMILY_KV;
 }
 
+static bool is_compare(const struct paxos_item *item)
+{
+	return item->section == PAXOS_KV_SECTION_IF || item->target;
+}
+
+static bool has_key(const struct paxos_item *item)
+{
+	return is_compare(item) || item->what < PAXOS_KV_OPERATION_NEST;
+}
+
 static bool is_range(const struct paxos_item *item)
 {
-	if (item->section == PAXOS_KV_SECTION_IF)
+	if (is_compare(item))
 		return item->target >= PAXOS_KV_TARGET_RANGE_VERSION;
-	return item->what >= PAXOS_KV_OPERATION_DELETE_RANGE;
+	return item->what == PAXOS_KV_OPERATION_DELETE_RANGE ||
+	       item->what == PAXOS_KV_OPERATION_GET_RANGE;
 }
 
 static bool has_value(const struct paxos_item *item)
 {
-	if (item->section == PAXOS_KV_SECTION_IF)
-		return item->target == PAXOS_KV_TARGET_VALUE;
-	return item->what == PAXOS_KV_OPERATION_PUT;
+	if (is_compare(item))
+		return item->target == PAXOS_KV_TARGET_VALUE ||
+		       item->target == PAXOS_KV_TARGET_RANGE_VALUE;
+	return item->what == PAXOS_KV_OPERATION_PUT ||
+	       item->what == PAXOS_KV_OPERATION_PUT_VALUE;
+}
+
+/* Of a range: how many bytes of the item's value are its end. */
+static size_t end_length(const struct paxos_item *item)
+{
+	return has_value(item) ? item->number : item->value.length;
 }
 
 static bool finds(const struct paxos_item *item)
 {
-	return item->section != PAXOS_KV_SECTION_IF &&
+	return !is_compare(item) &&
 	       (item->what == PAXOS_KV_OPERATION_GET ||
 		item->what == PAXOS_KV_OPERATION_GET_PREFIX ||
 		item->what == PAXOS_KV_OPERATION_GET_RANGE);
@@ -122,12 +141,13 @@ static int check_items(const struct paxos_request *request, size_t room,
 	for (i = 0; i < request->n_items; i++) {
 		item = &request->items[i];
 		if (item->section > PAXOS_KV_SECTION_ELSE ||
-		    item->target > PAXOS_KV_TARGET_RANGE_LEASE ||
-		    item->what > PAXOS_KV_OPERATION_GET_RANGE ||
+		    item->target > PAXOS_KV_TARGET_RANGE_VALUE ||
+		    item->what > PAXOS_KV_OPERATION_READABLE ||
+		    (is_range(item) && end_length(item) > item->value.length) ||
 		    memcmp(item->reserved, none, sizeof(item->reserved)))
 			return refuse(text, -EINVAL, "the item makes no sense");
 		if (item->key.length > room ||
-		    (is_range(item) && item->value.length > room + 1))
+		    (is_range(item) && end_length(item) > room + 1))
 			return refuse(text, -ENAMETOOLONG, KEY_TOO_LONG);
 		if (item->value.length > PAXOS_KV_VALUE_MAX)
 			return refuse(text, -EMSGSIZE, TXN_TOO_LARGE);
@@ -219,9 +239,9 @@ static void put_if(struct nlmsghdr *header, uint16_t type, uint64_t number)
 		PUT(header, type, uint64_t, number);
 }
 
-/* A range without an end stops at the first key after its @space. */
-static void put_end(struct nlmsghdr *header, uint16_t type,
-		    struct paxos_bytes space, struct paxos_bytes end)
+/* A range without an end stops at the first key after its @space. Returns its length. */
+static size_t put_end(struct nlmsghdr *header, uint16_t type,
+		      struct paxos_bytes space, struct paxos_bytes end)
 {
 	const uint8_t *at = space.at;
 	uint8_t last;
@@ -231,6 +251,7 @@ static void put_end(struct nlmsghdr *header, uint16_t type,
 		end = (struct paxos_bytes){ &last, !!last };
 	}
 	put(header, type, space, end);
+	return space.length + end.length;
 }
 
 /* As much of @value as goes into one attribute; the rest stays. */
@@ -251,17 +272,27 @@ static void put_item(struct nlmsghdr *header, struct paxos_bytes space,
 {
 	struct nlattr *nest = mnl_attr_nest_start(header, PAXOS_KV_A_ITEM);
 	struct paxos_bytes value = has_value(item) ? item->value : nothing;
+	uint64_t number = item->number;
+	size_t end;
 
 	PUT(header, PAXOS_KV_A_ITEM_SECTION, uint8_t, item->section);
 	if (item->target)
 		PUT(header, PAXOS_KV_A_ITEM_TARGET, uint8_t, item->target);
 	PUT(header, PAXOS_KV_A_ITEM_WHAT, uint8_t, item->what);
-	put(header, PAXOS_KV_A_ITEM_KEY, space, item->key);
-	if (is_range(item))
-		put_end(header, PAXOS_KV_A_ITEM_VALUE, space, item->value);
-	else if (has_value(item))
+	if (has_key(item))
+		put(header, PAXOS_KV_A_ITEM_KEY, space, item->key);
+	if (is_range(item)) {
+		end = put_end(header, PAXOS_KV_A_ITEM_VALUE, space,
+			      (struct paxos_bytes){ item->value.at, end_length(item) });
+		if (has_value(item)) {
+			value.at = (const char *)value.at + number;
+			value.length -= number;
+			number = end;
+		}
+	} else if (has_value(item)) {
 		put(header, PAXOS_KV_A_ITEM_VALUE, nothing, piece(&value));
-	put_if(header, PAXOS_KV_A_ITEM_NUMBER, item->number);
+	}
+	put_if(header, PAXOS_KV_A_ITEM_NUMBER, number);
 	mnl_attr_nest_end(header, nest);
 	while (value.length)
 		put(header, PAXOS_KV_A_DATA, nothing, piece(&value));

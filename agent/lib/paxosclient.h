@@ -20,6 +20,7 @@
  *	-ETIMEDOUT	 a read got no answer in time
  *	-ENOSPC		 the store is full
  *	-EKEYEXPIRED	 there is no such lease
+ *	-ENOKEY		 there is no key whose value or lease could be kept
  *	-EEXIST		 there is a lease with that id
  *	-ESTALE		 that revision was compacted, or that slot was trimmed
  *	-ERANGE		 that revision does not exist yet
@@ -76,13 +77,14 @@ static inline struct paxos_bytes paxos_string(const char *string)
  * @PAXOS_OP_LOG: the values in the log, from slot @revision on (0: the oldest one that
  *	the kernel holds). Linearizable. Partial results have one pair without a key,
  *	whose @mod is the slot; @revision is the last slot of the log
- * @PAXOS_OP_TXN: @items; @revision, @succeeded, @count of deleted keys, @pairs, @more
+ * @PAXOS_OP_TXN: @items; @revision, @succeeded, @held, @count of deleted keys, @pairs,
+ *	@more
  * @PAXOS_OP_GET: one page of keys: @key, @end, @after, @revision, @limit; @revision,
- *	@pairs, @more, @count. Linearizable unless PAXOS_F_LOCAL
+ *	@pairs, @more, @count. Linearizable unless PAXOS_F_LOCAL, and even then never older
+ *	than what the client has seen
  * @PAXOS_OP_LIST: the same for any number of keys, all from one @revision, in partial
  *	results. Of the flags it takes PREFIX, LOCAL and KEYS, and it never sets @more.
- *	Even with LOCAL it is never older than what the client has seen. Unlike GET, it
- *	works with every released module
+ *	Unlike GET, it works with every released module
  * @PAXOS_OP_WATCH: the changes to @key, @end from @revision (0: now) and @sub on, as
  *	soon as there are any or the time is up; @pairs, and the @revision and @sub to
  *	continue with. A deletion has version 0
@@ -168,6 +170,8 @@ enum paxos_flag {
  * @key: or a prefix, or the start of a range
  * @value: to put or to compare with; or the end of a range, empty if it has none
  * @number: to compare with; or the lease of a put; or the limit of a get
+ *
+ * linux/paxos_kv.h says how transactions nest, and how the values of a range are compared.
  */
 struct paxos_item {
 	uint8_t section, target, what, reserved[5];
@@ -262,6 +266,8 @@ struct paxos_pair {
  *	@full: a change was refused for lack of space, which modules say if @knows_full
  * @fence: as in linux/paxos_kv.h; @watchdog is its time-out, and modules that are
  *	@adjustable know @waits, @period and @took
+ * @held: bit i % 8 of byte i / 8: the compares held of the i-th nested transaction that
+ *	was reached
  * See enum paxos_op for the others.
  */
 struct paxos_result {
@@ -283,6 +289,7 @@ struct paxos_result {
 		int descriptor;
 		bool armed, waits, adjustable;
 	} fence;
+	uint8_t held[PAXOS_KV_NESTS_MAX / 8];
 };
 
 /*

@@ -24,31 +24,43 @@ static void print_word(const void *bytes, size_t length)
 static void print_compare(const struct kv_item *item)
 {
 	const bool range = item->target > KV_ON_VALUE;
+	const unsigned int target = item->target - (range ? KV_ON_VALUE : 0);
 
-	print("if %s ", kv_targets[item->target - 1 -
-				   (range ? KV_ON_VALUE : 0)]);
+	print("if %s ", kv_targets[target - 1]);
 	print_word(item->key, item->key_len);
 	if (range) {
 		print(" to ");
-		print_word(item->value, item->value_len);
+		print_word(item->value, target == KV_ON_VALUE ? item->number : item->value_len);
 	}
 	print(" %s ", kv_relations[item->what - 1]);
-	if (item->target == KV_ON_VALUE)
-		print_word(item->value, item->value_len);
+	if (target == KV_ON_VALUE)
+		print_word(item->value + item->number, item->value_len - item->number);
 	else
 		print("%llu", item->number);
 }
 
 static void print_operation(const struct kv_item *item)
 {
-	print("%s ", kv_operations[item->what - 1]);
-	print_word(item->key, item->key_len);
-	if (item->what != KV_PUT && item->what != KV_DELETE_RANGE &&
-	    item->what != KV_GET_RANGE)
+	/* paxosctl kv txn does not take these. */
+	static const char *const later[KV_OPERATIONS] = {
+		[KV_PUT_VALUE] = "put-value", [KV_PUT_LEASE] = "put-lease",
+		[KV_TOUCH] = "touch", [KV_NEST] = "nest", [KV_OTHERWISE] = "otherwise",
+		[KV_END] = "end", [KV_READABLE] = "readable",
+	};
+
+	print("%s", later[item->what] ?: kv_operations[item->what - 1]);
+	if (item->what == KV_READABLE)
+		print(" %llu", item->number);
+	if (item->what >= KV_NEST)
 		return;
 	print(" ");
-	print_word(item->value, item->value_len);
-	if (item->what == KV_PUT && item->number)
+	print_word(item->key, item->key_len);
+	if (item->what == KV_PUT || item->what == KV_PUT_VALUE ||
+	    item->what == KV_DELETE_RANGE || item->what == KV_GET_RANGE) {
+		print(" ");
+		print_word(item->value, item->value_len);
+	}
+	if ((item->what == KV_PUT || item->what == KV_PUT_LEASE) && item->number)
 		print(" lease %llu", item->number);
 }
 
@@ -56,7 +68,7 @@ static void print_txn(const struct kv_entry *entry)
 {
 	static const char *const sections[] = { "", "then", "else" };
 	const bool plain = !entry->count[KV_IF] && !entry->count[KV_ELSE];
-	const uint8_t *at = entry->items;
+	struct kv_items items = kv_entry_items(entry);
 	const char *between = "";
 	struct kv_item item;
 	int section, i;
@@ -67,10 +79,10 @@ static void print_txn(const struct kv_entry *entry)
 			between = " ";
 		}
 		for (i = 0; i < entry->count[section]; i++) {
-			at = kv_entry_next(at, section == KV_IF, &item);
+			kv_items_next(&items, &item);
 			print("%s", between);
 			between = " ";
-			if (section == KV_IF)
+			if (item.target)
 				print_compare(&item);
 			else
 				print_operation(&item);

@@ -74,6 +74,9 @@ static void call_answer(struct kv_call *call, u8 outcome, u64 slot,
 					result->deleted, PAXOS_KV_A_PAD) ?:
 		      nla_put_u64_64bit(skb, PAXOS_KV_A_LEASE, result->lease,
 					PAXOS_KV_A_PAD);
+	if (!err && result && result->nests)
+		err = nla_put(skb, PAXOS_KV_A_HELD, sizeof(result->held),
+			      result->held);
 	if (!err && answer->more)
 		err = nla_put_u8(skb, PAXOS_KV_A_MORE, 1);
 	if (WARN_ON_ONCE(err))

@@ -144,6 +144,11 @@ static int change_propose(struct genl_info *info, struct kv_writer *writer)
 		err = kv_call(replica, &answer, writer, kv_nl_rank(info),
 			      GFP_KERNEL_ACCOUNT,
 			      nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]));
+	if (err == -EPROTONOSUPPORT && writer->version == 4) {
+		GENL_SET_ERR_MSG(info,
+				 "this needs feature level 4: once all hosts have this build, run: paxosctl level 4");
+		return err;
+	}
 	return err ? kv_refuse(info->extack, err) : paxos_ack_later(info);
 }
 
@@ -154,11 +159,12 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	int rest, err = 0;
 	size_t size;
 
-	BUILD_BUG_ON((int)PAXOS_KV_STATUS_EXISTS != KV_EXISTS);
+	BUILD_BUG_ON((int)PAXOS_KV_STATUS_NO_KEY != KV_NO_KEY);
 	BUILD_BUG_ON((int)PAXOS_KV_SECTION_ELSE != KV_ELSE);
-	BUILD_BUG_ON((int)PAXOS_KV_TARGET_RANGE_LEASE != KV_ON_RANGE_LEASE);
+	BUILD_BUG_ON((int)PAXOS_KV_TARGET_RANGE_VALUE != KV_ON_RANGE_VALUE);
 	BUILD_BUG_ON((int)PAXOS_KV_RELATION_GREATER != KV_GREATER);
-	BUILD_BUG_ON((int)PAXOS_KV_OPERATION_GET_RANGE != KV_GET_RANGE);
+	BUILD_BUG_ON((int)PAXOS_KV_OPERATION_READABLE != KV_READABLE);
+	BUILD_BUG_ON(PAXOS_KV_NESTS_MAX != KV_NESTS_MAX);
 	BUILD_BUG_ON(PAXOS_KV_LEASE_CHOSEN != KV_LEASE_CHOSEN);
 	BUILD_BUG_ON(PAXOS_KV_HISTORY_ALL != KV_HISTORY_ALL);
 	BUILD_BUG_ON(PAXOS_KV_HISTORY_AUTO != KV_HISTORY_AUTO);

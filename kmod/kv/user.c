@@ -395,6 +395,8 @@ static int result_of(const struct paxos_kv_request *request)
 		return -ENOSPC;
 	case KV_NO_LEASE:
 		return -EKEYEXPIRED;
+	case KV_NO_KEY:
+		return -ENOKEY;
 	case KV_COMPACTED:
 		return -ESTALE;
 	case KV_FUTURE:
@@ -436,7 +438,8 @@ static void waiter_init(struct waiter *waiter, struct paxos_kv_page *page)
  * Context: Process context, sleeps; a fatal signal ends the wait.
  * Return: 0: it was chosen, and @request->succeeded says whether the compares
  * held; an error of paxos_kv_submit(); or -EINTR, -ECANCELED, -ETIME, -ENOSPC,
- * -EKEYEXPIRED as in linux/paxos_kv.h.
+ * -EKEYEXPIRED as in linux/paxos_kv.h; -ENOKEY: a put that keeps a value or a lease
+ * has found no key; -ESTALE or -ERANGE: a READABLE revision is not.
  */
 int paxos_kv_txn(struct paxos_kv *kv, struct paxos_kv_request *request,
 		 const struct paxos_kv_item *items, unsigned int n_items,

@@ -132,12 +132,12 @@ static uint64_t item_number(struct fuzz *fuzz, unsigned int type)
 		return fuzz->section;
 	case PAXOS_KV_A_ITEM_TARGET:
 		return fuzz->section == PAXOS_KV_SECTION_IF ?
-		       1 + fuzz_draw(fuzz, PAXOS_KV_TARGET_RANGE_LEASE) : 0;
+		       1 + fuzz_draw(fuzz, PAXOS_KV_TARGET_RANGE_VALUE) : 0;
 	case PAXOS_KV_A_ITEM_WHAT:
 		return fuzz->section == PAXOS_KV_SECTION_IF ?
 		       1 + fuzz_draw(fuzz, 4) :
 		       one_in(fuzz, 2) ? PAXOS_KV_OPERATION_PUT :
-					 1 + fuzz_draw(fuzz, 7);
+					 1 + fuzz_draw(fuzz, PAXOS_KV_OPERATION_READABLE);
 	default:
 		return one_in(fuzz, 4) ?
 		       fuzz_known(fuzz, &paxos_kv_set, PAXOS_KV_A_LEASE) : 0;

@@ -29,6 +29,8 @@
  *	PAXOS_KV_A_REVISION: u64
  *	PAXOS_KV_A_STATUS: u8, enum paxos_kv_status; unless OK, nothing changed
  *	PAXOS_KV_A_SUCCEEDED: u8, 1: the compares of a transaction held
+ *	PAXOS_KV_A_HELD: binary, if nested transactions were reached: a bit for
+ *		each, in order, the lowest of the first byte first: its compares held
  *	PAXOS_KV_A_DELETED: u64, how many keys were deleted
  *	PAXOS_KV_A_LEASE: u64, the lease that was granted, kept or revoked
  *	PAXOS_KV_A_PAIR, repeated, each nested: what the gets found
@@ -72,6 +74,13 @@
  *	An attribute holds less than 64 KiB. PAXOS_KV_A_DATA: binary, repeated,
  *	right after an item, continues that item's value. The transaction is one
  *	message however large it is, so raise the socket's SO_SNDBUF for it.
+ *
+ *	From feature level 4 on, transactions nest: NEST, as many compares as its
+ *	NUMBER says, operations, and END, all in the section of the NEST. The
+ *	operations are done if those compares held before the whole transaction,
+ *	or, after OTHERWISE, if they did not. The status is MALFORMED if NEST and
+ *	END do not match. Level 4 also has RANGE_VALUE and the other operations
+ *	from PUT_VALUE on.
  *
  * PAXOS_KV_CMD_GRANT (admin): PAXOS_KV_A_TTL: u64, ms: begin a lease. If it is
  *	not kept for that long it ends, and its keys are deleted.
@@ -238,6 +247,7 @@
 #define PAXOS_KV_SMALL_MAX	32768
 #define PAXOS_KV_VALUE_MAX	1572864	/* 1.5 MiB */
 #define PAXOS_KV_TXN_MAX	1638400	/* 64 KiB more */
+#define PAXOS_KV_NESTS_MAX	256	/* bits of PAXOS_KV_A_HELD */
 /*
  * This flag is in the ids of leases that were chosen with GRANT, and only there:
  * so they never meet the ids that are revisions.
@@ -257,6 +267,7 @@ enum paxos_kv_status {
 	PAXOS_KV_STATUS_COMPACTED,	/* that far, or further, already */
 	PAXOS_KV_STATUS_FUTURE,		/* that revision does not exist yet */
 	PAXOS_KV_STATUS_EXISTS,		/* there is a lease with that id */
+	PAXOS_KV_STATUS_NO_KEY,		/* for PUT_VALUE, PUT_LEASE or TOUCH */
 };
 
 enum paxos_kv_section {
@@ -268,7 +279,8 @@ enum paxos_kv_section {
 /*
  * A key that does not exist has 0 for each number, and no value: no compare of
  * its value holds. A compare of a range must hold for every key there; if there is
- * none, it is that of a key that does not exist.
+ * none, it is that of a key that does not exist. The VALUE of RANGE_VALUE is the end
+ * of the range, of NUMBER bytes, followed by the value to compare with.
  */
 enum paxos_kv_target {
 	PAXOS_KV_TARGET_UNSPEC,
@@ -281,6 +293,7 @@ enum paxos_kv_target {
 	PAXOS_KV_TARGET_RANGE_CREATE,
 	PAXOS_KV_TARGET_RANGE_MOD,
 	PAXOS_KV_TARGET_RANGE_LEASE,
+	PAXOS_KV_TARGET_RANGE_VALUE,
 };
 
 enum paxos_kv_relation {
@@ -291,6 +304,11 @@ enum paxos_kv_relation {
 	PAXOS_KV_RELATION_GREATER,
 };
 
+/*
+ * PUT_VALUE puts a key that exists and keeps its lease, PUT_LEASE keeps its value,
+ * and TOUCH keeps both. READABLE refuses the transaction as COMPACTED or FUTURE
+ * unless revision NUMBER can be read. It has no key, nor have NEST, OTHERWISE and END.
+ */
 enum paxos_kv_operation {
 	PAXOS_KV_OPERATION_UNSPEC,
 	PAXOS_KV_OPERATION_PUT,
@@ -300,6 +318,13 @@ enum paxos_kv_operation {
 	PAXOS_KV_OPERATION_GET_PREFIX,
 	PAXOS_KV_OPERATION_DELETE_RANGE,
 	PAXOS_KV_OPERATION_GET_RANGE,
+	PAXOS_KV_OPERATION_PUT_VALUE,
+	PAXOS_KV_OPERATION_PUT_LEASE,
+	PAXOS_KV_OPERATION_TOUCH,
+	PAXOS_KV_OPERATION_NEST,
+	PAXOS_KV_OPERATION_OTHERWISE,
+	PAXOS_KV_OPERATION_END,
+	PAXOS_KV_OPERATION_READABLE,
 };
 
 enum paxos_kv_show {
@@ -359,6 +384,7 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_OFFSET,
 	PAXOS_KV_A_OLDEST,
 	PAXOS_KV_A_UNLESS,
+	PAXOS_KV_A_HELD,
 	__PAXOS_KV_A_MAX
 };
 

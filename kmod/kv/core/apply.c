@@ -19,6 +19,8 @@
  * @sub: how many versions it has made
  * @steps: since the last rest
  * @reserves: that it may use
+ * @unreadable: status of the first KV_READABLE that failed. As in etcd, it counts
+ *              only if all other operations succeed
  */
 struct change {
 	struct kv_store *store;
@@ -30,6 +32,7 @@ struct change {
 	u32 sub;
 	u32 steps;
 	u8 reserves;
+	u8 unreadable;
 };
 
 static void apply_undo(struct change *change)
@@ -102,7 +105,17 @@ static int apply_put(struct change *change, const struct kv_item *item)
 		.lease = item->number,
 	};
 
-	if (!apply_fits(change, KV_COST + item->value_len, key, item->key_len))
+	if (item->what != KV_PUT) {
+		if (!old)
+			return apply_refuse(change, KV_NO_KEY);
+		if (item->what != KV_PUT_LEASE)
+			new.lease = old->lease;
+		if (item->what != KV_PUT_VALUE) {
+			new.value = old->value;
+			new.value_len = old->value_len;
+		}
+	}
+	if (!apply_fits(change, KV_COST + new.value_len, key, item->key_len))
 		return apply_refuse(change, KV_NO_SPACE);
 	if (new.lease && !kv_lease_find(store, new.lease))
 		return apply_refuse(change, KV_NO_LEASE);
@@ -173,13 +186,25 @@ static int apply_keys(struct change *change, const struct kv_item *item)
 	return err;
 }
 
+static u8 readable(const struct kv_store *store, u64 revision)
+{
+	return revision > store->applied ? KV_FUTURE :
+	       revision < store->compacted ? KV_COMPACTED : KV_OK;
+}
+
 static int apply_operation(struct change *change, const struct kv_item *item)
 {
 	struct kv_store *store = change->store;
 
 	switch (item->what) {
 	case KV_PUT:
+	case KV_PUT_VALUE:
+	case KV_PUT_LEASE:
+	case KV_TOUCH:
 		return apply_put(change, item);
+	case KV_READABLE:
+		change->unreadable = change->unreadable ?: readable(store, item->number);
+		return 0;
 	case KV_DELETE:
 		return apply_delete(change,
 				    kv_key_find(store, item->key, item->key_len));
@@ -191,37 +216,52 @@ static int apply_operation(struct change *change, const struct kv_item *item)
 	}
 }
 
+/* Do the next @count @items. @nests: they may have nested transactions. */
+static int apply_section(struct change *change, struct kv_items items, u32 count,
+			 bool nests)
+{
+	struct kv_result *result = change->result;
+	struct kv_path path = { .skipped = 0 };
+	struct kv_item item;
+	int err;
+	u32 i;
+
+	if (nests)
+		kv_nests_compare(change->store, items, count, result, &change->steps);
+	for (i = 0; i < count; i++) {
+		kv_items_next(&items, &item);
+		if (nests && !kv_path_takes(&path, &item, result))
+			continue;
+		result->operation = i;
+		err = apply_operation(change, &item);
+		if (err || result->status)
+			return err;
+	}
+	return apply_refuse(change, change->unreadable);
+}
+
 static int apply_transaction(struct change *change,
 			     const struct kv_entry *entry)
 {
+	struct kv_items items = kv_entry_items(entry);
 	struct kv_result *result = change->result;
-	const u8 *at = entry->items;
+	const u16 *count = entry->count;
 	struct kv_item item;
-	int section, i, err;
-	bool taken;
+	int i;
 
 	change->reserves = entry->reserves;
+	result->empty = !count[KV_IF] && !count[KV_THEN] && !count[KV_ELSE];
 	result->succeeded = true;
-	for (i = 0; i < entry->count[KV_IF]; i++) {
-		at = kv_entry_next(at, true, &item);
+	for (i = 0; i < count[KV_IF]; i++) {
+		kv_items_next(&items, &item);
 		result->succeeded = result->succeeded &&
 			kv_compare_holds(change->store, &item, &change->steps);
 	}
-	for (section = KV_THEN; section < KV_SECTIONS; section++) {
-		taken = section == KV_THEN ? result->succeeded :
-					     !result->succeeded;
-		for (i = 0; i < entry->count[section]; i++) {
-			at = kv_entry_next(at, false, &item);
-			if (!taken)
-				continue;
-			result->operation = i;
-			err = apply_operation(change, &item);
-			if (err || result->status)
-				return err;
-		}
-	}
-	result->empty = at == entry->items;
-	return 0;
+	for (i = 0; !result->succeeded && i < count[KV_THEN]; i++)
+		kv_items_next(&items, &item);
+	return apply_section(change, items,
+			     count[result->succeeded ? KV_THEN : KV_ELSE],
+			     entry->version >= 4);
 }
 
 /* The last fragment has come. Unless there is an error, the others go with it. */
@@ -390,6 +430,7 @@ static int apply_entry(struct change *change, const void *bytes, u32 len)
 		apply_undo(change);
 		result->succeeded = false;
 		result->deleted = 0;
+		result->nests = 0;
 		if (result->status == KV_NO_SPACE)
 			result->need = change->after - store->used;
 		return err;

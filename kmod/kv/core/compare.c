@@ -40,14 +40,15 @@ static bool version_holds(const struct kv_version *version,
 	u64 number;
 	int sign;
 
-	if (item->target != KV_ON_VALUE) {
+	if (item->target != KV_ON_VALUE && item->target != KV_ON_RANGE_VALUE) {
 		number = version ? version_number(version, item->target) : 0;
 		return numbers_hold(number, number, item->number, item->what);
 	}
 	if (!version)
 		return false;
-	sign = kv_order_bytes(version->value, version->value_len, item->value,
-			      item->value_len);
+	sign = kv_order_bytes(version->value, version->value_len,
+			      item->value + item->number,
+			      item->value_len - item->number);
 	return numbers_hold(sign > 0, sign > 0, sign < 0, item->what);
 }
 
@@ -66,7 +67,7 @@ static bool compare_passes(struct kv_walk *walk, const struct kv_key *top)
 
 	if (!top->count)
 		return true;
-	if (!comparing->any || item->target == KV_ON_RANGE_LEASE)
+	if (!comparing->any || item->target >= KV_ON_RANGE_LEASE)
 		return false;
 	if (item->target == KV_ON_RANGE_VERSION)
 		return numbers_hold(1, ~0ULL, item->number, item->what);
@@ -84,6 +85,8 @@ static bool range_holds(struct comparing *comparing)
 		if (version && !version_holds(version, comparing->item))
 			return false;
 		comparing->any |= !!version;
+		if (comparing->item->target == KV_ON_RANGE_VALUE && version)
+			comparing->walk.steps += version->value_len / 1024;
 	}
 	return comparing->any || version_holds(NULL, comparing->item);
 }
@@ -107,7 +110,8 @@ bool kv_compare_holds(struct kv_store *store, const struct kv_item *item,
 				.key = item->key,
 				.key_len = item->key_len,
 				.end = item->value,
-				.end_len = item->value_len,
+				.end_len = item->target == KV_ON_RANGE_VALUE ?
+					   item->number : item->value_len,
 				.reach = KV_REACH_BELOW,
 			},
 			.steps = *steps,

@@ -37,7 +37,7 @@ u8 kv_entry_level(const void *bytes, u32 len)
 }
 
 /* Read the item at @at, which was checked. Returns where the next one is. */
-const u8 *kv_entry_next(const u8 *at, bool compare, struct kv_item *item)
+static const u8 *item_read(const u8 *at, bool compare, struct kv_item *item)
 {
 	struct kv_wire_item wire;
 
@@ -50,6 +50,16 @@ const u8 *kv_entry_next(const u8 *at, bool compare, struct kv_item *item)
 	item->key = at + sizeof(wire);
 	item->value = item->key + item->key_len;
 	return item->value + item->value_len;
+}
+
+/* Read the next item of a transaction that was decoded. */
+void kv_items_next(struct kv_items *items, struct kv_item *item)
+{
+	items->at = item_read(items->at, items->compares, item);
+	if (items->compares)
+		items->compares--;
+	else if (item->what == KV_NEST)
+		items->compares = item->number;
 }
 
 /* Lease @i of a KV_KEEPS. */
@@ -73,6 +83,8 @@ static bool compare_fine(const struct kv_item *item)
 	if (!item->target || item->target >= KV_TARGETS || !item->what ||
 	    item->what >= KV_RELATIONS)
 		return false;
+	if (item->target == KV_ON_RANGE_VALUE)
+		return item->number <= min_t(u32, item->value_len, KV_KEY_MAX + 1);
 	if (item->target > KV_ON_VALUE)
 		return range_fine(item);
 	return item->key_len && (item->target == KV_ON_VALUE ?
@@ -86,6 +98,7 @@ static bool operation_fine(const struct kv_item *item)
 		return item->key_len;
 	case KV_DELETE:
 	case KV_GET:
+	case KV_TOUCH:
 		return item->key_len && !item->value_len && !item->number;
 	case KV_DELETE_PREFIX:
 		return !item->value_len && !item->number;
@@ -95,17 +108,29 @@ static bool operation_fine(const struct kv_item *item)
 		return range_fine(item) && !item->number;
 	case KV_GET_RANGE:
 		return range_fine(item);
+	case KV_PUT_VALUE:
+		return item->key_len && !item->number;
+	case KV_PUT_LEASE:
+		return item->key_len && !item->value_len;
+	case KV_NEST:
+		return !item->key_len && !item->value_len &&
+		       item->number < KV_ITEMS_MAX;
+	case KV_OTHERWISE:
+	case KV_END:
+		return !item->key_len && !item->value_len && !item->number;
+	case KV_READABLE:
+		return !item->key_len && !item->value_len && item->number;
 	}
 	return false;
 }
 
 /* The version that an entry needs for this. */
-static u8 item_version(const struct kv_item *item, enum kv_section section)
+static u8 item_version(const struct kv_item *item, bool compare)
 {
-	if (section == KV_IF)
-		return item->target > KV_ON_VALUE ? 2 : 1;
-	return item->what == KV_DELETE_RANGE || item->what == KV_GET_RANGE ?
-	       2 : 1;
+	if (compare)
+		return item->target <= KV_ON_VALUE ? 1 :
+		       item->target <= KV_ON_RANGE_LEASE ? 2 : 4;
+	return item->what <= KV_GET_PREFIX ? 1 : item->what <= KV_GET_RANGE ? 2 : 4;
 }
 
 static u8 numbers_version(enum kv_type type, u64 only)
@@ -122,31 +147,40 @@ static bool type_takes_room(enum kv_type type)
 	return type == KV_TXN || type == KV_GRANT;
 }
 
-static bool item_fine(const u8 *at, const u8 *end, enum kv_section section,
-		      const u8 **next, u8 *version)
+/* @depth: how many nested transactions have not ended yet */
+static bool item_fine(struct kv_items *items, const u8 *end, u32 *depth,
+		      u8 *version)
 {
+	bool compare = items->compares;
 	struct kv_wire_item wire;
 	struct kv_item item;
 	u64 need;
 
-	if (end - at < (long)sizeof(wire))
+	if (end - items->at < (long)sizeof(wire))
 		return false;
-	memcpy(&wire, at, sizeof(wire));
+	memcpy(&wire, items->at, sizeof(wire));
 	need = sizeof(wire) + (u64)le16_to_cpu(wire.key_len) +
 	       le32_to_cpu(wire.value_len);
-	if (need > (u64)(end - at) || wire.zero ||
+	if (need > (u64)(end - items->at) || wire.zero ||
 	    le16_to_cpu(wire.key_len) > KV_KEY_MAX ||
 	    le32_to_cpu(wire.value_len) > KV_VALUE_MAX)
 		return false;
-	*next = kv_entry_next(at, section == KV_IF, &item);
-	*version = max(*version, item_version(&item, section));
-	return section == KV_IF ? compare_fine(&item) : operation_fine(&item);
+	kv_items_next(items, &item);
+	*version = max(*version, item_version(&item, compare));
+	if (compare)
+		return compare_fine(&item);
+	if (!*depth && (item.what == KV_OTHERWISE || item.what == KV_END))
+		return false;
+	*depth += (item.what == KV_NEST) - (item.what == KV_END);
+	return operation_fine(&item);
 }
 
 static int decode_txn(const u8 *at, const u8 *end, struct kv_entry *entry)
 {
 	struct kv_counts counts;
+	struct kv_items items;
 	int section, i;
+	u32 depth = 0;
 
 	if (end - at < (long)sizeof(counts))
 		return -EINVAL;
@@ -155,15 +189,18 @@ static int decode_txn(const u8 *at, const u8 *end, struct kv_entry *entry)
 	if (counts.zero)
 		return -EINVAL;
 	entry->items = at;
+	items = (struct kv_items){ at, le16_to_cpu(counts.items[KV_IF]) };
 	for (section = 0; section < KV_SECTIONS; section++) {
 		entry->count[section] = le16_to_cpu(counts.items[section]);
 		if (entry->count[section] > KV_ITEMS_MAX)
 			return -EINVAL;
 		for (i = 0; i < entry->count[section]; i++)
-			if (!item_fine(at, end, section, &at, &entry->version))
+			if (!item_fine(&items, end, &depth, &entry->version))
 				return -EINVAL;
+		if (depth)
+			return -EINVAL;
 	}
-	return at == end ? 0 : -EINVAL;
+	return items.at == end ? 0 : -EINVAL;
 }
 
 static int decode_numbers(const u8 *at, const u8 *end, struct kv_entry *entry)
@@ -271,7 +308,7 @@ static int decode(const void *bytes, u32 len, u32 most, struct kv_entry *entry)
 		    !type_takes_room(header.type))
 			return -EINVAL;
 		entry->reserves = header.reserves;
-		entry->version = 3;
+		entry->version = max_t(u8, entry->version, 3);
 	}
 	/* not one that was written for a later version, and no other one */
 	return entry->version == header.version ? 0 : -EINVAL;
@@ -350,6 +387,7 @@ static void write_header(struct kv_writer *writer, enum kv_type type,
 	writer->version = version;
 	writer->len = 0;
 	writer->last = 0;
+	writer->compares = 0;
 	writer->section = KV_IF;
 	writer->err = 0;
 	write_bytes(writer, &header, sizeof(header));
@@ -416,15 +454,15 @@ void kv_entry_txn(struct kv_writer *writer)
  * @writer: of kv_entry_txn()
  * @section: not before the section of the last item
  * @item: all of it is checked; an error goes to @writer: -EINVAL, -E2BIG or
- *        -EMSGSIZE
+ *        -EMSGSIZE. It is a compare in KV_IF, and if a KV_NEST has announced one
  */
 void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 		   const struct kv_item *item)
 {
 	u8 *counts = writer->bytes + sizeof(struct kv_header);
+	bool compare = section == KV_IF || writer->compares;
 	const struct kv_wire_item wire = {
-		.what = section == KV_IF ? item->target << 4 | item->what :
-					   item->what,
+		.what = compare ? item->target << 4 | item->what : item->what,
 		.key_len = cpu_to_le16(item->key_len),
 		.value_len = cpu_to_le32(item->value_len),
 		.number = cpu_to_le64(item->number),
@@ -434,11 +472,16 @@ void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 	if (writer->err)
 		return;
 	if (section < writer->section || item->key_len > KV_KEY_MAX ||
-	    !(section == KV_IF ? compare_fine(item) : operation_fine(item))) {
+	    !(compare ? compare_fine(item) : operation_fine(item))) {
 		writer->err = -EINVAL;
 		return;
 	}
 	writer->section = section;
+	writer->compared = compare;
+	if (writer->compares)
+		writer->compares--;
+	else if (!compare && item->what == KV_NEST)
+		writer->compares = item->number;
 	memcpy(&count, counts + section * sizeof(count), sizeof(count));
 	if (le16_to_cpu(count) == KV_ITEMS_MAX) {
 		writer->err = -E2BIG;
@@ -452,7 +495,7 @@ void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 	write_bytes(writer, item->value, item->value_len);
 	if (writer->err)
 		return;
-	raise_version(writer, item_version(item, section));
+	raise_version(writer, item_version(item, compare));
 	count = cpu_to_le16(le16_to_cpu(count) + 1);
 	memcpy(counts + section * sizeof(count), &count, sizeof(count));
 }
@@ -461,7 +504,7 @@ void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 void kv_entry_extend(struct kv_writer *writer, const void *bytes, u32 len)
 {
 	u8 *at = writer->bytes + writer->last;
-	bool compare = writer->section == KV_IF;
+	bool compare = writer->compared;
 	struct kv_item item;
 	__le32 value_len;
 
@@ -470,7 +513,7 @@ void kv_entry_extend(struct kv_writer *writer, const void *bytes, u32 len)
 	write_bytes(writer, bytes, len);
 	if (writer->err)
 		return;
-	kv_entry_next(at, compare, &item);
+	item_read(at, compare, &item);
 	item.value_len += len;
 	if (item.value_len > KV_VALUE_MAX)
 		writer->err = -EMSGSIZE;

@@ -26,8 +26,8 @@
  * the group has agreed on a higher feature level by then or not. Version 2 is
  * proposed only after it has agreed on level 2, because a build that does not
  * know that version would stop. In the same way KV_RETIME, and an entry that may
- * use reserved room, have version 3, and need level 3; KV_KEEPS and KV_FRAGMENT
- * have version 4, and need level 4.
+ * use reserved room, have version 3, and need level 3; what is marked "version 4"
+ * needs level 4.
  *
  * A transaction that is longer than an entry is written just the same, and cut
  * into fragments. These have the same instance and seq. The store holds them until
@@ -47,6 +47,7 @@
 #define KV_KEEPS_MAX	256		/* leases in one KV_KEEPS */
 #define KV_KEY_MAX	1024
 #define KV_ITEMS_MAX	512		/* in one section of a transaction */
+#define KV_NESTS_MAX	(KV_ITEMS_MAX / 2)
 #define KV_HISTORY_MS	0x8000000000000000ULL	/* flag: KV_HISTORY in ms */
 /*
  * Two numbers of KV_HISTORY that need no feature level: builds before 1.4 take
@@ -106,6 +107,9 @@ enum kv_target {
 	KV_ON_RANGE_CREATE,
 	KV_ON_RANGE_MOD,
 	KV_ON_RANGE_LEASE,
+	KV_ON_RANGE_VALUE,	/* value: the end, of number bytes, and then
+				 * what to compare with (version 4)
+				 */
 	KV_TARGETS,
 };
 
@@ -117,7 +121,13 @@ enum kv_relation {
 	KV_RELATIONS,
 };
 
-/* A range has the keys from "key" on that are below "value"; empty: no end. */
+/*
+ * A range has the keys from "key" on that are below "value"; empty: no end.
+ *
+ * A nested transaction is KV_NEST, its compares, and operations up to the matching
+ * KV_END. These are done if the compares held before the entry, or, after
+ * KV_OTHERWISE, if they did not. All from KV_PUT_VALUE on have version 4.
+ */
 enum kv_operation {
 	KV_PUT = 1,		/* key, value; number: lease, 0: none */
 	KV_DELETE,		/* key */
@@ -126,6 +136,13 @@ enum kv_operation {
 	KV_GET_PREFIX,		/* prefix; number: at most so many, 0: all */
 	KV_DELETE_RANGE,	/* key, may be empty; value (version 2) */
 	KV_GET_RANGE,		/* key, value; number: as above (version 2) */
+	KV_PUT_VALUE,		/* key, which must exist, and keeps its lease; value */
+	KV_PUT_LEASE,		/* key, which keeps its value; number: lease */
+	KV_TOUCH,		/* key, which keeps both */
+	KV_NEST,		/* number: how many compares follow */
+	KV_OTHERWISE,
+	KV_END,
+	KV_READABLE,		/* number: a revision, which must be readable */
 	KV_OPERATIONS,
 };
 
@@ -167,7 +184,7 @@ struct kv_wire_item {
 
 /**
  * struct kv_item - a compare or an operation
- * @target: compares only
+ * @target: of a compare; 0 in an operation that was read
  * @what: enum kv_relation or enum kv_operation
  */
 struct kv_item {
@@ -185,7 +202,7 @@ struct kv_item {
  * @version: of the entry
  * @ttl: of KV_RETIME
  * @count: number of items in each section of a transaction
- * @items: the first item, for kv_entry_next(); the @number leases of KV_KEEPS,
+ * @items: the first item, for kv_entry_items(); the @number leases of KV_KEEPS,
  *         for kv_entry_lease(); or the bytes of a fragment
  */
 struct kv_entry {
@@ -201,11 +218,23 @@ struct kv_entry {
 	const u8 *items;
 };
 
+/* Reads the items of a transaction in turn. The next @compares are compares. */
+struct kv_items {
+	const u8 *at;
+	u32 compares;
+};
+
+static inline struct kv_items kv_entry_items(const struct kv_entry *entry)
+{
+	return (struct kv_items){ entry->items, entry->count[KV_IF] };
+}
+
+void kv_items_next(struct kv_items *items, struct kv_item *item);
+
 bool kv_entry_ours(const void *bytes, u32 len);
 u8 kv_entry_level(const void *bytes, u32 len);
 int kv_entry_decode(const void *bytes, u32 len, struct kv_entry *entry);
 int kv_entry_decode_joined(const void *bytes, u32 len, struct kv_entry *entry);
-const u8 *kv_entry_next(const u8 *at, bool compare, struct kv_item *item);
 u64 kv_entry_lease(const struct kv_entry *entry, u32 i);
 bool kv_entry_partial(const void *bytes, u32 len);
 
@@ -226,6 +255,8 @@ static inline u32 kv_fragment_last(u32 len)
  * @large: set by the caller: it has up to KV_TXN_MAX bytes instead
  * @last: where the last item begins; 0: there is none
  * @section: section of the last item
+ * @compares: how many are yet to follow the last KV_NEST
+ * @compared: the last item is a compare
  * @version: of the entry, as far as it is written
  * @err: the first error, or 0; after an error do not use the entry
  */
@@ -233,6 +264,8 @@ struct kv_writer {
 	u8 *bytes;
 	u32 len;
 	u32 last;
+	u16 compares;
+	bool compared;
 	bool large;
 	u8 section;
 	u8 version;

@@ -183,6 +183,23 @@ int kv_range_walk(struct kv_store *store, struct kv_range *range,
 bool kv_compare_holds(struct kv_store *store, const struct kv_item *item,
 		      u32 *steps);
 
+/**
+ * struct kv_path - where a pass over the items of a section is
+ * @skipped: how many levels of nested transactions it has to leave before the
+ *           next operation is done
+ * @nests: how many of them it has reached
+ */
+struct kv_path {
+	u32 skipped;
+	u32 nests;
+};
+
+/* nest.c */
+void kv_nests_compare(struct kv_store *store, struct kv_items items, u32 count,
+		      struct kv_result *result, u32 *steps);
+bool kv_path_takes(struct kv_path *path, const struct kv_item *item,
+		   const struct kv_result *result);
+
 /* compact.c */
 void kv_settle(struct kv_store *store, struct kv_version *first, u32 *steps);
 bool kv_compacted(const struct kv_version *version, const struct kv_mark *mark);

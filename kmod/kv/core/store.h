@@ -43,6 +43,7 @@ enum kv_status {
 	KV_COMPACTED,		/* that revision was compacted already */
 	KV_FUTURE,		/* that revision is yet to come */
 	KV_EXISTS,		/* there is a lease with that id */
+	KV_NO_KEY,		/* a put that keeps something has found no key */
 	KV_INCOMPLETE,		/* an earlier fragment is missing */
 	KV_STATUSES,
 };
@@ -85,6 +86,8 @@ typedef bool (*kv_found)(void *context, const struct kv_pair *pair);
  * @instance: from the entry's header, to recognise the proposer
  * @seq: from the entry's header, to recognise the proposal
  * @operation: for @found: the place of the current operation in its section
+ * @nests: how many nested transactions were reached
+ * @held: a bit for each of them, in order, the lowest first: its compares held
  * @found: set by the caller, may be NULL: gets what the operations of a
  *         transaction find. Discard that if @status is not KV_OK, or if
  *         kv_apply() fails
@@ -101,6 +104,8 @@ struct kv_result {
 	u64 instance;
 	u64 seq;
 	u16 operation;
+	u16 nests;
+	u8 held[KV_NESTS_MAX / 8];
 	kv_found found;
 	void *context;
 };

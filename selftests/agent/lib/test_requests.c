@@ -108,6 +108,64 @@ static void test_spaces(void **state)
 	try_space("\xff\xff", "s", NULL);
 }
 
+#define MARK(operation, count) \
+	{ .section = THEN, .what = PAXOS_KV_OPERATION_##operation, .number = count }
+#define VALUES_ARE(end_and_value, end_length) \
+	{ .section = THEN, .target = PAXOS_KV_TARGET_RANGE_VALUE, \
+	  .what = PAXOS_KV_RELATION_EQUAL, .value = S(end_and_value), .number = end_length }
+
+static void test_nested_transactions(void **state)
+{
+	const struct paxos_item touch = paxos_do(THEN, PAXOS_KV_OPERATION_TOUCH, S("b"));
+	const struct paxos_bytes in = S("s/");
+	const struct paxos_result *result;
+
+	works(PUT("s/a", "1"));
+	works(PUT("t", "outside"));
+	result = works(REQUEST(TXN, .space = in,
+			       ITEMS(paxos_put(THEN, S("b"), S("2"), 0),
+				     MARK(NEST, 1), VALUES_ARE("b2", 1), touch, MARK(END, 0),
+				     MARK(NEST, 1), VALUES_ARE("1", 0), touch, MARK(END, 0))));
+	assert_int_equal(result->held[0], 2);
+	assert_int_equal(works(REQUEST(GET, .key = S("s/b")))->pairs->version, 2);
+	fails(-ENOKEY, REQUEST(TXN, ITEMS(touch)));
+	fails(-ERANGE, REQUEST(TXN, ITEMS(MARK(READABLE, 99))));
+	fails(-EINVAL, REQUEST(TXN, ITEMS(MARK(NEST, 0))));
+	fails(-EINVAL, REQUEST(TXN, ITEMS(MARK(NEST, 1), VALUES_ARE("b", 2), MARK(END, 0))));
+	fake.level = 3;
+	fails(-EPROTONOSUPPORT, REQUEST(TXN, ITEMS(touch)));
+	fake.attr_max = PAXOS_KV_A_TOOK;
+	fails(-EOPNOTSUPP, REQUEST(TXN, ITEMS(touch)));
+}
+
+static void test_a_watch_shows_that_revisions_exist(void **state)
+{
+	struct paxos_client *other = client_new(1);
+	const u64 put = paxos_call(other, PUT("a", "1"))->revision;
+
+	works(REQUEST(WATCH, .key = S("a"), .flags = PAXOS_F_NOWAIT, .revision = put + 9));
+	assert_true(paxos_client_seen(client) < put);
+	works(REQUEST(WATCH, .key = S("a"), .revision = put));
+	assert_int_equal(paxos_client_seen(client), put);
+	client_close(other);
+}
+
+/* The group was added again, and its store replays the log. */
+static void test_a_local_get_does_not_go_back(void **state)
+{
+	const struct paxos_request *get = REQUEST(GET, .key = S("a"), .flags = PAXOS_F_LOCAL);
+
+	works(PUT("a", "1"));
+	works(PUT("a", "2"));
+	works(get);
+	assert_int_equal(kernel.requests[PAXOS_KV_CMD_BARRIER], 0);
+	fake.replicas[0].store.applied--;
+	inject(FAULT_REFUSE, .cmd = PAXOS_KV_CMD_BARRIER, .times = ALWAYS, .error = -ENOLINK,
+	       .text = "no quorum");
+	fails(-ENOLINK, get);
+	fake.replicas[0].store.applied++;
+}
+
 static void test_the_limits_of_keys(void **state)
 {
 	const struct paxos_bytes space = S(filler(24)), longest = S(filler(1000));
@@ -427,6 +485,9 @@ int main(void)
 		TEST(test_transactions),
 		TEST(test_gets),
 		TEST(test_spaces),
+		TEST(test_nested_transactions),
+		TEST(test_a_watch_shows_that_revisions_exist),
+		TEST(test_a_local_get_does_not_go_back),
 		TEST(test_the_limits_of_keys),
 		TEST(test_the_limits_of_values_and_items),
 		TEST(test_nonsense_is_refused),

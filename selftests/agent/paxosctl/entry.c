@@ -60,6 +60,16 @@ static void operations_read_as_they_were_typed(void **state)
 	add(KV_THEN, 0, KV_GET_RANGE, "a", "b", 3);
 	expect("if lease a to b = 0 then del-range a \"\" get-range a b");
 
+	kv_entry_txn(&writer);
+	add(KV_THEN, 0, KV_NEST, "", "", 1);
+	add(KV_THEN, KV_ON_RANGE_VALUE, KV_LESS, "a", "bcd", 1);
+	add(KV_THEN, 0, KV_PUT_VALUE, "a", "1", 0);
+	add(KV_THEN, 0, KV_OTHERWISE, "", "", 0);
+	add(KV_THEN, 0, KV_PUT_LEASE, "a", "", 7);
+	add(KV_THEN, 0, KV_END, "", "", 0);
+	add(KV_THEN, 0, KV_READABLE, "", "", 9);
+	expect("nest if value a to b < cd put-value a 1 otherwise put-lease a lease 7 end readable 9");
+
 	kv_entry_numbers(&writer, KV_GRANT, 10000, 0);
 	expect("lease grant 10.0 s");
 	kv_entry_numbers(&writer, KV_GRANT, 10000, KV_LEASE_CHOSEN | 5);

@@ -41,17 +41,17 @@ static void check(struct kv_store *store, u64 slot, const u8 *bytes, u32 len)
 	struct kv_result result = { 0 }, early;
 	struct kv_entry entry;
 	struct kv_item item;
-	const u8 *at;
+	struct kv_items items;
 	int err, kept;
 
 	if (kv_entry_ours(bytes, len) && !kv_entry_decode(bytes, len, &entry)) {
-		at = entry.items;
+		items = kv_entry_items(&entry);
 		if (entry.type == KV_TXN)
 			kv_entry_txn(&writer);
 		else if (entry.type == KV_KEEPS)
 			write_keeps(&writer, &entry);
 		else if (entry.type == KV_FRAGMENT)
-			write_fragment(&writer, &entry, bytes + len - at);
+			write_fragment(&writer, &entry, bytes + len - entry.items);
 		else if (entry.type == KV_RETIME)
 			kv_entry_retime(&writer, entry.number, entry.only,
 					entry.ttl);
@@ -60,7 +60,7 @@ static void check(struct kv_store *store, u64 slot, const u8 *bytes, u32 len)
 					 entry.only);
 		for (int section = 0; section < KV_SECTIONS; section++) {
 			for (int i = 0; i < entry.count[section]; i++) {
-				at = kv_entry_next(at, section == KV_IF, &item);
+				kv_items_next(&items, &item);
 				kv_entry_item(&writer, section, &item);
 			}
 		}

@@ -53,50 +53,89 @@ static void draw_operation(struct random *random, u64 slot,
 		KV_PUT, KV_PUT, KV_PUT, KV_PUT, KV_PUT, KV_PUT, KV_PUT, KV_PUT,
 		KV_DELETE, KV_DELETE, KV_DELETE, KV_DELETE_PREFIX,
 		KV_DELETE_RANGE, KV_GET, KV_GET_PREFIX, KV_GET_RANGE,
+		KV_PUT_VALUE, KV_PUT_LEASE, KV_TOUCH,
 	};
 
 	item->what = whats[random_below(random, sizeof(whats))];
-	if (item->what == KV_PUT) {
+	if (item->what == KV_PUT || item->what == KV_PUT_VALUE)
 		item->value_len = random_below(random, 3) ?
 				  random_below(random, 3) :
 				  random_below(random, 200);
-		if (!random_below(random, 4))
-			item->number = draw_lease(random, slot);
-	} else if (item->what == KV_GET_PREFIX || item->what == KV_GET_RANGE) {
+	if ((item->what == KV_PUT || item->what == KV_PUT_LEASE) &&
+	    !random_below(random, 4))
+		item->number = draw_lease(random, slot);
+	if (item->what == KV_GET_PREFIX || item->what == KV_GET_RANGE)
 		item->number = random_below(random, 4);
+}
+
+static void draw_item(struct random *random, u64 slot, struct kv_writer *writer,
+		      int section, bool compare)
+{
+	static u8 value[256];
+	struct kv_item item = { .value = value };
+	u8 key[4];
+
+	if (compare)
+		draw_compare(random, slot, &item);
+	else
+		draw_operation(random, slot, &item);
+	item.key = key;
+	item.key_len = draw_key(random, key);
+	if (item.value_len)
+		value[0] = random_below(random, 3);
+	if ((compare ? item.target > KV_ON_VALUE :
+	     item.what == KV_DELETE_RANGE || item.what == KV_GET_RANGE) &&
+	    random_below(random, 4))
+		item.value_len = draw_key(random, value);
+	if (item.target == KV_ON_RANGE_VALUE) {
+		item.number = item.value_len;
+		value[item.value_len] = random_below(random, 3);
+		item.value_len += random_below(random, 2);
+	}
+	kv_entry_item(writer, section, &item);
+}
+
+static void mark(struct kv_writer *writer, int section, u8 what, u64 number)
+{
+	kv_entry_item(writer, section, &(struct kv_item){ .what = what, .number = number });
+}
+
+/* Up to three, of which some may be transactions, down to @depth more levels. */
+static void draw_operations(struct random *random, u64 slot, struct kv_writer *writer,
+			    int section, int depth)
+{
+	for (u64 n = random_below(random, 4); n; n--) {
+		u64 how = random_below(random, 16), compares = random_below(random, 3);
+
+		if (!how) {
+			mark(writer, section, KV_READABLE, draw_slot(random, slot + 1));
+		} else if (how < 5 && depth) {
+			mark(writer, section, KV_NEST, compares);
+			while (compares--)
+				draw_item(random, slot, writer, section, true);
+			draw_operations(random, slot, writer, section, depth - 1);
+			if (how > 1) {
+				mark(writer, section, KV_OTHERWISE, 0);
+				draw_operations(random, slot, writer, section, depth - 1);
+			}
+			mark(writer, section, KV_END, 0);
+		} else {
+			draw_item(random, slot, writer, section, false);
+		}
 	}
 }
 
 static void draw_txn(struct random *random, u64 slot, struct kv_writer *writer)
 {
-	static u8 value[256];
-	bool plain = random_below(random, 2);
-
 	kv_entry_txn(writer);
-	for (int section = plain; section < KV_SECTIONS - plain; section++) {
-		u64 n = plain ? 1 : random_below(random, section ? 4 : 3);
-
-		while (n--) {
-			struct kv_item item = { 0 };
-			u8 key[4];
-
-			if (section == KV_IF)
-				draw_compare(random, slot, &item);
-			else
-				draw_operation(random, slot, &item);
-			item.key = key;
-			item.key_len = draw_key(random, key);
-			if (item.value_len)
-				value[0] = random_below(random, 3);
-			if ((section == KV_IF ? item.target > KV_ON_VALUE :
-			     item.what == KV_DELETE_RANGE ||
-			     item.what == KV_GET_RANGE) &&
-			    random_below(random, 4))
-				item.value_len = draw_key(random, value);
-			item.value = value;
-			kv_entry_item(writer, section, &item);
-		}
+	if (random_below(random, 2)) {
+		draw_item(random, slot, writer, KV_THEN, false);
+		return;
 	}
+	for (u64 n = random_below(random, 3); n; n--)
+		draw_item(random, slot, writer, KV_IF, true);
+	draw_operations(random, slot, writer, KV_THEN, 2);
+	draw_operations(random, slot, writer, KV_ELSE, 2);
 }
 
 static void draw_keeps(struct random *random, u64 slot, struct kv_writer *writer)

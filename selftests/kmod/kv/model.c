@@ -159,6 +159,20 @@ static int operate(struct model *model, u64 slot, const struct kv_item *item)
 	struct kv_item mark = { 0 };
 
 	switch (item->what) {
+	case KV_PUT_VALUE:
+	case KV_PUT_LEASE:
+	case KV_TOUCH:
+		if (!model_get(model, item->key, item->key_len, 0, &pair))
+			return KV_NO_KEY;
+		mark = *item;
+		mark.what = KV_PUT;
+		if (item->what == KV_PUT_VALUE || item->what == KV_TOUCH)
+			mark.number = pair.lease;
+		if (item->what == KV_PUT_LEASE || item->what == KV_TOUCH) {
+			mark.value = pair.value;
+			mark.value_len = pair.value_len;
+		}
+		return operate(model, slot, &mark);
 	case KV_PUT:
 		add(model, slot, item, false);
 		if (model_used(model) > model->ceiling)
@@ -208,7 +222,7 @@ static bool holds_for(const struct kv_pair *pair, const struct kv_item *item)
 static bool holds(const struct model *model, const struct kv_item *item)
 {
 	struct kv_pair pair = { 0 };
-	struct kv_item keys = *item;
+	struct kv_item keys = *item, one = *item;
 	bool all = true, any = false;
 
 	if (item->target <= KV_ON_VALUE) {
@@ -216,29 +230,89 @@ static bool holds(const struct model *model, const struct kv_item *item)
 		return holds_for(&pair, item);
 	}
 	keys.what = KV_GET_RANGE;
+	if (item->target == KV_ON_RANGE_VALUE) {
+		keys.value_len = item->number;
+		one.target = KV_ON_VALUE;
+		one.value += item->number;
+		one.value_len -= item->number;
+	}
 	while (smallest(model, &keys, &pair)) {
-		all &= holds_for(&pair, item);
+		all &= holds_for(&pair, &one);
 		any = true;
 	}
-	return any ? all : holds_for(&pair, item);
+	return any ? all : holds_for(&pair, &one);
+}
+
+/* The operations that are to be done, without any nesting. */
+struct plan {
+	struct kv_items items;
+	u32 left;
+	struct kv_item steps[KV_ITEMS_MAX];
+	u32 n;
+};
+
+static void next(struct plan *plan, struct kv_item *item)
+{
+	kv_items_next(&plan->items, item);
+	plan->left--;
+}
+
+static bool all_hold(const struct model *model, struct plan *plan)
+{
+	struct kv_item item;
+	bool all = true;
+
+	while (plan->items.compares) {
+		next(plan, &item);
+		all &= holds(model, &item);
+	}
+	return all;
+}
+
+/* Up to the end of the section, or of the nested transaction. */
+static void flatten(struct model *model, struct plan *plan, bool reached, bool wanted)
+{
+	struct kv_item item;
+	bool all;
+
+	while (plan->left) {
+		next(plan, &item);
+		if (item.what == KV_END)
+			return;
+		if (item.what == KV_NEST) {
+			all = all_hold(model, plan);
+			if (reached && wanted)
+				model->held[model->nests++] = all;
+			flatten(model, plan, reached && wanted, all);
+		} else if (item.what == KV_OTHERWISE) {
+			wanted = !wanted;
+		} else if (reached && wanted) {
+			plan->steps[plan->n++] = item;
+		}
+	}
 }
 
 static int transact(struct model *model, u64 slot, const struct kv_entry *entry)
 {
-	const u8 *at = entry->items;
-	struct kv_item item;
+	static struct plan plan;
 	int status = KV_OK;
 
-	model->succeeded = true;
-	for (int section = 0; section < KV_SECTIONS; section++) {
-		for (int i = 0; i < entry->count[section]; i++) {
-			at = kv_entry_next(at, section == KV_IF, &item);
-			if (section == KV_IF)
-				model->succeeded &= holds(model, &item);
-			else if (model->succeeded == (section == KV_THEN) &&
-				 !status)
-				status = operate(model, slot, &item);
-		}
+	plan.items = kv_entry_items(entry);
+	plan.n = 0;
+	model->succeeded = all_hold(model, &plan);
+	for (int section = KV_THEN; section < KV_SECTIONS; section++) {
+		plan.left = entry->count[section];
+		flatten(model, &plan, true, model->succeeded == (section == KV_THEN));
+	}
+	for (u32 i = 0; i < plan.n && !status; i++)
+		status = operate(model, slot, &plan.steps[i]);
+	for (u32 i = 0; i < plan.n && !status; i++) {
+		if (plan.steps[i].what != KV_READABLE)
+			continue;
+		if (plan.steps[i].number >= slot)
+			status = KV_FUTURE;
+		else if (plan.steps[i].number < model->compacted)
+			status = KV_COMPACTED;
 	}
 	return status;
 }
@@ -387,6 +461,7 @@ int model_apply(struct model *model, u64 slot, const void *bytes, u32 len)
 
 	model->deleted = 0;
 	model->succeeded = false;
+	model->nests = 0;
 	if (!kv_entry_ours(bytes, len))
 		return KV_FOREIGN;
 	if (kv_entry_decode(bytes, len, &entry))
@@ -395,6 +470,7 @@ int model_apply(struct model *model, u64 slot, const void *bytes, u32 len)
 	status = change(model, slot, &entry);
 	if (status) {
 		model->n = before;
+		model->nests = 0;
 		model->deleted = 0;
 		model->succeeded = false;
 	}

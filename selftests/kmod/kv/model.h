@@ -42,6 +42,8 @@ struct model {
 	u64 history_kept;
 	u64 deleted;
 	bool succeeded;
+	bool held[KV_NESTS_MAX];
+	u32 nests;
 };
 
 void model_reset(struct model *model);

@@ -152,6 +152,45 @@ static void test_refused(void **state)
 	fixture_free(f);
 }
 
+/* Decode operations in KV_THEN: n is a nest, N one with a compare, c that compare. */
+static int nested(struct fixture *f, const char *shape, struct kv_entry *entry)
+{
+	static const struct kv_item items[128] = {
+		['n'] = { .what = KV_NEST },
+		['N'] = { .what = KV_NEST, .number = 1 },
+		['c'] = { .target = KV_ON_MOD, .what = KV_EQUAL,
+			  .key = (const u8 *)"a", .key_len = 1 },
+		['o'] = { .what = KV_OTHERWISE },
+		['e'] = { .what = KV_END },
+	};
+	enum kv_section section = KV_THEN;
+
+	kv_entry_txn(&f->writer);
+	for (; *shape; shape++) {
+		if (*shape == '|')
+			section = KV_ELSE;
+		else
+			kv_entry_item(&f->writer, section, &items[(int)*shape]);
+	}
+	kv_entry_reserves(&f->writer, 1);
+	return f->writer.err ?: kv_entry_decode(f->bytes, f->writer.len, entry);
+}
+
+static void test_nested(void **state)
+{
+	static const char *const bad[] = {
+		"n", "e", "o", "nee", "neo", "Ne", "N", "Nc", "n|e", "N|ce",
+	};
+	struct fixture *f = fixture_new();
+	struct kv_entry entry;
+
+	assert_int_equal(nested(f, "NcneoNcee|ne", &entry), 0);
+	assert_int_equal(entry.version, 4);
+	for (size_t i = 0; i < sizeof(bad) / sizeof(*bad); i++)
+		assert_int_equal(nested(f, bad[i], &entry), -EINVAL);
+	fixture_free(f);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -159,6 +198,7 @@ int main(void)
 		     test_numbers),
 		TEST("so are transactions", test_items),
 		TEST("what makes no sense is refused", test_refused),
+		TEST("nested transactions end where they began", test_nested),
 	};
 
 	return cmocka_run_group_tests_name(__FILE__, tests, NULL, NULL);

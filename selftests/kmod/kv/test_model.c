@@ -408,6 +408,9 @@ static void run(u64 seed)
 		assert_int_equal(result.status, status);
 		assert_int_equal(result.deleted, model.deleted);
 		assert_int_equal(result.succeeded, model.succeeded);
+		assert_int_equal(result.nests, model.nests);
+		for (u32 j = 0; j < model.nests; j++)
+			assert_int_equal(result.held[j / 8] >> j % 8 & 1, model.held[j]);
 		statuses[status]++;
 		check_promise(slot);
 		assert_int_equal(slow.status, status);

@@ -84,6 +84,8 @@ static void put_result(const struct finding *finding, u64 slot)
 	mnl_attr_put_u8(answer, PAXOS_KV_A_SUCCEEDED, result->succeeded);
 	mnl_attr_put_u64(answer, PAXOS_KV_A_DELETED, result->deleted);
 	mnl_attr_put_u64(answer, PAXOS_KV_A_LEASE, result->lease);
+	if (result->nests)
+		mnl_attr_put(answer, PAXOS_KV_A_HELD, sizeof(result->held), result->held);
 	if (finding->more)
 		mnl_attr_put_u8(answer, PAXOS_KV_A_MORE, 1);
 }
@@ -101,7 +103,8 @@ static int propose(struct request *request, struct kv_writer *writer)
 		kv_entry_reserves(writer, reserve == PAXOS_KV_RESERVE_ALL ? KV_RESERVES : 1);
 	if (kv_entry_level(writer->bytes, writer->len) > fake.level)
 		return refuse(request, -EPROTONOSUPPORT,
-			      "this needs feature level 2: once all hosts have this build, run: paxosctl level 2");
+			      "this needs feature level %1$d: once all hosts have this build, run: paxosctl level %1$d",
+			      writer->version);
 	/* An entry that only history keeps out waits for a compaction. */
 	do
 		slot = apply(request, writer, &finding);
@@ -158,7 +161,9 @@ static int parse_item(struct request *request, const struct nlattr *nest,
 		item.value = mnl_attr_get_payload(part[PAXOS_KV_A_ITEM_VALUE]);
 		item.value_len = mnl_attr_get_payload_len(part[PAXOS_KV_A_ITEM_VALUE]);
 	}
-	if (section >= KV_SECTIONS || item.target >= KV_TARGETS || item.what >= KV_OPERATIONS)
+	if (section >= KV_SECTIONS || item.target >= KV_TARGETS || item.what >= KV_OPERATIONS ||
+	    (fake.attr_max < PAXOS_KV_A_HELD &&
+	     (item.target > KV_ON_RANGE_LEASE || item.what > KV_GET_RANGE)))
 		return refuse(request, -ERANGE, "integer out of range");
 	if (item.key_len > KV_KEY_MAX)
 		return refuse(request, -ERANGE, "Attribute failed policy validation");
