@@ -372,6 +372,18 @@ static void take_part(struct paxos_call *call, struct paxos_result *result)
 	call->wake = client_now() + call->timeout + GRACE_MS;
 }
 
+/* A watch names the next revision, and the one that it began with need not exist. */
+static uint64_t watch_reached(const struct paxos_call *call,
+			      const struct paxos_result *result)
+{
+	if (result->error || !call->callback)
+		return 0;
+	if (result->sub)
+		return result->n_pairs ? result->pairs[result->n_pairs - 1].mod : 0;
+	return result->revision > mnl_attr_get_u64(call->main.revision) ?
+		       result->revision - 1 : 0;
+}
+
 static void note_revision(const struct paxos_call *call,
 			  const struct paxos_result *result)
 {
@@ -379,15 +391,22 @@ static void note_revision(const struct paxos_call *call,
 	/* A keep that overtakes other entries names only what this host has applied. */
 	const bool latest = (call->traits & CHANGES && call->op != PAXOS_OP_KEEP) ||
 			    call->op == PAXOS_OP_BARRIER || call->stage == STAGE_QUORUM;
+	const uint64_t revision = call->op == PAXOS_OP_WATCH ? watch_reached(call, result) :
+							       result->revision;
 
-	/* A watch names the next revision, which need not exist. */
-	if (call->family != FAMILY_KV || call->op == PAXOS_OP_WATCH ||
-	    call->traits & ONCE)
+	if (call->family != FAMILY_KV || call->traits & ONCE)
 		return;
 	/* If a quorum knows less than this client did, the group was created again. */
-	if (result->revision > client->seen ||
-	    (latest && !result->error && result->revision < call->floor))
-		client->seen = result->revision;
+	if (revision > client->seen || (latest && !result->error && revision < call->floor))
+		client->seen = revision;
+}
+
+/* Has a replica answered that was just loaded again, and is still catching up? */
+static bool lags(const struct paxos_call *call, const struct paxos_result *result)
+{
+	return call->op == PAXOS_OP_GET && call->flags & PAXOS_F_LOCAL &&
+	       !(call->traits & PAST) && result->revision < call->floor &&
+	       call->first != STAGE_QUORUM;
 }
 
 void call_take(struct paxos_call *call, const struct nlmsghdr *answer,
@@ -415,6 +434,10 @@ void call_take(struct paxos_call *call, const struct nlmsghdr *answer,
 		probed(call, result);
 	} else if (call->flags & PAXOS_F_FOLLOW) {
 		follow(call, result);
+	} else if (lags(call, result)) {
+		call->first = STAGE_QUORUM;
+		call->stage = STAGE_QUORUM;
+		attempt(call);
 	} else {
 		call_finish(call, result);
 	}
