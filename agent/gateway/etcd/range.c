@@ -217,9 +217,11 @@ static int order(const void *left, const void *right, void *context)
 	case API_BY_VALUE:
 		result = space_order(&a->value, &b->value);
 		break;
+	default:
+		result = space_order(&a->key, &b->key);
 	}
 	if (!result)
-		result = space_order(&a->key, &b->key);
+		return space_order(&a->key, &b->key);
 	return request->sort_order == API_SORT_DESCEND ? -result : result;
 }
 

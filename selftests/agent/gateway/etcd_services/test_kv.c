@@ -186,6 +186,10 @@ static void test_order_and_filters(void **state)
 	request.sort_target = API_BY_KEY;
 	request.limit = 0;
 	assert_string_equal(keys(&request), "ba b a ");
+	/* Ties stay in ascending order. */
+	request.sort_target = API_BY_VERSION;
+	assert_string_equal(keys(&request), "a b ba ");
+	request.sort_target = API_BY_KEY;
 	/* That order is the store's own, which needs no more than the limit says. */
 	request.sort_order = API_SORT_ASCEND;
 	request.limit = 1;
