@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -99,20 +100,21 @@ func (c *checker) translate(g *gateway, original message) message {
 }
 
 func (c *checker) replay(x exchange) {
-	c.count++
 	g := c.gateways[x.member]
 	if local(x.request) && g.seen < c.latest {
 		c.catchUp(g)
 	}
 	request := c.translate(g, x.request)
 	answer, err := c.ask(g, request)
-	if x.refusal != nil {
-		count("known difference: " + x.refusal.name)
-		if status.Code(err) != x.refusal.code {
-			fail("%s: expected %v\n  request: %s\n  answer:  %s", x.refusal.name,
-				x.refusal.code, show(request), showAnswer(answer, err))
+	if x.known != nil {
+		if status.Code(err) != x.known.code {
+			fail("%s: expected %v\n  request: %s\n  answer:  %s", x.known.name,
+				x.known.code, show(request), showAnswer(answer, err))
 		}
 		return
+	}
+	if c.count++; c.count%100000 == 0 {
+		fmt.Printf("%d requests in %.0f s\n", c.count, time.Since(start).Seconds())
 	}
 	countOutcomes(x)
 	if headerOf(x.answer).GetRevision() > c.current() {

@@ -10,16 +10,28 @@ import (
 	"google.golang.org/grpc/codes"
 )
 
-// A refusal is a known difference: a request that etcd serves and paxos-etcd refuses. etcd does
-// not get it, so that the stores stay equal. paxos-etcd(8) must list each one under
-// "Differences from etcd".
-type refusal struct {
+// A difference is a kind of request that paxos-etcd is known to answer differently. etcd does not
+// get these, so that the stores stay equal. paxos-etcd(8) must list each one under "Differences
+// from etcd".
+type difference struct {
 	name    string
-	code    codes.Code
+	code    codes.Code // with which we must refuse it; OK: we do not get it either
 	applies func(request message) bool
 }
 
-var refusals = []*refusal{
+var differences = []*difference{
+	// etcd sorts only the first limit+1 keys.
+	{"sort target and limit without a sort order", codes.OK, func(request message) bool {
+		return hasRange(request, func(r *pb.RangeRequest) bool {
+			return r.SortTarget != pb.RangeRequest_KEY && r.SortOrder == pb.RangeRequest_NONE &&
+				r.Limit > 0
+		})
+	}},
+	// etcd calls it compacted there, and reads the current revision elsewhere.
+	{"negative revision in a transaction", codes.OK, func(request message) bool {
+		_, ok := request.(*pb.TxnRequest)
+		return ok && hasRange(request, func(r *pb.RangeRequest) bool { return r.Revision < 0 })
+	}},
 	{"put of a key over 1 KiB", codes.InvalidArgument, func(request message) bool {
 		r, ok := request.(*pb.PutRequest)
 		return ok && len(r.Key) > 1024
@@ -35,13 +47,24 @@ var refusals = []*refusal{
 	}},
 }
 
-func refusalOf(request message) *refusal {
-	for _, r := range refusals {
-		if r.applies(request) {
-			return r
+func differenceOf(request message) *difference {
+	for _, d := range differences {
+		if d.applies(request) {
+			return d
 		}
 	}
 	return nil
+}
+
+func hasRange(request message, matches func(*pb.RangeRequest) bool) bool {
+	switch r := request.(type) {
+	case *pb.RangeRequest:
+		return matches(r)
+	case *pb.TxnRequest:
+		return slices.ContainsFunc(slices.Concat(r.Success, r.Failure),
+			func(op *pb.RequestOp) bool { return hasRange(requestOf(op), matches) })
+	}
+	return false
 }
 
 // leaves returns an operation, or those in all branches of a transaction.

@@ -17,6 +17,8 @@ import (
 
 const patience = 2 * time.Minute // for one answer
 
+var start = time.Now()
+
 var (
 	etcdAddress = flag.String("etcd", "", "etcd's `address`")
 	gateways    = flag.String("gateways", "", "the gateways' `addresses`, with commas")
@@ -32,7 +34,7 @@ type exchange struct {
 	request message
 	answer  message
 	err     error
-	refusal *refusal // if set, etcd was not asked
+	known   *difference // if set, etcd was not asked
 }
 
 func fail(format string, arguments ...any) {
@@ -59,13 +61,8 @@ func main() {
 	exchanges := make(chan exchange, 2*roundLength)
 	go newGenerator(*etcdAddress, len(addresses), exchanges).run()
 
-	start := time.Now()
 	for x := range exchanges {
 		check.replay(x)
-		if check.count%100000 == 0 {
-			fmt.Fprintf(os.Stderr, "# %d requests in %.0f s\n", check.count,
-				time.Since(start).Seconds())
-		}
 	}
 	missing := reportOutcomes()
 	if len(check.mismatches) > 0 {

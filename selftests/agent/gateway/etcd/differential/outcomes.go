@@ -114,8 +114,8 @@ func reportOutcomes() (missing []string) {
 			missing = append(missing, kind+": "+outcome)
 		}
 	}
-	for _, r := range refusals {
-		missing = append(missing, "known difference: "+r.name)
+	for _, d := range differences {
+		missing = append(missing, "known difference: "+d.name)
 	}
 	return slices.DeleteFunc(missing, func(outcome string) bool { return outcomes[outcome] > 0 })
 }

@@ -8,6 +8,7 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	"google.golang.org/grpc/codes"
 )
 
 // Events that race with a compaction or a cancellation may or may not be delivered. So requests
@@ -48,10 +49,15 @@ func newGenerator(address string, members int, exchanges chan<- exchange) *gener
 }
 
 func (g *generator) send(request message) {
-	x := exchange{member: g.member, request: request, refusal: refusalOf(request)}
-	if x.refusal == nil {
-		x.answer, x.err = g.servers[g.member].ask(request)
+	x := exchange{member: g.member, request: request, known: differenceOf(request)}
+	if x.known != nil {
+		count("known difference: " + x.known.name)
+		if x.known.code != codes.OK {
+			g.exchanges <- x
+		}
+		return
 	}
+	x.answer, x.err = g.servers[g.member].ask(request)
 	if x.err == nil {
 		g.learn(request, x.answer)
 	}
