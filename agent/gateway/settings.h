@@ -12,6 +12,8 @@
 #define SETTINGS_LIST	8
 #define SETTINGS_TEXT	128
 
+enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
+
 /**
  * struct settings - what the file says
  * @group: 0: the only one on this host
@@ -22,6 +24,7 @@
  * @prefix: of all keys of clients in the store
  * @advertise: how clients reach this member, as the dialect spells it; never ""
  * @metrics: "": not set
+ * @snapshot: clients may fetch a snapshot of the whole group
  */
 struct settings {
 	uint32_t group;
@@ -38,6 +41,7 @@ struct settings {
 	char prefix[SETTINGS_TEXT];
 	char advertise[SETTINGS_TEXT];
 	char metrics[PATH_MAX];
+	enum setting snapshot;
 };
 
 /* 0, or -1 with a sentence in @error that names file and line. */

@@ -3,8 +3,8 @@
 # the agent. What an entry of the store says is known to the store.
 PAXOSCTL_SOURCES := $(wildcard agent/paxosctl/*.c) \
 	kmod/kv/core/entry $(addprefix agent/common/,address config config_keys \
-	config_lines config_names control_ask fence_host json plain_text \
-	scratch standing whole_file) $(LIB)
+	config_lines config_names control_ask control_snapshot fence_host json \
+	plain_text scratch standing whole_file) $(LIB)
 PAXOSCTL_PACKAGES := libmnl libnl-3.0 libnl-genl-3.0 libsodium ncursesw yajl
 PAXOSCTL_CFLAGS = $(shell pkg-config --cflags $(PAXOSCTL_PACKAGES))
 PAXOSCTL_LIBS = $(shell pkg-config --libs $(PAXOSCTL_PACKAGES))

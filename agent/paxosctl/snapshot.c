@@ -5,22 +5,17 @@
  * instead.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
-#include "common/control.h"
+#include "common/control_snapshot.h"
 #include "common/scratch.h"
 #include "destination.h"
 #include "print.h"
 #include "snapshot.h"
 #include "view.h"
-
-#define LOOK_EVERY_MS	50
-#define WAIT_DEFAULT_MS	60000
 
 const struct option_spec snapshot_save_options[] = {
 	OPTION_GROUP,
@@ -35,39 +30,6 @@ const struct option_spec snapshot_restore_options[] = {
 	{ "compact", 0, NULL, "drop the store's history: watchers start over" },
 	OPTION_END
 };
-
-/* Have the agent take one, unless answer->lost, or say why not. */
-static int await(const struct arguments *arguments, uint32_t group,
-		 uint32_t wait, struct control_snapshot *answer)
-{
-	const struct timespec nap = { .tv_nsec = LOOK_EVERY_MS * 1000000 };
-	char error[512];
-	uint64_t mark = 0;
-	uint32_t ticket;
-
-	if (control_ask_snapshot(group, true, answer, error, sizeof(error)))
-		return wrong(arguments, "%s", error);
-	if (answer->refused)
-		return wrong(arguments,
-			     "only root and the user that paxosd runs as may do this");
-	for (ticket = answer->asked;
-	     !answer->lost && (int32_t)(answer->done - ticket) < 0;) {
-		if (!argument(arguments, "wait") && control_has_moved(group, &mark))
-			wait = WAIT_DEFAULT_MS;
-		if (wait < LOOK_EVERY_MS)
-			return wrong(arguments,
-				     "the agent did not finish in time");
-		wait -= LOOK_EVERY_MS;
-		nanosleep(&nap, NULL);
-		if (control_ask_snapshot(group, false, answer, error,
-					 sizeof(error)))
-			return wrong(arguments, "%s", error);
-	}
-	if (!answer->lost && answer->error[0])
-		return wrong(arguments, "no snapshot was taken: %s",
-			     answer->error);
-	return EXIT_FINE;
-}
 
 /*
  * Take a snapshot without the agent. It goes to a scratch file, because the kernel
@@ -113,12 +75,17 @@ static bool is_complete(uint32_t group)
 static int open_taken(const struct arguments *arguments, uint32_t group,
 		      uint32_t wait, uint64_t *slot)
 {
+	const struct control_wait limit = {
+		.ms = wait, .idle = !argument(arguments, "wait"),
+	};
 	static struct control_snapshot answer;
-	char source[sizeof(answer.directory) + 64];
+	char error[sizeof(answer.directory) + 256];
 	int fd;
 
-	if (await(arguments, group, wait, &answer))
+	if (control_take_snapshot(group, &limit, &answer, error, sizeof(error))) {
+		wrong(arguments, "%s", error);
 		return -1;
+	}
 	if (answer.lost && !is_complete(group)) {
 		wrong(arguments, "the state directory is gone, and a subsystem is not loaded: --rescue saves the others");
 		return -1;
@@ -127,14 +94,10 @@ static int open_taken(const struct arguments *arguments, uint32_t group,
 		complain("the state directory is gone: saving what this host's kernel holds. Other members may be further ahead");
 		return open_rescued(arguments, group, slot);
 	}
-	answer.directory[sizeof(answer.directory) - 1] = '\0';
-	snprintf(source, sizeof(source), "%s/%020" PRIu64 ".snapshot",
-		 answer.directory, answer.slot);
 	*slot = answer.slot;
-	fd = open(source, O_RDONLY | O_CLOEXEC);
+	fd = control_open_snapshot(&answer, error, sizeof(error));
 	if (fd < 0)
-		wrong(arguments, "%s: %s; --rescue works without that file",
-		      source, strerror(errno));
+		wrong(arguments, "%s; --rescue works without that file", error);
 	return fd;
 }
 
@@ -174,7 +137,7 @@ static int save(const struct arguments *arguments, uint32_t group,
 int run_snapshot_save(const struct arguments *arguments)
 {
 	const char *text = argument(arguments, "wait");
-	uint32_t group, wait = WAIT_DEFAULT_MS;
+	uint32_t group, wait = CONTROL_SNAPSHOT_MS;
 	struct kernel *kernel;
 	int result;
 

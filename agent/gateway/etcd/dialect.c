@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 #include <linux/paxos_keys.h>
+#include <systemd/sd-daemon.h>
 #include "gateway/dialect.h"
 #include "gateway/place.h"
 #include "gateway/settings.h"
@@ -13,6 +14,14 @@ static const char *set_advertise(struct settings *settings, const char *value)
 	     strncmp(value, "unix://", 7)))
 		return "a URL, such as https://db1.example.com:2379";
 	strcpy(settings->advertise, value);
+	return NULL;
+}
+
+static const char *set_snapshot(struct settings *settings, const char *value)
+{
+	if (strcmp(value, "yes") && strcmp(value, "no"))
+		return "yes or no";
+	settings->snapshot = strcmp(value, "yes") ? SETTING_NO : SETTING_YES;
 	return NULL;
 }
 
@@ -29,6 +38,7 @@ static const struct config_key keys[] = {
 	{ "Advertise", 0, set_advertise },
 	{ "Metrics", CONFIG_PATH, settings_metrics },
 	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
+	{ "AllowSnapshot", 0, set_snapshot },
 };
 
 static int reach(const char *place)
@@ -81,6 +91,15 @@ static void take_request(struct http1 *http1, struct bytes body)
 		http_request(http1, body);
 }
 
+static void complete(struct settings *settings)
+{
+	find_advertise(settings);
+	/* Only root can use the default socket, and root can read the snapshot anyway. */
+	if (!settings->snapshot && settings->n_listen == 1 &&
+	    !strcmp(settings->listen[0], dialect.listen) && !sd_listen_fds(0))
+		settings->snapshot = SETTING_YES;
+}
+
 const struct dialect dialect = {
 	.name = "etcd",
 	.program = "paxos-etcd",
@@ -90,7 +109,7 @@ const struct dialect dialect = {
 	.prefix = PAXOS_KEYS_ETCD,
 	.keys = keys,
 	.n_keys = sizeof(keys) / sizeof(keys[0]),
-	.complete = find_advertise,
+	.complete = complete,
 	.stopped = "etcdserver: server stopped",
 	.no_leader = "etcdserver: no leader",
 	.too_large = "etcdserver: request is too large",

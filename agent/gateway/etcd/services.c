@@ -2,6 +2,7 @@
 #include "answer.h"
 #include "candidate.h"
 #include "services.h"
+#include "snapshot.h"
 
 /* Nobody needs to say who they are: whoever reaches the socket may use it. */
 void auth_authenticate(struct call *call, const void *request)
@@ -93,6 +94,9 @@ const struct method methods[] = {
 	{ MAINTENANCE("HashKV"), { "maintenance/hashkv", "maintenance/hash" },
 	  &api_hash_kv_request, &api_hash_kv_response,
 	  .take = maintenance_hash_kv },
+	{ MAINTENANCE("Snapshot"), { "maintenance/snapshot" },
+	  &api_status_request, &api_snapshot_response, .many_responses = true,
+	  .take = snapshot_take, .gone = snapshot_gone, .room = snapshot_room },
 
 	{ AUTH("Authenticate"), { "auth/authenticate" },
 	  &api_authenticate_request, &api_authenticate_response,

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "common/snapshot_seal.h"
 #include "progress.h"
 #include "snapshot/file.h"
 #include "snapshot/flush.h"
@@ -288,12 +289,13 @@ static int read_header(struct snapshot_reader *reader)
 
 /* Takes over @fd, which may be -1 with errno. */
 static int begin_reading(struct snapshot_reader *reader, int fd,
-			 const char *path)
+			 const char *path, bool backup)
 {
 	struct stat status;
 
 	memset(reader, 0, sizeof(*reader));
 	reader->path = path;
+	reader->backup = backup;
 	reader->fd = fd;
 	reader->bytes = fd < 0 ? NULL : malloc(SNAPSHOT_BYTES_MAX);
 	if (!reader->bytes)
@@ -307,12 +309,12 @@ int snapshot_open(struct snapshot_reader *reader, int directory,
 		  const char *path)
 {
 	return begin_reading(reader, openat(directory, path, O_RDONLY | O_CLOEXEC),
-			     path);
+			     path, false);
 }
 
 int snapshot_open_fd(struct snapshot_reader *reader, int fd, const char *name)
 {
-	return begin_reading(reader, fcntl(fd, F_DUPFD_CLOEXEC, 0), name);
+	return begin_reading(reader, fcntl(fd, F_DUPFD_CLOEXEC, 0), name, true);
 }
 
 void snapshot_close(struct snapshot_reader *reader)
@@ -397,13 +399,15 @@ static int end_all(struct snapshot_reader *reader, uint64_t start,
 		   uint32_t total)
 {
 	const struct snapshot_sum *sum = (const void *)reader->bytes;
+	const bool sealed = reader->backup &&
+			    reader->size == seal_hash_offset(reader->at) + SEAL_HASH;
 	char byte;
 
 	if (le64toh(sum->length) != start || le32toh(sum->crc) != total ||
 	    le32toh(sum->count) != reader->sections)
 		return wrong(reader, start,
 			     "the file does not match its checksum");
-	if (pread(reader->fd, &byte, 1, reader->at))
+	if (!sealed && pread(reader->fd, &byte, 1, reader->at))
 		return wrong(reader, reader->at,
 			     "there is more data after the end");
 	reader->ended = true;
@@ -468,14 +472,14 @@ static void note(struct snapshot_content *content,
 }
 
 /* Takes over @fd, like begin_reading(). */
-static int verify_file(int fd, const char *path,
+static int verify_file(int fd, const char *path, bool backup,
 		       struct snapshot_content *content, char *error, size_t size)
 {
 	struct snapshot_reader reader;
 	int result;
 
 	memset(content, 0, sizeof(*content));
-	result = begin_reading(&reader, fd, path);
+	result = begin_reading(&reader, fd, path, backup);
 	content->about = reader.about;
 	while (!result) {
 		result = snapshot_read(&reader);
@@ -499,12 +503,12 @@ int snapshot_verify(int directory, const char *path,
 		    struct snapshot_content *content, char *error, size_t size)
 {
 	return verify_file(openat(directory, path, O_RDONLY | O_CLOEXEC), path,
-			   content, error, size);
+			   false, content, error, size);
 }
 
 int snapshot_verify_fd(int fd, const char *name,
 		       struct snapshot_content *content, char *error, size_t size)
 {
-	return verify_file(fcntl(fd, F_DUPFD_CLOEXEC, 0), name, content, error,
-			   size);
+	return verify_file(fcntl(fd, F_DUPFD_CLOEXEC, 0), name, true, content,
+			   error, size);
 }

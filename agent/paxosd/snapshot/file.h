@@ -150,6 +150,7 @@ int snapshot_name_durably(int directory, const char *from, int fd,
  * struct snapshot_reader - one that is being read, block by block
  * @path: for errors
  * @size: of the file
+ * @backup: a seal may follow the end, see seal.h
  * @type: of the last block
  * @bytes: of it, @length of them
  * @name: of the section that is being read
@@ -166,6 +167,7 @@ struct snapshot_reader {
 	uint32_t section_crc;
 	uint32_t section_blocks;
 	uint32_t sections;
+	bool backup;
 	bool inside;
 	bool ended;
 	struct snapshot_about about;
@@ -209,7 +211,10 @@ int snapshot_verify(int directory, const char *path,
 		    struct snapshot_content *content, char *error,
 		    size_t size);
 
-/* The same for a seekable file that stays the caller's. @name is for errors. */
+/*
+ * The same for a backup: a seekable file that stays the caller's, and may have a seal,
+ * which these do not check. @name is for errors.
+ */
 int snapshot_open_fd(struct snapshot_reader *reader, int fd, const char *name);
 int snapshot_verify_fd(int fd, const char *name,
 		       struct snapshot_content *content, char *error, size_t size);

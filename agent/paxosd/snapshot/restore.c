@@ -25,6 +25,7 @@
 #include "recovery/configuration.h"
 #include "snapshot/advance.h"
 #include "snapshot/restore.h"
+#include "snapshot/seal.h"
 #include "snapshot/source.h"
 #include "wal/log_space.h"
 
@@ -35,17 +36,29 @@ struct backup {
 	struct snapshot_content content;
 };
 
+static int backup_verify(struct backup *backup, const char *name)
+{
+	char error[WAL_ERROR_SIZE];
+
+	if (!snapshot_verify_fd(backup->fd, name, &backup->content, error,
+				sizeof(error)))
+		return seal_check(backup->fd, backup->content.size, name);
+	if (seal_is_bbolt(backup->fd))
+		say_error("%s is a snapshot of etcd itself (a bbolt database), not of paxos: restore it with etcdutl, start that etcd, and import its data with paxos-etcd-migrate(8)",
+			  name);
+	else
+		say_error("%s", error);
+	return -1;
+}
+
 static int backup_open(struct backup *backup, const char *path)
 {
 	struct snapshot_content *content = &backup->content;
-	char error[WAL_ERROR_SIZE];
 
 	backup->fd = source_open(path);
 	if (backup->fd < 0)
 		return -1;
-	if (snapshot_verify_fd(backup->fd, source_name(path), content, error,
-			       sizeof(error))) {
-		say_error("%s", error);
+	if (backup_verify(backup, source_name(path))) {
 		close(backup->fd);
 		return -1;
 	}

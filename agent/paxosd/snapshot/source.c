@@ -13,6 +13,7 @@
 #include <unistd.h>
 #include "common/say.h"
 #include "common/scratch.h"
+#include "common/snapshot_seal.h"
 #include "snapshot/file.h"
 #include "snapshot/source.h"
 
@@ -49,7 +50,7 @@ static void pass_blocks(FILE *from, FILE *to, bool device)
 			return;
 	} while (block.type && block.type < SNAPSHOT_END);
 	if (!device)
-		pass(from, to, bytes, 1);
+		pass(from, to, bytes, SEAL_ALIGN + SEAL_HASH);
 }
 
 /* Returns a file descriptor, or -1 and errno. */

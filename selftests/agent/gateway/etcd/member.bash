@@ -7,7 +7,7 @@
 
 # configure HOST GROUP PREFIX: the array $settings, if set, replaces the Listen line.
 configure() {
-	printf '%s\n' "Group = $2" "Prefix = $3/" \
+	printf '%s\n' "Group = $2" "Prefix = $3/" "AllowSnapshot = yes" \
 		"${settings[@]-Listen = 127.0.0.1:$((19995 + 5 * $1))}" >"$run/etcd-$1.conf"
 }
 

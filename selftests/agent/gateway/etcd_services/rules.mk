@@ -7,13 +7,15 @@ ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate clus
 	txn_answer txn_check txn_plan txn_write watch watch_events) \
 	$(addprefix agent/gateway/etcd/,health probe) \
 	$(addprefix agent/gateway/,hub leader message pull space) $(ETCD_SPANS)
+ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/backup agent/gateway/worker \
+	agent/common/control_ask agent/common/control_snapshot
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \
 	$(CORE_INCLUDES)
 $(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% $(ETCD_SERVICES) agent/common/address \
 		agent/common/netlink $(addprefix agent/lib/,decode encode module_missing) \
 		$(addprefix selftests/agent/gateway/etcd_services/,kernel client))
-	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(ETCD_WRAPS)))
+	$(call link_safe,-lcmocka -lmnl -lsodium -lsystemd $(call wrap,$(ETCD_WRAPS)))
 
 # It counts how often keys are compared.
 $(B)/selftests/agent/gateway/etcd_services/test_watch: ETCD_WRAPS = kv_order_bytes space_has

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "backup.h"
+#include "common/control_snapshot.h"
+#include "common/snapshot_seal.h"
+#include "common/wrong.h"
+
+_Static_assert(BACKUP_PIECE % SEAL_ALIGN == 0, "the zeros are in one piece");
+
+int backup_open(struct backup *backup, uint32_t group, uint64_t least,
+		const atomic_bool *cancelled)
+{
+	const struct control_wait wait = {
+		.ms = CONTROL_SNAPSHOT_MS, .idle = true, .cancelled = cancelled,
+	};
+	const size_t size = sizeof(backup->error);
+	struct control_snapshot answer;
+	char *error = backup->error;
+	struct stat status;
+
+	backup->fd = -1;
+	if (control_take_snapshot(group, &wait, &answer, error, size))
+		return -1;
+	if (answer.lost)
+		return wrong(error, size, "this host's state directory is gone");
+	if (answer.slot < least)
+		return wrong(error, size,
+			     "this host's snapshot is incomplete: see paxosctl status");
+	backup->fd = control_open_snapshot(&answer, error, size);
+	if (backup->fd < 0)
+		return -1;
+	if (fstat(backup->fd, &status))
+		return wrong(error, size, "cannot read it: %s", strerror(errno));
+	backup->slot = answer.slot;
+	backup->size = status.st_size;
+	backup->left = seal_hash_offset(backup->size);
+	backup->ended = false;
+	return crypto_hash_sha256_init(&backup->hash);
+}
+
+int backup_read(struct backup *backup)
+{
+	const uint64_t at = seal_hash_offset(backup->size) - backup->left;
+	size_t stored, got;
+	ssize_t n;
+
+	if (!backup->left) {
+		backup->length = SEAL_HASH;
+		backup->ended = true;
+		return crypto_hash_sha256_final(&backup->hash, backup->piece);
+	}
+	stored = backup->size - at < BACKUP_PIECE ? backup->size - at : BACKUP_PIECE;
+	for (got = 0; got < stored; got += n) {
+		n = pread(backup->fd, backup->piece + got, stored - got, at + got);
+		if (n <= 0)
+			return wrong(backup->error, sizeof(backup->error),
+				     "cannot read it: %s",
+				     n ? strerror(errno) : "the file has shrunk");
+	}
+	/* Do not push the host's working set out of the page cache. */
+	posix_fadvise(backup->fd, at, stored, POSIX_FADV_DONTNEED);
+	backup->length = seal_hash_offset(stored);
+	memset(backup->piece + stored, 0, backup->length - stored);
+	backup->left -= backup->length;
+	return crypto_hash_sha256_update(&backup->hash, backup->piece,
+					 backup->length);
+}
+
+void backup_close(struct backup *backup)
+{
+	if (backup->fd >= 0)
+		close(backup->fd);
+	backup->fd = -1;
+}

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_GATEWAY_BACKUP_H
+#define _PAXOS_GATEWAY_BACKUP_H
+
+/*
+ * A new snapshot of the group, read piece by piece, with the seal of
+ * common/snapshot_seal.h at its end. All of these block: call them in a worker.
+ */
+
+#include <sodium.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define BACKUP_PIECE (256 << 10)
+
+/**
+ * struct backup - one that is being read
+ * @slot: it holds the state after this slot
+ * @size: of the agent's file
+ * @left: bytes before the hash that have not been read yet
+ * @piece, @length: what was read last
+ * @ended: that was the hash, which is the last piece
+ * @error: why a call returned -1, a sentence
+ */
+struct backup {
+	int fd;
+	uint64_t slot;
+	uint64_t size;
+	uint64_t left;
+	crypto_hash_sha256_state hash;
+	uint8_t piece[BACKUP_PIECE];
+	size_t length;
+	bool ended;
+	char error[640];
+};
+
+/* It must include the slot @least. backup_close() follows in either case. */
+int backup_open(struct backup *backup, uint32_t group, uint64_t least,
+		const atomic_bool *cancelled);
+int backup_read(struct backup *backup);
+void backup_close(struct backup *backup);
+
+#endif
