@@ -44,4 +44,44 @@ watches_end_on_a_host_that_has_lost_the_group() {
 	at=localhost:20000 until_true ctl put after/2 x
 }
 
-check clients_go_on_when_a_member_dies watches_end_on_a_host_that_has_lost_the_group
+member_list() {
+	curl -s -m 30 -o "$work/members" -w '%{http_code}' -d "$1" \
+		http://localhost:20000/v3/cluster/member/list
+}
+is_ready() { [ "$(page /readyz)" = $'ok\n 200' ]; }
+
+a_host_without_quorum_is_alive_but_not_ready() {
+	local leaders
+	until_true is_ready
+	guest 'nsenter --net=/run/netns/paxos-2 paxosctl campaign --wait -g 1'
+	until_true metric_is etcd_server_is_leader 0
+	leaders=$(metric etcd_server_leader_changes_seen_total)
+	guest 'scripts/cluster cut 1 2; scripts/cluster cut 1 3'
+	[[ $(page /readyz) == *'[+]serializable_read ok'*'[-]linearizable_read failed'*503 ]]
+	[[ $(page /health) == *'"health":"false"'*503 ]]
+	[[ $(page '/health?serializable=true') == *'"health":"true"'*200 ]]
+	[ "$(page /livez)" = $'ok\n 200' ]
+	[ "$(grpc_health)" = NOT_SERVING ]
+	[ "$(member_list '{}')" = 200 ]
+	[ "$(member_list '{"linearizable":true}')" = 503 ]
+	say "$(page /health); has_leader $(metric etcd_server_has_leader)"
+	guest 'scripts/cluster heal'
+	until_true is_ready
+	[ "$(grpc_health)" = SERVING ]
+	guest 'paxosctl campaign --wait -g 1'
+	until_true metric_is etcd_server_is_leader 1
+	[ "$(metric etcd_server_leader_changes_seen_total)" -gt "$leaders" ]
+}
+
+a_gateway_that_starts_without_quorum_is_alive() {
+	guest 'scripts/cluster cut 1 2; scripts/cluster cut 1 3'
+	serve 1 failover
+	[ "$(page /livez)" = $'ok\n 200' ]
+	[[ $(page /readyz) == *503 ]]
+	[ "$(metric etcd_server_quota_backend_bytes)" -gt 0 ]
+	guest 'scripts/cluster heal'
+	until_true is_ready
+}
+
+check clients_go_on_when_a_member_dies watches_end_on_a_host_that_has_lost_the_group \
+	a_host_without_quorum_is_alive_but_not_ready a_gateway_that_starts_without_quorum_is_alive

@@ -44,6 +44,21 @@ on_host_1() {
 	fi
 }
 
+# page PATH: of host 1's gateway; the body, and the status code after it.
+page() { curl -s -m 30 -w ' %{http_code}' "http://localhost:20000$1"; }
+metric() { page /metrics | awk -v name="$1" '$1 == name { print $2 }'; }
+metric_is() { [ "$(metric "$1")" = "$2" ] || wrong "$1 is $(metric "$1"), not $2"; }
+
+# What grpc.health.v1.Health/Check says there.
+grpc_health() {
+	case $(printf '\0\0\0\0\0' | curl -s -m 30 --http2-prior-knowledge --data-binary @- \
+		-H 'Content-Type: application/grpc' \
+		http://localhost:20000/grpc.health.v1.Health/Check | od -An -tx1) in
+	*'02 08 01') echo SERVING ;;
+	*'02 08 02') echo NOT_SERVING ;;
+	esac
+}
+
 until_true() {
 	local end=$((SECONDS + PATIENCE))
 	until "$@" 2>"$work/poll"; do
