@@ -29,6 +29,8 @@ static const char usage[] =
 	"       paxosd snapshot restore [--json] [--compact] CONFIG FILE\n"
 	"       paxosd snapshot rescue GROUP FD\n"
 	"                              what paxosctl snapshot runs\n"
+	"       paxosd snapshot check CONFIG\n"
+	"                              only check that this member can be restored\n"
 	"       paxosd --check CONFIG  only read the configuration\n"
 	"       paxosd --state-directory CONFIG\n"
 	"                              print its StateDirectory\n"
@@ -306,6 +308,8 @@ static int run_snapshot(struct agent *agent, int argc, char **argv)
 	argv += 1 + json;
 	if (argc == 1 && !strcmp(verb, "show"))
 		return restore_show(argv[0], json);
+	if (argc == 1 && !strcmp(verb, "check"))
+		return read_config(&agent->config, argv[0]) ?: restore_check(agent);
 	if (argc == 2 && !strcmp(verb, "rescue") &&
 	    sscanf(argv[0], "%u", &group) == 1 && sscanf(argv[1], "%u", &fd) == 1)
 		return snapshot_rescue(group, fd);

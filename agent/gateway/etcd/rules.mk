@@ -13,3 +13,5 @@ $(call both,agent/gateway/%): BASE_CFLAGS += $(CORE_INCLUDES)
 
 $(B)/paxos-etcd: $(call fast,$(ETCD_SOURCES) $(ETCD_COMMON))
 	$(call link,$(ETCD_LIBS))
+
+include agent/gateway/etcd/migrate/rules.mk

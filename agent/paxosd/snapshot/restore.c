@@ -143,18 +143,27 @@ int restore_show(const char *path, bool json)
 	return 0;
 }
 
-static int check_config(const struct config *config,
-			const struct backup *backup)
+static int check_first_member(const struct config *config)
 {
-	const struct snapshot_content *content = &backup->content;
-
 	if (config->durability == PAXOS_NL_DURABILITY_MEMORY)
 		say_error("with Durability = memory there is no log that could begin with a snapshot");
 	else if (config->n_members != 1 ||
 		 config->members[0].role != PAXOS_NL_ROLE_VOTER)
 		say_error("the configuration must have one [Member]: this host, as a voter. Other members join later: without the snapshot they would make another log");
-	else if (!memcmp(config->cluster, content->about.cluster,
-			 sizeof(config->cluster)))
+	else
+		return 0;
+	return -1;
+}
+
+static int check_config(const struct config *config,
+			const struct backup *backup)
+{
+	const struct snapshot_content *content = &backup->content;
+
+	if (check_first_member(config))
+		return -1;
+	if (!memcmp(config->cluster, content->about.cluster,
+		    sizeof(config->cluster)))
 		say_error("the snapshot comes from this very Cluster: give the new cluster another id, or its members could be mistaken for those of the old one");
 	else if (backup->level < 0 || backup->level > configuration_level())
 		say_error("the snapshot needs a feature level above %u, the highest that this build knows: install the build that took it",
@@ -230,22 +239,29 @@ static int make_log(struct agent *agent, int directory,
 
 /*
  * `paxosd init` is how a configuration gets written, and it also creates a log.
- * Remove that if it is this member's, and no agent has ever started from it.
+ * Is there such a log of this member, from which no agent has ever started?
  */
+static bool has_unused_log(struct agent *agent)
+{
+	struct wal *wal = &agent->wal;
+	bool unused;
+
+	init_log(agent, agent->state.directory);
+	/* If this fails, check_empty() names the file. */
+	unused = !state_joined(&agent->state) && !wal_open(wal) &&
+		 wal->end.sequence == 1 && wal->end.offset == WAL_BLOCK;
+	wal_close(wal);
+	return unused;
+}
+
 static void drop_unused_log(struct agent *agent)
 {
-	const int directory = agent->state.directory;
-	struct wal *wal = &agent->wal;
 	char name[WAL_NAME_SIZE];
 
-	init_log(agent, directory);
-	/* If this fails, check_empty() names the file. */
-	if (!state_joined(&agent->state) && !wal_open(wal) &&
-	    wal->end.sequence == 1 && wal->end.offset == WAL_BLOCK) {
-		unlinkat(directory, "durable", 0);
-		unlinkat(directory, wal_segment_name(name, 1), 0);
-	}
-	wal_close(wal);
+	if (!has_unused_log(agent))
+		return;
+	unlinkat(agent->state.directory, "durable", 0);
+	unlinkat(agent->state.directory, wal_segment_name(name, 1), 0);
 }
 
 static int check_empty(const char *path)
@@ -363,6 +379,22 @@ static void tell_restored(const struct config *config,
 	       "  3. let fresh hosts join: paxosd join there, paxosctl member add here\n",
 	       config->state_directory, config->self, config->group, cluster,
 	       slot, backup->level, next, config->group);
+}
+
+int restore_check(struct agent *agent)
+{
+	const char *path = agent->config.state_directory;
+	char error[WAL_ERROR_SIZE];
+
+	if (check_first_member(&agent->config))
+		return -1;
+	if (access(path, F_OK) && errno == ENOENT)
+		return 0;
+	if (state_open(&agent->state, path, error, sizeof(error))) {
+		say_error("%s", error);
+		return -1;
+	}
+	return has_unused_log(agent) ? 0 : check_empty(path);
 }
 
 int restore_member(struct agent *agent, const char *path, bool compact,

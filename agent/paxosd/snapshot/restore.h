@@ -10,6 +10,8 @@ struct agent;
 
 /* Verify @path and print what is in it. Returns 0, or -1 after saying why. */
 int restore_show(const char *path, bool json);
+/* Is agent->config's member ready for a restore? Returns 0, or -1 after saying why. */
+int restore_check(struct agent *agent);
 /*
  * Begin the log of agent->config's member, the first of a new cluster, with the
  * snapshot in @path. @compact: as for advance_copy().

@@ -2,7 +2,25 @@
 /* Batches and records as they are on the disk; their format is in wal.h. */
 
 #include <endian.h>
+#include <isa-l/crc.h>
+#include <stdio.h>
 #include "wal/wal.h"
+
+/* CRC32C without the inversion at the end; start with ~0 or a seed. */
+uint32_t wal_crc(uint32_t seed, const void *bytes, size_t length)
+{
+	return crc32_iscsi((unsigned char *)(uintptr_t)bytes, length, seed);
+}
+
+char *wal_cluster_name(char name[WAL_CLUSTER_NAME_SIZE],
+		       const uint8_t cluster[PAXOS_CLUSTER_SIZE])
+{
+	unsigned int i;
+
+	for (i = 0; i < PAXOS_CLUSTER_SIZE; i++)
+		sprintf(name + 2 * i, "%02x", cluster[i]);
+	return name;
+}
 
 const struct wal_batch *wal_batch_at(const uint8_t *at, size_t size,
 				     uint32_t seed, uint64_t sequence,

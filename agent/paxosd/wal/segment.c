@@ -180,16 +180,6 @@ void segment_unload(struct segment *segment)
 	segment->bytes = NULL;
 }
 
-char *wal_cluster_name(char name[WAL_CLUSTER_NAME_SIZE],
-		       const uint8_t cluster[PAXOS_CLUSTER_SIZE])
-{
-	unsigned int i;
-
-	for (i = 0; i < PAXOS_CLUSTER_SIZE; i++)
-		sprintf(name + 2 * i, "%02x", cluster[i]);
-	return name;
-}
-
 int segment_of_another(struct wal *wal, const struct wal_segment *header,
 		       uint64_t sequence)
 {

@@ -18,7 +18,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <isa-l/crc.h>
 #include <linux/fs.h>
 #include <linux/magic.h>
 #include <sodium.h>
@@ -45,12 +44,6 @@ int wal_wrong(struct wal *wal, const char *format, ...)
 	vsnprintf(wal->error, sizeof(wal->error), format, args);
 	va_end(args);
 	return -1;
-}
-
-/* CRC32C without the inversion at the end; start with ~0 or a seed. */
-uint32_t wal_crc(uint32_t seed, const void *bytes, size_t length)
-{
-	return crc32_iscsi((unsigned char *)(uintptr_t)bytes, length, seed);
 }
 
 uint32_t wal_salt_seed(__le64 salt)

@@ -1,0 +1,15 @@
+# SPDX-License-Identifier: GPL-2.0
+PROGRAMS += $(B)/paxos-etcd-migrate
+
+# With the gateway's messages, the agent's snapshot files and the kernel's store.
+MIGRATE_SOURCES := $(wildcard agent/gateway/etcd/migrate/*.c) $(KV_SOURCES) \
+	$(addprefix agent/gateway/,buffer message protobuf_read protobuf_write space etcd/api) \
+	$(addprefix agent/paxosd/,snapshot/file snapshot/flush wal/format \
+	recovery/configuration) kmod/core/config kmod/core/wire_config \
+	$(addprefix agent/common/,address config_lines daemon plain_text say scratch)
+
+$(call both,agent/gateway/etcd/migrate/%): MORE_CFLAGS = -Iagent/paxosd \
+	-Wno-unused-parameter -Wno-missing-field-initializers
+
+$(B)/paxos-etcd-migrate: $(call fast,$(MIGRATE_SOURCES))
+	$(call link,-lnghttp2 -lgnutls -lisal -lsodium -lsystemd -lpthread)
