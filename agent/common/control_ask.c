@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include "control.h"
 #include "control_dlm.h"
+#include "lease_times.h"
 #include "relay.h"
 #include "wrong.h"
 
@@ -322,6 +323,24 @@ void control_relay(uint32_t group, const struct relay_request *request,
 		send_relayed(fd, request, answer);
 	}
 	close(fd);
+}
+
+int control_ask_leases(uint32_t group, const struct control_leases *request,
+		       unsigned int n, __le64 answers[])
+{
+	const size_t size = offsetof(struct control_leases, questions[n]);
+	const ssize_t wanted = n * sizeof(answers[0]);
+	char error[128];
+	const int fd = connect_within(group, CONTROL_LEASES, LEASE_TIMES_MS, error,
+				      sizeof(error));
+	ssize_t got = -1;
+
+	if (fd < 0)
+		return -1;
+	if (send(fd, request, size, MSG_NOSIGNAL) > 0)
+		got = recv(fd, answers, wanted, 0);
+	close(fd);
+	return got == wanted ? 0 : -1;
 }
 
 static int take_lockspaces(int fd, struct control_dlm *dlm,

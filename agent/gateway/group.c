@@ -57,17 +57,36 @@ static uint64_t first_8(const struct nlattr *id)
 	return number;
 }
 
+/*
+ * The term is the whole ballot, because two leaders can share its round. A member
+ * never follows a ballot below its promise, and the promise survives a restart.
+ */
+static void take_term(struct group *group, const struct nlattr *const attrs[])
+{
+	const uint64_t promised = netlink_u64(attrs[PAXOS_A_PROMISED]);
+	uint64_t term = netlink_u64(attrs[PAXOS_A_BALLOT]);
+
+	if (!group->leader && promised > term)
+		term = promised;
+	if (term > group->term || group->cluster != first_8(attrs[PAXOS_A_CLUSTER]))
+		group->term = term;
+}
+
 static int take(void *context, const struct nlmsghdr *message,
 		const struct nlattr *const attrs[])
 {
 	const struct nlattr *member[PAXOS_A_MEMBER_MAX + 1], *attr;
 	struct group *group = context;
+	const uint8_t wait = netlink_u8(attrs[PAXOS_A_WAIT]);
 	uint8_t id;
 
-	group->cluster = first_8(attrs[PAXOS_A_CLUSTER]);
 	group->self = netlink_u8(attrs[PAXOS_A_SELF]);
-	group->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
-	group->round = netlink_u64(attrs[PAXOS_A_BALLOT]) >> 8;
+	group->leader = wait == PAXOS_NL_WAIT_QUORUM ? 0 :
+						       netlink_u8(attrs[PAXOS_A_LEADER]);
+	take_term(group, attrs);
+	group->cluster = first_8(attrs[PAXOS_A_CLUSTER]);
+	group->restoring = netlink_u8(attrs[PAXOS_A_STATE]) == PAXOS_NL_STATE_RESTORING;
+	group->healthy = wait == PAXOS_NL_WAIT_NONE;
 	group->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
 	group->too_old = !attrs[PAXOS_A_LEVEL];
 	memset(group->addresses, 0, sizeof(group->addresses));
@@ -93,7 +112,25 @@ int group_read(struct group *group, struct netlink *netlink, char *error,
 	netlink_begin(netlink, PAXOS_CMD_GROUP_GET, group->number);
 	if (!netlink_ask(netlink, take, group))
 		return 0;
+	group->leader = 0;
+	group->healthy = false;
 	snprintf(error, size, "group %" PRIu32 ": %s: is paxosd started?",
 		 group->number, netlink->error);
 	return -1;
+}
+
+int group_transfer(const struct group *group, uint8_t to, uint32_t ms)
+{
+	struct nlmsghdr *message;
+	struct netlink netlink;
+	int error = netlink_open(&netlink);
+
+	if (!error) {
+		message = netlink_begin(&netlink, PAXOS_CMD_TRANSFER, group->number);
+		mnl_attr_put_u8(message, PAXOS_A_LEADER, to);
+		mnl_attr_put_u32(message, PAXOS_A_TIMEOUT, ms);
+		error = netlink_ask(&netlink, NULL, NULL);
+	}
+	netlink_close(&netlink);
+	return error;
 }

@@ -12,11 +12,13 @@
  * @number: on this host
  * @cluster: the first 8 bytes of the cluster's id
  * @self: this member
- * @leader: 0: none is known
- * @round: of the leader's ballot, which etcd calls the term
+ * @leader: 0: none is known, or this member leads without a quorum
+ * @term: rises with every new leader, and never falls
  * @commit: last slot that is known to be chosen, with all before
  * @addresses: by the id of the member; AF_UNSPEC: there is none
  * @learners: those that do not vote
+ * @restoring: the agent has not read its log back yet, so @term is not known
+ * @healthy: the kernel knows of nothing that keeps this member from taking part
  * @too_old: the modules predate feature levels, and cannot read ranges of keys
  */
 struct group {
@@ -24,15 +26,19 @@ struct group {
 	uint64_t cluster;
 	uint8_t self;
 	uint8_t leader;
-	uint64_t round;
+	uint64_t term;
 	uint64_t commit;
 	union address addresses[PAXOS_NL_MEMBERS_MAX + 1];
 	bool learners[PAXOS_NL_MEMBERS_MAX + 1];
+	bool restoring;
+	bool healthy;
 	bool too_old;
 };
 
 /* Ask about group->number; 0: the only group here. 0, or -1 with a sentence. */
 int group_read(struct group *group, struct netlink *netlink, char *error,
 	       size_t size);
+/* Start handing the lead over. Returns 0, or the error of PAXOS_CMD_TRANSFER. */
+int group_transfer(const struct group *group, uint8_t to, uint32_t ms);
 
 #endif

@@ -1,21 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include "gateway.h"
+#include "group.h"
 #include "leader.h"
 #include "store.h"
 #include "wire.h"
 
 #define LOOK_US 3000000	/* etcd: three times its election timeout */
+#define LATE_MAX 5	/* barriers in a row that may time out in a healthy group */
 
 static struct {
 	struct store_call ask;
 	struct gateway *gateway;
 	sd_event_source *timer;
+	unsigned int late;
 } leader;
 
 static void take_barrier(struct store_call *ask, const struct paxos_result *answer)
 {
 	(void)ask;
+	/* The store may just be applying a long entry, but it must not stall for ever. */
+	if (store_timed_out(answer->error) &&
+	    store_group(leader.gateway->store)->healthy && leader.late++ < LATE_MAX)
+		return;
+	leader.late = 0;
 	/* If it is only busy, others would be, too. */
 	if (answer->error && answer->error != -EAGAIN && answer->error != -ENOMEM)
 		wire_no_leader(leader.gateway->wire);

@@ -8,7 +8,7 @@
 #include "lib/module_missing.h"
 #include "store.h"
 
-#define GROUP_US 1000000	/* how long the group's status is used */
+#define GROUP_US 10000	/* how long the group's status is used */
 
 /**
  * struct store - the client and its event sources
@@ -52,18 +52,21 @@ static void reconnect(struct store *store)
 	store->status = status;
 }
 
-const struct group *store_group(struct store *store)
+const struct group *store_group_now(struct store *store)
 {
-	const uint64_t now = now_us();
 	char error[256];
 
-	if (now - store->group_at <= GROUP_US)
-		return &store->group;
-	store->group_at = now;
+	store->group_at = now_us();
 	/* If it cannot be read, what was known last has to do. */
 	if (group_read(&store->group, &store->status, error, sizeof(error)))
 		reconnect(store);
 	return &store->group;
+}
+
+const struct group *store_group(struct store *store)
+{
+	return now_us() - store->group_at <= GROUP_US ? &store->group :
+							store_group_now(store);
 }
 
 static void answered(void *context, const struct paxos_result *answer)
@@ -172,6 +175,11 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 		return EXIT_FAILURE;
 	if (store->group.too_old) {
 		snprintf(error, size, MODULE_TOO_OLD);
+		return EXIT_FAILURE;
+	}
+	if (store->group.restoring) {
+		snprintf(error, size, "paxosd has not started group %u yet",
+			 store->group.number);
 		return EXIT_FAILURE;
 	}
 	result = listen_to(store, gateway->event);

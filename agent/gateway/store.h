@@ -53,7 +53,8 @@ static inline bool store_timed_out(int error)
 
 /* The latest revision that any answer has named. */
 uint64_t store_seen(const struct store *store);
-/* The group, as it was within the last second. */
+/* The group, as it was within the last 10 ms; and as it is now. */
 const struct group *store_group(struct store *store);
+const struct group *store_group_now(struct store *store);
 
 #endif

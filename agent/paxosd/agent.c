@@ -248,7 +248,7 @@ int agent_run(struct agent *agent)
 	const uint64_t one = 1;
 	bool disk = false, heart = false, serve = false, client = false;
 	bool metrics = false, snapshot = false, question = false;
-	bool capacity = false, relay = false;
+	bool capacity = false, relay = false, leases = false;
 	unsigned int i;
 
 	for (i = 0; i < agent->config.n_members; i++)
@@ -279,6 +279,8 @@ int agent_run(struct agent *agent)
 	if (heart &&
 	    !start_thread(agent, &agent->serve_thread, &serve, log_server_run))
 		start_thread(agent, &agent->relay_thread, &relay, relay_run);
+	if (relay)
+		start_thread(agent, &agent->leases_thread, &leases, leases_run);
 	if (heart && agent->config.metrics[0])
 		start_thread(agent, &agent->metrics_thread, &metrics,
 			     metrics_run);
@@ -296,6 +298,8 @@ int agent_run(struct agent *agent)
 		pthread_join(agent->metrics_thread, NULL);
 	if (capacity)
 		pthread_join(agent->capacity_thread, NULL);
+	if (leases)
+		pthread_join(agent->leases_thread, NULL);
 	if (relay)
 		pthread_join(agent->relay_thread, NULL);
 	if (question)

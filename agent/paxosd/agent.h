@@ -151,6 +151,7 @@ struct agent {
 	pthread_t serve_thread;
 	pthread_t question_thread;
 	pthread_t relay_thread;
+	pthread_t leases_thread;
 	pthread_t transfer_thread;
 	pthread_t snapshot_thread;
 	pthread_t capacity_thread;
@@ -242,6 +243,7 @@ void *log_server_run(void *agent);
 void *capacity_run(void *agent);
 void *kv_quorum_run(void *agent);
 void *relay_run(void *agent);
+void *leases_run(void *agent);
 void *log_client_run(void *agent);
 
 #endif

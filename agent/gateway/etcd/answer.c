@@ -13,7 +13,7 @@ struct api_response_header *answer_header(struct gateway *gateway,
 
 	header.cluster_id = group->cluster;
 	header.member_id = group->self;
-	header.raft_term = group->round;
+	header.raft_term = group->term;
 	header.revision = revision;
 	return &header;
 }

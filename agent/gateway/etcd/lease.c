@@ -5,6 +5,7 @@
 #include "lease.h"
 #include "range.h"
 #include "services.h"
+#include "gateway/lease_time.h"
 #include "gateway/space.h"
 
 /*
@@ -115,10 +116,12 @@ void lease_revoke(struct call *call, const void *message)
 /**
  * struct look - a LeaseTimeToLive
  * @about: the question to the store
+ * @time: the question to the leader
  * @range: all keys, if the lease has too many for one answer
  */
 struct look {
 	struct about about;
+	struct lease_time time;
 	struct range range;
 	struct api_range_request all;
 	struct api_lease_time_to_live_response response;
@@ -132,6 +135,26 @@ static void reply_look(struct look *look)
 	look->response.header = answer_header(gateway,
 					      store_seen(gateway->store));
 	call_reply(look->about.call, &look->response);
+}
+
+static void take_time(struct lease_time *time)
+{
+	struct look *look = (struct look *)((char *)time - offsetof(struct look, time));
+	struct api_lease_time_to_live_response *response = &look->response;
+
+	response->ttl = time->remaining / 1000;
+	if (time->ended)
+		*response = (struct api_lease_time_to_live_response){
+			.id = look->about.id, .ttl = -1,
+		};
+	reply_look(look);
+}
+
+static void ask_leader(struct look *look)
+{
+	look->time.lease = space_lease_named(look->about.id);
+	look->time.done = take_time;
+	lease_time_ask(call_gateway(look->about.call), &look->time);
 }
 
 /* Of @n pairs, the keys that belong to the lease. */
@@ -160,7 +183,7 @@ static void take_all(struct range *range, const struct paxos_result *answer)
 	if (answer->error)
 		answer_fail(look->about.call, answer);
 	else if (show_keys(look, range->kvs, range->n))
-		reply_look(look);
+		ask_leader(look);
 }
 
 static void look_at_all(struct look *look)
@@ -192,7 +215,8 @@ static void answer_look(struct store_call *ask, const struct paxos_result *answe
 		answer_fail(look->about.call, answer);
 		return;
 	}
-	response->ttl = answer->remaining / 1000;
+	look->time.remaining = answer->remaining;
+	look->time.renewed = answer->renewed;
 	response->granted_ttl = answer->ttl / 1000;
 	if (answer->more) {
 		look_at_all(look);
@@ -205,7 +229,7 @@ static void answer_look(struct store_call *ask, const struct paxos_result *answe
 		return;
 	}
 	if (show_keys(look, range.kvs, range.n))
-		reply_look(look);
+		ask_leader(look);
 }
 
 /* This host has heard of all leases that anybody knows: look at this one. */
@@ -288,6 +312,17 @@ static void answer_leases(struct store_call *ask,
 	call_reply(leases->call, &response);
 }
 
+static void list_leases(struct store_call *ask, const struct paxos_result *answer)
+{
+	struct call *call = ((struct leases *)ask)->call;
+
+	if (answer->error)
+		answer_fail(call, answer);
+	else
+		store_ask_op(call_gateway(call)->store, ask, PAXOS_OP_LEASES,
+			     answer_leases);
+}
+
 void lease_leases(struct call *call, const void *message)
 {
 	struct leases *leases = answer_take(call, sizeof(*leases));
@@ -296,6 +331,6 @@ void lease_leases(struct call *call, const void *message)
 	if (!leases)
 		return;
 	leases->call = call;
-	store_ask_op(call_gateway(call)->store, &leases->ask, PAXOS_OP_LEASES,
-		     answer_leases);
+	store_ask_op(call_gateway(call)->store, &leases->ask, PAXOS_OP_BARRIER,
+		     list_leases);
 }

@@ -45,7 +45,7 @@ static void answer_status(struct store_call *ask,
 	};
 	struct call *call = ((struct info *)ask)->call;
 	struct gateway *gateway = call_gateway(call);
-	const struct group *group = store_group(gateway->store);
+	const struct group *group = store_group_now(gateway->store);
 	struct bytes errors[2];
 	char alarm[48];
 	struct api_status_response response = {
@@ -55,7 +55,7 @@ static void answer_status(struct store_call *ask,
 		},
 		.errors.items = errors,
 		.leader = group->leader,
-		.raft_term = group->round,
+		.raft_term = group->term,
 		.is_learner = group->learners[group->self],
 	};
 

@@ -128,7 +128,7 @@ void probe_stop(struct probe *probe)
 }
 
 static struct {
-	uint64_t changes, round;
+	uint64_t changes, term;
 	uint8_t id;
 	bool counting;
 } leaders;
@@ -138,10 +138,10 @@ static void note_leader(struct gateway *gateway)
 	const struct group *group = store_group(gateway->store);
 
 	if (!group->leader ||
-	    (group->leader == leaders.id && group->round == leaders.round))
+	    (group->leader == leaders.id && group->term == leaders.term))
 		return;
 	leaders.id = group->leader;
-	leaders.round = group->round;
+	leaders.term = group->term;
 	leaders.changes++;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "answer.h"
 #include "candidate.h"
+#include "move_leader.h"
 #include "services.h"
 #include "snapshot.h"
 
@@ -97,6 +98,9 @@ const struct method methods[] = {
 	{ MAINTENANCE("Snapshot"), { "maintenance/snapshot" },
 	  &api_status_request, &api_snapshot_response, .many_responses = true,
 	  .take = snapshot_take, .gone = snapshot_gone, .room = snapshot_room },
+	{ MAINTENANCE("MoveLeader"), { "maintenance/transfer-leadership" },
+	  &api_move_leader_request, &api_compaction_response,
+	  .take = move_leader, .gone = move_leader_gone },
 
 	{ AUTH("Authenticate"), { "auth/authenticate" },
 	  &api_authenticate_request, &api_authenticate_response,

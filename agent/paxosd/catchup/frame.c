@@ -343,6 +343,28 @@ enum frame_fault frame_get_relayed(const struct frame *frame,
 	return FRAME_FINE;
 }
 
+enum frame_fault frame_get_leases(const struct frame *frame,
+				  struct lease_question questions[LEASE_TIMES_MAX],
+				  unsigned int *n)
+{
+	*n = frame->length / sizeof(questions[0]);
+	if (!*n || *n > LEASE_TIMES_MAX || frame->length % sizeof(questions[0]))
+		return FRAME_LENGTH;
+	memcpy(questions, frame->payload, frame->length);
+	return FRAME_FINE;
+}
+
+enum frame_fault frame_get_times(const struct frame *frame, __le64 answers[],
+				 unsigned int n)
+{
+	if (frame->type != FRAME_TIMES)
+		return FRAME_TYPE;
+	if (frame->length != n * sizeof(answers[0]))
+		return FRAME_LENGTH;
+	memcpy(answers, frame->payload, frame->length);
+	return FRAME_FINE;
+}
+
 void frame_batch_begin(struct frame_batch *batch, uint8_t *payload,
 		       uint64_t first)
 {

@@ -29,6 +29,9 @@
  * RELAY carries a command for the leader, and RELAYED the answer: common/relay.h.
  * An empty RELAY comes first, and asks whether the other agent is ready.
  *
+ * LEASES asks how long some leases have left, and TIMES is the answer:
+ * common/lease_times.h. It may be repeated. Older agents hang up.
+ *
  * The network is hostile. Each frame ends with a SipHash-2-4 tag over its
  * number in the connection, its header and its payload. The key for HELLOs is
  * derived from the group's; all other frames have one key for each direction,
@@ -43,6 +46,7 @@
 #include <stdint.h>
 #include <linux/paxos.h>
 #include <linux/types.h>
+#include "common/lease_times.h"
 #include "common/relay.h"
 #include "kernel/kv_lookup.h"
 #include "wal/wal.h"
@@ -72,6 +76,8 @@ enum frame_type {
 	FRAME_HELD,
 	FRAME_RELAY,
 	FRAME_RELAYED,
+	FRAME_LEASES,
+	FRAME_TIMES,
 	FRAME_TYPES,
 };
 
@@ -257,6 +263,13 @@ enum frame_fault frame_get_relay(const struct frame *frame,
 /* Changes @answer only if the frame is fine. */
 enum frame_fault frame_get_relayed(const struct frame *frame,
 				   struct relay_answer *answer);
+
+enum frame_fault frame_get_leases(const struct frame *frame,
+				  struct lease_question questions[LEASE_TIMES_MAX],
+				  unsigned int *n);
+/* Accepts exactly @n answers. */
+enum frame_fault frame_get_times(const struct frame *frame, __le64 answers[],
+				 unsigned int n);
 
 /* A payload of VALUES that is being filled. */
 struct frame_batch {

@@ -4,7 +4,7 @@
 
 /*
  * Shared by log_client.c, log_connection.c and snapshot/fetch.c, which run in
- * the transfer thread, and by kv_quorum.c and relay/forward.c, whose threads each
+ * the transfer thread, and by kv_quorum.c and relay/, whose threads each
  * have a struct log_client of their own.
  */
 

@@ -21,6 +21,7 @@
 #include "catchup/hold.h"
 #include "catchup/rate.h"
 #include "common/say.h"
+#include "kernel/kv_leases.h"
 #include "keys.h"
 #include "relay/execute.h"
 #include "route.h"
@@ -37,6 +38,8 @@
 #define READS_MAX	64	/* batches in a row for one frame */
 #define ASK_SIZE	(FRAME_SIZE_MIN + PAXOS_KV_KEY_MAX)
 _Static_assert(PAXOS_KV_KEY_MAX >= sizeof(struct frame_hello), "the longest");
+_Static_assert(PAXOS_KV_KEY_MAX >= LEASE_TIMES_MAX * sizeof(struct lease_question),
+	       "the longest");
 
 /**
  * struct guest - a connection from another member
@@ -49,6 +52,7 @@ _Static_assert(PAXOS_KV_KEY_MAX >= sizeof(struct frame_hello), "the longest");
  * @key: the one that it has, if this host has two
  * @wants: it has asked, and the answer is not complete
  * @asks_state: it asked for a snapshot, not for values
+ * @asks_leases: it asks about leases, and can connect again at any time
  * @state: the file of that snapshot, or -1
  * @state_slot, @state_at, @state_size: its slot, how much of it was sent, its
  *	size
@@ -68,6 +72,7 @@ struct guest {
 	uint8_t key[FRAME_KEY_SIZE];
 	bool wants;
 	bool asks_state;
+	bool asks_leases;
 	int state;
 	uint64_t state_slot;
 	uint64_t state_at;
@@ -157,9 +162,15 @@ static int new_guest(struct agent *agent, struct guest *guest, int fd)
 	return 0;
 }
 
+static bool goes_before(const struct guest *a, const struct guest *b)
+{
+	return a->asks_leases != b->asks_leases ? a->asks_leases :
+						  a->moved < b->moved;
+}
+
 /*
- * Find a free entry, or drop the connection that has been anonymous for
- * longest.
+ * Find a free entry, or drop a connection that only asks about leases, or the one
+ * that has been anonymous for longest.
  */
 static struct guest *place_for(struct server *server)
 {
@@ -171,7 +182,7 @@ static struct guest *place_for(struct server *server)
 		if (guest->fd < 0)
 			return guest;
 		if (!guest->id && !guest->command.socket &&
-		    (!oldest || guest->moved < oldest->moved))
+		    (!oldest || goes_before(guest, oldest)))
 			oldest = guest;
 	}
 	if (oldest)
@@ -367,6 +378,26 @@ static enum frame_fault take_key(struct server *server, struct guest *guest,
 	return FRAME_FINE;
 }
 
+static enum frame_fault take_leases(struct server *server, struct guest *guest,
+				    const struct frame *frame)
+{
+	struct lease_question questions[LEASE_TIMES_MAX];
+	__le64 answers[LEASE_TIMES_MAX];
+	enum frame_fault fault;
+	unsigned int n;
+
+	if (guest->wants || guest->out_size)
+		return FRAME_TYPE;
+	fault = frame_get_leases(frame, questions, &n);
+	if (fault)
+		return fault;
+	guest->asks_leases = true;
+	kv_leases_answer(server->party.group, questions, n, answers);
+	memcpy(frame_payload(guest->out), answers, n * sizeof(answers[0]));
+	send_frame(guest, FRAME_TIMES, n * sizeof(answers[0]));
+	return FRAME_FINE;
+}
+
 static void send_relayed(struct guest *guest, const struct relay_answer *answer)
 {
 	netlink_close(&guest->command);
@@ -461,6 +492,8 @@ static enum frame_fault take_frame(struct server *server, struct guest *guest)
 		return take_hello(server, guest, &frame);
 	if (frame.type == FRAME_RELAY)
 		return take_relay(server, guest, &frame);
+	if (frame.type == FRAME_LEASES)
+		return take_leases(server, guest, &frame);
 	if (server->agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		return FRAME_TYPE;
 	return frame.type == FRAME_KEY ? take_key(server, guest, &frame) :

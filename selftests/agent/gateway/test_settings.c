@@ -50,6 +50,7 @@ static void test_defaults(void **state)
 	assert_string_equal(settings.advertise,
 			    "unix:///run/paxos-etcd/etcd.sock");
 	assert_string_equal(settings.metrics, "");
+	assert_int_equal(settings.snapshot, SETTING_YES);
 	settings_free(&settings);
 }
 
@@ -68,6 +69,7 @@ static void test_all(void **state)
 	assert_string_equal(settings.prefix, "a/b/");
 	assert_string_equal(settings.advertise, "http://[::1]:2379");
 	assert_string_equal(settings.metrics, "/x/#1.prom");
+	assert_int_not_equal(settings.snapshot, SETTING_YES);
 	settings_free(&settings);
 }
 
@@ -105,6 +107,7 @@ static void test_wrong(void **state)
 		{ "Prefix = lock/mine/", "another one" },
 		{ "Advertise = db1:2379", "a URL" },
 		{ "Metrics = /x", ".prom" },
+		{ "AllowSnapshot = root", "yes or no" },
 		{ "Prefix = a/\nPrefix = b/", "the first is on line 1" },
 		{ "Port = 1", "there are Group, Listen" },
 		{ "[etcd]", "no sections" },

@@ -117,7 +117,7 @@ static void a_busy_gateway_still_looks_at_the_group(void **state)
 
 	for (i = 0; i < 50; i++) {
 		store_group(gateway.store);
-		run(100);
+		run(1);
 	}
 	assert_in_range(group_reads - reads, 4, 6);
 }

@@ -115,8 +115,11 @@ static void check_payload(const struct frame *frame)
 		.group = 1, .self = 2, .members = ~0ULL,
 	};
 	uint8_t nonce[FRAME_NONCE_SIZE], from;
+	struct lease_question questions[LEASE_TIMES_MAX];
+	__le64 times[2];
 	struct relay_request request;
 	struct relay_answer answer;
+	unsigned int n;
 	uint64_t slot;
 
 	if (frame_get_hello(frame, &party, NULL, &from, nonce) == FRAME_FINE &&
@@ -132,6 +135,12 @@ static void check_payload(const struct frame *frame)
 	if (frame_get_relayed(frame, &answer) == FRAME_FINE &&
 	    !memchr(answer.text, 0, sizeof(answer.text)))
 		broken("a text without an end");
+	if (frame_get_leases(frame, questions, &n) == FRAME_FINE &&
+	    (!n || n * sizeof(questions[0]) != frame->length))
+		broken("a part of a question");
+	if (frame_get_times(frame, times, 2) == FRAME_FINE &&
+	    frame->length != sizeof(times))
+		broken("answers to other questions");
 	check_values(frame);
 	check_part(frame);
 	check_held(frame);

@@ -76,5 +76,85 @@ a_snapshot_of_etcd_itself_is_recognized() {
 	refused 'bbolt.*paxos-etcd-migrate' show - < <(cat "$work/bbolt")
 }
 
+# field NAME: a number in the JSON on standard input.
+field() { grep -oP "\"$1\":\"?\K-?[0-9]+"; }
+status() { at=$1 ctl endpoint status -w json | field "$2"; }
+follows() { [ "$(status "$1" leader)" -eq "$2" ]; }
+
+# While host 3 is cut off, only the guest can reach it.
+status_of_host_3() {
+	guest 'nsenter --net=/run/netns/paxos-3 bash -c "exec 3<>/dev/tcp/127.0.0.1/20010
+		printf \"POST /v3/maintenance/status HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}\" >&3
+		cat <&3; echo"'
+}
+has_no_leader() { status_of_host_3 | grep 'etcdserver: no leader'; }
+
+# Members 2 and 3 take over within the round of member 1's ballot.
+the_term_rises_with_every_move_of_the_leader() {
+	local to before after
+	guest 'paxosctl campaign --wait -g 1'
+	for to in 2 3 2; do
+		before=$(at=$one ctl put moved $to -w json | field raft_term)
+		ctl move-leader $to | grep "to $to\$"
+		follows "localhost:$((19995 + 5 * to))" $to
+		until_true follows $one $to
+		after=$(at=$one ctl get moved -w json | field raft_term)
+		[ "$after" -gt "$before" ]
+		[ "$after" -eq "$(status $one raftTerm)" ]
+	done
+	ctl move-leader 2
+	refused 'bad leader transferee' ctl move-leader 9
+	curl -s -d '{"targetID":"3"}' "http://$one/v3/maintenance/transfer-leadership" |
+		grep 'etcdserver: not leader'
+}
+
+ttl() { at=$1 ctl lease timetolive "$2" -w json | field ttl; }
+has_aged() { [ "$(ttl $two "$1")" -le 597 ]; }
+# no_more_than_the_leader LEASE
+no_more_than_the_leader() {
+	local leader follower
+	leader=$(ttl $two "$1")
+	follower=$(ttl $three "$1")
+	[ "$follower" -le "$leader" ]
+	[ "$follower" -ge "$(ttl $two "$1")" ]
+}
+connections_of_host_3() {
+	guest 'nsenter --net=/run/netns/paxos-3 cat /proc/net/snmp' |
+		awk '/^Tcp: [0-9]/ { print $6 }'
+}
+
+a_follower_that_was_cut_off_tells_the_leaders_ttl() {
+	local lease before
+	guest 'nsenter --net=/run/netns/paxos-2 paxosctl campaign --wait -g 1'
+	lease=$(at=$two ctl lease grant 600 | cut -d' ' -f2)
+	echo "$lease" >"$work/lease"
+	guest 'scripts/cluster cut 3 1; scripts/cluster cut 3 2'
+	until_true has_no_leader
+	until_true has_aged "$lease"
+	guest 'scripts/cluster heal'
+	until_true follows $three 2
+	no_more_than_the_leader "$lease"
+	before=$(connections_of_host_3)
+	[ "$(curl -s -d "{\"ID\":\"$((16#$lease))\"}" "http://$three/v3/lease/timetolive?[1-30]" |
+		grep -o '"grantedTTL":"600"' | wc -l)" -eq 30 ]
+	[ "$(connections_of_host_3)" -lt $((before + 10)) ]
+}
+
+term_and_ttl_survive_a_restart() {
+	local term
+	term=$(status $three raftTerm)
+	guest 'scripts/cluster kill 3; xargs kill -9 </run/paxos-cluster/etcd-3.pid'
+	guest 'scripts/cluster cut 3 1; scripts/cluster cut 3 2; scripts/cluster start 3'
+	serve 3 leader
+	has_no_leader
+	[ "$(status_of_host_3 | field raftTerm)" -eq "$term" ]
+	guest 'scripts/cluster heal'
+	until_true follows $three 2
+	no_more_than_the_leader "$(<"$work/lease")"
+	guest 'paxosctl campaign --wait -g 1'
+}
+
 check a_snapshot_restores_into_a_new_cluster the_checksum_of_a_snapshot_is_verified \
+	the_term_rises_with_every_move_of_the_leader \
+	a_follower_that_was_cut_off_tells_the_leaders_ttl term_and_ttl_survive_a_restart \
 	a_snapshot_of_etcd_itself_is_recognized

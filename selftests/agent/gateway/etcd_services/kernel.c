@@ -693,3 +693,8 @@ const struct group *store_group(struct store *store)
 	(void)store;
 	return &group;
 }
+
+const struct group *store_group_now(struct store *store)
+{
+	return store_group(store);
+}

@@ -8,7 +8,8 @@ ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate clus
 	$(addprefix agent/gateway/etcd/,health probe) \
 	$(addprefix agent/gateway/,hub leader message pull space) $(ETCD_SPANS)
 ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/backup agent/gateway/worker \
-	agent/common/control_ask agent/common/control_snapshot
+	agent/common/control_ask agent/common/control_snapshot \
+	agent/gateway/etcd/move_leader agent/gateway/group agent/gateway/lease_time
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \
 	$(CORE_INCLUDES)
@@ -19,6 +20,13 @@ $(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% $(ETCD_SERVICES) agent/common/addre
 
 # It counts how often keys are compared.
 $(B)/selftests/agent/gateway/etcd_services/test_watch: ETCD_WRAPS = kv_order_bytes space_has
+
+# It stands in for the agent, the group's status and the timers.
+$(call safe,selftests/agent/gateway/etcd_services/test_agent): BASE_CFLAGS += -Wno-unused-parameter
+$(B)/selftests/agent/gateway/etcd_services/test_agent: ETCD_WRAPS = store_group store_group_now \
+	netlink_open netlink_begin netlink_ask control_take_snapshot control_open_snapshot \
+	control_ask_leases sd_event_add_time_relative sd_event_source_set_time_relative \
+	sd_event_source_set_time
 
 # This one sends bytes, as clients do.
 $(B)/selftests/agent/gateway/etcd_services/test_any: $(call safe,selftests/agent/gateway/draw \
