@@ -6,6 +6,7 @@
 #include <string.h>
 #include "dialect.h"
 #include "http2.h"
+#include "pool.h"
 #include "protobuf.h"
 
 #define MESSAGE_MEMORY (REQUEST_MEMORY + WIRE_REQUEST + 4096)
@@ -16,7 +17,7 @@
 
 struct stream *grpc_open(struct http2 *http2, int32_t id)
 {
-	struct stream *stream = calloc(1, sizeof(*stream));
+	struct stream *stream = pool_calloc(1, sizeof(*stream));
 
 	if (!stream)
 		return NULL;
@@ -91,13 +92,14 @@ static char *encode(const char *text)
 static int submit_end(struct stream *stream)
 {
 	nghttp2_session *session = stream->http2->session;
-	char status[3];
+	const uint8_t status[] = { '0' + stream->status / 10, '0' + stream->status % 10 };
+	const bool short_status = stream->status < 10;
 	const nghttp2_nv headers[] = {
 		HEADER(":status", "200"),
 		HEADER("content-type", "application/grpc"),
 		HEADER("grpc-accept-encoding", "identity"),
-		{ (uint8_t *)"grpc-status", (uint8_t *)status, 11,
-		  snprintf(status, sizeof(status), "%d", stream->status % 100),
+		{ (uint8_t *)"grpc-status", (uint8_t *)status + short_status, 11,
+		  sizeof(status) - short_status,
 		  NGHTTP2_NV_FLAG_NO_COPY_NAME },
 		{ (uint8_t *)"grpc-message", (uint8_t *)stream->text, 12,
 		  stream->text ? strlen(stream->text) : 0,
@@ -151,7 +153,7 @@ void grpc_move(struct stream *stream, struct buffer *out, size_t length)
 		stream->first = chunk->next;
 		if (!stream->first)
 			stream->last = &stream->first;
-		free(chunk);
+		pool_free(chunk);
 	}
 	if (stream->full && stream->waiting < WIRE_STREAM_FULL / 2)
 		connection_roomy(stream->http2->connection);
@@ -162,7 +164,6 @@ static void begin_answer(struct stream *stream)
 	static const nghttp2_nv headers[] = {
 		HEADER(":status", "200"),
 		HEADER("content-type", "application/grpc"),
-		HEADER("grpc-accept-encoding", "identity"),
 	};
 	const nghttp2_data_provider provider = {
 		.source.ptr = stream,
@@ -173,7 +174,7 @@ static void begin_answer(struct stream *stream)
 		nghttp2_session_resume_data(stream->http2->session, stream->id);
 	else
 		nghttp2_submit_response(stream->http2->session, stream->id,
-					headers, 3, &provider);
+					headers, 2, &provider);
 	stream->begun = true;
 }
 
@@ -210,7 +211,7 @@ static struct chunk *make_chunk(struct stream *stream, size_t head, struct bytes
 
 	if (!connection_fits(connection, bytes.length))
 		return NULL;
-	chunk = malloc(sizeof(*chunk) + head + bytes.length);
+	chunk = pool_malloc(sizeof(*chunk) + head + bytes.length);
 	if (!chunk)
 		return NULL;
 	chunk->next = NULL;
@@ -302,7 +303,7 @@ static void discard(void *context)
 	while (stream->first) {
 		chunk = stream->first;
 		stream->first = chunk->next;
-		free(chunk);
+		pool_free(chunk);
 	}
 	stream->last = &stream->first;
 	connection_keep(stream->http2->connection, -stream->waiting);
@@ -512,7 +513,7 @@ void grpc_end(struct stream *stream)
 		stream->next->link = stream->link;
 	free(stream->path);
 	free(stream->text);
-	free(stream);
+	pool_free(stream);
 }
 
 void grpc_room(struct stream *stream)

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "dialect.h"
 #include "http2.h"
+#include "pool.h"
 
 #define STREAM_WINDOW	  (1 << 20)
 #define CONNECTION_WINDOW (8 << 20)
@@ -137,8 +138,35 @@ static int send_data(nghttp2_session *session, nghttp2_frame *frame,
 	return out->failed ? NGHTTP2_ERR_CALLBACK_FAILURE : 0;
 }
 
+static void *session_malloc(size_t size, void *context)
+{
+	(void)context;
+	return pool_malloc(size);
+}
+
+static void session_free(void *memory, void *context)
+{
+	(void)context;
+	pool_free(memory);
+}
+
+static void *session_calloc(size_t n, size_t size, void *context)
+{
+	(void)context;
+	return pool_calloc(n, size);
+}
+
+static void *session_realloc(void *memory, size_t size, void *context)
+{
+	(void)context;
+	return pool_realloc(memory, size);
+}
+
 static nghttp2_session *open_session(struct http2 *http2)
 {
+	nghttp2_mem memory = {
+		NULL, session_malloc, session_free, session_calloc, session_realloc,
+	};
 	nghttp2_session_callbacks *callbacks;
 	nghttp2_session *session = NULL;
 	nghttp2_option *option;
@@ -165,7 +193,7 @@ static nghttp2_session *open_session(struct http2 *http2)
 		nghttp2_option_set_no_http_messaging(option, 1);
 		nghttp2_option_set_stream_reset_rate_limit(option, RESETS,
 							   RESETS_PER_SECOND);
-		nghttp2_session_server_new2(&session, callbacks, http2, option);
+		nghttp2_session_server_new3(&session, callbacks, http2, option, &memory);
 		nghttp2_option_del(option);
 	}
 	nghttp2_session_callbacks_del(callbacks);

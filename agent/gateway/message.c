@@ -2,9 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include "message.h"
+#include "pool.h"
 
 #define ALIGN	 _Alignof(max_align_t)
-#define FIRST	 960	/* most calls need no more, and malloc() has such at hand */
+#define FIRST	 960	/* most calls need no more, and the pool has such at hand */
 #define BLOCK	 16384
 #define BLOCK_MAX (1 << 20)
 
@@ -27,27 +28,6 @@ size_t item_size(const struct field *field)
 	}
 }
 
-bool field_empty(const struct field *field, const void *at)
-{
-	if (field->repeated)
-		return !((const struct list *)at)->n;
-	switch (field->kind) {
-	case KIND_BOOL:
-		return !*(const bool *)at;
-	case KIND_INT32:
-	case KIND_UINT32:
-	case KIND_ENUM:
-		return !*(const uint32_t *)at;
-	case KIND_BYTES:
-	case KIND_STRING:
-		return !((const struct bytes *)at)->length;
-	case KIND_MESSAGE:
-		return !*(const void *const *)at;
-	default:
-		return !*(const uint64_t *)at;
-	}
-}
-
 void message_choose(const struct message *message, void *to,
 		    const struct field *field)
 {
@@ -57,12 +37,6 @@ void message_choose(const struct message *message, void *to,
 	for (i = 0; message->choice && i < message->n_fields; i++, other++)
 		if (other != field)
 			*(void **)((uint8_t *)to + other->offset) = NULL;
-}
-
-bool bytes_are(struct bytes bytes, const char *text)
-{
-	return bytes.length == strlen(text) &&
-	       !memcmp(bytes.at, text, bytes.length);
 }
 
 /*
@@ -104,7 +78,7 @@ struct arena {
 
 struct arena *arena_new(size_t most)
 {
-	struct arena *arena = all < ALL_MOST ? malloc(sizeof(*arena)) : NULL;
+	struct arena *arena = all < ALL_MOST ? pool_malloc(sizeof(*arena)) : NULL;
 
 	if (!arena)
 		return NULL;
@@ -130,7 +104,7 @@ void arena_free(struct arena *arena)
 		free(block);
 	}
 	all -= sizeof(*arena);
-	free(arena);
+	pool_free(arena);
 }
 
 static struct block *add_block(struct arena *arena, size_t size)

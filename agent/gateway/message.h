@@ -11,6 +11,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 /* Without a 0 at the end. */
 struct bytes {
@@ -70,12 +71,37 @@ struct message {
 
 /* Of one in the list of a repeated field. */
 size_t item_size(const struct field *field);
-/* Is the member at @at 0, which is the same as absent? */
-bool field_empty(const struct field *field, const void *at);
 /* @field has come: if @message is a choice, forget the others in @to. */
 void message_choose(const struct message *message, void *to,
 		    const struct field *field);
-bool bytes_are(struct bytes bytes, const char *text);
+
+/* Is the member at @at 0, which is the same as absent? */
+static inline bool field_empty(const struct field *field, const void *at)
+{
+	if (field->repeated)
+		return !((const struct list *)at)->n;
+	switch (field->kind) {
+	case KIND_BOOL:
+		return !*(const bool *)at;
+	case KIND_INT32:
+	case KIND_UINT32:
+	case KIND_ENUM:
+		return !*(const uint32_t *)at;
+	case KIND_BYTES:
+	case KIND_STRING:
+		return !((const struct bytes *)at)->length;
+	case KIND_MESSAGE:
+		return !*(const void *const *)at;
+	default:
+		return !*(const uint64_t *)at;
+	}
+}
+
+static inline bool bytes_are(struct bytes bytes, const char *text)
+{
+	return bytes.length == strlen(text) &&
+	       !memcmp(bytes.at, text, bytes.length);
+}
 
 /*
  * An arena: memory that is given back all at once.

@@ -6,6 +6,7 @@
 #define LEAST 4096
 #define KEPT  (1 << 20)
 
+__attribute__((cold, noinline))
 static uint8_t *grow(struct tail *tail, size_t length)
 {
 	size_t size = tail->size ?: LEAST;
@@ -36,7 +37,7 @@ static uint8_t *before(struct tail *tail, size_t length)
 	return tail->bytes + tail->size - tail->length;
 }
 
-static void put_number(struct tail *tail, uint64_t number)
+static void put_long_number(struct tail *tail, uint64_t number)
 {
 	const unsigned int bits = 64 - __builtin_clzll(number | 1);
 	uint8_t *at = before(tail, (bits + 6) / 7);
@@ -48,7 +49,16 @@ static void put_number(struct tail *tail, uint64_t number)
 	*at = number;
 }
 
-static void put_bytes(struct tail *tail, const struct bytes *bytes)
+/* Tags, and most lengths, have one byte. */
+static inline void put_number(struct tail *tail, uint64_t number)
+{
+	if (number > 0x7f || tail->length == tail->size)
+		put_long_number(tail, number);
+	else
+		tail->bytes[tail->size - ++tail->length] = number;
+}
+
+static inline void put_bytes(struct tail *tail, const struct bytes *bytes)
 {
 	uint8_t *at = bytes->length ? before(tail, bytes->length) : NULL;
 
@@ -73,8 +83,9 @@ static uint64_t number_at(enum field_kind kind, const void *at)
 }
 
 /* The value, or the message itself, without its tag. */
-static void put_value(struct tail *tail, const struct field *field,
-		      const void *at)
+__attribute__((always_inline))
+static inline void put_value(struct tail *tail, const struct field *field,
+			     const void *at)
 {
 	const size_t length = tail->length;
 
