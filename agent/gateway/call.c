@@ -12,6 +12,7 @@
 /**
  * struct call - see call.h; lives in its own @arena
  * @stream: of @carrier; NULL: nobody listens any more
+ * @ticket: belongs to the gate
  * @taken: the service knows it
  * @resume, @waiter: of call_wait()
  * @deadline: in us; 0: none
@@ -24,6 +25,8 @@ struct call {
 	void *context;
 	const struct carrier *carrier;
 	void *stream;
+	struct credentials credentials;
+	void *ticket;
 	bool taken;
 	void (*resume)(void *context);
 	void *waiter;
@@ -68,6 +71,8 @@ static void untime(struct call *call)
 
 static void call_free(struct call *call)
 {
+	if (call->ticket)
+		call->wire->gate->forget(call);
 	untime(call);
 	call->wire->calls--;
 	arena_free(call->arena);
@@ -174,7 +179,34 @@ struct call *call_new(struct wire *wire, const struct method *method,
 	return call;
 }
 
+static bool keep(struct call *call, struct bytes *copy, const char *text)
+{
+	char *at;
+
+	if (!text)
+		return true;
+	at = arena_take(call->arena, strlen(text) + 1);
+	if (at)
+		*copy = (struct bytes){ (const uint8_t *)at, stpcpy(at, text) - at };
+	return at;
+}
+
+void call_identify(struct call *call, const char *token, const char *name)
+{
+	if (!keep(call, &call->credentials.token, token) ||
+	    !keep(call, &call->credentials.name, name))
+		call_fail(call, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
+}
+
 void call_take(struct call *call, const void *request)
+{
+	if (call->wire->gate && !call->method->page)
+		call->wire->gate->take(call, request);
+	else
+		call_pass(call, request);
+}
+
+void call_pass(struct call *call, const void *request)
 {
 	call->taken = true;
 	call->method->take(call, request);
@@ -183,6 +215,8 @@ void call_take(struct call *call, const void *request)
 void call_closed(struct call *call)
 {
 	if (!call->method->many_requests)
+		return;
+	if (call->ticket && call->wire->gate->defers_close(call))
 		return;
 	if (call->taken && call->method->closed)
 		call->method->closed(call);
@@ -310,4 +344,19 @@ void **call_context(struct call *call)
 struct gateway *call_gateway(const struct call *call)
 {
 	return call->wire->gateway;
+}
+
+const struct method *call_method_of(const struct call *call)
+{
+	return call->method;
+}
+
+const struct credentials *call_credentials(const struct call *call)
+{
+	return &call->credentials;
+}
+
+void **call_ticket(struct call *call)
+{
+	return &call->ticket;
 }

@@ -109,5 +109,6 @@ struct arena *call_arena(struct call *call);
 /* For the service; NULL at first. */
 void **call_context(struct call *call);
 struct gateway *call_gateway(const struct call *call);
+const struct method *call_method_of(const struct call *call);
 
 #endif

@@ -33,9 +33,11 @@ struct call *call_new(struct wire *wire, const struct method *method,
 /*
  * Each of these may end the call: @stream knows.
  *
+ * call_identify(): before the first request; see struct credentials. Either may be NULL.
  * call_closed(): the client sends no more. call_gone(): it does not listen any more,
  * and @stream must not be used again.
  */
+void call_identify(struct call *call, const char *token, const char *name);
 void call_take(struct call *call, const void *request);
 void call_closed(struct call *call);
 void call_gone(struct call *call);
@@ -43,5 +45,30 @@ void call_gone(struct call *call);
 __attribute__((format(printf, 3, 4)))
 void call_abort(struct call *call, enum grpc_status status, const char *format, ...);
 void call_room(struct call *call);
+
+/* The @token that the client sent, and the @name in its certificate; either may be empty. */
+struct credentials {
+	struct bytes token;
+	struct bytes name;
+};
+
+/**
+ * struct gate - a dialect's access control, between the carriers and the methods
+ * @take: gets every request, except for pages. It calls call_pass(), now or later, or
+ *        ends the call
+ * @defers_close: the client sends no more. True: the gate repeats call_closed() later
+ * @forget: the call has ended
+ *
+ * The last two are only called once the gate has set call_ticket().
+ */
+struct gate {
+	void (*take)(struct call *call, const void *request);
+	bool (*defers_close)(struct call *call);
+	void (*forget)(struct call *call);
+};
+
+void call_pass(struct call *call, const void *request);
+const struct credentials *call_credentials(const struct call *call);
+void **call_ticket(struct call *call);
 
 #endif

@@ -70,6 +70,11 @@ void grpc_header(struct stream *stream, struct bytes name, struct bytes value)
 		stream->timeout = timeout_of(value);
 	} else if (bytes_are(name, "hasleader")) {
 		stream->has_leader = bytes_are(value, "true");
+	} else if (bytes_are(name, "token") ||
+		   (bytes_are(name, "authorization") && !stream->token)) {
+		free(stream->token);
+		stream->token = strndup((const char *)value.at,
+					value.length < WIRE_TOKEN ? value.length : WIRE_TOKEN);
 	}
 }
 
@@ -394,6 +399,8 @@ void grpc_begin(struct stream *stream)
 		       "malformed method name: \"%s\"", path);
 	if (!stream->call)
 		finish(stream, GRPC_RESOURCE_EXHAUSTED, "out of memory");
+	else
+		call_identify(stream->call, stream->token, stream->http2->connection->peer);
 	/* Others wait for the store, which says so itself. */
 	stream->needs_leader = stream->has_leader && stream->call &&
 			       stream->method->many_responses;
@@ -512,6 +519,7 @@ void grpc_end(struct stream *stream)
 	if (stream->next)
 		stream->next->link = stream->link;
 	free(stream->path);
+	free(stream->token);
 	free(stream->text);
 	pool_free(stream);
 }

@@ -154,7 +154,7 @@ static int on_name(http_parser *parser, const char *at, size_t length)
 
 	http1->field = is_word(at, length, "Expect") ? FIELD_EXPECT :
 		       is_word(at, length, "Transfer-Encoding") ? FIELD_CODING :
-								  FIELD_OTHER;
+		       is_word(at, length, "Authorization") ? FIELD_TOKEN : FIELD_OTHER;
 	http1->page |= is_word(at, length, "Origin");
 	/* A blank there is what smugglers use. */
 	return !!memchr(at, ' ', length);
@@ -168,6 +168,8 @@ static int on_value(http_parser *parser, const char *at, size_t length)
 		length--;
 	if (http1->field == FIELD_EXPECT)
 		http1->waits = is_word(at, length, "100-continue");
+	if (http1->field == FIELD_TOKEN && !http1->token)
+		http1->token = strndup(at, length < WIRE_TOKEN ? length : WIRE_TOKEN);
 	return http1->field == FIELD_CODING && !is_word(at, length, "chunked");
 }
 
@@ -278,6 +280,8 @@ static bool take_head(struct http1 *http1)
 	http_parser_init(parser, HTTP_REQUEST);
 	parser->data = http1;
 	buffer_empty(&http1->target);
+	free(http1->token);
+	http1->token = NULL;
 	http1->complete = false;
 	http1->waits = false;
 	http1->page = false;
@@ -375,6 +379,7 @@ static void end(void *session)
 		call_gone(call);
 	buffer_free(&http1->in);
 	buffer_free(&http1->target);
+	free(http1->token);
 	buffer_free(&http1->body);
 	free(http1);
 }

@@ -14,6 +14,7 @@
  * @in: what came, and is not used yet
  * @parser: of the request; has its method and version
  * @target: its path and query
+ * @token: its Authorization header, or NULL
  * @body: as much as has come
  * @chunk: the size of the chunk that comes next with its line break, or 0
  * @field: of the head, whose value comes next
@@ -33,9 +34,10 @@ struct http1 {
 	struct buffer in;
 	http_parser parser;
 	struct buffer target;
+	char *token;
 	struct buffer body;
 	size_t chunk;
-	enum { FIELD_OTHER, FIELD_EXPECT, FIELD_CODING } field;
+	enum { FIELD_OTHER, FIELD_EXPECT, FIELD_CODING, FIELD_TOKEN } field;
 	bool has_head;
 	bool complete;
 	bool waits;

@@ -32,6 +32,7 @@ struct chunk {
  * struct stream - one call of gRPC
  * @call: NULL: it has not begun, or has been answered
  * @method: NULL: unknown; @path then names it
+ * @token: from the metadata, or NULL
  * @timeout: in ms
  * @has_leader: the client wants it to end when this host has lost the group
  * @needs_leader: and it may last that long
@@ -49,6 +50,7 @@ struct stream {
 	struct call *call;
 	const struct method *method;
 	char *path;
+	char *token;
 	uint64_t timeout;
 	bool post;
 	bool grpc;

@@ -26,6 +26,7 @@
 #define WIRE_SURPLUS	 64		/* more, which are told so */
 #define WIRE_STREAMS	 16384		/* of one connection */
 #define WIRE_REQUEST	 (2 << 20)	/* bytes; etcd: 1.5 MiB and what is around them */
+#define WIRE_TOKEN	 2048		/* bytes; the rest is cut off */
 #define WIRE_BODY	 (3 << 20)	/* of HTTP/1, where bytes are in base64 */
 #define WIRE_STREAM_FULL (1 << 20)	/* answers that wait for one call's client */
 #define WIRE_FULL	 (256 << 20)	/* and those for all clients */
@@ -36,6 +37,7 @@
 struct gateway;
 struct connection;
 struct call;
+struct gate;
 struct tls_files;
 
 /* What a listening socket serves. */
@@ -61,6 +63,7 @@ struct wire_counters {
 
 /**
  * struct wire - all clients
+ * @gate: admits requests; NULL: all
  * @epoll: their sockets; itself a source of the gateway's loop
  * @later: runs what must not be done just before the loop waits
  * @clock: runs while there are @timed calls
@@ -78,6 +81,7 @@ struct wire_counters {
  */
 struct wire {
 	struct gateway *gateway;
+	const struct gate *gate;
 	int epoll;
 	sd_event_source *source;
 	sd_event_source *later;

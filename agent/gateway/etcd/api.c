@@ -359,18 +359,6 @@ static const struct field status_response_fields[] = {
 };
 MESSAGE(api_status_response, status_response_fields);
 
-static const struct field authenticate_request_fields[] = {
-	ONE(api_authenticate_request, name, "name", 1, STRING),
-	ONE(api_authenticate_request, password, "password", 2, STRING),
-};
-MESSAGE(api_authenticate_request, authenticate_request_fields);
-
-static const struct field authenticate_response_fields[] = {
-	PART(api_authenticate_response, header, "header", 1, api_response_header),
-	ONE(api_authenticate_response, token, "token", 2, STRING),
-};
-MESSAGE(api_authenticate_response, authenticate_response_fields);
-
 static const struct field lock_request_fields[] = {
 	ONE(api_lock_request, name, "name", 1, BYTES),
 	ONE(api_lock_request, lease, "lease", 2, INT64),

@@ -362,17 +362,6 @@ struct api_status_response {
 	bool is_learner;
 };
 
-struct api_authenticate_request {
-	struct bytes name;
-	struct bytes password;
-};
-
-/* Nobody gets one. */
-struct api_authenticate_response {
-	struct api_response_header *header;
-	struct bytes token;
-};
-
 struct api_lock_request {
 	struct bytes name;
 	int64_t lease;
@@ -481,8 +470,6 @@ extern const struct message api_health_request;
 extern const struct message api_health_response;
 extern const struct message api_status_request;
 extern const struct message api_status_response;
-extern const struct message api_authenticate_request;
-extern const struct message api_authenticate_response;
 extern const struct message api_lock_request;
 extern const struct message api_lock_response;
 extern const struct message api_unlock_request;

@@ -69,6 +69,7 @@ void methods_start(struct gateway *gateway)
 	ours = (struct advertisement){ .gateway = gateway };
 	url_key(ours.key, sizeof(ours.key), store_group(gateway->store)->self);
 	advertise(&ours);
+	auth_start(gateway);
 }
 
 /* What belongs to one member of the list. */

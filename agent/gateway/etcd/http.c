@@ -154,6 +154,8 @@ static bool begin_call(struct http1 *http1, const struct method *method)
 	http1->call = call_new(http1->connection->wire, method, &json_carrier, http1, 0);
 	if (!http1->call)
 		refuse(http1, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
+	else
+		call_identify(http1->call, http1->token, http1->connection->peer);
 	return http1->call;
 }
 

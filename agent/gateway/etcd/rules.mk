@@ -3,11 +3,12 @@ PROGRAMS += $(B)/paxos-etcd
 
 # The hub finds watchers as the store does.
 ETCD_SPANS := kmod/kv/core/span.c kmod/kv/core/tree.c
-ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c) $(ETCD_SPANS)
+ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c \
+	agent/gateway/etcd/auth/*.c) $(ETCD_SPANS)
 ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table daemon \
 	json metrics_file metrics_page netlink plain_text say whole_file) $(LIB)
 ETCD_COMMON += agent/common/control_ask agent/common/control_snapshot
-ETCD_LIBS := -lgnutls -lnghttp2 -lhttp_parser -lyajl -lmnl -lsodium -lsystemd -lpthread
+ETCD_LIBS := -lcrypt -lgnutls -lnghttp2 -lhttp_parser -lyajl -lmnl -lsodium -lsystemd -lpthread
 
 $(call both,agent/gateway/%): BASE_CFLAGS += $(CORE_INCLUDES)
 

@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "answer.h"
+#include "auth/messages.h"
 #include "candidate.h"
+#include "gateway/wire.h"
 #include "move_leader.h"
 #include "services.h"
 #include "snapshot.h"
-
-/* Nobody needs to say who they are: whoever reaches the socket may use it. */
-void auth_authenticate(struct call *call, const void *request)
-{
-	(void)request;
-	call_fail(call, GRPC_FAILED_PRECONDITION,
-		  "etcdserver: authentication is not enabled");
-}
 
 #define KV(name)	  "/etcdserverpb.KV/" name
 #define LEASE(name)	  "/etcdserverpb.Lease/" name
@@ -103,8 +97,40 @@ const struct method methods[] = {
 	  .take = move_leader, .gone = move_leader_gone },
 
 	{ AUTH("Authenticate"), { "auth/authenticate" },
-	  &api_authenticate_request, &api_authenticate_response,
-	  .take = auth_authenticate },
+	  &auth_login_request, &auth_login_response,
+	  .take = auth_login, .gone = auth_login_gone },
+	{ AUTH("AuthEnable"), { "auth/enable" },
+	  &auth_empty_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("AuthDisable"), { "auth/disable" },
+	  &auth_empty_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("AuthStatus"), { "auth/status" },
+	  &auth_empty_request, &auth_status_response, .take = auth_admin },
+	{ AUTH("UserAdd"), { "auth/user/add" },
+	  &auth_user_add_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("UserGet"), { "auth/user/get" },
+	  &auth_user_request, &auth_roles_response, .take = auth_admin },
+	{ AUTH("UserList"), { "auth/user/list" },
+	  &auth_empty_request, &auth_users_response, .take = auth_admin },
+	{ AUTH("UserDelete"), { "auth/user/delete" },
+	  &auth_user_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("UserChangePassword"), { "auth/user/changepw" },
+	  &auth_user_password_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("UserGrantRole"), { "auth/user/grant" },
+	  &auth_user_grant_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("UserRevokeRole"), { "auth/user/revoke" },
+	  &auth_user_revoke_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("RoleAdd"), { "auth/role/add" },
+	  &auth_role_add_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("RoleGet"), { "auth/role/get" },
+	  &auth_role_request, &auth_role_response, .take = auth_admin },
+	{ AUTH("RoleList"), { "auth/role/list" },
+	  &auth_empty_request, &auth_roles_response, .take = auth_admin },
+	{ AUTH("RoleDelete"), { "auth/role/delete" },
+	  &auth_role_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("RoleGrantPermission"), { "auth/role/grant" },
+	  &auth_role_grant_request, &auth_empty_response, .take = auth_admin },
+	{ AUTH("RoleRevokePermission"), { "auth/role/revoke" },
+	  &auth_role_revoke_request, &auth_empty_response, .take = auth_admin },
 
 	{ HEALTH("Check"), { NULL },
 	  &api_health_request, &api_health_response, .take = health_check },
@@ -134,3 +160,5 @@ const struct method methods[] = {
 	  &api_resign_request, &api_resign_response, .take = election_resign },
 	{ .path = NULL },
 };
+
+_Static_assert(sizeof(methods) / sizeof(methods[0]) <= WIRE_METHODS, "raise WIRE_METHODS");

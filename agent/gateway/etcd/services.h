@@ -16,6 +16,11 @@ void watch_take(struct call *call, const void *request);
 void watch_closed(struct call *call);
 void watch_gone(struct call *call);
 void watch_room(struct call *call);
+/* For auth/gate.c, after watch_take(): refuse a new watch; end those that are not @allowed. */
+void watch_refuse(struct call *call, const char *why);
+void watch_cancel_unless(struct call *call,
+			 bool (*allowed)(const void *context, struct bytes key, struct bytes end),
+			 const void *context, const char *why);
 
 void lease_grant(struct call *call, const void *request);
 void lease_revoke(struct call *call, const void *request);
@@ -39,7 +44,10 @@ void maintenance_status(struct call *call, const void *request);
 void maintenance_hash(struct call *call, const void *request);
 void maintenance_hash_kv(struct call *call, const void *request);
 
-void auth_authenticate(struct call *call, const void *request);
+void auth_start(struct gateway *gateway);
+void auth_login(struct call *call, const void *request);
+void auth_login_gone(struct call *call);
+void auth_admin(struct call *call, const void *request);
 
 void health_check(struct call *call, const void *request);
 void health_watch(struct call *call, const void *request);

@@ -437,3 +437,29 @@ void watch_room(struct call *call)
 		if (watch->watcher.state == WATCHER_AWAY && !watch->info.asked)
 			hub_join(stream->gateway, &watch->watcher);
 }
+
+void watch_refuse(struct call *call, const char *why)
+{
+	refuse(*call_context(call), why);
+}
+
+void watch_cancel_unless(struct call *call,
+			 bool (*allowed)(const void *context, struct bytes key, struct bytes end),
+			 const void *context, const char *why)
+{
+	struct stream *stream = *call_context(call);
+	struct watch *watch, *next;
+
+	for (watch = stream->watches; watch; watch = next) {
+		next = watch->next;
+		if (allowed(context, watch->watcher.pull.key, watch->watcher.pull.end))
+			continue;
+		if (watch->created) {
+			end(watch, 0, why);
+			continue;
+		}
+		drop(watch);
+		refuse(stream, why);
+		report_progress(stream);
+	}
+}

@@ -7,6 +7,7 @@ ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate clus
 	txn_answer txn_check txn_plan txn_write watch watch_events) \
 	$(addprefix agent/gateway/etcd/,health probe) \
 	$(addprefix agent/gateway/,hub leader message pool pull space) $(ETCD_SPANS)
+ETCD_SERVICES += agent/gateway/etcd/auth/messages selftests/agent/gateway/etcd_services/no_auth
 ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/backup agent/gateway/worker \
 	agent/common/control_ask agent/common/control_snapshot \
 	agent/gateway/etcd/move_leader agent/gateway/group agent/gateway/lease_time

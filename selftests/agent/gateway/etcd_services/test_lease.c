@@ -429,16 +429,13 @@ static void test_election(void **state)
 
 static void test_rest(void **state)
 {
-	const struct api_authenticate_request who = { .name = b("root") };
 	const struct api_hash_kv_request past = { .revision = 11 };
 	const char *hash;
 	char before[64];
 
 	(void)state;
-	assert_string_equal(client_ask("Authenticate", &who),
-			    "9 etcdserver: authentication is not enabled;");
 	/* What is known of the group is older than what the store says. */
-	assert_non_null(strstr(client_ask("Status", &who),
+	assert_non_null(strstr(client_ask("Status", &past),
 			       " raftIndex=10 raftAppliedIndex=10"));
 	kernel_put("p/a", "1");
 	hash = strstr(client_ask("HashKV", &past), "hash=");

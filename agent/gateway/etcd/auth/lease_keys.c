@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "gateway/gateway.h"
+#include "lease_keys.h"
+
+/*
+ * The store lists only as many keys of a lease as fit in one answer. For a larger lease,
+ * and for AUTH_ANY_LEASE, search the gaps between the caller's ranges instead.
+ */
+static void gap_ask(struct auth_lease_check *check, struct paxos_bytes after);
+
+static int check_error(const struct auth_lease_check *check,
+		       const struct paxos_result *answer)
+{
+	const struct paxos_pair *pair = answer->pairs;
+	size_t i;
+
+	if (check->generation != auth_cache.generation)
+		return -ERESTART;
+	if (answer->error)
+		return answer->error == -EKEYEXPIRED ? 0 : answer->error;
+	for (i = 0; i < answer->n_pairs; i++, pair++)
+		if ((check->lease == AUTH_ANY_LEASE ? pair->lease :
+						      pair->lease == check->lease) &&
+		    !auth_ranges_cover(check->ranges, from_store(pair->key),
+				       (struct bytes){ 0 }))
+			return -EACCES;
+	return 0;
+}
+
+static void gap_take(struct store_call *ask, const struct paxos_result *answer)
+{
+	struct auth_lease_check *check = (struct auth_lease_check *)ask;
+	const int error = check_error(check, answer);
+
+	if (!error && answer->more && answer->n_pairs) {
+		gap_ask(check, answer->pairs[answer->n_pairs - 1].key);
+	} else if (error || check->gap == check->ranges->n ||
+		   check->ranges->items[check->gap].to.endless) {
+		check->done(check, error);
+	} else {
+		check->gap++;
+		gap_ask(check, paxos_string(""));
+	}
+}
+
+static void gap_ask(struct auth_lease_check *check, struct paxos_bytes after)
+{
+	struct paxos_request request = space_request(check->gateway, PAXOS_OP_GET);
+	const struct auth_ranges *ranges = check->ranges;
+
+	request.flags = PAXOS_F_RANGE | PAXOS_F_KEYS | PAXOS_F_LOCAL;
+	request.after = after;
+	if (check->gap)
+		request.key = to_store(&ranges->items[check->gap - 1].to.key);
+	if (check->gap < ranges->n)
+		request.end = to_store(&ranges->items[check->gap].from.key);
+	store_ask(check->gateway->store, &check->ask, &request, gap_take);
+}
+
+static void lease_take(struct store_call *ask, const struct paxos_result *answer)
+{
+	struct auth_lease_check *check = (struct auth_lease_check *)ask;
+	const int error = check_error(check, answer);
+
+	if (!error && answer->more)
+		gap_ask(check, paxos_string(""));
+	else
+		check->done(check, error);
+}
+
+void auth_lease_check(struct auth_lease_check *check, struct gateway *gateway,
+		      const struct auth_caller *caller)
+{
+	static const struct auth_ranges nothing;
+	struct paxos_request request = space_request(gateway, PAXOS_OP_LEASE);
+
+	check->gateway = gateway;
+	check->lease = caller->lease;
+	check->generation = auth_cache.generation;
+	check->gap = 0;
+	check->ranges = caller->user ? auth_user_ranges(caller->user, caller->access) : NULL;
+	if (!check->ranges)
+		check->ranges = &nothing;
+	request.lease = caller->lease;
+	request.flags = PAXOS_F_KEYS;
+	if (caller->lease == AUTH_ANY_LEASE)
+		gap_ask(check, paxos_string(""));
+	else
+		store_ask(gateway->store, &check->ask, &request, lease_take);
+}

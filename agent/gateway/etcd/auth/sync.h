@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_ETCD_AUTH_SYNC_H
+#define _PAXOS_ETCD_AUTH_SYNC_H
+
+/*
+ * Keeps the cache up to date. A watch follows the store. Callers that must not miss a
+ * change wait for a round: one linearizable read of the state key, which every change
+ * writes. All calls that arrive during one round share the next.
+ */
+
+#include "gateway/store.h"
+
+/* @done: @failure is NULL if the round succeeded. */
+struct auth_wait {
+	void (*done)(struct auth_wait *wait, const struct paxos_result *failure);
+	uint64_t round;
+	struct auth_wait *next, *previous;
+};
+
+/* @changed is called after the cache has changed, and only while it is valid. */
+void auth_sync_start(struct gateway *gateway, void (*changed)(void));
+/* What precedes our keys in the store. */
+struct paxos_bytes auth_sync_space(void);
+
+/* The cache was confirmed by a quorum, and has followed the store since. */
+bool auth_sync_valid(void);
+/* The first round that will see every change made so far. */
+uint64_t auth_sync_next(void);
+bool auth_sync_reached(uint64_t round);
+/* @round must not have been reached. Never calls @done before it returns. */
+void auth_sync_wait(struct auth_wait *wait, uint64_t round);
+/* Does nothing unless @wait is waiting. */
+void auth_sync_forget(struct auth_wait *wait);
+
+#endif
