@@ -41,6 +41,22 @@ static void add_calls(struct metrics_page *page,
 		}
 }
 
+static void add_tls(struct metrics_page *page, const struct wire_counters *counters)
+{
+	const uint64_t expires = read_counter(&counters->tls_expires);
+
+	if (!expires)
+		return;
+	metrics_single(page, "tls_certificate_expiry_timestamp_seconds", "gauge",
+		       "When the server certificate in use expires.", expires);
+	metrics_single(page, "tls_handshake_failures_total", "counter",
+		       "TLS handshakes that failed or timed out.",
+		       read_counter(&counters->tls_failures));
+	metrics_single(page, "tls_reload_failed", "gauge",
+		       "1 if the TLS files cannot be loaded, so older ones are in use.",
+		       read_counter(&counters->tls_reload_failed));
+}
+
 bool metrics_fill(FILE *out, void *context)
 {
 	const struct wire_counters *counters = context;
@@ -57,6 +73,7 @@ bool metrics_fill(FILE *out, void *context)
 	metrics_single(&page, "sent_bytes_total", "counter", "Bytes that went to clients.",
 		       read_counter(&counters->sent));
 	add_calls(&page, counters);
+	add_tls(&page, counters);
 	/* A gateway that is killed leaves its last page behind. */
 	metrics_single(&page, "written_timestamp_seconds", "gauge",
 		       "When the gateway wrote this page.", time(NULL));

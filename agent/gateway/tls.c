@@ -161,6 +161,8 @@ static void explain(const struct tls *tls, int error, char *why, size_t size)
 	else if (error == GNUTLS_E_FATAL_ALERT_RECEIVED)
 		snprintf(why, size, "the client gave up: %s",
 			 gnutls_alert_get_name(gnutls_alert_get(tls->session)) ?: "unknown alert");
+	else if (error == GNUTLS_E_DECRYPTION_FAILED)	/* OpenSSL does not encrypt its alert */
+		snprintf(why, size, "cannot decrypt its reply: does it trust this server's certificate?");
 	else
 		snprintf(why, size, "%s", gnutls_strerror(error));
 }

@@ -254,3 +254,21 @@ groups:
         annotations:
           summary: paxos-etcd has stopped reporting its metrics
           description: See systemctl status paxos-etcd and the journal.
+
+      - alert: PaxosEtcdCertificateExpiring
+        expr: paxos_etcd_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The TLS certificate of paxos-etcd expires within a week
+          description: Replace the file. paxos-etcd reloads it without a restart.
+
+      - alert: PaxosEtcdReloadFailed
+        expr: paxos_etcd_tls_reload_failed == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-etcd cannot load its TLS files and still uses the previous ones
+          description: paxos-etcd --check says what is wrong.

@@ -1,15 +1,18 @@
 # SPDX-License-Identifier: GPL-2.0
 """Calls of gRPC's own client for Python, with messages as bytes.
 
-usage: grpcio.py TARGET
+usage: grpcio.py TARGET [CA KEY CERTIFICATE]
 """
 import concurrent.futures
+import pathlib
 import sys
 import grpc
 
 KV = "/etcdserverpb.KV/"
-channel = grpc.insecure_channel(
-    sys.argv[1], options=[("grpc.max_receive_message_length", -1)])
+OPTIONS = [("grpc.max_receive_message_length", -1)]
+files = [pathlib.Path(name).read_bytes() for name in sys.argv[2:]]
+channel = (grpc.secure_channel(sys.argv[1], grpc.ssl_channel_credentials(*files), OPTIONS)
+           if files else grpc.insecure_channel(sys.argv[1], OPTIONS))
 
 
 def field(number, value):

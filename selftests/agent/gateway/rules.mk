@@ -43,3 +43,7 @@ UNIT_TESTS += $(B)/fuzz/fuzz-gateway
 $(B)/gateway/clients: selftests/agent/gateway/clients $(B)/gateway/paxos-etcd
 	@printf '#!/bin/sh\nexec %s\n' '$^' >$@ && chmod +x $@
 UNIT_TESTS += $(B)/gateway/clients
+
+$(B)/gateway/tls: selftests/agent/gateway/tls.py $(B)/gateway/paxos-etcd
+	@printf '#!/bin/sh\nexec python3 -B %s\n' '$^' >$@ && chmod +x $@
+UNIT_TESTS += $(B)/gateway/tls

@@ -92,6 +92,36 @@ static void test_list(void **state)
 	settings_free(&settings);
 }
 
+/* What Listen becomes, and which of them is advertised. */
+static void test_tls(void **state)
+{
+	static const char *const cases[][3] = {
+		{ "Listen = https://192.0.2.1/", "https://192.0.2.1:2379", "https://192.0.2.1:2379" },
+		{ "Listen = https://localhost:7", "https://localhost:7", "https://localhost:7" },
+		{ "Listen = http://localhost", "127.0.0.1:2379", "http://127.0.0.1:2379" },
+		{ "Listen = ::1, https://[2001:db8::1]:7", "[::1]:2379", "https://[2001:db8::1]:7" },
+		{ "Listen = 192.0.2.1\nAllowPlaintext = yes", "192.0.2.1:2379",
+		  "http://192.0.2.1:2379" },
+		{ "Listen = https://0.0.0.0", "https://0.0.0.0:2379", NULL },
+		{ "Listen = https://[::]:2379", "https://[::]:2379", NULL },
+	};
+	char text[256], host[HOST_NAME_MAX + 1];
+	struct settings settings;
+	unsigned int i;
+
+	(void)state;
+	assert_int_equal(gethostname(host, sizeof(host)), 0);
+	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		snprintf(text, sizeof(text), "%s\nCertificate = /a.pem\n", cases[i][0]);
+		if (read_text(&settings, text))
+			fail_msg("%s", error);
+		assert_string_equal(settings.listen[0], cases[i][1]);
+		snprintf(text, sizeof(text), "https://%s:2379", host);
+		assert_string_equal(settings.advertise, cases[i][2] ?: text);
+		settings_free(&settings);
+	}
+}
+
 /* Each error names the line, quotes it, and says what should be there. */
 static void test_wrong(void **state)
 {
@@ -100,6 +130,15 @@ static void test_wrong(void **state)
 		{ "Listen = 192.0.2.1:2379", "TLS" },
 		{ "Listen = [2001:db8::1]:2379", "TLS" },
 		{ "Listen = /run/x, 192.0.2.1", "TLS" },
+		{ "Listen = http://[::]\nCertificate = /a\nAllowPlaintext = no", "TLS" },
+		{ "Listen = https://127.0.0.1", "needs Certificate" },
+		{ "Listen = https:///run/x", "https://0.0.0.0:2379" },
+		{ "ClientCA = /a", "needs Certificate" },
+		{ "Certificate = /a\nRevocationList = /b", "needs ClientCA" },
+		{ "Certificate = a.pem", "absolute path" },
+		{ "AllowPlaintext = maybe", "yes or no" },
+		{ "MetricsListen = https://127.0.0.1:2381", "plain HTTP" },
+		{ "MetricsListen = [::1]", "and a port" },
 		{ "Listen =", "127.0.0.1:2379" },
 		{ "Group = 0", "a number from 1" },
 		{ "Prefix = etcd", "end with /" },
@@ -129,6 +168,7 @@ int main(void)
 		cmocka_unit_test(test_defaults),
 		cmocka_unit_test(test_all),
 		cmocka_unit_test(test_list),
+		cmocka_unit_test(test_tls),
 		cmocka_unit_test(test_wrong),
 	};
 

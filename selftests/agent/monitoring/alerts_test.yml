@@ -374,3 +374,24 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosEtcdDown", instance="killed"}', value: 1}
           - {labels: '{alertname="PaxosEtcdDown", instance="gone"}', value: 1}
+
+  - name: one certificate is about to expire, and one cannot be reloaded
+    interval: 1m
+    input_series:
+      - series: paxos_etcd_tls_certificate_expiry_timestamp_seconds{instance="soon"}
+        values: 605400x30
+      - series: paxos_etcd_tls_certificate_expiry_timestamp_seconds{instance="later"}
+        values: 700000x30
+      - series: paxos_etcd_tls_reload_failed{instance="soon"}
+        values: 0 1 1 0x27
+      - series: paxos_etcd_tls_reload_failed{instance="later"}
+        values: 0x10 1x20
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PaxosEtcdCertificateExpiring", instance="soon"}', value: 1}
+          - {labels: '{alertname="PaxosEtcdReloadFailed", instance="later"}', value: 1}

@@ -14,6 +14,7 @@ int main(void)
 
 	for (status = 0; status < WIRE_STATUSES; status++)
 		wire.counters.calls[0][status] = 1;
+	wire.counters.tls_expires = 1;
 	prometheus_fill(stdout, &probe, 1);
 	return !!fflush(stdout);
 }
