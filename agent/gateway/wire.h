@@ -90,7 +90,7 @@ struct wire {
 	struct connection *dirty;
 	struct connection *roomy;
 	struct call *timed;
-	TAILQ_HEAD(, connection) probation;
+	TAILQ_HEAD(probation, connection) probation;
 	unsigned int n_probation;
 	sd_event_source *probation_clock;
 	struct tls_files *tls_files;

@@ -301,7 +301,11 @@ def test_cipher_priority():
 
 def test_socket_activation():
     global port
-    with socket.create_server(("0.0.0.0", 0)) as given:
+    with socket.socket() as given:
+        # A wildcard address that other hosts still cannot reach.
+        given.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, b"lo")
+        given.bind(("0.0.0.0", 0))
+        given.listen()
         port = given.getsockname()[1]
         script = 'LISTEN_PID=$$ LISTEN_FDS=1 LISTEN_FDNAMES=%s exec "$0" "$@" 3<&0'
         configure(FILES | {"ClientCA": None})
