@@ -65,7 +65,8 @@ static void commit_release(void)
 /* The change is made, even if this round has failed. */
 static void commit_seen(struct auth_wait *wait, const struct paxos_result *failure)
 {
-	(void)wait, (void)failure;
+	(void)wait;
+	(void)failure;
 	admin_reply(committer.current->call, &(struct auth_response){ 0 });
 	commit_release();
 }

@@ -14,6 +14,7 @@ static const struct field value_fields[] = {
 	MANY(auth_value, roles, "roles", 7, BYTES),
 	PARTS(auth_value, permissions, "permissions", 8, auth_permission),
 };
+
 MESSAGE(auth_value, value_fields);
 
 static struct auth_entry no_state;
@@ -56,6 +57,7 @@ static int entry_new(struct auth_entry **result, struct bytes name,
 		memcpy(entry->bytes, pair->value.at, length);
 	entry->name.at = memcpy(entry->bytes + length, name.at, name.length);
 	entry->name.length = name.length;
+	entry->length = length;
 	entry->create = pair->create;
 	entry->mod = pair->mod;
 	error = -EBADMSG;

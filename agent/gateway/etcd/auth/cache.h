@@ -43,6 +43,7 @@ extern const struct message auth_value;
  * struct auth_entry - a user, a role or the state
  * @create, @mod: revisions of its key
  * @ranges: a user's keys, by AUTH_READ and AUTH_WRITE, as of @generation
+ * @bytes: the value as it is stored, of @length, and then the name
  */
 struct auth_entry {
 	struct bytes name;
@@ -50,6 +51,7 @@ struct auth_entry {
 	uint64_t create, mod;
 	struct auth_ranges ranges[2];
 	uint64_t generation;
+	size_t length;
 	uint8_t bytes[];
 };
 

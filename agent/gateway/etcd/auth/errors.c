@@ -14,7 +14,7 @@ const struct auth_refusal auth_refusals[] = {
 	[AUTH_BAD_TOKEN] = { GRPC_UNAUTHENTICATED, "etcdserver: invalid auth token",
 			     "Unauthenticated" },
 	[AUTH_BAD_CHANGE] = INVALID("invalid auth management"),
-	[AUTH_BAD_HASH] = INVALID("hashedPassword must be a bcrypt hash of cost 4 to 14, in base64"),
+	[AUTH_BAD_HASH] = INVALID("hashedPassword must be base64 of a bcrypt hash, cost 4 to 14"),
 	[AUTH_NO_ROOT_USER] = UNMET("root user does not exist"),
 	[AUTH_NO_ROOT_ROLE] = UNMET("root user does not have root role"),
 	[AUTH_USER_EMPTY] = INVALID("user name is empty"),

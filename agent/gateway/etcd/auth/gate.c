@@ -172,6 +172,7 @@ wait:
 /* Act on the verdict for the first request. Return: false if the call has ended. */
 static bool ticket_deliver(struct ticket *ticket, enum auth_error error)
 {
+	static const struct api_watch_request empty;
 	const struct held held = *ticket->first;
 	struct ticket *outer = running;
 	bool lives;
@@ -188,8 +189,7 @@ static bool ticket_deliver(struct ticket *ticket, enum auth_error error)
 	} else {
 		ticket->passed = true;
 		/* An empty request does nothing but introduce the stream. */
-		call_pass(ticket->call, error ? &(struct api_watch_request){ 0 } :
-						held.request);
+		call_pass(ticket->call, error ? &empty : held.request);
 		if (error && running)
 			watch_refuse(ticket->call, cancel_reason(error));
 	}

@@ -30,7 +30,8 @@ static bool if_lease(struct auth_caller *caller, uint64_t lease,
 
 static bool any_user(struct auth_caller *caller, const void *message)
 {
-	(void)caller, (void)message;
+	(void)caller;
+	(void)message;
 	return true;
 }
 

@@ -81,7 +81,9 @@ void auth_sync_forget(struct auth_wait *wait)
 
 static int retry_now(sd_event_source *source, uint64_t now, void *context)
 {
-	(void)source, (void)now, (void)context;
+	(void)source;
+	(void)now;
+	(void)context;
 	round_start();
 	return 0;
 }
@@ -197,8 +199,7 @@ static bool state_cached(const struct paxos_result *answer)
 
 	if (!answer->n_pairs)
 		return !state->mod && follower.valid;
-	return pair->mod == state->mod &&
-	       pair->value.length == (size_t)(state->name.at - state->bytes) &&
+	return pair->mod == state->mod && pair->value.length == state->length &&
 	       !memcmp(pair->value.at, state->bytes, pair->value.length);
 }
 

@@ -50,11 +50,70 @@ a_lock_needs_its_prefix() {
 	refused 'permission denied' as ann lock other true
 }
 
-disabling_lets_everybody_in() {
+json() { python3 selftests/agent/gateway/etcd/auth.py "$1" 20000 20005; }
+every_part_of_a_request_is_checked() { json keys; }
+a_lease_needs_all_its_keys() { json leases; }
+elections_need_their_keys() { json elections; }
+management_follows_etcd() { json management; }
+maintenance_needs_root() { json maintenance; }
+a_revoked_watch_ends() { json watches; }
+concurrent_changes_are_all_kept() { json many_users; }
+
+monitoring_needs_no_credentials() {
+	local page
+	for page in health livez readyz metrics version; do
+		curl -fsS -o "$work/page" "http://$two/$page"
+	done
+}
+
+# post PATH BODY [TOKEN]: to the second gateway.
+post() { curl -sS -H "Authorization: ${3-}" -d "$2" "http://$two/v3/$1"; }
+token() { post auth/authenticate '{"name":"root","password":"root"}' | grep -oP '"token":"\K[^"]+'; }
+
+users_and_tokens_survive_a_restart() {
+	local token
+	token=$(token)
+	serve 2 auth
+	post auth/user/list '{}' "$token" | grep -oF '"many0' | wc -l | grep -x 2000
+}
+
+another_prefix_has_its_own_users() {
+	serve 3 auth/user
+	[ -z "$(at=localhost:20010 ctl user list)" ]
+}
+
+root_can_log_in_to_a_full_store() {
+	on_host_1 'paxosctl kv limit -g 1 100'
+	refused 'database space exceeded' admin role add more
+	as root del c
+	on_host_1 'paxosctl kv limit -g 1 64M'
+	admin role add more
+}
+
+enabling_again_ends_old_tokens() {
+	local token
+	token=$(token)
 	admin auth disable
 	[ "$(at=$two ctl get secret --print-value-only)" = s ]
-	[ "$(at=$two ctl get '' --prefix --keys-only | xargs)" = 'app/a secret' ]
+	at=$one ctl role delete root
+	at=$one ctl user get root | grep -x Roles:
+	at=$one ctl auth enable
+	post auth/status '{}' "$token" | grep 'invalid auth token'
+}
+
+a_lost_root_password_can_be_replaced() {
+	on_host_1 'paxosctl kv del -g 1 /etcd-auth/5/auth/state'
+	echo new | at=$one ctl user passwd root --interactive=false
+	at=$one ctl auth enable
+	at=$two ctl --user root:new get secret
+	as ann get app/a
+	refused 'permission denied' as ann get secret
 }
 
 check authentication_needs_a_root_user a_role_limits_its_users a_lock_needs_its_prefix \
-	disabling_lets_everybody_in
+	every_part_of_a_request_is_checked a_lease_needs_all_its_keys elections_need_their_keys \
+	management_follows_etcd maintenance_needs_root a_revoked_watch_ends \
+	concurrent_changes_are_all_kept monitoring_needs_no_credentials \
+	users_and_tokens_survive_a_restart another_prefix_has_its_own_users \
+	root_can_log_in_to_a_full_store enabling_again_ends_old_tokens \
+	a_lost_root_password_can_be_replaced

@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: GPL-2.0
+# Access control of paxos-etcd, with a scripted store. ../etcd/auth.bash has real clients.
+ETCD_AUTH_TESTS := $(addprefix $(B)/selftests/agent/gateway/etcd_auth/, \
+	test_gate test_ranges test_worker)
+ETCD_AUTH := $(addprefix agent/gateway/etcd/auth/,cache errors gate lease_keys messages \
+	rules sync token) agent/gateway/etcd/api agent/common/say agent/common/plain_text \
+	$(addprefix agent/gateway/,call message pool protobuf_read protobuf_write space)
+
+$(ETCD_AUTH_TESTS): $(B)/%: $(call safe,% agent/gateway/etcd/auth/ranges)
+	$(call link_safe,-lcmocka -lsodium -lsystemd -lpthread)
+$(B)/selftests/agent/gateway/etcd_auth/test_gate: $(call safe,$(ETCD_AUTH))
+$(B)/selftests/agent/gateway/etcd_auth/test_worker: $(call safe,agent/gateway/worker)
+
+UNIT_TESTS += $(ETCD_AUTH_TESTS)
