@@ -47,5 +47,7 @@ int control_open_snapshot(const struct control_snapshot *answer, char *error,
 	snprintf(path, sizeof(path), "%.*s/%020" PRIu64 ".snapshot",
 		 (int)sizeof(answer->directory), answer->directory, answer->slot);
 	fd = open(path, O_RDONLY | O_CLOEXEC);
-	return fd < 0 ? wrong(error, size, "%s: %s", path, strerror(errno)) : fd;
+	if (fd < 0)
+		wrong(error, size, "%s: %s", path, strerror(errno));
+	return fd;
 }
