@@ -4,12 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include "gateway/etcd/auth/messages.h"
 #include "remote.h"
 #include "show.h"
 
 static const struct rpc authenticate = {
-	"/etcdserverpb.Auth/Authenticate", &api_authenticate_request,
-	&api_authenticate_response
+	"/etcdserverpb.Auth/Authenticate", &auth_login_request,
+	&auth_login_response
 };
 
 static struct bytes bytes_of(const char *text)
@@ -23,11 +24,11 @@ static struct bytes bytes_of(const char *text)
  */
 static bool log_in(struct remote *remote)
 {
-	const struct api_authenticate_request request = {
-		.name = bytes_of(remote->access.user),
+	const struct auth_request request = {
+		.user = bytes_of(remote->access.user),
 		.password = bytes_of(remote->access.password),
 	};
-	const struct api_authenticate_response *response;
+	const struct auth_response *response;
 	struct client *client = &remote->client;
 
 	free(client->token);
