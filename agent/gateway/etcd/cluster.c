@@ -129,7 +129,7 @@ static void answer_listing(struct store_call *ask,
 {
 	struct listing *listing = (struct listing *)ask;
 	struct gateway *gateway = call_gateway(listing->call);
-	const struct group *group = store_group(gateway->store);
+	const struct group *group = store_group_now(gateway->store);
 	struct api_member_list_response response = {
 		.header = answer_header(gateway, store_seen(gateway->store)),
 		.members = { .items = listing->members },
