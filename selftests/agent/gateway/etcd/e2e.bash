@@ -83,11 +83,11 @@ failed_as_expected() {
 	grep -aE '^ +\w+_test\.go:[0-9]+: ' "$work/e2e/$1" | grep -av ' ctl_v3_test.go:' >"$work/errors"
 	[ "$(wc -l <"$work/errors")" -eq 1 ]
 	LC_ALL=C grep -aPzq "(?s)${detail[$1]%% # *}" "$work/e2e/$1"
-	xfail "${detail[$1]#* # }"
+	xfail "${detail[$1]#* # XFAIL }"
 }
 
 for name in "${tests[@]%%/*}"; do
-	if [[ ${how[$name]} == xfail && -z ${real-} ]]; then
+	if [[ ${detail[$name]} == *'# XFAIL '* && -z ${real-} ]]; then
 		eval "$name() { failed_as_expected $name; }"
 	else
 		eval "$name() { passed $name; }"
