@@ -1,32 +1,64 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# The table against etcd, from what etcd.sh printed. judge: say whether the targets are met.
+# The table against etcd, as README.md has it, from what etcd.sh printed.
+# keys: how many were loaded; version: etcd's; judge: say whether the targets are met.
 
-function verdict(ratio, least) {
-	return sprintf("%.1f x%s", ratio, !judge ? "" : \
-		sprintf(" (at least %d)%s", least,
-			ratio >= least ? ": met" : ": MISSED"))
+function grouped(number,  text) {
+	text = sprintf("%.0f", number)
+	while (match(text, /[0-9][0-9][0-9][0-9](,|$)/))
+		text = substr(text, 1, RSTART) "," substr(text, RSTART + 1)
+	return text
+}
+
+function ms(ns) {
+	return ns < 1e9 ? sprintf(ns < 1e7 ? "%.2f" : ns < 1e8 ? "%.1f" : "%.0f", ns / 1e6) : \
+		grouped(ns / 1e6)
+}
+
+function rate(number) {
+	return number < 100 ? sprintf("%.1f", number) : grouped(number)
+}
+
+function target(text, missed) {
+	printf "| %s | %s |\n", text, missed ? "MISSED: " substr(missed, 3) : "met"
 }
 
 BEGIN {
-	printf "%-26s %19s %19s %19s\n%-26s", "etcd's API", "median, ms",
-		"99th percentile, ms", "a second", "clients"
-	for (i = 0; i < 3; i++)
-		printf " %9s %9s", "paxos", "etcd"
-	print ""
-	least["put", 1] = least["put", 64] = 2
-	least["get", 1] = 4
-	least["get", 64] = 3
+	for (i = split("put get", operations); i; i--) {
+		o = operations[i]
+		name[o] = o
+		name[o "-loaded"] = o " among " grouped(keys) " keys"
+		name[o "-tls"] = name[o "-loaded"] ", TLS"
+	}
+	name["list-loaded"] = "page of 500 keys"
+	name["watch"] = "put with 1,000 watchers"
+	print "| | clients | p50 latency, ms | etcd | p99 latency, ms | etcd | per second | etcd | ratio |"
+	print "|---|---|---|---|---|---|---|---|---|"
 }
 
 $1 == "memory" {
-	printf "%-26s %9.1f %9.1f  %s\n", "memory, MiB", $2 / 1024, $3 / 1024,
-		verdict($3 / $2, 3)
+	ours = $2
+	theirs = $3
 	next
 }
 
 {
-	printf "%-20s %5d %9.2f %9.2f %9.2f %9.2f %9.0f %9.0f  %s\n", $1, $2,
-		$3 / 1e6, $4 / 1e6, $5 / 1e6, $6 / 1e6, $7, $8,
-		verdict($2 == 1 ? $4 / $3 : $7 / $8, least[$1, $2])
+	printf "| %s | %d | %s | %s | %s | %s | %s | %s | %.1f |\n", name[$1], $2, ms($3),
+		ms($4), ms($5), ms($6), rate($7), rate($8), $7 / $8
+	if ($2 == 64 && $7 < 4 * $8)
+		below = below sprintf("; %s (%.2f)", name[$1], $7 / $8)
+	if ($3 > $4 || $7 < $8)
+		slower = slower sprintf("; %s (clients: %d)", name[$1], $2)
+}
+
+END {
+	printf "\nWith %s keys, paxos uses %.1f MiB of memory and etcd %s uses %.1f MiB.\n",
+		grouped(keys), ours / 1024, version, theirs / 1024
+	if (!judge)
+		exit
+	print "\n| target | result |\n|---|---|"
+	target("with 64 clients, four times etcd's puts and gets a second", below)
+	target("no row slower than etcd, in p50 latency or per second", slower)
+	target("at most half of etcd's memory",
+		2 * ours > theirs ? sprintf("; %.0f %%", 100 * ours / theirs) : "")
 }

@@ -3,18 +3,19 @@
 #
 # In the guest, on $PAXOS_DISK: paxos-etcd and Debian's etcd, asked the same by the same
 # client over etcd's API. Three members each in the same three namespaces, on the same
-# file system, and the client asks the one that leads. They take turns, BLOCKS times.
+# file system, and the client asks the one that leads. Both get KEYS keys, and then take
+# turns, BLOCKS times. $PAXOS_SHARE has the certificates.
 #
-# usage: selftests/bench/etcd.sh BLOCKS SECONDS
+# usage: selftests/bench/etcd.sh BLOCKS SECONDS KEYS
 #
-# Prints the median over the blocks, and the memory that each takes after a load, all
+# Prints the median over the blocks, and the memory that each takes with those keys, all
 # members and the kernel together, without the page cache:
-#	OPERATION CLIENTS P50-NS ETCD'S P99-NS ETCD'S PER-SECOND ETCD'S
+#	ROW CLIENTS P50-NS ETCD'S P99-NS ETCD'S PER-SECOND ETCD'S
 #	memory KIB ETCD'S
 
 set -euo pipefail
-blocks=$1 seconds=$2
-size=64
+blocks=$1 seconds=$2 keys=$3
+tls=$PAXOS_SHARE
 
 # In use, without what can be dropped and the free pages of each processor: KiB.
 memory() {
@@ -25,55 +26,69 @@ memory() {
 		END { print sum }' /proc/meminfo /proc/zoneinfo
 }
 
+say() { echo "etcd.sh: $SECONDS s: $*" >&2; }
+
 modprobe -a veth paxos_kv
 nothing=$(memory)
 # shellcheck source-path=SCRIPTDIR source=agents.sh
 . selftests/bench/agents.sh
 agents_on_one_disk
+# Like etcd, the store then keeps all history of this run.
+await 30 at 1 build/paxosctl kv limit 512M
+printf '%s\n' 'Listen = 127.0.0.1:2381' 'Listen = https://127.0.0.1:2391' \
+	"Certificate = $tls/server.crt" "PrivateKey = $tls/server.key" \
+	"ClientCA = $tls/ca.crt" >/run/gateway.conf
 for i in 1 2 3; do
-	printf '%s\n' 'Listen = 127.0.0.1:2381' >"/run/gateway$i.conf"
-	at $i build/paxos-etcd "/run/gateway$i.conf" >>/run/agents 2>&1 &
+	nsenter "--net=/run/netns/bench$i" build/paxos-etcd /run/gateway.conf >>/run/agents 2>&1 &
 	agents+=($!)
 done
 serves() { [ "$(grep -c 'serving etcd' /run/agents)" -eq 3 ]; }
 await 30 serves
 
-# ask WHO OPERATION CLIENTS ROUNDS
+# ask WHO plain|loaded|tls CLIENTS SECONDS ARGUMENT...
 ask() {
-	local host=1 port=2381
-	[ "$1" = ours ] || host=$leader port=2379
-	bench-etcd "$host" $port "$2" $size "$4" "$3" "$3"
+	local host=1 port=2381 options=()
+	[ "$1" = paxos ] || host=$leader port=2379
+	[ "$2" = plain ] || options+=(-k "$keys")
+	[ "$2" != tls ] || options+=(-t "$tls") port=$((port + 10))
+	at "$host" bench-etcd "${options[@]}" $port "${@:3}"
 }
 
-# load WHO: until its memory is what it stays at. All of its members must sync.
+# load WHO: all of its members must sync. Then the keys, and some use of them.
 load() {
 	local before
+	say "loading $keys keys into $1"
 	before=$(syncs)
-	ask "$1" put 1 100 >/run/load
-	awk -v syncs=$(($(syncs) - before)) 'BEGIN { exit syncs < 250 }' || {
-		echo "etcd.sh: $1: not every member syncs a put" >&2
+	ask "$1" plain 1 3600 -n 100 put >/run/load
+	[ $(($(syncs) - before)) -ge 250 ] || {
+		say "$1: not every member syncs a put"
 		exit 1
 	}
-	ask "$1" put 64 $((seconds * 4000)) >/run/load
-	ask "$1" get 64 $((seconds * 4000)) >/run/load
+	ask "$1" loaded 4 3600 load >/run/load
+	ask "$1" loaded 64 "$seconds" put get >/run/load
 }
 
-load ours
+load paxos
 ours=$(memory)
 
+# Without a port of its own for HTTP, etcd would serve TLS with Go's slower HTTP/2 server.
+# The long election timeout keeps its leader in place on a busy emulator.
 peers=n1=http://10.9.0.1:2380,n2=http://10.9.0.2:2380,n3=http://10.9.0.3:2380
 for i in 1 2 3; do
-	at $i etcd --name "n$i" --data-dir "/mnt/etcd$i" \
+	nsenter "--net=/run/netns/bench$i" etcd --name "n$i" --data-dir "/mnt/etcd$i" \
 		--initial-cluster $peers --initial-cluster-state new \
 		--initial-advertise-peer-urls "http://10.9.0.$i:2380" \
 		--listen-peer-urls "http://10.9.0.$i:2380" \
-		--advertise-client-urls "http://10.9.0.$i:2379" \
-		--listen-client-urls "http://10.9.0.$i:2379,http://127.0.0.1:2379" \
-		--log-level warn >>/run/agents 2>&1 &
+		--advertise-client-urls http://127.0.0.1:2379 \
+		--listen-client-urls http://127.0.0.1:2379,https://127.0.0.1:2389 \
+		--listen-client-http-urls http://127.0.0.1:2378 \
+		--cert-file "$tls/server.crt" --key-file "$tls/server.key" \
+		--trusted-ca-file "$tls/ca.crt" --client-cert-auth \
+		--election-timeout 5000 --log-level error >>/run/agents 2>&1 &
 	agents+=($!)
 done
 leads() {
-	at "$1" wget -qO- "http://10.9.0.$1:2379/metrics" |
+	at "$1" wget -qO- http://127.0.0.1:2378/metrics |
 		grep -x 'etcd_server_is_leader 1'
 }
 someone_leads() {
@@ -83,38 +98,48 @@ someone_leads() {
 	return 1
 }
 await 120 someone_leads
-load theirs
+load etcd
 theirs=$(memory)
 
-# measure WHO OPERATION CLIENTS: for so many seconds, as far as a first run tells.
+# measure plain|loaded|tls CLIENTS OPERATION...: a row for each operation.
 measure() {
-	local rate
-	read -r _ _ _ _ rate < <(ask "$@" $(($3 * 4)))
-	ask "$@" "$(awk -v rate="$rate" -v seconds="$seconds" \
-		'BEGIN { print int(rate * seconds) + 1 }')" >>"/run/$1-$2-$3"
-}
-for ((block = 0; block < blocks; block++)); do
-	for clients in 1 64; do
-		for operation in put get; do
-			measure ours $operation $clients
-			measure theirs $operation $clients
-		done
+	local who operation figures
+	for who in paxos etcd; do
+		ask $who "$1" "$2" "$seconds" "${@:3}" >/run/figures
+		while read -r operation figures; do
+			[ "$1" = plain ] || operation+=-$1
+			echo "$figures" >>"/run/$who-$operation-$2"
+			[ "$block$who" != 1paxos ] || rows+=("$operation $2")
+		done </run/figures
 	done
+}
+rows=()
+for ((block = 1; block <= blocks; block++)); do
+	say "round $block of $blocks"
+	measure plain 1 put get
+	measure plain 64 put get
+	measure loaded 64 put get
+	measure tls 64 put get
+	measure loaded 1 list
+	measure plain 1 watch
+	measure plain 16 watch
 done
+await 10 leads "$leader" || {
+	say "etcd's leader has changed, so the figures are not fair to it"
+	exit 1
+}
+say 'done'
 
-# median WHO OPERATION CLIENTS FIELD
+# median WHO ROW FIELD
 median() {
-	awk -v n="$4" '{ print $n }' "/run/$1-$2-$3" | sort -g |
+	awk -v n="$3" '{ print $n }' "/run/$1-${2/ /-}" | sort -g |
 		sed -n "$((blocks / 2 + 1))p"
 }
-for clients in 1 64; do
-	for operation in put get; do
-		line="$operation $clients"
-		for field in 3 4 5; do
-			line+=" $(median ours $operation $clients $field)"
-			line+=" $(median theirs $operation $clients $field)"
-		done
-		echo "$line"
+for row in "${rows[@]}"; do
+	line=$row
+	for field in 1 2 3; do
+		line+=" $(median paxos "$row" $field) $(median etcd "$row" $field)"
 	done
+	echo "$line"
 done
 echo "memory $((ours - nothing)) $((theirs - ours))"

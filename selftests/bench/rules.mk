@@ -8,7 +8,7 @@ $(B)/selftests/bench/bench: $(BENCH_OBJECTS) $(CORE_FAST)
 
 # The client of etcd, which only scripts/bench makes.
 $(B)/bench-etcd: $(call fast,$(wildcard selftests/bench/etcd/*.c) selftests/bench/place)
-	$(call link,-lnghttp2)
+	$(call link,-lnghttp2 -lgnutls)
 
 # Traces of heartbeats through paxosd's own failure detector.
 DETECTOR_BENCH := $(B)/selftests/bench/detector/replay

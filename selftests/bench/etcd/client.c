@@ -1,163 +1,112 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * An etcd asked by many clients, each with a connection and a key of its own, and one
- * request after the other: gRPC as etcd's own clients speak it, which is protobuf in
- * HTTP/2. One process is all of them.
+ * Many clients of etcd's gRPC API in one process. Each has its own connection to localhost,
+ * and one request at a time.
  *
- * usage: bench-etcd MEMBER PORT put|get BYTES ROUNDS WARM-UP [CLIENTS]
+ * usage: bench-etcd [-t DIRECTORY] [-k KEYS] [-n REQUESTS] PORT CLIENTS SECONDS OPERATION...
  *
- * Prints: OPERATION CLIENTS MEDIAN P99 PER-SECOND, with times in ns.
+ *   -t	use TLS, with ca.crt, client.crt and client.key in DIRECTORY
+ *   -k	use the KEYS keys that "load" puts, instead of one key for each client
+ *   -n	stop after so many requests, and do not warm up
+ *
+ * Operations: load; put; get, after one of those; list, a page of the loaded keys; watch, a
+ * put that is done when all watchers have its event, and which must come last.
+ * For each it prints OPERATION MEDIAN-NS P99-NS PER-SECOND.
  */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include "http2.h"
+#include <unistd.h>
+#include "client.h"
 
-#define CLIENTS_MAX	1024
-#define VALUE_MAX	4096
-#define VARINT_MAX	10
+#define WARM_UP_NS	400000000
+#define PATIENCE_MS	120000
 
-/* etcd's rpc.proto and kv.proto */
-#define PUT		"/etcdserverpb.KV/Put"
-#define RANGE		"/etcdserverpb.KV/Range"
-#define FIELD_KEY	1	/* of both requests */
-#define FIELD_VALUE	2	/* of PutRequest */
-#define FIELD_KV_VALUE	5	/* of KeyValue */
+static struct client clients[CLIENTS_MAX + WATCH_STREAMS];
+static uint32_t n_clients, n_open, n_busy;
+static int poller;
 
-/* A field of bytes: its number and wire type 2, the length, the bytes. */
-static void add_field(struct message *message, uint8_t number,
-		      const void *bytes, size_t length)
+/* The run under way: it starts no request after @until, or when none is @left. */
+static const struct operation *operation;
+static uint64_t until, left, *samples;
+static size_t n_samples, room;
+
+static struct client *client_open(int port, const char *certificates)
 {
-	uint8_t head[1 + VARINT_MAX] = { number << 3 | 2 };
-	size_t left, n = 1;
+	struct client *client = &clients[n_open];
+	struct epoll_event event = { .events = EPOLLIN, .data.ptr = client };
 
-	for (left = length; left > 0x7f; left >>= 7)
-		head[n++] = left | 0x80;
-	head[n++] = left;
-	message_add(message, head, n);
-	message_add(message, bytes, length);
+	client->id = n_open++;
+	client->server = http2_open(port, certificates);
+	if (epoll_ctl(poller, EPOLL_CTL_ADD, http2_fd(client->server), &event))
+		fail("epoll: %s", strerror(errno));
+	return client;
 }
 
-/* A message of gRPC: not compressed, the length with the highest byte first. */
-static void frame(struct message *to, const struct message *request)
+static void ask(struct client *client, uint64_t now)
 {
-	const uint8_t head[5] = {
-		0, request->length >> 24, request->length >> 16,
-		request->length >> 8, request->length,
-	};
-
-	to->length = 0;
-	message_add(to, head, sizeof(head));
-	message_add(to, request->bytes, request->length);
+	client->start = now;
+	client->awaited = left && operation->ask(client) ? client->awaited + 1 : 0;
+	left -= !!client->awaited;
+	n_busy += !!client->awaited;
 }
 
-/**
- * struct client - one of them
- * @value: what it has put last
- * @start: of its request
- */
-struct client {
-	struct http2 *etcd;
-	char key[20];
-	uint8_t value[VALUE_MAX];
-	uint64_t start;
-	struct message request;
-	struct message answer;
-};
-
-static void ask(struct client *client, bool puts, const struct run *run)
+static void arrived(uint32_t id)
 {
-	static struct message body;
+	uint64_t now;
 
-	body.length = 0;
-	add_field(&body, FIELD_KEY, client->key, strlen(client->key));
-	if (puts) {
-		client->value[0]++;
-		add_field(&body, FIELD_VALUE, client->value, run->size);
+	if (id >= n_clients || !clients[id].awaited)
+		fail("an event or a response came twice");
+	if (--clients[id].awaited)
+		return;
+	now = place_clock();
+	if (n_samples == room) {
+		room = 2 * room + 4096;
+		samples = reallocarray(samples, room, sizeof(*samples));
+		if (!samples)
+			fail("no memory for the samples");
 	}
-	frame(&client->request, &body);
-	client->start = place_clock();
-	http2_ask(client->etcd, puts ? PUT : RANGE, &client->request,
-		  &client->answer);
+	samples[n_samples++] = now - clients[id].start;
+	n_busy--;
+	if (now < until)
+		ask(&clients[id], now);
 }
 
-/* What was put is what a get finds. */
-static void check(const struct client *client, const struct run *run)
+static void take(void *context, struct bytes response)
 {
-	static struct message field;
+	struct client *client = context;
 
-	field.length = 0;
-	add_field(&field, FIELD_KV_VALUE, client->value, run->size);
-	if (!memmem(client->answer.bytes, client->answer.length, field.bytes,
-		    field.length))
-		fail("etcd does not have the value that was put");
+	if (client->id >= n_clients)
+		watches_take(response, arrived);
+	else if (operation->check)
+		operation->check(client, response);
 }
 
-static void ask_and_wait(struct client *client, bool puts, const struct run *run)
+/* Every client sends at least one request. Returns the ns until the last one was done. */
+static uint64_t run(uint64_t ns, uint64_t requests)
 {
-	ask(client, puts, run);
-	while (!http2_hear(client->etcd))
-		;
-}
-
-static struct client *clients_open(int port, const struct run *run, int epoll)
-{
-	struct client *clients = place_alloc(run->outstanding * sizeof(*clients));
-	struct epoll_event event = { .events = EPOLLIN };
-	uint32_t i;
-
-	for (i = 0; i < run->outstanding; i++) {
-		snprintf(clients[i].key, sizeof(clients[i].key), "bench/%u", i);
-		clients[i].etcd = http2_open(port);
-		event.data.ptr = &clients[i];
-		if (epoll_ctl(epoll, EPOLL_CTL_ADD, http2_fd(clients[i].etcd),
-			      &event))
-			fail("epoll: %s", strerror(errno));
-		ask_and_wait(&clients[i], true, run);
-	}
-	return clients;
-}
-
-/* All that they ask, as samples in the order of the answers; returns the ns of rounds. */
-static uint64_t work(int port, bool puts, const struct run *run,
-		     uint64_t *samples)
-{
-	int i, n, epoll = epoll_create1(EPOLL_CLOEXEC);
-	struct client *clients = clients_open(port, run, epoll);
-	uint32_t asked, answered = 0, total = run_total(run);
+	const uint64_t start = place_clock();
 	struct epoll_event events[64];
-	uint64_t now, from = place_clock();
+	struct client *client;
+	int i, n;
 
-	for (asked = 0; asked < run->outstanding && asked < total; asked++)
-		ask(&clients[asked], puts, run);
-	while (answered < total) {
-		n = epoll_wait(epoll, events, 64, -1);
+	until = start + ns;
+	left = requests;
+	n_samples = 0;
+	for (client = clients; client < clients + n_clients; client++)
+		ask(client, place_clock());
+	while (n_busy) {
+		n = epoll_wait(poller, events, 64, PATIENCE_MS);
+		if (!n)
+			fail("%s: no response or event for %d ms", operation->name, PATIENCE_MS);
 		for (i = 0; i < n; i++) {
-			struct client *client = events[i].data.ptr;
-
-			if (!http2_hear(client->etcd))
-				continue;
-			now = place_clock();
-			samples[answered++] = now - client->start;
-			if (answered == run->warmup)
-				from = now;
-			if (!puts)
-				check(client, run);
-			if (asked < total) {
-				ask(client, puts, run);
-				asked++;
-			}
+			client = events[i].data.ptr;
+			if (http2_read(client->server, take, client))
+				arrived(client->id);
 		}
 	}
-	now = place_clock();
-	for (i = 0; i < (int)run->outstanding; i++) {
-		ask_and_wait(&clients[i], false, run);
-		check(&clients[i], run);
-		http2_close(clients[i].etcd);
-	}
-	free(clients);
-	return now - from;
+	return place_clock() - start;
 }
 
 static int compare(const void *a, const void *b)
@@ -167,31 +116,53 @@ static int compare(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
+static void measure(double seconds, uint64_t requests)
+{
+	uint64_t ns;
+
+	if (!requests && strcmp(operation->name, "load"))
+		run(WARM_UP_NS, UINT64_MAX);
+	ns = run(seconds * 1e9, requests ?: UINT64_MAX);
+	if (!n_samples)
+		fail("%s: there was nothing to do", operation->name);
+	qsort(samples, n_samples, sizeof(*samples), compare);
+	printf("%s %llu %llu %.1f\n", operation->name,
+	       (unsigned long long)samples[n_samples / 2],
+	       (unsigned long long)samples[n_samples * 99 / 100],
+	       1e9 * n_samples * operation->units / ns);
+}
+
 int main(int argc, char **argv)
 {
-	struct run run = { .outstanding = 1 };
-	uint64_t *samples, ns;
+	const char *certificates = NULL;
+	uint64_t requests = 0;
+	int option, port, i;
 
-	if (argc != 7 && argc != 8)
-		fail("usage: bench-etcd MEMBER PORT put|get BYTES ROUNDS WARM-UP [CLIENTS]");
-	run.size = atoi(argv[4]);
-	run.rounds = atoi(argv[5]);
-	run.warmup = atoi(argv[6]);
-	if (argc == 8)
-		run.outstanding = atoi(argv[7]);
-	if (!run.size || run.size > VALUE_MAX || !run.rounds)
-		fail("values have 1 to %d bytes, and rounds are some",
-		     VALUE_MAX);
-	if (!run.outstanding || run.outstanding > CLIENTS_MAX)
+	while ((option = getopt(argc, argv, "t:k:n:")) > 0 && option != '?')
+		if (option == 't')
+			certificates = optarg;
+		else if (option == 'k')
+			n_keys = atoi(optarg);
+		else
+			requests = atoi(optarg);
+	if (option == '?' || argc - optind < 4)
+		fail("usage: bench-etcd [-t DIRECTORY] [-k KEYS] [-n REQUESTS] PORT CLIENTS SECONDS OPERATION...");
+	port = atoi(argv[optind]);
+	n_clients = atoi(argv[optind + 1]);
+	if (!n_clients || n_clients > CLIENTS_MAX)
 		fail("there are 1 to %d clients", CLIENTS_MAX);
-	samples = place_alloc(run_total(&run) * sizeof(*samples));
-	place_enter(atoi(argv[1]));
-	ns = work(atoi(argv[2]), !strcmp(argv[3], "put"), &run, samples);
-	qsort(samples + run.warmup, run.rounds, sizeof(*samples), compare);
-	printf("%s %u %llu %llu %.1f\n", argv[3], run.outstanding,
-	       (unsigned long long)samples[run.warmup + run.rounds / 2],
-	       (unsigned long long)samples[run.warmup + run.rounds * 99 / 100],
-	       run.rounds * 1e9 / ns);
-	free(samples);
+	poller = epoll_create1(EPOLL_CLOEXEC);
+	while (n_open < n_clients)
+		client_open(port, certificates);
+	for (i = optind + 3; i < argc; i++) {
+		for (operation = operations; operation->name; operation++)
+			if (!strcmp(operation->name, argv[i]))
+				break;
+		if (!operation->name)
+			fail("unknown operation '%s'", argv[i]);
+		while (!strcmp(argv[i], "watch") && n_open < n_clients + WATCH_STREAMS)
+			watches_create(client_open(port, certificates)->server);
+		measure(atof(argv[optind + 2]), requests);
+	}
 	return 0;
 }

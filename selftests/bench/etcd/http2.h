@@ -2,28 +2,18 @@
 #ifndef _BENCH_HTTP2_H
 #define _BENCH_HTTP2_H
 
-#include "../bench.h"
+#include "protobuf.h"
 
-#define MESSAGE_ROOM	8192
-
-struct message {
-	size_t length;
-	uint8_t bytes[MESSAGE_ROOM];
-};
-
-void message_add(struct message *message, const void *bytes, size_t length);
-
-/* A connection to an etcd at @port of this namespace's localhost. */
+/* A gRPC connection to @port of localhost, with one call at a time. Any error is fatal. */
 struct http2;
-struct http2 *http2_open(int port);
-void http2_close(struct http2 *http2);
+struct http2 *http2_open(int port, const char *certificates);
 int http2_fd(const struct http2 *http2);
-/*
- * Posts @request to @path. The answer has come when http2_hear(), which waits for
- * something to read, returns true: then the status of gRPC was 0.
- */
-void http2_ask(struct http2 *http2, const char *path,
-	       const struct message *request, struct message *answer);
-bool http2_hear(struct http2 *http2);
+/* Start a call. With @more, the request stream stays open for http2_send(). */
+void http2_call(struct http2 *http2, const char *path, const struct message *request,
+		bool more);
+void http2_send(struct http2 *http2, const struct message *request, bool more);
+/* Read once, and pass each complete response to @take. True: the call has succeeded. */
+bool http2_read(struct http2 *http2, void (*take)(void *context, struct bytes response),
+		void *context);
 
 #endif
