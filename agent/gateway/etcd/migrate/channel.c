@@ -35,7 +35,7 @@ static int fail_tls(struct channel *channel, int code)
 	gnutls_datum_t text = { 0 };
 
 	if (code == GNUTLS_E_FATAL_ALERT_RECEIVED)
-		why = gnutls_alert_get_name(gnutls_alert_get(channel->tls)) ?: why;
+		why = gnutls_alert_get_name(gnutls_alert_get(channel->tls)) ?: "unknown alert";
 	if (code == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR &&
 	    !gnutls_certificate_verification_status_print(
 		    gnutls_session_get_verify_cert_status(channel->tls),

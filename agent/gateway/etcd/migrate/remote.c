@@ -132,7 +132,7 @@ static void find_password(struct access *access)
 
 void remote_open(struct remote *remote, const struct access *access)
 {
-	char *list = needed(strdup(access->endpoints));
+	char *list = needed(strdup(access->endpoints)), *rest;
 	struct client *client = &remote->client;
 
 	*remote = (struct remote){
@@ -144,8 +144,8 @@ void remote_open(struct remote *remote, const struct access *access)
 		.client.call_ms = access->command_ms,
 	};
 	find_password(&remote->access);
-	for (remote->name = strtok(list, ", "); remote->name;
-	     remote->name = strtok(NULL, ", ")) {
+	for (remote->name = strtok_r(list, ", ", &rest); remote->name;
+	     remote->name = strtok_r(NULL, ", ", &rest)) {
 		client->endpoint = remote->name;
 		if (log_in(remote))
 			return;

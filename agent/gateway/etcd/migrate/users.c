@@ -41,12 +41,13 @@ static bool is_zero(struct bytes bytes)
 static void print_permission(struct bytes role, const struct auth_permission *permission)
 {
 	const bool endless = is_zero(permission->range_end);
+	const struct bytes empty = { 0 };
 
 	printf("etcdctl role grant-permission%s --", endless ? " --from-key" : "");
 	print_word(role);
 	fputs(permission->type == AUTH_READWRITE ? " readwrite" :
 	      permission->type == AUTH_WRITE ? " write" : " read", stdout);
-	print_word(endless && is_zero(permission->key) ? (struct bytes){ 0 } : permission->key);
+	print_word(endless && is_zero(permission->key) ? empty : permission->key);
 	if (!endless && permission->range_end.length)
 		print_word(permission->range_end);
 	putchar('\n');

@@ -8,6 +8,7 @@ import tempfile
 import threading
 import time
 import traceback
+from signal import SIGKILL, SIGTERM
 
 import grpc
 from etcd3 import etcdrpc as rpc
@@ -137,11 +138,13 @@ class Etcd(Server):
         """Step 3 of the way back in paxos-etcd-migrate(8)."""
         empty = directory() + "/empty.db"
         self.ctl("snapshot", "save", empty)
+        self.channel.close()
         self.process.kill()
         self.process.wait()
         run("rm", "-r", self.data)
         run(TRIXIE + "/etcdutl", "snapshot", "restore", empty, "--bump-revision", amount,
             "--mark-compacted", *self.member)
+        super().__init__(self.port)
         self.start()
 
 
@@ -219,7 +222,8 @@ def main(tests):
             verdict, failed = "not ok", 1
         finally:
             while started:
-                started[-1].terminate()
+                # etcd would wait for its clients; scripts/vm has to clean up.
+                started[-1].send_signal(SIGTERM if started[-1].args[0] == "scripts/vm" else SIGKILL)
                 started.pop().wait()
         print(f"# {time.monotonic() - begun:.1f} s")
         print(verdict, number, test.__name__.replace("_", " "), flush=True)

@@ -53,7 +53,7 @@ def boot(member):
         line = guest.stdout.readline()
         assert line, said
         said += line
-    assert re.search(r"100(\.0)? MiB", said), said
+    assert f" of {100 * MIB} bytes" in said, said
 
     def stop():
         with socket.create_connection(("127.0.0.1", end)):
