@@ -35,7 +35,7 @@ def send(port, token, path, *bodies):
 def ask(port, token, path, **body):
     """The response, or the text of the error."""
     answer = json.loads(send(port, token, path, body).readline())
-    error = answer.get("error")
+    error = answer.get("error") or answer.get("message")
     return error["message"] if isinstance(error, dict) else error or answer
 
 
