@@ -55,29 +55,29 @@ static void print_permission(struct bytes role, const struct auth_permission *pe
 
 static void print_role(struct remote *source, struct bytes name)
 {
-	const struct auth_response *role =
+	const struct auth_response *found =
 		remote_call(source, &role_get, &(struct auth_request){ .role = name });
-	const struct auth_permission *permissions = role->permissions.items;
+	const struct auth_permission *permissions = found->permissions.items;
 	size_t i;
 
 	fputs("etcdctl role add --", stdout);
 	print_word(name);
 	putchar('\n');
-	for (i = 0; i < role->permissions.n && !bytes_are(name, "root"); i++)
+	for (i = 0; i < found->permissions.n && !bytes_are(name, "root"); i++)
 		print_permission(name, &permissions[i]);
 }
 
 static void print_user(struct remote *source, struct bytes name)
 {
-	const struct auth_response *user =
+	const struct auth_response *found =
 		remote_call(source, &user_get, &(struct auth_request){ .user = name });
-	const struct bytes *roles = user->names.items;
+	const struct bytes *roles = found->names.items;
 	size_t i;
 
 	fputs("etcdctl user add --", stdout);
 	print_word(name);
 	putchar('\n');
-	for (i = 0; i < user->names.n; i++) {
+	for (i = 0; i < found->names.n; i++) {
 		fputs("etcdctl user grant-role --", stdout);
 		print_word(name);
 		print_word(roles[i]);
