@@ -28,7 +28,10 @@ var differences = []*difference{
 		})
 	}},
 	// etcd calls it compacted there, and reads the current revision elsewhere.
-	{"negative revision in a transaction", codes.OK, func(request message) bool {
+	{"negative revision in a transaction or watch", codes.OK, func(request message) bool {
+		if r, ok := request.(*pb.WatchCreateRequest); ok {
+			return r.StartRevision < 0
+		}
 		_, ok := request.(*pb.TxnRequest)
 		return ok && hasRange(request, func(r *pb.RangeRequest) bool { return r.Revision < 0 })
 	}},
