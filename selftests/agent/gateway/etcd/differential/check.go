@@ -24,12 +24,13 @@ type gateway struct {
 type checker struct {
 	revisions
 	gateways   []*gateway
+	revoked    map[int64]bool // etcd's revisions that ended a lease
 	count      int
 	mismatches map[string]int
 }
 
 func newChecker(addresses []string) *checker {
-	c := &checker{mismatches: map[string]int{}}
+	c := &checker{revoked: map[int64]bool{}, mismatches: map[string]int{}}
 	for _, address := range addresses {
 		c.gateways = append(c.gateways,
 			&gateway{server: connect(address, true), starts: map[int64]int64{}})
@@ -124,6 +125,9 @@ func (c *checker) replay(x exchange) {
 				c.count, show(x.request), show(x.answer), showAnswer(answer, err))
 		}
 		c.ours = append(c.ours, revision)
+		if _, ok := request.(*pb.LeaseRevokeRequest); ok {
+			c.revoked[c.current()] = true
+		}
 	}
 	if err == nil && answer != nil {
 		eachRevision(answer, func(name string, revision *int64) {
@@ -155,6 +159,7 @@ func (c *checker) compareWatches(g *gateway, theirs, ours []*pb.WatchResponse) {
 		w.Events = slices.DeleteFunc(w.Events, func(e *mvccpb.Event) bool {
 			return e.Kv.ModRevision > 0 && e.Kv.ModRevision < start
 		})
+		sortRevoked(w.Events, c.revoked)
 		if !bytes.Equal(encode(theirs[i]), encode(w)) {
 			c.mismatch("watch", "the events of watch %d from revision %d differ\n%s",
 				w.WatchId, start, showBoth(showWhole(theirs[i]), showWhole(w)))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/grpc/codes"
 )
 
@@ -48,6 +49,21 @@ var differences = []*difference{
 		r, ok := request.(*pb.TxnRequest)
 		return ok && hidesOverlap(r)
 	}},
+}
+
+// sortRevoked hides one more known difference: etcd deletes the keys of a lease in key order.
+func sortRevoked(events []*mvccpb.Event, revoked map[int64]bool) {
+	for len(events) > 0 {
+		n, revision := 1, events[0].Kv.ModRevision
+		for n < len(events) && events[n].Kv.ModRevision == revision {
+			n++
+		}
+		if revoked[revision] {
+			slices.SortFunc(events[:n],
+				func(a, b *mvccpb.Event) int { return bytes.Compare(a.Kv.Key, b.Kv.Key) })
+		}
+		events = events[n:]
+	}
 }
 
 func differenceOf(request message) *difference {
