@@ -10,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"time"
@@ -54,8 +55,8 @@ func main() {
 		flag.Usage()
 		os.Exit(64)
 	}
-	debug.SetGCPercent(1000)
-	debug.SetMemoryLimit(512 << 20)
+	runtime.GOMAXPROCS(1) // handing goroutines to another thread costs more than they do
+	debug.SetGCPercent(400)
 	addresses := strings.Split(*gateways, ",")
 	check := newChecker(addresses)
 	exchanges := make(chan exchange, 2*roundLength)
