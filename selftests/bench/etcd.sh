@@ -65,7 +65,7 @@ load() {
 		exit 1
 	}
 	ask "$1" loaded 4 3600 load >/run/load
-	ask "$1" loaded 64 "$seconds" put get >/run/load
+	ask "$1" loaded 64 3600 -n $((keys / 20)) put get >/run/load
 }
 
 load paxos
