@@ -99,6 +99,8 @@ help:
 ##                   check-dlm-new: one machine mounts GFS2 on the newest kernel
 ## check-storage     GFS2, OCFS2, shared LVM and clustered MD in a complete Debian
 ## check-etcd        paxos-etcd, with etcd's own tests and clients
+## check-kubernetes  Kubernetes's control plane and storage tests on paxos-etcd;
+##                   needs micromamba
 ## check-upgrade     three that get this build after released ones, under load
 ## check-releases    the programs of each release on the modules of the others, and
 ##                   its kernel consumers with today's headers
@@ -162,7 +164,7 @@ check-release:
 
 # What these targets give to scripts/check.
 CHECKS := unit lint soak $(addprefix check-,net 612 new operating long kasan crash upgrade \
-	releases fence dlm dlm-long dlm-kernels dlm-new storage etcd deb debian fresh)
+	releases fence dlm dlm-long dlm-kernels dlm-new storage etcd kubernetes deb debian fresh)
 unit: WHAT = unit
 lint: WHAT = lint
 soak: WHAT = --kernel own net-full/soak
@@ -183,6 +185,7 @@ check-dlm-kernels: WHAT = dlm/short dlm/alone dlm/takeover dlm-kernels
 check-dlm-new: WHAT = --kernel new dlm/alone
 check-storage: WHAT = storage
 check-etcd: WHAT = etcd-native etcd-lists/80 etcd/all etcd/patroni
+check-kubernetes: WHAT = kubernetes kubernetes-storage
 check-deb: WHAT = deb
 check-debian: WHAT = debian/packages
 check-fresh: WHAT = debian/fresh
@@ -236,7 +239,7 @@ install-programs: $(PROGRAMS)
 	done
 	install -m 644 $(call agent,*.conf) agent/OPERATING.md agent/monitoring/METRICS.md \
 		agent/dlm/filesystems.md agent/dlm/fencing.md agent/gateway/etcd/patroni.md \
-		$(DESTDIR)$(PREFIX)/share/doc/paxos
+		agent/gateway/etcd/kubernetes.md $(DESTDIR)$(PREFIX)/share/doc/paxos
 	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
 	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
 	for unit in $(call agent,*.service); do \
@@ -260,7 +263,7 @@ uninstall: uninstall-lib
 		$(addprefix share/doc/paxos/,$(notdir $(call agent,*.conf))) \
 		$(addprefix lib/systemd/system/,$(notdir $(call agent,*.service))) \
 		share/doc/paxos/METRICS.md share/paxos/alerts.yml \
-		share/doc/paxos/fencing.md share/doc/paxos/patroni.md \
+		share/doc/paxos/fencing.md share/doc/paxos/patroni.md share/doc/paxos/kubernetes.md \
 		share/doc/paxos/filesystems.md lib/udev/rules.d/51-paxos-dlm.rules \
 		share/doc/paxos/OPERATING.md lib/modules-load.d/paxos.conf) \
 		$(DESTDIR)$(GENERATOR)

@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Runs the tests in order, and prints TAP. usage: main.py KERNEL [TEST...]"""
+import signal
+import sys
+import time
+import traceback
+
+import failover
+import hosts
+import lists
+import local
+import moving
+import objects
+import setup
+
+# Each stage begins with a test that the others of the stage depend on.
+STAGES = (
+    (setup.the_api_server_starts_on_a_new_cluster,
+     setup.the_probes_answer_only_with_a_certificate,
+     objects.kubeadm_accepts_the_version,
+     objects.the_pods_of_a_deployment_are_scheduled,
+     objects.helm_installs_and_upgrades_a_chart_with_a_file_of_250_kb,
+     objects.secrets_of_1_mib_are_stored_and_watched,
+     objects.a_crd_of_1_mb_is_served,
+     lists.consistent_lists_come_from_the_cache,
+     lists.lists_under_writes_are_current_and_never_go_backwards,
+     lists.pages_from_the_store_ignore_later_changes,
+     lists.ten_thousand_objects_are_listed_whole_in_pages_and_streamed,
+     failover.nothing_acknowledged_is_lost_when_the_leaders_host_dies),
+    (moving.a_backup_is_restored_into_a_new_cluster,
+     objects.events_expire,
+     lists.the_compactor_discards_history),
+    (moving.a_cluster_is_migrated_from_etcd,),
+)
+verdicts = []
+
+
+def explain():
+    said = traceback.format_exc()[-6000:]
+    if "kube-apiserver" in local.daemons:
+        said += "\n".join(local.log("kube-apiserver").splitlines()[-10:]) + "\n"
+    try:
+        said += hosts.logs()
+    except (AssertionError, OSError):
+        said += local.log("guest")
+    for line in said.splitlines():
+        print("#", line[:400])
+
+
+def check(test):
+    begun = time.monotonic()
+    try:
+        test()
+        verdicts.append(True)
+    except Exception:
+        explain()
+        verdicts.append(False)
+    print("ok" if verdicts[-1] else "not ok", len(verdicts), test.__name__.replace("_", " "))
+    print(f"# {time.monotonic() - begun:.0f} s")
+    return verdicts[-1]
+
+
+def the_kernel_has_not_complained():
+    local.stop("kube-apiserver")
+    hosts.shut_down()
+
+
+def run(words):
+    def wanted(test):
+        return not words or any(word in test.__name__ for word in words)
+
+    if not any(wanted(test) for stage in STAGES for test in stage):
+        sys.exit(f"kubernetes: no such test: {' '.join(words)}")
+    for stage in STAGES:
+        if stage is STAGES[0] or any(map(wanted, stage)):
+            if not check(stage[0]):
+                return
+            for test in filter(wanted, stage[1:]):
+                check(test)
+    check(the_kernel_has_not_complained)
+
+
+for number in signal.SIGTERM, signal.SIGHUP:
+    signal.signal(number, lambda number, _: sys.exit(128 + number))
+try:
+    local.sh("ip link set lo up")
+    hosts.boot(sys.argv[1])
+    run(sys.argv[2:])
+finally:
+    local.stop(*local.daemons)
+    local.directory.cleanup()
+print(f"{verdicts.count(True)} passed, {verdicts.count(False)} failed")
+sys.exit(not all(verdicts))
