@@ -23,6 +23,8 @@ static void run(const char *const *words)
 	int status;
 	pid_t pid;
 
+	/* If our parent has left it ignored, the exit status is lost. */
+	signal(SIGCHLD, SIG_DFL);
 	posix_spawn_file_actions_init(&actions);
 	posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO);
 	errno = posix_spawnp(&pid, words[0], &actions, NULL, (char *const *)words,
