@@ -9,7 +9,7 @@ import threading
 
 import local
 
-ADDRESS = "192.0.2.1"
+ADDRESS = "10.77.0.1"  # that of host 1, so that its certificate for etcd names it
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 own = threading.local()
 

@@ -21,6 +21,8 @@ def write_configuration(external):
     cluster = yaml.safe_load(page.localized(page.block("Kubernetes")))
     cluster["certificatesDir"] = page.localized("/etc/kubernetes/pki")
     cluster["kubernetesVersion"] = local.sh("kubeadm version -o short").strip()
+    # An API server opens 190 connections, and RSA is slow to emulate.
+    cluster["encryptionAlgorithm"] = "ECDSA-P256"
     if not external:
         del cluster["etcd"]
     (local.work / "kubeadm.yaml").write_text(NODE + yaml.safe_dump(cluster))

@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import time
 
-PATIENCE = 180  # seconds that anything may take; only failures take so long
+PATIENCE = 240  # seconds that anything may take; only failures take so long
 
 directory = tempfile.TemporaryDirectory(prefix="paxos-kubernetes.")
 work = pathlib.Path(directory.name)

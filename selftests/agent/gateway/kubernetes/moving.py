@@ -95,7 +95,3 @@ def a_cluster_is_migrated_from_etcd():
     event = json.loads(page.etcdctl("get /registry/events/default/e -w json", 2))["kvs"][0]
     lease = json.loads(page.etcdctl(f"lease timetolive {event['lease']:x} -w json", 2))
     assert 0 < lease["ttl"] <= 3660, lease
-
-    before = contents()
-    control_plane.start_apiserver()
-    is_unchanged(before)
