@@ -14,6 +14,26 @@ static bool endless(const struct bytes *end)
 	return end->length == 1 && !end->at[0];
 }
 
+void space_clip(const struct gateway *gateway, struct bytes *key, struct bytes *end)
+{
+	const size_t room = PAXOS_KV_KEY_MAX - strlen(gateway->settings.prefix);
+	uint8_t *at = (uint8_t *)key->at;
+	size_t length = end->length ? room : 0;
+
+	if (end->length > room + 1)
+		end->length = room + 1;
+	if (key->length <= room)
+		return;
+	/* The range begins after all keys that have its first bytes, if any do. */
+	while (length && at[length - 1] == 0xff)
+		length--;
+	key->length = length ?: room;
+	if (length)
+		at[length - 1]++;
+	else
+		*end = *key;
+}
+
 struct paxos_bytes space_end(const struct bytes *end)
 {
 	return endless(end) ? paxos_string("") : to_store(end);
@@ -70,7 +90,7 @@ bool space_has(const struct bytes *key, const struct bytes *end,
 
 uint64_t space_lease(int64_t id)
 {
-	return id ? PAXOS_KV_LEASE_CHOSEN | id : 0;
+	return id ? space_lease_named(id) : 0;
 }
 
 uint64_t space_lease_named(int64_t id)

@@ -22,21 +22,10 @@ static void answer_range(struct range *range, const struct paxos_result *answer)
 	call_reply(range->call, &response);
 }
 
-void kv_range(struct call *call, const void *message)
+static void start_range(struct call *call, const struct api_range_request *request)
 {
-	const struct api_range_request *request = message;
-	const struct gateway *gateway = call_gateway(call);
 	struct range *range;
 
-	if (!request->key.length) {
-		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_EMPTY_KEY);
-		return;
-	}
-	if (!space_fits(gateway, &request->key) ||
-	    !space_fits(gateway, &request->range_end)) {
-		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_LARGE);
-		return;
-	}
 	if (list_start(call, request))
 		return;
 	range = answer_take(call, sizeof(*range));
@@ -48,6 +37,48 @@ void kv_range(struct call *call, const void *message)
 	range->quorum = !request->serializable;
 	range->done = answer_range;
 	range_read(range);
+}
+
+/* A range of a past revision. Its header names the present one, so that is asked for first. */
+struct past {
+	struct store_call ask;
+	struct call *call;
+	struct api_range_request *request;
+};
+
+static void take_present(struct store_call *ask, const struct paxos_result *answer)
+{
+	struct past *past = (struct past *)ask;
+
+	past->request->serializable = true;
+	if (answer->error)
+		answer_fail(past->call, answer);
+	else
+		start_range(past->call, past->request);
+}
+
+void kv_range(struct call *call, const void *message)
+{
+	struct api_range_request *request = (void *)message;
+	const struct gateway *gateway = call_gateway(call);
+	struct past *past;
+
+	if (!request->key.length) {
+		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_EMPTY_KEY);
+		return;
+	}
+	space_clip(gateway, &request->key, &request->range_end);
+	if (request->revision <= 0) {
+		start_range(call, request);
+		return;
+	}
+	past = answer_take(call, sizeof(*past));
+	if (!past)
+		return;
+	past->call = call;
+	past->request = request;
+	store_ask_op(gateway->store, &past->ask,
+		     request->serializable ? PAXOS_OP_INFO : PAXOS_OP_BARRIER, take_present);
 }
 
 static void count_writes(struct call *call, const struct api_txn_response *response)

@@ -6,6 +6,14 @@
 
 static void begin(struct txn *txn);
 
+static void txn_refuse(struct txn *txn, const struct paxos_result *answer)
+{
+	if (answer->error == -ENOKEY)
+		call_fail(txn->call, GRPC_INVALID_ARGUMENT, SAYS_KEY_NOT_FOUND);
+	else
+		answer_fail(txn->call, answer);
+}
+
 void txn_fail(struct txn *txn, int error)
 {
 	const struct paxos_result failed = {
@@ -13,7 +21,7 @@ void txn_fail(struct txn *txn, int error)
 		.text = "",
 	};
 
-	answer_fail(txn->call, &failed);
+	txn_refuse(txn, &failed);
 }
 
 void *txn_take(struct txn *txn, size_t size)
@@ -40,7 +48,7 @@ static void fail_read(struct txn *txn)
 
 	txn->failed = 0;
 	/* If the client itself named what was compacted, it is told so then. */
-	if (txn->reading && error == -ESTALE)
+	if (!txn->chosen && error == -ESTALE)
 		begin_again(txn);
 	else
 		txn_fail(txn, error);
@@ -79,19 +87,32 @@ static void look(struct txn *txn)
 		finish(txn);
 }
 
+/* Might the store take it if it were guarded? */
+static bool too_much(const struct txn *txn, int error)
+{
+	return (error == -EPROTONOSUPPORT || error == -EOPNOTSUPP ||
+		error == -E2BIG || error == -EMSGSIZE) &&
+	       !txn->guarded && txn_depends(txn->request);
+}
+
 static void take_entry(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct txn *txn = (struct txn *)ask;
 
-	if (answer->error) {
-		answer_fail(txn->call, answer);
+	if (too_much(txn, answer->error)) {
+		if (txn_gather(txn))
+			begin(txn);
 		return;
 	}
-	txn->succeeded = answer->succeeded;
+	if (answer->error) {
+		txn_refuse(txn, answer);
+		return;
+	}
+	txn->outcome = answer;
 	txn->deleted = answer->count;
 	txn->header.revision = answer->revision;
 	txn->past = txn->header.revision - 1;
-	if (txn->guarded && !txn->succeeded) {
+	if (txn->guarded && !answer->succeeded) {
 		begin_again(txn);
 		return;
 	}
@@ -102,15 +123,18 @@ static void take_entry(struct store_call *ask, const struct paxos_result *answer
 
 static void propose(struct txn *txn)
 {
-	const struct paxos_request entry = txn_write(txn);
+	struct paxos_request entry;
 
-	store_ask(call_gateway(txn->call)->store, &txn->ask, &entry, take_entry);
+	if (txn_write(txn, &entry))
+		store_ask(call_gateway(txn->call)->store, &txn->ask, &entry, take_entry);
+	else
+		txn_fail(txn, -EMSGSIZE);
 }
 
 /* All that has to be read first was. */
 static void go_on(struct txn *txn)
 {
-	if (txn->guarded && !txn_plan(txn))
+	if (!txn_plan(txn))
 		return;
 	if (txn->reading)
 		look(txn);
@@ -139,27 +163,26 @@ static void ask_reads(struct txn *txn)
 	struct txn_read *read;
 	size_t i;
 
-	if (!txn->n_reads) {
-		go_on(txn);
-		return;
-	}
-	txn->pending = txn->n_reads;
 	for (i = 0; i < txn->n_reads; i++) {
 		read = &txn->reads[i];
 		read->txn = txn;
 		read->used = false;
 		read->range = (struct range){
 			.request = &read->request,
-			.revision = read->request.revision,
-			.quorum = !txn->reading,
+			.revision = read->request.revision ?: (int64_t)txn->past,
 			.keep = true,
 			.done = take_read,
 		};
-		if (txn->reading && !read->range.revision)
-			read->range.revision = txn->past;
 		range_for(&read->range, txn->call);
+		read->error = read->range.revision > txn->past ? -ERANGE : 0;
+		/* A store without any entry has no keys, and no revision to name. */
+		if (read->error || !txn->past)
+			continue;
+		txn->pending++;
 		range_read(&read->range);
 	}
+	if (!txn->pending)
+		go_on(txn);
 }
 
 /* This revision has all that was chosen before the question. */
@@ -174,18 +197,13 @@ static void take_revision(struct store_call *ask,
 	}
 	txn->past = answer->revision;
 	txn->header.revision = txn->past;
-	/* A store without any entry has no revision that could be named. */
-	txn->reading = txn->past;
 	ask_reads(txn);
 }
 
 static void begin(struct txn *txn)
 {
-	if (txn->reading)
-		store_ask_op(call_gateway(txn->call)->store, &txn->ask,
-			     PAXOS_OP_BARRIER, take_revision);
-	else
-		ask_reads(txn);
+	store_ask_op(call_gateway(txn->call)->store, &txn->ask, PAXOS_OP_BARRIER,
+		     take_revision);
 }
 
 void txn_start(struct call *call, const struct api_txn_request *request,
@@ -198,7 +216,10 @@ void txn_start(struct call *call, const struct api_txn_request *request,
 	txn->call = call;
 	txn->request = request;
 	txn->done = done;
-	if (txn_gather(txn))
+	txn->reading = txn_only_reads(request);
+	if (!txn->reading)
+		propose(txn);
+	else if (txn_gather(txn))
 		begin(txn);
 }
 

@@ -5,16 +5,19 @@
 /*
  * Transactions, and all other writes, which are transactions of one operation.
  *
- * Each is one entry of the group's log. If it has transactions inside, compares the
- * values of a range, or has puts that keep a value or a lease, the keys on which that
- * depends are read first: etcd makes all compares before it changes anything, so the
- * outcome of each is known then, and what has to be done is a plain list. The entry
- * names the revision in which each of those keys was last changed. If one has changed,
- * all begins again.
+ * Each is one entry of the group's log. The store evaluates it once, and says which
+ * branches it took.
  *
- * Only a transaction that has no operations but ranges needs no entry. A quorum says which
+ * A transaction that has no operations but ranges needs no entry. A quorum says which
  * revision is the present one, and everything is read there. If it is compacted
  * meanwhile, all begins again.
+ *
+ * Below feature level 4, the store cannot nest transactions, compare the values of a
+ * range, check a revision, or keep a value or a lease. If it refuses such a transaction,
+ * that is guarded instead: its keys are read at one revision, which leaves a plain list
+ * of operations, and the entry does these only if none of the keys has changed since.
+ * Otherwise all begins again. The same serves if all branches together are too large
+ * for the store, but the ones that are taken are not.
  *
  * What an operation answers is computed from the store as it was right before the
  * entry, and from the operations before it.
@@ -53,7 +56,7 @@ struct txn_past {
 /**
  * struct txn_step - one operation that is done
  * @op, @answer: of the client
- * @value, @lease: of a put: what is written
+ * @value, @lease: of a guarded put: what is written
  * @past: if the answer depends on it
  */
 struct txn_step {
@@ -70,9 +73,12 @@ struct txn_step {
  * @reading: it cannot change anything: there is no entry
  * @past: what was there before the entry, or is read, is of this revision
  * @guarded: keys are read first: @reads, @n_reads of them
- * @succeeded: not @guarded: the compares held
+ * @outcome: not @guarded: what the store has answered; only while that is planned
+ * @nests: how many of its nested transactions are planned
  * @chosen: the entry was, and did what it should
  * @steps: what is done, @n_steps
+ * @reached: the header of the next answer: @before until a step has changed something, then
+ *	     @header. As in etcd, that of a nested transaction is @none
  * @deleted: how many keys the entry has deleted
  * @rounds: how often it has begun again
  * @pending: how many answers of the store are awaited
@@ -86,14 +92,15 @@ struct txn {
 	bool reading;
 	uint64_t past;
 	bool guarded;
-	bool succeeded;
+	const struct paxos_result *outcome;
+	unsigned int nests;
 	bool chosen;
 	struct txn_read *reads;
 	size_t n_reads;
 	struct txn_step *steps;
 	size_t n_steps;
 	struct api_txn_response response;
-	struct api_response_header header;
+	struct api_response_header header, before, none, *reached;
 	uint64_t deleted;
 	unsigned int rounds;
 	size_t pending;
@@ -115,13 +122,16 @@ void txn_fail(struct txn *txn, int error);
 /* Memory of the call. NULL: the call has ended. */
 void *txn_take(struct txn *txn, size_t size);
 
-/* txn_plan.c: the keys to read first, if any. False: the call has ended. */
+/* txn_plan.c: does it only read? Does it need more than a plain list of operations? */
+bool txn_only_reads(const struct api_txn_request *request);
+bool txn_depends(const struct api_txn_request *request);
+/* Make it guarded: find the keys to read first. False: the call has ended. */
 bool txn_gather(struct txn *txn);
 /* What is to be done, as far as is known: steps and response. As above. */
 bool txn_plan(struct txn *txn);
 
-/* txn_write.c: the entry, whose items are valid until the next call of this. */
-struct paxos_request txn_write(const struct txn *txn);
+/* txn_write.c: the entry, valid until the next call of this. False: no memory. */
+bool txn_write(const struct txn *txn, struct paxos_request *request);
 
 /* txn_answer.c: ask for what the answers need: how much that is, or -1: no memory. */
 int txn_look(struct txn *txn);
@@ -130,7 +140,10 @@ void txn_looked(struct txn *txn, int error);
 /* Fill in the answers of all steps. False: there is no memory. */
 bool txn_answer(struct txn *txn);
 
-/* txn_check.c: false: the call has ended with the error that etcd gives. */
+/*
+ * txn_check.c: false: the call has ended with the error that etcd gives. Otherwise the
+ * ranges of @request have been through space_clip().
+ */
 bool txn_check(struct call *call, const struct api_txn_request *request);
 
 #endif

@@ -119,10 +119,11 @@ static void remove_range(struct range *range,
 }
 
 /* There is room for one more pair. */
-static void insert(struct range *range, const struct txn_step *put,
+static void insert(struct range *range, const struct txn_step *step,
 		   uint64_t revision)
 {
-	const struct bytes *key = &put->op->request_put->key;
+	const struct api_put_request *put = step->op->request_put;
+	const struct bytes *key = &put->key;
 	struct api_key_value *kv = range->kvs;
 	struct api_key_value *end = kv + range->n;
 
@@ -138,8 +139,10 @@ static void insert(struct range *range, const struct txn_step *put,
 	}
 	kv->mod_revision = revision;
 	kv->version++;
-	kv->value = put->value;
-	kv->lease = put->lease;
+	if (!put->ignore_value)
+		kv->value = put->value;
+	if (!put->ignore_lease)
+		kv->lease = put->lease;
 }
 
 /* Do what came before @step in the same entry. */
@@ -177,7 +180,7 @@ static bool answer_range(struct txn *txn, struct txn_step *step)
 	step->answer->response_range = response;
 	if (!response)
 		return false;
-	response->header = &txn->header;
+	response->header = txn->reached;
 	if (step->past)
 		range_answer(&step->past->range, response);
 	return true;
@@ -191,7 +194,8 @@ static bool answer_put(struct txn *txn, struct txn_step *step)
 	step->answer->response_put = response;
 	if (!response)
 		return false;
-	response->header = &txn->header;
+	txn->reached = &txn->header;
+	response->header = txn->reached;
 	if (step->past && step->past->range.n)
 		response->prev_kv = step->past->range.kvs;
 	return true;
@@ -205,8 +209,10 @@ static bool answer_delete(struct txn *txn, struct txn_step *step)
 	step->answer->response_delete_range = response;
 	if (!response)
 		return false;
-	response->header = &txn->header;
 	response->deleted = step->past ? step->past->range.n : txn->deleted;
+	if (response->deleted)
+		txn->reached = &txn->header;
+	response->header = txn->reached;
 	if (step->op->request_delete_range->prev_kv && step->past)
 		response->prev_kvs = (struct list){
 			.items = step->past->range.kvs,
@@ -230,6 +236,8 @@ bool txn_answer(struct txn *txn)
 {
 	size_t i;
 
+	txn->before.revision = txn->past;
+	txn->reached = &txn->before;
 	for (i = 0; i < txn->n_steps; i++)
 		if (!answer_step(txn, &txn->steps[i]))
 			return false;

@@ -22,10 +22,12 @@ struct write {
 	const struct place *place;
 };
 
+/* @duplicate: etcd says so only if nothing else is wrong */
 struct check {
 	struct call *call;
 	struct write writes[WRITES];
 	size_t n;
+	bool duplicate;
 };
 
 static bool refuse(struct check *check, const char *says)
@@ -34,37 +36,24 @@ static bool refuse(struct check *check, const char *says)
 	return false;
 }
 
-static bool check_key(struct check *check, const struct bytes *key)
+static bool check_range(struct check *check, struct bytes *key, struct bytes *end)
 {
 	if (!key->length)
 		return refuse(check, SAYS_EMPTY_KEY);
-	if (!space_fits(call_gateway(check->call), key))
-		return refuse(check, SAYS_TOO_LARGE);
+	space_clip(call_gateway(check->call), key, end);
 	return true;
-}
-
-static bool check_range(struct check *check, const struct bytes *key,
-			const struct bytes *end)
-{
-	if (!check_key(check, key))
-		return false;
-	return space_fits(call_gateway(check->call), end) ||
-	       refuse(check, SAYS_TOO_LARGE);
 }
 
 static bool check_put(struct check *check, const struct api_put_request *put)
 {
-	if (!check_key(check, &put->key))
-		return false;
+	if (!put->key.length)
+		return refuse(check, SAYS_EMPTY_KEY);
 	if (put->ignore_value && put->value.length)
 		return refuse(check, SAYS_VALUE_PROVIDED);
 	if (put->ignore_lease && put->lease)
 		return refuse(check, SAYS_LEASE_PROVIDED);
-	if (put->lease < 0) {
-		call_fail(check->call, GRPC_NOT_FOUND, SAYS_NO_LEASE);
-		return false;
-	}
-	return true;
+	return space_fits(call_gateway(check->call), &put->key) ||
+	       refuse(check, SAYS_TOO_LARGE);
 }
 
 /* Can both be done in one run? */
@@ -88,6 +77,9 @@ static bool collide(const struct write *a, const struct write *b)
 	/* A key may be deleted twice. */
 	if (put->end)
 		return false;
+	/* etcd takes an end of one 0 byte literally here, so that range is empty. */
+	if (other->end && other->end->length && space_order(other->end, other->key) <= 0)
+		return false;
 	return space_has(other->key, other->end ? other->end : &none, put->key) &&
 	       together(a->place, b->place);
 }
@@ -100,9 +92,8 @@ static bool add_write(struct check *check, const struct bytes *key,
 
 	if (check->n == WRITES)
 		return refuse(check, SAYS_TOO_MANY_OPS);
-	for (i = 0; i < check->n; i++)
-		if (collide(&check->writes[i], &new))
-			return refuse(check, SAYS_DUPLICATE_KEY);
+	for (i = 0; i < check->n && !check->duplicate; i++)
+		check->duplicate = collide(&check->writes[i], &new);
 	check->writes[check->n++] = new;
 	return true;
 }
@@ -113,7 +104,7 @@ static bool check_txn(struct check *check, const struct api_txn_request *txn,
 static bool check_op(struct check *check, const struct api_request_op *op,
 		     const struct place *place, size_t most)
 {
-	const struct api_delete_range_request *gone = op->request_delete_range;
+	struct api_delete_range_request *gone = op->request_delete_range;
 
 	if (op->request_range)
 		return check_range(check, &op->request_range->key,
@@ -141,22 +132,21 @@ static bool check_ops(struct check *check, const struct list *ops,
 	return true;
 }
 
-static bool check_compare(struct check *check, const struct api_compare *compare)
+static bool check_compare(struct check *check, struct api_compare *compare)
 {
-	if (!check_key(check, &compare->key))
+	if (!check_range(check, &compare->key, &compare->range_end))
 		return false;
 	if (compare->result < API_IS_EQUAL || compare->result > API_IS_NOT_EQUAL ||
 	    compare->target < API_ON_VERSION || compare->target > API_ON_LEASE)
 		return refuse(check, "etcdserver: unknown compare");
-	return space_fits(call_gateway(check->call), &compare->range_end) ||
-	       refuse(check, SAYS_TOO_LARGE);
+	return true;
 }
 
 /* @most: operations in one list; what a list has, those below it may not have. */
 static bool check_txn(struct check *check, const struct api_txn_request *txn,
 		      const struct place *up, size_t most)
 {
-	const struct api_compare *compare = txn->compare.items;
+	struct api_compare *compare = txn->compare.items;
 	size_t longest = txn->compare.n, i;
 	struct place *place;
 
@@ -184,5 +174,7 @@ bool txn_check(struct call *call, const struct api_txn_request *request)
 
 	check.call = call;
 	check.n = 0;
-	return check_txn(&check, request, NULL, TXN_OPS);
+	check.duplicate = false;
+	return check_txn(&check, request, NULL, TXN_OPS) &&
+	       (!check.duplicate || refuse(&check, SAYS_DUPLICATE_KEY));
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <string.h>
 #include "gateway/space.h"
 #include "txn.h"
@@ -114,7 +115,6 @@ static bool ops_depend(const struct list *ops)
 	return false;
 }
 
-/* The store compares the value of one key only. */
 static bool compares_values(const struct list *compares)
 {
 	const struct api_compare *compare = compares->items;
@@ -127,8 +127,6 @@ static bool compares_values(const struct list *compares)
 	return false;
 }
 
-static bool only_reads(const struct api_txn_request *request);
-
 static bool ops_only_read(const struct list *ops)
 {
 	const struct api_request_op *op = ops->items;
@@ -136,24 +134,27 @@ static bool ops_only_read(const struct list *ops)
 
 	for (i = 0; i < ops->n; i++)
 		if (!op[i].request_range &&
-		    !(op[i].request_txn && only_reads(op[i].request_txn)))
+		    !(op[i].request_txn && txn_only_reads(op[i].request_txn)))
 			return false;
 	return true;
 }
 
-static bool only_reads(const struct api_txn_request *request)
+bool txn_only_reads(const struct api_txn_request *request)
 {
 	return ops_only_read(&request->success) &&
 	       ops_only_read(&request->failure);
 }
 
+bool txn_depends(const struct api_txn_request *request)
+{
+	return compares_values(&request->compare) ||
+	       ops_depend(&request->success) || ops_depend(&request->failure);
+}
+
 bool txn_gather(struct txn *txn)
 {
-	txn->reading = only_reads(txn->request);
-	txn->guarded = txn->reading || compares_values(&txn->request->compare) ||
-		       ops_depend(&txn->request->success) ||
-		       ops_depend(&txn->request->failure);
-	return !txn->guarded || gather(txn, txn->request);
+	txn->guarded = true;
+	return gather(txn, txn->request);
 }
 
 static struct txn_read *find_read(const struct txn *txn, const struct bytes *key,
@@ -254,7 +255,7 @@ static bool plan_put(struct txn *txn, struct txn_step *step)
 		return true;
 	range = read_of(txn, &put->key, &no_end);
 	if (!range->n) {
-		call_fail(txn->call, GRPC_INVALID_ARGUMENT, SAYS_KEY_NOT_FOUND);
+		txn_fail(txn, -ENOKEY);
 		return false;
 	}
 	if (put->ignore_value)
@@ -292,9 +293,19 @@ static bool plan_op(struct txn *txn, const struct api_request_op *op,
 	txn->steps = step;
 	step += txn->n_steps++;
 	*step = (struct txn_step){ .op = op, .answer = answer };
-	if (op->request_range)
-		return plan_range(txn, op->request_range);
-	return !op->request_put || plan_put(txn, step);
+	return !txn->guarded || !op->request_put || plan_put(txn, step);
+}
+
+static bool succeeds(struct txn *txn, const struct api_txn_request *request)
+{
+	const unsigned int nest = txn->nests;
+
+	if (txn->guarded)
+		return all_hold(txn, request);
+	if (request == txn->request)
+		return txn->outcome->succeeded;
+	txn->nests++;
+	return txn->outcome->held[nest / 8] >> nest % 8 & 1;
 }
 
 static bool plan(struct txn *txn, const struct api_txn_request *request,
@@ -305,9 +316,8 @@ static bool plan(struct txn *txn, const struct api_txn_request *request,
 	const struct list *ops;
 	size_t i;
 
-	response->header = &txn->header;
-	response->succeeded = txn->guarded ? all_hold(txn, request) :
-					     txn->succeeded;
+	response->header = &txn->none;
+	response->succeeded = succeeds(txn, request);
 	ops = response->succeeded ? &request->success : &request->failure;
 	if (!ops->n)
 		return true;
@@ -324,7 +334,17 @@ static bool plan(struct txn *txn, const struct api_txn_request *request,
 
 bool txn_plan(struct txn *txn)
 {
+	const struct api_range_request *range;
+	size_t i;
+
 	txn->n_steps = 0;
 	txn->response = (struct api_txn_response){ .succeeded = false };
-	return plan(txn, txn->request, &txn->response);
+	if (!plan(txn, txn->request, &txn->response))
+		return false;
+	for (i = 0; txn->guarded && i < txn->n_steps; i++) {
+		range = txn->steps[i].op->request_range;
+		if (range && !plan_range(txn, range))
+			return false;
+	}
+	return true;
 }

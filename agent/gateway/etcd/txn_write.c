@@ -8,9 +8,12 @@
 /* One more than the store's three sections hold, so that too many are refused. */
 #define ITEMS (3 * TXN_STEPS + 1)
 
+/* @arena: of the call. @starved: it had no room for some item */
 struct entry {
 	struct paxos_item items[ITEMS];
 	size_t n;
+	struct arena *arena;
+	bool starved;
 };
 
 static void add(struct entry *entry, struct paxos_item item)
@@ -47,35 +50,61 @@ static const uint8_t targets[][2] = {
 	[API_ON_CREATE] = { PAXOS_KV_TARGET_CREATE,
 			    PAXOS_KV_TARGET_RANGE_CREATE },
 	[API_ON_MOD] = { PAXOS_KV_TARGET_MOD, PAXOS_KV_TARGET_RANGE_MOD },
-	[API_ON_VALUE] = { PAXOS_KV_TARGET_VALUE },
+	[API_ON_VALUE] = { PAXOS_KV_TARGET_VALUE, PAXOS_KV_TARGET_RANGE_VALUE },
 	[API_ON_LEASE] = { PAXOS_KV_TARGET_LEASE, PAXOS_KV_TARGET_RANGE_LEASE },
 };
 
-static void write_compare(struct entry *entry, const struct api_compare *compare)
+/* The end of a range in @item is followed by the @value to compare with. */
+static void append_value(struct entry *entry, struct paxos_item *item,
+			 const struct bytes *value)
 {
-	const struct paxos_bytes key = to_store(&compare->key);
+	uint8_t *both = arena_take(entry->arena, item->value.length + value->length + 1);
+
+	entry->starved |= !both;
+	if (!both)
+		return;
+	item->number = item->value.length;
+	memcpy(both, item->value.at, item->number);
+	if (value->length)
+		memcpy(both + item->number, value->at, value->length);
+	item->value = (struct paxos_bytes){ both, item->number + value->length };
+}
+
+static void write_compare(struct entry *entry, uint8_t section,
+			  const struct api_compare *compare)
+{
 	const bool range = compare->range_end.length;
 	const int64_t number = number_of(compare);
-	struct paxos_item item;
+	struct paxos_item item = paxos_if(targets[compare->target][range],
+					  to_store(&compare->key),
+					  relations[compare->result], 0);
 
-	/* The store has no negative numbers, and nothing is below 0. */
-	if (compare->target != API_ON_VALUE && number < 0) {
-		if (compare->result == API_IS_EQUAL ||
-		    compare->result == API_IS_LESS)
-			add(entry, paxos_if(PAXOS_KV_TARGET_VERSION, key,
-					    PAXOS_KV_RELATION_LESS, 0));
+	item.section = section;
+	item.value = space_end(&compare->range_end);
+	if (compare->target == API_ON_VALUE && range) {
+		append_value(entry, &item, &compare->value);
+	} else if (compare->target == API_ON_VALUE) {
+		item.value = to_store(&compare->value);
+	} else if (number >= 0) {
+		item.number = compare->target == API_ON_LEASE ? space_lease(number) :
+								(uint64_t)number;
+	} else if (compare->result == API_IS_EQUAL || compare->result == API_IS_LESS) {
+		/* The store has no negative numbers, and nothing is below 0. */
+		item.what = PAXOS_KV_RELATION_LESS;
+	} else {
 		return;
 	}
-	item = paxos_if(targets[compare->target][range], key,
-			relations[compare->result], 0);
-	item.value = space_end(&compare->range_end);
-	if (compare->target == API_ON_VALUE)
-		item.value = to_store(&compare->value);
-	else if (compare->target == API_ON_LEASE)
-		item.number = space_lease(number);
-	else
-		item.number = number;
 	add(entry, item);
+}
+
+static void write_compares(struct entry *entry, uint8_t section,
+			   const struct list *compares)
+{
+	const struct api_compare *compare = compares->items;
+	size_t i;
+
+	for (i = 0; i < compares->n; i++)
+		write_compare(entry, section, &compare[i]);
 }
 
 /* Is @end the first key after all that begin with @key? */
@@ -110,27 +139,61 @@ static void write_delete(struct entry *entry, uint8_t section,
 	add(entry, item);
 }
 
-static void write_op(struct entry *entry, uint8_t section,
-		     const struct api_request_op *op, const struct bytes *value,
-		     int64_t lease)
+static void write_put(struct entry *entry, uint8_t section,
+		      const struct api_put_request *put)
 {
-	if (op->request_delete_range)
-		write_delete(entry, section, op->request_delete_range);
-	if (op->request_put)
-		add(entry, paxos_put(section, to_store(&op->request_put->key),
-				     to_store(value), space_lease(lease)));
+	static const uint8_t operations[2][2] = {
+		{ PAXOS_KV_OPERATION_PUT, PAXOS_KV_OPERATION_PUT_VALUE },
+		{ PAXOS_KV_OPERATION_PUT_LEASE, PAXOS_KV_OPERATION_TOUCH },
+	};
+	struct paxos_item item = paxos_put(section, to_store(&put->key),
+					   to_store(&put->value),
+					   space_lease(put->lease));
+
+	item.what = operations[put->ignore_value][put->ignore_lease];
+	add(entry, item);
+}
+
+static void write_keyless(struct entry *entry, uint8_t section, uint8_t what,
+			  uint64_t number)
+{
+	add(entry, (struct paxos_item){ .section = section, .what = what, .number = number });
+}
+
+static void write_ops(struct entry *entry, uint8_t section, const struct list *ops);
+
+static void write_nested(struct entry *entry, uint8_t section,
+			 const struct api_txn_request *request)
+{
+	const size_t nest = entry->n;
+
+	if (nest == ITEMS)
+		return;
+	write_keyless(entry, section, PAXOS_KV_OPERATION_NEST, 0);
+	write_compares(entry, section, &request->compare);
+	entry->items[nest].number = entry->n - nest - 1;
+	write_ops(entry, section, &request->success);
+	if (request->failure.n)
+		write_keyless(entry, section, PAXOS_KV_OPERATION_OTHERWISE, 0);
+	write_ops(entry, section, &request->failure);
+	write_keyless(entry, section, PAXOS_KV_OPERATION_END, 0);
 }
 
 static void write_ops(struct entry *entry, uint8_t section, const struct list *ops)
 {
 	const struct api_request_op *op = ops->items;
-	const struct api_put_request *put;
 	size_t i;
 
 	for (i = 0; i < ops->n; i++) {
-		put = op[i].request_put;
-		write_op(entry, section, &op[i], put ? &put->value : NULL,
-			 put ? put->lease : 0);
+		if (op[i].request_put)
+			write_put(entry, section, op[i].request_put);
+		else if (op[i].request_delete_range)
+			write_delete(entry, section, op[i].request_delete_range);
+		else if (op[i].request_txn)
+			write_nested(entry, section, op[i].request_txn);
+		else if (op[i].request_range->revision > 0)
+			write_keyless(entry, section, PAXOS_KV_OPERATION_READABLE,
+				      op[i].request_range->revision);
 	}
 }
 
@@ -160,30 +223,38 @@ static void write_guard(struct entry *entry, const struct txn_read *read)
 static void write_guarded(struct entry *entry, const struct txn *txn)
 {
 	const struct txn_step *step = txn->steps;
+	const struct api_request_op *op;
 	size_t i;
 
 	for (i = 0; i < txn->n_reads; i++)
 		if (txn->reads[i].used)
 			write_guard(entry, &txn->reads[i]);
-	for (i = 0; i < txn->n_steps; i++)
-		write_op(entry, PAXOS_KV_SECTION_THEN, step[i].op, &step[i].value,
-			 step[i].lease);
+	for (i = 0; i < txn->n_steps; i++) {
+		op = step[i].op;
+		if (op->request_delete_range)
+			write_delete(entry, PAXOS_KV_SECTION_THEN, op->request_delete_range);
+		if (op->request_put)
+			add(entry, paxos_put(PAXOS_KV_SECTION_THEN,
+					     to_store(&op->request_put->key),
+					     to_store(&step[i].value),
+					     space_lease(step[i].lease)));
+	}
 }
 
-struct paxos_request txn_write(const struct txn *txn)
+bool txn_write(const struct txn *txn, struct paxos_request *request)
 {
-	const struct api_compare *compare = txn->request->compare.items;
 	static struct entry entry;
-	size_t i;
 
 	entry.n = 0;
+	entry.arena = call_arena(txn->call);
+	entry.starved = false;
 	if (txn->guarded) {
 		write_guarded(&entry, txn);
 	} else {
-		for (i = 0; i < txn->request->compare.n; i++)
-			write_compare(&entry, &compare[i]);
+		write_compares(&entry, PAXOS_KV_SECTION_IF, &txn->request->compare);
 		write_ops(&entry, PAXOS_KV_SECTION_THEN, &txn->request->success);
 		write_ops(&entry, PAXOS_KV_SECTION_ELSE, &txn->request->failure);
 	}
-	return space_txn(call_gateway(txn->call), entry.items, entry.n);
+	*request = space_txn(call_gateway(txn->call), entry.items, entry.n);
+	return !entry.starved;
 }

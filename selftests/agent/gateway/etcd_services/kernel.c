@@ -255,7 +255,7 @@ static int order_numbers(uint64_t a, uint64_t b)
 }
 
 static bool holds_for(const struct nlattr *const item[], uint8_t target,
-		      const struct version *is)
+		      const struct nlattr *compared, const struct version *is)
 {
 	const uint64_t number = netlink_u64(item[PAXOS_KV_A_ITEM_NUMBER]);
 	const struct version none = { .revision = 0 };
@@ -280,8 +280,7 @@ static bool holds_for(const struct nlattr *const item[], uint8_t target,
 		order = order_numbers(is->lease, number);
 		break;
 	default:
-		order = strcmp(is->value,
-			       text(item[PAXOS_KV_A_ITEM_VALUE], value));
+		order = strcmp(is->value, text(compared, value));
 	}
 	switch (netlink_u8(item[PAXOS_KV_A_ITEM_WHAT])) {
 	case PAXOS_KV_RELATION_EQUAL:
@@ -295,7 +294,9 @@ static bool holds_for(const struct nlattr *const item[], uint8_t target,
 	}
 }
 
-static bool holds(const struct nlattr *const item[], const char *key)
+/* Of the store before the entry. @data: what follows the item. */
+static bool holds(const struct nlattr *const item[], const char *key,
+		  const struct nlattr *data)
 {
 	uint8_t target = netlink_u8(item[PAXOS_KV_A_ITEM_TARGET]);
 	struct span span = { .has_end = true };
@@ -304,20 +305,21 @@ static bool holds(const struct nlattr *const item[], const char *key)
 	size_t i;
 
 	if (target < PAXOS_KV_TARGET_RANGE_VERSION)
-		return holds_for(item, target, kernel_get(key, kernel.revision));
+		return holds_for(item, target, item[PAXOS_KV_A_ITEM_VALUE],
+				 kernel_get(key, kernel.revision - 1));
 	target += PAXOS_KV_TARGET_VERSION - PAXOS_KV_TARGET_RANGE_VERSION;
 	snprintf(span.key, sizeof(span.key), "%s", key);
 	text(item[PAXOS_KV_A_ITEM_VALUE], span.end);
 	for (i = 0; i < kernel.n; i++) {
 		version = &kernel.history[i];
 		if (!within(&span, version->key) ||
-		    version != kernel_get(version->key, kernel.revision))
+		    version != kernel_get(version->key, kernel.revision - 1))
 			continue;
 		any = true;
-		if (!holds_for(item, target, version))
+		if (!holds_for(item, target, data, version))
 			return false;
 	}
-	return any || holds_for(item, target, NULL);
+	return any || holds_for(item, target, data, NULL);
 }
 
 static uint64_t *ttl_of(uint64_t id)
@@ -352,13 +354,28 @@ static unsigned int delete_span(const struct span *span)
 static uint8_t operate(const struct nlattr *const item[], const char *key,
 		       uint64_t *deleted, struct nlmsghdr *answer)
 {
-	const uint64_t lease = netlink_u64(item[PAXOS_KV_A_ITEM_NUMBER]);
+	uint64_t lease = netlink_u64(item[PAXOS_KV_A_ITEM_NUMBER]);
+	const uint8_t what = netlink_u8(item[PAXOS_KV_A_ITEM_WHAT]);
+	const struct version *old = kernel_get(key, kernel.revision);
 	struct span span = { .exact = true };
 	char value[KERNEL_KEY];
 
 	snprintf(span.key, sizeof(span.key), "%s", key);
 	text(item[PAXOS_KV_A_ITEM_VALUE], value);
-	switch (netlink_u8(item[PAXOS_KV_A_ITEM_WHAT])) {
+	switch (what) {
+	case PAXOS_KV_OPERATION_READABLE:
+		return lease >= kernel.revision ? PAXOS_KV_STATUS_FUTURE :
+		       lease < kernel.compacted ? PAXOS_KV_STATUS_COMPACTED : 0;
+	case PAXOS_KV_OPERATION_PUT_VALUE:
+	case PAXOS_KV_OPERATION_PUT_LEASE:
+	case PAXOS_KV_OPERATION_TOUCH:
+		if (!old)
+			return PAXOS_KV_STATUS_NO_KEY;
+		if (what != PAXOS_KV_OPERATION_PUT_VALUE)
+			strcpy(value, old->value);
+		if (what != PAXOS_KV_OPERATION_PUT_LEASE)
+			lease = old->lease;
+		/* fall through */
 	case PAXOS_KV_OPERATION_PUT:
 		if (lease && !ttl_of(lease))
 			return PAXOS_KV_STATUS_NO_LEASE;
@@ -399,34 +416,81 @@ static size_t entry_size(const struct nlmsghdr *question)
 	return size;
 }
 
-static int transact(const struct nlmsghdr *question, struct nlmsghdr *answer)
+/* A transaction at one level of nesting: is it @reached, and has it @held? */
+struct level {
+	bool reached, held, otherwise;
+	unsigned int bit;
+};
+
+static const struct nlattr *data_after(const struct nlmsghdr *question,
+				       const struct nlattr *item)
+{
+	const struct nlattr *next = mnl_attr_next(item);
+
+	return (void *)next < mnl_nlmsg_get_payload_tail(question) &&
+	       mnl_attr_get_type(next) == PAXOS_KV_A_DATA ? next : NULL;
+}
+
+static bool is_flat(const struct nlmsghdr *question)
 {
 	const struct nlattr *item[PAXOS_KV_A_ITEM_MAX + 1], *attr;
+
+	mnl_attr_for_each(attr, question, sizeof(struct genlmsghdr)) {
+		if (mnl_attr_get_type(attr) != PAXOS_KV_A_ITEM)
+			continue;
+		netlink_parse_nested(attr, item, PAXOS_KV_A_ITEM_MAX);
+		if (netlink_u8(item[PAXOS_KV_A_ITEM_WHAT]) > PAXOS_KV_OPERATION_GET_RANGE ||
+		    netlink_u8(item[PAXOS_KV_A_ITEM_TARGET]) > PAXOS_KV_TARGET_RANGE_LEASE)
+			return false;
+	}
+	return true;
+}
+
+static int transact(const struct nlmsghdr *question, struct nlmsghdr *answer)
+{
+	struct level levels[PAXOS_KV_NESTS_MAX] = { { true, true, false, 0 } }, *level = levels;
+	const struct nlattr *item[PAXOS_KV_A_ITEM_MAX + 1], *attr;
+	uint8_t held[PAXOS_KV_NESTS_MAX / 8] = { 0 }, what, status = 0;
 	const size_t n = kernel.n;
-	bool succeeded = true;
+	unsigned int nests = 0;
 	uint64_t deleted = 0;
 	char key[KERNEL_KEY];
-	uint8_t section, status = 0;
+	bool taken;
 
 	if (entry_size(question) > PAXOS_NL_VALUE_MAX)
 		return -EMSGSIZE;
+	if (kernel.flat && !is_flat(question))
+		return -EPROTONOSUPPORT;
 	kernel_begin();
 	mnl_attr_for_each(attr, question, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) != PAXOS_KV_A_ITEM || status)
 			continue;
 		netlink_parse_nested(attr, item, PAXOS_KV_A_ITEM_MAX);
-		section = netlink_u8(item[PAXOS_KV_A_ITEM_SECTION]);
+		levels->otherwise = netlink_u8(item[PAXOS_KV_A_ITEM_SECTION]) ==
+				    PAXOS_KV_SECTION_ELSE;
+		what = netlink_u8(item[PAXOS_KV_A_ITEM_WHAT]);
+		taken = level->reached && level->held != level->otherwise;
 		text(item[PAXOS_KV_A_ITEM_KEY], key);
-		if (section == PAXOS_KV_SECTION_IF)
-			succeeded &= holds(item, key);
-		else if ((section == PAXOS_KV_SECTION_THEN) == succeeded)
+		if (item[PAXOS_KV_A_ITEM_TARGET]) {
+			level->held &= holds(item, key, data_after(question, attr));
+		} else if (what == PAXOS_KV_OPERATION_NEST) {
+			*++level = (struct level){ taken, true, false, nests };
+			nests += taken;
+		} else if (what == PAXOS_KV_OPERATION_OTHERWISE) {
+			level->otherwise = true;
+		} else if (what == PAXOS_KV_OPERATION_END) {
+			held[level->bit / 8] |= (level->reached && level->held) << level->bit % 8;
+			level--;
+		} else if (taken) {
 			status = operate(item, key, &deleted, answer);
+		}
 	}
 	if (status)
 		kernel.n = n;
 	mnl_attr_put_u8(answer, PAXOS_KV_A_STATUS, status);
-	mnl_attr_put_u8(answer, PAXOS_KV_A_SUCCEEDED, succeeded);
+	mnl_attr_put_u8(answer, PAXOS_KV_A_SUCCEEDED, levels->held);
 	mnl_attr_put_u64(answer, PAXOS_KV_A_DELETED, deleted);
+	mnl_attr_put(answer, PAXOS_KV_A_HELD, sizeof(held), held);
 	return 0;
 }
 
@@ -601,13 +665,23 @@ static bool respond(struct paxos_call *request, struct nlmsghdr *message,
 	parse(question, attrs);
 	if (request->op != PAXOS_OP_LEASES)
 		answer->error = reply(question, attrs, header->cmd, message);
-	if (answer->error == 1)
+	if (answer->error == 1) {
+		/* A watch that waits keeps up with the store. */
+		if (netlink_u64(request->main.revision) <= kernel.revision) {
+			memcpy(mnl_attr_get_payload(request->main.revision),
+			       &(uint64_t){ kernel.revision + 1 }, sizeof(uint64_t));
+			memset(mnl_attr_get_payload(request->main.sub), 0, sizeof(uint32_t));
+		}
 		return false;
+	}
 	kernel.asked[header->cmd]++;
 	if (!answer->error)
 		decode(request, message, answer);
 	if (request->op != PAXOS_OP_WATCH && answer->revision > seen)
 		seen = answer->revision;
+	if (request->op == PAXOS_OP_WATCH && answer->revision > seen + 1 &&
+	    answer->revision <= kernel.revision + 1)
+		seen = answer->revision - 1;
 	return true;
 }
 

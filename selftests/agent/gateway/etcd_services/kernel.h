@@ -27,6 +27,7 @@ struct version {
  * struct kernel - what tests may set and see
  * @pairs: how many fit into one answer
  * @brief: leave the pairs before out, as if they were too large
+ * @flat: refuse the transactions that need feature level 4
  * @shuffle: answer questions in any order
  * @fail: the next question is refused with this error, once; but for a watch:
  * @fail_watch: the same for one
@@ -38,6 +39,7 @@ struct kernel {
 	size_t n;
 	unsigned int pairs;
 	bool brief;
+	bool flat;
 	bool shuffle;
 	int fail, fail_watch;
 	unsigned int asked[32];

@@ -219,7 +219,7 @@ static void test_past(void **state)
 	(void)state;
 	fill();
 	assert_string_equal(client_ask("Range", &request),
-		"@14 kvs( key=a create_revision=12 mod_revision=12 version=1 value=3 ) count=1;");
+		"@16 kvs( key=a create_revision=12 mod_revision=12 version=1 value=3 ) count=1;");
 	request.revision = 17;
 	assert_string_equal(client_ask("Range", &request),
 		"11 etcdserver: mvcc: required revision is a future revision;");
@@ -258,6 +258,7 @@ static void test_put_that_keeps(void **state)
 	struct call *call;
 
 	(void)state;
+	kernel.flat = true;
 	assert_string_equal(client_ask("Put", &request),
 		"3 etcdserver: key not found;");
 	assert_string_equal(client_ask("LeaseGrant", &grant), "@11 ID=5 TTL=9;");
@@ -271,6 +272,7 @@ static void test_put_that_keeps(void **state)
 	};
 	/* Another client is faster: what it wrote is kept, not what was read. */
 	call = client_call("Put", &request);
+	kernel_step();
 	kernel_step();
 	kernel_put("p/k", "3");
 	kernel_run();
@@ -367,6 +369,32 @@ static void test_lost_group(void **state)
 	}
 }
 
+/* No such key can exist, but a client may ask for one, or begin or end a range there. */
+static void test_keys_that_are_too_long(void **state)
+{
+	static char key[1100], end[1100];
+	struct api_range_request range = { .count_only = true };
+	struct api_delete_range_request gone;
+
+	(void)state;
+	kernel_put("p/a", "1");
+	kernel_put("p/c", "1");
+	kernel_put("p/e", "1");
+	memset(key, 0xff, sizeof(key) - 1);
+	memset(end, 'd', sizeof(end) - 1);
+	key[0] = 'a';
+	range.key = b(key);
+	assert_string_equal(client_ask("Range", &range), "@13;");
+	range = (struct api_range_request){ .key = b(key), .range_end = b(end), .keys_only = true };
+	assert_string_equal(client_ask("Range", &range),
+		"@13 kvs( key=c create_revision=12 mod_revision=12 version=1 ) count=1;");
+	key[0] = 'a';
+	gone = (struct api_delete_range_request){ .key = b(key), .range_end = b(end) };
+	assert_string_equal(client_ask("DeleteRange", &gone), "@14 deleted=1;");
+	assert_string_equal(client_ask("Put", &(struct api_put_request){ .key = b(end) }),
+			    "3 etcdserver: request is too large;");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -382,6 +410,7 @@ int main(void)
 		TEST(test_put_that_keeps),
 		TEST(test_delete),
 		TEST(test_errors_of_the_store),
+		TEST(test_keys_that_are_too_long),
 		TEST(test_lost_group),
 	};
 

@@ -82,7 +82,7 @@ static void test_compare_range(void **state)
 	kernel_put("p0", "1");
 	assert_string_equal(client_ask("Txn", &request), "@16 succeeded=1;");
 	outer = (struct api_txn_request){ .success = { &op, 1 } };
-	assert_non_null(strstr(client_ask("Txn", &outer), "@16 succeeded=1 )"));
+	assert_non_null(strstr(client_ask("Txn", &outer), "@0 succeeded=1 )"));
 	/* Each value has to do. */
 	compare.target = API_ON_VALUE;
 	compare.value = b("2");
@@ -189,7 +189,7 @@ static void test_reads_are_no_entry(void **state)
 	assert_string_equal(client_said(call),
 		"@12 succeeded=1 responses( response_range( @12"
 		" kvs( key=a create_revision=11 mod_revision=11 version=1 value=1 ) count=1 ) )"
-		" responses( response_txn( @12 succeeded=1 responses( response_range( @12"
+		" responses( response_txn( @0 succeeded=1 responses( response_range( @12"
 		" kvs( key=b create_revision=12 mod_revision=12 version=1 value=2 ) count=1 ) ) ) );");
 	client_end(call);
 	assert_int_equal(kernel.asked[PAXOS_KV_CMD_TXN], 0);
@@ -256,10 +256,57 @@ static void test_reads_without_any_entry(void **state)
 	kernel_step();
 	kernel_put("p/a", "1");
 	kernel_run();
-	assert_string_equal(client_said(call),
-		"@2 succeeded=1 responses( response_range( @2"
-		" kvs( key=a create_revision=1 mod_revision=1 version=1 ) count=1 ) );");
+	assert_string_equal(client_said(call), "@0;");
 	client_end(call);
+}
+
+/* Keys a and b come and go together, so a transaction that finds a cannot miss b. */
+static void test_no_state_that_never_existed(void **state)
+{
+	struct api_compare compare = { .key = b("a"), .result = API_IS_GREATER };
+	struct api_put_request put = { .key = b("b"), .ignore_value = true };
+	struct api_request_op op = { .request_put = &put };
+	const struct api_txn_request request = {
+		.compare = { &compare, 1 },
+		.success = { &op, 1 },
+	};
+	struct call *call;
+	int i, step;
+
+	(void)state;
+	for (i = 0; i < 10; i++) {
+		kernel.flat = i % 2;
+		kernel_put("p/a", "1");
+		kernel_put_also("p/b", "1", 0);
+		call = client_call("Txn", &request);
+		for (step = 0; step < i / 2; step++)
+			kernel_step();
+		kernel_put("p/a", NULL);
+		kernel_put_also("p/b", NULL, 0);
+		kernel_run();
+		assert_int_equal(client_said(call)[0], '@');
+		client_end(call);
+	}
+}
+
+/* However many write the same key, each costs one entry and no read. */
+static void test_contention(void **state)
+{
+	const struct api_put_request put = { .key = b("a"), .ignore_value = true };
+	struct call *calls[64];
+	int i;
+
+	(void)state;
+	kernel_put("p/a", "1");
+	for (i = 0; i < 64; i++)
+		calls[i] = client_call("Put", &put);
+	kernel_run();
+	for (i = 0; i < 64; i++)
+		client_end(calls[i]);
+	assert_int_equal(kernel.asked[PAXOS_KV_CMD_TXN], 64);
+	assert_int_equal(kernel.asked[PAXOS_KV_CMD_GET], 0);
+	assert_int_equal(kernel_get("p/a", kernel.revision)->version, 65);
+	assert_string_equal(kernel_get("p/a", kernel.revision)->value, "1");
 }
 
 /* Memory ends at any place: what was done is never reported as if it were not. */
@@ -298,7 +345,7 @@ struct state {
 };
 
 static struct state before, now;
-static uint64_t revision;
+static uint64_t revision, reached;
 static char expected[1 << 16];
 static size_t n_expected;
 
@@ -408,7 +455,8 @@ static void do_put(const struct api_put_request *put)
 	const int i = place(&put->key);
 	static const struct bytes none;
 
-	expect(" response_put( @%d", (int)revision);
+	reached = revision;
+	expect(" response_put( @%d", (int)reached);
 	if (put->prev_kv)
 		expect_pairs("prev_kv", &put->key, &none, 0);
 	expect(" )");
@@ -428,7 +476,9 @@ static void do_delete(const struct api_delete_range_request *gone)
 
 	for (at = i; at < last; at++)
 		deleted += now.version[at] > 0;
-	expect(" response_delete_range( @%d", (int)revision);
+	if (deleted)
+		reached = revision;
+	expect(" response_delete_range( @%d", (int)reached);
 	if (deleted)
 		expect(" deleted=%d", deleted);
 	if (gone->prev_kv)
@@ -461,13 +511,13 @@ static void do_txn(const struct api_txn_request *txn)
 		} else if (op[i].request_delete_range) {
 			do_delete(op[i].request_delete_range);
 		} else if (op[i].request_range) {
-			expect(" response_range( @%d", (int)revision);
+			expect(" response_range( @%d", (int)reached);
 			expect_pairs("kvs", &op[i].request_range->key,
 				     &op[i].request_range->range_end,
 				     op[i].request_range->limit);
 			expect(" )");
 		} else {
-			expect(" response_txn( @%d", (int)revision);
+			expect(" response_txn( @0");
 			do_txn(op[i].request_txn);
 			expect(" )");
 		}
@@ -557,15 +607,16 @@ static void one_round(int *done)
 	const struct api_txn_request *txn;
 	static const char *const other[] = { "p/a", "p/b", "p/c", "p/d" };
 	const unsigned int entries = kernel.asked[PAXOS_KV_CMD_TXN];
+	bool entry;
 	struct call *call;
 	const char *said;
-	bool entry;
 	int i, at;
 
 	arena = arena_new(1 << 20);
 	only_reads = rand() % 4 == 0;
 	txn = draw_txn(DEPTH);
 	kernel.pairs = 1 + rand() % 4;
+	kernel.flat = rand() % 2;
 	call = client_call("Txn", txn);
 	while (!call->ended) {
 		/* Not forever, or the transaction would begin again forever. */
@@ -579,10 +630,12 @@ static void one_round(int *done)
 	assert_true(call->ended);
 	entry = kernel.asked[PAXOS_KV_CMD_TXN] > entries;
 	assert_false(entry && only_reads);
+	assert_true(kernel.flat || kernel.asked[PAXOS_KV_CMD_TXN] <= entries + 1);
 	said = client_said(call);
 	if (said[0] == '@') {
 		revision = strtoull(said + 1, NULL, 10);
 		load(&before, revision - entry);
+		reached = revision - entry;
 		now = before;
 		n_expected = 0;
 		expect("@%d", (int)revision);
@@ -634,6 +687,8 @@ int main(void)
 		TEST(test_reads_are_no_entry),
 		TEST(test_reads_and_compaction),
 		TEST(test_reads_without_any_entry),
+		TEST(test_no_state_that_never_existed),
+		TEST(test_contention),
 		TEST(test_without_memory),
 		TEST(test_random),
 	};

@@ -118,6 +118,9 @@ func (c *checker) replay(x exchange) {
 		fmt.Printf("%d requests in %.0f s\n", c.count, time.Since(start).Seconds())
 	}
 	countOutcomes(x)
+	if otherFault(request, x.err, err) {
+		return
+	}
 	if headerOf(x.answer).GetRevision() > c.current() {
 		revision := headerOf(answer).GetRevision()
 		if revision <= c.ours[c.current()] {

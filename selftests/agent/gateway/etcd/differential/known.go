@@ -9,6 +9,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 // A difference is a kind of request that paxos-etcd is known to answer differently. etcd does not
@@ -44,7 +45,17 @@ var differences = []*difference{
 		r, ok := request.(*pb.LeaseGrantRequest)
 		return ok && r.ID < 0
 	}},
-	// etcd means to refuse these, too, but overlooks open ranges and some nested deletes.
+	// etcd lets it hold, or takes the two sides for equal.
+	{"unknown compare", codes.InvalidArgument, func(request message) bool {
+		r, ok := request.(*pb.TxnRequest)
+		return ok && comparesUnknown(r)
+	}},
+	// We say that the key is not found. etcd 3.5 panics.
+	{"put that keeps something of a deleted key", codes.OK, func(request message) bool {
+		r, ok := request.(*pb.TxnRequest)
+		return ok && keepsDeleted(r)
+	}},
+	// etcd means to refuse these, too, but overlooks some nested deletes.
 	{"put and delete of one key", codes.InvalidArgument, func(request message) bool {
 		r, ok := request.(*pb.TxnRequest)
 		return ok && hidesOverlap(r)
@@ -66,6 +77,16 @@ func sortRevoked(events []*mvccpb.Event, revoked map[int64]bool) {
 	}
 }
 
+// otherFault is a known difference, too: if a put's lease is missing and something else is wrong,
+// we may name the other fault. From level 4 on, a transaction names the same one as etcd.
+func otherFault(request message, theirs, ours error) bool {
+	_, put := request.(*pb.PutRequest)
+	_, txn := request.(*pb.TxnRequest)
+	return (put || txn && *level < 4) && status.Code(theirs) == codes.NotFound &&
+		(status.Convert(ours).Message() == "etcdserver: key not found" ||
+			txn && status.Code(ours) == codes.OutOfRange)
+}
+
 func differenceOf(request message) *difference {
 	for _, d := range differences {
 		if d.applies(request) {
@@ -84,6 +105,14 @@ func hasRange(request message, matches func(*pb.RangeRequest) bool) bool {
 			func(op *pb.RequestOp) bool { return hasRange(requestOf(op), matches) })
 	}
 	return false
+}
+
+func comparesUnknown(txn *pb.TxnRequest) bool {
+	return slices.ContainsFunc(txn.GetCompare(), func(c *pb.Compare) bool {
+		return c.Result < 0 || c.Result > pb.Compare_NOT_EQUAL ||
+			c.Target < 0 || c.Target > pb.Compare_LEASE
+	}) || slices.ContainsFunc(slices.Concat(txn.GetSuccess(), txn.GetFailure()),
+		func(op *pb.RequestOp) bool { return comparesUnknown(op.GetRequestTxn()) })
 }
 
 // leaves returns an operation, or those in all branches of a transaction.
@@ -115,11 +144,26 @@ func hidesOverlap(txn *pb.TxnRequest) bool {
 			}
 			for _, leaf := range leaves(op) {
 				r := leaf.GetRequestDeleteRange()
-				if r != nil && (nested != nil || bytes.Equal(r.RangeEnd, open)) &&
+				if r != nil && nested != nil && !bytes.Equal(r.RangeEnd, open) &&
 					(putsInto(branch[:i], r) || putsInto(branch[i+1:], r)) {
 					return true
 				}
 			}
+		}
+	}
+	return false
+}
+
+func keepsDeleted(txn *pb.TxnRequest) bool {
+	all := leaves(&pb.RequestOp{Request: &pb.RequestOp_RequestTxn{RequestTxn: txn}})
+	for i, op := range all {
+		r := op.GetRequestDeleteRange()
+		if r != nil && bytes.Equal(r.RangeEnd, open) &&
+			slices.ContainsFunc(all[i:], func(later *pb.RequestOp) bool {
+				put := later.GetRequestPut()
+				return (put.GetIgnoreValue() || put.GetIgnoreLease()) && deletes(r, put.Key)
+			}) {
+			return true
 		}
 	}
 	return false
