@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include "hub.h"
 
-#define WAIT_MS	 50000	/* the kernel's watch ends after that, and begins again */
+#define WAIT_MS	 1000	/* the kernel's watch says how far it has come after that */
 #define AGAIN_US 200000	/* after an error */
 
 enum hub_state {
@@ -16,8 +16,10 @@ enum hub_state {
 /**
  * struct hub - the one watch
  * @now: asks for the present revision
- * @pull: the watch; all that happened below @next has been told to all present
- * @hurry: a question for the same that does not wait
+ * @pull: the watch; all that happened below @next has been told to all present. It is
+ *	  never withdrawn while it waits: only the kernel knows that nothing has happened
+ *	  since @next, which may be compacted meanwhile
+ * @hurry: a question for the same that does not wait; @again: another one is due
  * @waiting: in the order in which they came; @last: where the next one is put
  * @joined: all others, except those that are @due to be told of changes
  * @spans: the keys of both
@@ -36,7 +38,7 @@ static struct hub {
 	struct watcher *joined, *due;
 	struct kv_tree spans;
 	size_t n_joined, n_before;
-	bool telling, curious;
+	bool telling, curious, again;
 } hub;
 
 static void list(struct watcher **at, struct watcher *watcher)
@@ -153,11 +155,8 @@ static void watch(void)
 static void arrive(struct watcher *watcher)
 {
 	watcher->state = WATCHER_PRESENT;
-	/* The kernel may have to say more than it was asked for. */
-	if (watcher->pull.before && !hub.pull.before && hub.state == HUB_RUNS) {
-		pull_end(&hub.pull);
-		watch();
-	}
+	/* If the kernel was not asked for them, the pull reads the pairs before. */
+	hub.pull.before |= watcher->pull.before;
 }
 
 /* After the other errors, it is enough to ask again. */
@@ -314,6 +313,9 @@ static void take_changes(struct pull *pull, int error,
 {
 	const uint64_t next = pull->next;
 
+	/* The watch itself will answer soon. */
+	if (error && pull == &hub.hurry)
+		return;
 	if (fatal(error)) {
 		/* All have to look for themselves what they missed. */
 		rest();
@@ -330,6 +332,8 @@ static void take_changes(struct pull *pull, int error,
 	if (hub.state != HUB_RUNS)
 		return;
 	admit_waiting();
+	if (hub.again)
+		hub_hurry(hub.gateway);
 	if (pull != &hub.pull || pull->ask.asked)
 		return;
 	if (hub.n_joined)
@@ -426,8 +430,8 @@ void hub_join(struct gateway *gateway, struct watcher *watcher)
 void hub_hurry(struct gateway *gateway)
 {
 	hub.curious = true;
-	if (hub.state != HUB_RUNS || hub.hurry.ask.asked ||
-	    hub.next > store_seen(gateway->store))
+	hub.again = hub.hurry.ask.asked || hub.telling;
+	if (hub.state != HUB_RUNS || hub.again || hub.next > store_seen(gateway->store))
 		return;
 	pull_end(&hub.hurry);
 	hub.hurry.next = hub.next;

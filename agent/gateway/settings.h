@@ -24,6 +24,7 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
  * @prefix: of all keys of clients in the store
  * @advertise: how clients reach this member, as the dialect spells it; never ""
  * @metrics: "": not set
+ * @progress: ms between the reports that an idle watch gets, if it asks for any
  * @snapshot: clients may fetch a snapshot of the whole group
  */
 struct settings {
@@ -41,6 +42,7 @@ struct settings {
 	char prefix[SETTINGS_TEXT];
 	char advertise[SETTINGS_TEXT];
 	char metrics[PATH_MAX];
+	uint32_t progress;
 	enum setting snapshot;
 };
 

@@ -7,6 +7,8 @@
 #include "gateway/settings.h"
 #include "http.h"
 
+#define PROGRESS_MS 600000	/* as in etcd */
+
 static const char *set_advertise(struct settings *settings, const char *value)
 {
 	if (strlen(value) >= sizeof(settings->advertise) ||
@@ -25,6 +27,12 @@ static const char *set_snapshot(struct settings *settings, const char *value)
 	return NULL;
 }
 
+static const char *set_progress(struct settings *settings, const char *value)
+{
+	return config_time(value, 100, 3600000, &settings->progress) ?
+		       "a time from 100ms to 3600s, such as 5s" : NULL;
+}
+
 static const struct config_key keys[] = {
 	{ "Group", 0, settings_group },
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
@@ -36,6 +44,7 @@ static const struct config_key keys[] = {
 	{ "CipherPriority", 0, settings_cipher_priority },
 	{ "Prefix", 0, settings_prefix },
 	{ "Advertise", 0, set_advertise },
+	{ "ProgressInterval", 0, set_progress },
 	{ "Metrics", CONFIG_PATH, settings_metrics },
 	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
 	{ "AllowSnapshot", 0, set_snapshot },
@@ -94,6 +103,8 @@ static void take_request(struct http1 *http1, struct bytes body)
 static void complete(struct settings *settings)
 {
 	find_advertise(settings);
+	if (!settings->progress)
+		settings->progress = PROGRESS_MS;
 	/* Only root can use the default socket, and root can read the snapshot anyway. */
 	if (!settings->snapshot && settings->n_listen == 1 &&
 	    !strcmp(settings->listen[0], dialect.listen) && !sd_listen_fds(0))

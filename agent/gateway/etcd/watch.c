@@ -13,8 +13,6 @@
  * what it was sent, its watches leave the hub until it does.
  */
 
-#define NOTIFY_US (600 * 1000000ULL)	/* etcd's interval of progress reports */
-
 struct stream;
 
 /**
@@ -23,6 +21,7 @@ struct stream;
  * @created: the client knows that it exists
  * @notify: the client wants to hear of it even if nothing happens; @heard: it has
  *	    heard lately
+ * @due: it is to hear so as soon as the watch has seen this revision; 0: it is not
  */
 struct watch {
 	struct watcher watcher;
@@ -32,18 +31,22 @@ struct watch {
 	struct watch_wish wish;
 	bool created;
 	bool notify, heard;
+	uint64_t due;
 	uint8_t bytes[];
 };
 
 /**
  * struct stream - a client's call
+ * @info: finds out how far this host is, after the client has asked for progress
  * @watches: the latest one first; @by_id: for tsearch()
  * @next_id: for watches whose id the client does not choose; @chosen: it has chosen some
  * @full: the client has to read first
- * @progress: the client asked about this revision; 0: it did not
+ * @told: the highest revision in any response so far
+ * @progress: the client has asked, and is to be told this revision; 0: it has not
  * @slowest: all watches before this one have seen that revision
  */
 struct stream {
+	struct store_call info;
 	struct call *call;
 	struct gateway *gateway;
 	struct watch *watches;
@@ -51,6 +54,7 @@ struct stream {
 	int64_t next_id;
 	bool chosen;
 	bool full;
+	uint64_t told;
 	uint64_t progress;
 	struct watch *slowest;
 	sd_event_source *timer;
@@ -69,24 +73,49 @@ static void after_reply(struct stream *stream)
 			hub_leave(&watch->watcher);
 }
 
+static void note_told(struct stream *stream, uint64_t revision)
+{
+	if (stream->told < revision)
+		stream->told = revision;
+}
+
 static void say(struct stream *stream, struct api_watch_response *response,
 		uint64_t revision)
 {
 	response->header = answer_header(stream->gateway, revision);
+	note_told(stream, revision);
 	call_reply(stream->call, response);
 	after_reply(stream);
 }
 
+/* Progress is reported when all watches have seen @revision. */
+static void await_progress(struct stream *stream, uint64_t revision)
+{
+	struct watch *watch;
+
+	stream->progress = revision;
+	stream->slowest = stream->watches;
+	for (watch = stream->watches; watch; watch = watch->next)
+		watch->watcher.curious = true;
+	hub_hurry(stream->gateway);
+}
+
+/* It neither overtakes an event, nor names a revision below one. */
 static void report_progress(struct stream *stream)
 {
 	struct api_watch_response response = { .watch_id = -1 };
-	struct watch *watch = stream->slowest;
-	const uint64_t revision = stream->progress;
+	uint64_t revision = stream->progress;
+	struct watch *watch;
 
 	if (!revision)
 		return;
+	if (revision < stream->told) {
+		revision = stream->told;
+		await_progress(stream, revision);
+	}
+	watch = stream->slowest;
 	while (watch && hub_next(&watch->watcher) > revision) {
-		watch->watcher.curious = false;
+		watch->watcher.curious = watch->due;
 		watch = watch->next;
 	}
 	stream->slowest = watch;
@@ -96,16 +125,34 @@ static void report_progress(struct stream *stream)
 	say(stream, &response, revision);
 }
 
+/* Other hosts' entries that change no key reach this gateway in no other way. */
+static void take_applied(struct store_call *ask, const struct paxos_result *answer)
+{
+	struct stream *stream = (struct stream *)ask;
+
+	(void)answer;
+	await_progress(stream, store_seen(stream->gateway->store));
+	report_progress(stream);
+}
+
 static void take_progress_request(struct stream *stream)
 {
-	struct watch *watch;
+	if (!stream->info.asked)
+		store_ask_op(stream->gateway->store, &stream->info, PAXOS_OP_INFO,
+			     take_applied);
+}
 
-	stream->progress = store_seen(stream->gateway->store);
-	stream->slowest = stream->watches;
-	for (watch = stream->watches; watch; watch = watch->next)
-		watch->watcher.curious = true;
-	hub_hurry(stream->gateway);
-	report_progress(stream);
+/* Tell an idle watch how far it has come, if that is due. */
+static void notify(struct watch *watch)
+{
+	struct api_watch_response response = { .watch_id = watch->wish.id };
+	const uint64_t revision = hub_present(&watch->watcher);
+
+	if (!watch->due || revision < watch->due)
+		return;
+	watch->due = 0;
+	watch->watcher.curious = watch->stream->progress;
+	say(watch->stream, &response, revision);
 }
 
 static int compare_ids(const void *left, const void *right)
@@ -197,17 +244,22 @@ static void changed(struct watcher *watcher, const struct change *changes,
 {
 	struct watch *watch = (struct watch *)watcher;
 	struct stream *stream = watch->stream;
+	const uint64_t revision = watcher->pull.next - 1;
 	int sent = 0;
 
 	if (n)
-		sent = watch_send(stream->call, &watch->wish, changes, n,
-				  watcher->pull.next - 1);
+		sent = watch_send(stream->call, &watch->wish, changes, n, revision);
 	if (sent < 0) {
 		end(watch, 0, "etcdserver: out of memory");
 		return;
 	}
-	watch->heard |= sent;
+	if (sent) {
+		watch->heard = true;
+		watch->due = 0;
+		note_told(stream, revision);
+	}
 	after_reply(stream);
+	notify(watch);
 	report_progress(stream);
 }
 
@@ -263,33 +315,39 @@ static struct bytes put_bytes(uint8_t **at, const struct bytes *bytes)
 static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 {
 	struct stream *stream = context;
+	struct gateway *gateway = stream->gateway;
 	struct watch *watch;
+	bool waits = false;
 
-	for (watch = stream->watches; watch && !stream->full;
-	     watch = watch->next) {
-		struct api_watch_response response = {
-			.watch_id = watch->wish.id,
-		};
-		const uint64_t revision = hub_present(&watch->watcher);
-
-		if (watch->notify && revision && !watch->heard)
-			say(stream, &response, revision);
+	(void)usec;
+	for (watch = stream->watches; watch; watch = watch->next) {
+		if (watch->notify && !watch->heard && hub_present(&watch->watcher)) {
+			watch->due = store_seen(gateway->store);
+			watch->watcher.curious = true;
+			notify(watch);
+			waits |= watch->due;
+		}
 		watch->heard = false;
 	}
-	sd_event_source_set_time(source, usec + NOTIFY_US);
+	if (waits)
+		hub_hurry(gateway);
+	sd_event_source_set_time_relative(source, gateway->settings.progress * 1000ULL);
 	sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 	return 0;
 }
 
 static void start_timer(struct stream *stream)
 {
+	const uint64_t interval = stream->gateway->settings.progress * 1000ULL;
+
 	if (!stream->timer)
 		sd_event_add_time_relative(stream->gateway->event, &stream->timer,
-					   CLOCK_MONOTONIC, NOTIFY_US, 0,
+					   CLOCK_MONOTONIC, interval, interval / 10,
 					   on_timer, stream);
 }
 
-static struct watch *new_watch(const struct api_watch_create_request *request)
+static struct watch *new_watch(const struct gateway *gateway,
+			       const struct api_watch_create_request *request)
 {
 	static const struct bytes zero = { .at = (const uint8_t *)"", .length = 1 };
 	const struct bytes *key = request->key.length ? &request->key : &zero;
@@ -303,6 +361,7 @@ static struct watch *new_watch(const struct api_watch_create_request *request)
 	at = watch->bytes;
 	watch->watcher.pull.key = put_bytes(&at, key);
 	watch->watcher.pull.end = put_bytes(&at, end);
+	space_clip(gateway, &watch->watcher.pull.key, &watch->watcher.pull.end);
 	watch->watcher.pull.before = request->prev_kv;
 	if (request->start_revision > 0)
 		watch->watcher.pull.next = request->start_revision;
@@ -320,9 +379,6 @@ static const char *mistake(const struct stream *stream,
 {
 	const struct bytes *end = &request->range_end;
 
-	if (!space_fits(stream->gateway, &request->key) ||
-	    !space_fits(stream->gateway, end))
-		return SAYS_TOO_LARGE;
 	if (end->length && !(end->length == 1 && !end->at[0]) &&
 	    space_order(&request->key, end) >= 0)
 		return "mvcc: watcher range is empty";
@@ -335,7 +391,7 @@ static void take_create(struct stream *stream,
 			const struct api_watch_create_request *request)
 {
 	const char *why = mistake(stream, request);
-	struct watch *watch = why ? NULL : new_watch(request);
+	struct watch *watch = why ? NULL : new_watch(stream->gateway, request);
 
 	if (watch && watch->wish.id) {
 		stream->chosen = true;
@@ -421,6 +477,7 @@ void watch_gone(struct call *call)
 		return;
 	while (stream->watches)
 		drop(stream->watches);
+	store_forget(stream->gateway->store, &stream->info);
 	sd_event_source_disable_unref(stream->timer);
 	free(stream);
 }

@@ -8,7 +8,10 @@
 #include "gateway/wire.h"
 
 static struct wire wire;
-static struct gateway gateway = { .settings.prefix = "p/", .wire = &wire };
+static struct gateway gateway = {
+	.settings = { .prefix = "p/", .progress = 100 },
+	.wire = &wire,
+};
 
 struct bytes b(const char *text)
 {

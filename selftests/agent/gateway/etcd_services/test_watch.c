@@ -63,7 +63,7 @@ static void test_present(void **state)
 	cancel(call, 3);
 	assert_string_equal(client_said(call), "");
 	cancel(call, 0);
-	assert_string_equal(client_said(call), "@11 canceled=1;");
+	assert_string_equal(client_said(call), "@14 canceled=1;");
 	kernel_put("p/a", "1");
 	kernel_run();
 	assert_string_equal(client_said(call), "");
@@ -399,6 +399,84 @@ static void test_progress_after_a_pause(void **state)
 	client_end(other);
 }
 
+/* Events are told while it waits for a watch that is behind. */
+static void test_progress_is_not_below_an_event(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+
+	(void)state;
+	create(call, wish("a", "", 0));
+	kernel_hold(PAXOS_KV_CMD_WATCH, true);
+	kernel_put("p/a", "1");
+	ask_progress(call);
+	kernel_run();
+	kernel_put("p/a", "2");
+	kernel_hold(PAXOS_KV_CMD_WATCH, false);
+	kernel_run();
+	assert_non_null(strstr(client_said(call), "value=2 ) ); @12 watch_id=-1;"));
+	client_end(call);
+}
+
+/* Kubernetes reads the revision at one gateway, and waits for progress at another. */
+static void test_progress_without_events(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+
+	(void)state;
+	create(call, wish("a", "", 0));
+	client_said(call);
+	kernel_put("other", "1");
+	ask_progress(call);
+	kernel_run();
+	assert_string_equal(client_said(call), "@11 watch_id=-1;");
+	client_end(call);
+}
+
+static void test_progress_at_intervals(void **state)
+{
+	const struct api_lease_grant_request grant = { .ttl = 9 };
+	struct api_watch_create_request request = wish("a", "", 0);
+	struct call *call = client_call("Watch", NULL);
+
+	(void)state;
+	request.progress_notify = true;
+	create(call, request);
+	client_said(call);
+	assert_string_equal(client_wait(call), "@10;");
+	client_ask("LeaseGrant", &grant);
+	assert_string_equal(client_wait(call), "@11;");
+	client_end(call);
+}
+
+/* It has missed nothing, so nobody else's request may make it look compacted. */
+static void test_idle_watch_outlives_a_compaction(void **state)
+{
+	struct api_watch_create_request request = wish("z", "", 0);
+	struct call *other = client_call("Watch", NULL);
+	struct call *idle = client_call("Watch", NULL);
+	const char *said;
+
+	(void)state;
+	kernel_put("p/z", "0");
+	create(idle, wish("a", "", 0));
+	kernel.revision += 3;
+	kernel_run();
+	kernel.compacted = kernel.revision;
+	request.prev_kv = true;
+	create(other, request);
+	ask_progress(other);
+	kernel_run();
+	client_said(idle);
+	kernel_put("p/a", "1");
+	kernel_put("p/z", "1");
+	assert_non_null(strstr(client_wait(idle), "value=1"));
+	said = client_said(other);
+	assert_non_null(strstr(said, "prev_kv( key=z"));
+	assert_non_null(strstr(said, "watch_id=-1"));
+	client_end(idle);
+	client_end(other);
+}
+
 static void test_split_revision(void **state)
 {
 	struct call *call = client_call("Watch", NULL);
@@ -537,6 +615,7 @@ struct told {
 	bool watches;
 	int first, last;	/* keys */
 	uint64_t next;		/* the first event that is still to come */
+	uint64_t highest;	/* of all headers */
 	size_t events;
 	int unread;		/* answers with events since it stopped reading */
 	bool asks;		/* for progress */
@@ -567,6 +646,10 @@ static void take_answer(struct call *call, const void *message)
 	const struct version *version;
 	size_t at = 0, i;
 
+	if (response->watch_id == -1)
+		assert_true(revision >= told->highest);
+	if (revision > told->highest)
+		told->highest = revision;
 	if (response->canceled)
 		told->watches = false;
 	else if (response->watch_id == -1)
@@ -730,6 +813,10 @@ int main(void)
 		TEST(test_progress_at_once),
 		TEST(test_progress_of_a_later_watch),
 		TEST(test_progress_after_a_pause),
+		TEST(test_progress_is_not_below_an_event),
+		TEST(test_progress_without_events),
+		TEST(test_progress_at_intervals),
+		TEST(test_idle_watch_outlives_a_compaction),
 		TEST(test_split_revision),
 		TEST(test_present_revision),
 		TEST(test_many_share_one),
