@@ -16,7 +16,7 @@
 /**
  * struct observer - a client
  * @watcher: of the leader's key, or of all keys if there is no leader
- * @leader: there is one
+ * @leader: there is one, and this is its @key
  * @full: the client has to read first; @watcher has left meanwhile
  */
 struct observer {
@@ -28,6 +28,7 @@ struct observer {
 	struct arena *arena;
 	bool leader;
 	bool full;
+	uint8_t key[PAXOS_KV_KEY_MAX];
 	struct bytes name;
 	uint8_t bytes[];
 };
@@ -62,32 +63,35 @@ static void say(struct observer *observer, const struct api_key_value *kv,
 		hub_leave(&observer->watcher);
 }
 
+static void follow(struct observer *observer, const struct api_key_value *leader,
+		   uint64_t revision);
+
+/* As in etcd: all that the leader says is told, and then who leads at present. */
 static void changed(struct watcher *watcher, const struct change *changes,
 		    size_t n)
 {
 	struct observer *observer = (struct observer *)watcher;
-	const struct change *last = NULL;
+	struct api_key_value kv;
 	size_t i;
 
-	/* Without a leader, any new key means that there is one. */
-	for (i = 0; i < n && observer->leader; i++) {
-		last = &changes[i];
-		if (!last->kv.version)
-			break;
-	}
-	if (observer->leader && i == n) {
-		const struct api_key_value kv = answer_pair(&last->kv);
-
-		say(observer, &kv, last->kv.mod);
+	for (i = 0; i < n; i++) {
+		kv = answer_pair(&changes[i].kv);
+		if (kv.version && observer->leader) {
+			say(observer, &kv, kv.mod_revision);
+			continue;
+		}
+		hub_leave(watcher);
+		if (kv.version)
+			follow(observer, &kv, kv.mod_revision);
+		else
+			look(observer);
 		return;
 	}
-	hub_leave(watcher);
-	look(observer);
 }
 
 static void lost(struct watcher *watcher)
 {
-	look((struct observer *)watcher);
+	fail((struct observer *)watcher, &(struct paxos_result){ .error = -ESTALE });
 }
 
 static void began(struct watcher *watcher, uint64_t revision)
@@ -95,36 +99,45 @@ static void began(struct watcher *watcher, uint64_t revision)
 	(void)watcher, (void)revision;
 }
 
+/* @leader leads in @revision; NULL: nobody does. Tell that, and watch what follows. */
+static void follow(struct observer *observer, const struct api_key_value *leader,
+		   uint64_t revision)
+{
+	struct watcher *watcher = &observer->watcher;
+
+	*watcher = (struct watcher){
+		.pull = {
+			.key = observer->request.key,
+			.end = observer->request.range_end,
+			.next = revision + 1,
+		},
+		.began = began,
+		.changed = changed,
+		.lost = lost,
+	};
+	observer->leader = leader;
+	if (leader) {
+		memcpy(observer->key, leader->key.at, leader->key.length);
+		watcher->pull.key = (struct bytes){ observer->key, leader->key.length };
+		watcher->pull.end.length = 0;
+		say(observer, leader, revision);
+	}
+	if (!observer->full)
+		hub_join(observer->gateway, watcher);
+}
+
 static void take_look(struct range *range, const struct paxos_result *answer)
 {
 	struct observer *observer = (struct observer *)
 		((char *)range - offsetof(struct observer, range));
-	struct watcher *watcher = &observer->watcher;
 	struct api_range_response found = { .count = 0 };
-	const struct api_key_value *kv;
 
 	if (answer->error) {
 		fail(observer, answer);
 		return;
 	}
 	range_answer(range, &found);
-	observer->leader = found.kvs.n;
-	kv = found.kvs.items;
-	*watcher = (struct watcher){
-		.pull = {
-			.key = found.kvs.n ? kv->key : observer->request.key,
-			.next = range->revision + 1,
-		},
-		.began = began,
-		.changed = changed,
-		.lost = lost,
-	};
-	if (!found.kvs.n)
-		watcher->pull.end = observer->request.range_end;
-	if (found.kvs.n)
-		say(observer, kv, range->revision);
-	if (!observer->full)
-		hub_join(observer->gateway, watcher);
+	follow(observer, found.kvs.n ? found.kvs.items : NULL, range->revision);
 }
 
 /* Who leads? */
@@ -193,5 +206,6 @@ void election_observe_room(struct call *call)
 	if (!observer || !observer->full)
 		return;
 	observer->full = false;
-	hub_join(observer->gateway, &observer->watcher);
+	if (!observer->range.ask.asked)
+		hub_join(observer->gateway, &observer->watcher);
 }

@@ -427,6 +427,50 @@ static void test_election(void **state)
 	client_end(observer);
 }
 
+/* The gateway learns of several changes at once, and the client reads slowly. */
+static void test_observer_misses_nothing(void **state)
+{
+	const struct api_leader_request who = { .name = b("e") };
+	struct call *observer = client_call("Observe", &who);
+	const char *said;
+
+	(void)state;
+	kernel_run();
+	kernel_put("p/e/5", "one");
+	kernel_put("p/e/5", "two");
+	kernel_put("p/e/6", "next");
+	kernel_put("p/e/5", "three");
+	kernel_put("p/e/5", NULL);
+	kernel_hold(PAXOS_KV_CMD_GET, true);
+	while (kernel_step() && !observer->length)
+		;
+	observer->full = true;
+	kernel_run();
+	said = client_said(observer);
+	assert_non_null(strstr(said, "value=one"));
+	assert_non_null(strstr(said, "value=two"));
+	assert_non_null(strstr(said, "value=three"));
+	observer->full = false;
+	observer->method->room(observer);
+	kernel_hold(PAXOS_KV_CMD_GET, false);
+	kernel_run();
+	assert_non_null(strstr(client_said(observer), "value=next"));
+
+	observer->full = true;
+	kernel_put("p/e/6", "read");
+	kernel_run();
+	client_said(observer);
+	kernel_put("p/e/6", "lost");
+	kernel_put("p/e/6", "last");
+	kernel_run();
+	kernel.compacted = kernel.revision;
+	observer->full = false;
+	observer->method->room(observer);
+	kernel_run();
+	assert_non_null(strstr(client_said(observer), "has been compacted"));
+	client_end(observer);
+}
+
 static void test_rest(void **state)
 {
 	const struct api_hash_kv_request past = { .revision = 11 };
@@ -468,6 +512,7 @@ int main(void)
 		TEST(test_cancel_races_with_grant),
 		TEST(test_waiter_gives_up_twice),
 		TEST(test_election),
+		TEST(test_observer_misses_nothing),
 		TEST(test_rest),
 	};
 
