@@ -72,7 +72,8 @@ $(call safe,kmod/% agent/paxosd/election/% selftests/agent/paxosd/electorate \
 
 help:
 	@sed -n 's/^## //p' Makefile
-## all               paxosd, paxosctl, paxos-dlm, paxos-etcd and libpaxosclient (the default)
+## all               paxosd, paxosctl, paxos-dlm, paxos-etcd, paxos-etcd-migrate and
+##                   libpaxosclient (the default)
 ## programs          these, and what tests them
 ## module            paxos.ko for the running kernel (KDIR)
 ## install           these, headers, man pages, units (DESTDIR, PREFIX, LIBDIR); uninstall
@@ -184,7 +185,7 @@ check-dlm-long: WHAT = dlm/long
 check-dlm-kernels: WHAT = dlm/short dlm/alone dlm/takeover dlm-kernels
 check-dlm-new: WHAT = --kernel new dlm/alone
 check-storage: WHAT = storage
-check-etcd: WHAT = etcd-native etcd-lists/80 etcd/all etcd/patroni
+check-etcd: WHAT = etcd-native etcd-lists/80 etcd-migrate etcd/all etcd/patroni
 check-kubernetes: WHAT = kubernetes kubernetes-storage
 check-deb: WHAT = deb
 check-debian: WHAT = debian/packages
