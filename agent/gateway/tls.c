@@ -70,10 +70,24 @@ static int verify(gnutls_session_t session)
 	const struct connection *connection = gnutls_transport_get_ptr(session);
 	struct tls *tls = connection->tls;
 
-	tls->refusal = tls_peer_verify(&tls->peer, session);
+	if (!tls->peer.n_chain && !tls->refusal)
+		tls->refusal = tls_peer_verify(&tls->peer, session);
 	if (!tls->refusal && tls_peer_revoked(&tls->peer, connection->wire->tls_files))
 		tls->refusal = "is in RevocationList";
 	return tls->refusal ? GNUTLS_E_CERTIFICATE_ERROR : 0;
+}
+
+/*
+ * In TLS 1.3, GnuTLS checks the client's signature before it calls verify(). With a
+ * stranger's RSA key, which can have any size, that could stop the loop for minutes.
+ */
+static int verify_early(gnutls_session_t session, unsigned int type, unsigned int when,
+			unsigned int incoming, const gnutls_datum_t *message)
+{
+	(void)type;
+	(void)when;
+	(void)message;
+	return incoming ? verify(session) : 0;
 }
 
 static int open_session(struct connection *connection)
@@ -103,6 +117,8 @@ static int open_session(struct connection *connection)
 		/* Go's clients would withhold a certificate of another CA, hiding the cause. */
 		gnutls_certificate_send_x509_rdn_sequence(session, 1);
 		gnutls_session_set_verify_function(session, verify);
+		gnutls_handshake_set_hook_function(session, GNUTLS_HANDSHAKE_CERTIFICATE_VERIFY,
+						   GNUTLS_HOOK_PRE, verify_early);
 	}
 	return gnutls_priority_set(session, tls->files->priority) ?:
 	       gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, tls->files->credentials) ?:

@@ -176,6 +176,52 @@ static void test_name(void **state)
 	}
 }
 
+/* A stranger's key can be so large that checking one signature takes minutes. */
+static void test_an_untrusted_key_is_never_used(void **state)
+{
+	static const gnutls_datum_t names[] = { NAME("root"), {} };
+	gnutls_x509_crt_t certificate = issue(names);
+	gnutls_certificate_credentials_t credentials;
+	const int fd = connect_tls();
+	gnutls_x509_privkey_t other;
+	gnutls_session_t session;
+	int result, turns = 0;
+	char byte;
+
+	(void)state;
+	/* Both signatures are wrong, and the alert tells which was checked first. */
+	assert_false(gnutls_x509_privkey_init(&other) ||
+		     gnutls_x509_privkey_generate(other, GNUTLS_PK_ECDSA, 256, 0) ||
+		     gnutls_x509_crt_sign2(certificate, ca, other, GNUTLS_DIG_SHA256, 0) ||
+		     gnutls_certificate_allocate_credentials(&credentials));
+	gnutls_certificate_set_flags(credentials, GNUTLS_CERTIFICATE_SKIP_KEY_CERT_MATCH);
+	assert_false(gnutls_certificate_set_x509_key(credentials, &certificate, 1, other) ||
+		     gnutls_init(&session, GNUTLS_CLIENT | GNUTLS_NONBLOCK) ||
+		     gnutls_priority_set_direct(session, "NORMAL:-VERS-ALL:+VERS-TLS1.3", NULL) ||
+		     gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, credentials));
+	gnutls_transport_set_int(session, fd);
+	while ((result = gnutls_handshake(session)) == GNUTLS_E_AGAIN && ++turns < 100)
+		gateway_run();
+	assert_int_equal(result, 0);
+	gateway_run();
+	assert_int_equal(gnutls_record_recv(session, &byte, 1), GNUTLS_E_FATAL_ALERT_RECEIVED);
+	assert_int_equal(gnutls_alert_get(session), GNUTLS_A_BAD_CERTIFICATE);
+	close(fd);
+	gnutls_deinit(session);
+	gnutls_certificate_free_credentials(credentials);
+	gnutls_x509_crt_deinit(certificate);
+	gnutls_x509_privkey_deinit(other);
+}
+
+static void test_a_silent_client_is_no_failure(void **state)
+{
+	(void)state;
+	close(connect_tls());
+	gateway_run();
+	assert_null(gateway.wire->connections);
+	assert_int_equal(gateway.wire->counters.tls_failures, 0);
+}
+
 /* Moves the timer forward to the deadline of @connection. */
 static void expire(struct connection *connection)
 {
@@ -251,6 +297,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_name, begin, end),
+		cmocka_unit_test_setup_teardown(test_an_untrusted_key_is_never_used, begin, end),
+		cmocka_unit_test_setup_teardown(test_a_silent_client_is_no_failure, begin, end),
 		cmocka_unit_test_setup_teardown(test_stalled_handshakes, begin, end),
 		cmocka_unit_test_setup_teardown(test_endless_handshake, begin, end),
 		cmocka_unit_test_setup_teardown(test_too_many_handshakes, begin, end),
