@@ -369,7 +369,7 @@ static const struct carrier carrier = {
 	.announce = announce,
 };
 
-void grpc_begin(struct stream *stream)
+static void begin_call(struct stream *stream)
 {
 	struct wire *wire = stream->http2->connection->wire;
 	const char *path = stream->path ?: "", *slash = strrchr(path, '/');
@@ -405,6 +405,16 @@ void grpc_begin(struct stream *stream)
 	stream->needs_leader = stream->has_leader && stream->call &&
 			       stream->method->many_responses;
 	wire->need_leader += stream->needs_leader;
+}
+
+/* No budget counts the headers, and a client can keep a stream for as long as it likes. */
+void grpc_begin(struct stream *stream)
+{
+	begin_call(stream);
+	free(stream->path);
+	free(stream->token);
+	stream->path = NULL;
+	stream->token = NULL;
 }
 
 /* What stands before a message is there. */
