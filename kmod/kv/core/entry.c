@@ -471,7 +471,9 @@ void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 
 	if (writer->err)
 		return;
+	/* a compare that no KV_NEST has announced must not become a write */
 	if (section < writer->section || item->key_len > KV_KEY_MAX ||
+	    (!compare && item->target && writer->version >= 4) ||
 	    !(compare ? compare_fine(item) : operation_fine(item))) {
 		writer->err = -EINVAL;
 		return;

@@ -179,7 +179,7 @@ static int nested(struct fixture *f, const char *shape, struct kv_entry *entry)
 static void test_nested(void **state)
 {
 	static const char *const bad[] = {
-		"n", "e", "o", "nee", "neo", "Ne", "N", "Nc", "n|e", "N|ce",
+		"n", "e", "o", "nee", "neo", "Ne", "N", "Nc", "n|e", "N|ce", "nce", "Ncce",
 	};
 	struct fixture *f = fixture_new();
 	struct kv_entry entry;
