@@ -376,12 +376,15 @@ static void take_part(struct paxos_call *call, struct paxos_result *result)
 static uint64_t watch_reached(const struct paxos_call *call,
 			      const struct paxos_result *result)
 {
+	uint64_t asked;
+
 	if (result->error || !call->callback)
 		return 0;
-	if (result->sub)
-		return result->n_pairs ? result->pairs[result->n_pairs - 1].mod : 0;
-	return result->revision > mnl_attr_get_u64(call->main.revision) ?
-		       result->revision - 1 : 0;
+	/* "Now" may be after a slot that the store never gets, such as a no-op. */
+	asked = mnl_attr_get_u64(call->main.revision);
+	if (!result->n_pairs && (!asked || result->revision <= asked))
+		return 0;
+	return result->revision - !result->sub;
 }
 
 static void note_revision(const struct paxos_call *call,
