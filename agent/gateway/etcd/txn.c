@@ -87,6 +87,15 @@ static void look(struct txn *txn)
 		finish(txn);
 }
 
+static bool writes(const struct txn *txn)
+{
+	size_t i = 0;
+
+	while (i < txn->n_steps && txn->steps[i].op->request_range)
+		i++;
+	return i < txn->n_steps;
+}
+
 /* Might the store take it if it were guarded? */
 static bool too_much(const struct txn *txn, int error)
 {
@@ -117,8 +126,11 @@ static void take_entry(struct store_call *ask, const struct paxos_result *answer
 		return;
 	}
 	txn->chosen = true;
-	if (txn->guarded || txn_plan(txn))
-		look(txn);
+	txn->nests = 0;
+	if (!txn->guarded && !txn_plan(txn))
+		return;
+	txn->chosen = writes(txn);
+	look(txn);
 }
 
 static void propose(struct txn *txn)
@@ -202,8 +214,11 @@ static void take_revision(struct store_call *ask,
 
 static void begin(struct txn *txn)
 {
-	store_ask_op(call_gateway(txn->call)->store, &txn->ask, PAXOS_OP_BARRIER,
-		     take_revision);
+	if (txn->guarded)
+		store_ask_op(call_gateway(txn->call)->store, &txn->ask,
+			     PAXOS_OP_BARRIER, take_revision);
+	else
+		propose(txn);
 }
 
 void txn_start(struct call *call, const struct api_txn_request *request,
@@ -217,7 +232,8 @@ void txn_start(struct call *call, const struct api_txn_request *request,
 	txn->request = request;
 	txn->done = done;
 	txn->reading = txn_only_reads(request);
-	if (!txn->reading)
+	/* Too many steps must be refused before the entry, not after it. */
+	if (!txn->reading && txn_most_steps(request) <= TXN_STEPS)
 		propose(txn);
 	else if (txn_gather(txn))
 		begin(txn);

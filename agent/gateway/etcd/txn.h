@@ -75,7 +75,7 @@ struct txn_step {
  * @guarded: keys are read first: @reads, @n_reads of them
  * @outcome: not @guarded: what the store has answered; only while that is planned
  * @nests: how many of its nested transactions are planned
- * @chosen: the entry was, and did what it should
+ * @chosen: the entry was, and may have changed something
  * @steps: what is done, @n_steps
  * @reached: the header of the next answer: @before until a step has changed something, then
  *	     @header. As in etcd, that of a nested transaction is @none
@@ -125,6 +125,8 @@ void *txn_take(struct txn *txn, size_t size);
 /* txn_plan.c: does it only read? Does it need more than a plain list of operations? */
 bool txn_only_reads(const struct api_txn_request *request);
 bool txn_depends(const struct api_txn_request *request);
+/* Of any way through its branches. */
+size_t txn_most_steps(const struct api_txn_request *request);
 /* Make it guarded: find the keys to read first. False: the call has ended. */
 bool txn_gather(struct txn *txn);
 /* What is to be done, as far as is known: steps and response. As above. */

@@ -151,6 +151,24 @@ bool txn_depends(const struct api_txn_request *request)
 	       ops_depend(&request->success) || ops_depend(&request->failure);
 }
 
+static size_t steps_of(const struct list *ops)
+{
+	const struct api_request_op *op = ops->items;
+	size_t steps = 0, i;
+
+	for (i = 0; i < ops->n; i++)
+		steps += op[i].request_txn ? txn_most_steps(op[i].request_txn) : 1;
+	return steps;
+}
+
+size_t txn_most_steps(const struct api_txn_request *request)
+{
+	const size_t success = steps_of(&request->success);
+	const size_t failure = steps_of(&request->failure);
+
+	return success > failure ? success : failure;
+}
+
 bool txn_gather(struct txn *txn)
 {
 	txn->guarded = true;

@@ -309,6 +309,49 @@ static void test_contention(void **state)
 	assert_string_equal(kernel_get("p/a", kernel.revision)->value, "1");
 }
 
+/* Ranges add nothing to the entry, so the store would take it. */
+static void test_too_many_steps_change_nothing(void **state)
+{
+	struct api_range_request range = { .key = b("a") };
+	struct api_request_op inner[65], outer[9] = { { NULL } };
+	struct api_txn_request nested = { .success = { inner, 65 } };
+	const struct api_txn_request request = { .success = { outer, 9 } };
+	int i;
+
+	(void)state;
+	for (i = 0; i < 65; i++)
+		inner[i] = (struct api_request_op){ .request_range = &range };
+	for (i = 0; i < 8; i++)
+		outer[i].request_txn = &nested;
+	op_put(&outer[8], "a", "1");
+	assert_string_equal(client_ask("Txn", &request),
+			    "3 etcdserver: too many operations in txn request;");
+	assert_null(kernel_get("p/a", kernel.revision));
+}
+
+/* It has changed nothing, so its outcome is not unknown. */
+static void test_failure_is_compacted_before_it_is_read(void **state)
+{
+	struct api_compare compare = { .key = b("a") };
+	struct api_range_request range = { .key = b("a") };
+	struct api_request_op get = { .request_range = &range }, put = { NULL };
+	const struct api_txn_request request = {
+		.compare = { &compare, 1 },
+		.success = { op_put(&put, "a", "2"), 1 },
+		.failure = { &get, 1 },
+	};
+	struct call *call;
+
+	(void)state;
+	kernel_put("p/a", "1");
+	call = client_call("Txn", &request);
+	kernel_step();
+	kernel.compacted = kernel.revision;
+	kernel_run();
+	assert_non_null(strstr(client_said(call), "value=1"));
+	client_end(call);
+}
+
 /* Memory ends at any place: what was done is never reported as if it were not. */
 static void test_without_memory(void **state)
 {
@@ -689,6 +732,8 @@ int main(void)
 		TEST(test_reads_without_any_entry),
 		TEST(test_no_state_that_never_existed),
 		TEST(test_contention),
+		TEST(test_too_many_steps_change_nothing),
+		TEST(test_failure_is_compacted_before_it_is_read),
 		TEST(test_without_memory),
 		TEST(test_random),
 	};
