@@ -84,13 +84,20 @@ func (c *checker) catchUp(g *gateway) {
 	must(err)
 }
 
+const fragments = 64 // more than any transaction has
+
 func (c *checker) translate(g *gateway, original message) message {
 	request := clone(original)
 	_, compaction := request.(*pb.CompactionRequest)
+	_, txn := request.(*pb.TxnRequest)
 	eachRevision(request, func(name string, revision *int64) {
 		if *revision > c.current() {
 			// A refused request may have taken a revision without telling us.
 			c.catchUp(g)
+			// A large transaction takes a revision for each fragment before it is applied.
+			if txn && name == "Revision" {
+				*revision += fragments
+			}
 		} else if name == "Revision" && *revision > 0 && !compaction && c.count%2 == 0 {
 			*revision = c.lastAlias(*revision)
 			return
