@@ -79,9 +79,26 @@ a_gateway_that_starts_without_quorum_is_alive() {
 	[ "$(page /livez)" = $'ok\n 200' ]
 	[[ $(page /readyz) == *503 ]]
 	[ "$(metric etcd_server_quota_backend_bytes)" -gt 0 ]
+	# It cannot know whether its host has replayed all that was served before.
+	! at=localhost:20000 ctl get greeting --consistency s --command-timeout 1s || false
 	guest 'scripts/cluster heal'
 	until_true is_ready
+	[ "$(at=localhost:20000 ctl get greeting --consistency s --print-value-only)" = again ]
+}
+
+# If all keys that begin with n have the value 1, put n and keep its value; otherwise put o.
+the_module_evaluates_a_nested_transaction() {
+	local nested='{"compare": [{"key": "bg==", "range_end": "bw==", "target": "VALUE", "value": "MQ=="}],
+		"success": [{"request_put": {"key": "bg==", "ignore_value": true}}],
+		"failure": [{"request_put": {"key": "bw=="}}]}'
+	ctl put n 1
+	curl -s -m 30 -d "{\"success\": [{\"request_txn\": $nested}]}" \
+		http://localhost:20005/v3/kv/txn | tee "$work/txn"
+	grep -q '"response_txn":{"header":{},"succeeded":true' "$work/txn"
+	ctl get n -w json | grep -q '"version":2,"value":"MQ=="'
+	guest 'paxosctl log -g 1' | grep 'nest if value .* otherwise put'
 }
 
 check clients_go_on_when_a_member_dies watches_end_on_a_host_that_has_lost_the_group \
-	a_host_without_quorum_is_alive_but_not_ready a_gateway_that_starts_without_quorum_is_alive
+	a_host_without_quorum_is_alive_but_not_ready a_gateway_that_starts_without_quorum_is_alive \
+	the_module_evaluates_a_nested_transaction
