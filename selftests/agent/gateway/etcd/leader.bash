@@ -81,13 +81,13 @@ field() { grep -oP "\"$1\":\"?\K-?[0-9]+"; }
 status() { at=$1 ctl endpoint status -w json | field "$2"; }
 follows() { [ "$(status "$1" leader)" -eq "$2" ]; }
 
-# While host 3 is cut off, only the guest can reach it.
-status_of_host_3() {
+# ask_host_3 METHOD: while host 3 is cut off, only the guest can reach it.
+ask_host_3() {
 	guest 'nsenter --net=/run/netns/paxos-3 bash -c "exec 3<>/dev/tcp/127.0.0.1/20010
-		printf \"POST /v3/maintenance/status HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}\" >&3
+		printf \"POST /v3/'"$1"' HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}\" >&3
 		cat <&3; echo"'
 }
-has_no_leader() { status_of_host_3 | grep 'etcdserver: no leader'; }
+has_no_leader() { ask_host_3 maintenance/status | grep 'etcdserver: no leader'; }
 
 # Members 2 and 3 take over within the round of member 1's ballot.
 the_term_rises_with_every_move_of_the_leader() {
@@ -146,8 +146,8 @@ term_and_ttl_survive_a_restart() {
 	guest 'scripts/cluster kill 3; xargs kill -9 </run/paxos-cluster/etcd-3.pid'
 	guest 'scripts/cluster cut 3 1; scripts/cluster cut 3 2; scripts/cluster start 3'
 	serve 3 leader
-	has_no_leader
-	[ "$(status_of_host_3 | field raftTerm)" -eq "$term" ]
+	# Until it has reached a quorum, it answers no other call.
+	[ "$(ask_host_3 cluster/member/list | field raft_term)" -eq "$term" ]
 	guest 'scripts/cluster heal'
 	until_true follows $three 2
 	no_more_than_the_leader "$(<"$work/lease")"
