@@ -6,6 +6,7 @@
 #include "gateway/place.h"
 #include "gateway/settings.h"
 #include "http.h"
+#include "pages.h"
 
 #define PROGRESS_MS 600000	/* as in etcd */
 
@@ -69,23 +70,10 @@ static void find_advertise(struct settings *settings)
 	place_url(listen, settings->advertise, sizeof(settings->advertise));
 }
 
-/* One of these pages, or one of the checks below /livez/ and /readyz/. */
 static bool is_for_monitors(const struct http1 *http1)
 {
-	static const char *const pages[] = {
-		"/metrics", "/health", "/livez", "/readyz", "/version",
-	};
-	const uint8_t *target = buffer_at(&http1->target);
-	const size_t length = http1->target.length;
-	size_t i, n;
-
-	for (i = 0; i < sizeof(pages) / sizeof(pages[0]); i++) {
-		n = strlen(pages[i]);
-		if (length >= n && !memcmp(target, pages[i], n) &&
-		    (length == n || target[n] == '?' || target[n] == '/'))
-			return http1->parser.method == HTTP_GET;
-	}
-	return false;
+	return http1->parser.method == HTTP_GET &&
+	       (pages_have(http1) || bytes_are(http1_path(http1), "/version"));
 }
 
 static void take_request(struct http1 *http1, struct bytes body)
