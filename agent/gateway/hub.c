@@ -115,6 +115,14 @@ void hub_leave(struct watcher *watcher)
 	watcher->state = WATCHER_AWAY;
 }
 
+void hub_decline(struct watcher *watcher, const struct change *changes)
+{
+	const uint64_t first = changes->kv.mod;
+
+	hub_leave(watcher);
+	watcher->pull.next = first;
+}
+
 static void ask_now(void);
 
 static int on_timer(sd_event_source *source, uint64_t usec, void *context)

@@ -47,6 +47,8 @@ struct watcher {
 
 void hub_join(struct gateway *gateway, struct watcher *watcher);
 void hub_leave(struct watcher *watcher);
+/* In changed(): leave without these changes, and get them after the next hub_join(). */
+void hub_decline(struct watcher *watcher, const struct change *changes);
 /* All below this revision is known to @watcher. */
 uint64_t hub_next(const struct watcher *watcher);
 /*

@@ -10,7 +10,8 @@
 
 /*
  * etcdserverpb.Watch: any number of watches on one stream. If the client does not read
- * what it was sent, its watches leave the hub until it does.
+ * what it was sent, each watch that has an event leaves the hub until it does. Idle watches
+ * stay, so that a compaction does not cancel them.
  */
 
 struct stream;
@@ -42,7 +43,7 @@ struct watch {
  * @next_id: for watches whose id the client does not choose; @chosen: it has chosen some
  * @full: the client has to read first
  * @told: the highest revision in any response so far
- * @progress: the client has asked, and is to be told this revision; 0: it has not
+ * @asked: the client has asked for progress; @progress: it is to be told this revision
  * @slowest: all watches before this one have seen that revision
  */
 struct stream {
@@ -54,23 +55,16 @@ struct stream {
 	int64_t next_id;
 	bool chosen;
 	bool full;
+	bool asked;
 	uint64_t told;
 	uint64_t progress;
 	struct watch *slowest;
 	sd_event_source *timer;
 };
 
-/* Is there room for more? If not, all watches pause. */
 static void after_reply(struct stream *stream)
 {
-	struct watch *watch;
-
-	if (stream->full || !call_full(stream->call))
-		return;
-	stream->full = true;
-	for (watch = stream->watches; watch; watch = watch->next)
-		if (watch->created)
-			hub_leave(&watch->watcher);
+	stream->full |= call_full(stream->call);
 }
 
 static void note_told(struct stream *stream, uint64_t revision)
@@ -93,6 +87,7 @@ static void await_progress(struct stream *stream, uint64_t revision)
 {
 	struct watch *watch;
 
+	stream->asked = true;
 	stream->progress = revision;
 	stream->slowest = stream->watches;
 	for (watch = stream->watches; watch; watch = watch->next)
@@ -107,7 +102,7 @@ static void report_progress(struct stream *stream)
 	uint64_t revision = stream->progress;
 	struct watch *watch;
 
-	if (!revision)
+	if (!stream->asked)
 		return;
 	if (revision < stream->told) {
 		revision = stream->told;
@@ -121,7 +116,7 @@ static void report_progress(struct stream *stream)
 	stream->slowest = watch;
 	if (watch)
 		return;
-	stream->progress = 0;
+	stream->asked = false;
 	say(stream, &response, revision);
 }
 
@@ -148,10 +143,10 @@ static void notify(struct watch *watch)
 	struct api_watch_response response = { .watch_id = watch->wish.id };
 	const uint64_t revision = hub_present(&watch->watcher);
 
-	if (!watch->due || revision < watch->due)
+	if (!watch->due || revision < watch->due || watch->stream->full)
 		return;
 	watch->due = 0;
-	watch->watcher.curious = watch->stream->progress;
+	watch->watcher.curious = watch->stream->asked;
 	say(watch->stream, &response, revision);
 }
 
@@ -213,9 +208,6 @@ static void began(struct watcher *watcher, uint64_t revision)
 	if (!watch->created) {
 		watch->created = true;
 		say(watch->stream, &response, revision);
-		/* The others have left before. */
-		if (watch->stream->full)
-			hub_leave(watcher);
 	}
 	report_progress(watch->stream);
 }
@@ -247,6 +239,10 @@ static void changed(struct watcher *watcher, const struct change *changes,
 	const uint64_t revision = watcher->pull.next - 1;
 	int sent = 0;
 
+	if (n && stream->full) {
+		hub_decline(watcher, changes);
+		return;
+	}
 	if (n)
 		sent = watch_send(stream->call, &watch->wish, changes, n, revision);
 	if (sent < 0) {
@@ -406,7 +402,7 @@ static void take_create(struct stream *stream,
 		return;
 	}
 	/* The client takes the answer to be about this one, too. */
-	if (stream->progress) {
+	if (stream->asked) {
 		watch->watcher.curious = true;
 		stream->slowest = watch;
 	}

@@ -22,7 +22,7 @@ struct bytes b(const char *text)
 int client_setup(void **state)
 {
 	(void)state;
-	kernel_start();
+	kernel_start(10);
 	return sd_event_new(&gateway.event) < 0;
 }
 
@@ -250,6 +250,11 @@ const char *client_ask(const char *name, const void *request)
 	return said;
 }
 
+void client_run_timer(void)
+{
+	sd_event_run(gateway.event, 100000);
+}
+
 const char *client_wait(struct call *call)
 {
 	int i;
@@ -257,7 +262,7 @@ const char *client_wait(struct call *call)
 	for (i = 0; i < 100 && !call->length; i++) {
 		kernel_run();
 		if (!call->length)
-			sd_event_run(gateway.event, 100000);
+			client_run_timer();
 	}
 	return client_said(call);
 }

@@ -49,6 +49,8 @@ const char *client_said(struct call *call);
 /* Call, let the store answer all, and end: what was said. */
 const char *client_ask(const char *name, const void *request);
 
+/* Wait for the next timer, and run it. */
+void client_run_timer(void);
 /* Let the store answer all, and timers fire, until the client was told something. */
 const char *client_wait(struct call *call);
 

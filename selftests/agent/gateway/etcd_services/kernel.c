@@ -26,12 +26,12 @@ static struct {
 	uint64_t id, ttl;
 } leases[LEASES];
 
-void kernel_start(void)
+void kernel_start(uint64_t revision)
 {
 	kernel_stop();
 	kernel.pairs = 1000;
-	kernel.revision = 10;
-	seen = 10;
+	kernel.revision = revision;
+	seen = revision;
 }
 
 void kernel_stop(void)

@@ -47,7 +47,7 @@ struct kernel {
 
 extern struct kernel kernel;
 
-void kernel_start(void);
+void kernel_start(uint64_t revision);
 void kernel_stop(void);
 /* Answer one question; false: there is none that could be answered. */
 bool kernel_step(void);

@@ -432,6 +432,20 @@ static void test_progress_without_events(void **state)
 	client_end(call);
 }
 
+static void test_progress_in_a_new_store(void **state)
+{
+	struct call *call = client_call("Watch", NULL);
+
+	(void)state;
+	kernel_start(0);
+	create(call, wish("a", "", 0));
+	client_said(call);
+	ask_progress(call);
+	kernel_run();
+	assert_non_null(strstr(client_said(call), "watch_id=-1;"));
+	client_end(call);
+}
+
 static void test_progress_at_intervals(void **state)
 {
 	const struct api_lease_grant_request grant = { .ttl = 9 };
@@ -475,6 +489,39 @@ static void test_idle_watch_outlives_a_compaction(void **state)
 	assert_non_null(strstr(said, "watch_id=-1"));
 	client_end(idle);
 	client_end(other);
+}
+
+/* Nor may a busy watch on the same stream, which the client does not read. */
+static void test_idle_watch_outlives_a_full_stream(void **state)
+{
+	struct api_watch_create_request request = wish("idle", "", 0);
+	struct call *call = client_call("Watch", NULL);
+	int i;
+
+	(void)state;
+	create(call, wish("busy", "", 0));
+	request.progress_notify = true;
+	create(call, request);
+	call->full = true;
+	kernel_put("p/busy", "1");
+	kernel_run();
+	client_said(call);
+	kernel_put("p/other", "1");
+	kernel_put("p/other", "2");
+	kernel_run();
+	kernel.compacted = kernel.revision;
+	/* Reports of progress do not pile up meanwhile. */
+	for (i = 0; i < 3; i++) {
+		client_run_timer();
+		kernel_run();
+	}
+	assert_string_equal(client_said(call), "");
+	call->full = false;
+	call->method->room(call);
+	kernel_run();
+	assert_string_equal(client_said(call), "");
+	assert_string_equal(client_wait(call), "@13 watch_id=1;");
+	client_end(call);
 }
 
 static void test_split_revision(void **state)
@@ -815,8 +862,10 @@ int main(void)
 		TEST(test_progress_after_a_pause),
 		TEST(test_progress_is_not_below_an_event),
 		TEST(test_progress_without_events),
+		TEST(test_progress_in_a_new_store),
 		TEST(test_progress_at_intervals),
 		TEST(test_idle_watch_outlives_a_compaction),
+		TEST(test_idle_watch_outlives_a_full_stream),
 		TEST(test_split_revision),
 		TEST(test_present_revision),
 		TEST(test_many_share_one),
