@@ -35,10 +35,12 @@ def nothing_acknowledged_is_lost_when_the_leaders_host_dies():
         name = f"f{next(serial)}"
         try:
             acknowledged[name] = api.revision(api.create(f"{path}?timeout=3s", name))
+            return True
         except api.Refused as refused:
             # The outcome is unknown: the request went to the dead host, or met the election.
             assert refused.status >= 500, refused
             time.sleep(0.1)
+            return False
 
     watcher = threading.Thread(target=watch, daemon=True)
     watcher.start()
@@ -48,6 +50,9 @@ def nothing_acknowledged_is_lost_when_the_leaders_host_dies():
         hosts.kill(dead)
         before = len(acknowledged)
         local.until(lambda: len(acknowledged) > before + 50)
+
+    # The API server uses the hosts in turn, and gives up on one only while it has requests for it.
+    local.until(lambda: all(write() for _ in range(10)))
 
     # A third of the caches were watching the dead host. All must move on without it.
     now = max(acknowledged.values())

@@ -36,14 +36,15 @@ verdicts = []
 
 
 def explain():
-    said = traceback.format_exc()[-6000:]
+    """The cause comes last, because the runner repeats only the last lines."""
+    said, cause = "", traceback.format_exc()[-6000:]
     if "kube-apiserver" in local.daemons:
         said += "\n".join(local.log("kube-apiserver").splitlines()[-10:]) + "\n"
     try:
         said += hosts.logs()
     except (AssertionError, OSError):
         said += local.log("guest")
-    for line in said.splitlines():
+    for line in said.splitlines() + cause.splitlines():
         print("#", line[:400])
 
 
