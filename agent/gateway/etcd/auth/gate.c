@@ -14,7 +14,6 @@
 
 #define HELD_MAX   (16 << 20)	/* bytes of one stream's requests that may wait */
 #define HELD_COST  512		/* of each, besides its length */
-#define LEASES_MAX 512		/* in one transaction */
 
 #define TICKET(pointer, member) \
 	((struct ticket *)((char *)(pointer) - offsetof(struct ticket, member)))
@@ -32,7 +31,6 @@ struct held {
  * struct ticket - what the gate knows of a call; lives in the call's arena
  * @first, @last: the requests that wait, of @size in all
  * @only: the request of a call that has just one
- * @checked: see struct auth_caller; @leases: how many that were
  * @passed: the method knows the call
  * @granted: it was given a request that needs credentials
  * @verified: its token was valid once, so it does not expire during the call
@@ -47,8 +45,6 @@ struct ticket {
 	struct auth_lease_check check;
 	struct held *first, **last, only;
 	size_t size;
-	uint64_t checked;
-	unsigned int leases;
 	bool passed, granted, verified, closed;
 	struct ticket *next, **link;
 };
@@ -133,9 +129,10 @@ static enum auth_error ticket_identify(struct ticket *ticket, struct auth_caller
 /* Return: false if the first request has to wait; else the verdict is in @error. */
 static bool ticket_decide(struct ticket *ticket, enum auth_error *error)
 {
+	static uint64_t leases[AUTH_LEASES_MAX + 1];
 	struct held *held = ticket->first;
 	const unsigned int flags = auth_rule_flags(ticket->rule, held->request);
-	struct auth_caller caller = { .checked = ticket->checked };
+	struct auth_caller caller = { .checked = ticket->check.checked, .leases = leases };
 	bool fresh;
 
 	*error = AUTH_OK;
@@ -155,14 +152,16 @@ static bool ticket_decide(struct ticket *ticket, enum auth_error *error)
 	/* The user or the permission may be new. */
 	if (*error && !fresh)
 		goto wait;
-	if (!*error && caller.lease && ++ticket->leases > LEASES_MAX)
+	if (!*error && caller.n_leases > AUTH_LEASES_MAX)
 		*error = AUTH_TOO_MANY_LEASES;
-	if (*error || !caller.lease) {
+	if (*error || !caller.n_leases) {
 		ticket->granted |= !*error;
 		return true;
 	}
-	auth_lease_check(&ticket->check, call_gateway(ticket->call), &caller);
-	return false;
+	if (auth_lease_check(&ticket->check, ticket->call, &caller))
+		return false;
+	*error = AUTH_BUSY;
+	return true;
 
 wait:
 	auth_sync_wait(&ticket->wait, held->round);
@@ -181,8 +180,7 @@ static bool ticket_deliver(struct ticket *ticket, enum auth_error error)
 	if (!held.next)
 		ticket->last = &ticket->first;
 	ticket->size -= held.size;
-	ticket->checked = 0;
-	ticket->leases = 0;
+	ticket->check.checked = 0;
 	running = ticket;
 	if (error && !ticket_watches(ticket)) {
 		ticket_refuse(ticket, error);
@@ -223,10 +221,6 @@ static void ticket_checked(struct auth_lease_check *check, int error)
 {
 	struct ticket *ticket = TICKET(check, check);
 
-	if (!error)
-		ticket->checked = check->lease;
-	if (error == -ERESTART)
-		ticket->leases--;
 	if (!error || error == -ERESTART)
 		ticket_advance(ticket);
 	else if (error == -EACCES)

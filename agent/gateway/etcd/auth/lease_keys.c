@@ -4,9 +4,29 @@
 
 /*
  * The store lists only as many keys of a lease as fit in one answer. For a larger lease,
- * and for AUTH_ANY_LEASE, search the gaps between the caller's ranges instead.
+ * and for AUTH_ANY_LEASE, search the gaps between the caller's ranges instead. One such
+ * search covers all remaining leases.
  */
 static void gap_ask(struct auth_lease_check *check, struct paxos_bytes after);
+static void lease_ask(struct auth_lease_check *check);
+
+static bool check_concerns(const struct auth_lease_check *check, uint64_t lease)
+{
+	const size_t i = auth_leases_before(check->leases, check->n, lease);
+
+	return *check->leases == AUTH_ANY_LEASE ? lease : i < check->n && check->leases[i] == lease;
+}
+
+static void check_pass(struct auth_lease_check *check, size_t n)
+{
+	check->checked = check->leases[n - 1];
+	check->leases += n;
+	check->n -= n;
+	if (check->n)
+		lease_ask(check);
+	else
+		check->done(check, 0);
+}
 
 static int check_error(const struct auth_lease_check *check,
 		       const struct paxos_result *answer)
@@ -19,8 +39,7 @@ static int check_error(const struct auth_lease_check *check,
 	if (answer->error)
 		return answer->error == -EKEYEXPIRED ? 0 : answer->error;
 	for (i = 0; i < answer->n_pairs; i++, pair++)
-		if ((check->lease == AUTH_ANY_LEASE ? pair->lease :
-						      pair->lease == check->lease) &&
+		if (check_concerns(check, pair->lease) &&
 		    !auth_ranges_cover(check->ranges, from_store(pair->key),
 				       (struct bytes){ 0 }))
 			return -EACCES;
@@ -32,11 +51,12 @@ static void gap_take(struct store_call *ask, const struct paxos_result *answer)
 	struct auth_lease_check *check = (struct auth_lease_check *)ask;
 	const int error = check_error(check, answer);
 
-	if (!error && answer->more && answer->n_pairs) {
-		gap_ask(check, answer->pairs[answer->n_pairs - 1].key);
-	} else if (error || check->gap == check->ranges->n ||
-		   check->ranges->items[check->gap].to.endless) {
+	if (error) {
 		check->done(check, error);
+	} else if (answer->more && answer->n_pairs) {
+		gap_ask(check, answer->pairs[answer->n_pairs - 1].key);
+	} else if (check->gap == check->ranges->n || check->ranges->items[check->gap].to.endless) {
+		check_pass(check, check->n);
 	} else {
 		check->gap++;
 		gap_ask(check, paxos_string(""));
@@ -62,29 +82,45 @@ static void lease_take(struct store_call *ask, const struct paxos_result *answer
 	struct auth_lease_check *check = (struct auth_lease_check *)ask;
 	const int error = check_error(check, answer);
 
-	if (!error && answer->more)
+	if (error)
+		check->done(check, error);
+	else if (answer->more)
 		gap_ask(check, paxos_string(""));
 	else
-		check->done(check, error);
+		check_pass(check, 1);
 }
 
-void auth_lease_check(struct auth_lease_check *check, struct gateway *gateway,
+static void lease_ask(struct auth_lease_check *check)
+{
+	struct paxos_request request = space_request(check->gateway, PAXOS_OP_LEASE);
+
+	request.lease = *check->leases;
+	request.flags = PAXOS_F_KEYS;
+	store_ask(check->gateway->store, &check->ask, &request, lease_take);
+}
+
+bool auth_lease_check(struct auth_lease_check *check, struct call *call,
 		      const struct auth_caller *caller)
 {
 	static const struct auth_ranges nothing;
-	struct paxos_request request = space_request(gateway, PAXOS_OP_LEASE);
+	const size_t size = caller->n_leases * sizeof(*caller->leases);
 
-	check->gateway = gateway;
-	check->lease = caller->lease;
+	if (caller->n_leases > 1 && !check->copy) {
+		check->copy = arena_take(call_arena(call), size);
+		if (!check->copy)
+			return false;
+	}
+	check->leases = memcpy(check->copy ?: &check->only, caller->leases, size);
+	check->n = caller->n_leases;
+	check->gateway = call_gateway(call);
 	check->generation = auth_cache.generation;
 	check->gap = 0;
 	check->ranges = caller->user ? auth_user_ranges(caller->user, caller->access) : NULL;
 	if (!check->ranges)
 		check->ranges = &nothing;
-	request.lease = caller->lease;
-	request.flags = PAXOS_F_KEYS;
-	if (caller->lease == AUTH_ANY_LEASE)
+	if (*check->leases == AUTH_ANY_LEASE)
 		gap_ask(check, paxos_string(""));
 	else
-		store_ask(gateway->store, &check->ask, &request, lease_take);
+		lease_ask(check);
+	return true;
 }

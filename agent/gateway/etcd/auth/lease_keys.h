@@ -2,7 +2,7 @@
 #ifndef _PAXOS_ETCD_AUTH_LEASE_KEYS_H
 #define _PAXOS_ETCD_AUTH_LEASE_KEYS_H
 
-/* Checks that a caller may read or write every key of a lease. */
+/* Checks that a caller may read or write every key of some leases. */
 
 #include "gateway/store.h"
 #include "rules.h"
@@ -11,6 +11,8 @@
  * struct auth_lease_check - one check; the caller sets @done
  * @done: @error is 0, -EACCES, -ERESTART if the rules have changed meanwhile, or the
  *        store's
+ * @leases: the @n that remain; they are in @only or in @copy
+ * @checked: the last one that has passed
  * @ranges: the caller's, as of @generation
  * @gap: the keys before this one of @ranges are being searched
  */
@@ -18,14 +20,20 @@ struct auth_lease_check {
 	struct store_call ask;
 	void (*done)(struct auth_lease_check *check, int error);
 	struct gateway *gateway;
-	uint64_t lease;
+	const uint64_t *leases;
+	size_t n;
+	uint64_t only, *copy;
+	uint64_t checked;
 	const struct auth_ranges *ranges;
 	uint64_t generation;
 	size_t gap;
 };
 
-/* Checks @caller's @lease, in this host's replica. Never calls @done before it returns. */
-void auth_lease_check(struct auth_lease_check *check, struct gateway *gateway,
+/*
+ * Checks @caller's @leases, in this host's replica. Never calls @done before it returns.
+ * If they are several, a later use of @check may not have more. Return: false without memory.
+ */
+bool auth_lease_check(struct auth_lease_check *check, struct call *call,
 		      const struct auth_caller *caller);
 
 #endif

@@ -17,14 +17,35 @@ bool auth_may(const struct auth_caller *caller, enum auth_permission_type access
 	return ranges && auth_ranges_cover(ranges, key, end);
 }
 
+size_t auth_leases_before(const uint64_t *leases, size_t n, uint64_t lease)
+{
+	size_t low = 0, middle;
+
+	while (low < n) {
+		middle = (low + n) / 2;
+		if (leases[middle] < lease)
+			low = middle + 1;
+		else
+			n = middle;
+	}
+	return low;
+}
+
 /* The keys of a lease are in the store, so the gate checks them afterwards. */
 static bool if_lease(struct auth_caller *caller, uint64_t lease,
 		     enum auth_permission_type access)
 {
-	if (lease > caller->checked && (!caller->lease || lease < caller->lease)) {
-		caller->lease = lease;
-		caller->access = access;
-	}
+	uint64_t *leases = caller->leases;
+	size_t i;
+
+	if (!leases || lease <= caller->checked || caller->n_leases > AUTH_LEASES_MAX)
+		return true;
+	i = auth_leases_before(leases, caller->n_leases, lease);
+	if (i < caller->n_leases && leases[i] == lease)
+		return true;
+	memmove(&leases[i + 1], &leases[i], (caller->n_leases++ - i) * sizeof(*leases));
+	leases[i] = lease;
+	caller->access = access;
 	return true;
 }
 

@@ -8,19 +8,22 @@
 #include "errors.h"
 
 #define AUTH_ANY_LEASE 1	/* not an id that a client's lease can have in the store */
+#define AUTH_LEASES_MAX 512	/* in one transaction */
 
 /**
  * struct auth_caller - who makes a request, and what remains to be checked
  * @name: empty: anonymous
  * @user: NULL if a certificate names an unknown user
  * @checked: the keys of the request's leases up to this one have been checked
- * @lease: set to the next lease whose keys need @access; or 0
+ * @leases: gets the @n_leases others whose keys need @access, sorted. It has room for
+ *          AUTH_LEASES_MAX + 1. NULL: they are of no interest
  */
 struct auth_caller {
 	struct bytes name;
 	struct auth_entry *user;
 	uint64_t checked;
-	uint64_t lease;
+	uint64_t *leases;
+	size_t n_leases;
 	enum auth_permission_type access;
 };
 
@@ -45,5 +48,7 @@ enum auth_error auth_rule_judge(const struct auth_rule *rule,
 				struct auth_caller *caller, const void *request);
 bool auth_may(const struct auth_caller *caller, enum auth_permission_type access,
 	      struct bytes key, struct bytes end);
+/* How many of the @n sorted @leases are less than @lease. */
+size_t auth_leases_before(const uint64_t *leases, size_t n, uint64_t lease);
 
 #endif

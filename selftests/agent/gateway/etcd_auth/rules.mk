@@ -7,8 +7,9 @@ ETCD_AUTH := $(addprefix agent/gateway/etcd/auth/,cache errors gate lease_keys m
 	$(addprefix agent/gateway/,call message pool protobuf_read protobuf_write space)
 
 $(ETCD_AUTH_TESTS): $(B)/%: $(call safe,% agent/gateway/etcd/auth/ranges)
-	$(call link_safe,-lcmocka -lsodium -lsystemd -lpthread)
+	$(call link_safe,-lcmocka -lsodium -lsystemd -lpthread $(call wrap,$(ETCD_WRAPS)))
 $(B)/selftests/agent/gateway/etcd_auth/test_gate: $(call safe,$(ETCD_AUTH))
+$(B)/selftests/agent/gateway/etcd_auth/test_gate: ETCD_WRAPS = auth_ranges_cover
 $(B)/selftests/agent/gateway/etcd_auth/test_worker: $(call safe,agent/gateway/worker)
 
 UNIT_TESTS += $(ETCD_AUTH_TESTS)

@@ -25,6 +25,18 @@ static uint64_t revision;
 static struct store_call *reading, *watching;
 static bool reads_all;
 static unsigned int requests;
+/* A request for clients' keys, and how many keys were compared with permissions. */
+static struct store_call *listing;
+static struct paxos_request listed;
+static unsigned int lookups;
+
+__typeof__(auth_ranges_cover) __real_auth_ranges_cover, __wrap_auth_ranges_cover;
+
+bool __wrap_auth_ranges_cover(const struct auth_ranges *set, struct bytes key, struct bytes end)
+{
+	lookups++;
+	return __real_auth_ranges_cover(set, key, end);
+}
 
 static struct bytes b(const char *text)
 {
@@ -37,11 +49,15 @@ void store_ask(struct store *store, struct store_call *call,
 	struct store_call **slot = request->op == PAXOS_OP_WATCH ? &watching : &reading;
 
 	(void)store;
+	if (request->flags & PAXOS_F_KEYS) {
+		slot = &listing;
+		listed = *request;
+	}
 	assert_null(*slot);
 	*slot = call;
 	call->done = done;
 	requests++;
-	if (slot == &watching)
+	if (slot != &reading)
 		return;
 	reads_all = request->flags & PAXOS_F_PREFIX;
 	assert_true(reads_all || !(request->flags & PAXOS_F_LOCAL));
@@ -129,6 +145,13 @@ static void take_range(struct call *call, const void *request)
 	call_end(call);
 }
 
+static void take_txn(struct call *call, const void *request)
+{
+	(void)request;
+	say("txn", 3);
+	call_end(call);
+}
+
 void watch_take(struct call *call, const void *message)
 {
 	const struct api_watch_request *request = message;
@@ -166,12 +189,13 @@ void watch_closed(struct call *call)
 	call_end(call);
 }
 
-enum { RANGE, WATCH, NEW };
+enum { RANGE, WATCH, NEW, TXN };
 const struct method methods[] = {
 	{ "/etcdserverpb.KV/Range", .request = &api_range_request, .take = take_range },
 	{ "/etcdserverpb.Watch/Watch", .request = &api_watch_request, .many_requests = true,
 	  .take = watch_take, .closed = watch_closed, .gone = watch_gone },
 	{ "/etcdserverpb.KV/RangeStream", .request = &api_range_request, .take = take_range },
+	{ "/etcdserverpb.KV/Txn", .request = &api_txn_request, .take = take_txn },
 	{ .path = NULL },
 };
 
@@ -393,6 +417,94 @@ static void test_a_stream_cannot_queue_without_limit(void **state)
 	assert_int_equal(wire.calls, 0);
 }
 
+#define PUTS 2048
+
+/* Put "a" many times, with the leases 1 to @leases in no order. */
+static void put_with_leases(unsigned int leases)
+{
+	static struct api_put_request puts[PUTS];
+	static struct api_request_op ops[PUTS];
+	static const struct api_txn_request txn = { .success = { ops, PUTS } };
+	unsigned int i;
+
+	for (i = 0; i < PUTS; i++) {
+		puts[i] = (struct api_put_request){ .key = b("a"), .lease = i * 7 % leases + 1 };
+		ops[i].request_put = &puts[i];
+	}
+	call_take(begin(TXN), &txn);
+	answer_reads();
+}
+
+/*
+ * The only key in the store is "z", with @lease. With @large, no lease fits in one answer.
+ * Return: the number of requests.
+ */
+static unsigned int answer_lists(int64_t lease, bool large)
+{
+	struct paxos_pair pair = { .key = paxos_string("z"), .lease = space_lease(lease) };
+	unsigned int n;
+
+	for (n = 0; listing; n++)
+		answer(&listing, (struct paxos_result){
+			.pairs = &pair,
+			.n_pairs = listed.op == PAXOS_OP_GET ? listed.key.length :
+							       !large && listed.lease == pair.lease,
+			.more = large && listed.op == PAXOS_OP_LEASE,
+		});
+	return n;
+}
+
+static void test_many_leases_cost_no_more_than_the_request(void **state)
+{
+	(void)state;
+	started("a");
+	lookups = 0;
+	put_with_leases(512);
+	assert_int_equal(answer_lists(600, false), 512);
+	heard("txn;");
+	assert_in_range(lookups, PUTS, 3 * PUTS);
+	/* One lease, and one search of the keys before and after "a". */
+	put_with_leases(512);
+	assert_int_equal(answer_lists(600, true), 3);
+	heard("txn;");
+	put_with_leases(513);
+	answer_lists(600, false);
+	heard("request;");
+}
+
+static void test_every_lease_is_checked(void **state)
+{
+	int64_t lease;
+
+	(void)state;
+	started("a");
+	for (lease = 1; lease <= 5; lease++) {
+		put_with_leases(5);
+		answer_lists(lease, false);
+		put_with_leases(5);
+		answer_lists(lease, true);
+		heard("denied;denied;");
+	}
+}
+
+static void test_rules_change_between_leases(void **state)
+{
+	(void)state;
+	started("a");
+	put_with_leases(5);
+	answer(&listing, (struct paxos_result){ 0 });
+	change(11, "a");
+	answer_watch();
+	/* The first answer is void, so the second lease is asked for again. */
+	assert_int_equal(answer_lists(2, false), 2);
+	heard("denied;");
+	put_with_leases(5);
+	change(12, "b");
+	answer_watch();
+	answer_lists(600, false);
+	heard("denied;");
+}
+
 static void test_tokens_expire_when_idle(void **state)
 {
 	const int64_t login = 1000000, step = AUTH_TOKEN_LIFE - 1;
@@ -433,6 +545,9 @@ int main(void)
 		cmocka_unit_test(test_a_method_without_a_rule_needs_root),
 		cmocka_unit_test(test_a_stream_keeps_its_order),
 		cmocka_unit_test(test_a_stream_cannot_queue_without_limit),
+		cmocka_unit_test(test_many_leases_cost_no_more_than_the_request),
+		cmocka_unit_test(test_every_lease_is_checked),
+		cmocka_unit_test(test_rules_change_between_leases),
 		cmocka_unit_test(test_tokens_expire_when_idle),
 	};
 
