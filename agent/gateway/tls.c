@@ -71,9 +71,9 @@ static int verify(gnutls_session_t session)
 	struct tls *tls = connection->tls;
 
 	if (!tls->peer.n_chain && !tls->refusal)
-		tls->refusal = tls_peer_verify(&tls->peer, session);
-	if (!tls->refusal && tls_peer_revoked(&tls->peer, connection->wire->tls_files))
-		tls->refusal = "is in RevocationList";
+		tls->refusal = tls_peer_verify(&tls->peer, session, tls->files);
+	if (tls_peer_revoked(&tls->peer, connection->wire->tls_files))
+		tls->refusal = "is in RevocationList, or one of its CAs is";
 	return tls->refusal ? GNUTLS_E_CERTIFICATE_ERROR : 0;
 }
 
@@ -284,7 +284,7 @@ bool tls_now_revoked(const struct connection *connection)
 	if (!tls_peer_revoked(&connection->tls->peer, connection->wire->tls_files))
 		return false;
 	plain_quote(name, sizeof(name), connection->peer ?: "");
-	say_notice("disconnecting %s: its certificate '%s' was revoked",
+	say_notice("disconnecting %s: its certificate '%s' was revoked, or one of its CAs was",
 		   client_name(connection->tls, address), name);
 	return true;
 }
@@ -297,5 +297,6 @@ void tls_end(struct connection *connection)
 		gnutls_deinit(tls->session);
 	tls_files_put(tls->files);
 	free(tls->peer.name);
+	free(tls->peer.chain);
 	free(tls);
 }

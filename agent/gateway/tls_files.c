@@ -21,15 +21,12 @@
 /**
  * struct reading - of all files
  * @key, @path: the setting whose file is in @content
- * @cas: the @n_cas certificates of ClientCA
  */
 struct reading {
 	struct tls_files *files;
 	const char *key;
 	const char *path;
 	gnutls_datum_t content;
-	gnutls_x509_crt_t *cas;
-	unsigned int n_cas;
 	char *error;
 	size_t size;
 };
@@ -231,14 +228,14 @@ bool tls_revoked(const struct tls_files *files, const struct tls_id *id)
 	       bsearch(id, files->revoked, files->n_revoked, sizeof(*id), compare_ids);
 }
 
-static bool is_ca(const struct reading *reading, const gnutls_datum_t *name)
+static bool is_ca(const struct tls_files *files, const gnutls_datum_t *name)
 {
 	gnutls_datum_t subject;
 	bool found = false;
 	unsigned int i;
 
-	for (i = 0; i < reading->n_cas && !found; i++) {
-		if (gnutls_x509_crt_get_dn3(reading->cas[i], &subject, 0))
+	for (i = 0; i < files->n_cas && !found; i++) {
+		if (gnutls_x509_crt_get_dn3(files->cas[i], &subject, 0))
 			continue;
 		found = subject.size == name->size && !memcmp(subject.data, name->data, name->size);
 		gnutls_free(subject.data);
@@ -280,7 +277,7 @@ static int add_list(struct reading *reading, gnutls_x509_crl_t list)
 	int result;
 
 	result = gnutls_x509_crl_get_issuer_dn3(list, &issuer, 0);
-	if (!result && is_ca(reading, &issuer))
+	if (!result && is_ca(reading->files, &issuer))
 		result = add_serials(reading->files, list, &issuer);
 	else if (!result)
 		plain_quote(quote, sizeof(quote), issuer.size ? (const char *)issuer.data : "?");
@@ -315,22 +312,22 @@ static int read_revoked(struct reading *reading, const char *path)
 
 static int read_cas(struct reading *reading, const struct settings *settings)
 {
+	struct tls_files *files = reading->files;
 	struct tls_id id;
 	unsigned int i;
 	int result;
 
-	if (read_certificates(reading, "ClientCA", settings->client_ca, &reading->cas,
-			      &reading->n_cas) ||
+	if (read_certificates(reading, "ClientCA", settings->client_ca, &files->cas,
+			      &files->n_cas) ||
 	    (settings->revocation_list[0] && read_revoked(reading, settings->revocation_list)))
 		return -1;
 	reading->key = "ClientCA";
 	reading->path = settings->client_ca;
-	for (i = 0; i < reading->n_cas; i++) {
-		result = tls_identify(reading->cas[i], &id);
-		/* Clients need not send an intermediate CA that is trusted here. */
-		if (!result && !tls_revoked(reading->files, &id))
-			result = gnutls_certificate_set_x509_trust(reading->files->credentials,
-								   &reading->cas[i], 1);
+	for (i = 0; i < files->n_cas; i++) {
+		result = tls_identify(files->cas[i], &id);
+		if (!result && !tls_revoked(files, &id))
+			result = gnutls_certificate_set_x509_trust(files->credentials,
+								   &files->cas[i], 1);
 		if (result < 0)
 			return fault(reading, "cannot use certificate %u: %s", i + 1,
 				     gnutls_strerror(result));
@@ -371,7 +368,6 @@ struct tls_files *tls_files_read(const struct settings *settings, char *error, s
 	if (!result && settings->client_ca[0])
 		result = read_cas(&reading, settings);
 	forget_content(&reading);
-	free_certificates(reading.cas, reading.n_cas);
 	if (!result)
 		return files;
 	tls_files_put(files);
@@ -385,6 +381,7 @@ void tls_files_put(struct tls_files *files)
 	gnutls_certificate_free_credentials(files->credentials);
 	if (files->priority)
 		gnutls_priority_deinit(files->priority);
+	free_certificates(files->cas, files->n_cas);
 	free(files->revoked);
 	free(files);
 }

@@ -16,6 +16,7 @@ struct tls_id {
 /**
  * struct tls_files - one consistent set
  * @valid_from, @valid_until: when the server's certificate may be used
+ * @cas: the @n_cas certificates of ClientCA, including revoked ones
  * @revoked: @n_revoked certificates, sorted
  * @users: references; only one thread at a time has any
  */
@@ -24,6 +25,8 @@ struct tls_files {
 	gnutls_priority_t priority;
 	time_t valid_from;
 	time_t valid_until;
+	gnutls_x509_crt_t *cas;
+	unsigned int n_cas;
 	struct tls_id *revoked;
 	size_t n_revoked;
 	unsigned int users;

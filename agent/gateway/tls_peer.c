@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <stdlib.h>
 #include <string.h>
 #include "tls_peer.h"
 
@@ -58,34 +59,62 @@ static const char *status_text(unsigned int status)
 			NULL;
 }
 
-const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session)
+/*
+ * A client need not send the CAs that are in ClientCA, and verification stops at the first of
+ * them. But revoking any of them must lock the client out. @seen marks those that were added.
+ * Returns 0, or an error of GnuTLS.
+ */
+static int add_to_chain(struct tls_peer *peer, gnutls_x509_crt_t certificate,
+			const struct tls_files *files, bool *seen)
+{
+	struct tls_id *chain = reallocarray(peer->chain, peer->n_chain + 1, sizeof(*chain));
+	unsigned int i;
+	int result;
+
+	if (!chain)
+		return GNUTLS_E_MEMORY_ERROR;
+	peer->chain = chain;
+	result = tls_identify(certificate, &chain[peer->n_chain]);
+	peer->n_chain += !result;
+	for (i = 0; !result && i < files->n_cas; i++)
+		if (!seen[i] && gnutls_x509_crt_check_issuer(certificate, files->cas[i])) {
+			seen[i] = true;
+			result = add_to_chain(peer, files->cas[i], files, seen);
+		}
+	return result;
+}
+
+const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
+			    const struct tls_files *files)
 {
 	gnutls_typed_vdata_st purpose = { .type = GNUTLS_DT_KEY_PURPOSE_OID,
 					  .data = (unsigned char *)GNUTLS_KP_TLS_WWW_CLIENT };
-	unsigned int n = 0, status;
-	const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &n);
+	unsigned int i, n = 0, status;
+	const gnutls_datum_t *sent = gnutls_certificate_get_peers(session, &n);
 	gnutls_x509_crt_t certificate;
+	bool *seen;
 	int result;
 
-	if (!chain || !n)
+	if (!sent || !n)
 		return "is missing";
 	if (n > TLS_CHAIN)
 		return "comes with a chain of more than 8";
+	seen = calloc(files->n_cas, sizeof(*seen));
+	if (!seen)
+		return "cannot be checked: out of memory";
 	result = gnutls_certificate_verify_peers(session, &purpose, 1, &status);
-	if (!result && status)
-		return status_text(status);
-	for (; !result && peer->n_chain < n; peer->n_chain++) {
+	for (i = 0; !result && i < n; i++) {
 		result = gnutls_x509_crt_init(&certificate);
 		if (result)
 			break;
-		result = gnutls_x509_crt_import(certificate, &chain[peer->n_chain],
-						GNUTLS_X509_FMT_DER) ?:
-			 tls_identify(certificate, &peer->chain[peer->n_chain]);
-		if (!result && !peer->n_chain)
+		result = gnutls_x509_crt_import(certificate, &sent[i], GNUTLS_X509_FMT_DER) ?:
+			 add_to_chain(peer, certificate, files, seen);
+		if (!result && !i && !status)
 			peer->name = common_name(certificate);
 		gnutls_x509_crt_deinit(certificate);
 	}
-	return result ? "cannot be parsed" : NULL;
+	free(seen);
+	return result ? "cannot be parsed" : status_text(status);
 }
 
 bool tls_peer_revoked(const struct tls_peer *peer, const struct tls_files *files)

@@ -10,20 +10,23 @@
 
 /**
  * struct tls_peer - all 0 at first
- * @name: its common name, which the caller frees. NULL: it has none, or no unambiguous one
- * @chain: the @n_chain certificates that it sent
+ * @name: its common name. NULL: it has none, or no unambiguous one
+ * @chain: the @n_chain certificates that it sent, and all CAs above them in ClientCA
+ *
+ * The caller frees both.
  */
 struct tls_peer {
 	char *name;
-	struct tls_id chain[TLS_CHAIN];
+	struct tls_id *chain;
 	unsigned int n_chain;
 };
 
 /*
- * Verify the client against the CAs of @session, and fill in @peer. Returns NULL, or what is
- * wrong, as the end of a sentence that begins with "its certificate".
+ * Verify the client against the CAs of @session, which are those of @files, and fill in @peer.
+ * Returns NULL, or what is wrong, as the end of a sentence that begins with "its certificate".
  */
-const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session);
+const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
+			    const struct tls_files *files);
 bool tls_peer_revoked(const struct tls_peer *peer, const struct tls_files *files);
 
 #endif

@@ -218,6 +218,29 @@ def test_intermediate_cas():
         refused(connect("carol"), "is in RevocationList")
 
 
+def test_revoked_cas_that_are_in_client_ca():
+    """No client sends the certificate of its CA."""
+    for name, kind, ca in (("upper", "authority", "ca"), ("lower", "authority", "upper"),
+                           ("sibling", "authority", "ca"), ("dave", "client", "upper"),
+                           ("erin", "client", "lower"), ("frank", "client", "sibling")):
+        issue(name, kind, ca)
+    everyone = read("lower.pem", "upper.pem", "sibling.pem", "ca.pem")
+    for afterwards, why in ((everyone, "RevocationList"),
+                            (read("sibling.pem", "ca.pem"), "not issued by a CA")):
+        write("cas.pem", everyone)
+        write("list.pem", revocations("ca"))
+        with server(ClientCA="cas.pem", RevocationList="list.pem"):
+            dave, erin, frank = watch("dave"), watch("erin"), watch("frank")
+            write("list.pem", revocations("ca", "upper"))
+            write("cas.pem", afterwards)
+            logged("reloaded")
+            put(connect("frank"))
+            assert b"events" in frank.readline()
+            assert not dave.readline() and not erin.readline()
+            refused(connect("dave"), why)
+            refused(connect("erin"), why)
+
+
 def test_large_messages_and_a_slow_reader():
     value = os.urandom(1500000)
     ask = b'POST /v3/kv/range HTTP/1.1\r\nContent-Length: 14\r\n%s\r\n{"key":"aw=="}'
