@@ -28,6 +28,8 @@ authentication_needs_a_root_user() {
 	at=$one ctl user add root:root
 	at=$two ctl auth enable
 	at=$two refused 'user name is empty' ctl get secret
+	# While authentication is off, a gateway learns of the change only from its watch.
+	at=$one until_true refused 'user name is empty' ctl get secret
 	at=$one refused 'user name is empty' ctl put secret t
 	at=$one refused 'invalid user ID or password' ctl --user root:wrong get secret
 	[ "$(as root get secret --print-value-only)" = s ]

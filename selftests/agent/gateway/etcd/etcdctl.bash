@@ -89,11 +89,14 @@ a_value_has_up_to_one_and_a_half_mib() {
 }
 
 keys_end_with_their_lease() {
-	local lease
+	local lease keeper
 	lease=$(ctl lease grant 3 | awk '{ print $2 }')
+	etcdctl --endpoints "$all" lease keep-alive "$lease" &
+	keeper=$!
 	ctl put mortal x --lease "$lease"
 	[ "$(ctl lease timetolive "$lease" --keys | grep -c mortal)" -eq 1 ]
 	[ "$(ctl get mortal --print-value-only)" = x ]
+	kill $keeper
 	until_true is_gone mortal
 	lease=$(ctl lease grant 600 | awk '{ print $2 }')
 	ctl put mortal x --lease "$lease"
@@ -122,7 +125,10 @@ an_election_has_one_winner_at_a_time() {
 	etcdctl --endpoints "$all" elect office second >"$work/second" &
 	until_true stands office/ 2
 	[ ! -s "$work/second" ]
-	[ "$(timeout 2 etcdctl --endpoints "$all" elect -l office | tail -n 1)" = first ]
+	: >"$work/observed"
+	etcdctl --endpoints "$all" elect -l office >"$work/observed" &
+	until_true has_lines "$work/observed" 2
+	[ "$(tail -n 1 "$work/observed")" = first ]
 	kill -INT $first
 	until_true has_lines "$work/second" 2
 }

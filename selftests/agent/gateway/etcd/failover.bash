@@ -95,7 +95,7 @@ the_module_evaluates_a_nested_transaction() {
 	curl -s -m 30 -d "{\"success\": [{\"request_txn\": $nested}]}" \
 		http://localhost:20005/v3/kv/txn | tee "$work/txn"
 	grep -q '"response_txn":{"header":{},"succeeded":true' "$work/txn"
-	ctl get n -w json | grep -q '"version":2,"value":"MQ=="'
+	ctl get n -w json | grep '"version":2,"value":"MQ=="'
 	guest 'paxosctl log -g 1' | grep 'nest if value .* otherwise put'
 }
 

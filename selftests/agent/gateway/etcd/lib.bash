@@ -17,7 +17,7 @@ xfail() { echo "$*" >"$work/xfail-$number"; }
 all=localhost:20000,localhost:20005,localhost:20010
 ctl() {
 	say "etcdctl $*"
-	timeout 30 etcdctl --endpoints "${at:-$all}" "$@"
+	timeout 30 etcdctl --endpoints "${at:-$all}" --dial-timeout 20s --command-timeout 20s "$@"
 }
 
 # guest COMMAND: a line for a shell on host 1.

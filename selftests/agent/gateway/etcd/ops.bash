@@ -83,8 +83,19 @@ json_has_the_paths_and_errors_of_both_releases() {
 	post lease/revoke '{"ID":77}'
 }
 
+# Earlier tests leave some behind.
+leases_are_revoked() {
+	one lease list >"$work/leases" || return
+	sed 1d "$work/leases" | while read -r lease; do
+		one lease revoke "$lease"
+	done
+	grep -x 'found 0 leases' "$work/leases"
+}
+
 etcds_remedy_for_a_full_store_works() {
 	local value i
+	# After the compaction, any entry ends the alarm, even that of a lease's expiry.
+	until_true leases_are_revoked
 	value=$(printf '%20000s' x)
 	on_host_1 'paxosctl kv history -g 1 all'
 	on_host_1 "paxosctl kv limit -g 1 $(($(status_of dbSize) + 50000))"
