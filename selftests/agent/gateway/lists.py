@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """Large ranges from paxos-etcd on the fake kernel.
 
@@ -19,6 +19,8 @@ import urllib.request
 
 import grpc
 from etcd3 import etcdrpc
+
+from ports import free_port
 
 MIB = 1 << 20
 LARGE = int(sys.argv[1]) if len(sys.argv) > 1 else 80
@@ -59,38 +61,47 @@ def refusal(request):
     raise AssertionError("it was served")
 
 
-class Reader:
-    """A Range call over bare HTTP/2, which gets only as much as allow() lets it."""
+def frame(kind, flags, stream, payload):
+    return struct.pack(">IBI", len(payload) << 8 | kind, flags, stream) + payload
 
-    def __init__(self, request):
+
+def call(stream, method, request):
+    headers = ((b":method", b"POST"), (b":path", b"/etcdserverpb.KV/" + method),
+               (b"content-type", b"application/grpc"))
+    block = b"".join(b"\0%c%s%c%s" % (len(name), name, len(value), value) for name, value in headers)
+    message = request.SerializeToString()
+    return (frame(HEADERS, 4, stream, block)
+            + frame(DATA, 1, stream, struct.pack(">BI", 0, len(message)) + message))
+
+
+class Reader:
+    """A Range call over bare HTTP/2, which gets only as much as allow() lets it.
+
+    MORE is further calls, which reach the gateway together with it and must succeed.
+    """
+
+    def __init__(self, request, more=b""):
         self.socket = socket.create_connection(("127.0.0.1", port), PATIENCE)
         self.input = self.socket.makefile("rb")
         self.body, self.trailers = bytearray(), None
-        self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
         # No header table, so each header is spelled out, and no window yet.
-        self.send(SETTINGS, 0, 0, struct.pack(">HIHI", 1, 0, 4, 0))
-        self.send(WINDOW, 0, 0, struct.pack(">I", 1 << 30))
-        headers = ((b":method", b"POST"), (b":path", b"/etcdserverpb.KV/Range"),
-                   (b"content-type", b"application/grpc"))
-        self.send(HEADERS, 4, 1, b"".join(
-            b"\0%c%s%c%s" % (len(name), name, len(value), value) for name, value in headers))
-        message = request.SerializeToString()
-        self.send(DATA, 1, 1, struct.pack(">BI", 0, len(message)) + message)
-
-    def send(self, kind, flags, stream, payload):
-        self.socket.sendall(struct.pack(">IBI", len(payload) << 8 | kind, flags, stream) + payload)
+        self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+                            + frame(SETTINGS, 0, 0, struct.pack(">HIHI", 1, 0, 4, 0))
+                            + frame(WINDOW, 0, 0, struct.pack(">I", 1 << 30))
+                            + call(1, b"Range", request) + more)
 
     def allow(self, size):
         """Read SIZE more bytes, or up to the trailers."""
-        self.send(WINDOW, 0, 1, struct.pack(">I", size))
+        self.socket.sendall(frame(WINDOW, 0, 1, struct.pack(">I", size)))
         end = len(self.body) + size
         while self.trailers is None and len(self.body) < end:
-            word, flags, _ = struct.unpack(">IBI", self.input.read(9))
+            word, flags, stream = struct.unpack(">IBI", self.input.read(9))
             payload = self.input.read(word >> 8)
             assert word & 255 != RESET
             if word & 255 == DATA:
                 self.body += payload
             elif word & 255 == HEADERS and flags & 1:
+                assert stream == 1, payload
                 self.trailers = payload
 
     def status(self):
@@ -167,11 +178,13 @@ def a_compaction_midway_is_an_error():
 
 
 def a_compaction_while_it_is_sized_goes_unnoticed():
-    reader = Reader(under(b"large", limit=60))
-    compact()
+    revision = kv.Range(etcdrpc.RangeRequest(key=b"other")).header.revision + 1
+    reader = Reader(under(b"large", limit=60), call(3, b"Put", etcdrpc.PutRequest(key=b"other"))
+                    + call(5, b"Compact", etcdrpc.CompactionRequest(revision=revision)))
     reader.allow(61 * MIB)
     assert reader.status() == 0
     response = etcdrpc.RangeResponse.FromString(bytes(reader.body[5:]))
+    assert response.header.revision >= revision
     assert [pair.value for pair in response.kvs] == [large_value(i) for i in range(60)]
 
 
@@ -214,8 +227,7 @@ def start(work):
                 PAXOS_FAKE=f"{work}/1")
     subprocess.run(["build/paxosctl", "kv", "limit", f"{LARGE * 3 // 2 + 100}M"], env=host, check=True,
                    capture_output=True)
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+    port = free_port()
     with open(f"{work}/etcd.conf", "w") as file:
         file.write(f"Listen = 127.0.0.1:{port}\n")
     gateway = subprocess.Popen(["build/paxos-etcd", file.name], env=host, stderr=subprocess.PIPE)

@@ -18,6 +18,7 @@ import tempfile
 import time
 import traceback
 from pki import issue, openssl, read, revocations, write
+from ports import free_port
 
 PROGRAM = os.path.abspath(sys.argv[1])
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -31,11 +32,6 @@ def until(condition):
     while not condition():
         assert time.monotonic() < end, "timed out"
         time.sleep(0.02)
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
 
 
 def configure(files, more=""):
@@ -63,9 +59,7 @@ def running(*command, **options):
 @contextlib.contextmanager
 def server(more="", **files):
     global port, monitor
-    port = monitor = free_port()
-    while monitor == port:
-        monitor = free_port()
+    port, monitor = free_port(), free_port()
     configure(FILES | files,
               f"Listen = https://127.0.0.1:{port}\nMetricsListen = 127.0.0.1:{monitor}\n{more}")
     with running() as process:
@@ -200,6 +194,7 @@ def test_bad_clients_are_refused_and_counted():
         for _ in range(20):
             plain("GET", "/version", port)
         assert metric("handshake_failures_total") == 29
+        logged("further failures are not logged")
     assert read("log").count("TLS handshake") == 10
 
 

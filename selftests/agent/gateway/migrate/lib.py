@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 """Servers and commands for the tests of paxos-etcd-migrate."""
+import contextlib
 import os
 import socket
 import subprocess
@@ -13,7 +14,11 @@ from signal import SIGKILL, SIGTERM
 import grpc
 from etcd3 import etcdrpc as rpc
 
+sys.path.append("selftests/agent/gateway")
+from ports import free_port
+
 PATIENCE = 120
+PATIENT = dict(ETCDCTL_DIAL_TIMEOUT="60s", ETCDCTL_COMMAND_TIMEOUT="60s")
 MIB = 1 << 20
 ALL = dict(key=b"\0", range_end=b"\0")
 DEBIAN = "/usr/bin"
@@ -36,11 +41,6 @@ def write(text):
     with open(directory() + "/file", "w") as file:
         file.write(text)
     return file.name
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        return free.getsockname()[1]
 
 
 def start(*words, **more):
@@ -132,7 +132,7 @@ class Etcd(Server):
         self.revision()
 
     def ctl(self, *words):
-        return run(TRIXIE + "/etcdctl", "--endpoints", self.url, *words).stdout
+        return run(TRIXIE + "/etcdctl", "--endpoints", self.url, *words, env=PATIENT).stdout
 
     def bump(self, amount):
         """Step 3 of the way back in paxos-etcd-migrate(8)."""
@@ -186,12 +186,12 @@ def relay(server, marker, action):
     door, pending = socket.create_server(("127.0.0.1", 0)), [action]
 
     def copy(source, sink, responses):
-        try:
+        with contextlib.suppress(OSError):
             while data := source.recv(MIB):
                 sink.sendall(pending.pop()(data) if responses and pending and marker in data else data)
+        # Also after a reset, or the other side would wait for its time-out.
+        with contextlib.suppress(OSError):
             sink.shutdown(socket.SHUT_RDWR)
-        except OSError:
-            pass
 
     def accept():
         while True:

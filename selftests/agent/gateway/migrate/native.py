@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """paxos-etcd-migrate against etcd 3.4 and 3.5. Prints TAP.
 
@@ -11,8 +11,8 @@ import socket
 import subprocess
 import time
 
-from lib import (DEBIAN, MIB, TRIXIE, Etcd, Member, directory, free_port, main, meanwhile, migrate,
-                 relay, rpc, run, start)
+from lib import (DEBIAN, MIB, PATIENT, TRIXIE, Etcd, Member, directory, free_port, main, meanwhile,
+                 migrate, relay, rpc, run, start)
 
 
 def small(release=TRIXIE, *flags, **more):
@@ -201,7 +201,7 @@ def authentication_is_not_dropped_silently():
     verify = "verify", "--endpoints", etcd.url, "--user", "root:secret", copy.url
     migrate(*verify, status=2, says="authentication: only enabled in")
     run("bash", "-c", script.replace("user add", "user add --new-user-password secret"),
-        env=dict(PATH=TRIXIE + ":" + os.environ["PATH"], ETCDCTL_ENDPOINTS=copy.url))
+        env=dict(PATIENT, PATH=TRIXIE + ":" + os.environ["PATH"], ETCDCTL_ENDPOINTS=copy.url))
     assert permissions(copy) == permissions(etcd)
     migrate(*verify, "--dest-user", "root:secret")
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """From etcd 3.5 to the module in a guest, and back, as paxos-etcd-migrate(8) describes.
 
