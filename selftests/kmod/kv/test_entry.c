@@ -112,6 +112,47 @@ static void test_items(void **state)
 	fixture_free(f);
 }
 
+/* Each of these alone needs level 4: an older module would stop at it. */
+static void test_items_of_version_4(void **state)
+{
+	struct fixture *f = fixture_new();
+
+	kv_entry_txn(&f->writer);
+	compare(f, KV_ON_RANGE_VALUE, KV_EQUAL, "a", "bv", 1);
+	expect(f, 4, HEAD("04", "01") "0100000000000000"
+	       "a100010002000000" "0100000000000000" "616276");
+
+	kv_entry_txn(&f->writer);
+	item(f, KV_THEN, KV_PUT_VALUE, "k", "v", 0);
+	expect(f, 4, HEAD("04", "01") "0000010000000000"
+	       "0800010001000000" "0000000000000000" "6b76");
+
+	kv_entry_txn(&f->writer);
+	item(f, KV_THEN, KV_PUT_LEASE, "k", NULL, 5);
+	expect(f, 4, HEAD("04", "01") "0000010000000000"
+	       "0900010000000000" "0500000000000000" "6b");
+
+	kv_entry_txn(&f->writer);
+	item(f, KV_THEN, KV_TOUCH, "k", NULL, 0);
+	expect(f, 4, HEAD("04", "01") "0000010000000000"
+	       "0a00010000000000" "0000000000000000" "6b");
+
+	kv_entry_txn(&f->writer);
+	item(f, KV_THEN, KV_NEST, "", NULL, 0);
+	item(f, KV_THEN, KV_OTHERWISE, "", NULL, 0);
+	item(f, KV_THEN, KV_END, "", NULL, 0);
+	expect(f, 4, HEAD("04", "01") "0000030000000000"
+	       "0b00000000000000" "0000000000000000"
+	       "0c00000000000000" "0000000000000000"
+	       "0d00000000000000" "0000000000000000");
+
+	kv_entry_txn(&f->writer);
+	item(f, KV_THEN, KV_READABLE, "", NULL, 5);
+	expect(f, 4, HEAD("04", "01") "0000010000000000"
+	       "0e00000000000000" "0500000000000000");
+	fixture_free(f);
+}
+
 static int refused(struct fixture *f, enum kv_section section,
 		   const struct kv_item *item)
 {
@@ -141,6 +182,12 @@ static void test_refused(void **state)
 	range.target = KV_TARGETS;
 	range.what = KV_EQUAL;
 	assert_int_equal(refused(f, KV_IF, &range), -EINVAL);
+
+	/* the end of the range must be within the value */
+	range.target = KV_ON_RANGE_VALUE;
+	assert_int_equal(refused(f, KV_IF, &range), -EINVAL);
+	range.value_len = 1;
+	assert_int_equal(refused(f, KV_IF, &range), 0);
 
 	/* an id that may be a slot */
 	kv_entry_numbers(&f->writer, KV_GRANT, 1000, 5);
@@ -188,6 +235,16 @@ static void test_nested(void **state)
 	assert_int_equal(entry.version, 4);
 	for (size_t i = 0; i < sizeof(bad) / sizeof(*bad); i++)
 		assert_int_equal(nested(f, bad[i], &entry), -EINVAL);
+
+	/* the value of a nested compare may come in pieces */
+	kv_entry_txn(&f->writer);
+	item(f, KV_THEN, KV_NEST, "", NULL, 1);
+	kv_entry_item(&f->writer, KV_THEN, &(struct kv_item){
+		.target = KV_ON_VALUE, .what = KV_NOT_EQUAL,
+		.key = (const u8 *)"a", .key_len = 1,
+	});
+	kv_entry_extend(&f->writer, "v", 1);
+	assert_int_equal(f->writer.err, 0);
 	fixture_free(f);
 }
 
@@ -197,6 +254,7 @@ int main(void)
 		TEST("numbers are written as ever, in the lowest version",
 		     test_numbers),
 		TEST("so are transactions", test_items),
+		TEST("and those of level 4", test_items_of_version_4),
 		TEST("what makes no sense is refused", test_refused),
 		TEST("nested transactions end where they began", test_nested),
 	};

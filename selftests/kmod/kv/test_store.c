@@ -185,6 +185,34 @@ static void test_transaction(void **state)
 }
 
 /* Of the whole of it, or nothing. */
+/* As many as fit into a section. Every third one succeeds. */
+static void test_many_nested(void **state)
+{
+	const int n = KV_ITEMS_MAX / 4;
+	struct fixture *f = fixture_new();
+	char key[16];
+
+	kv_entry_txn(&f->writer);
+	for (int i = 0; i < n; i++) {
+		sprintf(key, "%d", i);
+		item(f, KV_THEN, KV_NEST, "", NULL, 1);
+		kv_entry_item(&f->writer, KV_THEN, &(struct kv_item){
+			.target = KV_ON_VERSION, .what = KV_EQUAL, .number = i % 3,
+			.key = (const u8 *)"0", .key_len = 1,
+		});
+		item(f, KV_THEN, KV_PUT, key, "", 0);
+		item(f, KV_THEN, KV_END, "", NULL, 0);
+	}
+	assert_int_equal(chosen(f), KV_OK);
+	assert_int_equal(f->result.nests, n);
+	for (int i = 0; i < n; i++) {
+		sprintf(key, "%d", i);
+		assert_int_equal(f->result.held[i / 8] >> i % 8 & 1, i % 3 == 0);
+		assert_int_equal(!strcmp(get(f, key, 0), "none"), i % 3 != 0);
+	}
+	fixture_free(f);
+}
+
 static void test_atomic(void **state)
 {
 	struct fixture *f = fixture_new();
@@ -562,6 +590,8 @@ int main(void)
 		TEST("a range has an end", test_end),
 		TEST("compares decide, operations see each other",
 		     test_transaction),
+		TEST("each nested transaction has its own compares",
+		     test_many_nested),
 		TEST("law 4: nothing is half applied", test_atomic),
 		TEST("a lease takes its keys with it, a renewal wins",
 		     test_lease),
