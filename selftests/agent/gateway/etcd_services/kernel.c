@@ -453,7 +453,7 @@ static int transact(const struct nlmsghdr *question, struct nlmsghdr *answer)
 	uint8_t held[PAXOS_KV_NESTS_MAX / 8] = { 0 }, what, status = 0;
 	const size_t n = kernel.n;
 	unsigned int nests = 0;
-	uint64_t deleted = 0;
+	uint64_t deleted = 0, announced = 0;
 	char key[KERNEL_KEY];
 	bool taken;
 
@@ -471,11 +471,16 @@ static int transact(const struct nlmsghdr *question, struct nlmsghdr *answer)
 		what = netlink_u8(item[PAXOS_KV_A_ITEM_WHAT]);
 		taken = level->reached && level->held != level->otherwise;
 		text(item[PAXOS_KV_A_ITEM_KEY], key);
+		/* A nest announces exactly the compares that follow it. */
+		if (level != levels && !announced != !item[PAXOS_KV_A_ITEM_TARGET])
+			abort();
 		if (item[PAXOS_KV_A_ITEM_TARGET]) {
+			announced -= level != levels;
 			level->held &= holds(item, key, data_after(question, attr));
 		} else if (what == PAXOS_KV_OPERATION_NEST) {
 			*++level = (struct level){ taken, true, false, nests };
 			nests += taken;
+			announced = netlink_u64(item[PAXOS_KV_A_ITEM_NUMBER]);
 		} else if (what == PAXOS_KV_OPERATION_OTHERWISE) {
 			level->otherwise = true;
 		} else if (what == PAXOS_KV_OPERATION_END) {

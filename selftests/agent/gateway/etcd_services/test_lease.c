@@ -471,6 +471,36 @@ static void test_observer_misses_nothing(void **state)
 	client_end(observer);
 }
 
+/* The oldest key leads, and a client that does not read is sent nothing more. */
+static void test_observer_hears_each_change_once(void **state)
+{
+	const struct api_leader_request who = { .name = b("e") };
+	struct call *observer;
+
+	(void)state;
+	kernel_put("p/e/7", "one");
+	kernel_put("p/e/6", "two");
+	kernel_put("p/e/5", "last");
+	kernel_put("p/e/7", "again");
+	observer = client_call("Observe", &who);
+	kernel_run();
+	assert_string_equal(client_said(observer),
+		"@14 kv( key=e/7 create_revision=11 mod_revision=14 version=2 value=again );");
+	observer->full = true;
+	kernel_put("p/e/7", NULL);
+	kernel_run();
+	kernel_put("p/e/6", "three");
+	kernel_run();
+	assert_string_equal(client_said(observer),
+		"@15 kv( key=e/6 create_revision=12 mod_revision=12 version=1 value=two );");
+	observer->full = false;
+	observer->method->room(observer);
+	kernel_run();
+	assert_string_equal(client_said(observer),
+		"@16 kv( key=e/6 create_revision=12 mod_revision=16 version=2 value=three );");
+	client_end(observer);
+}
+
 static void test_rest(void **state)
 {
 	const struct api_hash_kv_request past = { .revision = 11 };
@@ -513,6 +543,7 @@ int main(void)
 		TEST(test_waiter_gives_up_twice),
 		TEST(test_election),
 		TEST(test_observer_misses_nothing),
+		TEST(test_observer_hears_each_change_once),
 		TEST(test_rest),
 	};
 

@@ -289,6 +289,83 @@ static void test_no_state_that_never_existed(void **state)
 	}
 }
 
+static void test_an_unreadable_revision_changes_nothing(void **state)
+{
+	struct api_range_request range = { .key = b("a") };
+	struct api_request_op ops[2] = { { NULL }, { .request_range = &range } };
+	const struct api_txn_request request = { .success = { ops, 2 } };
+	int flat;
+
+	(void)state;
+	op_put(&ops[0], "b", "1");
+	kernel.compacted = 5;
+	for (flat = 0; flat < 2; flat++) {
+		kernel.flat = flat;
+		range.revision = 99;
+		assert_non_null(strstr(client_ask("Txn", &request), "future revision"));
+		range.revision = 4;
+		assert_non_null(strstr(client_ask("Txn", &request), "compacted"));
+		assert_null(kernel_get("p/b", kernel.revision));
+	}
+}
+
+/* Both the store and a later read in the same transaction show what a put has kept. */
+static void test_a_put_keeps_value_or_lease(void **state)
+{
+	static const char *const shown[] = {
+		"value=new )", "value=old )", "value=new lease=5 )", "value=old lease=5 )",
+	};
+	const struct api_put_request first = { .key = b("a"), .value = b("old"), .lease = 5 };
+	struct api_put_request put = { .key = b("a") };
+	struct api_range_request range = { .key = b("a") };
+	struct api_request_op ops[] = { { .request_put = &put }, { .request_range = &range } };
+	const struct api_txn_request request = { .success = { ops, 2 } };
+	int i;
+
+	(void)state;
+	client_ask("LeaseGrant", &(struct api_lease_grant_request){ .id = 5, .ttl = 9 });
+	for (i = 0; i < 8; i++) {
+		put.ignore_value = i & 1;
+		put.ignore_lease = i & 2;
+		kernel.flat = i & 4;
+		put.value = b(put.ignore_value ? "" : "new");
+		client_ask("Put", &first);
+		assert_non_null(strstr(client_ask("Txn", &request), shown[i % 4]));
+		assert_non_null(strstr(client_ask("Range", &range), shown[i % 4]));
+	}
+}
+
+/* Every third one succeeds. The first compare always holds, so the store does not get it. */
+static void test_many_nested(void **state)
+{
+	enum { N = 20 };
+	struct api_compare compares[N][2];
+	struct api_txn_request nested[N];
+	struct api_request_op ops[N + 1] = { { NULL } };
+	const struct api_txn_request request = { .success = { ops, N + 1 } };
+	const char *said;
+	int i;
+
+	(void)state;
+	for (i = 0; i < N; i++) {
+		compares[i][0] = (struct api_compare){
+			.key = b("a"), .result = API_IS_GREATER, .version = -1,
+		};
+		compares[i][1] = (struct api_compare){ .key = b("a"), .version = i % 3 };
+		nested[i] = (struct api_txn_request){ .compare = { compares[i], 2 } };
+		ops[i].request_txn = &nested[i];
+	}
+	op_put(&ops[N], "a", "1");
+	said = client_ask("Txn", &request);
+	for (i = 0; i < N; i++) {
+		said = strstr(said, "( @0 ");
+		assert_non_null(said);
+		said += strlen("( @0 ");
+		assert_int_equal(*said, i % 3 ? ')' : 's');
+	}
+	assert_non_null(kernel_get("p/a", kernel.revision));
+}
+
 /* However many write the same key, each costs one entry and no read. */
 static void test_contention(void **state)
 {
@@ -731,6 +808,9 @@ int main(void)
 		TEST(test_reads_and_compaction),
 		TEST(test_reads_without_any_entry),
 		TEST(test_no_state_that_never_existed),
+		TEST(test_an_unreadable_revision_changes_nothing),
+		TEST(test_a_put_keeps_value_or_lease),
+		TEST(test_many_nested),
 		TEST(test_contention),
 		TEST(test_too_many_steps_change_nothing),
 		TEST(test_failure_is_compacted_before_it_is_read),
