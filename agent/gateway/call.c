@@ -200,10 +200,25 @@ void call_identify(struct call *call, const char *token, const char *name)
 
 void call_take(struct call *call, const void *request)
 {
-	if (call->wire->gate && !call->method->page)
-		call->wire->gate->take(call, request);
-	else
+	if (call->method->page) {
 		call_pass(call, request);
+	} else if (call->wire->gate) {
+		call->wire->gate->take(call, request);
+	} else {
+		call_vouch(call);
+		call_pass(call, request);
+	}
+}
+
+void call_vouch(struct call *call)
+{
+	if (call->stream)
+		call->carrier->vouch(call->stream);
+}
+
+size_t call_memory(struct call *call)
+{
+	return arena_memory(call->arena) + (call->ticket ? call->wire->gate->memory(call) : 0);
 }
 
 void call_pass(struct call *call, const void *request)

@@ -12,6 +12,7 @@
  * @reply: one, of the method's response type
  * @end: there are no more. @stream has no call afterwards
  * @full: see call_full()
+ * @vouch: see call_vouch()
  * @part, @discard, @announce: see call_takes_parts(); may be NULL
  */
 struct carrier {
@@ -19,6 +20,7 @@ struct carrier {
 		      const void *response);
 	void (*end)(void *stream, enum grpc_status status, const char *text);
 	bool (*full)(void *stream);
+	void (*vouch)(void *stream);
 	bool (*part)(void *stream, struct bytes part);
 	void (*discard)(void *stream);
 	void (*announce)(void *stream, size_t length);
@@ -45,6 +47,8 @@ void call_gone(struct call *call);
 __attribute__((format(printf, 3, 4)))
 void call_abort(struct call *call, enum grpc_status status, const char *format, ...);
 void call_room(struct call *call);
+/* Bytes that it takes of the budget for requests. */
+size_t call_memory(struct call *call);
 
 /* The @token that the client sent, and the @name in its certificate; either may be empty. */
 struct credentials {
@@ -57,17 +61,24 @@ struct credentials {
  * @take: gets every request, except for pages. It calls call_pass(), now or later, or
  *        ends the call
  * @defers_close: the client sends no more. True: the gate repeats call_closed() later
+ * @memory: bytes that it keeps for the call outside the call's arena
  * @forget: the call has ended
  *
- * The last two are only called once the gate has set call_ticket().
+ * The last three are only called once the gate has set call_ticket().
  */
 struct gate {
 	void (*take)(struct call *call, const void *request);
 	bool (*defers_close)(struct call *call);
+	size_t (*memory)(struct call *call);
 	void (*forget)(struct call *call);
 };
 
 void call_pass(struct call *call, const void *request);
+/*
+ * The client has valid credentials, or needs none because access control is off. Its
+ * connection is no longer anonymous.
+ */
+void call_vouch(struct call *call);
 const struct credentials *call_credentials(const struct call *call);
 void **call_ticket(struct call *call);
 

@@ -6,6 +6,7 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#include "anonymous.h"
 #include "connection.h"
 #include "gateway.h"
 #include "probation.h"
@@ -50,6 +51,7 @@ struct connection *connection_new(struct wire *wire, int fd)
 	connection->surplus = wire->counters.connections >= WIRE_CONNECTIONS;
 	wire->counters.connections++;
 	wire->counters.accepted++;
+	anonymous_begin(connection);
 	return connection;
 }
 
@@ -104,7 +106,11 @@ bool connection_fits(const struct connection *connection, size_t length)
 
 bool connection_surplus(struct connection *connection)
 {
-	if (connection->wire->counters.connections <= WIRE_CONNECTIONS)
+	const struct wire *wire = connection->wire;
+
+	/* Other anonymous ones do not count. */
+	if (wire->counters.connections - wire->n_anonymous + connection->anonymous <=
+	    WIRE_CONNECTIONS)
 		connection->surplus = false;
 	return connection->surplus;
 }
@@ -130,10 +136,11 @@ static void unlist(struct connection *connection)
 		connection->next->link = connection->link;
 }
 
-static void connection_end(struct connection *connection)
+void connection_end(struct connection *connection)
 {
 	close(connection->fd);
 	probation_end(connection);
+	anonymous_end(connection);
 	if (connection->session)
 		connection->protocol->end(connection->session);
 	/* Calls that ended have made it dirty once more. */
@@ -212,6 +219,7 @@ static void flush(struct connection *connection)
 	} while (more && !connection->blocked);
 	connection->wire->waiting += unsent(connection) - connection->counted;
 	connection->counted = unsent(connection);
+	anonymous_weigh(connection);
 	if (connection->failed)
 		return;
 	if (connection->blocked != was_blocked)
@@ -296,6 +304,7 @@ static void take_event(struct connection *connection, uint32_t events)
 		}
 		if (n > 0)
 			probation_received(connection, n);
+		anonymous_weigh(connection);
 	}
 	connection_dirty(connection);
 }
@@ -309,9 +318,12 @@ static int take_events(sd_event_source *source, int fd, uint32_t revents,
 
 	(void)source;
 	(void)revents;
-	(void)context;
-	for (i = 0; i < n; i++)
+	for (i = 0; i < n; i++) {
 		take_event(events[i].data.ptr, events[i].events);
+		/* The other events may be of freed connections. The rest come again. */
+		if (anonymous_free_memory(context))
+			break;
+	}
 	return 0;
 }
 
@@ -339,6 +351,7 @@ int wire_start(struct gateway *gateway, char *error, size_t size)
 		goto fail;
 	gateway->wire = wire;
 	wire->gateway = gateway;
+	TAILQ_INIT(&wire->anonymous);
 	TAILQ_INIT(&wire->probation);
 	wire->epoll = epoll_create1(EPOLL_CLOEXEC);
 	result = -errno;

@@ -19,6 +19,7 @@
  * @fill: add to the connection's @out, up to about CONNECTION_OUT. False: nothing will
  *        ever follow. Must not call services
  * @room: the client has read: tell those that hold back
+ * @exceeds: do its requests, complete or not, take more than so many bytes?
  * @leave: the server stops: begin nothing new
  * @no_leader: end calls that need one. NULL: there are none
  * @end: the connection is gone
@@ -28,6 +29,7 @@ struct protocol {
 	bool (*take)(void *session, const uint8_t *bytes, size_t length);
 	bool (*fill)(void *session);
 	void (*room)(void *session);
+	bool (*exceeds)(void *session, size_t size);
 	void (*leave)(void *session);
 	void (*no_leader)(void *session);
 	void (*end)(void *session);
@@ -50,6 +52,7 @@ extern const struct protocol http1, http2;
  * @last: ends once @out is written
  * @failed: ends in the next turn
  * @surplus: see connection_surplus()
+ * @anonymous: see anonymous.h; @heavy: and its requests exceed ANONYMOUS_MEMORY
  * @dirty, @roomy: in these lists of the wire
  * @deadline: of its probation, during which it has @received so many bytes; 0: it has none
  */
@@ -68,6 +71,8 @@ struct connection {
 	bool dirty;
 	bool roomy;
 	bool surplus;
+	bool anonymous;
+	bool heavy;
 	struct buffer out;
 	struct buffer sealed;
 	size_t counted;
@@ -76,6 +81,7 @@ struct connection {
 	struct connection **link;
 	struct connection *next_dirty;
 	struct connection *next_roomy;
+	TAILQ_ENTRY(connection) among_anonymous;
 	TAILQ_ENTRY(connection) on_probation;
 	uint64_t deadline;
 	size_t received;
@@ -89,6 +95,8 @@ struct connection *connection_accept(struct wire *wire, int fd, enum wire_kind k
 void connection_dirty(struct connection *connection);
 /* Have @room called. */
 void connection_roomy(struct connection *connection);
+/* Close and free it now. Not for methods and protocols, which may still use it. */
+void connection_end(struct connection *connection);
 /* End it in the next turn: the client must see that something is missing. */
 void connection_break(struct connection *connection);
 /* The same, but in good order if all output is written. */

@@ -4,12 +4,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "anonymous.h"
 #include "dialect.h"
 #include "http2.h"
 #include "pool.h"
 #include "protobuf.h"
 
 #define MESSAGE_MEMORY (REQUEST_MEMORY + WIRE_REQUEST + 4096)
+#define GROWTH	       4	/* a message has room for this many times what has arrived */
 
 #define STATIC (NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE)
 #define HEADER(name, value) { (uint8_t *)(name), (uint8_t *)(value),	\
@@ -183,14 +185,21 @@ static void begin_answer(struct stream *stream)
 	stream->begun = true;
 }
 
+/* From now on the stream only waits for the client to read, and counts as a response. */
+static void mark_ended(struct stream *stream)
+{
+	stream->refused = true;
+	stream->ended = true;
+	connection_keep(stream->http2->connection, HTTP2_OVERHEAD);
+}
+
 /* The client gets this after all answers. */
 static void finish(struct stream *stream, enum grpc_status status,
 		   const char *text)
 {
 	if (stream->ended || stream->closed)
 		return;
-	stream->refused = true;
-	stream->ended = true;
+	mark_ended(stream);
 	stream->status = status;
 	stream->text = *text ? encode(text) : NULL;
 	if (stream->begun)
@@ -360,10 +369,18 @@ static bool full(void *context)
 	return stream->full;
 }
 
+static void vouch(void *context)
+{
+	const struct stream *stream = context;
+
+	anonymous_end(stream->http2->connection);
+}
+
 static const struct carrier carrier = {
 	.reply = reply,
 	.end = end,
 	.full = full,
+	.vouch = vouch,
 	.part = part,
 	.discard = discard,
 	.announce = announce,
@@ -376,8 +393,7 @@ static void begin_call(struct stream *stream)
 
 	/* JSON: clients then try again with HTTP/1.1. */
 	if (!stream->post || !stream->grpc) {
-		stream->refused = true;
-		stream->ended = true;
+		mark_ended(stream);
 		nghttp2_submit_rst_stream(stream->http2->session,
 					  NGHTTP2_FLAG_NONE, stream->id,
 					  NGHTTP2_HTTP_1_1_REQUIRED);
@@ -425,6 +441,7 @@ static bool begin_message(struct stream *stream)
 	memcpy(&length, stream->head + 1, sizeof(length));
 	stream->length = be32toh(length);
 	stream->got = 0;
+	stream->room = 0;
 	if (stream->head[0]) {
 		refuse(stream, GRPC_UNIMPLEMENTED,
 		       "compressed messages are not supported: switch compression off in the client");
@@ -439,8 +456,21 @@ static bool begin_message(struct stream *stream)
 	stream->arena = stream->method->many_requests ?
 				arena_new(MESSAGE_MEMORY) :
 				call_arena(stream->call);
-	if (stream->arena)
-		stream->message = arena_take(stream->arena, stream->length);
+	return true;
+}
+
+/* Make room for @n more bytes. The announced length alone must not take any memory. */
+static bool grow_message(struct stream *stream, size_t n)
+{
+	const size_t room = GROWTH * (stream->got + n);
+
+	if (stream->message && stream->got + n <= stream->room)
+		return true;
+	stream->room = room < stream->length ? room : stream->length;
+	if (stream->arena && !stream->message && stream->room == stream->length)
+		stream->message = arena_take(stream->arena, stream->room);
+	else if (stream->arena)
+		stream->message = arena_grow(stream->arena, stream->message, stream->room);
 	if (stream->message)
 		return true;
 	refuse(stream, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
@@ -487,6 +517,8 @@ void grpc_take(struct stream *stream, const uint8_t *bytes, size_t length)
 		n = stream->length - stream->got;
 		if (n > length)
 			n = length;
+		if ((!n && stream->length) || !grow_message(stream, n))
+			return;
 		memcpy(stream->message + stream->got, bytes, n);
 		stream->got += n;
 		bytes += n;
@@ -522,6 +554,8 @@ void grpc_end(struct stream *stream)
 	if (call)
 		call_gone(call);
 	discard(stream);
+	if (stream->ended)
+		connection_keep(connection, -HTTP2_OVERHEAD);
 	connection->wire->need_leader -= stream->needs_leader;
 	if (stream->method && stream->method->many_requests)
 		arena_free(stream->arena);
@@ -532,6 +566,15 @@ void grpc_end(struct stream *stream)
 	free(stream->token);
 	free(stream->text);
 	pool_free(stream);
+}
+
+size_t grpc_memory(const struct stream *stream)
+{
+	size_t size = HTTP2_OVERHEAD + (stream->call ? call_memory(stream->call) : 0);
+
+	if (stream->arena && stream->method->many_requests)
+		size += arena_memory(stream->arena);
+	return size;
 }
 
 void grpc_room(struct stream *stream)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include "anonymous.h"
 #include "dialect.h"
 #include "http1.h"
 
@@ -102,6 +103,13 @@ bool http1_full(void *context)
 	    (out && http1->connection->wire->waiting > WIRE_FULL))
 		http1->full = true;
 	return http1->full;
+}
+
+void http1_vouch(void *context)
+{
+	const struct http1 *http1 = context;
+
+	anonymous_end(http1->connection);
 }
 
 static void take_request(struct http1 *http1)
@@ -301,6 +309,25 @@ static bool take_head(struct http1 *http1)
 	return true;
 }
 
+/* Count what has not become a call yet against the budget for requests. */
+static void charge(struct http1 *http1)
+{
+	const size_t size = (http1->in.length ? http1->in.size : 0) +
+			    (http1->body.length ? http1->body.size : 0);
+
+	if (!http1->ends && arena_budget_charge(&http1->charged, size))
+		return;
+	if (!http1->ends) {
+		http1->ends = true;
+		if (!http1->call)
+			dialect.refuse(http1, 429, GRPC_RESOURCE_EXHAUSTED,
+				       "too many requests at a time");
+	}
+	buffer_empty(&http1->in);
+	buffer_empty(&http1->body);
+	arena_budget_charge(&http1->charged, 0);
+}
+
 static void work(struct http1 *http1)
 {
 	http1->working = true;
@@ -311,6 +338,7 @@ static void work(struct http1 *http1)
 			break;
 	}
 	http1->working = false;
+	charge(http1);
 }
 
 static void *start(struct connection *connection)
@@ -358,6 +386,13 @@ static void room(void *session)
 	work(http1);
 }
 
+static bool exceeds(void *session, size_t size)
+{
+	const struct http1 *http1 = session;
+
+	return http1->charged + (http1->call ? call_memory(http1->call) : 0) > size;
+}
+
 static void leave(void *session)
 {
 	struct http1 *http1 = session;
@@ -377,6 +412,7 @@ static void end(void *session)
 	http1->ends = true;
 	if (call)
 		call_gone(call);
+	arena_budget_charge(&http1->charged, 0);
 	buffer_free(&http1->in);
 	buffer_free(&http1->target);
 	free(http1->token);
@@ -389,6 +425,7 @@ const struct protocol http1 = {
 	.take = take,
 	.fill = fill,
 	.room = room,
+	.exceeds = exceeds,
 	.leave = leave,
 	.end = end,
 };

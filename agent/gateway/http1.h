@@ -16,6 +16,7 @@
  * @target: its path and query
  * @token: its Authorization header, or NULL
  * @body: as much as has come
+ * @charged: bytes of the budget for requests that @in and @body take
  * @chunk: the size of the chunk that comes next with its line break, or 0
  * @field: of the head, whose value comes next
  * @has_head: its body is awaited
@@ -36,6 +37,7 @@ struct http1 {
 	struct buffer target;
 	char *token;
 	struct buffer body;
+	size_t charged;
 	size_t chunk;
 	enum { FIELD_OTHER, FIELD_EXPECT, FIELD_CODING, FIELD_TOKEN } field;
 	bool has_head;
@@ -79,8 +81,9 @@ void http1_end_parts(struct http1 *http1);
 /* "Not Found" for 404. */
 const char *http1_reason(unsigned int code);
 
-/* For the dialect's struct carrier: @full, and the last thing that @end does. */
+/* For the dialect's struct carrier: @full, @vouch, and the last thing that @end does. */
 bool http1_full(void *context);
+void http1_vouch(void *context);
 void http1_call_ended(struct http1 *http1);
 
 #endif

@@ -12,6 +12,9 @@
 #define RESETS		 100000
 #define RESETS_PER_SECOND 10000
 
+/* More frames only wait for a client that keeps asking and never reads. */
+#define QUEUED_MOST (4 * WIRE_STREAMS)
+
 static int take_headers_begin(nghttp2_session *session,
 			      const nghttp2_frame *frame, void *context)
 {
@@ -230,6 +233,12 @@ static bool take(void *session, const uint8_t *bytes, size_t length)
 	return nghttp2_session_mem_recv(http2->session, bytes, length) >= 0;
 }
 
+static void count_queued(struct http2 *http2, size_t queued)
+{
+	connection_keep(http2->connection, (queued - http2->queued) * HTTP2_OVERHEAD);
+	http2->queued = queued;
+}
+
 static bool fill(void *session)
 {
 	struct http2 *http2 = session;
@@ -238,6 +247,9 @@ static bool fill(void *session)
 	http2->filling = true;
 	result = nghttp2_session_send(http2->session);
 	http2->filling = false;
+	count_queued(http2, nghttp2_session_get_outbound_queue_size(http2->session));
+	if (http2->queued > QUEUED_MOST)
+		connection_break(http2->connection);
 	return !result && (nghttp2_session_want_read(http2->session) ||
 			   nghttp2_session_want_write(http2->session));
 }
@@ -256,6 +268,17 @@ static void room(void *session)
 		if (stream->closed)
 			grpc_end(stream);
 	}
+}
+
+static bool exceeds(void *session, size_t size)
+{
+	const struct http2 *http2 = session;
+	const struct stream *stream;
+	size_t sum = 0;
+
+	for (stream = http2->streams; stream && sum <= size; stream = stream->next)
+		sum += grpc_memory(stream);
+	return sum > size;
 }
 
 static void leave(void *session)
@@ -291,6 +314,7 @@ static void end(void *session)
 
 	while (http2->streams)
 		grpc_end(http2->streams);
+	count_queued(http2, 0);
 	nghttp2_session_del(http2->session);
 	free(http2);
 }
@@ -300,6 +324,7 @@ const struct protocol http2 = {
 	.take = take,
 	.fill = fill,
 	.room = room,
+	.exceeds = exceeds,
 	.leave = leave,
 	.no_leader = no_leader,
 	.end = end,

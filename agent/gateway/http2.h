@@ -8,15 +8,20 @@
 #include "carrier.h"
 #include "connection.h"
 
+/* About what a stream, or a frame in the session's queue, takes in memory. */
+#define HTTP2_OVERHEAD 512
+
 /**
  * struct http2 - a connection
  * @filling: output is being made: no service may be called
  * @streams: all
+ * @queued: frames that the session could not send yet, as counted in connection_keep()
  */
 struct http2 {
 	struct connection *connection;
 	nghttp2_session *session;
 	struct stream *streams;
+	size_t queued;
 	bool filling;
 };
 
@@ -37,7 +42,7 @@ struct chunk {
  * @has_leader: the client wants it to end when this host has lost the group
  * @needs_leader: and it may last that long
  * @head, @n_head: what stands before a message: compressed or not, and its length
- * @message: which is being received, of @length bytes, @got so far, in @arena
+ * @message: which is being received, of @length bytes, @got so far; it has @room in @arena
  * @refused: what the client still sends is ignored
  * @begun: the client has got headers
  * @ended: the client will get @status and @text after the chunks
@@ -62,6 +67,7 @@ struct stream {
 	uint8_t *message;
 	size_t length;
 	size_t got;
+	size_t room;
 	struct arena *arena;
 
 	struct chunk *first;
@@ -87,6 +93,8 @@ void grpc_take(struct stream *stream, const uint8_t *bytes, size_t length);
 void grpc_closed(struct stream *stream);
 /* The stream is gone. While output is being made, its call hears that later. */
 void grpc_end(struct stream *stream);
+/* Bytes that it takes, apart from its answers. */
+size_t grpc_memory(const struct stream *stream);
 /* The client has read. */
 void grpc_room(struct stream *stream);
 /* To the client: the next @length bytes, which are there. */

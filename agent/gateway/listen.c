@@ -12,13 +12,13 @@
 #include <sys/un.h>
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
+#include "anonymous.h"
 #include "common/address.h"
 #include "common/say.h"
 #include "connection.h"
 #include "dialect.h"
 #include "listen.h"
 #include "place.h"
-#include "probation.h"
 
 #define BACKLOG 1024
 #define FILES	(WIRE_CONNECTIONS + WIRE_SURPLUS + 64)
@@ -39,6 +39,8 @@ static bool is_loopback(const union place *place)
 
 /* A file to close when no other can be opened. */
 static int spare = -1;
+/* If few files may be open, anonymous connections must leave some for the gateway itself. */
+static uint64_t client_files = FILES;
 
 /* A client that nobody accepts would wake the loop for ever. */
 static void turn_away(int fd)
@@ -50,6 +52,20 @@ static void turn_away(int fd)
 	if (client >= 0)
 		close(client);
 	spare = open("/dev/null", O_RDONLY | O_CLOEXEC);
+}
+
+/* Returns false if there is none for another connection. */
+static bool make_room(struct wire *wire)
+{
+	/* If no eviction can get it served, it only needs a place in which to hear so. */
+	const bool surplus = wire->counters.connections - wire->n_anonymous >= WIRE_CONNECTIONS;
+
+	if (wire->counters.connections >= client_files)
+		anonymous_evict(wire);
+	while (wire->counters.connections >= WIRE_CONNECTIONS + (surplus ? WIRE_SURPLUS : 0))
+		if (!anonymous_evict(wire))
+			return false;
+	return true;
 }
 
 static int take_client(sd_event_source *source, int fd, uint32_t revents,
@@ -68,9 +84,7 @@ static int take_client(sd_event_source *source, int fd, uint32_t revents,
 			turn_away(fd);
 		return 0;
 	}
-	if (wire->counters.connections >= WIRE_CONNECTIONS)
-		probation_make_room(wire);
-	if (wire->counters.connections >= WIRE_CONNECTIONS + WIRE_SURPLUS) {
+	if (!make_room(wire)) {
 		close(client);
 		return 0;
 	}
@@ -275,10 +289,11 @@ static void allow_files(void)
 		return;
 	files.rlim_cur = files.rlim_max < FILES ? files.rlim_max : FILES;
 	setrlimit(RLIMIT_NOFILE, &files);
-	if (files.rlim_cur < FILES)
-		say_warning(
-			"only %lu files may be open: more clients than that are turned away (LimitNOFILE=%d)",
-			(unsigned long)files.rlim_cur, FILES);
+	if (files.rlim_cur == FILES)
+		return;
+	client_files = files.rlim_cur / 8 * 7;
+	say_warning("only %lu files may be open: more clients than that are turned away (LimitNOFILE=%d)",
+		    (unsigned long)files.rlim_cur, FILES);
 }
 
 static int open_all(struct gateway *gateway, bool monitor, char *const *places, unsigned int n,

@@ -107,12 +107,17 @@ void arena_free(struct arena *arena)
 	pool_free(arena);
 }
 
+/* What one arena has must be left for others, too. */
+static bool fits(const struct arena *arena, size_t size)
+{
+	return size <= ALL_MOST && all + arena->taken <= ALL_MOST - size;
+}
+
 static struct block *add_block(struct arena *arena, size_t size)
 {
 	struct block *block;
 
-	/* What one arena has must be left for others, too. */
-	if (size > ALL_MOST || all + arena->taken > ALL_MOST - size)
+	if (!fits(arena, size))
 		return NULL;
 	block = malloc(sizeof(*block) + size);
 	if (!block)
@@ -163,4 +168,48 @@ void *arena_take(struct arena *arena, size_t size)
 	arena->left -= size;
 	arena->taken += size;
 	return memset(at, 0, size);
+}
+
+void *arena_grow(struct arena *arena, void *at, size_t size)
+{
+	struct block *block = at ? arena->blocks : add_block(arena, 0);
+	size_t more;
+
+	if (!block)
+		return NULL;
+	more = size - block->size;
+	if (more > arena->most - arena->taken || !fits(arena, more))
+		return NULL;
+	block = realloc(block, sizeof(*block) + size);
+	if (!block)
+		return NULL;
+	all += more;
+	arena->taken += more;
+	block->size = size;
+	arena->blocks = block;
+	return block->bytes;
+}
+
+size_t arena_memory(const struct arena *arena)
+{
+	const struct block *block;
+	size_t size = sizeof(*arena);
+
+	for (block = arena->blocks; block; block = block->next)
+		size += block->size;
+	return size;
+}
+
+bool arena_budget_charge(size_t *charged, size_t size)
+{
+	if (size > *charged && all + size - *charged > ALL_MOST)
+		return false;
+	all += size - *charged;
+	*charged = size;
+	return true;
+}
+
+bool arena_budget_short(void)
+{
+	return all > ALL_MOST / 4 * 3;
 }

@@ -114,5 +114,22 @@ struct arena;
 struct arena *arena_new(size_t most);
 void arena_free(struct arena *arena);
 void *arena_take(struct arena *arena, size_t size);
+/*
+ * Memory for bytes that arrive bit by bit, which is not cleared. @at is NULL, or the last
+ * result, after which nothing else was taken. Returns where its bytes are now, or NULL.
+ */
+void *arena_grow(struct arena *arena, void *at, size_t size);
+
+/*
+ * All arenas share one budget.
+ *
+ * arena_memory(): how much of it @arena takes.
+ * arena_budget_charge(): other memory for requests, of which *@charged bytes are in the
+ * budget, now has @size. False: that does not fit, and nothing has changed.
+ * arena_budget_short(): three quarters are used.
+ */
+size_t arena_memory(const struct arena *arena);
+bool arena_budget_charge(size_t *charged, size_t size);
+bool arena_budget_short(void);
 
 #endif

@@ -68,6 +68,9 @@ bool metrics_fill(FILE *out, void *context)
 		       read_counter(&counters->connections));
 	metrics_single(&page, "connections_total", "counter", "Clients that have connected.",
 		       read_counter(&counters->accepted));
+	metrics_single(&page, "connections_evicted_total", "counter",
+		       "Unauthenticated connections that were closed to make room.",
+		       read_counter(&counters->evicted));
 	metrics_single(&page, "received_bytes_total", "counter", "Bytes that came from clients.",
 		       read_counter(&counters->received));
 	metrics_single(&page, "sent_bytes_total", "counter", "Bytes that went to clients.",

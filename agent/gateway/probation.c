@@ -25,21 +25,13 @@ static int expire(sd_event_source *source, uint64_t due, void *context)
 	return 0;
 }
 
-bool probation_make_room(struct wire *wire)
-{
-	if (!wire->n_probation)
-		return false;
-	expel(TAILQ_FIRST(&wire->probation), "too many connections are waiting");
-	return true;
-}
-
 void probation_begin(struct connection *connection)
 {
 	struct wire *wire = connection->wire;
 	sd_event *event = wire->gateway->event;
 
 	if (wire->n_probation == PROBATION_CONNECTIONS)
-		probation_make_room(wire);
+		expel(TAILQ_FIRST(&wire->probation), "too many connections are waiting");
 	sd_event_now(event, CLOCK_MONOTONIC, &connection->deadline);
 	connection->deadline += PROBATION_US;
 	TAILQ_INSERT_TAIL(&wire->probation, connection, on_probation);

@@ -18,7 +18,5 @@ void probation_begin(struct connection *connection);
 /* Both do nothing if it is not on probation. */
 void probation_received(struct connection *connection, size_t length);
 void probation_end(struct connection *connection);
-/* Close the oldest, if there is any. Returns whether there was. */
-bool probation_make_room(struct wire *wire);
 
 #endif

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "anonymous.h"
 #include "common/address.h"
 #include "common/plain_text.h"
 #include "common/say.h"
@@ -210,6 +211,8 @@ static bool shake_hands(struct connection *connection)
 		connection->peer = tls->peer.name;
 		tls->peer.name = NULL;
 		probation_end(connection);
+		if (tls->peer.n_chain)
+			anonymous_end(connection);
 	}
 	if (!result || !gnutls_error_is_fatal(result))
 		return true;

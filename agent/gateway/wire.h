@@ -51,6 +51,7 @@ enum wire_kind {
 struct wire_counters {
 	uint64_t connections;
 	uint64_t accepted;
+	uint64_t evicted;		/* anonymous.h */
 	uint64_t received;
 	uint64_t sent;
 	uint64_t tls_failures;		/* of handshakes */
@@ -71,6 +72,7 @@ struct wire_counters {
  * @dirty: those that have something to write, or may have
  * @roomy: those with calls that may go on
  * @timed: calls with a deadline
+ * @anonymous: @n_anonymous connections, oldest first
  * @probation: @n_probation connections, oldest first, and the @probation_clock that ends them
  * @tls_files: for new TLS connections, or NULL
  * @listeners: @n_listeners sockets; those for clients are @given by systemd or not
@@ -90,6 +92,8 @@ struct wire {
 	struct connection *dirty;
 	struct connection *roomy;
 	struct call *timed;
+	TAILQ_HEAD(anonymous, connection) anonymous;
+	unsigned int n_anonymous;
 	TAILQ_HEAD(probation, connection) probation;
 	unsigned int n_probation;
 	sd_event_source *probation_clock;

@@ -122,7 +122,7 @@ static void end(void *context, enum grpc_status status, const char *text)
 }
 
 static const struct carrier json_carrier = {
-	.reply = reply, .end = end, .full = http1_full,
+	.reply = reply, .end = end, .full = http1_full, .vouch = http1_vouch,
 };
 
 static const struct method *find_method(struct bytes path)

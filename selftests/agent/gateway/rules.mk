@@ -4,7 +4,7 @@ GATEWAY_SOURCES := $(addprefix agent/gateway/,buffer call connection grpc http1 
 	http2 json_read json_write listen message pool metrics protobuf_read \
 	protobuf_write settings etcd/api etcd/dialect etcd/http \
 	metrics_process etcd/pages etcd/prometheus) $(ETCD_COMMON) \
-	$(addprefix agent/gateway/,place probation tls tls_files tls_peer tls_reload) \
+	$(addprefix agent/gateway/,anonymous place probation tls tls_files tls_peer tls_reload) \
 	selftests/agent/gateway/echo
 GATEWAY_CLIENT := selftests/agent/gateway/client selftests/agent/gateway/draw
 

@@ -247,6 +247,7 @@ static void test_stalled_handshakes(void **state)
 	assert_int_equal(write(stalled, "\26\3\1", 3), 3);
 	session = shake_hands(names);
 	assert_int_equal(gateway.wire->n_probation, 2);
+	assert_int_equal(gateway.wire->n_anonymous, 2);
 	expire(TAILQ_FIRST(&gateway.wire->probation));
 	assert_true(is_closed(stalled));
 	assert_false(is_closed(silent));

@@ -29,7 +29,7 @@ struct held {
 
 /**
  * struct ticket - what the gate knows of a call; lives in the call's arena
- * @first, @last: the requests that wait, of @size in all
+ * @first, @last: the requests that wait, of @size in all; their arenas take @memory
  * @only: the request of a call that has just one
  * @passed: the method knows the call
  * @granted: it was given a request that needs credentials
@@ -44,7 +44,7 @@ struct ticket {
 	struct auth_wait wait;
 	struct auth_lease_check check;
 	struct held *first, **last, only;
-	size_t size;
+	size_t size, memory;
 	bool passed, granted, verified, closed;
 	struct ticket *next, **link;
 };
@@ -147,8 +147,11 @@ static bool ticket_decide(struct ticket *ticket, enum auth_error *error)
 	if (flags & AUTH_OPEN)
 		return true;
 	if (auth_enabled())
-		*error = ticket_identify(ticket, &caller) ?:
-			 auth_rule_judge(ticket->rule, &caller, held->request);
+		*error = ticket_identify(ticket, &caller);
+	if (!*error)
+		call_vouch(ticket->call);
+	if (!*error && auth_enabled())
+		*error = auth_rule_judge(ticket->rule, &caller, held->request);
 	/* The user or the permission may be new. */
 	if (*error && !fresh)
 		goto wait;
@@ -180,6 +183,7 @@ static bool ticket_deliver(struct ticket *ticket, enum auth_error error)
 	if (!held.next)
 		ticket->last = &ticket->first;
 	ticket->size -= held.size;
+	ticket->memory -= held.arena ? arena_memory(held.arena) : 0;
 	ticket->check.checked = 0;
 	running = ticket;
 	if (error && !ticket_watches(ticket)) {
@@ -233,6 +237,7 @@ static void ticket_queue(struct ticket *ticket, struct held *held)
 {
 	held->round = auth_sync_next();
 	ticket->size += held->size;
+	ticket->memory += held->arena ? arena_memory(held->arena) : 0;
 	*ticket->last = held;
 	ticket->last = &held->next;
 	if (ticket->first == held)
@@ -290,6 +295,8 @@ static void gate_take(struct call *call, const void *request)
 	struct ticket *ticket = *call_ticket(call);
 	struct held *held;
 
+	if (off)
+		call_vouch(call);
 	if (off && !method->gone) {
 		call_pass(call, request);
 		return;
@@ -326,6 +333,13 @@ static bool gate_defers_close(struct call *call)
 
 	ticket->closed = true;
 	return ticket->first;
+}
+
+static size_t gate_memory(struct call *call)
+{
+	const struct ticket *ticket = *call_ticket(call);
+
+	return ticket->memory;
 }
 
 static void gate_forget(struct call *call)
@@ -392,6 +406,7 @@ void auth_start(struct gateway *gateway)
 	static const struct gate gate = {
 		.take = gate_take,
 		.defers_close = gate_defers_close,
+		.memory = gate_memory,
 		.forget = gate_forget,
 	};
 	const struct method *method;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <time.h>
 #include "gate.h"
+#include "gateway/carrier.h"
 #include "gateway/etcd/answer.h"
 #include "gateway/etcd/services.h"
 #include "password.h"
@@ -56,6 +57,7 @@ static void login_grant(struct call *call, const struct auth_entry *user)
 	struct gateway *gateway = call_gateway(call);
 	char text[AUTH_TOKEN_SIZE];
 
+	call_vouch(call);
 	call_reply(call, &(struct auth_response){
 		.header = answer_header(gateway, store_seen(gateway->store)),
 		.token = auth_token_make(text, user, time(NULL)),

@@ -218,10 +218,18 @@ static void end(void *stream, enum grpc_status status, const char *text)
 		say(text, strlen(text));
 }
 
+static unsigned int vouched;
+
+static void vouch(void *stream)
+{
+	(void)stream;
+	vouched++;
+}
+
 /* With a certificate for ann. */
 static struct call *begin(int method)
 {
-	static const struct carrier carrier = { .end = end };
+	static const struct carrier carrier = { .end = end, .vouch = vouch };
 	struct call *call = call_new(&wire, &methods[method], &carrier, said, 0);
 
 	call_identify(call, NULL, "ann");
@@ -417,6 +425,31 @@ static void test_a_stream_cannot_queue_without_limit(void **state)
 	assert_int_equal(wire.calls, 0);
 }
 
+static void test_only_credentials_vouch_for_a_client(void **state)
+{
+	struct call *call;
+	unsigned int i;
+
+	(void)state;
+	started("a");
+	vouched = 0;
+	call = begin(WATCH);
+	call_identify(call, "forged", NULL);
+	call_take(call, &(struct api_watch_request){ 0 });
+	for (i = 0; i < 20; i++)
+		create(call, 'a');
+	assert_true(call_memory(call) > 20000);
+	answer_reads();
+	assert_true(call_memory(call) < 20000);
+	call_gone(call);
+	said[0] = '\0';
+	assert_int_equal(vouched, 0);
+	get("b");
+	answer_reads();
+	heard("denied;");
+	assert_true(vouched);
+}
+
 #define PUTS 2048
 
 /* Put "a" many times, with the leases 1 to @leases in no order. */
@@ -545,6 +578,7 @@ int main(void)
 		cmocka_unit_test(test_a_method_without_a_rule_needs_root),
 		cmocka_unit_test(test_a_stream_keeps_its_order),
 		cmocka_unit_test(test_a_stream_cannot_queue_without_limit),
+		cmocka_unit_test(test_only_credentials_vouch_for_a_client),
 		cmocka_unit_test(test_many_leases_cost_no_more_than_the_request),
 		cmocka_unit_test(test_every_lease_is_checked),
 		cmocka_unit_test(test_rules_change_between_leases),
