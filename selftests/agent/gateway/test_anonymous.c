@@ -211,6 +211,26 @@ static void test_unread_responses(void **state)
 	assert_int_equal(gateway.wire->waiting, 0);
 }
 
+/* Flow control holds back each response, which is much smaller than its stream. */
+static void test_streams_count_as_responses(void **state)
+{
+	const int fd = CONNECT(PREFACE);
+	unsigned int i;
+
+	(void)state;
+	say_frame(fd, NGHTTP2_SETTINGS, 0, "\0\4\0\0\0\0", 6);
+	for (i = 0; i < 100; i++) {
+		say_frame(fd, NGHTTP2_HEADERS, 2 * i + 1, GRPC_PUT, sizeof(GRPC_PUT) - 1);
+		say_frame(fd, NGHTTP2_DATA, 2 * i + 1, "\0\0\0\0\3\n\1k", 8);
+	}
+	assert_false(is_closed(fd));
+	assert_int_equal(gateway.wire->calls, 0);
+	assert_true(gateway.wire->waiting > 100 * 256);
+	close(fd);
+	gateway_run();
+	assert_int_equal(gateway.wire->waiting, 0);
+}
+
 static void test_the_last_place_goes_to_whoever_asks(void **state)
 {
 	int silent;
@@ -240,6 +260,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_stalled_json_requests, begin, end),
 		cmocka_unit_test_setup_teardown(test_json_of_known_clients_has_a_limit, begin, end),
 		cmocka_unit_test_setup_teardown(test_unread_responses, begin, end),
+		cmocka_unit_test_setup_teardown(test_streams_count_as_responses, begin, end),
 		cmocka_unit_test_setup_teardown(test_the_last_place_goes_to_whoever_asks,
 						begin, end),
 		cmocka_unit_test_setup_teardown(test_refusals_do_not_pile_up, begin, end),
