@@ -180,7 +180,7 @@ void *arena_grow(struct arena *arena, void *at, size_t size)
 	more = size - block->size;
 	if (more > arena->most - arena->taken || !fits(arena, more))
 		return NULL;
-	block = realloc(block, sizeof(*block) + size);
+	block = realloc(arena->blocks, sizeof(*block) + size);
 	if (!block)
 		return NULL;
 	all += more;
