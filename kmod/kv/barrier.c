@@ -210,11 +210,37 @@ static struct kv_waiter *waiter_new(struct genl_info *info,
 	return waiter;
 }
 
-/* Answer a BARRIER, or a GET that wants @get, after a barrier. */
-int kv_wait(struct kv_replica *replica, struct genl_info *info,
-	    const struct kv_get *get)
+/*
+ * Will the next command in @skb wait for a barrier of the same store? Netlink has not
+ * validated it yet. If it is refused after all, the tick asks in its place.
+ */
+static bool waiter_follows(const struct sk_buff *skb, const struct genl_info *info)
+{
+	const struct nlmsghdr *next;
+	const struct nlattr *group;
+	int rest = skb->len;	/* netlink has pulled the commands before this one */
+	u8 cmd;
+
+	next = nlmsg_next(info->nlhdr, &rest);
+	if (!nlmsg_ok(next, rest) || nlmsg_len(next) < GENL_HDRLEN ||
+	    next->nlmsg_type != info->nlhdr->nlmsg_type)
+		return false;
+	cmd = ((const struct genlmsghdr *)nlmsg_data(next))->cmd;
+	group = nlmsg_find_attr(next, GENL_HDRLEN, PAXOS_KV_A_GROUP);
+	return (cmd == PAXOS_KV_CMD_GET || cmd == PAXOS_KV_CMD_BARRIER) &&
+	       nlmsg_find_attr(next, GENL_HDRLEN, PAXOS_KV_A_TIMEOUT) && group &&
+	       !nla_memcmp(group, nla_data(info->attrs[PAXOS_KV_A_GROUP]), sizeof(u32));
+}
+
+/*
+ * Answer a BARRIER, or a GET that wants @get, after a barrier. Of several in a row, the
+ * last one asks the quorum: an earlier question would not serve the others.
+ */
+int kv_wait(struct kv_replica *replica, const struct sk_buff *skb,
+	    struct genl_info *info, const struct kv_get *get)
 {
 	struct kv_waiter *waiter = waiter_new(info, get);
+	bool last = !waiter_follows(skb, info);
 	int err;
 
 	if (!waiter)
@@ -227,8 +253,9 @@ int kv_wait(struct kv_replica *replica, struct genl_info *info,
 	if (!err) {
 		list_add_tail(&waiter->node, &replica->waiters);
 		replica->n_waiters++;
-		kv_barrier_ask(replica);
 	}
+	if (last)
+		kv_barrier_ask(replica);
 	mutex_unlock(&replica->mutex);
 	if (!err)
 		return paxos_ack_later(info);
@@ -242,5 +269,5 @@ int kv_nl_barrier(struct sk_buff *skb, struct genl_info *info)
 
 	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout"))
 		return -EINVAL;
-	return kv_wait(info->user_ptr[0], info, &nothing);
+	return kv_wait(info->user_ptr[0], skb, info, &nothing);
 }

@@ -303,7 +303,7 @@ int kv_nl_get(struct sk_buff *skb, struct genl_info *info)
 	if (kv_get_parse(info->attrs, info->extack, &get))
 		return -EINVAL;
 	if (info->attrs[PAXOS_KV_A_TIMEOUT])
-		return kv_wait(replica, info, &get);
+		return kv_wait(replica, skb, info, &get);
 	brief = get;
 	brief.range.budget = KV_SLICE - 1;	/* it gives up before it would rest */
 	mutex_lock(&replica->mutex);

@@ -570,8 +570,8 @@ int kv_info(struct kv_replica *replica, struct paxos_kv_info *info);
 
 /* barrier.c: process context */
 int kv_barrier(struct kv_replica *replica, u32 timeout);
-int kv_wait(struct kv_replica *replica, struct genl_info *info,
-	    const struct kv_get *get);
+int kv_wait(struct kv_replica *replica, const struct sk_buff *skb,
+	    struct genl_info *info, const struct kv_get *get);
 void kv_catch_up(struct work_struct *work);
 int kv_nl_barrier(struct sk_buff *skb, struct genl_info *info);
 /* barrier.c: process context, kv_replica.mutex held */

@@ -322,6 +322,8 @@ static void replica_tick(struct work_struct *work)
 		kv_history_tick(replica, leads);
 		replica->led = leads;
 		kv_waiters_tell(replica, halted ? -EBADMSG : 0);
+		if (replica->n_waiters)
+			kv_barrier_ask(replica);
 		kv_calls_tick(replica);
 		kv_upload_kick(replica);
 	}

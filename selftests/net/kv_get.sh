@@ -37,6 +37,27 @@ a_get_sees_what_another_host_has_just_put() {
 	ask get key=text:one | says 'value=10 '
 }
 
+# together ITEM... [then ITEM...]...: gets in one datagram, and how they end
+together() { on 2 nlsend -k -n 1 get "$@" </dev/null | tee -a /dev/stderr; }
+
+gets_in_one_datagram_share_a_round_trip() {
+	local one=(group=u32:1 timeout=u32:60000 key=text:one) all=() before i
+	for i in {1..19}; do all+=("${one[@]}" 'then'); done
+	before=$(counter 2 reads)
+	[ "$(together "${all[@]}" "${one[@]}")" = '20 answers, 0 errors' ]
+	[ "$(counter 2 reads)" -eq $((before + 1)) ]
+}
+
+a_get_is_answered_whatever_follows_it() {
+	local one=(group=u32:1 timeout=u32:60000 key=text:one) other
+	[ "$(together "${one[@]}" 'then' group=u32:1 key=text:one)" = '2 answers, 0 errors' ]
+	for other in 'group=u32:1 timeout=u32:0' 'group=u32:2 timeout=u32:9' timeout=u32:9 \
+		'group=u8:1 timeout=u32:9' 'group=u32:1 timeout=u32:9 exact=u8:1 end=text:c'; do
+		# shellcheck disable=SC2086 # several items
+		[ "$(together "${one[@]}" 'then' $other)" = '1 answers, 1 errors' ]
+	done
+}
+
 a_get_names_a_prefix_or_a_range() {
 	local i
 	for i in a b c d; do kv 3 put "dir/$i" "is $i"; done
@@ -251,6 +272,7 @@ without_a_quorum_a_get_waits_in_vain() {
 }
 
 run_tests a_get_sees_what_another_host_has_just_put \
+	gets_in_one_datagram_share_a_round_trip a_get_is_answered_whatever_follows_it \
 	a_get_names_a_prefix_or_a_range \
 	a_get_says_how_much_there_is a_get_is_of_one_revision \
 	what_does_not_fit_comes_with_the_next_get \

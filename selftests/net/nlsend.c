@@ -13,6 +13,8 @@
  *   +TYPE ITEM... -   a nest; ~TYPE ITEM... - one without NLA_F_NESTED
  *   junk:N        N bytes that belong to no attribute
  *   cut:N         the whole message is N bytes shorter than it says
+ *   then          with -n: the items after it make another message with the
+ *                 same command, in the same datagram
  *   -d            ask for a dump; "interrupted" where the kernel says that it
  *                 may not be of one moment
  *   -w            the same, and wait for a line when the first part is there
@@ -149,15 +151,15 @@ static void put_value(struct nlmsghdr *message, unsigned int type,
 		attr->nla_len = strtoul(at + 1, NULL, 0);
 }
 
-/* libmnl sets the flag in each nest. */
-static void build(struct nlmsghdr *message, char **items, size_t *cut)
+/* libmnl sets the flag in each nest. Returns the items after "then", or NULL. */
+static char **build(struct nlmsghdr *message, char **items, size_t *cut)
 {
 	struct nlattr *nests[DEPTH_MAX];
 	bool bare[DEPTH_MAX];
 	unsigned int depth = 0;
 	char *equals;
 
-	for (; *items; items++) {
+	for (; *items && strcmp(*items, "then"); items++) {
 		equals = strchr(*items, '=');
 		if (!strcmp(*items, "-")) {
 			if (!depth--)
@@ -187,6 +189,7 @@ static void build(struct nlmsghdr *message, char **items, size_t *cut)
 	}
 	if (depth)
 		genl_fail("a nest is not closed");
+	return *items ? items + 1 : NULL;
 }
 
 /* The attribute of @message that covers @offset, with the nest around it. */
@@ -291,22 +294,31 @@ static void print_answer(const struct nlmsghdr *answer,
 
 /* Nobody reads until there is a line to read on standard input. */
 static int send_often(struct mnl_socket *socket, const struct nlmsghdr *message,
-		      unsigned int times)
+		      char **rest, unsigned int times)
 {
+	const struct genlmsghdr *genl = mnl_nlmsg_get_payload(message);
+	size_t length = message->nlmsg_len, cut;
+	struct nlmsghdr *next;
 	static uint8_t buffer[GENL_MESSAGE_MAX];
 	const struct nlmsghdr *answer = (void *)buffer;
 	struct pollfd poll_fd = {
 		.fd = mnl_socket_get_fd(socket),
 		.events = POLLIN,
 	};
-	unsigned int i, answers = 0, errors = 0;
+	unsigned int i, messages = 1, answers = 0, errors = 0;
 	bool lost = false;
 
+	for (; rest; messages++) {
+		next = genl_request((char *)message + length, message->nlmsg_type,
+				    genl->cmd, 0, 1);
+		rest = build(next, rest, &cut);
+		length += next->nlmsg_len;
+	}
 	for (i = 0; i < times; i++)
-		if (mnl_socket_sendto(socket, message, message->nlmsg_len) < 0)
+		if (mnl_socket_sendto(socket, message, length) < 0)
 			genl_fail("cannot send: %s", strerror(errno));
 	getchar();
-	while (answers + errors < times &&
+	while (answers + errors < times * messages &&
 	       poll(&poll_fd, 1, lost ? 0 : ANSWER_MS) > 0) {
 		if (mnl_socket_recvfrom(socket, buffer, sizeof(buffer)) < 0)
 			lost |= errno == ENOBUFS;
@@ -389,6 +401,7 @@ int main(int argc, char **argv)
 	int left, option, times = 0;
 	size_t cut = 0;
 	ssize_t length;
+	char **rest;
 
 	while ((option = getopt(argc, argv, "+kdwacn:")) != -1) {
 		if (option == 'k') {
@@ -415,10 +428,10 @@ int main(int argc, char **argv)
 	socket = genl_open_family(family->name, &id);
 	message = genl_request(request, id, find_command(argv[0]),
 			       flags, 1);
-	build(message, argv + 1, &cut);
+	rest = build(message, argv + 1, &cut);
 	message->nlmsg_len -= cut;
 	if (times)
-		return send_often(socket, message, times);
+		return send_often(socket, message, rest, times);
 	if (cramped && !send_cramped(socket, message)) {
 		puts("fits");
 		return 0;
