@@ -32,8 +32,8 @@ BEGIN {
 	}
 	name["list-loaded"] = "page of 500 keys"
 	name["watch"] = "put with 1,000 watchers"
-	print "| | clients | p50 latency, ms | etcd | p99 latency, ms | etcd | per second | etcd | ratio |"
-	print "|---|---|---|---|---|---|---|---|---|"
+	print "| | clients | p50 latency, ms | etcd | p99 latency, ms | etcd | per second | etcd | ratio | range |"
+	print "|---|---|---|---|---|---|---|---|---|---|"
 }
 
 $1 == "memory" {
@@ -43,8 +43,8 @@ $1 == "memory" {
 }
 
 {
-	printf "| %s | %d | %s | %s | %s | %s | %s | %s | %.1f |\n", name[$1], $2, ms($3),
-		ms($4), ms($5), ms($6), rate($7), rate($8), $7 / $8
+	printf "| %s | %d | %s | %s | %s | %s | %s | %s | %.1f | %.1f to %.1f |\n", name[$1],
+		$2, ms($3), ms($4), ms($5), ms($6), rate($7), rate($8), $7 / $8, $9, $10
 	if ($2 == 64 && $7 < 4 * $8)
 		below = below sprintf("; %s (%.2f)", name[$1], $7 / $8)
 	if ($3 > $4 || $7 < $8)

@@ -4,17 +4,19 @@
 # In the guest, on $PAXOS_DISK: paxos-etcd and Debian's etcd, asked the same by the same
 # client over etcd's API. Three members each in the same three namespaces, on the same
 # file system, and the client asks the one that leads. Both get KEYS keys, and then take
-# turns, BLOCKS times. $PAXOS_SHARE has the certificates.
+# turns, BLOCKS times. A run takes SECONDS, or BUSY-SECONDS with 64 clients.
+# $PAXOS_SHARE has the certificates.
 #
-# usage: selftests/bench/etcd.sh BLOCKS SECONDS KEYS
+# usage: selftests/bench/etcd.sh BLOCKS SECONDS BUSY-SECONDS KEYS
 #
 # Prints the median over the blocks, and the memory that each takes with those keys, all
 # members and the kernel together, without the page cache:
-#	ROW CLIENTS P50-NS ETCD'S P99-NS ETCD'S PER-SECOND ETCD'S
+#	ROW CLIENTS P50-NS ETCD'S P99-NS ETCD'S PER-SECOND ETCD'S LOWEST HIGHEST
 #	memory KIB ETCD'S
+# LOWEST and HIGHEST are ratios of the two rates within one block.
 
 set -euo pipefail
-blocks=$1 seconds=$2 keys=$3
+blocks=$1 seconds=$2 busy=$3 keys=$4
 tls=$PAXOS_SHARE
 
 # In use, without what can be dropped and the free pages of each processor: KiB.
@@ -103,9 +105,10 @@ theirs=$(memory)
 
 # measure plain|loaded|tls CLIENTS OPERATION...: a row for each operation.
 measure() {
-	local who operation figures
+	local who operation figures duration=$seconds
+	[ "$2" -ne 64 ] || duration=$busy
 	for who in paxos etcd; do
-		ask $who "$1" "$2" "$seconds" "${@:3}" >/run/figures
+		ask $who "$1" "$2" "$duration" "${@:3}" >/run/figures
 		while read -r operation figures; do
 			[ "$1" = plain ] || operation+=-$1
 			echo "$figures" >>"/run/$who-$operation-$2"
@@ -135,11 +138,16 @@ median() {
 	awk -v n="$3" '{ print $n }' "/run/$1-${2/ /-}" | sort -g |
 		sed -n "$((blocks / 2 + 1))p"
 }
+# spread ROW
+spread() {
+	awk 'NR == FNR { ours[FNR] = $3; next } { print ours[FNR] / $3 }' \
+		"/run/paxos-${1/ /-}" "/run/etcd-${1/ /-}" | sort -g | sed -n '1p; $p' | xargs
+}
 for row in "${rows[@]}"; do
 	line=$row
 	for field in 1 2 3; do
 		line+=" $(median paxos "$row" $field) $(median etcd "$row" $field)"
 	done
-	echo "$line"
+	echo "$line $(spread "$row")"
 done
 echo "memory $((ours - nothing)) $((theirs - ours))"

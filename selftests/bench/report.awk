@@ -29,7 +29,7 @@ $1 == "memory" {
 	next
 }
 
-NF == 8 {
+NF == 10 {
 	ours[$1, $2] = $3
 	etcd[$1, $2] = $4
 	our_rate[$1, $2] = $7
