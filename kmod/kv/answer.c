@@ -153,6 +153,8 @@ bool kv_pairs_found(void *context, const struct kv_pair *pair)
 	size_t size;
 	bool both;
 
+	if (pairs->only)
+		*pairs->only = shown;
 	if (pairs->keys)
 		shown.value_len = 0;
 	pairs->refused = kv_pair_large(&shown) && !pairs->large;

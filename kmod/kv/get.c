@@ -3,7 +3,7 @@
 
 /*
  * GET without a dump: one answer: at once, from a worker if it is long, or after a
- * barrier. The keys are looked up twice, first to see how large the answer must be.
+ * barrier. A range is looked up twice, first to see how large the answer must be.
  * And VALUE, for what does not fit there.
  */
 
@@ -184,6 +184,9 @@ static int answer_fill(struct kv_store *store, struct kv_get *get,
 	if (err || !pairs->size)
 		return err;
 	pairs->size = 0;
+	/* looking up one key never rests, so its pair is still valid */
+	if (pairs->only)
+		return kv_pairs_found(pairs, pairs->only) ? 0 : -EMSGSIZE;
 	return kv_get_find(store, get, kv_pairs_found, pairs);
 }
 
@@ -200,7 +203,9 @@ static int answer_fill(struct kv_store *store, struct kv_get *get,
 int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 		  u32 seq)
 {
+	struct kv_pair only;
 	struct kv_pairs pairs = {
+		.only = get->exact ? &only : NULL,
 		.keys = get->show == PAXOS_KV_SHOW_KEYS,
 		.large = get->large,
 	};

@@ -360,6 +360,7 @@ struct kv_get {
  * @skb: the answer; NULL: only see how large it must be
  * @size: bytes of the pairs
  * @history: set: show each pair with the one before it, from this store
+ * @only: set: there is at most one pair, which is copied here
  * @keys: values are empty
  * @large: as in struct kv_answer
  * @more: there was no room for all
@@ -369,6 +370,7 @@ struct kv_pairs {
 	struct sk_buff *skb;
 	size_t size;
 	const struct kv_store *history;
+	struct kv_pair *only;
 	bool keys;
 	bool large;
 	bool more;
