@@ -6,6 +6,7 @@ import json
 import select
 import ssl
 import threading
+import time
 
 import local
 
@@ -25,9 +26,16 @@ def connect():
 
 
 def send(link, method, path, body=None):
-    link.request(method, path, body and json.dumps(body).encode(),
-                 {"Content-Type": "application/json"})
-    answer = link.getresponse()
+    end = time.monotonic() + local.PATIENCE
+    while True:
+        link.request(method, path, body and json.dumps(body).encode(),
+                     {"Content-Type": "application/json"})
+        answer = link.getresponse()
+        if answer.status != 429 or time.monotonic() > end:
+            break
+        # A cache is still being filled. Kubernetes's own clients wait, too.
+        answer.read()
+        time.sleep(int(answer.getheader("Retry-After", "1")))
     if answer.status >= 300:
         raise Refused(answer.status, f"{method} {path}: {answer.read()[-400:]}")
     return answer
@@ -66,15 +74,20 @@ def status(function, *arguments):
 
 
 def watch(path, query):
-    """Yield the type and the object of each event."""
+    """Start a watch. Return an iterator over the type and the object of each event."""
+    def events():
+        try:
+            for line in answer:
+                event = json.loads(line)
+                assert event["type"] != "ERROR", event
+                yield event["type"], event["object"]
+            raise AssertionError(f"the API server has ended the watch of {path}")
+        finally:
+            link.close()
+
     link = connect()
-    try:
-        for line in send(link, "GET", f"{path}?watch=1&{query}"):
-            event = json.loads(line)
-            assert event["type"] != "ERROR", event
-            yield event["type"], event["object"]
-    finally:
-        link.close()
+    answer = send(link, "GET", f"{path}?watch=1&{query}")
+    return events()
 
 
 def revision(item):

@@ -62,3 +62,6 @@ def start_apiserver(*flags):
     # Without a cache, every list and watch of PodTemplates goes to the store.
     start("kube-apiserver", "--watch-cache-sizes=podtemplates#0", *flags)
     local.until(lambda: api.text("/readyz") == "ok")
+    # It creates its namespaces and ConfigMaps in the background.
+    local.until(lambda: len(api.get("/api/v1/namespaces")["items"]) >= 4)
+    local.until(lambda: len(api.get("/api/v1/namespaces/kube-system/configmaps")["items"]) >= 2)

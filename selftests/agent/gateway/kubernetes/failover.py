@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
 """The leader's host dies."""
+import concurrent.futures
+import http.client
 import itertools
 import json
-import threading
+import ssl
 import time
 
 import api
@@ -39,11 +41,12 @@ def nothing_acknowledged_is_lost_when_the_leaders_host_dies():
         except api.Refused as refused:
             # The outcome is unknown: the request went to the dead host, or met the election.
             assert refused.status >= 500, refused
-            time.sleep(0.1)
-            return False
+        except (ConnectionError, ssl.SSLEOFError, http.client.HTTPException):
+            pass  # The API server hangs up if the time-out strikes while it answers.
+        time.sleep(0.1)
+        return False
 
-    watcher = threading.Thread(target=watch, daemon=True)
-    watcher.start()
+    watcher = concurrent.futures.ThreadPoolExecutor().submit(watch)
     with api.Repeat(write, 8):
         local.until(lambda: len(acknowledged) > 100)
         dead = local.until(hosts.leader)
@@ -60,7 +63,7 @@ def nothing_acknowledged_is_lost_when_the_leaders_host_dies():
         local.until(lambda: api.get(f"{resource}?timeout=5s&fieldSelector=metadata.name=none"
                                     f"&resourceVersionMatch=NotOlderThan&resourceVersion={now}"))
     last = api.revision(api.create(path, "last"))
-    watcher.join(local.PATIENCE)
+    watcher.result(local.PATIENCE)
 
     hosts.revive(dead)
     local.until(lambda: page.etcdctl("endpoint health", dead) is not None)

@@ -23,7 +23,6 @@ def streamed(path):
             return api.revision(item), api.revisions(items)
         assert kind == "ADDED", kind
         items.append(item)
-    raise AssertionError("the stream ended before the list")
 
 
 def paged(path, limit=3, between=lambda: None):

@@ -35,4 +35,5 @@ def the_probes_answer_only_with_a_certificate():
     assert local.sh(page.localized(
         "curl -s -w '%{http_code}' --cacert /etc/kubernetes/pki/etcd/ca.crt "
         "https://10.77.0.1:2379/livez || true")) == "000"
-    hosts.on(1, "paxosctl status --check")
+    # One emulated processor was busy with the API server's handshakes: heartbeats were late.
+    local.until(lambda: hosts.on(1, "paxosctl status --check") is not None)
