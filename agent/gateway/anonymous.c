@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "anonymous.h"
+#include "carrier.h"
 #include "common/say.h"
 #include "gateway.h"
 #include "message.h"
@@ -12,6 +13,14 @@ void anonymous_begin(struct connection *connection)
 	connection->anonymous = true;
 	TAILQ_INSERT_TAIL(&connection->wire->anonymous, connection, among_anonymous);
 	connection->wire->n_anonymous++;
+}
+
+void anonymous_identify(struct connection *connection, const char *token)
+{
+	const struct gate *gate = connection->wire->gate;
+
+	if (connection->anonymous && !connection->monitor && gate && gate->knows(token))
+		anonymous_end(connection);
 }
 
 void anonymous_weigh(struct connection *connection)

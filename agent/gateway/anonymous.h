@@ -14,6 +14,8 @@
 #define ANONYMOUS_MEMORY (32 << 10)
 
 void anonymous_begin(struct connection *connection);
+/* The headers of a request are there, with @token or NULL. Its body may be large. */
+void anonymous_identify(struct connection *connection, const char *token);
 /* Both do nothing if it is not anonymous. anonymous_weigh(): its requests may have changed. */
 void anonymous_weigh(struct connection *connection);
 void anonymous_end(struct connection *connection);

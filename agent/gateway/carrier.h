@@ -58,6 +58,7 @@ struct credentials {
 
 /**
  * struct gate - a dialect's access control, between the carriers and the methods
+ * @knows: is it certain already that a client with this token, which may be NULL, gets in?
  * @take: gets every request, except for pages. It calls call_pass(), now or later, or
  *        ends the call
  * @defers_close: the client sends no more. True: the gate repeats call_closed() later
@@ -67,6 +68,7 @@ struct credentials {
  * The last three are only called once the gate has set call_ticket().
  */
 struct gate {
+	bool (*knows)(const char *token);
 	void (*take)(struct call *call, const void *request);
 	bool (*defers_close)(struct call *call);
 	size_t (*memory)(struct call *call);

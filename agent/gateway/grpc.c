@@ -426,6 +426,7 @@ static void begin_call(struct stream *stream)
 /* No budget counts the headers, and a client can keep a stream for as long as it likes. */
 void grpc_begin(struct stream *stream)
 {
+	anonymous_identify(stream->http2->connection, stream->token);
 	begin_call(stream);
 	free(stream->path);
 	free(stream->token);

@@ -300,6 +300,7 @@ static bool take_head(struct http1 *http1)
 	if (parser->content_length > WIRE_BODY && parser->content_length != ULLONG_MAX)
 		return fails(http1, 413, dialect.too_large);
 	http1->has_head = true;
+	anonymous_identify(http1->connection, http1->token);
 	if (http1->waits && !is_old(http1) && in->length == size) {
 		buffer_text(&http1->connection->out,
 			    "HTTP/1.1 100 Continue\r\n\r\n");

@@ -62,9 +62,10 @@ def frame(kind, flags, stream, payload=b""):
     return struct.pack(">IBI", len(payload) << 8 | kind, flags, stream) + payload
 
 
-def grpc(method, data, streams=1):
+def grpc(method, data, streams=1, token=b""):
     """A connection on whose STREAMS the gateway has read DATA, unless it has hung up."""
-    headers = ((b":method", b"POST"), (b":path", method), (b"content-type", b"application/grpc"))
+    headers = ((b":method", b"POST"), (b":path", method), (b"content-type", b"application/grpc"),
+               (b"token", token))
     block = b"".join(b"\0%c%s%c%s" % (len(name), name, len(value), value)
                      for name, value in headers)
     client = connect(PREFACE + frame(SETTINGS, 0, 0))
@@ -113,7 +114,7 @@ def crowd(kinds, login):
 
 
 def connections_without_a_request_make_room():
-    crowd((b"", PREFACE, b"POST /v3/kv/put HTTP/1.1\r\nContent-Length: 2\r\n\r\n{"), False)
+    crowd((b"", PREFACE, b"POST /v3/kv/put HTTP/1.1\r\n"), False)
 
 
 def connections_without_credentials_make_room():
@@ -140,9 +141,21 @@ def calls_without_a_request_make_room():
         assert closed([grpc(b"/etcdserverpb.KV/Put", b"", 16000) for _ in range(34)])[0] == 0
 
 
+def a_token_counts_before_its_request_is_complete():
+    with regulars() as idle:
+        token = idle.token.encode()
+        early = [grpc(b"/etcdserverpb.KV/Put", b"\0", token=token),
+                 connect(b"POST /v3/kv/put HTTP/1.1\r\nAuthorization: %s\r\n" % token +
+                         b"Expect: 100-continue\r\nContent-Length: 2\r\n\r\n")]
+        assert b"Continue" in early[1].recv(100)
+        clients = [connect() for _ in range(300)] + [grpc(b"/etcdserverpb.KV/Put", b"")]
+        assert closed(clients) and not closed(early)
+
+
 TESTS = (connections_without_a_request_make_room, connections_without_credentials_make_room,
          a_low_limit_on_files_is_no_different, announced_lengths_take_no_memory,
-         calls_without_a_request_make_room)
+         calls_without_a_request_make_room, a_token_counts_before_its_request_is_complete)
+FEW_FILES = a_low_limit_on_files_is_no_different, a_token_counts_before_its_request_is_complete
 
 
 def start(*command, **options):
@@ -157,7 +170,7 @@ def run(test, work):
     start("build/fake/paxos-fake", "--level", "4", work, stdout=subprocess.PIPE).stdout.readline()
     with open(f"{work}/etcd.conf", "w") as file:
         file.write(f"Listen = {path}\n")
-    files = 256 if test is a_low_limit_on_files_is_no_different else most
+    files = 256 if test in FEW_FILES else most
     host = dict(os.environ, LD_PRELOAD=os.path.abspath("build/fake/preload.so"),
                 PAXOS_FAKE=f"{work}/1")
     gateway = start("build/paxos-etcd", file.name, stderr=subprocess.PIPE, env=host,

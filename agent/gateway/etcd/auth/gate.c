@@ -2,6 +2,7 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include "gate.h"
 #include "gateway/carrier.h"
@@ -287,6 +288,13 @@ static struct ticket *ticket_new(struct call *call, const struct method *method)
 	return ticket;
 }
 
+static bool gate_knows(const char *token)
+{
+	const struct bytes text = { (const uint8_t *)token, token ? strlen(token) : 0 };
+
+	return auth_sync_valid() && (!auth_enabled() || auth_token_check(text, time(NULL)));
+}
+
 static void gate_take(struct call *call, const void *request)
 {
 	const struct method *method = call_method_of(call);
@@ -404,6 +412,7 @@ static void gate_review(void)
 void auth_start(struct gateway *gateway)
 {
 	static const struct gate gate = {
+		.knows = gate_knows,
 		.take = gate_take,
 		.defers_close = gate_defers_close,
 		.memory = gate_memory,
