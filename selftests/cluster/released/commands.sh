@@ -191,13 +191,27 @@ etcd() {
 # answers PATTERN PATH JSON
 answers() { refused 0 "$1" etcd "$2" "$3"; }
 
+# verifies PATTERN: what paxos-etcd-migrate says when asked to compare the gateway with itself.
+# It uses the module only through a gateway, and the guest has no etcd.
+verifies() {
+	local out url=http://127.0.0.1:2379
+	[ -e "$top/build/paxos-etcd-migrate" ] || return 0
+	tried paxos-etcd-migrate
+	out=$(on 1 paxos-etcd-migrate verify --endpoints "$url" "$url" 2>&1) || out+=" (status $?)"
+	[[ $out =~ $1 ]] || wrong "it should print '$1': $out"
+}
+
 the_etcd_gateway_serves() {
 	local why lease
 	daemon paxos-etcd 'Listen = 127.0.0.1:2379'
 	why=$(refusal paxos-etcd)
 	until_true has_said "${why:-serving}"
-	[ -z "$why" ] || return 0
+	if [ -n "$why" ]; then
+		verifies '127.0.0.1:2379.*status 1'
+		return
+	fi
 	answers '200 OK' kv/put '{"key":"YQ==","value":"Yg=="}'
+	verifies 'reading leases.*belong to the same cluster'
 	why=$(refusal etcd-range)
 	answers "${why:-Yg==}" kv/range '{"key":"YQ=="}'
 	[ -z "$why" ] || return 0
