@@ -40,6 +40,20 @@ void gateway_close(void)
 	echo_clear();
 }
 
+int gateway_setup(void **state)
+{
+	(void)state;
+	gateway_open();
+	return 0;
+}
+
+int gateway_teardown(void **state)
+{
+	(void)state;
+	gateway_close();
+	return 0;
+}
+
 void gateway_run(void)
 {
 	unsigned int turns = 0;

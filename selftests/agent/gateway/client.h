@@ -36,6 +36,10 @@ extern struct gateway gateway;
 
 void gateway_open(void);
 void gateway_close(void);
+/* The same, as fixtures for cmocka. */
+int gateway_setup(void **state);
+int gateway_teardown(void **state);
+#define GATEWAY_TEST(name) cmocka_unit_test_setup_teardown(name, gateway_setup, gateway_teardown)
 /* Run the loop until nothing moves any more. */
 void gateway_run(void);
 /* Returns the client's end. */

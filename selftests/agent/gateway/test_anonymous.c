@@ -21,20 +21,6 @@
 
 static uint8_t zeros[1500000];
 
-static int begin(void **state)
-{
-	(void)state;
-	gateway_open();
-	return 0;
-}
-
-static int end(void **state)
-{
-	(void)state;
-	gateway_close();
-	return 0;
-}
-
 static void say(int fd, const void *bytes, size_t length)
 {
 	ssize_t n;
@@ -256,14 +242,13 @@ static void test_refusals_do_not_pile_up(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_stalled_grpc_requests, begin, end),
-		cmocka_unit_test_setup_teardown(test_stalled_json_requests, begin, end),
-		cmocka_unit_test_setup_teardown(test_json_of_known_clients_has_a_limit, begin, end),
-		cmocka_unit_test_setup_teardown(test_unread_responses, begin, end),
-		cmocka_unit_test_setup_teardown(test_streams_count_as_responses, begin, end),
-		cmocka_unit_test_setup_teardown(test_the_last_place_goes_to_whoever_asks,
-						begin, end),
-		cmocka_unit_test_setup_teardown(test_refusals_do_not_pile_up, begin, end),
+		GATEWAY_TEST(test_stalled_grpc_requests),
+		GATEWAY_TEST(test_stalled_json_requests),
+		GATEWAY_TEST(test_json_of_known_clients_has_a_limit),
+		GATEWAY_TEST(test_unread_responses),
+		GATEWAY_TEST(test_streams_count_as_responses),
+		GATEWAY_TEST(test_the_last_place_goes_to_whoever_asks),
+		GATEWAY_TEST(test_refusals_do_not_pile_up),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

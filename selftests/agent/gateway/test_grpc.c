@@ -25,20 +25,6 @@ static const struct api_watch_request watch = {
 	.create_request = (struct api_watch_create_request *)&create,
 };
 
-static int begin(void **state)
-{
-	(void)state;
-	gateway_open();
-	return 0;
-}
-
-static int end(void **state)
-{
-	(void)state;
-	gateway_close();
-	return 0;
-}
-
 static unsigned int run_call(struct client *client, const char *path,
 			     const void *request, const struct message *message)
 {
@@ -346,17 +332,17 @@ static void test_last_answer(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_calls, begin, end),
-		cmocka_unit_test_setup_teardown(test_pieces, begin, end),
-		cmocka_unit_test_setup_teardown(test_refusals, begin, end),
-		cmocka_unit_test_setup_teardown(test_path, begin, end),
-		cmocka_unit_test_setup_teardown(test_deadline, begin, end),
-		cmocka_unit_test_setup_teardown(test_many, begin, end),
-		cmocka_unit_test_setup_teardown(test_deaf, begin, end),
-		cmocka_unit_test_setup_teardown(test_greedy, begin, end),
-		cmocka_unit_test_setup_teardown(test_surplus, begin, end),
-		cmocka_unit_test_setup_teardown(test_leave, begin, end),
-		cmocka_unit_test_setup_teardown(test_last_answer, begin, end),
+		GATEWAY_TEST(test_calls),
+		GATEWAY_TEST(test_pieces),
+		GATEWAY_TEST(test_refusals),
+		GATEWAY_TEST(test_path),
+		GATEWAY_TEST(test_deadline),
+		GATEWAY_TEST(test_many),
+		GATEWAY_TEST(test_deaf),
+		GATEWAY_TEST(test_greedy),
+		GATEWAY_TEST(test_surplus),
+		GATEWAY_TEST(test_leave),
+		GATEWAY_TEST(test_last_answer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

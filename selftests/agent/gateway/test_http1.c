@@ -21,20 +21,6 @@
 	    "\"mod_revision\":\"2\",\"value\":\"dg==\"}],\"count\":\"1\"}"
 #define OK  "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n"
 
-static int begin(void **state)
-{
-	(void)state;
-	gateway_open();
-	return 0;
-}
-
-static int end(void **state)
-{
-	(void)state;
-	gateway_close();
-	return 0;
-}
-
 static char answer[1 << 20];
 
 static const char *hear(int fd)
@@ -353,17 +339,17 @@ static void test_refusals(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_calls, begin, end),
-		cmocka_unit_test_setup_teardown(test_late, begin, end),
-		cmocka_unit_test_setup_teardown(test_pieces, begin, end),
-		cmocka_unit_test_setup_teardown(test_chunks, begin, end),
-		cmocka_unit_test_setup_teardown(test_streams, begin, end),
-		cmocka_unit_test_setup_teardown(test_heads, begin, end),
-		cmocka_unit_test_setup_teardown(test_deaf, begin, end),
-		cmocka_unit_test_setup_teardown(test_ahead, begin, end),
-		cmocka_unit_test_setup_teardown(test_open_end, begin, end),
-		cmocka_unit_test_setup_teardown(test_lost, begin, end),
-		cmocka_unit_test_setup_teardown(test_refusals, begin, end),
+		GATEWAY_TEST(test_calls),
+		GATEWAY_TEST(test_late),
+		GATEWAY_TEST(test_pieces),
+		GATEWAY_TEST(test_chunks),
+		GATEWAY_TEST(test_streams),
+		GATEWAY_TEST(test_heads),
+		GATEWAY_TEST(test_deaf),
+		GATEWAY_TEST(test_ahead),
+		GATEWAY_TEST(test_open_end),
+		GATEWAY_TEST(test_lost),
+		GATEWAY_TEST(test_refusals),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
