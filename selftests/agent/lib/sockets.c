@@ -132,28 +132,6 @@ static bool is_hit(const struct nlmsghdr *header)
 	return true;
 }
 
-static void unheard(struct port *port)
-{
-}
-
-static void run_unheard(const struct nlmsghdr *header)
-{
-	struct port deaf;
-
-	port_open(&deaf, 1, SIZE_MAX, unheard);
-	fake_request(&deaf, header);
-	port_close(&deaf);
-}
-
-static void say_outcome(struct port *port, const struct nlmsghdr *header, u8 outcome)
-{
-	struct nlmsghdr *answer = answer_begin(header);
-
-	mnl_attr_put_u8(answer, header->nlmsg_type == fake.log_family ?
-			PAXOS_A_OUTCOME : PAXOS_KV_A_OUTCOME, outcome);
-	answer_send(port, answer);
-}
-
 static void overrun(struct port *port)
 {
 	port->overrun = true;

@@ -131,6 +131,19 @@ u64 number(const struct nlattr *attr);
 /* A copy for free(). */
 struct request *request_keep(const struct request *request);
 
+/* fault.c */
+/* Carry out a request, and drop its answer. */
+void run_unheard(const struct nlmsghdr *header);
+void say_outcome(struct port *port, const struct nlmsghdr *header, u8 outcome);
+/* Returns how many requests from the host of @member were hit so far; -1: a bad @order. */
+int faults_order(u8 member, const char *order);
+/* fake_request(), unless a fault hits it. */
+void faults_request(struct port *port, const struct nlmsghdr *header);
+/* Call it after fake_tick(). */
+void faults_tick(void);
+/* @port closes. Its requests still take effect. */
+void faults_forget(const struct port *port);
+
 /* port.c */
 void *must_alloc(size_t size);
 void port_open(struct port *port, u8 member, size_t size,

@@ -17,6 +17,7 @@
 #define USAGE "usage: paxos-fake [--members N] [--groups N] [--level N] DIRECTORY"
 
 #define MESSAGE_MAX	(4 << 20)
+#define ORDER		"fault "
 #define PEER_READ	(256 << 10)
 
 /*
@@ -78,6 +79,7 @@ static void peer_free(struct peer *peer)
 {
 	if (peer->waiting)
 		SLIST_REMOVE(&waiting, peer, peer, next);
+	faults_forget(&peer->port);
 	port_close(&peer->port);
 	close(peer->fd);
 	free(peer->joined);
@@ -117,10 +119,21 @@ static bool join(struct peer *peer, const void *bytes, size_t length)
 	memcpy((u8 *)peer->joined + peer->length, bytes, length);
 	peer->length += length;
 	if (peer->length >= peer->joined->nlmsg_len) {
-		fake_request(&peer->port, peer->joined);
+		faults_request(&peer->port, peer->joined);
 		free(peer->joined);
 		peer->joined = NULL;
 	}
+	return true;
+}
+
+/* False: these bytes are not an order for faults. No message is as long as they would say. */
+static bool take_order(struct peer *peer, char *bytes, size_t length)
+{
+	if (peer->joined || length < strlen(ORDER) || length > TEXT_MAX ||
+	    memcmp(bytes, ORDER, strlen(ORDER)))
+		return false;
+	bytes[length] = '\0';
+	dprintf(peer->fd, "%d", faults_order(peer->port.member, bytes + strlen(ORDER)));
 	return true;
 }
 
@@ -145,11 +158,11 @@ static void serve(struct peer *peer, u32 events)
 		peer_free(peer);
 		return;
 	}
-	if (length > 0 && join(peer, bytes, length))
+	if (length > 0 && (take_order(peer, (char *)bytes, length) || join(peer, bytes, length)))
 		return;
 	for (header = (void *)bytes; mnl_nlmsg_ok(header, length);
 	     header = mnl_nlmsg_next(header, &length))
-		fake_request(&peer->port, header);
+		faults_request(&peer->port, header);
 }
 
 static void listen_as(const char *directory, u8 member)
@@ -211,6 +224,7 @@ int main(int argc, char **argv)
 	for (;;) {
 		n = epoll_wait(poller, events, MNL_ARRAY_SIZE(events), FAKE_TICK_MS);
 		fake_tick(now_ms());
+		faults_tick();
 		for (i = 0; i < n; i++)
 			serve(events[i].data.ptr, events[i].events);
 		flush();
