@@ -32,9 +32,9 @@ CLASSPATH = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
 SMALL_JVM = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xms32m")
 
 
-def four_letters(port: int, word: str) -> str:
+def four_letters(port: int, word: str, patience: float = PATIENCE) -> str:
     """The answer to a command such as srvr."""
-    with socket.create_connection(("127.0.0.1", port), PATIENCE) as client:
+    with socket.create_connection(("127.0.0.1", port), patience) as client:
         client.sendall(word.encode())
         return b"".join(iter(lambda: client.recv(65536), b"")).decode()
 
@@ -189,9 +189,10 @@ class ZooKeeper(Server):
                         str(config)]
 
     def serves(self) -> bool:
+        # While it starts, it may leave the connection open for ever.
         try:
-            return "Mode: standalone" in four_letters(self.port, "srvr")
-        except ConnectionError:
+            return "Mode: standalone" in four_letters(self.port, "srvr", 1)
+        except (ConnectionError, TimeoutError):
             return False
 
     def start(self) -> None:
