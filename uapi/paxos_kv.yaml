@@ -68,6 +68,7 @@ definitions:
       - future
       - exists
       - no-key
+      - too-large
   -
     type: enum
     name: section
@@ -122,6 +123,11 @@ definitions:
       - otherwise
       - end
       - readable
+      - require
+      - checkpoint
+      - numbered
+      - notify
+      - room
   -
     type: enum
     name: show
@@ -345,6 +351,10 @@ attribute-sets:
         name: held
         type: binary
         doc: A bit for each nested transaction that was reached; set if its compares held.
+      -
+        name: failed
+        type: u32
+        doc: The position in its section of the compare after a require that failed.
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -474,6 +484,7 @@ operations:
             - pair
             - more
             - held
+            - failed
     -
       name: grant
       doc: Begin a lease.

@@ -146,6 +146,8 @@ static void decode_status(struct paxos_result *result, uint64_t status)
 		[PAXOS_KV_STATUS_FUTURE] = { -ERANGE, "that revision does not exist yet" },
 		[PAXOS_KV_STATUS_EXISTS] = { -EEXIST, "there is a lease with that id" },
 		[PAXOS_KV_STATUS_NO_KEY] = { -ENOKEY, "there is no such key" },
+		[PAXOS_KV_STATUS_TOO_LARGE] = {
+			-EMSGSIZE, "a value would have more than 1572864 bytes" },
 	};
 
 	if (status >= MNL_ARRAY_SIZE(statuses))
@@ -249,6 +251,8 @@ static bool decode_store(struct paxos_call *call, const char *from, const char *
 	result->renewed = number(attrs[PAXOS_KV_A_RENEWED]);
 	if (bytes(attrs[PAXOS_KV_A_HELD]).length == sizeof(result->held))
 		memcpy(result->held, attrs[PAXOS_KV_A_HELD] + 1, sizeof(result->held));
+	if (attrs[PAXOS_KV_A_FAILED])
+		result->failed = number(attrs[PAXOS_KV_A_FAILED]) + 1;
 	if (call->op == PAXOS_OP_INFO)
 		decode_info(attrs, result);
 	if (call->op >= PAXOS_OP_FENCE_GET)

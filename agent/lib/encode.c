@@ -5,7 +5,8 @@
 #define FIXED_SIZE	256	/* of a message, but for its keys, value and items */
 #define PROBE_SIZE	64
 #define ITEM_SIZE	72	/* the same of an item */
-#define ITEMS_MAX	512	/* in a section */
+#define ITEM_STORED	16	/* what an item adds to an entry */
+#define MESSAGE_SMALL	(128 << 10)	/* fits the send buffer of any socket */
 #define OPTIONS_SIZE	16	/* what encode_options() adds at most */
 
 /* Which attributes a command has. */
@@ -64,7 +65,9 @@ static bool is_compare(const struct paxos_item *item)
 
 static bool has_key(const struct paxos_item *item)
 {
-	return is_compare(item) || item->what < PAXOS_KV_OPERATION_NEST;
+	return is_compare(item) || item->what < PAXOS_KV_OPERATION_NEST ||
+	       item->what == PAXOS_KV_OPERATION_NUMBERED ||
+	       item->what == PAXOS_KV_OPERATION_NOTIFY;
 }
 
 static bool is_range(const struct paxos_item *item)
@@ -117,7 +120,8 @@ static size_t txn_bytes(const struct paxos_request *request)
 
 	for (i = 0; i < request->n_items; i++) {
 		item = &request->items[i];
-		bytes += request->space.length * (1 + is_range(item)) + item->key.length;
+		if (has_key(item))
+			bytes += request->space.length * (1 + is_range(item)) + item->key.length;
 		if (is_range(item) || has_value(item))
 			bytes += item->value.length;
 	}
@@ -136,13 +140,13 @@ static int check_items(const struct paxos_request *request, size_t room,
 	const struct paxos_item *item;
 	size_t i;
 
-	if (request->n_items > 3 * ITEMS_MAX)
-		return refuse(text, -E2BIG, "a section has at most 512 items");
+	if (request->n_items > 3 * PAXOS_KV_ITEMS_MAX)
+		return refuse(text, -E2BIG, "a section has at most 32767 items");
 	for (i = 0; i < request->n_items; i++) {
 		item = &request->items[i];
 		if (item->section > PAXOS_KV_SECTION_ELSE ||
 		    item->target > PAXOS_KV_TARGET_RANGE_VALUE ||
-		    item->what > PAXOS_KV_OPERATION_READABLE ||
+		    item->what > PAXOS_KV_OPERATION_ROOM ||
 		    (is_range(item) && end_length(item) > item->value.length) ||
 		    memcmp(item->reserved, none, sizeof(item->reserved)))
 			return refuse(text, -EINVAL, "the item makes no sense");
@@ -153,7 +157,7 @@ static int check_items(const struct paxos_request *request, size_t room,
 			return refuse(text, -EMSGSIZE, TXN_TOO_LARGE);
 	}
 	/* The kernel knows exactly; this keeps the message within a socket's buffer. */
-	return txn_bytes(request) > PAXOS_KV_TXN_MAX ?
+	return txn_bytes(request) + request->n_items * ITEM_STORED > PAXOS_KV_TXN_MAX ?
 		       refuse(text, -EMSGSIZE, TXN_TOO_LARGE) : 0;
 }
 
@@ -347,7 +351,8 @@ static unsigned int put_own(struct paxos_call *call,
 			put_item(header, request->space, &request->items[i]);
 			call->traits |= finds(&request->items[i]) ? LARGE : 0;
 		}
-		if (header->nlmsg_len > PAXOS_KV_SMALL_MAX && encode_uploads(request))
+		if (header->nlmsg_len > MESSAGE_SMALL ||
+		    (header->nlmsg_len > PAXOS_KV_SMALL_MAX && encode_uploads(request)))
 			call->traits |= UPLOADS;
 		return call->traits & LARGE ? SIZES : 0;
 	case PAXOS_OP_GET:

@@ -186,13 +186,16 @@ static void take_piece(void *context, const struct paxos_result *piece)
 	struct paxos_client *client = context;
 	struct fetch *fetch = &client->fetch;
 	struct paxos_pair *pair = current(fetch);
-	const size_t length = piece->error ? 0 : piece->pairs->value.length;
+	size_t length = piece->error ? 0 : piece->pairs->value.length;
 
+	/* A get may have asked for only the front of the value. */
+	if (length > pair->value.length - fetch->offset)
+		length = pair->value.length - fetch->offset;
 	fetch->step = NULL;
 	if (piece->error == -ESTALE && fetch->at % 2) {
 		fetch->pairs[fetch->at / 2].before = NULL;
 		fetch->offset = 0;
-	} else if (!length || length > pair->value.length - fetch->offset) {
+	} else if (!length) {
 		fetch_fail(TAILQ_FIRST(&fetch->calls), &fetch->result, fetch->at / 2,
 			   piece->error ?: -EPROTO, piece->text);
 	} else {

@@ -14,7 +14,7 @@
 #define COST_LARGE	(66 << 10)
 #define BUFFER		(32 << 20)	/* a limit, not an allocation */
 #define BUFFER_HISTORY	(256 << 10)	/* a few answers, so that a dispatch stays short */
-#define BUFFER_SEND	PAXOS_KV_TXN_MAX	/* the kernel doubles it */
+#define BUFFER_SEND	(3 << 20)	/* the kernel doubles it; items take up to 5 MiB */
 #define UPLOADS_MAX	8		/* in flight; the kernel takes them in turn */
 /* Netlink copies messages up to this size without mapping memory for them. */
 #define BATCH_BYTES	3500

@@ -77,7 +77,7 @@ static inline struct paxos_bytes paxos_string(const char *string)
  * @PAXOS_OP_LOG: the values in the log, from slot @revision on (0: the oldest one that
  *	the kernel holds). Linearizable. Partial results have one pair without a key,
  *	whose @mod is the slot; @revision is the last slot of the log
- * @PAXOS_OP_TXN: @items; @revision, @succeeded, @held, @count of deleted keys, @pairs,
+ * @PAXOS_OP_TXN: @items; @revision, @succeeded, @held, @failed, @count of deleted keys, @pairs,
  *	@more
  * @PAXOS_OP_GET: one page of keys: @key, @end, @after, @revision, @limit; @revision,
  *	@pairs, @more, @count. Linearizable unless PAXOS_F_LOCAL, and even then never older
@@ -268,6 +268,8 @@ struct paxos_pair {
  *	@adjustable know @waits, @period and @took
  * @held: bit i % 8 of byte i / 8: the compares held of the i-th nested transaction that
  *	was reached
+ * @failed: 1 + the position in its section of the compare after a REQUIRE that failed;
+ *	0: none did
  * See enum paxos_op for the others.
  */
 struct paxos_result {
@@ -290,6 +292,7 @@ struct paxos_result {
 		bool armed, waits, adjustable;
 	} fence;
 	uint8_t held[PAXOS_KV_NESTS_MAX / 8];
+	uint32_t failed;
 };
 
 /*

@@ -45,13 +45,20 @@ static void print_operation(const struct kv_item *item)
 	static const char *const later[KV_OPERATIONS] = {
 		[KV_PUT_VALUE] = "put-value", [KV_PUT_LEASE] = "put-lease",
 		[KV_TOUCH] = "touch", [KV_NEST] = "nest", [KV_OTHERWISE] = "otherwise",
-		[KV_END] = "end", [KV_READABLE] = "readable",
+		[KV_END] = "end", [KV_READABLE] = "readable", [KV_REQUIRE] = "require",
+		[KV_CHECKPOINT] = "checkpoint", [KV_NUMBERED] = "numbered",
+		[KV_NOTIFY] = "notify", [KV_ROOM] = "room",
+	};
+	/* What the number of an operation with a key means. */
+	static const char *const numbers[KV_OPERATIONS] = {
+		[KV_PUT] = "lease", [KV_PUT_LEASE] = "lease", [KV_GET] = "first",
+		[KV_PUT_VALUE] = "keep", [KV_TOUCH] = "version", [KV_NUMBERED] = "offset",
 	};
 
 	print("%s", later[item->what] ?: kv_operations[item->what - 1]);
-	if (item->what == KV_READABLE)
+	if (item->what == KV_READABLE || item->what == KV_REQUIRE || item->what == KV_ROOM)
 		print(" %llu", item->number);
-	if (item->what >= KV_NEST)
+	if (item->what >= KV_NEST && !item->key_len)
 		return;
 	print(" ");
 	print_word(item->key, item->key_len);
@@ -60,8 +67,8 @@ static void print_operation(const struct kv_item *item)
 		print(" ");
 		print_word(item->value, item->value_len);
 	}
-	if ((item->what == KV_PUT || item->what == KV_PUT_LEASE) && item->number)
-		print(" lease %llu", item->number);
+	if (numbers[item->what] && item->number)
+		print(" %s %llu", numbers[item->what], item->number);
 }
 
 static void print_txn(const struct kv_entry *entry)

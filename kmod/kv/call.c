@@ -77,6 +77,8 @@ static void call_answer(struct kv_call *call, u8 outcome, u64 slot,
 	if (!err && result && result->nests)
 		err = nla_put(skb, PAXOS_KV_A_HELD, sizeof(result->held),
 			      result->held);
+	if (!err && result && result->failed)
+		err = nla_put_u32(skb, PAXOS_KV_A_FAILED, result->failed - 1);
 	if (!err && answer->more)
 		err = nla_put_u8(skb, PAXOS_KV_A_MORE, 1);
 	if (WARN_ON_ONCE(err))

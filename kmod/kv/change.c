@@ -74,9 +74,13 @@ static int item_refuse(struct genl_info *info, const struct nlattr *attr,
 	else if (writer->err == -EMSGSIZE)
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
 				    "a transaction has at most 32768 bytes below feature level 4");
+	else if (writer->err == -E2BIG &&
+		 (writer->large || writer->nests > KV_NESTS_MAX))
+		NL_SET_ERR_MSG_ATTR(info->extack, attr,
+				    "a section has at most 32767 items and 256 nested transactions");
 	else if (writer->err == -E2BIG)
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a section has at most 512 items");
+				    "a section has at most 512 items below feature level 4");
 	else if (writer->err)
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
 				    "the item makes no sense, or is out of order");
@@ -159,11 +163,12 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	int rest, err = 0;
 	size_t size;
 
-	BUILD_BUG_ON((int)PAXOS_KV_STATUS_NO_KEY != KV_NO_KEY);
+	BUILD_BUG_ON((int)PAXOS_KV_STATUS_TOO_LARGE != KV_TOO_LARGE);
 	BUILD_BUG_ON((int)PAXOS_KV_SECTION_ELSE != KV_ELSE);
 	BUILD_BUG_ON((int)PAXOS_KV_TARGET_RANGE_VALUE != KV_ON_RANGE_VALUE);
 	BUILD_BUG_ON((int)PAXOS_KV_RELATION_GREATER != KV_GREATER);
-	BUILD_BUG_ON((int)PAXOS_KV_OPERATION_READABLE != KV_READABLE);
+	BUILD_BUG_ON((int)PAXOS_KV_OPERATION_ROOM != KV_ROOM);
+	BUILD_BUG_ON(PAXOS_KV_ITEMS_MAX != KV_ITEMS_MAX);
 	BUILD_BUG_ON(PAXOS_KV_NESTS_MAX != KV_NESTS_MAX);
 	BUILD_BUG_ON(PAXOS_KV_LEASE_CHOSEN != KV_LEASE_CHOSEN);
 	BUILD_BUG_ON(PAXOS_KV_HISTORY_ALL != KV_HISTORY_ALL);
@@ -179,7 +184,8 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	/* an item takes more of the message than of the entry */
 	size = info->nlhdr->nlmsg_len + sizeof(struct kv_header) +
 	       sizeof(struct kv_counts);
-	writer.large = size > KV_ENTRY_MAX && kv_level(info->user_ptr[0]) >= 4;
+	writer.large = size > KV_ITEMS_FEW * sizeof(struct kv_wire_item) &&
+		       kv_level(info->user_ptr[0]) >= 4;
 	size = min_t(size_t, size, writer.large ? KV_TXN_MAX : KV_ENTRY_MAX);
 	writer.bytes = kvmalloc(size, GFP_KERNEL);
 	if (!writer.bytes)

@@ -35,8 +35,9 @@
 #define PAXOS_KEYS_DLM		"dlm/"
 #define PAXOS_KEYS_FENCE	"dlm/fence/"
 #define PAXOS_KEYS_MAINTENANCE	"dlm/maintenance"
-/* Not reserved: where paxos-etcd keeps its clients' keys by default. */
+/* Not reserved: where the gateways keep their clients' keys by default. */
 #define PAXOS_KEYS_ETCD		"etcd/"
+#define PAXOS_KEYS_ZOOKEEPER	"zookeeper/"
 
 #define PAXOS_KEYS_ALONE	'x'
 #define PAXOS_KEYS_SHARED	's'

@@ -247,6 +247,7 @@
 #define PAXOS_KV_SMALL_MAX	32768
 #define PAXOS_KV_VALUE_MAX	1572864	/* 1.5 MiB */
 #define PAXOS_KV_TXN_MAX	1638400	/* 64 KiB more */
+#define PAXOS_KV_ITEMS_MAX	32767	/* in a section; 512 below feature level 4 */
 #define PAXOS_KV_NESTS_MAX	256	/* bits of PAXOS_KV_A_HELD */
 /*
  * This flag is in the ids of leases that were chosen with GRANT, and only there:
@@ -268,6 +269,7 @@ enum paxos_kv_status {
 	PAXOS_KV_STATUS_FUTURE,		/* that revision does not exist yet */
 	PAXOS_KV_STATUS_EXISTS,		/* there is a lease with that id */
 	PAXOS_KV_STATUS_NO_KEY,		/* for PUT_VALUE, PUT_LEASE or TOUCH */
+	PAXOS_KV_STATUS_TOO_LARGE,	/* PUT_VALUE would pass PAXOS_KV_VALUE_MAX */
 };
 
 enum paxos_kv_section {
@@ -325,6 +327,11 @@ enum paxos_kv_operation {
 	PAXOS_KV_OPERATION_OTHERWISE,
 	PAXOS_KV_OPERATION_END,
 	PAXOS_KV_OPERATION_READABLE,
+	PAXOS_KV_OPERATION_REQUIRE,
+	PAXOS_KV_OPERATION_CHECKPOINT,
+	PAXOS_KV_OPERATION_NUMBERED,
+	PAXOS_KV_OPERATION_NOTIFY,
+	PAXOS_KV_OPERATION_ROOM,
 };
 
 enum paxos_kv_show {
@@ -385,6 +392,7 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_OLDEST,
 	PAXOS_KV_A_UNLESS,
 	PAXOS_KV_A_HELD,
+	PAXOS_KV_A_FAILED,
 	__PAXOS_KV_A_MAX
 };
 

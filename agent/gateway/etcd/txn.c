@@ -135,12 +135,16 @@ static void take_entry(struct store_call *ask, const struct paxos_result *answer
 
 static void propose(struct txn *txn)
 {
+	static const struct paxos_result too_many = { .error = -E2BIG, .text = "" };
 	struct paxos_request entry;
+	const int error = txn_write(txn, &entry);
 
-	if (txn_write(txn, &entry))
+	if (!error)
 		store_ask(call_gateway(txn->call)->store, &txn->ask, &entry, take_entry);
+	else if (error == -E2BIG)
+		take_entry(&txn->ask, &too_many);
 	else
-		txn_fail(txn, -EMSGSIZE);
+		txn_fail(txn, error);
 }
 
 /* All that has to be read first was. */

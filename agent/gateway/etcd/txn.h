@@ -132,8 +132,11 @@ bool txn_gather(struct txn *txn);
 /* What is to be done, as far as is known: steps and response. As above. */
 bool txn_plan(struct txn *txn);
 
-/* txn_write.c: the entry, valid until the next call of this. False: no memory. */
-bool txn_write(const struct txn *txn, struct paxos_request *request);
+/*
+ * txn_write.c: the entry, valid until the next call of this. -EMSGSIZE: no memory;
+ * -E2BIG: a section has more than TXN_STEPS items.
+ */
+int txn_write(const struct txn *txn, struct paxos_request *request);
 
 /* txn_answer.c: ask for what the answers need: how much that is, or -1: no memory. */
 int txn_look(struct txn *txn);

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <string.h>
 #include "gateway/space.h"
 #include "txn.h"
 
 /* A transaction as the entry that the store gets. */
 
-/* One more than the store's three sections hold, so that too many are refused. */
+/* One more than three sections may have, so that too many are refused. */
 #define ITEMS (3 * TXN_STEPS + 1)
 
 /* @arena: of the call. @starved: it had no room for some item */
@@ -241,7 +242,18 @@ static void write_guarded(struct entry *entry, const struct txn *txn)
 	}
 }
 
-bool txn_write(const struct txn *txn, struct paxos_request *request)
+/* Whatever the store would take, the limit is the same at every feature level. */
+static bool too_many(const struct entry *entry)
+{
+	size_t i;
+
+	for (i = TXN_STEPS; i < entry->n; i++)
+		if (entry->items[i].section == entry->items[i - TXN_STEPS].section)
+			return true;
+	return false;
+}
+
+int txn_write(const struct txn *txn, struct paxos_request *request)
 {
 	static struct entry entry;
 
@@ -256,5 +268,5 @@ bool txn_write(const struct txn *txn, struct paxos_request *request)
 		write_ops(&entry, PAXOS_KV_SECTION_ELSE, &txn->request->failure);
 	}
 	*request = space_txn(call_gateway(txn->call), entry.items, entry.n);
-	return !entry.starved;
+	return entry.starved ? -EMSGSIZE : too_many(&entry) ? -E2BIG : 0;
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/errno.h>
+#include <linux/math64.h>
+#include <linux/minmax.h>
 #include "internal.h"
 
 /*
  * An entry is applied completely or not at all. Operations take effect one by
  * one, so that a later one sees what an earlier one did. If one fails,
- * apply_undo() removes the versions of this slot again.
+ * apply_undo() removes the versions of this slot again. After a KV_REQUIRE that
+ * fails, it removes only those since the last KV_CHECKPOINT.
  */
 
 /**
@@ -16,8 +19,13 @@
  * @first: the first version that it has made
  * @ended: the lease that it ends
  * @after: with KV_NO_SPACE: how many bytes the store would have had
+ * @numbered: the key of an item, in place of which &kv_store.numbered counts
+ * @notify: of the KV_NOTIFY before the current item; empty: there is none
+ * @safe_deleted: &kv_result.deleted at the last KV_CHECKPOINT
+ * @safe_sub: @sub at the last KV_CHECKPOINT
  * @sub: how many versions it has made
  * @steps: since the last rest
+ * @numbered_len: of @numbered
  * @reserves: that it may use
  * @unreadable: status of the first KV_READABLE that failed. As in etcd, it counts
  *              only if all other operations succeed
@@ -29,17 +37,25 @@ struct change {
 	struct kv_version *first;
 	struct kv_lease *ended;
 	u64 after;
+	const u8 *numbered;
+	struct kv_name notify;
+	u64 safe_deleted;
+	u32 safe_sub;
 	u32 sub;
 	u32 steps;
+	u16 numbered_len;
 	u8 reserves;
 	u8 unreadable;
 };
 
-static void apply_undo(struct change *change)
+/* Leave only the first @sub versions. */
+static void apply_undo(struct change *change, u32 sub)
 {
 	struct kv_store *store = change->store;
 
-	for (; change->sub; change->sub--) {
+	if (!sub)
+		change->first = NULL;
+	for (; change->sub > sub; change->sub--) {
 		kv_version_undo(store,
 				kv_placed(kv_tree_end(store->history.root, 1)));
 		kv_step(store, &change->steps, 1);
@@ -75,18 +91,18 @@ static bool apply_fits(struct change *change, u64 cost, const struct kv_key *key
 }
 
 static int apply_version(struct change *change, struct kv_key *key,
-			 struct kv_pair *pair)
+			 struct kv_pair *pair, const struct kv_extra *extra)
 {
 	struct kv_version *version;
 
 	pair->mod = change->slot;
 	pair->sub = change->sub;
-	version = kv_version_add(change->store, key, pair);
+	version = kv_version_make(change->store, key, pair, extra);
 	if (!version)
 		return -ENOMEM;
 	if (!change->sub++)
 		change->first = version;
-	kv_step(change->store, &change->steps, 1 + pair->value_len / 1024);
+	kv_step(change->store, &change->steps, 1 + version->value_len / 1024);
 	return 0;
 }
 
@@ -95,6 +111,7 @@ static int apply_put(struct change *change, const struct kv_item *item)
 	struct kv_store *store = change->store;
 	struct kv_key *key = kv_key_find(store, item->key, item->key_len);
 	const struct kv_version *old = kv_key_current(key);
+	struct kv_extra extra = { .notify = change->notify };
 	struct kv_pair new = {
 		.key = item->key,
 		.key_len = item->key_len,
@@ -105,21 +122,28 @@ static int apply_put(struct change *change, const struct kv_item *item)
 		.lease = item->number,
 	};
 
+	change->notify.len = 0;
 	if (item->what != KV_PUT) {
 		if (!old)
 			return apply_refuse(change, KV_NO_KEY);
-		if (item->what != KV_PUT_LEASE)
+		if (item->what != KV_PUT_LEASE) {
 			new.lease = old->lease;
-		if (item->what != KV_PUT_VALUE) {
-			new.value = old->value;
-			new.value_len = old->value_len;
+			extra.notify = kv_version_notify(old);
 		}
+		extra.kept = old->value_len;
+		if (item->what == KV_PUT_VALUE)
+			extra.kept = min_t(u64, extra.kept, item->number);
+		if (item->what == KV_TOUCH)
+			new.version = max(new.version, item->number);
+		if (extra.kept + new.value_len > KV_VALUE_MAX)
+			return apply_refuse(change, KV_TOO_LARGE);
 	}
-	if (!apply_fits(change, KV_COST + new.value_len, key, item->key_len))
+	if (!apply_fits(change, kv_cost(extra.kept + new.value_len, extra.notify.len),
+			key, item->key_len))
 		return apply_refuse(change, KV_NO_SPACE);
 	if (new.lease && !kv_lease_find(store, new.lease))
 		return apply_refuse(change, KV_NO_LEASE);
-	return apply_version(change, key, &new);
+	return apply_version(change, key, &new, &extra);
 }
 
 /*
@@ -128,16 +152,33 @@ static int apply_put(struct change *change, const struct kv_item *item)
  */
 static int apply_delete(struct change *change, struct kv_key *key)
 {
+	const struct kv_extra none = { .kept = 0 };
 	struct kv_pair mark = { .version = 0 };
 
 	if (!kv_key_current(key))
 		return 0;
 	change->result->deleted++;
-	return apply_version(change, key, &mark);
+	return apply_version(change, key, &mark, &none);
 }
 
-/* False: the caller wants no more. */
-static bool apply_get(struct change *change, const struct kv_key *key)
+/* This may exceed the limit, too: kv_cost() has charged for it in advance. */
+static int apply_notify(struct change *change, struct kv_name name)
+{
+	struct kv_key *key = kv_key_find(change->store, name.bytes, name.len);
+	const struct kv_version *old = kv_key_current(key);
+	const struct kv_extra none = { .kept = 0 };
+	struct kv_pair new = {
+		.key = name.bytes,
+		.key_len = name.len,
+		.create = old ? old->create : change->slot,
+		.version = old ? old->version + 1 : 1,
+	};
+
+	return apply_version(change, key, &new, &none);
+}
+
+/* @most: bytes of the value; 0: all. False: the caller wants no more. */
+static bool apply_get(struct change *change, const struct kv_key *key, u64 most)
 {
 	const struct kv_version *version = kv_key_current(key);
 	struct kv_result *result = change->result;
@@ -146,6 +187,8 @@ static bool apply_get(struct change *change, const struct kv_key *key)
 	if (!version || !result->found)
 		return false;
 	kv_version_pair(version, &pair);
+	if (most && most < pair.value_len)
+		pair.value_len = most;
 	if (!result->found(result->context, &pair))
 		return false;
 	kv_step(change->store, &change->steps, 1 + pair.value_len / 1024);
@@ -179,7 +222,7 @@ static int apply_keys(struct change *change, const struct kv_item *item)
 			continue;
 		if (!gets)
 			err = apply_delete(change, key);
-		else if (!apply_get(change, key) || ++count == item->number)
+		else if (!apply_get(change, key, 0) || ++count == item->number)
 			break;
 	}
 	kv_step(change->store, &change->steps, 1);
@@ -192,7 +235,67 @@ static u8 readable(const struct kv_store *store, u64 revision)
 	       revision < store->compacted ? KV_COMPACTED : KV_OK;
 }
 
-static int apply_operation(struct change *change, const struct kv_item *item)
+/* Read the next item, with the digits that KV_NUMBERED has put into its key. */
+static void apply_next(const struct change *change, struct kv_items *items,
+		       struct kv_item *item)
+{
+	kv_items_next(items, item);
+	if (item->key == change->numbered)
+		item->key = change->store->numbered;
+}
+
+/*
+ * @items follow @item. Decoding has made sure that one of them takes the digits, and
+ * that nothing before it changes the counter.
+ */
+static void apply_numbered(struct change *change, const struct kv_item *item,
+			   struct kv_items items)
+{
+	struct kv_store *store = change->store;
+	const struct kv_version *counter =
+		kv_key_current(kv_key_find(store, item->key, item->key_len));
+	u64 number = counter ? counter->version : 0;
+	struct kv_item next;
+	u32 digit, i;
+
+	/* several may have the same item: look for it only once */
+	if (!change->numbered || change->numbered < item->key) {
+		do
+			kv_items_next(&items, &next);
+		while (!next.target && next.what >= KV_READABLE);
+		memcpy(store->numbered, next.key, next.key_len);
+		change->numbered = next.key;
+		change->numbered_len = next.key_len;
+	}
+	for (i = 1; i <= KV_DIGITS; i++) {
+		number = div_u64_rem(number, 10, &digit);
+		store->numbered[change->numbered_len - item->number - i] = '0' + digit;
+	}
+}
+
+/* @items begin with the compares of a KV_REQUIRE. */
+static void apply_require(struct change *change, struct kv_items items)
+{
+	struct kv_result *result = change->result;
+	u32 place = result->operation;
+	struct kv_item compare;
+
+	while (items.compares) {
+		apply_next(change, &items, &compare);
+		place++;
+		if (kv_compare_holds(change->store, &compare, &change->steps))
+			continue;
+		apply_undo(change, change->safe_sub);
+		result->deleted = change->safe_deleted;
+		result->succeeded = false;
+		result->failed = place + 1;
+		return;
+	}
+}
+
+/* @rest: the items after @item */
+static int apply_operation(struct change *change, const struct kv_item *item,
+			   const struct kv_items *rest)
 {
 	struct kv_store *store = change->store;
 
@@ -209,7 +312,25 @@ static int apply_operation(struct change *change, const struct kv_item *item)
 		return apply_delete(change,
 				    kv_key_find(store, item->key, item->key_len));
 	case KV_GET:
-		apply_get(change, kv_key_find(store, item->key, item->key_len));
+		apply_get(change, kv_key_find(store, item->key, item->key_len),
+			  item->number);
+		return 0;
+	case KV_REQUIRE:
+		apply_require(change, *rest);
+		return 0;
+	case KV_CHECKPOINT:
+		change->safe_sub = change->sub;
+		change->safe_deleted = change->result->deleted;
+		return 0;
+	case KV_NUMBERED:
+		apply_numbered(change, item, *rest);
+		return 0;
+	case KV_NOTIFY:
+		change->notify = (struct kv_name){ item->key, item->key_len };
+		return 0;
+	case KV_ROOM:
+		if (!apply_fits(change, item->number, NULL, 0))
+			return apply_refuse(change, KV_NO_SPACE);
 		return 0;
 	default:
 		return apply_keys(change, item);
@@ -229,13 +350,20 @@ static int apply_section(struct change *change, struct kv_items items, u32 count
 	if (nests)
 		kv_nests_compare(change->store, items, count, result, &change->steps);
 	for (i = 0; i < count; i++) {
-		kv_items_next(&items, &item);
-		if (nests && !kv_path_takes(&path, &item, result))
+		/* also items that find no key, or are skipped, take time */
+		if (i)
+			kv_step(change->store, &change->steps, 1);
+		apply_next(change, &items, &item);
+		if (item.target || (nests && !kv_path_takes(&path, &item, result)))
 			continue;
 		result->operation = i;
-		err = apply_operation(change, &item);
+		err = apply_operation(change, &item, &items);
 		if (err || result->status)
 			return err;
+		if (result->failed) {
+			kv_path_ends(&path, result);
+			return 0;
+		}
 	}
 	return apply_refuse(change, change->unreadable);
 }
@@ -261,7 +389,7 @@ static int apply_transaction(struct change *change,
 		kv_items_next(&items, &item);
 	return apply_section(change, items,
 			     count[result->succeeded ? KV_THEN : KV_ELSE],
-			     entry->version >= 4);
+			     entry->nests);
 }
 
 /* The last fragment has come. Unless there is an error, the others go with it. */
@@ -357,7 +485,12 @@ static int lease_revoke(struct change *change, u64 id, u64 only)
 	if (only && lease->renewed != only)
 		return apply_refuse(change, KV_RENEWED);
 	list_for_each_entry(version, &lease->versions, list) {
+		/* a notification has just taken the key away from the lease */
+		if (version != version->key->newest)
+			continue;
 		err = apply_delete(change, version->key);
+		if (!err && version->notifies)
+			err = apply_notify(change, kv_version_notify(version));
 		if (err)
 			return err;
 	}
@@ -427,12 +560,12 @@ static int apply_entry(struct change *change, const void *bytes, u32 len)
 	result->seq = entry.seq;
 	err = err ? apply_refuse(change, KV_MALFORMED) : change_by(change, &entry);
 	if (err || result->status) {
-		apply_undo(change);
+		apply_undo(change, 0);
 		result->succeeded = false;
 		result->deleted = 0;
 		result->nests = 0;
 		if (result->status == KV_NO_SPACE)
-			result->need = change->after - store->used;
+			result->need = change->after - store->used ?: 1;
 		return err;
 	}
 	if (change->first)

@@ -18,6 +18,9 @@
  *
  * KV_COMPACT_BELOW of this revision removes what it replaced, but not what it made
  * itself. So those versions come after the others.
+ *
+ * Nothing of the revision is undone after this, so here the store also notes what
+ * its snapshots need to hold it.
  */
 void kv_settle(struct kv_store *store, struct kv_version *first, u32 *steps)
 {
@@ -30,6 +33,10 @@ void kv_settle(struct kv_store *store, struct kv_version *first, u32 *steps)
 		if (!own && (!version->version ||
 			     (old && old->revision == first->revision)))
 			own = version;
+		if (version->notifies)
+			store->notifies = true;
+		if (version->notifies || version->value_len > KV_ENTRY_MAX)
+			store->large = true;
 		kv_step(store, steps, 1);
 	}
 	for (version = own; version; version = kv_history_next(version)) {
@@ -84,7 +91,7 @@ static bool graves_due(const struct kv_store *store, const struct kv_mark *mark)
 /* What @version stops counting for when it is swept, after all older ones. */
 static u64 version_cost(const struct kv_version *version)
 {
-	return KV_COST + version->value_len +
+	return kv_version_cost(version) +
 	       (version == version->key->newest ? kv_key_cost(version->key) : 0);
 }
 
@@ -100,7 +107,7 @@ bool kv_sweep_one(struct kv_store *store)
 	version->swept = true;
 	list_move_tail(&version->list, &store->swept);
 	store->graves++;
-	store->buried += KV_COST + version->value_len;
+	store->buried += kv_version_cost(version);
 	return true;
 }
 
@@ -143,7 +150,7 @@ void kv_sweep(struct kv_store *store)
 	for (steps = 0; steps < store->slice && graves_due(store, &mark); steps++) {
 		version = list_version(store->swept.next);
 		steps += version->value_len / 4096;
-		store->buried -= KV_COST + version->value_len;
+		store->buried -= kv_version_cost(version);
 		kv_version_free(store, version);
 		store->graves--;
 	}

@@ -52,13 +52,18 @@ static const u8 *item_read(const u8 *at, bool compare, struct kv_item *item)
 	return item->value + item->value_len;
 }
 
+static bool announces_compares(const struct kv_item *operation)
+{
+	return operation->what == KV_NEST || operation->what == KV_REQUIRE;
+}
+
 /* Read the next item of a transaction that was decoded. */
 void kv_items_next(struct kv_items *items, struct kv_item *item)
 {
 	items->at = item_read(items->at, items->compares, item);
 	if (items->compares)
 		items->compares--;
-	else if (item->what == KV_NEST)
+	else if (announces_compares(item))
 		items->compares = item->number;
 }
 
@@ -95,11 +100,17 @@ static bool operation_fine(const struct kv_item *item)
 {
 	switch (item->what) {
 	case KV_PUT:
+	case KV_PUT_VALUE:
 		return item->key_len;
 	case KV_DELETE:
-	case KV_GET:
-	case KV_TOUCH:
+	case KV_NOTIFY:
 		return item->key_len && !item->value_len && !item->number;
+	case KV_TOUCH:
+		return item->key_len && !item->value_len &&
+		       item->number <= KV_NUMBER_MAX;
+	case KV_NUMBERED:
+		return item->key_len && !item->value_len &&
+		       item->number <= KV_KEY_MAX - KV_DIGITS;
 	case KV_DELETE_PREFIX:
 		return !item->value_len && !item->number;
 	case KV_GET_PREFIX:
@@ -108,13 +119,19 @@ static bool operation_fine(const struct kv_item *item)
 		return range_fine(item) && !item->number;
 	case KV_GET_RANGE:
 		return range_fine(item);
-	case KV_PUT_VALUE:
-		return item->key_len && !item->number;
+	case KV_GET:
 	case KV_PUT_LEASE:
 		return item->key_len && !item->value_len;
 	case KV_NEST:
 		return !item->key_len && !item->value_len &&
-		       item->number < KV_ITEMS_MAX;
+		       item->number < KV_ITEMS_FEW;
+	case KV_REQUIRE:
+		return !item->key_len && !item->value_len && item->number &&
+		       item->number < KV_ITEMS_FEW;
+	case KV_ROOM:
+		return !item->key_len && !item->value_len &&
+		       item->number <= KV_NUMBER_MAX;
+	case KV_CHECKPOINT:
 	case KV_OTHERWISE:
 	case KV_END:
 		return !item->key_len && !item->value_len && !item->number;
@@ -130,6 +147,8 @@ static u8 item_version(const struct kv_item *item, bool compare)
 	if (compare)
 		return item->target <= KV_ON_VALUE ? 1 :
 		       item->target <= KV_ON_RANGE_LEASE ? 2 : 4;
+	if (item->what == KV_GET && item->number)
+		return 4;
 	return item->what <= KV_GET_PREFIX ? 1 : item->what <= KV_GET_RANGE ? 2 : 4;
 }
 
@@ -147,9 +166,60 @@ static bool type_takes_room(enum kv_type type)
 	return type == KV_TXN || type == KV_GRANT;
 }
 
-/* @depth: how many nested transactions have not ended yet */
-static bool item_fine(struct kv_items *items, const u8 *end, u32 *depth,
-		      u8 *version)
+/**
+ * struct pending - what the items of a section so far demand of the next ones
+ * @depth: how many nested transactions have not ended yet
+ * @nests: how many have begun
+ * @numbered: after KV_NUMBERED: the least length of the key that gets the digits
+ * @notify: the last item is KV_NOTIFY
+ */
+struct pending {
+	u32 depth;
+	u32 nests;
+	u32 numbered;
+	bool notify;
+};
+
+static bool has_one_key(const struct kv_item *item)
+{
+	if (item->target)
+		return item->target <= KV_ON_VALUE;
+	return item->what == KV_PUT || item->what == KV_DELETE ||
+	       item->what == KV_GET ||
+	       (item->what >= KV_PUT_VALUE && item->what <= KV_TOUCH);
+}
+
+/* May @item, which is fine in itself, come next? */
+static bool order_fine(struct pending *pending, const struct kv_item *item)
+{
+	u8 operation = item->target ? 0 : item->what;
+
+	if (pending->notify && (operation != KV_PUT || !item->number))
+		return false;
+	pending->notify = operation == KV_NOTIFY;
+	if (operation == KV_NUMBERED)
+		pending->numbered = max_t(u32, pending->numbered,
+					  item->number + KV_DIGITS);
+	if (operation >= KV_READABLE)
+		return true;
+	if (pending->numbered &&
+	    (!has_one_key(item) || item->key_len < pending->numbered))
+		return false;
+	pending->numbered = 0;
+	if (operation < KV_NEST)
+		return true;
+	if (operation == KV_NEST) {
+		pending->depth++;
+		return ++pending->nests <= KV_NESTS_MAX;
+	}
+	if (!pending->depth)
+		return false;
+	pending->depth -= operation == KV_END;
+	return true;
+}
+
+static bool item_fine(struct kv_items *items, const u8 *end,
+		      struct pending *pending, u8 *version)
 {
 	bool compare = items->compares;
 	struct kv_wire_item wire;
@@ -167,20 +237,32 @@ static bool item_fine(struct kv_items *items, const u8 *end, u32 *depth,
 		return false;
 	kv_items_next(items, &item);
 	*version = max(*version, item_version(&item, compare));
-	if (compare)
-		return compare_fine(&item);
-	if (!*depth && (item.what == KV_OTHERWISE || item.what == KV_END))
+	return (compare ? compare_fine(&item) : operation_fine(&item)) &&
+	       order_fine(pending, &item);
+}
+
+static bool section_fine(struct kv_items *items, const u8 *end, u32 count,
+			 struct kv_entry *entry)
+{
+	struct pending pending = { .depth = 0 };
+
+	if (count > KV_ITEMS_MAX)
 		return false;
-	*depth += (item.what == KV_NEST) - (item.what == KV_END);
-	return operation_fine(&item);
+	if (count > KV_ITEMS_FEW)
+		entry->version = 4;
+	while (count--)
+		if (!item_fine(items, end, &pending, &entry->version))
+			return false;
+	entry->nests |= pending.nests > 0;
+	return !items->compares && !pending.depth && !pending.numbered &&
+	       !pending.notify;
 }
 
 static int decode_txn(const u8 *at, const u8 *end, struct kv_entry *entry)
 {
 	struct kv_counts counts;
 	struct kv_items items;
-	int section, i;
-	u32 depth = 0;
+	int section;
 
 	if (end - at < (long)sizeof(counts))
 		return -EINVAL;
@@ -192,12 +274,8 @@ static int decode_txn(const u8 *at, const u8 *end, struct kv_entry *entry)
 	items = (struct kv_items){ at, le16_to_cpu(counts.items[KV_IF]) };
 	for (section = 0; section < KV_SECTIONS; section++) {
 		entry->count[section] = le16_to_cpu(counts.items[section]);
-		if (entry->count[section] > KV_ITEMS_MAX)
-			return -EINVAL;
-		for (i = 0; i < entry->count[section]; i++)
-			if (!item_fine(&items, end, &depth, &entry->version))
-				return -EINVAL;
-		if (depth)
+		if (entry->count[section] &&
+		    !section_fine(&items, end, entry->count[section], entry))
 			return -EINVAL;
 	}
 	return items.at == end ? 0 : -EINVAL;
@@ -388,6 +466,7 @@ static void write_header(struct kv_writer *writer, enum kv_type type,
 	writer->len = 0;
 	writer->last = 0;
 	writer->compares = 0;
+	writer->nests = 0;
 	writer->section = KV_IF;
 	writer->err = 0;
 	write_bytes(writer, &header, sizeof(header));
@@ -454,7 +533,8 @@ void kv_entry_txn(struct kv_writer *writer)
  * @writer: of kv_entry_txn()
  * @section: not before the section of the last item
  * @item: all of it is checked; an error goes to @writer: -EINVAL, -E2BIG or
- *        -EMSGSIZE. It is a compare in KV_IF, and if a KV_NEST has announced one
+ *        -EMSGSIZE. It is a compare in KV_IF, and if a KV_NEST or KV_REQUIRE has
+ *        announced one
  */
 void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 		   const struct kv_item *item)
@@ -471,21 +551,25 @@ void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 
 	if (writer->err)
 		return;
-	/* a compare that no KV_NEST has announced must not become a write */
+	/* a compare that was not announced must not become a write */
 	if (section < writer->section || item->key_len > KV_KEY_MAX ||
 	    (!compare && item->target && writer->version >= 4) ||
 	    !(compare ? compare_fine(item) : operation_fine(item))) {
 		writer->err = -EINVAL;
 		return;
 	}
+	if (section > writer->section)
+		writer->nests = 0;
+	writer->nests += !compare && item->what == KV_NEST;
 	writer->section = section;
 	writer->compared = compare;
 	if (writer->compares)
 		writer->compares--;
-	else if (!compare && item->what == KV_NEST)
+	else if (!compare && announces_compares(item))
 		writer->compares = item->number;
 	memcpy(&count, counts + section * sizeof(count), sizeof(count));
-	if (le16_to_cpu(count) == KV_ITEMS_MAX) {
+	if (le16_to_cpu(count) == (writer->large ? KV_ITEMS_MAX : KV_ITEMS_FEW) ||
+	    writer->nests > KV_NESTS_MAX) {
 		writer->err = -E2BIG;
 		return;
 	}
@@ -497,7 +581,8 @@ void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 	write_bytes(writer, item->value, item->value_len);
 	if (writer->err)
 		return;
-	raise_version(writer, item_version(item, compare));
+	raise_version(writer, le16_to_cpu(count) < KV_ITEMS_FEW ?
+			      item_version(item, compare) : 4);
 	count = cpu_to_le16(le16_to_cpu(count) + 1);
 	memcpy(counts + section * sizeof(count), &count, sizeof(count));
 }

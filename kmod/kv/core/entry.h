@@ -46,8 +46,11 @@
 #define KV_FRAGMENT_LEN	32000		/* with all headers, within 32 KiB */
 #define KV_KEEPS_MAX	256		/* leases in one KV_KEEPS */
 #define KV_KEY_MAX	1024
-#define KV_ITEMS_MAX	512		/* in one section of a transaction */
-#define KV_NESTS_MAX	(KV_ITEMS_MAX / 2)
+#define KV_ITEMS_FEW	512		/* in one section of a transaction */
+#define KV_ITEMS_MAX	32767		/* the same in version 4 */
+#define KV_NESTS_MAX	256		/* in one section */
+#define KV_DIGITS	10		/* that KV_NUMBERED writes */
+#define KV_NUMBER_MAX	(1ULL << 62)	/* of KV_TOUCH and KV_ROOM */
 #define KV_HISTORY_MS	0x8000000000000000ULL	/* flag: KV_HISTORY in ms */
 /*
  * Two numbers of KV_HISTORY that need no feature level: builds before 1.4 take
@@ -127,22 +130,39 @@ enum kv_relation {
  * A nested transaction is KV_NEST, its compares, and operations up to the matching
  * KV_END. These are done if the compares held before the entry, or, after
  * KV_OTHERWISE, if they did not. All from KV_PUT_VALUE on have version 4.
+ *
+ * The compares after KV_REQUIRE see what the operations before them did. If one
+ * fails, the section ends, and all since the last KV_CHECKPOINT is undone.
+ *
+ * KV_NUMBERED writes the version of its key into the key of the next item, as
+ * KV_DIGITS decimal digits. It passes over KV_READABLE and all operations after
+ * that in this list. The item must be about a single key.
+ *
+ * KV_NOTIFY comes right before a KV_PUT with a lease. When the end of that lease
+ * deletes the key of the put, the key of the KV_NOTIFY is put, with an empty value.
  */
 enum kv_operation {
 	KV_PUT = 1,		/* key, value; number: lease, 0: none */
 	KV_DELETE,		/* key */
 	KV_DELETE_PREFIX,	/* key: the prefix, may be empty */
-	KV_GET,			/* key */
+	KV_GET,			/* key; number: at most so many bytes (version 4) */
 	KV_GET_PREFIX,		/* prefix; number: at most so many, 0: all */
 	KV_DELETE_RANGE,	/* key, may be empty; value (version 2) */
 	KV_GET_RANGE,		/* key, value; number: as above (version 2) */
-	KV_PUT_VALUE,		/* key, which must exist, and keeps its lease; value */
+	KV_PUT_VALUE,		/* key, which must exist, and keeps its lease; value,
+				 * which follows the first number bytes of the old one
+				 */
 	KV_PUT_LEASE,		/* key, which keeps its value; number: lease */
-	KV_TOUCH,		/* key, which keeps both */
+	KV_TOUCH,		/* key, which keeps both; number: its least version */
 	KV_NEST,		/* number: how many compares follow */
 	KV_OTHERWISE,
 	KV_END,
 	KV_READABLE,		/* number: a revision, which must be readable */
+	KV_REQUIRE,		/* number: how many compares follow */
+	KV_CHECKPOINT,
+	KV_NUMBERED,		/* key; number: how many bytes follow the digits */
+	KV_NOTIFY,		/* key */
+	KV_ROOM,		/* number: bytes that must still fit */
 	KV_OPERATIONS,
 };
 
@@ -200,6 +220,7 @@ struct kv_item {
 /**
  * struct kv_entry - an entry that was found to be well formed
  * @version: of the entry
+ * @nests: a transaction has nested ones
  * @ttl: of KV_RETIME
  * @count: number of items in each section of a transaction
  * @items: the first item, for kv_entry_items(); the @number leases of KV_KEEPS,
@@ -209,6 +230,7 @@ struct kv_entry {
 	u8 version;
 	u8 type;
 	u8 reserves;
+	bool nests;
 	u64 instance;
 	u64 seq;
 	u64 number;
@@ -252,10 +274,12 @@ static inline u32 kv_fragment_last(u32 len)
 /**
  * struct kv_writer - an entry that is being written
  * @bytes: buffer of the caller, with KV_ENTRY_MAX bytes
- * @large: set by the caller: it has up to KV_TXN_MAX bytes instead
+ * @large: set by the caller: it has up to KV_TXN_MAX bytes instead, and a section
+ *         may have more than KV_ITEMS_FEW items
  * @last: where the last item begins; 0: there is none
  * @section: section of the last item
- * @compares: how many are yet to follow the last KV_NEST
+ * @compares: how many are yet to follow the last KV_NEST or KV_REQUIRE
+ * @nests: how many nested transactions @section has
  * @compared: the last item is a compare
  * @version: of the entry, as far as it is written
  * @err: the first error, or 0; after an error do not use the entry
@@ -265,6 +289,7 @@ struct kv_writer {
 	u32 len;
 	u32 last;
 	u16 compares;
+	u16 nests;
 	bool compared;
 	bool large;
 	u8 section;

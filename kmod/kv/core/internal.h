@@ -2,6 +2,7 @@
 #ifndef _PAXOS_KV_INTERNAL_H
 #define _PAXOS_KV_INTERNAL_H
 
+#include <linux/string.h>
 #include "store.h"
 
 /**
@@ -32,6 +33,8 @@ struct kv_key {
  * @link: in &kv_key.chain
  * @list: in &kv_lease.versions or in no list, then in &kv_store.past, and at
  *        last in &kv_store.swept
+ * @notifies: @value is followed by a u16 and a key of that length, which is put
+ *            when the end of @lease deletes this one
  * @swept: it counts no longer. If it is the newest one, neither does its key
  */
 struct kv_version {
@@ -44,9 +47,26 @@ struct kv_version {
 	u64 version;
 	u64 lease;
 	u32 sub;
-	u32 value_len:31;
+	u32 value_len:30;
+	u32 notifies:1;
 	u32 swept:1;
 	u8 value[];
+};
+
+/* The name of a key. */
+struct kv_name {
+	const u8 *bytes;
+	u16 len;
+};
+
+/**
+ * struct kv_extra - what a new version has besides its pair
+ * @kept: so many bytes of the key's current value come before that of the pair
+ * @notify: the key to put when its lease ends; empty: none
+ */
+struct kv_extra {
+	u32 kept;
+	struct kv_name notify;
 };
 
 /**
@@ -115,6 +135,32 @@ static inline u64 kv_key_cost(const struct kv_key *key)
 	return KV_COST + key->len;
 }
 
+static inline struct kv_name kv_version_notify(const struct kv_version *version)
+{
+	const u8 *at = version->value + version->value_len;
+	u16 len;
+
+	if (!version->notifies)
+		return (struct kv_name){ NULL, 0 };
+	memcpy(&len, at, sizeof(len));
+	return (struct kv_name){ at + sizeof(len), len };
+}
+
+/*
+ * What a version counts for. A notification is never refused, and may add a key, its
+ * version, and later the mark of its deletion. It pays twice for these in advance, so
+ * that all of this stays within the half that kv_ceiling() allows for.
+ */
+static inline u64 kv_cost(u32 value_len, u16 notify_len)
+{
+	return KV_COST + value_len + (notify_len ? 2 * (3 * KV_COST + notify_len) : 0);
+}
+
+static inline u64 kv_version_cost(const struct kv_version *version)
+{
+	return kv_cost(version->value_len, kv_version_notify(version).len);
+}
+
 /* Does @key count against the limit? */
 static inline bool kv_key_counts(const struct kv_key *key)
 {
@@ -130,10 +176,20 @@ struct kv_version *kv_key_at(const struct kv_key *key, u64 revision);
 struct kv_version *kv_history_seek(const struct kv_store *store, u64 revision,
 				   u32 sub);
 void kv_version_pair(const struct kv_version *version, struct kv_pair *pair);
-struct kv_version *kv_version_add(struct kv_store *store, struct kv_key *key,
-				  const struct kv_pair *pair);
+struct kv_version *kv_version_make(struct kv_store *store, struct kv_key *key,
+				   const struct kv_pair *pair,
+				   const struct kv_extra *extra);
 void kv_version_undo(struct kv_store *store, struct kv_version *version);
 void kv_version_free(struct kv_store *store, struct kv_version *version);
+
+/* kv_version_make() for a version that is just @pair. */
+static inline struct kv_version *
+kv_version_add(struct kv_store *store, struct kv_key *key, const struct kv_pair *pair)
+{
+	const struct kv_extra none = { .kept = 0 };
+
+	return kv_version_make(store, key, pair, &none);
+}
 
 /* lease.c */
 struct kv_lease *kv_lease_add(struct kv_store *store, u64 id, u64 ttl,
@@ -199,6 +255,7 @@ void kv_nests_compare(struct kv_store *store, struct kv_items items, u32 count,
 		      struct kv_result *result, u32 *steps);
 bool kv_path_takes(struct kv_path *path, const struct kv_item *item,
 		   const struct kv_result *result);
+void kv_path_ends(const struct kv_path *path, struct kv_result *result);
 
 /* compact.c */
 void kv_settle(struct kv_store *store, struct kv_version *first, u32 *steps);

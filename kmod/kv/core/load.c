@@ -61,6 +61,9 @@ static int load_head(struct loader *loader, const u64 *number)
 	store->history_kept = number[4];
 	store->large = loader->version > 2;
 	loader->value_max = store->large ? KV_VALUE_MAX : KV_ENTRY_MAX;
+	store->notifies = loader->version > 3;
+	if (store->notifies)
+		loader->value_max += KV_KEY_MAX;
 	loader->room = store->alloc(KV_KEY_MAX + loader->value_max);
 	return loader->room ? 0 : -ENOMEM;
 }
@@ -110,11 +113,13 @@ static int load_version(struct loader *loader, const u64 *number,
 			u16 key_len, u32 value_len)
 {
 	struct kv_store *store = loader->store;
+	u32 notify_len = number[1] >> 32;
+	struct kv_extra extra = { .kept = 0 };
 	const struct kv_pair pair = {
 		.key = loader->room,
 		.key_len = key_len,
 		.value = loader->room + key_len,
-		.value_len = value_len,
+		.value_len = value_len - notify_len,
 		.mod = number[0],
 		.sub = number[1],
 		.create = number[2],
@@ -123,23 +128,27 @@ static int load_version(struct loader *loader, const u64 *number,
 	};
 	bool later = number[0] > loader->revision ||
 		     (number[0] == loader->revision && loader->versions &&
-		      number[1] > loader->sub);
+		      pair.sub > loader->sub);
 	struct kv_version *version;
 
 	if (!key_len || !later || number[0] > store->applied ||
-	    number[1] > 0xffffffff || number[2] > number[0] ||
-	    number[3] > KV_COUNT_MAX)
+	    number[2] > number[0] || number[3] > KV_COUNT_MAX ||
+	    notify_len > value_len || pair.value_len > KV_VALUE_MAX)
 		return -EINVAL;
+	if (notify_len && (!store->notifies || notify_len > KV_KEY_MAX ||
+			   !pair.version || !pair.lease))
+		return -EINVAL;
+	extra.notify = (struct kv_name){ pair.value + pair.value_len, notify_len };
 	if (number[0] > loader->revision)
 		load_settle(loader);
-	version = kv_version_add(store, kv_key_find(store, pair.key, key_len),
-				 &pair);
+	version = kv_version_make(store, kv_key_find(store, pair.key, key_len),
+				  &pair, &extra);
 	if (!version)
 		return -ENOMEM;
 	if (!loader->first)
 		loader->first = version;
 	loader->revision = number[0];
-	loader->sub = number[1];
+	loader->sub = pair.sub;
 	loader->versions++;
 	return 0;
 }

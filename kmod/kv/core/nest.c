@@ -37,7 +37,7 @@ void kv_nests_compare(struct kv_store *store, struct kv_items items, u32 count,
 
 	while (count--) {
 		kv_items_next(&items, &item);
-		holds = !path.skipped;
+		holds = item.what == KV_NEST && !path.skipped;
 		while (items.compares) {
 			kv_items_next(&items, &compare);
 			count--;
@@ -51,17 +51,24 @@ void kv_nests_compare(struct kv_store *store, struct kv_items items, u32 count,
 	}
 }
 
-/* Call it for each item of the section in turn: is it an operation to be done? */
+/* Call it for each operation of the section in turn: is it to be done? */
 bool kv_path_takes(struct kv_path *path, const struct kv_item *item,
 		   const struct kv_result *result)
 {
 	bool holds = false;
 
-	if (item->target)
-		return false;
 	if (item->what == KV_NEST && !path->skipped) {
 		holds = result->held[path->nests / 8] >> path->nests % 8 & 1;
 		path->nests++;
 	}
 	return !nest_marker(path, item, holds) && !path->skipped;
+}
+
+/* The section ends early: forget the nested transactions that @path has not reached. */
+void kv_path_ends(const struct kv_path *path, struct kv_result *result)
+{
+	while (result->nests > path->nests) {
+		result->nests--;
+		result->held[result->nests / 8] &= ~(1 << result->nests % 8);
+	}
 }

@@ -14,10 +14,12 @@
  *
  * Like an entry, it has the lowest version that knows all of it. Version 2 has
  * leases whose ids were chosen, or was compacted by KV_COMPACT_BELOW. Version 3
- * is of a store that has had a fragment, so its values may be large.
+ * is of a store whose values may be large, version 4 of one that has had a
+ * notification. The key to notify is at the end of the record's value, and its
+ * length is in the upper half of "sub".
  */
 #define KV_SAVED_MAGIC		0x534b5850	/* "PXKS" */
-#define KV_SAVED_VERSION	3
+#define KV_SAVED_VERSION	4
 #define SAVED_BELOW	0x8000000000000000ULL	/* flag of "compacted" */
 
 enum saved {

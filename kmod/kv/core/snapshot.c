@@ -18,6 +18,7 @@ struct saved_lease {
  * @history_kept: of the store, after @slot
  * @due: of the store, after @slot
  * @large: of the store, after @slot
+ * @notifies: of the store, after @slot
  * @next: kind of the record that comes next
  * @at: how many leases or fragments have been read
  * @offset: how many bytes of the next record have been read
@@ -37,6 +38,7 @@ struct kv_view {
 	u64 history_kept;
 	struct kv_mark due;
 	bool large;
+	bool notifies;
 	u8 next;
 	u64 at;
 	u32 offset;
@@ -90,6 +92,7 @@ struct kv_view *kv_view_pin(struct kv_store *store)
 		.due = store->due,
 		.large = store->large,
 		.next = SAVED_HEAD,
+		.notifies = store->notifies,
 		.used = count * KV_COST,
 		.fragments = (void *)(view->leases + count),
 		.count = count,
@@ -142,16 +145,20 @@ static void save_bytes(struct kv_view *view, struct piece *piece, u32 at,
 	view->offset += len;
 }
 
-/* False: the record goes on in the next piece. @pair: its key and value, if any. */
-static bool save_record(struct kv_view *view, struct piece *piece,
-			const u64 *numbers, const struct kv_pair *pair)
+/*
+ * False: the record goes on in the next piece. @pair: its key and value, if any;
+ * @tail: continues that value.
+ */
+static bool save_joined(struct kv_view *view, struct piece *piece,
+			const u64 *numbers, const struct kv_pair *pair,
+			struct kv_name tail)
 {
 	struct wire_saved wire = { .what = view->next };
 	u32 len = sizeof(wire);
 	int i;
 
 	wire.key_len = cpu_to_le16(pair ? pair->key_len : 0);
-	wire.value_len = cpu_to_le32(pair ? pair->value_len : 0);
+	wire.value_len = cpu_to_le32(pair ? pair->value_len + tail.len : 0);
 	for (i = 0; i < SAVED_NUMBERS; i++)
 		wire.number[i] = cpu_to_le64(numbers[i]);
 	save_bytes(view, piece, 0, &wire, len);
@@ -160,6 +167,8 @@ static bool save_record(struct kv_view *view, struct piece *piece,
 		len += pair->key_len;
 		save_bytes(view, piece, len, pair->value, pair->value_len);
 		len += pair->value_len;
+		save_bytes(view, piece, len, tail.bytes, tail.len);
+		len += tail.len;
 	}
 	if (view->offset < len)
 		return false;
@@ -167,11 +176,17 @@ static bool save_record(struct kv_view *view, struct piece *piece,
 	return true;
 }
 
+static bool save_record(struct kv_view *view, struct piece *piece,
+			const u64 *numbers, const struct kv_pair *pair)
+{
+	return save_joined(view, piece, numbers, pair, (struct kv_name){ NULL, 0 });
+}
+
 /* Ids that were chosen are higher than all others. */
 static u32 view_version(const struct kv_view *view)
 {
 	if (view->large)
-		return 3;
+		return view->notifies ? 4 : 3;
 	return view->below ||
 	       (view->count &&
 		view->leases[view->count - 1].id & KV_LEASE_CHOSEN) ? 2 : 1;
@@ -230,17 +245,18 @@ static bool save_fragments(struct kv_view *view, struct piece *piece)
 static bool save_version(struct kv_view *view, struct piece *piece)
 {
 	const struct kv_version *version = view->version, *older;
+	const struct kv_name notify = kv_version_notify(version);
 	const u64 numbers[SAVED_NUMBERS] = {
-		version->revision, version->sub, version->create,
-		version->version, version->lease,
+		version->revision, (u64)notify.len << 32 | version->sub,
+		version->create, version->version, version->lease,
 	};
 	struct kv_pair pair;
 
 	kv_version_pair(version, &pair);
-	if (!save_record(view, piece, numbers, &pair))
+	if (!save_joined(view, piece, numbers, &pair, notify))
 		return false;
 	view->versions++;
-	view->used += KV_COST + pair.value_len;
+	view->used += kv_version_cost(version);
 	older = kv_older(version);
 	if (!older || kv_compacted(older, &view->due))
 		view->used += kv_key_cost(version->key);

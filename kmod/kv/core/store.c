@@ -59,15 +59,10 @@ void kv_rest(struct kv_store *store, u64 revision)
 	list_del_init(&rester.list);
 }
 
-struct name {
-	const void *bytes;
-	u16 len;
-};
-
 static int key_order(const struct kv_node *node, const void *place)
 {
 	const struct kv_key *key = node_key(node);
-	const struct name *name = place;
+	const struct kv_name *name = place;
 
 	return kv_order_bytes(key->name, key->len, name->bytes, name->len);
 }
@@ -75,7 +70,7 @@ static int key_order(const struct kv_node *node, const void *place)
 struct kv_key *kv_key_find(const struct kv_store *store, const void *name,
 			   u16 len)
 {
-	const struct name place = { name, len };
+	const struct kv_name place = { name, len };
 	struct kv_node *node = kv_tree_find(&store->keys, key_order, &place);
 
 	return node ? node_key(node) : NULL;
@@ -85,7 +80,7 @@ struct kv_key *kv_key_find(const struct kv_store *store, const void *name,
 struct kv_key *kv_key_seek(const struct kv_store *store, const void *name,
 			   u16 len)
 {
-	const struct name place = { name, len };
+	const struct kv_name place = { name, len };
 	struct kv_node *node = kv_tree_seek(&store->keys, key_order, &place);
 
 	return node ? node_key(node) : NULL;
@@ -188,7 +183,7 @@ static void key_changed(struct kv_key *key, const struct kv_version *old)
 
 static struct kv_key *key_add(struct kv_store *store, const void *name, u16 len)
 {
-	const struct name place = { name, len };
+	const struct kv_name place = { name, len };
 	struct kv_key *key;
 
 	key = store->alloc(max(sizeof(*key), offsetof(struct kv_key, name) + len));
@@ -207,27 +202,58 @@ static u64 key_live(const struct kv_key *key)
 {
 	const struct kv_version *version = kv_key_current(key);
 
-	return version ? kv_key_cost(key) + KV_COST + version->value_len : 0;
+	return version ? kv_key_cost(key) + kv_version_cost(version) : 0;
+}
+
+/* A version with its value and notification, after @old. NULL: no memory. */
+static struct kv_version *version_alloc(struct kv_store *store,
+					const struct kv_version *old,
+					const struct kv_pair *pair,
+					const struct kv_extra *extra)
+{
+	const struct kv_name *notify = &extra->notify;
+	u32 len = extra->kept + pair->value_len;
+	struct kv_version *version;
+
+	version = store->alloc(sizeof(*version) + len +
+			       (notify->len ? sizeof(notify->len) + notify->len : 0));
+	if (!version)
+		return NULL;
+	version->value_len = len;
+	version->notifies = notify->len > 0;
+	version->swept = false;
+	if (extra->kept)
+		memcpy(version->value, old->value, extra->kept);
+	if (pair->value_len)
+		memcpy(version->value + extra->kept, pair->value, pair->value_len);
+	if (notify->len) {
+		memcpy(version->value + len, &notify->len, sizeof(notify->len));
+		memcpy(version->value + len + sizeof(notify->len), notify->bytes,
+		       notify->len);
+	}
+	return version;
 }
 
 /**
- * kv_version_add() - add a version at the end of the history
+ * kv_version_make() - add a version at the end of the history
  * @store: must have room for it: the limit is not checked here
  * @key: its key; NULL: the store has no such key yet
- * @pair: all about the version
+ * @pair: the version
+ * @extra: the rest of it
  *
  * After the last version of a revision, call kv_settle().
  *
  * Return: the version; NULL: there is no memory, and nothing is changed.
  */
-struct kv_version *kv_version_add(struct kv_store *store, struct kv_key *key,
-				  const struct kv_pair *pair)
+struct kv_version *kv_version_make(struct kv_store *store, struct kv_key *key,
+				   const struct kv_pair *pair,
+				   const struct kv_extra *extra)
 {
 	const struct kv_version *old = kv_key_current(key);
 	struct kv_version *version;
 	struct kv_lease *lease;
 
-	version = store->alloc(sizeof(*version) + pair->value_len);
+	version = version_alloc(store, old, pair, extra);
 	if (!version)
 		return NULL;
 	if (!key)
@@ -242,17 +268,13 @@ struct kv_version *kv_version_add(struct kv_store *store, struct kv_key *key,
 	version->version = pair->version;
 	version->lease = pair->lease;
 	version->sub = pair->sub;
-	version->value_len = pair->value_len;
-	version->swept = false;
-	if (pair->value_len)
-		memcpy(version->value, pair->value, pair->value_len);
 	kv_tree_append(&store->history, &version->place);
 	kv_tree_link(&key->chain, &version->link,
 		     key->newest ? &key->newest->link : NULL, 1, NULL);
 
 	if (!kv_key_counts(key))
 		store->used += kv_key_cost(key);
-	store->used += KV_COST + version->value_len;
+	store->used += kv_version_cost(version);
 	store->live -= key_live(key);
 	key->newest = version;
 	store->live += key_live(key);
@@ -266,7 +288,7 @@ struct kv_version *kv_version_add(struct kv_store *store, struct kv_key *key,
 	return version;
 }
 
-/* Take back the last kv_version_add(), before kv_settle(). */
+/* Take back the last kv_version_make(), before kv_settle(). */
 void kv_version_undo(struct kv_store *store, struct kv_version *version)
 {
 	struct kv_key *key = version->key;
@@ -274,7 +296,7 @@ void kv_version_undo(struct kv_store *store, struct kv_version *version)
 	store->live -= key_live(key);
 	key->newest = kv_older(version);
 	store->live += key_live(key);
-	store->used -= KV_COST + version->value_len;
+	store->used -= kv_version_cost(version);
 	if (!kv_key_counts(key))
 		store->used -= kv_key_cost(key);
 	kv_tree_update(&key->node, key_sum);

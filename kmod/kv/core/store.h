@@ -44,6 +44,7 @@ enum kv_status {
 	KV_FUTURE,		/* that revision is yet to come */
 	KV_EXISTS,		/* there is a lease with that id */
 	KV_NO_KEY,		/* a put that keeps something has found no key */
+	KV_TOO_LARGE,		/* a value would grow beyond KV_VALUE_MAX */
 	KV_INCOMPLETE,		/* an earlier fragment is missing */
 	KV_STATUSES,
 };
@@ -78,7 +79,7 @@ typedef bool (*kv_found)(void *context, const struct kv_pair *pair);
  * @status: enum kv_status
  * @type: enum kv_type, 0 if the entry is not for the store; KV_TXN for the last
  *        fragment of one
- * @succeeded: a transaction did its KV_THEN operations
+ * @succeeded: a transaction did its KV_THEN operations, all of them
  * @empty: it is a transaction without any item
  * @deleted: how many keys were deleted
  * @lease: the one lease that was granted, kept or revoked
@@ -86,6 +87,8 @@ typedef bool (*kv_found)(void *context, const struct kv_pair *pair);
  * @instance: from the entry's header, to recognise the proposer
  * @seq: from the entry's header, to recognise the proposal
  * @operation: for @found: the place of the current operation in its section
+ * @failed: 1 + the place in its section of the compare after KV_REQUIRE that
+ *          failed; 0: none did
  * @nests: how many nested transactions were reached
  * @held: a bit for each of them, in order, the lowest first: its compares held
  * @found: set by the caller, may be NULL: gets what the operations of a
@@ -104,6 +107,7 @@ struct kv_result {
 	u64 instance;
 	u64 seq;
 	u16 operation;
+	u16 failed;
 	u16 nests;
 	u8 held[KV_NESTS_MAX / 8];
 	kv_found found;
@@ -167,7 +171,8 @@ struct kv_mark {
  * @turns: the same, by the time at which each is to be woken
  * @fragments: struct kv_fragment, the oldest first
  * @n_fragments: how many those are
- * @large: there has been a fragment, so there may be large values
+ * @large: there has been a fragment, or a value that is larger than an entry
+ * @notifies: there has been a version with a notification. This sets @large, too
  * @applied: slot of the last value that was applied
  * @compacted: 0, or the first revision that can still be read
  * @watched: the first revision from which on nothing is missing in the history:
@@ -183,6 +188,7 @@ struct kv_mark {
  * @views: how many views are pinned; while there are any, no history is freed
  * @ahead: the last slot that kv_ahead() has seen
  * @doubt: the last one of these that may end a lease
+ * @numbered: where kv_apply() builds the key of an item after KV_NUMBERED
  */
 struct kv_store {
 	void *(*alloc)(size_t size);
@@ -205,6 +211,7 @@ struct kv_store {
 	struct list_head fragments;
 	u32 n_fragments;
 	bool large;
+	bool notifies;
 	u64 applied;
 	u64 compacted;
 	u64 watched;
@@ -216,6 +223,7 @@ struct kv_store {
 	u32 views;
 	u64 ahead;
 	u64 doubt;
+	u8 numbered[KV_KEY_MAX];
 };
 
 void kv_rest(struct kv_store *store, u64 revision);

@@ -247,7 +247,7 @@ static bool holds(const struct model *model, const struct kv_item *item)
 struct plan {
 	struct kv_items items;
 	u32 left;
-	struct kv_item steps[KV_ITEMS_MAX];
+	struct kv_item steps[KV_ITEMS_FEW];
 	u32 n;
 };
 

@@ -188,7 +188,7 @@ static void test_transaction(void **state)
 /* As many as fit into a section. Every third one succeeds. */
 static void test_many_nested(void **state)
 {
-	const int n = KV_ITEMS_MAX / 4;
+	const int n = KV_ITEMS_FEW / 4;
 	struct fixture *f = fixture_new();
 	char key[16];
 
@@ -574,7 +574,7 @@ static void test_entry_limits(void **state)
 	item(f, KV_THEN, KV_GET, "k", NULL, 0);
 	assert_int_equal(f->writer.err, -EINVAL);
 	kv_entry_txn(&f->writer);
-	for (i = 0; i < KV_ITEMS_MAX; i++)
+	for (i = 0; i < KV_ITEMS_FEW; i++)
 		item(f, KV_THEN, KV_GET, "k", NULL, 0);
 	assert_int_equal(f->writer.err, 0);
 	item(f, KV_THEN, KV_GET, "k", NULL, 0);

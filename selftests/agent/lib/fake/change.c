@@ -86,6 +86,8 @@ static void put_result(const struct finding *finding, u64 slot)
 	mnl_attr_put_u64(answer, PAXOS_KV_A_LEASE, result->lease);
 	if (result->nests)
 		mnl_attr_put(answer, PAXOS_KV_A_HELD, sizeof(result->held), result->held);
+	if (result->failed)
+		mnl_attr_put_u32(answer, PAXOS_KV_A_FAILED, result->failed - 1);
 	if (finding->more)
 		mnl_attr_put_u8(answer, PAXOS_KV_A_MORE, 1);
 }
@@ -125,13 +127,21 @@ static const char *size_limit(const struct kv_writer *writer)
 			      "a transaction has at most 32768 bytes";
 }
 
+static const char *count_limit(const struct kv_writer *writer)
+{
+	if (writer->large || writer->nests > KV_NESTS_MAX)
+		return "a section has at most 32767 items and 256 nested transactions";
+	return fake_large() ? "a section has at most 512 items below feature level 4" :
+			      "a section has at most 512 items";
+}
+
 static int item_refuse(struct request *request, const struct kv_writer *writer)
 {
 	if (!writer->err)
 		return 0;
 	return refuse(request, writer->err, "%s",
 		      writer->err == -EMSGSIZE ? size_limit(writer) :
-		      writer->err == -E2BIG ? "a section has at most 512 items" :
+		      writer->err == -E2BIG ? count_limit(writer) :
 					      "the item makes no sense, or is out of order");
 }
 
