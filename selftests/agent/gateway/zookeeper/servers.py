@@ -26,6 +26,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1]))
 from ports import free_port
 
 BUILD = Path(__file__).resolve().parents[4] / "build"
+PROGRAM = Path(os.environ.get("PAXOS_ZOOKEEPER") or BUILD / "paxos-zookeeper").absolute()
 PATIENCE = 120
 CLASSPATH = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
 # For a JVM that starts fast and stays small. A benchmark must not use them.
@@ -134,8 +135,7 @@ class Gateways:
     def __init__(self, count: int = 1, *lines: str, program: str | Path | None = None,
                  level: int = 4) -> None:
         self.count, self.lines, self.level = count, lines, level
-        self.program = Path(program or os.environ.get("PAXOS_ZOOKEEPER")
-                            or BUILD / "paxos-zookeeper").absolute()
+        self.program = Path(program or PROGRAM).absolute()
 
     def __enter__(self) -> Gateways:
         with contextlib.ExitStack() as cleanup:

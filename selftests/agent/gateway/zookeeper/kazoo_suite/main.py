@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Run kazoo's own tests against three gateways, and print TAP.
+
+A test must pass if it is recorded as passing on ZooKeeper, unless the file `refused` lists it.
+"""
+from __future__ import annotations
+
+import argparse
+import sys
+from pathlib import Path
+
+from kazoo.version import __version__ as VERSION
+
+import clusters
+from shards import Result, Shards
+
+HERE = Path(__file__).parent
+RECORD = HERE / f"recorded-{VERSION}"
+SHARDS = 12
+
+
+def rows(path: Path) -> list[list[str]]:
+    return [line.split(maxsplit=2) for line in path.read_text().splitlines()
+            if line and not line.startswith("#")]
+
+
+def comment(text: str) -> None:
+    print("".join(f"# {line}\n" for line in text.splitlines()), end="", flush=True)
+
+
+def record() -> None:
+    results = []
+
+    def note(result: Result) -> None:
+        results.append(result)
+        comment(f"{result.outcome} {result.name}\n{result.details}")
+
+    Shards(1, lambda name: True, clusters.zookeepers, note).run()
+    RECORD.write_text(
+        f"# kazoo {VERSION} against three servers of ZooKeeper {clusters.zookeeper_version()}."
+        " Written by `run --record`.\n"
+        + "".join(f"{result.outcome} {result.name}\n" for result in sorted(results)))
+
+
+def check(real: bool, words: list[str]) -> bool:
+    if not RECORD.exists():
+        sys.exit(f"Bail out! There is no record for kazoo {VERSION}: make one with --record")
+    recorded = {name: outcome for outcome, name in rows(RECORD)}
+    refused = {} if real else {name: rest for name, *rest in rows(HERE / "refused")}
+    verdicts: list[bool] = []
+
+    def wanted(name: str) -> bool:
+        # A test that the record lacks runs, too.
+        return recorded.get(name, "passed") == "passed" and all(word in name for word in words)
+
+    def judge(result: Result) -> None:
+        missing.discard(result.name)
+        good, details, directive = result.outcome == "passed", result.details, ""
+        if result.name in refused:
+            error, reason = refused[result.name]
+            good = result.outcome == "failed" and any(
+                line.startswith("E ") and error in line for line in details.splitlines())
+            directive = f" # XFAIL {reason}" if good else ""
+            details += f"\nIt is listed as refused, and should fail with {error}."
+        verdicts.append(good)
+        if not good:
+            comment(f"{result.outcome}\n{details}")
+        print("ok" if good else "not ok", len(verdicts), result.name + directive, flush=True)
+
+    missing = set(filter(wanted, recorded))
+    if real:
+        Shards(1, wanted, clusters.zookeepers, judge).run()
+    else:
+        Shards(SHARDS, wanted, clusters.gateways, judge).run()
+    for name in sorted(missing):
+        judge(Result(name, "did not run", ""))
+    print(f"1..{len(verdicts)}")
+    return bool(verdicts) and all(verdicts)
+
+
+parser = argparse.ArgumentParser(prog="run", description=__doc__)
+mode = parser.add_mutually_exclusive_group()
+mode.add_argument("--zookeeper", action="store_true", help="check the record against ZooKeeper")
+mode.add_argument("--record", action="store_true", help="run all on ZooKeeper, and write the record")
+parser.add_argument("word", nargs="*", help="only tests with all of these in their names")
+options = parser.parse_args()
+if options.record:
+    record()
+else:
+    sys.exit(not check(options.zookeeper, options.word))

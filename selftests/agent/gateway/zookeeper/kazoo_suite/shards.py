@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Run the tests of the installed kazoo with pytest, in several processes at once."""
+from __future__ import annotations
+
+import contextlib
+import multiprocessing
+import os
+import signal
+import traceback
+from collections.abc import Callable
+from multiprocessing.connection import Connection, wait
+from pathlib import Path
+from typing import NamedTuple
+
+import kazoo
+import pytest
+
+TESTS = Path(kazoo.__file__).parent / "tests"
+PATIENCE = 180
+
+
+class Result(NamedTuple):
+    name: str
+    outcome: str  # passed, failed or skipped
+    details: str
+
+
+def give_up(*_: object) -> None:
+    pytest.fail(f"no end after {PATIENCE} s")
+
+
+class Shards:
+    """A pytest plugin that forks after the collection, which is most of a shard's CPU time.
+
+    Each shard runs every COUNT-th of the WANTED tests, inside a context that SERVERS returns.
+    """
+
+    def __init__(self, count: int, wanted: Callable[[str], bool],
+                 servers: Callable[[], contextlib.AbstractContextManager[object]],
+                 report: Callable[[Result], None]) -> None:
+        self.count, self.wanted, self.servers, self.report = count, wanted, servers, report
+        self.reports: list[pytest.TestReport] = []
+
+    def run(self) -> None:
+        os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+        pytest.main(["-p", "no:terminal", "-p", "no:cacheprovider", "-p", "no:faulthandler",
+                     "--noconftest", "--capture=no", "-c", os.devnull, f"--rootdir={TESTS}",
+                     str(TESTS)], [self])
+
+    def pytest_addoption(self, parser: pytest.Parser) -> None:
+        # pytest needs this option of its terminal plugin to describe a failure.
+        parser.addoption("--verbosity", dest="verbose", default=0)
+
+    def pytest_collectreport(self, report: pytest.CollectReport) -> None:
+        if report.failed:
+            self.report(Result(report.nodeid, "failed", report.longreprtext))
+
+    def pytest_internalerror(self, excrepr: object) -> None:
+        self.report(Result("pytest", "failed", str(excrepr)))
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        self.reports.append(report)
+
+    def pytest_runtestloop(self, session: pytest.Session) -> bool:
+        items = [item for item in session.items if self.wanted(item.nodeid)]
+        fork = multiprocessing.get_context("fork")
+        readers = []
+        for shard in range(min(self.count, len(items))):
+            reader, writer = fork.Pipe(duplex=False)
+            fork.Process(target=self.shard, args=(items[shard::self.count], writer),
+                         daemon=True).start()
+            writer.close()
+            readers.append(reader)
+        while readers:
+            ready = wait(readers)
+            for reader in [reader for reader in readers if reader in ready]:
+                try:
+                    self.report(reader.recv())
+                except EOFError:
+                    readers.remove(reader)
+        return True
+
+    def shard(self, items: list[pytest.Item], results: Connection) -> None:
+        # Standard output carries the verdicts.
+        os.dup2(2, 1)
+        signal.signal(signal.SIGALRM, give_up)
+        try:
+            with self.servers():
+                for item in items:
+                    results.send(self.test(item))
+        except Exception:
+            results.send(Result("the servers", "failed", traceback.format_exc()))
+        # Some tests leave threads that never end.
+        os._exit(0)
+
+    def test(self, item: pytest.Item) -> Result:
+        self.reports.clear()
+        signal.setitimer(signal.ITIMER_REAL, PATIENCE, PATIENCE)
+        item.ihook.pytest_runtest_protocol(item=item, nextitem=None)
+        signal.setitimer(signal.ITIMER_REAL, 0)
+        outcomes = {report.outcome for report in self.reports}
+        outcome = next(word for word in ("failed", "skipped", "passed") if word in outcomes)
+        return Result(item.nodeid, outcome, "\n".join(
+            report.longreprtext + "\n" + report.caplog for report in self.reports if report.failed))
