@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Runs the tests in order, and prints TAP. usage: main.py KERNEL [TEST...]"""
-import signal
+import shutil
 import sys
-import time
-import traceback
 
 import failover
 import hosts
@@ -12,6 +10,7 @@ import local
 import moving
 import objects
 import setup
+import tap
 
 # Each stage begins with a test that the others of the stage depend on.
 STAGES = (
@@ -32,33 +31,10 @@ STAGES = (
      lists.the_compactor_discards_history),
     (moving.a_cluster_is_migrated_from_etcd,),
 )
-verdicts = []
-
-
-def explain():
-    """The cause comes last, because the runner repeats only the last lines."""
-    said, cause = "", traceback.format_exc()[-6000:]
-    if "kube-apiserver" in local.daemons:
-        said += "\n".join(local.log("kube-apiserver").splitlines()[-10:]) + "\n"
-    try:
-        said += hosts.logs()
-    except (AssertionError, OSError):
-        said += local.log("guest")
-    for line in said.splitlines() + cause.splitlines():
-        print("#", line[:400])
 
 
 def check(test):
-    begun = time.monotonic()
-    try:
-        test()
-        verdicts.append(True)
-    except Exception:
-        explain()
-        verdicts.append(False)
-    print("ok" if verdicts[-1] else "not ok", len(verdicts), test.__name__.replace("_", " "))
-    print(f"# {time.monotonic() - begun:.0f} s")
-    return verdicts[-1]
+    return tap.check(test, "kube-apiserver")
 
 
 def the_kernel_has_not_complained():
@@ -81,14 +57,7 @@ def run(words):
     check(the_kernel_has_not_complained)
 
 
-for number in signal.SIGTERM, signal.SIGHUP:
-    signal.signal(number, lambda number, _: sys.exit(128 + number))
-try:
-    local.sh("ip link set lo up")
-    hosts.boot(sys.argv[1])
+with tap.run():
+    hosts.boot(sys.argv[1], "kubernetes", "paxos-etcd", 2379,
+               f"--mem 2560 --with {shutil.which('etcd')}")
     run(sys.argv[2:])
-finally:
-    local.stop(*local.daemons)
-    local.directory.cleanup()
-print(f"{verdicts.count(True)} passed, {verdicts.count(False)} failed")
-sys.exit(not all(verdicts))

@@ -3,20 +3,24 @@
 import json
 import os
 import shlex
-import shutil
 import socket
 
 import local
 
 ALL = (1, 2, 3)
+PORTS = {host: 23790 + host for host in ALL}
 SHELL = ("127.0.0.1", 23799)
+units = {}
 
 
-def boot(kernel):
-    forwards = [f"--forward {port}:{port}" for port in (23791, 23792, 23793, SHELL[1])]
-    local.start("guest", f"""scripts/vm --kernel {kernel} --as-built --cpus 1 --mem 2560
-        --timeout 1800 --with {shutil.which("etcd")} {" ".join(forwards)}
-        -- selftests/agent/gateway/kubernetes/guest""".split(), cwd=None, env=os.environ)
+def boot(kernel, group, gateway, port, options=""):
+    """PORTS lead to the gateway's PORT. OPTIONS are for scripts/vm."""
+    units.update(agent=f"paxosd@{group}", gateway=gateway)
+    forwards = [f"--forward {outer}:{outer}" for outer in (*PORTS.values(), SHELL[1])]
+    local.sh("ip link set lo up")
+    local.start("guest", f"""scripts/vm --kernel {kernel} --as-built --cpus 1
+        --timeout 1800 {options} {" ".join(forwards)}
+        -- selftests/agent/gateway/guest/network {port}""".split(), cwd=None, env=os.environ)
 
 
 def await_boot():
@@ -58,12 +62,12 @@ def leader(asked=1):
 def kill(host):
     """It falls silent first, so that no connection is closed."""
     guest(f"scripts/cluster kill {host}")
-    on(host, "systemctl kill paxos-etcd")
+    on(host, f"systemctl kill {units['gateway']}")
 
 
 def revive(host):
     guest(f"scripts/cluster start {host}")
-    on(host, "systemctl enable --now paxosd@kubernetes paxos-etcd")
+    on(host, f"systemctl enable --now {units['agent']} {units['gateway']}")
 
 
 def logs():

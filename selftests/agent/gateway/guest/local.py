@@ -8,7 +8,7 @@ import time
 
 PATIENCE = 240  # seconds that anything may take; only failures take so long
 
-directory = tempfile.TemporaryDirectory(prefix="paxos-kubernetes.")
+directory = tempfile.TemporaryDirectory(prefix="paxos-hosts.")
 work = pathlib.Path(directory.name)
 # Nothing of the user's: no kubeconfig, no proxy, no ETCDCTL_*.
 environment = {"PATH": os.environ["PATH"], "HOME": str(work), "TMPDIR": str(work),
@@ -29,8 +29,8 @@ def start(name, command, **options):
     stop(name)
     with open(work / f"{name}.log", "w") as log:
         daemons[name] = subprocess.Popen(
-            command, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-            **{"cwd": work, "env": environment, **options})
+            command, stdout=log, stderr=log,
+            **{"stdin": subprocess.DEVNULL, "cwd": work, "env": environment, **options})
 
 
 def stop(*names):

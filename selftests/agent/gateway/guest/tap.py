@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Runs tests, and prints TAP."""
+import contextlib
+import signal
+import sys
+import time
+import traceback
+
+import hosts
+import local
+
+verdicts = []
+
+
+def explain(daemons):
+    """The cause comes last, because the runner repeats only the last lines."""
+    said, cause = "", traceback.format_exc()[-6000:]
+    for name in daemons:
+        if name in local.daemons:
+            said += "\n".join(local.log(name).splitlines()[-10:]) + "\n"
+    try:
+        said += hosts.logs()
+    except (AssertionError, OSError):
+        said += local.log("guest")
+    for line in said.splitlines() + cause.splitlines():
+        print("#", line[:400])
+
+
+def check(test, *daemons):
+    """A failure shows the logs of the hosts, and of these local daemons."""
+    begun = time.monotonic()
+    try:
+        test()
+        verdicts.append(True)
+    except Exception:
+        explain(daemons)
+        verdicts.append(False)
+    print("ok" if verdicts[-1] else "not ok", len(verdicts), test.__name__.replace("_", " "))
+    print(f"# {time.monotonic() - begun:.0f} s")
+    return verdicts[-1]
+
+
+@contextlib.contextmanager
+def run():
+    """Afterwards, stop all processes, print the sum, and exit."""
+    for number in signal.SIGTERM, signal.SIGHUP:
+        signal.signal(number, lambda number, _: sys.exit(128 + number))
+    try:
+        yield
+    finally:
+        local.stop(*local.daemons)
+        local.directory.cleanup()
+    print(f"{verdicts.count(True)} passed, {verdicts.count(False)} failed")
+    sys.exit(not all(verdicts))
