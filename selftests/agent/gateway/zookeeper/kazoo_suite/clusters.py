@@ -49,7 +49,7 @@ def gateways() -> Iterator[None]:
 
 def zookeeper_version() -> str:
     with ZooKeeper() as server:
-        return re.findall(r"version: ([\d.]+)", four_letters(server.port, "srvr"))[0]
+        return str(re.findall(r"version: ([\d.]+)", four_letters(server.port, "srvr"))[0])
 
 
 @contextlib.contextmanager
