@@ -3,18 +3,27 @@
 #
 # PostgreSQL with Patroni on the hosts of scripts/cluster: what `failover` and `demo`
 # share. Sourced in the guest, where $PAXOS_SHARED has the programs, after
-# ../../../net/lib.sh. With STORE=etcd they use Debian's etcd.
+# ../../../net/lib.sh. STORE is paxos-etcd (the default), paxos-zookeeper or etcd.
 
 : "${top:?}" "${cluster:?}"	# of lib.sh
 pg=/run/pg		# the root of PostgreSQL's programs
 client=10.77.0.100	# who uses the database: the address of the switch
 observer=10.77.0.101	# this shell
 
-# begin_postgres: after `cluster up 3 --set FeatureLevel=2`.
+# The lowest feature level that the store needs, its address, and Patroni's settings for it.
+if [ "${STORE:=paxos-etcd}" = paxos-zookeeper ]; then
+	store_level=4 store_address=127.0.0.1:2181
+	store_settings=$'zookeeper:\n  hosts: '$store_address
+else
+	store_level=2 store_address=127.0.0.1:2379
+	store_settings=$'etcd3:\n  host: '$store_address
+fi
+
+# begin_postgres: after `cluster up 3 --set FeatureLevel=$store_level`.
 begin_postgres() {
-	if [ "${STORE-}" != etcd ]; then
+	if [ "$STORE" != etcd ]; then
 		modprobe paxos_kv
-		until_true is 1 level 2	# for leases
+		until_true is 1 level "$store_level"
 	fi
 	mkdir -p $pg
 	mount -o ro "$PAXOS_SHARED" $pg
@@ -74,8 +83,7 @@ name: host$i
 restapi:
   listen: $own:8008
   connect_address: $own:8008
-etcd3:
-  host: 127.0.0.1:2379
+$store_settings
 bootstrap:
   dcs:
     ttl: 15
@@ -127,7 +135,7 @@ start_stores() {
 		members+=,host$i=http://10.77.0.$i:2380
 	done
 	for i; do
-		if [ "${STORE-}" = etcd ]; then
+		if [ "$STORE" = etcd ]; then
 			background "$i" etcd --log-level warn --name "host$i" \
 				--data-dir "$pg/srv/$i-etcd" \
 				--initial-cluster "${members#,}" \
@@ -136,8 +144,8 @@ start_stores() {
 				--advertise-client-urls http://127.0.0.1:2379 \
 				--listen-client-urls http://127.0.0.1:2379
 		else
-			echo 'Listen = 127.0.0.1:2379' >"$pg/srv/$i.conf"
-			background "$i" paxos-etcd "$pg/srv/$i.conf"
+			echo "Listen = $store_address" >"$pg/srv/$i.conf"
+			background "$i" "$STORE" "$pg/srv/$i.conf"
 		fi
 	done
 }
