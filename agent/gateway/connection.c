@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include "anonymous.h"
 #include "connection.h"
+#include "dialect.h"
 #include "gateway.h"
 #include "probation.h"
 #include "tls.h"
@@ -16,12 +17,10 @@
 #define READ_SIZE 65536
 #define EVENTS	  128
 
-static const uint8_t preface[] = { 'P', 'R', 'I' };
-
 static void want(struct connection *connection, int how)
 {
 	struct epoll_event event = {
-		.events = EPOLLIN | (connection->blocked ? EPOLLOUT : 0),
+		.events = (connection->paused ? 0 : EPOLLIN) | (connection->blocked ? EPOLLOUT : 0),
 		.data.ptr = connection,
 	};
 
@@ -89,6 +88,16 @@ void connection_roomy(struct connection *connection)
 	connection->roomy = true;
 	connection->next_roomy = wire->roomy;
 	wire->roomy = connection;
+}
+
+void connection_pause(struct connection *connection, bool paused)
+{
+	if (connection->paused == paused || connection->failed)
+		return;
+	connection->paused = paused;
+	want(connection, EPOLL_CTL_MOD);
+	if (connection->failed)
+		connection_break(connection);
 }
 
 void connection_keep(struct connection *connection, ssize_t length)
@@ -227,7 +236,7 @@ static void flush(struct connection *connection)
 	/* A client that still sends its request has to read why that is refused. */
 	if (connection->last && !connection->blocked)
 		shutdown(connection->fd,
-			 connection->protocol == &http2 ? SHUT_RDWR : SHUT_WR);
+			 connection->protocol == &http1 ? SHUT_WR : SHUT_RDWR);
 }
 
 static int flush_all(sd_event_source *source, void *context)
@@ -245,21 +254,21 @@ static int flush_all(sd_event_source *source, void *context)
 	return 0;
 }
 
-/* HTTP/2 begins with PRI, which is no method of HTTP/1. */
 static bool begin(struct connection *connection, const uint8_t *bytes,
 		  size_t length)
 {
-	const size_t n = connection->n_early;
+	const uint8_t *preface = (const uint8_t *)dialect.preface;
+	const size_t n = connection->n_early, size = strlen(dialect.preface);
 	size_t i;
 
-	for (i = 0; i < length && n + i < sizeof(preface); i++)
+	for (i = 0; i < length && n + i < size; i++)
 		if (bytes[i] != preface[n + i])
 			break;
-	if (i == length && n + i < sizeof(preface)) {
+	if (i == length && n + i < size) {
 		connection->n_early = n + i;
 		return true;
 	}
-	connection->protocol = n + i == sizeof(preface) && !connection->monitor ? &http2 : &http1;
+	connection->protocol = n + i == size && !connection->monitor ? dialect.protocol : &http1;
 	connection->session = connection->protocol->start(connection);
 	return connection->session &&
 	       (!n ||

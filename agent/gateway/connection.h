@@ -43,12 +43,13 @@ extern const struct protocol http1, http2;
  * @tls: NULL for plain text
  * @monitor: it came to MetricsListen: HTTP/1 only, and the dialect must serve no data
  * @protocol: NULL until the first bytes tell
- * @n_early: how many letters of "PRI" those were
+ * @n_early: how many letters of the dialect's preface those were
  * @out: what the socket did not take yet
  * @sealed: with TLS, what has left @out and is encrypted
  * @counted: part of the wire's @waiting that is for it
  * @kept: and part that the protocol keeps until there is room in @out
  * @blocked: waits until the socket takes more
+ * @paused: the socket is not read
  * @last: ends once @out is written
  * @failed: ends in the next turn
  * @surplus: see connection_surplus()
@@ -66,6 +67,7 @@ struct connection {
 	void *session;
 	uint8_t n_early;
 	bool blocked;
+	bool paused;
 	bool last;
 	bool failed;
 	bool dirty;
@@ -95,6 +97,8 @@ struct connection *connection_accept(struct wire *wire, int fd, enum wire_kind k
 void connection_dirty(struct connection *connection);
 /* Have @room called. */
 void connection_roomy(struct connection *connection);
+/* Stop or resume reading. What was read already may still come. */
+void connection_pause(struct connection *connection, bool paused);
 /* Close and free it now. Not for methods and protocols, which may still use it. */
 void connection_end(struct connection *connection);
 /* End it in the next turn: the client must see that something is missing. */

@@ -8,14 +8,20 @@
 #include "common/config_table.h"
 
 struct http1;
+struct metrics_page;
+struct protocol;
+struct wire_counters;
 
 /**
  * struct dialect - the service whose clients this program serves
  * @name: "etcd": the manual is etcd.conf(5), and metrics begin with paxos_etcd_
  * @program: "paxos-etcd"
  * @file, @listen, @port, @prefix: the defaults
+ * @level: the feature level that the group must have before anything is served
+ * @protocol: of the clients whose first bytes are @preface; the others speak HTTP/1
  * @keys: the @n_keys of the configuration file
- * @complete: sets the defaults that depend on other settings
+ * @complete: sets the defaults that depend on other settings. Returns NULL, or what is wrong
+ * @metrics: adds to those that every gateway has, perhaps in another thread
  * @stopped, @no_leader, @too_large: errors, in the words that clients look for
  * @request: a request of HTTP/1 has come. Answer it, or set its @call
  * @refuse: answer a request of HTTP/1 with an error; @code is the status of HTTP
@@ -27,9 +33,13 @@ struct dialect {
 	const char *listen;
 	uint16_t port;
 	const char *prefix;
+	uint8_t level;
+	const struct protocol *protocol;
+	const char *preface;
 	const struct config_key *keys;
 	unsigned int n_keys;
-	void (*complete)(struct settings *settings);
+	const char *(*complete)(struct settings *settings);
+	void (*metrics)(struct metrics_page *page, const struct wire_counters *counters);
 	const char *stopped;
 	const char *no_leader;
 	const char *too_large;

@@ -88,6 +88,7 @@ static int take(void *context, const struct nlmsghdr *message,
 	group->restoring = netlink_u8(attrs[PAXOS_A_STATE]) == PAXOS_NL_STATE_RESTORING;
 	group->healthy = wait == PAXOS_NL_WAIT_NONE;
 	group->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
+	group->level = netlink_u8(attrs[PAXOS_A_LEVEL]);
 	group->too_old = !attrs[PAXOS_A_LEVEL];
 	memset(group->addresses, 0, sizeof(group->addresses));
 	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {

@@ -21,8 +21,7 @@ static uint64_t read_counter(const uint64_t *counter)
 	return __atomic_load_n(counter, __ATOMIC_RELAXED);
 }
 
-static void add_calls(struct metrics_page *page,
-		      const struct wire_counters *counters)
+void metrics_calls(struct metrics_page *page, const struct wire_counters *counters)
 {
 	unsigned int method, status;
 	uint64_t n;
@@ -75,7 +74,7 @@ bool metrics_fill(FILE *out, void *context)
 		       read_counter(&counters->received));
 	metrics_single(&page, "sent_bytes_total", "counter", "Bytes that went to clients.",
 		       read_counter(&counters->sent));
-	add_calls(&page, counters);
+	dialect.metrics(&page, counters);
 	add_tls(&page, counters);
 	/* A gateway that is killed leaves its last page behind. */
 	metrics_single(&page, "written_timestamp_seconds", "gauge",

@@ -7,10 +7,13 @@
 #include <stdio.h>
 
 struct method;
+struct metrics_page;
 struct wire_counters;
 
 /* Print the page for Prometheus. @context: a struct wire_counters. */
 bool metrics_fill(FILE *out, void *context);
+/* For dialect.metrics: the calls of methods[], by their status. */
+void metrics_calls(struct metrics_page *page, const struct wire_counters *counters);
 
 /* These are for the loop's thread, and not for the file: their names are common. */
 void metrics_fill_grpc(FILE *out, const struct wire_counters *counters);

@@ -152,6 +152,8 @@ static int check_tls(const struct settings *settings, struct config_lines *file)
 
 static int parse(struct settings *settings, struct config_lines *file)
 {
+	const char *wrong;
+
 	if (!is_absent(file->path) &&
 	    config_read_table(file, dialect.keys, dialect.n_keys, settings))
 		return -1;
@@ -159,8 +161,8 @@ static int parse(struct settings *settings, struct config_lines *file)
 		return config_fault(file, 0, "out of memory");
 	if (check_tls(settings, file))
 		return -1;
-	dialect.complete(settings);
-	return 0;
+	wrong = dialect.complete(settings);
+	return wrong ? config_fault(file, 0, "%s", wrong) : 0;
 }
 
 int settings_read(struct settings *settings, const char *path, char *error,

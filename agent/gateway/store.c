@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
+#include "dialect.h"
 #include "gateway.h"
 #include "group.h"
 #include "hub.h"
@@ -96,6 +97,17 @@ void store_ask(struct store *store, struct store_call *call,
 		sd_event_source_set_enabled(store->idle, SD_EVENT_ONESHOT);
 }
 
+static void ignore(void *context, const struct paxos_result *answer)
+{
+	(void)context, (void)answer;
+}
+
+void store_tell(struct store *store, const struct paxos_request *request)
+{
+	paxos_submit(store->client, request, ignore, NULL);
+	sd_event_source_set_enabled(store->idle, SD_EVENT_ONESHOT);
+}
+
 void store_forget(struct store *store, struct store_call *call)
 {
 	struct store_call **at = &store->starved;
@@ -180,6 +192,12 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 	if (store->group.restoring) {
 		snprintf(error, size, "paxosd has not started group %u yet",
 			 store->group.number);
+		return EXIT_FAILURE;
+	}
+	if (store->group.level < dialect.level) {
+		snprintf(error, size,
+			 "this needs feature level %u: once all hosts have this build, run: paxosctl level %u",
+			 dialect.level, dialect.level);
 		return EXIT_FAILURE;
 	}
 	result = listen_to(store, gateway->event);

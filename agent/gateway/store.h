@@ -34,6 +34,8 @@ void store_stop(struct gateway *gateway);
 /* Never calls @done before it returns. */
 void store_ask(struct store *store, struct store_call *call,
 	       const struct paxos_request *request, store_done done);
+/* Send a request whose answer is of no interest, unless memory is short. */
+void store_tell(struct store *store, const struct paxos_request *request);
 /* Its answer is of no interest any more; nothing happens if it was not asked. */
 void store_forget(struct store *store, struct store_call *call);
 

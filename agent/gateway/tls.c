@@ -280,6 +280,13 @@ bool tls_close(struct connection *connection)
 	return !gnutls_bye(tls->session, GNUTLS_SHUT_WR);
 }
 
+char *tls_subject(const struct connection *connection)
+{
+	const struct tls *tls = connection->tls;
+
+	return tls->state == OPEN && tls->peer.n_chain ? tls_peer_subject(tls->session) : NULL;
+}
+
 bool tls_now_revoked(const struct connection *connection)
 {
 	char address[ADDRESS_NAME_SIZE], name[128];

@@ -117,6 +117,26 @@ const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
 	return result ? "cannot be parsed" : status_text(status);
 }
 
+char *tls_peer_subject(gnutls_session_t session)
+{
+	unsigned int n = 0;
+	const gnutls_datum_t *sent = gnutls_certificate_get_peers(session, &n);
+	gnutls_x509_crt_t certificate;
+	gnutls_datum_t text;
+	char *subject = NULL;
+
+	if (!n || gnutls_x509_crt_init(&certificate))
+		return NULL;
+	if (!gnutls_x509_crt_import(certificate, sent, GNUTLS_X509_FMT_DER) &&
+	    !gnutls_x509_crt_get_dn3(certificate, &text, 0)) {
+		if (text.size <= NAME_MOST && !memchr(text.data, 0, text.size))
+			subject = strndup((const char *)text.data, text.size);
+		gnutls_free(text.data);
+	}
+	gnutls_x509_crt_deinit(certificate);
+	return subject;
+}
+
 bool tls_peer_revoked(const struct tls_peer *peer, const struct tls_files *files)
 {
 	unsigned int i;

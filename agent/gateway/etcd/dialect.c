@@ -3,6 +3,7 @@
 #include <linux/paxos_keys.h>
 #include <systemd/sd-daemon.h>
 #include "gateway/dialect.h"
+#include "gateway/metrics.h"
 #include "gateway/place.h"
 #include "gateway/settings.h"
 #include "http.h"
@@ -88,7 +89,7 @@ static void take_request(struct http1 *http1, struct bytes body)
 		http_request(http1, body);
 }
 
-static void complete(struct settings *settings)
+static const char *complete(struct settings *settings)
 {
 	find_advertise(settings);
 	if (!settings->progress)
@@ -97,6 +98,7 @@ static void complete(struct settings *settings)
 	if (!settings->snapshot && settings->n_listen == 1 &&
 	    !strcmp(settings->listen[0], dialect.listen) && !sd_listen_fds(0))
 		settings->snapshot = SETTING_YES;
+	return NULL;
 }
 
 const struct dialect dialect = {
@@ -106,9 +108,12 @@ const struct dialect dialect = {
 	.listen = "/run/paxos-etcd/etcd.sock",
 	.port = 2379,
 	.prefix = PAXOS_KEYS_ETCD,
+	.protocol = &http2,
+	.preface = "PRI",	/* which is no method of HTTP/1 */
 	.keys = keys,
 	.n_keys = sizeof(keys) / sizeof(keys[0]),
 	.complete = complete,
+	.metrics = metrics_calls,
 	.stopped = "etcdserver: server stopped",
 	.no_leader = "etcdserver: no leader",
 	.too_large = "etcdserver: request is too large",
