@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <sodium.h>
+#include <linux/paxos_keys.h>
+#include "client.h"
+#include "common/say.h"
+#include "feed.h"
+#include "gateway/dialect.h"
+#include "options.h"
+#include "pages.h"
+#include "reap.h"
+
+#define HASH_LENGTH 28	/* SHA-1 in base64 */
+
+/* ZooKeeper's defaults, with its usual tickTime of 2 s. */
+struct options options = { .min_timeout = 4000, .max_timeout = 40000, .reap_interval = 60000 };
+
+static const char *set_time(uint32_t *ms, const char *value)
+{
+	return config_time(value, 100, 3600000, ms) ? "a time from 100ms to 3600s, such as 10s" :
+						      NULL;
+}
+
+static const char *set_min_timeout(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return set_time(&options.min_timeout, value);
+}
+
+static const char *set_max_timeout(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return set_time(&options.max_timeout, value);
+}
+
+static const char *set_reap_interval(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return set_time(&options.reap_interval, value);
+}
+
+static const char *set_super_digest(struct settings *settings, const char *value)
+{
+	const char *colon = strchr(value, ':');
+
+	(void)settings;
+	if (!colon || strlen(colon + 1) != HASH_LENGTH || colon[HASH_LENGTH] != '=' ||
+	    strlen(value) >= sizeof(options.super_digest))
+		return "a user name, a colon and a hash in base64; see zookeeper.conf(5)";
+	strcpy(options.super_digest, value);
+	return NULL;
+}
+
+static const struct config_key keys[] = {
+	{ "Group", 0, settings_group },
+	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
+	{ "AllowPlaintext", 0, settings_allow_plaintext },
+	{ "Certificate", CONFIG_PATH, settings_certificate },
+	{ "PrivateKey", CONFIG_PATH, settings_private_key },
+	{ "ClientCA", CONFIG_PATH, settings_client_ca },
+	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
+	{ "CipherPriority", 0, settings_cipher_priority },
+	{ "Prefix", 0, settings_prefix },
+	{ "Metrics", CONFIG_PATH, settings_metrics },
+	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
+	{ "MinSessionTimeout", 0, set_min_timeout },
+	{ "MaxSessionTimeout", 0, set_max_timeout },
+	{ "ReapInterval", 0, set_reap_interval },
+	{ "SuperDigest", 0, set_super_digest },
+};
+
+static const char *complete(struct settings *settings)
+{
+	(void)settings;
+	return options.min_timeout > options.max_timeout ?
+		       "MinSessionTimeout (4s by default) is above MaxSessionTimeout (40s by default)" :
+		       NULL;
+}
+
+/* Requests are not calls here: see verbs[]. */
+const struct method methods[] = { { .path = NULL } };
+
+void methods_start(struct gateway *gateway)
+{
+	if (sodium_init() < 0 || !reap_start(gateway))
+		say_error("cannot start a timer: containers and TTL nodes are not deleted here");
+	feed_start(gateway);
+}
+
+const struct dialect dialect = {
+	.name = "zookeeper",
+	.program = "paxos-zookeeper",
+	.file = "/etc/paxos/zookeeper.conf",
+	.listen = "127.0.0.1:2181",
+	.port = 2181,
+	.prefix = PAXOS_KEYS_ZOOKEEPER,
+	.level = 4,
+	.protocol = &zookeeper,
+	.preface = "",
+	.keys = keys,
+	.n_keys = sizeof(keys) / sizeof(keys[0]),
+	.complete = complete,
+	.metrics = stats_metrics,
+	.stopped = "the gateway is stopping",
+	.too_large = "the request is too large",
+	.request = pages_request,
+	.refuse = pages_refuse,
+};

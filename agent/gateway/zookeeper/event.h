@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_ZOOKEEPER_EVENT_H
+#define _PAXOS_ZOOKEEPER_EVENT_H
+
+/* The changes that wait for their place among a client's answers, and the events they become. */
+
+#include "gateway/store.h"
+#include "jute.h"
+#include "protocol.h"
+
+struct client;
+
+/* @serial: tells one change from the next */
+struct change_note {
+	uint64_t serial;
+	uint64_t revision;
+	enum zk_event type;
+	struct bytes path;
+};
+
+/**
+ * struct events - of one client
+ * @changes: the queue; @serial is that of the last one
+ * @call: reads the ACL for the first one
+ * @verdict: of that ACL. EVENT_NO_ACL_BEFORE: there was none before the change's revision
+ */
+struct events {
+	struct buffer changes;
+	uint64_t serial;
+	struct store_call call;
+	enum { EVENT_UNCHECKED, EVENT_NO_ACL_BEFORE, EVENT_ALLOWED, EVENT_DENIED } verdict;
+};
+
+/* Queue a change once, however many watches it triggers, and send it if its turn has come. */
+void events_add(struct client *client, const struct change_note *note);
+/* Send those up to @revision. False: some have to wait, and the client will be pumped. */
+bool events_send(struct client *client, uint64_t revision);
+void events_end(struct client *client);
+/* Send one now. */
+void event_put(struct client *client, enum zk_event type, struct bytes path);
+
+#endif

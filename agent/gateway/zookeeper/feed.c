@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "census.h"
+#include "client.h"
+#include "feed.h"
+#include "gateway/hub.h"
+
+static struct {
+	struct gateway *gateway;
+	struct watcher watcher;
+	uint64_t revision;
+	bool runs;
+	bool protected;
+	TAILQ_HEAD(, client) waiting;
+	unsigned int n_waiting;
+} feed = { .waiting = TAILQ_HEAD_INITIALIZER(feed.waiting) };
+
+bool feed_runs(void)
+{
+	return feed.runs;
+}
+
+uint64_t feed_revision(void)
+{
+	return feed.revision;
+}
+
+bool feed_protected(void)
+{
+	return feed.protected;
+}
+
+void feed_protect(void)
+{
+	feed.protected = true;
+}
+
+void feed_wake(struct client *client)
+{
+	if (client->waits)
+		return;
+	client->waits = true;
+	TAILQ_INSERT_TAIL(&feed.waiting, client, waiting);
+	feed.n_waiting++;
+}
+
+void feed_forget(struct client *client)
+{
+	if (!client->waits)
+		return;
+	client->waits = false;
+	TAILQ_REMOVE(&feed.waiting, client, waiting);
+	feed.n_waiting--;
+}
+
+bool feed_reached(struct client *client, uint64_t revision, bool silent)
+{
+	if (feed.runs && feed.revision >= revision)
+		return true;
+	feed_wake(client);
+	if (silent)
+		hub_hurry(feed.gateway);
+	return false;
+}
+
+void feed_pump(void)
+{
+	unsigned int n = feed.n_waiting;
+	struct client *client;
+
+	/* Those that still have to wait come back at the end. */
+	while (n--) {
+		client = TAILQ_FIRST(&feed.waiting);
+		feed_forget(client);
+		client_pump(client);
+	}
+}
+
+static void feed_node(const struct paxos_pair *pair)
+{
+	const enum zk_event type = !pair->version ? ZK_NODE_DELETED :
+				   pair->version == 1 ? ZK_NODE_CREATED : ZK_NODE_DATA_CHANGED;
+	uint8_t room[PATH_MOST];
+	const struct bytes path = layout_path(room, pair->key);
+
+	watches_changed(type, path, pair->mod);
+	if (type == ZK_NODE_DATA_CHANGED)
+		return;
+	watches_changed(ZK_NODE_CHILDREN_CHANGED, path_parent(path), pair->mod);
+	census_add(type == ZK_NODE_CREATED ? 1 : -1);
+}
+
+static void feed_take(const struct paxos_pair *pair)
+{
+	const struct bytes key = from_store(pair->key);
+
+	if (layout_part(pair->key) == PART_DATA)
+		feed_node(pair);
+	else if (key.length == SESSION_KEY && bytes_begin(key, BYTES(LAYOUT_SESSION)))
+		sessions_changed(pair);
+	else if (bytes_are(key, LAYOUT_PROTECTED))
+		feed_protect();
+	else if (bytes_are(key, LAYOUT_IMPORTING) && pair->version)
+		clients_drop(feed.gateway, DROP_IMPORTING);
+}
+
+static void feed_moved(uint64_t revision)
+{
+	feed.revision = revision;
+	census_start(feed.gateway, revision);
+	feed_pump();
+}
+
+static void feed_began(struct watcher *watcher, uint64_t revision)
+{
+	(void)watcher;
+	feed.runs = true;
+	feed_moved(revision);
+}
+
+static void feed_changed(struct watcher *watcher, const struct change *changes, size_t n)
+{
+	const uint64_t revision = hub_next(watcher) - 1;
+	size_t i;
+
+	for (i = 0; i < n; i++)
+		feed_take(&changes[i].kv);
+	if (n || revision != feed.revision)
+		feed_moved(revision);
+}
+
+/* Changes are missing. Clients find out about them when they restore their watches. */
+static void feed_lost(struct watcher *watcher)
+{
+	(void)watcher;
+	clients_drop(feed.gateway, DROP_COMPACTED);
+	census_forget();
+	feed_start(feed.gateway);
+}
+
+void feed_start(struct gateway *gateway)
+{
+	feed.gateway = gateway;
+	feed.runs = false;
+	feed.watcher = (struct watcher){
+		.pull = { .key = BYTES("\0"), .end = BYTES("\0") },
+		.began = feed_began,
+		.changed = feed_changed,
+		.lost = feed_lost,
+		.curious = true,
+	};
+	hub_join(gateway, &feed.watcher);
+}

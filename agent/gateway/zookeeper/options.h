@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_ZOOKEEPER_OPTIONS_H
+#define _PAXOS_ZOOKEEPER_OPTIONS_H
+
+#include <stdint.h>
+
+/* The settings that only this gateway has (dialect.c). Times are in ms. */
+struct options {
+	uint32_t min_timeout, max_timeout;
+	uint32_t reap_interval;
+	char super_digest[256];
+};
+
+extern struct options options;
+
+#endif

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_ZOOKEEPER_PLAN_H
+#define _PAXOS_ZOOKEEPER_PLAN_H
+
+#include "request.h"
+#include "txn.h"
+
+/*
+ * Build the transaction of a write:
+ *
+ *	IF	it is this write's turn in the session, and the ACLs are those of its targets
+ *	THEN	raise the turn; read what the answer needs; and for each op, REQUIRE what it
+ *		needs and do it. A failed compare undoes all ops, and its position names the error
+ *	ELSE	read the session's key
+ *
+ * No compare is about something that other clients' writes change by the way, so these never
+ * make it fail.
+ */
+void plan_write(struct txn *txn, struct request *request);
+
+#endif

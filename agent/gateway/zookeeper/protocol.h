@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_ZOOKEEPER_PROTOCOL_H
+#define _PAXOS_ZOOKEEPER_PROTOCOL_H
+
+/* The numbers of ZooKeeper's client protocol, as in ZooDefs and KeeperException. */
+
+#define ZK_VERSION	"3.8.0-paxos"
+#define ZK_FRAME_MOST	0xfffff	/* jute.maxbuffer; clients accept no more, either */
+#define ZK_PASSWORD	16
+#define ZK_ANY_VERSION	(-1)
+#define ZK_XID_EVENT	(-1)
+#define ZK_CONNECTED	3	/* the state in every event */
+#define ZK_TTL_MOST	0xffffffffffLL
+
+enum zk_opcode {
+	ZK_CLOSE_SESSION = -11,
+	ZK_ERROR = -1,
+	ZK_CREATE = 1,
+	ZK_DELETE = 2,
+	ZK_EXISTS = 3,
+	ZK_GET_DATA = 4,
+	ZK_SET_DATA = 5,
+	ZK_GET_ACL = 6,
+	ZK_SET_ACL = 7,
+	ZK_GET_CHILDREN = 8,
+	ZK_SYNC = 9,
+	ZK_PING = 11,
+	ZK_GET_CHILDREN2 = 12,
+	ZK_CHECK = 13,
+	ZK_MULTI = 14,
+	ZK_CREATE2 = 15,
+	ZK_RECONFIG = 16,
+	ZK_CHECK_WATCHES = 17,
+	ZK_REMOVE_WATCHES = 18,
+	ZK_CREATE_CONTAINER = 19,
+	ZK_CREATE_TTL = 21,
+	ZK_MULTI_READ = 22,
+	ZK_AUTH = 100,
+	ZK_SET_WATCHES = 101,
+	ZK_SASL = 102,
+	ZK_GET_EPHEMERALS = 103,
+	ZK_GET_ALL_CHILDREN_NUMBER = 104,
+	ZK_SET_WATCHES2 = 105,
+	ZK_ADD_WATCH = 106,
+	ZK_WHO_AM_I = 107,
+};
+
+enum zk_error {
+	ZK_OK = 0,
+	ZK_SYSTEM_ERROR = -1,
+	ZK_RUNTIME_INCONSISTENCY = -2,
+	ZK_MARSHALLING_ERROR = -5,
+	ZK_UNIMPLEMENTED = -6,
+	ZK_BAD_ARGUMENTS = -8,
+	ZK_NO_NODE = -101,
+	ZK_NO_AUTH = -102,
+	ZK_BAD_VERSION = -103,
+	ZK_NO_CHILDREN_FOR_EPHEMERALS = -108,
+	ZK_NODE_EXISTS = -110,
+	ZK_NOT_EMPTY = -111,
+	ZK_INVALID_ACL = -114,
+	ZK_AUTH_FAILED = -115,
+	ZK_NO_WATCHER = -121,
+	ZK_RECONFIG_DISABLED = -123,
+};
+
+enum zk_event {
+	ZK_NO_EVENT,
+	ZK_NODE_CREATED,
+	ZK_NODE_DELETED,
+	ZK_NODE_DATA_CHANGED,
+	ZK_NODE_CHILDREN_CHANGED,
+};
+
+enum zk_create_mode {
+	ZK_PERSISTENT,
+	ZK_EPHEMERAL,
+	ZK_PERSISTENT_SEQUENTIAL,
+	ZK_EPHEMERAL_SEQUENTIAL,
+	ZK_CONTAINER,
+	ZK_TTL,
+	ZK_TTL_SEQUENTIAL,
+};
+
+enum zk_permission {
+	ZK_MAY_READ = 1 << 0,
+	ZK_MAY_WRITE = 1 << 1,
+	ZK_MAY_CREATE = 1 << 2,
+	ZK_MAY_DELETE = 1 << 3,
+	ZK_MAY_ADMIN = 1 << 4,
+};
+
+#endif

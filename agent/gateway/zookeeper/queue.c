@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "client.h"
+#include "feed.h"
+
+/* Beyond either of these, the connection is not read. */
+#define QUEUE_LENGTH 256
+#define QUEUE_SIZE   (1 << 20)
+
+bool queue_has_room(const struct client *client)
+{
+	return client->queue.length < QUEUE_LENGTH && client->queue.size < QUEUE_SIZE &&
+	       !client->session.closes;
+}
+
+void queue_add(struct client *client, struct bytes frame)
+{
+	struct request *request = request_new(client, frame);
+	struct queue *queue = &client->queue;
+
+	if (!request)
+		return;
+	TAILQ_INSERT_TAIL(&queue->requests, request, link);
+	if (!queue->next)
+		queue->next = request;
+	queue->length++;
+	queue->size += request->size;
+	client->connection->wire->calls++;
+	stats.outstanding++;
+	client->session.closes = request->verb->opcode == ZK_CLOSE_SESSION;
+}
+
+static void queue_remove(struct client *client, struct request *request)
+{
+	TAILQ_REMOVE(&client->queue.requests, request, link);
+	client->queue.length--;
+	client->queue.size -= request->size;
+	client->connection->wire->calls--;
+	stats.outstanding--;
+	request_free(request);
+}
+
+void queue_end(struct client *client)
+{
+	while (!TAILQ_EMPTY(&client->queue.requests))
+		queue_remove(client, TAILQ_FIRST(&client->queue.requests));
+}
+
+void queue_saw(struct queue *queue, uint64_t revision, bool silent)
+{
+	if (revision <= queue->seen)
+		return;
+	queue->seen = revision;
+	queue->silent = silent;
+}
+
+static void queue_answer(struct client *client, struct request *request)
+{
+	const int32_t opcode = request->verb->opcode;
+	struct queue *queue = &client->queue;
+	struct buffer *out = client_out(client);
+
+	if (request->verb->finish)
+		request->verb->finish(request);
+	queue_saw(queue, request->revision, request->silent);
+	if (request->revision > queue->zxid)
+		queue->zxid = request->revision;
+	jute_put_reply(out, request->xid, opcode == ZK_AUTH || opcode == ZK_SASL ? 0 : queue->zxid,
+		       request->error, request->body.length);
+	buffer_add(out, buffer_at(&request->body), request->body.length);
+	stats_answer(request->verb - verbs, request->error, client_now(client) - request->arrived);
+	if (request->last)
+		client_close(client);
+	queue_remove(client, request);
+}
+
+/*
+ * An answer follows the events up to its revision, and precedes all later ones. While a
+ * request runs its revision is not known, so all events wait.
+ */
+void queue_send(struct client *client)
+{
+	struct request *first;
+
+	while (client->state == CLIENT_OPEN && !client_full(client)) {
+		first = TAILQ_FIRST(&client->queue.requests);
+		if (!session_covered(client)) {
+			/* A client that waits for this gateway is not idle. */
+			if (first)
+				session_touch(client);
+			break;
+		}
+		if (!first || first->state != REQUEST_DONE) {
+			if (!first || first->state != REQUEST_RUNNING)
+				events_send(client, UINT64_MAX);
+			break;
+		}
+		if (!events_send(client, first->revision) ||
+		    (!LIST_EMPTY(&client->watches.all) &&
+		     !feed_reached(client, first->revision, first->silent)))
+			break;
+		queue_answer(client, first);
+	}
+}
+
+static bool queue_may_start(struct client *client, const struct request *request)
+{
+	const struct request *first = TAILQ_FIRST(&client->queue.requests);
+	const struct queue *queue = &client->queue;
+
+	if (request->state != REQUEST_WAITING || client->connection->wire->leaving ||
+	    client_full(client))
+		return false;
+	if (request->verb->class == VERB_WRITE)
+		return first->verb->class == VERB_WRITE && chain_takes(&client->chain);
+	return request == first && (request->verb->class != VERB_READ ||
+				    feed_reached(client, queue->seen, queue->silent));
+}
+
+/* Returns whether any of them is done already. */
+static bool queue_start(struct client *client)
+{
+	struct queue *queue = &client->queue;
+	struct request *request;
+	bool any = false;
+
+	while (client->state == CLIENT_OPEN && (request = queue->next)) {
+		/* Writes that start again may have finished ones between them. */
+		if (request->state != REQUEST_DONE) {
+			if (!queue_may_start(client, request))
+				break;
+			request->verb->start(request);
+			if (request->state == REQUEST_LOOKING)
+				break;
+		}
+		any |= request->state == REQUEST_DONE;
+		queue->next = TAILQ_NEXT(request, link);
+	}
+	return any;
+}
+
+void queue_run(struct client *client)
+{
+	const struct request *first;
+
+	do
+		queue_send(client);
+	while (queue_start(client));
+	first = TAILQ_FIRST(&client->queue.requests);
+	if (client->state == CLIENT_OPEN && client->connection->wire->leaving &&
+	    first == client->queue.next)
+		client_close(client);
+}

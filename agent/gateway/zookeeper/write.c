@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <time.h>
+#include "client.h"
+#include "feed.h"
+#include "plan.h"
+#include "result.h"
+#include "target.h"
+
+#define CHAIN_MOST 128
+/* A larger write takes several entries, so the next one would overtake it. */
+#define CHAINED_SIZE 24576
+
+int64_t write_time(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
+bool chain_takes(const struct chain *chain)
+{
+	return !chain->length ||
+	       (chain->open && !chain->broken && chain->length < CHAIN_MOST - chain->shrunk);
+}
+
+/* @request has left the chain. If it was not @applied, it has not raised the count. */
+static void chain_leave(struct request *request, bool applied)
+{
+	struct client *client = request->client;
+	struct chain *chain = &client->chain;
+	struct request *other;
+	bool first = true;
+
+	chain->turn += applied && request->write.raises;
+	chain->broken |= !applied;
+	if (applied && chain->shrunk)
+		chain->shrunk--;
+	if (--chain->length || !chain->broken)
+		return;
+	/* Start again with a short one, so that little is wasted if it breaks again. */
+	chain->broken = false;
+	chain->shrunk = CHAIN_MOST - 1;
+	TAILQ_FOREACH(other, &client->queue.requests, link) {
+		if (other->state != REQUEST_REFUSED)
+			continue;
+		other->state = REQUEST_WAITING;
+		if (first)
+			client->queue.next = other;
+		first = false;
+	}
+}
+
+/* The section IF has failed, and ELSE has read the session's key. */
+static void write_refused(struct request *request, const struct paxos_result *answer)
+{
+	struct client *client = request->client;
+	const struct turn wanted = session_turn(&client->session, request->write.turn);
+	const struct turn found = answer->n_pairs ? turn_read(answer->pairs) : (struct turn){ 0 };
+
+	/* If it was this write's turn, an ACL is not what it was a moment ago. */
+	request->attempts += found.count == wanted.count;
+	if (found.connection != wanted.connection) {
+		client_drop(client, answer->n_pairs ? DROP_MOVED : DROP_EXPIRED);
+	} else if (request->attempts > REQUEST_ATTEMPTS) {
+		client_drop(client, DROP_STORE);
+	} else {
+		request->state = REQUEST_REFUSED;
+		request->write.looked = false;
+		stats.resent++;
+	}
+}
+
+static void write_answered(struct store_call *call, const struct paxos_result *answer)
+{
+	struct request *request = (struct request *)call;
+	const bool applied = !answer->error && (answer->succeeded || answer->failed);
+	struct client *client = request->client;
+
+	if (applied) {
+		result_take(request, answer);
+	} else if (!answer->error) {
+		write_refused(request, answer);
+	} else if (answer->error == -ENOSPC) {
+		stats_full(client_now(client));
+		request_done(request, ZK_SYSTEM_ERROR);
+	} else if (answer->error == -E2BIG || answer->error == -EMSGSIZE) {
+		request_done(request, ZK_BAD_ARGUMENTS);
+	} else {
+		client_fail(client, answer->error);
+	}
+	chain_leave(request, applied);
+	client_pump(client);
+}
+
+static void write_submit(struct request *request)
+{
+	const struct request *next = TAILQ_NEXT(request, link);
+	struct client *client = request->client;
+	struct chain *chain = &client->chain;
+	struct txn txn;
+
+	/* Raising the count costs a version, so only clients that pipeline do it. */
+	request->write.raises = request->size < CHAINED_SIZE &&
+				(chain->length || (next && next->verb->class == VERB_WRITE));
+	request->write.turn = chain->turn + chain->length;
+	request->write.time = write_time();
+	txn_begin(&txn);
+	plan_write(&txn, request);
+	if (!txn_ask(&txn, client->gateway, &request->call, write_answered)) {
+		client_drop(client, DROP_MEMORY);
+		return;
+	}
+	request->state = REQUEST_RUNNING;
+	chain->open = request->write.raises;
+	chain->length++;
+}
+
+static void write_look(struct request *request, struct target *target);
+
+static void write_looked(struct store_call *call, const struct paxos_result *answer)
+{
+	struct request *request = (struct request *)call;
+	struct target *target = request->write.target;
+	struct bytes *acl = &target->node.acl;
+	void *copy;
+
+	if (answer->error) {
+		client_fail(request->client, answer->error);
+		return;
+	}
+	target->node = look_result(answer);
+	if (acl->length) {
+		copy = request_memory(request, acl->length);
+		if (!copy)
+			return;
+		acl->at = memcpy(copy, acl->at, acl->length);
+	}
+	write_look(request, target_next(target));
+	client_pump(request->client);
+}
+
+/* Read the ACLs from @target on. setACL needs the node's lease, too. */
+static void write_look(struct request *request, struct target *target)
+{
+	while (target && !target->governs)
+		target = target_next(target);
+	request->write.target = target;
+	request->write.looked = !target;
+	request->state = target ? REQUEST_LOOKING : REQUEST_WAITING;
+	if (target)
+		(request->verb->opcode == ZK_SET_ACL ? look_node : look_acl)
+			(request->client->gateway, &request->call, target->path, 0, write_looked);
+}
+
+void write_start(struct request *request)
+{
+	if (!request->write.prepared && !targets_prepare(request))
+		return;
+	request->write.prepared = true;
+	if (!request->write.looked &&
+	    (feed_protected() || request->attempts || request->verb->opcode == ZK_SET_ACL))
+		write_look(request, target_first(request));
+	if (request->state == REQUEST_WAITING)
+		write_submit(request);
+}
