@@ -37,6 +37,10 @@ definitions:
     value: 1638400
   -
     type: const
+    name: items-max
+    value: 32767
+  -
+    type: const
     name: nests-max
     value: 256
   -
@@ -380,7 +384,7 @@ attribute-sets:
         type: u8
         doc: An enum relation in a compare, else an enum operation.
         checks:
-          max: 14
+          max: 19
       -
         name: key
         type: binary

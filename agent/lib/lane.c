@@ -22,7 +22,7 @@
 #define RECEIVE_MAX	64		/* datagrams of a lane in one dispatch */
 
 #define SEND_BUFFER_SMALL \
-	"too large for a socket in a user namespace: raise net.core.wmem_max to 1048576"
+	"too large for a socket in a user namespace: raise net.core.wmem_max to 3145728"
 
 struct mnl_socket *lane_socket(void)
 {

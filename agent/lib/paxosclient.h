@@ -171,7 +171,8 @@ enum paxos_flag {
  * @value: to put or to compare with; or the end of a range, empty if it has none
  * @number: to compare with; or the lease of a put; or the limit of a get
  *
- * linux/paxos_kv.h says how transactions nest, and how the values of a range are compared.
+ * linux/paxos_kv.h has the other meanings of @number, and says how transactions nest and
+ * how the values of a range are compared.
  */
 struct paxos_item {
 	uint8_t section, target, what, reserved[5];

@@ -73,16 +73,23 @@ struct operation {
 	uint64_t lease;
 };
 
+enum { GATEWAY_ETCD, GATEWAY_ZOOKEEPER, GATEWAYS };
+
+/* How many keys of each gateway's clients an operation deletes. */
+struct served {
+	uint64_t keys[GATEWAYS];
+};
+
 /*
  * check_operation - refuse to change reserved keys without --reserved
  *
- * Adds to *etcd how many keys of etcd's clients a prefix or range would delete.
+ * Adds to @served what a prefix or range would delete.
  * Returns an exit status, after a complaint unless it is EXIT_FINE.
  */
 int check_operation(struct store *store,
-		    const struct operation *operation, uint64_t *etcd);
-/* Warn that @count keys of etcd's clients were deleted, if any. */
-void warn_etcd(const struct store *store, uint64_t count);
+		    const struct operation *operation, struct served *served);
+/* Warn that these keys were deleted, if there are any. */
+void warn_served(const struct store *store, const struct served *served);
 /*
  * check_revoke - may this command end lease @id?
  *

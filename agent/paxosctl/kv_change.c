@@ -77,7 +77,7 @@ int run_kv_put(const struct arguments *arguments)
 	struct paxos_bytes value;
 	struct paxos_item item;
 	struct store store;
-	uint64_t etcd = 0;
+	struct served served = { 0 };
 	int result;
 
 	if (argument_number(arguments, "lease", 1, UINT64_MAX, &put.lease) ||
@@ -88,7 +88,7 @@ int run_kv_put(const struct arguments *arguments)
 		return EXIT_ERROR;
 	item = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(put.key), value,
 			 put.lease);
-	result = check_operation(&store, &put, &etcd) ?:
+	result = check_operation(&store, &put, &served) ?:
 		 store_txn(&store, &item, 1);
 	if (!result)
 		print_changed(store.result, false);
@@ -130,7 +130,7 @@ int run_kv_del(const struct arguments *arguments)
  * struct words - the operands of txn, from the next one on
  * @section: of the transaction
  * @items: what was parsed so far; there is room for one per operand
- * @etcd: by section, how many keys of etcd's clients it would delete
+ * @served: by section, how many keys of the gateways' clients it would delete
  */
 struct words {
 	const struct arguments *arguments;
@@ -139,7 +139,7 @@ struct words {
 	struct store *store;
 	struct paxos_item *items;
 	size_t n_items;
-	uint64_t etcd[PAXOS_KV_SECTION_ELSE + 1];
+	struct served served[PAXOS_KV_SECTION_ELSE + 1];
 };
 
 static const char *word(struct words *words)
@@ -238,7 +238,7 @@ static int check_item(struct words *words, unsigned int what, const char *key,
 	if (what == PAXOS_KV_OPERATION_DELETE && acknowledges(words, key))
 		return EXIT_FINE;
 	return check_operation(words->store, &operation,
-			       &words->etcd[words->section]);
+			       &words->served[words->section]);
 }
 
 static int parse_operation(struct words *words, const char *name)
@@ -332,8 +332,8 @@ int run_kv_txn(const struct arguments *arguments)
 		for (i = 0; i < store.result->n_pairs; i++)
 			pair_print(&store.result->pairs[i]);
 		print_changed(store.result, true);
-		warn_etcd(&store, words.etcd[store.result->succeeded ?
-			  PAXOS_KV_SECTION_THEN : PAXOS_KV_SECTION_ELSE]);
+		warn_served(&store, &words.served[store.result->succeeded ?
+			    PAXOS_KV_SECTION_THEN : PAXOS_KV_SECTION_ELSE]);
 	}
 	if (!result && store.result->more)
 		result = wrong(arguments,

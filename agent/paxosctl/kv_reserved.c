@@ -14,12 +14,18 @@
 #define BATCH_BYTES	32000		/* and what fits into one */
 #define ITEM_BYTES	16		/* besides its key */
 
-/* Where the keys of each owner are. Of users' keys, only etcd's matter here. */
-static const struct {
+/* Where the keys of somebody are. */
+struct place {
 	const char *prefix;
 	const char *name;
-} owners[] = {
-	[PAXOS_KEYS_OF_USER] = { PAXOS_KEYS_ETCD, "etcd's clients" },
+};
+
+static const struct place gateways[GATEWAYS] = {
+	[GATEWAY_ETCD] = { PAXOS_KEYS_ETCD, "etcd's clients" },
+	[GATEWAY_ZOOKEEPER] = { PAXOS_KEYS_ZOOKEEPER, "ZooKeeper's clients" },
+};
+
+static const struct place owners[] = {
 	[PAXOS_KEYS_OF_LOCK] = { PAXOS_KEYS_LOCK, "a lock" },
 	[PAXOS_KEYS_OF_ELECT] = { PAXOS_KEYS_ELECT, "an election" },
 	[PAXOS_KEYS_OF_QUEUE] = { PAXOS_KEYS_QUEUE, "a queue" },
@@ -65,14 +71,14 @@ static void own_add(struct own *own, struct paxos_bytes key)
  * struct survey - the keys that an operation would change
  * @reserved: how many of them are reserved
  * @owner: of the first of these
- * @etcd: how many belong to etcd's clients
+ * @served: how many belong to the gateways' clients
  * @own: collects those that are not reserved, or NULL
  */
 struct survey {
 	const struct operation *operation;
 	uint64_t reserved;
 	enum paxos_keys_of owner;
-	uint64_t etcd;
+	struct served served;
 	struct own *own;
 };
 
@@ -101,6 +107,7 @@ static void take_covered(const struct paxos_pair *pair, void *arg)
 	const enum paxos_keys_of owner = pair_owner(pair);
 	char key[PAXOS_KV_KEY_MAX + 1];
 	struct survey *survey = arg;
+	unsigned int i;
 
 	snprintf(key, sizeof(key), "%.*s", (int)pair->key.length,
 		 (const char *)pair->key.at);
@@ -110,7 +117,8 @@ static void take_covered(const struct paxos_pair *pair, void *arg)
 		survey->owner = owner;
 	if (!owner && survey->own)
 		own_add(survey->own, pair->key);
-	survey->etcd += begins(key, PAXOS_KEYS_ETCD);
+	for (i = 0; i < GATEWAYS; i++)
+		survey->served.keys[i] += begins(key, gateways[i].prefix);
 }
 
 static int check_one(struct store *store, const struct operation *operation)
@@ -146,8 +154,21 @@ static int refuse_many(const struct store *store, const struct survey *survey)
 		     operation->key, name);
 }
 
+/* Add the keys below @prefix that the operation of @survey covers. */
+static int survey_below(struct store *store, struct survey *survey, const char *prefix)
+{
+	const struct operation *operation = survey->operation;
+
+	if (!reaches(operation, prefix))
+		return EXIT_FINE;
+	if (operation->what != PAXOS_KV_OPERATION_DELETE_RANGE &&
+	    begins(operation->key, prefix))
+		prefix = operation->key;
+	return store_each_key(store, prefix, take_covered, survey);
+}
+
 static int check_many(struct store *store,
-		      const struct operation *operation, uint64_t *etcd)
+		      const struct operation *operation, struct served *served)
 {
 	const bool range = operation->what == PAXOS_KV_OPERATION_DELETE_RANGE;
 	const bool forced = argument(store->arguments, "reserved");
@@ -158,29 +179,24 @@ static int check_many(struct store *store,
 	if (!forced && !*operation->key && (!range || !*operation->end))
 		return wrong(store->arguments, "an empty %s matches every key, also those of locks and queues: is a variable unset? --reserved deletes them all",
 			     range ? "start and end" : "prefix");
-	for (i = 0; i < OWNERS; i++) {
-		const char *prefix = owners[i].prefix;
-
-		if (!reaches(operation, prefix) ||
-		    (forced && i != PAXOS_KEYS_OF_USER))
-			continue;
-		if (!range && begins(operation->key, prefix))
-			prefix = operation->key;
-		result = store_each_key(store, prefix, take_covered, &survey);
-		if (result && i != PAXOS_KEYS_OF_USER)
-			return result;
-		if (result)
+	for (i = 0; i < GATEWAYS; i++) {
+		if (survey_below(store, &survey, gateways[i].prefix))
 			(void)wrong(store->arguments, "warning: this may delete keys of %s; they could not be counted",
-				    owners[i].name);
+				    gateways[i].name);
+		served->keys[i] += survey.served.keys[i];
+	}
+	for (i = PAXOS_KEYS_OF_USER + 1; !forced && i < OWNERS; i++) {
+		result = survey_below(store, &survey, owners[i].prefix);
+		if (result)
+			return result;
 		if (survey.reserved)
 			return refuse_many(store, &survey);
 	}
-	*etcd += survey.etcd;
 	return EXIT_FINE;
 }
 
 int check_operation(struct store *store,
-		    const struct operation *operation, uint64_t *etcd)
+		    const struct operation *operation, struct served *served)
 {
 	switch (operation->what) {
 	case PAXOS_KV_OPERATION_PUT:
@@ -188,18 +204,21 @@ int check_operation(struct store *store,
 		return check_one(store, operation);
 	case PAXOS_KV_OPERATION_DELETE_PREFIX:
 	case PAXOS_KV_OPERATION_DELETE_RANGE:
-		return check_many(store, operation, etcd);
+		return check_many(store, operation, served);
 	default:
 		return EXIT_FINE;
 	}
 }
 
-void warn_etcd(const struct store *store, uint64_t count)
+void warn_served(const struct store *store, const struct served *served)
 {
-	if (count)
-		(void)wrong(store->arguments, "warning: this deleted %" PRIu64 " key%s of %s, below " PAXOS_KEYS_ETCD "; kv get --prefix --revision shows earlier values until they are compacted",
-			    count, count == 1 ? "" : "s",
-			    owners[PAXOS_KEYS_OF_USER].name);
+	unsigned int i;
+
+	for (i = 0; i < GATEWAYS; i++)
+		if (served->keys[i])
+			(void)wrong(store->arguments, "warning: this deleted %" PRIu64 " key%s of %s, below %s; kv get --prefix --revision shows earlier values until they are compacted",
+				    served->keys[i], served->keys[i] == 1 ? "" : "s",
+				    gateways[i].name, gateways[i].prefix);
 }
 
 int check_revoke(const struct arguments *arguments, uint64_t id)
@@ -263,7 +282,7 @@ static int delete_own(struct store *store, const struct operation *operation,
 	if (!result)
 		result = delete_each(store, own.items, own.n, deleted);
 	if (!result)
-		warn_etcd(store, survey.etcd);
+		warn_served(store, &survey.served);
 	while (own.n)
 		free((void *)own.items[--own.n].key.at);
 	free(own.items);
@@ -289,16 +308,16 @@ int delete_checked(struct store *store, const struct operation *operation,
 		.key = paxos_string(operation->key),
 		.value = paxos_string(operation->end ?: ""),
 	};
-	uint64_t etcd = 0;
+	struct served served = { 0 };
 	int result;
 
 	if (operation->what == PAXOS_KV_OPERATION_DELETE_PREFIX &&
 	    *operation->key && !argument(store->arguments, "reserved") &&
 	    may_meet_reserved(operation))
 		return delete_own(store, operation, deleted);
-	result = check_operation(store, operation, &etcd) ?:
+	result = check_operation(store, operation, &served) ?:
 		 delete_each(store, &item, 1, deleted);
 	if (!result)
-		warn_etcd(store, etcd);
+		warn_served(store, &served);
 	return result;
 }

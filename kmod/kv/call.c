@@ -41,6 +41,7 @@ static void answer_user(struct paxos_kv *user, struct paxos_kv_request *request,
 	request->outcome = outcome;
 	request->status = result ? result->status : 0;
 	request->succeeded = result && result->succeeded;
+	request->failed = result ? result->failed : 0;
 	request->deleted = result ? result->deleted : 0;
 	request->lease = result ? result->lease : 0;
 	request->revision = slot;

@@ -184,6 +184,7 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	/* an item takes more of the message than of the entry */
 	size = info->nlhdr->nlmsg_len + sizeof(struct kv_header) +
 	       sizeof(struct kv_counts);
+	/* a short one reaches neither limit, whatever the level is */
 	writer.large = size > KV_ITEMS_FEW * sizeof(struct kv_wire_item) &&
 		       kv_level(info->user_ptr[0]) >= 4;
 	size = min_t(size_t, size, writer.large ? KV_TXN_MAX : KV_ENTRY_MAX);

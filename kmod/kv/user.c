@@ -359,8 +359,9 @@ int paxos_kv_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
 	struct kv_writer writer = { .section = KV_IF };
 	int err;
 
-	writer.large = size > KV_ENTRY_MAX;
-	if (writer.large && (size > KV_TXN_MAX || kv_level(kv->replica) < 4))
+	writer.large = (size > KV_ENTRY_MAX || n_items > KV_ITEMS_FEW) &&
+		       kv_level(kv->replica) >= 4;
+	if (size > (writer.large ? KV_TXN_MAX : KV_ENTRY_MAX))
 		return -EMSGSIZE;
 	writer.bytes = kv_memory(size, gfp);
 	if (!writer.bytes)
@@ -397,6 +398,8 @@ static int result_of(const struct paxos_kv_request *request)
 		return -EKEYEXPIRED;
 	case KV_NO_KEY:
 		return -ENOKEY;
+	case KV_TOO_LARGE:
+		return -EMSGSIZE;
 	case KV_COMPACTED:
 		return -ESTALE;
 	case KV_FUTURE:
@@ -439,7 +442,8 @@ static void waiter_init(struct waiter *waiter, struct paxos_kv_page *page)
  * Return: 0: it was chosen, and @request->succeeded says whether the compares
  * held; an error of paxos_kv_submit(); or -EINTR, -ECANCELED, -ETIME, -ENOSPC,
  * -EKEYEXPIRED as in linux/paxos_kv.h; -ENOKEY: a put that keeps a value or a lease
- * has found no key; -ESTALE or -ERANGE: a READABLE revision is not.
+ * has found no key; -ESTALE or -ERANGE: a READABLE revision is not; -EMSGSIZE:
+ * PUT_VALUE would make a value too large.
  */
 int paxos_kv_txn(struct paxos_kv *kv, struct paxos_kv_request *request,
 		 const struct paxos_kv_item *items, unsigned int n_items,

@@ -13,6 +13,8 @@
  *	resume COUNT	so many watches catch up without waiting, while puts go on
  *	refollow COUNT	the same with PAXOS_F_FOLLOW
  *	crowd COUNT	list, put and lock while so many watches wait
+ *	many PREFIX	in one transaction, put thousands of numbered keys that notify
+ *			PREFIX/gone, and fail after a checkpoint; print their lease
  */
 #include <err.h>
 #include <inttypes.h>
@@ -26,6 +28,7 @@
 #define TTL_MS		60000
 #define EVENTS		4
 #define EVENT_SIZE	15000
+#define MANY		1000
 
 #define REQUEST(...)	(&(struct paxos_request){ __VA_ARGS__ })
 #define EXPECT(holds)	expect(holds, #holds, __LINE__)
@@ -330,6 +333,35 @@ static void crowd(const char *count)
 	set("crowded");
 }
 
+static void many(const char *prefix)
+{
+	static struct paxos_item items[4 * MANY + 5];
+	const enum paxos_kv_section then = PAXOS_KV_SECTION_THEN;
+	const uint64_t lease = call(REQUEST(.op = PAXOS_OP_GRANT, .ttl = 10 * TTL_MS))->lease;
+	const struct paxos_bytes count = paxos_string("/count"), none = paxos_string("");
+	const struct paxos_result *result;
+	size_t n = 0;
+
+	while (n < 4 * MANY) {
+		items[n++] = paxos_put(then, count, none, 0);
+		items[n++] = paxos_do(then, PAXOS_KV_OPERATION_NUMBERED, count);
+		items[n++] = paxos_do(then, PAXOS_KV_OPERATION_NOTIFY, paxos_string("/gone"));
+		items[n++] = paxos_put(then, paxos_string("/##########"), none, lease);
+	}
+	items[n++] = paxos_do(then, PAXOS_KV_OPERATION_CHECKPOINT, none);
+	items[n++] = paxos_do(then, PAXOS_KV_OPERATION_DELETE_PREFIX, none);
+	items[n] = paxos_do(then, PAXOS_KV_OPERATION_REQUIRE, none);
+	items[n++].number = 2;
+	items[n] = paxos_if(PAXOS_KV_TARGET_VERSION, count, PAXOS_KV_RELATION_EQUAL, 0);
+	items[n++].section = then;
+	items[n] = paxos_if(PAXOS_KV_TARGET_VERSION, count, PAXOS_KV_RELATION_EQUAL, MANY);
+	items[n++].section = then;
+	result = call(REQUEST(.op = PAXOS_OP_TXN, .space = paxos_string(prefix),
+			      .items = items, .n_items = n));
+	EXPECT(!result->succeeded && result->failed == n && !result->count);
+	printf("%" PRIu64 "\n", lease);
+}
+
 int main(int argc, char **argv)
 {
 	static const struct {
@@ -338,7 +370,7 @@ int main(int argc, char **argv)
 	} commands[] = {
 		{ "propose", propose }, { "log", read_log }, { "set", set },
 		{ "cancel", cancel }, { "follow", follow }, { "resume", resume },
-		{ "refollow", refollow }, { "crowd", crowd },
+		{ "refollow", refollow }, { "crowd", crowd }, { "many", many },
 	};
 	size_t i;
 

@@ -315,7 +315,7 @@ static const struct attribute item_attributes[] = {
 	[PAXOS_KV_A_ITEM_PAD] = { "pad", PAD },
 	[PAXOS_KV_A_ITEM_SECTION] = { "section", 1, .max = 2 },
 	[PAXOS_KV_A_ITEM_TARGET] = { "target", 1, .max = 10 },
-	[PAXOS_KV_A_ITEM_WHAT] = { "what", 1, .max = 14 },
+	[PAXOS_KV_A_ITEM_WHAT] = { "what", 1, .max = 19 },
 	[PAXOS_KV_A_ITEM_KEY] = { "key", BYTES, .max = 1024 },
 	[PAXOS_KV_A_ITEM_VALUE] = { "value", BYTES },
 	[PAXOS_KV_A_ITEM_NUMBER] = { "number", 8 },
@@ -348,7 +348,7 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_GROUP] = { "group", 4, .min = 1 },
 	[PAXOS_KV_A_TIMEOUT] = { "timeout", 4, .min = 1 },
 	[PAXOS_KV_A_OUTCOME] = { "outcome", 1 },
-	[PAXOS_KV_A_STATUS] = { "status", 1, .max = 9 },
+	[PAXOS_KV_A_STATUS] = { "status", 1, .max = 10 },
 	[PAXOS_KV_A_REVISION] = { "revision", 8 },
 	[PAXOS_KV_A_SUB] = { "sub", 4 },
 	[PAXOS_KV_A_SUCCEEDED] = { "succeeded", 1 },
@@ -387,6 +387,7 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_OLDEST] = { "oldest", 1, .max = 1 },
 	[PAXOS_KV_A_UNLESS] = { "unless", BYTES, .max = 1024 },
 	[PAXOS_KV_A_HELD] = { "held", BYTES },
+	[PAXOS_KV_A_FAILED] = { "failed", 4 },
 };
 static const struct attribute_set paxos_kv_set = {
 	7, PAXOS_KV_A_MAX, paxos_kv_attributes

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Values of 1.5 MiB, from paxosctl through the log to every host, and back.
+# Also a transaction of thousands of items.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
@@ -21,6 +22,7 @@ below_level_4_it_is_refused() {
 	lead 1
 	head -c $((MOST * 3 / 4)) /dev/urandom | base64 -w 0 >"$work/value"
 	refused 1 '32768 bytes below feature level 4' kv 2 put large -f "$work/value"
+	refused 1 'E2BIG: .*512 items below feature level 4' on 2 application 0 many many
 	until_true on 1 paxosctl level 4
 	until_true is 2 level 4
 }
@@ -73,6 +75,11 @@ a_limit_is_refused_for_the_ram_of_another_member() {
 	kv 2 limit 65M
 }
 
+thousands_of_items_are_one_transaction() {
+	on 2 application 0 many many >"$work/lease"
+	kv 3 get many/0000001000
+}
+
 it_survives_a_snapshot_and_a_restart() {
 	on 3 paxosctl snapshot save "$work/saved"
 	[ "$(stat -c %s "$work/saved")" -gt $((2 * MOST)) ]
@@ -81,7 +88,17 @@ it_survives_a_snapshot_and_a_restart() {
 	holds 3
 }
 
+# Host 3 has them from its snapshot.
+so_do_notifications() {
+	local i
+	kv 2 lease revoke "$(<"$work/lease")"
+	for i in 1 3; do
+		on "$i" paxosctl -j kv get -t 60s many/gone | grep -w '"version":1000' >&2
+	done
+}
+
 run_tests below_level_4_it_is_refused one_byte_more_is_refused \
 	small_writes_get_in_between_its_fragments every_host_has_it_byte_for_byte \
 	a_queue_carries_any_bytes a_limit_is_refused_for_the_ram_of_another_member \
-	it_survives_a_snapshot_and_a_restart
+	thousands_of_items_are_one_transaction it_survives_a_snapshot_and_a_restart \
+	so_do_notifications

@@ -53,6 +53,8 @@ struct fuzz {
 	const struct command *command;
 	uint32_t member;	/* ids given so far */
 	uint32_t section;	/* of the last item */
+	uint32_t operation;	/* of that item; 0: it is a compare */
+	uint32_t before;	/* the same of the item before it */
 	uint32_t record;	/* type of the last one */
 	uint64_t slot;
 	struct nlmsghdr *message;

@@ -123,23 +123,42 @@ static uint64_t record_number(struct fuzz *fuzz, unsigned int type)
 	}
 }
 
+static bool announces_compare(uint32_t operation)
+{
+	return operation == PAXOS_KV_OPERATION_NEST ||
+	       operation == PAXOS_KV_OPERATION_REQUIRE;
+}
+
+static bool is_compare(const struct fuzz *fuzz)
+{
+	return fuzz->section == PAXOS_KV_SECTION_IF || announces_compare(fuzz->before);
+}
+
+/* Some operations are followed by the item that they need. */
 static uint64_t item_number(struct fuzz *fuzz, unsigned int type)
 {
+	const bool notifies = fuzz->before == PAXOS_KV_OPERATION_NOTIFY;
+
 	switch (type) {
 	case PAXOS_KV_A_ITEM_SECTION:
-		if (one_in(fuzz, 3) && fuzz->section < PAXOS_KV_SECTION_ELSE)
+		fuzz->before = fuzz->operation;
+		fuzz->operation = 0;
+		if (fuzz->before < PAXOS_KV_OPERATION_NEST && one_in(fuzz, 3) &&
+		    fuzz->section < PAXOS_KV_SECTION_ELSE)
 			fuzz->section++;
 		return fuzz->section;
 	case PAXOS_KV_A_ITEM_TARGET:
-		return fuzz->section == PAXOS_KV_SECTION_IF ?
-		       1 + fuzz_draw(fuzz, PAXOS_KV_TARGET_RANGE_VALUE) : 0;
+		return is_compare(fuzz) ? 1 + fuzz_draw(fuzz, PAXOS_KV_TARGET_RANGE_VALUE) : 0;
 	case PAXOS_KV_A_ITEM_WHAT:
-		return fuzz->section == PAXOS_KV_SECTION_IF ?
-		       1 + fuzz_draw(fuzz, 4) :
-		       one_in(fuzz, 2) ? PAXOS_KV_OPERATION_PUT :
-					 1 + fuzz_draw(fuzz, PAXOS_KV_OPERATION_READABLE);
+		if (is_compare(fuzz))
+			return 1 + fuzz_draw(fuzz, 4);
+		fuzz->operation = notifies || one_in(fuzz, 2) ? PAXOS_KV_OPERATION_PUT :
+				  1 + fuzz_draw(fuzz, PAXOS_KV_OPERATION_ROOM);
+		return fuzz->operation;
 	default:
-		return one_in(fuzz, 4) ?
+		if (announces_compare(fuzz->operation))
+			return 1;
+		return notifies || one_in(fuzz, 4) ?
 		       fuzz_known(fuzz, &paxos_kv_set, PAXOS_KV_A_LEASE) : 0;
 	}
 }
@@ -293,7 +312,8 @@ static void put_bytes(struct fuzz *fuzz, const struct attribute_set *set,
 	if (slip(fuzz, 20))
 		size = fuzz_draw(fuzz, one_in(fuzz, 4) ? sizeof(bytes) : 64);
 	else if (!size && !strcmp(attr->name, "key"))
-		size = 1 + fuzz_draw(fuzz, 2);
+		size = (fuzz->before == PAXOS_KV_OPERATION_NUMBERED ? 10 : 1) +
+		       fuzz_draw(fuzz, 2);
 	else if (!size)
 		size = fuzz_draw(fuzz, one_in(fuzz, 50) ? PAXOS_NL_VALUE_MAX :
 							  200);
@@ -311,8 +331,13 @@ static bool fits(struct fuzz *fuzz, const struct attribute_set *set,
 	unsigned int cmd = fuzz->command->cmd;
 
 	if (is(set, &item_set)) {
+		if (type == PAXOS_KV_A_ITEM_KEY)
+			return fuzz->operation < PAXOS_KV_OPERATION_NEST ||
+			       fuzz->operation == PAXOS_KV_OPERATION_NUMBERED ||
+			       fuzz->operation == PAXOS_KV_OPERATION_NOTIFY;
 		/* What compares a number has no value, what deletes neither. */
-		return type != PAXOS_KV_A_ITEM_VALUE || one_in(fuzz, 2);
+		return type != PAXOS_KV_A_ITEM_VALUE ||
+		       (fuzz->operation < PAXOS_KV_OPERATION_NEST && one_in(fuzz, 2));
 	}
 	if (is(set, &record_set))
 		return type != PAXOS_A_RECORD_LSN || cmd == PAXOS_CMD_RESTORE;
@@ -498,6 +523,8 @@ void fuzz_build(struct fuzz *fuzz, uint32_t seq)
 	fuzz->member = 0;
 	fuzz->record = 0;
 	fuzz->section = fuzz_draw(fuzz, 2);
+	fuzz->operation = 0;
+	fuzz->before = 0;
 	fuzz->slot = 1 + now[command->cmd == PAXOS_CMD_RESTORE ?
 			     PAXOS_A_LSN : PAXOS_A_COMMIT];
 	memset(fuzz->buffer, 0, ROOM);

@@ -31,6 +31,8 @@
  *	PAXOS_KV_A_SUCCEEDED: u8, 1: the compares of a transaction held
  *	PAXOS_KV_A_HELD: binary, if nested transactions were reached: a bit for
  *		each, in order, the lowest of the first byte first: its compares held
+ *	PAXOS_KV_A_FAILED: u32, if a compare after a REQUIRE failed: its position
+ *		in its section, from 0
  *	PAXOS_KV_A_DELETED: u64, how many keys were deleted
  *	PAXOS_KV_A_LEASE: u64, the lease that was granted, kept or revoked
  *	PAXOS_KV_A_PAIR, repeated, each nested: what the gets found
@@ -40,7 +42,8 @@
  * quorum, or this host is not a member; -EUNATCH: there is no agent; -EMSGSIZE:
  * a value is over PAXOS_KV_VALUE_MAX, or the transaction, with 16 bytes for each
  * item and 32 for itself, is over PAXOS_KV_TXN_MAX. Below feature level 4 that
- * limit is PAXOS_KV_SMALL_MAX.
+ * limit is PAXOS_KV_SMALL_MAX; -E2BIG: a section has more than PAXOS_KV_ITEMS_MAX
+ * items (512 below level 4), or more than PAXOS_KV_NESTS_MAX nested transactions.
  *
  * A value is large if it has more than PAXOS_KV_SMALL_MAX bytes with its key.
  * TXN, GET and WATCH take PAXOS_KV_A_LARGE: u8, 1: a pair may have, instead of its
@@ -80,7 +83,36 @@
  *	operations are done if those compares held before the whole transaction,
  *	or, after OTHERWISE, if they did not. The status is MALFORMED if NEST and
  *	END do not match. Level 4 also has RANGE_VALUE and the other operations
- *	from PUT_VALUE on.
+ *	from PUT_VALUE on, and the NUMBER of GET:
+ *
+ *	GET: finds only the first NUMBER bytes of the value (0: all)
+ *	PUT_VALUE: the first NUMBER bytes of the old value stay, or all of it if it
+ *		is shorter, and VALUE follows them
+ *	TOUCH: the key's version rises by 1, or to NUMBER (at most 2^62) if that
+ *		is higher
+ *	REQUIRE: NUMBER (1..511) compares follow, which see what the operations
+ *		before them did. If one fails, everything since the last CHECKPOINT,
+ *		or since the start of the section, is undone, and the transaction
+ *		ends there: ELSE is not done. The status is OK, SUCCEEDED is 0, and
+ *		FAILED names the compare. DELETED counts only what stays. What gets
+ *		have found stays in the answer, but PAXOS_KV_CMD_VALUE cannot read a
+ *		value that was undone. Any other status than OK undoes everything
+ *	NUMBERED: KEY is a counter. In the key of the next item that has one, other
+ *		than NUMBERED and NOTIFY, the ten bytes before the last NUMBER bytes
+ *		become the counter's current version (0 if it does not exist), modulo
+ *		10^10, in decimal with leading zeros. That item must be about a single
+ *		key, and no NEST, OTHERWISE or END may come before it. It may be the
+ *		first compare of a REQUIRE
+ *	NOTIFY: comes right before a PUT with a lease. If the end of that lease
+ *		deletes the key of the PUT, then KEY is put right after that, in the
+ *		same revision, with an empty value and no lease, even if the store is
+ *		full. So its version counts such keys. PUT_VALUE and TOUCH keep the
+ *		notification; PUT and PUT_LEASE drop it. Pairs do not show it. Each
+ *		version with one counts 768 bytes more, plus twice the length of KEY
+ *	ROOM: the status is NO_SPACE unless NUMBER (at most 2^62) more bytes fit now
+ *
+ *	The status is MALFORMED if REQUIRE, NUMBERED or NOTIFY lacks the items that
+ *	it needs.
  *
  * PAXOS_KV_CMD_GRANT (admin): PAXOS_KV_A_TTL: u64, ms: begin a lease. If it is
  *	not kept for that long it ends, and its keys are deleted.
@@ -309,7 +341,8 @@ enum paxos_kv_relation {
 /*
  * PUT_VALUE puts a key that exists and keeps its lease, PUT_LEASE keeps its value,
  * and TOUCH keeps both. READABLE refuses the transaction as COMPACTED or FUTURE
- * unless revision NUMBER can be read. It has no key, nor have NEST, OTHERWISE and END.
+ * unless revision NUMBER can be read. It has no key, nor have NEST, OTHERWISE, END,
+ * REQUIRE, CHECKPOINT and ROOM. See PAXOS_KV_CMD_TXN for the rest.
  */
 enum paxos_kv_operation {
 	PAXOS_KV_OPERATION_UNSPEC,

@@ -44,7 +44,8 @@
  *	-EMSGSIZE	over the limits below; or a read has met a large value
  *			without paxos_kv_allow_large()
  *	-EINVAL		an item makes no sense, or is out of order
- *	-E2BIG		over 512 items in a section
+ *	-E2BIG		over 32767 items in a section, or over 512 before the
+ *			group has agreed on feature level 4
  *	-EPROTONOSUPPORT  a range, before the group has agreed on feature level 2
  *	-EINTR		a fatal signal; the request may be carried out
  *			nevertheless
@@ -171,7 +172,7 @@ struct paxos_kv_query {
  * @key: @key_len bytes
  * @value: @value_len bytes, to put or to compare with
  * @number: to compare with; or the lease of a PUT; or how many keys GET_PREFIX
- *          finds at most
+ *          finds at most. uapi/linux/paxos_kv.h has its other meanings
  */
 struct paxos_kv_item {
 	u8 section;
@@ -195,6 +196,8 @@ struct paxos_kv_item {
  * @outcome: enum paxos_result; the fields below are valid only if it is chosen
  * @status: enum paxos_kv_status; unless it is OK, nothing has changed
  * @succeeded: the compares held
+ * @failed: 1 + the position in its section of the compare after a REQUIRE that
+ *          failed; 0: none did
  * @deleted: how many keys were deleted
  * @lease: the lease that was granted, kept or revoked
  * @revision: in which it happened
@@ -206,6 +209,7 @@ struct paxos_kv_request {
 	u8 outcome;
 	u8 status;
 	bool succeeded;
+	u16 failed;
 	u64 deleted;
 	u64 lease;
 	u64 revision;

@@ -99,6 +99,20 @@ static void test_the_limits_are_exact(void **state)
 	assert_true(works(REQUEST(TXN, .items = items, .n_items = 2))->succeeded);
 }
 
+static void test_a_get_may_want_only_the_front(void **state)
+{
+	struct paxos_item item = paxos_do(THEN, PAXOS_KV_OPERATION_GET, S("a"));
+	const struct paxos_result *result;
+
+	put("a", MOST);
+	item.number = 100000;
+	result = works(REQUEST(TXN, ITEMS(item)));
+	assert_true(result->n_pairs == 1 && result->pairs->value.length == 100000);
+	item = paxos_put(THEN, S("a"), S("more"), MOST);
+	item.what = PAXOS_KV_OPERATION_PUT_VALUE;
+	fails(-EMSGSIZE, REQUEST(TXN, ITEMS(item)));
+}
+
 static void test_each_refusal_says_why(void **state)
 {
 	fake.attr_max = PAXOS_KV_A_TOOK;
@@ -366,6 +380,7 @@ int main(void)
 		TEST(test_every_size_comes_back_whole),
 		TEST(test_the_limits_are_exact),
 		TEST(test_each_refusal_says_why),
+		TEST(test_a_get_may_want_only_the_front),
 		TEST(test_a_follower_outlives_an_upgrade_of_the_module),
 		TEST(test_pages_end_at_four_mib),
 		TEST(test_a_watch_goes_on_where_its_result_ended),

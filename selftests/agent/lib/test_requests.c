@@ -138,6 +138,48 @@ static void test_nested_transactions(void **state)
 	fails(-EOPNOTSUPP, REQUEST(TXN, ITEMS(touch)));
 }
 
+#define KEYED(operation, name, count) \
+	{ .section = THEN, .what = PAXOS_KV_OPERATION_##operation, .key = S(name), \
+	  .number = count }
+#define VERSION_IS(name, version) \
+	{ .section = THEN, .target = PAXOS_KV_TARGET_VERSION, \
+	  .what = PAXOS_KV_RELATION_EQUAL, .key = S(name), .number = version }
+
+static void test_dependent_operations_stay_in_their_space(void **state)
+{
+	const u64 lease = works(REQUEST(GRANT, .ttl = 1000))->lease;
+	const struct paxos_result *result;
+
+	works(PUT("s/count", "1"));
+	works(PUT("t", "outside"));
+	result = works(REQUEST(TXN, .space = S("s/"),
+			       ITEMS(KEYED(NUMBERED, "count", 0), KEYED(NOTIFY, "gone", 0),
+				     KEYED(PUT, "##########", lease), MARK(CHECKPOINT, 0),
+				     KEYED(DELETE, "count", 0), KEYED(GET, "0000000001", 0),
+				     MARK(REQUIRE, 3), VERSION_IS("0000000001", 1),
+				     VALUES_ARE("", 0), VERSION_IS("count", 1))));
+	assert_true(!result->succeeded && !result->count);
+	assert_int_equal(result->failed, 1 + 9);
+	assert_string_equal(show(result), "0000000001=");
+	assert_int_equal(works(REQUEST(REVOKE, .lease = lease))->failed, 0);
+	assert_shows(REQUEST(GET, .flags = ALL), "s/count=1 s/gone= t=outside");
+	fails(-ENOSPC, REQUEST(TXN, ITEMS(MARK(ROOM, 1ULL << 40))));
+}
+
+static void test_many_items(void **state)
+{
+	static struct paxos_item items[PAXOS_KV_ITEMS_MAX + 1];
+	size_t i;
+
+	for (i = 0; i < MNL_ARRAY_SIZE(items); i++)
+		items[i] = paxos_put(THEN, S("k"), S("v"), 0);
+	works(REQUEST(TXN, .items = items, .n_items = 513));
+	works(REQUEST(TXN, .items = items, .n_items = PAXOS_KV_ITEMS_MAX));
+	assert_int_equal(works(REQUEST(GET, .key = S("k")))->pairs->version,
+			 513 + PAXOS_KV_ITEMS_MAX);
+	fails(-E2BIG, REQUEST(TXN, .items = items, .n_items = PAXOS_KV_ITEMS_MAX + 1));
+}
+
 static void test_a_watch_shows_that_revisions_exist(void **state)
 {
 	struct paxos_client *other = client_new(1);
@@ -486,6 +528,8 @@ int main(void)
 		TEST(test_gets),
 		TEST(test_spaces),
 		TEST(test_nested_transactions),
+		TEST(test_dependent_operations_stay_in_their_space),
+		TEST(test_many_items),
 		TEST(test_a_watch_shows_that_revisions_exist),
 		TEST(test_a_local_get_does_not_go_back),
 		TEST(test_the_limits_of_keys),

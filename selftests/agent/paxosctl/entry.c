@@ -70,6 +70,22 @@ static void operations_read_as_they_were_typed(void **state)
 	add(KV_THEN, 0, KV_READABLE, "", "", 9);
 	expect("nest if value a to b < cd put-value a 1 otherwise put-lease a lease 7 end readable 9");
 
+	kv_entry_txn(&writer);
+	add(KV_THEN, 0, KV_ROOM, "", "", 900);
+	add(KV_THEN, 0, KV_REQUIRE, "", "", 1);
+	add(KV_THEN, KV_ON_VERSION, KV_EQUAL, "a", "", 0);
+	add(KV_THEN, 0, KV_CHECKPOINT, "", "", 0);
+	add(KV_THEN, 0, KV_NUMBERED, "c", "", 1);
+	add(KV_THEN, 0, KV_NOTIFY, "n", "", 0);
+	add(KV_THEN, 0, KV_PUT, "0000000000/", "v", 7);
+	expect("room 900 require 1 if version a = 0 checkpoint numbered c offset 1 notify n put 0000000000/ v lease 7");
+
+	kv_entry_txn(&writer);
+	add(KV_THEN, 0, KV_PUT_VALUE, "a", "1", 4);
+	add(KV_THEN, 0, KV_TOUCH, "a", "", 5);
+	add(KV_THEN, 0, KV_GET, "a", "", 6);
+	expect("put-value a 1 keep 4 touch a version 5 get a first 6");
+
 	kv_entry_numbers(&writer, KV_GRANT, 10000, 0);
 	expect("lease grant 10.0 s");
 	kv_entry_numbers(&writer, KV_GRANT, 10000, KV_LEASE_CHOSEN | 5);

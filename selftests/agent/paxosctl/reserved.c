@@ -81,18 +81,21 @@ static void only_what_recipes_write_is_reserved(void **state)
 #define RANGE(key, end)	{ PAXOS_KV_OPERATION_DELETE_RANGE, key, end, 0 }
 
 static int checked(const struct operation *operation, bool forced,
-		   uint64_t *etcd)
+		   struct served *served)
 {
 	char *argv[] = { "kv", "del", "x", forced ? "--reserved" : NULL, NULL };
 	struct arguments arguments;
 	struct store store = { .arguments = &arguments };
-	int words;
+	int words, result;
 
 	assert_int_equal(arguments_parse(&arguments,
 					 command_find(3, argv, &words),
 					 2 + forced, argv + 1), 0);
-	*etcd = 0;
-	return check_operation(&store, operation, etcd);
+	*served = (struct served){ 0 };
+	result = check_operation(&store, operation, served);
+	if (!result)
+		warn_served(&store, served);
+	return result;
 }
 
 static void plain_commands_change_only_users_keys(void **state)
@@ -100,7 +103,7 @@ static void plain_commands_change_only_users_keys(void **state)
 	static const struct stored some[] = {
 		{ "dlm/x", "", 0 }, { "etcd/a", "", 0 }, { "etcd/b", "", 3 },
 		{ "lock/a/x7", "", 7 }, { "service/web/config", "", 0 },
-		{ "service/web/one", "", 8 }, { 0 },
+		{ "service/web/one", "", 8 }, { "zookeeper/a", "", 0 }, { 0 },
 	};
 	static const struct {
 		struct operation operation;
@@ -128,21 +131,23 @@ static void plain_commands_change_only_users_keys(void **state)
 		{ RANGE("lock/b", ""), "includes keys of a service", 0 },
 	};
 	unsigned int i;
-	uint64_t etcd;
+	struct served served;
 
 	(void)state;
 	stored = some;
 	for (i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-		assert_int_equal(checked(&cases[i].operation, false, &etcd),
+		assert_int_equal(checked(&cases[i].operation, false, &served),
 				 cases[i].complaint ? EXIT_ERROR : EXIT_FINE);
 		if (cases[i].complaint)
 			assert_non_null(strstr(complaint(), cases[i].complaint));
 		else
-			assert_int_equal(etcd, cases[i].etcd);
-		assert_int_equal(checked(&cases[i].operation, true, &etcd),
+			assert_int_equal(served.keys[GATEWAY_ETCD], cases[i].etcd);
+		assert_int_equal(checked(&cases[i].operation, true, &served),
 				 EXIT_FINE);
-		assert_int_equal(etcd, cases[i].etcd);
+		assert_int_equal(served.keys[GATEWAY_ETCD], cases[i].etcd);
 	}
+	assert_int_equal(checked(&(struct operation)PREFIX("z"), false, &served), EXIT_FINE);
+	assert_non_null(strstr(complaint(), "1 key of ZooKeeper's clients, below zookeeper/;"));
 }
 
 int test_reserved(void)

@@ -37,7 +37,7 @@ static void write_fragment(struct kv_writer *writer, const struct kv_entry *entr
 static void check(struct kv_store *store, u64 slot, const u8 *bytes, u32 len)
 {
 	static u8 again[KV_ENTRY_MAX];
-	struct kv_writer writer = { .bytes = again };
+	struct kv_writer writer = { .bytes = again, .large = true };
 	struct kv_result result = { 0 }, early;
 	struct kv_entry entry;
 	struct kv_item item;

@@ -66,6 +66,11 @@ static void draw_operation(struct random *random, u64 slot,
 		item->number = draw_lease(random, slot);
 	if (item->what == KV_GET_PREFIX || item->what == KV_GET_RANGE)
 		item->number = random_below(random, 4);
+	if ((item->what == KV_GET || item->what == KV_PUT_VALUE) && random_below(random, 2))
+		item->number = random_scale(random, 1, 100);
+	/* some versions get more digits than KV_NUMBERED writes */
+	if (item->what == KV_TOUCH && random_below(random, 2))
+		item->number = random_below(random, 2) * 9999999995 + random_below(random, 8);
 }
 
 static void draw_item(struct random *random, u64 slot, struct kv_writer *writer,
@@ -100,12 +105,74 @@ static void mark(struct kv_writer *writer, int section, u8 what, u64 number)
 	kv_entry_item(writer, section, &(struct kv_item){ .what = what, .number = number });
 }
 
+/* An operation that has nothing but a key and a @number. */
+static void draw_keyed(struct random *random, struct kv_writer *writer, int section,
+		       u8 what, u64 number)
+{
+	const struct kv_item item = {
+		.what = what,
+		.key = (const u8 *)"abca" + random_below(random, 3),
+		.key_len = random_between(random, 1, 2),
+		.number = number,
+	};
+
+	kv_entry_item(writer, section, &item);
+}
+
+static void draw_notify(struct random *random, struct kv_writer *writer, int section)
+{
+	draw_keyed(random, writer, section, KV_NOTIFY, 0);
+	draw_keyed(random, writer, section, KV_PUT, KV_LEASE_CHOSEN | random_below(random, 3));
+}
+
+/* One or two counters, and an item that takes their digits. */
+static void draw_numbered(struct random *random, u64 slot, struct kv_writer *writer,
+			  int section)
+{
+	static const u8 whats[] = { KV_PUT, KV_PUT, KV_GET, KV_DELETE, KV_TOUCH };
+	u64 how = random_below(random, 4);
+	struct kv_item item = {
+		.what = whats[random_below(random, sizeof(whats))],
+		.key = (const u8 *)"a----------b",
+		.key_len = DRAW_KEY_MAX,
+	};
+
+	if (!random_below(random, 8))
+		draw_keyed(random, writer, section, KV_NUMBERED, random_below(random, 3));
+	draw_keyed(random, writer, section, KV_NUMBERED, 1);
+	if (!how) {
+		mark(writer, section, KV_REQUIRE, 1);
+		item.target = KV_ON_VERSION;
+		item.what = KV_EQUAL;
+	} else if (how == 1) {
+		draw_keyed(random, writer, section, KV_NOTIFY, 0);
+		item.what = KV_PUT;
+		item.number = draw_lease(random, slot);
+	}
+	kv_entry_item(writer, section, &item);
+}
+
+static void draw_require(struct random *random, u64 slot, struct kv_writer *writer,
+			 int section)
+{
+	u64 compares = random_between(random, 1, 2);
+
+	if (random_below(random, 2)) {
+		draw_item(random, slot, writer, section, false);
+		mark(writer, section, KV_CHECKPOINT, 0);
+	}
+	draw_item(random, slot, writer, section, false);
+	mark(writer, section, KV_REQUIRE, compares);
+	while (compares--)
+		draw_item(random, slot, writer, section, true);
+}
+
 /* Up to three, of which some may be transactions, down to @depth more levels. */
 static void draw_operations(struct random *random, u64 slot, struct kv_writer *writer,
 			    int section, int depth)
 {
 	for (u64 n = random_below(random, 4); n; n--) {
-		u64 how = random_below(random, 16), compares = random_below(random, 3);
+		u64 how = random_below(random, 22), compares = random_below(random, 3);
 
 		if (!how) {
 			mark(writer, section, KV_READABLE, draw_slot(random, slot + 1));
@@ -119,6 +186,14 @@ static void draw_operations(struct random *random, u64 slot, struct kv_writer *w
 				draw_operations(random, slot, writer, section, depth - 1);
 			}
 			mark(writer, section, KV_END, 0);
+		} else if (how == 16) {
+			mark(writer, section, KV_ROOM, random_below(random, 2000));
+		} else if (how == 17) {
+			draw_numbered(random, slot, writer, section);
+		} else if (how == 18 || how == 19) {
+			draw_notify(random, writer, section);
+		} else if (how > 19) {
+			draw_require(random, slot, writer, section);
 		} else {
 			draw_item(random, slot, writer, section, false);
 		}
@@ -128,12 +203,18 @@ static void draw_operations(struct random *random, u64 slot, struct kv_writer *w
 static void draw_txn(struct random *random, u64 slot, struct kv_writer *writer)
 {
 	kv_entry_txn(writer);
+	if (!random_below(random, 12)) {
+		draw_notify(random, writer, KV_THEN);
+		return;
+	}
 	if (random_below(random, 2)) {
 		draw_item(random, slot, writer, KV_THEN, false);
 		return;
 	}
 	for (u64 n = random_below(random, 3); n; n--)
 		draw_item(random, slot, writer, KV_IF, true);
+	for (u64 n = random_below(random, 64) ? 0 : KV_ITEMS_FEW; n; n--)
+		mark(writer, KV_THEN, KV_CHECKPOINT, 0);
 	draw_operations(random, slot, writer, KV_THEN, 2);
 	draw_operations(random, slot, writer, KV_ELSE, 2);
 }
@@ -177,7 +258,8 @@ static void draw_fragment(struct random *random, u64 seq, struct kv_writer *writ
 
 u32 draw_entry(struct random *random, u64 slot, u8 bytes[KV_ENTRY_MAX])
 {
-	struct kv_writer writer = { .bytes = bytes };
+	/* it may have many items, but they always fit */
+	struct kv_writer writer = { .bytes = bytes, .large = true };
 	u64 how = random_below(random, 100);
 	u64 past = draw_slot(random, slot);
 	u64 lease = draw_lease(random, slot);
@@ -199,7 +281,7 @@ u32 draw_entry(struct random *random, u64 slot, u8 bytes[KV_ENTRY_MAX])
 		kv_entry_numbers(&writer, KV_KEEP, lease, 0);
 	else if (how < 92)
 		kv_entry_numbers(&writer, KV_REVOKE, lease,
-				 random_below(random, 3) ? past : 0);
+				 random_below(random, 3) && lease <= slot ? past : 0);
 	else if (how < 95)
 		kv_entry_numbers(&writer, random_below(random, 2) ?
 				 KV_COMPACT : KV_COMPACT_BELOW, past, 0);

@@ -5,6 +5,8 @@
 #include "kv/core/store.h"
 #include "../sim/random.h"
 
+#define DRAW_KEY_MAX	12	/* with the digits of KV_NUMBERED */
+
 /* A random entry, of few keys so that they meet; how long it is. */
 u32 draw_entry(struct random *random, u64 slot, u8 bytes[KV_ENTRY_MAX]);
 u16 draw_key(struct random *random, u8 key[4]);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "model.h"
@@ -30,6 +31,8 @@ bool model_get(const struct model *model, const u8 *key, u16 len, u64 revision,
 		version = event->deleted ? 0 : version + 1;
 		if (version == 1)
 			create = event->revision;
+		if (version < event->least)
+			version = event->least;
 	}
 	if (!last || last->deleted)
 		return false;
@@ -75,6 +78,8 @@ u64 model_used(const struct model *model)
 		if (forgotten(model, i))
 			continue;
 		used += KV_COST + event->value_len;
+		if (event->notify_len)
+			used += 6 * KV_COST + 2 * event->notify_len;
 		for (u32 j = 0; first && j < i; j++)
 			first &= !same_key(&model->events[j], event->key,
 					   event->key_len) ||
@@ -93,12 +98,13 @@ static int lease_at(const struct model *model, u64 id)
 	return -1;
 }
 
-static void add(struct model *model, u64 slot, const struct kv_item *item,
-		bool deleted)
+static struct model_event *add(struct model *model, u64 slot,
+			       const struct kv_item *item, bool deleted)
 {
 	struct model_event *event = &model->events[model->n++];
+	u32 i = 0;
 
-	if (model->n > MODEL_EVENTS)
+	if (model->n > MODEL_EVENTS || model->n_keys == MODEL_KEYS)
 		abort();
 	*event = (struct model_event){
 		.revision = slot,
@@ -110,6 +116,11 @@ static void add(struct model *model, u64 slot, const struct kv_item *item,
 	};
 	memcpy(event->key, item->key, item->key_len);
 	model->deleted += deleted;
+	while (i < model->n_keys && !same_key(&model->keys[i], item->key, item->key_len))
+		i++;
+	if (i == model->n_keys)
+		model->keys[model->n_keys++] = *event;
+	return event;
 }
 
 static int order(const u8 *a, u32 a_len, const u8 *b, u32 b_len)
@@ -119,10 +130,10 @@ static int order(const u8 *a, u32 a_len, const u8 *b, u32 b_len)
 	return first ? first : (int)a_len - (int)b_len;
 }
 
-/* Does @item delete the key of @event? */
+/* Does @item delete or get the key of @event? */
 static bool meant(const struct model_event *event, const struct kv_item *item)
 {
-	if (item->what == KV_DELETE_PREFIX)
+	if (item->what == KV_DELETE_PREFIX || item->what == KV_GET_PREFIX)
 		return event->key_len >= item->key_len &&
 		       !memcmp(event->key, item->key, item->key_len);
 	return order(event->key, event->key_len, item->key, item->key_len) >= 0 &&
@@ -137,8 +148,8 @@ static bool smallest(const struct model *model, const struct kv_item *item,
 {
 	struct kv_pair best = { 0 }, pair;
 
-	for (u32 i = 0; i < model->n; i++) {
-		const struct model_event *event = &model->events[i];
+	for (u32 i = 0; i < model->n_keys; i++) {
+		const struct model_event *event = &model->keys[i];
 
 		if (!meant(event, item) ||
 		    !model_get(model, event->key, event->key_len, 0, &pair))
@@ -153,8 +164,88 @@ static bool smallest(const struct model *model, const struct kv_item *item,
 	return best.key;
 }
 
-static int operate(struct model *model, u64 slot, const struct kv_item *item)
+/**
+ * struct step - an operation that is to be done, or a compare after KV_REQUIRE
+ * @place: in its section
+ * @nests: how many nested transactions come before it
+ * @key: room for one with digits
+ */
+struct step {
+	struct kv_item item;
+	u32 place;
+	u32 nests;
+	u8 key[DRAW_KEY_MAX];
+};
+
+/* Let @event have the front of the value of @old before its own. */
+static void grow(struct model *model, struct model_event *event,
+		 const struct model_event *old, u64 most)
 {
+	u32 kept = most < old->value_len ? most : old->value_len;
+	u8 *value;
+
+	if (!kept)
+		return;
+	value = malloc(kept + event->value_len);
+	model->grown[model->n_grown++] = value;
+	memcpy(mempcpy(value, old->value, kept), event->value, event->value_len);
+	event->value = value;
+	event->value_len += kept;
+	model->seen.grown++;
+}
+
+/* Any kind of put. @before: the item before it, or NULL. */
+static int store(struct model *model, u64 slot, const struct kv_item *item,
+		 const struct kv_item *before)
+{
+	const struct model_event *old = NULL;
+	struct model_event *event;
+
+	for (u32 i = 0; i < model->n; i++)
+		if (same_key(&model->events[i], item->key, item->key_len))
+			old = &model->events[i];
+	if (item->what != KV_PUT && (!old || old->deleted))
+		return KV_NO_KEY;
+	event = add(model, slot, item, false);
+	if (before && !before->target && before->what == KV_NOTIFY) {
+		event->notify = before->key;
+		event->notify_len = before->key_len;
+	}
+	if (item->what == KV_PUT_VALUE || item->what == KV_TOUCH) {
+		event->lease = old->lease;
+		event->notify = old->notify;
+		event->notify_len = old->notify_len;
+	}
+	if (item->what == KV_PUT_LEASE || item->what == KV_TOUCH) {
+		event->value = old->value;
+		event->value_len = old->value_len;
+	}
+	if (item->what == KV_PUT_VALUE)
+		grow(model, event, old, item->number);
+	if (item->what == KV_TOUCH)
+		event->least = item->number;
+	if (model_used(model) > model->ceiling)
+		return KV_NO_SPACE;
+	return event->lease && lease_at(model, event->lease) < 0 ? KV_NO_LEASE : KV_OK;
+}
+
+u64 model_found(u64 hash, u32 operation, const struct kv_pair *pair)
+{
+	const u64 numbers[] = { operation, pair->value_len, pair->mod, pair->version };
+
+	for (int i = 0; i < 4; i++)
+		hash = hash * 1000003 + numbers[i];
+	for (u32 i = 0; i < pair->key_len; i++)
+		hash = hash * 1000003 + pair->key[i];
+	for (u32 i = 0; i < pair->value_len; i++)
+		hash = hash * 1000003 + pair->value[i];
+	return hash;
+}
+
+static int operate(struct model *model, u64 slot, const struct step *step,
+		   const struct kv_item *before)
+{
+	const struct kv_item *item = &step->item;
 	struct kv_pair pair = { 0 };
 	struct kv_item mark = { 0 };
 
@@ -162,23 +253,22 @@ static int operate(struct model *model, u64 slot, const struct kv_item *item)
 	case KV_PUT_VALUE:
 	case KV_PUT_LEASE:
 	case KV_TOUCH:
-		if (!model_get(model, item->key, item->key_len, 0, &pair))
-			return KV_NO_KEY;
-		mark = *item;
-		mark.what = KV_PUT;
-		if (item->what == KV_PUT_VALUE || item->what == KV_TOUCH)
-			mark.number = pair.lease;
-		if (item->what == KV_PUT_LEASE || item->what == KV_TOUCH) {
-			mark.value = pair.value;
-			mark.value_len = pair.value_len;
-		}
-		return operate(model, slot, &mark);
 	case KV_PUT:
-		add(model, slot, item, false);
-		if (model_used(model) > model->ceiling)
-			return KV_NO_SPACE;
-		return item->number && lease_at(model, item->number) < 0 ?
-		       KV_NO_LEASE : KV_OK;
+		return store(model, slot, item, before);
+	case KV_ROOM:
+		return model_used(model) + item->number > model->ceiling ? KV_NO_SPACE : KV_OK;
+	case KV_GET:
+		if (!model_get(model, item->key, item->key_len, 0, &pair))
+			return KV_OK;
+		if (item->number && item->number < pair.value_len)
+			pair.value_len = item->number;
+		model->found = model_found(model->found, step->place, &pair);
+		return KV_OK;
+	case KV_GET_PREFIX:
+	case KV_GET_RANGE:
+		for (u64 left = item->number ?: ~0ULL; left && smallest(model, item, &pair); left--)
+			model->found = model_found(model->found, step->place, &pair);
+		return KV_OK;
 	case KV_DELETE:
 		if (model_get(model, item->key, item->key_len, 0, &pair))
 			add(model, slot, item, true);
@@ -246,8 +336,9 @@ static bool holds(const struct model *model, const struct kv_item *item)
 /* The operations that are to be done, without any nesting. */
 struct plan {
 	struct kv_items items;
+	u32 count;
 	u32 left;
-	struct kv_item steps[KV_ITEMS_FEW];
+	struct step steps[KV_ITEMS_MAX];
 	u32 n;
 };
 
@@ -277,41 +368,96 @@ static void flatten(struct model *model, struct plan *plan, bool reached, bool w
 
 	while (plan->left) {
 		next(plan, &item);
-		if (item.what == KV_END)
+		if (!item.target && item.what == KV_END)
 			return;
-		if (item.what == KV_NEST) {
+		if (!item.target && item.what == KV_NEST) {
 			all = all_hold(model, plan);
 			if (reached && wanted)
 				model->held[model->nests++] = all;
 			flatten(model, plan, reached && wanted, all);
-		} else if (item.what == KV_OTHERWISE) {
+		} else if (!item.target && item.what == KV_OTHERWISE) {
 			wanted = !wanted;
 		} else if (reached && wanted) {
-			plan->steps[plan->n++] = item;
+			plan->steps[plan->n++] = (struct step){
+				.item = item,
+				.place = plan->count - plan->left - 1,
+				.nests = model->nests,
+			};
 		}
 	}
+}
+
+/* @step is a KV_NUMBERED: change the key of a later one. */
+static void put_digits(struct model *model, struct step *step)
+{
+	const struct kv_item *item = &step->item;
+	struct kv_pair counter = { 0 };
+	char digits[11];
+
+	model_get(model, item->key, item->key_len, 0, &counter);
+	sprintf(digits, "%010llu", counter.version % 10000000000);
+	while (!step->item.key_len ||
+	       (!step->item.target &&
+		(step->item.what == KV_NUMBERED || step->item.what == KV_NOTIFY)))
+		step++;
+	step->item.key = memmove(step->key, step->item.key, step->item.key_len);
+	memcpy(step->key + step->item.key_len - item->number - 10, digits, 10);
+	model->seen.numbered += counter.version > 0;
+}
+
+static int follow(struct model *model, u64 slot, struct plan *plan)
+{
+	u32 start = model->n, safe = start;
+	int status = KV_OK;
+	u64 deleted = 0;
+
+	for (u32 i = 0; i < plan->n && !status; i++) {
+		struct step *step = &plan->steps[i];
+
+		if (step->item.target) {
+			if (holds(model, &step->item))
+				continue;
+			model->seen.undone += model->n > safe;
+			model->seen.spared += model->n > safe && safe > start;
+			model->n = safe;
+			model->deleted = deleted;
+			model->succeeded = false;
+			model->failed = step->place + 1;
+			model->nests = step->nests;
+			break;
+		} else if (step->item.what == KV_CHECKPOINT) {
+			safe = model->n;
+			deleted = model->deleted;
+		} else if (step->item.what == KV_NUMBERED) {
+			put_digits(model, step);
+		} else {
+			status = operate(model, slot, step, i ? &step[-1].item : NULL);
+		}
+	}
+	return status;
 }
 
 static int transact(struct model *model, u64 slot, const struct kv_entry *entry)
 {
 	static struct plan plan;
-	int status = KV_OK;
+	int status;
 
 	plan.items = kv_entry_items(entry);
 	plan.n = 0;
 	model->succeeded = all_hold(model, &plan);
 	for (int section = KV_THEN; section < KV_SECTIONS; section++) {
-		plan.left = entry->count[section];
+		plan.count = entry->count[section];
+		plan.left = plan.count;
 		flatten(model, &plan, true, model->succeeded == (section == KV_THEN));
 	}
-	for (u32 i = 0; i < plan.n && !status; i++)
-		status = operate(model, slot, &plan.steps[i]);
-	for (u32 i = 0; i < plan.n && !status; i++) {
-		if (plan.steps[i].what != KV_READABLE)
+	model->seen.long_ones += plan.n > KV_ITEMS_FEW;
+	status = follow(model, slot, &plan);
+	for (u32 i = 0; i < plan.n && !status && !model->failed; i++) {
+		if (plan.steps[i].item.what != KV_READABLE)
 			continue;
-		if (plan.steps[i].number >= slot)
+		if (plan.steps[i].item.number >= slot)
 			status = KV_FUTURE;
-		else if (plan.steps[i].number < model->compacted)
+		else if (plan.steps[i].item.number < model->compacted)
 			status = KV_COMPACTED;
 	}
 	return status;
@@ -334,9 +480,16 @@ static int revoke(struct model *model, u64 slot, const struct kv_entry *entry)
 			.value = event->value,
 		};
 
-		if (event->lease == entry->number && !next_of(model, i) &&
-		    model_get(model, event->key, event->key_len, 0, &pair))
-			add(model, slot, &mark, true);
+		if (event->lease != entry->number || next_of(model, i) ||
+		    !model_get(model, event->key, event->key_len, 0, &pair))
+			continue;
+		add(model, slot, &mark, true);
+		if (!event->notify_len)
+			continue;
+		mark.key = event->notify;
+		mark.key_len = event->notify_len;
+		add(model, slot, &mark, false);
+		model->seen.notified++;
 	}
 	memmove(&model->leases[at], &model->leases[at + 1],
 		(--model->n_leases - at) * sizeof(model->leases[0]));
@@ -449,6 +602,8 @@ void model_reset(struct model *model)
 {
 	while (model->n_joined)
 		free(model->joined[--model->n_joined]);
+	while (model->n_grown)
+		free(model->grown[--model->n_grown]);
 	memset(model, 0, sizeof(*model));
 	model->limit = KV_LIMIT_DEFAULT;
 }
@@ -462,6 +617,8 @@ int model_apply(struct model *model, u64 slot, const void *bytes, u32 len)
 	model->deleted = 0;
 	model->succeeded = false;
 	model->nests = 0;
+	model->failed = 0;
+	model->found = 0;
 	if (!kv_entry_ours(bytes, len))
 		return KV_FOREIGN;
 	if (kv_entry_decode(bytes, len, &entry))

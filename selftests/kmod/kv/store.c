@@ -42,6 +42,21 @@ int chosen(struct fixture *fixture)
 	return fixture->result.status;
 }
 
+int uploaded(struct fixture *fixture)
+{
+	const struct kv_writer txn = fixture->writer;
+
+	assert_int_equal(txn.err, 0);
+	fixture->writer = (struct kv_writer){ .bytes = fixture->bytes };
+	for (u32 i = 0; i <= kv_fragment_last(txn.len); i++) {
+		kv_entry_fragment(&fixture->writer, txn.bytes, txn.len, i);
+		kv_entry_sign(&fixture->writer, 7, 0);
+		assert_int_equal(kv_apply(&fixture->store, fixture->slot++, fixture->bytes,
+					  fixture->writer.len, &fixture->result), 0);
+	}
+	return fixture->result.status;
+}
+
 void item(struct fixture *fixture, enum kv_section section, u8 what,
 	  const char *key, const char *value, u64 number)
 {

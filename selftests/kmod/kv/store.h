@@ -29,6 +29,8 @@ void fixture_free(struct fixture *fixture);
 
 /* The entry in the making is chosen in the next slot; its status. */
 int chosen(struct fixture *fixture);
+/* The same for one that is too long for an entry, in a buffer of the caller. */
+int uploaded(struct fixture *fixture);
 void item(struct fixture *fixture, enum kv_section section, u8 what,
 	  const char *key, const char *value, u64 number);
 void compare(struct fixture *fixture, u8 target, u8 relation, const char *key,

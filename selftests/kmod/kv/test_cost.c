@@ -293,6 +293,35 @@ static void test_refusal(void **state)
 	assert_int_equal(count(f, 0), MANY);
 }
 
+/* Items that find nothing or are skipped rest, too, and none is looked at too often. */
+static void test_long(void **state)
+{
+	static u8 bytes[KV_TXN_MAX];
+	struct fixture *f = *state;
+	const struct kv_item missing = {
+		.target = KV_ON_VERSION, .what = KV_EQUAL, .key = (const u8 *)"y", .key_len = 1,
+	};
+	u32 i;
+
+	for (int kind = 0; kind < 4; kind++) {
+		f->writer = (struct kv_writer){ .bytes = bytes, .large = true };
+		kv_entry_txn(&f->writer);
+		for (i = 0; i < KV_ITEMS_MAX / 2; i++) {
+			item(f, KV_THEN, kind == 1 ? KV_NUMBERED : KV_GET, "y", NULL, 0);
+			item(f, KV_THEN, kind == 2 ? KV_TOUCH : kind == 1 ? KV_NUMBERED : KV_DELETE,
+			     kind == 2 ? "a" : "y", NULL, 0);
+			if (kind == 3 && ++i < KV_ITEMS_MAX / 2) {
+				item(f, KV_THEN, KV_REQUIRE, "", NULL, 1);
+				kv_entry_item(&f->writer, KV_THEN, &missing);
+			}
+		}
+		item(f, KV_THEN, KV_PUT, "0123456789", "", 0);
+		assert_int_equal(uploaded(f), KV_OK);
+		assert_true(f->result.succeeded);
+		assert_in_range(steps(), KV_ITEMS_MAX, 3 * KV_ITEMS_MAX);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -305,6 +334,7 @@ int main(void)
 		TEST("a read holds up only the history that it needs", test_sweep_beside_read),
 		TEST("a slow read holds up little more than the limit", test_slow_read),
 		TEST("a large entry is undone in slices", test_refusal),
+		TEST("a transaction of many items costs a few steps for each", test_long),
 	};
 
 	return cmocka_run_group_tests_name(__FILE__, tests, NULL, NULL);

@@ -150,6 +150,31 @@ static void test_items_of_version_4(void **state)
 	item(f, KV_THEN, KV_READABLE, "", NULL, 5);
 	expect(f, 4, HEAD("04", "01") "0000010000000000"
 	       "0e00000000000000" "0500000000000000");
+
+	kv_entry_txn(&f->writer);
+	item(f, KV_THEN, KV_GET, "k", NULL, 5);
+	expect(f, 4, HEAD("04", "01") "0000010000000000"
+	       "0400010000000000" "0500000000000000" "6b");
+
+	kv_entry_txn(&f->writer);
+	item(f, KV_THEN, KV_ROOM, "", NULL, 5);
+	item(f, KV_THEN, KV_CHECKPOINT, "", NULL, 0);
+	item(f, KV_THEN, KV_NUMBERED, "c", NULL, 0);
+	item(f, KV_THEN, KV_REQUIRE, "", NULL, 1);
+	kv_entry_item(&f->writer, KV_THEN, &(struct kv_item){
+		.target = KV_ON_MOD, .what = KV_EQUAL,
+		.key = (const u8 *)"0123456789", .key_len = 10,
+	});
+	item(f, KV_THEN, KV_NOTIFY, "n", NULL, 0);
+	item(f, KV_THEN, KV_PUT, "k", NULL, 5);
+	expect(f, 4, HEAD("04", "01") "0000070000000000"
+	       "1300000000000000" "0500000000000000"
+	       "1000000000000000" "0000000000000000"
+	       "1100010000000000" "0000000000000000" "63"
+	       "0f00000000000000" "0100000000000000"
+	       "31000a0000000000" "0000000000000000" "30313233343536373839"
+	       "1200010000000000" "0000000000000000" "6e"
+	       "0100010000000000" "0500000000000000" "6b");
 	fixture_free(f);
 }
 
@@ -199,7 +224,9 @@ static void test_refused(void **state)
 	fixture_free(f);
 }
 
-/* Decode operations in KV_THEN: n is a nest, N one with a compare, c that compare. */
+#define TEN	.key = (const u8 *)"0123456789", .key_len = 10
+
+/* Decode operations in KV_THEN, one for each letter of @shape. */
 static int nested(struct fixture *f, const char *shape, struct kv_entry *entry)
 {
 	static const struct kv_item items[128] = {
@@ -209,6 +236,24 @@ static int nested(struct fixture *f, const char *shape, struct kv_entry *entry)
 			  .key = (const u8 *)"a", .key_len = 1 },
 		['o'] = { .what = KV_OTHERWISE },
 		['e'] = { .what = KV_END },
+		['R'] = { .what = KV_REQUIRE, .number = 1 },
+		['r'] = { .what = KV_REQUIRE },
+		['C'] = { .target = KV_ON_MOD, .what = KV_EQUAL, TEN },
+		['A'] = { .target = KV_ON_RANGE_MOD, .what = KV_EQUAL, TEN },
+		['k'] = { .what = KV_CHECKPOINT },
+		['0'] = { .what = KV_NUMBERED, TEN },
+		['1'] = { .what = KV_NUMBERED, TEN, .number = 1 },
+		['~'] = { .what = KV_NUMBERED, TEN, .number = ~0ULL - 9 },
+		['!'] = { .what = KV_NOTIFY, TEN },
+		['p'] = { .what = KV_PUT, TEN },
+		['P'] = { .what = KV_PUT, TEN, .number = 1 },
+		['L'] = { .what = KV_PUT_LEASE, TEN, .number = 1 },
+		['d'] = { .what = KV_DELETE, TEN },
+		['D'] = { .what = KV_DELETE_PREFIX, TEN },
+		['g'] = { .what = KV_GET, TEN },
+		['t'] = { .what = KV_TOUCH, TEN, .number = KV_NUMBER_MAX },
+		['T'] = { .what = KV_TOUCH, TEN, .number = KV_NUMBER_MAX + 1 },
+		['M'] = { .what = KV_ROOM, .number = KV_NUMBER_MAX + 1 },
 	};
 	enum kv_section section = KV_THEN;
 
@@ -248,6 +293,66 @@ static void test_nested(void **state)
 	fixture_free(f);
 }
 
+static void test_order(void **state)
+{
+	static const char *const good[] = {
+		"Rc", "RA", "0RC", "0p", "0!P", "00kg", "0d", "0t", "0L", "n0peRc|!P",
+	};
+	static const char *const bad[] = {
+		"R", "r", "R|c", "Rcc", "0", "0|p", "0Rc", "0RA", "1p", "10p", "~p", "0D",
+		"0NCe", "0npe", "n0ep", "n0ope", "!", "!|P", "!p", "!L", "!kP", "!0P", "!!P",
+		"T", "M",
+	};
+	struct fixture *f = fixture_new();
+	struct kv_entry entry;
+
+	for (size_t i = 0; i < sizeof(good) / sizeof(*good); i++)
+		if (nested(f, good[i], &entry))
+			fail_msg("%s is refused", good[i]);
+	for (size_t i = 0; i < sizeof(bad) / sizeof(*bad); i++)
+		if (nested(f, bad[i], &entry) != -EINVAL)
+			fail_msg("%s is not refused", bad[i]);
+	fixture_free(f);
+}
+
+static void test_counts(void **state)
+{
+	static u8 bytes[KV_TXN_MAX];
+	u8 *count = bytes + sizeof(struct kv_header) + sizeof(__le16);
+	struct fixture *f = fixture_new();
+	struct kv_entry entry;
+
+	f->writer = (struct kv_writer){ .bytes = bytes, .large = true };
+	kv_entry_txn(&f->writer);
+	for (int i = 1; i <= KV_ITEMS_MAX; i++) {
+		item(f, KV_THEN, KV_GET, "k", NULL, 0);
+		assert_int_equal(kv_entry_level(bytes, f->writer.len), i > 512 ? 4 : 0);
+	}
+	assert_int_equal(kv_entry_decode_joined(bytes, f->writer.len, &entry), 0);
+	item(f, KV_THEN, KV_GET, "k", NULL, 0);
+	assert_int_equal(f->writer.err, -E2BIG);
+	/* the same items from another writer: one more, or in version 1 */
+	memcpy(bytes + f->writer.len, bytes + f->writer.last, 17);
+	memcpy(count, "\0\x80", 2);
+	assert_int_equal(kv_entry_decode_joined(bytes, f->writer.len + 17, &entry), -EINVAL);
+	memcpy(count, "\1\2", 2);
+	assert_int_equal(kv_entry_decode(bytes, 32 + 513 * 17, &entry), 0);
+	bytes[offsetof(struct kv_header, version)] = 1;
+	assert_int_equal(kv_entry_decode(bytes, 32 + 513 * 17, &entry), -EINVAL);
+
+	kv_entry_txn(&f->writer);
+	for (int i = 0; i < 2 * KV_NESTS_MAX; i++) {
+		item(f, KV_THEN + i / KV_NESTS_MAX, KV_NEST, "", NULL, 0);
+		item(f, KV_THEN + i / KV_NESTS_MAX, KV_END, "", NULL, 0);
+	}
+	assert_int_equal(kv_entry_decode(bytes, f->writer.len, &entry), 0);
+	item(f, KV_ELSE, KV_NEST, "", NULL, 0);
+	assert_int_equal(f->writer.err, -E2BIG);
+	memcpy(count, "\2\2\xfe\1", 4);
+	assert_int_equal(kv_entry_decode(bytes, f->writer.len, &entry), -EINVAL);
+	fixture_free(f);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -257,6 +362,8 @@ int main(void)
 		TEST("and those of level 4", test_items_of_version_4),
 		TEST("what makes no sense is refused", test_refused),
 		TEST("nested transactions end where they began", test_nested),
+		TEST("an item that modifies another needs one that suits it", test_order),
+		TEST("a section has 512 items, or 32767 in version 4, and 256 nests", test_counts),
 	};
 
 	return cmocka_run_group_tests_name(__FILE__, tests, NULL, NULL);

@@ -62,7 +62,7 @@ static void check_get(struct random *random, const struct kv_store *store)
 }
 
 struct walk {
-	u8 last[4];
+	u8 last[DRAW_KEY_MAX + 1];
 	u16 last_len;
 	u64 revision;
 	u32 count;
@@ -95,19 +95,6 @@ static bool walk_pair(void *context, const struct kv_pair *pair)
 	return true;
 }
 
-/* Key @i of all that there may be, of up to three letters; 0: there is none. */
-static u16 nth_key(int i, u8 key[4])
-{
-	u16 len = i < 4 ? 1 : i < 16 ? 2 : 3;
-
-	for (int j = 0; j < len; j++) {
-		key[j] = 'a' - 1 + (i >> 2 * (len - 1 - j) & 3);
-		if (key[j] < 'a')
-			return 0;
-	}
-	return len;
-}
-
 /*
  * How many keys have the prefix of @range in @revision. @oldest gets the one that
  * @choice leads to, or version 0.
@@ -116,14 +103,15 @@ static u32 model_count(const struct kv_range *range, u64 revision,
 		       const struct kv_choice *choice, struct kv_pair *oldest)
 {
 	struct kv_pair pair, other;
-	u8 key[4], sibling[8];
+	u8 sibling[2 * DRAW_KEY_MAX];
 	u32 count = 0;
 
 	oldest->version = 0;
-	for (int i = 1; i < 64; i++) {
-		u16 len = nth_key(i, key), rest = len - range->prefix_len;
+	for (u32 i = 0; i < model.n_keys; i++) {
+		u16 len = model.keys[i].key_len, rest = len - range->prefix_len;
+		const u8 *key = model.keys[i].key;
 
-		if (!len || len < range->prefix_len ||
+		if (len < range->prefix_len ||
 		    memcmp(key, range->prefix, range->prefix_len) ||
 		    !model_get(&model, key, len, revision, &pair))
 			continue;
@@ -338,7 +326,7 @@ static void read_meanwhile(struct random *random, u64 expected)
 	kv_store_init(&store, memory_get, free);
 	store.slice = 1;
 	while (store.applied < SLOTS) {
-		struct walk walk = { .room = 64 };
+		struct walk walk = { .room = MODEL_KEYS };
 		struct kv_range range = { .prefix = walk.prefix };
 
 		store.rest = NULL;
@@ -369,6 +357,16 @@ static void restore(struct saved *saved, u64 slot, u64 expected)
 	kv_store_clear(&copy);
 }
 
+static u64 found;
+
+static bool hash_found(void *context, const struct kv_pair *pair)
+{
+	const struct kv_result *result = context;
+
+	found = model_found(found, result->operation, pair);
+	return true;
+}
+
 #define VIEWS	4
 
 static void run(u64 seed)
@@ -378,7 +376,7 @@ static void run(u64 seed)
 	u64 pinned[VIEWS];
 	static u8 bytes[KV_ENTRY_MAX];
 	struct kv_store store, poor;
-	struct kv_result result = { 0 }, slow;
+	struct kv_result result = { .found = hash_found, .context = &result }, slow;
 	struct random random;
 	int status, i;
 
@@ -402,6 +400,7 @@ static void run(u64 seed)
 		struct entry *entry = &entries[slot];
 
 		slow = apply_poor(&random, &poor, slot);
+		found = 0;
 		assert_int_equal(kv_apply(&store, slot, entry->bytes,
 					  entry->len, &result), 0);
 		status = model_apply(&model, slot, entry->bytes, entry->len);
@@ -409,8 +408,13 @@ static void run(u64 seed)
 		assert_int_equal(result.deleted, model.deleted);
 		assert_int_equal(result.succeeded, model.succeeded);
 		assert_int_equal(result.nests, model.nests);
-		for (u32 j = 0; j < model.nests; j++)
-			assert_int_equal(result.held[j / 8] >> j % 8 & 1, model.held[j]);
+		for (u32 j = 0; !status && j < 64; j++)
+			assert_int_equal(result.held[j / 8] >> j % 8 & 1,
+					 j < model.nests && model.held[j]);
+		assert_int_equal(result.failed, model.failed);
+		assert_int_equal(slow.failed, model.failed);
+		if (!status)
+			assert_int_equal(found, model.found);
 		statuses[status]++;
 		check_promise(slot);
 		assert_int_equal(slow.status, status);
@@ -450,11 +454,17 @@ static void run(u64 seed)
 
 static void test_fixed(void **state)
 {
-	for (u64 seed = FIXED; seed < FIXED + RUNS; seed++)
+	u32 whole = 0;
+
+	for (u64 seed = FIXED; seed < FIXED + RUNS; seed++) {
 		run(seed);
-	/* what never happened was not tested */
+		whole += model.seen.undone && model.seen.spared && model.seen.numbered &&
+			 model.seen.notified && model.seen.grown && model.seen.long_ones;
+	}
+	/* what never happened was not tested; no value here gets too large */
 	for (int i = 0; i < KV_STATUSES; i++)
-		assert_true(statuses[i] > 0);
+		assert_true(statuses[i] > 0 || i == KV_TOO_LARGE);
+	assert_true(whole >= RUNS / 3);
 	assert_true(overtaken > 0 && looks > 0);
 }
 

@@ -406,6 +406,26 @@ static void test_too_many_steps_change_nothing(void **state)
 	assert_null(kernel_get("p/a", kernel.revision));
 }
 
+/* The store would take an entry that lacks the items for which the gateway had no room. */
+static void test_many_nested_compares_lose_no_operation(void **state)
+{
+	struct api_compare compares[94];
+	struct api_request_op outer[18] = { { NULL } };
+	struct api_txn_request nested = { .compare = { compares, 94 } };
+	const struct api_txn_request request = { .success = { outer, 18 } };
+	int i;
+
+	(void)state;
+	for (i = 0; i < 94; i++)
+		compares[i] = (struct api_compare){ .key = b("a") };
+	for (i = 0; i < 16; i++)
+		outer[i].request_txn = &nested;
+	op_put(&outer[16], "b", "1");
+	op_put(&outer[17], "c", "1");
+	assert_non_null(strstr(client_ask("Txn", &request), "succeeded"));
+	assert_non_null(kernel_get("p/c", kernel.revision));
+}
+
 /* It has changed nothing, so its outcome is not unknown. */
 static void test_failure_is_compacted_before_it_is_read(void **state)
 {
@@ -813,6 +833,7 @@ int main(void)
 		TEST(test_many_nested),
 		TEST(test_contention),
 		TEST(test_too_many_steps_change_nothing),
+		TEST(test_many_nested_compares_lose_no_operation),
 		TEST(test_failure_is_compacted_before_it_is_read),
 		TEST(test_without_memory),
 		TEST(test_random),
