@@ -116,6 +116,7 @@ help:
 ##                   bench-failover: how fast and how wrong failures are noticed;
 ##                   bench-dlm: how soon others write after a host has died;
 ##                   bench-etcd: paxos-etcd against etcd;
+##                   bench-zookeeper: paxos-zookeeper against ZooKeeper;
 ##                   bench-store: the store at a million keys
 
 # What hosts get is PROGRAMS. Rooms add what tests run beside it to
@@ -213,6 +214,8 @@ bench-store:
 	@scripts/bench-store
 bench-etcd:
 	@scripts/bench --etcd
+bench-zookeeper:
+	@scripts/bench-zookeeper
 
 # What names them is changed when it is installed.
 PLACES = s|/usr/sbin|$(PREFIX)/sbin|; s|/etc/paxos|$(SYSCONFDIR)/paxos|
@@ -282,4 +285,4 @@ clean:
 .DEFAULT_GOAL := all
 .PHONY: all help programs module install install-programs uninstall module_install deb \
 	list-unit check check-release check-chaos $(CHECKS) demo demo-gfs2 demo-patroni \
-	bench bench-failover bench-dlm bench-etcd bench-store clean
+	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-store clean

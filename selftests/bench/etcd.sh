@@ -19,16 +19,8 @@ set -euo pipefail
 blocks=$1 seconds=$2 busy=$3 keys=$4
 tls=$PAXOS_SHARE
 
-# In use, without what can be dropped and the free pages of each processor: KiB.
-memory() {
-	awk '/^Mem(Total|Free):/ { sum += $1 == "MemTotal:" ? $2 : -$2 }
-		/^(Buffers|Cached|SReclaimable):/ { sum -= $2 }
-		/^Shmem:/ { sum += $2 }
-		$1 == "count:" { sum -= 4 * $2 }
-		END { print sum }' /proc/meminfo /proc/zoneinfo
-}
-
-say() { echo "etcd.sh: $SECONDS s: $*" >&2; }
+# shellcheck source-path=SCRIPTDIR source=compare.sh
+. selftests/bench/compare.sh
 
 modprobe -a veth paxos_kv
 nothing=$(memory)
@@ -58,14 +50,8 @@ ask() {
 
 # load WHO: all of its members must sync. Then the keys, and some use of them.
 load() {
-	local before
 	say "loading $keys keys into $1"
-	before=$(syncs)
-	ask "$1" plain 1 3600 -n 100 put >/run/load
-	[ $(($(syncs) - before)) -ge 250 ] || {
-		say "$1: not every member syncs a put"
-		exit 1
-	}
+	all_sync "$1" ask "$1" plain 1 3600 -n 100 put
 	ask "$1" loaded 4 3600 load >/run/load
 	ask "$1" loaded 64 3600 -n $((keys / 20)) put get >/run/load
 }
@@ -111,12 +97,10 @@ measure() {
 		ask $who "$1" "$2" "$duration" "${@:3}" >/run/figures
 		while read -r operation figures; do
 			[ "$1" = plain ] || operation+=-$1
-			echo "$figures" >>"/run/$who-$operation-$2"
-			[ "$block$who" != 1paxos ] || rows+=("$operation $2")
+			record $who "$operation $2" "$figures"
 		done </run/figures
 	done
 }
-rows=()
 for ((block = 1; block <= blocks; block++)); do
 	say "round $block of $blocks"
 	measure plain 1 put get
@@ -133,21 +117,5 @@ await 10 leads "$leader" || {
 }
 say 'done'
 
-# median WHO ROW FIELD
-median() {
-	awk -v n="$3" '{ print $n }' "/run/$1-${2/ /-}" | sort -g |
-		sed -n "$((blocks / 2 + 1))p"
-}
-# spread ROW
-spread() {
-	awk 'NR == FNR { ours[FNR] = $3; next } { print ours[FNR] / $3 }' \
-		"/run/paxos-${1/ /-}" "/run/etcd-${1/ /-}" | sort -g | sed -n '1p; $p' | xargs
-}
-for row in "${rows[@]}"; do
-	line=$row
-	for field in 1 2 3; do
-		line+=" $(median paxos "$row" $field) $(median etcd "$row" $field)"
-	done
-	echo "$line $(spread "$row")"
-done
+print_rows etcd
 echo "memory $((ours - nothing)) $((theirs - ours))"

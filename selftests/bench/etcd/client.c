@@ -18,10 +18,8 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <unistd.h>
+#include "../client/timing.h"
 #include "client.h"
-
-#define WARM_UP_NS	400000000
-#define PATIENCE_MS	120000
 
 static struct client clients[CLIENTS_MAX + WATCH_STREAMS];
 static uint32_t n_clients, n_open, n_busy;
@@ -29,8 +27,7 @@ static int poller;
 
 /* The run under way: it starts no request after @until, or when none is @left. */
 static const struct operation *operation;
-static uint64_t until, left, *samples;
-static size_t n_samples, room;
+static uint64_t until, left;
 
 static struct client *client_open(int port, const char *certificates)
 {
@@ -61,13 +58,7 @@ static void arrived(uint32_t id)
 	if (--clients[id].awaited)
 		return;
 	now = place_clock();
-	if (n_samples == room) {
-		room = 2 * room + 4096;
-		samples = reallocarray(samples, room, sizeof(*samples));
-		if (!samples)
-			fail("no memory for the samples");
-	}
-	samples[n_samples++] = now - clients[id].start;
+	timing_add(now - clients[id].start);
 	n_busy--;
 	if (now < until)
 		ask(&clients[id], now);
@@ -93,7 +84,7 @@ static uint64_t run(uint64_t ns, uint64_t requests)
 
 	until = start + ns;
 	left = requests;
-	n_samples = 0;
+	timing_reset();
 	for (client = clients; client < clients + n_clients; client++)
 		ask(client, place_clock());
 	while (n_busy) {
@@ -109,13 +100,6 @@ static uint64_t run(uint64_t ns, uint64_t requests)
 	return place_clock() - start;
 }
 
-static int compare(const void *a, const void *b)
-{
-	uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-
-	return x < y ? -1 : x > y;
-}
-
 static void measure(double seconds, uint64_t requests)
 {
 	uint64_t ns;
@@ -123,13 +107,7 @@ static void measure(double seconds, uint64_t requests)
 	if (!requests && strcmp(operation->name, "load"))
 		run(WARM_UP_NS, UINT64_MAX);
 	ns = run(seconds * 1e9, requests ?: UINT64_MAX);
-	if (!n_samples)
-		fail("%s: there was nothing to do", operation->name);
-	qsort(samples, n_samples, sizeof(*samples), compare);
-	printf("%s %llu %llu %.1f\n", operation->name,
-	       (unsigned long long)samples[n_samples / 2],
-	       (unsigned long long)samples[n_samples * 99 / 100],
-	       1e9 * n_samples * operation->units / ns);
+	timing_print(operation->name, ns, operation->units);
 }
 
 int main(int argc, char **argv)

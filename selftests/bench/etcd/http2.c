@@ -7,8 +7,8 @@
 #include <nghttp2/nghttp2.h>
 #include <stdlib.h>
 #include <string.h>
+#include "../client/socket.h"
 #include "http2.h"
-#include "socket.h"
 
 #define FRAME_HEAD	9
 #define GRPC_HEAD	5

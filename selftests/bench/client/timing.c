@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdlib.h>
+#include "timing.h"
+
+static uint64_t *samples;
+static size_t n_samples, room;
+
+void timing_reset(void)
+{
+	n_samples = 0;
+}
+
+void timing_add(uint64_t ns)
+{
+	if (n_samples == room) {
+		room = 2 * room + 4096;
+		samples = reallocarray(samples, room, sizeof(*samples));
+		if (!samples)
+			fail("no memory for the samples");
+	}
+	samples[n_samples++] = ns;
+}
+
+void timing_print(const char *name, uint64_t ns, uint32_t units)
+{
+	if (!n_samples)
+		fail("%s: there was nothing to do", name);
+	samples_sort(samples, n_samples);
+	printf("%s %llu %llu %.1f\n", name, (unsigned long long)samples[n_samples / 2],
+	       (unsigned long long)samples[n_samples * 99 / 100], 1e9 * n_samples * units / ns);
+}

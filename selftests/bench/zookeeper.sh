@@ -1,0 +1,172 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# In the guest, on $PAXOS_DISK: paxos-zookeeper and Debian's ZooKeeper, asked the same by the
+# same client. Three members each in the same three namespaces, on the same file system.
+# Both get NODES nodes. The JVMs are warmed up for at most WARM-UP seconds, and then the
+# two take turns, ROUNDS times. A run takes SECONDS, or BUSY-SECONDS with 64 clients.
+# $PAXOS_SHARED has the JVM and ZooKeeper.
+#
+# usage: selftests/bench/zookeeper.sh ROUNDS SECONDS BUSY-SECONDS NODES WARM-UP
+#
+# Prints the rows of compare.sh, and these lines. Memory is KiB for all members together.
+#	paxos TOTAL AGENTS GATEWAYS	memory with NODES nodes
+#	zookeeper TOTAL RSS PSS HEAP	likewise; HEAP is what is live after a full collection
+#	end PAXOS ZOOKEEPER		the totals after the last run
+#	warm SECONDS STEADY JIT		STEADY is 0 if WARM-UP was too short; JIT as in sample_jit
+
+set -euo pipefail
+rounds=$1 seconds=$2 busy=$3 nodes=$4 warm_up=$5
+# shellcheck source-path=SCRIPTDIR source=compare.sh
+. selftests/bench/compare.sh
+
+# rollup FIELD PID...: the sum over these processes, in KiB.
+rollup() {
+	local pid
+	for pid in "${@:2}"; do
+		cat "/proc/$pid/smaps_rollup"
+	done | awk -v field="$1:" '$1 == field { sum += $2 } END { print sum }'
+}
+
+# ask WHO CLIENTS SECONDS ARGUMENT...: a single client asks the leader.
+ask() {
+	local port=2182 host=1 servers
+	[ "$1" = paxos ] || port=2181 host=$leader
+	servers=$host:$port
+	[ "$2" -eq 1 ] || servers=1:$port,2:$port,3:$port
+	bench-zookeeper "$servers" "$nodes" "${@:2}"
+}
+
+# load WHO: the nodes, and some use of them.
+load() {
+	say "loading $nodes nodes into $1"
+	ask "$1" 4 3600 load >/run/load
+	all_sync "$1" ask "$1" 1 3600 -n 100 set
+	say "setting and getting $((nodes / 20)) of them"
+	ask "$1" 64 3600 -n $((nodes / 20)) set get >/run/load
+}
+
+modprobe -a veth ext4
+mkdir /java
+mount -o ro "$PAXOS_SHARED" /java
+nothing=$(memory)
+
+modprobe paxos_kv
+# shellcheck source-path=SCRIPTDIR source=agents.sh
+. selftests/bench/agents.sh
+agents_on_one_disk
+# The default of 64M is too small for the nodes and those that the runs create.
+await 30 at 1 build/paxosctl kv limit 512M
+echo 'Listen = 127.0.0.1:2182' >/run/gateway.conf
+for i in 1 2 3; do
+	nsenter "--net=/run/netns/bench$i" build/paxos-zookeeper /run/gateway.conf \
+		>>/run/agents 2>&1 &
+	agents+=($!)
+done
+# srvr HOST PORT
+srvr() { at "$1" bash -c "exec 3<>/dev/tcp/127.0.0.1/$2 && echo srvr >&3 && cat <&3"; }
+serve() { for i in 1 2 3; do srvr "$i" "$1" | grep '^Mode:' || return; done; }
+await 30 serve 2182
+load paxos
+ours=$(memory)
+echo "paxos $((ours - nothing)) $(rollup Pss_Anon "${agents[@]:0:3}")" \
+	"$(rollup Pss_Anon "${agents[@]:3}")"
+
+# As Debian's service starts it: no options for the JVM. The long initLimit and syncLimit
+# keep the leader in place on a busy emulator.
+say 'starting ZooKeeper'
+mkdir -p /usr/share
+ln -s /java/usr/share/java /usr/share/java
+java=(env LD_LIBRARY_PATH=/java/usr/lib/x86_64-linux-gnu /java/jre/bin/java)
+for i in 1 2 3; do
+	mkdir "/mnt/zookeeper$i"
+	echo $i >"/mnt/zookeeper$i/myid"
+	printf '%s\n' tickTime=2000 initLimit=60 syncLimit=30 forceSync=yes \
+		"dataDir=/mnt/zookeeper$i" clientPort=2181 clientPortAddress=127.0.0.1 \
+		admin.enableServer=false server.1=10.9.0.1:2888:3888 \
+		server.2=10.9.0.2:2888:3888 server.3=10.9.0.3:2888:3888 >"/run/zoo$i.cfg"
+	nsenter "--net=/run/netns/bench$i" "${java[@]}" -cp /usr/share/java/zookeeper.jar \
+		org.apache.zookeeper.server.quorum.QuorumPeerMain "/run/zoo$i.cfg" \
+		>>/run/agents 2>&1 &
+	agents+=($!)
+done
+jvms=("${agents[@]:6}")
+leads() { srvr "$1" 2181 | grep -x 'Mode: leader'; }
+someone_leads() {
+	sleep 2
+	serve 2181 || return
+	for leader in 1 2 3; do
+		! leads $leader || return 0
+	done
+	return 1
+}
+await 600 someone_leads
+load zookeeper
+theirs="$(($(memory) - ours)) $(rollup Rss "${jvms[@]}") $(rollup Pss "${jvms[@]}")"
+say 'measuring the live heap'
+heap=$("${java[@]}" -XX:TieredStopAtLevel=1 -m jdk.jcmd/sun.tools.jcmd.JCmd \
+	QuorumPeerMain GC.class_histogram |
+	awk '$1 == "Total" { sum += $3; n++ } END { print int(sum / 1024); exit n != 3 }')
+echo "zookeeper $theirs $heap"
+
+# Sets jit to the compilers' percentage of the JVMs' CPU time since the last call.
+compiling=0 running=0
+sample_jit() {
+	local pid compiled=$compiling ran=$running
+	read -r compiling running < <(for pid in "${jvms[@]}"; do
+		cat "/proc/$pid/task"/*/stat 2>/run/gone || true
+	done | awk -F ') ' '{ split($2, f, " "); all += f[12] + f[13] }
+		/CompilerThre/ { jit += f[12] + f[13] } END { print jit + 0, all }')
+	jit=$((100 * (compiling - compiled) / (running - ran)))
+}
+
+# Warm: for three passes in a row, the compilers have taken less than a tenth of the time,
+# and no rate has been 5 % above its best.
+declare -A best
+start=$SECONDS flat=0
+sample_jit
+while [ $flat -lt 3 ] && [ $((SECONDS - start)) -lt "$warm_up" ]; do
+	ask zookeeper 64 5 set create get >/run/figures
+	sample_jit
+	flat=$((jit < 10 ? flat + 1 : 0)) rates=''
+	while read -r operation _ _ rate; do
+		rate=${rate%.*} rates+=" $operation $rate"
+		[ $((100 * rate)) -le $((105 * ${best[$operation]-0})) ] || flat=0
+		[ "$rate" -le "${best[$operation]-0}" ] || best[$operation]=$rate
+	done </run/figures
+	say "warming up the JVMs, $jit % compiling, per second:$rates"
+done
+echo "warm $((SECONDS - start)) $((flat == 3)) $jit"
+
+# measure CLIENTS DEPTH OPERATION...: a row for each operation.
+measure() {
+	local who operation figures duration=$seconds
+	[ $(($1 * $2)) -eq 1 ] || duration=$busy
+	for who in paxos zookeeper; do
+		ask $who "$1" "$duration" -d "${@:2}" >/run/figures
+		while read -r operation figures; do
+			[ "$2" -eq 1 ] || operation+=-pipelined
+			record $who "$operation $1" "$figures"
+		done </run/figures
+		say "round $round of $rounds, $who, $1 x $2 in flight, per second:" \
+			"$(awk '{ printf "%s%s %d", (NR > 1 ? " " : ""), $1, $4 }' /run/figures)"
+	done
+}
+for ((round = 1; round <= rounds; round++)); do
+	measure 64 1 set create create-apart get
+	measure 1 1 set get
+	measure 1 64 set
+done
+await 10 leads "$leader" || {
+	say "ZooKeeper's leader has changed, so the figures are not fair to it"
+	exit 1
+}
+print_rows zookeeper
+
+both=$(memory)
+kill "${jvms[@]}"
+wait "${jvms[@]}" || true
+agents=("${agents[@]:0:6}")
+ours=$(memory)
+echo "end $((ours - nothing)) $((both - ours))"
+say 'done'
