@@ -15,6 +15,7 @@ struct wire;
  * struct gateway - one process
  * @event: sockets and timers of every part are sources of this loop
  * @settings: of its configuration file
+ * @level: the feature level that store_start() requires
  * @store: the group's store in the kernel (store.h)
  * @wire: the clients (wire.h)
  * @stops: a signal came, or @lost
@@ -23,6 +24,7 @@ struct wire;
 struct gateway {
 	sd_event *event;
 	struct settings settings;
+	uint8_t level;
 	struct store *store;
 	struct wire *wire;
 	bool stops;

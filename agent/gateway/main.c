@@ -170,6 +170,7 @@ int main(int argc, char **argv)
 		settings_free(&gateway.settings);
 		return result;
 	}
+	gateway.level = dialect.level;
 	say_with_times();
 	signals = daemon_signals(SIGHUP);
 	daemon_say_apart("clients");

@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
-#include "dialect.h"
 #include "gateway.h"
 #include "group.h"
 #include "hub.h"
@@ -194,10 +193,10 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 			 store->group.number);
 		return EXIT_FAILURE;
 	}
-	if (store->group.level < dialect.level) {
+	if (store->group.level < gateway->level) {
 		snprintf(error, size,
 			 "this needs feature level %u: once all hosts have this build, run: paxosctl level %u",
-			 dialect.level, dialect.level);
+			 gateway->level, gateway->level);
 		return EXIT_FAILURE;
 	}
 	result = listen_to(store, gateway->event);
