@@ -31,10 +31,11 @@ void census_forget(void)
 	census.shown = 0;
 }
 
-static void census_visit(struct scan *scan, const struct paxos_pair *pair)
+static bool census_visit(struct scan *scan, const struct paxos_pair *pair)
 {
 	(void)scan;
 	census.count += layout_part(pair->key) == PART_DATA;
+	return true;
 }
 
 static void census_done(struct scan *scan, int error)

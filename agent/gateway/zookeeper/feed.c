@@ -98,7 +98,7 @@ static void feed_take(const struct paxos_pair *pair)
 	else if (key.length == SESSION_KEY && bytes_begin(key, BYTES(LAYOUT_SESSION)))
 		sessions_changed(pair);
 	else if (bytes_are(key, LAYOUT_PROTECTED))
-		feed_protect();
+		feed.protected = pair->version;
 	else if (bytes_are(key, LAYOUT_IMPORTING) && pair->version)
 		clients_drop(feed.gateway, DROP_IMPORTING);
 }
@@ -141,6 +141,7 @@ void feed_start(struct gateway *gateway)
 {
 	feed.gateway = gateway;
 	feed.runs = false;
+	feed.protected = false;
 	feed.watcher = (struct watcher){
 		.pull = { .key = BYTES("\0"), .end = BYTES("\0") },
 		.began = feed_began,

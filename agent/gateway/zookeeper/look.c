@@ -63,7 +63,8 @@ static void scan_take(struct store_call *call, const struct paxos_result *answer
 	size_t i;
 
 	for (i = 0; !answer->error && i < answer->n_pairs; i++)
-		scan->visit(scan, &answer->pairs[i]);
+		if (!scan->visit(scan, &answer->pairs[i]))
+			return;
 	if (answer->error || !answer->more || !answer->n_pairs) {
 		scan->done(scan, answer->error);
 		return;

@@ -18,7 +18,7 @@ struct node look_result(const struct paxos_result *answer);
 /**
  * struct scan - goes through the keys that have a prefix, a page at a time; all 0 at first
  * @key: the prefix, followed by the last key so far
- * @visit: gets each key, without its value
+ * @visit: gets each key, without its value. False: stop, and do not call @done
  * @done: @error is 0 or a negative errno
  */
 struct scan {
@@ -27,7 +27,7 @@ struct scan {
 	uint64_t revision;
 	struct buffer key;
 	size_t prefix;
-	void (*visit)(struct scan *scan, const struct paxos_pair *pair);
+	bool (*visit)(struct scan *scan, const struct paxos_pair *pair);
 	void (*done)(struct scan *scan, int error);
 };
 

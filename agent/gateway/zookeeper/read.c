@@ -50,7 +50,7 @@ static bool read_failed(struct request *request, int error)
 	return error || !request_charge(request);
 }
 
-static void read_visit(struct scan *scan, const struct paxos_pair *pair)
+static bool read_visit(struct scan *scan, const struct paxos_pair *pair)
 {
 	struct request *request = request_of_scan(scan);
 	const struct op *op = request->op;
@@ -59,16 +59,17 @@ static void read_visit(struct scan *scan, const struct paxos_pair *pair)
 
 	/* The root has no name, and its keys are among those of its children. */
 	if (layout_part(pair->key) != PART_DATA || !layout_name(pair->key).length)
-		return;
+		return true;
 	if (op->opcode == ZK_GET_EPHEMERALS) {
 		path = layout_path(room, pair->key);
 		if (pair->lease != request->client->session.id || !bytes_begin(path, op->data))
-			return;
+			return true;
 		jute_put_bytes(&request->body, path);
 	} else if (op->opcode != ZK_GET_ALL_CHILDREN_NUMBER) {
 		jute_put_bytes(&request->body, layout_name(pair->key));
 	}
 	request->read.count++;
+	return request_charge(request);
 }
 
 static void read_scanned(struct scan *scan, int error);

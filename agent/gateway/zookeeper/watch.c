@@ -4,6 +4,7 @@
 
 #define WATCH_ONCE   (WATCH_DATA | WATCH_CHILDREN)
 #define WATCHES_MOST (64 << 20)	/* bytes, of one client */
+#define WATCHES_FEW  (16 << 10)
 
 /**
  * struct watch - of one client on one path
@@ -72,7 +73,8 @@ static struct watch *watch_new(struct client *client, struct bytes path)
 	const size_t memory = client->watches.memory + sizeof(struct watch) + path.length;
 	struct watch *watch = calloc(1, sizeof(*watch) + path.length);
 
-	if (!watch || memory > WATCHES_MOST ||
+	/* When memory is short, what is left is for requests and for those with few watches. */
+	if (!watch || memory > (arena_budget_short() ? WATCHES_FEW : WATCHES_MOST) ||
 	    !arena_budget_charge(&client->watches.memory, memory)) {
 		free(watch);
 		return NULL;
