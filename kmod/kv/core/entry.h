@@ -50,7 +50,7 @@
 #define KV_ITEMS_MAX	32767		/* the same in version 4 */
 #define KV_NESTS_MAX	256		/* in one section */
 #define KV_DIGITS	10		/* that KV_NUMBERED writes */
-#define KV_NUMBER_MAX	(1ULL << 62)	/* of KV_TOUCH and KV_ROOM */
+#define KV_NUMBER_MAX	0x4000000000000000ULL	/* of KV_TOUCH and KV_ROOM */
 #define KV_HISTORY_MS	0x8000000000000000ULL	/* flag: KV_HISTORY in ms */
 /*
  * Two numbers of KV_HISTORY that need no feature level: builds before 1.4 take
