@@ -90,6 +90,7 @@ bool scan_start(struct scan *scan, struct paxos_bytes prefix)
 
 void scan_end(struct scan *scan)
 {
-	store_forget(scan->call.store, &scan->call);
+	if (scan->call.asked)
+		store_forget(scan->call.store, &scan->call);
 	buffer_free(&scan->key);
 }
