@@ -19,8 +19,8 @@ RECORD = HERE / f"recorded-{VERSION}"
 SHARDS = 12
 
 
-def rows(path: Path) -> list[list[str]]:
-    return [line.split(maxsplit=2) for line in path.read_text().splitlines()
+def rows(path: Path, separator: str) -> list[list[str]]:
+    return [line.split(separator) for line in path.read_text().splitlines()
             if line and not line.startswith("#")]
 
 
@@ -45,8 +45,8 @@ def record() -> None:
 def check(real: bool, words: list[str]) -> bool:
     if not RECORD.exists():
         sys.exit(f"Bail out! There is no record for kazoo {VERSION}: make one with --record")
-    recorded = {name: outcome for outcome, name in rows(RECORD)}
-    refused = {} if real else {name: rest for name, *rest in rows(HERE / "refused")}
+    recorded = {name: outcome for outcome, name in rows(RECORD, " ")}
+    refused = {} if real else {name: rest for name, *rest in rows(HERE / "refused", " | ")}
     verdicts: list[bool] = []
 
     def wanted(name: str) -> bool:

@@ -6,6 +6,7 @@ import contextlib
 import multiprocessing
 import os
 import signal
+import threading
 import traceback
 from collections.abc import Callable
 from multiprocessing.connection import Connection, wait
@@ -25,8 +26,25 @@ class Result(NamedTuple):
     details: str
 
 
-def give_up(*_: object) -> None:
-    pytest.fail(f"no end after {PATIENCE} s")
+class Watchdog:
+    """Fails a test that hangs."""
+
+    def __enter__(self) -> None:
+        self.reason = f"no end after {PATIENCE} s"
+        threading.excepthook = self.thread_died
+        signal.signal(signal.SIGALRM, lambda *_: pytest.fail(self.reason))
+        signal.setitimer(signal.ITIMER_REAL, PATIENCE, PATIENCE)
+
+    def __exit__(self, *exception: object) -> None:
+        signal.setitimer(signal.ITIMER_REAL, 0)
+
+    def thread_died(self, death: threading.ExceptHookArgs) -> None:
+        # An error that kazoo does not know ends its I/O thread, and the caller waits for ever.
+        if str(death.exc_value) == "Invalid error code":
+            self.reason = "Invalid error code"
+            signal.setitimer(signal.ITIMER_REAL, 0.01, PATIENCE)
+        else:
+            threading.__excepthook__(death)
 
 
 class Shards:
@@ -43,9 +61,9 @@ class Shards:
 
     def run(self) -> None:
         os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
-        pytest.main(["-p", "no:terminal", "-p", "no:cacheprovider", "-p", "no:faulthandler",
-                     "--noconftest", "--capture=no", "-c", os.devnull, f"--rootdir={TESTS}",
-                     str(TESTS)], [self])
+        off = "terminal", "cacheprovider", "faulthandler", "threadexception"
+        pytest.main([*(f"-pno:{plugin}" for plugin in off), "--noconftest", "--capture=no",
+                     "-c", os.devnull, f"--rootdir={TESTS}", str(TESTS)], [self])
 
     def pytest_addoption(self, parser: pytest.Parser) -> None:
         # pytest needs this option of its terminal plugin to describe a failure.
@@ -83,7 +101,6 @@ class Shards:
     def shard(self, items: list[pytest.Item], results: Connection) -> None:
         # Standard output carries the verdicts.
         os.dup2(2, 1)
-        signal.signal(signal.SIGALRM, give_up)
         try:
             with self.servers():
                 for item in items:
@@ -95,9 +112,8 @@ class Shards:
 
     def test(self, item: pytest.Item) -> Result:
         self.reports.clear()
-        signal.setitimer(signal.ITIMER_REAL, PATIENCE, PATIENCE)
-        item.ihook.pytest_runtest_protocol(item=item, nextitem=None)
-        signal.setitimer(signal.ITIMER_REAL, 0)
+        with Watchdog():
+            item.ihook.pytest_runtest_protocol(item=item, nextitem=None)
         outcomes = {report.outcome for report in self.reports}
         outcome = next(word for word in ("failed", "skipped", "passed") if word in outcomes)
         return Result(item.nodeid, outcome, "\n".join(
