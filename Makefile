@@ -189,7 +189,8 @@ check-dlm-kernels: WHAT = dlm/short dlm/alone dlm/takeover dlm-kernels
 check-dlm-new: WHAT = --kernel new dlm/alone
 check-storage: WHAT = storage
 check-etcd: WHAT = etcd-native etcd-anonymous etcd-lists/80 etcd-migrate etcd/all etcd/patroni
-check-zookeeper: WHAT = $$(scripts/check --list check ci | awk '/zookeeper/ { print $$2 }')
+check-zookeeper: WHAT = $$(scripts/check --list check ci | awk '/zookeeper/ { print $$2 }') \
+	zookeeper-patroni
 check-kubernetes: WHAT = kubernetes kubernetes-storage
 check-deb: WHAT = deb
 check-debian: WHAT = debian/packages

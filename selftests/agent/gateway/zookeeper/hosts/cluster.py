@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The gateways in the guest, and sessions that do only what a test says."""
+import json
+import threading
+import time
+
+import hosts
+import local
+import raw
+
+ADDRESSES = ",".join(f"127.0.0.1:{port}" for port in hosts.PORTS.values())
+
+
+def three_hosts_begin_with_paxosd_init():
+    hosts.await_boot()
+    hosts.on(1, "paxosd init /etc/paxos/one.conf 10.77.0.1 10.77.0.2 10.77.0.3")
+    for host in 2, 3:
+        hosts.on(host, """scp -p host1:/etc/paxos/one.conf /etc/paxos/
+            sed -i "s/^Self = .*/Self = $N/" /etc/paxos/one.conf
+            paxosd init /etc/paxos/one.conf""")
+    for host in hosts.ALL:
+        hosts.on(host, """printf '%s\\n' 'Listen = 0.0.0.0:2181' 'AllowPlaintext = yes' \\
+                'MaxSessionTimeout = 600s' >/etc/paxos/zookeeper.conf
+            systemctl enable --now paxosd@one""")
+    local.until(lambda: all(status(host)["level"] >= 4 for host in hosts.ALL))
+    start_gateways(*hosts.ALL)
+
+
+def status(host):
+    return json.loads(hosts.on(host, "paxosctl -j status"))["groups"][0]
+
+
+def others(host):
+    return [other for other in hosts.ALL if other != host]
+
+
+def follower():
+    return others(local.until(hosts.leader))[0]
+
+
+def connect(host, timeout=600000):
+    """By default the session needs no pings. A gateway hangs up while it cannot serve."""
+    return local.until(lambda: raw.Connection(hosts.PORTS[host], patience=local.PATIENCE,
+                                              timeout=timeout))
+
+
+def resume(host, zk):
+    return local.until(lambda: zk.resume(hosts.PORTS[host]))
+
+
+def ask(host, *requests):
+    """The values of REQUESTS, in a session of their own that sees all earlier writes."""
+    with connect(host) as zk:
+        replies = zk.pipeline([raw.sync(), *requests, raw.close_session()])
+    assert not any(reply.err for reply in replies), replies
+    return [reply.value for reply in replies[1:-1]]
+
+
+def await_gateways(*which):
+    for host in which:
+        local.until(lambda: ask(host) == [])
+
+
+def start_gateways(*which):
+    for host in which:
+        hosts.on(host, "systemctl enable --now paxos-zookeeper")
+    await_gateways(*which)
+
+
+def kill_gateways(*which):
+    for host in which:
+        hosts.on(host, "systemctl kill paxos-zookeeper")
+
+
+def revive(*which):
+    for host in which:
+        hosts.revive(host)
+    await_gateways(*which)
+
+
+class Idler(threading.Thread):
+    """A session with an ephemeral node. It pings, and neither hangs up nor reconnects."""
+
+    def __init__(self, host, path, timeout):
+        super().__init__(daemon=True)
+        self.zk = connect(host, timeout=timeout)
+        self.zk.ok(raw.create(path, flags=raw.EPHEMERAL))
+        self.start()
+
+    def run(self):
+        try:
+            while True:
+                self.zk.call(raw.ping())
+                time.sleep(0.2)
+        except OSError:
+            self.zk.drop()
+
+    def is_connected(self):
+        return self.is_alive()
