@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# Prometheus alert rules for paxosd, paxos-dlm and paxos-etcd: list this file under
+# Prometheus alert rules for paxosd, paxos-dlm and the gateways: list this file under
 # rule_files. The agent decides when space is short, so these rules and
 # paxosctl status --check agree. METRICS.md describes the metrics.
 groups:
@@ -272,3 +272,50 @@ groups:
         annotations:
           summary: paxos-etcd cannot load its TLS files and still uses the previous ones
           description: paxos-etcd --check says what is wrong.
+
+      - alert: PaxosZooKeeperDisconnecting
+        expr: |
+          rate(paxos_zookeeper_disconnects_total{cause=~"unavailable|unknown_outcome|full|compacted|importing|ahead|memory|surplus|watches|slow"}[5m])
+          > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-zookeeper keeps disconnecting clients ({{ $labels.cause }})
+          description: The journal of paxos-zookeeper names a client and the cause.
+
+      - alert: PaxosZooKeeperWritesRefused
+        expr: rate(paxos_zookeeper_writes_no_space_total[5m]) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: paxos-zookeeper refuses writes because the store is full
+          description: Delete nodes, or raise the limit with paxosctl kv limit.
+
+      - alert: PaxosZooKeeperDown
+        expr: time() - max_over_time(paxos_zookeeper_written_timestamp_seconds[1d]) > 180
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: paxos-zookeeper has stopped reporting its metrics
+          description: See systemctl status paxos-zookeeper and the journal.
+
+      - alert: PaxosZooKeeperCertificateExpiring
+        expr: paxos_zookeeper_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The TLS certificate of paxos-zookeeper expires within a week
+          description: Replace the file. paxos-zookeeper reloads it without a restart.
+
+      - alert: PaxosZooKeeperReloadFailed
+        expr: paxos_zookeeper_tls_reload_failed == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-zookeeper cannot load its TLS files and still uses the previous ones
+          description: paxos-zookeeper --check says what is wrong.

@@ -144,8 +144,8 @@ void stats_metrics(struct metrics_page *page, const struct wire_counters *counte
 
 	(void)counters;
 	stats_by_verb(page, "requests_total", "Requests that were answered.", stats.requests);
-	stats_by_verb(page, "request_errors_total", "Those answered with an error, such as NoNode.",
-		      stats.errors);
+	stats_by_verb(page, "request_errors_total",
+		      "Requests that were answered with an error, such as NoNode.", stats.errors);
 	stats_latency(page);
 	for (i = 0; i < sizeof(singles) / sizeof(singles[0]); i++)
 		metrics_single(page, singles[i].name, singles[i].type, singles[i].help,

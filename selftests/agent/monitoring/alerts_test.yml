@@ -395,3 +395,53 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosEtcdCertificateExpiring", instance="soon"}', value: 1}
           - {labels: '{alertname="PaxosEtcdReloadFailed", instance="later"}', value: 1}
+
+  - name: ZooKeeper's clients lose a leader once, let sessions expire, and then find an import
+    interval: 1m
+    input_series:
+      - series: paxos_zookeeper_disconnects_total{cause="unavailable"}
+        values: 0 0 500x38
+      - series: paxos_zookeeper_disconnects_total{cause="expired"}
+        values: 0+5x40
+      - series: paxos_zookeeper_disconnects_total{cause="importing"}
+        values: 0x20 1+1x19
+      - series: paxos_zookeeper_writes_no_space_total
+        values: 0x35 1x4
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 38m
+        exp_samples:
+          - {labels: '{alertname="PaxosZooKeeperDisconnecting", cause="importing"}', value: 1}
+          - {labels: '{alertname="PaxosZooKeeperWritesRefused"}', value: 1}
+
+  - name: of ZooKeeper's gateways one is killed, one has trouble with TLS, and one is well
+    interval: 1m
+    input_series:
+      - series: paxos_zookeeper_written_timestamp_seconds{instance="killed"}
+        values: 0+60x10 600x20
+      - series: paxos_zookeeper_written_timestamp_seconds{instance="well"}
+        values: 0+60x30
+      - series: paxos_zookeeper_tls_certificate_expiry_timestamp_seconds{instance="tls"}
+        values: 605400x30
+      - series: paxos_zookeeper_tls_certificate_expiry_timestamp_seconds{instance="well"}
+        values: 700000x30
+      - series: paxos_zookeeper_tls_reload_failed{instance="tls"}
+        values: 0x10 1x20
+      - series: paxos_zookeeper_tls_reload_failed{instance="well"}
+        values: 0 1 1 0x27
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PaxosZooKeeperDown", instance="killed"}', value: 1}
+          - {labels: '{alertname="PaxosZooKeeperCertificateExpiring", instance="tls"}', value: 1}
+          - {labels: '{alertname="PaxosZooKeeperReloadFailed", instance="tls"}', value: 1}

@@ -31,7 +31,8 @@ def pages(directory):
     return {daemon: subprocess.check_output([f"{directory}/{program}", *args], text=True)
             for daemon, program, args in (("paxosd", "paxosd_page", counters),
                                           ("paxos-dlm", "dlm_page", []),
-                                          ("paxos-etcd", "etcd_page", []))}
+                                          ("paxos-etcd", "etcd_page", []),
+                                          ("paxos-zookeeper", "zookeeper_page", []))}
 
 
 def series(text):

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Print the metrics file of a paxos-zookeeper that has TLS and has counted its nodes. */
+#include <stdio.h>
+#include "gateway/metrics.h"
+#include "gateway/wire.h"
+
+uint64_t __wrap_census_nodes(void);
+
+uint64_t __wrap_census_nodes(void)
+{
+	return 4;
+}
+
+int main(void)
+{
+	static struct wire_counters counters = { .tls_expires = 1 };
+
+	metrics_fill(stdout, &counters);
+	return !!fflush(stdout);
+}
