@@ -12,3 +12,5 @@ ZOOKEEPER_LIBS := -lgnutls -lhttp_parser -lmnl -lsodium -lsystemd -lpthread
 
 $(B)/paxos-zookeeper: $(call fast,$(ZOOKEEPER_SOURCES))
 	$(call link,$(ZOOKEEPER_LIBS))
+
+include agent/gateway/zookeeper/import/rules.mk

@@ -14,14 +14,11 @@ void txn_begin(struct txn *txn)
 	spare = (struct buffer){ .bytes = NULL };
 }
 
-static struct paxos_item *txn_items(const struct txn *txn)
+void txn_end(struct txn *txn)
 {
-	return (struct paxos_item *)txn->items.bytes;
-}
-
-static size_t txn_length(const struct txn *txn)
-{
-	return txn->items.length / sizeof(struct paxos_item);
+	arena_free(txn->arena);
+	buffer_empty(&txn->items);
+	spare = txn->items;
 }
 
 bool txn_ask(struct txn *txn, struct gateway *gateway, struct store_call *call, store_done done)
@@ -31,9 +28,7 @@ bool txn_ask(struct txn *txn, struct gateway *gateway, struct store_call *call, 
 
 	if (fine)
 		store_ask(gateway->store, call, &request, done);
-	arena_free(txn->arena);
-	buffer_empty(&txn->items);
-	spare = txn->items;
+	txn_end(txn);
 	return fine;
 }
 

@@ -31,6 +31,8 @@ struct txn {
 void txn_begin(struct txn *txn);
 /* Submit and free it. False: out of memory, so @done will not be called. */
 bool txn_ask(struct txn *txn, struct gateway *gateway, struct store_call *call, store_done done);
+/* Only free it. */
+void txn_end(struct txn *txn);
 
 /* These live as long as @txn. txn_value(): @head and @rest, joined. */
 struct paxos_bytes txn_key(struct txn *txn, struct bytes path, enum part part);
@@ -50,6 +52,16 @@ uint32_t txn_position(const struct txn *txn);
 struct paxos_item txn_childless(struct txn *txn, struct bytes path);
 /* Delete the node @path, and count that in its parent. */
 void txn_delete_node(struct txn *txn, struct bytes path);
+
+static inline struct paxos_item *txn_items(const struct txn *txn)
+{
+	return (struct paxos_item *)txn->items.bytes;
+}
+
+static inline size_t txn_length(const struct txn *txn)
+{
+	return txn->items.length / sizeof(struct paxos_item);
+}
 
 static inline struct paxos_item txn_exists(struct paxos_bytes key, bool exists)
 {

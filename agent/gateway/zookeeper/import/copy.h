@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_ZOOKEEPER_IMPORT_COPY_H
+#define _PAXOS_ZOOKEEPER_IMPORT_COPY_H
+
+/* The copy in the store. Call these in order. Errors and refusals end the program. */
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Refuse a store that has sessions, or nodes unless they may be @replaced. */
+void copy_open(uint32_t group, const char *prefix, bool replaced);
+/* Refuse one that has no room for the spool. */
+void copy_check_room(void);
+/* Lock the gateways out, delete the old nodes, and write those of the spool. */
+void copy_write(void);
+/* Let the gateways serve them. */
+void copy_finish(void);
+
+#endif

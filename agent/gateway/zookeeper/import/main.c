@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <err.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include "common/daemon.h"
+#include "copy.h"
+#include "gateway/dialect.h"
+#include "gateway/etcd/migrate/show.h"
+#include "gateway/gateway.h"
+#include "gateway/group.h"
+#include "gateway/store.h"
+#include "scan.h"
+#include "source.h"
+#include "spool.h"
+
+static const char usage[] =
+	"usage: paxos-zookeeper-import [OPTION...] HOST:PORT[,HOST:PORT...]\n"
+	"Copy the tree of a running ZooKeeper into the store, for paxos-zookeeper.\n"
+	"\n"
+	"  -c, --config FILE       take Group and Prefix from it (/etc/paxos/zookeeper.conf)\n"
+	"      --credentials FILE  log in to ZooKeeper with its lines USER:PASSWORD\n"
+	"      --dry-run           read and check everything, but write nothing\n"
+	"      --replace           delete the nodes that the store already has\n"
+	"      --allow-writes      only warn if ZooKeeper is written to meanwhile\n";
+
+static const char *config, *credentials;
+static int dry_run, replace, allow_writes;
+
+/* Returns the servers. */
+static const char *read_arguments(int argc, char **argv)
+{
+	static const struct option known[] = {
+		{ "config", required_argument, NULL, 'c' },
+		{ "credentials", required_argument, NULL, 'u' },
+		{ "dry-run", no_argument, &dry_run, true },
+		{ "replace", no_argument, &replace, true },
+		{ "allow-writes", no_argument, &allow_writes, true },
+		{ NULL }
+	};
+	int found;
+
+	daemon_help(argc, argv, "paxos-zookeeper-import", usage);
+	while ((found = getopt_long(argc, argv, "c:", known, NULL)) != -1 && found != '?') {
+		if (found == 'c')
+			config = optarg;
+		else if (found == 'u')
+			credentials = optarg;
+	}
+	if (found == '?' || argc - optind != 1) {
+		fputs(usage, stderr);
+		exit(EXIT_FAILURE);
+	}
+	return argv[optind];
+}
+
+/* With the gateway's own code, so both agree on the file, the group and the feature level. */
+static void open_store(void)
+{
+	static struct gateway gateway;
+	char error[DAEMON_ERROR];
+	uint32_t group;
+
+	if (sd_event_new(&gateway.event) < 0)
+		errx(EXIT_FAILURE, "cannot make an event loop");
+	if (settings_read(&gateway.settings, config ?: dialect.file, error, sizeof(error)) ||
+	    store_start(&gateway, error, sizeof(error)))
+		errx(EXIT_FAILURE, "%s", error);
+	group = store_group(gateway.store)->number;
+	store_stop(&gateway);
+	copy_open(group, gateway.settings.prefix, replace);
+}
+
+static void import(void)
+{
+	copy_write();
+	if (scan_verify()) {
+		if (!allow_writes)
+			errx(EXIT_DIFFERENT,
+			     "ZooKeeper was written to during the import, so gateways refuse sessions. Stop its clients and run the import again. For a rehearsal, use --allow-writes");
+		warnx("warning: ZooKeeper was written to during the import, so the copy differs from it");
+	}
+	copy_finish();
+}
+
+int main(int argc, char **argv)
+{
+	const char *servers = read_arguments(argc, argv);
+	struct survey survey;
+
+	open_store();
+	spool_open();
+	source_open(servers, credentials);
+	survey = scan_read();
+	if (survey.unfit)
+		errx(EXIT_FAILURE, "%" PRIu64 " of the nodes cannot be imported; nothing was written",
+		     survey.unfit);
+	copy_check_room();
+	if (!dry_run)
+		import();
+	source_close();
+	show("%s %" PRIu64 " nodes; skipped %" PRIu64 " ephemeral nodes, which count as deleted",
+	     dry_run ? "would have imported" : "imported", survey.nodes, survey.ephemeral);
+	show("container and TTL nodes, if there are any, become persistent nodes");
+	return EXIT_SUCCESS;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_ZOOKEEPER_IMPORT_SCAN_H
+#define _PAXOS_ZOOKEEPER_IMPORT_SCAN_H
+
+/* The two passes over the source. */
+
+#include "znode.h"
+
+/* @nodes: to be imported; @ephemeral: skipped; @unfit: reported as impossible to import */
+struct survey {
+	uint64_t nodes, ephemeral, unfit;
+};
+
+/* Read the tree into the spool, parents first. */
+struct survey scan_read(void);
+/* Compare the spool with the source. Returns how many nodes differ, and names the first ones. */
+uint64_t scan_verify(void);
+/* Is @path one of ZooKeeper's own nodes, which are in the spool but are not copied? */
+bool scan_is_internal(struct bytes path);
+
+#endif
