@@ -28,12 +28,13 @@ refusal() {
 	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
 	# and its modules these.
 	*:571c539:levels) echo 'knows no feature levels' ;;
-	today:571c539:@(agree|range|lease-id|fence|paxos-dlm|paxos-etcd))
+	today:571c539:@(agree|range|lease-id|fence|paxos-dlm|paxos-etcd|paxos-zookeeper))
 		echo 'module is too old for this' ;;
 	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
 	444919a:571c539:range) echo 'integer out of range' ;;
 	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
 	today:*:maintenance) echo 'needs feature level 3' ;;
+	today:*:paxos-zookeeper) echo 'needs feature level 4' ;;
 	# Only today's agents pass commands on to the leader.
 	@(571c539|444919a):*:relay) echo 'member 1 leads' ;;
 	# A bug of 444919a.
@@ -225,6 +226,18 @@ the_etcd_gateway_serves() {
 	stop_spawned
 }
 
+# No released module has its feature level. The import says so before it looks for ZooKeeper.
+the_ZooKeeper_gateway_says_what_it_needs() {
+	local why
+	daemon paxos-zookeeper 'Listen = 127.0.0.1:2181'
+	why=$(refusal paxos-zookeeper)
+	until_true has_said "$why"
+	tried paxos-zookeeper-import
+	refused 1 "$why" on 1 paxos-zookeeper-import -c "$work/paxos-zookeeper.conf" \
+		127.0.0.1:2181
+	stop_spawned
+}
+
 # It joins no lockspace, so it is never armed: the hosts share a kernel.
 the_DLM_daemon_gets_its_lease() {
 	local why
@@ -329,7 +342,8 @@ no_command_or_daemon_was_left_out() {
 run_tests the_tool_works_with_the_agents_that_still_run new_agents_take_over \
 	the_log_is_written_and_read the_store_is_used locks_are_held \
 	queues_and_services_are_used the_feature_level_is_raised \
-	the_etcd_gateway_serves the_DLM_daemon_gets_its_lease members_come_and_go \
+	the_etcd_gateway_serves the_ZooKeeper_gateway_says_what_it_needs \
+	the_DLM_daemon_gets_its_lease members_come_and_go \
 	a_survivor_recovers a_backup_is_restored \
 	a_new_cluster_runs_with_what_init_writes a_group_runs_without_an_agent \
 	no_command_or_daemon_was_left_out
