@@ -52,7 +52,8 @@ void census_start(struct gateway *gateway, uint64_t revision)
 		return;
 	census.count = 0;
 	census.scan = (struct scan){
-		.gateway = gateway, .revision = revision, .visit = census_visit, .done = census_done,
+		.gateway = gateway, .revision = revision,
+		.visit = census_visit, .done = census_done,
 	};
 	/* The store is empty, and a scan of revision 0 would read a later one. */
 	if (!revision)

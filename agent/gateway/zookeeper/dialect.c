@@ -71,9 +71,9 @@ static const struct config_key keys[] = {
 static const char *complete(struct settings *settings)
 {
 	(void)settings;
-	return options.min_timeout > options.max_timeout ?
-		       "MinSessionTimeout (4s by default) is above MaxSessionTimeout (40s by default)" :
-		       NULL;
+	if (options.min_timeout <= options.max_timeout)
+		return NULL;
+	return "MinSessionTimeout (4s by default) is above MaxSessionTimeout (40s by default)";
 }
 
 /* Requests are not calls here: see verbs[]. */

@@ -34,7 +34,8 @@ void events_add(struct client *client, const struct change_note *note)
 		return;
 	events->serial = note->serial;
 	if (events->changes.length > CHANGES_MOST ||
-	    (events->changes.length > CONNECTION_OUT && !connection_fits(client->connection, size))) {
+	    (events->changes.length > CONNECTION_OUT &&
+	     !connection_fits(client->connection, size))) {
 		client_drop(client, DROP_SLOW);
 		return;
 	}

@@ -10,7 +10,7 @@ static struct {
 	uint64_t revision;
 	bool runs;
 	bool protected;
-	TAILQ_HEAD(, client) waiting;
+	TAILQ_HEAD(waiting, client) waiting;
 	unsigned int n_waiting;
 } feed = { .waiting = TAILQ_HEAD_INITIALIZER(feed.waiting) };
 

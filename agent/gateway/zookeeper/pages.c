@@ -35,7 +35,8 @@ static void pages_metrics(struct http1 *http1)
 	if (!out || fclose(out) || !text)
 		pages_text(http1, 503, "out of memory");
 	else
-		http1_answer_as(http1, 200, "text/plain; version=0.0.4; charset=utf-8", text, length);
+		http1_answer_as(http1, 200, "text/plain; version=0.0.4; charset=utf-8", text,
+				length);
 	free(text);
 }
 

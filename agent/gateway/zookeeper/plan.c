@@ -51,8 +51,9 @@ static void plan_version(struct plan *plan, enum part part)
 	const struct op *op = plan->op;
 
 	if (op->number != ZK_ANY_VERSION)
-		plan_check(plan, paxos_if(PAXOS_KV_TARGET_VERSION, txn_key(plan->txn, op->path, part),
-					  PAXOS_KV_RELATION_EQUAL, (uint32_t)op->number + 1ULL),
+		plan_check(plan,
+			   paxos_if(PAXOS_KV_TARGET_VERSION, txn_key(plan->txn, op->path, part),
+				    PAXOS_KV_RELATION_EQUAL, (uint32_t)op->number + 1ULL),
 			   ZK_BAD_VERSION);
 }
 
@@ -97,8 +98,8 @@ static void plan_add_node(struct plan *plan)
 	if (acl.length) {
 		plan_protect(plan);
 		plan_number(plan, 1);
-		txn_do(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, op->path, PART_ACL), to_store(&acl),
-		       lease);
+		txn_do(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, op->path, PART_ACL),
+		       to_store(&acl), lease);
 	}
 	plan_number(plan, 1);
 	if (lease)

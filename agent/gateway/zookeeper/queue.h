@@ -15,7 +15,7 @@
  * @zxid: of the last answer. The client has had all events up to there
  */
 struct queue {
-	TAILQ_HEAD(, request) requests;
+	TAILQ_HEAD(requests, request) requests;
 	struct request *next;
 	unsigned int length;
 	size_t size;

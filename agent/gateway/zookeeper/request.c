@@ -176,7 +176,8 @@ struct request *request_new(struct client *client, struct bytes frame)
 	request->arena = arena;
 	request->size = frame.length;
 	request->arrived = client_now(client);
-	decoder.in.rest = (struct bytes){ memcpy(request + 1, frame.at, frame.length), frame.length };
+	decoder.in.rest.at = memcpy(request + 1, frame.at, frame.length);
+	decoder.in.rest.length = frame.length;
 	decoder.last = &request->ops;
 	request->xid = jute_int(&decoder.in);
 	request->verb = verb_find(jute_int(&decoder.in));

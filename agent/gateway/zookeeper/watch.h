@@ -23,7 +23,7 @@ enum watch_mode {
 
 /* Those of one client. They take @memory of the budget for requests. */
 struct watches {
-	LIST_HEAD(, watch) all;
+	LIST_HEAD(watch_list, watch) all;
 	size_t memory;
 };
 

@@ -10,8 +10,8 @@
 
 bool words_know(const uint8_t word[WORD])
 {
-	static const char words[] =
-		"ruok srvr stat mntr isro envi conf cons crst dirs dump gtmk hash srst stmk wchc wchp wchs";
+	static const char words[] = "ruok srvr stat mntr isro envi conf cons crst dirs dump gtmk "
+				    "hash srst stmk wchc wchp wchs";
 	size_t i;
 
 	for (i = 0; i < sizeof(words); i += WORD + 1)
@@ -57,7 +57,8 @@ static void words_clients(struct buffer *out, const struct wire *wire)
 		words_print(out, " /%s[%d](queued=%u,recved=%" PRIu64 ",sent=%" PRIu64 ")\n",
 			    client->identity.address.any.sa_family ?
 				    address_name(&client->identity.address, name) : "local",
-			    !connection->paused, client->queue.length, client->received, client->sent);
+			    !connection->paused, client->queue.length,
+			    client->received, client->sent);
 	}
 	buffer_text(out, "\n");
 }
@@ -115,7 +116,8 @@ bool words_answer(struct client *client, const uint8_t word[WORD])
 		buffer_text(out, "Environment:\nzookeeper.version=" ZK_VERSION "\n");
 	} else if (!bytes_are(name, "srvr") && !bytes_are(name, "stat") &&
 		   !bytes_are(name, "mntr")) {
-		words_print(out, "%.4s is not executed because it is not in the whitelist.\n", word);
+		words_print(out, "%.4s is not executed because it is not in the whitelist.\n",
+			    word);
 	} else if (!group->leader) {
 		buffer_text(out, "This ZooKeeper instance is not currently serving requests\n");
 	} else if (!census_nodes()) {
