@@ -5,6 +5,7 @@
 usage: shells.py [WORD...]     only tests with all of these in their names
 """
 import contextlib
+import logging
 import os
 import re
 import subprocess
@@ -51,7 +52,8 @@ class ZkCli(Shell):
         self.expect_exact("printwatches is on")
         self.heard += self.before
         # Without prompts, echoes and events, which come at any time.
-        text = re.sub(r"\[zk: .*?\] |printwatches|WATCHER::|WatchedEvent .*", "", self.before)
+        text = re.sub(r"\[zk: .*?\] |printwatches|WATCHER::|WatchedEvent .*|\bzxid: .*", "",
+                      self.before)
         lines = [line for line in map(str.strip, text.splitlines()) if line not in ("", command)]
         for pattern in patterns:
             assert any(re.fullmatch(pattern, line) for line in lines), (command, pattern, lines)
@@ -249,6 +251,7 @@ TESTS = (zkcli_creates_and_reads_nodes, zkcli_creates_container_and_ttl_nodes,
          both_keep_their_sessions_and_watches_when_a_gateway_dies)
 tests = [test for test in TESTS if all(word in test.__name__ for word in sys.argv[1:])]
 failed = 0
+logging.disable(logging.WARNING)
 print(f"1..{len(tests)}")
 with contextlib.ExitStack() as cleanup:
     work = cleanup.enter_context(tempfile.TemporaryDirectory())

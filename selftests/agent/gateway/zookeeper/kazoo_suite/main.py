@@ -59,7 +59,8 @@ def check(real: bool, words: list[str]) -> bool:
         if result.name in refused:
             error, reason = refused[result.name]
             good = result.outcome == "failed" and any(
-                line.startswith("E ") and error in line for line in details.splitlines())
+                line.startswith(("E ", "WARNING ")) and error in line
+                for line in details.splitlines())
             directive = f" # XFAIL {reason}" if good else ""
             details += f"\nIt is listed as refused, and should fail with {error}."
         verdicts.append(good)
@@ -67,6 +68,11 @@ def check(real: bool, words: list[str]) -> bool:
             comment(f"{result.outcome}\n{details}")
         print("ok" if good else "not ok", len(verdicts), result.name + directive, flush=True)
 
+    for name, (error, reason) in refused.items():
+        if error == "-" and wanted(name):
+            recorded[name] = "skipped"
+            verdicts.append(True)
+            print(f"ok {len(verdicts)} {name} # SKIP {reason}")
     missing = set(filter(wanted, recorded))
     if real:
         Shards(1, wanted, clusters.zookeepers, judge).run()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import gc
 import multiprocessing
 import os
 import signal
@@ -18,6 +19,8 @@ import pytest
 
 TESTS = Path(kazoo.__file__).parent / "tests"
 PATIENCE = 180
+# These allow 0.1 s or less, or need the client to be faster than the server. They run last, alone.
+TIGHT = "test_connection_dropped", "test_concurrent_execution", "PatientChildrenWatcher"
 
 
 class Result(NamedTuple):
@@ -81,11 +84,19 @@ class Shards:
 
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
         items = [item for item in session.items if self.wanted(item.nodeid)]
+        tight = [item for item in items if any(word in item.nodeid for word in TIGHT)]
+        # The tests of TreeCache walk all objects, many times, and send no pings meanwhile.
+        gc.freeze()
+        self.spread([item for item in items if item not in tight], self.count)
+        self.spread(tight, 1)
+        return True
+
+    def spread(self, items: list[pytest.Item], count: int) -> None:
         fork = multiprocessing.get_context("fork")
         readers = []
-        for shard in range(min(self.count, len(items))):
+        for shard in range(min(count, len(items))):
             reader, writer = fork.Pipe(duplex=False)
-            fork.Process(target=self.shard, args=(items[shard::self.count], writer),
+            fork.Process(target=self.shard, args=(items[shard::count], writer),
                          daemon=True).start()
             writer.close()
             readers.append(reader)
@@ -96,7 +107,6 @@ class Shards:
                     self.report(reader.recv())
                 except EOFError:
                     readers.remove(reader)
-        return True
 
     def shard(self, items: list[pytest.Item], results: Connection) -> None:
         # Standard output carries the verdicts.
