@@ -251,7 +251,7 @@ static uint8_t read_wants(const struct op *op)
 	}
 }
 
-static void read_prepare(struct op *op)
+static void read_prepare(const struct request *request, struct op *op)
 {
 	/* getEphemerals has the beginning of a path, which goes to @data. */
 	if (op->opcode == ZK_GET_EPHEMERALS) {
@@ -262,7 +262,8 @@ static void read_prepare(struct op *op)
 	/* ZooKeeper knows the root by this name, too. */
 	if (!op->path.length)
 		op->path = BYTES("/");
-	op->wants = read_wants(op);
+	/* It ignores the watch flags in a multiRead. */
+	op->wants = read_is_multi(request) ? 0 : read_wants(op);
 }
 
 void read_start(struct request *request)
@@ -271,7 +272,7 @@ void read_start(struct request *request)
 
 	for (op = request->ops; op; op = op->next) {
 		if (!request->attempts)
-			read_prepare(op);
+			read_prepare(request, op);
 		if (op->wants && !watch_expect(request->client, op->path, op->wants)) {
 			client_drop(request->client, DROP_WATCHES);
 			return;

@@ -23,7 +23,7 @@ const struct verb verbs[VERBS] = {
 	{ ZK_SYNC, "sync", "p", VERB_PLAIN, control_sync, NULL },
 	{ ZK_GET_ACL, "getACL", "p", VERB_READ, read_start, NULL },
 	{ ZK_SET_ACL, "setACL", "pan", VERB_WRITE, write_start, NULL },
-	{ ZK_MULTI_READ, "multiRead", "M", VERB_READ, read_start, read_finish },
+	{ ZK_MULTI_READ, "multiRead", "M", VERB_READ, read_start, NULL },
 	{ ZK_GET_ALL_CHILDREN_NUMBER, "getAllChildrenNumber", "p", VERB_READ, read_start, NULL },
 	{ ZK_GET_EPHEMERALS, "getEphemerals", "p", VERB_READ, read_start, NULL },
 	{ ZK_SET_WATCHES, "setWatches", "zLLL", VERB_READ, read_start, read_finish },
