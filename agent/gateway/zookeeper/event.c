@@ -5,11 +5,13 @@
 
 #define CHANGES_MOST (16 << 20)	/* bytes, of one client */
 
+enum verdict { EVENT_UNCHECKED, EVENT_ALLOWED, EVENT_DENIED };
+
 /* A change in the queue. Its path follows. */
 struct record {
 	uint64_t revision;
 	uint16_t length;
-	uint8_t type;
+	uint8_t type, verdict;
 } __attribute__((packed));
 
 void event_put(struct client *client, enum zk_event type, struct bytes path)
@@ -23,9 +25,17 @@ void event_put(struct client *client, enum zk_event type, struct bytes path)
 	stats.events++;
 }
 
+static enum verdict events_verdict(const struct client *client, struct bytes acl)
+{
+	return acl_allows(acl, &client->identity, ZK_MAY_READ) ? EVENT_ALLOWED : EVENT_DENIED;
+}
+
 void events_add(struct client *client, const struct change_note *note)
 {
-	const struct record record = { note->revision, note->path.length, note->type };
+	const struct record record = {
+		note->revision, note->path.length, note->type,
+		note->acl ? events_verdict(client, *note->acl) : EVENT_UNCHECKED,
+	};
 	const size_t size = sizeof(record) + note->path.length;
 	struct events *events = &client->events;
 	uint8_t *room;
@@ -52,9 +62,9 @@ void events_add(struct client *client, const struct change_note *note)
 	feed_wake(client);
 }
 
-static const struct record *events_first(const struct events *events)
+static struct record *events_first(const struct events *events)
 {
-	return events->changes.length ? (const void *)buffer_at(&events->changes) : NULL;
+	return events->changes.length ? (void *)buffer_at(&events->changes) : NULL;
 }
 
 static struct bytes record_path(const struct record *record)
@@ -65,21 +75,12 @@ static struct bytes record_path(const struct record *record)
 static void events_checked(struct store_call *call, const struct paxos_result *answer)
 {
 	struct client *client = client_of(call, events.call);
-	struct events *events = &client->events;
-	const uint8_t type = events_first(events)->type;
 
 	if (answer->error) {
 		client_fail(client, answer->error);
 		return;
 	}
-	/* The node may have been created earlier in the same multi. */
-	if (!answer->n_pairs && events->verdict == EVENT_UNCHECKED &&
-	    type != ZK_NODE_CREATED && type != ZK_NODE_DELETED)
-		events->verdict = EVENT_NO_ACL_BEFORE;
-	else if (acl_allows(look_result(answer).acl, &client->identity, ZK_MAY_READ))
-		events->verdict = EVENT_ALLOWED;
-	else
-		events->verdict = EVENT_DENIED;
+	events_first(&client->events)->verdict = events_verdict(client, look_result(answer).acl);
 	client_pump(client);
 }
 
@@ -87,14 +88,13 @@ static void events_checked(struct store_call *call, const struct paxos_result *a
 static bool events_check(struct client *client, const struct record *record)
 {
 	struct events *events = &client->events;
-	const bool before = events->verdict == EVENT_UNCHECKED && record->type != ZK_NODE_CREATED;
 
 	if (events->call.asked)
 		return false;
-	if (events->verdict >= EVENT_ALLOWED || !feed_protected() ||
+	if (record->verdict != EVENT_UNCHECKED || !feed_protected() ||
 	    !watches_match(client, record->type, record_path(record), false))
 		return true;
-	look_acl(client->gateway, &events->call, record_path(record), record->revision - before,
+	look_acl(client->gateway, &events->call, record_path(record), record->revision - 1,
 		 events_checked);
 	return false;
 }
@@ -109,9 +109,8 @@ bool events_send(struct client *client, uint64_t revision)
 		if (client_full(client) || !events_check(client, record))
 			return false;
 		if (watches_match(client, record->type, record_path(record), true) &&
-		    events->verdict != EVENT_DENIED)
+		    record->verdict != EVENT_DENIED)
 			event_put(client, record->type, record_path(record));
-		events->verdict = EVENT_UNCHECKED;
 		size = sizeof(*record) + record->length;
 		connection_keep(client->connection, -size);
 		buffer_drop(&events->changes, size);

@@ -10,25 +10,27 @@
 
 struct client;
 
-/* @serial: tells one change from the next */
+/*
+ * @serial: tells one change from the next
+ * @acl: of the node, if the same revision has created it; else NULL
+ */
 struct change_note {
 	uint64_t serial;
 	uint64_t revision;
 	enum zk_event type;
 	struct bytes path;
+	const struct bytes *acl;
 };
 
 /**
  * struct events - of one client
  * @changes: the queue; @serial is that of the last one
  * @call: reads the ACL for the first one
- * @verdict: of that ACL. EVENT_NO_ACL_BEFORE: there was none before the change's revision
  */
 struct events {
 	struct buffer changes;
 	uint64_t serial;
 	struct store_call call;
-	enum { EVENT_UNCHECKED, EVENT_NO_ACL_BEFORE, EVENT_ALLOWED, EVENT_DENIED } verdict;
 };
 
 /* Queue a change once, however many watches it triggers, and send it if its turn has come. */

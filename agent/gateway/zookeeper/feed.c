@@ -3,6 +3,7 @@
 #include "client.h"
 #include "feed.h"
 #include "gateway/hub.h"
+#include "newborn.h"
 
 static struct {
 	struct gateway *gateway;
@@ -75,13 +76,15 @@ void feed_pump(void)
 	}
 }
 
-static void feed_node(const struct paxos_pair *pair)
+static void feed_node(const struct paxos_pair *pair, const struct paxos_pair *before)
 {
 	const enum zk_event type = !pair->version ? ZK_NODE_DELETED :
 				   pair->version == 1 ? ZK_NODE_CREATED : ZK_NODE_DATA_CHANGED;
 	uint8_t room[PATH_MOST];
 	const struct bytes path = layout_path(room, pair->key);
 
+	if (type == ZK_NODE_CREATED && feed.protected && !newborn_add(pair, before))
+		clients_drop(feed.gateway, DROP_MEMORY);
 	watches_changed(type, path, pair->mod);
 	if (type == ZK_NODE_DATA_CHANGED)
 		return;
@@ -89,12 +92,13 @@ static void feed_node(const struct paxos_pair *pair)
 	census_add(type == ZK_NODE_CREATED ? 1 : -1);
 }
 
-static void feed_take(const struct paxos_pair *pair)
+/* @before: the change before it in the same revision, or NULL. */
+static void feed_take(const struct paxos_pair *pair, const struct paxos_pair *before)
 {
 	const struct bytes key = from_store(pair->key);
 
 	if (layout_part(pair->key) == PART_DATA)
-		feed_node(pair);
+		feed_node(pair, before);
 	else if (key.length == SESSION_KEY && bytes_begin(key, BYTES(LAYOUT_SESSION)))
 		sessions_changed(pair);
 	else if (bytes_are(key, LAYOUT_PROTECTED))
@@ -120,10 +124,17 @@ static void feed_began(struct watcher *watcher, uint64_t revision)
 static void feed_changed(struct watcher *watcher, const struct change *changes, size_t n)
 {
 	const uint64_t revision = hub_next(watcher) - 1;
+	const struct paxos_pair *before = NULL;
 	size_t i;
 
-	for (i = 0; i < n; i++)
-		feed_take(&changes[i].kv);
+	for (i = 0; i < n; i++) {
+		feed_take(&changes[i].kv, before);
+		before = &changes[i].kv;
+		if (i + 1 == n || changes[i + 1].kv.mod != before->mod) {
+			newborn_forget();
+			before = NULL;
+		}
+	}
 	if (n || revision != feed.revision)
 		feed_moved(revision);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include "client.h"
+#include "newborn.h"
 
 #define WATCH_ONCE   (WATCH_DATA | WATCH_CHILDREN)
 #define WATCHES_MOST (64 << 20)	/* bytes, of one client */
@@ -159,7 +160,7 @@ static struct watch *watch_on(struct kv_node *node, struct bytes path)
 void watches_changed(enum zk_event type, struct bytes path, uint64_t revision)
 {
 	static uint64_t serial;
-	const struct change_note note = { ++serial, revision, type, path };
+	const struct change_note note = { ++serial, revision, type, path, newborn_acl(path) };
 	uint8_t modes = watch_triggered(type);
 	struct watch *watch, *next;
 
