@@ -5,6 +5,7 @@
 #include "read.h"
 
 #define ARENA_MOST (64 << 20)
+#define BODY_MOST  (64 << 20)
 
 const struct verb verbs[VERBS] = {
 	{ ZK_GET_DATA, "getData", "pw", VERB_READ, read_start, read_finish },
@@ -205,7 +206,7 @@ bool request_charge(struct request *request)
 
 	connection_keep(connection, request->body.length - request->kept);
 	request->kept = request->body.length;
-	if (request->body.failed ||
+	if (request->body.failed || request->kept > BODY_MOST ||
 	    (request->kept > CONNECTION_OUT && !connection_fits(connection, 0)))
 		client_drop(request->client, DROP_MEMORY);
 	return request->client->state != CLIENT_CLOSED;
