@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 # Unit tests of the client library, on the fake kernel.
 LIB_TESTS := $(patsubst %.c,$(B)/%,$(wildcard selftests/agent/lib/test_*.c))
-LIB_WRAPS := $(addprefix mnl_socket_,open2 bind setsockopt get_fd sendto close) setsockopt \
-	getsockopt sendmsg recv clock_gettime timerfd_create timerfd_settime epoll_wait close
+SOCKET_WRAPS := $(addprefix mnl_socket_,open2 bind setsockopt get_fd sendto close) setsockopt \
+	getsockopt sendmsg recv
+LIB_WRAPS := $(SOCKET_WRAPS) clock_gettime timerfd_create timerfd_settime epoll_wait close
 
 $(LIB_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/lib/,harness sockets clock) \
 		$(FAKE_SOURCES) $(LIB)) $(KV_SAFE)
@@ -14,3 +15,24 @@ UNIT_TESTS += $(LIB_TESTS)
 unit-lib: $(LIB_TESTS)
 	@for test in $^; do $$test || exit; done
 .PHONY: unit-lib
+
+# The fuzzer of paxos-zookeeper uses the same sockets, in real time.
+FUZZ_ZOOKEEPER := $(addprefix selftests/kmod/fuzz/,zookeeper zookeeper_make) \
+	selftests/agent/lib/sockets $(basename $(FAKE_SOURCES) $(KV_SOURCES) \
+	$(filter-out %/main %/group %/netlink kmod/%,$(ZOOKEEPER_SOURCES)))
+FUZZ_ZOOKEEPER_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
+FUZZ_ZOOKEEPER_LIBS := -lcmocka $(ZOOKEEPER_LIBS) $(call wrap,$(SOCKET_WRAPS))
+FUZZ_TARGETS += $(B)/fuzz/fuzz-zookeeper
+FUZZ_MORE += zookeeper
+
+$(call safe,$(filter selftests/kmod/%,$(FUZZ_ZOOKEEPER))): BASE_CFLAGS = $(FUZZ_ZOOKEEPER_CFLAGS)
+$(B)/fuzz/fuzz-zookeeper: $(patsubst %/message.o,%/message-alone.o,$(call safe,$(FUZZ_ZOOKEEPER)))
+# The library's own names would clash with the gateway's, so clang gets it as it is shipped.
+$(B)/fuzz/clang-zookeeper: $(addsuffix .c,$(filter-out $(LIB),$(FUZZ_ZOOKEEPER))) $(call fast,$(LIB))
+$(B)/fuzz/clang-zookeeper: FUZZ_CFLAGS = $(USER_CFLAGS) $(FUZZ_ZOOKEEPER_CFLAGS) -DARENA_ALONE
+$(B)/fuzz/fuzz-zookeeper: FUZZ_LIBS = $(FUZZ_ZOOKEEPER_LIBS)
+$(B)/fuzz/clang-zookeeper: FUZZ_LIBS = $(call fast,$(LIB)) $(FUZZ_ZOOKEEPER_LIBS)
+
+fuzz: $(B)/fuzz/fuzz-zookeeper
+fuzz-clang: $(B)/fuzz/clang-zookeeper
+UNIT_TESTS += $(B)/fuzz/fuzz-zookeeper

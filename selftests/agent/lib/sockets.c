@@ -17,7 +17,7 @@ typeof(mnl_socket_close) __wrap_mnl_socket_close;
 typeof(setsockopt) __wrap_setsockopt;
 typeof(getsockopt) __wrap_getsockopt;
 typeof(sendmsg) __wrap_sendmsg;
-typeof(recv) __wrap_recv;
+typeof(recv) __wrap_recv, __real_recv;
 
 /* @fd: an eventfd, which is @readable when the port is; @send: its send buffer */
 struct mnl_socket {
@@ -234,9 +234,8 @@ ssize_t __wrap_mnl_socket_sendto(const struct mnl_socket *socket, const void *by
 	return size;
 }
 
-ssize_t __wrap_recv(int fd, void *bytes, size_t size, int flags)
+static ssize_t receive(struct port *port, void *bytes, size_t size, int flags)
 {
-	struct port *port = &sockets[fd]->port;
 	const struct datagram *datagram = STAILQ_FIRST(&port->queue);
 	ssize_t length = -1;
 
@@ -256,4 +255,11 @@ ssize_t __wrap_recv(int fd, void *bytes, size_t size, int flags)
 	changed(port);
 	errno = ENOBUFS;
 	return length;
+}
+
+/* A gateway also receives from its clients. */
+ssize_t __wrap_recv(int fd, void *bytes, size_t size, int flags)
+{
+	return sockets[fd] ? receive(&sockets[fd]->port, bytes, size, flags) :
+			     __real_recv(fd, bytes, size, flags);
 }

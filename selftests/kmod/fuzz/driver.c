@@ -15,6 +15,9 @@
 #define FIXED	20261122
 #define SIZE	4096
 
+/* A slow target defines a lower number. */
+__attribute__((weak)) unsigned int fuzz_runs = 2000;
+
 static u64 state;
 
 /* splitmix64 (Steele, Lea, Flood 2014) */
@@ -75,7 +78,7 @@ int main(int argc, char **argv)
 {
 	const char *name = strrchr(argv[0], '/') ? strrchr(argv[0], '/') + 1 :
 						   argv[0];
-	u64 count = 2000, seed = 0;
+	u64 count = fuzz_runs, seed = 0;
 	bool seeded = false;
 	int i, status = 0;
 
