@@ -1,0 +1,215 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: GPL-2.0
+"""Events come once, in the right place among the answers, and none is missed."""
+import threading
+
+from protocol import *
+
+CREATED, DELETED, DATA, CHILDREN = Change.CREATED, Change.DELETED, Change.DATA, Change.CHILDREN
+
+
+def follow(zk, read, version_of, last):
+    """Watch again after each event, as a cache does, with unwatched reads in between."""
+    while (version := version_of(zk.ok(read(True)))) < last:
+        assert not zk.events, "an event came before the answer that set its watch"
+        while not zk.events:
+            seen = version_of(zk.ok(read(False)))
+            assert seen == version or zk.events, "an answer showed a change before its event"
+        equal(len(zk.events), 1)
+        zk.events.clear()
+        assert version_of(zk.ok(read(False))) > version, "an event for an older change"
+
+
+def count_changes(zk, last):
+    """A recursive watch has given an event for each change that an answer shows."""
+    changes = 0
+    while changes < 2 * last:
+        stat = zk.ok(exists("/a"))
+        changes = stat.version + stat.cversion
+        assert len(zk.events) >= changes, "an answer showed a change before its event"
+    told = events(zk)
+    equal(told.count((DATA, "/a")), last)
+    equal([path for kind, path in told if kind != DATA], [f"/a/{n:010}" for n in range(last)])
+
+
+def write(zk, times):
+    for _ in range(times):
+        all_ok(zk, [set_data("/a", b"x"), create("/a/", flags=SEQUENTIAL)])
+
+
+def race(gateways, times):
+    first, *others = gateways
+    counter = connect(first)
+    all_ok(counter, [create("/a"), add_watch("/a", recursive=True)])
+    last = times * len(others)
+    data, children = connect(first), connect(first)
+    together(
+        lambda: follow(data, lambda watch: get_data("/a", watch), lambda v: v[1].version, last),
+        lambda: follow(children, lambda watch: get_children("/a", watch), len, last),
+        lambda: count_changes(counter, last),
+        *(lambda zk=connect(gateway): write(zk, times) for gateway in others))
+
+
+def test_events_keep_their_place_while_other_gateways_write():
+    race(start(3), 200)
+
+
+def test_events_keep_their_place_when_the_store_is_slow():
+    gateways = start(3)
+    fault(gateways[0], "delayed watch 50", "delayed get 20")
+    for gateway in gateways[1:]:
+        fault(gateway, "delayed txn 30")
+    race(gateways, 60)
+    assert fault(gateways[0])
+
+
+def test_an_event_precedes_the_answer_to_the_clients_own_write():
+    gateway, = start()
+    zk = connect(gateway)
+    zk.ok(create("/a"))
+    fault(gateway, "delayed watch 50")
+    zk.send(*[get_data("/a", True), set_data("/a", b"x")] * 20)
+    equal([getattr(zk.receive(), "op", "event") for _ in range(60)],
+          [Op.GET_DATA, "event", Op.SET_DATA] * 20)
+
+
+def test_a_change_between_a_read_and_its_answer_is_not_missed():
+    gateway, other = start(2)
+    zk, writer = connect(gateway), connect(other)
+    zk.ok(create("/a"))
+    for read, change, event in (
+            (get_data("/a", True), set_data("/a", b"x"), (DATA, "/a")),
+            (get_children("/a", True), create("/a/b"), (CHILDREN, "/a")),
+            (exists("/new", True), create("/new"), (CREATED, "/new"))):
+        hits = fault(gateway, "held get 100")
+        zk.send(read)
+        until(lambda: fault(gateway) > hits)
+        fault(gateway, "none")
+        zxid = writer.call(change).zxid
+        fault(gateway, "release")
+        reply = zk.receive()
+        assert isinstance(reply, Reply), reply
+        equal(events(zk), [event] if reply.zxid < zxid else [])
+
+
+def test_no_answer_passes_events_that_are_stuck():
+    gateway, other = start(2)
+    zk, writer = connect(gateway), connect(other)
+    all_ok(zk, [create("/a"), get_data("/a", True)])
+    stop_feed(gateway, writer)
+    writer.ok(set_data("/a", b"new"))
+    data, _ = zk.ok(get_data("/a"))
+    assert data == b"" or zk.events
+    zk.send(sync(), get_data("/a"))
+    fault(gateway, "none", "release")
+    zk.reply()
+    equal((zk.reply().value[0], len(zk.events)), (b"new", 1))
+
+
+def test_set_watches_tells_what_was_missed():
+    gateway, other = start(2)
+    zk, writer = connect(gateway), connect(other)
+    all_ok(zk, map(create, ("/same", "/changed", "/gone", "/parent", "/barren")))
+    gateway.kill()
+    all_ok(writer, [set_data("/changed", b"x"), delete("/gone"), create("/new"),
+                    create("/parent/child"), delete("/barren")])
+    compact(other)
+    seen = zk.zxid
+    zk = resume(zk, other)
+    zk.ok(set_watches2(seen, data=["/same", "/changed", "/gone"], exist=["/new", "/later"],
+                       child=["/same", "/parent", "/barren"], persistent=["/changed"],
+                       recursive=["/parent"]))
+    equal(sorted(events(zk)), [(CREATED, "/new"), (DELETED, "/barren"), (DELETED, "/gone"),
+                               (DATA, "/changed"), (CHILDREN, "/parent")])
+    all_ok(writer, [set_data("/same", b""), create("/later"), create("/same/child"),
+                    set_data("/changed", b""), set_data("/parent/child", b""),
+                    set_data("/new", b""), create("/gone"), create("/barren")] +
+           [set_data("/same", b""), set_data("/changed", b"")])
+    equal(events(zk), [(DATA, "/same"), (CREATED, "/later"), (CHILDREN, "/same"),
+                       (DATA, "/changed"), (DATA, "/parent/child"), (DATA, "/changed")])
+
+
+def test_set_watches_misses_nothing_while_others_write():
+    gateway, other = start(2)
+    zk, writer = connect(gateway), connect(other)
+    paths = [f"/{number}" for number in range(1000)]
+    all_ok(zk, map(create, paths))
+    seen = zk.zxid
+    fault(gateway, "delayed get 2", "delayed watch 30")
+    writer.send(*(set_data(path, b"x") for path in draw.sample(paths, len(paths))))
+    zk.ok(set_watches(seen, data=paths))
+    for _ in paths:
+        writer.reply()
+    equal(sorted(events(zk)), sorted((DATA, path) for path in paths))
+
+
+def test_events_respect_acls():
+    gateway, other = start(2)
+    stranger, friend, owner = connect(gateway), connect(gateway), connect(other)
+    secret = (Acl(ALL, "digest", digest("owner:secret")),)
+    for zk in friend, owner:
+        zk.ok(auth("digest", "owner:secret"))
+    for zk in stranger, friend:
+        zk.ok(add_watch("/", recursive=True))
+    all_ok(owner, [create("/open"), create("/secret", acl=secret), set_data("/secret", b"x"),
+                   delete("/secret"), set_acl("/open", secret), set_data("/open", b"x"),
+                   set_acl("/open", OPEN), delete("/open")])
+    equal(events(stranger), [(CREATED, "/open"), (DELETED, "/open")])
+    equal(events(friend), [(CREATED, "/open"), (CREATED, "/secret"), (DATA, "/secret"),
+                           (DELETED, "/secret"), (DATA, "/open"), (DELETED, "/open")])
+
+
+def test_watches_end_with_their_connection():
+    gateway, = start()
+    zk, writer = connect(gateway), connect(gateway)
+    all_ok(zk, [create("/a"), get_data("/a", True), get_children("/a", True), add_watch("/", True)])
+    equal(mntr(gateway)["zk_watch_count"], "3")
+    zk = resume(zk, gateway)
+    until(lambda: mntr(gateway)["zk_watch_count"] == "0")
+    writer.ok(delete("/a"))
+    equal(events(zk), [])
+
+
+def test_a_large_value_does_not_hide_its_event():
+    gateway, other = start(2)
+    zk, writer = connect(gateway), connect(other)
+    zk.ok(add_watch("/", recursive=True))
+    large = bytes(MEGABYTE)
+    all_ok(writer, [create("/a", large), set_data("/a", large), set_acl("/a", OPEN), delete("/a")])
+    equal(events(zk), [(CREATED, "/a"), (DATA, "/a"), (DELETED, "/a")])
+
+
+def test_clients_read_and_watch_while_history_is_compacted():
+    gateways = start(3)
+    done = threading.Event()
+
+    def compact_always():
+        while not done.is_set():
+            compact(gateways[2])
+
+    def work():
+        try:
+            race(gateways, 150)
+        finally:
+            done.set()
+
+    together(compact_always, work)
+    assert store(gateways[0])["compacted"]
+
+
+def test_events_that_were_compacted_away_close_the_connection():
+    gateway, other = start(2)
+    zk, writer = connect(gateway), connect(other)
+    all_ok(zk, [create("/a"), get_data("/a", True)])
+    stop_feed(gateway, writer)
+    writer.ok(set_data("/a", b"new"))
+    compact(other)
+    fault(gateway, "none", "release")
+    equal(rest(zk), [])
+    seen = zk.zxid
+    zk = resume(zk, gateway)
+    zk.ok(set_watches(seen, data=["/a"]))
+    equal(events(zk), [(DATA, "/a")])
+
+
+main(globals())
