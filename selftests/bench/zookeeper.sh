@@ -55,6 +55,7 @@ modprobe paxos_kv
 # shellcheck source-path=SCRIPTDIR source=agents.sh
 . selftests/bench/agents.sh
 agents_on_one_disk
+await 30 at 1 build/paxosctl level 4
 # The default of 64M is too small for the nodes and those that the runs create.
 await 30 at 1 build/paxosctl kv limit 512M
 echo 'Listen = 127.0.0.1:2182' >/run/gateway.conf
