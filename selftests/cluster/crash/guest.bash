@@ -47,14 +47,12 @@ commit() {
 # command, which may be a function.
 obey() {
 	local last=${2-0} number order
-	while sleep 0.2; do
-		read -r number order < <(dd if="$PAXOS_DISK" bs=4096 skip="$1" \
-			count=1 iflag=direct status=none) || continue
-		[ "$number" -gt "$last" ] || continue
+	while read -r number order < <(build/crash/await_order "$PAXOS_DISK" "$1" "$last"); do
 		last=$number
 		printf '%(%F %T)T + %s\n' -1 "$order" >&2
 		# shellcheck disable=SC2086
 		$order
 		echo "did $number"
 	done
+	return 1
 }
