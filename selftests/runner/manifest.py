@@ -9,7 +9,7 @@ from pathlib import Path
 TIERS = ("check", "ci", "release")
 CLOCKS = ("alone", "shared", "none")
 KEYS = {"deps", "offered", "prepare", "run", "kernels", "batch", "clock", "skips",
-        "xfails", "exists", "tests", "repeats"}
+        "xfails", "exists", "tests", "repeats", "waits"}
 
 
 class ManifestError(Exception):
@@ -34,6 +34,7 @@ class Suite:
     kernels: tuple[str, ...]
     batch: bool
     clock: str
+    waits: bool
     skips: tuple[str, ...]
     xfails: tuple[str, ...]
     exists: str
@@ -91,6 +92,7 @@ def parse_suite(section: configparser.SectionProxy, earlier: list[Suite]) -> Sui
         kernels=tuple(section.get("kernels", "own").split()),
         batch=section.getboolean("batch", False),
         clock=clock,
+        waits=section.getboolean("waits", False),
         skips=skips,
         xfails=lines(section, "xfails"),
         exists=" ".join(lines(section, "exists")),

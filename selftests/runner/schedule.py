@@ -4,7 +4,7 @@
 import math
 import queue
 import threading
-from collections.abc import Generator
+from collections.abc import Collection, Generator
 from pathlib import Path
 
 from job import Job, Result
@@ -30,6 +30,12 @@ def collide(one: Job, other: Job) -> bool:
     return "alone" in clocks and "none" not in clocks
 
 
+def has_room(running: Collection[Job], width: int) -> bool:
+    """One job that mostly waits is not counted, unless jobs are to run one at a time."""
+    spare = width > 1 and any(job.suite.waits for job in running)
+    return len(running) < width + spare
+
+
 def run(jobs: list[Job], width: int, logs: Path) -> Generator[Result, None, None]:
     """Run width jobs at a time, first those that need the clock, and the longest."""
     waiting = sorted(jobs, key=lambda job: (CLOCKS.index(job.suite.clock), -job.seconds))
@@ -48,7 +54,7 @@ def run(jobs: list[Job], width: int, logs: Path) -> Generator[Result, None, None
         while waiting or running:
             ready = [job for job in waiting
                      if not any(collide(job, other) for other in running)]
-            if ready and len(running) < width:
+            if ready and has_room(running, width):
                 waiting.remove(ready[0])
                 running[ready[0]] = threading.Thread(target=work, args=(ready[0],))
                 running[ready[0]].start()

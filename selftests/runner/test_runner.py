@@ -123,6 +123,21 @@ def test_jobs_that_run_alone_do_not_overlap():
            suite(run, "clock = shared", name="t"), 0, "3 passed, 0 failed", "--jobs", "3")
 
 
+def test_a_job_that_mostly_waits_leaves_its_processor_to_others():
+    # Each job ends only after it has seen all three.
+    run = ('touch "$1"; timeout 120 sh -c "until [ -e a -a -e b -a -e c ]; do sleep 0.05; done";'
+           "echo ok")
+    expect(suite(run, "clock = alone\nwaits = yes") +
+           suite(run, tests="check 1 b\n check 1 c", name="t"),
+           0, "3 passed, 0 failed", "--jobs", "2")
+
+
+def test_one_job_at_a_time_includes_those_that_wait():
+    run = "mkdir busy; sleep 0.2; rmdir busy; echo ok"
+    expect(suite(run, "clock = alone\nwaits = yes") + suite(run, name="t"),
+           0, "2 passed, 0 failed", "--jobs", "1")
+
+
 def test_an_interrupt_ends_the_jobs():
     os.mkfifo("pipe")
     runner = start(suite("(echo runs; sleep 600) >pipe"))
