@@ -124,6 +124,10 @@ watches_have_no_gaps() {
 		tee -a "$work/summary" >&2
 }
 
+zookeeper_sessions_keep_their_order_and_their_watches() {
+	awk -f "$here/chaos/sessions.awk" "$kept"/trace-* | tee -a "$work/summary" >&2
+}
+
 the_log_was_trimmed_and_the_history_compacted() {
 	local i
 	for i in "${HOSTS[@]}"; do
@@ -163,6 +167,7 @@ run_tests \
 	histories_are_linearizable_and_no_lock_has_two_holders \
 	every_kind_of_client_completed_enough_operations \
 	watches_have_no_gaps \
+	zookeeper_sessions_keep_their_order_and_their_watches \
 	the_log_was_trimmed_and_the_history_compacted \
 	no_daemon_crashed_or_gave_up \
 	the_backup_restores

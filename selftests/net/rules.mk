@@ -37,8 +37,15 @@ $(B)/net/herald: $(call fast,$(addprefix agent/common/,address config config_key
 NET_ETCD := $(B)/net/etcd_recorder $(B)/net/etcd_watcher
 TEST_PROGRAMS += $(NET_ETCD)
 $(NET_ETCD): $(B)/net/%: $(call fast,$(addprefix selftests/net/,chaos/clients/% \
-	chaos/clients/etcd_call genl recording))
+	chaos/clients/etcd_call chaos/clients/loopback genl recording))
 	$(call link,-ljansson -lsodium -lmnl)
 
+# Its client of paxos-zookeeper.
+TEST_PROGRAMS += $(B)/net/zookeeper_recorder
+$(B)/net/zookeeper_recorder: $(call fast,$(addprefix selftests/net/,genl recording \
+	$(addprefix chaos/clients/,zookeeper_recorder zookeeper_session zookeeper_call loopback)))
+	$(call link,-lmnl)
+
 .PHONY: chaos-programs
-chaos-programs: all $(NET_ETCD) $(addprefix $(B)/net/,burst kv_recorder linearizable)
+chaos-programs: all $(NET_ETCD) \
+	$(addprefix $(B)/net/,burst kv_recorder zookeeper_recorder linearizable)

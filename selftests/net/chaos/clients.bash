@@ -4,13 +4,13 @@
 #
 # Starts and stops clients of every kind in clients/. README.md says what a kind provides.
 
-# All kinds share these registers of the store. etcd's clients see them without "etcd/".
+# The kinds with a watcher share these registers. etcd's clients see them without "etcd/".
 HISTORY=etcd/chaos
 # shellcheck disable=SC2034	# for the kinds
 REGISTERS=$HISTORY/r
 RECORDING=(-s 3600 -w 200)
 
-KINDS=()
+KINDS=() WATCHERS=()
 # shellcheck disable=SC2034	# for the kinds
 declare -A LEAST=()
 for file in "$here"/chaos/clients/*.bash; do
@@ -18,6 +18,7 @@ for file in "$here"/chaos/clients/*.bash; do
 	. "$file"
 	file=${file##*/}
 	KINDS+=("${file%.bash}")
+	! declare -F "${file%.bash}_watch" >/dev/null || WATCHERS+=("${file%.bash}")
 done
 
 # Processes of the running test, by "KIND-HOST" and by kind.
@@ -92,7 +93,7 @@ follow() {
 watchers() {
 	local kind
 	stop_watchers
-	for kind in "${KINDS[@]}"; do
+	for kind in "${WATCHERS[@]}"; do
 		"${kind}_prepare" "$1"
 		follow "$kind" "$1" >>"$kept/watcher-$kind.txt" 2>&1 &
 		watching[$kind]=$!
@@ -111,7 +112,7 @@ stop_watchers() {
 # every_watcher_saw VALUE
 every_watcher_saw() {
 	local kind
-	for kind in "${KINDS[@]}"; do
+	for kind in "${WATCHERS[@]}"; do
 		grep -q " $1\$" "$kept/watch-$kind" || wrong "not the watcher of $kind" || return
 	done
 }

@@ -36,7 +36,8 @@ function was_compacted(watch, revision,    i) {
 BEGIN { possible["rend end"] }
 
 ARGIND == 1 {
-	if (member("operation") !~ /^(put|cas)$/ || member("result") ~ /failed|none/)
+	if (member("operation") !~ /^(put|cas)$/ || member("result") ~ /failed|none/ ||
+	    member("key") !~ /^r[0-9]/)
 		next
 	write = member("key") " " member("value")
 	possible[write]

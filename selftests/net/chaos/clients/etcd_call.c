@@ -1,36 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
-#include <netinet/in.h>
+#include <sys/socket.h>
 #include <sodium.h>
 #include "../../genl.h"
 #include "etcd_call.h"
+#include "loopback.h"
 
 #define BASE64	sodium_base64_VARIANT_ORIGINAL
-
-static int connect_gateway(uint32_t timeout_ms)
-{
-	const struct sockaddr_in gateway = {
-		.sin_family = AF_INET,
-		.sin_port = htons(2379),
-		.sin_addr.s_addr = htonl(INADDR_LOOPBACK),
-	};
-	const struct timeval timeout = {
-		.tv_sec = timeout_ms / 1000,
-		.tv_usec = timeout_ms % 1000 * 1000,
-	};
-	const int fd = socket(AF_INET, SOCK_STREAM, 0);
-
-	if (fd < 0 ||
-	    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)))
-		genl_fail("no socket: %s", strerror(errno));
-	if (!connect(fd, (const struct sockaddr *)&gateway, sizeof(gateway)))
-		return fd;
-	close(fd);
-	return -1;
-}
 
 FILE *etcd_send(const char *method, json_t *request, uint32_t timeout_ms)
 {
@@ -46,7 +23,7 @@ FILE *etcd_send(const char *method, json_t *request, uint32_t timeout_ms)
 	free(body);
 	if (length < 0)
 		genl_fail("out of memory");
-	fd = connect_gateway(timeout_ms);
+	fd = loopback_connect(2379, timeout_ms);
 	/* If this fails, so does the first read. */
 	if (fd >= 0)
 		send(fd, text, length, MSG_NOSIGNAL);
