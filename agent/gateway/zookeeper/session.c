@@ -175,11 +175,12 @@ static void session_kept_first(struct store_call *call, const struct paxos_resul
 /* What session_claim() has found. False: the connection has ended. */
 static bool session_claimed(struct client *client, const struct paxos_result *answer)
 {
-	const struct paxos_pair *pair;
+	size_t i;
 
 	if (!session_goes_on(client, answer))
 		return false;
-	for (pair = answer->pairs; pair < answer->pairs + answer->n_pairs; pair++) {
+	for (i = 0; i < answer->n_pairs; i++) {
+		const struct paxos_pair *pair = &answer->pairs[i];
 		const struct bytes key = { pair->key.at, pair->key.length };
 
 		if (bytes_are(key, LAYOUT_IMPORTING)) {
