@@ -151,7 +151,7 @@ static bool receive(struct peer *peer)
 static bool transmit(struct peer *peer, size_t most)
 {
 	const size_t length = peer->unsent.length < most ? peer->unsent.length : most;
-	const ssize_t n = length ? send(peer->fd, buffer_at(&peer->unsent), length, MSG_NOSIGNAL) : 0;
+	const ssize_t n = send(peer->fd, buffer_at(&peer->unsent), length, MSG_NOSIGNAL);
 
 	if (n <= 0)
 		return false;

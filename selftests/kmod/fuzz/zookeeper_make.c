@@ -41,8 +41,9 @@ static void put_data(struct buffer *out, struct bytes *input)
 static void put_acl(struct buffer *out, struct bytes *input)
 {
 	static const char *const ids[][2] = {
-		{ "world", "anyone" }, { "world", "anyone" }, { "world", "anyone" }, { "auth", "" },
-		{ "digest", "u:x" }, { "ip", "10.0.0.0/9" }, { "ip", "::1/128" }, { "x509", "CN=a" },
+		{ "world", "anyone" }, { "world", "anyone" }, { "world", "anyone" },
+		{ "auth", "" }, { "digest", "u:x" }, { "x509", "CN=a" },
+		{ "ip", "10.0.0.0/9" }, { "ip", "::1/128" },
 	};
 	const bool open = choose(input, 4) < 3;
 	unsigned int n = open ? 1 : choose(input, 4);
@@ -92,7 +93,7 @@ static int32_t draw_number(struct bytes *input, const struct verb *verb)
 
 static void put_record(struct buffer *out, struct bytes *input, const struct verb *verb)
 {
-	static const char *const schemes[] = { "digest", "digest", "digest", "digest", "ip", "x509" };
+	static const char *const schemes[] = { "digest", "digest", "digest", "ip", "x509" };
 	const char *field;
 	unsigned int n;
 

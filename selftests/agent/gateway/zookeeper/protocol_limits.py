@@ -214,21 +214,26 @@ def fill(zk):
 def test_a_full_store_still_takes_deletes_and_sessions():
     gateway, other = start(2)
     gateway.paxosctl("kv", "limit", "2M")
+    # Automatic compaction of a full store may overtake a gateway, which then drops its clients.
+    gateway.paxosctl("kv", "history", "all")
     zk = connect(gateway)
     paths = fill(zk)
     until(lambda: "the store is full" in gateway.log())
     zk = resume(connect(other), gateway)
     replies = zk.pipeline([set_data(paths[0], bytes(30000)), delete(paths[0]),
-                           create("/large", bytes(MEGABYTE)), *map(delete, paths[1:]),
-                           create("/large", bytes(MEGABYTE))])
+                           create("/large", bytes(MEGABYTE)), *map(delete, paths[1:])])
     equal([reply.err for reply in replies],
-          [Error.SYSTEM_ERROR, Error.OK, Error.SYSTEM_ERROR] + [Error.OK] * len(paths))
+          [Error.SYSTEM_ERROR, Error.OK, Error.SYSTEM_ERROR] + [Error.OK] * (len(paths) - 1))
+    events(zk)
+    compact(gateway)
+    zk.ok(create("/large", bytes(MEGABYTE)))
 
 
 def test_a_store_beyond_its_limit_keeps_sessions_and_names_the_cure():
     gateway, other = start(2)
     zk, leaving = connect(gateway), connect(gateway)
     zk.ok(create("/large", bytes(MEGABYTE)))
+    gateway.paxosctl("kv", "history", "all")
     gateway.paxosctl("kv", "limit", "512k")
     equal([reply.err for reply in zk.pipeline([create("/a"), get_data("/large"), ping()])],
           [Error.SYSTEM_ERROR, Error.OK, Error.OK])

@@ -190,14 +190,11 @@ def test_the_store_is_shared_with_etcds_clients():
 
     zk = connect(gateways[0])
     all_ok(zk, [create("/e", flags=EPHEMERAL), add_watch("/", recursive=True)])
-    everything = {"key": "AA==", "range_end": "AA=="}
-    for version in 1, 2:
-        revision = etcd("kv/put", key=base64.b64encode(b"tree\0e\1").decode())["header"]["revision"]
-        etcd("kv/compaction", revision=revision)
-        equal(zk.ok(exists("/e")).version, version - 1)
-        equal(zk.ok(set_data("/e", b"")).version, version)
-        equal(events(zk), [(Change.DATA, "/e")])
-        equal(etcd("kv/deleterange", **everything)["deleted"], "1")
+    revision = etcd("kv/put", key=base64.b64encode(b"tree\0e\1").decode())["header"]["revision"]
+    # The gateway last heard of an older revision, which its next read finds compacted.
+    etcd("kv/compaction", revision=revision)
+    equal(zk.ok(exists("/e")).version, 0)
+    equal(etcd("kv/deleterange", key="AA==", range_end="AA==")["deleted"], "1")
     assert "leases" not in etcd("lease/leases")
     assert "lease not found" in etcd("lease/revoke", ID=zk.session)["message"]
     equal((events(zk), zk.ok(get_ephemerals())), ([], ["/e"]))

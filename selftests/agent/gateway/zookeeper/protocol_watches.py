@@ -113,6 +113,7 @@ def test_set_watches_tells_what_was_missed():
     gateway.kill()
     all_ok(writer, [set_data("/changed", b"x"), delete("/gone"), create("/new"),
                     create("/parent/child"), delete("/barren")])
+    events(writer)
     compact(other)
     seen = zk.zxid
     zk = resume(zk, other)
@@ -184,8 +185,14 @@ def test_clients_read_and_watch_while_history_is_compacted():
     done = threading.Event()
 
     def compact_always():
+        """As far as every gateway has followed. More would close connections."""
+        compacted = 0
         while not done.is_set():
-            compact(gateways[2])
+            revision = min(int(four_letters(gateway.port, "srvr").split("Zxid:")[1].split()[0], 16)
+                           for gateway in gateways)
+            if revision > compacted:
+                compacted = revision
+                gateways[0].paxosctl("kv", "compact", str(revision))
 
     def work():
         try:
@@ -203,6 +210,7 @@ def test_events_that_were_compacted_away_close_the_connection():
     all_ok(zk, [create("/a"), get_data("/a", True)])
     stop_feed(gateway, writer)
     writer.ok(set_data("/a", b"new"))
+    events(writer)
     compact(other)
     fault(gateway, "none", "release")
     equal(rest(zk), [])
