@@ -18,12 +18,11 @@
 /* For the versions that a batch replaces, and for what the gateway keeps free. */
 #define SPARE		(2 * MIB)
 
-#define AGAIN "Gateways refuse sessions until an import has finished: run it again"
-
 static struct paxos_client *client;
 static struct paxos_bytes space;
 /* The revision that copy_open() saw, what its nodes cost, and the mod of LAYOUT_IMPORTING. */
 static uint64_t seen, old_cost, marker;
+static bool unfinished;
 
 /* @live, @history: what all batches so far count against the store's limit */
 static struct {
@@ -136,9 +135,11 @@ static void batch_commit(void)
 	const struct paxos_result *answer = batch_call();
 
 	if (answer->error)
-		errx(EXIT_FAILURE, "cannot write to the store: %s. " AGAIN, reason(answer));
-	if (!answer->succeeded)
+		errx(EXIT_FAILURE, "cannot write to the store: %s", reason(answer));
+	if (!answer->succeeded) {
+		unfinished = false;
 		errx(EXIT_FAILURE, "another import has replaced this one");
+	}
 }
 
 /* Give @key this @version; with 0, it is left out. */
@@ -267,9 +268,17 @@ static void copy_lock(void)
 	marker = answer->revision;
 }
 
+static void warn_if_unfinished(void)
+{
+	if (unfinished)
+		warnx("the import has not finished, so gateways refuse sessions: run it again");
+}
+
 void copy_write(void)
 {
 	copy_lock();
+	unfinished = true;
+	atexit(warn_if_unfinished);
 	show_phase("writing nodes");
 	batch_all(batch_commit);
 }
@@ -279,5 +288,6 @@ void copy_finish(void)
 	batch_begin();
 	txn_do(&batch.txn, PAXOS_KV_OPERATION_DELETE, paxos_string(LAYOUT_IMPORTING), NO_BYTES, 0);
 	batch_commit();
+	unfinished = false;
 	paxos_client_close(client);
 }

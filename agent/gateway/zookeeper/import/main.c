@@ -62,6 +62,7 @@ static void open_store(void)
 	char error[DAEMON_ERROR];
 	uint32_t group;
 
+	gateway.level = dialect.level;
 	if (sd_event_new(&gateway.event) < 0)
 		errx(EXIT_FAILURE, "cannot make an event loop");
 	if (settings_read(&gateway.settings, config ?: dialect.file, error, sizeof(error)) ||
@@ -78,7 +79,7 @@ static void import(void)
 	if (scan_verify()) {
 		if (!allow_writes)
 			errx(EXIT_DIFFERENT,
-			     "ZooKeeper was written to during the import, so gateways refuse sessions. Stop its clients and run the import again. For a rehearsal, use --allow-writes");
+			     "ZooKeeper was written to during the import. Stop its clients or, for a rehearsal, use --allow-writes");
 		warnx("warning: ZooKeeper was written to during the import, so the copy differs from it");
 	}
 	copy_finish();

@@ -55,8 +55,9 @@ def tree(client):
 
 def is_copied():
     client = connect(gateways[1])
-    ours, theirs = tree(client), tree(source)
+    ours = tree(client)
     client.close()
+    theirs = tree(connect(zookeeper))
     for path in {*ours, *theirs}:
         assert ours.get(path) == theirs.get(path), \
             f"{path}: {ours.get(path)!s:.600} is not {theirs.get(path)!s:.600}"
@@ -172,6 +173,7 @@ def what_cannot_be_kept_is_named_before_anything_is_written():
                 raw.create("/kerberos", acl=(*raw.OPEN, Acl(raw.ALL, "sasl", "kafka")))])
     ends(start(*logins("alice:wrong")), 1, "/private: .*not readable", "/masked: .*hides",
          "/longggg.*1105 bytes", "/kerberos: .*'sasl'", "4 of the nodes cannot")
+    ends(start(*logins(SUPER)), 1, "2 of the nodes cannot")
     assert not keys()
 
 
@@ -284,10 +286,18 @@ def mistakes_are_explained():
 
 
 def a_low_feature_level_is_explained():
-    global gateways
     work = cleanup.enter_context(Gateways(0, level=3)).work
     gateways[0].env["PAXOS_FAKE"] = str(work / "1")
     ends(start(), 1, "feature level 4")
+
+
+def the_loss_of_zookeeper_leaves_the_import_unfinished():
+    """This one must be last."""
+    process = held_at(1)
+    zookeeper.stop()
+    fault("release")
+    ends(process, 1, "cannot read / from ZooKeeper", "gateways refuse sessions")
+    refuses_sessions()
 
 
 def a_large_tree_is_imported():
@@ -296,8 +306,7 @@ def a_large_tree_is_imported():
     do(source, (raw.create(f"/{i % 2 and i // 2 % 100 + 1}/node-{i}", bytes(100))
                 for i in range(count)))
     gateways[0].paxosctl("kv", "limit", "2G")
-    begun, process = time.monotonic(), held_at(3)
-    fault("release")
+    begun, process = time.monotonic(), start()
     peak = 0
     for line in process.stdout:
         print("#", line, end="")
@@ -317,7 +326,7 @@ TESTS = (every_kind_of_node_is_kept, ephemeral_nodes_count_as_deleted_and_may_ex
          each_kind_of_write_to_the_source_is_noticed,
          an_interrupted_import_is_not_served_and_can_be_repeated, a_second_import_stops_the_first,
          the_prefix_comes_from_the_configuration, mistakes_are_explained,
-         a_low_feature_level_is_explained)
+         a_low_feature_level_is_explained, the_loss_of_zookeeper_leaves_the_import_unfinished)
 
 if sys.argv[1:] and sys.argv[1].isdigit():
     tests = [a_large_tree_is_imported]
