@@ -17,7 +17,7 @@ BEGIN {
 	heading("ZooKeeper")
 }
 
-$1 == "paxos" { ours = $2; agents = $3; gateways = $4 }
+$1 == "paxos" { ours = $2; agents = $3; gateways = $4; compacted = $5 }
 $1 == "zookeeper" { theirs = $2; rss = $3; pss = $4; heap = $5 }
 $1 == "end" { our_end = $2; their_end = $3 }
 $1 == "warm" { warm = $2; steady = $3; jit = $4 }
@@ -34,8 +34,10 @@ END {
 	print "\n| MiB per member | paxos | ZooKeeper | ratio |\n|---|---|---|---|"
 	printf "| with %s nodes | %s | %s | %.2f |\n", grouped(nodes), mib(ours), mib(theirs),
 		ours / theirs
-	printf "| its parts | kernel %s, paxosd %s, gateway %s | live heap %s | |\n",
-		mib(ours - agents - gateways), mib(agents), mib(gateways), mib(heap)
+	printf "| its parts | kernel %s, paxosd %s, gateway %s | | |\n",
+		mib(ours - agents - gateways), mib(agents), mib(gateways)
+	printf "| without garbage | history compacted: %s | live heap alone: %s | |\n",
+		mib(compacted), mib(heap)
 	printf "| with mapped files | | PSS %s, RSS %s | |\n", mib(pss), mib(rss)
 	printf "| after the last run | %s | %s | %.2f |\n", mib(our_end), mib(their_end),
 		our_end / their_end

@@ -10,10 +10,10 @@
 # usage: selftests/bench/zookeeper.sh ROUNDS SECONDS BUSY-SECONDS NODES WARM-UP
 #
 # Prints the rows of compare.sh, and these lines. Memory is KiB for all members together.
-#	paxos TOTAL AGENTS GATEWAYS	memory with NODES nodes
-#	zookeeper TOTAL RSS PSS HEAP	likewise; HEAP is what is live after a full collection
-#	end PAXOS ZOOKEEPER		the totals after the last run
-#	warm SECONDS STEADY JIT		STEADY is 0 if WARM-UP was too short; JIT as in sample_jit
+#	paxos TOTAL AGENTS GATEWAYS COMPACTED	memory with NODES nodes
+#	zookeeper TOTAL RSS PSS HEAP		likewise; HEAP: live after a full collection
+#	end PAXOS ZOOKEEPER			the totals after the last run
+#	warm SECONDS STEADY JIT			STEADY: 0 if WARM-UP was too short; JIT: see sample_jit
 
 set -euo pipefail
 rounds=$1 seconds=$2 busy=$3 nodes=$4 warm_up=$5
@@ -56,7 +56,7 @@ modprobe paxos_kv
 . selftests/bench/agents.sh
 agents_on_one_disk
 await 30 at 1 build/paxosctl level 4
-# The default of 64M is too small for the nodes and those that the runs create.
+# The default of 64M would hold 100,000 nodes, but not also those that the runs create.
 await 30 at 1 build/paxosctl kv limit 512M
 echo 'Listen = 127.0.0.1:2182' >/run/gateway.conf
 for i in 1 2 3; do
@@ -69,9 +69,19 @@ srvr() { at "$1" bash -c "exec 3<>/dev/tcp/127.0.0.1/$2 && echo srvr >&3 && cat 
 serve() { for i in 1 2 3; do srvr "$i" "$1" | grep '^Mode:' || return; done; }
 await 30 serve 2182
 load paxos
+parts="$(($(memory) - nothing)) $(rollup Pss_Anon "${agents[@]:0:3}")"
+parts+=" $(rollup Pss_Anon "${agents[@]:3}")"
+say 'compacting the history'
+at 1 build/paxosctl kv compact \
+	"$(at 1 build/paxosctl kv status | sed -n 's/^revision \([0-9]*\),.*/\1/p')" >/run/load
+swept() {
+	at "$1" build/paxosctl kv status | grep -E ' ([0-9]+) of [0-9]+ bytes, \1 without history'
+}
+for i in 1 2 3; do
+	await 120 swept $i
+done
 ours=$(memory)
-echo "paxos $((ours - nothing)) $(rollup Pss_Anon "${agents[@]:0:3}")" \
-	"$(rollup Pss_Anon "${agents[@]:3}")"
+echo "paxos $parts $((ours - nothing))"
 
 # As Debian's service starts it: no options for the JVM. The long initLimit and syncLimit
 # keep the leader in place on a busy emulator.
