@@ -49,6 +49,6 @@ END {
 	target("with 64 clients, twice ZooKeeper's writes a second", writes, cold)
 	target("with 64 clients, at least as many reads", reads, cold)
 	target("at most a fifth of ZooKeeper's memory",
-		5 * ours > theirs ? sprintf("; %.0f %%", 100 * ours / theirs) : "",
+		nodes == 100000 && 5 * ours > theirs ? sprintf("; %.0f %%", 100 * ours / theirs) : "",
 		nodes == 100000 ? "" : "the target is for 100,000 nodes")
 }

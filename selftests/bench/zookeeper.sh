@@ -74,8 +74,10 @@ parts+=" $(rollup Pss_Anon "${agents[@]:3}")"
 say 'compacting the history'
 at 1 build/paxosctl kv compact \
 	"$(at 1 build/paxosctl kv status | sed -n 's/^revision \([0-9]*\),.*/\1/p')" >/run/load
+# What the last revision deleted stays.
 swept() {
-	at "$1" build/paxosctl kv status | grep -E ' ([0-9]+) of [0-9]+ bytes, \1 without history'
+	[[ $(at "$1" build/paxosctl kv status) =~ ([0-9]+)\ of\ [0-9]+\ bytes,\ ([0-9]+) ]] &&
+		[ $((BASH_REMATCH[1] - BASH_REMATCH[2])) -lt 65536 ]
 }
 for i in 1 2 3; do
 	await 120 swept $i
