@@ -23,8 +23,9 @@ void spool_open(void)
 		err(EXIT_FAILURE, "cannot create a temporary file");
 }
 
-static off_t spool_write(off_t offset, const void *at, size_t length)
+static off_t spool_write(off_t offset, const void *bytes, size_t length)
 {
+	const uint8_t *at = bytes;
 	ssize_t n;
 
 	for (; length; at += n, offset += n, length -= n) {
