@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Whether two answers mean the same. "Theirs" is ZooKeeper's, "ours" is the gateway's."""
+import itertools
+import operator
 import time
 
 from call import failure
@@ -14,8 +16,12 @@ class Mismatch(Exception):
 
 
 def same(what, theirs, ours):
-    if theirs != ours:
-        raise Mismatch(f"{what} should be {theirs!r:.400}, but is {ours!r:.400}")
+    if theirs == ours:
+        return
+    if isinstance(theirs, list) and isinstance(ours, list):
+        equal = sum(itertools.takewhile(bool, map(operator.eq, theirs, ours)))
+        what, theirs, ours = f"{what}, from item {equal} on,", theirs[equal:], ours[equal:]
+    raise Mismatch(f"{what} should be {theirs!r:.400}, but is {ours!r:.400}")
 
 
 def now():
