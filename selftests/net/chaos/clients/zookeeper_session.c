@@ -62,7 +62,8 @@ int zk_await(struct zk_session *session, enum zk_error tolerated)
 		fprintf(session->trace, "answer %" PRId64 "\n", zxid);
 		session->zxid = zxid;
 	}
-	if (error == ZK_SESSION_EXPIRED || error == ZK_SESSION_MOVED)
+	if (error == ZK_SESSION_EXPIRED || error == ZK_SESSION_MOVED ||
+	    error == ZK_SYSTEM_ERROR)
 		zk_drop(session);
 	else if (error && error != tolerated)
 		genl_fail("request %d ended with error %d", xid, error);

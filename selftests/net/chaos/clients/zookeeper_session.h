@@ -22,6 +22,7 @@ enum zk_op {
 };
 
 enum zk_error {
+	ZK_SYSTEM_ERROR = -1,	/* the store is full */
 	ZK_CONNECTION_LOSS = -4,
 	ZK_BAD_VERSION = -103,
 	ZK_NODE_EXISTS = -110,
