@@ -98,6 +98,19 @@ def rest(zk):
     return frames
 
 
+def gone(zk, path):
+    return all_ok(zk, [sync()]) and zk.call(exists(path)).err == Error.NO_NODE
+
+
+def leases(gateway):
+    return len(gateway.paxosctl("kv", "lease", "list", "--json").splitlines())
+
+
+def refused(zk):
+    """The handshake said that the session has expired, and nothing followed."""
+    equal((zk.timeout, zk.session, rest(zk)), (0, 0, []))
+
+
 def store(gateway):
     return json.loads(gateway.paxosctl("kv", "status", "--json"))
 

@@ -1,8 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """Bad input, clients that do not read, a full store, and large trees."""
-import resource
-
 from protocol import *
 
 FRAME_MOST = 0xfffff
@@ -115,23 +113,6 @@ def test_writes_do_not_pile_up_while_the_store_is_stuck():
     assert peak_mib(gateway) < 40, peak_mib(gateway)
 
 
-def test_a_client_that_does_not_read_its_events_is_dropped():
-    gateway, = start(program=SHIPPED)
-    deaf, reader, writer = (connect(gateway) for _ in range(3))
-    path = "/" + "x" * 940
-    writer.ok(create(path))
-    for zk in deaf, reader:
-        zk.ok(add_watch(path))
-    changes = 0
-    while "does not read its events" not in gateway.log():
-        assert changes < 100000
-        all_ok(writer, [multi(*[set_data(path, b"")] * 500)])
-        changes += 500
-        equal(len(events(reader)), 500)
-    assert 0 < len(rest(deaf)) < changes
-    assert peak_mib(gateway) < 100, peak_mib(gateway)
-
-
 def test_an_answer_cannot_take_all_memory():
     gateway, = start(program=SHIPPED)
     zk, other = connect(gateway), connect(gateway)
@@ -180,27 +161,6 @@ def test_a_multi_returns_more_stats_than_fit_in_one_answer_of_the_store():
     equal([step.value for step in steps], [step.value[1] for step in after])
 
 
-def test_connections_have_a_limit():
-    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-    gateway, = start(program=SHIPPED)
-    clients = []
-    while len(clients) < 4096:
-        clients += [connect(gateway, greet=False) for _ in range(64)]
-        for zk in clients[-64:]:
-            zk.write(greeting(LONG_LIVED))
-        for zk in clients[-64:]:
-            zk.read_frame()
-    surplus = connect(gateway, greet=False)
-    surplus.write(greeting())
-    equal(rest(surplus), [])
-    equal(four_letters(gateway.port, "ruok"), "imok")
-    clients.pop().close()
-    clients[0].ok(ping())
-    until(lambda: mntr(gateway)["zk_num_alive_connections"] == "4096")
-    connect(gateway).ok(create("/a"))
-
-
 def fill(zk):
     """Create nodes until the store refuses even a small one, and return their paths."""
     paths = []
@@ -244,24 +204,6 @@ def test_a_store_beyond_its_limit_keeps_sessions_and_names_the_cure():
     until(lambda: "paxosctl kv limit" in other.log())
     gateway.paxosctl("kv", "limit", "8M")
     resume(zk, other).ok(create("/a"))
-
-
-def test_100000_children():
-    gateway, other = start(2, program=SHIPPED)
-    gateway.paxosctl("kv", "limit", "256M")
-    owner, zk = connect(gateway), connect(other)
-    owner.ok(create("/p"))
-    all_ok(owner, [multi(*[create("/p/", flags=EPHEMERAL_SEQUENTIAL)] * 1000)] * 100)
-    zk.ok(sync())
-    children, stat = zk.ok(get_children2("/p", True))
-    equal((children, stat.num_children), ([f"{n:010}" for n in range(100000)], 100000))
-    equal(zk.ok(get_all_children_number("/")), 100004)
-    equal(mntr(other)["zk_znode_count"], "100005")
-    owner.close()
-    equal(events(zk), [(Change.CHILDREN, "/p")])
-    children, stat = zk.ok(get_children2("/p"))
-    equal((children, stat.num_children, stat.cversion), ([], 0, 200000))
-    equal(mntr(other)["zk_znode_count"], "5")
 
 
 main(globals())

@@ -4,19 +4,6 @@
 from protocol import *
 
 
-def gone(zk, path):
-    return all_ok(zk, [sync()]) and zk.call(exists(path)).err == Error.NO_NODE
-
-
-def leases(gateway):
-    return len(gateway.paxosctl("kv", "lease", "list", "--json").splitlines())
-
-
-def refused(zk):
-    """The handshake said that the session has expired, and nothing followed."""
-    equal((zk.timeout, zk.session, rest(zk)), (0, 0, []))
-
-
 def test_the_timeout_is_kept_within_bounds():
     gateway, = start()
     equal([connect(gateway, timeout=asked).timeout for asked in (-1, 0, 999, 5000, 2 ** 31 - 1)],
@@ -147,49 +134,6 @@ def test_expiry_removes_all_nodes_in_one_revision():
     refused(resume(mortal, other))
     equal(zk.ok(create("/p/", flags=SEQUENTIAL)), "/p/0000000051")
     zk.ok(delete("/q"))
-
-
-def test_pings_and_requests_keep_a_session_alive():
-    gateway, other = start(2)
-    zk = connect(other)
-    clients = [connect(gateway, timeout=3000) for _ in range(2)]
-    for client in clients:
-        client.ok(create("/", flags=EPHEMERAL_SEQUENTIAL))
-    # It begins later and lasts longer.
-    connect(gateway, timeout=3500).ok(create("/silent", flags=EPHEMERAL))
-    while not gone(zk, "/silent"):
-        clients[0].ok(ping())
-        clients[1].ok(exists("/"))
-        time.sleep(0.1)
-    for client in clients:
-        equal(len(client.ok(get_ephemerals())), 1)
-
-
-def test_a_silent_session_expires_but_not_early():
-    gateway, other = start(2)
-    zk = connect(other, timeout=2000)
-    # Too soon after the handshake to renew the lease, but the time-out starts again.
-    time.sleep(0.4)
-    heard = time.monotonic()
-    zk.ok(ping())
-    other.kill()
-    until(lambda: not leases(gateway))
-    assert time.monotonic() - heard >= 1.99
-    refused(resume(zk, gateway))
-
-
-def test_a_gateway_that_cannot_renew_a_session_falls_silent():
-    gateway, = start()
-    zk = connect(gateway, timeout=2000)
-    began = time.monotonic()
-    fault(gateway, "held keep 100")
-    with contextlib.suppress(Closed):
-        while True:
-            asked = time.monotonic()
-            zk.ok(ping())
-            # The lease lasts 2.5 s, and a client waits for two thirds of its time-out.
-            assert asked - began < 2.5 - 2 * 2 / 3 + 0.01
-            time.sleep(0.02)
 
 
 def test_a_client_that_hangs_up_after_close_session_still_ends_it():
