@@ -16,6 +16,7 @@ struct wire;
  * @event: sockets and timers of every part are sources of this loop
  * @settings: of its configuration file
  * @level: the feature level that store_start() requires
+ * @small: its watchers need neither large values nor the pairs before
  * @store: the group's store in the kernel (store.h)
  * @wire: the clients (wire.h)
  * @stops: a signal came, or @lost
@@ -25,6 +26,7 @@ struct gateway {
 	sd_event *event;
 	struct settings settings;
 	uint8_t level;
+	bool small;
 	struct store *store;
 	struct wire *wire;
 	bool stops;

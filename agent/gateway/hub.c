@@ -443,7 +443,7 @@ void hub_hurry(struct gateway *gateway)
 		return;
 	pull_end(&hub.hurry);
 	hub.hurry.next = hub.next;
-	hub.hurry.before = true;
+	hub.hurry.before = !gateway->small;
 	pull_ask(&hub.hurry);
 }
 

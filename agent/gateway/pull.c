@@ -272,6 +272,7 @@ void pull_ask(struct pull *pull)
 	request.sub = pull->sub;
 	request.timeout = pull->wait;
 	request.flags |= (pull->before ? PAXOS_F_BEFORE : 0) |
+			 (pull->gateway->small ? PAXOS_F_SMALL : 0) |
 			 (pull->wait ? 0 : PAXOS_F_NOWAIT);
 	store_ask(pull->gateway->store, &pull->ask, &request, take_pull);
 }

@@ -218,7 +218,8 @@ static bool decode_pairs(struct paxos_call *call, const char *from, const char *
 		    !decode_pair(attr, call->space, pair, pair + n))
 			continue;
 		/* The kernel's dumps always have values. */
-		if (call->op == PAXOS_OP_LIST && call->flags & PAXOS_F_KEYS) {
+		if ((call->op == PAXOS_OP_LIST && call->flags & PAXOS_F_KEYS) ||
+		    (call->flags & PAXOS_F_SMALL && !pair->value.at)) {
 			pair->value = bytes(NULL);
 			PAIR_SUB(pair) = 0;
 		}

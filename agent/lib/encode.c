@@ -170,12 +170,14 @@ int encode_check(const struct paxos_request *request, const char **text)
 	const uint32_t flags = request->flags;
 
 	if (!request->op || request->op >= MNL_ARRAY_SIZE(commands) ||
-	    flags >= PAXOS_F_WAITS << 1 ||
+	    flags >= PAXOS_F_SMALL << 1 ||
 	    memcmp(request->reserved, none, sizeof(request->reserved)))
 		return refuse(text, -EINVAL,
 			      "this version of the library does not know the request");
 	if ((flags & watching && request->op != PAXOS_OP_WATCH) ||
 	    (flags & PAXOS_F_NOWAIT && flags & PAXOS_F_FOLLOW) ||
+	    (flags & PAXOS_F_SMALL && request->op != PAXOS_OP_GET &&
+	     (request->op != PAXOS_OP_WATCH || flags & PAXOS_F_BEFORE)) ||
 	    (flags & PAXOS_F_PREFIX && flags & PAXOS_F_RANGE) ||
 	    (request->op == PAXOS_OP_LIST && flags & ~listing))
 		return refuse(text, -EINVAL, "the flags do not fit the request");

@@ -159,6 +159,7 @@ enum paxos_flag {
 	PAXOS_F_NOWAIT = 1 << 7,	/* WATCH: answer even if nothing has changed */
 	PAXOS_F_FOLLOW = 1 << 8,	/* WATCH: go on, with partial results */
 	PAXOS_F_WAITS = 1 << 9,		/* FENCE_ARM */
+	PAXOS_F_SMALL = 1 << 10,	/* GET, WATCH: large values may come empty */
 };
 
 /**

@@ -150,6 +150,8 @@ static void feed_lost(struct watcher *watcher)
 
 void feed_start(struct gateway *gateway)
 {
+	/* Fetching large data would take longer than writing it, and compaction would pass by. */
+	gateway->small = true;
 	feed.gateway = gateway;
 	feed.runs = false;
 	feed.protected = false;

@@ -12,15 +12,27 @@ static struct paxos_request look_request(struct gateway *gateway, uint64_t revis
 	return request;
 }
 
-void look_node(struct gateway *gateway, struct store_call *call, struct bytes path,
-	       uint64_t revision, store_done done)
+static void look_range(struct gateway *gateway, struct store_call *call, struct bytes path,
+		       struct paxos_request request, store_done done)
 {
-	struct paxos_request request = look_request(gateway, revision, PAXOS_F_RANGE);
 	uint8_t key[LAYOUT_KEY_MOST], end[LAYOUT_KEY_MOST];
 
 	request.key = layout_key(key, path, PART_DATA);
 	request.end = layout_key(end, path, PART_END);
 	store_ask(gateway->store, call, &request, done);
+}
+
+void look_node(struct gateway *gateway, struct store_call *call, struct bytes path,
+	       uint64_t revision, store_done done)
+{
+	look_range(gateway, call, path, look_request(gateway, revision, PAXOS_F_RANGE), done);
+}
+
+void look_keys(struct gateway *gateway, struct store_call *call, struct bytes path,
+	       uint64_t revision, store_done done)
+{
+	look_range(gateway, call, path,
+		   look_request(gateway, revision, PAXOS_F_RANGE | PAXOS_F_SMALL), done);
 }
 
 void look_acl(struct gateway *gateway, struct store_call *call, struct bytes path,

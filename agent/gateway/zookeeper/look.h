@@ -11,6 +11,9 @@
 /* Ask for all keys of a node, or only for its ACL. Pass the answer to look_result(). */
 void look_node(struct gateway *gateway, struct store_call *call, struct bytes path,
 	       uint64_t revision, store_done done);
+/* As look_node(), but a node with large data lacks all that its struct node_head says. */
+void look_keys(struct gateway *gateway, struct store_call *call, struct bytes path,
+	       uint64_t revision, store_done done);
 void look_acl(struct gateway *gateway, struct store_call *call, struct bytes path,
 	      uint64_t revision, store_done done);
 struct node look_result(const struct paxos_result *answer);

@@ -190,6 +190,12 @@ static void read_found(struct store_call *call, const struct paxos_result *answe
 		read_next(request);
 }
 
+static bool read_shows_stat(const struct op *op)
+{
+	return op->opcode != ZK_SET_WATCHES && op->opcode != ZK_GET_CHILDREN &&
+	       op->opcode != ZK_GET_ALL_CHILDREN_NUMBER;
+}
+
 /* Do the current op as far as that needs no answer from the store. False: it does. */
 static bool read_op(struct request *request)
 {
@@ -216,8 +222,8 @@ static bool read_op(struct request *request)
 	}
 	if (!path_valid(op->path) || op->wants & (WATCH_PERSISTENT | WATCH_RECURSIVE))
 		return read_node(request, &none);
-	look_node(request->client->gateway, &request->call, op->path, request->revision,
-		  read_found);
+	(read_shows_stat(op) ? look_node : look_keys)
+		(request->client->gateway, &request->call, op->path, request->revision, read_found);
 	return false;
 }
 

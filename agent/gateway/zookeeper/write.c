@@ -149,7 +149,7 @@ static void write_look(struct request *request, struct target *target)
 	request->write.looked = !target;
 	request->state = target ? REQUEST_LOOKING : REQUEST_WAITING;
 	if (target)
-		(request->verb->opcode == ZK_SET_ACL ? look_node : look_acl)
+		(request->verb->opcode == ZK_SET_ACL ? look_keys : look_acl)
 			(request->client->gateway, &request->call, target->path, 0, write_looked);
 }
 

@@ -17,6 +17,27 @@ def test_a_megabyte_of_data_comes_back_whole():
     equal(all_ok(reader, [sync(), get_data("/a")])[1][0], data[::-1])
 
 
+def test_large_writes_do_not_outrun_a_gateway():
+    """They fill the store's history several times over, so it is compacted meanwhile."""
+    gateway, other = start(2, program=SHIPPED)
+    writer, watcher = connect(gateway), connect(other)
+    all_ok(watcher, [create("/a"), add_watch("/a")])
+    all_ok(writer, [set_data("/a", bytes(MEGABYTE))] * 200)
+    equal(events(watcher), [(Change.DATA, "/a")] * 200)
+
+
+def test_watches_on_large_nodes_are_restored():
+    gateway, other = start(2)
+    zk, large = connect(gateway), bytes(100000)
+    all_ok(zk, [create("/same", large), create("/changed", large)])
+    seen = zk.zxid
+    all_ok(zk, [set_data("/changed", large), create("/changed/child")])
+    zk = resume(zk, other)
+    zk.ok(set_watches(seen, data=["/same", "/changed"], child=["/same", "/changed"]))
+    equal(events(zk), [(Change.DATA, "/changed"), (Change.CHILDREN, "/changed")])
+    equal(zk.ok(get_children("/changed")), ["child"])
+
+
 def test_requests_may_arrive_byte_by_byte():
     gateway, = start()
     zk, other = connect(gateway, greet=False), connect(gateway)
