@@ -113,6 +113,22 @@ static void test_a_get_may_want_only_the_front(void **state)
 	fails(-EMSGSIZE, REQUEST(TXN, ITEMS(item)));
 }
 
+static void test_large_values_can_be_left_out(void **state)
+{
+	const uint32_t flags = ALL | PAXOS_F_SMALL;
+	const struct paxos_result *result;
+
+	put("a", MOST);
+	put("b", 100);
+	result = works(REQUEST(GET, .flags = flags));
+	assert_true(result->n_pairs == 2 && !result->pairs->value.length);
+	assert_whole(&result->pairs[1], 100);
+	result = works(REQUEST(WATCH, .flags = flags, .revision = 1));
+	assert_true(result->n_pairs == 2 && !result->pairs->value.length);
+	assert_whole(&result->pairs[1], 100);
+	fails(-EINVAL, REQUEST(WATCH, .flags = flags | PAXOS_F_BEFORE));
+}
+
 static void test_each_refusal_says_why(void **state)
 {
 	fake.attr_max = PAXOS_KV_A_TOOK;
@@ -381,6 +397,7 @@ int main(void)
 		TEST(test_the_limits_are_exact),
 		TEST(test_each_refusal_says_why),
 		TEST(test_a_get_may_want_only_the_front),
+		TEST(test_large_values_can_be_left_out),
 		TEST(test_a_follower_outlives_an_upgrade_of_the_module),
 		TEST(test_pages_end_at_four_mib),
 		TEST(test_a_watch_goes_on_where_its_result_ended),
