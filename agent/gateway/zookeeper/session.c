@@ -320,14 +320,17 @@ void session_open(struct client *client, struct bytes frame)
 void session_end(struct client *client)
 {
 	struct session *session = &client->session;
+	/* A request may have been answered before its renewal has succeeded. */
+	const bool renews = session->call.asked && session->heard && !session->closing;
 
 	store_forget(client->gateway->store, &session->call);
 	if (!session->id)
 		return;
 	kv_tree_remove(&sessions, &session->place, NULL);
 	/* Clients hang up right after closeSession. Its locks must not wait for the time-out. */
-	if (session->closes)
+	if (session->closes || renews)
 		store_tell(client->gateway->store, &(struct paxos_request){
-			.op = PAXOS_OP_REVOKE, .lease = session->id,
+			.op = session->closes ? PAXOS_OP_REVOKE : PAXOS_OP_KEEP,
+			.lease = session->id,
 		});
 }

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Tests that wait for session time-outs, or need many nodes, events or connections."""
 import resource
+import signal
 
 from protocol import *
 
@@ -103,6 +104,23 @@ def test_100000_children():
     children, stat = zk.ok(get_children2("/p"))
     equal((children, stat.num_children, stat.cversion), ([], 0, 200000))
     equal(mntr(other)["zk_znode_count"], "5")
+
+
+def test_a_renewal_outlives_its_connection():
+    gateway, = start()
+    zk = connect(gateway, timeout=20000)
+    before = gateway.paxosctl("kv", "lease", "list", "--json")
+    fault(gateway, "refused keep 100")
+    until(lambda: zk.call(ping()) and fault(gateway))
+    gateway.process.send_signal(signal.SIGSTOP)
+    zk.close()
+    fault(gateway, "none")
+    gateway.process.send_signal(signal.SIGCONT)
+    until(lambda: renewed(gateway.paxosctl("kv", "lease", "list", "--json")) > renewed(before))
+
+
+def renewed(listing):
+    return json.loads(listing)["renewed"]
 
 
 main(globals())
