@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0
 """Tests that wait for session time-outs, or need many nodes, events or connections."""
 import resource
-import signal
 
 from protocol import *
+from servers import four_letters
 
 
 def test_pings_and_requests_keep_a_session_alive():
@@ -112,10 +112,9 @@ def test_a_renewal_outlives_its_connection():
     before = gateway.paxosctl("kv", "lease", "list", "--json")
     fault(gateway, "refused keep 100")
     until(lambda: zk.call(ping()) and fault(gateway))
-    gateway.process.send_signal(signal.SIGSTOP)
-    zk.close()
+    zk.socket.close()
+    until(lambda: "Connections: 1\n" in four_letters(gateway.port, "srvr"))
     fault(gateway, "none")
-    gateway.process.send_signal(signal.SIGCONT)
     until(lambda: renewed(gateway.paxosctl("kv", "lease", "list", "--json")) > renewed(before))
 
 
