@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_CATALOG_H
+#define _PAXOS_CONSUL_CATALOG_H
+
+/*
+ * Nodes, services and checks. Their records have these fields, always, as the API spells them:
+ *
+ *	node	ID Node Address TaggedAddresses Meta
+ *	service	Node ID Service Tags Address Port Meta Weights EnableTagOverride
+ *		and TaggedAddresses if it has any
+ *	check	Node CheckID Name Status Notes Output ServiceID Type Definition
+ *
+ * Services and checks that were registered with the agent also have Agent, an object that the
+ * API never shows. The node of a gateway has the check CHECK_ALIVE.
+ */
+
+#include "update.h"
+
+#define CHECK_ALIVE "serfHealth"
+
+enum health { HEALTH_PASSING, HEALTH_WARNING, HEALTH_CRITICAL };
+
+/* Keep the topics of the catalog's queries up to date. */
+void catalog_start(void);
+
+/* The worst status among the checks of @service and of its node. */
+enum health catalog_health(const struct record *service);
+
+/*
+ * Validate what a client sent, and return a new record, or NULL with @fault. A service is named
+ * by its field @name_field. A check's status is critical by default.
+ */
+json_t *catalog_parse_service(const char *node, const json_t *given, const char *name_field,
+			      struct fault *fault);
+json_t *catalog_parse_check(const char *node, const json_t *given, struct fault *fault);
+
+/* As /v1/health shows them; new references. */
+json_t *catalog_show_service(const struct record *service);
+json_t *catalog_show_check(const struct record *check);
+
+/* For plans. They delete what belongs to the service or node as well. */
+void catalog_delete_service(struct update *update, const char *node, const char *id);
+void catalog_delete_node(struct update *update, const char *node);
+
+#endif

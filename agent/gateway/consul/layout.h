@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_LAYOUT_H
+#define _PAXOS_CONSUL_LAYOUT_H
+
+/*
+ * The keys in the store, below Prefix. NODE is in lower case and has no slash.
+ *
+ *	node/NODE		see catalog.h for these three
+ *	service/NODE/ID
+ *	check/NODE/ID
+ *	guard/NODE		put by every update of the node or its sessions
+ *	alive/NODE		the member that runs its gateway, under a lease
+ *	session/ID		as the API shows it, without the indexes
+ *	ttl/ID			under a lease, if the session has a TTL
+ *	lock/KEY		the ID of the session that holds the key
+ *	delay/KEY		a lock-delay, in microseconds
+ *
+ * Those are JSON, and every gateway mirrors them. The clients' values are not mirrored:
+ *
+ *	value/KEY		Flags and LockIndex, 64 bits each, big-endian; then the value
+ *	value/KEY NUL		the holder again, so that one read finds both
+ */
+
+#include <linux/paxos_kv.h>
+
+#define LAYOUT_NODE	"node/"
+#define LAYOUT_SERVICE	"service/"
+#define LAYOUT_CHECK	"check/"
+#define LAYOUT_GUARD	"guard/"
+#define LAYOUT_ALIVE	"alive/"
+#define LAYOUT_SESSION	"session/"
+#define LAYOUT_TTL	"ttl/"
+#define LAYOUT_LOCK	"lock/"
+#define LAYOUT_DELAY	"delay/"
+#define LAYOUT_VALUE	"value/"	/* sorts last */
+
+/* The most bytes in a name or ID of a node, service or check. */
+#define NAME_MOST 255
+
+/* Longer than any key in the store, so one that was cut off matches nothing. */
+#define KEY_SIZE (PAXOS_KV_KEY_MAX + 64)
+
+char *layout_key(char key[KEY_SIZE], const char *kind, const char *folded, const char *rest);
+
+/*
+ * @kind, then @folded in lower case, then @rest. Either may be NULL; if neither is, a slash
+ * joins them. A slash within @folded is replaced. The result lives until its block ends.
+ */
+#define KEY(kind, folded, rest) layout_key((char [KEY_SIZE]){ 0 }, kind, folded, rest)
+
+/* What follows @kind in @key; NULL: it is of another kind. */
+const char *layout_after(const char *key, const char *kind);
+
+#endif

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_MIRROR_H
+#define _PAXOS_CONSUL_MIRROR_H
+
+/*
+ * This gateway's copy of the catalog, the sessions and the locks, which follows the store one
+ * whole revision at a time. Keep no record across a turn of the event loop.
+ */
+
+#include <jansson.h>
+#include <sys/queue.h>
+#include "gateway/store.h"
+#include "kv/core/tree.h"
+#include "layout.h"
+
+/* Some records are also listed by one of their fields: KEY(BY_NAME, "web", "") is a prefix. */
+#define BY_NAME		"~name/"	/* services, in the order of node and ID */
+#define BY_NODE		"~node/"	/* sessions */
+#define BY_SESSION	"~session/"	/* locks */
+#define BY_SERVICE	"~service/"	/* checks; see mirror_checks_of() */
+
+struct listing {
+	struct kv_node node;
+	const char *key;
+	struct record *record;
+};
+
+/* @json must not be changed. @seen: when this gateway learned of it, by timer_now(). */
+struct record {
+	json_t *json;
+	uint64_t create, mod, lease, seen;
+	struct listing listings[2];
+	char key[];
+};
+
+const struct record *mirror_get(const char *key);
+/* The record below @prefix that follows @after; if that is NULL, the first. */
+const struct record *mirror_next(const char *prefix, const struct record *after);
+/* Write the prefix that lists the checks of a service, or with "" those of the node itself. */
+char *mirror_checks_of(char prefix[KEY_SIZE], const char *node, const char *service_id);
+
+#define mirror_for_each(record, prefix)						\
+	for (const char *record##_below = (record = NULL, prefix);		\
+	     (record = mirror_next(record##_below, record));)
+
+/* A string in a record, or "". */
+static inline const char *record_text(const struct record *record, const char *name)
+{
+	return json_string_value(json_object_get(record->json, name)) ?: "";
+}
+
+/**
+ * struct observer - follows the mirror. It may submit updates
+ * @changed: a record has changed in @revision; @was or @is may be NULL. The mirror has @is
+ *	already, but perhaps not the rest of that revision. A load reports all records
+ * @loaded: the mirror was read whole, at the start or after it lost track. May be NULL
+ */
+struct observer {
+	void (*changed)(const struct record *was, const struct record *is, uint64_t revision);
+	void (*loaded)(void);
+	struct observer *next;
+};
+
+void mirror_observe(struct observer *observer);
+
+/* For feed.c: apply one change; make the mirror equal to @n sorted pairs. False: no memory. */
+bool mirror_apply(const struct paxos_pair *pair);
+bool mirror_load(const struct paxos_pair *pairs, size_t n, uint64_t revision);
+
+#endif

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_OPTIONS_H
+#define _PAXOS_CONSUL_OPTIONS_H
+
+/* What consul.conf has beyond struct settings, with its defaults filled in. */
+
+#include "gateway/gateway.h"
+
+/**
+ * struct options - see consul.conf(5)
+ * @address: of this node, without a port. By default the member's, once the store is open
+ * @domain: in lower case, without a final dot
+ * @dns_listen: @n_dns_listen places (place.h) with a port; 0: DNS is off
+ * @dns_ttl, @node_timeout, @min_session_ttl: in ms
+ * @services: the directory of service definitions
+ */
+struct options {
+	char node[SETTINGS_TEXT];
+	char address[SETTINGS_TEXT];
+	char datacenter[SETTINGS_TEXT];
+	char domain[SETTINGS_TEXT];
+	char dns_listen[SETTINGS_LIST][SETTINGS_TEXT];
+	unsigned int n_dns_listen;
+	uint32_t dns_ttl;
+	uint32_t node_timeout;
+	uint32_t min_session_ttl;
+	char services[PATH_MAX];
+	bool allow_anonymous;
+};
+
+#define OPTIONS_SERVICES "/etc/paxos/consul.d"
+
+extern struct options options;
+/* This process; NULL until the store is open. */
+extern struct gateway *consul;
+
+#endif

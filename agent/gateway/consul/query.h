@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_QUERY_H
+#define _PAXOS_CONSUL_QUERY_H
+
+/* Reads: their consistency modes, and blocking until the result changes. */
+
+#include "request.h"
+
+struct entry;
+
+/*
+ * Answer from the mirror. @answer is called once, when the mirror is as current as the client
+ * asked and the index of @topic has passed the client's, or the time is up. It must reply.
+ */
+void query_mirror(struct request *request, const char *topic,
+		  void (*answer)(struct request *request));
+
+enum query_reach { QUERY_KEY, QUERY_TREE, QUERY_NAMES };
+
+/* The same for the clients' keys at request->rest, which are read from the store. */
+void query_keys(struct request *request, enum query_reach reach,
+		void (*answer)(struct request *request, const struct entry *entries, size_t n));
+
+/* Does the request allow a stale read? Returns false if it was answered instead. */
+bool query_mode(struct request *request, bool *stale);
+/* The gateway stops: end those that block. */
+void queries_leave(void);
+
+#endif

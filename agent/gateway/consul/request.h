@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_REQUEST_H
+#define _PAXOS_CONSUL_REQUEST_H
+
+/* A request of Consul's HTTP API. It lives until it is answered, even if its client has left. */
+
+#include "body.h"
+#include "gateway/http1.h"
+
+struct parameter {
+	const char *name, *value;
+	struct parameter *next;
+};
+
+/**
+ * struct request - lives in the arena of @call
+ * @http1: NULL once the client has left
+ * @rest: of the path, after the route's; decoded, UTF-8
+ * @parameters: of the query, decoded, UTF-8, in order
+ * @body: valid until the route's function returns
+ * @json: released with the request; see request_object()
+ * @index: for X-Consul-Index; 0: none
+ * @may_write: the client is not limited to reading
+ * @ended: called before it is freed. If set, the request also ends when its client leaves
+ * @context: for the route
+ */
+struct request {
+	struct call *call;
+	struct http1 *http1;
+	const char *rest;
+	struct parameter *parameters;
+	struct bytes body;
+	json_t *json;
+	uint64_t index;
+	bool may_write;
+	void (*ended)(struct request *request);
+	void *context;
+};
+
+/* A @path that ends with a slash is a prefix. Tables end with an empty route. */
+struct route {
+	enum http_method method;
+	const char *path;
+	void (*serve)(struct request *request);
+};
+
+extern const struct route kv_routes[], txn_routes[], session_routes[], catalog_routes[],
+	health_routes[], status_routes[], agent_routes[];
+
+/* Begin a request and pass it to @serve, with its whole path in @rest. */
+void request_begin(struct http1 *http1, struct bytes body, void (*serve)(struct request *));
+/* The first value of a parameter; NULL: it is absent. */
+const char *request_option(const struct request *request, const char *name);
+
+/*
+ * If these return NULL or false, they have answered the request.
+ *
+ * request_take(): cleared memory that lives as long as the request.
+ * request_object(): parse the body, which must be an object, into @json.
+ * request_number(): a parameter; *@number stays if it is absent.
+ */
+void *request_take(struct request *request, size_t size);
+json_t *request_object(struct request *request);
+bool request_number(struct request *request, const char *name, uint64_t *number);
+
+/* Each of these ends the request. reply_json() takes over @json; NULL: out of memory. */
+void reply_json(struct request *request, unsigned int code, json_t *json);
+void reply_encoded(struct request *request, unsigned int code, const char *json);
+void reply_bytes(struct request *request, unsigned int code, const char *type, struct bytes body);
+__attribute__((format(printf, 3, 4)))
+void reply_text(struct request *request, unsigned int code, const char *format, ...);
+void reply_fault(struct request *request, const struct fault *fault);
+/* @error: of the store. */
+void reply_error(struct request *request, int error);
+void fault_of_error(struct fault *fault, int error);
+
+#endif

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_TURN_H
+#define _PAXOS_CONSUL_TURN_H
+
+/* Queues optimistic writes of the same name, which would only make each other start over. */
+
+#include <stdbool.h>
+#include "kv/core/tree.h"
+
+/* In the caller's memory, cleared at first. @name: NULL unless it is queued. */
+struct turn {
+	struct kv_node node;
+	const char *name;
+	void (*begin)(struct turn *turn);
+};
+
+/* Call @begin, perhaps at once, when earlier turns of @name have ended. It must not end any. */
+void turn_take(struct turn *turn, const char *name, void (*begin)(struct turn *turn));
+void turn_end(struct turn *turn);
+
+#endif

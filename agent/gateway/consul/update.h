@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_UPDATE_H
+#define _PAXOS_CONSUL_UPDATE_H
+
+/*
+ * An atomic change to one node: its record, services, checks and sessions. It is planned from
+ * a current mirror, and planned again if the node has changed before it commits. A gateway runs
+ * the updates of one node one at a time, in order.
+ */
+
+#include "batch.h"
+#include "feed.h"
+#include "mirror.h"
+#include "request.h"
+#include "timer.h"
+#include "turn.h"
+
+/**
+ * struct update - in the caller's memory until @done
+ * @plan: reads the mirror, and calls update_put() and update_delete(), which do not change the
+ *	mirror; or sets @fault. It may be called again, so it has no other effects. If it
+ *	changes nothing, nothing is written
+ * @done: called once, never from update_submit(). Unless @fault is set, the mirror has the change
+ * @request: of update_request()
+ * The rest is private.
+ */
+struct update {
+	void (*plan)(struct update *update);
+	void (*done)(struct update *update);
+	struct fault fault;
+	struct request *request;
+
+	char node[NAME_MOST + 2];
+	const char *success;
+	struct batch batch;
+	json_t *ended;
+	bool committed, drops_node;
+	struct turn turn;
+	struct store_call ask;
+	struct feed_wait wait;
+	struct timer deadline;
+};
+
+/* Initialises @update. @node is copied. */
+void update_submit(struct update *update, const char *node, void (*plan)(struct update *),
+		   void (*done)(struct update *));
+/* The same for a request, which is answered with the fault, or with @success: JSON or "". */
+void update_request(struct request *request, const char *node, void (*plan)(struct update *),
+		    const char *success);
+
+/*
+ * Both do nothing if the mirror is that way already. A check that turns critical or is deleted
+ * ends its sessions, and so does a deleted node. Use each key at most once in a plan.
+ * update_put() takes over @json; NULL: out of memory. A record has at most 31 KiB.
+ */
+void update_put(struct update *update, const char *key, json_t *json, uint64_t lease);
+void update_delete(struct update *update, const char *key);
+/* End the session @id if it exists, and release its locks. */
+void update_end_session(struct update *update, const char *id);
+
+#endif
