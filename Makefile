@@ -118,6 +118,7 @@ help:
 ##                   bench-dlm: how soon others write after a host has died;
 ##                   bench-etcd: paxos-etcd against etcd;
 ##                   bench-zookeeper: paxos-zookeeper against ZooKeeper;
+##                   bench-consul: paxos-consul against Consul; needs micromamba;
 ##                   bench-store: the store at a million keys
 
 # What hosts get is PROGRAMS. Rooms add what tests run beside it to
@@ -220,6 +221,8 @@ bench-etcd:
 	@scripts/bench --etcd
 bench-zookeeper:
 	@scripts/bench-zookeeper
+bench-consul:
+	@scripts/bench-consul
 
 # What names them is changed when it is installed.
 PLACES = s|/usr/sbin|$(PREFIX)/sbin|; s|/etc/paxos|$(SYSCONFDIR)/paxos|
@@ -289,4 +292,4 @@ clean:
 .DEFAULT_GOAL := all
 .PHONY: all help programs module install install-programs uninstall module_install deb \
 	list-unit check check-release check-chaos $(CHECKS) demo demo-gfs2 demo-patroni \
-	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-store clean
+	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store clean

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# What the tables against etcd and ZooKeeper share.
+# What the tables against etcd, ZooKeeper and Consul share.
 
 function grouped(number,  text) {
 	text = sprintf("%.0f", number)
@@ -34,4 +34,23 @@ function heading(other) {
 function row(title) {
 	printf "| %s | %d | %s | %s | %s | %s | %s | %s | %.1f | %.1f to %.1f |\n", title,
 		$2, ms($3), ms($4), ms($5), ms($6), rate($7), rate($8), $7 / $8, $9, $10
+}
+
+# For one of the three members.
+function mib(kib) {
+	return sprintf("%.1f", kib / 3 / 1024)
+}
+
+function distortion_heading(other) {
+	print "\n| 64 clients | " other " outside the guest, per second | the guest slows it by " \
+		"| and the gateway on the fake kernel by | ratio, corrected |"
+	print "|---|---|---|---|---|"
+}
+
+# rates: of the operation, from a yardstick.sh. our_rate and their_rate have those in the guest.
+function distortion(operation, rates,  theirs, ours) {
+	theirs = rates["native-other"] / their_rate[operation]
+	ours = rates["native-fake"] / rates["guest-fake"]
+	printf "| %s | %s | %.0f | %.0f | %.1f |\n", name[operation], rate(rates["native-other"]),
+		theirs, ours, our_rate[operation] / their_rate[operation] * ours / theirs
 }

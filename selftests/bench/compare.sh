@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# What the comparisons with etcd and ZooKeeper share. Sourced, in the guest.
+# What the comparisons with etcd, ZooKeeper and Consul share. Sourced, in the guest.
 
 # In use, without what can be dropped and the free pages of each processor: KiB.
 memory() {
@@ -10,6 +10,14 @@ memory() {
 		/^Shmem:/ { sum += $2 }
 		$1 == "count:" { sum -= 4 * $2 }
 		END { print sum }' /proc/meminfo /proc/zoneinfo
+}
+
+# rollup FIELD PID...: the sum over these processes, in KiB.
+rollup() {
+	local pid
+	for pid in "${@:2}"; do
+		cat "/proc/$pid/smaps_rollup"
+	done | awk -v field="$1:" '$1 == field { sum += $2 } END { print sum }'
 }
 
 say() { echo "${0##*/}: $SECONDS s: $*" >&2; }

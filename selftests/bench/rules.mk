@@ -6,13 +6,15 @@ $(BENCH_OBJECTS): BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi
 $(B)/selftests/bench/bench: $(BENCH_OBJECTS) $(CORE_FAST)
 	$(call link,-lsodium -lmnl)
 
-# The clients of etcd and ZooKeeper, which only their benchmarks make.
+# The clients of etcd, ZooKeeper and Consul, which only their benchmarks make.
 BENCH_CLIENT := $(wildcard selftests/bench/client/*.c) selftests/bench/place selftests/bench/samples
 $(B)/bench-etcd: $(call fast,$(wildcard selftests/bench/etcd/*.c) $(BENCH_CLIENT))
 	$(call link,-lnghttp2 -lgnutls)
 $(call fast,selftests/bench/zookeeper/%): MORE_CFLAGS = -Wno-unused-parameter
 $(B)/bench-zookeeper: $(call fast,$(wildcard selftests/bench/zookeeper/*.c) $(BENCH_CLIENT))
 	$(call link,-lgnutls)
+$(B)/bench-consul: $(call fast,$(wildcard selftests/bench/consul/*.c) $(BENCH_CLIENT))
+	$(call link,-lgnutls -lhttp_parser -lsodium)
 
 # Traces of heartbeats through paxosd's own failure detector.
 DETECTOR_BENCH := $(B)/selftests/bench/detector/replay

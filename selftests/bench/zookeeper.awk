@@ -3,19 +3,6 @@
 # The tables against ZooKeeper, as README.md has them, from what zookeeper.sh printed.
 # nodes: how many were loaded; versions: of ZooKeeper and Java.
 
-# For one of the three members.
-function mib(kib) {
-	return sprintf("%.1f", kib / 3 / 1024)
-}
-
-# rates: of the operation, from yardstick.sh.
-function distortion(operation, rates,  theirs, ours) {
-	theirs = rates["native-zookeeper"] / their_rate[operation]
-	ours = rates["native-fake"] / rates["guest-fake"]
-	printf "| %s | %s | %.0f | %.0f | %.1f |\n", name[operation], rate(rates["native-zookeeper"]),
-		theirs, ours, our_rate[operation] / their_rate[operation] * ours / theirs
-}
-
 BEGIN {
 	name["set"] = "setData"
 	name["create"] = "sequential create, one parent"
@@ -54,11 +41,9 @@ END {
 	printf "| without garbage | history compacted: %s | live heap alone: %s | |\n",
 		mib(compacted), mib(heap)
 	printf "| with mapped files | | PSS %s, RSS %s | |\n", mib(pss), mib(rss)
-	printf "| ZooKeeper outside the guest | | %s | %.2f |\n", mib(anonymous["native-zookeeper"]),
-		ours / anonymous["native-zookeeper"]
-	print "\n| 64 clients | ZooKeeper outside the guest, per second | the guest slows it by " \
-		"| and the gateway on the fake kernel by | ratio, corrected |"
-	print "|---|---|---|---|---|"
+	printf "| ZooKeeper outside the guest | | %s | %.2f |\n", mib(anonymous["native-other"]),
+		ours / anonymous["native-other"]
+	distortion_heading("ZooKeeper")
 	distortion("set", sets)
 	distortion("get", gets)
 	printf "\n%s, with the JVM's default settings and forceSync.\n", versions

@@ -22,14 +22,6 @@ rounds=$1 seconds=$2 busy=$3 nodes=$4 warm_up=$5
 # shellcheck source-path=SCRIPTDIR source=zookeeper/ensemble.sh
 . selftests/bench/zookeeper/ensemble.sh
 
-# rollup FIELD PID...: the sum over these processes, in KiB.
-rollup() {
-	local pid
-	for pid in "${@:2}"; do
-		cat "/proc/$pid/smaps_rollup"
-	done | awk -v field="$1:" '$1 == field { sum += $2 } END { print sum }'
-}
-
 # ask WHO CLIENTS SECONDS ARGUMENT...: a single client asks the leader.
 ask() {
 	local port=2182 host=1 servers

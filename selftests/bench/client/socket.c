@@ -49,19 +49,32 @@ static void shake_hands(struct socket *to, const char *certificates)
 		fail("the server did not ask for a certificate");
 }
 
-void socket_open(struct socket *to, int port, const char *certificates)
+static int connect_to(int port, int type)
 {
 	const struct sockaddr_in peer = {
 		.sin_family = AF_INET,
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK),
 		.sin_port = htons(port),
 	};
+	const int fd = socket(AF_INET, type | SOCK_CLOEXEC, 0);
+
+	if (fd < 0 || connect(fd, (const struct sockaddr *)&peer, sizeof(peer)))
+		fail("cannot connect to port %d: %s", port, strerror(errno));
+	return fd;
+}
+
+void socket_open_udp(struct socket *to, int port)
+{
+	to->fd = connect_to(port, SOCK_DGRAM);
+}
+
+void socket_open(struct socket *to, int port, const char *certificates)
+{
 	const int on = 1;
 
-	to->fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	if (to->fd < 0 || setsockopt(to->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on)) ||
-	    connect(to->fd, (const struct sockaddr *)&peer, sizeof(peer)))
-		fail("cannot connect to port %d: %s", port, strerror(errno));
+	to->fd = connect_to(port, SOCK_STREAM);
+	if (setsockopt(to->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on)))
+		fail("TCP_NODELAY: %s", strerror(errno));
 	if (certificates)
 		shake_hands(to, certificates);
 }

@@ -14,10 +14,8 @@
  * delete their nodes afterwards.
  * For each it prints OPERATION MEDIAN-NS P99-NS PER-SECOND.
  */
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
 #include <unistd.h>
 #include "../client/timing.h"
 #include "client.h"
@@ -25,7 +23,6 @@
 struct client *clients;
 uint32_t n_clients, n_nodes;
 static uint32_t depth = 1, n_busy;
-static int poller;
 
 /* The run under way: it starts no request after @until, or when none is @left. */
 static const struct operation *operation;
@@ -33,23 +30,11 @@ static uint64_t until, left;
 
 static void clients_open(const char *servers)
 {
-	struct epoll_event event = { .events = EPOLLIN };
-	const char *server = servers;
 	struct client *client;
-	char *end;
-	int port;
 
 	for (client = clients; client < clients + n_clients; client++) {
-		port = strtol(server, &end, 10);
-		if (*end == ':') {
-			place_enter(port);
-			port = strtol(end + 1, &end, 10);
-		}
-		server = *end == ',' ? end + 1 : servers;
-		session_open(&client->session, port);
-		event.data.ptr = client;
-		if (epoll_ctl(poller, EPOLL_CTL_ADD, client->session.socket.fd, &event))
-			fail("epoll: %s", strerror(errno));
+		session_open(&client->session, crowd_next_server(servers));
+		crowd_add(client, client->session.socket.fd);
 	}
 	for (client = clients; client < clients + n_clients; client++)
 		session_await_open(&client->session);
@@ -102,22 +87,15 @@ static void receive(struct client *client)
 static uint64_t run(uint64_t ns, uint64_t requests)
 {
 	const uint64_t start = place_clock();
-	struct epoll_event events[64];
 	struct client *client;
-	int i, n;
 
 	until = start + ns;
 	left = requests;
 	timing_reset();
 	for (client = clients; client < clients + n_clients; client++)
 		ask(client, place_clock());
-	while (n_busy) {
-		n = epoll_wait(poller, events, 64, PATIENCE_MS);
-		if (!n)
-			fail("%s: no reply for %d ms", operation->name, PATIENCE_MS);
-		for (i = 0; i < n; i++)
-			receive(events[i].data.ptr);
-	}
+	while (n_busy)
+		crowd_poll(operation->name, receive);
 	return place_clock() - start;
 }
 
@@ -160,7 +138,6 @@ int main(int argc, char **argv)
 		fail("there must be a node, and 1 to %d clients with 1 to %d requests each",
 		     CLIENTS_MAX, DEPTH_MAX);
 	clients = place_alloc(n_clients * sizeof(*clients));
-	poller = epoll_create1(EPOLL_CLOEXEC);
 	clients_open(argv[optind]);
 	for (i = optind + 4; i < argc; i++)
 		measure(argv[i], atof(argv[optind + 3]), requests);

@@ -2,6 +2,7 @@
 #ifndef _BENCH_CLIENT_H
 #define _BENCH_CLIENT_H
 
+#include "../client/crowd.h"
 #include "session.h"
 
 #define CLIENTS_MAX	256

@@ -134,13 +134,9 @@ static void finish_load(void)
 	check_children(LOADED, n_nodes);
 }
 
-/* Every run draws the same nodes. */
 static void begin_with_node(struct client *client, struct request *request, int32_t type)
 {
-	static uint64_t state;
-
-	state = state * 6364136223846793005ULL + 1442695040888963407ULL;
-	request->node = (state >> 32) % n_nodes;
+	request->node = crowd_draw(n_nodes);
 	session_begin(&client->session, type);
 	session_put_bytes(&client->session, value_of(request->node), PATH_SIZE);
 }

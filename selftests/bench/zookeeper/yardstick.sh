@@ -13,31 +13,15 @@ set -euo pipefail
 nodes=$2 passes=$3 client=$4
 # shellcheck source-path=SCRIPTDIR source=ensemble.sh
 . selftests/bench/zookeeper/ensemble.sh
+# shellcheck source-path=SCRIPTDIR source=../yardstick.sh
+. selftests/bench/yardstick.sh
 
-# On a disk, which /tmp may not be.
-work=$(mktemp -d -p build)
-servers=()
-trap 'kill "${servers[@]}"; wait; rm -r "$work"' EXIT
-ip link set lo up
-
-await() {
-	until "$@" 2>"$work/awaited"; do
-		[ $SECONDS -lt 120 ] || { cat "$work/log" >&2 && exit 1; }
-		sleep 0.2
-	done
-}
 serves() (exec 3<>"/dev/tcp/127.0.0.1/$1" && echo srvr >&3 && timeout 5 grep -q '^Mode:' <&3)
 
-if [ "$1" = fake ]; then
-	build/fake/paxos-fake "$work" >>"$work/log" 2>&1 &
-	servers+=($!)
-	await grep -q ready "$work/log"
-fi
+[ "$1" != fake ] || start_fake
 for i in 1 2 3; do
 	if [ "$1" = fake ]; then
-		echo "Listen = 127.0.0.1:218$i" >"$work/$i.conf"
-		LD_PRELOAD=$PWD/build/fake/preload.so PAXOS_FAKE=$work/$i \
-			exec build/paxos-zookeeper "$work/$i.conf"
+		fake_gateway paxos-zookeeper $i "Listen = 127.0.0.1:218$i"
 	else
 		# The memory of the guest, which sizes the heap.
 		member "$work/$i" $i 127.0.0 218$i java -XX:MaxRAM=4g
@@ -51,7 +35,4 @@ done
 for ((; passes; passes--)); do
 	"$client" 2181,2182,2183 "$nodes" 64 5 set get >"$work/figures"
 done
-for pid in "${servers[@]}"; do
-	cat "/proc/$pid/smaps_rollup"
-done | awk '/^[gs]et / { printf "%s ", $4 } $1 == "Pss_Anon:" { sum += $2 } END { print sum }' \
-	"$work/figures" -
+print_figures
