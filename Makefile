@@ -73,7 +73,8 @@ $(call safe,kmod/% agent/paxosd/election/% selftests/agent/paxosd/electorate \
 help:
 	@sed -n 's/^## //p' Makefile
 ## all               paxosd, paxosctl, paxos-dlm, paxos-etcd, paxos-etcd-migrate,
-##                   paxos-zookeeper, paxos-zookeeper-import and libpaxosclient (the default)
+##                   paxos-zookeeper, paxos-zookeeper-import, paxos-consul, paxos-consul-probe
+##                   and libpaxosclient (the default)
 ## programs          these, and what tests them
 ## module            paxos.ko for the running kernel (KDIR)
 ## install           these, headers, man pages, units (DESTDIR, PREFIX, LIBDIR); uninstall

@@ -28,13 +28,13 @@ refusal() {
 	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
 	# and its modules these.
 	*:571c539:levels) echo 'knows no feature levels' ;;
-	today:571c539:@(agree|range|lease-id|fence|paxos-dlm|paxos-etcd|paxos-zookeeper))
+	today:571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
 		echo 'module is too old for this' ;;
 	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
 	444919a:571c539:range) echo 'integer out of range' ;;
 	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
 	today:*:maintenance) echo 'needs feature level 3' ;;
-	today:*:paxos-zookeeper) echo 'needs feature level 4' ;;
+	today:*:paxos-@(zookeeper|consul)) echo 'needs feature level 4' ;;
 	# Only today's agents pass commands on to the leader.
 	@(571c539|444919a):*:relay) echo 'member 1 leads' ;;
 	# A bug of 444919a.
@@ -238,6 +238,14 @@ the_ZooKeeper_gateway_says_what_it_needs() {
 	stop_spawned
 }
 
+# Likewise. Its probe never talks to the module.
+the_Consul_gateway_says_what_it_needs() {
+	daemon paxos-consul 'Listen = 127.0.0.1:8500'
+	until_true has_said "$(refusal paxos-consul)"
+	tried paxos-consul-probe
+	stop_spawned
+}
+
 # It joins no lockspace, so it is never armed: the hosts share a kernel.
 the_DLM_daemon_gets_its_lease() {
 	local why
@@ -343,7 +351,7 @@ run_tests the_tool_works_with_the_agents_that_still_run new_agents_take_over \
 	the_log_is_written_and_read the_store_is_used locks_are_held \
 	queues_and_services_are_used the_feature_level_is_raised \
 	the_etcd_gateway_serves the_ZooKeeper_gateway_says_what_it_needs \
-	the_DLM_daemon_gets_its_lease members_come_and_go \
+	the_Consul_gateway_says_what_it_needs the_DLM_daemon_gets_its_lease members_come_and_go \
 	a_survivor_recovers a_backup_is_restored \
 	a_new_cluster_runs_with_what_init_writes a_group_runs_without_an_agent \
 	no_command_or_daemon_was_left_out
