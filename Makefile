@@ -102,6 +102,8 @@ help:
 ## check-storage     GFS2, OCFS2, shared LVM and clustered MD in a complete Debian
 ## check-etcd        paxos-etcd, with etcd's own tests and clients
 ## check-zookeeper   paxos-zookeeper, with ZooKeeper's clients and against ZooKeeper
+## check-consul      paxos-consul, with Consul's clients and against Consul;
+##                   needs micromamba
 ## check-kubernetes  Kubernetes's control plane and storage tests on paxos-etcd;
 ##                   needs micromamba
 ## check-upgrade     three that get this build after released ones, under load
@@ -169,8 +171,8 @@ check-release:
 
 # What these targets give to scripts/check.
 CHECKS := unit lint soak $(addprefix check-,net 612 new operating long kasan crash upgrade \
-	releases fence dlm dlm-long dlm-kernels dlm-new storage etcd zookeeper kubernetes deb \
-	debian fresh)
+	releases fence dlm dlm-long dlm-kernels dlm-new storage etcd zookeeper consul kubernetes \
+	deb debian fresh)
 unit: WHAT = unit
 lint: WHAT = lint
 soak: WHAT = --kernel own net-full/soak
@@ -193,6 +195,8 @@ check-storage: WHAT = storage
 check-etcd: WHAT = etcd-native etcd-anonymous etcd-lists/80 etcd-migrate etcd/all etcd/patroni
 check-zookeeper: WHAT = $$(scripts/check --list check ci | awk '/zookeeper/ { print $$2 }') \
 	zookeeper-patroni
+check-consul: WHAT = $$(scripts/check --list check ci | awk '/consul/ { print $$2 }') \
+	consul-patroni
 check-kubernetes: WHAT = kubernetes kubernetes-storage
 check-deb: WHAT = deb
 check-debian: WHAT = debian/packages

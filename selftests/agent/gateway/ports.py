@@ -5,7 +5,7 @@ import socket
 reserved = []
 
 
-def free_port():
+def free_port() -> int:
     """A port on 127.0.0.1 that stays reserved until this process ends.
 
     The kernel gives it to nobody who asks for any port, but a server with SO_REUSEADDR can
@@ -15,4 +15,4 @@ def free_port():
     holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     holder.bind(("127.0.0.1", 0))
     reserved.append(holder)
-    return holder.getsockname()[1]
+    return int(holder.getsockname()[1])

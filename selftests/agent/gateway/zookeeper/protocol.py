@@ -6,20 +6,15 @@ usage: protocol_SUBJECT.py [WORD...]     only the tests whose names contain a WO
 import contextlib
 import json
 import os
-import random
 import socket
 import subprocess
-import sys
-import tempfile
 import time
-import traceback
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from raw import *
-from servers import BUILD, PATIENCE, Gateways
+from servers import BUILD, PATIENCE, Gateway, Gateways
+from testing import SEED, cleanup, draw, equal, main, started, together, until
 
-SEED = int(os.environ.get("PAXOS_SEED") or 1)
 SANITIZED = os.environ.get("PAXOS_ZOOKEEPER") or BUILD / "gateway/paxos-zookeeper"
 # For tests that measure memory, or would take too long.
 SHIPPED = os.environ.get("PAXOS_ZOOKEEPER") or BUILD / "paxos-zookeeper"
@@ -27,9 +22,7 @@ MEGABYTE = 1000000
 # The time-out, in ms, of sessions that must not expire however slow the machine is.
 LONG_LIVED = 900000
 
-cleanup = contextlib.ExitStack()
-started = []
-draw = random.Random()
+fault = Gateway.fault
 
 
 def start(count=1, *lines, program=SANITIZED, level=4):
@@ -48,24 +41,6 @@ def connect(gateway, **options):
 
 def resume(zk, gateway, **options):
     return cleanup.enter_context(zk.resume(gateway.port, **options))
-
-
-def until(condition):
-    deadline = time.monotonic() + PATIENCE
-    while not (result := condition()):
-        assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.02)
-    return result
-
-
-def together(*jobs):
-    """Run each in a thread, and return their results."""
-    with ThreadPoolExecutor(len(jobs)) as threads:
-        return [job.result() for job in [threads.submit(job) for job in jobs]]
-
-
-def equal(got, expected):
-    assert got == expected, f"got {repr(got)[:1000]}, expected {repr(expected)[:1000]}"
 
 
 def all_ok(zk, requests):
@@ -121,17 +96,6 @@ def compact(gateway):
     gateway.paxosctl("kv", "compact", revision)
 
 
-def fault(gateway, *orders):
-    """See selftests/agent/lib/fake/README.md. Returns how many requests were hit so far."""
-    with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as kernel:
-        kernel.connect(gateway.env["PAXOS_FAKE"])
-        for order in orders or ("count",):
-            kernel.send(f"fault {order}".encode())
-            hits = int(kernel.recv(100))
-            assert hits >= 0, order
-    return hits
-
-
 def stop_feed(gateway, writer):
     """GATEWAY hears of no further change until its faults are released. WRITER is elsewhere."""
     hits = fault(gateway, "held watch 100")
@@ -150,33 +114,3 @@ def peak_mib(gateway):
 
 def mntr(gateway):
     return dict(line.split("\t") for line in four_letters(gateway.port, "mntr").splitlines())
-
-
-def run(test):
-    draw.seed(SEED)
-    started.clear()
-    with cleanup:
-        os.chdir(cleanup.enter_context(tempfile.TemporaryDirectory()))
-        try:
-            test()
-        except Exception:
-            for gateway in started:
-                for line in gateway.log().splitlines()[-40:]:
-                    print(f"# {gateway.address}: {line}")
-            raise
-
-
-def main(names):
-    tests = [test for name, test in names.items() if name.startswith("test_") and
-             any(word in name for word in sys.argv[1:] or [""])]
-    failed = False
-    print(f"1..{len(tests)}\n# PAXOS_SEED={SEED}")
-    for number, test in enumerate(tests, 1):
-        verdict = "ok"
-        try:
-            run(test)
-        except Exception:
-            print("# " + traceback.format_exc().strip().replace("\n", "\n# "))
-            verdict, failed = "not ok", True
-        print(verdict, number, test.__name__[5:].replace("_", " "), flush=True)
-    sys.exit(failed)
