@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_CATALOG_INTERNAL_H
+#define _PAXOS_CONSUL_CATALOG_INTERNAL_H
+
+/* What the files of this folder share. */
+
+#include "gateway/consul/catalog.h"
+
+/* The node that holds the services of paxosctl. */
+#define NODE_NATIVE "paxosctl"
+
+#define META_VALUE_MOST 512
+
+/* A topic is one of these, followed by the rest of the query's path in lower case. */
+#define TOPIC_NODES		"nodes"
+#define TOPIC_NODE		"node/"
+#define TOPIC_SERVICES		"services"
+#define TOPIC_SERVICE		"service/"
+#define TOPIC_HEALTH		"health/"
+#define TOPIC_NODE_CHECKS	"node-checks/"
+#define TOPIC_CHECKS		"checks/"
+#define TOPIC_STATE		"state/"
+/* Results that show no nodes depend on them only with ?node-meta, so that has its own topics. */
+#define WITH_META		"meta-"
+
+#define STATE_ANY "any"
+
+#define for_each_check(check, node, service_id) \
+	mirror_for_each(check, mirror_checks_of((char [KEY_SIZE]){ 0 }, node, service_id))
+
+static inline json_t *record_field(const struct record *record, const char *name)
+{
+	return json_object_get(record->json, name);
+}
+
+/* records.c. Both may return NULL. */
+const struct record *catalog_node_of(const struct record *record);
+const struct record *catalog_service_of(const struct record *check);
+
+/* parse.c */
+bool catalog_is_name(const char *name, size_t length);
+bool catalog_is_uuid(const char *text);
+json_t *catalog_parse_node(const json_t *given, struct fault *fault);
+
+/* show.c. An instance is a service with its node, as /v1/catalog/service shows it. */
+json_t *catalog_show_node(const struct record *node);
+json_t *catalog_show_instance(const struct record *node, const struct record *service);
+/* Both take over @value. If that or memory is missing, the container is freed and set to NULL. */
+void catalog_append(json_t **array, json_t *value);
+void catalog_set(json_t **object, const char *name, json_t *value);
+
+/* select.c: does the node of @record match ?node-meta, and @service match ?tag as well? */
+bool catalog_wants_node(const struct request *request, const struct record *record);
+bool catalog_wants_service(const struct request *request, const struct record *service);
+/* A query for the @what at the end of the path, which must not be empty. */
+void catalog_query(struct request *request, const char *topic, const char *what,
+		   void (*answer)(struct request *request));
+bool catalog_by_meta(const struct request *request);
+
+/* register.c */
+void catalog_register(struct request *request);
+void catalog_deregister(struct request *request);
+
+/* native_record.c: the service for the instance @id, which is NAME/ID. NULL: out of memory. */
+json_t *native_record(const char *id, struct bytes address);
+
+#endif

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: GPL-2.0
+/* How nodes, services and checks belong together. */
+#include "internal.h"
+
+const struct record *catalog_node_of(const struct record *record)
+{
+	return mirror_get(KEY(LAYOUT_NODE, record_text(record, "Node"), NULL));
+}
+
+const struct record *catalog_service_of(const struct record *check)
+{
+	const char *id = record_text(check, "ServiceID");
+
+	return *id ? mirror_get(KEY(LAYOUT_SERVICE, record_text(check, "Node"), id)) : NULL;
+}
+
+static enum health worst_check(const char *node, const char *service_id, enum health worst)
+{
+	const struct record *check;
+
+	for_each_check(check, node, service_id) {
+		const char *status = record_text(check, "Status");
+
+		if (!strcmp(status, "passing"))
+			continue;
+		if (worst == HEALTH_CRITICAL || strcmp(status, "warning"))
+			return HEALTH_CRITICAL;
+		worst = HEALTH_WARNING;
+	}
+	return worst;
+}
+
+enum health catalog_health(const struct record *service)
+{
+	const char *node = record_text(service, "Node");
+
+	return worst_check(node, record_text(service, "ID"), worst_check(node, "", HEALTH_PASSING));
+}
+
+void catalog_delete_service(struct update *update, const char *node, const char *id)
+{
+	const struct record *check;
+
+	/* That would select the checks of the node. */
+	if (!*id)
+		return;
+	update_delete(update, KEY(LAYOUT_SERVICE, node, id));
+	for_each_check(check, node, id)
+		update_delete(update, check->key);
+}
+
+void catalog_delete_node(struct update *update, const char *node)
+{
+	const struct record *record;
+
+	mirror_for_each(record, KEY(LAYOUT_SERVICE, node, ""))
+		update_delete(update, record->key);
+	mirror_for_each(record, KEY(LAYOUT_CHECK, node, ""))
+		update_delete(update, record->key);
+	update_delete(update, KEY(LAYOUT_NODE, node, NULL));
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: GPL-2.0
+/* /v1/catalog/register and deregister. */
+#include "gateway/consul/options.h"
+#include "internal.h"
+
+static const char *text_of(const json_t *record, const char *name)
+{
+	return json_string_value(json_object_get(record, name)) ?: "";
+}
+
+/* Takes over @record. What an agent has registered remains the agent's. */
+static void put(struct update *update, const char *key, json_t *record)
+{
+	const struct record *old = mirror_get(key);
+	json_t *agent = old ? record_field(old, "Agent") : NULL;
+
+	if (agent)
+		catalog_set(&record, "Agent", json_incref(agent));
+	update_put(update, key, record, 0);
+}
+
+/* A node that is alive keeps its name from nodes with other IDs. */
+static bool is_reserved(const struct record *node, const char *id)
+{
+	const char *name = record_text(node, "Node"), *owner = record_text(node, "ID");
+	const struct record *alive = mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE));
+
+	return *id && *owner && strcasecmp(id, owner) && alive &&
+	       strcmp(record_text(alive, "Status"), "critical");
+}
+
+static void plan_node(struct update *update, const char *node, const json_t *given)
+{
+	json_t *record = catalog_parse_node(given, &update->fault);
+	const char *key = KEY(LAYOUT_NODE, node, NULL);
+	const struct record *old = mirror_get(key);
+
+	if (record && !(old && body_bool(given, "SkipNodeUpdate", &update->fault))) {
+		if (old && is_reserved(old, text_of(record, "ID")))
+			fault_set(&update->fault, 500, "Node name %s is reserved by node %s", node,
+				  record_text(old, "ID"));
+		else
+			put(update, key, json_incref(record));
+	}
+	json_decref(record);
+}
+
+/* Add a check to @checks, by its ID, so that the last one of each ID counts. */
+static void collect_check(json_t *checks, const char *node, const json_t *given,
+			  struct fault *fault)
+{
+	const char *its_node;
+	json_t *check;
+
+	if (!json_is_object(given))
+		fault_set(fault, 400, "Request decode failed: a check must be an object");
+	if (fault->code)
+		return;
+	its_node = body_text(given, "Node", fault);
+	if (*its_node && strcasecmp(its_node, node))
+		fault_set(fault, 500, "The check's node does not match node \"%s\"", node);
+	if (!*body_text(given, "CheckID", fault) && !*body_text(given, "Name", fault))
+		fault_set(fault, 500, "Must provide check ID or name");
+	check = catalog_parse_check(node, given, fault);
+	if (check && json_object_set_new(checks, text_of(check, "CheckID"), check))
+		fault_of_error(fault, -ENOMEM);
+}
+
+/* @added: the ID of the service in the same request, or "". */
+static void plan_checks(struct update *update, const char *node, const json_t *given,
+			const char *added)
+{
+	struct fault *fault = &update->fault;
+	json_t *several = body_typed(given, "Checks", JSON_ARRAY, fault);
+	json_t *single = body_typed(given, "Check", JSON_OBJECT, fault);
+	json_t *checks = json_object(), *check;
+	const char *id, *service;
+	size_t i;
+
+	json_array_foreach(several, i, check)
+		collect_check(checks, node, check, fault);
+	if (single)
+		collect_check(checks, node, single, fault);
+	json_object_foreach(checks, id, check) {
+		service = text_of(check, "ServiceID");
+		if (*service && strcmp(service, added) &&
+		    !mirror_get(KEY(LAYOUT_SERVICE, node, service)))
+			fault_set(fault, 500, "Missing service registration on node \"%s\"", node);
+		if (!fault->code)
+			put(update, KEY(LAYOUT_CHECK, node, id), json_incref(check));
+	}
+	json_decref(checks);
+}
+
+static void plan_register(struct update *update)
+{
+	const json_t *given = update->request->json;
+	const json_t *service = body_typed(given, "Service", JSON_OBJECT, &update->fault);
+	const char *node = body_text(given, "Node", &update->fault);
+	json_t *record = NULL;
+
+	plan_node(update, node, given);
+	if (service)
+		record = catalog_parse_service(node, service, "Service", &update->fault);
+	if (record)
+		put(update, KEY(LAYOUT_SERVICE, node, text_of(record, "ID")), json_incref(record));
+	plan_checks(update, node, given, text_of(record, "ID"));
+	json_decref(record);
+}
+
+static void plan_deregister(struct update *update)
+{
+	const json_t *given = update->request->json;
+	const char *service = body_text(given, "ServiceID", &update->fault);
+	const char *check = body_text(given, "CheckID", &update->fault);
+	const char *node = body_text(given, "Node", &update->fault);
+
+	if (update->fault.code)
+		return;
+	if (*service)
+		catalog_delete_service(update, node, service);
+	else if (*check)
+		update_delete(update, KEY(LAYOUT_CHECK, node, check));
+	else
+		catalog_delete_node(update, node);
+}
+
+static void submit(struct request *request, void (*plan)(struct update *update))
+{
+	const json_t *given = request_object(request);
+	const char *node, *datacenter;
+	struct fault fault = { 0 };
+
+	if (!given)
+		return;
+	node = body_text(given, "Node", &fault);
+	datacenter = body_text(given, "Datacenter", &fault);
+	if (*datacenter && strcmp(datacenter, options.datacenter))
+		fault_set(&fault, 500, "No path to datacenter");
+	if (!*node)
+		fault_set(&fault, 500, "Must provide node");
+	if (!strcasecmp(node, NODE_NATIVE))
+		fault_set(&fault, 400, "Node %s is reserved for paxosctl service register", node);
+	if (fault.code)
+		reply_fault(request, &fault);
+	else
+		update_request(request, node, plan, "true");
+}
+
+void catalog_register(struct request *request)
+{
+	submit(request, plan_register);
+}
+
+void catalog_deregister(struct request *request)
+{
+	submit(request, plan_deregister);
+}

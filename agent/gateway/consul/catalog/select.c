@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What a query asks for: a name in its path, tags, and the metadata of nodes. */
+#include "gateway/consul/query.h"
+#include "internal.h"
+
+/* @pair: KEY:VALUE, or KEY for an empty value. */
+static bool has_meta(const struct record *record, const char *pair)
+{
+	const struct record *node = catalog_node_of(record);
+	const char *colon = strchrnul(pair, ':'), *value;
+
+	if (!node)
+		return false;
+	value = json_string_value(json_object_getn(record_field(node, "Meta"), pair, colon - pair));
+	return value && !strcmp(value, *colon ? colon + 1 : "");
+}
+
+static bool has_tag(const struct record *service, const char *wanted)
+{
+	json_t *tags = record_field(service, "Tags"), *tag;
+	size_t i;
+
+	json_array_foreach(tags, i, tag)
+		if (!strcasecmp(json_string_value(tag) ?: "", wanted))
+			return true;
+	return false;
+}
+
+static bool has_all(const struct request *request, const char *name, const struct record *record,
+		    bool (*has)(const struct record *record, const char *value))
+{
+	const struct parameter *parameter;
+
+	for (parameter = request->parameters; parameter; parameter = parameter->next)
+		if (!strcmp(parameter->name, name) && !has(record, parameter->value))
+			return false;
+	return true;
+}
+
+bool catalog_by_meta(const struct request *request)
+{
+	return request_option(request, "node-meta");
+}
+
+bool catalog_wants_node(const struct request *request, const struct record *record)
+{
+	return has_all(request, "node-meta", record, has_meta);
+}
+
+bool catalog_wants_service(const struct request *request, const struct record *service)
+{
+	return has_all(request, "tag", service, has_tag) && catalog_wants_node(request, service);
+}
+
+void catalog_query(struct request *request, const char *topic, const char *what,
+		   void (*answer)(struct request *request))
+{
+	if (*request->rest)
+		query_mirror(request, KEY(topic, request->rest, NULL), answer);
+	else
+		reply_text(request, 400, "Missing %s", what);
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Records as the API shows them. The results share their members with the mirror. */
+#include "gateway/consul/options.h"
+#include "internal.h"
+
+void catalog_append(json_t **array, json_t *value)
+{
+	if (!json_array_append_new(*array, value))
+		return;
+	json_decref(*array);
+	*array = NULL;
+}
+
+void catalog_set(json_t **object, const char *name, json_t *value)
+{
+	if (!json_object_set_new(*object, name, value))
+		return;
+	json_decref(*object);
+	*object = NULL;
+}
+
+/* Not json_copy(), which silently drops members if memory is short. */
+static json_t *public_fields(const struct record *record)
+{
+	json_t *shown = json_object(), *value;
+	const char *name;
+
+	json_object_foreach(record->json, name, value)
+		if (strcmp(name, "Agent"))
+			catalog_set(&shown, name, json_incref(value));
+	return shown;
+}
+
+static json_t *with_indexes(json_t *shown, const struct record *record)
+{
+	catalog_set(&shown, "CreateIndex", json_integer(record->create));
+	catalog_set(&shown, "ModifyIndex", json_integer(record->mod));
+	return shown;
+}
+
+static json_t *no_proxy(void)
+{
+	return json_pack("{s{} s{}}", "MeshGateway", "Expose");
+}
+
+json_t *catalog_show_node(const struct record *node)
+{
+	json_t *shown = public_fields(node);
+
+	catalog_set(&shown, "Datacenter", json_string(options.datacenter));
+	return with_indexes(shown, node);
+}
+
+json_t *catalog_show_service(const struct record *service)
+{
+	json_t *shown = public_fields(service);
+
+	json_object_del(shown, "Node");
+	catalog_set(&shown, "Proxy", no_proxy());
+	catalog_set(&shown, "Connect", json_object());
+	return with_indexes(shown, service);
+}
+
+json_t *catalog_show_check(const struct record *check)
+{
+	const struct record *service = catalog_service_of(check);
+	const char *name = service ? record_text(service, "Service") : "";
+	json_t *tags = service ? record_field(service, "Tags") : NULL;
+	json_t *shown = public_fields(check);
+
+	catalog_set(&shown, "ServiceName", json_string(name));
+	catalog_set(&shown, "ServiceTags", json_incref(tags) ?: json_array());
+	return with_indexes(shown, check);
+}
+
+json_t *catalog_show_instance(const struct record *node, const struct record *service)
+{
+	json_t *meta = record_field(service, "Meta"), *shown;
+
+	shown = json_pack("{sO? sO? sO? ss sO? sO? ss sO? sO? sO? sO? sO* sO? so sO? sO? so s{}}",
+			  "ID", record_field(node, "ID"),
+			  "Node", record_field(node, "Node"),
+			  "Address", record_field(node, "Address"),
+			  "Datacenter", options.datacenter,
+			  "TaggedAddresses", record_field(node, "TaggedAddresses"),
+			  "NodeMeta", record_field(node, "Meta"),
+			  "ServiceKind", "",
+			  "ServiceID", record_field(service, "ID"),
+			  "ServiceName", record_field(service, "Service"),
+			  "ServiceTags", record_field(service, "Tags"),
+			  "ServiceAddress", record_field(service, "Address"),
+			  "ServiceTaggedAddresses", record_field(service, "TaggedAddresses"),
+			  "ServiceWeights", record_field(service, "Weights"),
+			  "ServiceMeta", json_is_object(meta) ? json_incref(meta) : json_object(),
+			  "ServicePort", record_field(service, "Port"),
+			  "ServiceEnableTagOverride", record_field(service, "EnableTagOverride"),
+			  "ServiceProxy", no_proxy(),
+			  "ServiceConnect");
+	return with_indexes(shown, service);
+}
