@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+#include "attempt.h"
+
+#define PROTOCOLS "http,https"
+#define REDIRECTS_MOST 10L
+
+struct attempt {
+	struct probe_ticket ticket;
+	json_t *definition;
+	CURL *easy;
+	struct curl_slist *headers;
+	char error[CURL_ERROR_SIZE];
+	char body[PROBE_OUTPUT_MOST];
+	size_t length;
+};
+
+#define SET(attempt, option, value) (!curl_easy_setopt((attempt)->easy, CURLOPT_##option, value))
+
+static json_t *field(const struct attempt *attempt, const char *name)
+{
+	return json_object_get(attempt->definition, name);
+}
+
+static const char *text(const struct attempt *attempt, const char *name)
+{
+	return json_string_value(field(attempt, name)) ?: "";
+}
+
+/* Ends the transfer once the buffer is full: a body may be endless. */
+static size_t take_body(char *bytes, size_t size, size_t n, void *context)
+{
+	struct attempt *attempt = context;
+	size_t i;
+
+	for (i = 0; i < size * n && attempt->length < sizeof(attempt->body); i++)
+		attempt->body[attempt->length++] = bytes[i] ?: '?';
+	return i;
+}
+
+static bool add_header(struct attempt *attempt, const char *name, const char *value)
+{
+	struct curl_slist *longer;
+	char *line;
+
+	/* "Name;" is how libcurl spells an empty header. */
+	if (asprintf(&line, "%s%s%s", name, *value ? ": " : ";", value) < 0)
+		return false;
+	longer = curl_slist_append(attempt->headers, line);
+	free(line);
+	if (longer)
+		attempt->headers = longer;
+	return longer;
+}
+
+static bool set_headers(struct attempt *attempt)
+{
+	json_t *values, *value;
+	const char *name;
+	size_t i;
+
+	json_object_foreach(field(attempt, "Header"), name, values)
+		json_array_foreach(values, i, value)
+			if (!add_header(attempt, name, json_string_value(value) ?: ""))
+				return false;
+	return SET(attempt, HTTPHEADER, attempt->headers);
+}
+
+static bool set_method(struct attempt *attempt)
+{
+	const char *method = text(attempt, "Method"), *body = text(attempt, "Body");
+	const bool post = !strcmp(method, "POST");
+
+	if (!strcmp(method, "HEAD"))
+		return SET(attempt, NOBODY, 1L);
+	if ((*body || post || !strcmp(method, "PUT")) && !SET(attempt, POSTFIELDS, body))
+		return false;
+	return post || SET(attempt, CUSTOMREQUEST, method);
+}
+
+static bool set_http(struct attempt *attempt)
+{
+	const long verify = !json_is_true(field(attempt, "TLSSkipVerify"));
+	const long follow = !json_is_true(field(attempt, "DisableRedirects"));
+
+	return SET(attempt, URL, text(attempt, "HTTP")) &&
+	       SET(attempt, USERAGENT, "Consul Health Check") &&
+	       SET(attempt, FOLLOWLOCATION, follow) && SET(attempt, MAXREDIRS, REDIRECTS_MOST) &&
+	       SET(attempt, SSL_VERIFYPEER, verify) && SET(attempt, SSL_VERIFYHOST, 2 * verify) &&
+	       (verify || (SET(attempt, CAINFO, NULL) && SET(attempt, CAPATH, NULL))) &&
+	       SET(attempt, WRITEFUNCTION, take_body) && SET(attempt, WRITEDATA, attempt) &&
+	       set_method(attempt) && set_headers(attempt);
+}
+
+static bool set_tcp(struct attempt *attempt)
+{
+	const char *target = text(attempt, "TCP");
+	char *url;
+	bool fine;
+
+	if (asprintf(&url, "http://%s%s", *target == ':' ? "localhost" : "", target) < 0)
+		return false;
+	fine = SET(attempt, URL, url) && SET(attempt, CONNECT_ONLY, 1L);
+	free(url);
+	return fine;
+}
+
+static bool set_options(struct attempt *attempt)
+{
+	const json_int_t ms = json_integer_value(field(attempt, "Timeout")) / 1000 + 1;
+
+	/* Without QUICK_EXIT, a name lookup that times out would hold up all other checks. */
+	return SET(attempt, QUICK_EXIT, 1L) && SET(attempt, NOSIGNAL, 1L) &&
+	       SET(attempt, PRIVATE, attempt) && SET(attempt, ERRORBUFFER, attempt->error) &&
+	       SET(attempt, PROTOCOLS_STR, PROTOCOLS) &&
+	       SET(attempt, REDIR_PROTOCOLS_STR, PROTOCOLS) && SET(attempt, PROXY, "") &&
+	       SET(attempt, FRESH_CONNECT, 1L) && SET(attempt, FORBID_REUSE, 1L) &&
+	       SET(attempt, DNS_CACHE_TIMEOUT, 0L) &&
+	       SET(attempt, TIMEOUT_MS, (long)(ms < INT_MAX ? ms : INT_MAX)) &&
+	       (*text(attempt, "TCP") ? set_tcp(attempt) : set_http(attempt));
+}
+
+static void attempt_free(struct attempt *attempt)
+{
+	curl_easy_cleanup(attempt->easy);
+	curl_slist_free_all(attempt->headers);
+	json_decref(attempt->definition);
+	free(attempt);
+}
+
+bool attempt_begin(CURLM *multi, const struct probe_order *order, size_t length)
+{
+	struct attempt *attempt = calloc(1, sizeof(*attempt));
+
+	if (!attempt)
+		return false;
+	attempt->ticket = order->ticket;
+	attempt->definition = json_loadb(order->definition, length, 0, NULL);
+	attempt->easy = curl_easy_init();
+	if (attempt->definition && attempt->easy && set_options(attempt) &&
+	    !curl_multi_add_handle(multi, attempt->easy))
+		return true;
+	attempt_free(attempt);
+	return false;
+}
+
+/* Every reader of the catalog sees the output, so leave out the URL's user and password. */
+static int name_request(const struct attempt *attempt, char *output, size_t size)
+{
+	const char *url = text(attempt, "HTTP"), *host = strstr(url, "://"), *at;
+
+	host = host ? host + strlen("://") : url;
+	at = memrchr(host, '@', strcspn(host, "/?#"));
+	snprintf(output, size, "HTTP %s %.*s%s", text(attempt, "Method"), (int)(host - url), url,
+		 at ? at + 1 : host);
+	return strlen(output);
+}
+
+static enum probe_verdict judge(struct attempt *attempt, CURLcode code, char *output, size_t size)
+{
+	const char *error = *attempt->error ? attempt->error : curl_easy_strerror(code);
+	const char *target = text(attempt, "TCP");
+	long status = 0;
+	int n;
+
+	if (*target) {
+		snprintf(output, size, "TCP connect %s: %s", target, code ? error : "Success");
+		return code ? PROBE_CRITICAL : PROBE_PASSING;
+	}
+	n = name_request(attempt, output, size / 2);
+	if (code && attempt->length < sizeof(attempt->body)) {
+		snprintf(output + n, size - n, ": %s", error);
+		return PROBE_CRITICAL;
+	}
+	curl_easy_getinfo(attempt->easy, CURLINFO_RESPONSE_CODE, &status);
+	snprintf(output + n, size - n, ": %ld Output: %.*s", status, (int)attempt->length,
+		 attempt->body);
+	if (status / 100 == 2)
+		return PROBE_PASSING;
+	return status == 429 ? PROBE_WARNING : PROBE_CRITICAL;
+}
+
+void attempt_end(CURLM *multi, CURL *easy, CURLcode code, struct probe_result *result)
+{
+	struct attempt *attempt;
+
+	curl_easy_getinfo(easy, CURLINFO_PRIVATE, &attempt);
+	result->ticket = attempt->ticket;
+	result->verdict = judge(attempt, code, result->output, sizeof(result->output));
+	curl_multi_remove_handle(multi, easy);
+	attempt_free(attempt);
+}
