@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <arpa/inet.h>
+#include <ctype.h>
+#include "define.h"
+#include "gateway/consul/presence.h"
+#include "recipe.h"
+
+/* Leaves room in a check's record for its output. */
+#define RECORD_MOST (20 * 1024)
+#define DERIVED_SIZE (NAME_MOST + 64)
+
+static const char file_fields[] = " service services check checks ";
+static const char service_fields[] =
+	" id name tags address taggedaddresses port meta weights enabletagoverride"
+	" check checks token ";
+static const char check_fields[] =
+	" id checkid name notes status serviceid token ttl tcp http interval timeout method header"
+	" body tlsskipverify disableredirects successbeforepassing failuresbeforewarning"
+	" failuresbeforecritical deregistercriticalserviceafter outputmaxsize ";
+static const char mesh_fields[] = " kind proxy proxydestination connect ";
+static const char other_checks[] =
+	" script args scriptargs shell dockercontainerid grpc grpcusetls aliasnode aliasservice"
+	" h2ping h2pingusetls udp osservice ";
+
+static bool is_among(const char *name, const char *fields)
+{
+	char word[64] = " ";
+	size_t n = 1;
+
+	for (; *name && *name != ' ' && n < sizeof(word) - 2; name++)
+		if (*name != '_')
+			word[n++] = tolower((unsigned char)*name);
+	word[n] = ' ';
+	return !*name && strstr(fields, word);
+}
+
+static bool is_zero(const json_t *value)
+{
+	return !json_is_object(value) && !json_is_true(value) && !json_array_size(value) &&
+	       !json_string_length(value) && !json_number_value(value);
+}
+
+/* Client libraries also send the fields that their user has not set. */
+static bool is_unset(json_t *value)
+{
+	const char *name;
+	json_t *inner;
+
+	json_object_foreach(value, name, inner)
+		if (!is_zero(inner))
+			return false;
+	return json_is_object(value) || is_zero(value);
+}
+
+static const char *refusal(const char *name, const char *fields)
+{
+	if (fields == file_fields)
+		return "only service, services, check and checks are read from these files";
+	if (is_among(name, mesh_fields))
+		return "paxos-consul has no service mesh";
+	if (is_among(name, other_checks))
+		return "paxos-consul runs only TTL, TCP and HTTP checks";
+	return "unknown field";
+}
+
+static bool has_only(json_t *given, const char *fields, struct fault *fault)
+{
+	const char *name;
+	json_t *value;
+
+	if (!json_is_object(given))
+		return fault_set(fault, 400, "A definition must be a JSON object");
+	json_object_foreach(given, name, value)
+		if (!is_among(name, fields) && !is_unset(value))
+			return fault_set(fault, 400, "\"%.80s\" is not supported: %s", name,
+					 refusal(name, fields));
+	return true;
+}
+
+/* Takes over @record and @agent, which may be NULL. */
+static bool add(json_t *records, const char *kind, const char *id, json_t *record, json_t *agent,
+		struct fault *fault)
+{
+	const char *key = KEY(kind, options.node, id);
+
+	if (json_object_set_new(record, "Agent", agent))
+		fault_set(fault, 500, "out of memory");
+	else if (json_object_get(records, key))
+		fault_set(fault, 400, "The ID \"%s\" is defined twice", id);
+	else if (json_dumpb(record, NULL, 0, JSON_COMPACT) > RECORD_MOST)
+		fault_set(fault, 413, "The definition of \"%s\" exceeds %d bytes", id, RECORD_MOST);
+	else if (json_object_set(records, key, record))
+		fault_set(fault, 500, "out of memory");
+	json_decref(record);
+	return !fault->code;
+}
+
+struct check_fields {
+	const char *id, *name, *service_id, *status, *notes, *type;
+};
+
+static bool add_check(json_t *records, const struct check_fields *check, json_t *agent,
+		      struct fault *fault)
+{
+	json_t *given = json_pack("{ss ss ss ss* ss}", "CheckID", check->id, "Name", check->name,
+				  "ServiceID", check->service_id, "Status", check->status,
+				  "Notes", check->notes);
+	json_t *record = given ? catalog_parse_check(options.node, given, fault) : NULL;
+
+	json_decref(given);
+	if (json_object_set_new(record, "Type", json_string(check->type)))
+		fault_set(fault, 500, "out of memory");
+	return add(records, LAYOUT_CHECK, check->id, record, agent, fault);
+}
+
+static const char *text_or(json_t *given, const char *name, const char *other, struct fault *fault)
+{
+	const char *text = body_text(given, name, fault);
+
+	return *text ? text : other;
+}
+
+/* @check has the defaults. */
+static bool parse_check(json_t *records, json_t *given, struct check_fields check,
+			struct fault *fault)
+{
+	json_t *agent;
+
+	if (!has_only(given, check_fields, fault))
+		return false;
+	check.name = text_or(given, "Name", check.name, fault);
+	if (!check.name)
+		return fault_set(fault, 400, "Missing check name");
+	check.id = text_or(given, "CheckID", check.id ?: check.name, fault);
+	check.id = text_or(given, "ID", check.id, fault);
+	if (!strcmp(check.id, CHECK_ALIVE) || !strcmp(check.id, NODE_MAINTENANCE) ||
+	    layout_after(check.id, SERVICE_MAINTENANCE))
+		return fault_set(fault, 400, "The check ID \"%s\" is reserved", check.id);
+	check.status = text_or(given, "Status", NULL, fault);
+	if (check.status && !status_named(check.status))
+		return fault_set(fault, 400, "Status must be passing, warning or critical");
+	check.notes = body_text(given, "Notes", fault);
+	agent = recipe_parse(given, &check.type, fault);
+	return agent && add_check(records, &check, agent, fault);
+}
+
+const char *status_named(const char *name)
+{
+	if (!strcmp(name, PASSING))
+		return PASSING;
+	if (!strcmp(name, WARNING))
+		return WARNING;
+	return strcmp(name, CRITICAL) ? NULL : CRITICAL;
+}
+
+bool define_check(json_t *records, json_t *given, struct fault *fault)
+{
+	const struct check_fields check = { .service_id = body_text(given, "ServiceID", fault) };
+
+	return parse_check(records, given, check, fault);
+}
+
+bool define_maintenance(json_t *records, const char *service_id, const char *reason,
+			struct fault *fault)
+{
+	char id[KEY_SIZE], notes[128];
+	const struct check_fields check = {
+		.id = maintenance_id(id, service_id),
+		.name = *service_id ? "Service Maintenance Mode" : "Node Maintenance Mode",
+		.service_id = service_id,
+		.notes = *reason ? reason : notes,
+		.type = "maintenance",
+	};
+
+	snprintf(notes, sizeof(notes),
+		 "Maintenance mode is enabled for this %s, but no reason was provided. This is a default message.",
+		 *service_id ? "service" : "node");
+	return add_check(records, &check, json_object(), fault);
+}
+
+/* A new array: the object @one, if it is set, and the members of @many. */
+static json_t *gather(json_t *given, const char *one, const char *many, struct fault *fault)
+{
+	json_t *first = body_typed(given, one, JSON_OBJECT, fault);
+	json_t *more = body_typed(given, many, JSON_ARRAY, fault);
+	json_t *all = json_array();
+
+	if ((!is_unset(first) && json_array_append(all, first)) ||
+	    (more && json_array_extend(all, more)))
+		fault_set(fault, 500, "out of memory");
+	return all;
+}
+
+static bool parse_checks_of(json_t *records, json_t *given, json_t *service, struct fault *fault)
+{
+	json_t *all = gather(given, "Check", "Checks", fault), *each;
+	char id[DERIVED_SIZE], name[DERIVED_SIZE];
+	const struct check_fields check = {
+		.id = id, .name = name, .service_id = text_of(service, "ID"),
+	};
+	size_t i;
+
+	snprintf(name, sizeof(name), "Service '%s' check", text_of(service, "Service"));
+	snprintf(id, sizeof(id), "service:%s", check.service_id);
+	json_array_foreach(all, i, each) {
+		if (json_array_size(all) > 1)
+			snprintf(id, sizeof(id), "service:%s:%zu", check.service_id, i + 1);
+		if (!parse_check(records, each, check, fault))
+			break;
+	}
+	json_decref(all);
+	return !fault->code;
+}
+
+/* Like Consul's agent, repeat a numeric address among the tagged ones. */
+static void tag_address(json_t *service, struct fault *fault)
+{
+	const char *address = text_of(service, "Address");
+	json_t *given = json_object_get(service, "TaggedAddresses"), *place, *tagged;
+	const bool v6 = strchr(address, ':');
+	struct in6_addr binary = { 0 };
+
+	if (inet_pton(v6 ? AF_INET6 : AF_INET, address, &binary) != 1)
+		return;
+	if (IN6_IS_ADDR_UNSPECIFIED(&binary))
+		fault_set(fault, 400, "Invalid service address");
+	place = json_pack("{ss sO}", "Address", address, "Port", json_object_get(service, "Port"));
+	tagged = json_pack("{sO sO}", v6 ? "lan_ipv6" : "lan_ipv4", place,
+			   v6 ? "wan_ipv6" : "wan_ipv4", place);
+	if (given ? json_object_update_missing(given, tagged) :
+		    json_object_set(service, "TaggedAddresses", tagged))
+		fault_set(fault, 500, "out of memory");
+	json_decref(tagged);
+	json_decref(place);
+}
+
+bool define_service(json_t *records, json_t *given, struct fault *fault)
+{
+	json_t *service;
+	const char *id;
+
+	if (!has_only(given, service_fields, fault))
+		return false;
+	if (!*body_text(given, "Name", fault))
+		return fault_set(fault, 400, "Missing service name");
+	service = catalog_parse_service(options.node, given, "Name", fault);
+	if (!service)
+		return false;
+	id = text_of(service, "ID");
+	if (!strcmp(id, SERVICE_SELF))
+		fault_set(fault, 400, "The service ID \"%s\" is reserved", id);
+	tag_address(service, fault);
+	return add(records, LAYOUT_SERVICE, id, service, json_object(), fault) &&
+	       parse_checks_of(records, given, service, fault);
+}
+
+static bool define_each(json_t *records, json_t *all, typeof(define_check) define,
+			struct fault *fault)
+{
+	size_t i;
+
+	for (i = 0; i < json_array_size(all) && !fault->code; i++)
+		define(records, json_array_get(all, i), fault);
+	json_decref(all);
+	return !fault->code;
+}
+
+bool define_file(json_t *records, json_t *given, struct fault *fault)
+{
+	return has_only(given, file_fields, fault) &&
+	       define_each(records, gather(given, "service", "services", fault), define_service,
+			   fault) &&
+	       define_each(records, gather(given, "check", "checks", fault), define_check, fault);
+}

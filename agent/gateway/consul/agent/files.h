@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_AGENT_FILES_H
+#define _PAXOS_CONSUL_AGENT_FILES_H
+
+#include <jansson.h>
+
+#define FILES_ERROR 1024
+
+/*
+ * Read ServiceDirectory; this blocks. Returns new records (define.h), or NULL with the file and
+ * the cause in @error, escaped for the log.
+ */
+json_t *files_read(char error[FILES_ERROR]);
+
+#endif

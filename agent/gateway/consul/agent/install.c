@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "checks.h"
+#include "gateway/consul/presence.h"
+#include "install.h"
+
+static bool inherit(json_t *json, const struct record *old, const char *name)
+{
+	return !json_object_set_new(json, name, json_string(record_text(old, name)));
+}
+
+/* A new reference to the record that replaces @old, which may be NULL. */
+static json_t *successor(const struct record *old, json_t *check)
+{
+	json_t *json;
+
+	if (!agent_of(old) || strcmp(record_text(old, "Type"), text_of(check, "Type")))
+		return json_incref(check);
+	if (is_maintenance(old))
+		return json_incref(old->json);
+	json = json_copy(check);
+	if (inherit(json, old, "Status") && inherit(json, old, "Output"))
+		return json;
+	json_decref(json);
+	return NULL;
+}
+
+/* Returns whether one more check will run. */
+static bool put_check(struct update *update, json_t *records, const char *key, json_t *check)
+{
+	const char *id = text_of(check, "ServiceID"), *service = SERVICE_KEY(id);
+	const struct record *old = mirror_get(key);
+
+	if (*id && !json_object_get(records, service) && !agent_of(mirror_get(service)))
+		return fault_set(&update->fault, 500, "ServiceID \"%s\" does not exist", id);
+	update_put(update, key, successor(old, check), 0);
+	return !agent_of(old) && json_object_size(json_object_get(check, "Agent"));
+}
+
+/* @deleted: how many running checks the plan deletes. */
+static void put_all(struct update *update, json_t *records, size_t deleted)
+{
+	size_t added = 0;
+	const char *key;
+	json_t *json;
+
+	if (json_object_size(records))
+		presence_plan(update);
+	json_object_foreach(records, key, json) {
+		if (layout_after(key, LAYOUT_CHECK))
+			added += put_check(update, records, key, json);
+		else
+			update_put(update, key, json_incref(json), 0);
+	}
+	if (added && checks_count() + added > CHECKS_MOST + deleted)
+		fault_set(&update->fault, 429, "A node runs at most %d checks", CHECKS_MOST);
+}
+
+void install(struct update *update, json_t *records)
+{
+	put_all(update, records, 0);
+}
+
+/* Delete @check unless @records has it. Returns whether one less will run. */
+static bool drop_check(struct update *update, json_t *records, const struct record *check)
+{
+	if (json_object_get(records, check->key))
+		return false;
+	update_delete(update, check->key);
+	return json_object_size(agent_of(check));
+}
+
+void install_replacing(struct update *update, json_t *records)
+{
+	const struct record *check;
+	char prefix[KEY_SIZE];
+	size_t deleted = 0;
+	const char *key;
+	json_t *json;
+
+	json_object_foreach(records, key, json) {
+		if (!layout_after(key, LAYOUT_SERVICE))
+			continue;
+		mirror_for_each(check, mirror_checks_of(prefix, options.node, text_of(json, "ID")))
+			if (!is_maintenance(check))
+				deleted += drop_check(update, records, check);
+	}
+	put_all(update, records, deleted);
+}
+
+static bool left_files(const struct record *record, json_t *records)
+{
+	return json_object_get(agent_of(record), "File") && !json_object_get(records, record->key);
+}
+
+void install_files(struct update *update, json_t *records)
+{
+	const struct record *record;
+	size_t deleted = 0;
+
+	/* Not catalog_delete_service(): one of its checks may have moved to another service. */
+	mirror_for_each(record, SERVICE_KEY(""))
+		if (left_files(record, records))
+			update_delete(update, record->key);
+	mirror_for_each(record, CHECK_KEY(""))
+		if (left_files(record, records) ||
+		    left_files(mirror_get(SERVICE_KEY(record_text(record, "ServiceID"))), records))
+			deleted += drop_check(update, records, record);
+	put_all(update, records, deleted);
+}

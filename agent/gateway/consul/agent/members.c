@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Describes the gateways as the servers of a Consul cluster. */
+#include "define.h"
+#include "routes.h"
+
+/* Clients choose the features that they use by this. */
+#define API_VERSION "1.7.3"
+/* Consul's gossip port. Nothing listens there. */
+#define MEMBER_PORT 8301
+
+enum { MEMBER_ALIVE = 1, MEMBER_FAILED = 4 };
+
+static json_t *member(const char *name, const char *address, const char *id, bool alive)
+{
+	return json_pack("{ss ss si s{ss ss ss ss ss ss} si si si si si si si}",
+			 "Name", name, "Addr", address, "Port", MEMBER_PORT,
+			 "Tags", "build", API_VERSION ":", "dc", options.datacenter, "id", id,
+			 "role", "consul", "segment", "", "vsn", "2",
+			 "Status", alive ? MEMBER_ALIVE : MEMBER_FAILED,
+			 "ProtocolMin", 1, "ProtocolMax", 5, "ProtocolCur", 2,
+			 "DelegateMin", 2, "DelegateMax", 5, "DelegateCur", 4);
+}
+
+void show_members(struct request *request)
+{
+	const struct record *node, *check;
+	json_t *all = json_array();
+	const char *name;
+
+	mirror_for_each(node, LAYOUT_NODE) {
+		name = record_text(node, "Node");
+		check = mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE));
+		if (check)
+			collect(&all, NULL,
+				member(name, record_text(node, "Address"), record_text(node, "ID"),
+				       !strcmp(record_text(check, "Status"), PASSING)));
+	}
+	reply_json(request, 200, all);
+}
+
+void show_self(struct request *request)
+{
+	const struct record *node = mirror_get(KEY(LAYOUT_NODE, options.node, NULL));
+	const char *id = node ? record_text(node, "ID") : "";
+	json_t *meta = node ? json_object_get(node->json, "Meta") : NULL;
+	json_t *config = json_pack("{ss ss ss ss sb ss}", "Datacenter", options.datacenter,
+				   "NodeName", options.node, "NodeID", id,
+				   "Revision", "paxos-" PAXOS_VERSION, "Server", true,
+				   "Version", API_VERSION);
+
+	reply_json(request, 200,
+		   json_pack("{so s{ss+} sn so s{s{ss}} so}", "Config", config,
+			     "DebugConfig", "DNSDomain", options.domain, ".", "Coord",
+			     "Member", member(options.node, options.address, id, true),
+			     "Stats", "consul", "server", "true",
+			     "Meta", json_is_object(meta) ? json_incref(meta) : json_object()));
+}

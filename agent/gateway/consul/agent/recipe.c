@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <strings.h>
+#include "define.h"
+#include "recipe.h"
+
+#define ALNUM "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+#define TIMEOUT_US (10 * SECOND)
+
+static bool invalid(struct fault *fault, const char *why)
+{
+	return fault_set(fault, 400, "Invalid check: %s", why);
+}
+
+static void set(json_t *recipe, const char *name, json_t *value, struct fault *fault)
+{
+	if (json_object_set_new(recipe, name, value))
+		fault_set(fault, 500, "out of memory");
+}
+
+/* Returns whether @given has it. */
+static bool copy_duration(json_t *recipe, const json_t *given, const char *name,
+			  struct fault *fault)
+{
+	const json_t *value = body_field(given, name);
+	int64_t ns;
+
+	if (json_is_string(value) && !json_string_length(value))
+		return false;
+	ns = body_duration(given, name, fault);
+	if (ns < 0)
+		fault_set(fault, 400, "Invalid check: %s must not be negative", name);
+	if (ns > 0)
+		set(recipe, name, json_integer(ns / 1000 ?: 1), fault);
+	return ns > 0;
+}
+
+static void copy_number(json_t *recipe, const json_t *given, const char *name, struct fault *fault)
+{
+	const uint64_t number = body_number(given, name, INT32_MAX, fault);
+
+	if (number)
+		set(recipe, name, json_integer(number), fault);
+}
+
+static void copy_flag(json_t *recipe, const json_t *given, const char *name, struct fault *fault)
+{
+	if (body_bool(given, name, fault))
+		set(recipe, name, json_true(), fault);
+}
+
+static bool is_token(const char *text)
+{
+	return *text && !text[strspn(text, ALNUM "!#$%&'*+-.^_`|~")];
+}
+
+static bool valid_headers(json_t *headers)
+{
+	json_t *values, *value;
+	const char *name;
+	size_t i;
+
+	json_object_foreach(headers, name, values) {
+		if (!is_token(name) || !json_is_array(values))
+			return false;
+		json_array_foreach(values, i, value)
+			if (!json_is_string(value) || strpbrk(json_string_value(value), "\r\n"))
+				return false;
+	}
+	return true;
+}
+
+static void parse_http(json_t *recipe, const json_t *given, const char *url, struct fault *fault)
+{
+	json_t *headers = body_typed(given, "Header", JSON_OBJECT, fault);
+	const char *method = body_text(given, "Method", fault);
+
+	if ((strncasecmp(url, "http://", 7) && strncasecmp(url, "https://", 8)) ||
+	    strpbrk(url, " \t\r\n"))
+		invalid(fault, "HTTP must be an http:// or https:// URL without spaces");
+	if (*method && !is_token(method))
+		invalid(fault, "Method must be one word");
+	if (!valid_headers(headers))
+		invalid(fault, "Header must map names to lists of one-line strings");
+	set(recipe, "HTTP", json_string(url), fault);
+	set(recipe, "Method", json_string(*method ? method : "GET"), fault);
+	set(recipe, "Body", json_string(body_text(given, "Body", fault)), fault);
+	if (headers)
+		set(recipe, "Header", json_incref(headers), fault);
+	copy_flag(recipe, given, "TLSSkipVerify", fault);
+	copy_flag(recipe, given, "DisableRedirects", fault);
+}
+
+static void parse_tcp(json_t *recipe, const char *target, struct fault *fault)
+{
+	const char *colon = strrchr(target, ':');
+	uint64_t port;
+
+	if (!colon || !parse_number(colon + 1, &port) || !port || port > UINT16_MAX ||
+	    target[strspn(target, ALNUM ".-_:[]%")])
+		invalid(fault, "TCP must be HOST:PORT");
+	set(recipe, "TCP", json_string(target), fault);
+}
+
+static const char *parse_type(json_t *recipe, const json_t *given, struct fault *fault)
+{
+	const char *http = body_text(given, "HTTP", fault), *tcp = body_text(given, "TCP", fault);
+	const bool interval = copy_duration(recipe, given, "Interval", fault);
+	const bool ttl = copy_duration(recipe, given, "TTL", fault);
+
+	if (interval && ttl)
+		invalid(fault, "Interval and TTL cannot both be specified");
+	if (!*http && !*tcp) {
+		if (!ttl)
+			invalid(fault, "TTL must be > 0 for TTL checks");
+		return "ttl";
+	}
+	if (!interval)
+		invalid(fault, "Interval must be > 0 for HTTP or TCP checks");
+	if (*http && *tcp)
+		invalid(fault, "HTTP and TCP cannot both be specified");
+	if (!copy_duration(recipe, given, "Timeout", fault))
+		set(recipe, "Timeout", json_integer(TIMEOUT_US), fault);
+	if (*http)
+		parse_http(recipe, given, http, fault);
+	else
+		parse_tcp(recipe, tcp, fault);
+	return *http ? "http" : "tcp";
+}
+
+json_t *recipe_parse(const json_t *given, const char **type, struct fault *fault)
+{
+	json_t *recipe = json_object();
+
+	*type = parse_type(recipe, given, fault);
+	copy_duration(recipe, given, "DeregisterCriticalServiceAfter", fault);
+	copy_number(recipe, given, "SuccessBeforePassing", fault);
+	copy_number(recipe, given, "FailuresBeforeWarning", fault);
+	copy_number(recipe, given, "FailuresBeforeCritical", fault);
+	copy_number(recipe, given, "OutputMaxSize", fault);
+	if (!fault->code)
+		return recipe;
+	json_decref(recipe);
+	return NULL;
+}

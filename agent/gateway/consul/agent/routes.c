@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The routes below /v1/agent, and the requests that change something. */
+#include <strings.h>
+#include "checks.h"
+#include "install.h"
+#include "routes.h"
+
+struct waiting {
+	struct feed_wait wait;
+	struct request *request;
+	void (*serve)(struct request *request);
+};
+
+static void stop_waiting(struct request *request)
+{
+	feed_cancel(request->context);
+}
+
+static void loaded(struct feed_wait *wait)
+{
+	struct waiting *waiting = owner_of(wait, struct waiting, wait);
+
+	waiting->request->ended = NULL;
+	waiting->serve(waiting->request);
+}
+
+/* Like Consul's agent, answer without asking the group, once the mirror has been loaded. */
+static void locally(struct request *request, void (*serve)(struct request *request))
+{
+	struct waiting *waiting = request_take(request, sizeof(*waiting));
+
+	if (!waiting)
+		return;
+	waiting->request = request;
+	waiting->serve = serve;
+	request->context = &waiting->wait;
+	request->ended = stop_waiting;
+	feed_await(&waiting->wait, 1, loaded);
+}
+
+#define LOCAL(what)						\
+	static void get_##what(struct request *request)		\
+	{							\
+		locally(request, show_##what);			\
+	}
+
+LOCAL(self)
+LOCAL(members)
+LOCAL(services)
+LOCAL(service)
+LOCAL(checks)
+LOCAL(health_by_id)
+LOCAL(health_by_name)
+
+static void plan_register(struct update *update)
+{
+	const char *replace = request_option(update->request, "replace-existing-checks");
+
+	if (replace && (!*replace || !strcasecmp(replace, "true")))
+		install_replacing(update, update->request->json);
+	else
+		install(update, update->request->json);
+}
+
+static void register_with(struct request *request, typeof(define_check) define)
+{
+	json_t *given = request_object(request), *record;
+	struct fault fault = { 0 };
+	const char *key;
+
+	if (!given)
+		return;
+	request->json = json_object();
+	define(request->json, given, &fault);
+	json_decref(given);
+	if (fault.code)
+		return reply_fault(request, &fault);
+	json_object_foreach(request->json, key, record)
+		check_renew(text_of(record, "CheckID"));
+	update_request(request, options.node, plan_register, "");
+}
+
+static void register_service(struct request *request)
+{
+	register_with(request, define_service);
+}
+
+static void register_check(struct request *request)
+{
+	register_with(request, define_check);
+}
+
+static void plan_deregister_service(struct update *update)
+{
+	if (agent_of(mirror_get(SERVICE_KEY(update->request->rest))))
+		catalog_delete_service(update, options.node, update->request->rest);
+}
+
+static void deregister_service(struct request *request)
+{
+	if (!*request->rest)
+		return reply_text(request, 500, "ServiceID missing");
+	update_request(request, options.node, plan_deregister_service, "");
+}
+
+static void plan_deregister_check(struct update *update)
+{
+	const char *key = CHECK_KEY(update->request->rest);
+
+	if (agent_of(mirror_get(key)))
+		update_delete(update, key);
+}
+
+static void deregister_check(struct request *request)
+{
+	if (!*request->rest)
+		return reply_text(request, 500, "CheckID missing");
+	update_request(request, options.node, plan_deregister_check, "");
+}
+
+/* The request has records if it enables maintenance. */
+static void plan_maintenance(struct update *update)
+{
+	const char *service = update->request->rest;
+	char id[KEY_SIZE];
+
+	if (*service && !agent_of(mirror_get(SERVICE_KEY(service))))
+		fault_set(&update->fault, 404, "No service registered with ID \"%s\"", service);
+	else if (update->request->json)
+		install(update, update->request->json);
+	else
+		update_delete(update, CHECK_KEY(maintenance_id(id, service)));
+}
+
+static void maintain(struct request *request)
+{
+	const char *enable = request_option(request, "enable");
+	const char *reason = request_option(request, "reason") ?: "";
+	struct fault fault = { 0 };
+
+	if (!enable)
+		return reply_text(request, 400, "Missing value for enable");
+	if (!strcasecmp(enable, "true") || !strcasecmp(enable, "t") || !strcmp(enable, "1")) {
+		request->json = json_object();
+		if (!define_maintenance(request->json, request->rest, reason, &fault))
+			return reply_fault(request, &fault);
+	} else if (strcasecmp(enable, "false") && strcasecmp(enable, "f") && strcmp(enable, "0")) {
+		return reply_text(request, 400, "Invalid value for enable: \"%s\"", enable);
+	}
+	update_request(request, options.node, plan_maintenance, "");
+}
+
+static void maintain_service(struct request *request)
+{
+	if (!*request->rest)
+		return reply_text(request, 400, "Missing service ID");
+	maintain(request);
+}
+
+static void plan_heartbeat(struct update *update)
+{
+	check_plan(update, update->request->rest);
+}
+
+static void heartbeat(struct request *request)
+{
+	struct fault fault = { 0 };
+	const char *status = body_text(request->json, "Status", &fault);
+	const char *output = body_text(request->json, "Output", &fault);
+	const char *id = request->rest;
+
+	if (fault.code)
+		reply_fault(request, &fault);
+	else if (!status_named(status))
+		reply_text(request, 400, "Invalid check status: '%s'", status);
+	else if (!check_heartbeat(id, status_named(status), output))
+		reply_text(request, 500, "CheckID \"%s\" does not have associated TTL", id);
+	else if (check_is_stored(id))
+		reply_text(request, 200, "%s", "");
+	else
+		update_request(request, options.node, plan_heartbeat, "");
+}
+
+static void update_check(struct request *request)
+{
+	if (request_object(request))
+		locally(request, heartbeat);
+}
+
+static void mark_check(struct request *request, const char *status)
+{
+	request->json = json_pack("{ss ss}", "Status", status,
+				  "Output", request_option(request, "note") ?: "");
+	if (!request->json)
+		return reply_json(request, 500, NULL);
+	locally(request, heartbeat);
+}
+
+static void pass_check(struct request *request)
+{
+	mark_check(request, PASSING);
+}
+
+static void warn_check(struct request *request)
+{
+	mark_check(request, WARNING);
+}
+
+static void fail_check(struct request *request)
+{
+	mark_check(request, CRITICAL);
+}
+
+/* As in Consul, a node that is alive stays, and that is no error. */
+static void plan_force_leave(struct update *update)
+{
+	const char *node = update->request->rest;
+	const struct record *check = mirror_get(KEY(LAYOUT_CHECK, node, CHECK_ALIVE));
+
+	if (!check)
+		fault_set(&update->fault, 500, "agent: No node found with name '%s'", node);
+	else if (!strcmp(record_text(check, "Status"), CRITICAL))
+		catalog_delete_node(update, node);
+}
+
+static void force_leave(struct request *request)
+{
+	update_request(request, request->rest, plan_force_leave, "");
+}
+
+const struct route agent_routes[] = {
+	{ HTTP_GET, "/v1/agent/self", get_self },
+	{ HTTP_GET, "/v1/agent/members", get_members },
+	{ HTTP_GET, "/v1/agent/services", get_services },
+	{ HTTP_GET, "/v1/agent/service/", get_service },
+	{ HTTP_GET, "/v1/agent/checks", get_checks },
+	{ HTTP_GET, "/v1/agent/health/service/id/", get_health_by_id },
+	{ HTTP_GET, "/v1/agent/health/service/name/", get_health_by_name },
+	{ HTTP_PUT, "/v1/agent/service/register", register_service },
+	{ HTTP_PUT, "/v1/agent/service/deregister/", deregister_service },
+	{ HTTP_PUT, "/v1/agent/service/maintenance/", maintain_service },
+	{ HTTP_PUT, "/v1/agent/maintenance", maintain },
+	{ HTTP_PUT, "/v1/agent/check/register", register_check },
+	{ HTTP_PUT, "/v1/agent/check/deregister/", deregister_check },
+	{ HTTP_PUT, "/v1/agent/check/pass/", pass_check },
+	{ HTTP_PUT, "/v1/agent/check/warn/", warn_check },
+	{ HTTP_PUT, "/v1/agent/check/fail/", fail_check },
+	{ HTTP_PUT, "/v1/agent/check/update/", update_check },
+	{ HTTP_PUT, "/v1/agent/reload", reload_files },
+	{ HTTP_PUT, "/v1/agent/force-leave/", force_leave },
+	{}
+};
