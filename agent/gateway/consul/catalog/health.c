@@ -63,7 +63,7 @@ static json_t *show_health(const struct record *node, const struct record *servi
 
 	append_checks(&checks, record_text(node, "Node"), "");
 	append_checks(&checks, record_text(node, "Node"), record_text(service, "ID"));
-	return json_pack("{so so so}", "Node", catalog_show_node(node),
+	return json_pack("{so,so,so}", "Node", catalog_show_node(node),
 			 "Service", catalog_show_service(service), "Checks", checks);
 }
 

@@ -26,7 +26,7 @@
 #define STATE_ANY "any"
 
 #define for_each_check(check, node, service_id) \
-	mirror_for_each(check, mirror_checks_of((char [KEY_SIZE]){ 0 }, node, service_id))
+	mirror_for_each(check, mirror_checks_of((char [KEY_SIZE]) { 0 }, node, service_id))
 
 static inline json_t *record_field(const struct record *record, const char *name)
 {

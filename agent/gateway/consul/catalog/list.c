@@ -100,7 +100,7 @@ static json_t *node_with_map(const struct record *node)
 
 	mirror_for_each(service, KEY(LAYOUT_SERVICE, record_text(node, "Node"), ""))
 		catalog_set(&services, record_text(service, "ID"), catalog_show_service(service));
-	return json_pack("{so so}", "Node", catalog_show_node(node), "Services", services);
+	return json_pack("{so,so}", "Node", catalog_show_node(node), "Services", services);
 }
 
 static json_t *node_with_list(const struct record *node)
@@ -114,7 +114,7 @@ static json_t *node_with_list(const struct record *node)
 		json_decref(services);
 		services = json_null();
 	}
-	return json_pack("{so so}", "Node", catalog_show_node(node), "Services", services);
+	return json_pack("{so,so}", "Node", catalog_show_node(node), "Services", services);
 }
 
 static void answer_node(struct request *request)
@@ -129,7 +129,7 @@ static void answer_node_services(struct request *request)
 	const struct record *node = find_node(request->rest);
 
 	reply_json(request, 200,
-		   node ? node_with_list(node) : json_pack("{sn sn}", "Node", "Services"));
+		   node ? node_with_list(node) : json_pack("{sn,sn}", "Node", "Services"));
 }
 
 static void get_datacenters(struct request *request)

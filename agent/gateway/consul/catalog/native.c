@@ -111,7 +111,7 @@ static void plan(struct update *update)
 	}
 	if (!mirror_get(LAYOUT_NODE NODE_NATIVE))
 		update_put(update, LAYOUT_NODE NODE_NATIVE,
-			   json_pack("{ss ss ss sn sn}", "ID", "", "Node", NODE_NATIVE,
+			   json_pack("{ss,ss,ss,sn,sn}", "ID", "", "Node", NODE_NATIVE,
 				     "Address", "", "TaggedAddresses", "Meta"), 0);
 	update_put(update, KEY(COPIES, NULL, native.id), json_incref(native.copy), native.lease);
 }

@@ -36,7 +36,7 @@ json_t *native_record(const char *id, struct bytes address)
 	    utf8_valid(address.at, address.length))
 		memcpy(text, address.at, address.length);
 	host = find_host(text, &port);
-	return json_pack("{ss ss ss% s[] ss% si s{ss} s{si si} sb}", "Node", NODE_NATIVE, "ID", id,
+	return json_pack("{ss,ss,ss%,s[],ss%,si,s{ss},s{si,si},sb}", "Node", NODE_NATIVE, "ID", id,
 			 "Service", id, strcspn(id, "/"), "Tags", "Address", host.at, host.length,
 			 "Port", port, "Meta", "address", text,
 			 "Weights", "Passing", 1, "Warning", 1, "EnableTagOverride", false);

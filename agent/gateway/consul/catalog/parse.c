@@ -69,7 +69,7 @@ json_t *catalog_parse_node(const json_t *given, struct fault *fault)
 		fault_set(fault, 500, "Must provide address if SkipNodeUpdate is not set");
 	if (*id && !catalog_is_uuid(id))
 		fault_set(fault, 500, "Bad node ID: it must be a UUID");
-	return unless_faulty(json_pack("{ss ss ss sO? sO?}", "ID", id, "Node", name,
+	return unless_faulty(json_pack("{ss,ss,ss,sO?,sO?}", "ID", id, "Node", name,
 				       "Address", address, "TaggedAddresses", tagged,
 				       "Meta", meta), fault);
 }
@@ -133,7 +133,7 @@ static json_t *parse_weights(const json_t *service, bool strict, struct fault *f
 
 	if (strict && given && !passing)
 		fault_set(fault, 400, "Invalid Weights: Passing must be greater than 0");
-	return json_pack("{si si}", "Passing", passing ?: 1, "Warning", passing ? warning : 1);
+	return json_pack("{si,si}", "Passing", passing ?: 1, "Warning", passing ? warning : 1);
 }
 
 static json_t *parse_tagged(json_t *given, struct fault *fault)
@@ -146,7 +146,7 @@ static json_t *parse_tagged(json_t *given, struct fault *fault)
 			fault_set(fault, 400, "Each of TaggedAddresses must be an object");
 			break;
 		}
-		catalog_set(&all, tag, json_pack("{ss si}",
+		catalog_set(&all, tag, json_pack("{ss,si}",
 						 "Address", read_name(one, "Address", fault),
 						 "Port", read_u16(one, "Port", fault)));
 	}
@@ -168,7 +168,7 @@ json_t *catalog_parse_service(const char *node, const json_t *given, const char 
 	const char *problem = meta_problem(meta);
 	json_t *record;
 
-	record = json_pack("{ss ss ss so ss si sO? so sb}", "Node", node, "ID", *id ? id : name,
+	record = json_pack("{ss,ss,ss,so,ss,si,sO?,so,sb}", "Node", node, "ID", *id ? id : name,
 			   "Service", name, "Tags", json_incref(tags) ?: json_array(),
 			   "Address", address, "Port", read_u16(given, "Port", fault),
 			   "Meta", meta, "Weights", parse_weights(given, agent, fault),
@@ -269,7 +269,7 @@ json_t *catalog_parse_check(const char *node, const json_t *given, struct fault 
 	if (!*status)
 		status = "critical";
 	definition = parse_definition(body_typed(given, "Definition", JSON_OBJECT, fault), fault);
-	record = json_pack("{ss ss ss ss ss ss ss ss so}", "Node", node,
+	record = json_pack("{ss,ss,ss,ss,ss,ss,ss,ss,so}", "Node", node,
 			   "CheckID", *id ? id : name, "Name", name, "Status", status,
 			   "Notes", body_text(given, "Notes", fault),
 			   "Output", body_text(given, "Output", fault),

@@ -40,7 +40,7 @@ static json_t *with_indexes(json_t *shown, const struct record *record)
 
 static json_t *no_proxy(void)
 {
-	return json_pack("{s{} s{}}", "MeshGateway", "Expose");
+	return json_pack("{s{},s{}}", "MeshGateway", "Expose");
 }
 
 json_t *catalog_show_node(const struct record *node)
@@ -77,7 +77,7 @@ json_t *catalog_show_instance(const struct record *node, const struct record *se
 {
 	json_t *meta = record_field(service, "Meta"), *shown;
 
-	shown = json_pack("{sO? sO? sO? ss sO? sO? ss sO? sO? sO? sO? sO* sO? so sO? sO? so s{}}",
+	shown = json_pack("{sO?,sO?,sO?,ss,sO?,sO?,ss,sO?,sO?,sO?,sO?,sO*,sO?,so,sO?,sO?,so,s{}}",
 			  "ID", record_field(node, "ID"),
 			  "Node", record_field(node, "Node"),
 			  "Address", record_field(node, "Address"),
