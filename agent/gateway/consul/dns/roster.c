@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <search.h>
+#include <sodium.h>
+#include <string.h>
+#include "../catalog.h"
+#include "../options.h"
+#include "roster.h"
+
+/* TAG_ABOVE: the question has only the last labels of a tag with dots. */
+enum tag_match { TAG_NONE, TAG_ABOVE, TAG_EQUAL };
+
+static void *rosters;
+static unsigned short seed[3];
+
+static void roster_free(void *item)
+{
+	struct roster *roster = item;
+
+	while (roster->n_all)
+		free(roster->all[--roster->n_all].target.name);
+	free(roster->all);
+	free(roster->order);
+	free(roster);
+}
+
+static void forget_all(void)
+{
+	tdestroy(rosters, roster_free);
+	rosters = NULL;
+}
+
+static bool agree(const struct record *was, const struct record *is, const char *field)
+{
+	return was && is && !strcmp(record_text(was, field), record_text(is, field));
+}
+
+static void changed(const struct record *was, const struct record *is, uint64_t revision)
+{
+	const char *key = (is ?: was)->key;
+
+	(void)revision;
+	if (layout_after(key, LAYOUT_NODE) || layout_after(key, LAYOUT_SERVICE) ||
+	    (layout_after(key, LAYOUT_CHECK) &&
+	     !(agree(was, is, "Status") && agree(was, is, "ServiceID"))))
+		forget_all();
+}
+
+void rosters_start(void)
+{
+	static struct observer observer = { .changed = changed, .loaded = forget_all };
+
+	randombytes_buf(seed, sizeof(seed));
+	mirror_observe(&observer);
+}
+
+static enum tag_match match_tag(const struct record *service, const char *wanted)
+{
+	const json_t *tags = json_object_get(service->json, "Tags");
+	enum tag_match match = *wanted ? TAG_NONE : TAG_EQUAL;
+	size_t i;
+
+	for (i = 0; match != TAG_EQUAL && i < json_array_size(tags); i++) {
+		const char *tag = json_string_value(json_array_get(tags, i)) ?: "";
+
+		if (host_within(tag, wanted))
+			match = strcasecmp(tag, wanted) ? TAG_ABOVE : TAG_EQUAL;
+	}
+	return match;
+}
+
+static bool names_itself(const struct record *service, const char *address)
+{
+	const char *label = record_text(service, "Service");
+	char alias[DNS_NAME_SIZE], own[KEY_SIZE];
+
+	if (strncasecmp(address, label, strlen(label)) || !host_alias(alias, address))
+		return false;
+	snprintf(own, sizeof(own), "%s.service.%s", label, options.domain);
+	return !strcasecmp(alias, own) ||
+	       (host_name(own, label, "service") && !strcasecmp(alias, own));
+}
+
+/* Find the address of @service, and the name that stands for it. False: it has none. */
+static bool locate(const struct record *service, ldns_rr_type type, struct ip *ip, char *name)
+{
+	const char *address = host_address(service, type);
+	char hex[2 * sizeof(ip->bytes) + 1];
+	const struct record *node = NULL;
+
+	if (!*address || names_itself(service, address)) {
+		node = mirror_get(KEY(LAYOUT_NODE, record_text(service, "Node"), NULL));
+		address = node ? host_address(node, type) : "";
+	}
+	*ip = host_ip(address);
+	if (!ip->size)
+		return host_alias(name, address);
+	if (type == LDNS_RR_TYPE_SRV && node && host_name(name, record_text(node, "Node"), "node"))
+		return true;
+	return host_name(name, sodium_bin2hex(hex, sizeof(hex), ip->bytes, ip->size), "addr");
+}
+
+/* Returns false without memory. */
+static bool consider(struct roster *roster, const struct record *service, enum tag_match match,
+		     ldns_rr_type type)
+{
+	const json_t *weights = json_object_get(service->json, "Weights");
+	struct target *target = &roster->all[roster->n_all].target;
+	const enum health health = catalog_health(service);
+	const char *weight = health == HEALTH_PASSING ? "Passing" : "Warning";
+	char name[DNS_NAME_SIZE];
+
+	if (health == HEALTH_CRITICAL)
+		return true;
+	roster->exists = true;
+	if (match != TAG_EQUAL || !locate(service, type, &target->ip, name))
+		return true;
+	if (target->ip.size)
+		roster->has_ip = true;
+	if (type == LDNS_RR_TYPE_SRV) {
+		target->port = json_integer_value(json_object_get(service->json, "Port"));
+		target->weight = json_integer_value(json_object_get(weights, weight));
+	}
+	target->name = strdup(name);
+	roster->n_all++;
+	return target->name;
+}
+
+/* Of duplicates, the heaviest comes first. */
+static int by_target(const void *left, const void *right)
+{
+	const struct target *a = left, *b = right;
+
+	return strcasecmp(a->name, b->name) ?: a->port - b->port ?: b->weight - a->weight;
+}
+
+/* A CNAME cannot stand beside addresses, so host names count only if there are no others. */
+static void select_distinct(struct roster *roster, ldns_rr_type type)
+{
+	struct instance *it, *last = NULL;
+
+	qsort(roster->all, roster->n_all, sizeof(*it), by_target);
+	for (it = roster->all; it < roster->all + roster->n_all; it++) {
+		const bool same = last && !strcasecmp(it->target.name, last->target.name);
+
+		if (same && it->target.port == last->target.port)
+			continue;
+		if (type != LDNS_RR_TYPE_SRV && roster->has_ip &&
+		    !host_ip_wanted(&it->target.ip, type))
+			continue;
+		it->host = same ? last->host : it;
+		roster->order[roster->n++] = it;
+		last = it;
+	}
+}
+
+static bool fill(struct roster *roster, const char *prefix, const char *tag, ldns_rr_type type)
+{
+	const struct record *service;
+
+	mirror_for_each(service, prefix) {
+		const enum tag_match match = match_tag(service, tag);
+
+		if (match && !consider(roster, service, match, type))
+			return false;
+	}
+	select_distinct(roster, type);
+	return true;
+}
+
+static int by_key(const void *a, const void *b)
+{
+	return strcmp(((const struct roster *)a)->key, ((const struct roster *)b)->key);
+}
+
+static struct roster *make(const char *key, const char *name, const char *tag, ldns_rr_type type)
+{
+	const char *prefix = KEY(BY_NAME, name, "");
+	const struct record *service;
+	static struct roster nobody;
+	struct roster *roster;
+	size_t n = 0;
+
+	mirror_for_each(service, prefix)
+		n += match_tag(service, tag) != TAG_NONE;
+	if (!n)
+		return &nobody;
+	roster = calloc(1, sizeof(*roster) + strlen(key) + 1);
+	if (!roster)
+		return NULL;
+	roster->key = memcpy(roster + 1, key, strlen(key));
+	roster->all = calloc(n, sizeof(*roster->all));
+	roster->order = calloc(n, sizeof(*roster->order));
+	if (roster->all && roster->order && fill(roster, prefix, tag, type) &&
+	    tsearch(roster, &rosters, by_key))
+		return roster;
+	roster_free(roster);
+	return NULL;
+}
+
+struct roster *roster_get(const char *service, const char *tag, ldns_rr_type type)
+{
+	char key[DNS_NAME_SIZE + 8];
+	struct roster **found;
+
+	if (type != LDNS_RR_TYPE_A && type != LDNS_RR_TYPE_AAAA && type != LDNS_RR_TYPE_SRV)
+		type = LDNS_RR_TYPE_ANY;
+	snprintf(key, sizeof(key), "%d.%s.%s", type, service, tag);
+	found = tfind(&(struct roster){ .key = key }, &rosters, by_key);
+	return found ? *found : make(key, service, tag, type);
+}
+
+struct instance *roster_draw(struct roster *roster, size_t i)
+{
+	struct instance *drawn;
+	size_t other;
+
+	if (i >= roster->n)
+		return NULL;
+	other = i + nrand48(seed) % (roster->n - i);
+	drawn = roster->order[other];
+	roster->order[other] = roster->order[i];
+	roster->order[i] = drawn;
+	return drawn;
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_DNS_ZONE_H
+#define _PAXOS_CONSUL_DNS_ZONE_H
+
+/* What the names mean. */
+
+#include "packet.h"
+
+/* Add the records for @name, which is overwritten. */
+ldns_pkt_rcode zone_answer(struct packet *packet, char name[DNS_NAME_SIZE], ldns_rr_type type);
+/* The same outside the domain, where only the reverse names of known addresses are served. */
+ldns_pkt_rcode reverse_answer(struct packet *packet, char *name, ldns_rr_type type);
+
+/* Remove the last label from *@name and return it; "" if none is left. */
+const char *zone_pop(char **name);
+
+#endif
