@@ -60,12 +60,15 @@ static uint64_t setting(const struct check *check, const char *name)
 	return MAX(json_integer_value(json_object_get(check->recipe, name)), 0);
 }
 
-bool check_overlay(const char *id, json_t *json)
+json_t *check_overlay(const char *id, json_t *json)
 {
 	const struct check *check = find(id);
 
-	return !check || (!json_object_set_new(json, "Status", json_string(check->status)) &&
-			  (!check->output || !json_object_set(json, "Output", check->output)));
+	if (check)
+		catalog_set(&json, "Status", json_string(check->status));
+	if (check && check->output)
+		catalog_set(&json, "Output", json_incref(check->output));
+	return json;
 }
 
 /* The record of @check, if that has another status. */
@@ -87,13 +90,9 @@ void check_plan(struct update *update, const char *id)
 {
 	const struct check *check = find(id);
 	const struct record *record = check ? outdated(check) : NULL;
-	json_t *json;
 
-	if (!record)
-		return;
-	json = json_copy(record->json);
-	update_put(update, record->key, check_overlay(id, json) ? json_incref(json) : NULL, 0);
-	json_decref(json);
+	if (record)
+		update_put(update, record->key, check_overlay(id, copy_of(record->json)), 0);
 }
 
 static const char *service_of(const struct check *check)

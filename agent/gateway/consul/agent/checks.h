@@ -21,8 +21,8 @@ size_t checks_count(void);
 bool check_heartbeat(const char *id, const char *status, const char *output);
 /* The check is registered again: its TTL and its time in the critical state start over. */
 void check_renew(const char *id);
-/* Set Status and Output in @json to the latest result, if there is one. False: no memory. */
-bool check_overlay(const char *id, json_t *json);
+/* Take over @json, and return it with the latest Status and Output. NULL: out of memory. */
+json_t *check_overlay(const char *id, json_t *json);
 /* Does the store have the latest status? check_plan() puts it there. */
 bool check_is_stored(const char *id);
 void check_plan(struct update *update, const char *id);

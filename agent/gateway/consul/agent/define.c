@@ -102,14 +102,12 @@ struct check_fields {
 static bool add_check(json_t *records, const struct check_fields *check, json_t *agent,
 		      struct fault *fault)
 {
-	json_t *given = json_pack("{ss ss ss ss* ss}", "CheckID", check->id, "Name", check->name,
+	json_t *given = json_pack("{ss ss ss ss* ss ss}", "CheckID", check->id, "Name", check->name,
 				  "ServiceID", check->service_id, "Status", check->status,
-				  "Notes", check->notes);
+				  "Notes", check->notes, "Type", check->type);
 	json_t *record = given ? catalog_parse_check(options.node, given, fault) : NULL;
 
 	json_decref(given);
-	if (json_object_set_new(record, "Type", json_string(check->type)))
-		fault_set(fault, 500, "out of memory");
 	return add(records, LAYOUT_CHECK, check->id, record, agent, fault);
 }
 
@@ -137,8 +135,6 @@ static bool parse_check(json_t *records, json_t *given, struct check_fields chec
 	    layout_after(check.id, SERVICE_MAINTENANCE))
 		return fault_set(fault, 400, "The check ID \"%s\" is reserved", check.id);
 	check.status = text_or(given, "Status", NULL, fault);
-	if (check.status && !status_named(check.status))
-		return fault_set(fault, 400, "Status must be passing, warning or critical");
 	check.notes = body_text(given, "Notes", fault);
 	agent = recipe_parse(given, &check.type, fault);
 	return agent && add_check(records, &check, agent, fault);
@@ -178,15 +174,14 @@ bool define_maintenance(json_t *records, const char *service_id, const char *rea
 	return add_check(records, &check, json_object(), fault);
 }
 
-/* A new array: the object @one, if it is set, and the members of @many. */
+/* A new array: the object @one, if it is there, and the members of @many. */
 static json_t *gather(json_t *given, const char *one, const char *many, struct fault *fault)
 {
 	json_t *first = body_typed(given, one, JSON_OBJECT, fault);
 	json_t *more = body_typed(given, many, JSON_ARRAY, fault);
 	json_t *all = json_array();
 
-	if ((!is_unset(first) && json_array_append(all, first)) ||
-	    (more && json_array_extend(all, more)))
+	if ((first && json_array_append(all, first)) || (more && json_array_extend(all, more)))
 		fault_set(fault, 500, "out of memory");
 	return all;
 }
@@ -200,6 +195,8 @@ static bool parse_checks_of(json_t *records, json_t *given, json_t *service, str
 	};
 	size_t i;
 
+	if (body_field(given, "Check") && is_unset(json_array_get(all, 0)))
+		json_array_remove(all, 0);
 	snprintf(name, sizeof(name), "Service '%s' check", text_of(service, "Service"));
 	snprintf(id, sizeof(id), "service:%s", check.service_id);
 	json_array_foreach(all, i, each) {
@@ -218,12 +215,10 @@ static void tag_address(json_t *service, struct fault *fault)
 	const char *address = text_of(service, "Address");
 	json_t *given = json_object_get(service, "TaggedAddresses"), *place, *tagged;
 	const bool v6 = strchr(address, ':');
-	struct in6_addr binary = { 0 };
+	struct in6_addr binary;
 
 	if (inet_pton(v6 ? AF_INET6 : AF_INET, address, &binary) != 1)
 		return;
-	if (IN6_IS_ADDR_UNSPECIFIED(&binary))
-		fault_set(fault, 400, "Invalid service address");
 	place = json_pack("{ss sO}", "Address", address, "Port", json_object_get(service, "Port"));
 	tagged = json_pack("{sO sO}", v6 ? "lan_ipv6" : "lan_ipv4", place,
 			   v6 ? "wan_ipv6" : "wan_ipv4", place);
@@ -241,8 +236,6 @@ bool define_service(json_t *records, json_t *given, struct fault *fault)
 
 	if (!has_only(given, service_fields, fault))
 		return false;
-	if (!*body_text(given, "Name", fault))
-		return fault_set(fault, 400, "Missing service name");
 	service = catalog_parse_service(options.node, given, "Name", fault);
 	if (!service)
 		return false;

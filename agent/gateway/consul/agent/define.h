@@ -9,7 +9,7 @@
  * run it, under Consul's names, with durations in microseconds.
  */
 
-#include "gateway/consul/catalog.h"
+#include "gateway/consul/catalog/internal.h"
 #include "gateway/consul/options.h"
 
 #define SERVICE_KEY(id)	KEY(LAYOUT_SERVICE, options.node, id)
@@ -25,6 +25,17 @@
 static inline const char *text_of(const json_t *object, const char *name)
 {
 	return json_string_value(json_object_get(object, name)) ?: "";
+}
+
+/* Unlike json_copy(), this returns all members or NULL. */
+static inline json_t *copy_of(json_t *object)
+{
+	json_t *copy = json_object();
+
+	if (!json_object_update(copy, object))
+		return copy;
+	json_decref(copy);
+	return NULL;
 }
 
 /* NULL unless @record exists and was registered with the agent. */

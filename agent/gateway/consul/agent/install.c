@@ -3,11 +3,6 @@
 #include "gateway/consul/presence.h"
 #include "install.h"
 
-static bool inherit(json_t *json, const struct record *old, const char *name)
-{
-	return !json_object_set_new(json, name, json_string(record_text(old, name)));
-}
-
 /* A new reference to the record that replaces @old, which may be NULL. */
 static json_t *successor(const struct record *old, json_t *check)
 {
@@ -17,11 +12,10 @@ static json_t *successor(const struct record *old, json_t *check)
 		return json_incref(check);
 	if (is_maintenance(old))
 		return json_incref(old->json);
-	json = json_copy(check);
-	if (inherit(json, old, "Status") && inherit(json, old, "Output"))
-		return json;
-	json_decref(json);
-	return NULL;
+	json = copy_of(check);
+	catalog_set(&json, "Status", json_string(record_text(old, "Status")));
+	catalog_set(&json, "Output", json_string(record_text(old, "Output")));
+	return json;
 }
 
 /* Returns whether one more check will run. */
@@ -72,7 +66,6 @@ static bool drop_check(struct update *update, json_t *records, const struct reco
 void install_replacing(struct update *update, json_t *records)
 {
 	const struct record *check;
-	char prefix[KEY_SIZE];
 	size_t deleted = 0;
 	const char *key;
 	json_t *json;
@@ -80,7 +73,7 @@ void install_replacing(struct update *update, json_t *records)
 	json_object_foreach(records, key, json) {
 		if (!layout_after(key, LAYOUT_SERVICE))
 			continue;
-		mirror_for_each(check, mirror_checks_of(prefix, options.node, text_of(json, "ID")))
+		for_each_check(check, options.node, text_of(json, "ID"))
 			if (!is_maintenance(check))
 				deleted += drop_check(update, records, check);
 	}

@@ -26,14 +26,16 @@ void show_members(struct request *request)
 	const struct record *node, *check;
 	json_t *all = json_array();
 	const char *name;
+	bool alive;
 
 	mirror_for_each(node, LAYOUT_NODE) {
 		name = record_text(node, "Node");
 		check = mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE));
-		if (check)
-			collect(&all, NULL,
-				member(name, record_text(node, "Address"), record_text(node, "ID"),
-				       !strcmp(record_text(check, "Status"), PASSING)));
+		if (!check)
+			continue;
+		alive = !strcmp(record_text(check, "Status"), PASSING);
+		catalog_append(&all, member(name, record_text(node, "Address"),
+					    record_text(node, "ID"), alive));
 	}
 	reply_json(request, 200, all);
 }

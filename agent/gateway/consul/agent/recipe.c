@@ -29,6 +29,9 @@ static bool copy_duration(json_t *recipe, const json_t *given, const char *name,
 	ns = body_duration(given, name, fault);
 	if (ns < 0)
 		fault_set(fault, 400, "Invalid check: %s must not be negative", name);
+	/* A number counts nanoseconds, so whoever writes 30 has forgotten the unit. */
+	if (ns > 0 && ns < 1000000 && json_is_number(value))
+		fault_set(fault, 400, "Invalid check: %s needs a unit, as in \"10s\"", name);
 	if (ns > 0)
 		set(recipe, name, json_integer(ns / 1000 ?: 1), fault);
 	return ns > 0;

@@ -6,9 +6,6 @@
 
 #include "gateway/consul/request.h"
 
-/* Add @value to an object, or without @name to an array. On failure *@all becomes NULL. */
-void collect(json_t **all, const char *name, json_t *value);
-
 /* These need a loaded mirror. */
 void show_self(struct request *request);
 void show_members(struct request *request);

@@ -9,24 +9,14 @@ static const struct grade {
 	unsigned int code;
 } grades[] = { { PASSING, 200 }, { WARNING, 429 }, { CRITICAL, 503 }, { "maintenance", 503 }, {} };
 
-void collect(json_t **all, const char *name, json_t *value)
-{
-	if (name ? json_object_set_new(*all, name, value) : json_array_append_new(*all, value)) {
-		json_decref(*all);
-		*all = NULL;
-	}
-}
-
 static json_t *service_view(const struct record *service)
 {
-	json_t *json = json_copy(service->json);
+	json_t *json = copy_of(service->json);
 
 	json_object_del(json, "Node");
 	json_object_del(json, "Agent");
-	if (!json_is_array(json_object_get(json, "Tags")))
-		collect(&json, "Tags", json_array());
 	if (!json_is_object(json_object_get(json, "Meta")))
-		collect(&json, "Meta", json_object());
+		catalog_set(&json, "Meta", json_object());
 	return json;
 }
 
@@ -34,12 +24,9 @@ static json_t *check_view(const struct record *check)
 {
 	json_t *json = catalog_show_check(check);
 
-	collect(&json, "CreateIndex", json_integer(0));
-	collect(&json, "ModifyIndex", json_integer(0));
-	if (check_overlay(record_text(check, "CheckID"), json))
-		return json;
-	json_decref(json);
-	return NULL;
+	catalog_set(&json, "CreateIndex", json_integer(0));
+	catalog_set(&json, "ModifyIndex", json_integer(0));
+	return check_overlay(record_text(check, "CheckID"), json);
 }
 
 static void show_all(struct request *request, const char *prefix, typeof(check_view) view)
@@ -49,7 +36,7 @@ static void show_all(struct request *request, const char *prefix, typeof(check_v
 
 	mirror_for_each(record, prefix)
 		if (agent_of(record))
-			collect(&all, layout_after(record->key, prefix), view(record));
+			catalog_set(&all, layout_after(record->key, prefix), view(record));
 	reply_json(request, 200, all);
 }
 
@@ -71,7 +58,7 @@ void show_service(struct request *request)
 	if (!agent_of(service))
 		return reply_text(request, 404, "unknown service ID: %s", request->rest);
 	json = service_view(service);
-	collect(&json, "ContentHash", json_sprintf("%016llx", (unsigned long long)service->mod));
+	catalog_set(&json, "ContentHash", json_sprintf("%016llx", (unsigned long long)service->mod));
 	reply_json(request, 200, json);
 }
 
@@ -87,15 +74,14 @@ static void worsen(const struct grade **worst, const char *name)
 static void collect_checks(json_t **all, const char *service_id, const struct grade **worst)
 {
 	const struct record *check;
-	char prefix[KEY_SIZE];
 	json_t *json;
 
-	mirror_for_each(check, mirror_checks_of(prefix, options.node, service_id)) {
+	for_each_check(check, options.node, service_id) {
 		if (!agent_of(check))
 			continue;
 		json = check_view(check);
 		worsen(worst, is_maintenance(check) ? "maintenance" : text_of(json, "Status"));
-		collect(all, NULL, json);
+		catalog_append(all, json);
 	}
 }
 
@@ -147,6 +133,6 @@ void show_health_by_name(struct request *request)
 	all = json_array();
 	mirror_for_each(service, SERVICE_KEY(""))
 		if (agent_of(service) && !strcmp(record_text(service, "Service"), request->rest))
-			collect(&all, NULL, health_view(service, &grade));
+			catalog_append(&all, health_view(service, &grade));
 	reply_health(request, json_array_size(all) ? grade : NULL, all);
 }
