@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <arpa/inet.h>
-#include <ctype.h>
+#include <strings.h>
 #include "define.h"
 #include "gateway/consul/presence.h"
 #include "recipe.h"
@@ -9,29 +9,38 @@
 #define RECORD_MOST (20 * 1024)
 #define DERIVED_SIZE (NAME_MOST + 64)
 
-static const char file_fields[] = " service services check checks ";
-static const char service_fields[] =
-	" id name tags address taggedaddresses port meta weights enabletagoverride"
-	" check checks token ";
-static const char check_fields[] =
-	" id checkid name notes status serviceid token ttl tcp http interval timeout method header"
-	" body tlsskipverify disableredirects successbeforepassing failuresbeforewarning"
-	" failuresbeforecritical deregistercriticalserviceafter outputmaxsize ";
-static const char mesh_fields[] = " kind proxy proxydestination connect ";
-static const char other_checks[] =
-	" script args scriptargs shell dockercontainerid grpc grpcusetls aliasnode aliasservice"
-	" h2ping h2pingusetls udp osservice ";
+static const char *const file_fields[] = {
+	"service", "services", "check", "checks", NULL
+};
+static const char *const service_fields[] = {
+	"id", "name", "tags", "address", "taggedaddresses", "port", "meta", "weights",
+	"enabletagoverride", "check", "checks", "token", NULL
+};
+static const char *const check_fields[] = {
+	"id", "checkid", "name", "notes", "status", "serviceid", "token", "ttl", "tcp", "http",
+	"interval", "timeout", "method", "header", "body", "tlsskipverify", "disableredirects",
+	"successbeforepassing", "failuresbeforewarning", "failuresbeforecritical",
+	"deregistercriticalserviceafter", "outputmaxsize", NULL
+};
+static const char *const mesh_fields[] = {
+	"kind", "proxy", "proxydestination", "connect", NULL
+};
+static const char *const other_checks[] = {
+	"script", "args", "scriptargs", "shell", "dockercontainerid", "grpc", "grpcusetls",
+	"aliasnode", "aliasservice", "h2ping", "h2pingusetls", "udp", "osservice", NULL
+};
 
-static bool is_among(const char *name, const char *fields)
+static bool is_among(const char *name, const char *const *fields)
 {
-	char word[64] = " ";
-	size_t n = 1;
+	char word[64] = "";
+	size_t n = 0;
 
-	for (; *name && *name != ' ' && n < sizeof(word) - 2; name++)
+	for (; *name && n < sizeof(word) - 1; name++)
 		if (*name != '_')
-			word[n++] = tolower((unsigned char)*name);
-	word[n] = ' ';
-	return !*name && strstr(fields, word);
+			word[n++] = *name;
+	while (*fields && strcasecmp(*fields, word))
+		fields++;
+	return *fields;
 }
 
 static bool is_zero(const json_t *value)
@@ -52,7 +61,7 @@ static bool is_unset(json_t *value)
 	return json_is_object(value) || is_zero(value);
 }
 
-static const char *refusal(const char *name, const char *fields)
+static const char *refusal(const char *name, const char *const *fields)
 {
 	if (fields == file_fields)
 		return "only service, services, check and checks are read from these files";
@@ -63,7 +72,7 @@ static const char *refusal(const char *name, const char *fields)
 	return "unknown field";
 }
 
-static bool has_only(json_t *given, const char *fields, struct fault *fault)
+static bool has_only(json_t *given, const char *const *fields, struct fault *fault)
 {
 	const char *name;
 	json_t *value;
@@ -102,7 +111,7 @@ struct check_fields {
 static bool add_check(json_t *records, const struct check_fields *check, json_t *agent,
 		      struct fault *fault)
 {
-	json_t *given = json_pack("{ss ss ss ss* ss ss}", "CheckID", check->id, "Name", check->name,
+	json_t *given = json_pack("{ss,ss,ss,ss*,ss,ss}", "CheckID", check->id, "Name", check->name,
 				  "ServiceID", check->service_id, "Status", check->status,
 				  "Notes", check->notes, "Type", check->type);
 	json_t *record = given ? catalog_parse_check(options.node, given, fault) : NULL;
@@ -219,8 +228,8 @@ static void tag_address(json_t *service, struct fault *fault)
 
 	if (inet_pton(v6 ? AF_INET6 : AF_INET, address, &binary) != 1)
 		return;
-	place = json_pack("{ss sO}", "Address", address, "Port", json_object_get(service, "Port"));
-	tagged = json_pack("{sO sO}", v6 ? "lan_ipv6" : "lan_ipv4", place,
+	place = json_pack("{ss,sO}", "Address", address, "Port", json_object_get(service, "Port"));
+	tagged = json_pack("{sO,sO}", v6 ? "lan_ipv6" : "lan_ipv4", place,
 			   v6 ? "wan_ipv6" : "wan_ipv4", place);
 	if (given ? json_object_update_missing(given, tagged) :
 		    json_object_set(service, "TaggedAddresses", tagged))

@@ -12,7 +12,7 @@ enum { MEMBER_ALIVE = 1, MEMBER_FAILED = 4 };
 
 static json_t *member(const char *name, const char *address, const char *id, bool alive)
 {
-	return json_pack("{ss ss si s{ss ss ss ss ss ss} si si si si si si si}",
+	return json_pack("{ss,ss,si,s{ss,ss,ss,ss,ss,ss},si,si,si,si,si,si,si}",
 			 "Name", name, "Addr", address, "Port", MEMBER_PORT,
 			 "Tags", "build", API_VERSION ":", "dc", options.datacenter, "id", id,
 			 "role", "consul", "segment", "", "vsn", "2",
@@ -45,13 +45,13 @@ void show_self(struct request *request)
 	const struct record *node = mirror_get(KEY(LAYOUT_NODE, options.node, NULL));
 	const char *id = node ? record_text(node, "ID") : "";
 	json_t *meta = node ? json_object_get(node->json, "Meta") : NULL;
-	json_t *config = json_pack("{ss ss ss ss sb ss}", "Datacenter", options.datacenter,
+	json_t *config = json_pack("{ss,ss,ss,ss,sb,ss}", "Datacenter", options.datacenter,
 				   "NodeName", options.node, "NodeID", id,
 				   "Revision", "paxos-" PAXOS_VERSION, "Server", true,
 				   "Version", API_VERSION);
 
 	reply_json(request, 200,
-		   json_pack("{so s{ss+} sn so s{s{ss}} so}", "Config", config,
+		   json_pack("{so,s{ss+},sn,so,s{s{ss}},so}", "Config", config,
 			     "DebugConfig", "DNSDomain", options.domain, ".", "Coord",
 			     "Member", member(options.node, options.address, id, true),
 			     "Stats", "consul", "server", "true",

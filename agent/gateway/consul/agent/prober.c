@@ -36,7 +36,7 @@ static struct {
 
 static int spawn(void)
 {
-	char *arguments[] = { launch.path, NULL }, *environment[] = { NULL };
+	char *const arguments[2] = { launch.path }, *const environment[1] = { NULL };
 	posix_spawn_file_actions_t actions;
 	char self[PATH_MAX] = "";
 	int error;

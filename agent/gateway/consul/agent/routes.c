@@ -189,7 +189,7 @@ static void update_check(struct request *request)
 
 static void mark_check(struct request *request, const char *status)
 {
-	request->json = json_pack("{ss ss}", "Status", status,
+	request->json = json_pack("{ss,ss}", "Status", status,
 				  "Output", request_option(request, "note") ?: "");
 	if (!request->json)
 		return reply_json(request, 500, NULL);

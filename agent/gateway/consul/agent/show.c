@@ -93,7 +93,7 @@ static json_t *health_view(const struct record *service, const struct grade **wo
 	collect_checks(&checks, "", &grade);
 	collect_checks(&checks, record_text(service, "ID"), &grade);
 	worsen(worst, grade->name);
-	return json_pack("{ss so so}", "AggregatedStatus", grade->name,
+	return json_pack("{ss,so,so}", "AggregatedStatus", grade->name,
 			 "Service", service_view(service), "Checks", checks);
 }
 
@@ -118,7 +118,7 @@ void show_health_by_id(struct request *request)
 	if (!*request->rest)
 		return reply_text(request, 500, "Bad request: Missing serviceID");
 	json = grade ? health_view(service, &grade) :
-		       json_pack("{ss sn sn}", "AggregatedStatus", CRITICAL, "Service", "Checks");
+		       json_pack("{ss,sn,sn}", "AggregatedStatus", CRITICAL, "Service", "Checks");
 	reply_health(request, grade, json);
 }
 

@@ -130,7 +130,7 @@ static void attempt_free(struct attempt *attempt)
 	free(attempt);
 }
 
-bool attempt_begin(CURLM *multi, const struct probe_order *order, size_t length)
+bool attempt_begin(const struct probe_order *order, size_t length, CURLM *multi)
 {
 	struct attempt *attempt = calloc(1, sizeof(*attempt));
 
