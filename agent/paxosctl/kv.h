@@ -73,7 +73,7 @@ struct operation {
 	uint64_t lease;
 };
 
-enum { GATEWAY_ETCD, GATEWAY_ZOOKEEPER, GATEWAYS };
+enum { GATEWAY_ETCD, GATEWAY_ZOOKEEPER, GATEWAY_CONSUL, GATEWAYS };
 
 /* How many keys of each gateway's clients an operation deletes. */
 struct served {

@@ -23,6 +23,7 @@ struct place {
 static const struct place gateways[GATEWAYS] = {
 	[GATEWAY_ETCD] = { PAXOS_KEYS_ETCD, "etcd's clients" },
 	[GATEWAY_ZOOKEEPER] = { PAXOS_KEYS_ZOOKEEPER, "ZooKeeper's clients" },
+	[GATEWAY_CONSUL] = { PAXOS_KEYS_CONSUL, "Consul's clients" },
 };
 
 static const struct place owners[] = {

@@ -38,6 +38,7 @@
 /* Not reserved: where the gateways keep their clients' keys by default. */
 #define PAXOS_KEYS_ETCD		"etcd/"
 #define PAXOS_KEYS_ZOOKEEPER	"zookeeper/"
+#define PAXOS_KEYS_CONSUL	"consul/"
 
 #define PAXOS_KEYS_ALONE	'x'
 #define PAXOS_KEYS_SHARED	's'

@@ -101,6 +101,7 @@ static int checked(const struct operation *operation, bool forced,
 static void plain_commands_change_only_users_keys(void **state)
 {
 	static const struct stored some[] = {
+		{ "consul/value/a", "", 0 },
 		{ "dlm/x", "", 0 }, { "etcd/a", "", 0 }, { "etcd/b", "", 3 },
 		{ "lock/a/x7", "", 7 }, { "service/web/config", "", 0 },
 		{ "service/web/one", "", 8 }, { "zookeeper/a", "", 0 }, { 0 },
@@ -148,6 +149,8 @@ static void plain_commands_change_only_users_keys(void **state)
 	}
 	assert_int_equal(checked(&(struct operation)PREFIX("z"), false, &served), EXIT_FINE);
 	assert_non_null(strstr(complaint(), "1 key of ZooKeeper's clients, below zookeeper/;"));
+	assert_int_equal(checked(&(struct operation)PREFIX("c"), false, &served), EXIT_FINE);
+	assert_non_null(strstr(complaint(), "1 key of Consul's clients, below consul/;"));
 }
 
 int test_reserved(void)
