@@ -47,7 +47,7 @@ struct connection *connection_new(struct wire *wire, int fd)
 	if (connection->next)
 		connection->next->link = &connection->next;
 	wire->connections = connection;
-	connection->surplus = wire->counters.connections >= WIRE_CONNECTIONS;
+	connection->surplus = wire->counters.connections >= dialect.connections;
 	wire->counters.connections++;
 	wire->counters.accepted++;
 	anonymous_begin(connection);
@@ -119,7 +119,7 @@ bool connection_surplus(struct connection *connection)
 
 	/* Other anonymous ones do not count. */
 	if (wire->counters.connections - wire->n_anonymous + connection->anonymous <=
-	    WIRE_CONNECTIONS)
+	    dialect.connections)
 		connection->surplus = false;
 	return connection->surplus;
 }

@@ -19,6 +19,8 @@ struct wire_counters;
  * @program: "paxos-etcd"
  * @file, @listen, @port, @prefix: the defaults
  * @level: the feature level that the group must have before anything is served
+ * @connections: how many clients it serves at a time
+ * @files: that it opens besides, if they are more than a few
  * @protocol: of the clients whose first bytes are @preface; the others speak HTTP/1
  * @keys: the @n_keys of the configuration file
  * @secret: see struct config_lines
@@ -26,6 +28,9 @@ struct wire_counters;
  * @complete: sets the defaults that depend on other settings. Returns NULL, or what is wrong
  * @metrics: adds to those that every gateway has, perhaps in another thread
  * @stopped, @no_leader, @too_large: errors, in the words that clients look for
+ * @start: the listeners are open. Returns 0, or an exit status with a sentence in @error
+ * @reload, @leave: SIGHUP has come; the gateway stops. These three may be NULL
+ * @field: sees each header field of a request of HTTP/1. May be NULL
  * @request: a request of HTTP/1 has come. Answer it, or set its @call
  * @refuse: answer a request of HTTP/1 with an error; @code is the status of HTTP
  */
@@ -38,6 +43,8 @@ struct dialect {
 	uint16_t port;
 	const char *prefix;
 	uint8_t level;
+	unsigned int connections;
+	unsigned int files;
 	const struct protocol *protocol;
 	const char *preface;
 	const struct config_key *keys;
@@ -49,6 +56,10 @@ struct dialect {
 	const char *stopped;
 	const char *no_leader;
 	const char *too_large;
+	int (*start)(char *error, size_t size);
+	void (*reload)(void);
+	void (*leave)(void);
+	void (*field)(struct http1 *http1, struct bytes name, struct bytes value);
 	void (*request)(struct http1 *http1, struct bytes body);
 	void (*refuse)(struct http1 *http1, unsigned int code,
 		       enum grpc_status status, const char *text);

@@ -26,7 +26,7 @@ static bool is_old(const struct http1 *http1)
 
 /* @length: of the body; -1: it comes in chunks. */
 static void begin(struct http1 *http1, unsigned int code, const char *type,
-		  ssize_t length)
+		  const char *fields, ssize_t length)
 {
 	struct buffer *out = &http1->connection->out;
 	char head[256];
@@ -48,14 +48,15 @@ static void begin(struct http1 *http1, unsigned int code, const char *type,
 		n += snprintf(head + n, sizeof(head) - n,
 			      "Transfer-Encoding: chunked\r\n");
 	buffer_add(out, head, n);
+	buffer_text(out, fields);
 	buffer_add(out, "\r\n", 2);
 	http1->begun = true;
 }
 
-void http1_answer_as(struct http1 *http1, unsigned int code, const char *type,
-		     const char *body, size_t length)
+void http1_answer_with(struct http1 *http1, unsigned int code, const char *type,
+		       const char *fields, const char *body, size_t length)
 {
-	begin(http1, code, type, length);
+	begin(http1, code, type, fields, length);
 	if (http1->parser.method != HTTP_HEAD)
 		buffer_add(&http1->connection->out, body, length);
 	connection_dirty(http1->connection);
@@ -67,7 +68,7 @@ void http1_part(struct http1 *http1, const struct buffer *part)
 	char size[20];
 
 	if (!http1->begun)
-		begin(http1, 200, HTTP1_JSON, -1);
+		begin(http1, 200, HTTP1_JSON, "", -1);
 	snprintf(size, sizeof(size), "%zx\r\n", part->length);
 	if (!is_old(http1))
 		buffer_text(out, size);
@@ -80,7 +81,7 @@ void http1_part(struct http1 *http1, const struct buffer *part)
 void http1_end_parts(struct http1 *http1)
 {
 	if (!http1->begun)
-		begin(http1, 200, HTTP1_JSON, -1);
+		begin(http1, 200, HTTP1_JSON, "", -1);
 	if (!is_old(http1))
 		buffer_text(&http1->connection->out, "0\r\n\r\n");
 }
@@ -163,6 +164,7 @@ static int on_name(http_parser *parser, const char *at, size_t length)
 	http1->field = is_word(at, length, "Expect") ? FIELD_EXPECT :
 		       is_word(at, length, "Transfer-Encoding") ? FIELD_CODING :
 		       is_word(at, length, "Authorization") ? FIELD_TOKEN : FIELD_OTHER;
+	http1->name = (struct bytes){ (const uint8_t *)at, length };
 	http1->page |= is_word(at, length, "Origin");
 	/* A blank there is what smugglers use. */
 	return !!memchr(at, ' ', length);
@@ -178,6 +180,8 @@ static int on_value(http_parser *parser, const char *at, size_t length)
 		http1->waits = is_word(at, length, "100-continue");
 	if (http1->field == FIELD_TOKEN && !http1->token)
 		http1->token = strndup(at, length < WIRE_TOKEN ? length : WIRE_TOKEN);
+	if (dialect.field && !http1->has_head)
+		dialect.field(http1, http1->name, (struct bytes){ (const uint8_t *)at, length });
 	return http1->field == FIELD_CODING && !is_word(at, length, "chunked");
 }
 

@@ -18,7 +18,7 @@
  * @body: as much as has come
  * @charged: bytes of the budget for requests that @in and @body take
  * @chunk: the size of the chunk that comes next with its line break, or 0
- * @field: of the head, whose value comes next
+ * @field, @name: of the header field whose value comes next
  * @has_head: its body is awaited
  * @complete: all of the body has come
  * @waits: the client sends the body only when it is told to (Expect: 100-continue)
@@ -40,6 +40,7 @@ struct http1 {
 	size_t charged;
 	size_t chunk;
 	enum { FIELD_OTHER, FIELD_EXPECT, FIELD_CODING, FIELD_TOKEN } field;
+	struct bytes name;
 	bool has_head;
 	bool complete;
 	bool waits;
@@ -65,9 +66,15 @@ static inline struct bytes http1_path(const struct http1 *http1)
 
 #define HTTP1_JSON "application/json"
 
-/* @type: the Content-Type of @body */
-void http1_answer_as(struct http1 *http1, unsigned int code, const char *type,
-		     const char *body, size_t length);
+/* @type: the Content-Type of @body. @fields: more of the head, each line ending in CR LF. */
+void http1_answer_with(struct http1 *http1, unsigned int code, const char *type,
+		       const char *fields, const char *body, size_t length);
+
+static inline void http1_answer_as(struct http1 *http1, unsigned int code, const char *type,
+				   const char *body, size_t length)
+{
+	http1_answer_with(http1, code, type, "", body, length);
+}
 
 static inline void http1_answer(struct http1 *http1, unsigned int code,
 				const char *body, size_t length)

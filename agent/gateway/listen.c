@@ -21,7 +21,7 @@
 #include "place.h"
 
 #define BACKLOG 1024
-#define FILES	(WIRE_CONNECTIONS + WIRE_SURPLUS + 64)
+#define FILES	(dialect.connections + WIRE_SURPLUS + dialect.files + 64)
 
 union place {
 	struct sockaddr any;
@@ -40,7 +40,7 @@ static bool is_loopback(const union place *place)
 /* A file to close when no other can be opened. */
 static int spare = -1;
 /* If few files may be open, anonymous connections must leave some for the gateway itself. */
-static uint64_t client_files = FILES;
+static uint64_t client_files;
 
 /* A client that nobody accepts would wake the loop for ever. */
 static void turn_away(int fd)
@@ -58,11 +58,11 @@ static void turn_away(int fd)
 static bool make_room(struct wire *wire)
 {
 	/* If no eviction can get it served, it only needs a place in which to hear so. */
-	const bool surplus = wire->counters.connections - wire->n_anonymous >= WIRE_CONNECTIONS;
+	const bool surplus = wire->counters.connections - wire->n_anonymous >= dialect.connections;
 
 	if (wire->counters.connections >= client_files)
 		anonymous_evict(wire);
-	while (wire->counters.connections >= WIRE_CONNECTIONS + (surplus ? WIRE_SURPLUS : 0))
+	while (wire->counters.connections >= dialect.connections + (surplus ? WIRE_SURPLUS : 0))
 		if (!anonymous_evict(wire))
 			return false;
 	return true;
@@ -284,6 +284,7 @@ static void allow_files(void)
 {
 	struct rlimit files;
 
+	client_files = FILES;
 	spare = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	if (getrlimit(RLIMIT_NOFILE, &files) || files.rlim_cur >= FILES)
 		return;
@@ -292,7 +293,7 @@ static void allow_files(void)
 	if (files.rlim_cur == FILES)
 		return;
 	client_files = files.rlim_cur / 8 * 7;
-	say_warning("only %lu files may be open: more clients than that are turned away (LimitNOFILE=%d)",
+	say_warning("only %lu files may be open: more clients than that are turned away (LimitNOFILE=%u)",
 		    (unsigned long)files.rlim_cur, FILES);
 }
 
@@ -337,7 +338,8 @@ static void warn_if_open(const struct gateway *gateway)
 
 		any_tls |= tls;
 		length = sizeof(place);
-		if (listener->kind == WIRE_MONITOR || (tls && settings->client_ca[0]) ||
+		if (listener->kind == WIRE_MONITOR ||
+		    (tls && (settings->client_ca[0] || settings->tokens)) ||
 		    getsockname(sd_event_source_get_io_fd(listener->source), &place.any, &length) ||
 		    is_loopback(&place))
 			continue;

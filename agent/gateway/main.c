@@ -33,6 +33,8 @@ static int take_signal(sd_event_source *source, int fd, uint32_t revents,
 	(void)revents;
 	if (read(fd, &signal, sizeof(signal)) == sizeof(signal) && signal.ssi_signo == SIGHUP) {
 		tls_reload_now();
+		if (dialect.reload)
+			dialect.reload();
 		return 0;
 	}
 	gateway->stops = true;
@@ -69,6 +71,8 @@ static int start(struct gateway *gateway, char *error, size_t size)
 		methods_start(gateway);
 		result = listen_start(gateway, error, size);
 	}
+	if (!result && dialect.start)
+		result = dialect.start(error, size);
 	metrics.path = gateway->settings.metrics;
 	metrics.context = &gateway->wire->counters;
 	if (!result)
@@ -84,6 +88,8 @@ static void leave(struct gateway *gateway)
 	sd_notify(0, "STOPPING=1");
 	listen_stop(gateway);
 	wire_leave(gateway->wire);
+	if (dialect.leave)
+		dialect.leave();
 	sd_event_now(gateway->event, CLOCK_MONOTONIC, &end);
 	end += LEAVE_US;
 	do {

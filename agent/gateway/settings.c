@@ -46,11 +46,16 @@ const char *settings_metrics_listen(struct settings *settings, const char *value
 	return add_place(settings->metrics_listen, &settings->n_metrics_listen, value);
 }
 
+const char *settings_flag(bool *flag, const char *value)
+{
+	*flag = !strcasecmp(value, "yes") || !strcasecmp(value, "true");
+	return *flag || !strcasecmp(value, "no") || !strcasecmp(value, "false") ? NULL :
+										  "yes or no";
+}
+
 const char *settings_allow_plaintext(struct settings *settings, const char *value)
 {
-	settings->allow_plaintext = !strcasecmp(value, "yes") || !strcasecmp(value, "true");
-	return settings->allow_plaintext || !strcasecmp(value, "no") ||
-	       !strcasecmp(value, "false") ? NULL : "yes or no";
+	return settings_flag(&settings->allow_plaintext, value);
 }
 
 static const char *set_path(char path[PATH_MAX], const char *value)

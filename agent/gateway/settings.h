@@ -20,6 +20,7 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
  * @listen: list of @n_listen: places, as place.h describes them
  * @metrics_listen: likewise
  * @allow_plaintext: also beyond loopback
+ * @tokens: the dialect admits nobody without a token
  * @certificate, @private_key, @client_ca, @revocation_list, @cipher_priority: "": not set
  * @prefix: of all keys of clients in the store
  * @advertise: how clients reach this member, as the dialect spells it; never ""
@@ -34,6 +35,7 @@ struct settings {
 	char *metrics_listen[SETTINGS_LIST];
 	unsigned int n_metrics_listen;
 	bool allow_plaintext;
+	bool tokens;
 	char certificate[PATH_MAX];
 	char private_key[PATH_MAX];
 	char client_ca[PATH_MAX];
@@ -50,6 +52,9 @@ struct settings {
 int settings_read(struct settings *settings, const char *path, char *error,
 		  size_t size);
 void settings_free(struct settings *settings);
+
+/* Parse "yes" or "no". Returns NULL, or what @value must be. */
+const char *settings_flag(bool *flag, const char *value);
 
 /* For the dialect's table: the keys that every gateway has. */
 const char *settings_group(struct settings *settings, const char *value);

@@ -22,7 +22,7 @@
 #define WIRE_STATUSES 17	/* of enum grpc_status */
 
 /* Above what etcd's clients use. Each one that is exceeded gives an error. */
-#define WIRE_CONNECTIONS 4096
+#define WIRE_CONNECTIONS 4096		/* the usual dialect.connections */
 #define WIRE_SURPLUS	 64		/* more, which are told so */
 #define WIRE_STREAMS	 16384		/* of one connection */
 #define WIRE_REQUEST	 (2 << 20)	/* bytes; etcd: 1.5 MiB and what is around them */

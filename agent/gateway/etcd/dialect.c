@@ -109,6 +109,7 @@ const struct dialect dialect = {
 	.listen = "/run/paxos-etcd/etcd.sock",
 	.port = 2379,
 	.prefix = PAXOS_KEYS_ETCD,
+	.connections = WIRE_CONNECTIONS,
 	.protocol = &http2,
 	.preface = "PRI",	/* which is no method of HTTP/1 */
 	.keys = keys,

@@ -5,8 +5,8 @@
 #include "common/say.h"
 #include "feed.h"
 #include "gateway/dialect.h"
+#include "gateway/monitor.h"
 #include "options.h"
-#include "pages.h"
 #include "reap.h"
 
 #define HASH_LENGTH 28	/* SHA-1 in base64 */
@@ -92,6 +92,12 @@ void methods_start(struct gateway *gateway)
 	feed_start(gateway);
 }
 
+static void take_request(struct http1 *http1, struct bytes body)
+{
+	(void)body;
+	monitor_request(http1, feed_runs() ? NULL : MONITOR_UNAVAILABLE);
+}
+
 const struct dialect dialect = {
 	.name = "zookeeper",
 	.title = "ZooKeeper",
@@ -101,6 +107,7 @@ const struct dialect dialect = {
 	.port = 2181,
 	.prefix = PAXOS_KEYS_ZOOKEEPER,
 	.level = 4,
+	.connections = WIRE_CONNECTIONS,
 	.protocol = &zookeeper,
 	.preface = "",
 	.keys = keys,
@@ -111,6 +118,6 @@ const struct dialect dialect = {
 	.metrics = stats_metrics,
 	.stopped = "the gateway is stopping",
 	.too_large = "the request is too large",
-	.request = pages_request,
-	.refuse = pages_refuse,
+	.request = take_request,
+	.refuse = monitor_refuse,
 };

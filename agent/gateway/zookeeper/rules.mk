@@ -3,8 +3,8 @@ PROGRAMS += $(B)/paxos-zookeeper
 
 ZOOKEEPER_SOURCES := $(wildcard agent/gateway/zookeeper/*.c) \
 	$(addprefix agent/gateway/,anonymous buffer call connection group http1 hub leader listen \
-		main message metrics metrics_process place pool probation pull settings space store \
-		tls tls_files tls_peer tls_reload) \
+		main message metrics metrics_process monitor place pool probation pull settings \
+		space store tls tls_files tls_peer tls_reload) \
 	kmod/kv/core/span kmod/kv/core/tree \
 	$(addprefix agent/common/,address config_lines config_table daemon metrics_file \
 		metrics_page netlink plain_text say whole_file) $(LIB)

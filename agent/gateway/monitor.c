@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
-#include "feed.h"
-#include "gateway/gateway.h"
-#include "gateway/group.h"
-#include "gateway/metrics.h"
-#include "gateway/store.h"
-#include "pages.h"
+#include "gateway.h"
+#include "group.h"
+#include "metrics.h"
+#include "monitor.h"
+#include "store.h"
 
-static void pages_text(struct http1 *http1, unsigned int code, const char *text)
+static void monitor_text(struct http1 *http1, unsigned int code, const char *text)
 {
 	char line[128];
 
@@ -15,14 +14,14 @@ static void pages_text(struct http1 *http1, unsigned int code, const char *text)
 	http1_answer_as(http1, code, "text/plain; charset=utf-8", line, strlen(line));
 }
 
-void pages_refuse(struct http1 *http1, unsigned int code, enum grpc_status status,
-		  const char *text)
+void monitor_refuse(struct http1 *http1, unsigned int code, enum grpc_status status,
+		    const char *text)
 {
 	(void)status;
-	pages_text(http1, code, text);
+	monitor_text(http1, code, text);
 }
 
-static void pages_metrics(struct http1 *http1)
+static void monitor_metrics(struct http1 *http1)
 {
 	char *text = NULL;
 	size_t length = 0;
@@ -33,34 +32,32 @@ static void pages_metrics(struct http1 *http1)
 		metrics_fill_process(out);
 	}
 	if (!out || fclose(out) || !text)
-		pages_text(http1, 503, "out of memory");
+		monitor_text(http1, 503, "out of memory");
 	else
 		http1_answer_as(http1, 200, "text/plain; version=0.0.4; charset=utf-8", text,
 				length);
 	free(text);
 }
 
-static void pages_health(struct http1 *http1)
+static void monitor_health(struct http1 *http1, const char *trouble)
 {
 	const struct group *group = store_group(http1->connection->wire->gateway->store);
 
-	if (group->leader && group->healthy && feed_runs())
-		pages_text(http1, 200, "ok");
-	else
-		pages_text(http1, 503, "the store is unavailable: see paxosctl status");
+	if (!group->leader || !group->healthy)
+		trouble = MONITOR_UNAVAILABLE;
+	monitor_text(http1, trouble ? 503 : 200, trouble ?: "ok");
 }
 
-void pages_request(struct http1 *http1, struct bytes body)
+void monitor_request(struct http1 *http1, const char *trouble)
 {
 	const bool gets = http1->parser.method == HTTP_GET || http1->parser.method == HTTP_HEAD;
 
-	(void)body;
 	/* Its probation would end it in the middle of a later request. */
 	http1->ends = true;
 	if (gets && bytes_are(http1_path(http1), "/metrics"))
-		pages_metrics(http1);
+		monitor_metrics(http1);
 	else if (gets && bytes_are(http1_path(http1), "/health"))
-		pages_health(http1);
+		monitor_health(http1, trouble);
 	else
-		pages_text(http1, 404, "Not Found");
+		monitor_text(http1, 404, "Not Found");
 }
