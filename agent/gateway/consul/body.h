@@ -25,6 +25,8 @@ json_t *body_parse(struct bytes text, struct fault *fault);
 
 /* @object may be NULL. Underscores are ignored: "check_id" is "CheckID". */
 json_t *body_field(const json_t *object, const char *name);
+/* The same, but null is not absent. */
+json_t *body_given(const json_t *object, const char *name);
 json_t *body_typed(const json_t *object, const char *name, json_type type, struct fault *fault);
 /* "" if it is absent. */
 const char *body_text(const json_t *object, const char *name, struct fault *fault);
@@ -34,6 +36,8 @@ uint64_t body_number(const json_t *object, const char *name, uint64_t most, stru
 json_t *body_strings(const json_t *object, const char *name, json_type type, struct fault *fault);
 /* "1m30s" or a number, in nanoseconds. */
 int64_t body_duration(const json_t *object, const char *name, struct fault *fault);
+/* Refuse a Namespace or Partition other than the default. */
+void body_default_namespace(const json_t *object, struct fault *fault);
 
 bool parse_duration(const char *text, int64_t *ns);
 bool parse_number(const char *text, uint64_t *number);

@@ -18,6 +18,8 @@ struct feed_wait {
 void feed_start(void);
 /* The last revision in the mirror. 0: it has not been loaded yet. */
 uint64_t feed_revision(void);
+/* False while the mirror is being loaded, or loaded again. */
+bool feed_runs(void);
 /* Call @reached, perhaps at once, when the mirror is loaded and has @revision. */
 void feed_await(struct feed_wait *wait, uint64_t revision, void (*reached)(struct feed_wait *));
 void feed_cancel(struct feed_wait *wait);

@@ -9,16 +9,16 @@
  *	service/NODE/ID
  *	check/NODE/ID
  *	guard/NODE		put by every update of the node or its sessions
- *	alive/NODE		the member that runs its gateway, under a lease
- *	session/ID		as the API shows it, without the indexes
+ *	alive/NODE		the Member that runs its gateway, under a lease of TTL ms
+ *	session/ID		as the API shows it, without the indexes; Needs has all its checks
  *	ttl/ID			under a lease, if the session has a TTL
- *	lock/KEY		the ID of the session that holds the key
- *	delay/KEY		a lock-delay, in microseconds
+ *	lock/KEY		the Session that holds the key, with its Node, Behavior and LockDelay
+ *	delay/KEY		the same, during the lock-delay that follows the session's end
  *
  * Those are JSON, and every gateway mirrors them. The clients' values are not mirrored:
  *
- *	value/KEY		Flags and LockIndex, 64 bits each, big-endian; then the value
- *	value/KEY NUL		the holder again, so that one read finds both
+ *	value/KEY		struct entry_head, then the value
+ *	value/KEY NUL		the ID of the holder, so that one read finds both
  */
 
 #include <linux/paxos_kv.h>

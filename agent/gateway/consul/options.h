@@ -4,6 +4,7 @@
 
 /* What consul.conf has beyond struct settings, with its defaults filled in. */
 
+#include "common/config_table.h"
 #include "gateway/gateway.h"
 
 /**
@@ -29,6 +30,12 @@ struct options {
 };
 
 #define OPTIONS_SERVICES "/etc/paxos/consul.d"
+
+#define OPTIONS_KEYS	 23
+
+extern const struct config_key options_keys[];
+/* For dialect.complete. */
+const char *options_complete(struct settings *settings);
 
 extern struct options options;
 /* This process; NULL until the store is open. */

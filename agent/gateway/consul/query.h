@@ -23,6 +23,7 @@ void query_keys(struct request *request, enum query_reach reach,
 
 /* Does the request allow a stale read? Returns false if it was answered instead. */
 bool query_mode(struct request *request, bool *stale);
+void queries_start(void);
 /* The gateway stops: end those that block. */
 void queries_leave(void);
 

@@ -18,10 +18,13 @@ struct parameter {
  * @rest: of the path, after the route's; decoded, UTF-8
  * @parameters: of the query, decoded, UTF-8, in order
  * @body: valid until the route's function returns
- * @json: released with the request; see request_object()
+ * @json: released with the request; see request_object(). It is @charged to the budget
  * @index: for X-Consul-Index; 0: none
+ * @contact: of a stale read: ms since this host knew a leader; 0: it does
+ * @fields: more header fields for the answer, or NULL
  * @may_write: the client is not limited to reading
  * @ended: called before it is freed. If set, the request also ends when its client leaves
+ * @query: private to query.c
  * @context: for the route
  */
 struct request {
@@ -31,9 +34,13 @@ struct request {
 	struct parameter *parameters;
 	struct bytes body;
 	json_t *json;
+	size_t charged;
 	uint64_t index;
+	uint64_t contact;
+	const char *fields;
 	bool may_write;
 	void (*ended)(struct request *request);
+	struct query *query;
 	void *context;
 };
 
@@ -57,15 +64,19 @@ const char *request_option(const struct request *request, const char *name);
  *
  * request_take(): cleared memory that lives as long as the request.
  * request_object(): parse the body, which must be an object, into @json.
+ * request_json(): the same for a body of that @type and at @most so many bytes.
  * request_number(): a parameter; *@number stays if it is absent.
  */
 void *request_take(struct request *request, size_t size);
 json_t *request_object(struct request *request);
+json_t *request_json(struct request *request, json_type type, size_t most);
 bool request_number(struct request *request, const char *name, uint64_t *number);
 
 /* Each of these ends the request. reply_json() takes over @json; NULL: out of memory. */
 void reply_json(struct request *request, unsigned int code, json_t *json);
 void reply_encoded(struct request *request, unsigned int code, const char *json);
+/* @json is freed. */
+void reply_buffer(struct request *request, unsigned int code, struct buffer *json);
 void reply_bytes(struct request *request, unsigned int code, const char *type, struct bytes body);
 __attribute__((format(printf, 3, 4)))
 void reply_text(struct request *request, unsigned int code, const char *format, ...);

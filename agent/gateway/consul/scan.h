@@ -11,7 +11,8 @@
 /**
  * struct scan - in the caller's memory, cleared at first
  * @request: a PAXOS_OP_GET, whose keys must last until @done
- * @done: takes all pairs, which stay valid until the next scan_start() or scan_end()
+ * @done: takes all pairs, which stay valid until the next scan_start() or scan_end().
+ *	A 0 byte follows each key and value
  * @revision: of the pairs
  */
 struct scan {
@@ -20,6 +21,7 @@ struct scan {
 	void (*done)(struct scan *scan, int error, const struct paxos_pair *pairs, size_t n);
 	uint64_t revision;
 	struct buffer pairs;
+	size_t charged;
 	struct arena *arena;
 };
 

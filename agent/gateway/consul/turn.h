@@ -4,17 +4,17 @@
 
 /* Queues optimistic writes of the same name, which would only make each other start over. */
 
-#include <stdbool.h>
-#include "kv/core/tree.h"
+#include "timer.h"
 
 /* In the caller's memory, cleared at first. @name: NULL unless it is queued. */
 struct turn {
 	struct kv_node node;
+	struct timer timer;
 	const char *name;
 	void (*begin)(struct turn *turn);
 };
 
-/* Call @begin, perhaps at once, when earlier turns of @name have ended. It must not end any. */
+/* Call @begin, perhaps at once, when earlier turns of @name have ended. */
 void turn_take(struct turn *turn, const char *name, void (*begin)(struct turn *turn));
 void turn_end(struct turn *turn);
 

@@ -22,7 +22,13 @@
  *	changes nothing, nothing is written
  * @done: called once, never from update_submit(). Unless @fault is set, the mirror has the change
  * @request: of update_request()
- * The rest is private.
+ *
+ * The rest is private:
+ * @ended: the sessions that it ends, each with its lease
+ * @least: the revision that the first plan must see
+ * @committed: one of its transactions has; @planned: the one with the plan
+ * @frugal: the store is full
+ * @unfinished: the plan ends more sessions than fit into one transaction
  */
 struct update {
 	void (*plan)(struct update *update);
@@ -34,7 +40,8 @@ struct update {
 	const char *success;
 	struct batch batch;
 	json_t *ended;
-	bool committed, drops_node;
+	uint64_t least;
+	bool has_turn, committed, planned, node_stays, frugal, unfinished;
 	struct turn turn;
 	struct store_call ask;
 	struct feed_wait wait;

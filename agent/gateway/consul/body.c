@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include "body.h"
+#include "gateway/buffer.h"
+
+#define DECODE "Request decode failed: "
+#define DIGITS "0123456789"
+
+bool fault_set(struct fault *fault, unsigned int code, const char *format, ...)
+{
+	va_list args;
+
+	if (fault->code)
+		return false;
+	fault->code = code;
+	va_start(args, format);
+	vsnprintf(fault->text, sizeof(fault->text), format, args);
+	va_end(args);
+	return false;
+}
+
+/* Flags has 64 bits and jansson's integers have 63, so pass larger ones to it as strings. */
+static void quote_large_numbers(struct buffer *out, struct bytes text)
+{
+	bool in_string = false, large;
+	size_t i, n;
+
+	for (i = 0; i < text.length; i += n) {
+		const uint8_t *at = text.at + i;
+
+		for (n = 0; !in_string && i + n < text.length && isdigit(at[n]); n++)
+			continue;
+		large = n > 19 || (n == 19 && memcmp(at, "9223372036854775807", n) > 0);
+		if (!n)
+			n = *at == '\\' && i + 1 < text.length ? 2 : 1;
+		in_string ^= *at == '"';
+		buffer_add(out, "\"", large);
+		buffer_add(out, at, n);
+		buffer_add(out, "\"", large);
+	}
+}
+
+json_t *body_parse(struct bytes text, struct fault *fault)
+{
+	struct buffer quoted = { 0 };
+	json_error_t error;
+	json_t *json = json_loadb((const char *)text.at, text.length, JSON_DECODE_ANY, &error);
+
+	if (!json && json_error_code(&error) == json_error_numeric_overflow) {
+		quote_large_numbers(&quoted, text);
+		json = json_loadb((const char *)buffer_at(&quoted), quoted.length, 0, &error);
+		buffer_free(&quoted);
+	}
+	if (!json)
+		fault_set(fault, 400, DECODE "line %d: %s", error.line,
+			  json_error_code(&error) == json_error_null_character ?
+				  "a string must not contain \\u0000" : error.text);
+	return json;
+}
+
+static bool is_called(const char *key, const char *name)
+{
+	for (;; key++, name++) {
+		key += strspn(key, "_");
+		name += strspn(name, "_");
+		if (!*key || tolower((unsigned char)*key) != tolower((unsigned char)*name))
+			return *key == *name;
+	}
+}
+
+json_t *body_given(const json_t *object, const char *name)
+{
+	json_t *value, *last = NULL;
+	const char *key;
+
+	json_object_foreach((json_t *)object, key, value)
+		if (is_called(key, name))
+			last = value;
+	return last;
+}
+
+json_t *body_field(const json_t *object, const char *name)
+{
+	json_t *value = body_given(object, name);
+
+	return json_is_null(value) ? NULL : value;
+}
+
+json_t *body_typed(const json_t *object, const char *name, json_type type, struct fault *fault)
+{
+	json_t *value = body_field(object, name);
+
+	if (!value || json_typeof(value) == type)
+		return value;
+	fault_set(fault, 400, DECODE "%s must be %s", name,
+		  type == JSON_OBJECT ? "an object" : type == JSON_ARRAY ? "an array" :
+		  type == JSON_STRING ? "a string" : "a number");
+	return NULL;
+}
+
+const char *body_text(const json_t *object, const char *name, struct fault *fault)
+{
+	return json_string_value(body_typed(object, name, JSON_STRING, fault)) ?: "";
+}
+
+bool body_bool(const json_t *object, const char *name, struct fault *fault)
+{
+	const json_t *value = body_field(object, name);
+
+	if (value && !json_is_boolean(value))
+		fault_set(fault, 400, DECODE "%s must be true or false", name);
+	return json_is_true(value);
+}
+
+uint64_t body_number(const json_t *object, const char *name, uint64_t most, struct fault *fault)
+{
+	const json_t *value = body_field(object, name);
+	uint64_t number = json_integer_value(value);
+	bool valid = !value || (json_is_integer(value) && number <= INT64_MAX);
+
+	if (json_is_string(value))
+		valid = parse_number(json_string_value(value), &number) && number > INT64_MAX;
+	if (valid && number <= most)
+		return number;
+	fault_set(fault, 400, DECODE "%s must be an integer from 0 to %" PRIu64, name, most);
+	return 0;
+}
+
+json_t *body_strings(const json_t *object, const char *name, json_type type, struct fault *fault)
+{
+	json_t *strings = body_typed(object, name, type, fault), *value;
+	bool valid = true;
+	const char *key;
+	size_t i;
+
+	json_array_foreach(strings, i, value)
+		valid &= json_is_string(value);
+	json_object_foreach(strings, key, value)
+		valid &= json_is_string(value);
+	if (!valid)
+		fault_set(fault, 400, DECODE "%s must contain only strings", name);
+	return valid ? strings : NULL;
+}
+
+int64_t body_duration(const json_t *object, const char *name, struct fault *fault)
+{
+	const json_t *value = body_field(object, name);
+	const double number = json_number_value(value);
+	int64_t ns;
+
+	if (!value || (json_is_number(value) && number > -9e18 && number < 9e18))
+		return number;
+	if (json_is_string(value) && parse_duration(json_string_value(value), &ns))
+		return ns;
+	fault_set(fault, 400, DECODE "%s must be a duration, such as \"10s\"", name);
+	return 0;
+}
+
+void body_default_namespace(const json_t *object, struct fault *fault)
+{
+	const char *space = body_text(object, "Namespace", fault);
+	const char *partition = body_text(object, "Partition", fault);
+
+	if ((*space && strcmp(space, "default")) || (*partition && strcmp(partition, "default")))
+		fault_set(fault, 400, "paxos-consul does not support namespaces or partitions");
+}
+
+/* In nanoseconds; 0: no such unit. */
+static double unit_of(const char *text, size_t length)
+{
+	static const struct {
+		const char *name;
+		double ns;
+	} units[] = {
+		{ "ns", 1 }, { "us", 1e3 }, { "\u00b5s", 1e3 }, { "\u03bcs", 1e3 }, { "ms", 1e6 },
+		{ "s", 1e9 }, { "m", 60e9 }, { "h", 3600e9 }, { NULL, 0 },
+	};
+	const struct bytes unit = { (const uint8_t *)text, length };
+	unsigned int i = 0;
+
+	while (units[i].name && !bytes_are(unit, units[i].name))
+		i++;
+	return units[i].ns;
+}
+
+bool parse_duration(const char *text, int64_t *ns)
+{
+	const int sign = *text == '-' ? -1 : 1;
+	double sum = 0, number, unit;
+	char *end;
+
+	text += *text == '-' || *text == '+';
+	*ns = 0;
+	if (!strcmp(text, "0"))
+		return true;
+	do {
+		number = strtod(text, &end);
+		if (end == text || end != text + strspn(text, DIGITS "."))
+			return false;
+		text = end + strcspn(end, DIGITS ".");
+		unit = unit_of(end, text - end);
+		sum += number * unit;
+		if (!unit || sum > 9e18)
+			return false;
+	} while (*text);
+	*ns = sign * (int64_t)(sum + 0.5);
+	return true;
+}
+
+bool parse_number(const char *text, uint64_t *number)
+{
+	char *end;
+
+	errno = 0;
+	*number = strtoull(text, &end, 10);
+	return isdigit((unsigned char)*text) && !*end && !errno;
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <netdb.h>
+#include <sodium.h>
+#include <linux/paxos_keys.h>
+#include "access.h"
+#include "agent.h"
+#include "catalog.h"
+#include "dns.h"
+#include "gateway/dialect.h"
+#include "gateway/group.h"
+#include "gateway/monitor.h"
+#include "native.h"
+#include "options.h"
+#include "presence.h"
+#include "query.h"
+#include "reap.h"
+#include "route.h"
+#include "session.h"
+#include "stats.h"
+
+struct gateway *consul;
+
+/* Requests go by routes: see route.c. */
+const struct method methods[] = { { .path = NULL } };
+
+void methods_start(struct gateway *gateway)
+{
+	consul = gateway;
+	gateway->wire->gate = &access_gate;
+}
+
+static bool find_address(void)
+{
+	const struct group *group = store_group(consul->store);
+	const union address *own = &group->addresses[group->self];
+
+	if (!options.address[0] && getnameinfo(&own->any, address_size(own), options.address,
+					       sizeof(options.address), NULL, 0, NI_NUMERICHOST))
+		return false;
+	/* A scope means nothing on other hosts. */
+	*strchrnul(options.address, '%') = '\0';
+	return true;
+}
+
+static int start(char *error, size_t size)
+{
+	if (sodium_init() < 0 || timers_start() < 0) {
+		snprintf(error, size, "cannot start a timer");
+		return EXIT_FAILURE;
+	}
+	if (!find_address()) {
+		snprintf(error, size, "this member has no address in its group: set NodeAddress");
+		return EXIT_FAILURE;
+	}
+	stats_start();
+	catalog_start();
+	sessions_start();
+	reap_start();
+	queries_start();
+	feed_start();
+	native_start();
+	return dns_start(error, size) ?: agent_start(error, size) ?: presence_start(error, size);
+}
+
+static void reload(void)
+{
+	if (consul)
+		agent_reload();
+}
+
+static void leave(void)
+{
+	queries_leave();
+	agent_stop();
+}
+
+static void take_request(struct http1 *http1, struct bytes body)
+{
+	if (!http1->connection->monitor)
+		request_begin(http1, body, route_request);
+	else if (!feed_runs())
+		monitor_request(http1, MONITOR_UNAVAILABLE);
+	else
+		monitor_request(http1, stats.alive ? NULL : "this node is not alive in the catalog");
+}
+
+static void refuse(struct http1 *http1, unsigned int code, enum grpc_status status,
+		   const char *text)
+{
+	if (code == 403)
+		text = "web pages may not use this: the request has an Origin, or a public Host name; see paxos-consul(8)";
+	stats.answers[code / 100]++;
+	monitor_refuse(http1, code, status, text);
+}
+
+/* Somebody may write the token itself there. */
+static const char *secret(const char *line)
+{
+	return strcasestr(line, "token") ? "(a line about tokens, not shown)" : NULL;
+}
+
+const struct dialect dialect = {
+	.name = "consul",
+	.title = "Consul",
+	.program = "paxos-consul",
+	.file = "/etc/paxos/consul.conf",
+	.listen = "127.0.0.1:8500",
+	.port = 8500,
+	.prefix = PAXOS_KEYS_CONSUL,
+	.level = 4,
+	/* Each blocking query has its own. */
+	.connections = 16384,
+	.files = 320,	/* DNS */
+	.protocol = &http1,
+	.preface = "",
+	.keys = options_keys,
+	.n_keys = OPTIONS_KEYS,
+	.secret = secret,
+	.exposed = "only tokens over TLS, or client certificates, protect the keys and services",
+	.complete = options_complete,
+	.metrics = stats_metrics,
+	.stopped = "the gateway is stopping",
+	.too_large = "the request is too large",
+	.start = start,
+	.reload = reload,
+	.leave = leave,
+	.field = access_field,
+	.request = take_request,
+	.refuse = refuse,
+};

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <endian.h>
+#include <sodium.h>
+#include "entry.h"
+#include "options.h"
+
+bool entry_key_fits(const char *key, struct fault *fault)
+{
+	const size_t most = PAXOS_KV_KEY_MAX - strlen(consul->settings.prefix) -
+			    sizeof(LAYOUT_VALUE);
+
+	return strlen(key) <= most || fault_set(fault, 400, "Key exceeds %zu byte limit", most);
+}
+
+/* Write the end of the range that has @key and its holder. Without its last byte, it is the key. */
+static struct paxos_bytes entry_end(char *room, const char *key)
+{
+	const char *end = stpcpy(stpcpy(stpcpy(room, LAYOUT_VALUE), key), "\1");
+
+	return (struct paxos_bytes){ room, end - room };
+}
+
+bool entries_prepare(struct scan *scan, struct arena *arena, const char *key, bool tree)
+{
+	char *room = arena_take(arena, sizeof(LAYOUT_VALUE) + strlen(key) + 1);
+	struct paxos_bytes end;
+
+	if (!room)
+		return false;
+	end = entry_end(room, key);
+	scan->request = space_request(consul, PAXOS_OP_GET);
+	scan->request.flags = tree ? PAXOS_F_PREFIX : PAXOS_F_RANGE;
+	scan->request.key = (struct paxos_bytes){ room, end.length - 1 };
+	if (!tree)
+		scan->request.end = end;
+	return true;
+}
+
+static struct entry entry_of(const struct paxos_pair *pair)
+{
+	const struct entry_head *head = pair->value.at;
+	struct entry entry = {
+		.key = (const char *)pair->key.at + strlen(LAYOUT_VALUE),
+		.session = "",
+		.create = pair->create,
+		.mod = pair->mod,
+	};
+
+	if (pair->value.length >= sizeof(*head)) {
+		entry.flags = be64toh(head->flags);
+		entry.lock_index = be64toh(head->lock_index);
+		entry.value.at = (const uint8_t *)(head + 1);
+		entry.value.length = pair->value.length - sizeof(*head);
+	}
+	return entry;
+}
+
+struct entry *entries_of(struct scan *scan, const struct paxos_pair *pairs, size_t *n)
+{
+	struct entry *entries = arena_take(scan->arena, *n * sizeof(*entries));
+	size_t i, found = 0;
+
+	for (i = 0; entries && i < *n; i++) {
+		if (strlen(pairs[i].key.at) == pairs[i].key.length)
+			entries[found++] = entry_of(&pairs[i]);
+		else if (found && !strcmp(pairs[i].key.at, pairs[i - 1].key.at))
+			entries[found - 1].session = pairs[i].value.at;
+	}
+	*n = found;
+	return entries;
+}
+
+/*
+ * Comparing the whole value would double the size of the log entry. The stored value begins
+ * with @head if it sorts between @head without its last byte, and @head with a higher one.
+ */
+static void entry_unless_equal(struct batch *batch, struct paxos_bytes key, struct entry_head head)
+{
+	struct paxos_item compare = paxos_if(PAXOS_KV_TARGET_VALUE, key, PAXOS_KV_RELATION_LESS, 0);
+
+	head.format++;
+	compare.section = PAXOS_KV_SECTION_THEN;
+	compare.value = (struct paxos_bytes){ &head, sizeof(head) };
+	batch_nest(batch, 2);
+	batch_add(batch, compare);
+	compare.what = PAXOS_KV_RELATION_GREATER;
+	compare.value.length--;
+	batch_add(batch, compare);
+	batch_do(batch, PAXOS_KV_OPERATION_OTHERWISE, "");
+}
+
+void entry_put(struct batch *batch, const struct entry *entry, bool if_changed)
+{
+	const struct paxos_bytes key = paxos_string(KEY(LAYOUT_VALUE, NULL, entry->key));
+	struct entry_head head = {
+		.flags = htobe64(entry->flags), .lock_index = htobe64(entry->lock_index),
+	};
+	struct buffer value = { 0 };
+
+	crypto_generichash(head.digest, sizeof(head.digest), entry->value.at, entry->value.length,
+			   NULL, 0);
+	buffer_add(&value, &head, sizeof(head));
+	buffer_add(&value, entry->value.at, entry->value.length);
+	batch->failed |= value.failed;
+	if (if_changed)
+		entry_unless_equal(batch, key, head);
+	batch_add(batch, paxos_put(PAXOS_KV_SECTION_THEN, key,
+				   (struct paxos_bytes){ value.bytes, value.length }, 0));
+	if (if_changed)
+		batch_do(batch, PAXOS_KV_OPERATION_END, "");
+	buffer_free(&value);
+}
+
+void entry_delete(struct batch *batch, const char *key, bool tree)
+{
+	struct paxos_item range = {
+		.section = PAXOS_KV_SECTION_THEN, .what = PAXOS_KV_OPERATION_DELETE_RANGE,
+	};
+	char room[KEY_SIZE];
+
+	if (tree) {
+		batch_do(batch, PAXOS_KV_OPERATION_DELETE_PREFIX, KEY(LAYOUT_VALUE, NULL, key));
+		batch_do(batch, PAXOS_KV_OPERATION_DELETE_PREFIX, KEY(LAYOUT_LOCK, NULL, key));
+		return;
+	}
+	range.value = entry_end(room, key);
+	range.key = (struct paxos_bytes){ room, range.value.length - 1 };
+	batch_add(batch, range);
+	batch_do(batch, PAXOS_KV_OPERATION_DELETE, KEY(LAYOUT_LOCK, NULL, key));
+}

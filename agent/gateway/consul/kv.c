@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: GPL-2.0
+/* /v1/kv. Plain writes need no read, so they go straight to the store. */
+
+#include "print.h"
+#include "query.h"
+#include "txn.h"
+
+struct write {
+	struct store_call ask;
+	struct request *request;
+};
+
+/* Returns false if it has answered. */
+static bool kv_check(struct request *request, bool may_be_empty)
+{
+	struct fault fault = { 0 };
+
+	if (!*request->rest && !may_be_empty)
+		fault_set(&fault, 400, "Missing key name");
+	else if (entry_key_fits(request->rest, &fault))
+		return true;
+	reply_fault(request, &fault);
+	return false;
+}
+
+static void kv_show(struct request *request, const struct entry *entries, size_t n)
+{
+	struct buffer out = { 0 };
+	size_t i;
+
+	if (!n) {
+		reply_encoded(request, 404, "");
+		return;
+	}
+	if (request_option(request, "raw") && !request_option(request, "recurse")) {
+		reply_bytes(request, 200, "text/plain", entries->value);
+		return;
+	}
+	for (i = 0; i < n; i++) {
+		buffer_text(&out, i ? "," : "[");
+		print_entry(&out, &entries[i]);
+	}
+	buffer_text(&out, "]");
+	reply_buffer(request, 200, &out);
+}
+
+static void kv_show_names(struct request *request, const struct entry *entries, size_t n)
+{
+	/* Consul accepts the misspelling, too. */
+	const char *separator = request_option(request, "separator") ?:
+				request_option(request, "seperator") ?: "";
+	const size_t prefix = strlen(request->rest);
+	size_t i, length, previous = 0;
+	struct buffer out = { 0 };
+
+	if (!n && prefix) {
+		reply_encoded(request, 404, "");
+		return;
+	}
+	buffer_text(&out, "[");
+	for (i = 0; i < n; i++, previous = length) {
+		const char *key = entries[i].key;
+		const char *cut = *separator ? strstr(key + prefix, separator) : NULL;
+
+		length = cut ? cut - key + strlen(separator) : strlen(key);
+		if (i && length == previous && !memcmp(key, entries[i - 1].key, length))
+			continue;
+		buffer_text(&out, i ? "," : "");
+		print_string(&out, key, length);
+	}
+	buffer_text(&out, "]");
+	reply_buffer(request, 200, &out);
+}
+
+static void kv_get(struct request *request)
+{
+	const enum query_reach reach = request_option(request, "keys") ? QUERY_NAMES :
+				       request_option(request, "recurse") ? QUERY_TREE : QUERY_KEY;
+
+	if (kv_check(request, reach != QUERY_KEY))
+		query_keys(request, reach, reach == QUERY_NAMES ? kv_show_names : kv_show);
+}
+
+static void kv_written(struct store_call *ask, const struct paxos_result *result)
+{
+	struct request *request = ((struct write *)ask)->request;
+
+	if (result->error)
+		reply_error(request, result->error);
+	else
+		reply_encoded(request, 200, result->succeeded ? "true" : "false");
+}
+
+static void kv_write(struct request *request, struct batch *batch)
+{
+	struct write *write = request_take(request, sizeof(*write));
+
+	if (!write) {
+		batch_clear(batch);
+		return;
+	}
+	write->request = request;
+	if (!batch_send(batch, &write->ask, kv_written))
+		reply_error(request, -ENOMEM);
+}
+
+static void kv_report(struct txn *txn)
+{
+	if (txn->steps->invalid)
+		reply_text(txn->request, 500, "%s", txn->steps->error);
+	else
+		reply_encoded(txn->request, 200, txn->failed ? "false" : "true");
+}
+
+static void kv_transact(struct request *request, const char *verb, struct entry given)
+{
+	struct txn *txn = txn_new(request, 1, kv_report);
+	void *copy = txn ? request_take(request, given.value.length) : NULL;
+
+	if (!copy)
+		return;
+	if (given.value.length)
+		given.value.at = memcpy(copy, given.value.at, given.value.length);
+	txn->writes = true;
+	txn->steps[txn->n_steps++] = (struct step){ .verb = verb_named(verb), .given = given };
+	txn_run(txn);
+}
+
+static void kv_put(struct request *request)
+{
+	const char *acquire = request_option(request, "acquire");
+	const char *release = request_option(request, "release");
+	const char *cas = request_option(request, "cas");
+	struct entry given = {
+		.key = request->rest, .session = acquire ?: release, .value = request->body,
+	};
+	struct batch batch = { 0 };
+
+	if (!kv_check(request, false))
+		return;
+	if (!!acquire + !!release + !!cas > 1) {
+		reply_text(request, 400, "Conflicting flags: give one of cas, acquire and release");
+		return;
+	}
+	if (!request_number(request, "flags", &given.flags) ||
+	    !request_number(request, "cas", &given.mod))
+		return;
+	if (given.value.length > VALUE_MOST) {
+		reply_text(request, 413, "Value exceeds %d byte limit", VALUE_MOST);
+	} else if (given.session) {
+		kv_transact(request, acquire ? "lock" : "unlock", given);
+	} else {
+		if (cas)
+			batch_guard(&batch, KEY(LAYOUT_VALUE, NULL, given.key), given.mod);
+		batch_grows(&batch, given.value.length);
+		entry_put(&batch, &given, true);
+		kv_write(request, &batch);
+	}
+}
+
+static void kv_delete(struct request *request)
+{
+	const bool tree = request_option(request, "recurse");
+	struct entry given = { .key = request->rest };
+	struct batch batch = { 0 };
+
+	if (!kv_check(request, tree))
+		return;
+	if (!request_option(request, "cas")) {
+		entry_delete(&batch, given.key, tree);
+		kv_write(request, &batch);
+	} else if (tree) {
+		reply_text(request, 400, "Conflicting flags: give one of cas and recurse");
+	} else if (request_number(request, "cas", &given.mod)) {
+		kv_transact(request, "delete-cas", given);
+	}
+}
+
+const struct route kv_routes[] = {
+	{ HTTP_GET, "/v1/kv/", kv_get },
+	{ HTTP_PUT, "/v1/kv/", kv_put },
+	{ HTTP_DELETE, "/v1/kv/", kv_delete },
+	{ 0 },
+};

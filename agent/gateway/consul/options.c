@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <arpa/inet.h>
+#include <ctype.h>
+#include <unistd.h>
+#include "access.h"
+#include "agent.h"
+#include "gateway/place.h"
+#include "options.h"
+
+#define DNS_PORT   "8600"
+#define LABEL_MOST 63
+
+struct options options = {
+	.datacenter = "dc1",
+	.domain = "consul",
+	.node_timeout = 10000,
+	.min_session_ttl = 10000,
+	.services = OPTIONS_SERVICES,
+};
+
+static bool dns_off;
+
+/* A name for DNS; a final dot is dropped. */
+static const char *set_name(char name[SETTINGS_TEXT], const char *value, bool fold)
+{
+	static const char should[] = "a DNS name of up to 127 letters, digits, hyphens and dots";
+	size_t i, label = 0;
+
+	for (i = 0; value[i]; i++) {
+		const unsigned char c = value[i];
+
+		if (i == SETTINGS_TEXT - 1 || (c == '.' ? !label : label == LABEL_MOST) ||
+		    (!isalnum(c) && !strchr("-_.", c)))
+			return should;
+		label = c == '.' ? 0 : label + 1;
+		name[i] = fold ? tolower(c) : c;
+	}
+	if (!i)
+		return should;
+	name[i - !label] = '\0';
+	return NULL;
+}
+
+static const char *set_node(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return set_name(options.node, value, false) ?:
+	       strcasecmp(options.node, "paxosctl") ? NULL : "another: paxosctl's services have it";
+}
+
+static const char *set_address(struct settings *settings, const char *value)
+{
+	const int family = strchr(value, ':') ? AF_INET6 : AF_INET;
+	struct in6_addr address = IN6ADDR_ANY_INIT;
+
+	(void)settings;
+	if (inet_pton(family, value, &address) != 1 || IN6_IS_ADDR_UNSPECIFIED(&address))
+		return "the IP address at which others reach this host, without a port";
+	inet_ntop(family, &address, options.address, sizeof(options.address));
+	return NULL;
+}
+
+static const char *set_datacenter(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return strchr(value, '.') || set_name(options.datacenter, value, true) ?
+		       "up to 63 letters, digits and hyphens" : NULL;
+}
+
+static const char *set_domain(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return set_name(options.domain, value, true);
+}
+
+static const char *set_dns_listen(struct settings *settings, const char *value)
+{
+	const char *colon = strrchr(value, ':');
+	char text[ADDRESS_TEXT_SIZE];
+
+	(void)settings;
+	if (!strcasecmp(value, "none")) {
+		dns_off = true;
+		return NULL;
+	}
+	if (options.n_dns_listen == SETTINGS_LIST)
+		return "there at most 8 times";
+	snprintf(text, sizeof(text), "%s%s", value,
+		 colon && !strchr(colon, ']') ? "" : ":" DNS_PORT);
+	if (strchr(value, '/') || (colon != strchr(value, ':') && *value != '[') ||
+	    place_parse(options.dns_listen[options.n_dns_listen++], text))
+		return "an address such as 127.0.0.1:" DNS_PORT " or [::1]:53, or none";
+	return NULL;
+}
+
+static const char *set_dns_ttl(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return config_time(value, 0, 86400000, &options.dns_ttl) || options.dns_ttl % 1000 ?
+		       "whole seconds from 0s to 86400s" : NULL;
+}
+
+static const char *set_time(uint32_t *ms, const char *value)
+{
+	return config_time(value, 100, 3600000, ms) ? "a time from 100ms to 3600s, such as 10s" :
+						      NULL;
+}
+
+static const char *set_node_timeout(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return set_time(&options.node_timeout, value);
+}
+
+static const char *set_min_session_ttl(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return set_time(&options.min_session_ttl, value);
+}
+
+static const char *set_services(struct settings *settings, const char *value)
+{
+	(void)settings;
+	if (value[0] != '/' || strlen(value) >= sizeof(options.services))
+		return "the absolute path of a directory";
+	strcpy(options.services, value);
+	return NULL;
+}
+
+static const char *set_tokens(struct settings *settings, const char *value, enum access access)
+{
+	settings->tokens = true;
+	return value[0] == '/' ? access_load(value, access) : "the absolute path of a file";
+}
+
+static const char *set_write_tokens(struct settings *settings, const char *value)
+{
+	return set_tokens(settings, value, ACCESS_WRITE);
+}
+
+static const char *set_read_tokens(struct settings *settings, const char *value)
+{
+	return set_tokens(settings, value, ACCESS_READ);
+}
+
+static const char *set_allow_anonymous(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return settings_flag(&options.allow_anonymous, value);
+}
+
+const struct config_key options_keys[] = {
+	{ "Group", 0, settings_group },
+	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
+	{ "AllowPlaintext", 0, settings_allow_plaintext },
+	{ "AllowAnonymous", 0, set_allow_anonymous },
+	{ "TokenFile", CONFIG_PATH, set_write_tokens },
+	{ "ReadOnlyTokenFile", CONFIG_PATH, set_read_tokens },
+	{ "Certificate", CONFIG_PATH, settings_certificate },
+	{ "PrivateKey", CONFIG_PATH, settings_private_key },
+	{ "ClientCA", CONFIG_PATH, settings_client_ca },
+	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
+	{ "CipherPriority", 0, settings_cipher_priority },
+	{ "Prefix", 0, settings_prefix },
+	{ "Metrics", CONFIG_PATH, settings_metrics },
+	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
+	{ "NodeName", 0, set_node },
+	{ "NodeAddress", 0, set_address },
+	{ "NodeTimeout", 0, set_node_timeout },
+	{ "Datacenter", 0, set_datacenter },
+	{ "Domain", 0, set_domain },
+	{ "DNSListen", CONFIG_REPEATED | CONFIG_LIST, set_dns_listen },
+	{ "DNSTTL", 0, set_dns_ttl },
+	{ "MinSessionTTL", 0, set_min_session_ttl },
+	{ "ServiceDirectory", CONFIG_PATH, set_services },
+};
+
+_Static_assert(sizeof(options_keys) == OPTIONS_KEYS * sizeof(*options_keys), "OPTIONS_KEYS");
+
+static bool is_open(const struct settings *settings)
+{
+	unsigned int i;
+
+	for (i = 0; !settings->tokens && i < settings->n_listen; i++)
+		if (place_is_public(settings->listen[i]) &&
+		    !(place_is_tls(settings->listen[i]) && settings->client_ca[0]))
+			return true;
+	return false;
+}
+
+const char *options_complete(struct settings *settings)
+{
+	char host[HOST_NAME_MAX + 1] = "";
+
+	if (!options.node[0] && (gethostname(host, sizeof(host)) || set_node(settings, host)))
+		return "this host's name cannot be that of a node: set NodeName";
+	if (dns_off && options.n_dns_listen)
+		return "DNSListen has both an address and none";
+	if (!dns_off && !options.n_dns_listen)
+		set_dns_listen(settings, "127.0.0.1");
+	if (options.allow_anonymous && settings->tokens)
+		return "AllowAnonymous contradicts the token files: with them, all need a token";
+	if (!options.allow_anonymous && is_open(settings))
+		return "Listen lets anyone on other hosts change all keys and services: set TokenFile, or ClientCA with https://, or AllowAnonymous = yes";
+	return agent_configure();
+}

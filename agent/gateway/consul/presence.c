@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <sodium.h>
+#include <systemd/sd-id128.h>
+#include "catalog.h"
+#include "common/say.h"
+#include "gateway/group.h"
+#include "options.h"
+#include "presence.h"
+#include "session.h"
+#include "stats.h"
+
+#define RENEWALS 5	/* in each NodeTimeout */
+#define START	 (3 * SECOND)
+#define TAKEN	 "another host's gateway is the node %s: give each its own NodeName"
+
+/* @lease: of LAYOUT_ALIVE; 0: none. @current: the records have this run's settings. */
+static struct {
+	struct update update;
+	struct store_call ask;
+	struct timer timer;
+	uint64_t lease;
+	bool updates, current, fails;
+} presence;
+
+static void presence_tick(struct timer *timer);
+
+static const struct record *alive_record(void)
+{
+	return mirror_get(KEY(LAYOUT_ALIVE, options.node, NULL));
+}
+
+static uint64_t alive_number(const char *name)
+{
+	const struct record *alive = alive_record();
+
+	return alive ? json_integer_value(json_object_get(alive->json, name)) : 0;
+}
+
+static bool name_is_taken(void)
+{
+	return alive_record() && alive_number("Member") != store_group(consul->store)->self;
+}
+
+bool presence_established(void)
+{
+	const struct record *check = mirror_get(KEY(LAYOUT_CHECK, options.node, CHECK_ALIVE));
+
+	return presence.current && alive_record() && alive_record()->lease == presence.lease &&
+	       check && !strcmp(record_text(check, "Status"), "passing") &&
+	       mirror_get(KEY(LAYOUT_SERVICE, options.node, SERVICE_SELF));
+}
+
+json_t *presence_check(const char *node, bool alive)
+{
+	return json_pack("{ss ss ss ss ss ss ss ss s{}}", "Node", node, "CheckID", CHECK_ALIVE,
+			 "Name", "Serf Health Status", "Status", alive ? "passing" : "critical",
+			 "Notes", "", "Output",
+			 alive ? "Agent alive and reachable" : "Agent not live or unreachable",
+			 "ServiceID", "", "Type", "", "Definition");
+}
+
+static json_t *presence_node(void)
+{
+	char text[UUID_SIZE];
+	sd_id128_t id;
+
+	crypto_generichash(id.bytes, sizeof(id), (const uint8_t *)options.node,
+			   strlen(options.node), NULL, 0);
+	return json_pack("{ss ss ss s{ss ss} s{}}", "ID", sd_id128_to_uuid_string(id, text),
+			 "Node", options.node, "Address", options.address,
+			 "TaggedAddresses", "lan", options.address, "wan", options.address, "Meta");
+}
+
+static void presence_register(struct update *update)
+{
+	const struct group *group = store_group(consul->store);
+	json_t *self = json_pack("{ss si}", "Service", SERVICE_SELF,
+				 "Port", address_port(&group->addresses[group->self]));
+
+	if (name_is_taken())
+		fault_set(&update->fault, 500, TAKEN, options.node);
+	if (presence.lease)
+		update_put(update, KEY(LAYOUT_ALIVE, options.node, NULL),
+			   json_pack("{si si}", "Member", group->self, "TTL", options.node_timeout),
+			   presence.lease);
+	update_put(update, KEY(LAYOUT_NODE, options.node, NULL), presence_node(), 0);
+	update_put(update, KEY(LAYOUT_CHECK, options.node, CHECK_ALIVE),
+		   presence_check(options.node, presence.lease), 0);
+	update_put(update, KEY(LAYOUT_SERVICE, options.node, SERVICE_SELF),
+		   catalog_parse_service(options.node, self, "Service", &update->fault), 0);
+	json_decref(self);
+}
+
+void presence_plan(struct update *update)
+{
+	if (name_is_taken() || !mirror_get(KEY(LAYOUT_NODE, options.node, NULL)))
+		presence_register(update);
+}
+
+static void presence_registered(struct update *update)
+{
+	if (update->fault.code && !presence.fails)
+		say_warning("cannot register this node: %s", update->fault.text);
+	presence.fails = update->fault.code;
+	presence.current = !presence.fails;
+	presence.updates = false;
+	stats.alive = presence_established();
+}
+
+static void presence_renewed(struct store_call *ask, const struct paxos_result *result)
+{
+	const uint64_t period = options.node_timeout * 1000ULL / RENEWALS;
+
+	(void)ask;
+	if (!result->error && !presence.lease)
+		presence.lease = result->lease;
+	if (result->error == -EKEYEXPIRED)
+		presence.lease = 0;
+	stats.alive = !result->error && presence_established();
+	timer_set(&presence.timer, result->error ? period / 4 : period, presence_tick);
+	if (result->error || stats.alive || presence.updates)
+		return;
+	presence.updates = true;
+	update_submit(&presence.update, options.node, presence_register, presence_registered);
+}
+
+static void presence_tick(struct timer *timer)
+{
+	struct paxos_request request = { .op = PAXOS_OP_GRANT, .ttl = options.node_timeout };
+
+	(void)timer;
+	/* The lease outlives a restart, so that an upgrade ends no sessions. */
+	if (!name_is_taken() && alive_number("TTL") == options.node_timeout)
+		presence.lease = alive_record()->lease;
+	if (presence.lease)
+		request = (struct paxos_request){ .op = PAXOS_OP_KEEP, .lease = presence.lease };
+	store_ask(consul->store, &presence.ask, &request, presence_renewed);
+}
+
+static void presence_begin(struct feed_wait *wait)
+{
+	(void)wait;
+	presence_tick(NULL);
+}
+
+int presence_start(char *error, size_t size)
+{
+	const uint64_t end = timer_now() + START;
+	static struct feed_wait loaded;
+
+	feed_await(&loaded, 0, presence_begin);
+	while (!presence_established() && !name_is_taken() && !consul->stops && timer_now() < end)
+		sd_event_run(consul->event, SECOND / 10);
+	if (!name_is_taken())
+		return 0;
+	/* Worth a restart: if that host was replaced by this one, its lease ends soon. */
+	snprintf(error, size, TAKEN, options.node);
+	return EXIT_FAILURE;
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_PRINT_H
+#define _PAXOS_CONSUL_PRINT_H
+
+/* The JSON of entries. jansson cannot hold all values of Flags, and would copy every value. */
+
+#include "entry.h"
+
+void print_entry(struct buffer *out, const struct entry *entry);
+void print_string(struct buffer *out, const char *text, size_t length);
+void print_number(struct buffer *out, const char *before, uint64_t number);
+
+#endif

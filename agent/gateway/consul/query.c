@@ -1,0 +1,328 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <sys/param.h>
+#include "entry.h"
+#include "feed.h"
+#include "gateway/group.h"
+#include "options.h"
+#include "query.h"
+#include "stats.h"
+#include "timer.h"
+#include "topic.h"
+
+#define WAIT	   (300 * SECOND)
+#define WAIT_MOST  (600 * SECOND)
+#define PATIENCE   (10 * SECOND)	/* with the mirror */
+#define LEADERLESS 3000			/* ms, after which blocked queries ask a quorum again */
+#define RESTARTS   3			/* of a read that compaction has overtaken */
+
+/**
+ * struct query - a read, which is repeated until its index has passed @after
+ * @scan: of the keys; for the mirror, only its barrier
+ * @highest: the last revision in which one of the @n @entries changed
+ * @until: when it stops blocking; 0: it does not block
+ * @stirred: the topic has changed since the read began; @changed: since the query did
+ */
+struct query {
+	struct scan scan;
+	struct subscription subscription;
+	struct feed_wait wait;
+	struct timer timer;
+	LIST_ENTRY(query) among_blocked;
+	struct request *request;
+	void (*answer)(struct request *request);
+	void (*answer_keys)(struct request *request, const struct entry *entries, size_t n);
+	const struct entry *entries;
+	size_t n;
+	uint64_t highest, after, until;
+	unsigned int restarts;
+	bool tree, stale, blocked, stirred, changed;
+	char topic[];
+};
+
+static LIST_HEAD(blocked, query) blocked;
+
+static void query_read(struct query *query, bool local);
+
+/* Milliseconds since this host knew a leader; 0: it does. */
+static uint64_t last_contact(void)
+{
+	static uint64_t led_at;
+
+	if (!store_group(consul->store)->leader)
+		return (timer_now() - led_at) / 1000 + 1;
+	led_at = timer_now();
+	return 0;
+}
+
+static void query_unblock(struct query *query)
+{
+	if (query->blocked) {
+		LIST_REMOVE(query, among_blocked);
+		stats.blocked--;
+	}
+	query->blocked = false;
+	timer_cancel(&query->timer);
+}
+
+static void query_end(struct request *request)
+{
+	struct query *query = request->query;
+
+	request->ended = NULL;
+	query_unblock(query);
+	topic_unsubscribe(&query->subscription);
+	feed_cancel(&query->wait);
+	scan_end(&query->scan);
+}
+
+/* The first read has asked a quorum, and this replica never goes back. */
+static void query_reread(struct timer *timer)
+{
+	query_read(owner_of(timer, struct query, timer), true);
+}
+
+/* Only a quorum can confirm that nothing has changed. */
+static void query_confirm(struct timer *timer)
+{
+	query_read(owner_of(timer, struct query, timer), false);
+}
+
+static void query_woken(struct subscription *subscription, uint64_t revision)
+{
+	struct query *query = owner_of(subscription, struct query, subscription);
+
+	(void)revision;
+	if (query->blocked && !query->stirred)
+		timer_set(&query->timer, 0, query_reread);
+	query->stirred = true;
+	query->changed = true;
+}
+
+static bool query_blocks(struct query *query, uint64_t index)
+{
+	uint64_t now;
+
+	if (!query->until || index > query->after || consul->stops)
+		return false;
+	now = timer_now();
+	/* An index that this store has not reached may be another cluster's, and hide changes. */
+	if (now >= query->until || (query->changed && query->after > store_seen(consul->store)))
+		return false;
+	scan_end(&query->scan);
+	query->blocked = true;
+	LIST_INSERT_HEAD(&blocked, query, among_blocked);
+	stats.blocked++;
+	if (query->stirred)
+		timer_set(&query->timer, 0, query_reread);
+	else
+		timer_set(&query->timer, query->until - now, query_confirm);
+	return true;
+}
+
+static void query_decide(struct query *query, uint64_t index)
+{
+	struct request *request = query->request;
+
+	if (query_blocks(query, index))
+		return;
+	if (request->http1->parser.method == HTTP_GET)
+		request->index = index;
+	request->contact = query->stale ? last_contact() : 0;
+	if (query->answer_keys) {
+		query->answer_keys(request, query->entries, query->n);
+	} else {
+		query_end(request);
+		query->answer(request);
+	}
+}
+
+static void query_mirrored(struct feed_wait *wait)
+{
+	struct query *query = owner_of(wait, struct query, wait);
+	uint64_t index = topic_index(query->topic, query->tree);
+
+	/* The mirror may know of a deletion that the entries do not show yet. */
+	if (query->answer_keys)
+		index = MAX(query->highest, MIN(index, query->scan.revision));
+	query_decide(query, index ?: 1);
+}
+
+static void query_give_up(struct timer *timer)
+{
+	reply_error(owner_of(timer, struct query, timer)->request, -ETIMEDOUT);
+}
+
+static void query_await(struct query *query, uint64_t revision)
+{
+	timer_set(&query->timer, PATIENCE, query_give_up);
+	feed_await(&query->wait, revision, query_mirrored);
+}
+
+static void query_scanned(struct scan *scan, int error, const struct paxos_pair *pairs, size_t n)
+{
+	struct query *query = (struct query *)scan;
+
+	if (error == -ESTALE && query->restarts++ < RESTARTS) {
+		scan_start(scan);
+		return;
+	}
+	query->entries = error ? NULL : entries_of(scan, pairs, &n);
+	if (!query->entries) {
+		reply_error(query->request, error ?: -ENOMEM);
+		return;
+	}
+	query->n = n;
+	for (query->highest = 0; n--;)
+		query->highest = MAX(query->highest, query->entries[n].mod);
+	/* Only deletions need the topic. */
+	if (query->n && !query->tree)
+		query_decide(query, query->highest);
+	else
+		query_await(query, scan->revision);
+}
+
+static void query_synced(struct store_call *ask, const struct paxos_result *result)
+{
+	struct query *query = (struct query *)ask;
+
+	if (result->error)
+		reply_error(query->request, result->error);
+	else
+		query_await(query, result->revision);
+}
+
+static void query_read(struct query *query, bool local)
+{
+	query_unblock(query);
+	query->stirred = false;
+	local |= query->stale;
+	if (query->answer_keys) {
+		query->scan.request.flags &= ~PAXOS_F_LOCAL;
+		query->scan.request.flags |= local ? PAXOS_F_LOCAL : 0;
+		scan_start(&query->scan);
+	} else if (local) {
+		query_await(query, 0);
+	} else {
+		store_ask_op(consul->store, &query->scan.ask, PAXOS_OP_BARRIER, query_synced);
+	}
+}
+
+bool query_mode(struct request *request, bool *stale)
+{
+	const char *most = request_option(request, "max_stale") ?: "";
+	const bool cached = request_option(request, "cached");
+	int64_t ns = 0;
+
+	if (*most && !parse_duration(most, &ns)) {
+		reply_text(request, 400, "Invalid max_stale value \"%s\"", most);
+		return false;
+	}
+	*stale = cached || ns > 0 || request_option(request, "stale");
+	if (*stale && request_option(request, "consistent")) {
+		reply_text(request, 400,
+			   "Cannot specify ?%s with ?consistent, conflicting semantics.",
+			   cached ? "cached" : "stale");
+		return false;
+	}
+	if (ns > 0 && last_contact() > (uint64_t)ns / 1000000)
+		*stale = false;
+	request->contact = *stale ? last_contact() : 0;
+	return true;
+}
+
+/* Returns false if it has answered. */
+static bool query_parse(struct query *query, struct request *request)
+{
+	const char *index = request_option(request, "index") ?: "";
+	const char *wait = request_option(request, "wait") ?: "";
+	int64_t ns = 0;
+	uint64_t us;
+
+	if (!query_mode(request, &query->stale))
+		return false;
+	if (*wait && !parse_duration(wait, &ns)) {
+		reply_text(request, 400, "Invalid wait time");
+		return false;
+	}
+	if (*index && !parse_number(index, &query->after)) {
+		reply_text(request, 400, "Invalid index");
+		return false;
+	}
+	us = ns > 0 ? MIN((uint64_t)ns / 1000, WAIT_MOST) : WAIT;
+	/* Consul's jitter, which keeps clients from returning all at once. */
+	if (query->after)
+		query->until = timer_now() + us + random() % (us / 16 + 1);
+	return true;
+}
+
+static struct query *query_new(struct request *request, const char *topic, bool tree)
+{
+	struct query *query = request_take(request, sizeof(*query) + strlen(topic) + 1);
+
+	if (!query || (request->http1->parser.method == HTTP_GET && !query_parse(query, request)))
+		return NULL;
+	strcpy(query->topic, topic);
+	query->tree = tree;
+	query->request = request;
+	request->query = query;
+	request->ended = query_end;
+	query->subscription.woken = query_woken;
+	if (query->until)
+		topic_subscribe(&query->subscription, query->topic, tree);
+	return query;
+}
+
+void query_mirror(struct request *request, const char *topic,
+		  void (*answer)(struct request *request))
+{
+	struct query *query = query_new(request, topic, false);
+
+	if (!query)
+		return;
+	query->answer = answer;
+	query_read(query, false);
+}
+
+void query_keys(struct request *request, enum query_reach reach,
+		void (*answer)(struct request *request, const struct entry *entries, size_t n))
+{
+	struct query *query = query_new(request, KEY(LAYOUT_VALUE, NULL, request->rest),
+					reach != QUERY_KEY);
+
+	if (!query)
+		return;
+	if (!entries_prepare(&query->scan, call_arena(request->call), request->rest, query->tree)) {
+		reply_error(request, -ENOMEM);
+		return;
+	}
+	query->scan.request.flags |= reach == QUERY_NAMES ? PAXOS_F_KEYS : 0;
+	query->scan.done = query_scanned;
+	query->answer_keys = answer;
+	query_read(query, false);
+}
+
+/* A client that watches its lock must learn that this host is cut off. */
+static void queries_look(struct timer *timer)
+{
+	struct query *query;
+
+	timer_set(timer, SECOND, queries_look);
+	if (last_contact() < LEADERLESS)
+		return;
+	LIST_FOREACH(query, &blocked, among_blocked)
+		if (!query->stale)
+			timer_set(&query->timer, 0, query_confirm);
+}
+
+void queries_start(void)
+{
+	static struct timer timer;
+
+	queries_look(&timer);
+}
+
+void queries_leave(void)
+{
+	while (!LIST_EMPTY(&blocked))
+		reply_text(LIST_FIRST(&blocked)->request, 500, "The gateway is stopping");
+}

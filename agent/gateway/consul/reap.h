@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_REAP_H
+#define _PAXOS_CONSUL_REAP_H
+
+/*
+ * Acts on what time has ended: sessions past their TTL, dead nodes, lock-delays, and locks that
+ * have outlived their session. Every gateway does this, so any one is enough.
+ */
+void reap_start(void);
+
+#endif

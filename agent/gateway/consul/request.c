@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include "common/utf8.h"
+#include "gateway/monitor.h"
+#include "request.h"
+
+#define OBJECT_MOST (512 << 10)
+/* About what a parsed value takes besides its text. */
+#define PARSED	    128
+
+static void request_ignore(struct call *call, const void *unused)
+{
+	(void)call, (void)unused;
+}
+
+static void request_answered(void *http1, enum grpc_status status, const char *text)
+{
+	(void)status, (void)text;
+	http1_call_ended(http1);
+}
+
+static void request_left(void *context)
+{
+	struct request *request = context;
+
+	request->http1 = NULL;
+	if (request->ended)
+		reply_encoded(request, 200, "");
+}
+
+/* Decode a part of the target in place. False: that is not UTF-8 without 0 bytes. */
+static bool request_decode(char *text, char plus)
+{
+	const char *from = text;
+	char *to = text;
+
+	for (; *from; from++, to++) {
+		*to = *from == '+' ? plus : *from;
+		if (*from != '%')
+			continue;
+		if (!isxdigit((unsigned char)from[1]) || !isxdigit((unsigned char)from[2]))
+			return false;
+		*to = strtoul((char []){ from[1], from[2], 0 }, NULL, 16);
+		from += 2;
+		if (!*to)
+			return false;
+	}
+	*to = '\0';
+	return utf8_valid((const uint8_t *)text, to - text);
+}
+
+/* Returns false if it has answered. */
+static bool request_parse(struct request *request, const struct buffer *target)
+{
+	char *query = request_take(request, target->length + 1), *path, *name, *value;
+	struct parameter **last = &request->parameters;
+	bool valid;
+
+	if (!query)
+		return false;
+	memcpy(query, buffer_at(target), target->length);
+	path = strsep(&query, "?");
+	request->rest = path;
+	valid = request_decode(path, '+');
+	while (valid && (value = strsep(&query, "&"))) {
+		struct parameter *parameter = request_take(request, sizeof(*parameter));
+
+		if (!parameter)
+			return false;
+		name = strsep(&value, "=");
+		valid = request_decode(name, ' ') && (!value || request_decode(value, ' '));
+		*parameter = (struct parameter){ .name = name, .value = value ?: "" };
+		*last = parameter;
+		last = &parameter->next;
+	}
+	if (!valid)
+		reply_text(request, 400, "The URL must be percent-encoded UTF-8 without NUL bytes");
+	return valid;
+}
+
+void request_begin(struct http1 *http1, struct bytes body, void (*serve)(struct request *))
+{
+	/* The routes admit and count requests themselves. */
+	static const struct method method = { .take = request_ignore, .page = true };
+	static const struct carrier carrier = { .end = request_answered, .vouch = http1_vouch };
+	struct call *call = call_new(http1->connection->wire, &method, &carrier, http1, 0);
+	struct request *request = call ? arena_take(call_arena(call), sizeof(*request)) : NULL;
+
+	if (!request) {
+		monitor_refuse(http1, 429, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
+		if (call)
+			call_end(call);
+		return;
+	}
+	*request = (struct request){ .call = call, .http1 = http1, .body = body };
+	http1->call = call;
+	http1->method = &method;
+	call_take(call, NULL);
+	call_wait(call, request_left, request);
+	if (request_parse(request, &http1->target))
+		serve(request);
+}
+
+const char *request_option(const struct request *request, const char *name)
+{
+	const struct parameter *parameter = request->parameters;
+
+	while (parameter && strcmp(parameter->name, name))
+		parameter = parameter->next;
+	return parameter ? parameter->value : NULL;
+}
+
+void *request_take(struct request *request, size_t size)
+{
+	void *memory = arena_take(call_arena(request->call), size);
+
+	if (!memory)
+		reply_error(request, -ENOMEM);
+	return memory;
+}
+
+json_t *request_json(struct request *request, json_type type, size_t most)
+{
+	const size_t length = request->body.length;
+	struct fault fault = { 0 };
+	size_t i, values = 1;
+
+	for (i = 0; i < length; i++)
+		values += !!memchr(",[{", request->body.at[i], 3);
+	if (length > most)
+		fault_set(&fault, 413, "Request body too large, max size: %zu bytes", most);
+	else if (!arena_budget_charge(&request->charged, length + PARSED * values))
+		fault_of_error(&fault, -ENOMEM);
+	else
+		request->json = body_parse(request->body, &fault);
+	if (json_is_null(request->json))
+		request->json = type == JSON_ARRAY ? json_array() : json_object();
+	if (request->json && json_typeof(request->json) == type)
+		return request->json;
+	fault_set(&fault, 400, "Request decode failed: the body must be a JSON %s",
+		  type == JSON_ARRAY ? "array" : "object");
+	reply_fault(request, &fault);
+	return NULL;
+}
+
+json_t *request_object(struct request *request)
+{
+	return request_json(request, JSON_OBJECT, OBJECT_MOST);
+}
+
+bool request_number(struct request *request, const char *name, uint64_t *number)
+{
+	const char *text = request_option(request, name);
+
+	if (!text || parse_number(text, number))
+		return true;
+	/* Consul's status. */
+	reply_text(request, 500, "Invalid %s: it must be an integer from 0 to %" PRIu64, name,
+		   UINT64_MAX);
+	return false;
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "access.h"
+#include "layout.h"
+#include "options.h"
+#include "route.h"
+
+#define MANUAL "; see paxos-consul(8)"
+
+static const struct route *const tables[] = {
+	kv_routes, txn_routes, session_routes, health_routes, catalog_routes, agent_routes,
+	status_routes, NULL,
+};
+
+static const struct {
+	const char *path, *what;
+} missing[] = {
+	{ "/v1/acl/", "ACL policies" },
+	{ "/v1/agent/token/", "ACL policies" },
+	{ "/v1/connect/", "the service mesh" },
+	{ "/v1/agent/connect/", "the service mesh" },
+	{ "/v1/catalog/connect/", "the service mesh" },
+	{ "/v1/catalog/gateway-services/", "the service mesh" },
+	{ "/v1/health/connect/", "the service mesh" },
+	{ "/v1/health/ingress/", "the service mesh" },
+	{ "/v1/config", "the service mesh" },
+	{ "/v1/discovery-chain/", "the service mesh" },
+	{ "/v1/peering", "federation" },
+	{ "/v1/namespace", "namespaces" },
+	{ "/v1/partition", "partitions" },
+	{ "/v1/event/", "gossip or its events" },
+	{ "/v1/coordinate/", "gossip or its coordinates" },
+	{ "/v1/agent/join/", "gossip: paxosctl manages the members" },
+	{ "/v1/agent/leave", "gossip: paxosctl manages the members" },
+	{ "/v1/operator/", "the operator API: use paxosctl" },
+	{ "/v1/snapshot", "Consul's snapshots: use paxosctl snapshot" },
+	{ "/v1/query", "prepared queries" },
+	{ "/v1/agent/metrics", "Consul's metrics: set MetricsListen" },
+	{ "/v1/agent/monitor", "log streaming: read the journal" },
+	{ "/v1/agent/host", "host information" },
+	{ "/v1/internal/", "the web interface" },
+	{ "/ui", "the web interface" },
+	{ NULL, NULL },
+};
+
+/* Options that would change a result, unless they have the @harmless value. */
+static const struct {
+	const char *name, *harmless;
+} unsupported[] = {
+	{ "filter", "" }, { "near", "" }, { "hash", "" }, { "peer", "" },
+	{ "ns", "default" }, { "partition", "default" }, { "segment", "_all" },
+	{ "sameness-group", "" }, { "connect", "false" }, { "ingress", "false" }, { NULL, NULL },
+};
+
+static void route_check_options(const struct request *request, struct fault *fault)
+{
+	const struct parameter *given;
+	unsigned int i;
+
+	for (given = request->parameters; given; given = given->next) {
+		if (!*given->value)
+			continue;
+		if ((!strcmp(given->name, "dc") || !strcmp(given->name, "datacenter")) &&
+		    strcasecmp(given->value, options.datacenter))
+			fault_set(fault, 500, "No path to datacenter");
+		for (i = 0; unsupported[i].name; i++)
+			if (!strcmp(given->name, unsupported[i].name) &&
+			    strcmp(given->value, unsupported[i].harmless))
+				fault_set(fault, 400, "paxos-consul does not support ?%s" MANUAL,
+					  given->name);
+	}
+}
+
+/* The route with the longest path that matches; among those, the one for @method if any is. */
+static const struct route *route_find(const char *path, enum http_method method)
+{
+	const struct route *route, *best = NULL;
+	const char *rest, *furthest = path;
+	unsigned int i;
+
+	for (i = 0; !best && tables[i]; i++)
+		for (route = tables[i]; route->path; route++) {
+			rest = layout_after(path, route->path);
+			if (!rest || (*rest && rest[-1] != '/') || rest < furthest)
+				continue;
+			if (rest > furthest || route->method == method)
+				best = route;
+			furthest = rest;
+		}
+	return best;
+}
+
+static void route_missing(const char *path, struct fault *fault)
+{
+	unsigned int i;
+
+	for (i = 0; missing[i].path; i++)
+		if (layout_after(path, missing[i].path))
+			fault_set(fault, 501, "paxos-consul does not support %s" MANUAL,
+				  missing[i].what);
+	fault_set(fault, 404, "Invalid URL path: not a recognized HTTP API endpoint");
+}
+
+/* Copy @path without empty segments, "." and "..". Returns the end of the copy. */
+static char *route_clean(char *start, struct bytes path)
+{
+	const uint8_t *end = path.at + path.length, *at, *next;
+	struct bytes segment;
+	char *to = start;
+
+	for (at = path.at; at < end; at = next) {
+		next = memchr(at + 1, '/', end - at - 1) ?: end;
+		segment = (struct bytes){ at, next - at };
+		if (bytes_are(segment, "/.."))
+			to = memrchr(start, '/', to - start) ?: start;
+		else if (!bytes_are(segment, "/.") && (segment.length > 1 || next == end))
+			to = mempcpy(to, at, segment.length);
+	}
+	return to == start ? stpcpy(to, "/") : to;
+}
+
+/* Consul redirects /v1/kv//a to /v1/kv/a, and clients rely on that. True: it is answered. */
+static bool route_redirects(struct request *request)
+{
+	static const char name[] = "Location: ";
+	const struct bytes path = http1_path(request->http1);
+	const size_t length = request->http1->target.length;
+	char *field, *start, *end;
+
+	if (!strstr(request->rest, "//") && !strstr(request->rest, "/.") &&
+	    strcmp(request->rest, "/v1/kv"))
+		return false;
+	field = request_take(request, sizeof(name) + length + strlen("/\r\n"));
+	if (!field)
+		return true;
+	start = stpcpy(field, name);
+	end = route_clean(start, path);
+	if (bytes_are(path, "/v1/kv"))
+		*end++ = '/';
+	if (end == start + path.length)
+		return false;
+	strcpy(mempcpy(end, path.at + path.length, length - path.length), "\r\n");
+	request->fields = field;
+	reply_text(request, 301, "Moved Permanently");
+	return true;
+}
+
+static bool has_control(const char *text)
+{
+	while ((unsigned char)*text >= ' ' && *text != 0x7f)
+		text++;
+	return *text;
+}
+
+void route_request(struct request *request)
+{
+	const enum http_method method = request->http1->parser.method;
+	const struct route *route = route_find(request->rest, method);
+	const enum access access = access_of(request);
+	struct fault fault = { 0 };
+
+	if (route_redirects(request))
+		return;
+	request->may_write = access == ACCESS_WRITE;
+	if (access)
+		call_vouch(request->call);
+	if (!strcmp(request->rest, "/")) {
+		reply_text(request, 200, "Consul Agent");
+		return;
+	}
+	if (!access && !layout_after(request->rest, "/v1/status/"))
+		fault_set(&fault, 403, "Permission denied: the token is missing or unknown");
+	else if (has_control(request->rest))
+		fault_set(&fault, 400, "The path must not contain control characters");
+	else if (!route)
+		route_missing(request->rest, &fault);
+	else if (route->method != method)
+		fault_set(&fault, 405, "method %s not allowed", http_method_str(method));
+	/* A transaction may consist of reads. */
+	else if (method != HTTP_GET && !request->may_write && route != txn_routes)
+		fault_set(&fault, 403, ACCESS_READ_ONLY);
+	route_check_options(request, &fault);
+	if (fault.code || !route) {
+		reply_fault(request, &fault);
+		return;
+	}
+	request->rest += strlen(route->path);
+	route->serve(request);
+}

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <ctype.h>
+#include "options.h"
+#include "query.h"
+#include "session.h"
+#include "topic.h"
+#include "update.h"
+
+#define LOOKUP "failed session lookup: index error: "
+
+struct renewal {
+	struct store_call ask;
+	struct request *request;
+};
+
+const char *session_malformed(const char *id)
+{
+	unsigned int i;
+
+	if (strlen(id) != UUID_SIZE - 1)
+		return LOOKUP "UUID must be 36 characters";
+	for (i = 0; id[i]; i++)
+		if (id[i] != '-' && !isxdigit((unsigned char)id[i]))
+			return LOOKUP "Invalid UUID";
+	return NULL;
+}
+
+bool session_needs(const struct record *session, const char *check_id)
+{
+	return json_object_get(json_object_get(session->json, "Needs"), check_id);
+}
+
+void session_revoke(uint64_t lease)
+{
+	if (lease)
+		store_tell(consul->store, &(struct paxos_request){
+			.op = PAXOS_OP_REVOKE, .lease = lease,
+		});
+}
+
+static json_t *session_show(const struct record *session)
+{
+	json_t *json = json_copy(session->json);
+
+	json_object_del(json, "Needs");
+	if (!json_object_set_new(json, "CreateIndex", json_integer(session->create)) &&
+	    !json_object_set_new(json, "ModifyIndex", json_integer(session->mod)))
+		return json;
+	json_decref(json);
+	return NULL;
+}
+
+static void sessions_show(struct request *request, const char *prefix)
+{
+	const struct record *session;
+	json_t *list = json_array();
+
+	mirror_for_each(session, prefix)
+		if (json_array_append_new(list, session_show(session))) {
+			json_decref(list);
+			list = NULL;
+		}
+	reply_json(request, 200, list);
+}
+
+/* All IDs have one length, so an ID is a prefix of no other; and "" is one of all. */
+static void sessions_by_id(struct request *request)
+{
+	sessions_show(request, KEY(LAYOUT_SESSION, request->rest, NULL));
+}
+
+static void sessions_by_node(struct request *request)
+{
+	sessions_show(request, KEY(BY_NODE, request->rest, ""));
+}
+
+static void session_look_up(struct request *request, void (*answer)(struct request *request))
+{
+	if (!*request->rest)
+		reply_text(request, 400, "Missing session");
+	else if (session_malformed(request->rest))
+		reply_text(request, 500, "%s", session_malformed(request->rest));
+	else
+		query_mirror(request, KEY(LAYOUT_SESSION, request->rest, NULL), answer);
+}
+
+static void session_info(struct request *request)
+{
+	session_look_up(request, sessions_by_id);
+}
+
+static void session_list(struct request *request)
+{
+	query_mirror(request, LAYOUT_SESSION, sessions_by_id);
+}
+
+static void session_node(struct request *request)
+{
+	if (*request->rest)
+		query_mirror(request, KEY(BY_NODE, request->rest, ""), sessions_by_node);
+	else
+		reply_text(request, 400, "Missing node name");
+}
+
+static void session_plan_end(struct update *update)
+{
+	update_end_session(update, update->request->rest);
+}
+
+static void session_end(struct request *request)
+{
+	/* Another gateway may have ended it, and not have released all its locks yet. */
+	const struct record *left = mirror_get(KEY(LAYOUT_SESSION, request->rest, NULL)) ?:
+				    mirror_next(KEY(BY_SESSION, request->rest, ""), NULL);
+
+	if (left)
+		update_request(request, record_text(left, "Node"), session_plan_end, "true");
+	else
+		reply_encoded(request, 200, "true");
+}
+
+static void session_destroy(struct request *request)
+{
+	session_look_up(request, session_end);
+}
+
+static void session_renewed(struct request *request, int error)
+{
+	const struct record *session = mirror_get(KEY(LAYOUT_SESSION, request->rest, NULL));
+
+	if (!session || error == -EKEYEXPIRED || session_expired(session))
+		reply_text(request, 404, "Session id '%s' not found", request->rest);
+	else if (error)
+		reply_error(request, error);
+	else
+		sessions_by_id(request);
+}
+
+static void session_kept(struct store_call *ask, const struct paxos_result *result)
+{
+	session_renewed(((struct renewal *)ask)->request, result->error);
+}
+
+static void session_keep(struct request *request)
+{
+	const struct record *ttl = mirror_get(KEY(LAYOUT_TTL, request->rest, NULL));
+	struct renewal *renewal;
+
+	if (!ttl) {
+		session_renewed(request, 0);
+		return;
+	}
+	renewal = request_take(request, sizeof(*renewal));
+	if (!renewal)
+		return;
+	renewal->request = request;
+	store_ask(consul->store, &renewal->ask, &(struct paxos_request){
+		.op = PAXOS_OP_KEEP, .lease = ttl->lease,
+	}, session_kept);
+}
+
+static void session_renew(struct request *request)
+{
+	session_look_up(request, session_keep);
+}
+
+bool session_expired(const struct record *session)
+{
+	int64_t ns;
+
+	return parse_duration(record_text(session, "TTL"), &ns) && ns &&
+	       !mirror_get(KEY(LAYOUT_TTL, record_text(session, "ID"), NULL));
+}
+
+static void session_changed(const struct record *was, const struct record *is, uint64_t revision)
+{
+	const struct record *session = is ?: was;
+
+	if (!layout_after(session->key, LAYOUT_SESSION))
+		return;
+	topic_touch(session->key, revision);
+	topic_touch(LAYOUT_SESSION, revision);
+	topic_touch(KEY(BY_NODE, record_text(session, "Node"), ""), revision);
+}
+
+void sessions_start(void)
+{
+	static struct observer observer = { .changed = session_changed };
+
+	mirror_observe(&observer);
+}
+
+const struct route session_routes[] = {
+	{ HTTP_PUT, "/v1/session/create", session_create },
+	{ HTTP_PUT, "/v1/session/destroy/", session_destroy },
+	{ HTTP_PUT, "/v1/session/renew/", session_renew },
+	{ HTTP_GET, "/v1/session/info/", session_info },
+	{ HTTP_GET, "/v1/session/node/", session_node },
+	{ HTTP_GET, "/v1/session/list", session_list },
+	{ 0 },
+};

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_SESSION_H
+#define _PAXOS_CONSUL_SESSION_H
+
+/* Sessions. They end in update.c, with the change that causes it. */
+
+#include "mirror.h"
+#include "request.h"
+
+#define UUID_SIZE 37
+
+/* Keep the topics of sessions up to date. */
+void sessions_start(void);
+void session_create(struct request *request);
+
+/* Consul's error if @id is not a UUID; otherwise NULL. */
+const char *session_malformed(const char *id);
+bool session_needs(const struct record *session, const char *check_id);
+/* Has its TTL run out? */
+bool session_expired(const struct record *session);
+/* Free the lease of a session that does not exist. It may be 0. */
+void session_revoke(uint64_t lease);
+
+#endif

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_STATS_H
+#define _PAXOS_CONSUL_STATS_H
+
+#include <stdatomic.h>
+#include <stdint.h>
+
+struct metrics_page;
+struct wire_counters;
+
+/* The loop counts, and another thread reads. @answers: by the first digit of their status. */
+struct stats {
+	atomic_uint_least64_t answers[6], blocked, reloads, alive;
+};
+
+extern struct stats stats;
+
+void stats_start(void);
+void stats_metrics(struct metrics_page *page, const struct wire_counters *counters);
+
+#endif

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: GPL-2.0
+/* /v1/txn */
+
+#include <sodium.h>
+#include "access.h"
+#include "print.h"
+#include "query.h"
+#include "txn.h"
+
+/* Consul's default. */
+#define BODY_MOST (512 << 10)
+
+static void print_errors(struct buffer *out, const struct txn *txn)
+{
+	const char *before = "{\"OpIndex\":";
+	size_t i;
+
+	buffer_text(out, "{\"Results\":null,\"Errors\":[");
+	for (i = 0; i < txn->n_steps; i++) {
+		if (!txn->steps[i].error)
+			continue;
+		print_number(out, before, i);
+		before = ",{\"OpIndex\":";
+		buffer_text(out, ",\"What\":");
+		print_string(out, txn->steps[i].error, strlen(txn->steps[i].error));
+		buffer_text(out, "}");
+	}
+	buffer_text(out, "]");
+}
+
+static void print_results(struct buffer *out, const struct txn *txn)
+{
+	const struct entry *entries = (const void *)txn->results.bytes;
+	size_t i;
+
+	buffer_text(out, "{\"Results\":[");
+	for (i = 0; i < txn->results.length / sizeof(*entries); i++) {
+		buffer_text(out, i ? ",{\"KV\":" : "{\"KV\":");
+		print_entry(out, &entries[i]);
+		buffer_text(out, "}");
+	}
+	buffer_text(out, "],\"Errors\":null");
+}
+
+static void txn_report(struct txn *txn)
+{
+	struct request *request = txn->request;
+	struct buffer out = { 0 };
+
+	if (txn->failed)
+		print_errors(&out, txn);
+	else
+		print_results(&out, txn);
+	if (!txn->writes) {
+		request->index = txn->revision ?: 1;
+		print_number(&out, ",\"Index\":0,\"LastContact\":", request->contact * 1000000);
+		buffer_text(&out, ",\"KnownLeader\":");
+		buffer_text(&out, request->contact ? "false" : "true");
+		buffer_text(&out, ",\"ConsistencyLevel\":\"\"");
+	}
+	buffer_text(&out, "}");
+	reply_buffer(request, txn->failed ? 409 : 200, &out);
+}
+
+static struct bytes parse_value(struct txn *txn, const char *text, struct fault *fault)
+{
+	const size_t size = strlen(text);
+	uint8_t *bytes = arena_take(call_arena(txn->request->call), size);
+	size_t length = 0;
+
+	if (!bytes)
+		fault_of_error(fault, -ENOMEM);
+	else if (sodium_base642bin(bytes, size, text, size, "\r\n", &length, NULL,
+				   sodium_base64_VARIANT_ORIGINAL))
+		fault_set(fault, 400, "Failed to parse body: Value must be base64");
+	return (struct bytes){ bytes, length };
+}
+
+static void parse_step(struct txn *txn, const json_t *operation, struct fault *fault)
+{
+	const json_t *kv = body_typed(operation, "KV", JSON_OBJECT, fault);
+	struct step *step = &txn->steps[txn->n_steps];
+
+	if (!json_is_object(operation))
+		fault_set(fault, 400, "Failed to parse body: an operation must be an object");
+	if (body_field(operation, "Node") || body_field(operation, "Service") ||
+	    body_field(operation, "Check") || body_field(operation, "Session"))
+		fault_set(fault, 400, "paxos-consul supports only KV operations in transactions");
+	body_default_namespace(kv, fault);
+	if (!kv)
+		return;
+	txn->n_steps++;
+	step->name = body_text(kv, "Verb", fault);
+	step->verb = verb_named(step->name);
+	step->given.key = body_text(kv, "Key", fault);
+	step->given.session = body_text(kv, "Session", fault);
+	step->given.flags = body_number(kv, "Flags", UINT64_MAX, fault);
+	step->given.mod = body_number(kv, "Index", UINT64_MAX, fault);
+	step->given.value = parse_value(txn, body_text(kv, "Value", fault), fault);
+	entry_key_fits(step->given.key, fault);
+	txn->writes |= step->verb->flags & VERB_WRITES;
+}
+
+static void txn_serve(struct request *request)
+{
+	const json_t *operations = request_json(request, JSON_ARRAY, BODY_MOST);
+	const size_t n = json_array_size(operations);
+	struct fault fault = { 0 };
+	struct txn *txn;
+	size_t i;
+
+	if (n > TXN_STEPS) {
+		reply_text(request, 413, "Transaction contains too many operations (%zu > %d)", n,
+			   TXN_STEPS);
+		return;
+	}
+	txn = operations ? txn_new(request, n, txn_report) : NULL;
+	if (!txn)
+		return;
+	for (i = 0; i < n; i++)
+		parse_step(txn, json_array_get(operations, i), &fault);
+	if (txn->writes && !request->may_write)
+		fault_set(&fault, 403, ACCESS_READ_ONLY);
+	if (fault.code)
+		reply_fault(request, &fault);
+	else if (txn->writes || query_mode(request, &txn->stale))
+		txn_run(txn);
+}
+
+const struct route txn_routes[] = {
+	{ HTTP_PUT, "/v1/txn", txn_serve },
+	{ 0 },
+};

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "lock.h"
+#include "options.h"
+#include "session.h"
+#include "update.h"
+
+#define PATIENCE    (10 * SECOND)
+#define RECORD_MOST (31 << 10)	/* with its key, a small value of the store */
+#define SESSIONS    1024	/* that end in one transaction */
+
+static void update_plan(struct feed_wait *wait);
+
+static void update_finish(struct update *update, int error)
+{
+	if (error)
+		fault_of_error(&update->fault, update->committed ? PAXOS_UNKNOWN : error);
+	store_forget(consul->store, &update->ask);
+	feed_cancel(&update->wait);
+	timer_cancel(&update->deadline);
+	turn_end(&update->turn);
+	batch_clear(&update->batch);
+	json_decref(update->ended);
+	update->done(update);
+}
+
+static void update_expire(struct timer *timer)
+{
+	struct update *update = owner_of(timer, struct update, deadline);
+
+	update_finish(update, update->ask.asked ? PAXOS_UNKNOWN : -EAGAIN);
+}
+
+void update_end_session(struct update *update, const char *id)
+{
+	const struct record *ttl = mirror_get(KEY(LAYOUT_TTL, id, NULL));
+
+	if (json_object_size(update->ended) == SESSIONS)
+		update->unfinished = true;
+	else if (json_object_set_new(update->ended, id, json_integer(ttl ? ttl->lease : 0)))
+		fault_of_error(&update->fault, -ENOMEM);
+}
+
+/* Those that depend on @check; if that is NULL, all of the node. */
+static void update_end_sessions(struct update *update, const struct record *check)
+{
+	const struct record *session;
+
+	mirror_for_each(session, KEY(BY_NODE, update->node, "")) {
+		if (update->unfinished)
+			break;
+		if (!check || session_needs(session, record_text(check, "CheckID")))
+			update_end_session(update, record_text(session, "ID"));
+	}
+}
+
+static void update_write(struct update *update, const char *key, const struct record *old,
+			 const struct record *new)
+{
+	const size_t size = json_dumpb(new->json, NULL, 0, JSON_COMPACT);
+
+	if (size > RECORD_MOST)
+		fault_set(&update->fault, 413, "The definition exceeds the %d byte limit",
+			  RECORD_MOST);
+	if (!old && !layout_after(key, LAYOUT_ALIVE))
+		batch_grows(&update->batch, size);
+	batch_put_json(&update->batch, key, new->json, new->lease);
+	if (layout_after(key, LAYOUT_NODE))
+		update->node_stays = true;
+	if (old && layout_after(key, LAYOUT_CHECK) &&
+	    !strcmp(record_text(new, "Status"), "critical"))
+		update_end_sessions(update, old);
+}
+
+void update_put(struct update *update, const char *key, json_t *json, uint64_t lease)
+{
+	const struct record *old = mirror_get(key);
+
+	if (!json)
+		fault_of_error(&update->fault, -ENOMEM);
+	else if (!old || old->lease != lease || !json_equal(old->json, json))
+		update_write(update, key, old, &(struct record){ .json = json, .lease = lease });
+	json_decref(json);
+}
+
+void update_delete(struct update *update, const char *key)
+{
+	const struct record *old = mirror_get(key);
+
+	if (!old)
+		return;
+	batch_do(&update->batch, PAXOS_KV_OPERATION_DELETE, key);
+	if (layout_after(key, LAYOUT_CHECK))
+		update_end_sessions(update, old);
+	if (layout_after(key, LAYOUT_NODE)) {
+		update->node_stays = false;
+		update_end_sessions(update, NULL);
+	}
+}
+
+/*
+ * Locks that do not fit, or were acquired while this was on its way, follow in the next
+ * transaction. Until then they stay held, which is safe.
+ */
+static void update_add_sessions(struct update *update)
+{
+	const unsigned int nests = update->frugal ? 1 : PAXOS_KV_NESTS_MAX - 1;
+	const struct record *lock;
+	const json_t *lease;
+	const char *id;
+
+	json_object_foreach(update->ended, id, lease) {
+		update_delete(update, KEY(LAYOUT_SESSION, id, NULL));
+		update_delete(update, KEY(LAYOUT_TTL, id, NULL));
+		mirror_for_each(lock, KEY(BY_SESSION, id, "")) {
+			if (update->batch.nests >= nests)
+				break;
+			lock_break(&update->batch, lock);
+		}
+	}
+}
+
+static void update_revoke(struct update *update)
+{
+	const char *id;
+	json_t *lease;
+
+	json_object_foreach(update->ended, id, lease) {
+		session_revoke(json_integer_value(lease));
+		json_integer_set(lease, 0);
+	}
+}
+
+static void update_sent(struct store_call *ask, const struct paxos_result *result)
+{
+	struct update *update = owner_of(ask, struct update, ask);
+
+	/* Releasing a lock copies its value. One at a time, they fit into a full store. */
+	if (result->error == -ENOSPC && !update->frugal && json_object_size(update->ended)) {
+		update->frugal = true;
+	} else if (result->error) {
+		update_finish(update, result->error);
+		return;
+	} else if (result->succeeded) {
+		update->committed = true;
+		update->planned |= !update->unfinished;
+		update_revoke(update);
+		timer_set(&update->deadline, PATIENCE, update_expire);
+	}
+	feed_await(&update->wait, result->revision, update_plan);
+}
+
+static void update_send(struct update *update)
+{
+	const char *key = KEY(LAYOUT_GUARD, update->node, NULL);
+	const struct record *guard = mirror_get(key);
+
+	batch_guard(&update->batch, key, guard ? guard->mod : 0);
+	if (update->node_stays)
+		batch_put(&update->batch, key, "[]", 0);
+	else
+		update_delete(update, key);
+	if (!batch_send(&update->batch, &update->ask, update_sent))
+		update_finish(update, -ENOMEM);
+}
+
+static void update_plan(struct feed_wait *wait)
+{
+	struct update *update = owner_of(wait, struct update, wait);
+	const struct buffer *operations = &update->batch.operations;
+
+	update->node_stays = mirror_get(KEY(LAYOUT_NODE, update->node, NULL));
+	update->unfinished = false;
+	if (!update->planned) {
+		json_object_clear(update->ended);
+		update->plan(update);
+	}
+	/* The plan waits until few enough sessions are left to end with it. */
+	if (update->unfinished) {
+		batch_clear(&update->batch);
+		update->node_stays = true;
+	}
+	update_add_sessions(update);
+	if (update->fault.code || (!operations->length && !operations->failed))
+		update_finish(update, 0);
+	else
+		update_send(update);
+}
+
+static void update_begin(struct turn *turn)
+{
+	struct update *update = owner_of(turn, struct update, turn);
+
+	update->has_turn = true;
+	if (!update->ask.asked)
+		feed_await(&update->wait, update->least, update_plan);
+}
+
+static void update_synced(struct store_call *ask, const struct paxos_result *result)
+{
+	struct update *update = owner_of(ask, struct update, ask);
+
+	update->least = result->revision;
+	if (result->error)
+		update_finish(update, result->error);
+	else if (update->has_turn)
+		update_begin(&update->turn);
+}
+
+void update_submit(struct update *update, const char *node, void (*plan)(struct update *),
+		   void (*done)(struct update *))
+{
+	*update = (struct update){ .plan = plan, .done = done, .ended = json_object() };
+	snprintf(update->node, sizeof(update->node), "%s", node);
+	timer_set(&update->deadline, PATIENCE, update_expire);
+	store_ask_op(consul->store, &update->ask, PAXOS_OP_BARRIER, update_synced);
+	turn_take(&update->turn, update->node, update_begin);
+}
+
+static void update_reply(struct update *update)
+{
+	if (update->fault.code)
+		reply_fault(update->request, &update->fault);
+	else
+		reply_encoded(update->request, 200, update->success);
+}
+
+void update_request(struct request *request, const char *node, void (*plan)(struct update *),
+		    const char *success)
+{
+	struct update *update = request_take(request, sizeof(*update));
+
+	if (!update)
+		return;
+	update_submit(update, node, plan, update_reply);
+	update->request = request;
+	update->success = success;
+}
