@@ -314,10 +314,19 @@ command_archive() {
 	pack "$work/command" >"$work/command.cpio"
 }
 
-# project_archive RELEASE MODULES: write the part of the root file system that
+# drop_libraries ROOT ARCHIVE: remove the libraries that ARCHIVE has, too, unless this
+# machine has updated them since. Every boot would unpack them twice.
+drop_libraries() {
+	local file
+	while IFS= read -r file; do
+		[ ! -e "$1/$file" ] || [ -n "$(find -L "/$file" -cnewer "$2")" ] || rm "$1/$file"
+	done < <(cpio -t --quiet '*.so.*' <"$2")
+}
+
+# project_archive RELEASE MODULES BASE: write the part of the root file system that
 # changes with every build.
 project_archive() {
-	local release=$1 modules=$2 stage=$work/stage file magic
+	local release=$1 modules=$2 base=$3 stage=$work/stage file magic
 	local -a programs
 	mkdir -p "$stage/paxos" "$stage/usr/lib/modules"
 	install -m 755 "$top/scripts/guest-init" "$stage/init"
@@ -331,6 +340,7 @@ project_archive() {
 	done | cpio -0 -pdm --quiet "$stage/paxos")
 	mapfile -d '' programs < <(find "$stage" -type f -perm /111 -print0)
 	[ ${#programs[@]} -eq 0 ] || copy_libraries "$stage" "${programs[@]}"
+	drop_libraries "$stage" "$base"
 
 	cp -r "$modules" "$stage/usr/lib/modules/$release"
 	if [ -d "$top/build/$release" ]; then
