@@ -38,6 +38,9 @@ json_t *catalog_parse_check(const char *node, const json_t *given, struct fault 
 json_t *catalog_show_service(const struct record *service);
 json_t *catalog_show_check(const struct record *check);
 
+/* As /v1/status shows it. */
+json_t *catalog_show_leader(void);
+
 /* For plans. They delete what belongs to the service or node as well. */
 void catalog_delete_service(struct update *update, const char *node, const char *id);
 void catalog_delete_node(struct update *update, const char *node);

@@ -5,6 +5,7 @@
 #include "common/say.h"
 #include "files.h"
 #include "gateway/consul/agent.h"
+#include "gateway/consul/presence.h"
 #include "gateway/worker.h"
 #include "install.h"
 #include "prober.h"
@@ -54,6 +55,9 @@ static void apply(struct timer *timer)
 	files.again = files.writing;
 	if (files.writing)
 		return;
+	/* The node's name may turn out to belong to another gateway. */
+	if (!presence_established())
+		return timer_set(timer, SECOND / 10, apply);
 	files.writing = true;
 	update_submit(&files.update, options.node, plan_files, applied);
 }

@@ -8,6 +8,7 @@
 #include "common/plain_text.h"
 #include "common/say.h"
 #include "common/utf8.h"
+#include "gateway/consul/presence.h"
 #include "prober.h"
 
 #define INTERVAL_LEAST (SECOND / 10)
@@ -134,9 +135,13 @@ static void write_back(struct check *check)
 {
 	if (check->writing || consul->stops)
 		return;
-	check->writing = outdated(check) || (check->doomed && *service_of(check));
-	if (check->writing)
-		update_submit(&check->update, options.node, plan_write, written);
+	if (!outdated(check) && !(check->doomed && *service_of(check)))
+		return;
+	/* Do not fight with another gateway that has taken the node's name. */
+	if (!presence_established())
+		return timer_set(&check->retry, RETRY_US, write_again);
+	check->writing = true;
+	update_submit(&check->update, options.node, plan_write, written);
 }
 
 static void log_check(const struct check *check, const char *state)

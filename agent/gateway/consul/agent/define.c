@@ -22,6 +22,7 @@ static const char *const check_fields[] = {
 	"successbeforepassing", "failuresbeforewarning", "failuresbeforecritical",
 	"deregistercriticalserviceafter", "outputmaxsize", NULL
 };
+static const char *const scope_fields[] = { "namespace", "partition", NULL };
 static const char *const mesh_fields[] = {
 	"kind", "proxy", "proxydestination", "connect", NULL
 };
@@ -80,10 +81,11 @@ static bool has_only(json_t *given, const char *const *fields, struct fault *fau
 	if (!json_is_object(given))
 		return fault_set(fault, 400, "A definition must be a JSON object");
 	json_object_foreach(given, name, value)
-		if (!is_among(name, fields) && !is_unset(value))
+		if (!is_among(name, fields) && !is_among(name, scope_fields) && !is_unset(value))
 			return fault_set(fault, 400, "\"%.80s\" is not supported: %s", name,
 					 refusal(name, fields));
-	return true;
+	body_default_namespace(given, fault);
+	return !fault->code;
 }
 
 /* Takes over @record and @agent, which may be NULL. */

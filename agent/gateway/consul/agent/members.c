@@ -51,9 +51,10 @@ void show_self(struct request *request)
 				   "Version", API_VERSION);
 
 	reply_json(request, 200,
-		   json_pack("{so,s{ss+},sn,so,s{s{ss}},so}", "Config", config,
+		   json_pack("{so,s{ss+},sn,so,s{s{ss,so}},so}", "Config", config,
 			     "DebugConfig", "DNSDomain", options.domain, ".", "Coord",
 			     "Member", member(options.node, options.address, id, true),
 			     "Stats", "consul", "server", "true",
+			     "leader_addr", catalog_show_leader(),
 			     "Meta", json_is_object(meta) ? json_incref(meta) : json_object()));
 }

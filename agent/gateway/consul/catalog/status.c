@@ -16,11 +16,16 @@ static json_t *show_member(const struct group *group, unsigned int id)
 	return json_string(is_member(group, id) ? address_name(&group->addresses[id], name) : "");
 }
 
-static void get_leader(struct request *request)
+json_t *catalog_show_leader(void)
 {
 	const struct group *group = store_group(consul->store);
 
-	reply_json(request, 200, show_member(group, group->leader));
+	return show_member(group, group->leader);
+}
+
+static void get_leader(struct request *request)
+{
+	reply_json(request, 200, catalog_show_leader());
 }
 
 static void get_peers(struct request *request)

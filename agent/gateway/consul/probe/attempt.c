@@ -130,7 +130,7 @@ static void attempt_free(struct attempt *attempt)
 	free(attempt);
 }
 
-bool attempt_begin(const struct probe_order *order, size_t length, CURLM *multi)
+bool attempt_begin(CURLM *multi, const struct probe_order *order, size_t length)
 {
 	struct attempt *attempt = calloc(1, sizeof(*attempt));
 
@@ -163,6 +163,7 @@ static enum probe_verdict judge(struct attempt *attempt, CURLcode code, char *ou
 	const char *error = *attempt->error ? attempt->error : curl_easy_strerror(code);
 	const char *target = text(attempt, "TCP");
 	long status = 0;
+	bool cut_short;
 	int n;
 
 	if (*target) {
@@ -170,11 +171,13 @@ static enum probe_verdict judge(struct attempt *attempt, CURLcode code, char *ou
 		return code ? PROBE_CRITICAL : PROBE_PASSING;
 	}
 	n = name_request(attempt, output, size / 2);
-	if (code && attempt->length < sizeof(attempt->body)) {
+	curl_easy_getinfo(attempt->easy, CURLINFO_RESPONSE_CODE, &status);
+	/* As in Consul, only the status counts, even if the body or TLS ends abruptly. */
+	cut_short = attempt->length || code == CURLE_RECV_ERROR || code == CURLE_PARTIAL_FILE;
+	if (code && !(status && cut_short)) {
 		snprintf(output + n, size - n, ": %s", error);
 		return PROBE_CRITICAL;
 	}
-	curl_easy_getinfo(attempt->easy, CURLINFO_RESPONSE_CODE, &status);
 	snprintf(output + n, size - n, ": %ld Output: %.*s", status, (int)attempt->length,
 		 attempt->body);
 	if (status / 100 == 2)

@@ -9,7 +9,7 @@
 #include "protocol.h"
 
 /* @length: of the order's definition. False: it is malformed, or memory is short. */
-bool attempt_begin(const struct probe_order *order, size_t length, CURLM *multi);
+bool attempt_begin(CURLM *multi, const struct probe_order *order, size_t length);
 /* Fill in @result, and free @easy. */
 void attempt_end(CURLM *multi, CURL *easy, CURLcode code, struct probe_result *result);
 

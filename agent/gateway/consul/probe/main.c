@@ -69,7 +69,7 @@ static bool take_orders(CURLM *multi)
 		length = recv(STDIN_FILENO, &order, sizeof(order), MSG_DONTWAIT);
 		if (length < head)
 			return length < 0 && errno == EAGAIN;
-		if (!attempt_begin(&order, length - head, multi)) {
+		if (!attempt_begin(multi, &order, length - head)) {
 			struct probe_result result = {
 				order.ticket, PROBE_CRITICAL, "The check cannot be set up",
 			};

@@ -1,0 +1,219 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: GPL-2.0
+"""TTL, TCP and HTTP checks, and the probe that runs them. All targets are the test's own."""
+import contextlib
+import os
+import queue
+import select
+import shutil
+import signal
+import socket
+import ssl
+import subprocess
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+from cases import cleanup, equal, main, start, until
+from local import contents, get, put, reaches, stored
+from servers import PATIENCE, SANITIZED, Gateway
+
+
+class Handler(BaseHTTPRequestHandler):
+    """/CODE answers with that status, /302?URL redirects, and /ask waits for Web.answer()."""
+
+    server: "Web"
+
+    def do_GET(self) -> None:
+        what, _, location = self.path[1:].partition("?")
+        body = self.rfile.read(int(self.headers["Content-Length"] or 0))
+        self.server.hits += 1
+        if what == "ask":
+            what = str(self.server.answers.get())
+        with contextlib.suppress(OSError):
+            self.send_response_only(200 if what == "endless" else int(what))
+            self.send_header("Location", location)
+            self.end_headers()
+            self.wfile.write(f"#{self.server.hits} {self.command} {self.headers.get_all('X-A')} "
+                             .encode() + body)
+            while what == "endless":
+                self.wfile.write(b"\xff\0\1\xc3\xa9" * 1000)
+
+    do_POST = do_PUT = do_HEAD = do_GET
+
+
+class Web(ThreadingHTTPServer):
+    request_queue_size = 64
+
+    def __init__(self, tls: bool = False) -> None:
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.url = f"http{'s' * tls}://127.0.0.1:{self.server_port}"
+        self.answers: queue.Queue[int] = queue.Queue()
+        self.hits = self.answered = 0
+        if tls:
+            subprocess.run("openssl req -x509 -newkey ed25519 -nodes -subj /CN=web -keyout key "
+                           "-out cert".split(), check=True, capture_output=True)
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain("cert", "key")
+            self.socket = context.wrap_socket(self.socket, server_side=True)
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+        cleanup.callback(self.shutdown)
+
+    def answer(self, status: int) -> None:
+        """Returns at the next request, which shows that the gateway has taken this result."""
+        self.answers.put(status)
+        self.answered += 1
+        until(lambda: self.hits > self.answered)
+
+
+def add(gateway: Gateway, name: str, **fields: object) -> None:
+    fields.setdefault("Timeout", "5m")
+    put(gateway, "check/register", Name=name, Interval="100ms", **fields)
+
+
+def probes(gateway: Gateway) -> list[int]:
+    assert gateway.process
+    found = []
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if b"\nPPid:\t%d\n" % gateway.process.pid in (process / "status").read_bytes():
+                found.append(int(process.name))
+    return found
+
+
+def test_a_ttl_expires_and_ends_its_session() -> None:
+    gateway, = start()
+    put(gateway, "check/register", Name="c", TTL="1h")
+    put(gateway, "check/update/c", Status="passing", Output="fine")
+    session = gateway.ok("PUT", "/v1/session/create", {"Checks": ["c"]})["ID"]
+    put(gateway, "check/register", Name="c", TTL="50ms")
+    reaches(gateway, c="critical")
+    assert stored(gateway, "Output")["c"].startswith("TTL expired")
+    assert not gateway.ok("GET", f"/v1/session/info/{session}")
+    equal(probes(gateway), [])
+
+
+def test_http_and_tcp_results() -> None:
+    web, tls = Web(), Web(tls=True)
+    listener, ftp = (cleanup.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in "12")
+    gateway, = start()
+    expected = {}
+
+    def expect(status: str, name: str, **fields: object) -> None:
+        add(gateway, name, Status="passing" if status == "warning" else "warning", **fields)
+        expected[name] = status
+
+    expect("passing", "tcp", TCP=f"127.0.0.1:{listener.getsockname()[1]}")
+    for method in "GET", "POST", "PUT":
+        expect("passing", method, HTTP=f"{web.url}/201", Method=method, Body="hi",
+               Header={"X-A": ["1", "2"]})
+    expect("passing", "head", HTTP=f"{web.url}/200".replace("//", "//me:secret@"), Method="HEAD")
+    expect("passing", "moved", HTTP=f"{web.url}/302?/200")
+    expect("passing", "endless", HTTP=f"{web.url}/endless")
+    expect("passing", "unverified", HTTP=f"{tls.url}/200", TLSSkipVerify=True)
+    expect("warning", "busy", HTTP=f"{web.url}/429")
+    expect("critical", "verified", HTTP=f"{tls.url}/200")
+    expect("critical", "missing", HTTP=f"{web.url}/404")
+    expect("critical", "slow", HTTP=f"{web.url}/ask", Timeout="50ms")
+    expect("critical", "ftp", HTTP=f"{web.url}/302?ftp://127.0.0.1:{ftp.getsockname()[1]}/")
+    reaches(gateway, **expected)
+    outputs = stored(gateway, "Output")
+    for method in "GET", "POST", "PUT":
+        assert outputs[method].endswith(f"{method} ['1', '2'] hi"), outputs[method]
+    assert "é" in outputs["endless"] and len(outputs["endless"].encode()) <= 4096
+    assert "secret" not in str(get(gateway, "checks"))
+    assert not select.select([ftp], [], [], 0)[0]
+    listener.close()
+    reaches(gateway, tcp="critical")
+
+
+def test_thresholds_count_results_in_a_row() -> None:
+    web = Web()
+    gateway, = start()
+    add(gateway, "c", HTTP=f"{web.url}/ask", SuccessBeforePassing=2, FailuresBeforeWarning=2,
+        FailuresBeforeCritical=3)
+    for code, status in ((200, "critical"), (500, "critical"), (200, "critical"), (200, "passing"),
+                         (500, "passing"), (500, "warning"), (500, "critical")):
+        web.answer(code)
+        equal(get(gateway, "checks")["c"]["Status"], status)
+
+
+def test_only_changes_are_written_and_failed_writes_are_retried() -> None:
+    web = Web()
+    gateway, = start()
+    add(gateway, "web", HTTP=f"{web.url}/ask")
+    put(gateway, "check/register", Name="ttl", TTL="1h", Status="passing")
+    web.answer(200)
+    reaches(gateway, web="passing")
+    before = contents(gateway)
+    for note in "ab":
+        web.answer(200)
+        put(gateway, f"check/pass/ttl?note={note}")
+    checks = get(gateway, "checks")
+    assert "#3" in checks["web"]["Output"] and checks["ttl"]["Output"] == "b", checks
+    equal(contents(gateway), before)
+    gateway.fault("lost txn 100")
+    web.answer(500)
+    until(gateway.fault)
+    gateway.fault("none")
+    reaches(gateway, web="critical")
+
+
+def test_a_service_that_stays_critical_is_deregistered() -> None:
+    gateway, = start(1, "MinSessionTTL = 100ms")
+    for status in "warning", "critical":
+        put(gateway, "service/register", Name=status,
+            Check={"TTL": "1h", "Status": status, "DeregisterCriticalServiceAfter": "50ms"})
+    until(lambda: "critical" not in get(gateway, "services"))
+    equal(list(stored(gateway)), ["service:warning"])
+
+
+def test_the_probe_is_unprivileged_and_checks_outlive_both_processes() -> None:
+    web, proxy = Web(), Web()
+    gateway, = start()
+    add(gateway, "c", HTTP=f"{web.url}/200")
+    reaches(gateway, c="passing")
+    index = stored(gateway, "ModifyIndex")
+    probe, = probes(gateway)
+    status = Path(f"/proc/{probe}/status").read_text()
+    for name in "Inh", "Prm", "Eff", "Bnd", "Amb":
+        assert f"Cap{name}:\t{0:016}" in status, status
+    assert "NoNewPrivs:\t1" in status
+    assert gateway.process
+    equal(sockets(probe) & sockets(gateway.process.pid), set())
+
+    def runs_on() -> None:
+        hits = web.hits
+        until(lambda: web.hits > hits + 2)
+        equal(stored(gateway, "ModifyIndex"), index)
+
+    os.kill(probe, signal.SIGKILL)
+    runs_on()
+    probe, = probes(gateway)
+    handle = os.pidfd_open(probe)
+    gateway.kill()
+    assert select.select([handle], [], [], PATIENCE)[0], "the probe outlives the gateway"
+    gateway.env["http_proxy"] = proxy.url
+    gateway.start()
+    runs_on()
+    equal(proxy.hits, 0)
+
+
+def sockets(pid: int) -> set[str]:
+    targets = set()
+    for link in Path(f"/proc/{pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            targets.add(os.readlink(link))
+    return {target for target in targets if target.startswith("socket:")}
+
+
+def test_checks_fail_while_the_probe_is_missing() -> None:
+    gateway, = start(program=Path(shutil.copy(SANITIZED, ".")))
+    add(gateway, "c", TCP=gateway.address, Status="passing")
+    reaches(gateway, c="critical")
+    until(lambda: "paxos-consul-probe: No such file" in gateway.log())
+    Path("paxos-consul-probe").symlink_to(SANITIZED.with_name("paxos-consul-probe"))
+    reaches(gateway, c="passing")
+
+
+main(globals())
