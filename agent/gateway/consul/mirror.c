@@ -100,6 +100,8 @@ static void mirror_replace(struct record *was, struct record *is, uint64_t revis
 	const struct observer *observer;
 	unsigned int i;
 
+	if (was && is && was->mod == is->mod)
+		is->seen = was->seen;
 	for (i = 0; i < 2; i++) {
 		if (was && was->listings[i].key[0])
 			kv_tree_remove(&listings, &was->listings[i].node, NULL);

@@ -1,0 +1,148 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: GPL-2.0
+"""Blocking queries on keys and sessions, and the consistency modes."""
+import resource
+import socket
+
+from cases import cleanup, draw, equal, main, start, until
+from keys import METRICS, QUIET, background, get, metric, op, put, revision, run_all, session
+from servers import PATIENCE, PROGRAM
+
+
+def blocked(gateway, path, index=None):
+    """Start a query, and return its future once it waits."""
+    before = metric(gateway, "blocking_queries")
+    index = index or gateway.request("GET", path).index
+    response = background(gateway, "GET", f"{path}&index={index}")
+    until(lambda: metric(gateway, "blocking_queries") > before)
+    return response
+
+
+def stall_feed(gateway, other):
+    gateway.fault("held watch 100")
+    # The watch that already waits is not held.
+    waiting = blocked(gateway, "/v1/kv/wake?")
+    put(other, "wake")
+    waiting.result()
+
+
+def test_an_index_rises_exactly_when_its_result_changes():
+    gateway, other = start(2)
+    keys = [f"{a}/{b}" for a in "abcde" for b in "abcd"]
+    paths = ["/v1/kv/b/a", *(f"/v1/kv/{prefix}?recurse" for prefix in ("", "a", "b/", "c", "e/d"))]
+    last = [gateway.request("GET", path) for path in paths]
+    for _ in range(120):
+        key = draw.choice(keys)
+        run_all(other, [draw.choice([op("set", key), op("set", key, b"x"), op("delete", key),
+                                     op("delete-tree", key[0])])])
+        now = [gateway.request("GET", path) for path in paths]
+        for was, is_ in zip(last, now):
+            assert is_.index == was.index if is_.body == was.body else is_.index > was.index
+        last = now
+
+
+def test_each_kind_of_change_wakes_its_query():
+    gateway, other = start(2, METRICS)
+    holder = session(other)
+    for path, change in (
+            ("kv/a/b?", ("PUT", "kv/a/b")), ("kv/a/b?stale", ("PUT", "kv/a/b?flags=1")),
+            ("kv/a/?keys", ("PUT", f"kv/a/c?acquire={holder}")),
+            ("kv/a/c?consistent", ("PUT", f"session/destroy/{holder}")),
+            ("kv/a/?recurse", ("DELETE", "kv/a/b")), ("kv/a/c?", ("DELETE", "kv/?recurse")),
+            ("session/list?", ("PUT", "session/create")),
+            ("session/node/node2?", ("PUT", "session/create"))):
+        waiting = blocked(gateway, f"/v1/{path}")
+        put(other, "unrelated", path)
+        other.ok(change[0], f"/v1/{change[1]}")
+        equal(waiting.result().body, other.request("GET", f"/v1/{path}").body)
+
+
+def test_a_query_ends_with_its_time_its_client_or_its_gateway():
+    gateway, = start(1, METRICS)
+    index = gateway.request("GET", "/v1/kv/a").index
+    equal(gateway.request("GET", f"/v1/kv/a?index={index}&wait=10ms").index, index)
+    client = gateway.connect()
+    client.request("GET", f"/v1/kv/a?index={index}")
+    until(lambda: metric(gateway, "blocking_queries"))
+    client.close()
+    until(lambda: not metric(gateway, "blocking_queries"))
+    waiting = blocked(gateway, "/v1/kv/a?")
+    gateway.stop()
+    equal(waiting.result().status, 500)
+
+
+def test_an_index_of_another_cluster_hides_no_change():
+    gateway, = start(1, METRICS)
+    waiting = blocked(gateway, "/v1/kv/a?", 2**40)
+    put(gateway, "a")
+    equal(waiting.result().status, 200)
+
+
+def test_a_deletion_is_noticed_after_a_restart_and_after_it_is_forgotten():
+    gateway, other = start(2, program=PROGRAM)
+
+    def forget():
+        for part in range(5):
+            run_all(other, [op("set", f"x{part}{n:01000}") for n in range(2000)])
+            other.ok("DELETE", "/v1/kv/x?recurse")
+
+    for then in gateway.restart, forget:
+        run_all(other, [op("set", "t/a"), op("set", "t/b")])
+        index = gateway.request("GET", "/v1/kv/t/?keys").index
+        other.ok("DELETE", "/v1/kv/t/b")
+        then()
+        assert gateway.request("GET", "/v1/kv/t/?keys").index > index
+
+
+def test_changes_that_were_compacted_away_are_not_missed():
+    gateway, other = start(2, METRICS, QUIET)
+    holder = session(other, Behavior="delete")
+    put(other, f"a?acquire={holder}")
+    key, info = blocked(gateway, "/v1/kv/a?"), blocked(gateway, f"/v1/session/info/{holder}?")
+    stall_feed(gateway, other)
+    other.ok("PUT", f"/v1/session/destroy/{holder}")
+    put(other, "later")
+    other.paxosctl("kv", "compact", str(revision(other)))
+    gateway.fault("none", "release")
+    equal((key.result().status, info.result().json), (404, []))
+    equal((metric(gateway, "catalog_reloads_total"), metric(gateway, 'records{kind="lock"}')), (1, 0))
+
+
+def test_a_restore_reloads_the_catalog():
+    gateway, = start(1, METRICS)
+    gateway.fault("restored")
+    until(lambda: put(gateway, "a", draw.randbytes(8)) and metric(gateway, "catalog_reloads_total"))
+    assert put(gateway, f"a?acquire={session(gateway)}")
+
+
+def test_only_a_stale_read_may_lag():
+    gateway, other = start(2, METRICS, QUIET)
+    get(gateway, "a")
+    stall_feed(gateway, other)
+    holder = session(other)
+    current = [background(gateway, "GET", f"/v1/session/list?{mode}") for mode in ("", "consistent")]
+    for mode in "stale", "cached", "max_stale=1s":
+        equal(gateway.ok("GET", f"/v1/session/list?{mode}"), [])
+    gateway.fault("none", "release")
+    equal([response.result().json[0]["ID"] for response in current], [holder] * 2)
+
+
+def test_5000_queries_wait_and_an_unrelated_write_rereads_none():
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    gateway, = start(1, METRICS, QUIET, program=PROGRAM)
+    index, clients = revision(gateway), []
+    for n in range(5000):
+        clients.append(cleanup.enter_context(socket.create_connection(("127.0.0.1", gateway.port),
+                                                                      PATIENCE)))
+        clients[-1].send(f"GET /v1/kv/w/{n % 50}/?recurse&index={index} HTTP/1.1\r\n\r\n".encode())
+    until(lambda: metric(gateway, "blocking_queries") == 5000)
+    reads = gateway.fault("delayed get 100")
+    put(gateway, "w/other")
+    gateway.ok("DELETE", "/v1/kv/w/other")
+    gateway.ok("GET", "/v1/session/list")
+    equal((metric(gateway, "blocking_queries"), gateway.fault("none")), (5000, reads))
+    run_all(gateway, [op("set", f"w/{n}/a") for n in range(50)])
+    equal({client.recv(12) for client in clients}, {b"HTTP/1.1 200"})
+
+
+main(globals())
