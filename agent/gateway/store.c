@@ -9,11 +9,13 @@
 #include "store.h"
 
 #define GROUP_US 10000	/* how long the group's status is used */
+#define TURNS	 16	/* of a busy loop, after which requests are sent all the same */
 
 /**
  * struct store - the client and its event sources
  * @status: a socket to ask about @group
  * @idle: fires when nothing else is to be done, to send what has accumulated
+ * @turns: of the loop, for which @idle has waited
  * @starved: calls for which there was no memory; @idle fails them
  */
 struct store {
@@ -23,6 +25,7 @@ struct store {
 	struct group group;
 	uint64_t group_at;
 	sd_event_source *source, *idle;
+	unsigned int turns;
 	struct store_call *starved;
 };
 
@@ -129,12 +132,24 @@ static int on_idle(sd_event_source *source, void *context)
 	struct store *store = context;
 	struct store_call *call = store->starved;
 
+	store->turns = 0;
 	paxos_client_flush(store->client);
 	if (call) {
 		store->starved = call->next;
 		sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 		answered(call, &failed);
 	}
+	return 0;
+}
+
+/* Requests that need no store, such as DNS queries, may keep the loop from ever being idle. */
+static int on_turn(sd_event_source *source, void *context)
+{
+	struct store *store = context;
+
+	(void)source;
+	if (++store->turns % TURNS == 0)
+		paxos_client_flush(store->client);
 	return 0;
 }
 
@@ -159,6 +174,8 @@ static int listen_to(struct store *store, sd_event *event)
 				 on_answers, store->client);
 	if (result >= 0)
 		result = sd_event_add_defer(event, &store->idle, on_idle, store);
+	if (result >= 0)
+		result = sd_event_source_set_prepare(store->idle, on_turn);
 	if (result >= 0)
 		result = sd_event_source_set_priority(store->idle,
 						      SD_EVENT_PRIORITY_IDLE);
