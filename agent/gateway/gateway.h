@@ -19,7 +19,8 @@ struct wire;
  * @small: its watchers need neither large values nor the pairs before
  * @store: the group's store in the kernel (store.h)
  * @wire: the clients (wire.h)
- * @stops: a signal came, or @lost
+ * @stops: a signal came, or @lost, or @failed
+ * @failed: the dialect cannot go on, and has said why
  * @lost: the store's module was unloaded
  */
 struct gateway {
@@ -30,6 +31,7 @@ struct gateway {
 	struct store *store;
 	struct wire *wire;
 	bool stops;
+	bool failed;
 	bool lost;
 };
 

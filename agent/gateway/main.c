@@ -137,7 +137,7 @@ static int run(struct gateway *gateway)
 	leader_stop(gateway);
 	store_stop(gateway);
 	free(gateway->wire);
-	return result;
+	return gateway->failed ? EXIT_FAILURE : result;
 }
 
 static int check_files(const struct settings *settings, const char *path)

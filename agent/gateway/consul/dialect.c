@@ -44,6 +44,8 @@ static bool find_address(void)
 
 static int start(char *error, size_t size)
 {
+	int result;
+
 	if (sodium_init() < 0 || timers_start() < 0) {
 		snprintf(error, size, "cannot start a timer");
 		return EXIT_FAILURE;
@@ -59,13 +61,10 @@ static int start(char *error, size_t size)
 	queries_start();
 	feed_start();
 	native_start();
-	return dns_start(error, size) ?: agent_start(error, size) ?: presence_start(error, size);
-}
-
-static void reload(void)
-{
-	if (consul)
-		agent_reload();
+	result = dns_start(error, size) ?: agent_start(error, size);
+	if (!result)
+		presence_start();
+	return result;
 }
 
 static void leave(void)
@@ -122,7 +121,7 @@ const struct dialect dialect = {
 	.stopped = "the gateway is stopping",
 	.too_large = "the request is too large",
 	.start = start,
-	.reload = reload,
+	.reload = agent_reload,
 	.leave = leave,
 	.field = access_field,
 	.request = take_request,

@@ -143,17 +143,26 @@ static void presence_begin(struct feed_wait *wait)
 	presence_tick(NULL);
 }
 
-int presence_start(char *error, size_t size)
+/* Two gateways of one node would undo each other's services and checks. */
+static void presence_changed(const struct record *was, const struct record *is, uint64_t revision)
 {
+	(void)was, (void)revision;
+	if (!is || !layout_after(is->key, LAYOUT_ALIVE) || consul->failed || !name_is_taken())
+		return;
+	/* Worth a restart: if that host was replaced by this one, its lease ends soon. */
+	say_error(TAKEN, options.node);
+	consul->failed = true;
+	consul->stops = true;
+}
+
+void presence_start(void)
+{
+	static struct observer observer = { .changed = presence_changed };
 	const uint64_t end = timer_now() + START;
 	static struct feed_wait loaded;
 
+	mirror_observe(&observer);
 	feed_await(&loaded, 0, presence_begin);
-	while (!presence_established() && !name_is_taken() && !consul->stops && timer_now() < end)
+	while (!presence_established() && !consul->stops && timer_now() < end)
 		sd_event_run(consul->event, SECOND / 10);
-	if (!name_is_taken())
-		return 0;
-	/* Worth a restart: if that host was replaced by this one, its lease ends soon. */
-	snprintf(error, size, TAKEN, options.node);
-	return EXIT_FAILURE;
 }

@@ -8,8 +8,8 @@
 
 #define SERVICE_SELF "consul"
 
-/* Waits briefly for the registration. 0, or an exit status with a sentence in @error. */
-int presence_start(char *error, size_t size);
+/* Waits briefly for the registration. Stops the gateway whenever another has its name. */
+void presence_start(void);
 /* For plans: add this node, its CHECK_ALIVE and its SERVICE_SELF, unless they are there. */
 void presence_plan(struct update *update);
 /* Is this node registered and alive? */

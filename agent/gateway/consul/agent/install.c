@@ -37,8 +37,7 @@ static void put_all(struct update *update, json_t *records, size_t deleted)
 	const char *key;
 	json_t *json;
 
-	if (json_object_size(records))
-		presence_plan(update);
+	presence_plan(update);
 	json_object_foreach(records, key, json) {
 		if (layout_after(key, LAYOUT_CHECK))
 			added += put_check(update, records, key, json);

@@ -1,9 +1,10 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """Sessions and their locks: expiry, races, restarts and a full store."""
+import signal
 import subprocess
 
-from cases import equal, main, start, until
+from cases import cleanup, equal, main, start, until
 from keys import get, op, overtaken, put, run_all, session
 from servers import PATIENCE, exchange
 
@@ -144,6 +145,19 @@ def test_two_hosts_cannot_be_one_node():
                           text=True, timeout=PATIENCE)
     assert done.returncode == 1 and "its own NodeName" in done.stderr, done
     equal([each["Address"] for each in gateway.ok("GET", "/v1/catalog/service/web")], ["127.0.0.1"])
+
+
+def test_a_gateway_stops_if_its_name_was_taken_while_it_was_away():
+    gateway, other = start(2, "NodeTimeout = 1s")
+    other.stop()
+    other.config.write_text(other.config.read_text().replace("node2", "node1"))
+    process, gateway.process = gateway.process, None
+    cleanup.callback(process.kill)
+    process.send_signal(signal.SIGSTOP)
+    until(lambda: "alive/node1" not in other.paxosctl("kv", "get", "--prefix", "consul/"))
+    other.start()
+    process.send_signal(signal.SIGCONT)
+    equal(process.wait(PATIENCE), 1)
 
 
 main(globals())
