@@ -70,15 +70,29 @@ static json_t *parse_service_checks(const json_t *given, struct fault *fault)
 	return list;
 }
 
-/* Checks is the older name of NodeChecks. Either replaces the default. */
+/* As in Consul, the older field Checks adds to NodeChecks, but if either is empty, both are. */
 static json_t *parse_node_checks(const json_t *given, struct fault *fault)
 {
-	json_t *old = body_strings(given, "Checks", JSON_ARRAY, fault);
 	json_t *checks = body_strings(given, "NodeChecks", JSON_ARRAY, fault);
 
+	if (body_given(given, "Checks") && !json_array_size(body_field(given, "Checks")))
+		return json_array();
 	if (body_given(given, "NodeChecks"))
 		return json_incref(checks ?: json_null());
-	return old ? json_incref(old) : json_pack("[s]", CHECK_ALIVE);
+	return json_pack("[s]", CHECK_ALIVE);
+}
+
+/* Borrowed. NULL if Checks is empty, has its default value, or is cancelled by NodeChecks. */
+static json_t *parse_old_checks(const json_t *given, struct fault *fault)
+{
+	json_t *checks = body_strings(given, "Checks", JSON_ARRAY, fault);
+	const char *first = json_string_value(json_array_get(checks, 0));
+
+	if (!first || (json_array_size(checks) == 1 && !strcmp(first, CHECK_ALIVE)))
+		return NULL;
+	if (body_given(given, "NodeChecks") && !json_array_size(body_field(given, "NodeChecks")))
+		return NULL;
+	return checks;
 }
 
 static json_t *parse_session(const json_t *given, const char *id, struct fault *fault)
@@ -88,17 +102,18 @@ static json_t *parse_session(const json_t *given, const char *id, struct fault *
 	const char *behavior = body_text(given, "Behavior", fault);
 	json_t *session, *needs;
 
-	session = json_pack("{ss ss ss sI ss ss so so s{}}", "ID", id,
+	session = json_pack("{ss ss ss sI ss ss so so sO* s{}}", "ID", id,
 			    "Name", body_text(given, "Name", fault), "Node", node,
 			    "LockDelay", (json_int_t)parse_lock_delay(given, fault),
 			    "Behavior", *behavior ? behavior : "release",
 			    "TTL", body_text(given, "TTL", fault),
 			    "NodeChecks", parse_node_checks(given, fault),
-			    "ServiceChecks", parse_service_checks(given, fault), "Needs");
+			    "ServiceChecks", parse_service_checks(given, fault),
+			    "Checks", parse_old_checks(given, fault), "Needs");
 	if (!session)
 		fault_of_error(fault, -ENOMEM);
 	needs = json_object_get(session, "Needs");
-	add_needs(needs, body_field(given, "Checks"), fault);
+	add_needs(needs, json_object_get(session, "Checks"), fault);
 	add_needs(needs, json_object_get(session, "NodeChecks"), fault);
 	add_needs(needs, json_object_get(session, "ServiceChecks"), fault);
 	body_default_namespace(given, fault);

@@ -76,8 +76,27 @@ static struct bytes parse_value(struct txn *txn, const char *text, struct fault 
 	return (struct bytes){ bytes, length };
 }
 
+/* Otherwise a misspelled Value would empty a key, and a misspelled KV would skip a check. */
+static void refuse_unknown(const json_t *object, const char *const *known, struct fault *fault)
+{
+	const char *const *candidate;
+	const json_t *value;
+	const char *name;
+
+	json_object_foreach((json_t *)object, name, value) {
+		for (candidate = known; *candidate && strcasecmp(*candidate, name); candidate++)
+			;
+		if (!*candidate)
+			fault_set(fault, 400, "Failed to parse body: unknown field \"%s\"", name);
+	}
+}
+
 static void parse_step(struct txn *txn, const json_t *operation, struct fault *fault)
 {
+	static const char *const kinds[] = { "KV", "Node", "Service", "Check", "Session", NULL };
+	static const char *const fields[] = {
+		"Verb", "Key", "Value", "Flags", "Index", "Session", "Namespace", "Partition", NULL,
+	};
 	const json_t *kv = body_typed(operation, "KV", JSON_OBJECT, fault);
 	struct step *step = &txn->steps[txn->n_steps];
 
@@ -86,6 +105,8 @@ static void parse_step(struct txn *txn, const json_t *operation, struct fault *f
 	if (body_field(operation, "Node") || body_field(operation, "Service") ||
 	    body_field(operation, "Check") || body_field(operation, "Session"))
 		fault_set(fault, 400, "paxos-consul supports only KV operations in transactions");
+	refuse_unknown(operation, kinds, fault);
+	refuse_unknown(kv, fields, fault);
 	body_default_namespace(kv, fault);
 	if (!kv)
 		return;
