@@ -130,7 +130,8 @@ class Gateway(launch.Gateway, Agent):
             if not healthy or "Certificate" in chosen:
                 return True
             file = chosen.get("TokenFile") or chosen.get("ReadOnlyTokenFile")
-            return self.alive({"X-Consul-Token": Path(file).read_text().split()[-1]} if file else {})
+            headers = {"X-Consul-Token": Path(file).read_text().split()[-1]} if file else {}
+            return self.alive(headers)
 
         self.launch([self.program, self.config], ready, self.env)
 
@@ -143,17 +144,19 @@ class Gateways(launch.Gateways[Gateway]):
 class Consul(Agent):
     """One real server, node1, with its data in memory. OPTIONS go into its configuration."""
 
-    def __init__(self, **options: object) -> None:
+    def __init__(self, port: int = 0, **options: object) -> None:
         assert loopback.isolated(), "call loopback.isolate() first"
         self.directory = tempfile.TemporaryDirectory()
         self.work = Path(self.directory.name)
         super().__init__(self.work)
+        if port:
+            self.port, self.address = port, f"127.0.0.1:{port}"
         self.node = str(options.get("node_name", "node1"))
         self.dns_port = free_port()
         self.config = self.work / "consul.json"
         self.config.write_text(json.dumps({
             "node_name": self.node, "bind_addr": "127.0.0.1", "disable_update_check": True,
-            "log_level": "warn", "connect": {"enabled": False}, "disable_coordinates": True,
+            "data_dir": str(self.work / "data"), "log_level": "warn", "connect": {"enabled": False},
             "ports": {"http": self.port, "dns": self.dns_port, "server": free_port(),
                       "serf_lan": free_port(), "serf_wan": free_port(), "grpc": -1},
             **options}))

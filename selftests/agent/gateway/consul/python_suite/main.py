@@ -1,0 +1,120 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: GPL-2.0
+"""Run those of python-consul's own tests that use a server against a gateway, and print TAP.
+
+A test must pass if it is recorded as passing on Consul, unless the file `refused` lists it.
+"""
+import argparse
+import contextlib
+import io
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent))
+import fixtures
+import loopback
+
+RECORD = HERE / "recorded"
+
+
+class Run:
+    """A pytest plugin that selects tests and keeps their results."""
+
+    def __init__(self, wanted: Callable[[str], bool]) -> None:
+        self.wanted = wanted
+        self.outcomes: dict[str, str] = {}
+        self.details: dict[str, str] = {}
+
+    def pytest_collection_modifyitems(self, items: list[pytest.Function]) -> None:
+        items[:] = [item for item in items
+                    if fixtures.NAMES & set(item.fixturenames) and self.wanted(item.nodeid)]
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        if report.when == "call" or not report.passed:
+            self.outcomes[report.nodeid] = report.outcome if report.when == "call" else "broken"
+            self.details[report.nodeid] = report.longreprtext
+
+
+def run(tests: Path, real: bool, wanted: Callable[[str], bool]) -> Run:
+    results = Run(wanted)
+    os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+    sys.path.insert(0, str(tests.parent))
+    with contextlib.redirect_stdout(io.StringIO()) as output:
+        status = pytest.main(
+            [str(tests), f"--rootdir={tests}", f"--confcutdir={tests}", "--tb=short",
+             "-o", "addopts=", "-p", "no:cacheprovider", "-p", "pytest_asyncio.plugin"],
+            [results, fixtures.OnConsul() if real else fixtures.OnGateway()])
+    if status not in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED):
+        sys.exit(f"{output.getvalue()}Bail out! pytest ended with {status!r}")
+    return results
+
+
+def rows(path: Path, separator: str) -> list[list[str]]:
+    return [line.split(separator) for line in path.read_text().splitlines()
+            if line and not line.startswith("#")]
+
+
+def comment(text: str) -> None:
+    print("".join(f"# {line}\n" for line in text.splitlines()), end="")
+
+
+def record(tests: Path) -> None:
+    results = run(tests, True, lambda name: True)
+    comment("\n".join(filter(None, results.details.values())))
+    RECORD.write_text(
+        "# How each test ends on real Consul. Written by `main.py --record`.\n"
+        + "".join(f"{outcome} {name}\n" for name, outcome in sorted(results.outcomes.items())))
+
+
+def check(tests: Path, real: bool, words: list[str]) -> bool:
+    recorded = {name: outcome for outcome, name in rows(RECORD, " ")}
+    refused = [] if real else rows(HERE / "refused", " | ")
+
+    def wanted(name: str) -> bool:
+        # A test that the record lacks runs, too.
+        return ((real or recorded.get(name, "passed") == "passed")
+                and all(word in name for word in words))
+
+    results = run(tests, real, wanted)
+    names = sorted({*filter(wanted, recorded), *results.outcomes})
+    print(f"1..{len(names)}")
+    failures = 0
+    for number, name in enumerate(names, 1):
+        outcome, details = results.outcomes.get(name, "did not run"), results.details.get(name, "")
+        expected = recorded.get(name, "passed")
+        good, claim = outcome == expected, "" if expected == "passed" else " fails as recorded"
+        for pattern, error, reason in refused:
+            if re.match(pattern, name):
+                claim = f" is refused: {reason}"
+                good = outcome == "failed" and any(
+                    line.startswith("E ") and error in line for line in details.splitlines())
+        if not good:
+            failures += 1
+            comment(f"{outcome}\n{details}")
+        print("ok" if good else "not ok", number, name + claim)
+    return not failures
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--consul", action="store_true", help="check the record against Consul")
+    mode.add_argument("--record", action="store_true", help="run on Consul, and write the record")
+    parser.add_argument("word", nargs="*", help="only tests with all of these in their names")
+    options = parser.parse_args()
+    tests = Path(subprocess.check_output([HERE / "source"], text=True).strip()) / "tests"
+    loopback.isolate()
+    if options.record:
+        record(tests)
+    else:
+        sys.exit(not check(tests, options.consul, options.word))
+
+
+main()
