@@ -37,7 +37,7 @@ static struct native {
 	struct scan scan;
 	struct update update;
 	struct timer timer;
-} native;
+} native = { .lost = true };
 
 static void step(struct timer *timer);
 
@@ -225,7 +225,7 @@ static void step(struct timer *timer)
 	const size_t waiting = json_object_size(native.dirty);
 
 	(void)timer;
-	if (native.busy || !feed_revision())
+	if (native.busy)
 		return;
 	if (native.lost) {
 		rescan();
@@ -255,5 +255,4 @@ void native_start(void)
 	static struct observer observer = { .changed = changed, .loaded = loaded };
 
 	mirror_observe(&observer);
-	loaded();
 }

@@ -95,8 +95,7 @@ static void refuse_unsupported(const json_t *given, struct fault *fault)
 	if (*body_text(given, "Kind", fault) || !is_zero(body_field(given, "Proxy")) ||
 	    !is_zero(connect) || body_typed(connect, "SidecarService", JSON_OBJECT, fault))
 		fault_set(fault, 400, "The service mesh is not supported: omit Kind, Proxy and Connect");
-	if (*body_text(given, "Namespace", fault) || *body_text(given, "Partition", fault))
-		fault_set(fault, 400, "Namespaces and partitions are not supported");
+	body_default_namespace(given, fault);
 }
 
 static const char *meta_problem(json_t *meta)
@@ -275,6 +274,7 @@ json_t *catalog_parse_check(const char *node, const json_t *given, struct fault 
 			   "Output", body_text(given, "Output", fault),
 			   "ServiceID", read_name(given, "ServiceID", fault),
 			   "Type", *type ? type : type_of(definition), "Definition", definition);
+	body_default_namespace(given, fault);
 	if (!*id && !*name)
 		fault_set(fault, 400, "Missing check name");
 	if (strcmp(status, "passing") && strcmp(status, "warning") && strcmp(status, "critical"))

@@ -135,6 +135,7 @@ static void submit(struct request *request, void (*plan)(struct update *update))
 		return;
 	node = body_text(given, "Node", &fault);
 	datacenter = body_text(given, "Datacenter", &fault);
+	body_default_namespace(given, &fault);
 	if (*datacenter && strcmp(datacenter, options.datacenter))
 		fault_set(&fault, 500, "No path to datacenter");
 	if (!*node)
