@@ -319,3 +319,48 @@ groups:
         annotations:
           summary: paxos-zookeeper cannot load its TLS files and still uses the previous ones
           description: paxos-zookeeper --check says what is wrong.
+
+      - alert: PaxosConsulNodeNotAlive
+        expr: paxos_consul_node_alive == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: paxos-consul cannot keep its node alive, so its services count as critical
+          description: See paxosctl health and the journal of paxos-consul.
+
+      - alert: PaxosConsulProbeRestarting
+        expr: rate(paxos_consul_probe_starts_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-consul-probe keeps ending, which disrupts TCP and HTTP checks
+          description: The journal of paxos-consul says why.
+
+      - alert: PaxosConsulDown
+        expr: time() - max_over_time(paxos_consul_written_timestamp_seconds[1d]) > 180
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: paxos-consul has stopped reporting its metrics
+          description: See systemctl status paxos-consul and the journal.
+
+      - alert: PaxosConsulCertificateExpiring
+        expr: paxos_consul_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The TLS certificate of paxos-consul expires within a week
+          description: Replace the file. paxos-consul reloads it without a restart.
+
+      - alert: PaxosConsulReloadFailed
+        expr: paxos_consul_tls_reload_failed == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-consul cannot load its TLS files and still uses the previous ones
+          description: paxos-consul --check says what is wrong.

@@ -445,3 +445,50 @@ tests:
           - {labels: '{alertname="PaxosZooKeeperDown", instance="killed"}', value: 1}
           - {labels: '{alertname="PaxosZooKeeperCertificateExpiring", instance="tls"}', value: 1}
           - {labels: '{alertname="PaxosZooKeeperReloadFailed", instance="tls"}', value: 1}
+
+  - name: one of Consul's gateways has brief trouble with its node and probe, and one has it for good
+    interval: 1m
+    input_series:
+      - series: paxos_consul_node_alive{instance="brief"}
+        values: 1x9 0 0 0 1x17
+      - series: paxos_consul_node_alive{instance="broken"}
+        values: 1x10 0x20
+      - series: paxos_consul_probe_starts_total{instance="brief"}
+        values: 1x9 2x20
+      - series: paxos_consul_probe_starts_total{instance="broken"}
+        values: 1x10 2+5x20
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PaxosConsulNodeNotAlive", instance="broken"}', value: 1}
+          - {labels: '{alertname="PaxosConsulProbeRestarting", instance="broken"}', value: 1}
+
+  - name: of Consul's gateways one is killed, one has trouble with TLS, and one is well
+    interval: 1m
+    input_series:
+      - series: paxos_consul_written_timestamp_seconds{instance="killed"}
+        values: 0+60x10 600x20
+      - series: paxos_consul_written_timestamp_seconds{instance="well"}
+        values: 0+60x30
+      - series: paxos_consul_tls_certificate_expiry_timestamp_seconds{instance="tls"}
+        values: 605400x30
+      - series: paxos_consul_tls_certificate_expiry_timestamp_seconds{instance="well"}
+        values: 700000x30
+      - series: paxos_consul_tls_reload_failed{instance="tls"}
+        values: 0x10 1x20
+      - series: paxos_consul_tls_reload_failed{instance="well"}
+        values: 0 1 1 0x27
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PaxosConsulDown", instance="killed"}', value: 1}
+          - {labels: '{alertname="PaxosConsulCertificateExpiring", instance="tls"}', value: 1}
+          - {labels: '{alertname="PaxosConsulReloadFailed", instance="tls"}', value: 1}

@@ -32,7 +32,8 @@ def pages(directory):
             for daemon, program, args in (("paxosd", "paxosd_page", counters),
                                           ("paxos-dlm", "dlm_page", []),
                                           ("paxos-etcd", "etcd_page", []),
-                                          ("paxos-zookeeper", "zookeeper_page", []))}
+                                          ("paxos-zookeeper", "zookeeper_page", []),
+                                          ("paxos-consul", "consul_page", []))}
 
 
 def series(text):

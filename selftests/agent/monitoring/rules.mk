@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # Each of these prints a daemon's metrics, with the daemon's own objects.
 MONITORING_PAGES := $(addprefix $(B)/agent/monitoring/,paxosd_page dlm_page etcd_page \
-	zookeeper_page)
+	zookeeper_page consul_page)
 
 $(B)/agent/monitoring/paxosd_page: $(call fast,$(addprefix agent/,paxosd/metrics_page \
 	paxosd/warnings common/metrics_page common/standing \
@@ -10,9 +10,10 @@ $(B)/agent/monitoring/dlm_page: $(call fast,agent/dlm/status_page agent/common/m
 $(B)/agent/monitoring/etcd_page: $(call fast,$(filter-out %/main.c,$(ETCD_SOURCES)) \
 	$(ETCD_COMMON))
 $(B)/agent/monitoring/zookeeper_page: $(call fast,$(filter-out %/main,$(ZOOKEEPER_SOURCES)))
+$(B)/agent/monitoring/consul_page: $(call fast,$(filter-out %/main,$(CONSUL_SOURCES)))
 $(call fast,selftests/agent/monitoring/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(MONITORING_PAGES): $(B)/agent/%: $(call fast,selftests/agent/%)
-	$(call link,$(ETCD_LIBS) $(call wrap,census_nodes))
+	$(call link,$(ETCD_LIBS) $(CONSUL_LIBS) $(call wrap,census_nodes))
 
 check-monitoring: $(MONITORING_PAGES)
 	@selftests/agent/monitoring/check.py $(<D)

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Print the metrics file of a paxos-consul that has TLS. */
+#include <stdio.h>
+#include "gateway/metrics.h"
+#include "gateway/wire.h"
+
+int main(void)
+{
+	static struct wire_counters counters = { .tls_expires = 1 };
+
+	metrics_fill(stdout, &counters);
+	return !!fflush(stdout);
+}
