@@ -25,10 +25,10 @@ member() {
 	exec "${@:5}" agent -config-file "$1.hcl"
 }
 
-# gateway_settings I PORT
+# gateway_settings I PORT DIRECTORY: that has no service files, whereas the host's may.
 gateway_settings() {
 	printf '%s\n' "NodeName = host$1" "Listen = 127.0.0.1:$2" \
-		"DNSListen = 127.0.0.1:$(($2 + 100))" 'ServiceDirectory = /nonexistent'
+		"DNSListen = 127.0.0.1:$(($2 + 100))" "ServiceDirectory = $3"
 }
 
 # get PORT PATH [WRAPPER...]

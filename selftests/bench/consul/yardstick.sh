@@ -19,7 +19,7 @@ client=("$4" '8501,8502,8503' "$2")
 [ "$1" != fake ] || start_fake
 for i in 1 2 3; do
 	case $1 in
-	fake) fake_gateway paxos-consul $i "$(gateway_settings $i 850$i)" ;;
+	fake) fake_gateway paxos-consul $i "$(gateway_settings $i 850$i "$PWD/$work")" ;;
 	*) member "$work/$i" $i 127.0.0 850$i "$1" ;;
 	esac >>"$work/log" 2>&1 &
 	servers+=($!)
