@@ -256,6 +256,8 @@ install-programs: $(PROGRAMS)
 	install -m 644 $(call agent,*.conf) agent/OPERATING.md agent/monitoring/METRICS.md \
 		agent/dlm/filesystems.md agent/dlm/fencing.md agent/gateway/etcd/patroni.md \
 		agent/gateway/etcd/kubernetes.md $(DESTDIR)$(PREFIX)/share/doc/paxos
+	install -m 644 agent/gateway/consul/dns/resolved.conf \
+		$(DESTDIR)$(PREFIX)/share/doc/paxos/consul-resolved.conf
 	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
 	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
 	for unit in $(call agent,*.service); do \
@@ -278,7 +280,7 @@ uninstall: uninstall-lib
 		$(addprefix share/bash-completion/completions/,paxosctl paxosd) \
 		$(addprefix share/doc/paxos/,$(notdir $(call agent,*.conf))) \
 		$(addprefix lib/systemd/system/,$(notdir $(call agent,*.service))) \
-		share/doc/paxos/METRICS.md share/paxos/alerts.yml \
+		share/doc/paxos/METRICS.md share/paxos/alerts.yml share/doc/paxos/consul-resolved.conf \
 		share/doc/paxos/fencing.md share/doc/paxos/patroni.md share/doc/paxos/kubernetes.md \
 		share/doc/paxos/filesystems.md lib/udev/rules.d/51-paxos-dlm.rules \
 		share/doc/paxos/OPERATING.md lib/modules-load.d/paxos.conf) \
