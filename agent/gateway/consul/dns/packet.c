@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <arpa/inet.h>
 #include <string.h>
 #include <time.h>
 #include "../options.h"
@@ -165,19 +166,17 @@ void packet_soa(struct packet *packet, ldns_pkt_section section)
 {
 	static const char server[] = "ns", mailbox[] = "hostmaster";
 	/* Serial, refresh, retry and expiry, as Consul's. Negative answers must not be cached. */
-	const uint32_t numbers[] = { time(NULL), 3600, 600, 86400, 0 };
+	const uint32_t numbers[] = { htonl(time(NULL)), htonl(3600), htonl(600), htonl(86400), 0 };
 	const size_t length = sizeof(server) + 2 + sizeof(mailbox) + 2 + sizeof(numbers);
 	const uint16_t domain = POINTER | packet->length;
 	uint8_t *at = take(packet, section, strlen(options.domain) + 2 + RECORD_FIXED + length, 0);
-	size_t i;
 
 	if (!at)
 		return;
 	at = put_fixed(put_name(at, options.domain), LDNS_RR_TYPE_SOA, length);
 	at = put16(put_string(at, server, strlen(server)), domain);
 	at = put16(put_string(at, mailbox, strlen(mailbox)), domain);
-	for (i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
-		at = put32(at, numbers[i]);
+	memcpy(at, numbers, sizeof(numbers));
 }
 
 void packet_end(struct packet *packet, const ldns_pkt *query, unsigned int rcode)
