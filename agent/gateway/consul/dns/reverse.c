@@ -22,29 +22,24 @@ static struct ip parse(char *name)
 	return host_ip(labels == (ipv6 ? 32 : 4) ? text : "");
 }
 
-static bool find(struct target *target, const char *prefix, const char *field, const char *kind)
-{
-	const struct record *record;
-
-	mirror_for_each(record, prefix) {
-		const struct ip ip = host_ip(record_text(record, "Address"));
-
-		if (!memcmp(&ip, &target->ip, sizeof(ip)) &&
-		    host_name(target->name, record_text(record, field), kind))
-			return true;
-	}
-	return false;
-}
-
 ldns_pkt_rcode reverse_answer(struct packet *packet, char *name, ldns_rr_type type)
 {
+	const struct ip asked = parse(name);
 	char found[DNS_NAME_SIZE];
-	struct target target = { .name = found, .ip = parse(name) };
+	const struct target target = { .name = found };
+	const struct record *node;
 
-	if (!target.ip.size || (!find(&target, LAYOUT_NODE, "Node", "node") &&
-				!find(&target, LAYOUT_SERVICE, "Service", "service")))
+	if (!asked.size)
 		return LDNS_RCODE_REFUSED;
-	if (type == LDNS_RR_TYPE_PTR || type == LDNS_RR_TYPE_ANY)
-		packet_target(packet, LDNS_RR_TYPE_PTR, &target, false);
-	return LDNS_RCODE_NOERROR;
+	mirror_for_each(node, LAYOUT_NODE) {
+		const struct ip ip = host_ip(record_text(node, "Address"));
+
+		if (memcmp(&ip, &asked, sizeof(ip)) ||
+		    !host_name(found, record_text(node, "Node"), "node"))
+			continue;
+		if (type == LDNS_RR_TYPE_PTR || type == LDNS_RR_TYPE_ANY)
+			packet_target(packet, LDNS_RR_TYPE_PTR, &target, false);
+		return LDNS_RCODE_NOERROR;
+	}
+	return LDNS_RCODE_REFUSED;
 }

@@ -29,20 +29,54 @@ static void forget_all(void)
 	rosters = NULL;
 }
 
-static bool agree(const struct record *was, const struct record *is, const char *field)
+static int by_key(const void *a, const void *b)
 {
-	return was && is && !strcmp(record_text(was, field), record_text(is, field));
+	return strcmp(((const struct roster *)a)->key, ((const struct roster *)b)->key);
+}
+
+static int by_prefix(const void *prefix, const void *roster)
+{
+	return strncmp(prefix, ((const struct roster *)roster)->key, strlen(prefix));
+}
+
+static void forget_service(const struct record *service)
+{
+	const char *prefix = KEY(BY_NAME, record_text(service, "Service"), "");
+	struct roster **found, *roster;
+
+	while ((found = tfind(prefix, &rosters, by_prefix))) {
+		roster = *found;
+		tdelete(roster, &rosters, by_key);
+		roster_free(roster);
+	}
+}
+
+/* Forget the rosters that depend on @record. */
+static void forget(const struct record *record)
+{
+	const char *node = record_text(record, "Node"), *id = record_text(record, "ServiceID");
+	const bool check = layout_after(record->key, LAYOUT_CHECK);
+	const struct record *service;
+
+	if (layout_after(record->key, LAYOUT_SERVICE)) {
+		forget_service(record);
+	} else if (check && *id) {
+		service = mirror_get(KEY(LAYOUT_SERVICE, node, id));
+		if (service)
+			forget_service(service);
+	} else if (check || layout_after(record->key, LAYOUT_NODE)) {
+		mirror_for_each(service, KEY(LAYOUT_SERVICE, node, ""))
+			forget_service(service);
+	}
 }
 
 static void changed(const struct record *was, const struct record *is, uint64_t revision)
 {
-	const char *key = (is ?: was)->key;
-
 	(void)revision;
-	if (layout_after(key, LAYOUT_NODE) || layout_after(key, LAYOUT_SERVICE) ||
-	    (layout_after(key, LAYOUT_CHECK) &&
-	     !(agree(was, is, "Status") && agree(was, is, "ServiceID"))))
-		forget_all();
+	if (rosters && was)
+		forget(was);
+	if (rosters && is)
+		forget(is);
 }
 
 void rosters_start(void)
@@ -167,14 +201,8 @@ static bool fill(struct roster *roster, const char *prefix, const char *tag, ldn
 	return true;
 }
 
-static int by_key(const void *a, const void *b)
+static struct roster *make(const char *key, const char *prefix, const char *tag, ldns_rr_type type)
 {
-	return strcmp(((const struct roster *)a)->key, ((const struct roster *)b)->key);
-}
-
-static struct roster *make(const char *key, const char *name, const char *tag, ldns_rr_type type)
-{
-	const char *prefix = KEY(BY_NAME, name, "");
 	const struct record *service;
 	static struct roster nobody;
 	struct roster *roster;
@@ -199,14 +227,15 @@ static struct roster *make(const char *key, const char *name, const char *tag, l
 
 struct roster *roster_get(const char *service, const char *tag, ldns_rr_type type)
 {
-	char key[DNS_NAME_SIZE + 8];
+	const char *prefix = KEY(BY_NAME, service, "");
 	struct roster **found;
+	char key[KEY_SIZE];
 
 	if (type != LDNS_RR_TYPE_A && type != LDNS_RR_TYPE_AAAA && type != LDNS_RR_TYPE_SRV)
 		type = LDNS_RR_TYPE_ANY;
-	snprintf(key, sizeof(key), "%d.%s.%s", type, service, tag);
+	snprintf(key, sizeof(key), "%s%d.%s", prefix, type, tag);
 	found = tfind(&(struct roster){ .key = key }, &rosters, by_key);
-	return found ? *found : make(key, service, tag, type);
+	return found ? *found : make(key, prefix, tag, type);
 }
 
 struct instance *roster_draw(struct roster *roster, size_t i)

@@ -4,7 +4,7 @@
 
 /*
  * The instances of a service that answer one kind of query: not critical, and without
- * duplicates. A roster is kept until the catalog changes, so a response costs only as much as
+ * duplicates. A roster is kept until its service changes, so a response costs only as much as
  * the records that fit into it. Names that are not in the catalog take no memory.
  */
 

@@ -8,7 +8,7 @@
 
 /* Add the records for @name, which is overwritten. */
 ldns_pkt_rcode zone_answer(struct packet *packet, char name[DNS_NAME_SIZE], ldns_rr_type type);
-/* The same outside the domain, where only the reverse names of known addresses are served. */
+/* The same outside the domain, where only the reverse names of nodes are served. */
 ldns_pkt_rcode reverse_answer(struct packet *packet, char *name, ldns_rr_type type);
 
 /* Remove the last label from *@name and return it; "" if none is left. */
