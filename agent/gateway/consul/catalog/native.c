@@ -5,7 +5,7 @@
  *
  * An instance is dirty when its key or its copy has changed. Every gateway then reads the key
  * and updates the copy, unless the instance has become dirty again since the read began. So a
- * slow gateway never overwrites a newer copy, and only the first of them writes at all.
+ * slow gateway never overwrites a newer copy, and only one of them commits each change.
  */
 #include <linux/paxos_keys.h>
 #include "gateway/consul/native.h"

@@ -46,10 +46,10 @@ static void plan_node(struct update *update, const char *node, const json_t *giv
 }
 
 /* Add a check to @checks, by its ID, so that the last one of each ID counts. */
-static void collect_check(json_t *checks, const char *node, const json_t *given,
+static void collect_check(json_t *checks, const char *node, const json_t *given, const char *added,
 			  struct fault *fault)
 {
-	const char *its_node;
+	const char *its_node, *service;
 	json_t *check;
 
 	if (!json_is_object(given))
@@ -62,6 +62,9 @@ static void collect_check(json_t *checks, const char *node, const json_t *given,
 	if (!*body_text(given, "CheckID", fault) && !*body_text(given, "Name", fault))
 		fault_set(fault, 500, "Must provide check ID or name");
 	check = catalog_parse_check(node, given, fault);
+	service = text_of(check, "ServiceID");
+	if (*service && strcmp(service, added) && !mirror_get(KEY(LAYOUT_SERVICE, node, service)))
+		fault_set(fault, 500, "Missing service registration on node \"%s\"", node);
 	if (check && json_object_set_new(checks, text_of(check, "CheckID"), check))
 		fault_of_error(fault, -ENOMEM);
 }
@@ -74,21 +77,16 @@ static void plan_checks(struct update *update, const char *node, const json_t *g
 	json_t *several = body_typed(given, "Checks", JSON_ARRAY, fault);
 	json_t *single = body_typed(given, "Check", JSON_OBJECT, fault);
 	json_t *checks = json_object(), *check;
-	const char *id, *service;
+	const char *id;
 	size_t i;
 
 	json_array_foreach(several, i, check)
-		collect_check(checks, node, check, fault);
+		collect_check(checks, node, check, added, fault);
 	if (single)
-		collect_check(checks, node, single, fault);
-	json_object_foreach(checks, id, check) {
-		service = text_of(check, "ServiceID");
-		if (*service && strcmp(service, added) &&
-		    !mirror_get(KEY(LAYOUT_SERVICE, node, service)))
-			fault_set(fault, 500, "Missing service registration on node \"%s\"", node);
+		collect_check(checks, node, single, added, fault);
+	json_object_foreach(checks, id, check)
 		if (!fault->code)
 			put(update, KEY(LAYOUT_CHECK, node, id), json_incref(check));
-	}
 	json_decref(checks);
 }
 

@@ -1,0 +1,140 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: GPL-2.0
+"""/v1/catalog, /v1/health and /v1/status."""
+import contextlib
+import json
+from collections.abc import Iterator
+from typing import Any
+
+from cases import cleanup, equal, main, start, until
+from catalog import QUERIES, REFUSED, UUID, deregister, instances, random_write, register
+from servers import exchange
+
+
+def test_queries_select_by_tags_metadata_and_health() -> None:
+    writer, reader = start(2)
+    for node, tags, status in ("a", "xy", "passing"), ("b", "x", "warning"), ("c", "z", ""):
+        register(writer, node, NodeMeta={"rack": f"{node}:1"},
+                 Service={"Service": "web", "ID": node, "Tags": list(tags)},
+                 Check={"Name": "up", "ServiceID": node, "Status": status})
+    for query, expected in {"": "abc", "tag=X": "ab", "tag=x&tag=y": "a", "passing": "a",
+                            "passing=false": "abc", "node-meta=rack:b:1": "b",
+                            "node-meta=rack": ""}.items():
+        equal((query, instances(reader, f"WEB?{query}")), (query, list(expected)))
+    equal(reader.ok("GET", "/v1/catalog/services"), {"consul": [], "web": ["x", "y", "z"]})
+    check, = reader.ok("GET", "/v1/health/state/critical")
+    equal((check["Node"], check["ServiceName"], check["ServiceTags"]), ("c", "web", ["z"]))
+
+    deregister(writer, "a")
+    deregister(writer, "b", CheckID="up")
+    deregister(writer, "c", ServiceID="c")
+    equal(instances(reader, "web?passing"), ["b"])
+    equal(reader.ok("GET", "/v1/catalog/node/a"), None)
+    equal({check["CheckID"] for check in reader.ok("GET", "/v1/health/state/any")}, {"serfHealth"})
+
+
+def test_status_names_the_members() -> None:
+    gateway, = start()
+    peers = gateway.ok("GET", "/v1/status/peers")
+    equal(len(set(peers)), 3)
+    assert gateway.ok("GET", "/v1/status/leader") in peers
+    equal(gateway.ok("GET", "/v1/catalog/datacenters"), ["dc1"])
+
+
+def test_bad_input_changes_nothing() -> None:
+    gateway, = start()
+    register(gateway, "b")
+    before = [gateway.ok("GET", path) for path in QUERIES]
+    services: list[dict[str, Any]] = [
+        {"Kind": "mesh-gateway"}, {"Connect": {"Native": True}}, {"Port": 65536}, {"ID": "\x1b"},
+        {"Connect": {"SidecarService": {}}}, {"Proxy": {"Upstreams": [{}]}}, {"Namespace": "n"}]
+    for fields, status in [
+            *REFUSED, *(({"Service": {"Service": "s", **more}}, 400) for more in services),
+            *(({"Node": node}, 400) for node in ("a/b", "a\n", "a" * 256, "a" * 3000, "Paxosctl")),
+            ({"Check": {"Name": "c", "Status": "fine"}}, 400),
+            ({"Node": gateway.node, "ID": UUID}, 500)]:
+        body = {"Node": "a", "Address": "127.0.0.1", **fields}
+        equal((gateway.request("PUT", "/v1/catalog/register", body).status, body), (status, body))
+    equal(gateway.request("PUT", "/v1/catalog/deregister",
+                          {"Node": "b", "ServiceID": 1}).status, 400)
+    for path in "catalog/service/", "health/state/", "health/service/web?passing=maybe":
+        equal(gateway.request("GET", f"/v1/{path}").status, 400)
+    equal([gateway.ok("GET", path) for path in QUERIES], before)
+
+
+def test_the_longest_names_work_and_a_result_can_be_registered_again() -> None:
+    gateway, = start()
+    node, name = "n" * 255, "s/" + "s" * 253
+    register(gateway, node, Service={"Service": name}, Check={"Name": name, "ServiceID": name})
+    entry, = gateway.ok("GET", f"/v1/health/service/{name}")
+    equal(len(entry["Checks"]), 1)
+    register(gateway, node, Service=entry["Service"], Checks=entry["Checks"])
+    equal(gateway.ok("GET", f"/v1/health/service/{name}"), [entry])
+    equal(instances(gateway, "s"), [])
+
+
+def test_an_index_rises_whenever_its_result_changes() -> None:
+    gateway, = start()
+    connection = cleanup.enter_context(contextlib.closing(gateway.connect()))
+    known = {path: gateway.request("GET", path) for path in QUERIES}
+    for _ in range(100):
+        write = random_write()
+        exchange(connection, "PUT", *write)
+        for path, old in known.items():
+            new = known[path] = exchange(connection, "GET", path)
+            assert new.index >= old.index + (new.json != old.json), (write, path)
+
+
+def test_other_indexes_stay() -> None:
+    gateway, = start()
+    for node, name in ("a", "web"), ("a", "db"), ("b", "mail"):
+        register(gateway, node, Service={"Service": name})
+    paths = [path for path in QUERIES if "?" not in path] + [
+        "/v1/health/service/db", "/v1/health/service/mail", "/v1/health/checks/db"]
+
+    @contextlib.contextmanager
+    def precise() -> Iterator[None]:
+        before = {path: gateway.request("GET", path) for path in paths}
+        yield
+        for path, old in before.items():
+            new = gateway.request("GET", path)
+            equal((path, new.index != old.index), (path, new.json != old.json))
+
+    writes: list[dict[str, Any]] = [
+        {}, {"Check": {"Name": "c", "ServiceID": "web", "Status": "passing"}},
+        {"Check": {"Name": "disk"}}, {"Service": {"Service": "web", "Port": 80}},
+        {"Service": {"Service": "web", "ID": "second"}},
+        {"Service": {"Service": "web", "Tags": ["new"]}}, {"NodeMeta": {"rack": "1"}}]
+    for fields in writes:
+        with precise():
+            register(gateway, "a", **fields)
+    writes = [{"CheckID": "disk"}, {"ServiceID": "web"}, {"ServiceID": "missing"}, {}]
+    for fields in writes:
+        with precise():
+            deregister(gateway, "a", **fields)
+
+
+def test_a_catalog_write_leaves_a_service_with_its_agent() -> None:
+    gateway, = start()
+    gateway.ok("PUT", "/v1/agent/service/register", {"Name": "web", "EnableTagOverride": True})
+    register(gateway, gateway.node, SkipNodeUpdate=True,
+             Service={"Service": "web", "EnableTagOverride": True, "Tags": ["new"]})
+    equal(gateway.ok("GET", "/v1/agent/services")["web"]["Tags"], ["new"])
+    assert b'"Agent"' not in gateway.request("GET", "/v1/health/service/web").body
+
+
+def test_a_dead_gateways_services_turn_critical_and_recover() -> None:
+    survivor, victim = start(2, "NodeTimeout = 2s")
+    victim.ok("PUT", "/v1/agent/service/register", {"Name": "web"})
+    path = "/v1/health/service/web?passing"
+    healthy = until(lambda: answer if (answer := survivor.request("GET", path)).json else None)
+    waiting = cleanup.enter_context(contextlib.closing(survivor.connect()))
+    waiting.request("GET", f"{path}&index={healthy.index}")
+    victim.kill()
+    equal(json.load(waiting.getresponse()), [])
+    equal(instances(survivor, "web"), ["web"])
+    victim.start()
+    until(lambda: instances(survivor, "web?passing"))
+
+
+main(globals())
