@@ -26,7 +26,8 @@ struct client {
 };
 
 /* The one that has been idle longest is first. */
-static TAILQ_HEAD(, client) clients = TAILQ_HEAD_INITIALIZER(clients);
+TAILQ_HEAD(clients, client);
+static struct clients clients = TAILQ_HEAD_INITIALIZER(clients);
 static unsigned int n_clients;
 
 static void hang_up(struct client *client)
