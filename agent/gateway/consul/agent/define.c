@@ -258,8 +258,7 @@ bool define_service(json_t *records, json_t *given, struct fault *fault)
 	       parse_checks_of(records, given, service, fault);
 }
 
-static bool define_each(json_t *records, json_t *all, typeof(define_check) define,
-			struct fault *fault)
+static bool define_each(json_t *records, json_t *all, definer define, struct fault *fault)
 {
 	size_t i;
 

@@ -58,6 +58,8 @@ static inline char *maintenance_id(char id[KEY_SIZE], const char *service_id)
 /* A static copy of @name; NULL: it is not a status. */
 const char *status_named(const char *name);
 
+typedef bool (*definer)(json_t *records, json_t *given, struct fault *fault);
+
 /* Each adds to @records, an object by the keys of the store, or returns false with @fault. */
 bool define_service(json_t *records, json_t *given, struct fault *fault);
 bool define_check(json_t *records, json_t *given, struct fault *fault);

@@ -62,7 +62,7 @@ static void plan_register(struct update *update)
 		install(update, update->request->json);
 }
 
-static void register_with(struct request *request, typeof(define_check) define)
+static void register_with(struct request *request, definer define)
 {
 	json_t *given = request_object(request), *record;
 	struct fault fault = { 0 };
@@ -75,8 +75,9 @@ static void register_with(struct request *request, typeof(define_check) define)
 	json_decref(given);
 	if (fault.code)
 		return reply_fault(request, &fault);
-	json_object_foreach(request->json, key, record)
+	json_object_foreach(request->json, key, record) {
 		check_renew(text_of(record, "CheckID"));
+	}
 	update_request(request, options.node, plan_register, "");
 }
 

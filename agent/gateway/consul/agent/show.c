@@ -29,7 +29,8 @@ static json_t *check_view(const struct record *check)
 	return check_overlay(record_text(check, "CheckID"), json);
 }
 
-static void show_all(struct request *request, const char *prefix, typeof(check_view) view)
+static void show_all(struct request *request, const char *prefix,
+		     json_t *(*view)(const struct record *record))
 {
 	const struct record *record;
 	json_t *all = json_object();

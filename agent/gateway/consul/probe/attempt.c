@@ -61,10 +61,12 @@ static bool set_headers(struct attempt *attempt)
 	const char *name;
 	size_t i;
 
-	json_object_foreach(field(attempt, "Header"), name, values)
-		json_array_foreach(values, i, value)
+	json_object_foreach(field(attempt, "Header"), name, values) {
+		json_array_foreach(values, i, value) {
 			if (!add_header(attempt, name, json_string_value(value) ?: ""))
 				return false;
+		}
+	}
 	return SET(attempt, HTTPHEADER, attempt->headers);
 }
 
