@@ -10,15 +10,22 @@
 
 enum { MEMBER_ALIVE = 1, MEMBER_FAILED = 4 };
 
-static json_t *member(const char *name, const char *address, const char *id, bool alive)
+static json_t *member(json_t *name, const char *address, const char *id, bool alive)
 {
-	return json_pack("{ss,ss,si,s{ss,ss,ss,ss,ss,ss},si,si,si,si,si,si,si}",
+	return json_pack("{so,ss,si,s{ss,ss,ss,ss,ss,ss},si,si,si,si,si,si,si}",
 			 "Name", name, "Addr", address, "Port", MEMBER_PORT,
 			 "Tags", "build", API_VERSION ":", "dc", options.datacenter, "id", id,
 			 "role", "consul", "segment", "", "vsn", "2",
 			 "Status", alive ? MEMBER_ALIVE : MEMBER_FAILED,
 			 "ProtocolMin", 1, "ProtocolMax", 5, "ProtocolCur", 2,
 			 "DelegateMin", 2, "DelegateMax", 5, "DelegateCur", 4);
+}
+
+static json_t *member_name(const struct request *request, const char *node)
+{
+	if (*(request_option(request, "wan") ?: ""))
+		return json_sprintf("%s.%s", node, options.datacenter);
+	return json_string(node);
 }
 
 void show_members(struct request *request)
@@ -34,7 +41,8 @@ void show_members(struct request *request)
 		if (!check)
 			continue;
 		alive = !strcmp(record_text(check, "Status"), PASSING);
-		catalog_append(&all, member(name, record_text(node, "Address"),
+		catalog_append(&all, member(member_name(request, name),
+					    record_text(node, "Address"),
 					    record_text(node, "ID"), alive));
 	}
 	reply_json(request, 200, all);
@@ -53,7 +61,7 @@ void show_self(struct request *request)
 	reply_json(request, 200,
 		   json_pack("{so,s{ss+},sn,so,s{s{ss,so}},so}", "Config", config,
 			     "DebugConfig", "DNSDomain", options.domain, ".", "Coord",
-			     "Member", member(options.node, options.address, id, true),
+			     "Member", member(json_string(options.node), options.address, id, true),
 			     "Stats", "consul", "server", "true",
 			     "leader_addr", catalog_show_leader(),
 			     "Meta", json_is_object(meta) ? json_incref(meta) : json_object()));

@@ -15,6 +15,7 @@ def test_self_members_and_force_leave() -> None:
     equal(set(me), {"Config", "DebugConfig", "Coord", "Member", "Stats", "Meta"})
     equal(me["Stats"]["consul"]["leader_addr"], one.ok("GET", "/v1/status/leader"))
     until(lambda: me["Member"] in get(one, "members"))
+    equal(get(one, "members?wan=1")[0]["Name"], "node1.dc1")
     one.ok("PUT", "/v1/catalog/register", {"Node": "external", "Address": "127.0.0.9"})
     for name in "external", "unknown", "x" * 2000:
         equal(one.request("PUT", f"/v1/agent/force-leave/{name}").status, 500)
