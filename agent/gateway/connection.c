@@ -147,6 +147,8 @@ static void unlist(struct connection *connection)
 
 void connection_end(struct connection *connection)
 {
+	/* close() does not do this while a child that is starting has a copy of the socket. */
+	epoll_ctl(connection->wire->epoll, EPOLL_CTL_DEL, connection->fd, NULL);
 	close(connection->fd);
 	probation_end(connection);
 	anonymous_end(connection);

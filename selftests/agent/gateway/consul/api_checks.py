@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """TTL, TCP and HTTP checks, and the probe that runs them. All targets are the test's own."""
 import contextlib
+import ctypes
 import os
 import queue
 import select
@@ -16,7 +17,9 @@ from pathlib import Path
 
 from cases import cleanup, equal, main, start, until
 from local import contents, get, put, reaches, stored
-from servers import PATIENCE, SANITIZED, Gateway
+from servers import PATIENCE, SANITIZED, Gateway, exchange
+
+SYS_PIDFD_GETFD = 438
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -180,7 +183,8 @@ def test_the_probe_is_unprivileged_and_checks_outlive_both_processes() -> None:
         assert f"Cap{name}:\t{0:016}" in status, status
     assert "NoNewPrivs:\t1" in status
     assert gateway.process
-    equal(sockets(probe) & sockets(gateway.process.pid), set())
+    parent = gateway.process.pid
+    until(lambda: not sockets(probe) & sockets(parent))
 
     def runs_on() -> None:
         hits = web.hits
@@ -205,6 +209,22 @@ def sockets(pid: int) -> set[str]:
         with contextlib.suppress(FileNotFoundError):
             targets.add(os.readlink(link))
     return {target for target in targets if target.startswith("socket:")}
+
+
+def test_a_client_leaves_while_the_probe_starts() -> None:
+    """Until its exec, the child has copies of all descriptors. Here the test holds them."""
+    gateway, = start()
+    assert gateway.process
+    handle = os.pidfd_open(gateway.process.pid)
+    with contextlib.closing(gateway.connect()) as client:
+        exchange(client, "GET", "/v1/agent/self")
+        for number in os.listdir(f"/proc/{gateway.process.pid}/fd"):
+            copy = ctypes.CDLL(None).syscall(SYS_PIDFD_GETFD, handle, int(number), 0)
+            if copy >= 0:
+                cleanup.callback(os.close, copy)
+            else:
+                print(f"# cannot copy descriptor {number}")
+    put(gateway, "service/register", Name="web")
 
 
 def test_checks_fail_while_the_probe_is_missing() -> None:
