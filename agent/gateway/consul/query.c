@@ -12,7 +12,7 @@
 #define WAIT	   (300 * SECOND)
 #define WAIT_MOST  (600 * SECOND)
 #define PATIENCE   (10 * SECOND)	/* with the mirror */
-#define LEADERLESS 3000			/* ms, after which blocked queries ask a quorum again */
+#define CUT_OFF	   3000			/* ms, after which blocked queries ask a quorum again */
 #define RESTARTS   3			/* of a read that compaction has overtaken */
 
 /**
@@ -301,17 +301,33 @@ void query_keys(struct request *request, enum query_reach reach,
 	query_read(query, false);
 }
 
-/* A client that watches its lock must learn that this host is cut off. */
-static void queries_look(struct timer *timer)
+static void queries_probed(struct store_call *ask, const struct paxos_result *result)
 {
 	struct query *query;
 
-	timer_set(timer, SECOND, queries_look);
-	if (last_contact() < LEADERLESS)
+	(void)ask;
+	/* If it is only busy, more reads would make that worse. */
+	if (!result->error || result->error == -EAGAIN || result->error == -ENOMEM)
 		return;
 	LIST_FOREACH(query, &blocked, among_blocked)
 		if (!query->stale)
 			timer_set(&query->timer, 0, query_confirm);
+}
+
+/*
+ * A client that watches its lock must learn that this replica no longer follows. Knowing a
+ * leader proves nothing: the disk may hang, or the store may have stopped.
+ */
+static void queries_look(struct timer *timer)
+{
+	static struct store_call probe;
+
+	timer_set(timer, SECOND, queries_look);
+	last_contact();	/* keeps its time current */
+	if (!LIST_EMPTY(&blocked) && !probe.asked)
+		store_ask(consul->store, &probe, &(struct paxos_request){
+			.op = PAXOS_OP_BARRIER, .timeout = CUT_OFF,
+		}, queries_probed);
 }
 
 void queries_start(void)

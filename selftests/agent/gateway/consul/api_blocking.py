@@ -108,6 +108,17 @@ def test_changes_that_were_compacted_away_are_not_missed():
     equal((metric(gateway, "catalog_reloads_total"), metric(gateway, 'records{kind="lock"}')), (1, 0))
 
 
+def test_a_holder_does_not_wait_on_a_replica_that_is_stuck_but_has_a_leader():
+    gateway, other = start(2, METRICS, QUIET)
+    holder = session(gateway)
+    put(gateway, f"a?acquire={holder}")
+    waiting = blocked(gateway, "/v1/kv/a?consistent")
+    stall_feed(gateway, other)
+    gateway.fault("held barrier 100")
+    other.ok("PUT", f"/v1/session/destroy/{holder}")
+    assert "Session" not in waiting.result().json[0]
+
+
 def test_a_restore_reloads_the_catalog():
     gateway, = start(1, METRICS)
     gateway.fault("restored")
