@@ -8,18 +8,21 @@
 #include "stats.h"
 #include "timer.h"
 #include "topic.h"
+#include "turn.h"
 
 #define WAIT	   (300 * SECOND)
 #define WAIT_MOST  (600 * SECOND)
 #define PATIENCE   (10 * SECOND)	/* with the mirror */
 #define CUT_OFF	   3000			/* ms, after which blocked queries ask a quorum again */
 #define RESTARTS   3			/* of a read that compaction has overtaken */
+#define LARGE	   (32 << 10)		/* bytes of a result */
 
 /**
  * struct query - a read, which is repeated until its index has passed @after
  * @scan: of the keys; for the mirror, only its barrier
  * @highest: the last revision in which one of the @n @entries changed
  * @until: when it stops blocking; 0: it does not block
+ * @large: its last result was, so it takes a @turn to read again
  * @stirred: the topic has changed since the read began; @changed: since the query did
  */
 struct query {
@@ -27,6 +30,7 @@ struct query {
 	struct subscription subscription;
 	struct feed_wait wait;
 	struct timer timer;
+	struct turn turn;
 	LIST_ENTRY(query) among_blocked;
 	struct request *request;
 	void (*answer)(struct request *request);
@@ -35,7 +39,7 @@ struct query {
 	size_t n;
 	uint64_t highest, after, until;
 	unsigned int restarts;
-	bool tree, stale, blocked, stirred, changed;
+	bool tree, stale, large, blocked, stirred, changed;
 	char topic[];
 };
 
@@ -72,19 +76,34 @@ static void query_end(struct request *request)
 	query_unblock(query);
 	topic_unsubscribe(&query->subscription);
 	feed_cancel(&query->wait);
+	turn_end(&query->turn);
 	scan_end(&query->scan);
 }
 
 /* The first read has asked a quorum, and this replica never goes back. */
+static void query_resume(struct turn *turn)
+{
+	query_read(owner_of(turn, struct query, turn), true);
+}
+
+/* One change wakes all queries of a topic. A copy for each at once may not fit into memory. */
 static void query_reread(struct timer *timer)
 {
-	query_read(owner_of(timer, struct query, timer), true);
+	struct query *query = owner_of(timer, struct query, timer);
+
+	if (query->large)
+		turn_take(&query->turn, query->topic, query_resume);
+	else
+		query_resume(&query->turn);
 }
 
 /* Only a quorum can confirm that nothing has changed. */
 static void query_confirm(struct timer *timer)
 {
-	query_read(owner_of(timer, struct query, timer), false);
+	struct query *query = owner_of(timer, struct query, timer);
+
+	turn_end(&query->turn);
+	query_read(query, false);
 }
 
 static void query_woken(struct subscription *subscription, uint64_t revision)
@@ -171,6 +190,8 @@ static void query_scanned(struct scan *scan, int error, const struct paxos_pair 
 		reply_error(query->request, error ?: -ENOMEM);
 		return;
 	}
+	turn_end(&query->turn);
+	query->large = arena_memory(scan->arena) > LARGE;
 	query->n = n;
 	for (query->highest = 0; n--;)
 		query->highest = MAX(query->highest, query->entries[n].mod);

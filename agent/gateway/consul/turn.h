@@ -2,7 +2,7 @@
 #ifndef _PAXOS_CONSUL_TURN_H
 #define _PAXOS_CONSUL_TURN_H
 
-/* Queues optimistic writes of the same name, which would only make each other start over. */
+/* Queues work of the same name: writes that would make each other start over, and large reads. */
 
 #include "timer.h"
 

@@ -138,6 +138,16 @@ def test_only_a_stale_read_may_lag():
     equal([response.result().json[0]["ID"] for response in current], [holder] * 2)
 
 
+def test_queries_that_wake_together_may_read_more_than_fits_into_memory():
+    """The sanitized gateway has 64 MiB for all requests."""
+    gateway, = start(1, METRICS, QUIET)
+    run_all(gateway, [op("set", f"t/a/{n:01000}") for n in range(1000)])
+    index = revision(gateway)
+    waiting = [blocked(gateway, "/v1/kv/t/?keys&separator=/", index) for _ in range(70)]
+    put(gateway, "t/b")
+    equal({response.result().body for response in waiting}, {b'["t/a/","t/b"]'})
+
+
 def test_5000_queries_wait_and_an_unrelated_write_rereads_none():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     gateway, = start(1, METRICS, QUIET, program=PROGRAM)
