@@ -22,6 +22,7 @@
  * @scan: of the keys; for the mirror, only its barrier
  * @highest: the last revision in which one of the @n @entries changed
  * @until: when it stops blocking; 0: it does not block
+ * @gets: the request is a GET. Others change something, and go on if their client leaves
  * @large: its last result was, so it takes a @turn to read again
  * @stirred: the topic has changed since the read began; @changed: since the query did
  */
@@ -39,7 +40,7 @@ struct query {
 	size_t n;
 	uint64_t highest, after, until;
 	unsigned int restarts;
-	bool tree, stale, large, blocked, stirred, changed;
+	bool gets, tree, stale, large, blocked, stirred, changed;
 	char topic[];
 };
 
@@ -78,6 +79,12 @@ static void query_end(struct request *request)
 	feed_cancel(&query->wait);
 	turn_end(&query->turn);
 	scan_end(&query->scan);
+}
+
+static void query_fail(struct query *query, int error)
+{
+	query_end(query->request);
+	reply_error(query->request, error);
 }
 
 /* The first read has asked a quorum, and this replica never goes back. */
@@ -144,7 +151,7 @@ static void query_decide(struct query *query, uint64_t index)
 
 	if (query_blocks(query, index))
 		return;
-	if (request->http1->parser.method == HTTP_GET)
+	if (query->gets)
 		request->index = index;
 	request->contact = query->stale ? last_contact() : 0;
 	if (query->answer_keys) {
@@ -168,7 +175,7 @@ static void query_mirrored(struct feed_wait *wait)
 
 static void query_give_up(struct timer *timer)
 {
-	reply_error(owner_of(timer, struct query, timer)->request, -ETIMEDOUT);
+	query_fail(owner_of(timer, struct query, timer), -ETIMEDOUT);
 }
 
 static void query_await(struct query *query, uint64_t revision)
@@ -187,7 +194,7 @@ static void query_scanned(struct scan *scan, int error, const struct paxos_pair 
 	}
 	query->entries = error ? NULL : entries_of(scan, pairs, &n);
 	if (!query->entries) {
-		reply_error(query->request, error ?: -ENOMEM);
+		query_fail(query, error ?: -ENOMEM);
 		return;
 	}
 	turn_end(&query->turn);
@@ -207,7 +214,7 @@ static void query_synced(struct store_call *ask, const struct paxos_result *resu
 	struct query *query = (struct query *)ask;
 
 	if (result->error)
-		reply_error(query->request, result->error);
+		query_fail(query, result->error);
 	else
 		query_await(query, result->revision);
 }
@@ -278,15 +285,17 @@ static bool query_parse(struct query *query, struct request *request)
 
 static struct query *query_new(struct request *request, const char *topic, bool tree)
 {
+	const bool gets = request->http1->parser.method == HTTP_GET;
 	struct query *query = request_take(request, sizeof(*query) + strlen(topic) + 1);
 
-	if (!query || (request->http1->parser.method == HTTP_GET && !query_parse(query, request)))
+	if (!query || (gets && !query_parse(query, request)))
 		return NULL;
 	strcpy(query->topic, topic);
+	query->gets = gets;
 	query->tree = tree;
 	query->request = request;
 	request->query = query;
-	request->ended = query_end;
+	request->ended = gets ? query_end : NULL;
 	query->subscription.woken = query_woken;
 	if (query->until)
 		topic_subscribe(&query->subscription, query->topic, tree);

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Sessions and their locks: expiry, races, restarts and a full store."""
 import signal
+import socket
 import subprocess
 
 from cases import cleanup, equal, main, start, until
@@ -45,6 +46,17 @@ def test_a_session_that_expired_without_any_gateway_ends():
     gateway.kill()
     until(lambda: "consul/ttl/" not in gateway.paxosctl("kv", "get", "--prefix", "consul/"))
     gateway.start()
+    until(lambda: not sessions(gateway))
+
+
+def test_a_session_is_destroyed_even_if_the_client_does_not_wait():
+    gateway, = start()
+    holder, client = session(gateway), gateway.connect()
+    gateway.fault("held barrier 100")
+    client.request("PUT", f"/v1/session/destroy/{holder}")
+    client.sock.shutdown(socket.SHUT_WR)
+    equal(client.sock.recv(1), b"")
+    gateway.fault("none", "release")
     until(lambda: not sessions(gateway))
 
 
