@@ -53,6 +53,15 @@ static void update_end_sessions(struct update *update, const struct record *chec
 	}
 }
 
+/* In a nearly full store, checks must still change, and nodes come back. */
+static bool needs_room(const char *key, const struct record *old, size_t size)
+{
+	if (!old)
+		return !layout_after(key, LAYOUT_ALIVE);
+	return layout_after(key, LAYOUT_SERVICE) &&
+	       size > json_dumpb(old->json, NULL, 0, JSON_COMPACT);
+}
+
 static void update_write(struct update *update, const char *key, const struct record *old,
 			 const struct record *new)
 {
@@ -61,7 +70,7 @@ static void update_write(struct update *update, const char *key, const struct re
 	if (size > RECORD_MOST)
 		fault_set(&update->fault, 413, "The definition exceeds the %d byte limit",
 			  RECORD_MOST);
-	if (!old && !layout_after(key, LAYOUT_ALIVE))
+	if (needs_room(key, old, size))
 		batch_grows(&update->batch, size);
 	batch_put_json(&update->batch, key, new->json, new->lease);
 	if (layout_after(key, LAYOUT_NODE))

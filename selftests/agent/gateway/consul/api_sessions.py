@@ -147,6 +147,19 @@ def test_a_full_store_still_frees_locks():
     assert put(gateway, "new", bytes(300000))
 
 
+def test_services_that_grow_leave_room_to_free_locks():
+    gateway, = start()
+    gateway.paxosctl("kv", "limit", "1536K")
+    holder = session(gateway)
+    assert put(gateway, f"a?acquire={holder}", bytes(100000))
+    for tag in "", "x" * 19000:
+        for n in range(80):
+            response = gateway.request("PUT", "/v1/agent/service/register",
+                                       {"Name": f"s{n}", "Tags": [tag]})
+    assert b"store is full" in response.body, response
+    gateway.ok("PUT", f"/v1/session/destroy/{holder}")
+
+
 def test_two_hosts_cannot_be_one_node():
     gateway, other = start(2)
     (gateway.services / "web.json").write_text('{"service": {"name": "web"}}')
