@@ -16,7 +16,7 @@ struct feed_wait {
 };
 
 void feed_start(void);
-/* The last revision in the mirror. 0: it has not been loaded yet. */
+/* The last revision in the mirror. 0: it has not been loaded yet, or the store is new. */
 uint64_t feed_revision(void);
 /* False while the mirror is being loaded, or loaded again. */
 bool feed_runs(void);

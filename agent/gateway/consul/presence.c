@@ -36,9 +36,14 @@ static uint64_t alive_number(const char *name)
 	return alive ? json_integer_value(json_object_get(alive->json, name)) : 0;
 }
 
+/* A member that was removed can do no more harm. */
 static bool name_is_taken(void)
 {
-	return alive_record() && alive_number("Member") != store_group(consul->store)->self;
+	const struct group *group = store_group(consul->store);
+	const uint64_t member = alive_number("Member");
+
+	return member != group->self && member <= PAXOS_NL_MEMBERS_MAX &&
+	       group->addresses[member].any.sa_family != AF_UNSPEC;
 }
 
 bool presence_established(void)
@@ -149,7 +154,7 @@ static void presence_changed(const struct record *was, const struct record *is, 
 	(void)was, (void)revision;
 	if (!is || !layout_after(is->key, LAYOUT_ALIVE) || consul->failed || !name_is_taken())
 		return;
-	/* Worth a restart: if that host was replaced by this one, its lease ends soon. */
+	/* Worth a restart: if that gateway has stopped, its lease ends soon. */
 	say_error(TAKEN, options.node);
 	consul->failed = true;
 	consul->stops = true;

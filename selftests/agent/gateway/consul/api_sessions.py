@@ -185,4 +185,12 @@ def test_a_gateway_stops_if_its_name_was_taken_while_it_was_away():
     equal(process.wait(PATIENCE), 1)
 
 
+def test_a_new_member_takes_the_name_of_the_one_that_it_replaces():
+    gateway, = start()
+    gateway.stop()
+    gateway.paxosctl("kv", "put", "consul/alive/node1", '{"Member": 7}')
+    gateway.start()
+    until(lambda: "TTL" in gateway.paxosctl("kv", "get", "consul/alive/node1"))
+
+
 main(globals())
