@@ -111,6 +111,37 @@ void entry_put(struct batch *batch, const struct entry *entry, bool if_changed)
 	buffer_free(&value);
 }
 
+void entry_peek(struct batch *batch, const char *key)
+{
+	struct paxos_item get = paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_GET,
+					 paxos_string(KEY(LAYOUT_VALUE, NULL, key)));
+
+	/* As little of the value as possible. */
+	get.number = 1;
+	batch_add(batch, get);
+	get.number = 0;
+	get.key.length++;
+	batch_add(batch, get);
+}
+
+void entry_peeked(struct entry *entry, const struct paxos_result *result)
+{
+	size_t i;
+
+	for (i = 0; i < result->n_pairs; i++) {
+		const struct paxos_pair *pair = &result->pairs[i];
+
+		if (strcmp(entry_of(pair).key, entry->key))
+			continue;
+		if (entry->mod) {
+			entry->session = pair->value.at;
+		} else {
+			entry->create = pair->create;
+			entry->mod = pair->mod;
+		}
+	}
+}
+
 void entry_delete(struct batch *batch, const char *key, bool tree)
 {
 	struct paxos_item range = {

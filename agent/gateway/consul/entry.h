@@ -36,6 +36,9 @@ struct entry *entries_of(struct scan *scan, const struct paxos_pair *pairs, size
 
 /* Write the value, Flags and LockIndex. With @if_changed, an equal entry keeps its revision. */
 void entry_put(struct batch *batch, const struct entry *entry, bool if_changed);
+/* Have the batch read the indexes and the holder of @key; take them from a copied @result. */
+void entry_peek(struct batch *batch, const char *key);
+void entry_peeked(struct entry *entry, const struct paxos_result *result);
 /* Delete @key, or the @tree below it, and the locks on that. */
 void entry_delete(struct batch *batch, const char *key, bool tree);
 

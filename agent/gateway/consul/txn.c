@@ -50,7 +50,9 @@ static void txn_expire(struct timer *timer)
 {
 	struct txn *txn = owner_of(timer, struct txn, deadline);
 
-	txn_finish(txn, txn->ask.asked ? PAXOS_UNKNOWN : -EAGAIN);
+	/* The outcome of a commit is worth waiting for. */
+	if (!txn->ask.asked)
+		txn_finish(txn, -EAGAIN);
 }
 
 static void txn_begin(struct turn *turn)
@@ -67,7 +69,9 @@ static void txn_begin(struct turn *turn)
 static void txn_again(struct txn *txn)
 {
 	txn_clear(txn);
-	if (txn->turn.name)
+	if (!txn->deadline.fire)
+		txn_finish(txn, -EAGAIN);
+	else if (txn->turn.name)
 		txn_begin(&txn->turn);
 	else
 		turn_take(&txn->turn, txn->steps[0].given.key, txn_begin);
@@ -78,18 +82,23 @@ static void txn_sent(struct store_call *ask, const struct paxos_result *result)
 	struct txn *txn = owner_of(ask, struct txn, ask);
 	struct entry *entry = (void *)txn->results.bytes;
 	size_t n = txn->results.length / sizeof(*entry);
+	struct paxos_result *copy;
 
 	if (!result->error && !result->succeeded) {
 		txn_again(txn);
 		return;
 	}
-	for (; n--; entry++) {
+	copy = paxos_result_copy(result);
+	for (; copy && n--; entry++) {
 		if (entry->create > txn->revision)
 			entry->create = result->revision;
 		if (entry->mod > txn->revision)
 			entry->mod = result->revision;
+		if (!entry->mod)
+			entry_peeked(entry, copy);
 	}
-	txn_finish(txn, result->error);
+	txn_finish(txn, copy ? result->error : PAXOS_UNKNOWN);
+	free(copy);
 }
 
 static void txn_decide(struct feed_wait *wait)
@@ -197,6 +206,7 @@ struct txn *txn_new(struct request *request, size_t most, void (*report)(struct 
 
 void txn_run(struct txn *txn)
 {
+	verbs_simplify(txn);
 	timer_set(&txn->deadline, PATIENCE, txn_expire);
 	txn_begin(&txn->turn);
 }

@@ -79,6 +79,8 @@ void txn_run(struct txn *txn);
 
 /* Never NULL: an unknown verb fails when it is applied. */
 const struct verb *verb_named(const char *name);
+/* A set whose key no other step uses needs no read, so other writers cannot starve it. */
+void verbs_simplify(struct txn *txn);
 /* Note what was read, unless it is known. Returns the transaction's copy; NULL: no memory. */
 struct entry *verbs_know(struct txn *txn, const struct entry *entry);
 /* Fill in @batch, @results and the errors. */

@@ -7,6 +7,7 @@
 #include "txn.h"
 
 #define ERROR_SIZE (KEY_SIZE + 256)
+#define BLIND_KEYS 4096	/* bytes, so that the store's answer has room for all of them */
 
 struct cell {
 	struct kv_node node;
@@ -95,6 +96,44 @@ static bool has_index(const struct txn *txn, const struct step *step, const stru
 static void verb_set(struct txn *txn, struct step *step, struct entry *entry)
 {
 	write_entry(txn, step, entry, entry->session, 0);
+}
+
+/* The store tells the rest of the result when it commits. */
+static void verb_set_blind(struct txn *txn, struct step *step, struct entry *entry)
+{
+	batch_grows(&txn->batch, step->given.value.length);
+	entry_put(&txn->batch, &step->given, true);
+	entry_peek(&txn->batch, entry->key);
+	entry->flags = step->given.flags;
+	show(txn, *entry, false);
+}
+
+static bool shares_key(const struct txn *txn, const struct step *step)
+{
+	const struct step *other;
+	const char *rest;
+
+	for (other = txn->steps; other < txn->steps + txn->n_steps; other++) {
+		rest = layout_after(step->given.key, other->given.key);
+		if (other != step && rest && (!*rest || other->verb->flags & VERB_TREE))
+			return true;
+	}
+	return false;
+}
+
+void verbs_simplify(struct txn *txn)
+{
+	static const struct verb blind = { "set", VERB_WRITES | VERB_BLIND, verb_set_blind };
+	struct step *step;
+	size_t bytes = 0;
+
+	for (step = txn->steps; step < txn->steps + txn->n_steps; step++) {
+		if (step->verb->apply != verb_set || shares_key(txn, step))
+			continue;
+		bytes += strlen(step->given.key);
+		if (bytes <= BLIND_KEYS)
+			step->verb = &blind;
+	}
 }
 
 static void verb_cas(struct txn *txn, struct step *step, struct entry *entry)

@@ -93,6 +93,15 @@ def test_a_transaction_sees_what_changed_before_its_commit():
               other.request("PUT", "/v1/txn", [op(verb, key)]).json["Results"])
 
 
+def test_a_set_is_not_repeated_because_others_write_its_key():
+    gateway, other = start(2, QUIET)
+    holder, before = session(other), revision(other)
+    response = overtaken(gateway, ("PUT", "/v1/txn", [op("check-not-exists", "b"), op("set", "a")]),
+                         lambda: put(other, f"a?acquire={holder}"))
+    equal([result["KV"] for result in response.json["Results"]], other.ok("GET", "/v1/kv/a"))
+    equal(revision(other), before + 2)
+
+
 def test_no_increment_is_lost():
     gateways = start(3)
     put(gateways[0], "n", "0")
