@@ -142,9 +142,12 @@ static void presence_tick(struct timer *timer)
 	store_ask(consul->store, &presence.ask, &request, presence_renewed);
 }
 
-static void presence_begin(struct feed_wait *wait)
+/* After a restore, the lease's id may be someone else's. */
+static void presence_loaded(void)
 {
-	(void)wait;
+	store_forget(consul->store, &presence.ask);
+	timer_cancel(&presence.timer);
+	presence.lease = 0;
 	presence_tick(NULL);
 }
 
@@ -162,12 +165,12 @@ static void presence_changed(const struct record *was, const struct record *is, 
 
 void presence_start(void)
 {
-	static struct observer observer = { .changed = presence_changed };
+	static struct observer observer = {
+		.changed = presence_changed, .loaded = presence_loaded,
+	};
 	const uint64_t end = timer_now() + START;
-	static struct feed_wait loaded;
 
 	mirror_observe(&observer);
-	feed_await(&loaded, 0, presence_begin);
 	while (!presence_established() && !consul->stops && timer_now() < end)
 		sd_event_run(consul->event, SECOND / 10);
 }

@@ -14,6 +14,7 @@
 #define WAIT_MOST  (600 * SECOND)
 #define PATIENCE   (10 * SECOND)	/* with the mirror */
 #define CUT_OFF	   3000			/* ms, after which blocked queries ask a quorum again */
+#define NEVER	   (INT64_MAX / 1000000)	/* ms, the most that clients can parse */
 #define RESTARTS   3			/* of a read that compaction has overtaken */
 #define LARGE	   (32 << 10)		/* bytes of a result */
 
@@ -54,7 +55,7 @@ static uint64_t last_contact(void)
 	static uint64_t led_at;
 
 	if (!store_group(consul->store)->leader)
-		return (timer_now() - led_at) / 1000 + 1;
+		return led_at ? (timer_now() - led_at) / 1000 + 1 : NEVER;
 	led_at = timer_now();
 	return 0;
 }
