@@ -325,7 +325,7 @@ static int open_all(struct gateway *gateway, bool monitor, char *const *places, 
 static void warn_if_open(const struct gateway *gateway)
 {
 	const struct settings *settings = &gateway->settings;
-	const struct wire *wire = gateway->wire;
+	struct wire *wire = gateway->wire;
 	char name[ADDRESS_NAME_SIZE];
 	bool any_tls = false;
 	union place place;
@@ -343,6 +343,7 @@ static void warn_if_open(const struct gateway *gateway)
 		    getsockname(sd_event_source_get_io_fd(listener->source), &place.any, &length) ||
 		    is_loopback(&place))
 			continue;
+		wire->exposed = true;
 		say_warning("%s %s: %s", address_name(&place.ip, name),
 			    tls ? "has TLS but no ClientCA" : "has no TLS", dialect.exposed);
 	}

@@ -76,6 +76,7 @@ struct wire_counters {
  * @probation: @n_probation connections, oldest first, and the @probation_clock that ends them
  * @tls_files: for new TLS connections, or NULL
  * @listeners: @n_listeners sockets; those for clients are @given by systemd or not
+ * @exposed: other hosts can connect, and there was a warning of that
  * @waiting: bytes of answers that clients have not read yet
  * @calls: under way
  * @need_leader: how many of them end when this host has lost the group
@@ -105,6 +106,7 @@ struct wire {
 	} listeners[2 * SETTINGS_LIST];
 	unsigned int n_listeners;
 	bool given;
+	bool exposed;
 	size_t waiting;
 	unsigned int calls;
 	unsigned int need_leader;

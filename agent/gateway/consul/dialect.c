@@ -5,6 +5,7 @@
 #include "access.h"
 #include "agent.h"
 #include "catalog.h"
+#include "common/daemon.h"
 #include "dns.h"
 #include "gateway/dialect.h"
 #include "gateway/group.h"
@@ -46,6 +47,10 @@ static int start(char *error, size_t size)
 {
 	int result;
 
+	if (consul->wire->exposed && !consul->settings.tokens && !options.allow_anonymous) {
+		snprintf(error, size, "the socket unit " OPTIONS_OPEN);
+		return EXIT_REFUSES;
+	}
 	if (sodium_init() < 0 || timers_start() < 0) {
 		snprintf(error, size, "cannot start a timer");
 		return EXIT_FAILURE;

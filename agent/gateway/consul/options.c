@@ -201,6 +201,6 @@ const char *options_complete(struct settings *settings)
 	if (options.allow_anonymous && settings->tokens)
 		return "AllowAnonymous contradicts the token files: with them, all need a token";
 	if (!options.allow_anonymous && is_open(settings))
-		return "Listen lets anyone on other hosts change all keys and services: set TokenFile, or ClientCA with https://, or AllowAnonymous = yes";
+		return "Listen " OPTIONS_OPEN;
 	return agent_configure();
 }

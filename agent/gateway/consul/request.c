@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include "common/utf8.h"
-#include "gateway/monitor.h"
+#include "gateway/dialect.h"
 #include "request.h"
 
 #define OBJECT_MOST (512 << 10)
@@ -89,7 +89,7 @@ void request_begin(struct http1 *http1, struct bytes body, void (*serve)(struct 
 	struct request *request = call ? arena_take(call_arena(call), sizeof(*request)) : NULL;
 
 	if (!request) {
-		monitor_refuse(http1, 429, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
+		dialect.refuse(http1, 429, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
 		if (call)
 			call_end(call);
 		return;

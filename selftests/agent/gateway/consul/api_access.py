@@ -2,13 +2,14 @@
 # SPDX-License-Identifier: GPL-2.0
 """Tokens, TLS, web pages, the monitoring port and the configuration."""
 import http.client
+import socket
 import ssl
 import subprocess
 from pathlib import Path
 
 from cases import equal, main, start
 from keys import METRICS, get, metric, monitor, op, put
-from servers import BUILD, PROGRAM, exchange
+from servers import BUILD, PATIENCE, PROGRAM, exchange
 import pki
 
 WRITE, READ = "write-0123456789abcdef", "read-0123456789abcdef"
@@ -64,6 +65,16 @@ def test_web_pages_are_refused():
         raw = gateway.request("GET", "/v1/kv/a?raw", headers={"Host": host})
         equal((raw.body, raw.headers["Content-Type"], raw.headers["X-Content-Type-Options"]),
               (b"<html>", "text/plain", "nosniff"))
+
+
+def test_a_public_socket_of_systemd_needs_tokens_too():
+    gateway, = start(1, "AllowPlaintext = yes")
+    gateway.stop()
+    with socket.create_server(("0.0.0.0", 0)) as listener:
+        done = subprocess.run(["sh", "-c", 'LISTEN_PID=$$ LISTEN_FDS=1 exec "$0" "$1" 3<&0',
+                               PROGRAM, gateway.config], stdin=listener, env=gateway.env,
+                              capture_output=True, text=True, timeout=PATIENCE)
+    assert done.returncode == 3 and "set TokenFile" in done.stderr, done
 
 
 def test_the_monitoring_port_has_metrics_and_no_keys():
