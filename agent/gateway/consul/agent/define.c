@@ -268,10 +268,49 @@ static bool define_each(json_t *records, json_t *all, definer define, struct fau
 	return !fault->code;
 }
 
+/* Converters from HCL put each block into a list of its own. */
+static void unwrap_blocks(json_t *given)
+{
+	static const char *const lists[] = { "services", "checks", NULL };
+	const char *name;
+	json_t *value;
+	size_t i;
+
+	json_array_foreach(given, i, value)
+		unwrap_blocks(value);
+	json_object_foreach(given, name, value) {
+		json_t *only = json_array_size(value) == 1 ? json_array_get(value, 0) : NULL;
+
+		unwrap_blocks(value);
+		if (json_is_object(only) && !is_among(name, lists))
+			json_object_iter_set(given, json_object_key_to_iter(name), only);
+	}
+}
+
+/* Unlike in a request, each weight is 1 by default, and check is numbered after checks. */
+static bool define_file_service(json_t *records, json_t *given, struct fault *fault)
+{
+	json_t *weights = body_typed(given, "Weights", JSON_OBJECT, fault);
+	json_t *checks = body_typed(given, "Checks", JSON_ARRAY, fault);
+	json_t *check = body_typed(given, "Check", JSON_OBJECT, fault);
+	int error = 0;
+
+	if (weights && !body_field(weights, "Passing"))
+		error |= json_object_set_new(weights, "Passing", json_integer(1));
+	if (weights && !body_field(weights, "Warning"))
+		error |= json_object_set_new(weights, "Warning", json_integer(1));
+	if (checks && !is_unset(check))
+		error |= json_array_append_new(checks, copy_of(check)) ?: json_object_clear(check);
+	if (error)
+		return fault_set(fault, 500, "out of memory");
+	return define_service(records, given, fault);
+}
+
 bool define_file(json_t *records, json_t *given, struct fault *fault)
 {
+	unwrap_blocks(given);
 	return has_only(given, file_fields, fault) &&
-	       define_each(records, gather(given, "service", "services", fault), define_service,
-			   fault) &&
+	       define_each(records, gather(given, "service", "services", fault),
+			   define_file_service, fault) &&
 	       define_each(records, gather(given, "check", "checks", fault), define_check, fault);
 }

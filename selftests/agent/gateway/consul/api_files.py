@@ -106,4 +106,17 @@ def test_files_as_editors_save_them() -> None:
           dict.fromkeys(encodings, ["é"]))
 
 
+def test_files_have_other_rules_than_requests() -> None:
+    """Consul 1.7.3 reads them this way. Converters from HCL put each block into a list."""
+    gateway, = start()
+    write(gateway, "a.json", services=[{"name": "db", "weights": {"warning": 0}}], service=[{
+        "name": "web", "meta": [{"a": "b"}], "weights": [{"passing": 5}],
+        "check": [{"ttl": "1h", "notes": "last"}], "checks": [{"ttl": "1h", "notes": "first"}]}])
+    put(gateway, "reload")
+    equal(get(gateway, "service/web")["Meta"], {"a": "b"})
+    equal(get(gateway, "service/web")["Weights"], {"Passing": 5, "Warning": 1})
+    equal(get(gateway, "service/db")["Weights"], {"Passing": 1, "Warning": 0})
+    equal(stored(gateway, "Notes"), {"service:web:1": "first", "service:web:2": "last"})
+
+
 main(globals())
