@@ -242,7 +242,7 @@ static void tag_address(json_t *service, struct fault *fault)
 
 bool define_service(json_t *records, json_t *given, struct fault *fault)
 {
-	json_t *service;
+	json_t *service, *agent;
 	const char *id;
 
 	if (!has_only(given, service_fields, fault))
@@ -254,7 +254,10 @@ bool define_service(json_t *records, json_t *given, struct fault *fault)
 	if (!strcmp(id, SERVICE_SELF))
 		fault_set(fault, 400, "The service ID \"%s\" is reserved", id);
 	tag_address(service, fault);
-	return add(records, LAYOUT_SERVICE, id, service, json_object(), fault) &&
+	agent = json_object();
+	if (json_is_true(json_object_get(service, "EnableTagOverride")))
+		catalog_set(&agent, "Tags", json_incref(json_object_get(service, "Tags")));
+	return add(records, LAYOUT_SERVICE, id, service, agent, fault) &&
 	       parse_checks_of(records, given, service, fault);
 }
 

@@ -6,7 +6,8 @@
  * Turns the definitions of services and checks into records of this node. Any thread may do so.
  *
  * A record's Agent has File if it comes from a file. For a check it also has what is needed to
- * run it, under Consul's names, with durations in microseconds.
+ * run it, under Consul's names, with durations in microseconds. For a service with
+ * EnableTagOverride it has the Tags as they were defined.
  */
 
 #include "gateway/consul/catalog/internal.h"

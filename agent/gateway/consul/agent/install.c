@@ -30,6 +30,18 @@ static bool put_check(struct update *update, json_t *records, const char *key, j
 	return !agent_of(old) && json_object_size(json_object_get(check, "Agent"));
 }
 
+/* Tags that were set through the catalog outlast reloads and restarts, if the file allows it. */
+static void put_service(struct update *update, const char *key, json_t *service)
+{
+	json_t *agent = json_object_get(service, "Agent"), *json = copy_of(service);
+	const struct record *old = mirror_get(key);
+
+	if (json_object_get(agent, "File") && json_object_get(agent, "Tags") &&
+	    json_equal(agent, agent_of(old)))
+		catalog_set(&json, "Tags", json_incref(record_field(old, "Tags")));
+	update_put(update, key, json, 0);
+}
+
 /* @deleted: how many running checks the plan deletes. */
 static void put_all(struct update *update, json_t *records, size_t deleted)
 {
@@ -42,7 +54,7 @@ static void put_all(struct update *update, json_t *records, size_t deleted)
 		if (layout_after(key, LAYOUT_CHECK))
 			added += put_check(update, records, key, json);
 		else
-			update_put(update, key, json_incref(json), 0);
+			put_service(update, key, json);
 	}
 	if (added && checks_count() + added > CHECKS_MOST + deleted)
 		fault_set(&update->fault, 429, "A node runs at most %d checks", CHECKS_MOST);

@@ -119,4 +119,16 @@ def test_files_have_other_rules_than_requests() -> None:
     equal(stored(gateway, "Notes"), {"service:web:1": "first", "service:web:2": "last"})
 
 
+def test_overridden_tags_stay_until_the_file_has_others() -> None:
+    gateway, = start()
+    for tag, override, expected in ("a", True, "a"), ("a", True, "set"), ("b", True, "b"), \
+                                   ("b", False, "b"):
+        write(gateway, "a.json", service=dict(WEB, tags=[tag], enable_tag_override=override))
+        put(gateway, "reload")
+        equal(get(gateway, "service/web")["Tags"], [expected])
+        gateway.ok("PUT", "/v1/catalog/register", {
+            "Node": gateway.node, "SkipNodeUpdate": True,
+            "Service": {"Service": "web", "Tags": ["set"]}})
+
+
 main(globals())
