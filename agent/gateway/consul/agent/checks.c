@@ -8,7 +8,6 @@
 #include "common/plain_text.h"
 #include "common/say.h"
 #include "common/utf8.h"
-#include "gateway/consul/presence.h"
 #include "prober.h"
 
 #define INTERVAL_LEAST (SECOND / 10)
@@ -107,6 +106,9 @@ static void plan_write(struct update *update)
 {
 	struct check *check = owner_of(update, struct check, update);
 
+	/* Another gateway may have taken the node's name. */
+	if (consul->failed)
+		return;
 	if (check->recipe && check->doomed && *service_of(check))
 		catalog_delete_service(update, options.node, service_of(check));
 	else
@@ -137,9 +139,6 @@ static void write_back(struct check *check)
 		return;
 	if (!outdated(check) && !(check->doomed && *service_of(check)))
 		return;
-	/* Do not fight with another gateway that has taken the node's name. */
-	if (!presence_established())
-		return timer_set(&check->retry, RETRY_US, write_again);
 	check->writing = true;
 	update_submit(&check->update, options.node, plan_write, written);
 }
@@ -384,9 +383,28 @@ static void start_missing(struct timer *timer)
 		changed(NULL, record, 0);
 }
 
+/*
+ * If this node was dead, its services may be, too. So its checks fail before it comes alive,
+ * except for those whose TTL may still run.
+ */
+static void discard_old_results(void)
+{
+	const bool dead = !mirror_get(KEY(LAYOUT_ALIVE, options.node, NULL));
+	struct kv_node *node = kv_tree_end(checks.root, 0);
+	static bool done;
+
+	for (; dead && !done && node; node = kv_tree_step(node, 1)) {
+		struct check *check = owner_of(node, struct check, node);
+
+		if (setting(check, "TTL") <= 1000ULL * options.node_timeout)
+			report(check, CRITICAL, "No result since the node was down");
+	}
+	done = true;
+}
+
 void checks_start(void)
 {
-	static struct observer observer = { .changed = changed };
+	static struct observer observer = { .changed = changed, .loaded = discard_old_results };
 
 	prober_start(probe_answered, probe_lost);
 	mirror_observe(&observer);

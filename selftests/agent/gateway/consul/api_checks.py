@@ -236,4 +236,21 @@ def test_checks_fail_while_the_probe_is_missing() -> None:
     reaches(gateway, c="passing")
 
 
+def test_a_dead_node_does_not_return_with_its_old_results() -> None:
+    web = Web()
+    one, two = start(2, "NodeTimeout = 1s")
+    add(two, "web", HTTP=f"{web.url}/ask", Status="passing")
+    put(two, "check/register", Name="ttl", TTL="1h", Status="passing")
+    two.kill()
+    until(lambda: "node2" in str(one.ok("GET", "/v1/health/state/critical")))
+    two.start()
+    equal(stored(two), {"web": "critical", "ttl": "passing"})
+    index = {check["CheckID"]: check["ModifyIndex"]
+             for check in one.ok("GET", "/v1/health/node/node2")}
+    assert index["web"] < index["serfHealth"], index
+    for _ in range(2):      # the first probe may have left a request
+        web.answers.put(200)
+    reaches(two, web="passing")
+
+
 main(globals())
