@@ -44,24 +44,6 @@ static bool is_among(const char *name, const char *const *fields)
 	return *fields;
 }
 
-static bool is_zero(const json_t *value)
-{
-	return !json_is_object(value) && !json_is_true(value) && !json_array_size(value) &&
-	       !json_string_length(value) && !json_number_value(value);
-}
-
-/* Client libraries also send the fields that their user has not set. */
-static bool is_unset(json_t *value)
-{
-	const char *name;
-	json_t *inner;
-
-	json_object_foreach(value, name, inner)
-		if (!is_zero(inner))
-			return false;
-	return json_is_object(value) || is_zero(value);
-}
-
 static const char *refusal(const char *name, const char *const *fields)
 {
 	if (fields == file_fields)
@@ -81,7 +63,8 @@ static bool has_only(json_t *given, const char *const *fields, struct fault *fau
 	if (!json_is_object(given))
 		return fault_set(fault, 400, "A definition must be a JSON object");
 	json_object_foreach(given, name, value)
-		if (!is_among(name, fields) && !is_among(name, scope_fields) && !is_unset(value))
+		if (!is_among(name, fields) && !is_among(name, scope_fields) &&
+		    !catalog_is_unset(value))
 			return fault_set(fault, 400, "\"%.80s\" is not supported: %s", name,
 					 refusal(name, fields));
 	body_default_namespace(given, fault);
@@ -206,7 +189,7 @@ static bool parse_checks_of(json_t *records, json_t *given, json_t *service, str
 	};
 	size_t i;
 
-	if (body_field(given, "Check") && is_unset(json_array_get(all, 0)))
+	if (body_field(given, "Check") && catalog_is_unset(json_array_get(all, 0)))
 		json_array_remove(all, 0);
 	snprintf(name, sizeof(name), "Service '%s' check", text_of(service, "Service"));
 	snprintf(id, sizeof(id), "service:%s", check.service_id);
@@ -302,7 +285,7 @@ static bool define_file_service(json_t *records, json_t *given, struct fault *fa
 		error |= json_object_set_new(weights, "Passing", json_integer(1));
 	if (weights && !body_field(weights, "Warning"))
 		error |= json_object_set_new(weights, "Warning", json_integer(1));
-	if (checks && !is_unset(check))
+	if (checks && !catalog_is_unset(check))
 		error |= json_array_append_new(checks, copy_of(check)) ?: json_object_clear(check);
 	if (error)
 		return fault_set(fault, 500, "out of memory");

@@ -23,11 +23,6 @@
 #define NODE_MAINTENANCE	"_node_maintenance"
 #define SERVICE_MAINTENANCE	"_service_maintenance:"
 
-static inline const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name)) ?: "";
-}
-
 /* Unlike json_copy(), this returns all members or NULL. */
 static inline json_t *copy_of(json_t *object)
 {

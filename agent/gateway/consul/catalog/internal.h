@@ -33,6 +33,11 @@ static inline json_t *record_field(const struct record *record, const char *name
 	return json_object_get(record->json, name);
 }
 
+static inline const char *text_of(const json_t *object, const char *name)
+{
+	return json_string_value(json_object_get(object, name)) ?: "";
+}
+
 /* records.c. Both may return NULL. */
 const struct record *catalog_node_of(const struct record *record);
 const struct record *catalog_service_of(const struct record *check);
@@ -41,6 +46,8 @@ const struct record *catalog_service_of(const struct record *check);
 bool catalog_is_name(const char *name, size_t length);
 bool catalog_is_uuid(const char *text);
 json_t *catalog_parse_node(const json_t *given, struct fault *fault);
+/* Clients written in Go send the fields that they do not use, with zero values. */
+bool catalog_is_unset(json_t *value);
 
 /* show.c. An instance is a service with its node, as /v1/catalog/service shows it. */
 json_t *catalog_show_node(const struct record *node);

@@ -74,14 +74,13 @@ json_t *catalog_parse_node(const json_t *given, struct fault *fault)
 				       "Meta", meta), fault);
 }
 
-/* Clients written in Go send the fields that they do not use, with zero values. */
-static bool is_zero(json_t *value)
+bool catalog_is_unset(json_t *value)
 {
 	const char *name;
 	json_t *member;
 
 	json_object_foreach(value, name, member)
-		if (!is_zero(member))
+		if (!catalog_is_unset(member))
 			return false;
 	return !json_is_true(value) && !json_number_value(value) && !json_string_length(value) &&
 	       !json_array_size(value);
@@ -92,8 +91,8 @@ static void refuse_unsupported(const json_t *given, struct fault *fault)
 	json_t *connect = body_typed(given, "Connect", JSON_OBJECT, fault);
 
 	/* Even an empty SidecarService asks for a proxy. */
-	if (*body_text(given, "Kind", fault) || !is_zero(body_field(given, "Proxy")) ||
-	    !is_zero(connect) || body_typed(connect, "SidecarService", JSON_OBJECT, fault))
+	if (*body_text(given, "Kind", fault) || !catalog_is_unset(body_field(given, "Proxy")) ||
+	    !catalog_is_unset(connect) || body_typed(connect, "SidecarService", JSON_OBJECT, fault))
 		fault_set(fault, 400, "The service mesh is not supported: omit Kind, Proxy and Connect");
 	body_default_namespace(given, fault);
 }

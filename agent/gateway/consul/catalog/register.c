@@ -3,11 +3,6 @@
 #include "gateway/consul/options.h"
 #include "internal.h"
 
-static const char *text_of(const json_t *record, const char *name)
-{
-	return json_string_value(json_object_get(record, name)) ?: "";
-}
-
 /* Takes over @record. What an agent has registered remains the agent's. */
 static void put(struct update *update, const char *key, json_t *record)
 {

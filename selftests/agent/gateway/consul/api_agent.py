@@ -75,7 +75,7 @@ def test_registering_again() -> None:
 def test_health_and_maintenance() -> None:
     gateway, = start()
     put(gateway, "service/register", Name="web", ID="a", Check=TTL)
-    put(gateway, "service/register", Name="web", ID="b")
+    put(gateway, "service/register", Name="web", ID="b", Proxy={"MeshGateway": {}, "Expose": {}})
     for change, code, status in (("check/fail/service:a", 503, "critical"),
                                  ("check/warn/service:a", 429, "warning"),
                                  ("check/pass/service:a", 200, "passing"),
