@@ -61,6 +61,10 @@ static bool set_headers(struct attempt *attempt)
 	const char *name;
 	size_t i;
 
+	/* Keeps libcurl from declaring every body a form. */
+	attempt->headers = curl_slist_append(NULL, "Content-Type:");
+	if (!attempt->headers)
+		return false;
 	json_object_foreach(field(attempt, "Header"), name, values) {
 		json_array_foreach(values, i, value) {
 			if (!add_header(attempt, name, json_string_value(value) ?: ""))

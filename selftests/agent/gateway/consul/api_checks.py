@@ -31,6 +31,8 @@ class Handler(BaseHTTPRequestHandler):
         what, _, location = self.path[1:].partition("?")
         body = self.rfile.read(int(self.headers["Content-Length"] or 0))
         self.server.hits += 1
+        if self.headers["Content-Type"]:
+            body += f" as {self.headers.get_all('Content-Type')}".encode()
         if what == "ask":
             what = str(self.server.answers.get())
         with contextlib.suppress(OSError):
@@ -111,6 +113,7 @@ def test_http_and_tcp_results() -> None:
         expect("passing", method, HTTP=f"{web.url}/201", Method=method, Body="hi",
                Header={"X-A": ["1", "2"]})
     expect("passing", "head", HTTP=f"{web.url}/200".replace("//", "//me:secret@"), Method="HEAD")
+    expect("passing", "typed", HTTP=f"{web.url}/200", Body="hi", Header={"content-type": ["a/b"]})
     expect("passing", "moved", HTTP=f"{web.url}/302?/200")
     expect("passing", "endless", HTTP=f"{web.url}/endless")
     expect("passing", "unverified", HTTP=f"{tls.url}/200", TLSSkipVerify=True)
@@ -123,6 +126,7 @@ def test_http_and_tcp_results() -> None:
     outputs = stored(gateway, "Output")
     for method in "GET", "POST", "PUT":
         assert outputs[method].endswith(f"{method} ['1', '2'] hi"), outputs[method]
+    assert outputs["typed"].endswith("hi as ['a/b']"), outputs["typed"]
     assert "é" in outputs["endless"] and len(outputs["endless"].encode()) <= 4096
     assert "secret" not in str(get(gateway, "checks"))
     assert not select.select([ftp], [], [], 0)[0]
