@@ -6,6 +6,7 @@
 /* A new reference to the record that replaces @old, which may be NULL. */
 static json_t *successor(const struct record *old, json_t *check)
 {
+	const char *id = text_of(check, "CheckID");
 	json_t *json;
 
 	if (!agent_of(old) || strcmp(record_text(old, "Type"), text_of(check, "Type")))
@@ -15,7 +16,7 @@ static json_t *successor(const struct record *old, json_t *check)
 	json = copy_of(check);
 	catalog_set(&json, "Status", json_string(record_text(old, "Status")));
 	catalog_set(&json, "Output", json_string(record_text(old, "Output")));
-	return json;
+	return check_is_stored(id) ? json : check_overlay(id, json);
 }
 
 /* Returns whether one more check will run. */

@@ -257,4 +257,14 @@ def test_a_dead_node_does_not_return_with_its_old_results() -> None:
     reaches(two, web="passing")
 
 
+def test_a_new_definition_keeps_a_failure_that_is_not_stored_yet() -> None:
+    gateway, = start()
+    put(gateway, "check/register", Name="c", TTL="1h", Status="passing")
+    gateway.fault("lost txn 100")
+    equal(gateway.request("PUT", "/v1/agent/check/fail/c").status, 500)
+    gateway.fault("none")
+    put(gateway, "check/register", Name="c", TTL="2h")
+    equal(stored(gateway), {"c": "critical"})
+
+
 main(globals())
