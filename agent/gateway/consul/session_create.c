@@ -62,7 +62,7 @@ static json_t *parse_service_checks(const json_t *given, struct fault *fault)
 	json_array_foreach(checks, i, check) {
 		if (!json_is_object(check))
 			fault_set(fault, 400, "Request decode failed: ServiceChecks must be objects");
-		if (json_array_append_new(list, json_pack("{ss ss}",
+		if (json_array_append_new(list, json_pack("{s:s, s:s}",
 							  "ID", body_text(check, "ID", fault),
 							  "Namespace", "")))
 			fault_of_error(fault, -ENOMEM);
@@ -102,7 +102,7 @@ static json_t *parse_session(const json_t *given, const char *id, struct fault *
 	const char *behavior = body_text(given, "Behavior", fault);
 	json_t *session, *needs;
 
-	session = json_pack("{ss ss ss sI ss ss so so sO* s{}}", "ID", id,
+	session = json_pack("{s:s, s:s, s:s, s:I, s:s, s:s, s:o, s:o, s:O*, s:{}}", "ID", id,
 			    "Name", body_text(given, "Name", fault), "Node", node,
 			    "LockDelay", (json_int_t)parse_lock_delay(given, fault),
 			    "Behavior", *behavior ? behavior : "release",
