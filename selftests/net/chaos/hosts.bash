@@ -78,7 +78,7 @@ daemons_of() {
 start_daemon() {
 	local -a command
 	read -ra command <"$work/daemons/$2-$1"
-	rm -f "$work/$2-$1.pid"
+	: >"$work/$2-$1.pid"
 	(
 		setsid nsenter --target "$(<"$PAXOS_RUN/$1.holder")" --net --mount \
 			"$here/chaos/supervise" "$work/$2-$1.pid" "${command[@]}" \
