@@ -128,6 +128,10 @@ zookeeper_sessions_keep_their_order_and_their_watches() {
 	awk -f "$here/chaos/sessions.awk" "$kept"/trace-* | tee -a "$work/summary" >&2
 }
 
+blocking_queries_miss_no_change() {
+	awk -f "$here/chaos/queries.awk" "$kept"/queries-* | tee -a "$work/summary" >&2
+}
+
 the_log_was_trimmed_and_the_history_compacted() {
 	local i
 	for i in "${HOSTS[@]}"; do
@@ -168,6 +172,7 @@ run_tests \
 	every_kind_of_client_completed_enough_operations \
 	watches_have_no_gaps \
 	zookeeper_sessions_keep_their_order_and_their_watches \
+	${LEAST[consul]:+blocking_queries_miss_no_change} \
 	the_log_was_trimmed_and_the_history_compacted \
 	no_daemon_crashed_or_gave_up \
 	the_backup_restores

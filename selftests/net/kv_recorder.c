@@ -271,11 +271,9 @@ static void begin(struct client *client)
 	client->is.call = now_ns();
 }
 
-static const char *result_of(enum end end, bool did)
+static const char *verdict(enum end end, bool did)
 {
-	if (end == CHOSEN)
-		return did ? "ok" : "failed";
-	return end == NONE ? "none" : "unknown";
+	return result_of(end, did ? "ok" : "failed");
 }
 
 static void get(struct client *client, unsigned int i, const char *name,
@@ -315,7 +313,7 @@ static void put(struct client *client, unsigned int i, const char *name,
 			 by_value ? 0 : known->mod);
 	then(message, PAXOS_KV_OPERATION_PUT, key, value, 0);
 	end = change(client, message);
-	result = result_of(end, client->answer.succeeded);
+	result = verdict(end, client->answer.succeeded);
 	if (swap) {
 		record(&client->is, "cas", name, result,
 		       ",\"expected\":%s,\"value\":\"%s\",\"revision\":%" PRIu64,
@@ -473,7 +471,7 @@ static void lock(struct client *client)
 	begin(client);
 	came = let_go(client, &lock);
 	record(&client->is, "release", "lock",
-	       result_of(came, client->answer.deleted), "%s", token_of(&lock));
+	       verdict(came, client->answer.deleted), "%s", token_of(&lock));
 	if (came != CHOSEN || !client->answer.deleted)
 		lease_ends(client, &lock, lock.end);
 }
@@ -494,7 +492,7 @@ static void push(struct client *client)
 	message = request(client, PAXOS_KV_CMD_TXN, 0);
 	then(message, PAXOS_KV_OPERATION_PUT, order, "", 0);
 	then(message, PAXOS_KV_OPERATION_PUT, item, value, 0);
-	result = result_of(change(client, message), true);
+	result = verdict(change(client, message), true);
 	record(&client->is, "push", "queue", result, ",\"value\":\"%s\"", value);
 }
 
@@ -525,7 +523,7 @@ static void pop(struct client *client)
 	then(message, PAXOS_KV_OPERATION_DELETE, first.key, NULL, 0);
 	then(message, PAXOS_KV_OPERATION_DELETE, item, NULL, 0);
 	end = change(client, message);
-	result = result_of(end, client->answer.succeeded);
+	result = verdict(end, client->answer.succeeded);
 	if (!strcmp(result, "failed"))
 		result = "none";
 	/* Who saw no answer took this item or none. */

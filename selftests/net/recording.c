@@ -97,6 +97,13 @@ bool recording_goes_on(const struct recording *recording)
 	return !ends && now_ns() < recording->end;
 }
 
+const char *result_of(enum end end, const char *chosen)
+{
+	if (end == CHOSEN)
+		return chosen;
+	return end == NONE ? "none" : "unknown";
+}
+
 const char *quoted(const char *value)
 {
 	static char text[256];

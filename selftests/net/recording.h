@@ -66,6 +66,9 @@ bool recording_goes_on(const struct recording *recording);
 /* SIGTERM came. */
 bool recording_is_over(void);
 
+/* The "result" of a line: @chosen, "none" or "unknown". */
+const char *result_of(enum end end, const char *chosen);
+
 /* "null" where @value is empty. Good until the next one. */
 const char *quoted(const char *value);
 

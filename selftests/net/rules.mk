@@ -38,7 +38,7 @@ $(B)/net/herald: $(call fast,$(addprefix agent/common/,address config config_key
 NET_ETCD := $(B)/net/etcd_recorder $(B)/net/etcd_watcher
 TEST_PROGRAMS += $(NET_ETCD)
 $(NET_ETCD): $(B)/net/%: $(call fast,$(addprefix selftests/net/,chaos/clients/% \
-	chaos/clients/etcd_call chaos/clients/loopback genl recording))
+	chaos/clients/etcd_call chaos/clients/base64 chaos/clients/loopback genl recording))
 	$(call link,-ljansson -lsodium -lmnl)
 
 # Its client of paxos-zookeeper.
@@ -47,6 +47,12 @@ $(B)/net/zookeeper_recorder: $(call fast,$(addprefix selftests/net/,genl recordi
 	$(addprefix chaos/clients/,zookeeper_recorder zookeeper_session zookeeper_call loopback)))
 	$(call link,-lmnl)
 
+# Its client of paxos-consul.
+TEST_PROGRAMS += $(B)/net/consul_recorder
+$(B)/net/consul_recorder: $(call fast,$(addprefix selftests/net/,genl recording \
+	$(addprefix chaos/clients/,consul_recorder consul_query consul_call base64 loopback)))
+	$(call link,-ljansson -lsodium -lmnl)
+
 .PHONY: chaos-programs
 chaos-programs: all $(NET_ETCD) \
-	$(addprefix $(B)/net/,burst enter kv_recorder zookeeper_recorder linearizable)
+	$(addprefix $(B)/net/,burst enter kv_recorder zookeeper_recorder consul_recorder linearizable)

@@ -14,6 +14,8 @@ KINDS=() WATCHERS=()
 # shellcheck disable=SC2034	# for the kinds
 declare -A LEAST=()
 for file in "$here"/chaos/clients/*.bash; do
+	# A fourth kind would lengthen the run with reduced counts, which CI has no time for.
+	[[ -z $slow || $file != */consul.bash ]] || continue
 	# shellcheck source=/dev/null
 	. "$file"
 	file=${file##*/}

@@ -2,12 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sodium.h>
 #include "../../genl.h"
 #include "etcd_call.h"
 #include "loopback.h"
-
-#define BASE64	sodium_base64_VARIANT_ORIGINAL
 
 FILE *etcd_send(const char *method, json_t *request, uint32_t timeout_ms)
 {
@@ -48,35 +45,12 @@ json_t *etcd_receive(FILE *stream)
 	return object;
 }
 
-json_t *etcd_bytes(const char *text)
-{
-	char encoded[sodium_base64_ENCODED_LEN(ETCD_TEXT_SIZE, BASE64)];
-
-	return json_string(sodium_bin2base64(encoded, sizeof(encoded),
-					     (const uint8_t *)text,
-					     strlen(text), BASE64));
-}
-
 json_t *etcd_prefix_end(const char *prefix)
 {
-	char end[ETCD_TEXT_SIZE];
+	char end[TEXT_SIZE];
 
 	end[snprintf(end, sizeof(end), "%s", prefix) - 1]++;
-	return etcd_bytes(end);
-}
-
-char *etcd_text(const json_t *object, const char *name,
-		char text[ETCD_TEXT_SIZE])
-{
-	const char *encoded = json_string_value(json_object_get(object, name));
-	size_t length = 0;
-
-	if (encoded && sodium_base642bin((uint8_t *)text, ETCD_TEXT_SIZE - 1,
-					 encoded, strlen(encoded), NULL,
-					 &length, NULL, BASE64))
-		genl_fail("a %s that is not ours: %s", name, encoded);
-	text[length] = '\0';
-	return text;
+	return base64_of(end);
 }
 
 json_int_t etcd_number(const json_t *object, const char *name)

@@ -6,9 +6,7 @@
 
 #include <stdint.h>
 #include <stdio.h>
-#include <jansson.h>
-
-#define ETCD_TEXT_SIZE	256
+#include "base64.h"
 
 /*
  * Send @request to /v3/@method, and free it. A read of the stream fails after
@@ -19,14 +17,10 @@ FILE *etcd_send(const char *method, json_t *request, uint32_t timeout_ms);
 /* The next object of the answer, which the caller frees. NULL: no more. */
 json_t *etcd_receive(FILE *stream);
 
-/* A key or value as the API wants it. */
-json_t *etcd_bytes(const char *text);
 /* The end of the range of keys that begin with @prefix. */
 json_t *etcd_prefix_end(const char *prefix);
 
-/* Members of @object. What is missing is "" or 0, as in the API. */
-char *etcd_text(const json_t *object, const char *name,
-		char text[ETCD_TEXT_SIZE]);
+/* A member of @object. What is missing is 0, as in the API. */
 json_int_t etcd_number(const json_t *object, const char *name);
 
 #endif

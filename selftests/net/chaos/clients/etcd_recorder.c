@@ -21,7 +21,7 @@ struct client {
 	unsigned int seq;
 	bool served;		/* the last call was */
 	json_t *answer;		/* to the last call */
-	char known[KEYS_MAX][ETCD_TEXT_SIZE];	/* what was read last */
+	char known[KEYS_MAX][TEXT_SIZE];	/* what was read last */
 };
 
 /* etcd's errors do not say whether a request took effect. */
@@ -54,18 +54,11 @@ static json_t *first_pair(const struct client *client)
 	return json_array_get(json_object_get(client->answer, "kvs"), 0);
 }
 
-static const char *result_of(enum end end, const char *chosen)
-{
-	if (end == CHOSEN)
-		return chosen;
-	return end == NONE ? "none" : "unknown";
-}
-
 /* Good until the next one. */
 static const char *key_of(const struct client *client, const char *name,
 			  const char *rest)
 {
-	static char key[ETCD_TEXT_SIZE];
+	static char key[TEXT_SIZE];
 
 	snprintf(key, sizeof(key), "%s/%s%s",
 		 client->is.history + strlen(PREFIX), name, rest);
@@ -74,8 +67,8 @@ static const char *key_of(const struct client *client, const char *name,
 
 static json_t *pair_of(const char *key, const char *value)
 {
-	return json_pack("{soso}", "key", etcd_bytes(key),
-			 "value", etcd_bytes(value));
+	return json_pack("{soso}", "key", base64_of(key),
+			 "value", base64_of(value));
 }
 
 /* A transaction: do @request if @key has the value @expected, or is absent. */
@@ -97,11 +90,11 @@ static json_t *guarded(const char *key, const char *expected,
 
 static void get(struct client *client, const char *name, char *known)
 {
-	json_t *key = etcd_bytes(key_of(client, name, ""));
+	json_t *key = base64_of(key_of(client, name, ""));
 
 	if (call(client, "kv/range", json_pack("{so}", "key", key)) != CHOSEN)
 		return;
-	etcd_text(first_pair(client), "value", known);
+	base64_text(first_pair(client), "value", known);
 	record(&client->is, "get", name, "ok", ",\"value\":%s", quoted(known));
 }
 
@@ -162,7 +155,7 @@ static void take_turn(struct client *client)
 	    CHOSEN)
 		return;
 	request = json_pack("{sosO}",
-			    "name", etcd_bytes(key_of(client, "lock", "")),
+			    "name", base64_of(key_of(client, "lock", "")),
 			    "lease", json_object_get(client->answer, "ID"));
 	client->is.call = now_ns();
 	end = call(client, "lock/lock", request);
@@ -195,11 +188,11 @@ static void push(struct client *client, const char *value)
 static void pop(struct client *client)
 {
 	const char *prefix = key_of(client, "queue/", "");
-	char key[ETCD_TEXT_SIZE], value[ETCD_TEXT_SIZE];
+	char key[TEXT_SIZE], value[TEXT_SIZE];
 	json_t *request;
 	enum end end;
 
-	request = json_pack("{sososssssi}", "key", etcd_bytes(prefix),
+	request = json_pack("{sososssssi}", "key", base64_of(prefix),
 			    "range_end", etcd_prefix_end(prefix),
 			    "sort_target", "CREATE", "sort_order", "ASCEND",
 			    "limit", 1);
@@ -209,9 +202,9 @@ static void pop(struct client *client)
 		record(&client->is, "pop", "etcd-queue", "ok", ",\"value\":null");
 		return;
 	}
-	etcd_text(first_pair(client), "key", key);
-	etcd_text(first_pair(client), "value", value);
-	request = json_pack("{so}", "key", etcd_bytes(key));
+	base64_text(first_pair(client), "key", key);
+	base64_text(first_pair(client), "value", value);
+	request = json_pack("{so}", "key", base64_of(key));
 	end = call(client, "kv/txn",
 		   guarded(key, value, "request_delete_range", request));
 	record(&client->is, "pop", "etcd-queue",

@@ -12,15 +12,15 @@
 
 static void print_events(const json_t *events)
 {
-	char key[ETCD_TEXT_SIZE], value[ETCD_TEXT_SIZE];
+	char key[TEXT_SIZE], value[TEXT_SIZE];
 	const json_t *event, *pair;
 	size_t i;
 
 	json_array_foreach(events, i, event) {
 		pair = json_object_get(event, "kv");
 		printf("%lld %s %s\n", etcd_number(pair, "mod_revision"),
-		       basename(etcd_text(pair, "key", key)),
-		       etcd_text(pair, "value", value));
+		       basename(base64_text(pair, "key", key)),
+		       base64_text(pair, "value", value));
 	}
 }
 
@@ -34,7 +34,7 @@ int main(int argc, char **argv)
 		genl_fail("usage: etcd_watcher PREFIX REVISION");
 	setlinebuf(stdout);
 	request = json_pack("{s{sososs}}", "create_request",
-			    "key", etcd_bytes(argv[1]),
+			    "key", base64_of(argv[1]),
 			    "range_end", etcd_prefix_end(argv[1]),
 			    "start_revision", argv[2]);
 	stream = etcd_send("watch", request, 0);

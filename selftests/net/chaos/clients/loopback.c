@@ -1,10 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
 #include <string.h>
 #include <unistd.h>
 #include <netinet/in.h>
 #include "../../genl.h"
 #include "loopback.h"
+
+void loopback_enter(const char *network)
+{
+	const int namespace = open(network, O_RDONLY);
+
+	if (namespace < 0 || setns(namespace, CLONE_NEWNET))
+		genl_fail("cannot enter %s: %s", network, strerror(errno));
+	close(namespace);
+}
 
 int loopback_connect(uint16_t port, uint32_t timeout_ms)
 {

@@ -4,6 +4,9 @@
 
 #include <stdint.h>
 
+/* Move to the host whose network namespace is the file @network. */
+void loopback_enter(const char *network);
+
 /*
  * Connect to a gateway on this host, or return -1. A read fails after
  * @timeout_ms of silence; 0: never.

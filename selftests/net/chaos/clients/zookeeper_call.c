@@ -1,7 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <errno.h>
-#include <fcntl.h>
-#include <sched.h>
 #include <string.h>
 #include <unistd.h>
 #include <netinet/in.h>
@@ -12,12 +9,10 @@
 
 int zk_connect(const char *network, uint32_t timeout_ms)
 {
-	const int namespace = open(network, O_RDONLY), on = 1;
+	const int on = 1;
 	int fd;
 
-	if (namespace < 0 || setns(namespace, CLONE_NEWNET))
-		genl_fail("cannot enter %s: %s", network, strerror(errno));
-	close(namespace);
+	loopback_enter(network);
 	fd = loopback_connect(2181, timeout_ms);
 	if (fd >= 0)
 		setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
