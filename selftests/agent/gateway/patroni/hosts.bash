@@ -3,7 +3,7 @@
 #
 # PostgreSQL with Patroni on the hosts of scripts/cluster: what `failover` and `demo`
 # share. Sourced in the guest, where $PAXOS_SHARED has the programs, after
-# ../../../net/lib.sh. STORE is paxos-etcd (the default), paxos-zookeeper or etcd.
+# ../../../net/lib.sh. STORE is paxos-etcd (the default), paxos-zookeeper, paxos-consul or etcd.
 
 : "${top:?}" "${cluster:?}"	# of lib.sh
 pg=/run/pg		# the root of PostgreSQL's programs
@@ -11,13 +11,20 @@ client=10.77.0.100	# who uses the database: the address of the switch
 observer=10.77.0.101	# this shell
 
 # The lowest feature level that the store needs, its address, and Patroni's settings for it.
-if [ "${STORE:=paxos-etcd}" = paxos-zookeeper ]; then
+case ${STORE:=paxos-etcd} in
+paxos-zookeeper)
 	store_level=4 store_address=127.0.0.1:2181
 	store_settings=$'zookeeper:\n  hosts: '$store_address
-else
+	;;
+paxos-consul)
+	store_level=4 store_address=127.0.0.1:8500
+	store_settings=$'consul:\n  register_service: true\n  host: '$store_address
+	;;
+*)
 	store_level=2 store_address=127.0.0.1:2379
 	store_settings=$'etcd3:\n  host: '$store_address
-fi
+	;;
+esac
 
 # begin_postgres: after `cluster up 3 --set FeatureLevel=$store_level`.
 begin_postgres() {
@@ -128,6 +135,12 @@ END
 	chown -R 100:100 "$pg/srv/$i"
 }
 
+# gateway_settings I: the hosts share one host name, and Patroni asks Consul for half its ttl.
+gateway_settings() {
+	echo "Listen = $store_address"
+	[ "$STORE" != paxos-consul ] || printf '%s\n' "NodeName = host$1" 'MinSessionTTL = 5s'
+}
+
 # start_stores I...
 start_stores() {
 	local i members=''
@@ -144,7 +157,7 @@ start_stores() {
 				--advertise-client-urls http://127.0.0.1:2379 \
 				--listen-client-urls http://127.0.0.1:2379
 		else
-			echo "Listen = $store_address" >"$pg/srv/$i.conf"
+			gateway_settings "$i" >"$pg/srv/$i.conf"
 			background "$i" "$STORE" "$pg/srv/$i.conf"
 		fi
 	done
