@@ -93,6 +93,17 @@ def test_a_transaction_sees_what_changed_before_its_commit():
               other.request("PUT", "/v1/txn", [op(verb, key)]).json["Results"])
 
 
+def test_later_operations_see_a_deleted_tree():
+    gateway, = start()
+    run_all(gateway, [op("lock", "t/a", Session=session(gateway)), op("set", "t/b")])
+    results = gateway.ok("PUT", "/v1/txn", [
+        op("set", "t/c"), op("delete-tree", "t/"), op("check-not-exists", "t/b"),
+        op("cas", "t/a", b"new"), op("get-tree", "t/")])["Results"]
+    entry, = gateway.ok("GET", "/v1/kv/?recurse")
+    equal(results[2:], [{"KV": entry}])
+    equal((entry["CreateIndex"], entry.get("Session")), (entry["ModifyIndex"], None))
+
+
 def test_a_set_is_not_repeated_because_others_write_its_key():
     gateway, other = start(2, QUIET)
     holder, before = session(other), revision(other)

@@ -70,6 +70,15 @@ def test_a_restart_keeps_sessions_and_lock_delays():
     equal(holders(other), {second})
 
 
+def test_a_lock_delay_ends():
+    gateway, other = start(2)
+    first, second = session(gateway, LockDelay="200ms"), session(other)
+    assert put(gateway, f"a?acquire={first}")
+    gateway.ok("PUT", f"/v1/session/destroy/{first}")
+    until(lambda: put(other, f"a?acquire={second}"))
+    equal(get(gateway, "a")["LockIndex"], 2)
+
+
 def test_a_failing_check_frees_locks_in_its_own_revision():
     gateway, other = start(2)
     gateway.ok(*check("passing"))
