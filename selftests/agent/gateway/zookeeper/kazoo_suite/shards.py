@@ -53,6 +53,8 @@ class Shards:
 
     def run(self) -> None:
         os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+        # Importing eventlet may create its hub, and the shards must not share an epoll instance.
+        os.environ["EVENTLET_HUB"] = "poll"
         off = "terminal", "cacheprovider", "faulthandler", "threadexception"
         pytest.main([*(f"-pno:{plugin}" for plugin in off), "--noconftest", "--capture=no",
                      "-c", os.devnull, f"--rootdir={TESTS}", str(TESTS)], [self])
