@@ -89,6 +89,11 @@ who_holds_a_lock_and_who_waits() {
 
 # As propose says it, not as an errno is called.
 refusals_say_why() {
+	# Without elections, or the leader might resign before it is asked.
+	cluster down
+	cluster up 3
+	lead 1
+	on 1 paxosctl kv put a b
 	cluster kill 2 3
 	until_true is 1 wait quorum
 	refused 2 'no quorum: 1 of 3, 2 needed' on 1 paxosctl kv put -t 2s a b
