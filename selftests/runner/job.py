@@ -7,8 +7,8 @@ import signal
 import subprocess
 import threading
 import time
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from manifest import Suite, Test
@@ -20,21 +20,25 @@ LEAST_LIMIT = 3600
 
 @dataclass(frozen=True)
 class Result:
+    job: "Job"
+    test: Test
     title: str
     tally: Tally
     seconds: float
     log: Path
+    reached: bool = True
 
 
 class Transcript:
     """The output of one test. Its log can be followed while it runs."""
 
-    def __init__(self, suite: Suite, title: str, logs: Path) -> None:
-        self.suite = suite
-        self.title = title
+    def __init__(self, job: "Job", test: Test, logs: Path) -> None:
+        self.job = job
+        self.test = test
+        self.title = job.title(test)
         self.began = time.monotonic()
         self.lines: list[str] = []
-        self.log = logs / f"{title}.log"
+        self.log = logs / f"{self.title}.log"
         self.log.parent.mkdir(parents=True, exist_ok=True)
         self.file = self.log.open("w", buffering=1, encoding="utf-8")
 
@@ -44,24 +48,32 @@ class Transcript:
 
     def judge(self, trouble: str) -> Result:
         self.file.close()
-        return Result(self.title, count(self.suite, self.title, self.lines, trouble),
+        return Result(self.job, self.test, self.title,
+                      count(self.job.suite, self.title, self.lines, trouble),
                       time.monotonic() - self.began, self.log)
 
 
 class Job:
-    def __init__(self, suite: Suite, kernel: str, tests: list[Test]) -> None:
+    def __init__(self, suite: Suite, kernel: str, tests: list[Test], lap: int = 0) -> None:
         self.suite = suite
         self.kernel = kernel
         self.tests = tests
+        self.lap = lap  # from 1, if the tests are repeated
         self.seconds = sum(test.seconds for test in tests)
         self.process: subprocess.Popen[str] | None = None
         self.stopped = False
+
+    def only(self, tests: Iterable[Test]) -> "Job":
+        return Job(self.suite, self.kernel, list(tests))
+
+    def qualified(self, name: str) -> str:
+        return f"{name}@{self.kernel}" if len(self.suite.kernels) > 1 else name
 
     def title(self, test: Test) -> str:
         title = self.suite.name
         if test.name != title:
             title += f"/{test.name}"
-        return f"{title}@{self.kernel}" if len(self.suite.kernels) > 1 else title
+        return self.qualified(title) + (f".{self.lap}" if self.lap else "")
 
     def stop(self) -> None:
         self.stopped = True
@@ -70,7 +82,7 @@ class Job:
                 os.killpg(self.process.pid, signal.SIGTERM)
 
     def begin(self, test: Test, logs: Path) -> Transcript:
-        return Transcript(self.suite, self.title(test), logs)
+        return Transcript(self, test, logs)
 
     def run(self, logs: Path) -> Iterator[Result]:
         """Yield a result for each test. In a batch, a line '# NAME' begins the next."""
@@ -109,4 +121,5 @@ class Job:
             trouble = ""
         yield transcript.judge(trouble)
         for test in waiting:
-            yield self.begin(test, logs).judge("not run: its batch ended early")
+            yield replace(self.begin(test, logs).judge("not run: its batch ended early"),
+                          reached=False)

@@ -3,160 +3,172 @@
 
 import argparse
 import contextlib
+import math
 import os
 import signal
-import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
 import manifest
+import report
 import schedule
+import timing
 from job import Job, Result
-from manifest import Suite
+from ledger import Ledger, LedgerError
+from manifest import Suite, Test
+from prepare import Preparation
+from report import say
 from tally import Tally
 
-NOT_OFFERED = 4  # status of scripts/kernel and scripts/deps
-TAIL = 120  # lines shown of a log with failures
-RECAP = 8  # those of them that are repeated at the end
 
-
-def say(text: str) -> None:
-    print(text, flush=True)
-
-
-def shell(command: str, kernel: str, *arguments: str) -> int:
-    """Run a step of the preparation. What it prints is progress, not a verdict."""
-    return subprocess.run(["bash", "-eo", "pipefail", "-c", command, "prepare", *arguments],
-                          env=os.environ | {"KERNEL": kernel}, stdin=subprocess.DEVNULL,
-                          stdout=sys.stderr, check=False).returncode
-
-
-def prepare(suites: list[Suite], total: Tally) -> list[Job]:
-    """Install and build what the suites need, each step once. Return their jobs."""
-    done: dict[tuple[str, str], int] = {}
+def on_kernels(suites: list[Suite], only: str | None) -> list[Job]:
+    """One job for each suite and kernel, still undivided."""
     jobs: list[Job] = []
-
-    def step(command: str, kernel: str, suite: Suite) -> int:
-        names = [test.name for test in suite.tests] if "${@" in command else []
-        key = (" ".join([command, *names]), kernel if "$KERNEL" in command else "")
-        if key not in done:
-            say(f"# {suite.name}: {command.replace('$KERNEL', kernel)}")
-            done[key] = shell(command, kernel, *names)
-        return done[key]
-
     for suite in suites:
-        deps = (f"scripts/deps {' '.join(suite.deps)}",) if suite.deps else ()
-        for kernel in suite.kernels:
-            if suite.offered and step(suite.offered, kernel, suite) == NOT_OFFERED:
-                total.skipped.append(f"{suite.name}@{kernel} (not in this system's archive)")
-                continue
-            broken = next((c for c in deps + suite.prepare if step(c, kernel, suite)), None)
-            if broken:
-                total.failed.append(f"{suite.name}: not run, because this failed: {broken}")
-            else:
-                jobs += schedule.divide(suite, kernel)
+        kernels = tuple(dict.fromkeys(os.environ["OWN_KERNEL"] if k == "own" else k
+                                      for k in ([only] if only else suite.kernels)))
+        jobs += (Job(replace(suite, kernels=kernels), k, list(suite.tests)) for k in kernels)
     return jobs
 
 
-def quote(result: Result, most: int | None) -> None:
-    """Print a test's log up to its first failed verdict: the lines before it explain it."""
-    output = result.log.read_text(encoding="utf-8").splitlines()
-    end = next((i + 1 for i, line in enumerate(output) if line.startswith("not ok")),
-               len(output))
-    for line in output[max(0, end - most) if most else 0:end]:
-        say(f"#   {line}")
+def unsettled(jobs: list[Job], settle: Callable[[Job, Test], Tally | None],
+              total: Tally) -> list[Job]:
+    """Add the results that settle() knows to total. Return the other tests."""
+    rest = []
+    for job in jobs:
+        known = {test: settle(job, test) for test in job.tests}
+        for tally in filter(None, known.values()):
+            total.add(tally)
+        rest.append(job.only(test for test in job.tests if not known[test]))
+    return [job for job in rest if job.tests]
 
 
-def report(result: Result, number: int, of: int) -> None:
-    if result.tally.failed:
-        quote(result, TAIL)
-    elif os.environ.get("V", "0") not in ("", "0"):
-        quote(result, None)
-    verdict = "not ok" if result.tally.failed else "ok"
-    where = f"; see {result.log}" if result.tally.failed else ""
-    say(f"[{number}/{of}] {verdict} {result.title}: {result.tally}, "
-        f"{result.seconds:.0f} s{where}")
+def excluded(job: Job, test: Test, words: list[str]) -> Tally | None:
+    for word in words:
+        what, _, kernel = word.partition("@")
+        if manifest.matches(job.suite, test, what) and kernel in ("", job.kernel):
+            return Tally(skipped=[f"{job.title(test)} (excluded)"])
+    return None
 
 
-def with_kernels(suite: Suite, own: str, only: str | None) -> Suite:
-    kernels = [own if k == "own" else k for k in ([only] if only else suite.kernels)]
-    return replace(suite, kernels=tuple(dict.fromkeys(kernels)))
-
-
-def run(suites: list[Suite], unlisted: list[str], options: argparse.Namespace) -> Tally:
+def execute(wanted: list[Job], total: Tally, ledger: Ledger | None,
+            options: argparse.Namespace) -> list[Result]:
     began = time.monotonic()
-    total = Tally(failed=[f"{name} is not in {options.manifest}" for name in unlisted])
-    jobs = prepare(suites, total)
+    budget = 60 * options.budget
+    preparation = Preparation()
+    jobs: list[Job] = []
+    for job in timing.fit(wanted, budget, options.jobs):
+        if time.monotonic() > began + budget:
+            break
+        if trouble := preparation.trouble(job):
+            total.failed.append(trouble)
+        else:
+            jobs += schedule.divide(job, budget, options.repeat)
     tests = sum(len(job.tests) for job in jobs)
     say(f"# prepared in {time.monotonic() - began:.0f} s; logs go to {options.logs}")
-    failures: list[Result] = []
-    with contextlib.closing(schedule.run(jobs, options.jobs, options.logs)) as results:
-        for number, result in enumerate(results, 1):
-            report(result, number, tests)
+    results: list[Result] = []
+    with contextlib.closing(schedule.run(jobs, options.jobs, options.logs,
+                                         began + budget)) as running:
+        for result in running:
+            results.append(result)
+            report.progress(result, len(results), tests)
             total.add(result.tally)
-            if result.tally.failed:
-                failures.append(result)
-    # Once more at the end, where a truncated log still has them.
-    for result in failures:
-        say(f"# from {result.log}:")
-        quote(result, RECAP)
-    for word, names in (("expected failure", total.xfailed), ("skipped", total.skipped),
-                        ("failed", total.failed)):
-        for name in names:
-            say(f"# {word}: {name}")
+            # A guest is checked for leaks when its batch ends, so record none of it earlier.
+            if ledger and result.test == result.job.tests[-1]:
+                ledger.record([r for r in results if r.job is result.job])
+    return results
+
+
+def run(jobs: list[Job], total: Tally, options: argparse.Namespace) -> None:
+    began = time.monotonic()
+    ledger = Ledger(options.ledger) if options.ledger else None
+    if ledger:
+        say(f"# {ledger.path} has {len(ledger.results)} results for tree {ledger.tree[:12]}")
+        jobs = unsettled(jobs, ledger.find, total)
+    jobs = unsettled(jobs, lambda job, test: excluded(job, test, options.without), total)
+    results = execute(jobs, total, ledger, options)
+    if options.update:
+        timing.update(options.manifest, results)
+    report.recap(results, total)
+    if ledger:
+        ran = {(r.job.suite, r.job.kernel, r.test): r.tally for r in results if r.reached}
+        if rest := unsettled(jobs, lambda j, test: ran.get((j.suite, j.kernel, test)), Tally()):
+            report.still_to_run(rest, options.jobs)
+            total.to_run = sum(len(job.tests) for job in rest)
     seed = os.environ.get("PAXOS_SEED")
     say(f"# {time.monotonic() - began:.0f} s, {f'PAXOS_SEED={seed}' if seed else 'fixed seeds'}")
-    return total
 
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/check", description=__doc__)
     parser.add_argument("words", nargs="*", metavar="WHAT",
                         help="a tier, a suite, a label or SUITE/TEST (check)")
+    parser.add_argument("--without", action="append", default=[], metavar="WHAT[@KERNEL]",
+                        help="leave these tests out, and count them as skipped")
     parser.add_argument("--kernel", help="own, 6.1, 6.12, new or another one of scripts/kernel")
     parser.add_argument("--list", action="store_true", help="list the tests, run none")
+    parser.add_argument("--sums", action="store_true",
+                        help="compare the seconds of each tier with its budget, run nothing")
+    parser.add_argument("--repeat", type=int, default=1, metavar="N",
+                        help="run each test N times; every run must pass")
+    parser.add_argument("--update", action="store_true",
+                        help="write the measured seconds into the manifest")
+    parser.add_argument("--ledger", type=Path, metavar="FILE",
+                        help="record results in FILE, and run only the tests that have none "
+                        "for this tree")
+    parser.add_argument("--budget", type=float, default=math.inf, metavar="MINUTES",
+                        help="with --ledger: start only tests that should end within this time")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)),
                         help="jobs at a time (one for each processor)")
     parser.add_argument("--logs", type=Path, default=Path("build/logs"), metavar="DIR",
                         help="where the output of each test is kept (build/logs)")
     parser.add_argument("--manifest", type=Path, default=Path("selftests/manifest"),
                         metavar="FILE")
-    options = parser.parse_args()
-    if options.jobs < 1:
-        parser.error("--jobs must be at least 1")
-    if not options.words and not options.list:
+    options = parser.parse_intermixed_args()
+    if options.jobs < 1 or options.repeat < 1:
+        parser.error("--jobs and --repeat must be at least 1")
+    if not options.budget >= 0:
+        parser.error("--budget must be at least 0")
+    if options.budget < math.inf and not options.ledger:
+        parser.error("--budget needs --ledger")
+    if options.ledger and (options.repeat > 1 or options.update):
+        parser.error("--ledger cannot be combined with --repeat or --update")
+    if not (options.words or options.list or options.sums):
         options.words = ["check"]
     return options
 
 
-def main() -> int:
-    options = parse()
-    try:
-        suites = manifest.read(options.manifest)
-        chosen = manifest.select(suites, options.words) if options.words else suites
-        unlisted = manifest.unlisted(suites)
-    except manifest.ManifestError as error:
-        print(f"check: {error}", file=sys.stderr)
-        return 64
+def main(options: argparse.Namespace) -> int:
+    suites = manifest.read(options.manifest)
+    chosen = manifest.select(suites, options.words) if options.words else suites
+    manifest.select(suites, [word.partition("@")[0] for word in options.without])
+    total = Tally(failed=[f"{name} is not in {options.manifest}"
+                          for name in manifest.unlisted(suites)])
     if options.list:
         for suite in chosen:
             for test in suite.tests:
                 say(" ".join([f"{test.tier:8}{suite.name}/{test.name}", *test.labels]))
         return 0
-    chosen = [with_kernels(s, os.environ["OWN_KERNEL"], options.kernel) for s in chosen]
+    jobs = on_kernels(chosen, options.kernel)
+    if options.sums:
+        return 0 if report.sums(jobs, manifest.budgets(options.manifest)) else 1
     for number in signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, signal.default_int_handler)
     with tempfile.TemporaryDirectory(prefix="paxos-check.") as os.environ["WORK"]:
-        try:
-            total = run(chosen, unlisted, options)
-        except KeyboardInterrupt:
-            return 130
+        run(jobs, total, options)
     say(str(total))
-    return 1 if total.failed or not total.passed else 0
+    return 1 if total.failed or total.to_run or not total.passed else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    try:
+        sys.exit(main(parse()))
+    except (manifest.ManifestError, LedgerError, OSError) as error:
+        print(f"check: {error}", file=sys.stderr)
+        sys.exit(64)
+    except KeyboardInterrupt:
+        sys.exit(130)

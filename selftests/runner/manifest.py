@@ -2,14 +2,17 @@
 """Read selftests/manifest, whose first lines describe the format."""
 
 import configparser
+import contextlib
 import subprocess
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 TIERS = ("check", "ci", "release")
 CLOCKS = ("alone", "shared", "none")
 KEYS = {"deps", "offered", "prepare", "run", "kernels", "batch", "clock", "skips",
-        "xfails", "exists", "tests", "repeats", "waits"}
+        "xfails", "exists", "tests", "repeats", "slowdown", "waits"}
+BUDGETS = "budgets"  # the one section that is no suite
 
 
 class ManifestError(Exception):
@@ -74,15 +77,19 @@ def parse_suite(section: configparser.SectionProxy, earlier: list[Suite]) -> Sui
         if key not in KEYS:
             raise ManifestError(f"[{section.name}]: unknown key '{key}'")
     tests = [parse_test(section.name, line) for line in lines(section, "tests")]
+    own = {test.name for test in tests}
     skips = lines(section, "skips")
     for suite in select(earlier, section.get("repeats", "").split()):
         skips += suite.skips
-        tests += (replace(test, tier="release", labels=()) for test in suite.tests)
+        tests += (Test(test.name, "release", test.seconds * section.getint("slowdown", 1), ())
+                  for test in suite.tests if test.name not in own)
     if not tests or "run" not in section:
         raise ManifestError(f"[{section.name}] needs tests and a run command")
     clock = section.get("clock", "none")
     if clock not in CLOCKS:
         raise ManifestError(f"[{section.name}]: clock is one of {', '.join(CLOCKS)}")
+    if clock == "alone" and "waits" in section:
+        raise ManifestError(f"[{section.name}]: 'waits' contradicts 'clock = alone'")
     return Suite(
         name=section.name,
         deps=tuple(section.get("deps", "").split()),
@@ -99,16 +106,29 @@ def parse_suite(section: configparser.SectionProxy, earlier: list[Suite]) -> Sui
         tests=tuple(tests))
 
 
-def read(path: Path) -> list[Suite]:
+@contextlib.contextmanager
+def parsing(path: Path) -> Iterator[configparser.ConfigParser]:
     parser = configparser.ConfigParser(interpolation=None, delimiters=("=",))
-    suites: list[Suite] = []
     try:
         parser.read_string(path.read_text(encoding="utf-8"), str(path))
-        for name in parser.sections():
-            suites.append(parse_suite(parser[name], suites))
+        yield parser
     except (OSError, ValueError, configparser.Error) as error:
         raise ManifestError(str(error)) from error
+
+
+def read(path: Path) -> list[Suite]:
+    suites: list[Suite] = []
+    with parsing(path) as parser:
+        for name in parser.sections():
+            if name != BUDGETS:
+                suites.append(parse_suite(parser[name], suites))
     return suites
+
+
+def budgets(path: Path) -> dict[str, int]:
+    """The seconds that the tiers of CI may take."""
+    with parsing(path) as parser:
+        return {tier: parser.getint(BUDGETS, tier) for tier in ("check", "ci")}
 
 
 def unlisted(suites: list[Suite]) -> list[str]:

@@ -4,27 +4,35 @@
 import math
 import queue
 import threading
+import time
 from collections.abc import Collection, Generator
 from pathlib import Path
 
 from job import Job, Result
-from manifest import CLOCKS, Suite, Test
+from manifest import CLOCKS, Test
 
 
-def divide(suite: Suite, kernel: str) -> list[Job]:
-    """The jobs depend on the manifest only, so every run has the same."""
-    if not suite.batch:
-        return [Job(suite, kernel, [test]) for test in suite.tests]
-    total = sum(test.seconds for test in suite.tests)
-    batches: list[list[Test]] = [[] for _ in range(max(1, math.ceil(total / suite.batch)))]
-    for test in sorted(suite.tests, key=lambda test: -test.seconds):
-        min(batches, key=lambda batch: sum(t.seconds for t in batch)).append(test)
-    return [Job(suite, kernel, batch) for batch in batches if batch]
+def batches(tests: list[Test], seconds: float) -> list[list[Test]]:
+    if not seconds:
+        return [[test] for test in tests]
+    total = sum(test.seconds for test in tests)
+    parts: list[list[Test]] = [[] for _ in range(max(1, math.ceil(total / seconds)))]
+    for test in sorted(tests, key=lambda test: -test.seconds):
+        min(parts, key=lambda part: sum(t.seconds for t in part)).append(test)
+    return [part for part in parts if part]
+
+
+def divide(job: Job, budget: float, repeat: int) -> list[Job]:
+    """The same manifest and options always give the same jobs."""
+    return [Job(job.suite, job.kernel, tests, lap if repeat > 1 else 0)
+            for lap in range(1, repeat + 1)
+            for tests in batches(job.tests, min(job.suite.batch, budget / 4))]
 
 
 def collide(one: Job, other: Job) -> bool:
-    clocks = {one.suite.clock, other.suite.clock}
-    return "alone" in clocks and "none" not in clocks
+    """Two runs of one test may use the same files in build."""
+    return ("alone" in (one.suite.clock, other.suite.clock) or
+            (one.suite, one.kernel, one.tests) == (other.suite, other.kernel, other.tests))
 
 
 def has_room(running: Collection[Job], width: int) -> bool:
@@ -33,8 +41,12 @@ def has_room(running: Collection[Job], width: int) -> bool:
     return len(running) < width + spare
 
 
-def run(jobs: list[Job], width: int, logs: Path) -> Generator[Result, None, None]:
-    """Run width jobs at a time, first those that need the clock, and the longest."""
+def run(jobs: list[Job], width: int, logs: Path,
+        deadline: float) -> Generator[Result, None, None]:
+    """Run width jobs at a time, first those that need the clock, and the longest.
+
+    A job that should end after the deadline is not started. None is cut short.
+    """
     waiting = sorted(jobs, key=lambda job: (CLOCKS.index(job.suite.clock), -job.seconds))
     running: dict[Job, threading.Thread] = {}
     news: queue.Queue[Result | Job | Exception] = queue.Queue()
@@ -48,7 +60,10 @@ def run(jobs: list[Job], width: int, logs: Path) -> Generator[Result, None, None
         news.put(job)
 
     try:
-        while waiting or running:
+        while True:
+            waiting = [job for job in waiting if time.monotonic() + job.seconds <= deadline]
+            if not waiting and not running:
+                break
             ready = [job for job in waiting
                      if not any(collide(job, other) for other in running)]
             if ready and has_room(running, width):

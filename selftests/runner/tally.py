@@ -17,6 +17,7 @@ class Tally:
     failed: list[str] = field(default_factory=list)
     skipped: list[str] = field(default_factory=list)
     xfailed: list[str] = field(default_factory=list)
+    to_run: int = 0
 
     def add(self, other: "Tally") -> None:
         self.passed += other.passed
@@ -26,7 +27,8 @@ class Tally:
 
     def __str__(self) -> str:
         skipped = f", {len(self.skipped)} skipped" if self.skipped else ""
-        return f"{self.passed} passed, {len(self.failed)} failed{skipped}"
+        to_run = f", {self.to_run} still to run" if self.to_run else ""
+        return f"{self.passed} passed, {len(self.failed)} failed{skipped}{to_run}"
 
 
 def count(suite: Suite, title: str, output: list[str], trouble: str) -> Tally:

@@ -3,6 +3,7 @@
 """The runner, with small manifests: nothing passes that did not run and pass."""
 
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -111,31 +112,151 @@ def test_a_failure_in_a_batch_is_not_blamed_on_its_last_test():
     expect(suite(run + "70", "batch = 200", tests), 1, "1 passed, 2 failed")
 
 
-def test_a_failed_preparation_fails_and_only_an_offer_skips():
+def test_a_suite_that_cannot_be_prepared_or_is_unavailable_fails():
     other = suite("echo ok", name="t")
-    expect(suite("echo ok", "prepare = exit 4") + other, 1, "1 passed, 1 failed")
-    expect(suite("echo ok", "offered = exit 4") + other, 0, "1 passed, 0 failed, 1 skipped")
-    expect(suite("echo ok", "offered = exit 1") + other, 0, "2 passed, 0 failed")
+    for more, says in (("prepare = exit 4", "this failed"), ("offered = exit 1", "this failed"),
+                       ("offered = exit 4", "--without s,")):
+        expect(suite("echo ok", more) + other, 1, "1 passed, 1 failed", says=says)
 
 
-def test_jobs_that_run_alone_do_not_overlap():
+def test_what_the_caller_excludes_is_skipped():
+    text = suite("echo ok", "kernels = own new\noffered = [ ${KERNEL} != new ] || exit 4")
+    expect(text, 1, "1 passed, 1 failed", says="--without s@new,")
+    expect(text, 0, "1 passed, 0 failed, 1 skipped", "--without", "s@new",
+           says="# skipped: s/a@new (excluded)")
+    expect(text, 1, "0 passed, 0 failed, 2 skipped", "--without", "s")
+    expect(text, 64, None, "--without", "z", says="'z' is no tier")
+
+
+def test_nothing_runs_beside_a_job_that_runs_alone():
     run = "mkdir busy; sleep 0.2; rmdir busy; echo ok"
-    expect(suite(run, "clock = alone", "check 1 a\n check 1 b") +
-           suite(run, "clock = shared", name="t"), 0, "3 passed, 0 failed", "--jobs", "3")
+    for other in "clock = none", "clock = shared\nwaits = yes":
+        expect(suite(run, "clock = alone", "check 1 a\n check 1 b") + suite(run, other, name="t"),
+               0, "3 passed, 0 failed", "--jobs", "3")
+    expect(suite(run, "clock = alone\nwaits = yes"), 64, None, says="contradicts")
+
+
+def test_every_repetition_counts_and_has_a_log():
+    run = "mkdir busy; echo >>ran; sleep 0.1; rmdir busy; [ $(wc -l <ran) != 2 ]; echo ok"
+    expect(suite(run), 1, "2 passed, 1 failed", "--repeat", "3", "--jobs", "3",
+           says="# failed: s/a.2:")
+    assert len(list(Path("build/logs/s").iterdir())) == 3
+
+
+def test_a_tier_over_its_budget_fails():
+    # Half of 100 on each of two kernels, and all of 30.
+    text = (suite("false", "kernels = own 6.1 new", "ci 100 a") +
+            suite("false", "clock = alone", "ci 30 a\n check 5 b", "t") +
+            "[u]\nrun = false\nrepeats = t\nslowdown = 4\ntests = release 80 b\n")
+    expect(text + "[budgets]\ncheck = 5\nci = 130\n", 0, "release    100 s", "--sums")
+    expect(text + "[budgets]\ncheck = 5\nci = 129\n", 1, None, "--sums", says="130 s of 129")
+    expect(text + "[budgets]\ncheck = 4\nci = 130\n", 1, None, "--sums", says="5 s of 4")
+    expect(text, 64, None, "--sums", says="budgets")
+
+
+def test_the_seconds_of_tests_that_passed_are_updated():
+    text = "# note\n" + suite("[ $1 = a ]; echo ok", tests="\n check 9999 a red\n check 9999 b")
+    text += suite("true", tests="ci 9999 a", name="t")
+    expect(text, 1, "1 passed, 1 failed", "--update")
+    after = Path("manifest").read_text()
+    assert after != text and re.sub(r" [ \d]{3} a red", "9999 a red", after) == text, after
+
+
+LEDGER = "--ledger", "build/ledger"
+NOTES = 'echo "$1@$KERNEL" >>build/ran; '
+
+
+def checkout():
+    subprocess.run("mkdir build; echo build >.gitignore; git init -q; git -c user.name=test "
+                   "-c user.email= -c commit.gpgsign=no commit -q --allow-empty -m first",
+                   shell=True, check=True)
+
+
+def ran():
+    return sorted(Path("build/ran").read_text().split())
+
+
+def test_a_run_resumes_and_passes_only_when_nothing_is_left():
+    checkout()
+    text = suite(NOTES + "echo ok", "kernels = own new", "check 2000 a\n check 9000 b")
+    hour = *LEDGER, "--jobs", "1", "--budget", "60"
+    expect(text, 1, "0 passed, 0 failed, 4 still to run", *LEDGER, "--budget", "0")
+    expect(text, 1, "1 passed, 0 failed, 3 still to run", *hour,
+           says="# still to run: s@6.1: b\n# still to run: s@new: a b\n")
+    expect(text, 1, "2 passed, 0 failed, 2 still to run", *hour, says="budget of 151 min")
+    for _ in range(2):
+        expect(text, 0, "4 passed, 0 failed", *LEDGER)
+    assert ran() == ["a@6.1", "a@new", "b@6.1", "b@new"]
+
+
+def test_no_job_starts_when_the_budget_is_spent():
+    checkout()
+    expect(suite("echo ok", "prepare = sleep 0.3"), 1, "0 passed, 0 failed, 1 still to run",
+           *LEDGER, "--budget", "0.02")
+
+
+def test_results_are_of_one_tree():
+    checkout()
+    for content, runs in ("one", 1), ("two", 2), ("one", 2):
+        Path("source").write_text(content)
+        expect(suite(NOTES + "echo ok"), 0, "1 passed, 0 failed", *LEDGER)
+        assert len(ran()) == runs
+    expect(suite("echo three >source; echo ok"), 64, None, *LEDGER, says="changed while")
+    assert len(Path("build/ledger").read_text().splitlines()) == 2
+
+
+def test_a_recorded_failure_is_not_retried_but_the_rest_of_its_batch_runs():
+    checkout()
+    text = suite(NOTES + "[ $1 = b ]; echo ok", "batch = 200", "check 2 a\n check 1 b")
+    expect(text, 1, "0 passed, 2 failed, 1 still to run", *LEDGER)
+    expect(text, 1, "1 passed, 1 failed", *LEDGER, says="# failed: s/a")
+    expect(text, 1, "1 passed, 1 failed", *LEDGER, "--without", "s/a")
+    assert ran() == ["a@6.1", "b@6.1"]
+
+
+def test_what_was_unavailable_or_excluded_is_still_to_run():
+    checkout()
+    text = suite("echo ok", "offered = [ -e build/there ] || exit 4") + suite("echo ok", name="t")
+    expect(text, 0, "1 passed, 0 failed, 1 skipped", *LEDGER, "--without", "s")
+    expect(text, 1, "1 passed, 1 failed, 1 still to run", *LEDGER)
+    Path("build/there").touch()
+    expect(text, 0, "2 passed, 0 failed", *LEDGER)
+
+
+def test_an_interrupted_batch_is_not_recorded():
+    checkout()
+    text = suite("echo ok", "clock = alone", name="t") + suite(
+        "echo ok; echo '# b'; sleep 600", "batch = 200", "check 2 a\n check 1 b")
+    runner = start(text, *LEDGER)
+    assert any(" ok s/a" in line for line in runner.stdout)
+    runner.terminate()
+    runner.communicate()
+    expect(text, 1, "1 passed, 0 failed, 2 still to run", *LEDGER, "--budget", "0")
+
+
+def test_a_ledger_may_be_edited_and_damage_is_named():
+    checkout()
+    text, path = suite("echo ok", tests="check 1 a\n ci 1 b"), Path("build/ledger")
+    expect(text, 0, "1 passed, 0 failed", *LEDGER)
+    path.write_text("\ufeff\r\n" + path.read_text().strip())
+    expect(text, 0, "2 passed, 0 failed", "s", *LEDGER, says="has 1 results")
+    path.write_text(path.read_text()[:-9])
+    expect(text, 64, None, *LEDGER, says="build/ledger:3: not a result")
+    expect(text, 64, None, "--ledger", "ledger", says="part of the tree")
 
 
 def test_a_job_that_mostly_waits_leaves_its_processor_to_others():
     # Each job ends only after it has seen all three.
     run = ('touch "$1"; timeout 120 sh -c "until [ -e a -a -e b -a -e c ]; do sleep 0.05; done";'
            "echo ok")
-    expect(suite(run, "clock = alone\nwaits = yes") +
+    expect(suite(run, "clock = shared\nwaits = yes") +
            suite(run, tests="check 1 b\n check 1 c", name="t"),
            0, "3 passed, 0 failed", "--jobs", "2")
 
 
 def test_one_job_at_a_time_includes_those_that_wait():
     run = "mkdir busy; sleep 0.2; rmdir busy; echo ok"
-    expect(suite(run, "clock = alone\nwaits = yes") + suite(run, name="t"),
+    expect(suite(run, "clock = shared\nwaits = yes") + suite(run, name="t"),
            0, "2 passed, 0 failed", "--jobs", "1")
 
 
