@@ -92,7 +92,7 @@ help:
 ## check-chaos       faults, operations and clients, all at once (SEED, MINUTES, SCHEDULE)
 ## check-long        those that wait for long time-outs, and larger groups of the explorer
 ## soak              ten minutes at full rate: memory and disk end flat
-## check-kasan       in User Mode Linux with KASAN, lockdep and kmemleak
+## check-kasan       the module's tests on a kernel with KASAN, lockdep and kmemleak
 ## check-crash       three virtual machines whose power is cut
 ## check-fence       fencing with the default lease, in virtual time
 ## check-dlm         three that share GFS2, and lose power, network and daemons;
@@ -182,7 +182,7 @@ check-612: WHAT = --kernel 6.12 module net net-smp
 check-new: WHAT = --kernel new module net net-smp
 check-operating: WHAT = operating
 check-long: WHAT = long model/check-explore-long
-check-kasan: WHAT = uml
+check-kasan: WHAT = net-kasan
 check-crash: WHAT = crash
 check-upgrade: WHAT = upgrade
 check-releases: WHAT = released consumers

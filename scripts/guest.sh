@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# What scripts/vm and scripts/uml share: building for a kernel, the guest's
+# The parts of scripts/vm: building for a kernel, the guest's
 # root file system, and the reading of its kernel log. Sourced, not run.
 
 # Exit statuses of these scripts; others are those of COMMAND.

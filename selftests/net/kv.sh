@@ -296,11 +296,7 @@ worker() {
 	done
 }
 
-# What follows tries the tool, which starts slowly in User Mode Linux.
-locks() { [ "${PAXOS_GUEST-}" != uml ] || skip 'it is the tool that is tried'; }
-
 one_holds_a_lock_and_its_token_is_the_highest_so_far() {
-	locks
 	local i
 	: >"$work/held"
 	for i in 1 2 3; do worker "$i" 5 & done
@@ -313,12 +309,10 @@ one_holds_a_lock_and_its_token_is_the_highest_so_far() {
 }
 
 its_end_is_seen_where_signals_of_children_are_ignored() {
-	locks
 	on 1 sh -c 'trap "" CHLD; exec timeout 60 paxosctl lock deaf -- true'
 }
 
 who_waits_for_a_lock_does_not_need_the_agent_all_the_time() {
-	locks
 	spawn 1 paxosctl lock patience -- sleep 600
 	until_true wanted patience 1
 	spawn 2 paxosctl lock --ttl 16s patience -- touch "$work/patient"
@@ -339,7 +333,6 @@ stop_spawned_first() {
 
 # Not only when the lease ends, which is after this test gives up.
 who_is_interrupted_leaves_the_queue_at_once() {
-	locks
 	local code=0 waiter
 	spawn 1 paxosctl lock impatience -- sleep 600
 	until_true wanted impatience 1
@@ -355,7 +348,6 @@ who_is_interrupted_leaves_the_queue_at_once() {
 }
 
 a_shared_lock_is_shared() {
-	locks
 	spawn 1 paxosctl lock -s room -- sleep 600
 	until_true holds room
 	on 2 paxosctl lock -s -t 60s room -- true
@@ -367,7 +359,6 @@ a_shared_lock_is_shared() {
 holds() { [ -n "$(kv 1 get --prefix "lock/$1/")" ]; }
 
 a_lock_moves_from_a_dying_host_after_its_command_was_killed() {
-	locks
 	lead 1
 	# shellcheck disable=SC2016
 	spawn 2 paxosctl lock --ttl "$TTL" moves -- sh -c \
@@ -389,7 +380,6 @@ a_lock_moves_from_a_dying_host_after_its_command_was_killed() {
 
 # As soon as its holder hears of it, and not only when the lease would have ended.
 who_loses_a_lease_by_force_loses_the_command_at_once() {
-	locks
 	local lease before
 	# shellcheck disable=SC2016
 	spawn 2 paxosctl lock --ttl 60s taken -- sh -c 'while :; do

@@ -29,11 +29,11 @@ export PAXOS_PATIENCE=$PATIENCE
 POLL=50		# ms between two looks at it, growing to 400
 SEED=${PAXOS_SEED:-1}
 slow=${PAXOS_SLOW:-}
-[ "${PAXOS_GUEST-}" != uml ] || slow=1
+[[ ${PAXOS_KERNEL-} != *-kasan ]] || slow=1
 
 # term TIME LONG: what some commands have to fit into; LONG where each takes a
 # second.
-term() { [ "${PAXOS_GUEST-}" = uml ] && echo "$2" || echo "$1"; }
+term() { [[ ${PAXOS_KERNEL-} == *-kasan ]] && echo "$2" || echo "$1"; }
 
 # scaled N [M]: N, or where it is slow a tenth of it, M at least. The verdict says
 # which, so names of tests are true of any.

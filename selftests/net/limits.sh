@@ -102,7 +102,6 @@ a_link_local_address_without_its_interface_is_refused() {
 
 the_257th_group_is_refused() {
 	local i
-	[ "${PAXOS_GUEST-}" != uml ] || skip "takes too long here"
 	# The first is there.
 	for ((i = 2; i <= 256; i++)); do
 		add "$i"
@@ -131,7 +130,6 @@ interrupted() {
 
 a_dump_says_that_it_was_interrupted() {
 	local change
-	[ "${PAXOS_GUEST-}" != uml ] || skip "there are too few groups here"
 	[ "$(on 1 nlsend -d group-get)" = ok ]
 	change=(on 1 paxosctl group del 257)
 	interrupted group-get

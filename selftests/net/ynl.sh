@@ -8,13 +8,7 @@
 ynl=$top/build/ynl
 python() { on 1 env "PYTHONHOME=$ynl" "$ynl/python3" -B "$@"; }
 # cli FAMILY ARGUMENT...: the command-line tool
-cli() { python "$ynl/tools/cli.py" --no-schema --spec "$work/$1.yaml" "${@:2}"; }
-
-# User Mode Linux pads numbers of 64 bits: uapi/README.md says what Python needs then.
-copy_specifications() {
-	cp "$top"/uapi/*.yaml "$work"
-	[ "${PAXOS_GUEST-}" != uml ] || sed -i 's/type: pad/type: flag/' "$work"/*.yaml
-}
+cli() { python "$ynl/tools/cli.py" --no-schema --spec "$top/uapi/$1.yaml" "${@:2}"; }
 
 generated_C_has_the_answer_of_each_call() {
 	[ -x "$ynl/client" ] || skip "no clients here (make ynl)"
@@ -26,8 +20,7 @@ generated_C_has_the_answer_of_each_call() {
 
 the_python_library_has_the_answer_of_each_call() {
 	[ -x "$ynl/client" ] || skip "no clients here (make ynl)"
-	copy_specifications
-	python "$top/selftests/uapi/ynl/client.py" "$ynl/tools" "$work" >&2
+	python "$top/selftests/uapi/ynl/client.py" "$ynl/tools" "$top/uapi" >&2
 }
 
 the_command_line_tool_has_them_too() {
