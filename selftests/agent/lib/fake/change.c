@@ -107,13 +107,22 @@ static int propose(struct request *request, struct kv_writer *writer)
 		return refuse(request, -EPROTONOSUPPORT,
 			      "this needs feature level %1$d: once all hosts have this build, run: paxosctl level %1$d",
 			      writer->version);
+	if (!member_leader(request->port->member))
+		return refuse(request, -ENOLINK, NO_QUORUM);
 	/* An entry that only history keeps out waits for a compaction. */
 	do
 		slot = apply(request, writer, &finding);
 	while (result->status == KV_NO_SPACE && kv_can_fit(&replica->store, result->need) &&
 	       replica_make_room(replica, result->need));
-	put_result(&finding, slot);
-	error = answer_send(request->port, finding.answer);
+	/* A keep overtakes the entries that wait to be applied, as in kmod/kv/overtake.c. */
+	if (request->cmd == PAXOS_KV_CMD_KEEP && !result->status &&
+	    kv_lease_find(member_store(request), result->lease)) {
+		put_result(&finding, member_store(request)->applied);
+		error = answer_send(request->port, finding.answer);
+	} else {
+		put_result(&finding, slot);
+		error = waiter_change(request, finding.answer);
+	}
 	watches_tell(replica);
 	replica_make_room(replica, 0);
 	return error;
@@ -205,10 +214,10 @@ int change_txn(struct request *request)
 	return propose(request, &writer);
 }
 
-static bool ram_holds(const struct replica *replica, u64 limit)
+static bool ram_holds(const struct kv_store *store, u64 limit)
 {
 	return !fake_large() || limit <= fake.ram / 2 || limit <= KV_LIMIT_DEFAULT ||
-	       limit <= replica->store.limit;
+	       limit <= store->limit;
 }
 
 int change_numbers(struct request *request)
@@ -229,7 +238,7 @@ int change_numbers(struct request *request)
 	if (!number(attr))
 		return refuse(request, -EINVAL, attr ? "must not be 0" :
 			      "the number for this command must be given");
-	if (type == KV_LIMIT && !ram_holds(request->replica, number(attr)))
+	if (type == KV_LIMIT && !ram_holds(member_store(request), number(attr)))
 		return refuse(request, -EFBIG,
 			      "a store can take twice its limit, and this host has %llu MiB of RAM",
 			      fake.ram >> 20);

@@ -7,6 +7,7 @@
  * descriptors and no clock; server.c and ../harness.c add those.
  *
  *	request.c -> group.c, change.c, read.c, watch.c -> port.c
+ *				  |-> waiter.c -> member.c -> copy.c
  *				  `-> replica.c -> kmod/kv/core
  */
 
@@ -27,6 +28,7 @@
 #define WATCHES_MAX	16384		/* the same */
 #define TEXT_MAX	120
 #define LATER		1		/* a command will answer later */
+#define NO_QUORUM	"no leader is known, or no quorum"
 
 struct datagram {
 	STAILQ_ENTRY(datagram) next;
@@ -36,7 +38,7 @@ struct datagram {
 
 /**
  * struct port - the kernel's side of a netlink socket
- * @member: whose host the socket is on
+ * @member: whose host the socket is on; 0: one that is never behind
  * @size: of its receive buffer, of which @queue takes @used
  * @overrun: an answer did not fit, which the next recv() must say
  * @changed: called when there is something new to receive
@@ -50,14 +52,30 @@ struct port {
 	void (*changed)(struct port *port);
 };
 
+/* The README describes these. */
+enum member_state { MEMBER_CURRENT, MEMBER_LAGGING, MEMBER_STALLED, MEMBER_CUT };
+
 /**
- * struct replica - a group, whose members all see every entry at once
+ * struct copy - the store of a member that is not current
+ * @backlog: the chosen values that it has yet to apply
+ * @lacking: as in struct replica
+ */
+struct copy {
+	STAILQ_HEAD(, datagram) backlog;
+	struct kv_store store;
+	u64 lacking;
+};
+
+/**
+ * struct replica - a group
+ * @store: has applied the whole log; a member reads it unless it has one of @copies
  * @lacking: bytes that a refused change needed
  * @aged: the revision at @aged_at, for history that is kept for a period
  */
 struct replica {
-	TAILQ_HEAD(, request) watches;
+	TAILQ_HEAD(, request) watches, waiters;
 	struct kv_store store;
+	struct copy *copies[PAXOS_NL_MEMBERS_MAX + 1];
 	struct datagram *log[FAKE_LOG];
 	unsigned int n_watches[PAXOS_NL_MEMBERS_MAX + 1];
 	u64 lacking, aged, aged_at;
@@ -67,9 +85,11 @@ struct replica {
  * struct request - a command; one that waits or dumps is kept with its message
  * @text: why it was refused
  * @page: of a dump: adds messages. LATER: there are more; 0: the end; or an error
+ * @resume: of a waiter: answers it
+ * @answer: of a change that its member has yet to apply
  * @position: where a watch or a dump goes on; a dump of keys, after @last
  * @shown: keys that a dump has given
- * @until: when a watch answers anyway
+ * @until: when a watch or a waiter times out
  */
 struct request {
 	TAILQ_ENTRY(request) next;
@@ -80,6 +100,8 @@ struct request {
 	u8 cmd;
 	char text[TEXT_MAX];
 	int (*page)(struct request *request);
+	int (*resume)(struct request *request);
+	struct datagram *answer;
 	struct kv_position position;
 	u8 *last;
 	u16 last_len;
@@ -88,7 +110,7 @@ struct request {
 
 /**
  * struct fake - all of the kernel; the caller may change these at any time
- * @members: 1 to this; the first one leads
+ * @members: 1 to this
  * @restores: each changes the cluster id
  * @groups: 1 to this exist
  * @level: their feature level
@@ -97,11 +119,14 @@ struct request {
  * @log_family, @kv_family: their numbers; 0: that module is not loaded
  * @now: in ms, as fake_tick() was told
  * @overruns: answers that did not fit in their socket
+ *
+ * Only member_set() changes @states, @leader (0: none) and @ballot.
  */
 struct fake {
 	unsigned int members, groups, level, attr_max, restores;
 	u16 log_family, kv_family;
-	u64 ram, now, overruns;
+	u64 ram, now, overruns, ballot;
+	u8 leader, states[PAXOS_NL_MEMBERS_MAX + 1];
 	struct replica replicas[FAKE_GROUPS];
 };
 
@@ -124,6 +149,34 @@ u64 replica_apply(struct replica *replica, const void *bytes, u32 len,
 /* Compact if history is in the way, or of @need more bytes. False: it is not. */
 bool replica_make_room(struct replica *replica, u64 need);
 u64 replica_first(const struct replica *replica);
+/* A new leader gives each lease its full time again. */
+void replica_restart_leases(struct replica *replica);
+/* Apply @value in the next slot of @store. */
+void value_apply(const struct datagram *value, struct kv_store *store, u64 *lacking,
+		 struct kv_result *result);
+
+/* copy.c */
+struct copy *copy_new(struct replica *replica);
+void copy_feed(struct copy *copy, const void *bytes, u32 len);
+void copy_catch_up(struct copy *copy);
+void copy_free(struct copy *copy);
+
+/* member.c */
+void member_set(u8 member, enum member_state state);
+bool member_hears(u8 member, u8 other);
+/* How many members it hears, including itself. */
+unsigned int member_up(u8 member);
+/* 0: it has no quorum. */
+u8 member_leader(u8 member);
+struct kv_store *member_store(const struct request *request);
+/* Apply the whole log on the host of @request. False: it cannot. */
+bool member_catch_up(const struct request *request);
+
+/* waiter.c. The first two return what a command does. */
+int waiter_read(struct request *request, int (*answer)(struct request *request));
+int waiter_change(struct request *request, const struct nlmsghdr *answer);
+void waiters_tell(struct replica *replica);
+void waiters_drop(struct replica *replica, const struct port *port);
 
 /* request.c */
 void fake_request(struct port *port, const struct nlmsghdr *header);
@@ -147,6 +200,7 @@ void faults_forget(const struct port *port);
 
 /* port.c */
 void *must_alloc(size_t size);
+struct datagram *datagram_new(const void *bytes, size_t length);
 void port_open(struct port *port, u8 member, size_t size,
 	       void (*changed)(struct port *port));
 void port_close(struct port *port);

@@ -7,10 +7,15 @@
 #define RULES		8
 #define DELAY_MS	30
 
-enum kind { REFUSED, NOT_CHOSEN, UNKNOWN, LOST, LATE, DELAYED, HELD };
+enum kind { REFUSED, NOT_CHOSEN, UNKNOWN, LOST, LATE, DELAYED, HELD, UNANSWERED };
 
 static const char *const kinds[] = {
-	"refused", "not-chosen", "unknown", "lost", "late", "delayed", "held",
+	"refused", "not-chosen", "unknown", "lost", "late", "delayed", "held", "unanswered",
+};
+
+static const char *const states[] = {
+	[MEMBER_CURRENT] = "heal", [MEMBER_LAGGING] = "lag",
+	[MEMBER_STALLED] = "stall", [MEMBER_CUT] = "cut",
 };
 
 static const char *const commands[] = {
@@ -46,7 +51,7 @@ void run_unheard(const struct nlmsghdr *header)
 {
 	struct port deaf;
 
-	port_open(&deaf, 1, SIZE_MAX, unheard);
+	port_open(&deaf, 0, SIZE_MAX, unheard);
 	fake_request(&deaf, header);
 	port_close(&deaf);
 }
@@ -124,7 +129,7 @@ void faults_request(struct port *port, const struct nlmsghdr *header)
 		return;
 	}
 	host->hits++;
-	if (rule->kind == UNKNOWN)
+	if (rule->kind == UNKNOWN || rule->kind == UNANSWERED)
 		run_unheard(header);
 	if (rule->kind == LATE)
 		park(NULL, port->member, header, UINT64_MAX);
@@ -136,7 +141,7 @@ void faults_request(struct port *port, const struct nlmsghdr *header)
 		park(port, port->member, header, fake.now + draw(host, DELAY_MS));
 	else if (rule->kind == HELD)
 		park(port, port->member, header, UINT64_MAX);
-	else
+	else if (rule->kind != UNANSWERED)
 		say_outcome(port, header, PAXOS_NL_OUTCOME_UNKNOWN);
 }
 
@@ -149,10 +154,15 @@ static int find(const char *const *names, int n, const char *name)
 
 int faults_order(u8 member, const char *order)
 {
+	const int state = find(states, MNL_ARRAY_SIZE(states), order);
 	struct host *host = &hosts[member];
 	char kind[16], cmd[16];
 	struct rule rule;
 
+	if (state >= 0) {
+		member_set(member, state);
+		return host->hits;
+	}
 	if (!strcmp(order, "count"))
 		return host->hits;
 	if (!strcmp(order, "release")) {

@@ -5,9 +5,6 @@
 #include <string.h>
 #include "fake.h"
 
-#define LEADER	1
-#define BALLOT	(0x100 | LEADER)
-
 static bool is_named(const struct nlattr *attr, const char *name)
 {
 	return attr && !mnl_attr_validate(attr, MNL_TYPE_NUL_STRING) &&
@@ -66,12 +63,21 @@ int group_family(struct request *request)
 	return answer_send(request->port, family(request, mnl_attr_get_str(name), id));
 }
 
+/* The last slot that @member knows to be chosen. */
+static u64 group_commit(const struct replica *replica, u8 member)
+{
+	const struct copy *copy = replica->copies[member];
+
+	return copy && fake.states[member] != MEMBER_STALLED ? copy->store.applied :
+							       replica->store.applied;
+}
+
 static struct nlmsghdr *describe(const struct request *request, u32 group)
 {
 	u8 cluster[PAXOS_CLUSTER_SIZE] = "a fake cluster";
 	const struct replica *replica = &fake.replicas[group - 1];
 	struct nlmsghdr *answer = answer_begin(request->header);
-	const u8 self = request->port->member;
+	const u8 self = request->port->member, leader = member_leader(self);
 	struct nlattr *nest;
 	unsigned int id;
 
@@ -83,15 +89,17 @@ static struct nlmsghdr *describe(const struct request *request, u32 group)
 	mnl_attr_put_u32(answer, PAXOS_A_EPOCH, 1);
 	mnl_attr_put_u8(answer, PAXOS_A_Q1, fake.members / 2 + 1);
 	mnl_attr_put_u8(answer, PAXOS_A_Q2, fake.members / 2 + 1);
-	mnl_attr_put_u8(answer, PAXOS_A_UP, fake.members);
+	mnl_attr_put_u8(answer, PAXOS_A_UP, member_up(self));
 	mnl_attr_put_u8(answer, PAXOS_A_STATE, PAXOS_NL_STATE_RUNNING);
 	mnl_attr_put_u8(answer, PAXOS_A_PHASE,
-			self == LEADER ? PAXOS_NL_PHASE_LEADER : PAXOS_NL_PHASE_FOLLOWER);
-	mnl_attr_put_u8(answer, PAXOS_A_LEADER, LEADER);
-	mnl_attr_put_u64(answer, PAXOS_A_BALLOT, BALLOT);
+			self == leader ? PAXOS_NL_PHASE_LEADER : PAXOS_NL_PHASE_FOLLOWER);
+	mnl_attr_put_u8(answer, PAXOS_A_LEADER, leader);
+	if (!leader)
+		mnl_attr_put_u8(answer, PAXOS_A_WAIT, PAXOS_NL_WAIT_LEADER);
+	mnl_attr_put_u64(answer, PAXOS_A_BALLOT, fake.ballot);
 	mnl_attr_put_u64(answer, PAXOS_A_FIRST, replica_first(replica));
-	mnl_attr_put_u64(answer, PAXOS_A_SLOT, replica->store.applied);
-	mnl_attr_put_u64(answer, PAXOS_A_COMMIT, replica->store.applied);
+	mnl_attr_put_u64(answer, PAXOS_A_SLOT, group_commit(replica, self));
+	mnl_attr_put_u64(answer, PAXOS_A_COMMIT, group_commit(replica, self));
 	mnl_attr_put_u8(answer, PAXOS_A_LEVEL, fake.level);
 	for (id = 1; id <= fake.members; id++) {
 		nest = mnl_attr_nest_start(answer, PAXOS_A_MEMBER);
@@ -99,7 +107,7 @@ static struct nlmsghdr *describe(const struct request *request, u32 group)
 		mnl_attr_put_u8(answer, PAXOS_A_MEMBER_ROLE, PAXOS_NL_ROLE_VOTER);
 		mnl_attr_put_u32(answer, PAXOS_A_MEMBER_ADDRESS, htonl(INADDR_LOOPBACK + id - 1));
 		mnl_attr_put_u16(answer, PAXOS_A_MEMBER_PORT, htons(7400));
-		mnl_attr_put_u8(answer, PAXOS_A_MEMBER_UP, 1);
+		mnl_attr_put_u8(answer, PAXOS_A_MEMBER_UP, member_hears(self, id));
 		mnl_attr_nest_end(answer, nest);
 	}
 	return answer;
@@ -120,10 +128,19 @@ int group_get(struct request *request)
 	return answer_send(request->port, describe(request, number(request->attrs[PAXOS_A_GROUP])));
 }
 
+static int group_no_leader(struct request *request)
+{
+	return refuse(request, -ENOLINK, "no leader is known; up: %u of %u, %u needed",
+		      member_up(request->port->member), fake.members, fake.members / 2 + 1);
+}
+
 int group_barrier(struct request *request)
 {
 	struct nlmsghdr *answer = answer_begin(request->header);
 
+	if (!member_leader(request->port->member))
+		return group_no_leader(request);
+	member_catch_up(request);
 	mnl_attr_put_u8(answer, PAXOS_A_OUTCOME, PAXOS_NL_OUTCOME_CHOSEN);
 	mnl_attr_put_u64(answer, PAXOS_A_SLOT, request->replica->store.applied);
 	return answer_send(request->port, answer);
@@ -138,6 +155,8 @@ int group_propose(struct request *request)
 		return refuse(request, -EINVAL, "a value must be given");
 	if (mnl_attr_get_payload_len(value) > PAXOS_NL_VALUE_MAX)
 		return refuse(request, -EMSGSIZE, "a value has 32768 bytes at most");
+	if (!member_leader(request->port->member))
+		return group_no_leader(request);
 	replica_apply(request->replica, mnl_attr_get_payload(value),
 		      mnl_attr_get_payload_len(value), &result);
 	return group_barrier(request);
@@ -147,7 +166,8 @@ static int log_page(struct request *dump)
 {
 	const struct nlattr *last = dump->attrs[PAXOS_A_LAST];
 	const struct replica *replica = dump->replica;
-	const u64 end = min(last ? number(last) : UINT64_MAX, replica->store.applied);
+	const u64 end = min(last ? number(last) : UINT64_MAX,
+			    group_commit(replica, dump->port->member));
 	u64 *slot = &dump->position.revision;
 	u16 flags = *slot < replica_first(replica) ? NLM_F_DUMP_INTR : 0;
 	const struct datagram *value;
@@ -160,7 +180,7 @@ static int log_page(struct request *dump)
 		flags = 0;
 		mnl_attr_put_u32(answer, PAXOS_A_GROUP, number(dump->attrs[PAXOS_A_GROUP]));
 		mnl_attr_put_u64(answer, PAXOS_A_SLOT, *slot);
-		mnl_attr_put_u64(answer, PAXOS_A_BALLOT, BALLOT);
+		mnl_attr_put_u64(answer, PAXOS_A_BALLOT, fake.ballot);
 		mnl_attr_put_u8(answer, PAXOS_A_KIND, PAXOS_NL_KIND_DATA);
 		mnl_attr_put(answer, PAXOS_A_VALUE, value->length, value->bytes);
 		if (!dump_add(answer))

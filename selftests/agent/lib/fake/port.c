@@ -28,12 +28,19 @@ static size_t cost(size_t length)
 	return size + 256;
 }
 
-static void enqueue(struct port *port, const void *bytes, size_t length)
+struct datagram *datagram_new(const void *bytes, size_t length)
 {
 	struct datagram *datagram = must_alloc(sizeof(*datagram) + length);
 
 	datagram->length = length;
 	memcpy(datagram->bytes, bytes, length);
+	return datagram;
+}
+
+static void enqueue(struct port *port, const void *bytes, size_t length)
+{
+	struct datagram *datagram = datagram_new(bytes, length);
+
 	STAILQ_INSERT_TAIL(&port->queue, datagram, next);
 	port->used += cost(length);
 	port->changed(port);
@@ -161,8 +168,10 @@ void port_close(struct port *port)
 {
 	unsigned int i;
 
-	for (i = 0; i < FAKE_GROUPS; i++)
+	for (i = 0; i < FAKE_GROUPS; i++) {
 		watches_drop(&fake.replicas[i], port);
+		waiters_drop(&fake.replicas[i], port);
+	}
 	dump_free(port);
 	while (!STAILQ_EMPTY(&port->queue))
 		port_pop(port);

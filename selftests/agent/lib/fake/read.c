@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* GET, VALUE, BARRIER, INFO and LEASES. No member lags, so nothing waits. */
+/* GET, VALUE, BARRIER, INFO and LEASES, from the store of the caller's member. */
 #include <linux/minmax.h>
 #include <string.h>
 #include "fake.h"
@@ -49,7 +49,7 @@ static int get_refuse(struct request *request, const struct kv_range *range, int
 static int find(struct request *request, struct kv_range *range, kv_found found,
 		void *context)
 {
-	struct kv_store *store = &request->replica->store;
+	struct kv_store *store = member_store(request);
 	struct kv_choice choice = { .fits = NULL };
 	struct kv_pair pair;
 	int error;
@@ -118,21 +118,17 @@ static int count(struct request *request, struct kv_range *range)
 {
 	if (number(request->attrs[PAXOS_KV_A_EXACT]))
 		return find(request, range, any_found, NULL);
-	return get_refuse(request, range, kv_count(&request->replica->store, range));
+	return get_refuse(request, range, kv_count(member_store(request), range));
 }
 
-int read_get(struct request *request)
+static int get_answer(struct request *request)
 {
 	const u8 show = number(request->attrs[PAXOS_KV_A_SHOW]);
-	const u64 applied = request->replica->store.applied;
+	const u64 applied = member_store(request)->applied;
 	struct pairs pairs = { .keys = show == PAXOS_KV_SHOW_KEYS };
 	struct kv_range range;
 	int error;
 
-	if (is_dump(request)) {
-		request->position.revision = applied;
-		return dump_start(request, keys_page);
-	}
 	pairs.answer = answer_begin(request->header);
 	pairs.large = number(request->attrs[PAXOS_KV_A_LARGE]);
 	error = read_range(request, &range);
@@ -150,6 +146,19 @@ int read_get(struct request *request)
 	return error ?: answer_send(request->port, pairs.answer);
 }
 
+int read_get(struct request *request)
+{
+	struct kv_range range;
+
+	if (is_dump(request)) {
+		request->position.revision = member_store(request)->applied;
+		return dump_start(request, keys_page);
+	}
+	if (!request->attrs[PAXOS_KV_A_TIMEOUT])
+		return get_answer(request);
+	return read_range(request, &range) ?: waiter_read(request, get_answer);
+}
+
 int read_value(struct request *request)
 {
 	const struct nlattr **attrs = request->attrs;
@@ -162,7 +171,7 @@ int read_value(struct request *request)
 	if (!attrs[PAXOS_KV_A_REVISION] || !attrs[PAXOS_KV_A_SUB])
 		return refuse(request, -EINVAL, "%s must be given", attrs[PAXOS_KV_A_REVISION] ?
 			      "a place within the revision" : "a revision");
-	error = kv_get_placed(&request->replica->store, range.revision,
+	error = kv_get_placed(member_store(request), range.revision,
 			      number(attrs[PAXOS_KV_A_SUB]), &pair);
 	if (error)
 		return get_refuse(request, &range, error);
@@ -173,18 +182,24 @@ int read_value(struct request *request)
 	return answer_send(request->port, answer);
 }
 
-int read_barrier(struct request *request)
+static int barrier_answer(struct request *request)
 {
 	struct nlmsghdr *answer = answer_begin(request->header);
 
-	mnl_attr_put_u64(answer, PAXOS_KV_A_REVISION, request->replica->store.applied);
+	mnl_attr_put_u64(answer, PAXOS_KV_A_REVISION, member_store(request)->applied);
 	return answer_send(request->port, answer);
+}
+
+int read_barrier(struct request *request)
+{
+	return waiter_read(request, barrier_answer);
 }
 
 int read_info(struct request *request)
 {
-	const struct replica *replica = request->replica;
-	const struct kv_store *store = &replica->store;
+	const struct copy *copy = request->replica->copies[request->port->member];
+	const u64 lacking = copy ? copy->lacking : request->replica->lacking;
+	const struct kv_store *store = member_store(request);
 	struct nlmsghdr *answer = answer_begin(request->header);
 	const u64 kept = store->history_kept;
 
@@ -193,10 +208,9 @@ int read_info(struct request *request)
 	mnl_attr_put_u64(answer, PAXOS_KV_A_COMPACTED, store->compacted);
 	mnl_attr_put_u64(answer, PAXOS_KV_A_USED, store->used);
 	mnl_attr_put_u64(answer, PAXOS_KV_A_LIMIT, store->limit);
-	mnl_attr_put_u8(answer, PAXOS_KV_A_SUCCEEDED, request->port->member == 1);
+	mnl_attr_put_u8(answer, PAXOS_KV_A_SUCCEEDED, request->port->member == fake.leader);
 	if (fake.attr_max >= PAXOS_KV_A_FULL)
-		mnl_attr_put_u8(answer, PAXOS_KV_A_FULL,
-				replica->lacking && !kv_can_fit(store, replica->lacking));
+		mnl_attr_put_u8(answer, PAXOS_KV_A_FULL, lacking && !kv_can_fit(store, lacking));
 	if (kv_history_auto(store))
 		mnl_attr_put_u64(answer, PAXOS_KV_A_LIVE, store->live);
 	else if (kept & KV_HISTORY_MS)
@@ -222,7 +236,7 @@ static int leases_page(struct request *dump)
 
 	if (dump->attrs[PAXOS_KV_A_LEASE] || dump->attrs[PAXOS_KV_A_SHOW])
 		return refuse(dump, -EINVAL, "a dump has all leases: it takes no lease or show");
-	while ((lease = kv_lease_after(&dump->replica->store, dump->position.revision))) {
+	while ((lease = kv_lease_after(member_store(dump), dump->position.revision))) {
 		if (!dump_add(lease_answer(dump, lease)))
 			return LATER;
 		dump->position.revision = lease->id;
@@ -233,7 +247,7 @@ static int leases_page(struct request *dump)
 int read_leases(struct request *request)
 {
 	const u64 id = number(request->attrs[PAXOS_KV_A_LEASE]);
-	const struct kv_lease *lease = kv_lease_find(&request->replica->store, id);
+	const struct kv_lease *lease = kv_lease_find(member_store(request), id);
 	struct pairs pairs = { .keys = true };
 
 	if (is_dump(request))
@@ -246,7 +260,7 @@ int read_leases(struct request *request)
 	mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_REMAINING,
 			 lease->deadline > fake.now ? lease->deadline - fake.now : 0);
 	if (number(request->attrs[PAXOS_KV_A_SHOW]) == PAXOS_KV_SHOW_KEYS)
-		kv_lease_keys(&request->replica->store, lease, pairs_found, &pairs);
+		kv_lease_keys(member_store(request), lease, pairs_found, &pairs);
 	if (pairs.more)
 		mnl_attr_put_u8(pairs.answer, PAXOS_KV_A_MORE, 1);
 	return answer_send(request->port, pairs.answer);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What kmod/kv does by itself around the core: leases run out, and history goes. */
-#include <string.h>
 #include "fake.h"
 
 struct fake fake;
@@ -10,6 +9,14 @@ static void lease_begin(struct kv_store *store, struct kv_lease *lease)
 	if (__builtin_add_overflow(fake.now, lease->ttl, &lease->deadline))
 		lease->deadline = UINT64_MAX;
 	kv_lease_wake(store, lease, lease->deadline);
+}
+
+void replica_restart_leases(struct replica *replica)
+{
+	struct kv_lease *lease;
+
+	for (lease = kv_lease_after(&replica->store, 0); lease; lease = kv_lease_next(lease))
+		lease_begin(&replica->store, lease);
 }
 
 void fake_start(u64 now)
@@ -25,11 +32,14 @@ void fake_start(u64 now)
 		.log_family = 32,
 		.kv_family = 33,
 		.now = now,
+		.ballot = 0x101,
+		.leader = 1,
 	};
 	for (replica = fake.replicas; replica < fake.replicas + FAKE_GROUPS; replica++) {
 		kv_store_init(&replica->store, must_alloc, free);
 		replica->store.renew = lease_begin;
 		TAILQ_INIT(&replica->watches);
+		TAILQ_INIT(&replica->waiters);
 	}
 }
 
@@ -42,6 +52,8 @@ void fake_stop(void)
 	for (replica = fake.replicas; replica < fake.replicas + FAKE_GROUPS; replica++) {
 		for (i = 0; i < FAKE_LOG && i <= replica->store.applied; i++)
 			free(replica->log[i]);
+		for (i = 1; i <= fake.members; i++)
+			copy_free(replica->copies[i]);
 		kv_store_clear(&replica->store);
 	}
 }
@@ -54,26 +66,33 @@ u64 replica_first(const struct replica *replica)
 	return last > FAKE_LOG ? last - FAKE_LOG + 1 : 1;
 }
 
-u64 replica_apply(struct replica *replica, const void *bytes, u32 len,
-		  struct kv_result *result)
+void value_apply(const struct datagram *value, struct kv_store *store, u64 *lacking,
+		 struct kv_result *result)
 {
-	struct datagram *value = must_alloc(sizeof(*value) + len);
-	struct kv_store *store = &replica->store;
-	const u64 slot = store->applied + 1;
-
-	value->length = len;
-	memcpy(value->bytes, bytes, len);
-	free(replica->log[slot % FAKE_LOG]);
-	replica->log[slot % FAKE_LOG] = value;
 	/* Only a proposed value that passes for an entry of a later version fails. */
-	if (kv_apply(store, slot, value->bytes, len, result))
+	if (kv_apply(store, store->applied + 1, value->bytes, value->length, result))
 		abort();
 	while (kv_sweep_due(store))
 		kv_sweep(store);
 	if (result->need && !kv_can_fit(store, result->need))
-		replica->lacking = result->need;
-	else if (result->empty || kv_can_fit(store, replica->lacking))
-		replica->lacking = 0;
+		*lacking = result->need;
+	else if (result->empty || kv_can_fit(store, *lacking))
+		*lacking = 0;
+}
+
+u64 replica_apply(struct replica *replica, const void *bytes, u32 len,
+		  struct kv_result *result)
+{
+	struct datagram *value = datagram_new(bytes, len);
+	const u64 slot = replica->store.applied + 1;
+	unsigned int member;
+
+	free(replica->log[slot % FAKE_LOG]);
+	replica->log[slot % FAKE_LOG] = value;
+	value_apply(value, &replica->store, &replica->lacking, result);
+	for (member = 1; member <= fake.members; member++)
+		if (replica->copies[member])
+			copy_feed(replica->copies[member], bytes, len);
 	return slot;
 }
 
@@ -107,7 +126,7 @@ static void history_tick(struct replica *replica)
 	const u64 kept = store->history_kept & ~KV_HISTORY_MS;
 	u64 revision = 0, more = 1;
 
-	if (kv_history_auto(store))
+	if (kv_history_auto(store) || !fake.leader)
 		return;
 	if (!(store->history_kept & KV_HISTORY_MS)) {
 		revision = store->applied > kept ? store->applied - kept : 0;
@@ -130,8 +149,9 @@ void fake_tick(u64 now)
 	fake.now = now;
 	for (replica = fake.replicas; due && replica < fake.replicas + fake.groups;
 	     replica++) {
-		while ((lease = kv_lease_woken(&replica->store, now)))
+		while (fake.leader && (lease = kv_lease_woken(&replica->store, now)))
 			propose(replica, KV_REVOKE, lease->id);
+		waiters_tell(replica);
 		watches_tell(replica);
 		history_tick(replica);
 	}

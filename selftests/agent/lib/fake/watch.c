@@ -9,7 +9,7 @@
 /* With @over it answers even if there are no events. */
 static int look(struct request *watch, bool over)
 {
-	const struct kv_store *store = &watch->replica->store;
+	const struct kv_store *store = member_store(watch);
 	struct pairs pairs = { .answer = answer_begin(watch->header) };
 	struct kv_range range;
 	int error = read_range(watch, &range);
@@ -26,7 +26,10 @@ static int look(struct request *watch, bool over)
 	if (number(watch->attrs[PAXOS_KV_A_BEFORE]))
 		pairs.history = store;
 	pairs.large = number(watch->attrs[PAXOS_KV_A_LARGE]);
-	while (error >= 0 && !pairs.size && !pairs.refused &&
+	/* Without a quorum, a member cannot know which revision is "now". */
+	if (!watch->position.revision && member_leader(watch->port->member))
+		watch->position.revision = store->applied + 1;
+	while (error >= 0 && !pairs.size && !pairs.refused && watch->position.revision &&
 	       watch->position.revision <= store->applied)
 		error = kv_watch(store, &watch->position, &span, pairs_found, &pairs);
 	if (error == -ESTALE)
@@ -53,8 +56,7 @@ int watch_start(struct request *request)
 
 	if (*waiting >= WATCHES_MAX && !number(request->attrs[PAXOS_KV_A_RESERVE]))
 		return refuse(request, -EAGAIN, "too many requests are under way");
-	request->position.revision = number(request->attrs[PAXOS_KV_A_REVISION]) ?:
-				     replica->store.applied + 1;
+	request->position.revision = number(request->attrs[PAXOS_KV_A_REVISION]);
 	request->position.sub = number(request->attrs[PAXOS_KV_A_SUB]);
 	request->until = fake.now + min(timeout, WATCH_MAX_MS);
 	result = look(request, timeout == 1);
@@ -82,7 +84,7 @@ void watches_tell(struct replica *replica)
 	for (watch = TAILQ_FIRST(&replica->watches); watch; watch = next) {
 		next = TAILQ_NEXT(watch, next);
 		over = fake.now >= watch->until;
-		if (!over && watch->position.revision > replica->store.applied)
+		if (!over && watch->position.revision > member_store(watch)->applied)
 			continue;
 		result = look(watch, over);
 		if (result == LATER)
