@@ -92,6 +92,15 @@ static void put_result(const struct finding *finding, u64 slot)
 		mnl_attr_put_u8(answer, PAXOS_KV_A_MORE, 1);
 }
 
+/* The module takes a large transaction first, and then fails to propose its fragments. */
+static int propose_without_quorum(struct request *request, const struct kv_writer *writer)
+{
+	if (writer->len <= KV_ENTRY_MAX)
+		return refuse(request, -ENOLINK, NO_QUORUM);
+	say_outcome(request->port, request->header, PAXOS_NL_OUTCOME_NOT_CHOSEN);
+	return 0;
+}
+
 static int propose(struct request *request, struct kv_writer *writer)
 {
 	const u8 reserve = number(request->attrs[PAXOS_KV_A_RESERVE]);
@@ -108,7 +117,7 @@ static int propose(struct request *request, struct kv_writer *writer)
 			      "this needs feature level %1$d: once all hosts have this build, run: paxosctl level %1$d",
 			      writer->version);
 	if (!member_leader(request->port->member))
-		return refuse(request, -ENOLINK, NO_QUORUM);
+		return propose_without_quorum(request, writer);
 	/* An entry that only history keeps out waits for a compaction. */
 	do
 		slot = apply(request, writer, &finding);
@@ -162,8 +171,6 @@ static int parse_item(struct request *request, const struct nlattr *nest,
 	u8 section;
 
 	mnl_attr_for_each_nested(attr, nest) {
-		if (mnl_attr_get_type(attr) > PAXOS_KV_A_ITEM_MAX)
-			return refuse(request, -EINVAL, "Unknown attribute type");
 		if (part[mnl_attr_get_type(attr)])
 			return refuse(request, -EINVAL, "an item can have this only once");
 		part[mnl_attr_get_type(attr)] = attr;
@@ -180,12 +187,10 @@ static int parse_item(struct request *request, const struct nlattr *nest,
 		item.value = mnl_attr_get_payload(part[PAXOS_KV_A_ITEM_VALUE]);
 		item.value_len = mnl_attr_get_payload_len(part[PAXOS_KV_A_ITEM_VALUE]);
 	}
-	if (section >= KV_SECTIONS || item.target >= KV_TARGETS || item.what >= KV_OPERATIONS ||
-	    (fake.attr_max < PAXOS_KV_A_HELD &&
-	     (item.target > KV_ON_RANGE_LEASE || item.what > KV_GET_RANGE)))
+	/* The policy of an old module. */
+	if (fake.attr_max < PAXOS_KV_A_HELD &&
+	    (item.target > KV_ON_RANGE_LEASE || item.what > KV_GET_RANGE))
 		return refuse(request, -ERANGE, "integer out of range");
-	if (item.key_len > KV_KEY_MAX)
-		return refuse(request, -ERANGE, "Attribute failed policy validation");
 	if (!part[PAXOS_KV_A_ITEM_SECTION] || !part[PAXOS_KV_A_ITEM_WHAT])
 		return refuse(request, -EINVAL,
 			      "an item needs a section, and a relation or operation");

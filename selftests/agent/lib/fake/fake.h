@@ -120,7 +120,7 @@ struct request {
  * @now: in ms, as fake_tick() was told
  * @overruns: answers that did not fit in their socket
  *
- * Only member_set() changes @states, @leader (0: none) and @ballot.
+ * Only member_become() changes @states, @leader (0: none) and @ballot.
  */
 struct fake {
 	unsigned int members, groups, level, attr_max, restores;
@@ -162,7 +162,7 @@ void copy_catch_up(struct copy *copy);
 void copy_free(struct copy *copy);
 
 /* member.c */
-void member_set(u8 member, enum member_state state);
+void member_become(u8 member, enum member_state state);
 bool member_hears(u8 member, u8 other);
 /* How many members it hears, including itself. */
 unsigned int member_up(u8 member);
@@ -182,8 +182,13 @@ void waiters_drop(struct replica *replica, const struct port *port);
 void fake_request(struct port *port, const struct nlmsghdr *header);
 #define refuse(request, error, ...) (snprintf((request)->text, TEXT_MAX, __VA_ARGS__), (error))
 u64 number(const struct nlattr *attr);
+/* Set its replica, or refuse it. */
+int request_group(struct request *request);
 /* A copy for free(). */
 struct request *request_keep(const struct request *request);
+
+/* policy.c */
+int policy_check(struct request *request);
 
 /* fault.c */
 /* Carry out a request, and drop its answer. */

@@ -160,10 +160,10 @@ int faults_order(u8 member, const char *order)
 	struct rule rule;
 
 	if (state >= 0) {
-		member_set(member, state);
+		member_become(member, state);
 		return host->hits;
 	}
-	if (!strcmp(order, "count"))
+	if (!strcmp(order, "count") || sscanf(order, "level %u", &fake.level) == 1)
 		return host->hits;
 	if (!strcmp(order, "release")) {
 		unpark(member);

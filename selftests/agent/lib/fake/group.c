@@ -128,22 +128,21 @@ int group_get(struct request *request)
 	return answer_send(request->port, describe(request, number(request->attrs[PAXOS_A_GROUP])));
 }
 
-static int group_no_leader(struct request *request)
-{
-	return refuse(request, -ENOLINK, "no leader is known; up: %u of %u, %u needed",
-		      member_up(request->port->member), fake.members, fake.members / 2 + 1);
-}
-
-int group_barrier(struct request *request)
+static int group_chosen(struct request *request)
 {
 	struct nlmsghdr *answer = answer_begin(request->header);
 
-	if (!member_leader(request->port->member))
-		return group_no_leader(request);
 	member_catch_up(request);
 	mnl_attr_put_u8(answer, PAXOS_A_OUTCOME, PAXOS_NL_OUTCOME_CHOSEN);
 	mnl_attr_put_u64(answer, PAXOS_A_SLOT, request->replica->store.applied);
 	return answer_send(request->port, answer);
+}
+
+/* A stalled store does not hold up the log. */
+int group_barrier(struct request *request)
+{
+	return member_leader(request->port->member) ? group_chosen(request) :
+						      waiter_read(request, group_chosen);
 }
 
 int group_propose(struct request *request)
@@ -156,10 +155,12 @@ int group_propose(struct request *request)
 	if (mnl_attr_get_payload_len(value) > PAXOS_NL_VALUE_MAX)
 		return refuse(request, -EMSGSIZE, "a value has 32768 bytes at most");
 	if (!member_leader(request->port->member))
-		return group_no_leader(request);
+		return refuse(request, -ENOLINK, "no leader is known; up: %u of %u, %u needed",
+			      member_up(request->port->member), fake.members,
+			      fake.members / 2 + 1);
 	replica_apply(request->replica, mnl_attr_get_payload(value),
 		      mnl_attr_get_payload_len(value), &result);
-	return group_barrier(request);
+	return group_chosen(request);
 }
 
 static int log_page(struct request *dump)

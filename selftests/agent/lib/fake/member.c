@@ -63,7 +63,7 @@ static void members_elect(void)
 		replica_restart_leases(&fake.replicas[i]);
 }
 
-void member_set(u8 member, enum member_state state)
+void member_become(u8 member, enum member_state state)
 {
 	struct replica *replica;
 

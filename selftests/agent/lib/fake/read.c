@@ -94,6 +94,11 @@ static int keys_page(struct request *dump)
 	if (attrs[PAXOS_KV_A_TIMEOUT] || attrs[PAXOS_KV_A_END] || attrs[PAXOS_KV_A_SHOW] ||
 	    attrs[PAXOS_KV_A_TOTAL] || attrs[PAXOS_KV_A_OLDEST])
 		return refuse(dump, -EINVAL, "a dump takes no timeout, end, show, total or oldest");
+	error = error ?: request_group(dump);
+	if (error)
+		return error;
+	if (!dump->shown)
+		dump->position.revision = member_store(dump)->applied;
 	if (dump->last) {
 		range.after = dump->last;
 		range.after_len = dump->last_len;
@@ -101,7 +106,7 @@ static int keys_page(struct request *dump)
 	range.revision = range.revision ?: dump->position.revision;
 	if (range.limit)
 		range.limit -= dump->shown;
-	error = error ?: find(dump, &range, dump_found, dump);
+	error = find(dump, &range, dump_found, dump);
 	if (!error && range.more && !range.count)
 		return refuse(dump, -EMSGSIZE, TOO_LARGE_TO_READ);
 	dump->shown += range.count;
@@ -150,10 +155,8 @@ int read_get(struct request *request)
 {
 	struct kv_range range;
 
-	if (is_dump(request)) {
-		request->position.revision = member_store(request)->applied;
+	if (is_dump(request))
 		return dump_start(request, keys_page);
-	}
 	if (!request->attrs[PAXOS_KV_A_TIMEOUT])
 		return get_answer(request);
 	return read_range(request, &range) ?: waiter_read(request, get_answer);
@@ -233,9 +236,13 @@ static struct nlmsghdr *lease_answer(struct request *request, const struct kv_le
 static int leases_page(struct request *dump)
 {
 	const struct kv_lease *lease;
+	int error;
 
 	if (dump->attrs[PAXOS_KV_A_LEASE] || dump->attrs[PAXOS_KV_A_SHOW])
 		return refuse(dump, -EINVAL, "a dump has all leases: it takes no lease or show");
+	error = request_group(dump);
+	if (error)
+		return error;
 	while ((lease = kv_lease_after(member_store(dump), dump->position.revision))) {
 		if (!dump_add(lease_answer(dump, lease)))
 			return LATER;
@@ -247,13 +254,14 @@ static int leases_page(struct request *dump)
 int read_leases(struct request *request)
 {
 	const u64 id = number(request->attrs[PAXOS_KV_A_LEASE]);
-	const struct kv_lease *lease = kv_lease_find(member_store(request), id);
 	struct pairs pairs = { .keys = true };
+	const struct kv_lease *lease;
 
 	if (is_dump(request))
 		return dump_start(request, leases_page);
 	if (!request->attrs[PAXOS_KV_A_LEASE])
 		return refuse(request, -EINVAL, "a lease must be named, or all be dumped");
+	lease = kv_lease_find(member_store(request), id);
 	if (!lease)
 		return refuse(request, -EKEYEXPIRED, "there is no lease %llu", id);
 	pairs.answer = lease_answer(request, lease);

@@ -1,70 +1,35 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Generic netlink: find the command, and check its attributes as the policies do. */
+/* Generic netlink: find the command, its attributes and its group. */
 #include <string.h>
 #include "fake.h"
 
-#define A(name)	(1ULL << PAXOS_KV_A_##name)
-#define TIMED	(A(GROUP) | A(TIMEOUT))
-#define KEYS	(A(KEY) | A(EXACT) | A(END) | A(REVISION))
-
-/* @takes: its attributes, of paxos_kv only; @timed: it needs a time-out */
+/* @timed: it needs a time-out */
 struct command {
 	int (*run)(struct request *request);
 	bool timed;
-	u64 takes;
 };
 
 static const struct command kv_commands[PAXOS_KV_CMD_MAX + 1] = {
-	[PAXOS_KV_CMD_TXN] = { change_txn, true,
-			       TIMED | A(ITEM) | A(RESERVE) | A(DATA) | A(LARGE) },
-	[PAXOS_KV_CMD_GRANT] = { change_numbers, true,
-				 TIMED | A(TTL) | A(LEASE) | A(RESERVE) },
-	[PAXOS_KV_CMD_KEEP] = { change_numbers, true, TIMED | A(LEASE) | A(RESERVE) },
-	[PAXOS_KV_CMD_REVOKE] = { change_numbers, true, TIMED | A(LEASE) | A(RESERVE) },
-	[PAXOS_KV_CMD_COMPACT] = { change_numbers, true, TIMED | A(REVISION) },
-	[PAXOS_KV_CMD_LIMIT] = { change_numbers, true, TIMED | A(LIMIT) },
-	[PAXOS_KV_CMD_HISTORY] = { change_history, true, TIMED | A(HISTORY) | A(PERIOD) },
-	[PAXOS_KV_CMD_BARRIER] = { read_barrier, true, TIMED | A(RESERVE) },
-	[PAXOS_KV_CMD_GET] = { read_get, false,
-			       TIMED | KEYS | A(COUNT) | A(AFTER) | A(SHOW) | A(TOTAL) |
-			       A(LARGE) | A(OLDEST) | A(UNLESS) },
-	[PAXOS_KV_CMD_VALUE] = { read_value, false,
-				 A(GROUP) | A(REVISION) | A(SUB) | A(OFFSET) },
-	[PAXOS_KV_CMD_WATCH] = { watch_start, true,
-				 TIMED | KEYS | A(SUB) | A(BEFORE) | A(RESERVE) | A(LARGE) },
-	[PAXOS_KV_CMD_INFO] = { read_info, false, A(GROUP) },
-	[PAXOS_KV_CMD_LEASES] = { read_leases, false, A(GROUP) | A(LEASE) | A(SHOW) },
+	[PAXOS_KV_CMD_TXN] = { change_txn, true },
+	[PAXOS_KV_CMD_GRANT] = { change_numbers, true },
+	[PAXOS_KV_CMD_KEEP] = { change_numbers, true },
+	[PAXOS_KV_CMD_REVOKE] = { change_numbers, true },
+	[PAXOS_KV_CMD_COMPACT] = { change_numbers, true },
+	[PAXOS_KV_CMD_LIMIT] = { change_numbers, true },
+	[PAXOS_KV_CMD_HISTORY] = { change_history, true },
+	[PAXOS_KV_CMD_BARRIER] = { read_barrier, true },
+	[PAXOS_KV_CMD_GET] = { read_get, false },
+	[PAXOS_KV_CMD_VALUE] = { read_value, false },
+	[PAXOS_KV_CMD_WATCH] = { watch_start, true },
+	[PAXOS_KV_CMD_INFO] = { read_info, false },
+	[PAXOS_KV_CMD_LEASES] = { read_leases, false },
 };
 
 static const struct command log_commands[PAXOS_CMD_MAX + 1] = {
-	[PAXOS_CMD_GROUP_GET] = { group_get, false, 0 },
-	[PAXOS_CMD_PROPOSE] = { group_propose, true, 0 },
-	[PAXOS_CMD_READ] = { group_barrier, true, 0 },
-	[PAXOS_CMD_LOG_GET] = { group_log, false, 0 },
-};
-
-/* Lengths, and the bounds of a number. An attribute that is not here is a u64. */
-static const struct policy {
-	u16 shortest, longest;
-	u32 least, most;
-} policies[PAXOS_KV_A_MAX + 1] = {
-	[PAXOS_KV_A_GROUP] = { 4, 4, 1, UINT32_MAX },
-	[PAXOS_KV_A_TIMEOUT] = { 4, 4, 1, UINT32_MAX },
-	[PAXOS_KV_A_SUB] = { 4, 4, 0, UINT32_MAX },
-	[PAXOS_KV_A_OFFSET] = { 4, 4, 0, UINT32_MAX },
-	[PAXOS_KV_A_LARGE] = { 1, 1, 0, 1 },
-	[PAXOS_KV_A_OLDEST] = { 1, 1, 0, 1 },
-	[PAXOS_KV_A_EXACT] = { 1, 1, 0, 1 },
-	[PAXOS_KV_A_TOTAL] = { 1, 1, 0, 1 },
-	[PAXOS_KV_A_BEFORE] = { 1, 1, 0, 1 },
-	[PAXOS_KV_A_SHOW] = { 1, 1, 0, PAXOS_KV_SHOW_NONE },
-	[PAXOS_KV_A_RESERVE] = { 1, 1, 0, PAXOS_KV_RESERVE_ALL },
-	[PAXOS_KV_A_KEY] = { 0, PAXOS_KV_KEY_MAX, 0, 0 },
-	[PAXOS_KV_A_AFTER] = { 0, PAXOS_KV_KEY_MAX, 0, 0 },
-	[PAXOS_KV_A_UNLESS] = { 0, PAXOS_KV_KEY_MAX, 0, 0 },
-	[PAXOS_KV_A_END] = { 0, PAXOS_KV_KEY_MAX + 1, 0, 0 },
-	[PAXOS_KV_A_ITEM] = { 0, UINT16_MAX, 0, 0 },
-	[PAXOS_KV_A_DATA] = { 0, UINT16_MAX, 0, 0 },
+	[PAXOS_CMD_GROUP_GET] = { group_get, false },
+	[PAXOS_CMD_PROPOSE] = { group_propose, true },
+	[PAXOS_CMD_READ] = { group_barrier, true },
+	[PAXOS_CMD_LOG_GET] = { group_log, false },
 };
 
 /* Of any size; 0 if there is no @attr. */
@@ -97,39 +62,26 @@ struct request *request_keep(const struct request *request)
 	return kept;
 }
 
-static int validate(struct request *request, const struct nlattr *attr, u64 takes)
-{
-	const unsigned int type = mnl_attr_get_type(attr);
-	const unsigned int length = mnl_attr_get_payload_len(attr);
-	struct policy policy = { 8, 8, 0, 0 };
-
-	if (type > fake.attr_max)
-		return refuse(request, -EINVAL, "Unknown attribute type");
-	if (!(takes & 1ULL << type))
-		return refuse(request, -EINVAL, "Unsupported attribute");
-	if (policies[type].longest)
-		policy = policies[type];
-	if (length < policy.shortest || length > policy.longest)
-		return refuse(request, -ERANGE, "Attribute failed policy validation");
-	if (policy.most && (number(attr) < policy.least || number(attr) > policy.most))
-		return refuse(request, -ERANGE, "integer out of range");
-	if (type == PAXOS_KV_A_ITEM && !(attr->nla_type & NLA_F_NESTED))
-		return refuse(request, -EINVAL, "NLA_F_NESTED is missing");
-	return 0;
-}
-
-static int parse(struct request *request, u64 takes)
+static void parse(struct request *request)
 {
 	const struct nlattr *attr;
-	int error;
 
-	mnl_attr_for_each(attr, request->header, GENL_HDRLEN) {
-		error = takes ? validate(request, attr, takes) : 0;
-		if (error)
-			return error;
+	mnl_attr_for_each(attr, request->header, GENL_HDRLEN)
 		if (mnl_attr_get_type(attr) <= PAXOS_A_MAX)
 			request->attrs[mnl_attr_get_type(attr)] = attr;
-	}
+}
+
+int request_group(struct request *request)
+{
+	const bool kv = request->header->nlmsg_type == fake.kv_family;
+	const u64 group = number(request->attrs[kv ? PAXOS_KV_A_GROUP : PAXOS_A_GROUP]);
+
+	if (!group)
+		return refuse(request, -EINVAL, "a group must be named");
+	if (group > fake.groups)
+		return refuse(request, -ENOENT, "no group %llu in this network namespace",
+			      group);
+	request->replica = &fake.replicas[group - 1];
 	return 0;
 }
 
@@ -138,31 +90,30 @@ static int run(struct request *request)
 	const u16 family = request->header->nlmsg_type;
 	const bool kv = family == fake.kv_family;
 	const struct command *command;
-	u64 group;
 	int error;
 
+	parse(request);
 	if (family == GENL_ID_CTRL)
-		return parse(request, 0) ?: group_family(request);
+		return group_family(request);
 	if (!kv && family != fake.log_family)
 		return -ENOENT;
 	if (request->cmd > (kv ? PAXOS_KV_CMD_MAX : PAXOS_CMD_MAX) ||
 	    (kv && request->cmd == PAXOS_KV_CMD_VALUE && !fake_large()))
 		return -EOPNOTSUPP;
 	command = &(kv ? kv_commands : log_commands)[request->cmd];
-	error = command->run ? parse(request, command->takes) : -EOPNOTSUPP;
+	if (!command->run)
+		return -EOPNOTSUPP;
+	error = kv ? policy_check(request) : 0;
 	if (error)
 		return error;
-	if (command->run == group_get && is_dump(request))
-		return group_get(request);
-	group = number(request->attrs[kv ? PAXOS_KV_A_GROUP : PAXOS_A_GROUP]);
-	if (!group)
-		return refuse(request, -EINVAL, "a group must be named");
-	if (group > fake.groups)
-		return refuse(request, -ENOENT, "no group %llu in this network namespace",
-			      group);
+	/* A dump of the store reports a missing group in its first page. */
+	if (is_dump(request) && (kv || command->run == group_get))
+		return command->run(request);
+	error = request_group(request);
+	if (error)
+		return error;
 	if (command->timed && !request->attrs[kv ? PAXOS_KV_A_TIMEOUT : PAXOS_A_TIMEOUT])
 		return refuse(request, -EINVAL, "a timeout must be given");
-	request->replica = &fake.replicas[group - 1];
 	return command->run(request);
 }
 

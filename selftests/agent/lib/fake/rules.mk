@@ -13,3 +13,8 @@ $(B)/fake/preload.so: $(call fast,$(FAKE)/preload)
 
 fake: $(B)/fake/paxos-fake $(B)/fake/preload.so
 .PHONY: fake
+
+# For selftests/net/fake.sh.
+$(B)/fake/replay: $(call fast,$(wildcard $(FAKE)/replay/*.c) selftests/net/genl)
+	$(call link,-lmnl)
+TEST_PROGRAMS += $(B)/fake/paxos-fake $(B)/fake/replay

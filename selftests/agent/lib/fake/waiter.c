@@ -12,15 +12,16 @@ static int waiter_add(const struct request *request)
 
 int waiter_read(struct request *request, int (*answer)(struct request *request))
 {
-	if (!member_leader(request->port->member))
-		return refuse(request, -ENOLINK, NO_QUORUM);
+	const bool kv = request->header->nlmsg_type == fake.kv_family;
+
 	if (member_catch_up(request)) {
 		if (request->replica->copies[request->port->member])
 			watches_tell(request->replica);
 		return answer(request);
 	}
 	request->resume = answer;
-	request->until = fake.now + number(request->attrs[PAXOS_KV_A_TIMEOUT]);
+	request->until = fake.now +
+			 number(request->attrs[kv ? PAXOS_KV_A_TIMEOUT : PAXOS_A_TIMEOUT]);
 	return waiter_add(request);
 }
 
@@ -47,6 +48,17 @@ static void waiter_drop(struct request *waiter)
 	free(waiter);
 }
 
+static int waiter_expire(struct request *waiter)
+{
+	if (waiter->header->nlmsg_type == fake.log_family) {
+		say_outcome(waiter->port, waiter->header, PAXOS_NL_OUTCOME_NOT_CHOSEN);
+		return 0;
+	}
+	if (!member_leader(waiter->port->member))
+		return refuse(waiter, -ENOLINK, NO_QUORUM);
+	return refuse(waiter, -ETIMEDOUT, "this host has not applied everything in time");
+}
+
 void waiters_tell(struct replica *replica)
 {
 	struct request *waiter, *next;
@@ -56,13 +68,10 @@ void waiters_tell(struct replica *replica)
 		next = TAILQ_NEXT(waiter, next);
 		if (member_catch_up(waiter))
 			result = waiter->resume(waiter);
-		else if (fake.now < waiter->until)
-			continue;
-		else if (member_leader(waiter->port->member))
-			result = refuse(waiter, -ETIMEDOUT,
-					"this host has not applied everything in time");
+		else if (fake.now >= waiter->until)
+			result = waiter_expire(waiter);
 		else
-			result = refuse(waiter, -ENOLINK, NO_QUORUM);
+			continue;
 		port_ack(waiter->port, waiter->header, result, waiter->text);
 		waiter_drop(waiter);
 	}

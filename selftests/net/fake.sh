@@ -1,0 +1,53 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The fake kernel of the native tests answers random requests, valid or not, as the module does.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+PATH=$top/build/fake:$PATH
+
+# compare I COUNT: on host I, and on the same member of the fake.
+compare() { on "$1" replay "$work/$1" "$2"; }
+order() { replay "$work/$1" "$2"; }
+
+the_answers_agree_at_each_feature_level() {
+	local level
+	need paxos-fake replay
+	cluster up 3 --durability memory
+	lead 1
+	modprobe paxos_kv
+	paxos-fake "$work" >"$work/fake" 2>&1 &
+	undo kill $!
+	disown
+	until_true grep -q ready "$work/fake"
+	for level in 1 2 3 4; do
+		until_true on 1 paxosctl level "$level"
+		until_true is 1 level "$level"
+		order 1 "level $level"
+		compare 1 $((level < 4 ? 300 : 2000))
+	done
+}
+
+they_agree_on_a_member_that_is_cut_off() {
+	need paxos-fake replay
+	compare 3 100
+	cluster cut 1 3
+	cluster cut 2 3
+	order 3 cut
+	until_true is 3 leader null
+	compare 1 100
+	compare 3 300
+}
+
+they_agree_when_it_is_back() {
+	need paxos-fake replay
+	cluster heal
+	order 3 heal
+	until_true knows_leader 3
+	compare 3 200
+}
+
+run_tests \
+	the_answers_agree_at_each_feature_level \
+	they_agree_on_a_member_that_is_cut_off \
+	they_agree_when_it_is_back
