@@ -192,7 +192,8 @@ check-dlm-long: WHAT = dlm/long
 check-dlm-kernels: WHAT = dlm/short dlm/alone dlm/takeover dlm-kernels
 check-dlm-new: WHAT = --kernel new dlm/alone
 check-storage: WHAT = storage
-check-etcd: WHAT = etcd-native etcd-anonymous etcd-lists/80 etcd-migrate etcd/all etcd/patroni
+check-etcd: WHAT = etcd-native etcd-anonymous etcd-lists/80 etcd-replicas etcd-migrate \
+	etcd/all etcd/patroni
 check-zookeeper: WHAT = $$(scripts/check --list check ci | awk '/zookeeper/ { print $$2 }') \
 	zookeeper-patroni
 check-consul: WHAT = $$(scripts/check --list check ci | awk '/consul/ { print $$2 }') \
