@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+# shellcheck disable=SC2154	# lib.sh's
+#
+# The gateways of host 1, and their clients. For scripts that have sourced
+# selftests/net/lib.sh.
+
+GATEWAYS=(etcd zookeeper consul)
+
+# With their configurations in $PAXOS_RUN. They end with the test.
+start_gateways() {
+	local name
+	for name in "${GATEWAYS[@]}"; do
+		: >"$PAXOS_RUN/$name.log"
+		spawn 1 "paxos-$name" "$PAXOS_RUN/$name.conf" 2>>"$PAXOS_RUN/$name.log"
+	done
+	for name in "${GATEWAYS[@]}"; do
+		until_true grep -q serving "$PAXOS_RUN/$name.log"
+	done
+}
+
+# replay GATEWAY: the transcript on standard input; see clients/transcript.h.
+replay() {
+	case $1 in
+	etcd) on 1 http_transcript 2379 ;;
+	zookeeper) on 1 zookeeper_transcript ;;
+	consul) on 1 http_transcript 8500 ;;
+	esac
+}
