@@ -11,6 +11,7 @@
 . "${BASH_SOURCE[0]%/*}/../../net/lib.sh"
 # shellcheck source=../../net/counted.bash
 . "$top/selftests/net/counted.bash"
+. "${BASH_SOURCE[0]%/*}/gateways.bash"
 
 shopt -s extglob
 programs=$1 modules=$2
@@ -28,14 +29,14 @@ refusal() {
 	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
 	# and its modules these.
 	*:571c539:levels) echo 'knows no feature levels' ;;
-	today:571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
+	@(1e1d7c9|today):571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
 		echo 'module is too old for this' ;;
 	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
 	444919a:571c539:range) echo 'integer out of range' ;;
 	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
-	today:*:maintenance) echo 'needs feature level 3' ;;
-	today:*:paxos-@(zookeeper|consul)) echo 'needs feature level 4' ;;
-	# Only today's agents pass commands on to the leader.
+	*:@(571c539|444919a):maintenance) echo 'needs feature level 3' ;;
+	*:@(571c539|444919a):paxos-@(zookeeper|consul)) echo 'needs feature level 4' ;;
+	# Only later agents pass commands on to the leader.
 	@(571c539|444919a):*:relay) echo 'member 1 leads' ;;
 	# A bug of 444919a.
 	444919a:571c539:lock) echo 'integer out of range' ;;
@@ -180,6 +181,11 @@ the_feature_level_is_raised() {
 	offers range '1 deleted' 1 kv del "$T" b --to c
 	offers lease-id 9223372036854775815 1 kv lease grant "$T" --id 7 600s
 	offers lock held 1 lock "$TTL" door -- echo held
+	[[ $programs:$modules != *@(571c539|444919a)* ]] || return 0
+	until_true prints 'level 4' 1 level "$T" 4
+	seq 20000 >"$work/large"
+	ctl 1 kv put "$T" large -f "$work/large"
+	ctl 2 kv get "$T" --raw large | cmp - "$work/large"
 }
 
 # etcd PATH JSON: the gateway's answer, with its HTTP head.
@@ -226,22 +232,34 @@ the_etcd_gateway_serves() {
 	stop_spawned
 }
 
-# No released module has its feature level. The import says so before it looks for ZooKeeper.
-the_ZooKeeper_gateway_says_what_it_needs() {
+# replays PATTERN GATEWAY REQUEST...: one of the answers matches.
+replays() { printf '> %s\n' "${@:3}" | refused 0 "$1" replay "$2"; }
+
+# The guest has no ZooKeeper, but the import checks the store before it looks for one.
+the_ZooKeeper_gateway_serves() {
 	local why
 	daemon paxos-zookeeper 'Listen = 127.0.0.1:2181'
 	why=$(refusal paxos-zookeeper)
-	until_true has_said "$why"
+	until_true has_said "${why:-serving}"
+	[ -n "$why" ] || replays "^/a/0000000000 'two'" zookeeper open \
+		'create /a persistent one' 'create /a/ ephemeral-sequential two' 'tree /a' close
 	tried paxos-zookeeper-import
-	refused 1 "$why" on 1 paxos-zookeeper-import -c "$work/paxos-zookeeper.conf" \
-		127.0.0.1:2181
+	refused 1 "${why:-already has nodes}" on 1 paxos-zookeeper-import \
+		-c "$work/paxos-zookeeper.conf" 127.0.0.1:2181
 	stop_spawned
 }
 
-# Likewise. Its probe never talks to the module.
-the_Consul_gateway_says_what_it_needs() {
+# Its probe never talks to the module.
+the_Consul_gateway_serves() {
+	local why
 	daemon paxos-consul 'Listen = 127.0.0.1:8500'
-	until_true has_said "$(refusal paxos-consul)"
+	why=$(refusal paxos-consul)
+	until_true has_said "${why:-serving}"
+	if [ -z "$why" ]; then
+		replays '"Value": "one"' consul 'PUT /v1/kv/a one' 'GET /v1/kv/a'
+		replays '"ServiceName": "web"' consul \
+			'PUT /v1/agent/service/register {"Name": "web"}' 'GET /v1/catalog/service/web'
+	fi
 	tried paxos-consul-probe
 	stop_spawned
 }
@@ -350,8 +368,8 @@ no_command_or_daemon_was_left_out() {
 run_tests the_tool_works_with_the_agents_that_still_run new_agents_take_over \
 	the_log_is_written_and_read the_store_is_used locks_are_held \
 	queues_and_services_are_used the_feature_level_is_raised \
-	the_etcd_gateway_serves the_ZooKeeper_gateway_says_what_it_needs \
-	the_Consul_gateway_says_what_it_needs the_DLM_daemon_gets_its_lease members_come_and_go \
+	the_etcd_gateway_serves the_ZooKeeper_gateway_serves \
+	the_Consul_gateway_serves the_DLM_daemon_gets_its_lease members_come_and_go \
 	a_survivor_recovers a_backup_is_restored \
 	a_new_cluster_runs_with_what_init_writes a_group_runs_without_an_agent \
 	no_command_or_daemon_was_left_out
