@@ -11,21 +11,9 @@ released=$top/selftests/cluster/released
 [ -d "$released" ] || released=$here/released
 # shellcheck source=../cluster/released/answers.bash
 . "$released/answers.bash"
+# shellcheck source=../cluster/released/archives.bash
+. "$released/archives.bash"
 . "${BASH_SOURCE[0]%/*}/counted.bash"
-
-# same FILE COMMAND...: it answers what is in FILE.
-same() { diff "$released/$1" <("${@:2}") >&2; }
-
-# unpack GROUP I...: these hosts have the state and the configurations of GROUP.
-unpack() {
-	local i
-	rm -rf "$PAXOS_RUN"/state-*
-	tar -xJf "$released/$1.tar.xz" -C "$PAXOS_RUN"
-	for i in "${@:2}"; do
-		sed -i "s|^StateDirectory = .*/|StateDirectory = $PAXOS_RUN/|" \
-			"$PAXOS_RUN/$i.conf"
-	done
-}
 
 each_member_knows_what_it_knew() {
 	local i commit
@@ -69,14 +57,10 @@ a_lock_an_election_and_a_queue_are_whose_they_were() {
 }
 
 a_new_cluster_begins_with_the_snapshot() {
-	local conf=$PAXOS_RUN/1.conf file=$PAXOS_RUN/saved.snapshot
-	same group/snapshot answer_snapshot "$file"
+	same group/snapshot answer_snapshot "$PAXOS_RUN/saved.snapshot"
 	cluster kill 1 2 4
-	rm -rf "$PAXOS_RUN/state-1"
 	one_member 1
-	sed -i "s/^Cluster = .*/Cluster = $(paxosctl gencluster)/" "$conf"
-	on 1 paxosctl snapshot restore -c "$conf" "$file"
-	cluster start 1
+	restore
 	lead 1
 	# One key came after it.
 	diff <(grep -v '^after ' "$released/group/store") <(answer_store 1) >&2
@@ -121,13 +105,9 @@ a_group_at_feature_level_2_opens() { opens level-2 2 1 2; }
 a_trimmed_log_keeps_its_feature_level() { opens level-2-trimmed 2 1; }
 
 a_snapshot_of_feature_level_2_is_restored() {
-	local conf=$PAXOS_RUN/1.conf
 	cluster kill 1
-	rm -rf "$PAXOS_RUN/state-1"
 	one_member 1
-	sed -i "s/^Cluster = .*/Cluster = $(paxosctl gencluster)/" "$conf"
-	on 1 paxosctl snapshot restore -c "$conf" "$PAXOS_RUN/saved.snapshot"
-	cluster start 1
+	restore
 	is 1 level 2
 	lead 1
 	diff <(grep -v '^after ' "$released/level-2-trimmed/store") <(answer_store 1) >&2

@@ -42,19 +42,31 @@ answer_log() {
 		pick slot ballot kind origin value value_base64 | tr -s .
 }
 
-# store I: all keys, with the revisions in which they were created and changed, how
+# store I [PREFIX]: all keys, with the revisions in which they were created and changed, how
 # often that was, and their leases; the same as it was when "greeting" was new; and
 # the leases, with their milliseconds.
 answer_store() {
 	local -a get=(quietly_on "$1" paxosctl -j kv get -t 60s)
 	local -a fields=(key create mod version lease value value_base64)
 	local first
-	"${get[@]}" --prefix '' | pick "${fields[@]}"
+	"${get[@]}" --prefix "${2-}" | pick "${fields[@]}"
 	first=$("${get[@]}" greeting | pick create)
 	echo "in revision $first:"
-	"${get[@]}" --prefix '' -r "$first" | pick "${fields[@]}"
+	"${get[@]}" --prefix "${2-}" -r "$first" | pick "${fields[@]}"
 	echo "leases:"
 	quietly_on "$1" paxosctl -j kv lease list | pick lease ttl_ms
+}
+
+# large_store I: the same below small/, and a hash of all below large/; when each
+# lease was last renewed; and the maintenance mode.
+answer_large_store() {
+	answer_store "$1" small/
+	echo "renewed:"
+	quietly_on "$1" paxosctl -j kv lease list | pick lease renewed
+	echo "large values:"
+	quietly_on "$1" paxosctl kv get -t 60s --raw --prefix large/ | sha256sum
+	echo "maintenance:"
+	quietly_on "$1" paxosctl -j maintenance -t 60s | pick maintenance
 }
 
 # snapshot FILE
