@@ -162,7 +162,7 @@ root_of_a_user_namespace_raises_no_limit() {
 		$own_group
 		paxosctl kv limit -g "$GROUP" 32M
 		paxosctl kv limit -g "$GROUP" 64M
-		! paxosctl kv limit -g "$GROUP" 65M
+		! paxosctl kv limit -g "$GROUP" 65M || exit
 		paxosctl kv status -g "$GROUP"
 	END
 	cat "$work/limits" >&2

@@ -207,9 +207,12 @@ what_is_given_twice_is_refused() {
 	local member new=(group=u32:2 cluster=zero:16 key=zero:16 self=u8:1)
 	says 'EINVAL @group given twice' group-get group=u32:1 group=u32:1
 	says 'EINVAL @self given twice' group-add "${new[@]}" self=u8:2
-	member 1 7402 && new+=("${member[@]}")
-	member 2 7403 && new+=("${member[@]}")
-	member 3 7404 && new+=("${member[@]}")
+	member 1 7402
+	new+=("${member[@]}")
+	member 2 7403
+	new+=("${member[@]}")
+	member 3 7404
+	new+=("${member[@]}")
 	says ok group-add "${new[@]}"
 	says 'EINVAL @member.id given twice' group-set group=u32:2 \
 		+member member.id=u8:2 member.id=u8:3 \
@@ -234,7 +237,8 @@ what_is_given_twice_is_refused() {
 
 numbers_that_would_wrap_are_refused() {
 	local member new=(group=u32:2 cluster=zero:16 key=zero:16 self=u8:1)
-	member 1 7402 && new+=("${member[@]}")
+	member 1 7402
+	new+=("${member[@]}")
 	says 'EINVAL @epoch' group-add "${new[@]}" epoch=u32:0xffffffff
 	says ok group-add "${new[@]}" durability=u8:1
 	says 'EOVERFLOW too high' start group=u32:2 incarnation=u64:1 \

@@ -132,8 +132,8 @@ consumer() {
 	do
 		echo "$token $value" >>"$work/popped-$1"
 		[ $((++n % 3)) -ne 0 ] || continue
-		quietly_on "$1" paxosctl queue ack many "$id" "$token" &&
-			echo "$value" >>"$work/acked-$1"
+		quietly_on "$1" paxosctl queue ack many "$id" "$token" || continue
+		echo "$value" >>"$work/acked-$1"
 	done
 }
 

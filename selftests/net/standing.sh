@@ -23,7 +23,7 @@ all_say() {
 	for command in "${@:4}"; do
 		read -ra words <<<"$command"
 		refused "$2" "$3" quietly_on "$1" paxosctl "${words[@]}" 2>"$work/said" ||
-			{ cat "$work/said" >&2 && failed=1; }
+			{ cat "$work/said" >&2; failed=1; }
 	done
 	return "$failed"
 }

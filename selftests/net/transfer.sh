@@ -157,11 +157,13 @@ who_has_not_the_key_gets_nothing() {
 	before=$(state 1 commit)
 	# Closed at once: no frame is so long.
 	say_to 1 '\xff\xff\xff\xff\x01\0\0\0' >"$work/answer" || code=$?
-	[ "$code" -ne 124 ] && [ ! -s "$work/answer" ]
+	[ "$code" -ne 124 ]
+	[ ! -s "$work/answer" ]
 	# A greeting of the right form under no key.
 	say_to 1 "\x28\0\0\0\x01\0\0\0\x01\x03\x01\0\x01\0\0\0$(
 		printf '\\x11%.0s' {1..44})" >"$work/answer" || code=$?
-	[ "$code" -ne 124 ] && [ ! -s "$work/answer" ]
+	[ "$code" -ne 124 ]
+	[ ! -s "$work/answer" ]
 	agent_log 1 | grep 'TCP sent something that is' >&2
 	# Who says nothing is shown out, and takes nobody's place.
 	for ((i = 0; i < 20; i++)); do
@@ -170,7 +172,8 @@ who_has_not_the_key_gets_nothing() {
 			"$(address_of 1)"
 	done
 	say_to 1 '' >"$work/answer" || code=$?
-	[ "$code" -ne 124 ] && [ ! -s "$work/answer" ]
+	[ "$code" -ne 124 ]
+	[ ! -s "$work/answer" ]
 	[ "$(state 1 commit)" -ge "$before" ]
 }
 

@@ -71,8 +71,10 @@ reloads() { grep -c 'was read again' "$kept/paxosd-$1.log" || true; }
 reloaded() {
 	local pid
 	[ "$(reloads "$1")" -eq "$2" ] || return 0
-	pid=$(<"$work/paxosd-$1.pid") && quietly_on "$1" paxosctl detector >&2 &&
-		kill -HUP "$pid" && nap 300
+	if pid=$(<"$work/paxosd-$1.pid") && quietly_on "$1" paxosctl detector >&2 &&
+		kill -HUP "$pid"; then
+		nap 300
+	fi
 	tail -n 1 "$kept/paxosd-$1.log" >&2
 	return 1
 }

@@ -192,7 +192,9 @@ random_events_cost_no_lease() {
 }
 
 all_leave() {
-	leave 1 && leave 2 && leave 3
+	leave 1
+	leave 2
+	leave 3
 	until_true on 1 paxosctl member remove 3
 }
 

@@ -11,7 +11,7 @@ one=localhost:20000 two=localhost:20005 three=localhost:20010
 upload() {
 	local fd
 	exec {fd}<>/dev/tcp/127.0.0.1/20099
-	{ echo "head -c $(stat -c %s "$1") >$2; exit" && cat "$1"; } >&"$fd"
+	{ echo "head -c $(stat -c %s "$1") >$2; exit"; cat "$1"; } >&"$fd"
 	cat <&"$fd"
 	exec {fd}>&-
 }
@@ -61,7 +61,7 @@ show() { PATH=$PWD/build:$PATH paxosctl snapshot show "$1"; }
 the_checksum_of_a_snapshot_is_verified() {
 	show "$work/backup"
 	show - < <(cat "$work/backup")
-	{ head -c -32 "$work/backup" && head -c 32 /dev/zero; } >"$work/damaged"
+	{ head -c -32 "$work/backup"; head -c 32 /dev/zero; } >"$work/damaged"
 	refused 'does not match the SHA-256' show "$work/damaged"
 	refused 'more data' show - < <(head -c -1 "$work/backup")
 	refused 'more data' show - < <(cat "$work/backup" && echo)
