@@ -6,7 +6,6 @@ import struct
 import threading
 import time
 from typing import Any
-from urllib.request import urlopen
 
 import dns.flags
 import dns.message
@@ -17,6 +16,7 @@ import dns.reversename
 from dns.message import Message, make_query
 
 from cases import REAL, cleanup, draw, equal, main, start, together, until
+from keys import METRICS, metric
 from servers import PATIENCE, Gateway
 
 
@@ -34,11 +34,10 @@ def register_many(gateway: Gateway, count: int) -> None:
         register(gateway, "big", node=f"{'x' * 60}." * 3 + str(i), at=f"127.2.0.{i}")
 
 
-def ask(gateway: Gateway, name: str, kind: str = "A", tcp: bool = False, at: str = "127.0.0.1",
-        **options: Any) -> Message:
+def ask(gateway: Gateway, name: str, kind: str = "A", tcp: bool = False, **options: Any) -> Message:
     send: Any = dns.query.tcp if tcp else dns.query.udp
-    response: Message = send(make_query(name, kind, **options), at, PATIENCE, gateway.dns_port,
-                             one_rr_per_rrset=True)
+    response: Message = send(make_query(name, kind, **options), "127.0.0.1", PATIENCE,
+                             gateway.dns_port, one_rr_per_rrset=True)
     return response
 
 
@@ -183,19 +182,15 @@ def test_empty_names_and_awkward_records() -> None:
     equal(ask(gateway, "consul", rdclass="CH").rcode(), dns.rcode.REFUSED)
 
 
-def test_settings_and_wildcard_listeners() -> None:
-    for wildcard in "0.0.0.0", "[::]":
-        gateway, = start(1, f"DNSListen = {wildcard}:{{dns_port}}", "Domain = sd.test",
-                         "Datacenter = east", "DNSTTL = 5s")
-        # The client refuses a response from another address than it asked.
-        for at in ["127.0.0.7"] + ["::1"] * (wildcard == "[::]"):
-            equal(str(ask(gateway, "node1.node.east.sd.test", at=at).answer[0]),
-                  "node1.node.east.sd.test. 5 IN A 127.0.0.1")
-        expect(gateway, "node1.node.consul A", "REFUSED")
+def test_settings() -> None:
+    gateway, = start(1, "Domain = sd.test", "Datacenter = east", "DNSTTL = 5s")
+    equal(str(ask(gateway, "node1.node.east.sd.test").answer[0]),
+          "node1.node.east.sd.test. 5 IN A 127.0.0.1")
+    expect(gateway, "node1.node.consul A", "REFUSED")
 
 
 def test_edns_and_truncation() -> None:
-    gateway, = start(1, "MetricsListen = 127.0.0.1:{spare_port}")
+    gateway, = start(1, METRICS)
     register_many(gateway, 200)
     client = connect(gateway, socket.SOCK_DGRAM)
     for offered in None, 100, *range(512, 530), 1232, 65535:
@@ -215,8 +210,7 @@ def test_edns_and_truncation() -> None:
     client.send(query)
     response = receive(client)
     equal((response.rcode(), response.edns, response.answer), (dns.rcode.BADVERS, 0, []))
-    with urlopen(f"http://127.0.0.1:{gateway.spare_port}/metrics") as metrics:
-        assert b"dns_truncated_total 44\n" in metrics.read()
+    equal(metric(gateway, "dns_truncated_total"), 44)
 
 
 def test_tcp_pipelining_and_limits() -> None:

@@ -18,8 +18,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, cast
 
-import loopback
-from servers import SANITIZED, Consul, Gateway, Gateways
+from servers import SANITIZED, Consul, Gateway, Gateways, isolate
 import testing
 from testing import SEED, cleanup, draw, equal, together, until
 
@@ -37,8 +36,10 @@ def start(count: int = 1, *lines: str, program: Path = SANITIZED, level: int = 4
     return gateways
 
 
-def main(names: Mapping[str, Any]) -> None:
-    loopback.isolate()
+def main(names: Mapping[str, Any], isolated: bool = False) -> None:
+    """ISOLATED tests get a network namespace. The others may use only free ports of loopback."""
+    if isolated or REAL:
+        isolate()
     if REAL:
         sys.argv.remove("--consul")
     testing.main(names)

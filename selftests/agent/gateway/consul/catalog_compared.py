@@ -52,4 +52,4 @@ def test_random_and_refused_writes() -> None:
             assert ours == theirs, f"{path} after {write}:\n{ours}\n{theirs}"
 
 
-main(globals())
+main(globals(), isolated=True)

@@ -202,4 +202,4 @@ def test_members() -> None:
           {(gateway.node, "alive", "server", "dc1") for gateway in gateways})
 
 
-main(globals())
+main(globals(), isolated=True)

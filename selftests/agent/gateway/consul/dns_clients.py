@@ -169,4 +169,4 @@ def test_an_idle_connection_is_closed() -> None:
         equal(client.recv(1), b"")
 
 
-main(globals())
+main(globals(), isolated=True)

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """What the tests of /v1/agent share."""
+import contextlib
 import json
+from pathlib import Path
 from typing import Any
 
 from cases import until
@@ -24,6 +26,16 @@ def stored(gateway: Gateway, field: str = "Status") -> dict[str, Any]:
 
 def reaches(gateway: Gateway, **statuses: str) -> None:
     until(lambda: statuses.items() <= stored(gateway).items())
+
+
+def probes(gateway: Gateway) -> list[int]:
+    assert gateway.process
+    found = []
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if b"\nPPid:\t%d\n" % gateway.process.pid in (process / "status").read_bytes():
+                found.append(int(process.name))
+    return found
 
 
 def contents(gateway: Gateway) -> list[Any]:

@@ -59,4 +59,4 @@ def test_prometheus_follows_the_catalog() -> None:
     assert "Error refreshing" not in prometheus.log(), prometheus.log()
 
 
-main(globals())
+main(globals(), isolated=True)

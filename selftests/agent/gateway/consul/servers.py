@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """The servers of these tests. Run `make all fake` first.
 
-    loopback.isolate()
+    isolate()       # only for Consul
     with Gateways(3, "NodeTimeout = 1s") as gateways, Consul(session_ttl_min="1s") as consul:
         gateways[0].request("PUT", "/v1/kv/greeting", "hello")
         print(consul.request("GET", "/v1/catalog/nodes").json)
@@ -26,10 +26,10 @@ from typing import Any
 
 HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent))
-import loopback
 import launch
 from launch import BUILD as BUILD, PATIENCE as PATIENCE
-from ports import free_port as free_port
+from loopback import isolate as isolate, isolated
+from ports import free_dns_port, free_port as free_port
 
 PROGRAM = Path(os.environ.get("PAXOS_CONSUL") or BUILD / "paxos-consul").absolute()
 SANITIZED = Path(os.environ.get("PAXOS_CONSUL") or BUILD / "gateway/paxos-consul").absolute()
@@ -112,7 +112,7 @@ class Gateway(launch.Gateway, Agent):
 
     def __init__(self, work: Path, member: int, program: Path, lines: Sequence[str]) -> None:
         self.member = member
-        self.dns_port = free_port()
+        self.dns_port = free_dns_port()
         self.services = work / f"services-{member}"
         self.services.mkdir()
         defaults = [f"{key} = {value}" for key, value in self.DEFAULTS.items()
@@ -145,14 +145,14 @@ class Consul(Agent):
     """One real server, node1, with its data in memory. OPTIONS go into its configuration."""
 
     def __init__(self, port: int = 0, **options: object) -> None:
-        assert loopback.isolated(), "call loopback.isolate() first"
+        assert isolated(), "call isolate() first"
         self.directory = tempfile.TemporaryDirectory()
         self.work = Path(self.directory.name)
         super().__init__(self.work)
         if port:
             self.port, self.address = port, f"127.0.0.1:{port}"
         self.node = str(options.get("node_name", "node1"))
-        self.dns_port = free_port()
+        self.dns_port = free_dns_port()
         self.config = self.work / "consul.json"
         self.config.write_text(json.dumps({
             "node_name": self.node, "bind_addr": "127.0.0.1", "disable_update_check": True,

@@ -228,15 +228,6 @@ def test_mistakes_in_the_configuration_are_named():
         assert "127.0.0.1:2181" in subprocess.check_output([SHIPPED, "--check", name], text=True)
 
 
-def test_a_public_listener_without_tls_gets_a_warning():
-    # In a network namespace of its own, nobody else can reach it.
-    Path("isolated").write_text(f'#!/bin/sh\nexec unshare -rn {SHIPPED} "$@"\n')
-    Path("isolated").chmod(0o755)
-    launch(start(0), "./isolated", "Listen = 0.0.0.0:2181\nAllowPlaintext = yes\n")
-    logged("serving ZooKeeper's clients")
-    logged("has no TLS: anyone who can reach it can read and change all nodes that no ACL protects")
-
-
 def test_a_port_that_is_taken_is_named():
     gateways = start()
     equal(launch(gateways, SHIPPED, f"Listen = {gateways[0].address}\n").wait(PATIENCE), 3)

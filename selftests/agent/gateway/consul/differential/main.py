@@ -9,13 +9,12 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 import known
-import loopback
 import malformed
 import outcomes
 from call import Call
 from compare import Comparison, Mismatch
 from generate import NODE, Round
-from servers import SANITIZED, Agent, Consul, Gateways, Response, exchange
+from servers import SANITIZED, Agent, Consul, Gateways, Response, exchange, isolate
 from testing import SEED, cleanup
 
 ROUND = 80
@@ -106,7 +105,7 @@ def main() -> None:
     parser.add_argument("requests", type=int, nargs="?", default=2400)
     parser.add_argument("--consul", action="store_true", help="compare two real servers instead")
     options = parser.parse_args()
-    loopback.isolate()
+    isolate()
     print(f"# PAXOS_SEED={SEED}")
     with cleanup, Consul() as consul:
         if options.consul:

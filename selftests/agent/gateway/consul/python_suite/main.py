@@ -19,7 +19,7 @@ import pytest
 HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent))
 import fixtures
-import loopback
+from servers import isolate
 
 RECORD = HERE / "recorded"
 
@@ -110,7 +110,7 @@ def main() -> None:
     parser.add_argument("word", nargs="*", help="only tests with all of these in their names")
     options = parser.parse_args()
     tests = Path(subprocess.check_output([HERE / "source"], text=True).strip()) / "tests"
-    loopback.isolate()
+    isolate()
     if options.record:
         record(tests)
     else:

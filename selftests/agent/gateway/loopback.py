@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A network of the test's own, so that no server, client or health check can reach another."""
+"""A network of the test's own, so that no server, client or health check can reach another.
+
+Containers and chroots often forbid namespaces, so tests of tier check must not use this.
+"""
 import fcntl
 import os
 import socket
