@@ -16,6 +16,7 @@ from tally import Tally, count
 
 # Only a job that hangs gets there: an hour, or ten times its estimate.
 LEAST_LIMIT = 3600
+FORBIDDEN = Path(__file__).resolve().with_name("forbidden")
 
 
 @dataclass(frozen=True)
@@ -75,6 +76,12 @@ class Job:
             title += f"/{test.name}"
         return self.qualified(title) + (f".{self.lap}" if self.lap else "")
 
+    def environment(self) -> dict[str, str]:
+        variables = os.environ | {"KERNEL": self.kernel}
+        if all(test.tier == "check" for test in self.tests):
+            variables["PATH"] = f"{FORBIDDEN}:{variables['PATH']}"
+        return variables
+
     def stop(self) -> None:
         self.stopped = True
         if self.process:
@@ -97,7 +104,7 @@ class Job:
         timer.start()
         transcript = self.begin(waiting.pop(0), logs)
         explained = False
-        with subprocess.Popen(command, env=os.environ | {"KERNEL": self.kernel},
+        with subprocess.Popen(command, env=self.environment(),
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, encoding="utf-8",
                               errors="replace", process_group=0) as process:
