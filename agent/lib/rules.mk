@@ -4,12 +4,14 @@ LIB_SOURCES := $(filter-out %/module_missing.c,$(wildcard agent/lib/*.c))
 $(call fast,agent/lib/%): MORE_CFLAGS = -fPIC -fno-semantic-interposition
 
 # One object that exports only the interface. Our programs link it statically, so an
-# upgrade never leaves a running daemon with another build's library.
+# upgrade never leaves a running daemon with another build's library. In a coverage
+# build, it shares the symbols of the counters' runtime with the program.
 $(call fast,agent/lib/whole): $(call fast,$(LIB_SOURCES))
 $(call safe,agent/lib/whole): $(call safe,$(LIB_SOURCES))
 $(call both,agent/lib/whole):
 	$(call say,LD,$@)$(CC) -r -nostdlib -o $(@:.o=-all.o) $^ && \
-		objcopy --wildcard --keep-global-symbol='paxos_*' $(@:.o=-all.o) $@
+		objcopy --wildcard --keep-global-symbol='paxos_*' \
+			--keep-global-symbol='__llvm_profile_*' $(@:.o=-all.o) $@
 
 # The same objects for applications. README.md says when the number changes.
 LIB_SONAME := libpaxosclient.so.1
