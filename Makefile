@@ -114,6 +114,7 @@ help:
 ##                   removed as an administrator does
 ## check-fresh       the first two on fresh Debian 12 and 13, in chroots
 ## check-monitoring  the alert rules, and the table that metrics-table writes
+## coverage          the lines of agent/ that tests reach; TESTS selects them (check ci)
 ## mutants           the core with one rule broken, again and again
 ## unit, fuzz        unit tests; the fuzzers
 ## bench             instructions and commits a second; bench-detector,
@@ -208,6 +209,8 @@ check-chaos:
 	@scripts/deps build test vm
 	@selftests/net/chaos/run $(SEED:%=--seed %) $(MINUTES:%=--minutes %) \
 		$(SCHEDULE:%=--schedule %)
+coverage:
+	@scripts/coverage $(TESTS)
 
 demo:
 	@scripts/demo
@@ -299,5 +302,5 @@ clean:
 
 .DEFAULT_GOAL := all
 .PHONY: all help programs module install install-programs uninstall module_install deb \
-	list-unit check check-release check-chaos $(CHECKS) demo demo-gfs2 demo-patroni \
+	list-unit check check-release check-chaos $(CHECKS) coverage demo demo-gfs2 demo-patroni \
 	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store clean
