@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What the log says is chosen is found from any slot on, while it is written. */
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -348,6 +349,74 @@ static void test_missing_segment(void **state)
 	assert_non_null(strstr(fixture->chosen.error, "0000000003.wal"));
 }
 
+/* Reading ends with an error that contains @what, before another slot is returned. */
+static void next_fails(struct fixture *fixture, const char *what)
+{
+	const struct record *record;
+	int result;
+
+	do
+		result = wal_chosen_peek(&fixture->chosen, &record);
+	while (!result && !wal_chosen_done(&fixture->chosen));
+	assert_int_equal(result, -1);
+	if (!strstr(fixture->chosen.error, what))
+		fail_msg("not '%s' but: %s", what, fixture->chosen.error);
+}
+
+static void first_slot_fails(struct fixture *fixture, const char *what)
+{
+	read_from(fixture, 1);
+	next_fails(fixture, what);
+	wal_chosen_close(&fixture->chosen);
+}
+
+/* Each fault is met earlier than the one before, so none has to be undone. */
+static void test_unreadable_segment(void **state)
+{
+	struct fixture *fixture = *state;
+	char name[WAL_NAME_SIZE];
+	int fd;
+
+	begin(fixture);
+	write_many(fixture, 1, 1);
+	fd = openat(fixture->directory, wal_segment_name(name, fixture->wal.end.sequence), O_RDWR);
+	assert_int_equal(pwrite(fd, "damaged!", 8, WAL_BLOCK), 8);
+	first_slot_fails(fixture, "the records are damaged");
+	assert_int_equal(ftruncate(fd, WAL_BLOCK + 1), 0);
+	first_slot_fails(fixture, "the file ends here");
+	assert_int_equal(pwrite(fd, "damaged!", 8, offsetof(struct wal_segment, salt)), 8);
+	first_slot_fails(fixture, "the segment header is not valid");
+	disk_fail(DISK_PREAD, 1, EIO);
+	first_slot_fails(fixture, strerror(EIO));
+	close(fd);
+}
+
+static void test_missing_value(void **state)
+{
+	struct fixture *fixture = *state;
+
+	begin(fixture);
+	accept(fixture, 1, 1, 10);
+	accept(fixture, 3, 1, 10);
+	choose(fixture, 3);
+	commit(fixture);
+	read_from(fixture, 1);
+	next_is(fixture, 1, 1, 10);
+	next_fails(fixture, "slot 2 is chosen, but its value is not in the log");
+}
+
+static void test_too_far_ahead(void **state)
+{
+	struct fixture *fixture = *state;
+
+	begin(fixture);
+	accept(fixture, 1, 1, 10);
+	accept(fixture, 1 + WAL_CHOSEN_AHEAD, 1, 10);
+	choose(fixture, 1);
+	commit(fixture);
+	first_slot_fails(fixture, "too far ahead");
+}
+
 #define TEST(name, function) { name, function, setup, teardown, NULL }
 
 int main(void)
@@ -365,6 +434,9 @@ int main(void)
 		     test_unconfirmed_tail),
 		TEST("bits that fell over are not given to others", test_rot),
 		TEST("a segment that vanished is named", test_missing_segment),
+		TEST("a segment that has become unreadable is not sent", test_unreadable_segment),
+		TEST("a chosen slot without a value is not skipped", test_missing_value),
+		TEST("a slot far ahead does not replace an earlier one", test_too_far_ahead),
 	};
 
 	return cmocka_run_group_tests_name("chosen", tests, NULL, NULL);
