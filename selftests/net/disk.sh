@@ -10,7 +10,7 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 three_hosts_form_a_group() {
-	cluster up 3 --set LogSize=65536 --set Memory=128M
+	cluster up 3 "${BULK[@]}" --set LogSize=65536 --set Memory=128M
 	lead 1
 }
 

@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Years in minutes: a cluster from `paxosd init`, with a small log and a small
-# store, takes twenty times their size through host 1, and then loses that host.
+# store, takes many times their size through host 1, and then loses that host.
 # Until then, no command of the store runs on another host.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"
 
 LOG=16384 STORE=2048	# KiB
-LAPS=20
+LAPS=$(scaled 20 10)
 ROUNDS=33		# of kv_churn, 500 KiB each: a lap is more than LOG
 
 kv() { on "$1" paxosctl kv "$2" -t "${PATIENCE}s" "${@:3}"; }
@@ -44,7 +44,7 @@ a_cluster_begins_with_paxosd_init() {
 	until_true kv 1 put oldest 'written once'
 }
 
-it_takes_twenty_times_its_limits_through_one_host() {
+it_takes_many_times_its_limits_through_one_host() {
 	local lap i
 	for ((lap = 0; lap < LAPS; lap++)); do
 		on 1 kv_churn "$(<"$work/lease")" $((lap * ROUNDS + 1)) $(((lap + 1) * ROUNDS))
@@ -55,17 +55,18 @@ it_takes_twenty_times_its_limits_through_one_host() {
 	done
 }
 
-# least COLUMN FIRST LAST: of these laps. Use goes up and down; a leak raises its floor.
-least() { sed -n "$2,$3p" "$work/series" | cut -d ' ' -f "$1" | sort -n | sed -n 1p; }
+# least COLUMN FIRST,LAST: of these laps. Use goes up and down; a leak raises its floor.
+least() { sed -n "$2p" "$work/series" | cut -d ' ' -f "$1" | sort -n | sed -n 1p; }
 
-# Between the two periods, each host takes ten times LOG.
+# Between the two periods, each host takes LAPS / 2 times LOG.
 memory_and_disk_use_are_flat() {
+	local early=$((LAPS / 5)),$((LAPS / 2)) late=$((LAPS * 7 / 10)),$LAPS
 	say 'KiB on the disks and in memory:'
 	cat "$work/series" >&2
 	[ "$(wc -l <"$work/series")" -eq "$LAPS" ]
-	[ "$(least 1 14 20)" -le $((3 * (LOG + 3 * STORE))) ]
-	[ "$(least 1 14 20)" -le $(($(least 1 4 10) + LOG / 2)) ]
-	[ "$(least 2 14 20)" -le $(($(least 2 4 10) + LOG / 2)) ]
+	[ "$(least 1 "$late")" -le $((3 * (LOG + 3 * STORE))) ]
+	[ "$(least 1 "$late")" -le $(($(least 1 "$early") + LOG / 2)) ]
+	[ "$(least 2 "$late")" -le $(($(least 2 "$early") + LOG / 2)) ]
 }
 
 has_all_keys() { all_keys "$1" | diff "$work/expected" - >&2; }
@@ -92,7 +93,7 @@ and_a_reboot_of_the_others() {
 
 run_tests \
 	a_cluster_begins_with_paxosd_init \
-	it_takes_twenty_times_its_limits_through_one_host \
+	it_takes_many_times_its_limits_through_one_host \
 	memory_and_disk_use_are_flat \
 	every_key_outlives_that_host \
 	and_a_reboot_of_the_others

@@ -13,7 +13,7 @@ SEGMENT=16	# MiB, without LogSpace
 STATE=$PAXOS_RUN/state-3
 
 three_hosts_form_a_group() {
-	cluster up 3 --set Election=yes
+	cluster up 3 "${BULK[@]}" --set Election=yes
 	on 1 paxosctl propose 'at home'
 	until_true is_even 1 2 3
 }

@@ -43,7 +43,7 @@ retire() {
 }
 
 plain_values_are_trimmed_without_loading_the_store() {
-	cluster up 3 "${SMALL[@]}"
+	cluster up 3 "${BULK[@]}" "${SMALL[@]}"
 	lead 1
 	on 3 paxosctl propose first
 	until_true is_idle 3
@@ -120,7 +120,7 @@ a_retired_subsystem_is_not_missed() {
 # Version 1.3 left clusters like this: two members have trimmed without a snapshot.
 members_that_lack_the_store_say_so() {
 	cluster down
-	cluster up 3 "${SMALL[@]}" --set RetiredSubsystems=kv
+	cluster up 3 "${BULK[@]}" "${SMALL[@]}" --set RetiredSubsystems=kv
 	lead 1
 	on 1 paxosctl kv put -t "${PATIENCE}s" precious data
 	overflow 2 3
@@ -149,7 +149,7 @@ they_heal_when_the_member_that_has_it_is_back() {
 
 members_without_a_disk_hold_it_too() {
 	cluster down
-	cluster up 3 --durability memory --set LogSize=512 --set Window=128
+	cluster up 3 "${BULK[@]}" --durability memory --set LogSize=512 --set Window=128
 	lead 1
 	on 1 paxosctl kv put -t "${PATIENCE}s" precious data
 	until_true holds_store 2

@@ -31,6 +31,10 @@ SEED=${PAXOS_SEED:-1}
 slow=${PAXOS_SLOW:-}
 [[ ${PAXOS_KERNEL-} != *-kasan ]] || slow=1
 
+# Options of `cluster up` for tests that write megabytes only to fill a log or a disk.
+# shellcheck disable=SC2034
+BULK=(${slow:+--mtu 9000})
+
 # term TIME LONG: what some commands have to fit into; LONG where each takes a
 # second.
 term() { [[ ${PAXOS_KERNEL-} == *-kasan ]] && echo "$2" || echo "$1"; }

@@ -29,8 +29,8 @@ campaigns() { cat "$PAXOS_RUN"/?.log | grep -c ' campaigns$'; }
 # what burst said of them is in the file acks-NAME, and the us that each took in
 # us-NAME.
 commits() {
-	spawn "$leader" timeout "$1" burst -u -n $(($1 * 4000)) -o 1 -r 60000 "$2" \
-		>"$work/burst"
+	spawn "$leader" timeout "$1" burst -u -n $(($1 * 4000)) -o 1 -r 60000 \
+		${slow:+-p 10} "$2" >"$work/burst"
 	sleep "$1" &
 	wait
 	awk '{ print $NF }' "$work/burst" >"$work/us-$2"

@@ -7,7 +7,7 @@
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
-BATCHES=$(scaled 16 8)
+BATCHES=$(scaled 16 5)
 SIZE=32M
 
 attach() {

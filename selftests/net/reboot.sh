@@ -32,7 +32,7 @@ reboot_all() {
 three_hosts_use_a_store() {
 	local i
 	need_module paxos_kv
-	cluster up 3 --set LogSpace=16M --set Memory=4M
+	cluster up 3 "${BULK[@]}" --set LogSpace=16M --set Memory=4M
 	lead 1
 	for i in 1 2 3; do
 		on "$i" paxosctl kv put -t 60s "key$i" "of host $i"
@@ -87,7 +87,7 @@ without_its_module_it_says_so_and_the_group_goes_on() {
 nor_is_a_snapshot_needed_for_that() {
 	local i
 	cluster down
-	cluster up 3 --set LogSpace=16M --set Memory=4M
+	cluster up 3 "${BULK[@]}" --set LogSpace=16M --set Memory=4M
 	lead 1
 	mkdir "$PAXOS_RUN"/state-{1,2,3}/snapshot.new
 	for i in 1 2 3; do

@@ -14,7 +14,7 @@ FILL=$(scaled 1500 600)	# more than the kernel holds
 
 three_hosts_have_a_consumer() {
 	need_counted
-	cluster up 3 --set LogSize=512 --set Window=128 --set SnapshotAfter=1M
+	cluster up 3 "${BULK[@]}" --set LogSize=512 --set Window=128 --set SnapshotAfter=1M
 	lead 1
 	for i in 1 2 3; do
 		counted "$i" open 1

@@ -16,7 +16,7 @@ begins_behind() { [ "$(first "$1")" -gt "$2" ]; }
 three_hosts_trim_behind_snapshots() {
 	local i
 	need_counted
-	cluster up 3 --set LogSpace=16M --set Memory=4M --set SnapshotAfter=4M
+	cluster up 3 "${BULK[@]}" --set LogSpace=16M --set Memory=4M --set SnapshotAfter=4M
 	lead 1
 	for i in 1 2 3; do
 		counted "$i" open 1

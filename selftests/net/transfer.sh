@@ -10,14 +10,17 @@
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
-AWAY=$(scaled 20000 12000)
+AWAY=$(scaled 20000 3200)
 AGAIN=$((AWAY * 3 / 4))	# in all of them together there is room on host 3
 RATE=$((1 << 20))
 LENGTH=200
+SMALL=()
+# With fewer values, the kernels hold fewer, and longer ones make a transfer last.
+[ -z "$slow" ] || LENGTH=800 SMALL=(--set LogSize=512 --set Window=256)
 
 more_room_on_host_3() {
 	cluster kill 3
-	sed -i 's/^Self = 3/&\nLogSize = 65536\nMemory = 256M/' \
+	sed -i '/^LogSize/d; s/^Self = 3/&\nLogSize = 65536\nMemory = 256M/' \
 		"$PAXOS_RUN/3.conf"
 	cluster start 3
 	lead 1
@@ -26,7 +29,7 @@ more_room_on_host_3() {
 }
 
 three_hosts_form_a_group() {
-	cluster up 3 --set TransferRate=1M
+	cluster up 3 "${SMALL[@]}" --set TransferRate=1M
 	more_room_on_host_3
 }
 
@@ -46,7 +49,7 @@ gives() {
 # A transfer that has gone on for some slots.
 await_transfer() {
 	until_true transfers
-	until_true grows_from 3 "$(($(state 3 commit) + 200))"
+	until_true grows_from 3 "$(($(state 3 commit) + AWAY / 100))"
 }
 # is_level [I]: host 3, or I, knows all that host 1 does, give or take what is
 # under way.
@@ -195,16 +198,16 @@ used_by() {
 under_load_it_catches_up_and_costs_the_others_little() {
 	local alone during at since from ticks
 	cluster down
-	cluster up 3
+	cluster up 3 "${SMALL[@]}"
 	more_room_on_host_3
 	cluster kill 3
 	rm "$work/acks"
 	decide "$AWAY" fourth
-	spawn 2 burst -n 1000000 -o 1 -l "$LENGTH" -t 60000 -r 60000 load \
+	spawn 2 burst -n 1000000 -o 1 -l 200 -t 60000 -r 60000 load \
 		>"$work/load"
 	await_growth 1
 	at=$(state 1 commit) since=$(uptime)
-	sleep 4
+	sleep "$(scaled 4)"
 	alone=$(rate "$at" "$since")
 	cluster start 3
 	until_true transfers

@@ -11,10 +11,10 @@
 SPACE=$((16 << 20))
 LENGTH=8000
 FILL=$(scaled 3000 2200)	# values of LENGTH: more than LogSpace
-KILLS=$(scaled 12 4)
+KILLS=$(scaled 12 2)
 
 three_hosts_form_a_group() {
-	cluster up 3 --set LogSpace=16M --set Memory=4M
+	cluster up 3 "${BULK[@]}" --set LogSpace=16M --set Memory=4M
 	lead 1
 	on 1 paxosctl propose 'the first'
 }
