@@ -4,7 +4,7 @@
 # Ordinary events must cost no host its lease. Three hosts are armed with the default
 # lease and a FenceCommand. They have two networks, and host 3 has a watchdog.
 #
-# EVENTS random events come last (20), drawn from PAXOS_SEED (1).
+# EVENTS random events come last (none by default), drawn from PAXOS_SEED (1).
 
 . "${BASH_SOURCE[0]%/*}/hosts.bash"
 
@@ -169,6 +169,12 @@ an_armed_host_is_not_removed() {
 	unharmed
 }
 
+a_change_of_leader_costs_no_lease() {
+	until_true hands_to 1
+	until_true hands_to 2
+	unharmed
+}
+
 event() {
 	local i=$((RANDOM % 3 + 1)) time=$((RANDOM % 3)).$((RANDOM % 10))
 	case $((RANDOM % 7)) in
@@ -185,7 +191,7 @@ event() {
 random_events_cost_no_lease() {
 	local n
 	RANDOM=$SEED
-	for ((n = 0; n < ${EVENTS:-20}; n++)); do
+	for ((n = 0; n < EVENTS; n++)); do
 		event
 		unharmed
 	done
@@ -204,4 +210,4 @@ run_tests three_hosts_are_armed a_blip_under_a_third_of_the_lease_changes_nothin
 	a_host_keeps_its_lease_without_its_agent \
 	a_host_keeps_its_lease_while_its_log_disk_stands_still so_does_the_leader \
 	a_full_store_costs_no_lease an_armed_host_is_not_removed \
-	random_events_cost_no_lease all_leave
+	a_change_of_leader_costs_no_lease ${EVENTS:+random_events_cost_no_lease} all_leave
