@@ -85,7 +85,8 @@ help:
 ## demo-patroni      three run PostgreSQL with Patroni; the primary loses its power
 ## check             the tests that a user needs; `scripts/check --help` to choose others
 ## lint              warnings, sparse, checkpatch, shellcheck and the like
-## check-release     every test of selftests/manifest, with fresh seeds (hours; as root)
+## check-release     every test of selftests/manifest, with fresh seeds (hours; as root).
+##                   It resumes; MINUTES limits one call, WITHOUT excludes suites
 ## check-net         every namespace test, with reduced counts;
 ##                   check-612, check-new: on 6.12, on the newest kernel
 ## check-operating   those of clusters that wear out, lose hosts, move and are restored
@@ -165,10 +166,13 @@ list-unit:
 	@echo $(UNIT_TESTS:$(B)/%=%) $(foreach source,$(call selftests,test_*.c), \
 		$(if $(filter %/$(notdir $(source:.c=)),$(UNIT_TESTS)),,$(source)))
 
+CHECK = scripts/check $(WITHOUT:%=--without %)
+LEDGER ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/paxos/ledger
 check:
-	@scripts/check check $(ALSO)
+	@$(CHECK) check $(ALSO)
 check-release:
-	@PAXOS_SEED=$${PAXOS_SEED:-$$(date +%s)} scripts/check check ci release
+	@PAXOS_SEED=$${PAXOS_SEED:-$$(date +%s)} $(CHECK) --ledger "$(LEDGER)" \
+		$(MINUTES:%=--budget %) check ci release
 
 # What these targets give to scripts/check.
 CHECKS := unit lint soak $(addprefix check-,net 612 new operating long kasan crash upgrade \
@@ -187,10 +191,10 @@ check-kasan: WHAT = net-kasan
 check-crash: WHAT = crash
 check-upgrade: WHAT = upgrade
 check-releases: WHAT = released consumers
-check-fence: WHAT = fence
-check-dlm: WHAT = dlm/short
+check-fence: WHAT = fence fence-random
+check-dlm: WHAT = dlm/full
 check-dlm-long: WHAT = dlm/long
-check-dlm-kernels: WHAT = dlm/short dlm/alone dlm/takeover dlm-kernels
+check-dlm-kernels: WHAT = dlm/full dlm/alone dlm/takeover dlm-kernels
 check-dlm-new: WHAT = --kernel new dlm/alone
 check-storage: WHAT = storage
 check-etcd: WHAT = etcd-native etcd-anonymous etcd-lists/80 etcd-replicas etcd-migrate \
@@ -202,9 +206,9 @@ check-consul: WHAT = $$(scripts/check --list check ci | awk '/consul/ { print $$
 check-kubernetes: WHAT = kubernetes kubernetes-storage
 check-deb: WHAT = deb
 check-debian: WHAT = debian/packages
-check-fresh: WHAT = debian/fresh
+check-fresh: WHAT = fresh
 $(CHECKS):
-	@scripts/check $(WHAT)
+	@$(CHECK) $(WHAT)
 check-chaos:
 	@scripts/deps build test vm
 	@selftests/net/chaos/run $(SEED:%=--seed %) $(MINUTES:%=--minutes %) \

@@ -35,9 +35,11 @@ def collide(one: Job, other: Job) -> bool:
             (one.suite, one.kernel, one.tests) == (other.suite, other.kernel, other.tests))
 
 
-def has_room(running: Collection[Job], width: int) -> bool:
-    """One job that mostly waits is not counted, unless jobs are to run one at a time."""
-    spare = width > 1 and any(job.suite.waits for job in running)
+def has_room(job: Job, running: Collection[Job], width: int) -> bool:
+    """Jobs that mostly wait make room for one that gives way to them, unless width is 1."""
+    suites = [other.suite for other in (job, *running)]
+    spare = (width > 1 and any(suite.waits for suite in suites) and
+             any(suite.clock == "none" for suite in suites))
     return len(running) < width + spare
 
 
@@ -64,9 +66,9 @@ def run(jobs: list[Job], width: int, logs: Path,
             waiting = [job for job in waiting if time.monotonic() + job.seconds <= deadline]
             if not waiting and not running:
                 break
-            ready = [job for job in waiting
-                     if not any(collide(job, other) for other in running)]
-            if ready and has_room(running, width):
+            ready = [job for job in waiting if has_room(job, running, width) and
+                     not any(collide(job, other) for other in running)]
+            if ready:
                 waiting.remove(ready[0])
                 running[ready[0]] = threading.Thread(target=work, args=(ready[0],))
                 running[ready[0]].start()
