@@ -63,6 +63,7 @@ class Job:
         self.seconds = sum(test.seconds for test in tests)
         self.process: subprocess.Popen[str] | None = None
         self.stopped = False
+        self.ended_well = False
 
     def only(self, tests: Iterable[Test]) -> "Job":
         return Job(self.suite, self.kernel, list(tests))
@@ -126,6 +127,7 @@ class Job:
             trouble = f"stopped after {limit} s"
         elif process.returncode == 0 or (process.returncode == 1 and explained):
             trouble = ""
+        self.ended_well = not (self.stopped or waiting) and process.returncode in (0, 1)
         yield transcript.judge(trouble)
         for test in waiting:
             yield replace(self.begin(test, logs).judge("not run: its batch ended early"),

@@ -62,7 +62,9 @@ class Ledger:
         key = entry["test"], entry["kernel"]
         # Ledgers may be concatenated. A pass never replaces a failure.
         if entry["tree"] == self.tree and not self.results.get(key, Tally()).failed:
-            self.results[key] = Tally(**entry["result"])
+            self.results[key] = tally = Tally(**entry["result"])
+            tally.failed = [f"{what} (in {self.path} since {entry['date']}, "
+                            f"PAXOS_SEED={entry['seed'] or ''})" for what in tally.failed]
 
     def append(self, text: str) -> None:
         with self.path.open("a", encoding="utf-8") as file:
@@ -74,11 +76,16 @@ class Ledger:
         return self.results.get((f"{job.suite.name}/{test.name}", job.kernel))
 
     def record(self, results: list[Result]) -> None:
+        """Record a job. Its passes count only if the checks at its end have passed, too."""
+        results = [r for r in results if r.reached and (r.tally.failed or r.job.ended_well)]
         if working_tree() != self.tree:
             raise LedgerError("files of the tree changed while its tests ran")
-        self.append("".join(json.dumps({
+        lines = [json.dumps({
             "tree": self.tree, "test": f"{result.job.suite.name}/{result.test.name}",
             "kernel": result.job.kernel, "commit": self.commit,
             "date": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
             "seed": os.environ.get("PAXOS_SEED"), "seconds": round(result.seconds),
-            "result": asdict(result.tally)}) + "\n" for result in results if result.reached))
+            "result": asdict(result.tally)}) + "\n" for result in results]
+        self.append("".join(lines))
+        for line in lines:
+            self.load(line)

@@ -49,7 +49,7 @@ def unsettled(jobs: list[Job], settle: Callable[[Job, Test], Tally | None],
 
 def excluded(job: Job, test: Test, words: list[str]) -> Tally | None:
     for word in words:
-        what, _, kernel = word.partition("@")
+        what, _, kernel = word.replace("@own", f"@{os.environ['OWN_KERNEL']}").partition("@")
         if manifest.matches(job.suite, test, what) and kernel in ("", job.kernel):
             return Tally(skipped=[f"{job.title(test)} (excluded)"])
     return None
@@ -61,13 +61,17 @@ def execute(wanted: list[Job], total: Tally, ledger: Ledger | None,
     budget = 60 * options.budget
     preparation = Preparation()
     jobs: list[Job] = []
-    for job in timing.fit(wanted, budget, options.jobs):
-        if time.monotonic() > began + budget:
-            break
+
+    def fitting(job: Job) -> Job:
+        return timing.fit(job, began + budget - time.monotonic(), jobs, options.jobs)
+
+    for job in map(fitting, wanted):
+        if not job.tests:
+            continue
         if trouble := preparation.trouble(job):
             total.failed.append(trouble)
         else:
-            jobs += schedule.divide(job, budget, options.repeat)
+            jobs += schedule.divide(fitting(job), budget, options.repeat)
     tests = sum(len(job.tests) for job in jobs)
     say(f"# prepared in {time.monotonic() - began:.0f} s; logs go to {options.logs}")
     results: list[Result] = []
@@ -95,8 +99,7 @@ def run(jobs: list[Job], total: Tally, options: argparse.Namespace) -> None:
         timing.update(options.manifest, results)
     report.recap(results, total)
     if ledger:
-        ran = {(r.job.suite, r.job.kernel, r.test): r.tally for r in results if r.reached}
-        if rest := unsettled(jobs, lambda j, test: ran.get((j.suite, j.kernel, test)), Tally()):
+        if rest := unsettled(jobs, ledger.find, Tally()):
             report.still_to_run(rest, options.jobs)
             total.to_run = sum(len(job.tests) for job in rest)
     seed = os.environ.get("PAXOS_SEED")
@@ -145,7 +148,10 @@ def parse() -> argparse.Namespace:
 def main(options: argparse.Namespace) -> int:
     suites = manifest.read(options.manifest)
     chosen = manifest.select(suites, options.words) if options.words else suites
-    manifest.select(suites, [word.partition("@")[0] for word in options.without])
+    for word in options.without:
+        if not any(excluded(job, test, [word])
+                   for job in on_kernels(suites, options.kernel) for test in job.tests):
+            raise manifest.ManifestError(f"--without {word} matches no test")
     total = Tally(failed=[f"{name} is not in {options.manifest}"
                           for name in manifest.unlisted(suites)])
     if options.list:

@@ -125,7 +125,8 @@ def test_what_the_caller_excludes_is_skipped():
     expect(text, 0, "1 passed, 0 failed, 1 skipped", "--without", "s@new",
            says="# skipped: s/a@new (excluded)")
     expect(text, 1, "0 passed, 0 failed, 2 skipped", "--without", "s")
-    expect(text, 64, None, "--without", "z", says="'z' is no tier")
+    expect(text, 64, None, "--without", "s@old", says="matches no test")
+    expect(text, 1, "0 passed, 1 failed, 1 skipped", "--without", "s@own")
 
 
 def test_nothing_runs_beside_a_job_that_runs_alone():
@@ -221,6 +222,18 @@ def test_what_was_unavailable_or_excluded_is_still_to_run():
     expect(text, 1, "1 passed, 1 failed, 1 still to run", *LEDGER)
     Path("build/there").touch()
     expect(text, 0, "2 passed, 0 failed", *LEDGER)
+
+
+def test_an_unavailable_suite_takes_none_of_the_budget():
+    checkout()
+    text = suite("true", "offered = exit 4", "check 2000 a") + suite("echo ok", "", "check 2000 a", "t")
+    expect(text, 1, "1 passed, 1 failed, 1 still to run", *LEDGER, "--jobs", "1", "--budget", "60")
+
+
+def test_a_batch_whose_kernel_complains_records_no_pass():
+    checkout()
+    text = suite("echo ok; echo '# b'; echo ok; exit 70", "batch = 200", "check 2 a\n check 1 b")
+    expect(text, 1, "2 passed, 1 failed, 1 still to run", *LEDGER, says="still to run: s: a\n")
 
 
 def test_an_interrupted_batch_is_not_recorded():

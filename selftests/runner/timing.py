@@ -27,19 +27,15 @@ def sums(jobs: list[Job]) -> dict[str, int]:
                                   for job in jobs), CORES)) for tier in TIERS}
 
 
-def fit(jobs: list[Job], budget: float, width: int) -> list[Job]:
-    """The tests that fit into budget seconds, in the manifest's order."""
-    left = budget
-    fitting = []
-    for job in jobs:
-        tests = []
-        for test in job.tests:
-            if test.seconds < budget and cost(job.suite, test, width) <= left:
-                left -= cost(job.suite, test, width)
-                tests.append(test)
-        if tests:
-            fitting.append(job.only(tests))
-    return fitting
+def fit(job: Job, seconds: float, planned: list[Job], width: int) -> Job:
+    """Those tests of the job that should end within seconds, along with the planned ones."""
+    left = seconds - duration(planned, width)
+    tests = []
+    for test in job.tests:
+        if test.seconds < seconds and cost(job.suite, test, width) < left:
+            left -= cost(job.suite, test, width)
+            tests.append(test)
+    return job.only(tests)
 
 
 def is_understated(result: Result) -> bool:
