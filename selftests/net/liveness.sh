@@ -10,6 +10,7 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 LEAST=$(scaled 100)	# commits in 10 s, one after the other
+PACE=(${slow:+-p 10})
 
 follows_one() {
 	leader=$(state 1 leader)
@@ -30,7 +31,7 @@ campaigns() { cat "$PAXOS_RUN"/?.log | grep -c ' campaigns$'; }
 # us-NAME.
 commits() {
 	spawn "$leader" timeout "$1" burst -u -n $(($1 * 4000)) -o 1 -r 60000 \
-		${slow:+-p 10} "$2" >"$work/burst"
+		"${PACE[@]}" "$2" >"$work/burst"
 	sleep "$1" &
 	wait
 	awk '{ print $NF }' "$work/burst" >"$work/us-$2"
@@ -63,6 +64,8 @@ stop_for_10_s() {
 	sleep 1
 	durable=$(state "$follower" durable)
 	asked=$(counter "$leader" accept-out)
+	# Only at full rate do commits outnumber a silent member's reports on its disk.
+	[ "$1" = memory ] || local -a PACE=()
 	commits 10 stopped
 	asked=$(($(counter "$leader" accept-out) - asked))
 	[ "$(ballots)" = "$ballot" ]

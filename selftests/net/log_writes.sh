@@ -49,7 +49,7 @@ record() {
 a_log_is_written_with_every_write_recorded() { record write "$BATCHES"; }
 and_one_that_is_trimmed_meanwhile() {
 	rm "$work"/disk "$work"/target "$work"/log
-	record trim $((2 * BATCHES))
+	record trim "$(scaled 32 16)"
 }
 
 # The disk as it is now, after the power has come back: as a file system that

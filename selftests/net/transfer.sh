@@ -210,8 +210,7 @@ under_load_it_catches_up_and_costs_the_others_little() {
 	sleep "$(scaled 4)"
 	alone=$(rate "$at" "$since")
 	cluster start 3
-	until_true transfers
-	from=$(state 3 transfer_from)
+	until_true gives
 	at=$(state 1 commit) since=$(uptime)
 	until_true is_level
 	during=$(rate "$at" "$since")
