@@ -104,14 +104,19 @@ a_group_at_feature_level_1_opens() { opens level-1 1 1 2; }
 a_group_at_feature_level_2_opens() { opens level-2 2 1 2; }
 a_trimmed_log_keeps_its_feature_level() { opens level-2-trimmed 2 1; }
 
-a_snapshot_of_feature_level_2_is_restored() {
+# restores GROUP LEVEL: `opens` loads no snapshot while the kernel holds the whole log.
+restores() {
 	cluster kill 1
+	unpack "$1" 1
 	one_member 1
 	restore
-	is 1 level 2
+	is 1 level "$2"
 	lead 1
-	diff <(grep -v '^after ' "$released/level-2-trimmed/store") <(answer_store 1) >&2
+	diff <(grep -v '^after ' "$released/$1/store") <(answer_store 1) >&2
 }
+
+a_snapshot_of_feature_level_1_is_restored() { restores level-1 1; }
+a_snapshot_of_feature_level_2_is_restored() { restores level-2-trimmed 2; }
 
 # Only the file `heard` tells member 1 that the disk of member 2 was further once.
 what_a_member_had_heard_exposes_an_older_disk() {
@@ -139,5 +144,6 @@ run_tests \
 	a_group_at_feature_level_1_opens \
 	a_group_at_feature_level_2_opens \
 	a_trimmed_log_keeps_its_feature_level \
+	a_snapshot_of_feature_level_1_is_restored \
 	a_snapshot_of_feature_level_2_is_restored \
 	what_a_member_had_heard_exposes_an_older_disk

@@ -13,6 +13,7 @@ released=$top/selftests/cluster/released
 . "$released/archives.bash"
 # shellcheck source=../cluster/released/gateways.bash
 . "$released/gateways.bash"
+. "${BASH_SOURCE[0]%/*}/counted.bash"
 
 kv() { on "$1" paxosctl kv "$2" -t "${PATIENCE}s" "${@:3}"; }
 
@@ -42,6 +43,18 @@ a_group_at_feature_level_3_opens() {
 	unpack level-3 1 2
 	opens 3
 	kv 2 put one more
+}
+
+# That log is too short for hold_few_slots.
+its_snapshot_is_restored() {
+	cluster kill 1 2
+	unpack level-3 1
+	cp "$PAXOS_RUN"/state-1/*016.snapshot "$PAXOS_RUN/saved.snapshot"
+	one_member 1
+	restore
+	is 1 level 3
+	lead 1
+	same level-3/store answer_large_store 1
 }
 
 # Member 1 starts from a snapshot, and member 2 replays the log.
@@ -118,6 +131,7 @@ they_read_it_from_a_restored_backup() {
 
 run_tests \
 	a_group_at_feature_level_3_opens \
+	its_snapshot_is_restored \
 	a_group_at_feature_level_4_opens \
 	a_transaction_that_lacked_its_last_fragment_is_completed \
 	a_recovery_that_the_release_began_is_finished \
