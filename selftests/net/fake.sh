@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The fake kernel of the native tests answers random requests, valid or not, as the module does.
+# Run it in virtual time: the fake does not follow if a pause costs the module its leader.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 PATH=$top/build/fake:$PATH

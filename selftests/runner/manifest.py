@@ -77,12 +77,14 @@ def parse_suite(section: configparser.SectionProxy, earlier: list[Suite]) -> Sui
         if key not in KEYS:
             raise ManifestError(f"[{section.name}]: unknown key '{key}'")
     tests = [parse_test(section.name, line) for line in lines(section, "tests")]
-    own = {test.name for test in tests}
+    not_repeated = {test.name for test in tests}
     skips = lines(section, "skips")
-    for suite in select(earlier, section.get("repeats", "").split()):
+    words, _, omitted = section.get("repeats", "").partition(" except ")
+    not_repeated |= {t.name for s in select(earlier, omitted.split()) for t in s.tests}
+    for suite in select(earlier, words.split()):
         skips += suite.skips
         tests += (Test(test.name, "release", test.seconds * section.getint("slowdown", 1), ())
-                  for test in suite.tests if test.name not in own)
+                  for test in suite.tests if test.name not in not_repeated)
     if not tests or "run" not in section:
         raise ManifestError(f"[{section.name}] needs tests and a run command")
     clock = section.get("clock", "none")

@@ -93,9 +93,9 @@ def test_tests_are_chosen_by_tier_suite_label_or_name():
 
 
 def test_a_suite_repeats_tests_on_each_kernel():
-    text = suite("echo ok", tests="check 1 a red\n ci 1 b") + (
+    text = suite("echo ok", tests="check 1 a red\n ci 1 b\n ci 1 c red") + (
         '[t]\nrun = echo "ok - $KERNEL"; echo "$1 $KERNEL" >>ran\n'
-        "repeats = red\nkernels = own 6.1 new\n")
+        "repeats = red except s/c\nkernels = own 6.1 new\n")
     expect(text, 0, "2 passed, 0 failed", "release")
     assert sorted(Path("ran").read_text().splitlines()) == ["a 6.1", "a new"]
 
