@@ -43,7 +43,7 @@ uptime() { tr -d . </proc/uptime | cut -d' ' -f1; }
 transfers() { is_not 3 transfer_from null; }
 # $from gives.
 gives() {
-	from=$(state 3 transfer_from)
+	from=$(state 3 transfer_from) || return
 	[ "$from" != null ]
 }
 # A transfer that has gone on for some slots.
