@@ -4,5 +4,6 @@ ccflags-y := -I$(src)/kmod/include -I$(src) -I$(src)/kmod \
 	-DPAXOS_BUILD='"$(PAXOS_VERSION)"'
 
 obj-m := paxos.o paxos_kv.o
-paxos-y := $(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(src)/kmod/*.c $(src)/kmod/core/*.c)))
+paxos_rooms := kmod kmod/consumer kmod/core kmod/net kmod/netlink
+paxos-y := $(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(paxos_rooms:%=$(src)/%/*.c))))
 paxos_kv-y := $(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(src)/kmod/kv/*.c $(src)/kmod/kv/core/*.c)))

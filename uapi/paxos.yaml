@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause)
 #
 # The generic netlink family of paxos.ko, for programs. linux/paxos.h describes it
-# for people; kmod/policy.c has what the kernel checks.
+# for people; kmod/netlink/policy.c has what the kernel checks.
 #
 # A dumped message may be larger than 32 KiB: give recvmsg() a buffer of 48 KiB
 # (144 KiB for PULL), or ask for the size with MSG_PEEK | MSG_TRUNC first.

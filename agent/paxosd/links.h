@@ -4,7 +4,7 @@
 
 /*
  * The agent's sockets on this host's SecondAddress. The kernel probes both links to
- * each member and chooses one (kmod/link.c). TCP follows that choice. Heartbeats
+ * each member and chooses one (kmod/net/link.c). TCP follows that choice. Heartbeats
  * take both links, so losing one makes nobody suspicious.
  */
 

@@ -3,7 +3,7 @@
 #define _PAXOSD_ROUTE_H
 
 /*
- * The kernel decides which interface traffic to a member may use (kmod/home.c).
+ * The kernel decides which interface traffic to a member may use (kmod/net/home.c).
  * These functions make the agent's sockets obey. Any thread may call them.
  */
 

@@ -4,7 +4,7 @@
 
 /*
  * Did the member itself send a heartbeat? A copy of it has the key, too. The
- * kernel decides which host is the member (kmod/roam.c), and the agent follows.
+ * kernel decides which host is the member (kmod/net/roam.c), and the agent follows.
  * No sockets and no clocks here; times are in ns.
  */
 

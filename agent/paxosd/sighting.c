@@ -3,7 +3,7 @@
  * Two members that get new addresses at the same time both send to the old ones.
  * A third member finds both, and introduces them: each heartbeat says where its
  * sender hears one of the others, in turn. This is only a hint. The kernel uses
- * the address after the member has answered there (kmod/roam.c).
+ * the address after the member has answered there (kmod/net/roam.c).
  *
  * A hint with the member's present address keeps it there, and a copy out. That is
  * given only if the member has answered there before, so that its instance is

@@ -8,7 +8,7 @@
 const uint8_t bench_secret[16] = "the bench's key";
 const uint8_t bench_cluster[16] = "the bench's own";
 
-/* The key of datagrams between members: kmod/auth.c derives it alike. */
+/* The key of datagrams between members: kmod/net/auth.c derives it alike. */
 static const uint8_t *key(void)
 {
 	static uint8_t derived[16];

@@ -98,7 +98,7 @@ static struct paxos_wire_header *header(struct flood *flood)
 	return (struct paxos_wire_header *)flood->datagram;
 }
 
-/* As the kernel derives the key of datagrams from the group's: kmod/auth.c */
+/* As the kernel derives the key of datagrams from the group's: kmod/net/auth.c */
 static void sign(struct flood *flood)
 {
 	uint8_t derived[KEY_SIZE], text[KEY_SIZE + 1];

@@ -20,7 +20,7 @@ import yaml
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 HEADER = "uapi/linux/paxos.h"
 SPEC = "uapi/paxos.yaml"
-KERNEL = "kmod/*.c"
+KERNEL = "kmod/netlink/*.c"
 # prefix of names, header, specification, sources
 FAMILIES = (
     ("PAXOS", HEADER, SPEC, KERNEL),
@@ -157,7 +157,7 @@ class Spec:
 
 
 class Kernel:
-    """Policies, operations and multicast groups of kmod/*.c."""
+    """Policies, operations and multicast groups of kmod/netlink/*.c."""
 
     def __init__(self, sources, names):
         code = without_comments("\n".join(sources.values()))
