@@ -141,9 +141,6 @@ struct paxos_consumer {
 	struct paxos_feeding feeding;
 };
 
-/* How many bytes a consumer takes in a netlink message, at most. */
-#define PAXOS_CONSUMER_SIZE	128
-
 /* consumer.c, for handle.c and apply.c: before anybody else knows the handle */
 void paxos_consumer_init(struct paxos_consumer *consumer,
 			 const struct paxos_handle_ops *ops, void *context,
@@ -166,6 +163,7 @@ void paxos_consumer_wake(struct paxos_consumer *consumer);
 void paxos_stream_fail(struct paxos_snapshot *stream, int error);
 void paxos_stream_take(struct paxos_snapshot *stream, struct list_head *out);
 bool paxos_saving_due(const struct paxos_consumer *consumer);
+void paxos_saving_start(struct paxos_consumer *consumer);
 void paxos_saving_leave(struct paxos_consumer *consumer);
 void paxos_snapshot_end(struct paxos_group *group, int error);
 /* snapshot.c: process context */
@@ -180,10 +178,9 @@ void paxos_saving_close(struct paxos_consumer *consumer);
 /* feed.c: group locked */
 int paxos_feed_turn(struct paxos_consumer *consumer);
 void paxos_feed_end(struct paxos_group *group, int error);
-struct paxos_consumer *paxos_consumer_find(struct paxos_group *group,
-					   struct genl_info *info);
-int paxos_consumer_put(struct sk_buff *skb,
-		       const struct paxos_consumer *consumer);
+bool paxos_feed_loads(const struct paxos_consumer *consumer);
+void paxos_feed_reset(struct paxos_consumer *consumer,
+		      struct list_head *garbage);
 /* feed.c: process context */
 void paxos_feed_work(struct paxos_consumer *consumer);
 

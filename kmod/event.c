@@ -54,3 +54,28 @@ void paxos_event(struct paxos_core *core, enum paxos_event event, u64 slot,
 		break;
 	}
 }
+
+/*
+ * ops->deliver. The bit of a slot is set if consumers are told about it: that
+ * is so for values, and for configurations that are in force after it.
+ */
+void paxos_deliver(struct paxos_core *core, u64 slot,
+		   const struct paxos_value *value)
+{
+	struct paxos_group *group = paxos_core_group(core);
+	unsigned long bit = slot & (core->settings.log_size - 1);
+
+	if (value || core->config_slot == slot)
+		__set_bit(bit, group->deliverable);
+	else
+		__clear_bit(bit, group->deliverable);
+	if (value)
+		paxos_count(group->stats, PAXOS_COUNT_DELIVERED);
+	if (unlikely(group->divergence.halted))
+		return;
+	if (!list_empty(&group->handles))
+		paxos_handles_kick(group);
+	/* What a replay delivers was already told before the restart. */
+	if (core->state == PAXOS_RUNNING)
+		paxos_notify_chosen(group, slot);
+}

@@ -18,6 +18,29 @@ bool paxos_leaving(void)
 	return READ_ONCE(leaving);
 }
 
+#ifdef PAXOS_SENTENCES
+#define SENTENCE_MAX	80
+
+const char *paxos_sentence(const char *format, ...)
+{
+	static char sentences[SENTENCE_MAX][4][SENTENCE_MAX];
+	static atomic_t next;
+	char text[SENTENCE_MAX];
+	va_list args;
+	char *mine;
+	int length;
+
+	va_start(args, format);
+	length = vscnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	mine = sentences[length][(unsigned int)atomic_inc_return(&next) %
+				 ARRAY_SIZE(sentences[0])];
+	memcpy(mine, text, length);
+	return mine;
+}
+EXPORT_SYMBOL_GPL(paxos_sentence);
+#endif
+
 static int __net_init net_init(struct net *net)
 {
 	struct paxos_net *groups = paxos_net(net);

@@ -171,6 +171,8 @@ int paxos_nl_checkpoint_get(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_space_set(struct sk_buff *skb, struct genl_info *info);
 
 /* event.c: group locked */
+void paxos_deliver(struct paxos_core *core, u64 slot,
+		   const struct paxos_value *value);
 void paxos_event(struct paxos_core *core, enum paxos_event event, u64 slot,
 		 u64 ballot);
 
@@ -266,8 +268,13 @@ const struct paxos_endpoint *paxos_link_endpoint(const struct paxos_group *group
 int paxos_link_put(struct sk_buff *skb, const struct paxos_group *group, u8 id,
 		   u64 now);
 
+/* link_set.c: any context */
+bool paxos_links_same(const struct paxos_endpoint *a,
+		      const struct paxos_endpoint *b);
+/* link_set.c: process context; paxos_net.mutex */
+int paxos_links_take(struct paxos_group *group, struct paxos_endpoint **seconds,
+		     struct netlink_ext_ack *extack);
 /* link_set.c: process context */
-int paxos_nl_links_set(struct sk_buff *skb, struct genl_info *info);
 void paxos_links_kill(struct paxos_group *group);
 void paxos_links_reap(struct paxos_group *group);
 /* link_set.c: nobody else uses the group any more */
@@ -305,6 +312,8 @@ int paxos_group_able(const struct paxos_group *group);
 int paxos_request_propose(struct paxos_group *group,
 			  struct paxos_request *request, const void *bytes,
 			  u32 len, struct paxos_value **made, u32 timeout_ms);
+int paxos_request_noop(struct paxos_group *group, struct paxos_request *request,
+		       struct paxos_stages *stages, u32 timeout_ms);
 int paxos_request_read(struct paxos_group *group,
 		       struct paxos_request *request, u64 deadline);
 bool paxos_request_cancel(struct paxos_group *group,
@@ -313,7 +322,8 @@ void paxos_ended(struct paxos_core *core, void *cookie,
 		 enum paxos_outcome outcome, u64 slot);
 void paxos_read_ended(struct paxos_core *core, void *cookie,
 		      enum paxos_outcome outcome, u64 slot);
-/* request.c: process context */
+
+/* propose.c: process context */
 void paxos_refuse_unstarted(const struct paxos_group *group,
 			    struct genl_info *info);
 int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info);
@@ -335,8 +345,6 @@ void paxos_stages_see(struct paxos_group *group, enum paxos_event event,
 extern struct static_key_false_deferred paxos_stages_timed;
 
 /* apply.c: group locked */
-void paxos_deliver(struct paxos_core *core, u64 slot,
-		   const struct paxos_value *value);
 void paxos_handles_kick(struct paxos_group *group);
 void paxos_handles_watch(struct paxos_group *group);
 /* handle.c: group locked */
@@ -350,9 +358,11 @@ void paxos_consumers_alone(struct paxos_group *group, int error);
 bool paxos_consumers_load(struct paxos_group *group);
 /* snapshot.c: group locked */
 void paxos_snapshot_watch(struct paxos_group *group, u64 now);
-/* snapshot.c, feed.c: process context */
+/* snapshot.c: process context */
 int paxos_snapshot_init(void);
 void paxos_snapshot_exit(void);
+
+/* consumers.c: process context */
 int paxos_nl_snapshot_begin(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_snapshot_pull(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_snapshot_end(struct sk_buff *skb, struct genl_info *info);
@@ -369,6 +379,7 @@ int paxos_attr_config(struct genl_info *info,
 		      struct paxos_group_config *config);
 void paxos_attr_config_free(struct paxos_group_config *config);
 int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_links_set(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_peer_set(struct sk_buff *skb, struct genl_info *info);
 
 int paxos_attr_once(struct genl_info *info);

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/mm.h>
 #include <linux/slab.h>
-#include <net/genetlink.h>
 #include "consumer.h"
-#include "core/wire.h"
 #include "paths.h"
-#include "policy.h"
 
 /*
  * Brings a consumer, from the agent's disk, what it lacks and this kernel no
@@ -18,15 +15,15 @@
  * the core does it, beginning with a checkpoint.
  */
 
-static bool feed_loads(const struct paxos_consumer *consumer)
+bool paxos_feed_loads(const struct paxos_consumer *consumer)
 {
 	return consumer->feeding.state == PAXOS_FEEDING_LOADS ||
 	       consumer->feeding.state == PAXOS_FEEDING_LOADING;
 }
 
 /* Drop what has come so far: @consumer begins again, or needs nothing more. */
-static void feed_reset(struct paxos_consumer *consumer,
-		       struct list_head *garbage)
+void paxos_feed_reset(struct paxos_consumer *consumer,
+		      struct list_head *garbage)
 {
 	paxos_stream_take(&consumer->feeding.in, garbage);
 	consumer->feeding.in.ended = false;
@@ -76,14 +73,14 @@ static void feed_load(struct paxos_consumer *consumer)
 	paxos_group_lock(group);
 	if (in->error || err == -ENOMEM) {
 		/* Not the consumer's fault: load again when it comes again. */
-		feed_reset(consumer, &garbage);
+		paxos_feed_reset(consumer, &garbage);
 	} else if (err) {
 		consumer->off = true;
 		consumer->stop = err < 0 ? err : -EINVAL;
 		consumer->feeding.state = PAXOS_FEEDING_NONE;
 		paxos_saving_leave(consumer);
 	} else {
-		feed_reset(consumer, &garbage);
+		paxos_feed_reset(consumer, &garbage);
 		consumer->feeding.broken = false;
 		consumer->feeding.state = PAXOS_FEEDING_VALUES;
 		*consumer->next = slot + 1;
@@ -139,385 +136,6 @@ void paxos_feed_end(struct paxos_group *group, int error)
 
 	lockdep_assert_held(&group->lock);
 	list_for_each_entry(consumer, &group->consumers, node)
-		if (feed_loads(consumer))
+		if (paxos_feed_loads(consumer))
 			paxos_stream_fail(&consumer->feeding.in, error);
-}
-
-struct paxos_consumer *paxos_consumer_find(struct paxos_group *group,
-					   struct genl_info *info)
-{
-	u32 id = nla_get_u32(info->attrs[PAXOS_A_WHICH]);
-	struct paxos_consumer *consumer;
-
-	lockdep_assert_held(&group->lock);
-	list_for_each_entry(consumer, &group->consumers, node)
-		if (consumer->id == id)
-			return consumer;
-	return NULL;
-}
-
-/*
- * Find a consumer that wants something. -ENOENT: it is gone; -EALREADY: it
- * lacks nothing.
- */
-static int find_hungry(struct paxos_group *group, struct genl_info *info,
-		       struct paxos_consumer **consumer)
-{
-	int err = paxos_agent_named(group, info);
-
-	if (err)
-		return err;
-	*consumer = paxos_consumer_find(group, info);
-	if (!*consumer || (*consumer)->off) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
-				    "that consumer is gone");
-		return -ENOENT;
-	}
-	if (!(*consumer)->feeding.wants) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
-				    "that consumer needs nothing");
-		return -EALREADY;
-	}
-	return 0;
-}
-
-/* Do the checksums show that @checkpoint belongs to other slots up to @base? */
-static bool feed_differs(const struct paxos_group *group, u64 base,
-			 const struct nlattr *checkpoint)
-{
-	u64 here = paxos_core_checksum(&group->core, base);
-	const struct paxos_wire_checkpoint *head;
-	u64 there;
-
-	if (!here)
-		return false;
-	head = nla_data(checkpoint);
-	there = get_unaligned_le64(&head->checksum);
-	return there && there != here;
-}
-
-static int check_base(struct paxos_consumer *consumer, u64 base, bool loads,
-		      struct genl_info *info)
-{
-	struct nlattr *slot = info->attrs[PAXOS_A_SLOT];
-
-	if (consumer->feeding.state == PAXOS_FEEDING_LOADING) {
-		/* Whoever brought that section has given it up. */
-		if (!consumer->feeding.in.ended)
-			paxos_stream_fail(&consumer->feeding.in, -ECANCELED);
-		GENL_SET_ERR_MSG(info, "an earlier load has not ended yet");
-		return -EBUSY;
-	}
-	if (loads && !consumer->ops->snapshot_load) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
-				    "that consumer cannot load snapshots");
-		return -EOPNOTSUPP;
-	}
-	if (base > consumer->group->core.commit) {
-		NL_SET_ERR_MSG_ATTR(info->extack, slot,
-				    "that slot is not known to be chosen here");
-		return -ERANGE;
-	}
-	if (feed_differs(consumer->group, base, info->attrs[PAXOS_A_VALUE])) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_VALUE],
-				    "that checkpoint belongs to another log");
-		return -EBADMSG;
-	}
-	/* It must not see a slot twice, nor miss one. */
-	if (loads ? base + 1 < *consumer->next :
-		    consumer->feeding.broken || base + 1 > *consumer->next) {
-		NL_SET_ERR_MSG_ATTR(info->extack, slot,
-				    "that consumer is at another slot");
-		return -ERANGE;
-	}
-	return 0;
-}
-
-static int feed_begin(struct paxos_group *group, struct genl_info *info,
-		      bool loads)
-{
-	struct nlattr *value = info->attrs[PAXOS_A_VALUE];
-	struct paxos_consumer *consumer;
-	struct paxos_seen *seen;
-	LIST_HEAD(garbage);
-	u64 base = 0;
-	int err = 0;
-
-	if (info->attrs[PAXOS_A_SLOT])
-		base = nla_get_u64(info->attrs[PAXOS_A_SLOT]);
-	seen = kvcalloc(PAXOS_MEMBERS_MAX + 1, sizeof(*seen),
-			GFP_KERNEL_ACCOUNT);
-	if (!seen)
-		return paxos_no_memory(info);
-	if (base && (!value ||
-		     paxos_checkpoint_seen(base, nla_data(value),
-					   nla_len(value), seen))) {
-		GENL_SET_ERR_MSG(info, "that is not a checkpoint");
-		err = -EINVAL;
-	}
-	paxos_group_lock(group);
-	err = err ?: find_hungry(group, info, &consumer) ?:
-	      check_base(consumer, base, loads, info);
-	if (!err) {
-		feed_reset(consumer, &garbage);
-		consumer->feeding.base = base;
-		consumer->feeding.at = base + 1;
-		swap(consumer->feeding.seen, seen);
-		consumer->feeding.state = loads ? PAXOS_FEEDING_LOADS :
-					    PAXOS_FEEDING_VALUES;
-		paxos_consumer_wake(consumer);
-	}
-	paxos_group_unlock(group);
-	kvfree(seen);
-	paxos_chunks_free(&garbage);
-	return err;
-}
-
-/* More bytes of a section; without bytes, the section is complete. */
-static int feed_section(struct paxos_group *group, struct genl_info *info)
-{
-	struct nlattr *value = info->attrs[PAXOS_A_VALUE];
-	struct paxos_consumer *consumer;
-	struct paxos_chunk *chunk = NULL;
-	struct paxos_snapshot *in;
-	int err;
-
-	if (value && nla_len(value)) {
-		chunk = paxos_chunk_new(nla_data(value), nla_len(value));
-		if (!chunk)
-			return paxos_no_memory(info);
-	}
-	paxos_group_lock(group);
-	err = find_hungry(group, info, &consumer);
-	in = err ? NULL : &consumer->feeding.in;
-	if (!err && consumer->feeding.state == PAXOS_FEEDING_NONE)
-		err = -ECANCELED;
-	else if (!err && !feed_loads(consumer))
-		err = 0;	/* the consumer did not need the rest */
-	else if (!err && in->error)
-		err = -ECANCELED;
-	else if (!err && in->ended)
-		err = chunk ? -EINVAL : 0;
-	else if (!err && in->held >= PAXOS_STREAM_MAX)
-		err = -EAGAIN;
-	else if (!err) {
-		if (chunk) {
-			list_add_tail(&chunk->node, &in->chunks);
-			in->held += chunk->len;
-			chunk = NULL;
-		} else {
-			in->ended = true;
-		}
-		wake_up_all(&in->wait);
-	}
-	paxos_group_unlock(group);
-	kvfree(chunk);
-	return err;
-}
-
-static int parse_values(struct genl_info *info, struct list_head *values,
-			u64 *first, u64 *next)
-{
-	struct paxos_record_view record;
-	struct paxos_chunk *chunk;
-	struct nlattr *attr;
-	int rest, err;
-
-	*first = 0;
-	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
-		if (nla_type(attr) != PAXOS_A_RECORD)
-			continue;
-		memset(&record, 0, sizeof(record));
-		err = paxos_record_parse(attr, &record,
-					 BIT(PAXOS_A_RECORD_LSN),
-					 info->extack);
-		if (err)
-			return err;
-		if (record.type != PAXOS_RECORD_ACCEPT || !record.slot ||
-		    !paxos_item_valid(&record.item) ||
-		    (*first && record.slot != *next)) {
-			NL_SET_ERR_MSG_ATTR(info->extack, attr,
-					    "this is not a value, or not the next one");
-			return -EINVAL;
-		}
-		if (!*first)
-			*first = record.slot;
-		*next = record.slot + 1;
-		chunk = paxos_chunk_new(record.item.bytes, record.item.len);
-		if (!chunk)
-			return paxos_no_memory(info);
-		chunk->slot = record.slot;
-		chunk->kind = record.item.kind;
-		chunk->origin = record.item.origin;
-		list_add_tail(&chunk->node, values);
-	}
-	return *first ? 0 : -EINVAL;
-}
-
-static int feed_values(struct paxos_group *group, struct genl_info *info)
-{
-	struct paxos_consumer *consumer;
-	struct paxos_chunk *chunk;
-	LIST_HEAD(values);
-	u64 first, next = 0;
-	int err;
-
-	err = parse_values(info, &values, &first, &next);
-	if (err)
-		goto out;
-	paxos_group_lock(group);
-	err = find_hungry(group, info, &consumer);
-	if (!err) {
-		if (consumer->feeding.state == PAXOS_FEEDING_NONE)
-			err = -ECANCELED;
-		else if (feed_loads(consumer) ||
-			 consumer->feeding.in.held >= PAXOS_STREAM_MAX)
-			err = -EAGAIN;
-		else if (first != consumer->feeding.at ||
-			 next > group->core.commit + 1)
-			err = -ERANGE;
-	}
-	if (!err) {
-		list_for_each_entry(chunk, &values, node)
-			consumer->feeding.in.held += chunk->len;
-		list_splice_tail_init(&values, &consumer->feeding.in.chunks);
-		consumer->feeding.at = next;
-		paxos_consumer_wake(consumer);
-	}
-	paxos_group_unlock(group);
-out:
-	paxos_chunks_free(&values);
-	return err;
-}
-
-/* The agent has nothing for the consumer, which is stopped. */
-static int feed_nothing(struct paxos_group *group, struct genl_info *info)
-{
-	struct paxos_consumer *consumer;
-	int err;
-
-	paxos_group_lock(group);
-	err = find_hungry(group, info, &consumer);
-	if (!err) {
-		consumer->off = true;
-		consumer->stop = -ESTALE;
-		paxos_saving_leave(consumer);
-		paxos_stream_fail(&consumer->feeding.in, -ESTALE);
-		paxos_consumer_wake(consumer);
-	}
-	paxos_group_unlock(group);
-	return err;
-}
-
-/* Set a message if there is none yet. */
-static int feed_refuse(struct genl_info *info, int err)
-{
-	if (info->extack->_msg)
-		return err;
-	switch (err) {
-	case -ECANCELED:
-		GENL_SET_ERR_MSG(info, "nothing was begun, or it has ended");
-		break;
-	case -EAGAIN:
-		GENL_SET_ERR_MSG(info,
-				 "no room until the consumer has taken some data");
-		break;
-	case -ERANGE:
-		GENL_SET_ERR_MSG(info,
-				 "these are not the next slots, or not all are chosen here");
-		break;
-	case -EINVAL:
-		GENL_SET_ERR_MSG(info,
-				 "no values, or more data for a section that has ended");
-		break;
-	}
-	return err;
-}
-
-int paxos_nl_consumer_feed(struct sk_buff *skb, struct genl_info *info)
-{
-	struct paxos_group *group = info->user_ptr[0];
-
-	if (PAXOS_LACKS(info, PAXOS_A_AGENT, "the agent's port") ||
-	    PAXOS_LACKS(info, PAXOS_A_WHICH, "a consumer's id") ||
-	    PAXOS_LACKS(info, PAXOS_A_FEED, "the kind of feed"))
-		return -EINVAL;
-	switch (nla_get_u8(info->attrs[PAXOS_A_FEED])) {
-	case PAXOS_NL_FEED_BEGIN:
-		return feed_begin(group, info, false);
-	case PAXOS_NL_FEED_LOAD:
-		return feed_begin(group, info, true);
-	case PAXOS_NL_FEED_SECTION:
-		return feed_refuse(info, feed_section(group, info));
-	case PAXOS_NL_FEED_VALUES:
-		return feed_refuse(info, feed_values(group, info));
-	default:
-		return feed_nothing(group, info);
-	}
-}
-
-int paxos_consumer_put(struct sk_buff *skb,
-		       const struct paxos_consumer *consumer)
-{
-	const struct paxos_handle_ops *ops = consumer->ops;
-	struct nlattr *nest = nla_nest_start(skb, PAXOS_A_CONSUMER);
-	u64 next = consumer->feeding.broken ? 0 : *consumer->next;
-
-	if (!nest ||
-	    nla_put_u32(skb, PAXOS_A_CONSUMER_ID, consumer->id) ||
-	    nla_put_string(skb, PAXOS_A_CONSUMER_NAME, ops->name) ||
-	    nla_put_u64_64bit(skb, PAXOS_A_CONSUMER_NEXT, next,
-			      PAXOS_A_CONSUMER_PAD) ||
-	    nla_put_u8(skb, PAXOS_A_CONSUMER_SAVES, !!ops->snapshot_begin) ||
-	    nla_put_u8(skb, PAXOS_A_CONSUMER_LOADS, !!ops->snapshot_load) ||
-	    nla_put_u8(skb, PAXOS_A_CONSUMER_WANTS, consumer->feeding.wants))
-		return -EMSGSIZE;
-	nla_nest_end(skb, nest);
-	return 0;
-}
-
-/*
- * Answer with room for @most consumers, or return -EMSGSIZE. Those that do not save
- * snapshots and lack nothing are left out.
- */
-static int consumers_reply(struct genl_info *info, unsigned int most)
-{
-	struct paxos_group *group = info->user_ptr[0];
-	struct paxos_consumer *consumer;
-	struct sk_buff *answer;
-	void *header;
-	u32 n = 0;
-	int err;
-
-	answer = genlmsg_new(128 + most * PAXOS_CONSUMER_SIZE, GFP_KERNEL);
-	if (!answer)
-		return paxos_no_memory(info);
-	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
-				   PAXOS_CMD_CONSUMER_GET);
-	paxos_group_lock(group);
-	err = nla_put_u64_64bit(answer, PAXOS_A_COMMIT, group->core.commit,
-				PAXOS_A_PAD);
-	list_for_each_entry(consumer, &group->consumers, node) {
-		if (err || consumer->off || n == PAXOS_NL_CONSUMERS_MAX ||
-		    (!consumer->ops->snapshot_begin && !consumer->feeding.wants))
-			continue;
-		err = paxos_consumer_put(answer, consumer);
-		n++;
-	}
-	paxos_group_unlock(group);
-	if (err) {
-		WARN_ON_ONCE(most == PAXOS_NL_CONSUMERS_MAX);
-		nlmsg_free(answer);
-		return err;
-	}
-	genlmsg_end(answer, header);
-	return genlmsg_reply(answer, info);
-}
-
-/* An agent keeps asking, and many kernels zero what they allocate: begin small. */
-int paxos_nl_consumer_get(struct sk_buff *skb, struct genl_info *info)
-{
-	int err = consumers_reply(info, 4);
-
-	return err == -EMSGSIZE ? consumers_reply(info, PAXOS_NL_CONSUMERS_MAX) : err;
 }

@@ -1,58 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <linux/sched/mm.h>
 #include <linux/slab.h>
 #include <net/ip.h>
 #include "link.h"
-#include "policy.h"
 
 /* The second addresses of the members, and the socket on this member's own. */
 
-#define REFUSE(info, attr, error, sentence) ({			\
-	NL_SET_ERR_MSG_ATTR((info)->extack, attr, sentence);	\
-	error;							\
-})
-
-static bool links_same(const struct paxos_endpoint *a,
-		       const struct paxos_endpoint *b)
+bool paxos_links_same(const struct paxos_endpoint *a,
+		      const struct paxos_endpoint *b)
 {
 	return a && b && paxos_endpoint_same(a, b);
-}
-
-/* One PAXOS_A_MEMBER of LINKS_SET into @seconds. */
-static int links_parse(struct genl_info *info, struct paxos_group *group,
-		       struct nlattr *attr, struct paxos_endpoint **seconds)
-{
-	struct nlattr *part[PAXOS_A_MEMBER_MAX + 1];
-	struct paxos_endpoint *second;
-	u8 id, other;
-	int err;
-
-	err = paxos_nest_parse(part, PAXOS_A_MEMBER_MAX, attr,
-			       paxos_member_set_policy, info->extack) ?:
-	      paxos_attr_endpoint(info, attr, part, &second);
-	if (err)
-		return err;
-	id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);
-	if (seconds[id]) {
-		paxos_endpoint_free(second);
-		return REFUSE(info, attr, -EINVAL, "two members have the same id");
-	}
-	seconds[id] = second;
-	second->barred = true;
-	if (second->family != group->first.family)
-		return REFUSE(info, attr, -EAFNOSUPPORT,
-			      "IPv4 and IPv6 do not mix in one group");
-	if (second->scope)
-		return REFUSE(info, attr, -EINVAL,
-			      "a second address cannot be link-local");
-	if (links_same(second, rcu_dereference_raw(group->endpoints[id])))
-		return REFUSE(info, attr, -EINVAL,
-			      "that is the member's first address");
-	for (other = 1; other <= PAXOS_MEMBERS_MAX; other++)
-		if (other != id && links_same(second, seconds[other]))
-			return REFUSE(info, attr, -EINVAL,
-				      "two members have the same address and port");
-	return 0;
 }
 
 /* The host need not have the address yet: its interface may be what has failed. */
@@ -76,8 +32,9 @@ static int links_bind(struct socket *socket, const struct paxos_endpoint *self)
 }
 
 /* Listen at @self instead of the former second address; NULL: at none. */
-static int links_listen(struct genl_info *info, struct paxos_group *group,
-			const struct paxos_endpoint *self)
+static int links_listen(struct paxos_group *group,
+			const struct paxos_endpoint *self,
+			struct netlink_ext_ack *extack)
 {
 	struct paxos_links *links = paxos_links(group);
 	struct socket *old = links->socket, *socket = NULL;
@@ -105,15 +62,15 @@ static int links_listen(struct genl_info *info, struct paxos_group *group,
 error_socket:
 	paxos_socket_close(socket);
 error:
-	PAXOS_REFUSE_FMT(info->extack,
+	PAXOS_REFUSE_FMT(extack,
 			 "binding to this member's second address failed: %pe",
 			 ERR_PTR(err));
 	return err;
 }
 
 /* Afterwards @seconds holds what is to be freed. */
-static int links_take(struct genl_info *info, struct paxos_group *group,
-		      struct paxos_endpoint **seconds)
+int paxos_links_take(struct paxos_group *group, struct paxos_endpoint **seconds,
+		     struct netlink_ext_ack *extack)
 {
 	const u8 self = group->core.settings.self;
 	struct paxos_links *links = paxos_links(group);
@@ -128,13 +85,15 @@ static int links_take(struct genl_info *info, struct paxos_group *group,
 		if (!two)
 			return 0;
 		links = kvzalloc(sizeof(*links), GFP_KERNEL_ACCOUNT);
-		if (!links)
-			return paxos_no_memory(info);
+		if (!links) {
+			NL_SET_ERR_MSG(extack, "no memory");
+			return -ENOMEM;
+		}
 		rcu_assign_pointer(group->links, links);
 	}
-	stays = links_same(seconds[self],
-			   rcu_dereference_raw(links->pairs[self].second));
-	err = stays ? 0 : links_listen(info, group, seconds[self]);
+	stays = paxos_links_same(seconds[self],
+				 rcu_dereference_raw(links->pairs[self].second));
+	err = stays ? 0 : links_listen(group, seconds[self], extack);
 	if (err)
 		return err;
 	paxos_group_lock(group);
@@ -142,7 +101,7 @@ static int links_take(struct genl_info *info, struct paxos_group *group,
 		old = paxos_link_second(group, id);
 		/* A link that stays keeps its state, and its interface. */
 		if ((!old && !seconds[id]) ||
-		    (stays && links_same(old, seconds[id])))
+		    (stays && paxos_links_same(old, seconds[id])))
 			continue;
 		if (!two) {
 			paxos_endpoint_free(seconds[id]);
@@ -155,44 +114,6 @@ static int links_take(struct genl_info *info, struct paxos_group *group,
 	paxos_group_watch(group, 0);
 	paxos_group_unlock(group);
 	return 0;
-}
-
-static int links_set(struct genl_info *info, struct paxos_group *group,
-		     struct paxos_endpoint **seconds)
-{
-	struct nlattr *attr;
-	int rest, err;
-
-	if (group->dead) {
-		GENL_SET_ERR_MSG(info, "the group is being deleted");
-		return -ESHUTDOWN;
-	}
-	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
-		if (nla_type(attr) != PAXOS_A_MEMBER)
-			continue;
-		err = links_parse(info, group, attr, seconds);
-		if (err)
-			return err;
-	}
-	return links_take(info, group, seconds);
-}
-
-int paxos_nl_links_set(struct sk_buff *skb, struct genl_info *info)
-{
-	struct paxos_endpoint *seconds[PAXOS_MEMBERS_MAX + 1] = {};
-	struct paxos_group *group = info->user_ptr[0];
-	struct paxos_net *groups = paxos_net(group->net);
-	unsigned int noio;
-	int id, err;
-
-	mutex_lock(&groups->mutex);
-	noio = memalloc_noio_save();
-	err = links_set(info, group, seconds);
-	memalloc_noio_restore(noio);
-	mutex_unlock(&groups->mutex);
-	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++)
-		paxos_endpoint_free(seconds[id]);
-	return err;
 }
 
 /* The three steps of deleting a group: see group.c. */

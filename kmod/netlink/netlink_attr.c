@@ -536,3 +536,78 @@ int paxos_nl_peer_set(struct sk_buff *skb, struct genl_info *info)
 	}
 	return 0;
 }
+
+/* One PAXOS_A_MEMBER of LINKS_SET into @seconds. */
+static int links_parse(struct genl_info *info, struct paxos_group *group,
+		       struct nlattr *attr, struct paxos_endpoint **seconds)
+{
+	struct nlattr *part[PAXOS_A_MEMBER_MAX + 1];
+	struct paxos_endpoint *second;
+	u8 id, other;
+	int err;
+
+	err = paxos_nest_parse(part, PAXOS_A_MEMBER_MAX, attr,
+			       paxos_member_set_policy, info->extack) ?:
+	      paxos_attr_endpoint(info, attr, part, &second);
+	if (err)
+		return err;
+	id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);
+	if (seconds[id]) {
+		paxos_endpoint_free(second);
+		return REFUSE(info, attr, -EINVAL, "two members have the same id");
+	}
+	seconds[id] = second;
+	second->barred = true;
+	if (second->family != group->first.family)
+		return REFUSE(info, attr, -EAFNOSUPPORT,
+			      "IPv4 and IPv6 do not mix in one group");
+	if (second->scope)
+		return REFUSE(info, attr, -EINVAL,
+			      "a second address cannot be link-local");
+	if (paxos_links_same(second, rcu_dereference_raw(group->endpoints[id])))
+		return REFUSE(info, attr, -EINVAL,
+			      "that is the member's first address");
+	for (other = 1; other <= PAXOS_MEMBERS_MAX; other++)
+		if (other != id && paxos_links_same(second, seconds[other]))
+			return REFUSE(info, attr, -EINVAL,
+				      "two members have the same address and port");
+	return 0;
+}
+
+static int links_set(struct genl_info *info, struct paxos_group *group,
+		     struct paxos_endpoint **seconds)
+{
+	struct nlattr *attr;
+	int rest, err;
+
+	if (group->dead) {
+		GENL_SET_ERR_MSG(info, "the group is being deleted");
+		return -ESHUTDOWN;
+	}
+	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
+		if (nla_type(attr) != PAXOS_A_MEMBER)
+			continue;
+		err = links_parse(info, group, attr, seconds);
+		if (err)
+			return err;
+	}
+	return paxos_links_take(group, seconds, info->extack);
+}
+
+int paxos_nl_links_set(struct sk_buff *skb, struct genl_info *info)
+{
+	struct paxos_endpoint *seconds[PAXOS_MEMBERS_MAX + 1] = {};
+	struct paxos_group *group = info->user_ptr[0];
+	struct paxos_net *groups = paxos_net(group->net);
+	unsigned int noio;
+	int id, err;
+
+	mutex_lock(&groups->mutex);
+	noio = memalloc_noio_save();
+	err = links_set(info, group, seconds);
+	memalloc_noio_restore(noio);
+	mutex_unlock(&groups->mutex);
+	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++)
+		paxos_endpoint_free(seconds[id]);
+	return err;
+}
