@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "paths.h"
+#include "group.h"
 
 /*
  * Memory for slots and proposals, by the chunk. Most slots come in datagrams, as

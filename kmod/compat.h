@@ -12,9 +12,7 @@
 #include <linux/timer.h>
 #include <linux/version.h>
 #include <linux/workqueue.h>
-#include <net/addrconf.h>
 #include <net/genetlink.h>
-#include <net/udp_tunnel.h>
 #if LINUX_VERSION_CODE < KERNEL_VERSION(6, 12, 0)
 #include <asm/unaligned.h>
 #else
@@ -85,6 +83,9 @@ hrtimer_setup(struct hrtimer *timer,
 #define system_dfl_wq	system_unbound_wq
 #endif
 
+/* <net/udp_tunnel.h> is slow to compile: a file that needs it includes it first. */
+#ifdef __NET_UDP_TUNNEL_H
+
 /* Older kernels do not take the last argument, which is 0 here. */
 #if LINUX_VERSION_CODE < KERNEL_VERSION(6, 17, 0)
 #define udp_tunnel_xmit_skb(rt, sk, skb, src, dst, tos, ttl, df, src_port,	\
@@ -120,5 +121,7 @@ static inline void *paxos_tunnel_end(struct sock *sk)
 #define ip6_dst_lookup_flow(net, sk, flow, final)			\
 	ipv6_stub->ipv6_dst_lookup_flow(net, sk, flow, final)
 #endif
+
+#endif /* __NET_UDP_TUNNEL_H */
 
 #endif

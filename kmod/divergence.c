@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <net/netlink.h>
-#include "consumer.h"
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /* Acts on what core/divergence.c finds out about the logs of other members. */
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "paths.h"
+#include "group.h"
 #include "trace.h"
 
 /* Passes events of the core on to tracepoints, counters and listeners. */
@@ -66,15 +66,14 @@ void paxos_deliver(struct paxos_core *core, u64 slot,
 	unsigned long bit = slot & (core->settings.log_size - 1);
 
 	if (value || core->config_slot == slot)
-		__set_bit(bit, group->deliverable);
+		__set_bit(bit, group->consumer.deliverable);
 	else
-		__clear_bit(bit, group->deliverable);
+		__clear_bit(bit, group->consumer.deliverable);
 	if (value)
 		paxos_count(group->stats, PAXOS_COUNT_DELIVERED);
 	if (unlikely(group->divergence.halted))
 		return;
-	if (!list_empty(&group->handles))
-		paxos_handles_kick(group);
+	paxos_handles_kick(group);
 	/* What a replay delivers was already told before the restart. */
 	if (core->state == PAXOS_RUNNING)
 		paxos_notify_chosen(group, slot);

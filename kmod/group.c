@@ -4,9 +4,9 @@
 #include <linux/random.h>
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
-#include <net/udp_tunnel.h>
+#include <net/sock.h>
 #include "core/wire.h"
-#include "paths.h"
+#include "group.h"
 
 #define COMPLETIONS_MAX	64	/* done() calls before others get the CPU */
 
@@ -45,16 +45,16 @@ static void group_free(struct paxos_group *group)
 	unsigned int i;
 
 	for (i = 0; i <= PAXOS_MEMBERS_MAX; i++) {
-		paxos_endpoint_free(rcu_dereference_raw(group->endpoints[i]));
-		kfree(group->roams[i]);
+		paxos_endpoint_free(rcu_dereference_raw(group->transport.endpoints[i]));
+		kfree(group->transport.roams[i]);
 	}
 	paxos_links_free(group);
-	paxos_key_free(rcu_dereference_raw(group->key));
-	paxos_key_free(rcu_dereference_raw(group->other_key));
-	kfree_skb(group->shown.status);
+	paxos_key_free(rcu_dereference_raw(group->transport.key));
+	paxos_key_free(rcu_dereference_raw(group->transport.other_key));
+	kfree_skb(group->netlink.shown.status);
 	free_percpu(group->stats);
 	mempool_destroy(group->spare);
-	bitmap_free(group->deliverable);
+	bitmap_free(group->consumer.deliverable);
 	paxos_parts_free(group);
 	kvfree(group->chunks);
 	paxos_value_drop(group->free);
@@ -144,14 +144,14 @@ void paxos_group_unlock(struct paxos_group *group)
 	u32 portid;
 
 	lockdep_assert_held(&group->lock);
-	if (!list_empty(&group->handles))
+	if (!list_empty(&group->consumer.handles))
 		paxos_handles_watch(group);
 	answer = paxos_persist_answer(group, &portid);
 	group_arm(group);
 	__skb_queue_head_init(&out);
-	skb_queue_splice_init(&group->out, &out);
+	skb_queue_splice_init(&group->transport.out, &out);
 	ended = !list_empty(&group->ended);
-	notices = !skb_queue_empty(&group->notices);
+	notices = !skb_queue_empty(&group->netlink.notices);
 
 	rcu_read_lock();
 	spin_unlock(&group->lock);
@@ -208,7 +208,7 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 	group->net = net;
 	group->payer = paxos_payer_get(net);
 	group->id = config->id;
-	group->roaming = config->roaming;
+	group->transport.roaming = config->roaming;
 	group->instance = get_random_u64();
 	settings->instance = (group->instance & PAXOS_NUMBER_MAX) ?: 1;
 	memcpy(group->cluster, config->cluster, sizeof(group->cluster));
@@ -217,38 +217,38 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 	group->watch = PAXOS_NEVER;
 	INIT_WORK(&group->membership, paxos_membership_work);
 	INIT_WORK(&group->memory, paxos_memory_work);
-	INIT_WORK(&group->roam, paxos_roam_work);
-	INIT_WORK(&group->home, paxos_home_work);
-	INIT_WORK(&group->demux, paxos_demux_work);
-	mutex_init(&group->shown.mutex);
-	INIT_LIST_HEAD(&group->handles);
-	INIT_LIST_HEAD(&group->consumers);
+	INIT_WORK(&group->transport.roam, paxos_roam_work);
+	INIT_WORK(&group->transport.home, paxos_home_work);
+	INIT_WORK(&group->transport.demux, paxos_demux_work);
+	mutex_init(&group->netlink.shown.mutex);
+	INIT_LIST_HEAD(&group->consumer.handles);
+	INIT_LIST_HEAD(&group->consumer.consumers);
 	INIT_LIST_HEAD(&group->ended);
 	INIT_LIST_HEAD(&group->timed);
-	__skb_queue_head_init(&group->out);
-	skb_queue_head_init(&group->notices);
+	__skb_queue_head_init(&group->transport.out);
+	skb_queue_head_init(&group->netlink.notices);
 	timer_setup(&group->timer, group_timer, 0);
 	refcount_set(&group->refs, 1);
 
 	/* Now they belong to the group, and group_free() releases them. */
-	paxos_endpoint_move(&group->first, config->endpoints[settings->self]);
-	RCU_INIT_POINTER(group->key, config->key);
+	paxos_endpoint_move(&group->transport.first, config->endpoints[settings->self]);
+	RCU_INIT_POINTER(group->transport.key, config->key);
 	config->key = NULL;
 	for (i = 0; i <= PAXOS_MEMBERS_MAX; i++) {
-		RCU_INIT_POINTER(group->endpoints[i], config->endpoints[i]);
+		RCU_INIT_POINTER(group->transport.endpoints[i], config->endpoints[i]);
 		config->endpoints[i] = NULL;
 	}
 
 	group->chunks = kvcalloc(PAXOS_CHUNKS(settings->log_size),
 				 sizeof(*group->chunks), GFP_KERNEL_ACCOUNT);
-	group->deliverable = bitmap_zalloc(settings->log_size,
-					   GFP_KERNEL_ACCOUNT);
+	group->consumer.deliverable = bitmap_zalloc(settings->log_size,
+						    GFP_KERNEL_ACCOUNT);
 	group->stats = paxos_stats_new();
-	if (!group->chunks || !group->deliverable || !group->stats)
+	if (!group->chunks || !group->consumer.deliverable || !group->stats)
 		goto error;
 	for (i = 1; i <= PAXOS_MEMBERS_MAX; i++) {
 		const struct paxos_endpoint *filed =
-			rcu_dereference_raw(group->endpoints[i]);
+			rcu_dereference_raw(group->transport.endpoints[i]);
 
 		if (filed && paxos_roam_add(group, i, filed))
 			goto error;
@@ -276,7 +276,7 @@ int paxos_group_renew(struct paxos_group *group)
 
 	lockdep_assert_held(&group->lock);
 	paxos_core_destroy(&group->core);
-	bitmap_zero(group->deliverable, settings.log_size);
+	bitmap_zero(group->consumer.deliverable, settings.log_size);
 	memset(&group->divergence, 0, sizeof(group->divergence));
 	return paxos_core_init(&group->core, &group_ops, &settings, &config,
 			       group->chunks);
@@ -310,7 +310,7 @@ static int group_enter(struct paxos_net *groups, struct paxos_group *group,
 		NL_SET_ERR_MSG(extack, "no memory for the group");
 		return err;
 	}
-	err = paxos_socket_open(group, &group->first, extack);
+	err = paxos_socket_open(group, &group->transport.first, extack);
 	if (err) {
 		xa_release(&groups->groups, group->id);
 		return err;
@@ -388,10 +388,10 @@ static void group_kill(struct paxos_net *groups, struct paxos_group *group)
 	paxos_handles_kick(group);
 	paxos_group_unlock(group);
 
-	rcu_assign_pointer(group->sock, NULL);
-	rcu_assign_sk_user_data(group->socket->sk, NULL);
-	if (group->connected.socket)
-		rcu_assign_sk_user_data(group->connected.socket->sk, NULL);
+	rcu_assign_pointer(group->transport.sock, NULL);
+	rcu_assign_sk_user_data(group->transport.socket->sk, NULL);
+	if (group->transport.connected.socket)
+		rcu_assign_sk_user_data(group->transport.connected.socket->sk, NULL);
 	paxos_links_kill(group);
 }
 
@@ -416,18 +416,18 @@ static void drop_values(struct paxos_group *group)
 static void group_reap(struct paxos_group *group)
 {
 	paxos_demux_close(group);
-	paxos_socket_close(group->socket);
+	paxos_socket_close(group->transport.socket);
 	paxos_links_reap(group);
 	timer_delete_sync(&group->timer);
 	if (cancel_work_sync(&group->membership))
 		paxos_group_put(group);
 	if (cancel_work_sync(&group->memory))
 		paxos_group_put(group);
-	if (cancel_work_sync(&group->roam))
+	if (cancel_work_sync(&group->transport.roam))
 		paxos_group_put(group);
-	if (cancel_work_sync(&group->home))
+	if (cancel_work_sync(&group->transport.home))
 		paxos_group_put(group);
-	if (cancel_work_sync(&group->demux))
+	if (cancel_work_sync(&group->transport.demux))
 		paxos_group_put(group);
 	paxos_routes_reset(group);
 	drop_values(group);
@@ -449,7 +449,7 @@ int paxos_group_del(struct paxos_group *group)
 		return -ENOENT;
 	}
 	paxos_group_lock(group);
-	held = group->held;
+	held = group->consumer.held;
 	paxos_group_unlock(group);
 	if (held) {
 		mutex_unlock(&groups->mutex);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/module.h>
+#include <linux/rtnetlink.h>
 #include <net/net_namespace.h>
 #include <net/netns/generic.h>
-#include "paths.h"
+#include "group.h"
 
 static unsigned int net_id __read_mostly;
 static bool leaving;

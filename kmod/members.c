@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "paths.h"
+#include "group.h"
 
 /*
  * Was a member heard recently, from its kernel or its agent? A leader counts
@@ -10,9 +10,9 @@
 static bool is_up(const struct paxos_group *group, u8 id, u64 now, u64 *until)
 {
 	bool leads = group->core.role == PAXOS_LEADER;
-	const struct paxos_probe_seen *probe = &group->probes[id];
+	const struct paxos_probe_seen *probe = &group->transport.probes[id];
 	u64 kernel = group->core.peers[id].heard;
-	u64 agent = leads ? 0 : group->seen[id].heard;
+	u64 agent = leads ? 0 : group->netlink.seen[id].heard;
 
 	if (!leads && probe->runs)
 		kernel = max(kernel, probe->heard);

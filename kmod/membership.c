@@ -6,8 +6,8 @@
 #include <net/ipv6.h>
 #include "core/quorum.h"
 #include "core/wire.h"
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /*
  * Changes of the configuration: from a netlink request to a new configuration,
@@ -74,7 +74,7 @@ static bool member_find(const struct paxos_group *group, u8 id,
 	lockdep_assert_held(&group->lock);
 	if (!paxos_config_has(&group->core.config, id))
 		return false;
-	endpoint = rcu_dereference(group->endpoints[id]);
+	endpoint = rcu_dereference(group->transport.endpoints[id]);
 	if (!endpoint || (paxos_roam_place(group, id, PAXOS_LOGGED) &&
 			  !paxos_roam_settled(group, id, paxos_now())))
 		return member_recorded(group, id, member);
@@ -367,7 +367,7 @@ static bool membership_foreign(const struct paxos_group *group)
 		if (member_is_at(&member, filed) ||
 		    (paxos_roam_settled(group, member.id, paxos_now()) &&
 		     member_is_at(&member,
-				  rcu_dereference(group->endpoints[member.id]))))
+				  rcu_dereference(group->transport.endpoints[member.id]))))
 			return false;
 		foreign |= filed && member.id != core->settings.self;
 	}
@@ -392,9 +392,9 @@ static int endpoint_set(struct paxos_group *group,
 	if (!new)
 		return -ENOMEM;
 	endpoint_of(member, new);
-	old = rcu_dereference_protected(group->endpoints[id],
+	old = rcu_dereference_protected(group->transport.endpoints[id],
 					lockdep_is_held(&groups->mutex));
-	self = rcu_dereference_protected(group->endpoints[group->core.settings.self],
+	self = rcu_dereference_protected(group->transport.endpoints[group->core.settings.self],
 					 lockdep_is_held(&groups->mutex));
 	if (new->scope)
 		new->scope = scope_here(self, old, new);

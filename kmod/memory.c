@@ -3,7 +3,7 @@
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
 #include <linux/user_namespace.h>
-#include "paths.h"
+#include "group.h"
 
 /*
  * Memory for values, and who pays for it. Root of a user namespace may create

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "core/quorum.h"
-#include "paths.h"
+#include "group.h"
 
 /*
  * Proposals and reads of this member, from netlink or from a kernel subsystem.
@@ -63,7 +63,7 @@ int paxos_group_able(const struct paxos_group *group)
 	if (group->dead)
 		return -ESHUTDOWN;
 	if (group->core.settings.durability == PAXOS_SYNC &&
-	    !group->agent.portid)
+	    !group->netlink.agent.portid)
 		return -EUNATCH;
 	return 0;
 }
@@ -78,7 +78,7 @@ static int request_admit(const struct paxos_group *group,
 	/* Proposing needs no disk: the others' votes choose the value. */
 	if (err == -EUNATCH && request->vital)
 		err = 0;
-	if (!err && group->reserving &&
+	if (!err && group->consumer.reserving &&
 	    core->next_seq - core->oldest_seq >=
 	    PAXOS_PENDING_MAX - PAXOS_RESERVE + request->places)
 		return -EAGAIN;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/mempool.h>
-#include "paths.h"
+#include "group.h"
 
 /*
  * A reserve of memory for values and their slots, for groups that kernel

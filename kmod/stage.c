@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include <net/netlink.h>
-#include "paths.h"
+#include "group.h"
 
 /*
  * When a proposal reached each stage on this member. Only proposed no-ops are

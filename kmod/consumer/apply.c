@@ -2,7 +2,7 @@
 #include <linux/sched/mm.h>
 #include "core/quorum.h"
 #include "core/wire.h"
-#include "handle.h"
+#include "group.h"
 
 /*
  * Callbacks to consumers, in order: each handle has a work item that looks for
@@ -32,21 +32,6 @@ struct told {
 	u64 voters;
 };
 
-static void handles_queue(struct paxos_group *group)
-{
-	struct paxos_handle *handle;
-
-	lockdep_assert_held(&group->lock);
-	list_for_each_entry(handle, &group->handles, node)
-		queue_work(handle->queue, &handle->work);
-}
-
-/* There may be something to do for the consumers, or the group was deleted. */
-void paxos_handles_kick(struct paxos_group *group)
-{
-	handles_queue(group);
-}
-
 /*
  * Whether the group can decide something, as far as this member knows. A leader
  * may not know yet that it has lost its quorum, or may go on leading without
@@ -72,10 +57,10 @@ void paxos_handles_watch(struct paxos_group *group)
 
 	lockdep_assert_held(&group->lock);
 	there = quorum_there(group);
-	if (likely(there == group->quorum))
+	if (likely(there == group->consumer.quorum))
 		return;
-	group->quorum = there;
-	handles_queue(group);
+	group->consumer.quorum = there;
+	paxos_handles_kick(group);
 }
 
 /* Is a configuration from before the next slot in force, and not told yet? */
@@ -144,8 +129,8 @@ static enum call handle_take_call(struct paxos_handle *handle,
 		return CALL_NONE;
 	if (group->dead)
 		return take_stop(handle, -ESHUTDOWN);
-	if (handle->ops->quorum && handle->quorum != group->quorum) {
-		handle->quorum = group->quorum;
+	if (handle->ops->quorum && handle->quorum != group->consumer.quorum) {
+		handle->quorum = group->consumer.quorum;
 		return CALL_QUORUM;
 	}
 	/* What this member holds may not be what was chosen. */
@@ -165,7 +150,7 @@ static enum call handle_take_call(struct paxos_handle *handle,
 		if (handle->next > core->commit)
 			break;
 		if (!test_bit(handle->next & (core->settings.log_size - 1),
-			      group->deliverable)) {
+			      group->consumer.deliverable)) {
 			handle->next++;
 			continue;
 		}

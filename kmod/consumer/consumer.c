@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/mm.h>
 #include <linux/slab.h>
-#include "consumer.h"
-#include "paths.h"
+#include "group.h"
 
 /* Between a handle and the two directions of a snapshot: snapshot.c, feed.c. */
 
@@ -39,7 +38,7 @@ void paxos_consumer_enter(struct paxos_consumer *consumer,
 	consumer->group = group;
 	consumer->feeding.in.group = group;
 	consumer->saving.out.group = group;
-	list_add_tail(&consumer->node, &group->consumers);
+	list_add_tail(&consumer->node, &group->consumer.consumers);
 }
 
 /*
@@ -110,7 +109,7 @@ bool paxos_consumers_load(struct paxos_group *group)
 	struct paxos_consumer *consumer;
 
 	lockdep_assert_held(&group->lock);
-	list_for_each_entry(consumer, &group->consumers, node) {
+	list_for_each_entry(consumer, &group->consumer.consumers, node) {
 		if (!consumer->off && !consumer->ops->snapshot_load)
 			return false;
 		paxos_consumer_wake(consumer);

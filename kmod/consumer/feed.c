@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/mm.h>
 #include <linux/slab.h>
-#include "consumer.h"
-#include "paths.h"
+#include "group.h"
 
 /*
  * Brings a consumer, from the agent's disk, what it lacks and this kernel no
@@ -135,7 +134,7 @@ void paxos_feed_end(struct paxos_group *group, int error)
 	struct paxos_consumer *consumer;
 
 	lockdep_assert_held(&group->lock);
-	list_for_each_entry(consumer, &group->consumers, node)
+	list_for_each_entry(consumer, &group->consumer.consumers, node)
 		if (paxos_feed_loads(consumer))
 			paxos_stream_fail(&consumer->feeding.in, error);
 }

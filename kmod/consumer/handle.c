@@ -4,7 +4,7 @@
 #include <linux/module.h>
 #include <linux/slab.h>
 #include <linux/workqueue.h>
-#include "handle.h"
+#include "group.h"
 
 /*
  * Opening and closing a group.
@@ -21,7 +21,7 @@ void paxos_handles_started(struct paxos_group *group)
 	struct paxos_handle *handle;
 
 	lockdep_assert_held(&group->lock);
-	list_for_each_entry(handle, &group->handles, node) {
+	list_for_each_entry(handle, &group->consumer.handles, node) {
 		if (!handle->from_now)
 			continue;
 		handle->from_now = false;
@@ -106,7 +106,7 @@ static bool has_room(const struct paxos_group *group)
 	const struct list_head *node;
 	unsigned int count = 0;
 
-	list_for_each(node, &group->handles)
+	list_for_each(node, &group->consumer.handles)
 		count++;
 	return count < PAXOS_NL_CONSUMERS_MAX;
 }
@@ -129,7 +129,7 @@ static int handle_join(struct paxos_handle *handle, u64 first)
 		handle->next = first ?: group->core.commit + 1;
 		handle->applied = handle->next - 1;
 		if (handle->ops) {
-			list_add_tail(&handle->node, &group->handles);
+			list_add_tail(&handle->node, &group->consumer.handles);
 			paxos_consumer_enter(&handle->consumer, group);
 			queue_work(handle->queue, &handle->work);
 		}
@@ -230,7 +230,7 @@ static void handle_hold(struct paxos_handle *handle, bool hold)
 	if (handle->holds == hold)
 		return;
 	handle->holds = hold;
-	handle->group->held += hold ? 1 : -1;
+	handle->group->consumer.held += hold ? 1 : -1;
 }
 
 /**
@@ -253,7 +253,7 @@ EXPORT_SYMBOL_GPL(paxos_hold);
 static void handle_reserve(struct paxos_handle *handle, bool reserve)
 {
 	lockdep_assert_held(&handle->group->lock);
-	handle->group->reserving += reserve - handle->reserves;
+	handle->group->consumer.reserving += reserve - handle->reserves;
 	handle->reserves = reserve;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/export.h>
-#include "handle.h"
+#include "group.h"
 
 /* linux/paxos.h: a look at values that a slow apply() has yet to get. */
 
@@ -47,7 +47,7 @@ static int peek(struct paxos_handle *handle, u64 *slot, void *bytes, u32 size)
 	    at < core->log.first)
 		return -ENODATA;
 	for (; at <= end; at++) {
-		if (!test_bit(at & (core->settings.log_size - 1), group->deliverable))
+		if (!test_bit(at & (core->settings.log_size - 1), group->consumer.deliverable))
 			continue;
 		value = paxos_log_entry(&core->log, at)->value;
 		if (value->kind == PAXOS_CONFIG)

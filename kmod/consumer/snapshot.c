@@ -3,8 +3,7 @@
 #include <linux/mm.h>
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
-#include "consumer.h"
-#include "paths.h"
+#include "group.h"
 
 /*
  * Snapshots: each consumer of the group pins a view of its state at the same
@@ -339,20 +338,20 @@ void paxos_snapshot_end(struct paxos_group *group, int error)
 	struct paxos_consumer *consumer;
 
 	lockdep_assert_held(&group->lock);
-	if (!group->snapshot.slot)
+	if (!group->consumer.snapshot.slot)
 		return;
-	group->snapshot.slot = 0;
-	list_for_each_entry(consumer, &group->consumers, node)
+	group->consumer.snapshot.slot = 0;
+	list_for_each_entry(consumer, &group->consumer.consumers, node)
 		snapshot_cancel(consumer, error);
 }
 
 /* From the timer: has the agent stopped taking data? */
 void paxos_snapshot_watch(struct paxos_group *group, u64 now)
 {
-	u64 end = group->snapshot.heard + PAXOS_SNAPSHOT_US;
+	u64 end = group->consumer.snapshot.heard + PAXOS_SNAPSHOT_US;
 
 	lockdep_assert_held(&group->lock);
-	if (!group->snapshot.slot)
+	if (!group->consumer.snapshot.slot)
 		return;
 	if (now < end)
 		paxos_group_watch(group, end);

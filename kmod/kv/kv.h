@@ -38,7 +38,7 @@
 #include "ack.h"
 #include "compat.h"
 #include "core/store.h"
-#include "policy.h"
+#include "refuse.h"
 
 struct kv_call;
 struct kv_fence;

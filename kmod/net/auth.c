@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
-#include "auth.h"
 #include "compat.h"
 #include "core/wire.h"
+#include "net.h"
 #include <uapi/linux/paxos.h>
 
 /*

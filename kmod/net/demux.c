@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/inet.h>
 #include <net/sock.h>
-#include "paths.h"
+#include "group.h"
 
 /*
  * A second socket on this member's address, connected to the member that sends
@@ -25,7 +25,7 @@ static const struct paxos_endpoint *demux_peer(const struct paxos_group *group)
 	if (core->role == PAXOS_LEADER)
 		id = voters ? __ffs64(voters) + 1 : 0;
 	return id && id != core->settings.self ?
-	       rcu_dereference(group->endpoints[id]) : NULL;
+	       rcu_dereference(group->transport.endpoints[id]) : NULL;
 }
 
 /* Is the connected socket out of date? Then note in @demux what it should be. */
@@ -36,7 +36,7 @@ static bool demux_look(struct paxos_group *group, struct paxos_demux *demux)
 
 	lockdep_assert_held(&group->lock);
 	rcu_read_lock();
-	self = rcu_dereference(group->endpoints[group->core.settings.self]);
+	self = rcu_dereference(group->transport.endpoints[group->core.settings.self]);
 	peer = demux_peer(group);
 	old = peer && peer->family == AF_INET &&
 	      (!paxos_endpoint_same(self, &demux->self) ||
@@ -52,18 +52,18 @@ static bool demux_look(struct paxos_group *group, struct paxos_demux *demux)
 /* Is another member the one that matters, or is it or this one elsewhere? */
 void paxos_demux_watch(struct paxos_group *group)
 {
-	struct paxos_demux seen = group->connected;
+	struct paxos_demux seen = group->transport.connected;
 
 	if (demux_look(group, &seen))
-		paxos_group_work(group, &group->demux);
+		paxos_group_work(group, &group->transport.demux);
 }
 
 /* A grace period is not necessary: the group is still there. */
 void paxos_demux_close(struct paxos_group *group)
 {
-	struct socket *socket = group->connected.socket;
+	struct socket *socket = group->transport.connected.socket;
 
-	group->connected.socket = NULL;
+	group->transport.connected.socket = NULL;
 	if (socket)
 		paxos_socket_close(socket);
 }
@@ -108,7 +108,7 @@ static int demux_connect(struct socket *socket, struct socket *bound,
 
 static void demux_do(struct paxos_group *group)
 {
-	struct paxos_demux *demux = &group->connected;
+	struct paxos_demux *demux = &group->transport.connected;
 	struct socket *socket;
 	bool old;
 
@@ -121,7 +121,7 @@ static void demux_do(struct paxos_group *group)
 	if (sock_create_kern(group->net, AF_INET, SOCK_DGRAM, 0, &socket))
 		return;
 	paxos_socket_receive(group, socket);
-	if (demux_connect(socket, group->socket, demux))
+	if (demux_connect(socket, group->transport.socket, demux))
 		paxos_socket_close(socket);
 	else
 		demux->socket = socket;
@@ -129,6 +129,6 @@ static void demux_do(struct paxos_group *group)
 
 void paxos_demux_work(struct work_struct *work)
 {
-	paxos_group_do(container_of(work, struct paxos_group, demux),
+	paxos_group_do(container_of(work, struct paxos_group, transport.demux),
 		       demux_do);
 }

@@ -2,7 +2,7 @@
 #include <linux/inetdevice.h>
 #include <net/addrconf.h>
 #include <net/route.h>
-#include "paths.h"
+#include "group.h"
 
 /*
  * This member's own address. If the host loses it, for example because DHCP gave
@@ -77,7 +77,7 @@ bool paxos_home_permits(const struct paxos_group *group,
 {
 	const struct net_device *home;
 
-	if (READ_ONCE(group->roaming) == PAXOS_NL_ROAMING_ANY ||
+	if (READ_ONCE(group->transport.roaming) == PAXOS_NL_ROAMING_ANY ||
 	    dev->flags & IFF_LOOPBACK)
 		return true;
 	if (home_is_on(dev, self)) {
@@ -94,13 +94,13 @@ bool paxos_home_permits(const struct paxos_group *group,
 static bool home_may_roam(struct paxos_group *group,
 			  const struct paxos_endpoint *self)
 {
-	const u8 roaming = READ_ONCE(group->roaming);
+	const u8 roaming = READ_ONCE(group->transport.roaming);
 	const struct net_device *dev;
 
 	if (roaming != PAXOS_NL_ROAMING_INTERFACE)
 		return roaming == PAXOS_NL_ROAMING_ANY;
 	paxos_group_lock(group);
-	dev = dev_get_by_name_rcu(group->net, group->interface);
+	dev = dev_get_by_name_rcu(group->net, group->transport.interface);
 	paxos_group_unlock(group);
 	return dev && home_is_on(dev, self);
 }
@@ -113,27 +113,27 @@ void paxos_home_watch(struct paxos_group *group, u64 now)
 	bool here, returns;
 
 	lockdep_assert_held(&group->lock);
-	if (group->home_due > now) {
-		paxos_group_watch(group, group->home_due);
+	if (group->transport.home_due > now) {
+		paxos_group_watch(group, group->transport.home_due);
 		return;
 	}
 	rcu_read_lock();
-	self = rcu_dereference(group->endpoints[group->core.settings.self]);
+	self = rcu_dereference(group->transport.endpoints[group->core.settings.self]);
 	here = home_is_here(group->net, self);
-	returns = !paxos_endpoint_same(self, &group->first) &&
-		  home_is_here(group->net, &group->first);
-	dev = home_device(group->net, &group->first);
+	returns = !paxos_endpoint_same(self, &group->transport.first) &&
+		  home_is_here(group->net, &group->transport.first);
+	dev = home_device(group->net, &group->transport.first);
 	if (dev)
-		strscpy(group->interface, dev->name, sizeof(group->interface));
+		strscpy(group->transport.interface, dev->name, sizeof(group->transport.interface));
 	rcu_read_unlock();
 	if (here)
-		group->away = 0;
-	else if (!group->away)
-		group->away = now;
-	if (returns || (!here && group->away + PATIENCE_US <= now))
-		paxos_group_work(group, &group->home);
-	group->home_due = now + LOOK_US;
-	paxos_group_watch(group, group->home_due);
+		group->transport.away = 0;
+	else if (!group->transport.away)
+		group->transport.away = now;
+	if (returns || (!here && group->transport.away + PATIENCE_US <= now))
+		paxos_group_work(group, &group->transport.home);
+	group->transport.home_due = now + LOOK_US;
+	paxos_group_watch(group, group->transport.home_due);
 }
 
 /* Find the address from which this host reaches @to. */
@@ -160,7 +160,7 @@ static int home_route(struct paxos_group *group,
 			.flowi6_proto = IPPROTO_UDP,
 		};
 		struct dst_entry *dst =
-			ip6_dst_lookup_flow(group->net, group->socket->sk,
+			ip6_dst_lookup_flow(group->net, group->transport.socket->sk,
 					    &flow, NULL);
 
 		if (IS_ERR(dst))
@@ -180,12 +180,12 @@ static int home_find(struct paxos_group *group, struct paxos_endpoint *self)
 	unsigned int id;
 	int err = -EADDRNOTAVAIL;
 
-	paxos_endpoint_move(self, &group->first);
+	paxos_endpoint_move(self, &group->transport.first);
 	if (home_is_here(group->net, self))
 		return 0;
 	rcu_read_lock();
 	for (id = 1; id <= PAXOS_MEMBERS_MAX && err; id++) {
-		other = rcu_dereference(group->endpoints[id]);
+		other = rcu_dereference(group->transport.endpoints[id]);
 		if (other && id != group->core.settings.self)
 			err = home_route(group, other, self);
 	}
@@ -198,17 +198,17 @@ static void home_move(struct paxos_group *group)
 	struct paxos_net *groups = paxos_net(group->net);
 	u8 id = group->core.settings.self;
 	struct paxos_endpoint *was =
-		rcu_dereference_protected(group->endpoints[id],
+		rcu_dereference_protected(group->transport.endpoints[id],
 					  lockdep_is_held(&groups->mutex));
 	struct paxos_endpoint *self = paxos_endpoint_new();
-	struct socket *old = group->socket;
+	struct socket *old = group->transport.socket;
 
 	if (!self || home_find(group, self) || paxos_endpoint_same(was, self) ||
 	    paxos_socket_open(group, self, NULL)) {
 		paxos_endpoint_free(self);
 		return;
 	}
-	rcu_assign_pointer(group->endpoints[id], self);
+	rcu_assign_pointer(group->transport.endpoints[id], self);
 	/* Routes have another source address from now on. */
 	paxos_routes_reset(group);
 	rcu_assign_sk_user_data(old->sk, NULL);
@@ -220,5 +220,5 @@ static void home_move(struct paxos_group *group)
 
 void paxos_home_work(struct work_struct *work)
 {
-	paxos_group_do(container_of(work, struct paxos_group, home), home_move);
+	paxos_group_do(container_of(work, struct paxos_group, transport.home), home_move);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/random.h>
 #include <net/netlink.h>
-#include "link.h"
+#include "group.h"
 
 /*
  * Two links to a member: between the first addresses of both hosts, and between
@@ -50,7 +50,7 @@ static u32 link_stamp(enum paxos_way way)
 
 static struct paxos_endpoint *link_first(const struct paxos_group *group, u8 id)
 {
-	return rcu_dereference_check(group->endpoints[id],
+	return rcu_dereference_check(group->transport.endpoints[id],
 				     lockdep_is_held(&group->lock));
 }
 
@@ -112,11 +112,11 @@ static void link_use(struct paxos_group *group, u8 id, enum paxos_way way)
 		WRITE_ONCE(first->barred, link_is_barred(pair, PAXOS_WAY_FIRST, way));
 	if (second)
 		WRITE_ONCE(second->barred, link_is_barred(pair, PAXOS_WAY_SECOND, way));
-	if (group->ways[id] == way)
+	if (group->transport.ways[id] == way)
 		return;
-	group->ways[id] = way;
+	group->transport.ways[id] = way;
 	if (!link_same_host(pair)) {
-		group->probes[id].stamp = 0;
+		group->transport.probes[id].stamp = 0;
 		paxos_core_moved(&group->core, id);
 	}
 	paxos_path_renew(group, id);
@@ -207,7 +207,7 @@ static enum paxos_drop link_answered(struct paxos_group *group,
 	other = &pair->link[!way];
 	if (reply->stamp == pair->moved.stamp && instance == other->instance) {
 		pair->moved.answers = 1;
-		paxos_group_work(group, &group->roam);
+		paxos_group_work(group, &group->transport.roam);
 		return PAXOS_DROP_NONE;
 	}
 	if (reply->stamp != link->stamp)
@@ -220,12 +220,12 @@ static enum paxos_drop link_answered(struct paxos_group *group,
 	other->behind = min(other->behind + 1, BEHIND_GONE);
 	if (other->behind >= BEHIND_LOST)
 		other->steady = 0;
-	if (way == group->ways[id] || paxos_roam_settled(group, id, now) ||
+	if (way == group->transport.ways[id] || paxos_roam_settled(group, id, now) ||
 	    paxos_roam_forked(group, id, now))
 		pair->vacant = 0;
 	else
 		pair->vacant = min(pair->vacant + 1, VACANT);
-	link_use(group, id, link_is_better(pair, way) ? way : group->ways[id]);
+	link_use(group, id, link_is_better(pair, way) ? way : group->transport.ways[id]);
 	return PAXOS_DROP_NONE;
 }
 
@@ -278,7 +278,7 @@ void paxos_link_seen(struct paxos_group *group,
 		return;
 	logged = paxos_roam_place(group, probe->from, PAXOS_LOGGED);
 	configured = logged && paxos_endpoint_same(logged, from);
-	if (!configured && group->roaming == PAXOS_NL_ROAMING_NO)
+	if (!configured && group->transport.roaming == PAXOS_NL_ROAMING_NO)
 		return;
 	paxos_endpoint_move(&pair->moved.place, from);
 	pair->moved.place.confined =
@@ -346,7 +346,7 @@ const struct paxos_endpoint *paxos_link_endpoint(const struct paxos_group *group
 						 u8 id)
 {
 	lockdep_assert_held(&group->lock);
-	return group->ways[id] == PAXOS_WAY_SECOND ?
+	return group->transport.ways[id] == PAXOS_WAY_SECOND ?
 	       paxos_link_second(group, id) : link_first(group, id);
 }
 
@@ -382,7 +382,7 @@ static int link_put_state(struct sk_buff *skb, const struct paxos_group *group,
 	if (interface && nla_put_u32(skb, PAXOS_A_MEMBER_SECOND_INTERFACE,
 				     max(interface, 0)))
 		return -EMSGSIZE;
-	return nla_put_u8(skb, PAXOS_A_MEMBER_LINK, group->ways[id] + 1) ?:
+	return nla_put_u8(skb, PAXOS_A_MEMBER_LINK, group->transport.ways[id] + 1) ?:
 	       nla_put_u8(skb, PAXOS_A_MEMBER_LINKS_UP, up & ~barred) ?:
 	       nla_put_u8(skb, PAXOS_A_MEMBER_LINKS_BARRED, barred);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include <net/ip.h>
-#include "link.h"
+#include "group.h"
 
 /* The second addresses of the members, and the socket on this member's own. */
 
@@ -89,7 +89,7 @@ int paxos_links_take(struct paxos_group *group, struct paxos_endpoint **seconds,
 			NL_SET_ERR_MSG(extack, "no memory");
 			return -ENOMEM;
 		}
-		rcu_assign_pointer(group->links, links);
+		rcu_assign_pointer(group->transport.links, links);
 	}
 	stays = paxos_links_same(seconds[self],
 				 rcu_dereference_raw(links->pairs[self].second));

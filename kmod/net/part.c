@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include "core/part.h"
-#include "paths.h"
+#include "group.h"
 
 /*
  * Values that come in parts (core/part.h), until they are whole. Each member has
@@ -43,7 +43,7 @@ static void *join_memory(struct paxos_group *group, u32 len)
 static struct paxos_join *join_find(struct paxos_group *group, u8 from,
 				    const struct paxos_part *part, u64 now)
 {
-	struct paxos_join *joins = group->joins[from], *join;
+	struct paxos_join *joins = group->transport.joins[from], *join;
 	void *buffer;
 
 	if (!joins) {
@@ -51,7 +51,7 @@ static struct paxos_join *join_find(struct paxos_group *group, u8 from,
 				GFP_ATOMIC | __GFP_NOWARN);
 		if (!joins)
 			return NULL;
-		group->joins[from] = joins;
+		group->transport.joins[from] = joins;
 	}
 	join = paxos_join_place(joins, JOINS_MAX, part);
 	if (!paxos_join_is(join, part)) {
@@ -74,7 +74,7 @@ void paxos_parts_watch(struct paxos_group *group, u64 now)
 
 	lockdep_assert_held(&group->lock);
 	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++) {
-		struct paxos_join *joins = group->joins[id];
+		struct paxos_join *joins = group->transport.joins[id];
 		bool used = false;
 
 		for (i = 0; joins && i < JOINS_MAX; i++) {
@@ -91,7 +91,7 @@ void paxos_parts_watch(struct paxos_group *group, u64 now)
 		}
 		if (joins && !used) {
 			kfree(joins);
-			group->joins[id] = NULL;
+			group->transport.joins[id] = NULL;
 		}
 	}
 }
@@ -101,7 +101,7 @@ void paxos_parts_free(struct paxos_group *group)
 	unsigned int id, i;
 
 	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++) {
-		struct paxos_join *joins = group->joins[id];
+		struct paxos_join *joins = group->transport.joins[id];
 
 		for (i = 0; joins && i < JOINS_MAX; i++)
 			if (joins[i].missing)

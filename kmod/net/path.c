@@ -5,7 +5,7 @@
 #include <linux/random.h>
 #include <linux/udp.h>
 #include "core/wire.h"
-#include "paths.h"
+#include "group.h"
 
 /*
  * How large a datagram to each member may be. Networks lose large ones without a
@@ -53,7 +53,7 @@ static u32 path_begins(const struct paxos_path *path)
 /* The core may use what is known to arrive, and at first what every link does. */
 static void path_apply(struct paxos_group *group, u8 id)
 {
-	const struct paxos_path *path = &group->paths[id];
+	const struct paxos_path *path = &group->transport.paths[id];
 
 	group->core.peers[id].payload = path->size ?: path_begins(path);
 }
@@ -125,7 +125,7 @@ static u32 path_stamp(const struct paxos_path *path)
 
 static void path_try(struct paxos_group *group, u8 id, u64 now)
 {
-	struct paxos_path *path = &group->paths[id];
+	struct paxos_path *path = &group->transport.paths[id];
 
 	if (path->tries < 2 * TRIES) {
 		path->tries++;
@@ -140,7 +140,7 @@ static void path_try(struct paxos_group *group, u8 id, u64 now)
 
 static void path_begin(struct paxos_group *group, u8 id, u32 size, u64 now)
 {
-	struct paxos_path *path = &group->paths[id];
+	struct paxos_path *path = &group->transport.paths[id];
 
 	path->tried = size;
 	path->tries = 0;
@@ -152,7 +152,7 @@ static void path_begin(struct paxos_group *group, u8 id, u32 size, u64 now)
 /* path->tried was sent often enough without an answer. */
 static void path_lost(struct paxos_group *group, u8 id, u64 now)
 {
-	struct paxos_path *path = &group->paths[id];
+	struct paxos_path *path = &group->transport.paths[id];
 
 	path->due = now;
 	if (path->tried <= path->size)
@@ -173,7 +173,7 @@ static void path_lost(struct paxos_group *group, u8 id, u64 now)
 bool paxos_path_overtaken(struct paxos_group *group,
 			  const struct paxos_message *reply, u64 now)
 {
-	const struct paxos_path *path = &group->paths[reply->from];
+	const struct paxos_path *path = &group->transport.paths[reply->from];
 
 	lockdep_assert_held(&group->lock);
 	if (!path->tried || reply->stamp != path_stamp(path))
@@ -186,7 +186,7 @@ bool paxos_path_overtaken(struct paxos_group *group,
 /* Is it time to try again what is in use? */
 static bool path_doubtful(const struct paxos_group *group, u8 id, u64 now)
 {
-	const struct paxos_path *path = &group->paths[id];
+	const struct paxos_path *path = &group->transport.paths[id];
 
 	return path->size && (group->core.peers[id].doubt ||
 			      (path->used &&
@@ -196,8 +196,8 @@ static bool path_doubtful(const struct paxos_group *group, u8 id, u64 now)
 static void path_step(struct paxos_group *group, u8 id, u64 now)
 {
 	const struct paxos_endpoint *endpoint = paxos_link_endpoint(group, id);
-	struct paxos_path *path = &group->paths[id];
-	u64 heard = max(group->core.peers[id].heard, group->probes[id].heard);
+	struct paxos_path *path = &group->transport.paths[id];
+	u64 heard = max(group->core.peers[id].heard, group->transport.probes[id].heard);
 	u32 size, most;
 
 	/* Silence says nothing about the path. An answer may still come. */
@@ -241,10 +241,10 @@ static void path_step(struct paxos_group *group, u8 id, u64 now)
 /* Member @id is elsewhere: the search begins anew. */
 void paxos_path_renew(struct paxos_group *group, u8 id)
 {
-	u8 version = group->paths[id].version;
+	u8 version = group->transport.paths[id].version;
 
 	lockdep_assert_held(&group->lock);
-	group->paths[id] = (struct paxos_path){ .version = version };
+	group->transport.paths[id] = (struct paxos_path){ .version = version };
 	path_apply(group, id);
 	paxos_group_watch(group, 0);
 }
@@ -262,8 +262,8 @@ void paxos_path_watch(struct paxos_group *group, u64 now)
 		u8 id = __ffs64(rest) + 1;
 
 		path_step(group, id, now);
-		if (group->paths[id].due > now)
-			paxos_group_watch(group, group->paths[id].due);
+		if (group->transport.paths[id].due > now)
+			paxos_group_watch(group, group->transport.paths[id].due);
 	}
 	rcu_read_unlock();
 }
@@ -271,7 +271,7 @@ void paxos_path_watch(struct paxos_group *group, u64 now)
 static enum paxos_drop path_reply(struct paxos_group *group,
 				  const struct paxos_message *message, u64 now)
 {
-	struct paxos_path *path = &group->paths[message->from];
+	struct paxos_path *path = &group->transport.paths[message->from];
 
 	if (!path->tried || message->path.nonce != path->nonce)
 		return PAXOS_DROP_STALE;
@@ -301,7 +301,7 @@ enum paxos_drop paxos_path_receive(struct paxos_group *group,
 				   u64 now)
 {
 	struct paxos_core *core = &group->core;
-	struct paxos_path *path = &group->paths[message->from];
+	struct paxos_path *path = &group->transport.paths[message->from];
 
 	lockdep_assert_held(&group->lock);
 	if (message->to != core->settings.self)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "paths.h"
+#include "group.h"
 
 /*
  * Is a member's kernel up? It answers a Probe where the datagram arrives,
@@ -41,10 +41,10 @@ void paxos_probe_watch(struct paxos_group *group, u64 now)
 		   ~paxos_member_bit(group->core.settings.self);
 
 	lockdep_assert_held(&group->lock);
-	if (group->probe_due <= now) {
+	if (group->transport.probe_due <= now) {
 		for (; rest; rest &= rest - 1) {
 			u8 id = __ffs64(rest) + 1;
-			struct paxos_probe_seen *probe = &group->probes[id];
+			struct paxos_probe_seen *probe = &group->transport.probes[id];
 			u64 heard = max(probe->heard,
 					group->core.peers[id].heard);
 
@@ -58,15 +58,15 @@ void paxos_probe_watch(struct paxos_group *group, u64 now)
 			paxos_probe_at(group, PAXOS_PROBE, id, probe->stamp,
 				       NULL);
 		}
-		group->probe_due = now + PAXOS_PROBE_US;
+		group->transport.probe_due = now + PAXOS_PROBE_US;
 	}
-	paxos_group_watch(group, group->probe_due);
+	paxos_group_watch(group, group->transport.probe_due);
 }
 
 static enum paxos_drop probe_reply(struct paxos_group *group,
 				   const struct paxos_message *message, u64 now)
 {
-	struct paxos_probe_seen *probe = &group->probes[message->from];
+	struct paxos_probe_seen *probe = &group->transport.probes[message->from];
 
 	if (paxos_path_overtaken(group, message, now))
 		return PAXOS_DROP_NONE;

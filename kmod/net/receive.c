@@ -4,7 +4,7 @@
 #include <net/ipv6.h>
 #include <net/sock.h>
 #include "core/wire.h"
-#include "paths.h"
+#include "group.h"
 #include "trace.h"
 
 /* paxos_drop - the only place where a drop is counted and traced */
@@ -64,7 +64,7 @@ source_check(struct paxos_group *group, const struct sk_buff *skb,
 	     const struct paxos_message *message)
 {
 	const struct paxos_endpoint *endpoint =
-		rcu_dereference(group->endpoints[message->from]);
+		rcu_dereference(group->transport.endpoints[message->from]);
 
 	if (likely(source_is(skb, endpoint) && !READ_ONCE(endpoint->barred)))
 		return PAXOS_DROP_NONE;
@@ -82,8 +82,8 @@ static void note_foreign(struct paxos_group *group, const struct sk_buff *skb)
 	u8 id;
 
 	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++)
-		if (source_is(skb, rcu_dereference(group->endpoints[id])))
-			WRITE_ONCE(group->foreign[id], jiffies ?: 1);
+		if (source_is(skb, rcu_dereference(group->transport.endpoints[id])))
+			WRITE_ONCE(group->transport.foreign[id], jiffies ?: 1);
 }
 
 /*
@@ -106,9 +106,9 @@ unsigned int paxos_message_receive(struct paxos_group *group,
 
 		switch (message->type) {
 		case PAXOS_ACCEPT:
-			swap(group->accept, *skb);
+			swap(group->transport.accept, *skb);
 			reason = paxos_core_receive(&group->core, message, now);
-			swap(group->accept, *skb);
+			swap(group->transport.accept, *skb);
 			paxos_member_heard(group, message->from, now);
 			break;
 		case PAXOS_PROBE:
@@ -134,9 +134,9 @@ static bool tag_fits(const struct paxos_group *group, const void *datagram,
 {
 	const struct paxos_key *other;
 
-	if (likely(paxos_tag_valid(rcu_dereference(group->key), datagram, len)))
+	if (likely(paxos_tag_valid(rcu_dereference(group->transport.key), datagram, len)))
 		return true;
-	other = rcu_dereference(group->other_key);
+	other = rcu_dereference(group->transport.other_key);
 	return other && paxos_tag_valid(other, datagram, len);
 }
 

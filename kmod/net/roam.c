@@ -2,7 +2,7 @@
 #include <linux/random.h>
 #include <linux/slab.h>
 #include "core/wire.h"
-#include "paths.h"
+#include "group.h"
 
 /*
  * Which host is a member? The tag cannot tell: a copy of the member has the key,
@@ -27,7 +27,7 @@ int paxos_roam_add(struct paxos_group *group, u8 id,
 {
 	struct paxos_roam *roam;
 
-	if (group->roams[id])
+	if (group->transport.roams[id])
 		return 0;
 	roam = kzalloc(sizeof(*roam), GFP_KERNEL_ACCOUNT);
 	if (!roam)
@@ -35,7 +35,7 @@ int paxos_roam_add(struct paxos_group *group, u8 id,
 	if (filed)
 		paxos_endpoint_move(&roam->candidates[PAXOS_FILED].place, filed);
 	spin_lock_bh(&group->lock);
-	group->roams[id] = roam;
+	group->transport.roams[id] = roam;
 	spin_unlock_bh(&group->lock);
 	return 0;
 }
@@ -51,7 +51,7 @@ static bool roam_recent(u64 heard, u64 now)
  */
 bool paxos_roam_settled(const struct paxos_group *group, u8 id, u64 now)
 {
-	const struct paxos_probe_seen *probe = &group->probes[id];
+	const struct paxos_probe_seen *probe = &group->transport.probes[id];
 
 	lockdep_assert_held(&group->lock);
 	return id == group->core.settings.self ||
@@ -63,14 +63,14 @@ bool paxos_roam_settled(const struct paxos_group *group, u8 id, u64 now)
 bool paxos_roam_forked(const struct paxos_group *group, u8 id, u64 now)
 {
 	lockdep_assert_held(&group->lock);
-	return group->roams[id] && now < group->roams[id]->fork_until;
+	return group->transport.roams[id] && now < group->transport.roams[id]->fork_until;
 }
 
 /* Where @clue puts member @id, or NULL. */
 const struct paxos_endpoint *paxos_roam_place(const struct paxos_group *group,
 					      u8 id, enum paxos_clue clue)
 {
-	const struct paxos_roam *roam = group->roams[id];
+	const struct paxos_roam *roam = group->transport.roams[id];
 
 	lockdep_assert_held(&group->lock);
 	return roam && roam->candidates[clue].place.family ?
@@ -89,7 +89,7 @@ static bool roam_is_endpoint(const struct paxos_group *group, u8 id,
 	bool same;
 
 	rcu_read_lock();
-	endpoint = rcu_dereference(group->endpoints[id]);
+	endpoint = rcu_dereference(group->transport.endpoints[id]);
 	same = place && endpoint && paxos_endpoint_same(endpoint, place);
 	rcu_read_unlock();
 	return same;
@@ -111,9 +111,9 @@ bool paxos_roam_note(struct paxos_group *group, u8 id, enum paxos_clue clue,
 	struct paxos_candidate *candidate;
 
 	lockdep_assert_held(&group->lock);
-	if (!group->roams[id])
+	if (!group->transport.roams[id])
 		return false;
-	candidate = &group->roams[id]->candidates[clue];
+	candidate = &group->transport.roams[id]->candidates[clue];
 	if (clue == PAXOS_TOLD) {
 		/* The others may disagree: one at a time, the endpoint first. */
 		if (candidate->place.family && !roam_is_endpoint(group, id, place))
@@ -122,8 +122,8 @@ bool paxos_roam_note(struct paxos_group *group, u8 id, enum paxos_clue clue,
 		return false;
 	}
 	memset(candidate, 0, sizeof(*candidate));
-	if (place && place->family == group->first.family &&
-	    (roam_configured(clue) || group->roaming != PAXOS_NL_ROAMING_NO))
+	if (place && place->family == group->transport.first.family &&
+	    (roam_configured(clue) || group->transport.roaming != PAXOS_NL_ROAMING_NO))
 		paxos_endpoint_move(&candidate->place, place);
 	return true;
 }
@@ -155,9 +155,9 @@ void paxos_roam_move(struct paxos_group *group, u8 id,
 		     struct paxos_endpoint *endpoint)
 {
 	struct paxos_net *groups = paxos_net(group->net);
-	struct paxos_roam *roam = group->roams[id];
+	struct paxos_roam *roam = group->transport.roams[id];
 	struct paxos_endpoint *old =
-		rcu_dereference_protected(group->endpoints[id],
+		rcu_dereference_protected(group->transport.endpoints[id],
 					  lockdep_is_held(&groups->mutex));
 
 	lockdep_assert_held(&group->lock);
@@ -165,13 +165,13 @@ void paxos_roam_move(struct paxos_group *group, u8 id,
 		paxos_endpoint_free(endpoint);
 		return;
 	}
-	rcu_assign_pointer(group->endpoints[id], endpoint);
+	rcu_assign_pointer(group->transport.endpoints[id], endpoint);
 	paxos_endpoint_free(old);
 	if (roam) {
 		roam->source.family = AF_UNSPEC;
 		roam_end_search(roam);
 	}
-	group->probes[id].stamp = 0;	/* the former host may yet answer */
+	group->transport.probes[id].stamp = 0;	/* the former host may yet answer */
 	paxos_core_moved(&group->core, id);
 	paxos_path_renew(group, id);
 	paxos_link_renew(group, id);
@@ -189,7 +189,7 @@ static void roam_confine(struct paxos_roam *roam, enum paxos_clue clue,
 /* One round of Probes: look for member @id if it is silent. */
 void paxos_roam_search(struct paxos_group *group, u8 id, u64 now)
 {
-	struct paxos_roam *roam = group->roams[id];
+	struct paxos_roam *roam = group->transport.roams[id];
 	const struct paxos_endpoint *endpoint;
 	enum paxos_clue clue;
 
@@ -200,7 +200,7 @@ void paxos_roam_search(struct paxos_group *group, u8 id, u64 now)
 		return;
 	}
 	rcu_read_lock();
-	endpoint = rcu_dereference(group->endpoints[id]);
+	endpoint = rcu_dereference(group->transport.endpoints[id]);
 	for (clue = 0; clue < PAXOS_CLUES; clue++) {
 		struct paxos_candidate *candidate = &roam->candidates[clue];
 
@@ -228,7 +228,7 @@ void paxos_roam_search(struct paxos_group *group, u8 id, u64 now)
 static bool roam_answered(struct paxos_group *group,
 			  const struct paxos_message *reply, u64 now)
 {
-	struct paxos_roam *roam = group->roams[reply->from];
+	struct paxos_roam *roam = group->transport.roams[reply->from];
 	struct paxos_candidate *candidate;
 	enum paxos_clue clue;
 
@@ -242,13 +242,13 @@ static bool roam_answered(struct paxos_group *group,
 	candidate->stamp = 0;
 	/* One kernel whose group does not run is no better than another. */
 	if (!reply->probe.incarnation &&
-	    roam_recent(group->probes[reply->from].heard, now))
+	    roam_recent(group->transport.probes[reply->from].heard, now))
 		return true;
 	candidate->idle = 0;
 	if (++candidate->answers >= (roam_configured(clue) ? ROUNDS_CONFIGURED :
 							     ROUNDS_FOUND)) {
 		roam->found = candidate;
-		paxos_group_work(group, &group->roam);
+		paxos_group_work(group, &group->transport.roam);
 	}
 	return true;
 }
@@ -286,7 +286,7 @@ static void roam_asked(struct paxos_group *group,
 		       const struct paxos_endpoint *from)
 {
 	const u8 id = question->from;
-	struct paxos_roam *roam = group->roams[id];
+	struct paxos_roam *roam = group->transport.roams[id];
 	enum paxos_clue clue;
 
 	if (!paxos_roam_place(group, id, PAXOS_SEEN))
@@ -294,7 +294,7 @@ static void roam_asked(struct paxos_group *group,
 	for (clue = 0; clue < PAXOS_CLUES; clue++) {
 		if (!paxos_endpoint_same(&roam->candidates[clue].place, from))
 			continue;
-		roam_confine(roam, clue, rcu_dereference(group->endpoints[id]));
+		roam_confine(roam, clue, rcu_dereference(group->transport.endpoints[id]));
 		roam_answer(group, question, &roam->candidates[clue].place);
 		return;
 	}
@@ -316,7 +316,7 @@ static void roam_note_fork(struct paxos_group *group,
 			   const struct paxos_message *message,
 			   const struct paxos_endpoint *from)
 {
-	struct paxos_roam *roam = group->roams[message->from];
+	struct paxos_roam *roam = group->transport.roams[message->from];
 
 	if (message->type != PAXOS_WITNESS || !roam_is_fork(&group->core, message))
 		return;
@@ -329,7 +329,7 @@ static unsigned int roam_judge(struct paxos_group *group,
 			       const struct paxos_endpoint *from)
 {
 	const u8 id = message->from;
-	struct paxos_roam *roam = group->roams[id];
+	struct paxos_roam *roam = group->transport.roams[id];
 
 	if (group->dead)
 		return PAXOS_DROP_MUTE;
@@ -367,7 +367,7 @@ static unsigned int roam_judge(struct paxos_group *group,
 	case PAXOS_PROBE_REPLY:
 		if (!message->stamp)
 			return PAXOS_DROP_STALE;
-		if (message->stamp == group->probes[id].stamp) {
+		if (message->stamp == group->transport.probes[id].stamp) {
 			paxos_endpoint_move(&roam->source, from);
 			return PAXOS_DROP_NONE;
 		}
@@ -405,7 +405,7 @@ static void roam_do(struct paxos_group *group)
 	u8 id;
 
 	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++) {
-		roam = group->roams[id];
+		roam = group->transport.roams[id];
 		if (!roam)
 			continue;
 		endpoint = endpoint ?: paxos_endpoint_new();
@@ -432,5 +432,5 @@ static void roam_do(struct paxos_group *group)
 
 void paxos_roam_work(struct work_struct *work)
 {
-	paxos_group_do(container_of(work, struct paxos_group, roam), roam_do);
+	paxos_group_do(container_of(work, struct paxos_group, transport.roam), roam_do);
 }

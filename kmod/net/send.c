@@ -5,7 +5,7 @@
 #include <net/udp.h>
 #include "core/part.h"
 #include "core/wire.h"
-#include "paths.h"
+#include "group.h"
 #include "trace.h"
 
 #define HEADROOM	(LL_MAX_HEADER + sizeof(struct ipv6hdr) + \
@@ -63,12 +63,12 @@ static struct sk_buff *skb_small(size_t size)
  */
 static struct sk_buff *skb_turn(struct paxos_group *group, size_t size)
 {
-	struct sk_buff *skb = group->accept;
+	struct sk_buff *skb = group->transport.accept;
 
 	if (!skb || skb->len < sizeof(struct udphdr) + size ||
 	    skb_cloned(skb) || skb_is_gso(skb))
 		return NULL;
-	group->accept = NULL;
+	group->transport.accept = NULL;
 	skb_orphan(skb);
 	skb_scrub_packet(skb, true);
 	skb_clear_hash(skb);
@@ -84,7 +84,7 @@ static struct sk_buff *skb_turn(struct paxos_group *group, size_t size)
 
 static struct paxos_key *send_key(struct paxos_group *group)
 {
-	return rcu_dereference_check(group->key, lockdep_is_held(&group->lock));
+	return rcu_dereference_check(group->transport.key, lockdep_is_held(&group->lock));
 }
 
 /* Queue @skb, which has room for @size bytes, or note that there is none. */
@@ -98,9 +98,9 @@ static bool send_queue(struct paxos_group *group, struct sk_buff *skb,
 	*send_cb(skb) = (struct send_cb){
 		.to = to,
 		.fragment = fragment,
-		.way = group->ways[to],
+		.way = group->transport.ways[to],
 	};
-	__skb_queue_tail(&group->out, skb);
+	__skb_queue_tail(&group->transport.out, skb);
 	return true;
 }
 
@@ -191,7 +191,7 @@ void paxos_send(struct paxos_core *core, const struct paxos_message *message)
 	struct paxos_group *group = paxos_core_group(core);
 	size_t size = paxos_wire_size(message);
 	u32 payload = paxos_core_payload(core, message->to);
-	struct paxos_path *path = &group->paths[message->to];
+	struct paxos_path *path = &group->transport.paths[message->to];
 	bool sent;
 
 	if (unlikely(size > core->settings.payload))
@@ -217,10 +217,10 @@ static struct sk_buff *send_one(struct paxos_core *core,
 				const struct paxos_message *message)
 {
 	struct paxos_group *group = paxos_core_group(core);
-	struct sk_buff *last = skb_peek_tail(&group->out), *skb;
+	struct sk_buff *last = skb_peek_tail(&group->transport.out), *skb;
 
 	paxos_send(core, message);
-	skb = skb_peek_tail(&group->out);
+	skb = skb_peek_tail(&group->transport.out);
 	return skb != last ? skb : NULL;
 }
 
@@ -256,8 +256,8 @@ static void send_first(struct paxos_group *group, struct sk_buff *skb,
 {
 	const u8 self = group->core.settings.self;
 
-	paxos_socket_transmit(group, skb, rcu_dereference(group->sock),
-			      rcu_dereference(group->endpoints[self]), to,
+	paxos_socket_transmit(group, skb, rcu_dereference(group->transport.sock),
+			      rcu_dereference(group->transport.endpoints[self]), to,
 			      fragment);
 }
 
@@ -265,7 +265,7 @@ static noinline void send_other(struct paxos_group *group, struct sk_buff *skb)
 {
 	const struct send_other_cb *cb = (struct send_other_cb *)skb->cb;
 	struct paxos_endpoint place = {
-		.family = group->first.family,
+		.family = group->transport.first.family,
 		.port = cb->port,
 		.scope = cb->scope,
 		.address.v6 = cb->address,
@@ -286,7 +286,7 @@ void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue)
 
 		if (likely(cb.way == PAXOS_WAY_FIRST))
 			send_first(group, skb,
-				   rcu_dereference(group->endpoints[cb.to]),
+				   rcu_dereference(group->transport.endpoints[cb.to]),
 				   cb.fragment);
 		else if (cb.way == PAXOS_WAY_SECOND)
 			paxos_link_transmit(group, skb, cb.to, cb.fragment);

@@ -5,7 +5,7 @@
 #include <net/ip6_route.h>
 #include <net/route.h>
 #include <net/udp_tunnel.h>
-#include "link.h"
+#include "group.h"
 
 /* An endpoint without an address yet, or NULL. */
 struct paxos_endpoint *paxos_endpoint_new(void)
@@ -82,7 +82,7 @@ void paxos_routes_reset(struct paxos_group *group)
 
 	rcu_read_lock();
 	for (id = 0; id <= PAXOS_MEMBERS_MAX; id++) {
-		endpoint = rcu_dereference(group->endpoints[id]);
+		endpoint = rcu_dereference(group->transport.endpoints[id]);
 		if (endpoint)
 			route_set(endpoint, NULL, 0);
 		endpoint = paxos_link_second(group, id);
@@ -140,8 +140,8 @@ int paxos_socket_open(struct paxos_group *group,
 				 ERR_PTR(err));
 		return err;
 	}
-	group->socket = socket;
-	rcu_assign_pointer(group->sock, socket->sk);
+	group->transport.socket = socket;
+	rcu_assign_pointer(group->transport.sock, socket->sk);
 	paxos_socket_receive(group, socket);
 	return 0;
 }
@@ -338,7 +338,7 @@ int paxos_socket_interface(const struct paxos_group *group, struct sock *sk,
 	const struct net_device *dev;
 	struct dst_entry *route;
 
-	if (!sk || !to || READ_ONCE(group->roaming) == PAXOS_NL_ROAMING_ANY)
+	if (!sk || !to || READ_ONCE(group->transport.roaming) == PAXOS_NL_ROAMING_ANY)
 		return 0;
 	route = route_get(to);
 	if (!route)

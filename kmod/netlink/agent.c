@@ -2,8 +2,8 @@
 #include <linux/notifier.h>
 #include <net/genetlink.h>
 #include "core/wire.h"
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /*
  * The agent of a group is the netlink socket that attached to it, restored the
@@ -14,10 +14,10 @@
 static void agent_detach(struct paxos_group *group)
 {
 	lockdep_assert_held(&group->lock);
-	group->agent.portid = 0;
-	group->agent.waiting = false;
-	group->agent.retry = 0;
-	memset(&group->space, 0, sizeof(group->space));
+	group->netlink.agent.portid = 0;
+	group->netlink.agent.waiting = false;
+	group->netlink.agent.retry = 0;
+	memset(&group->netlink.space, 0, sizeof(group->netlink.space));
 	paxos_consumers_alone(group, -ENOTCONN);
 	paxos_notify_plain(group, PAXOS_NL_EVENT_AGENT_DETACHED);
 }
@@ -30,7 +30,7 @@ int paxos_agent_check(struct paxos_group *group, struct genl_info *info)
 		GENL_SET_ERR_MSG(info, "the group is being deleted");
 		return -ESHUTDOWN;
 	}
-	if (group->agent.portid != info->snd_portid) {
+	if (group->netlink.agent.portid != info->snd_portid) {
 		GENL_SET_ERR_MSG(info, "attach to the group first");
 		return -ENOTCONN;
 	}
@@ -40,7 +40,7 @@ int paxos_agent_check(struct paxos_group *group, struct genl_info *info)
 static int agent_attach(struct paxos_group *group, struct genl_info *info)
 {
 	struct nlattr *discreet = info->attrs[PAXOS_A_DISCREET];
-	struct paxos_agent *agent = &group->agent;
+	struct paxos_agent *agent = &group->netlink.agent;
 
 	lockdep_assert_held(&group->lock);
 	if (group->dead) {
@@ -277,8 +277,8 @@ int paxos_agent_named(struct paxos_group *group, struct genl_info *info)
 		GENL_SET_ERR_MSG(info, "the group is being deleted");
 		return -ESHUTDOWN;
 	}
-	if (!group->agent.portid ||
-	    group->agent.portid != nla_get_u32(port)) {
+	if (!group->netlink.agent.portid ||
+	    group->netlink.agent.portid != nla_get_u32(port)) {
 		NL_SET_ERR_MSG_ATTR(info->extack, port,
 				    "this is not the port of the agent");
 		return -ENOTCONN;
@@ -376,7 +376,7 @@ static int learn_one(struct paxos_group *group, struct genl_info *info,
 int paxos_nl_learn(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = info->user_ptr[0];
-	struct paxos_transfer *transfer = &group->transfer;
+	struct paxos_transfer *transfer = &group->netlink.transfer;
 	struct nlattr *attr;
 	int rest, err;
 
@@ -419,7 +419,7 @@ int paxos_nl_start(struct sk_buff *skb, struct genl_info *info)
 	incarnation = nla_get_u64(info->attrs[PAXOS_A_INCARNATION]);
 
 	paxos_group_lock(group);
-	if (core->settings.durability == PAXOS_SYNC || group->agent.portid ||
+	if (core->settings.durability == PAXOS_SYNC || group->netlink.agent.portid ||
 	    group->dead)
 		err = paxos_agent_check(group, info);
 	if (!err && core->state != PAXOS_RESTORING) {
@@ -465,10 +465,10 @@ static int socket_event(struct notifier_block *block, unsigned long state,
 		return NOTIFY_DONE;
 	rcu_read_lock();
 	xa_for_each(&paxos_net(closed->net)->groups, id, group) {
-		if (READ_ONCE(group->agent.portid) != closed->portid)
+		if (READ_ONCE(group->netlink.agent.portid) != closed->portid)
 			continue;
 		paxos_group_lock(group);
-		if (!group->dead && group->agent.portid == closed->portid)
+		if (!group->dead && group->netlink.agent.portid == closed->portid)
 			agent_detach(group);
 		paxos_group_unlock(group);
 	}

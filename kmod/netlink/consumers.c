@@ -2,10 +2,9 @@
 #include <linux/mm.h>
 #include <linux/slab.h>
 #include <net/genetlink.h>
-#include "consumer.h"
 #include "core/wire.h"
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /* The agent's commands for consumers: it feeds them, and takes their snapshots. */
 
@@ -19,7 +18,7 @@ static struct paxos_consumer *paxos_consumer_find(struct paxos_group *group,
 	struct paxos_consumer *consumer;
 
 	lockdep_assert_held(&group->lock);
-	list_for_each_entry(consumer, &group->consumers, node)
+	list_for_each_entry(consumer, &group->consumer.consumers, node)
 		if (consumer->id == id)
 			return consumer;
 	return NULL;
@@ -366,7 +365,7 @@ static int consumers_reply(struct genl_info *info, unsigned int most)
 	paxos_group_lock(group);
 	err = nla_put_u64_64bit(answer, PAXOS_A_COMMIT, group->core.commit,
 				PAXOS_A_PAD);
-	list_for_each_entry(consumer, &group->consumers, node) {
+	list_for_each_entry(consumer, &group->consumer.consumers, node) {
 		if (err || consumer->off || n == PAXOS_NL_CONSUMERS_MAX ||
 		    (!consumer->ops->snapshot_begin && !consumer->feeding.wants))
 			continue;
@@ -407,11 +406,11 @@ static int views_begin(struct paxos_group *group, struct genl_info *info)
 				 "this member's log differs from the others'");
 		return -EBADMSG;
 	}
-	if (group->snapshot.slot) {
+	if (group->consumer.snapshot.slot) {
 		GENL_SET_ERR_MSG(info, "another snapshot is being taken");
 		return -EBUSY;
 	}
-	list_for_each_entry(consumer, &group->consumers, node) {
+	list_for_each_entry(consumer, &group->consumer.consumers, node) {
 		if (consumer->off || !consumer->ops->snapshot_begin)
 			continue;
 		if (consumer->saving.state != PAXOS_SAVING_NONE) {
@@ -426,10 +425,10 @@ static int views_begin(struct paxos_group *group, struct genl_info *info)
 			return -EAGAIN;
 		}
 	}
-	group->snapshot.slot = core->commit;
-	group->snapshot.heard = paxos_now();
-	paxos_snapshot_watch(group, group->snapshot.heard);
-	list_for_each_entry(consumer, &group->consumers, node) {
+	group->consumer.snapshot.slot = core->commit;
+	group->consumer.snapshot.heard = paxos_now();
+	paxos_snapshot_watch(group, group->consumer.snapshot.heard);
+	list_for_each_entry(consumer, &group->consumer.consumers, node) {
 		if (consumer->off || !consumer->ops->snapshot_begin)
 			continue;
 		consumer->saving.state = PAXOS_SAVING_WANTED;
@@ -449,12 +448,12 @@ static int put_begun(struct sk_buff *answer, struct paxos_group *group,
 	struct paxos_consumer *consumer;
 	u32 len = paxos_core_checkpoint(&group->core, bytes);
 
-	if (nla_put_u64_64bit(answer, PAXOS_A_SLOT, group->snapshot.slot,
+	if (nla_put_u64_64bit(answer, PAXOS_A_SLOT, group->consumer.snapshot.slot,
 			      PAXOS_A_PAD) ||
 	    nla_put_u32(answer, PAXOS_A_EPOCH, group->core.config.epoch) ||
 	    nla_put(answer, PAXOS_A_VALUE, len, bytes))
 		return -EMSGSIZE;
-	list_for_each_entry(consumer, &group->consumers, node)
+	list_for_each_entry(consumer, &group->consumer.consumers, node)
 		if (consumer->saving.state == PAXOS_SAVING_WANTED &&
 		    paxos_consumer_put(answer, consumer))
 			return -EMSGSIZE;
@@ -508,12 +507,12 @@ static int snapshot_pull(struct paxos_group *group, struct genl_info *info,
 	struct paxos_consumer *consumer = paxos_consumer_find(group, info);
 	struct paxos_snapshot *out;
 
-	if (!consumer || !group->snapshot.slot ||
+	if (!consumer || !group->consumer.snapshot.slot ||
 	    consumer->saving.state == PAXOS_SAVING_NONE) {
 		GENL_SET_ERR_MSG(info, "that snapshot has ended");
 		return -ESRCH;
 	}
-	group->snapshot.heard = paxos_now();
+	group->consumer.snapshot.heard = paxos_now();
 	out = &consumer->saving.out;
 	if (consumer->saving.state == PAXOS_SAVING_PINNED)
 		paxos_saving_start(consumer);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <net/genetlink.h>
-#include "paths.h"
+#include <net/sock.h>
+#include "group.h"
 
 /* Chosen slots: LOG_GET, and the multicast group "log". */
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <net/genetlink.h>
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /*
  * The feature level: what it stands for is in core/config.h. The agents say in
@@ -30,7 +30,7 @@ static int build_put(struct sk_buff *skb, const char *build, u8 level)
 /* The build of member @id for the status, if it is known. */
 int paxos_build_put(struct sk_buff *skb, const struct paxos_group *group, u8 id)
 {
-	const struct paxos_agent_seen *seen = &group->seen[id];
+	const struct paxos_agent_seen *seen = &group->netlink.seen[id];
 
 	if (id == group->core.settings.self)
 		return build_put(skb, PAXOS_BUILD, PAXOS_LEVEL);
@@ -47,7 +47,7 @@ int paxos_build_put(struct sk_buff *skb, const struct paxos_group *group, u8 id)
 static int check_member(const struct paxos_group *group, struct genl_info *info,
 			u8 id, u8 level)
 {
-	const struct paxos_agent_seen *seen = &group->seen[id];
+	const struct paxos_agent_seen *seen = &group->netlink.seen[id];
 
 	if (id == group->core.settings.self)
 		return 0;

@@ -3,8 +3,8 @@
 #include <linux/slab.h>
 #include <linux/user_namespace.h>
 #include <net/genetlink.h>
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /*
  * The commands of the family; uapi/linux/paxos.h says what each one does. They

@@ -4,8 +4,8 @@
 #include <linux/slab.h>
 #include <net/genetlink.h>
 #include <net/ipv6.h>
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /* Parses and checks the attributes of GROUP_ADD, GROUP_SET and PEER_SET. */
 
@@ -347,7 +347,7 @@ static int parse_moves(struct genl_info *info, struct paxos_group *group,
 			if (i == id || !(members & paxos_member_bit(i)))
 				continue;
 			other = moved[i] ?:
-				rcu_dereference_raw(group->endpoints[i]);
+				rcu_dereference_raw(group->transport.endpoints[i]);
 			err = check_beside(info, attr, moved[id], other);
 			if (err)
 				return err;
@@ -389,7 +389,7 @@ static void set_addresses(struct paxos_group *group,
 		moved[id] = NULL;
 	}
 	if (roaming)
-		WRITE_ONCE(group->roaming, nla_get_u8(roaming));
+		WRITE_ONCE(group->transport.roaming, nla_get_u8(roaming));
 	paxos_group_unlock(group);
 	if (roaming)
 		paxos_routes_reset(group);
@@ -443,8 +443,8 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 	if (!err) {
 		set_addresses(group, moved, attrs[PAXOS_A_ROAMING]);
 		if (keys[0]) {
-			keys[0] = SWAP(groups, group->key, keys[0]);
-			keys[1] = SWAP(groups, group->other_key, keys[1]);
+			keys[0] = SWAP(groups, group->transport.key, keys[0]);
+			keys[1] = SWAP(groups, group->transport.other_key, keys[1]);
 		}
 		if (attrs[PAXOS_A_BYTES])
 			set_bytes(group, nla_get_u32(attrs[PAXOS_A_BYTES]));
@@ -493,7 +493,7 @@ static int peer_set(struct paxos_group *group, struct genl_info *info,
 				paxos_link_told(group, id, told));
 	paxos_endpoint_free(told);
 	now = paxos_now();
-	seen = &group->seen[id];
+	seen = &group->netlink.seen[id];
 	if (part[PAXOS_A_MEMBER_AGENT_HEARD]) {
 		ago = nla_get_u32(part[PAXOS_A_MEMBER_AGENT_HEARD]);
 		ago *= USEC_PER_MSEC;
@@ -558,13 +558,13 @@ static int links_parse(struct genl_info *info, struct paxos_group *group,
 	}
 	seconds[id] = second;
 	second->barred = true;
-	if (second->family != group->first.family)
+	if (second->family != group->transport.first.family)
 		return REFUSE(info, attr, -EAFNOSUPPORT,
 			      "IPv4 and IPv6 do not mix in one group");
 	if (second->scope)
 		return REFUSE(info, attr, -EINVAL,
 			      "a second address cannot be link-local");
-	if (paxos_links_same(second, rcu_dereference_raw(group->endpoints[id])))
+	if (paxos_links_same(second, rcu_dereference_raw(group->transport.endpoints[id])))
 		return REFUSE(info, attr, -EINVAL,
 			      "that is the member's first address");
 	for (other = 1; other <= PAXOS_MEMBERS_MAX; other++)

@@ -2,7 +2,7 @@
 #include <net/genetlink.h>
 #include "ack.h"
 #include "core/quorum.h"
-#include "paths.h"
+#include "group.h"
 
 /*
  * Notices are made while the group is locked, and appended to a queue in the
@@ -45,7 +45,7 @@ static void notify_queue(struct paxos_group *group, struct sk_buff *skb, u8 to,
 	lockdep_assert_held(&group->lock);
 	cb->to = to;
 	cb->portid = portid;
-	skb_queue_tail(&group->notices, skb);
+	skb_queue_tail(&group->netlink.notices, skb);
 }
 
 /* NULL: nobody listens, or the notice was dropped, as listeners are told. */
@@ -57,7 +57,7 @@ static struct sk_buff *notify_begin(struct paxos_group *group, u8 to,
 	lockdep_assert_held(&group->lock);
 	if (!genl_has_listeners(&paxos_family, group->net, to))
 		return NULL;
-	if (skb_queue_len(&group->notices) < NOTICES_MAX)
+	if (skb_queue_len(&group->netlink.notices) < NOTICES_MAX)
 		skb = genlmsg_new(size, GFP_ATOMIC | __GFP_NOWARN);
 	if (!skb)
 		notify_lose(group, to);
@@ -284,8 +284,8 @@ void paxos_notify_queued(struct paxos_group *group)
 {
 	struct sk_buff *skb;
 
-	spin_lock(&group->notices.lock);
-	while ((skb = __skb_dequeue(&group->notices))) {
+	spin_lock(&group->netlink.notices.lock);
+	while ((skb = __skb_dequeue(&group->netlink.notices))) {
 		struct notice_cb cb = *notice_cb(skb);
 
 		if (cb.to == NOTICE_UNICAST)
@@ -294,5 +294,5 @@ void paxos_notify_queued(struct paxos_group *group)
 			genlmsg_multicast_netns(&paxos_family, group->net, skb,
 						0, cb.to, GFP_ATOMIC);
 	}
-	spin_unlock(&group->notices.lock);
+	spin_unlock(&group->netlink.notices.lock);
 }

@@ -2,8 +2,8 @@
 #include <linux/math64.h>
 #include <net/genetlink.h>
 #include "ack.h"
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 #include "trace.h"
 
 /*
@@ -20,7 +20,7 @@
 void paxos_persist_records(struct paxos_core *core)
 {
 	struct paxos_group *group = paxos_core_group(core);
-	struct paxos_agent *agent = &group->agent;
+	struct paxos_agent *agent = &group->netlink.agent;
 
 	agent->urgent = core->lsn;
 	if (agent->fresh)
@@ -33,7 +33,7 @@ void paxos_persist_records(struct paxos_core *core)
 u64 paxos_persist_oldest(const struct paxos_group *group)
 {
 	lockdep_assert_held(&group->lock);
-	return group->agent.given ?: group->agent.fresh;
+	return group->netlink.agent.given ?: group->netlink.agent.fresh;
 }
 
 static bool has_value(const struct paxos_record_view *record)
@@ -123,22 +123,22 @@ static size_t persist_measure(struct paxos_group *group, size_t limit)
 {
 	struct batch batch = { .limit = limit };
 
-	paxos_core_records(&group->core, group->agent.after, measure_one,
+	paxos_core_records(&group->core, group->netlink.agent.after, measure_one,
 			   &batch);
 	return batch.size;
 }
 
 static bool persist_due(const struct paxos_group *group)
 {
-	const struct paxos_agent *agent = &group->agent;
+	const struct paxos_agent *agent = &group->netlink.agent;
 
 	return agent->waiting && agent->urgent > agent->after && !agent->retry;
 }
 
 static void persist_postpone(struct paxos_group *group)
 {
-	group->agent.retry = paxos_now() + RETRY_US;
-	paxos_group_watch(group, group->agent.retry);
+	group->netlink.agent.retry = paxos_now() + RETRY_US;
+	paxos_group_watch(group, group->netlink.agent.retry);
 	paxos_count(group->stats, PAXOS_COUNT_PULL_RETRIES);
 }
 
@@ -149,7 +149,7 @@ static void persist_postpone(struct paxos_group *group)
 static struct sk_buff *persist_fill(struct paxos_group *group,
 				    struct sk_buff *skb)
 {
-	struct paxos_agent *agent = &group->agent;
+	struct paxos_agent *agent = &group->netlink.agent;
 	struct batch batch = { .skb = skb };
 	struct sk_buff *ack = NULL;
 	void *header;
@@ -202,7 +202,7 @@ struct sk_buff *paxos_persist_answer(struct paxos_group *group, u32 *portid)
 	size_t size;
 
 	lockdep_assert_held(&group->lock);
-	*portid = group->agent.portid;
+	*portid = group->netlink.agent.portid;
 	if (likely(!persist_due(group)))
 		return NULL;
 	size = persist_measure(group, PULL_ATOMIC);
@@ -229,8 +229,8 @@ void paxos_persist_give(struct paxos_group *group, struct sk_buff *skb,
 	nlmsg_free(ack);
 	/* Its socket is full. If it was closed, the notifier will tell us. */
 	paxos_group_lock(group);
-	if (group->agent.portid == portid && !group->agent.waiting) {
-		group->agent.waiting = true;
+	if (group->netlink.agent.portid == portid && !group->netlink.agent.waiting) {
+		group->netlink.agent.waiting = true;
 		persist_postpone(group);
 	}
 	paxos_group_unlock(group);
@@ -239,7 +239,7 @@ void paxos_persist_give(struct paxos_group *group, struct sk_buff *skb,
 /* From the timer: is there a PULL to answer again? Is the disk too slow? */
 void paxos_persist_watch(struct paxos_group *group, u64 now)
 {
-	struct paxos_agent *agent = &group->agent;
+	struct paxos_agent *agent = &group->netlink.agent;
 	u64 oldest = paxos_persist_oldest(group);
 
 	lockdep_assert_held(&group->lock);
@@ -262,17 +262,17 @@ void paxos_persist_watch(struct paxos_group *group, u64 now)
 void paxos_persist_end(struct paxos_group *group)
 {
 	lockdep_assert_held(&group->lock);
-	if (group->agent.waiting)
-		paxos_notify_error(group, &group->agent.pull, -ESHUTDOWN,
+	if (group->netlink.agent.waiting)
+		paxos_notify_error(group, &group->netlink.agent.pull, -ESHUTDOWN,
 				   "the group is being deleted");
-	group->agent.waiting = false;
-	group->agent.portid = 0;
+	group->netlink.agent.waiting = false;
+	group->netlink.agent.portid = 0;
 }
 
 /* The agent has sent something else, in place of the PULL that waits. */
 void paxos_persist_cancel(struct paxos_group *group)
 {
-	struct paxos_agent *agent = &group->agent;
+	struct paxos_agent *agent = &group->netlink.agent;
 
 	lockdep_assert_held(&group->lock);
 	/* whoever set NLM_F_ACK is waiting for it */
@@ -287,7 +287,7 @@ void paxos_persist_cancel(struct paxos_group *group)
 static int persist_acknowledge(struct paxos_group *group,
 			       struct genl_info *info, u64 lsn)
 {
-	struct paxos_agent *agent = &group->agent;
+	struct paxos_agent *agent = &group->netlink.agent;
 	struct paxos_core *core = &group->core;
 	u64 now = paxos_now();
 	u64 oldest;
@@ -349,19 +349,19 @@ int paxos_nl_pull(struct sk_buff *skb, struct genl_info *info)
 		 * without the lock, but do not wait for pages that may be
 		 * written back through this very group.
 		 */
-		group->agent.retry = paxos_now() + RETRY_US;
-		paxos_group_watch(group, group->agent.retry);
+		group->netlink.agent.retry = paxos_now() + RETRY_US;
+		paxos_group_watch(group, group->netlink.agent.retry);
 		paxos_group_unlock(group);
 		answer = genlmsg_new(size, GFP_NOIO | __GFP_NOWARN);
 		paxos_group_lock(group);
-		if (answer && group->agent.waiting &&
-		    group->agent.portid == info->snd_portid) {
+		if (answer && group->netlink.agent.waiting &&
+		    group->netlink.agent.portid == info->snd_portid) {
 			answer = persist_fill(group, answer);
 		} else {
 			nlmsg_free(answer);
 			answer = NULL;
 		}
-		group->agent.retry = 0;
+		group->netlink.agent.retry = 0;
 	}
 	paxos_group_unlock(group);
 

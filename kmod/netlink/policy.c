@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "policy.h"
+#include "netlink.h"
 
 /* Not const, because 6.1 has no const pointer for it in its policies. */
 static struct netlink_range_validation window_range = {

@@ -3,8 +3,8 @@
 #include <net/genetlink.h>
 #include "ack.h"
 #include "core/quorum.h"
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /* PROPOSE, READ and RECONFIGURE: commands that are answered when the group has decided. */
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include <net/genetlink.h>
-#include "paths.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /*
  * The agent's log: a checkpoint with which it may begin, and what the agent
@@ -62,7 +62,7 @@ static u64 get_u64(const struct genl_info *info, int attr)
 static void space_take(struct paxos_group *group, const struct genl_info *info)
 {
 	struct nlattr *held = info->attrs[PAXOS_A_SPACE_HELD];
-	struct paxos_space space = group->space;
+	struct paxos_space space = group->netlink.space;
 	bool news;
 
 	space.used = get_u64(info, PAXOS_A_SPACE_USED);
@@ -70,9 +70,9 @@ static void space_take(struct paxos_group *group, const struct genl_info *info)
 	space.first = get_u64(info, PAXOS_A_SPACE_FIRST);
 	space.goes = get_u64(info, PAXOS_A_SPACE_GOES);
 	space.held = held ? nla_get_u8(held) : 0;
-	news = space.held && (space.held != group->space.held ||
-			      space.goes != group->space.goes);
-	group->space = space;
+	news = space.held && (space.held != group->netlink.space.held ||
+			      space.goes != group->netlink.space.goes);
+	group->netlink.space = space;
 	if (news)
 		paxos_notify_space(group);
 }
@@ -103,9 +103,9 @@ int paxos_nl_space_set(struct sk_buff *skb, struct genl_info *info)
 		if (info->attrs[PAXOS_A_SPACE_USED])
 			space_take(group, info);
 		if (info->attrs[PAXOS_A_TRIMMED])
-			group->space.trimmed = get_u64(info, PAXOS_A_TRIMMED);
+			group->netlink.space.trimmed = get_u64(info, PAXOS_A_TRIMMED);
 		if (info->attrs[PAXOS_A_SNAPSHOT])
-			take_snapshot(&group->space, info);
+			take_snapshot(&group->netlink.space, info);
 	}
 	paxos_group_unlock(group);
 	return err;
@@ -119,10 +119,10 @@ static int put_u64(struct sk_buff *skb, int attr, u64 value)
 /* For GROUP_GET and for the event "space". */
 int paxos_space_put(struct sk_buff *skb, const struct paxos_group *group)
 {
-	const struct paxos_space *space = &group->space;
+	const struct paxos_space *space = &group->netlink.space;
 
 	lockdep_assert_held(&group->lock);
-	if (!group->agent.portid)
+	if (!group->netlink.agent.portid)
 		return 0;
 	return put_u64(skb, PAXOS_A_SPACE_USED, space->used) ?:
 	       put_u64(skb, PAXOS_A_SPACE, space->bound) ?:

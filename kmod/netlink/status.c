@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/math64.h>
 #include <net/genetlink.h>
+#include <net/sock.h>
 #include "core/quorum.h"
-#include "handle.h"
-#include "policy.h"
+#include "group.h"
+#include "refuse.h"
 
 /* Size of a GROUP_GET answer. A member takes up to 340 bytes, a consumer 52. */
 #define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 340 + \
@@ -71,7 +72,7 @@ static int self_put(struct sk_buff *skb, const struct paxos_core *core)
 static int foreign_put(struct sk_buff *skb, const struct paxos_group *group,
 		       u8 id, u64 heard, u64 now)
 {
-	unsigned long when = READ_ONCE(group->foreign[id]);
+	unsigned long when = READ_ONCE(group->transport.foreign[id]);
 	unsigned int ago = jiffies_to_msecs(jiffies - when);
 
 	if (!when || ago >= PAXOS_FOREIGN_MS ||
@@ -100,9 +101,9 @@ static int member_put_interface(struct sk_buff *skb,
 				const struct paxos_group *group, u8 id)
 {
 	const u8 self = group->core.settings.self;
-	int interface = paxos_socket_interface(group, rcu_dereference(group->sock),
-					       rcu_dereference(group->endpoints[self]),
-					       rcu_dereference(group->endpoints[id]));
+	int interface = paxos_socket_interface(group, rcu_dereference(group->transport.sock),
+					       rcu_dereference(group->transport.endpoints[self]),
+					       rcu_dereference(group->transport.endpoints[id]));
 
 	return interface ? nla_put_u32(skb, PAXOS_A_MEMBER_INTERFACE,
 				       max(interface, 0)) : 0;
@@ -112,15 +113,15 @@ static int peer_put(struct sk_buff *skb, const struct paxos_group *group,
 		    u8 id, u64 now)
 {
 	const struct paxos_peer *peer = &group->core.peers[id];
-	const struct paxos_agent_seen *seen = &group->seen[id];
-	u64 heard = max(peer->heard, group->probes[id].heard);
+	const struct paxos_agent_seen *seen = &group->netlink.seen[id];
+	u64 heard = max(peer->heard, group->transport.probes[id].heard);
 
 	/* Only an agent that is attached can say who is suspected. */
-	if (group->agent.portid && (seen->heard || seen->suspected) &&
+	if (group->netlink.agent.portid && (seen->heard || seen->suspected) &&
 	    nla_put_u8(skb, PAXOS_A_MEMBER_SUSPECTED, seen->suspected))
 		return -EMSGSIZE;
 	return paxos_divergence_put_member(skb, group, id) ?:
-	       member_put_path(skb, &group->paths[id]) ?:
+	       member_put_path(skb, &group->transport.paths[id]) ?:
 	       member_put_lacks(skb, peer) ?:
 	       member_put_interface(skb, group, id) ?:
 	       member_put_u64(skb, PAXOS_A_MEMBER_INSTANCE, peer->instance) ?:
@@ -150,7 +151,7 @@ static int member_put(struct sk_buff *skb, const struct paxos_group *group,
 	    nla_put_u8(skb, PAXOS_A_MEMBER_ROLE,
 		       paxos_config_votes(&core->config, id) ?
 		       PAXOS_NL_ROLE_VOTER : PAXOS_NL_ROLE_LEARNER) ||
-	    address_put(skb, rcu_dereference(group->endpoints[id])) ||
+	    address_put(skb, rcu_dereference(group->transport.endpoints[id])) ||
 	    nla_put_u8(skb, PAXOS_A_MEMBER_UP, up) ||
 	    paxos_build_put(skb, group, id) ||
 	    paxos_link_put(skb, group, id, now) ||
@@ -178,7 +179,7 @@ static bool waits_for_path(const struct paxos_group *group)
 	for (; rest; rest &= rest - 1) {
 		u8 id = __ffs64(rest) + 1;
 
-		if (group->paths[id].narrow && !group->paths[id].size &&
+		if (group->transport.paths[id].narrow && !group->transport.paths[id].size &&
 		    core->peers[id].doubt)
 			return true;
 	}
@@ -196,7 +197,7 @@ static u8 waits_for(const struct paxos_group *group, u64 now)
 		       core->forgot == PAXOS_NUMBER_MAX ?
 				       PAXOS_NL_WAIT_DOUBLE :
 				       PAXOS_NL_WAIT_FORGOT;
-	if (core->settings.durability == PAXOS_SYNC && !group->agent.portid)
+	if (core->settings.durability == PAXOS_SYNC && !group->netlink.agent.portid)
 		return PAXOS_NL_WAIT_AGENT;
 	if (core->state == PAXOS_RESTORING)
 		return PAXOS_NL_WAIT_START;
@@ -236,7 +237,7 @@ static int config_put(struct sk_buff *skb, const struct paxos_group *group)
 	    nla_put_u8(skb, PAXOS_A_Q1, config->q1) ||
 	    nla_put_u8(skb, PAXOS_A_Q2, config->q2) ||
 	    nla_put_u32(skb, PAXOS_A_WINDOW, settings->window) ||
-	    nla_put_u8(skb, PAXOS_A_ROAMING, group->roaming) ||
+	    nla_put_u8(skb, PAXOS_A_ROAMING, group->transport.roaming) ||
 	    nla_put_u32(skb, PAXOS_A_LOG_SIZE, settings->log_size) ||
 	    nla_put_u32(skb, PAXOS_A_BYTES, settings->bytes))
 		return -EMSGSIZE;
@@ -247,7 +248,7 @@ static int config_put(struct sk_buff *skb, const struct paxos_group *group)
 static int transfer_put(struct sk_buff *skb, const struct paxos_group *group,
 			u64 now)
 {
-	const struct paxos_transfer *transfer = &group->transfer;
+	const struct paxos_transfer *transfer = &group->netlink.transfer;
 
 	if (!transfer->heard || now >= transfer->heard + PAXOS_TRANSFER_US ||
 	    transfer->goal <= group->core.commit)
@@ -282,13 +283,14 @@ static int state_put(struct sk_buff *skb, const struct paxos_group *group,
 	    nla_put_u32(skb, PAXOS_A_BYTES_USED, core->value_bytes) ||
 	    nla_put_u8(skb, PAXOS_A_UP,
 		       paxos_quorum_weight(&core->config, up)) ||
-	    nla_put_u32(skb, PAXOS_A_AGENT, group->agent.portid))
+	    nla_put_u32(skb, PAXOS_A_AGENT, group->netlink.agent.portid))
 		return -EMSGSIZE;
 	if (core->twin && nla_put_u32(skb, PAXOS_A_TWIN,
 				      div_u64(now - core->twin, USEC_PER_MSEC)))
 		return -EMSGSIZE;
-	if (group->away && nla_put_u32(skb, PAXOS_A_AWAY,
-				       div_u64(now - group->away, USEC_PER_MSEC)))
+	if (group->transport.away &&
+	    nla_put_u32(skb, PAXOS_A_AWAY,
+			div_u64(now - group->transport.away, USEC_PER_MSEC)))
 		return -EMSGSIZE;
 	if (core->forgot && put_u64(skb, PAXOS_A_FORGOT, core->forgot))
 		return -EMSGSIZE;
@@ -337,7 +339,7 @@ static int group_put(struct sk_buff *skb, const struct paxos_group *group)
 		err = member_put(skb, group, __ffs64(rest) + 1,
 				 up & rest & -rest, now);
 	if (!err)
-		list_for_each_entry(handle, &group->handles, node) {
+		list_for_each_entry(handle, &group->consumer.handles, node) {
 			err = consumer_put(skb, handle, now);
 			if (err)
 				break;
@@ -366,7 +368,7 @@ static int status_take(struct sk_buff *skb, struct paxos_group *group)
  */
 static int status_show(struct sk_buff *skb, struct paxos_group *group)
 {
-	struct paxos_shown *shown = &group->shown;
+	struct paxos_shown *shown = &group->netlink.shown;
 	u64 now;
 	int err = 0;
 

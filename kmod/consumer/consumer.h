@@ -3,22 +3,24 @@
 #define _PAXOS_CONSUMER_H
 
 /*
- * What a handle with callbacks has for snapshots: a view of its state on the
- * way to the agent (snapshot.c), and what it lacks on the way back (feed.c).
- * The group's lock protects all of it; callbacks run without the lock.
+ * Kernel subsystems that use a group. This room never calls into netlink/ or net/.
+ *
+ * For snapshots, a handle with callbacks has a view of its state on the way to
+ * the agent (snapshot.c), and what it lacks on the way back (feed.c). The group's
+ * lock protects all of it; callbacks run without the lock.
  */
 
+#include <linux/completion.h>
 #include <linux/list.h>
+#include <linux/refcount.h>
 #include <linux/types.h>
 #include <linux/wait.h>
 #include <linux/workqueue.h>
 #include <linux/paxos.h>
 #include "core/value.h"
 
-struct genl_info;
 struct paxos_group;
 struct paxos_seen;
-struct sk_buff;
 
 /* A writer waits while a stream holds this many bytes. */
 #define PAXOS_STREAM_MAX	(256U << 10)
@@ -118,7 +120,7 @@ struct paxos_feeding {
 
 /**
  * struct paxos_consumer - the part of a handle with ops that is for snapshots
- * @node: in &paxos_group.consumers
+ * @node: in &paxos_consumers.consumers
  * @next: points to the next slot to apply, in the handle
  * @queue: of the handle, for @work
  * @work: of the handle: runs all callbacks except snapshot_save()
@@ -141,6 +143,102 @@ struct paxos_consumer {
 	struct paxos_feeding feeding;
 };
 
+#define PAXOS_NOT_VIEWED	(~0ULL)
+
+/**
+ * struct paxos_handle - a group that a kernel subsystem has open
+ * @group: with a reference
+ * @ops: from paxos_open(), or NULL
+ * @context: from paxos_open()
+ * @queue: for @work; NULL without @ops
+ * @work: makes the callbacks (apply.c)
+ * @bytes: the value that apply() is given; used by @work only. It is a copy: a
+ *         reference could keep the value for longer than the group, against
+ *         whose memory it counts
+ * @node: in &paxos_consumers.handles, with @ops only. The group's lock protects the
+ *        fields from here to @stopped
+ * @requests: under way
+ * @closing: nothing new is begun
+ * @reserves: see paxos_reserve()
+ * @holds: the group cannot be deleted alone
+ * @from_now: begin after the end of the log when the group is started
+ * @next: the next slot to look at
+ * @applied: all slots up to here have been applied
+ * @viewed: slot of the configuration that was told last, or PAXOS_NOT_VIEWED
+ * @quorum: as told last, negative: never told
+ * @busy: since when a callback has been running, in us; 0: none is running
+ * @stopped: the error that stop() was given
+ * @consumer: for snapshots, with @ops only
+ * @wait: for changes of @applied, @stopped or @closing
+ * @refs: one for the opener, one for each call and request under way
+ * @idle: no reference is left
+ */
+struct paxos_handle {
+	struct paxos_group *group;
+	const struct paxos_handle_ops *ops;
+	void *context;
+	struct workqueue_struct *queue;
+	struct work_struct work;
+	u8 *bytes;
+
+	struct list_head node;
+	struct list_head requests;
+	bool closing;
+	bool reserves;
+	bool holds;
+	bool from_now;
+	u64 next;
+	u64 applied;
+	u64 viewed;
+	s8 quorum;
+	u64 busy;
+	int stopped;
+	struct paxos_consumer consumer;
+
+	wait_queue_head_t wait;
+	refcount_t refs;
+	struct completion idle;
+};
+
+/**
+ * struct paxos_snapshot_taken - the snapshot that the agent is taking
+ * @slot: of the snapshot, 0: there is none
+ * @heard: when the agent last asked for more of it
+ */
+struct paxos_snapshot_taken {
+	u64 slot;
+	u64 heard;
+};
+
+/* This room's part of a group, protected by the group's lock. */
+struct paxos_consumers {
+	bool quorum;			/* there is one, as handles are told */
+	u32 reserving;			/* handles, by paxos_reserve() */
+	unsigned long *deliverable;	/* by slot modulo log size */
+	struct list_head handles;	/* struct paxos_handle */
+	unsigned int held;		/* by how many handles */
+	struct list_head consumers;	/* struct paxos_consumer */
+	struct paxos_snapshot_taken snapshot;
+};
+
+/* apply.c: group locked */
+void paxos_handles_watch(struct paxos_group *group);
+/* apply.c */
+void paxos_apply_work(struct work_struct *work);
+
+/* handle.c: group locked */
+void paxos_handles_started(struct paxos_group *group);
+/* handle.c: for the caller's own handle, locked or not */
+int paxos_handle_begin(struct paxos_handle *handle);
+void paxos_handle_put(struct paxos_handle *handle);
+
+/* api.c: softirqs off, no lock */
+void paxos_handle_done(struct paxos_handle *handle,
+		       struct paxos_request *request);
+
+/* consumer.c: group locked */
+void paxos_consumers_alone(struct paxos_group *group, int error);
+bool paxos_consumers_load(struct paxos_group *group);
 /* consumer.c, for handle.c and apply.c: before anybody else knows the handle */
 void paxos_consumer_init(struct paxos_consumer *consumer,
 			 const struct paxos_handle_ops *ops, void *context,
@@ -155,11 +253,11 @@ void paxos_consumer_leave(struct paxos_consumer *consumer);
 void paxos_consumer_work(struct paxos_consumer *consumer);
 void paxos_consumer_quiet(struct paxos_consumer *consumer);
 void paxos_consumer_close(struct paxos_consumer *consumer);
-
 /* consumer.c: any context */
 void paxos_consumer_wake(struct paxos_consumer *consumer);
 
 /* snapshot.c: group locked */
+void paxos_snapshot_watch(struct paxos_group *group, u64 now);
 void paxos_stream_fail(struct paxos_snapshot *stream, int error);
 void paxos_stream_take(struct paxos_snapshot *stream, struct list_head *out);
 bool paxos_saving_due(const struct paxos_consumer *consumer);
@@ -167,6 +265,8 @@ void paxos_saving_start(struct paxos_consumer *consumer);
 void paxos_saving_leave(struct paxos_consumer *consumer);
 void paxos_snapshot_end(struct paxos_group *group, int error);
 /* snapshot.c: process context */
+int paxos_snapshot_init(void);
+void paxos_snapshot_exit(void);
 void paxos_stream_init(struct paxos_snapshot *stream);
 struct paxos_chunk *paxos_chunk_new(const void *bytes, u32 len);
 void paxos_chunks_free(struct list_head *chunks);
