@@ -491,6 +491,7 @@ static int read_file(struct config *config, const struct config *running,
 	config->adaptive = true;
 	config->threshold = CONFIG_THRESHOLD_DEFAULT;
 	config->election = true;
+	config->realtime = true;
 	config->snapshot_after = CONFIG_SNAPSHOT_AFTER_DEFAULT;
 	config->snapshots_kept = CONFIG_SNAPSHOTS_KEPT_DEFAULT;
 	error[0] = '\0';

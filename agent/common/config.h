@@ -78,6 +78,7 @@ struct config_member {
  * @feature_level: FeatureLevel
  * @roaming: Roaming, enum paxos_nl_roaming
  * @auto_replace: AutoReplace: a host that lost its memory gets a new id
+ * @realtime: Realtime: votes and heartbeats have real-time priority
  * @state_directory: StateDirectory, an absolute path
  * @n_members: how many @members there are, in the order of the file
  * @names: for each of them, its Address if that is a host name, else ""
@@ -112,6 +113,7 @@ struct config {
 	uint8_t feature_level;
 	bool auto_replace;
 	uint8_t roaming;
+	bool realtime;
 	char state_directory[PATH_MAX];
 	unsigned int n_members;
 	struct config_member members[PAXOS_NL_MEMBERS_MAX];

@@ -210,6 +210,11 @@ static int set_election(struct parser *parser, const char *value)
 	return parse_yes(value, &parser->config->election);
 }
 
+static int set_realtime(struct parser *parser, const char *value)
+{
+	return parse_yes(value, &parser->config->realtime);
+}
+
 static int set_roaming(struct parser *parser, const char *value)
 {
 	if (!strcasecmp(value, "interface"))
@@ -466,6 +471,7 @@ const struct key config_keys[KEYS_MAX] = {
 	{ GROUP, "Election", set_election, "yes or no" },
 	{ GROUP, "AutoReplace", set_auto_replace, "yes or no" },
 	{ GROUP, "Roaming", set_roaming, "interface, any or no" },
+	{ GROUP, "Realtime", set_realtime, "yes or no" },
 	{ GROUP, "HeartbeatPort", set_heartbeat_port,
 	  "a port from 1 to 65535" },
 	{ GROUP, "Window", set_window, "a power of two from 16 to 4096" },
@@ -533,6 +539,7 @@ static const struct {
 	{ "RetiredSubsystems", FIELD(retired),
 	  "it is set when the agent starts" },
 	{ "Roaming", FIELD(roaming), "it is set when the agent starts" },
+	{ "Realtime", FIELD(realtime), "it is set when the agent starts" },
 	{ "AutoReplace", FIELD(auto_replace),
 	  "it is set when the agent starts" },
 };

@@ -19,6 +19,7 @@
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
+#include "common/mutex.h"
 #include "common/say.h"
 
 #define SENTENCE_MAX	3072
@@ -156,7 +157,13 @@ static struct {
 	bool ends;
 	size_t length;
 	char text[QUEUE_SIZE];
-} queue = { .lock = PTHREAD_MUTEX_INITIALIZER };
+} queue;
+
+__attribute__((constructor))
+static void init_lock(void)
+{
+	mutex_init_inheriting(&queue.lock);
+}
 
 /* Returns whether there is a thread that writes. *fits: @line has room. */
 static bool enqueue(const char *line, bool *fits)

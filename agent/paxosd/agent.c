@@ -17,6 +17,7 @@
 #include "agent.h"
 #include "common/daemon.h"
 #include "common/memory.h"
+#include "common/mutex.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "recovery/heard.h"
@@ -70,6 +71,7 @@ void agent_lower_priority(const char *name)
 
 int agent_open(struct agent *agent)
 {
+	mutex_init_inheriting(&agent->key_lock);
 	/* The process that reads our messages may end. */
 	signal(SIGPIPE, SIG_IGN);
 	agent->signals = daemon_signals(SIGHUP);
@@ -248,7 +250,7 @@ int agent_run(struct agent *agent)
 	const uint64_t one = 1;
 	bool disk = false, heart = false, serve = false, client = false;
 	bool metrics = false, snapshot = false, question = false;
-	bool capacity = false, relay = false, leases = false;
+	bool capacity = false, relay = false, leases = false, realtime = false;
 	unsigned int i;
 
 	for (i = 0; i < agent->config.n_members; i++)
@@ -270,6 +272,8 @@ int agent_run(struct agent *agent)
 	     !start_thread(agent, &agent->question_thread, &question,
 			   kv_quorum_run)))
 		start_thread(agent, &agent->heart_thread, &heart, heart_run);
+	if (heart && agent->config.realtime)
+		start_thread(agent, &agent->realtime_thread, &realtime, realtime_run);
 	if (heart)
 		start_thread(agent, &agent->snapshot_thread, &snapshot,
 			     snapshot_run);
@@ -292,6 +296,8 @@ int agent_run(struct agent *agent)
 		hand_over(agent);
 	if (write(agent->stop, &one, sizeof(one)) < 0)
 		abort();
+	if (realtime)
+		pthread_join(agent->realtime_thread, NULL);
 	if (heart)
 		pthread_join(agent->heart_thread, NULL);
 	if (metrics)

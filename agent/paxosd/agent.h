@@ -21,13 +21,14 @@
 #include "wal/wal.h"
 
 /*
- * An agent has up to eleven threads, so that a slow disk does not make this
+ * An agent has several threads, so that a slow disk does not make this
  * member look dead:
  *
  *	main	starts the others, then waits for a signal or a failed thread
  *	disk	PULL, write, sync, PULL
  *	zero	writes zeros into the next segment of the log, and ends
  *	heart	sends and receives heartbeats, and drives elections
+ *	realtime	gives disk and heart real-time priority, within limits
  *	serve	sends the log to members that are behind
  *	question	asks all members' stores about a key
  *	transfer	fetches the log when this member is behind
@@ -38,7 +39,7 @@
  *	(say.h)	writes everybody's messages to standard error
  *
  * With Durability = memory there are only main, heart, snapshot, capacity,
- * metrics and (say.h).
+ * realtime, metrics and (say.h).
  */
 
 /**
@@ -148,6 +149,7 @@ struct agent {
 	uint32_t heard_crc;
 	pthread_t disk_thread;
 	pthread_t heart_thread;
+	pthread_t realtime_thread;
 	pthread_t serve_thread;
 	pthread_t question_thread;
 	pthread_t relay_thread;
@@ -240,6 +242,7 @@ int log_server_open(struct agent *agent);
 /* Listen at @place from now on. Returns 0, or -1 with errno. */
 int log_server_move(struct agent *agent, const union address *place);
 void *log_server_run(void *agent);
+void *realtime_run(void *agent);
 void *capacity_run(void *agent);
 void *kv_quorum_run(void *agent);
 void *relay_run(void *agent);

@@ -275,6 +275,7 @@ void *disk_run(void *context)
 	bool warned = false;
 	int result;
 
+	pthread_setname_np(pthread_self(), "disk");
 	while (atomic_load(&agent->gap_after))
 		if (poll(&stop, 1, FULL_MS) > 0)
 			return NULL;

@@ -680,6 +680,7 @@ void *heart_run(void *context)
 {
 	struct heart heart = { .agent = context };
 
+	pthread_setname_np(pthread_self(), "heart");
 	if (prepare(&heart))
 		return NULL;
 	loop(&heart);

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include "agent.h"
+#include "common/mutex.h"
 #include "election/leadership.h"
 #include "members.h"
 #include "warnings.h"
@@ -149,7 +150,7 @@ int links_open(struct agent *agent)
 
 	links->heart_socket = -1;
 	links->serve_socket = -1;
-	pthread_mutex_init(&links->lock, NULL);
+	mutex_init_inheriting(&links->lock);
 	for (id = 0; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		atomic_store(&links->lost[id], LINKS);
 	links->serve_events = epoll_create1(EPOLL_CLOEXEC);

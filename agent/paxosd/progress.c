@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <pthread.h>
 #include "agent.h"
+#include "common/mutex.h"
 #include "common/say.h"
 #include "progress.h"
 
@@ -32,8 +33,14 @@ struct progress {
 };
 
 /* The heart thread takes this lock: hold it only to copy. */
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static pthread_mutex_t lock;
 static struct progress states[WORKS];
+
+__attribute__((constructor))
+static void init_lock(void)
+{
+	mutex_init_inheriting(&lock);
+}
 
 static void progress_describe(struct control_work *to, enum work work,
 			      const struct progress *state)

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <pthread.h>
 #include <stdarg.h>
+#include "common/mutex.h"
 #include "common/say.h"
 #include "warnings.h"
 
@@ -98,9 +99,15 @@ static const struct kind {
 };
 
 /* The heart thread takes this lock: hold it only to copy. */
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static pthread_mutex_t lock;
 static struct warning_state states[WARNING_KINDS];
 static char texts[WARNING_KINDS][CONTROL_WARNING_SIZE];
+
+__attribute__((constructor))
+static void init_lock(void)
+{
+	mutex_init_inheriting(&lock);
+}
 
 static void warning_set(enum warning_kind kind, struct warning_state state,
 			const char *text)

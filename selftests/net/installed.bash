@@ -51,8 +51,9 @@ unit_start() {
 	setsid unshare --mount --propagation slave bash -ec "
 		mount --rbind /var/lib/paxos /var/lib/paxos
 		mount -t tmpfs private /var/tmp
+		ulimit -r 2
 		exec setpriv --no-new-privs \
-			--bounding-set -all,+net_admin,+sys_nice,+sys_resource,+dac_override \
+			--bounding-set -all,+net_admin,+sys_resource,+dac_override \
 			paxosd $CONF" >>"$log" 2>&1 </dev/null &
 	echo $! >"$PAXOS_RUN/$HOST.pid"
 	until paxosctl detector -g 1 >/dev/null 2>&1; do

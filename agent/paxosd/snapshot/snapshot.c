@@ -16,6 +16,7 @@
 #include <string.h>
 #include <time.h>
 #include "agent.h"
+#include "common/mutex.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "snapshot/pace.h"
@@ -38,7 +39,7 @@
 void snapshots_init(struct snapshots *snapshots)
 {
 	memset(snapshots, 0, sizeof(*snapshots));
-	pthread_mutex_init(&snapshots->lock, NULL);
+	mutex_init_inheriting(&snapshots->lock);
 	/* Nothing is deleted before it is known who needs it. */
 	snapshots->stands = true;
 }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include <string.h>
+#include "common/mutex.h"
 #include "wal/index.h"
 
 void wal_index_init(struct wal_index *index)
 {
 	memset(index, 0, sizeof(*index));
 	index->first = 1;
-	pthread_mutex_init(&index->lock, NULL);
+	mutex_init_inheriting(&index->lock);
 }
 
 void wal_index_free(struct wal_index *index)

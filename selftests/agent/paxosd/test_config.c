@@ -202,7 +202,7 @@ static void test_unknown_things(void **state)
 	refuse("[Gruppe]\n", 1, "[Gruppe]",
 	       "unknown section; there are [Group] and [Member]");
 	refuse_group("Colour = red",
-		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum");
+		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum");
 	refuse(GROUP "[Member]\n  Port = 1\n", 7, "Port = 1",
 	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority, SecondAddress");
 	refuse_group("Durability sync",
@@ -699,6 +699,7 @@ static void test_what_cannot_change_is_refused_with_its_line(void **state)
 		{ GROUP "AcceptQuorum = 2\n" MEMBERS, ":6: 'AcceptQ" },
 		{ GROUP "Metrics = /x.prom\n" MEMBERS, ":6: 'Metrics" },
 		{ GROUP "LogSpace = 1G\n" MEMBERS, ":6: 'LogSpace" },
+		{ GROUP "Realtime = no\n" MEMBERS, ":6: 'Realtime" },
 		{ GROUP "AutoReplace = yes\n" MEMBERS, ":6: 'AutoReplace" },
 		{ GROUP "HeartbeatPort = 9000\n" MEMBERS,
 		  ":9: 'Address = 10.0.0.1:7400': member 1 differs" },

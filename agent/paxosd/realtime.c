@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The thread that gives the disk and heart threads real-time priority, and takes it
+ * away from one that uses too much CPU time. Such a thread would starve the kernel's
+ * workers, which apply the log and feed the watchdog, and anybody who can send
+ * datagrams can keep the heart thread busy.
+ *
+ * It runs one priority above them, so it also stops a thread that spins. Timers on
+ * their CPU clocks wake it: that costs a commit nothing, and an idle agent next to nothing.
+ */
+
+#include <errno.h>
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <time.h>
+#include <unistd.h>
+#include "agent.h"
+
+#define SLICE_NS	25000000	/* of CPU time, between two checks of a thread */
+#define PENALTY_MS	1000		/* for which a demoted thread must keep to its share */
+#define DISK_PERCENT	50
+#define HEART_PERCENT	25
+
+#ifndef sigev_notify_thread_id
+#define sigev_notify_thread_id _sigev_un._tid
+#endif
+
+/* LimitRTPRIO in paxosd@.service is the highest of these. */
+enum priority { NORMAL, URGENT, SUPERVISOR };
+
+/**
+ * struct urgent - a thread that should have real-time priority
+ * @name: for messages
+ * @thread: is joined only after this one
+ * @percent: its share of one CPU
+ * @clock: its CPU time
+ * @timer: on @clock, if @timed
+ * @since: when it was last checked
+ * @used: @clock at that time
+ * @demoted: it has normal priority for now
+ * @reported: a demotion was logged
+ */
+struct urgent {
+	const char *name;
+	pthread_t thread;
+	unsigned int percent;
+	clockid_t clock;
+	timer_t timer;
+	uint64_t since, used;
+	bool timed, demoted, reported;
+};
+
+/* Threads and processes that @thread starts do not inherit it. Returns an errno. */
+static int set_priority(pthread_t thread, enum priority priority)
+{
+	const struct sched_param parameters = { .sched_priority = priority };
+	const int policy = priority == NORMAL ? SCHED_OTHER : SCHED_RR;
+
+	return pthread_setschedparam(thread, policy | SCHED_RESET_ON_FORK, &parameters);
+}
+
+static uint64_t cpu_time(const struct urgent *urgent)
+{
+	struct timespec used;
+
+	/* The thread has failed, and the agent is about to end. */
+	if (clock_gettime(urgent->clock, &used))
+		return urgent->used;
+	return used.tv_sec * 1000000000ULL + used.tv_nsec;
+}
+
+static void begin_period(struct urgent *urgent)
+{
+	const struct itimerspec slice = { .it_value.tv_nsec = SLICE_NS };
+
+	urgent->since = agent_now();
+	urgent->used = cpu_time(urgent);
+	if (!urgent->demoted)
+		timer_settime(urgent->timer, 0, &slice, NULL);
+}
+
+/* Returns an errno. */
+static int promote(struct urgent *urgent)
+{
+	struct sigevent event = { .sigev_notify = SIGEV_THREAD_ID, .sigev_signo = SIGRTMIN };
+	const int error = pthread_getcpuclockid(urgent->thread, &urgent->clock);
+
+	if (error)
+		return error;
+	event.sigev_notify_thread_id = gettid();
+	if (timer_create(urgent->clock, &event, &urgent->timer))
+		return errno;
+	urgent->timed = true;
+	begin_period(urgent);
+	return set_priority(urgent->thread, URGENT);
+}
+
+static void release(struct urgent *urgent)
+{
+	if (!urgent->timed)
+		return;
+	set_priority(urgent->thread, NORMAL);
+	timer_delete(urgent->timer);
+}
+
+static void check_share(struct urgent *urgent)
+{
+	const uint64_t elapsed = agent_now() - urgent->since;
+	const uint64_t used = cpu_time(urgent) - urgent->used;
+	const bool exceeds = used > elapsed / 100 * urgent->percent;
+
+	if (urgent->demoted ? elapsed < PENALTY_MS * 1000000ULL : used < SLICE_NS)
+		return;
+	if (exceeds != urgent->demoted &&
+	    !set_priority(urgent->thread, exceeds ? NORMAL : URGENT))
+		urgent->demoted = exceeds;
+	begin_period(urgent);
+	if (!urgent->demoted || urgent->reported)
+		return;
+	urgent->reported = true;
+	say_notice("the %s thread uses more than %u %% of a CPU: whenever it does, it runs without real-time priority",
+		   urgent->name, urgent->percent);
+}
+
+/* Until the agent ends. Returns an errno. */
+static int supervise(const struct agent *agent, int timers, struct urgent *threads, size_t n)
+{
+	struct pollfd events[] = {
+		{ .fd = agent->stop, .events = POLLIN },
+		{ .fd = timers, .events = POLLIN },
+	};
+	struct signalfd_siginfo expiry;
+	int ms = -1;
+	size_t i;
+
+	while (!events[0].revents) {
+		if (poll(events, 2, ms) < 0 && errno != EINTR)
+			return errno;
+		if (read(timers, &expiry, sizeof(expiry)) < 0 && errno != EAGAIN)
+			return errno;
+		ms = -1;
+		for (i = 0; i < n; i++) {
+			check_share(&threads[i]);
+			if (threads[i].demoted)
+				ms = PENALTY_MS;
+		}
+	}
+	return 0;
+}
+
+static int open_timers(void)
+{
+	sigset_t signals;
+
+	sigemptyset(&signals);
+	sigaddset(&signals, SIGRTMIN);
+	pthread_sigmask(SIG_BLOCK, &signals, NULL);
+	return signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
+}
+
+void *realtime_run(void *context)
+{
+	struct agent *agent = context;
+	struct urgent threads[] = {
+		{ .name = "heart", .thread = agent->heart_thread, .percent = HEART_PERCENT },
+		{ .name = "disk", .thread = agent->disk_thread, .percent = DISK_PERCENT },
+	};
+	const size_t n = agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ? 1 : 2;
+	int timers, error;
+	size_t i;
+
+	/* The administrator has chosen a policy for the whole agent. */
+	if (sched_getscheduler(0) != SCHED_OTHER)
+		return NULL;
+	pthread_setname_np(pthread_self(), "realtime");
+	timers = open_timers();
+	error = timers < 0 ? errno : set_priority(pthread_self(), SUPERVISOR);
+	for (i = 0; i < n && !error; i++)
+		error = promote(&threads[i]);
+	if (!error)
+		error = supervise(agent, timers, threads, n);
+	for (i = 0; i < n; i++)
+		release(&threads[i]);
+	if (error && !atomic_load(&agent->has_failed))
+		say_notice("running without real-time priority: %s. Busy CPUs will delay votes and heartbeats. See SCHEDULING in paxosd(8), or set Realtime = no",
+			   strerror(error));
+	if (timers >= 0)
+		close(timers);
+	return NULL;
+}

@@ -1,0 +1,76 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Which threads of the agent have real-time priority, and when.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+
+ALL='(disk) 1 (heart) 1 (realtime) 2'
+
+# urgent TEXT: these are the agent's real-time threads and their priorities; see proc(5).
+urgent() {
+	local threads
+	threads=$(awk '$40 { print $2, $40 }' "/proc/$agent"/task/*/stat) &&
+		[ "$(sort <<<"$threads" | paste -sd ' ')" = "$1" ]
+}
+
+# start_agent LIMIT: as in the unit, with LimitRTPRIO and without CAP_SYS_NICE.
+start_agent() {
+	spawn 1 prlimit "--rtprio=$1" setpriv --bounding-set -sys_nice \
+		paxosd "$PAXOS_RUN/1.conf" 2>"$work/said"
+	agent=$!
+	lead 1
+	on 1 paxosctl propose x
+}
+
+stop_agent() {
+	kill "$agent"
+	wait "$agent"
+	cat "$work/said" >&2
+}
+
+only_votes_and_heartbeats_have_it_and_do_not_pass_it_on() {
+	need chrt prlimit
+	cluster up 1
+	agent=$(agent_pid 1)
+	until_true urgent "$ALL"
+	[ "$(chrt -ap "$agent" | grep -c SCHED_RESET_ON_FORK)" = 3 ]
+	cluster kill --agent 1
+}
+
+a_thread_loses_it_while_it_spins() {
+	local files
+	start_agent 2
+	until_true urgent "$ALL"
+	# Without descriptors, the heart thread tries again and again to accept this client.
+	files=$(prlimit -p "$agent" --nofile -o SOFT --noheadings --raw)
+	prlimit -p "$agent" --nofile=12:
+	spawn 1 paxosctl detector
+	until_true urgent '(disk) 1 (realtime) 2'
+	prlimit -p "$agent" "--nofile=$files:"
+	until_true urgent "$ALL"
+	stop_agent
+	[ "$(grep -c 'the heart thread uses more than' "$work/said")" = 1 ]
+}
+
+a_refusal_is_logged_once_and_the_agent_works() {
+	start_agent 0
+	until_true grep -q 'without real-time priority: Operation not permitted' "$work/said"
+	until_true urgent ''
+	stop_agent
+	[ "$(grep -c real-time "$work/said")" = 1 ]
+}
+
+it_can_be_turned_off() {
+	sed -i '/^\[Group\]/a Realtime = no' "$PAXOS_RUN/1.conf"
+	start_agent 2
+	until_true urgent ''
+	stop_agent
+	not grep real-time "$work/said"
+}
+
+run_tests \
+	only_votes_and_heartbeats_have_it_and_do_not_pass_it_on \
+	a_thread_loses_it_while_it_spins \
+	a_refusal_is_logged_once_and_the_agent_works \
+	it_can_be_turned_off
