@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The table of subcommands. What each does is in the file of its family. */
+#include "bench.h"
 #include "campaign.h"
 #include "detector.h"
 #include "dlm.h"
@@ -96,6 +97,19 @@ const struct command commands[] = {
 			 "Exit status 2 if the group had no quorum at the last sample.",
 		.options = top_options,
 		.run = run_top,
+	},
+	{
+		.name = "bench",
+		.operands = "[put|get]",
+		.most = 1,
+		.summary = "Measure latencies and rates of the store from this host",
+		.about = "Measures puts and linearizable gets, first one at a time and then in parallel.\n"
+			 "LIMIT says what ended a row: count, time or space. A run writes at most an\n"
+			 "eighth of the store's free space, to keys of its own, and removes them.\n"
+			 "Other clients are slower meanwhile.\n"
+			 "Exit status 1 after an error, 2 if there was no quorum.",
+		.options = bench_options,
+		.run = run_bench,
 	},
 	{
 		.name = "detector",

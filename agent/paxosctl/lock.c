@@ -17,6 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "child.h"
+#include "interrupt.h"
 #include "print.h"
 #include "recipe.h"
 
@@ -62,33 +63,6 @@ struct lock {
 	bool told;
 	uint64_t give_up;
 };
-
-static volatile sig_atomic_t interrupted;
-
-static void interrupt(int signal)
-{
-	interrupted = signal;
-}
-
-/*
- * After a first signal, leave the queue before ending. A second one ends the
- * process at once.
- */
-static void heed_interrupts(void)
-{
-	static const int signals[] = { SIGINT, SIGTERM, SIGHUP, SIGQUIT };
-	const struct sigaction action = {
-		.sa_handler = interrupt,
-		.sa_flags = SA_RESETHAND,
-	};
-	struct sigaction before;
-	size_t i;
-
-	for (i = 0; i < sizeof(signals) / sizeof(*signals); i++)
-		if (!sigaction(signals[i], NULL, &before) &&
-		    before.sa_handler != SIG_IGN)
-			sigaction(signals[i], &action, NULL);
-}
 
 static bool has_ended(const struct lock *lock)
 {
@@ -273,15 +247,8 @@ static int prepare(const struct arguments *arguments, struct lock *lock)
 /* Close the store, and die of the signal that ended the wait, if one did. */
 static int finish(struct lock *lock, int result)
 {
-	sigset_t signal;
-
 	store_close(&lock->store);
-	if (interrupted) {
-		sigemptyset(&signal);
-		sigaddset(&signal, interrupted);
-		raise(interrupted);
-		sigprocmask(SIG_UNBLOCK, &signal, NULL);
-	}
+	die_if_interrupted();
 	return result;
 }
 
