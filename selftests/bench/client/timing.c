@@ -29,3 +29,16 @@ void timing_print(const char *name, uint64_t ns, uint32_t units)
 	printf("%s %llu %llu %.1f\n", name, (unsigned long long)samples[n_samples / 2],
 	       (unsigned long long)samples[n_samples * 99 / 100], 1e9 * n_samples * units / ns);
 }
+
+void timing_print_percentiles(const char *name, uint64_t ns, uint32_t failed)
+{
+	int i;
+
+	if (!n_samples)
+		fail("%s: there was nothing to do", name);
+	samples_sort(samples, n_samples);
+	printf("%s %zu %u %.2f", name, n_samples, failed, 1e9 * (n_samples - failed) / ns);
+	for (i = 0; i < 100; i++)
+		printf(" %llu", (unsigned long long)samples[n_samples * i / 100]);
+	printf(" %llu\n", (unsigned long long)samples[n_samples - 1]);
+}
