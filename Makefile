@@ -124,6 +124,7 @@ help:
 ##                   bench-etcd: paxos-etcd against etcd;
 ##                   bench-zookeeper: paxos-zookeeper against ZooKeeper;
 ##                   bench-consul: paxos-consul against Consul; needs micromamba;
+##                   bench-latency: from every host, with delay, loss and short queues;
 ##                   bench-store: the store at a million keys
 
 # What hosts get is PROGRAMS. Rooms add what tests run beside it to
@@ -228,6 +229,8 @@ bench-failover:
 	@scripts/bench-failover
 bench-dlm:
 	@selftests/agent/dlm/bench
+bench-latency:
+	@scripts/bench-latency
 bench-store:
 	@scripts/bench-store
 bench-etcd:
@@ -307,4 +310,5 @@ clean:
 .DEFAULT_GOAL := all
 .PHONY: all help programs module install install-programs uninstall module_install deb \
 	list-unit check check-release check-chaos $(CHECKS) coverage demo demo-gfs2 demo-patroni \
-	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store clean
+	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store \
+	bench-latency clean

@@ -35,7 +35,7 @@ guest_commands=(
 )
 
 # Parts of build/ for tests that run on the host only, as a regex for find.
-host_only='logs\|coverage\|paxosctl-test\|gateway\|deb[^/]*\|bench-\(etcd\|zookeeper\|consul\)\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
+host_only='logs\|coverage\|paxosctl-test\|gateway\|deb[^/]*\|bench-\(etcd\|zookeeper\|consul\|latency\)\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
 
 # begin_guest: make $work. When the script ends, it removes $work and kills the
 # processes in pids.

@@ -16,6 +16,12 @@ $(B)/bench-zookeeper: $(call fast,$(wildcard selftests/bench/zookeeper/*.c) $(BE
 $(B)/bench-consul: $(call fast,$(wildcard selftests/bench/consul/*.c) $(BENCH_CLIENT))
 	$(call link,-lgnutls -lhttp_parser -lsodium)
 
+# The load of bench-latency.
+$(call fast,selftests/bench/latency/%): MORE_CFLAGS = -Wno-unused-parameter -Iagent/lib
+$(B)/bench-latency: $(call fast,$(wildcard selftests/bench/latency/*.c) $(LIB) \
+		$(addprefix selftests/bench/,client/timing place samples))
+	$(call link,-lmnl)
+
 # Traces of heartbeats through paxosd's own failure detector.
 DETECTOR_BENCH := $(B)/selftests/bench/detector/replay
 TEST_PROGRAMS += $(DETECTOR_BENCH)

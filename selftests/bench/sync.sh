@@ -13,25 +13,10 @@
 
 set -euo pipefail
 rounds=$1 seconds=$2
-disks=/sys/kernel/config/nullb
+# shellcheck source-path=SCRIPTDIR source=disks.sh
+. selftests/bench/disks.sh
 # shellcheck source-path=SCRIPTDIR source=agents.sh
 . selftests/bench/agents.sh
-
-# disk_mount HOST NANOSECONDS CACHE-MIB
-disk_mount() {
-	local disk=$disks/bench$1 name=bench$1 setting
-	mkdir "$disk"
-	for setting in memory_backed=1 size=256 irqmode=2 "completion_nsec=$2" \
-		"cache_size=$3" power=1; do
-		echo "${setting#*=}" >"$disk/${setting%=*}"
-	done
-	[ -e "/dev/$name" ] || name=nullb$(<"$disk/index")
-	echo none >"/sys/block/$name/queue/scheduler"
-	mkfs.ext4 -q -b 4096 -N 256 -J size=16 \
-		-E lazy_itable_init=0,lazy_journal_init=1 "/dev/$name"
-	mkdir -p "/mnt/$1"
-	mount "/dev/$name" "/mnt/$1"
-}
 
 # group_up NANOSECONDS CACHE-MIB
 group_up() {
@@ -59,9 +44,7 @@ bench() {
 	build/selftests/bench/bench -f /mnt/1/raw -w 10 "$@"
 }
 
-modprobe -a veth paxos_kv paxos_bench ext4
-modprobe null_blk nr_devices=0
-mountpoint -q /sys/kernel/config || mount -t configfs configfs /sys/kernel/config
+modprobe -a veth paxos_kv paxos_bench
 selftests/bench/topology.sh
 
 speed=fast

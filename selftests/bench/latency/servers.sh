@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# Starts and stops what is measured. Each start is a new cluster on a network without loss, so
+# nothing is remembered of earlier paths. Sourced, in the guest.
+
+# shellcheck source-path=SCRIPTDIR source=../agents.sh
+. selftests/bench/agents.sh
+# shellcheck source-path=SCRIPTDIR source=../disks.sh
+. selftests/bench/disks.sh
+# shellcheck source-path=SCRIPTDIR source=network.sh
+. selftests/bench/latency/network.sh
+
+modprobe paxos_kv
+umask 077
+members=()
+
+# serve HOST COMMAND...
+serve() {
+	nsenter "--net=/run/netns/bench$1" "${@:2}" >>/run/agents 2>&1 &
+	agents+=($!)
+}
+
+# afresh HOSTS ONE-WAY-DELAY
+afresh() {
+	local i
+	agents_stop
+	for i in "${members[@]}"; do
+		at "$i" build/paxosctl group del 1 >/run/deleted
+	done
+	members=()
+	rm -rf /mnt/*/state
+	: >/run/agents
+	for ((i = ${#hosts[@]} + 1; i <= $1; i++)); do
+		network_add "$i"
+		disk_mount "$i" 200000 0 4096
+	done
+	network_reset "$2"
+}
+
+# paxos_start MEMBERS ONE-WAY-DELAY [SED-COMMAND]: with the configuration that paxosd init
+# writes, edited by the command. Host 1 leads.
+paxos_start() {
+	local i first=/run/first$1.conf
+	afresh "$1" "$2"
+	mapfile -t members < <(seq "$1")
+	if [ ! -e "$first" ]; then
+		mkdir -p /var/lib/paxos
+		at 1 build/paxosd init "$first" "${members[@]/#/10.9.0.}" >>/run/agents 2>&1
+		rm -r /var/lib/paxos
+	fi
+	for i in "${members[@]}"; do
+		sed "s|^Self = .*|Self = $i\nStateDirectory = /mnt/$i/state|; ${3-}" "$first" \
+			>"/run/$i.conf"
+		await 0 at "$i" build/paxosd init "/run/$i.conf"
+	done
+	for i in "${members[@]}"; do
+		serve "$i" build/paxosd "/run/$i.conf"
+	done
+	sleep 2
+	await 30 at 1 build/paxosctl campaign -w
+	for i in "${members[@]}"; do
+		await 30 at "$i" build/paxosctl kv put key value
+	done
+	# New agents first write zeros ahead of their logs.
+	sleep 3
+	leader=1 leads=paxos_leads
+}
+
+paxos_leads() { [[ $(at "$1" build/paxosctl -j status 1) =~ \"leader\":\ *$1[^0-9] ]]; }
+
+gateways_serve() { [ "$(grep -c 'serving etcd' /run/agents)" -eq 3 ]; }
+
+# gateway_start ONE-WAY-DELAY
+gateway_start() {
+	local i
+	paxos_start 3 "$1"
+	echo 'Listen = 127.0.0.1:2379' >/run/gateway.conf
+	for i in 1 2 3; do
+		serve $i build/paxos-etcd /run/gateway.conf
+	done
+	await 30 gateways_serve
+}
+
+# etcd_start ONE-WAY-DELAY
+etcd_start() {
+	local i peers=n1=http://10.9.0.1:2380,n2=http://10.9.0.2:2380,n3=http://10.9.0.3:2380
+	afresh 3 "$1"
+	for i in 1 2 3; do
+		serve $i etcd --name "n$i" --data-dir "/mnt/$i/state" --initial-cluster $peers \
+			--initial-advertise-peer-urls "http://10.9.0.$i:2380" \
+			--listen-peer-urls "http://10.9.0.$i:2380" \
+			--advertise-client-urls http://127.0.0.1:2379 \
+			--listen-client-urls http://127.0.0.1:2379 \
+			--listen-client-http-urls http://127.0.0.1:2378 --log-level error
+	done
+	sleep 4
+	leads=etcd_leads
+	await 60 find_leader
+}
+
+etcd_leads() {
+	[[ $(at "$1" wget -qO- http://127.0.0.1:2378/metrics | grep '^etcd_server_is_leader') = *1 ]]
+}
+
+find_leader() {
+	for leader in 1 2 3; do
+		! $leads $leader || return 0
+	done
+	return 1
+}
