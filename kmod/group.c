@@ -209,6 +209,7 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 	group->payer = paxos_payer_get(net);
 	group->id = config->id;
 	group->transport.roaming = config->roaming;
+	group->transport.dscp = config->dscp;
 	group->instance = get_random_u64();
 	settings->instance = (group->instance & PAXOS_NUMBER_MAX) ?: 1;
 	memcpy(group->cluster, config->cluster, sizeof(group->cluster));

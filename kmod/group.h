@@ -117,6 +117,7 @@ struct paxos_group_config {
 	u32 id;
 	u8 cluster[PAXOS_CLUSTER_SIZE];
 	u8 roaming;
+	u8 dscp;
 	struct paxos_settings settings;
 	struct paxos_config config;
 	struct paxos_key *key;

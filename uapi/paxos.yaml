@@ -691,6 +691,12 @@ attribute-sets:
         type: u8
         enum: roaming
         doc: Where members may change their addresses by themselves.
+      -
+        name: dscp
+        type: u8
+        checks:
+          max: 63
+        doc: The code point in the IP header of this member's datagrams.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1003,6 +1009,7 @@ operations:
             - log-size
             - bytes
             - roaming
+            - dscp
             - member
     -
       name: group-set
@@ -1019,6 +1026,7 @@ operations:
             - other-key
             - bytes
             - roaming
+            - dscp
             - member
     -
       name: group-del
@@ -1050,6 +1058,7 @@ operations:
             - log-size
             - bytes
             - roaming
+            - dscp
             - instance
             - state
             - phase

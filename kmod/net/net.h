@@ -207,6 +207,7 @@ struct paxos_transport {
 	struct paxos_endpoint __rcu *endpoints[PAXOS_MEMBERS_MAX + 1];
 	struct paxos_endpoint first;	/* own address at first; no route */
 	struct paxos_links __rcu *links;	/* set once; or NULL */
+	u8 dscp;			/* of all datagrams; READ_ONCE() */
 
 	/* The group's lock protects the fields from here to @connected. */
 	struct sk_buff_head out;	/* datagrams to send, after the lock */

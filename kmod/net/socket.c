@@ -153,6 +153,12 @@ void paxos_socket_close(struct socket *socket)
 	sock_release(socket);
 }
 
+/* IPv4's type of service, or IPv6's traffic class. */
+static u8 socket_dsfield(const struct paxos_group *group)
+{
+	return READ_ONCE(group->transport.dscp) << 2;
+}
+
 /*
  * A datagram that must not be fragmented needs no identification for
  * reassembly (RFC 6864), which is expensive to generate.
@@ -160,7 +166,7 @@ void paxos_socket_close(struct socket *socket)
 static void transmit4_whole(struct sock *sk, struct sk_buff *skb,
 			    struct dst_entry *route,
 			    const struct paxos_endpoint *self,
-			    const struct paxos_endpoint *to)
+			    const struct paxos_endpoint *to, u8 tos)
 {
 	struct udphdr *udp;
 	struct iphdr *ip;
@@ -177,6 +183,7 @@ static void transmit4_whole(struct sock *sk, struct sk_buff *skb,
 	*ip = (struct iphdr){
 		.version = 4,
 		.ihl = sizeof(*ip) >> 2,
+		.tos = tos,
 		.frag_off = htons(IP_DF),
 		.ttl = ip4_dst_hoplimit(route),
 		.protocol = IPPROTO_UDP,
@@ -253,14 +260,15 @@ static int socket_transmit4(const struct paxos_group *group,
 		return PTR_ERR(route);
 	note_mtu(to, skb, route);
 	if (likely(!fragment)) {
-		transmit4_whole(sk, skb, route, self, to);
+		transmit4_whole(sk, skb, route, self, to, socket_dsfield(group));
 		return 0;
 	}
 	if (!dst_hold_safe(route))
 		return -EAGAIN;
 	udp_tunnel_xmit_skb((struct rtable *)route, sk, skb, self->address.v4,
-			    to->address.v4, 0, ip4_dst_hoplimit(route), 0,
-			    self->port, to->port, false, false, 0);
+			    to->address.v4, socket_dsfield(group),
+			    ip4_dst_hoplimit(route), 0, self->port, to->port,
+			    false, false, 0);
 	return 0;
 }
 
@@ -304,9 +312,9 @@ static int socket_transmit6(const struct paxos_group *group,
 	if (!dst_hold_safe(route))
 		return -EAGAIN;
 	skb->ignore_df = fragment;
-	udp_tunnel6_xmit_skb(route, sk, skb, NULL, &source, &destination, 0,
-			     ip6_dst_hoplimit(route), 0, self->port, to->port,
-			     false, 0);
+	udp_tunnel6_xmit_skb(route, sk, skb, NULL, &source, &destination,
+			     socket_dsfield(group), ip6_dst_hoplimit(route), 0,
+			     self->port, to->port, false, 0);
 	return 0;
 }
 #else

@@ -259,6 +259,7 @@ int paxos_attr_config(struct genl_info *info,
 	config->id = nla_get_u32(attrs[PAXOS_A_GROUP]);
 	config->roaming = u8_or(attrs[PAXOS_A_ROAMING],
 				PAXOS_NL_ROAMING_INTERFACE);
+	config->dscp = u8_or(attrs[PAXOS_A_DSCP], 0);
 	nla_memcpy(config->cluster, attrs[PAXOS_A_CLUSTER],
 		   PAXOS_CLUSTER_SIZE);
 	err = parse_settings(info, &config->settings);
@@ -448,6 +449,9 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 		}
 		if (attrs[PAXOS_A_BYTES])
 			set_bytes(group, nla_get_u32(attrs[PAXOS_A_BYTES]));
+		if (attrs[PAXOS_A_DSCP])
+			WRITE_ONCE(group->transport.dscp,
+				   nla_get_u8(attrs[PAXOS_A_DSCP]));
 	}
 	mutex_unlock(&groups->mutex);
 out:

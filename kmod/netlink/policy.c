@@ -100,6 +100,7 @@ const struct nla_policy paxos_group_add_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_LOG_SIZE] = NLA_POLICY_FULL_RANGE(NLA_U32, &log_size_range),
 	[PAXOS_A_BYTES] = NLA_POLICY_FULL_RANGE(NLA_U32, &bytes_range),
 	[PAXOS_A_ROAMING] = NLA_POLICY_MAX(NLA_U8, PAXOS_NL_ROAMING_NO),
+	[PAXOS_A_DSCP] = NLA_POLICY_MAX(NLA_U8, 63),
 	[PAXOS_A_MEMBER] = NLA_POLICY_NESTED(paxos_member_add_policy),
 };
 
@@ -109,6 +110,7 @@ const struct nla_policy paxos_group_set_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_OTHER_KEY] = NLA_POLICY_EXACT_LEN(PAXOS_KEY_SIZE),
 	[PAXOS_A_BYTES] = NLA_POLICY_FULL_RANGE(NLA_U32, &bytes_range),
 	[PAXOS_A_ROAMING] = NLA_POLICY_MAX(NLA_U8, PAXOS_NL_ROAMING_NO),
+	[PAXOS_A_DSCP] = NLA_POLICY_MAX(NLA_U8, 63),
 	[PAXOS_A_MEMBER] = NLA_POLICY_NESTED(paxos_member_set_policy),
 };
 

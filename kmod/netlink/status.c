@@ -238,6 +238,7 @@ static int config_put(struct sk_buff *skb, const struct paxos_group *group)
 	    nla_put_u8(skb, PAXOS_A_Q2, config->q2) ||
 	    nla_put_u32(skb, PAXOS_A_WINDOW, settings->window) ||
 	    nla_put_u8(skb, PAXOS_A_ROAMING, group->transport.roaming) ||
+	    nla_put_u8(skb, PAXOS_A_DSCP, READ_ONCE(group->transport.dscp)) ||
 	    nla_put_u32(skb, PAXOS_A_LOG_SIZE, settings->log_size) ||
 	    nla_put_u32(skb, PAXOS_A_BYTES, settings->bytes))
 		return -EMSGSIZE;

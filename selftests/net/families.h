@@ -158,6 +158,7 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_DISCREET] = { "discreet", 1, .max = 1 },
 	[PAXOS_A_REMOVED] = { "removed", 1 },
 	[PAXOS_A_ROAMING] = { "roaming", 1, .max = 2 },
+	[PAXOS_A_DSCP] = { "dscp", 1, .max = 63 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes
@@ -177,6 +178,7 @@ static const struct command paxos_commands[] = {
 		PAXOS_A_LOG_SIZE,
 		PAXOS_A_BYTES,
 		PAXOS_A_ROAMING,
+		PAXOS_A_DSCP,
 		PAXOS_A_MEMBER,
 	} },
 	{ "group-set", PAXOS_CMD_GROUP_SET, DO, {
@@ -185,6 +187,7 @@ static const struct command paxos_commands[] = {
 		PAXOS_A_OTHER_KEY,
 		PAXOS_A_BYTES,
 		PAXOS_A_ROAMING,
+		PAXOS_A_DSCP,
 		PAXOS_A_MEMBER,
 	} },
 	{ "group-del", PAXOS_CMD_GROUP_DEL, DO, {

@@ -36,6 +36,8 @@
  *	PAXOS_A_BYTES: u32, how many bytes of values the kernel holds at most
  *	PAXOS_A_ROAMING: u8, enum paxos_nl_roaming: where members may change
  *		their addresses by themselves (default: interface)
+ *	PAXOS_A_DSCP: u8, 0..63: the code point (RFC 2474) in the IP header of
+ *		the datagrams that this member sends (default: 0)
  *	PAXOS_A_MEMBER: nested, repeated, one for each member:
  *		PAXOS_A_MEMBER_ID: u8, 1..64
  *		PAXOS_A_MEMBER_ROLE: u8, enum paxos_nl_role (default: voter)
@@ -48,8 +50,8 @@
  *	-EADDRINUSE, -EADDRNOTAVAIL: from binding the socket.
  *
  * PAXOS_CMD_GROUP_SET (admin): change PAXOS_A_KEY, PAXOS_A_BYTES,
- *	PAXOS_A_ROAMING, or the addresses and ports of members other than self,
- *	in PAXOS_A_MEMBER.
+ *	PAXOS_A_ROAMING, PAXOS_A_DSCP, or the addresses and ports of members
+ *	other than self, in PAXOS_A_MEMBER.
  *	PAXOS_A_OTHER_KEY: binary, 16 bytes, beside PAXOS_A_KEY: datagrams with
  *	this key are accepted as well, until PAXOS_A_KEY is set again.
  *
@@ -558,6 +560,7 @@ enum paxos_nl_attr {
 	PAXOS_A_DISCREET,
 	PAXOS_A_REMOVED,
 	PAXOS_A_ROAMING,
+	PAXOS_A_DSCP,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)
