@@ -541,6 +541,7 @@ void config_take(struct config *running, const struct config *config)
 	running->snapshot_after = config->snapshot_after;
 	running->snapshots_kept = config->snapshots_kept;
 	running->feature_level = config->feature_level;
+	running->dscp = config->dscp;
 	for (i = 0; i < running->n_members; i++) {
 		id = running->members[i].id;
 		/* This host may have got another id than the file says. */

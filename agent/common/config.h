@@ -77,6 +77,7 @@ struct config_member {
  * @retired: RetiredSubsystems; unused entries are ""
  * @feature_level: FeatureLevel
  * @roaming: Roaming, enum paxos_nl_roaming
+ * @dscp: DSCP, from 0 to 63
  * @auto_replace: AutoReplace: a host that lost its memory gets a new id
  * @realtime: Realtime: votes and heartbeats have real-time priority
  * @state_directory: StateDirectory, an absolute path
@@ -114,6 +115,7 @@ struct config {
 	bool auto_replace;
 	uint8_t roaming;
 	bool realtime;
+	uint8_t dscp;
 	char state_directory[PATH_MAX];
 	unsigned int n_members;
 	struct config_member members[PAXOS_NL_MEMBERS_MAX];
@@ -147,7 +149,7 @@ int config_read_again(struct config *config, const struct config *running,
 /*
  * Copy the settings that can change from @config to @running: Key, OtherKey,
  * Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, TransferRate,
- * SnapshotAfter, SnapshotsKept, Priority and SecondAddress.
+ * SnapshotAfter, SnapshotsKept, DSCP, Priority and SecondAddress.
  */
 void config_take(struct config *running, const struct config *config);
 

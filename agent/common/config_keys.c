@@ -228,6 +228,28 @@ static int set_roaming(struct parser *parser, const char *value)
 	return 0;
 }
 
+/* The names are those of RFC 2474, 2597 and 3246. */
+static int set_dscp(struct parser *parser, const char *value)
+{
+	static const char *const names[64] = {
+		[0] = "cs0",
+		[8] = "cs1", [10] = "af11", [12] = "af12", [14] = "af13",
+		[16] = "cs2", [18] = "af21", [20] = "af22", [22] = "af23",
+		[24] = "cs3", [26] = "af31", [28] = "af32", [30] = "af33",
+		[32] = "cs4", [34] = "af41", [36] = "af42", [38] = "af43",
+		[40] = "cs5", [46] = "ef", [48] = "cs6", [56] = "cs7",
+	};
+	uint64_t number;
+
+	for (number = 0; number < 64; number++)
+		if (names[number] && !strcasecmp(value, names[number]))
+			break;
+	if (number == 64 && !config_number(value, 63, &number))
+		return -1;
+	parser->config->dscp = number;
+	return 0;
+}
+
 static int set_auto_replace(struct parser *parser, const char *value)
 {
 	return parse_yes(value, &parser->config->auto_replace);
@@ -472,6 +494,8 @@ const struct key config_keys[KEYS_MAX] = {
 	{ GROUP, "AutoReplace", set_auto_replace, "yes or no" },
 	{ GROUP, "Roaming", set_roaming, "interface, any or no" },
 	{ GROUP, "Realtime", set_realtime, "yes or no" },
+	{ GROUP, "DSCP", set_dscp,
+	  "a decimal number from 0 to 63, ef, cs0 to cs7, or afXY with X from 1 to 4 and Y from 1 to 3" },
 	{ GROUP, "HeartbeatPort", set_heartbeat_port,
 	  "a port from 1 to 65535" },
 	{ GROUP, "Window", set_window, "a power of two from 16 to 4096" },

@@ -258,6 +258,8 @@ static struct nl_msg *add_request(struct kernel *kernel,
 		nla_put_u32(request, PAXOS_A_BYTES, config->bytes);
 	if (config->roaming)
 		nla_put_u8(request, PAXOS_A_ROAMING, config->roaming);
+	if (config->dscp)
+		nla_put_u8(request, PAXOS_A_DSCP, config->dscp);
 	for (i = 0; i < config->n_members; i++)
 		put_member(request, &config->members[i], true);
 	return request;
@@ -347,6 +349,8 @@ int run_group_set(const struct arguments *arguments)
 		nla_put_u32(request, PAXOS_A_BYTES, config.bytes);
 	if (config.roaming)
 		nla_put_u8(request, PAXOS_A_ROAMING, config.roaming);
+	if (config.dscp)
+		nla_put_u8(request, PAXOS_A_DSCP, config.dscp);
 	for (i = 0; i < config.n_members; i++)
 		if (config.members[i].id != config.self)
 			put_member(request, &config.members[i], false);

@@ -570,6 +570,7 @@ static void take_config(struct heart *heart)
 	config_take(&agent->config, &agent->fresh);
 	pthread_mutex_unlock(&agent->key_lock);
 	take_keys(heart);
+	route_mark(agent, &agent->heart);
 	atomic_store(&agent->transfer_rate, agent->config.transfer_rate);
 	atomic_store(&agent->interval, agent->config.interval);
 	quiet_tell(agent, false);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include "common/say.h"
 #include "kernel/group.h"
 #include "members.h"
 #include "route.h"
@@ -77,12 +78,24 @@ bool route_same_peer(int a, int b)
 	       members_same_host(&peers[0], &peers[1]);
 }
 
+void route_mark(struct agent *agent, struct netlink *netlink)
+{
+	const int error = group_dscp(netlink, &agent->config);
+
+	if (error == -EOPNOTSUPP)
+		say_warning("DSCP marks only heartbeats, because the loaded module is too old. Load a newer module");
+	else if (error)
+		say_warning("cannot set DSCP of group %u: %s. Reload to try again",
+			    agent->config.group, netlink->error);
+}
+
 static void route_control(struct msghdr *message, int level, int type,
 			  const void *bytes, size_t size)
 {
-	struct cmsghdr *header = message->msg_control;
+	struct cmsghdr *header = (void *)((char *)message->msg_control +
+					  message->msg_controllen);
 
-	message->msg_controllen = CMSG_SPACE(size);
+	message->msg_controllen += CMSG_SPACE(size);
 	header->cmsg_level = level;
 	header->cmsg_type = type;
 	header->cmsg_len = CMSG_LEN(size);
@@ -109,7 +122,9 @@ int route_send(struct agent *agent, uint8_t id, enum link link,
 		.ipi6_ifindex = interface,
 		.ipi6_addr = from->in6.sin6_addr,
 	};
-	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(v6))] = { 0 };
+	const int tos = agent->config.dscp << 2;
+	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(v6)) +
+					      CMSG_SPACE(sizeof(tos))] = { 0 };
 	struct iovec payload = { (void *)bytes, size };
 	struct msghdr message = {
 		.msg_name = (void *)to,
@@ -126,5 +141,9 @@ int route_send(struct agent *agent, uint8_t id, enum link link,
 	else if (interface)
 		route_control(&message, IPPROTO_IPV6, IPV6_PKTINFO, &v6,
 			      sizeof(v6));
+	if (tos && to->any.sa_family == AF_INET)
+		route_control(&message, IPPROTO_IP, IP_TOS, &tos, sizeof(tos));
+	else if (tos)
+		route_control(&message, IPPROTO_IPV6, IPV6_TCLASS, &tos, sizeof(tos));
 	return sendmsg(fd, &message, 0) < 0 ? -1 : 0;
 }

@@ -17,6 +17,10 @@ int route_listen(int fd, const union address *place, enum link link);
 int route_bind(struct agent *agent, uint8_t id, enum link link, int fd);
 /* Are two TCP sockets connected to the same host? */
 bool route_same_peer(int a, int b);
+
+/* These two read the configuration: for the heart thread, or before it runs. */
+/* Have the kernel mark its datagrams with DSCP, or warn that it does not. */
+void route_mark(struct agent *agent, struct netlink *netlink);
 /* Send a heartbeat to member @id at @to. 0, or -1 with errno. */
 int route_send(struct agent *agent, uint8_t id, enum link link,
 	       const union address *to, const void *bytes, size_t size);

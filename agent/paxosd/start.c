@@ -18,6 +18,7 @@
 #include "kernel/group.h"
 #include "members.h"
 #include "recovery/heard.h"
+#include "route.h"
 #include "wal/log_space.h"
 #include "wal/summary.h"
 
@@ -364,6 +365,7 @@ int start_group(struct agent *agent)
 	    set_roaming(agent) || heart_open(agent) || log_server_open(agent) ||
 	    links_open(agent))
 		return -1;
+	route_mark(agent, &agent->attached);
 	heard_load(agent);
 	switch (state.state) {
 	case PAXOS_NL_STATE_RESTORING:

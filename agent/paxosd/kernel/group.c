@@ -150,6 +150,7 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->mark = netlink_u64(attrs[PAXOS_A_MARK]);
 	state->diverged = netlink_u64(attrs[PAXOS_A_DIVERGED]);
 	state->knows_roaming = attrs[PAXOS_A_ROAMING];
+	state->knows_dscp = attrs[PAXOS_A_DSCP];
 	state->halted = netlink_u8(attrs[PAXOS_A_HALTED]);
 	state->forgot = netlink_u64(attrs[PAXOS_A_FORGOT]);
 	state->twin = attrs[PAXOS_A_TWIN] &&
@@ -178,6 +179,20 @@ int group_roaming(struct netlink *netlink, const struct config *config)
 {
 	mnl_attr_put_u8(netlink_begin(netlink, PAXOS_CMD_GROUP_SET, config->group),
 			PAXOS_A_ROAMING, config->roaming);
+	return netlink_ask(netlink, NULL, NULL);
+}
+
+int group_dscp(struct netlink *netlink, const struct config *config)
+{
+	struct group_state state;
+	const int error = group_get(netlink, config->group, &state);
+
+	if (error)
+		return error;
+	if (!state.knows_dscp)
+		return config->dscp ? -EOPNOTSUPP : 0;
+	mnl_attr_put_u8(netlink_begin(netlink, PAXOS_CMD_GROUP_SET, config->group),
+			PAXOS_A_DSCP, config->dscp);
 	return netlink_ask(netlink, NULL, NULL);
 }
 

@@ -53,6 +53,7 @@ struct group_member {
  * @differ: set of the members whose logs differ
  * @halted: this member applies nothing more because of that
  * @knows_roaming: the module takes group_roaming() and group_hint()
+ * @knows_dscp: the module marks its datagrams
  * @forgot: as PAXOS_A_FORGOT
  * @twin: another host with the same address takes part as this member
  * @untold: set of the members that must not be told @durable yet
@@ -92,6 +93,7 @@ struct group_state {
 	uint64_t differ;
 	bool halted;
 	bool knows_roaming;
+	bool knows_dscp;
 	uint64_t forgot;
 	bool twin;
 	uint64_t untold;
@@ -130,6 +132,8 @@ int group_get(struct netlink *netlink, uint32_t group,
 /* Update what can change in a group that exists: its key, and Memory. */
 int group_set(struct netlink *netlink, const struct config *config);
 int group_roaming(struct netlink *netlink, const struct config *config);
+/* -EOPNOTSUPP, without netlink->error: the module is too old. */
+int group_dscp(struct netlink *netlink, const struct config *config);
 /* Set all second addresses. -EOPNOTSUPP: the module is too old. */
 int group_links(struct netlink *netlink, const struct config *config);
 /* If member @id is silent, have the kernel look for it at @address. */

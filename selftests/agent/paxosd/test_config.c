@@ -154,6 +154,7 @@ static void test_most(void **state)
 	       "Election = No\n"
 	       "AutoReplace = yes\n"
 	       "Roaming = no\n"
+	       "DSCP = AF41\n"
 	       "HeartbeatPort = 65535\n"
 	       "Window = 4096\n"
 	       "LogSize = 65536\n"
@@ -184,6 +185,7 @@ static void test_most(void **state)
 	assert_false(config.election);
 	assert_true(config.auto_replace);
 	assert_int_equal(config.roaming, PAXOS_NL_ROAMING_NO);
+	assert_int_equal(config.dscp, 34);
 	assert_int_equal(config.members[1].priority, 255);
 	assert_int_equal(config.members[2].priority, 0);
 	assert_int_equal(config.window, 4096);
@@ -202,7 +204,7 @@ static void test_unknown_things(void **state)
 	refuse("[Gruppe]\n", 1, "[Gruppe]",
 	       "unknown section; there are [Group] and [Member]");
 	refuse_group("Colour = red",
-		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum");
+		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, DSCP, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum");
 	refuse(GROUP "[Member]\n  Port = 1\n", 7, "Port = 1",
 	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority, SecondAddress");
 	refuse_group("Durability sync",
@@ -297,6 +299,8 @@ static void test_bad_values(void **state)
 		{ { "RetiredSubsystems = ,", "RetiredSubsystems = a b c d e f g h i",
 		    "RetiredSubsystems = a, sixteen_bytes_16" },
 		  "RetiredSubsystems must be a list of 1 to 8 names of up to 15 bytes" },
+		{ { "DSCP = 64", "DSCP = cs8", "DSCP = af14", "DSCP = 0x2e" },
+		  "DSCP must be a decimal number from 0 to 63, ef, cs0 to cs7, or afXY with X from 1 to 4 and Y from 1 to 3" },
 		{ { "SnapshotsKept = 0", "SnapshotsKept = 101",
 		    "SnapshotsKept = -1", "SnapshotsKept = all" },
 		  "SnapshotsKept must be a number from 1 to 100" },
