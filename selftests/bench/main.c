@@ -66,7 +66,6 @@ static const struct {
 	{ "commit_5", commit_5 },
 	{ "commit_user", group_commit_user },
 	{ "commit_sync", sync_commit },
-	{ "sync_write", sync_write },
 	{ "sync_request", sync_request },
 	{ "pipeline", sync_pipeline },
 	{ "idle", sync_idle },
@@ -96,7 +95,7 @@ static void usage(void)
 	      "       bench [-g] [-s BYTES] [-r ROUNDS] [-w WARM-UP] netlink.KEY\n"
 	      "       bench [-s BYTES] -n OUTSTANDING -d SECONDS load\n"
 	      "       bench [-s BYTES] -d SECONDS -f FILE raw\n"
-	      "       bench -s BYTES [-r ROUNDS] -f FILE sync_write|sync_request\n"
+	      "       bench -s BYTES [-r ROUNDS] -f FILE sync_request\n"
 	      "       bench [-s BYTES] [-r ROUNDS] -n OUTSTANDING pipeline\n"
 	      "       bench -d SECONDS idle\n"
 	      "keys:", stderr);

@@ -20,9 +20,9 @@ $1 ~ /^(fast|slow)\./ {
 	next
 }
 
-# Three members write and sync one block, and a datagram goes to two and back.
+# Three members write one block as the agent does, and a datagram goes to two and back.
 function sync_floor(size) {
-	return 3 * sync_cost["fast.sync_write", 4096] + median["echo_fanout", size]
+	return 3 * sync_cost["fast.sync_request", 4096] + median["echo_fanout", size]
 }
 
 function sync_row(name, small, large, text) {

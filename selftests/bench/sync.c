@@ -99,16 +99,8 @@ static void request_round(const struct subject *subject, uint32_t number)
 		fail("cannot write: %s", strerror(errno));
 }
 
-static void write_round(const struct subject *subject, uint32_t number)
-{
-	request_round(subject, number);
-	if (fdatasync(subject->fd))
-		fail("cannot sync: %s", strerror(errno));
-}
-
 /* Each round overwrites blocks of its own, as the agent does. */
-static void measure_file(const char *key, const struct run *run,
-			 sync_round round, int flags)
+void sync_request(const char *key, const struct run *run)
 {
 	struct subject subject = { .size = run->size };
 	uint32_t i;
@@ -120,27 +112,16 @@ static void measure_file(const char *key, const struct run *run,
 	memset(subject.bytes, 0, run->size);
 	for (i = 0; i < run_total(run) + BLOCK_ROUNDS; i++)
 		request_round(&subject, i);
-	if (fsync(subject.fd) ||
-	    (flags && posix_fadvise(subject.fd, 0, 0, POSIX_FADV_DONTNEED)))
+	if (fsync(subject.fd) || posix_fadvise(subject.fd, 0, 0, POSIX_FADV_DONTNEED))
 		fail("%s: '%s': %s", key, run->path, strerror(errno));
 	close(subject.fd);
-	subject.fd = open(run->path, O_WRONLY | O_CLOEXEC | flags);
+	subject.fd = open(run->path, O_WRONLY | O_CLOEXEC | O_DIRECT | O_DSYNC);
 	if (subject.fd < 0)
 		fail("%s: '%s': %s", key, run->path, strerror(errno));
-	measure(key, run, round, &subject);
+	measure(key, run, request_round, &subject);
 	close(subject.fd);
 	unlink(run->path);
 	free(subject.bytes);
-}
-
-void sync_write(const char *key, const struct run *run)
-{
-	measure_file(key, run, write_round, 0);
-}
-
-void sync_request(const char *key, const struct run *run)
-{
-	measure_file(key, run, request_round, O_DIRECT | O_DSYNC);
 }
 
 void sync_pipeline(const char *key, const struct run *run)

@@ -11,9 +11,7 @@
  */
 /* One proposal at a time, over netlink. */
 void sync_commit(const char *key, const struct run *run);
-/* A write of run->size bytes to run->path, and an fdatasync. */
-void sync_write(const char *key, const struct run *run);
-/* The same as a single request to the disk: O_DIRECT and O_DSYNC. */
+/* A write of run->size bytes to run->path as a single request to the disk: O_DIRECT and O_DSYNC. */
 void sync_request(const char *key, const struct run *run);
 
 /*

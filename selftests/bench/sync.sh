@@ -50,7 +50,6 @@ selftests/bench/topology.sh
 speed=fast
 group_up 20000 0
 bench -d "$seconds" idle
-bench -s 4096 -r $((rounds / 16)) sync_write
 bench -s 4096 -r $((rounds / 16)) sync_request
 bench -s 64 -r $((rounds / 2)) commit_sync
 bench -s 1024 -r $((rounds / 8)) commit_sync
