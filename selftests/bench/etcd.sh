@@ -3,7 +3,7 @@
 #
 # In the guest, on $PAXOS_DISK: paxos-etcd and Debian's etcd, asked the same by the same
 # client over etcd's API. Three members each in the same three namespaces, on the same
-# file system, and the client asks the one that leads. Both get KEYS keys, and then take
+# file system, with the clients spread over them. Both get KEYS keys, and then take
 # turns, BLOCKS times. A run takes SECONDS, or BUSY-SECONDS with 64 clients.
 # $PAXOS_SHARE has the certificates.
 #
@@ -39,13 +39,14 @@ done
 serves() { [ "$(grep -c 'serving etcd' /run/agents)" -eq 3 ]; }
 await 30 serves
 
-# ask WHO plain|loaded|tls CLIENTS SECONDS ARGUMENT...
+# ask WHO plain|loaded|tls CLIENTS SECONDS ARGUMENT...: the first client asks a follower.
 ask() {
 	local host=1 port=2381 options=()
 	[ "$1" = paxos ] || host=$leader port=2379
 	[ "$2" = plain ] || options+=(-k "$keys")
 	[ "$2" != tls ] || options+=(-t "$tls") port=$((port + 10))
-	at "$host" bench-etcd "${options[@]}" $port "${@:3}"
+	bench-etcd "${options[@]}" \
+		"$((host % 3 + 1)):$port,$(((host + 1) % 3 + 1)):$port,$host:$port" "${@:3}"
 }
 
 # load WHO: all of its members must sync. Then the keys, and some use of them.
