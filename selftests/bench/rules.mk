@@ -20,7 +20,7 @@ $(B)/bench-consul: $(call fast,$(wildcard selftests/bench/consul/*.c) $(BENCH_CL
 $(call fast,selftests/bench/latency/%): MORE_CFLAGS = -Wno-unused-parameter -Iagent/lib
 $(B)/bench-latency: $(call fast,$(wildcard selftests/bench/latency/*.c) $(LIB) \
 		$(addprefix selftests/bench/,client/timing place samples))
-	$(call link,-lmnl)
+	$(call link,-lmnl -lcpg)
 
 # Traces of heartbeats through paxosd's own failure detector.
 DETECTOR_BENCH := $(B)/selftests/bench/detector/replay

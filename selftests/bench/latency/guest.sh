@@ -26,7 +26,7 @@ record() {
 	while read -r line; do
 		echo "run $1 $2 $line"
 	done </run/figures
-	$leads "$leader" || echo "failed $1: the leader has changed, after ${*:3}"
+	$leads "$leader" || echo "failed $1: the leader or the ring has changed, after ${*:3}"
 }
 
 # measure SETTING HOSTS OPERATION REQUESTS [OPTION...]: from one host after the other.
@@ -126,6 +126,28 @@ etcd_clients() {
 
 part_gateway() { etcd_clients gateway; }
 part_etcd() { etcd_clients etcd; }
+
+# in_memory SETTING OPERATION...
+in_memory() {
+	local operation
+	measure "${1}0" 1 echo 200 -w 2
+	for operation in "${@:2}"; do
+		measure "${1}0" '1 2 3' "$operation" 200 -w 5 -p 1000
+		measure "${1}0,64" '1 2' "$operation" 1000 -c 64 -w 128
+	done
+	network_lose 2 1 2 3
+	measure "${1}2" '1 2' "$operation" 200 -w 5
+}
+
+part_memory() {
+	paxos_start 3 $lan 's/^LogSpace.*/Durability = memory/'
+	in_memory memory propose
+}
+
+part_corosync() {
+	corosync_start $lan
+	in_memory corosync agreed copied
+}
 
 for part; do
 	echo "bench-latency: $part" >&2

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Times requests from one host of network.sh. store.c and bare.c have the operations.
+ * Times requests from one host of network.sh. store.c, bare.c and cpg.c have the operations.
  *
  * usage: bench-latency [OPTION...] OPERATION HOST REQUESTS
  *
@@ -157,7 +157,8 @@ int main(int argc, char **argv)
 	if (option == '?' || argc - optind != 3)
 		fail("usage: bench-latency [OPTION...] OPERATION HOST REQUESTS");
 	argv += optind;
-	operation = find(store_operations, argv[0]) ?: find(bare_operations, argv[0]);
+	operation = find(store_operations, argv[0]) ?: find(bare_operations, argv[0]) ?:
+		    find(cpg_operations, argv[0]);
 	if (!operation)
 		fail("unknown operation '%s'", argv[0]);
 	if (!n_clients || (n_clients > 1 && !operation->receive))

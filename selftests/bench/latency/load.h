@@ -27,7 +27,7 @@ struct operation {
 };
 
 /* Each list ends with an operation that has no name. */
-extern const struct operation store_operations[], bare_operations[];
+extern const struct operation store_operations[], bare_operations[], cpg_operations[];
 
 /* What is sent; aligned for direct writes. */
 extern char load_value[VALUE_MAX];

@@ -18,6 +18,10 @@ BEGIN {
 	title["gateway2"] = "paxos-etcd, 2 % loss"
 	title["etcd0"] = "etcd"
 	title["etcd2"] = "etcd, 2 % loss"
+	title["memory0"] = "in memory"
+	title["memory2"] = "in memory, 2 % loss"
+	title["corosync0"] = "corosync"
+	title["corosync2"] = "corosync, 2 % loss"
 }
 
 $1 == "run" {
@@ -46,7 +50,9 @@ function parse(key,  word, part) {
 }
 
 function place() {
-	return operation ~ /echo|floor|tcp/ ? "" : host == 1 ? "leader" : "follower " (host - 1)
+	if (operation ~ /echo|floor|tcp/)
+		return ""
+	return setting ~ /corosync/ ? "host " host : host == 1 ? "leader" : "follower " (host - 1)
 }
 
 function all_runs(  i, key, floor) {

@@ -103,6 +103,34 @@ etcd_leads() {
 	[[ $(at "$1" wget -qO- http://127.0.0.1:2378/metrics | grep '^etcd_server_is_leader') = *1 ]]
 }
 
+# corosync_start ONE-WAY-DELAY: /share has its programs and their libraries.
+corosync_start() {
+	local i
+	afresh 3 "$1"
+	{
+		printf '%s\n' 'totem {' 'version: 2' 'cluster_name: bench' '}' \
+			'logging {' 'to_stderr: yes' 'to_syslog: no' '}' \
+			'quorum {' 'provider: corosync_votequorum' '}' \
+			'system {' 'state_dir: /run' '}' 'nodelist {'
+		printf 'node {\nnodeid: %s\nring0_addr: 10.9.0.%s\n}\n' 1 1 2 2 3 3
+		echo '}'
+	} >/tmp/corosync.conf
+	# Each needs a /run of its own, for its lock file.
+	for i in 1 2 3; do
+		serve $i unshare -m --propagation unchanged sh -c 'mount -t tmpfs run /run &&
+			LD_LIBRARY_PATH=/share exec /share/corosync -f -c /tmp/corosync.conf'
+	done
+	sleep 5
+	leader=1 leads=ring_is_whole
+	await 30 ring_is_whole 1
+}
+
+# corosync has no leader. Instead, all three must have joined, and only once.
+ring_is_whole() {
+	[ "$(LD_LIBRARY_PATH=/share at "$1" /share/corosync-cmapctl runtime.members |
+		grep -cE 'status .* = joined$|join_count .* = 1$')" -eq 6 ]
+}
+
 find_leader() {
 	for leader in 1 2 3; do
 		! $leads $leader || return 0
