@@ -299,6 +299,27 @@ kernel_modules() {
 	echo "$to"
 }
 
+# kernel_image ROOT: print the file to boot. Under emulation, a kernel in xz format takes
+# four seconds to unpack itself. So unpack it here, once; QEMU starts it by its PVH entry.
+kernel_image() {
+	local root=$1 sectors offset length
+	if [ "$(grep -scxE 'CONFIG_(KERNEL_XZ|PVH)=y' "$root/build/.config")" != 2 ]; then
+		echo "$root/vmlinuz"
+		return
+	fi
+	if [ ! "$root/unpacked" -nt "$root/vmlinuz" ]; then
+		# setup_sects, payload_offset and payload_length of the x86 boot protocol
+		read -r sectors < <(od -An -tu1 -j 0x1f1 -N 1 "$root/vmlinuz")
+		read -r offset length < <(od -An -tu4 -j 0x248 -N 8 "$root/vmlinuz")
+		# The payload ends with its unpacked size.
+		dd if="$root/vmlinuz" bs=1M iflag=skip_bytes,count_bytes status=none \
+			skip=$(((sectors + 1) * 512 + offset)) count=$((length - 4)) |
+			xz -dc >"$root/unpacked.$$" || die "cannot unpack $root/vmlinuz"
+		mv "$root/unpacked.$$" "$root/unpacked"
+	fi
+	echo "$root/unpacked"
+}
+
 # command_archive VARIABLES COMMAND...: write the part of the root file system that
 # says what to run. VARIABLES is shell text for guest-init.
 command_archive() {
@@ -323,10 +344,19 @@ drop_libraries() {
 	done < <(cpio -t --quiet '*.so.*' <"$2")
 }
 
+# elf_files DIRECTORY TEST...: like find -print0, but without scripts and data.
+elf_files() {
+	local file magic
+	while IFS= read -r -d '' file; do
+		LC_ALL=C read -rn 4 magic <"$file" || continue
+		[ "$magic" != $'\x7fELF' ] || printf '%s\0' "$file"
+	done < <(find "$1" -type f \( "${@:2}" \) -print0)
+}
+
 # project_archive RELEASE MODULES BASE: write the part of the root file system that
 # changes with every build.
 project_archive() {
-	local release=$1 modules=$2 base=$3 stage=$work/stage file magic
+	local release=$1 modules=$2 base=$3 stage=$work/stage file
 	local -a programs
 	mkdir -p "$stage/paxos" "$stage/usr/lib/modules"
 	install -m 755 "$top/scripts/guest-init" "$stage/init"
@@ -338,7 +368,7 @@ project_archive() {
 			\( -type f -o -type l \) ! -name '*.[oad]' ! -name '*.lock' \
 			! -name '*.cmd' -print0
 	done | cpio -0 -pdm --quiet "$stage/paxos")
-	mapfile -d '' programs < <(find "$stage" -type f -perm /111 -print0)
+	mapfile -d '' programs < <(elf_files "$stage" -perm /111)
 	[ ${#programs[@]} -eq 0 ] || copy_libraries "$stage" "${programs[@]}"
 	drop_libraries "$stage" "$base"
 
@@ -350,10 +380,7 @@ project_archive() {
 			-exec cp -t "$stage/usr/lib/modules/$release/extra" {} +
 	fi
 	# Every boot would unpack the debug information. Symbols stay.
-	while IFS= read -r -d '' file; do
-		LC_ALL=C read -rn 4 magic <"$file" || continue
-		[ "$magic" != $'\x7fELF' ] || strip --strip-debug "$file"
-	done < <(find "$stage" -type f \( -perm /111 -o -path '*/extra/*.ko' \) -print0)
+	elf_files "$stage" -perm /111 -o -path '*/extra/*.ko' | xargs -0 -r strip --strip-debug
 	depmod -b "$stage/usr" "$release"
 	# Without its cache, the dynamic linker tries dozens of paths for each program.
 	mkdir -p "$stage/etc"
