@@ -36,11 +36,11 @@ def collide(one: Job, other: Job) -> bool:
 
 
 def has_room(job: Job, running: Collection[Job], width: int) -> bool:
-    """Jobs that mostly wait make room for one that gives way to them, unless width is 1."""
+    """Each job that mostly waits makes room for one that gives way to it, unless width is 1."""
     suites = [other.suite for other in (job, *running)]
-    spare = (width > 1 and any(suite.waits for suite in suites) and
-             any(suite.clock == "none" for suite in suites))
-    return len(running) < width + spare
+    spare = min(sum(suite.waits for suite in suites),
+                sum(suite.clock == "none" for suite in suites))
+    return len(running) < width + (spare if width > 1 else 0)
 
 
 def run(jobs: list[Job], width: int, logs: Path,

@@ -259,12 +259,12 @@ def test_a_ledger_may_be_edited_and_damage_is_named():
 
 
 def test_a_job_that_mostly_waits_leaves_its_processor_to_others():
-    # Each job ends only after it has seen all three.
-    run = ('touch "$1"; timeout 120 sh -c "until [ -e a -a -e b -a -e c ]; do sleep 0.05; done";'
-           "echo ok")
-    expect(suite(run, "clock = shared\nwaits = yes") +
-           suite(run, tests="check 1 b\n check 1 c", name="t"),
-           0, "3 passed, 0 failed", "--jobs", "2")
+    # Each job ends only after it has seen all four.
+    run = ('touch "$1"; timeout 120 sh -c "until [ -e a -a -e b -a -e c -a -e d ]; '
+           'do sleep 0.05; done"; echo ok')
+    expect(suite(run, "clock = shared\nwaits = yes", "check 1 a\n check 1 b") +
+           suite(run, tests="check 1 c\n check 1 d", name="t"),
+           0, "4 passed, 0 failed", "--jobs", "2")
 
 
 def test_one_job_at_a_time_includes_those_that_wait():
