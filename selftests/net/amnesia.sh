@@ -81,7 +81,7 @@ a_second_loss_within_a_minute_waits_its_turn() {
 	until_true one_log_says 'one host a minute is replaced'
 	until_true is "$lost" wait memory
 	on "$lost" paxosctl status | grep 'lost its memory' >&2
-	until_true votes_anywhere 5
+	POLL=3000 until_true votes_anywhere 5
 	until_true is "$lost" self 5
 	on "$lost" paxosctl propose 'twice'
 	same_logs 1 2 3
@@ -101,7 +101,7 @@ so_all_hosts_are_replaced_one_after_the_other() {
 	local lost
 	lost=$(seq 3 | grep -vx -f "$work/lost" -f "$work/second")
 	reboot "$lost"
-	until_true votes_anywhere 6
+	POLL=3000 until_true votes_anywhere 6
 	until_true is "$lost" self 6
 	on "$lost" paxosctl propose 'all of them'
 	same_logs 1 2 3

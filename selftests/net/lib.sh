@@ -26,10 +26,15 @@ export PAXOS_RUN=${PAXOS_RUN:-/run/paxos-cluster}
 SKIP=4		# the kernel's number for it
 PATIENCE=${PAXOS_PATIENCE:-180}	# seconds that a condition may take; only failures take so long
 export PAXOS_PATIENCE=$PATIENCE
-POLL=50		# ms between two looks at it, growing to 400
+POLL=50		# ms between two looks at it, doubling up to 400
 SEED=${PAXOS_SEED:-1}
 slow=${PAXOS_SLOW:-}
 [[ ${PAXOS_KERNEL-} != *-kasan ]] || slow=1
+
+# ${full:+TEST} in run_tests is a variant of another test, and runs only with full counts.
+full=1
+# shellcheck disable=SC2034
+[ -z "$slow" ] || full=''
 
 # Options of `cluster up` for tests that write megabytes only to fill a log or a disk.
 # shellcheck disable=SC2034
@@ -147,9 +152,18 @@ status() {
 # read_state I NAME: set $seen to one field of the status. Subshells are slow under
 # emulation, and this needs none.
 read_state() {
-	local json file=$work/status-$BASHPID
-	status "$1" >"$file" && read -r json <"$file" &&
-		field "$2" "$json" >"$file" && read -r seen <"$file"
+	local json
+	read_status "$1" && read_field "$2"
+}
+# read_status I: set $json.
+read_status() {
+	local file=$work/status-$BASHPID
+	status "$1" >"$file" && read -r json <"$file"
+}
+# read_field NAME: set $seen to that field of $json.
+read_field() {
+	local file=$work/status-$BASHPID
+	field "$1" "$json" >"$file" && read -r seen <"$file"
 }
 
 # state I NAME: print it.
@@ -196,7 +210,7 @@ until_true() {
 			return
 		fi
 		nap "$poll"
-		poll=$((poll < 320 ? poll * 5 / 4 : 400))
+		[ "$poll" -ge 400 ] || poll=$((poll * 2))
 	done
 }
 
@@ -224,12 +238,11 @@ campaign() { quietly_on "$1" paxosctl campaign --wait -t 2s -g 1; }
 
 # Has every host the same commit, with nothing open after it?
 is_even() {
-	local i json commit seen=''
+	local i json seen commit=''
 	for i; do
-		json=$(status "$i") || return
-		commit=$(field commit "$json")
-		[ "$commit" = "$(field slot "$json")" ] || return 1
-		[ "$commit" = "${seen:=$commit}" ] || return 1
+		read_status "$i" || return
+		read_field commit && [ "$seen" = "${commit:=$seen}" ] || return 1
+		read_field slot && [ "$seen" = "$commit" ] || return 1
 	done
 }
 
@@ -366,7 +379,8 @@ end_file() {
 
 end_test() {
 	local -a pids
-	mapfile -t pids < <(jobs -p)
+	jobs -p >"$work/jobs"
+	mapfile -t pids <"$work/jobs"
 	[ ${#pids[@]} -eq 0 ] || kill -9 "${pids[@]}" 2>"$work/kill" || true
 	wait
 	mend
@@ -402,8 +416,8 @@ counts() {
 draw_from() { RANDOM=$1; }
 
 run_one() {
-	local name=$1 number=$2 code counts
-	rm -f "$work/skip"
+	local name=$1 number=$2 code counts=''
+	[ ! -e "$work/skip" ] || rm "$work/skip"
 	(
 		set -eE -o pipefail
 		trap fault ERR
@@ -413,7 +427,7 @@ run_one() {
 	) >"$work/out" 2>&1
 	code=$?
 	name=${name//_/ }
-	counts=$(counts)
+	[ ! -s "$work/counts" ] || counts=$(counts)
 	# Other commands exit with 4, too.
 	[ $code -ne $SKIP ] || [ -e "$work/skip" ] || code=1
 	case $code in

@@ -46,10 +46,15 @@ has_logged() { grep "$2" "$PAXOS_RUN/fence-$1.log" >&2; }
 # ask I COMMAND...: its answer
 ask() {
 	local before line
-	before=$(wc -l <"$work/from-$1")
+	local -a lines
+	mapfile lines <"$work/from-$1"
+	before=${#lines[@]}
 	echo "${*:2}" >"$work/to-$1"
-	until [ "$(wc -l <"$work/from-$1")" -gt "$before" ]; do sleep 0.05; done
-	line=$(tail -n 1 "$work/from-$1")
+	until [[ ${#lines[@]} -gt $before && ${lines[-1]} == *$'\n' ]]; do
+		nap 10
+		mapfile lines <"$work/from-$1"
+	done
+	line=${lines[-1]%$'\n'}
 	echo "$* -> $line" >&2
 	echo "$line"
 }
