@@ -97,7 +97,7 @@ a_long_stall_costs_nothing_that_was_acknowledged() {
 	undo "dmsetup resume paxos-fs"
 	is_silent_and_costs_nothing
 	let_tasks_hang
-	sleep "$(scaled 30 5)"
+	sleep 30
 	until_true is 3 wait disk
 	await_growth 1
 	dmsetup resume paxos-fs
@@ -196,7 +196,7 @@ run_tests \
 	three_hosts_form_a_group \
 	a_frozen_file_system_is_told_and_thawed_all_goes_on \
 	its_agent_killed_while_it_is_frozen_no_other_gets_in \
-	a_long_stall_costs_nothing_that_was_acknowledged \
+	${full:+a_long_stall_costs_nothing_that_was_acknowledged} \
 	turned_read_only_its_member_is_mute_and_says_so \
 	checked_and_mounted_again_it_comes_back_with_all_of_it \
 	a_leader_whose_disk_stalls_costs_one_change

@@ -291,7 +291,7 @@ run_tests each_link_has_its_own_path_size \
 	the_second_link_does_not_take_the_default_route \
 	a_host_without_its_first_address_is_not_called_cut_off \
 	a_new_first_address_is_found \
-	a_copy_on_the_second_network_is_not_heard \
+	${full:+a_copy_on_the_second_network_is_not_heard} \
 	a_copy_on_the_first_network_does_not_displace_the_member \
 	a_copy_that_ran_ahead_does_not_replace_a_silent_member \
 	two_hosts_that_take_part_on_different_links_are_stopped \

@@ -2,14 +2,16 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # A host's kernel and its agent are alive or not each by itself: the agent of a
-# follower stands still for 10 s, and the group decides all the while, under the
+# follower stands still for seconds, and the group decides all the while, under the
 # same leader. With memory the follower's kernel votes each time that it is asked,
 # and is asked once, so no commit waits for it; with sync it is silent, and the
 # others are a quorum. How long commits took is shown, too.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
-LEAST=$(scaled 100)	# commits in 10 s, one after the other
+LEAST=$(scaled 100)	# commits meanwhile, one after the other
+STOPPED=$(scaled 10 4)	# seconds
+AROUND=$(scaled 3)	# seconds before and after
 PACE=(${slow:+-p 10})
 
 follows_one() {
@@ -44,11 +46,11 @@ median() {
 		awk '{ us[NR] = $1 } END { print us[int((NR + 1) / 2)] }'
 }
 
-# stop_for_10_s DURABILITY: how much was chosen meanwhile is in $chosen, the
+# stop_follower DURABILITY: how much was chosen meanwhile is in $chosen, the
 # median us of a commit in $during, how often the others were asked in $asked,
 # what the follower answered in $answers (votes, and some words on how far its disk
 # is), and what it had on the disk before in $durable.
-stop_for_10_s() {
+stop_follower() {
 	local ballot before
 	[ ! -e "$PAXOS_RUN" ] || cluster down	# of a test that broke off
 	cluster up 3 --durability "$1" --set Election=yes --set LogSize=65536
@@ -58,7 +60,7 @@ stop_for_10_s() {
 	until_true is_even 1 2 3
 	ballot=$(ballots)
 	campaigned=$(campaigns)
-	commits 3 before
+	commits "$AROUND" before
 	before=$(counter "$follower" accepted-out)
 	kill -STOP "$(agent_pid "$follower")"
 	sleep 1
@@ -66,7 +68,7 @@ stop_for_10_s() {
 	asked=$(counter "$leader" accept-out)
 	# Only at full rate do commits outnumber a silent member's reports on its disk.
 	[ "$1" = memory ] || local -a PACE=()
-	commits 10 stopped
+	commits "$STOPPED" stopped
 	asked=$(($(counter "$leader" accept-out) - asked))
 	[ "$(ballots)" = "$ballot" ]
 	answers=$(($(counter "$follower" accepted-out) - before))
@@ -81,9 +83,9 @@ comes_back() {
 	kill -CONT "$(agent_pid "$follower")"
 	until_true is "$follower" wait none
 	until_true is_even 1 2 3
-	commits 3 behind
+	commits "$AROUND" behind
 	usual=$(median before behind)
-	say "$1: $chosen chosen in 10 s, $answers answers of member $follower," \
+	say "$1: $chosen chosen in $STOPPED s, $answers answers of member $follower," \
 		"$asked Accepts; a commit took $during us, before and after $usual us"
 }
 
@@ -97,7 +99,7 @@ goes_on() {
 }
 
 with_memory_the_kernel_of_a_stopped_agent_votes_on() {
-	stop_for_10_s memory
+	stop_follower memory
 	[ "$answers" -ge $((chosen - 10)) ]
 	# And takes proposals.
 	on "$follower" paxosctl propose 'its agent sleeps'
@@ -108,7 +110,7 @@ with_memory_the_kernel_of_a_stopped_agent_votes_on() {
 }
 
 with_sync_it_is_silent_and_the_others_decide() {
-	stop_for_10_s sync
+	stop_follower sync
 	is "$follower" durable "$durable"
 	# Most of it would be votes.
 	[ "$answers" -lt "$chosen" ]

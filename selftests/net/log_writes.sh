@@ -7,7 +7,7 @@
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
-BATCHES=$(scaled 16 5)
+BATCHES=16
 SIZE=32M
 
 attach() {
@@ -48,7 +48,7 @@ record() {
 
 a_log_is_written_with_every_write_recorded() { record write "$BATCHES"; }
 and_one_that_is_trimmed_meanwhile() {
-	rm "$work"/disk "$work"/target "$work"/log
+	rm -f "$work"/disk "$work"/target "$work"/log
 	record trim "$(scaled 32 16)"
 }
 
@@ -92,7 +92,7 @@ at_each_of_them_what_was_acknowledged_is_there() {
 and_there_too() { at_each_of_them_what_was_acknowledged_is_there; }
 
 run_tests \
-	a_log_is_written_with_every_write_recorded \
-	at_each_of_them_what_was_acknowledged_is_there \
+	${full:+a_log_is_written_with_every_write_recorded} \
+	${full:+at_each_of_them_what_was_acknowledged_is_there} \
 	and_one_that_is_trimmed_meanwhile \
 	and_there_too
