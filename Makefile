@@ -195,8 +195,8 @@ check-releases: WHAT = released consumers
 check-fence: WHAT = fence fence-random
 check-dlm: WHAT = dlm/full
 check-dlm-long: WHAT = dlm/long
-check-dlm-kernels: WHAT = dlm/full dlm/alone dlm/takeover dlm-kernels
-check-dlm-new: WHAT = --kernel new dlm/alone
+check-dlm-kernels: WHAT = dlm/full dlm-single dlm/takeover dlm-kernels
+check-dlm-new: WHAT = --kernel new dlm-single
 check-storage: WHAT = storage
 check-etcd: WHAT = etcd-native etcd-anonymous etcd-lists/80 etcd-replicas etcd-migrate \
 	etcd/all etcd/patroni
