@@ -25,6 +25,9 @@ static const char * const type_names[PAXOS_TYPES] = {
 	[PAXOS_PATH_REPLY] = "path-reply",
 	[PAXOS_WITNESS] = "witness",
 	[PAXOS_WITNESS_REPLY] = "witness-reply",
+	[PAXOS_VOTE] = "vote",
+	[PAXOS_WAIT] = "wait",
+	[PAXOS_ACK] = "ack",
 };
 
 static const char * const count_names[] = {
@@ -41,6 +44,8 @@ static const char * const count_names[] = {
 	[PAXOS_COUNT_SPARES] = "spares",
 	[PAXOS_COUNT_PARTS_IN] = "parts-in",
 	[PAXOS_COUNT_PARTS_OUT] = "parts-out",
+	[PAXOS_COUNT_RETRANSMITS] = "retransmits",
+	[PAXOS_COUNT_FLOW_RESETS] = "flow-resets",
 	[PAXOS_COUNT_CHOSEN_US] = "proposals-us",
 };
 
@@ -68,6 +73,7 @@ static const char * const drop_names[PAXOS_DROPS] = {
 	[PAXOS_DROP_NOTICE_NOMEM] = "notice-no-memory",
 	[PAXOS_DROP_PARTS] = "parts",
 	[PAXOS_DROP_ELSEWHERE] = "elsewhere",
+	[PAXOS_DROP_SEND_CONGESTED] = "send-congested",
 };
 
 /* NULL if there is no memory. */

@@ -17,6 +17,7 @@ enum {
 	PAXOS_DROP_NOTICE_NOMEM,	/* no memory for a multicast */
 	PAXOS_DROP_PARTS,		/* of a value whose rest never came */
 	PAXOS_DROP_ELSEWHERE,		/* not from the member's address */
+	PAXOS_DROP_SEND_CONGESTED,	/* too much waits for the member */
 	PAXOS_DROPS,
 };
 
@@ -40,6 +41,8 @@ enum {
 	PAXOS_COUNT_SPARES,		/* values from spare memory */
 	PAXOS_COUNT_PARTS_IN,		/* of values that do not fit */
 	PAXOS_COUNT_PARTS_OUT,
+	PAXOS_COUNT_RETRANSMITS,	/* datagrams that a flow took for lost */
+	PAXOS_COUNT_FLOW_RESETS,	/* a flow has given up */
 	PAXOS_COUNT_CHOSEN_US,		/* time that own proposals took */
 	PAXOS_COUNT_LATENCY,		/* how many, by bits of that time */
 	PAXOS_COUNT_DROP = PAXOS_COUNT_LATENCY + PAXOS_NL_LATENCIES,

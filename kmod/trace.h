@@ -28,7 +28,10 @@
 			 { PAXOS_PATH, "path" },		\
 			 { PAXOS_PATH_REPLY, "path-reply" },	\
 			 { PAXOS_WITNESS, "witness" },		\
-			 { PAXOS_WITNESS_REPLY, "witness-reply" })
+			 { PAXOS_WITNESS_REPLY, "witness-reply" },	\
+			 { PAXOS_VOTE, "vote" },			\
+			 { PAXOS_WAIT, "wait" },			\
+			 { PAXOS_ACK, "ack" })
 
 #define paxos_show_drop(reason)				\
 	__print_symbolic(reason,			\
@@ -54,6 +57,7 @@
 			 { PAXOS_DROP_SEND_ROUTE, "send-no-route" }, \
 			 { PAXOS_DROP_NOTICE_NOMEM, "notice-no-memory" }, \
 			 { PAXOS_DROP_ELSEWHERE, "elsewhere" }, \
+			 { PAXOS_DROP_SEND_CONGESTED, "send-congested" }, \
 			 { PAXOS_DROP_PARTS, "parts" })
 
 DECLARE_EVENT_CLASS(paxos_message,

@@ -152,6 +152,7 @@ void paxos_acceptor_voted(struct paxos_core *core, u64 slot, u64 ballot)
 {
 	struct paxos_range *range = &core->ranges[core->n_ranges];
 
+	paxos_tally_voted(core, slot, ballot);
 	if (core->n_ranges && core->ranges_ballot == ballot &&
 	    range[-1].first + range[-1].count == slot) {
 		range[-1].count++;
@@ -294,6 +295,8 @@ enum paxos_drop paxos_acceptor_accept(struct paxos_core *core,
 			paxos_record_add(core, &entry->record, true);
 			paxos_observe(core, PAXOS_EVENT_ACCEPTED, slot,
 				      message->ballot);
+			if (entry->value->origin.member != message->from)
+				paxos_forward_accepted(core, slot, &entry->value->origin);
 		}
 		if (paxos_record_durable(&entry->record))
 			paxos_acceptor_voted(core, slot, message->ballot);
@@ -304,9 +307,10 @@ enum paxos_drop paxos_acceptor_accept(struct paxos_core *core,
 	/* No vote of it waits for the disk: nobody needs its stamp later. */
 	if (stamped && !waits)
 		core->accept_stamp = 0;
-	if (show)
+	if (show && slot - 1 > message->commit)
 		paxos_learner_show(core, message->from, show, slot - 1,
 				   message->stamp);
+	core->tally_ballot = message->ballot;
 	/* If the ballot is below the leader's, only the vote counts. */
 	paxos_learner_commit(core, message);
 	return PAXOS_DROP_NONE;

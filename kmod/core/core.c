@@ -110,6 +110,8 @@ void paxos_call_end(struct paxos_core *core)
 			paxos_candidate_begin(core);
 	}
 	paxos_leader_send(core);
+	if (core->waiting)
+		paxos_tally_send(core);
 	paxos_call_refused(core);
 }
 
@@ -203,6 +205,10 @@ static enum paxos_drop message_dispatch(struct paxos_core *core,
 		return paxos_read_receive(core, message);
 	case PAXOS_READ_REPLY:
 		return paxos_read_reply(core, message);
+	case PAXOS_VOTE:
+		return paxos_tally_vote(core, message);
+	case PAXOS_WAIT:
+		return paxos_tally_wait(core, message);
 	case PAXOS_YIELD:
 		return paxos_yield_receive(core, message);
 	case PAXOS_WITNESS:

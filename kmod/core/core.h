@@ -42,8 +42,14 @@
 
 /* How many bytes of values one call sends. */
 #define PAXOS_BURST		(256U << 10)
-/* With so many unanswered slots, a leader sends a peer only full batches. */
+/*
+ * With so many unanswered slots, a leader sends a peer only full batches. The longer
+ * the round trip, the more that wait costs: each PAXOS_PIPELINE_US of it adds a slot.
+ */
 #define PAXOS_PIPELINE		4
+#define PAXOS_PIPELINE_US	256
+/* Values of up to so many bytes do not wait behind larger ones on their way. */
+#define PAXOS_SMALL		512
 
 /* Times are in microseconds. */
 #define PAXOS_HEARTBEAT_US	100000	/* between Commits of an idle leader */
@@ -139,6 +145,9 @@ struct paxos_core;
  * @send: encode and send a message, which is never to this member itself. A
  *        failure is like a lost datagram
  *        An Accepted may overwrite the Accept that is being handled
+ * @carries: the lowest slot, from @from on, whose value is still on its way to @to; with
+ *           @forward, the lowest such seq of a proposal. PAXOS_NEVER: none. Only
+ *           called for members in &paxos_core.reliable
  * @records: there are new records that should be written now
  * @deliver: @slot is chosen, and all slots below it have been delivered. @value
  *           is NULL for a no-op, for a configuration, and for a proposal that
@@ -156,6 +165,7 @@ struct paxos_ops {
 	void (*chunk_free)(struct paxos_core *core, void *chunk);
 	void (*send)(struct paxos_core *core,
 		     const struct paxos_message *message);
+	u64 (*carries)(struct paxos_core *core, u8 to, bool forward, u64 from);
 	void (*records)(struct paxos_core *core);
 	void (*deliver)(struct paxos_core *core, u64 slot,
 			const struct paxos_value *value);
@@ -173,6 +183,13 @@ struct paxos_rtt {
 	u32 variation;
 };
 
+/* A member's durable votes in @ballot: for the slots @first to @last. */
+struct paxos_run {
+	u64 ballot;
+	u64 first;
+	u64 last;
+};
+
 /**
  * struct paxos_peer - what this member knows about another one
  * @network: round trip of messages that do not wait for the disk
@@ -188,6 +205,12 @@ struct paxos_rtt {
  * @next: leader: the next slot to send; candidate: the next page to ask for
  * @acked: leader: the highest slot that the peer voted for in this ballot
  * @told: leader: the highest commit that was sent to the peer
+ * @hurried: leader: the same, in a Vote or a Done
+ * @voted: what its last Vote said
+ * @awaits: it waits for the slots up to this one
+ * @shown: the last slot that it was sent in answer to a Fetch
+ * @transit: round trip of the path without queues; the caller's to set, or 0
+ * @watches: leader: for so many more heartbeats it waits for every slot
  * @due: leader: slots up to this one should be answered by @deadline
  * @deadline: when to send again; PAXOS_NEVER: no answer is due
  * @payload: how many bytes a datagram to the peer may have; the caller's to set,
@@ -214,11 +237,17 @@ struct paxos_peer {
 	u64 next;
 	u64 acked;
 	u64 told;
+	u64 hurried;
+	struct paxos_run voted;
+	u64 awaits;
+	u64 shown;
 	u64 due;
 	u64 deadline;
+	u32 transit;
 	u32 payload;
 	u32 asked;
 	u32 resent;
+	u8 watches;
 	u8 retries;
 	bool doubt;
 	bool old;
@@ -240,7 +269,7 @@ struct paxos_pending {
 	void *cookie;
 	u64 deadline;
 	u64 retry;		/* when to forward again */
-	u64 ballot;		/* in which this member proposed it as leader */
+	u64 ballot;		/* whose leader need not be given it again */
 	bool sent;		/* so it may have been chosen */
 	u8 copies;		/* that were forwarded at a short interval */
 };
@@ -252,6 +281,7 @@ struct paxos_read {
 	u64 slot;		/* the highest one that an answer named */
 	u64 deadline;
 	u64 retry;
+	bool repeated;
 	bool answered;		/* by a quorum; waits for delivery of slot */
 };
 
@@ -300,6 +330,10 @@ struct paxos_core {
 	u64 now;			/* time of the current call */
 	u64 wake;			/* call paxos_core_tick() by then */
 
+	/* sets of members; the caller's to set */
+	u64 reliable;			/* have a flow, and know Vote and Wait */
+	u64 congested;			/* their flows have enough to send */
+
 	/* acceptor: Lamport 2001, 2.2; promises and votes are separate */
 	u64 promised;
 	struct paxos_record promise_record;
@@ -339,11 +373,21 @@ struct paxos_core {
 	/* the highest commit that others report: fetch up to it */
 	u64 commit_known;
 	u64 fetch_retry;
+	u64 fetch_first;		/* of the last Fetch */
 	u64 behind;			/* others trimmed below it; 0: no */
 	u8 fetch_from;
 	u64 checksum;			/* of all slots up to commit */
 	u64 recent[PAXOS_CHECKSUMS_RECENT];	/* by slot; 0: not known */
 	u64 marks[PAXOS_CHECKSUM_MARKS];
+
+	/* votes that followers count: tally.c */
+	struct paxos_run voted;		/* this member's latest run */
+	u64 voted_told;			/* set of members that were sent it */
+	u64 waiting;			/* set of members that wait for slots */
+	u64 tally_ballot;		/* last accepted in this epoch, or 0 */
+	u64 tally_last;			/* the highest slot that a Vote named */
+	u64 watch_ballot;		/* whose leader was sent a Wait for all */
+	u64 watch_due;			/* when to repeat that */
 
 	/* proposer */
 	u8 role;			/* enum paxos_role */
@@ -578,6 +622,12 @@ int paxos_core_reconfigure(struct paxos_core *core, const void *bytes, u32 len,
  */
 int paxos_core_read(struct paxos_core *core, u64 deadline, void *cookie,
 		    u64 now);
+
+/*
+ * Somebody on this host waits for whatever is chosen, so the leader should tell it at
+ * once. That lasts for a few seconds: call this several times a second.
+ */
+void paxos_core_watch(struct paxos_core *core, u64 now);
 
 /*
  * End the proposal or read of @cookie now, without a call to ops. Returns true

@@ -73,12 +73,15 @@ static void pending_expire(struct paxos_core *core,
  * A follower measures no round trips, so its time-out is the initial one, or dates from
  * when it led and may be far too short now. Copies of every proposal at that pace can
  * keep a busy leader from ever catching up. So back off to the initial time-out.
+ * With a flow, the time-out is only for proposals that the leader had to drop.
  */
 static u64 forward_timeout(struct paxos_core *core, struct paxos_pending *pending)
 {
 	u64 timeout = paxos_peer_timeout(&core->peers[core->leader]);
 	u64 longer = timeout << 2 * pending->copies;
 
+	if (paxos_reliable(core, core->leader))
+		return PAXOS_RTO_INITIAL_US + 4ULL * core->peers[core->leader].transit;
 	if (longer < PAXOS_RTO_INITIAL_US) {
 		pending->copies++;
 		return longer;
@@ -96,13 +99,51 @@ static void forward_send(struct paxos_core *core, struct paxos_pending *pending)
 
 	paxos_value_item(pending->value, 0, 0, &item);
 	core->burst += paxos_wire_item_size(item.len);
-	if (pending->retry)
+	if (pending->retry && !paxos_reliable(core, core->leader))
 		core->peers[core->leader].doubt = true;
 	pending->sent = true;
 	pending->retry = core->now + forward_timeout(core, pending);
 	paxos_wake(core, pending->retry);
 	paxos_message_send(core, core->leader, PAXOS_FORWARD, core->ballot,
 			   &message);
+}
+
+/*
+ * May a value of @len bytes get a slot? Everything after it, keeps included, must wait
+ * until a quorum has it. So a large one needs a quorum whose flows can take more.
+ */
+static bool forward_admits(struct paxos_core *core, u32 len)
+{
+	if (len <= PAXOS_SMALL || !core->reliable)
+		return true;
+	if (core->congested &&
+	    !paxos_quorum_accept(&core->config, ~core->congested &
+				 paxos_core_up(core, core->now))) {
+		paxos_pause(core);
+		return false;
+	}
+	return !paxos_burst_over(core);
+}
+
+/* Give @pending to the leader, or a slot if this member leads. False: it must wait. */
+static bool forward_hand(struct paxos_core *core, struct paxos_pending *pending)
+{
+	struct paxos_value *value = pending->value;
+
+	if (core->role != PAXOS_LEADER) {
+		forward_send(core, pending);
+		return true;
+	}
+	if (!forward_admits(core, value->len))
+		return false;
+	if (paxos_leader_propose(core, paxos_value_get(value))) {
+		paxos_value_put(core, value);
+		return false;
+	}
+	/* The flows must have it before the next one is admitted. */
+	if (value->len > PAXOS_SMALL && core->reliable)
+		paxos_leader_send(core);
+	return true;
 }
 
 /* Hand over the proposals that the current leader has not got yet. */
@@ -124,34 +165,43 @@ void paxos_forward_pump(struct paxos_core *core)
 		/* A change is only for the leader that has checked it. */
 		if (pending->value->kind == PAXOS_CONFIG)
 			continue;
-		if (core->role != PAXOS_LEADER) {
-			if (paxos_burst_over(core))
-				break;
-			forward_send(core, pending);
-			continue;
-		}
-		paxos_value_get(pending->value);
-		if (paxos_leader_propose(core, pending->value)) {
-			paxos_value_put(core, pending->value);
+		if (core->role != PAXOS_LEADER &&
+		    (paxos_burst_over(core) || paxos_congested(core, core->leader)))
 			break;
-		}
+		if (!forward_hand(core, pending))
+			break;
 	}
 }
 
-/* This leader has put @value into its log, so it may be chosen. */
+/* This leader has put its own @value into its log, so it may be chosen. */
 void paxos_forward_adopt(struct paxos_core *core,
 			 const struct paxos_value *value)
 {
 	struct paxos_pending *pending;
 
-	if (value->origin.member != core->settings.self)
-		return;
 	pending = pending_find(core, value->origin.incarnation,
 			       value->origin.seq);
 	if (!pending)
 		return;
 	pending->ballot = core->ballot;
 	pending->sent = true;
+}
+
+/* This follower has accepted, for @slot, a value that is not the leader's own. */
+void paxos_forward_accepted(struct paxos_core *core, u64 slot,
+			    const struct paxos_origin *origin)
+{
+	struct paxos_pending *pending;
+
+	if (origin->member != core->settings.self) {
+		if (origin->member)
+			paxos_tally_await(core, origin->member, slot);
+		return;
+	}
+	/* The leader has it, however long the disks take. */
+	pending = pending_find(core, origin->incarnation, origin->seq);
+	if (pending && pending->retry)
+		pending->retry = core->now + PAXOS_SILENCE_US;
 }
 
 /* @slot was delivered with @value: tell the proposer. */
@@ -176,6 +226,8 @@ void paxos_forward_delivered(struct paxos_core *core, u64 slot,
 
 		paxos_message_send(core, origin->member, PAXOS_DONE,
 				   core->ballot, &message);
+		if (paxos_reliable(core, origin->member))
+			core->peers[origin->member].hurried = core->commit;
 	}
 }
 
@@ -232,6 +284,18 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 	return 0;
 }
 
+/* A small proposal does not wait behind a large one, nor a vital one behind any. */
+static void forward_overtake(struct paxos_core *core, const struct paxos_item *item,
+			     bool vital)
+{
+	struct paxos_pending *pending = paxos_pending_at(core, item->origin.seq);
+	struct paxos_pending *first = paxos_pending_at(core, core->pump_seq);
+
+	if (item->len <= PAXOS_SMALL && (vital || first->value->len > PAXOS_SMALL) &&
+	    forward_hand(core, pending))
+		pending->ballot = core->ballot;
+}
+
 static int forward_propose(struct paxos_core *core, struct paxos_item *item,
 			   bool vital, u64 deadline, void *cookie, u64 now)
 {
@@ -254,6 +318,8 @@ static int forward_propose(struct paxos_core *core, struct paxos_item *item,
 	if (err)
 		return err;
 	paxos_forward_pump(core);
+	if (core->pump_seq < core->next_seq && core->reliable && core->leader)
+		forward_overtake(core, item, vital);
 	paxos_call_end(core);
 	return 0;
 }
@@ -318,6 +384,9 @@ enum paxos_drop paxos_forward_receive(struct paxos_core *core,
 	if (paxos_seen_has(&core->proposed[message->from], &item.origin) ||
 	    paxos_seen_has(&core->delivered[message->from], &item.origin))
 		return forward_again(core, message->from);
+	/* A host that waits for nothing has its turn, however greedy others are. */
+	if (core->peers[message->from].awaits > core->commit && !forward_admits(core, item.len))
+		return PAXOS_DROP_WINDOW;
 	value = paxos_value_new(core, &item, core->settings.bytes / 4);
 	if (!value)
 		return PAXOS_DROP_NOMEM;
@@ -334,16 +403,21 @@ enum paxos_drop paxos_forward_done(struct paxos_core *core,
 		pending_find(core, message->done.incarnation,
 			     message->done.seq);
 
-	if (!pending)
-		return PAXOS_DROP_STALE;
-	pending_end(core, pending, PAXOS_OUTCOME_CHOSEN, message->done.slot);
+	if (pending)
+		pending_end(core, pending, PAXOS_OUTCOME_CHOSEN, message->done.slot);
+	if (!paxos_from_leader(core, message) ||
+	    message->done.incarnation != core->incarnation)
+		return pending ? PAXOS_DROP_NONE : PAXOS_DROP_STALE;
+	/* Whoever proposed probably waits for the value to be applied, too. */
+	paxos_learner_commit(core, message);
+	paxos_forward_pump(core);
 	return PAXOS_DROP_NONE;
 }
 
 void paxos_forward_tick(struct paxos_core *core)
 {
 	u64 last = core->next_seq;
-	u64 seq;
+	u64 seq, carried = 0;
 
 	if (core->role == PAXOS_FOLLOWER)
 		paxos_forward_pump(core);
@@ -358,9 +432,14 @@ void paxos_forward_tick(struct paxos_core *core)
 		}
 		paxos_wake(core, pending->deadline);
 		if (core->role != PAXOS_FOLLOWER || !core->leader ||
-		    seq >= core->pump_seq ||
+		    (seq >= core->pump_seq && pending->ballot != core->ballot) ||
 		    pending->value->kind == PAXOS_CONFIG)
 			continue;
+		if (pending->retry <= core->now &&
+		    (!carried || (carried < seq && pending->value->len <= PAXOS_SMALL)))
+			carried = paxos_carried(core, core->leader, true, seq);
+		if (pending->retry <= core->now && seq >= carried)
+			pending->retry = core->now + forward_timeout(core, pending);
 		if (pending->retry > core->now)
 			paxos_wake(core, pending->retry);
 		else if (!paxos_burst_over(core))

@@ -96,7 +96,37 @@ static inline bool paxos_burst_over(struct paxos_core *core)
 	return true;
 }
 
+static inline bool paxos_reliable(const struct paxos_core *core, u8 id)
+{
+	return core->reliable & paxos_member_bit(id);
+}
+
+/* Should values for @id wait? Then a call comes soon. */
+static inline bool paxos_congested(struct paxos_core *core, u8 id)
+{
+	if (!(core->congested & paxos_member_bit(id)))
+		return false;
+	paxos_pause(core);
+	return true;
+}
+
+/* See &paxos_ops.carries. What a flow still carries need not be sent again. */
+static inline u64 paxos_carried(struct paxos_core *core, u8 to, bool forward, u64 from)
+{
+	return paxos_reliable(core, to) ? core->ops->carries(core, to, forward, from) :
+					  PAXOS_NEVER;
+}
+
+/* Did the leader that this member follows send @message, while it led? */
+static inline bool paxos_from_leader(const struct paxos_core *core,
+				     const struct paxos_message *message)
+{
+	return message->from == core->leader && message->ballot == core->ballot &&
+	       message->epoch == core->config.epoch;
+}
+
 /* peer.c */
+void paxos_rtt_sample(struct paxos_rtt *rtt, u32 sample);
 u64 paxos_peer_timeout(const struct paxos_peer *peer);
 void paxos_peer_answered(struct paxos_core *core,
 			 const struct paxos_message *message,
@@ -174,6 +204,36 @@ void paxos_learner_show(struct paxos_core *core, u8 to, u64 first, u64 last,
 			u32 stamp);
 void paxos_learner_tick(struct paxos_core *core);
 
+/* tally.c */
+bool paxos_tally_next(struct paxos_core *core, const struct paxos_entry *entry);
+void paxos_tally_send(struct paxos_core *core);
+void paxos_tally_ask(struct paxos_core *core, u64 slot);
+enum paxos_drop paxos_tally_vote(struct paxos_core *core,
+				 const struct paxos_message *message);
+enum paxos_drop paxos_tally_wait(struct paxos_core *core,
+				 const struct paxos_message *message);
+
+/* Another member, @id, waits for the slots up to @slot. */
+static inline void paxos_tally_await(struct paxos_core *core, u8 id, u64 slot)
+{
+	core->waiting |= paxos_member_bit(id);
+	core->peers[id].awaits = max(core->peers[id].awaits, slot);
+}
+
+/* This member's vote for @slot in @ballot is durable. */
+static inline void paxos_tally_voted(struct paxos_core *core, u64 slot, u64 ballot)
+{
+	struct paxos_run *run = &core->voted;
+
+	if (ballot == run->ballot && slot <= run->last)
+		return;
+	if (ballot != run->ballot || slot != run->last + 1)
+		run->first = slot;
+	run->ballot = ballot;
+	run->last = slot;
+	core->voted_told = 0;
+}
+
 /* reconfigure.c */
 bool paxos_config_next(const struct paxos_core *core,
 		       const struct paxos_value *value);
@@ -200,6 +260,8 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 void paxos_forward_pump(struct paxos_core *core);
 void paxos_forward_adopt(struct paxos_core *core,
 			 const struct paxos_value *value);
+void paxos_forward_accepted(struct paxos_core *core, u64 slot,
+			    const struct paxos_origin *origin);
 void paxos_forward_tick(struct paxos_core *core);
 void paxos_forward_end(struct paxos_core *core);
 enum paxos_drop paxos_forward_receive(struct paxos_core *core,

@@ -61,14 +61,19 @@ static void leader_propose(struct paxos_core *core, u64 slot,
 	if (value->origin.member) {
 		paxos_seen_add(&core->proposed[value->origin.member],
 			       &value->origin);
-		paxos_forward_adopt(core, value);
+		if (value->origin.member == core->settings.self)
+			paxos_forward_adopt(core, value);
+		else
+			paxos_tally_await(core, value->origin.member, slot);
 	}
 	paxos_record_add(core, &entry->record, true);
 	paxos_observe(core, PAXOS_EVENT_ACCEPTED, slot, core->ballot);
 	core->next_slot = slot + 1;
 	/* A leader is an acceptor, too: its vote counts when it is durable. */
-	if (paxos_record_durable(&entry->record))
+	if (paxos_record_durable(&entry->record)) {
+		paxos_tally_voted(core, slot, core->ballot);
 		paxos_leader_voted(core, core->settings.self, slot, slot);
+	}
 }
 
 /*
@@ -97,6 +102,7 @@ void paxos_leader_start(struct paxos_core *core)
 		peer->next = core->commit + 1;
 		peer->acked = core->commit;
 		peer->told = 0;
+		peer->hurried = 0;
 		peer->retries = 0;
 		peer->deadline = PAXOS_NEVER;
 	}
@@ -226,17 +232,25 @@ static u32 batch_collect(struct paxos_core *core, u8 to, u64 *slot,
 static bool accept_send(struct paxos_core *core, u8 to, struct batch *batch)
 {
 	struct paxos_peer *peer = &core->peers[to];
-	u64 open = max(peer->acked, core->commit) + 1;
-	u64 slot = max(peer->next, core->commit + 1);
-	u64 first = slot;
+	u64 open, slot, first;
+	bool blocked;
 	u32 count;
 
-	if (slot >= core->next_slot || peer->retries)
+	if (peer->next >= core->next_slot)
 		return false;
+	/* A peer that keeps up also gets what others have chosen meanwhile. */
+	blocked = peer->retries || paxos_congested(core, to);
+	if (blocked || !paxos_reliable(core, to) || peer->next < core->log.first)
+		peer->next = max(peer->next, core->commit + 1);
+	if (blocked || peer->next >= core->next_slot)
+		return false;
+	open = max(peer->acked, core->commit) + 1;
+	first = peer->next;
+	slot = first;
 	count = batch_collect(core, to, &slot, batch);
 	/* If many answers are still due, send only full batches. */
-	if (first >= open + PAXOS_PIPELINE && slot == core->next_slot &&
-	    count < PAXOS_ITEMS_MAX)
+	if (first >= open + PAXOS_PIPELINE + peer->transit / PAXOS_PIPELINE_US &&
+	    slot == core->next_slot && count < PAXOS_ITEMS_MAX)
 		return false;
 	accept_items(core, to, count);
 	peer->next = slot;
@@ -287,11 +301,15 @@ void paxos_leader_resend(struct paxos_core *core, u8 to)
 		deadline_arm(core, peer, peer->next - 1);
 		return;
 	}
+	if (paxos_carried(core, to, false, first) == first) {
+		deadline_arm(core, peer, peer->due);
+		return;
+	}
 	for (last = first; last < peer->due; last++)
 		if (!lacks_vote(core, last + 1,
 				paxos_log_entry(&core->log, last + 1), to))
 			break;
-	peer->doubt = true;
+	peer->doubt |= !paxos_reliable(core, to);
 	count = paxos_page(core, to, &first, last, accept_takes);
 	accept_items(core, to, count);
 	peer->resent = (u32)core->now | 1;
@@ -307,8 +325,8 @@ void paxos_leader_resend(struct paxos_core *core, u8 to)
  */
 static void leader_repair(struct paxos_core *core, u8 to)
 {
-	const u64 end = core->peers[to].next;
 	u64 slot = core->commit + 1;
+	const u64 end = min(core->peers[to].next, paxos_carried(core, to, false, slot));
 	u64 run;
 
 	while (slot < end) {
@@ -423,6 +441,8 @@ void paxos_leader_tick(struct paxos_core *core)
 			struct paxos_message message = { .count = 0 };
 			struct paxos_peer *peer = &core->peers[id];
 
+			if (beat && peer->watches)
+				peer->watches--;
 			if (!beat && peer->told >= core->commit)
 				continue;
 			paxos_message_send(core, id, PAXOS_COMMIT,

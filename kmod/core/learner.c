@@ -50,7 +50,10 @@ void paxos_learner_advance(struct paxos_core *core)
 			paxos_log_entry(&core->log, core->commit + 1);
 		struct paxos_value *value;
 
-		if (!entry || !(entry->flags & PAXOS_ENTRY_CHOSEN))
+		if (!entry)
+			break;
+		if (!(entry->flags & PAXOS_ENTRY_CHOSEN) &&
+		    (core->tally_last <= core->commit || !paxos_tally_next(core, entry)))
 			break;
 		value = entry->value;
 		if (core->delivered_bytes &&
@@ -102,6 +105,19 @@ void paxos_learner_behind(struct paxos_core *core, u64 held)
 	paxos_observe(core, PAXOS_EVENT_BEHIND, held, 0);
 }
 
+#define FETCH_SLOTS	512	/* that may be on their way through a flow */
+
+/* The last of the missing slots after the commit, @last at most. */
+static u64 gap_end(const struct paxos_core *core, u64 last)
+{
+	u64 slot = core->commit + 1;
+
+	last = min(last, core->commit + FETCH_SLOTS);
+	while (slot < last && !paxos_core_chosen(core, slot + 1))
+		slot++;
+	return slot;
+}
+
 /*
  * Ask for slots that are known to be chosen, but are missing here. Do not ask
  * for more than the log can hold: the answer would be dropped whole, each time.
@@ -119,7 +135,13 @@ void paxos_learner_ask(struct paxos_core *core)
 	/* The next slot is here, and will be delivered. */
 	if (paxos_core_chosen(core, core->commit + 1))
 		return;
+	if (paxos_reliable(core, core->fetch_from) && !core->behind &&
+	    core->fetch_first != message.fetch.first)
+		core->fetch_retry = core->now;
 	if (core->now >= core->fetch_retry) {
+		if (paxos_reliable(core, core->fetch_from))
+			message.fetch.last = gap_end(core, message.fetch.last);
+		core->fetch_first = message.fetch.first;
 		paxos_message_send(core, core->fetch_from, PAXOS_FETCH,
 				   core->ballot, &message);
 		core->fetch_retry = core->now + (core->behind ?
@@ -217,14 +239,53 @@ void paxos_learner_show(struct paxos_core *core, u8 to, u64 first, u64 last,
 				   &message);
 }
 
+/*
+ * Answer a Fetch through a flow, which can take many pages. Each page brings another
+ * Fetch. If that asks for what is on its way, go on after the last page.
+ */
+static void learner_stream(struct paxos_core *core, const struct paxos_message *fetch)
+{
+	struct paxos_peer *peer = &core->peers[fetch->from];
+	u64 slot = fetch->fetch.first, last = min(fetch->fetch.last, core->commit);
+	u64 carried = paxos_carried(core, fetch->from, false, slot);
+	struct paxos_message message = {
+		.chosen.held = core->log.first,
+		.items = core->items,
+	};
+	u32 i;
+
+	if (carried == slot) {
+		if (slot > peer->shown || last <= peer->shown ||
+		    paxos_congested(core, fetch->from))
+			return;
+		slot = peer->shown + 1;
+		carried = paxos_carried(core, fetch->from, false, slot);
+	}
+	last = min(last, carried - 1);
+	while (slot <= last && core->burst < core->settings.burst) {
+		message.count = paxos_page(core, fetch->from, &slot, last, chosen_takes);
+		for (i = 0; i < message.count; i++)
+			core->burst += paxos_wire_item_size(core->items[i].len);
+		paxos_message_send(core, fetch->from, PAXOS_CHOSEN, core->ballot, &message);
+		if (carried > peer->shown)
+			peer->shown = slot - 1;
+		if (paxos_congested(core, fetch->from))
+			break;
+	}
+}
+
 enum paxos_drop paxos_learner_fetch(struct paxos_core *core,
 				    const struct paxos_message *message)
 {
 	/* A reader may need a slot that no Accept quorum has ever seen. */
 	if (message->epoch == core->config.epoch)
 		paxos_leader_fill(core, message->fetch.last);
-	paxos_learner_show(core, message->from, message->fetch.first,
-			   message->fetch.last, message->stamp);
+	if (paxos_reliable(core, message->from) &&
+	    message->fetch.first >= core->log.first && message->fetch.first <= core->commit)
+		learner_stream(core, message);
+	else
+		paxos_learner_show(core, message->from, message->fetch.first,
+				   message->fetch.last, message->stamp);
 	return PAXOS_DROP_NONE;
 }
 

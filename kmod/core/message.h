@@ -27,6 +27,9 @@ enum paxos_type {
 	PAXOS_PATH_REPLY,
 	PAXOS_WITNESS,		/* "how far was my disk, as you know it?" */
 	PAXOS_WITNESS_REPLY,
+	PAXOS_VOTE,		/* durable votes, to a follower that waits */
+	PAXOS_WAIT,		/* follower to leader: "tell me at once" */
+	PAXOS_ACK,		/* which datagrams came: flow.h; not for the core */
 	PAXOS_TYPES,
 };
 
@@ -85,6 +88,18 @@ struct paxos_range {
 	u32 count;
 };
 
+#define PAXOS_MARK_RUN		0x3f	/* so many in a row came, up to @ack */
+#define PAXOS_MARK_NUMBER	0x40	/* it has a @number, and wants an ack */
+#define PAXOS_MARK_ASKS		0x80	/* at once */
+#define PAXOS_ACK_BITS		62
+
+/* What a datagram says to its flow (flow.h); nothing if @flags is 0. */
+struct paxos_marks {
+	u16 number;
+	u16 ack;
+	u8 flags;
+};
+
 /**
  * struct paxos_message - a message, decoded or about to be encoded
  * @type: enum paxos_type
@@ -93,6 +108,7 @@ struct paxos_range {
  * @epoch: epoch of the sender's configuration
  * @stamp: sender's clock in microseconds, truncated; an answer carries the
  *         stamp of the question, so that it is clear which round trip it ends
+ * @marks: in a decoded message: those of its datagram
  * @ballot: the ballot that the message is about
  * @commit: the sender knows that every slot up to this one is chosen
  * @count: number of items or ranges
@@ -107,6 +123,8 @@ struct paxos_message {
 	u8 to;
 	u32 epoch;
 	u32 stamp;
+	struct paxos_marks marks;
+	u32 count;
 	u64 ballot;
 	u64 commit;
 	union {
@@ -157,8 +175,18 @@ struct paxos_message {
 			u64 durable;	/* the sender's last lsn on disk */
 			u64 known;	/* the addressee's highest, as heard */
 		} witness;
+		struct {
+			u64 first;	/* slots voted for in the ballot; */
+			u64 last;	/* 0: none */
+			u64 durable;	/* as in Accepted */
+		} vote;
+		struct {
+			u64 slot;	/* up to this one; 0: all, for a while */
+		} wait;
+		struct {
+			u64 seen;	/* bit n: number marks.ack - n came */
+		} ack;
 	};
-	u32 count;
 	union {
 		const struct paxos_item *items;
 		const struct paxos_range *ranges;

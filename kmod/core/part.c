@@ -67,7 +67,7 @@ enum paxos_drop paxos_part_decode(const void *datagram, size_t len,
 
 	if (len < sizeof(header))
 		return PAXOS_DROP_SHORT;
-	memcpy(&header, at, sizeof(header));
+	paxos_wire_header(at, &header, &part->marks);
 	if (!part_type(header.type))
 		return PAXOS_DROP_TYPE;
 	part->front = paxos_wire_front(header.type) +
@@ -182,6 +182,7 @@ const void *paxos_join_whole(struct paxos_join *join, const void *datagram,
 
 	memcpy(start, datagram, part->front);
 	header->version = 1;
+	header->count = cpu_to_le32(1);
 	header->part = 0;
 	*len = part->front + ((join->len + 7) & ~7U);
 	return start;

@@ -25,6 +25,7 @@
 /**
  * struct paxos_part - a part that was received, checked
  * @item: of the value; without its bytes
+ * @marks: of its datagram
  * @front: how many bytes come before the piece
  * @offset: of the piece in the value
  * @len: of the piece
@@ -32,6 +33,7 @@
  */
 struct paxos_part {
 	struct paxos_item item;
+	struct paxos_marks marks;
 	u32 front;
 	u32 offset;
 	u32 len;

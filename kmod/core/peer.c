@@ -4,7 +4,7 @@
 #define RTT_SANE_US	60000000U	/* an older stamp is a replay */
 
 /* RFC 6298, 2.2 and 2.3: Jacobson's estimator in integers. */
-static void rtt_sample(struct paxos_rtt *rtt, u32 sample)
+void paxos_rtt_sample(struct paxos_rtt *rtt, u32 sample)
 {
 	u32 error;
 
@@ -41,5 +41,5 @@ void paxos_peer_answered(struct paxos_core *core,
 	u32 sample = (u32)core->now - message->stamp;
 
 	if (message->stamp && sample < RTT_SANE_US)
-		rtt_sample(rtt, sample);
+		paxos_rtt_sample(rtt, sample);
 }

@@ -50,8 +50,11 @@ static void read_ask(struct paxos_core *core, struct paxos_read *read)
 	}
 }
 
-/* A quorum has answered: see that the slots up to read->slot are delivered. */
-static void read_settle(struct paxos_core *core, struct paxos_read *read)
+/*
+ * A quorum has answered: see that the slots up to read->slot are delivered. Unless that
+ * is @overdue, their values are probably here or on their way.
+ */
+static void read_settle(struct paxos_core *core, struct paxos_read *read, bool overdue)
 {
 	struct paxos_message message = {
 		.fetch.first = core->commit + 1,
@@ -62,20 +65,37 @@ static void read_settle(struct paxos_core *core, struct paxos_read *read)
 		read_finish(core, read, PAXOS_OUTCOME_CHOSEN);
 	else if (core->role == PAXOS_LEADER)
 		paxos_leader_fill(core, read->slot);
+	else if (core->leader && !overdue && paxos_reliable(core, core->leader))
+		paxos_tally_ask(core, read->slot);
 	else if (core->leader)
 		paxos_message_send(core, core->leader, PAXOS_FETCH,
 				   core->ballot, &message);
 }
 
+/* A first Read may not be a flow's to repair: see paxos_flow_exempts(). */
+static u64 read_timeout(const struct paxos_core *core, const struct paxos_read *read)
+{
+	u64 rest, transit = 0;
+	u8 id;
+
+	if (read->answered || read->repeated || !core->reliable)
+		return PAXOS_RTO_INITIAL_US;
+	paxos_for_each_member(id, rest, core->config.voters & ~read->answers)
+		transit = max_t(u64, transit, core->peers[id].transit);
+	return PAXOS_RTO_MIN_US + 2 * transit;
+}
+
 static void read_progress(struct paxos_core *core, struct paxos_read *read)
 {
-	read->retry = core->now + PAXOS_RTO_INITIAL_US;
-	paxos_wake(core, read->retry);
+	bool overdue = read->answered;
+
 	if (!read->answered)
 		read->answered = paxos_quorum_read(&core->config,
 						   read->answers);
+	read->retry = core->now + read_timeout(core, read);
+	paxos_wake(core, read->retry);
 	if (read->answered)
-		read_settle(core, read);
+		read_settle(core, read, overdue);
 }
 
 int paxos_core_read(struct paxos_core *core, u64 deadline, void *cookie,
@@ -119,6 +139,8 @@ enum paxos_drop paxos_read_receive(struct paxos_core *core,
 		return PAXOS_DROP_UNVOUCHED;
 	paxos_message_send(core, message->from, PAXOS_READ_REPLY, core->ballot,
 			   &answer);
+	if (answer.read.slot > message->commit)
+		paxos_tally_await(core, message->from, answer.read.slot);
 	return PAXOS_DROP_NONE;
 }
 
@@ -196,6 +218,7 @@ void paxos_read_tick(struct paxos_core *core)
 		}
 		paxos_wake(core, read->deadline);
 		if (read->retry <= core->now) {
+			read->repeated = true;
 			if (!read->answered)
 				read_ask(core, read);
 			read_progress(core, read);

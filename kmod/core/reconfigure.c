@@ -45,6 +45,7 @@ void paxos_config_take(struct paxos_core *core, const struct paxos_item *item)
 	core->config_origin = item->origin;
 	core->config_slot = item->slot;
 	core->prepare_ballot = 0;	/* it was for the former voters */
+	core->tally_ballot = 0;		/* and so was this */
 	paxos_for_each_member(id, rest,
 			      paxos_config_members(&core->config) ^ before) {
 		memset(&core->peers[id], 0, sizeof(core->peers[id]));

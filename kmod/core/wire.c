@@ -60,6 +60,9 @@ static const struct {
 	[PAXOS_WITNESS]    = { sizeof(struct paxos_wire_witness), 0, 0, 0, 2 },
 	[PAXOS_WITNESS_REPLY] = { sizeof(struct paxos_wire_witness), 0, 0, 0,
 				  2 },
+	[PAXOS_VOTE]       = { sizeof(struct paxos_wire_vote), 0, 0, 0, 3 },
+	[PAXOS_WAIT]       = { sizeof(struct paxos_wire_wait), 0, 0, 0, 3 },
+	[PAXOS_ACK]        = { sizeof(struct paxos_wire_ack), 0, 0, 0, 3 },
 };
 
 /* The length of @message when it is encoded. */
@@ -169,6 +172,26 @@ static u8 *encode_body(const struct paxos_message *message, u8 *at)
 			.yours = cpu_to_le64(message->witness.yours),
 			.durable = cpu_to_le64(message->witness.durable),
 			.known = cpu_to_le64(message->witness.known),
+		};
+		return wire_put(at, &body, sizeof(body));
+	}
+	case PAXOS_VOTE: {
+		struct paxos_wire_vote body = {
+			.first = cpu_to_le64(message->vote.first),
+			.last = cpu_to_le64(message->vote.last),
+			.durable = cpu_to_le64(message->vote.durable),
+		};
+		return wire_put(at, &body, sizeof(body));
+	}
+	case PAXOS_WAIT: {
+		struct paxos_wire_wait body = {
+			.slot = cpu_to_le64(message->wait.slot),
+		};
+		return wire_put(at, &body, sizeof(body));
+	}
+	case PAXOS_ACK: {
+		struct paxos_wire_ack body = {
+			.seen = cpu_to_le64(message->ack.seen),
 		};
 		return wire_put(at, &body, sizeof(body));
 	}
@@ -317,6 +340,9 @@ static void decode_body(const u8 *at, struct paxos_message *message)
 		struct paxos_wire_probe probe;
 		struct paxos_wire_path path;
 		struct paxos_wire_witness witness;
+		struct paxos_wire_vote vote;
+		struct paxos_wire_wait wait;
+		struct paxos_wire_ack ack;
 	} wire;
 
 	memcpy(&wire, at, types[message->type].body);
@@ -375,6 +401,17 @@ static void decode_body(const u8 *at, struct paxos_message *message)
 		message->witness.durable = le64_to_cpu(wire.witness.durable);
 		message->witness.known = le64_to_cpu(wire.witness.known);
 		break;
+	case PAXOS_VOTE:
+		message->vote.first = le64_to_cpu(wire.vote.first);
+		message->vote.last = le64_to_cpu(wire.vote.last);
+		message->vote.durable = le64_to_cpu(wire.vote.durable);
+		break;
+	case PAXOS_WAIT:
+		message->wait.slot = le64_to_cpu(wire.wait.slot);
+		break;
+	case PAXOS_ACK:
+		message->ack.seen = le64_to_cpu(wire.ack.seen);
+		break;
 	}
 }
 
@@ -432,6 +469,8 @@ static bool check_body(const struct paxos_message *message)
 	case PAXOS_WITNESS:
 	case PAXOS_WITNESS_REPLY:
 		return message->stamp && message->witness.mine;
+	case PAXOS_VOTE:
+		return message->ballot && message->vote.first <= message->vote.last;
 	default:
 		return true;
 	}
@@ -575,14 +614,15 @@ enum paxos_drop paxos_wire_decode(const void *buffer, size_t len,
 
 	if (left < sizeof(header))
 		return PAXOS_DROP_SHORT;
-	memcpy(&header, at, sizeof(header));
+	paxos_wire_header(at, &header, &message->marks);
 	at += sizeof(header);
 	left -= sizeof(header);
 	if (!header.version || header.version > PAXOS_WIRE_VERSION)
 		return PAXOS_DROP_VERSION;
 	if (!header.type || header.type >= PAXOS_TYPES)
 		return PAXOS_DROP_TYPE;
-	if (header.version != types[header.type].since)
+	if (header.version != types[header.type].since &&
+	    header.version != PAXOS_WIRE_MARKED)
 		return PAXOS_DROP_VERSION;
 
 	message->type = header.type;

@@ -2,6 +2,8 @@
 #ifndef _PAXOS_CORE_WIRE_H
 #define _PAXOS_CORE_WIRE_H
 
+#include <asm/byteorder.h>
+#include <linux/string.h>
 #include <linux/types.h>
 #include "config.h"
 #include "message.h"
@@ -21,8 +23,13 @@
  *
  * The version in the header is the first one that knows such a datagram. Paths
  * tell which versions the other member knows; it gets nothing newer.
+ *
+ * A datagram of version 3 has struct paxos_marks in bits that were always 0 before:
+ * flags in bits 8 to 15 of header.count, ack in its upper half, and number in the upper
+ * half of header.part. So marks change no datagram's size.
  */
-#define PAXOS_WIRE_VERSION	2	/* 2: Path, parts, Witness */
+#define PAXOS_WIRE_VERSION	3	/* 2: Path, parts, Witness */
+#define PAXOS_WIRE_MARKED	3	/* marks, Ack, Vote, Wait */
 #define PAXOS_DATAGRAM_MAX	65000	/* bytes, fits UDP over IPv4 and IPv6 */
 
 struct paxos_wire_header {
@@ -110,6 +117,20 @@ struct paxos_wire_witness {
 	__le64 known;
 };
 
+struct paxos_wire_vote {
+	__le64 first;
+	__le64 last;
+	__le64 durable;
+};
+
+struct paxos_wire_wait {
+	__le64 slot;
+};
+
+struct paxos_wire_ack {
+	__le64 seen;
+};
+
 struct paxos_wire_path {
 	__le64 nonce;
 	__le64 size;
@@ -172,6 +193,26 @@ struct paxos_wire_seen {
 static inline u32 paxos_wire_item_size(u32 len)
 {
 	return sizeof(struct paxos_wire_item) + ((len + 7) & ~7U);
+}
+
+/* Copy the header of @datagram, and move its marks to @marks. */
+static inline void paxos_wire_header(const void *datagram, struct paxos_wire_header *header,
+				     struct paxos_marks *marks)
+{
+	memcpy(header, datagram, sizeof(*header));
+	marks->flags = 0;
+	if (header->version < PAXOS_WIRE_MARKED)
+		return;
+	marks->flags = le32_to_cpu(header->count) >> 8;
+	marks->ack = le32_to_cpu(header->count) >> 16;
+	marks->number = le32_to_cpu(header->part) >> 16;
+	header->count &= cpu_to_le32(0xff);
+	header->part &= cpu_to_le32(0xffff);
+}
+
+static inline bool paxos_wire_is_part(const struct paxos_wire_header *header)
+{
+	return header->part & cpu_to_le32(0xffff);
 }
 
 size_t paxos_wire_size(const struct paxos_message *message);

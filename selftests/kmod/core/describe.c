@@ -18,6 +18,9 @@ static const char *const types[PAXOS_TYPES] = {
 	[PAXOS_YIELD] = "Yield", [PAXOS_PATH] = "Path",
 	[PAXOS_PATH_REPLY] = "Path_reply", [PAXOS_WITNESS] = "Witness",
 	[PAXOS_WITNESS_REPLY] = "Witness_reply",
+	[PAXOS_VOTE] = "Vote",
+	[PAXOS_WAIT] = "Wait",
+	[PAXOS_ACK] = "Ack",
 };
 
 static const char *const drops[PAXOS_CORE_DROPS] = {
@@ -212,6 +215,10 @@ void message_print(FILE *to, const struct paxos_message *message)
 		fprintf(to, " %llu-%llu",
 			(unsigned long long)message->fetch.first,
 			(unsigned long long)message->fetch.last);
+		break;
+	case PAXOS_VOTE:
+		field(to, "from slot", message->vote.first);
+		field(to, "to", message->vote.last);
 		break;
 	case PAXOS_DONE:
 		fprintf(to, " #%llu %s", (unsigned long long)message->done.seq,

@@ -391,12 +391,20 @@ static void op_event(struct paxos_core *core, enum paxos_event event,
 	}
 }
 
+static u64 op_carries(struct paxos_core *core, u8 to, bool forward, u64 from)
+{
+	u64 carried = ((struct host *)core)->carried;
+
+	return !carried ? PAXOS_NEVER : carried > from ? carried : from;
+}
+
 static const struct paxos_ops ops = {
 	.value_alloc = op_value_alloc,
 	.value_free = op_value_free,
 	.chunk_alloc = op_chunk_alloc,
 	.chunk_free = op_chunk_free,
 	.send = op_send,
+	.carries = op_carries,
 	.records = op_records,
 	.deliver = op_deliver,
 	.proposed = op_proposed,

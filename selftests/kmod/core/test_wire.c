@@ -4,7 +4,7 @@
 /* One of each type, with whatever its type adds. */
 static u8 long_value[PAXOS_VALUE_MAX];
 
-#define SAMPLES	25
+#define SAMPLES	28
 
 static u32 samples(struct paxos_message *m, struct paxos_item items[][3],
 		   struct paxos_range *ranges)
@@ -132,6 +132,14 @@ static u32 samples(struct paxos_message *m, struct paxos_item items[][3],
 	m[n].witness.yours = 12;
 	m[n].witness.durable = 13;
 	m[n++].witness.known = PAXOS_NUMBER_MAX;
+	m[n].type = PAXOS_VOTE;
+	m[n].vote.first = 11;
+	m[n].vote.last = 12;
+	m[n++].vote.durable = 13;
+	m[n].type = PAXOS_WAIT;
+	m[n++].wait.slot = 11;
+	m[n].type = PAXOS_ACK;
+	m[n++].ack.seen = PAXOS_NUMBER_MAX;
 	assert_true(n <= SAMPLES);
 	return n;
 }
@@ -231,6 +239,15 @@ static void same_body(const struct paxos_message *in,
 		assert_int_equal(in->witness.yours, out->witness.yours);
 		assert_int_equal(in->witness.durable, out->witness.durable);
 		assert_int_equal(in->witness.known, out->witness.known);
+		break;
+	case PAXOS_VOTE:
+		assert_memory_equal(&in->vote, &out->vote, sizeof(in->vote));
+		break;
+	case PAXOS_WAIT:
+		assert_int_equal(in->wait.slot, out->wait.slot);
+		break;
+	case PAXOS_ACK:
+		assert_int_equal(in->ack.seen, out->ack.seen);
 		break;
 	}
 	for (i = 0; i < in->count; i++) {
@@ -374,6 +391,9 @@ static void test_layout_of_each_type(void **state)
 		  { 1, 2, 3, 4 }, 4 },
 		{ { .type = PAXOS_WITNESS_REPLY, .witness = { 1, 2, 3, 4 } },
 		  { 1, 2, 3, 4 }, 4 },
+		{ { .type = PAXOS_VOTE, .vote = { 1, 2, 3 } }, { 1, 2, 3 }, 3 },
+		{ { .type = PAXOS_WAIT, .wait = { 1 } }, { 1 }, 1 },
+		{ { .type = PAXOS_ACK, .ack = { 1 } }, { 1 }, 1 },
 	};
 #undef ITEM
 	const size_t head = sizeof(struct paxos_wire_header);
@@ -480,6 +500,9 @@ static void test_count(void **state)
 				    PAXOS_DROP_MALFORMED : PAXOS_DROP_LONG,
 				    decode_with(i, OFFSET(count), &count, 4));
 		}
+		/* In version 3 it has 8 bits. */
+		if (messages[i].type >= PAXOS_VOTE)
+			continue;
 		/* Products of it with a size wrap, in 32 bits. */
 		for (k = 0; k < sizeof(counts) / sizeof(counts[0]); k++) {
 			count = cpu_to_le32(counts[k]);
@@ -528,7 +551,9 @@ static void test_version(void **state)
 		for (version = 0; version < 256; version++) {
 			u8 byte = version;
 
-			if (version == (messages[i].type < PAXOS_PATH ? 1 : 2))
+			if (version == PAXOS_WIRE_MARKED ||
+			    (messages[i].type < PAXOS_VOTE &&
+			     version == (messages[i].type < PAXOS_PATH ? 1 : 2)))
 				continue;
 			assert_drop(PAXOS_DROP_VERSION,
 				    decode_with(i, OFFSET(version), &byte, 1));
@@ -555,7 +580,8 @@ static void test_reserved(void **state)
 	size_t at;
 
 	for (i = 0; i < n; i++) {
-		for (bit = 0; bit < 32; bit++) {
+		/* In version 3, the upper half is a number. */
+		for (bit = 0; bit < (messages[i].type < PAXOS_VOTE ? 32 : 16); bit++) {
 			__le32 word = cpu_to_le32(1U << bit);
 
 			assert_drop(PAXOS_DROP_MALFORMED,
@@ -860,6 +886,8 @@ static void test_flipped(void **state)
 				continue;
 			bytes[at / 8] ^= 1 << at % 8;
 			if (!paxos_wire_decode(bytes, len, &out)) {
+				struct paxos_wire_header head;
+
 				walk = out.body;
 				for (k = 0; k < out.count; k++)
 					walk = out.type == PAXOS_ACCEPTED ?
@@ -877,8 +905,13 @@ static void test_flipped(void **state)
 				paxos_wire_encode(&out, le32_to_cpu(
 					((struct paxos_wire_header *)bytes)
 					->group), again);
-				assert_memory_equal(again + 8, bytes + 8,
-						    len - 8);
+				/* and so are the marks */
+				paxos_wire_header(bytes, &head, &out.marks);
+				if (head.version == PAXOS_WIRE_MARKED)
+					head.version = again[OFFSET(version)];
+				assert_memory_equal(again, &head, sizeof(head));
+				assert_memory_equal(again + sizeof(head), bytes + sizeof(head),
+						    len - sizeof(head));
 				free(again);
 			}
 			bytes[at / 8] ^= 1 << at % 8;

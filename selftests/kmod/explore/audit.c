@@ -11,7 +11,7 @@ static u32 *first_step;		/* by the state that they start from */
 
 /*
  * Does @id change nothing in @state, but that its addressee may stop leading,
- * which it is free to do? It may also repeat an Accepted or a Commit.
+ * which it is free to do? It may also repeat an Accepted, a Vote or a Commit.
  */
 static bool has_no_effect(u32 state, u32 id)
 {
@@ -25,6 +25,7 @@ static bool has_no_effect(u32 state, u32 id)
 	count = member_said(step.said, said);
 	for (i = 0; i < count; i++)
 		if (note_at(said[i])->kind != PAXOS_ACCEPTED &&
+		    note_at(said[i])->kind != PAXOS_VOTE &&
 		    note_at(said[i])->kind != PAXOS_COMMIT)
 			return false;
 	return true;
@@ -72,7 +73,7 @@ bool audit_over(u32 state, u32 id)
 		if (promised > note->ballot || left->epoch > note->epoch)
 			break;
 		/* Otherwise, it tells of a leader, or of something chosen. */
-		if (note->kind == PAXOS_PREPARE || bounds.forward ||
+		if (note->kind == PAXOS_PREPARE || bounds.forward || note->to == bounds.tally ||
 		    left->commit < note->slot ||
 		    (note->kind == PAXOS_ACCEPT && promised < note->ballot))
 			return false;

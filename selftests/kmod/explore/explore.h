@@ -23,6 +23,7 @@ extern struct bounds {
 	u8 q1;
 	u8 q2;
 	u8 leader;		/* leads when the search begins; 0: nobody */
+	u8 tally;		/* this member gets Votes, and counts them */
 	u8 forward;		/* others propose, too, and proposals expire */
 	u8 campaigns[MEMBERS];
 	u8 values[MEMBERS];	/* that it may propose */

@@ -44,6 +44,14 @@ void law_send(const struct paxos_core *core, const struct member *member,
 		law_broken(core, "law 3: it promises less than it has promised");
 	if ((phase1 || message->type == PAXOS_ACCEPT) && both & ~voters)
 		law_broken(core, "only voters take part in a ballot");
+	if (message->type == PAXOS_VOTE) {
+		if (paxos_ballot_member(message->ballot) == message->from &&
+		    core->role != PAXOS_LEADER)
+			law_broken(core, "only a leader commits");
+		for (slot = message->vote.first; slot && slot <= message->vote.last; slot++)
+			if (disk->ballots[slot - 1] < message->ballot)
+				law_broken(core, "law 2: a vote is said before it is durable");
+	}
 	for (i = 0; i < message->count; i++) {
 		if (message->type == PAXOS_ACCEPT &&
 		    passes_barrier(core, message->items[i].slot))

@@ -17,6 +17,7 @@ static const struct {
 	{ "q2", &bounds.q2, 1 },
 	{ "leader", &bounds.leader, 1 },
 	{ "forward", &bounds.forward, 1 },
+	{ "tally", &bounds.tally, 1 },
 	{ "campaigns", bounds.campaigns, MEMBERS },
 	{ "values", bounds.values, MEMBERS },
 	{ "changes", bounds.changes, MEMBERS },

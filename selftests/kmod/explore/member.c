@@ -98,6 +98,11 @@ static void ops_send(struct paxos_core *core,
 			return;
 		one.ballot = 0;
 		break;
+	case PAXOS_VOTE:
+		if (!one.vote.last)
+			return;
+		one.vote.durable = 0;
+		break;
 	case PAXOS_ACCEPT:
 		one.count = 1;
 		for (i = 0; i < message->count; i++, one.items++)
@@ -115,6 +120,11 @@ static void ops_send(struct paxos_core *core,
 		return;
 	}
 	member_say(note_message(&one));
+}
+
+static u64 ops_carries(struct paxos_core *core, u8 to, bool forward, u64 from)
+{
+	return PAXOS_NEVER;
 }
 
 static void ops_records(struct paxos_core *core)
@@ -164,6 +174,7 @@ const struct paxos_ops ops = {
 	.value_alloc = ops_alloc,
 	.value_free = ops_free,
 	.send = ops_send,
+	.carries = ops_carries,
 	.records = ops_records,
 	.deliver = law_deliver,
 	.proposed = ops_proposed,

@@ -123,6 +123,21 @@ static void keep_pending(struct codec *codec, struct paxos_pending *pending)
 	KEEP(pending->sent);
 }
 
+static void keep_tally(struct codec *codec, struct paxos_core *core)
+{
+	u32 i;
+
+	if (core->settings.self != bounds.tally) {
+		if (bounds.tally)
+			KEEP(core->voted);
+		return;
+	}
+	KEEP(core->tally_ballot);
+	KEEP(core->tally_last);
+	for (i = 1; i <= bounds.members; i++)
+		KEEP(core->peers[i].voted);
+}
+
 static void state_fields(struct codec *codec, struct paxos_core *core)
 {
 	u64 seq;
@@ -158,6 +173,7 @@ static void state_fields(struct codec *codec, struct paxos_core *core)
 		if (core->role != PAXOS_FOLLOWER)
 			KEEP(core->peers[i].next);
 	}
+	keep_tally(codec, core);
 	KEEP(core->incarnation);
 	KEEP(core->next_seq);
 	KEEP(core->oldest_seq);
@@ -178,8 +194,17 @@ static void state_rest(struct paxos_core *core)
 	core->seen = core->promised;
 	core->beat = NOW;
 	core->leader_heard = NOW;
+	if (bounds.tally && bounds.tally != core->settings.self)
+		core->reliable = paxos_member_bit(bounds.tally);
+	core->waiting = core->reliable;
+	core->voted_told = 0;
+	if (core->voted.ballot != core->promised)
+		memset(&core->voted, 0, sizeof(core->voted));
 	for (i = 1; i <= bounds.members; i++) {
 		core->peers[i].heard = NOW;
+		core->peers[i].awaits = i == bounds.tally ? SLOTS : 0;
+		core->peers[i].told = 0;
+		core->peers[i].hurried = 0;
 		if (core->role == PAXOS_FOLLOWER)
 			core->peers[i].next = 0;
 	}

@@ -154,5 +154,15 @@ void message_from(struct input *in, struct made *made, u64 near)
 		m->witness.durable = input_u64(in);
 		m->witness.known = input_u64(in);
 		break;
+	case PAXOS_VOTE:
+		m->vote.first = input_u8(in);
+		m->vote.last = m->vote.first + input_u8(in);
+		break;
+	case PAXOS_WAIT:
+		m->wait.slot = input_u8(in);
+		break;
+	case PAXOS_ACK:
+		m->ack.seen = input_u64(in);
+		break;
 	}
 }

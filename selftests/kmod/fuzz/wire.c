@@ -48,11 +48,15 @@ static void check(const u8 *bytes, size_t len)
 	if (paxos_wire_size(&message) != len)
 		broken("its size is another one");
 
-	memcpy(&header, bytes, sizeof(header));
+	paxos_wire_header(bytes, &header, &message.marks);
 	again = malloc(len);
 	paxos_wire_encode(&message, le32_to_cpu(header.group), again);
-	/* But for the tag, which is the caller's. */
-	if (memcmp(again + 8, bytes + 8, len - 8))
+	/* But for the tag and the marks, which are the caller's. */
+	header.tag = 0;
+	if (header.version == PAXOS_WIRE_MARKED)
+		header.version = again[offsetof(struct paxos_wire_header, version)];
+	if (memcmp(again, &header, sizeof(header)) ||
+	    memcmp(again + sizeof(header), bytes + sizeof(header), len - sizeof(header)))
 		broken("it encodes to other bytes");
 	free(again);
 }

@@ -371,6 +371,7 @@ void member_tick(struct member *member)
 
 	member->tick_at = PAXOS_NEVER;
 	call_begin(member);
+	network_flows(member);
 	paxos_core_tick(&member->core, local);
 	if (!member->doomed)
 		settle_ticked(member);

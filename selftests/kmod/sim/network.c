@@ -79,7 +79,8 @@ static bool tamper(struct sim *sim, struct packet *packet)
 		packet->tampered = PAXOS_DROP_ADDRESSEE;
 		break;
 	case 3:
-		packet->bytes[offsetof(struct paxos_wire_header, version)]++;
+		packet->bytes[offsetof(struct paxos_wire_header, version)] =
+			PAXOS_WIRE_VERSION + 1;
 		packet->tampered = PAXOS_DROP_VERSION;
 		break;
 	case 4:
@@ -113,6 +114,9 @@ static u32 type_bit(const struct paxos_message *message)
 		if (item.slot & 1)
 			return 1U << ACCEPT_ODD;
 	}
+	/* These are Commits, too. Every other member loses them with those. */
+	if (message->type == PAXOS_DONE || message->type == PAXOS_VOTE)
+		return 1U << message->type | (message->to & 1) << PAXOS_COMMIT;
 	return 1U << message->type;
 }
 
@@ -129,6 +133,27 @@ void network_paths(struct member *member)
 		member->core.peers[to].payload =
 			least << sim_draw(sim, 700 + member->id,
 					  member->life + to, 3);
+}
+
+/*
+ * In most runs members have flows, which come, go and are congested every few seconds.
+ * Datagrams are lost all the same, as when a flow gives up. Some hosts have watchers.
+ */
+void network_flows(struct member *member)
+{
+	struct paxos_core *core = &member->core;
+	struct sim *sim = member->sim;
+	u64 period = sim->now / SIM_SECOND;
+	u32 kind = sim_draw(sim, 800, 0, 4);
+
+	if (!kind)
+		return;
+	core->reliable = kind > 1 ? ~0ULL :
+			 sim_draw(sim, 800 + member->id, period, 1 << sim->n);
+	core->congested = sim_draw(sim, 900 + member->id, sim->now / 20000, 16) ?
+			  0 : core->reliable;
+	if (sim_draw(sim, 1000 + member->id, period / 8, 2))
+		paxos_core_watch(core, core->now);
 }
 
 void network_send(struct member *member, const struct paxos_message *message)

@@ -299,12 +299,22 @@ static void op_event(struct paxos_core *core, enum paxos_event event, u64 slot,
 		observer_promised(member, ballot);
 }
 
+/* Now and then, a flow says that it still has a value. */
+static u64 op_carries(struct paxos_core *core, u8 to, bool forward, u64 from)
+{
+	struct sim *sim = member_of(core)->sim;
+	u32 ahead = sim_draw(sim, 1100 + to, sim->now + from, 16);
+
+	return ahead < 4 ? from + ahead : PAXOS_NEVER;
+}
+
 const struct paxos_ops member_ops = {
 	.value_alloc = op_value_alloc,
 	.value_free = op_value_free,
 	.chunk_alloc = op_chunk_alloc,
 	.chunk_free = op_chunk_free,
 	.send = op_send,
+	.carries = op_carries,
 	.records = op_records,
 	.deliver = op_deliver,
 	.proposed = op_proposed,

@@ -520,6 +520,7 @@ bool schedule_next(struct sim *sim, struct event *event);
 void schedule_free(struct schedule *schedule);
 
 /* network.c */
+void network_flows(struct member *member);
 void network_paths(struct member *member);
 void network_send(struct member *member, const struct paxos_message *message);
 void network_arrive(struct sim *sim, struct packet *packet);

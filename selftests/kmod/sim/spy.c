@@ -308,6 +308,26 @@ static void said_accepted(struct member *member,
 		member->said_promised = message->ballot;
 }
 
+static void said_vote(struct member *member, const struct paxos_message *message)
+{
+	const u64 first = message->vote.first, last = message->vote.last;
+	struct sim *sim = member->sim;
+
+	if (paxos_ballot_member(message->ballot) == member->id &&
+	    member->core.role != PAXOS_LEADER)
+		broken(sim, LAW_PROPOSER, "member %u commits in " BALLOT ", and leads no more",
+		       member->id, BALLOT_ARGS(message->ballot));
+	/* A run may be long. Earlier Votes had its beginning. */
+	for (u64 number = last; number && number >= first && number + 32 > last; number--) {
+		struct vote *vote = observer_vote(sim, number, message->ballot);
+
+		if (!vote || !(vote->voters & member_bit(member)))
+			broken(sim, LAW_DURABLE, "member %u tells of a vote in slot %llu, "
+			       BALLOT ", that it has not given", member->id, U(number),
+			       BALLOT_ARGS(message->ballot));
+	}
+}
+
 static void said_chosen(struct member *member,
 			const struct paxos_message *message)
 {
@@ -367,6 +387,9 @@ void spy_counted(struct member *member)
 		       BALLOT ", whole ones came from 0x%llx", member->id,
 		       U(core->promises), BALLOT_ARGS(core->ballot),
 		       U(member->promises));
+	if (core->tally_ballot && reign_epoch(sim, core->tally_ballot) != core->config.epoch)
+		broken(sim, LAW_EPOCH, "member %u counts votes of " BALLOT " in epoch %u",
+		       member->id, BALLOT_ARGS(core->tally_ballot), core->config.epoch);
 	if (core->role != PAXOS_LEADER)
 		return;
 	for (u64 number = core->commit + 1; number < core->next_slot; number++) {
@@ -410,6 +433,7 @@ static bool rests_on_votes(const struct paxos_message *message)
 	case PAXOS_ACCEPT:
 	case PAXOS_FORWARD:
 	case PAXOS_READ_REPLY:
+	case PAXOS_VOTE:
 		return true;
 	case PAXOS_ACCEPTED:
 		return message->count;
@@ -440,6 +464,10 @@ void spy_said(struct member *member, const struct paxos_message *message)
 		       "member %u says all to %llu is chosen, it is so to %llu",
 		       member->id, U(message->commit), U(sim->chosen_prefix));
 
+	if (message->type >= PAXOS_VOTE &&
+	    !(member->core.reliable & paxos_member_bit(message->to)))
+		broken(sim, LAW_WHOLE, "member %u sends type %u to %u, which may not know it",
+		       member->id, message->type, message->to);
 	if (member->forgot && rests_on_votes(message))
 		broken(sim, LAW_AMNESIA,
 		       "member %u has an old disk, and takes part",
@@ -462,6 +490,9 @@ void spy_said(struct member *member, const struct paxos_message *message)
 			broken(sim, LAW_PROPOSER,
 			       "member %u commits in ballot " BALLOT,
 			       member->id, BALLOT_ARGS(message->ballot));
+		break;
+	case PAXOS_VOTE:
+		said_vote(member, message);
 		break;
 	case PAXOS_YIELD:
 		said_yield(member, message);

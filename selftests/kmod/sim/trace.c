@@ -68,6 +68,9 @@ static const char *const types[PAXOS_TYPES] = {
 	[PAXOS_YIELD] = "Yield",
 	[PAXOS_WITNESS] = "Witness",
 	[PAXOS_WITNESS_REPLY] = "Witness_reply",
+	[PAXOS_VOTE] = "Vote",
+	[PAXOS_WAIT] = "Wait",
+	[PAXOS_ACK] = "Ack",
 };
 
 static const char *const drops[PAXOS_CORE_DROPS] = {
