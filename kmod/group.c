@@ -16,6 +16,7 @@ static const struct paxos_ops group_ops = {
 	.chunk_alloc = paxos_chunk_alloc,
 	.chunk_free = paxos_chunk_free,
 	.send = paxos_send,
+	.carries = paxos_carries,
 	.records = paxos_persist_records,
 	.deliver = paxos_deliver,
 	.proposed = paxos_ended,
@@ -56,6 +57,7 @@ static void group_free(struct paxos_group *group)
 	mempool_destroy(group->spare);
 	bitmap_free(group->consumer.deliverable);
 	paxos_parts_free(group);
+	kfree(group->transport.paths);
 	kvfree(group->chunks);
 	paxos_value_drop(group->free);
 	mem_cgroup_put(group->payer);
@@ -183,11 +185,14 @@ static void group_timer(struct timer_list *timer)
 			paxos_probe_watch(group, now);
 			paxos_link_watch(group, now);
 			paxos_path_watch(group, now);
+			paxos_flows_watch(group, now);
 			paxos_parts_watch(group, now);
 			paxos_home_watch(group, now);
 			paxos_divergence_watch(group, now);
 			paxos_snapshot_watch(group, now);
 			paxos_demux_watch(group);
+			if (paxos_handles_eager(group) || paxos_notify_follows(group))
+				paxos_core_watch(&group->core, now);
 		}
 	}
 	paxos_group_unlock(group);
@@ -202,6 +207,7 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 	int err = -ENOMEM;
 
 	/* It has less than 64 KiB, to which the slab rounds it up. */
+	BUILD_BUG_ON(sizeof(spinlock_t) <= sizeof(int) && sizeof(*group) > 64 << 10);
 	group = kvzalloc(sizeof(*group), GFP_KERNEL_ACCOUNT);
 	if (!group)
 		return -ENOMEM;
@@ -228,6 +234,7 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 	INIT_LIST_HEAD(&group->timed);
 	__skb_queue_head_init(&group->transport.out);
 	skb_queue_head_init(&group->netlink.notices);
+	paxos_flows_init(group);
 	timer_setup(&group->timer, group_timer, 0);
 	refcount_set(&group->refs, 1);
 
@@ -244,8 +251,11 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 				 sizeof(*group->chunks), GFP_KERNEL_ACCOUNT);
 	group->consumer.deliverable = bitmap_zalloc(settings->log_size,
 						    GFP_KERNEL_ACCOUNT);
+	group->transport.paths = kcalloc(PAXOS_MEMBERS_MAX + 1, sizeof(struct paxos_path),
+					 GFP_KERNEL_ACCOUNT);
 	group->stats = paxos_stats_new();
-	if (!group->chunks || !group->consumer.deliverable || !group->stats)
+	if (!group->chunks || !group->consumer.deliverable || !group->stats ||
+	    !group->transport.paths)
 		goto error;
 	for (i = 1; i <= PAXOS_MEMBERS_MAX; i++) {
 		const struct paxos_endpoint *filed =
@@ -420,6 +430,7 @@ static void group_reap(struct paxos_group *group)
 	paxos_socket_close(group->transport.socket);
 	paxos_links_reap(group);
 	timer_delete_sync(&group->timer);
+	paxos_flows_reap(group);
 	if (cancel_work_sync(&group->membership))
 		paxos_group_put(group);
 	if (cancel_work_sync(&group->memory))

@@ -253,6 +253,7 @@ void paxos_event(struct paxos_core *core, enum paxos_event event, u64 slot,
 /* members.c: group locked */
 void paxos_member_heard(struct paxos_group *group, u8 id, u64 now);
 void paxos_members_watch(struct paxos_group *group, u64 now);
+void paxos_members_distance(const struct paxos_group *group, u32 *us, u32 *bytes);
 u64 paxos_members_up(const struct paxos_group *group, u64 now);
 
 /* divergence.c: group locked */

@@ -71,3 +71,34 @@ u64 paxos_members_up(const struct paxos_group *group, u64 now)
 			up |= rest & -rest;
 	return up;
 }
+
+/* The farthest voter of the nearest quorum; 0: this member needs no other, or has none. */
+static u8 quorum_edge(const struct paxos_group *group)
+{
+	const struct paxos_core *core = &group->core;
+	u64 left = core->config.voters & group->up, rest;
+	u8 count, id, nearest = 0;
+
+	for (count = 1; count < core->config.q2 && left; count++) {
+		nearest = __ffs64(left) + 1;
+		for (rest = left; rest; rest &= rest - 1) {
+			id = __ffs64(rest) + 1;
+			if (core->peers[id].transit < core->peers[nearest].transit)
+				nearest = id;
+		}
+		left &= ~paxos_member_bit(nearest);
+	}
+	return nearest;
+}
+
+/* See paxos_distance(). */
+void paxos_members_distance(const struct paxos_group *group, u32 *us, u32 *bytes)
+{
+	const struct paxos_core *core = &group->core;
+	u8 id;
+
+	lockdep_assert_held(&group->lock);
+	id = core->role == PAXOS_FOLLOWER && core->leader ? core->leader : quorum_edge(group);
+	*us = core->peers[id].transit;
+	*bytes = paxos_flow_capacity(group, id);
+}

@@ -470,3 +470,43 @@ bool paxos_gone(struct paxos_handle *handle)
 	return READ_ONCE(handle->group->dead);
 }
 EXPORT_SYMBOL_GPL(paxos_gone);
+
+/**
+ * paxos_eager() - say whether anybody waits for the values of other hosts
+ * @handle: of the group, with an apply()
+ * @eager: true, the default: apply() gets them as soon as possible. False: on a
+ *         follower it may get them some milliseconds later, which saves datagrams
+ *
+ * This host's own proposals and reads are never delayed.
+ *
+ * Context: As paxos_propose(), which includes that done() may be called.
+ */
+void paxos_eager(struct paxos_handle *handle, bool eager)
+{
+	struct paxos_group *group = handle->group;
+
+	paxos_group_lock(group);
+	handle->lazy = !eager;
+	if (eager && !group->dead)
+		paxos_core_watch(&group->core, paxos_now());
+	paxos_group_unlock(group);
+}
+EXPORT_SYMBOL_GPL(paxos_eager);
+
+/**
+ * paxos_distance() - estimate the path to the leader, or from it to a quorum
+ * @handle: of the group
+ * @us: gets its round trip time, without queues and disks; 0: not known
+ * @bytes: gets how much it is known to hold, which grows with use; 0: not known
+ *
+ * A bulk writer that has more than twice @bytes under way only delays other values.
+ *
+ * Context: As paxos_propose(), which includes that done() may be called.
+ */
+void paxos_distance(struct paxos_handle *handle, u32 *us, u32 *bytes)
+{
+	paxos_group_lock(handle->group);
+	paxos_members_distance(handle->group, us, bytes);
+	paxos_group_unlock(handle->group);
+}
+EXPORT_SYMBOL_GPL(paxos_distance);

@@ -63,6 +63,18 @@ void paxos_handles_watch(struct paxos_group *group)
 	paxos_handles_kick(group);
 }
 
+/* Does a consumer want the values of other hosts at once? */
+bool paxos_handles_eager(const struct paxos_group *group)
+{
+	const struct paxos_handle *handle;
+
+	lockdep_assert_held(&group->lock);
+	list_for_each_entry(handle, &group->consumer.handles, node)
+		if (!handle->lazy)
+			return true;
+	return false;
+}
+
 /* Is a configuration from before the next slot in force, and not told yet? */
 static bool view_due(const struct paxos_handle *handle)
 {

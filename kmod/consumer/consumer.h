@@ -160,6 +160,7 @@ struct paxos_consumer {
  * @requests: under way
  * @closing: nothing new is begun
  * @reserves: see paxos_reserve()
+ * @lazy: see paxos_eager()
  * @holds: the group cannot be deleted alone
  * @from_now: begin after the end of the log when the group is started
  * @next: the next slot to look at
@@ -185,6 +186,7 @@ struct paxos_handle {
 	struct list_head requests;
 	bool closing;
 	bool reserves;
+	bool lazy;
 	bool holds;
 	bool from_now;
 	u64 next;
@@ -222,6 +224,7 @@ struct paxos_consumers {
 };
 
 /* apply.c: group locked */
+bool paxos_handles_eager(const struct paxos_group *group);
 void paxos_handles_watch(struct paxos_group *group);
 /* apply.c */
 void paxos_apply_work(struct work_struct *work);

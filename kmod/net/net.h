@@ -4,6 +4,7 @@
 
 /* Datagrams between members. This room never calls into netlink/ or consumer/. */
 
+#include <linux/hrtimer.h>
 #include <linux/if.h>
 #include <linux/in6.h>
 #include <linux/rcupdate.h>
@@ -13,7 +14,9 @@
 #include "core/core.h"
 
 struct netlink_ext_ack;
+struct paxos_flow;
 struct paxos_group;
+struct paxos_packet;
 struct paxos_stats;
 
 /* Derived from a group's key and cluster id; replaced as a whole. */
@@ -221,9 +224,14 @@ struct paxos_transport {
 	u64 home_due;			/* when to look for the own address */
 	u64 away;			/* since when it is gone, 0: it is here */
 	u8 ways[PAXOS_MEMBERS_MAX + 1];	/* the link in use: enum paxos_way */
-	struct paxos_path paths[PAXOS_MEMBERS_MAX + 1];
+	struct paxos_path *paths;	/* by member */
 	struct paxos_join *joins[PAXOS_MEMBERS_MAX + 1];	/* part.c */
+	struct paxos_flow *flows[PAXOS_MEMBERS_MAX + 1];	/* flow.c */
+	u64 flowing;			/* set of members that have one */
+	u64 armed;			/* when @timer fires, or PAXOS_NEVER */
 	struct paxos_demux connected;
+
+	struct hrtimer timer;		/* of the flows */
 
 	/* Jiffies when a member's address last sent a wrong tag; no lock. */
 	unsigned long foreign[PAXOS_MEMBERS_MAX + 1];
@@ -283,8 +291,25 @@ void paxos_send_to(struct paxos_core *core, const struct paxos_message *message,
 		   const struct paxos_endpoint *place);
 void paxos_send_on(struct paxos_core *core, const struct paxos_message *message,
 		   enum paxos_way way);
+void paxos_send_packet(struct paxos_group *group, u8 to,
+		       const struct paxos_packet *packet, bool numbered);
 /* send.c: softirqs off, RCU */
 void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue);
+
+/* flow.c: group locked */
+void paxos_flow_start(struct paxos_group *group, u8 id);
+void paxos_flow_stop(struct paxos_group *group, u8 id);
+bool paxos_flow_offer(struct paxos_group *group, const struct paxos_message *message,
+		      u32 size, u32 payload);
+bool paxos_flow_heard(struct paxos_group *group, const struct paxos_message *message,
+		      u64 now);
+void paxos_flow_flush(struct paxos_group *group, u8 id, u64 now);
+void paxos_flows_watch(struct paxos_group *group, u64 now);
+u32 paxos_flow_capacity(const struct paxos_group *group, u8 id);
+u64 paxos_carries(struct paxos_core *core, u8 to, bool forward, u64 from);
+/* flow.c: process context; the group is new, or dead */
+void paxos_flows_init(struct paxos_group *group);
+void paxos_flows_reap(struct paxos_group *group);
 
 /* probe.c: group locked */
 void paxos_probe_path(struct paxos_group *group, u8 id, u32 stamp);

@@ -5,11 +5,11 @@
 
 /*
  * Values that come in parts (core/part.h), until they are whole. Each member has
- * places for a few values. If they are full, the value of which nothing has come
- * for the longest time goes; its sender repeats it. So a member that lies, or
- * whose parts get lost, takes no room from others.
+ * places for as many values as a long path holds. If they are full, the value of
+ * which nothing has come for the longest time goes; its sender repeats it. So a
+ * member that lies, or whose parts get lost, takes no room from others.
  */
-#define JOINS_MAX	4		/* values of one member */
+#define JOINS_MAX	64		/* values of one member */
 #define JOIN_US		10000000	/* without a part: give the value up */
 #define TRIM_TRIES	64		/* slots to trim for one */
 
@@ -136,7 +136,7 @@ unsigned int paxos_part_receive(struct paxos_group *group,
 	const void *whole;
 	void *buffer = NULL;
 	unsigned int reason;
-	u64 now = paxos_now();
+	u64 now;
 
 	reason = paxos_part_decode(datagram, len, &part);
 	if (reason)
@@ -148,6 +148,13 @@ unsigned int paxos_part_receive(struct paxos_group *group,
 	paxos_group_lock(group);
 	reason = PAXOS_DROP_MUTE;
 	if (!group->dead) {
+		now = paxos_now();
+		message.type = header->type;
+		message.from = header->from;
+		message.to = header->to;
+		message.marks = part.marks;
+		if (part.marks.flags && paxos_flow_heard(group, &message, now))
+			paxos_flow_flush(group, header->from, now);
 		join = join_find(group, header->from, &part, now);
 		reason = join ? PAXOS_DROP_NONE : PAXOS_DROP_NOMEM;
 		if (join && paxos_join_add(join, &part)) {

@@ -160,6 +160,7 @@ static void path_lost(struct paxos_group *group, u8 id, u64 now)
 	path->lost = path->tried;
 	if (path->tried == SIZE_SMALL) {
 		path->version = 1;
+		paxos_flow_stop(group, id);
 		paxos_core_old(&group->core, id);
 		path->narrow = false;
 		path->lost = 0;
@@ -187,9 +188,11 @@ bool paxos_path_overtaken(struct paxos_group *group,
 static bool path_doubtful(const struct paxos_group *group, u8 id, u64 now)
 {
 	const struct paxos_path *path = &group->transport.paths[id];
+	bool stopped = path->version >= PAXOS_WIRE_MARKED &&
+		       !(group->core.reliable & paxos_member_bit(id));
 
 	return path->size && (group->core.peers[id].doubt ||
-			      (path->used &&
+			      ((path->used || stopped) &&
 			       path->confirmed + CONFIRM_US <= now));
 }
 
@@ -245,6 +248,7 @@ void paxos_path_renew(struct paxos_group *group, u8 id)
 
 	lockdep_assert_held(&group->lock);
 	group->transport.paths[id] = (struct paxos_path){ .version = version };
+	paxos_flow_stop(group, id);
 	path_apply(group, id);
 	paxos_group_watch(group, 0);
 }
@@ -268,6 +272,11 @@ void paxos_path_watch(struct paxos_group *group, u64 now)
 	rcu_read_unlock();
 }
 
+static u8 path_version(const struct paxos_message *message)
+{
+	return min_t(u64, message->path.version, PAXOS_WIRE_VERSION);
+}
+
 static enum paxos_drop path_reply(struct paxos_group *group,
 				  const struct paxos_message *message, u64 now)
 {
@@ -275,6 +284,7 @@ static enum paxos_drop path_reply(struct paxos_group *group,
 
 	if (!path->tried || message->path.nonce != path->nonce)
 		return PAXOS_DROP_STALE;
+	path->version = path_version(message);
 	path->due = now;
 	if (path->tried != SIZE_SMALL) {
 		path->size = path->tried;
@@ -291,6 +301,8 @@ static enum paxos_drop path_reply(struct paxos_group *group,
 	}
 	path->tried = 0;
 	group->core.peers[message->from].doubt = false;
+	if (path->version >= PAXOS_WIRE_MARKED && path->size)
+		paxos_flow_start(group, message->from);
 	path_apply(group, message->from);
 	paxos_group_watch(group, now);
 	return PAXOS_DROP_NONE;
@@ -311,7 +323,10 @@ enum paxos_drop paxos_path_receive(struct paxos_group *group,
 		return PAXOS_DROP_SENDER;
 	if (path->version <= 1)
 		path->due = now;
-	path->version = min_t(u64, message->path.version, PAXOS_WIRE_VERSION);
+	/* This may be a recording. Only an answer lowers the version for good. */
+	path->version = max(path->version, path_version(message));
+	if (path_version(message) < PAXOS_WIRE_MARKED)
+		paxos_flow_stop(group, message->from);
 	if (message->type == PAXOS_PATH_REPLY)
 		return path_reply(group, message, now);
 	path_send(group, PAXOS_PATH_REPLY, message->from, message->path.nonce,

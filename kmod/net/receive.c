@@ -3,7 +3,7 @@
 #include <linux/udp.h>
 #include <net/ipv6.h>
 #include <net/sock.h>
-#include "core/wire.h"
+#include "core/flow.h"
 #include "group.h"
 #include "trace.h"
 
@@ -102,8 +102,12 @@ unsigned int paxos_message_receive(struct paxos_group *group,
 
 	paxos_group_lock(group);
 	if (likely(!group->dead)) {
+		struct paxos_flow *flow = group->transport.flows[message->from];
 		u64 now = paxos_now();
+		bool marked = message->marks.flags && paxos_flow_heard(group, message, now);
 
+		if (flow)
+			paxos_flow_exchange(flow, message, !*skb);
 		switch (message->type) {
 		case PAXOS_ACCEPT:
 			swap(group->transport.accept, *skb);
@@ -119,10 +123,15 @@ unsigned int paxos_message_receive(struct paxos_group *group,
 		case PAXOS_PATH_REPLY:
 			reason = paxos_path_receive(group, message, now);
 			break;
+		case PAXOS_ACK:
+			reason = PAXOS_DROP_NONE;
+			break;
 		default:
 			reason = paxos_core_receive(&group->core, message, now);
 			paxos_member_heard(group, message->from, now);
 		}
+		if (marked)
+			paxos_flow_flush(group, message->from, now);
 	}
 	paxos_group_unlock(group);
 	return reason;
@@ -172,7 +181,7 @@ static unsigned int group_receive(struct paxos_group *group,
 		note_foreign(group, skb);
 		return PAXOS_DROP_TAG;
 	}
-	if (unlikely(header->part)) {
+	if (unlikely(paxos_wire_is_part(header))) {
 		if (header->from > PAXOS_MEMBERS_MAX)
 			return PAXOS_DROP_SENDER;
 		message = (struct paxos_message){

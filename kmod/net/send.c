@@ -3,6 +3,7 @@
 #include <net/ip.h>
 #include <net/ipv6.h>
 #include <net/udp.h>
+#include "core/flow.h"
 #include "core/part.h"
 #include "core/wire.h"
 #include "group.h"
@@ -104,6 +105,37 @@ static bool send_queue(struct paxos_group *group, struct sk_buff *skb,
 	return true;
 }
 
+/* Send a copy of @packet, which its flow keeps. */
+void paxos_send_packet(struct paxos_group *group, u8 to,
+		       const struct paxos_packet *packet, bool numbered)
+{
+	const struct paxos_wire_header *header = (void *)packet->bytes;
+	struct sk_buff *skb = header->type == PAXOS_ACCEPTED ?
+			      skb_turn(group, packet->len) : NULL;
+	void *datagram;
+
+	if (!skb)
+		skb = skb_small(packet->len);
+	if (likely(skb)) {
+		datagram = __skb_put_data(skb, packet->bytes, packet->len);
+		paxos_flow_mark(group->transport.flows[to], numbered ? packet : NULL, datagram);
+		paxos_tag(send_key(group), datagram, packet->len);
+	}
+	send_queue(group, skb, packet->len, to, false);
+}
+
+/* The protocol's messages take an ack along, even if they are no packets. */
+static void send_mark(struct paxos_group *group, const struct paxos_message *message,
+		      void *datagram)
+{
+	struct paxos_flow *flow = group->transport.flows[message->to];
+
+	if (message->type == PAXOS_ACK)
+		paxos_flow_mark_ack(flow, datagram, paxos_now());
+	else if (flow && flow->owed && message->type < PAXOS_PROBE)
+		paxos_flow_mark(flow, NULL, datagram);
+}
+
 static bool send_whole(struct paxos_group *group,
 		       const struct paxos_message *message, size_t size)
 {
@@ -116,6 +148,7 @@ static bool send_whole(struct paxos_group *group,
 	if (likely(skb)) {
 		datagram = skb_put(skb, size);
 		paxos_wire_encode(message, group->id, datagram);
+		send_mark(group, message, datagram);
 		paxos_tag(send_key(group), datagram, size);
 	}
 	return send_queue(group, skb, size, message->to, false);
@@ -131,6 +164,14 @@ static bool send_parts(struct paxos_group *group,
 	u32 left = message->items->len;
 	u32 offset, len;
 
+	/* RFC 8085, 3.1.10: its flow has given up, and nobody may be there. */
+	if (group->transport.flows[message->to] &&
+	    paxos_config_has(&group->core.config, message->to) &&
+	    !(group->up & paxos_member_bit(message->to)) &&
+	    group->core.peers[message->to].heard + PAXOS_SILENCE_US <= group->core.now) {
+		paxos_drop(group, group->stats, PAXOS_DROP_SEND_CONGESTED, left);
+		return false;
+	}
 	for (offset = 0; left; offset += len, left -= len) {
 		struct sk_buff *skb;
 		void *datagram;
@@ -196,7 +237,12 @@ void paxos_send(struct paxos_core *core, const struct paxos_message *message)
 
 	if (unlikely(size > core->settings.payload))
 		path->used = true;
-	if (likely(size <= payload) || message->type == PAXOS_PATH)
+	if (core->reliable & paxos_member_bit(message->to) &&
+	    (size > payload || !paxos_flow_exempts(group->transport.flows[message->to],
+						   message->type, core->now)) &&
+	    paxos_flow_offer(group, message, size, payload))
+		sent = true;
+	else if (likely(size <= payload) || message->type == PAXOS_PATH)
 		sent = send_whole(group, message, size);
 	else if (WARN_ON_ONCE(!paxos_part_possible(message)))
 		sent = false;

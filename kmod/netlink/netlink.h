@@ -168,6 +168,7 @@ void paxos_notify_epoch(struct paxos_group *group, u64 slot);
 void paxos_notify_space(struct paxos_group *group);
 void paxos_notify_diverged(struct paxos_group *group, u8 member);
 void paxos_notify_halted(struct paxos_group *group);
+bool paxos_notify_follows(const struct paxos_group *group);
 void paxos_notify_missed(struct paxos_group *group);
 void paxos_notify_chosen(struct paxos_group *group, u64 slot);
 void paxos_notify_leader(struct paxos_group *group, u64 ballot);

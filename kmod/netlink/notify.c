@@ -212,6 +212,12 @@ void paxos_notify_halted(struct paxos_group *group)
 				     group->divergence.halted));
 }
 
+/* Does a program wait for chosen values? It may be for those of another group. */
+bool paxos_notify_follows(const struct paxos_group *group)
+{
+	return genl_has_listeners(&paxos_family, group->net, NOTICE_LOG);
+}
+
 /* Tell listeners to the log that they have missed some slots. */
 void paxos_notify_missed(struct paxos_group *group)
 {

@@ -179,6 +179,8 @@ void group_memory_all(int members)
 		fail("campaign: %s", strerror(-ret));
 	group_close(group);
 	wait_leader();
+	/* Measure the usual state, in which paths are known and flows have started. */
+	nanosleep(&(struct timespec){ .tv_sec = 1 }, NULL);
 }
 
 void group_level(uint8_t level, int members)

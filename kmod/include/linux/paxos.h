@@ -175,6 +175,8 @@ int paxos_read(struct paxos_handle *handle, struct paxos_request *request,
 int paxos_await(struct paxos_handle *handle, u64 slot, u32 timeout_ms);
 u64 paxos_chosen(struct paxos_handle *handle);
 int paxos_peek(struct paxos_handle *handle, u64 *slot, void *bytes, u32 size);
+void paxos_eager(struct paxos_handle *handle, bool eager);
+void paxos_distance(struct paxos_handle *handle, u32 *us, u32 *bytes);
 bool paxos_leads(struct paxos_handle *handle);
 bool paxos_halted(struct paxos_handle *handle);
 u8 paxos_level(struct paxos_handle *handle);

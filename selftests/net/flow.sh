@@ -1,0 +1,66 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Votes for followers that wait, loss recovery and congestion control. The oracles are
+# counters; make bench-latency has the times.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+
+kv() { on "$1" paxosctl kv "$2" -t 60s "${@:3}"; }
+
+grew() { [ "$(counter "$1" "$2")" -gt "$3" ]; }
+gets_votes() { kv "$1" put key value && grew "$2" vote-in "${3:-0}"; }
+
+only_a_follower_that_waits_gets_votes() {
+	need_module paxos_kv
+	cluster up 3
+	lead 1
+	until_true on 1 paxosctl level 4
+	until_true gets_votes 2 2
+	local before
+	kv 3 get key
+	before=$(counter 3 vote-in)
+	not gets_votes 1 3 "$before"
+	spawn 3 paxosctl kv watch key >"$work/events"
+	until_true gets_votes 1 3 "$before"
+}
+
+a_flow_gives_up_on_a_silent_member_and_starts_again() {
+	local before
+	before=$(counter 1 flow-resets)
+	cluster netem 3 loss 100%
+	on 1 burst -n 8 -o 8 lost >"$work/acks"
+	until_true grew 1 flow-resets "$before"
+	cluster heal
+	until_true gets_votes 3 3 "$(counter 3 vote-in)"
+}
+
+a_short_queue_is_not_overrun() {
+	local sent dropped
+	head -c 524288 /dev/urandom >"$work/value"
+	tc -n paxos-1 qdisc add dev eth0 root tbf rate 20mbit burst 3k limit 64k
+	kv 1 put large -f "$work/value"
+	read -r _ _ _ sent _ _ dropped _ < <(tc -n paxos-1 -s qdisc show dev eth0 | grep Sent)
+	tc -n paxos-1 qdisc del dev eth0 root
+	say "$sent sent, $dropped dropped"
+	[ "$sent" -gt 380 ]
+	[ "${dropped%,}" -lt $((sent / 20)) ]
+}
+
+only_the_lost_parts_of_a_value_are_sent_again() {
+	local parts again
+	parts=$(counter 2 parts-out) again=$(counter 2 retransmits)
+	cluster netem 2 loss 5%
+	kv 2 put large -f "$work/value"
+	cluster heal
+	grew 2 retransmits "$again"
+	not grew 2 retransmits $((again + 100))
+	not grew 2 parts-out $((parts + 600))
+	kv 3 get --raw large | cmp - "$work/value"
+}
+
+run_tests \
+	only_a_follower_that_waits_gets_votes \
+	a_flow_gives_up_on_a_silent_member_and_starts_again \
+	a_short_queue_is_not_overrun \
+	only_the_lost_parts_of_a_value_are_sent_again
