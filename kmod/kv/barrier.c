@@ -14,12 +14,13 @@
  * for each store.
  */
 #define ASK_MS	10000	/* for one question to a quorum */
+#define ASK_US	128	/* of the round trip, for each further question under way */
 
 struct kv_waiter {
 	struct list_head node;
 	struct nlmsghdr request;	/* the command, from paxos_ack_request() */
 	u64 until;		/* kv_now_ms() */
-	bool asked;
+	u64 question;		/* the first one that serves it */
 	bool gets;
 	struct kv_get get;	/* its keys are in @bytes */
 	u8 bytes[];
@@ -82,12 +83,29 @@ void kv_waiters_tell(struct kv_replica *replica, int error)
 				   replica->quorum ? -ETIMEDOUT : -ENOLINK);
 }
 
-static void question_done(struct paxos_request *question)
+static void question_done(struct paxos_request *request)
 {
-	struct kv_replica *replica =
-		container_of(question, struct kv_replica, question);
+	struct kv_question *question = container_of(request, struct kv_question, request);
+	struct kv_replica *replica = question->replica;
 
+	/* pairs with question_ended() */
+	smp_store_release(&question->ended, true);
 	queue_work(replica->queue, &replica->catch_up);
+	kv_replica_leave(replica);
+}
+
+/* Sharing the next question saves work. On a long path, it is not worth the wait. */
+static bool question_due(struct kv_replica *replica)
+{
+	u32 open = replica->asked - replica->answered, us, bytes;
+
+	if (!open)
+		return replica->n_waiters || !list_empty(&replica->starting) ||
+		       (!replica->caught_up && replica->compact_due);
+	if (!replica->unasked || open == KV_QUESTIONS)
+		return false;
+	paxos_distance(replica->handle, &us, &bytes);
+	return open <= us / ASK_US;
 }
 
 /*
@@ -96,29 +114,24 @@ static void question_done(struct paxos_request *question)
  */
 void kv_barrier_ask(struct kv_replica *replica)
 {
-	struct kv_waiter *waiter;
+	struct kv_question *question = &replica->questions[replica->asked % KV_QUESTIONS];
 	int err;
 
 	lockdep_assert_held(&replica->mutex);
-	if (replica->asking || replica->error)
+	if (replica->error || !question_due(replica) || kv_replica_enter(replica))
 		return;
-	if (!kv_watches_ask(replica) && list_empty(&replica->waiters) &&
-	    (replica->caught_up || !replica->compact_due))
-		return;
-	list_for_each_entry(waiter, &replica->waiters, node)
-		waiter->asked = true;
-	err = kv_replica_enter(replica);
-	if (err)
-		return;
-	replica->asking = true;
-	replica->asked_at = kv_now_ms();
-	replica->question.done = question_done;
-	replica->refused = 0;
-	err = paxos_read(replica->handle, &replica->question, ASK_MS);
+	atomic_inc(&replica->users);	/* for question_done() */
+	WRITE_ONCE(replica->asked, replica->asked + 1);
+	replica->unasked = false;
+	question->replica = replica;
+	question->asked_at = kv_now_ms();
+	question->request.done = question_done;
+	question->refused = 0;
+	err = paxos_read(replica->handle, &question->request, ASK_MS);
 	if (!err)
 		return;
-	replica->refused = err;
-	queue_work(replica->queue, &replica->catch_up);
+	question->refused = err;
+	question_done(&question->request);
 }
 
 /* End the first command that was asked for. False: there is none. */
@@ -129,17 +142,17 @@ static bool waiter_next(struct kv_replica *replica, int err)
 	lockdep_assert_held(&replica->mutex);
 	waiter = list_first_entry_or_null(&replica->waiters, struct kv_waiter,
 					  node);
-	if (!waiter || !waiter->asked)
+	if (!waiter || waiter->question > replica->answered)
 		return false;
 	waiter_end(replica, waiter, err ?: replica->error);
 	return true;
 }
 
-static void barrier_end(struct kv_replica *replica, int err)
+static void barrier_end(struct kv_replica *replica, u64 slot, int err)
 {
 	mutex_lock(&replica->mutex);
 	if (!err)
-		kv_watches_start(replica);
+		kv_watches_start(replica, slot);
 	while (waiter_next(replica, err)) {
 		/* apply() may wait, and there may be many large answers */
 		mutex_unlock(&replica->mutex);
@@ -149,17 +162,26 @@ static void barrier_end(struct kv_replica *replica, int err)
 	mutex_unlock(&replica->mutex);
 }
 
-/* What became of the question? */
-static int barrier_result(struct kv_replica *replica)
+/* What became of @question? */
+static int barrier_result(struct kv_replica *replica, const struct kv_question *question)
 {
-	u64 over = replica->asked_at + ASK_MS, now = kv_now_ms();
+	u64 over = question->asked_at + ASK_MS, now = kv_now_ms();
 
-	if (replica->refused)
-		return replica->refused;
-	if (replica->question.result != PAXOS_RESULT_CHOSEN)
+	if (question->refused)
+		return question->refused;
+	if (question->request.result != PAXOS_RESULT_CHOSEN)
 		return -ENOLINK;
-	return paxos_await(replica->handle, replica->question.slot,
+	return paxos_await(replica->handle, question->request.slot,
 			   over > now ? over - now : 0);
+}
+
+/* The oldest question, if it has ended. Only kv_catch_up() changes which one that is. */
+static struct kv_question *question_ended(struct kv_replica *replica)
+{
+	struct kv_question *question = &replica->questions[replica->answered % KV_QUESTIONS];
+
+	/* pairs with question_done() */
+	return smp_load_acquire(&question->ended) ? question : NULL;
 }
 
 /* When the store ends, all waiters are told, and none is left. */
@@ -167,18 +189,25 @@ void kv_catch_up(struct work_struct *work)
 {
 	struct kv_replica *replica =
 		container_of(work, struct kv_replica, catch_up);
-	int err = barrier_result(replica);
+	struct kv_question *question;
+	int err;
 
-	/* No answer came: they go on waiting. A refusal ends them. */
-	if (!err || kv_now_ms() < replica->asked_at + ASK_MS)
-		barrier_end(replica, err);
-	if (err && !READ_ONCE(replica->error))
-		msleep(KV_AGAIN_MS);
-	mutex_lock(&replica->mutex);
-	replica->asking = false;
-	kv_barrier_ask(replica);
-	mutex_unlock(&replica->mutex);
-	kv_replica_leave(replica);
+	while ((question = question_ended(replica))) {
+		err = barrier_result(replica, question);
+		/* No answer came: they go on waiting. A refusal ends them. */
+		if (!err || kv_now_ms() < question->asked_at + ASK_MS)
+			barrier_end(replica, question->request.slot, err);
+		if (err && !READ_ONCE(replica->error) &&
+		    READ_ONCE(replica->asked) == replica->answered + 1)
+			msleep(KV_AGAIN_MS);
+		mutex_lock(&replica->mutex);
+		question->ended = false;
+		replica->answered++;
+		kv_barrier_ask(replica);
+		mutex_unlock(&replica->mutex);
+		kv_replica_leave(replica);
+		cond_resched();
+	}
 }
 
 /* Wait until @replica has everything that was chosen before; killable. */
@@ -204,7 +233,6 @@ static struct kv_waiter *waiter_new(struct genl_info *info,
 	waiter->request = paxos_ack_request(info);
 	waiter->until = kv_now_ms() +
 			nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]);
-	waiter->asked = false;
 	waiter->gets = info->genlhdr->cmd == PAXOS_KV_CMD_GET;
 	kv_get_copy(&waiter->get, waiter->bytes, get);
 	return waiter;
@@ -253,6 +281,8 @@ int kv_wait(struct kv_replica *replica, const struct sk_buff *skb,
 	if (!err) {
 		list_add_tail(&waiter->node, &replica->waiters);
 		replica->n_waiters++;
+		waiter->question = replica->asked;
+		replica->unasked = true;
 	}
 	if (last)
 		kv_barrier_ask(replica);

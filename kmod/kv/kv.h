@@ -51,7 +51,8 @@ struct paxos_lock;
 #define KV_WAITERS_MAX	1024
 #define KV_LIMIT_FOREIGN	KV_LIMIT_DEFAULT	/* kv_replica.foreign */
 #define KV_UPLOAD_MAX	(64 << 20)	/* bytes of large calls */
-#define KV_UPLOAD_WINDOW	4	/* as many as a receiver joins at once */
+#define KV_UPLOAD_WINDOW	48	/* fragments under way, on the longest path */
+#define KV_QUESTIONS		16	/* to a quorum, likewise */
 #define KV_ASIDE_WORKERS	4
 #define KV_AGES		16
 #define KV_AGAIN_MS	100		/* until a slot tries again */
@@ -125,6 +126,22 @@ struct kv_batch {
 	struct hrtimer timer;
 };
 
+/**
+ * struct kv_question - to a quorum, for those who wait; see barrier.c
+ * @request: the read
+ * @replica: which asks
+ * @asked_at: in kv_now_ms()
+ * @refused: it was not even asked, because of this error
+ * @ended: it was refused, or @request has ended
+ */
+struct kv_question {
+	struct paxos_request request;
+	struct kv_replica *replica;
+	u64 asked_at;
+	int refused;
+	bool ended;
+};
+
 /* A fragment of @call under way; free if that is NULL. @landed: it has ended. */
 struct kv_flight {
 	struct paxos_request request;
@@ -183,7 +200,7 @@ struct kv_aside {
  * @queue: for @catch_up, which waits, and for @tick, @sweep and @upload
  * @asides: for struct kv_aside
  * @n_aside: how many of those have not ended
- * @catch_up: the end of @question
+ * @catch_up: the end of @questions
  * @sweep: removes what was compacted
  * @mutex: protects the fields from here to @peeked
  * @store: what was applied; replaced when a snapshot is loaded
@@ -197,12 +214,13 @@ struct kv_aside {
  * @told: they were woken for all events up to this revision
  * @listeners: struct kv_listener
  * @n_watches: how many watches and listeners there are
+ * @eager: for so many more ticks, values of other hosts are wanted at once
  * @waiters: struct kv_waiter
  * @n_waiters: how many waiters there are
- * @question: to a quorum, for those who wait; see barrier.c
- * @asked_at: when it was asked, in kv_now_ms()
- * @refused: it was not even asked, because of this error
- * @asking: it is under way
+ * @questions: a ring, by number
+ * @asked: the number of the next question
+ * @answered: that of the oldest one under way, or @asked
+ * @unasked: somebody has come since the last question
  * @quorum: the group can decide something, as far as this host knows
  * @caught_up: this host has caught up since there has been a quorum: @store lacks
  *             only what is under way
@@ -256,12 +274,13 @@ struct kv_replica {
 	u64 told;
 	struct list_head listeners;
 	u32 n_watches;
+	u32 eager;
 	struct list_head waiters;
 	u32 n_waiters;
-	struct paxos_request question;
-	u64 asked_at;
-	int refused;
-	bool asking;
+	struct kv_question questions[KV_QUESTIONS];
+	u64 asked;
+	u64 answered;
+	bool unasked;
 	bool quorum;
 	bool caught_up;
 	struct kv_tree held;
@@ -508,6 +527,8 @@ void kv_upload_kick(struct kv_replica *replica);
 /* wake.c: process context, kv_replica.mutex held */
 void kv_sleep(struct kv_replica *replica, struct kv_sleeper *sleeper);
 void kv_rouse(struct kv_replica *replica, struct kv_sleeper *sleeper);
+void kv_wake_eager(struct kv_replica *replica);
+void kv_wake_tick(struct kv_replica *replica);
 void kv_wake_applied(struct kv_replica *replica);
 
 /* replica.c: process context, kv_replica.mutex held */
@@ -672,8 +693,7 @@ void kv_history_tick(struct kv_replica *replica, bool leads);
 /* watch.c: process context */
 int kv_nl_watch(struct sk_buff *skb, struct genl_info *info);
 /* watch.c: process context, kv_replica.mutex held */
-bool kv_watches_ask(struct kv_replica *replica);
-void kv_watches_start(struct kv_replica *replica);
+void kv_watches_start(struct kv_replica *replica, u64 slot);
 void kv_watches_tell(struct kv_replica *replica);
 void kv_watches_tick(struct kv_replica *replica);
 void kv_watches_end(struct kv_replica *replica);

@@ -204,6 +204,7 @@ int paxos_kv_watch(struct paxos_kv *kv, struct paxos_kv_watch *watch,
 		list_add_tail(&listener->node, &replica->listeners);
 		list_add_tail(&listener->mine, &kv->listeners);
 		replica->n_watches++;
+		kv_wake_eager(replica);
 		queue_work(kv->queue, &listener->work);
 	}
 	mutex_unlock(&replica->mutex);

@@ -318,6 +318,7 @@ static void replica_tick(struct work_struct *work)
 			give_up(replica);
 		else
 			kv_renew_tick(replica);
+		kv_wake_tick(replica);
 		kv_reserve_tick(replica);
 		kv_history_tick(replica, leads);
 		replica->led = leads;
@@ -391,6 +392,7 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 		kv_replica_put(replica);
 		return ERR_CAST(handle);
 	}
+	paxos_eager(handle, false);
 	mutex_lock(&replica->mutex);
 	replica->handle = handle;
 	replica->store->context = replica;

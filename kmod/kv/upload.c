@@ -5,12 +5,13 @@
 
 /*
  * Transactions that are longer than an entry go into the log as fragments. They
- * take turns, and a host has only KV_UPLOAD_WINDOW fragments under way, so that
- * small entries get in between.
+ * take turns, and a host has only as many fragments under way as its path needs, so
+ * that small entries get in between.
  *
  * A transaction takes effect with its last fragment, which is sent only after all
  * others were chosen. So whatever goes wrong before that, it was not chosen.
  */
+#define WINDOW_MIN	4	/* as many as older builds join at once */
 
 static void fragment_done(struct paxos_request *request)
 {
@@ -39,11 +40,22 @@ static void flights_land(struct kv_upload *upload)
 	}
 }
 
-static struct kv_flight *flight_free(struct kv_upload *upload)
+static u32 upload_window(struct kv_replica *replica)
 {
-	int i;
+	u32 us, bytes = 0;
 
-	for (i = 0; i < KV_UPLOAD_WINDOW; i++)
+	if (!kv_replica_enter(replica)) {
+		paxos_distance(replica->handle, &us, &bytes);
+		kv_replica_leave(replica);
+	}
+	return clamp_t(u32, 2 * bytes / KV_ENTRY_MAX + 2, WINDOW_MIN, KV_UPLOAD_WINDOW);
+}
+
+static struct kv_flight *flight_free(struct kv_upload *upload, u32 window)
+{
+	u32 i;
+
+	for (i = 0; i < window; i++)
 		if (!upload->flights[i].call)
 			return &upload->flights[i];
 	return NULL;
@@ -84,7 +96,7 @@ static bool fragment_send(struct kv_call *call, struct paxos_request *request)
 }
 
 /* Go on with @call, which may be gone afterwards. */
-static void upload_call(struct kv_replica *replica, struct kv_call *call)
+static void upload_call(struct kv_replica *replica, struct kv_call *call, u32 window)
 {
 	struct kv_upload *upload = &replica->upload;
 	u32 last = kv_fragment_last(call->len);
@@ -93,7 +105,7 @@ static void upload_call(struct kv_replica *replica, struct kv_call *call)
 
 	if (kv_now_ms() >= call->until || list_empty_careful(&call->node))
 		call->failed = true;
-	while (!call->failed && call->sent < last && (flight = flight_free(upload))) {
+	while (!call->failed && call->sent < last && (flight = flight_free(upload, window))) {
 		*flight = (struct kv_flight){
 			.request.done = fragment_done,
 			.call = call,
@@ -121,6 +133,7 @@ static void upload_work(struct work_struct *work)
 	struct kv_replica *replica =
 		container_of(work, struct kv_replica, upload.work);
 	struct kv_upload *upload = &replica->upload;
+	u32 window = upload_window(replica);
 	struct kv_call *call, *next;
 
 	spin_lock_bh(&replica->lock);
@@ -128,7 +141,7 @@ static void upload_work(struct work_struct *work)
 	spin_unlock_bh(&replica->lock);
 	flights_land(upload);
 	list_for_each_entry_safe(call, next, &upload->calls, line)
-		upload_call(replica, call);
+		upload_call(replica, call, window);
 }
 
 void kv_upload_init(struct kv_upload *upload)

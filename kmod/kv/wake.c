@@ -8,6 +8,26 @@
  * &kv_replica.told.
  */
 
+#define EAGER_TICKS	10	/* a netlink watch is gone between two pulls */
+
+/* A watch begins, so somebody waits for the changes of other hosts. */
+void kv_wake_eager(struct kv_replica *replica)
+{
+	lockdep_assert_held(&replica->mutex);
+	if (!replica->eager && !kv_replica_enter(replica)) {
+		paxos_eager(replica->handle, true);
+		kv_replica_leave(replica);
+	}
+	replica->eager = EAGER_TICKS;
+}
+
+void kv_wake_tick(struct kv_replica *replica)
+{
+	lockdep_assert_held(&replica->mutex);
+	if (!replica->n_watches && replica->eager && !--replica->eager)
+		paxos_eager(replica->handle, false);
+}
+
 /* @sleeper has looked at all that was applied. */
 void kv_sleep(struct kv_replica *replica, struct kv_sleeper *sleeper)
 {

@@ -23,7 +23,7 @@
  * @request: header of the command
  * @places: of its struct kv_rank
  * @waits: it is not to be answered as soon as it has seen all there is
- * @asked: a barrier is under way that will tell where it begins
+ * @question: the first one to a quorum that can tell where it begins
  * @before: show the pairs before, too
  * @large: as in struct kv_answer
  * @key: followed by the end of the range
@@ -37,7 +37,7 @@ struct kv_watch {
 	struct nlmsghdr request;
 	u8 places;
 	bool waits;
-	bool asked;
+	u64 question;
 	bool before;
 	bool large;
 	u8 key[];
@@ -225,10 +225,13 @@ static void watch_wait(struct kv_replica *replica, struct kv_watch *watch)
 {
 	watch_until(replica, watch, watch->until);
 	replica->n_watches++;
+	kv_wake_eager(replica);
 	if (watch->sleeper.position.revision) {
 		kv_sleep(replica, &watch->sleeper);
 	} else {
 		list_add_tail(&watch->node, &replica->starting);
+		watch->question = replica->asked;
+		replica->unasked = true;
 		kv_barrier_ask(replica);
 	}
 }
@@ -296,33 +299,20 @@ static void watch_go_on(struct kv_replica *replica, struct kv_aside *aside)
 /*
  * A watch without a revision wants what happens from now on. That is not what
  * this host has yet to apply, which is the whole history if it has just begun
- * to hold the store. So until the host has caught up, such watches wait. Are there
- * any?
+ * to hold the store. So until the host has caught up, such watches wait.
+ *
+ * Now the oldest question has its answer, @slot, and that was applied. It may rest.
  */
-bool kv_watches_ask(struct kv_replica *replica)
-{
-	struct kv_watch *watch;
-
-	lockdep_assert_held(&replica->mutex);
-	list_for_each_entry(watch, &replica->starting, node)
-		watch->asked = true;
-	return !list_empty(&replica->starting);
-}
-
-/*
- * Everything that was chosen before the question is here, and perhaps more. It may
- * rest.
- */
-void kv_watches_start(struct kv_replica *replica)
+void kv_watches_start(struct kv_replica *replica, u64 slot)
 {
 	struct kv_watch *watch, *next;
 
 	lockdep_assert_held(&replica->mutex);
 	replica->caught_up = true;
 	list_for_each_entry_safe(watch, next, &replica->starting, node) {
-		if (!watch->asked)
+		if (watch->question > replica->answered)
 			continue;
-		watch->sleeper.position.revision = replica->question.slot + 1;
+		watch->sleeper.position.revision = slot + 1;
 		watch_wake(replica, &watch->sleeper);
 	}
 	kv_watches_tell(replica);
