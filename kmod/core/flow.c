@@ -75,13 +75,19 @@ void paxos_flow_reset(struct paxos_flow *flow)
 	flow->reorders = false;
 }
 
+/* On a lossy path, a probe is better than waiting for an ack that may be delayed. */
+static u32 ack_allowance(const struct paxos_flow *flow)
+{
+	return flow->path.reduced ? PAXOS_TIMER_US : PAXOS_ACK_DELAY_US;
+}
+
 /* When to probe, while @oldest is in flight: RFC 9002, 6.2. */
 static u64 probe_due(const struct paxos_flow *flow, const struct paxos_packet *oldest)
 {
 	u32 timeout = paxos_congestion_timeout(&flow->path);
 
 	if (!flow->asked_at)
-		return oldest->sent + timeout + PAXOS_ACK_DELAY_US;
+		return oldest->sent + timeout + ack_allowance(flow);
 	return flow->asked_at + min_t(u64, (u64)timeout << flow->probes,
 				      flow->path.sampled ? max(timeout, PROBE_MAX_US) :
 							   PAXOS_SILENCE_US);
@@ -120,8 +126,10 @@ static __always_inline bool flow_asks(const struct paxos_flow *flow,
 
 	if (flow->unasked >= min(path->window / 4, ASK_PACKETS * path->packet))
 		return true;
-	if ((path->reduced || flow->limited) && (!packet->bulk || !flow->waiting))
-		return true;
+	/* Among many small packets, one ack for each round trip shows the gaps. */
+	if (path->reduced || flow->limited)
+		return packet->bulk ? !flow->waiting :
+				      !flow->asked_at || flow->packets <= REORDER;
 	return path->sampled + PAXOS_SAMPLE_US <= now && !flow->asked_at;
 }
 
@@ -139,7 +147,7 @@ static __always_inline void flow_launch(struct paxos_flow *flow,
 	packet->asks = flow_asks(flow, packet, now);
 	if (packet->asks)
 		flow_ask(flow, packet->number, now);
-	else if (flow->wake > now + PAXOS_ACK_DELAY_US)
+	else if (flow->wake > now + ack_allowance(flow))
 		flow_wake(flow, probe_due(flow, packet));
 }
 
@@ -286,7 +294,7 @@ static void flow_acked(struct paxos_flow *flow, u16 top, u64 seen, u64 now)
 	flow->acked = top;
 	if (flow->asked_at && ahead(top, flow->asked) >= 0) {
 		flow->asked_at = 0;
-		flow_wake(flow, now + PAXOS_ACK_DELAY_US);
+		flow_wake(flow, now + ack_allowance(flow));
 	}
 	if (flow->path.before && seen_has(seen, top, flow->lost)) {
 		flow->reorders = true;

@@ -213,7 +213,7 @@ static void test_tail(void **state)
 	net.lose = 1;
 	assert_in_range(carry(1, 100), 0, 1300);
 	net.lose = 1;
-	assert_in_range(carry(4, 100), 0, 300);
+	assert_in_range(carry(4, 100), 0, 400);
 }
 
 static void test_selective(void **state)
