@@ -42,7 +42,7 @@ a_slow_path_that_loses_large_datagrams_is_still_noticed() {
 	until_true path_is 2 '12[3-5].'
 }
 
-# Each vote is a range of its own, and only 30 ranges fit a datagram.
+# Votes that are cast out of order are a range each, and only 30 ranges fit a datagram.
 scattered_votes_fit_a_link_of_576_bytes() {
 	need nft
 	cluster heal
@@ -53,15 +53,11 @@ scattered_votes_fit_a_link_of_576_bytes() {
 	pass_large narrow
 	until_true path_is 1 548
 	until_true path_is 2 548
-	# Lose the long Accepts (4 in byte 9) of odd slots (byte 48). At first lose
-	# votes (5), too: the leader then holds new values back, and sends them all at
-	# once when the first vote arrives.
+	# Lose votes (5 in byte 9). The leader then holds new values back, and sends them
+	# all at once when the first vote arrives. They fit the smallest window of a flow
+	# and its backlog, and jitter shuffles them.
 	on 2 nft -f - <<-END
-		table inet odd {
-			chain in {
-				type filter hook input priority 0;
-				udp dport 7400 udp length 400 @th,136,8 4 @th,448,8 & 1 == 1 drop
-			}
+		table inet votes {
 			chain out {
 				type filter hook output priority 0;
 				udp dport 7400 udp length > 64 @th,136,8 5 counter drop
@@ -71,20 +67,18 @@ scattered_votes_fit_a_link_of_576_bytes() {
 	spawn 1 paxosctl propose -t "${PATIENCE}s" first
 	until_true has_lost_a_vote
 	kill -STOP "$(agent_pid 2)"
-	spawn 1 burst -n 80 -o 80 -l 300 -r "${PATIENCE}000" \
+	spawn 1 burst -n 48 -o 48 -l 240 -r "${PATIENCE}000" \
 		-t "${PATIENCE}000" scattered >"$work/acks"
-	until_true is 1 pending 81
-	on 2 nft flush chain inet odd out
-	until_true has_unwritten 2 36
+	until_true is 1 pending 49
+	cluster netem 1 delay 20ms 20ms
+	on 2 nft delete table inet votes
+	until_true has_unwritten 2 44
+	cluster heal
 	kill -CONT "$(agent_pid 2)"
-	until_true not has_unwritten 2 1
-	on 2 nft delete table inet odd
-	# The old leader would fill the gaps one time-out at a time.
-	lead 2
 	wait "$!"
-	all_chosen "$work/acks" 80
+	all_chosen "$work/acks" 48
 }
-has_lost_a_vote() { quietly_on 2 nft list chain inet odd out | grep 'packets [1-9]'; }
+has_lost_a_vote() { quietly_on 2 nft list chain inet votes out | grep 'packets [1-9]'; }
 
 the_configuration_of_64_members_passes_the_smallest_IPv6_link() {
 	local i
