@@ -208,6 +208,7 @@ struct paxos_run {
  * @hurried: leader: the same, in a Vote or a Done
  * @voted: what its last Vote said
  * @awaits: it waits for the slots up to this one
+ * @large: leader: the slot of the last large value that it forwarded
  * @shown: the last slot that it was sent in answer to a Fetch
  * @transit: round trip of the path without queues; the caller's to set, or 0
  * @watches: leader: for so many more heartbeats it waits for every slot
@@ -240,6 +241,7 @@ struct paxos_peer {
 	u64 hurried;
 	struct paxos_run voted;
 	u64 awaits;
+	u64 large;
 	u64 shown;
 	u64 due;
 	u64 deadline;

@@ -372,6 +372,7 @@ static enum paxos_drop forward_again(struct paxos_core *core, u8 from)
 enum paxos_drop paxos_forward_receive(struct paxos_core *core,
 				      const struct paxos_message *message)
 {
+	struct paxos_peer *peer = &core->peers[message->from];
 	struct paxos_value *value;
 	struct paxos_item item;
 	enum paxos_drop drop;
@@ -384,8 +385,8 @@ enum paxos_drop paxos_forward_receive(struct paxos_core *core,
 	if (paxos_seen_has(&core->proposed[message->from], &item.origin) ||
 	    paxos_seen_has(&core->delivered[message->from], &item.origin))
 		return forward_again(core, message->from);
-	/* A host that waits for nothing has its turn, however greedy others are. */
-	if (core->peers[message->from].awaits > core->commit && !forward_admits(core, item.len))
+	/* Each host may have one large value under way, however greedy others are. */
+	if (peer->large > core->commit && !forward_admits(core, item.len))
 		return PAXOS_DROP_WINDOW;
 	value = paxos_value_new(core, &item, core->settings.bytes / 4);
 	if (!value)
@@ -393,6 +394,8 @@ enum paxos_drop paxos_forward_receive(struct paxos_core *core,
 	drop = paxos_leader_propose(core, value);
 	if (drop)
 		paxos_value_put(core, value);
+	else if (item.len > PAXOS_SMALL)
+		peer->large = core->next_slot - 1;
 	return drop;
 }
 
@@ -414,10 +417,13 @@ enum paxos_drop paxos_forward_done(struct paxos_core *core,
 	return PAXOS_DROP_NONE;
 }
 
+#define SEARCHES	16	/* of a flow's packets in one tick; later proposals wait */
+
 void paxos_forward_tick(struct paxos_core *core)
 {
 	u64 last = core->next_seq;
 	u64 seq, carried = 0;
+	u32 searches = 0;
 
 	if (core->role == PAXOS_FOLLOWER)
 		paxos_forward_pump(core);
@@ -436,7 +442,8 @@ void paxos_forward_tick(struct paxos_core *core)
 		    pending->value->kind == PAXOS_CONFIG)
 			continue;
 		if (pending->retry <= core->now &&
-		    (!carried || (carried < seq && pending->value->len <= PAXOS_SMALL)))
+		    (!carried || (carried < seq && pending->value->len <= PAXOS_SMALL)) &&
+		    searches++ < SEARCHES)
 			carried = paxos_carried(core, core->leader, true, seq);
 		if (pending->retry <= core->now && seq >= carried)
 			pending->retry = core->now + forward_timeout(core, pending);

@@ -207,8 +207,8 @@ enum paxos_drop paxos_learner_commit(struct paxos_core *core,
 		paxos_message_send(core, message->from, PAXOS_ACCEPTED,
 				   message->ballot, &answer);
 	}
+	core->commit_known = max(core->commit_known, message->commit);
 	if (message->commit > core->commit) {
-		core->commit_known = max(core->commit_known, message->commit);
 		core->fetch_from = message->from;
 		paxos_learner_ask(core);
 	}

@@ -135,10 +135,14 @@ void paxos_tally_ask(struct paxos_core *core, u64 slot)
 enum paxos_drop paxos_tally_wait(struct paxos_core *core,
 				 const struct paxos_message *message)
 {
+	struct paxos_peer *peer = &core->peers[message->from];
+
 	if (core->role != PAXOS_LEADER)
 		return PAXOS_DROP_NOT_LEADER;
+	/* No flow repeats a Commit that was lost. */
+	peer->told = min(peer->told, message->commit);
 	if (!message->wait.slot)
-		core->peers[message->from].watches = WATCH_BEATS;
+		peer->watches = WATCH_BEATS;
 	paxos_tally_await(core, message->from, message->wait.slot);
 	paxos_leader_fill(core, message->wait.slot);
 	return PAXOS_DROP_NONE;

@@ -213,6 +213,52 @@ static void test_admission(void **state)
 	cluster_free(c);
 }
 
+static void test_reader_is_admitted(void **state)
+{
+	struct cluster *c = led(3, ~0ULL);
+
+	disk_slow(c, 2, true);
+	disk_slow(c, 3, true);
+	propose(c, 1, "open");
+	read_until(c, 2, c->now + 1000 * MS, "r");
+	settle(c);
+	core_of(c, 1)->congested = ~paxos_member_bit(1);
+	propose_until(c, 2, large, sizeof(large), c->now + 1000 * MS, NULL);
+	settle(c);
+	assert_int_equal(core_of(c, 1)->next_slot, 3);
+	cluster_free(c);
+}
+
+static void test_lost_commit(void **state)
+{
+	struct cluster *c = led(3, ~0ULL);
+
+	propose(c, 1, "x");
+	settle(c);
+	advance(c, PAXOS_COMMIT_DELAY_US);
+	assert_int_equal(drop(c, PAXOS_COMMIT, 1, 2), 1);
+	read_until(c, 2, c->now + 1000 * MS, "r");
+	settle(c);
+	assert_outcome(PAXOS_OUTCOME_CHOSEN, c, 2, "r");
+	cluster_free(c);
+}
+
+static void test_ahead_of_the_leader(void **state)
+{
+	struct cluster *c = led(3, ~0ULL);
+
+	host_crash(c, 3);
+	propose(c, 2, "x");
+	assert_int_equal(delays(c, 2, 1), 2);
+	drop(c, ANY, ANY, ANY);
+	disk_flush(c, 2);
+	assert_false(paxos_core_trim(core_of(c, 2)));
+	run(c, 500 * MS);
+	assert_int_equal(c->hosts[1]->delivered, 1);
+	assert_true(paxos_core_trim(core_of(c, 2)));
+	cluster_free(c);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -230,6 +276,11 @@ int main(void)
 		TEST("a small proposal passes large ones that wait", test_overtake),
 		TEST("a congested leader takes one large value from a host at a time",
 		     test_admission),
+		TEST("also from a host that waits for a read", test_reader_is_admitted),
+		TEST("a read does not wait for a heartbeat after a lost Commit",
+		     test_lost_commit),
+		TEST("a follower keeps what it has counted until the leader knows it",
+		     test_ahead_of_the_leader),
 	};
 
 	return RUN_TESTS(tests);
