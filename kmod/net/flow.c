@@ -325,6 +325,16 @@ void paxos_flow_stop(struct paxos_group *group, u8 id)
 		paxos_flow_reset(group->transport.flows[id]);
 }
 
+/* Member @id was silent for long enough to have restarted with an older build. */
+void paxos_flow_silent(struct paxos_group *group, u8 id, u64 now)
+{
+	lockdep_assert_held(&group->lock);
+	if (!(group->core.reliable & paxos_member_bit(id)))
+		return;
+	group->transport.flows[id]->failed = true;
+	flow_drain(group, id, now);
+}
+
 /* How many bytes fit on the path to member @id; 0: not known. */
 u32 paxos_flow_capacity(const struct paxos_group *group, u8 id)
 {

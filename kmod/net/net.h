@@ -299,6 +299,7 @@ void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue);
 /* flow.c: group locked */
 void paxos_flow_start(struct paxos_group *group, u8 id);
 void paxos_flow_stop(struct paxos_group *group, u8 id);
+void paxos_flow_silent(struct paxos_group *group, u8 id, u64 now);
 bool paxos_flow_offer(struct paxos_group *group, const struct paxos_message *message,
 		      u32 size, u32 payload);
 bool paxos_flow_heard(struct paxos_group *group, const struct paxos_message *message,

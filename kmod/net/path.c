@@ -207,6 +207,8 @@ static void path_step(struct paxos_group *group, u8 id, u64 now)
 	if (!endpoint || !heard || heard + PAXOS_SILENCE_US <= now) {
 		path->tries = 0;
 		path->due = 0;
+		if (heard && heard + 2 * PAXOS_SILENCE_US <= now)
+			paxos_flow_silent(group, id, now);
 		return;
 	}
 	most = path_room(endpoint, READ_ONCE(endpoint->mtu) ?: ETH_DATA_LEN);

@@ -26,11 +26,12 @@ only_a_follower_that_waits_gets_votes() {
 }
 
 a_flow_gives_up_on_a_silent_member_and_starts_again() {
-	local before
-	before=$(counter 1 flow-resets)
+	local before idle
+	before=$(counter 1 flow-resets) idle=$(counter 2 flow-resets)
 	cluster netem 3 loss 100%
 	on 1 burst -n 8 -o 8 lost >"$work/acks"
 	until_true grew 1 flow-resets "$before"
+	until_true grew 2 flow-resets "$idle"
 	cluster heal
 	until_true gets_votes 3 3 "$(counter 3 vote-in)"
 }
