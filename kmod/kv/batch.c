@@ -14,6 +14,10 @@
 #define SMALL		4	/* keeps in a batch that was not worth the wait */
 #define ALONE_MAX	255
 #define TIMEOUT_MIN	500	/* ms; more urgent keeps go alone */
+/* A larger entry would wait behind bulk data. */
+#define FULL		((PAXOS_SMALL - sizeof(struct kv_header)) / sizeof(u64))
+
+static_assert(FULL <= KV_KEEPS_MAX);
 
 /* A batch that was proposed. The entry follows @leases. */
 struct carrier {
@@ -176,7 +180,7 @@ bool kv_batch_join(struct kv_call *call, u32 timeout)
 		call->seq = batch->seq;
 		call->shares = true;
 		list_add_tail(&call->line, &batch->calls);
-		if (++batch->count == KV_KEEPS_MAX)
+		if (++batch->count == FULL)
 			count = batch_take(batch, &calls);
 	}
 	spin_unlock_bh(&replica->lock);

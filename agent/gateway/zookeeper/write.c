@@ -8,7 +8,10 @@
 #include "window.h"
 
 #define CHAIN_MOST 128
-/* A larger write takes several entries, so the next one would overtake it. */
+/*
+ * A larger write takes several entries, so the next one would overtake it. Smaller ones
+ * are overtaken only on a lossy or congested path, which breaks the chain.
+ */
 #define CHAINED_SIZE 24576
 
 int64_t write_time(void)
