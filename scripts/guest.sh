@@ -29,7 +29,7 @@ usage() { say "$*"; exit "$STATUS_USAGE"; }
 guest_commands=(
 	bash ip tc ss bridge nft wg ping kmod
 	dmsetup losetup mount mountpoint umount blockdev mke2fs mkfs.xfs mkfs.btrfs e2fsck debugfs fsfreeze
-	unshare nsenter chrt prlimit setpriv setsid flock ps pgrep pkill gawk tar grep sed
+	unshare nsenter chrt ionice prlimit setpriv setsid flock ps pgrep pkill gawk tar grep sed
 	cat cmp cp cut date dd diff env find head ls mktemp od paste seq
 	script sha256sum sleep sort stat sync tail tee timeout tr truncate uniq wc xargs
 )

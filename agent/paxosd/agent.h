@@ -243,6 +243,7 @@ int log_server_open(struct agent *agent);
 int log_server_move(struct agent *agent, const union address *place);
 void *log_server_run(void *agent);
 void *realtime_run(void *agent);
+void realtime_keep_io_class(void);
 void *capacity_run(void *agent);
 void *kv_quorum_run(void *agent);
 void *relay_run(void *agent);

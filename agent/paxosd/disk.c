@@ -276,6 +276,7 @@ void *disk_run(void *context)
 	int result;
 
 	pthread_setname_np(pthread_self(), "disk");
+	realtime_keep_io_class();
 	while (atomic_load(&agent->gap_after))
 		if (poll(&stop, 1, FULL_MS) > 0)
 			return NULL;

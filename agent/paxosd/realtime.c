@@ -10,11 +10,14 @@
  */
 
 #include <errno.h>
+#include <linux/ioprio.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
+#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
@@ -159,6 +162,21 @@ static int open_timers(void)
 	sigaddset(&signals, SIGRTMIN);
 	pthread_sigmask(SIG_BLOCK, &signals, NULL);
 	return signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
+}
+
+/*
+ * In the disk thread. Without an I/O class of its own, a real-time thread gets the
+ * real-time one, and some I/O schedulers then serve other programs only in its pauses.
+ */
+void realtime_keep_io_class(void)
+{
+	const long own = syscall(SYS_ioprio_get, IOPRIO_WHO_PROCESS, 0);
+	const int level = (getpriority(PRIO_PROCESS, 0) + 20) / 5;	/* ioprio_set(2) */
+
+	if (own >= 0 && IOPRIO_PRIO_CLASS(own) == IOPRIO_CLASS_NONE &&
+	    sched_getscheduler(getpid()) == SCHED_OTHER)
+		syscall(SYS_ioprio_set, IOPRIO_WHO_PROCESS, 0,
+			IOPRIO_PRIO_VALUE(IOPRIO_CLASS_BE, level));
 }
 
 void *realtime_run(void *context)

@@ -30,11 +30,14 @@ stop_agent() {
 }
 
 only_votes_and_heartbeats_have_it_and_do_not_pass_it_on() {
-	need chrt prlimit
+	local disk
+	need chrt ionice prlimit
 	cluster up 1
 	agent=$(agent_pid 1)
 	until_true urgent "$ALL"
 	[ "$(chrt -ap "$agent" | grep -c SCHED_RESET_ON_FORK)" = 3 ]
+	disk=$(grep -lx disk "/proc/$agent"/task/*/comm | cut -d/ -f5)
+	[ "$(ionice -p "$disk")" = 'best-effort: prio 4' ]
 	cluster kill --agent 1
 }
 
