@@ -18,6 +18,8 @@
 #define FLIGHT_BYTES	(4U << 20)
 #define OVERHEAD	128	/* what the store charges for a version, a key or a lease */
 #define KEY_COST	(2 * OVERHEAD + BENCH_KEY_SIZE)	/* with its deletion */
+#define LOG_BYTES	(256U << 20)	/* that a run may add to each member's log */
+#define LOG_BLOCK	4096		/* a put that is written alone takes whole blocks */
 
 const struct option_spec bench_options[] = {
 	OPTION_GROUP,
@@ -99,13 +101,17 @@ static void add_rows(struct plan *plan, bool puts, uint64_t most)
 		plan->rows[plan->n_rows++] = row;
 }
 
-/* Every put takes room, because the value that it replaces becomes history. */
-static int plan_rows(const struct arguments *arguments, struct plan *plan, uint64_t room)
+/* Every put takes room in the log, and in the store, where the old value becomes history. */
+static int plan_rows(const struct arguments *arguments, struct plan *plan, uint64_t room,
+		     bool durable)
 {
+	const uint64_t rows = plan->parallel > 1 ? 2 : 1;
 	const uint64_t put = plan->size + OVERHEAD;
 	const uint64_t fixed = OVERHEAD + put + plan->parallel * KEY_COST;
-	const uint64_t each = plan->parallel > 1 ? 2 * put : put;
+	const uint64_t each = rows * put;
 	const uint64_t least = plan->puts ? fixed + each : fixed;
+	const uint64_t logged = rows * roundup(put + KEY_COST, LOG_BLOCK);
+	const uint64_t most = durable ? MIN(plan->count, LOG_BYTES / logged) : plan->count;
 
 	if (room < least)
 		return wrong(arguments,
@@ -113,7 +119,7 @@ static int plan_rows(const struct arguments *arguments, struct plan *plan, uint6
 			     ". Lower --size or --parallel, or make room: see paxosctl kv status",
 			     room, least);
 	if (plan->puts)
-		add_rows(plan, true, MIN(plan->count, (room - fixed) / each));
+		add_rows(plan, true, MIN(most, (room - fixed) / each));
 	if (plan->gets)
 		add_rows(plan, false, plan->count);
 	return EXIT_FINE;
@@ -129,7 +135,8 @@ static int prepare(struct store *store, struct plan *plan, struct group_view *vi
 	if (result)
 		return result;
 	plan->parallel = parallel_allowed(plan, view);
-	return plan_rows(store->arguments, plan, bench_room(store->result));
+	return plan_rows(store->arguments, plan, bench_room(store->result),
+			 view->durability != PAXOS_NL_DURABILITY_MEMORY);
 }
 
 static int measure(struct bench *bench, struct measurement *row, struct group_view *view)

@@ -11,7 +11,7 @@
 #define NS_PER_MS	1000000ULL
 #define TICK_MS		200	/* between progress lines, and between checks of the room */
 #define KEEP_MS		(BENCH_LEASE_MS / 5)
-#define ROOM_MAX	(256U << 20)	/* also bounds what the log grows by */
+#define ROOM_MAX	(256U << 20)
 
 struct sender {
 	struct load *load;

@@ -104,6 +104,13 @@ def test_quick_no_number_of_runs_fills_the_store() -> None:
     equal(host.status(), before)
 
 
+def test_quick_the_log_is_bounded_in_whole_blocks() -> None:
+    host, _ = start()
+    host.ask("kv limit 2G")
+    rows = host.ask("bench put -n 1000000 -d 60s -s 4K")
+    equal([(row["limit"], row["requests"]) for row in rows], [("space", 2**27 // 8192)] * 2)
+
+
 def test_quick_it_stops_if_others_fill_the_store() -> None:
     host, other = start()
     process = host.running_bench("-s 0")
