@@ -106,6 +106,7 @@ part_far() {
 part_hogs() {
 	paxos_start 3 $lan
 	measure hogs '1 2' put 500 -b 8 -w 20
+	measure paced '1 2' put 200 -b 8 -w 20 -p 5000
 }
 
 # etcd_clients gateway|etcd
@@ -136,7 +137,9 @@ in_memory() {
 		measure "${1}0,64" '1 2' "$operation" 1000 -c 64 -w 128
 	done
 	network_lose 2 1 2 3
-	measure "${1}2" '1 2' "$operation" 200 -w 5
+	for operation in "${@:2}"; do
+		measure "${1}2" '1 2' "$operation" 200 -w 5
+	done
 }
 
 part_memory() {

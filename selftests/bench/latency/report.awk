@@ -14,6 +14,7 @@ BEGIN {
 	title["queue"] = "1 MiB, short queue"
 	title["far"] = "1 MiB, round trip 100 ms"
 	title["hogs"] = "eight CPU hogs"
+	title["paced"] = "eight CPU hogs, with pauses"
 	title["gateway0"] = "paxos-etcd"
 	title["gateway2"] = "paxos-etcd, 2 % loss"
 	title["etcd0"] = "etcd"
@@ -142,9 +143,12 @@ function targets(  i, who) {
 	for (i = 1; i <= 2; i++)
 		medians("1 MiB on a warm path, in round trips of 100 ms: " who[i], "far " i " put",
 			"far 1 echo", i == 1 ? 3 : 5)
-	for (i = 1; i <= 2; i++)
+	for (i = 1; i <= 2; i++) {
 		goal("put p99 beside eight CPU hogs / median: " who[i], worst(p99, "hogs " i " put"),
 			worst(p50, "hogs " i " put"), "most", 2)
+		goal("the same with pauses: " who[i], worst(p99, "paced " i " put"),
+			worst(p50, "paced " i " put"), "most", 2)
+	}
 	if (compared)
 		goal("rows that are slower than etcd", slower, 1, "most", 0)
 }

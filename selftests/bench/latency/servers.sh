@@ -64,10 +64,14 @@ paxos_start() {
 	done
 	# New agents first write zeros ahead of their logs.
 	sleep 3
-	leader=1 leads=paxos_leads
+	leader=1 leads=paxos_leads ballot=$(ballot_of 1)
 }
 
-paxos_leads() { [[ $(at "$1" build/paxosctl -j status 1) =~ \"leader\":\ *$1[^0-9] ]]; }
+ballot_of() { at "$1" build/paxosctl -j status 1 | grep -Eo '"ballot":[^,]+' | sed -n 1p; }
+paxos_leads() {
+	[[ $(at "$1" build/paxosctl -j status 1) =~ \"leader\":\ *$1[^0-9] ]] &&
+		[ "$(ballot_of "$1")" = "$ballot" ]
+}
 
 gateways_serve() { [ "$(grep -c 'serving etcd' /run/agents)" -eq 3 ]; }
 
