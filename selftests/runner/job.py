@@ -128,7 +128,10 @@ class Job:
         elif process.returncode == 0 or (process.returncode == 1 and explained):
             trouble = ""
         self.ended_well = not (self.stopped or waiting) and process.returncode in (0, 1)
-        yield transcript.judge(trouble)
+        result = transcript.judge(trouble)
+        # An earlier failure may be the only reason for the status, so this test is due again.
+        own = any(line.startswith("not ok") for line in transcript.lines)
+        yield replace(result, reached=False) if trouble and explained and not own else result
         for test in waiting:
             yield replace(self.begin(test, logs).judge("not run: its batch ended early"),
                           reached=False)

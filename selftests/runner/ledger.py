@@ -35,17 +35,20 @@ def working_tree() -> str:
         return git("write-tree", GIT_INDEX_FILE=index)
 
 
+def is_in_tree(path: Path) -> bool:
+    return (path.is_relative_to(git("rev-parse", "--show-toplevel")) and
+            subprocess.run(["git", "check-ignore", "-q", path], check=False).returncode != 0)
+
+
 class Ledger:
     def __init__(self, path: Path) -> None:
         self.path = path
         self.results: dict[tuple[str, str], Tally] = {}
-        before = working_tree()
+        self.tree = working_tree()
+        if is_in_tree(path.resolve()):
+            raise LedgerError(f"{path} would be part of the tree; keep it outside, or in build")
         path.parent.mkdir(parents=True, exist_ok=True)
         path.touch()
-        self.tree = working_tree()
-        if self.tree != before:
-            path.unlink()
-            raise LedgerError(f"{path} would be part of the tree; keep it outside, or in build")
         self.commit = git("describe", "--always", "--dirty")
         text = path.read_text(encoding="utf-8-sig", errors="replace")
         for number, line in enumerate(text.splitlines(), 1):

@@ -236,6 +236,13 @@ def test_a_batch_whose_kernel_complains_records_no_pass():
     expect(text, 1, "2 passed, 1 failed, 1 still to run", *LEDGER, says="still to run: s: a\n")
 
 
+def test_a_complaint_during_one_test_is_not_recorded_for_the_last():
+    checkout()
+    text = suite("echo not ok; echo '# b'; echo ok; exit 70", "batch = 200",
+                 "check 2 a\n check 1 b")
+    expect(text, 1, "1 passed, 2 failed, 1 still to run", *LEDGER, says="still to run: s: b\n")
+
+
 def test_an_interrupted_batch_is_not_recorded():
     checkout()
     text = suite("echo ok", "clock = alone", name="t") + suite(
@@ -256,6 +263,9 @@ def test_a_ledger_may_be_edited_and_damage_is_named():
     path.write_text(path.read_text()[:-9])
     expect(text, 64, None, *LEDGER, says="build/ledger:3: not a result")
     expect(text, 64, None, "--ledger", "ledger", says="part of the tree")
+    Path("merged").write_text("kept")
+    expect(text, 64, None, "--ledger", "merged", says="part of the tree")
+    assert Path("merged").read_text() == "kept"
 
 
 def test_a_job_that_mostly_waits_leaves_its_processor_to_others():
