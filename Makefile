@@ -87,7 +87,7 @@ help:
 ## lint              warnings, sparse, checkpatch, shellcheck and the like
 ## check-release     every test of selftests/manifest, with fresh seeds (hours; as root).
 ##                   It resumes; MINUTES limits one call, WITHOUT excludes suites
-## check-net         every namespace test, with reduced counts;
+## check-net         the namespace tests, with reduced counts and without variants;
 ##                   check-612, check-new: on 6.12, on the newest kernel
 ## check-operating   those of clusters that wear out, lose hosts, move and are restored
 ## check-chaos       faults, operations and clients, all at once (SEED, MINUTES, SCHEDULE)
@@ -201,7 +201,7 @@ check-storage: WHAT = storage
 check-etcd: WHAT = etcd-native etcd-anonymous etcd-lists/80 etcd-replicas etcd-migrate \
 	etcd/all etcd/patroni
 check-zookeeper: WHAT = $$(scripts/check --list check ci | awk '/zookeeper/ { print $$2 }') \
-	zookeeper-patroni
+	zookeeper-hosts/all zookeeper-patroni
 check-consul: WHAT = $$(scripts/check --list check ci | awk '/consul/ { print $$2 }') \
 	consul-patroni
 check-kubernetes: WHAT = kubernetes kubernetes-storage
@@ -215,7 +215,7 @@ check-chaos:
 	@selftests/net/chaos/run $(SEED:%=--seed %) $(MINUTES:%=--minutes %) \
 		$(SCHEDULE:%=--schedule %)
 coverage:
-	@scripts/coverage $(TESTS)
+	@scripts/coverage $(WITHOUT:%=--without %) $(or $(TESTS),check ci)
 
 demo:
 	@scripts/demo

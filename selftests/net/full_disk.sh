@@ -104,6 +104,6 @@ btrfs_does() {
 
 run_tests \
 	three_hosts_form_a_group \
-	ext4_holds_what_it_reserved \
-	${full:+xfs_does} \
+	${full:+ext4_holds_what_it_reserved} \
+	xfs_does \
 	btrfs_does

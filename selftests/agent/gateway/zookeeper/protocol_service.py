@@ -69,6 +69,8 @@ def test_acls_hold_on_a_gateway_that_starts_later():
     gateway, = start()
     owner = connect(gateway)
     all_ok(owner, [auth("digest", "owner:secret"), create("/a", acl=[Acl(ALL, "auth", "")])])
+    # Releases have stored it under this name.
+    assert 'protected"' in gateway.paxosctl("kv", "get", "--prefix", "--json")
     gateway.restart()
     owner, stranger = resume(owner, gateway), connect(gateway)
     stranger.ok(add_watch("/", recursive=True))
