@@ -29,7 +29,9 @@ make_file_system() {
 three_hosts_form_a_group() {
 	local state=$PAXOS_RUN/state-3
 	make_file_system
-	cluster up 3 --set LogSize=65536
+	# Direct writes to a read-only ext4 succeed until the segment is full. A small
+	# LogSpace makes small segments.
+	cluster up 3 --set LogSize=65536 ${slow:+--set LogSpace=24M --set Memory=12M}
 	cluster kill 3
 	mv "$state" "$PAXOS_RUN/moved"
 	mkdir "$state"

@@ -35,4 +35,4 @@ the_command_line_tool_has_them_too() {
 
 run_tests generated_C_has_the_answer_of_each_call \
 	the_python_library_has_the_answer_of_each_call \
-	the_command_line_tool_has_them_too
+	${full:+the_command_line_tool_has_them_too}
