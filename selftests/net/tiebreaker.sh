@@ -28,13 +28,13 @@ it_hands_on_a_lead_that_it_was_given() {
 	comes_back on 1 paxosctl transfer --to 3
 }
 
-lead_and_restart() {
+# If the restart takes seconds, the others take over before it can hand over.
+it_does_so_after_a_campaign_and_a_restart() {
 	lead 3
 	cluster kill --agent 3
 	cluster start 3
+	until_true big_host_leads
 }
-
-it_does_so_after_a_campaign_and_a_restart() { comes_back lead_and_restart; }
 
 one_host_goes_on_with_it() {
 	cluster kill 2
