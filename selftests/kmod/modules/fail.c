@@ -65,8 +65,14 @@ static int fail_entry(struct kprobe *probe, struct pt_regs *regs)
 	return 1;
 }
 
+/* Without this, the probe may be optimised into a jump, which ignores regs->ip. */
+static void fail_after(struct kprobe *probe, struct pt_regs *regs, unsigned long flags)
+{
+}
+
 static struct kprobe fail_probe = {
 	.pre_handler = fail_entry,
+	.post_handler = fail_after,
 };
 
 static int __init fail_init(void)
