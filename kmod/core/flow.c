@@ -273,6 +273,19 @@ static void flow_losses(struct paxos_flow *flow, u64 now)
 	}
 }
 
+/* A packet of @len bytes has overtaken others. So their size is not what loses them. */
+static void flow_excuse(struct paxos_flow *flow, u32 len)
+{
+	struct paxos_packet *packet;
+
+	list_for_each_entry(packet, &flow->lists[PAXOS_FLOW_FLIGHT], node) {
+		if (ahead(packet->number, flow->acked) > 0)
+			break;
+		if (packet->len <= len)
+			packet->losses = 0;
+	}
+}
+
 static bool seen_has(u64 seen, u16 top, u16 number)
 {
 	u16 back = top - number;
@@ -284,7 +297,8 @@ static bool seen_has(u64 seen, u16 top, u16 number)
 static void flow_acked(struct paxos_flow *flow, u16 top, u64 seen, u64 now)
 {
 	struct list_head *flight = &flow->lists[PAXOS_FLOW_FLIGHT], *at, *next;
-	struct paxos_packet *missing = NULL;
+	bool missing = false;
+	u32 largest = 0;
 
 	/* It was overtaken, or is about the packets of a former life. */
 	if ((u16)(top - flow->acked) >= (u16)(flow->next - flow->acked))
@@ -309,11 +323,11 @@ static void flow_acked(struct paxos_flow *flow, u16 top, u64 seen, u64 now)
 		if (ahead(packet->number, top) > 0)
 			break;
 		if (!seen_has(seen, top, packet->number)) {
-			missing = missing ?: packet;
+			missing = true;
 			continue;
 		}
-		if (missing && missing->len <= packet->len)
-			missing->losses = 0;
+		if (missing)
+			largest = max_t(u32, largest, packet->len);
 		if (packet->asks && (packet->number == top || flow->reorders))
 			paxos_congestion_sample(&flow->path, packet->sent, packet->alone, now);
 		if (flow->limited)
@@ -321,8 +335,10 @@ static void flow_acked(struct paxos_flow *flow, u16 top, u64 seen, u64 now)
 		flow->packets--;
 		flow_land(flow, packet, &flow->done);
 	}
-	if (missing)
+	if (missing) {
+		flow_excuse(flow, largest);
 		flow_losses(flow, now);
+	}
 	if (flow->limited && !flow->waiting &&
 	    (flow->flight < ALONE || flow->limited + 2ULL * flow->path.latest < now))
 		flow->limited = 0;

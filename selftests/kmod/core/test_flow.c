@@ -295,6 +295,23 @@ static void test_overtaken(void **state)
 	assert_int_equal(net.sent, 9);
 }
 
+static void test_sudden_jitter(void **state)
+{
+	u32 sent = 0;
+
+	for (u32 seed = 1; seed <= 100; seed++) {
+		srandom(seed);
+		connect_by((struct link){ .delay = 100 });
+		net.jitter = 40 * MS;
+		carry(50, 330);
+		net.sent = 0;
+		carry(50, 330);
+		assert_false(flows[0].failed);
+		sent += net.sent;
+	}
+	assert_in_range(sent / 100, 50, 55);
+}
+
 static void test_holds_on(void **state)
 {
 	connect_by((struct link){ .delay = 700 * MS });
@@ -361,6 +378,8 @@ int main(void)
 		TEST("a slow path is congested before its backlog outlasts a lease", test_backlog),
 		TEST("RFC 9002, 7.8: a window that is not used does not grow", test_unused),
 		TEST("reordering is taken for loss only once", test_overtaken),
+		TEST("sudden jitter does not end a flow, which learns to wait",
+		     test_sudden_jitter),
 		TEST("it holds on to a very long path, and a very lossy one", test_holds_on),
 		TEST("it gives up on a silent peer, and on a size that is lost", test_gives_up),
 		TEST("either end may restart with any number", test_restart),
