@@ -49,14 +49,14 @@ bool paxos_log_trim(struct paxos_core *core)
 
 	if (log->first > core->commit)
 		return false;
-	/* This follower has counted the votes itself. Its leader may still ask for one. */
-	if (log->first <= core->tally_last && log->first > core->commit_known &&
-	    core->role == PAXOS_FOLLOWER && core->leader)
-		return false;
 	if (log->first > core->commit_durable) {
 		core->urgent = true;
 		return false;
 	}
+	/* This follower has counted the votes itself. Its leader may still ask for one. */
+	if (log->first <= core->tally_last && log->first > core->commit_known &&
+	    core->role == PAXOS_FOLLOWER && core->leader)
+		return false;
 	paxos_log_forget(core);
 	return true;
 }
