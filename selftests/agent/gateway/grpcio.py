@@ -4,6 +4,7 @@
 usage: grpcio.py TARGET [CA KEY CERTIFICATE]
 """
 import concurrent.futures
+import os
 import pathlib
 import sys
 import grpc
@@ -70,3 +71,7 @@ assert b"\x18\x01" in next(watch)
 put(b"k", b"seen")
 assert b"seen" in next(watch)
 watch.cancel()
+
+# Skip Python's finalization, which can deadlock: it stops grpcio's threads, perhaps while one
+# holds a stream's lock, and the stream's destructor takes that lock.
+os._exit(0)

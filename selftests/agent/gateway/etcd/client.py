@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 """What users of python3-etcd3 do, with an etcd at a port of localhost."""
+import os
 import sys
 import threading
 
@@ -60,4 +61,5 @@ for _ in range(2):
 
 assert len(list(client.members)) == 3
 assert client.status().version
-print("fine")
+print("fine", flush=True)
+os._exit(0)  # see ../grpcio.py

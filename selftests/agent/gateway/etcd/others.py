@@ -5,6 +5,7 @@
 usage: others.py PORT put-and-get COUNT    put a large value and get it, COUNT times
        others.py PORT watch COUNT          the same, while another one watches COUNT times
 """
+import os
 import queue
 import sys
 
@@ -55,3 +56,4 @@ else:
         assert [e.kv.value for e in answer.events] == [b"x"], answer
         ids.remove(answer.watch_id)
     to_send.put(None)
+os._exit(0)  # see ../grpcio.py
