@@ -1,22 +1,23 @@
 # SPDX-License-Identifier: GPL-2.0
 """One command of a suite: run it, keep its output, and judge each of its tests."""
 
-import contextlib
 import os
-import signal
-import subprocess
-import threading
 import time
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 from manifest import Suite, Test
+from process import Process
 from tally import Tally, count
 
-# Only a job that hangs gets there: an hour, or ten times its estimate.
-LEAST_LIMIT = 3600
+GRACE = 20  # seconds between SIGTERM and SIGKILL
 FORBIDDEN = Path(__file__).resolve().with_name("forbidden")
+
+
+def usual_limit(test: Test) -> int:
+    """After so many seconds it counts as hung. Those of tier release are only estimated."""
+    return (3600 if test.tier == "release" else 600) + 5 * test.seconds
 
 
 @dataclass(frozen=True)
@@ -61,7 +62,8 @@ class Job:
         self.tests = tests
         self.lap = lap  # from 1, if the tests are repeated
         self.seconds = sum(test.seconds for test in tests)
-        self.process: subprocess.Popen[str] | None = None
+        self.process: Process | None = None
+        self.current = self.suite.name  # the title of the test that is running
         self.stopped = False
         self.ended_well = False
 
@@ -86,52 +88,44 @@ class Job:
     def stop(self) -> None:
         self.stopped = True
         if self.process:
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(self.process.pid, signal.SIGTERM)
+            self.process.deadline = 0
 
-    def begin(self, test: Test, logs: Path) -> Transcript:
+    def begin(self, test: Test, logs: Path, limit: float | None) -> Transcript:
+        assert self.process
+        self.current = self.title(test)
+        self.process.deadline = time.monotonic() + (limit or usual_limit(test))
+        if self.stopped:
+            self.stop()
         return Transcript(self, test, logs)
 
-    def run(self, logs: Path) -> Iterator[Result]:
+    def run(self, logs: Path, limit: float | None) -> Iterator[Result]:
         """Yield a result for each test. In a batch, a line '# NAME' begins the next."""
         waiting = list(self.tests)
         # Jobs that do not depend on the clock give way to those that do.
         command = ["nice", "-n", "19" if self.suite.clock == "none" else "0",
                    "bash", "-eo", "pipefail", "-c", self.suite.run, self.suite.name,
                    *(test.name for test in waiting)]
-        limit = max(LEAST_LIMIT, 10 * self.seconds)
-        timer = threading.Timer(limit, self.stop)
-        timer.daemon = True
-        timer.start()
-        transcript = self.begin(waiting.pop(0), logs)
+        self.process = process = Process(command, self.environment(), min(GRACE, limit or GRACE))
+        transcript = self.begin(waiting.pop(0), logs, limit)
         explained = False
-        with subprocess.Popen(command, env=self.environment(),
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, encoding="utf-8",
-                              errors="replace", process_group=0) as process:
-            self.process = process
-            if self.stopped:
-                self.stop()
-            for line in process.stdout or ():
-                line = line.rstrip("\n")
-                if waiting and line == f"# {waiting[0].name}":
-                    result = transcript.judge("")
-                    explained |= bool(result.tally.failed)
-                    yield result
-                    transcript = self.begin(waiting.pop(0), logs)
-                transcript.add(line)
-        self.process = None
-        timer.cancel()
-        trouble = f"ended with status {process.returncode}"
-        if self.stopped:
-            trouble = f"stopped after {limit} s"
-        elif process.returncode == 0 or (process.returncode == 1 and explained):
+        for line in process.lines():
+            if waiting and line == f"# {waiting[0].name}" and not process.overdue:
+                result = transcript.judge("")
+                explained |= bool(result.tally.failed)
+                yield result
+                transcript = self.begin(waiting.pop(0), logs, limit)
+            transcript.add(line)
+        status = process.child.poll()
+        trouble = f"ended with status {status}"
+        if process.overdue:
+            trouble = f"stopped after {time.monotonic() - transcript.began:.0f} s"
+        elif status == 0 or (status == 1 and explained):
             trouble = ""
-        self.ended_well = not (self.stopped or waiting) and process.returncode in (0, 1)
+        self.ended_well = not (process.overdue or waiting) and status in (0, 1)
         result = transcript.judge(trouble)
         # An earlier failure may be the only reason for the status, so this test is due again.
         own = any(line.startswith("not ok") for line in transcript.lines)
         yield replace(result, reached=False) if trouble and explained and not own else result
         for test in waiting:
-            yield replace(self.begin(test, logs).judge("not run: its batch ended early"),
+            yield replace(Transcript(self, test, logs).judge("not run: its batch ended early"),
                           reached=False)

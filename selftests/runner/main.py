@@ -76,7 +76,7 @@ def execute(wanted: list[Job], total: Tally, ledger: Ledger | None,
     say(f"# prepared in {time.monotonic() - began:.0f} s; logs go to {options.logs}")
     results: list[Result] = []
     with contextlib.closing(schedule.run(jobs, options.jobs, options.logs,
-                                         began + budget)) as running:
+                                         began + budget, options.limit)) as running:
         for result in running:
             results.append(result)
             report.progress(result, len(results), tests)
@@ -125,6 +125,9 @@ def parse() -> argparse.Namespace:
                         "for this tree")
     parser.add_argument("--budget", type=float, default=math.inf, metavar="MINUTES",
                         help="with --ledger: start only tests that should end within this time")
+    parser.add_argument("--limit", type=float, metavar="SECONDS",
+                        help="stop and fail a test after this time (five times its seconds, "
+                        "plus 10 minutes; in tier release, plus an hour)")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)),
                         help="jobs at a time (one for each processor)")
     parser.add_argument("--logs", type=Path, default=Path("build/logs"), metavar="DIR",
@@ -136,6 +139,8 @@ def parse() -> argparse.Namespace:
         parser.error("--jobs and --repeat must be at least 1")
     if not options.budget >= 0:
         parser.error("--budget must be at least 0")
+    if options.limit is not None and not options.limit > 0:
+        parser.error("--limit must be more than 0")
     if options.budget < math.inf and not options.ledger:
         parser.error("--budget needs --ledger")
     if options.ledger and (options.repeat > 1 or options.update):

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from job import Job, Result
 from manifest import CLOCKS, Test
+from report import say
 
 
 def batches(tests: list[Test], seconds: float) -> list[list[Test]]:
@@ -44,10 +45,11 @@ def has_room(job: Job, running: Collection[Job], width: int) -> bool:
 
 
 def run(jobs: list[Job], width: int, logs: Path,
-        deadline: float) -> Generator[Result, None, None]:
+        deadline: float, limit: float | None) -> Generator[Result, None, None]:
     """Run width jobs at a time, first those that need the clock, and the longest.
 
-    A job that should end after the deadline is not started. None is cut short.
+    A job that should end after the deadline is not started. Only a test that exceeds its
+    limit is cut short.
     """
     waiting = sorted(jobs, key=lambda job: (CLOCKS.index(job.suite.clock), -job.seconds))
     running: dict[Job, threading.Thread] = {}
@@ -55,7 +57,7 @@ def run(jobs: list[Job], width: int, logs: Path,
 
     def work(job: Job) -> None:
         try:
-            for result in job.run(logs):
+            for result in job.run(logs, limit):
                 news.put(result)
         except Exception as error:  # raised again in the caller's thread
             news.put(error)
@@ -83,5 +85,7 @@ def run(jobs: list[Job], width: int, logs: Path,
     finally:
         for job in running:
             job.stop()
+        for job in running:
+            say(f"# interrupted: {job.current}")
         for thread in running.values():
             thread.join()

@@ -290,8 +290,24 @@ def test_an_interrupt_ends_the_jobs():
         assert pipe.readline() == "runs\n"
         runner.send_signal(signal.SIGTERM)
         assert pipe.read() == ""
-    runner.communicate()
+    assert "# interrupted: s/a\n" in runner.communicate()[0]
     assert runner.returncode == 130
+
+
+def test_a_test_that_hangs_is_killed_and_fails():
+    # It ignores SIGTERM; it leaves a process in another session; it closes its output.
+    os.mkfifo("pipe")
+    pipe = os.open("pipe", os.O_RDONLY | os.O_NONBLOCK)
+    os.set_blocking(pipe, True)
+    run = ("exec 3>pipe; echo ok; trap '' TERM; case $1 in a) sleep 9000 ;; "
+           "b) setsid sleep 9000 & ;; c) exec sleep 9000 >&- 2>&- ;; esac")
+    runner = start(suite(run, tests="check 1 a\n check 1 b\n check 1 c"),
+                   "--limit", "1", "--jobs", "3")
+    output = runner.communicate()[0]
+    assert runner.returncode == 1 and os.read(pipe, 1) == b"", output
+    for name in "abc":
+        assert f"# failed: s/{name}: stopped after" in output, output
+    assert "# still running: " in output, output
 
 
 def test_a_malformed_manifest_is_refused():
