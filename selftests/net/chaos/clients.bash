@@ -80,7 +80,6 @@ every_client_has_written() {
 follow() {
 	local file=$kept/watch-$1 last
 	trap - ERR EXIT
-	trap 'kill "$!" 2>&1; wait; exit' TERM
 	touch "$file"
 	while :; do
 		last=$(tail -n 1 "$file")
@@ -97,15 +96,18 @@ watchers() {
 	stop_watchers
 	for kind in "${WATCHERS[@]}"; do
 		"${kind}_prepare" "$1"
-		follow "$kind" "$1" >>"$kept/watcher-$kind.txt" 2>&1 &
+		set -m	# for a process group of its own
+		follow "$kind" "$1" </dev/null >>"$kept/watcher-$kind.txt" 2>&1 &
+		set +m
 		watching[$kind]=$!
 	done
 }
 
+# With SIGKILL: a shell can miss a signal that it traps, while it forks or begins to read.
 stop_watchers() {
 	local pid
 	for pid in "${watching[@]}"; do
-		kill "$pid"
+		kill -9 -- "-$pid"
 		wait "$pid" || true
 	done
 	watching=()
