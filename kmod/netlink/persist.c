@@ -58,32 +58,54 @@ static size_t record_size(const struct paxos_record_view *record)
 	return nla_total_size(size);
 }
 
-static int record_put(struct sk_buff *skb,
-		      const struct paxos_record_view *record)
+/*
+ * Like __nla_put(), but inline: a vote waits for its record, and the calls for nine
+ * attributes cost several times as much as the stores.
+ */
+static __always_inline void record_put_attr(struct sk_buff *skb, u16 type,
+					    const void *bytes, u32 len)
 {
+	struct nlattr *attr = __skb_put(skb, nla_total_size(len));
+
+	/* The padding. This comes first, because without a payload it is the header. */
+	memset((u8 *)attr + nla_total_size(len) - NLA_ALIGNTO, 0, NLA_ALIGNTO);
+	attr->nla_type = type;
+	attr->nla_len = nla_attr_size(len);
+	memcpy(nla_data(attr), bytes, len);
+}
+
+static __always_inline void record_put_u8(struct sk_buff *skb, u16 type, u8 value)
+{
+	record_put_attr(skb, type, &value, sizeof(value));
+}
+
+static __always_inline void record_put_u64(struct sk_buff *skb, u16 type, u64 value)
+{
+	nla_align_64bit(skb, PAXOS_A_RECORD_PAD);
+	record_put_attr(skb, type, &value, sizeof(value));
+}
+
+/* @skb must have room for record_size(). */
+static void record_put(struct sk_buff *skb, const struct paxos_record_view *record)
+{
+	struct nlattr *nest = __skb_put(skb, NLA_HDRLEN);
 	const struct paxos_item *item = &record->item;
 
-	if (nla_put_u64_64bit(skb, PAXOS_A_RECORD_LSN, record->lsn,
-			      PAXOS_A_RECORD_PAD) ||
-	    nla_put_u8(skb, PAXOS_A_RECORD_TYPE, record->type) ||
-	    nla_put_u64_64bit(skb, PAXOS_A_RECORD_SLOT, record->slot,
-			      PAXOS_A_RECORD_PAD))
-		return -EMSGSIZE;
-	if (record->type != PAXOS_RECORD_COMMIT &&
-	    nla_put_u64_64bit(skb, PAXOS_A_RECORD_BALLOT, record->ballot,
-			      PAXOS_A_RECORD_PAD))
-		return -EMSGSIZE;
-	if (!has_value(record))
-		return 0;
-	if (nla_put_u8(skb, PAXOS_A_RECORD_KIND, item->kind) ||
-	    nla_put_u8(skb, PAXOS_A_RECORD_ORIGIN, item->origin.member) ||
-	    nla_put_u64_64bit(skb, PAXOS_A_RECORD_INCARNATION,
-			      item->origin.incarnation, PAXOS_A_RECORD_PAD) ||
-	    nla_put_u64_64bit(skb, PAXOS_A_RECORD_SEQ, item->origin.seq,
-			      PAXOS_A_RECORD_PAD) ||
-	    nla_put(skb, PAXOS_A_RECORD_VALUE, item->len, item->bytes))
-		return -EMSGSIZE;
-	return 0;
+	nest->nla_type = PAXOS_A_RECORD | NLA_F_NESTED;
+	record_put_u64(skb, PAXOS_A_RECORD_LSN, record->lsn);
+	record_put_u8(skb, PAXOS_A_RECORD_TYPE, record->type);
+	record_put_u64(skb, PAXOS_A_RECORD_SLOT, record->slot);
+	if (record->type != PAXOS_RECORD_COMMIT)
+		record_put_u64(skb, PAXOS_A_RECORD_BALLOT, record->ballot);
+	if (has_value(record)) {
+		record_put_u8(skb, PAXOS_A_RECORD_KIND, item->kind);
+		record_put_u8(skb, PAXOS_A_RECORD_ORIGIN, item->origin.member);
+		record_put_u64(skb, PAXOS_A_RECORD_INCARNATION, item->origin.incarnation);
+		record_put_u64(skb, PAXOS_A_RECORD_SEQ, item->origin.seq);
+		record_put_attr(skb, PAXOS_A_RECORD_VALUE, item->bytes, item->len);
+	}
+	nla_nest_end(skb, nest);
+	WARN_ON_ONCE(nest->nla_len > record_size(record));
 }
 
 struct batch {
@@ -106,14 +128,10 @@ static bool measure_one(void *context, const struct paxos_record_view *record)
 static bool put_one(void *context, const struct paxos_record_view *record)
 {
 	struct batch *batch = context;
-	struct nlattr *nest;
 
 	if (skb_tailroom(batch->skb) < record_size(record))
 		return false;
-	nest = nla_nest_start(batch->skb, PAXOS_A_RECORD);
-	if (WARN_ON_ONCE(!nest || record_put(batch->skb, record)))
-		return false;
-	nla_nest_end(batch->skb, nest);
+	record_put(batch->skb, record);
 	batch->count++;
 	return true;
 }
