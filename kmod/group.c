@@ -86,6 +86,8 @@ static void group_arm(struct paxos_group *group)
 	u64 now;
 
 	lockdep_assert_held(&group->lock);
+	if (unlikely(group->core.linger != PAXOS_NEVER))
+		paxos_flows_linger(group);
 	if (likely(wake >= group->armed) || group->dead)
 		return;
 	group->armed = wake;

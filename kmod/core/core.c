@@ -25,6 +25,7 @@ int paxos_core_init(struct paxos_core *core, const struct paxos_ops *ops,
 	core->config = *config;
 	core->first = *config;
 	core->wake = PAXOS_NEVER;
+	core->linger = PAXOS_NEVER;
 	core->flush = PAXOS_NEVER;
 	core->commit_flush = PAXOS_NEVER;
 	core->noop.refs = 1;

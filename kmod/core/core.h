@@ -43,11 +43,13 @@
 /* How many bytes of values one call sends. */
 #define PAXOS_BURST		(256U << 10)
 /*
- * With so many unanswered slots, a leader sends a peer only full batches. The longer
+ * With so many unanswered slots, a leader waits for its batches to fill. The longer
  * the round trip, the more that wait costs: each PAXOS_PIPELINE_US of it adds a slot.
  */
 #define PAXOS_PIPELINE		4
 #define PAXOS_PIPELINE_US	256
+/* The answers may take a disk write, so a batch waits only so long to fill. */
+#define PAXOS_LINGER_US		250
 /* Values of up to so many bytes do not wait behind larger ones on their way. */
 #define PAXOS_SMALL		512
 
@@ -212,6 +214,7 @@ struct paxos_run {
  * @shown: the last slot that it was sent in answer to a Fetch
  * @transit: round trip of the path without queues; the caller's to set, or 0
  * @watches: leader: for so many more heartbeats it waits for every slot
+ * @linger: leader: when to send a batch that is not full; 0: none waits
  * @due: leader: slots up to this one should be answered by @deadline
  * @deadline: when to send again; PAXOS_NEVER: no answer is due
  * @payload: how many bytes a datagram to the peer may have; the caller's to set,
@@ -243,6 +246,7 @@ struct paxos_peer {
 	u64 awaits;
 	u64 large;
 	u64 shown;
+	u64 linger;
 	u64 due;
 	u64 deadline;
 	u32 transit;
@@ -403,6 +407,7 @@ struct paxos_core {
 	u64 next_slot;			/* leader: where to propose next */
 	u64 barrier;			/* leader: configuration's slot, or 0 */
 	bool renew;			/* led the last epoch: campaign again */
+	u64 linger;			/* leader: see paxos_core_send() */
 	u64 flush;			/* leader: when to tell the commit */
 	u64 beat;			/* leader: when to say that it leads */
 	bool quorum;			/* leader: enough voters are heard */
@@ -630,6 +635,12 @@ int paxos_core_read(struct paxos_core *core, u64 deadline, void *cookie,
  * once. That lasts for a few seconds: call this several times a second.
  */
 void paxos_core_watch(struct paxos_core *core, u64 now);
+
+/*
+ * Send the batches that have waited long enough to fill. This is due at @core->linger,
+ * which needs a finer timer than a tick does. Without it, they leave with a later call.
+ */
+void paxos_core_send(struct paxos_core *core, u64 now);
 
 /*
  * End the proposal or read of @cookie now, without a call to ops. Returns true

@@ -228,6 +228,17 @@ static u32 batch_collect(struct paxos_core *core, u8 to, u64 *slot,
 	return batch->count;
 }
 
+/* May a batch that is not full wait any longer? */
+static bool batch_lingers(struct paxos_core *core, struct paxos_peer *peer)
+{
+	if (!peer->linger)
+		peer->linger = core->now + PAXOS_LINGER_US;
+	if (peer->linger <= core->now)
+		return false;
+	core->linger = min(core->linger, peer->linger);
+	return true;
+}
+
 /* Send @to one batch that it was not sent yet. Is there another one? */
 static bool accept_send(struct paxos_core *core, u8 to, struct batch *batch)
 {
@@ -248,10 +259,11 @@ static bool accept_send(struct paxos_core *core, u8 to, struct batch *batch)
 	first = peer->next;
 	slot = first;
 	count = batch_collect(core, to, &slot, batch);
-	/* If many answers are still due, send only full batches. */
+	/* If many answers are still due, wait for the batch to fill. */
 	if (first >= open + PAXOS_PIPELINE + peer->transit / PAXOS_PIPELINE_US &&
-	    slot == core->next_slot && count < PAXOS_ITEMS_MAX)
+	    slot == core->next_slot && count < PAXOS_ITEMS_MAX && batch_lingers(core, peer))
 		return false;
+	peer->linger = 0;
 	accept_items(core, to, count);
 	peer->next = slot;
 	if (peer->deadline == PAXOS_NEVER)
@@ -273,6 +285,14 @@ void paxos_leader_send(struct paxos_core *core)
 		paxos_for_each_member(id, rest, more)
 			if (!accept_send(core, id, &batch))
 				more &= ~paxos_member_bit(id);
+}
+
+void paxos_core_send(struct paxos_core *core, u64 now)
+{
+	core->now = max(core->now, now);
+	core->linger = PAXOS_NEVER;
+	if (core->role == PAXOS_LEADER)
+		paxos_call_end(core);
 }
 
 static bool lacks_vote(const struct paxos_core *core, u64 slot,

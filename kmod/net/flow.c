@@ -276,6 +276,8 @@ static enum hrtimer_restart flows_timer(struct hrtimer *timer)
 	paxos_group_lock(group);
 	now = paxos_now();
 	group->transport.armed = 0;	/* once, below */
+	if (group->core.linger <= now && !group->dead)
+		paxos_core_send(&group->core, now);
 	for (rest = group->dead ? 0 : group->transport.flowing; rest; rest &= rest - 1) {
 		u8 id = __ffs64(rest) + 1;
 		struct paxos_flow *flow = group->transport.flows[id];
@@ -290,6 +292,13 @@ static enum hrtimer_restart flows_timer(struct hrtimer *timer)
 	flows_arm(group, wake);
 	paxos_group_unlock(group);
 	return HRTIMER_NORESTART;
+}
+
+/* The core's batches share this timer, because the group's own counts jiffies. */
+void paxos_flows_linger(struct paxos_group *group)
+{
+	lockdep_assert_held(&group->lock);
+	flows_arm(group, group->core.linger);
 }
 
 /* From the group's timer, several times a second. */

@@ -305,6 +305,7 @@ bool paxos_flow_offer(struct paxos_group *group, const struct paxos_message *mes
 bool paxos_flow_heard(struct paxos_group *group, const struct paxos_message *message,
 		      u64 now);
 void paxos_flow_flush(struct paxos_group *group, u8 id, u64 now);
+void paxos_flows_linger(struct paxos_group *group);
 void paxos_flows_watch(struct paxos_group *group, u64 now);
 u32 paxos_flow_capacity(const struct paxos_group *group, u8 id);
 u64 paxos_carries(struct paxos_core *core, u8 to, bool forward, u64 from);

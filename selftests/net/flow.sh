@@ -60,8 +60,28 @@ only_the_lost_parts_of_a_value_are_sent_again() {
 	kv 3 get --raw large | cmp - "$work/value"
 }
 
+tracing=/sys/kernel/tracing
+a_burst_runs_the_timer() {
+	local disks=("$(agent_pid 2)" "$(agent_pid 3)")
+	kill -STOP "${disks[@]}"
+	on 1 burst -n 32 -o 32 -t 100 batch >"$work/acks"
+	kill -CONT "${disks[@]}"
+	grep -Eq '^ *paxos_linger +[1-9]' $tracing/kprobe_profile
+}
+
+# Any later message would send it, too, so no counter shows this.
+a_timer_sends_a_batch_that_does_not_fill() {
+	[ -w $tracing/kprobe_events ] || skip 'no kprobe events'
+	echo 'p:paxos_linger paxos:paxos_core_send' >>$tracing/kprobe_events
+	undo "echo -:paxos_linger >>$tracing/kprobe_events"
+	echo 1 >$tracing/events/kprobes/paxos_linger/enable
+	undo "echo 0 >$tracing/events/kprobes/paxos_linger/enable"
+	until_true a_burst_runs_the_timer
+}
+
 run_tests \
 	only_a_follower_that_waits_gets_votes \
 	a_flow_gives_up_on_a_silent_member_and_starts_again \
 	a_short_queue_is_not_overrun \
-	only_the_lost_parts_of_a_value_are_sent_again
+	only_the_lost_parts_of_a_value_are_sent_again \
+	a_timer_sends_a_batch_that_does_not_fill

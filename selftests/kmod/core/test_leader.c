@@ -482,6 +482,30 @@ static void test_pipeline(void **state)
 	cluster_free(c);
 }
 
+static void test_linger(void **state)
+{
+	struct cluster *c = cluster_of(3);
+	struct paxos_core *core = core_of(c, 1);
+	u32 i;
+
+	elect(c, 1);
+	for (i = 0; i < PAXOS_PIPELINE; i++)
+		propose(c, 1, "at once");
+	assert_int_equal(core->linger, PAXOS_NEVER);
+	for (i = 0; i < 2; i++) {
+		propose(c, 1, "first");
+		c->now += PAXOS_LINGER_US - 1;
+		propose(c, 1, "does not prolong the wait");
+		paxos_core_send(core, c->now);
+		assert_int_equal(queued(c, PAXOS_ACCEPT, 1, 2), PAXOS_PIPELINE + i);
+		assert_int_equal(core->linger, ++c->now);
+		paxos_core_send(core, c->now);
+		assert_int_equal(queued(c, PAXOS_ACCEPT, 1, 2), PAXOS_PIPELINE + i + 1);
+		assert_int_equal(core->linger, PAXOS_NEVER);
+	}
+	cluster_free(c);
+}
+
 static void test_window(void **state)
 {
 	struct cluster *c = candidate(3);
@@ -781,6 +805,7 @@ int main(void)
 		     test_commit_in_order),
 		TEST("one at once when idle, batches when there is more",
 		     test_pipeline),
+		TEST("a batch does not wait for a disk to fill it", test_linger),
 		TEST("no more than the window is undecided, and nothing is lost",
 		     test_window),
 		TEST("a lost Accept is sent again", test_lost_accept),

@@ -59,11 +59,11 @@ static u64 now(struct member *member)
 void member_tick_schedule(struct member *member)
 {
 	struct sim *sim = member->sim;
-	u64 at;
+	u64 at = min(member->core.wake, member->core.linger);
 
-	if (member->status != MEMBER_UP || member->core.wake == PAXOS_NEVER)
+	if (member->status != MEMBER_UP || at == PAXOS_NEVER)
 		return;
-	at = simulated(member, member->core.wake);
+	at = simulated(member, at);
 	if (at <= sim->now)
 		at = sim->now + 1;
 	if (at >= member->tick_at)
@@ -372,9 +372,13 @@ void member_tick(struct member *member)
 	member->tick_at = PAXOS_NEVER;
 	call_begin(member);
 	network_flows(member);
-	paxos_core_tick(&member->core, local);
-	if (!member->doomed)
-		settle_ticked(member);
+	if (member->core.linger <= local) {
+		paxos_core_send(&member->core, local);
+	} else {
+		paxos_core_tick(&member->core, local);
+		if (!member->doomed)
+			settle_ticked(member);
+	}
 	call_end(member);
 }
 
