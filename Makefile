@@ -77,7 +77,7 @@ help:
 ##                   and libpaxosclient (the default)
 ## programs          these, and what tests them
 ## module            paxos.ko for the running kernel (KDIR)
-## install           these, headers, man pages, units (DESTDIR, PREFIX, LIBDIR); uninstall
+## install           these, headers, the manual, units (DESTDIR, PREFIX, LIBDIR); uninstall
 ## module_install    paxos.ko
 ## deb               Debian packages of all this, in build/deb
 ## demo              five hosts agree, die and come back, in a virtual machine
@@ -244,13 +244,13 @@ bench-consul:
 PLACES = s|/usr/sbin|$(PREFIX)/sbin|; s|/etc/paxos|$(SYSCONFDIR)/paxos|
 GENERATOR = $(PREFIX)/lib/systemd/system-generators/paxosd-generator
 
-install: install-programs install-lib
+install: install-programs install-manual install-lib
 
 install-programs: $(PROGRAMS)
 	install -d $(DESTDIR)$(PREFIX)/sbin $(DESTDIR)$(PREFIX)/share/man/man5 \
 		$(DESTDIR)$(PREFIX)/share/man/man8 \
 		$(DESTDIR)$(PREFIX)/share/bash-completion/completions \
-		$(DESTDIR)$(PREFIX)/share/doc/paxos $(DESTDIR)$(PREFIX)/share/paxos \
+		$(DESTDIR)$(PREFIX)/share/paxos \
 		$(DESTDIR)$(PREFIX)/lib/systemd/system \
 		$(DESTDIR)$(PREFIX)/lib/systemd/system-generators \
 		$(DESTDIR)$(PREFIX)/lib/udev/rules.d \
@@ -264,11 +264,6 @@ install-programs: $(PROGRAMS)
 			$(DESTDIR)$(PREFIX)/share/bash-completion/completions/$$tool || \
 			exit; \
 	done
-	install -m 644 $(call agent,*.conf) agent/OPERATING.md agent/monitoring/METRICS.md \
-		agent/dlm/filesystems.md agent/dlm/fencing.md agent/gateway/etcd/patroni.md \
-		agent/gateway/etcd/kubernetes.md $(DESTDIR)$(PREFIX)/share/doc/paxos
-	install -m 644 agent/gateway/consul/dns/resolved.conf \
-		$(DESTDIR)$(PREFIX)/share/doc/paxos/consul-resolved.conf
 	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
 	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
 	for unit in $(call agent,*.service); do \
@@ -283,18 +278,15 @@ deb:
 	@scripts/deb
 
 # The configuration and the state stay: they are not ours to lose.
-uninstall: uninstall-lib
+uninstall: uninstall-manual uninstall-lib
 	rm -f $(addprefix $(DESTDIR)$(PREFIX)/, \
 		$(addprefix sbin/,$(notdir $(PROGRAMS))) \
 		$(addprefix share/man/man5/,$(notdir $(call agent,*.5))) \
 		$(addprefix share/man/man8/,$(notdir $(call agent,*.8))) \
 		$(addprefix share/bash-completion/completions/,paxosctl paxosd) \
-		$(addprefix share/doc/paxos/,$(notdir $(call agent,*.conf))) \
 		$(addprefix lib/systemd/system/,$(notdir $(call agent,*.service))) \
-		share/doc/paxos/METRICS.md share/paxos/alerts.yml share/doc/paxos/consul-resolved.conf \
-		share/doc/paxos/fencing.md share/doc/paxos/patroni.md share/doc/paxos/kubernetes.md \
-		share/doc/paxos/filesystems.md lib/udev/rules.d/51-paxos-dlm.rules \
-		share/doc/paxos/OPERATING.md lib/modules-load.d/paxos.conf) \
+		share/paxos/alerts.yml lib/udev/rules.d/51-paxos-dlm.rules \
+		lib/modules-load.d/paxos.conf) \
 		$(DESTDIR)$(GENERATOR)
 	for dir in $(addprefix $(DESTDIR)$(PREFIX)/share/,doc/paxos paxos); do \
 		! [ -d $$dir ] || rmdir --ignore-fail-on-non-empty $$dir || exit; \

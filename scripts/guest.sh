@@ -361,7 +361,7 @@ project_archive() {
 	mkdir -p "$stage/paxos" "$stage/usr/lib/modules"
 	install -m 755 "$top/scripts/guest-init" "$stage/init"
 
-	(cd "$top" && for file in scripts selftests uapi build agent/OPERATING.md; do
+	(cd "$top" && for file in scripts selftests uapi build agent/docs; do
 		[ ! -e "$file" ] || find "$file" \
 			-path 'build/[0-9]*' -prune -o \
 			-regex "build/\($host_only\)" -prune -o \

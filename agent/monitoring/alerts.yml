@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # Prometheus alert rules for paxosd, paxos-dlm and the gateways: list this file under
 # rule_files. The agent decides when space is short, so these rules and
-# paxosctl status --check agree. METRICS.md describes the metrics.
+# paxosctl status --check agree. /usr/share/doc/paxos/metrics.md describes the metrics.
 groups:
   - name: paxos
     rules:

@@ -99,7 +99,7 @@ a_second_instance_neither_displaces_nor_mutes_a_member() {
 	until_true on 1 paxosctl status --check
 }
 
-# As OPERATING.md says.
+# As operate.md says.
 a_copy_gets_its_own_cluster_id() {
 	local file=$work/11.conf new
 	sed -i "s|^Key = .*|Key = $(paxosctl genkey)|" "$file"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# The runbooks of agent/OPERATING.md, as they are written. A test creates the
+# The runbooks of agent/docs/operate.md, as they are written. A test creates the
 # situation, runs the blocks of a section, and checks what the section promises.
 #
 # In a block, a command is a line "hostN# COMMAND"; the rest is sample output. It
@@ -11,8 +11,8 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "$here/installed.bash"
 
-manual=$top/agent/OPERATING.md
-[ -e "$manual" ] || manual=$here/OPERATING.md
+manual=$top/agent/docs/operate.md
+[ -e "$manual" ] || manual=$here/operate.md
 awk -f "$here/runbooks.awk" "$manual" >"$work/blocks" || exit
 
 # type_in I COMMAND: an operator would wait for an election to end.

@@ -15,7 +15,7 @@ from pathlib import Path
 import yaml
 
 TOP = Path(__file__).resolve().parents[3]
-TABLE = TOP / "agent/monitoring/METRICS.md"
+TABLE = TOP / "agent/docs/metrics.md"
 RULES = TOP / "agent/monitoring/alerts.yml"
 TESTS = TOP / "selftests/agent/monitoring/alerts_test.yml"
 MARK = "<!-- make metrics-table writes the rest of this file -->\n"

@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154	# lib.sh's and hosts.bash's
 #
-# What an administrator does, as agent/OPERATING.md says. Faults make commands fail, so
+# What an administrator does, as agent/docs/operate.md says. Faults make commands fail, so
 # each is repeated until it succeeds. Then its result is checked.
 
 BACKUP=/var/backups/paxos.snapshot

@@ -6,7 +6,7 @@ import re
 import hosts
 import local
 
-TEXT = pathlib.Path("agent/gateway/etcd/kubernetes.md").read_text()
+TEXT = pathlib.Path("agent/docs/kubernetes.md").read_text()
 PROMPTS = {"host1": (1,), "others": (2, 3), "all": hosts.ALL}
 
 

@@ -79,7 +79,7 @@ as_postgres() {
 		PATH="/usr/lib/postgresql/$version/bin:/usr/bin:/bin" "$@"
 }
 
-# configure I: as in agent/gateway/etcd/patroni.md, but with shorter times, and without passwords.
+# configure I: as in agent/docs/patroni.md, but with shorter times, and without passwords.
 configure() {
 	local i=$1 own=10.77.0.$1 version
 	version=$(<$pg/srv/version)

@@ -1,0 +1,18 @@
+# SPDX-License-Identifier: GPL-2.0
+# The manual is installed as one flat directory, so its pages may link only to each other.
+MANUAL := $(wildcard agent/docs/*.md agent/docs/*.svg) $(call agent,*.conf)
+MANUAL_DIR = $(DESTDIR)$(PREFIX)/share/doc/paxos
+
+# Messages and alert rules of released builds name OPERATING.md and METRICS.md.
+install-manual:
+	install -d $(MANUAL_DIR)
+	install -m 644 $(MANUAL) $(MANUAL_DIR)
+	install -m 644 agent/gateway/consul/dns/resolved.conf $(MANUAL_DIR)/consul-resolved.conf
+	ln -sf operate.md $(MANUAL_DIR)/OPERATING.md
+	ln -sf metrics.md $(MANUAL_DIR)/METRICS.md
+
+uninstall-manual:
+	rm -f $(addprefix $(MANUAL_DIR)/,$(notdir $(MANUAL)) consul-resolved.conf \
+		OPERATING.md METRICS.md)
+
+.PHONY: install-manual uninstall-manual
