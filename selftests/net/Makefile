@@ -21,7 +21,8 @@ TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified jou
 	linearizable storing plocking
 TEST_GEN_FILES += kv_churn application elect enter
 LOCAL_HDRS := genl.h recording.h family.h families.h nlfuzz.h
-TEST_FILES += consul.bash http installed.bash links.bash runbooks.awk $(ROOT)/agent/docs/operate.md
+TEST_FILES += consul.bash http installed.bash links.bash runbooks.awk
+TEST_FILES += $(ROOT)/agent/docs/operate.md $(ROOT)/agent/docs/upgrade.md
 
 CFLAGS += -O2 -g -std=gnu11 -D_GNU_SOURCE -Wall -Wextra
 $(OUTPUT)/flood: CFLAGS += -I$(ROOT)/kmod/shim -I$(ROOT)/kmod

@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# The runbooks of agent/docs/operate.md, as they are written. A test creates the
-# situation, runs the blocks of a section, and checks what the section promises.
+# The runbooks of agent/docs/operate.md and upgrade.md, as they are written. A test
+# creates the situation, runs the blocks of a section, and checks what the section promises.
 #
 # In a block, a command is a line "hostN# COMMAND"; the rest is sample output. It
 # must succeed, or end in "# exits STATUS". A block that needs more than namespaces
@@ -11,9 +11,9 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "$here/installed.bash"
 
-manual=$top/agent/docs/operate.md
-[ -e "$manual" ] || manual=$here/operate.md
-awk -f "$here/runbooks.awk" "$manual" >"$work/blocks" || exit
+manual=$top/agent/docs
+[ -e "$manual/operate.md" ] || manual=$here
+awk -f "$here/runbooks.awk" "$manual"/{operate,upgrade}.md >"$work/blocks" || exit
 
 # type_in I COMMAND: an operator would wait for an election to end.
 type_in() {
