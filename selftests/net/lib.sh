@@ -381,7 +381,8 @@ end_test() {
 	local -a pids
 	jobs -p >"$work/jobs"
 	mapfile -t pids <"$work/jobs"
-	[ ${#pids[@]} -eq 0 ] || kill -9 "${pids[@]}" 2>"$work/kill" || true
+	# Some may lead a process group.
+	[ ${#pids[@]} -eq 0 ] || kill -9 "${pids[@]}" "${pids[@]/#/-}" 2>"$work/kill" || true
 	wait
 	mend
 }

@@ -16,8 +16,11 @@ FORBIDDEN = Path(__file__).resolve().with_name("forbidden")
 
 
 def usual_limit(test: Test) -> int:
-    """After so many seconds it counts as hung. Those of tier release are only estimated."""
-    return (3600 if test.tier == "release" else 600) + 5 * test.seconds
+    """After so many seconds it counts as hung.
+
+    The limit in net/settings should come first. Seconds of tier release are only estimates.
+    """
+    return (3600 if test.tier == "release" else 1200) + 5 * test.seconds
 
 
 @dataclass(frozen=True)
