@@ -214,7 +214,8 @@ struct paxos_run {
  * @shown: the last slot that it was sent in answer to a Fetch
  * @transit: round trip of the path without queues; the caller's to set, or 0
  * @watches: leader: for so many more heartbeats it waits for every slot
- * @linger: leader: when to send a batch that is not full; 0: none waits
+ * @linger: leader: when to send a batch that is not full; 0: none has waited since
+ *          the last Accept
  * @due: leader: slots up to this one should be answered by @deadline
  * @deadline: when to send again; PAXOS_NEVER: no answer is due
  * @payload: how many bytes a datagram to the peer may have; the caller's to set,

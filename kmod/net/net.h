@@ -231,7 +231,7 @@ struct paxos_transport {
 	u64 armed;			/* when @timer fires, or PAXOS_NEVER */
 	struct paxos_demux connected;
 
-	struct hrtimer timer;		/* of the flows */
+	struct hrtimer timer;		/* of the flows, and for core.linger */
 
 	/* Jiffies when a member's address last sent a wrong tag; no lock. */
 	unsigned long foreign[PAXOS_MEMBERS_MAX + 1];

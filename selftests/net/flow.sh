@@ -66,16 +66,20 @@ a_burst_runs_the_timer() {
 	kill -STOP "${disks[@]}"
 	on 1 burst -n 32 -o 32 -t 100 batch >"$work/acks"
 	kill -CONT "${disks[@]}"
-	grep -Eq '^ *paxos_linger +[1-9]' $tracing/kprobe_profile
+	[ "$(grep -Ec '^ *paxos_(flows_linger|core_send) +[1-9]' $tracing/kprobe_profile)" = 2 ]
 }
 
-# Any later message would send it, too, so no counter shows this.
-a_timer_sends_a_batch_that_does_not_fill() {
+# Any later message would send it, too, so no counter shows this. core/test_leader checks
+# what paxos_core_send() does.
+a_batch_that_does_not_fill_sets_a_timer() {
 	[ -w $tracing/kprobe_events ] || skip 'no kprobe events'
-	echo 'p:paxos_linger paxos:paxos_core_send' >>$tracing/kprobe_events
-	undo "echo -:paxos_linger >>$tracing/kprobe_events"
-	echo 1 >$tracing/events/kprobes/paxos_linger/enable
-	undo "echo 0 >$tracing/events/kprobes/paxos_linger/enable"
+	local name
+	for name in paxos_flows_linger paxos_core_send; do
+		echo "p:$name paxos:$name" >>$tracing/kprobe_events
+		undo "echo -:$name >>$tracing/kprobe_events"
+		echo 1 >$tracing/events/kprobes/$name/enable
+		undo "echo 0 >$tracing/events/kprobes/$name/enable"
+	done
 	until_true a_burst_runs_the_timer
 }
 
@@ -84,4 +88,4 @@ run_tests \
 	a_flow_gives_up_on_a_silent_member_and_starts_again \
 	a_short_queue_is_not_overrun \
 	only_the_lost_parts_of_a_value_are_sent_again \
-	a_timer_sends_a_batch_that_does_not_fill
+	a_batch_that_does_not_fill_sets_a_timer
