@@ -48,8 +48,7 @@
  */
 #define PAXOS_PIPELINE		4
 #define PAXOS_PIPELINE_US	256
-/* The answers may take a disk write, so a batch waits only so long to fill. */
-#define PAXOS_LINGER_US		250
+#define PAXOS_LINGER_US		250U	/* see batch_lingers() */
 /* Values of up to so many bytes do not wait behind larger ones on their way. */
 #define PAXOS_SMALL		512
 

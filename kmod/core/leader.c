@@ -228,11 +228,16 @@ static u32 batch_collect(struct paxos_core *core, u8 to, u64 *slot,
 	return batch->count;
 }
 
-/* May a batch that is not full wait any longer? */
+/*
+ * May a batch that is not full wait any longer? Not for the votes, if they need a disk
+ * write. A peer that answers slowly gets larger batches, since it may be short of CPU.
+ */
 static bool batch_lingers(struct paxos_core *core, struct paxos_peer *peer)
 {
+	if (core->settings.durability == PAXOS_MEMORY)
+		return true;
 	if (!peer->linger)
-		peer->linger = core->now + PAXOS_LINGER_US;
+		peer->linger = core->now + max(peer->response.smoothed / 4, PAXOS_LINGER_US);
 	if (peer->linger <= core->now)
 		return false;
 	core->linger = min(core->linger, peer->linger);

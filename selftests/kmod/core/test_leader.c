@@ -493,8 +493,10 @@ static void test_linger(void **state)
 		propose(c, 1, "at once");
 	assert_int_equal(core->linger, PAXOS_NEVER);
 	for (i = 0; i < 2; i++) {
+		core->peers[2].response.smoothed = i * 4 * MS;
+		core->peers[3].response.smoothed = i * 4 * MS;
 		propose(c, 1, "first");
-		c->now += PAXOS_LINGER_US - 1;
+		c->now += (i ? MS : PAXOS_LINGER_US) - 1;
 		propose(c, 1, "does not prolong the wait");
 		paxos_core_send(core, c->now);
 		assert_int_equal(queued(c, PAXOS_ACCEPT, 1, 2), PAXOS_PIPELINE + i);
