@@ -3,33 +3,6 @@
 #include <linux/genetlink.h>
 #include "members.h"
 
-struct groups {
-	unsigned int n;
-	uint32_t group;
-};
-
-static int count(void *context, const struct nlmsghdr *message,
-		 const struct nlattr *const attrs[])
-{
-	struct groups *groups = context;
-
-	(void)message;
-	groups->n++;
-	groups->group = netlink_u32(attrs[PAXOS_A_GROUP]);
-	return 0;
-}
-
-int members_groups(struct netlink *netlink, uint32_t *group)
-{
-	struct groups groups = { .n = 0 };
-	int result;
-
-	netlink_begin_all(netlink, PAXOS_CMD_GROUP_GET);
-	result = netlink_ask(netlink, count, &groups);
-	*group = groups.group;
-	return result ?: (int)groups.n;
-}
-
 static int take(void *context, const struct nlmsghdr *message,
 		const struct nlattr *const attrs[])
 {

@@ -25,8 +25,6 @@ struct members {
 	uint32_t silent[VIEW_HOSTS];
 };
 
-/* How many groups this host has, and one of them; or a negative errno. */
-int members_groups(struct netlink *netlink, uint32_t *group);
 /* 0, or a negative errno with netlink->error set. */
 int members_get(struct netlink *netlink, uint32_t group,
 		struct members *members);

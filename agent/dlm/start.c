@@ -8,6 +8,7 @@
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 #include "common/say.h"
+#include "common/service_group.h"
 #include "kernel.h"
 #include "lockspaces.h"
 #include "start.h"
@@ -46,28 +47,9 @@ static bool other_controller(void)
 	return found;
 }
 
-/* The one of Group, or the only one. */
-static int choose_group(struct dlm *dlm, uint32_t *group, char *error,
-			size_t size)
-{
-	int n = 1;
-
-	*group = dlm->settings.group;
-	if (!*group)
-		n = members_groups(&dlm->netlink, group);
-	if (n == 1)
-		return 0;
-	if (n > 1)
-		snprintf(error, size, "there are %d groups on this host: say which one with Group = ID",
-			 n);
-	else
-		snprintf(error, size, "there is no group on this host: is paxosd started?");
-	return n > 1 ? EXIT_REFUSES : EXIT_FAILURE;
-}
-
 static int find_group(struct dlm *dlm, char *error, size_t size)
 {
-	uint32_t group;
+	uint32_t group = dlm->settings.group;
 	int result;
 
 	if (!dlm->netlink.socket && netlink_open(&dlm->netlink)) {
@@ -75,7 +57,7 @@ static int find_group(struct dlm *dlm, char *error, size_t size)
 		netlink_close(&dlm->netlink);
 		return EXIT_FAILURE;
 	}
-	result = choose_group(dlm, &group, error, size);
+	result = group ? 0 : service_group(&dlm->netlink, &group, error, size);
 	if (result)
 		return result;
 	if (members_get(&dlm->netlink, group, &dlm->members)) {

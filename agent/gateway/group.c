@@ -3,46 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <linux/genetlink.h>
+#include "common/service_group.h"
 #include "group.h"
-
-struct groups {
-	unsigned int n;
-	uint32_t last;
-};
-
-static int count(void *context, const struct nlmsghdr *message,
-		 const struct nlattr *const attrs[])
-{
-	struct groups *groups = context;
-
-	(void)message;
-	groups->n++;
-	groups->last = netlink_u32(attrs[PAXOS_A_GROUP]);
-	return 0;
-}
-
-/* The group that the settings leave open. */
-static int choose(struct group *group, struct netlink *netlink, char *error,
-		  size_t size)
-{
-	struct groups groups = { .n = 0 };
-
-	netlink_begin_all(netlink, PAXOS_CMD_GROUP_GET);
-	if (netlink_ask(netlink, count, &groups)) {
-		snprintf(error, size, "cannot list the groups: %s",
-			 netlink->error);
-		return -1;
-	}
-	if (!groups.n)
-		snprintf(error, size,
-			 "there is no group on this host: is paxosd started?");
-	if (groups.n > 1)
-		snprintf(error, size,
-			 "there are %u groups on this host: say which one with Group = ID",
-			 groups.n);
-	group->number = groups.last;
-	return groups.n == 1 ? 0 : -1;
-}
 
 static void take_cluster(struct group *group, const struct nlattr *id)
 {
@@ -107,7 +69,7 @@ static int take(void *context, const struct nlmsghdr *message,
 int group_read(struct group *group, struct netlink *netlink, char *error,
 	       size_t size)
 {
-	if (!group->number && choose(group, netlink, error, size))
+	if (!group->number && service_group(netlink, &group->number, error, size))
 		return -1;
 	netlink_begin(netlink, PAXOS_CMD_GROUP_GET, group->number);
 	if (!netlink_ask(netlink, take, group))

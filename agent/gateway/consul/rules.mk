@@ -7,7 +7,7 @@ CONSUL_SOURCES := $(wildcard $(addprefix agent/gateway/consul/,*.c agent/*.c cat
 		space store tls tls_files tls_peer tls_reload worker) \
 	kmod/kv/core/span kmod/kv/core/tree \
 	$(addprefix agent/common/,address config_lines config_table daemon metrics_file \
-		metrics_page netlink plain_text say whole_file) $(LIB)
+		metrics_page netlink plain_text say service_group whole_file) $(LIB)
 CONSUL_LIBS := -lgnutls -lhttp_parser -ljansson -lldns -lmnl -lresolv -lsodium -lsystemd -lpthread
 
 $(B)/paxos-consul: $(call fast,$(CONSUL_SOURCES))

@@ -6,7 +6,7 @@ ETCD_SPANS := kmod/kv/core/span.c kmod/kv/core/tree.c
 ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c \
 	agent/gateway/etcd/auth/*.c) $(ETCD_SPANS)
 ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table daemon \
-	json metrics_file metrics_page netlink plain_text say whole_file) $(LIB)
+	json metrics_file metrics_page netlink plain_text say service_group whole_file) $(LIB)
 ETCD_COMMON += agent/common/control_ask agent/common/control_snapshot
 ETCD_LIBS := -lcrypt -lgnutls -lnghttp2 -lhttp_parser -lyajl -lmnl -lsodium -lsystemd -lpthread
 

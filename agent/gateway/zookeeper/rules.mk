@@ -7,7 +7,7 @@ ZOOKEEPER_SOURCES := $(wildcard agent/gateway/zookeeper/*.c) \
 		space store tls tls_files tls_peer tls_reload) \
 	kmod/kv/core/span kmod/kv/core/tree \
 	$(addprefix agent/common/,address config_lines config_table daemon metrics_file \
-		metrics_page netlink plain_text say whole_file) $(LIB)
+		metrics_page netlink plain_text say service_group whole_file) $(LIB)
 ZOOKEEPER_LIBS := -lgnutls -lhttp_parser -lmnl -lsodium -lsystemd -lpthread
 
 $(B)/paxos-zookeeper: $(call fast,$(ZOOKEEPER_SOURCES))

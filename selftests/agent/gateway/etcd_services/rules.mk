@@ -10,7 +10,8 @@ ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate clus
 ETCD_SERVICES += agent/gateway/etcd/auth/messages selftests/agent/gateway/etcd_services/no_auth
 ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/backup agent/gateway/worker \
 	agent/common/control_ask agent/common/control_snapshot \
-	agent/gateway/etcd/move_leader agent/gateway/group agent/gateway/lease_time
+	agent/gateway/etcd/move_leader agent/gateway/group agent/gateway/lease_time \
+	$(addprefix agent/common/,say service_group whole_file)
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \
 	$(CORE_INCLUDES)
