@@ -75,6 +75,19 @@ static struct pernet_operations net_ops = {
 	.size = sizeof(struct paxos_net),
 };
 
+/*
+ * Release the routes before the namespace's devices go. On older kernels a cached IPv6
+ * route holds the loopback device, whose removal would wait for net_exit() for ever.
+ */
+static void __net_exit net_devices_exit(struct net *net)
+{
+	paxos_groups_reap(paxos_net(net));
+}
+
+static struct pernet_operations net_device_stage = {
+	.exit = net_devices_exit,
+};
+
 static int __init paxos_init(void)
 {
 	int err;
@@ -88,9 +101,12 @@ static int __init paxos_init(void)
 	err = register_pernet_subsys(&net_ops);
 	if (err)
 		goto err_snapshot;
-	err = paxos_agent_init();
+	err = register_pernet_device(&net_device_stage);
 	if (err)
 		goto err_net;
+	err = paxos_agent_init();
+	if (err)
+		goto err_devices;
 	err = paxos_netlink_init();
 	if (err)
 		goto err_agent;
@@ -98,6 +114,8 @@ static int __init paxos_init(void)
 
 err_agent:
 	paxos_agent_exit();
+err_devices:
+	unregister_pernet_device(&net_device_stage);
 err_net:
 	unregister_pernet_subsys(&net_ops);
 err_snapshot:
@@ -124,6 +142,7 @@ static void __exit paxos_exit(void)
 	paxos_netlink_exit();
 	paxos_agent_exit();
 	/* After this, namespaces that were already being removed are gone. */
+	unregister_pernet_device(&net_device_stage);
 	unregister_pernet_subsys(&net_ops);
 	/* No request is left that could queue more work for the key. */
 	static_key_deferred_flush(&paxos_stages_timed);
