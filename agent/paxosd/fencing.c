@@ -83,7 +83,7 @@ static int take_group(void *context, const struct nlmsghdr *message,
 	    (netlink_u8(attrs[PAXOS_A_Q1]) == voters ||
 	     netlink_u8(attrs[PAXOS_A_Q2]) == voters))
 		warning_caution(WARNING_NO_SPARE,
-				"the group needs all of its %u voters: if any of them stops, this host %s. Add a tie-breaker (OPERATING.md)",
+				"the group needs all of its %u voters: if any of them stops, this host %s. Add a tie-breaker (operate.md)",
 				voters, own->waits ? "freezes" : "is reset");
 	else
 		warning_clear(WARNING_NO_SPARE);
