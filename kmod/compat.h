@@ -9,19 +9,42 @@
 
 #include <linux/hrtimer.h>
 #include <linux/netlink.h>
+#include <linux/sched/mm.h>
 #include <linux/timer.h>
-#include <linux/version.h>
 #include <linux/workqueue.h>
 #include <net/genetlink.h>
-#if LINUX_VERSION_CODE < KERNEL_VERSION(6, 12, 0)
-#include <asm/unaligned.h>
-#else
+#if __has_include(<linux/unaligned.h>)
 #include <linux/unaligned.h>
+#else
+#include <asm/unaligned.h>
+#endif
+#include "probed.h"	/* from compat/probes.c */
+
+#ifndef PAXOS_HAS_MCAST_FLAGS
+#error "This kernel cannot keep users from listening to the log. Install its latest update."
 #endif
 
-#if LINUX_VERSION_CODE < KERNEL_VERSION(6, 2, 0)
+/* Older kernels use the flag of commands, which has another value. */
+#ifndef GENL_MCAST_CAP_NET_ADMIN
+#define GENL_MCAST_CAP_NET_ADMIN	GENL_UNS_ADMIN_PERM
+#endif
 
+#ifndef GENL_REQ_ATTR_CHECK
+#define GENL_REQ_ATTR_CHECK(info, attr)	(!(info)->attrs[attr])
+#endif
+
+#ifndef NL_REQ_ATTR_CHECK
+#define NL_REQ_ATTR_CHECK(extack, nest, attrs, attr)	\
+	((void)(extack), (void)(nest), !(attrs)[attr])
+#endif
+
+#ifdef PAXOS_HAS_SPLIT_OPS
+#define paxos_genl_ops const struct genl_split_ops
+#else
 #define paxos_genl_ops const struct genl_ops
+#endif
+
+#ifndef NL_SET_ERR_MSG_FMT
 
 /*
  * On these kernels the message of an extack is a pointer to a string that must
@@ -43,8 +66,6 @@ __printf(1, 2) const char *paxos_sentence(const char *format, ...);
 
 #else
 
-#define paxos_genl_ops const struct genl_split_ops
-
 #define PAXOS_REFUSE_FMT(extack, format, ...)				\
 	NL_SET_ERR_MSG_FMT(extack, format, ##__VA_ARGS__)
 
@@ -52,14 +73,42 @@ __printf(1, 2) const char *paxos_sentence(const char *format, ...);
 
 static inline struct nlattr **paxos_dump_attrs(struct netlink_callback *cb)
 {
-#if LINUX_VERSION_CODE < KERNEL_VERSION(6, 6, 0)
+#ifndef PAXOS_HAS_INFO_DUMP
 	return genl_dumpit_info(cb)->attrs;
 #else
 	return genl_info_dump(cb)->attrs;
 #endif
 }
 
-#if LINUX_VERSION_CODE < KERNEL_VERSION(6, 2, 0)
+#ifndef PAXOS_HAS_NLA_STRSCPY
+#define nla_strscpy(to, attr, size)	((void)nla_strlcpy(to, attr, size))
+#endif
+
+#ifndef PAXOS_HAS_NAPI_BUILD_SKB
+#define napi_build_skb(bytes, size)	build_skb(bytes, size)
+#endif
+
+#ifndef PAXOS_HAS_KMALLOC_SIZE_ROUNDUP
+#define kmalloc_size_roundup(size)	roundup_pow_of_two(size)
+#endif
+
+/* Can a group in a user namespace be charged to its creator's cgroup? */
+#if defined(CONFIG_MEMCG) && !defined(PAXOS_HAS_ACTIVE_MEMCG)
+#define PAXOS_CAN_CHARGE	false
+#define set_active_memcg	paxos_no_active_memcg
+static inline struct mem_cgroup *paxos_no_active_memcg(struct mem_cgroup *memcg)
+{
+	return NULL;
+}
+#else
+#define PAXOS_CAN_CHARGE	true
+#endif
+
+#ifndef lockdep_assert_not_held
+#define lockdep_assert_not_held(lock)	((void)(lock))
+#endif
+
+#ifndef PAXOS_HAS_TIMER_DELETE_SYNC
 #define timer_delete_sync(timer)	del_timer_sync(timer)
 #endif
 
@@ -67,7 +116,7 @@ static inline struct nlattr **paxos_dump_attrs(struct netlink_callback *cb)
 #define timer_container_of(var, timer, field)	from_timer(var, timer, field)
 #endif
 
-#if LINUX_VERSION_CODE < KERNEL_VERSION(6, 13, 0)
+#ifndef PAXOS_HAS_HRTIMER_SETUP
 static inline void
 hrtimer_setup(struct hrtimer *timer,
 	      enum hrtimer_restart (*function)(struct hrtimer *timer),
@@ -78,8 +127,11 @@ hrtimer_setup(struct hrtimer *timer,
 }
 #endif
 
-#if LINUX_VERSION_CODE < KERNEL_VERSION(6, 18, 0)
+#ifndef PAXOS_HAS_WQ_PERCPU
 #define WQ_PERCPU	0	/* the default */
+#endif
+
+#ifndef PAXOS_HAS_SYSTEM_DFL_WQ
 #define system_dfl_wq	system_unbound_wq
 #endif
 
@@ -87,7 +139,7 @@ hrtimer_setup(struct hrtimer *timer,
 #ifdef __NET_UDP_TUNNEL_H
 
 /* Older kernels do not take the last argument, which is 0 here. */
-#if LINUX_VERSION_CODE < KERNEL_VERSION(6, 17, 0)
+#ifndef PAXOS_HAS_TUNNEL_FLAGS
 #define udp_tunnel_xmit_skb(rt, sk, skb, src, dst, tos, ttl, df, src_port,	\
 			    dst_port, xnet, nocheck, flags)		\
 	((void)(flags),								\

@@ -195,7 +195,7 @@ static int home_find(struct paxos_group *group, struct paxos_endpoint *self)
 
 static void home_move(struct paxos_group *group)
 {
-	struct paxos_net *groups = paxos_net(group->net);
+	struct paxos_net *groups __maybe_unused = paxos_net(group->net);
 	u8 id = group->core.settings.self;
 	struct paxos_endpoint *was =
 		rcu_dereference_protected(group->transport.endpoints[id],

@@ -154,7 +154,7 @@ static void roam_end_search(struct paxos_roam *roam)
 void paxos_roam_move(struct paxos_group *group, u8 id,
 		     struct paxos_endpoint *endpoint)
 {
-	struct paxos_net *groups = paxos_net(group->net);
+	struct paxos_net *groups __maybe_unused = paxos_net(group->net);
 	struct paxos_roam *roam = group->transport.roams[id];
 	struct paxos_endpoint *old =
 		rcu_dereference_protected(group->transport.endpoints[id],

@@ -55,10 +55,10 @@ static void release_group(paxos_genl_ops *ops, struct sk_buff *skb,
 		paxos_group_put(info->user_ptr[0]);
 }
 
-static bool userns_groups = true;
+static bool userns_groups = PAXOS_CAN_CHARGE;
 module_param(userns_groups, bool, 0644);
 MODULE_PARM_DESC(userns_groups,
-		 "allow root of a user namespace to have groups in its own network namespaces (default: Y)");
+		 "allow root of a user namespace to have groups in its own network namespaces (default: Y, if their memory can be charged)");
 
 static int group_add(struct sk_buff *skb, struct genl_info *info)
 {

@@ -405,6 +405,7 @@ is_still() {
 # answers PATTERN [-d] COMMAND ITEM...: what the kernel says.
 answers() {
 	local pattern=$1 answer
+	adapt_pattern
 	shift
 	answer=$(quietly_on 1 nlsend -k "$@")
 	echo "$*: $answer" >&2

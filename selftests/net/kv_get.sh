@@ -178,6 +178,7 @@ begins_after() {
 # refuses PATTERN [-d] COMMAND ITEM...: the kernel says PATTERN
 refuses() {
 	local pattern=$1 answer
+	adapt_pattern
 	shift
 	answer=$(on 2 nlsend -k "$@" group=u32:1)
 	[[ $answer =~ ^$pattern ]] || wrong "it says '$answer', not '$pattern'"

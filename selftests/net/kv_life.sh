@@ -158,6 +158,7 @@ own_group="
 root_of_a_user_namespace_raises_no_limit() {
 	need unshare
 	unshare --user true || skip 'no user namespaces'
+	allow_userns_groups
 	own >"$work/limits" <<-END
 		$own_group
 		paxosctl kv limit -g "$GROUP" 32M

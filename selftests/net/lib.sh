@@ -318,6 +318,24 @@ refused() {
 		wrong "it should say '$pattern': $*"
 }
 
+# --- Old kernels ------------------------------------------------------------
+
+# Linux 5.10 cannot charge their memory, so there they must be off by default.
+allow_userns_groups() {
+	local parameter=/sys/module/paxos/parameters/userns_groups
+	[[ $(uname -r) == 5.10.* ]] || return 0
+	grep -x N $parameter
+	undo "echo N >$parameter"
+	echo Y >$parameter
+}
+
+# adapt_pattern: before Linux 6.1, an answer cannot name a missing attribute (nlsend's
+# "-NAME"). There, take that out of $pattern.
+adapt_pattern() {
+	[[ ${PAXOS_KERNEL:-$(uname -r)} == 5.* && $pattern =~ ^EINVAL\ -[^\ ]+(.*) ]] || return 0
+	pattern="EINVAL.*${BASH_REMATCH[1]}"
+}
+
 # --- Running ----------------------------------------------------------------
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/paxos-net.XXXXXX")

@@ -24,6 +24,7 @@ unchanged() { snapshot | diff "$work/before" - >&2; }
 # says PATTERN COMMAND ITEM...: what the kernel answers.
 says() {
 	local pattern=$1 answer
+	adapt_pattern
 	shift
 	answer=$(quietly_on 1 nlsend "$@")
 	echo "$*: $answer" >&2

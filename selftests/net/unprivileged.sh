@@ -109,6 +109,7 @@ root_of_another_user_namespace_is_nobody_here() {
 
 but_it_is_root_in_a_network_namespace_of_its_own() {
 	on 1 unshare --user true || skip "no user namespaces"
+	allow_userns_groups
 	cat >"$work/script" <<-END
 		set -e
 		ip link set lo up

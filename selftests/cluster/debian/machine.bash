@@ -54,7 +54,7 @@ built() {
 		root=$1 && shift &&
 		mount -o loop "$0" "$root" && mount -t proc proc "$root/proc" &&
 		mount --rbind /dev "$root/dev" && mount -t tmpfs run "$root/run" &&
-		mkdir -p "$root/run/packages" "$root/lib/modules/5.10.0-9-amd64/build/include" &&
+		mkdir -p "$root/run/packages" "$root/lib/modules/4.19.0-9-amd64/build/include" &&
 		mount --bind "$1" "$root/run/packages" && shift &&
 		exec chroot "$root" env -i LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
 			PATH=/usr/sbin:/usr/bin:/sbin:/bin \

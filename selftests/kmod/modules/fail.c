@@ -9,7 +9,13 @@
 #include <linux/kprobes.h>
 #include <linux/linkage.h>
 #include <linux/module.h>
+#ifdef CONFIG_X86_KERNEL_IBT
 #include <asm/ibt.h>
+#endif
+
+#ifndef ASM_ENDBR
+#define ASM_ENDBR
+#endif
 
 static char *symbol = "paxos_value_memory";
 module_param(symbol, charp, 0444);
