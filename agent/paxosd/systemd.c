@@ -18,8 +18,7 @@ void systemd_ready(const struct config *config)
 
 void systemd_waits(const char *waits)
 {
-	sd_notifyf(0, "STATUS=This member %s\nEXTEND_TIMEOUT_USEC=30000000\nWATCHDOG=1",
-		   waits);
+	sd_notifyf(0, "READY=1\nSTATUS=This member %s\nWATCHDOG=1", waits);
 }
 
 void systemd_reloading(void)

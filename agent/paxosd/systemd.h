@@ -14,7 +14,10 @@
 void systemd_ready(const struct config *config);
 /* It reloads its configuration; systemd_ready() says that it has finished. */
 void systemd_reloading(void);
-/* Not ready yet, but alive. @waits: what "This member" does, for people. */
+/*
+ * Alive, but waiting for other hosts, perhaps for ever. That counts as ready, or it would hold
+ * up the boot and the services of other groups. @waits: what "This member" does, for people.
+ */
 void systemd_waits(const char *waits);
 /* The agent is about to end. */
 void systemd_stopping(void);

@@ -77,8 +77,22 @@ what_only_a_person_mends_ends_with_another_status_than_what_may_go_by() {
 	on 3 paxosctl propose 'mended'
 }
 
+# Without a leader, it gets none.
+waiting_for_a_new_id_does_not_hold_up_the_boot() {
+	cluster down
+	cluster up 2 --durability memory --set AutoReplace=yes
+	cluster kill --agent 2
+	on 2 paxosctl group del 1
+	spawn 2 notified 300000 paxosd "$PAXOS_RUN/2.conf" >"$work/said"
+	until_true signs 3
+	grep '^STATUS=This member has lost its memory' "$work/said"
+	grep -x READY=1 "$work/said"
+	stop_spawned
+}
+
 run_tests \
 	two_hosts_of_three_are_up \
 	ready_is_said_once_the_member_takes_part \
 	who_cannot_take_part_never_says_that_it_is_ready \
-	what_only_a_person_mends_ends_with_another_status_than_what_may_go_by
+	what_only_a_person_mends_ends_with_another_status_than_what_may_go_by \
+	waiting_for_a_new_id_does_not_hold_up_the_boot
