@@ -61,6 +61,8 @@ static void choice_write(const char *path, uint32_t group)
 	if (fd < 0 || fsync(fd) || whole_file_settle(path))
 		say_warning("cannot write %s: %m. Set Group = %" PRIu32 " before you add another group",
 			    path, group);
+	else
+		say_notice("using group %" PRIu32 " from now on, as recorded in %s", group, path);
 	if (fd >= 0)
 		close(fd);
 }

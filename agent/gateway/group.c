@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <linux/genetlink.h>
 #include "common/service_group.h"
@@ -69,8 +70,11 @@ static int take(void *context, const struct nlmsghdr *message,
 int group_read(struct group *group, struct netlink *netlink, char *error,
 	       size_t size)
 {
-	if (!group->number && service_group(netlink, &group->number, error, size))
-		return -1;
+	const int result = group->number ? 0 :
+			   service_group(netlink, &group->number, error, size);
+
+	if (result)
+		return result;
 	netlink_begin(netlink, PAXOS_CMD_GROUP_GET, group->number);
 	if (!netlink_ask(netlink, take, group))
 		return 0;
@@ -78,7 +82,7 @@ int group_read(struct group *group, struct netlink *netlink, char *error,
 	group->healthy = false;
 	snprintf(error, size, "group %" PRIu32 ": %s: is paxosd started?",
 		 group->number, netlink->error);
-	return -1;
+	return EXIT_FAILURE;
 }
 
 int group_transfer(const struct group *group, uint8_t to, uint32_t ms)

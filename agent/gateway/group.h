@@ -47,7 +47,7 @@ static inline bool group_in_cluster(const struct group *group, const struct clus
 	return !memcmp(&group->cluster, cluster, sizeof(*cluster));
 }
 
-/* Ask about group->number; 0: the only group here. 0, or -1 with a sentence. */
+/* Ask about group->number; 0: see service_group(). 0, or an exit status with a sentence. */
 int group_read(struct group *group, struct netlink *netlink, char *error,
 	       size_t size);
 /* Start handing the lead over. Returns 0, or the error of PAXOS_CMD_TRANSFER. */

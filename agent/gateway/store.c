@@ -199,8 +199,9 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 		return EXIT_FAILURE;
 	}
 	store->group.number = gateway->settings.group;
-	if (group_read(&store->group, &store->status, error, size))
-		return EXIT_FAILURE;
+	result = group_read(&store->group, &store->status, error, size);
+	if (result)
+		return result;
 	if (store->group.too_old) {
 		snprintf(error, size, MODULE_TOO_OLD);
 		return EXIT_FAILURE;

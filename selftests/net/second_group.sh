@@ -51,9 +51,12 @@ a_damaged_record_is_named_and_Group_overrides_it() {
 }
 
 a_first_start_does_not_guess() {
+	local code=0
 	rm "$work/group"
 	gateway
 	says 'there are 2 groups on this host'
+	wait $! || code=$?
+	[ $code -eq 3 ]
 	[ ! -e "$work/group" ]
 }
 
