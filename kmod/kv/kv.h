@@ -464,8 +464,18 @@ struct kv_filling {
 /* For kvfree(). Unlike kvmalloc() of older kernels, it takes any @gfp. */
 static inline void *kv_memory(size_t size, gfp_t gfp)
 {
-	return gfpflags_allow_blocking(gfp) ? kvmalloc(size, gfp) :
-					      kmalloc(size, gfp);
+	unsigned int flags;
+	void *bytes;
+
+	if (size <= PAGE_SIZE || !gfpflags_allow_blocking(gfp))
+		return kmalloc(size, gfp);
+	if ((gfp & GFP_KERNEL) == GFP_KERNEL)
+		return kvmalloc(size, gfp);
+	/* Before Linux 5.17, only GFP_KERNEL falls back to vmalloc(). */
+	flags = memalloc_noio_save();
+	bytes = kvmalloc(size, gfp | GFP_KERNEL);
+	memalloc_noio_restore(flags);
+	return bytes;
 }
 
 /* Is this u8 given, and not 0? */

@@ -74,7 +74,7 @@ static bool fragment_send(struct kv_call *call, struct paxos_request *request)
 	int err;
 
 	if (!upload->bytes)
-		upload->bytes = kvmalloc(KV_ENTRY_MAX, GFP_NOIO | __GFP_NOWARN);
+		upload->bytes = kv_memory(KV_ENTRY_MAX, GFP_NOIO | __GFP_NOWARN);
 	if (!upload->bytes)
 		return false;
 	writer = (struct kv_writer){ .bytes = upload->bytes };
