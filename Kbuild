@@ -23,6 +23,7 @@ cmd_paxos_probe = $(paxos_try) -DPROBE_NOTHING; { echo '/* $(KERNELRELEASE) */';
 	echo "$(pound)define PAXOS_HAS_ACTIVE_MEMCG"; } >$@
 
 targets += probed.h
-$(obj)/probed.h: $(paxos_probes) $(objtree)/include/generated/autoconf.h FORCE
+$(obj)/probed.h: $(paxos_probes) $(objtree)/include/generated/autoconf.h \
+		$(wildcard $(objtree)/Module.symvers) FORCE
 	$(call if_changed,paxos_probe)
 $(addprefix $(obj)/,$(paxos-y) $(paxos_kv-y)): $(obj)/probed.h

@@ -19,6 +19,7 @@ an_ordinary_user_says_anything() {
 	need setpriv unshare
 	need_module paxos_kv
 	"${nobody[@]}" unshare --user true || skip "no user namespaces"
+	allow_userns_groups
 	cluster up 1
 	lead 1
 	echo on >/proc/sys/kernel/printk_devkmsg
