@@ -66,18 +66,18 @@ a_burst_runs_the_timer() {
 	kill -STOP "${disks[@]}"
 	on 1 burst -n 32 -o 32 -t 100 batch >"$work/acks"
 	kill -CONT "${disks[@]}"
-	[ "$(grep -Ec '^ *paxos_(flows_linger|core_send) +[1-9]' $tracing/kprobe_profile)" = 2 ]
+	[ "$(grep -Ec '^ *paxos_(flows_linger|core_send) +[1-9]' "$tracing"/kprobe_profile)" = 2 ]
 }
 
 # Any later message would send it, too, so no counter shows this. core/test_leader checks
 # what paxos_core_send() does.
 a_batch_that_does_not_fill_sets_a_timer() {
-	[ -w $tracing/kprobe_events ] || skip 'no kprobe events'
+	[ -w "$tracing"/kprobe_events ] || skip 'no kprobe events'
 	local name
 	for name in paxos_flows_linger paxos_core_send; do
-		echo "p:$name paxos:$name" >>$tracing/kprobe_events
+		echo "p:$name paxos:$name" >>"$tracing"/kprobe_events
 		undo "echo -:$name >>$tracing/kprobe_events"
-		echo 1 >$tracing/events/kprobes/$name/enable
+		echo 1 >"$tracing"/events/kprobes/"$name"/enable
 		undo "echo 0 >$tracing/events/kprobes/$name/enable"
 	done
 	until_true a_burst_runs_the_timer

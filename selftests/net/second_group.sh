@@ -56,7 +56,7 @@ a_first_start_does_not_guess() {
 	gateway
 	says 'there are 2 groups on this host'
 	wait $! || code=$?
-	[ $code -eq 3 ]
+	[ "$code" -eq 3 ]
 	[ ! -e "$work/group" ]
 }
 
