@@ -13,12 +13,12 @@
 #include <linux/timer.h>
 #include <linux/workqueue.h>
 #include <net/genetlink.h>
-#if __has_include(<linux/unaligned.h>)
+#include "probed.h"	/* from compat/probes.c */
+#ifdef PAXOS_HAS_UNALIGNED_H
 #include <linux/unaligned.h>
 #else
 #include <asm/unaligned.h>
 #endif
-#include "probed.h"	/* from compat/probes.c */
 
 #ifndef PAXOS_HAS_MCAST_FLAGS
 #error "This kernel cannot keep users from listening to the log. Install its latest update."

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Kbuild compiles this once for each PROBE_X, and defines PAXOS_HAS_X in probed.h if that
- * succeeds. Version numbers would miss what distributions have backported. Macros and
- * headers need no probe: compat.h asks the preprocessor.
+ * succeeds. Version numbers would miss what distributions have backported. Macros
+ * need no probe: compat.h asks the preprocessor.
  */
 #include <net/genetlink.h>
 #if defined(PROBE_NOTHING) || defined(PROBE_TUNNEL_FLAGS)
 #include <net/udp_tunnel.h>
+#endif
+#ifdef PROBE_UNALIGNED_H
+#include <linux/unaligned.h>
 #endif
 
 void paxos_probe(void *any);
