@@ -5,6 +5,9 @@ VERSION := $(shell sed -n 's/^PAXOS_VERSION := //p' Kbuild)
 B ?= build
 V ?= 0
 CC ?= gcc
+# For a cross build, set CC and PKG_CONFIG. The compiler links, and knows its own objcopy.
+OBJCOPY ?= $(shell $(CC) -print-prog-name=objcopy)
+PKG_CONFIG ?= pkg-config
 PREFIX ?= /usr
 SYSCONFDIR ?= /etc
 LIBDIR ?= $(PREFIX)/lib/$(shell $(CC) -print-multiarch)

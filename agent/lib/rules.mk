@@ -10,7 +10,7 @@ $(call fast,agent/lib/whole): $(call fast,$(LIB_SOURCES))
 $(call safe,agent/lib/whole): $(call safe,$(LIB_SOURCES))
 $(call both,agent/lib/whole):
 	$(call say,LD,$@)$(CC) -r -nostdlib -o $(@:.o=-all.o) $^ && \
-		objcopy --wildcard --keep-global-symbol='paxos_*' \
+		$(OBJCOPY) --wildcard --keep-global-symbol='paxos_*' \
 			--keep-global-symbol='__llvm_profile_*' $(@:.o=-all.o) $@
 
 # The same objects for applications. README.md says when the number changes.

@@ -6,8 +6,8 @@ PAXOSCTL_SOURCES := $(wildcard agent/paxosctl/*.c) \
 	config_lines config_names control_ask control_snapshot fence_host json \
 	plain_text scratch standing whole_file) $(LIB)
 PAXOSCTL_PACKAGES := libmnl libnl-3.0 libnl-genl-3.0 libsodium ncursesw yajl
-PAXOSCTL_CFLAGS = $(shell pkg-config --cflags $(PAXOSCTL_PACKAGES))
-PAXOSCTL_LIBS = $(shell pkg-config --libs $(PAXOSCTL_PACKAGES))
+PAXOSCTL_CFLAGS = $(shell $(PKG_CONFIG) --cflags $(PAXOSCTL_PACKAGES))
+PAXOSCTL_LIBS = $(shell $(PKG_CONFIG) --libs $(PAXOSCTL_PACKAGES))
 
 $(call both,agent/paxosctl/%): MORE_CFLAGS = $(PAXOSCTL_CFLAGS)
 $(call both,agent/paxosctl/store_entry): BASE_CFLAGS += $(CORE_INCLUDES)
