@@ -4,13 +4,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <yajl/yajl_gen.h>
 #include "json.h"
 #include "utf8.h"
 
-static yajl_gen writer;
-/* What closes each object or array that is open. */
-static yajl_gen_status (*closers[YAJL_MAX_DEPTH])(yajl_gen writer);
+#define DEPTH 128
+
+/* The objects and arrays that are open, and how many names and values each has so far. */
+static struct level {
+	char closer;
+	size_t items;
+} levels[DEPTH];
 static unsigned int depth;
 
 __attribute__((weak)) void json_output(const void *bytes, size_t length)
@@ -18,106 +21,133 @@ __attribute__((weak)) void json_output(const void *bytes, size_t length)
 	fwrite(bytes, 1, length, stdout);
 }
 
-/* yajl passes on invalid UTF-8, and DEL and the C1 controls, which terminals obey. */
-static void filter(void *context, const char *text, size_t length)
+static void separate(void)
 {
-	const uint8_t *at = (const uint8_t *)text;
-	size_t from = 0, i, n;
-	char escape[8];
+	struct level *level;
 
-	(void)context;
-	for (i = 0; i < length; i += n) {
+	if (!depth)
+		return;
+	level = &levels[depth - 1];
+	if (level->items++)
+		json_output(level->closer == '}' && !(level->items % 2) ? ":" : ",", 1);
+}
+
+/* @n: the length of the character at @at, or 0 for a byte that is not UTF-8. */
+static void escape(const uint8_t *at, size_t n)
+{
+	static const char special[] = "\"\\\b\f\n\r\t", letters[] = "\"\\bfnrt";
+	const char *found = memchr(special, *at, strlen(special));
+	char text[8];
+
+	if (found)
+		sprintf(text, "\\%c", letters[found - special]);
+	else if (*at < ' ')
+		sprintf(text, "\\u%04X", *at);
+	else
+		sprintf(text, "\\u%04x", n ? at[n - 1] : 0xfffd);
+	json_output(text, strlen(text));
+}
+
+/* JSON allows DEL and the C1 controls. They are escaped because terminals obey them. */
+static void quote(const uint8_t *at, size_t length)
+{
+	size_t from = 0, i, n;
+
+	separate();
+	json_output("\"", 1);
+	for (i = 0; i < length; i += n ?: 1) {
 		n = 1;
-		if (at[i] < 0x7f)
+		if (at[i] >= ' ' && at[i] < 0x7f && at[i] != '"' && at[i] != '\\')
 			continue;
 		n = utf8_length(at + i, length - i);
-		if (n && !utf8_control(at + i, n))
+		if (n > 1 && !utf8_control(at + i, n))
 			continue;
 		json_output(at + from, i - from);
-		json_output(escape, sprintf(escape, "\\u%04x",
-					    n ? at[i + n - 1] : 0xfffd));
-		n = n ?: 1;
-		from = i + n;
+		escape(at + i, n);
+		from = i + (n ?: 1);
 	}
 	json_output(at + from, length - from);
+	json_output("\"", 1);
 }
 
-/* Only a mistake of the caller makes yajl fail. */
-static void must(yajl_gen_status status)
+static void write_name(const char *name)
 {
-	if (status != yajl_gen_status_ok)
-		abort();
-}
-
-/* Write @name, and return the writer for its value. */
-static yajl_gen member(const char *name)
-{
-	if (!writer) {
-		writer = yajl_gen_alloc(NULL);
-		if (!writer)
-			abort();
-		yajl_gen_config(writer, yajl_gen_print_callback, filter, NULL);
-	}
 	if (name)
-		must(yajl_gen_string(writer, (const uint8_t *)name, strlen(name)));
-	return writer;
+		quote((const uint8_t *)name, strlen(name));
+}
+
+static void write_plain(const char *name, const char *text)
+{
+	write_name(name);
+	separate();
+	json_output(text, strlen(text));
+}
+
+static void begin(const char *name, const char *opener, char closer)
+{
+	if (depth == DEPTH)
+		abort();
+	write_plain(name, opener);
+	levels[depth++] = (struct level){ .closer = closer };
 }
 
 void json_object(const char *name)
 {
-	must(yajl_gen_map_open(member(name)));
-	closers[depth++] = yajl_gen_map_close;
+	begin(name, "{", '}');
 }
 
 void json_array(const char *name)
 {
-	must(yajl_gen_array_open(member(name)));
-	closers[depth++] = yajl_gen_array_close;
+	begin(name, "[", ']');
 }
 
 void json_end(void)
 {
 	if (!depth)
 		abort();
-	must(closers[--depth](writer));
-	if (!depth) {
-		yajl_gen_reset(writer, NULL);
+	json_output(&levels[--depth].closer, 1);
+	if (!depth)
 		json_output("\n", 1);
-	}
 }
 
 void json_number(const char *name, uint64_t number)
 {
 	char text[24];
 
-	must(yajl_gen_number(member(name), text, sprintf(text, "%" PRIu64, number)));
+	sprintf(text, "%" PRIu64, number);
+	write_plain(name, text);
 }
 
 void json_signed(const char *name, int64_t number)
 {
-	must(yajl_gen_integer(member(name), number));
+	char text[24];
+
+	sprintf(text, "%" PRId64, number);
+	write_plain(name, text);
 }
 
 void json_decimal(const char *name, double number)
 {
 	char text[320];	/* DBL_MAX has 309 digits */
 
-	must(yajl_gen_number(member(name), text, sprintf(text, "%.3f", number)));
+	sprintf(text, "%.3f", number);
+	write_plain(name, text);
 }
 
 void json_bool(const char *name, bool truth)
 {
-	must(yajl_gen_bool(member(name), truth));
+	write_plain(name, truth ? "true" : "false");
 }
 
 void json_null(const char *name)
 {
-	must(yajl_gen_null(member(name)));
+	write_plain(name, "null");
 }
 
 void json_text(const char *name, const void *bytes, size_t length)
 {
-	must(yajl_gen_string(member(name), length ? bytes : "", length));
+	write_name(name);
+	quote(length ? bytes : "", length);
 }
 
 bool json_base64(const char *name, const void *bytes, size_t length)

@@ -1,60 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0
-/* yajl reports each token, which goes straight into the struct: no tree is built. */
+/* Each token goes straight into the struct: no tree is built. */
 #include <errno.h>
 #include <sodium.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <yajl/yajl_parse.h>
-#include "common/utf8.h"
 #include "json.h"
+#include "json_scan.h"
 
 #define MEMORY (64 << 20)	/* that one message may take */
 #define DEPTH  64
-#define SKIP_DEPTH 2048	/* of unknown values: yajl has no limit of its own */
-#define UNUSED __attribute__((unused))
-
-enum token { IS_NULL, IS_FALSE, IS_TRUE, IS_NUMBER, IS_STRING, IS_OBJECT, IS_ARRAY };
-
-/**
- * struct level - a message that is being read into @to
- * @field: whose value comes next; NULL: an unknown one
- * @in_list: the items of @field come next
- */
-struct level {
-	const struct message *message;
-	uint8_t *to;
-	const struct field *field;
-	bool in_list;
-};
+#define SKIP_DEPTH 2048	/* of unknown values */
 
 /**
  * struct reader - of one message and those in it
  * @left: what may still be taken from @arena
- * @depth: how many of @levels are open
- * @skipped: how many objects and arrays are open in the value of an unknown field
- * @why: what is wrong
  */
 static struct reader {
+	struct scan scan;
 	struct arena *arena;
 	size_t left;
-	struct level levels[DEPTH + 1];
-	unsigned int depth;
-	size_t skipped;
-	char why[256];
 } reader;
 
-__attribute__((format(printf, 1, 2)))
-static bool fails(const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(reader.why, sizeof(reader.why), format, args);
-	va_end(args);
-	return false;
-}
+#define fails(...) scan_fails(&reader.scan, __VA_ARGS__)
 
 static void *take(size_t size)
 {
@@ -144,15 +111,15 @@ static bool read_base64(struct bytes *bytes, uint8_t *to, char *text, size_t len
 				  sodium_base64_VARIANT_ORIGINAL);
 }
 
-static bool read_scalar(const struct field *field, void *at, enum token token,
-			const void *from, size_t length)
+static bool read_scalar(const struct field *field, void *at, enum token token)
 {
+	const size_t length = reader.scan.value.length;
 	char *text = take(length + 3);
 	uint8_t *to;
 
 	if (!text)
 		return false;
-	memcpy(text, from, length);
+	memcpy(text, reader.scan.value.at, length);
 	switch (field->kind) {
 	case KIND_BOOL:
 		*(bool *)at = token == IS_TRUE;
@@ -190,55 +157,6 @@ static void *append(struct list *list, size_t size)
 	return (uint8_t *)list->items + list->n++ * size;
 }
 
-static bool read_value(enum token token, const void *text, size_t length)
-{
-	struct level *level;
-	const struct field *field;
-	void *at;
-
-	if (!reader.depth) {
-		reader.depth = 1;
-		return token == IS_OBJECT || fails("it must be an object");
-	}
-	level = &reader.levels[reader.depth - 1];
-	field = level->field;
-	/* Without a value, a field is absent, whatever it had before. */
-	if (field && token == IS_NULL && !level->in_list) {
-		memset(level->to + field->offset, 0,
-		       field->repeated ? sizeof(struct list) :
-		       field->kind == KIND_MESSAGE ? sizeof(void *) : item_size(field));
-		return true;
-	}
-	if (!field) {
-		reader.skipped += token >= IS_OBJECT;
-		return reader.skipped <= SKIP_DEPTH || fails("it is nested too deep");
-	}
-	message_choose(level->message, level->to, field);
-	at = level->to + field->offset;
-	if (level->in_list) {
-		at = append(at, item_size(field));
-	} else if (field->repeated) {
-		*(struct list *)at = (struct list){ 0 };
-		level->in_list = true;
-		return token == IS_ARRAY || fails("%s must be a list", field->name);
-	} else if (field->kind == KIND_MESSAGE) {
-		void **member = at;
-
-		*member = take(field->message->size);
-		at = *member;
-	}
-	if (!at)
-		return false;
-	if (field->kind != KIND_MESSAGE)
-		return read_scalar(field, at, token, text, length);
-	if (token != IS_OBJECT)
-		return fails("%s must be an object", field->name);
-	if (reader.depth > DEPTH)
-		return fails("it is nested too deep");
-	reader.levels[reader.depth++] = (struct level){ .message = field->message, .to = at };
-	return true;
-}
-
 /* "range_end" may also be "rangeEnd". */
 static bool is_called(const char *name, struct bytes key)
 {
@@ -257,95 +175,100 @@ static bool is_called(const char *name, struct bytes key)
 	return !*name && i == key.length;
 }
 
-/* yajl lets overlong forms and lone surrogates pass. */
-static bool is_text(const uint8_t *text, size_t length)
+static const struct field *find_field(const struct message *message, struct bytes key)
 {
-	return utf8_valid(text, length) || fails("a string is not UTF-8");
-}
-
-static int on_key(void *context UNUSED, const uint8_t *key, size_t length)
-{
-	struct level *level = &reader.levels[reader.depth - 1];
-	const struct message *message = level->message;
 	unsigned int i;
 
-	level->field = NULL;
-	for (i = 0; !reader.skipped && !level->field && i < message->n_fields; i++)
-		if (is_called(message->fields[i].name, (struct bytes){ key, length }))
-			level->field = &message->fields[i];
-	return is_text(key, length);
+	for (i = 0; i < message->n_fields; i++)
+		if (is_called(message->fields[i].name, key))
+			return &message->fields[i];
+	return NULL;
 }
 
-static int on_end(void *context UNUSED)
+/* Here and below, @token has just been scanned, and begins the value. */
+static bool skip(enum token token, unsigned int depth)
 {
-	struct level *level = &reader.levels[reader.depth - 1];
+	bool first;
 
-	if (reader.skipped)
-		reader.skipped--;
-	else if (level->in_list)
-		level->in_list = false;
-	else
-		reader.depth--;
-	return true;
+	if (token != IS_OBJECT && token != IS_ARRAY)
+		return token != IS_WRONG;
+	if (depth == SKIP_DEPTH)
+		return fails("it is nested too deep");
+	for (first = true; scan_next(&reader.scan, token, first); first = false)
+		if (!skip(scan_value(&reader.scan), depth + 1))
+			return false;
+	return !scan_failed(&reader.scan);
 }
 
-static int on_null(void *context UNUSED)
+static bool read_message(const struct message *message, uint8_t *to, unsigned int depth);
+
+static bool read_item(const struct field *field, void *at, enum token token, unsigned int depth)
 {
-	return read_value(IS_NULL, "", 0);
+	if (!at || token == IS_WRONG)
+		return false;
+	if (field->kind != KIND_MESSAGE)
+		return read_scalar(field, at, token);
+	if (token != IS_OBJECT)
+		return fails("%s must be an object", field->name);
+	if (depth == DEPTH)
+		return fails("it is nested too deep");
+	return read_message(field->message, at, depth + 1);
 }
 
-static int on_bool(void *context UNUSED, int truth)
+static bool read_field(const struct field *field, void *at, enum token token, unsigned int depth)
 {
-	return read_value(truth ? IS_TRUE : IS_FALSE, "", 0);
-}
+	bool first;
 
-static int on_number(void *context UNUSED, const char *text, size_t length)
-{
-	return read_value(IS_NUMBER, text, length);
-}
+	if (!field->repeated) {
+		if (field->kind == KIND_MESSAGE) {
+			void **member = at;
 
-static int on_string(void *context UNUSED, const uint8_t *text, size_t length)
-{
-	return is_text(text, length) && read_value(IS_STRING, text, length);
-}
-
-static int on_object(void *context UNUSED)
-{
-	return read_value(IS_OBJECT, "", 0);
-}
-
-static int on_array(void *context UNUSED)
-{
-	return read_value(IS_ARRAY, "", 0);
-}
-
-/* The syntax is wrong after @length bytes of @text. */
-static void explain(yajl_handle parser, const uint8_t *text, size_t length)
-{
-	char *why = (char *)yajl_get_error(parser, false, NULL, 0);
-	unsigned int line = 1, column = 0;
-
-	for (; length; length--, text++) {
-		line += *text == '\n';
-		column = *text == '\n' ? 0 : column + 1;
+			*member = take(field->message->size);
+			at = *member;
+		}
+		return read_item(field, at, token, depth);
 	}
-	if (why)
-		why[strcspn(why, "\n")] = '\0';
-	fails("line %u, column %u: %s", line, column, why ?: "");
-	yajl_free_error(parser, (uint8_t *)why);
+	if (token != IS_ARRAY)
+		return fails("%s must be a list", field->name);
+	*(struct list *)at = (struct list){ 0 };
+	for (first = true; scan_next(&reader.scan, IS_ARRAY, first); first = false)
+		if (!read_item(field, append(at, item_size(field)), scan_value(&reader.scan),
+			       depth))
+			return false;
+	return !scan_failed(&reader.scan);
+}
+
+static bool read_member(const struct message *message, uint8_t *to, unsigned int depth)
+{
+	const struct field *field = find_field(message, reader.scan.value);
+	const enum token token = scan_value(&reader.scan);
+
+	if (!field)
+		return skip(token, 0);
+	/* Without a value, a field is absent, whatever it had before. */
+	if (token == IS_NULL) {
+		memset(to + field->offset, 0,
+		       field->repeated ? sizeof(struct list) :
+		       field->kind == KIND_MESSAGE ? sizeof(void *) : item_size(field));
+		return true;
+	}
+	message_choose(message, to, field);
+	return read_field(field, to + field->offset, token, depth);
+}
+
+static bool read_message(const struct message *message, uint8_t *to, unsigned int depth)
+{
+	bool first;
+
+	for (first = true; scan_next(&reader.scan, IS_OBJECT, first); first = false)
+		if (!read_member(message, to, depth))
+			return false;
+	return !scan_failed(&reader.scan);
 }
 
 const char *json_read(const struct message *message, void *to,
 		      struct bytes text, size_t *used, struct arena *arena)
 {
-	static const yajl_callbacks callbacks = {
-		.yajl_null = on_null, .yajl_boolean = on_bool,
-		.yajl_number = on_number, .yajl_string = on_string,
-		.yajl_start_map = on_object, .yajl_map_key = on_key, .yajl_end_map = on_end,
-		.yajl_start_array = on_array, .yajl_end_array = on_end,
-	};
-	yajl_handle parser;
-	yajl_status status;
 	size_t length = 0;
 
 	while (length < text.length && memchr(" \t\r\n", text.at[length], 4))
@@ -353,21 +276,11 @@ const char *json_read(const struct message *message, void *to,
 	*used = 0;
 	if (length == text.length)
 		return NULL;
-	reader = (struct reader){
-		.arena = arena,
-		.left = MEMORY,
-		.levels = { { .message = message, .to = to } },
-	};
-	parser = yajl_alloc(&callbacks, NULL, NULL);
-	yajl_config(parser, yajl_allow_trailing_garbage, true);
-	status = yajl_parse(parser, text.at, text.length);
-	length = yajl_get_bytes_consumed(parser);
-	if (status == yajl_status_ok)
-		status = yajl_complete_parse(parser);
-	if (status == yajl_status_ok)
-		*used = length;
-	else if (!reader.why[0])
-		explain(parser, text.at, length);
-	yajl_free(parser);
-	return reader.why[0] ? reader.why : NULL;
+	reader = (struct reader){ .scan.text = text, .arena = arena, .left = MEMORY };
+	if (scan_value(&reader.scan) != IS_OBJECT)
+		fails("it must be an object");
+	else if (read_message(message, to, 0))
+		*used = reader.scan.used;
+	scan_end(&reader.scan);
+	return scan_failed(&reader.scan) ? reader.scan.why : NULL;
 }

@@ -5,7 +5,7 @@ PAXOSCTL_SOURCES := $(wildcard agent/paxosctl/*.c) \
 	kmod/kv/core/entry $(addprefix agent/common/,address config config_keys \
 	config_lines config_names control_ask control_snapshot fence_host json \
 	plain_text scratch standing whole_file) $(LIB)
-PAXOSCTL_PACKAGES := libmnl libnl-3.0 libnl-genl-3.0 libsodium ncursesw yajl
+PAXOSCTL_PACKAGES := libmnl libnl-3.0 libnl-genl-3.0 libsodium ncursesw
 PAXOSCTL_CFLAGS = $(shell $(PKG_CONFIG) --cflags $(PAXOSCTL_PACKAGES))
 PAXOSCTL_LIBS = $(shell $(PKG_CONFIG) --libs $(PAXOSCTL_PACKAGES))
 

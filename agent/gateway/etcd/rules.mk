@@ -8,7 +8,7 @@ ETCD_SOURCES := $(wildcard agent/gateway/*.c agent/gateway/etcd/*.c \
 ETCD_COMMON := $(addprefix agent/common/,address config_lines config_table daemon \
 	json metrics_file metrics_page netlink plain_text say service_group whole_file) $(LIB)
 ETCD_COMMON += agent/common/control_ask agent/common/control_snapshot
-ETCD_LIBS := -lcrypt -lgnutls -lnghttp2 -lhttp_parser -lyajl -lmnl -lsodium -lsystemd -lpthread
+ETCD_LIBS := -lcrypt -lgnutls -lnghttp2 -lhttp_parser -lmnl -lsodium -lsystemd -lpthread
 
 $(call both,agent/gateway/%): BASE_CFLAGS += $(CORE_INCLUDES)
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # The way from a client's socket to etcd's methods, without a store: echo.c has some.
 GATEWAY_SOURCES := $(addprefix agent/gateway/,buffer call connection grpc http1 \
-	http2 json_read json_write listen message pool metrics protobuf_read \
+	http2 json_read json_scan json_write listen message pool metrics protobuf_read \
 	protobuf_write settings etcd/api etcd/dialect etcd/http \
 	metrics_process etcd/pages etcd/prometheus) $(ETCD_COMMON) \
 	$(addprefix agent/gateway/,anonymous place probation tls tls_files tls_peer tls_reload) \

@@ -368,6 +368,123 @@ static void test_wrong_json(void **state)
 			    "it is nested too deep");
 }
 
+/* Bare or quoted, a number is exact or refused. */
+static void test_json_numbers(void **state)
+{
+	static const struct {
+		const char *digits;
+		uint64_t bits;
+		bool is_signed, is_unsigned;
+	} cases[] = {
+		{ "9007199254740993", (1ULL << 53) + 1, true, true },
+		{ "9223372036854775807", INT64_MAX, true, true },
+		{ "9223372036854775808", 1ULL << 63, false, true },
+		{ "18446744073709551615", UINT64_MAX, false, true },
+		{ "18446744073709551616", 0, false, false },
+		{ "-9223372036854775808", 1ULL << 63, true, false },
+		{ "-9223372036854775809", 0, false, false },
+	};
+	struct api_response_header header;
+	char text[64];
+	unsigned int i;
+
+	(void)state;
+	for (i = 0; i < 4 * sizeof(cases) / sizeof(cases[0]); i++) {
+		const bool sign = i & 1, valid = sign ? cases[i / 4].is_signed :
+							cases[i / 4].is_unsigned;
+		const char *name = sign ? "revision" : "member_id", *digits = cases[i / 4].digits;
+
+		sprintf(text, i & 2 ? "{\"%s\":\"%s\"}" : "{\"%s\":%s}", name, digits);
+		assert_int_equal(!read_json(&api_response_header, &header, text), valid);
+		if (!valid)
+			continue;
+		assert_int_equal(sign ? (uint64_t)header.revision : header.member_id,
+				 cases[i / 4].bits);
+		sprintf(text, "{\"%s\":\"%s\"}", name, digits);
+		assert_json(&api_response_header, &header, text);
+	}
+}
+
+static void test_json_escapes(void **state)
+{
+	struct api_watch_response watch;
+
+	(void)state;
+	assert_null(read_json(&api_watch_response, &watch,
+			      "{\"cancel_\\u0072eason\":\"\\\"\\\\\\/\\b\\f\\n\\r\\t\\u0000\\u001f"
+			      "\x7f\\u009B\\u00e9\\u20ac\\ud83d\\uDE00\\ud800x\"}"));
+	assert_json(&api_watch_response, &watch,
+		    "{\"cancel_reason\":\"\\\"\\\\/\\b\\f\\n\\r\\t\\u0000\\u001F"
+		    "\\u007f\\u009b\u00e9\u20ac\U0001f600?x\"}");
+}
+
+/* The value of an unknown field is ignored, but must be JSON. */
+static void test_json_syntax(void **state)
+{
+	static const char *const right[] = {
+		"-0", "0.5", "1e999", "-1.0E-2", "1e+2", "123456789012345678901234567890",
+		"[ ]", "{\t\r\n\v\f}", "[true , false,null]", "{\"\\u0000\" : {\"\":[]}}",
+	}, *const wrong[] = {
+		"", "01", "-", "+1", "1.", ".5", "1e", "1e+", "tru", "nulll", "True", "[1,]",
+		"[,1]", "[1 2]", "[1}", "{,}", "{\"a\"}", "{\"a\" 1}", "{\"a\":1,}", "{1:1}",
+		"{\"a\":1]", "\"\n\"", "\"\\x\"", "\"\\u12g4\"", "\"\\udc00\"", "\"\\ud800\\u1\"",
+		"'a'", "\"a", "/**/1",
+	};
+	char text[64];
+	struct api_range_request request;
+	size_t i, n;
+
+	(void)state;
+	for (i = 0; i < sizeof(right) / sizeof(right[0]); i++) {
+		sprintf(text, "{\"x\":%s,\"limit\":7}", right[i]);
+		assert_null(read_json(&api_range_request, &request, text));
+		assert_int_equal(request.limit, 7);
+		for (n = strlen(text) - 1; n; n--) {
+			text[n] = '\0';
+			assert_non_null(read_json(&api_range_request, &request, text));
+		}
+	}
+	for (i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+		sprintf(text, "{\"x\":%s}", wrong[i]);
+		if (!read_json(&api_range_request, &request, text))
+			fail_msg("accepted: %s", text);
+	}
+	assert_string_equal(read_json(&api_range_request, &request, "{\n\"limit\" 1}"),
+			    "line 2, column 9: expected ':'");
+}
+
+/* Read a transaction of @n times @open and @n times @close, between @head and @tail. */
+static const char *read_repeated(const char *head, const char *open, const char *close,
+				 const char *tail, unsigned int n)
+{
+	struct api_txn_request request;
+	struct buffer text = { 0 };
+	const char *why;
+	unsigned int i;
+
+	buffer_text(&text, head);
+	for (i = 0; i < 2 * n; i++)
+		buffer_text(&text, i < n ? open : close);
+	buffer_add(&text, tail, strlen(tail) + 1);
+	why = read_json(&api_txn_request, &request, (const char *)buffer_at(&text));
+	buffer_free(&text);
+	return why ?: "accepted";
+}
+
+static void test_json_bombs(void **state)
+{
+	static const char txn[] = "\"success\":[{\"request_txn\":{";
+
+	(void)state;
+	assert_string_equal(read_repeated("{", txn, "}}]", "}", 32), "accepted");
+	assert_string_equal(read_repeated("{", txn, "}}]", "}", 33), "it is nested too deep");
+	assert_string_equal(read_repeated("{\"x\":", "[", "]", "}", 2048), "accepted");
+	assert_string_equal(read_repeated("{\"x\":", "[", "]", "}", 2049), "it is nested too deep");
+	assert_string_equal(read_repeated("{\"x\":[", "{},", "", "{}]}", 1 << 20), "accepted");
+	assert_string_equal(read_repeated("{\"compare\":[", "{},", "", "{}]}", 1 << 20),
+			    "it takes too much memory");
+}
+
 static void assert_same(const struct message *message, const void *a,
 			const void *b, uint64_t seed)
 {
@@ -439,6 +556,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_json, begin, end),
 		cmocka_unit_test_setup_teardown(test_base64, begin, end),
 		cmocka_unit_test_setup_teardown(test_wrong_json, begin, end),
+		cmocka_unit_test_setup_teardown(test_json_numbers, begin, end),
+		cmocka_unit_test_setup_teardown(test_json_escapes, begin, end),
+		cmocka_unit_test_setup_teardown(test_json_syntax, begin, end),
+		cmocka_unit_test_setup_teardown(test_json_bombs, begin, end),
 		cmocka_unit_test_setup_teardown(test_random, begin, end),
 	};
 

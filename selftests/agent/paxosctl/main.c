@@ -125,6 +125,9 @@ static void json_is_json(void **state)
 	json_string("a", "q\"b\\n\n\x7f\xc2\x9b\xc2\xa0");
 	json_bytes("value", "\xff\x00", 2);
 	json_array("list");
+	json_signed(NULL, INT64_MIN);
+	json_signed(NULL, INT64_MAX);
+	json_number(NULL, 1ULL << 63);
 	json_number(NULL, UINT64_MAX);
 	json_object(NULL);
 	json_end();
@@ -135,7 +138,8 @@ static void json_is_json(void **state)
 	assert_string_equal(output(),
 			    "{\"a\":\"q\\\"b\\\\n\\n\\u007f\\u009b\xc2\xa0\","
 			    "\"value_base64\":\"/wA=\","
-			    "\"list\":[18446744073709551615,{}],"
+			    "\"list\":[-9223372036854775808,9223372036854775807,"
+			    "9223372036854775808,18446744073709551615,{}],"
 			    "\"no\":null,\"yes\":true}\n");
 }
 

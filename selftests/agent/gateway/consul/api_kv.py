@@ -21,6 +21,15 @@ def test_the_largest_key_value_and_flags_come_back():
           [(f'"{flags}', flags), (key, flags)])
 
 
+def test_bare_numbers_are_exact_or_refused():
+    gateway, = start()
+    for flags in 2**53 + 1, 2**63 - 1, 2**63, 2**64 - 1:
+        gateway.ok("PUT", "/v1/txn", [op("set", "a", Flags=flags)])
+        equal(get(gateway, "a")["Flags"], flags)
+    for flags in 2**64, -2**63, -2**63 - 1:
+        equal(gateway.request("PUT", "/v1/txn", [op("set", "a", Flags=flags)]).status, 400)
+
+
 def test_only_an_equal_put_keeps_the_index():
     gateway, = start()
     indexes = []
