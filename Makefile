@@ -82,7 +82,9 @@ help:
 ## module            paxos.ko for the running kernel (KDIR)
 ## install           these, headers, the manual, units (DESTDIR, PREFIX, LIBDIR); uninstall
 ## module_install    paxos.ko
-## deb               Debian packages of all this, in build/deb
+## dkms-install      the modules for every kernel, through dkms (KVER, DESTDIR); dkms-uninstall
+## deb               Debian packages of all this, in build/deb; ARCH=arm64 cross-builds them
+## dist              a tarball of the last commit, in build
 ## demo              five hosts agree, die and come back, in a virtual machine
 ## demo-gfs2         three share a disk with GFS2; one loses power, one its network
 ## demo-patroni      three run PostgreSQL with Patroni; the primary loses its power
@@ -113,7 +115,7 @@ help:
 ## check-upgrade     three that get this build after released ones, under load
 ## check-releases    the programs of each release on the modules of the others, and
 ##                   its kernel consumers with today's headers
-## check-deb         builds the packages twice, and compares and checks them
+## check-deb         builds the packages in several ways, and compares and checks them
 ## check-debian      the packages in complete Debian 12 and 13, installed, updated and
 ##                   removed as an administrator does
 ## check-fresh       the first two on fresh Debian 12 and 13, in chroots
@@ -209,7 +211,7 @@ check-consul: WHAT = $$(scripts/check --list check ci | awk '/consul/ { print $$
 	consul-patroni
 check-kubernetes: WHAT = kubernetes kubernetes-storage
 check-deb: WHAT = deb
-check-debian: WHAT = debian/packages
+check-debian: WHAT = debian-packages
 check-fresh: WHAT = fresh
 $(CHECKS):
 	@$(CHECK) $(WHAT)
@@ -277,8 +279,16 @@ install-programs: $(PROGRAMS)
 	chmod 755 $(DESTDIR)$(GENERATOR)
 	echo paxos >$(DESTDIR)$(PREFIX)/lib/modules-load.d/paxos.conf
 
+# An ARCH in the environment is meant for the kernel, which has other names.
 deb:
-	@scripts/deb
+	@scripts/deb $(if $(filter command,$(origin ARCH)),--arch $(ARCH))
+
+dist:
+	@mkdir -p $(B)
+	git archive --prefix=paxos-$(VERSION)/ -o $(B)/paxos-$(VERSION).tar.gz HEAD
+
+dkms-install dkms-uninstall:
+	@DESTDIR='$(DESTDIR)' scripts/dkms $(@:dkms-%=%) $(KVER)
 
 # The configuration and the state stay: they are not ours to lose.
 uninstall: uninstall-manual uninstall-lib
@@ -304,6 +314,7 @@ clean:
 
 .DEFAULT_GOAL := all
 .PHONY: all help programs module install install-programs uninstall module_install deb \
+	dist dkms-install dkms-uninstall \
 	list-unit check check-release check-chaos $(CHECKS) coverage demo demo-gfs2 demo-patroni \
 	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store \
 	bench-latency clean
