@@ -19,15 +19,26 @@ later() {
 	dpkg-deb --root-owner-group --build "$work/package" "$to" >"$work/built"
 }
 
-[ -n "${as_built?}" ] || make --no-print-directory deb
 share=$work/share
-mkdir -p "$share"/{selftests/{cluster,net},packages/later}
+mkdir -p "$share"/{selftests/{cluster,net},packages/later,build/deb}
+cp README.md "$share"
 cp -r selftests/cluster/debian "$share/selftests/cluster"
 cp selftests/net/lib.sh "$share/selftests/net"
-for package in build/deb/paxos{,-dkms}_*.deb; do
-	cp "$package" "$share/packages"
-	later "$package" "$share/packages/later"
-done
+
+# `make deb` on a fresh system of this release, since each has its own libraries.
+make_packages() {
+	local -A codenames=([12]=bookworm [13]=trixie)
+	local package
+	if [ -n "${as_built?}" ]; then
+		cp build/deb/*.deb "$share/build/deb"
+	else
+		scripts/deb --in "${codenames[${release?}]}" --to "$share/build/deb"
+	fi
+	for package in "$share"/build/deb/paxos{,-dkms}_*.deb; do
+		cp "$package" "$share/packages"
+		later "$package" "$share/packages/later"
+	done
+}
 
 # step WHAT COMMAND...: it prints what it tests.
 step() {
