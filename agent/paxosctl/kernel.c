@@ -10,6 +10,9 @@
 
 #define MESSAGE_SIZE	(128 << 10)	/* the largest attribute, and more */
 
+/* NLMSGERR_ATTR_MISS_*, which the headers of Linux before 6.1 lack. */
+enum { ERROR_MISS_TYPE = 5, ERROR_MISS_NEST, ERROR_MAX = ERROR_MISS_NEST };
+
 struct kernel {
 	struct nl_sock *sock;
 	int family;
@@ -150,7 +153,7 @@ void kernel_parse_failure(const struct nlmsghdr *message,
 			  struct failure *failure)
 {
 	const struct nlmsgerr *error = nlmsg_data(message);
-	struct nlattr *tlvs[NLMSGERR_ATTR_MAX + 1] = { NULL }, *attr, *parent;
+	struct nlattr *tlvs[ERROR_MAX + 1] = { NULL }, *attr, *parent;
 	int left = nlmsg_datalen(message), skip = sizeof(*error);
 
 	memset(failure, 0, sizeof(*failure));
@@ -170,7 +173,7 @@ void kernel_parse_failure(const struct nlmsghdr *message,
 		skip += error->msg.nlmsg_len - sizeof(error->msg);
 	skip = NLMSG_ALIGN(skip);
 	if (left < skip ||
-	    nla_parse(tlvs, NLMSGERR_ATTR_MAX,
+	    nla_parse(tlvs, ERROR_MAX,
 		      (struct nlattr *)((char *)nlmsg_data(message) + skip),
 		      left - skip, NULL))
 		return;
@@ -186,10 +189,10 @@ void kernel_parse_failure(const struct nlmsghdr *message,
 				   attr, parent);
 		return;
 	}
-	attr = tlvs[NLMSGERR_ATTR_MISS_TYPE];
+	attr = tlvs[ERROR_MISS_TYPE];
 	if (attr && nla_len(attr) >= 4)
 		blame_missing(failure, nla_get_u32(attr),
-			      tlvs[NLMSGERR_ATTR_MISS_NEST]);
+			      tlvs[ERROR_MISS_NEST]);
 }
 
 /*

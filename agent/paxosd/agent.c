@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <inttypes.h>
-#include <linux/ioprio.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -19,6 +18,7 @@
 #include "common/memory.h"
 #include "common/mutex.h"
 #include "common/say.h"
+#include "ioprio.h"
 #include "kernel/group.h"
 #include "recovery/heard.h"
 #include "systemd.h"

@@ -10,7 +10,6 @@
  */
 
 #include <errno.h>
-#include <linux/ioprio.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -21,6 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
+#include "ioprio.h"
 
 #define SLICE_NS	25000000	/* of CPU time, between two checks of a thread */
 #define PENALTY_MS	1000		/* for which a demoted thread must keep to its share */

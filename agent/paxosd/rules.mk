@@ -2,7 +2,7 @@
 # What the agent knows of configurations is the core's.
 PAXOSD_SOURCES := $(wildcard agent/common/*.c agent/paxosd/*.c agent/paxosd/*/*.c) \
 	kmod/core/config.c kmod/core/wire_config.c $(LIB)
-PAXOSD_LIBS := -lmnl -lsodium -lisal -lsystemd -lm -lpthread
+PAXOSD_LIBS := -lmnl -lsodium -lisal -lsystemd -lm -lpthread -lrt
 PAXOSD_CFLAGS := -Iagent/paxosd
 
 $(call both,agent/paxosd/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)

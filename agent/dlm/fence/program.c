@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/pidfd.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -128,7 +128,7 @@ int program_start(struct program *program, const char *path, const char *input)
 	}
 	fcntl(pipes[0], F_SETFL, O_NONBLOCK);
 	program->output = pipes[0];
-	program->process = pidfd_open(program->pid, 0);
+	program->process = syscall(SYS_pidfd_open, program->pid, 0);
 	program->until = now_ms() + PROGRAM_SECONDS * 1000;
 	return 0;
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sodium.h>
-#include <systemd/sd-id128.h>
 #include "catalog.h"
 #include "common/say.h"
 #include "gateway/group.h"
@@ -8,6 +7,7 @@
 #include "presence.h"
 #include "session.h"
 #include "stats.h"
+#include "uuid.h"
 
 #define RENEWALS 5	/* in each NodeTimeout */
 #define START	 (3 * SECOND)
@@ -71,7 +71,7 @@ static json_t *presence_node(void)
 
 	crypto_generichash(id.bytes, sizeof(id), (const uint8_t *)options.node,
 			   strlen(options.node), NULL, 0);
-	return json_pack("{ss ss ss s{ss ss} s{}}", "ID", sd_id128_to_uuid_string(id, text),
+	return json_pack("{ss ss ss s{ss ss} s{}}", "ID", uuid_text(id, text),
 			 "Node", options.node, "Address", options.address,
 			 "TaggedAddresses", "lan", options.address, "wan", options.address, "Meta");
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <sodium.h>
-#include <systemd/sd-id128.h>
 #include "catalog.h"
 #include "options.h"
 #include "session.h"
+#include "uuid.h"
 
 #define NS	   1000000000LL
 #define TTL_MOST   (86400 * NS)
@@ -189,7 +189,7 @@ void session_create(struct request *request)
 	randombytes_buf(&id, sizeof(id));
 	creation->request = request;
 	given = request->json;
-	request->json = parse_session(given, sd_id128_to_uuid_string(id, creation->id), &fault);
+	request->json = parse_session(given, uuid_text(id, creation->id), &fault);
 	ttl = parse_ttl(body_text(given, "TTL", &fault), &fault);
 	json_decref(given);
 	if (fault.code) {

@@ -48,7 +48,6 @@ static int spawn(void)
 	if (error)
 		return error;
 	error = posix_spawn_file_actions_adddup2(&actions, launch.socket, STDIN_FILENO) ?:
-		posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1) ?:
 		posix_spawn(NULL, launch.path, &actions, NULL, arguments, environment);
 	posix_spawn_file_actions_destroy(&actions);
 	return error;

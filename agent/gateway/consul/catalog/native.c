@@ -50,11 +50,14 @@ static void schedule(bool failed)
 /* Instances whose names the catalog cannot hold are left out. */
 static void mark(const char *id, size_t length)
 {
+	char name[NAME_MOST + 1];
+
 	if (!catalog_is_name(id, length))
 		return;
+	snprintf(name, sizeof(name), "%.*s", (int)length, id);
 	if (!native.dirty)
 		native.dirty = json_object();
-	if (json_object_setn_new(native.dirty, id, length, json_null()))
+	if (json_object_set_new(native.dirty, name, json_null()))
 		native.lost = true;
 }
 

@@ -7,11 +7,14 @@
 static bool has_meta(const struct record *record, const char *pair)
 {
 	const struct record *node = catalog_node_of(record);
-	const char *colon = strchrnul(pair, ':'), *value;
+	const char *colon = strchrnul(pair, ':'), *key, *value = NULL;
+	json_t *each;
 
 	if (!node)
 		return false;
-	value = json_string_value(json_object_getn(record_field(node, "Meta"), pair, colon - pair));
+	json_object_foreach(record_field(node, "Meta"), key, each)
+		if (bytes_are((struct bytes){ (const uint8_t *)pair, colon - pair }, key))
+			value = json_string_value(each);
 	return value && !strcmp(value, *colon ? colon + 1 : "");
 }
 

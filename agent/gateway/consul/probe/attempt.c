@@ -4,7 +4,6 @@
 #include <string.h>
 #include "attempt.h"
 
-#define PROTOCOLS "http,https"
 #define REDIRECTS_MOST 10L
 
 struct attempt {
@@ -113,15 +112,29 @@ static bool set_tcp(struct attempt *attempt)
 	return fine;
 }
 
+static bool set_protocols(struct attempt *attempt)
+{
+#if CURL_AT_LEAST_VERSION(7, 85, 0)
+	return SET(attempt, PROTOCOLS_STR, "http,https") &&
+	       SET(attempt, REDIR_PROTOCOLS_STR, "http,https");
+#else
+	const long protocols = CURLPROTO_HTTP | CURLPROTO_HTTPS;
+
+	return SET(attempt, PROTOCOLS, protocols) && SET(attempt, REDIR_PROTOCOLS, protocols);
+#endif
+}
+
 static bool set_options(struct attempt *attempt)
 {
 	const json_int_t ms = json_integer_value(field(attempt, "Timeout")) / 1000 + 1;
 
-	/* Without QUICK_EXIT, a name lookup that times out would hold up all other checks. */
-	return SET(attempt, QUICK_EXIT, 1L) && SET(attempt, NOSIGNAL, 1L) &&
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
+	/* Without this, a name lookup that times out holds up all other checks. */
+	if (!SET(attempt, QUICK_EXIT, 1L))
+		return false;
+#endif
+	return set_protocols(attempt) && SET(attempt, NOSIGNAL, 1L) && SET(attempt, PROXY, "") &&
 	       SET(attempt, PRIVATE, attempt) && SET(attempt, ERRORBUFFER, attempt->error) &&
-	       SET(attempt, PROTOCOLS_STR, PROTOCOLS) &&
-	       SET(attempt, REDIR_PROTOCOLS_STR, PROTOCOLS) && SET(attempt, PROXY, "") &&
 	       SET(attempt, FRESH_CONNECT, 1L) && SET(attempt, FORBID_REUSE, 1L) &&
 	       SET(attempt, DNS_CACHE_TIMEOUT, 0L) &&
 	       SET(attempt, TIMEOUT_MS, (long)(ms < INT_MAX ? ms : INT_MAX)) &&

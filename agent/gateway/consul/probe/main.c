@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Runs the TCP and HTTP checks of paxos-consul without that program's privileges. */
+#include <dirent.h>
 #include <err.h>
 #include <errno.h>
 #include <grp.h>
@@ -17,6 +18,23 @@
 #define ORDERS_PER_TURN 16
 #define IDLE_MS 30000
 #define WATCHDOG_S 60
+
+/* Nothing that the gateway has open may be reachable from here. */
+static void close_inherited(void)
+{
+	DIR *files = opendir("/proc/self/fd");
+	const struct dirent *entry;
+
+	if (!files)
+		err(EXIT_FAILURE, "cannot list /proc/self/fd");
+	while ((entry = readdir(files))) {
+		const int fd = atoi(entry->d_name);
+
+		if (fd > STDERR_FILENO && fd != dirfd(files))
+			close(fd);
+	}
+	closedir(files);
+}
 
 static void leave_root(void)
 {
@@ -103,6 +121,7 @@ int main(void)
 
 	if (getsockopt(STDIN_FILENO, SOL_SOCKET, SO_TYPE, &type, &size) || type != SOCK_SEQPACKET)
 		errx(2, "only paxos-consul starts this program; see paxos-consul(8)");
+	close_inherited();
 	drop_privileges();
 	prepare();
 	multi = curl_global_init(CURL_GLOBAL_DEFAULT) ? NULL : curl_multi_init();

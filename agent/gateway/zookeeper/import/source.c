@@ -20,6 +20,7 @@
 
 #define SESSION_MS	30000
 #define CONNECT_S	15
+#define NEEDS_SASL	(-124)	/* ZSESSIONCLOSEDREQUIRESASLAUTH, which older libraries lack */
 
 /* @error is the first one that any request for @node got. */
 struct slot {
@@ -34,7 +35,7 @@ static zhandle_t *session;
 
 static void source_check(int error, const char *path)
 {
-	if (error == ZSESSIONCLOSEDREQUIRESASLAUTH)
+	if (error == NEEDS_SASL)
 		errx(EXIT_FAILURE, "ZooKeeper requires SASL, which the import does not support");
 	if (error)
 		errx(EXIT_FAILURE, "cannot read %s from ZooKeeper: %s", show_bytes(bytes_text(path)),

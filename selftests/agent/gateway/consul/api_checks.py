@@ -208,6 +208,18 @@ def test_a_client_leaves_while_the_probe_starts() -> None:
     put(gateway, "service/register", Name="web")
 
 
+def test_the_probe_closes_what_it_inherits() -> None:
+    ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
+    reader, writer = os.pipe()
+    with ours, theirs, subprocess.Popen(SANITIZED.with_name("paxos-consul-probe"), stdin=theirs,
+                                        pass_fds=[writer]) as probe:
+        os.close(writer)
+        closed = select.select([reader], [], [], PATIENCE / 4)[0] and probe.poll() is None
+        ours.close()
+    os.close(reader)
+    assert closed
+
+
 def test_checks_fail_while_the_probe_is_missing() -> None:
     gateway, = start(program=Path(shutil.copy(SANITIZED, ".")))
     add(gateway, "c", TCP=gateway.address, Status="passing")
