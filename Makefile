@@ -10,7 +10,9 @@ OBJCOPY ?= $(shell $(CC) -print-prog-name=objcopy)
 PKG_CONFIG ?= pkg-config
 PREFIX ?= /usr
 SYSCONFDIR ?= /etc
-LIBDIR ?= $(PREFIX)/lib/$(shell $(CC) -print-multiarch)
+# Without multiarch, the compiler names a directory such as ../lib64.
+LIBDIR ?= $(abspath $(PREFIX)/lib/$(or $(shell $(CC) -print-multiarch), \
+	$(shell $(CC) -print-multi-os-directory)))
 INCLUDEDIR ?= $(PREFIX)/include
 DESTDIR ?=
 KDIR ?= /lib/modules/$(shell uname -r)/build
@@ -77,7 +79,8 @@ help:
 	@sed -n 's/^## //p' Makefile
 ## all               paxosd, paxosctl, paxos-dlm, paxos-etcd, paxos-etcd-migrate,
 ##                   paxos-zookeeper, paxos-zookeeper-import, paxos-consul, paxos-consul-probe
-##                   and libpaxosclient (the default)
+##                   and libpaxosclient (the default). A gateway whose library is missing
+##                   is left out; with REQUIRE_ALL=1 that is an error
 ## programs          these, and what tests them
 ## module            paxos.ko for the running kernel (KDIR)
 ## install           these, headers, the manual, units (DESTDIR, PREFIX, LIBDIR); uninstall
@@ -143,7 +146,7 @@ agent = $(wildcard agent/*/$(1) agent/gateway/*/$(1))
 selftests = $(wildcard $(addsuffix /$(1),selftests/* selftests/*/* selftests/*/*/*))
 # Those of selftests/kmod come first: the others add to the fuzzers.
 KMOD_RULES := $(sort $(filter selftests/kmod/%,$(call selftests,rules.mk)))
-include $(sort $(call agent,rules.mk)) $(KMOD_RULES) \
+include agent/libraries.mk $(sort $(call agent,rules.mk)) $(KMOD_RULES) \
 	$(sort $(filter-out $(KMOD_RULES),$(call selftests,rules.mk)))
 
 $(B)/fast/%.o: %.c Makefile
@@ -157,7 +160,12 @@ $(call both,agent/paxosctl/main agent/common/daemon): Kbuild
 # Objects are kept, also those that only a pattern names.
 .SECONDARY:
 
-all: $(PROGRAMS) $(LIB_SHARED)
+# Before anything is compiled. Packages set REQUIRE_ALL, and the tests need everything, too.
+ifneq ($(filter all programs install install-programs,$(or $(MAKECMDGOALS),all)),)
+$(call check_libraries,$(REQUIRE_ALL)$(filter programs,$(MAKECMDGOALS)))
+endif
+
+all: $(call built,$(PROGRAMS)) $(LIB_SHARED)
 
 programs: all $(TEST_PROGRAMS)
 
@@ -251,7 +259,7 @@ GENERATOR = $(PREFIX)/lib/systemd/system-generators/paxosd-generator
 
 install: install-programs install-manual install-lib
 
-install-programs: $(PROGRAMS)
+install-programs: $(call built,$(PROGRAMS))
 	install -d $(DESTDIR)$(PREFIX)/sbin $(DESTDIR)$(PREFIX)/share/man/man5 \
 		$(DESTDIR)$(PREFIX)/share/man/man8 \
 		$(DESTDIR)$(PREFIX)/share/bash-completion/completions \
@@ -261,9 +269,9 @@ install-programs: $(PROGRAMS)
 		$(DESTDIR)$(PREFIX)/lib/udev/rules.d \
 		$(DESTDIR)$(PREFIX)/lib/modules-load.d
 	install -d -m 700 $(DESTDIR)$(SYSCONFDIR)/paxos
-	install -m 755 $(PROGRAMS) $(DESTDIR)$(PREFIX)/sbin
-	install -m 644 $(call agent,*.5) $(DESTDIR)$(PREFIX)/share/man/man5
-	install -m 644 $(call agent,*.8) $(DESTDIR)$(PREFIX)/share/man/man8
+	install -m 755 $^ $(DESTDIR)$(PREFIX)/sbin
+	install -m 644 $(call built,$(call agent,*.5)) $(DESTDIR)$(PREFIX)/share/man/man5
+	install -m 644 $(call built,$(call agent,*.8)) $(DESTDIR)$(PREFIX)/share/man/man8
 	for tool in paxosctl paxosd; do \
 		install -m 644 agent/$$tool/completion/$$tool.bash \
 			$(DESTDIR)$(PREFIX)/share/bash-completion/completions/$$tool || \
@@ -271,7 +279,7 @@ install-programs: $(PROGRAMS)
 	done
 	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
 	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
-	for unit in $(call agent,*.service); do \
+	for unit in $(call built,$(call agent,*.service)); do \
 		sed '$(PLACES)' $$unit \
 			>$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/} || exit; \
 	done

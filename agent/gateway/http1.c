@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,20 +7,37 @@
 #include "dialect.h"
 #include "http1.h"
 
-#define HEAD_MOST 16384
+#define HEAD_MOST 16384	/* of a head whose end has not come */
+#define WHOLE_HEAD_MOST (80 << 10)
 /* A request, and the beginning of others that a client sends ahead. */
 #define IN_MOST (WIRE_BODY + (1 << 20))
 
 const char *http1_reason(unsigned int code)
 {
-	/* The library has a newer name for this one. */
-	return code == 413 ? "Request Entity Too Large" : http_status_str(code);
+	switch (code) {
+	case 200: return "OK";
+	case 301: return "Moved Permanently";
+	case 400: return "Bad Request";
+	case 401: return "Unauthorized";
+	case 403: return "Forbidden";
+	case 404: return "Not Found";
+	case 405: return "Method Not Allowed";
+	case 408: return "Request Timeout";
+	case 409: return "Conflict";
+	case 413: return "Request Entity Too Large";
+	case 429: return "Too Many Requests";
+	case 500: return "Internal Server Error";
+	case 501: return "Not Implemented";
+	case 503: return "Service Unavailable";
+	case 504: return "Gateway Timeout";
+	default: return "";
+	}
 }
 
 /* HTTP/1.0 has no chunks. */
 static bool is_old(const struct http1 *http1)
 {
-	return http1->parser.http_major == 1 && !http1->parser.http_minor;
+	return http1->parser.major == 1 && !http1->parser.minor;
 }
 
 /* @length: of the body; -1: it comes in chunks. */
@@ -57,7 +73,7 @@ void http1_answer_with(struct http1 *http1, unsigned int code, const char *type,
 		       const char *fields, const char *body, size_t length)
 {
 	begin(http1, code, type, fields, length);
-	if (http1->parser.method != HTTP_HEAD)
+	if (http1->verb != HTTP_HEAD)
 		buffer_add(&http1->connection->out, body, length);
 	connection_dirty(http1->connection);
 }
@@ -119,8 +135,7 @@ static void take_request(struct http1 *http1)
 
 	http1->has_head = false;
 	http1->begun = false;
-	http1->ends = !http_should_keep_alive(&http1->parser) ||
-		      http1->connection->wire->leaving;
+	http1->ends = !http1->parser.keep_alive || http1->connection->wire->leaving;
 	if (http1->page)
 		dialect.refuse(http1, 403, GRPC_PERMISSION_DENIED,
 			       "web pages may not use this");
@@ -143,23 +158,15 @@ static bool fails(struct http1 *http1, unsigned int code, const char *text)
 	return false;
 }
 
-static int on_url(http_parser *parser, const char *at, size_t length)
-{
-	struct http1 *http1 = parser->data;
-
-	buffer_add(&http1->target, at, length);
-	return http1->target.failed || *at != '/';
-}
-
 static bool is_word(const char *at, size_t length, const char *word)
 {
 	return length == strlen(word) && !strncasecmp(at, word, length);
 }
 
 /* The parser gets a head only when all of it has come, so a name is in one piece. */
-static int on_name(http_parser *parser, const char *at, size_t length)
+static bool on_name(void *context, const char *at, size_t length)
 {
-	struct http1 *http1 = parser->data;
+	struct http1 *http1 = context;
 
 	http1->field = is_word(at, length, "Expect") ? FIELD_EXPECT :
 		       is_word(at, length, "Transfer-Encoding") ? FIELD_CODING :
@@ -167,12 +174,12 @@ static int on_name(http_parser *parser, const char *at, size_t length)
 	http1->name = (struct bytes){ (const uint8_t *)at, length };
 	http1->page |= is_word(at, length, "Origin");
 	/* A blank there is what smugglers use. */
-	return !!memchr(at, ' ', length);
+	return !memchr(at, ' ', length);
 }
 
-static int on_value(http_parser *parser, const char *at, size_t length)
+static bool on_value(void *context, const char *at, size_t length)
 {
-	struct http1 *http1 = parser->data;
+	struct http1 *http1 = context;
 
 	while (length && at[length - 1] == ' ')
 		length--;
@@ -182,79 +189,44 @@ static int on_value(http_parser *parser, const char *at, size_t length)
 		http1->token = strndup(at, length < WIRE_TOKEN ? length : WIRE_TOKEN);
 	if (dialect.field && !http1->has_head)
 		dialect.field(http1, http1->name, (struct bytes){ (const uint8_t *)at, length });
-	return http1->field == FIELD_CODING && !is_word(at, length, "chunked");
+	return http1->field != FIELD_CODING || is_word(at, length, "chunked");
 }
 
-static int on_head(http_parser *parser)
+static bool on_body(void *context, const char *at, size_t length)
 {
-	http_parser_pause(parser, true);
-	return 0;
-}
-
-static int on_chunk(http_parser *parser)
-{
-	struct http1 *http1 = parser->data;
-
-	if (is_old(http1) || parser->content_length > WIRE_BODY - http1->body.length)
-		return -1;
-	http1->chunk = parser->content_length + 2;
-	http_parser_pause(parser, true);
-	return 0;
-}
-
-static int on_body(http_parser *parser, const char *at, size_t length)
-{
-	struct http1 *http1 = parser->data;
+	struct http1 *http1 = context;
 
 	buffer_add(&http1->body, at, length);
-	return http1->body.failed;
-}
-
-static int on_end(http_parser *parser)
-{
-	struct http1 *http1 = parser->data;
-
-	http1->complete = true;
-	http_parser_pause(parser, true);
-	return 0;
-}
-
-/* Parse up to @length bytes, until the parser pauses. Returns how many it has used. */
-static size_t parse(struct http1 *http1, size_t length)
-{
-	static const http_parser_settings callbacks = {
-		.on_url = on_url, .on_header_field = on_name, .on_header_value = on_value,
-		.on_headers_complete = on_head,
-		.on_chunk_header = on_chunk, .on_body = on_body, .on_message_complete = on_end,
-	};
-
-	http_parser_pause(&http1->parser, false);
-	return http_parser_execute(&http1->parser, &callbacks,
-				   (const char *)buffer_at(&http1->in), length);
+	return !http1->body.failed;
 }
 
 /* Returns false if more has to come first. */
 static bool take_body(struct http1 *http1)
 {
 	static const char malformed[] = "malformed or too large chunks";
-	const http_parser *parser = &http1->parser;
+	struct parser *parser = &http1->parser;
 	struct buffer *in = &http1->in;
 	size_t used;
 
-	while (!http1->complete) {
+	while (parser->parsed != PARSED_END) {
 		if (in->length < (http1->chunk ?: 1))
 			return false;
 		/*
-		 * The parser skips the line breaks around a chunk without looking. After
+		 * http-parser skips the line breaks around a chunk without looking. After
 		 * the last one, this also refuses trailers.
 		 */
 		if (http1->chunk && memcmp(buffer_at(in) + http1->chunk - 2, "\r\n", 2))
 			return fails(http1, 400, malformed);
 		http1->chunk = 0;
-		used = parse(http1, in->length);
-		if ((parser->http_errno && parser->http_errno != HPE_PAUSED) ||
-		    (http1->chunk && buffer_at(in)[used - 1] != '\n'))
+		used = parser_run(parser, buffer_at(in), in->length);
+		if (parser->parsed == PARSED_WRONG)
 			return fails(http1, 400, malformed);
+		if (parser->parsed == PARSED_CHUNK) {
+			if (is_old(http1) || parser->length > WIRE_BODY - http1->body.length ||
+			    buffer_at(in)[used - 1] != '\n')
+				return fails(http1, 400, malformed);
+			http1->chunk = parser->length + 2;
+		}
 		buffer_drop(in, used);
 	}
 	take_request(http1);
@@ -262,7 +234,7 @@ static bool take_body(struct http1 *http1)
 }
 
 /*
- * The parser takes bare line feeds and folded lines, which a proxy may read otherwise, and
+ * http-parser takes bare line feeds and folded lines, which a proxy may read otherwise, and
  * refuses tabs after a value. Make tabs blanks; false: a line is not plain.
  */
 static bool tidy_head(uint8_t *text, size_t size)
@@ -279,29 +251,76 @@ static bool tidy_head(uint8_t *text, size_t size)
 	return true;
 }
 
+/*
+ * Copy the second word of the head at @text. Clients send keys in UTF-8 without escapes,
+ * which llhttp refuses, so hide such bytes from the parser.
+ */
+static bool take_target(struct http1 *http1, char *text)
+{
+	size_t i, length;
+
+	text += strspn(text, "\r\n");
+	text += strcspn(text, " \r");
+	text += strspn(text, " ");
+	length = strcspn(text, " \r");
+	buffer_add(&http1->target, text, length);
+	for (i = 0; i < length; i++)
+		if (text[i] & 0x80)
+			text[i] = '_';
+	return *text == '/' && !http1->target.failed;
+}
+
+static enum http_method verb_of(const char *method)
+{
+	static const char *const names[] = {
+		[HTTP_GET] = "GET", [HTTP_HEAD] = "HEAD", [HTTP_POST] = "POST",
+		[HTTP_PUT] = "PUT", [HTTP_DELETE] = "DELETE",
+	};
+	enum http_method verb = HTTP_GET;
+
+	while (verb < HTTP_OTHER && strcmp(names[verb], method))
+		verb++;
+	return verb;
+}
+
+/* @size: of the head at @text, with its empty line. */
+static bool parse_head(struct http1 *http1, uint8_t *text, size_t size)
+{
+	struct parser *parser = &http1->parser;
+	bool has_target, whole;
+
+	if (size > WHOLE_HEAD_MOST || !tidy_head(text, size))
+		return false;
+	text[size - 1] = '\0';
+	has_target = take_target(http1, (char *)text);
+	text[size - 1] = '\n';
+	whole = parser_run(parser, text, size) == size;
+	http1->verb = verb_of(parser->method);
+	/* The parser skips the body of a CONNECT, which would then pass for the next request. */
+	return has_target && whole && parser->parsed != PARSED_WRONG && parser->has_head &&
+	       parser->major == 1 && parser->minor <= 1 && strcmp(parser->method, "CONNECT");
+}
+
 static bool take_head(struct http1 *http1)
 {
+	static const struct parser_calls calls = { on_name, on_value, on_body };
 	struct buffer *in = &http1->in;
 	uint8_t *text = (uint8_t *)buffer_at(in);
 	const uint8_t *end = memmem(text, in->length, "\r\n\r\n", 4);
 	const size_t size = end ? end + 4 - text : 0;
-	http_parser *parser = &http1->parser;
 
 	if (!end && in->length <= HEAD_MOST && !memchr(text, 0, in->length))
 		return false;
-	http_parser_init(parser, HTTP_REQUEST);
-	parser->data = http1;
+	parser_begin(&http1->parser, false, &calls, http1);
 	buffer_empty(&http1->target);
 	free(http1->token);
 	http1->token = NULL;
-	http1->complete = false;
+	http1->verb = HTTP_OTHER;
 	http1->waits = false;
 	http1->page = false;
-	/* The parser pauses before the last byte of the head. */
-	if (!end || !tidy_head(text, size) || parse(http1, size) != size - 1 ||
-	    parser->http_errno != HPE_PAUSED || parser->http_major != 1 || parser->http_minor > 1)
+	if (!end || !parse_head(http1, text, size))
 		return fails(http1, 400, "this is no HTTP request");
-	if (parser->content_length > WIRE_BODY && parser->content_length != ULLONG_MAX)
+	if (http1->parser.length > WIRE_BODY)
 		return fails(http1, 413, dialect.too_large);
 	http1->has_head = true;
 	anonymous_identify(http1->connection, http1->token);
@@ -310,7 +329,7 @@ static bool take_head(struct http1 *http1)
 			    "HTTP/1.1 100 Continue\r\n\r\n");
 		connection_dirty(http1->connection);
 	}
-	buffer_drop(in, size - 1);
+	buffer_drop(in, size);
 	return true;
 }
 

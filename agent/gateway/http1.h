@@ -4,15 +4,18 @@
 
 /* A connection of HTTP/1. What its requests mean is up to the dialect. */
 
-#include <http_parser.h>
 #include <string.h>
 #include "carrier.h"
 #include "connection.h"
+#include "http1/parser.h"
+
+enum http_method { HTTP_GET, HTTP_HEAD, HTTP_POST, HTTP_PUT, HTTP_DELETE, HTTP_OTHER };
 
 /**
  * struct http1 - a connection, with one request at a time
  * @in: what came, and is not used yet
- * @parser: of the request; has its method and version
+ * @parser: of the request; has its version
+ * @verb: its method
  * @target: its path and query
  * @token: its Authorization header, or NULL
  * @body: as much as has come
@@ -20,7 +23,6 @@
  * @chunk: the size of the chunk that comes next with its line break, or 0
  * @field, @name: of the header field whose value comes next
  * @has_head: its body is awaited
- * @complete: all of the body has come
  * @waits: the client sends the body only when it is told to (Expect: 100-continue)
  * @page: a web page in somebody's browser asks
  * @call: NULL: it has not begun, or is answered
@@ -33,7 +35,8 @@
 struct http1 {
 	struct connection *connection;
 	struct buffer in;
-	http_parser parser;
+	struct parser parser;
+	enum http_method verb;
 	struct buffer target;
 	char *token;
 	struct buffer body;
@@ -42,7 +45,6 @@ struct http1 {
 	enum { FIELD_OTHER, FIELD_EXPECT, FIELD_CODING, FIELD_TOKEN } field;
 	struct bytes name;
 	bool has_head;
-	bool complete;
 	bool waits;
 	bool page;
 	struct call *call;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "json.h"
-#include "json_scan.h"
+#include "json_lex.h"
 
 #define MEMORY (64 << 20)	/* that one message may take */
 #define DEPTH  64
@@ -16,12 +16,12 @@
  * @left: what may still be taken from @arena
  */
 static struct reader {
-	struct scan scan;
+	struct lexer lexer;
 	struct arena *arena;
 	size_t left;
 } reader;
 
-#define fails(...) scan_fails(&reader.scan, __VA_ARGS__)
+#define fails(...) lex_fails(&reader.lexer, __VA_ARGS__)
 
 static void *take(size_t size)
 {
@@ -113,13 +113,13 @@ static bool read_base64(struct bytes *bytes, uint8_t *to, char *text, size_t len
 
 static bool read_scalar(const struct field *field, void *at, enum token token)
 {
-	const size_t length = reader.scan.value.length;
+	const size_t length = reader.lexer.value.length;
 	char *text = take(length + 3);
 	uint8_t *to;
 
 	if (!text)
 		return false;
-	memcpy(text, reader.scan.value.at, length);
+	memcpy(text, reader.lexer.value.at, length);
 	switch (field->kind) {
 	case KIND_BOOL:
 		*(bool *)at = token == IS_TRUE;
@@ -194,10 +194,10 @@ static bool skip(enum token token, unsigned int depth)
 		return token != IS_WRONG;
 	if (depth == SKIP_DEPTH)
 		return fails("it is nested too deep");
-	for (first = true; scan_next(&reader.scan, token, first); first = false)
-		if (!skip(scan_value(&reader.scan), depth + 1))
+	for (first = true; lex_next(&reader.lexer, token, first); first = false)
+		if (!skip(lex_value(&reader.lexer), depth + 1))
 			return false;
-	return !scan_failed(&reader.scan);
+	return !lex_failed(&reader.lexer);
 }
 
 static bool read_message(const struct message *message, uint8_t *to, unsigned int depth);
@@ -231,17 +231,17 @@ static bool read_field(const struct field *field, void *at, enum token token, un
 	if (token != IS_ARRAY)
 		return fails("%s must be a list", field->name);
 	*(struct list *)at = (struct list){ 0 };
-	for (first = true; scan_next(&reader.scan, IS_ARRAY, first); first = false)
-		if (!read_item(field, append(at, item_size(field)), scan_value(&reader.scan),
+	for (first = true; lex_next(&reader.lexer, IS_ARRAY, first); first = false)
+		if (!read_item(field, append(at, item_size(field)), lex_value(&reader.lexer),
 			       depth))
 			return false;
-	return !scan_failed(&reader.scan);
+	return !lex_failed(&reader.lexer);
 }
 
 static bool read_member(const struct message *message, uint8_t *to, unsigned int depth)
 {
-	const struct field *field = find_field(message, reader.scan.value);
-	const enum token token = scan_value(&reader.scan);
+	const struct field *field = find_field(message, reader.lexer.value);
+	const enum token token = lex_value(&reader.lexer);
 
 	if (!field)
 		return skip(token, 0);
@@ -260,10 +260,10 @@ static bool read_message(const struct message *message, uint8_t *to, unsigned in
 {
 	bool first;
 
-	for (first = true; scan_next(&reader.scan, IS_OBJECT, first); first = false)
+	for (first = true; lex_next(&reader.lexer, IS_OBJECT, first); first = false)
 		if (!read_member(message, to, depth))
 			return false;
-	return !scan_failed(&reader.scan);
+	return !lex_failed(&reader.lexer);
 }
 
 const char *json_read(const struct message *message, void *to,
@@ -276,11 +276,11 @@ const char *json_read(const struct message *message, void *to,
 	*used = 0;
 	if (length == text.length)
 		return NULL;
-	reader = (struct reader){ .scan.text = text, .arena = arena, .left = MEMORY };
-	if (scan_value(&reader.scan) != IS_OBJECT)
+	reader = (struct reader){ .lexer.text = text, .arena = arena, .left = MEMORY };
+	if (lex_value(&reader.lexer) != IS_OBJECT)
 		fails("it must be an object");
 	else if (read_message(message, to, 0))
-		*used = reader.scan.used;
-	scan_end(&reader.scan);
-	return scan_failed(&reader.scan) ? reader.scan.why : NULL;
+		*used = reader.lexer.used;
+	lex_end(&reader.lexer);
+	return lex_failed(&reader.lexer) ? reader.lexer.why : NULL;
 }

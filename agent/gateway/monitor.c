@@ -50,7 +50,7 @@ static void monitor_health(struct http1 *http1, const char *trouble)
 
 void monitor_request(struct http1 *http1, const char *trouble)
 {
-	const bool gets = http1->parser.method == HTTP_GET || http1->parser.method == HTTP_HEAD;
+	const bool gets = http1->verb == HTTP_GET || http1->verb == HTTP_HEAD;
 
 	/* Its probation would end it in the middle of a later request. */
 	http1->ends = true;

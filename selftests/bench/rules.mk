@@ -13,8 +13,9 @@ $(B)/bench-etcd: $(call fast,$(wildcard selftests/bench/etcd/*.c) $(BENCH_CLIENT
 $(call fast,selftests/bench/zookeeper/%): MORE_CFLAGS = -Wno-unused-parameter
 $(B)/bench-zookeeper: $(call fast,$(wildcard selftests/bench/zookeeper/*.c) $(BENCH_CLIENT))
 	$(call link,-lgnutls)
-$(B)/bench-consul: $(call fast,$(wildcard selftests/bench/consul/*.c) $(BENCH_CLIENT))
-	$(call link,-lgnutls -lhttp_parser -lsodium)
+$(B)/bench-consul: $(call fast,$(wildcard selftests/bench/consul/*.c) $(BENCH_CLIENT) \
+		$(HTTP_SOURCE))
+	$(call link,-lgnutls -l$(HTTP_LIBRARY) -lsodium)
 
 # The load of bench-latency.
 $(call fast,selftests/bench/latency/%): MORE_CFLAGS = -Wno-unused-parameter -Iagent/lib

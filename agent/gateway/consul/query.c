@@ -286,7 +286,7 @@ static bool query_parse(struct query *query, struct request *request)
 
 static struct query *query_new(struct request *request, const char *topic, bool tree)
 {
-	const bool gets = request->http1->parser.method == HTTP_GET;
+	const bool gets = request->http1->verb == HTTP_GET;
 	struct query *query = request_take(request, sizeof(*query) + strlen(topic) + 1);
 
 	if (!query || (gets && !query_parse(query, request)))

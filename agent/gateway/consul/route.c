@@ -153,7 +153,7 @@ static bool has_control(const char *text)
 
 void route_request(struct request *request)
 {
-	const enum http_method method = request->http1->parser.method;
+	const enum http_method method = request->http1->verb;
 	const struct route *route = route_find(request->rest, method);
 	const enum access access = access_of(request);
 	struct fault fault = { 0 };
@@ -174,7 +174,7 @@ void route_request(struct request *request)
 	else if (!route)
 		route_missing(request->rest, &fault);
 	else if (route->method != method)
-		fault_set(&fault, 405, "method %s not allowed", http_method_str(method));
+		fault_set(&fault, 405, "method %s not allowed", request->http1->parser.method);
 	/* A transaction may consist of reads. */
 	else if (method != HTTP_GET && !request->may_write && route != txn_routes)
 		fault_set(&fault, 403, ACCESS_READ_ONLY);

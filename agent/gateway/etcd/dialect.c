@@ -73,7 +73,7 @@ static void find_advertise(struct settings *settings)
 
 static bool is_for_monitors(const struct http1 *http1)
 {
-	return http1->parser.method == HTTP_GET &&
+	return http1->verb == HTTP_GET &&
 	       (pages_have(http1) || bytes_are(http1_path(http1), "/version"));
 }
 

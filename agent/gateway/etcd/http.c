@@ -215,8 +215,8 @@ void http_request(struct http1 *http1, struct bytes body)
 {
 	const struct bytes path = http1_path(http1);
 	const struct method *method = find_method(path);
-	const bool get = http1->parser.method == HTTP_GET;
-	const bool post = http1->parser.method == HTTP_POST;
+	const bool get = http1->verb == HTTP_GET;
+	const bool post = http1->verb == HTTP_POST;
 	const bool version = bytes_are(path, "/version");
 	const bool page = pages_have(http1);
 

@@ -318,6 +318,11 @@ static void test_refusals(void **state)
 		  "400 Bad", "key is not provided", false },
 		{ "POST /v3/kv/range HTTP/1.1\r\nContent-Length: 10\r\n\r\n{\"x\":\"\xc0\x80\"}",
 		  "400 Bad", "UTF-8", false },
+		{ "POST /\xc3\xa9?\xff HTTP/1.1\r\n\r\n", "404 Not", "\"code\":5,", false },
+		{ "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1 \r\na\r\n0\r\n\r\n",
+		  "404 Not", "\"code\":5,", false },
+		{ "POST http://a/ HTTP/1.1\r\n\r\n", "400 Bad", "no HTTP", true },
+		{ "CONNECT / HTTP/1.1\r\nContent-Length: 1\r\n\r\n", "400 Bad", "no HTTP", true },
 		{ "POST / HTTP/2.0\r\n\r\n", "400 Bad", "no HTTP", true },
 		{ "\r\n\r\n", "400 Bad", "no HTTP", true },
 	};

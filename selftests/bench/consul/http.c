@@ -4,8 +4,38 @@
 #include <sys/param.h>
 #include "http.h"
 
+/* Both servers write a head at once, so its fields arrive whole. */
+static bool on_field(void *context, const char *at, size_t length)
+{
+	static const char name[] = "X-Consul-Index";
+	struct http *http = context;
+
+	http->in_index = length == strlen(name) && !strncasecmp(at, name, length);
+	return true;
+}
+
+static bool on_value(void *context, const char *at, size_t length)
+{
+	struct http *http = context;
+
+	while (http->in_index && length--)
+		http->index = http->index * 10 + *at++ - '0';
+	return true;
+}
+
+static bool on_body(void *context, const char *at, size_t length)
+{
+	struct http *http = context;
+
+	length = MIN(length, sizeof(http->body) - 1 - http->length);
+	memcpy(http->body + http->length, at, length);
+	http->length += length;
+	return true;
+}
+
 void http_ask(struct http *http, const char *body, const char *format, ...)
 {
+	static const struct parser_calls calls = { on_field, on_value, on_body };
 	char path[128], request[HTTP_MAX];
 	va_list arguments;
 	size_t length;
@@ -18,72 +48,35 @@ void http_ask(struct http *http, const char *body, const char *format, ...)
 			  body ? "PUT" : "GET", path, strlen(body ?: ""), body ?: "");
 	if (length >= sizeof(request))
 		fail("a request is too long");
-	*http = (struct http){ .socket = http->socket, .parser.data = http };
-	http_parser_init(&http->parser, HTTP_RESPONSE);
+	*http = (struct http){ .socket = http->socket };
+	parser_begin(&http->parser, true, &calls, http);
 	socket_write(&http->socket, request, length);
-}
-
-/* Both servers write a head at once, so its fields arrive whole. */
-static int on_field(http_parser *parser, const char *at, size_t length)
-{
-	static const char name[] = "X-Consul-Index";
-	struct http *http = parser->data;
-
-	http->in_index = length == strlen(name) && !strncasecmp(at, name, length);
-	return 0;
-}
-
-static int on_value(http_parser *parser, const char *at, size_t length)
-{
-	struct http *http = parser->data;
-
-	while (http->in_index && length--)
-		http->index = http->index * 10 + *at++ - '0';
-	return 0;
-}
-
-static int on_body(http_parser *parser, const char *at, size_t length)
-{
-	struct http *http = parser->data;
-
-	length = MIN(length, sizeof(http->body) - 1 - http->length);
-	memcpy(http->body + http->length, at, length);
-	http->length += length;
-	return 0;
-}
-
-static int on_complete(http_parser *parser)
-{
-	struct http *http = parser->data;
-
-	http->complete = true;
-	return 0;
 }
 
 bool http_read(struct http *http)
 {
-	static const http_parser_settings settings = {
-		.on_header_field = on_field,
-		.on_header_value = on_value,
-		.on_body = on_body,
-		.on_message_complete = on_complete,
-	};
 	char bytes[HTTP_MAX];
 	const size_t length = socket_read(&http->socket, bytes, sizeof(bytes));
+	size_t used = 0;
 
-	if (http_parser_execute(&http->parser, &settings, bytes, length) != length)
-		fail("bad response: %s", http_errno_description(http->parser.http_errno));
-	return http->complete;
+	while (used < length) {
+		if (http->parser.parsed == PARSED_END)
+			fail("bytes follow a response");
+		used += parser_run(&http->parser, bytes + used, length - used);
+		if (http->parser.parsed == PARSED_WRONG)
+			fail("a response is malformed");
+	}
+	return http->parser.parsed == PARSED_END;
 }
 
 void http_await(struct http *http)
 {
-	while (!http->complete)
+	while (http->parser.parsed != PARSED_END)
 		http_read(http);
 }
 
 void http_expect(const struct http *http, const char *text)
 {
-	if (http->parser.status_code != HTTP_STATUS_OK || !strstr(http->body, text))
-		fail("expected '%s', but got %d %s", text, http->parser.status_code, http->body);
+	if (http->parser.status != 200 || !strstr(http->body, text))
+		fail("expected '%s', but got %u %s", text, http->parser.status, http->body);
 }

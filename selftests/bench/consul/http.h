@@ -2,8 +2,8 @@
 #ifndef _BENCH_HTTP_H
 #define _BENCH_HTTP_H
 
-#include <http_parser.h>
 #include "../client/socket.h"
+#include "gateway/http1/parser.h"
 
 #define HTTP_MAX	16384
 
@@ -14,8 +14,8 @@
  */
 struct http {
 	struct socket socket;
-	http_parser parser;
-	bool complete, in_index;
+	struct parser parser;
+	bool in_index;
 	uint64_t index;
 	size_t length;
 	char body[512];

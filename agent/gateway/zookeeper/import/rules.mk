@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 PROGRAMS += $(B)/paxos-zookeeper-import
+NEEDS_paxos-zookeeper-import := zookeeper
 
 # With the gateway's settings and layout, and the progress messages of paxos-etcd-migrate.
 ZOOKEEPER_IMPORT_SOURCES := $(wildcard agent/gateway/zookeeper/import/*.c) \

@@ -57,6 +57,7 @@ def test_any_address_is_taken_and_unfit_names_are_left_out() -> None:
         offer(gateway, lease, instance)
     addresses = {"127.0.0.1:80": ("127.0.0.1", 80), "[::1]:81": ("::1", 81), "::1": ("::1", 0),
                  "db.example": ("db.example", 0), "https://host:82/path": ("host", 82),
+                 "pg://me:secret@a_b:83?x": ("a_b", 83), "[fe80::1%eth0]:84": ("fe80::1%eth0", 84),
                  **dict.fromkeys(("", "/run/socket", "two words", "host:99999", "\udcff",
                                   "x" * 40000), ("", 0))}
     for number, address in enumerate(addresses):
