@@ -4,8 +4,8 @@
 
 /*
  * The tokens of JSON (RFC 8259), one at a time. Numbers stay text, so none loses a digit.
- * jansson and json-c can only build a tree, which can take many times the memory of the
- * text, and neither can tell all 64-bit numbers from larger ones.
+ * jansson cannot do this job: it only builds trees, which take many times the memory of the
+ * text, and it refuses integers above 2^63 - 1.
  */
 
 #include "buffer.h"
