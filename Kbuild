@@ -27,3 +27,5 @@ $(obj)/probed.h: $(paxos_probes) $(objtree)/include/generated/autoconf.h \
 		$(wildcard $(objtree)/Module.symvers) FORCE
 	$(call if_changed,paxos_probe)
 $(addprefix $(obj)/,$(paxos-y) $(paxos_kv-y)): $(obj)/probed.h
+
+include $(PAXOS_KBUILD_MORE)
