@@ -7,24 +7,14 @@
  */
 #include <err.h>
 #include <errno.h>
-#include <fcntl.h>
-#include <sched.h>
-#include <string.h>
 #include <unistd.h>
-
-#define OPTION "--net="
+#include "enter.h"
 
 int main(int argc, char **argv)
 {
-	const char *path;
-	int fd;
-
-	if (argc < 3 || strncmp(argv[1], OPTION, strlen(OPTION)))
-		errx(64, "usage: enter " OPTION "FILE COMMAND...");
-	path = argv[1] + strlen(OPTION);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0 || setns(fd, CLONE_NEWNET))
-		err(1, "cannot enter %s", path);
+	if (argc < 3)
+		errx(64, "usage: enter --net=FILE COMMAND...");
+	enter_namespace(argv[1]);
 	execvp(argv[2], argv + 2);
 	err(errno == ENOENT ? 127 : 126, "cannot run %s", argv[2]);
 }

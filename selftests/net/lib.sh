@@ -21,6 +21,9 @@ cluster=$top/scripts/cluster
 [ -x "$cluster" ] || cluster=$here/cluster
 # Tests of the packages have no programs from this directory.
 enter=$(type -P enter) || enter=nsenter
+# It stands in for the paxosctl of this build, so only while PATH is unchanged.
+enter_paxosctl=$(type -P enter_paxosctl) || enter_paxosctl=$enter
+own_path=$PATH
 export PAXOS_RUN=${PAXOS_RUN:-/run/paxos-cluster}
 
 SKIP=4		# the kernel's number for it
@@ -103,7 +106,11 @@ cluster() {
 
 # on I COMMAND...: on host I. A little faster than `cluster exec`.
 on() { echo "+ $*" >&2; quietly_on "$@"; }
-quietly_on() { "$enter" "--net=/run/netns/paxos-$1" "${@:2}"; }
+quietly_on() {
+	local by=$enter
+	[[ $2 != paxosctl || $PATH != "$own_path" ]] || by=$enter_paxosctl
+	"$by" "--net=/run/netns/paxos-$1" "${@:2}"
+}
 # spawn I COMMAND...: the same in the background; $! is COMMAND's own.
 spawn() {
 	echo "+ $* &" >&2

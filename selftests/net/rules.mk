@@ -15,7 +15,14 @@ $(B)/net/recorder $(B)/net/kv_recorder: $(call fast,selftests/net/recording)
 
 $(call fast,selftests/net/flood): BASE_CFLAGS = $(CORE_CFLAGS)
 $(B)/net/flood $(B)/net/herald: NET_LIBS := -lsodium
-$(B)/net/enter: NET_LIBS := -static
+
+# $(call archive,NAME): the static libNAME, if this system has it.
+archive = $(filter /%,$(shell $(CC) -print-file-name=lib$(1).a))
+$(B)/net/enter: NET_LIBS = $(if $(call archive,c),-static)
+TEST_PROGRAMS += $(B)/net/enter_paxosctl
+$(B)/net/enter_paxosctl: $(call fast,selftests/net/enter_paxosctl $(PAXOSCTL_SOURCES))
+	$(call link,$(call wrap,main) -no-pie $(foreach flag,$(PAXOSCTL_LIBS), \
+		$(or $(call archive,$(flag:-l%=%)),$(flag))))
 
 # These use the shared library, as applications do.
 NET_APPLICATIONS := $(B)/net/application $(B)/net/elect
@@ -55,4 +62,5 @@ $(B)/net/consul_recorder: $(call fast,$(addprefix selftests/net/,genl recording 
 
 .PHONY: chaos-programs
 chaos-programs: all $(NET_ETCD) \
-	$(addprefix $(B)/net/,burst enter kv_recorder zookeeper_recorder consul_recorder linearizable)
+	$(addprefix $(B)/net/,burst enter enter_paxosctl kv_recorder zookeeper_recorder \
+	consul_recorder linearizable)
