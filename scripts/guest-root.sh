@@ -7,12 +7,14 @@
 
 # Commands that the guest gets from the host; busybox supplies the others.
 guest_commands=(
-	bash ip tc ss bridge nft wg ping kmod
-	dmsetup losetup mount mountpoint umount blockdev mke2fs mkfs.xfs mkfs.btrfs e2fsck debugfs fsfreeze
+	bash ip tc ss bridge nft ping kmod
+	dmsetup losetup mount mountpoint umount blockdev mke2fs e2fsck debugfs fsfreeze
 	unshare nsenter chrt ionice prlimit setpriv setsid flock ps pgrep pkill gawk tar grep sed
 	cat cmp cp cut date dd diff env find head ls mktemp od paste seq
 	script sha256sum sleep sort stat sync tail tee timeout tr truncate uniq wc xargs
 )
+# make demo and make check do without these, which some distributions lack.
+optional_commands=(wg mkfs.xfs mkfs.btrfs)
 
 # Parts of build/ for tests that run on the host only, as a regex for find.
 host_only='logs\|coverage\|paxosctl-test\|gateway\|deb[^/]*\|bench-\(etcd\|zookeeper\|consul\|latency\)\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
@@ -76,21 +78,44 @@ forget() {
 	find "$cache" -maxdepth 1 -name "$1" -mmin +1440 -exec rm -rf {} +
 }
 
+find_command() {
+	PATH=$sysroot/usr/sbin:$sysroot/usr/bin:$sysroot/sbin:$sysroot/bin type -P "$1"
+}
+
+# find_library NAME: print its path, if there is one.
+find_library() {
+	local directory
+	for directory in "$sysroot"/{"lib/$triplet",lib64,lib}; do
+		[ ! -e "$directory/$1" ] || { echo "$directory/$1" && return; }
+	done
+}
+
+# alias_command ROOT COMMAND NAME...: distributions differ in where a command is.
+alias_command() {
+	local file name
+	file=$(cd "$1" && find usr/bin usr/sbin -name "$2" -print -quit)
+	for name in "${@:3}"; do
+		ln -s "/$file" "$1/usr/$name"
+	done
+}
+
 # base_archive: print the path of the part of the root file system that seldom
 # changes; make it first if it is not in the cache.
 base_archive() {
 	local command file key root applet
 	local -a files=() missing=()
 	for command in "${guest_commands[@]}" busybox; do
-		file=$(PATH=$sysroot/usr/sbin:$sysroot/usr/bin:$sysroot/sbin:$sysroot/bin \
-			type -P "$command") || missing+=("$command")
+		file=$(find_command "$command") || missing+=("$command")
 		files+=("$file")
+	done
+	for command in "${optional_commands[@]}"; do
+		! file=$(find_command "$command") || files+=("$file")
 	done
 	[ ${#missing[@]} -eq 0 ] ||
 		die "not on this machine: ${missing[*]} (run scripts/deps vm)"
 	key=$({
 		cat "${BASH_SOURCE[0]}"
-		stat -Lc '%n %s %Y' "${files[@]}" "$sysroot/lib/$triplet/libc.so.6"
+		stat -Lc '%n %s %Y' "${files[@]}" "$(find_library libc.so.6)"
 	} | sha256sum | cut -c1-16)
 	if [ -e "$cache/root-$key.cpio" ]; then
 		echo "$cache/root-$key.cpio"
@@ -98,7 +123,12 @@ base_archive() {
 	fi
 	root=$work/base
 	mkdir -p "$root"/{proc,sys,dev,etc,root,tmp,run,var,mnt,share,paxos} \
-		"$root"/usr/{bin,sbin,lib,lib64}
+		"$root"/usr/{bin,sbin,lib}
+	if [ -L "$sysroot/usr/lib64" ]; then
+		cp -P "$sysroot/usr/lib64" "$root/usr/"
+	else
+		mkdir "$root/usr/lib64"
+	fi
 	for file in bin sbin lib lib64; do
 		ln -s "usr/$file" "$root/$file"
 	done
@@ -118,16 +148,14 @@ base_archive() {
 	copy_program "$root" "${files[@]}"
 	copy_libraries "$root" "${files[@]}"
 	# pthread_cancel() loads this library by name, so ldd does not list it.
-	file=$sysroot/lib/$triplet/libgcc_s.so.1
-	[ ! -e "$file" ] || copy_program "$root" "$file"
-	for command in modprobe insmod rmmod lsmod modinfo depmod; do
-		ln -s ../bin/kmod "$root/usr/sbin/$command"
-	done
-	ln -s mke2fs "$root/usr/sbin/mkfs.ext4"
-	ln -s gawk "$root/usr/bin/awk"
+	file=$(find_library libgcc_s.so.1)
+	[ -z "$file" ] || copy_program "$root" "$file"
+	alias_command "$root" kmod sbin/{modprobe,insmod,rmmod,lsmod,modinfo,depmod}
+	alias_command "$root" mke2fs sbin/mkfs.ext4
+	alias_command "$root" gawk bin/awk
 	busybox --list | while IFS= read -r applet; do
 		for file in "$root"/usr/{bin,sbin}/"$applet"; do
-			[ ! -e "$file" ] || continue 2
+			[[ ! -e $file && ! -L $file ]] || continue 2
 		done
 		ln -s busybox "$root/usr/bin/$applet"
 	done
@@ -165,6 +193,8 @@ kernel_modules() {
 		while IFS= read -r path; do
 			case $path in
 			*.xz) xz -dc "$path" >"$new/kernel/$(basename "$path" .xz)" ;;
+			*.zst) zstd -qdc "$path" >"$new/kernel/$(basename "$path" .zst)" ;;
+			*.gz) gzip -dc "$path" >"$new/kernel/$(basename "$path" .gz)" ;;
 			*) cp "$path" "$new/kernel/" ;;
 			esac
 		done

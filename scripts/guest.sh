@@ -28,6 +28,7 @@ usage() { say "$*"; exit "$STATUS_USAGE"; }
 # The guest's architecture as Debian and GNU name it, the prefix of its binutils, the root
 # with its commands and libraries, and the directory of its programs.
 arch=amd64 triplet=x86_64-linux-gnu cross='' sysroot='' built=build
+[ "$(uname -m)" != aarch64 ] || arch=arm64 triplet=aarch64-linux-gnu
 
 # use_arm64: build for arm64 from now on, and give guests its programs.
 use_arm64() {
