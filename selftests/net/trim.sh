@@ -87,8 +87,8 @@ agree() {
 }
 
 a_burst_of_more_than_it_stays_within_it() {
-	local i most=0
-	spawn 1 burst -n $((2 * FILL)) -o 64 -l "$LENGTH" -t 60000 -r 60000 a \
+	local i most=0 count=$((slow ? FILL * 3 / 2 : FILL * 2))
+	spawn 1 burst -n "$count" -o 64 -l "$LENGTH" -t 60000 -r 60000 a \
 		>>"$work/acks"
 	while [ -n "$(jobs -pr)" ]; do
 		for i in 1 2 3; do
@@ -100,7 +100,7 @@ a_burst_of_more_than_it_stays_within_it() {
 	say "at most $most of $SPACE bytes"
 	[ "$most" -le $((SPACE + (64 << 10))) ]
 	[ "$most" -gt $((SPACE / 2)) ]
-	all_chosen "$work/acks" $((2 * FILL))
+	all_chosen "$work/acks" "$count"
 	for i in 1 2 3; do
 		until_true begins_behind "$i" $((FILL / 2))
 		within "$i"
