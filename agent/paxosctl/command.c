@@ -363,11 +363,14 @@ void help_print(const struct command *command)
 		return;
 	}
 	print("usage: paxosctl [-j] [SUBCOMMAND [OPTION...]]\n\n"
-	      "Shows and steers groups of hosts that agree on a log.\n"
-	      "Without a subcommand: the status of all groups in this network namespace.\n\n");
-	for (command = commands; command->name; command++)
+	      "Shows and controls groups of hosts that agree on a log.\n"
+	      "Without a subcommand: the status of all groups in this network namespace.\n");
+	for (command = commands; command->name; command++) {
+		if (command->heading)
+			print("\n%s:\n", command->heading);
 		help_usage(command);
-	print("\n"
+	}
+	print("\nOptions:\n"
 	      "  -j, --json     print JSON\n"
 	      "  -V, --version  print the version\n"
 	      "  -h, --help     print this help; SUBCOMMAND --help prints its own\n\n"

@@ -39,6 +39,7 @@ struct arguments;
 
 /**
  * struct command - a subcommand
+ * @heading: in the tool's --help, above this command and the next ones; or NULL
  * @name: "propose", "group add"
  * @operands: "[SLOT]"; completion uses the first word
  * @least, @most: how many operands
@@ -48,6 +49,7 @@ struct arguments;
  * @run: do it; returns an exit status
  */
 struct command {
+	const char *heading;
 	const char *name;
 	const char *operands;
 	unsigned int least;

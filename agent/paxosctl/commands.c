@@ -28,6 +28,7 @@ static const struct option_spec no_options[] = { OPTION_END };
 
 const struct command commands[] = {
 	{
+		.heading = "Monitoring",
 		.name = "status",
 		.operands = "[GROUP]",
 		.most = 1,
@@ -51,6 +52,55 @@ const struct command commands[] = {
 		.run = run_health,
 	},
 	{
+		.name = "watch",
+		.operands = "",
+		.summary = "Print events as they happen: leader, quorum, members, disk",
+		.options = watch_options,
+		.run = run_watch,
+	},
+	{
+		.name = "top",
+		.operands = "",
+		.summary = "Show status, rates and latencies, again and again",
+		.about = "Latencies are those of proposals of this host since the command began, by\n"
+			 "powers of two. Without a terminal it prints one sample and exits.\n"
+			 "Exit status 2 if the group had no quorum at the last sample.",
+		.options = top_options,
+		.run = run_top,
+	},
+	{
+		.name = "stats",
+		.operands = "",
+		.summary = "Print counters, and why datagrams were dropped",
+		.options = stats_options,
+		.run = run_stats,
+	},
+	{
+		.name = "detector",
+		.operands = "",
+		.summary = "Show which agents are suspected to have failed, and why",
+		.about = "Asks paxosd, not the kernel. PHI: how improbable the silence is. An agent is\n"
+			 "suspected once PHI reaches THRESHOLD, which is after a silence of TIMEOUT. MEAN,\n"
+			 "DEVIATION: of the last GAPS intervals between its heartbeats. MISTAKES: wrong\n"
+			 "suspicions. FAILURES: correct ones. LATE: failures noticed later than necessary.",
+		.options = detector_options,
+		.run = run_detector,
+	},
+	{
+		.name = "bench",
+		.operands = "[put|get]",
+		.most = 1,
+		.summary = "Measure latencies and rates of the store from this host",
+		.about = "Measures puts and linearizable gets, first one at a time and then in parallel.\n"
+			 "LIMIT says what ended a row: count, time or space. A run writes at most an\n"
+			 "eighth of the store's free space, to keys of its own, and removes them.\n"
+			 "Other clients are slower meanwhile.\n"
+			 "Exit status 1 after an error, 2 if there was no quorum.",
+		.options = bench_options,
+		.run = run_bench,
+	},
+	{
+		.heading = "The log",
 		.name = "propose",
 		.operands = "[VALUE|-]",
 		.most = 1,
@@ -82,249 +132,7 @@ const struct command commands[] = {
 		.run = run_log,
 	},
 	{
-		.name = "watch",
-		.operands = "",
-		.summary = "Print events as they happen: leader, quorum, members, disk",
-		.options = watch_options,
-		.run = run_watch,
-	},
-	{
-		.name = "top",
-		.operands = "",
-		.summary = "Show status, rates and latencies, again and again",
-		.about = "Latencies are those of proposals of this host since the command began, by\n"
-			 "powers of two. Without a terminal it prints one sample and exits.\n"
-			 "Exit status 2 if the group had no quorum at the last sample.",
-		.options = top_options,
-		.run = run_top,
-	},
-	{
-		.name = "bench",
-		.operands = "[put|get]",
-		.most = 1,
-		.summary = "Measure latencies and rates of the store from this host",
-		.about = "Measures puts and linearizable gets, first one at a time and then in parallel.\n"
-			 "LIMIT says what ended a row: count, time or space. A run writes at most an\n"
-			 "eighth of the store's free space, to keys of its own, and removes them.\n"
-			 "Other clients are slower meanwhile.\n"
-			 "Exit status 1 after an error, 2 if there was no quorum.",
-		.options = bench_options,
-		.run = run_bench,
-	},
-	{
-		.name = "detector",
-		.operands = "",
-		.summary = "Show which agents are suspected to have failed, and why",
-		.about = "Asks paxosd, not the kernel. PHI: how improbable the silence is. An agent is\n"
-			 "suspected once PHI reaches THRESHOLD, which is after a silence of TIMEOUT. MEAN,\n"
-			 "DEVIATION: of the last GAPS intervals between its heartbeats. MISTAKES: wrong\n"
-			 "suspicions. FAILURES: correct ones. LATE: failures noticed later than necessary.",
-		.options = detector_options,
-		.run = run_detector,
-	},
-	{
-		.name = "campaign",
-		.operands = "",
-		.summary = "Let this member try to become the leader",
-		.options = campaign_options,
-		.run = run_campaign,
-	},
-	{
-		.name = "transfer",
-		.operands = "",
-		.summary = "Hand the lead over to another member",
-		.about = "Run it on any member's host. The leader proposes nothing more until the other\n"
-			 "member knows all that is chosen; then that member campaigns. Proposals that come\n"
-			 "in the meantime wait. If it takes too long, the old leader leads on.",
-		.options = transfer_options,
-		.run = run_transfer,
-	},
-	{
-		.name = "member list",
-		.operands = "",
-		.summary = "List the members, with their addresses and progress",
-		.about = "The same table as in status, and nothing else.",
-		.options = member_list_options,
-		.run = run_member_list,
-	},
-	{
-		.name = "member add",
-		.operands = "ID ADDRESS",
-		.least = 2,
-		.most = 2,
-		.summary = "Add a host to the group, as a learner",
-		.about = "Run this and the other commands that change members on any member's host. Run\n"
-			 "paxosd join on the new host, before or after this: it learns once both are done.\n"
-			 "Then member promote lets it vote. An id that belonged to a member before is\n"
-			 "refused: take one that was never used.",
-		.options = member_options,
-		.run = run_member_add,
-	},
-	{
-		.name = "member promote",
-		.operands = "ID",
-		.least = 1,
-		.most = 1,
-		.summary = "Make a learner a voter, once it has caught up",
-		.options = member_wait_options,
-		.run = run_member_promote,
-	},
-	{
-		.name = "member demote",
-		.operands = "ID",
-		.least = 1,
-		.most = 1,
-		.summary = "Make a voter a learner",
-		.options = member_options,
-		.run = run_member_demote,
-	},
-	{
-		.name = "member move",
-		.operands = "ID ADDRESS",
-		.least = 2,
-		.most = 2,
-		.summary = "Give a member another address",
-		.about = "First, on that member's host: stop the agent, delete the group (group del), and\n"
-			 "give the host and its configuration the new address. Then run this on any\n"
-			 "other host. Then start the agent. The other hosts follow by themselves.",
-		.options = member_options,
-		.run = run_member_move,
-	},
-	{
-		.name = "member remove",
-		.operands = "ID",
-		.least = 1,
-		.most = 1,
-		.summary = "Remove a host from the group",
-		.about = "Refused if too few voters would be up, or if the host uses a lockspace of\n"
-			 "paxos-dlm. A leader that removes its own host steps down. Leave the agent of the\n"
-			 "removed host running until the others have a leader in the new epoch.",
-		.options = member_options,
-		.run = run_member_remove,
-	},
-	{
-		.name = "member replace",
-		.operands = "OLD NEW ADDRESS",
-		.least = 3,
-		.most = 3,
-		.summary = "Replace a host by a fresh one",
-		.about = "Adds NEW, waits until it has caught up, lets it vote if OLD did, removes OLD.\n"
-			 "If both have the same ADDRESS and OLD is down, it is removed first. If this was\n"
-			 "interrupted, run it again, and it continues.",
-		.options = member_wait_options,
-		.run = run_member_replace,
-	},
-	{
-		.name = "level",
-		.operands = "[LEVEL]",
-		.most = 1,
-		.summary = "Show the members' builds; let the group use what is new",
-		.about = "Builds of different age work together. What an older one would not understand is\n"
-			 "used only after the group has agreed on a feature LEVEL that all members know.\n"
-			 "After an upgrade of all hosts, run this with that level on any of them.\n"
-			 "There is no way back: an older build cannot take part any more.",
-		.options = level_options,
-		.run = run_level,
-	},
-	{
-		.name = "snapshot save",
-		.operands = "FILE",
-		.least = 1,
-		.most = 1,
-		.summary = "Save the state of kernel subsystems to FILE",
-		.about = "A backup of what the subsystems made of the log up to one slot. It covers those\n"
-			 "that have the group open on this host and support snapshots. They keep running.\n"
-			 "The agent keeps its own copy beside its log. FILE may be a pipe, a device, or -\n"
-			 "for standard output.",
-		.options = snapshot_save_options,
-		.run = run_snapshot_save,
-	},
-	{
-		.name = "snapshot show",
-		.operands = "FILE",
-		.least = 1,
-		.most = 1,
-		.summary = "Verify a snapshot, and show what is in it",
-		.options = no_options,
-		.run = run_snapshot_show,
-	},
-	{
-		.name = "snapshot restore",
-		.operands = "FILE",
-		.least = 1,
-		.most = 1,
-		.summary = "Begin a new cluster from a snapshot",
-		.about = "Creates the StateDirectory of the configuration, which must be missing or empty,\n"
-			 "from FILE (- for standard input). The configuration names one member, this\n"
-			 "host, and a new Cluster; other hosts join later. What was chosen after the\n"
-			 "snapshot is lost. Slots jump ahead, so that no fencing token repeats.",
-		.options = snapshot_restore_options,
-		.run = run_snapshot_restore,
-	},
-	{
-		.name = "recover",
-		.operands = "",
-		.summary = "The quorum is lost for good: let this host go on alone",
-		.about = "The last resort. Stop the agent of one survivor, and run this there. All other\n"
-			 "members must be off for good: it refuses while one is heard. It shows what is\n"
-			 "known of them and what may be lost, and asks for the id of the old cluster.\n"
-			 "The survivor becomes the only member of a new cluster; fresh hosts join it.",
-		.options = recover_options,
-		.run = run_recover,
-	},
-	{
-		.name = "stats",
-		.operands = "",
-		.summary = "Print counters, and why datagrams were dropped",
-		.options = stats_options,
-		.run = run_stats,
-	},
-	{
-		.name = "group list",
-		.operands = "",
-		.summary = "List the groups of this network namespace",
-		.options = no_options,
-		.run = run_group_list,
-	},
-	{
-		.name = "group add",
-		.operands = "[GROUP]",
-		.most = 1,
-		.summary = "Start a member of a group (paxosd does this by itself)",
-		.about = "--config takes everything from a file; other options override it. A group with\n"
-			 "durability sync is mute until paxosd runs, one in memory until it is started.\n"
-			 "With --start you vouch that this member id has never voted: a member that lost\n"
-			 "its memory must come back under a new id.",
-		.options = group_add_options,
-		.run = run_group_add,
-	},
-	{
-		.name = "group set",
-		.operands = "[GROUP]",
-		.most = 1,
-		.summary = "Change the key, the memory, or other members' addresses",
-		.options = group_set_options,
-		.run = run_group_set,
-	},
-	{
-		.name = "group del",
-		.operands = "GROUP",
-		.least = 1,
-		.most = 1,
-		.summary = "End this host's member of a group; its disk is kept",
-		.options = no_options,
-		.run = run_group_del,
-	},
-	{
-		.name = "start",
-		.operands = "",
-		.summary = "Start a group in memory whose member id has never voted",
-		.about = "For groups without an agent; paxosd starts its own. A member that lost its\n"
-			 "memory must come back under a new id.",
-		.options = start_options,
-		.run = run_start,
-	},
-	{
+		.heading = "The key-value store",
 		.name = "kv get",
 		.operands = "KEY",
 		.most = 1,
@@ -430,6 +238,7 @@ const struct command commands[] = {
 		.run = run_kv_status,
 	},
 	{
+		.heading = "Locks, queues and services",
 		.name = "lock",
 		.operands = "NAME -- COMMAND...",
 		.least = 1,
@@ -451,39 +260,6 @@ const struct command commands[] = {
 		.about = "Like lock, but others can see who has won: elect NAME --show.",
 		.options = elect_options,
 		.run = run_elect,
-	},
-	{
-		.name = "dlm",
-		.operands = "",
-		.summary = "Show who shares the locks of GFS2 and others",
-		.about = "Asks paxos-dlm. MEMBERS: the hosts that are in. DEAD: those that died and\n"
-			 "must be fenced before the others go on. GENERATION grows with each change of\n"
-			 "members. Exit status 2: the group has no quorum.",
-		.options = dlm_options,
-		.run = run_dlm,
-	},
-	{
-		.name = "fence",
-		.operands = "",
-		.summary = "Show this host's lease, and how each host is fenced",
-		.about = "A host that uses a lockspace of paxos-dlm is armed: if it loses its lease,\n"
-			 "its kernel restarts it before others take over what it held. --off says that\n"
-			 "you have made sure that a host is off, if neither a watchdog nor a program\n"
-			 "can tell.",
-		.options = fence_options,
-		.run = run_fence,
-	},
-	{
-		.name = "maintenance",
-		.operands = "[on|off]",
-		.most = 1,
-		.summary = "Suspend fencing on all hosts, or resume it",
-		.about = "In maintenance mode no host resets itself, none is fenced, and nothing is\n"
-			 "recovered: the network may fail, and a host that dies blocks the others. on and\n"
-			 "off wait until every host has confirmed; exit status 1 names those that have\n"
-			 "not. Without either, shows the mode.",
-		.options = maintenance_options,
-		.run = run_maintenance,
 	},
 	{
 		.name = "queue push",
@@ -552,6 +328,193 @@ const struct command commands[] = {
 		.run = run_service_watch,
 	},
 	{
+		.heading = "Members and leader",
+		.name = "member list",
+		.operands = "",
+		.summary = "List the members, with their addresses and progress",
+		.about = "The same table as in status, and nothing else.",
+		.options = member_list_options,
+		.run = run_member_list,
+	},
+	{
+		.name = "member add",
+		.operands = "ID ADDRESS",
+		.least = 2,
+		.most = 2,
+		.summary = "Add a host to the group, as a learner",
+		.about = "Run this and the other commands that change members on any member's host. Run\n"
+			 "paxosd join on the new host, before or after this: it learns once both are done.\n"
+			 "Then member promote lets it vote. An id that belonged to a member before is\n"
+			 "refused: take one that was never used.",
+		.options = member_options,
+		.run = run_member_add,
+	},
+	{
+		.name = "member promote",
+		.operands = "ID",
+		.least = 1,
+		.most = 1,
+		.summary = "Make a learner a voter, once it has caught up",
+		.options = member_wait_options,
+		.run = run_member_promote,
+	},
+	{
+		.name = "member demote",
+		.operands = "ID",
+		.least = 1,
+		.most = 1,
+		.summary = "Make a voter a learner",
+		.options = member_options,
+		.run = run_member_demote,
+	},
+	{
+		.name = "member move",
+		.operands = "ID ADDRESS",
+		.least = 2,
+		.most = 2,
+		.summary = "Give a member another address",
+		.about = "First, on that member's host: stop the agent, delete the group (group del), and\n"
+			 "give the host and its configuration the new address. Then run this on any\n"
+			 "other host. Then start the agent. The other hosts follow by themselves.",
+		.options = member_options,
+		.run = run_member_move,
+	},
+	{
+		.name = "member remove",
+		.operands = "ID",
+		.least = 1,
+		.most = 1,
+		.summary = "Remove a host from the group",
+		.about = "Refused if too few voters would be up, or if the host uses a lockspace of\n"
+			 "paxos-dlm. A leader that removes its own host steps down. Leave the agent of the\n"
+			 "removed host running until the others have a leader in the new epoch.",
+		.options = member_options,
+		.run = run_member_remove,
+	},
+	{
+		.name = "member replace",
+		.operands = "OLD NEW ADDRESS",
+		.least = 3,
+		.most = 3,
+		.summary = "Replace a host by a fresh one",
+		.about = "Adds NEW, waits until it has caught up, lets it vote if OLD did, removes OLD.\n"
+			 "If both have the same ADDRESS and OLD is down, it is removed first. If this was\n"
+			 "interrupted, run it again, and it continues.",
+		.options = member_wait_options,
+		.run = run_member_replace,
+	},
+	{
+		.name = "campaign",
+		.operands = "",
+		.summary = "Let this member try to become the leader",
+		.options = campaign_options,
+		.run = run_campaign,
+	},
+	{
+		.name = "transfer",
+		.operands = "",
+		.summary = "Hand the lead over to another member",
+		.about = "Run it on any member's host. The leader proposes nothing more until the other\n"
+			 "member knows all that is chosen; then that member campaigns. Proposals that come\n"
+			 "in the meantime wait. If it takes too long, the old leader leads on.",
+		.options = transfer_options,
+		.run = run_transfer,
+	},
+	{
+		.name = "level",
+		.operands = "[LEVEL]",
+		.most = 1,
+		.summary = "Show the members' builds; let the group use what is new",
+		.about = "Builds of different age work together. What an older one would not understand is\n"
+			 "used only after the group has agreed on a feature LEVEL that all members know.\n"
+			 "After an upgrade of all hosts, run this with that level on any of them.\n"
+			 "There is no way back: an older build cannot take part any more.",
+		.options = level_options,
+		.run = run_level,
+	},
+	{
+		.heading = "Backup and recovery",
+		.name = "snapshot save",
+		.operands = "FILE",
+		.least = 1,
+		.most = 1,
+		.summary = "Save the state of kernel subsystems to FILE",
+		.about = "A backup of what the subsystems made of the log up to one slot. It covers those\n"
+			 "that have the group open on this host and support snapshots. They keep running.\n"
+			 "The agent keeps its own copy beside its log. FILE may be a pipe, a device, or -\n"
+			 "for standard output.",
+		.options = snapshot_save_options,
+		.run = run_snapshot_save,
+	},
+	{
+		.name = "snapshot show",
+		.operands = "FILE",
+		.least = 1,
+		.most = 1,
+		.summary = "Verify a snapshot, and show what is in it",
+		.options = no_options,
+		.run = run_snapshot_show,
+	},
+	{
+		.name = "snapshot restore",
+		.operands = "FILE",
+		.least = 1,
+		.most = 1,
+		.summary = "Begin a new cluster from a snapshot",
+		.about = "Creates the StateDirectory of the configuration, which must be missing or empty,\n"
+			 "from FILE (- for standard input). The configuration names one member, this\n"
+			 "host, and a new Cluster; other hosts join later. What was chosen after the\n"
+			 "snapshot is lost. Slots jump ahead, so that no fencing token repeats.",
+		.options = snapshot_restore_options,
+		.run = run_snapshot_restore,
+	},
+	{
+		.name = "recover",
+		.operands = "",
+		.summary = "The quorum is lost for good: let this host go on alone",
+		.about = "The last resort. Stop the agent of one survivor, and run this there. All other\n"
+			 "members must be off for good: it refuses while one is heard. It shows what is\n"
+			 "known of them and what may be lost, and asks for the id of the old cluster.\n"
+			 "The survivor becomes the only member of a new cluster; fresh hosts join it.",
+		.options = recover_options,
+		.run = run_recover,
+	},
+	{
+		.heading = "Shared storage",
+		.name = "dlm",
+		.operands = "",
+		.summary = "Show who shares the locks of GFS2 and others",
+		.about = "Asks paxos-dlm. MEMBERS: the hosts that are in. DEAD: those that died and\n"
+			 "must be fenced before the others go on. GENERATION grows with each change of\n"
+			 "members. Exit status 2: the group has no quorum.",
+		.options = dlm_options,
+		.run = run_dlm,
+	},
+	{
+		.name = "fence",
+		.operands = "",
+		.summary = "Show this host's lease, and how each host is fenced",
+		.about = "A host that uses a lockspace of paxos-dlm is armed: if it loses its lease,\n"
+			 "its kernel restarts it before others take over what it held. --off says that\n"
+			 "you have made sure that a host is off, if neither a watchdog nor a program\n"
+			 "can tell.",
+		.options = fence_options,
+		.run = run_fence,
+	},
+	{
+		.name = "maintenance",
+		.operands = "[on|off]",
+		.most = 1,
+		.summary = "Suspend fencing on all hosts, or resume it",
+		.about = "In maintenance mode no host resets itself, none is fenced, and nothing is\n"
+			 "recovered: the network may fail, and a host that dies blocks the others. on and\n"
+			 "off wait until every host has confirmed; exit status 1 names those that have\n"
+			 "not. Without either, shows the mode.",
+		.options = maintenance_options,
+		.run = run_maintenance,
+	},
+	{
+		.heading = "Setup and authentication keys",
 		.name = "keys",
 		.operands = "",
 		.summary = "Show which key each member uses and accepts",
@@ -578,6 +541,52 @@ const struct command commands[] = {
 		.summary = "Print a new id for a cluster: the value of Cluster",
 		.options = no_options,
 		.run = run_gencluster,
+	},
+	{
+		.heading = "Groups in the kernel",
+		.name = "group list",
+		.operands = "",
+		.summary = "List the groups of this network namespace",
+		.options = no_options,
+		.run = run_group_list,
+	},
+	{
+		.name = "group add",
+		.operands = "[GROUP]",
+		.most = 1,
+		.summary = "Start a member of a group (paxosd does this by itself)",
+		.about = "--config takes everything from a file; other options override it. A group with\n"
+			 "durability sync is mute until paxosd runs, one in memory until it is started.\n"
+			 "With --start you vouch that this member id has never voted: a member that lost\n"
+			 "its memory must come back under a new id.",
+		.options = group_add_options,
+		.run = run_group_add,
+	},
+	{
+		.name = "group set",
+		.operands = "[GROUP]",
+		.most = 1,
+		.summary = "Change the key, the memory, or other members' addresses",
+		.options = group_set_options,
+		.run = run_group_set,
+	},
+	{
+		.name = "group del",
+		.operands = "GROUP",
+		.least = 1,
+		.most = 1,
+		.summary = "End this host's member of a group; its disk is kept",
+		.options = no_options,
+		.run = run_group_del,
+	},
+	{
+		.name = "start",
+		.operands = "",
+		.summary = "Start a group in memory whose member id has never voted",
+		.about = "For groups without an agent; paxosd starts its own. A member that lost its\n"
+			 "memory must come back under a new id.",
+		.options = start_options,
+		.run = run_start,
 	},
 	{ .name = NULL }
 };

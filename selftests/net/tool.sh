@@ -66,7 +66,19 @@ errors_are_text_and_print_no_object() {
 	drop_hosts 1
 }
 
+# Headings, each followed by the first words of its subcommands.
+outline_of_help() {
+	paxosctl --help | sed -nE '/^Options:/q; s/^([A-Z].*):$/\1/p; s/^  ([a-z]+).*/\1/p' | uniq
+}
+
+help_has_headings_and_agrees_with_completion() {
+	outline_of_help >"$work/outline"
+	[ "$(head -n 2 "$work/outline" | xargs)" = 'Monitoring status' ]
+	[ "$(grep '^[a-z]' "$work/outline")" = "$(paxosctl --complete '')" ]
+}
+
 run_tests \
+	help_has_headings_and_agrees_with_completion \
 	a_group_is_added_then_started \
 	it_is_changed \
 	it_is_deleted \

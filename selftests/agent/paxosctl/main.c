@@ -326,7 +326,7 @@ static void completes(void **state)
 {
 	(void)state;
 	COMPLETE("s");
-	assert_string_equal(output(), "status\nsnapshot\nstats\nstart\nservice\n");
+	assert_string_equal(output(), "status\nstats\nservice\nsnapshot\nstart\n");
 	COMPLETE("gr");
 	assert_string_equal(output(), "group\n");
 	COMPLETE("-j", "group", "");
