@@ -177,7 +177,7 @@ static void answer_keys(struct agent *agent)
 			continue;
 		member = &packet.members[packet.n++];
 		member->id = id;
-		member->heard = self || said->from;
+		member->heard = self || heartbeat_host_known(said);
 		member->uses = self ? here.uses : said->host.key;
 		member->also = self ? here.also : said->host.also;
 	}

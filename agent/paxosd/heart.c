@@ -393,7 +393,7 @@ static void report(struct heart *heart)
 			.incarnation = said->incarnation,
 			.checksum = said->checksum,
 			.mark = said->mark,
-			.build = heart->driver.state.levels ?
+			.build = heart->driver.state.levels && heartbeat_host_known(said) ?
 					 said->host.build : NULL,
 			.level = said->host.levels ? said->host.levels - 1 : 0,
 		};

@@ -40,7 +40,7 @@ static bool may_cut_off(const struct heartbeat *said, uint8_t id,
 {
 	const struct keys there = { said->host.key, said->host.also };
 
-	if (!said->from)
+	if (!heartbeat_host_known(said))
 		snprintf(error, size,
 			 "member %u was not heard since this agent started, so nobody knows which keys it accepts. If it will not come back, restart this agent instead",
 			 id);

@@ -53,7 +53,7 @@ void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list)
 			member->mib = ram_measure();
 			continue;
 		}
-		member->heard = agent->said[id].from &&
+		member->heard = heartbeat_host_known(&agent->said[id]) &&
 				!detector_suspects(&agent->detector, id, now / 1000);
 		member->mib = agent->said[id].host.ram;
 	}

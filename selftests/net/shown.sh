@@ -103,10 +103,26 @@ refusals_say_why() {
 	refused 1 'no agent is attached' on 1 paxosctl kv put -t 2s a b
 }
 
+# An agent names its build only to those that it has heard.
+a_member_that_has_just_started_is_not_taken_for_an_old_one() {
+	cluster down
+	cluster up 2
+	until_true build_of_2 '[0-9.]+ +[1-9]'
+	cluster kill --agent 2
+	cluster cut --one-way 1 2
+	cluster start 2
+	until_true build_of_2 '- +-'
+	on 1 paxosctl keys | not grep older
+	cluster heal
+	until_true build_of_2 '[0-9.]+ +[1-9]'
+}
+build_of_2() { on 1 paxosctl level | tee /dev/stderr | grep -E "^ +2 +$1\$"; }
+
 run_tests \
 	monitoring_has_a_status_to_trust \
 	members_are_listed \
 	a_value_may_be_a_negative_number \
 	the_log_says_what_was_done_to_the_store \
 	who_holds_a_lock_and_who_waits \
-	refusals_say_why
+	refusals_say_why \
+	a_member_that_has_just_started_is_not_taken_for_an_old_one

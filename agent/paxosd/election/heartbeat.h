@@ -157,6 +157,16 @@ struct heartbeat {
 	struct election_word word;
 };
 
+/*
+ * Does @heartbeat->host describe the sender? An agent sends it only to members that it has
+ * heard, so its absence alone is no sign of an old build.
+ */
+static inline bool heartbeat_host_known(const struct heartbeat *heartbeat)
+{
+	return heartbeat->from &&
+	       (heartbeat->host.levels || !(heartbeat->word.flags & HEARTBEAT_READS));
+}
+
 /* The newest heartbeat of a sender. */
 struct heartbeat_last {
 	uint64_t life;

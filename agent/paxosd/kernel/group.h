@@ -120,7 +120,7 @@ struct group_peer {
 	uint64_t incarnation;
 	uint64_t checksum;
 	uint64_t mark;
-	const char *build;	/* "": 1.1 or older; NULL: the kernel is */
+	const char *build;	/* "": 1.1 or older; NULL: unknown, or the kernel is */
 	uint8_t level;		/* the highest feature level that it knows */
 };
 
