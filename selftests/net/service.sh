@@ -90,9 +90,39 @@ waiting_for_a_new_id_does_not_hold_up_the_boot() {
 	stop_spawned
 }
 
+# As their man pages say.
+exit_statuses_of_the_gateways() {
+	local name file=$work/gateway.conf
+	need paxos-{etcd,zookeeper,consul}
+	cluster down
+	cluster up 1 --durability memory
+	lead 1
+	until_true on 1 paxosctl level 4
+	for name in paxos-{etcd,zookeeper,consul}; do
+		refused 1 usage "$name" --wrong
+		echo 'Wrong = 1' >"$file"
+		refused 1 'unknown key' "$name" --check "$file"
+		refused 3 'unknown key' "$name" "$file"
+		printf '%s\n' 'Listen = https://127.0.0.1:9000' "Certificate = $file" >"$file"
+		refused 1 PEM "$name" --check "$file"
+		refused 3 PEM on 1 "$name" "$file"
+		echo 'Listen = [::1]:9000' >"$file"
+		ip -n paxos-1 -6 address flush dev lo
+		refused 1 'Listen = ' on 1 "$name" "$file"
+		echo 'Listen = 127.0.0.1:9000' >"$file"
+		"$name" --check "$file"
+		spawn 1 "$name" "$file" 2>"$work/$name"
+		until_true grep serving "$work/$name"
+		refused 3 'another program' on 1 "$name" "$file"
+		kill $!
+		wait $!
+	done
+}
+
 run_tests \
 	two_hosts_of_three_are_up \
 	ready_is_said_once_the_member_takes_part \
 	who_cannot_take_part_never_says_that_it_is_ready \
 	what_only_a_person_mends_ends_with_another_status_than_what_may_go_by \
-	waiting_for_a_new_id_does_not_hold_up_the_boot
+	waiting_for_a_new_id_does_not_hold_up_the_boot \
+	exit_statuses_of_the_gateways
