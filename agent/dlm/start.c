@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <systemd/sd-daemon.h>
+#include <time.h>
 #include <unistd.h>
 #include "common/say.h"
 #include "common/service_group.h"
+#include "common/whole_file.h"
 #include "kernel.h"
 #include "lockspaces.h"
 #include "start.h"
@@ -16,6 +19,7 @@
 
 #define CLUSTERS "dlm/cluster/"
 #define AGAIN_MS 1000
+#define BOOT_WAIT_S 90
 
 /* The kernel draws a number each time it boots, and shows it to everybody. */
 static uint64_t read_life(void)
@@ -276,14 +280,47 @@ static void say_waits(struct dlm *dlm, const char *why)
 	sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000");
 }
 
+static time_t seconds(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec;
+}
+
+/*
+ * A quorum may never come, so systemd is told at some point that the start is complete. Until
+ * it really is, this file holds back the units that need the DLM.
+ */
+static void mark_waiting(bool waiting)
+{
+	const char *directory = getenv("RUNTIME_DIRECTORY");
+	char path[PATH_MAX];
+
+	if (!directory)
+		return;
+	snprintf(path, sizeof(path), "%s/waiting", directory);
+	if (!waiting)
+		unlink(path);
+	else if (whole_file_write(path, "", 0))
+		say_warning("cannot write %s: %m. Mounts will fail until there is a quorum", path);
+}
+
 int start(struct dlm *dlm, int signals, char *error, size_t size)
 {
 	struct pollfd stop = { .fd = signals, .events = POLLIN };
+	const time_t began = seconds();
+	bool holds_boot = true;
 	int result;
 
 	dlm->life = read_life();
 	while ((result = try(dlm, error, size)) == EXIT_FAILURE) {
 		say_waits(dlm, error);
+		if (holds_boot && seconds() - began >= BOOT_WAIT_S) {
+			holds_boot = false;
+			mark_waiting(true);
+			sd_notify(0, "READY=1");
+		}
 		if (poll(&stop, 1, AGAIN_MS) > 0)
 			return START_STOPPED;
 	}
@@ -292,6 +329,7 @@ int start(struct dlm *dlm, int signals, char *error, size_t size)
 	lockspaces_take_over(dlm);
 	if (tell_self(dlm, error, size))
 		return EXIT_FAILURE;
+	mark_waiting(false);
 	say_notice("host %u of cluster %s is ready", dlm->members.self,
 		   dlm->settings.cluster);
 	sd_notifyf(0, "READY=1\nSTATUS=host %u of cluster %s",

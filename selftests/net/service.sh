@@ -90,6 +90,21 @@ waiting_for_a_new_id_does_not_hold_up_the_boot() {
 	stop_spawned
 }
 
+# The file tells paxos-dlm-wait.service that mounts must still wait.
+nor_does_paxos_dlm_without_a_group() {
+	need paxos-dlm
+	cluster down
+	cluster up 1 --no-agents
+	echo 'Cluster = demo' >"$work/dlm.conf"
+	spawn 1 env RUNTIME_DIRECTORY="$work" notified 300000 paxos-dlm "$work/dlm.conf" >"$work/dlm"
+	until_true grep '^STATUS=waits to start' "$work/dlm"
+	not grep READY "$work/dlm"
+	sleep 90
+	until_true grep -x READY=1 "$work/dlm"
+	[ -e "$work/waiting" ]
+	stop_spawned
+}
+
 # As their man pages say.
 exit_statuses_of_the_gateways() {
 	local name file=$work/gateway.conf
@@ -125,4 +140,5 @@ run_tests \
 	who_cannot_take_part_never_says_that_it_is_ready \
 	what_only_a_person_mends_ends_with_another_status_than_what_may_go_by \
 	waiting_for_a_new_id_does_not_hold_up_the_boot \
+	nor_does_paxos_dlm_without_a_group \
 	exit_statuses_of_the_gateways
