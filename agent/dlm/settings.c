@@ -144,6 +144,7 @@ int settings_read(struct settings *settings, const char *path, char *error,
 	int result;
 
 	memset(settings, 0, sizeof(*settings));
+	settings->path = path;
 	settings->lease = SETTINGS_LEASE;
 	result = parse(settings, &file);
 	config_unload(&file);

@@ -17,12 +17,14 @@
 
 /**
  * struct settings - what the file says
- * @group: 0: the only one on this host
+ * @path: of the file
+ * @group: 0: see service_group()
  * @freezes: OnQuorumLoss = freeze
  * @watchdog, @command, @metrics: "": not set
  * @options, @disks: lists of @n_options and @n_disks
  */
 struct settings {
+	const char *path;
 	char cluster[SETTINGS_CLUSTER + 1];
 	uint32_t group;
 	uint32_t lease;

@@ -61,7 +61,7 @@ static int find_group(struct dlm *dlm, char *error, size_t size)
 		netlink_close(&dlm->netlink);
 		return EXIT_FAILURE;
 	}
-	result = group ? 0 : service_group(&dlm->netlink, &group, error, size);
+	result = group ? 0 : service_group(&dlm->netlink, dlm->settings.path, &group, error, size);
 	if (result)
 		return result;
 	if (members_get(&dlm->netlink, group, &dlm->members)) {

@@ -71,7 +71,7 @@ int group_read(struct group *group, struct netlink *netlink, char *error,
 	       size_t size)
 {
 	const int result = group->number ? 0 :
-			   service_group(netlink, &group->number, error, size);
+			   service_group(netlink, group->config, &group->number, error, size);
 
 	if (result)
 		return result;

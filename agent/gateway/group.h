@@ -15,6 +15,7 @@ struct cluster_id {
 /**
  * struct group - what etcd's answers say of the cluster
  * @number: on this host
+ * @config: the service's configuration file, for service_group()
  * @cluster: changes with a restore or recovery
  * @self: this member
  * @leader: 0: none is known, or this member leads without a quorum
@@ -29,6 +30,7 @@ struct cluster_id {
  */
 struct group {
 	uint32_t number;
+	const char *config;
 	struct cluster_id cluster;
 	uint8_t self;
 	uint8_t leader;

@@ -180,6 +180,7 @@ int settings_read(struct settings *settings, const char *path, char *error,
 	int result;
 
 	memset(settings, 0, sizeof(*settings));
+	settings->path = path;
 	strcpy(settings->prefix, dialect.prefix);
 	result = parse(settings, &file);
 	config_unload(&file);

@@ -16,7 +16,8 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
 
 /**
  * struct settings - what the file says
- * @group: 0: the only one on this host
+ * @path: of the file
+ * @group: 0: see service_group()
  * @listen: list of @n_listen: places, as place.h describes them
  * @metrics_listen: likewise
  * @allow_plaintext: also beyond loopback
@@ -29,6 +30,7 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
  * @snapshot: clients may fetch a snapshot of the whole group
  */
 struct settings {
+	const char *path;
 	uint32_t group;
 	char *listen[SETTINGS_LIST];
 	unsigned int n_listen;

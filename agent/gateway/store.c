@@ -199,6 +199,7 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 		return EXIT_FAILURE;
 	}
 	store->group.number = gateway->settings.group;
+	store->group.config = gateway->settings.path;
 	result = group_read(&store->group, &store->status, error, size);
 	if (result)
 		return result;

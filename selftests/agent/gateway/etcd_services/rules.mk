@@ -11,7 +11,7 @@ ETCD_SERVICES += agent/gateway/etcd/auth/messages selftests/agent/gateway/etcd_s
 ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/backup agent/gateway/worker \
 	agent/common/control_ask agent/common/control_snapshot \
 	agent/gateway/etcd/move_leader agent/gateway/group agent/gateway/lease_time \
-	$(addprefix agent/common/,say service_group whole_file)
+	$(addprefix agent/common/,config_lines plain_text say service_group whole_file)
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \
 	$(CORE_INCLUDES)
