@@ -356,7 +356,7 @@ int paxos_group_add(struct net *net, struct paxos_group_config *config,
 	if (err) {
 		PAXOS_REFUSE_FMT(extack, "%s", err == -ENOMEM ?
 				 "no memory for the group" :
-				 "the core refuses this configuration");
+				 "invalid group configuration");
 		return err;
 	}
 	mutex_lock(&groups->mutex);

@@ -11,7 +11,7 @@
 #include "common/address.h"
 
 #define FORM "a host name or an IP address, with an optional port, such as db1, 10.0.0.1 or [fd00::1]:7400"
-#define UNICAST "a unicast address at which the others reach that host"
+#define UNICAST "a unicast address that the other hosts can reach"
 
 static bool parse_port(const char *text, uint16_t *port)
 {
@@ -227,7 +227,7 @@ const char *address_name(const union address *address, char *name)
 }
 
 _Static_assert(offsetof(struct sockaddr_in, sin_port) ==
-	       offsetof(struct sockaddr_in6, sin6_port), "one port for both");
+	       offsetof(struct sockaddr_in6, sin6_port), "the same port for both");
 
 uint16_t address_port(const union address *address)
 {

@@ -240,7 +240,7 @@ static int check_keys(struct parser *parser)
 	if (config->two_keys &&
 	    !memcmp(config->key, config->other_key, PAXOS_KEY_SIZE))
 		return config_wrong(parser, other ?: other_file,
-				    "the other key is the same as the key");
+				    "OtherKey must differ from Key");
 	return 0;
 }
 
@@ -332,7 +332,7 @@ static int check_addresses(struct parser *parser)
 		if (!parser->heartbeat_port && port == UINT16_MAX)
 			return config_wrong(
 				parser, parser->member_at[i],
-				"heartbeats use the next port, and there is none: choose a lower port or set HeartbeatPort");
+				"heartbeats use the next port, which would be above 65535: choose a lower port or set HeartbeatPort");
 		member->heartbeat = member->address;
 		address_set_port(&member->heartbeat,
 				 parser->heartbeat_port ?: port + 1);
@@ -347,7 +347,7 @@ static int check_addresses(struct parser *parser)
 				"all members must have IPv4 addresses, or all IPv6");
 		if (address_same(&member->heartbeat, &member->address))
 			return config_wrong(parser, line,
-					    "HeartbeatPort must be another port than this one");
+					    "HeartbeatPort must differ from this port");
 		for (j = 0; j < i; j++) {
 			other = &config->members[j];
 			if (address_same(&member->address, &other->address))
@@ -445,7 +445,7 @@ static int check(struct parser *parser)
 		voters += config->members[i].role == PAXOS_NL_ROLE_VOTER;
 	if (!voters)
 		return config_wrong(parser, 0,
-				    "all members are learners: nobody votes");
+				    "all members are learners: at least one must be a voter");
 	if (check_timeouts(parser) || check_quorums(parser, voters))
 		return -1;
 	if (!config->state_directory[0])

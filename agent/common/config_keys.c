@@ -477,7 +477,7 @@ const struct key config_keys[KEYS_MAX] = {
 	{ GROUP, "OtherKey", set_other_key,
 	  "16 bytes in base64, as `paxosctl genkey` prints them" },
 	{ GROUP, "OtherKeyFile", set_other_key_file, "an absolute path" },
-	{ GROUP, "Self", set_self, "the Id of the member that this host is" },
+	{ GROUP, "Self", set_self, "the Id of this host's member" },
 	{ GROUP, "StateDirectory", set_state_directory, "an absolute path" },
 	{ GROUP, "Metrics", set_metrics,
 	  "an absolute path that ends in .prom" },
@@ -535,9 +535,9 @@ bool config_is_path(const struct key *key)
 	sizeof(((struct config *)NULL)->field)
 #define OTHER "that would be another member, which needs its own agent"
 #define ADDED "it is set when the group is added"
-#define FIRST "the group began with the old value"
+#define FIRST "the group was created with the old value"
 #define MEMBERS \
-	"paxosctl member changes who takes part; the file follows with a restart of the agent"
+	"paxosctl member changes the members; then update the file and restart the agent"
 
 /* Keys that config_take() does not copy, and why they cannot change. */
 static const struct {
@@ -630,5 +630,5 @@ int config_keep(struct parser *parser, const struct config *running)
 	if (!memcmp(&same, parser->config, sizeof(same)))
 		return 0;
 	return config_wrong(parser, 0,
-			    "a key was changed that cannot change while the agent runs");
+			    "a setting was changed that cannot change while the agent runs");
 }

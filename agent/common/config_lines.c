@@ -203,14 +203,14 @@ static int check_path(struct config_lines *file, const char *path)
 
 	if (path[0] == '/' && path[config_item(file, path)])
 		return config_fault(file, file->line,
-				    "this key takes only one path; if that is one, put quotes around it");
+				    "this setting takes only one path; if the path contains spaces or commas, put quotes around it");
 	if (!mark || file->quoted || !access(path, F_OK))
 		return 0;
 	snprintf(before, sizeof(before), "%.*s", (int)(mark - path), path);
 	if (access(before, F_OK))
 		return 0;
 	return config_fault(file, file->line,
-			    "there is %s, but no %s: put a blank before # if a comment begins there, or quotes around the path",
+			    "%s exists, but %s does not: put a space before # if it begins a comment, or quotes around the path",
 			    before, path);
 }
 

@@ -73,7 +73,7 @@ static int no_answer(char *error, size_t size, ssize_t n)
 {
 	return wrong(error, size, "the agent does not answer: %s",
 		     errno == EAGAIN ? "is it stopped?" :
-		     n > 0 ? "it has another version" : "it hung up");
+		     n > 0 ? "it runs a different version" : "it hung up");
 }
 
 /* *n: what recv() returned. -1: the agent cannot be reached, as *error says. */

@@ -58,7 +58,7 @@ int daemon_signals(int more)
 void daemon_say_apart(const char *who)
 {
 	if (say_apart())
-		say_warning("cannot start the thread that writes messages: %s may wait for whoever reads them",
+		say_warning("cannot start the logging thread: %s may stall if the log is read slowly",
 			    who);
 }
 

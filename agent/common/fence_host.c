@@ -40,7 +40,7 @@ bool fence_fits(uint32_t lease, uint32_t watchdog, const char *device,
 		return true;
 	if (watchdog > lease - 2 * (lease / 20)) {
 		snprintf(error, size,
-			 "Lease = %gs is too short for %s: it resets the host after %g s, and a tenth of the lease must be left for answers that are late and clocks that differ: set %us at least",
+			 "Lease = %gs is too short for %s: it resets the host after %g s, and a tenth of the lease must remain for late replies and clock drift: set %us at least",
 			 seconds, device, reset, (watchdog * 10 / 9 + 999) / SECOND);
 		return false;
 	}

@@ -28,6 +28,6 @@ void memory_stay(void)
 	if (setrlimit(RLIMIT_MEMLOCK, &none) || mlockall(MCL_CURRENT) ||
 	    mlockall(MCL_FUTURE | MCL_ONFAULT) ||
 	    prctl(PR_SET_IO_FLUSHER, 1, 0, 0, 0))
-		say_warning("cannot lock its memory: %s. If pages are written back to a kernel subsystem of this group, it may wait for itself. CAP_SYS_RESOURCE prevents that",
+		say_warning("cannot lock its memory: %s. Writeback to a kernel subsystem of this group may then deadlock. Grant CAP_SYS_RESOURCE to prevent that",
 			    strerror(errno));
 }

@@ -272,7 +272,7 @@ static int find_family(struct netlink *netlink, const char *name)
 				    sizeof(netlink->error));
 	if (!result && !netlink->family)
 		return wrong(netlink, -EPROTO,
-			     "the kernel did not say which number family %s has",
+			     "the kernel did not return the id of the netlink family %s",
 			     name);
 	return result;
 }

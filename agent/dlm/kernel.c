@@ -319,7 +319,7 @@ int kernel_open(const char *cluster, char *error, size_t size)
 	if (access(CONFIG "/dlm", F_OK))
 		load_module();
 	if (access(CONFIG "/dlm", F_OK)) {
-		snprintf(error, size, "this kernel has no dlm (modprobe dlm fails): install an ordinary kernel, such as linux-image-amd64; those for clouds lack it");
+		snprintf(error, size, "this kernel has no dlm (modprobe dlm fails): install a standard kernel, such as linux-image-amd64; cloud kernels lack it");
 		return -1;
 	}
 	get(CLUSTER "/cluster_name", name, sizeof(name));

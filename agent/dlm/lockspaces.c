@@ -137,7 +137,7 @@ static void take_over(void *context, const char *name)
 	kernel_members(name, ls->kernel.knows);
 	self = &ls->kernel.knows[dlm->members.self];
 	if (self->life && self->life != dlm->life)
-		say_warning("lockspace %s: the kernel knows this host as another life of itself",
+		say_warning("lockspace %s: the kernel has another incarnation of this host on record",
 			    name);
 	if (pending == UEVENT_OFFLINE) {
 		offline(dlm, name, false);
@@ -254,7 +254,7 @@ static int join(struct dlm *dlm, struct lockspace *ls)
 	if (!error)
 		return change(dlm, ls);
 	fence_trouble(dlm->fence, why, sizeof(why));
-	return wait_for(ls, "for the fence of this host: %s",
+	return wait_for(ls, "for this host's fencing: %s",
 			*why ? why : strerror(-error));
 }
 
@@ -439,7 +439,7 @@ static int step(struct dlm *dlm, struct lockspace *ls)
 	if (ls->kernel.self.life && !kernel_has(ls->name))
 		offline(dlm, ls->name, false);
 	if (ls->damaged)
-		return wait_for(ls, "because a key below " PREFIX "%s/ makes no sense here: is a later paxos-dlm in use elsewhere?",
+		return wait_for(ls, "because a key below " PREFIX "%s/ is invalid: does another host run a newer paxos-dlm?",
 				ls->name);
 	ls->kernel.recovers_living = kernel_recovers_living(ls->name,
 							    ls->kernel.id);

@@ -125,7 +125,7 @@ static int parse(struct settings *settings, struct config_lines *file)
 				    "there is no Cluster = NAME, the name given to mkfs.gfs2 -t NAME:FILESYSTEM");
 	if (settings->n_options && !settings->command[0])
 		return config_fault(file, 0,
-				    "there is " OPTION ", but no FenceCommand that would take it");
+				    "there is " OPTION ", but no FenceCommand to pass it to");
 	if (settings->freezes && !settings->command[0] && !settings->n_disks)
 		return config_fault(file, 0,
 				    "OnQuorumLoss = freeze needs a FenceCommand or a Disk: nothing else stops a frozen host from writing");

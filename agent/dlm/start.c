@@ -232,7 +232,7 @@ static int tell_self(struct dlm *dlm, char *error, size_t size)
 	dlm->told[self] = dlm->members.addresses[self];
 	if (!kernel_host(self, dlm->life, &dlm->told[self], true))
 		return 0;
-	snprintf(error, size, "the kernel's DLM does not take this host's address");
+	snprintf(error, size, "the kernel's DLM rejects this host's address");
 	return EXIT_FAILURE;
 }
 
@@ -341,7 +341,7 @@ void stop(const struct dlm *dlm)
 {
 	sd_notify(0, "STOPPING=1");
 	if (lockspaces_any(dlm))
-		say_warning("stopped while this host uses lockspaces: they cannot change, and may wait, until paxos-dlm runs again");
+		say_warning("stopped while this host uses lockspaces: their members cannot change, and locks may block, until paxos-dlm runs again");
 	else
 		say_notice("stopped");
 }

@@ -90,7 +90,7 @@ static int list(struct store *store, const char *key, uint32_t flags,
 		return result->error;
 	/* The library says this once. Here it must last: a missing key would mean "fenced". */
 	if (result->revision < store->seen)
-		return fail(store, -ESTALE, "the store is older than it was");
+		return fail(store, -ESTALE, "the store has gone back to an earlier revision");
 	store->seen = result->revision;
 	for (i = 0; i < result->n_pairs && !stop; i++) {
 		const struct paxos_pair *from = &result->pairs[i];

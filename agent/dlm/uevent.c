@@ -27,7 +27,7 @@ int uevent_open(char *error, size_t size)
 			   sizeof(buffer));
 		return fd;
 	}
-	snprintf(error, size, "cannot hear the kernel's events: %s",
+	snprintf(error, size, "cannot receive the kernel's uevents: %s",
 		 strerror(errno));
 	if (fd >= 0)
 		close(fd);

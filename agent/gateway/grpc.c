@@ -265,7 +265,7 @@ static void send_chunks(struct stream *stream, bool made)
 	if (!made) {
 		/* A write may have been done. Its call hears that when the stream closes. */
 		finish(stream, GRPC_UNAVAILABLE,
-		       "too many answers wait for clients that do not read them");
+		       "too many responses are queued for clients that do not read them");
 		return;
 	}
 	begin_answer(stream);
@@ -485,7 +485,7 @@ static void take_message(struct stream *stream)
 	const struct bytes bytes = { stream->message, stream->length };
 	struct arena *arena = stream->arena;
 	void *request = arena_take(arena, method->request->size);
-	const char *why = "there is no memory for it";
+	const char *why = "out of memory for the message";
 
 	stream->n_head = 0;
 	stream->message = NULL;
@@ -534,7 +534,7 @@ void grpc_closed(struct stream *stream)
 	if (!stream->call)
 		return;
 	if (stream->n_head)
-		refuse(stream, GRPC_INTERNAL, "the call ends within a message");
+		refuse(stream, GRPC_INTERNAL, "the call ended in the middle of a message");
 	else if (stream->method->many_requests)
 		call_closed(stream->call);
 	else if (!stream->refused)

@@ -143,7 +143,7 @@ static int remove_stale(const struct sockaddr_un *address, char *error,
 	if (!S_ISSOCK(status.st_mode)) {
 		snprintf(
 			error, size,
-			"Listen = %s: there is a file that is no socket: move it, or choose another path",
+			"Listen = %s: the file exists and is not a socket: move it, or choose another path",
 			path);
 		return EXIT_REFUSES;
 	}

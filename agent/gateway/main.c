@@ -113,7 +113,7 @@ static int run(struct gateway *gateway)
 		sd_event_set_watchdog(gateway->event, true);
 		sd_notify(0, "READY=1\nSTATUS=");
 		say_notice("serving %s's clients at %s%s", dialect.title,
-			   gateway->wire->given ? "the sockets of systemd" :
+			   gateway->wire->given ? "the sockets passed by systemd" :
 						  gateway->settings.listen[0],
 			   !gateway->wire->given &&
 					   gateway->settings.n_listen > 1 ?
@@ -125,7 +125,7 @@ static int run(struct gateway *gateway)
 			say_error("cannot wait for clients: %s",
 				  strerror(-result));
 		if (gateway->lost)
-			say_error("the module paxos_kv was removed: this must be started anew");
+			say_error("the module paxos_kv was removed: restart the gateway");
 		result = result < 0 || gateway->lost ? EXIT_FAILURE :
 						       EXIT_SUCCESS;
 		leave(gateway);
@@ -183,7 +183,7 @@ int main(int argc, char **argv)
 	if (sd_event_default(&gateway.event) < 0 ||
 	    sd_event_add_io(gateway.event, NULL, signals, EPOLLIN, take_signal,
 			    &gateway) < 0) {
-		say_error("cannot make an event loop");
+		say_error("cannot create an event loop");
 		return EXIT_FAILURE;
 	}
 	result = run(&gateway);

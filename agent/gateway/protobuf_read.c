@@ -188,7 +188,7 @@ static bool read_items(struct reader *reader, const struct field *field,
 				  depth);
 	while (packed.length) {
 		if (!get_number(&packed, &part->number))
-			return fails(reader, "it ends within a number");
+			return fails(reader, "it ends in the middle of a number");
 		set_number(field->kind, items + list->n++ * size, part->number);
 	}
 	return true;
@@ -236,7 +236,7 @@ static bool read_message(struct reader *reader, const struct message *message,
 	while (bytes.length) {
 		if (!get_part(&bytes, &part))
 			return fails(reader,
-				     "it ends within a field, or is none");
+				     "it ends in the middle of a field, or is not protobuf");
 		field = find(message, part.field, &next);
 		if (!field)
 			continue;

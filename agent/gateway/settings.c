@@ -25,7 +25,7 @@ static const char *add_place(char **places, unsigned int *n, const char *value)
 	if (should)
 		return should;
 	if (*n == SETTINGS_LIST)
-		return "there at most 8 times";
+		return "given at most 8 times";
 	places[*n] = strdup(place);
 	return places[(*n)++] ? NULL : "shorter: out of memory";
 }
@@ -107,7 +107,7 @@ const char *settings_prefix(struct settings *settings, const char *value)
 
 	for (i = 0; i < sizeof(others) / sizeof(others[0]); i++)
 		if (!strncmp(value, others[i], strlen(others[i])))
-			return "another one: locks, elections, queues, services and the DLM have lock/, elect/, queue/, service/ and dlm/";
+			return "another prefix: lock/, elect/, queue/, service/ and dlm/ are reserved";
 
 	if (length < 2 || length > 64 || value[length - 1] != '/' ||
 	    value[0] == '/') {

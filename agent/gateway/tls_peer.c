@@ -98,7 +98,7 @@ const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
 	if (!sent || !n)
 		return "is missing";
 	if (n > TLS_CHAIN)
-		return "comes with a chain of more than 8";
+		return "has a chain of more than 8 certificates";
 	seen = calloc(files->n_cas, sizeof(*seen));
 	if (!seen)
 		return "cannot be checked: out of memory";

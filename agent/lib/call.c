@@ -324,7 +324,7 @@ static void probed(struct paxos_call *call, struct paxos_result *result)
 		/* A replica that was just loaded again is still catching up. */
 		if (call->stage == STAGE_QUORUM) {
 			result->error = -ESTALE;
-			result->text = "the store is older than it was: the group was created again";
+			result->text = "the store has gone back to an earlier revision: the group was created again";
 			call_finish(call, result);
 			return;
 		}

@@ -140,11 +140,11 @@ static void decode_status(struct paxos_result *result, uint64_t status)
 		[PAXOS_KV_STATUS_NO_SPACE] = {
 			-ENOSPC, "no space: delete and compact, or set a higher limit" },
 		[PAXOS_KV_STATUS_NO_LEASE] = { -EKEYEXPIRED, "there is no such lease" },
-		[PAXOS_KV_STATUS_RENEWED] = { -EBUSY, "the lease was kept meanwhile" },
+		[PAXOS_KV_STATUS_RENEWED] = { -EBUSY, "the lease was renewed meanwhile" },
 		[PAXOS_KV_STATUS_COMPACTED] = {
-			-ESTALE, "it is already compacted up to there" },
+			-ESTALE, "it is already compacted up to that revision" },
 		[PAXOS_KV_STATUS_FUTURE] = { -ERANGE, "that revision does not exist yet" },
-		[PAXOS_KV_STATUS_EXISTS] = { -EEXIST, "there is a lease with that id" },
+		[PAXOS_KV_STATUS_EXISTS] = { -EEXIST, "a lease with that id already exists" },
 		[PAXOS_KV_STATUS_NO_KEY] = { -ENOKEY, "there is no such key" },
 		[PAXOS_KV_STATUS_TOO_LARGE] = {
 			-EMSGSIZE, "a value would have more than 1572864 bytes" },

@@ -149,7 +149,7 @@ static int check_items(const struct paxos_request *request, size_t room,
 		    item->what > PAXOS_KV_OPERATION_ROOM ||
 		    (is_range(item) && end_length(item) > item->value.length) ||
 		    memcmp(item->reserved, none, sizeof(item->reserved)))
-			return refuse(text, -EINVAL, "the item makes no sense");
+			return refuse(text, -EINVAL, "invalid transaction item");
 		if (item->key.length > room ||
 		    (is_range(item) && end_length(item) > room + 1))
 			return refuse(text, -ENAMETOOLONG, KEY_TOO_LONG);
@@ -180,7 +180,7 @@ int encode_check(const struct paxos_request *request, const char **text)
 	     (request->op != PAXOS_OP_WATCH || flags & PAXOS_F_BEFORE)) ||
 	    (flags & PAXOS_F_PREFIX && flags & PAXOS_F_RANGE) ||
 	    (request->op == PAXOS_OP_LIST && flags & ~listing))
-		return refuse(text, -EINVAL, "the flags do not fit the request");
+		return refuse(text, -EINVAL, "invalid flags for this request");
 	if (request->space.length > PAXOS_KV_KEY_MAX || request->key.length > room ||
 	    request->after.length > room || request->end.length > room + 1)
 		return refuse(text, -ENAMETOOLONG, KEY_TOO_LONG);

@@ -174,7 +174,7 @@ void module_missing(const char *root, const char *release, const char *name,
 		not_built(root, release, name, text, size);
 	else if (*disabled == '1')
 		snprintf(text, size,
-			 "%s is not loaded, and kernel.modules_disabled = 1 forbids it until the host restarts: name it in /etc/modules-load.d",
+			 "%s is not loaded, and kernel.modules_disabled = 1 prevents loading it until the host restarts: list it in /etc/modules-load.d",
 			 name);
 	else if (locked_down(root) || wants_signature(root))
 		refused(root, path, name, text, size);

@@ -6,7 +6,7 @@
 
 /* What programs say after an upgrade if they need more than the old module has. */
 #define MODULE_TOO_OLD \
-	"the loaded kernel module is too old for this: reboot, or reload the modules (see Upgrade in OPERATING.md)"
+	"the loaded kernel module is too old for this: reboot, or reload the modules (see upgrade.md)"
 
 /*
  * Why the running kernel, @release, does not load the module @name when a program

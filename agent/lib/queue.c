@@ -418,7 +418,7 @@ struct paxos_call *queue_submit(struct paxos_client *client,
 				   "a name has 1 to 255 bytes, and no /");
 	/* Without a claim, its mod revision is 0, too. */
 	if (request->op == PAXOS_OP_ACK && !request->revision)
-		return call_end_at(&job->call, 0, -EINVAL, "no token is 0");
+		return call_end_at(&job->call, 0, -EINVAL, "a token cannot be 0");
 	snprintf(job->space, sizeof(job->space), PAXOS_KEYS_QUEUE "%.*s/",
 		 (int)request->key.length, (const char *)request->key.at);
 	if (__builtin_add_overflow(job->call.begun, request->number, &job->give_up))

@@ -24,10 +24,10 @@
 const struct option_spec bench_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
-	{ "size", 's', "SIZE", "of a value: 100, 4K (default: 256)" },
+	{ "size", 's', "SIZE", "size of a value: 100, 4K (default: 256)" },
 	{ "parallel", 'p', "N", "requests in flight, up to 256 (default: 32)" },
-	{ "count", 'n', "N", "most requests per row (default: 10000)" },
-	{ "duration", 'd', "TIME", "most time per row, up to 60s (default: 3s)" },
+	{ "count", 'n', "N", "request limit per row (default: 10000)" },
+	{ "duration", 'd', "TIME", "time limit per row, up to 60s (default: 3s)" },
 	OPTION_END,
 };
 

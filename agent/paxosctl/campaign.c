@@ -56,7 +56,7 @@ static int report(const struct arguments *arguments,
 	} else if (leads(view)) {
 		print("member %u leads, ballot %s\n", view->self, ballot);
 	} else if (view->leader) {
-		wrong(arguments, "member %u leads, ballot %s: it was faster or has the higher ballot",
+		wrong(arguments, "member %u leads, ballot %s: it campaigned first or has a higher ballot",
 		      view->leader, ballot);
 	} else {
 		wrong(arguments, "not elected: %s",

@@ -70,10 +70,10 @@ int change_missed(const struct asking *asking, const struct change *change)
 {
 	if (change->outcome == PAXOS_NL_OUTCOME_CHOSEN)
 		wrong(asking->arguments,
-		      "another change was faster: this one was not made");
+		      "a concurrent change came first: this one was not made");
 	else if (change->outcome == PAXOS_NL_OUTCOME_UNKNOWN)
 		wrong(asking->arguments, "unknown: no answer in time, the change may still be made. Check paxosctl status");
 	else
-		wrong(asking->arguments, "not made, and it will not be: the leader lost the lead or its quorum");
+		wrong(asking->arguments, "the change was not made, and never will be: the leader lost its leadership or its quorum");
 	return lacks_quorum(asking) ? EXIT_NO_QUORUM : EXIT_ERROR;
 }

@@ -83,7 +83,7 @@ static int no_option(const struct arguments *arguments, int found, char **argv)
 	else
 		complain("%s: unknown option '%s'; see paxosctl %s --help%s",
 			 name, quoted, name, *arguments->command->operands ?
-			 ". A word that begins with - goes after --" : "");
+			 ". Put -- before an argument that begins with -" : "");
 	return -1;
 }
 
@@ -165,7 +165,7 @@ int arguments_parse(struct arguments *arguments, const struct command *command,
 		return -1;
 	}
 	if (arguments->n_operands > command->most) {
-		complain("%s: '%s' is one word too many; see paxosctl %s --help",
+		complain("%s: unexpected argument '%s'; see paxosctl %s --help",
 			 command->name, arguments->operands[command->most],
 			 command->name);
 		return -1;

@@ -61,9 +61,9 @@ const struct command commands[] = {
 	{
 		.name = "top",
 		.operands = "",
-		.summary = "Show status, rates and latencies, again and again",
-		.about = "Latencies are those of proposals of this host since the command began, by\n"
-			 "powers of two. Without a terminal it prints one sample and exits.\n"
+		.summary = "Show status, rates and latencies continuously",
+		.about = "Latencies are those of this host's proposals since the command started, in\n"
+			 "power-of-two buckets. Without a terminal it prints one sample and exits.\n"
 			 "Exit status 2 if the group had no quorum at the last sample.",
 		.options = top_options,
 		.run = run_top,
@@ -116,7 +116,7 @@ const struct command commands[] = {
 		.name = "read",
 		.operands = "[SLOT]",
 		.most = 1,
-		.summary = "Print the log, with all that was chosen before on any host",
+		.summary = "Print the log, including all that any host has seen chosen",
 		.about = "Linearizable: it asks a quorum how far the log goes, waits until this member\n"
 			 "knows all of it, and prints the log, one slot of it, or the last value.\n"
 			 "Exit status 2 if there was no quorum.",
@@ -171,7 +171,7 @@ const struct command commands[] = {
 		.operands = "[if|then|else]...",
 		.least = 2,
 		.most = 1000,
-		.summary = "Compare, then do one thing or another, in one revision",
+		.summary = "Run a conditional transaction, in one revision",
 		.about = "[if TARGET KEY RELATION VALUE]... [then OPERATION...] [else OPERATION...]\n"
 			 "TARGET: value, or version, create, mod, lease (numbers, 0 if there is no such\n"
 			 "key). RELATION: = != < >. OPERATION: put KEY VALUE [lease ID],\n"
@@ -196,8 +196,8 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 2,
 		.summary = "Grant, keep, revoke or list leases",
-		.about = "grant TTL, keep ID, revoke ID, or list. A lease that is not kept for TTL ends,\n"
-			 "and its keys are deleted. --id needs feature level 2.",
+		.about = "grant TTL, keep ID, revoke ID, or list. A lease that is not renewed (keep)\n"
+			 "within its TTL expires, and its keys are deleted. --id needs feature level 2.",
 		.options = kv_lease_options,
 		.run = run_kv_lease,
 	},
@@ -206,7 +206,7 @@ const struct command commands[] = {
 		.operands = "REVISION",
 		.least = 1,
 		.most = 1,
-		.summary = "Forget the history up to a revision",
+		.summary = "Discard the history up to a revision",
 		.options = kv_change_options,
 		.run = run_kv_compact,
 	},
@@ -276,7 +276,7 @@ const struct command commands[] = {
 		.operands = "NAME",
 		.least = 1,
 		.most = 1,
-		.summary = "Take the first item that nobody else was given",
+		.summary = "Take the first item that nobody else is working on",
 		.about = "Prints ID, token and item. An item that is not acknowledged in time is delivered\n"
 			 "again.",
 		.options = queue_pop_options,
@@ -305,7 +305,7 @@ const struct command commands[] = {
 		.operands = "NAME ADDRESS [-- CHECK...]",
 		.least = 2,
 		.most = 1000,
-		.summary = "List a service for as long as this command runs",
+		.summary = "Register a service for as long as this command runs",
 		.about = "With a CHECK, the service is listed only while that command succeeds. It runs\n"
 			 "three times in a TTL.",
 		.options = service_register_options,
@@ -343,9 +343,9 @@ const struct command commands[] = {
 		.most = 2,
 		.summary = "Add a host to the group, as a learner",
 		.about = "Run this and the other commands that change members on any member's host. Run\n"
-			 "paxosd join on the new host, before or after this: it learns once both are done.\n"
-			 "Then member promote lets it vote. An id that belonged to a member before is\n"
-			 "refused: take one that was never used.",
+			 "paxosd join on the new host, before or after this: it catches up once both are\n"
+			 "done. Then member promote makes it a voter. Ids of former members are refused:\n"
+			 "choose one that was never used.",
 		.options = member_options,
 		.run = run_member_add,
 	},
@@ -396,7 +396,7 @@ const struct command commands[] = {
 		.operands = "OLD NEW ADDRESS",
 		.least = 3,
 		.most = 3,
-		.summary = "Replace a host by a fresh one",
+		.summary = "Replace a host with a new one",
 		.about = "Adds NEW, waits until it has caught up, lets it vote if OLD did, removes OLD.\n"
 			 "If both have the same ADDRESS and OLD is down, it is removed first. If this was\n"
 			 "interrupted, run it again, and it continues.",
@@ -413,10 +413,10 @@ const struct command commands[] = {
 	{
 		.name = "transfer",
 		.operands = "",
-		.summary = "Hand the lead over to another member",
-		.about = "Run it on any member's host. The leader proposes nothing more until the other\n"
-			 "member knows all that is chosen; then that member campaigns. Proposals that come\n"
-			 "in the meantime wait. If it takes too long, the old leader leads on.",
+		.summary = "Transfer leadership to another member",
+		.about = "Run it on any member's host. The leader stops proposing until the other member\n"
+			 "has caught up; then that member campaigns. Proposals wait in the meantime. If\n"
+			 "the transfer times out, the old leader continues.",
 		.options = transfer_options,
 		.run = run_transfer,
 	},
@@ -424,11 +424,11 @@ const struct command commands[] = {
 		.name = "level",
 		.operands = "[LEVEL]",
 		.most = 1,
-		.summary = "Show the members' builds; let the group use what is new",
-		.about = "Builds of different age work together. What an older one would not understand is\n"
-			 "used only after the group has agreed on a feature LEVEL that all members know.\n"
-			 "After an upgrade of all hosts, run this with that level on any of them.\n"
-			 "There is no way back: an older build cannot take part any more.",
+		.summary = "Show the members' builds, or raise the feature level",
+		.about = "Old and new builds work together. New features are used only after the group has\n"
+			 "agreed on a feature LEVEL that all members support. After upgrading all hosts,\n"
+			 "run this with that level on any of them. This cannot be undone: older builds can\n"
+			 "no longer take part.",
 		.options = level_options,
 		.run = run_level,
 	},
@@ -439,10 +439,10 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Save the state of kernel subsystems to FILE",
-		.about = "A backup of what the subsystems made of the log up to one slot. It covers those\n"
-			 "that have the group open on this host and support snapshots. They keep running.\n"
-			 "The agent keeps its own copy beside its log. FILE may be a pipe, a device, or -\n"
-			 "for standard output.",
+		.about = "Backs up the subsystems' state as of one slot. It covers those that have the\n"
+			 "group open on this host and support snapshots. They keep running. The agent\n"
+			 "keeps its own copy next to its log. FILE may be a pipe, a device, or - for\n"
+			 "standard output.",
 		.options = snapshot_save_options,
 		.run = run_snapshot_save,
 	},
@@ -460,7 +460,7 @@ const struct command commands[] = {
 		.operands = "FILE",
 		.least = 1,
 		.most = 1,
-		.summary = "Begin a new cluster from a snapshot",
+		.summary = "Create a new cluster from a snapshot",
 		.about = "Creates the StateDirectory of the configuration, which must be missing or empty,\n"
 			 "from FILE (- for standard input). The configuration names one member, this\n"
 			 "host, and a new Cluster; other hosts join later. What was chosen after the\n"
@@ -471,7 +471,7 @@ const struct command commands[] = {
 	{
 		.name = "recover",
 		.operands = "",
-		.summary = "The quorum is lost for good: let this host go on alone",
+		.summary = "Continue alone after the quorum is lost for good",
 		.about = "The last resort. Stop the agent of one survivor, and run this there. All other\n"
 			 "members must be off for good: it refuses while one is heard. It shows what is\n"
 			 "known of them and what may be lost, and asks for the id of the old cluster.\n"
@@ -483,9 +483,9 @@ const struct command commands[] = {
 		.heading = "Shared storage",
 		.name = "dlm",
 		.operands = "",
-		.summary = "Show who shares the locks of GFS2 and others",
-		.about = "Asks paxos-dlm. MEMBERS: the hosts that are in. DEAD: those that died and\n"
-			 "must be fenced before the others go on. GENERATION grows with each change of\n"
+		.summary = "Show the DLM's lockspaces and their members",
+		.about = "Asks paxos-dlm. MEMBERS: the hosts in the lockspace. DEAD: those that died and\n"
+			 "must be fenced before the others continue. GENERATION grows with each change of\n"
 			 "members. Exit status 2: the group has no quorum.",
 		.options = dlm_options,
 		.run = run_dlm,
@@ -494,10 +494,9 @@ const struct command commands[] = {
 		.name = "fence",
 		.operands = "",
 		.summary = "Show this host's lease, and how each host is fenced",
-		.about = "A host that uses a lockspace of paxos-dlm is armed: if it loses its lease,\n"
-			 "its kernel restarts it before others take over what it held. --off says that\n"
-			 "you have made sure that a host is off, if neither a watchdog nor a program\n"
-			 "can tell.",
+		.about = "A host that uses a lockspace of paxos-dlm is armed: if it loses its lease, its\n"
+			 "kernel restarts it before others take over its locks. Use --off to confirm that\n"
+			 "a host is powered off, if neither a watchdog nor FenceCommand can.",
 		.options = fence_options,
 		.run = run_fence,
 	},
@@ -518,11 +517,11 @@ const struct command commands[] = {
 		.name = "keys",
 		.operands = "",
 		.summary = "Show which key each member uses and accepts",
-		.about = "To change the group's key while everything runs, edit the configuration of one\n"
-			 "host after the other, and reload each agent; begin the next step when all hosts\n"
-			 "have taken the last one. 1. The new key is OtherKey. 2. The new key is Key, the\n"
-			 "old one OtherKey. 3. OtherKey is gone. A reload that would cut a member off is\n"
-			 "refused. The numbers shown here only tell keys apart.",
+		.about = "To change the group's key without downtime, edit the configuration of one host\n"
+			 "after the other, and reload each agent. Finish each step on all hosts first:\n"
+			 "1. Set the new key as OtherKey. 2. Swap Key and OtherKey. 3. Remove OtherKey.\n"
+			 "A reload that would cut a member off is refused. The numbers shown here only\n"
+			 "tell keys apart.",
 		.options = keys_options,
 		.run = run_keys,
 	},
@@ -556,9 +555,9 @@ const struct command commands[] = {
 		.most = 1,
 		.summary = "Start a member of a group (paxosd does this by itself)",
 		.about = "--config takes everything from a file; other options override it. A group with\n"
-			 "durability sync is mute until paxosd runs, one in memory until it is started.\n"
-			 "With --start you vouch that this member id has never voted: a member that lost\n"
-			 "its memory must come back under a new id.",
+			 "durability sync does not vote until paxosd runs; one in memory, until it is\n"
+			 "started. With --start you vouch that this member id has never voted: a member\n"
+			 "that lost its memory must come back under a new id.",
 		.options = group_add_options,
 		.run = run_group_add,
 	},
@@ -575,7 +574,7 @@ const struct command commands[] = {
 		.operands = "GROUP",
 		.least = 1,
 		.most = 1,
-		.summary = "End this host's member of a group; its disk is kept",
+		.summary = "Remove a group from this host's kernel; its disk is kept",
 		.options = no_options,
 		.run = run_group_del,
 	},

@@ -13,7 +13,7 @@
 const struct option_spec fence_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
-	{ "off", 0, "HOST", "you have made sure that this host is off" },
+	{ "off", 0, "HOST", "confirm that this host is powered off" },
 	OPTION_END
 };
 
@@ -44,11 +44,11 @@ static void print_times(const struct fence_view *view)
 
 	find_times(view, &times);
 	if (view->waits) {
-		print("  it is kept every %g s; if that fails, this host waits for a quorum\n",
+		print("  it is renewed every %g s; if that fails, this host waits for a quorum\n",
 		      times.keep / 1000.0);
 		return;
 	}
-	print("  it is kept every %g s; if that fails, then after the last keep\n",
+	print("  it is renewed every %g s; if that fails, then after the last renewal\n",
 	      times.keep / 1000.0);
 	print("  %6g s  kernel subsystems are told to stop writing\n",
 	      times.stop / 1000.0);
@@ -72,7 +72,7 @@ static void print_self(const struct fence_view *view)
 		      view->group);
 		return;
 	}
-	print("group %" PRIu32 ": this host has a lease of %g s, kept %g s ago, and is %s\n",
+	print("group %" PRIu32 ": this host has a lease of %g s, renewed %g s ago, and is %s\n",
 	      view->group, view->ttl / 1000.0, view->age / 1000.0,
 	      view->armed ? "armed" : "not armed: nothing relies on it");
 	print_times(view);

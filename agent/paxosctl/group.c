@@ -20,7 +20,7 @@ const struct option_spec group_add_options[] = {
 	OPTION_CONFIG,
 	{ "cluster", 0, "HEX", "id of the cluster: 32 hexadecimal digits" },
 	OPTION_KEY_FILE,
-	{ "self", 's', "ID", "id of the member that this host is" },
+	{ "self", 's', "ID", "id of this host's member" },
 	{ "durability", 'd', "sync|memory",
 	  "votes are on disk (sync, default) or in memory" },
 	OPTION_MEMBER,

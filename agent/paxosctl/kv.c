@@ -191,7 +191,7 @@ const struct option_spec kv_get_options[] = {
 	{ "count", 'n', "N", "print at most N keys" },
 	{ "after", 0, "KEY", "only keys after this one" },
 	{ "serializable", 's', NULL,
-	  "what this host knows, without asking others" },
+	  "read the local replica, which may be stale" },
 	{ "quorum", 'q', NULL, "show what the store of each member holds" },
 	{ "raw", 0, NULL, "print the bytes of the value, nothing else" },
 	OPTION_END

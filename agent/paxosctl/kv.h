@@ -8,7 +8,7 @@
 #include "print.h"
 
 #define OPTION_RESERVED { "reserved", 0, NULL, \
-	"also keys that belong to other commands" }
+	"allow keys that belong to other commands" }
 #define OPTION_VALUE_FILE { "file", 'f', "FILE", "read the value from this file" }
 
 /* A group's store. @result: of the last request, and valid until the next one. */

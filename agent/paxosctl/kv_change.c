@@ -31,7 +31,7 @@ const struct option_spec kv_lease_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
 	{ "id", 0, "N", "grant the lease with id 2^63 + N" },
-	{ "reserved", 0, NULL, "revoke also the lease of a host that may write" },
+	{ "reserved", 0, NULL, "allow revoking a host's fencing lease" },
 	OPTION_END
 };
 
@@ -337,7 +337,7 @@ int run_kv_txn(const struct arguments *arguments)
 	}
 	if (!result && store.result->more)
 		result = wrong(arguments,
-			       "it found more than fits into an answer");
+			       "the result is too large for one reply");
 	free(words.items);
 	store_close(&store);
 	return result;
@@ -421,8 +421,8 @@ static bool print_lease(void *arg, const struct paxos_result *one)
 		json_number("renewed", one->renewed);
 		json_end();
 	} else {
-		print("%" PRIu64 "  %" PRIu64 " ms, kept in revision %" PRIu64
-		      "\n", one->lease, one->ttl, one->renewed);
+		print("%" PRIu64 "  %" PRIu64 " ms, renewed in revision %" PRIu64 "\n",
+		      one->lease, one->ttl, one->renewed);
 	}
 	return true;
 }

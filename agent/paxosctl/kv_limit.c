@@ -23,7 +23,7 @@ int limit_check(const struct arguments *arguments, uint32_t group, uint64_t limi
 		if (!member->heard || !member->mib)
 			(void)wrong(arguments, "warning: the RAM of member %u is unknown: %s",
 				    member->id,
-				    member->heard ? "its agent is older" : "it is not heard");
+				    member->heard ? "its agent is older" : "it is not responding");
 		else if (!store_ram_holds(member->mib, limit))
 			result = wrong(arguments,
 				       "a store can take twice its limit, and member %u has %u MiB of RAM",

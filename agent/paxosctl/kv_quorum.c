@@ -79,7 +79,7 @@ static const char *why(const struct control_held *held)
 	case EBADMSG:
 		return "its log differs from the others'";
 	case ESTALE:
-		return "its log begins too late for its store";
+		return "its log lacks the early slots that its store needs";
 	case EMSGSIZE:
 		return "its value has more than 32 KiB";
 	default:

@@ -237,7 +237,7 @@ int check_revoke(const struct arguments *arguments, uint64_t id)
 		.op = PAXOS_OP_LIST, .key = paxos_string(key),
 	});
 	if (!result && store.result->n_pairs)
-		result = wrong(arguments, "lease %" PRIu64 " is that of a host which may write to shared disks: it ends by itself once that host is off. Use --reserved to end it now, and to restart the host if it runs",
+		result = wrong(arguments, "lease %" PRIu64 " belongs to a host which may write to shared disks: it expires once that host is off. Use --reserved to end it now, which restarts the host if it is running",
 			       id);
 	store_close(&store);
 	return result;

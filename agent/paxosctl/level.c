@@ -64,8 +64,9 @@ static void show(const struct group_view *view)
 	}
 	table_print(&table, "  ");
 	if (all.known && all.value > view->level.value)
-		print("all members know level %" PRIu64 ": paxosctl level %" PRIu64
-		      " lets the group use it. No host can go back to an older build after that\n",
+		print("all members know level %" PRIu64
+		      ": run paxosctl level %" PRIu64
+		      " to enable it. No host can go back to an older build after that\n",
 		      all.value, all.value);
 }
 
@@ -78,7 +79,7 @@ static int look(const struct asking *asking)
 				     asking->group);
 	if (!view.level.known)
 		return wrong(asking->arguments,
-			     "the kernel module is older than 1.2, and knows no feature levels");
+			     "the kernel module is older than 1.2, and does not support feature levels");
 	if (print_json)
 		show_json(&view);
 	else
@@ -102,7 +103,7 @@ static void report(const struct asking *asking, uint64_t level,
 		      ", %s\n", level, change->epoch.value, change->slot.value,
 		      print_duration(text, change->elapsed.value));
 	} else if (change->outcome == PAXOS_NL_OUTCOME_CHOSEN) {
-		print("the group has agreed on level %" PRIu64 " before\n",
+		print("the group is already at level %" PRIu64 "\n",
 		      level);
 	}
 }

@@ -29,8 +29,8 @@ const struct option_spec lock_options[] = {
 	OPTION_GROUP,
 	{ "wait", 'w', "TIME", "how long to wait for it (default: forever)" },
 	{ "timeout", 't', "TIME", "the same as --wait" },
-	{ "ttl", 0, "TIME", "time until a dead host loses it (default: 10s)" },
-	{ "shared", 's', NULL, "hold it together with others that share it" },
+	{ "ttl", 0, "TIME", "TTL of the holder's lease (default: 10s)" },
+	{ "shared", 's', NULL, "take it in shared mode" },
 	{ "show", 0, NULL, "only print who holds it and who waits for it" },
 	OPTION_END
 };
@@ -39,7 +39,7 @@ const struct option_spec elect_options[] = {
 	OPTION_GROUP,
 	{ "wait", 'w', "TIME", "how long to wait to win (default: forever)" },
 	{ "timeout", 't', "TIME", "the same as --wait" },
-	{ "ttl", 0, "TIME", "time until a dead host loses it (default: 10s)" },
+	{ "ttl", 0, "TIME", "TTL of the holder's lease (default: 10s)" },
 	{ "value", 'v', "TEXT", "what others see (default: this host's name)" },
 	{ "show", 0, NULL, "only print who has won" },
 	OPTION_END
@@ -133,7 +133,7 @@ static int lost(struct lock *lock, int error, bool killed)
 	lock->told = true;
 	return wrong(lock->store.arguments, "the %s is lost%s; the command %s",
 		     lock->what, error == -EIDRM ? ": its key was deleted" : "",
-		     killed ? "was killed" : "may have gone on without it");
+		     killed ? "was killed" : "may have kept running without it");
 }
 
 /*

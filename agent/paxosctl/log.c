@@ -365,7 +365,7 @@ int run_read(const struct arguments *arguments)
 
 	if (arguments->n_operands &&
 	    !parse_number(arguments->operands[0], 1, UINT64_MAX - 1, &slot))
-		return wrong(arguments, "a slot is a number from 1, not '%s'",
+		return wrong(arguments, "a slot is a positive number, not '%s'",
 			     arguments->operands[0]);
 	if (slot && argument(arguments, "last"))
 		return wrong(arguments, "give a slot or --last, not both");

@@ -25,7 +25,7 @@ static void no_command(int argc, char **argv)
 		complain("unknown subcommand '%s %s'; choose one of %s",
 			 argv[0], argv[1], words);
 	else
-		complain("'%s' needs another word, one of %s", argv[0], words);
+		complain("'%s' needs a subcommand, one of %s", argv[0], words);
 }
 
 static bool asks_help(const char *word)

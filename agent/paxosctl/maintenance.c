@@ -114,7 +114,7 @@ int run_maintenance(const struct arguments *arguments)
 	int result;
 
 	if (word && !on && strcmp(word, "off"))
-		return wrong(arguments, "'%s': say on or off", word);
+		return wrong(arguments, "'%s': this must be on or off", word);
 	result = word ? check_level(arguments) : EXIT_FINE;
 	if (result)
 		return result;

@@ -62,7 +62,7 @@ static int read_id(const struct arguments *arguments, unsigned int at,
 
 	if (!parse_number(arguments->operands[at], 1, PAXOS_NL_MEMBERS_MAX,
 			  &number)) {
-		wrong(arguments, "a member is a number from 1 to %u, not '%s'",
+		wrong(arguments, "a member id is a number from 1 to %u, not '%s'",
 		      PAXOS_NL_MEMBERS_MAX, arguments->operands[at]);
 		return -1;
 	}

@@ -13,7 +13,7 @@
 const struct option_spec queue_push_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
-	{ "id", 0, "NAME", "ID of the item; pushing it again does nothing" },
+	{ "id", 0, "NAME", "ID of the item; a repeated push is ignored" },
 	OPTION_VALUE_FILE,
 	OPTION_END
 };
@@ -21,7 +21,7 @@ const struct option_spec queue_push_options[] = {
 const struct option_spec queue_pop_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
-	{ "ttl", 0, "TIME", "how long nobody else gets it (default: 30s)" },
+	{ "ttl", 0, "TIME", "time to acknowledge it (default: 30s)" },
 	{ "wait", 'w', "TIME", "how long to wait for an item (default: 0s)" },
 	{ "raw", 0, NULL, "print only its bytes; ID and token on stderr" },
 	OPTION_END

@@ -12,7 +12,7 @@
 const struct option_spec recover_options[] = {
 	{ "config", 'c', "FILE", "the configuration of this host's member" },
 	{ "confirm", 0, "CLUSTER",
-	  "id of the cluster that ends, to avoid a prompt" },
+	  "id of the old cluster, to avoid a prompt" },
 	{ "compact", 0, NULL, "drop the store's history: watchers start over" },
 	{ "no-gap", 0, NULL, "keep the log; fencing tokens may repeat" },
 	OPTION_END
@@ -30,12 +30,12 @@ int run_recover(const struct arguments *arguments)
 	if (!config)
 		return wrong(
 			arguments,
-			"--config is missing: the file with which paxosd runs");
+			"--config is missing: give paxosd's configuration file");
 	if (config[0] == '-')
 		return wrong(arguments, "--config must be a file, not '%s'",
 			     config);
 	if (compact && no_gap)
-		return wrong(arguments, "--compact needs the gap: leave out --no-gap");
+		return wrong(arguments, "--compact cannot be combined with --no-gap");
 	if (print_json)
 		words[n++] = "--json";
 	if (compact || no_gap)

@@ -186,7 +186,7 @@ int run_snapshot_restore(const struct arguments *arguments)
 	const char *config = argument(arguments, "config");
 
 	if (!config)
-		return wrong(arguments, "--config is missing: the file with which paxosd will run");
+		return wrong(arguments, "--config is missing: give the configuration file for paxosd");
 	if (config[0] == '-')
 		return wrong(arguments, "--config must be a file, not '%s'",
 			     config);

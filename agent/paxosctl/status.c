@@ -10,7 +10,7 @@
 
 const struct option_spec status_options[] = {
 	{ "group", 'g', "GROUP", "this group only" },
-	{ "check", 0, NULL, "one line a group; exit status 0 if all is well" },
+	{ "check", 0, NULL, "one line per group; exit status 0 if healthy" },
 	OPTION_END
 };
 
@@ -288,7 +288,7 @@ static void print_paths(const struct group_view *view)
 	for (i = 0; i < view->n_members; i++) {
 		member = &view->members[i];
 		if (member->narrow && member->path.known)
-			print("  path: member %u gets no datagram of 1232 bytes, only up to %" PRIu64
+			print("  path: member %u receives no datagrams of 1232 bytes, only up to %" PRIu64
 			      ": look for a firewall or a small MTU on the way\n",
 			      member->id, member->path.value);
 	}
@@ -353,7 +353,7 @@ static void print_forgotten(const struct group_view *view)
 			      member->id);
 		else
 			print("  the disk of member %u went back in time (it held record %" PRIu64
-			      "), so it votes no more:",
+			      "), so it no longer votes:",
 			      member->id, member->lacks.value);
 		print(" run paxosctl member replace %u NEW ADDRESS\n",
 		      member->id);
@@ -388,7 +388,7 @@ void status_print(const struct group_view *view)
 	warnings_print(&view->warnings);
 	print_transfer(view);
 	if (view->away.known && !any_link_is_up(view))
-		print("  this host no longer has the address of member %u (ip address), and reaches no member from another one\n",
+		print("  this host no longer has the address of member %u (ip address), and cannot reach any member from its other addresses\n",
 		      view->self);
 	print_space(view);
 	print_links(view);

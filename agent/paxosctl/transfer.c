@@ -8,7 +8,7 @@
 #define LOOK_EVERY 100	/* ms, if no event comes */
 
 const struct option_spec transfer_options[] = {
-	{ "to", 0, "ID", "id of the member that is to lead" },
+	{ "to", 0, "ID", "id of the new leader" },
 	OPTION_GROUP,
 	{ "timeout", 't', "TIME", "how long it may take (default: 5s)" },
 	OPTION_END
@@ -88,7 +88,7 @@ int run_transfer(const struct arguments *arguments)
 		return EXIT_ERROR;
 	if (!to)
 		return wrong(arguments,
-			     "name the member that is to lead: --to ID");
+			     "name the new leader: --to ID");
 	kernel = view_connect(arguments);
 	if (!kernel)
 		return EXIT_ERROR;

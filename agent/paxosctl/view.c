@@ -228,7 +228,7 @@ unsigned int view_voters(const struct group_view *view)
 static const char *next_leader(const struct group_view *view)
 {
 	if (view->agent.value)
-		return "the agents elect one once a quorum hears none, unless they have Election = no";
+		return "the agents elect one once a quorum has lost contact with the leader, unless they have Election = no";
 	return "no agent elects one here; use paxosctl campaign to make this member the leader";
 }
 
@@ -301,7 +301,7 @@ static void say_reason(const struct group_view *view, char *reason)
 		break;
 	case PAXOS_NL_WAIT_AGENT:
 		snprintf(reason, VIEW_REASON_SIZE,
-			 "no agent is attached, so this member is mute: run paxosd");
+			 "no agent is attached, so this member cannot vote: run paxosd");
 		break;
 	case PAXOS_NL_WAIT_START:
 		snprintf(reason, VIEW_REASON_SIZE,
@@ -370,18 +370,18 @@ static void say_reason(const struct group_view *view, char *reason)
 		break;
 	case PAXOS_NL_WAIT_MEMORY:
 		snprintf(reason, VIEW_REASON_SIZE,
-			 "this member has lost its memory and its votes, so it stays mute. With AutoReplace the leader's agent brings it back under a new id; otherwise run paxosctl member replace %u NEW ADDRESS on another host",
+			 "this member has lost its memory and its votes, so it cannot vote. With AutoReplace the leader's agent brings it back under a new id; otherwise run paxosctl member replace %u NEW ADDRESS on another host",
 			 view->self);
 		break;
 	case PAXOS_NL_WAIT_FORGOT:
 		snprintf(reason, VIEW_REASON_SIZE,
 			 "the disk of this member went back in time: it held records up to %" PRIu64
-			 ", and started with fewer. It has lost votes and stays mute: see OLDER COPIES in paxosd(8), or run paxosctl member replace %u NEW ADDRESS on another host",
+			 ", and started with fewer. It has lost votes and cannot vote again: see OLDER COPIES in paxosd(8), or run paxosctl member replace %u NEW ADDRESS on another host",
 			 view->forgot.value, view->self);
 		break;
 	case PAXOS_NL_WAIT_DOUBLE:
 		snprintf(reason, VIEW_REASON_SIZE,
-			 "another host takes part as member %u, so both stay mute: stop them, and run paxosctl member replace %u NEW ADDRESS on another host",
+			 "another host takes part as member %u, so neither votes: stop them, and run paxosctl member replace %u NEW ADDRESS on another host",
 			 view->self, view->self);
 		break;
 	case PAXOS_NL_WAIT_PATH:
@@ -488,7 +488,7 @@ int view_choose(const struct arguments *arguments, struct kernel *kernel,
 		return 0;
 	list_groups(kernel, ids, sizeof(ids));
 	if (n)
-		wrong(arguments, "there are groups %s: say which with -g", ids);
+		wrong(arguments, "there are groups %s: choose one with -g", ids);
 	else
 		wrong(arguments, "there is no group in this network namespace: start paxosd, or see paxosctl group add --help");
 	return -1;
@@ -550,7 +550,7 @@ static void advise(char *advice, size_t size, struct kernel *kernel,
 			 "ask another host, and see paxosctl(8), DIVERGENCE");
 		break;
 	case EAGAIN:
-		snprintf(advice, size, "try again when some have ended");
+		snprintf(advice, size, "try again when some have completed");
 		break;
 	}
 }

@@ -64,7 +64,7 @@ int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 		break;
 	case PAXOS_NL_EVENT_AGENT_DETACHED:
 		snprintf(text, EVENT_SIZE,
-			 "the agent detached; this member is mute");
+			 "the agent detached; this member cannot vote");
 		break;
 	case PAXOS_NL_EVENT_STALLED:
 		stalled = kernel_u32(attrs[PAXOS_A_STALLED]).value;
@@ -111,7 +111,7 @@ int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 		break;
 	case PAXOS_NL_EVENT_FORGOT:
 		snprintf(text, EVENT_SIZE,
-			 "the disk of member %u went back in time: it votes no more",
+			 "the disk of member %u went back in time: it no longer votes",
 			 member);
 		break;
 	case PAXOS_NL_EVENT_DOUBLE:

@@ -127,7 +127,7 @@ static void reload(struct agent *agent)
 			  agent->refusal);
 	else
 		say_about(LOG_NOTICE, SAY(.event = SAY_RELOADED),
-			  "%s was read again and is in force", agent->path);
+			  "%s was read again, and its changes are applied", agent->path);
 	systemd_ready(&agent->config);
 }
 
@@ -151,7 +151,7 @@ static void wait_for_end(struct agent *agent)
 		reload(agent);
 	}
 	say_about(LOG_NOTICE, SAY(.event = SAY_STOPPING),
-		  "%s: the agent ends; group %u stays in the kernel, silent until an agent attaches",
+		  "%s: the agent exits; group %u stays in the kernel, silent until an agent attaches",
 		  signal.ssi_signo == SIGINT ? "SIGINT" : "SIGTERM",
 		  agent->config.group);
 }

@@ -80,7 +80,7 @@ static void fail_pull(struct agent *agent, int error)
 	case -ESHUTDOWN:
 	case -ENOENT:
 		agent_fail(agent,
-			   "group %u was deleted, or the module is being removed: the agent ends",
+			   "group %u was deleted, or the module is being removed: the agent exits",
 			   group);
 		break;
 	case -ERANGE:
@@ -171,7 +171,7 @@ static void look_ahead(struct agent *agent, const struct log_space *space,
 	if (exceeds && !*warned)
 		tell_exceeds(agent);
 	else if (short_of && !*warned)
-		say_warning("%s. When the segment in use is full, member %u falls silent",
+		say_warning("%s. When the current segment is full, member %u stops voting",
 			    agent->wal.error, agent->config.self);
 	*warned = exceeds || short_of;
 	fill(agent, false);

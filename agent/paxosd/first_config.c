@@ -32,7 +32,7 @@ static int find_self(char *const addresses[], char *error, size_t size)
 			self = i + 1;
 	}
 	return self ?: wrong(error, size,
-			     "none of these addresses is one of this host");
+			     "none of these addresses belongs to this host");
 }
 
 static void print(FILE *file, char *const addresses[], int self)

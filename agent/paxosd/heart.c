@@ -57,7 +57,7 @@ int heart_open(struct agent *agent)
 	}
 	/* If another process has that name, this is no reason to stay mute. */
 	if (control_open(&agent->control, agent->config.group))
-		say_warning("paxosctl cannot ask this agent: %s",
+		say_warning("paxosctl cannot reach this agent: %s",
 			    strerror(errno));
 	return 0;
 }
@@ -250,7 +250,7 @@ static int beat(struct heart *heart)
 		return 0;	/* this beat is missed, as if lost on the way */
 	if (error) {
 		agent_fail(agent,
-			   "group %u is gone from the kernel (%s): the agent ends",
+			   "group %u is gone from the kernel (%s): the agent exits",
 			   config->group, agent->heart.error);
 		return error;
 	}

@@ -137,7 +137,7 @@ static bool links_is_absent(struct agent *agent, const struct config *config)
 	    address_here(&place))
 		return false;
 	snprintf(agent->refusal, sizeof(agent->refusal),
-		 "the SecondAddress of member %u, %s, is no address of this host (ip address)",
+		 "the SecondAddress of member %u, %s, is not an address of this host (ip address)",
 		 config->self,
 		 address_name(&config_member(config, config->self)->second, name));
 	return true;
@@ -160,7 +160,7 @@ int links_open(struct agent *agent)
 	}
 	/* A failed interface must not keep the member from starting. */
 	if (links_is_absent(agent, &agent->config))
-		say_warning("%s: link 2 is down until it is", agent->refusal);
+		say_warning("%s: link 2 is down until the address is added", agent->refusal);
 	if (links_set(agent, &agent->attached, &agent->config))
 		return 0;
 	say_error("%s", agent->refusal);

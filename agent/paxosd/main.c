@@ -123,7 +123,7 @@ static int run_init(struct agent *agent, bool join)
 		return -1;
 	}
 	if (join != state_joined(&agent->state)) {
-		say_error(join ? "%s holds the log of a first member of the group, which cannot be used to join" :
+		say_error(join ? "%s holds the log of a founding member of the group, which cannot be used to join" :
 				 "%s belongs to a host that joined: run paxosd join, or name another StateDirectory",
 			  config->state_directory);
 		return -1;
@@ -285,7 +285,7 @@ static int run_recover(struct agent *agent, int argc, char **argv)
 	if (read_config(&agent->config, path))
 		return -1;
 	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY) {
-		say_error("with Durability = memory there is no log to recover. Start anew: paxosd init, with another Cluster");
+		say_error("with Durability = memory there is no log to recover. Start over: paxosd init, with another Cluster");
 		return -1;
 	}
 	result = open_log(agent, path);

@@ -34,7 +34,7 @@ uint8_t members_here(const struct config *config, char *error, size_t size)
 		snprintf(error, size, "Self = %u is at %s, and this host has the address of member %u: set Self = %u",
 			 self->id, name, here, here);
 	else
-		snprintf(error, size, "Self = %u is at %s, which is no address of this host (ip address)",
+		snprintf(error, size, "Self = %u is at %s, which is not an address of this host (ip address)",
 			 self->id, name);
 	return here;
 }

@@ -244,7 +244,7 @@ static void tell_lost(struct agent *agent)
 	const struct config *config = &agent->config;
 
 	agent->refuses = true;
-	say_error("member %u has lost its votes, and stays mute: with Durability = memory they end with the kernel or the group that held them. Replace it under a new id: paxosctl member replace %u NEW ADDRESS, on another host",
+	say_error("member %u has lost its votes, and cannot vote again: with Durability = memory they are lost when the host restarts or the group is deleted. Replace it under a new id: paxosctl member replace %u NEW ADDRESS, on another host",
 		  config->self, config->self);
 }
 

@@ -83,7 +83,7 @@ static int item_refuse(struct genl_info *info, const struct nlattr *attr,
 				    "a section has at most 512 items below feature level 4");
 	else if (writer->err)
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "the item makes no sense, or is out of order");
+				    "invalid transaction item, or items out of order");
 	return writer->err;
 }
 
@@ -103,7 +103,7 @@ static int parse_item(struct genl_info *info, struct nlattr *attr,
 		if (nla_type(at) == PAXOS_KV_A_ITEM_PAD ||
 		    part[nla_type(at)] == at)
 			continue;
-		NL_SET_ERR_MSG_ATTR(info->extack, at, "an item can have this only once");
+		NL_SET_ERR_MSG_ATTR(info->extack, at, "this attribute is repeated in the item");
 		return -EINVAL;
 	}
 	if (!part[PAXOS_KV_A_ITEM_SECTION] || !part[PAXOS_KV_A_ITEM_WHAT]) {
@@ -239,7 +239,7 @@ static int chosen_lease(struct genl_info *info, u64 *id)
 	if (!lease || *id & KV_LEASE_CHOSEN)
 		return 0;
 	NL_SET_ERR_MSG_ATTR(info->extack, lease,
-			    "an id below 2^63 is a slot, and cannot be chosen");
+			    "ids below 2^63 are reserved for slots");
 	return -EINVAL;
 }
 

@@ -31,11 +31,11 @@ static int refuse(struct genl_info *info, int err)
 		GENL_SET_ERR_MSG(info, "this lease has ended");
 		break;
 	case -EEXIST:
-		GENL_SET_ERR_MSG(info, "this host has one already");
+		GENL_SET_ERR_MSG(info, "this host already has a lease");
 		break;
 	case -EKEYREJECTED:
 		GENL_SET_ERR_MSG(info,
-				 "the id of this lease was chosen, so another one may have it later: grant one without an id");
+				 "this lease's id was set by the client, so it may be reused: grant one without an id");
 		break;
 	case -EBUSY:
 		GENL_SET_ERR_MSG(info,
@@ -43,14 +43,14 @@ static int refuse(struct genl_info *info, int err)
 		break;
 	case -EUSERS:
 		GENL_SET_ERR_MSG(info,
-				 "a kernel subsystem relies on the host's lease as it is");
+				 "a kernel subsystem relies on the current settings of the host's lease");
 		break;
 	case -EPROTONOSUPPORT:
 		GENL_SET_ERR_MSG(info,
 				 "this needs feature level 3: see paxosctl level");
 		break;
 	case -EAGAIN:
-		GENL_SET_ERR_MSG(info, "the host's lease was not kept lately");
+		GENL_SET_ERR_MSG(info, "the host's lease was not renewed recently");
 		break;
 	case -ERANGE:
 		GENL_SET_ERR_MSG(info,
@@ -61,12 +61,12 @@ static int refuse(struct genl_info *info, int err)
 				 "the lease's time must be 1 s to 10 min, and fit the watchdog");
 		break;
 	case -ENOENT:
-		GENL_SET_ERR_MSG(info, "the kernel has no watchdog to give");
+		GENL_SET_ERR_MSG(info, "the kernel holds no watchdog");
 		break;
 	case -EBADF:
 	case -ENOTTY:
 	case -EOPNOTSUPP:
-		GENL_SET_ERR_MSG(info, "this is no watchdog that can be fed");
+		GENL_SET_ERR_MSG(info, "this file is not a usable watchdog");
 		break;
 	default:
 		return kv_refuse(info->extack, err);
@@ -123,7 +123,7 @@ int kv_nl_fence_arm(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		return err;
 	if (!waits && GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_ARMED)) {
-		GENL_SET_ERR_MSG(info, "armed or not?");
+		GENL_SET_ERR_MSG(info, "the armed flag is missing");
 		return -EINVAL;
 	}
 	mutex_lock(&replica->fence_mutex);

@@ -112,7 +112,7 @@ int kv_get_refuse(struct netlink_ext_ack *extack, const struct kv_get *get,
 		PAXOS_REFUSE_FMT(extack, "revision %llu was compacted",
 				 get->range.revision);
 	else if (err == -ERANGE)
-		PAXOS_REFUSE_FMT(extack, "revision %llu is yet to come",
+		PAXOS_REFUSE_FMT(extack, "revision %llu does not exist yet",
 				 get->range.revision);
 	else if (err == -EINVAL && get->range.end)
 		NL_SET_ERR_MSG(extack, "'after' is before the first key");
@@ -361,7 +361,8 @@ int kv_nl_value(struct sk_buff *skb, struct genl_info *info)
 	err = kv_get_placed(replica->store, get.range.revision,
 			    nla_get_u32(info->attrs[PAXOS_KV_A_SUB]), &pair);
 	if (!err && offset > pair.value_len) {
-		NL_SET_ERR_MSG_ATTR(info->extack, from, "the value is shorter");
+		NL_SET_ERR_MSG_ATTR(info->extack, from,
+				    "the offset is beyond the end of the value");
 		err = -EINVAL;
 		goto out;
 	}

@@ -25,7 +25,7 @@ int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
 
 	if (attrs[PAXOS_KV_A_LEASE] || attrs[PAXOS_KV_A_SHOW]) {
 		NL_SET_ERR_MSG(cb->extack,
-			       "a dump has all leases: it takes no lease or show");
+			       "a dump lists all leases: it takes no lease or show");
 		return -EINVAL;
 	}
 	replica = kv_dump_replica(cb);
@@ -91,7 +91,7 @@ int kv_nl_lease(struct sk_buff *skb, struct genl_info *info)
 	int err;
 
 	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_LEASE)) {
-		GENL_SET_ERR_MSG(info, "a lease must be named, or all be dumped");
+		GENL_SET_ERR_MSG(info, "name a lease, or request a dump");
 		return -EINVAL;
 	}
 	mutex_lock(&replica->mutex);

@@ -150,7 +150,7 @@ int paxos_record_parse(struct nlattr *attr, struct paxos_record_view *record,
 		if (need & BIT(wanted[i]) &&
 		    NL_REQ_ATTR_CHECK(extack, attr, part, wanted[i])) {
 			NL_SET_ERR_MSG_ATTR(extack, attr,
-					    "the record is not complete");
+					    "the record is incomplete");
 			return -EINVAL;
 		}
 	record->lsn = get_u64(part[PAXOS_A_RECORD_LSN]);
@@ -212,7 +212,7 @@ static const char *restore_refusal(const struct paxos_group *group, int err)
 		return "comes too late: the group was started";
 	switch (err) {
 	case -ENOMEM:
-		return "found no memory: send it again";
+		return "could not be stored for lack of memory: send it again";
 	case -ENOSPC:
 		return "does not fit in the log";
 	case -EOVERFLOW:

@@ -38,12 +38,12 @@ static int find_hungry(struct paxos_group *group, struct genl_info *info,
 	*consumer = paxos_consumer_find(group, info);
 	if (!*consumer || (*consumer)->off) {
 		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
-				    "that consumer is gone");
+				    "that consumer no longer exists");
 		return -ENOENT;
 	}
 	if (!(*consumer)->feeding.wants) {
 		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
-				    "that consumer needs nothing");
+				    "that consumer is already up to date");
 		return -EALREADY;
 	}
 	return 0;
@@ -284,11 +284,11 @@ static int feed_refuse(struct genl_info *info, int err)
 		return err;
 	switch (err) {
 	case -ECANCELED:
-		GENL_SET_ERR_MSG(info, "nothing was begun, or it has ended");
+		GENL_SET_ERR_MSG(info, "no load is in progress");
 		break;
 	case -EAGAIN:
 		GENL_SET_ERR_MSG(info,
-				 "no room until the consumer has taken some data");
+				 "no room until the consumer has processed some data");
 		break;
 	case -ERANGE:
 		GENL_SET_ERR_MSG(info,

@@ -58,7 +58,7 @@ static int check_member(const struct paxos_group *group, struct genl_info *info,
 			      id);
 	if (seen->levels <= level)
 		return REFUSE(info, -EPROTONOSUPPORT,
-			      "the build of member %u knows level %u only: upgrade it first",
+			      "the build of member %u supports only level %u: upgrade it first",
 			      id, seen->levels - 1);
 	return 0;
 }
@@ -75,7 +75,7 @@ int paxos_level_make(struct paxos_group *group, struct genl_info *info,
 	lockdep_assert_held(&group->lock);
 	if (level == next.level)
 		return REFUSE(info, -EALREADY,
-			      "the group has agreed on level %u before", level);
+			      "the group is already at level %u", level);
 	if (level < next.level)
 		return REFUSE(info, -EINVAL,
 			      "the group has agreed on level %u, and cannot go back",

@@ -18,7 +18,7 @@
 static int refuse_twice(struct netlink_ext_ack *extack,
 			const struct nlattr *attr)
 {
-	NL_SET_ERR_MSG_ATTR(extack, attr, "given twice: which one is meant?");
+	NL_SET_ERR_MSG_ATTR(extack, attr, "this attribute is given twice");
 	return -EINVAL;
 }
 
@@ -405,7 +405,7 @@ static int parse_keys(struct genl_info *info, const struct paxos_group *group,
 	int i;
 
 	if (info->attrs[PAXOS_A_OTHER_KEY] && !info->attrs[PAXOS_A_KEY]) {
-		GENL_SET_ERR_MSG(info, "another key needs the key beside it");
+		GENL_SET_ERR_MSG(info, "OtherKey requires Key");
 		return -EINVAL;
 	}
 	for (i = 0; i < 2; i++) {

@@ -78,7 +78,7 @@ a_second_loss_within_a_minute_waits_its_turn() {
 		head -n 1)
 	echo "$lost" >"$work/second"
 	reboot "$lost"
-	until_true one_log_says 'one host a minute is replaced'
+	until_true one_log_says 'one host is replaced per minute'
 	until_true is "$lost" wait memory
 	on "$lost" paxosctl status | grep 'lost its memory' >&2
 	POLL=3000 until_true votes_anywhere 5

@@ -70,9 +70,9 @@ what_does_not_fit_is_refused_with_a_sentence() {
 	kill -STOP "$(agent_pid 1)"
 	reopen
 	until_true find_consumer
-	answers 'ECANCELED nothing was begun' "$section" value=zero:1
+	answers 'ECANCELED no load is in progress' "$section" value=zero:1
 	# shellcheck disable=SC2086	# words
-	answers 'ECANCELED nothing was begun' feed=u8:4 $value
+	answers 'ECANCELED no load is in progress' feed=u8:4 $value
 	answers 'EINVAL no values' feed=u8:4
 	answers 'EINVAL .*checkpoint' "$load" slot=u64:5 value=zero:9
 	which=4294967295 answers 'ENOENT @which' "$section"

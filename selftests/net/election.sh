@@ -122,7 +122,7 @@ a_lead_goes_to_another_voter_only() {
 	refused 1 'not a voter' on "$other" paxosctl transfer --to 9 \
 		-t "${PATIENCE}s"
 	refused 1 'not a voter' on "$leader" paxosctl transfer --to 9
-	refused 1 'name the member' on "$leader" paxosctl transfer
+	refused 1 'name the new leader' on "$leader" paxosctl transfer
 	on "$leader" paxosctl transfer --to "$leader" |
 		grep "^member $leader leads" >&2
 	[ "$(on "$other" nlsend transfer group=u32:1 leader=u8:"$other" \
@@ -150,7 +150,7 @@ end_leader() {
 	: >"$PAXOS_RUN/$old.log"
 	kill -TERM "$(agent_pid "$old")"
 	if [ $# -gt 0 ]; then
-		until_true grep -q 'the agent ends' "$PAXOS_RUN/$old.log"
+		until_true grep -q 'the agent exits' "$PAXOS_RUN/$old.log"
 		kill "-$1" "$(agent_pid "$old")"
 	fi
 	until_true agent_ended "$old"

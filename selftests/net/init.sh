@@ -66,7 +66,7 @@ a_join_that_was_cut_short_is_finished() {
 }
 
 a_members_log_does_not_join_and_a_guests_is_no_first_members() {
-	stays first 'the log of a first member of the group, which cannot be used to join' \
+	stays first 'the log of a founding member of the group, which cannot be used to join' \
 		paxosd join "$work/first.conf"
 	stays guest 'belongs to a host that joined: run paxosd join' \
 		paxosd init "$work/guest.conf"

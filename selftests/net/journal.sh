@@ -55,7 +55,7 @@ the_member_and_the_leader_have_fields() {
 		PAXOS_PEER=1 "MESSAGE_ID=$LEADER" PAXOS_MEMBER=3
 	not entry "MESSAGE_ID=$STOPPING"
 	end_journal
-	entry 'MESSAGE=SIGTERM: the agent ends; .*' "MESSAGE_ID=$STOPPING" \
+	entry 'MESSAGE=SIGTERM: the agent exits; .*' "MESSAGE_ID=$STOPPING" \
 		PAXOS_GROUP=1 PAXOS_MEMBER=3
 	# Nothing twice, nothing beside it.
 	not grep '^stream: ' "$work/journal"

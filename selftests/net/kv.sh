@@ -75,7 +75,7 @@ ranges_are_of_one_revision() {
 	[ -z "$(kv 3 get --prefix dir/ -r "$revision" --after dir/6)" ]
 	refused 1 'does not begin with' kv 3 get --prefix dir/ --after blob
 	refused 1 'needs --prefix' kv 3 get --after blob blob
-	refused 1 'yet to come' kv 1 get blob -r 1000000
+	refused 1 'does not exist yet' kv 1 get blob -r 1000000
 }
 
 many_large_values_come_in_pages() {
@@ -444,15 +444,15 @@ every_refusal_says_why() {
 		timeout=u32:100 history=u64:1 period=u64:1
 	answers 'EINVAL @item an item needs' txn group=u32:1 timeout=u32:100 \
 		+item item.key=text:k -
-	answers 'EINVAL @item the item makes no sense' txn group=u32:1 \
+	answers 'EINVAL @item invalid transaction item' txn group=u32:1 \
 		timeout=u32:100 +item item.section=u8:1 item.what=u8:1 -
 	answers 'ERANGE @item' txn group=u32:1 timeout=u32:100 \
 		+item item.section=u8:3 item.what=u8:1 item.key=text:k -
-	answers 'EINVAL @item.* only once' txn group=u32:1 \
+	answers 'EINVAL @item.* repeated' txn group=u32:1 \
 		timeout=u32:100 +item item.section=u8:1 item.what=u8:1 \
 		item.key=text:one item.key=text:other -
 	answers 'ERANGE @key' -d get group=u32:1 key=zero:1025
-	answers 'ERANGE .*yet to come' -d get group=u32:1 revision=u64:1000000
+	answers 'ERANGE .*does not exist yet' -d get group=u32:1 revision=u64:1000000
 	answers 'ESTALE .*compacted' -d get group=u32:1 revision=u64:1
 	answers 'ESTALE .*history begins' watch group=u32:1 timeout=u32:100 \
 		revision=u64:1

@@ -207,12 +207,12 @@ what_makes_no_sense_is_refused() {
 	refuses 'EINVAL .*does not begin' get key=text:b after=text:a
 	refuses 'EINVAL .*a dump takes no' -d get end=text:c
 	refuses 'EINVAL .*a dump takes no' -d get timeout=u32:9
-	refuses 'EINVAL .*a dump has all' -d leases lease=u64:1
+	refuses 'EINVAL .*a dump lists all' -d leases lease=u64:1
 	refuses 'EINVAL -lease' leases
 	refuses 'ERANGE @end' get end=zero:1026
 	refuses 'ERANGE @show' get show=u8:3
 	refuses 'ERANGE @timeout' get timeout=u32:0
-	refuses 'ERANGE .*yet to come' get revision=u64:1000000
+	refuses 'ERANGE .*does not exist yet' get revision=u64:1000000
 	get revision=u64:1000000 | says ERANGE
 	kv 1 compact "$(get show=u8:2 | of revision)"
 	until_true refuses 'ESTALE .*compacted' get revision=u64:1

@@ -44,7 +44,7 @@ then_all_of_it_works() {
 	until_true is 2 level 2
 	until_true is 3 level 2
 	[ "$(kv 2 lease grant 60s --id 7)" = "lease $SEVEN" ]
-	refused 1 'there is a lease with that id' kv 3 lease grant 60s --id 7
+	refused 1 'a lease with that id already exists' kv 3 lease grant 60s --id 7
 	kv 1 put leased x -l "$SEVEN"
 	[ "$(kv 3 del a --to c)" != '' ]
 	[ "$(kv 2 get --prefix '' | xargs)" = 'c 1 d 1 leased x' ]
@@ -63,7 +63,7 @@ a_host_is_not_fenced_by_an_id_that_can_come_back() {
 	answer=$(quietly_on 1 nlsend -k grant group=u32:1 timeout=u32:100 \
 		ttl=u64:1000 lease=u64:7)
 	echo "$answer" >&2
-	[[ $answer =~ ^'EINVAL @lease an id below 2^63' ]]
+	[[ $answer =~ ^'EINVAL @lease ids below 2^63' ]]
 }
 
 a_watch_from_the_compacted_revision_hears_of_its_deletions() {

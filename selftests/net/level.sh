@@ -19,7 +19,7 @@ each_member_says_which_build_it_has() {
 		is_level "$i" 0
 	done
 	on 1 paxosctl level | tee "$work/level" >&2
-	grep -q '^all members know level 4: paxosctl level 4' "$work/level"
+	grep -q '^all members know level 4: run paxosctl level 4' "$work/level"
 	not grep BUILD <(quietly_on 1 paxosctl status)
 }
 all_have() { [ "$(status "$1" | grep -o "\"build\":\"$2\"" | wc -l)" -eq 3 ]; }
@@ -47,7 +47,7 @@ the_group_agrees_on_a_level_for_good() {
 	until_true on 1 paxosctl level 1
 	until_true is_level 2 1
 	until_true is_level 3 1
-	on 1 paxosctl level 1 | grep -q 'agreed on level 1 before'
+	on 1 paxosctl level 1 | grep -q 'already at level 1'
 	refused 1 'cannot go back' on 1 paxosctl level 0
 	on 1 paxosctl status | grep -q 'feature level 1'
 	on 1 paxosctl propose 'and goes on'

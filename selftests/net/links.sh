@@ -36,7 +36,7 @@ a_running_cluster_gets_its_second_link_host_by_host() {
 
 	sed 's/10\.78\.0\.1$/10.78.0.9/' "$work/1.conf" >"$PAXOS_RUN/1.conf"
 	refuses 1
-	agent_log 1 | grep '10.78.0.9:7400, is no address of this host'
+	agent_log 1 | grep '10.78.0.9:7400, is not an address of this host'
 	for i in 1 2 3; do
 		cp "$work/$i.conf" "$PAXOS_RUN/$i.conf"
 		reload "$i"
@@ -115,7 +115,7 @@ kernels_change_links_without_their_agents() {
 agents_connect_over_the_second_link() {
 	on 2 paxosctl transfer --to 3
 	until_true leads 3
-	agent_log 1 | grep 'member 2 passes on a command'
+	agent_log 1 | grep 'member 2 forwards a paxosctl command'
 }
 
 # Without a source address, a connection would take the dead default route.
@@ -126,7 +126,7 @@ connections_follow_the_routing_rule_of_the_second_address() {
 	until_true is 2 leader 3
 	on 2 paxosctl transfer --to 1
 	until_true leads 1
-	agent_log 3 | grep 'member 2 passes on a command'
+	agent_log 3 | grep 'member 2 forwards a paxosctl command'
 }
 
 run_tests a_running_cluster_gets_its_second_link_host_by_host \

@@ -60,7 +60,7 @@ a_host_starts_without_its_second_address() {
 	cluster kill 3
 	ip -n paxos-3 address flush dev eth1
 	cluster start 3
-	agent_log 3 | grep 'no address of this host.*link 2 is down'
+	agent_log 3 | grep 'not an address of this host.*link 2 is down'
 	until_true complains 1 "$(lost 2 3)"
 	ip -n paxos-3 address add 10.78.0.3/24 dev eth1
 	until_true fine 1 2 3
@@ -79,7 +79,7 @@ the_second_link_does_not_take_the_default_route() {
 	until_true fine 1 2 3
 }
 
-says_cut_off() { table_of "$1" | grep 'reaches no member'; }
+says_cut_off() { table_of "$1" | grep 'cannot reach any member'; }
 
 a_host_without_its_first_address_is_not_called_cut_off() {
 	ip -n paxos-3 address flush dev eth0 scope global

@@ -67,7 +67,7 @@ an_agent_does_not_start_a_member_that_lost_its_memory() {
 
 	cluster kill 3
 	refused 1 'host 3 does not come up' cluster start 3
-	agent_log 3 | tail -n 3 | grep 'has lost its votes, and stays mute' >&2
+	agent_log 3 | tail -n 3 | grep 'has lost its votes, and cannot vote again' >&2
 	is 3 wait memory
 	is 3 state stopped
 	on 3 paxosctl status | grep 'lost its memory' >&2

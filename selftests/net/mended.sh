@@ -20,7 +20,7 @@ a_wrong_key_is_mended_by_a_restart() {
 	key=$(sed -n 's/^Key = //p' "$PAXOS_RUN/3.conf")
 	cluster kill 3
 	start_with "s,^Key = .*,Key = $(paxosctl genkey),"
-	until_true grep -q 'not made with the key and Cluster of this group' \
+	until_true grep -q 'not authenticated with the key and Cluster of this group' \
 		"$PAXOS_RUN/3.log"
 	is 3 leader null
 	start_with "s,^Key = .*,Key = $key,"

@@ -188,9 +188,9 @@ records_that_cannot_be_are_refused() {
 	says 'EADDRINUSE @self' group-add group=u32:3 "$@"
 	says 'ENOTCONN' restore group=u32:2 +record record.lsn=u64:1 \
 		record.type=u8:1 record.ballot=u64:257 -
-	says 'EINVAL @record.*not complete' restore group=u32:2 \
+	says 'EINVAL @record.*incomplete' restore group=u32:2 \
 		+record record.lsn=u64:1 record.type=u8:1 -
-	says 'EINVAL @record.*not complete' restore group=u32:2 \
+	says 'EINVAL @record.*incomplete' restore group=u32:2 \
 		+record record.type=u8:1 record.ballot=u64:257 -
 	says 'E(INVAL|RANGE) @record.type' restore group=u32:2 \
 		+record record.lsn=u64:1 record.type=u8:9 -

@@ -141,7 +141,7 @@ narrow() {
 }
 names_narrow() {
 	quietly_on 1 paxosctl status |
-		grep "path: member $1 gets no datagram of 1232 bytes, only up to 5"
+		grep "path: member $1 receives no datagrams of 1232 bytes, only up to 5"
 }
 
 # An IPv4 packet has 20 bytes more.

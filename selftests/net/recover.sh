@@ -36,7 +36,7 @@ it_is_refused_while_an_agent_or_another_member_lives() {
 }
 
 a_person_must_name_the_cluster() {
-	refused 1 'to do it, give the id of the cluster' recover 2
+	refused 1 'to proceed, give the id of the old cluster' recover 2
 	grep 'known to be chosen, and stay' "$work/refused"
 	grep -E 'member 5 .*last heard [0-9]+ s ago' "$work/refused"
 	refused 1 "'6f' is not the id of this cluster" recover 2 --confirm 6f
@@ -130,7 +130,7 @@ the_former_members_do_not_mix_with_it() {
 more_dropped() {
 	[ "$(drops 2 | awk '$1 == "tag" { print $2 }')" -gt "$1" ]
 }
-told_so() { agent_log 2 | grep 'not made with the key and Cluster'; }
+told_so() { agent_log 2 | grep 'not authenticated with the key and Cluster'; }
 
 the_other_survivor_comes_back_as_a_fresh_host() {
 	local new

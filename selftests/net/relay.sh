@@ -33,7 +33,7 @@ every_command_works_on_a_follower() {
 	ask 3 member promote 3
 	ask 3 transfer --to 2
 	until_true leads 2
-	agent_log 1 | grep 'member 3 passes on a command'
+	agent_log 1 | grep 'member 3 forwards a paxosctl command'
 }
 
 hand_around() {

@@ -47,7 +47,7 @@ members_are_listed() {
 a_value_may_be_a_negative_number() {
 	on 1 paxosctl kv put temperature -5
 	[ "$(quietly_on 2 paxosctl kv get --raw temperature)" = -5 ]
-	refused 1 'goes after --' on 1 paxosctl kv put temperature -cold
+	refused 1 'Put -- before an argument' on 1 paxosctl kv put temperature -cold
 	on 1 paxosctl kv put temperature -- -cold
 	refused 1 'if value greeting = hello then' \
 		on 1 paxosctl kv txn if greeting = hello

@@ -87,7 +87,7 @@ a_host_that_missed_thousands_of_slots_comes_back_by_itself() {
 	[ "$goal" -gt "$(state 3 commit)" ]
 	until_true is_level
 	whole_log "$AWAY"
-	until_true grep -q "kernels do the rest" "$PAXOS_RUN/3.log"
+	until_true grep -q "the rest comes from the kernels" "$PAXOS_RUN/3.log"
 	# And it takes part: with another away it is needed.
 	cluster kill 2
 	on 3 paxosctl propose 'the third is back'

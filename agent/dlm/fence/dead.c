@@ -265,7 +265,7 @@ static void declare_void(struct fence *fence, struct dead *dead)
 	if (store_txn(&fence->store, &same, 1, forget, 2) != 1)
 		return;
 	say_notice("host %u (%s) is fenced: %s", dead->host.id, dead->host.name,
-		   dead->look.returned ? "it has started anew" :
+		   dead->look.returned ? "it has restarted" :
 		   dead->off ? "it is off" :
 		   dead->look.preempted ? "the disks refuse it" :
 		   "its watchdog has reset it");
@@ -315,7 +315,7 @@ static bool take_step(struct fence *fence, struct dead *dead)
 	case FENCE_LIVES:
 		break;
 	case FENCE_HOLD:
-		say_why(fence, dead, "until maintenance mode ends (paxosctl maintenance off): host %u is not fenced before",
+		say_why(fence, dead, "until maintenance mode ends (paxosctl maintenance off): host %u is not fenced until then",
 			id);
 		break;
 	case FENCE_CLAIM:
@@ -335,7 +335,7 @@ static bool take_step(struct fence *fence, struct dead *dead)
 			disks);
 		break;
 	case FENCE_PERSON:
-		say_why(fence, dead, "until somebody says that host %u is off (paxosctl fence --off %u): this host has no FenceCommand, and no watchdog proves it",
+		say_why(fence, dead, "until somebody confirms that host %u is off (paxosctl fence --off %u): this host has no FenceCommand, and no watchdog guarantees it",
 			id, id);
 		break;
 	case FENCE_VOID:

@@ -285,7 +285,7 @@ static bool refuse(struct disks *disks, const struct roster *roster,
 				 said->wwid);
 		else if (disk_refuse(disk, disks->life, dead->life, why) &&
 			 said->registering)
-			snprintf(why, DISK_WHY, "it stopped while registering on %s, and would finish that if it is only paused",
+			snprintf(why, DISK_WHY, "it stopped while registering on %s, and would complete the registration if it is only paused",
 				 disk->device);
 	}
 	if (!*why && n < dead->disks)
@@ -590,7 +590,7 @@ int disks_start(struct disks **to, const struct fence_settings *settings,
 		 copy_lines(disks, settings) ?: recall_protection(disks) ?:
 		 -pthread_create(&disks->thread, NULL, disks_run, disks);
 	if (result) {
-		snprintf(error, size, "cannot look after the disks: %s",
+		snprintf(error, size, "cannot monitor the disks: %s",
 			 *disks->store.error ? disks->store.error :
 					       strerror(-result));
 		disks_free(disks);

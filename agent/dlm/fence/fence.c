@@ -101,7 +101,7 @@ static int end_former(struct fence *fence, char *error, size_t size)
 		return 0;
 	if (former.host.life != fence->self.life &&
 	    strcmp(former.host.name, fence->self.name)) {
-		snprintf(error, size, "host %u is already there, and is called %s: is this disk or configuration a copy of another host's?",
+		snprintf(error, size, "host %u is already registered, under the name %s: is this disk or configuration a copy of another host's?",
 			 fence->self.id, former.host.name);
 		return -EEXIST;
 	}
@@ -124,7 +124,7 @@ static int give_watchdog(struct fence *fence, int fd, char *error, size_t size)
 		close(fd);
 		return 0;
 	}
-	snprintf(error, size, "the kernel does not take the watchdog: %s",
+	snprintf(error, size, "the kernel rejects the watchdog: %s",
 		 fence->calls.error);
 	watchdog_stop(fd);
 	return result;
@@ -228,7 +228,7 @@ static int hold(struct fence *fence, char *error, size_t size)
 	}
 	result = settle(fence, store);
 	if (result == -EKEYEXPIRED && state.armed) {
-		say_warning("%s: the other hosts take this one for dead. Restart it",
+		say_warning("%s: the other hosts consider this one dead. Restart it",
 			    store->error);
 		return 0;
 	}
@@ -517,6 +517,6 @@ void fence_end(struct fence *fence)
 	/* an armed host goes on, and the next daemon takes it over */
 	leave = !lease_state(&fence->calls, &state) && !state.armed;
 	if (leave && clear(fence, true) == -EBUSY)
-		say_notice("the watchdog cannot be stopped: the kernel goes on feeding it");
+		say_notice("the watchdog cannot be stopped: the kernel keeps feeding it");
 	fence_free(fence, leave);
 }

@@ -182,7 +182,7 @@ int program_look(struct program *program)
 	if (!waitpid(program->pid, &status, WNOHANG)) {
 		if (now_ms() < program->until)
 			return 1;
-		say_warning("FenceCommand has not ended after %d s, and is killed",
+		say_warning("FenceCommand did not finish within %d s, and is being killed",
 			    PROGRAM_SECONDS);
 		program_kill(program);
 		return -1;

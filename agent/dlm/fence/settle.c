@@ -155,7 +155,7 @@ static void check_watchdog(struct fence *fence, const struct lease_state *state)
 	if (state->watchdog && times.young < state->ttl / 4 &&
 	    (fence->tuned || !state->adjustable) &&
 	    first_time(fence, WARNED_WATCHDOG))
-		say_warning("the watchdog's time-out of %g s leaves commits only %g s before it resets this host: restart paxos-dlm with nothing mounted, or set Lease = %us",
+		say_warning("with the watchdog's time-out of %g s, a commit that takes over %g s resets this host: restart paxos-dlm with nothing mounted, or set Lease = %us",
 			    state->watchdog / 1000.0, times.young / 1000.0,
 			    (state->watchdog * 10 / 7 + 999) / 1000);
 }

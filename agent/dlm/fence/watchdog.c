@@ -54,12 +54,12 @@ int watchdog_open(const char *device, uint32_t lease, uint32_t *timeout,
 	fence_times(&times, lease, 0);
 	taken = watchdog_set(fd, times.watchdog);
 	if (taken < 0) {
-		snprintf(error, size, "%s does not take a time-out of %u s: %s",
+		snprintf(error, size, "%s rejects a time-out of %u s: %s",
 			 device, times.watchdog / 1000, strerror(-taken));
 		return fail(fd, taken);
 	}
 	if (!taken) {
-		snprintf(error, size, "%s does not tell its time-out, so no lease is known to be safe: name another one with Watchdog =",
+		snprintf(error, size, "%s does not report its time-out, so no lease is known to be safe: name another one with Watchdog =",
 			 device);
 		return fail(fd, -EINVAL);
 	}

@@ -57,7 +57,7 @@ int journal_open(struct journal **journal, const char *path, uint64_t life,
 	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	result = fd < 0 ? -errno : map(journal, fd, life);
 	if (result)
-		snprintf(error, size, "cannot keep requests for locks in %s: %s",
+		snprintf(error, size, "cannot save lock requests in %s: %s",
 			 path, strerror(-result));
 	if (fd >= 0)
 		close(fd);

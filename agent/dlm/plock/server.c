@@ -53,7 +53,7 @@ static void send_answer(struct plocks *plocks, struct journal_record *record)
 		forget(plocks, record->ticket);
 	if (!(info->flags & DLM_PLOCK_FL_CLOSE) &&
 	    write(plocks->device, info, sizeof(*info)) != sizeof(*info))
-		say_error("the kernel does not take the answer to a request for a lock: %s",
+		say_error("the kernel rejects the reply to a lock request: %s",
 			  strerror(errno));
 	journal_set(record, JOURNAL_FREE);
 }
@@ -405,7 +405,7 @@ static bool step(struct plocks *plocks)
 		return serve(plocks, space, record);
 	if (now_s() < plocks->since + UNNAMED_S)
 		return false;
-	say_warning("a request for a lock is refused: this host is in no lockspace %u",
+	say_warning("lock request refused: this host is not in lockspace %u",
 		    record->info.fsid);
 	answer(plocks, record, -ENOLCK);
 	return true;

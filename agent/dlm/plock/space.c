@@ -229,7 +229,7 @@ static int look(struct space *space, struct store *store, uint64_t inode,
 	error = store_list(store, key, quorum, take_locks, locks);
 	if (error == -EBADMSG)
 		snprintf(store->error, sizeof(store->error),
-			 "%s is not what this version understands", key);
+			 "%s has a format that this version does not support", key);
 	if (!error && !are_known(space, &locks->locks))
 		error = learn_sessions(space, store);
 	if (!error)
@@ -305,7 +305,7 @@ int space_change(struct space *space, struct store *store, uint64_t inode,
 			return result;
 		if (!space->session) {
 			snprintf(store->error, sizeof(store->error),
-				 "the others went on without this host");
+				 "the other hosts continued without this one");
 			return -EHOSTDOWN;
 		}
 		*answer = request(&locks->locks, want);

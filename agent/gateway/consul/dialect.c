@@ -92,7 +92,7 @@ static void refuse(struct http1 *http1, unsigned int code, enum grpc_status stat
 		   const char *text)
 {
 	if (code == 403)
-		text = "web pages may not use this: the request has an Origin, or a public Host name; see paxos-consul(8)";
+		text = "requests from web pages are rejected: this one has an Origin, or a public Host name; see paxos-consul(8)";
 	stats.answers[code / 100]++;
 	monitor_refuse(http1, code, status, text);
 }

@@ -45,7 +45,7 @@ static const char *set_node(struct settings *settings, const char *value)
 {
 	(void)settings;
 	return set_name(options.node, value, false) ?:
-	       strcasecmp(options.node, "paxosctl") ? NULL : "another: paxosctl's services have it";
+	       strcasecmp(options.node, "paxosctl") ? NULL : "another name: this one is reserved for paxosctl's services";
 }
 
 static const char *set_address(struct settings *settings, const char *value)
@@ -84,7 +84,7 @@ static const char *set_dns_listen(struct settings *settings, const char *value)
 		return NULL;
 	}
 	if (options.n_dns_listen == SETTINGS_LIST)
-		return "there at most 8 times";
+		return "given at most 8 times";
 	snprintf(text, sizeof(text), "%s%s", value,
 		 colon && !strchr(colon, ']') ? "" : ":" DNS_PORT);
 	if (strchr(value, '/') || (colon != strchr(value, ':') && *value != '[') ||
@@ -193,13 +193,13 @@ const char *options_complete(struct settings *settings)
 	char host[HOST_NAME_MAX + 1] = "";
 
 	if (!options.node[0] && (gethostname(host, sizeof(host)) || set_node(settings, host)))
-		return "this host's name cannot be that of a node: set NodeName";
+		return "this host's name is not a valid node name: set NodeName";
 	if (dns_off && options.n_dns_listen)
 		return "DNSListen has both an address and none";
 	if (!dns_off && !options.n_dns_listen)
 		set_dns_listen(settings, "127.0.0.1");
 	if (options.allow_anonymous && settings->tokens)
-		return "AllowAnonymous contradicts the token files: with them, all need a token";
+		return "AllowAnonymous contradicts the token files: with them, every client needs a token";
 	if (!options.allow_anonymous && is_open(settings))
 		return "Listen " OPTIONS_OPEN;
 	return agent_configure();

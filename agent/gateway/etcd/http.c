@@ -99,7 +99,7 @@ static void reply(void *context, const struct message *message,
 		connection_break(http1->connection);
 	else
 		refuse(http1, GRPC_UNAVAILABLE,
-		       "too many answers wait for clients that do not read them");
+		       "too many responses are queued for clients that do not read them");
 	buffer_empty(&body);
 }
 

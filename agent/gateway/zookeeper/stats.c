@@ -26,7 +26,7 @@ static const struct {
 		"it has seen a later zxid than this group has: restart the client" },
 	[DROP_EXPIRED] = { "expired", NULL },
 	[DROP_MOVED] = { "moved", NULL },
-	[DROP_SLOW] = { "slow", "it does not read its events, or too many of them wait for ACLs" },
+	[DROP_SLOW] = { "slow", "it does not read its events, or too many of them wait for ACL checks" },
 	[DROP_WATCHES] = { "watches", "there are too many watches" },
 	[DROP_SURPLUS] = { "surplus", "there are too many connections" },
 	[DROP_MEMORY] = { "memory", "requests and answers take too much memory" },

@@ -23,7 +23,7 @@ const char *frame_fault_name(enum frame_fault fault)
 		[FRAME_FINE] = "fine",
 		[FRAME_LENGTH] = "of an impossible length",
 		[FRAME_TYPE] = "of an unexpected type",
-		[FRAME_TAG] = "not made with this group's key, or out of order",
+		[FRAME_TAG] = "not authenticated with this group's key, or out of order",
 		[FRAME_MALFORMED] = "malformed",
 		[FRAME_VERSIONS] = "of another version",
 		[FRAME_GROUP] = "of another group",

@@ -157,7 +157,7 @@ static enum end take_snapshot(struct log_client *client)
 				    client->learn.netlink->error);
 	if (error)
 		return END_KERNEL;
-	say_warning("no log within reach holds slot 1: member %u begins with slot %" PRIu64
+	say_warning("no reachable log holds slot 1: member %u begins with slot %" PRIu64
 		    ", and will never know earlier ones", config->self,
 		    slot + 1);
 	memset(client->first, 0, sizeof(client->first));
@@ -259,7 +259,7 @@ static enum end transfer_from(struct log_client *client,
 		say_about(LOG_NOTICE, SAY(.peer = client->learn.from,
 					  .slot = state->commit),
 			  "member %u is behind at slot %" PRIu64
-			  ": member %u sends what the kernels no longer hold",
+			  ": member %u sends the missing slots from its log",
 			  agent->config.self, state->commit,
 			  client->learn.from);
 	if (!end && begins) {
@@ -290,7 +290,7 @@ static enum end transfer_from(struct log_client *client,
 		say_about(LOG_NOTICE, SAY(.peer = client->learn.from),
 			  "member %u sent %" PRIu64 " values%s",
 			  client->learn.from, client->values,
-			  end || state->behind ? "" : ": the kernels do the rest");
+			  end || state->behind ? "" : ": the rest comes from the kernels");
 	return end;
 }
 
@@ -330,7 +330,7 @@ static bool is_stuck(struct log_client *client,
 		return false;
 	client->told = now;
 	say_error("member %u lacks slot %" PRIu64
-		  ", and all logs within reach begin later; the first is that of member %u, with slot %" PRIu64
+		  ", and all reachable logs begin later; the earliest is that of member %u, with slot %" PRIu64
 		  ". Replace it: paxosctl member replace %u NEW ADDRESS, on another host",
 		  client->party.self, state->commit + 1, id, first,
 		  client->party.self);

@@ -113,7 +113,7 @@ static int send_part(struct server *server, struct guest *guest)
 		if (server_may_warn(server))
 			say_about(LOG_ERR,
 				  SAY(.peer = guest->id, .slot = request->state_slot),
-				  "cannot give member %u the snapshot at slot %" PRIu64 ": %s",
+				  "cannot send member %u the snapshot at slot %" PRIu64 ": %s",
 				  guest->id, request->state_slot,
 				  n ? strerror(errno) : "the file has become shorter");
 		return -1;
@@ -216,7 +216,7 @@ void request_finish_relay(struct guest *guest)
 	relay_finish(&guest->request.command, &answer);
 	if (!answer.error)
 		say_about(LOG_NOTICE, SAY(.peer = guest->claims),
-			  "member %u passes on a command of paxosctl",
+			  "member %u forwards a paxosctl command",
 			  guest->claims);
 	send_relayed(guest, &answer);
 }
@@ -319,7 +319,7 @@ int request_continue(struct server *server, struct guest *guest)
 		if (server_may_warn(server))
 			say_about(LOG_ERR,
 				  SAY(.event = SAY_LOG_DAMAGED, .peer = guest->id),
-				  "cannot give the log to member %u: %s. This member goes on, but could not start from this log again: check the disk, and replace the member under a new id while it still runs",
+				  "cannot send the log to member %u: %s. This member keeps running, but could not start from this log again: check the disk, and replace the member under a new id while it still runs",
 				  guest->id, request->chosen.error);
 		return -1;
 	}

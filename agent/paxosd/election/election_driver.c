@@ -200,7 +200,7 @@ static void act(struct election_driver *driver, const struct election_out *out)
 	const uint32_t group = agent->config.group;
 
 	if (out->resign) {
-		say_notice("group %u: member %u leads, but has had no quorum for a while: it resigns",
+		say_notice("group %u: member %u resigns as leader, because it has had no quorum for a while",
 			   group, agent->config.self);
 		group_resign(&agent->heart, group);
 	}
@@ -212,7 +212,7 @@ static void act(struct election_driver *driver, const struct election_out *out)
 			       TRANSFER_MS);
 	}
 	if (out->campaign) {
-		say_notice("group %u: a quorum hears no leader that can commit: member %u campaigns",
+		say_notice("group %u: a quorum has no working leader: member %u campaigns",
 			   group, agent->config.self);
 		group_campaign(&agent->heart, group);
 	}

@@ -19,7 +19,7 @@ const char *heartbeat_drop_name(enum heartbeat_drop drop)
 		[HEARTBEAT_FINE] = "fine",
 		[HEARTBEAT_SIZE] = "not as long as a heartbeat",
 		[HEARTBEAT_TAG] =
-			"not made with the key and Cluster of this group",
+			"not authenticated with the key and Cluster of this group",
 		[HEARTBEAT_VERSIONS] = "of another version",
 		[HEARTBEAT_GROUP] = "of another group",
 		[HEARTBEAT_MEMBER] = "not from another member to this one",

@@ -372,7 +372,7 @@ static int compare(void *context, const struct nlmsghdr *message,
 	compare_number(comparison, "Self", netlink_u8(attrs[PAXOS_A_SELF]),
 		       config->self);
 	if (netlink_u8(attrs[PAXOS_A_DURABILITY]) != config->durability)
-		differs(comparison, "its Durability is not that in the file");
+		differs(comparison, "its Durability differs from the file's");
 	/* The file is only the first configuration; later ones were chosen. */
 	if (netlink_u32(attrs[PAXOS_A_EPOCH]) == 1)
 		compare_members(comparison, message, attrs);

@@ -181,7 +181,7 @@ void gap_look(struct snapshot *snapshot)
 		atomic_store(&agent->gap_after, 0);
 	} else if (result < 0) {
 		warning_raise(WARNING_RECOVERY,
-			      "the recovered member does not vote before it has left a gap in its slots: %s. To go on without, so that fencing tokens may repeat, remove %s/%s",
+			      "the recovered member cannot vote until it has left a gap in its slots: %s. To continue without the gap, so that fencing tokens may repeat, remove %s/%s",
 			      snapshot->error, agent->config.state_directory,
 			      GAP_FILE);
 		snapshot_pauses(snapshot, RETRY_MS);

@@ -75,7 +75,7 @@ void heard_restore(struct agent *agent)
 		if (id != agent->config.self && agent->heard[id] &&
 		    group_heard(&agent->attached, agent->config.group, id,
 				agent->heard[id]))
-			say_warning("the kernel does not take what member %u said: %s",
+			say_warning("the kernel rejects what member %u reported: %s",
 				    id, agent->attached.error);
 	}
 }

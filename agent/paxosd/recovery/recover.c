@@ -131,7 +131,7 @@ static int check_silence(const struct recovery *recovery)
 	}
 	if (!kernels && !agents)
 		return 0;
-	say_error("other members are heard (kernels: %s; agents: %s): while one of them lives the cluster is not lost, and two clusters would go on from one log. Bring the quorum back; or switch these hosts off for good, or on each of them stop and disable paxosd, and run paxosctl group del %u. Nothing was changed",
+	say_error("other members are heard (kernels: %s; agents: %s): while one of them is running the cluster is not lost, and recovery would split it in two. Bring the quorum back; or switch these hosts off for good, or on each of them stop and disable paxosd, and run paxosctl group del %u. Nothing was changed",
 		  kernels ? members_names(kernels, first) : "none",
 		  agents ? members_names(agents, second) : "none",
 		  config->group);
@@ -319,7 +319,7 @@ static void report(const struct recovery *recovery)
 	char name[WAL_CLUSTER_NAME_SIZE];
 	uint8_t id;
 
-	printf("Member %u of group %u is to leave cluster %s and go on alone.\n",
+	printf("Member %u of group %u will leave cluster %s and continue alone.\n",
 	       config->self, config->group,
 	       wal_cluster_name(name, config->cluster));
 	printf("\nThese hosts must be off for good, or come back under new ids only. Silence\ndoes not prove that they are: check.\n");
@@ -342,11 +342,11 @@ static int check_name(const struct recovery *recovery, const char *name,
 
 	wal_cluster_name(should, config->cluster);
 	if (!name && (json || !isatty(STDIN_FILENO))) {
-		say_error("to do it, give the id of the cluster that ends: paxosctl recover --confirm CLUSTER. Nothing was changed");
+		say_error("to proceed, give the id of the old cluster: paxosctl recover --confirm CLUSTER. Nothing was changed");
 		return -1;
 	}
 	if (!name) {
-		fprintf(stderr, "Type the id of the cluster that ends: ");
+		fprintf(stderr, "Type the id of the old cluster: ");
 		if (!fgets(line, sizeof(line), stdin))
 			line[0] = '\0';
 		line[strcspn(line, " \t\n")] = '\0';

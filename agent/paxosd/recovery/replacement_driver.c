@@ -62,7 +62,7 @@ static void tell_done(struct replacement_driver *driver,
 		break;
 	case REPLACEMENT_PROMOTE:
 		say_notice(
-			"member %u, which has replaced another one, votes now",
+			"member %u, which has replaced another one, is now a voter",
 			step.id);
 		break;
 	default:
@@ -129,7 +129,7 @@ uint8_t replacement_driver_step(struct replacement_driver *driver,
 		return step.id;
 	case REPLACEMENT_HELD:
 		if (is_news(driver, step, 0))
-			say_warning("member %u has lost its memory, too, and must wait: one host a minute is replaced",
+			say_warning("member %u has lost its memory, too, and must wait: at most one host is replaced per minute",
 				    step.id);
 		break;
 	case REPLACEMENT_SPENT:

@@ -94,7 +94,7 @@ static int await_room(struct feed *feed, uint64_t since)
 {
 	if (agent_now() - since < STUCK_S * 1000000000ULL)
 		return snapshot_naps(feed->snapshot->agent->stop, since);
-	say_warning("'%s' has taken nothing of what it lacks for %d s: is its apply() stuck?",
+	say_warning("'%s' has made no progress in catching up for %d s: is its apply() stuck?",
 		    feed->consumer->name, STUCK_S);
 	return -ETIMEDOUT;
 }
@@ -236,7 +236,7 @@ static int replay(struct feed *feed)
 		progress_end(WORK_APPLY_LOG);
 		if (result == -EIO)
 			say_about(LOG_ERR, SAY(.event = SAY_LOG_DAMAGED),
-				  "cannot give %s what it lacks: %s",
+				  "cannot bring %s up to date: %s",
 				  feed->consumer->name, chosen.error);
 	}
 	wal_chosen_close(&chosen);
@@ -274,8 +274,9 @@ static void lacks(struct feed *feed)
 	}
 	snapshot->lacking = 0;
 	atomic_store(&shared->urgent, false);
-	say_error("'%s' lacks slots from %" PRIu64 " on: the log here begins with %" PRIu64
-		  ", and no snapshot helps: it stops",
+	say_error("'%s' lacks slots from %" PRIu64
+		  " on: the log here begins with %" PRIu64
+		  ", and no snapshot covers the gap: it stops",
 		  consumer->name, consumer->next,
 		  wal_index_first(&snapshot->agent->index));
 	consumer_refuse(netlink_of(feed), group_of(feed), feed->port,

@@ -270,7 +270,7 @@ enum end snapshot_leap(struct log_client *client,
 		return END_KERNEL;
 	}
 	if (!refused) {
-		say_warning("no log within reach holds slot %" PRIu64
+		say_warning("no reachable log holds slot %" PRIu64
 			    ": member %u continues after the snapshot at slot %" PRIu64,
 			    state->commit + 1, agent->config.self, slot);
 		client->leap_due = 0;

@@ -39,13 +39,13 @@ static int pull_section(const struct snapshot_pull *pull,
 		if (error == -EAGAIN &&
 		    agent_now() - since >= STUCK_S * 1000000000ULL)
 			return wrong(writer->error, sizeof(writer->error),
-				     "%s has given nothing for %d s: is its apply() stuck?",
+				     "%s has produced no data for %d s: is its apply() stuck?",
 				     consumer->name, STUCK_S);
 		if (error == -EAGAIN && !snapshot_naps(pull->stop, since))
 			continue;
 		if (poll(&stop, 1, 0) > 0)
 			return wrong(writer->error, sizeof(writer->error),
-				     "the agent ends");
+				     "the agent is exiting");
 		if (error)
 			return wrong(writer->error, sizeof(writer->error),
 				     "%s: %s", consumer->name,

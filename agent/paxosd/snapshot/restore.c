@@ -149,7 +149,7 @@ static int check_first_member(const struct config *config)
 		say_error("with Durability = memory there is no log that could begin with a snapshot");
 	else if (config->n_members != 1 ||
 		 config->members[0].role != PAXOS_NL_ROLE_VOTER)
-		say_error("the configuration must have one [Member]: this host, as a voter. Other members join later: without the snapshot they would make another log");
+		say_error("the configuration must have one [Member]: this host, as a voter. Other members join later: without the snapshot they would start a different log");
 	else
 		return 0;
 	return -1;

@@ -92,7 +92,7 @@ int source_open(const char *path)
 	} else {
 		fd = make_seekable(from);
 		if (fd < 0 && errno == ENOSPC)
-			say_error("%s: no room for a copy: set TMPDIR to a directory that has some",
+			say_error("%s: no room for a copy: set TMPDIR to a directory with more space",
 				  source_name(path));
 		else if (fd < 0)
 			say_error("%s: cannot read: %s", source_name(path),

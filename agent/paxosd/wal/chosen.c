@@ -159,7 +159,7 @@ static int take_records(struct wal_chosen *chosen,
 	while (at < end) {
 		disk = wal_record_at(at, end, chosen->seed);
 		if (!disk)
-			return wrong(chosen, "a record is damaged now");
+			return wrong(chosen, "a log record has become corrupt");
 		wal_decode(&record, disk);
 		if (record.type == PAXOS_NL_RECORD_ACCEPT &&
 		    keep(chosen, &record))
@@ -199,7 +199,7 @@ static int read_batch(struct wal_chosen *chosen, uint64_t end)
 	batch = wal_batch_at(block, WAL_BLOCK, chosen->seed, chosen->sequence,
 			     chosen->offset);
 	if (!batch)
-		return wrong(chosen, "the records are damaged now");
+		return wrong(chosen, "log records have become corrupt");
 	size = wal_blocks(sizeof(*batch) + le32toh(batch->length));
 	if (size > WAL_BATCH_MAX)
 		return wrong(chosen, "there are too many records");
@@ -208,7 +208,7 @@ static int read_batch(struct wal_chosen *chosen, uint64_t end)
 		return -1;
 	/* It may have been read again, from a segment that was reused meanwhile. */
 	if (wal_blocks(sizeof(*batch) + le32toh(batch->length)) != size)
-		return wrong(chosen, "the records are damaged now");
+		return wrong(chosen, "log records have become corrupt");
 	if (take_records(chosen, batch))
 		return -1;
 	chosen->read += size;

@@ -180,7 +180,7 @@ static void look_ahead(struct agent *agent, struct log_space *space,
 		    used * 100 / space->bound,
 		    wal_index_first(&agent->index), space->goes, least,
 		    stored(agent, least, &limit) ? at :
-		    "not heard since this agent began");
+		    "not heard since this agent started");
 }
 
 static void report(struct agent *agent, const struct log_space *space)

@@ -366,7 +366,7 @@ int wal_open(struct wal *wal)
 		return segment_damaged(wal, sequence, 0, "the file is missing");
 	if (sequence == wal->end.sequence && end > wal->end.offset)
 		return segment_damaged(wal, sequence, wal->end.offset,
-				       "the records were intact before, and are not now");
+				       "the records were intact before, and have become corrupt");
 	if (lacks >= wal->floor)
 		return segment_damaged(wal, lacks, 0, "the file is missing");
 	wal_count(wal);
@@ -395,7 +395,7 @@ int wal_read_batch(struct wal *wal, const struct wal_place *place,
 	else if (read_batch(wal, &segment, &at, visit, context, &result) ==
 		 BATCH_NONE)
 		result = segment_damaged(wal, at.sequence, at.offset,
-					 "the records were intact a moment ago, and are not now");
+					 "the records were intact a moment ago, and have become corrupt");
 	segment_unload(&segment);
 	wal->last = last;
 	wal->instance = instance;

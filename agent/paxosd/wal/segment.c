@@ -29,7 +29,7 @@ int segment_damaged(struct wal *wal, uint64_t sequence, uint64_t offset,
 	wal->damaged = true;
 	wal_wrong(wal,
 		  "%s/%s: damaged at offset %" PRIu64
-		  ": %s. Member %u may have given votes that are no longer here, so it must not vote again. Put the undamaged file back (never an older copy of it), or replace the member under a new id",
+		  ": %s. Member %u may have cast votes that are no longer here, so it must not vote again. Put the undamaged file back (never an older copy of it), or replace the member under a new id",
 		  wal->path, wal_segment_name(name, sequence), offset, what,
 		  wal->identity.member);
 	return -1;

@@ -308,7 +308,7 @@ int wal_summary_apply(struct wal *wal, const struct wal_summary *summary)
 	/* Otherwise the floor could be one whose record is lost. */
 	if (wal->end.sequence == summary->last && wal->end.offset < summary->end)
 		return segment_damaged(wal, summary->last, wal->end.offset,
-				       "the records were intact before, and are not now");
+				       "the records were intact before, and have become corrupt");
 	if (summary->trimmed.slot && summary->floor > wal->floor) {
 		wal->floor = summary->floor;
 		wal->base = summary->trimmed;

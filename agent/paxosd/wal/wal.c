@@ -88,7 +88,7 @@ int wal_failed(struct wal *wal, const char *what)
 {
 	wal->failed = true;
 	return wal_wrong(wal,
-			 "%s: %s: %s. Nothing more is acknowledged; the kernel keeps the records, and the agent goes on with them when it is started again",
+			 "%s: %s: %s. Nothing more is acknowledged; the kernel keeps the records, and the agent writes them when it is started again",
 			 wal->path, what, strerror(errno));
 }
 
@@ -204,7 +204,7 @@ static int name_segment(struct wal *wal, const uint8_t *bytes, size_t size)
 	if (fdatasync(wal->spare))
 		return wal_failed(wal, "fdatasync of the log failed");
 	if (rename_spare(wal, name))
-		return wal_failed(wal, "cannot name the next segment");
+		return wal_failed(wal, "cannot rename the next segment");
 	if (fsync(wal->directory))
 		return wal_failed(wal, "fsync of the directory failed");
 	return 0;
@@ -358,12 +358,11 @@ int wal_add(struct wal *wal, const struct record *record)
 	if (record->type < WAL_SESSION) {
 		if (!record->type || record->type > PAXOS_NL_RECORD_TRIM)
 			return wal_wrong(wal,
-					 "%s: the kernel gave a record of type %u, which this agent does not know: run the version that belongs to the module",
+					 "%s: the kernel sent a record of type %u, which this agent does not know: run the version that matches the module",
 					 wal->path, record->type);
 		if (record->lsn <= wal->lsn)
 			return wal_wrong(wal,
-					 "%s: the kernel gave record %" PRIu64
-					 " after record %" PRIu64,
+					 "%s: the kernel sent record %" PRIu64 " after record %" PRIu64,
 					 wal->path, record->lsn, wal->lsn);
 		wal->lsn = record->lsn;
 	}

@@ -143,7 +143,7 @@ static void test_wrong(void **state)
 		{ "Group = 0", "a number from 1" },
 		{ "Prefix = etcd", "end with /" },
 		{ "Prefix = /", "end with /" },
-		{ "Prefix = lock/mine/", "another one" },
+		{ "Prefix = lock/mine/", "another prefix" },
 		{ "Advertise = db1:2379", "a URL" },
 		{ "Metrics = /x", ".prom" },
 		{ "AllowSnapshot = root", "yes or no" },

@@ -119,8 +119,8 @@ static void shows_times_and_hosts(void **state)
 	view.hosts[0].host = host;
 	fence_print(&view);
 	assert_string_equal(output(),
-		"group 1: this host has a lease of 9 s, kept 1.2 s ago, and is armed\n"
-		"  it is kept every 2.25 s; if that fails, then after the last keep\n"
+		"group 1: this host has a lease of 9 s, renewed 1.2 s ago, and is armed\n"
+		"  it is renewed every 2.25 s; if that fails, then after the last renewal\n"
 		"     5.4 s  kernel subsystems are told to stop writing\n"
 		"     7.2 s  the kernel restarts this host\n"
 		"    8.55 s  the watchdog has reset it, if the kernel could not\n"

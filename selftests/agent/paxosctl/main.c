@@ -268,7 +268,7 @@ static void quotes_what_is_wrong(void **state)
 	assert_int_equal(PARSE(&arguments, "propose", "--foo"), -1);
 	assert_non_null(strstr(complaint(), "unknown option '--foo'"));
 	assert_int_equal(PARSE(&arguments, "kv", "put", "a", "-cold"), -1);
-	assert_non_null(strstr(complaint(), "that begins with - goes after --"));
+	assert_non_null(strstr(complaint(), "Put -- before an argument"));
 	assert_int_equal(PARSE(&arguments, "campaign", "-wx"), -1);
 	assert_non_null(strstr(complaint(), "unknown option '-x'"));
 	assert_int_equal(PARSE(&arguments, "read", "--timeout"), -1);
@@ -276,7 +276,7 @@ static void quotes_what_is_wrong(void **state)
 	assert_int_equal(PARSE(&arguments, "group", "del"), -1);
 	assert_non_null(strstr(complaint(), "group del: needs GROUP"));
 	assert_int_equal(PARSE(&arguments, "log", "7"), -1);
-	assert_non_null(strstr(complaint(), "'7' is one word too many"));
+	assert_non_null(strstr(complaint(), "unexpected argument '7'"));
 	assert_int_equal(PARSE(&arguments, "log", "--from", "x"), 0);
 	assert_int_equal(argument_number(&arguments, "from", 1, 9, &number),
 			 -1);

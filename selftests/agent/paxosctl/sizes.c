@@ -58,7 +58,7 @@ static void unknown_ram_is_said_and_refuses_nothing(void **state)
 	assert_int_equal(raised(64, 8192), EXIT_FINE);
 	text = complaint();
 	assert_non_null(strstr(text, "member 2 is unknown: its agent is older"));
-	assert_non_null(strstr(text, "member 3 is unknown: it is not heard"));
+	assert_non_null(strstr(text, "member 3 is unknown: it is not responding"));
 	said.n = 0;
 	assert_int_equal(raised(64, 8192), EXIT_FINE);
 	assert_non_null(strstr(complaint(), "RAM is unknown: it hung up"));

@@ -326,7 +326,7 @@ static void test_rot(void **state)
 	}
 	assert_in_range(taken, 1, 59);
 	assert_non_null(strstr(fixture->chosen.error, "0000000004.wal"));
-	assert_non_null(strstr(fixture->chosen.error, "damaged now"));
+	assert_non_null(strstr(fixture->chosen.error, "become corrupt"));
 }
 
 static void test_missing_segment(void **state)
@@ -381,7 +381,7 @@ static void test_unreadable_segment(void **state)
 	write_many(fixture, 1, 1);
 	fd = openat(fixture->directory, wal_segment_name(name, fixture->wal.end.sequence), O_RDWR);
 	assert_int_equal(pwrite(fd, "damaged!", 8, WAL_BLOCK), 8);
-	first_slot_fails(fixture, "the records are damaged");
+	first_slot_fails(fixture, "log records have become corrupt");
 	assert_int_equal(ftruncate(fd, WAL_BLOCK + 1), 0);
 	first_slot_fails(fixture, "the file ends here");
 	assert_int_equal(pwrite(fd, "damaged!", 8, offsetof(struct wal_segment, salt)), 8);

@@ -249,7 +249,7 @@ static void test_missing(void **state)
 	       "no [Member] has that Id");
 	refuse("[Group]\nId = 1\nCluster = " CLUSTER "\nKey = " KEY
 	       "\nSelf = 1\n[Member]\nId = 1\nAddress = 10.0.0.1:1\nRole = learner\n",
-	       0, "", "all members are learners: nobody votes");
+	       0, "", "all members are learners: at least one must be a voter");
 }
 
 static void test_bad_values(void **state)
@@ -332,7 +332,7 @@ static void test_bad_values(void **state)
 	       "Cluster = " CLUSTER "00",
 	       "Cluster must be 32 hexadecimal digits, the same on all hosts");
 	refuse("[Group]\nSelf = 65\n", 2, "Self = 65",
-	       "Self must be the Id of the member that this host is");
+	       "Self must be the Id of this host's member");
 	refuse(GROUP "[Member]\nId = 0\n", 7, "Id = 0",
 	       "Id must be a number from 1 to 64");
 	refuse(GROUP "[Member]\nRole = boss\n", 7, "Role = boss",
@@ -363,7 +363,7 @@ static void test_addresses(void **state)
 	static const char form[] =
 		"a host name or an IP address, with an optional port, such as db1, 10.0.0.1 or [fd00::1]:7400";
 	static const char alone[] =
-		"a unicast address at which the others reach that host";
+		"a unicast address that the other hosts can reach";
 	char name[ADDRESS_NAME_SIZE];
 	union address address;
 	unsigned int i;
@@ -436,13 +436,13 @@ static void test_heartbeats_need_a_port(void **state)
 	(void)state;
 	refuse(GROUP MEMBERS "[Member]\nId = 3\nAddress = 10.0.0.3:65535\n", 14,
 	       "Address = 10.0.0.3:65535",
-	       "heartbeats use the next port, and there is none: choose a lower port or set HeartbeatPort");
+	       "heartbeats use the next port, which would be above 65535: choose a lower port or set HeartbeatPort");
 	refuse(GROUP MEMBERS "[Member]\nId = 3\nAddress = 10.0.0.1:7401\n", 14,
 	       "Address = 10.0.0.1:7401",
 	       "the heartbeats of this member (port 7402) clash with member 1: set HeartbeatPort, or leave a port between the two");
 	refuse(GROUP "HeartbeatPort = 7400\n" MEMBERS, 9,
 	       "Address = 10.0.0.1:7400",
-	       "HeartbeatPort must be another port than this one");
+	       "HeartbeatPort must differ from this port");
 	refuse(GROUP MEMBERS "[Member]\nId = 3\nAddress = [fd00::1]:1\n", 14,
 	       "Address = [fd00::1]:1",
 	       "all members must have IPv4 addresses, or all IPv6");
@@ -499,7 +499,7 @@ static void test_two_keys(void **state)
 	assert_int_equal(config.key[0], 0);
 	assert_int_equal(config.other_key[0], 4);
 	refuse(GROUP "OtherKey = " KEY "\n" MEMBERS, 6, "Key = (not shown)",
-	       "the other key is the same as the key");
+	       "OtherKey must differ from Key");
 	refuse(GROUP "OtherKey = short\n" MEMBERS, 6, "Key = (not shown)",
 	       "OtherKey must be 16 bytes in base64, as `paxosctl genkey` prints them");
 	refuse(GROUP "OtherKeyFile = /nonexistent\n" MEMBERS, 6,
@@ -699,7 +699,7 @@ static void test_what_cannot_change_is_refused_with_its_line(void **state)
 		  ":7: 'Window = 16': Window cannot change while" },
 		{ GROUP "LogSize = 8192\n" MEMBERS, ":6: 'LogSize" },
 		{ GROUP "Memory = 32M\n" MEMBERS, ":6: 'Memory" },
-		{ GROUP "PrepareQuorum = 2\n" MEMBERS, ":6: 'PrepareQuorum = 2': PrepareQuorum cannot change while the agent runs: the group began with the old value" },
+		{ GROUP "PrepareQuorum = 2\n" MEMBERS, ":6: 'PrepareQuorum = 2': PrepareQuorum cannot change while the agent runs: the group was created with the old value" },
 		{ GROUP "AcceptQuorum = 2\n" MEMBERS, ":6: 'AcceptQ" },
 		{ GROUP "Metrics = /x.prom\n" MEMBERS, ":6: 'Metrics" },
 		{ GROUP "LogSpace = 1G\n" MEMBERS, ":6: 'LogSpace" },
@@ -708,7 +708,7 @@ static void test_what_cannot_change_is_refused_with_its_line(void **state)
 		{ GROUP "HeartbeatPort = 9000\n" MEMBERS,
 		  ":9: 'Address = 10.0.0.1:7400': member 1 differs" },
 		{ GROUP MEMBERS "[Member]\nId = 3\nAddress = 10.0.0.3:7400\n",
-		  ":14: 'Address = 10.0.0.3:7400': member 3 differs from when the agent started. paxosctl member changes who takes part; the file follows with a restart of the agent" },
+		  ":14: 'Address = 10.0.0.3:7400': member 3 differs from when the agent started. paxosctl member changes the members; then update the file and restart the agent" },
 		{ GROUP MEMBERS "Role = learner\n",
 		  ":11: 'Address = 10.0.0.2:7400': member 2 differs" },
 		{ GROUP "[Member]\nId = 1\nAddress = 10.0.0.1:7400\n",

@@ -75,7 +75,7 @@ static void test_self(void **state)
 	(void)state;
 	assert_int_equal(first_config_write(path, elsewhere, error,
 					    sizeof(error)), -1);
-	assert_string_equal(error, "none of these addresses is one of this host");
+	assert_string_equal(error, "none of these addresses belongs to this host");
 	/* What paxosd.conf(5) forbids leaves no file. */
 	assert_int_equal(first_config_write(path, addresses, error,
 					    sizeof(error)), -1);
@@ -120,7 +120,7 @@ static void test_which_member_this_is(void **state)
 	config.self = 1;
 	config.n_members = 1;
 	assert_int_equal(members_here(&config, error, sizeof(error)), 0);
-	assert_string_equal(error, "Self = 1 is at 203.0.113.1:7400, which is no address of this host (ip address)");
+	assert_string_equal(error, "Self = 1 is at 203.0.113.1:7400, which is not an address of this host (ip address)");
 }
 
 static void test_refusals(void **state)

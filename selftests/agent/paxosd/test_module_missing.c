@@ -137,7 +137,7 @@ static void test_other_reasons(void **state)
 	put_text("/proc/sys/kernel/modules_disabled", "0\n");
 	expect("the kernel did not load paxos: `modprobe paxos` says why");
 	put_text("/proc/sys/kernel/modules_disabled", "1\n");
-	expect("paxos is not loaded, and kernel.modules_disabled = 1 forbids it until the host restarts: name it in /etc/modules-load.d");
+	expect("paxos is not loaded, and kernel.modules_disabled = 1 prevents loading it until the host restarts: list it in /etc/modules-load.d");
 }
 
 int main(void)

@@ -445,7 +445,7 @@ static void test_lsn_must_rise(void **state)
 	live(fixture);
 	commit(fixture, 2, 8);
 	assert_int_equal(add(fixture, 2, 8), -1);
-	assert_non_null(strstr(fixture->wal.error, "gave record 2 after"));
+	assert_non_null(strstr(fixture->wal.error, "sent record 2 after"));
 }
 
 /* The polynomial is Castagnoli's: RFC 3720, B.4. */

@@ -77,7 +77,7 @@ def store(kv: Any, error: Any) -> None:
     except error as late:
         answer = late
     check("get of the future", getattr(answer, "error", 0) == errno.ERANGE
-          and "yet to come" in answer.nl_msg.extack["msg"], answer)
+          and "does not exist yet" in answer.nl_msg.extack["msg"], answer)
     answer = kv.do("info", GROUP)
     check("info", answer["limit"] == 1 << 24, answer)
 

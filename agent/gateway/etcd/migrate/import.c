@@ -120,7 +120,7 @@ static bool has_changed(const struct scan *scan, struct image *image)
 		return view_compare_leases(&now.view, &image->view);
 	now.request.keys_only = true;
 	image_rewind(image);
-	show_phase("looking for writes");
+	show_phase("checking for writes");
 	return view_compare(&now.view, &image->view, COMPARE_REVISIONS);
 }
 

@@ -131,7 +131,7 @@ int main(int argc, char **argv)
 	if (argc - optind != (command->bit != IMPORT))
 		misused();
 	if (command->bit == IMPORT && !options.config)
-		errx(EXIT_FAILURE, "--config is missing: the file with which paxosd will run");
+		errx(EXIT_FAILURE, "--config is missing: give the configuration file for paxosd");
 	if (limit && (!config_size(limit, INT64_MAX, &options.limit) || !options.limit))
 		errx(EXIT_FAILURE, "--limit must be a size such as 512M or 4G, not '%s'", limit);
 	options.source.dial_ms = read_time("dial-timeout", dial_timeout);

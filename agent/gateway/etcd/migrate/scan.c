@@ -131,7 +131,7 @@ void scan_open(struct scan *scan, struct remote *remote)
 	const struct api_range_response *counted = remote_call(remote, &range, &all);
 
 	if (!counted->header)
-		errx(EXIT_FAILURE, "%s names no revision", remote->name);
+		errx(EXIT_FAILURE, "%s returned no revision", remote->name);
 	*scan = (struct scan){
 		.view.name = remote->name,
 		.view.revision = counted->header->revision,

@@ -21,7 +21,7 @@ static void print_word(struct bytes word)
 	size_t i;
 
 	if (word.length && memchr(word.at, 0, word.length))
-		warnx("warning: etcdctl cannot take the 0 byte in '%s'. The script stops there",
+		warnx("warning: etcdctl cannot handle the NUL byte in '%s'. The script stops there",
 		      show_bytes(word));
 	fputs(" $'", stdout);
 	for (i = 0; i < word.length; i++)

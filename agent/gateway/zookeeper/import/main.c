@@ -64,7 +64,7 @@ static void open_store(void)
 
 	gateway.level = dialect.level;
 	if (sd_event_new(&gateway.event) < 0)
-		errx(EXIT_FAILURE, "cannot make an event loop");
+		errx(EXIT_FAILURE, "cannot create an event loop");
 	if (settings_read(&gateway.settings, config ?: dialect.file, error, sizeof(error)) ||
 	    store_start(&gateway, error, sizeof(error)))
 		errx(EXIT_FAILURE, "%s", error);

@@ -179,7 +179,7 @@ uint64_t scan_verify(void)
 	const struct znode *node;
 	const char *change;
 
-	show_phase("looking for writes");
+	show_phase("checking for writes");
 	source_sync();
 	while (taken < spool_count()) {
 		while (asked - taken < SOURCE_WINDOW && spool_next(&cursor)) {

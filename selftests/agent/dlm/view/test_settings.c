@@ -134,7 +134,7 @@ static void each_mistake_has_its_sentence(void **state)
 		{ "Cluster = a\nWatchdog = watchdog\n", "Watchdog must be" },
 		{ "Cluster = a\nMember = 1\n", ":2: 'Member = 1': unknown key 'Member'; there are Cluster, Group," },
 		{ "Cluster = a\nhello\n", ":2: 'hello': this is not 'Key = value'" },
-		{ "Cluster = a\nFenceOption = a=b\n", "no FenceCommand that would take it" },
+		{ "Cluster = a\nFenceOption = a=b\n", "no FenceCommand to pass it to" },
 		{ "Cluster = a\nFenceCommand = fence_ipmilan\n",
 		  "FenceCommand must be the absolute path" },
 		{ "Cluster = a\nFenceCommand = /bin/fence_that_is_not_there\n",

@@ -114,7 +114,7 @@ def writes_during_an_import_are_noticed():
 def a_lease_may_end_during_an_import():
     etcd = small()
     etcd.put(b"leased", lease=etcd.grant(1))
-    said = Member().imports(meanwhile(etcd, lambda: etcd.revoke(1)), says="looking for writes").stderr
+    said = Member().imports(meanwhile(etcd, lambda: etcd.revoke(1)), says="checking for writes").stderr
     assert "written to" not in said
 
 

@@ -82,7 +82,7 @@ def test_events_that_wait_for_acls_have_a_limit():
         writer.read_frame()
     fault(gateway, "none", "held get 100", "release")
     equal(rest(zk), [])
-    until(lambda: "wait for ACLs" in gateway.log())
+    until(lambda: "wait for ACL checks" in gateway.log())
 
 
 def test_connections_have_a_limit():

@@ -160,7 +160,7 @@ static int item_refuse(struct request *request, const struct kv_writer *writer)
 	return refuse(request, writer->err, "%s",
 		      writer->err == -EMSGSIZE ? size_limit(writer) :
 		      writer->err == -E2BIG ? count_limit(writer) :
-					      "the item makes no sense, or is out of order");
+					      "invalid transaction item, or items out of order");
 }
 
 static int parse_item(struct request *request, const struct nlattr *nest,
@@ -172,7 +172,7 @@ static int parse_item(struct request *request, const struct nlattr *nest,
 
 	mnl_attr_for_each_nested(attr, nest) {
 		if (part[mnl_attr_get_type(attr)])
-			return refuse(request, -EINVAL, "an item can have this only once");
+			return refuse(request, -EINVAL, "this attribute is repeated in the item");
 		part[mnl_attr_get_type(attr)] = attr;
 	}
 	section = number(part[PAXOS_KV_A_ITEM_SECTION]);
@@ -251,7 +251,7 @@ int change_numbers(struct request *request)
 		chosen = request->attrs[PAXOS_KV_A_LEASE];
 	if (chosen && !(number(chosen) & KV_LEASE_CHOSEN))
 		return refuse(request, -EINVAL,
-			      "an id below 2^63 is a slot, and cannot be chosen");
+			      "ids below 2^63 are reserved for slots");
 	if (type == KV_COMPACT && fake.level >= 2)
 		type = KV_COMPACT_BELOW;
 	kv_entry_numbers(&writer, type, number(attr), number(chosen));

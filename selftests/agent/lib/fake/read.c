@@ -39,7 +39,7 @@ static int get_refuse(struct request *request, const struct kv_range *range, int
 {
 	if (error == -ESTALE || error == -ERANGE)
 		return refuse(request, error, "revision %llu %s", range->revision,
-			      error == -ESTALE ? "was compacted" : "is yet to come");
+			      error == -ESTALE ? "was compacted" : "does not exist yet");
 	if (error == -EINVAL)
 		return refuse(request, error, range->end ? "'after' is before the first key" :
 			      "'after' does not begin with the key");
@@ -179,7 +179,7 @@ int read_value(struct request *request)
 	if (error)
 		return get_refuse(request, &range, error);
 	if (offset > pair.value_len)
-		return refuse(request, -EINVAL, "the value is shorter");
+		return refuse(request, -EINVAL, "the offset is beyond the end of the value");
 	mnl_attr_put(answer, PAXOS_KV_A_DATA, min_t(u32, pair.value_len - offset, VALUE_PART),
 		     pair.value + offset);
 	return answer_send(request->port, answer);
@@ -239,7 +239,7 @@ static int leases_page(struct request *dump)
 	int error;
 
 	if (dump->attrs[PAXOS_KV_A_LEASE] || dump->attrs[PAXOS_KV_A_SHOW])
-		return refuse(dump, -EINVAL, "a dump has all leases: it takes no lease or show");
+		return refuse(dump, -EINVAL, "a dump lists all leases: it takes no lease or show");
 	error = request_group(dump);
 	if (error)
 		return error;
@@ -260,7 +260,7 @@ int read_leases(struct request *request)
 	if (is_dump(request))
 		return dump_start(request, leases_page);
 	if (!request->attrs[PAXOS_KV_A_LEASE])
-		return refuse(request, -EINVAL, "a lease must be named, or all be dumped");
+		return refuse(request, -EINVAL, "name a lease, or request a dump");
 	lease = kv_lease_find(member_store(request), id);
 	if (!lease)
 		return refuse(request, -EKEYEXPIRED, "there is no lease %llu", id);
