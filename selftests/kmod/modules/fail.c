@@ -9,13 +9,7 @@
 #include <linux/kprobes.h>
 #include <linux/linkage.h>
 #include <linux/module.h>
-#ifdef CONFIG_X86_KERNEL_IBT
-#include <asm/ibt.h>
-#endif
-
-#ifndef ASM_ENDBR
-#define ASM_ENDBR
-#endif
+#include <linux/ptrace.h>
 
 static char *symbol = "paxos_value_memory";
 module_param(symbol, charp, 0444);
@@ -41,14 +35,11 @@ static const struct kernel_param_ops failed_ops = { .get = failed_get };
 module_param_cb(failed, &failed_ops, NULL, 0444);
 MODULE_PARM_DESC(failed, "how many allocations did");
 
-void fail_return(void);
-asm(".pushsection .text\n"
-	".type fail_return, @function\n"
-	"fail_return:\n\t"
-	ASM_ENDBR
-	ASM_RET
-	".size fail_return, . - fail_return\n"
-	".popsection\n");
+/* It runs in place of @symbol, and returns to its caller. */
+static void *fail_return(void)
+{
+	return NULL;
+}
 
 /* Without @every it is paxos_value_memory(len, gfp). */
 static int fail_entry(struct kprobe *probe, struct pt_regs *regs)
@@ -56,22 +47,28 @@ static int fail_entry(struct kprobe *probe, struct pt_regs *regs)
 	if (every) {
 		if (atomic_inc_return(&calls) % every)
 			return 0;
-	} else if ((__force gfp_t)regs->si & __GFP_DIRECT_RECLAIM) {
+	} else if ((__force gfp_t)regs_get_kernel_argument(regs, 1) & __GFP_DIRECT_RECLAIM) {
 		return 0;
 	}
 	atomic_inc(&count);
 	if (delay) {
-		/* as if memory were being reclaimed; it returns 0, too */
+		/*
+		 * As if memory were being reclaimed; it returns 0, too. This
+		 * module may be removed meanwhile, so it must not be the caller.
+		 */
+#ifdef CONFIG_ARM64
+		regs->regs[0] = delay;
+#else
 		regs->di = delay;
-		regs->ip = (unsigned long)msleep_interruptible;
+#endif
+		instruction_pointer_set(regs, (unsigned long)msleep_interruptible);
 		return 1;
 	}
-	regs->ax = 0;
-	regs->ip = (unsigned long)fail_return;
+	instruction_pointer_set(regs, (unsigned long)fail_return);
 	return 1;
 }
 
-/* Without this, the probe may be optimised into a jump, which ignores regs->ip. */
+/* Without this, the probe may be optimised into a jump, which ignores the redirection. */
 static void fail_after(struct kprobe *probe, struct pt_regs *regs, unsigned long flags)
 {
 }
