@@ -89,8 +89,9 @@ memory() {
 	awk '/^Mem(Total|Free):/ { sum += $1 == "MemTotal:" ? $2 : -$2 }
 		/^(Buffers|Cached|SReclaimable):/ { sum -= $2 }
 		/^Shmem:/ { sum += $2 }
-		$1 == "count:" { sum -= 4 * $2 }
-		END { print sum }' /proc/meminfo /proc/zoneinfo
+		$1 == "KernelPageSize:" { page = $2 }
+		$1 == "count:" { sum -= page * $2 }
+		END { print sum }' /proc/self/smaps /proc/meminfo /proc/zoneinfo
 }
 
 # --- Hosts ------------------------------------------------------------------
