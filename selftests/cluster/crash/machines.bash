@@ -188,6 +188,20 @@ stage() {
 	fi
 }
 
+# A stage: each host obeys `finish`, and its kernel had nothing to complain about.
+all_end_well() {
+	local i status
+	for i in 1 2 3; do
+		order "$i" finish
+	done
+	for i in 1 2 3; do
+		status=0
+		wait "${machine[$i]}" || status=$?
+		unset "machine[$i]"
+		[ $status -eq 0 ] || wrong "host $i ended with status $status" "$i"
+	done
+}
+
 # total HOW...: the last line, and the exit status. HOW runs it again.
 total() {
 	if [ $failures -eq 0 ]; then
