@@ -206,8 +206,8 @@ member() {
 
 what_is_given_twice_is_refused() {
 	local member new=(group=u32:2 cluster=zero:16 key=zero:16 self=u8:1)
-	says 'EINVAL @group given twice' group-get group=u32:1 group=u32:1
-	says 'EINVAL @self given twice' group-add "${new[@]}" self=u8:2
+	says 'EINVAL @group this attribute is given twice' group-get group=u32:1 group=u32:1
+	says 'EINVAL @self this attribute is given twice' group-add "${new[@]}" self=u8:2
 	member 1 7402
 	new+=("${member[@]}")
 	member 2 7403
@@ -215,15 +215,15 @@ what_is_given_twice_is_refused() {
 	member 3 7404
 	new+=("${member[@]}")
 	says ok group-add "${new[@]}"
-	says 'EINVAL @member.id given twice' group-set group=u32:2 \
+	says 'EINVAL @member.id this attribute is given twice' group-set group=u32:2 \
 		+member member.id=u8:2 member.id=u8:3 \
 		member.address=hex:7f000002 member.port=be16:7405 -
-	says 'EINVAL @member.id given twice' peer-set group=u32:2 \
+	says 'EINVAL @member.id this attribute is given twice' peer-set group=u32:2 \
 		+member member.id=u8:2 member.id=u8:3 -
-	says 'EINVAL @member given twice' reconfigure group=u32:2 \
+	says 'EINVAL @member this attribute is given twice' reconfigure group=u32:2 \
 		timeout=u32:1000 +member member.id=u8:2 member.role=u8:2 - \
 		+member member.id=u8:3 member.role=u8:2 -
-	says 'EINVAL @record.lsn given twice' restore group=u32:2 +record \
+	says 'EINVAL @record.lsn this attribute is given twice' restore group=u32:2 +record \
 		record.lsn=u64:1 record.lsn=u64:2 record.type=u8:1 \
 		record.ballot=u64:257 -
 	# Members are repeated, each with another address.
