@@ -138,7 +138,7 @@ static void take_request(struct http1 *http1)
 	http1->ends = !http1->parser.keep_alive || http1->connection->wire->leaving;
 	if (http1->page)
 		dialect.refuse(http1, 403, GRPC_PERMISSION_DENIED,
-			       "web pages may not use this");
+			       "requests from web pages are rejected: this one has an Origin header");
 	else if (http1->connection->wire->leaving)
 		dialect.refuse(http1, 503, GRPC_UNAVAILABLE, dialect.stopped);
 	else if (connection_surplus(http1->connection))
@@ -319,7 +319,7 @@ static bool take_head(struct http1 *http1)
 	http1->waits = false;
 	http1->page = false;
 	if (!end || !parse_head(http1, text, size))
-		return fails(http1, 400, "this is no HTTP request");
+		return fails(http1, 400, "malformed HTTP request");
 	if (http1->parser.length > WIRE_BODY)
 		return fails(http1, 413, dialect.too_large);
 	http1->has_head = true;
