@@ -29,7 +29,7 @@ refusal() {
 	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
 	@(571c539|444919a|1e1d7c9):*:bench) echo 'unknown subcommand' ;;
 	# and its modules these.
-	*:571c539:levels) echo 'knows no feature levels' ;;
+	*:571c539:levels) echo '(knows no|does not support) feature levels' ;;
 	@(1e1d7c9|today):571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
 		echo 'module is too old for this' ;;
 	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
