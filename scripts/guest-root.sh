@@ -102,7 +102,7 @@ alias_command() {
 # base_archive: print the path of the part of the root file system that seldom
 # changes; make it first if it is not in the cache.
 base_archive() {
-	local command file key root applet
+	local command file key root applet busybox
 	local -a files=() missing=()
 	for command in "${guest_commands[@]}" busybox; do
 		file=$(find_command "$command") || missing+=("$command")
@@ -153,11 +153,12 @@ base_archive() {
 	alias_command "$root" kmod sbin/{modprobe,insmod,rmmod,lsmod,modinfo,depmod}
 	alias_command "$root" mke2fs sbin/mkfs.ext4
 	alias_command "$root" gawk bin/awk
+	busybox=$(cd "$root" && find usr/bin usr/sbin -name busybox -print -quit)
 	busybox --list | while IFS= read -r applet; do
 		for file in "$root"/usr/{bin,sbin}/"$applet"; do
 			[[ ! -e $file && ! -L $file ]] || continue 2
 		done
-		ln -s busybox "$root/usr/bin/$applet"
+		ln -s "/$busybox" "$root/usr/bin/$applet"
 	done
 	mkdir -p "$cache"
 	pack "$root" >"$work/base.cpio"
@@ -172,9 +173,11 @@ base_archive() {
 kernel_modules() {
 	local from=$1 release=$2 module path key to
 	shift 2
+	[ -e "$from/lib/modules/$release/modules.dep" ] ||
+		depmod -b "$from" "$release"
 	key=$({
 		echo "$@"
-		cat "${BASH_SOURCE[0]}" "$from/lib/modules/$release/modules.order"
+		cat "${BASH_SOURCE[0]}" "$from/lib/modules/$release"/modules.{order,dep}
 	} | sha256sum | cut -c1-16)
 	to=$cache/modules-$release-$key
 	if [ -e "$to" ]; then
@@ -184,8 +187,6 @@ kernel_modules() {
 	local new=$work/modules
 	mkdir -p "$new/kernel" "$cache"
 	cp "$from/lib/modules/$release"/modules.{builtin*,order} "$new/"
-	[ -e "$from/lib/modules/$release/modules.dep" ] ||
-		depmod -b "$from" "$release"
 	for module; do
 		modprobe -d "$from" -S "$release" --show-depends "$module" ||
 			say "the kernel $release has no module $module"
@@ -196,8 +197,8 @@ kernel_modules() {
 			*.zst) zstd -qdc "$path" >"$new/kernel/$(basename "$path" .zst)" ;;
 			*.gz) gzip -dc "$path" >"$new/kernel/$(basename "$path" .gz)" ;;
 			*) cp "$path" "$new/kernel/" ;;
-			esac
-		done
+			esac || die "cannot unpack $path"
+		done || exit
 	# This drops their signatures, too. The guest would spend seconds on checking both.
 	find "$new/kernel" -name '*.ko' -exec "${cross}objcopy" --remove-section=.BTF {} \;
 	forget modules-"$release"-\*
