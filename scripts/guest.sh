@@ -140,7 +140,8 @@ build_modules() {
 	arguments+=("$@" CONFIG_DEBUG_INFO_BTF_MODULES=)
 	# W=1 also starts kernel-doc for each file; scripts/static does it once for all.
 	arguments+=(W=1 cmd_checkdoc=)
-	arguments+=("PAXOS_KBUILD_MORE=$top/scripts/precompiled.mk")
+	# Those for one kernel are built as users build them, without precompiled headers.
+	[[ $release == 5.10.* ]] || arguments+=("PAXOS_KBUILD_MORE=$top/scripts/precompiled.mk")
 	# Files and lines are enough to read an oops, and compile faster. For variables in
 	# a debugger: KMAKE=KCFLAGS=-g. Kernels that derive symbol versions from DWARF need it all.
 	grep -qs '^CONFIG_GENDWARFKSYMS=y' "$kdir/.config" ||

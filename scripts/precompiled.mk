@@ -8,9 +8,11 @@ paxos_compat_users := $(patsubst $(src)/%.c,%.o,$(shell \
 	$(patsubst %.o,$(src)/%.c,$(paxos-y) $(paxos_kv-y))))
 
 # It must come before the kernel's own -include options, so it repeats two of them. The third,
-# compiler-version.h, refuses to be included twice.
+# compiler-version.h, refuses to be included twice. A new compiler changes the command, and so
+# rebuilds it.
 quiet_cmd_paxos_precompile = PCH     $@
-cmd_paxos_precompile = { \
+paxos_compiler := $(shell $(CC) --version | cksum)
+cmd_paxos_precompile = : $(paxos_compiler); { \
 	printf '$(pound)include <%s>\n' linux/kconfig.h linux/compiler_types.h \
 		linux/sched/mm.h net/genetlink.h; \
 	echo '$(pound)undef __LINUX_COMPILER_VERSION_H'; } >$(@:.gch=); \
