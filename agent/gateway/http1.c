@@ -196,6 +196,7 @@ static bool on_body(void *context, const char *at, size_t length)
 {
 	struct http1 *http1 = context;
 
+	http1->framing = 0;
 	buffer_add(&http1->body, at, length);
 	return !http1->body.failed;
 }
@@ -206,7 +207,7 @@ static bool take_body(struct http1 *http1)
 	static const char malformed[] = "malformed or too large chunks";
 	struct parser *parser = &http1->parser;
 	struct buffer *in = &http1->in;
-	size_t used;
+	size_t before, used;
 
 	while (parser->parsed != PARSED_END) {
 		if (in->length < (http1->chunk ?: 1))
@@ -218,8 +219,10 @@ static bool take_body(struct http1 *http1)
 		if (http1->chunk && memcmp(buffer_at(in) + http1->chunk - 2, "\r\n", 2))
 			return fails(http1, 400, malformed);
 		http1->chunk = 0;
+		before = http1->body.length;
 		used = parser_run(parser, buffer_at(in), in->length);
-		if (parser->parsed == PARSED_WRONG)
+		http1->framing += used - (http1->body.length - before);
+		if (parser->parsed == PARSED_WRONG || http1->framing > WHOLE_HEAD_MOST)
 			return fails(http1, 400, malformed);
 		if (parser->parsed == PARSED_CHUNK) {
 			if (is_old(http1) || parser->length > WIRE_BODY - http1->body.length ||
@@ -318,6 +321,7 @@ static bool take_head(struct http1 *http1)
 	http1->verb = HTTP_OTHER;
 	http1->waits = false;
 	http1->page = false;
+	http1->framing = 0;
 	if (!end || !parse_head(http1, text, size))
 		return fails(http1, 400, "malformed HTTP request");
 	if (http1->parser.length > WIRE_BODY)

@@ -21,6 +21,7 @@ enum http_method { HTTP_GET, HTTP_HEAD, HTTP_POST, HTTP_PUT, HTTP_DELETE, HTTP_O
  * @body: as much as has come
  * @charged: bytes of the budget for requests that @in and @body take
  * @chunk: the size of the chunk that comes next with its line break, or 0
+ * @framing: bytes of chunk sizes and extensions since the last data
  * @field, @name: of the header field whose value comes next
  * @has_head: its body is awaited
  * @waits: the client sends the body only when it is told to (Expect: 100-continue)
@@ -42,6 +43,7 @@ struct http1 {
 	struct buffer body;
 	size_t charged;
 	size_t chunk;
+	size_t framing;
 	enum { FIELD_OTHER, FIELD_EXPECT, FIELD_CODING, FIELD_TOKEN } field;
 	struct bytes name;
 	bool has_head;

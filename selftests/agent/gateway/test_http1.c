@@ -341,6 +341,23 @@ static void test_refusals(void **state)
 	}
 }
 
+/* llhttp itself has no limit for the line with a chunk's size. */
+static void test_endless_size(void **state)
+{
+	const int fd = gateway_connect();
+	const char *text = "";
+	char zeros[16385] = "";
+	unsigned int i;
+
+	(void)state;
+	memset(zeros, '0', sizeof(zeros) - 1);
+	assert_string_equal(ask(fd, "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"), "");
+	for (i = 0; i < 8 && !*text; i++)
+		text = ask(fd, zeros);
+	assert_non_null(strstr(text, "too large chunks"));
+	close(fd);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -355,6 +372,7 @@ int main(void)
 		GATEWAY_TEST(test_open_end),
 		GATEWAY_TEST(test_lost),
 		GATEWAY_TEST(test_refusals),
+		GATEWAY_TEST(test_endless_size),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
