@@ -216,7 +216,7 @@ static int check_wanted(struct paxos_group *group, struct genl_info *info,
 	    (core->peers[id].commit < core->config_slot ||
 	     core->peers[id].commit + core->settings.window < core->commit))
 		return REFUSE(info, -EAGAIN,
-			      "member %u has %llu of %llu slots: let it catch up",
+			      "member %u is at slot %llu of %llu: let it catch up",
 			      id, core->peers[id].commit, core->commit);
 	return 0;
 }

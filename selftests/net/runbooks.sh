@@ -84,7 +84,7 @@ one_survivor_goes_on() {
 
 a_backup_is_restored_over_a_running_member() {
 	on 1 paxosctl kv put -t 60s greeting 'a mistake'
-	runbook Backups 2
+	runbook 'Restoring a backup' 1
 	printed '^greeting  Hello World$'
 	until_true is_fine 1
 }
@@ -102,7 +102,7 @@ the_store_is_rescued_without_a_state_directory() {
 	until_true grep -q 'state directory .* was deleted' "$PAXOS_RUN/1.log"
 	runbook 'The state directory is gone' 1
 	mv "$BACKUPS"/paxos.{rescue,snapshot}
-	runbook Backups 2
+	runbook 'Restoring a backup' 1
 	printed '^greeting  Hello World$'
 }
 

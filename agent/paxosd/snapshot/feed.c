@@ -314,8 +314,8 @@ void snapshot_feed(struct snapshot *snapshot, const struct consumer *consumer)
 		   consumer->name[0] ? consumer->name : "a consumer",
 		   consumer->next,
 		   feed.loads ?
-			   "it gets the snapshot at, and the values after," :
-			   "it gets the values after",
+			   "loading the snapshot and replaying the log after" :
+			   "replaying the log after",
 		   feed.slot);
 	if (feed.loads)
 		result = load(&feed);

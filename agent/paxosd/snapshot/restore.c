@@ -376,7 +376,8 @@ static void tell_restored(const struct config *config,
 	       "It has the state of slot %" PRIu64 " and feature level %d, and continues at slot %" PRIu64 ".\n\n"
 	       "  1. if this kernel still has the former group: paxosctl group del %u\n"
 	       "  2. start paxosd, and check the data\n"
-	       "  3. let fresh hosts join: paxosd join there, paxosctl member add here\n",
+	       "  3. join the other hosts, with this configuration and empty state directories:\n"
+	       "     paxosd join there, then paxosctl member add and member promote here\n",
 	       config->state_directory, config->self, config->group, cluster,
 	       slot, backup->level, next, config->group);
 }
