@@ -260,8 +260,8 @@ elf_files() {
 	done < <(find "$1" -type f \( "${@:2}" \) -print0)
 }
 
-# project_archive RELEASE MODULES BASE: write the part of the root file system that
-# changes with every build.
+# project_archive RELEASE MODULES BASE [MORE]: write the part of the root file system that
+# changes with every build. It also gets the libraries of the programs in directory MORE.
 project_archive() {
 	local release=$1 modules=$2 base=$3 stage=$work/stage file
 	local -a programs
@@ -279,7 +279,8 @@ project_archive() {
 		mv "$stage/paxos/$built" "$stage/built"
 		mv -T "$stage/built" "$stage/paxos/build"
 	fi
-	mapfile -d '' programs < <(elf_files "$stage" -perm /111)
+	mapfile -d '' programs < <(elf_files "$stage" -perm /111 &&
+		[ -n "${4-}" ] && elf_files "$4" -perm /111)
 	[ ${#programs[@]} -eq 0 ] || copy_libraries "$stage" "${programs[@]}"
 	drop_libraries "$stage" "$base"
 

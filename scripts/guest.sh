@@ -104,7 +104,7 @@ build_programs() {
 	}
 	[ -z "$cross" ] || goals=("${goals[@]/#build/$built}" "B=$built"
 		"CC=${cross}gcc --sysroot=$sysroot" "OBJCOPY=${cross}objcopy"
-		"PKG_CONFIG=PKG_CONFIG_SYSROOT_DIR=$sysroot $(
+		"PKG_CONFIG=env PKG_CONFIG_SYSROOT_DIR=$sysroot $(
 		)PKG_CONFIG_LIBDIR=$sysroot/usr/lib/$triplet/pkgconfig pkg-config")
 	mkdir -p "$top/$built"
 	flock "$top/$built/.programs.lock" make -s -j"$(nproc)" -C "$top" "${goals[@]}" >&2 ||
