@@ -174,7 +174,7 @@ host_1_is_not_taken_for_host_10() {
 # Its own former life is over, and so is that of a host that is back.
 who_returns_needs_no_fencing() {
 	dead 1 600000 'watchdog=0 program=0 disks=0'
-	refuses 'called dead-1' "$TTL" command=/bin/false
+	refuses 'under the name dead-1' "$TTL" command=/bin/false
 	quietly_on 1 paxosctl kv lease revoke --reserved "$lease" >&2
 	fence 1 command=/bin/false
 	until_true void 1 1 11
