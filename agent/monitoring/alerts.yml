@@ -151,7 +151,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A dead host is not fenced, and its lockspaces wait
+          summary: A dead host is not fenced, and its lockspaces and volumes wait
           description: See paxosctl dlm. If the host is off, run paxosctl fence --off.
 
       - alert: PaxosSlowLease

@@ -22,6 +22,7 @@
 #include "status.h"
 #include "top.h"
 #include "transfer.h"
+#include "volume.h"
 #include "watch.h"
 
 static const struct option_spec no_options[] = { OPTION_END };
@@ -161,8 +162,8 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Delete a key, or all keys with a prefix or in a range",
-		.about = "Keys that a lock, election, queue, service or the DLM uses are kept, unless\n"
-			 "--reserved is given. --to needs feature level 2.",
+		.about = "Keys that a lock, election, queue, service, volume or the DLM uses are kept,\n"
+			 "unless --reserved is given. --to needs feature level 2.",
 		.options = kv_del_options,
 		.run = run_kv_del,
 	},
@@ -385,8 +386,8 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Remove a host from the group",
-		.about = "Refused if too few voters would be up, or if the host uses a lockspace of\n"
-			 "paxos-dlm. A leader that removes its own host steps down. Leave the agent of the\n"
+		.about = "Refused if too few voters would be up, or if the host uses a lockspace or a\n"
+			 "volume. A leader that removes its own host steps down. Leave the agent of the\n"
 			 "removed host running until the others have a leader in the new epoch.",
 		.options = member_options,
 		.run = run_member_remove,
@@ -491,10 +492,43 @@ const struct command commands[] = {
 		.run = run_dlm,
 	},
 	{
+		.name = "volume open",
+		.operands = "NAME DEVICE",
+		.least = 2,
+		.most = 2,
+		.summary = "Open a shared disk that one host at a time may use",
+		.about = "Takes the lock of volume NAME, and creates /dev/mapper/NAME on top of DEVICE.\n"
+			 "Use the same NAME for the disk on all hosts, and mount only the new device. If\n"
+			 "another host holds the volume, this fails with that host's name; with --wait it\n"
+			 "takes over once that host closes it or is fenced. paxos-dlm must be running.\n"
+			 "Exit status 2 if there was no quorum.",
+		.options = volume_open_options,
+		.run = run_volume_open,
+	},
+	{
+		.name = "volume close",
+		.operands = "NAME",
+		.least = 1,
+		.most = 1,
+		.summary = "Close a volume, so that another host can open it",
+		.about = "Unmount it first. It is no error if the volume is not open on this host.",
+		.options = no_options,
+		.run = run_volume_close,
+	},
+	{
+		.name = "volume list",
+		.operands = "",
+		.summary = "Show which host holds each volume",
+		.about = "A volume whose holder is to be fenced cannot be opened yet. TOKEN is higher for\n"
+			 "every later holder. Exit status 2 if there was no quorum.",
+		.options = volume_list_options,
+		.run = run_volume_list,
+	},
+	{
 		.name = "fence",
 		.operands = "",
 		.summary = "Show this host's lease, and how each host is fenced",
-		.about = "A host that uses a lockspace of paxos-dlm is armed: if it loses its lease, its\n"
+		.about = "A host that uses a lockspace or a volume is armed: if it loses its lease, its\n"
 			 "kernel restarts it before others take over its locks. Use --off to confirm that\n"
 			 "a host is powered off, if neither a watchdog nor FenceCommand can.",
 		.options = fence_options,

@@ -296,7 +296,7 @@ int fence_check_removal(const struct asking *asking, uint8_t id)
 	store_close(&store);
 	if (!armed)
 		return EXIT_FINE;
-	return wrong(asking->arguments, "host %u is armed, and would be reset: first unmount its shared filesystems. If it is dead, try again when its lease has ended (paxosctl fence)",
+	return wrong(asking->arguments, "host %u is armed, and would be reset: first unmount its shared filesystems and close its volumes. If it is dead, try again when its lease has ended (paxosctl fence)",
 		     id);
 }
 

@@ -10,7 +10,7 @@
 
 enum fencing {
 	FENCING_IDLE,		/* it has a lease, and relies on nothing */
-	FENCING_ARMED,		/* it uses a lockspace, and has its lease */
+	FENCING_ARMED,		/* it uses a lockspace or volume, and has its lease */
 	FENCING_DUE,		/* its lease has ended: it must be fenced */
 };
 

@@ -6,16 +6,17 @@
 #include "kv.h"
 #include "view.h"
 
-int store_open(const struct arguments *arguments, struct store *store)
+int store_open_group(const struct arguments *arguments, uint32_t group,
+		     struct store *store)
 {
 	struct kernel *kernel = view_connect(arguments);
 	int result;
 
-	*store = (struct store){ .arguments = arguments };
+	*store = (struct store){ .arguments = arguments, .group = group };
 	if (!kernel)
 		return -1;
 	result = argument_timeout(arguments, &store->timeout) ? -1 :
-		 view_choose(arguments, kernel, &store->group);
+		 group ? 0 : view_choose(arguments, kernel, &store->group);
 	kernel_close(kernel);
 	if (result)
 		return -1;
@@ -26,6 +27,11 @@ int store_open(const struct arguments *arguments, struct store *store)
 	}
 	paxos_client_set_timeout(store->client, store->timeout);
 	return 0;
+}
+
+int store_open(const struct arguments *arguments, struct store *store)
+{
+	return store_open_group(arguments, 0, store);
 }
 
 void store_close(struct store *store)

@@ -34,6 +34,9 @@ int value_read(const struct arguments *arguments, const char *path,
 void values_free(void);
 /* Returns 0, or -1 after a complaint. */
 int store_open(const struct arguments *arguments, struct store *store);
+/* The same for @group, unless that is 0. */
+int store_open_group(const struct arguments *arguments, uint32_t group,
+		     struct store *store);
 void store_close(struct store *store);
 /* Explain an error of the library, or 0. Returns an exit status. */
 int store_complain(const struct store *store, int error, const char *text);

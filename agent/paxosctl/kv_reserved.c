@@ -31,7 +31,7 @@ static const struct place owners[] = {
 	[PAXOS_KEYS_OF_ELECT] = { PAXOS_KEYS_ELECT, "an election" },
 	[PAXOS_KEYS_OF_QUEUE] = { PAXOS_KEYS_QUEUE, "a queue" },
 	[PAXOS_KEYS_OF_SERVICE] = { PAXOS_KEYS_SERVICE, "a service" },
-	[PAXOS_KEYS_OF_DLM] = { PAXOS_KEYS_DLM, "the DLM" },
+	[PAXOS_KEYS_OF_DLM] = { PAXOS_KEYS_DLM, "the DLM, of fencing or of a volume" },
 };
 
 #define OWNERS (sizeof(owners) / sizeof(*owners))

@@ -151,7 +151,7 @@ static void judge_keys(struct fencing *fencing, const struct keys *keys)
 		warning_clear(WARNING_UNFENCED);
 	} else if (++fencing->unfenced >= UNFENCED_LOOKS) {
 		warning_caution(WARNING_UNFENCED,
-				"host %u (%s) has lost its lease and is not fenced, so its lockspaces wait: see paxosctl dlm. If it is off, run paxosctl fence --off %u",
+				"host %u (%s) has lost its lease and is not fenced, so its lockspaces and volumes wait: see paxosctl dlm. If it is off, run paxosctl fence --off %u",
 				host->id, host->name, host->id);
 	}
 }

@@ -367,5 +367,5 @@ int main(void)
 	failed += test_reserved();
 	return failed + test_messages() + test_quorum() + test_child() +
 	       test_entry() + test_fence() + test_dlm() + test_lock() +
-	       test_snapshot() + test_standing() + test_sizes();
+	       test_snapshot() + test_standing() + test_sizes() + test_volume();
 }

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include "lib/module_missing.h"
+#include "mapper.h"
+
+#define UUID_PREFIX	"PAXOS-"
+#define NOT_RUN		127
+
+/* A signal between its ioctls would leave a device without a table. */
+static void execute(const char *const words[], int output)
+{
+	char path[64];
+	sigset_t all;
+
+	sigfillset(&all);
+	sigprocmask(SIG_BLOCK, &all, NULL);
+	dup2(output, STDOUT_FILENO);
+	dup2(output, STDERR_FILENO);
+	setenv("LC_ALL", "C", 1);
+	execvp(words[0], (char **)words);
+	/* cron and su leave it out of PATH */
+	snprintf(path, sizeof(path), "/sbin/%s", words[0]);
+	execv(path, (char **)words);
+	dprintf(STDERR_FILENO, "cannot run %s: %s: is it installed?", words[0],
+		strerror(errno));
+	_exit(NOT_RUN);
+}
+
+/* Keep the start of what comes until the end of @fd, without trailing newlines. */
+static void collect(int fd, char output[MAPPER_TEXT])
+{
+	size_t length = 0;
+	char part[256];
+	ssize_t n, i;
+
+	while ((n = read(fd, part, sizeof(part))) > 0 || (n && errno == EINTR))
+		for (i = 0; i < n && length < MAPPER_TEXT - 1; i++)
+			output[length++] = part[i];
+	while (length && output[length - 1] == '\n')
+		length--;
+	output[length] = '\0';
+}
+
+int mapper_parse_error(const char *output)
+{
+	static const int known[] = {
+		EBUSY, ENOKEY, ENOLINK, ETIME, ETIMEDOUT, EAGAIN, ENOENT,
+		EUNATCH, ECANCELED, ESHUTDOWN, ENOMEM, ENXIO, EINTR,
+	};
+	const char *reason = strstr(output, " ioctl on ");
+	size_t i;
+
+	reason = reason ? strstr(reason, " failed: ") : NULL;
+	if (!reason)
+		return -EIO;
+	reason += strlen(" failed: ");
+	for (i = 0; i < sizeof(known) / sizeof(*known); i++)
+		if (!strncmp(reason, strerror(known[i]), strlen(strerror(known[i]))))
+			return -known[i];
+	return -EIO;
+}
+
+/* After a failure, @output is the first line: later ones only repeat that it failed. */
+static int run(const char *const words[], char output[MAPPER_TEXT])
+{
+	int ends[2] = { -1, -1 }, status = -1;
+	pid_t child;
+
+	/* If it is inherited as ignored, there is no status to wait for. */
+	signal(SIGCHLD, SIG_DFL);
+	child = pipe2(ends, O_CLOEXEC) ? -1 : fork();
+	if (!child)
+		execute(words, ends[1]);
+	if (child < 0)
+		snprintf(output, MAPPER_TEXT, "cannot run %s: %s", words[0],
+			 strerror(errno));
+	close(ends[1]);
+	if (child > 0) {
+		collect(ends[0], output);
+		while (waitpid(child, &status, 0) < 0 && errno == EINTR)
+			;
+	}
+	close(ends[0]);
+	if (!status)
+		return 0;
+	status = mapper_parse_error(output);
+	output[strcspn(output, "\n")] = '\0';
+	return status;
+}
+
+#define DMSETUP(output, ...) \
+	run((const char *const[]){ "dmsetup", __VA_ARGS__, NULL }, output)
+
+int mapper_load_module(char why[MAPPER_TEXT])
+{
+	char *advice;
+
+	if (!access("/sys/module/dm_paxos", F_OK) ||
+	    !run((const char *const[]){ "modprobe", "dm-paxos", NULL }, why))
+		return 0;
+	/* It needs symbols that the loaded paxos_kv lacks, or has in another version. */
+	if (strstr(why, "Unknown symbol") || strstr(why, strerror(EINVAL))) {
+		snprintf(why, MAPPER_TEXT, "cannot load dm-paxos: " MODULE_TOO_OLD);
+	} else if (!strstr(why, strerror(EPERM)) || !geteuid()) {
+		module_missing_here("dm-paxos", why, MAPPER_TEXT);
+		advice = strstr(why, ", then start paxosd");
+		if (advice)
+			*advice = '\0';
+	}
+	return -EIO;
+}
+
+/* The first line of a file in the sysfs directory of a device, or "". */
+static const char *attribute(const char *directory, const char *file,
+			     char text[MAPPER_TEXT])
+{
+	FILE *stream;
+
+	snprintf(text, MAPPER_TEXT, "%s/%s", directory, file);
+	stream = fopen(text, "re");
+	if (!stream || !fgets(text, MAPPER_TEXT, stream))
+		text[0] = '\0';
+	if (stream)
+		fclose(stream);
+	text[strcspn(text, "\n")] = '\0';
+	return text;
+}
+
+/* A standby looks every few seconds, so this starts no program. *ours: by its UUID. */
+static bool find_in_sysfs(const char *name, dev_t *device, bool *ours)
+{
+	unsigned int high, low;
+	char text[MAPPER_TEXT];
+	bool found = false;
+	glob_t all;
+	size_t i;
+
+	if (glob("/sys/block/dm-*", GLOB_NOSORT, NULL, &all))
+		return false;
+	for (i = 0; i < all.gl_pathc && !found; i++) {
+		const char *directory = all.gl_pathv[i];
+
+		if (strcmp(attribute(directory, "dm/name", text), name) ||
+		    sscanf(attribute(directory, "dev", text), "%u:%u", &high,
+			   &low) != 2)
+			continue;
+		*device = makedev(high, low);
+		*ours = !strncmp(attribute(directory, "dm/uuid", text),
+				 UUID_PREFIX, strlen(UUID_PREFIX));
+		found = true;
+	}
+	globfree(&all);
+	return found;
+}
+
+bool mapper_parse_table(const char *table, const char *name,
+			struct mapping *mapping)
+{
+	unsigned int high, low;
+	char volume[128];
+
+	if (sscanf(table, "0 %*u paxos %" SCNu32 " %127s %u:%u", &mapping->group,
+		   volume, &high, &low) != 4)
+		return false;
+	mapping->disk = makedev(high, low);
+	return !strcmp(volume, name) && !strchr(table, '\n');
+}
+
+int mapper_find(const char *name, struct mapping *mapping, char why[MAPPER_TEXT])
+{
+	char state[16];
+	bool ours;
+	int error;
+
+	*mapping = (struct mapping){ .kind = MAPPING_NONE };
+	if (!find_in_sysfs(name, &mapping->self, &ours))
+		return 0;
+	error = DMSETUP(why, "table", name);
+	if (!error && !mapper_parse_table(why, name, mapping)) {
+		mapping->kind = ours && !*why ? MAPPING_EMPTY : MAPPING_FOREIGN;
+		return 0;
+	}
+	error = error ?: DMSETUP(why, "status", name);
+	/* It may have been removed meanwhile. */
+	if (error)
+		return find_in_sysfs(name, &mapping->self, &ours) ? error : 0;
+	mapping->kind = MAPPING_VOLUME;
+	mapping->lost = sscanf(why, "0 %*u paxos holder %*s token %*u %15s",
+			       state) == 1 && !strcmp(state, "lost");
+	return 0;
+}
+
+int mapper_create(const char *name, uint32_t group, dev_t disk, uint64_t sectors,
+		  char why[MAPPER_TEXT])
+{
+	char table[256], uuid[128];
+
+	snprintf(table, sizeof(table), "0 %" PRIu64 " paxos %" PRIu32 " %s %u:%u 0",
+		 sectors, group, name, major(disk), minor(disk));
+	snprintf(uuid, sizeof(uuid), UUID_PREFIX "%s", name);
+	return DMSETUP(why, "create", name, "--uuid", uuid, "--table", table);
+}
+
+/* --retry: udev opens a device for a moment after each change. */
+int mapper_remove(const char *name, char why[MAPPER_TEXT])
+{
+	return DMSETUP(why, "remove", "--retry", name);
+}
+
+int mapper_make_node(const char *name, char why[MAPPER_TEXT])
+{
+	snprintf(why, MAPPER_TEXT, MAPPER_DIRECTORY "%s", name);
+	return access(why, F_OK) ? DMSETUP(why, "mknodes", name) : 0;
+}
+
+bool device_mounted(dev_t device, char where[MAPPER_TEXT])
+{
+	FILE *mounts = fopen("/proc/self/mountinfo", "re");
+	unsigned int high, low;
+	bool found = false;
+	char *line = NULL;
+	size_t size = 0;
+
+	if (!mounts)
+		return false;
+	while (!found && getline(&line, &size, mounts) > 0)
+		found = sscanf(line, "%*u %*u %u:%u %*s %511s", &high, &low,
+			       where) == 3 && makedev(high, low) == device;
+	free(line);
+	fclose(mounts);
+	return found;
+}

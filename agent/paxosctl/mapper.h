@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSCTL_MAPPER_H
+#define _PAXOSCTL_MAPPER_H
+
+/*
+ * The devices of dm-paxos on this host. This runs dmsetup, because linking
+ * libdevmapper would slow down every start of paxosctl.
+ */
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#define MAPPER_DIRECTORY	"/dev/mapper/"
+#define MAPPER_TEXT		512
+
+enum mapping_kind {
+	MAPPING_NONE,
+	MAPPING_EMPTY,		/* mapper_create() is at work, or was killed */
+	MAPPING_VOLUME,
+	MAPPING_FOREIGN,	/* not the volume of this name */
+};
+
+/**
+ * struct mapping - what device-mapper has under a name
+ * @self: the mapped device
+ * @group, @disk: from the table of a volume
+ * @lost: its lock was deleted, and its I/O fails
+ */
+struct mapping {
+	enum mapping_kind kind;
+	dev_t self;
+	uint32_t group;
+	dev_t disk;
+	bool lost;
+};
+
+/* These return 0, or a negative errno with a sentence in @why. -EIO: any other. */
+int mapper_load_module(char why[MAPPER_TEXT]);
+int mapper_find(const char *name, struct mapping *mapping, char why[MAPPER_TEXT]);
+/* Takes the lock. Signals do not interrupt it, and a failure leaves no device. */
+int mapper_create(const char *name, uint32_t group, dev_t disk, uint64_t sectors,
+		  char why[MAPPER_TEXT]);
+int mapper_remove(const char *name, char why[MAPPER_TEXT]);
+/* Create the node in MAPPER_DIRECTORY, unless udev has. */
+int mapper_make_node(const char *name, char why[MAPPER_TEXT]);
+
+/* Is @device mounted? Then @where is the directory. */
+bool device_mounted(dev_t device, char where[MAPPER_TEXT]);
+
+/* The errno that the output of a failed dmsetup names, as above. */
+int mapper_parse_error(const char *output);
+/* Take the output of dmsetup table. False: it is not that of volume @name. */
+bool mapper_parse_table(const char *table, const char *name,
+			struct mapping *mapping);
+
+#endif
