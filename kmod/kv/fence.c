@@ -8,7 +8,6 @@
 #include <linux/slab.h>
 #include <linux/string.h>
 #include "fence.h"
-#include <uapi/linux/paxos_keys.h>
 
 /*
  * linux/paxos_fence.h: the lease of this host. Nothing here depends on a
@@ -84,11 +83,6 @@ void kv_fence_lose(struct kv_fence *fence)
 		restart_host(fence, "the host's lease is lost");
 }
 
-static u64 doubt_at(const struct kv_fence *fence)
-{
-	return READ_ONCE(fence->sent) + READ_ONCE(fence->ttl) / 5 * 3;
-}
-
 /**
  * kv_fence_kept() - a keep was chosen
  * @fence: of this host
@@ -129,9 +123,9 @@ static u64 state_update(struct kv_fence *fence, u64 now)
 		return 0;
 	if (fence->state == FENCE_NEW)
 		return kv_fence_lost_at(fence);
-	if (now < doubt_at(fence)) {
+	if (now < kv_fence_doubt_at(fence)) {
 		fence->state = FENCE_SAFE;
-		return doubt_at(fence);
+		return kv_fence_doubt_at(fence);
 	}
 	if (fence->state == FENCE_SAFE && is_armed(fence))
 		pr_warn_ratelimited("paxos_kv: group %u: the host's lease was last renewed %llu ms ago: %s\n",
@@ -163,29 +157,32 @@ u64 kv_fence_judge(struct kv_fence *fence, u64 now)
 	if (after != before)
 		tell_users(fence, after == FENCE_SAFE);
 	spin_unlock_bh(&fence->telling);
+	wake_up_all(&fence->judged);
 	if (next > now)
 		return next;
 	kv_fence_lose(fence);
 	return 0;
 }
 
-#define RECORD_KEY_SIZE	(sizeof(PAXOS_KEYS_FENCE) + 20)
-
-static int record_key(char key[RECORD_KEY_SIZE], u64 lease)
+/* Is @lease that of a host which was armed, and is not fenced? */
+bool kv_fence_recorded(const struct kv_replica *replica, u64 lease)
 {
-	return scnprintf(key, RECORD_KEY_SIZE, PAXOS_KEYS_FENCE "%llu", lease);
+	char key[FENCE_RECORD_SIZE];
+	struct kv_pair pair;
+
+	lockdep_assert_held(&replica->mutex);
+	return !kv_get(replica->store, key, kv_fence_record(key, lease), 0, &pair);
 }
 
 /* Is @lease that of an armed host, while the group is in maintenance mode? */
 bool kv_fence_suspended(const struct kv_replica *replica, u64 lease)
 {
-	char key[RECORD_KEY_SIZE];
 	struct kv_pair pair;
 
 	lockdep_assert_held(&replica->mutex);
 	return !kv_get(replica->store, PAXOS_KEYS_MAINTENANCE,
 		       strlen(PAXOS_KEYS_MAINTENANCE), 0, &pair) &&
-	       !kv_get(replica->store, key, record_key(key, lease), 0, &pair);
+	       kv_fence_recorded(replica, lease);
 }
 
 /* Open the store for requests that may use all that is reserved. */
@@ -217,6 +214,7 @@ static struct kv_fence *fence_new(struct kv_replica *replica)
 	spin_lock_init(&fence->telling);
 	spin_lock_init(&fence->lock);
 	INIT_LIST_HEAD(&fence->users);
+	init_waitqueue_head(&fence->judged);
 	fence->state = FENCE_LOST;
 	kv_renew_init(fence);
 	return fence;
@@ -383,7 +381,7 @@ static int check_safe(const struct kv_fence *fence)
 	if (fence->state == FENCE_LOST ||
 	    (now >= kv_fence_lost_at(fence) && !is_patient(fence)))
 		return -EKEYEXPIRED;
-	if (fence->state != FENCE_SAFE || now >= doubt_at(fence))
+	if (fence->state != FENCE_SAFE || now >= kv_fence_doubt_at(fence))
 		return -EAGAIN;
 	/* else the watchdog might reset the host too late */
 	return fence->watchdog && !fence->fed_young ? -EAGAIN : 0;
@@ -445,7 +443,8 @@ int kv_fence_wait(struct kv_replica *replica, bool waits)
  * restart that it counts on.
  *
  * -ENOKEY: the host has no lease; -EKEYEXPIRED: it has lost it; -EAGAIN: its
- * last keep, or the first one, has yet to be chosen.
+ * last keep, or the first one, has yet to be chosen; -EUSERS: it stays armed for a
+ * fenced lock.
  */
 int kv_fence_arm(struct kv_replica *replica, bool armed, bool waits)
 {
@@ -457,6 +456,8 @@ int kv_fence_arm(struct kv_replica *replica, bool armed, bool waits)
 		return armed ? -ENOKEY : 0;
 	if (armed) {
 		err = fence_arm(fence, NULL, waits);
+	} else if (fence->armed && replica->n_relying) {
+		err = -EUSERS;
 	} else {
 		spin_lock_bh(&fence->lock);
 		fence->armed = false;
@@ -598,7 +599,7 @@ EXPORT_SYMBOL_GPL(paxos_fence_leave);
  */
 bool paxos_fence_safe(const struct paxos_fence *fence)
 {
-	return kv_now_ms() < doubt_at(fence->host);
+	return kv_now_ms() < kv_fence_doubt_at(fence->host);
 }
 EXPORT_SYMBOL_GPL(paxos_fence_safe);
 
@@ -609,10 +610,10 @@ EXPORT_SYMBOL_GPL(paxos_fence_safe);
  */
 static int may_write(struct paxos_kv *kv, u64 lease)
 {
-	char key[RECORD_KEY_SIZE];
+	char key[FENCE_RECORD_SIZE];
 	struct paxos_kv_page page = { .size = 0 };
 	struct paxos_kv_lease is;
-	int len = record_key(key, lease);
+	int len = kv_fence_record(key, lease);
 	int err;
 
 	err = paxos_kv_lease(kv, lease, &is);

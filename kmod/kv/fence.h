@@ -5,12 +5,15 @@
 #include <linux/hrtimer.h>
 #include <linux/paxos_fence.h>
 #include <linux/paxos_lock.h>
+#include <linux/wait.h>
+#include <uapi/linux/paxos_keys.h>
 #include "kv.h"
 
 struct file;
 
 #define FENCE_TTL_MAX	600000		/* ms */
 #define FENCE_RETRY_MS	100		/* while the lease is not being kept */
+#define FENCE_RECORD_SIZE	(sizeof(PAXOS_KEYS_FENCE) + 20)
 
 enum fence_state {
 	FENCE_NEW,	/* no keep was chosen yet */
@@ -29,6 +32,7 @@ enum fence_state {
  * @keep_at: when it sends the next one
  * @wanted: the time that the lease is to have; set under both mutexes of the store
  * @asked: the renewal that the last KV_RETIME named; protected by kv_replica.mutex
+ * @judged: woken by @timer, so every FENCE_RETRY_MS while the lease is in doubt
  * @telling: held while @users are told; taken before @lock
  * @lock: protects the fields from here to @users, with softirqs off
  * @state: of the lease
@@ -58,6 +62,7 @@ struct kv_fence {
 	u64 keep_at;
 	u32 wanted;
 	u64 asked;
+	wait_queue_head_t judged;
 
 	spinlock_t telling;	/* callbacks of @users */
 	spinlock_t lock;	/* the lease, and who relies on it */
@@ -91,12 +96,26 @@ static inline u32 kv_fence_period(const struct kv_fence *fence)
 	return kv_fence_least(fence) / 8;
 }
 
+/* From then on, subsystems must begin nothing more. */
+static inline u64 kv_fence_doubt_at(const struct kv_fence *fence)
+{
+	return READ_ONCE(fence->sent) + READ_ONCE(fence->ttl) / 5 * 3;
+}
+
 /* Until then nobody can have proposed the lease's expiry, with a margin. */
 static inline u64 kv_fence_lost_at(const struct kv_fence *fence)
 {
 	return fence->sent + fence->ttl / 5 * 4;
 }
 
+/* Write the key that exists while the host with @lease may write. Returns its length. */
+static inline int kv_fence_record(char key[FENCE_RECORD_SIZE], u64 lease)
+{
+	return scnprintf(key, FENCE_RECORD_SIZE, PAXOS_KEYS_FENCE "%llu", lease);
+}
+
+/* fence.c: process context, kv_replica.mutex held */
+bool kv_fence_recorded(const struct kv_replica *replica, u64 lease);
 /* fence.c: process context, kv_replica.fence_mutex held */
 int kv_fence_keep(struct kv_replica *replica, u64 lease, u64 ttl, u64 sent);
 int kv_fence_retime(struct kv_replica *replica, u64 ttl);

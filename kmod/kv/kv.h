@@ -246,8 +246,10 @@ struct kv_aside {
  * @batch: keeps that are not proposed yet
  * @upload: large transactions that are not wholly proposed yet
  * @tick: runs every 100 ms
- * @fence_mutex: protects @fence and its use
+ * @fenced: struct paxos_fenced_lock; protected by @mutex
+ * @fence_mutex: protects @fence and its use, and @n_relying
  * @fence: the lease of this host; NULL: none. Set under both mutexes
+ * @n_relying: for so many of @fenced the host is armed, or is about to be
  */
 struct kv_replica {
 	struct kref refs;
@@ -308,8 +310,10 @@ struct kv_replica {
 
 	struct delayed_work tick;
 
+	struct list_head fenced;
 	struct mutex fence_mutex;	/* the host's lease */
 	struct kv_fence *fence;
+	int n_relying;
 };
 
 /**
@@ -669,6 +673,11 @@ bool kv_keeper_safe(const struct paxos_keeper *keeper);
 void kv_fence_end(struct kv_replica *replica);
 /* fence.c: process context, kv_replica.mutex held */
 bool kv_fence_suspended(const struct kv_replica *replica, u64 lease);
+
+/* fenced.c: process context */
+void kv_fenced_free(struct kv_replica *replica);
+/* fenced.c: process context, kv_replica.mutex held */
+void kv_fenced_tick(struct kv_replica *replica);
 
 /* renew.c: process context, kv_replica.mutex held */
 void kv_renew_applied(struct kv_replica *replica,

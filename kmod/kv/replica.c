@@ -318,6 +318,7 @@ static void replica_tick(struct work_struct *work)
 			give_up(replica);
 		else
 			kv_renew_tick(replica);
+		kv_fenced_tick(replica);
 		kv_wake_tick(replica);
 		kv_reserve_tick(replica);
 		kv_history_tick(replica, leads);
@@ -340,6 +341,7 @@ static void replica_free(struct kref *refs)
 
 	if (replica->store)
 		kv_store_free(replica->store);
+	kv_fenced_free(replica);
 	kvfree(replica->upload.bytes);
 	kfree(replica);
 }
@@ -369,6 +371,7 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 	INIT_LIST_HEAD(&replica->listeners);
 	INIT_LIST_HEAD(&replica->waiters);
 	INIT_LIST_HEAD(&replica->calls);
+	INIT_LIST_HEAD(&replica->fenced);
 	kv_batch_init(&replica->batch);
 	kv_upload_init(&replica->upload);
 	INIT_WORK(&replica->sweep, kv_history_sweep_work);

@@ -19,11 +19,16 @@
  *
  *	dlm/fence/LEASE		the host with this lease may still write
  *	dlm/maintenance		the leases in dlm/fence/ do not expire
+ *	dlm/arm/LEASE		put by the kernel to have that host armed
+ *	dlm/lock/NAME		a fenced lock: "lease=LEASE host=NAME since=SECONDS".
+ *				It is held while that lease or its key in
+ *				dlm/fence/ exists. The mod revision is the token
  *
  * Each key belongs to a lease that is kept, except the order and the items of a
- * queue, and these two of paxos-dlm. The create revision of a key in lock/ or
- * elect/ is its place in the queue and, once nobody is ahead of it, the fencing
- * token.
+ * queue, and dlm/fence/, dlm/maintenance and dlm/lock/.
+ *
+ * The create revision of a key in lock/ or elect/ is its place in the queue and,
+ * once nobody is ahead of it, the fencing token.
  *
  * Only the keys that paxos_keys_owner() recognises are reserved. Users may keep
  * their own below the same prefixes, so whoever lists a prefix must skip them.
@@ -35,10 +40,19 @@
 #define PAXOS_KEYS_DLM		"dlm/"
 #define PAXOS_KEYS_FENCE	"dlm/fence/"
 #define PAXOS_KEYS_MAINTENANCE	"dlm/maintenance"
+#define PAXOS_KEYS_ARM		"dlm/arm/"
+#define PAXOS_KEYS_FENCED	"dlm/lock/"
+#define PAXOS_KEYS_VOLUME	PAXOS_KEYS_FENCED PAXOS_VOLUME_LOCK
 /* Not reserved: where the gateways keep their clients' keys by default. */
 #define PAXOS_KEYS_ETCD		"etcd/"
 #define PAXOS_KEYS_ZOOKEEPER	"zookeeper/"
 #define PAXOS_KEYS_CONSUL	"consul/"
+
+/* The fenced lock of a volume of dm-paxos is called volume:NAME. */
+#define PAXOS_VOLUME_LOCK	"volume:"
+#define PAXOS_VOLUME_NAME_MAX	64
+#define PAXOS_VOLUME_LETTERS	\
+	"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
 
 #define PAXOS_KEYS_ALONE	'x'
 #define PAXOS_KEYS_SHARED	's'
@@ -119,6 +133,8 @@ paxos_keys_owner(const void *key, unsigned int len, unsigned long long lease)
 		{ PAXOS_KEYS_OF_DLM,		"dlm/fence/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/fencer/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/maintenance" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/arm/D" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/lock/N" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/disk/N/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/view/N/members" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/view/N/in/D" },

@@ -240,7 +240,8 @@
  * PAXOS_KV_CMD_FENCE_ARM (admin): PAXOS_KV_A_ARMED: u8, 1: if the host's lease is
  *	lost, the kernel restarts the host at once. Meanwhile the group cannot be
  *	deleted. -ENOKEY: the host has no lease; -EKEYEXPIRED: it was lost;
- *	-EAGAIN: it was not kept lately, or not yet.
+ *	-EAGAIN: it was not kept lately, or not yet; -EUSERS, for 0: the kernel
+ *	holds a fenced lock, such as a volume's, or is taking one.
  *	PAXOS_KV_A_WAITS: u8, alone or with ARMED; arming without it resets it.
  *	1: an armed host that cannot keep its lease goes on trying, and its
  *	watchdog is fed. It is restarted only when it learns that the lease has

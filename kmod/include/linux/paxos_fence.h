@@ -7,36 +7,58 @@
  * such as a disk. A token (linux/paxos_lock.h) is better wherever what is shared
  * can check it.
  *
- * Each host has one lease for each group, which paxos_kv.ko keeps. A subsystem
- * puts the keys that say what its host holds with that lease. On a host where a
- * subsystem has joined, the lease is armed. If it is not kept, counted from when
- * the last keep that was chosen was sent, then
+ * Each host has one lease for each group, which paxos_kv.ko keeps. While a
+ * subsystem relies on it, the host is armed. If the lease is not kept, counted from
+ * when the last keep that was chosen was sent, then
  *
- *	after 3/5 of its time	safe(false): stop writing
+ *	after 3/5 of its time	subsystems stop writing
  *	after 4/5		the kernel restarts the host, without writing
  *				anything back
  *	after all of it		others may end the lease
  *
- * So when the lease has ended and its keys are gone, everything that the host
- * held is void. A subsystem on another host sees that its keys are gone, calls
- * paxos_fence_void(), and takes over when that returns 0.
- *
  * The host needs a quorum for that, but neither its own agent nor its log disk.
- * It is restarted even in maintenance mode (paxos-dlm(8)), which only keeps the
- * lease from ending.
+ * There are two ways to rely on the lease.
  *
- * What this does not cover: a kernel whose timers do not run any more, unless
- * the host has a watchdog (PAXOS_KV_CMD_FENCE_WATCHDOG, which paxos-dlm uses);
- * a virtual machine that is paused, unless its disk refuses it afterwards; and a
- * person who revokes the lease of a host that runs. paxos_fence_void() waits for
- * the protections that paxos-dlm has set up.
+ * A fenced lock is held by one host, until that releases it or has been fenced.
+ * Call paxos_fenced_check() before each write. paxos-dlm(8) must run, also on a
+ * kernel without the DLM, and all of its settings apply: the watchdog, FenceCommand,
+ * Disk, and maintenance mode and OnQuorumLoss = freeze, in which a host without a
+ * quorum goes on writing until it is fenced. kmod/dm is a complete user.
+ *
+ * paxos_fence_join() needs no program. A subsystem puts the keys that say what its
+ * host holds with the lease. One on another host sees that they are gone, calls
+ * paxos_fence_void(), and takes over when that returns 0. Nothing but the restart
+ * protects it, so that happens even in maintenance mode. This does not cover a kernel
+ * whose timers do not run any more, unless the host has a watchdog
+ * (PAXOS_KV_CMD_FENCE_WATCHDOG, which paxos-dlm uses), nor a virtual machine that is
+ * paused, unless paxos-dlm has armed the host, too.
+ *
+ * Neither protects against a person who revokes the lease of a host that runs, or
+ * deletes a lock's key.
  */
 
 #include <linux/list.h>
 #include <linux/types.h>
 
 struct kv_fence;
+struct paxos_fenced_lock;
 struct paxos_kv;
+
+#define PAXOS_FENCED_NAME_MAX	128
+
+/**
+ * struct paxos_fenced_holder - who holds a fenced lock
+ * @host: its host name, in printable ASCII
+ * @lease: of that host
+ * @token: higher for each later holder
+ * @dead: its lease has ended, but it is not fenced yet
+ */
+struct paxos_fenced_holder {
+	char host[65];
+	u64 lease;
+	u64 token;
+	bool dead;
+};
 
 /**
  * struct paxos_fence - a subsystem that relies on its host's lease
@@ -59,7 +81,14 @@ struct paxos_fence {
 	struct list_head node;
 };
 
-/* The kernel-doc is with the functions: kmod/kv/fence.c. */
+/* The kernel-doc is with the functions: kmod/kv/fenced.c, fence.c. */
+struct paxos_fenced_lock *paxos_fenced_lock(struct paxos_kv *kv, const char *name,
+					    u32 timeout_ms,
+					    struct paxos_fenced_holder *holder);
+int paxos_fenced_check(const struct paxos_fenced_lock *lock);
+int paxos_fenced_wait(const struct paxos_fenced_lock *lock);
+int paxos_fenced_unlock(struct paxos_fenced_lock *lock);
+
 int paxos_fence_join(struct paxos_kv *kv, struct paxos_fence *fence,
 		     u32 ttl_ms);
 void paxos_fence_leave(struct paxos_fence *fence);
