@@ -27,7 +27,8 @@ struct lockspace;
  * @told: where the kernel's DLM was told that hosts are
  * @said_with: the lease that the key with Cluster belongs to
  * @known: the store was asked once what everybody knows
- * @armed: losing the lease restarts this host
+ * @armed: lockspaces need this host to be armed
+ * @serves: it controls the kernel's DLM; otherwise it only fences
  */
 struct dlm {
 	struct settings settings;
@@ -46,6 +47,7 @@ struct dlm {
 	uint64_t said_with;
 	bool known;
 	bool armed, armed_known;
+	bool serves;
 	struct status status;
 };
 

@@ -312,16 +312,22 @@ static int set(const char *name, const char *value, char *error, size_t size)
 	return -1;
 }
 
+bool kernel_load(void)
+{
+	if (access(CONFIG "/dlm", F_OK))
+		load_module();
+	return !access(CONFIG "/dlm", F_OK);
+}
+
+bool kernel_in_use(void)
+{
+	return !is_empty(LOCKSPACE);
+}
+
 int kernel_open(const char *cluster, char *error, size_t size)
 {
 	char name[KERNEL_NAME_MAX + 1];
 
-	if (access(CONFIG "/dlm", F_OK))
-		load_module();
-	if (access(CONFIG "/dlm", F_OK)) {
-		snprintf(error, size, "this kernel has no dlm (modprobe dlm fails): install a standard kernel, such as linux-image-amd64; cloud kernels lack it");
-		return -1;
-	}
 	get(CLUSTER "/cluster_name", name, sizeof(name));
 	if (name[0] && strcmp(name, cluster) && !is_empty(LOCKSPACE)) {
 		snprintf(error, size, "lockspaces of cluster '%s' run on this host: unmount what uses them, or correct Cluster = %s",

@@ -35,6 +35,10 @@
 #define KERNEL_NAME_MAX	64	/* of a lockspace */
 #define KERNEL_PORT	21064U	/* TCP, between the hosts' kernels */
 
+/* False: this kernel has no DLM. */
+bool kernel_load(void);
+/* Does it have lockspaces? */
+bool kernel_in_use(void);
 /* Why the kernel cannot be used is in @error: a person has to mend that. */
 int kernel_open(const char *cluster, char *error, size_t size);
 /* Must stay open: when the last one is closed, the kernel stops all lockspaces. */

@@ -555,7 +555,7 @@ static void say_status(struct dlm *dlm, const char *why)
 		.version = CONTROL_DLM_VERSION,
 		.lease = dlm->settings.lease,
 		.self = dlm->members.self,
-		.armed = dlm->armed,
+		.armed = fence_armed(dlm->fence),
 	};
 	struct control_lockspace *lockspaces;
 	const struct lockspace *ls;

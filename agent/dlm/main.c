@@ -11,6 +11,8 @@
 #include "lockspaces.h"
 #include "start.h"
 
+#define STATUS_MS 5000
+
 /* Events that a file descriptor only counts. */
 static void take_news(int fd)
 {
@@ -39,6 +41,27 @@ static void run(struct dlm *dlm, int signals)
 	}
 }
 
+/* Without the DLM, the fence's thread does all the work. */
+static void run_fence(struct dlm *dlm, int signals)
+{
+	struct pollfd waits[] = {
+		{ .fd = signals, .events = POLLIN },
+		{ .fd = fence_fd(dlm->fence), .events = POLLIN },
+	};
+	struct control_dlm head = {
+		.version = CONTROL_DLM_VERSION,
+		.lease = dlm->settings.lease,
+		.self = dlm->members.self,
+	};
+
+	while (!waits[0].revents) {
+		head.armed = fence_armed(dlm->fence);
+		status_say(&dlm->status, &head, calloc(1, sizeof(struct control_lockspace)));
+		if (poll(waits, 2, STATUS_MS) > 0 && waits[1].revents)
+			take_news(waits[1].fd);
+	}
+}
+
 int main(int argc, char **argv)
 {
 	static struct dlm dlm = { .monitor = -1, .events = -1 };
@@ -53,7 +76,10 @@ int main(int argc, char **argv)
 		return check ? EXIT_FAILURE : EXIT_REFUSES;
 	}
 	if (check) {
-		printf("%s: fine: cluster %s\n", path, dlm.settings.cluster);
+		if (dlm.settings.cluster[0])
+			printf("%s: fine: cluster %s\n", path, dlm.settings.cluster);
+		else
+			printf("%s: fine: no Cluster, so for volumes only\n", path);
 		settings_free(&dlm.settings);
 		return EXIT_SUCCESS;
 	}
@@ -63,8 +89,10 @@ int main(int argc, char **argv)
 	memory_stay();
 	daemon_say_apart("lockspaces");
 	result = start(&dlm, signals, error, sizeof(error));
-	if (!result)
+	if (!result && dlm.serves)
 		run(&dlm, signals);
+	else if (!result)
+		run_fence(&dlm, signals);
 	else if (result > 0)
 		say_error("%s", error);
 	if (result <= 0)

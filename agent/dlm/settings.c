@@ -120,9 +120,6 @@ static int parse(struct settings *settings, struct config_lines *file)
 	if (config_read_table(file, keys, sizeof(keys) / sizeof(keys[0]),
 			      settings))
 		return -1;
-	if (!settings->cluster[0])
-		return config_fault(file, 0,
-				    "there is no Cluster = NAME, the name given to mkfs.gfs2 -t NAME:FILESYSTEM");
 	if (settings->n_options && !settings->command[0])
 		return config_fault(file, 0,
 				    "there is " OPTION ", but no FenceCommand to pass it to");

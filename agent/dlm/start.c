@@ -236,24 +236,39 @@ static int tell_self(struct dlm *dlm, char *error, size_t size)
 	return EXIT_FAILURE;
 }
 
+/* Is the kernel's DLM to be controlled? If not, this program only fences, for volumes. */
+static int choose_role(struct dlm *dlm, char *error, size_t size)
+{
+	const bool other = other_controller(), named = dlm->settings.cluster[0];
+
+	if (named && other) {
+		snprintf(error, size, "dlm_controld runs on this host, and the kernel's DLM can have one controller: systemctl disable --now dlm, and whatever starts it");
+		return EXIT_REFUSES;
+	}
+	if (!named && !other && kernel_in_use()) {
+		snprintf(error, size, "lockspaces run on this host, but there is no Cluster = NAME, the name given to mkfs.gfs2 -t NAME:FILESYSTEM");
+		return EXIT_REFUSES;
+	}
+	dlm->serves = named && kernel_load();
+	return 0;
+}
+
 /* Everything that was done before is skipped: some of it may have had to wait. */
 static int try(struct dlm *dlm, char *error, size_t size)
 {
 	int result;
 
 	if (!dlm->status.runs) {
-		if (other_controller()) {
-			snprintf(error, size, "dlm_controld runs on this host, and the kernel's DLM can have one controller: systemctl disable --now dlm, and whatever starts it");
-			return EXIT_REFUSES;
-		}
-		result = find_group(dlm, error, size);
+		result = choose_role(dlm, error, size) ?: find_group(dlm, error, size);
 		if (result)
 			return result;
 		if (status_start(&dlm->status, dlm->members.group,
 				 dlm->settings.metrics, error, size) ||
-		    kernel_open(dlm->settings.cluster, error, size))
+		    (dlm->serves && kernel_open(dlm->settings.cluster, error, size)))
 			return EXIT_REFUSES;
 	}
+	if (!dlm->serves)
+		return start_fence(dlm, error, size);
 	result = open_kept(dlm, error, size) ?: open_store(dlm, error, size);
 	if (!result && !dlm->fence)
 		result = start_fence(dlm, error, size);
@@ -306,6 +321,19 @@ static void mark_waiting(bool waiting)
 		say_warning("cannot write %s: %m. Mounts will fail until there is a quorum", path);
 }
 
+static int ready_to_fence(struct dlm *dlm)
+{
+	fence_arm(dlm->fence, false);
+	mark_waiting(false);
+	if (dlm->settings.cluster[0])
+		say_warning("this kernel has no dlm (modprobe dlm fails), so GFS2 and the like cannot be used: install a standard kernel, such as linux-image-amd64, or remove Cluster from %s",
+			    dlm->settings.path);
+	say_notice("host %u is ready, for volumes only%s", dlm->members.self,
+		   dlm->settings.cluster[0] ? "" : ": the DLM needs Cluster = NAME");
+	sd_notifyf(0, "READY=1\nSTATUS=host %u, fencing only", dlm->members.self);
+	return 0;
+}
+
 int start(struct dlm *dlm, int signals, char *error, size_t size)
 {
 	struct pollfd stop = { .fd = signals, .events = POLLIN };
@@ -326,6 +354,8 @@ int start(struct dlm *dlm, int signals, char *error, size_t size)
 	}
 	if (result)
 		return result;
+	if (!dlm->serves)
+		return ready_to_fence(dlm);
 	lockspaces_take_over(dlm);
 	if (tell_self(dlm, error, size))
 		return EXIT_FAILURE;
@@ -342,6 +372,8 @@ void stop(const struct dlm *dlm)
 	sd_notify(0, "STOPPING=1");
 	if (lockspaces_any(dlm))
 		say_warning("stopped while this host uses lockspaces: their members cannot change, and locks may block, until paxos-dlm runs again");
+	else if (dlm->fence && fence_armed(dlm->fence))
+		say_notice("stopped; the kernel keeps this host's lease for open volumes");
 	else
 		say_notice("stopped");
 }

@@ -61,7 +61,8 @@ static void print_text(uint32_t group, const char *reason,
 	struct table table = { .columns = 5, .right = 0x10 };
 	uint32_t i;
 
-	print("group %" PRIu32 ": cluster %s, this is host %u%s\n", group,
+	print("group %" PRIu32 ": %s%s, this is host %u%s\n", group,
+	      dlm->cluster[0] ? "cluster " : "fencing only, without the DLM",
 	      dlm->cluster, dlm->self, dlm->armed ?
 	      ", which restarts if it loses its lease" : "");
 	if (reason[0])

@@ -219,6 +219,7 @@ static int hold(struct fence *fence, char *error, size_t size)
 		/* locks depend on it: go on with what the last daemon has left */
 		fence->lease = state.lease;
 		fence->recorded = true;
+		fence->wanted = true;
 	} else {
 		/* if this fails, it is for begin() to say so */
 		clear(fence, false);
@@ -319,6 +320,7 @@ static int open_all(struct fence *fence, char *error, size_t size)
 		 store_watch(&fence->store, PAXOS_KEYS_FENCE) ?:
 		 store_watch(&fence->store, FENCE_CLAIM_KEYS) ?:
 		 store_watch(&fence->store, FENCE_HOST_KEYS) ?:
+		 store_watch(&fence->store, PAXOS_KEYS_ARM) ?:
 		 store_watch(&fence->store, PAXOS_KEYS_MAINTENANCE);
 	if (result) {
 		snprintf(error, size, "cannot use the store of group %" PRIu32 ": %s",
@@ -405,15 +407,28 @@ static int check_disks(struct fence *fence)
 	return may ? 0 : -EAGAIN;
 }
 
-/* The record is there before the host is armed, and until it is disarmed. */
+/* If the record cannot be deleted now, the thread does that later. */
+static int disarm(struct fence *fence)
+{
+	const int result = lease_arm(&fence->calls, false);
+
+	if (result)
+		return result == -EUSERS ? 0 : result;
+	fence->recorded = false;
+	return settle(fence, &fence->calls);
+}
+
+/*
+ * The record is there before the host is armed, and until it is disarmed: the kernel
+ * takes fenced locks whenever it finds the host armed.
+ */
 static int change_armed(struct fence *fence, bool armed)
 {
 	const bool before = fence->recorded;
 	int result;
 
 	if (!armed)
-		return set_record(fence, false) ?:
-		       lease_arm(&fence->calls, false);
+		return disarm(fence);
 	result = check_disks(fence) ?: set_record(fence, true);
 	if (result)
 		return result;
@@ -432,17 +447,35 @@ void fence_trouble(struct fence *fence, char *text, size_t size)
 		disks_trouble(fence->disks, text, size);
 }
 
-int fence_arm(struct fence *fence, bool armed)
+int fence_change(struct fence *fence, bool armed)
 {
+	const bool before = fence->recorded;
 	int result = -ENOLINK;
 
-	pthread_mutex_lock(&fence->arming);
 	pthread_mutex_lock(&fence->asking);
 	if (fence->lease)
 		result = change_armed(fence, armed);
 	pthread_mutex_unlock(&fence->asking);
+	if (fence->recorded != before)
+		fence_tell(fence->news);
+	return result;
+}
+
+int fence_arm(struct fence *fence, bool armed)
+{
+	int result;
+
+	pthread_mutex_lock(&fence->arming);
+	result = fence_change(fence, armed);
+	if (!result || !armed)
+		fence->wanted = armed;
 	pthread_mutex_unlock(&fence->arming);
 	return result;
+}
+
+bool fence_armed(const struct fence *fence)
+{
+	return fence->recorded;
 }
 
 /* --- Asking ----------------------------------------------------------------- */
@@ -514,6 +547,9 @@ void fence_end(struct fence *fence)
 	fence_tell(fence->wake);
 	pthread_join(fence->thread, NULL);
 	dead_end(fence);
+	/* a volume may have been closed a moment ago */
+	if (fence->recorded && !fence->wanted)
+		fence_change(fence, false);
 	/* an armed host goes on, and the next daemon takes it over */
 	leave = !lease_state(&fence->calls, &state) && !state.armed;
 	if (leave && clear(fence, true) == -EBUSY)

@@ -14,7 +14,7 @@
  * The thread owns these keys:
  *
  *	dlm/host/ID	while the host has its lease
- *	dlm/fence/LEASE	from fence_arm(true) until the host was disarmed, or
+ *	dlm/fence/LEASE	from before the host is armed until it was disarmed, or
  *			fenced. It has no lease, so it outlasts its host
  *	dlm/fencer/LEASE  who runs a FenceCommand against that host
  *
@@ -79,9 +79,13 @@ uint64_t fence_lease(struct fence *fence);
 /*
  * Armed: losing the lease restarts the host. To be true before the host joins
  * its first lockspace, and until it has left the last one. Returns 0 or a
- * negative errno; then nothing has changed.
+ * negative errno: try again.
+ *
+ * The thread also arms the host for as long as the kernel holds a fenced lock, such
+ * as a volume's. fence_armed() tells whether it is armed for either reason.
  */
 int fence_arm(struct fence *fence, bool armed);
+bool fence_armed(const struct fence *fence);
 
 /* Why the host could not be armed, or what is wrong with its disks; or "". */
 void fence_trouble(struct fence *fence, char *text, size_t size);
@@ -94,8 +98,8 @@ int fence_done(struct fence *fence, uint8_t host, uint64_t life, char *why,
 	       size_t size);
 
 /*
- * Becomes readable when fence_lease() or fence_done() may return something
- * else than before. Read 8 bytes to take the news.
+ * Becomes readable when fence_lease(), fence_armed() or fence_done() may return
+ * something else than before. Read 8 bytes to take the news.
  */
 int fence_fd(const struct fence *fence);
 

@@ -142,7 +142,7 @@ static void settle_time(struct fence *fence, struct store *store,
 	}
 	if (!fence->retimed && state->ttl != ttl &&
 	    first_time(fence, WARNED_LEASE))
-		say_warning("Lease = %gs cannot replace %gs while this host uses lockspaces: %s",
+		say_warning("Lease = %gs cannot replace %gs while this host is armed: %s",
 			    ttl / 1000.0, state->ttl / 1000.0, why);
 }
 

@@ -53,9 +53,11 @@ struct dead {
  * @settings: copied
  * @lease: 0: none at the moment
  * @disks: persistent reservations
- * @arming: protects the next six fields; held while the lease changes
+ * @arming: protects the next eight fields; held while the lease changes
  * @self: this host, as others read it
  * @recorded: it is to have a record in dlm/fence/
+ * @wanted: the caller wants it armed; otherwise only the kernel may
+ * @rung: revision of the kernel's last request to be armed, dlm/arm/LEASE
  * @unsure: a change of its keys may still be chosen
  * @tuned: the watchdog has been asked for the time-out that fits Lease
  * @retimed: the kernel has been asked to give the lease that time
@@ -73,7 +75,9 @@ struct fence {
 
 	pthread_mutex_t arming;
 	struct fence_host self;
-	bool recorded;
+	atomic_bool recorded;
+	bool wanted;
+	uint64_t rung;
 	bool unsure;
 	bool tuned;
 	bool retimed;
@@ -94,6 +98,8 @@ struct fence {
 
 /* fence.c: with @arming held. Take a new lease, and put dlm/host/ID. */
 int fence_renew(struct fence *fence, struct store *store);
+/* The same. Arm or disarm the host; it stays armed while the kernel insists. */
+int fence_change(struct fence *fence, bool armed);
 void fence_tell(int fd);
 
 /* settle.c: with @arming held. Make this host's keys say @self and @recorded. */

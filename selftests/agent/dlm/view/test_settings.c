@@ -109,6 +109,10 @@ static void takes_files_of_other_editors(void **state)
 	assert_int_equal(read_bytes(&settings, utf16, sizeof(utf16)), 0);
 	assert_string_equal(settings.cluster, "d");
 	settings_free(&settings);
+	/* for volumes only */
+	assert_int_equal(read_text(&settings, ""), 0);
+	assert_string_equal(settings.cluster, "");
+	settings_free(&settings);
 }
 
 static void each_mistake_has_its_sentence(void **state)
@@ -116,8 +120,6 @@ static void each_mistake_has_its_sentence(void **state)
 	static const struct {
 		const char *text, *says;
 	} wrong[] = {
-		{ "", ": there is no Cluster = NAME" },
-		{ "Group = 1\n", ": there is no Cluster = NAME" },
 		{ "Cluster = demo:data\n",
 		  ":1: 'Cluster = demo:data': Cluster must be the name given to mkfs.gfs2 -t before the colon" },
 		{ "Cluster = abcdefghijklmnopqrstuvwxyz0123456\n",
