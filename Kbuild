@@ -8,6 +8,11 @@ paxos_rooms := kmod kmod/consumer kmod/core kmod/net kmod/netlink
 paxos-y := $(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(paxos_rooms:%=$(src)/%/*.c))))
 paxos_kv-y := $(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(src)/kmod/kv/*.c $(src)/kmod/kv/core/*.c)))
 
+ifdef CONFIG_BLK_DEV_DM
+obj-m += dm-paxos.o
+dm-paxos-y := kmod/dm/target.o kmod/dm/volume.o
+endif
+
 # What this kernel has: see kmod/compat/probes.c. Without any probe, that file must compile.
 # set_active_memcg() compiles even where modules cannot link to its variable.
 paxos_probes := $(src)/kmod/compat/probes.c

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <linux/nsproxy.h>
+#include <linux/paxos_kv.h>
+#include <linux/sched.h>
+#include <linux/slab.h>
+#include "volume.h"
+
+/*
+ * The lock belongs to the mapped device, not to a target, so that a table can have
+ * several segments and be replaced while the volume is mounted.
+ */
+
+static LIST_HEAD(volumes);
+static DEFINE_MUTEX(volumes_mutex);
+
+static bool name_fits(const char *name)
+{
+	size_t len = strlen(name);
+
+	return len && len <= PAXOS_VOLUME_NAME_MAX &&
+	       strspn(name, PAXOS_VOLUME_LETTERS) == len;
+}
+
+static struct volume *volume_share(struct mapped_device *device, u32 group,
+				   const char *name)
+{
+	struct volume *volume, *found = NULL;
+
+	mutex_lock(&volumes_mutex);
+	list_for_each_entry(volume, &volumes, node)
+		if (volume->device == device && volume->group == group &&
+		    !strcmp(volume->name, name))
+			found = volume;
+	if (found)
+		found->targets++;
+	mutex_unlock(&volumes_mutex);
+	return found;
+}
+
+static int refuse(struct dm_target *ti, const struct volume *volume, int err)
+{
+	switch (err) {
+	case -EBUSY:
+		DMERR("volume %s is held by %s%s", volume->name, volume->holder.host,
+		      volume->holder.dead ? ", which is not fenced yet" : "");
+		ti->error = "Another host holds the volume";
+		return err;
+	case -EEXIST:
+		ti->error = "Another device of this host holds the volume, or waits for it";
+		return -EBUSY;
+	case -ENOKEY:
+		ti->error = "This host has no fencing: start paxos-dlm, or see its log";
+		return err;
+	case -ENOENT:
+		ti->error = "No such group: start paxosd";
+		return err;
+	case -ENOLINK:
+	case -EUNATCH:
+	case -ETIME:
+	case -ETIMEDOUT:
+	case -ECANCELED:
+		ti->error = "The group has no quorum, or paxosd does not run";
+		return err;
+	default:
+		ti->error = "Cannot take the volume's lock";
+		return err;
+	}
+}
+
+static int volume_lock(struct volume *volume, u32 wait_ms)
+{
+	char name[sizeof(PAXOS_VOLUME_LOCK) + PAXOS_VOLUME_NAME_MAX];
+
+	volume->kv = paxos_kv_open(current->nsproxy->net_ns, volume->group, 0);
+	if (IS_ERR(volume->kv))
+		return PTR_ERR(volume->kv);
+	snprintf(name, sizeof(name), PAXOS_VOLUME_LOCK "%s", volume->name);
+	volume->lock = paxos_fenced_lock(volume->kv, name, wait_ms, &volume->holder);
+	if (IS_ERR(volume->lock))
+		paxos_kv_close(volume->kv);
+	return PTR_ERR_OR_ZERO(volume->lock);
+}
+
+/* Device-mapper loads one table of a device at a time. */
+struct volume *volume_get(struct dm_target *ti, u32 group, const char *name,
+			  u32 wait_ms)
+{
+	struct mapped_device *device = dm_table_get_md(ti->table);
+	struct volume *volume;
+	int err;
+
+	if (!name_fits(name)) {
+		ti->error = "Invalid volume name";
+		return ERR_PTR(-EINVAL);
+	}
+	volume = volume_share(device, group, name);
+	if (volume)
+		return volume;
+	volume = kzalloc(sizeof(*volume), GFP_KERNEL);
+	if (!volume) {
+		ti->error = "Cannot allocate the volume";
+		return ERR_PTR(-ENOMEM);
+	}
+	volume->targets = 1;
+	volume->device = device;
+	volume->group = group;
+	strscpy(volume->name, name, sizeof(volume->name));
+	err = volume_lock(volume, wait_ms);
+	if (err) {
+		err = refuse(ti, volume, err);
+		kfree(volume);
+		return ERR_PTR(err);
+	}
+	DMINFO("volume %s: taken, token %llu", name, volume->holder.token);
+	mutex_lock(&volumes_mutex);
+	list_add(&volume->node, &volumes);
+	mutex_unlock(&volumes_mutex);
+	return volume;
+}
+
+void volume_put(struct volume *volume)
+{
+	bool last;
+	int err;
+
+	mutex_lock(&volumes_mutex);
+	last = !--volume->targets;
+	if (last)
+		list_del(&volume->node);
+	mutex_unlock(&volumes_mutex);
+	if (!last)
+		return;
+	err = paxos_fenced_unlock(volume->lock);
+	if (err)
+		DMWARN("volume %s: closed, but other hosts cannot take it until this one reaches the group (error %d)",
+		       volume->name, err);
+	else
+		DMINFO("volume %s: released", volume->name);
+	paxos_kv_close(volume->kv);
+	kfree(volume);
+}
