@@ -5,15 +5,12 @@
 /* ../compat.h is private to the other two modules. */
 
 #include <linux/blkdev.h>
-#include <linux/version.h>
+#include <linux/device-mapper.h>
 
-#if LINUX_VERSION_CODE < KERNEL_VERSION(5, 12, 0)
-#define blkdev_issue_flush(bdev)	blkdev_issue_flush(bdev, GFP_NOIO)
+/* Linux 5.12 changed both. */
+#ifndef DM_TARGET_PASSES_CRYPTO
 #define DM_TARGET_PASSES_CRYPTO		0
-#endif
-
-#if LINUX_VERSION_CODE < KERNEL_VERSION(5, 19, 0)
-#define num_secure_erase_bios		num_discard_bios
+#define blkdev_issue_flush(bdev)	blkdev_issue_flush(bdev, GFP_NOIO)
 #endif
 
 #endif

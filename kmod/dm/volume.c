@@ -132,7 +132,7 @@ void volume_put(struct volume *volume)
 		return;
 	err = paxos_fenced_unlock(volume->lock);
 	if (err)
-		DMWARN("volume %s: closed, but other hosts cannot take it until this one reaches the group (error %d)",
+		DMWARN("volume %s: not released until this host reaches the group (error %d)",
 		       volume->name, err);
 	else
 		DMINFO("volume %s: released", volume->name);

@@ -180,7 +180,7 @@ in_maintenance_mode_a_volume_outlasts_an_outage() {
 a_release_without_a_quorum_is_made_up_for() {
 	plug down 2
 	release 2
-	dmesg | grep 'until this one reaches the group'
+	dmesg | grep 'until this host reaches the group'
 	fails 'held by node-2$' take 1
 	lease=$(kernel 2 lease)
 	plug up 2

@@ -42,7 +42,7 @@
 #define PAXOS_KEYS_MAINTENANCE	"dlm/maintenance"
 #define PAXOS_KEYS_ARM		"dlm/arm/"
 #define PAXOS_KEYS_FENCED	"dlm/lock/"
-#define PAXOS_KEYS_VOLUME	PAXOS_KEYS_FENCED PAXOS_VOLUME_LOCK
+#define PAXOS_KEYS_VOLUME	"dlm/lock/volume:"
 /* Not reserved: where the gateways keep their clients' keys by default. */
 #define PAXOS_KEYS_ETCD		"etcd/"
 #define PAXOS_KEYS_ZOOKEEPER	"zookeeper/"
