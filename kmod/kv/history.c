@@ -41,20 +41,24 @@ static u64 revision_before(struct kv_replica *replica, u64 ms, u64 now)
 	return 0;
 }
 
-static void history_propose(struct kv_replica *replica, u64 revision, u64 now)
+static void history_call(struct kv_replica *replica, enum kv_type type, u64 number, u64 now)
 {
 	const struct kv_rank rank = { .places = KV_PLACES_COMPACT };
 	struct kv_answer nobody = { .skb = NULL };
 	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_numbers)];
 	struct kv_writer writer = { .bytes = bytes };
 
-	kv_entry_numbers(&writer, kv_level(replica) >= 2 ? KV_COMPACT_BELOW :
-							   KV_COMPACT,
-			 revision, 0);
+	kv_entry_numbers(&writer, type, number, 0);
 	if (kv_call(replica, &nobody, &writer, rank, GFP_NOIO, AGAIN_MS))
 		replica->compact_at = now + KV_AGAIN_MS;
 	else
 		replica->compact_at = now + AGAIN_MS;
+}
+
+static void history_propose(struct kv_replica *replica, u64 revision, u64 now)
+{
+	history_call(replica, kv_level(replica) >= 2 ? KV_COMPACT_BELOW : KV_COMPACT,
+		     revision, now);
 }
 
 /*
@@ -66,17 +70,25 @@ static bool history_may_propose(const struct kv_replica *replica, u64 now)
 	return replica->caught_up && now >= replica->compact_at;
 }
 
-/* Make room if the store nears its limit. Returns whether it does. */
+/*
+ * Make room if the store nears its limit, unless an older build has asked for all
+ * history: then ask again, in a way that every build and snapshot keeps. Returns
+ * whether either is due.
+ */
 static bool history_make_room(struct kv_replica *replica)
 {
 	const struct kv_store *store = replica->store;
 	u64 surplus = kv_surplus(store, kv_calls_resume(replica));
 	u64 now;
 
-	if (!surplus)
+	if (!surplus && !store->history_unsaid)
 		return false;
 	now = kv_now_ms();
-	if (history_may_propose(replica, now))
+	if (!history_may_propose(replica, now))
+		return true;
+	if (store->history_unsaid)
+		history_call(replica, KV_HISTORY, KV_HISTORY_ALL, now);
+	else
 		history_propose(replica, kv_revision_freeing(store, surplus),
 				now);
 	return true;

@@ -73,6 +73,16 @@ history_all_turns_it_off_and_auto_on_again() {
 	[ "$(store 3 full)" = false ]
 }
 
+# The entry as 444919a wrote it: a header of type 7, and two zeros.
+history_all_of_an_older_build_is_said_again() {
+	{ printf 'PXKV\1\7' && head -c 34 /dev/zero; } >"$work/entry"
+	on 1 paxosctl propose -f "$work/entry"
+	until_true keeps_all 2
+	until_true is_quiet
+	kv 3 history auto
+}
+keeps_all() { kv "$1" status | grep 'all history is kept' >&2; }
+
 a_store_full_of_live_data_refuses_and_rests() {
 	until_true on 1 paxosctl level 2
 	kv 1 limit $(($(store 1 live) + 5000))
@@ -89,4 +99,5 @@ run_tests \
 	then_only_the_oldest_history_goes \
 	fast_writers_on_all_hosts_are_never_refused \
 	history_all_turns_it_off_and_auto_on_again \
+	history_all_of_an_older_build_is_said_again \
 	a_store_full_of_live_data_refuses_and_rests

@@ -229,9 +229,16 @@ static int apply_keys(struct change *change, const struct kv_item *item)
 	return err;
 }
 
-static u8 readable(const struct kv_store *store, u64 revision)
+/*
+ * Before the first write, members disagree about the last slot that was applied: the
+ * snapshot of an unused store names none.
+ */
+static u8 readable(const struct change *change, u64 revision)
 {
-	return revision > store->applied ? KV_FUTURE :
+	const struct kv_store *store = change->store;
+	bool unused = !store->compacted && kv_history_seek(store, 0, 0) == change->first;
+
+	return revision > (unused ? change->slot - 1 : store->applied) ? KV_FUTURE :
 	       revision < store->compacted ? KV_COMPACTED : KV_OK;
 }
 
@@ -320,7 +327,7 @@ static int apply_operation(struct change *change, const struct kv_item *item,
 	case KV_TOUCH:
 		return apply_put(change, item);
 	case KV_READABLE:
-		change->unreadable = change->unreadable ?: readable(store, item->number);
+		change->unreadable = change->unreadable ?: readable(change, item->number);
 		return 0;
 	case KV_DELETE:
 		return apply_delete(change,
@@ -554,7 +561,8 @@ static int change_by(struct change *change, const struct kv_entry *entry)
 		change->store->limit = entry->number;
 		return 0;
 	case KV_HISTORY:
-		change->store->history_kept = entry->number ?: KV_HISTORY_ALL;
+		change->store->history_kept = entry->number;
+		change->store->history_unsaid = !entry->number;
 		return 0;
 	}
 	return 0;

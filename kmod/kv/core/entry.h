@@ -80,7 +80,7 @@ enum kv_type {
 	KV_REVOKE,	/* number: lease; only: if last renewed in that slot */
 	KV_COMPACT,	/* number: revision; forget what was replaced by then */
 	KV_LIMIT,	/* number: bytes */
-	KV_HISTORY,	/* number: revisions to keep, or ms; 0: all */
+	KV_HISTORY,	/* number: revisions to keep, or ms; 0: the default */
 	KV_COMPACT_BELOW,	/* number: revision (version 2) */
 	KV_RETIME,	/* as KV_REVOKE, and a ttl in ms (version 3) */
 	KV_KEEPS,	/* 2 or more leases; keeps those that exist (version 4) */

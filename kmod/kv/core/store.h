@@ -185,6 +185,10 @@ struct kv_mark {
  * @limit: of @used; above it nothing can be put, but everything can be deleted
  * @history_kept: the number of the last KV_HISTORY, 0 if there was none; the
  *                caller, who has a clock, proposes the compactions for it
+ * @history_unsaid: that entry was the 0 by which builds before 1.4 asked for all
+ *                  history. Their snapshots do not tell it from the default, so it
+ *                  is the default, until the caller proposes KV_HISTORY_ALL. Not
+ *                  part of the state
  * @views: how many views are pinned; while there are any, no history is freed
  * @ahead: the last slot that kv_ahead() has seen
  * @doubt: the last one of these that may end a lease
@@ -220,6 +224,7 @@ struct kv_store {
 	u64 live;
 	u64 limit;
 	u64 history_kept;
+	bool history_unsaid;
 	u32 views;
 	u64 ahead;
 	u64 doubt;

@@ -609,7 +609,7 @@ static int change(struct model *model, u64 slot, const struct kv_entry *entry)
 		model->limit = entry->number;
 		return KV_OK;
 	case KV_HISTORY:
-		model->history_kept = entry->number ?: KV_HISTORY_ALL;
+		model->history_kept = entry->number;
 		return KV_OK;
 	}
 	return KV_MALFORMED;

@@ -207,7 +207,7 @@ static void test_room(void **state)
 {
 	struct fixture *f = *state;
 
-	numbers(f, KV_HISTORY, 0, 0);
+	numbers(f, KV_HISTORY, KV_HISTORY_ALL, 0);
 	numbers(f, KV_LIMIT, f->store.used + KV_COST + 1000, 0);
 	assert_int_equal(put_with_room(f, 1001), KV_NO_SPACE);
 	assert_int_equal(f->result.need, KV_COST + 1001);

@@ -99,16 +99,15 @@ static void test_mostly_live(void **state)
 
 static void test_settings(void **state)
 {
-	/* 0 is how builds before 1.4 logged "all" */
 	static const u64 explicit[] = {
-		0, KV_HISTORY_ALL, 1000, KV_HISTORY_MS | 1000,
+		KV_HISTORY_ALL, 1000, KV_HISTORY_MS | 1000,
 	};
 	struct fixture *f = fixture_new();
 
 	numbers(f, KV_LIMIT, 10000, 0);
 	while (put(f, "key", "", 0) == KV_OK)
 		continue;
-	for (int i = 0; i < 4; i++) {
+	for (int i = 0; i < 3; i++) {
 		numbers(f, KV_HISTORY, explicit[i], 0);
 		assert_false(kv_surplus(&f->store, KV_COST));
 		assert_false(kv_can_fit(&f->store, KV_COST));
