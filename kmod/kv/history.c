@@ -120,6 +120,27 @@ void kv_history_sweep_work(struct work_struct *work)
 	mutex_unlock(&replica->mutex);
 }
 
+/**
+ * kv_history_reclaim() - free all garbage, while no entry is applied
+ * @replica: locked by the caller of apply(). It may rest, so keeps overtake
+ *
+ * Return: false: this was done already, so trying again at once is of no use.
+ */
+bool kv_history_reclaim(struct kv_replica *replica)
+{
+	struct kv_store *store = replica->store;
+
+	lockdep_assert_held(&replica->mutex);
+	if (store->reclaimed == store->applied && !kv_sweep_left(store))
+		return false;
+	while (!replica->error && kv_reclaim(store)) {
+		kv_rest(store, KV_COUNT_MAX);
+		if (!kv_sweep_due(store))
+			kv_replica_nap(replica);
+	}
+	return true;
+}
+
 static void history_sweep(struct kv_replica *replica)
 {
 	if (kv_sweep_left(replica->store))

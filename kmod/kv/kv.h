@@ -204,7 +204,8 @@ struct kv_aside {
  * @sweep: removes what was compacted
  * @mutex: protects the fields from here to @peeked
  * @store: what was applied; replaced when a snapshot is loaded
- * @replaced: the one before, while kv_snapshot_load() waits for those who rest in it
+ * @view: of @store, for the snapshot that is being saved; or NULL
+ * @viewing: kv_snapshot_save() is reading @view, and may be resting
  * @error: why the store is useless now; set by apply() and stop()
  * @applying: the call whose entry is being applied, or NULL
  * @watches: struct kv_watch, by when their time is over
@@ -266,7 +267,8 @@ struct kv_replica {
 
 	struct mutex mutex;	/* the store, and who watches it */
 	struct kv_store *store;
-	struct kv_store *replaced;
+	struct kv_view *view;
+	bool viewing;
 	int error;
 	struct kv_call *applying;
 	struct kv_tree watches;
@@ -524,6 +526,7 @@ void kv_store_free(struct kv_store *store);
 
 /* overtake.c: process context */
 void kv_store_rest(struct kv_store *store);
+void kv_replica_nap(struct kv_replica *replica);
 int kv_overtaken_await(struct kv_replica *replica, u32 timeout);
 
 /* aside.c: process context, kv_replica.mutex held */
@@ -707,6 +710,7 @@ void kv_history_sweep_work(struct work_struct *work);
 /* history.c: process context, kv_replica.mutex held */
 void kv_history_applied(struct kv_replica *replica,
 			const struct kv_result *result);
+bool kv_history_reclaim(struct kv_replica *replica);
 void kv_history_tick(struct kv_replica *replica, bool leads);
 
 /* watch.c: process context */

@@ -56,12 +56,17 @@ void kv_store_rest(struct kv_store *store)
 		overtake(replica);
 		kv_replica_leave(replica);
 	}
-	if (kv_rester_hoards(store)) {
-		cond_resched();
-		return;
-	}
 	mutex_unlock(&replica->mutex);
 	cond_resched();
+	mutex_lock(&replica->mutex);
+}
+
+/* Release the mutex for a jiffy, to wait for a call that rests. */
+void kv_replica_nap(struct kv_replica *replica)
+{
+	lockdep_assert_held(&replica->mutex);
+	mutex_unlock(&replica->mutex);
+	schedule_timeout_uninterruptible(1);
 	mutex_lock(&replica->mutex);
 }
 

@@ -19,13 +19,17 @@
 #define EXPIRE_MS	5000	/* timeout for proposing the end of a lease */
 
 /*
- * If there is no memory the slot waits, and no process is killed for it. Large
- * values are not rounded up to a power of two.
+ * If there is no memory the slot waits, and no process is killed for it. kmalloc()
+ * is used only where its rounding to a power of two costs no extra page.
  */
 static void *store_memory(size_t size, gfp_t gfp)
 {
+	const int order = get_order(size);
+
 	gfp |= __GFP_NOWARN | __GFP_RETRY_MAYFAIL;
-	return size > 2 * KV_ENTRY_MAX ? __vmalloc(size, gfp) : kvmalloc(size, gfp);
+	if (order <= PAGE_ALLOC_COSTLY_ORDER && PAGE_ALIGN(size) == PAGE_SIZE << order)
+		return kvmalloc(size, gfp);
+	return __vmalloc(size, gfp);
 }
 
 static void *store_alloc(size_t size)
@@ -33,11 +37,7 @@ static void *store_alloc(size_t size)
 	return store_memory(size, GFP_KERNEL);
 }
 
-/*
- * Charged to whoever created the group: callbacks run on that account.
- * Memory that can be charged comes from caches of its own and costs more: for a
- * put of 1 KiB, a sixth more.
- */
+/* Charged to whoever created the group: callbacks run on that account. */
 static void *charged_alloc(size_t size)
 {
 	return store_memory(size, GFP_KERNEL_ACCOUNT);
@@ -79,6 +79,7 @@ struct kv_store *kv_store_new(bool foreign)
 	if (!store)
 		return NULL;
 	kv_store_init(store, foreign ? charged_alloc : store_alloc, store_free);
+	store->heap.page = PAGE_SIZE;
 	store->rest = kv_store_rest;
 	store->renew = lease_begin;
 	return store;
@@ -141,6 +142,8 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 		err = kv_call_apply(replica, slot, bytes, len, &result);
 		if (err != -ENOMEM)
 			break;
+		if (kv_history_reclaim(replica))
+			continue;
 		mutex_unlock(&replica->mutex);
 		msleep(KV_AGAIN_MS);
 		mutex_lock(&replica->mutex);

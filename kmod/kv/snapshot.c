@@ -6,43 +6,33 @@
 
 /*
  * Snapshots: a view of the store is pinned, and written out piece by piece
- * while apply() goes on. A snapshot that is loaded replaces the store. The old
- * store stays until its last view is released, and its last read has ended.
+ * while apply() goes on. paxos.ko asks for one view at a time.
+ *
+ * A snapshot that is loaded replaces the store. The old store serves reads and
+ * fencing until then. So that there are never more than these two, it first
+ * gives up its view and its garbage.
  */
-struct pin {
-	struct kv_store *store;
-	struct kv_view *view;
-};
 
 int kv_snapshot_begin(void *context, u64 slot, void **view)
 {
 	struct kv_replica *replica = context;
-	struct pin *pin;
 	int err;
 
-	pin = kmalloc(sizeof(*pin), GFP_KERNEL);
-	if (!pin)
-		return -ENOMEM;
 	mutex_lock(&replica->mutex);
 	err = replica->error;
 	if (!err) {
-		pin->store = replica->store;
-		pin->view = kv_view_pin(pin->store);
-		if (!pin->view)
+		replica->view = kv_view_pin(replica->store);
+		if (!replica->view)
 			err = -ENOMEM;
 	}
 	mutex_unlock(&replica->mutex);
-	if (err)
-		kfree(pin);
-	else
-		*view = pin;
+	*view = NULL;
 	return err;
 }
 
 int kv_snapshot_save(void *context, void *view, struct paxos_snapshot *snapshot)
 {
 	struct kv_replica *replica = context;
-	struct pin *pin = view;
 	void *piece;
 	int len, err = 0;
 
@@ -51,28 +41,37 @@ int kv_snapshot_save(void *context, void *view, struct paxos_snapshot *snapshot)
 		return -ENOMEM;
 	do {
 		mutex_lock(&replica->mutex);
-		len = kv_view_read(pin->store, pin->view, piece, KV_PIECE_MAX);
+		replica->viewing = true;
+		len = replica->view ?
+		      kv_view_read(replica->store, replica->view, piece, KV_PIECE_MAX) :
+		      -ECANCELED;
+		replica->viewing = false;
 		mutex_unlock(&replica->mutex);
-		err = paxos_snapshot_write(snapshot, piece, len);
+		err = len < 0 ? len : paxos_snapshot_write(snapshot, piece, len);
 	} while (len && !err);
 	kvfree(piece);
 	return err;
 }
 
+static void view_release(struct kv_replica *replica)
+{
+	struct kv_view *view = replica->view;
+
+	lockdep_assert_held(&replica->mutex);
+	replica->view = NULL;
+	while (replica->viewing)
+		kv_replica_nap(replica);
+	if (view)
+		kv_view_unpin(replica->store, view);
+}
+
 void kv_snapshot_end(void *context, void *view)
 {
 	struct kv_replica *replica = context;
-	struct pin *pin = view;
-	bool last;
 
 	mutex_lock(&replica->mutex);
-	kv_view_unpin(pin->store, pin->view);
-	last = pin->store != replica->store && pin->store != replica->replaced &&
-	       !pin->store->views;
+	view_release(replica);
 	mutex_unlock(&replica->mutex);
-	if (last)
-		kv_store_free(pin->store);
-	kfree(pin);
 }
 
 /* A snapshot that is being loaded. */
@@ -102,20 +101,6 @@ static bool load_again(void *context)
 	return !READ_ONCE(loading->replica->error);
 }
 
-/* Wait for the reads in @old; new ones are of its successor. True: it may be freed. */
-static bool store_retire(struct kv_replica *replica, struct kv_store *old)
-{
-	lockdep_assert_held(&replica->mutex);
-	replica->replaced = old;
-	while (old->resting) {
-		mutex_unlock(&replica->mutex);
-		msleep(KV_AGAIN_MS);
-		mutex_lock(&replica->mutex);
-	}
-	replica->replaced = NULL;
-	return !old->views;
-}
-
 /*
  * Watches are answered with what they had. They continue in the history that
  * was loaded, or are told that it was compacted.
@@ -125,9 +110,12 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	struct kv_replica *replica = context;
 	struct loading loading = { replica, snapshot };
 	struct kv_store *store, *old;
-	bool last;
 	int err;
 
+	mutex_lock(&replica->mutex);
+	view_release(replica);
+	kv_history_reclaim(replica);
+	mutex_unlock(&replica->mutex);
 	do
 		store = kv_store_new(replica->foreign);
 	while (!store && load_again(&loading));
@@ -155,9 +143,10 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	kv_watches_end(replica);
 	kv_listeners_wake(replica);
 	replica->told = store->applied;
-	last = store_retire(replica, old);
+	/* new reads are of its successor */
+	while (old->resting)
+		kv_replica_nap(replica);
 	mutex_unlock(&replica->mutex);
-	if (last)
-		kv_store_free(old);
+	kv_store_free(old);
 	return 0;
 }

@@ -606,8 +606,8 @@ static int apply_entry(struct change *change, const void *bytes, u32 len)
  * @result: filled in, except for @found and @context, which the caller sets
  *
  * Return: 0: applied, and @result says what it did. Otherwise nothing is
- * changed: -ENOMEM: try again, the slot must not be skipped; -ESTALE: @slot was
- * applied before, or is higher than any log gets; -EPROTO: the entry is of a
+ * changed: -ENOMEM: kv_reclaim() and try again, the slot must not be skipped; -ESTALE:
+ * @slot was applied before, or is higher than any log gets; -EPROTO: the entry is of a
  * later version than this program knows, so the store must stop here.
  */
 int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
@@ -628,6 +628,10 @@ int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 		return -ESTALE;
 	/* many short entries rest as one long one does, but between themselves */
 	kv_step(store, &store->steps, 1);
+	while (store->moving.from) {
+		kv_move_key(store, &store->steps);
+		kv_step(store, &store->steps, 0);
+	}
 	if (kv_entry_ours(bytes, len))
 		err = apply_entry(&change, bytes, len);
 	else

@@ -7,6 +7,11 @@
  * whatever pace suits this member, and freed when no view or resting call needs
  * it. Nothing that members agree on depends on that pace: an entry is refused for
  * lack of room only after everything has been swept.
+ *
+ * That bounds memory as follows. The store takes about 1.25 times its limit at most,
+ * and a view holds at most the store that it was pinned in. The rest is garbage, which
+ * may wait for the sweep or for a slow read. An entry that would take the heap beyond
+ * 2.5 times the limit is undone, and applied again after kv_reclaim().
  */
 #define FREEING_MAX	65536	/* versions that one automatic compaction frees */
 
@@ -84,7 +89,7 @@ static struct kv_mark resters_mark(const struct kv_store *store)
 
 static bool graves_due(const struct kv_store *store, const struct kv_mark *mark)
 {
-	return store->graves && !store->views &&
+	return !list_empty(&store->swept) &&
 	       kv_compacted(list_version(store->swept.next), mark);
 }
 
@@ -107,7 +112,6 @@ bool kv_sweep_one(struct kv_store *store)
 	version->swept = true;
 	list_move_tail(&version->list, &store->swept);
 	store->graves++;
-	store->buried += kv_version_cost(version);
 	return true;
 }
 
@@ -116,44 +120,86 @@ bool kv_sweep_due(const struct kv_store *store)
 {
 	const struct kv_mark mark = resters_mark(store);
 
-	return past_due(store) || graves_due(store, &mark);
+	return store->moving.from || past_due(store) || graves_due(store, &mark) ||
+	       (mark.compacted && kv_heap_sparse(store));
 }
 
 /* Would it, if nobody rested? */
 bool kv_sweep_left(const struct kv_store *store)
 {
-	return past_due(store) || (store->graves && !store->views);
+	return store->moving.from || past_due(store) || !list_empty(&store->swept) ||
+	       kv_heap_sparse(store);
 }
 
-/*
- * For &kv_store.rest: is its caller a read that keeps more memory from being freed
- * than the store's limit? If writers went on beside it, that would have no bound.
- */
-bool kv_rester_hoards(const struct kv_store *store)
+/* While a view holds a key's value, the deletion after it stays, or it would return. */
+static bool grave_held(const struct kv_store *store, const struct kv_version *version)
 {
-	const u64 revision = list_entry(store->resters.prev, struct kv_rester, list)->revision;
-	const struct kv_mark mark = { revision, revision + 1 };
+	const struct kv_version *older;
 
-	return revision && store->buried > store->limit && !store->views &&
-	       !graves_due(store, &mark);
+	if (kv_views_need(store, version))
+		return true;
+	older = version->version ? NULL : kv_older(version);
+	return older && older->version;
 }
 
-/* Do one slice of what compactions have left to do. */
+static void grave_free(struct kv_store *store, struct kv_version *version)
+{
+	if (!list_empty(&store->views)) {
+		if (grave_held(store, version)) {
+			list_move_tail(&version->list, &store->held);
+			return;
+		}
+		kv_views_redirect(store, version, kv_history_next(version));
+	}
+	kv_version_free(store, version);
+	store->graves--;
+}
+
+/* Do one slice of what compactions have left to do, and then of defragmentation. */
 void kv_sweep(struct kv_store *store)
 {
 	const struct kv_mark mark = resters_mark(store);
 	struct kv_version *version;
 	u32 steps = 0;
 
+	if (store->moving.from) {
+		kv_move_key(store, &steps);
+		return;
+	}
 	while (steps < store->slice && kv_sweep_one(store))
 		steps++;
 	for (steps = 0; steps < store->slice && graves_due(store, &mark); steps++) {
 		version = list_version(store->swept.next);
 		steps += version->value_len / 4096;
-		store->buried -= kv_version_cost(version);
-		kv_version_free(store, version);
-		store->graves--;
+		grave_free(store, version);
 	}
+	if (!steps && mark.compacted)
+		kv_move(store);
+}
+
+/* Must the entry under way wait for kv_reclaim() before the heap grows by @bytes? */
+bool kv_reclaim_first(const struct kv_store *store, u32 bytes)
+{
+	const u64 limit = min(store->limit, KV_COUNT_MAX / 4);
+
+	return store->heap.taken + bytes > store->heap.floor + 2 * limit + limit / 2 &&
+	       store->reclaimed != store->applied && kv_sweep_left(store);
+}
+
+/**
+ * kv_reclaim() - do one slice of freeing all the garbage
+ * @store: applies no entry until this has returned false
+ *
+ * Return: true: call again, after letting others run. Unless kv_sweep_due(), this
+ * waits for a call that rests.
+ */
+bool kv_reclaim(struct kv_store *store)
+{
+	kv_sweep(store);
+	if (kv_sweep_left(store))
+		return true;
+	store->reclaimed = store->applied;
+	return false;
 }
 
 /* If @below, what was made in @revision itself stays, whatever became of it. */

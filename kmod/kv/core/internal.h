@@ -32,7 +32,7 @@ struct kv_key {
  * @place: in &kv_store.history, by @revision and @sub
  * @link: in &kv_key.chain
  * @list: in &kv_lease.versions or in no list, then in &kv_store.past, and at
- *        last in &kv_store.swept
+ *        last in &kv_store.swept or &kv_store.held
  * @notifies: @value is followed by a u16 and a key of that length, which is put
  *            when the end of @lease deletes this one
  * @swept: it counts no longer. If it is the newest one, neither does its key
@@ -87,10 +87,14 @@ struct kv_fragment {
 	u8 bytes[KV_FRAGMENT_LEN];
 };
 
-/* A call that rests. It needs the history from @revision on; 0: all that is there. */
+/*
+ * A call that rests. It needs the history from @revision on, and its only pointers
+ * into the heap are those of @walk, if any. Revision 0: nothing may be freed or moved.
+ */
 struct kv_rester {
 	struct list_head list;
 	u64 revision;
+	struct kv_walk *walk;
 };
 
 #define KV_FRAGMENTS_MAX	1024
@@ -167,7 +171,25 @@ static inline bool kv_key_counts(const struct kv_key *key)
 	return key && key->newest && !key->newest->swept;
 }
 
+/* heap.c */
+void *kv_heap_get(struct kv_store *store, enum kv_kind kind, u32 size);
+void kv_heap_put(struct kv_store *store, void *object);
+bool kv_heap_sparse(const struct kv_store *store);
+void *kv_heap_stray(struct kv_store *store, enum kv_kind *kind);
+void *kv_heap_copy(struct kv_store *store, const void *object, u32 *steps);
+void kv_heap_clear(struct kv_store *store);
+
+/* move.c */
+void kv_move(struct kv_store *store);
+void kv_move_key(struct kv_store *store, u32 *steps);
+
+/* snapshot.c */
+bool kv_views_need(const struct kv_store *store, const struct kv_version *version);
+void kv_views_redirect(struct kv_store *store, const struct kv_version *from,
+		       const struct kv_version *to);
+
 /* store.c */
+void kv_rest_as(struct kv_store *store, struct kv_rester *rester);
 struct kv_key *kv_key_find(const struct kv_store *store, const void *name,
 			   u16 len);
 struct kv_key *kv_key_seek(const struct kv_store *store, const void *name,
@@ -208,6 +230,8 @@ void kv_leases_clear(struct kv_store *store);
  * @budget: as in struct kv_range
  * @looks: how many keys it has left behind
  * @passes: says whether to leave out all keys in the subtree of @top
+ * @at: the key at which it rests
+ * @best: for the caller: a version to keep across rests, or NULL
  */
 struct kv_walk {
 	struct kv_store *store;
@@ -218,6 +242,8 @@ struct kv_walk {
 	u32 budget;
 	u64 looks;
 	bool (*passes)(struct kv_walk *walk, const struct kv_key *top);
+	const struct kv_key *at;
+	const struct kv_version *best;
 };
 
 /* Has @walk ended because its budget was used up? */
@@ -262,6 +288,7 @@ void kv_settle(struct kv_store *store, struct kv_version *first, u32 *steps);
 bool kv_compacted(const struct kv_version *version, const struct kv_mark *mark);
 void kv_compact(struct kv_store *store, u64 revision, bool below);
 bool kv_sweep_one(struct kv_store *store);
+bool kv_reclaim_first(const struct kv_store *store, u32 bytes);
 
 /* fragment.c */
 int kv_fragment_add(struct kv_store *store, u64 slot,

@@ -27,7 +27,7 @@ static void take_turn(struct kv_store *store, struct kv_lease *lease, u64 time)
 struct kv_lease *kv_lease_add(struct kv_store *store, u64 id, u64 ttl,
 			      u64 renewed)
 {
-	struct kv_lease *lease = store->alloc(sizeof(*lease));
+	struct kv_lease *lease = kv_heap_get(store, KV_KIND_LEASE, sizeof(*lease));
 
 	if (!lease)
 		return NULL;
@@ -58,7 +58,7 @@ void kv_lease_drop(struct kv_store *store, struct kv_lease *lease)
 {
 	kv_tree_remove(&store->leases, &lease->node, NULL);
 	kv_tree_remove(&store->turns, &lease->turn, NULL);
-	store->free(lease);
+	kv_heap_put(store, lease);
 	store->used -= KV_COST;
 	store->live -= KV_COST;
 }
@@ -69,7 +69,7 @@ void kv_leases_clear(struct kv_store *store)
 	u32 steps = 0;
 
 	while ((node = kv_tree_pluck(&store->leases))) {
-		store->free(node_lease(node));
+		kv_heap_put(store, node_lease(node));
 		kv_step(store, &steps, 1);
 	}
 }

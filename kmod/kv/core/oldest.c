@@ -16,7 +16,6 @@ struct search {
 	struct kv_walk walk;
 	const struct kv_range *range;
 	const struct kv_choice *choice;
-	const struct kv_version *best;
 };
 
 /* The name of a key with another prefix. */
@@ -67,20 +66,18 @@ static void search_key(struct search *search, const struct kv_key *key)
 	const struct kv_choice *choice = search->choice;
 	struct kv_pair pair;
 
-	if (!version || (search->best && !is_older(version, search->best)) ||
+	if (!version || (search->walk.best && !is_older(version, search->walk.best)) ||
 	    (choice->unless && has_sibling(search, key)))
 		return;
 	kv_version_pair(version, &pair);
 	if (!choice->fits || choice->fits(choice->context, &pair))
-		search->best = version;
+		search->walk.best = version;
 }
 
 static bool search_passes(struct kv_walk *walk, const struct kv_key *top)
 {
-	const struct search *search = list_entry(walk, struct search, walk);
-
 	return top->changed <= walk->revision &&
-	       (!top->count || (search->best && top->first > search->best->create));
+	       (!top->count || (walk->best && top->first > walk->best->create));
 }
 
 static u64 first_of(const struct kv_node *node)
@@ -146,8 +143,8 @@ int kv_get_oldest(struct kv_store *store, struct kv_range *range,
 			search_key(&search, key);
 	if (kv_walk_spent(&search.walk))
 		return -EINPROGRESS;
-	if (!search.best)
+	if (!search.walk.best)
 		return err ?: -ENOENT;
-	kv_version_pair(search.best, pair);
+	kv_version_pair(search.walk.best, pair);
 	return 0;
 }

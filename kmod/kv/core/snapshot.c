@@ -11,6 +11,7 @@ struct saved_lease {
 
 /**
  * struct kv_view - the store as it was after a slot
+ * @list: in &kv_store.views
  * @slot: that slot
  * @compacted: of the store, after @slot
  * @below: it was compacted by KV_COMPACT_BELOW
@@ -31,6 +32,7 @@ struct saved_lease {
  * @leases: copies, because the leases of the store change in place
  */
 struct kv_view {
+	struct list_head list;
 	u64 slot;
 	u64 compacted;
 	bool below;
@@ -58,9 +60,36 @@ static const struct kv_version *view_has(const struct kv_view *view,
 	return version && version->revision <= view->slot ? version : NULL;
 }
 
+/* Has a view yet to read @version? */
+bool kv_views_need(const struct kv_store *store, const struct kv_version *version)
+{
+	const struct kv_view *view;
+
+	list_for_each_entry(view, &store->views, list) {
+		if (!view->version || !view_has(view, version) ||
+		    kv_compacted(version, &view->due))
+			continue;
+		if ((kv_order_numbers(version->revision, view->version->revision) ?:
+		     kv_order_numbers(version->sub, view->version->sub)) >= 0)
+			return true;
+	}
+	return false;
+}
+
+/* Views that would go on with @from go on with @to, which may be NULL. */
+void kv_views_redirect(struct kv_store *store, const struct kv_version *from,
+		       const struct kv_version *to)
+{
+	struct kv_view *view;
+
+	list_for_each_entry(view, &store->views, list)
+		if (view->version == from)
+			view->version = view_has(view, to);
+}
+
 /**
  * kv_view_pin() - get a view of the store as it is now, while it goes on
- * @store: keeps what it would free until kv_view_unpin(); it may rest
+ * @store: keeps what the view has yet to read until kv_view_unpin(); it may rest
  *
  * This takes longer the more leases there are. Return: the view, or NULL if
  * there is no memory.
@@ -112,7 +141,7 @@ struct kv_view *kv_view_pin(struct kv_store *store)
 		fragment->refs++;
 	}
 	view->version = view_has(view, kv_history_seek(store, 0, 0));
-	store->views++;
+	list_add_tail(&view->list, &store->views);
 	return view;
 }
 
@@ -121,8 +150,9 @@ void kv_view_unpin(struct kv_store *store, struct kv_view *view)
 {
 	while (view->n_fragments)
 		kv_fragment_put(store, view->fragments[--view->n_fragments]);
+	list_del_init(&view->list);
 	store->free(view);
-	store->views--;
+	list_splice_init(&store->held, &store->swept);
 	kv_sweep(store);
 }
 
@@ -244,7 +274,7 @@ static bool save_fragments(struct kv_view *view, struct piece *piece)
 
 static bool save_version(struct kv_view *view, struct piece *piece)
 {
-	const struct kv_version *version = view->version, *older;
+	const struct kv_version *version = view->version;
 	const struct kv_name notify = kv_version_notify(version);
 	const u64 numbers[SAVED_NUMBERS] = {
 		version->revision, (u64)notify.len << 32 | version->sub,
@@ -257,8 +287,8 @@ static bool save_version(struct kv_view *view, struct piece *piece)
 		return false;
 	view->versions++;
 	view->used += kv_version_cost(version);
-	older = kv_older(version);
-	if (!older || kv_compacted(older, &view->due))
+	/* a key counts at its last version, because those that were read may be gone */
+	if (!view_has(view, kv_newer(version)))
 		view->used += kv_key_cost(version->key);
 	return true;
 }

@@ -20,6 +20,8 @@ void kv_store_init(struct kv_store *store, void *(*alloc)(size_t size),
 	INIT_LIST_HEAD(&store->resters);
 	INIT_LIST_HEAD(&store->past);
 	INIT_LIST_HEAD(&store->swept);
+	INIT_LIST_HEAD(&store->held);
+	INIT_LIST_HEAD(&store->views);
 	INIT_LIST_HEAD(&store->fragments);
 }
 
@@ -31,32 +33,40 @@ void kv_store_clear(struct kv_store *store)
 
 	while ((node = kv_tree_pluck(&store->history))) {
 		steps += kv_placed(node)->value_len / 4096;
-		store->free(kv_placed(node));
+		kv_heap_put(store, kv_placed(node));
 		kv_step(store, &steps, 1);
 	}
 	while ((node = kv_tree_pluck(&store->keys))) {
-		store->free(node_key(node));
+		kv_heap_put(store, node_key(node));
 		kv_step(store, &steps, 1);
 	}
+	if (store->moving.from)
+		kv_heap_put(store, store->moving.from);
 	kv_leases_clear(store);
+	kv_heap_clear(store);
 	kv_fragments_expire(store, ~0ULL);
+}
+
+void kv_rest_as(struct kv_store *store, struct kv_rester *rester)
+{
+	if (!store->rest)
+		return;
+	list_add_tail(&rester->list, &store->resters);
+	store->resting++;
+	store->rest(store);
+	store->resting--;
+	list_del_init(&rester->list);
 }
 
 /*
  * Let others run. Of what whole entries have made, all is still there afterwards
- * that a compaction to @revision would leave.
+ * that a compaction to @revision would leave. Unless @revision is 0, it may have moved.
  */
 void kv_rest(struct kv_store *store, u64 revision)
 {
 	struct kv_rester rester = { .revision = revision };
 
-	if (!store->rest)
-		return;
-	list_add_tail(&rester.list, &store->resters);
-	store->resting++;
-	store->rest(store);
-	store->resting--;
-	list_del_init(&rester.list);
+	kv_rest_as(store, &rester);
 }
 
 static int key_order(const struct kv_node *node, const void *place)
@@ -186,7 +196,8 @@ static struct kv_key *key_add(struct kv_store *store, const void *name, u16 len)
 	const struct kv_name place = { name, len };
 	struct kv_key *key;
 
-	key = store->alloc(max(sizeof(*key), offsetof(struct kv_key, name) + len));
+	key = kv_heap_get(store, KV_KIND_KEY,
+			  max(sizeof(*key), offsetof(struct kv_key, name) + len));
 	if (!key)
 		return NULL;
 	key->chain.root = NULL;
@@ -215,8 +226,8 @@ static struct kv_version *version_alloc(struct kv_store *store,
 	u32 len = extra->kept + pair->value_len;
 	struct kv_version *version;
 
-	version = store->alloc(sizeof(*version) + len +
-			       (notify->len ? sizeof(notify->len) + notify->len : 0));
+	version = kv_heap_get(store, KV_KIND_VERSION, sizeof(*version) + len +
+			      (notify->len ? sizeof(notify->len) + notify->len : 0));
 	if (!version)
 		return NULL;
 	version->value_len = len;
@@ -259,7 +270,7 @@ struct kv_version *kv_version_make(struct kv_store *store, struct kv_key *key,
 	if (!key)
 		key = key_add(store, pair->key, pair->key_len);
 	if (!key) {
-		store->free(version);
+		kv_heap_put(store, version);
 		return NULL;
 	}
 	version->key = key;
@@ -308,12 +319,15 @@ void kv_version_free(struct kv_store *store, struct kv_version *version)
 {
 	struct kv_key *key = version->key;
 
+	/* a view holds older versions; the last of them is a deletion, too */
+	if (key->newest == version)
+		key->newest = kv_older(version);
 	list_del_init(&version->list);
 	kv_tree_remove(&store->history, &version->place, NULL);
 	kv_tree_remove(&key->chain, &version->link, NULL);
 	if (!key->chain.root) {
 		kv_tree_remove(&store->keys, &key->node, key_sum);
-		store->free(key);
+		kv_heap_put(store, key);
 	}
-	store->free(version);
+	kv_heap_put(store, version);
 }

@@ -23,6 +23,7 @@
 #include <linux/list.h>
 #include <linux/types.h>
 #include "entry.h"
+#include "heap.h"
 #include "span.h"
 
 #define KV_LIMIT_DEFAULT	(64U << 20)
@@ -147,6 +148,13 @@ struct kv_mark {
 	u64 watched;
 };
 
+/* The key @from, unless that is NULL, is now @to. Its versions up to @next do not know. */
+struct kv_moving {
+	struct kv_key *from;
+	struct kv_key *to;
+	struct kv_version *next;
+};
+
 /**
  * struct kv_store - all of the state
  * @alloc: allocates memory, which need not be cleared; returns NULL if it fails
@@ -165,8 +173,8 @@ struct kv_mark {
  * @past: the versions that are not current, in the order in which compactions
  *        remove them
  * @swept: versions that a compaction has removed, and that wait to be freed
- * @graves: how many those are
- * @buried: the memory that they take, without their keys
+ * @held: such versions that wait for the end of a view
+ * @graves: how many versions are in @swept and @held
  * @leases: struct kv_lease, by id
  * @turns: the same, by the time at which each is to be woken
  * @fragments: struct kv_fragment, the oldest first
@@ -190,9 +198,13 @@ struct kv_mark {
  *                  is the default, until the caller proposes KV_HISTORY_ALL. Not
  *                  part of the state
  * @views: how many views are pinned; while there are any, no history is freed
+ * @views: struct kv_view, of those that are pinned
  * @ahead: the last slot that kv_ahead() has seen
  * @doubt: the last one of these that may end a lease
  * @numbered: where kv_apply() builds the key of an item after KV_NUMBERED
+ * @reclaimed: @applied when kv_reclaim() last finished
+ * @moving: a key that kv_sweep() has not finished moving
+ * @heap: keys, versions and leases
  */
 struct kv_store {
 	void *(*alloc)(size_t size);
@@ -208,8 +220,8 @@ struct kv_store {
 	struct kv_tree history;
 	struct list_head past;
 	struct list_head swept;
+	struct list_head held;
 	u64 graves;
-	u64 buried;
 	struct kv_tree leases;
 	struct kv_tree turns;
 	struct list_head fragments;
@@ -225,10 +237,13 @@ struct kv_store {
 	u64 limit;
 	u64 history_kept;
 	bool history_unsaid;
-	u32 views;
+	struct list_head views;
 	u64 ahead;
 	u64 doubt;
 	u8 numbered[KV_KEY_MAX];
+	u64 reclaimed;
+	struct kv_moving moving;
+	struct kv_heap heap;
 };
 
 void kv_rest(struct kv_store *store, u64 revision);
@@ -264,8 +279,8 @@ static inline u64 kv_ceiling(const struct kv_store *store, u8 reserves)
 /* compact.c */
 bool kv_sweep_due(const struct kv_store *store);
 bool kv_sweep_left(const struct kv_store *store);
-bool kv_rester_hoards(const struct kv_store *store);
 void kv_sweep(struct kv_store *store);
+bool kv_reclaim(struct kv_store *store);
 bool kv_can_fit(const struct kv_store *store, u64 need);
 u64 kv_surplus(const struct kv_store *store, u64 need);
 u64 kv_revision_freeing(const struct kv_store *store, u64 bytes);

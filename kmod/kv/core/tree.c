@@ -36,6 +36,14 @@ static void replace(struct kv_tree *tree, const struct kv_node *node,
 		heir->up &= 3;
 }
 
+/* @to, a copy of @from, takes its place. */
+void kv_tree_moved(struct kv_tree *tree, const struct kv_node *from, struct kv_node *to)
+{
+	replace(tree, from, to);
+	adopt(to, 0, to->child[0]);
+	adopt(to, 1, to->child[1]);
+}
+
 /* The child on @side takes the place of @node. */
 static void rotate(struct kv_tree *tree, struct kv_node *node, int side,
 		   kv_sum sum)

@@ -86,6 +86,7 @@ static inline struct kv_node *kv_tree_find(const struct kv_tree *tree,
 void kv_tree_link(struct kv_tree *tree, struct kv_node *node,
 		  struct kv_node *parent, int side, kv_sum sum);
 void kv_tree_remove(struct kv_tree *tree, struct kv_node *node, kv_sum sum);
+void kv_tree_moved(struct kv_tree *tree, const struct kv_node *from, struct kv_node *to);
 void kv_tree_update(struct kv_node *node, kv_sum sum);
 struct kv_node *kv_tree_pluck(struct kv_tree *tree);
 

@@ -44,6 +44,17 @@ static bool key_lasts(const struct kv_walk *walk, const struct kv_key *key)
 	return version && (version->version || version->revision > walk->needs);
 }
 
+/* Returns @key, which may have moved. */
+static const struct kv_key *walk_rest(struct kv_walk *walk, const struct kv_key *key)
+{
+	struct kv_rester rester = { .revision = walk->needs, .walk = walk };
+
+	walk->steps = 0;
+	walk->at = key;
+	kv_rest_as(walk->store, &rester);
+	return walk->at;
+}
+
 /* The next key after @key, or NULL. The store may rest. */
 struct kv_key *kv_walk_next(struct kv_walk *walk, const struct kv_key *key)
 {
@@ -53,10 +64,8 @@ struct kv_key *kv_walk_next(struct kv_walk *walk, const struct kv_key *key)
 	walk->looks++;
 	if (kv_walk_spent(walk))
 		return NULL;
-	if (++walk->steps >= walk->store->slice && key_lasts(walk, key)) {
-		walk->steps = 0;
-		kv_rest(walk->store, walk->needs);
-	}
+	if (++walk->steps >= walk->store->slice && key_lasts(walk, key))
+		from = &walk_rest(walk, key)->node;
 	node = from->child[1];
 	if (walk_enters(walk, node)) {
 		while (walk_enters(walk, node->child[0]))

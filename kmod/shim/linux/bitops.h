@@ -4,4 +4,9 @@
 
 #define hweight64(x)	__builtin_popcountll(x)
 
+static inline int fls(unsigned int x)
+{
+	return x ? 32 - __builtin_clz(x) : 0;
+}
+
 #endif

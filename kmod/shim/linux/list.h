@@ -28,6 +28,29 @@ static inline void list_add_tail(struct list_head *item, struct list_head *head)
 	head->prev = item;
 }
 
+static inline void list_add(struct list_head *item, struct list_head *head)
+{
+	list_add_tail(item, head->next);
+}
+
+static inline void list_replace(struct list_head *old, struct list_head *item)
+{
+	*item = *old;
+	item->next->prev = item;
+	item->prev->next = item;
+}
+
+static inline void list_splice_init(struct list_head *list, struct list_head *head)
+{
+	if (list_empty(list))
+		return;
+	list->prev->next = head->next;
+	head->next->prev = list->prev;
+	head->next = list->next;
+	list->next->prev = head;
+	INIT_LIST_HEAD(list);
+}
+
 static inline void list_del_init(struct list_head *item)
 {
 	item->next->prev = item->prev;

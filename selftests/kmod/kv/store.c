@@ -24,7 +24,7 @@ struct fixture *fixture_new(void)
 
 void fixture_free(struct fixture *fixture)
 {
-	assert_int_equal(fixture->store.views, 0);
+	assert_true(list_empty(&fixture->store.views));
 	assert_int_equal(fixture->store.graves, 0);
 	kv_store_clear(&fixture->store);
 	free(fixture);
@@ -200,19 +200,24 @@ const char *watch(struct fixture *fixture, struct kv_position *position,
 	return count < 0 ? error(count) : text;
 }
 
+/* Append up to @size bytes of @view to @saved; how many. */
+int saved_more(struct kv_store *store, struct kv_view *view, struct saved *saved, int size)
+{
+	int len;
+
+	saved->bytes = realloc(saved->bytes, saved->len + size);
+	len = kv_view_read(store, view, saved->bytes + saved->len, size);
+	assert_true(len >= 0 && len <= size);
+	saved->len += len;
+	return len;
+}
+
 /* Append what is left of @view to @saved. */
 void saved_rest(struct kv_store *store, struct kv_view *view,
 		struct saved *saved)
 {
-	int len;
-
-	do {
-		saved->bytes = realloc(saved->bytes, saved->len + KV_PIECE_MAX);
-		len = kv_view_read(store, view, saved->bytes + saved->len,
-				   KV_PIECE_MAX);
-		assert_true(len >= 0 && len <= KV_PIECE_MAX);
-		saved->len += len;
-	} while (len);
+	while (saved_more(store, view, saved, KV_PIECE_MAX))
+		;
 }
 
 int saved_read(void *context, void *bytes, size_t len)

@@ -55,6 +55,7 @@ struct saved {
 	size_t at;
 };
 
+int saved_more(struct kv_store *store, struct kv_view *view, struct saved *saved, int size);
 void saved_rest(struct kv_store *store, struct kv_view *view,
 		struct saved *saved);
 int saved_read(void *context, void *bytes, size_t len);

@@ -247,39 +247,6 @@ static void test_sweep_beside_read(void **state)
 	assert_int_equal(graves_left, 0);
 }
 
-static u32 churns, hoarding;
-
-/* As a writer that goes on for as long as the read lets it. */
-static void rest_and_churn(struct kv_store *store)
-{
-	if (kv_rester_hoards(store)) {
-		hoarding++;
-		return;
-	}
-	store->rest = NULL;
-	for (u32 i = 0; i < MANY / 4; i++)
-		put(compacting, name("k/", i), "churn", 0);
-	numbers(compacting, KV_COMPACT, store->applied, 0);
-	rest_and_sweep(store);
-	store->rest = rest_and_churn;
-	churns++;
-}
-
-static void test_slow_read(void **state)
-{
-	struct fixture *f = *state;
-
-	compacting = f;
-	f->store.limit = 2 * f->store.used;
-	f->store.rest = rest_and_churn;
-	assert_int_equal(count(f, 3), 1);
-	f->store.rest = NULL;
-	assert_true(churns > 1 && hoarding);
-	assert_in_range(f->store.buried, f->store.limit, f->store.limit * 5 / 4);
-	rest_and_sweep(&f->store);
-	assert_int_equal(f->store.buried, 0);
-}
-
 static void test_refusal(void **state)
 {
 	struct fixture *f = *state;
@@ -332,7 +299,6 @@ int main(void)
 		TEST("a read beyond its budget fails, and has no partial result", test_budget),
 		TEST("a compaction costs what it frees, in slices", test_compaction),
 		TEST("a read holds up only the history that it needs", test_sweep_beside_read),
-		TEST("a slow read holds up little more than the limit", test_slow_read),
 		TEST("a large entry is undone in slices", test_refusal),
 		TEST("a transaction of many items costs a few steps for each", test_long),
 	};

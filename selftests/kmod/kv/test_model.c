@@ -267,7 +267,7 @@ static void rest_and_look(struct kv_store *store)
 {
 	struct random *random = store->context;
 
-	if (store->resting > 1 || store->views)
+	if (store->resting > 1 || !list_empty(&store->views))
 		return;
 	look_ahead(store, store->applied + random_below(random, 100));
 	if (!random_below(random, 8))
@@ -437,6 +437,9 @@ static void run(u64 seed)
 			if (slot == pinned[i] + 25 * (i + 1)) {
 				saved_rest(&store, views[i], &saved[i]);
 				kv_view_unpin(&store, views[i]);
+			} else if (slot > pinned[i] && slot < pinned[i] + 25 * (i + 1)) {
+				saved_more(&store, views[i], &saved[i],
+					   random_scale(&random, 1, 400));
 			}
 		}
 	}
