@@ -119,7 +119,7 @@ int quorum_show(const struct arguments *arguments, uint32_t group,
 		const char *key, uint64_t slot);
 
 /*
- * kv limit: can the RAM of each other member that is heard hold a store of @limit
+ * kv limit: can the RAM of each other member hold a store of @limit
  * bytes, which has @present now? Returns an exit status, and warns of what is unknown.
  */
 int limit_check(const struct arguments *arguments, uint32_t group, uint64_t limit,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* kv limit: the kernel checks only this host's RAM, but the agent knows all members'. */
+#include <inttypes.h>
 #include "common/control.h"
 #include "common/store_ram.h"
 #include "kv.h"
@@ -20,14 +21,16 @@ int limit_check(const struct arguments *arguments, uint32_t group, uint64_t limi
 		return EXIT_FINE;
 	}
 	for (member = ram.members; member < ram.members + ram.n; member++) {
-		if (!member->heard || !member->mib)
+		/* One that is down will have to hold the store, too. */
+		if (member->mib && !store_ram_holds(member->mib, limit))
+			result = wrong(arguments,
+				       "member %u %s %u MiB of RAM, enough for a limit of %" PRIu64 "M",
+				       member->id, member->heard ? "has" : "last reported",
+				       member->mib, store_ram_highest(member->mib) >> 20);
+		else if (!member->heard || !member->mib)
 			(void)wrong(arguments, "warning: the RAM of member %u is unknown: %s",
 				    member->id,
 				    member->heard ? "its agent is older" : "it is not responding");
-		else if (!store_ram_holds(member->mib, limit))
-			result = wrong(arguments,
-				       "a store can take twice its limit, and member %u has %u MiB of RAM",
-				       member->id, member->mib);
 	}
 	return result;
 }

@@ -31,8 +31,8 @@ void ram_judge(uint64_t limit)
 		warning_clear(WARNING_STORE_RAM);
 	else
 		warning_caution(WARNING_STORE_RAM,
-				"the store can take twice its limit of %" PRIu64 " MiB, and this host has %u MiB of RAM: it may run out of memory as the store fills. Add RAM, or lower the limit (paxosctl kv limit)",
-				limit >> 20, mib);
+				"the store's limit is %" PRIu64 " MiB, but this host has %u MiB of RAM, enough for a limit of %" PRIu64 "M: it may run out of memory as the store fills. Add RAM, or lower the limit (paxosctl kv limit)",
+				limit >> 20, mib, store_ram_highest(mib) >> 20);
 }
 
 void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list)

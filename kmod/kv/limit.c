@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/export.h>
+#include <linux/math64.h>
 #include <linux/mm.h>
 #include "kv.h"
 
@@ -53,22 +54,29 @@ int paxos_kv_info(struct paxos_kv *kv, struct paxos_kv_info *info)
 EXPORT_SYMBOL_GPL(paxos_kv_info);
 
 /*
- * May the limit become @bytes? The allocator rounds sizes up to a power of two, so
- * a store can take twice what it counts. The limit may always be lowered.
+ * A store takes at most three times its limit plus 128 MiB. That must leave the host an
+ * eighth of its RAM, and at least 256 MiB. agent/common/store_ram.h has the same rule.
  */
+static u64 limit_highest(u64 ram_mib)
+{
+	const u64 spare = 128 + max_t(u64, ram_mib / 8, 256);
+
+	return max_t(u64, div_u64(ram_mib - min(ram_mib, spare), 3) << 20, KV_LIMIT_DEFAULT);
+}
+
+/* May the limit become @bytes? It may always be lowered. */
 int kv_limit_check(struct kv_replica *replica, u64 bytes,
 		   struct netlink_ext_ack *extack)
 {
-	u64 ram = (u64)totalram_pages() << PAGE_SHIFT, present;
+	u64 ram_mib = (u64)totalram_pages() << PAGE_SHIFT >> 20, present;
 
 	mutex_lock(&replica->mutex);
 	present = replica->store->limit;
 	mutex_unlock(&replica->mutex);
-	if (bytes <= max3(ram / 2, present, (u64)KV_LIMIT_DEFAULT))
+	if (bytes <= max(limit_highest(ram_mib), present))
 		return 0;
-	PAXOS_REFUSE_FMT(extack,
-			 "a store can take twice its limit, and this host has %llu MiB of RAM",
-			 ram >> 20);
+	PAXOS_REFUSE_FMT(extack, "this host has %llu MiB of RAM, enough for a limit of %lluM",
+			 ram_mib, limit_highest(ram_mib) >> 20);
 	return -EFBIG;
 }
 
@@ -82,7 +90,7 @@ int kv_limit_check(struct kv_replica *replica, u64 bytes,
  *
  * Context: As paxos_kv_txn().
  * Return: As paxos_kv_txn(); -EINVAL: @bytes is 0; -EFBIG: it is higher than
- * before, than 64 MiB and than half of this host's RAM.
+ * before, and too high for this host's RAM (agent/docs/limits.md).
  */
 int paxos_kv_limit(struct paxos_kv *kv, u64 bytes, u32 timeout_ms)
 {

@@ -2,6 +2,7 @@
 /*
  * Overwrites a key in the store of group 1 as fast as it can. Fails unless every
  * put succeeds. With KEYS, it writes that many keys in turn: KEY/0, KEY/1 ...
+ * If BYTES is "same", it only sets their lease, which copies the values.
  *
  * usage: kv_burst KEY COUNT BYTES AT-ONCE [KEYS]
  */
@@ -13,6 +14,7 @@
 #include "genl.h"
 
 #define TIMEOUT_MS	180000
+#define SAME		UINT32_MAX
 
 static char buffer[GENL_MESSAGE_MAX] __attribute__((aligned(8)));
 
@@ -29,10 +31,12 @@ static void put(struct mnl_socket *socket, uint16_t family, const char *key,
 	item = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
 	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION,
 			PAXOS_KV_SECTION_THEN);
-	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT, PAXOS_KV_OPERATION_PUT);
+	mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT,
+			size == SAME ? PAXOS_KV_OPERATION_PUT_LEASE : PAXOS_KV_OPERATION_PUT);
 	mnl_attr_put(message, PAXOS_KV_A_ITEM_KEY,
 		     strnlen(key, PAXOS_KV_KEY_MAX), key);
-	mnl_attr_put(message, PAXOS_KV_A_ITEM_VALUE, size, value);
+	if (size != SAME)
+		mnl_attr_put(message, PAXOS_KV_A_ITEM_VALUE, size, value);
 	mnl_attr_nest_end(message, item);
 	if (mnl_socket_sendto(socket, message, message->nlmsg_len) < 0)
 		genl_fail("send: %s", strerror(errno));
@@ -71,7 +75,7 @@ int main(int argc, char **argv)
 	if (argc != 5 && argc != 6)
 		genl_fail("usage: kv_burst KEY COUNT BYTES AT-ONCE [KEYS]");
 	left = genl_number(argv[2], UINT32_MAX);
-	size = genl_number(argv[3], PAXOS_NL_VALUE_MAX);
+	size = strcmp(argv[3], "same") ? genl_number(argv[3], PAXOS_NL_VALUE_MAX) : SAME;
 	most = genl_number(argv[4], 128);
 	keys = argv[5] ? genl_number(argv[5], UINT32_MAX) : 0;
 	socket = genl_open_family(PAXOS_KV_GENL_NAME, &family);

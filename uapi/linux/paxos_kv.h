@@ -135,7 +135,7 @@
  * PAXOS_KV_CMD_REVOKE (admin): PAXOS_KV_A_LEASE ends now
  * PAXOS_KV_CMD_LIMIT (admin): PAXOS_KV_A_LIMIT: u64, how many bytes the store
  *	may have. -EPERM: more than 64 MiB, outside the initial user namespace;
- *	-EFBIG: it is raised above both 64 MiB and half of this host's RAM
+ *	-EFBIG: it is raised above both 64 MiB and what this host's RAM can hold
  *
  * PAXOS_KV_CMD_HISTORY (admin): how much history is kept; what is older is
  *	compacted. PAXOS_KV_A_HISTORY: u64, revisions, or PAXOS_KV_A_PERIOD:

@@ -44,9 +44,14 @@ static void a_member_with_too_little_ram_is_named(void **state)
 	assert_int_equal(raised(1, 64), EXIT_FINE);
 	assert_int_equal(raised(8192, 4096), EXIT_FINE);
 	said.members[1].mib = 16384;
-	assert_int_equal(raised(64, 8192), EXIT_FINE);
+	assert_int_equal(raised(64, 4736), EXIT_FINE);
 	assert_string_equal(complaint(), "");
-	assert_int_equal(raised(64, 8193), EXIT_ERROR);
+	assert_int_equal(raised(64, 4737), EXIT_ERROR);
+	assert_non_null(strstr(complaint(), "enough for a limit of 4736M"));
+	said.members[1] = (struct control_member_ram){ 5, false, 1024 };
+	assert_int_equal(raised(64, 214), EXIT_ERROR);
+	assert_non_null(strstr(complaint(),
+			       "member 5 last reported 1024 MiB of RAM, enough for a limit of 213M"));
 }
 
 static void unknown_ram_is_said_and_refuses_nothing(void **state)
@@ -54,7 +59,7 @@ static void unknown_ram_is_said_and_refuses_nothing(void **state)
 	const char *text;
 
 	(void)state;
-	said = (struct control_ram){ .n = 2, .members = { { 2, true, 0 }, { 3, false, 100 } } };
+	said = (struct control_ram){ .n = 2, .members = { { 2, true, 0 }, { 3, false, 0 } } };
 	assert_int_equal(raised(64, 8192), EXIT_FINE);
 	text = complaint();
 	assert_non_null(strstr(text, "member 2 is unknown: its agent is older"));

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 #include "common/say.h"
+#include "common/store_ram.h"
 #include "ram.h"
 #include "warnings.h"
 
@@ -77,14 +78,13 @@ static void the_most_serious_is_listed_first(void **state)
 	assert_int_equal(list.n, 2);
 }
 
-static void a_limit_above_half_of_the_ram_is_a_warning(void **state)
+static void a_limit_that_the_ram_cannot_hold_is_a_warning(void **state)
 {
-	const uint64_t half = (uint64_t)ram_mib() << 19;
-
 	(void)state;
-	ram_judge(half + (1 << 20));
+	/* The highest that earlier releases accepted. */
+	ram_judge((uint64_t)ram_mib() << 19);
 	assert_int_equal(warning_state(WARNING_STORE_RAM).level, WARNING_EARLY);
-	ram_judge(half);
+	ram_judge(store_ram_highest(ram_mib()));
 	assert_int_equal(warning_state(WARNING_STORE_RAM).level, WARNING_NONE);
 }
 
@@ -94,7 +94,7 @@ int main(void)
 		cmocka_unit_test(a_figure_that_hovers_at_a_threshold_is_logged_once),
 		cmocka_unit_test(a_file_system_may_have_no_size_or_a_huge_one),
 		cmocka_unit_test(the_most_serious_is_listed_first),
-		cmocka_unit_test(a_limit_above_half_of_the_ram_is_a_warning),
+		cmocka_unit_test(a_limit_that_the_ram_cannot_hold_is_a_warning),
 	};
 
 	return cmocka_run_group_tests_name("warnings", tests, NULL, NULL);

@@ -54,8 +54,8 @@ static void count_key(const struct api_key_value *pair, void *context)
 	budget->used += 2 * KV_COST + prefix + pair->key.length + pair->value.length;
 	if (!store_ram_holds(budget->ram, budget->used))
 		errx(EXIT_FAILURE,
-		     "the data needs more than %" PRIu64 " MiB. A store can take twice that, and this host has %u MiB of RAM",
-		     budget->used / MIB, budget->ram);
+		     "the data needs more than %" PRIu64 " MiB, the highest limit for this host's %u MiB of RAM",
+		     in_mib(store_ram_highest(budget->ram)), budget->ram);
 }
 
 static void count_leases(const struct view *view, struct budget *budget)
@@ -77,18 +77,18 @@ static void check_ram(const struct budget *budget, uint64_t limit)
 {
 	if (!store_ram_holds(budget->ram, limit))
 		errx(EXIT_FAILURE,
-		     "a store can take twice its limit of %" PRIu64 " MiB, and this host has %u MiB of RAM. Add RAM, or choose a lower --limit",
-		     in_mib(limit), budget->ram);
+		     "the store's limit would be %" PRIu64 " MiB, but this host has %u MiB of RAM, enough for a limit of %" PRIu64 "M. Add RAM, or choose a lower --limit",
+		     in_mib(limit), budget->ram, in_mib(store_ram_highest(budget->ram)));
 }
 
 static uint64_t choose_limit(const struct budget *budget, uint64_t limit)
 {
-	const uint64_t quarter = budget->ram / 4 * MIB;
+	const uint64_t highest = store_ram_highest(budget->ram);
 
 	show("the data takes %" PRIu64 " MiB in the store", in_mib(budget->used));
 	if (!limit)
 		limit = larger(larger(2 * in_mib(budget->used) * MIB, STORE_LIMIT_DEFAULT),
-			       quarter < ETCD_QUOTA ? quarter : ETCD_QUOTA);
+			       highest < ETCD_QUOTA ? highest : ETCD_QUOTA);
 	if (limit <= budget->used)
 		errx(EXIT_FAILURE, "--limit leaves no room beyond the data");
 	check_ram(budget, limit);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The commands that become entries, as in kmod/kv/change.c and call.c. */
+#include "common/store_ram.h"
 #include "fake.h"
 
 #define ANSWER_REST	160	/* KV_ANSWER */
@@ -221,8 +222,7 @@ int change_txn(struct request *request)
 
 static bool ram_holds(const struct kv_store *store, u64 limit)
 {
-	return !fake_large() || limit <= fake.ram / 2 || limit <= KV_LIMIT_DEFAULT ||
-	       limit <= store->limit;
+	return !fake_large() || store_ram_holds(fake.ram >> 20, limit) || limit <= store->limit;
 }
 
 int change_numbers(struct request *request)
@@ -245,8 +245,8 @@ int change_numbers(struct request *request)
 			      "the number for this command must be given");
 	if (type == KV_LIMIT && !ram_holds(member_store(request), number(attr)))
 		return refuse(request, -EFBIG,
-			      "a store can take twice its limit, and this host has %llu MiB of RAM",
-			      fake.ram >> 20);
+			      "this host has %llu MiB of RAM, enough for a limit of %lluM",
+			      fake.ram >> 20, (u64)store_ram_highest(fake.ram >> 20) >> 20);
 	if (type == KV_GRANT)
 		chosen = request->attrs[PAXOS_KV_A_LEASE];
 	if (chosen && !(number(chosen) & KV_LEASE_CHOSEN))
