@@ -245,12 +245,14 @@ static int choose_role(struct dlm *dlm, char *error, size_t size)
 		snprintf(error, size, "dlm_controld runs on this host, and the kernel's DLM can have one controller: systemctl disable --now dlm, and whatever starts it");
 		return EXIT_REFUSES;
 	}
-	if (!named && !other && kernel_in_use()) {
-		snprintf(error, size, "lockspaces run on this host, but there is no Cluster = NAME, the name given to mkfs.gfs2 -t NAME:FILESYSTEM");
-		return EXIT_REFUSES;
-	}
 	dlm->serves = named && kernel_load();
-	return 0;
+	if (dlm->serves || other || !kernel_in_use())
+		return 0;
+	/* they rely on this host being armed */
+	snprintf(error, size, "lockspaces run on this host, but %s", named ?
+		 "/sys/kernel/config/dlm is missing: mount configfs" :
+		 "there is no Cluster = NAME, the name given to mkfs.gfs2 -t NAME:FILESYSTEM");
+	return EXIT_REFUSES;
 }
 
 /* Everything that was done before is skipped: some of it may have had to wait. */
