@@ -8,55 +8,30 @@
 /*
  * A linear mapping that exists only on the host that holds the volume's lock:
  *
- *	GROUP NAME DEVICE OFFSET [2 wait SECONDS]
+ *	GROUP NAME DEVICE OFFSET
  *
- * Ioctls and DAX are not passed on, because they would bypass paxos_map().
+ * It has neither prepare_ioctl() nor DAX, which would bypass paxos_map().
  */
-
-#define WAIT_MAX	(7 * 24 * 3600)
 
 struct paxos_target {
 	struct paxos_fenced_lock *lock;
 	struct dm_dev *dev;
 	sector_t start;
 	struct volume *volume;
-	unsigned int wait;
 };
-
-static int parse_options(struct dm_target *ti, struct dm_arg_set *args,
-			 unsigned int *wait)
-{
-	static const struct dm_arg count = { 0, 2, "Invalid number of options" };
-	static const struct dm_arg seconds = { 0, WAIT_MAX, "Invalid time to wait" };
-	unsigned int n = 0;
-
-	if (args->argc && dm_read_arg_group(&count, args, &n, &ti->error))
-		return -EINVAL;
-	if (n != args->argc || (n && strcasecmp(dm_shift_arg(args), "wait"))) {
-		ti->error = "Unknown option";
-		return -EINVAL;
-	}
-	return n ? dm_read_arg(&seconds, args, wait, &ti->error) : 0;
-}
 
 static int paxos_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 {
-	struct dm_arg_set options;
 	struct paxos_target *target;
-	unsigned int wait = 0;
 	u64 start;
 	u32 group;
 	int err;
 
-	if (argc < 4 || kstrtou32(argv[0], 10, &group) ||
+	if (argc != 4 || kstrtou32(argv[0], 10, &group) ||
 	    kstrtou64(argv[3], 10, &start)) {
 		ti->error = "Invalid arguments: expected GROUP NAME DEVICE OFFSET";
 		return -EINVAL;
 	}
-	options = (struct dm_arg_set){ .argc = argc - 4, .argv = argv + 4 };
-	err = parse_options(ti, &options, &wait);
-	if (err)
-		return err;
 	target = kzalloc(sizeof(*target), GFP_KERNEL);
 	if (!target) {
 		ti->error = "Cannot allocate the target";
@@ -67,14 +42,13 @@ static int paxos_ctr(struct dm_target *ti, unsigned int argc, char **argv)
 		ti->error = "Device lookup failed";
 		goto err_free;
 	}
-	target->volume = volume_get(ti, group, argv[1], wait * MSEC_PER_SEC);
+	target->volume = volume_get(ti, group, argv[1]);
 	if (IS_ERR(target->volume)) {
 		err = PTR_ERR(target->volume);
 		goto err_device;
 	}
 	target->lock = target->volume->lock;
 	target->start = start;
-	target->wait = wait;
 	ti->private = target;
 	ti->num_flush_bios = 1;
 	ti->num_discard_bios = 1;
@@ -92,10 +66,13 @@ err_free:
 static void paxos_dtr(struct dm_target *ti)
 {
 	struct paxos_target *target = ti->private;
+	int err;
 
 	/* A cache on this host's path must not write after the next holder has. */
-	if (!paxos_fenced_wait(target->lock))
-		blkdev_issue_flush(target->dev->bdev);
+	err = blkdev_issue_flush(target->dev->bdev);
+	if (err)
+		DMERR("volume %s: cannot flush %s (error %d)", target->volume->name,
+		      target->dev->name, err);
 	volume_put(target->volume);
 	dm_put_device(ti, target->dev);
 	kfree(target);
@@ -146,8 +123,6 @@ static void paxos_status(struct dm_target *ti, status_type_t type,
 	case STATUSTYPE_TABLE:
 		DMEMIT("%u %s %s %llu", volume->group, volume->name,
 		       target->dev->name, (u64)target->start);
-		if (target->wait)
-			DMEMIT(" 2 wait %u", target->wait);
 		break;
 	default:
 		*result = '\0';

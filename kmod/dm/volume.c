@@ -46,7 +46,7 @@ static int refuse(struct dm_target *ti, const struct volume *volume, int err)
 		ti->error = "Another host holds the volume";
 		return err;
 	case -EEXIST:
-		ti->error = "Another device of this host holds the volume, or waits for it";
+		ti->error = "Another device of this host holds the volume";
 		return -EBUSY;
 	case -ENOKEY:
 		ti->error = "This host has no fencing: start paxos-dlm, or see its log";
@@ -67,7 +67,7 @@ static int refuse(struct dm_target *ti, const struct volume *volume, int err)
 	}
 }
 
-static int volume_lock(struct volume *volume, u32 wait_ms)
+static int volume_lock(struct volume *volume)
 {
 	char name[sizeof(PAXOS_VOLUME_LOCK) + PAXOS_VOLUME_NAME_MAX];
 
@@ -75,15 +75,14 @@ static int volume_lock(struct volume *volume, u32 wait_ms)
 	if (IS_ERR(volume->kv))
 		return PTR_ERR(volume->kv);
 	snprintf(name, sizeof(name), PAXOS_VOLUME_LOCK "%s", volume->name);
-	volume->lock = paxos_fenced_lock(volume->kv, name, wait_ms, &volume->holder);
+	volume->lock = paxos_fenced_trylock(volume->kv, name, &volume->holder);
 	if (IS_ERR(volume->lock))
 		paxos_kv_close(volume->kv);
 	return PTR_ERR_OR_ZERO(volume->lock);
 }
 
 /* Device-mapper loads one table of a device at a time. */
-struct volume *volume_get(struct dm_target *ti, u32 group, const char *name,
-			  u32 wait_ms)
+struct volume *volume_get(struct dm_target *ti, u32 group, const char *name)
 {
 	struct mapped_device *device = dm_table_get_md(ti->table);
 	struct volume *volume;
@@ -105,7 +104,7 @@ struct volume *volume_get(struct dm_target *ti, u32 group, const char *name,
 	volume->device = device;
 	volume->group = group;
 	strscpy(volume->name, name, sizeof(volume->name));
-	err = volume_lock(volume, wait_ms);
+	err = volume_lock(volume);
 	if (err) {
 		err = refuse(ti, volume, err);
 		kfree(volume);

@@ -31,8 +31,7 @@ struct volume {
 };
 
 /* Process context. After an error, @ti->error is set. */
-struct volume *volume_get(struct dm_target *ti, u32 group, const char *name,
-			  u32 wait_ms);
+struct volume *volume_get(struct dm_target *ti, u32 group, const char *name);
 void volume_put(struct volume *volume);
 
 #endif

@@ -20,15 +20,16 @@
 #define KEY_SIZE	(sizeof(PAXOS_KEYS_FENCED) + PAXOS_FENCED_NAME_MAX)
 #define VALUE_SIZE	160
 #define CALL_MS		3000
+#define ENTRY_SIZE	(sizeof(struct kv_header) + sizeof(struct kv_counts) + \
+			 3 * (sizeof(struct kv_wire_item) + KEY_SIZE) + VALUE_SIZE)
 #define RING_MS		1000	/* until paxos-dlm is asked again */
 #define RINGS		5
 #define ARMED_MS	10	/* between looks at whether it has answered */
-#define FREE_MS		50	/* between looks at a lock that another host has */
 
 /**
  * struct paxos_fenced_lock - a name that this host holds, wants or has left behind
- * @fence: set while the host is armed for it
- * @lost: its key was deleted or replaced while it was held
+ * @fence: set while the host is armed for it, and so whenever @token is
+ * @lost: its key, or the host's record, was deleted while it was held
  * @node: in &kv_replica.fenced; kv_replica.mutex protects it and the next four
  * @token: mod revision of its key, while it is held; otherwise 0
  * @used: a caller holds it, or is trying to
@@ -36,6 +37,7 @@
  *         because an outcome was unknown; 0: none may
  * @tidy_at: when to propose the deletion of such a key again
  * @replica: the store
+ * @kv: of the caller
  * @key_len: of @key
  * @key: in the store
  */
@@ -50,6 +52,7 @@ struct paxos_fenced_lock {
 	u64 tidy_at;
 
 	struct kv_replica *replica;
+	struct paxos_kv *kv;
 	u16 key_len;
 	char key[KEY_SIZE];
 };
@@ -82,20 +85,41 @@ static bool holder_get(const struct paxos_fenced_lock *lock,
 	return true;
 }
 
-/* Propose @change, if @compare holds or is NULL. Nobody learns the outcome. */
-static void propose(struct kv_replica *replica, const struct kv_item *compare,
-		    const struct kv_item *change)
+/* Begin a transaction that requires the key to have the mod revision @mod. */
+static void entry_begin(struct kv_writer *writer,
+			const struct paxos_fenced_lock *lock, u64 mod)
 {
-	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_counts) +
-		 2 * (sizeof(struct kv_wire_item) + KEY_SIZE)];
-	struct kv_answer nobody = { .skb = NULL };
-	struct kv_writer writer = { .bytes = bytes };
+	const struct kv_item unchanged = {
+		.target = KV_ON_MOD,
+		.what = KV_EQUAL,
+		.key = lock->key,
+		.key_len = lock->key_len,
+		.number = mod,
+	};
 
-	kv_entry_txn(&writer);
-	if (compare)
-		kv_entry_item(&writer, KV_IF, compare);
-	kv_entry_item(&writer, KV_THEN, change);
-	kv_call(replica, &nobody, &writer, kv_rank_of(PAXOS_KV_RESERVE_ALL, 0),
+	kv_entry_txn(writer);
+	kv_entry_item(writer, KV_IF, &unchanged);
+}
+
+static void entry_release(struct kv_writer *writer,
+			  const struct paxos_fenced_lock *lock, u64 token)
+{
+	const struct kv_item delete = {
+		.what = KV_DELETE,
+		.key = lock->key,
+		.key_len = lock->key_len,
+	};
+
+	entry_begin(writer, lock, token);
+	kv_entry_item(writer, KV_THEN, &delete);
+}
+
+/* Nobody learns the outcome. */
+static void propose(struct kv_replica *replica, struct kv_writer *writer)
+{
+	struct kv_answer nobody = { .skb = NULL };
+
+	kv_call(replica, &nobody, writer, kv_rank_of(PAXOS_KV_RESERVE_ALL, 0),
 		GFP_NOIO, CALL_MS);
 }
 
@@ -133,36 +157,32 @@ static void lock_free(struct paxos_fenced_lock *lock)
 	kfree(lock);
 }
 
-static void lock_put(struct paxos_fenced_lock *lock)
+/* @stray: the lease that its key may still name, or 0 */
+static void lock_put(struct paxos_fenced_lock *lock, u64 stray)
 {
 	struct kv_replica *replica = lock->replica;
 
 	mutex_lock(&replica->mutex);
 	lock->used = false;
 	lock->lost = false;
+	lock->stray = stray ?: lock->stray;
 	if (!lock->stray)
 		lock_free(lock);
 	mutex_unlock(&replica->mutex);
 }
 
-/* @stray: the outcome of the last change of the key is unknown */
-static void lock_set(struct paxos_fenced_lock *lock, u64 token, bool stray)
+static void token_set(struct paxos_fenced_lock *lock, u64 token)
 {
 	mutex_lock(&lock->replica->mutex);
 	lock->token = token;
-	if (stray)
-		lock->stray = lock->fence->lease;
 	mutex_unlock(&lock->replica->mutex);
 }
 
 /* A key that names a live lease keeps all other hosts out, so delete it. */
 static void stray_tidy(struct paxos_fenced_lock *lock)
 {
-	struct kv_item compare, delete = {
-		.what = KV_DELETE,
-		.key = lock->key,
-		.key_len = lock->key_len,
-	};
+	u8 bytes[ENTRY_SIZE];
+	struct kv_writer writer = { .bytes = bytes };
 	struct paxos_fenced_holder holder;
 	u64 now = kv_now_ms();
 
@@ -174,25 +194,29 @@ static void stray_tidy(struct paxos_fenced_lock *lock)
 	    holder.lease != lock->stray)
 		return;
 	lock->tidy_at = now + RING_MS;
-	compare = delete;
-	compare.target = KV_ON_MOD;
-	compare.what = KV_EQUAL;
-	compare.number = holder.token;
-	propose(lock->replica, &compare, &delete);
+	entry_release(&writer, lock, holder.token);
+	propose(lock->replica, &writer);
 }
 
+/* A paxos-dlm that knows no fenced locks deletes the record with its last lockspace. */
 static void held_check(struct paxos_fenced_lock *lock)
 {
-	const struct kv_store *store = lock->replica->store;
+	const struct kv_replica *replica = lock->replica;
 	struct kv_pair pair;
+	const char *why;
 
-	if (lock->lost || store->applied < lock->token ||
-	    (!kv_get(store, lock->key, lock->key_len, 0, &pair) &&
-	     pair.mod == lock->token))
+	if (lock->lost || replica->store->applied < lock->token)
+		return;
+	if (kv_get(replica->store, lock->key, lock->key_len, 0, &pair) ||
+	    pair.mod != lock->token)
+		why = "its key was deleted or replaced";
+	else if (!kv_fence_recorded(replica, lock->fence->lease))
+		why = "the other hosts would not fence this one: is paxos-dlm too old?";
+	else
 		return;
 	WRITE_ONCE(lock->lost, true);
-	pr_err("paxos_kv: group %u: the key %s was deleted or replaced: this host has lost that lock\n",
-	       lock->replica->group, lock->key);
+	pr_err("paxos_kv: group %u: the lock %s is lost: %s\n", replica->group,
+	       lock->key, why);
 }
 
 void kv_fenced_tick(struct kv_replica *replica)
@@ -256,14 +280,12 @@ static void ring(struct kv_replica *replica, u64 lease)
 		.key_len = scnprintf(key, sizeof(key), PAXOS_KEYS_ARM "%llu", lease),
 		.number = lease,
 	};
+	u8 bytes[ENTRY_SIZE];
+	struct kv_writer writer = { .bytes = bytes };
 
-	propose(replica, NULL, &put);
-}
-
-static int nap(u32 ms)
-{
-	schedule_timeout_killable(msecs_to_jiffies(ms));
-	return fatal_signal_pending(current) ? -EINTR : 0;
+	kv_entry_txn(&writer);
+	kv_entry_item(&writer, KV_THEN, &put);
+	propose(replica, &writer);
 }
 
 static int host_arm(struct paxos_fenced_lock *lock)
@@ -282,7 +304,8 @@ static int host_arm(struct paxos_fenced_lock *lock)
 			ring(lock->replica, lease);
 			ring_at = now + RING_MS;
 		}
-	} while (!nap(ARMED_MS));
+		schedule_timeout_killable(msecs_to_jiffies(ARMED_MS));
+	} while (!fatal_signal_pending(current));
 	return -EINTR;
 }
 
@@ -310,121 +333,89 @@ static int lock_look(struct paxos_fenced_lock *lock,
 	return err;
 }
 
-/* Let @change happen if the key has the mod revision @mod, and the record exists. */
-static int lock_change(struct paxos_fenced_lock *lock, u64 mod,
-		       struct paxos_kv_item change,
-		       struct paxos_kv_request *request)
+/* Replace the key with mod revision @mod by one that names @self. */
+static int lock_write(struct paxos_fenced_lock *lock, u64 mod,
+		      struct paxos_fenced_holder *self)
 {
-	char record[FENCE_RECORD_SIZE];
-	struct paxos_kv_item items[] = {
-		{
-			.section = PAXOS_KV_SECTION_IF,
-			.target = PAXOS_KV_TARGET_MOD,
-			.what = PAXOS_KV_RELATION_EQUAL,
-			.key = lock->key,
-			.key_len = lock->key_len,
-			.number = mod,
-		}, {
-			.section = PAXOS_KV_SECTION_IF,
-			.target = PAXOS_KV_TARGET_MOD,
-			.what = PAXOS_KV_RELATION_GREATER,
-			.key = record,
-			.key_len = kv_fence_record(record, lock->fence->lease),
-		},
-		change,
+	char record[FENCE_RECORD_SIZE], value[VALUE_SIZE];
+	const struct kv_item recorded = {
+		.target = KV_ON_MOD,
+		.what = KV_GREATER,
+		.key = record,
+		.key_len = kv_fence_record(record, self->lease),
 	};
+	const struct kv_item put = {
+		.what = KV_PUT,
+		.key = lock->key,
+		.key_len = lock->key_len,
+		.value = value,
+		.value_len = scnprintf(value, sizeof(value), "lease=%llu host=%s since=%lld",
+				       self->lease, self->host, ktime_get_real_seconds()),
+	};
+	u8 bytes[ENTRY_SIZE];
+	struct kv_writer writer = { .bytes = bytes };
+	struct paxos_kv_request request;
+	int err;
 
-	items[2].section = PAXOS_KV_SECTION_THEN;
-	items[2].key = lock->key;
-	items[2].key_len = lock->key_len;
-	*request = (struct paxos_kv_request){ .page = NULL };
-	return paxos_kv_txn(lock->fence->kv, request, items, ARRAY_SIZE(items),
-			    CALL_MS);
+	entry_begin(&writer, lock, mod);
+	kv_entry_item(&writer, KV_IF, &recorded);
+	kv_entry_item(&writer, KV_THEN, &put);
+	err = kv_user_vital(lock->kv, &request, &writer, CALL_MS);
+	self->token = request.revision;
+	return err ?: request.succeeded ? 0 : -EAGAIN;
 }
 
-/* Replace @holder, which is void. -EAGAIN: the key has changed since. */
-static int lock_write(struct paxos_fenced_lock *lock,
-		      struct paxos_fenced_holder *holder)
+/* The host is armed. *@stray: its lease, if the key may be written later. */
+static int lock_take(struct paxos_fenced_lock *lock,
+		     struct paxos_fenced_holder *holder, u64 *stray)
 {
 	struct paxos_fenced_holder self = { .lease = lock->fence->lease };
-	char value[VALUE_SIZE];
-	struct paxos_kv_item put = {
-		.what = PAXOS_KV_OPERATION_PUT,
-		.value = value,
-	};
-	struct paxos_kv_request request;
-	bool recorded;
 	int err;
 
 	if (strscpy(self.host, utsname()->nodename, sizeof(self.host)) <= 0)
 		strscpy(self.host, "?", sizeof(self.host));
 	host_name_clean(self.host);
-	put.value_len = scnprintf(value, sizeof(value), "lease=%llu host=%s since=%lld",
-				  self.lease, self.host, ktime_get_real_seconds());
-	err = lock_change(lock, holder->token, put, &request);
-	if (err) {
-		lock_set(lock, 0, err == -ETIME || err == -EINTR);
-		return err;
-	}
-	if (request.succeeded) {
-		self.token = request.revision;
-		lock_set(lock, self.token, false);
-		*holder = self;
-		return 0;
-	}
-	mutex_lock(&lock->replica->mutex);
-	recorded = kv_fence_recorded(lock->replica, self.lease);
-	mutex_unlock(&lock->replica->mutex);
-	return recorded ? -EAGAIN : -ENOKEY;
-}
-
-/* The host is armed only if the lock is free: one that waits is never reset. */
-static int lock_try(struct paxos_fenced_lock *lock,
-		    struct paxos_fenced_holder *holder)
-{
-	int err = lock_look(lock, holder);
-
-	if (err)
-		return err;
-	rely(lock, true);
-	err = host_arm(lock) ?: lock_look(lock, holder) ?: lock_write(lock, holder);
-	if (err)
-		rely(lock, false);
+	err = lock_look(lock, holder) ?: lock_write(lock, holder->token, &self);
+	if (err == -ETIME || err == -EINTR)
+		*stray = self.lease;
 	/* after a race, name the winner */
-	return err == -EAGAIN ? lock_look(lock, holder) ?: err : err;
+	if (err)
+		return err == -EAGAIN ? lock_look(lock, holder) ?: err : err;
+	token_set(lock, self.token);
+	*holder = self;
+	return 0;
 }
 
 /**
- * paxos_fenced_lock() - take a lock for this host
+ * paxos_fenced_trylock() - take a lock for this host, unless another one has it
  * @kv: the store; keep it open until paxos_fenced_unlock() has returned
  * @name: the same on all hosts: 1 to PAXOS_FENCED_NAME_MAX bytes, without a /.
  *        Begin it with your subsystem's name and a colon
- * @timeout_ms: how long to go on trying; 0: try once, which takes a few seconds if
- *              the group or paxos-dlm does not answer
  * @holder: filled with this host, or after -EBUSY with the other one
  *
- * Hosts that wait are served in no particular order. It works in a full store.
+ * The host is armed only if a quorum confirms that the lock is free. To wait for it,
+ * try again when a key below PAXOS_KEYS_FENCED or PAXOS_KEYS_FENCE changes, and every
+ * few seconds. It works in a full store.
  *
- * Context: Process context, sleeps; a fatal signal ends the wait. Not from a
- * callback of @kv.
- * Return: the lock; or ERR_PTR() of the reason why the last try has failed:
+ * Context: Process context; sleeps for up to 11 s if the group or paxos-dlm does not
+ * answer, and a fatal signal ends that. Not from a callback of @kv.
+ * Return: the lock; or ERR_PTR() of
  * * -EBUSY: another host holds it, or has died and is not fenced yet
+ * * -EAGAIN: it has changed meanwhile
  * * -ENOKEY: paxos-dlm has not armed this host: it does not run, or logs why not
- * * -EEXIST: this host already holds it, or waits for it
+ * * -EEXIST: this host already holds it, or is taking it
  * * -EPERM: the group does not belong to the initial user namespace
  * * -EINVAL: @name is not valid
  * * or an error of paxos_kv_read() or paxos_kv_txn(). If the lock is taken later
  *   after all, it is released again
  */
-struct paxos_fenced_lock *paxos_fenced_lock(struct paxos_kv *kv, const char *name,
-					    u32 timeout_ms,
-					    struct paxos_fenced_holder *holder)
+struct paxos_fenced_lock *paxos_fenced_trylock(struct paxos_kv *kv, const char *name,
+					       struct paxos_fenced_holder *holder)
 {
 	size_t len = strnlen(name, PAXOS_FENCED_NAME_MAX + 1);
-	u64 give_up = kv_now_ms() + timeout_ms;
 	struct kv_replica *replica = kv->replica;
 	struct paxos_fenced_lock *lock;
-	bool current_enough = false;
+	u64 stray = 0;
 	int err;
 
 	if (replica->foreign)
@@ -434,26 +425,26 @@ struct paxos_fenced_lock *paxos_fenced_lock(struct paxos_kv *kv, const char *nam
 	lock = lock_get(replica, name);
 	if (IS_ERR(lock))
 		return lock;
-	do {
-		err = current_enough ? 0 : kv_barrier(replica, CALL_MS);
-		current_enough = !err;
-		err = err ?: lock_try(lock, holder);
+	lock->kv = kv;
+	err = kv_barrier(replica, CALL_MS) ?: lock_look(lock, holder);
+	if (!err) {
+		rely(lock, true);
+		err = host_arm(lock) ?: lock_take(lock, holder, &stray);
 		if (!err)
 			return lock;
-		if (kv_user_error(replica) || kv_now_ms() >= give_up)
-			break;
-		err = nap(FREE_MS);
-	} while (!err);
-	lock_put(lock);
+		rely(lock, false);
+	}
+	lock_put(lock, stray);
 	return ERR_PTR(kv_user_error(replica) ?: err);
 }
-EXPORT_SYMBOL_GPL(paxos_fenced_lock);
+EXPORT_SYMBOL_GPL(paxos_fenced_trylock);
 
 /**
  * paxos_fenced_unlock() - release a lock, so that another host can take it at once
  * @lock: held or lost; freed in any case
  *
- * First wait until all that you have begun under the lock has ended.
+ * First wait until all that you have begun under the lock has ended. The host is
+ * disarmed within a second, even without a quorum, unless something else needs it.
  *
  * Context: Process context, sleeps for up to 3 s; a fatal signal ends the wait.
  * Return: 0; or an error of paxos_kv_txn(): the lock is then released as soon as
@@ -461,30 +452,31 @@ EXPORT_SYMBOL_GPL(paxos_fenced_lock);
  */
 int paxos_fenced_unlock(struct paxos_fenced_lock *lock)
 {
-	const struct paxos_kv_item delete = { .what = PAXOS_KV_OPERATION_DELETE };
+	u64 lease = lock->fence->lease;
+	u8 bytes[ENTRY_SIZE];
+	struct kv_writer writer = { .bytes = bytes };
 	struct paxos_kv_request request;
-	u64 token = lock->token;
 	int err;
 
-	lock_set(lock, 0, false);
-	err = lock_change(lock, token, delete, &request);
-	lock_set(lock, 0, err || !request.succeeded);
+	entry_release(&writer, lock, lock->token);
+	token_set(lock, 0);
 	rely(lock, false);
-	lock_put(lock);
+	err = kv_user_vital(lock->kv, &request, &writer, CALL_MS);
+	lock_put(lock, err ? lease : 0);
 	return err;
 }
 EXPORT_SYMBOL_GPL(paxos_fenced_unlock);
 
 /**
  * paxos_fenced_check() - may an operation begin under the lock now?
- * @lock: from paxos_fenced_lock()
+ * @lock: from paxos_fenced_trylock()
  *
  * This reads the clock, so it notices a suspend at once. It sends nothing, and
  * takes no lock while the lease is being renewed.
  *
  * Context: Any except hard interrupt.
  * Return: 0; -EAGAIN: not until the host's lease is renewed, see
- * paxos_fenced_wait(); -ENOLCK: never again, because a person deleted the key.
+ * paxos_fenced_wait(); -ENOLCK: never again, because a person deleted a key.
  */
 int paxos_fenced_check(const struct paxos_fenced_lock *lock)
 {
@@ -499,7 +491,7 @@ EXPORT_SYMBOL_GPL(paxos_fenced_check);
 
 /**
  * paxos_fenced_wait() - wait until paxos_fenced_check() no longer says -EAGAIN
- * @lock: from paxos_fenced_lock()
+ * @lock: from paxos_fenced_trylock()
  *
  * That takes at most a fifth of the lease's time: then the host is reset.
  *

@@ -654,6 +654,8 @@ bool kv_filling_found(void *filling, const struct kv_pair *pair);
 int kv_filling_error(const struct kv_filling *filling);
 int kv_user_numbers(struct paxos_kv *kv, enum kv_type type, u64 number,
 		    u64 *lease, u32 timeout_ms);
+int kv_user_vital(struct paxos_kv *kv, struct paxos_kv_request *request,
+		  struct kv_writer *writer, u32 timeout_ms);
 /* user.c: any context but hard interrupt */
 int kv_user_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
 		   enum kv_type type, u64 number, gfp_t gfp, u32 timeout_ms);

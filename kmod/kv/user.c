@@ -409,16 +409,22 @@ static int result_of(const struct paxos_kv_request *request)
 	}
 }
 
+/* After @patience jiffies, the request ends as unknown. */
+static int request_await_for(struct paxos_kv *kv, struct waiter *waiter, long patience)
+{
+	long left = wait_for_completion_killable_timeout(&waiter->done, patience);
+
+	if (left <= 0) {
+		kv_user_calls_end(kv, &waiter->request);
+		wait_for_completion(&waiter->done);
+	}
+	return left < 0 ? -EINTR : result_of(&waiter->request);
+}
+
 /* @err: from submitting the request of @waiter */
 static int request_await(struct paxos_kv *kv, struct waiter *waiter, int err)
 {
-	if (err)
-		return err;
-	if (!wait_for_completion_killable(&waiter->done))
-		return result_of(&waiter->request);
-	kv_user_calls_end(kv, &waiter->request);
-	wait_for_completion(&waiter->done);
-	return -EINTR;
+	return err ?: request_await_for(kv, waiter, MAX_SCHEDULE_TIMEOUT);
 }
 
 static void waiter_init(struct waiter *waiter, struct paxos_kv_page *page)
@@ -461,6 +467,25 @@ int paxos_kv_txn(struct paxos_kv *kv, struct paxos_kv_request *request,
 	return err;
 }
 EXPORT_SYMBOL_GPL(paxos_kv_txn);
+
+/*
+ * The same for fencing, with the entry in @writer. It may use all reserves, and ends in
+ * time even if this host has stopped applying entries.
+ */
+int kv_user_vital(struct paxos_kv *kv, struct paxos_kv_request *request,
+		  struct kv_writer *writer, u32 timeout_ms)
+{
+	struct waiter waiter;
+	struct kv_answer answer = { .user = kv, .request = &waiter.request };
+	int err;
+
+	waiter_init(&waiter, NULL);
+	err = kv_call(kv->replica, &answer, writer, kv_rank_of(PAXOS_KV_RESERVE_ALL, 0),
+		      GFP_NOIO, timeout_ms) ?:
+	      request_await_for(kv, &waiter, msecs_to_jiffies(timeout_ms));
+	*request = waiter.request;
+	return err == -ESTALE ? -ENOTRECOVERABLE : err;
+}
 
 /**
  * paxos_kv_put() - put a key

@@ -8,6 +8,7 @@
 . "${BASH_SOURCE[0]%/*}/../agent/dlm/fence/hosts.bash"
 
 TTL=$(term 20000 60000)
+TRACE=/sys/kernel/tracing
 KEY=dlm/lock/volume:data
 
 # daemon I [LINE...]: start paxos-dlm there. It outlasts the test.
@@ -29,9 +30,9 @@ load() {
 	on "$1" unshare -u sh -c 'echo "$1" >/proc/sys/kernel/hostname &&
 		exec dmsetup create "$2" --table "$3"' - "node-$1" "$2" "$3"
 }
-table() { echo "0 2048 paxos 1 data $(<"$work/disk") 8${*:+ $*}"; }
-# take I [OPTION...]: as /dev/mapper/vI
-take() { load "$1" "v$1" "$(table "${@:2}")" && dmsetup mknodes; }
+table() { echo "0 2048 paxos 1 data $(<"$work/disk") 8"; }
+# take I: as /dev/mapper/vI
+take() { load "$1" "v$1" "$(table)" && dmsetup mknodes; }
 release() { logged dmsetup remove "v$1"; }
 # fails MESSAGE COMMAND...: and the kernel's log says why.
 fails() {
@@ -71,8 +72,6 @@ a_bad_table_is_refused() {
 	fails 'Invalid volume name' load 1 bad "0 8 paxos 1 a/b $disk 0"
 	fails 'Device lookup failed' load 1 bad '0 8 paxos 1 data /dev/none 0'
 	fails 'No such group' load 1 bad "0 8 paxos 2 data $disk 0"
-	fails 'Unknown option' load 1 bad "0 8 paxos 1 data $disk 0 2 soon 1"
-	fails 'Invalid time' load 1 bad "0 8 paxos 1 data $disk 0 1 wait"
 	# Device-mapper notices this one only after the lock was taken.
 	fails 'too small' load 1 bad "0 8 paxos 1 data $disk 4096"
 	refused '[1-9]' '' on 1 paxosctl kv get "$KEY"
@@ -94,10 +93,12 @@ the_holder_passes_everything_on_without_a_commit() {
 	before=$(requests 16)
 	sync /dev/mapper/v1
 	[ "$(requests 16)" -gt "$before" ]
-	# A loop device turns FUA into a flush.
-	before=$(requests 16)
+	[ -e "$TRACE/trace" ] || mount -t tracefs tracefs "$TRACE"
+	echo 1 >"$TRACE/events/block/block_bio_queue/enable"
 	dd if=/dev/zero of=/dev/mapper/v1 bs=4k count=1 oflag=direct,dsync status=none
-	[ "$(requests 16)" -gt "$before" ]
+	echo 0 >"$TRACE/events/block/block_bio_queue/enable"
+	# F after W is FUA.
+	grep -E ' 7,[0-9]+ WFS? 8 \+ 8 ' "$TRACE/trace"
 	busybox blkdiscard /dev/mapper/v1
 	[ "$(requests 12)" -gt 0 ]
 	cmp -n 1048576 /dev/zero "$work/image" 0 4096
@@ -113,9 +114,9 @@ a_second_host_fails_with_the_holders_name() {
 a_new_table_keeps_the_lock() {
 	local before disk
 	before=$(token 1) disk=$(<"$work/disk")
-	printf '%s\n' "$(table)" "2048 8 paxos 1 data $disk 0 2 wait 5" | on 1 dmsetup reload v1
+	printf '%s\n' "$(table)" "2048 8 paxos 1 data $disk 0" | on 1 dmsetup reload v1
 	dmsetup resume v1
-	dmsetup table v1 | grep -E '^2048 8 paxos 1 data 7:[0-9]+ 0 2 wait 5$'
+	dmsetup table v1 | grep -E '^2048 8 paxos 1 data 7:[0-9]+ 0$'
 	[ "$(token 1)" = "$before" ]
 	on 1 dmsetup reload v1 --table "$(table)"
 	dmsetup resume v1
@@ -137,30 +138,31 @@ the_host_stays_armed_whatever_becomes_of_its_daemon() {
 	on 1 paxosctl dlm | grep 'restarts if it loses'
 }
 
-a_waiting_host_takes_over_after_a_release_even_in_a_full_store() {
+another_host_takes_over_after_a_release_even_in_a_full_store() {
 	local before
 	before=$(token 1)
-	take 2 2 wait 600 &
 	on 1 paxosctl kv limit 100
-	sleep 2
-	kernel_has 2 armed 0
 	release 1
-	wait $!
+	take 2
 	on 1 paxosctl kv limit 64M
 	[ "$(token 2)" -gt "$before" ]
 	until_true is_disarmed 1
 }
 
 io_waits_while_the_lease_is_in_doubt() {
-	local before
+	local before writer
 	plug down 2
 	until_true says 2 'waiting$'
 	before=$(requests 5)
 	write 2 &
+	writer=$!
 	sleep 0.5
+	dmsetup suspend v2 &
 	[ "$(requests 5)" = "$before" ]
 	plug up 2
+	wait "$writer"
 	wait $!
+	dmsetup resume v2
 	[ "$(requests 5)" -gt "$before" ]
 	says 2 'active$'
 }
@@ -184,7 +186,7 @@ a_release_without_a_quorum_is_made_up_for() {
 	fails 'held by node-2$' take 1
 	lease=$(kernel 2 lease)
 	plug up 2
-	take 1 2 wait 120
+	until_true take 1
 	kernel_has 2 lease "$lease"
 }
 
@@ -201,7 +203,44 @@ io_fails_once_the_key_is_deleted() {
 	release 2
 }
 
+a_host_that_closes_in_doubt_is_not_reset() {
+	take 2
+	plug down 2
+	until_true says 2 'waiting$'
+	release 2
+	until_true take 1
+	release 1
+	plug up 2
+	until_true has_logged 2 'has a new lease'
+}
+
+# This program arms the host as lockspaces do.
+a_lockspace_and_a_volume_each_keep_the_host_armed() {
+	fence 3 "command=$work/program"
+	arm 3
+	take 3
+	release 3
+	sleep 2
+	kernel_has 3 armed 1
+	take 3
+	answers ok 3 disarm
+	sleep 2
+	is_recorded 3
+	write 3
+}
+
+# An older paxos-dlm deletes it when it leaves its last lockspace.
+io_fails_without_the_hosts_record() {
+	signal STOP 3
+	on 3 paxosctl kv del --reserved "dlm/fence/$(kernel 3 lease)"
+	until_true says 3 'lost$'
+	release 3
+	signal CONT 3
+	end 3
+}
+
 a_dead_holder_is_replaced_only_when_it_is_fenced() {
+	: >"$work/calls"
 	program 1
 	dead 3 600000 'watchdog=8000 program=1 disks=0'
 	on 1 paxosctl kv put --reserved "$KEY" "lease=$lease host=dead-3 since=1"
@@ -210,7 +249,7 @@ a_dead_holder_is_replaced_only_when_it_is_fenced() {
 	until_true was_called 1
 	fails 'held by dead-3, which is not fenced yet' take 1
 	program 0
-	take 1 2 wait 120
+	until_true take 1
 }
 
 # As at a shutdown.
@@ -228,9 +267,11 @@ run_tests without_fencing_no_volume_is_opened a_bad_table_is_refused \
 	the_holder_passes_everything_on_without_a_commit \
 	a_second_host_fails_with_the_holders_name a_new_table_keeps_the_lock \
 	the_host_stays_armed_whatever_becomes_of_its_daemon \
-	a_waiting_host_takes_over_after_a_release_even_in_a_full_store \
+	another_host_takes_over_after_a_release_even_in_a_full_store \
 	io_waits_while_the_lease_is_in_doubt \
 	in_maintenance_mode_a_volume_outlasts_an_outage \
 	a_release_without_a_quorum_is_made_up_for io_fails_once_the_key_is_deleted \
+	a_host_that_closes_in_doubt_is_not_reset \
+	a_lockspace_and_a_volume_each_keep_the_host_armed io_fails_without_the_hosts_record \
 	a_dead_holder_is_replaced_only_when_it_is_fenced \
 	a_daemon_that_stops_after_the_last_release_leaves_nothing

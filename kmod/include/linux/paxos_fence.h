@@ -82,9 +82,8 @@ struct paxos_fence {
 };
 
 /* The kernel-doc is with the functions: kmod/kv/fenced.c, fence.c. */
-struct paxos_fenced_lock *paxos_fenced_lock(struct paxos_kv *kv, const char *name,
-					    u32 timeout_ms,
-					    struct paxos_fenced_holder *holder);
+struct paxos_fenced_lock *paxos_fenced_trylock(struct paxos_kv *kv, const char *name,
+					       struct paxos_fenced_holder *holder);
 int paxos_fenced_check(const struct paxos_fenced_lock *lock);
 int paxos_fenced_wait(const struct paxos_fenced_lock *lock);
 int paxos_fenced_unlock(struct paxos_fenced_lock *lock);
