@@ -114,6 +114,8 @@ int kv_get_refuse(struct netlink_ext_ack *extack, const struct kv_get *get,
 	else if (err == -ERANGE)
 		PAXOS_REFUSE_FMT(extack, "revision %llu does not exist yet",
 				 get->range.revision);
+	else if (err == -EAGAIN)
+		NL_SET_ERR_MSG(extack, "the read could not keep up with writes: try again");
 	else if (err == -EINVAL && get->range.end)
 		NL_SET_ERR_MSG(extack, "'after' is before the first key");
 	else if (err == -EINVAL)
@@ -236,7 +238,8 @@ int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 	pairs.skb = answer.skb;
 	get->range.budget = 0;
 	err = answer_fill(store, get, &pairs, total ? &count : NULL);
-	if (WARN_ON_ONCE(err)) {
+	if (err) {
+		WARN_ON_ONCE(err != -EAGAIN);
 		nlmsg_free(answer.skb);
 		return err;
 	}

@@ -144,6 +144,7 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	kv_listeners_wake(replica);
 	replica->told = store->applied;
 	/* new reads are of its successor */
+	kv_reads_abort(old, KV_COUNT_MAX);
 	while (old->resting)
 		kv_replica_nap(replica);
 	mutex_unlock(&replica->mutex);

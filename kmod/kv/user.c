@@ -216,6 +216,7 @@ static int read_page(struct paxos_kv *kv, struct paxos_kv_query *query,
 	struct kv_filling filling = { kv, page };
 	struct kv_replica *replica = kv->replica;
 	struct kv_store *store = replica->store;
+	const u64 asked = query->revision;
 	int err;
 
 	lockdep_assert_held(&replica->mutex);
@@ -226,6 +227,8 @@ static int read_page(struct paxos_kv *kv, struct paxos_kv_query *query,
 		query->revision = store->applied;
 	err = query->prefix ? read_range(store, query, &filling) :
 			      read_one(store, query, &filling);
+	if (err == -EAGAIN)
+		query->revision = asked;
 	return err ?: kv_filling_error(&filling);
 }
 

@@ -157,7 +157,7 @@
  *	messages are of one revision.
  *	-ESTALE: that revision was compacted; -ERANGE: it does not exist yet;
  *	-EINVAL: PAXOS_KV_A_AFTER does not begin with PAXOS_KV_A_KEY, or is
- *	given with EXACT.
+ *	given with EXACT; -EAGAIN: a long read could not keep up with writes.
  *
  *	Without NLM_F_DUMP, one message has as much as it can:
  *	PAXOS_KV_A_REVISION, of which all of it is; PAXOS_KV_A_PAIR, repeated;

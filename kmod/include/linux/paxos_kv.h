@@ -27,7 +27,8 @@
  *
  * Errors of all calls, if they can occur there:
  *
- *	-EAGAIN		too many under way: requests, reads, watches
+ *	-EAGAIN		too many under way: requests, reads, watches; or a long
+ *			read could not keep up with writes
  *	-ENOMEM		nothing was done; try again
  *	-ENOLINK	no leader is known, there is no quorum, or this host is
  *			not a member

@@ -190,11 +190,17 @@ bool kv_reclaim_first(const struct kv_store *store, u32 bytes)
  * kv_reclaim() - do one slice of freeing all the garbage
  * @store: applies no entry until this has returned false
  *
+ * Reads that hold compacted history are aborted, or entries would wait for them.
+ *
  * Return: true: call again, after letting others run. Unless kv_sweep_due(), this
- * waits for a call that rests.
+ * waits for a call that rests, and that is no read.
  */
 bool kv_reclaim(struct kv_store *store)
 {
+	const struct kv_mark mark = resters_mark(store);
+
+	if (!list_empty(&store->swept) && !graves_due(store, &mark))
+		kv_reads_abort(store, store->compacted);
 	kv_sweep(store);
 	if (kv_sweep_left(store))
 		return true;

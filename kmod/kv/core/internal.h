@@ -230,6 +230,8 @@ void kv_leases_clear(struct kv_store *store);
  * @budget: as in struct kv_range
  * @looks: how many keys it has left behind
  * @passes: says whether to leave out all keys in the subtree of @top
+ * @err: why it has ended early. -EINPROGRESS: @budget is used up; -EAGAIN: it was
+ *       aborted during a rest, and @best is invalid
  * @at: the key at which it rests
  * @best: for the caller: a version to keep across rests, or NULL
  */
@@ -242,15 +244,10 @@ struct kv_walk {
 	u32 budget;
 	u64 looks;
 	bool (*passes)(struct kv_walk *walk, const struct kv_key *top);
+	int err;
 	const struct kv_key *at;
 	const struct kv_version *best;
 };
-
-/* Has @walk ended because its budget was used up? */
-static inline bool kv_walk_spent(const struct kv_walk *walk)
-{
-	return walk->budget && walk->looks > walk->budget;
-}
 
 /* walk.c */
 bool kv_walk_absent(struct kv_walk *walk, const struct kv_key *top);

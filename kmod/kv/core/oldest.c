@@ -141,8 +141,8 @@ int kv_get_oldest(struct kv_store *store, struct kv_range *range,
 	if (key && !search_down(&search, key))
 		for (; key; key = kv_walk_next(&search.walk, key))
 			search_key(&search, key);
-	if (kv_walk_spent(&search.walk))
-		return -EINPROGRESS;
+	if (search.walk.err)
+		return search.walk.err;
 	if (!search.walk.best)
 		return err ?: -ENOENT;
 	kv_version_pair(search.walk.best, pair);

@@ -122,7 +122,8 @@ int kv_range_walk(struct kv_store *store, struct kv_range *range,
  * @context: for @found
  *
  * Return: 0; -ESTALE, -ERANGE: as for kv_get(); -EINVAL: @after does not have
- * the prefix, or is before the range; -EINPROGRESS: @range->budget was too small.
+ * the prefix, or is before the range; -EINPROGRESS: @range->budget was too small;
+ * -EAGAIN: kv_reads_abort().
  */
 int kv_get_range(struct kv_store *store, struct kv_range *range, kv_found found,
 		 void *context)
@@ -145,7 +146,7 @@ int kv_get_range(struct kv_store *store, struct kv_range *range, kv_found found,
 		range->count++;
 		walk.steps += pair.value_len / 1024;
 	}
-	return kv_walk_spent(&walk) ? -EINPROGRESS : err;
+	return walk.err ?: err;
 }
 
 struct counting {
@@ -188,7 +189,7 @@ int kv_count(struct kv_store *store, struct kv_range *range)
 	for (; key; key = kv_walk_next(&counting.walk, key))
 		counting.count += !!kv_key_at(key, range->at);
 	range->count = counting.count;
-	return kv_walk_spent(&counting.walk) ? -EINPROGRESS : err;
+	return counting.walk.err ?: err;
 }
 
 /**

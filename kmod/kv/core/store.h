@@ -338,6 +338,9 @@ struct kv_range {
 	u64 count;
 };
 
+/* walk.c */
+void kv_reads_abort(struct kv_store *store, u64 revision);
+
 /* read.c */
 int kv_get(const struct kv_store *store, const void *key, u16 len, u64 revision,
 	   struct kv_pair *pair);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <linux/errno.h>
 #include "internal.h"
 
 /*
@@ -55,17 +56,35 @@ static const struct kv_key *walk_rest(struct kv_walk *walk, const struct kv_key 
 	return walk->at;
 }
 
-/* The next key after @key, or NULL. The store may rest. */
+/* Reads that rest, and are of a revision below @revision, fail and hold up nothing. */
+void kv_reads_abort(struct kv_store *store, u64 revision)
+{
+	struct kv_rester *rester;
+
+	list_for_each_entry(rester, &store->resters, list) {
+		if (!rester->walk || !rester->revision || rester->revision >= revision)
+			continue;
+		rester->walk->err = -EAGAIN;
+		rester->revision = KV_COUNT_MAX;
+	}
+}
+
+/* The next key after @key, or NULL: see @walk->err. The store may rest. */
 struct kv_key *kv_walk_next(struct kv_walk *walk, const struct kv_key *key)
 {
 	const struct kv_node *from = &key->node;
 	struct kv_node *node;
 
-	walk->looks++;
-	if (kv_walk_spent(walk))
+	if (++walk->looks > walk->budget && walk->budget) {
+		walk->err = -EINPROGRESS;
 		return NULL;
-	if (++walk->steps >= walk->store->slice && key_lasts(walk, key))
-		from = &walk_rest(walk, key)->node;
+	}
+	if (++walk->steps >= walk->store->slice && key_lasts(walk, key)) {
+		key = walk_rest(walk, key);
+		if (walk->err)
+			return NULL;
+		from = &key->node;
+	}
 	node = from->child[1];
 	if (walk_enters(walk, node)) {
 		while (walk_enters(walk, node->child[0]))

@@ -44,7 +44,6 @@ static void page_free(void *object)
  * @pinned: the digest that @view must have
  * @saved: what was read of @view
  * @waits: how often an entry had to wait for kv_reclaim()
- * @stalled: the entry in @writer waits for a read
  */
 struct member {
 	struct kv_store store;
@@ -56,7 +55,6 @@ struct member {
 	u64 pinned;
 	struct saved saved;
 	u32 waits;
-	bool stalled;
 };
 
 static void sweep(struct kv_store *store)
@@ -65,7 +63,7 @@ static void sweep(struct kv_store *store)
 		kv_sweep(store);
 }
 
-/* Apply the entry in the writer, as paxos_kv.ko does. Its status, or -EAGAIN. */
+/* Apply the entry in the writer, as paxos_kv.ko does. Returns its status. */
 static int apply(struct member *m)
 {
 	const u64 slot = m->store.applied + 1;
@@ -77,13 +75,10 @@ static int apply(struct member *m)
 	while ((err = kv_apply(&m->store, slot, m->bytes, m->writer.len, &result))) {
 		assert_int_equal(err, -ENOMEM);
 		m->waits++;
-		while (kv_reclaim(&m->store)) {
-			m->stalled = !kv_sweep_due(&m->store) && kv_sweep_left(&m->store);
-			if (m->stalled)
-				return -EAGAIN;
-		}
+		/* it ends although the view and the read stand still */
+		for (u32 slices = 0; kv_reclaim(&m->store); slices++)
+			assert_in_range(slices, 0, m->store.limit);
 	}
-	m->stalled = false;
 	if (m->twin) {
 		assert_int_equal(kv_apply(&m->twin->store, slot, m->bytes, m->writer.len,
 					  &same), 0);
@@ -315,6 +310,7 @@ static void test_stalled_view(void **state)
  * @size: of values, roughly
  * @keys: how many are overwritten
  * @items: in an entry
+ * @pace: entries during each rest of a read
  * @left: bytes to write until it ends
  * @lease: the last one that was granted, or 0
  */
@@ -322,6 +318,7 @@ static struct phase {
 	u32 size;
 	u32 keys;
 	u32 items;
+	u32 pace;
 	int64_t left;
 	u64 lease;
 } phase;
@@ -357,30 +354,27 @@ static void phase_entry(struct member *m)
 	}
 }
 
-/* Write until the phase is over, for @entries at most, or until a read is in the way. */
+/* Write until the phase is over, for @entries at most. */
 static void phase_run(struct member *m, u32 entries)
 {
-	while (entries-- && (m->stalled || phase.left > 0)) {
-		if (!m->stalled)
-			phase_entry(m);
-		if (apply(m) == -EAGAIN)
-			return;
+	while (entries-- && phase.left > 0) {
+		phase_entry(m);
+		apply(m);
 		if (m->view && !random_below(&m->random, 200))
 			saved_more(&m->store, m->view, &m->saved,
 				   random_scale(&m->random, 1, KV_PIECE_MAX));
 	}
 }
 
-static u32 stalls;
+static u32 reads, aborted;
 
 static void rest_and_write(struct kv_store *store)
 {
 	struct member *m = store->context;
 
 	store->rest = NULL;
-	phase_run(m, m->stalled ? 0 : 300);
+	phase_run(m, phase.pace);
 	sweep(store);
-	stalls += m->stalled;
 	store->rest = rest_and_write;
 }
 
@@ -398,29 +392,69 @@ static bool is_even(void *context, const struct kv_pair *pair)
 	return pair->mod % 2 == 0;
 }
 
+/* A hash of what was read, or 0 if the read was aborted. */
 static u64 read_all(struct kv_store *store, bool oldest)
 {
 	const struct kv_choice choice = { .fits = is_even };
 	struct kv_range range = { .prefix = "" };
 	struct kv_pair pair;
-	u64 hash = 0;
+	u64 hash = 1;
+	int err;
 
-	if (!oldest)
-		assert_int_equal(kv_get_range(store, &range, hash_pair, &hash), 0);
-	else if (!kv_get_oldest(store, &range, &choice, &pair))
+	err = oldest ? kv_get_oldest(store, &range, &choice, &pair) :
+		       kv_get_range(store, &range, hash_pair, &hash);
+	if (oldest && !err)
 		hash_pair(&hash, &pair);
-	return hash;
+	return err == -EAGAIN ? 0 : hash;
 }
 
 static void slow_read(struct member *m)
 {
 	const bool oldest = random_below(&m->random, 2);
 	const u64 expected = read_all(&m->twin->store, oldest);
+	const u32 waits = m->waits;
+	u64 hash;
 
 	m->store.slice = 1;
 	m->store.rest = rest_and_write;
-	assert_true(read_all(&m->store, oldest) == expected);
+	hash = read_all(&m->store, oldest);
 	m->store.rest = NULL;
+	assert_true(hash ? hash == expected : m->waits > waits);
+	aborted += !hash;
+	reads++;
+}
+
+static void rest_and_move(struct kv_store *store)
+{
+	if (++rests < 3)
+		return;
+	store->slice = KV_SLICE;
+	kv_sweep(store);
+	store->slice = 1;
+}
+
+/* A read rests while its key is moved, and with it the best version so far. */
+static void test_moved_under_a_read(void **state)
+{
+	for (int oldest = 0; oldest < 2; oldest++) {
+		struct member *m = member_new(4096, 8 << 20, true);
+		size_t before;
+
+		for (u32 i = 0; i < 8000; i++)
+			change(m, KV_PUT, i % 50 ? 'a' : 'k', i, 0, 0);
+		change(m, KV_DELETE_PREFIX, 'a', 0, 0, 0);
+		compact(m);
+		while (m->store.used > m->store.live || m->store.graves)
+			kv_sweep(&m->store);
+		before = taken;
+		rests = 0;
+		m->store.slice = 1;
+		m->store.rest = rest_and_move;
+		assert_true(read_all(&m->store, oldest) == read_all(&m->twin->store, oldest));
+		m->store.rest = NULL;
+		assert_true(taken < before / 2);
+		member_free(m);
+	}
 }
 
 static void test_random(void **state)
@@ -433,6 +467,7 @@ static void test_random(void **state)
 		phase.size = random_scale(random, 8, 20000);
 		phase.keys = 1 + random_below(random, m->store.limit / (2 * KV_COST + phase.size));
 		phase.items = random_scale(random, 1, 32);
+		phase.pace = random_scale(random, 1, 300);
 		phase.left = 4 * m->store.limit;
 		if (!m->view && random_below(random, 2))
 			view_begin(m);
@@ -451,9 +486,9 @@ static void test_random(void **state)
 	}
 	if (m->view)
 		view_end(m);
-	printf("# peak %zu KiB, %zu of them fixed; %u waits, %u rests with a stalled entry\n",
-	       peak >> 10, fixed(m) >> 10, m->waits, stalls);
-	assert_true(m->waits && stalls);
+	printf("# peak %zu KiB, %zu of them fixed; %u waits; %u of %u reads aborted\n",
+	       peak >> 10, fixed(m) >> 10, m->waits, aborted, reads);
+	assert_true(m->waits && aborted && aborted < reads);
 	member_free(m);
 }
 
@@ -464,6 +499,7 @@ int main(void)
 		cmocka_unit_test(test_survivors),
 		cmocka_unit_test(test_long_chain),
 		cmocka_unit_test(test_stalled_view),
+		cmocka_unit_test(test_moved_under_a_read),
 		cmocka_unit_test(test_random),
 	};
 
