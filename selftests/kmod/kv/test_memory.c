@@ -305,6 +305,29 @@ static void test_stalled_view(void **state)
 	member_free(m);
 }
 
+/* The view begins at versions that are then freed, and so at one that is moved. */
+static void test_moved_under_a_view(void **state)
+{
+	struct member *m = member_new(4096, 8 << 20, true);
+	const u64 first = m->store.applied + 1;
+
+	for (u32 i = 0; i < 4000; i++) {
+		apply_numbers(m, KV_GRANT, 1000);
+		change(m, KV_PUT, 'k', i, 0, m->store.applied);
+	}
+	m->store.slice = 1;
+	for (u32 i = 0; i < 4000; i++)
+		if (i % 50 != 9)
+			apply_numbers(m, KV_REVOKE, first + 2 * i);
+	compact(m);
+	view_begin(m);
+	check_steady(m);
+	view_end(m);
+	for (u32 i = 9; i < 4000; i += 50)
+		assert_int_equal(apply_numbers(m, KV_REVOKE, first + 2 * i), KV_OK);
+	member_free(m);
+}
+
 /**
  * struct phase - a workload
  * @size: of values, roughly
@@ -499,6 +522,7 @@ int main(void)
 		cmocka_unit_test(test_survivors),
 		cmocka_unit_test(test_long_chain),
 		cmocka_unit_test(test_stalled_view),
+		cmocka_unit_test(test_moved_under_a_view),
 		cmocka_unit_test(test_moved_under_a_read),
 		cmocka_unit_test(test_random),
 	};
