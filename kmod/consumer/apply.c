@@ -80,15 +80,14 @@ static bool view_due(const struct paxos_handle *handle)
 {
 	const struct paxos_core *core = &handle->group->core;
 
-	return core->config.epoch && core->config_slot < handle->next &&
-	       (handle->viewed == PAXOS_NOT_VIEWED ||
-		handle->viewed < core->config_slot);
+	return core->config.epoch &&
+	       paxos_consumer_missed(&handle->consumer, core->config_slot);
 }
 
 static enum call take_view(struct paxos_handle *handle, struct told *told,
 			   u64 slot, const struct paxos_config *config)
 {
-	handle->viewed = slot;
+	handle->consumer.viewed = slot;
 	told->slot = slot;
 	told->epoch = config->epoch;
 	told->voters = config->voters;
@@ -148,9 +147,13 @@ static enum call handle_take_call(struct paxos_handle *handle,
 	/* What this member holds may not be what was chosen. */
 	if (group->divergence.halted || handle->from_now)
 		return CALL_NONE;
-	if (handle->ops->view && view_due(handle))
+	if (handle->ops->view && view_due(handle)) {
+		/* So far these voters are from a file, which may have changed. */
+		if (!core->config_slot && core->state == PAXOS_RESTORING)
+			return CALL_NONE;
 		return take_view(handle, told, core->config_slot,
 				 &core->config);
+	}
 	if (unlikely(handle->consumer.stop))
 		return take_stop(handle, handle->consumer.stop);
 	for (;;) {

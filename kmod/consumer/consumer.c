@@ -18,6 +18,7 @@ void paxos_consumer_init(struct paxos_consumer *consumer,
 	consumer->next = next;
 	consumer->queue = queue;
 	consumer->work = work;
+	consumer->viewed = PAXOS_NOT_VIEWED;
 	consumer->id = atomic_inc_return(&next_id);
 	paxos_stream_init(&consumer->feeding.in);
 	paxos_stream_init(&consumer->saving.out);
@@ -39,6 +40,15 @@ void paxos_consumer_enter(struct paxos_consumer *consumer,
 	consumer->feeding.in.group = group;
 	consumer->saving.out.group = group;
 	list_add_tail(&consumer->node, &group->consumer.consumers);
+}
+
+/* Is an extra view() due for the configuration of @slot, which is in force? */
+bool paxos_consumer_missed(const struct paxos_consumer *consumer, u64 slot)
+{
+	lockdep_assert_held(&consumer->group->lock);
+	return consumer->ops->view && !consumer->ops->logged_views &&
+	       slot < *consumer->next &&
+	       (consumer->viewed == PAXOS_NOT_VIEWED || consumer->viewed < slot);
 }
 
 /*

@@ -91,6 +91,13 @@ struct paxos_saving {
 	struct paxos_snapshot out;
 };
 
+/* The arguments of view(). */
+struct paxos_view {
+	u64 slot;
+	u64 voters;
+	u32 epoch;
+};
+
 enum paxos_feeding_state {
 	PAXOS_FEEDING_NONE = 0,
 	PAXOS_FEEDING_LOADS,	/* a section is coming, for snapshot_load() */
@@ -106,7 +113,9 @@ enum paxos_feeding_state {
  *          succeeds
  * @base: the values that come begin after this slot
  * @at: the next slot to come
- * @seen: which proposals were delivered before @at, by member
+ * @seen: which proposals were delivered before the first chunk of @in, by member
+ * @view: the configuration in force there. If its slot is 0, only the epoch is
+ *        known, and is 0 on a member that joined later
  */
 struct paxos_feeding {
 	u8 state;
@@ -115,8 +124,11 @@ struct paxos_feeding {
 	u64 base;
 	u64 at;
 	struct paxos_seen *seen;
+	struct paxos_view view;
 	struct paxos_snapshot in;
 };
+
+#define PAXOS_NOT_VIEWED	(~0ULL)
 
 /**
  * struct paxos_consumer - the part of a handle with ops that is for snapshots
@@ -127,6 +139,7 @@ struct paxos_feeding {
  * @id: unique in this kernel
  * @off: no more callbacks, except snapshot_end() and stop()
  * @stop: the error for stop(), 0: it goes on
+ * @viewed: slot of the configuration that was told last, or PAXOS_NOT_VIEWED
  */
 struct paxos_consumer {
 	struct list_head node;
@@ -139,11 +152,10 @@ struct paxos_consumer {
 	u32 id;
 	bool off;
 	int stop;
+	u64 viewed;
 	struct paxos_saving saving;
 	struct paxos_feeding feeding;
 };
-
-#define PAXOS_NOT_VIEWED	(~0ULL)
 
 /**
  * struct paxos_handle - a group that a kernel subsystem has open
@@ -165,7 +177,6 @@ struct paxos_consumer {
  * @from_now: begin after the end of the log when the group is started
  * @next: the next slot to look at
  * @applied: all slots up to here have been applied
- * @viewed: slot of the configuration that was told last, or PAXOS_NOT_VIEWED
  * @quorum: as told last, negative: never told
  * @busy: since when a callback has been running, in us; 0: none is running
  * @stopped: the error that stop() was given
@@ -191,7 +202,6 @@ struct paxos_handle {
 	bool from_now;
 	u64 next;
 	u64 applied;
-	u64 viewed;
 	s8 quorum;
 	u64 busy;
 	int stopped;
@@ -250,6 +260,7 @@ void paxos_consumer_init(struct paxos_consumer *consumer,
 /* consumer.c, for handle.c and apply.c: group locked */
 void paxos_consumer_enter(struct paxos_consumer *consumer,
 			  struct paxos_group *group);
+bool paxos_consumer_missed(const struct paxos_consumer *consumer, u64 slot);
 int paxos_consumer_turn(struct paxos_consumer *consumer);
 void paxos_consumer_leave(struct paxos_consumer *consumer);
 /* consumer.c, for handle.c and apply.c: process context */
@@ -281,6 +292,7 @@ void paxos_saving_close(struct paxos_consumer *consumer);
 /* feed.c: group locked */
 int paxos_feed_turn(struct paxos_consumer *consumer);
 void paxos_feed_end(struct paxos_group *group, int error);
+void paxos_feed_view(struct paxos_consumer *consumer, const void *checkpoint);
 bool paxos_feed_loads(const struct paxos_consumer *consumer);
 void paxos_feed_reset(struct paxos_consumer *consumer,
 		      struct list_head *garbage);

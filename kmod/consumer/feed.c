@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/mm.h>
 #include <linux/slab.h>
+#include "core/wire.h"
 #include "group.h"
 
 /*
@@ -10,9 +11,30 @@
  * holds. From there on the consumer applies the log as usual. Nobody but the
  * consumer waits meanwhile.
  *
- * Values come as they were chosen. So repetitions must be recognized here, as
- * the core does it, beginning with a checkpoint.
+ * Values come as they were chosen. So repetitions, and configurations that never
+ * took effect, must be recognized here, as the core does it, beginning with a
+ * checkpoint.
  */
+
+/* The feed begins after @checkpoint, which was checked; NULL: at slot 1. */
+void paxos_feed_view(struct paxos_consumer *consumer, const void *checkpoint)
+{
+	struct paxos_view *view = &consumer->feeding.view;
+	struct paxos_wire_checkpoint head;
+	struct paxos_config config;
+
+	lockdep_assert_held(&consumer->group->lock);
+	*view = (struct paxos_view){ .epoch = consumer->group->core.first.epoch };
+	if (!checkpoint)
+		return;
+	memcpy(&head, checkpoint, sizeof(head));
+	if (paxos_wire_config_decode(checkpoint + sizeof(head),
+				     le32_to_cpu(head.config_len), &config))
+		return;
+	view->slot = le64_to_cpu(head.config_slot);
+	view->voters = config.voters;
+	view->epoch = config.epoch;
+}
 
 bool paxos_feed_loads(const struct paxos_consumer *consumer)
 {
@@ -53,6 +75,17 @@ int paxos_feed_turn(struct paxos_consumer *consumer)
 	return 0;
 }
 
+static void feed_tell_view(struct paxos_consumer *consumer)
+	__must_hold(&consumer->group->lock)
+{
+	const struct paxos_view view = consumer->feeding.view;
+
+	consumer->viewed = view.slot;
+	paxos_group_unlock(consumer->group);
+	consumer->ops->view(consumer->context, view.epoch, view.slot, view.voters);
+	paxos_group_lock(consumer->group);
+}
+
 /* Pass the section to the consumer while it arrives. */
 static void feed_load(struct paxos_consumer *consumer)
 	__must_hold(&consumer->group->lock)
@@ -83,10 +116,27 @@ static void feed_load(struct paxos_consumer *consumer)
 		consumer->feeding.broken = false;
 		consumer->feeding.state = PAXOS_FEEDING_VALUES;
 		*consumer->next = slot + 1;
+		if (!consumer->off && consumer->feeding.view.slot &&
+		    paxos_consumer_missed(consumer, consumer->feeding.view.slot))
+			feed_tell_view(consumer);
 	}
 	paxos_group_unlock(group);
 	paxos_chunks_free(&garbage);
 	paxos_group_lock(group);
+}
+
+/* Switch to the configuration in @chunk, if it takes effect. */
+static bool feed_reconfigure(struct paxos_view *view, const struct paxos_chunk *chunk)
+{
+	struct paxos_config config;
+
+	if (paxos_wire_config_decode(chunk->bytes, chunk->len, &config) ||
+	    !paxos_epoch_follows(view->epoch, config.epoch))
+		return false;
+	view->slot = chunk->slot;
+	view->voters = config.voters;
+	view->epoch = config.epoch;
+	return true;
 }
 
 static void feed_apply(struct paxos_consumer *consumer)
@@ -94,17 +144,21 @@ static void feed_apply(struct paxos_consumer *consumer)
 {
 	struct paxos_group *group = consumer->group;
 	struct paxos_chunk *chunk;
-	bool fresh;
+	bool ahead, fresh = false;
 
 	chunk = list_first_entry(&consumer->feeding.in.chunks,
 				 struct paxos_chunk, node);
 	list_del(&chunk->node);
 	consumer->feeding.in.held -= chunk->len;
-	fresh = chunk->kind != PAXOS_CONFIG &&
-		paxos_origin_first(consumer->feeding.seen, &chunk->origin) &&
-		chunk->kind == PAXOS_DATA && chunk->slot >= *consumer->next;
-	if (chunk->slot >= *consumer->next)
+	ahead = chunk->slot >= *consumer->next;
+	if (ahead)
 		*consumer->next = chunk->slot + 1;
+	if (chunk->kind != PAXOS_CONFIG)
+		fresh = paxos_origin_first(consumer->feeding.seen, &chunk->origin) &&
+			chunk->kind == PAXOS_DATA && ahead;
+	else if (feed_reconfigure(&consumer->feeding.view, chunk) && ahead &&
+		 consumer->ops->view)
+		feed_tell_view(consumer);
 	paxos_group_unlock(group);
 	if (fresh)
 		consumer->ops->apply(consumer->context, chunk->slot,

@@ -27,8 +27,8 @@ void paxos_handles_started(struct paxos_group *group)
 		handle->from_now = false;
 		handle->next = group->core.commit + 1;
 		handle->applied = group->core.commit;
-		queue_work(handle->queue, &handle->work);
 	}
+	paxos_handles_kick(group);
 	wake_up_all(&started);
 }
 
@@ -79,7 +79,6 @@ static struct paxos_handle *handle_new(const struct paxos_handle_ops *ops,
 		return NULL;
 	handle->ops = ops;
 	handle->context = context;
-	handle->viewed = PAXOS_NOT_VIEWED;
 	handle->quorum = -1;
 	INIT_LIST_HEAD(&handle->node);
 	INIT_LIST_HEAD(&handle->requests);

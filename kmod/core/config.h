@@ -93,6 +93,12 @@ static inline bool paxos_config_votes(const struct paxos_config *config, u8 id)
 	       config->voters & paxos_member_bit(id);
 }
 
+/* Does a configuration of epoch @next take effect if it is chosen in @epoch? */
+static inline bool paxos_epoch_follows(u32 epoch, u32 next)
+{
+	return !epoch || next == epoch + 1;
+}
+
 int paxos_config_init(struct paxos_config *config, u32 epoch, u64 voters,
 		      u64 learners, u8 q1, u8 q2);
 void paxos_config_none(struct paxos_config *config, u64 members);

@@ -29,7 +29,7 @@ bool paxos_config_next(const struct paxos_core *core,
 	struct paxos_config next;
 
 	return reconfigure_decode(value, &next) &&
-	       (!core->config.epoch || next.epoch == core->config.epoch + 1);
+	       paxos_epoch_follows(core->config.epoch, next.epoch);
 }
 
 /* Switch to the configuration in @item, which was checked. */

@@ -131,6 +131,7 @@ static int feed_begin(struct paxos_group *group, struct genl_info *info,
 		consumer->feeding.base = base;
 		consumer->feeding.at = base + 1;
 		swap(consumer->feeding.seen, seen);
+		paxos_feed_view(consumer, base ? nla_data(value) : NULL);
 		consumer->feeding.state = loads ? PAXOS_FEEDING_LOADS :
 					    PAXOS_FEEDING_VALUES;
 		paxos_consumer_wake(consumer);

@@ -97,10 +97,13 @@ struct paxos_request {
  *         there are gaps between slots. @bytes is valid only during the call
  * @view: the configuration with number @epoch was chosen in @slot, and is in
  *        force after that slot; @voters is the set of its voters, with member 1
- *        in the lowest bit. Called in order with @apply. If a configuration
- *        from before the first slot to apply is already in force, it is told
- *        first; @slot is 0 if it was never chosen, but is the one that the
- *        group began with
+ *        in the lowest bit. Called once for each configuration in the slots to
+ *        apply, in order with @apply. Unless @logged_views is set, there are
+ *        extra calls, which differ between hosts: one for a configuration from
+ *        before the first slot to apply, if that is still in force, and after
+ *        @snapshot_load one for the snapshot's configuration, if that is new to
+ *        the handle. @slot is 0 for the configuration that the group began
+ *        with, which is in no log and unknown to members that join later
  * @quorum: whether the group can decide anything (@there), as far as this
  *          member knows. It cannot if this member knows no leader, hears too
  *          few voters, has lost its agent, or does not run (yet). Called once
@@ -126,6 +129,9 @@ struct paxos_request {
  *        an error of paxos_snapshot_read() or -ENOMEM it is called again, when
  *        the agent brings the snapshot once more; after any other error stop()
  *        is called
+ * @logged_views: leave out the extra calls of @view. Set this if @view changes
+ *        replicated state: then every host sees the same sequence of @apply
+ *        and @view, whether live, replayed, or continued from a snapshot
  *
  * All but @name and @apply may be NULL. They are called in process context, one
  * at a time, and may sleep. A callback that does not return holds up the other
@@ -151,6 +157,7 @@ struct paxos_handle_ops {
 	void (*snapshot_end)(void *context, void *view);
 	int (*snapshot_load)(void *context, u64 slot,
 			     struct paxos_snapshot *snapshot);
+	bool logged_views;
 };
 
 struct paxos_handle *paxos_open(struct net *net, u32 group, u64 first,
