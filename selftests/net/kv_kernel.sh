@@ -300,7 +300,7 @@ a_slot_without_memory_is_tried_again() {
 	at 1 5 open 1 5000
 	at 2 6 open 1 5000
 	tell 5 put poor 0
-	modprobe -q paxos_fail symbol=store_alloc every=3 ||
+	modprobe -q paxos_fail symbol=kv_heap_get every=3 ||
 		skip 'no paxos_fail'
 	tell 6 watch poor "$(said 5 revision)"
 	for i in {1..20}; do
@@ -330,7 +330,7 @@ who_is_killed_does_not_wait_for_memory() {
 	use 5
 	at 1 5 open 1 5000
 	tell 5 put poor 0
-	modprobe -q paxos_fail symbol=store_alloc every=1 delay=900 ||
+	modprobe -q paxos_fail symbol=kv_heap_get every=1 delay=900 ||
 		skip 'no paxos_fail'
 	tell 5 put poor more &
 	pid=$!
