@@ -53,21 +53,20 @@ static void collect(int fd, char output[MAPPER_TEXT])
 
 int mapper_parse_error(const char *output)
 {
-	static const int known[] = {
-		EBUSY, ENOKEY, ENOLINK, ETIME, ETIMEDOUT, EAGAIN, ENOENT,
-		EUNATCH, ECANCELED, ESHUTDOWN, ENOMEM, ENXIO, EINTR,
-	};
 	const char *reason = strstr(output, " ioctl on ");
-	size_t i;
+	size_t length;
+	int error;
 
 	reason = reason ? strstr(reason, " failed: ") : NULL;
 	if (!reason)
-		return -EIO;
+		return MAPPER_FAILED;
 	reason += strlen(" failed: ");
-	for (i = 0; i < sizeof(known) / sizeof(*known); i++)
-		if (!strncmp(reason, strerror(known[i]), strlen(strerror(known[i]))))
-			return -known[i];
-	return -EIO;
+	length = strcspn(reason, "\n");
+	for (error = 1; error <= EHWPOISON; error++)
+		if (strlen(strerror(error)) == length &&
+		    !strncmp(reason, strerror(error), length))
+			return -error;
+	return MAPPER_FAILED;
 }
 
 /* After a failure, @output is the first line: later ones only repeat that it failed. */
@@ -117,7 +116,7 @@ int mapper_load_module(char why[MAPPER_TEXT])
 		if (advice)
 			*advice = '\0';
 	}
-	return -EIO;
+	return MAPPER_FAILED;
 }
 
 /* The first line of a file in the sysfs directory of a device, or "". */

@@ -7,12 +7,14 @@
  * libdevmapper would slow down every start of paxosctl.
  */
 
+#include <errno.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
 #define MAPPER_DIRECTORY	"/dev/mapper/"
 #define MAPPER_TEXT		512
+#define MAPPER_FAILED		(-ENOEXEC)	/* not by an error of the kernel */
 
 enum mapping_kind {
 	MAPPING_NONE,
@@ -35,7 +37,7 @@ struct mapping {
 	bool lost;
 };
 
-/* These return 0, or a negative errno with a sentence in @why. -EIO: any other. */
+/* These return 0, or a negative errno with a sentence in @why. */
 int mapper_load_module(char why[MAPPER_TEXT]);
 int mapper_find(const char *name, struct mapping *mapping, char why[MAPPER_TEXT]);
 /* Takes the lock. Signals do not interrupt it, and a failure leaves no device. */
@@ -48,7 +50,7 @@ int mapper_make_node(const char *name, char why[MAPPER_TEXT]);
 /* Is @device mounted? Then @where is the directory. */
 bool device_mounted(dev_t device, char where[MAPPER_TEXT]);
 
-/* The errno that the output of a failed dmsetup names, as above. */
+/* The errno that the output of a failed dmsetup names, or MAPPER_FAILED. */
 int mapper_parse_error(const char *output);
 /* Take the output of dmsetup table. False: it is not that of volume @name. */
 bool mapper_parse_table(const char *table, const char *name,

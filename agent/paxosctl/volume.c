@@ -64,17 +64,16 @@ struct opening {
 
 int volume_check_name(const struct arguments *arguments, const char *name)
 {
-	static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-				      "abcdefghijklmnopqrstuvwxyz0123456789_.-";
 	const size_t length = strlen(name);
 
 	if (!strcmp(name, "control"))
 		return wrong(arguments, "'control': device-mapper uses this name itself");
-	if (length && length <= VOLUME_NAME_MAX && strspn(name, allowed) == length &&
+	if (length && length <= PAXOS_VOLUME_NAME_MAX &&
+	    strspn(name, PAXOS_VOLUME_LETTERS) == length &&
 	    *name != '.' && *name != '-')
 		return EXIT_FINE;
 	return wrong(arguments, "'%s': a name has 1 to %d letters, digits, _ . and -, and does not begin with . or -",
-		     name, VOLUME_NAME_MAX);
+		     name, PAXOS_VOLUME_NAME_MAX);
 }
 
 static int not_a_volume(const struct arguments *arguments, const char *name)
@@ -285,7 +284,8 @@ static int create(struct opening *opening)
 	claim_disk(opening);
 	if (error == -ENOKEY)
 		return not_protected(opening);
-	opening->hopeless = error == -EIO;
+	/* A standby does not give up on an error that may pass. */
+	opening->hopeless = error == MAPPER_FAILED || error == -EINVAL;
 	/* Another host may have been faster, or the quorum is gone. */
 	if (!opening->hopeless) {
 		const int result = check_store(opening);
@@ -440,7 +440,7 @@ static int attempt_until_open(struct opening *opening)
 
 static void print_result(const char *name, bool open, bool changed)
 {
-	char path[sizeof(MAPPER_DIRECTORY) + VOLUME_NAME_MAX];
+	char path[sizeof(MAPPER_DIRECTORY) + PAXOS_VOLUME_NAME_MAX];
 
 	snprintf(path, sizeof(path), MAPPER_DIRECTORY "%s", name);
 	if (print_json) {

@@ -4,8 +4,6 @@
 
 #include "fence.h"
 
-#define VOLUME_NAME_MAX	64
-
 /**
  * struct volume - the lock of a volume
  * @lease: of the holder
@@ -15,7 +13,7 @@
  * @due: its lease has ended, and it is not fenced yet
  */
 struct volume {
-	char name[VOLUME_NAME_MAX + 1];
+	char name[PAXOS_VOLUME_NAME_MAX + 1];
 	uint64_t lease;
 	uint64_t token;
 	uint64_t since;

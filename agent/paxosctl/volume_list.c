@@ -6,8 +6,6 @@
 #include <time.h>
 #include "volume.h"
 
-#define VOLUME_KEYS	"dlm/lock/volume:"
-
 const struct option_spec volume_list_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
@@ -16,13 +14,13 @@ const struct option_spec volume_list_options[] = {
 
 void volume_take(const struct paxos_pair *pair, void *arg)
 {
-	const size_t prefix = strlen(VOLUME_KEYS);
+	const size_t prefix = strlen(PAXOS_KEYS_VOLUME);
 	struct volume volume = { .token = pair->mod };
 	struct volumes *volumes = arg;
 	char text[256];
 
 	if (pair->key.length <= prefix ||
-	    pair->key.length > prefix + VOLUME_NAME_MAX)
+	    pair->key.length > prefix + PAXOS_VOLUME_NAME_MAX)
 		return;
 	memcpy(volume.name, (const char *)pair->key.at + prefix,
 	       pair->key.length - prefix);
@@ -72,12 +70,12 @@ static bool is_held(struct store *store, struct volume *volume,
 int volumes_get(struct store *store, const char *name, struct volumes *volumes,
 		struct fence_view *view, uint64_t *revision)
 {
-	char prefix[sizeof(VOLUME_KEYS) + VOLUME_NAME_MAX];
+	char prefix[sizeof(PAXOS_KEYS_VOLUME) + PAXOS_VOLUME_NAME_MAX];
 	size_t i, n = 0;
 	int result;
 
 	*volumes = (struct volumes){ 0 };
-	snprintf(prefix, sizeof(prefix), VOLUME_KEYS "%s", name ?: "");
+	snprintf(prefix, sizeof(prefix), PAXOS_KEYS_VOLUME "%s", name ?: "");
 	result = store_each(store, prefix, volume_take, volumes);
 	*revision = store->result->revision;
 	result = result ?: fence_find_hosts(store, view);

@@ -31,7 +31,7 @@ static void take(struct volumes *volumes, const char *name, const char *value)
 	const size_t before = volumes->n;
 	char key[256];
 
-	snprintf(key, sizeof(key), "dlm/lock/volume:%s", name);
+	snprintf(key, sizeof(key), PAXOS_KEYS_VOLUME "%s", name);
 	volume_take(&(struct paxos_pair){
 		.key = paxos_string(key),
 		.value = paxos_string(value),
@@ -144,9 +144,10 @@ static void the_kernels_error_is_found_in_the_output_of_dmsetup(void **state)
 	(void)state;
 	assert_int_equal(mapper_parse_error(FAILED("Device or resource busy")), -EBUSY);
 	assert_int_equal(mapper_parse_error(FAILED("Required key not available")), -ENOKEY);
-	assert_int_equal(mapper_parse_error(FAILED("Invalid argument")), -EIO);
+	assert_int_equal(mapper_parse_error(FAILED("No such device or address")), -ENXIO);
+	assert_int_equal(mapper_parse_error(FAILED("No such device")), -ENODEV);
 	assert_int_equal(mapper_parse_error("/dev/mapper/control: open failed: No such file or directory"),
-			 -EIO);
+			 MAPPER_FAILED);
 }
 
 int test_volume(void)

@@ -27,11 +27,12 @@ refusal() {
 	571c539:*:@(keys|levels|agree|list|gencluster|fence|dlm)) echo 'unknown subcommand' ;;
 	571c539:*:init) echo 'usage' ;;
 	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
-	@(571c539|444919a|1e1d7c9):*:bench) echo 'unknown subcommand' ;;
+	@(571c539|444919a|1e1d7c9):*:@(bench|volume|volume-open)) echo 'unknown subcommand' ;;
 	# and its modules these.
 	*:571c539:levels) echo '(knows no|does not support) feature levels' ;;
 	@(1e1d7c9|today):571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
 		echo 'module is too old for this' ;;
+	today:!(today):volume-open) echo 'module is too old for this' ;;
 	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
 	444919a:571c539:range) echo 'integer out of range' ;;
 	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
@@ -283,6 +284,15 @@ the_DLM_daemon_gets_its_lease() {
 	stop_spawned
 }
 
+# Today's dm-paxos is installed beside all modules, as it is until the reboot.
+volumes_are_listed() {
+	local why
+	offers volume 'no volume is open' 1 volume list "$T"
+	offers volume 'not open' 1 volume close data
+	why=$(refusal volume-open)
+	refused 1 "${why:-not a block device}" ctl 1 volume open data /dev/null
+}
+
 members_come_and_go() {
 	cluster grow 2
 	ctl 1 member add "$T" 3 10.77.0.3:7400
@@ -371,7 +381,7 @@ run_tests the_tool_works_with_the_agents_that_still_run new_agents_take_over \
 	the_log_is_written_and_read the_store_is_used locks_are_held \
 	queues_and_services_are_used the_feature_level_is_raised \
 	the_etcd_gateway_serves the_ZooKeeper_gateway_serves \
-	the_Consul_gateway_serves the_DLM_daemon_gets_its_lease members_come_and_go \
-	a_survivor_recovers a_backup_is_restored \
+	the_Consul_gateway_serves the_DLM_daemon_gets_its_lease volumes_are_listed \
+	members_come_and_go a_survivor_recovers a_backup_is_restored \
 	a_new_cluster_runs_with_what_init_writes a_group_runs_without_an_agent \
 	no_command_or_daemon_was_left_out
