@@ -108,7 +108,7 @@ help:
 ##                   check-dlm-long: what takes longer;
 ##                   check-dlm-kernels: on 6.1, 6.12 and the newest kernel;
 ##                   check-dlm-new: one machine mounts GFS2 on the newest kernel
-## check-storage     GFS2, OCFS2, shared LVM and clustered MD in a complete Debian
+## check-storage     GFS2, OCFS2, shared LVM, clustered MD and volumes in a complete Debian
 ## check-etcd        paxos-etcd, with etcd's own tests and clients
 ## check-zookeeper   paxos-zookeeper, with ZooKeeper's clients and against ZooKeeper
 ## check-consul      paxos-consul, with Consul's clients and against Consul;
