@@ -109,6 +109,7 @@ help:
 ##                   check-dlm-kernels: on 6.1, 6.12 and the newest kernel;
 ##                   check-dlm-new: one machine mounts GFS2 on the newest kernel
 ## check-storage     GFS2, OCFS2, shared LVM, clustered MD and volumes in a complete Debian
+## check-volume      three that share an ext4 volume, whose holder fails 30 times
 ## check-etcd        paxos-etcd, with etcd's own tests and clients
 ## check-zookeeper   paxos-zookeeper, with ZooKeeper's clients and against ZooKeeper
 ## check-consul      paxos-consul, with Consul's clients and against Consul;
@@ -133,6 +134,7 @@ help:
 ##                   bench-zookeeper: paxos-zookeeper against ZooKeeper;
 ##                   bench-consul: paxos-consul against Consul; needs micromamba;
 ##                   bench-latency: from every host, with delay, loss and short queues;
+##                   bench-volume: dm-paxos against dm-linear;
 ##                   bench-store: the store at a million keys
 
 # What hosts get is PROGRAMS. Rooms add what tests run beside it to
@@ -191,7 +193,7 @@ check-release:
 # What these targets give to scripts/check.
 CHECKS := unit lint soak $(addprefix check-,net 612 new operating long kasan crash upgrade \
 	releases fence dlm dlm-long dlm-kernels dlm-new storage etcd zookeeper consul kubernetes \
-	deb debian fresh)
+	deb debian fresh volume)
 unit: WHAT = unit
 lint: WHAT = lint
 soak: WHAT = --kernel own net-full/soak
@@ -210,6 +212,7 @@ check-dlm: WHAT = dlm/full
 check-dlm-long: WHAT = dlm/long
 check-dlm-kernels: WHAT = dlm/full dlm-single dlm/takeover dlm-kernels
 check-dlm-new: WHAT = --kernel new dlm-single
+check-volume: WHAT = volume-hosts
 check-storage: WHAT = storage
 check-etcd: WHAT = etcd-native etcd-anonymous etcd-lists/80 etcd-replicas etcd-migrate \
 	etcd/all etcd/patroni
@@ -246,6 +249,8 @@ bench-latency:
 	@scripts/bench-latency
 bench-store:
 	@scripts/bench-store
+bench-volume:
+	@scripts/vm --icount -- selftests/bench/volume/guest.sh
 bench-etcd:
 	@scripts/bench --etcd
 bench-zookeeper:
@@ -325,4 +330,4 @@ clean:
 	dist dkms-install dkms-uninstall \
 	list-unit check check-release check-chaos $(CHECKS) coverage demo demo-gfs2 demo-patroni \
 	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store \
-	bench-latency clean
+	bench-latency bench-volume clean

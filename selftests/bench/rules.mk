@@ -46,3 +46,8 @@ TEST_PROGRAMS += $(B)/net/scale
 $(SCALE_OBJECTS): BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent/lib
 $(B)/net/scale: $(SCALE_OBJECTS) $(call fast,selftests/bench/genl selftests/bench/place $(LIB))
 	$(call link,-lmnl)
+
+# Direct I/O through dm-paxos.
+TEST_PROGRAMS += $(B)/selftests/bench/volume/direct
+$(B)/selftests/bench/volume/direct: $(call fast,selftests/bench/volume/direct selftests/bench/place)
+	$(call link)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Three virtual machines that share a disk: what `run`, `bench` and `demo` have in
-# common. The script that sources it sets name and kernel, as for machines.bash.
+# Three virtual machines that share a disk: what `run`, `failover`, `bench` and `demo`
+# have in common. The script that sources it sets name and kernel, as for machines.bash.
 
 # shellcheck source-path=SCRIPTDIR source=../../cluster/crash/machines.bash
 . "${BASH_SOURCE[0]%/*}/../../cluster/crash/machines.bash"
@@ -11,6 +11,11 @@ export TZ=UTC	# as the guests have it
 LEASE=9		# seconds, of dlm.conf; and further lines of it
 lines=()
 links=1		# how many networks connect the hosts
+
+# What hosts and disk have said.
+if [ -n "${KEEP-}" ]; then
+	trap 'cp --sparse=always "$work"/{err,out,req,fsck}* "$KEEP" 2>/dev/null || true; end' EXIT
+fi
 
 # share FILE...: the shared disk; each FILE is a partition. It has a log of all that
 # hosts read and write, with times of this machine's clock.
@@ -100,6 +105,26 @@ answers() {
 			$1 == "said" { said = said $0 "\n" }
 			END { printf "%s", said }' >"$work/answer" &&
 		{ [ -z "$2" ] || grep -q "$2" "$work/answer"; }
+}
+
+# synced DIRECTORY: files below it that a host was told are on the disk.
+synced() { lines_of "$work"/out-* | sed -n "s|^synced \($1/\)|\1|p" | sort; }
+has_synced() { [ "$(synced "$1" | wc -l)" -ge "$2" ]; }
+
+# goes_on DIRECTORY: something more is written there.
+goes_on() { until_true has_synced "$1" $(($(synced "$1" | wc -l) + 3)); }
+
+# shows I PARTITION: host I sees each file that must be there, with what is in it.
+shows() {
+	synced "/srv/$2" >"$work/synced"
+	ordered "$1" show "$2" || return
+	lines_of "$(out_of "$1")" | awk -v start="shows $2" '
+		$0 == start { n = 0 }
+		$1 == "has" { has[n++] = $2 }
+		END { while (n--) print has[n] }' | sort >"$work/has"
+	comm -23 "$work/synced" "$work/has" >"$work/lost"
+	sed "s/^/# host $1 does not see /" "$work/lost" | head
+	[ ! -s "$work/lost" ]
 }
 
 # is_clean NAME: its file system needs no repair, with nobody using it, but for what a power

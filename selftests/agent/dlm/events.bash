@@ -24,7 +24,8 @@ count_calls() {
 		calls=$((calls + $(last_of "$i" calls)))
 	done
 }
-was_retried() { count_calls '1 2' && [ "$calls" -ge 3 ]; }
+# was_retried "I..."
+was_retried() { count_calls "$1" && [ "$calls" -ge 3 ]; }
 
 all_work() {
 	local i
@@ -106,7 +107,7 @@ a_hundred_harmless_events_fence_nobody() {
 
 # Host 3 has not reset itself. The others wait until it is off, and no longer.
 is_switched_off() {
-	ordered 1 start_files beat "/srv/1/$1.beat" && until_true was_retried &&
+	ordered 1 start_files beat "/srv/1/$1.beat" && until_true was_retried '1 2' &&
 		! says 1 beats "/srv/1/$1.beat" || return
 	power_off 3
 	each '1 2' touch /run/is-off && then_others_write 3 "$1" '1 2' &&

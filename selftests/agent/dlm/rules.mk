@@ -4,3 +4,7 @@ TEST_PROGRAMS += $(B)/dlm/files
 
 $(B)/dlm/files: $(call fast,selftests/agent/dlm/files)
 	$(call link)
+
+UNIT_TESTS += $(B)/selftests/agent/dlm/test_tenures
+$(B)/selftests/agent/dlm/test_tenures: selftests/agent/dlm/test_tenures
+	@mkdir -p $(@D) && printf '#!/bin/sh\nexec %s\n' $< >$@ && chmod +x $@
