@@ -167,14 +167,15 @@ build_modules() {
 	build_said "$out" "$kdir" M="$out" "${arguments[@]}" modules ||
 		die "building the module for $release failed"
 	if [ -z "$targets" ]; then
-		# Kbuild does not notice if the symbol versions have changed.
-		[ ! "$out/Module.symvers" -nt \
-			"$out/selftests/kmod/modules/Module.symvers" ] ||
-			rm -f "$out/selftests/kmod/modules/Module.symvers"
-		build_said "$out" "$kdir" M="$out/selftests/kmod/modules" \
-			KBUILD_EXTRA_SYMBOLS="$out/Module.symvers" \
-			"${arguments[@]}" modules ||
-			die "building the test modules for $release failed"
+		for part in kmod/samples selftests/kmod/modules; do
+			# Kbuild does not notice if the symbol versions have changed.
+			[ ! "$out/Module.symvers" -nt "$out/$part/Module.symvers" ] ||
+				rm -f "$out/$part/Module.symvers"
+			build_said "$out" "$kdir" M="$out/$part" PAXOS_SRC="$out" \
+				KBUILD_EXTRA_SYMBOLS="$out/Module.symvers" \
+				"${arguments[@]}" modules ||
+				die "building $part for $release failed"
+		done
 	fi
 	exec 8>&-
 }

@@ -2,7 +2,8 @@
 /*
  * /dev/paxos_sample: a consumer an open file. One word and its numbers written
  * to it are a command, whose error is write()'s; what is read are its words and
- * their numbers, a line each.
+ * their numbers, a line each. It is the counter of kmod/samples, but without
+ * snapshots, so that a host can have several.
  *
  *	open GROUP FIRST TIMEOUT_MS	in the writer's network namespace
  *	close
@@ -21,9 +22,9 @@
 #include <linux/workqueue.h>
 #include <net/net_namespace.h>
 #include "kmod/compat.h"
+#include "kmod/samples/counter.c"
 #include "burst.h"
 #include "device.h"
-#include "sample.h"
 
 #define AT_ONCE_MAX	4096
 
@@ -35,7 +36,12 @@ struct adding {
 
 struct instance {
 	struct mutex lock;	/* one command at a time */
-	struct sample sample;
+	struct counter counter;
+	u64 applied;		/* values of the counter, unless they add 0 */
+	u32 epoch;
+	u64 voters;
+	bool quorum;
+	int stopped;
 	struct burst burst;
 	struct adding *adding;
 	u32 at_once;
@@ -46,17 +52,53 @@ struct instance {
 	u32 stall_ms;
 };
 
+static void sample_apply(void *context, u64 slot, const void *bytes, u32 len)
+{
+	struct instance *instance = context;
+	u64 before = instance->counter.sum;
+
+	counter_apply(&instance->counter, slot, bytes, len);
+	instance->applied += instance->counter.sum != before;
+}
+
+static void sample_view(void *context, u32 epoch, u64 slot, u64 voters)
+{
+	struct instance *instance = context;
+
+	mutex_lock(&instance->counter.mutex);
+	instance->epoch = epoch;
+	instance->voters = voters;
+	mutex_unlock(&instance->counter.mutex);
+}
+
+static void sample_quorum(void *context, bool there)
+{
+	((struct instance *)context)->quorum = there;
+}
+
+static void sample_stop(void *context, int error)
+{
+	((struct instance *)context)->stopped = error;
+}
+
+static const struct paxos_handle_ops sample_ops = {
+	.name = "sample",
+	.apply = sample_apply,
+	.view = sample_view,
+	.quorum = sample_quorum,
+	.stop = sample_stop,
+};
+
 /* Any softirq. */
 static void add_next(struct adding *adding)
 {
 	struct instance *instance = adding->instance;
-	struct sample_value value;
+	const struct counter_value value = counter_value(1);
 
 	if (!burst_takes(&instance->burst, &adding->under_way))
 		return;
-	sample_value(&value, 1);
 	burst_begun(&instance->burst, &adding->under_way,
-		    paxos_propose(instance->sample.handle, &adding->request,
+		    paxos_propose(instance->counter.handle, &adding->request,
 				  &value, sizeof(value), instance->timeout_ms));
 }
 
@@ -108,10 +150,10 @@ static void stall_work(struct work_struct *work)
 	struct instance *instance =
 		container_of(work, struct instance, stall);
 
-	mutex_lock(&instance->sample.lock);
+	mutex_lock(&instance->counter.mutex);
 	complete(&instance->stalled);
 	msleep(instance->stall_ms);
-	mutex_unlock(&instance->sample.lock);
+	mutex_unlock(&instance->counter.mutex);
 }
 
 static int stall(struct instance *instance, u32 ms)
@@ -127,51 +169,55 @@ static int stall(struct instance *instance, u32 ms)
 static void instance_close(struct instance *instance)
 {
 	burst_stop(&instance->burst);
-	sample_close(&instance->sample);
+	counter_close(&instance->counter);
+	instance->counter.handle = NULL;
 }
 
-static int propose_long(struct sample *sample, u32 len)
+static int propose_long(struct counter *counter, u32 len)
 {
 	void *bytes = kvzalloc(len, GFP_KERNEL);
 	int ret;
 
 	if (!bytes)
 		return -ENOMEM;
-	ret = paxos_propose_wait(sample->handle, bytes, len, 1000, NULL);
+	ret = paxos_propose_wait(counter->handle, bytes, len, 1000, NULL);
 	kvfree(bytes);
 	return ret > 0 ? 0 : ret;
 }
 
-static int open_here(struct sample *sample, u32 group, u64 first,
+static int open_here(struct instance *instance, u32 group, u64 first,
 		     u32 timeout_ms)
 {
-	struct net *net = get_net(current->nsproxy->net_ns);
-	int err = sample_open(sample, net, group, first, timeout_ms);
+	struct paxos_handle *handle;
 
-	put_net(net);
-	return err;
+	handle = paxos_open(current->nsproxy->net_ns, group, first, &sample_ops,
+			    instance, timeout_ms);
+	if (IS_ERR(handle))
+		return PTR_ERR(handle);
+	instance->counter.handle = handle;
+	return 0;
 }
 
 static int command(struct instance *instance, const char *word, const s64 *n)
 {
-	struct sample *sample = &instance->sample;
-	s64 sum;
+	struct counter *counter = &instance->counter;
+	u64 sum;
 
 	if (!strcmp(word, "open"))
-		return sample->handle ? -EBUSY :
-		       open_here(sample, n[0], n[1], n[2]);
-	if (!sample->handle)
+		return counter->handle ? -EBUSY :
+		       open_here(instance, n[0], n[1], n[2]);
+	if (!counter->handle)
 		return -EBADF;
 	if (!strcmp(word, "close")) {
 		instance_close(instance);
 		return 0;
 	}
 	if (!strcmp(word, "add"))
-		return sample_add(sample, n[0], n[1]);
+		return counter_add(counter, n[0], n[1]);
 	if (!strcmp(word, "read"))
-		return sample_read(sample, &sum, n[0]);
+		return counter_read(counter, &sum, n[0]);
 	if (!strcmp(word, "long"))
-		return propose_long(sample, n[0]);
+		return propose_long(counter, n[0]);
 	if (!strcmp(word, "stall"))
 		return stall(instance, n[0]);
 	if (!strcmp(word, "burst"))
@@ -208,17 +254,16 @@ static ssize_t sample_dev_read(struct file *file, char __user *to, size_t size,
 			       loff_t *at)
 {
 	struct instance *instance = file->private_data;
-	struct sample *sample = &instance->sample;
+	struct counter *counter = &instance->counter;
 	char text[512];
 	int n;
 
-	mutex_lock(&sample->lock);
+	mutex_lock(&counter->mutex);
 	n = scnprintf(text, sizeof(text),
-		      "sum %lld\napplied %llu\nslot %llu\nepoch %u\nvoters %llx\nquorum %d\nstopped %d\n",
-		      sample->sum, sample->applied, sample->slot,
-		      sample->epoch, sample->voters, sample->quorum,
-		      sample->stopped);
-	mutex_unlock(&sample->lock);
+		      "sum %llu\napplied %llu\nepoch %u\nvoters %llx\nquorum %d\nstopped %d\n",
+		      counter->sum, instance->applied, instance->epoch,
+		      instance->voters, instance->quorum, instance->stopped);
+	mutex_unlock(&counter->mutex);
 	n += burst_say(&instance->burst, text + n, sizeof(text) - n);
 	return device_tell(to, size, at, text, n);
 }
@@ -230,7 +275,7 @@ static int sample_dev_open(struct inode *inode, struct file *file)
 	if (!instance)
 		return -ENOMEM;
 	mutex_init(&instance->lock);
-	mutex_init(&instance->sample.lock);
+	counter_init(&instance->counter);
 	burst_init(&instance->burst, add_tick);
 	init_completion(&instance->stalled);
 	INIT_WORK(&instance->stall, stall_work);
@@ -242,7 +287,7 @@ static int sample_dev_release(struct inode *inode, struct file *file)
 {
 	struct instance *instance = file->private_data;
 
-	if (instance->sample.handle)
+	if (instance->counter.handle)
 		instance_close(instance);
 	flush_work(&instance->stall);
 	kvfree(instance->adding);
@@ -253,4 +298,4 @@ static int sample_dev_release(struct inode *inode, struct file *file)
 TEST_DEVICE("paxos_sample", sample_dev_open, sample_dev_release, sample_dev_read, sample_dev_write);
 
 MODULE_LICENSE("GPL");
-MODULE_DESCRIPTION("A consumer of paxos, to show and to test");
+MODULE_DESCRIPTION("A consumer of paxos, for tests");
