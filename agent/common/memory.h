@@ -3,9 +3,8 @@
 #define _PAXOS_COMMON_MEMORY_H
 
 /*
- * Keep this program in memory, and let it use reserves: pages may be written back to
- * something that needs it, and then it must not wait for memory that only this would
- * free. Warns if it lacks the right.
+ * Keep this program in memory, and let it start no I/O to get more: that I/O may need
+ * this program. Its system calls can still wait for memory. Warns if it lacks the right.
  */
 void memory_stay(void);
 

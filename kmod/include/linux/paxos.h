@@ -12,17 +12,13 @@
  *   paxos_propose_wait() returns.
  * - After paxos_close() has returned, no callback of the handle runs or will
  *   run.
- * - Nothing here waits for memory that must be written back first. Proposing
- *   and voting never wait for memory: the caller provides the request, and
- *   every host where the group has a handle keeps a reserve for values of up to
- *   PAXOS_VALUE_SPARE bytes. A datagram for which there is no memory is lost
+ * - In the kernel, proposing and voting never wait for memory: the caller
+ *   provides the request, and every host where the group has a handle keeps a
+ *   reserve for values of up to PAXOS_VALUE_SPARE bytes. Datagrams use the
+ *   kernel's reserve for GFP_ATOMIC; one for which there is no memory is lost
  *   and sent again, as on the network. In callbacks, no allocation starts I/O
  *   (memalloc_noio_save()), and each handle has a queue with a thread of its
- *   own for when there is no memory for another one (WQ_MEM_RECLAIM). So
- *   storage may be written back through a consumer, unless the agents' disks
- *   depend on that storage. With durability sync no vote leaves before the
- *   agent has written it: paxosd therefore locks its memory, if it is allowed
- *   to, and starts no I/O to get memory.
+ *   own for when there is no memory for another one (WQ_MEM_RECLAIM).
  * - A handle keeps paxos.ko loaded, but not the module of its consumer. That
  *   module must close its handles before it is unloaded, in its exit function
  *   at the latest.
@@ -30,6 +26,12 @@
  *   Then stop() is called, every call returns -ESHUTDOWN, and paxos_close()
  *   must still be called. A handle does not keep the namespace alive. After
  *   paxos_hold() a person can no longer delete the group alone.
+ *
+ * Agents do wait for memory, in their system calls and in their file systems.
+ * With durability sync every vote needs the agent, so write-back must not wait
+ * for a proposal: swapping through such a consumer deadlocks the host. It works
+ * with durability memory, as long as the leader stays, because elections need
+ * the agents. paxos_propose_vital() needs no agent on this host.
  *
  * Limits: PAXOS_VALUE_MAX bytes for a value; 1024 proposals and 64 reads under
  * way for each group on this host, of which paxos_reserve() sets PAXOS_RESERVE
