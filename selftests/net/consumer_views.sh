@@ -118,11 +118,11 @@ any_order_of_disturbances_leads_to_the_same_state() {
 		values $((RANDOM % 2 ? 1 + RANDOM % 4 : LOG + RANDOM % LOG))
 		case $((RANDOM % 6)) in
 		0) reopen "$i" ;;
-		1) tell_all "$i" resume && snapshot "$i" ;;
+		1) tell_all "$i" resume; snapshot "$i" ;;
 		2) logged tell_all "$i" pause ;;
 		3) logged tell_all "$i" resume ;;
 		4) restart "$i" ;;
-		5) tell_all "$i" resume && agree "$i" ;;
+		5) tell_all "$i" resume; agree "$i" ;;
 		esac
 	done
 	tell_all 2 resume
