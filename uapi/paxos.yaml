@@ -49,6 +49,11 @@ definitions:
     value: 64
   -
     type: const
+    name: nl-digests
+    doc: How many digests of a consumer's state are kept.
+    value: 7
+  -
+    type: const
     name: nl-name-max
     doc: How many bytes the name of such a subsystem may have.
     value: 15
@@ -229,7 +234,17 @@ definitions:
     doc: What the agent brings for a consumer.
     enum-name: paxos-nl-feed
     name-prefix: paxos-nl-feed-
-    entries: [ unspec, begin, load, section, values, nothing ]
+    entries: [ unspec, begin, load, section, values, nothing, agrees, differs,
+               reload ]
+  -
+    type: enum
+    name: differs
+    doc: >-
+      Whether a consumer's state differs from other members'. held: it applies,
+      but does not serve; reloads: it waits for another member's snapshot.
+    enum-name: paxos-nl-differs
+    name-prefix: paxos-nl-differs-
+    entries: [ "no", held, reloads ]
   -
     type: enum
     name: event
@@ -617,7 +632,7 @@ attribute-sets:
         enum: feed
         checks:
           min: 1
-          max: 5
+          max: 8
       -
         name: snapshot
         type: u64
@@ -980,7 +995,26 @@ attribute-sets:
       -
         name: wants
         type: u8
-        doc: It needs slots that this kernel no longer holds.
+        doc: It needs slots that this kernel no longer holds, or a reload.
+      -
+        name: agreed
+        type: u64
+        doc: The last slot at which a majority had the same digest of its state.
+      -
+        name: differs
+        type: u8
+        enum: differs
+      -
+        name: reloads
+        type: u32
+        doc: How often its state had to be replaced since it opened the group.
+      -
+        name: digest-version
+        type: u32
+      -
+        name: digests
+        type: binary
+        doc: Pairs of u64, a slot and the digest of the state after it.
 
 operations:
   name-prefix: paxos-cmd-

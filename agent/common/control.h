@@ -7,7 +7,7 @@
  * name is abstract, so it exists in the agent's network namespace, as the group
  * does, and ends with the agent. A client sends one struct control_request and
  * gets one packet back. Anybody may see the answers; only root and the user
- * that the agent runs as may have a snapshot taken.
+ * that the agent runs as may have a snapshot taken, or decide a dispute.
  */
 
 #include <stdbool.h>
@@ -34,6 +34,7 @@ enum {
 	CONTROL_WARNINGS,
 	CONTROL_RAM,
 	CONTROL_PROGRESS,
+	CONTROL_TRUST,		/* decide a dispute for this member */
 };
 
 struct control_request {
@@ -174,6 +175,13 @@ struct control_ram {
 	struct control_member_ram members[PAXOS_NL_MEMBERS_MAX];
 };
 
+/* The answer to CONTROL_TRUST. It is done if a state is @disputed, unless @refused. */
+struct control_trust {
+	uint32_t version;
+	uint16_t refused;
+	uint16_t disputed;
+};
+
 #define CONTROL_WARNINGS_MAX	16
 #define CONTROL_WARNING_SIZE	768
 
@@ -278,7 +286,11 @@ int control_ask_group_keys(uint32_t group, struct control_group_keys *answer,
 int control_ask_ram(uint32_t group, struct control_ram *answer, char *error,
 		    size_t size);
 
-/* The same about snapshots; @take: have one taken, too. */
+/* Have the others reload the state that is disputed from this member. */
+int control_ask_trust(uint32_t group, struct control_trust *answer, char *error,
+		      size_t size);
+
+/* Ask about snapshots; @take: have one taken, too. */
 int control_ask_snapshot(uint32_t group, bool take,
 			 struct control_snapshot *answer, char *error,
 			 size_t size);

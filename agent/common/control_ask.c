@@ -141,6 +141,18 @@ int control_ask_ram(uint32_t group, struct control_ram *answer, char *error,
 	return 0;
 }
 
+int control_ask_trust(uint32_t group, struct control_trust *answer, char *error,
+		      size_t size)
+{
+	ssize_t n;
+
+	if (exchange(group, CONTROL_TRUST, answer, sizeof(*answer), &n, error, size))
+		return -1;
+	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION)
+		return no_answer(error, size, n);
+	return 0;
+}
+
 int control_ask_snapshot(uint32_t group, bool take,
 			 struct control_snapshot *answer, char *error,
 			 size_t size)

@@ -91,6 +91,23 @@ groups:
           summary: Member {{ $labels.member }} holds a different log
           description: See paxosctl(8), DIVERGENCE.
 
+      - alert: PaxosStateDiffers
+        expr: paxos_consumer_differs > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.consumer }} differs from other members, and is not served"
+          description: paxosctl status says whether it needs paxosctl trust.
+
+      - alert: PaxosStateReloaded
+        expr: delta(paxos_consumer_reloads[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.consumer }} differed from other members, and was reloaded"
+          description: Test this host's memory. See paxosctl(8), DIVERGENCE.
+
       - alert: PaxosFrequentElections
         expr: changes(paxos_ballot_round[15m]) > 5
         for: 5m

@@ -22,6 +22,7 @@
 #include "status.h"
 #include "top.h"
 #include "transfer.h"
+#include "trust.h"
 #include "volume.h"
 #include "watch.h"
 
@@ -479,6 +480,16 @@ const struct command commands[] = {
 			 "The survivor becomes the only member of a new cluster; fresh hosts join it.",
 		.options = recover_options,
 		.run = run_recover,
+	},
+	{
+		.name = "trust",
+		.operands = "",
+		.summary = "Keep this member's state where members differ",
+		.about = "If the state of a kernel subsystem, such as the store, differs between members\n"
+			 "and no majority decides, none of them serves it. Run this on the one whose state\n"
+			 "is right. The others discard theirs, and reload it from this member.",
+		.options = trust_options,
+		.run = run_trust,
 	},
 	{
 		.heading = "Shared storage",

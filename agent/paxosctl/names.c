@@ -94,6 +94,9 @@ struct nla_policy name_consumer_policy[PAXOS_A_CONSUMER_MAX + 1] = {
 	[PAXOS_A_CONSUMER_APPLIED] = { .type = NLA_U64 },
 	[PAXOS_A_CONSUMER_STALLED] = { .type = NLA_U32 },
 	[PAXOS_A_CONSUMER_STOPPED] = { .type = NLA_U32 },
+	[PAXOS_A_CONSUMER_AGREED] = { .type = NLA_U64 },
+	[PAXOS_A_CONSUMER_DIFFERS] = { .type = NLA_U8 },
+	[PAXOS_A_CONSUMER_RELOADS] = { .type = NLA_U32 },
 };
 
 /* What this tool sends, with the option that gives it. */

@@ -224,6 +224,10 @@ static void print_consumers(const struct group_view *view)
 				   consumer->stopped.value == ESTALE ?
 				   "its log was trimmed" :
 				   strerror(consumer->stopped.value));
+		else if (consumer->differs)
+			table_cell(&table, "differs%s",
+				   consumer->differs == PAXOS_NL_DIFFERS_RELOADS ?
+				   ", reloading" : "");
 		else if (consumer->stalled.known)
 			table_cell(&table, "stalled %s",
 				   print_duration(ago, consumer->stalled.value *
@@ -480,6 +484,9 @@ static void json_consumer(const struct group_view *view,
 	json_maybe("lag", consumer_lag(view, consumer));
 	json_maybe("stalled_ms", consumer->stalled);
 	json_maybe("stopped_errno", consumer->stopped);
+	json_maybe("agreed_slot", consumer->agreed);
+	json_bool("differs", consumer->differs);
+	json_maybe("reloads", consumer->reloads);
 	json_end();
 }
 

@@ -79,6 +79,9 @@ static int parse_consumer(struct nlattr *nest, struct consumer_view *consumer)
 	consumer->applied = kernel_u64(attrs[PAXOS_A_CONSUMER_APPLIED]);
 	consumer->stalled = kernel_u32(attrs[PAXOS_A_CONSUMER_STALLED]);
 	consumer->stopped = kernel_u32(attrs[PAXOS_A_CONSUMER_STOPPED]);
+	consumer->agreed = kernel_u64(attrs[PAXOS_A_CONSUMER_AGREED]);
+	consumer->reloads = kernel_u32(attrs[PAXOS_A_CONSUMER_RELOADS]);
+	consumer->differs = kernel_u8(attrs[PAXOS_A_CONSUMER_DIFFERS]).value;
 	return 0;
 }
 

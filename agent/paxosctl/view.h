@@ -42,6 +42,9 @@ struct consumer_view {
 	struct maybe applied;
 	struct maybe stalled;			/* ms */
 	struct maybe stopped;			/* errno */
+	struct maybe agreed;			/* slot */
+	struct maybe reloads;
+	uint8_t differs;			/* enum paxos_nl_differs */
 };
 
 struct group_view {

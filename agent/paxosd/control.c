@@ -212,6 +212,23 @@ static void answer_progress(struct agent *agent)
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
+static void answer_trust(struct agent *agent)
+{
+	struct digests *digests = &agent->snapshots.digests;
+	const struct control_trust packet = {
+		.version = CONTROL_VERSION,
+		.refused = !control_trusts(agent->control.client),
+		.disputed = atomic_load(&digests->disputed),
+	};
+
+	if (packet.disputed && !packet.refused) {
+		atomic_store(&digests->trust, true);
+		quiet_wake(agent, QUIET_SNAPSHOT);
+	}
+	send(agent->control.client, &packet, sizeof(packet),
+	     MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 void control_serve(struct agent *agent, uint64_t now)
 {
 	struct control *control = &agent->control;
@@ -234,6 +251,8 @@ void control_serve(struct agent *agent, uint64_t now)
 			answer_warnings(agent);
 		if (request.what == CONTROL_RAM)
 			answer_ram(agent, now);
+		if (request.what == CONTROL_TRUST)
+			answer_trust(agent);
 		if (request.what == CONTROL_PROGRESS)
 			answer_progress(agent);
 		if (request.what == CONTROL_SNAPSHOT ||

@@ -78,6 +78,7 @@ static void note(struct heart *heart, const struct heartbeat *heartbeat)
 	agent->said[id] = *heartbeat;
 	subsystem_hear(&agent->snapshots, heartbeat->host.subsystem);
 	heart->heard[id] = agent_now();
+	digests_hear(&agent->snapshots.digests, id, &heartbeat->digests, heart->heard[id]);
 	atomic_store(&agent->stored[id], heartbeat->stored + 1);
 	if (heartbeat->durable > atomic_load(&agent->heard[id]))
 		atomic_store(&agent->heard[id], heartbeat->durable);
@@ -152,6 +153,7 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 		heartbeat->checksum = 0;
 		heartbeat->mark = 0;
 		heartbeat->host.level = 0;
+		heartbeat->digests.name[0] = '\0';
 		break;
 	case SENDER_MEMBER:
 		sighting_hear(heart, &heartbeat->host.sighting);

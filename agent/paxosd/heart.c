@@ -143,6 +143,9 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 	/* Without its log it cannot vote: let the others count it as down. */
 	if (atomic_load(&agent->state.lost))
 		return;
+	if (kind == ELECTION_BEAT)
+		digests_announce(&agent->snapshots.digests, state->voters, now,
+				 &heartbeat.digests);
 	for (i = 0; i < heart->members.n; i++) {
 		const struct config_member *member = &heart->members.list[i];
 		const struct config_member host = {

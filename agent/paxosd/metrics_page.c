@@ -252,6 +252,12 @@ static const struct gauge consumer_gauges[] = {
 	  "How long the subsystem has been applying the same slot." },
 	{ PAXOS_A_CONSUMER_STOPPED, ONE, "consumer_stopped",
 	  "Why the subsystem gets no more values, an errno; absent: it gets them." },
+	{ PAXOS_A_CONSUMER_AGREED, ONE, "consumer_agreed_slot",
+	  "Last slot at which a majority had the same digest of the subsystem's state." },
+	{ PAXOS_A_CONSUMER_DIFFERS, ONE, "consumer_differs",
+	  "Its state differs from other members' and is not served: 1; and is being reloaded: 2." },
+	{ PAXOS_A_CONSUMER_RELOADS, ONE, "consumer_reloads",
+	  "How often its state had to be reloaded since it opened the group." },
 };
 
 /* Several subsystems may have the same name, so they are numbered. */

@@ -40,6 +40,10 @@ static const struct kind {
 		.name = "recovery",
 		.over = "the recovery is complete",
 	},
+	[WARNING_STATE_DIFFERS] = {
+		.name = "state_differs",
+		.over = "this member serves its state again",
+	},
 	[WARNING_NO_STORE] = {
 		.name = "no_store",
 		.over = "this member holds the store again",

@@ -13,9 +13,12 @@ void paxos_handle_done(struct paxos_handle *handle,
 }
 
 /* If the group is deleted, callers are told that instead. */
-static bool handle_halted(const struct paxos_group *group)
+static bool handle_halted(const struct paxos_handle *handle, bool vital)
 {
-	return group->divergence.halted && !group->dead;
+	const struct paxos_group *group = handle->group;
+
+	return (group->divergence.halted || (handle->consumer.digests.differs && !vital)) &&
+	       !group->dead;
 }
 
 static int handle_propose(struct paxos_handle *handle,
@@ -32,7 +35,7 @@ static int handle_propose(struct paxos_handle *handle,
 	if (err)
 		return err;
 	/* it would not see what becomes of its value */
-	if (handle->ops && unlikely(handle_halted(group))) {
+	if (handle->ops && unlikely(handle_halted(handle, request->vital))) {
 		paxos_handle_put(handle);
 		return -EBADMSG;
 	}
@@ -227,7 +230,7 @@ static int handle_applied(struct paxos_handle *handle, u64 slot)
 	int ret;
 
 	paxos_group_lock(group);
-	if (handle_halted(group))
+	if (handle_halted(handle, false))
 		ret = -EBADMSG;
 	else if (!handle->ops || handle->applied >= slot)
 		ret = 1;
@@ -264,7 +267,7 @@ static int handle_read(struct paxos_handle *handle,
 
 	paxos_group_lock(group);
 	request->handle = handle;
-	err = paxos_handle_begin(handle);
+	err = handle_halted(handle, false) ? -EBADMSG : paxos_handle_begin(handle);
 	if (!err) {
 		list_add_tail(&request->mine, &handle->requests);
 		err = paxos_request_read(group, request, deadline);
@@ -401,7 +404,7 @@ bool paxos_leads(struct paxos_handle *handle)
 	bool leads;
 
 	paxos_group_lock(group);
-	leads = !paxos_group_able(group) && !group->divergence.halted &&
+	leads = !paxos_group_able(group) && !paxos_halted(handle) &&
 		group->core.role == PAXOS_LEADER && group->core.quorum;
 	paxos_group_unlock(group);
 	return leads;
@@ -432,7 +435,7 @@ u8 paxos_level(struct paxos_handle *handle)
 EXPORT_SYMBOL_GPL(paxos_level);
 
 /**
- * paxos_halted() - whether this member's log differs from the others'
+ * paxos_halted() - whether this member's log or state differs from the others'
  * @handle: of the group
  *
  * From some slot on, what was applied here may not be what was chosen.
@@ -441,16 +444,21 @@ EXPORT_SYMBOL_GPL(paxos_level);
  * anybody meanwhile. Barriers fail with -EBADMSG, and so do proposals through
  * handles that apply values.
  *
- * This state can end by itself, when members that were not heard before turn
- * out to agree with this one. It does not end when the group is deleted; other
- * calls report that.
+ * The same holds while the consumer's digest differs from the others', with two
+ * exceptions: apply() goes on until the state is reloaded, and
+ * paxos_propose_vital() still works.
+ *
+ * This state can end by itself: after such a reload, or when members that were
+ * not heard before turn out to agree with this one. It does not end when the
+ * group is deleted; other calls report that.
  *
  * Context: Any; takes no lock, so the result may be outdated on return.
- * Return: whether the log differed.
+ * Return: whether either differed.
  */
 bool paxos_halted(struct paxos_handle *handle)
 {
-	return READ_ONCE(handle->group->divergence.halted);
+	return READ_ONCE(handle->group->divergence.halted) ||
+	       READ_ONCE(handle->consumer.digests.differs);
 }
 EXPORT_SYMBOL_GPL(paxos_halted);
 

@@ -64,6 +64,8 @@ int paxos_consumer_turn(struct paxos_consumer *consumer)
 	lockdep_assert_held(&consumer->group->lock);
 	if (unlikely(consumer->saving.state) && paxos_saving_due(consumer))
 		return -EXDEV;
+	if (consumer->ops->digest && paxos_digest_due(consumer))
+		return -EXDEV;
 	if (unlikely(consumer->feeding.wants ||
 		     (next <= core->commit && next < core->log.first)))
 		return paxos_feed_turn(consumer);
@@ -73,6 +75,7 @@ int paxos_consumer_turn(struct paxos_consumer *consumer)
 /* Process context, from the work item of the handle. */
 void paxos_consumer_work(struct paxos_consumer *consumer)
 {
+	paxos_digest_work(consumer);
 	paxos_saving_work(consumer);
 	paxos_feed_work(consumer);
 }

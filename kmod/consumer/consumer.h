@@ -17,6 +17,7 @@
 #include <linux/wait.h>
 #include <linux/workqueue.h>
 #include <linux/paxos.h>
+#include <uapi/linux/paxos.h>
 #include "core/value.h"
 
 struct paxos_group;
@@ -130,6 +131,29 @@ struct paxos_feeding {
 
 #define PAXOS_NOT_VIEWED	(~0ULL)
 
+struct paxos_digest_point {
+	u64 slot;
+	u64 digest;
+};
+
+/**
+ * struct paxos_digests - a consumer's state, as members compare it
+ * @points: as PAXOS_A_CONSUMER_DIGESTS
+ * @tried: the last slot after which digest() was called
+ * @agreed, @reloads, @differs: as PAXOS_A_CONSUMER_AGREED, _RELOADS and _DIFFERS
+ * @asked: the agent wants a digest at any slot
+ * @due: digest() is the next callback
+ */
+struct paxos_digests {
+	struct paxos_digest_point points[PAXOS_NL_DIGESTS];
+	u64 tried;
+	u64 agreed;
+	u32 reloads;
+	u8 differs;
+	bool asked;
+	bool due;
+};
+
 /**
  * struct paxos_consumer - the part of a handle with ops that is for snapshots
  * @node: in &paxos_consumers.consumers
@@ -155,6 +179,7 @@ struct paxos_consumer {
 	u64 viewed;
 	struct paxos_saving saving;
 	struct paxos_feeding feeding;
+	struct paxos_digests digests;
 };
 
 /**
@@ -288,6 +313,16 @@ void paxos_saving_init(struct paxos_consumer *consumer);
 void paxos_saving_work(struct paxos_consumer *consumer);
 void paxos_saving_cancel(struct paxos_consumer *consumer);
 void paxos_saving_close(struct paxos_consumer *consumer);
+
+/* digest.c: group locked */
+bool paxos_digest_due(struct paxos_consumer *consumer);
+void paxos_digest_ask(struct paxos_consumer *consumer);
+void paxos_digest_agrees(struct paxos_consumer *consumer, u64 slot);
+void paxos_digest_differs(struct paxos_consumer *consumer, u64 slot);
+void paxos_digest_reload(struct paxos_consumer *consumer);
+void paxos_digest_loaded(struct paxos_consumer *consumer);
+/* digest.c: process context */
+void paxos_digest_work(struct paxos_consumer *consumer);
 
 /* feed.c: group locked */
 int paxos_feed_turn(struct paxos_consumer *consumer);

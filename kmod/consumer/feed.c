@@ -68,7 +68,8 @@ int paxos_feed_turn(struct paxos_consumer *consumer)
 	if (consumer->feeding.state == PAXOS_FEEDING_LOADS ||
 	    !list_empty(&consumer->feeding.in.chunks))
 		return -EXDEV;
-	if (consumer->feeding.broken || *consumer->next < core->log.first)
+	if (consumer->feeding.broken || *consumer->next < core->log.first ||
+	    consumer->digests.differs == PAXOS_NL_DIFFERS_RELOADS)
 		return -ENODATA;
 	consumer->feeding.wants = false;
 	consumer->feeding.state = PAXOS_FEEDING_NONE;
@@ -116,6 +117,7 @@ static void feed_load(struct paxos_consumer *consumer)
 		consumer->feeding.broken = false;
 		consumer->feeding.state = PAXOS_FEEDING_VALUES;
 		*consumer->next = slot + 1;
+		paxos_digest_loaded(consumer);
 		if (!consumer->off && consumer->feeding.view.slot &&
 		    paxos_consumer_missed(consumer, consumer->feeding.view.slot))
 			feed_tell_view(consumer);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <asm/byteorder.h>
+#include "fold.h"
 #include "internal.h"
 
 /*
@@ -17,49 +17,13 @@
  * change the version of the agents' heartbeats, too.
  */
 
-static u64 checksum_turn(u64 sum)
-{
-	return sum << 29 | sum >> 35;
-}
-
-/* One multiplication for two words, because this runs over the whole log. */
-static u64 checksum_step(u64 sum, u64 a, u64 b)
-{
-	return checksum_turn(checksum_turn(sum ^ a) ^ b) *
-	       0x9e3779b97f4a7c15ULL;
-}
-
-/* Inline: a call for every eight bytes costs as much as the sum itself. */
-static __always_inline u64 word_at(const u8 *bytes)
-{
-	__le64 word;
-
-	memcpy(&word, bytes, sizeof(word));
-	return le64_to_cpu(word);
-}
-
 static u64 checksum_add(u64 sum, const struct paxos_value *value,
 			bool delivered)
 {
-	const u8 *at = value->bytes;
-	u32 rest = value->len;
-	u8 last[16] = {};
-
-	sum = checksum_step(sum, value->origin.incarnation, value->origin.seq);
-	sum = checksum_step(sum, value->len, (u64)value->kind << 16 |
-				    (u64)value->origin.member << 8 | delivered);
-	for (; rest >= 64; rest -= 64, at += 64) {
-		sum = checksum_step(sum, word_at(at), word_at(at + 8));
-		sum = checksum_step(sum, word_at(at + 16), word_at(at + 24));
-		sum = checksum_step(sum, word_at(at + 32), word_at(at + 40));
-		sum = checksum_step(sum, word_at(at + 48), word_at(at + 56));
-	}
-	for (; rest >= 16; rest -= 16, at += 16)
-		sum = checksum_step(sum, word_at(at), word_at(at + 8));
-	if (!rest)
-		return sum;
-	memcpy(last, at, rest);
-	return checksum_step(sum, word_at(last), word_at(last + 8));
+	sum = paxos_fold(sum, value->origin.incarnation, value->origin.seq);
+	sum = paxos_fold(sum, value->len, (u64)value->kind << 16 |
+					  (u64)value->origin.member << 8 | delivered);
+	return paxos_fold_bytes(sum, value->bytes, value->len);
 }
 
 static void checksum_keep(struct paxos_core *core)

@@ -56,7 +56,7 @@ int kv_refuse(struct netlink_ext_ack *extack, int err)
 		break;
 	case -EBADMSG:
 		NL_SET_ERR_MSG(extack,
-			       "this member's log differs from the others'");
+			       "this member's log differs from the others', or its store does");
 		break;
 	default:
 		NL_SET_ERR_MSG(extack, "the request was refused");

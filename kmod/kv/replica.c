@@ -196,6 +196,17 @@ static void replica_quorum(void *context, bool there)
 	mutex_unlock(&replica->mutex);
 }
 
+static u64 replica_digest(void *context)
+{
+	struct kv_replica *replica = context;
+	u64 digest;
+
+	mutex_lock(&replica->mutex);
+	digest = replica->error ? 0 : kv_digest(replica->store);
+	mutex_unlock(&replica->mutex);
+	return digest;
+}
+
 static const struct paxos_handle_ops replica_ops = {
 	.name = "kv",
 	.apply = replica_apply,
@@ -205,6 +216,8 @@ static const struct paxos_handle_ops replica_ops = {
 	.snapshot_save = kv_snapshot_save,
 	.snapshot_end = kv_snapshot_end,
 	.snapshot_load = kv_snapshot_load,
+	.digest = replica_digest,
+	.digest_version = KV_DIGEST_VERSION,
 };
 
 /* May @replica->handle be used? 0: until kv_replica_leave(); or an error. */

@@ -9,7 +9,7 @@
 /* The agent's commands for consumers: it feeds them, and takes their snapshots. */
 
 /* How many bytes a consumer takes in a netlink message, at most. */
-#define PAXOS_CONSUMER_SIZE	128
+#define PAXOS_CONSUMER_SIZE	256
 
 static struct paxos_consumer *paxos_consumer_find(struct paxos_group *group,
 						  struct genl_info *info)
@@ -24,12 +24,9 @@ static struct paxos_consumer *paxos_consumer_find(struct paxos_group *group,
 	return NULL;
 }
 
-/*
- * Find a consumer that wants something. -ENOENT: it is gone; -EALREADY: it
- * lacks nothing.
- */
-static int find_hungry(struct paxos_group *group, struct genl_info *info,
-		       struct paxos_consumer **consumer)
+/* -ENOENT: it is gone. */
+static int find_open(struct paxos_group *group, struct genl_info *info,
+		     struct paxos_consumer **consumer)
 {
 	int err = paxos_agent_named(group, info);
 
@@ -41,6 +38,17 @@ static int find_hungry(struct paxos_group *group, struct genl_info *info,
 				    "that consumer no longer exists");
 		return -ENOENT;
 	}
+	return 0;
+}
+
+/* Find a consumer that wants something. -EALREADY: it lacks nothing. */
+static int find_hungry(struct paxos_group *group, struct genl_info *info,
+		       struct paxos_consumer **consumer)
+{
+	int err = find_open(group, info, consumer);
+
+	if (err)
+		return err;
 	if (!(*consumer)->feeding.wants) {
 		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
 				    "that consumer is already up to date");
@@ -93,7 +101,8 @@ static int check_base(struct paxos_consumer *consumer, u64 base, bool loads,
 	}
 	/* It must not see a slot twice, nor miss one. */
 	if (loads ? base + 1 < *consumer->next :
-		    consumer->feeding.broken || base + 1 > *consumer->next) {
+		    consumer->feeding.broken || base + 1 > *consumer->next ||
+		    consumer->digests.differs == PAXOS_NL_DIFFERS_RELOADS) {
 		NL_SET_ERR_MSG_ATTR(info->extack, slot,
 				    "that consumer is at another slot");
 		return -ERANGE;
@@ -278,6 +287,36 @@ static int feed_nothing(struct paxos_group *group, struct genl_info *info)
 	return err;
 }
 
+/* What the agent has made of the members' digests. */
+static int feed_verdict(struct paxos_group *group, struct genl_info *info, u8 what)
+{
+	const struct nlattr *attr = info->attrs[PAXOS_A_SLOT];
+	const u64 slot = attr ? nla_get_u64(attr) : 0;
+	struct paxos_consumer *consumer;
+	int err;
+
+	paxos_group_lock(group);
+	err = find_open(group, info, &consumer);
+	if (err)
+		goto out;
+	if (!consumer->ops->digest ||
+	    (what == PAXOS_NL_FEED_RELOAD &&
+	     (!consumer->ops->snapshot_load || group->core.settings.durability != PAXOS_SYNC))) {
+		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
+				    "that consumer has no digest, or cannot be reloaded");
+		err = -EOPNOTSUPP;
+	} else if (what == PAXOS_NL_FEED_AGREES) {
+		paxos_digest_agrees(consumer, slot);
+	} else if (what == PAXOS_NL_FEED_DIFFERS) {
+		paxos_digest_differs(consumer, slot);
+	} else {
+		paxos_digest_reload(consumer);
+	}
+out:
+	paxos_group_unlock(group);
+	return err;
+}
+
 /* Set a message if there is none yet. */
 static int feed_refuse(struct genl_info *info, int err)
 {
@@ -320,9 +359,34 @@ int paxos_nl_consumer_feed(struct sk_buff *skb, struct genl_info *info)
 		return feed_refuse(info, feed_section(group, info));
 	case PAXOS_NL_FEED_VALUES:
 		return feed_refuse(info, feed_values(group, info));
-	default:
+	case PAXOS_NL_FEED_NOTHING:
 		return feed_nothing(group, info);
+	default:
+		return feed_verdict(group, info, nla_get_u8(info->attrs[PAXOS_A_FEED]));
 	}
+}
+
+/* Attributes of @consumer's nest, also in the status. */
+int paxos_consumer_put_verdict(struct sk_buff *skb, const struct paxos_consumer *consumer)
+{
+	const struct paxos_digests *digests = &consumer->digests;
+
+	if (!consumer->ops->digest)
+		return 0;
+	return nla_put_u64_64bit(skb, PAXOS_A_CONSUMER_AGREED, digests->agreed,
+				 PAXOS_A_CONSUMER_PAD) ?:
+	       nla_put_u8(skb, PAXOS_A_CONSUMER_DIFFERS, digests->differs) ?:
+	       nla_put_u32(skb, PAXOS_A_CONSUMER_RELOADS, digests->reloads);
+}
+
+static int consumer_put_digests(struct sk_buff *skb, const struct paxos_consumer *consumer)
+{
+	if (!consumer->ops->digest)
+		return 0;
+	return nla_put_u32(skb, PAXOS_A_CONSUMER_DIGEST_VERSION, consumer->ops->digest_version) ?:
+	       nla_put(skb, PAXOS_A_CONSUMER_DIGESTS, sizeof(consumer->digests.points),
+		       consumer->digests.points) ?:
+	       paxos_consumer_put_verdict(skb, consumer);
 }
 
 static int paxos_consumer_put(struct sk_buff *skb,
@@ -339,7 +403,8 @@ static int paxos_consumer_put(struct sk_buff *skb,
 			      PAXOS_A_CONSUMER_PAD) ||
 	    nla_put_u8(skb, PAXOS_A_CONSUMER_SAVES, !!ops->snapshot_begin) ||
 	    nla_put_u8(skb, PAXOS_A_CONSUMER_LOADS, !!ops->snapshot_load) ||
-	    nla_put_u8(skb, PAXOS_A_CONSUMER_WANTS, consumer->feeding.wants))
+	    nla_put_u8(skb, PAXOS_A_CONSUMER_WANTS, consumer->feeding.wants) ||
+	    consumer_put_digests(skb, consumer))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
@@ -347,7 +412,7 @@ static int paxos_consumer_put(struct sk_buff *skb,
 
 /*
  * Answer with room for @most consumers, or return -EMSGSIZE. Those that do not save
- * snapshots and lack nothing are left out.
+ * snapshots, have no digest and lack nothing are left out.
  */
 static int consumers_reply(struct genl_info *info, unsigned int most)
 {
@@ -368,8 +433,10 @@ static int consumers_reply(struct genl_info *info, unsigned int most)
 				PAXOS_A_PAD);
 	list_for_each_entry(consumer, &group->consumer.consumers, node) {
 		if (err || consumer->off || n == PAXOS_NL_CONSUMERS_MAX ||
-		    (!consumer->ops->snapshot_begin && !consumer->feeding.wants))
+		    (!consumer->ops->snapshot_begin && !consumer->ops->digest &&
+		     !consumer->feeding.wants))
 			continue;
+		paxos_digest_ask(consumer);
 		err = paxos_consumer_put(answer, consumer);
 		n++;
 	}
@@ -386,7 +453,7 @@ static int consumers_reply(struct genl_info *info, unsigned int most)
 /* An agent keeps asking, and many kernels zero what they allocate: begin small. */
 int paxos_nl_consumer_get(struct sk_buff *skb, struct genl_info *info)
 {
-	int err = consumers_reply(info, 4);
+	int err = consumers_reply(info, 2);
 
 	return err == -EMSGSIZE ? consumers_reply(info, PAXOS_NL_CONSUMERS_MAX) : err;
 }

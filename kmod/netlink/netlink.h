@@ -13,6 +13,7 @@
 struct genl_info;
 struct paxos_change;
 struct paxos_endpoint;
+struct paxos_consumer;
 struct paxos_group;
 struct paxos_group_config;
 
@@ -188,6 +189,7 @@ int paxos_nl_reconfigure(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_snapshot_begin(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_snapshot_pull(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_snapshot_end(struct sk_buff *skb, struct genl_info *info);
+int paxos_consumer_put_verdict(struct sk_buff *skb, const struct paxos_consumer *consumer);
 int paxos_nl_consumer_get(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_consumer_feed(struct sk_buff *skb, struct genl_info *info);
 

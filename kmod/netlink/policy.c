@@ -20,7 +20,7 @@ static struct netlink_range_validation bytes_range = {
 #define POLICY_GROUP	NLA_POLICY_MIN(NLA_U32, 1)
 #define POLICY_ID	NLA_POLICY_RANGE(NLA_U8, 1, PAXOS_NL_MEMBERS_MAX)
 
-#define POLICY_FEED	NLA_POLICY_RANGE(NLA_U8, 1, PAXOS_NL_FEED_NOTHING)
+#define POLICY_FEED	NLA_POLICY_RANGE(NLA_U8, 1, PAXOS_NL_FEED_RELOAD)
 
 /* 4 or 16 bytes; the other checks refuse the lengths in between. */
 #define POLICY_ADDRESS	NLA_POLICY_RANGE(NLA_BINARY, 4, 16)

@@ -6,9 +6,9 @@
 #include "group.h"
 #include "refuse.h"
 
-/* Size of a GROUP_GET answer. A member takes up to 340 bytes, a consumer 52. */
+/* Size of a GROUP_GET answer. A member takes up to 340 bytes, a consumer 88. */
 #define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 340 + \
-			 PAXOS_NL_CONSUMERS_MAX * 64)
+			 PAXOS_NL_CONSUMERS_MAX * 96)
 #define STATUS_SIZE_USUAL(members)	(512 + (members) * 340)
 /* How old a status may be when shown to users without privileges. */
 #define SHOWN_US	10000
@@ -320,6 +320,8 @@ static int consumer_put(struct sk_buff *skb, const struct paxos_handle *handle,
 		return -EMSGSIZE;
 	if (handle->stopped &&
 	    nla_put_u32(skb, PAXOS_A_CONSUMER_STOPPED, -handle->stopped))
+		return -EMSGSIZE;
+	if (paxos_consumer_put_verdict(skb, &handle->consumer))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;

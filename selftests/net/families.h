@@ -76,6 +76,11 @@ static const struct attribute consumer_attributes[] = {
 	[PAXOS_A_CONSUMER_SAVES] = { "saves", 1 },
 	[PAXOS_A_CONSUMER_LOADS] = { "loads", 1 },
 	[PAXOS_A_CONSUMER_WANTS] = { "wants", 1 },
+	[PAXOS_A_CONSUMER_AGREED] = { "agreed", 8 },
+	[PAXOS_A_CONSUMER_DIFFERS] = { "differs", 1, .max = 2 },
+	[PAXOS_A_CONSUMER_RELOADS] = { "reloads", 4 },
+	[PAXOS_A_CONSUMER_DIGEST_VERSION] = { "digest-version", 4 },
+	[PAXOS_A_CONSUMER_DIGESTS] = { "digests", BYTES },
 };
 static const struct attribute_set consumer_set = {
 	3, PAXOS_A_CONSUMER_MAX, consumer_attributes
@@ -145,7 +150,7 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_HALTED] = { "halted", 1 },
 	[PAXOS_A_CONSUMER] = { "consumer", NEST, .nest = &consumer_set },
 	[PAXOS_A_WHICH] = { "which", 4 },
-	[PAXOS_A_FEED] = { "feed", 1, .min = 1, .max = 5 },
+	[PAXOS_A_FEED] = { "feed", 1, .min = 1, .max = 8 },
 	[PAXOS_A_SNAPSHOT] = { "snapshot", 8 },
 	[PAXOS_A_UNSAVED] = { "unsaved", 1, .max = 1 },
 	[PAXOS_A_MISSING] = { "missing", BYTES, .max = 15 },

@@ -175,6 +175,12 @@
  *			been running, if that is over 1 s
  *		PAXOS_A_CONSUMER_STOPPED: u32, errno: why it is told nothing
  *			more
+ *		and, if it has a digest of its state:
+ *		PAXOS_A_CONSUMER_AGREED: u64, the last slot at which a majority
+ *			was seen to have the same digest; 0: none
+ *		PAXOS_A_CONSUMER_DIFFERS: u8, enum paxos_nl_differs
+ *		PAXOS_A_CONSUMER_RELOADS: u32, how often its state had to be
+ *			replaced since it opened the group
  *	If an attribute is absent, its value is not known.
  *
  * PAXOS_CMD_PROPOSE (admin): PAXOS_A_GROUP, PAXOS_A_VALUE, PAXOS_A_TIMEOUT
@@ -353,8 +359,8 @@
  *		PAXOS_A_SNAPSHOT
  *
  * PAXOS_CMD_CONSUMER_GET: PAXOS_A_GROUP. Answers PAXOS_A_COMMIT; and, for each
- *	subsystem of this kernel that has the group open and either saves
- *	snapshots or lacks slots, PAXOS_A_CONSUMER, repeated, each nested:
+ *	subsystem of this kernel that has the group open and saves snapshots,
+ *	has a digest or lacks slots, PAXOS_A_CONSUMER, repeated, each nested:
  *		PAXOS_A_CONSUMER_ID: u32
  *		PAXOS_A_CONSUMER_NAME: string
  *		PAXOS_A_CONSUMER_NEXT: u64, the next slot to apply; 0: its state
@@ -362,7 +368,14 @@
  *		PAXOS_A_CONSUMER_SAVES: u8, 1: it can save snapshots
  *		PAXOS_A_CONSUMER_LOADS: u8, 1: it can load snapshots
  *		PAXOS_A_CONSUMER_WANTS: u8, 1: it needs slots, from NEXT on,
- *			that this kernel no longer holds
+ *			that this kernel no longer holds, or a reload
+ *		and, if it has a digest, _AGREED, _DIFFERS and _RELOADS as in
+ *		GROUP_GET, and:
+ *		PAXOS_A_CONSUMER_DIGEST_VERSION: u32
+ *		PAXOS_A_CONSUMER_DIGESTS: PAXOS_NL_DIGESTS pairs of u64, a slot
+ *			(0: none) and the digest after it: the latest, and those
+ *			at the last multiples of 64, 512 and so on. The command
+ *			has a new latest one taken, for the next answer
  *
  * PAXOS_CMD_CONSUMER_FEED: PAXOS_A_GROUP, PAXOS_A_AGENT as for LEARN,
  *	PAXOS_A_WHICH: u32, the id of a consumer whose WANTS is 1;
@@ -378,13 +391,17 @@
  *	values: PAXOS_A_RECORD, repeated, as for LEARN, slot by slot; either all
  *		of them are taken or none;
  *	nothing: the agent has nothing for the consumer, which is stopped.
+ *	For a consumer with a digest, whatever its WANTS:
+ *	agrees: it may serve; PAXOS_A_SLOT becomes its AGREED;
+ *	differs: others have another digest at PAXOS_A_SLOT: it stops serving;
+ *	reload: it also stops applying, until a load has succeeded.
  *	-EAGAIN: no room, or the load has not ended yet: send the same again in
  *	a moment; -EALREADY: the consumer lacks nothing any more; -ENOENT: it is
  *	gone; -ECANCELED: begin again; -ERANGE: another slot is expected;
  *	-EBUSY: an earlier load has not ended yet, and is cancelled if its
  *	section is not complete: send the same again in a moment; -EBADMSG: the
- *	checkpoint is of another log; -EOPNOTSUPP: LOADS is 0; -EINVAL: no
- *	checkpoint, or no values.
+ *	checkpoint is of another log; -EOPNOTSUPP: LOADS is 0, or it has no
+ *	digest; -EINVAL: no checkpoint, or no values.
  *
  * PAXOS_CMD_SNAPSHOT_BEGIN: PAXOS_A_GROUP, PAXOS_A_AGENT as for LEARN. All
  *	consumers that save snapshots pin a view of their state at the same
@@ -437,6 +454,7 @@
 #define PAXOS_NL_VALUE_MAX	32768
 #define PAXOS_NL_GROUPS_MAX	256	/* in a network namespace */
 #define PAXOS_NL_CONSUMERS_MAX	64	/* of a group on this host */
+#define PAXOS_NL_DIGESTS	7	/* that are kept of a consumer */
 #define PAXOS_NL_NAME_MAX	15	/* bytes of a consumer's name */
 #define PAXOS_NL_BUILD_MAX	15	/* bytes of a build's name */
 #define PAXOS_NL_WINDOW_MIN	16
@@ -641,6 +659,11 @@ enum paxos_nl_consumer_attr {
 	PAXOS_A_CONSUMER_SAVES,
 	PAXOS_A_CONSUMER_LOADS,
 	PAXOS_A_CONSUMER_WANTS,
+	PAXOS_A_CONSUMER_AGREED,
+	PAXOS_A_CONSUMER_DIFFERS,
+	PAXOS_A_CONSUMER_RELOADS,
+	PAXOS_A_CONSUMER_DIGEST_VERSION,
+	PAXOS_A_CONSUMER_DIGESTS,
 	__PAXOS_A_CONSUMER_MAX
 };
 #define PAXOS_A_CONSUMER_MAX (__PAXOS_A_CONSUMER_MAX - 1)
@@ -720,6 +743,15 @@ enum paxos_nl_feed {
 	PAXOS_NL_FEED_SECTION,
 	PAXOS_NL_FEED_VALUES,
 	PAXOS_NL_FEED_NOTHING,
+	PAXOS_NL_FEED_AGREES,
+	PAXOS_NL_FEED_DIFFERS,
+	PAXOS_NL_FEED_RELOAD,
+};
+
+enum paxos_nl_differs {
+	PAXOS_NL_DIFFERS_NO,
+	PAXOS_NL_DIFFERS_HELD,		/* it applies, but does not serve */
+	PAXOS_NL_DIFFERS_RELOADS,	/* it waits for another member's snapshot */
 };
 
 enum paxos_nl_event {

@@ -77,6 +77,8 @@ static void open_state(struct server *server, struct guest *guest,
 	char name[SNAPSHOT_FILE_SIZE];
 	struct stat status;
 
+	if (atomic_load(&server->agent->snapshots.digests.withheld))
+		return;
 	if (!snapshot_list(directory, slots) || slots[0] < least) {
 		/* Have one ready when the member asks again. */
 		atomic_store(&server->agent->snapshots.sought, least);

@@ -70,6 +70,23 @@ static size_t encode_more(uint8_t *at, const struct heartbeat_host *host)
 	return sizeof(more);
 }
 
+static size_t encode_digests(uint8_t *at, const struct digest_word *word)
+{
+	struct heartbeat_digests wire = {
+		.version = htole32(word->version),
+		.stand = word->stand,
+	};
+	unsigned int i;
+
+	memcpy(wire.name, word->name, sizeof(wire.name));
+	for (i = 0; i < PAXOS_NL_DIGESTS; i++) {
+		wire.points[i][0] = htole64(word->points[i].slot);
+		wire.points[i][1] = htole64(word->points[i].digest);
+	}
+	memcpy(at, &wire, sizeof(wire));
+	return sizeof(wire);
+}
+
 size_t heartbeat_encode(uint8_t bytes[HEARTBEAT_SIZE_MAX],
 			const struct heartbeat *heartbeat,
 			const uint8_t key[16], bool more)
@@ -105,6 +122,8 @@ size_t heartbeat_encode(uint8_t bytes[HEARTBEAT_SIZE_MAX],
 	memcpy(bytes, &wire, sizeof(wire));
 	if (more)
 		size += encode_more(bytes + size, &heartbeat->host);
+	if (more && heartbeat->digests.name[0])
+		size += encode_digests(bytes + size, &heartbeat->digests);
 	crypto_shorthash(bytes + size, bytes, size, key);
 	return size + HEARTBEAT_TAG_SIZE;
 }
@@ -161,6 +180,26 @@ static void decode_more(struct heartbeat_host *host, const uint8_t *bytes,
 	host->sighting = more.sighting;
 }
 
+/* @bytes: the whole heartbeat, without its tag. */
+static void decode_digests(struct digest_word *word, const uint8_t *bytes, size_t size)
+{
+	const size_t at = sizeof(struct heartbeat_wire) + sizeof(struct heartbeat_more);
+	struct heartbeat_digests wire;
+	unsigned int i;
+
+	memset(word, 0, sizeof(*word));
+	if (size < at + sizeof(wire))
+		return;
+	memcpy(&wire, bytes + at, sizeof(wire));
+	memcpy(word->name, wire.name, sizeof(word->name) - 1);
+	word->version = le32toh(wire.version);
+	word->stand = wire.stand;
+	for (i = 0; i < PAXOS_NL_DIGESTS; i++) {
+		word->points[i].slot = le64toh(wire.points[i][0]);
+		word->points[i].digest = le64toh(wire.points[i][1]);
+	}
+}
+
 static bool tag_fits(const uint8_t *bytes, size_t size, const uint8_t key[16])
 {
 	uint8_t tag[HEARTBEAT_TAG_SIZE];
@@ -206,6 +245,7 @@ enum heartbeat_drop heartbeat_open(const struct heartbeat_filter *filter,
 	decode(heartbeat, &wire);
 	decode_more(&heartbeat->host, (const uint8_t *)bytes + sizeof(wire),
 		    tagged - sizeof(wire));
+	decode_digests(&heartbeat->digests, bytes, tagged);
 	if (heartbeat->group != filter->group)
 		return HEARTBEAT_GROUP;
 	if (!is_for(filter, heartbeat) || heartbeat->from == filter->self ||

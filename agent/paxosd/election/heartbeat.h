@@ -13,6 +13,7 @@
 #include <linux/paxos.h>
 #include <linux/types.h>
 #include "election/election.h"
+#include "snapshot/verdict.h"
 
 #define HEARTBEAT_VERSION	4
 #define HEARTBEAT_TAG_SIZE	8
@@ -42,7 +43,8 @@
  * The last 8 bytes of a heartbeat are SipHash-2-4 of all before them under the key
  * of heartbeat_key(). Between both there is nothing, or struct heartbeat_more, for
  * members that read longer heartbeats: only to these may it be sent, and they ignore
- * what they do not know. So fields can be added at its end.
+ * what they do not know. So fields can be added after struct heartbeat_digests, which
+ * is then sent as zeros if there is nothing to say.
  */
 struct heartbeat_wire {
 	__u8 version;
@@ -95,6 +97,16 @@ struct heartbeat_more {
 };
 _Static_assert(sizeof(struct heartbeat_more) == 80, "on the wire");
 
+/* struct digest_word. It follows struct heartbeat_more in some heartbeats. */
+struct heartbeat_digests {
+	char name[PAXOS_NL_NAME_MAX + 1];
+	__le32 version;
+	__u8 stand;
+	__u8 zero[3];
+	__le64 points[PAXOS_NL_DIGESTS][2];	/* slot, digest */
+};
+_Static_assert(sizeof(struct heartbeat_digests) == 136, "on the wire");
+
 /**
  * struct heartbeat_host - what a build since 1.2 says about itself
  * @build: name of the build in its kernel, "" if that is older
@@ -134,6 +146,7 @@ struct heartbeat_host {
  * @successor: the new id for a host that has lost its memory; @incarnation is
  *	then the life of its agent. Else 0
  * @host: about the build of the sender
+ * @digests: of one of its consumers, if it has a name
  * @word: for the election; its commit and writing are those of the heartbeat
  */
 struct heartbeat {
@@ -154,6 +167,7 @@ struct heartbeat {
 	uint32_t late;
 	uint8_t successor;
 	struct heartbeat_host host;
+	struct digest_word digests;
 	struct election_word word;
 };
 

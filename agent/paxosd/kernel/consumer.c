@@ -8,7 +8,7 @@
 static void take_consumer(struct consumers *consumers,
 			  const struct nlattr *nest)
 {
-	const struct nlattr *attr[PAXOS_A_CONSUMER_MAX + 1];
+	const struct nlattr *attr[PAXOS_A_CONSUMER_MAX + 1], *points;
 	struct consumer *consumer;
 
 	if (consumers->n == SNAPSHOT_SECTIONS_MAX)
@@ -20,6 +20,13 @@ static void take_consumer(struct consumers *consumers,
 	consumer->saves = netlink_u8(attr[PAXOS_A_CONSUMER_SAVES]);
 	consumer->loads = netlink_u8(attr[PAXOS_A_CONSUMER_LOADS]);
 	consumer->wants = netlink_u8(attr[PAXOS_A_CONSUMER_WANTS]);
+	consumer->differs = netlink_u8(attr[PAXOS_A_CONSUMER_DIFFERS]);
+	consumer->digest_version = netlink_u32(attr[PAXOS_A_CONSUMER_DIGEST_VERSION]);
+	consumer->agreed = netlink_u64(attr[PAXOS_A_CONSUMER_AGREED]);
+	points = attr[PAXOS_A_CONSUMER_DIGESTS];
+	consumer->digests = points && mnl_attr_get_payload_len(points) >= sizeof(consumer->points);
+	if (consumer->digests)
+		memcpy(consumer->points, mnl_attr_get_payload(points), sizeof(consumer->points));
 	if (attr[PAXOS_A_CONSUMER_NAME])
 		snprintf(consumer->name, sizeof(consumer->name), "%.*s",
 			 mnl_attr_get_payload_len(attr[PAXOS_A_CONSUMER_NAME]),
@@ -161,6 +168,13 @@ int consumer_refuse(struct netlink *netlink, uint32_t group, uint32_t agent,
 		    uint32_t id)
 {
 	begin_feed(netlink, group, agent, id, PAXOS_NL_FEED_NOTHING);
+	return netlink_ask(netlink, NULL, NULL);
+}
+
+int consumer_verdict(struct netlink *netlink, uint32_t group, uint32_t agent,
+		     uint32_t id, uint8_t what, uint64_t slot)
+{
+	mnl_attr_put_u64(begin_feed(netlink, group, agent, id, what), PAXOS_A_SLOT, slot);
 	return netlink_ask(netlink, NULL, NULL);
 }
 

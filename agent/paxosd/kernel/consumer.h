@@ -10,10 +10,13 @@
 #include <stdbool.h>
 #include "common/netlink.h"
 #include "snapshot/file.h"
+#include "snapshot/verdict.h"
 
 /**
  * struct consumer - a kernel subsystem
  * @next: the slot that it applies next; 0: it needs a snapshot
+ * @digests: it has a digest; the fields after this one are about that
+ * @differs: enum paxos_nl_differs
  */
 struct consumer {
 	uint32_t id;
@@ -22,6 +25,11 @@ struct consumer {
 	bool saves;
 	bool loads;
 	bool wants;
+	bool digests;
+	uint8_t differs;
+	uint32_t digest_version;
+	uint64_t agreed;
+	struct digest_point points[PAXOS_NL_DIGESTS];
 };
 
 struct consumers {
@@ -62,6 +70,9 @@ int consumer_section(struct netlink *netlink, uint32_t group, uint32_t agent,
 		     uint32_t id, const void *bytes, uint32_t length);
 int consumer_refuse(struct netlink *netlink, uint32_t group, uint32_t agent,
 		    uint32_t id);
+/* @what: PAXOS_NL_FEED_AGREES, _DIFFERS or _RELOAD. */
+int consumer_verdict(struct netlink *netlink, uint32_t group, uint32_t agent,
+		     uint32_t id, uint8_t what, uint64_t slot);
 /*
  * What status shows: the newest snapshot is at @slot; @unsaved: the log waits
  * for another; @missing: a subsystem that is absent although its state belongs

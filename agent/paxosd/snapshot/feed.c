@@ -62,6 +62,7 @@ static bool choose(struct feed *feed)
 	struct wal_index *index = &snapshot->agent->index;
 	const struct consumer *consumer = feed->consumer;
 	const uint64_t first = wal_index_first(index);
+	const bool reloads = consumer->differs == PAXOS_NL_DIFFERS_RELOADS;
 	uint64_t most = snapshot->consumers.commit;
 
 	for (; snapshot_newest(snapshot, most, &content);
@@ -72,10 +73,10 @@ static bool choose(struct feed *feed)
 		snapshot_file_name(feed->name, feed->slot);
 		if (feed->slot + 1 < first)
 			break;
-		feed->loads = feed->slot >= consumer->next;
+		feed->loads = feed->slot + reloads >= consumer->next;
 		if (feed->loads ? consumer->loads &&
 				  snapshot_has(&content, consumer->name) :
-				  consumer->next)
+				  consumer->next && !reloads)
 			return true;
 	}
 	feed->loads = false;
@@ -83,7 +84,7 @@ static bool choose(struct feed *feed)
 	feed->slot = first > 1 ? wal_index_begins(index, base, &feed->length) :
 				 0;
 	feed->checkpoint = base;
-	return consumer->next && feed->slot < consumer->next;
+	return !reloads && consumer->next && feed->slot < consumer->next;
 }
 
 /*
@@ -265,6 +266,7 @@ static void lacks(struct feed *feed)
 		return;
 	/* Stopping is final, so wait for as long as there is hope. */
 	if (snapshot->lacking_id != consumer->id ||
+	    consumer->differs == PAXOS_NL_DIFFERS_RELOADS ||
 	    (consumer->loads && subsystem_is_elsewhere(snapshot, consumer->name)))
 		snapshot->lacking = 0;
 	snapshot->lacking_id = consumer->id;

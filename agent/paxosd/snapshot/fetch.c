@@ -105,6 +105,7 @@ static enum end take(struct log_client *client, const struct copy *copy)
 		  "member %u sent its snapshot at slot %" PRIu64 ", %" PRIu64
 		  " bytes",
 		  client->learn.from, copy->slot, copy->size);
+	atomic_store(&agent->snapshots.digests.source, client->learn.from);
 	atomic_store(&agent->snapshots.fetched, true);
 	return END_DONE;
 }
@@ -158,17 +159,30 @@ enum end snapshot_fetch(struct log_client *client, uint64_t least,
 	return end;
 }
 
+/* The members not to ask, while one is heard that has outvoted this member's state. */
+static uint64_t shunned(const struct log_client *client, const struct kernel_learn_state *state)
+{
+	const uint64_t sources = atomic_load(&client->agent->snapshots.digests.sources);
+	unsigned int i;
+
+	for (i = 0; i < state->n; i++)
+		if (state->sources[i].heard && sources >> (state->sources[i].id - 1) & 1)
+			return ~sources;
+	return 0;
+}
+
 /* A member whose agent is heard, and was not asked in this round; or 0. */
 static uint8_t next_source(const struct log_client *client,
 			   const struct kernel_learn_state *state)
 {
+	const uint64_t passed = client->state_round | shunned(client, state);
 	unsigned int i;
 	uint8_t id;
 
 	for (i = 0; i < state->n; i++) {
 		id = state->sources[i].id;
 		if (id != client->party.self && state->sources[i].heard &&
-		    !(client->state_round >> (id - 1) & 1))
+		    !(passed >> (id - 1) & 1))
 			return id;
 	}
 	return 0;

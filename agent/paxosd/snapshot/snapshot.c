@@ -40,6 +40,7 @@ void snapshots_init(struct snapshots *snapshots)
 {
 	memset(snapshots, 0, sizeof(*snapshots));
 	mutex_init_inheriting(&snapshots->lock);
+	mutex_init_inheriting(&snapshots->digests.lock);
 	/* Nothing is deleted before it is known who needs it. */
 	snapshots->stands = true;
 }
@@ -177,8 +178,9 @@ static void publish(struct snapshot *snapshot)
 	struct snapshots *shared = &snapshot->agent->snapshots;
 	const struct consumers *consumers = &snapshot->consumers;
 	const bool unused = unused_store_so_far(snapshot);
-	/* A snapshot that lacks a consumer's state cannot replace any slots. */
-	const bool lacks = names_unsaved(&snapshot->needed, &snapshot->content) ||
+	/* A snapshot that lacks a consumer's true state cannot replace any slots. */
+	const bool lacks = atomic_load(&shared->digests.withheld) ||
+			   names_unsaved(&snapshot->needed, &snapshot->content) ||
 			   (unused && !snapshot_has(&snapshot->content, STORE_NAME));
 	/* The store's first entry may have come since the last look. */
 	bool stands = snapshot->needed.n || unused ||
@@ -277,6 +279,8 @@ static int take(struct snapshot *snapshot)
 
 	if (atomic_load(&agent->state.lost))
 		return fails(snapshot, "the state directory is gone");
+	if (atomic_load(&agent->snapshots.digests.withheld))
+		return fails(snapshot, "this member's state differs from another's: see paxosctl status");
 	result = consumer_begin_snapshot(&agent->consumer, agent->config.group,
 					 port(snapshot), &begun);
 	if (result == -EAGAIN &&
@@ -500,8 +504,10 @@ static void look(struct snapshot *snapshot)
 
 	adopt_fetched(snapshot);
 	/* If something is wrong with the group, the heart thread says so. */
-	if (subsystem_look(snapshot, asked != agent->snapshots.done) ||
-	    agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
+	if (subsystem_look(snapshot, asked != agent->snapshots.done))
+		return;
+	digests_look(snapshot);
+	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		return;
 	gap_look(snapshot);
 	publish(snapshot);

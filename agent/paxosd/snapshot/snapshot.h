@@ -12,6 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "kernel/consumer.h"
+#include "snapshot/digests.h"
 #include "snapshot/subsystem.h"
 
 #define SNAPSHOT_ERROR_SIZE 512
@@ -33,6 +34,7 @@ struct agent;
  * @fetched: it has copied one; the snapshot thread clears this
  * @after: SnapshotAfter
  * @kept: SnapshotsKept
+ * @digests: for comparing the consumers' state
  * @lock: protects what follows
  * @saved: subsystems with state in the newest snapshot
  * @here: these, and those with state in this kernel; heartbeats name them
@@ -55,6 +57,7 @@ struct snapshots {
 	atomic_bool fetched;
 	_Atomic uint64_t after;
 	_Atomic uint32_t kept;
+	struct digests digests;
 	pthread_mutex_t lock;
 	struct names saved;
 	struct names here;
@@ -83,6 +86,7 @@ struct snapshots {
  * @unread: when it last failed to give a consumer what it lacks
  * @lacking: how many looks in a row found nothing of what @lacking_id lacks
  * @halted: the kernel's value at the last look
+ * @cases: the consumers whose digests are compared
  * @shown, @unsaved, @missing: what status shows
  * @error: why the last one failed, or ""
  */
@@ -106,6 +110,7 @@ struct snapshot {
 	unsigned int lacking;
 	uint32_t lacking_id;
 	bool halted;
+	struct digests_case cases[DIGESTS_MAX];
 	uint64_t shown;
 	bool unsaved;
 	char missing[SNAPSHOT_NAME_MAX + 1];

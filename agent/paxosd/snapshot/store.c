@@ -75,14 +75,30 @@ void snapshot_prune(int directory, unsigned int kept)
 			errno = 0;
 }
 
+#define ASIDE_SIZE (SNAPSHOT_FILE_SIZE + 16)
+
+static const char *aside_name(char aside[ASIDE_SIZE], uint64_t slot)
+{
+	char name[SNAPSHOT_FILE_SIZE];
+
+	snprintf(aside, ASIDE_SIZE, "%s.diverged", snapshot_file_name(name, slot));
+	return aside;
+}
+
 int snapshot_set_aside(int directory, uint64_t slot)
 {
-	char name[SNAPSHOT_FILE_SIZE], aside[SNAPSHOT_FILE_SIZE + 16];
+	char name[SNAPSHOT_FILE_SIZE], aside[ASIDE_SIZE];
 
-	snapshot_file_name(name, slot);
-	snprintf(aside, sizeof(aside), "%s.diverged", name);
-	return renameat(directory, name, directory, aside) ||
-	       fsync(directory) ? -1 : 0;
+	return renameat(directory, snapshot_file_name(name, slot), directory,
+			aside_name(aside, slot)) || fsync(directory) ? -1 : 0;
+}
+
+void snapshot_remove_aside(int directory, uint64_t slot)
+{
+	char aside[ASIDE_SIZE];
+
+	if (unlinkat(directory, aside_name(aside, slot), 0))
+		errno = 0;
 }
 
 void snapshot_tidy(int directory)

@@ -19,6 +19,8 @@ bool snapshot_absent(int directory, uint64_t slot);
 void snapshot_prune(int directory, unsigned int kept);
 /* Rename it: nothing reads it then, but people can. 0, or -1 and errno. */
 int snapshot_set_aside(int directory, uint64_t slot);
+/* Delete one that was set aside. */
+void snapshot_remove_aside(int directory, uint64_t slot);
 /* Delete files that were begun and never finished. */
 void snapshot_tidy(int directory);
 

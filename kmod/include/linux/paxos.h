@@ -134,6 +134,15 @@ struct paxos_request {
  * @logged_views: leave out the extra calls of @view. Set this if @view changes
  *        replicated state: then every host sees the same sequence of @apply
  *        and @view, whether live, replayed, or continued from a snapshot
+ * @digest: return a hash of the whole state, which must be the same on every
+ *        member that has applied the same slots; 0: not known at the moment.
+ *        Called every 64 slots and when the agent asks, so keep it up to date in
+ *        @apply and compute it anew in @snapshot_load. If other members have
+ *        another digest, paxos_halted() becomes true. If they are a majority,
+ *        @snapshot_load is then called with one of their snapshots. It is never
+ *        older than the state that it replaces
+ * @digest_version: change it whenever @digest would return something else for
+ *        the same state. Only digests of one version are compared
  *
  * All but @name and @apply may be NULL. They are called in process context, one
  * at a time, and may sleep. A callback that does not return holds up the other
@@ -160,6 +169,8 @@ struct paxos_handle_ops {
 	int (*snapshot_load)(void *context, u64 slot,
 			     struct paxos_snapshot *snapshot);
 	bool logged_views;
+	u64 (*digest)(void *context);
+	u32 digest_version;
 };
 
 struct paxos_handle *paxos_open(struct net *net, u32 group, u64 first,

@@ -455,7 +455,7 @@ static int lease_grant(struct change *change, const struct kv_entry *entry)
 	lease = kv_lease_add(store, id, entry->number, change->slot);
 	if (!lease)
 		return -ENOMEM;
-	kv_lease_renew(store, lease, change->slot);
+	kv_lease_renew(store, lease, change->slot, lease->ttl);
 	change->result->lease = id;
 	return 0;
 }
@@ -467,12 +467,10 @@ static int lease_keep(struct change *change, const struct kv_entry *entry)
 
 	if (!lease)
 		return apply_refuse(change, KV_NO_LEASE);
-	if (entry->type == KV_RETIME) {
-		if (entry->ttl <= lease->ttl && lease->renewed != entry->only)
-			return apply_refuse(change, KV_RENEWED);
-		lease->ttl = entry->ttl;
-	}
-	kv_lease_renew(change->store, lease, change->slot);
+	if (entry->type == KV_RETIME && entry->ttl <= lease->ttl && lease->renewed != entry->only)
+		return apply_refuse(change, KV_RENEWED);
+	kv_lease_renew(change->store, lease, change->slot,
+		       entry->type == KV_RETIME ? entry->ttl : lease->ttl);
 	change->result->lease = lease->id;
 	return 0;
 }
@@ -485,7 +483,7 @@ static void leases_keep(struct change *change, const struct kv_entry *entry)
 	for (i = 0; i < entry->number; i++) {
 		lease = kv_lease_find(change->store, kv_entry_lease(entry, i));
 		if (lease)
-			kv_lease_renew(change->store, lease, change->slot);
+			kv_lease_renew(change->store, lease, change->slot, lease->ttl);
 	}
 	change->steps += entry->number;
 }

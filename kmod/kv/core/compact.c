@@ -109,10 +109,17 @@ bool kv_sweep_one(struct kv_store *store)
 		return false;
 	version = list_version(store->past.next);
 	store->used -= version_cost(version);
+	store->sum -= version->hash;
 	version->swept = true;
 	list_move_tail(&version->list, &store->swept);
 	store->graves++;
 	return true;
+}
+
+/* Does a version still count that a compaction has removed? */
+bool kv_past_due(const struct kv_store *store)
+{
+	return past_due(store);
 }
 
 /* Would kv_sweep() do anything? */

@@ -25,6 +25,7 @@ static void fragment_drop(struct kv_store *store, struct kv_fragment *fragment)
 {
 	list_del_init(&fragment->list);
 	store->n_fragments--;
+	store->sum -= fragment->hash;
 	kv_fragment_put(store, fragment);
 }
 
@@ -43,6 +44,8 @@ int kv_fragment_add(struct kv_store *store, u64 slot,
 	fragment->index = entry->only;
 	fragment->refs = 1;
 	memcpy(fragment->bytes, entry->items, KV_FRAGMENT_LEN);
+	fragment->hash = kv_fragment_hash(fragment);
+	store->sum += fragment->hash;
 	list_add_tail(&fragment->list, &store->fragments);
 	store->large = true;
 	if (++store->n_fragments > KV_FRAGMENTS_MAX)

@@ -33,6 +33,7 @@ struct kv_key {
  * @link: in &kv_key.chain
  * @list: in &kv_lease.versions or in no list, then in &kv_store.past, and at
  *        last in &kv_store.swept or &kv_store.held
+ * @hash: its part of &kv_store.sum, until it is swept
  * @notifies: @value is followed by a u16 and a key of that length, which is put
  *            when the end of @lease deletes this one
  * @swept: it counts no longer. If it is the newest one, neither does its key
@@ -46,6 +47,7 @@ struct kv_version {
 	u64 create;
 	u64 version;
 	u64 lease;
+	u64 hash;
 	u32 sub;
 	u32 value_len:30;
 	u32 notifies:1;
@@ -73,6 +75,7 @@ struct kv_extra {
  * struct kv_fragment - a part of a transaction that waits for the last one
  * @list: in &kv_store.fragments
  * @slot: in which it came
+ * @hash: its part of &kv_store.sum
  * @total: bytes of the transaction
  * @refs: one for the list, one for each view
  */
@@ -81,6 +84,7 @@ struct kv_fragment {
 	u64 instance;
 	u64 seq;
 	u64 slot;
+	u64 hash;
 	u32 total;
 	u32 index;
 	u32 refs;
@@ -216,7 +220,7 @@ kv_version_add(struct kv_store *store, struct kv_key *key, const struct kv_pair 
 /* lease.c */
 struct kv_lease *kv_lease_add(struct kv_store *store, u64 id, u64 ttl,
 			      u64 renewed);
-void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 slot);
+void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 slot, u64 ttl);
 void kv_lease_drop(struct kv_store *store, struct kv_lease *lease);
 void kv_leases_clear(struct kv_store *store);
 
@@ -284,8 +288,14 @@ void kv_path_ends(const struct kv_path *path, struct kv_result *result);
 void kv_settle(struct kv_store *store, struct kv_version *first, u32 *steps);
 bool kv_compacted(const struct kv_version *version, const struct kv_mark *mark);
 void kv_compact(struct kv_store *store, u64 revision, bool below);
+bool kv_past_due(const struct kv_store *store);
 bool kv_sweep_one(struct kv_store *store);
 bool kv_reclaim_first(const struct kv_store *store, u32 bytes);
+
+/* digest.c */
+u64 kv_version_hash(const struct kv_version *version);
+u64 kv_lease_hash(const struct kv_lease *lease);
+u64 kv_fragment_hash(const struct kv_fragment *fragment);
 
 /* fragment.c */
 int kv_fragment_add(struct kv_store *store, u64 slot,

@@ -42,13 +42,17 @@ struct kv_lease *kv_lease_add(struct kv_store *store, u64 id, u64 ttl,
 	take_turn(store, lease, 0);
 	store->used += KV_COST;
 	store->live += KV_COST;
+	store->sum += kv_lease_hash(lease);
 	return lease;
 }
 
-/* The entry in @slot grants or keeps @lease. */
-void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 slot)
+/* The entry in @slot grants or keeps @lease, for @ttl. */
+void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 slot, u64 ttl)
 {
+	store->sum -= kv_lease_hash(lease);
 	lease->renewed = slot;
+	lease->ttl = ttl;
+	store->sum += kv_lease_hash(lease);
 	if (store->renew)
 		store->renew(store, lease);
 }
@@ -56,6 +60,7 @@ void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 slot)
 /* Remove @lease, which has no keys. */
 void kv_lease_drop(struct kv_store *store, struct kv_lease *lease)
 {
+	store->sum -= kv_lease_hash(lease);
 	kv_tree_remove(&store->leases, &lease->node, NULL);
 	kv_tree_remove(&store->turns, &lease->turn, NULL);
 	kv_heap_put(store, lease);

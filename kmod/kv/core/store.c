@@ -279,6 +279,8 @@ struct kv_version *kv_version_make(struct kv_store *store, struct kv_key *key,
 	version->version = pair->version;
 	version->lease = pair->lease;
 	version->sub = pair->sub;
+	version->hash = kv_version_hash(version);
+	store->sum += version->hash;
 	kv_tree_append(&store->history, &version->place);
 	kv_tree_link(&key->chain, &version->link,
 		     key->newest ? &key->newest->link : NULL, 1, NULL);
@@ -304,6 +306,7 @@ void kv_version_undo(struct kv_store *store, struct kv_version *version)
 {
 	struct kv_key *key = version->key;
 
+	store->sum -= version->hash;
 	store->live -= key_live(key);
 	key->newest = kv_older(version);
 	store->live += key_live(key);

@@ -190,6 +190,7 @@ struct kv_moving {
  * @used: bytes in use, computed with KV_COST, not the memory that is really
  *        taken. It includes what kv_sweep() has yet to remove
  * @live: the part of @used that no compaction frees: current keys, and leases
+ * @sum: of the hashes of all that counts: see digest.c
  * @limit: of @used; above it nothing can be put, but everything can be deleted
  * @history_kept: the number of the last KV_HISTORY, 0 if there was none; the
  *                caller, who has a clock, proposes the compactions for it
@@ -197,7 +198,6 @@ struct kv_moving {
  *                  history. Their snapshots do not tell it from the default, so it
  *                  is the default, until the caller proposes KV_HISTORY_ALL. Not
  *                  part of the state
- * @views: how many views are pinned; while there are any, no history is freed
  * @views: struct kv_view, of those that are pinned
  * @ahead: the last slot that kv_ahead() has seen
  * @doubt: the last one of these that may end a lease
@@ -234,6 +234,7 @@ struct kv_store {
 	struct kv_mark due;
 	u64 used;
 	u64 live;
+	u64 sum;
 	u64 limit;
 	u64 history_kept;
 	bool history_unsaid;
@@ -302,6 +303,11 @@ int kv_lease_keys(const struct kv_store *store, const struct kv_lease *lease,
 /* apply.c */
 int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 	     struct kv_result *result);
+
+/* digest.c */
+#define KV_DIGEST_VERSION	1
+
+u64 kv_digest(const struct kv_store *store);
 
 /* ahead.c */
 int kv_ahead(struct kv_store *store, u64 slot, const void *bytes, u32 len,

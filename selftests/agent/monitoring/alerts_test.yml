@@ -144,6 +144,26 @@ tests:
           - {labels: '{alertname="PaxosMemberLostVotes",member="2"}', value: 1}
           - {labels: '{alertname="PaxosDiverged",member="3"}', value: 1}
 
+  - name: a short reload is reported, and a state that stays different is critical
+    interval: 1m
+    input_series:
+      - series: paxos_consumer_reloads{consumer="kv"}
+        values: 0x4 1x80
+      - series: paxos_consumer_differs{consumer="kv"}
+        values: 0x70 1x10
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="PaxosStateReloaded",consumer="kv"}', value: 1}
+      - expr: *firing
+        eval_time: 75m
+        exp_samples:
+          - {labels: '{alertname="PaxosStateDiffers",consumer="kv"}', value: 1}
+
   - name: a few elections are normal
     interval: 1m
     input_series:

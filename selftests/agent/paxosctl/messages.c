@@ -251,7 +251,8 @@ static void status_shows_who_applies(void **state)
 	print_json = false;
 	assert_non_null(strstr(output(), "{\"consumer\":\"fifteen-letters\","
 		"\"applied\":12,\"lag\":30,\"stalled_ms\":4200,"
-		"\"stopped_errno\":null}"));
+		"\"stopped_errno\":null,\"agreed_slot\":null,\"differs\":false,"
+		"\"reloads\":null}"));
 	nlmsg_free(message);
 
 	message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);

@@ -27,7 +27,8 @@ refusal() {
 	571c539:*:@(keys|levels|agree|list|gencluster|fence|dlm)) echo 'unknown subcommand' ;;
 	571c539:*:init) echo 'usage' ;;
 	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
-	@(571c539|444919a|1e1d7c9):*:@(bench|volume|volume-open)) echo 'unknown subcommand' ;;
+	@(571c539|444919a|1e1d7c9):*:@(bench|trust|volume|volume-open)) echo 'unknown subcommand' ;;
+	today:*:trust) echo 'no state on this member waits' ;;
 	# and its modules these.
 	*:571c539:levels) echo '(knows no|does not support) feature levels' ;;
 	@(1e1d7c9|today):571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
@@ -136,6 +137,7 @@ the_log_is_written_and_read() {
 
 the_store_is_used() {
 	local lease
+	offers trust 'will reload' 2 trust
 	offers bench 'get +4 +8 ' 2 bench "$T" -n 8 -p 4 -d 60s
 	lease=$(field lease "$(ctl 1 kv lease grant "$T" -j 600s)")
 	ctl 2 kv put "$T" -l "$lease" a one

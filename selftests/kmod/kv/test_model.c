@@ -344,7 +344,7 @@ static void read_meanwhile(struct random *random, u64 expected)
 }
 
 /* Whatever comes between the pieces. */
-static void restore(struct saved *saved, u64 slot, u64 expected)
+static void restore(struct saved *saved, u64 slot, u64 expected, u64 incremental)
 {
 	struct kv_store copy;
 
@@ -354,6 +354,7 @@ static void restore(struct saved *saved, u64 slot, u64 expected)
 	while (copy.applied < SLOTS)
 		apply_next(&copy);
 	assert_true(digest(&copy) == expected);
+	assert_true(incremental && kv_digest(&copy) == incremental);
 	kv_store_clear(&copy);
 }
 
@@ -422,6 +423,7 @@ static void run(u64 seed)
 		assert_int_equal(poor.live, store.live);
 		if (!kv_sweep_due(&poor))
 			assert_int_equal(poor.used, store.used);
+		assert_true(kv_sweep_due(&poor) || kv_digest(&poor) == kv_digest(&store));
 		assert_int_equal(store.n_fragments, model.n_fragments);
 		assert_int_equal(store.history_kept, model.history_kept);
 		check_get(&random, &store);
@@ -445,7 +447,7 @@ static void run(u64 seed)
 	}
 	assert_int_equal(store.graves, 0);
 	for (i = 0; i < VIEWS; i++) {
-		restore(&saved[i], pinned[i], digest(&store));
+		restore(&saved[i], pinned[i], digest(&store), kv_digest(&store));
 		free(saved[i].bytes);
 	}
 	read_meanwhile(&random, digest(&store));
