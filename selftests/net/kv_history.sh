@@ -75,7 +75,8 @@ history_all_turns_it_off_and_auto_on_again() {
 
 # The entry as 444919a wrote it: a header of type 7, and two zeros.
 history_all_of_an_older_build_is_said_again() {
-	{ printf 'PXKV\1\7' && head -c 34 /dev/zero; } >"$work/entry"
+	printf 'PXKV\1\7' >"$work/entry"
+	head -c 34 /dev/zero >>"$work/entry"
 	on 1 paxosctl propose -f "$work/entry"
 	until_true keeps_all 2
 	until_true is_quiet
