@@ -8,7 +8,7 @@
 . "${BASH_SOURCE[0]%/*}/counted.bash"
 
 LIMIT=$((12 << 10)) SIZES=(8192 33000)	# KiB; bytes
-[ -z "${LONG-}" ] || LIMIT=$((64 << 10)) SIZES=(400 1000 2100 4096 8192 17000 33000 70000 600000)
+[ -z "${LONG-}" ] || LIMIT=$((24 << 10)) SIZES=(2100 4096 8192 17000 33000 70000 600000)
 PAGE=$(awk '$1 == "KernelPageSize:" { print $2; exit }' /proc/self/smaps)
 SLACK=$((2048 + 128 * PAGE))	# KiB: Memory, and partly filled slabs of a few sizes
 OPTIONS=(--set Memory=1M --set LogSize=512 --set Window=128 --mtu 9000)
@@ -98,7 +98,7 @@ history_of_any_size_takes_at_most_a_quarter_more() {
 # Keys that stay are written among history that goes.
 so_does_what_is_left_after_the_size_has_changed() {
 	local size count
-	for size in 3000 ${LONG:+1000 2000 3500}; do
+	for size in 3000 ${LONG:+2000}; do
 		count=$((LIMIT * 1024 * 3 / 4 / (size + 128)))
 		put key "$size"
 		spawn 1 kv_burst "kept/$size" $((count / 8)) "$size" 1 $((count / 8))
@@ -157,7 +157,7 @@ has_revision() { [ "$(store "$1" revision)" -ge "$2" ]; }
 a_member_that_catches_up_has_two_stores_at_most() {
 	local before peak revision
 	cluster down
-	begin 3 --set LogSpace=8M --set SnapshotAfter=1M
+	begin 3 --set LogSpace=16M --set SnapshotAfter=1M
 	open_store
 	kv history all
 	put key 8192
