@@ -182,8 +182,8 @@ static void reload(struct snapshot *snapshot, struct digests_case *this,
 	if (!this->cleared || (again && since < this->pause))
 		return;
 	/* The last snapshot may have been the cause. */
-	if (again && last)
-		sources = (sources & ~(1ULL << (last - 1))) ?: sources;
+	if (again && last && sources != 1ULL << (last - 1))
+		sources &= ~(1ULL << (last - 1));
 	atomic_store(&shared->sources, sources);
 	if (tell(agent, consumer, PAXOS_NL_FEED_RELOAD, 0))
 		return;
