@@ -46,7 +46,6 @@ const struct option_spec volume_open_options[] = {
  * @hopeless: waiting will not help
  * @revision: the attempt found a holder in this revision; 0: it failed otherwise
  * @created: this process has opened the volume
- * @uncovered: the host is fenced by its disks, and this is none of them
  */
 struct opening {
 	const struct arguments *arguments;
@@ -59,7 +58,6 @@ struct opening {
 	bool hopeless;
 	uint64_t revision;
 	bool created;
-	bool uncovered;
 };
 
 int volume_check_name(const struct arguments *arguments, const char *name)
@@ -134,26 +132,46 @@ static int not_claimed(struct opening *opening, int error)
 		     opening->path);
 }
 
-/* With Disk lines, a host counts as fenced once those disks refuse it. */
-static bool is_uncovered(struct opening *opening, const struct fence_view *view)
+/* What the host with @id has announced of its Disk lines, in dlm/disk/WWID/ID. */
+struct coverage {
+	const char *wwid;
+	char id[8];
+	bool any;
+	bool this;
+};
+
+static void take_disk(const struct paxos_pair *pair, void *arg)
 {
-	char key[sizeof(DISK_KEYS) + PATHS_WWID + 8];
-	const struct fence_host *self = NULL;
+	char key[sizeof(DISK_KEYS) + PATHS_WWID + 8], *id;
+	struct coverage *coverage = arg;
+
+	snprintf(key, sizeof(key), "%.*s", (int)pair->key.length, (const char *)pair->key.at);
+	id = strrchr(key, '/');
+	if (!pair_owner(pair) || !id || strcmp(id + 1, coverage->id))
+		return;
+	*id = '\0';
+	coverage->any = true;
+	coverage->this |= !strcmp(key + strlen(DISK_KEYS), coverage->wwid);
+}
+
+/* With Disk lines, a host counts as fenced once those disks refuse it. */
+static int check_covered(struct opening *opening, const struct fence_view *view)
+{
+	struct coverage coverage = { .wwid = "" };
 	static struct paths paths;
 	unsigned int i;
-	int error;
+	int result;
 
 	for (i = 0; i < view->n; i++)
 		if (view->hosts[i].lease == view->lease)
-			self = &view->hosts[i].host;
-	if (!self || !self->disks)
-		return false;
-	error = paths_find(&paths, opening->path);
-	if (error)
-		return error == -EOPNOTSUPP;
-	snprintf(key, sizeof(key), DISK_KEYS "%s/%u", paths.wwid, self->id);
-	return !store_known(&opening->store, key, 0)->error &&
-	       !opening->store.result->n_pairs;
+			snprintf(coverage.id, sizeof(coverage.id), "%u", view->hosts[i].host.id);
+	if (!paths_find(&paths, opening->path))
+		coverage.wwid = paths.wwid;
+	result = store_each_key(&opening->store, DISK_KEYS, take_disk, &coverage);
+	if (result || !coverage.any || coverage.this)
+		return result;
+	return wrong(opening->arguments, "no Disk line of dlm.conf covers '%s', so fencing would not stop writes to it: add one on every host, and restart paxos-dlm",
+		     opening->path);
 }
 
 /* --- One attempt ------------------------------------------------------------ */
@@ -247,7 +265,8 @@ static int check_store(struct opening *opening)
 	if (result)
 		return result;
 	view.lease = store->result->lease;
-	result = volumes_get(store, opening->name, &volumes, &view, &revision);
+	result = volumes_get(store, opening->name, &volumes, &view, &revision) ?:
+		 check_covered(opening, &view);
 	if (!result && volumes.n && volumes.list->lease != view.lease) {
 		result = volume_refuse(opening->arguments, volumes.list,
 				       view.maintenance);
@@ -258,7 +277,6 @@ static int check_store(struct opening *opening)
 	} else if (!result && !view.lease) {
 		result = not_protected(opening);
 	}
-	opening->uncovered = is_uncovered(opening, &view);
 	free(volumes.list);
 	return result;
 }
@@ -488,9 +506,6 @@ int run_volume_open(const struct arguments *arguments)
 	if (mapper_make_node(opening.name, why))
 		return wrong(arguments, "%s is open, but has no device node: %s",
 			     opening.name, why);
-	if (opening.uncovered)
-		wrong(arguments, "warning: no Disk line of dlm.conf covers '%s', so fencing by reservation does not keep this host from writing to it",
-		      opening.path);
 	print_result(opening.name, true, opening.created);
 	return EXIT_FINE;
 }

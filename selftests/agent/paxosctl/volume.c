@@ -126,7 +126,7 @@ static void only_the_volumes_own_table_is_taken_for_it(void **state)
 	struct mapping mapping;
 
 	(void)state;
-	assert_true(mapper_parse_table("0 2048 paxos 7 data 259:3 0 2 wait 9",
+	assert_true(mapper_parse_table("0 2048 paxos 7 data 259:3 0",
 				       "data", &mapping));
 	assert_int_equal(mapping.group, 7);
 	assert_int_equal(mapping.disk, makedev(259, 3));
