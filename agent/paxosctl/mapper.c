@@ -92,7 +92,8 @@ static int run(const char *const words[], char output[MAPPER_TEXT])
 	close(ends[0]);
 	if (!status)
 		return 0;
-	status = mapper_parse_error(output);
+	/* A host that is short of memory may do better next time. */
+	status = child < 0 || WIFSIGNALED(status) ? -EAGAIN : mapper_parse_error(output);
 	output[strcspn(output, "\n")] = '\0';
 	return status;
 }

@@ -328,8 +328,9 @@ static int attempt(struct opening *opening)
 	opening->revision = 0;
 	if (find_disk(opening))
 		return EXIT_ERROR;
-	if (mapper_find(opening->name, &mapping, why)) {
-		opening->hopeless = true;
+	result = mapper_find(opening->name, &mapping, why);
+	if (result) {
+		opening->hopeless = result != -EAGAIN;
 		return wrong(arguments, "%s", why);
 	}
 	if (mapping.kind == MAPPING_VOLUME || mapping.kind == MAPPING_FOREIGN)
