@@ -433,19 +433,17 @@ an_nvme_disk_refuses_a_dead_host() {
 	not writes 6
 }
 
-a_volume_on_another_disk_is_warned_of() {
+a_volume_on_another_disk_is_refused() {
 	local other
 	fresh
 	with_disk 1
 	until_true protected 1 1
-	on 1 paxosctl volume open data "$(path 1)" 2>"$work/volume"
-	not grep warning "$work/volume"
+	on 1 paxosctl volume open data "$(path 1)"
 	on 1 paxosctl volume close data
 	truncate -s 1M "$work/other"
 	other=$(losetup -f --show "$work/other")
 	undo "losetup -d $other"
-	refused 0 'warning: no Disk line' on 1 paxosctl volume open data "$other"
-	on 1 paxosctl volume close data
+	refused 1 'no Disk line' on 1 paxosctl volume open data "$other"
 	end 1
 }
 
@@ -476,4 +474,4 @@ run_tests there_is_a_disk a_disk_is_added_and_removed_one_host_at_a_time \
 	a_host_that_is_about_to_register_does_not_count_as_fenced \
 	a_disk_that_is_not_reserved_fences_nobody \
 	a_host_of_an_older_release_takes_part an_nvme_disk_refuses_a_dead_host \
-	a_volume_on_another_disk_is_warned_of a_host_that_is_not_armed_leaves_nothing
+	a_volume_on_another_disk_is_refused a_host_that_is_not_armed_leaves_nothing

@@ -85,15 +85,6 @@ an_open_volume_is_listed_and_kept() {
 	volume close data | grep 'not open'
 }
 
-# The key is what a daemon with a Disk line announces.
-a_disk_that_fencing_would_miss_is_refused() {
-	signal STOP 2
-	on 1 paxosctl kv put --reserved dlm/disk/naa.1/2 wanted
-	refused 1 'no Disk line of dlm.conf covers' volume open data "$disk"
-	on 1 paxosctl kv del --reserved dlm/disk/naa.1/2
-	signal CONT 2
-}
-
 a_standby_guards_the_disk_and_takes_over() {
 	local pid
 	daemon 1
@@ -159,6 +150,5 @@ a_dead_holder_is_listed_until_it_is_fenced() {
 
 run_tests bad_arguments_are_refused_even_with_wait \
 	a_standby_waits_for_the_disk_and_for_paxos_dlm an_open_volume_is_listed_and_kept \
-	a_disk_that_fencing_would_miss_is_refused \
 	a_standby_guards_the_disk_and_takes_over a_signal_leaves_no_device \
 	a_dead_holder_is_listed_until_it_is_fenced
