@@ -73,6 +73,11 @@ static uint64_t larger(uint64_t a, uint64_t b)
 	return a > b ? a : b;
 }
 
+static uint64_t smaller(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
 static void check_ram(const struct budget *budget, uint64_t limit)
 {
 	if (!store_ram_holds(budget->ram, limit))
@@ -86,9 +91,13 @@ static uint64_t choose_limit(const struct budget *budget, uint64_t limit)
 	const uint64_t highest = store_ram_highest(budget->ram);
 
 	show("the data takes %" PRIu64 " MiB in the store", in_mib(budget->used));
-	if (!limit)
-		limit = larger(larger(2 * in_mib(budget->used) * MIB, STORE_LIMIT_DEFAULT),
-			       highest < ETCD_QUOTA ? highest : ETCD_QUOTA);
+	if (!limit) {
+		/* Other members may report a little less RAM than this one. */
+		limit = larger(smaller(highest / MIB * 7 / 8 * MIB, ETCD_QUOTA), STORE_LIMIT_DEFAULT);
+		limit = larger(limit, smaller(2 * in_mib(budget->used) * MIB, highest));
+		/* If not even that holds the data, name the RAM. */
+		limit = larger(limit, (in_mib(budget->used) + 1) * MIB);
+	}
 	if (limit <= budget->used)
 		errx(EXIT_FAILURE, "--limit leaves no room beyond the data");
 	check_ram(budget, limit);
