@@ -121,19 +121,20 @@ void kv_history_sweep_work(struct work_struct *work)
 }
 
 /**
- * kv_history_reclaim() - free all garbage, while no entry is applied
+ * kv_history_reclaim() - free garbage, while no entry is applied
  * @replica: locked by the caller of apply(). It may rest, so keeps overtake
+ * @goal: as for kv_reclaim()
  *
- * Return: false: this was done already, so trying again at once is of no use.
+ * Return: false: there is none left, so trying again at once is of no use.
  */
-bool kv_history_reclaim(struct kv_replica *replica)
+bool kv_history_reclaim(struct kv_replica *replica, u64 goal)
 {
 	struct kv_store *store = replica->store;
 
 	lockdep_assert_held(&replica->mutex);
 	if (store->reclaimed == store->applied && !kv_sweep_left(store))
 		return false;
-	while (!replica->error && kv_reclaim(store)) {
+	while (!replica->error && kv_reclaim(store, goal)) {
 		kv_rest(store, KV_COUNT_MAX);
 		if (!kv_sweep_due(store))
 			kv_replica_nap(replica);

@@ -712,7 +712,7 @@ void kv_history_sweep_work(struct work_struct *work);
 /* history.c: process context, kv_replica.mutex held */
 void kv_history_applied(struct kv_replica *replica,
 			const struct kv_result *result);
-bool kv_history_reclaim(struct kv_replica *replica);
+bool kv_history_reclaim(struct kv_replica *replica, u64 goal);
 void kv_history_tick(struct kv_replica *replica, bool leads);
 
 /* watch.c: process context */

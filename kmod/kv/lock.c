@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/export.h>
+#include <linux/sched/signal.h>
 #include <linux/string.h>
 #include "kv.h"
 #include <linux/paxos_lock.h>
@@ -187,7 +188,10 @@ static int await_all(struct paxos_lock *lock, u64 give_up)
 		return -ENOMEM;
 	queue->lock = lock;
 	do {
-		err = ahead_look(queue);
+		/* a slow read may be aborted */
+		do
+			err = ahead_look(queue);
+		while (err == -EAGAIN && !fatal_signal_pending(current));
 		if (!err && (!queue->here || !kv_keeper_safe(&lock->keeper)))
 			err = -EKEYEXPIRED;
 		if (err || !queue->ahead)

@@ -26,10 +26,11 @@ static void *store_memory(size_t size, gfp_t gfp)
 {
 	const int order = get_order(size);
 
-	gfp |= __GFP_NOWARN | __GFP_RETRY_MAYFAIL;
+	gfp |= __GFP_NOWARN;
 	if (order <= PAGE_ALLOC_COSTLY_ORDER && PAGE_ALIGN(size) == PAGE_SIZE << order)
-		return kvmalloc(size, gfp);
-	return __vmalloc(size, gfp);
+		return kvmalloc(size, gfp | __GFP_RETRY_MAYFAIL);
+	/* Linux 6.19 warns of __GFP_RETRY_MAYFAIL here, and drops it. */
+	return __vmalloc(size, gfp | __GFP_NORETRY);
 }
 
 static void *store_alloc(size_t size)
@@ -79,7 +80,9 @@ struct kv_store *kv_store_new(bool foreign)
 	if (!store)
 		return NULL;
 	kv_store_init(store, foreign ? charged_alloc : store_alloc, store_free);
-	store->heap.page = PAGE_SIZE;
+	/* KASAN cannot see into the heap's slabs. */
+	store->heap.page = IS_ENABLED(CONFIG_KASAN) ? 0 : PAGE_SIZE;
+	store->heap.wipes = want_init_on_free();
 	store->rest = kv_store_rest;
 	store->renew = lease_begin;
 	return store;
@@ -142,7 +145,7 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 		err = kv_call_apply(replica, slot, bytes, len, &result);
 		if (err != -ENOMEM)
 			break;
-		if (kv_history_reclaim(replica))
+		if (kv_history_reclaim(replica, kv_reclaim_goal(replica->store)))
 			continue;
 		mutex_unlock(&replica->mutex);
 		msleep(KV_AGAIN_MS);

@@ -114,7 +114,7 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 
 	mutex_lock(&replica->mutex);
 	view_release(replica);
-	kv_history_reclaim(replica);
+	kv_history_reclaim(replica, 0);
 	mutex_unlock(&replica->mutex);
 	do
 		store = kv_store_new(replica->foreign);

@@ -11,8 +11,9 @@
  * That bounds memory as follows. The store takes about 1.25 times its limit at most,
  * and a view holds at most the store that it was pinned in. The rest is garbage, which
  * may wait for the sweep or for a slow read. An entry that would take the heap beyond
- * 2.5 times the limit is undone, and applied again after kv_reclaim().
+ * 2.5 times the limit is undone, and applied again once kv_reclaim() has made room.
  */
+#define RECLAIM_MIN	(4 << 20)	/* bytes that an entry waits for at first */
 #define FREEING_MAX	65536	/* versions that one automatic compaction frees */
 
 /**
@@ -162,6 +163,19 @@ static void grave_free(struct kv_store *store, struct kv_version *version)
 	store->graves--;
 }
 
+static u64 heap_bound(const struct kv_store *store)
+{
+	const u64 limit = min(store->limit, KV_COUNT_MAX / 4);
+
+	return store->heap.floor + 2 * limit + limit / 2;
+}
+
+/* A heap that is above its bound, as after the limit was lowered, must only not grow. */
+static u64 heap_ceiling(const struct kv_store *store)
+{
+	return max(heap_bound(store), store->heap.above);
+}
+
 /* Do one slice of what compactions have left to do, and then of defragmentation. */
 void kv_sweep(struct kv_store *store)
 {
@@ -182,27 +196,42 @@ void kv_sweep(struct kv_store *store)
 	}
 	if (!steps && mark.compacted)
 		kv_move(store);
+	if (store->heap.taken < heap_bound(store))
+		store->heap.above = 0;
 }
 
 /* Must the entry under way wait for kv_reclaim() before the heap grows by @bytes? */
 bool kv_reclaim_first(const struct kv_store *store, u32 bytes)
 {
-	const u64 limit = min(store->limit, KV_COUNT_MAX / 4);
-
-	return store->heap.taken + bytes > store->heap.floor + 2 * limit + limit / 2 &&
+	return store->heap.taken + bytes > heap_ceiling(store) &&
 	       store->reclaimed != store->applied && kv_sweep_left(store);
 }
 
+/*
+ * An entry has found no memory: the goal for kv_reclaim(). Lease renewals overtake only
+ * so many entries, so it does not wait for all the garbage. The room doubles each time.
+ */
+u64 kv_reclaim_goal(struct kv_store *store)
+{
+	const u64 taken = store->heap.taken;
+	u64 more;
+
+	store->heap.above = max(store->heap.above, taken);
+	more = heap_ceiling(store) - taken + RECLAIM_MIN;
+	return taken > more ? taken - more : 0;
+}
+
 /**
- * kv_reclaim() - do one slice of freeing all the garbage
+ * kv_reclaim() - do one slice of freeing garbage
  * @store: applies no entry until this has returned false
+ * @goal: stop when the heap has only so many bytes; 0: when all garbage is freed
  *
  * Reads that hold compacted history are aborted, or entries would wait for them.
  *
  * Return: true: call again, after letting others run. Unless kv_sweep_due(), this
  * waits for a call that rests, and that is no read.
  */
-bool kv_reclaim(struct kv_store *store)
+bool kv_reclaim(struct kv_store *store, u64 goal)
 {
 	const struct kv_mark mark = resters_mark(store);
 
@@ -210,7 +239,7 @@ bool kv_reclaim(struct kv_store *store)
 		kv_reads_abort(store, store->compacted);
 	kv_sweep(store);
 	if (kv_sweep_left(store))
-		return true;
+		return !goal || store->heap.taken > goal;
 	store->reclaimed = store->applied;
 	return false;
 }

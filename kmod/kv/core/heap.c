@@ -177,6 +177,8 @@ void kv_heap_put(struct kv_store *store, void *object)
 	}
 	slab = cell_slab(cell);
 	class = slab->class;
+	if (store->heap.wipes)
+		memset(object, 0, class->size - sizeof(*cell));
 	if (!slab->free)
 		list_add(&slab->list, &class->open);
 	cell->tag = (unsigned long)slab->free;

@@ -40,16 +40,20 @@ struct kv_class {
  * struct kv_heap - where the objects of a store are
  * @page: the page size, which the caller sets while the store is empty. If it is 0,
  *        each object is an allocation of its own, which suits sanitizers
+ * @wipes: freed cells are cleared; set by the caller
  * @turn: the class whose objects were moved last
  * @taken: bytes of all slabs, and of objects that are too large for one
+ * @above: @taken when an entry found it above its bound, until it is below again
  * @holes: bytes of all free cells
  * @floor: how many of those may remain after moving: one slab's worth for each class
  * @classes: by size
  */
 struct kv_heap {
 	u32 page;
+	bool wipes;
 	u32 turn;
 	u64 taken;
+	u64 above;
 	u64 holes;
 	u64 floor;
 	struct kv_class classes[KV_CLASSES];

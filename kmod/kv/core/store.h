@@ -202,7 +202,7 @@ struct kv_moving {
  * @ahead: the last slot that kv_ahead() has seen
  * @doubt: the last one of these that may end a lease
  * @numbered: where kv_apply() builds the key of an item after KV_NUMBERED
- * @reclaimed: @applied when kv_reclaim() last finished
+ * @reclaimed: @applied when kv_reclaim() last freed all garbage
  * @moving: a key that kv_sweep() has not finished moving
  * @heap: keys, versions and leases
  */
@@ -281,7 +281,8 @@ static inline u64 kv_ceiling(const struct kv_store *store, u8 reserves)
 bool kv_sweep_due(const struct kv_store *store);
 bool kv_sweep_left(const struct kv_store *store);
 void kv_sweep(struct kv_store *store);
-bool kv_reclaim(struct kv_store *store);
+u64 kv_reclaim_goal(struct kv_store *store);
+bool kv_reclaim(struct kv_store *store, u64 goal);
 bool kv_can_fit(const struct kv_store *store, u64 need);
 u64 kv_surplus(const struct kv_store *store, u64 need);
 u64 kv_revision_freeing(const struct kv_store *store, u64 bytes);

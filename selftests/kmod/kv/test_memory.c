@@ -68,6 +68,7 @@ static int apply(struct member *m)
 {
 	const u64 slot = m->store.applied + 1;
 	struct kv_result result = { 0 }, same = { 0 };
+	u64 goal;
 	int err;
 
 	assert_int_equal(m->writer.err, 0);
@@ -76,7 +77,8 @@ static int apply(struct member *m)
 		assert_int_equal(err, -ENOMEM);
 		m->waits++;
 		/* it ends although the view and the read stand still */
-		for (u32 slices = 0; kv_reclaim(&m->store); slices++)
+		goal = kv_reclaim_goal(&m->store);
+		for (u32 slices = 0; kv_reclaim(&m->store, goal); slices++)
 			assert_in_range(slices, 0, m->store.limit);
 	}
 	if (m->twin) {
@@ -143,6 +145,7 @@ static struct member *member_new(size_t page_size, u64 limit, bool twin)
 	peak = 0;
 	kv_store_init(&m->store, page_alloc, page_free);
 	m->store.heap.page = page;
+	m->store.heap.wipes = true;
 	m->store.context = m;
 	m->writer.bytes = m->bytes;
 	m->twin = twin ? fixture_new() : NULL;
@@ -480,6 +483,27 @@ static void test_moved_under_a_read(void **state)
 	}
 }
 
+/* Lease renewals can overtake only so many entries. */
+static void test_lowered_limit(void **state)
+{
+	struct member *m = member_new(4096, 64 << 20, false);
+	size_t before;
+
+	for (u32 i = 0; i < 6000; i++)
+		assert_int_equal(change(m, KV_PUT, 'a', i % 10, 8000, 0), KV_OK);
+	assert_int_equal(apply_numbers(m, KV_LIMIT, 4 << 20), KV_OK);
+	m->store.slice = 16;
+	compact(m);
+	before = peak = taken;
+	assert_int_equal(change(m, KV_PUT, 'b', 0, 20000, 0), KV_OK);
+	assert_int_equal(m->waits, 1);
+	assert_in_range(taken, before - (5 << 20), before);
+	assert_int_equal(peak, before);
+	sweep(&m->store);
+	assert_int_equal(m->store.heap.above, 0);
+	member_free(m);
+}
+
 static void test_random(void **state)
 {
 	struct member *m = member_new(1024, 1 << 20, true);
@@ -524,6 +548,7 @@ int main(void)
 		cmocka_unit_test(test_stalled_view),
 		cmocka_unit_test(test_moved_under_a_view),
 		cmocka_unit_test(test_moved_under_a_read),
+		cmocka_unit_test(test_lowered_limit),
 		cmocka_unit_test(test_random),
 	};
 
