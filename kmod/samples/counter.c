@@ -87,6 +87,18 @@ static int counter_snapshot_load(void *context, u64 slot, struct paxos_snapshot 
 	return 0;
 }
 
+/* Members compare this. So small a state needs no hash, but 0 would mean "not known". */
+static u64 counter_digest(void *context)
+{
+	struct counter *counter = context;
+	u64 sum;
+
+	mutex_lock(&counter->mutex);
+	sum = counter->sum;
+	mutex_unlock(&counter->mutex);
+	return ~sum;
+}
+
 static const struct paxos_handle_ops counter_ops = {
 	.name = "counter",
 	.apply = counter_apply,
@@ -95,6 +107,7 @@ static const struct paxos_handle_ops counter_ops = {
 	.snapshot_save = counter_snapshot_save,
 	.snapshot_end = counter_snapshot_end,
 	.snapshot_load = counter_snapshot_load,
+	.digest = counter_digest,
 };
 
 /* 0: added; -ETIME: unknown, it may have been added or be added later; else not added. */
