@@ -11,6 +11,7 @@
 #include <sys/param.h>
 #include "agent.h"
 #include "common/say.h"
+#include "kernel/group.h"
 #include "snapshot/store.h"
 #include "warnings.h"
 
@@ -84,6 +85,8 @@ static void case_open(struct snapshot *snapshot, const struct consumer *consumer
 		.verdict.stand = consumer->differs == PAXOS_NL_DIFFERS_RELOADS ? STAND_OUTVOTED :
 				 consumer->differs ? STAND_DISPUTED : STAND_SERVES,
 	};
+	if (consumer->differs == PAXOS_NL_DIFFERS_HELD)
+		vacant->verdict.floor = MAX(consumer->next, 2) - 1;
 }
 
 /* Give each consumer that has digests a place, and free those of closed ones. */
@@ -168,6 +171,17 @@ static int set_aside(struct snapshot *snapshot, struct digests_case *this)
 	return 0;
 }
 
+/*
+ * If the log here differs, its older snapshots are good, and the kernel would refuse
+ * the others'. &snapshot.halted may be a look behind, so ask.
+ */
+static bool log_may_differ(struct agent *agent)
+{
+	struct group_state state;
+
+	return group_get(&agent->consumer, agent->config.group, &state) || state.halted;
+}
+
 static void reload(struct snapshot *snapshot, struct digests_case *this,
 		   const struct consumer *consumer)
 {
@@ -178,6 +192,8 @@ static void reload(struct snapshot *snapshot, struct digests_case *this,
 	const uint8_t last = atomic_load(&shared->source);
 	uint64_t sources = this->verdict.others;
 
+	if (log_may_differ(agent))
+		return;
 	this->cleared = this->cleared || !set_aside(snapshot, this);
 	if (!this->cleared || (again && since < this->pause))
 		return;
@@ -203,14 +219,15 @@ static void act(struct snapshot *snapshot, struct digests_case *this,
 			     MAX(verdict->agreed, consumer->agreed));
 		return;
 	}
-	atomic_store(&agent->snapshots.digests.withheld, true);
+	if (consumer->saves)
+		atomic_store(&agent->snapshots.digests.withheld, true);
 	if (!consumer->differs)
 		tell(agent, consumer, PAXOS_NL_FEED_DIFFERS, verdict->slot);
 	if (verdict->stand == STAND_OUTVOTED && !this->reloads && can_reload(agent, consumer))
 		reload(snapshot, this, consumer);
 }
 
-static void warn(const struct agent *agent, const struct verdict *verdict,
+static void warn(const struct snapshot *snapshot, const struct verdict *verdict,
 		 const struct consumer *consumer)
 {
 	char from[4 * PAXOS_NL_MEMBERS_MAX + 64] = "another member's";
@@ -223,9 +240,11 @@ static void warn(const struct agent *agent, const struct verdict *verdict,
 			at += sprintf(from + at, "%s%u", at ? ", " : "that of member ", id);
 	if (at)
 		sprintf(from + at, " at slot %" PRIu64, verdict->slot);
-	if (verdict->stand == STAND_DISPUTED)
+	if (snapshot->halted)
+		remedy = "The log differs too: repair that first";
+	else if (verdict->stand == STAND_DISPUTED)
 		remedy = "No majority decides: start the missing members, or run paxosctl trust on the member whose state is right";
-	else if (can_reload(agent, consumer))
+	else if (can_reload(snapshot->agent, consumer))
 		remedy = "It is being reloaded from another member";
 	else
 		remedy = "It cannot be reloaded from a snapshot: load its module anew";
@@ -259,7 +278,7 @@ void digests_look(struct snapshot *snapshot)
 {
 	struct digests *shared = &snapshot->agent->snapshots.digests;
 	const bool trust = atomic_exchange(&shared->trust, false);
-	bool disputed = false, outvoted = false;
+	bool disputed = false, outvoted = false, withheld = false;
 	const struct consumer *consumer;
 	const struct verdict *verdict;
 	unsigned int i;
@@ -274,12 +293,13 @@ void digests_look(struct snapshot *snapshot)
 		if (verdict->stand != STAND_DISPUTED && verdict->stand != STAND_OUTVOTED)
 			continue;
 		if (!disputed)
-			warn(snapshot->agent, verdict, consumer);
+			warn(snapshot, verdict, consumer);
 		disputed |= verdict->stand == STAND_DISPUTED;
 		outvoted |= verdict->stand == STAND_OUTVOTED;
+		withheld |= consumer->saves;
 	}
 	atomic_store(&shared->disputed, disputed);
-	atomic_store(&shared->withheld, disputed || outvoted);
+	atomic_store(&shared->withheld, withheld);
 	if (!outvoted)
 		atomic_store(&shared->sources, 0);
 	if (!disputed && !outvoted)

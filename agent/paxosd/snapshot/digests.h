@@ -28,7 +28,7 @@ struct digests_heard {
 
 /**
  * struct digests - what the threads share
- * @withheld: a state here is in doubt: no snapshot is taken, sent or trimmed on
+ * @withheld: a saved state is in doubt: no snapshot is taken, sent or trimmed on
  * @disputed: a person may decide
  * @trust: a person has decided for this member
  * @sources: set of the members whose snapshot to prefer; 0: any

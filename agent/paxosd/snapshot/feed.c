@@ -294,6 +294,11 @@ void snapshot_feed(struct snapshot *snapshot, const struct consumer *consumer)
 	};
 	int result;
 
+	/* No other member's snapshot fits a log that differs, so ask for none. */
+	if (snapshot->halted && consumer->differs == PAXOS_NL_DIFFERS_RELOADS) {
+		atomic_store(&snapshot->agent->snapshots.urgent, false);
+		return;
+	}
 	if (!choose(&feed)) {
 		lacks(&feed);
 		return;

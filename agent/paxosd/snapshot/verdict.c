@@ -47,7 +47,7 @@ static void compare(struct verdict *verdict, const struct ballot_box *box, uint8
 	unsigned int i;
 
 	if (!(box->members & BIT_OF(id))) {
-		verdict->compared |= *differs != 0;
+		verdict->settled |= *differs != 0;
 		*differs = 0;
 		return;
 	}
@@ -56,9 +56,12 @@ static void compare(struct verdict *verdict, const struct ballot_box *box, uint8
 			slot = MAX(slot, own->points[i].slot);
 	if (digest_at(word, slot) != digest_at(own, slot)) {
 		*differs = *differs ?: slot;
-	} else if ((slot && slot >= *differs) || (word && word->stand == STAND_OUTVOTED)) {
+	} else if (word && word->stand == STAND_OUTVOTED) {
+		verdict->settled |= !!(box->voters & BIT_OF(id));
 		*differs = 0;
-		verdict->compared = true;
+	} else if (*differs && slot >= MAX(*differs, verdict->floor)) {
+		verdict->settled |= !!(box->voters & BIT_OF(id));
+		*differs = 0;
 	}
 }
 
@@ -97,6 +100,25 @@ static void count(struct verdict *verdict, const struct ballot_box *box)
 	}
 }
 
+/* A rival that keeps up its claim has never heard of this member's, and wins. */
+static void contest_follow(struct verdict *verdict, const struct ballot_box *box, uint64_t now)
+{
+	uint8_t id;
+
+	if (now - verdict->clashed >= VERDICT_PATIENCE_NS)
+		verdict->contested = 0;
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		if (box->words[id] && box->words[id]->stand != STAND_TRUSTED)
+			verdict->contested &= ~BIT_OF(id);
+}
+
+/* An ally whose digests stand still would never complete a majority. */
+static bool has_waited(const struct verdict *verdict, uint64_t now)
+{
+	return (verdict->alone && now - verdict->alone >= VERDICT_GRACE_NS) ||
+	       now - verdict->since >= VERDICT_PATIENCE_NS;
+}
+
 /* No majority has spoken since the members in @verdict->others began to differ. */
 static void dispute(struct verdict *verdict, const struct ballot_box *box, uint64_t now)
 {
@@ -113,14 +135,17 @@ static void dispute(struct verdict *verdict, const struct ballot_box *box, uint6
 		else if (word->stand == STAND_TRUSTED)
 			trusted |= BIT_OF(id);
 	}
+	trusted &= ~verdict->contested;
+	verdict->since = verdict->since ?: now;
 	verdict->alone = is_majority(box, allies) ? 0 : verdict->alone ?: now;
 	if (trusted && verdict->stand == STAND_TRUSTED) {
 		verdict->stand = STAND_DISPUTED;
+		verdict->contested |= trusted;
+		verdict->clashed = now;
 	} else if (trusted && verdict->stand == STAND_DISPUTED) {
 		verdict->stand = STAND_OUTVOTED;
 		verdict->others = trusted;
-	} else if (verdict->stand == STAND_SERVES && verdict->alone &&
-		   now - verdict->alone >= VERDICT_GRACE_NS) {
+	} else if (verdict->stand == STAND_SERVES && has_waited(verdict, now)) {
 		verdict->stand = STAND_DISPUTED;
 	}
 }
@@ -144,12 +169,16 @@ void verdict_judge(struct verdict *verdict, const struct ballot_box *box, uint64
 		verdict->others |= BIT_OF(id);
 		verdict->slot = MAX(verdict->slot, verdict->differs[id]);
 	}
+	contest_follow(verdict, box, now);
 	if (verdict->others) {
 		dispute(verdict, box, now);
 		return;
 	}
 	verdict->alone = 0;
-	/* A dispute may have begun before this process: silence does not end it. */
-	if (verdict->agreed || verdict->compared)
-		verdict->stand = STAND_SERVES;
+	verdict->since = 0;
+	/* Neither silence nor agreement on earlier slots ends an inherited dispute. */
+	if (verdict->agreed < verdict->floor && !verdict->settled)
+		return;
+	verdict->floor = 0;
+	verdict->stand = STAND_SERVES;
 }

@@ -13,6 +13,8 @@
 
 /* How long a member without a majority waits for one before it stops serving. */
 #define VERDICT_GRACE_NS	3000000000ULL
+/* How long it waits for members that are heard, but do not settle the matter. */
+#define VERDICT_PATIENCE_NS	60000000000ULL
 
 /* These numbers are on the wire. */
 enum stand {
@@ -59,8 +61,13 @@ struct ballot_box {
  * @agreed: the highest slot at which a majority of the voters had this member's digest
  * @slot: at which the others were found to differ, unless it serves
  * @others: set of the members that differ. If it is outvoted: of those to reload from
- * @compared: another member has had the same digest, or has given way
+ * @floor: a dispute began before this process, at this slot or earlier; 0: none did
+ * @settled: a rival has come to agree, has given way, or was removed
+ * @since: when @others ceased to be empty; 0: it is empty
  * @alone: since when it has had no prospect of a majority; 0: it has one
+ * @contested: set of the rivals that were trusted at the same time as this member.
+ *             They withdraw too, so their claim is ignored until they say otherwise
+ * @clashed: when that happened
  * @differs: by id: the slot since which that member differs, or 0
  */
 struct verdict {
@@ -68,8 +75,12 @@ struct verdict {
 	uint64_t agreed;
 	uint64_t slot;
 	uint64_t others;
-	bool compared;
+	uint64_t floor;
+	bool settled;
+	uint64_t since;
 	uint64_t alone;
+	uint64_t contested;
+	uint64_t clashed;
 	uint64_t differs[PAXOS_NL_MEMBERS_MAX + 1];
 };
 

@@ -116,11 +116,52 @@ static void test_a_difference_may_pass(void **state)
 	assert_int_equal(say(192, "de"), STAND_DISPUTED);
 }
 
+/* A new agent finds that the kernel holds the consumer, which is at @slot. */
+static void restart(uint64_t slot)
+{
+	verdict = (struct verdict){ .stand = STAND_DISPUTED, .floor = slot };
+}
+
+static void test_a_restart_ends_no_dispute(void **state)
+{
+	(void)state;
+	begin(2);
+	say(64, "aa");
+	restart(100);
+	assert_int_equal(say(100, "b."), STAND_DISPUTED);
+	assert_int_equal(say(128, "cc"), STAND_SERVES);
+
+	/* neither an ally nor a learner speaks for the rivals */
+	begin(4);
+	restart(100);
+	words[6].stand = STAND_OUTVOTED;
+	assert_int_equal(say(100, "aa--ab"), STAND_DISPUTED);
+
+	/* the rival is removed; member 3 runs an older build */
+	begin(3);
+	restart(100);
+	assert_int_equal(say(100, "ab-"), STAND_DISPUTED);
+	box.members = box.voters = 0x5;
+	assert_int_equal(say(101, "c--"), STAND_SERVES);
+}
+
+static void test_a_frozen_voter_is_no_ally(void **state)
+{
+	(void)state;
+	begin(3);
+	assert_int_equal(say(64, "ab."), STAND_SERVES);
+	verdict_judge(&verdict, &box, now += VERDICT_PATIENCE_NS);
+	assert_int_equal(verdict.stand, STAND_DISPUTED);
+	assert_int_equal(say(128, "ccc"), STAND_SERVES);
+	/* the next difference gets the full time again */
+	assert_int_equal(say(192, "de."), STAND_SERVES);
+}
+
 static void test_silence_ends_no_dispute(void **state)
 {
 	(void)state;
 	begin(2);
-	verdict.stand = STAND_DISPUTED;
+	restart(64);
 	assert_int_equal(say(64, "a-"), STAND_DISPUTED);
 	words[2].stand = STAND_OUTVOTED;
 	assert_int_equal(say(128, "bc"), STAND_SERVES);
@@ -137,12 +178,32 @@ static void test_trust(void **state)
 	assert_int_equal(say(64, "abc"), STAND_DISPUTED);
 	verdict.stand = STAND_TRUSTED;
 	assert_int_equal(say(128, "def"), STAND_TRUSTED);
-	/* two that are trusted cancel out, as the other one finds, too */
-	words[3].stand = STAND_TRUSTED;
-	verdict_judge(&verdict, &box, now);
-	assert_int_equal(verdict.stand, STAND_DISPUTED);
-	assert_int_equal(say(192, "ghi"), STAND_OUTVOTED);
-	assert_int_equal(verdict.others, 0x4);
+}
+
+/* Both members are trusted at once. The word of member 2 is judged twice. */
+static void clash(void)
+{
+	begin(2);
+	say(64, "ab");
+	verdict.stand = STAND_TRUSTED;
+	words[2].stand = STAND_TRUSTED;
+	assert_int_equal(say(64, ".."), STAND_DISPUTED);
+}
+
+static void test_trusted_twice(void **state)
+{
+	(void)state;
+	clash();
+	words[2].stand = STAND_DISPUTED;
+	assert_int_equal(say(64, ".."), STAND_DISPUTED);
+	words[2].stand = STAND_TRUSTED;
+	assert_int_equal(say(64, ".."), STAND_OUTVOTED);
+	assert_int_equal(verdict.others, 0x2);
+
+	/* member 2 has missed the clash, and goes on serving */
+	clash();
+	now += VERDICT_PATIENCE_NS;
+	assert_int_equal(say(64, ".."), STAND_OUTVOTED);
 }
 
 static void test_wire(void **state)
@@ -179,7 +240,10 @@ int main(void)
 		cmocka_unit_test(test_a_late_voter_decides),
 		cmocka_unit_test(test_a_difference_may_pass),
 		cmocka_unit_test(test_silence_ends_no_dispute),
+		cmocka_unit_test(test_a_restart_ends_no_dispute),
+		cmocka_unit_test(test_a_frozen_voter_is_no_ally),
 		cmocka_unit_test(test_trust),
+		cmocka_unit_test(test_trusted_twice),
 		cmocka_unit_test(test_wire),
 	};
 
