@@ -120,7 +120,16 @@ void kv_renew_stop(struct kv_fence *fence)
 	hrtimer_cancel(&fence->timer);
 }
 
-/* An entry has granted, kept or ended @result->lease. */
+/*
+ * An entry has granted, kept or ended @result->lease.
+ *
+ * A store that differs may be wrong about an expiry, or about a keep, so it is
+ * believed only if the lease was revoked outright. Fencing does not depend on the
+ * rest: an expiry is proposed a whole term after the last renewal, so if it holds on
+ * the other members, the timer here has run out before, and later keeps do not
+ * count. A host that waits instead is known to stop only when it is fenced.
+ * kv_renew_tick() looks again as soon as the store serves.
+ */
 void kv_renew_applied(struct kv_replica *replica,
 		      const struct kv_result *result)
 {
@@ -128,6 +137,8 @@ void kv_renew_applied(struct kv_replica *replica,
 
 	lockdep_assert_held(&replica->mutex);
 	if (!fence || fence->lease != result->lease)
+		return;
+	if (paxos_halted(replica->handle) && (result->type != KV_REVOKE || result->expired))
 		return;
 	if (result->type == KV_REVOKE)
 		kv_fence_lose(fence);

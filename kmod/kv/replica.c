@@ -333,11 +333,15 @@ static void replica_tick(struct work_struct *work)
 	}
 	/* those two may have rested */
 	if (!replica->error) {
-		if (halted)
+		if (halted) {
 			give_up(replica);
-		else
+			/* nobody can keep a lease through this host meanwhile */
+			replica->anew = true;
+		} else {
+			/* these believe the store, and what they lose is lost for good */
 			kv_renew_tick(replica);
-		kv_fenced_tick(replica);
+			kv_fenced_tick(replica);
+		}
 		kv_wake_tick(replica);
 		kv_reserve_tick(replica);
 		kv_history_tick(replica, leads);

@@ -514,6 +514,7 @@ static int lease_revoke(struct change *change, u64 id, u64 only)
 			return err;
 	}
 	change->ended = lease;
+	change->result->expired = only;
 	change->result->lease = id;
 	return 0;
 }

@@ -63,13 +63,14 @@ u64 kv_fragment_hash(const struct kv_fragment *fragment)
  *
  * &kv_store.applied is left out: the snapshot of an unused store does not have it.
  *
- * Return: the digest; 0 until kv_sweep() has passed what was compacted.
+ * Return: the digest; 0 until kv_sweep() has passed what was compacted, and while
+ * &kv_store.history_unsaid is set: releases have saved that setting in two ways.
  */
 u64 kv_digest(const struct kv_store *store)
 {
 	u64 hash;
 
-	if (kv_past_due(store))
+	if (kv_past_due(store) || store->history_unsaid)
 		return 0;
 	hash = paxos_fold(HASH_STORE, store->sum, store->limit);
 	hash = paxos_fold(hash, store->compacted, store->compacted ? store->watched : 0);

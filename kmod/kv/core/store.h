@@ -82,6 +82,7 @@ typedef bool (*kv_found)(void *context, const struct kv_pair *pair);
  *        fragment of one
  * @succeeded: a transaction did its KV_THEN operations, all of them
  * @empty: it is a transaction without any item
+ * @expired: it is a KV_REVOKE that names the last renewal
  * @deleted: how many keys were deleted
  * @lease: the one lease that was granted, kept or revoked
  * @need: with KV_NO_SPACE: the entry needs at least this many bytes
@@ -102,6 +103,7 @@ struct kv_result {
 	u8 type;
 	bool succeeded;
 	bool empty;
+	bool expired;
 	u64 deleted;
 	u64 lease;
 	u64 need;

@@ -9,6 +9,7 @@ static u64 swept_digest(struct kv_store *store)
 {
 	while (kv_sweep_due(store))
 		kv_sweep(store);
+	store->history_unsaid = false;
 	return kv_digest(store);
 }
 
@@ -44,6 +45,20 @@ static void test_unknown_until_swept(void **state)
 	assert_int_equal(swept_digest(&slow->store), kv_digest(&fast->store));
 	fixture_free(slow);
 	fixture_free(fast);
+}
+
+/* A host whose digest differs believes only a revoke that is not an expiry. */
+static void test_an_expiry_is_marked(void **state)
+{
+	struct fixture *f = fixture_new();
+
+	numbers(f, KV_GRANT, 1000, 0);
+	numbers(f, KV_GRANT, 1000, 0);
+	assert_int_equal(numbers(f, KV_REVOKE, 1, 1), KV_OK);
+	assert_true(f->result.expired);
+	assert_int_equal(numbers(f, KV_REVOKE, 2, 0), KV_OK);
+	assert_false(f->result.expired);
+	fixture_free(f);
 }
 
 /* A hash of the snapshot, apart from the slot and from how the default is written. */
@@ -149,6 +164,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_fixed),
 		cmocka_unit_test(test_unknown_until_swept),
+		cmocka_unit_test(test_an_expiry_is_marked),
 		cmocka_unit_test(test_flipped_bits),
 		cmocka_unit_test(test_covers_the_snapshot),
 	};

@@ -354,6 +354,7 @@ static void restore(struct saved *saved, u64 slot, u64 expected, u64 incremental
 	while (copy.applied < SLOTS)
 		apply_next(&copy);
 	assert_true(digest(&copy) == expected);
+	copy.history_unsaid = false;
 	assert_true(incremental && kv_digest(&copy) == incremental);
 	kv_store_clear(&copy);
 }
@@ -446,6 +447,7 @@ static void run(u64 seed)
 		}
 	}
 	assert_int_equal(store.graves, 0);
+	store.history_unsaid = false;
 	for (i = 0; i < VIEWS; i++) {
 		restore(&saved[i], pinned[i], digest(&store), kv_digest(&store));
 		free(saved[i].bytes);

@@ -54,6 +54,22 @@ static void test_old_history_all(void **state)
 	fixture_free(b);
 }
 
+/* 1e1d7c9 has applied that entry as KV_HISTORY_ALL, and its snapshots say so. */
+static void test_old_history_all_is_not_compared(void **state)
+{
+	struct fixture *a = fixture_new(), *b = fixture_new();
+
+	numbers(a, KV_HISTORY, KV_HISTORY_ALL, 0);
+	numbers(b, KV_HISTORY, 0, 0);
+	assert_int_equal(kv_digest(&b->store), 0);
+	numbers(a, KV_HISTORY, KV_HISTORY_ALL, 0);
+	numbers(b, KV_HISTORY, KV_HISTORY_ALL, 0);
+	assert_int_not_equal(kv_digest(&b->store), 0);
+	assert_int_equal(kv_digest(&b->store), kv_digest(&a->store));
+	fixture_free(a);
+	fixture_free(b);
+}
+
 static void test_unused_store(void **state)
 {
 	for (u64 revision = 1; revision <= 8; revision++) {
@@ -74,6 +90,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_old_history_all),
+		cmocka_unit_test(test_old_history_all_is_not_compared),
 		cmocka_unit_test(test_unused_store),
 	};
 
