@@ -141,7 +141,8 @@ static void test_a_restart_ends_no_dispute(void **state)
 	begin(3);
 	restart(100);
 	assert_int_equal(say(100, "ab-"), STAND_DISPUTED);
-	box.members = box.voters = 0x5;
+	box.members = 0x5;
+	box.voters = 0x5;
 	assert_int_equal(say(101, "c--"), STAND_SERVES);
 }
 
