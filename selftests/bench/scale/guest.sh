@@ -26,7 +26,7 @@ await() {
 	done
 }
 field() { grep -o "\"$1\":[0-9]*" | sed -n '1s/.*://p'; }
-slab() { awk '$1 == "SUnreclaim:" { print $2 * 1024 }' /proc/meminfo; }
+taken() { awk '/^(SUnreclaim|VmallocUsed):/ { sum += $2 } END { print sum * 1024 }' /proc/meminfo; }
 available() { awk '$1 == "MemAvailable:" { print int($2 / 1024) }' /proc/meminfo; }
 at_level() { [ "$(on "$1" paxosctl -j status 1 | field level)" -ge 4 ]; }
 
@@ -46,11 +46,11 @@ keys() {
 	local size have=0 empty lease
 	up 1 memory 1G
 	on 1 paxosctl propose 'no lease has the id 1' >&2
-	empty=$(slab)
+	empty=$(taken)
 	for size in ${1//,/ }; do
 		on 1 scale fill "$have" "$size"
 		have=$size
-		echo "bytes_per_key $size $((($(slab) - empty) / size))"
+		echo "bytes_per_key $size $((($(taken) - empty) / size))"
 		on 1 scale costs "$size"
 		on 1 scale stall compares "$size"
 	done
