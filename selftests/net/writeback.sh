@@ -11,7 +11,7 @@
 GATE=/sys/module/paxos_gate/parameters
 MIN_FREE=/proc/sys/vm/min_free_kbytes
 DISK=/dev/mapper/paxos-gate
-TTL=2000	# ms
+TTL=$(term 2000 8000)	# ms
 
 # swap [GROUP]: to a disk whose writes wait for GROUP on host 2.
 swap() {
@@ -96,7 +96,7 @@ a_lease_is_kept_with_sync_durability_while_the_host_swaps() {
 	cluster up 3
 	lead 1
 	swap
-	TTL=5000 keeps_lease swap_without_agent
+	TTL=$(term 5000 8000) keeps_lease swap_without_agent
 }
 swap_without_agent() {
 	local end=$((SECONDS + 2 * TTL / 1000))

@@ -166,8 +166,10 @@ static void balloon_release(void)
 {
 	struct page *page, *next;
 
-	list_for_each_entry_safe(page, next, &balloon, lru)
+	list_for_each_entry_safe(page, next, &balloon, lru) {
 		__free_pages(page, BALLOON_ORDER);
+		cond_resched();
+	}
 	INIT_LIST_HEAD(&balloon);
 }
 
