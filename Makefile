@@ -148,7 +148,8 @@ agent = $(wildcard agent/*/$(1) agent/gateway/*/$(1))
 selftests = $(wildcard $(addsuffix /$(1),selftests/* selftests/*/* selftests/*/*/*))
 # Those of selftests/kmod come first: the others add to the fuzzers.
 KMOD_RULES := $(sort $(filter selftests/kmod/%,$(call selftests,rules.mk)))
-include agent/libraries.mk $(sort $(call agent,rules.mk)) $(KMOD_RULES) \
+include agent/libraries.mk $(sort $(wildcard agent/*/rules.mk)) \
+	$(sort $(wildcard agent/gateway/*/rules.mk)) $(KMOD_RULES) \
 	$(sort $(filter-out $(KMOD_RULES),$(call selftests,rules.mk)))
 
 $(B)/fast/%.o: %.c Makefile

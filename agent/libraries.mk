@@ -29,7 +29,7 @@ FOUND := $(shell printf '\043if __has_include(<%s>)\n%s\n\043endif\n' \
 	-E -P -xc - 2>/dev/null)
 
 HTTP_LIBRARY := $(firstword $(filter llhttp,$(FOUND)) $(filter http_parser,$(FOUND)) llhttp)
-HTTP_SOURCE := agent/gateway/http1/$(HTTP_LIBRARY)
+HTTP_SOURCE := agent/gateway/net/http1/$(HTTP_LIBRARY)
 
 # A room sets NEEDS_PROGRAM to what a program needs beyond CORE_NEEDS. If one of those is
 # missing, the program is left out, and so are its helpers, PROGRAM-*.

@@ -4,8 +4,8 @@
 
 /* What tells one gateway from another. Each defines @dialect, and methods[] of call.h. */
 
-#include "call.h"
 #include "common/config_table.h"
+#include "gateway/net/call.h"
 
 struct http1;
 struct metrics_page;

@@ -11,13 +11,13 @@
 #include "common/say.h"
 #include "dialect.h"
 #include "gateway.h"
-#include "leader.h"
-#include "listen.h"
+#include "gateway/net/listen.h"
+#include "gateway/net/tls_files.h"
+#include "gateway/net/tls_reload.h"
+#include "gateway/net/wire.h"
+#include "gateway/store/leader.h"
+#include "gateway/store/store.h"
 #include "metrics.h"
-#include "store.h"
-#include "tls_files.h"
-#include "tls_reload.h"
-#include "wire.h"
 
 #define LEAVE_US 2000000	/* for calls that are under way */
 #define AGAIN_US 1000000

@@ -5,8 +5,8 @@
 #include <time.h>
 #include "common/metrics.h"
 #include "dialect.h"
+#include "gateway/net/wire.h"
 #include "metrics.h"
-#include "wire.h"
 
 static const char *const statuses[WIRE_STATUSES] = {
 	"OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound",

@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include <linux/paxos_keys.h>
 #include "dialect.h"
-#include "place.h"
+#include "gateway/net/place.h"
 #include "settings.h"
 
 const char *settings_group(struct settings *settings, const char *value)

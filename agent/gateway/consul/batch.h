@@ -6,8 +6,8 @@
 
 #include <jansson.h>
 #include "gateway/buffer.h"
-#include "gateway/space.h"
-#include "gateway/store.h"
+#include "gateway/store/space.h"
+#include "gateway/store/store.h"
 
 /* @nests: how many nested transactions it has. @failed: out of memory. */
 struct batch {

@@ -8,7 +8,7 @@
  */
 
 #include <jansson.h>
-#include "gateway/message.h"
+#include "gateway/arena.h"
 
 /* The first thing that was wrong. @code: a status of HTTP; 0: nothing. */
 struct fault {

@@ -8,8 +8,8 @@
 #include "common/daemon.h"
 #include "dns.h"
 #include "gateway/dialect.h"
-#include "gateway/group.h"
-#include "gateway/monitor.h"
+#include "gateway/net/monitor.h"
+#include "gateway/store/group.h"
 #include "native.h"
 #include "options.h"
 #include "presence.h"
@@ -51,7 +51,7 @@ static int start(char *error, size_t size)
 		snprintf(error, size, "the socket unit " OPTIONS_OPEN);
 		return EXIT_REFUSES;
 	}
-	if (sodium_init() < 0 || timers_start() < 0) {
+	if (sodium_init() < 0 || timers_start(consul->event) < 0) {
 		snprintf(error, size, "cannot start a timer");
 		return EXIT_FAILURE;
 	}

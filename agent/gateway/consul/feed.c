@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "feed.h"
-#include "gateway/group.h"
-#include "gateway/hub.h"
+#include "gateway/net/timer.h"
+#include "gateway/store/group.h"
+#include "gateway/store/hub.h"
 #include "mirror.h"
 #include "options.h"
 #include "scan.h"
 #include "stats.h"
-#include "timer.h"
 #include "topic.h"
 
 /* @runs: the mirror follows the store. Otherwise it keeps what it had, for DNS. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sys/param.h>
 #include "entry.h"
+#include "gateway/net/timer.h"
 #include "lock.h"
-#include "timer.h"
 
 #define DELAY_MOST (60 * SECOND)
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "common/utf8.h"
+#include "gateway/net/timer.h"
 #include "mirror.h"
-#include "timer.h"
 
 #define ALIAS_SIZE (2 * KEY_SIZE)
 

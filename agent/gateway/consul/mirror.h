@@ -9,7 +9,7 @@
 
 #include <jansson.h>
 #include <sys/queue.h>
-#include "gateway/store.h"
+#include "gateway/store/store.h"
 #include "kv/core/tree.h"
 #include "layout.h"
 

@@ -4,7 +4,7 @@
 #include <unistd.h>
 #include "access.h"
 #include "agent.h"
-#include "gateway/place.h"
+#include "gateway/net/place.h"
 #include "options.h"
 
 #define DNS_PORT   "8600"

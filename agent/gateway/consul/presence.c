@@ -2,7 +2,7 @@
 #include <sodium.h>
 #include "catalog.h"
 #include "common/say.h"
-#include "gateway/group.h"
+#include "gateway/store/group.h"
 #include "options.h"
 #include "presence.h"
 #include "session.h"

@@ -2,11 +2,11 @@
 #include <sys/param.h>
 #include "entry.h"
 #include "feed.h"
-#include "gateway/group.h"
+#include "gateway/net/timer.h"
+#include "gateway/store/group.h"
 #include "options.h"
 #include "query.h"
 #include "stats.h"
-#include "timer.h"
 #include "topic.h"
 #include "turn.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "catalog.h"
 #include "common/say.h"
-#include "gateway/group.h"
+#include "gateway/store/group.h"
 #include "lock.h"
 #include "options.h"
 #include "presence.h"

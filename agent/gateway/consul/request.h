@@ -5,7 +5,7 @@
 /* A request of Consul's HTTP API. It lives until it is answered, even if its client has left. */
 
 #include "body.h"
-#include "gateway/http1.h"
+#include "gateway/net/http1.h"
 
 struct parameter {
 	const char *name, *value;

@@ -5,8 +5,8 @@
 /* Reads a range of the store, page by page, at one revision. */
 
 #include "gateway/buffer.h"
-#include "gateway/space.h"
-#include "gateway/store.h"
+#include "gateway/store/space.h"
+#include "gateway/store/store.h"
 
 /**
  * struct scan - in the caller's memory, cleared at first

@@ -9,7 +9,7 @@
  * Topics that have not changed since the start, or were forgotten, share one older index.
  */
 
-#include "gateway/message.h"
+#include "gateway/arena.h"
 #include "kv/core/span.h"
 
 /* @woken must not change any subscription. */

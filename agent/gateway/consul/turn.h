@@ -4,7 +4,7 @@
 
 /* Queues work of the same name: writes that would make each other start over, and large reads. */
 
-#include "timer.h"
+#include "gateway/net/timer.h"
 
 /* In the caller's memory, cleared at first. @name: NULL unless it is queued. */
 struct turn {

@@ -10,9 +10,9 @@
 
 #include "batch.h"
 #include "feed.h"
+#include "gateway/net/timer.h"
 #include "mirror.h"
 #include "request.h"
-#include "timer.h"
 #include "turn.h"
 
 /**

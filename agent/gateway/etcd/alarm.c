@@ -5,7 +5,7 @@
  */
 #include "alarm.h"
 #include "answer.h"
-#include "gateway/group.h"
+#include "gateway/store/group.h"
 #include "services.h"
 
 #define KEY_COST 256	/* what a new key counts, besides its name and value */

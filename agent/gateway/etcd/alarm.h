@@ -2,7 +2,7 @@
 #ifndef _PAXOS_ETCD_ALARM_H
 #define _PAXOS_ETCD_ALARM_H
 
-#include "gateway/store.h"
+#include "gateway/store/store.h"
 
 /* Is NOSPACE raised, according to this answer to PAXOS_OP_INFO? */
 bool alarm_raised(const struct paxos_result *info);

@@ -3,8 +3,8 @@
 #include <errno.h>
 #include <string.h>
 #include "answer.h"
-#include "gateway/group.h"
-#include "gateway/space.h"
+#include "gateway/store/group.h"
+#include "gateway/store/space.h"
 
 struct api_response_header *answer_header(struct gateway *gateway,
 					  uint64_t revision)

@@ -5,9 +5,9 @@
 /* What the answers of all services have in common. */
 
 #include "api.h"
-#include "gateway/call.h"
 #include "gateway/gateway.h"
-#include "gateway/store.h"
+#include "gateway/net/call.h"
+#include "gateway/store/store.h"
 
 /* etcd's words, which clients look at. */
 #define SAYS_EMPTY_KEY	    "etcdserver: key is not provided"

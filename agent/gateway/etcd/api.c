@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "api.h"
-#include "gateway/fields.h"
+#include "gateway/etcd/grpc/fields.h"
 
 static const char *const alarm_action[] = {
 	"GET", "ACTIVATE", "DEACTIVATE", NULL

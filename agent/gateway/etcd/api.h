@@ -8,7 +8,7 @@
  * one pointer is set.
  */
 
-#include "gateway/message.h"
+#include "gateway/etcd/grpc/message.h"
 
 /*
  * The release of etcd whose API this is. Clients choose features by it, and

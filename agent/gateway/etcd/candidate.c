@@ -7,7 +7,7 @@
 #include <linux/paxos.h>
 #include "candidate.h"
 #include "lease.h"
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 
 #define LEASE_TTL 60		/* seconds, of a lease that the client did not bring */
 #define ID_SIZE	  20		/* "/", 16 digits and a 0 */

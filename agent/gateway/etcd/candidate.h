@@ -8,7 +8,7 @@
  * lowest create revision has it; the others wait for the one right before them.
  */
 
-#include "gateway/hub.h"
+#include "gateway/store/hub.h"
 #include "range.h"
 
 /**

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "answer.h"
-#include "gateway/group.h"
-#include "gateway/space.h"
+#include "gateway/store/group.h"
+#include "gateway/store/space.h"
 #include "services.h"
 
 /*

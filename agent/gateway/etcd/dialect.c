@@ -4,7 +4,7 @@
 #include <systemd/sd-daemon.h>
 #include "gateway/dialect.h"
 #include "gateway/metrics.h"
-#include "gateway/place.h"
+#include "gateway/net/place.h"
 #include "gateway/settings.h"
 #include "http.h"
 #include "pages.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "candidate.h"
 #include "services.h"
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "txn.h"
 
 /* v3electionpb.Election. observe.c has the call that goes on. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 #include "api.h"
-#include "gateway/json.h"
+#include "gateway/etcd/grpc/json.h"
 #include "http.h"
 #include "pages.h"
 

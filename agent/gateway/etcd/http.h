@@ -4,7 +4,7 @@
 
 /* etcd's JSON gateway. See @request and @refuse of struct dialect. */
 
-#include "gateway/http1.h"
+#include "gateway/net/http1.h"
 
 void http_request(struct http1 *http1, struct bytes body);
 void http_refuse(struct http1 *http1, unsigned int code, enum grpc_status status,

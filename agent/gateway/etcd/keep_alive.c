@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include "answer.h"
 #include "services.h"
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 
 /*
  * LeaseKeepAlive: a client sends an id whenever the lease's time is to begin again, and

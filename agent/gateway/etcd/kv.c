@@ -2,8 +2,8 @@
 #include "list.h"
 #include "range.h"
 #include "services.h"
-#include "gateway/space.h"
-#include "gateway/wire.h"
+#include "gateway/store/space.h"
+#include "gateway/net/wire.h"
 #include "txn.h"
 
 /* etcdserverpb.KV */

@@ -5,8 +5,8 @@
 #include "lease.h"
 #include "range.h"
 #include "services.h"
-#include "gateway/lease_time.h"
-#include "gateway/space.h"
+#include "lease_time.h"
+#include "gateway/store/space.h"
 
 /*
  * etcdserverpb.Lease. Times are in seconds there and in milliseconds in the store.

@@ -8,8 +8,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include "gateway/protobuf.h"
-#include "gateway/space.h"
+#include "gateway/etcd/grpc/protobuf.h"
+#include "gateway/store/space.h"
 #include "list.h"
 #include "range.h"
 

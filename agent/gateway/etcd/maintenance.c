@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include "alarm.h"
-#include "gateway/group.h"
+#include "gateway/store/group.h"
 #include "range.h"
 #include "services.h"
 

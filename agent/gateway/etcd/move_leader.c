@@ -2,8 +2,8 @@
 /* As in etcd, only the leader takes this call, so it goes to this host's kernel. */
 #include <errno.h>
 #include "answer.h"
-#include "gateway/fields.h"
-#include "gateway/group.h"
+#include "gateway/etcd/grpc/fields.h"
+#include "gateway/store/group.h"
 #include "move_leader.h"
 
 #define SAYS_NOT_LEADER	    "etcdserver: not leader"

@@ -4,7 +4,7 @@
 
 /* Maintenance.MoveLeader. Its response is a header alone, like that of Compact. */
 
-#include "gateway/call.h"
+#include "gateway/net/call.h"
 
 struct api_move_leader_request {
 	uint64_t target_id;

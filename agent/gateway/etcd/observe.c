@@ -4,7 +4,7 @@
 #include <string.h>
 #include "candidate.h"
 #include "services.h"
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 
 /*
  * Observe: tell a client who leads an election, whenever that changes or the leader

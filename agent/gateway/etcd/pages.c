@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
-#include "gateway/json.h"
+#include "gateway/etcd/grpc/json.h"
 #include "pages.h"
 #include "probe.h"
 #include "prometheus.h"

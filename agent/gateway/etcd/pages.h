@@ -4,7 +4,7 @@
 
 /* The HTTP pages for monitoring: /health, /livez, /readyz and /metrics. */
 
-#include "gateway/http1.h"
+#include "gateway/net/http1.h"
 
 /* Its request is the struct http1, which it answers itself. */
 extern const struct method pages_method;

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include "alarm.h"
 #include "answer.h"
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "probe.h"
 
 #define READ_US	      2000000

@@ -5,8 +5,8 @@
 /* Finds out, within a deadline, what this host can serve. For health checks and metrics. */
 
 #include "gateway/gateway.h"
-#include "gateway/group.h"
-#include "gateway/store.h"
+#include "gateway/store/group.h"
+#include "gateway/store/store.h"
 
 /* What to try, besides asking for the state of the store. */
 enum {

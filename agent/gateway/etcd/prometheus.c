@@ -5,8 +5,8 @@
  */
 #include "api.h"
 #include "common/metrics.h"
-#include "gateway/carrier.h"
 #include "gateway/metrics.h"
+#include "gateway/net/carrier.h"
 #include "prometheus.h"
 
 static void add_constant(struct metrics_page *page, const char *name, const char *help,

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "range.h"
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 
 bool range_sorts(const struct api_range_request *request)
 {

@@ -2,7 +2,7 @@
 #include "answer.h"
 #include "auth/messages.h"
 #include "candidate.h"
-#include "gateway/wire.h"
+#include "gateway/net/wire.h"
 #include "move_leader.h"
 #include "services.h"
 #include "snapshot.h"

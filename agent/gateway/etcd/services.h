@@ -4,7 +4,7 @@
 
 /* What the table of methods calls: one function for each method, or more. */
 
-#include "gateway/call.h"
+#include "gateway/net/call.h"
 
 void kv_range(struct call *call, const void *request);
 void kv_put(struct call *call, const void *request);

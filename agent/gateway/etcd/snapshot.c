@@ -5,9 +5,9 @@
  * the client has room for one.
  */
 #include "answer.h"
-#include "gateway/backup.h"
-#include "gateway/fields.h"
-#include "gateway/group.h"
+#include "backup.h"
+#include "gateway/etcd/grpc/fields.h"
+#include "gateway/store/group.h"
 #include "gateway/worker.h"
 #include "snapshot.h"
 

@@ -5,7 +5,7 @@
 /* Maintenance.Snapshot. Its request is empty, like that of Status. */
 
 #include "api.h"
-#include "gateway/call.h"
+#include "gateway/net/call.h"
 
 struct api_snapshot_response {
 	struct api_response_header *header;

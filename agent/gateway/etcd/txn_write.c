@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <string.h>
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "txn.h"
 
 /* A transaction as the entry that the store gets. */

@@ -2,10 +2,10 @@
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
-#include "gateway/hub.h"
+#include "gateway/store/hub.h"
 #include "services.h"
-#include "gateway/space.h"
-#include "gateway/wire.h"
+#include "gateway/store/space.h"
+#include "gateway/net/wire.h"
 #include "watch_events.h"
 
 /*

@@ -3,7 +3,7 @@
 #define _PAXOS_ETCD_WATCH_EVENTS_H
 
 #include "answer.h"
-#include "gateway/pull.h"
+#include "gateway/store/pull.h"
 
 /**
  * struct watch_wish - what a client wants to be told by a watch

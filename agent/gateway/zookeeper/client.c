@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include "client.h"
 #include "feed.h"
-#include "gateway/probation.h"
+#include "gateway/net/probation.h"
 #include "protocol.h"
 #include "words.h"
 

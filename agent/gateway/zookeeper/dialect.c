@@ -5,7 +5,7 @@
 #include "common/say.h"
 #include "feed.h"
 #include "gateway/dialect.h"
-#include "gateway/monitor.h"
+#include "gateway/net/monitor.h"
 #include "options.h"
 #include "reap.h"
 

@@ -4,7 +4,7 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include "gateway/tls.h"
+#include "gateway/net/tls.h"
 #include "identity.h"
 #include "options.h"
 

@@ -5,7 +5,7 @@
 /* Who the client of a connection is. As in ZooKeeper, it proves that anew on each connection. */
 
 #include "common/address.h"
-#include "gateway/connection.h"
+#include "gateway/net/connection.h"
 #include "jute.h"
 
 #define IDENTITY_IDS 64

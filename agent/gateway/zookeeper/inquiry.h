@@ -9,7 +9,7 @@
  */
 
 #include <sys/queue.h>
-#include "gateway/store.h"
+#include "gateway/store/store.h"
 #include "jute.h"
 #include "kv/core/tree.h"
 

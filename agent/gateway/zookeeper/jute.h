@@ -5,8 +5,8 @@
 /* Jute, ZooKeeper's serialization: big-endian integers, and bytes after their length. */
 
 #include <endian.h>
+#include "gateway/arena.h"
 #include "gateway/buffer.h"
-#include "gateway/message.h"
 
 #define BYTES(literal) ((struct bytes){ (const uint8_t *)(literal), sizeof(literal) - 1 })
 

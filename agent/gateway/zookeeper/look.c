@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "look.h"
 
 static struct paxos_request look_request(struct gateway *gateway, uint64_t revision,

@@ -5,7 +5,7 @@
 /* Reads from this host's replica. A @revision of 0 means its latest one. */
 
 #include "gateway/gateway.h"
-#include "gateway/store.h"
+#include "gateway/store/store.h"
 #include "layout.h"
 
 /* Ask for all keys of a node, or only for its ACL. Pass the answer to look_result(). */

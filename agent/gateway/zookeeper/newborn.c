@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "kv/core/tree.h"
 #include "newborn.h"
 

@@ -2,7 +2,7 @@
 #include "acl.h"
 #include "client.h"
 #include "feed.h"
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "plan.h"
 #include "target.h"
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include "client.h"
 #include "feed.h"
-#include "gateway/anonymous.h"
+#include "gateway/net/anonymous.h"
 #include "options.h"
 #include "txn.h"
 

@@ -4,8 +4,8 @@
 
 /* A session is a lease, and a key that says which connection may write. */
 
-#include "gateway/group.h"
-#include "gateway/store.h"
+#include "gateway/store/group.h"
+#include "gateway/store/store.h"
 #include "kv/core/tree.h"
 #include "layout.h"
 #include "protocol.h"

@@ -8,7 +8,7 @@
  */
 
 #include "gateway/gateway.h"
-#include "gateway/store.h"
+#include "gateway/store/store.h"
 #include "layout.h"
 
 /**

@@ -5,7 +5,7 @@
 #include "census.h"
 #include "client.h"
 #include "feed.h"
-#include "gateway/group.h"
+#include "gateway/store/group.h"
 #include "words.h"
 
 bool words_know(const uint8_t word[WORD])

@@ -7,8 +7,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include "client.h"
-#include "gateway/connection.h"
-#include "gateway/protobuf.h"
+#include "gateway/etcd/grpc/protobuf.h"
+#include "gateway/net/connection.h"
 
 #define NV(name, value) { (uint8_t *)(name), (uint8_t *)(value), strlen(name),	\
 			  strlen(value), NGHTTP2_NV_FLAG_NONE }

@@ -7,7 +7,7 @@
 #include <nghttp2/nghttp2.h>
 #include "echo.h"
 #include "gateway/buffer.h"
-#include "gateway/wire.h"
+#include "gateway/net/wire.h"
 
 #define CLIENT_CALLS 16384
 

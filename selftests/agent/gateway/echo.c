@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "echo.h"
-#include "gateway/leader.h"
-#include "gateway/store.h"
+#include "gateway/store/leader.h"
+#include "gateway/store/store.h"
 
 #define KEYS 64
 #define CALLS 32768

@@ -4,7 +4,7 @@
 
 #include "gateway/etcd/api.h"
 #include "gateway/etcd/probe.h"
-#include "gateway/call.h"
+#include "gateway/net/call.h"
 #include "gateway/gateway.h"
 
 /*

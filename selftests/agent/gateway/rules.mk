@@ -1,16 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0
 # The way from a client's socket to etcd's methods, without a store: echo.c has some.
-GATEWAY_SOURCES := $(addprefix agent/gateway/,buffer call connection grpc http1 \
-	http2 json_read json_lex json_write listen message pool metrics protobuf_read \
-	protobuf_write settings etcd/api etcd/dialect etcd/http \
-	metrics_process etcd/pages etcd/prometheus) $(ETCD_COMMON) \
-	$(addprefix agent/gateway/,anonymous place probation tls tls_files tls_peer tls_reload) \
-	$(HTTP_SOURCE) selftests/agent/gateway/echo
+GATEWAY_SOURCES := $(addprefix agent/gateway/etcd/,api dialect http pages prometheus) \
+	$(ETCD_GRPC) $(GATEWAY_BASE) $(GATEWAY_NET) selftests/agent/gateway/echo
 GATEWAY_CLIENT := selftests/agent/gateway/client selftests/agent/gateway/draw
 
 # Here each piece of an arena stands alone; selftests/agent/gateway/etcd_services has the real ones.
-GATEWAY_SAFE := $(patsubst %/message.o,%/message-alone.o,$(call safe,$(GATEWAY_SOURCES)))
-$(call safe,agent/gateway/message-alone): agent/gateway/message.c Makefile
+GATEWAY_SAFE := $(patsubst %/arena.o,%/arena-alone.o,$(call safe,$(GATEWAY_SOURCES)))
+$(call safe,agent/gateway/arena-alone): agent/gateway/arena.c Makefile
 	$(call compile,$(SANITIZE) -DARENA_ALONE)
 
 # The program itself, for clients that nobody here wrote.
@@ -26,7 +22,7 @@ UNIT_TESTS += $(GATEWAY_TESTS)
 
 # test_http1 with the llhttp of Debian 13, which scripts/unpack has put into LLHTTP_ROOT.
 # The rest of its headers and libraries must not replace this system's.
-$(call safe,selftests/agent/gateway/llhttp): agent/gateway/http1/llhttp.c Makefile
+$(call safe,selftests/agent/gateway/llhttp): agent/gateway/net/http1/llhttp.c Makefile
 	$(call compile,$(SANITIZE) -idirafter $(LLHTTP_ROOT)/usr/include)
 $(B)/gateway/llhttp: $(call safe,$(addprefix selftests/agent/gateway/,llhttp test_http1) \
 		$(GATEWAY_CLIENT)) $(filter-out $(call safe,$(HTTP_SOURCE)),$(GATEWAY_SAFE))

@@ -9,7 +9,7 @@
 #include <sys/socket.h>
 #include <cmocka.h>
 #include "client.h"
-#include "gateway/protobuf.h"
+#include "gateway/etcd/grpc/protobuf.h"
 
 #define RANGE "/etcdserverpb.KV/Range"
 #define PUT   "/etcdserverpb.KV/Put"

@@ -11,8 +11,8 @@
 #include "../../seed.h"
 #include "draw.h"
 #include "gateway/etcd/api.h"
-#include "gateway/json.h"
-#include "gateway/protobuf.h"
+#include "gateway/etcd/grpc/json.h"
+#include "gateway/etcd/grpc/protobuf.h"
 
 #define BYTES(text) ((struct bytes){ (const uint8_t *)(text), sizeof(text) - 1 })
 #define MEMORY (256 << 20)

@@ -13,8 +13,8 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "client.h"
-#include "gateway/probation.h"
-#include "gateway/tls_files.h"
+#include "gateway/net/probation.h"
+#include "gateway/net/tls_files.h"
 
 #define NAME(text) { (unsigned char *)(text), sizeof(text) - 1 }
 

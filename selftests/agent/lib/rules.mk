@@ -8,7 +8,7 @@ LIB_WRAPS := $(SOCKET_WRAPS) clock_gettime timerfd_create timerfd_settime epoll_
 $(LIB_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/lib/,harness sockets clock) \
 		$(FAKE_SOURCES) $(LIB)) $(KV_SAFE)
 	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(LIB_WRAPS)))
-$(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway/store)
+$(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway/store/store)
 $(B)/selftests/agent/lib/test_dlm: $(call safe,agent/dlm/store)
 
 UNIT_TESTS += $(LIB_TESTS)
@@ -26,7 +26,7 @@ FUZZ_TARGETS += $(B)/fuzz/fuzz-zookeeper
 FUZZ_MORE += zookeeper
 
 $(call safe,$(filter selftests/kmod/%,$(FUZZ_ZOOKEEPER))): BASE_CFLAGS = $(FUZZ_ZOOKEEPER_CFLAGS)
-$(B)/fuzz/fuzz-zookeeper: $(patsubst %/message.o,%/message-alone.o,$(call safe,$(FUZZ_ZOOKEEPER)))
+$(B)/fuzz/fuzz-zookeeper: $(patsubst %/arena.o,%/arena-alone.o,$(call safe,$(FUZZ_ZOOKEEPER)))
 # The library's own names would clash with the gateway's, so clang gets it as it is shipped.
 $(B)/fuzz/clang-zookeeper: $(addsuffix .c,$(filter-out $(LIB),$(FUZZ_ZOOKEEPER))) $(call fast,$(LIB))
 $(B)/fuzz/clang-zookeeper: FUZZ_CFLAGS = $(USER_CFLAGS) $(FUZZ_ZOOKEEPER_CFLAGS) -DARENA_ALONE

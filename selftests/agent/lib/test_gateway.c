@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* agent/gateway/store.c in a real event loop, on the library's fake kernel. */
+/* agent/gateway/store/store.c in a real event loop, on the library's fake kernel. */
 #include "harness.h"
 #include "gateway/gateway.h"
-#include "gateway/group.h"
-#include "gateway/store.h"
+#include "gateway/store/group.h"
+#include "gateway/store/store.h"
 
 static struct gateway gateway;
 static unsigned int group_reads;

@@ -2,7 +2,7 @@
 /* Print the metrics file of a paxos-consul that has TLS. */
 #include <stdio.h>
 #include "gateway/metrics.h"
-#include "gateway/wire.h"
+#include "gateway/net/wire.h"
 
 int main(void)
 {

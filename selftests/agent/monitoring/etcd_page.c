@@ -2,7 +2,7 @@
 /* Print /metrics of a paxos-etcd whose calls have ended in every way. */
 #include <stdio.h>
 #include "gateway/etcd/prometheus.h"
-#include "gateway/wire.h"
+#include "gateway/net/wire.h"
 
 int main(void)
 {

@@ -7,8 +7,7 @@ $(B)/agent/monitoring/paxosd_page: $(call fast,$(addprefix agent/,paxosd/metrics
 	paxosd/warnings common/metrics_page common/standing \
 	common/netlink lib/module_missing common/say))
 $(B)/agent/monitoring/dlm_page: $(call fast,agent/dlm/status_page agent/common/metrics_page)
-$(B)/agent/monitoring/etcd_page: $(call fast,$(filter-out %/main.c,$(ETCD_SOURCES)) \
-	$(ETCD_COMMON))
+$(B)/agent/monitoring/etcd_page: $(call fast,$(filter-out %/main,$(ETCD_SOURCES)))
 $(B)/agent/monitoring/zookeeper_page: $(call fast,$(filter-out %/main,$(ZOOKEEPER_SOURCES)))
 $(B)/agent/monitoring/consul_page: $(call fast,$(filter-out %/main,$(CONSUL_SOURCES)))
 $(call fast,selftests/agent/monitoring/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)

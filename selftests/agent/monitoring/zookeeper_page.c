@@ -2,7 +2,7 @@
 /* Print the metrics file of a paxos-zookeeper that has TLS and has counted its nodes. */
 #include <stdio.h>
 #include "gateway/metrics.h"
-#include "gateway/wire.h"
+#include "gateway/net/wire.h"
 
 uint64_t __wrap_census_nodes(void);
 

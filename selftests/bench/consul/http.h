@@ -3,7 +3,7 @@
 #define _BENCH_HTTP_H
 
 #include "../client/socket.h"
-#include "gateway/http1/parser.h"
+#include "gateway/net/http1/parser.h"
 
 #define HTTP_MAX	16384
 

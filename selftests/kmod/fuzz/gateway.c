@@ -9,8 +9,8 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "gateway/json.h"
-#include "gateway/protobuf.h"
+#include "gateway/etcd/grpc/json.h"
+#include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/client.h"
 #include "gateway/draw.h"
 

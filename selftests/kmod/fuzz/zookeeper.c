@@ -10,10 +10,10 @@
 #include <sodium.h>
 #include <unistd.h>
 #include "lib/harness.h"
-#include "gateway/connection.h"
+#include "gateway/net/connection.h"
 #include "gateway/gateway.h"
-#include "gateway/group.h"
-#include "gateway/store.h"
+#include "gateway/store/group.h"
+#include "gateway/store/store.h"
 #include "gateway/zookeeper/census.h"
 #include "gateway/zookeeper/feed.h"
 #include "gateway/zookeeper/protocol.h"

@@ -9,7 +9,7 @@
 #include "common/metrics.h"
 #include "common/say.h"
 #include "gateway/consul/options.h"
-#include "gateway/consul/timer.h"
+#include "gateway/net/timer.h"
 #include "gateway/worker.h"
 #include "prober.h"
 

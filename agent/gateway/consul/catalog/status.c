@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* /v1/status: the leader and the voters of the group, as this host knows them. */
 #include "gateway/consul/options.h"
-#include "gateway/group.h"
+#include "gateway/store/group.h"
 #include "internal.h"
 
 static bool is_member(const struct group *group, unsigned int id)

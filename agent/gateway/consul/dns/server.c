@@ -7,7 +7,7 @@
 #include "../options.h"
 #include "common/daemon.h"
 #include "common/say.h"
-#include "gateway/place.h"
+#include "gateway/net/place.h"
 #include "roster.h"
 #include "server.h"
 

@@ -5,8 +5,8 @@
 #include <sys/queue.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "../timer.h"
 #include "gateway/buffer.h"
+#include "gateway/net/timer.h"
 #include "server.h"
 
 #define CLIENTS_MOST	256

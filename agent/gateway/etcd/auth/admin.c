@@ -4,8 +4,8 @@
 #include "edit.h"
 #include "gate.h"
 #include "gateway/etcd/answer.h"
+#include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/etcd/services.h"
-#include "gateway/protobuf.h"
 #include "password.h"
 #include "sync.h"
 

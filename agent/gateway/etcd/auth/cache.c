@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include "cache.h"
-#include "gateway/fields.h"
-#include "gateway/protobuf.h"
+#include "gateway/etcd/grpc/fields.h"
+#include "gateway/etcd/grpc/protobuf.h"
 
 static const struct field value_fields[] = {
 	ONE(auth_value, enabled, "enabled", 1, BOOL),

@@ -4,7 +4,7 @@
 
 /* This gateway's copy of the users and roles. README.md lists their keys in the store. */
 
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "messages.h"
 #include "ranges.h"
 

@@ -4,7 +4,7 @@
 
 /* Why a request is refused. Clients compare the texts that begin with "etcdserver:". */
 
-#include "gateway/call.h"
+#include "gateway/net/call.h"
 
 enum auth_error {
 	AUTH_OK,

@@ -5,10 +5,10 @@
 #include <string.h>
 #include <time.h>
 #include "gate.h"
-#include "gateway/carrier.h"
 #include "gateway/etcd/answer.h"
+#include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/etcd/services.h"
-#include "gateway/protobuf.h"
+#include "gateway/net/carrier.h"
 #include "lease_keys.h"
 #include "sync.h"
 #include "token.h"

@@ -4,7 +4,7 @@
 
 /* Admits or refuses every request of a client before its method sees it. */
 
-#include "gateway/call.h"
+#include "gateway/net/call.h"
 
 /*
  * For the methods of Auth, whose @take runs right after a round. Once they have waited

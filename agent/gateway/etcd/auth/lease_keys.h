@@ -4,7 +4,7 @@
 
 /* Checks that a caller may read or write every key of some leases. */
 
-#include "gateway/store.h"
+#include "gateway/store/store.h"
 #include "rules.h"
 
 /**

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <time.h>
 #include "gate.h"
-#include "gateway/carrier.h"
 #include "gateway/etcd/answer.h"
 #include "gateway/etcd/services.h"
+#include "gateway/net/carrier.h"
 #include "password.h"
 #include "token.h"
 

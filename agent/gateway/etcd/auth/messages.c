@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "gateway/fields.h"
+#include "gateway/etcd/grpc/fields.h"
 #include "messages.h"
 
 #define SHAPE(name, type, ...)						\

@@ -4,7 +4,7 @@
 
 /* Sets of keys, as sorted ranges that neither overlap nor touch. They copy no keys. */
 
-#include "gateway/message.h"
+#include "gateway/arena.h"
 
 /* @key; with @after, the key that follows it, which has a 0 appended; or no limit. */
 struct auth_bound {

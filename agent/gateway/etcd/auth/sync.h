@@ -8,7 +8,7 @@
  * writes. All calls that arrive during one round share the next.
  */
 
-#include "gateway/store.h"
+#include "gateway/store/store.h"
 
 /* @done: @failure is NULL if the round succeeded. */
 struct auth_wait {

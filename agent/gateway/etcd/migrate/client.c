@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "client.h"
-#include "gateway/protobuf.h"
+#include "gateway/etcd/grpc/protobuf.h"
 #include "show.h"
 
 #define NO_GRPC "no gRPC response. Is the scheme right, http or https?"

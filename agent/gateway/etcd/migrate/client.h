@@ -7,7 +7,7 @@
 #include <nghttp2/nghttp2.h>
 #include "channel.h"
 #include "gateway/buffer.h"
-#include "gateway/call.h"
+#include "gateway/net/call.h"
 
 #define RESPONSE_MAX	(32 << 20)
 

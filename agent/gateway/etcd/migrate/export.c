@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "commands.h"
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "scan.h"
 #include "show.h"
 #include "users.h"

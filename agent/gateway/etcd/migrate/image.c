@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/random.h>
 #include <time.h>
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "image.h"
 #include "kv/core/internal.h"
 #include "recovery/configuration.h"

@@ -3,8 +3,8 @@ PROGRAMS += $(B)/paxos-etcd-migrate
 
 # With the gateway's messages, the agent's snapshot files and the kernel's store.
 MIGRATE_SOURCES := $(wildcard agent/gateway/etcd/migrate/*.c) $(KV_SOURCES) \
-	$(addprefix agent/gateway/,buffer message pool protobuf_read protobuf_write space \
-	etcd/api etcd/auth/messages) \
+	$(addprefix agent/gateway/,arena buffer pool store/space etcd/api etcd/auth/messages) \
+	$(addprefix agent/gateway/etcd/grpc/,message protobuf_read protobuf_write) \
 	$(addprefix agent/paxosd/,snapshot/file snapshot/flush wal/format \
 	recovery/configuration) kmod/core/config kmod/core/wire_config \
 	$(addprefix agent/common/,address config_lines daemon plain_text say scratch)

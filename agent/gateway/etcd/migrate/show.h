@@ -4,7 +4,7 @@
 
 /* What the user sees on standard error. Errors end the program, with errx(3). */
 
-#include "gateway/message.h"
+#include "gateway/arena.h"
 
 #define EXIT_DIFFERENT	2
 #define SHOWN_MAX	10	/* keys or leases of one kind that are named */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <stdlib.h>
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "show.h"
 #include "view.h"
 

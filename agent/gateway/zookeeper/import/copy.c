@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include "copy.h"
 #include "gateway/etcd/migrate/show.h"
-#include "gateway/space.h"
+#include "gateway/store/space.h"
 #include "gateway/zookeeper/txn.h"
 #include "kv/core/store.h"
 #include "scan.h"

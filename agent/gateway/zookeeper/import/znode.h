@@ -2,7 +2,7 @@
 #ifndef _PAXOS_ZOOKEEPER_IMPORT_ZNODE_H
 #define _PAXOS_ZOOKEEPER_IMPORT_ZNODE_H
 
-#include "gateway/message.h"
+#include "gateway/arena.h"
 
 /**
  * struct znode_stat - what the import needs of ZooKeeper's Stat

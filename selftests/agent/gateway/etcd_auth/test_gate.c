@@ -6,11 +6,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "gateway/carrier.h"
 #include "gateway/etcd/answer.h"
 #include "gateway/etcd/auth/token.h"
+#include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/etcd/services.h"
-#include "gateway/protobuf.h"
+#include "gateway/net/carrier.h"
 
 static struct gateway gateway = { .settings.prefix = "p/" };
 static struct wire wire = { .gateway = &gateway };

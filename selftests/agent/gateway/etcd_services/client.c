@@ -4,8 +4,8 @@
 #include "client.h"
 #include "gateway/etcd/list.h"
 #include "gateway/gateway.h"
-#include "gateway/hub.h"
-#include "gateway/wire.h"
+#include "gateway/net/wire.h"
+#include "gateway/store/hub.h"
 
 static struct wire wire;
 static struct gateway gateway = {

@@ -2,7 +2,7 @@
 #ifndef _SELFTESTS_ETCD_CLIENT_H
 #define _SELFTESTS_ETCD_CLIENT_H
 
-/* Clients: they stand behind agent/gateway/call.h, and write down what they are told. */
+/* Clients: they stand behind agent/gateway/net/call.h, and write down what they are told. */
 
 #include <stdarg.h>
 #include <setjmp.h>
@@ -12,7 +12,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "gateway/etcd/api.h"
-#include "gateway/call.h"
+#include "gateway/net/call.h"
 #include "kernel.h"
 
 /**

@@ -5,8 +5,8 @@
 #include <string.h>
 #include <linux/genetlink.h>
 #include "common/netlink.h"
-#include "gateway/group.h"
-#include "gateway/store.h"
+#include "gateway/store/group.h"
+#include "gateway/store/store.h"
 #include "kernel.h"
 #include "lib/client.h"
 

@@ -3,7 +3,7 @@
 #define _SELFTESTS_ETCD_KERNEL_H
 
 /*
- * A store that is made up: it stands behind agent/gateway/store.h, understands the
+ * A store that is made up: it stands behind agent/gateway/store/store.h, understands the
  * library's netlink messages, and keeps all that ever happened in one list, which it
  * reads from the beginning each time.
  */

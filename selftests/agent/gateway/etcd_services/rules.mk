@@ -6,11 +6,12 @@ ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate clus
 	election keep_alive kv lease lock maintenance observe range services txn \
 	txn_answer txn_check txn_plan txn_write watch watch_events) \
 	$(addprefix agent/gateway/etcd/,health probe) \
-	$(addprefix agent/gateway/,hub leader message pool pull space) $(ETCD_SPANS)
+	$(addprefix agent/gateway/,arena pool etcd/grpc/message) \
+	$(addprefix agent/gateway/store/,hub leader pull space) $(GATEWAY_SPANS)
 ETCD_SERVICES += agent/gateway/etcd/auth/messages selftests/agent/gateway/etcd_services/no_auth
-ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/backup agent/gateway/worker \
+ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/etcd/backup agent/gateway/worker \
 	agent/common/control_ask agent/common/control_snapshot \
-	agent/gateway/etcd/move_leader agent/gateway/group agent/gateway/lease_time \
+	agent/gateway/etcd/move_leader agent/gateway/store/group agent/gateway/etcd/lease_time \
 	$(addprefix agent/common/,config_lines plain_text say service_group whole_file)
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \
@@ -32,7 +33,7 @@ $(B)/selftests/agent/gateway/etcd_services/test_agent: ETCD_WRAPS = store_group 
 
 # This one sends bytes, as clients do.
 $(B)/selftests/agent/gateway/etcd_services/test_any: $(call safe,selftests/agent/gateway/draw \
-	agent/gateway/protobuf_read agent/gateway/protobuf_write)
+	agent/gateway/etcd/grpc/protobuf_read agent/gateway/etcd/grpc/protobuf_write)
 
 UNIT_TESTS += $(ETCD_SERVICE_TESTS)
 unit-etcd-services: $(ETCD_SERVICE_TESTS)

@@ -7,15 +7,15 @@
 #include "client.h"
 #include "common/control_snapshot.h"
 #include "common/lease_times.h"
-#include "gateway/backup.h"
 #include "gateway/etcd/answer.h"
+#include "gateway/etcd/backup.h"
 #include "gateway/etcd/move_leader.h"
 #include "gateway/etcd/snapshot.h"
 #include "gateway/gateway.h"
-#include "gateway/group.h"
-#include "gateway/leader.h"
-#include "gateway/store.h"
-#include "gateway/wire.h"
+#include "gateway/net/wire.h"
+#include "gateway/store/group.h"
+#include "gateway/store/leader.h"
+#include "gateway/store/store.h"
 
 /* What the kernel says of the group, and to a transfer. */
 static struct status {

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include "../../../seed.h"
 #include "client.h"
-#include "gateway/message.h"
-#include "gateway/protobuf.h"
+#include "gateway/etcd/grpc/message.h"
+#include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/draw.h"
 
 /*

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include "client.h"
 #include "gateway/gateway.h"
-#include "gateway/leader.h"
-#include "gateway/wire.h"
+#include "gateway/net/wire.h"
+#include "gateway/store/leader.h"
 
 /* Ranges, puts, deletions and compaction, as etcd answers them. */
 

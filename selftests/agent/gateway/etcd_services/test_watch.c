@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include "../../../seed.h"
 #include "client.h"
-#include "gateway/hub.h"
+#include "gateway/store/hub.h"
 
 /*
  * Watches. At random, many of them come and go, begin in the past, and belong to clients

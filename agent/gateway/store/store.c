@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+#include "gateway/gateway.h"
+#include "group.h"
+#include "hub.h"
+#include "lib/module_missing.h"
+#include "store.h"
+
+#define GROUP_US 10000	/* how long the group's status is used */
+#define TURNS	 16	/* of a busy loop, after which requests are sent all the same */
+
+/**
+ * struct store - the client and its event sources
+ * @status: a socket to ask about @group
+ * @idle: fires when nothing else is to be done, to send what has accumulated
+ * @turns: of the loop, for which @idle has waited
+ * @starved: calls for which there was no memory; @idle fails them
+ */
+struct store {
+	struct gateway *gateway;
+	struct paxos_client *client;
+	struct netlink status;
+	struct group group;
+	uint64_t group_at;
+	sd_event_source *source, *idle;
+	unsigned int turns;
+	struct store_call *starved;
+};
+
+static uint64_t now_us(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec * 1000000ULL + now.tv_nsec / 1000;
+}
+
+uint64_t store_seen(const struct store *store)
+{
+	return paxos_client_seen(store->client);
+}
+
+/* A module that was loaded again has another family number. */
+static void reconnect(struct store *store)
+{
+	struct netlink status;
+
+	if (netlink_open(&status)) {
+		netlink_close(&status);
+		return;
+	}
+	netlink_close(&store->status);
+	store->status = status;
+}
+
+const struct group *store_group_now(struct store *store)
+{
+	char error[256];
+
+	store->group_at = now_us();
+	/* If it cannot be read, what was known last has to do. */
+	if (group_read(&store->group, &store->status, error, sizeof(error)))
+		reconnect(store);
+	return &store->group;
+}
+
+const struct group *store_group(struct store *store)
+{
+	return now_us() - store->group_at <= GROUP_US ? &store->group :
+							store_group_now(store);
+}
+
+static void answered(void *context, const struct paxos_result *answer)
+{
+	struct store_call *call = context;
+
+	if (answer->error == -ENOPROTOOPT) {
+		call->store->gateway->lost = true;
+		call->store->gateway->stops = true;
+	}
+	call->asked = answer->partial;
+	call->done(call, answer);
+}
+
+void store_ask(struct store *store, struct store_call *call,
+	       const struct paxos_request *request, store_done done)
+{
+	call->asked = true;
+	call->store = store;
+	call->done = done;
+	call->call = paxos_submit(store->client, request, answered, call);
+	if (!call->call) {
+		call->next = store->starved;
+		store->starved = call;
+	}
+	if (!call->call || paxos_client_unflushed(store->client))
+		sd_event_source_set_enabled(store->idle, SD_EVENT_ONESHOT);
+}
+
+static void ignore(void *context, const struct paxos_result *answer)
+{
+	(void)context, (void)answer;
+}
+
+void store_tell(struct store *store, const struct paxos_request *request)
+{
+	paxos_submit(store->client, request, ignore, NULL);
+	sd_event_source_set_enabled(store->idle, SD_EVENT_ONESHOT);
+}
+
+void store_forget(struct store *store, struct store_call *call)
+{
+	struct store_call **at = &store->starved;
+
+	if (!call->asked)
+		return;
+	call->asked = false;
+	if (call->call) {
+		paxos_cancel(call->call);
+		return;
+	}
+	while (*at != call)
+		at = &(*at)->next;
+	*at = call->next;
+}
+
+static int on_idle(sd_event_source *source, void *context)
+{
+	const struct paxos_result failed = { .error = -ENOMEM, .text = "" };
+	struct store *store = context;
+	struct store_call *call = store->starved;
+
+	store->turns = 0;
+	paxos_client_flush(store->client);
+	if (call) {
+		store->starved = call->next;
+		sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
+		answered(call, &failed);
+	}
+	return 0;
+}
+
+/* Requests that need no store, such as DNS queries, may keep the loop from ever being idle. */
+static int on_turn(sd_event_source *source, void *context)
+{
+	struct store *store = context;
+
+	(void)source;
+	if (++store->turns % TURNS == 0)
+		paxos_client_flush(store->client);
+	return 0;
+}
+
+static int on_answers(sd_event_source *source, int fd, uint32_t events,
+		      void *context)
+{
+	(void)source, (void)fd, (void)events;
+	paxos_client_dispatch(context, 0);
+	return 0;
+}
+
+static int listen_to(struct store *store, sd_event *event)
+{
+	int result;
+
+	store->client = paxos_client_open(store->group.number);
+	if (!store->client)
+		return -errno;
+	paxos_client_set_batch(store->client, true);
+	result = sd_event_add_io(event, &store->source,
+				 paxos_client_fd(store->client), EPOLLIN,
+				 on_answers, store->client);
+	if (result >= 0)
+		result = sd_event_add_defer(event, &store->idle, on_idle, store);
+	if (result >= 0)
+		result = sd_event_source_set_prepare(store->idle, on_turn);
+	if (result >= 0)
+		result = sd_event_source_set_priority(store->idle,
+						      SD_EVENT_PRIORITY_IDLE);
+	return result;
+}
+
+int store_start(struct gateway *gateway, char *error, size_t size)
+{
+	struct store *store = calloc(1, sizeof(*store));
+	const struct paxos_result *info;
+	int result;
+
+	gateway->store = store;
+	if (!store) {
+		snprintf(error, size, "out of memory");
+		return EXIT_FAILURE;
+	}
+	store->gateway = gateway;
+	if (netlink_open(&store->status)) {
+		snprintf(error, size, "%s", store->status.error);
+		return EXIT_FAILURE;
+	}
+	store->group.number = gateway->settings.group;
+	store->group.config = gateway->settings.path;
+	result = group_read(&store->group, &store->status, error, size);
+	if (result)
+		return result;
+	if (store->group.too_old) {
+		snprintf(error, size, MODULE_TOO_OLD);
+		return EXIT_FAILURE;
+	}
+	if (store->group.restoring) {
+		snprintf(error, size, "paxosd has not started group %u yet",
+			 store->group.number);
+		return EXIT_FAILURE;
+	}
+	if (store->group.level < gateway->level) {
+		snprintf(error, size,
+			 "this needs feature level %u: once all hosts have this build, run: paxosctl level %u",
+			 gateway->level, gateway->level);
+		return EXIT_FAILURE;
+	}
+	result = listen_to(store, gateway->event);
+	if (result < 0) {
+		snprintf(error, size, "cannot listen to the kernel: %s",
+			 strerror(-result));
+		return EXIT_FAILURE;
+	}
+	/* Other troubles of the store are for the clients to hear of. */
+	info = paxos_call(store->client, &(struct paxos_request){
+		.op = PAXOS_OP_INFO, .timeout = 1,
+	});
+	if (info->error == -ENOPROTOOPT) {
+		snprintf(error, size, "%s", info->text);
+		return EXIT_FAILURE;
+	}
+	/* From now on, never undo an rmmod. */
+	paxos_client_set_autoload(store->client, false);
+	return 0;
+}
+
+void store_stop(struct gateway *gateway)
+{
+	struct store *store = gateway->store;
+
+	if (!store)
+		return;
+	hub_stop();
+	sd_event_source_disable_unref(store->source);
+	sd_event_source_disable_unref(store->idle);
+	/* This still sends what is queued: clients that waited for a lock have left it. */
+	paxos_client_close(store->client);
+	netlink_close(&store->status);
+	free(store);
+	gateway->store = NULL;
+}
