@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Nobody knows how far the former cluster got, nor how often its backup has been
- * restored before, so no fixed distance is enough. The new slot is therefore the
- * time in microseconds. That is ahead of every cluster that has averaged less than
- * a million slots a second, and stays below 2^53, where JSON parsers begin to
- * round, for two centuries, however often it is done.
+ * restored before, so no fixed distance is enough. The new slot is therefore a
+ * time, however often that is done: tens of microseconds since 2025. That is ahead
+ * of every cluster that has averaged less than 100,000 slots a second, and stays
+ * below 10^14, where Lua's JSON encoder begins to round, until 2056.
+ *
+ * Earlier releases took microseconds since 1970. Slots cannot go back, so their
+ * successors do the same. That stays below 2^53, where other JSON libraries begin
+ * to round, for two centuries.
  */
 
 #include <endian.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -17,9 +22,11 @@
 #include "snapshot/unused_store.h"
 
 #define US_PER_S	1000000ULL
-#define CLOCK_MIN	(1ULL << 50)	/* the year 2005 */
-#define CLOCK_MAX	(7ULL << 50)	/* 2219 */
-#define BLIND_GAP	(1ULL << 40)
+#define YEAR_2025	(1735689600 * US_PER_S)
+#define CLOCK_MIN	(1767225600 * US_PER_S)	/* the year 2026 */
+#define CLOCK_MAX	(7ULL << 50)		/* 2219 */
+#define BLIND_US	(1ULL << 40)		/* 12 days */
+#define SHORT_SLOTS	100000000000000ULL
 
 /* The start of the store's section: SAVED_HEAD in kmod/kv/core/saved.h. */
 struct store_head {
@@ -42,13 +49,17 @@ uint64_t advance_clock(void)
 
 uint64_t advance_slot(const struct snapshot_about *about, uint64_t now)
 {
-	const uint64_t base = now < CLOCK_MAX && now > about->slot ?
-				      now : about->slot + now % BLIND_GAP;
+	const bool is_short = about->slot < SHORT_SLOTS;
+	const uint64_t us_per_slot = is_short ? 10 : 1, start = is_short ? YEAR_2025 : 0;
+	const uint64_t slot = now >= CLOCK_MIN && now < CLOCK_MAX ?
+				      (now - start) / us_per_slot : 0;
+	const uint64_t gap = BLIND_US / us_per_slot;
 
-	if (base == now && now >= CLOCK_MIN && now / US_PER_S >= about->time)
-		return now;
-	say_warning("the clock is wrong, here or where the snapshot was taken: skipping at least 2^40 slots. Fencing tokens may repeat if another cluster is begun from the same state");
-	return base + BLIND_GAP;
+	if (slot > about->slot && now / US_PER_S >= about->time)
+		return slot;
+	say_warning("the clock is wrong, here or where the snapshot was taken, or the snapshot's slot is ahead of it: skipping at least %" PRIu64 " slots. Fencing tokens may repeat if another cluster is begun from the same state",
+		    gap);
+	return gap + (slot > about->slot ? slot : about->slot + now % BLIND_US / us_per_slot);
 }
 
 /* The head of the store, if that is the block that was just read, or NULL. */

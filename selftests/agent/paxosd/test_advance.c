@@ -12,24 +12,38 @@
 #define US	1000000ULL
 #define TODAY	1800000000ULL
 #define DAY	86400
+#define LUA	100000000000000ULL	/* the first number that its JSON encoder rounds */
 
-static void a_century_of_daily_restores_repeats_nothing_and_fits_json(void **state)
+/* Each cluster uses @rate slots a second, and none may start above @most. */
+static void restore_daily(uint64_t first, unsigned int years, uint64_t rate, uint64_t most)
 {
-	struct snapshot_about about = { .slot = 1000, .time = TODAY };
+	struct snapshot_about about = { .slot = first, .time = TODAY };
 	uint64_t used = about.slot, slot;
 	unsigned int day;
 
-	(void)state;
-	for (day = 1; day < 36525; day++) {
+	for (day = 1; day < 365 * years; day++) {
 		slot = advance_slot(&about, (TODAY + 1ULL * day * DAY) * US);
-		assert_in_range(slot, used + 1, 1ULL << 53);
-		used = slot + 900000ULL * DAY;
+		assert_in_range(slot, used + 1, most);
+		used = slot + rate * DAY;
 		/* Every backup is restored three times. */
 		if (day % 3)
 			continue;
 		about.slot = slot + 1;
 		about.time = TODAY + 1ULL * day * DAY;
 	}
+}
+
+static void daily_restores_repeat_nothing_and_fit_14_digits_for_decades(void **state)
+{
+	(void)state;
+	restore_daily(1000, 29, 99000, LUA - 1);
+	restore_daily(1000, 100, 99000, 1ULL << 53);
+}
+
+static void a_cluster_that_an_earlier_release_restored_goes_on_in_microseconds(void **state)
+{
+	(void)state;
+	restore_daily(TODAY * US, 100, 900000, 1ULL << 53);
 }
 
 static void a_wrong_clock_still_leaves_a_gap(void **state)
@@ -39,11 +53,21 @@ static void a_wrong_clock_still_leaves_a_gap(void **state)
 	unsigned int i;
 
 	(void)state;
-	for (i = 0; i < 8; i++) {
-		about.slot = i < 4 ? 1000 : TODAY * US;
-		assert_in_range(advance_slot(&about, clocks[i % 4]),
+	for (i = 0; i < 4; i++) {
+		about.slot = 1000;
+		assert_in_range(advance_slot(&about, clocks[i]), LUA / 1000, LUA - 1);
+		about.slot = TODAY * US;
+		assert_in_range(advance_slot(&about, clocks[i]),
 				about.slot + (1ULL << 40), 1ULL << 53);
 	}
+}
+
+static void a_cluster_that_outran_the_clock_is_still_left_behind(void **state)
+{
+	const struct snapshot_about about = { .slot = LUA / 2, .time = TODAY };
+
+	(void)state;
+	assert_in_range(advance_slot(&about, (TODAY + DAY) * US), about.slot + LUA / 1000, LUA - 1);
 }
 
 static void the_first_checkpoint_has_the_level_and_uses_up_no_id(void **state)
@@ -70,7 +94,9 @@ static void the_first_checkpoint_has_the_level_and_uses_up_no_id(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_century_of_daily_restores_repeats_nothing_and_fits_json),
+		cmocka_unit_test(daily_restores_repeat_nothing_and_fit_14_digits_for_decades),
+		cmocka_unit_test(a_cluster_that_an_earlier_release_restored_goes_on_in_microseconds),
+		cmocka_unit_test(a_cluster_that_outran_the_clock_is_still_left_behind),
 		cmocka_unit_test(a_wrong_clock_still_leaves_a_gap),
 		cmocka_unit_test(the_first_checkpoint_has_the_level_and_uses_up_no_id),
 	};
