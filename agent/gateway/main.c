@@ -12,7 +12,7 @@
 #include "dialect.h"
 #include "gateway.h"
 #include "gateway/net/listen.h"
-#include "gateway/net/tls_files.h"
+#include "gateway/net/tls_proof.h"
 #include "gateway/net/tls_reload.h"
 #include "gateway/net/wire.h"
 #include "gateway/store/leader.h"
@@ -148,7 +148,8 @@ static int check_files(const struct settings *settings, const char *path)
 
 	if (settings->certificate[0]) {
 		files = tls_files_read(settings, error, sizeof(error));
-		fine = files && tls_files_current(files, settings, error, sizeof(error));
+		fine = files && tls_files_current(files, settings, error, sizeof(error)) &&
+		       tls_prove(files, settings, error, sizeof(error));
 	}
 	tls_files_put(files);
 	if (fine)

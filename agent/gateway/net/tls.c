@@ -75,7 +75,16 @@ static int verify(gnutls_session_t session)
 		tls->refusal = tls_peer_verify(&tls->peer, session, tls->files);
 	if (tls_peer_revoked(&tls->peer, connection->wire->tls_files))
 		tls->refusal = "is in RevocationList, or one of its CAs is";
-	return tls->refusal ? GNUTLS_E_CERTIFICATE_ERROR : 0;
+	if (tls->refusal)
+		return GNUTLS_E_CERTIFICATE_ERROR;
+	/*
+	 * etcd ignores the key usage, and only this mode makes GnuTLS do so. What else it
+	 * relaxes has been negotiated by now, except for the size of records: shake_hands()
+	 * therefore ends the mode.
+	 */
+	if (tls->peer.unfit_usage && tls->state == HANDSHAKE)
+		gnutls_session_enable_compatibility_mode(session);
+	return 0;
 }
 
 /*
@@ -206,6 +215,8 @@ static bool shake_hands(struct connection *connection)
 			result = gnutls_handshake(tls->session);
 		while (result && !gnutls_error_is_fatal(result) && tls->n_in);
 	}
+	if (!result && tls->peer.unfit_usage)
+		result = gnutls_priority_set(tls->session, tls->files->priority);
 	if (!result) {
 		tls->state = OPEN;
 		connection->peer = tls->peer.name;

@@ -16,7 +16,7 @@
 
 /* Forward secrecy and AEAD only. Finite-field groups would take the loop too long. */
 #define PRIORITY "NORMAL:-RSA:-DHE-RSA:-GROUP-DH-ALL:-AES-128-CBC:-AES-256-CBC"
-#define NOT_OLD	 ":-VERS-TLS1.1:-VERS-TLS1.0"
+#define ALWAYS	 ":-VERS-TLS1.1:-VERS-TLS1.0:" TLS_ANY_OWN_USAGE
 
 /**
  * struct reading - of all files
@@ -337,12 +337,12 @@ static int read_cas(struct reading *reading, const struct settings *settings)
 
 static int set_priority(struct reading *reading, const char *priority)
 {
-	char text[sizeof(((struct settings *)0)->cipher_priority) + sizeof(NOT_OLD)];
+	char text[sizeof(((struct settings *)0)->cipher_priority) + sizeof(ALWAYS)];
 	gnutls_priority_t parsed;
 
 	reading->key = "CipherPriority";
 	reading->path = priority;
-	snprintf(text, sizeof(text), "%s" NOT_OLD, priority);
+	snprintf(text, sizeof(text), "%s%s", priority, ALWAYS);
 	if (gnutls_priority_init(&parsed, text, NULL))
 		return fault(reading,
 			     "this must be a GnuTLS priority string that allows TLS 1.2 or 1.3, such as SECURE256:-VERS-TLS1.2");

@@ -8,6 +8,12 @@
 #include <stdbool.h>
 #include "gateway/settings.h"
 
+/*
+ * For priority strings: sign with our own key even if its certificate lacks digitalSignature,
+ * as Go and OpenSSL do. Despite its name, it changes nothing else, and no check of a peer.
+ */
+#define TLS_ANY_OWN_USAGE "%DEBUG_ALLOW_KEY_USAGE_VIOLATIONS"
+
 /* Identifies a certificate: the SHA-256 of its issuer and serial number. */
 struct tls_id {
 	uint8_t digest[32];

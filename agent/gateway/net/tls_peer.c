@@ -41,6 +41,14 @@ static char *common_name(gnutls_x509_crt_t certificate)
 		       strndup((const char *)name.value.data, name.value.size) : NULL;
 }
 
+static bool has_unfit_usage(gnutls_x509_crt_t certificate)
+{
+	unsigned int usage;
+
+	return !gnutls_x509_crt_get_key_usage(certificate, &usage, NULL) &&
+	       !(usage & GNUTLS_KEY_DIGITAL_SIGNATURE);
+}
+
 static const char *status_text(unsigned int status)
 {
 	if (status & (GNUTLS_CERT_SIGNER_NOT_FOUND | GNUTLS_CERT_SIGNER_NOT_CA))
@@ -109,8 +117,10 @@ const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
 			break;
 		result = gnutls_x509_crt_import(certificate, &sent[i], GNUTLS_X509_FMT_DER) ?:
 			 add_to_chain(peer, certificate, files, seen);
-		if (!result && !i && !status)
+		if (!result && !i && !status) {
 			peer->name = common_name(certificate);
+			peer->unfit_usage = has_unfit_usage(certificate);
+		}
 		gnutls_x509_crt_deinit(certificate);
 	}
 	free(seen);

@@ -12,13 +12,15 @@
  * struct tls_peer - all 0 at first
  * @name: its common name. NULL: it has none, or no unambiguous one
  * @chain: the @n_chain certificates that it sent, and all CAs above them in ClientCA
+ * @unfit_usage: the key usage of its certificate lacks digitalSignature
  *
- * The caller frees both.
+ * The caller frees @name and @chain.
  */
 struct tls_peer {
 	char *name;
 	struct tls_id *chain;
 	unsigned int n_chain;
+	bool unfit_usage;
 };
 
 /*

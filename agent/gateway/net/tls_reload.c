@@ -11,6 +11,7 @@
 #include "common/daemon.h"
 #include "common/say.h"
 #include "tls_files.h"
+#include "tls_proof.h"
 #include "tls_reload.h"
 #include "wire.h"
 
@@ -93,8 +94,9 @@ static void read_again(bool asked)
 	const struct settings *settings = &reload.gateway->settings;
 	char error[DAEMON_ERROR];
 	struct tls_files *files = tls_files_read(settings, error, sizeof(error));
-	const bool fine = files && (reload.outdated ||
-				    tls_files_current(files, settings, error, sizeof(error)));
+	const bool fine = files && tls_prove(files, settings, error, sizeof(error)) &&
+			  (reload.outdated ||
+			   tls_files_current(files, settings, error, sizeof(error)));
 
 	__atomic_store_n(&reload.gateway->wire->counters.tls_reload_failed, !fine,
 			 __ATOMIC_RELAXED);
@@ -166,6 +168,8 @@ int tls_reload_start(struct gateway *gateway, char *error, size_t size)
 	files = tls_files_read(&gateway->settings, error, size);
 	if (!files)
 		return EXIT_REFUSES;
+	if (!tls_prove(files, &gateway->settings, error, size))
+		say_error("clients cannot connect with TLS: %s", error);
 	note_dates(files);
 	wire_use_tls(gateway->wire, files);
 	reload.wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

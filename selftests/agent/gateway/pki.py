@@ -30,6 +30,10 @@ subjectAltName = IP:127.0.0.1,DNS:localhost
 [client]
 keyUsage = digitalSignature
 extendedKeyUsage = clientAuth
+[kubernetes]
+keyUsage = keyEncipherment,dataEncipherment
+extendedKeyUsage = serverAuth,clientAuth
+subjectAltName = IP:127.0.0.1
 """
 
 

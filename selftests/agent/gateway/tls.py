@@ -127,8 +127,8 @@ def metric(name):
                 if line.startswith(f"paxos_etcd_tls_{name} "))
 
 
-def check(**files):
-    configure(FILES | files)
+def check(more="", **files):
+    configure(FILES | files, more)
     done = subprocess.run([PROGRAM, "--check", "etcd.conf"], capture_output=True, text=True)
     return done.returncode, done.stderr
 
@@ -145,6 +145,29 @@ def test_formats_of_files():
         with server(Certificate=pair[0], PrivateKey=pair[1]):
             put(connect(version=ssl.TLSVersion.TLSv1_2))
             put(connect(version=ssl.TLSVersion.TLSv1_3))
+
+
+def test_certificates_without_digital_signature():
+    issue("encipher", "kubernetes", "ca", key="-algorithm RSA")
+    issue("alien", "kubernetes", "other")
+    with server(Certificate="encipher.pem", PrivateKey="encipher.key"):
+        for version in ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3:
+            put(connect("encipher", version))
+            refused(connect("alien", version), "not issued by a CA")
+    assert check(Certificate="encipher.pem", PrivateKey="encipher.key") == (0, "")
+
+
+def test_check_and_reload_need_a_handshake():
+    only_ecdsa = "CipherPriority = NORMAL:-SIGN-ALL:+SIGN-ECDSA-SECP256R1-SHA256\n"
+    issue("unfit", "server", "ca", key="-algorithm ED25519")
+    write("pair.pem", read("server.pem", "server.key"))
+    with server(only_ecdsa, Certificate="pair.pem", PrivateKey=None) as process:
+        write("pair.pem", read("unfit.pem", "unfit.key"))
+        process.send_signal(signal.SIGHUP)
+        logged("a test handshake failed")
+        assert served_name() == "server" and metric("reload_failed") == 1
+    status, words = check(only_ecdsa, Certificate="pair.pem", PrivateKey=None)
+    assert status == 1 and "CipherPriority that allows" in words, words
 
 
 def test_check_names_the_mistake():

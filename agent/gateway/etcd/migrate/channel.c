@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "channel.h"
+#include "gateway/net/tls_files.h"
 
 static uint64_t now_ms(void)
 {
@@ -114,6 +115,14 @@ static int dial_tcp(struct channel *channel, const char *authority)
 	return result;
 }
 
+/* Like etcdctl, ignore the server's key usage. See verify() in net/tls.c. */
+static int ignore_usage(gnutls_session_t session, unsigned int type, unsigned int when,
+			unsigned int incoming, const gnutls_datum_t *message)
+{
+	gnutls_session_enable_compatibility_mode(session);
+	return 0;
+}
+
 static int shake_hands(struct channel *channel)
 {
 	const gnutls_datum_t h2 = { (unsigned char *)"h2", 2 };
@@ -123,7 +132,7 @@ static int shake_hands(struct channel *channel)
 
 	code = gnutls_init(&channel->tls, GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL |
 					  GNUTLS_FORCE_CLIENT_CERT) ?:
-	       gnutls_set_default_priority(channel->tls) ?:
+	       gnutls_set_default_priority_append(channel->tls, TLS_ANY_OWN_USAGE, NULL, 0) ?:
 	       gnutls_credentials_set(channel->tls, GNUTLS_CRD_CERTIFICATE, channel->credentials) ?:
 	       gnutls_alpn_set_protocols(channel->tls, &h2, 1, 0);
 	if (!code && named)
@@ -131,6 +140,8 @@ static int shake_hands(struct channel *channel)
 	if (code)
 		return fail_tls(channel, code);
 	gnutls_session_set_verify_cert(channel->tls, host, 0);
+	gnutls_handshake_set_hook_function(channel->tls, GNUTLS_HANDSHAKE_CERTIFICATE_PKT,
+					   GNUTLS_HOOK_POST, ignore_usage);
 	gnutls_transport_set_int(channel->tls, channel->fd);
 	while ((code = gnutls_handshake(channel->tls)))
 		if (wait_for_tls(channel, code))

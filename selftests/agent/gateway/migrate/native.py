@@ -150,7 +150,8 @@ def certificate(name, *words):
 
 def tls_is_verified_both_ways():
     ca, other = certificate("ca"), certificate("other")
-    own = certificate("root", "-CA", ca, "-CAkey", ca + ".key", "-addext", "subjectAltName=IP:127.0.0.1")
+    own = certificate("root", "-CA", ca, "-CAkey", ca + ".key", "-addext", "subjectAltName=IP:127.0.0.1",
+                      "-addext", "keyUsage=keyEncipherment")
     for release in DEBIAN, TRIXIE:
         port, member = free_port(), Member()
         url = f"127.0.0.1:{port}"
