@@ -7,6 +7,7 @@
 #include "dialect.h"
 #include "gateway/net/wire.h"
 #include "metrics.h"
+#include "refusal.h"
 
 static const char *const statuses[WIRE_STATUSES] = {
 	"OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound",
@@ -38,6 +39,18 @@ void metrics_calls(struct metrics_page *page, const struct wire_counters *counte
 			metrics_label(page, "code", "%s", statuses[status]);
 			metrics_integer(page, n);
 		}
+}
+
+static void add_refusals(struct metrics_page *page)
+{
+	enum limit limit;
+
+	metrics_family(page, "refusals_total", "counter",
+		       "Requests and connections that were refused at a limit.");
+	for (limit = 0; limit < LIMITS; limit++) {
+		metrics_label(page, "limit", "%s", refusal_name(limit));
+		metrics_integer(page, refusal_count(limit));
+	}
 }
 
 static void add_tls(struct metrics_page *page, const struct wire_counters *counters)
@@ -75,6 +88,7 @@ bool metrics_fill(FILE *out, void *context)
 	metrics_single(&page, "sent_bytes_total", "counter", "Bytes that went to clients.",
 		       read_counter(&counters->sent));
 	dialect.metrics(&page, counters);
+	add_refusals(&page);
 	add_tls(&page, counters);
 	/* A gateway that is killed leaves its last page behind. */
 	metrics_single(&page, "written_timestamp_seconds", "gauge",

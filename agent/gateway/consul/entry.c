@@ -2,6 +2,7 @@
 #include <endian.h>
 #include <sodium.h>
 #include "entry.h"
+#include "gateway/refusal.h"
 #include "options.h"
 
 bool entry_key_fits(const char *key, struct fault *fault)
@@ -9,7 +10,10 @@ bool entry_key_fits(const char *key, struct fault *fault)
 	const size_t most = PAXOS_KV_KEY_MAX - strlen(consul->settings.prefix) -
 			    sizeof(LAYOUT_VALUE);
 
-	return strlen(key) <= most || fault_set(fault, 400, "Key exceeds %zu byte limit", most);
+	if (strlen(key) <= most)
+		return true;
+	refusal_note(LIMIT_KEY_SIZE);
+	return fault_set(fault, 400, "Key exceeds %zu byte limit", most);
 }
 
 /* Write the end of the range that has @key and its holder. Without its last byte, it is the key. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* /v1/kv. Plain writes need no read, so they go straight to the store. */
 
+#include "gateway/refusal.h"
 #include "print.h"
 #include "query.h"
 #include "txn.h"
@@ -146,6 +147,7 @@ static void kv_put(struct request *request)
 	    !request_number(request, "cas", &given.mod))
 		return;
 	if (given.value.length > VALUE_MOST) {
+		refusal_note(LIMIT_VALUE_SIZE);
 		reply_text(request, 413, "Value exceeds %d byte limit", VALUE_MOST);
 	} else if (given.session) {
 		kv_transact(request, acquire ? "lock" : "unlock", given);

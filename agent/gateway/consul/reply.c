@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
+#include "gateway/refusal.h"
 #include "lib/paxosclient.h"
 #include "request.h"
 #include "stats.h"
@@ -125,6 +126,7 @@ void reply_fault(struct request *request, const struct fault *fault)
 
 void fault_of_error(struct fault *fault, int error)
 {
+	refusal_note_error(error);
 	switch (error) {
 	case PAXOS_UNKNOWN:
 		fault_set(fault, 500, "Timed out waiting for a quorum: the outcome is unknown");

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include "common/utf8.h"
 #include "gateway/dialect.h"
+#include "gateway/refusal.h"
 #include "request.h"
 
 #define OBJECT_MOST (512 << 10)
@@ -89,6 +90,7 @@ void request_begin(struct http1 *http1, struct bytes body, void (*serve)(struct 
 	struct request *request = call ? arena_take(call_arena(call), sizeof(*request)) : NULL;
 
 	if (!request) {
+		refusal_note(LIMIT_REQUEST_MEMORY);
 		dialect.refuse(http1, 429, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
 		if (call)
 			call_end(call);
@@ -129,12 +131,14 @@ json_t *request_json(struct request *request, json_type type, size_t most)
 
 	for (i = 0; i < length; i++)
 		values += !!memchr(",[{", request->body.at[i], 3);
-	if (length > most)
+	if (length > most) {
+		refusal_note(LIMIT_REQUEST_SIZE);
 		fault_set(&fault, 413, "Request body too large, max size: %zu bytes", most);
-	else if (!arena_budget_charge(&request->charged, length + PARSED * values))
+	} else if (!arena_budget_charge(&request->charged, length + PARSED * values)) {
 		fault_of_error(&fault, -ENOMEM);
-	else
+	} else {
 		request->json = body_parse(request->body, &fault);
+	}
 	if (json_is_null(request->json))
 		request->json = type == JSON_ARRAY ? json_array() : json_object();
 	if (request->json && json_typeof(request->json) == type)

@@ -3,6 +3,7 @@
 
 #include <sodium.h>
 #include "access.h"
+#include "gateway/refusal.h"
 #include "print.h"
 #include "query.h"
 #include "txn.h"
@@ -131,6 +132,7 @@ static void txn_serve(struct request *request)
 	size_t i;
 
 	if (n > TXN_STEPS) {
+		refusal_note(LIMIT_OPERATIONS);
 		reply_text(request, 413, "Transaction contains too many operations (%zu > %d)", n,
 			   TXN_STEPS);
 		return;

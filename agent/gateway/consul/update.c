@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "gateway/refusal.h"
 #include "lock.h"
 #include "options.h"
 #include "session.h"
@@ -67,9 +68,11 @@ static void update_write(struct update *update, const char *key, const struct re
 {
 	const size_t size = json_dumpb(new->json, NULL, 0, JSON_COMPACT);
 
-	if (size > RECORD_MOST)
+	if (size > RECORD_MOST) {
+		refusal_note(LIMIT_VALUE_SIZE);
 		fault_set(&update->fault, 413, "The definition exceeds the %d byte limit",
 			  RECORD_MOST);
+	}
 	if (needs_room(key, old, size))
 		batch_grows(&update->batch, size);
 	batch_put_json(&update->batch, key, new->json, new->lease);

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "answer.h"
+#include "gateway/refusal.h"
 #include "gateway/store/group.h"
 #include "gateway/store/space.h"
 
@@ -44,6 +45,7 @@ static bool ours(int error)
 
 void answer_fail(struct call *call, const struct paxos_result *answer)
 {
+	refusal_note_error(answer->error);
 	switch (store_timed_out(answer->error) ? ETIMEDOUT : -answer->error) {
 	case ENOSPC:
 		call_fail(call, GRPC_RESOURCE_EXHAUSTED, SAYS_NO_SPACE);
@@ -94,7 +96,9 @@ void *answer_take(struct call *call, size_t size)
 {
 	void *memory = arena_take(call_arena(call), size);
 
-	if (!memory)
+	if (!memory) {
+		refusal_note(LIMIT_REQUEST_MEMORY);
 		call_fail(call, GRPC_RESOURCE_EXHAUSTED, SAYS_TOO_LARGE);
+	}
 	return memory;
 }

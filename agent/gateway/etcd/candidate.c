@@ -282,9 +282,10 @@ static bool possible(struct call *call, const struct bytes *name, int64_t lease,
 
 	if (lease < 0)
 		call_fail(call, GRPC_NOT_FOUND, SAYS_NO_LEASE);
-	else if (!space_fits(call_gateway(call), &key) ||
-		 value->length > PAXOS_KV_VALUE_MAX)
-		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_LARGE);
+	else if (!space_fits(call_gateway(call), &key))
+		answer_fail(call, &(struct paxos_result){ .error = -ENAMETOOLONG });
+	else if (value->length > PAXOS_KV_VALUE_MAX)
+		answer_fail(call, &(struct paxos_result){ .error = -EMSGSIZE });
 	else
 		return true;
 	return false;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "candidate.h"
+#include "gateway/refusal.h"
 #include "services.h"
 #include "gateway/store/space.h"
 #include "txn.h"
@@ -143,6 +144,7 @@ void election_leader(struct call *call, const void *message)
 		return;
 	if (!candidate_range(call_arena(call), &request->name, first) ||
 	    !space_fits(call_gateway(call), &first->key)) {
+		refusal_note(LIMIT_KEY_SIZE);
 		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_LARGE);
 		return;
 	}

@@ -2,6 +2,7 @@
 #include <string.h>
 #include "api.h"
 #include "gateway/etcd/grpc/json.h"
+#include "gateway/refusal.h"
 #include "http.h"
 #include "pages.h"
 
@@ -90,16 +91,19 @@ static void reply(void *context, const struct message *message,
 		json_write(message, response, &body);
 	}
 	fits = !body.failed && connection_fits(http1->connection, body.length);
-	if (many && fits)
+	if (many && fits) {
 		http1_part(http1, &body);
-	else if (fits)
+	} else if (fits) {
 		http1_answer(http1, 200, (const char *)buffer_at(&body),
 			     body.length);
-	else if (many)
+	} else if (many) {
+		refusal_note(LIMIT_UNREAD);
 		connection_break(http1->connection);
-	else
+	} else {
+		refusal_note(LIMIT_UNREAD);
 		refuse(http1, GRPC_UNAVAILABLE,
 		       "too many responses are queued for clients that do not read them");
+	}
 	buffer_empty(&body);
 }
 
@@ -152,10 +156,12 @@ static bool begin_call(struct http1 *http1, const struct method *method)
 {
 	http1->method = method;
 	http1->call = call_new(http1->connection->wire, method, &json_carrier, http1, 0);
-	if (!http1->call)
+	if (!http1->call) {
+		refusal_note(LIMIT_REQUEST_MEMORY);
 		refuse(http1, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
-	else
+	} else {
 		call_identify(http1->call, http1->token, http1->connection->peer);
+	}
 	return http1->call;
 }
 

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/random.h>
+#include "gateway/refusal.h"
 #include "lease.h"
 #include "range.h"
 #include "services.h"
@@ -57,6 +58,7 @@ void lease_grant(struct call *call, const void *message)
 	struct grant *grant;
 
 	if (request->ttl > TTL_MAX) {
+		refusal_note(LIMIT_LEASE_TTL);
 		call_fail(call, GRPC_OUT_OF_RANGE, SAYS_TTL_TOO_LARGE);
 		return;
 	}

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "gateway/etcd/grpc/protobuf.h"
+#include "gateway/refusal.h"
 #include "gateway/store/space.h"
 #include "list.h"
 #include "range.h"
@@ -226,17 +227,19 @@ static void take_page(struct store_call *ask, const struct paxos_result *page)
 	if (!last)
 		key = page->pairs[page->n_pairs - 1].key;
 	error = add_part(listing, &part, key, last);
-	if (error)
+	if (error) {
 		fail(listing, error);
-	else if (listing->at.bytes > INT32_MAX)
+	} else if (listing->at.bytes > INT32_MAX) {
+		refusal_note(LIMIT_RESPONSE_SIZE);
 		call_fail(call, GRPC_RESOURCE_EXHAUSTED,
 			  "etcdserver: the range is larger than gRPC's limit of 2 GiB: read it in pages");
-	else if (!last)
+	} else if (!last) {
 		go_on(listing);
-	else if (!listing->total)
+	} else if (!listing->total) {
 		end_first_pass(listing);
-	else
+	} else {
 		call_end(call);
+	}
 }
 
 bool list_start(struct call *call, const struct api_range_request *request)

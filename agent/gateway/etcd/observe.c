@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "candidate.h"
+#include "gateway/refusal.h"
 #include "services.h"
 #include "gateway/store/space.h"
 
@@ -173,6 +174,7 @@ void election_observe(struct call *call, const void *message)
 	struct observer *observer;
 
 	if (!space_fits(call_gateway(call), &longest)) {
+		refusal_note(LIMIT_KEY_SIZE);
 		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_TOO_LARGE);
 		return;
 	}

@@ -7,6 +7,7 @@
 #include "answer.h"
 #include "backup.h"
 #include "gateway/etcd/grpc/fields.h"
+#include "gateway/refusal.h"
 #include "gateway/store/group.h"
 #include "gateway/worker.h"
 #include "snapshot.h"
@@ -194,6 +195,7 @@ void snapshot_take(struct call *call, const void *request)
 	}
 	transfer = find_transfer(gateway->event);
 	if (!transfer) {
+		refusal_note(LIMIT_JOBS);
 		call_fail(call, GRPC_RESOURCE_EXHAUSTED,
 			  "etcdserver: too many snapshots are being sent: try again later");
 		return;

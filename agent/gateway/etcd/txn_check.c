@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "gateway/refusal.h"
 #include "gateway/store/space.h"
 #include "txn.h"
 
@@ -52,8 +53,10 @@ static bool check_put(struct check *check, const struct api_put_request *put)
 		return refuse(check, SAYS_VALUE_PROVIDED);
 	if (put->ignore_lease && put->lease)
 		return refuse(check, SAYS_LEASE_PROVIDED);
-	return space_fits(call_gateway(check->call), &put->key) ||
-	       refuse(check, SAYS_TOO_LARGE);
+	if (space_fits(call_gateway(check->call), &put->key))
+		return true;
+	refusal_note(LIMIT_KEY_SIZE);
+	return refuse(check, SAYS_TOO_LARGE);
 }
 
 /* Can both be done in one run? */
@@ -90,8 +93,10 @@ static bool add_write(struct check *check, const struct bytes *key,
 	const struct write new = { .key = key, .end = end, .place = place };
 	size_t i;
 
-	if (check->n == WRITES)
+	if (check->n == WRITES) {
+		refusal_note(LIMIT_OPERATIONS);
 		return refuse(check, SAYS_TOO_MANY_OPS);
+	}
 	for (i = 0; i < check->n && !check->duplicate; i++)
 		check->duplicate = collide(&check->writes[i], &new);
 	check->writes[check->n++] = new;
@@ -154,8 +159,10 @@ static bool check_txn(struct check *check, const struct api_txn_request *txn,
 		longest = txn->success.n;
 	if (longest < txn->failure.n)
 		longest = txn->failure.n;
-	if (longest > most)
+	if (longest > most) {
+		refusal_note(LIMIT_OPERATIONS);
 		return refuse(check, SAYS_TOO_MANY_OPS);
+	}
 	for (i = 0; i < txn->compare.n; i++)
 		if (!check_compare(check, &compare[i]))
 			return false;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <string.h>
+#include "gateway/refusal.h"
 #include "gateway/store/space.h"
 #include "txn.h"
 
@@ -15,6 +16,7 @@ static void *grow(struct txn *txn, void *array, size_t n, size_t size)
 	void *more;
 
 	if (n == TXN_STEPS) {
+		refusal_note(LIMIT_OPERATIONS);
 		call_fail(txn->call, GRPC_INVALID_ARGUMENT, SAYS_TOO_MANY_OPS);
 		return NULL;
 	}

@@ -4,6 +4,7 @@
 #include "common/say.h"
 #include "gateway/arena.h"
 #include "gateway/gateway.h"
+#include "gateway/refusal.h"
 #include "tls.h"
 
 #define LOG_US 60000000
@@ -39,7 +40,7 @@ void anonymous_end(struct connection *connection)
 	connection->wire->n_anonymous--;
 }
 
-static void evict(struct connection *connection, const char *why)
+static void evict(struct connection *connection, enum limit limit, const char *why)
 {
 	static uint64_t quiet_until;
 	struct wire *wire = connection->wire;
@@ -51,6 +52,7 @@ static void evict(struct connection *connection, const char *why)
 		say_warning("%s: closing connections that have not authenticated", why);
 	}
 	wire->counters.evicted++;
+	refusal_note(limit);
 	if (connection->tls)
 		tls_abandon(connection, why);
 	connection_end(connection);
@@ -60,7 +62,7 @@ bool anonymous_evict(struct wire *wire)
 {
 	if (!wire->n_anonymous)
 		return false;
-	evict(TAILQ_FIRST(&wire->anonymous), "there are too many connections");
+	evict(TAILQ_FIRST(&wire->anonymous), LIMIT_CONNECTIONS, "there are too many connections");
 	return true;
 }
 
@@ -77,9 +79,9 @@ bool anonymous_free_memory(struct wire *wire)
 			break;
 		next = TAILQ_NEXT(connection, among_anonymous);
 		if (requests && connection->heavy)
-			evict(connection, "requests take too much memory");
+			evict(connection, LIMIT_REQUEST_MEMORY, "requests take too much memory");
 		else if (responses && connection->kept + connection->counted > ANONYMOUS_MEMORY)
-			evict(connection, "unread responses take too much memory");
+			evict(connection, LIMIT_UNREAD, "unread responses take too much memory");
 	}
 	return wire->n_anonymous < before;
 }

@@ -5,6 +5,7 @@
 #include <time.h>
 #include "carrier.h"
 #include "gateway/gateway.h"
+#include "gateway/refusal.h"
 
 #define MEMORY	 (256 << 20)	/* of one call */
 #define CLOCK_US 100000		/* clients know their deadlines better than that */
@@ -194,8 +195,10 @@ static bool keep(struct call *call, struct bytes *copy, const char *text)
 void call_identify(struct call *call, const char *token, const char *name)
 {
 	if (!keep(call, &call->credentials.token, token) ||
-	    !keep(call, &call->credentials.name, name))
+	    !keep(call, &call->credentials.name, name)) {
+		refusal_note(LIMIT_REQUEST_MEMORY);
 		call_fail(call, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
+	}
 }
 
 void call_take(struct call *call, const void *request)

@@ -5,6 +5,7 @@
 #include <strings.h>
 #include "anonymous.h"
 #include "gateway/dialect.h"
+#include "gateway/refusal.h"
 #include "http1.h"
 
 #define HEAD_MOST 16384	/* of a head whose end has not come */
@@ -136,16 +137,18 @@ static void take_request(struct http1 *http1)
 	http1->has_head = false;
 	http1->begun = false;
 	http1->ends = !http1->parser.keep_alive || http1->connection->wire->leaving;
-	if (http1->page)
+	if (http1->page) {
 		dialect.refuse(http1, 403, GRPC_PERMISSION_DENIED,
 			       "requests from web pages are rejected: this one has an Origin header");
-	else if (http1->connection->wire->leaving)
+	} else if (http1->connection->wire->leaving) {
 		dialect.refuse(http1, 503, GRPC_UNAVAILABLE, dialect.stopped);
-	else if (connection_surplus(http1->connection))
+	} else if (connection_surplus(http1->connection)) {
+		refusal_note(LIMIT_CONNECTIONS);
 		dialect.refuse(http1, 429, GRPC_RESOURCE_EXHAUSTED,
 			       "too many connections");
-	else
+	} else {
 		dialect.request(http1, body);
+	}
 	buffer_empty(&http1->body);
 }
 
@@ -225,6 +228,8 @@ static bool take_body(struct http1 *http1)
 		if (parser->parsed == PARSED_WRONG || http1->framing > WHOLE_HEAD_MOST)
 			return fails(http1, 400, malformed);
 		if (parser->parsed == PARSED_CHUNK) {
+			if (parser->length > WIRE_BODY - http1->body.length)
+				refusal_note(LIMIT_REQUEST_SIZE);
 			if (is_old(http1) || parser->length > WIRE_BODY - http1->body.length ||
 			    buffer_at(in)[used - 1] != '\n')
 				return fails(http1, 400, malformed);
@@ -322,10 +327,14 @@ static bool take_head(struct http1 *http1)
 	http1->waits = false;
 	http1->page = false;
 	http1->framing = 0;
+	if (end ? size > WHOLE_HEAD_MOST : in->length > HEAD_MOST)
+		refusal_note(LIMIT_REQUEST_SIZE);
 	if (!end || !parse_head(http1, text, size))
 		return fails(http1, 400, "malformed HTTP request");
-	if (http1->parser.length > WIRE_BODY)
+	if (http1->parser.length > WIRE_BODY) {
+		refusal_note(LIMIT_REQUEST_SIZE);
 		return fails(http1, 413, dialect.too_large);
+	}
 	http1->has_head = true;
 	anonymous_identify(http1->connection, http1->token);
 	if (http1->waits && !is_old(http1) && in->length == size) {
@@ -347,6 +356,7 @@ static void charge(struct http1 *http1)
 		return;
 	if (!http1->ends) {
 		http1->ends = true;
+		refusal_note(LIMIT_REQUEST_MEMORY);
 		if (!http1->call)
 			dialect.refuse(http1, 429, GRPC_RESOURCE_EXHAUSTED,
 				       "too many requests at a time");

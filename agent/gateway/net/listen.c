@@ -17,6 +17,7 @@
 #include "common/say.h"
 #include "connection.h"
 #include "gateway/dialect.h"
+#include "gateway/refusal.h"
 #include "listen.h"
 #include "place.h"
 
@@ -80,11 +81,14 @@ static int take_client(sd_event_source *source, int fd, uint32_t revents,
 	(void)revents;
 	client = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 	if (client < 0) {
-		if (errno == EMFILE || errno == ENFILE)
+		if (errno == EMFILE || errno == ENFILE) {
+			refusal_note(LIMIT_CONNECTIONS);
 			turn_away(fd);
+		}
 		return 0;
 	}
 	if (!make_room(wire)) {
+		refusal_note(LIMIT_CONNECTIONS);
 		close(client);
 		return 0;
 	}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "gateway/gateway.h"
+#include "gateway/refusal.h"
 #include "probation.h"
 #include "tls.h"
 
@@ -30,8 +31,10 @@ void probation_begin(struct connection *connection)
 	struct wire *wire = connection->wire;
 	sd_event *event = wire->gateway->event;
 
-	if (wire->n_probation == PROBATION_CONNECTIONS)
+	if (wire->n_probation == PROBATION_CONNECTIONS) {
+		refusal_note(LIMIT_HANDSHAKES);
 		expel(TAILQ_FIRST(&wire->probation), "too many connections are waiting");
+	}
 	sd_event_now(event, CLOCK_MONOTONIC, &connection->deadline);
 	connection->deadline += PROBATION_US;
 	TAILQ_INSERT_TAIL(&wire->probation, connection, on_probation);
@@ -48,8 +51,10 @@ void probation_received(struct connection *connection, size_t length)
 	if (!connection->deadline)
 		return;
 	connection->received += length;
-	if (connection->received > PROBATION_BYTES)
+	if (connection->received > PROBATION_BYTES) {
+		refusal_note(LIMIT_HANDSHAKES);
 		expel(connection, "it sent more than 64 KiB");
+	}
 }
 
 void probation_end(struct connection *connection)

@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include "acl.h"
 #include "common/config_lines.h"
+#include "gateway/refusal.h"
 #include "layout.h"
 #include "protocol.h"
 
@@ -125,6 +126,8 @@ bool acl_resolve(struct buffer *out, struct bytes acl, const struct identity *id
 	struct acl_entry entry;
 	uint32_t i, j, count = 0;
 
+	if (acl.length > LAYOUT_ACL_MOST)
+		refusal_note(LIMIT_VALUE_SIZE);
 	if (!n || acl.length > LAYOUT_ACL_MOST)
 		return false;
 	jute_put_int(out, 0);
@@ -144,8 +147,10 @@ bool acl_resolve(struct buffer *out, struct bytes acl, const struct identity *id
 		} else {
 			return false;
 		}
-		if (out->length > LAYOUT_ACL_MOST)
+		if (out->length > LAYOUT_ACL_MOST) {
+			refusal_note(LIMIT_VALUE_SIZE);
 			return false;
+		}
 	}
 	jute_set_int(out, 0, count);
 	return true;

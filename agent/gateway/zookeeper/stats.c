@@ -2,6 +2,7 @@
 #include "census.h"
 #include "common/metrics.h"
 #include "common/say.h"
+#include "gateway/refusal.h"
 #include "stats.h"
 
 #define QUIET_US 60000000
@@ -64,25 +65,29 @@ static bool stats_may_say(uint64_t *quiet_until, uint64_t now)
 	return true;
 }
 
+/* LIMITS: the cause is no limit. */
+static enum limit stats_limit(enum drop why)
+{
+	return why == DROP_OVERSIZED ? LIMIT_REQUEST_SIZE :
+	       why == DROP_SLOW ? LIMIT_UNREAD :
+	       why == DROP_WATCHES ? LIMIT_WATCHES :
+	       why == DROP_SURPLUS ? LIMIT_CONNECTIONS :
+	       why == DROP_MEMORY ? LIMIT_REQUEST_MEMORY :
+	       why == DROP_FULL ? LIMIT_STORE_SIZE : LIMITS;
+}
+
 void stats_drop(enum drop why, const union address *address, uint64_t now)
 {
 	static uint64_t quiet_until[DROPS];
 	char name[ADDRESS_NAME_SIZE];
 
 	stats.drops[why]++;
+	if (stats_limit(why) != LIMITS)
+		refusal_note(stats_limit(why));
 	if (drops[why].text && stats_may_say(&quiet_until[why], now))
 		say_warning("disconnecting %s: %s",
 			    address->any.sa_family ? address_name(address, name) : "a local client",
 			    drops[why].text);
-}
-
-void stats_full(uint64_t now)
-{
-	static uint64_t quiet_until;
-
-	stats.full++;
-	if (stats_may_say(&quiet_until, now))
-		say_warning("refusing a write: " STORE_FULL);
 }
 
 static uint64_t stats_read(const uint64_t *counter)

@@ -57,7 +57,6 @@ extern struct stats stats;
 /* Times are in microseconds. Each cause is logged once a minute at most. */
 void stats_answer(unsigned int verb, int32_t error, uint64_t latency);
 void stats_drop(enum drop why, const union address *address, uint64_t now);
-void stats_full(uint64_t now);
 /* For dialect.metrics. */
 void stats_metrics(struct metrics_page *page, const struct wire_counters *counters);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "acl.h"
 #include "client.h"
+#include "gateway/refusal.h"
 #include "target.h"
 
 static int target_order(const struct kv_node *node, const void *place)
@@ -81,6 +82,8 @@ static int32_t prepare_create(struct request *request, struct op *op)
 	    expires != (op->opcode == ZK_CREATE_TTL) ||
 	    (expires && (op->ttl < 1 || op->ttl > ZK_TTL_MOST)) || !has_parent(op->path))
 		return ZK_BAD_ARGUMENTS;
+	if (op->path.length + (op_sequential(op) ? LAYOUT_DIGITS : 0) > PATH_MOST)
+		refusal_note(LIMIT_KEY_SIZE);
 	if (prepare_acl(request, op))
 		return ZK_INVALID_ACL;
 	op->parent = target_add(request, path_parent(op->path), true, op_sequential(op));

@@ -2,6 +2,7 @@
 #include <time.h>
 #include "client.h"
 #include "feed.h"
+#include "gateway/refusal.h"
 #include "plan.h"
 #include "result.h"
 #include "target.h"
@@ -86,9 +87,11 @@ static void write_answered(struct store_call *call, const struct paxos_result *a
 	} else if (!answer->error) {
 		write_refused(request, answer);
 	} else if (answer->error == -ENOSPC) {
-		stats_full(client_now(client));
+		stats.full++;
+		refusal_note_error(answer->error);
 		request_done(request, ZK_SYSTEM_ERROR);
 	} else if (answer->error == -E2BIG || answer->error == -EMSGSIZE) {
+		refusal_note_error(answer->error);
 		request_done(request, ZK_BAD_ARGUMENTS);
 	} else {
 		client_fail(client, answer->error);

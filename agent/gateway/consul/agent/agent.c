@@ -6,6 +6,7 @@
 #include "files.h"
 #include "gateway/consul/agent.h"
 #include "gateway/consul/presence.h"
+#include "gateway/refusal.h"
 #include "gateway/worker.h"
 #include "install.h"
 #include "prober.h"
@@ -106,6 +107,7 @@ void reload_files(struct request *request)
 	reload->request = request;
 	if (!files.worker || worker_add(files.worker, &reload->job)) {
 		free(reload);
+		refusal_note(LIMIT_JOBS);
 		refuse_reload(request, 429, "too many reloads are under way");
 	}
 }

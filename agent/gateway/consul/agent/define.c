@@ -3,6 +3,7 @@
 #include <strings.h>
 #include "define.h"
 #include "gateway/consul/presence.h"
+#include "gateway/refusal.h"
 #include "recipe.h"
 
 /* Leaves room in a check's record for its output. */
@@ -77,14 +78,16 @@ static bool add(json_t *records, const char *kind, const char *id, json_t *recor
 {
 	const char *key = KEY(kind, options.node, id);
 
-	if (json_object_set_new(record, "Agent", agent))
+	if (json_object_set_new(record, "Agent", agent)) {
 		fault_set(fault, 500, "out of memory");
-	else if (json_object_get(records, key))
+	} else if (json_object_get(records, key)) {
 		fault_set(fault, 400, "The ID \"%s\" is defined twice", id);
-	else if (json_dumpb(record, NULL, 0, JSON_COMPACT) > RECORD_MOST)
+	} else if (json_dumpb(record, NULL, 0, JSON_COMPACT) > RECORD_MOST) {
+		refusal_note(LIMIT_VALUE_SIZE);
 		fault_set(fault, 413, "The definition of \"%s\" exceeds %d bytes", id, RECORD_MOST);
-	else if (json_object_set(records, key, record))
+	} else if (json_object_set(records, key, record)) {
 		fault_set(fault, 500, "out of memory");
+	}
 	json_decref(record);
 	return !fault->code;
 }

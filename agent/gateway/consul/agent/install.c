@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "checks.h"
 #include "gateway/consul/presence.h"
+#include "gateway/refusal.h"
 #include "install.h"
 
 /* A new reference to the record that replaces @old, which may be NULL. */
@@ -57,8 +58,10 @@ static void put_all(struct update *update, json_t *records, size_t deleted)
 		else
 			put_service(update, key, json);
 	}
-	if (added && checks_count() + added > CHECKS_MOST + deleted)
+	if (added && checks_count() + added > CHECKS_MOST + deleted) {
+		refusal_note(LIMIT_CHECKS);
 		fault_set(&update->fault, 429, "A node runs at most %d checks", CHECKS_MOST);
+	}
 }
 
 void install(struct update *update, json_t *records)

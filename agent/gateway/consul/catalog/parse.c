@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include "common/utf8.h"
+#include "gateway/refusal.h"
 #include "internal.h"
 
 #define META_PAIRS_MOST	64
@@ -39,6 +40,8 @@ static const char *read_name(const json_t *given, const char *field, struct faul
 {
 	const char *name = body_text(given, field, fault);
 
+	if (strlen(name) > NAME_MOST)
+		refusal_note(LIMIT_KEY_SIZE);
 	if (!catalog_is_name(name, strlen(name)))
 		fault_set(fault, 400, "%s must have at most %d bytes and no control characters",
 			  field, NAME_MOST);

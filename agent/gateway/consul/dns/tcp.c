@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include "gateway/buffer.h"
 #include "gateway/net/timer.h"
+#include "gateway/refusal.h"
 #include "server.h"
 
 #define CLIENTS_MOST	256
@@ -161,7 +162,9 @@ int dns_tcp_ready(sd_event_source *source, int fd, uint32_t revents, void *conte
 	}
 	sd_event_source_set_io_fd_own(client->source, true);
 	enlist(client);
-	if (++n_clients > CLIENTS_MOST)
+	if (++n_clients > CLIENTS_MOST) {
+		refusal_note(LIMIT_CONNECTIONS);
 		hang_up(TAILQ_FIRST(&clients));
+	}
 	return 0;
 }

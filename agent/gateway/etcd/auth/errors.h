@@ -5,6 +5,7 @@
 /* Why a request is refused. Clients compare the texts that begin with "etcdserver:". */
 
 #include "gateway/net/call.h"
+#include "gateway/refusal.h"
 
 enum auth_error {
 	AUTH_OK,
@@ -43,8 +44,19 @@ struct auth_refusal {
 
 extern const struct auth_refusal auth_refusals[];
 
+static inline void auth_count(enum auth_error error)
+{
+	if (error == AUTH_BUSY)
+		refusal_note(LIMIT_JOBS);
+	else if (error == AUTH_TOO_LARGE)
+		refusal_note(LIMIT_REQUEST_SIZE);
+	else if (error == AUTH_TOO_MANY_LEASES)
+		refusal_note(LIMIT_OPERATIONS);
+}
+
 static inline void auth_fail(struct call *call, enum auth_error error)
 {
+	auth_count(error);
 	call_fail(call, auth_refusals[error].status, "%s",
 		  auth_refusals[error].text);
 }

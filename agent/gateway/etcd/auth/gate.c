@@ -83,6 +83,7 @@ static void ticket_end(struct ticket *ticket, enum grpc_status status, const cha
 
 static void ticket_refuse(struct ticket *ticket, enum auth_error error)
 {
+	auth_count(error);
 	ticket_end(ticket, auth_refusals[error].status, auth_refusals[error].text);
 }
 

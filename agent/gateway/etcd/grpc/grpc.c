@@ -7,6 +7,7 @@
 #include "gateway/dialect.h"
 #include "gateway/net/anonymous.h"
 #include "gateway/pool.h"
+#include "gateway/refusal.h"
 #include "http2.h"
 #include "protobuf.h"
 
@@ -264,6 +265,7 @@ static void send_chunks(struct stream *stream, bool made)
 {
 	if (!made) {
 		/* A write may have been done. Its call hears that when the stream closes. */
+		refusal_note(LIMIT_UNREAD);
 		finish(stream, GRPC_UNAVAILABLE,
 		       "too many responses are queued for clients that do not read them");
 		return;
@@ -399,6 +401,8 @@ static void begin_call(struct stream *stream)
 					  NGHTTP2_HTTP_1_1_REQUIRED);
 		return;
 	}
+	if (connection_surplus(stream->http2->connection))
+		refusal_note(LIMIT_CONNECTIONS);
 	if (wire->leaving)
 		finish(stream, GRPC_UNAVAILABLE, dialect.stopped);
 	else if (connection_surplus(stream->http2->connection))
@@ -449,6 +453,7 @@ static bool begin_message(struct stream *stream)
 		return false;
 	}
 	if (stream->length > WIRE_REQUEST) {
+		refusal_note(LIMIT_REQUEST_SIZE);
 		refuse(stream, GRPC_RESOURCE_EXHAUSTED,
 		       "grpc: received message larger than max (%zu vs. %d)",
 		       stream->length, WIRE_REQUEST);
@@ -474,6 +479,7 @@ static bool grow_message(struct stream *stream, size_t n)
 		stream->message = arena_grow(stream->arena, stream->message, stream->room);
 	if (stream->message)
 		return true;
+	refusal_note(LIMIT_REQUEST_MEMORY);
 	refuse(stream, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
 	return false;
 }

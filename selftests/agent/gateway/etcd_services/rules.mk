@@ -6,7 +6,7 @@ ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate clus
 	election keep_alive kv lease lock maintenance observe range services txn \
 	txn_answer txn_check txn_plan txn_write watch watch_events) \
 	$(addprefix agent/gateway/etcd/,health probe) \
-	$(addprefix agent/gateway/,arena pool etcd/grpc/message) \
+	$(addprefix agent/gateway/,arena pool refusal etcd/grpc/message) \
 	$(addprefix agent/gateway/store/,hub leader pull space) $(GATEWAY_SPANS)
 ETCD_SERVICES += agent/gateway/etcd/auth/messages selftests/agent/gateway/etcd_services/no_auth
 ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/etcd/backup agent/gateway/worker \

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <inttypes.h>
+#include <time.h>
+#include "common/say.h"
+#include "refusal.h"
+
+#define QUIET_S 60
+
+static const struct {
+	const char *name, *text;
+} limits[LIMITS] = {
+	[LIMIT_CONNECTIONS] = { "connections", "there are too many connections" },
+	[LIMIT_HANDSHAKES] = { "handshakes",
+		"too many connections have yet to finish their handshake, or one sent too much" },
+	[LIMIT_REQUEST_SIZE] = { "request_size", "a request or transaction is too large" },
+	[LIMIT_REQUEST_MEMORY] = { "request_memory", "requests in progress take too much memory" },
+	[LIMIT_RESPONSE_SIZE] = { "response_size", "a result is too large: read it in parts" },
+	[LIMIT_UNREAD] = { "unread_responses", "clients do not read their responses or events" },
+	[LIMIT_KEY_SIZE] = { "key_size", "a key, path or name is too long" },
+	[LIMIT_VALUE_SIZE] = { "value_size", "a value, definition or ACL is too large" },
+	[LIMIT_OPERATIONS] = { "operations", "a transaction has too many operations" },
+	[LIMIT_LEASE_TTL] = { "lease_ttl", "the TTL of a lease is too long" },
+	[LIMIT_WATCHES] = { "watches", "a client has too many watches" },
+	[LIMIT_CHECKS] = { "checks", "this node runs too many checks" },
+	[LIMIT_JOBS] = { "jobs", "too many logins, snapshots or reloads are in progress" },
+	[LIMIT_IN_FLIGHT] = { "in_flight", "too many requests are waiting for the store" },
+	[LIMIT_STORE_SIZE] = { "store_size",
+		"the store is full: delete data, or raise its limit with paxosctl kv limit" },
+};
+
+static struct {
+	_Atomic uint64_t count;
+	_Atomic time_t quiet_until;
+} refusals[LIMITS];
+
+void refusal_note(enum limit limit)
+{
+	const uint64_t count = ++refusals[limit].count;
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	if (now.tv_sec < refusals[limit].quiet_until)
+		return;
+	refusals[limit].quiet_until = now.tv_sec + QUIET_S;
+	say_warning("refused a client at the limit %s (%" PRIu64 " so far): %s",
+		    limits[limit].name, count, limits[limit].text);
+}
+
+void refusal_note_error(int error)
+{
+	switch (-error) {
+	case ENOSPC:
+		refusal_note(LIMIT_STORE_SIZE);
+		break;
+	case EAGAIN:
+		refusal_note(LIMIT_IN_FLIGHT);
+		break;
+	case ENOMEM:
+		refusal_note(LIMIT_REQUEST_MEMORY);
+		break;
+	case EMSGSIZE:
+		refusal_note(LIMIT_REQUEST_SIZE);
+		break;
+	case EOVERFLOW:
+		refusal_note(LIMIT_RESPONSE_SIZE);
+		break;
+	case ENAMETOOLONG:
+		refusal_note(LIMIT_KEY_SIZE);
+		break;
+	case E2BIG:
+		refusal_note(LIMIT_OPERATIONS);
+		break;
+	}
+}
+
+const char *refusal_name(enum limit limit)
+{
+	return limits[limit].name;
+}
+
+uint64_t refusal_count(enum limit limit)
+{
+	return refusals[limit].count;
+}

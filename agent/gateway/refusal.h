@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_GATEWAY_REFUSAL_H
+#define _PAXOS_GATEWAY_REFUSAL_H
+
+/*
+ * Whatever refuses a client at a limit says so here, in any thread. agent/docs/limits.md
+ * explains the limits.
+ */
+
+#include <stdint.h>
+
+enum limit {
+	LIMIT_CONNECTIONS,
+	LIMIT_HANDSHAKES,
+	LIMIT_REQUEST_SIZE,
+	LIMIT_REQUEST_MEMORY,
+	LIMIT_RESPONSE_SIZE,
+	LIMIT_UNREAD,
+	LIMIT_KEY_SIZE,
+	LIMIT_VALUE_SIZE,
+	LIMIT_OPERATIONS,
+	LIMIT_LEASE_TTL,
+	LIMIT_WATCHES,
+	LIMIT_CHECKS,
+	LIMIT_JOBS,
+	LIMIT_IN_FLIGHT,
+	LIMIT_STORE_SIZE,
+	LIMITS,
+};
+
+/* Count a refusal, and log it, once a minute at most for each limit. */
+void refusal_note(enum limit limit);
+/* The same for a client that is told of the store's @error, if that stands for a limit. */
+void refusal_note_error(int error);
+
+const char *refusal_name(enum limit limit);
+uint64_t refusal_count(enum limit limit);
+
+#endif
