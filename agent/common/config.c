@@ -130,8 +130,8 @@ static int open_section(struct parser *parser, const char *name)
 		memset(parser->member, 0, sizeof(*parser->member));
 		parser->member->priority = CONFIG_PRIORITY_DEFAULT;
 	} else {
-		return config_wrong(
-			parser, parser->file.line,
+		return config_stray(
+			&parser->file,
 			"unknown section; there are [Group] and [Member]");
 	}
 	return 0;
@@ -139,7 +139,6 @@ static int open_section(struct parser *parser, const char *name)
 
 static int unknown_key(struct parser *parser, const char *name)
 {
-	const bool hides = is_key(parser->file.lines[parser->file.line]);
 	char known[384] = "";
 	unsigned int i;
 
@@ -148,9 +147,8 @@ static int unknown_key(struct parser *parser, const char *name)
 			snprintf(known + strlen(known),
 				 sizeof(known) - strlen(known), "%s%s",
 				 *known ? ", " : "", config_keys[i].name);
-	return config_wrong(parser, parser->file.line,
-			    "unknown key '%s'; [%s] takes %s",
-			    hides ? "(not shown)" : name,
+	return config_stray(&parser->file, "unknown key '%s'; [%s] takes %s",
+			    is_key(name) ? "(not shown)" : name,
 			    parser->section == GROUP ? "Group" : "Member",
 			    known);
 }
@@ -170,17 +168,17 @@ static int read_line(void *arg, char *text)
 	}
 	value = strchr(text, '=');
 	if (!value)
-		return config_wrong(parser, parser->file.line,
+		return config_stray(&parser->file,
 				    "neither a [Section] nor 'Key = value'");
 	*value++ = '\0';
 	name = config_trim(text);
 	if (parser->section == NOWHERE)
-		return config_wrong(
-			parser, parser->file.line,
+		return config_stray(
+			&parser->file,
 			"this line is before the first section; start with [Group]");
 	i = key_index(parser->section, name);
 	if (i < 0)
-		return unknown_key(parser, name);
+		return unknown_key(parser, config_stray_name(name, value));
 	if (parser->at[i])
 		return config_wrong(parser, parser->file.line,
 				    "a second %s; the first is on line %u",

@@ -49,25 +49,79 @@ bool config_named(const char *line, const char *name)
 	       config_called(config_trim(before), name);
 }
 
+/* A value may run on into another setting, or be a URL with a password. */
+static bool may_be_secret(const char *value)
+{
+	return strpbrk(value, "=@") || strcasestr(value, "pass") ||
+	       strcasestr(value, "secret") || strcasestr(value, "token");
+}
+
+/* Without its comment, in which people note passwords. */
+static void quote_line(const struct config_lines *file, const char *line,
+		       char *quote, size_t size)
+{
+	char text[200], *at;
+
+	snprintf(text, sizeof(text), "%s", line);
+	for (at = text + 1; *text && *at; at++)
+		if (strchr("#;", *at) && strchr(" \t", at[-1])) {
+			*at = '\0';
+			break;
+		}
+	at = strchr(text, '=');
+	if (at && (file->hidden || may_be_secret(at + 1)))
+		snprintf(at, text + sizeof(text) - at, "= (not shown)");
+	plain_quote(quote, size, config_trim(text));
+}
+
+static int add_fault(struct config_lines *file, int n, const char *format,
+		     va_list args)
+{
+	if (n >= 0 && (size_t)n < file->size)
+		vsnprintf(file->error + n, file->size - n, format, args);
+	return -1;
+}
+
 int config_vfault(struct config_lines *file, unsigned int line,
 		  const char *format, va_list args)
 {
-	char quote[200], text[200];
 	const char *instead;
+	char quote[200];
 	int n;
 
 	if (!line) {
 		n = snprintf(file->error, file->size, "%s: ", file->path);
 	} else {
 		instead = file->secret ? file->secret(file->lines[line]) : NULL;
-		snprintf(text, sizeof(text), "%s", file->lines[line]);
-		plain_quote(quote, sizeof(quote), config_trim(text));
+		quote_line(file, file->lines[line], quote, sizeof(quote));
 		n = snprintf(file->error, file->size, "%s:%u: '%s': ",
 			     file->path, line, instead ?: quote);
 	}
-	if (n >= 0 && (size_t)n < file->size)
-		vsnprintf(file->error + n, file->size - n, format, args);
+	return add_fault(file, n, format, args);
+}
+
+int config_stray(struct config_lines *file, const char *format, ...)
+{
+	const int n = snprintf(file->error, file->size, "%s:%u: ", file->path,
+			       file->line);
+	va_list args;
+
+	va_start(args, format);
+	add_fault(file, n, format, args);
+	va_end(args);
 	return -1;
+}
+
+/* Base64 ends in = or ==, so what precedes an = need not be a name. */
+const char *config_stray_name(const char *name, const char *value)
+{
+	static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+				      "abcdefghijklmnopqrstuvwxyz0123456789._-";
+	const size_t length = strspn(name, letters);
+
+	value += strspn(value, " \t");
+	return !name[length] && length <= 64 && !strchr("=#;", *value) ?
+		       name : "(not shown)";
 }
 
 int config_fault(struct config_lines *file, unsigned int line,
@@ -286,8 +340,8 @@ bool config_size(const char *text, uint64_t max, uint64_t *bytes)
 int config_time(const char *value, uint32_t min, uint32_t max,
 		      uint32_t *ms)
 {
-	static const char *const units[] = { "ms", "s", NULL };
-	static const uint64_t factors[] = { 1, 1000 };
+	static const char *const units[] = { "ms", "s", "m", "min", "h", NULL };
+	static const uint64_t factors[] = { 1, 1000, 60000, 60000, 3600000 };
 	uint64_t number;
 
 	if (!config_unit(value, units, factors, max, &number) || number < min)

@@ -18,6 +18,7 @@
  * @lines: 1-based, as written; @n_lines
  * @line: number of the line that is being read
  * @quoted: its value is in quotes
+ * @hidden: its value is not shown
  * @mode: who may read the file
  */
 struct config_lines {
@@ -32,6 +33,7 @@ struct config_lines {
 	unsigned int n_lines;
 	unsigned int line;
 	bool quoted;
+	bool hidden;
 	mode_t mode;
 };
 
@@ -50,6 +52,14 @@ int config_fault(struct config_lines *file, unsigned int line,
 		 const char *format, ...);
 int config_vfault(struct config_lines *file, unsigned int line,
 		  const char *format, va_list args);
+/*
+ * The same about the current line, if it is not a known key with a value. It is not quoted: it
+ * may come from another program's file, and hold any kind of secret.
+ */
+__attribute__((format(printf, 2, 3)))
+int config_stray(struct config_lines *file, const char *format, ...);
+/* What to call the unknown key @name, which has @value. */
+const char *config_stray_name(const char *name, const char *value);
 
 char *config_trim(char *text);
 /* "StateDirectory", "state_directory" and "State Directory" are the same. */
@@ -70,7 +80,7 @@ int config_check_value(struct config_lines *file, const char *value, bool path);
 bool config_number(const char *text, uint64_t max, uint64_t *number);
 /* "4G", "4GB", "4 GiB" or "1.5G". Units are powers of 1024, from K to T. */
 bool config_size(const char *text, uint64_t max, uint64_t *bytes);
-/* "100ms" or "2s". Returns 0, or -1 if it is none, or not from @min to @max. */
+/* "100ms", "2s", "2m" or "1h". Returns 0, or -1 if it is none, or not from @min to @max. */
 int config_time(const char *value, uint32_t min, uint32_t max, uint32_t *ms);
 
 #endif

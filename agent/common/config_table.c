@@ -14,14 +14,13 @@ struct reading {
 
 static int unknown(const struct reading *reading, const char *name)
 {
-	char known[256] = "";
+	char known[640] = "";
 	unsigned int i;
 
 	for (i = 0; i < reading->n_keys; i++)
 		snprintf(known + strlen(known), sizeof(known) - strlen(known),
 			 "%s%s", i ? ", " : "", reading->keys[i].name);
-	return config_fault(reading->file, reading->file->line,
-			    "unknown key '%s'; there are %s", name, known);
+	return config_stray(reading->file, "unknown key '%s'; there are %s", name, known);
 }
 
 static const char *set_list(const struct reading *reading,
@@ -53,26 +52,27 @@ static int take(void *arg, char *text)
 	if (!*text || *text == '#' || *text == ';')
 		return 0;
 	if (*text == '[')
-		return config_fault(file, file->line,
+		return config_stray(file,
 				    "this file has no sections: remove the line. Groups and members are configured for paxosd, in another file");
 	value = strchr(text, '=');
 	if (!value)
-		return config_fault(file, file->line, "this is not 'Key = value'");
+		return config_stray(file, "this is not 'Key = value'");
 	*value++ = '\0';
 	name = config_trim(text);
 	for (i = 0; i < reading->n_keys; i++)
 		if (config_called(name, reading->keys[i].name))
 			break;
 	if (i == reading->n_keys)
-		return unknown(reading, name);
+		return unknown(reading, config_stray_name(name, value));
 	key = &reading->keys[i];
+	file->hidden = key->how & CONFIG_SECRET;
 	if (reading->at[i] && !(key->how & CONFIG_REPEATED))
 		return config_fault(file, file->line,
 				    "a second %s; the first is on line %u",
 				    key->name, reading->at[i]);
 	reading->at[i] = file->line;
 	value = config_value(file, value, key->how & CONFIG_PATH);
-	if (config_check_value(file, value, key->how == CONFIG_PATH))
+	if (config_check_value(file, value, (key->how & ~CONFIG_SECRET) == CONFIG_PATH))
 		return -1;
 	should = key->how & CONFIG_LIST ? set_list(reading, key, value) :
 					  key->set(reading->settings, value);

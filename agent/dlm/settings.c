@@ -100,20 +100,11 @@ static const struct config_key keys[] = {
 	{ "Lease", 0, set_lease },
 	{ "OnQuorumLoss", 0, set_loss },
 	{ "Watchdog", CONFIG_PATH, set_watchdog },
-	{ "FenceCommand", CONFIG_PATH, set_command },
-	{ OPTION, CONFIG_PATH | CONFIG_REPEATED, add_option },
+	{ "FenceCommand", CONFIG_PATH | CONFIG_SECRET, set_command },
+	{ OPTION, CONFIG_PATH | CONFIG_REPEATED | CONFIG_SECRET, add_option },
 	{ "Disk", CONFIG_PATH | CONFIG_REPEATED | CONFIG_LIST, add_disk },
 	{ "Metrics", CONFIG_PATH, set_metrics },
 };
-
-/* Options of fence programs hold passwords, and errors go to logs. */
-static const char *secret(const char *line)
-{
-	if (config_named(line, OPTION))
-		return OPTION " = (not shown)";
-	return strcasestr(line, "pass") || strcasestr(line, "secret") ?
-		       "(not shown: there may be a password)" : NULL;
-}
 
 static int parse(struct settings *settings, struct config_lines *file)
 {
@@ -136,7 +127,6 @@ int settings_read(struct settings *settings, const char *path, char *error,
 		.path = path,
 		.error = error,
 		.size = size,
-		.secret = secret,
 	};
 	int result;
 

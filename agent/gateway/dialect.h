@@ -7,6 +7,7 @@
 #include "common/config_table.h"
 #include "gateway/net/call.h"
 
+struct foreign;
 struct http1;
 struct metrics_page;
 struct protocol;
@@ -23,7 +24,7 @@ struct wire_counters;
  * @files: that it opens besides, if they are more than a few
  * @protocol: of the clients whose first bytes are @preface; the others speak HTTP/1
  * @keys: the @n_keys of the configuration file
- * @secret: see struct config_lines
+ * @foreign: the options of the original service, for those who pass its configuration
  * @exposed: warns of what a public listener without client certificates allows
  * @complete: sets the defaults that depend on other settings. Returns NULL, or what is wrong
  * @metrics: adds to those that every gateway has, perhaps in another thread
@@ -49,7 +50,7 @@ struct dialect {
 	const char *preface;
 	const struct config_key *keys;
 	unsigned int n_keys;
-	const char *(*secret)(const char *line);
+	const struct foreign *foreign;
 	const char *exposed;
 	const char *(*complete)(struct settings *settings);
 	void (*metrics)(struct metrics_page *page, const struct wire_counters *counters);

@@ -5,7 +5,7 @@ GATEWAY_NET := $(addprefix agent/gateway/net/,anonymous call connection http1 li
 # The hub finds watchers as the store does.
 GATEWAY_SPANS := kmod/kv/core/span kmod/kv/core/tree
 GATEWAY_STORE := $(basename $(wildcard agent/gateway/store/*.c)) $(GATEWAY_SPANS)
-GATEWAY_BASE := $(addprefix agent/gateway/,arena buffer metrics metrics_process pool refusal \
+GATEWAY_BASE := $(addprefix agent/gateway/,arena buffer foreign metrics metrics_process pool refusal \
 	settings) \
 	$(addprefix agent/common/,address config_lines config_table daemon metrics_file \
 		metrics_page netlink plain_text say service_group whole_file) $(LIB)

@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include <linux/paxos_keys.h>
 #include "dialect.h"
+#include "foreign.h"
 #include "gateway/net/place.h"
 #include "settings.h"
 
@@ -40,8 +41,9 @@ const char *settings_metrics_listen(struct settings *settings, const char *value
 	const char *port = strrchr(value, ':');
 
 	/* The default port is that of the clients. */
-	if (value[0] == '/' || place_is_tls(value) || !port || !isdigit((unsigned char)port[1]) ||
-	    strchr(port, ']'))
+	if (!place_is_port(value) &&
+	    (value[0] == '/' || place_is_tls(value) || !port || !isdigit((unsigned char)port[1]) ||
+	     strchr(port, ']')))
 		return "an address and a port for plain HTTP, such as 127.0.0.1:2381";
 	return add_place(settings->metrics_listen, &settings->n_metrics_listen, value);
 }
@@ -145,8 +147,8 @@ static int check_tls(const struct settings *settings, struct config_lines *file)
 			needs = "Listen with https://";
 		else if (place_is_public(place) && !settings->allow_plaintext)
 			return config_fault(file, 0,
-					    "Listen = %s lets other hosts connect without TLS: write https://%s and set Certificate, or set AllowPlaintext = yes",
-					    place, place);
+					    "Listen = %s lets other hosts connect without TLS: write https://%s and set Certificate, or set AllowPlaintext = yes. For this host alone, write 127.0.0.1%s",
+					    place, place, strrchr(place, ':'));
 	}
 	if (needs && !settings->certificate[0])
 		return config_fault(file, 0, "%s needs Certificate, which is not set", needs);
@@ -160,8 +162,10 @@ static int parse(struct settings *settings, struct config_lines *file)
 	const char *wrong;
 
 	if (!is_absent(file->path) &&
-	    config_read_table(file, dialect.keys, dialect.n_keys, settings))
+	    config_read_table(file, dialect.keys, dialect.n_keys, settings)) {
+		foreign_explain(file);
 		return -1;
+	}
 	if (!settings->n_listen && settings_listen(settings, dialect.listen))
 		return config_fault(file, 0, "out of memory");
 	if (check_tls(settings, file))
@@ -173,10 +177,7 @@ static int parse(struct settings *settings, struct config_lines *file)
 int settings_read(struct settings *settings, const char *path, char *error,
 		  size_t size)
 {
-	struct config_lines file = { .path = path,
-				     .error = error,
-				     .size = size,
-				     .secret = dialect.secret };
+	struct config_lines file = { .path = path, .error = error, .size = size };
 	int result;
 
 	memset(settings, 0, sizeof(*settings));

@@ -8,6 +8,7 @@
 #include "common/daemon.h"
 #include "dns.h"
 #include "gateway/dialect.h"
+#include "gateway/foreign.h"
 #include "gateway/net/monitor.h"
 #include "gateway/store/group.h"
 #include "native.h"
@@ -97,11 +98,22 @@ static void refuse(struct http1 *http1, unsigned int code, enum grpc_status stat
 	monitor_refuse(http1, code, status, text);
 }
 
-/* Somebody may write the token itself there. */
-static const char *secret(const char *line)
-{
-	return strcasestr(line, "token") ? "(a line about tokens, not shown)" : NULL;
-}
+static const struct foreign foreign[] = {
+	{ "client_addr addresses ports", "Listen and DNSListen, as ADDRESS:PORT" },
+	{ "node_name", "NodeName" },
+	{ "advertise_addr", "NodeAddress" },
+	{ "datacenter domain", "the same" },
+	{ "cert_file key_file", "Certificate and PrivateKey" },
+	{ "ca_file verify_incoming", "ClientCA" },
+	{ "acl", "TokenFile and ReadOnlyTokenFile" },
+	{ "node_ttl service_ttl", "DNSTTL" },
+	{ "session_ttl_min", "MinSessionTTL" },
+	{ "telemetry", "MetricsListen" },
+	{ "service services check checks", "JSON files in ServiceDirectory" },
+	{ "server bootstrap_expect retry_join bind_addr data_dir encrypt", FOREIGN_PAXOSD },
+	{ "connect ui ui_config recursors", FOREIGN_MISSING },
+	{ NULL, NULL },
+};
 
 const struct dialect dialect = {
 	.name = "consul",
@@ -119,7 +131,7 @@ const struct dialect dialect = {
 	.preface = "",
 	.keys = options_keys,
 	.n_keys = OPTIONS_KEYS,
-	.secret = secret,
+	.foreign = foreign,
 	.exposed = "only tokens over TLS, or client certificates, protect the keys and services",
 	.complete = options_complete,
 	.metrics = stats_metrics,

@@ -3,6 +3,7 @@
 #include <linux/paxos_keys.h>
 #include <systemd/sd-daemon.h>
 #include "gateway/dialect.h"
+#include "gateway/foreign.h"
 #include "gateway/metrics.h"
 #include "gateway/net/place.h"
 #include "gateway/settings.h"
@@ -40,7 +41,7 @@ static const struct config_key keys[] = {
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
 	{ "AllowPlaintext", 0, settings_allow_plaintext },
 	{ "Certificate", CONFIG_PATH, settings_certificate },
-	{ "PrivateKey", CONFIG_PATH, settings_private_key },
+	{ "PrivateKey", CONFIG_PATH | CONFIG_SECRET, settings_private_key },
 	{ "ClientCA", CONFIG_PATH, settings_client_ca },
 	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
 	{ "CipherPriority", 0, settings_cipher_priority },
@@ -50,6 +51,23 @@ static const struct config_key keys[] = {
 	{ "Metrics", CONFIG_PATH, settings_metrics },
 	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
 	{ "AllowSnapshot", 0, set_snapshot },
+};
+
+static const struct foreign foreign[] = {
+	{ "listen-client-urls", "Listen, with AllowPlaintext = yes for other hosts without TLS" },
+	{ "advertise-client-urls", "Advertise" },
+	{ "listen-metrics-urls", "MetricsListen" },
+	{ "cert-file key-file", "Certificate and PrivateKey" },
+	{ "trusted-ca-file client-cert-auth", "ClientCA" },
+	{ "client-crl-file", "RevocationList" },
+	{ "cipher-suites tls-min-version", "CipherPriority" },
+	{ "quota-backend-bytes", "paxosctl kv limit" },
+	{ "auto-compaction-*", "paxosctl kv history" },
+	{ "name data-dir wal-dir listen-peer-urls initial-* heartbeat-interval election-timeout",
+	  FOREIGN_PAXOSD },
+	{ "peer-* snapshot-count", FOREIGN_UNNEEDED },
+	{ "auto-tls auth-token client-cert-allowed-hostname", FOREIGN_MISSING },
+	{ NULL, NULL },
 };
 
 static int reach(const char *place)
@@ -114,6 +132,7 @@ const struct dialect dialect = {
 	.preface = "PRI",	/* which is no method of HTTP/1 */
 	.keys = keys,
 	.n_keys = sizeof(keys) / sizeof(keys[0]),
+	.foreign = foreign,
 	.exposed = "unless authentication is enabled, anyone who can reach it can read and change all keys",
 	.complete = complete,
 	.metrics = metrics_calls,

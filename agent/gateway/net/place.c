@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "gateway/dialect.h"
@@ -16,6 +17,12 @@ static bool begins(const char *text, const char *start)
 bool place_is_tls(const char *place)
 {
 	return begins(place, PLACE_TLS);
+}
+
+bool place_is_port(const char *text)
+{
+	text += *text == ':';
+	return *text && !text[strspn(text, "0123456789")];
 }
 
 static const char *without_scheme(const char *text)
@@ -64,6 +71,8 @@ const char *place_parse(char place[PLACE_SIZE], const char *text)
 	length = strlen(host);
 	snprintf(bare, sizeof(bare), "%.*s", (int)length - (length && host[length - 1] == '/'),
 		 host);
+	if (place_is_port(bare))
+		snprintf(bare, sizeof(bare), "0.0.0.0:%lu", strtoul(host + (*host == ':'), NULL, 10));
 	should = place_address(bare, &address);
 	if (should && address_is_name(bare))
 		return should;

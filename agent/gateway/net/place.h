@@ -16,6 +16,8 @@
 const char *place_parse(char place[PLACE_SIZE], const char *text);
 /* The address of a place that is not a path. May block. Returns as place_parse() does. */
 const char *place_address(const char *place, union address *address);
+/* Is @text only a port, such as "2181" or ":2181"? That stands for 0.0.0.0:2181. */
+bool place_is_port(const char *text);
 bool place_is_tls(const char *place);
 /* Can other hosts connect there? */
 bool place_is_public(const char *place);

@@ -5,6 +5,7 @@
 #include "common/say.h"
 #include "feed.h"
 #include "gateway/dialect.h"
+#include "gateway/foreign.h"
 #include "gateway/net/monitor.h"
 #include "options.h"
 #include "reap.h"
@@ -55,7 +56,7 @@ static const struct config_key keys[] = {
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
 	{ "AllowPlaintext", 0, settings_allow_plaintext },
 	{ "Certificate", CONFIG_PATH, settings_certificate },
-	{ "PrivateKey", CONFIG_PATH, settings_private_key },
+	{ "PrivateKey", CONFIG_PATH | CONFIG_SECRET, settings_private_key },
 	{ "ClientCA", CONFIG_PATH, settings_client_ca },
 	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
 	{ "CipherPriority", 0, settings_cipher_priority },
@@ -65,14 +66,27 @@ static const struct config_key keys[] = {
 	{ "MinSessionTimeout", 0, set_min_timeout },
 	{ "MaxSessionTimeout", 0, set_max_timeout },
 	{ "ReapInterval", 0, set_reap_interval },
-	{ "SuperDigest", 0, set_super_digest },
+	{ "SuperDigest", CONFIG_SECRET, set_super_digest },
 };
 
-/* It may have the password instead of the hash, and be misspelled as well. */
-static const char *secret(const char *line)
-{
-	return strcasestr(line, "digest") ? "SuperDigest = (not shown)" : NULL;
-}
+static const struct foreign foreign[] = {
+	{ "clientPort clientPortAddress",
+	  "Listen = ADDRESS:PORT, with AllowPlaintext = yes for other hosts" },
+	{ "secureClientPort secureClientPortAddress", "Listen = https://ADDRESS:PORT" },
+	{ "ssl.keyStore.*", "Certificate and PrivateKey, as PEM files without a password" },
+	{ "ssl.trustStore.* ssl.clientAuth", "ClientCA, as a PEM file" },
+	{ "ssl.protocol ssl.enabledProtocols ssl.ciphersuites", "CipherPriority" },
+	{ "minSessionTimeout maxSessionTimeout", "the same, with a unit such as ms" },
+	{ "znode.container.checkIntervalMs", "ReapInterval" },
+	{ "DigestAuthenticationProvider.superDigest", "SuperDigest" },
+	{ "metricsProvider.*", "MetricsListen" },
+	{ "server.* dataDir dataLogDir peerType dynamicConfigFile", FOREIGN_PAXOSD },
+	{ "tickTime initLimit syncLimit autopurge.* serverCnxnFactory sslQuorum ssl.quorum.*",
+	  FOREIGN_UNNEEDED },
+	{ "maxClientCnxns jute.maxbuffer skipACL admin.* enforce.auth.* sessionRequireClientSASLAuth",
+	  FOREIGN_MISSING },
+	{ NULL, NULL },
+};
 
 static const char *complete(struct settings *settings)
 {
@@ -112,7 +126,7 @@ const struct dialect dialect = {
 	.preface = "",
 	.keys = keys,
 	.n_keys = sizeof(keys) / sizeof(keys[0]),
-	.secret = secret,
+	.foreign = foreign,
 	.exposed = "anyone who can reach it can read and change all nodes that no ACL protects",
 	.complete = complete,
 	.metrics = stats_metrics,

@@ -102,6 +102,9 @@ static void test_tls(void **state)
 		{ "Listen = ::1, https://[2001:db8::1]:7", "[::1]:2379", "https://[2001:db8::1]:7" },
 		{ "Listen = 192.0.2.1\nAllowPlaintext = yes", "192.0.2.1:2379",
 		  "http://192.0.2.1:2379" },
+		{ "Listen = 2379\nAllowPlaintext = yes", "0.0.0.0:2379", NULL },
+		{ "Listen = :2379\nAllowPlaintext = yes", "0.0.0.0:2379", NULL },
+		{ "Listen = https://:2379/", "https://0.0.0.0:2379", NULL },
 		{ "Listen = https://0.0.0.0", "https://0.0.0.0:2379", NULL },
 		{ "Listen = https://[::]:2379", "https://[::]:2379", NULL },
 	};
@@ -116,7 +119,8 @@ static void test_tls(void **state)
 		if (read_text(&settings, text))
 			fail_msg("%s", error);
 		assert_string_equal(settings.listen[0], cases[i][1]);
-		snprintf(text, sizeof(text), "https://%s:2379", host);
+		snprintf(text, sizeof(text), "http%s://%s:2379",
+			 strstr(cases[i][0], "https") ? "s" : "", host);
 		assert_string_equal(settings.advertise, cases[i][2] ?: text);
 		settings_free(&settings);
 	}
@@ -128,6 +132,15 @@ static void test_wrong(void **state)
 	static const char *const wrong[][2] = {
 		{ "Listen = 0.0.0.0:2379", "TLS" },
 		{ "Listen = 192.0.2.1:2379", "TLS" },
+		{ "Listen = 2379", "For this host alone, write 127.0.0.1:2379" },
+		{ "Listen = 65536", "an address such as" },
+		{ "Listen = :0", "an address such as" },
+		{ "ProgressInterval = 2", "a time" },
+		{ "ProgressInterval = 61m", "a time" },
+		{ "name: a\nclient-transport-security:\n  key-file: /k",
+		  "key-file -> Certificate and PrivateKey; name -> see paxosd.conf(5)" },
+		{ "ETCD_LISTEN_CLIENT_URLS=\"http://a:2379\"", "listen-client-urls -> Listen" },
+		{ "# name: a\nListen = name:x", "an address such as" },
 		{ "Listen = [2001:db8::1]:2379", "TLS" },
 		{ "Listen = /run/x, 192.0.2.1", "TLS" },
 		{ "Listen = http://[::]\nCertificate = /a\nAllowPlaintext = no", "TLS" },
@@ -162,6 +175,39 @@ static void test_wrong(void **state)
 			fail_msg("%s: %s", wrong[i][0], error);
 }
 
+static void test_short_forms(void **state)
+{
+	struct settings settings;
+
+	(void)state;
+	assert_int_equal(read_text(&settings, "ProgressInterval = 2m\nMetricsListen = 7, :8"), 0);
+	assert_int_equal(settings.progress, 120000);
+	assert_string_equal(settings.metrics_listen[0], "0.0.0.0:7");
+	assert_string_equal(settings.metrics_listen[1], "0.0.0.0:8");
+	settings_free(&settings);
+	assert_int_equal(read_text(&settings, "ProgressInterval = 1h"), 0);
+	assert_int_equal(settings.progress, 3600000);
+	settings_free(&settings);
+}
+
+static void test_no_secret_is_shown(void **state)
+{
+	static const char *const lines[] = {
+		"hunter2", "hunter2=", "hunter2==", "[hunter2]", "pin = hunter2", "pin: hunter2",
+		"pin: hunter2=x", "{\"pin\": \"hunter2\"}", "initial-cluster-token: hunter2",
+		"PrivateKey = hunter2", "Group = x # hunter2", "Group = 1 pin=hunter2",
+		"Listen = https://root:hunter2@a:1", "Certificate = a password hunter2",
+		"PrivateKey = /a\nPrivateKey = hunter2",
+	};
+	struct settings settings;
+	unsigned int i;
+
+	(void)state;
+	for (i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+		if (!read_text(&settings, lines[i]) || strstr(error, "hunter2"))
+			fail_msg("%s: %s", lines[i], error);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -170,6 +216,8 @@ int main(void)
 		cmocka_unit_test(test_list),
 		cmocka_unit_test(test_tls),
 		cmocka_unit_test(test_wrong),
+		cmocka_unit_test(test_short_forms),
+		cmocka_unit_test(test_no_secret_is_shown),
 	};
 
 	return cmocka_run_group_tests(tests, begin, end);

@@ -77,7 +77,9 @@ static void refuse(const char *text, unsigned int line, const char *quote,
 	char expected[700];
 
 	assert_int_equal(read_text(text), -1);
-	if (line)
+	if (line && !quote)
+		snprintf(expected, sizeof(expected), "%s:%u: %s", path, line, should);
+	else if (line)
 		snprintf(expected, sizeof(expected), "%s:%u: '%s': %s", path,
 			 line, quote, should);
 	else
@@ -201,15 +203,15 @@ static void test_most(void **state)
 static void test_unknown_things(void **state)
 {
 	(void)state;
-	refuse("[Gruppe]\n", 1, "[Gruppe]",
+	refuse("[Gruppe]\n", 1, NULL,
 	       "unknown section; there are [Group] and [Member]");
-	refuse_group("Colour = red",
-		     "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, DSCP, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum");
-	refuse(GROUP "[Member]\n  Port = 1\n", 7, "Port = 1",
+	refuse(GROUP "Colour = red\n", 6, NULL,
+	       "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, DSCP, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum");
+	refuse(GROUP "[Member]\n  Port = 1\n", 7, NULL,
 	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority, SecondAddress");
-	refuse_group("Durability sync",
-		     "neither a [Section] nor 'Key = value'");
-	refuse("\nId = 1\n", 2, "Id = 1",
+	refuse(GROUP "Durability sync\n", 6, NULL,
+	       "neither a [Section] nor 'Key = value'");
+	refuse("\nId = 1\n", 2, NULL,
 	       "this line is before the first section; start with [Group]");
 }
 
@@ -455,7 +457,7 @@ static void test_no_key_in_an_error(void **state)
 	       "Key must be 16 bytes in base64, as `paxosctl genkey` prints them");
 	refuse("[Group]\nKey=" KEY "AA\n", 2, "Key = (not shown)",
 	       "Key must be 16 bytes in base64, as `paxosctl genkey` prints them");
-	refuse("  key\t= " KEY "\n", 1, "Key = (not shown)",
+	refuse("  key\t= " KEY "\n", 1, NULL,
 	       "this line is before the first section; start with [Group]");
 }
 
@@ -514,7 +516,7 @@ static void test_no_key_is_printed(void **state)
 		"KeyFile = " KEY, "Key " KEY, "Key: " KEY, "Keys = " KEY,
 		"PresharedKey=" KEY, KEY, "Interval = 5 " KEY, "Key = a # " KEY,
 		"Cluster = " KEY, "Key = /" KEY, "KeyFile = /" KEY,
-		"KeyFile = " SECRET, "[" SECRET "]",
+		"KeyFile = " SECRET, "[" SECRET "]", SECRET " = 1",
 	};
 	char text[400];
 	unsigned int i;
@@ -524,8 +526,12 @@ static void test_no_key_is_printed(void **state)
 		snprintf(text, sizeof(text), "[Group]\n%s\n", lines[i]);
 		assert_int_equal(read_text(text), -1);
 		assert_null(strstr(error, SECRET));
-		assert_non_null(strstr(error, ":2: 'Key = (not shown)': "));
+		assert_non_null(strstr(error, ":2: "));
 	}
+	refuse("ssl.keyStore.password=hunter2\n", 1, NULL,
+	       "this line is before the first section; start with [Group]");
+	refuse(GROUP "Self = 1 # hunter2\n", 6, "Self = 1",
+	       "a second Self; the first is on line 5");
 	/* What is as long and none is shown. */
 	refuse("[Group]\nKeyFile = /nonexistent/of/this/group\n", 2,
 	       "KeyFile = /nonexistent/of/this/group",
@@ -713,7 +719,7 @@ static void test_what_cannot_change_is_refused_with_its_line(void **state)
 		  ":11: 'Address = 10.0.0.2:7400': member 2 differs" },
 		{ GROUP "[Member]\nId = 1\nAddress = 10.0.0.1:7400\n",
 		  "conf: member 2 is missing. paxosctl member" },
-		{ GROUP "Nonsense = 1\n" MEMBERS, ":6: 'Nonsense = 1'" },
+		{ GROUP "Nonsense = 1\n" MEMBERS, ":6: unknown key 'Nonsense'" },
 	};
 	static struct config again;
 	unsigned int i;

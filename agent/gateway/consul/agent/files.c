@@ -61,6 +61,12 @@ static const char *advice(const json_error_t *error)
 	return "";
 }
 
+/* Without the text that jansson quotes, which may be a token. */
+static int cause_length(const json_error_t *error)
+{
+	return (strstr(error->text, " near '") ?: strchr(error->text, '\0')) - error->text;
+}
+
 /* Valid JSON is taken as it is, because plain_text() also changes the blanks in strings. */
 static json_t *parse(const char *bytes, size_t length, struct fault *fault)
 {
@@ -78,8 +84,8 @@ static json_t *parse(const char *bytes, size_t length, struct fault *fault)
 	}
 	json = json_loads(text, JSON_REJECT_DUPLICATES, &error);
 	if (!json)
-		fault_set(fault, 500, "line %d: invalid JSON: %s%s", error.line, error.text,
-			  advice(&error));
+		fault_set(fault, 500, "line %d: invalid JSON at column %d: %.*s%s", error.line,
+			  error.column, cause_length(&error), error.text, advice(&error));
 	free(text);
 	return json;
 }

@@ -127,15 +127,15 @@ static void each_mistake_has_its_sentence(void **state)
 		{ "Cluster =\n", "Cluster must be" },
 		{ "Cluster = a\nCluster = b\n",
 		  ":2: 'Cluster = b': a second Cluster; the first is on line 1" },
-		{ "[Group]\nCluster = a\n", ":1: '[Group]': this file has no sections" },
+		{ "[Group]\nCluster = a\n", ":1: this file has no sections" },
 		{ "Cluster = a\nLease = 9\n",
 		  ":2: 'Lease = 9': Lease must be a time from 4s to 600s" },
 		{ "Cluster = a\nLease = 3999ms\n", "Lease must be" },
 		{ "Cluster = a\nLease = 601s\n", "Lease must be" },
 		{ "Cluster = a\nGroup = 0\n", "Group must be" },
 		{ "Cluster = a\nWatchdog = watchdog\n", "Watchdog must be" },
-		{ "Cluster = a\nMember = 1\n", ":2: 'Member = 1': unknown key 'Member'; there are Cluster, Group," },
-		{ "Cluster = a\nhello\n", ":2: 'hello': this is not 'Key = value'" },
+		{ "Cluster = a\nMember = 1\n", ":2: unknown key 'Member'; there are Cluster, Group," },
+		{ "Cluster = a\nhello\n", ":2: this is not 'Key = value'" },
 		{ "Cluster = a\nFenceOption = a=b\n", "no FenceCommand to pass it to" },
 		{ "Cluster = a\nFenceCommand = fence_ipmilan\n",
 		  "FenceCommand must be the absolute path" },
@@ -163,6 +163,9 @@ static void passwords_stay_out_of_the_log(void **state)
 		"Cluster = a\nfence option = =hunter2\n",
 		"Cluster = a\nFenceOptions = password=hunter2\n",
 		"Cluster = a\nFenceCommand = /bin/true password=hunter2\n",
+		"Cluster = a\nFenceCommand = /bin/true -p hunter2\n",
+		"Cluster = a\ncommunity = hunter2\n",
+		"hunter2\n",
 	};
 	struct settings settings;
 	unsigned int i;

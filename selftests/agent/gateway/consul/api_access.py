@@ -88,6 +88,9 @@ def test_a_wrong_configuration_is_explained_without_its_tokens():
             ("contradicts", "AllowAnonymous = yes", *token_files()),
             ("DNS name", "Domain = a..b"), ("letters", "Datacenter = a.b"),
             ("IP address", "NodeAddress = 0.0.0.0"), ("or none", "DNSListen = /run/dns"),
+            ("acl -> TokenFile", 'datacenter = "a"', "acl {", 'tokens { agent = "hidden" }', "}"),
+            ("node_name -> NodeName", '{"encrypt": "hidden", "node_name": "a"}'),
+            ("unknown key 'license'", 'license = "hidden"'), ("or none", "DNSListen = 53"),
             ("whole seconds", "DNSTTL = 10ms")):
         done = checked(*lines)
         assert done.returncode == 1 and cause in done.stderr and "hidden" not in done.stderr, done

@@ -67,10 +67,12 @@ def test_a_bad_file_is_named_and_changes_nothing() -> None:
         answer = gateway.request("PUT", "/v1/agent/reload")
         text = answer.body.decode()
         assert answer.status == 500 and f"/{name}: " in text and why in text, (why, answer)
+        assert "hidden" not in text
         (gateway.services / name).unlink()
 
     for content, why in (
             (b'{\n"service": {,}}', "line 2"), (b"", "end of file"), (b"[]", "object"),
+            (b'{"token" "hidden"}', "column 17"),
             (b"// web\n{}", "comments"), (b'{"service": {"name": "\xe9"}}', "UTF-8"),
             ("{}".encode("utf-16-le"), "UTF-16"), (b" " * 2**21, "larger"),
             (b'{"service": {}, "service": {}}', "duplicate"), (b'{"server": true}', "server"),

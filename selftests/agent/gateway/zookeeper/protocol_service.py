@@ -230,6 +230,21 @@ def test_mistakes_in_the_configuration_are_named():
         assert "127.0.0.1:2181" in subprocess.check_output([SHIPPED, "--check", name], text=True)
 
 
+def test_a_zoo_cfg_is_translated_without_its_passwords():
+    Path("zoo.cfg").write_text("\n".join((
+        "ssl.keyStore.password=hunter2", "tickTime=2000", "dataDir=/var/lib/zookeeper",
+        "clientPort=2181", "#secureClientPort=2281", "maxSessionTimeout=60000",
+        "server.1=a:2888:3888", "server.2=b:2888:3888", "maxClientCnxns=60")))
+    done = subprocess.run([SHIPPED, "--check", "zoo.cfg"], capture_output=True, text=True)
+    equal((done.returncode, done.stderr.partition("zookeeper.conf(5): ")[2].split("; ")), (1, [
+        "clientPort -> Listen = ADDRESS:PORT, with AllowPlaintext = yes for other hosts",
+        "ssl.keyStore.* -> Certificate and PrivateKey, as PEM files without a password",
+        "maxSessionTimeout -> the same, with a unit such as ms",
+        "server.*, dataDir -> see paxosd.conf(5)", "tickTime -> not needed",
+        "maxClientCnxns -> no equivalent\n"]))
+    assert "hunter2" not in done.stderr
+
+
 def test_a_port_that_is_taken_is_named():
     gateways = start()
     equal(launch(gateways, SHIPPED, f"Listen = {gateways[0].address}\n").wait(PATIENCE), 3)
