@@ -2,7 +2,7 @@
 #ifndef _PAXOS_GATEWAY_DRAW_H
 #define _PAXOS_GATEWAY_DRAW_H
 
-#include "gateway/arena.h"
+#include "gateway/etcd/grpc/message.h"
 
 /* Random messages, the same for the same *@state. */
 uint64_t draw_number(uint64_t *state);
