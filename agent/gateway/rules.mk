@@ -12,3 +12,6 @@ GATEWAY_BASE := $(addprefix agent/gateway/,arena buffer foreign metrics metrics_
 GATEWAY_SHARED := agent/gateway/main $(GATEWAY_BASE) $(GATEWAY_NET) $(GATEWAY_STORE)
 
 $(call both,agent/gateway/%): BASE_CFLAGS += $(CORE_INCLUDES)
+# See store/store.h. The tools below these directories set flags of their own.
+$(call both,$(addprefix agent/gateway/,etcd/% zookeeper/% consul/%)): \
+	MORE_CFLAGS = -DGATEWAY_DIALECT

@@ -32,11 +32,8 @@ bool entries_prepare(struct scan *scan, struct arena *arena, const char *key, bo
 	if (!room)
 		return false;
 	end = entry_end(room, key);
-	scan->request = space_request(consul, PAXOS_OP_GET);
-	scan->request.flags = tree ? PAXOS_F_PREFIX : PAXOS_F_RANGE;
-	scan->request.key = (struct paxos_bytes){ room, end.length - 1 };
-	if (!tree)
-		scan->request.end = end;
+	scan_set(scan, consul, tree ? PAXOS_F_PREFIX : PAXOS_F_RANGE,
+		 (struct paxos_bytes){ room, end.length - 1 }, tree ? NO_BYTES : end);
 	return true;
 }
 
@@ -59,9 +56,9 @@ static struct entry entry_of(const struct paxos_pair *pair)
 	return entry;
 }
 
-struct entry *entries_of(struct scan *scan, const struct paxos_pair *pairs, size_t *n)
+struct entry *entries_of(struct collection *all, const struct paxos_pair *pairs, size_t *n)
 {
-	struct entry *entries = arena_take(scan->arena, *n * sizeof(*entries));
+	struct entry *entries = arena_take(all->arena, *n * sizeof(*entries));
 	size_t i, found = 0;
 
 	for (i = 0; entries && i < *n; i++) {

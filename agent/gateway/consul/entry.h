@@ -7,7 +7,7 @@
 #include "batch.h"
 #include "body.h"
 #include "layout.h"
-#include "scan.h"
+#include "gateway/store/scan.h"
 
 #define VALUE_MOST (512 << 10)
 
@@ -31,8 +31,8 @@ struct entry {
 bool entry_key_fits(const char *key, struct fault *fault);
 /* Set up @scan to read @key, or the @tree below it. False: @arena has no memory. */
 bool entries_prepare(struct scan *scan, struct arena *arena, const char *key, bool tree);
-/* Turn the *@n pairs of @scan into *@n entries, in its memory. NULL: out of memory. */
-struct entry *entries_of(struct scan *scan, const struct paxos_pair *pairs, size_t *n);
+/* Turn the *@n pairs of @all into *@n entries, in its memory. NULL: out of memory. */
+struct entry *entries_of(struct collection *all, const struct paxos_pair *pairs, size_t *n);
 
 /* Write the value, Flags and LockIndex. With @if_changed, an equal entry keeps its revision. */
 void entry_put(struct batch *batch, const struct entry *entry, bool if_changed);

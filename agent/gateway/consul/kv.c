@@ -2,6 +2,7 @@
 /* /v1/kv. Plain writes need no read, so they go straight to the store. */
 
 #include "gateway/refusal.h"
+#include "options.h"
 #include "print.h"
 #include "query.h"
 #include "txn.h"
@@ -101,7 +102,7 @@ static void kv_write(struct request *request, struct batch *batch)
 		return;
 	}
 	write->request = request;
-	if (!batch_send(batch, &write->ask, kv_written))
+	if (!batch_send(batch, consul, &write->ask, kv_written))
 		reply_error(request, -ENOMEM);
 }
 

@@ -20,7 +20,7 @@
 
 /**
  * struct query - a read, which is repeated until its index has passed @after
- * @scan: of the keys; for the mirror, only its barrier
+ * @read: of the keys; for the mirror, only its barrier
  * @highest: the last revision in which one of the @n @entries changed
  * @until: when it stops blocking; 0: it does not block
  * @gets: the request is a GET. Others change something, and go on if their client leaves
@@ -28,7 +28,7 @@
  * @stirred: the topic has changed since the read began; @changed: since the query did
  */
 struct query {
-	struct scan scan;
+	struct collection read;
 	struct subscription subscription;
 	struct feed_wait wait;
 	struct timer timer;
@@ -47,7 +47,7 @@ struct query {
 
 static LIST_HEAD(blocked, query) blocked;
 
-static void query_read(struct query *query, bool local);
+static void query_read(struct query *query, enum read_purpose purpose);
 
 /* Milliseconds since this host knew a leader; 0: it does. */
 static uint64_t last_contact(void)
@@ -79,7 +79,7 @@ static void query_end(struct request *request)
 	topic_unsubscribe(&query->subscription);
 	feed_cancel(&query->wait);
 	turn_end(&query->turn);
-	scan_end(&query->scan);
+	collection_end(&query->read);
 }
 
 static void query_fail(struct query *query, int error)
@@ -91,7 +91,7 @@ static void query_fail(struct query *query, int error)
 /* The first read has asked a quorum, and this replica never goes back. */
 static void query_resume(struct turn *turn)
 {
-	query_read(owner_of(turn, struct query, turn), true);
+	query_read(owner_of(turn, struct query, turn), READ_FOLLOW_UP);
 }
 
 /* One change wakes all queries of a topic. A copy for each at once may not fit into memory. */
@@ -111,7 +111,7 @@ static void query_confirm(struct timer *timer)
 	struct query *query = owner_of(timer, struct query, timer);
 
 	turn_end(&query->turn);
-	query_read(query, false);
+	query_read(query, READ_LATEST);
 }
 
 static void query_woken(struct subscription *subscription, uint64_t revision)
@@ -135,7 +135,7 @@ static bool query_blocks(struct query *query, uint64_t index)
 	/* An index that this store has not reached may be another cluster's, and hide changes. */
 	if (now >= query->until || (query->changed && query->after > store_seen(consul->store)))
 		return false;
-	scan_end(&query->scan);
+	collection_end(&query->read);
 	query->blocked = true;
 	LIST_INSERT_HEAD(&blocked, query, among_blocked);
 	stats.blocked++;
@@ -170,7 +170,7 @@ static void query_mirrored(struct feed_wait *wait)
 
 	/* The mirror may know of a deletion that the entries do not show yet. */
 	if (query->answer_keys)
-		index = MAX(query->highest, MIN(index, query->scan.revision));
+		index = MAX(query->highest, MIN(index, query->read.revision));
 	query_decide(query, index ?: 1);
 }
 
@@ -185,21 +185,22 @@ static void query_await(struct query *query, uint64_t revision)
 	feed_await(&query->wait, revision, query_mirrored);
 }
 
-static void query_scanned(struct scan *scan, int error, const struct paxos_pair *pairs, size_t n)
+static void query_scanned(struct collection *all, int error, const struct paxos_pair *pairs,
+			  size_t n)
 {
-	struct query *query = (struct query *)scan;
+	struct query *query = (struct query *)all;
 
 	if (error == -ESTALE && query->restarts++ < RESTARTS) {
-		scan_start(scan);
+		collection_start(all, consul->store);
 		return;
 	}
-	query->entries = error ? NULL : entries_of(scan, pairs, &n);
+	query->entries = error ? NULL : entries_of(all, pairs, &n);
 	if (!query->entries) {
 		query_fail(query, error ?: -ENOMEM);
 		return;
 	}
 	turn_end(&query->turn);
-	query->large = arena_memory(scan->arena) > LARGE;
+	query->large = arena_memory(all->arena) > LARGE;
 	query->n = n;
 	for (query->highest = 0; n--;)
 		query->highest = MAX(query->highest, query->entries[n].mod);
@@ -207,7 +208,7 @@ static void query_scanned(struct scan *scan, int error, const struct paxos_pair 
 	if (query->n && !query->tree)
 		query_decide(query, query->highest);
 	else
-		query_await(query, scan->revision);
+		query_await(query, all->revision);
 }
 
 static void query_synced(struct store_call *ask, const struct paxos_result *result)
@@ -220,19 +221,20 @@ static void query_synced(struct store_call *ask, const struct paxos_result *resu
 		query_await(query, result->revision);
 }
 
-static void query_read(struct query *query, bool local)
+static void query_read(struct query *query, enum read_purpose purpose)
 {
 	query_unblock(query);
 	query->stirred = false;
-	local |= query->stale;
+	if (query->stale)
+		purpose = READ_STALE;
 	if (query->answer_keys) {
-		query->scan.request.flags &= ~PAXOS_F_LOCAL;
-		query->scan.request.flags |= local ? PAXOS_F_LOCAL : 0;
-		scan_start(&query->scan);
-	} else if (local) {
+		query->read.scan.purpose = purpose;
+		collection_start(&query->read, consul->store);
+	} else if (purpose != READ_LATEST) {
+		/* The mirror has all that these need. */
 		query_await(query, 0);
 	} else {
-		store_ask_op(consul->store, &query->scan.ask, PAXOS_OP_BARRIER, query_synced);
+		store_revision(consul->store, &query->read.scan.ask, purpose, query_synced);
 	}
 }
 
@@ -311,7 +313,7 @@ void query_mirror(struct request *request, const char *topic,
 	if (!query)
 		return;
 	query->answer = answer;
-	query_read(query, false);
+	query_read(query, READ_LATEST);
 }
 
 void query_keys(struct request *request, enum query_reach reach,
@@ -322,14 +324,15 @@ void query_keys(struct request *request, enum query_reach reach,
 
 	if (!query)
 		return;
-	if (!entries_prepare(&query->scan, call_arena(request->call), request->rest, query->tree)) {
+	if (!entries_prepare(&query->read.scan, call_arena(request->call), request->rest,
+			     query->tree)) {
 		reply_error(request, -ENOMEM);
 		return;
 	}
-	query->scan.request.flags |= reach == QUERY_NAMES ? PAXOS_F_KEYS : 0;
-	query->scan.done = query_scanned;
+	query->read.scan.flags |= reach == QUERY_NAMES ? PAXOS_F_KEYS : 0;
+	query->read.done = query_scanned;
 	query->answer_keys = answer;
-	query_read(query, false);
+	query_read(query, READ_LATEST);
 }
 
 static void queries_probed(struct store_call *ask, const struct paxos_result *result)
@@ -356,9 +359,7 @@ static void queries_look(struct timer *timer)
 	timer_set(timer, SECOND, queries_look);
 	last_contact();	/* keeps its time current */
 	if (!LIST_EMPTY(&blocked) && !probe.asked)
-		store_ask(consul->store, &probe, &(struct paxos_request){
-			.op = PAXOS_OP_BARRIER, .timeout = CUT_OFF,
-		}, queries_probed);
+		store_check_quorum(consul->store, &probe, CUT_OFF, queries_probed);
 }
 
 void queries_start(void)

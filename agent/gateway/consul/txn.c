@@ -12,7 +12,7 @@ static void txn_clear(struct txn *txn)
 	size_t i;
 
 	for (i = 0; i < txn->n_steps; i++) {
-		scan_end(&txn->steps[i].scan);
+		collection_end(&txn->steps[i].read);
 		txn->steps[i].error = NULL;
 	}
 	batch_clear(&txn->batch);
@@ -106,11 +106,11 @@ static void txn_decide(struct feed_wait *wait)
 	struct txn *txn = owner_of(wait, struct txn, wait);
 
 	verbs_apply(txn);
-	if (txn->batch.failed || txn->batch.operations.failed || txn->results.failed)
+	if (txn->batch.failed || txn->results.failed)
 		txn_finish(txn, -ENOMEM);
-	else if (txn->failed || !txn->batch.operations.length)
+	else if (txn->failed || !txn->batch.operations.n)
 		txn_finish(txn, 0);
-	else if (!batch_send(&txn->batch, &txn->ask, txn_sent))
+	else if (!batch_send(&txn->batch, consul, &txn->ask, txn_sent))
 		txn_finish(txn, -ENOMEM);
 }
 
@@ -118,7 +118,7 @@ static void txn_decide(struct feed_wait *wait)
 static void txn_guard_tree(struct txn *txn, const struct step *step)
 {
 	char *end = KEY(LAYOUT_VALUE, NULL, step->given.key);
-	struct paxos_item compare = paxos_if(PAXOS_KV_TARGET_RANGE_MOD, step->scan.request.key,
+	struct paxos_item compare = paxos_if(PAXOS_KV_TARGET_RANGE_MOD, step->read.scan.key,
 					     PAXOS_KV_RELATION_LESS, txn->revision + 1);
 
 	/* UTF-8 has no such byte. */
@@ -133,10 +133,10 @@ static void txn_know(struct txn *txn, const struct entry *entry)
 		batch_guard(&txn->batch, KEY(LAYOUT_VALUE, NULL, entry->key), entry->mod);
 }
 
-static void txn_scanned(struct scan *scan, int error, const struct paxos_pair *pairs, size_t n)
+static void txn_scanned(struct collection *all, int error, const struct paxos_pair *pairs, size_t n)
 {
-	const struct entry *entries = error ? NULL : entries_of(scan, pairs, &n);
-	const struct step *step = (struct step *)scan;
+	const struct entry *entries = error ? NULL : entries_of(all, pairs, &n);
+	const struct step *step = (struct step *)all;
 	struct txn *txn = step->txn;
 
 	if (error == -ESTALE) {
@@ -148,11 +148,11 @@ static void txn_scanned(struct scan *scan, int error, const struct paxos_pair *p
 		return;
 	}
 	/* In a new store, asking for revision 0 again gives the latest one. */
-	if (txn->revision != scan->revision && txn->has_read) {
+	if (txn->revision != all->revision && txn->has_read) {
 		txn_again(txn);
 		return;
 	}
-	txn->revision = scan->revision;
+	txn->revision = all->revision;
 	txn->has_read = true;
 	if (step->verb->flags & VERB_TREE)
 		txn_guard_tree(txn, step);
@@ -171,16 +171,17 @@ static void txn_read(struct txn *txn)
 		step = &txn->steps[txn->n_read++];
 		if (step->verb->flags & VERB_BLIND || !*step->given.key)
 			continue;
-		if (!entries_prepare(&step->scan, txn->arena, step->given.key,
+		if (!entries_prepare(&step->read.scan, txn->arena, step->given.key,
 				     step->verb->flags & VERB_TREE)) {
 			txn_finish(txn, -ENOMEM);
 			return;
 		}
 		step->txn = txn;
-		step->scan.done = txn_scanned;
-		step->scan.request.revision = txn->revision;
-		step->scan.request.flags |= txn->stale || txn->has_read ? PAXOS_F_LOCAL : 0;
-		scan_start(&step->scan);
+		step->read.done = txn_scanned;
+		step->read.scan.revision = txn->revision;
+		step->read.scan.purpose = txn->has_read ? READ_FOLLOW_UP :
+							  read_for_client(txn->stale);
+		collection_start(&step->read, consul->store);
 		return;
 	}
 	/* Sessions and lock-delays are in the mirror. */

@@ -38,7 +38,7 @@ struct verb {
  * @error: why it failed, or NULL; @invalid: the client's mistake, rather than a lost race
  */
 struct step {
-	struct scan scan;
+	struct collection read;
 	struct txn *txn;
 	const struct verb *verb;
 	const char *name;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "gateway/refusal.h"
+#include "gateway/store/consistency.h"
 #include "lock.h"
 #include "options.h"
 #include "session.h"
@@ -171,14 +172,13 @@ static void update_send(struct update *update)
 		batch_put(&update->batch, key, "[]", 0);
 	else
 		update_delete(update, key);
-	if (!batch_send(&update->batch, &update->ask, update_sent))
+	if (!batch_send(&update->batch, consul, &update->ask, update_sent))
 		update_finish(update, -ENOMEM);
 }
 
 static void update_plan(struct feed_wait *wait)
 {
 	struct update *update = owner_of(wait, struct update, wait);
-	const struct buffer *operations = &update->batch.operations;
 
 	update->node_stays = mirror_get(KEY(LAYOUT_NODE, update->node, NULL));
 	update->unfinished = false;
@@ -192,7 +192,7 @@ static void update_plan(struct feed_wait *wait)
 		update->node_stays = true;
 	}
 	update_add_sessions(update);
-	if (update->fault.code || (!operations->length && !operations->failed))
+	if (update->fault.code || (!update->batch.operations.n && !update->batch.failed))
 		update_finish(update, 0);
 	else
 		update_send(update);
@@ -224,7 +224,7 @@ void update_submit(struct update *update, const char *node, void (*plan)(struct 
 	*update = (struct update){ .plan = plan, .done = done, .ended = json_object() };
 	snprintf(update->node, sizeof(update->node), "%s", node);
 	timer_set(&update->deadline, PATIENCE, update_expire);
-	store_ask_op(consul->store, &update->ask, PAXOS_OP_BARRIER, update_synced);
+	store_revision(consul->store, &update->ask, READ_LATEST, update_synced);
 	turn_take(&update->turn, update->node, update_begin);
 }
 

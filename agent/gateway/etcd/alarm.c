@@ -5,6 +5,7 @@
  */
 #include "alarm.h"
 #include "answer.h"
+#include "gateway/store/consistency.h"
 #include "gateway/store/group.h"
 #include "services.h"
 
@@ -14,7 +15,7 @@ struct alarming {
 	struct store_call ask;
 	struct call *call;
 	const struct api_alarm_request *request;
-	enum paxos_op op;
+	enum paxos_op op;	/* that was asked for; 0: the latest revision */
 	bool raised;
 };
 
@@ -83,7 +84,7 @@ static void alarm_step(struct store_call *ask, const struct paxos_result *answer
 		answer_fail(alarming->call, answer);
 		return;
 	}
-	if (alarming->op == PAXOS_OP_BARRIER) {
+	if (!alarming->op) {
 		alarm_ask(alarming, PAXOS_OP_INFO);
 		return;
 	}
@@ -117,5 +118,5 @@ void maintenance_alarm(struct call *call, const void *message)
 		return;
 	alarming->call = call;
 	alarming->request = request;
-	alarm_ask(alarming, PAXOS_OP_BARRIER);
+	store_revision(call_gateway(call)->store, &alarming->ask, READ_LATEST, alarm_step);
 }

@@ -19,7 +19,7 @@ static void release(struct candidate *candidate)
 {
 	hub_leave(&candidate->watcher);
 	store_forget(candidate->gateway->store, &candidate->ask);
-	store_forget(candidate->gateway->store, &candidate->range.ask);
+	store_forget(candidate->gateway->store, &candidate->range.scan.ask);
 	arena_free(candidate->arena);
 	free(candidate);
 }
@@ -71,7 +71,7 @@ static void leave(struct candidate *candidate)
 		return;
 	}
 	hub_leave(&candidate->watcher);
-	store_forget(candidate->gateway->store, &candidate->range.ask);
+	store_forget(candidate->gateway->store, &candidate->range.scan.ask);
 	if (candidate->created == candidate->entered)
 		delete_key(candidate, NULL);
 	else
@@ -205,7 +205,7 @@ static void look(struct candidate *candidate)
 		.arena = candidate->arena,
 		.request = &candidate->request,
 		.keep = true,
-		.quorum = true,
+		.purpose = READ_LATEST,
 		.done = take_look,
 	};
 	range_read(&candidate->range);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "answer.h"
+#include "gateway/store/consistency.h"
 #include "gateway/store/group.h"
 #include "gateway/store/space.h"
 #include "services.h"
@@ -56,9 +57,8 @@ static void looked(struct store_call *ask, const struct paxos_result *answer)
 
 static void advertise(struct advertisement *ours)
 {
-	store_ask(ours->gateway->store, &ours->ask, &(struct paxos_request){
-		.op = PAXOS_OP_GET, .key = paxos_string(ours->key),
-	}, looked);
+	store_read(ours->gateway->store, &ours->ask, READ_LATEST,
+		   &(struct paxos_request){ .key = paxos_string(ours->key) }, looked);
 }
 
 /* Clients learn from any member where else they can go, so tell the others our URL. */
@@ -160,11 +160,10 @@ void cluster_member_list(struct call *call, const void *message)
 	if (!listing)
 		return;
 	listing->call = call;
-	store_ask(call_gateway(call)->store, &listing->ask, &(struct paxos_request){
-		.op = PAXOS_OP_GET,
-		.flags = PAXOS_F_PREFIX | (request->linearizable ? 0 : PAXOS_F_LOCAL),
-		.space = paxos_string(URLS),
-	}, answer_listing);
+	store_read(call_gateway(call)->store, &listing->ask,
+		   read_for_client(!request->linearizable),
+		   &(struct paxos_request){ .flags = PAXOS_F_PREFIX, .space = paxos_string(URLS) },
+		   answer_listing);
 }
 
 /* A member is a whole host, with locks and fencing: not for etcd's clients to change. */

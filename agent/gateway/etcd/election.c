@@ -152,7 +152,7 @@ void election_leader(struct call *call, const void *message)
 	first->limit = 1;
 	range_for(range, call);
 	range->request = first;
-	range->quorum = true;
+	range->purpose = READ_LATEST;
 	range->done = answer_leader;
 	range_read(range);
 }

@@ -22,11 +22,12 @@ static void answer_range(struct range *range, const struct paxos_result *answer)
 	call_reply(range->call, &response);
 }
 
-static void start_range(struct call *call, const struct api_range_request *request)
+static void start_range(struct call *call, const struct api_range_request *request,
+			enum read_purpose purpose)
 {
 	struct range *range;
 
-	if (list_start(call, request))
+	if (list_start(call, request, purpose))
 		return;
 	range = answer_take(call, sizeof(*range));
 	if (!range)
@@ -34,7 +35,7 @@ static void start_range(struct call *call, const struct api_range_request *reque
 	range_for(range, call);
 	range->request = request;
 	range->revision = request->revision > 0 ? request->revision : 0;
-	range->quorum = !request->serializable;
+	range->purpose = purpose;
 	range->done = answer_range;
 	range_read(range);
 }
@@ -50,11 +51,10 @@ static void take_present(struct store_call *ask, const struct paxos_result *answ
 {
 	struct past *past = (struct past *)ask;
 
-	past->request->serializable = true;
 	if (answer->error)
 		answer_fail(past->call, answer);
 	else
-		start_range(past->call, past->request);
+		start_range(past->call, past->request, READ_FOLLOW_UP);
 }
 
 void kv_range(struct call *call, const void *message)
@@ -69,7 +69,7 @@ void kv_range(struct call *call, const void *message)
 	}
 	space_clip(gateway, &request->key, &request->range_end);
 	if (request->revision <= 0) {
-		start_range(call, request);
+		start_range(call, request, read_for_client(request->serializable));
 		return;
 	}
 	past = answer_take(call, sizeof(*past));
@@ -77,8 +77,8 @@ void kv_range(struct call *call, const void *message)
 		return;
 	past->call = call;
 	past->request = request;
-	store_ask_op(gateway->store, &past->ask,
-		     request->serializable ? PAXOS_OP_INFO : PAXOS_OP_BARRIER, take_present);
+	store_revision(gateway->store, &past->ask, read_for_client(request->serializable),
+		       take_present);
 }
 
 static void count_writes(struct call *call, const struct api_txn_response *response)
@@ -194,6 +194,5 @@ void kv_compact(struct call *call, const void *message)
 		return;
 	compaction->call = call;
 	compaction->revision = request->revision;
-	store_ask_op(call_gateway(call)->store, &compaction->ask, PAXOS_OP_BARRIER,
-		     take_barrier);
+	store_revision(call_gateway(call)->store, &compaction->ask, READ_LATEST, take_barrier);
 }

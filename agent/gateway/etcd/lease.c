@@ -197,6 +197,7 @@ static void look_at_all(struct look *look)
 	look->all.keys_only = true;
 	range_for(&look->range, look->about.call);
 	look->range.request = &look->all;
+	look->range.purpose = READ_FOLLOW_UP;
 	look->range.done = take_all;
 	range_read(&look->range);
 }
@@ -259,8 +260,7 @@ void lease_time_to_live(struct call *call, const void *message)
 	look->about.call = call;
 	look->about.id = request->id;
 	look->keys = request->keys;
-	store_ask_op(call_gateway(call)->store, &look->about.ask, PAXOS_OP_BARRIER,
-		     take_barrier);
+	store_revision(call_gateway(call)->store, &look->about.ask, READ_LATEST, take_barrier);
 }
 
 /* A LeaseLeases; @room: in the list. */
@@ -333,6 +333,5 @@ void lease_leases(struct call *call, const void *message)
 	if (!leases)
 		return;
 	leases->call = call;
-	store_ask_op(call_gateway(call)->store, &leases->ask, PAXOS_OP_BARRIER,
-		     list_leases);
+	store_revision(call_gateway(call)->store, &leases->ask, READ_LATEST, list_leases);
 }

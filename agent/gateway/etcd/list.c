@@ -31,7 +31,7 @@ struct cursor {
  * @total: bytes of the response; 0 during the first pass
  */
 struct listing {
-	struct store_call ask;
+	struct scan scan;
 	struct call *call;
 	const struct api_range_request *request;
 	uint64_t revision;
@@ -51,21 +51,15 @@ static bool is_first(const struct listing *listing)
 static void ask_page(struct listing *listing)
 {
 	const struct api_range_request *request = listing->request;
-	struct gateway *gateway = call_gateway(listing->call);
-	struct paxos_request get = space_range(gateway, PAXOS_OP_GET, &request->key,
-					       &request->range_end);
+	struct scan *scan = &listing->scan;
 
-	get.after = (struct paxos_bytes){ listing->at.key, listing->at.length };
-	get.revision = listing->revision;
 	if (request->limit > 0 && !range_filters(request))
-		get.limit = request->limit - listing->at.pairs;
-	if (request->keys_only)
-		get.flags |= PAXOS_F_KEYS;
+		scan->limit = request->limit - listing->at.pairs;
 	if (is_first(listing))
-		get.flags |= PAXOS_F_TOTAL;
-	if (!is_first(listing) || request->serializable)
-		get.flags |= PAXOS_F_LOCAL;
-	store_ask(gateway->store, &listing->ask, &get, take_page);
+		scan_start(scan, call_gateway(listing->call)->store, take_page);
+	else
+		scan_resume(scan, listing->revision,
+			    (struct paxos_bytes){ listing->at.key, listing->at.length });
 }
 
 static void go_on(void *context)
@@ -242,7 +236,8 @@ static void take_page(struct store_call *ask, const struct paxos_result *page)
 	}
 }
 
-bool list_start(struct call *call, const struct api_range_request *request)
+bool list_start(struct call *call, const struct api_range_request *request,
+		enum read_purpose purpose)
 {
 	struct listing *listing;
 
@@ -255,6 +250,10 @@ bool list_start(struct call *call, const struct api_range_request *request)
 	listing->call = call;
 	listing->request = request;
 	listing->revision = request->revision > 0 ? request->revision : 0;
+	scan_set_range(&listing->scan, call_gateway(call), &request->key, &request->range_end);
+	listing->scan.flags |= PAXOS_F_TOTAL | (request->keys_only ? PAXOS_F_KEYS : 0);
+	listing->scan.purpose = purpose;
+	listing->scan.revision = listing->revision;
 	ask_page(listing);
 	return true;
 }

@@ -123,7 +123,7 @@ static void hash_page(struct range *range)
 	const struct api_key_value *kv;
 	size_t i;
 
-	if (!range->last.length)
+	if (!range->paged)
 		hashing->hash = 2166136261;
 	for (i = 0; i < range->n; i++) {
 		kv = &range->kvs[i];
@@ -152,6 +152,7 @@ static void start_hash(struct call *call, int64_t revision,
 	range_for(&hashing->range, call);
 	hashing->range.request = &hashing->all;
 	hashing->range.revision = revision > 0 ? revision : 0;
+	hashing->range.purpose = READ_REPLICA;
 	hashing->range.page = hash_page;
 	hashing->range.done = done;
 	range_read(&hashing->range);

@@ -39,7 +39,7 @@ static void look(struct observer *observer);
 static void release(struct observer *observer)
 {
 	hub_leave(&observer->watcher);
-	store_forget(observer->gateway->store, &observer->range.ask);
+	store_forget(observer->gateway->store, &observer->range.scan.ask);
 	arena_free(observer->arena);
 	free(observer);
 }
@@ -161,7 +161,7 @@ static void look(struct observer *observer)
 		.arena = observer->arena,
 		.request = &observer->request,
 		.keep = true,
-		.quorum = true,
+		.purpose = READ_LATEST,
 		.done = take_look,
 	};
 	range_read(&observer->range);
@@ -208,6 +208,6 @@ void election_observe_room(struct call *call)
 	if (!observer || !observer->full)
 		return;
 	observer->full = false;
-	if (!observer->range.ask.asked)
+	if (!observer->range.scan.ask.asked)
 		hub_join(observer->gateway, &observer->watcher);
 }

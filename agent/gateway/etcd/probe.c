@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include "alarm.h"
 #include "answer.h"
+#include "gateway/store/consistency.h"
 #include "gateway/store/space.h"
 #include "probe.h"
 
@@ -80,12 +81,12 @@ static int expire(sd_event_source *source, uint64_t usec, void *context)
 
 static void ask_local(struct probe *probe, bool count)
 {
-	static const struct bytes all = { .at = (const uint8_t *)"", .length = 1 };
-	struct paxos_request get = space_range(probe->gateway, PAXOS_OP_GET, &all, &all);
+	struct paxos_request get = space_read(probe->gateway);
 
-	get.flags |= PAXOS_F_LOCAL | (count ? PAXOS_F_COUNT : PAXOS_F_KEYS);
+	get.key = (struct paxos_bytes){ "", 1 };
+	get.flags = PAXOS_F_RANGE | (count ? PAXOS_F_COUNT : PAXOS_F_KEYS);
 	get.limit = !count;
-	store_ask(probe->gateway->store, &probe->local.ask, &get, take_read);
+	store_read(probe->gateway->store, &probe->local.ask, READ_REPLICA, &get, take_read);
 }
 
 void probe_start(struct probe *probe, struct gateway *gateway, unsigned int what,
@@ -105,8 +106,7 @@ void probe_start(struct probe *probe, struct gateway *gateway, unsigned int what
 	if (what & PROBE_LOCAL)
 		ask_local(probe, what & PROBE_COUNT);
 	if (what & PROBE_QUORUM)
-		store_ask_op(gateway->store, &probe->quorum.ask, PAXOS_OP_BARRIER,
-			     take_read);
+		store_check_quorum(gateway->store, &probe->quorum.ask, 0, take_read);
 	/* If this fails, the requests still have their own time-outs. */
 	sd_event_add_time_relative(gateway->event, &probe->timer, CLOCK_MONOTONIC,
 				   store_group(gateway->store)->leader ? READ_US :

@@ -46,21 +46,17 @@ static uint32_t shown(const struct range *range)
 
 static void take_get(struct store_call *ask, const struct paxos_result *answer);
 
-static void ask_page(struct range *range)
+static void ask_first_page(struct range *range, enum read_purpose purpose)
 {
-	const uint64_t limit = limit_of(range);
-	struct paxos_request get = space_range(range->gateway, PAXOS_OP_GET,
-					       &range->request->key,
-					       &range->request->range_end);
+	struct scan *scan = &range->scan;
 
-	get.after = to_store(&range->last);
-	get.revision = range->revision;
-	get.limit = limit ? limit - range->n : 0;
-	get.flags |= shown(range) | (range->quorum ? 0 : PAXOS_F_LOCAL);
+	scan_set_range(scan, range->gateway, &range->request->key, &range->request->range_end);
+	scan->purpose = purpose;
+	scan->revision = range->revision;
+	scan->limit = limit_of(range);
 	/* Without a limit, all are counted here. */
-	if (limit && !range->last.length)
-		get.flags |= PAXOS_F_TOTAL;
-	store_ask(range->gateway->store, &range->ask, &get, take_get);
+	scan->flags |= shown(range) | (scan->limit ? PAXOS_F_TOTAL : 0);
+	scan_start(scan, range->gateway->store, take_get);
 }
 
 static bool make_room(struct range *range, size_t more)
@@ -125,11 +121,13 @@ static void take_get(struct store_call *ask, const struct paxos_result *answer)
 	bool more;
 
 	if (answer->error == -ESTALE && range->now) {
+		const enum read_purpose purpose = range->paged ? READ_FOLLOW_UP : range->purpose;
+
 		/* What "now" was is compacted already: begin again. */
-		range->last.length = 0;
+		range->paged = false;
 		range->n = 0;
 		range->revision = 0;
-		ask_page(range);
+		ask_first_page(range, purpose);
 		return;
 	}
 	if (answer->error) {
@@ -137,7 +135,7 @@ static void take_get(struct store_call *ask, const struct paxos_result *answer)
 		return;
 	}
 	more = answer->more;
-	if (!range->last.length)
+	if (!range->paged)
 		range->count = answer->count;
 	if (!range_take(range, answer, !range->page && (range->keep || more))) {
 		range->done(range, &failed);
@@ -148,17 +146,11 @@ static void take_get(struct store_call *ask, const struct paxos_result *answer)
 	if (range->page)
 		range->page(range);
 	if (more && !range->more && range->n > before) {
-		/* The rest is read as it was then. */
-		range->last = range->kvs[range->n - 1].key;
-		if (range->page) {
+		if (range->page)
 			range->n = 0;
-			if (!keep_bytes(range, &range->last)) {
-				range->done(range, &failed);
-				return;
-			}
-		}
-		range->quorum = false;
-		ask_page(range);
+		range->paged = true;
+		range->scan.limit = limit ? limit - range->n : 0;
+		scan_next(&range->scan, answer);
 		return;
 	}
 	if (!limit && shown(range) != PAXOS_F_COUNT)
@@ -176,7 +168,7 @@ void range_for(struct range *range, struct call *call)
 void range_read(struct range *range)
 {
 	range->now = !range->revision;
-	ask_page(range);
+	ask_first_page(range, range->purpose);
 }
 
 bool range_wants(const struct api_range_request *request,

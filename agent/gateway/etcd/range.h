@@ -8,6 +8,7 @@
  */
 
 #include "answer.h"
+#include "gateway/store/scan.h"
 
 /**
  * struct range - one reading
@@ -15,24 +16,23 @@
  * @call: for whom; only range_for() and whoever reads use it
  * @request: etcd's
  * @revision: read at this one; 0: now. Then: the revision that was read
- * @quorum: have everything that was chosen before the question
  * @keep: the answer must outlive @done, so the bytes are copied
  * @raw: all pairs are wanted, whatever limit @request has
- * @page: takes the pairs of each answer, which are not collected then; may be NULL. While
- *	  @last is empty, these are the first ones, perhaps once more
+ * @page: takes the pairs of each answer, which are not collected then; may be NULL. Until
+ *	  @paged is set, these are the first ones, perhaps once more
  * @done: @answer says whether it went well
  * @kvs: @n pairs in the order of their keys
  * @count: of all keys in the range
  * @more: there are more than these
  */
 struct range {
-	struct store_call ask;
+	struct scan scan;
 	struct gateway *gateway;
 	struct arena *arena;
 	struct call *call;
 	const struct api_range_request *request;
 	uint64_t revision;
-	bool quorum;
+	enum read_purpose purpose;
 	bool keep;
 	bool raw;
 	void (*page)(struct range *range);
@@ -44,7 +44,7 @@ struct range {
 	bool more;
 	bool now;
 	size_t room;
-	struct bytes last;
+	bool paged;
 };
 
 /* Set the first fields, for a reading in memory of @call. */

@@ -8,6 +8,7 @@
 #include "backup.h"
 #include "gateway/etcd/grpc/fields.h"
 #include "gateway/refusal.h"
+#include "gateway/store/consistency.h"
 #include "gateway/store/group.h"
 #include "gateway/worker.h"
 #include "snapshot.h"
@@ -205,7 +206,7 @@ void snapshot_take(struct call *call, const void *request)
 	transfer->group = store_group(gateway->store)->number;
 	transfer->backup.fd = -1;
 	*call_context(call) = transfer;
-	store_ask_op(gateway->store, &transfer->ask, PAXOS_OP_BARRIER, take_barrier);
+	store_revision(gateway->store, &transfer->ask, READ_LATEST, take_barrier);
 }
 
 void snapshot_gone(struct call *call)

@@ -136,14 +136,11 @@ static void take_entry(struct store_call *ask, const struct paxos_result *answer
 static void propose(struct txn *txn)
 {
 	static const struct paxos_result too_many = { .error = -E2BIG, .text = "" };
-	struct paxos_request entry;
-	const int error = txn_write(txn, &entry);
+	const int error = txn_write(txn, take_entry);
 
-	if (!error)
-		store_ask(call_gateway(txn->call)->store, &txn->ask, &entry, take_entry);
-	else if (error == -E2BIG)
+	if (error == -E2BIG)
 		take_entry(&txn->ask, &too_many);
-	else
+	else if (error)
 		txn_fail(txn, error);
 }
 
@@ -186,6 +183,7 @@ static void ask_reads(struct txn *txn)
 		read->range = (struct range){
 			.request = &read->request,
 			.revision = read->request.revision ?: (int64_t)txn->past,
+			.purpose = READ_FOLLOW_UP,
 			.keep = true,
 			.done = take_read,
 		};
@@ -219,8 +217,8 @@ static void take_revision(struct store_call *ask,
 static void begin(struct txn *txn)
 {
 	if (txn->guarded)
-		store_ask_op(call_gateway(txn->call)->store, &txn->ask,
-			     PAXOS_OP_BARRIER, take_revision);
+		store_revision(call_gateway(txn->call)->store, &txn->ask, READ_LATEST,
+			       take_revision);
 	else
 		propose(txn);
 }

@@ -133,10 +133,10 @@ bool txn_gather(struct txn *txn);
 bool txn_plan(struct txn *txn);
 
 /*
- * txn_write.c: the entry, valid until the next call of this. -EMSGSIZE: no memory;
+ * txn_write.c: send the entry. -EMSGSIZE: no memory;
  * -E2BIG: a section has more than TXN_STEPS items.
  */
-int txn_write(const struct txn *txn, struct paxos_request *request);
+int txn_write(struct txn *txn, store_done done);
 
 /* txn_answer.c: ask for what the answers need: how much that is, or -1: no memory. */
 int txn_look(struct txn *txn);

@@ -90,6 +90,7 @@ int txn_look(struct txn *txn)
 		range_for(&past->range, txn->call);
 		past->range.request = &past->request;
 		past->range.revision = txn->past;
+		past->range.purpose = READ_FOLLOW_UP;
 		past->range.keep = true;
 		past->range.done = take_past;
 		if (past->request.revision > 0)

@@ -1,27 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <string.h>
-#include "gateway/store/space.h"
+#include "gateway/store/batch.h"
 #include "txn.h"
 
 /* A transaction as the entry that the store gets. */
-
-/* One more than three sections may have, so that too many are refused. */
-#define ITEMS (3 * TXN_STEPS + 1)
-
-/* @arena: of the call. @starved: it had no room for some item */
-struct entry {
-	struct paxos_item items[ITEMS];
-	size_t n;
-	struct arena *arena;
-	bool starved;
-};
-
-static void add(struct entry *entry, struct paxos_item item)
-{
-	if (entry->n < ITEMS)
-		entry->items[entry->n++] = item;
-}
 
 static int64_t number_of(const struct api_compare *compare)
 {
@@ -56,12 +39,11 @@ static const uint8_t targets[][2] = {
 };
 
 /* The end of a range in @item is followed by the @value to compare with. */
-static void append_value(struct entry *entry, struct paxos_item *item,
+static void append_value(struct batch *entry, struct paxos_item *item,
 			 const struct bytes *value)
 {
-	uint8_t *both = arena_take(entry->arena, item->value.length + value->length + 1);
+	uint8_t *both = batch_memory(entry, item->value.length + value->length + 1);
 
-	entry->starved |= !both;
 	if (!both)
 		return;
 	item->number = item->value.length;
@@ -71,7 +53,7 @@ static void append_value(struct entry *entry, struct paxos_item *item,
 	item->value = (struct paxos_bytes){ both, item->number + value->length };
 }
 
-static void write_compare(struct entry *entry, uint8_t section,
+static void write_compare(struct batch *entry, uint8_t section,
 			  const struct api_compare *compare)
 {
 	const bool range = compare->range_end.length;
@@ -95,10 +77,10 @@ static void write_compare(struct entry *entry, uint8_t section,
 	} else {
 		return;
 	}
-	add(entry, item);
+	batch_add(entry, item);
 }
 
-static void write_compares(struct entry *entry, uint8_t section,
+static void write_compares(struct batch *entry, uint8_t section,
 			   const struct list *compares)
 {
 	const struct api_compare *compare = compares->items;
@@ -123,7 +105,7 @@ static bool one_zero(const struct bytes *bytes)
 }
 
 /* Every feature level knows how to delete a prefix, and only the later ones a range. */
-static void write_delete(struct entry *entry, uint8_t section,
+static void write_delete(struct batch *entry, uint8_t section,
 			 const struct api_delete_range_request *gone)
 {
 	struct paxos_item item = paxos_do(section, PAXOS_KV_OPERATION_DELETE_PREFIX,
@@ -137,10 +119,10 @@ static void write_delete(struct entry *entry, uint8_t section,
 		item.what = PAXOS_KV_OPERATION_DELETE_RANGE;
 		item.value = space_end(&gone->range_end);
 	}
-	add(entry, item);
+	batch_add(entry, item);
 }
 
-static void write_put(struct entry *entry, uint8_t section,
+static void write_put(struct batch *entry, uint8_t section,
 		      const struct api_put_request *put)
 {
 	static const uint8_t operations[2][2] = {
@@ -152,27 +134,26 @@ static void write_put(struct entry *entry, uint8_t section,
 					   space_lease(put->lease));
 
 	item.what = operations[put->ignore_value][put->ignore_lease];
-	add(entry, item);
+	batch_add(entry, item);
 }
 
-static void write_keyless(struct entry *entry, uint8_t section, uint8_t what,
+static void write_keyless(struct batch *entry, uint8_t section, uint8_t what,
 			  uint64_t number)
 {
-	add(entry, (struct paxos_item){ .section = section, .what = what, .number = number });
+	batch_add(entry, (struct paxos_item){ .section = section, .what = what, .number = number });
 }
 
-static void write_ops(struct entry *entry, uint8_t section, const struct list *ops);
+static void write_ops(struct batch *entry, uint8_t section, const struct list *ops);
 
-static void write_nested(struct entry *entry, uint8_t section,
+static void write_nested(struct batch *entry, uint8_t section,
 			 const struct api_txn_request *request)
 {
-	const size_t nest = entry->n;
+	const size_t nest = batch_position(entry);
 
-	if (nest == ITEMS)
-		return;
 	write_keyless(entry, section, PAXOS_KV_OPERATION_NEST, 0);
 	write_compares(entry, section, &request->compare);
-	entry->items[nest].number = entry->n - nest - 1;
+	if (!entry->failed)
+		entry->operations.at[nest].number = batch_position(entry) - nest - 1;
 	write_ops(entry, section, &request->success);
 	if (request->failure.n)
 		write_keyless(entry, section, PAXOS_KV_OPERATION_OTHERWISE, 0);
@@ -180,7 +161,7 @@ static void write_nested(struct entry *entry, uint8_t section,
 	write_keyless(entry, section, PAXOS_KV_OPERATION_END, 0);
 }
 
-static void write_ops(struct entry *entry, uint8_t section, const struct list *ops)
+static void write_ops(struct batch *entry, uint8_t section, const struct list *ops)
 {
 	const struct api_request_op *op = ops->items;
 	size_t i;
@@ -199,7 +180,7 @@ static void write_ops(struct entry *entry, uint8_t section, const struct list *o
 }
 
 /* Nothing has changed in the range of @read, and no key has come or gone. */
-static void write_guard(struct entry *entry, const struct txn_read *read)
+static void write_guard(struct batch *entry, const struct txn_read *read)
 {
 	const struct api_range_request *request = &read->request;
 	const struct paxos_bytes key = to_store(&request->key);
@@ -210,18 +191,18 @@ static void write_guard(struct entry *entry, const struct txn_read *read)
 	size_t i;
 
 	for (i = 0; i < range->n; i++)
-		add(entry, paxos_if(PAXOS_KV_TARGET_MOD, to_store(&range->kvs[i].key),
-				    PAXOS_KV_RELATION_EQUAL,
-				    range->kvs[i].mod_revision));
+		batch_add(entry, paxos_if(PAXOS_KV_TARGET_MOD, to_store(&range->kvs[i].key),
+					  PAXOS_KV_RELATION_EQUAL,
+					  range->kvs[i].mod_revision));
 	older.value = space_end(&request->range_end);
 	if (request->range_end.length)
-		add(entry, older);
+		batch_add(entry, older);
 	else if (!range->n)
-		add(entry, paxos_if(PAXOS_KV_TARGET_MOD, key,
-				    PAXOS_KV_RELATION_EQUAL, 0));
+		batch_add(entry, paxos_if(PAXOS_KV_TARGET_MOD, key,
+					  PAXOS_KV_RELATION_EQUAL, 0));
 }
 
-static void write_guarded(struct entry *entry, const struct txn *txn)
+static void write_guarded(struct batch *entry, const struct txn *txn)
 {
 	const struct txn_step *step = txn->steps;
 	const struct api_request_op *op;
@@ -235,31 +216,29 @@ static void write_guarded(struct entry *entry, const struct txn *txn)
 		if (op->request_delete_range)
 			write_delete(entry, PAXOS_KV_SECTION_THEN, op->request_delete_range);
 		if (op->request_put)
-			add(entry, paxos_put(PAXOS_KV_SECTION_THEN,
-					     to_store(&op->request_put->key),
-					     to_store(&step[i].value),
-					     space_lease(step[i].lease)));
+			batch_add(entry, paxos_put(PAXOS_KV_SECTION_THEN,
+						   to_store(&op->request_put->key),
+						   to_store(&step[i].value),
+						   space_lease(step[i].lease)));
 	}
 }
 
 /* Whatever the store would take, the limit is the same at every feature level. */
-static bool too_many(const struct entry *entry)
+static bool too_many(const struct batch *entry)
 {
+	const struct paxos_item *operations = entry->operations.at;
 	size_t i;
 
-	for (i = TXN_STEPS; i < entry->n; i++)
-		if (entry->items[i].section == entry->items[i - TXN_STEPS].section)
+	for (i = TXN_STEPS; i < entry->operations.n; i++)
+		if (operations[i].section == operations[i - TXN_STEPS].section)
 			return true;
-	return false;
+	return entry->compares.n > TXN_STEPS;
 }
 
-int txn_write(const struct txn *txn, struct paxos_request *request)
+int txn_write(struct txn *txn, store_done done)
 {
-	static struct entry entry;
+	struct batch entry = { .borrows = true };
 
-	entry.n = 0;
-	entry.arena = call_arena(txn->call);
-	entry.starved = false;
 	if (txn->guarded) {
 		write_guarded(&entry, txn);
 	} else {
@@ -267,6 +246,8 @@ int txn_write(const struct txn *txn, struct paxos_request *request)
 		write_ops(&entry, PAXOS_KV_SECTION_THEN, &txn->request->success);
 		write_ops(&entry, PAXOS_KV_SECTION_ELSE, &txn->request->failure);
 	}
-	*request = space_txn(call_gateway(txn->call), entry.items, entry.n);
-	return entry.starved ? -EMSGSIZE : too_many(&entry) ? -E2BIG : 0;
+	if (!too_many(&entry))
+		return batch_send(&entry, call_gateway(txn->call), &txn->ask, done) ? 0 : -EMSGSIZE;
+	batch_clear(&entry);
+	return -E2BIG;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <stdlib.h>
+#include "consistency.h"
 #include "hub.h"
 
 #define WAIT_MS	 1000	/* the kernel's watch says how far it has come after that */
@@ -398,8 +399,7 @@ static void ask_now(void)
 {
 	hub.state = HUB_ASKS;
 	if (!hub.now.asked)
-		store_ask_op(hub.gateway->store, &hub.now, PAXOS_OP_BARRIER,
-			     take_now);
+		store_revision(hub.gateway->store, &hub.now, READ_LATEST, take_now);
 }
 
 static void prepare(struct gateway *gateway, struct pull *pull, uint32_t wait)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include "consistency.h"
 #include "gateway/gateway.h"
 #include "gateway/net/wire.h"
 #include "group.h"
@@ -34,8 +35,7 @@ static int look(sd_event_source *source, uint64_t usec, void *context)
 	(void)context;
 	sd_event_source_set_time(source, usec + LOOK_US);
 	if (leader.gateway->wire->need_leader && !leader.ask.asked)
-		store_ask_op(leader.gateway->store, &leader.ask, PAXOS_OP_BARRIER,
-			     take_barrier);
+		store_check_quorum(leader.gateway->store, &leader.ask, 0, take_barrier);
 	return 0;
 }
 

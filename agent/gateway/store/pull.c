@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include "consistency.h"
 #include "pull.h"
 
 /* Of one revision; what all arenas may have together is the tighter limit. */
@@ -138,12 +139,11 @@ static void take_before(struct store_call *ask, const struct paxos_result *answe
 
 static void ask_before(struct pull *pull, const struct paxos_pair *kv)
 {
-	struct paxos_request request = space_request(pull->gateway, PAXOS_OP_GET);
+	struct paxos_request request = space_read(pull->gateway);
 
-	request.flags = PAXOS_F_LOCAL;
 	request.key = kv->key;
 	request.revision = kv->mod - 1;
-	store_ask(pull->gateway->store, &pull->ask, &request, take_before);
+	store_read(pull->gateway->store, &pull->ask, READ_FOLLOW_UP, &request, take_before);
 }
 
 /* Ask for the next pair that is missing; if there is none, tell all. */
@@ -265,15 +265,17 @@ no_memory:
 
 void pull_ask(struct pull *pull)
 {
-	struct paxos_request request = space_range(pull->gateway, PAXOS_OP_WATCH,
-						   &pull->key, &pull->end);
+	struct paxos_request request = space_request(pull->gateway, PAXOS_OP_WATCH);
 
+	request.key = to_store(&pull->key);
+	request.end = space_end(&pull->end);
 	request.revision = pull->next;
 	request.sub = pull->sub;
 	request.timeout = pull->wait;
-	request.flags |= (pull->before ? PAXOS_F_BEFORE : 0) |
-			 (pull->gateway->small ? PAXOS_F_SMALL : 0) |
-			 (pull->wait ? 0 : PAXOS_F_NOWAIT);
+	request.flags = (pull->end.length ? PAXOS_F_RANGE : 0) |
+			(pull->before ? PAXOS_F_BEFORE : 0) |
+			(pull->gateway->small ? PAXOS_F_SMALL : 0) |
+			(pull->wait ? 0 : PAXOS_F_NOWAIT);
 	store_ask(pull->gateway->store, &pull->ask, &request, take_pull);
 }
 

@@ -48,15 +48,9 @@ struct paxos_request space_request(const struct gateway *gateway,
 	};
 }
 
-struct paxos_request space_range(const struct gateway *gateway, enum paxos_op op,
-				 const struct bytes *key, const struct bytes *end)
+struct paxos_request space_read(const struct gateway *gateway)
 {
-	struct paxos_request request = space_request(gateway, op);
-
-	request.key = to_store(key);
-	request.end = space_end(end);
-	request.flags = end->length ? PAXOS_F_RANGE : 0;
-	return request;
+	return space_request(gateway, PAXOS_OP_GET);
 }
 
 struct paxos_request space_txn(const struct gateway *gateway,

@@ -36,9 +36,8 @@ void space_clip(const struct gateway *gateway, struct bytes *key, struct bytes *
 /* A request whose keys are the clients'. */
 struct paxos_request space_request(const struct gateway *gateway,
 				   enum paxos_op op);
-/* The same for a GET or WATCH of a range, and for a transaction. */
-struct paxos_request space_range(const struct gateway *gateway, enum paxos_op op,
-				 const struct bytes *key, const struct bytes *end);
+/* The same for store_read(), and for a transaction. */
+struct paxos_request space_read(const struct gateway *gateway);
 struct paxos_request space_txn(const struct gateway *gateway,
 			       const struct paxos_item *items, size_t n);
 /* The end of a range, as the library takes it. */

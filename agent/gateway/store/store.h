@@ -9,6 +9,11 @@
 
 #include "lib/paxosclient.h"
 
+/* Dialects read through consistency.h or scan.h. */
+#ifdef GATEWAY_DIALECT
+#pragma GCC poison PAXOS_OP_GET PAXOS_OP_LIST PAXOS_OP_BARRIER PAXOS_F_LOCAL
+#endif
+
 struct gateway;
 struct group;
 struct store;

@@ -26,24 +26,27 @@ void census_add(int nodes)
 
 void census_forget(void)
 {
-	scan_end(&census.scan);
+	scan_stop(&census.scan);
 	census.state = CENSUS_NONE;
 	census.shown = 0;
 }
 
-static bool census_visit(struct scan *scan, const struct paxos_pair *pair)
+static void census_done(int error)
 {
-	(void)scan;
-	census.count += layout_part(pair->key) == PART_DATA;
-	return true;
-}
-
-static void census_done(struct scan *scan, int error)
-{
-	scan_end(scan);
 	census.state = error ? CENSUS_NONE : CENSUS_DONE;
 	census_add(0);
 	feed_pump();
+}
+
+static void census_take(struct store_call *ask, const struct paxos_result *page)
+{
+	size_t i;
+
+	(void)ask;
+	for (i = 0; i < page->n_pairs; i++)
+		census.count += layout_part(page->pairs[i].key) == PART_DATA;
+	if (!scan_next(&census.scan, page))
+		census_done(page->error);
 }
 
 void census_start(struct gateway *gateway, uint64_t revision)
@@ -51,13 +54,14 @@ void census_start(struct gateway *gateway, uint64_t revision)
 	if (census.state != CENSUS_NONE)
 		return;
 	census.count = 0;
-	census.scan = (struct scan){
-		.gateway = gateway, .revision = revision,
-		.visit = census_visit, .done = census_done,
-	};
 	/* The store is empty, and a scan of revision 0 would read a later one. */
-	if (!revision)
-		census_done(&census.scan, 0);
-	else if (scan_start(&census.scan, paxos_string(LAYOUT_TREE)))
-		census.state = CENSUS_COUNTS;
+	if (!revision) {
+		census_done(0);
+		return;
+	}
+	census.state = CENSUS_COUNTS;
+	census.scan = (struct scan){ .purpose = READ_FOLLOW_UP, .revision = revision };
+	scan_set(&census.scan, gateway, PAXOS_F_PREFIX | PAXOS_F_KEYS, paxos_string(LAYOUT_TREE),
+		 paxos_string(""));
+	scan_start(&census.scan, gateway->store, census_take);
 }

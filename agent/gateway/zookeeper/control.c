@@ -29,8 +29,8 @@ void control_sync(struct request *request)
 	jute_put_bytes(&request->body, request->ops->path);
 	request->silent = true;
 	request->state = REQUEST_RUNNING;
-	store_ask_op(request->client->gateway->store, &request->call, PAXOS_OP_BARRIER,
-		     control_answered);
+	store_revision(request->client->gateway->store, &request->call, READ_LATEST,
+		       control_answered);
 }
 
 void control_close(struct request *request)

@@ -2,37 +2,16 @@
 #include "census.h"
 #include "client.h"
 #include "feed.h"
-#include "gateway/store/group.h"
-#include "gateway/store/hub.h"
 #include "inquiry.h"
 #include "newborn.h"
 #include "window.h"
 
 static struct {
 	struct gateway *gateway;
-	struct watcher watcher;
-	struct cluster_id cluster;
-	uint64_t revision;
-	bool runs;
 	bool protected;
 	TAILQ_HEAD(waiting, client) waiting;
 	unsigned int n_waiting;
 } feed = { .waiting = TAILQ_HEAD_INITIALIZER(feed.waiting) };
-
-bool feed_runs(void)
-{
-	return feed.runs;
-}
-
-bool feed_outdated(void)
-{
-	return !group_in_cluster(store_group(feed.gateway->store), &feed.cluster);
-}
-
-uint64_t feed_revision(void)
-{
-	return feed.revision;
-}
 
 bool feed_protected(void)
 {
@@ -64,7 +43,7 @@ void feed_forget(struct client *client)
 
 bool feed_reached(struct client *client, uint64_t revision, bool silent)
 {
-	if (feed.runs && feed.revision >= revision)
+	if (feed_runs() && feed_revision() >= revision)
 		return true;
 	feed_wake(client);
 	if (silent)
@@ -133,65 +112,37 @@ static size_t feed_take_revision(const struct change *changes, size_t most)
 
 static void feed_moved(uint64_t revision)
 {
-	feed.revision = revision;
 	census_start(feed.gateway, revision);
 	window_move(revision);
 	feed_pump();
 }
 
-static void feed_began(struct watcher *watcher, uint64_t revision)
+static bool feed_take_all(const struct change *changes, size_t n)
 {
-	(void)watcher;
-	feed.cluster = store_group(feed.gateway->store)->cluster;
-	feed.runs = true;
-	feed_moved(revision);
+	size_t i = 0;
+
+	while (i < n)
+		i += feed_take_revision(changes + i, n - i);
+	return true;
 }
 
-static void feed_restart(enum drop why)
+/* Clients find out about missing changes when they restore their watches. */
+static void feed_lost(enum feed_loss loss)
 {
-	clients_drop(feed.gateway, why);
+	clients_drop(feed.gateway, loss == FEED_RESTORED ? DROP_EXPIRED : DROP_COMPACTED);
 	census_forget();
 	window_move(UINT64_MAX);
 	feed_start(feed.gateway);
 }
 
-static void feed_changed(struct watcher *watcher, const struct change *changes, size_t n)
-{
-	const uint64_t revision = hub_next(watcher) - 1;
-	size_t i = 0;
-
-	if (feed_outdated()) {
-		hub_leave(watcher);
-		feed_restart(DROP_EXPIRED);
-		return;
-	}
-	while (i < n)
-		i += feed_take_revision(changes + i, n - i);
-	if (n || revision != feed.revision)
-		feed_moved(revision);
-}
-
-/* Changes are missing. Clients find out about them when they restore their watches. */
-static void feed_lost(struct watcher *watcher)
-{
-	(void)watcher;
-	feed_restart(DROP_COMPACTED);
-}
-
 void feed_start(struct gateway *gateway)
 {
-	/* Fetching large data would take longer than writing it, and compaction would pass by. */
-	gateway->small = true;
-	feed.gateway = gateway;
-	feed.runs = false;
-	feed.protected = false;
-	feed.watcher = (struct watcher){
-		.pull = { .key = BYTES("\0"), .end = BYTES("\0") },
-		.began = feed_began,
-		.changed = feed_changed,
-		.lost = feed_lost,
-		.curious = true,
+	static const struct feed_reader reader = {
+		.take = feed_take_all, .moved = feed_moved, .lost = feed_lost,
 	};
+
+	feed.gateway = gateway;
+	feed.protected = false;
 	inquiries_start(gateway);
-	hub_join(gateway, &feed.watcher);
+	feed_from_now(gateway, &reader);
 }

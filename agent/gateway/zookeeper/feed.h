@@ -2,21 +2,16 @@
 #ifndef _PAXOS_ZOOKEEPER_FEED_H
 #define _PAXOS_ZOOKEEPER_FEED_H
 
-/* Follows all changes below Prefix, in order, and passes them to watches and sessions. */
+/*
+ * Passes the feed's changes to watches and sessions. Once feed_outdated(), no connection may
+ * go on: see session_name().
+ */
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "gateway/store/feed.h"
 
 struct client;
-struct gateway;
 
 void feed_start(struct gateway *gateway);
-/* It needs a quorum to begin. */
-bool feed_runs(void);
-/* Has a backup been restored since it began? Then no connection may go on: see session_name(). */
-bool feed_outdated(void);
-/* All changes up to this revision have been passed on, and no later one. */
-uint64_t feed_revision(void);
 /*
  * Has it come that far? If not, @client is pumped when it moves. @silent: no change may lead
  * there, so it has to ask.

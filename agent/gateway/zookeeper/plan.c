@@ -16,7 +16,7 @@
  * @protects: the key "protected" exists, or some op puts it
  */
 struct plan {
-	struct txn *txn;
+	struct batch *txn;
 	const struct request *request;
 	const struct client *client;
 	struct op *op;
@@ -29,8 +29,8 @@ static void plan_check(struct plan *plan, struct paxos_item compare, int32_t err
 {
 	struct op *op = plan->op;
 
-	txn_require(plan->txn, compare);
-	op->checks[op->n_checks].at = txn_position(plan->txn) - 1;
+	batch_require(plan->txn, compare);
+	op->checks[op->n_checks].at = batch_position(plan->txn) - 1;
 	op->checks[op->n_checks++].error = error;
 }
 
@@ -73,8 +73,8 @@ static bool plan_allows(const struct plan *plan, const struct target *target,
 static void plan_protect(struct plan *plan)
 {
 	if (!plan->protects)
-		txn_do(plan->txn, PAXOS_KV_OPERATION_PUT, paxos_string(LAYOUT_PROTECTED), NO_BYTES,
-		       0);
+		batch_op(plan->txn, PAXOS_KV_OPERATION_PUT, paxos_string(LAYOUT_PROTECTED),
+			 NO_BYTES, 0);
 	plan->protects = true;
 }
 
@@ -82,8 +82,8 @@ static void plan_protect(struct plan *plan)
 static void plan_number(struct plan *plan, size_t after)
 {
 	if (op_sequential(plan->op))
-		txn_do(plan->txn, PAXOS_KV_OPERATION_NUMBERED,
-		       txn_key(plan->txn, plan->op->parent->path, PART_CREATES), NO_BYTES, after);
+		batch_op(plan->txn, PAXOS_KV_OPERATION_NUMBERED,
+			 txn_key(plan->txn, plan->op->parent->path, PART_CREATES), NO_BYTES, after);
 }
 
 static void plan_add_node(struct plan *plan)
@@ -93,26 +93,26 @@ static void plan_add_node(struct plan *plan)
 	const int64_t time = plan->request->write.time;
 	const struct node_head head = layout_head(op_kind(op), op->ttl, time, time, op->data);
 	const struct bytes acl = bytes_equal(op->acl, layout_open_acl) ? BYTES("") : op->acl;
-	struct txn *txn = plan->txn;
+	struct batch *txn = plan->txn;
 
 	if (acl.length) {
 		plan_protect(plan);
 		plan_number(plan, 1);
-		txn_do(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, op->path, PART_ACL),
-		       to_store(&acl), lease);
+		batch_op(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, op->path, PART_ACL),
+			 to_store(&acl), lease);
 	}
 	plan_number(plan, 1);
 	if (lease)
-		txn_do(txn, PAXOS_KV_OPERATION_NOTIFY, txn_key(txn, op->parent->path, PART_DELETES),
-		       NO_BYTES, 0);
-	txn_do(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, op->path, PART_DATA),
-	       txn_value(txn, &head, sizeof(head), op->data), lease);
+		batch_op(txn, PAXOS_KV_OPERATION_NOTIFY,
+			 txn_key(txn, op->parent->path, PART_DELETES), NO_BYTES, 0);
+	batch_op(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, op->path, PART_DATA),
+		 txn_value(txn, &head, sizeof(head), op->data), lease);
 	if (op_kind(op) != NODE_PLAIN) {
 		plan_number(plan, 0);
-		txn_do(txn, PAXOS_KV_OPERATION_PUT, txn_reap_key(txn, op->path), NO_BYTES, 0);
+		batch_op(txn, PAXOS_KV_OPERATION_PUT, txn_reap_key(txn, op->path), NO_BYTES, 0);
 	}
-	txn_do(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, op->parent->path, PART_CREATES), NO_BYTES,
-	       0);
+	batch_op(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, op->parent->path, PART_CREATES),
+		 NO_BYTES, 0);
 	if (op->node)
 		op->node->acl = acl;
 	plan->grows = true;
@@ -166,9 +166,9 @@ static bool plan_set_data(struct plan *plan)
 	plan_version(plan, PART_DATA);
 	if (op->opcode == ZK_CHECK)
 		return true;
-	txn_do(plan->txn, PAXOS_KV_OPERATION_PUT_VALUE, txn_key(plan->txn, op->path, PART_DATA),
-	       txn_value(plan->txn, (const uint8_t *)&head + NODE_HEAD_KEPT,
-			 sizeof(head) - NODE_HEAD_KEPT, op->data), NODE_HEAD_KEPT);
+	batch_op(plan->txn, PAXOS_KV_OPERATION_PUT_VALUE, txn_key(plan->txn, op->path, PART_DATA),
+		 txn_value(plan->txn, (const uint8_t *)&head + NODE_HEAD_KEPT,
+			   sizeof(head) - NODE_HEAD_KEPT, op->data), NODE_HEAD_KEPT);
 	plan->grows = true;
 	return true;
 }
@@ -184,10 +184,10 @@ static bool plan_set_acl(struct plan *plan)
 		return plan_refuse(plan, ZK_NO_AUTH);
 	/* The ACL that the node was created with has aversion 0. */
 	if (!node->acl_version)
-		txn_do(plan->txn, PAXOS_KV_OPERATION_PUT, key, NO_BYTES, 0);
+		batch_op(plan->txn, PAXOS_KV_OPERATION_PUT, key, NO_BYTES, 0);
 	plan_version(plan, PART_ACL);
 	plan_protect(plan);
-	txn_do(plan->txn, PAXOS_KV_OPERATION_PUT, key, to_store(&op->acl), node->owner);
+	batch_op(plan->txn, PAXOS_KV_OPERATION_PUT, key, to_store(&op->acl), node->owner);
 	plan->grows = true;
 	return true;
 }
@@ -209,19 +209,19 @@ static void plan_guard(struct plan *plan, struct target *target)
 	const struct paxos_bytes key = txn_key(plan->txn, target->path, PART_ACL);
 
 	target->acl = node->acl;
-	txn_add(plan->txn, node->acl_version ? txn_has_value(key, to_store(&node->acl)) :
-					       txn_exists(key, false));
+	batch_add(plan->txn, node->acl_version ? txn_has_value(key, to_store(&node->acl)) :
+						 txn_exists(key, false));
 	if (plan->request->verb->opcode == ZK_SET_ACL)
-		txn_add(plan->txn, plan_has_owner(plan, target->path, node->owner));
+		batch_add(plan->txn, plan_has_owner(plan, target->path, node->owner));
 }
 
-static void plan_get(struct txn *txn, struct target *target)
+static void plan_get(struct batch *txn, struct target *target)
 {
-	target->get = txn_position(txn);
-	txn_do(txn, PAXOS_KV_OPERATION_GET, txn_key(txn, target->path, PART_DATA), NO_BYTES,
-	       sizeof(struct node_head));
-	txn_do(txn, PAXOS_KV_OPERATION_GET_RANGE, txn_key(txn, target->path, PART_ACL),
-	       txn_key(txn, target->path, PART_END), 0);
+	target->get = batch_position(txn);
+	batch_op(txn, PAXOS_KV_OPERATION_GET, txn_key(txn, target->path, PART_DATA), NO_BYTES,
+		 sizeof(struct node_head));
+	batch_op(txn, PAXOS_KV_OPERATION_GET_RANGE, txn_key(txn, target->path, PART_ACL),
+		 txn_key(txn, target->path, PART_END), 0);
 }
 
 static struct paxos_bytes plan_turn(struct plan *plan, uint64_t count)
@@ -231,7 +231,7 @@ static struct paxos_bytes plan_turn(struct plan *plan, uint64_t count)
 	return txn_value(plan->txn, &turn, sizeof(turn), BYTES(""));
 }
 
-void plan_write(struct txn *txn, struct request *request)
+void plan_write(struct batch *txn, struct request *request)
 {
 	struct plan plan = {
 		.txn = txn, .request = request, .client = request->client,
@@ -240,14 +240,14 @@ void plan_write(struct txn *txn, struct request *request)
 	const struct paxos_bytes session = session_key(&request->client->session);
 	struct target *target;
 
-	txn_add(txn, txn_has_value(session, plan_turn(&plan, request->write.turn)));
+	batch_add(txn, txn_has_value(session, plan_turn(&plan, request->write.turn)));
 	for (target = target_first(request); target; target = target_next(target))
 		if (target->governs)
 			plan_guard(&plan, target);
 	if (request->write.raises) {
-		txn_do(txn, PAXOS_KV_OPERATION_PUT_VALUE, session,
-		       plan_turn(&plan, request->write.turn + 1), 0);
-		txn_do(txn, PAXOS_KV_OPERATION_CHECKPOINT, NO_BYTES, NO_BYTES, 0);
+		batch_op(txn, PAXOS_KV_OPERATION_PUT_VALUE, session,
+			 plan_turn(&plan, request->write.turn + 1), 0);
+		batch_op(txn, PAXOS_KV_OPERATION_CHECKPOINT, NO_BYTES, NO_BYTES, 0);
 	}
 	for (target = target_first(request); target; target = target_next(target))
 		if (target->wanted)
@@ -258,6 +258,6 @@ void plan_write(struct txn *txn, struct request *request)
 			break;
 	}
 	if (plan.grows)
-		txn_do(txn, PAXOS_KV_OPERATION_ROOM, NO_BYTES, NO_BYTES, HEADROOM);
-	txn_add(txn, paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, session));
+		batch_op(txn, PAXOS_KV_OPERATION_ROOM, NO_BYTES, NO_BYTES, HEADROOM);
+	batch_add(txn, paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, session));
 }

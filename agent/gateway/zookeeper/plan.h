@@ -16,6 +16,6 @@
  * No compare is about something that other clients' writes change by the way, so these never
  * make it fail.
  */
-void plan_write(struct txn *txn, struct request *request);
+void plan_write(struct batch *txn, struct request *request);
 
 #endif

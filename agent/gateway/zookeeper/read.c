@@ -9,9 +9,9 @@ enum { LIST_DATA, LIST_EXIST, LIST_CHILD, LIST_PERSISTENT, LIST_RECURSIVE };
 
 static void read_on(struct request *request);
 
-static struct request *request_of_scan(struct scan *scan)
+static struct request *request_of_scan(struct store_call *ask)
 {
-	return (struct request *)((char *)scan - offsetof(struct request, read.scan));
+	return (struct request *)((char *)ask - offsetof(struct request, read.scan.ask));
 }
 
 static bool read_is_multi(const struct request *request)
@@ -43,16 +43,14 @@ static bool read_failed(struct request *request, int error)
 	struct client *client = request->client;
 
 	if ((error == -ESTALE || error == -ERANGE) && request->attempts++ < REQUEST_ATTEMPTS)
-		store_ask_op(client->gateway->store, &request->call, PAXOS_OP_BARRIER,
-			     read_caught_up);
+		store_revision(client->gateway->store, &request->call, READ_LATEST, read_caught_up);
 	else if (error)
 		client_fail(client, error);
 	return error || !request_charge(request);
 }
 
-static bool read_visit(struct scan *scan, const struct paxos_pair *pair)
+static bool read_visit(struct request *request, const struct paxos_pair *pair)
 {
-	struct request *request = request_of_scan(scan);
 	const struct op *op = request->op;
 	uint8_t room[PATH_MOST];
 	struct bytes path;
@@ -72,10 +70,11 @@ static bool read_visit(struct scan *scan, const struct paxos_pair *pair)
 	return request_charge(request);
 }
 
-static void read_scanned(struct scan *scan, int error);
+static void read_scanned(struct store_call *ask, const struct paxos_result *page);
 
 static void read_scan(struct request *request, bool deep)
 {
+	struct gateway *gateway = request->client->gateway;
 	struct scan *scan = &request->read.scan;
 	uint8_t prefix[LAYOUT_KEY_MOST];
 
@@ -85,12 +84,11 @@ static void read_scan(struct request *request, bool deep)
 		jute_put_int(&request->body, 0);
 	}
 	request->read.deep = deep;
-	scan->gateway = request->client->gateway;
+	scan_set(scan, gateway, PAXOS_F_PREFIX | PAXOS_F_KEYS,
+		 layout_below(prefix, request->op->path, deep ? '/' : 0), paxos_string(""));
+	scan->purpose = READ_FOLLOW_UP;
 	scan->revision = request->revision;
-	scan->visit = read_visit;
-	scan->done = read_scanned;
-	if (!scan_start(scan, layout_below(prefix, request->op->path, deep ? '/' : 0)))
-		client_drop(request->client, DROP_MEMORY);
+	scan_start(scan, gateway->store, read_scanned);
 }
 
 static void read_next(struct request *request)
@@ -100,12 +98,16 @@ static void read_next(struct request *request)
 	client_pump(request->client);
 }
 
-static void read_scanned(struct scan *scan, int error)
+static void read_scanned(struct store_call *ask, const struct paxos_result *page)
 {
-	struct request *request = request_of_scan(scan);
+	struct request *request = request_of_scan(ask);
 	const struct op *op = request->op;
+	size_t i;
 
-	if (read_failed(request, error))
+	for (i = 0; !page->error && i < page->n_pairs; i++)
+		if (!read_visit(request, &page->pairs[i]))
+			return;
+	if (scan_next(&request->read.scan, page) || read_failed(request, page->error))
 		return;
 	if (!request->read.deep &&
 	    (op->opcode == ZK_GET_EPHEMERALS || op->opcode == ZK_GET_ALL_CHILDREN_NUMBER)) {

@@ -47,7 +47,7 @@ static bool reap_is_due(const struct node *node)
 static void reap_found(struct store_call *call, const struct paxos_result *answer)
 {
 	const struct node node = look_result(answer);
-	struct txn txn;
+	struct batch txn = { .borrows = true };
 
 	if (answer->error) {
 		reap_rest();
@@ -57,12 +57,11 @@ static void reap_found(struct store_call *call, const struct paxos_result *answe
 		reap_next();
 		return;
 	}
-	txn_begin(&txn);
-	txn_add(&txn, paxos_if(PAXOS_KV_TARGET_MOD, txn_key(&txn, reap.path, PART_DATA),
-			       PAXOS_KV_RELATION_EQUAL, node.mzxid));
-	txn_add(&txn, txn_childless(&txn, reap.path));
+	batch_add(&txn, paxos_if(PAXOS_KV_TARGET_MOD, txn_key(&txn, reap.path, PART_DATA),
+				 PAXOS_KV_RELATION_EQUAL, node.mzxid));
+	batch_add(&txn, txn_childless(&txn, reap.path));
 	txn_delete_node(&txn, reap.path);
-	if (!txn_ask(&txn, reap.gateway, call, reap_deleted))
+	if (!batch_send(&txn, reap.gateway, call, reap_deleted))
 		reap_rest();
 }
 
@@ -84,14 +83,14 @@ static void reap_listed(struct store_call *call, const struct paxos_result *answ
 
 static void reap_next(void)
 {
-	struct paxos_request request = space_request(reap.gateway, PAXOS_OP_GET);
+	struct paxos_request request = space_read(reap.gateway);
 	uint8_t after[LAYOUT_KEY_MOST];
 
-	request.flags = PAXOS_F_LOCAL | PAXOS_F_PREFIX;
+	request.flags = PAXOS_F_PREFIX;
 	request.key = paxos_string(LAYOUT_REAP);
 	request.after = layout_reap_key(after, reap.path);
 	request.limit = 1;
-	store_ask(reap.gateway->store, &reap.call, &request, reap_listed);
+	store_read(reap.gateway->store, &reap.call, READ_GUESS, &request, reap_listed);
 }
 
 static int reap_round(sd_event_source *source, uint64_t usec, void *context)

@@ -194,7 +194,7 @@ void request_free(struct request *request)
 {
 	store_forget(request->client->gateway->store, &request->call);
 	if (request->verb->class == VERB_READ)
-		scan_end(&request->read.scan);
+		scan_stop(&request->read.scan);
 	connection_keep(request->client->connection, -request->kept);
 	buffer_free(&request->body);
 	arena_free(request->arena);

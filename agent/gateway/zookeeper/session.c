@@ -242,23 +242,23 @@ static void session_created(struct store_call *call, const struct paxos_result *
 }
 
 /* The tree has these nodes before any client can see it. */
-static void session_plant(struct txn *txn)
+static void session_plant(struct batch *txn)
 {
 	const struct node_head head = layout_head(NODE_BUILTIN, 0, 0, 0, BYTES(""));
 	struct paxos_item missing = txn_exists(txn_key(txn, BYTES("/"), PART_DATA), false);
 	const struct builtin *node;
 
 	missing.section = PAXOS_KV_SECTION_THEN;
-	txn_do(txn, PAXOS_KV_OPERATION_NEST, NO_BYTES, NO_BYTES, 1);
-	txn_add(txn, missing);
+	batch_nest(txn, 1);
+	batch_add(txn, missing);
 	for (node = layout_builtins; node < layout_builtins + LAYOUT_BUILTINS; node++) {
-		txn_do(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, node->path, PART_DATA),
-		       txn_value(txn, &head, sizeof(head), BYTES("")), 0);
+		batch_op(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, node->path, PART_DATA),
+			 txn_value(txn, &head, sizeof(head), BYTES("")), 0);
 		if (node->acl.length)
-			txn_do(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, node->path, PART_ACL),
-			       (struct paxos_bytes){ node->acl.at, node->acl.length }, 0);
+			batch_op(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, node->path, PART_ACL),
+				 (struct paxos_bytes){ node->acl.at, node->acl.length }, 0);
 	}
-	txn_do(txn, PAXOS_KV_OPERATION_END, NO_BYTES, NO_BYTES, 0);
+	batch_op(txn, PAXOS_KV_OPERATION_END, NO_BYTES, NO_BYTES, 0);
 }
 
 /* Put this connection into the key of a session, which is @fresh or must exist. */
@@ -270,22 +270,21 @@ static void session_claim(struct client *client, bool fresh)
 	const struct turn turn = session_turn(session, 0);
 	const size_t kept = fresh ? 0 : sizeof(turn.timeout);
 	const struct paxos_bytes value = { (const uint8_t *)&turn + kept, sizeof(turn) - kept };
-	struct txn txn;
+	struct batch txn = { .borrows = true };
 
-	txn_begin(&txn);
-	txn_add(&txn, txn_exists(importing, false));
+	batch_add(&txn, txn_exists(importing, false));
 	if (fresh) {
 		session_plant(&txn);
-		txn_do(&txn, PAXOS_KV_OPERATION_PUT, key, value, session->id);
+		batch_op(&txn, PAXOS_KV_OPERATION_PUT, key, value, session->id);
 	} else {
-		txn_add(&txn, txn_exists(key, true));
-		txn_do(&txn, PAXOS_KV_OPERATION_PUT_VALUE, key, value, kept);
-		txn_do(&txn, PAXOS_KV_OPERATION_GET, key, NO_BYTES, 0);
+		batch_add(&txn, txn_exists(key, true));
+		batch_op(&txn, PAXOS_KV_OPERATION_PUT_VALUE, key, value, kept);
+		batch_op(&txn, PAXOS_KV_OPERATION_GET, key, NO_BYTES, 0);
 	}
-	txn_do(&txn, PAXOS_KV_OPERATION_GET, paxos_string(LAYOUT_PROTECTED), NO_BYTES, 0);
-	txn_add(&txn, paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, importing));
-	if (!txn_ask(&txn, client->gateway, &session->call,
-		     fresh ? session_created : session_resumed))
+	batch_op(&txn, PAXOS_KV_OPERATION_GET, paxos_string(LAYOUT_PROTECTED), NO_BYTES, 0);
+	batch_add(&txn, paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, importing));
+	if (!batch_send(&txn, client->gateway, &session->call,
+			fresh ? session_created : session_resumed))
 		client_drop(client, DROP_MEMORY);
 }
 

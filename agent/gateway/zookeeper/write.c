@@ -106,16 +106,15 @@ static void write_submit(struct request *request)
 	const struct request *next = TAILQ_NEXT(request, link);
 	struct client *client = request->client;
 	struct chain *chain = &client->chain;
-	struct txn txn;
+	struct batch txn = { .borrows = true };
 
 	/* Raising the count costs a version, so only clients that pipeline do it. */
 	request->write.raises = request->size < CHAINED_SIZE &&
 				(chain->length || (next && next->verb->class == VERB_WRITE));
 	request->write.turn = chain->turn + chain->length;
 	request->write.time = write_time();
-	txn_begin(&txn);
 	plan_write(&txn, request);
-	if (!txn_ask(&txn, client->gateway, &request->call, write_answered)) {
+	if (!batch_send(&txn, client->gateway, &request->call, write_answered)) {
 		client_drop(client, DROP_MEMORY);
 		return;
 	}

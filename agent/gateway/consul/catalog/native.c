@@ -10,7 +10,7 @@
 #include <linux/paxos_keys.h>
 #include "gateway/consul/native.h"
 #include "gateway/consul/options.h"
-#include "gateway/consul/scan.h"
+#include "gateway/store/scan.h"
 #include "internal.h"
 
 #define COPIES		LAYOUT_SERVICE NODE_NATIVE "/"
@@ -34,7 +34,7 @@ static struct native {
 	json_t *copy;
 	uint64_t lease;
 	struct store_call watch, read;
-	struct scan scan;
+	struct collection instances;
 	struct update update;
 	struct timer timer;
 } native = { .lost = true };
@@ -151,8 +151,7 @@ static void take_instance(struct store_call *call, const struct paxos_result *an
 
 static void read_instance(const char *id)
 {
-	const struct paxos_request get = {
-		.op = PAXOS_OP_GET,
+	struct paxos_request get = {
 		.flags = PAXOS_F_SMALL,
 		.key = paxos_string(KEY(PAXOS_KEYS_SERVICE, NULL, id)),
 	};
@@ -160,7 +159,7 @@ static void read_instance(const char *id)
 	native.busy = true;
 	snprintf(native.id, sizeof(native.id), "%s", id);
 	json_object_del(native.dirty, native.id);
-	store_ask(consul->store, &native.read, &get, take_instance);
+	store_read(consul->store, &native.read, READ_LATEST, &get, take_instance);
 }
 
 /* Of the scan or the watch. */
@@ -195,13 +194,13 @@ static void watch(void)
 	store_ask(consul->store, &native.watch, &request, watched);
 }
 
-static void scanned(struct scan *scan, int error, const struct paxos_pair *pairs, size_t n)
+static void scanned(struct collection *all, int error, const struct paxos_pair *pairs, size_t n)
 {
 	const struct record *copy;
 
 	native.busy = false;
-	take_keys(error, pairs, n, scan->revision + 1, 0);
-	scan_end(scan);
+	take_keys(error, pairs, n, all->revision + 1, 0);
+	collection_end(all);
 	mirror_for_each(copy, COPIES)
 		mark_copy(copy);
 	/* The last lease may have ended while no gateway ran. Any removal drops an empty node. */
@@ -214,13 +213,13 @@ static void rescan(void)
 	store_forget(consul->store, &native.watch);
 	native.lost = false;
 	native.busy = true;
-	native.scan.request = (struct paxos_request){
-		.op = PAXOS_OP_GET,
+	native.instances.scan = (struct scan){
+		.purpose = READ_LATEST,
 		.flags = PAXOS_F_PREFIX | PAXOS_F_KEYS,
 		.key = paxos_string(PAXOS_KEYS_SERVICE),
 	};
-	native.scan.done = scanned;
-	scan_start(&native.scan);
+	native.instances.done = scanned;
+	collection_start(&native.instances, consul->store);
 }
 
 static void step(struct timer *timer)

@@ -361,7 +361,7 @@ static void gate_forget(struct call *call)
 	if (ticket->link)
 		lasting_remove(ticket);
 	auth_sync_forget(&ticket->wait);
-	store_forget(call_gateway(call)->store, &ticket->check.ask);
+	store_forget(call_gateway(call)->store, &ticket->check.scan.ask);
 	while ((held = ticket->first)) {
 		ticket->first = held->next;
 		arena_free(held->arena);

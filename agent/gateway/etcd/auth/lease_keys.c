@@ -7,7 +7,7 @@
  * and for AUTH_ANY_LEASE, search the gaps between the caller's ranges instead. One such
  * search covers all remaining leases.
  */
-static void gap_ask(struct auth_lease_check *check, struct paxos_bytes after);
+static void gap_ask(struct auth_lease_check *check);
 static void lease_ask(struct auth_lease_check *check);
 
 static bool check_concerns(const struct auth_lease_check *check, uint64_t lease)
@@ -54,27 +54,29 @@ static void gap_take(struct store_call *ask, const struct paxos_result *answer)
 	if (error) {
 		check->done(check, error);
 	} else if (answer->more && answer->n_pairs) {
-		gap_ask(check, answer->pairs[answer->n_pairs - 1].key);
+		/* At the latest revision, which no compaction can overtake. */
+		scan_resume(&check->scan, 0, answer->pairs[answer->n_pairs - 1].key);
 	} else if (check->gap == check->ranges->n || check->ranges->items[check->gap].to.endless) {
 		check_pass(check, check->n);
 	} else {
 		check->gap++;
-		gap_ask(check, paxos_string(""));
+		gap_ask(check);
 	}
 }
 
-static void gap_ask(struct auth_lease_check *check, struct paxos_bytes after)
+static void gap_ask(struct auth_lease_check *check)
 {
-	struct paxos_request request = space_request(check->gateway, PAXOS_OP_GET);
 	const struct auth_ranges *ranges = check->ranges;
+	struct scan *scan = &check->scan;
 
-	request.flags = PAXOS_F_RANGE | PAXOS_F_KEYS | PAXOS_F_LOCAL;
-	request.after = after;
+	scan_set(scan, check->gateway, PAXOS_F_RANGE | PAXOS_F_KEYS, paxos_string(""),
+		 paxos_string(""));
+	scan->purpose = READ_FOLLOW_UP;
 	if (check->gap)
-		request.key = to_store(&ranges->items[check->gap - 1].to.key);
+		scan->key = to_store(&ranges->items[check->gap - 1].to.key);
 	if (check->gap < ranges->n)
-		request.end = to_store(&ranges->items[check->gap].from.key);
-	store_ask(check->gateway->store, &check->ask, &request, gap_take);
+		scan->end = to_store(&ranges->items[check->gap].from.key);
+	scan_start(scan, check->gateway->store, gap_take);
 }
 
 static void lease_take(struct store_call *ask, const struct paxos_result *answer)
@@ -85,7 +87,7 @@ static void lease_take(struct store_call *ask, const struct paxos_result *answer
 	if (error)
 		check->done(check, error);
 	else if (answer->more)
-		gap_ask(check, paxos_string(""));
+		gap_ask(check);
 	else
 		check_pass(check, 1);
 }
@@ -96,7 +98,7 @@ static void lease_ask(struct auth_lease_check *check)
 
 	request.lease = *check->leases;
 	request.flags = PAXOS_F_KEYS;
-	store_ask(check->gateway->store, &check->ask, &request, lease_take);
+	store_ask(check->gateway->store, &check->scan.ask, &request, lease_take);
 }
 
 bool auth_lease_check(struct auth_lease_check *check, struct call *call,
@@ -119,7 +121,7 @@ bool auth_lease_check(struct auth_lease_check *check, struct call *call,
 	if (!check->ranges)
 		check->ranges = &nothing;
 	if (*check->leases == AUTH_ANY_LEASE)
-		gap_ask(check, paxos_string(""));
+		gap_ask(check);
 	else
 		lease_ask(check);
 	return true;

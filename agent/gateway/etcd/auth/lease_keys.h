@@ -4,7 +4,7 @@
 
 /* Checks that a caller may read or write every key of some leases. */
 
-#include "gateway/store/store.h"
+#include "gateway/store/scan.h"
 #include "rules.h"
 
 /**
@@ -17,7 +17,7 @@
  * @gap: the keys before this one of @ranges are being searched
  */
 struct auth_lease_check {
-	struct store_call ask;
+	struct scan scan;
 	void (*done)(struct auth_lease_check *check, int error);
 	struct gateway *gateway;
 	const uint64_t *leases;

@@ -3,6 +3,7 @@
 #include "cache.h"
 #include "common/say.h"
 #include "gateway/gateway.h"
+#include "gateway/store/scan.h"
 #include "sync.h"
 
 #define WATCH_MS 50000
@@ -11,7 +12,7 @@
 /**
  * struct follower - the state of this file
  * @watch: in flight while the cache is @valid; continues at @next and @sub
- * @read: the read of the current round, or a page of the reload that it led to
+ * @read: the read of the current round; @reload: of all keys, if it led to that
  * @started, @reached: rounds; @running: the one that started last has not ended
  * @floor: the cached state's revision when that round started
  * @target: the round has seen a state of this revision and waits for @watch; or 0
@@ -23,6 +24,7 @@ static struct follower {
 	void (*changed)(void);
 	char space[SETTINGS_TEXT + 32];
 	struct store_call watch, read;
+	struct scan reload;
 	uint64_t next;
 	uint32_t sub;
 	bool valid, running, damaged;
@@ -156,8 +158,6 @@ static void validate(uint64_t revision)
 	round_end(NULL);
 }
 
-static void reload_ask(uint64_t revision, struct paxos_bytes after);
-
 static void reload_take(struct store_call *ask, const struct paxos_result *answer)
 {
 	const int error = answer->error ?: apply(answer);
@@ -173,22 +173,18 @@ static void reload_take(struct store_call *ask, const struct paxos_result *answe
 		round_end(&(struct paxos_result){
 			.error = error, .text = "cannot load the users and roles",
 		});
-	else if (answer->more && answer->n_pairs)
-		reload_ask(follower.next, answer->pairs[answer->n_pairs - 1].key);
-	else
+	else if (!scan_next(&follower.reload, answer))
 		validate(follower.next);
 }
 
-static void reload_ask(uint64_t revision, struct paxos_bytes after)
+static void reload_ask(uint64_t revision)
 {
 	follower.next = revision;
-	store_ask(follower.gateway->store, &follower.read, &(struct paxos_request){
-		.op = PAXOS_OP_GET,
-		.flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL,
-		.space = auth_sync_space(),
-		.after = after,
-		.revision = revision,
-	}, reload_take);
+	follower.reload = (struct scan){
+		.space = auth_sync_space(), .flags = PAXOS_F_PREFIX,
+		.purpose = READ_FOLLOW_UP, .revision = revision,
+	};
+	scan_start(&follower.reload, follower.gateway->store, reload_take);
 }
 
 /* A restored snapshot can reuse a revision, but not with the same stamp. */
@@ -224,7 +220,7 @@ static void round_take(struct store_call *ask, const struct paxos_result *answer
 	} else {
 		invalidate();
 		auth_cache_clear();
-		reload_ask(answer->revision, paxos_string(""));
+		reload_ask(answer->revision);
 	}
 }
 
@@ -232,8 +228,7 @@ static void round_read(void)
 {
 	follower.target = 0;
 	follower.floor = auth_cache.state->mod;
-	store_ask(follower.gateway->store, &follower.read, &(struct paxos_request){
-		.op = PAXOS_OP_GET,
+	store_read(follower.gateway->store, &follower.read, READ_LATEST, &(struct paxos_request){
 		.space = auth_sync_space(),
 		.key = paxos_string(AUTH_KEY_STATE),
 	}, round_take);

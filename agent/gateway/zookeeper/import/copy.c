@@ -26,7 +26,7 @@ static bool unfinished;
 
 /* @live, @history: what all batches so far count against the store's limit */
 static struct {
-	struct txn txn;
+	struct batch txn;
 	uint64_t bytes, live, history;
 } batch;
 
@@ -110,23 +110,24 @@ void copy_open(uint32_t group, const char *prefix, bool replaced)
 /* Every transaction checks the marker, so an import that was replaced writes nothing more. */
 static void batch_begin(void)
 {
-	txn_begin(&batch.txn);
-	txn_add(&batch.txn, paxos_if(PAXOS_KV_TARGET_MOD, paxos_string(LAYOUT_IMPORTING),
-				     PAXOS_KV_RELATION_EQUAL, marker));
+	batch.txn = (struct batch){ .borrows = true };
+	batch_add(&batch.txn, paxos_if(PAXOS_KV_TARGET_MOD, paxos_string(LAYOUT_IMPORTING),
+				       PAXOS_KV_RELATION_EQUAL, marker));
 	batch.bytes = 0;
 }
 
 static const struct paxos_result *batch_call(void)
 {
+	const struct batch_items *items = batch_finish(&batch.txn);
 	const struct paxos_result *answer;
 
-	if (batch.txn.failed || batch.txn.items.failed)
+	if (!items)
 		needed(NULL);
 	answer = paxos_call(client, &(struct paxos_request){
 		.op = PAXOS_OP_TXN, .timeout = WRITE_MS, .space = space,
-		.items = txn_items(&batch.txn), .n_items = txn_length(&batch.txn),
+		.items = items->at, .n_items = items->n,
 	});
-	txn_end(&batch.txn);
+	batch_clear(&batch.txn);
 	return answer;
 }
 
@@ -147,12 +148,12 @@ static void batch_put(struct paxos_bytes key, struct paxos_bytes value, uint64_t
 {
 	if (!version)
 		return;
-	txn_do(&batch.txn, PAXOS_KV_OPERATION_PUT, key, value, 0);
+	batch_op(&batch.txn, PAXOS_KV_OPERATION_PUT, key, value, 0);
 	batch.live += key_cost(key, value);
 	batch.bytes += key_cost(key, value);
 	if (version == 1)
 		return;
-	txn_do(&batch.txn, PAXOS_KV_OPERATION_TOUCH, key, NO_BYTES, version);
+	batch_op(&batch.txn, PAXOS_KV_OPERATION_TOUCH, key, NO_BYTES, version);
 	batch.history += KV_COST + value.length;
 	batch.bytes += key_cost(key, NO_BYTES);
 }
@@ -164,7 +165,7 @@ static void batch_node(const struct znode *node, enum node_kind kind)
 	const struct node_head head = layout_head(kind, 0, stat->ctime, stat->mtime, data);
 	/* ZooKeeper's counter wraps around. */
 	const uint64_t creates = stat->creates + (stat->creates < stat->children ? 1ULL << 31 : 0);
-	struct txn *txn = &batch.txn;
+	struct batch *txn = &batch.txn;
 
 	batch_put(txn_key(txn, node->path, PART_DATA),
 		  txn_value(txn, &head, sizeof(head), node->data), stat->version + 1ULL);
@@ -192,7 +193,7 @@ static void batch_all(void (*flush)(void))
 				.acl = own->acl.length ? own->acl : layout_open_acl,
 			}, NODE_BUILTIN);
 	while (spool_next(&cursor)) {
-		if (txn_position(&batch.txn) >= BATCH_ITEMS || batch.bytes >= BATCH_BYTES) {
+		if (batch_position(&batch.txn) >= BATCH_ITEMS || batch.bytes >= BATCH_BYTES) {
 			flush();
 			batch_begin();
 			show_progress(done, spool_count());
@@ -210,7 +211,7 @@ static void batch_all(void (*flush)(void))
 
 static void batch_discard(void)
 {
-	txn_end(&batch.txn);
+	batch_clear(&batch.txn);
 }
 
 void copy_check_room(void)
@@ -241,7 +242,7 @@ static void batch_if_below(enum paxos_kv_target target, const char *prefix, uint
 					     bound);
 
 	compare.value = txn_value(&batch.txn, prefix, strlen(prefix), BYTES("\xff"));
-	txn_add(&batch.txn, compare);
+	batch_add(&batch.txn, compare);
 }
 
 /* The store must still be as copy_open() saw it. */
@@ -256,8 +257,8 @@ static void copy_lock(void)
 	batch_if_below(PAXOS_KV_TARGET_RANGE_VERSION, LAYOUT_SESSION, 1);
 	batch_put(paxos_string(LAYOUT_IMPORTING), NO_BYTES, 1);
 	for (i = 0; i < sizeof(old) / sizeof(old[0]); i++)
-		txn_do(&batch.txn, PAXOS_KV_OPERATION_DELETE_PREFIX, paxos_string(old[i]), NO_BYTES,
-		       0);
+		batch_op(&batch.txn, PAXOS_KV_OPERATION_DELETE_PREFIX, paxos_string(old[i]),
+			 NO_BYTES, 0);
 	answer = batch_call();
 	if (answer->error)
 		errx(EXIT_FAILURE, "cannot write to the store: %s. Run the import again",
@@ -286,7 +287,8 @@ void copy_write(void)
 void copy_finish(void)
 {
 	batch_begin();
-	txn_do(&batch.txn, PAXOS_KV_OPERATION_DELETE, paxos_string(LAYOUT_IMPORTING), NO_BYTES, 0);
+	batch_op(&batch.txn, PAXOS_KV_OPERATION_DELETE, paxos_string(LAYOUT_IMPORTING), NO_BYTES,
+		 0);
 	batch_commit();
 	unfinished = false;
 	paxos_client_close(client);

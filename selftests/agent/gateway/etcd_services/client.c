@@ -162,8 +162,10 @@ void call_end(struct call *call)
 }
 
 /* These clients take whole responses only. ../lists.py tests lists in parts. */
-bool list_start(struct call *call, const struct api_range_request *request)
+bool list_start(struct call *call, const struct api_range_request *request,
+		enum read_purpose purpose)
 {
+	(void)purpose;
 	(void)call, (void)request;
 	return false;
 }

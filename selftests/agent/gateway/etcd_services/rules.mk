@@ -7,7 +7,8 @@ ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate clus
 	txn_answer txn_check txn_plan txn_write watch watch_events) \
 	$(addprefix agent/gateway/etcd/,health probe) \
 	$(addprefix agent/gateway/,arena pool refusal etcd/grpc/message) \
-	$(addprefix agent/gateway/store/,hub leader pull space) $(GATEWAY_SPANS)
+	$(addprefix agent/gateway/store/,batch consistency hub leader pull scan space) \
+	agent/gateway/buffer $(GATEWAY_SPANS)
 ETCD_SERVICES += agent/gateway/etcd/auth/messages selftests/agent/gateway/etcd_services/no_auth
 ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/etcd/backup agent/gateway/worker \
 	agent/common/control_ask agent/common/control_snapshot \
