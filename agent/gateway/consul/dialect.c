@@ -16,7 +16,6 @@
 #include "presence.h"
 #include "query.h"
 #include "reap.h"
-#include "route.h"
 #include "session.h"
 #include "stats.h"
 
@@ -52,7 +51,7 @@ static int start(char *error, size_t size)
 		snprintf(error, size, "the socket unit " OPTIONS_OPEN);
 		return EXIT_REFUSES;
 	}
-	if (sodium_init() < 0 || timers_start(consul->event) < 0) {
+	if (sodium_init() < 0 || timers_start(consul->event) < 0 || pace_start(consul->event) < 0) {
 		snprintf(error, size, "cannot start a timer");
 		return EXIT_FAILURE;
 	}
@@ -82,7 +81,7 @@ static void leave(void)
 static void take_request(struct http1 *http1, struct bytes body)
 {
 	if (!http1->connection->monitor)
-		request_begin(http1, body, route_request);
+		request_begin(http1, body);
 	else if (!feed_runs())
 		monitor_request(http1, MONITOR_UNAVAILABLE);
 	else

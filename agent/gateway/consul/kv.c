@@ -25,53 +25,55 @@ static bool kv_check(struct request *request, bool may_be_empty)
 	return false;
 }
 
-static void kv_show(struct request *request, const struct entry *entries, size_t n)
+static bool kv_show(struct draft *draft)
 {
-	struct buffer out = { 0 };
-	size_t i;
+	const struct request *request = draft->request;
 
-	if (!n) {
-		reply_encoded(request, 404, "");
-		return;
+	if (!draft->n) {
+		draft->code = 404;
+		return false;
 	}
 	if (request_option(request, "raw") && !request_option(request, "recurse")) {
-		reply_bytes(request, 200, "text/plain", entries->value);
-		return;
+		draft->type = "text/plain";
+		buffer_add(&draft->text, draft->entries->value.at, draft->entries->value.length);
+		return false;
 	}
-	for (i = 0; i < n; i++) {
-		buffer_text(&out, i ? "," : "[");
-		print_entry(&out, &entries[i]);
-	}
-	buffer_text(&out, "]");
-	reply_buffer(request, 200, &out);
+	draft_item(draft, "[]");
+	print_entry(&draft->text, &draft->entries[draft->steps]);
+	return draft->items < draft->n || draft_close(draft, "[]");
 }
 
-static void kv_show_names(struct request *request, const struct entry *entries, size_t n)
+/* The length of @key up to the end of the first separator after the prefix. */
+static size_t kv_name_length(const struct request *request, const char *key)
 {
 	/* Consul accepts the misspelling, too. */
 	const char *separator = request_option(request, "separator") ?:
 				request_option(request, "seperator") ?: "";
-	const size_t prefix = strlen(request->rest);
-	size_t i, length, previous = 0;
-	struct buffer out = { 0 };
+	const char *cut = *separator ? strstr(key + strlen(request->rest), separator) : NULL;
 
-	if (!n && prefix) {
-		reply_encoded(request, 404, "");
-		return;
-	}
-	buffer_text(&out, "[");
-	for (i = 0; i < n; i++, previous = length) {
-		const char *key = entries[i].key;
-		const char *cut = *separator ? strstr(key + prefix, separator) : NULL;
+	return cut ? cut - key + strlen(separator) : strlen(key);
+}
 
-		length = cut ? cut - key + strlen(separator) : strlen(key);
-		if (i && length == previous && !memcmp(key, entries[i - 1].key, length))
-			continue;
-		buffer_text(&out, i ? "," : "");
-		print_string(&out, key, length);
+static bool kv_show_names(struct draft *draft)
+{
+	const struct request *request = draft->request;
+	const struct entry *entry;
+	size_t length;
+
+	if (!draft->n && *request->rest) {
+		draft->code = 404;
+		return false;
 	}
-	buffer_text(&out, "]");
-	reply_buffer(request, 200, &out);
+	if (draft->steps == draft->n)
+		return draft_close(draft, "[]");
+	entry = &draft->entries[draft->steps];
+	length = kv_name_length(request, entry->key);
+	if (draft->steps && length == kv_name_length(request, entry[-1].key) &&
+	    !memcmp(entry->key, entry[-1].key, length))
+		return true;
+	draft_item(draft, "[]");
+	print_string(&draft->text, entry->key, length);
+	return true;
 }
 
 static void kv_get(struct request *request)

@@ -4,20 +4,39 @@
 #include "mirror.h"
 
 #define ALIAS_SIZE (2 * KEY_SIZE)
+#define ALIVE	   UINT64_MAX
+#define PRESENT	   (ALIVE - 1)
 
 static struct kv_tree listings;
 static struct observer *observers;
+/* Both oldest first. The dead stay listed, beside their successors. */
+static TAILQ_HEAD(snapshots, snapshot) snapshots = TAILQ_HEAD_INITIALIZER(snapshots);
+static STAILQ_HEAD(dead, record) dead = STAILQ_HEAD_INITIALIZER(dead);
+static uint64_t changes, view = PRESENT;
 
 static int listing_order(const struct kv_node *node, const void *key)
 {
 	return strcmp(((const struct listing *)node)->key, key);
 }
 
+/* The first listing in view, from @node on. */
+static const struct listing *listing_from(const struct kv_node *node)
+{
+	const struct record *record;
+
+	for (; node; node = kv_tree_step(node, 1)) {
+		record = ((const struct listing *)node)->record;
+		if (record->born <= view && view < record->died)
+			break;
+	}
+	return (const struct listing *)node;
+}
+
 static struct record *mirror_find(const char *key)
 {
-	const struct listing *listing = (void *)kv_tree_find(&listings, listing_order, key);
+	const struct listing *listing = listing_from(kv_tree_seek(&listings, listing_order, key));
 
-	return listing ? listing->record : NULL;
+	return listing && !strcmp(listing->key, key) ? listing->record : NULL;
 }
 
 const struct record *mirror_get(const char *key)
@@ -30,8 +49,8 @@ const struct record *mirror_next(const char *prefix, const struct record *after)
 	const bool alias = prefix[0] == '~';
 	const struct listing *listing;
 
-	listing = (void *)(after ? kv_tree_step(&after->listings[alias].node, 1) :
-				   kv_tree_seek(&listings, listing_order, prefix));
+	listing = listing_from(after ? kv_tree_step(&after->listings[alias].node, 1) :
+				       kv_tree_seek(&listings, listing_order, prefix));
 	return listing && (listing->key[0] == '~') == alias && layout_after(listing->key, prefix) ?
 		       listing->record : NULL;
 }
@@ -88,34 +107,71 @@ static struct record *record_new(const char *key, json_t *json, const struct pax
 	}
 	*record = (struct record){
 		.json = json, .create = pair->create, .mod = pair->mod, .lease = pair->lease,
-		.seen = timer_now(),
+		.seen = timer_now(), .died = ALIVE,
 	};
 	record->listings[0].key = record->key;
 	record->listings[1].key = strcpy(stpcpy(record->key, key) + 1, alias);
 	return record;
 }
 
+static void record_free(struct record *record)
+{
+	unsigned int i;
+
+	for (i = 0; i < 2 && record->listings[i].key[0]; i++)
+		kv_tree_remove(&listings, &record->listings[i].node, NULL);
+	json_decref(record->json);
+	free(record);
+}
+
+void mirror_hold(struct snapshot *snapshot)
+{
+	snapshot->changes = changes;
+	TAILQ_INSERT_TAIL(&snapshots, snapshot, link);
+}
+
+void mirror_release(struct snapshot *snapshot)
+{
+	const struct snapshot *oldest;
+	struct record *record;
+
+	TAILQ_REMOVE(&snapshots, snapshot, link);
+	oldest = TAILQ_FIRST(&snapshots);
+	while ((record = STAILQ_FIRST(&dead)) && (!oldest || record->died <= oldest->changes)) {
+		STAILQ_REMOVE_HEAD(&dead, among_dead);
+		record_free(record);
+	}
+}
+
+void mirror_view(const struct snapshot *snapshot)
+{
+	view = snapshot ? snapshot->changes : PRESENT;
+}
+
 static void mirror_replace(struct record *was, struct record *is, uint64_t revision)
 {
+	const struct snapshot *newest = TAILQ_LAST(&snapshots, snapshots);
 	const struct observer *observer;
 	unsigned int i;
 
+	changes++;
+	if (was)
+		was->died = changes;
+	if (is)
+		is->born = changes;
 	if (was && is && was->mod == is->mod)
 		is->seen = was->seen;
-	for (i = 0; i < 2; i++) {
-		if (was && was->listings[i].key[0])
-			kv_tree_remove(&listings, &was->listings[i].node, NULL);
-		if (!is || !is->listings[i].key[0])
-			continue;
+	for (i = 0; is && i < 2 && is->listings[i].key[0]; i++) {
 		is->listings[i].record = is;
 		kv_tree_insert(&listings, &is->listings[i].node, listing_order, is->listings[i].key,
 			       NULL);
 	}
 	for (observer = observers; observer && (was || is); observer = observer->next)
 		observer->changed(was, is, revision);
-	if (was)
-		json_decref(was->json);
-	free(was);
+	if (was && newest && was->born <= newest->changes)
+		STAILQ_INSERT_TAIL(&dead, was, among_dead);
+	else if (was)
+		record_free(was);
 }
 
 /* What no gateway can have written counts as absent. */

@@ -4,7 +4,8 @@
 
 /*
  * This gateway's copy of the catalog, the sessions and the locks, which follows the store one
- * whole revision at a time. Keep no record across a turn of the event loop.
+ * whole revision at a time. Keep no record across a turn of the event loop, unless a
+ * snapshot holds it.
  */
 
 #include <jansson.h>
@@ -25,10 +26,14 @@ struct listing {
 	struct record *record;
 };
 
-/* @json must not be changed. @seen: when this gateway learned of it, by timer_now(). */
+/*
+ * @json must not be changed. @seen: when this gateway learned of it, by timer_now().
+ * @born, @died: in the count of the mirror's changes. A snapshot may keep it after it has died.
+ */
 struct record {
 	json_t *json;
-	uint64_t create, mod, lease, seen;
+	uint64_t create, mod, lease, seen, born, died;
+	STAILQ_ENTRY(record) among_dead;
 	struct listing listings[2];
 	char key[];
 };
@@ -42,6 +47,18 @@ char *mirror_checks_of(char prefix[KEY_SIZE], const char *node, const char *serv
 #define mirror_for_each(record, prefix)						\
 	for (const char *record##_below = (record = NULL, prefix);		\
 	     (record = mirror_next(record##_below, record));)
+
+/* The mirror as it was after so many @changes. */
+struct snapshot {
+	TAILQ_ENTRY(snapshot) link;
+	uint64_t changes;
+};
+
+/* Keep the mirror's present state, and all its records, until it is released. */
+void mirror_hold(struct snapshot *snapshot);
+void mirror_release(struct snapshot *snapshot);
+/* Have the functions above read @snapshot; with NULL, the present again. */
+void mirror_view(const struct snapshot *snapshot);
 
 /* A string in a record, or "". */
 static inline const char *record_text(const struct record *record, const char *name)

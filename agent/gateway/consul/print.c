@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <resolv.h>
 #include "common/utf8.h"
+#include "gateway/net/pace.h"
 #include "print.h"
+
+/* Instructions for each byte that jansson writes, with making its objects. */
+#define JSON_WORK 120
 
 void print_string(struct buffer *out, const char *text, size_t length)
 {
@@ -69,4 +73,57 @@ void print_entry(struct buffer *out, const struct entry *entry)
 	print_number(out, ",\"CreateIndex\":", entry->create);
 	print_number(out, ",\"ModifyIndex\":", entry->mod);
 	buffer_text(out, "}");
+}
+
+static int print_append(const char *text, size_t length, void *out)
+{
+	buffer_add(out, text, length);
+	return 0;
+}
+
+void print_json(struct buffer *out, json_t *json)
+{
+	const size_t before = out->length;
+
+	if (json_dump_callback(json, print_append, out, JSON_COMPACT | JSON_ENCODE_ANY))
+		out->failed = true;
+	json_decref(json);
+	pace_spend(JSON_WORK * (out->length - before));
+}
+
+static void print_new_line(struct buffer *out, unsigned int depth)
+{
+	buffer_text(out, "\n");
+	while (depth--)
+		buffer_text(out, "    ");
+}
+
+/* It works on the text, because jansson cannot hold all values of Flags. */
+void print_indent(struct buffer *json, unsigned int *depth)
+{
+	const uint8_t *at = buffer_at(json), *end = at + json->length;
+	struct buffer out = { 0 };
+	bool in_string = false;
+	size_t n;
+
+	for (; at < end; at += n) {
+		const bool opens = !in_string && (*at == '[' || *at == '{');
+
+		n = *at == '\\' || (opens && (at[1] == ']' || at[1] == '}')) ? 2 : 1;
+		in_string ^= *at == '"';
+		if (!in_string && (*at == ']' || *at == '}'))
+			print_new_line(&out, --*depth);
+		buffer_add(&out, at, n);
+		if (opens && n == 1)
+			print_new_line(&out, ++*depth);
+		else if (!in_string && *at == ',')
+			print_new_line(&out, *depth);
+		else if (!in_string && *at == ':')
+			buffer_text(&out, " ");
+	}
+	if (out.length && !*depth)
+		print_new_line(&out, 0);
+	out.failed |= json->failed;
+	buffer_free(json);
+	*json = out;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sys/param.h>
+#include "answer.h"
 #include "entry.h"
 #include "feed.h"
 #include "gateway/net/timer.h"
@@ -16,15 +17,14 @@
 #define CUT_OFF	   3000			/* ms, after which blocked queries ask a quorum again */
 #define NEVER	   (INT64_MAX / 1000000)	/* ms, the most that clients can parse */
 #define RESTARTS   3			/* of a read that compaction has overtaken */
-#define LARGE	   (32 << 10)		/* bytes of a result */
+#define SMALL	   2048			/* bytes of a value that is answered at once */
 
 /**
  * struct query - a read, which is repeated until its index has passed @after
  * @read: of the keys; for the mirror, only its barrier
  * @highest: the last revision in which one of the @n @entries changed
  * @until: when it stops blocking; 0: it does not block
- * @gets: the request is a GET. Others change something, and go on if their client leaves
- * @large: its last result was, so it takes a @turn to read again
+ * @turn: the queries of a topic read their keys again one at a time, to share the answer
  * @stirred: the topic has changed since the read began; @changed: since the query did
  */
 struct query {
@@ -36,12 +36,12 @@ struct query {
 	LIST_ENTRY(query) among_blocked;
 	struct request *request;
 	void (*answer)(struct request *request);
-	void (*answer_keys)(struct request *request, const struct entry *entries, size_t n);
+	draft_step answer_list, answer_keys;
 	const struct entry *entries;
 	size_t n;
 	uint64_t highest, after, until;
 	unsigned int restarts;
-	bool gets, tree, stale, large, blocked, stirred, changed;
+	bool tree, stale, blocked, stirred, changed;
 	char topic[];
 };
 
@@ -70,16 +70,20 @@ static void query_unblock(struct query *query)
 	timer_cancel(&query->timer);
 }
 
-static void query_end(struct request *request)
+/* Its entries remain. */
+static void query_stop(struct query *query)
 {
-	struct query *query = request->query;
-
-	request->ended = NULL;
 	query_unblock(query);
 	topic_unsubscribe(&query->subscription);
 	feed_cancel(&query->wait);
 	turn_end(&query->turn);
-	collection_end(&query->read);
+}
+
+static void query_end(struct request *request)
+{
+	request->ended = NULL;
+	query_stop(request->query);
+	collection_end(&request->query->read);
 }
 
 static void query_fail(struct query *query, int error)
@@ -88,18 +92,30 @@ static void query_fail(struct query *query, int error)
 	reply_error(query->request, error);
 }
 
+static void query_subscribe(struct query *query)
+{
+	if (query->until)
+		topic_subscribe(&query->subscription, query->topic, query->tree);
+}
+
 /* The first read has asked a quorum, and this replica never goes back. */
 static void query_resume(struct turn *turn)
 {
-	query_read(owner_of(turn, struct query, turn), READ_FOLLOW_UP);
+	struct query *query = owner_of(turn, struct query, turn);
+
+	query->request->contact = query->stale ? last_contact() : 0;
+	if (query->answer_keys && query->after < store_seen(consul->store) &&
+	    answer_share(query->request, query->answer_keys, query->after + 1))
+		return;
+	query_subscribe(query);
+	query_read(query, READ_FOLLOW_UP);
 }
 
-/* One change wakes all queries of a topic. A copy for each at once may not fit into memory. */
 static void query_reread(struct timer *timer)
 {
 	struct query *query = owner_of(timer, struct query, timer);
 
-	if (query->large)
+	if (query->answer_keys)
 		turn_take(&query->turn, query->topic, query_resume);
 	else
 		query_resume(&query->turn);
@@ -111,6 +127,7 @@ static void query_confirm(struct timer *timer)
 	struct query *query = owner_of(timer, struct query, timer);
 
 	turn_end(&query->turn);
+	query_subscribe(query);
 	query_read(query, READ_LATEST);
 }
 
@@ -146,21 +163,39 @@ static bool query_blocks(struct query *query, uint64_t index)
 	return true;
 }
 
+static void query_answer_keys(struct query *query)
+{
+	const struct entry *entries = query->entries;
+	const size_t n = query->n;
+
+	if (!query->until && (!n || (n == 1 && entries->value.length <= SMALL)))
+		draft_reply(&(struct draft){
+			.step = query->answer_keys, .entries = entries, .n = n,
+		}, query->request);
+	else
+		answer_entries(query->request, query->answer_keys, entries, n);
+}
+
 static void query_decide(struct query *query, uint64_t index)
 {
 	struct request *request = query->request;
 
+	turn_end(&query->turn);
 	if (query_blocks(query, index))
 		return;
-	if (query->gets)
+	if (request->gets)
 		request->index = index;
 	request->contact = query->stale ? last_contact() : 0;
 	if (query->answer_keys) {
-		query->answer_keys(request, query->entries, query->n);
-	} else {
-		query_end(request);
-		query->answer(request);
+		query_stop(query);
+		query_answer_keys(query);
+		return;
 	}
+	query_end(request);
+	if (query->answer_list)
+		answer_list(request, query->answer_list, query->topic);
+	else
+		query->answer(request);
 }
 
 static void query_mirrored(struct feed_wait *wait)
@@ -199,8 +234,6 @@ static void query_scanned(struct collection *all, int error, const struct paxos_
 		query_fail(query, error ?: -ENOMEM);
 		return;
 	}
-	turn_end(&query->turn);
-	query->large = arena_memory(all->arena) > LARGE;
 	query->n = n;
 	for (query->highest = 0; n--;)
 		query->highest = MAX(query->highest, query->entries[n].mod);
@@ -288,20 +321,18 @@ static bool query_parse(struct query *query, struct request *request)
 
 static struct query *query_new(struct request *request, const char *topic, bool tree)
 {
-	const bool gets = request->http1->verb == HTTP_GET;
 	struct query *query = request_take(request, sizeof(*query) + strlen(topic) + 1);
 
-	if (!query || (gets && !query_parse(query, request)))
+	if (!query || (request->gets && !query_parse(query, request)))
 		return NULL;
 	strcpy(query->topic, topic);
-	query->gets = gets;
 	query->tree = tree;
 	query->request = request;
 	request->query = query;
-	request->ended = gets ? query_end : NULL;
+	/* Other requests change something, and go on if their client leaves. */
+	request->ended = request->gets ? query_end : NULL;
 	query->subscription.woken = query_woken;
-	if (query->until)
-		topic_subscribe(&query->subscription, query->topic, tree);
+	query_subscribe(query);
 	return query;
 }
 
@@ -316,8 +347,17 @@ void query_mirror(struct request *request, const char *topic,
 	query_read(query, READ_LATEST);
 }
 
-void query_keys(struct request *request, enum query_reach reach,
-		void (*answer)(struct request *request, const struct entry *entries, size_t n))
+void query_list(struct request *request, const char *topic, draft_step step)
+{
+	struct query *query = query_new(request, topic, false);
+
+	if (!query)
+		return;
+	query->answer_list = step;
+	query_read(query, READ_LATEST);
+}
+
+void query_keys(struct request *request, enum query_reach reach, draft_step step)
 {
 	struct query *query = query_new(request, KEY(LAYOUT_VALUE, NULL, request->rest),
 					reach != QUERY_KEY);
@@ -331,7 +371,7 @@ void query_keys(struct request *request, enum query_reach reach,
 	}
 	query->read.scan.flags |= reach == QUERY_NAMES ? PAXOS_F_KEYS : 0;
 	query->read.done = query_scanned;
-	query->answer_keys = answer;
+	query->answer_keys = step;
 	query_read(query, READ_LATEST);
 }
 

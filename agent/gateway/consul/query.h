@@ -4,9 +4,7 @@
 
 /* Reads: their consistency modes, and blocking until the result changes. */
 
-#include "request.h"
-
-struct entry;
+#include "draft.h"
 
 /*
  * Answer from the mirror. @answer is called once, when the mirror is as current as the client
@@ -14,12 +12,13 @@ struct entry;
  */
 void query_mirror(struct request *request, const char *topic,
 		  void (*answer)(struct request *request));
+/* The same for an answer that may be long, which @step writes. */
+void query_list(struct request *request, const char *topic, draft_step step);
 
 enum query_reach { QUERY_KEY, QUERY_TREE, QUERY_NAMES };
 
 /* The same for the clients' keys at request->rest, which are read from the store. */
-void query_keys(struct request *request, enum query_reach reach,
-		void (*answer)(struct request *request, const struct entry *entries, size_t n));
+void query_keys(struct request *request, enum query_reach reach, draft_step step);
 
 /* Does the request allow a stale read? Returns false if it was answered instead. */
 bool query_mode(struct request *request, bool *stale);

@@ -2,13 +2,11 @@
 #include <inttypes.h>
 #include "gateway/refusal.h"
 #include "lib/paxosclient.h"
+#include "print.h"
 #include "request.h"
 #include "stats.h"
 
-#define TEXT "text/plain; charset=utf-8"
-
-static void reply_send(const struct request *request, unsigned int code, const char *type,
-		       struct bytes body)
+void reply_head(const struct request *request, unsigned int code, const char *type, size_t length)
 {
 	char fields[160] = "";
 
@@ -19,23 +17,32 @@ static void reply_send(const struct request *request, unsigned int code, const c
 			 request->contact ? "false" : "true", request->contact);
 	if (strcmp(type, HTTP1_JSON))
 		strcat(fields, "X-Content-Type-Options: nosniff\r\n");
-	http1_answer_with(request->http1, code, type, request->fields ?: fields,
-			  (const char *)body.at, body.length);
+	http1_answer_head(request->http1, code, type, request->fields ?: fields, length);
 	stats.answers[code / 100]++;
+}
+
+void reply_end(struct request *request)
+{
+	request_release(request);
+	pace_cancel(&request->task);
+	json_decref(request->json);
+	arena_budget_charge(&request->charged, 0);
+	call_end(request->call);
 }
 
 void reply_bytes(struct request *request, unsigned int code, const char *type, struct bytes body)
 {
+	struct http1 *http1 = request->http1;
+
 	/* No error can be sent instead: the request may have changed something. */
-	if (request->http1 && !connection_fits(request->http1->connection, body.length))
-		connection_break(request->http1->connection);
-	else if (request->http1)
-		reply_send(request, code, type, body);
-	if (request->ended)
-		request->ended(request);
-	json_decref(request->json);
-	arena_budget_charge(&request->charged, 0);
-	call_end(request->call);
+	if (http1 && !connection_fits(http1->connection, body.length)) {
+		connection_break(http1->connection);
+	} else if (http1) {
+		reply_head(request, code, type, body.length);
+		if (http1->verb != HTTP_HEAD)
+			buffer_add(&http1->connection->out, body.at, body.length);
+	}
+	reply_end(request);
 }
 
 void reply_encoded(struct request *request, unsigned int code, const char *json)
@@ -44,46 +51,12 @@ void reply_encoded(struct request *request, unsigned int code, const char *json)
 		    (struct bytes){ (const uint8_t *)json, strlen(json) });
 }
 
-static void reply_new_line(struct buffer *out, unsigned int depth)
-{
-	buffer_text(out, "\n");
-	while (depth--)
-		buffer_text(out, "    ");
-}
-
-/* For ?pretty. It works on the text, because jansson cannot hold all values of Flags. */
-static void reply_indent(struct buffer *json)
-{
-	const uint8_t *at = buffer_at(json), *end = at + json->length;
-	struct buffer out = { 0 };
-	unsigned int depth = 0;
-	bool in_string = false;
-	size_t n;
-
-	for (; at < end; at += n) {
-		const bool opens = !in_string && (*at == '[' || *at == '{');
-
-		n = *at == '\\' || (opens && (at[1] == ']' || at[1] == '}')) ? 2 : 1;
-		in_string ^= *at == '"';
-		if (!in_string && (*at == ']' || *at == '}'))
-			reply_new_line(&out, --depth);
-		buffer_add(&out, at, n);
-		if (opens && n == 1)
-			reply_new_line(&out, ++depth);
-		else if (!in_string && *at == ',')
-			reply_new_line(&out, depth);
-		else if (!in_string && *at == ':')
-			buffer_text(&out, " ");
-	}
-	reply_new_line(&out, 0);
-	buffer_free(json);
-	*json = out;
-}
-
 void reply_buffer(struct request *request, unsigned int code, struct buffer *json)
 {
+	unsigned int depth = 0;
+
 	if (!json->failed && request_option(request, "pretty"))
-		reply_indent(json);
+		print_indent(json, &depth);
 	if (json->failed)
 		reply_text(request, 500, "Out of memory: the outcome is unknown");
 	else
@@ -92,19 +65,11 @@ void reply_buffer(struct request *request, unsigned int code, struct buffer *jso
 	buffer_free(json);
 }
 
-static int reply_append(const char *text, size_t length, void *out)
-{
-	buffer_add(out, text, length);
-	return 0;
-}
-
 void reply_json(struct request *request, unsigned int code, json_t *json)
 {
 	struct buffer out = { 0 };
 
-	if (json_dump_callback(json, reply_append, &out, JSON_COMPACT | JSON_ENCODE_ANY))
-		out.failed = true;
-	json_decref(json);
+	print_json(&out, json);
 	reply_buffer(request, code, &out);
 }
 
@@ -116,7 +81,8 @@ void reply_text(struct request *request, unsigned int code, const char *format, 
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
-	reply_bytes(request, code, TEXT, (struct bytes){ (const uint8_t *)text, strlen(text) });
+	reply_bytes(request, code, REPLY_TEXT,
+		    (struct bytes){ (const uint8_t *)text, strlen(text) });
 }
 
 void reply_fault(struct request *request, const struct fault *fault)

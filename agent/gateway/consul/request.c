@@ -4,12 +4,22 @@
 #include <inttypes.h>
 #include "common/utf8.h"
 #include "gateway/dialect.h"
+#include "gateway/net/timer.h"
 #include "gateway/refusal.h"
 #include "request.h"
+#include "route.h"
 
 #define OBJECT_MOST (512 << 10)
 /* About what a parsed value takes besides its text. */
 #define PARSED	    128
+
+/* In instructions: for any request; for a byte of it; for a byte and a value of JSON. */
+#define REQUEST_WORK 20000
+#define BYTE_WORK    20
+#define JSON_WORK    100
+#define VALUE_WORK   2000
+/* A request of up to so many bytes, such as a renewal, waits only for its own connection. */
+#define LIGHT	     1024
 
 static void request_ignore(struct call *call, const void *unused)
 {
@@ -27,8 +37,27 @@ static void request_left(void *context)
 	struct request *request = context;
 
 	request->http1 = NULL;
-	if (request->ended)
-		reply_encoded(request, 200, "");
+	if (request->left)
+		request->left(request);
+	else if (request->ended)
+		reply_end(request);
+}
+
+static void request_room(struct call *call)
+{
+	struct request *request = *call_context(call);
+
+	if (request->delivery)
+		pace_queue(&request->task);
+}
+
+void request_release(struct request *request)
+{
+	void (*ended)(struct request *request) = request->ended;
+
+	request->ended = NULL;
+	if (ended)
+		ended(request);
 }
 
 /* Decode a part of the target in place. False: that is not UTF-8 without 0 bytes. */
@@ -81,11 +110,47 @@ static bool request_parse(struct request *request, const struct buffer *target)
 	return valid;
 }
 
-void request_begin(struct http1 *http1, struct bytes body, void (*serve)(struct request *))
+static void request_serve(struct request *request)
+{
+	const struct buffer *target = &request->http1->target;
+
+	pace_spend(REQUEST_WORK + BYTE_WORK * (target->length + request->body.length));
+	if (request_parse(request, target))
+		route_request(request);
+}
+
+static void request_resume(struct task *task)
+{
+	struct request *request = owner_of(task, struct request, task);
+
+	request->left = NULL;
+	connection_pause(request->http1->connection, false);
+	request_serve(request);
+}
+
+/* The connection is not read meanwhile, so a client that has closed its end is still served. */
+static void request_postpone(struct request *request)
+{
+	void *copy = request_take(request, request->body.length);
+
+	if (!copy)
+		return;
+	request->body.at = memcpy(copy, request->body.at, request->body.length);
+	request->left = reply_end;
+	request->task.run = request_resume;
+	connection_pause(request->http1->connection, true);
+	pace_queue(&request->task);
+}
+
+void request_begin(struct http1 *http1, struct bytes body)
 {
 	/* The routes admit and count requests themselves. */
-	static const struct method method = { .take = request_ignore, .page = true };
-	static const struct carrier carrier = { .end = request_answered, .vouch = http1_vouch };
+	static const struct method method = {
+		.take = request_ignore, .room = request_room, .page = true,
+	};
+	static const struct carrier carrier = {
+		.end = request_answered, .full = http1_full, .vouch = http1_vouch,
+	};
 	struct call *call = call_new(http1->connection->wire, &method, &carrier, http1, 0);
 	struct request *request = call ? arena_take(call_arena(call), sizeof(*request)) : NULL;
 
@@ -96,13 +161,18 @@ void request_begin(struct http1 *http1, struct bytes body, void (*serve)(struct 
 			call_end(call);
 		return;
 	}
-	*request = (struct request){ .call = call, .http1 = http1, .body = body };
+	*request = (struct request){
+		.call = call, .http1 = http1, .body = body, .gets = http1->verb == HTTP_GET,
+	};
+	*call_context(call) = request;
 	http1->call = call;
 	http1->method = &method;
 	call_take(call, NULL);
 	call_wait(call, request_left, request);
-	if (request_parse(request, &http1->target))
-		serve(request);
+	if ((http1->in.length || http1->target.length + body.length > LIGHT) && pace_spent())
+		request_postpone(request);
+	else
+		request_serve(request);
 }
 
 const char *request_option(const struct request *request, const char *name)
@@ -131,6 +201,7 @@ json_t *request_json(struct request *request, json_type type, size_t most)
 
 	for (i = 0; i < length; i++)
 		values += !!memchr(",[{", request->body.at[i], 3);
+	pace_spend(JSON_WORK * length + VALUE_WORK * values);
 	if (length > most) {
 		refusal_note(LIMIT_REQUEST_SIZE);
 		fault_set(&fault, 413, "Request body too large, max size: %zu bytes", most);

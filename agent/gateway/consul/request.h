@@ -6,6 +6,9 @@
 
 #include "body.h"
 #include "gateway/net/http1.h"
+#include "gateway/net/pace.h"
+
+#define REPLY_TEXT "text/plain; charset=utf-8"
 
 struct parameter {
 	const char *name, *value;
@@ -22,9 +25,12 @@ struct parameter {
  * @index: for X-Consul-Index; 0: none
  * @contact: of a stale read: ms since this host knew a leader; 0: it does
  * @fields: more header fields for the answer, or NULL
+ * @gets: it is a GET
  * @may_write: the client is not limited to reading
  * @ended: called before it is freed. If set, the request also ends when its client leaves
- * @query: private to query.c
+ * @left: if set, it is called instead when the client leaves
+ * @task: serves it or sends its answer, if that has to wait. Also queued once the client has read
+ * @query, @delivery: private to query.c and answer.c
  * @context: for the route
  */
 struct request {
@@ -38,9 +44,12 @@ struct request {
 	uint64_t index;
 	uint64_t contact;
 	const char *fields;
-	bool may_write;
+	bool gets, may_write;
 	void (*ended)(struct request *request);
+	void (*left)(struct request *request);
+	struct task task;
 	struct query *query;
+	struct delivery *delivery;
 	void *context;
 };
 
@@ -54,8 +63,10 @@ struct route {
 extern const struct route kv_routes[], txn_routes[], session_routes[], catalog_routes[],
 	health_routes[], status_routes[], agent_routes[];
 
-/* Begin a request and pass it to @serve, with its whole path in @rest. */
-void request_begin(struct http1 *http1, struct bytes body, void (*serve)(struct request *));
+/* Begin a request and pass it to route_request(), with its whole path in @rest. */
+void request_begin(struct http1 *http1, struct bytes body);
+/* Call its @ended now, instead of at the end. */
+void request_release(struct request *request);
 /* The first value of a parameter; NULL: it is absent. */
 const char *request_option(const struct request *request, const char *name);
 
@@ -83,6 +94,9 @@ void reply_text(struct request *request, unsigned int code, const char *format, 
 void reply_fault(struct request *request, const struct fault *fault);
 /* @error: of the store. */
 void reply_error(struct request *request, int error);
+/* For a body of @length bytes that is sent in parts: before them, and after the last one. */
+void reply_head(const struct request *request, unsigned int code, const char *type, size_t length);
+void reply_end(struct request *request);
 void fault_of_error(struct fault *fault, int error);
 
 #endif

@@ -4,7 +4,7 @@ PROGRAMS += $(B)/paxos-consul
 NEEDS_paxos-consul := curl gnutls $(HTTP_LIBRARY) jansson ldns ssl
 
 CONSUL_SOURCES := $(wildcard $(addprefix agent/gateway/consul/,*.c agent/*.c catalog/*.c dns/*.c)) \
-	$(addprefix agent/gateway/,net/monitor net/timer worker) $(GATEWAY_SHARED)
+	$(addprefix agent/gateway/,net/monitor net/pace net/timer worker) $(GATEWAY_SHARED)
 CONSUL_LIBS := -lgnutls -l$(HTTP_LIBRARY) -ljansson -lldns -lmnl -lresolv -lsodium \
 	-lsystemd -lpthread
 

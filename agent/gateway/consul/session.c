@@ -50,28 +50,26 @@ static json_t *session_show(const struct record *session)
 	return NULL;
 }
 
-static void sessions_show(struct request *request, const char *prefix)
+static void session_add(struct draft *draft, const struct record *session)
 {
-	const struct record *session;
-	json_t *list = json_array();
-
-	mirror_for_each(session, prefix)
-		if (json_array_append_new(list, session_show(session))) {
-			json_decref(list);
-			list = NULL;
-		}
-	reply_json(request, 200, list);
+	draft_add(draft, NULL, session_show(session));
 }
 
-/* All IDs have one length, so an ID is a prefix of no other; and "" is one of all. */
+static bool sessions_all(struct draft *draft)
+{
+	return draft_walk(draft, LAYOUT_SESSION, "[]", session_add);
+}
+
+static bool sessions_by_node(struct draft *draft)
+{
+	return draft_walk(draft, KEY(BY_NODE, draft->request->rest, ""), "[]", session_add);
+}
+
 static void sessions_by_id(struct request *request)
 {
-	sessions_show(request, KEY(LAYOUT_SESSION, request->rest, NULL));
-}
+	const struct record *session = mirror_get(KEY(LAYOUT_SESSION, request->rest, NULL));
 
-static void sessions_by_node(struct request *request)
-{
-	sessions_show(request, KEY(BY_NODE, request->rest, ""));
+	reply_json(request, 200, session ? json_pack("[o]", session_show(session)) : json_array());
 }
 
 static void session_look_up(struct request *request, void (*answer)(struct request *request))
@@ -91,13 +89,13 @@ static void session_info(struct request *request)
 
 static void session_list(struct request *request)
 {
-	query_mirror(request, LAYOUT_SESSION, sessions_by_id);
+	query_list(request, LAYOUT_SESSION, sessions_all);
 }
 
 static void session_node(struct request *request)
 {
 	if (*request->rest)
-		query_mirror(request, KEY(BY_NODE, request->rest, ""), sessions_by_node);
+		query_list(request, KEY(BY_NODE, request->rest, ""), sessions_by_node);
 	else
 		reply_text(request, 400, "Missing node name");
 }

@@ -50,6 +50,9 @@ void stats_metrics(struct metrics_page *page, const struct wire_counters *counte
 	}
 	metrics_single(page, "blocking_queries", "gauge", "Queries that wait for a change.",
 		       stats.blocked);
+	metrics_single(page, "answers_built_total", "counter",
+		       "Lists and large values that were built, each once for all who waited.",
+		       stats.built);
 	metrics_single(page, "node_alive", "gauge",
 		       "1 if this node is registered and its last renewal succeeded.", stats.alive);
 	metrics_single(page, "catalog_reloads_total", "counter",

@@ -10,7 +10,7 @@ struct wire_counters;
 
 /* The loop counts, and another thread reads. @answers: by the first digit of their status. */
 struct stats {
-	atomic_uint_least64_t answers[6], blocked, reloads, alive;
+	atomic_uint_least64_t answers[6], blocked, built, reloads, alive;
 };
 
 extern struct stats stats;

@@ -59,15 +59,18 @@ static void topics_shrink(size_t memory)
 	}
 }
 
+static void subscription_wake(struct subscription *subscription, uint64_t revision)
+{
+	topic_unsubscribe(subscription);
+	subscription->woken(subscription, revision);
+}
+
 void topic_wake(struct bytes topic, uint64_t revision)
 {
-	struct subscription *subscription;
-	struct kv_span *span = NULL;
+	struct kv_span *span;
 
-	while ((span = kv_spans_find(&topics.subscriptions, span, topic.at, topic.length))) {
-		subscription = (struct subscription *)span;
-		subscription->woken(subscription, revision);
-	}
+	while ((span = kv_spans_find(&topics.subscriptions, NULL, topic.at, topic.length)))
+		subscription_wake((struct subscription *)span, revision);
 }
 
 void topic_touch(const char *name, uint64_t revision)
@@ -98,15 +101,10 @@ void topic_touch(const char *name, uint64_t revision)
 
 void topics_reset(uint64_t revision)
 {
-	struct kv_node *node = kv_tree_end(topics.subscriptions.root, 0);
-	struct subscription *subscription;
-
 	topics_shrink(0);
 	topics.floor = revision ?: 1;
-	for (; node; node = kv_tree_step(node, 1)) {
-		subscription = (struct subscription *)node;
-		subscription->woken(subscription, revision);
-	}
+	while (topics.subscriptions.root)
+		subscription_wake((struct subscription *)topics.subscriptions.root, revision);
 }
 
 /* @from, @to: a topic with the prefix is known to precede, and to follow, this subtree. */
@@ -141,6 +139,8 @@ uint64_t topic_index(const char *name, bool prefix)
 
 void topic_subscribe(struct subscription *subscription, const char *topic, bool prefix)
 {
+	if (subscription->span.key)
+		return;
 	subscription->span = (struct kv_span){
 		.key = (const uint8_t *)topic,
 		.key_len = strlen(topic),

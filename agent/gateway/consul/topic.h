@@ -12,7 +12,7 @@
 #include "gateway/arena.h"
 #include "kv/core/span.h"
 
-/* @woken must not change any subscription. */
+/* It ends when it is @woken, so many changes cost no more than one. @woken must not subscribe. */
 struct subscription {
 	struct kv_span span;
 	void (*woken)(struct subscription *subscription, uint64_t revision);
@@ -27,7 +27,7 @@ void topics_reset(uint64_t revision);
 /* Of @topic, or the highest of all that begin with it. Never 0. */
 uint64_t topic_index(const char *topic, bool prefix);
 
-/* @topic must outlive the subscription. */
+/* @topic must outlive the subscription. Nothing happens if that has not ended. */
 void topic_subscribe(struct subscription *subscription, const char *topic, bool prefix);
 void topic_unsubscribe(struct subscription *subscription);
 

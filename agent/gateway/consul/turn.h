@@ -2,7 +2,7 @@
 #ifndef _PAXOS_CONSUL_TURN_H
 #define _PAXOS_CONSUL_TURN_H
 
-/* Queues work of the same name: writes that would make each other start over, and large reads. */
+/* Queues work of the same name: writes that would make each other start over, and reads to share. */
 
 #include "gateway/net/timer.h"
 

@@ -3,6 +3,7 @@
 
 #include <sodium.h>
 #include "access.h"
+#include "answer.h"
 #include "gateway/refusal.h"
 #include "print.h"
 #include "query.h"
@@ -29,38 +30,62 @@ static void print_errors(struct buffer *out, const struct txn *txn)
 	buffer_text(out, "]");
 }
 
-static void print_results(struct buffer *out, const struct txn *txn)
+static void print_end(struct buffer *out, const struct txn *txn)
 {
-	const struct entry *entries = (const void *)txn->results.bytes;
-	size_t i;
+	const uint64_t contact = txn->request->contact;
 
-	buffer_text(out, "{\"Results\":[");
-	for (i = 0; i < txn->results.length / sizeof(*entries); i++) {
-		buffer_text(out, i ? ",{\"KV\":" : "{\"KV\":");
-		print_entry(out, &entries[i]);
-		buffer_text(out, "}");
+	if (!txn->writes) {
+		print_number(out, ",\"Index\":0,\"LastContact\":", contact * 1000000);
+		buffer_text(out, ",\"KnownLeader\":");
+		buffer_text(out, contact ? "false" : "true");
+		buffer_text(out, ",\"ConsistencyLevel\":\"\"");
 	}
-	buffer_text(out, "],\"Errors\":null");
+	buffer_text(out, "}");
+}
+
+static bool print_results(struct draft *draft)
+{
+	struct buffer *out = &draft->text;
+
+	if (!draft->steps)
+		buffer_text(out, "{\"Results\":");
+	if (draft->steps < draft->n) {
+		draft_item(draft, "[]");
+		buffer_text(out, "{\"KV\":");
+		print_entry(out, &draft->entries[draft->steps]);
+		buffer_text(out, "}");
+		return true;
+	}
+	draft_close(draft, "[]");
+	buffer_text(out, ",\"Errors\":null");
+	print_end(out, draft->request->context);
+	return false;
 }
 
 static void txn_report(struct txn *txn)
 {
 	struct request *request = txn->request;
-	struct buffer out = { 0 };
+	struct draft draft = {
+		.request = request, .entries = (const void *)txn->results.bytes,
+		.n = txn->results.length / sizeof(struct entry),
+	};
 
-	if (txn->failed)
-		print_errors(&out, txn);
-	else
-		print_results(&out, txn);
-	if (!txn->writes) {
+	if (!txn->writes)
 		request->index = txn->revision ?: 1;
-		print_number(&out, ",\"Index\":0,\"LastContact\":", request->contact * 1000000);
-		buffer_text(&out, ",\"KnownLeader\":");
-		buffer_text(&out, request->contact ? "false" : "true");
-		buffer_text(&out, ",\"ConsistencyLevel\":\"\"");
+	if (txn->failed) {
+		print_errors(&draft.text, txn);
+		print_end(&draft.text, txn);
+		reply_buffer(request, 409, &draft.text);
+	} else if (txn->writes) {
+		/* Not as an answer that may be refused for its size: this one has committed. */
+		while (print_results(&draft))
+			draft.steps++;
+		reply_buffer(request, 200, &draft.text);
+	} else {
+		timer_cancel(&txn->deadline);
+		turn_end(&txn->turn);
+		answer_entries(request, print_results, draft.entries, draft.n);
 	}
-	buffer_text(&out, "}");
-	reply_buffer(request, txn->failed ? 409 : 200, &out);
 }
 
 static struct bytes parse_value(struct txn *txn, const char *text, struct fault *fault)

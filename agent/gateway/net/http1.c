@@ -79,6 +79,13 @@ void http1_answer_with(struct http1 *http1, unsigned int code, const char *type,
 	connection_dirty(http1->connection);
 }
 
+void http1_answer_head(struct http1 *http1, unsigned int code, const char *type,
+		       const char *fields, size_t length)
+{
+	begin(http1, code, type, fields, length);
+	connection_dirty(http1->connection);
+}
+
 void http1_part(struct http1 *http1, const struct buffer *part)
 {
 	struct buffer *out = &http1->connection->out;

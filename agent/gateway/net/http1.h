@@ -74,6 +74,10 @@ static inline struct bytes http1_path(const struct http1 *http1)
 void http1_answer_with(struct http1 *http1, unsigned int code, const char *type,
 		       const char *fields, const char *body, size_t length);
 
+/* The same without the body, whose @length bytes the caller adds to the connection's output. */
+void http1_answer_head(struct http1 *http1, unsigned int code, const char *type,
+		       const char *fields, size_t length);
+
 static inline void http1_answer_as(struct http1 *http1, unsigned int code, const char *type,
 				   const char *body, size_t length)
 {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Describes the gateways as the servers of a Consul cluster. */
 #include "define.h"
+#include "gateway/consul/answer.h"
 #include "routes.h"
 
 /* Clients choose the features that they use by this. */
@@ -28,24 +29,25 @@ static json_t *member_name(const struct request *request, const char *node)
 	return json_string(node);
 }
 
+static void add_member(struct draft *draft, const struct record *node)
+{
+	const char *name = record_text(node, "Node");
+	const struct record *check = mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE));
+
+	if (check)
+		draft_add(draft, NULL, member(member_name(draft->request, name),
+					      record_text(node, "Address"), record_text(node, "ID"),
+					      !strcmp(record_text(check, "Status"), PASSING)));
+}
+
+static bool list_members(struct draft *draft)
+{
+	return draft_walk(draft, LAYOUT_NODE, "[]", add_member);
+}
+
 void show_members(struct request *request)
 {
-	const struct record *node, *check;
-	json_t *all = json_array();
-	const char *name;
-	bool alive;
-
-	mirror_for_each(node, LAYOUT_NODE) {
-		name = record_text(node, "Node");
-		check = mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE));
-		if (!check)
-			continue;
-		alive = !strcmp(record_text(check, "Status"), PASSING);
-		catalog_append(&all, member(member_name(request, name),
-					    record_text(node, "Address"),
-					    record_text(node, "ID"), alive));
-	}
-	reply_json(request, 200, all);
+	answer_list(request, list_members, NULL);
 }
 
 void show_self(struct request *request)

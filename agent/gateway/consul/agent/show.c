@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Shows what was registered with this agent, with the latest results of its checks. */
 #include "checks.h"
+#include "gateway/consul/answer.h"
 #include "routes.h"
 
 /* From best to worst. */
@@ -29,26 +30,36 @@ static json_t *check_view(const struct record *check)
 	return check_overlay(record_text(check, "CheckID"), json);
 }
 
-static void show_all(struct request *request, const char *prefix,
-		     json_t *(*view)(const struct record *record))
+static void add_service(struct draft *draft, const struct record *service)
 {
-	const struct record *record;
-	json_t *all = json_object();
+	if (agent_of(service))
+		draft_add(draft, record_text(service, "ID"), service_view(service));
+}
 
-	mirror_for_each(record, prefix)
-		if (agent_of(record))
-			catalog_set(&all, layout_after(record->key, prefix), view(record));
-	reply_json(request, 200, all);
+static bool list_services(struct draft *draft)
+{
+	return draft_walk(draft, SERVICE_KEY(""), "{}", add_service);
 }
 
 void show_services(struct request *request)
 {
-	show_all(request, SERVICE_KEY(""), service_view);
+	answer_list(request, list_services, NULL);
+}
+
+static void add_check(struct draft *draft, const struct record *check)
+{
+	if (agent_of(check))
+		draft_add(draft, record_text(check, "CheckID"), check_view(check));
+}
+
+static bool list_checks(struct draft *draft)
+{
+	return draft_walk(draft, CHECK_KEY(""), "{}", add_check);
 }
 
 void show_checks(struct request *request)
 {
-	show_all(request, CHECK_KEY(""), check_view);
+	answer_list(request, list_checks, NULL);
 }
 
 void show_service(struct request *request)
@@ -98,10 +109,15 @@ static json_t *health_view(const struct record *service, const struct grade **wo
 			 "Service", service_view(service), "Checks", checks);
 }
 
+static bool wants_text(const struct request *request)
+{
+	return !strcmp(request_option(request, "format") ?: "", "text");
+}
+
 /* @grade: NULL if there is no such service. */
 static void reply_health(struct request *request, const struct grade *grade, json_t *json)
 {
-	if (!json || strcmp(request_option(request, "format") ?: "", "text"))
+	if (!json || !wants_text(request))
 		return reply_json(request, grade ? grade->code : 404, json);
 	json_decref(json);
 	if (grade)
@@ -123,17 +139,39 @@ void show_health_by_id(struct request *request)
 	reply_health(request, grade, json);
 }
 
+/* The draft's context is the worst grade so far, or NULL. */
+static bool list_health(struct draft *draft)
+{
+	const struct record *service = draft_next(draft, SERVICE_KEY(""));
+	const struct grade *grade = draft->context ?: grades;
+	const struct request *request = draft->request;
+	json_t *json;
+
+	if (service) {
+		if (!agent_of(service) || strcmp(record_text(service, "Service"), request->rest))
+			return true;
+		json = health_view(service, &grade);
+		draft->context = grade;
+		if (json && wants_text(request))
+			json_decref(json);
+		else
+			draft_add(draft, NULL, json);
+		return true;
+	}
+	draft->code = draft->context ? grade->code : 404;
+	if (!wants_text(request))
+		return draft_close(draft, "[]");
+	if (!draft->context)
+		return fault_set(&draft->fault, 404, "Service %s not found", request->rest);
+	draft->type = REPLY_TEXT;
+	buffer_text(&draft->text, grade->name);
+	return false;
+}
+
 void show_health_by_name(struct request *request)
 {
-	const struct grade *grade = grades;
-	const struct record *service;
-	json_t *all;
-
-	if (!*request->rest)
-		return reply_text(request, 500, "Bad request: Missing service Name");
-	all = json_array();
-	mirror_for_each(service, SERVICE_KEY(""))
-		if (agent_of(service) && !strcmp(record_text(service, "Service"), request->rest))
-			catalog_append(&all, health_view(service, &grade));
-	reply_health(request, json_array_size(all) ? grade : NULL, all);
+	if (*request->rest)
+		answer_list(request, list_health, NULL);
+	else
+		reply_text(request, 500, "Bad request: Missing service Name");
 }

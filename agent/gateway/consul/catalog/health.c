@@ -10,39 +10,42 @@ static void append_checks(json_t **checks, const char *node, const char *service
 		catalog_append(checks, catalog_show_check(check));
 }
 
-static void answer_node(struct request *request)
+static void add_check(struct draft *draft, const struct record *check)
 {
-	json_t *checks = json_array();
-	const struct record *check;
-
-	mirror_for_each(check, KEY(LAYOUT_CHECK, request->rest, ""))
-		catalog_append(&checks, catalog_show_check(check));
-	reply_json(request, 200, checks);
+	draft_add(draft, NULL, catalog_show_check(check));
 }
 
-static void answer_checks(struct request *request)
+static bool answer_node(struct draft *draft)
 {
-	json_t *checks = json_array();
-	const struct record *service;
-
-	mirror_for_each(service, KEY(BY_NAME, request->rest, ""))
-		if (catalog_wants_node(request, service))
-			append_checks(&checks, record_text(service, "Node"),
-				      record_text(service, "ID"));
-	reply_json(request, 200, checks);
+	return draft_walk(draft, KEY(LAYOUT_CHECK, draft->request->rest, ""), "[]", add_check);
 }
 
-static void answer_state(struct request *request)
+static void add_checks_of(struct draft *draft, const struct record *service)
 {
-	const bool any = !strcmp(request->rest, STATE_ANY);
-	json_t *checks = json_array();
 	const struct record *check;
 
-	mirror_for_each(check, LAYOUT_CHECK)
-		if ((any || !strcmp(record_text(check, "Status"), request->rest)) &&
-		    catalog_wants_node(request, check))
-			catalog_append(&checks, catalog_show_check(check));
-	reply_json(request, 200, checks);
+	if (catalog_wants_node(draft->request, service))
+		for_each_check(check, record_text(service, "Node"), record_text(service, "ID"))
+			add_check(draft, check);
+}
+
+static bool answer_checks(struct draft *draft)
+{
+	return draft_walk(draft, KEY(BY_NAME, draft->request->rest, ""), "[]", add_checks_of);
+}
+
+static void add_check_in_state(struct draft *draft, const struct record *check)
+{
+	const char *state = draft->request->rest;
+
+	if ((!strcmp(state, STATE_ANY) || !strcmp(state, record_text(check, "Status"))) &&
+	    catalog_wants_node(draft->request, check))
+		add_check(draft, check);
+}
+
+static bool answer_state(struct draft *draft)
+{
+	return draft_walk(draft, LAYOUT_CHECK, "[]", add_check_in_state);
 }
 
 /* The value of ?passing: 1, 0, or -EINVAL. */
@@ -67,19 +70,18 @@ static json_t *show_health(const struct record *node, const struct record *servi
 			 "Service", catalog_show_service(service), "Checks", checks);
 }
 
-static void answer_service(struct request *request)
+static void add_instance(struct draft *draft, const struct record *service)
 {
-	const bool all = !only_passing(request);
-	const struct record *service, *node;
-	json_t *instances = json_array();
+	const struct record *node = catalog_node_of(service);
 
-	mirror_for_each(service, KEY(BY_NAME, request->rest, "")) {
-		node = catalog_node_of(service);
-		if (node && catalog_wants_service(request, service) &&
-		    (all || catalog_health(service) == HEALTH_PASSING))
-			catalog_append(&instances, show_health(node, service));
-	}
-	reply_json(request, 200, instances);
+	if (node && catalog_wants_service(draft->request, service) &&
+	    (!only_passing(draft->request) || catalog_health(service) == HEALTH_PASSING))
+		draft_add(draft, NULL, show_health(node, service));
+}
+
+static bool answer_service(struct draft *draft)
+{
+	return draft_walk(draft, KEY(BY_NAME, draft->request->rest, ""), "[]", add_instance);
 }
 
 static void get_node(struct request *request)

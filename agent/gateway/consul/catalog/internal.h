@@ -5,6 +5,7 @@
 /* What the files of this folder share. */
 
 #include "gateway/consul/catalog.h"
+#include "gateway/consul/draft.h"
 
 /* The node that holds the services of paxosctl. */
 #define NODE_NATIVE "paxosctl"
@@ -60,8 +61,7 @@ void catalog_set(json_t **object, const char *name, json_t *value);
 bool catalog_wants_node(const struct request *request, const struct record *record);
 bool catalog_wants_service(const struct request *request, const struct record *service);
 /* A query for the @what at the end of the path, which must not be empty. */
-void catalog_query(struct request *request, const char *topic, const char *what,
-		   void (*answer)(struct request *request));
+void catalog_query(struct request *request, const char *topic, const char *what, draft_step step);
 bool catalog_by_meta(const struct request *request);
 
 /* register.c */

@@ -2,18 +2,19 @@
 /* The queries of /v1/catalog. */
 #include <stdlib.h>
 #include "gateway/consul/options.h"
+#include "gateway/consul/print.h"
 #include "gateway/consul/query.h"
 #include "internal.h"
 
-static void answer_nodes(struct request *request)
+static void add_node(struct draft *draft, const struct record *node)
 {
-	json_t *nodes = json_array();
-	const struct record *node;
+	if (catalog_wants_node(draft->request, node))
+		draft_add(draft, NULL, catalog_show_node(node));
+}
 
-	mirror_for_each(node, LAYOUT_NODE)
-		if (catalog_wants_node(request, node))
-			catalog_append(&nodes, catalog_show_node(node));
-	reply_json(request, 200, nodes);
+static bool answer_nodes(struct draft *draft)
+{
+	return draft_walk(draft, LAYOUT_NODE, "[]", add_node);
 }
 
 /* @sets has an object for each name of a service, whose keys are the tags. */
@@ -52,33 +53,39 @@ static json_t *sorted_keys(json_t *set)
 	return sorted;
 }
 
-static void answer_services(struct request *request)
+/* Names that differ only in case are listed among each other, so collect them together. */
+static bool answer_services(struct draft *draft)
 {
-	json_t *sets = json_object(), *services, *set;
-	const struct record *service;
+	const struct record *last = draft->at, *service = draft_next(draft, BY_NAME);
 	const char *name;
+	json_t *set;
 
-	mirror_for_each(service, BY_NAME)
-		if (catalog_wants_node(request, service))
-			collect_tags(&sets, service);
-	services = sets ? json_object() : NULL;
-	json_object_foreach(sets, name, set)
-		catalog_set(&services, name, sorted_keys(set));
-	json_decref(sets);
-	reply_json(request, 200, services);
+	if (!last || !service ||
+	    strcasecmp(record_text(last, "Service"), record_text(service, "Service"))) {
+		json_object_foreach(draft->json, name, set)
+			draft_add(draft, name, sorted_keys(set));
+		json_decref(draft->json);
+		draft->json = json_object();
+	}
+	if (!service)
+		return draft_close(draft, "{}");
+	if (catalog_wants_node(draft->request, service))
+		collect_tags(&draft->json, service);
+	draft->text.failed |= !draft->json;
+	return true;
 }
 
-static void answer_service(struct request *request)
+static void add_instance(struct draft *draft, const struct record *service)
 {
-	const struct record *service, *node;
-	json_t *instances = json_array();
+	const struct record *node = catalog_node_of(service);
 
-	mirror_for_each(service, KEY(BY_NAME, request->rest, "")) {
-		node = catalog_node_of(service);
-		if (node && catalog_wants_service(request, service))
-			catalog_append(&instances, catalog_show_instance(node, service));
-	}
-	reply_json(request, 200, instances);
+	if (node && catalog_wants_service(draft->request, service))
+		draft_add(draft, NULL, catalog_show_instance(node, service));
+}
+
+static bool answer_service(struct draft *draft)
+{
+	return draft_walk(draft, KEY(BY_NAME, draft->request->rest, ""), "[]", add_instance);
 }
 
 static const struct record *find_node(const char *name_or_id)
@@ -93,43 +100,43 @@ static const struct record *find_node(const char *name_or_id)
 	return node;
 }
 
-static json_t *node_with_map(const struct record *node)
+/* A step that shows a node, and its services as a map or a list. */
+static bool node_with_services(struct draft *draft, bool map)
 {
-	json_t *services = json_object();
-	const struct record *service;
+	const struct record *node = draft->context ?: find_node(draft->request->rest), *service;
 
-	mirror_for_each(service, KEY(LAYOUT_SERVICE, record_text(node, "Node"), ""))
-		catalog_set(&services, record_text(service, "ID"), catalog_show_service(service));
-	return json_pack("{so,so}", "Node", catalog_show_node(node), "Services", services);
-}
-
-static json_t *node_with_list(const struct record *node)
-{
-	json_t *services = json_array();
-	const struct record *service;
-
-	mirror_for_each(service, KEY(LAYOUT_SERVICE, record_text(node, "Node"), ""))
-		catalog_append(&services, catalog_show_service(service));
-	if (services && !json_array_size(services)) {
-		json_decref(services);
-		services = json_null();
+	if (!node) {
+		buffer_text(&draft->text, map ? "null" : "{\"Node\":null,\"Services\":null}");
+		return false;
 	}
-	return json_pack("{so,so}", "Node", catalog_show_node(node), "Services", services);
+	if (!draft->context) {
+		buffer_text(&draft->text, "{\"Node\":");
+		print_json(&draft->text, catalog_show_node(node));
+		buffer_text(&draft->text, ",\"Services\":");
+		draft->context = node;
+	}
+	service = draft_next(draft, KEY(LAYOUT_SERVICE, record_text(node, "Node"), ""));
+	if (service) {
+		draft_add(draft, map ? record_text(service, "ID") : NULL,
+			  catalog_show_service(service));
+		return true;
+	}
+	if (map || draft->items)
+		draft_close(draft, map ? "{}" : "[]");
+	else
+		buffer_text(&draft->text, "null");
+	buffer_text(&draft->text, "}");
+	return false;
 }
 
-static void answer_node(struct request *request)
+static bool answer_node(struct draft *draft)
 {
-	const struct record *node = find_node(request->rest);
-
-	reply_json(request, 200, node ? node_with_map(node) : json_null());
+	return node_with_services(draft, true);
 }
 
-static void answer_node_services(struct request *request)
+static bool answer_node_services(struct draft *draft)
 {
-	const struct record *node = find_node(request->rest);
-
-	reply_json(request, 200,
-		   node ? node_with_list(node) : json_pack("{sn,sn}", "Node", "Services"));
+	return node_with_services(draft, false);
 }
 
 static void get_datacenters(struct request *request)
@@ -139,13 +146,13 @@ static void get_datacenters(struct request *request)
 
 static void get_nodes(struct request *request)
 {
-	query_mirror(request, TOPIC_NODES, answer_nodes);
+	query_list(request, TOPIC_NODES, answer_nodes);
 }
 
 static void get_services(struct request *request)
 {
-	query_mirror(request, catalog_by_meta(request) ? WITH_META TOPIC_SERVICES : TOPIC_SERVICES,
-		     answer_services);
+	query_list(request, catalog_by_meta(request) ? WITH_META TOPIC_SERVICES : TOPIC_SERVICES,
+		   answer_services);
 }
 
 static void get_service(struct request *request)

@@ -55,11 +55,10 @@ bool catalog_wants_service(const struct request *request, const struct record *s
 	return has_all(request, "tag", service, has_tag) && catalog_wants_node(request, service);
 }
 
-void catalog_query(struct request *request, const char *topic, const char *what,
-		   void (*answer)(struct request *request))
+void catalog_query(struct request *request, const char *topic, const char *what, draft_step step)
 {
 	if (*request->rest)
-		query_mirror(request, KEY(topic, request->rest, NULL), answer);
+		query_list(request, KEY(topic, request->rest, NULL), step);
 	else
 		reply_text(request, 400, "Missing %s", what);
 }

@@ -5,6 +5,7 @@ import resource
 import socket
 
 from cases import cleanup, draw, equal, main, start, until
+from catalog import register
 from keys import METRICS, QUIET, background, get, metric, op, put, revision, run_all, session
 from servers import PATIENCE, PROGRAM
 
@@ -146,6 +147,56 @@ def test_queries_that_wake_together_may_read_more_than_fits_into_memory():
     waiting = [blocked(gateway, "/v1/kv/t/?keys&separator=/", index) for _ in range(70)]
     put(gateway, "t/b")
     equal({response.result().body for response in waiting}, {b'["t/a/","t/b"]'})
+
+
+def test_an_answer_is_built_once_for_all_who_ask_the_same():
+    gateway, other = start(2, METRICS, QUIET)
+    put(other, "t/a")
+    for same, different, change in (
+            ("health/state/any?", "health/state/any?pretty",
+             lambda: register(other, "far", Check={"Name": "c"})),
+            ("kv/t/?recurse", "kv/t/?recurse&pretty", lambda: put(other, "t/b"))):
+        index = revision(gateway)
+        paths = [f"/v1/{path}" for path in (same, f"{same}&stale", f"{same}&wait=9m", different)]
+        waiting = [blocked(gateway, path, index) for path in paths]
+        built = metric(gateway, "answers_built_total")
+        change()
+        equal([response.result().body for response in waiting],
+              [other.request("GET", path).body for path in paths])
+        equal(metric(gateway, "answers_built_total") - built, 2)
+
+
+def test_a_long_list_shows_one_revision():
+    gateway, = start(1, QUIET)
+
+    def write(n):
+        register(gateway, "far", Checks=[{"Name": name, "Output": str(n)} for name in "az"])
+
+    register(gateway, "far", Checks=[{"Name": f"m{n}", "Notes": "x" * 20000} for n in range(24)])
+    write(0)
+    for _ in range(3):
+        reading = background(gateway, "GET", "/v1/health/node/far?pretty")
+        while not reading.done():
+            write(draw.random())
+        first, *others, last = reading.result().json
+        equal((first["Output"], len(others), last["ModifyIndex"]),
+              (last["Output"], 24, reading.result().index))
+
+
+def test_a_client_that_reads_late_or_leaves_holds_up_nobody():
+    gateway, = start(1, QUIET)
+    for n in range(20):
+        put(gateway, f"t/{n}", bytes(400_000))
+    late, leaving, gone = (gateway.connect() for _ in range(3))
+    for client in gone, leaving, late:
+        client.request("GET", "/v1/kv/t/?recurse")
+    gone.close()
+    responses = [late.getresponse(), leaving.getresponse()]
+    gateway.ok("DELETE", "/v1/kv/t/1?recurse")
+    equal(len(gateway.ok("GET", "/v1/kv/t/?recurse")), 9)
+    responses[1].close()
+    leaving.close()
+    equal(responses[0].read().count(b'"Key"'), 20)
 
 
 def test_5000_queries_wait_and_an_unrelated_write_rereads_none():

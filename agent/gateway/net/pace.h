@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_GATEWAY_PACE_H
+#define _PAXOS_GATEWAY_PACE_H
+
+/*
+ * Spreads long work over turns of the loop, so that other clients and timers get in between.
+ * Work is counted in estimated instructions, and a turn has a budget of a few million.
+ */
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/queue.h>
+#include <systemd/sd-event.h>
+
+/*
+ * In the caller's memory, cleared at first. @run does a little work, reports it with
+ * pace_spend(), and calls pace_queue() again if more is left.
+ */
+struct task {
+	TAILQ_ENTRY(task) link;
+	void (*run)(struct task *task);
+	bool queued;
+};
+
+int pace_start(sd_event *event);
+/* Run @task once, after those that are queued. Nothing happens if it is among them. */
+void pace_queue(struct task *task);
+void pace_cancel(struct task *task);
+void pace_spend(size_t work);
+/* Is the budget of this turn used up? */
+bool pace_spent(void);
+
+#endif
