@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Raises the indexes of the queries whose results a change may alter.
+ * Raises the indexes of the queries that a change concerns, even if their results stay the same.
+ * As in Consul, clients take the index of a summary, such as the list of services, as the signal
+ * to read the instances again.
  *
  * Each change is judged against the mirror as it is at that moment, so the order within a
  * revision does not matter: of a check and its service, the one that comes last or goes first
@@ -15,16 +17,6 @@ static void touch(const char *topic, const struct record *record, const char *fi
 	topic_touch(KEY(topic, record_text(record, field), NULL), revision);
 }
 
-static bool same(const struct record *record, const struct record *other, const char *field)
-{
-	return other && json_equal(record_field(record, field), record_field(other, field));
-}
-
-static bool same_name_and_tags(const struct record *service, const struct record *other)
-{
-	return same(service, other, "Service") && same(service, other, "Tags");
-}
-
 static void touch_node(const struct record *node, uint64_t revision)
 {
 	touch(TOPIC_NODE, node, "Node", revision);
@@ -32,108 +24,72 @@ static void touch_node(const struct record *node, uint64_t revision)
 		touch(TOPIC_NODE, node, "ID", revision);
 }
 
-static void touch_instance(const struct record *service, uint64_t revision)
+static void touch_services_of(const struct record *record, uint64_t revision)
 {
-	touch(TOPIC_SERVICE, service, "Service", revision);
-	touch(TOPIC_HEALTH, service, "Service", revision);
+	const struct record *service;
+
+	mirror_for_each(service, KEY(LAYOUT_SERVICE, record_text(record, "Node"), ""))
+		touch(TOPIC_SERVICE, service, "Service", revision);
 }
 
-static void touch_checks_by_meta(const struct record *check, const struct record *service,
-				 uint64_t revision)
+static void node_changed(const struct record *node, uint64_t revision)
 {
-	topic_touch(WITH_META TOPIC_STATE STATE_ANY, revision);
-	touch(WITH_META TOPIC_STATE, check, "Status", revision);
-	if (service)
-		touch(WITH_META TOPIC_CHECKS, service, "Service", revision);
-}
-
-static void touch_checks(const struct record *check, const struct record *service,
-			 uint64_t revision)
-{
-	topic_touch(TOPIC_STATE STATE_ANY, revision);
-	touch(TOPIC_STATE, check, "Status", revision);
-	touch(TOPIC_NODE_CHECKS, check, "Node", revision);
-	if (service)
-		touch(TOPIC_CHECKS, service, "Service", revision);
-	touch_checks_by_meta(check, service, revision);
-}
-
-static void node_changed(const struct record *node, const struct record *other, uint64_t revision)
-{
-	const char *name = record_text(node, "Node");
-	const struct record *service, *check;
-
 	topic_touch(TOPIC_NODES, revision);
+	topic_touch(TOPIC_SERVICES, revision);
 	touch_node(node, revision);
-	mirror_for_each(service, KEY(LAYOUT_SERVICE, name, ""))
-		touch_instance(service, revision);
-	if (same(node, other, "Meta"))
-		return;
-	if (mirror_next(KEY(LAYOUT_SERVICE, name, ""), NULL))
-		topic_touch(WITH_META TOPIC_SERVICES, revision);
-	mirror_for_each(check, KEY(LAYOUT_CHECK, name, ""))
-		touch_checks_by_meta(check, catalog_service_of(check), revision);
+	touch_services_of(node, revision);
 }
 
-/* Does another instance list the same name and tags? To stay cheap, this asks only the first. */
-static bool has_twin(const struct record *service)
+/* Of the node of @record. */
+static void service_list_changed(const struct record *record, uint64_t revision)
 {
-	const struct record *other;
+	const struct record *node = catalog_node_of(record);
 
-	mirror_for_each(other, KEY(BY_NAME, record_text(service, "Service"), ""))
-		if (strcmp(other->key, service->key))
-			break;
-	return same_name_and_tags(service, other);
-}
-
-static void service_changed(const struct record *service, const struct record *other,
-			    uint64_t revision)
-{
-	const struct record *node = catalog_node_of(service), *check;
-
-	touch_instance(service, revision);
+	topic_touch(TOPIC_SERVICES, revision);
 	if (node)
 		touch_node(node, revision);
-	if (same_name_and_tags(service, other))
-		return;
-	if (!has_twin(service))
-		topic_touch(TOPIC_SERVICES, revision);
-	topic_touch(WITH_META TOPIC_SERVICES, revision);
-	for_each_check(check, record_text(service, "Node"), record_text(service, "ID"))
-		touch_checks(check, service, revision);
+}
+
+static void service_changed(const struct record *service, uint64_t revision)
+{
+	touch(TOPIC_SERVICE, service, "Service", revision);
+	service_list_changed(service, revision);
 }
 
 static void check_changed(const struct record *check, uint64_t revision)
 {
 	const struct record *service = catalog_service_of(check);
 
-	touch_checks(check, service, revision);
 	if (service)
-		touch(TOPIC_HEALTH, service, "Service", revision);
-	if (*record_text(check, "ServiceID"))
-		return;
-	mirror_for_each(service, KEY(LAYOUT_SERVICE, record_text(check, "Node"), ""))
-		touch(TOPIC_HEALTH, service, "Service", revision);
+		touch(TOPIC_SERVICE, service, "Service", revision);
+	if (!*record_text(check, "ServiceID"))
+		touch_services_of(check, revision);
 }
 
-/* @record has come or gone. @other: its version on the other side of the change, or NULL. */
-static void version_changed(const struct record *record, const struct record *other,
-			    uint64_t revision)
+/* @record has come or gone. */
+static void version_changed(const struct record *record, uint64_t revision)
 {
 	if (layout_after(record->key, LAYOUT_NODE))
-		node_changed(record, other, revision);
+		node_changed(record, revision);
 	else if (layout_after(record->key, LAYOUT_SERVICE))
-		service_changed(record, other, revision);
+		service_changed(record, revision);
 	else if (layout_after(record->key, LAYOUT_CHECK))
 		check_changed(record, revision);
+	else
+		return;
+	topic_touch(TOPIC_STATES, revision);
+	touch(TOPIC_NODE_CHECKS, record, "Node", revision);
 }
 
 static void changed(const struct record *was, const struct record *is, uint64_t revision)
 {
 	if (was)
-		version_changed(was, is, revision);
+		version_changed(was, revision);
 	if (is)
-		version_changed(is, was, revision);
+		version_changed(is, revision);
+	/* Consul counts the removal of a node's own check as a change of its services. */
+	else if (was && layout_after(was->key, LAYOUT_CHECK) && !*record_text(was, "ServiceID"))
+		service_list_changed(was, revision);
 }
 
 void catalog_start(void)

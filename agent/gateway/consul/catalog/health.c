@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The queries of /v1/health. */
+#include "gateway/consul/query.h"
 #include "internal.h"
 
 static void append_checks(json_t **checks, const char *node, const char *service_id)
@@ -91,14 +92,15 @@ static void get_node(struct request *request)
 
 static void get_checks(struct request *request)
 {
-	catalog_query(request, catalog_by_meta(request) ? WITH_META TOPIC_CHECKS : TOPIC_CHECKS,
-		      "service name", answer_checks);
+	catalog_query(request, TOPIC_SERVICE, "service name", answer_checks);
 }
 
 static void get_state(struct request *request)
 {
-	catalog_query(request, catalog_by_meta(request) ? WITH_META TOPIC_STATE : TOPIC_STATE,
-		      "check state", answer_state);
+	if (*request->rest)
+		query_list(request, TOPIC_STATES, answer_state);
+	else
+		reply_text(request, 400, "Missing check state");
 }
 
 static void get_service(struct request *request)
@@ -106,7 +108,7 @@ static void get_service(struct request *request)
 	if (only_passing(request) < 0)
 		reply_text(request, 400, "Invalid value for ?passing");
 	else
-		catalog_query(request, TOPIC_HEALTH, "service name", answer_service);
+		catalog_query(request, TOPIC_SERVICE, "service name", answer_service);
 }
 
 const struct route health_routes[] = {

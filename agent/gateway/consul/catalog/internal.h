@@ -12,17 +12,13 @@
 
 #define META_VALUE_MOST 512
 
-/* A topic is one of these, followed by the rest of the query's path in lower case. */
+/* A topic that ends with a slash is followed by the rest of the query's path in lower case. */
 #define TOPIC_NODES		"nodes"
 #define TOPIC_NODE		"node/"
 #define TOPIC_SERVICES		"services"
 #define TOPIC_SERVICE		"service/"
-#define TOPIC_HEALTH		"health/"
 #define TOPIC_NODE_CHECKS	"node-checks/"
-#define TOPIC_CHECKS		"checks/"
-#define TOPIC_STATE		"state/"
-/* Results that show no nodes depend on them only with ?node-meta, so that has its own topics. */
-#define WITH_META		"meta-"
+#define TOPIC_STATES		"states"
 
 #define STATE_ANY "any"
 
@@ -62,7 +58,6 @@ bool catalog_wants_node(const struct request *request, const struct record *reco
 bool catalog_wants_service(const struct request *request, const struct record *service);
 /* A query for the @what at the end of the path, which must not be empty. */
 void catalog_query(struct request *request, const char *topic, const char *what, draft_step step);
-bool catalog_by_meta(const struct request *request);
 
 /* register.c */
 void catalog_register(struct request *request);

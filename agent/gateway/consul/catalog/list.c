@@ -151,8 +151,7 @@ static void get_nodes(struct request *request)
 
 static void get_services(struct request *request)
 {
-	query_list(request, catalog_by_meta(request) ? WITH_META TOPIC_SERVICES : TOPIC_SERVICES,
-		   answer_services);
+	query_list(request, TOPIC_SERVICES, answer_services);
 }
 
 static void get_service(struct request *request)

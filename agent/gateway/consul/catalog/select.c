@@ -40,11 +40,6 @@ static bool has_all(const struct request *request, const char *name, const struc
 	return true;
 }
 
-bool catalog_by_meta(const struct request *request)
-{
-	return request_option(request, "node-meta");
-}
-
 bool catalog_wants_node(const struct request *request, const struct record *record)
 {
 	return has_all(request, "node-meta", record, has_meta);

@@ -3,7 +3,6 @@
 """/v1/catalog, /v1/health and /v1/status."""
 import contextlib
 import json
-from collections.abc import Iterator
 from typing import Any
 
 from cases import cleanup, equal, main, start, until
@@ -85,33 +84,37 @@ def test_an_index_rises_whenever_its_result_changes() -> None:
             assert new.index >= old.index + (new.json != old.json), (write, path)
 
 
-def test_other_indexes_stay() -> None:
+def test_an_index_rises_for_the_changes_that_concern_it_and_no_others() -> None:
     gateway, = start()
     for node, name in ("a", "web"), ("a", "db"), ("b", "mail"):
         register(gateway, node, Service={"Service": name})
-    paths = [path for path in QUERIES if "?" not in path] + [
-        "/v1/health/service/db", "/v1/health/service/mail", "/v1/health/checks/db"]
+    groups = {"nodes": "catalog/nodes", "services": "catalog/services catalog/services?node-meta=x",
+              "states": "health/state/any health/state/warning health/node/a",
+              "a": "catalog/node/a", "b": "catalog/node/b health/node/b",
+              **{name: f"catalog/service/{name} health/service/{name} health/checks/{name}"
+                 for name in ("web", "db", "mail")}}
 
-    @contextlib.contextmanager
-    def precise() -> Iterator[None]:
-        before = {path: gateway.request("GET", path) for path in paths}
-        yield
-        for path, old in before.items():
-            new = gateway.request("GET", path)
-            equal((path, new.index != old.index), (path, new.json != old.json))
+    def indexes() -> dict[str, int]:
+        return {path: gateway.request("GET", f"/v1/{path}").index
+                for paths in groups.values() for path in paths.split()}
 
-    writes: list[dict[str, Any]] = [
-        {}, {"Check": {"Name": "c", "ServiceID": "web", "Status": "passing"}},
-        {"Check": {"Name": "disk"}}, {"Service": {"Service": "web", "Port": 80}},
-        {"Service": {"Service": "web", "ID": "second"}},
-        {"Service": {"Service": "web", "Tags": ["new"]}}, {"NodeMeta": {"rack": "1"}}]
-    for fields in writes:
-        with precise():
-            register(gateway, "a", **fields)
-    writes = [{"CheckID": "disk"}, {"ServiceID": "web"}, {"ServiceID": "missing"}, {}]
-    for fields in writes:
-        with precise():
-            deregister(gateway, "a", **fields)
+    instance, whole = "services states a web", "nodes services states a web db"
+    writes: list[tuple[Any, dict[str, Any], str]] = [
+        (register, {}, ""),
+        (register, {"Check": {"Name": "c", "ServiceID": "web", "Status": "passing"}}, "states web"),
+        (register, {"Check": {"Name": "disk"}}, "states web db"),
+        (register, {"Service": {"Service": "web", "Address": "127.0.0.13"}}, instance),
+        (register, {"Service": {"Service": "web", "ID": "second"}}, instance),
+        (deregister, {"ServiceID": "second"}, instance),
+        (register, {"Address": "127.0.0.2"}, whole),
+        (deregister, {"CheckID": "disk"}, f"{instance} db"),
+        (deregister, {"ServiceID": "missing"}, ""),
+        (deregister, {}, whole)]
+    for write, fields, concerned in writes:
+        before = indexes()
+        write(gateway, "a", **fields)
+        equal((fields, {path for path, index in indexes().items() if index != before[path]}),
+              (fields, {path for group in concerned.split() for path in groups[group].split()}))
 
 
 def test_a_catalog_write_leaves_a_service_with_its_agent() -> None:
