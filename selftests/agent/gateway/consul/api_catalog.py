@@ -140,4 +140,15 @@ def test_a_dead_gateways_services_turn_critical_and_recover() -> None:
     until(lambda: instances(survivor, "web?passing"))
 
 
+def test_a_service_outside_the_group_outlives_a_gateway_only_as_the_manual_says() -> None:
+    survivor, victim = start(2, "NodeTimeout = 1s")
+    for name, gateways in ("once", [victim]), ("twice", [victim, survivor]):
+        for gateway in gateways:
+            gateway.ok("PUT", "/v1/agent/service/register", {"Name": name, "Address": "127.0.0.9"})
+    register(victim, "outside", Service={"Service": "own"})
+    victim.kill()
+    until(lambda: [instances(survivor, f"{name}?passing") for name in ("once", "twice", "own")]
+          == [[], ["twice"], ["own"]])
+
+
 main(globals())
