@@ -36,6 +36,7 @@ void reply_bytes(struct request *request, unsigned int code, const char *type, s
 
 	/* No error can be sent instead: the request may have changed something. */
 	if (http1 && !connection_fits(http1->connection, body.length)) {
+		refusal_note(LIMIT_UNREAD);
 		connection_break(http1->connection);
 	} else if (http1) {
 		reply_head(request, code, type, body.length);
