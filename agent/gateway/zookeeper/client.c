@@ -3,6 +3,7 @@
 #include "client.h"
 #include "feed.h"
 #include "gateway/net/probation.h"
+#include "pace.h"
 #include "protocol.h"
 #include "words.h"
 
@@ -207,6 +208,16 @@ static void client_leave(void *context)
 		client_close(client);
 }
 
+void client_release(struct client *client)
+{
+	/* Freeing a watch takes far less than setting it. */
+	while (!watches_end(client, 128))
+		if (!client->gateway->wire->leaving && !pace_admits(client, 16))
+			return;
+	pace_forget(client);
+	free(client);
+}
+
 static void client_end(void *context)
 {
 	struct client *client = context;
@@ -215,12 +226,12 @@ static void client_end(void *context)
 	feed_forget(client);
 	queue_end(client);
 	events_end(client);
-	watches_end(client);
 	session_end(client);
 	identity_end(&client->identity);
 	arena_budget_charge(&client->charged, 0);
 	buffer_free(&client->in);
-	free(client);
+	client->connection = NULL;
+	client_release(client);
 }
 
 const struct protocol zookeeper = {

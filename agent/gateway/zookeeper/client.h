@@ -6,7 +6,7 @@
  * One connection, with all that belongs to it. Only the session outlives it.
  *
  * Whatever may let a client go on calls client_pump(), which does all that is possible by
- * then. No function here frees the client: that happens in a later turn of the loop.
+ * then. Only client_release() frees the client: that happens in a later turn of the loop.
  */
 
 #include <sys/queue.h>
@@ -27,12 +27,15 @@ enum client_state {
 
 /**
  * struct client - the protocol's state of a connection
+ * @connection: NULL once it has ended, while the watches are being freed
  * @in: bytes that are not decoded yet; they take @charged of the budget for requests
  * @received, @sent: frames
  * @full: it has stopped because the client does not read
  * @waits: it is among those whom the feed will pump, by @waiting
  * @held: it is in the window's line, by @holding
  * @inquires: it is among the waiters of an inquiry, by @inquiring
+ * @paced: it waits for a later turn of the loop, by @pacing
+ * @restores: its place for a large setWatches; it waits for one by @restoring
  */
 struct client {
 	struct connection *connection;
@@ -45,7 +48,9 @@ struct client {
 	bool waits;
 	bool held;
 	bool inquires;
-	TAILQ_ENTRY(client) waiting, holding;
+	bool paced;
+	enum restore_place restores;
+	TAILQ_ENTRY(client) waiting, holding, pacing, restoring;
 	LIST_ENTRY(client) inquiring;
 	struct identity identity;
 	struct session session;
@@ -71,6 +76,8 @@ void client_close(struct client *client);
 void client_drop(struct client *client, enum drop why);
 /* The same after an error of the store. */
 void client_fail(struct client *client, int error);
+/* Its connection has ended: free it, in several turns if it has many watches. */
+void client_release(struct client *client);
 void clients_drop(struct gateway *gateway, enum drop why);
 /* The loop's monotonic time in microseconds. */
 uint64_t client_now(const struct client *client);

@@ -9,6 +9,7 @@
 #define ZK_PASSWORD	16
 #define ZK_ANY_VERSION	(-1)
 #define ZK_XID_EVENT	(-1)
+#define ZK_XID_PING	(-2)
 #define ZK_CONNECTED	3	/* the state in every event */
 #define ZK_TTL_MOST	0xffffffffffLL
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "client.h"
 #include "feed.h"
+#include "pace.h"
 #include "window.h"
 
 /* Beyond either of these, the connection is not read. */
@@ -37,6 +38,8 @@ static void queue_remove(struct client *client, struct request *request)
 	client->queue.size -= request->size;
 	client->connection->wire->calls--;
 	stats.outstanding--;
+	if (request->restore.large)
+		restore_leave(client);
 	request_free(request);
 }
 
@@ -79,6 +82,31 @@ static void queue_answer(struct client *client, struct request *request)
 	queue_remove(client, request);
 }
 
+/* A slice of setWatches takes effect like an answer, and the request waits to start again. */
+static void queue_end_slice(struct queue *queue, struct request *request)
+{
+	request->verb->finish(request);
+	queue_saw(queue, request->revision, request->silent);
+	request->attempts = 0;
+	request->state = REQUEST_WAITING;
+	queue->next = request;
+}
+
+/* A client that hears nothing gives up, and would have to begin again elsewhere. */
+static void queue_answer_pings(struct client *client, struct request *first)
+{
+	struct request *request, *next;
+
+	for (request = first; request; request = next) {
+		next = TAILQ_NEXT(request, link);
+		if (request->verb->opcode != ZK_PING || request->xid != ZK_XID_PING)
+			continue;
+		if (client->queue.next == request)
+			client->queue.next = next;
+		queue_answer(client, request);
+	}
+}
+
 /*
  * An answer follows the events up to its revision, and precedes all later ones. While a
  * request runs its revision is not known, so all events wait.
@@ -96,6 +124,8 @@ void queue_send(struct client *client)
 				session_touch(client);
 			break;
 		}
+		if (first && first->restore.large)
+			queue_answer_pings(client, first);
 		if (!first || first->state != REQUEST_DONE) {
 			if (!first || first->state != REQUEST_RUNNING)
 				events_send(client, UINT64_MAX);
@@ -105,8 +135,20 @@ void queue_send(struct client *client)
 		    (!LIST_EMPTY(&client->watches.all) &&
 		     !feed_reached(client, first->revision, first->silent)))
 			break;
-		queue_answer(client, first);
+		if (first->restore.left)
+			queue_end_slice(&client->queue, first);
+		else
+			queue_answer(client, first);
 	}
+}
+
+/* A small request that comes alone, such as a ping, never waits for other clients. */
+static bool queue_keeps_pace(struct client *client, const struct request *request)
+{
+	const unsigned int work = request->restore.left ? RESTORE_SLICE : 1 + request->size / 256;
+
+	return (work == 1 && client->queue.length == 1) ||
+	       ((!request->restore.large || restore_enter(client)) && pace_admits(client, work));
 }
 
 static bool queue_may_start(struct client *client, struct request *request)
@@ -119,8 +161,10 @@ static bool queue_may_start(struct client *client, struct request *request)
 		return false;
 	if (request->verb->class == VERB_WRITE)
 		return first->verb->class == VERB_WRITE && chain_takes(&client->chain);
-	return request == first && (request->verb->class != VERB_READ ||
-				    feed_reached(client, queue->seen, queue->silent));
+	return request == first &&
+	       (request->verb->class != VERB_READ ||
+		feed_reached(client, queue->seen, queue->silent)) &&
+	       queue_keeps_pace(client, request);
 }
 
 /* Returns whether any of them is done already. */
@@ -155,6 +199,9 @@ void queue_run(struct client *client)
 	do
 		queue_send(client);
 	while (queue_start(client));
+	/* One that does not read must not keep others waiting. */
+	if (client->full)
+		restore_leave(client);
 	first = TAILQ_FIRST(&client->queue.requests);
 	if (client->state == CLIENT_OPEN && client->connection->wire->leaving &&
 	    first == client->queue.next)

@@ -27,8 +27,8 @@ const struct verb verbs[VERBS] = {
 	{ ZK_MULTI_READ, "multiRead", "M", VERB_READ, read_start, NULL },
 	{ ZK_GET_ALL_CHILDREN_NUMBER, "getAllChildrenNumber", "p", VERB_READ, read_start, NULL },
 	{ ZK_GET_EPHEMERALS, "getEphemerals", "p", VERB_READ, read_start, NULL },
-	{ ZK_SET_WATCHES, "setWatches", "zLLL", VERB_READ, read_start, read_finish },
-	{ ZK_SET_WATCHES2, "setWatches2", "zLLLLL", VERB_READ, read_start, read_finish },
+	{ ZK_SET_WATCHES, "setWatches", "R", VERB_READ, restore_start, read_finish },
+	{ ZK_SET_WATCHES2, "setWatches2", "R", VERB_READ, restore_start, read_finish },
 	{ ZK_ADD_WATCH, "addWatch", "pn", VERB_READ, read_start, read_finish },
 	{ ZK_CHECK_WATCHES, "checkWatches", "pn", VERB_READ, control_now, control_watches },
 	{ ZK_REMOVE_WATCHES, "removeWatches", "pn", VERB_READ, control_now, control_watches },
@@ -40,12 +40,11 @@ const struct verb verbs[VERBS] = {
 	{ ZK_ERROR, "unknown", "", VERB_PLAIN, control_unknown, NULL },
 };
 
-/* A request being decoded. @last: where its next op goes. @list: of setWatches. */
+/* A request being decoded. @last: where its next op goes. */
 struct decoder {
 	struct request *request;
 	struct jute in;
 	struct op **last;
-	int list;
 };
 
 static const struct verb *verb_find(int32_t opcode)
@@ -108,19 +107,6 @@ static void decode_multi(struct decoder *decoder)
 	}
 }
 
-/* The next list of setWatches. Each op gets the list's index as its number. */
-static void decode_list(struct decoder *decoder)
-{
-	uint32_t n = jute_count(&decoder->in);
-	struct op *op;
-
-	while (n-- && (op = decode_op(decoder, ZK_SET_WATCHES))) {
-		op->path = jute_string(&decoder->in);
-		op->number = decoder->list;
-	}
-	decoder->list++;
-}
-
 static void decode_field(struct jute *in, struct op *op, char field)
 {
 	switch (field) {
@@ -152,10 +138,8 @@ static void decode_record(struct decoder *decoder, const struct verb *verb)
 
 	if (*field == 'M') {
 		decode_multi(decoder);
-	} else if (*field == 'z') {
-		decoder->request->since = jute_long(&decoder->in);
-		while (*++field)
-			decode_list(decoder);
+	} else if (*field == 'R') {
+		restore_decode(decoder->request, &decoder->in);
 	} else if (*field && (op = decode_op(decoder, verb->opcode))) {
 		while (*field)
 			decode_field(&decoder->in, op, *field++);

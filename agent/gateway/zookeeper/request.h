@@ -6,13 +6,14 @@
 #include "kv/core/tree.h"
 #include "look.h"
 #include "protocol.h"
+#include "restore.h"
 
 struct client;
 struct request;
 struct target;
 
 /**
- * struct op - what a request wants of one path. A multi or setWatches has a list of them
+ * struct op - what a request wants of one path. A multi or a slice of setWatches has a list
  * @number: its version, create mode or kind of watch
  * @wants: enum watch_mode that it may set; @watch: and does, once it is answered
  * @event: enum zk_event that it sends instead
@@ -75,7 +76,7 @@ enum request_state {
  * @arena: has the request itself, its frame of @size bytes, and all that it points to
  * @arrived: in microseconds
  * @op: of @ops, the one that is being read
- * @since: relativeZxid of setWatches
+ * @since, @restore: of setWatches: its relativeZxid, and how far it has come
  * @attempts: how often it has begun again
  * @error, @revision, @body: the answer. The connection has @kept bytes of the body counted
  * @cost: what it takes of the window
@@ -98,6 +99,7 @@ struct request {
 	enum request_state state;
 	struct op *ops, *op;
 	int64_t since;
+	struct restore restore;
 	unsigned int attempts;
 
 	int32_t error;

@@ -127,10 +127,11 @@ void watch_remove(struct client *client, struct bytes path, uint8_t modes)
 		watch_change(watch, watch->modes & ~modes, watch->expected, watch->armed);
 }
 
-void watches_end(struct client *client)
+bool watches_end(struct client *client, unsigned int most)
 {
-	while (!LIST_EMPTY(&client->watches.all))
+	while (most-- && !LIST_EMPTY(&client->watches.all))
 		watch_change(LIST_FIRST(&client->watches.all), 0, 0, 0);
+	return LIST_EMPTY(&client->watches.all);
 }
 
 /* The modes on a change's own path that it triggers. */

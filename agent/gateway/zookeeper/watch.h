@@ -38,7 +38,8 @@ void watch_settle(struct client *client, struct bytes path);
 
 uint8_t watch_modes(struct client *client, struct bytes path);
 void watch_remove(struct client *client, struct bytes path, uint8_t modes);
-void watches_end(struct client *client);
+/* Remove up to @most. Returns whether none is left. */
+bool watches_end(struct client *client, unsigned int most);
 
 /* Queue a change for all who may want it. */
 void watches_changed(enum zk_event type, struct bytes path, uint64_t revision);
