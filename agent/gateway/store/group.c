@@ -50,6 +50,7 @@ static int take(void *context, const struct nlmsghdr *message,
 	group->restoring = netlink_u8(attrs[PAXOS_A_STATE]) == PAXOS_NL_STATE_RESTORING;
 	group->healthy = wait == PAXOS_NL_WAIT_NONE;
 	group->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
+	group->epoch = netlink_u32(attrs[PAXOS_A_EPOCH]);
 	group->level = netlink_u8(attrs[PAXOS_A_LEVEL]);
 	group->too_old = !attrs[PAXOS_A_LEVEL];
 	memset(group->addresses, 0, sizeof(group->addresses));
@@ -63,6 +64,8 @@ static int take(void *context, const struct nlmsghdr *message,
 		netlink_address(&group->addresses[id], member);
 		group->learners[id] = netlink_u8(member[PAXOS_A_MEMBER_ROLE]) ==
 				      PAXOS_NL_ROLE_LEARNER;
+		group->up[id] = netlink_u8(member[PAXOS_A_MEMBER_UP]);
+		group->commits[id] = netlink_u64(member[PAXOS_A_MEMBER_COMMIT]);
 	}
 	return 0;
 }

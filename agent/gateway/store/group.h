@@ -24,6 +24,8 @@ struct cluster_id {
  * @commit: last slot that is known to be chosen, with all before
  * @addresses: by the id of the member; AF_UNSPEC: there is none
  * @learners: those that do not vote
+ * @up, @commits: those that are heard, and the @commit that each has reported
+ * @epoch: of the configuration
  * @restoring: the agent has not read its log back yet, so @term is not known
  * @healthy: the kernel knows of nothing that keeps this member from taking part
  * @too_old: the modules predate feature levels, and cannot read ranges of keys
@@ -39,6 +41,9 @@ struct group {
 	uint64_t commit;
 	union address addresses[PAXOS_NL_MEMBERS_MAX + 1];
 	bool learners[PAXOS_NL_MEMBERS_MAX + 1];
+	bool up[PAXOS_NL_MEMBERS_MAX + 1];
+	uint64_t commits[PAXOS_NL_MEMBERS_MAX + 1];
+	uint32_t epoch;
 	bool restoring;
 	bool healthy;
 	bool too_old;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include "client.h"
+#include "dump.h"
 #include "feed.h"
 #include "gateway/net/probation.h"
 #include "pace.h"
@@ -156,6 +157,7 @@ static void *client_start(struct connection *connection)
 		return NULL;
 	client->connection = connection;
 	client->gateway = connection->wire->gateway;
+	client->began = client_now(client);
 	TAILQ_INIT(&client->queue.requests);
 	probation_begin(connection);
 	if (!identity_begin(&client->identity, connection))
@@ -224,12 +226,14 @@ static void client_end(void *context)
 
 	client->state = CLIENT_CLOSED;
 	feed_forget(client);
+	dump_forget(client);
 	queue_end(client);
 	events_end(client);
 	session_end(client);
 	identity_end(&client->identity);
 	arena_budget_charge(&client->charged, 0);
 	buffer_free(&client->in);
+	buffer_free(&client->tally.next);
 	client->connection = NULL;
 	client_release(client);
 }

@@ -30,6 +30,8 @@ enum client_state {
  * @connection: NULL once it has ended, while the watches are being freed
  * @in: bytes that are not decoded yet; they take @charged of the budget for requests
  * @received, @sent: frames
+ * @began: when its first bytes came
+ * @tally: for wchs
  * @full: it has stopped because the client does not read
  * @waits: it is among those whom the feed will pump, by @waiting
  * @held: it is in the window's line, by @holding
@@ -44,6 +46,9 @@ struct client {
 	struct buffer in;
 	size_t charged;
 	uint64_t received, sent;
+	uint64_t began;
+	struct answers answers;
+	struct tally tally;
 	bool full;
 	bool waits;
 	bool held;

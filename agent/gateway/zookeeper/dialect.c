@@ -9,6 +9,7 @@
 #include "gateway/net/monitor.h"
 #include "options.h"
 #include "reap.h"
+#include "words.h"
 
 #define HASH_LENGTH 28	/* SHA-1 in base64 */
 
@@ -51,6 +52,12 @@ static const char *set_super_digest(struct settings *settings, const char *value
 	return NULL;
 }
 
+static const char *set_words(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return words_allow(value) ? NULL : "a list of ZooKeeper's words, such as mntr, conf; or *";
+}
+
 static const struct config_key keys[] = {
 	{ "Group", 0, settings_group },
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
@@ -67,6 +74,7 @@ static const struct config_key keys[] = {
 	{ "MaxSessionTimeout", 0, set_max_timeout },
 	{ "ReapInterval", 0, set_reap_interval },
 	{ "SuperDigest", CONFIG_SECRET, set_super_digest },
+	{ "FourLetterWords", CONFIG_REPEATED | CONFIG_LIST, set_words },
 };
 
 static const struct foreign foreign[] = {
@@ -79,6 +87,7 @@ static const struct foreign foreign[] = {
 	{ "minSessionTimeout maxSessionTimeout", "the same, with a unit such as ms" },
 	{ "znode.container.checkIntervalMs", "ReapInterval" },
 	{ "DigestAuthenticationProvider.superDigest", "SuperDigest" },
+	{ "4lw.commands.whitelist", "FourLetterWords" },
 	{ "metricsProvider.*", "MetricsListen" },
 	{ "server.* dataDir dataLogDir peerType dynamicConfigFile", FOREIGN_PAXOSD },
 	{ "tickTime initLimit syncLimit autopurge.* serverCnxnFactory sslQuorum ssl.quorum.*",

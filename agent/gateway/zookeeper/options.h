@@ -8,6 +8,7 @@
 struct options {
 	uint32_t min_timeout, max_timeout;
 	uint32_t reap_interval;
+	uint32_t words;	/* see words_allow(); 0: the usual ones */
 	char super_digest[256];
 };
 

@@ -76,7 +76,7 @@ static void queue_answer(struct client *client, struct request *request)
 	jute_put_reply(out, request->xid, opcode == ZK_AUTH || opcode == ZK_SASL ? 0 : queue->zxid,
 		       request->error, request->body.length);
 	buffer_add(out, buffer_at(&request->body), request->body.length);
-	stats_answer(request->verb - verbs, request->error, client_now(client) - request->arrived);
+	stats_answer(&client->answers, request, client_now(client));
 	if (request->last)
 		client_close(client);
 	queue_remove(client, request);

@@ -45,14 +45,14 @@ enum verb_class {
 
 /**
  * struct verb - a type of request
- * @name: in the metrics
+ * @name, @code: in the metrics; in the answer to cons
  * @fields: of its record, a letter each; see decode_record()
  * @start: leaves the request done, or has the store asked. A write may also go on waiting
  * @finish: called right before the answer is sent, after all earlier events. May be NULL
  */
 struct verb {
 	enum zk_opcode opcode;
-	const char *name;
+	const char *name, *code;
 	const char *fields;
 	enum verb_class class;
 	void (*start)(struct request *request);

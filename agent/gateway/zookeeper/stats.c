@@ -41,10 +41,22 @@ static const struct {
 		"an import is under way; if it was interrupted, run paxos-zookeeper-import again" },
 };
 
-void stats_answer(unsigned int verb, int32_t error, uint64_t latency)
+void stats_answer(struct answers *answers, const struct request *request, uint64_t now)
 {
+	const uint64_t latency = now - request->arrived;
+	const unsigned int verb = request->verb - verbs;
 	unsigned int bucket = 0;
 
+	answers->verb = request->verb;
+	if (request->xid >= 0)
+		answers->xid = request->xid;
+	answers->time = now;
+	answers->last = latency;
+	answers->total += latency;
+	if (!answers->count++ || latency < answers->shortest)
+		answers->shortest = latency;
+	if (latency > answers->longest)
+		answers->longest = latency;
 	while (bucket < STATS_BUCKETS && latency > bounds[bucket])
 		bucket++;
 	stats.buckets[bucket]++;
@@ -54,7 +66,7 @@ void stats_answer(unsigned int verb, int32_t error, uint64_t latency)
 		stats.longest = latency;
 	stats.latency += latency;
 	stats.requests[verb]++;
-	stats.errors[verb] += !!error;
+	stats.errors[verb] += !!request->error;
 }
 
 static bool stats_may_say(uint64_t *quiet_until, uint64_t now)

@@ -52,10 +52,18 @@ struct stats {
 	uint64_t drops[DROPS];
 };
 
+/* The answers to one connection, for cons. @verb, @xid, @time and @last are of the last one. */
+struct answers {
+	const struct verb *verb;
+	int32_t xid;
+	uint64_t time, count;
+	uint64_t last, total, shortest, longest;	/* latencies */
+};
+
 extern struct stats stats;
 
 /* Times are in microseconds. Each cause is logged once a minute at most. */
-void stats_answer(unsigned int verb, int32_t error, uint64_t latency);
+void stats_answer(struct answers *answers, const struct request *request, uint64_t now);
 void stats_drop(enum drop why, const union address *address, uint64_t now);
 /* For dialect.metrics. */
 void stats_metrics(struct metrics_page *page, const struct wire_counters *counters);

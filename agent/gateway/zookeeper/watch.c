@@ -58,6 +58,7 @@ static void watch_change(struct watch *watch, uint8_t modes, uint8_t expected, u
 	armed &= modes | expected;
 	n_recursive += !!(armed & WATCH_RECURSIVE) - !!(watch->armed & WATCH_RECURSIVE);
 	stats.watches += __builtin_popcount(modes) - __builtin_popcount(watch->modes);
+	watches->on_data += !!(modes & ~WATCH_CHILDREN) - !!(watch->modes & ~WATCH_CHILDREN);
 	watch->modes = modes;
 	watch->expected = expected;
 	watch->armed = armed;
@@ -156,6 +157,29 @@ static struct watch *watch_on(struct kv_node *node, struct bytes path)
 	struct watch *watch = (struct watch *)node;
 
 	return watch && bytes_equal(watch_path(watch), path) ? watch : NULL;
+}
+
+bool watches_tally(struct tally *tally, unsigned int most)
+{
+	struct kv_node *node = kv_tree_seek(&tree, watch_order,
+					    &(struct place){ bytes_of(&tally->next), NULL });
+	const struct watch *watch;
+	unsigned int n = 0;
+	struct bytes path;
+	bool on_data;
+
+	while (node && n < most) {
+		path = watch_path((struct watch *)node);
+		for (on_data = false; (watch = watch_on(node, path)); node = kv_tree_step(node, 1), n++)
+			on_data |= watch->modes & ~WATCH_CHILDREN && watch->client->connection;
+		tally->paths += on_data;
+	}
+	if (!node)
+		return true;
+	path = watch_path((struct watch *)node);
+	buffer_empty(&tally->next);
+	buffer_add(&tally->next, path.at, path.length);
+	return tally->next.failed;
 }
 
 void watches_changed(enum zk_event type, struct bytes path, uint64_t revision)

@@ -25,6 +25,13 @@ enum watch_mode {
 struct watches {
 	LIST_HEAD(watch_list, watch) all;
 	size_t memory;
+	size_t on_data;	/* those that are not only for children */
+};
+
+/* How many @paths before @next have watches on their data. All 0 at first. */
+struct tally {
+	struct buffer next;
+	size_t paths;
 };
 
 /*
@@ -40,6 +47,9 @@ uint8_t watch_modes(struct client *client, struct bytes path);
 void watch_remove(struct client *client, struct bytes path, uint8_t modes);
 /* Remove up to @most. Returns whether none is left. */
 bool watches_end(struct client *client, unsigned int most);
+
+/* Go on counting, over about @most watches. Returns whether it has reached the end. */
+bool watches_tally(struct tally *tally, unsigned int most);
 
 /* Queue a change for all who may want it. */
 void watches_changed(enum zk_event type, struct bytes path, uint64_t revision);

@@ -17,6 +17,7 @@
 #include "gateway/zookeeper/census.h"
 #include "gateway/zookeeper/feed.h"
 #include "gateway/zookeeper/protocol.h"
+#include "gateway/zookeeper/words.h"
 #include "zookeeper.h"
 
 #define PEERS 3
@@ -163,7 +164,7 @@ static bool transmit(struct peer *peer, size_t most)
 /* Connect with the session of @from, if that has one; or send a four-letter word. */
 static void dial(struct peer *peer, const struct peer *from, struct bytes *input)
 {
-	static const char *const words[] = { "ruok", "stat", "mntr", "dump" };
+	static const char *const words[] = { "wchs", "stat", "cons", "dump" };
 	const unsigned int kind = choose(input, 64);
 	struct buffer *out = &peer->unsent;
 	int pair[2];
@@ -264,6 +265,7 @@ static void start(void)
 	must(sodium_init() >= 0 && sd_event_new(&gateway.event) >= 0, "no event loop");
 	must(!wire_start(&gateway, error, sizeof(error)) &&
 	     !store_start(&gateway, error, sizeof(error)), error);
+	words_allow("*");
 	feed_start(&gateway);
 }
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """What an administrator sees: configuration, TLS and ACLs, monitoring, starting and stopping."""
 import http.client
+import re
 import signal
 import ssl
 
@@ -102,11 +103,68 @@ def test_four_letter_words():
             "Outstanding: 0"} <= set(lines) and lines[0].startswith("Zookeeper version: 3.8"), lines
     assert f" /127.0.0.1:{zk.socket.getsockname()[1]}[1](queued=0,recved=6,sent=6)\n" in \
         four_letters(leader.port, "stat")
-    assert "not in the whitelist" in four_letters(leader.port, "dump")
+    for word in "conf", "cons", "dump", "wchs":
+        equal(four_letters(leader.port, word),
+              f"{word} is not executed because it is not in the whitelist.\n")
+    until(lambda: "wchs: to allow it, add it to FourLetterWords" in leader.log())
     follower.restart()
     equal([(words["zk_server_state"], words["zk_znode_count"], words["zk_watch_count"])
            for words in map(mntr, (leader, follower))],
           [("leader", "6", "1"), ("follower", "6", "0")])
+
+
+def test_the_whitelist_replaces_the_usual_words():
+    gateway, = start(1, "FourLetterWords = conf, wchc")
+    assert "whitelist" in four_letters(gateway.port, "ruok")
+    assert "Mode: leader" in four_letters(gateway.port, "srvr")
+    assert "not supported" in four_letters(gateway.port, "wchc")
+    equal(four_letters(gateway.port, "conf").split("\n"), [
+        f"clientPort={gateway.port}", "secureClientPort=-1", "maxClientCnxns=0",
+        "minSessionTimeout=1000", "maxSessionTimeout=900000", "serverId=1", "electionPort=7400",
+        "quorumPort=7400", "peerType=0", "membership: ",
+        *(f"server.{n}=127.0.0.{n}:7400:7400:participant" for n in (1, 2, 3)), "version=1"])
+
+
+def test_words_show_sessions_and_watches():
+    gateway, other = start(2, "FourLetterWords = *")
+    ann, bob, eve = connect(gateway), connect(gateway, timeout=800000), connect(other)
+    # More than a page of the store, and more than wchs counts in one step.
+    many = [f"/{'x' * 100}{number:04}" for number in range(600)]
+    eve.ok(multi(*(create(path, flags=EPHEMERAL) for path in many)))
+    ann.ok(set_watches2(0, persistent=[f"/{number}" for number in range(5000)]))
+    all_ok(ann, [create("/a"), create("/a/e", flags=EPHEMERAL), get_children("/a", True),
+                 get_data("/a/e", True)])
+    all_ok(bob, [sync(), exists("/a/e", True), ping()])
+    equal(four_letters(gateway.port, "wchs"),
+          "2 connections watching 5001 paths\nTotal watches:5002\n")
+    lines = four_letters(gateway.port, "cons").split("\n")
+    equal(len(lines), 5)
+    assert any(re.fullmatch(
+        rf" /127.0.0.1:{bob.socket.getsockname()[1]}\[1]\(queued=0,recved=4,sent=4,"
+        rf"sid={bob.session:#x},lop=PING,est=\d{{13}},to=800000,lcxid=0x2,lzxid={bob.zxid:#x},"
+        r"lresp=\d+,llat=\d+,minlat=\d+,avglat=\d+,maxlat=\d+\)", line) for line in lines), lines
+    for text in together(*[lambda: four_letters(gateway.port, "dump")] * 3):
+        equal(text.splitlines(), [
+            "SessionTracker dump:", "Global Sessions(3):",
+            *(f"{zk.session:#x}\t{zk.timeout}ms" for zk in (ann, bob, eve)),
+            "ephemeral nodes dump:", "Sessions with Ephemerals (2):", f"{ann.session:#x}:",
+            "\t/a/e", f"{eve.session:#x}:", *(f"\t{path}" for path in many), "Connections dump:"])
+
+
+def test_the_leader_counts_its_followers():
+    leader, follower = start(2, program=SHIPPED)
+
+    def counts(gateway):
+        return [mntr(gateway).get(f"zk_{name}") for name in (
+            "quorum_size", "learners", "synced_followers", "synced_observers")]
+
+    equal((counts(leader), counts(follower)), (["3", "2", "2", "0"], ["3", None, None, None]))
+    follower.stop()
+    fault(follower, "lag")
+    all_ok(connect(leader), [set_data("/", b"")] * 4100)
+    until(lambda: counts(leader) == ["3", "2", "1", "0"])
+    fault(follower, "cut")
+    until(lambda: counts(leader) == ["3", "1", "1", "0"])
 
 
 def page(port, method, path, body=None):
@@ -217,6 +275,7 @@ def test_mistakes_in_the_configuration_are_named():
                         ("ReapInterval = 1ms", "100ms"), ("MinSessionTimeout = soon", "soon"),
                         ("MinSessionTimeout = 50s", "above MaxSessionTimeout"),
                         ("SuperDigest = root:secret", "base64"), ("Prefix = lock/", "lock/"),
+                        ("FourLetterWords = mntr, mntrs", "ZooKeeper's words"),
                         ("super_digest root:secret", "Key = value"),
                         ("Listen = https://127.0.0.1:2281", "Certificate")):
         Path("bad.conf").write_text(line + "\n")

@@ -108,6 +108,7 @@ static struct nlmsghdr *describe(const struct request *request, u32 group)
 		mnl_attr_put_u32(answer, PAXOS_A_MEMBER_ADDRESS, htonl(INADDR_LOOPBACK + id - 1));
 		mnl_attr_put_u16(answer, PAXOS_A_MEMBER_PORT, htons(7400));
 		mnl_attr_put_u8(answer, PAXOS_A_MEMBER_UP, member_hears(self, id));
+		mnl_attr_put_u64(answer, PAXOS_A_MEMBER_COMMIT, group_commit(replica, id));
 		mnl_attr_nest_end(answer, nest);
 	}
 	return answer;
