@@ -5,6 +5,7 @@
 library_crypt := crypt.h libcrypt-dev
 library_curl := curl/curl.h libcurl4-gnutls-dev
 library_gnutls := gnutls/gnutls.h libgnutls28-dev
+library_gssapi := gssapi/gssapi_krb5.h libkrb5-dev
 library_http_parser := http_parser.h libhttp-parser-dev
 library_isal := isa-l/crc.h libisal-dev
 library_jansson := jansson.h libjansson-dev
@@ -14,6 +15,7 @@ library_mnl := libmnl/libmnl.h libmnl-dev
 library_ncurses := curses.h libncurses-dev
 library_nghttp2 := nghttp2/nghttp2.h libnghttp2-dev
 library_nl := netlink/genl/genl.h libnl-genl-3-dev
+library_sasl := sasl/sasl.h libsasl2-dev
 library_sodium := sodium.h libsodium-dev
 library_ssl := openssl/ssl.h libssl-dev
 library_systemd := systemd/sd-event.h libsystemd-dev

@@ -60,7 +60,7 @@ const char *settings_allow_plaintext(struct settings *settings, const char *valu
 	return settings_flag(&settings->allow_plaintext, value);
 }
 
-static const char *set_path(char path[PATH_MAX], const char *value)
+const char *settings_path(char path[PATH_MAX], const char *value)
 {
 	if (value[0] != '/' || strlen(value) >= PATH_MAX)
 		return "the absolute path of a file";
@@ -70,22 +70,22 @@ static const char *set_path(char path[PATH_MAX], const char *value)
 
 const char *settings_certificate(struct settings *settings, const char *value)
 {
-	return set_path(settings->certificate, value);
+	return settings_path(settings->certificate, value);
 }
 
 const char *settings_private_key(struct settings *settings, const char *value)
 {
-	return set_path(settings->private_key, value);
+	return settings_path(settings->private_key, value);
 }
 
 const char *settings_client_ca(struct settings *settings, const char *value)
 {
-	return set_path(settings->client_ca, value);
+	return settings_path(settings->client_ca, value);
 }
 
 const char *settings_revocation_list(struct settings *settings, const char *value)
 {
-	return set_path(settings->revocation_list, value);
+	return settings_path(settings->revocation_list, value);
 }
 
 const char *settings_cipher_priority(struct settings *settings, const char *value)

@@ -55,8 +55,9 @@ int settings_read(struct settings *settings, const char *path, char *error,
 		  size_t size);
 void settings_free(struct settings *settings);
 
-/* Parse "yes" or "no". Returns NULL, or what @value must be. */
+/* Parse "yes" or "no"; the path of a file. Both return NULL, or what @value must be. */
 const char *settings_flag(bool *flag, const char *value);
+const char *settings_path(char path[PATH_MAX], const char *value);
 
 /* For the dialect's table: the keys that every gateway has. */
 const char *settings_group(struct settings *settings, const char *value);

@@ -4,6 +4,7 @@
 #include "common/config_lines.h"
 #include "gateway/refusal.h"
 #include "layout.h"
+#include "options.h"
 #include "protocol.h"
 
 struct acl_entry {
@@ -85,6 +86,15 @@ static bool digest_valid(struct bytes id)
 	       memchr(id.at, ':', id.length) == memrchr(id.at, ':', id.length);
 }
 
+/* A user, or a principal such as name/host@REALM. */
+static bool sasl_valid(struct bytes id)
+{
+	const uint8_t *at = memchr(id.at, '@', id.length), *slash = memchr(id.at, '/', id.length);
+
+	return !at || (at == memrchr(id.at, '@', id.length) &&
+		       (!slash || (slash < at && slash == memrchr(id.at, '/', id.length))));
+}
+
 static bool acl_is_anyone(struct acl_entry entry)
 {
 	return bytes_are(entry.scheme, "world") && bytes_are(entry.id, "anyone");
@@ -98,6 +108,8 @@ static bool acl_entry_valid(struct acl_entry entry)
 		return digest_valid(entry.id);
 	if (bytes_are(entry.scheme, "ip"))
 		return network_parse(&network, entry.id);
+	if (bytes_are(entry.scheme, "sasl"))
+		return options_sasl() && sasl_valid(entry.id);
 	if (bytes_are(entry.scheme, "x509"))
 		return !entry.id.length || memchr(entry.id.at, '=', entry.id.length);
 	return acl_is_anyone(entry);

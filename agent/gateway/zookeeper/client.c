@@ -4,6 +4,7 @@
 #include "dump.h"
 #include "feed.h"
 #include "gateway/net/probation.h"
+#include "login.h"
 #include "pace.h"
 #include "protocol.h"
 #include "words.h"
@@ -227,6 +228,7 @@ static void client_end(void *context)
 	client->state = CLIENT_CLOSED;
 	feed_forget(client);
 	dump_forget(client);
+	login_end(client);
 	queue_end(client);
 	events_end(client);
 	session_end(client);

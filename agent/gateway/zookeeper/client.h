@@ -32,6 +32,7 @@ enum client_state {
  * @received, @sent: frames
  * @began: when its first bytes came
  * @tally: for wchs
+ * @login: its SASL exchange, or NULL
  * @full: it has stopped because the client does not read
  * @waits: it is among those whom the feed will pump, by @waiting
  * @held: it is in the window's line, by @holding
@@ -58,6 +59,7 @@ struct client {
 	TAILQ_ENTRY(client) waiting, holding, pacing, restoring;
 	LIST_ENTRY(client) inquiring;
 	struct identity identity;
+	struct login *login;
 	struct session session;
 	struct queue queue;
 	struct chain chain;

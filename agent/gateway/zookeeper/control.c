@@ -88,17 +88,6 @@ void control_reconfig(struct request *request)
 	request_done(request, ZK_UNIMPLEMENTED);
 }
 
-void control_sasl(struct request *request)
-{
-	struct client *client = request->client;
-
-	stats_drop(DROP_SASL, &client->identity.address, client_now(client));
-	request->last = true;
-	request_done(request, ZK_AUTH_FAILED);
-	/* Java's client reads a token whatever the error is. */
-	jute_put_int(&request->body, -1);
-}
-
 void control_unknown(struct request *request)
 {
 	request->last = true;

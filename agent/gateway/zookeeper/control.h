@@ -16,7 +16,6 @@ void control_now(struct request *request);
 void control_watches(struct request *request);
 /* These are refused. */
 void control_reconfig(struct request *request);
-void control_sasl(struct request *request);
 void control_unknown(struct request *request);
 
 #endif

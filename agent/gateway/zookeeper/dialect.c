@@ -3,10 +3,12 @@
 #include <linux/paxos_keys.h>
 #include "client.h"
 #include "common/say.h"
+#include "exchange.h"
 #include "feed.h"
 #include "gateway/dialect.h"
 #include "gateway/foreign.h"
 #include "gateway/net/monitor.h"
+#include "login.h"
 #include "options.h"
 #include "reap.h"
 #include "words.h"
@@ -58,6 +60,30 @@ static const char *set_words(struct settings *settings, const char *value)
 	return words_allow(value) ? NULL : "a list of ZooKeeper's words, such as mntr, conf; or *";
 }
 
+static const char *set_sasl_users(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return settings_path(options.sasl_users, value);
+}
+
+static const char *set_keytab(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return settings_path(options.keytab, value);
+}
+
+static const char *set_remove_host(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return settings_flag(&options.remove_host, value);
+}
+
+static const char *set_remove_realm(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return settings_flag(&options.remove_realm, value);
+}
+
 static const struct config_key keys[] = {
 	{ "Group", 0, settings_group },
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
@@ -74,6 +100,10 @@ static const struct config_key keys[] = {
 	{ "MaxSessionTimeout", 0, set_max_timeout },
 	{ "ReapInterval", 0, set_reap_interval },
 	{ "SuperDigest", CONFIG_SECRET, set_super_digest },
+	{ "SASLUserFile", CONFIG_PATH | CONFIG_SECRET, set_sasl_users },
+	{ "KerberosKeytab", CONFIG_PATH, set_keytab },
+	{ "KerberosRemoveHost", 0, set_remove_host },
+	{ "KerberosRemoveRealm", 0, set_remove_realm },
 	{ "FourLetterWords", CONFIG_REPEATED | CONFIG_LIST, set_words },
 };
 
@@ -87,6 +117,10 @@ static const struct foreign foreign[] = {
 	{ "minSessionTimeout maxSessionTimeout", "the same, with a unit such as ms" },
 	{ "znode.container.checkIntervalMs", "ReapInterval" },
 	{ "DigestAuthenticationProvider.superDigest", "SuperDigest" },
+	{ "authProvider.* java.security.auth.login.config",
+	  "SASLUserFile or KerberosKeytab, for SASL" },
+	{ "kerberos.removeHostFromPrincipal", "KerberosRemoveHost" },
+	{ "kerberos.removeRealmFromPrincipal", "KerberosRemoveRealm" },
 	{ "4lw.commands.whitelist", "FourLetterWords" },
 	{ "metricsProvider.*", "MetricsListen" },
 	{ "server.* dataDir dataLogDir peerType dynamicConfigFile", FOREIGN_PAXOSD },
@@ -100,9 +134,11 @@ static const struct foreign foreign[] = {
 static const char *complete(struct settings *settings)
 {
 	(void)settings;
-	if (options.min_timeout <= options.max_timeout)
-		return NULL;
-	return "MinSessionTimeout (4s by default) is above MaxSessionTimeout (40s by default)";
+	if (options.min_timeout > options.max_timeout)
+		return "MinSessionTimeout (4s by default) is above MaxSessionTimeout (40s by default)";
+	if ((options.remove_host || options.remove_realm) && !options.keytab[0])
+		return "KerberosRemoveHost and KerberosRemoveRealm need KerberosKeytab";
+	return options_sasl() ? exchanges_start() : NULL;
 }
 
 /* Requests are not calls here: see verbs[]. */
@@ -141,6 +177,7 @@ const struct dialect dialect = {
 	.metrics = stats_metrics,
 	.stopped = "the gateway is stopping",
 	.too_large = "the request is too large",
+	.leave = logins_stop,
 	.request = take_request,
 	.refuse = monitor_refuse,
 };

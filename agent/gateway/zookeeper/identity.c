@@ -95,6 +95,16 @@ bool identity_add(struct identity *identity, struct bytes scheme, struct bytes s
 	return bytes_are(scheme, "ip");
 }
 
+bool identity_add_sasl(struct identity *identity, const char *name, bool by_password)
+{
+	char *copy = strdup(name);
+
+	if (!copy || !identity_append(identity, "sasl", copy))
+		return false;
+	identity->super |= by_password && !strcmp(name, "super");
+	return true;
+}
+
 static void identity_put_one(struct buffer *out, const char *scheme, const char *user,
 			     size_t length)
 {

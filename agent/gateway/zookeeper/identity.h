@@ -10,13 +10,13 @@
 
 #define IDENTITY_IDS 64
 
-/* @scheme: "digest" or "x509" */
+/* @scheme: "digest", "sasl" or "x509" */
 struct id {
 	const char *scheme;
 	char *name;
 };
 
-/* @address: without a family on a unix socket. @super: it has SuperDigest's password. */
+/* @address: without a family on a unix socket. @super: no ACL restricts it. */
 struct identity {
 	union address address;
 	struct id *ids;
@@ -29,6 +29,8 @@ bool identity_begin(struct identity *identity, const struct connection *connecti
 void identity_end(struct identity *identity);
 /* An auth packet. False: it has failed. */
 bool identity_add(struct identity *identity, struct bytes scheme, struct bytes secret);
+/* SASL has proven @name, perhaps @by_password. False: there are too many ids. */
+bool identity_add_sasl(struct identity *identity, const char *name, bool by_password);
 bool identity_has(const struct identity *identity, struct bytes scheme, struct bytes name);
 /* The answer to whoAmI. */
 void identity_put(struct buffer *out, const struct identity *identity);

@@ -2,6 +2,7 @@
 #include "acl.h"
 #include "client.h"
 #include "control.h"
+#include "login.h"
 #include "read.h"
 
 #define ARENA_MOST (64 << 20)
@@ -39,7 +40,7 @@ const struct verb verbs[VERBS] = {
 	{ ZK_WHO_AM_I, "whoAmI", "HOMI", "", VERB_PLAIN, control_who_am_i, NULL },
 	{ ZK_CLOSE_SESSION, "closeSession", "CLOS", "", VERB_PLAIN, control_close, NULL },
 	{ ZK_RECONFIG, "reconfig", "RECO", "", VERB_PLAIN, control_reconfig, NULL },
-	{ ZK_SASL, "sasl", "NA", "", VERB_PLAIN, control_sasl, NULL },
+	{ ZK_SASL, "sasl", "NA", "d", VERB_PLAIN, login_start, NULL },
 	{ ZK_ERROR, "unknown", "NA", "", VERB_PLAIN, control_unknown, NULL },
 };
 

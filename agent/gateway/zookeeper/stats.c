@@ -22,7 +22,7 @@ static const struct {
 	[DROP_MALFORMED] = { "malformed", "it sent a malformed request" },
 	[DROP_OVERSIZED] = { "oversized",
 		"it sent a request of 1 MiB or more, TLS, or another protocol" },
-	[DROP_SASL] = { "sasl", "it wants SASL, which is not supported: use digest or x509" },
+	[DROP_SASL] = { "sasl", "its SASL login has failed" },
 	[DROP_AHEAD] = { "ahead",
 		"it has seen a later zxid than this group has: restart the client" },
 	[DROP_EXPIRED] = { "expired", NULL },
@@ -88,7 +88,8 @@ static enum limit stats_limit(enum drop why)
 	       why == DROP_FULL ? LIMIT_STORE_SIZE : LIMITS;
 }
 
-void stats_drop(enum drop why, const union address *address, uint64_t now)
+void stats_drop_because(enum drop why, const char *text, const union address *address,
+			uint64_t now)
 {
 	static uint64_t quiet_until[DROPS];
 	char name[ADDRESS_NAME_SIZE];
@@ -96,10 +97,15 @@ void stats_drop(enum drop why, const union address *address, uint64_t now)
 	stats.drops[why]++;
 	if (stats_limit(why) != LIMITS)
 		refusal_note(stats_limit(why));
-	if (drops[why].text && stats_may_say(&quiet_until[why], now))
+	if (text && stats_may_say(&quiet_until[why], now))
 		say_warning("disconnecting %s: %s",
 			    address->any.sa_family ? address_name(address, name) : "a local client",
-			    drops[why].text);
+			    text);
+}
+
+void stats_drop(enum drop why, const union address *address, uint64_t now)
+{
+	stats_drop_because(why, drops[why].text, address, now);
 }
 
 static uint64_t stats_read(const uint64_t *counter)

@@ -80,7 +80,7 @@ def test_acls_hold_on_a_gateway_that_starts_later():
     equal(events(stranger), [])
 
 
-def test_sasl_quotas_and_reconfig_are_refused():
+def test_quotas_reconfig_and_by_default_sasl_are_refused():
     gateway, = start()
     zk = connect(gateway)
     equal([zk.call(request).err for request in (create("/zookeeper/quota/a"), reconfig())],
@@ -88,7 +88,7 @@ def test_sasl_quotas_and_reconfig_are_refused():
     zk.send(sasl(), create("/a"))
     equal(REPLY.unpack_from(zk.read_frame())[2], Error.AUTH_FAILED)
     equal(rest(zk), [])
-    until(lambda: "SASL, which is not supported" in gateway.log())
+    until(lambda: "neither SASLUserFile nor KerberosKeytab" in gateway.log())
 
 
 def test_four_letter_words():

@@ -19,6 +19,7 @@ from kazoo.client import KazooClient
 
 from servers import PATIENCE, SMALL_JVM, Gateways
 import pki
+from kdc import REALM, Kdc
 
 BIN = "/usr/share/zookeeper/bin"
 # Debian's zookeeper.jar names only some of the parts of Netty that TLS needs.
@@ -181,6 +182,34 @@ def zkcli_uses_tls_and_an_x509_acl():
     cli.run("get /ann", "Insufficient permission.*")
 
 
+def sasl_shell(module, options):
+    pki.write("jaas.conf", f"Client {{ {module} required {options}; }};")
+    # Newer clients refuse DIGEST-MD5 in FIPS mode, which is their default.
+    return ZkCli(gateways[0].address, "-Djava.security.auth.login.config=jaas.conf",
+                 "-Djava.security.krb5.conf=krb5.conf", "-Dzookeeper.fips-mode=false",
+                 "-Dzookeeper.server.principal=zookeeper/localhost")
+
+
+def zkcli_logs_in_with_digest_md5():
+    ann = sasl_shell("org.apache.zookeeper.server.auth.DigestLoginModule",
+                     'username="ann" password="her password"')
+    ann.run("whoami", "sasl: ann")
+    ann.run("create /digest mine sasl:ann:cdrwa", "Created /digest")
+    ann.run("get /digest", "mine")
+    cli.run("sync /", "Sync is OK")
+    cli.run("get /digest", "Insufficient permission.*")
+
+
+def zkcli_logs_in_with_kerberos():
+    bob = sasl_shell("com.sun.security.auth.module.Krb5LoginModule",
+                     'useKeyTab=true keyTab="client.keytab" principal="bob"')
+    bob.run("create /kerberos mine auth::cdrwa", "Created /kerberos")
+    bob.run("getAcl /kerberos", f"'sasl,'bob@{REALM}")
+    bob.run("get /kerberos", "mine")
+    cli.run("sync /", "Sync is OK")
+    cli.run("get /kerberos", "Insufficient permission.*")
+
+
 def zkserver_shows_the_status():
     pki.write("zoo.cfg", f"dataDir={os.getcwd()}\nclientPortAddress=127.0.0.1\n"
               f"clientPort={gateways[0].port}\n")
@@ -246,6 +275,7 @@ def both_keep_their_sessions_and_watches_when_a_gateway_dies():
 TESTS = (zkcli_creates_and_reads_nodes, zkcli_creates_container_and_ttl_nodes,
          zkcli_logs_in_and_sets_acls, zkcli_watches, zkcli_deletes_2500_nodes,
          zkcli_is_refused_quotas_and_reconfig, zkcli_uses_tls_and_an_x509_acl,
+         zkcli_logs_in_with_digest_md5, zkcli_logs_in_with_kerberos,
          zkserver_shows_the_status, the_c_client_reads_writes_and_watches,
          the_c_client_pipelines_large_requests,
          both_keep_their_sessions_and_watches_when_a_gateway_dies)
@@ -259,10 +289,14 @@ with contextlib.ExitStack() as cleanup:
     pki.issue("ca", "authority")
     pki.issue("server", "server", "ca")
     pki.issue("ann", "client", "ca")
+    cleanup.enter_context(Kdc(server=["zookeeper/localhost"], client=["bob"]))
+    pki.write("users", "ann:her password\n")
+    os.chmod("users", 0o600)
     gateways = cleanup.enter_context(Gateways(
         2, "Listen = 127.0.0.1:{port}", "Listen = https://127.0.0.1:{spare_port}",
         f"Certificate = {work}/server.pem", f"PrivateKey = {work}/server.key",
-        f"ClientCA = {work}/ca.pem", "ReapInterval = 100ms"))
+        f"ClientCA = {work}/ca.pem", "ReapInterval = 100ms",
+        f"SASLUserFile = {work}/users", f"KerberosKeytab = {work}/server.keytab"))
     other = KazooClient(gateways.hosts, 40, command_retry={"max_tries": -1, "deadline": PATIENCE})
     other.start(PATIENCE)
     cleanup.callback(other.stop)

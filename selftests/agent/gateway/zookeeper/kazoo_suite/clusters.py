@@ -6,6 +6,7 @@ import contextlib
 import os
 import re
 import sys
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from servers import CLASSPATH, SMALL_JVM, Gateway, Gateways, ZooKeeper, four_let
 
 # As the harness configures ZooKeeper: the password is "test".
 SUPER = "SuperDigest = super:D/InIHSb7yEEbrWz8b9l71RjZJU="
+USERS = "super:super_secret\njaasuser:jaas_password"
 
 
 class Member:
@@ -41,10 +43,12 @@ class Cluster(list[Member]):
 
 @contextlib.contextmanager
 def gateways() -> Iterator[None]:
-    with Gateways(3, SUPER) as started:
-        cluster = Cluster(map(Member, started))
-        harness.get_global_cluster = lambda: cluster
-        yield
+    with tempfile.NamedTemporaryFile("w") as users:
+        print(USERS, file=users, flush=True)
+        with Gateways(3, SUPER, f"SASLUserFile = {users.name}") as started:
+            cluster = Cluster(map(Member, started))
+            harness.get_global_cluster = lambda: cluster
+            yield
 
 
 def zookeeper_version() -> str:

@@ -68,11 +68,6 @@ def check(real: bool, words: list[str]) -> bool:
             comment(f"{result.outcome}\n{details}")
         print("ok" if good else "not ok", len(verdicts), result.name + directive, flush=True)
 
-    for name, (error, reason) in refused.items():
-        if error == "-" and wanted(name):
-            recorded[name] = "skipped"
-            verdicts.append(True)
-            print(f"ok {len(verdicts)} {name} # SKIP {reason}")
     missing = set(filter(wanted, recorded))
     if real:
         Shards(1, wanted, clusters.zookeepers, judge).run()

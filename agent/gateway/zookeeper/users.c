@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <string.h>
+#include <sys/stat.h>
+#include "common/config_lines.h"
+#include "options.h"
+#include "users.h"
+
+struct search {
+	struct config_lines file;
+	const char *user;
+	char *password;
+};
+
+/* Blanks and # can be part of a password, so it is taken as it is. */
+static int users_take(void *context, char *line)
+{
+	struct search *search = context;
+	char *password = line + strspn(line, " \t");
+	const char *user;
+
+	if (!*password || *password == '#')
+		return 0;
+	user = config_trim(strsep(&password, ":"));
+	if (!*user || !password || !*password)
+		return config_stray(&search->file, "this is not 'user:password'");
+	if (strlen(password) >= PASSWORD_SIZE)
+		return config_stray(&search->file, "a password has at most %d bytes",
+				    PASSWORD_SIZE - 1);
+	if (!strcmp(user, search->user))
+		strcpy(search->password, password);
+	return 0;
+}
+
+bool users_find(const char *user, char password[PASSWORD_SIZE], char *error, size_t size)
+{
+	struct search search = {
+		{ .path = options.sasl_users, .error = error, .size = size }, user, password,
+	};
+	int result;
+
+	*password = '\0';
+	result = config_load(&search.file, users_take, &search);
+	if (!result && search.file.mode & S_IRWXO)
+		result = config_fault(&search.file, 0,
+				      "all users have access to these passwords: chmod o= %s",
+				      options.sasl_users);
+	config_unload(&search.file);
+	return !result;
+}
