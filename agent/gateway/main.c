@@ -15,6 +15,7 @@
 #include "gateway/net/tls_proof.h"
 #include "gateway/net/tls_reload.h"
 #include "gateway/net/wire.h"
+#include "gateway/store/claim.h"
 #include "gateway/store/leader.h"
 #include "gateway/store/store.h"
 #include "metrics.h"
@@ -62,7 +63,8 @@ static int start(struct gateway *gateway, char *error, size_t size)
 
 	if (wire_start(gateway, error, size))
 		return EXIT_FAILURE;
-	result = tls_reload_start(gateway, error, size) ?: wait_for_store(gateway, error, size);
+	result = tls_reload_start(gateway, error, size) ?: wait_for_store(gateway, error, size) ?:
+		 claim_start(gateway, error, size);
 	if (!result && leader_start(gateway)) {
 		snprintf(error, size, "cannot start a timer");
 		result = EXIT_FAILURE;

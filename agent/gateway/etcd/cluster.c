@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <linux/paxos_keys.h>
 #include "answer.h"
 #include "gateway/store/consistency.h"
 #include "gateway/store/group.h"
@@ -11,22 +12,43 @@
 
 /*
  * etcdserverpb.Cluster. Each gateway writes its URL into the store, below a prefix that
- * clients do not see.
+ * clients do not see:
+ *
+ *	of/MEMBER/PREFIX	the gateway of that member which serves PREFIX
+ *	MEMBER			all that earlier releases know, whatever their Prefix is
+ *
+ * The second kind is used only while nothing shows that there are several prefixes.
  */
 
-#define URLS	"etcd-urls/"
-#define ID_SIZE	16
+#define URLS	 "etcd-urls/"
+#define ID_SIZE	 16
+#define URL_KEY	 (ID_SIZE + SETTINGS_TEXT)
+#define OUTDATED 8
 
-static void url_key(char *key, size_t size, unsigned int id)
+enum url_kind { URL_UNKNOWN, URL_SHARED, URL_OURS, URL_FOREIGN, URL_KINDS };
+
+/* What @pair is to a gateway with @settings; *@id: its member. */
+static enum url_kind url_kind(const struct settings *settings, const struct paxos_pair *pair,
+			      unsigned int *id)
 {
-	snprintf(key, size, URLS "%u", id);
+	char key[URL_KEY], *rest;
+	unsigned long number;
+	bool own_key;
+
+	snprintf(key, sizeof(key), "%.*s", (int)pair->key.length, (const char *)pair->key.at);
+	own_key = !strncmp(key, "of/", 3);
+	number = strtoul(key + (own_key ? 3 : 0), &rest, 10);
+	*id = number <= PAXOS_NL_MEMBERS_MAX ? number : 0;
+	if (!*id || *rest != (own_key ? '/' : '\0'))
+		return URL_UNKNOWN;
+	return !own_key ? URL_SHARED : strcmp(rest + 1, settings->prefix) ? URL_FOREIGN : URL_OURS;
 }
 
 /* Our URL, on its way into the store. */
 struct advertisement {
 	struct store_call ask;
 	struct gateway *gateway;
-	char key[sizeof(URLS) + ID_SIZE];
+	unsigned int self;
 };
 
 static void advertise(struct advertisement *ours);
@@ -38,27 +60,59 @@ static void wrote_url(struct store_call *ask, const struct paxos_result *answer)
 		advertise((struct advertisement *)ask);
 }
 
-/* An entry is only worth it if the URL has changed. */
+/* An entry is only worth it if something has changed. */
 static void looked(struct store_call *ask, const struct paxos_result *answer)
 {
 	struct advertisement *ours = (struct advertisement *)ask;
-	const char *url = ours->gateway->settings.advertise;
-	const struct paxos_item put = paxos_put(PAXOS_KV_SECTION_THEN,
-						paxos_string(ours->key),
-						paxos_string(url), 0);
+	const struct settings *settings = &ours->gateway->settings;
+	const struct paxos_bytes url = paxos_string(settings->advertise);
+	struct bytes was[URL_KINDS] = { { NULL, 0 } };
+	struct paxos_item items[OUTDATED + 2];
+	char own[URL_KEY], shared[ID_SIZE];
+	const struct paxos_pair *pair;
+	bool several = false;
+	enum url_kind kind;
+	unsigned int id;
+	size_t i, n = 0;
 
-	if (answer->error)
+	if (answer->error) {
 		wrote_url(ask, answer);
-	else if (!answer->n_pairs || !bytes_are(from_store(answer->pairs->value), url))
+		return;
+	}
+	for (i = 0; i < answer->n_pairs; i++) {
+		pair = &answer->pairs[i];
+		kind = url_kind(settings, pair, &id);
+		if (id == ours->self)
+			was[kind] = from_store(pair->value);
+		/* This URL used to serve another Prefix. */
+		if (kind == URL_FOREIGN && id == ours->self && n < OUTDATED &&
+		    bytes_are(was[kind], settings->advertise))
+			items[n++] = paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE,
+					      pair->key);
+		else
+			several |= kind == URL_FOREIGN;
+	}
+	snprintf(own, sizeof(own), "of/%u/%s", ours->self, settings->prefix);
+	snprintf(shared, sizeof(shared), "%u", ours->self);
+	if (!bytes_are(was[URL_OURS], settings->advertise))
+		items[n++] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(own), url, 0);
+	/* A URL that we did not write may belong to an older gateway with another Prefix. */
+	if (!several && !bytes_are(was[URL_SHARED], settings->advertise) &&
+	    (!was[URL_SHARED].length || !space_order(&was[URL_SHARED], &was[URL_OURS]) ||
+	     !strcmp(settings->prefix, PAXOS_KEYS_ETCD)))
+		items[n++] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(shared), url, 0);
+	if (n)
 		store_ask(ours->gateway->store, ask, &(struct paxos_request){
-			.op = PAXOS_OP_TXN, .items = &put, .n_items = 1,
+			.op = PAXOS_OP_TXN, .space = paxos_string(URLS),
+			.items = items, .n_items = n,
 		}, wrote_url);
 }
 
 static void advertise(struct advertisement *ours)
 {
 	store_read(ours->gateway->store, &ours->ask, READ_LATEST,
-		   &(struct paxos_request){ .key = paxos_string(ours->key) }, looked);
+		   &(struct paxos_request){ .flags = PAXOS_F_PREFIX, .space = paxos_string(URLS) },
+		   looked);
 }
 
 /* Clients learn from any member where else they can go, so tell the others our URL. */
@@ -67,7 +121,7 @@ void methods_start(struct gateway *gateway)
 	static struct advertisement ours;
 
 	ours = (struct advertisement){ .gateway = gateway };
-	url_key(ours.key, sizeof(ours.key), store_group(gateway->store)->self);
+	ours.self = store_group(gateway->store)->self;
 	advertise(&ours);
 	auth_start(gateway);
 }
@@ -92,16 +146,25 @@ static struct bytes text(const char *text)
 			       .length = strlen(text) };
 }
 
-static void take_url(struct listing *listing, const struct paxos_pair *pair)
+static void take_urls(struct listing *listing, const struct paxos_result *answer,
+		      const struct settings *settings, unsigned int self)
 {
-	char name[ID_SIZE];
-	unsigned long id;
+	struct bytes urls[PAXOS_NL_MEMBERS_MAX + 1][URL_KINDS] = { { { NULL, 0 } } };
+	bool several = false;
+	enum url_kind kind;
+	unsigned int id;
+	size_t i;
 
-	snprintf(name, sizeof(name), "%.*s", (int)pair->key.length,
-		 (const char *)pair->key.at);
-	id = strtoul(name, NULL, 10);
-	if (pair->key.length < sizeof(name) && id <= PAXOS_NL_MEMBERS_MAX)
-		listing->more[id].client_url = from_store(pair->value);
+	for (i = 0; i < answer->n_pairs; i++) {
+		kind = url_kind(settings, &answer->pairs[i], &id);
+		urls[id][kind] = from_store(answer->pairs[i].value);
+		several |= kind == URL_FOREIGN;
+	}
+	several |= urls[self][URL_SHARED].length &&
+		   !bytes_are(urls[self][URL_SHARED], settings->advertise);
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		listing->more[id].client_url =
+			urls[id][urls[id][URL_OURS].length || several ? URL_OURS : URL_SHARED];
 }
 
 static void show_member(struct listing *listing, struct api_member *shown,
@@ -135,14 +198,12 @@ static void answer_listing(struct store_call *ask,
 		.members = { .items = listing->members },
 	};
 	unsigned int id;
-	size_t i;
 
 	if (answer->error) {
 		answer_fail(listing->call, answer);
 		return;
 	}
-	for (i = 0; i < answer->n_pairs; i++)
-		take_url(listing, &answer->pairs[i]);
+	take_urls(listing, answer, &gateway->settings, group->self);
 	listing->more[group->self].client_url = text(gateway->settings.advertise);
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (group->addresses[id].any.sa_family != AF_UNSPEC)

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "echo.h"
+#include "gateway/store/claim.h"
 #include "gateway/store/leader.h"
 #include "gateway/store/store.h"
 
@@ -52,6 +53,12 @@ void store_stop(struct gateway *gateway)
 void methods_start(struct gateway *gateway)
 {
 	(void)gateway;
+}
+
+int claim_start(struct gateway *gateway, char *error, size_t size)
+{
+	(void)gateway, (void)error, (void)size;
+	return 0;
 }
 
 int leader_start(struct gateway *gateway)

@@ -9,11 +9,12 @@ import contextlib
 import http.client
 import json
 import re
+import subprocess
 import sys
 from pathlib import Path
 
 import launch
-from testing import cleanup, equal, main, started
+from testing import cleanup, equal, main, started, until
 
 sys.path.append(str(Path(__file__).resolve().parent / "zookeeper"))
 import raw
@@ -92,6 +93,71 @@ def test_refusals_are_counted_and_logged_once():
     for gateway in gateways:
         gateway.stop()
         equal(gateway.log().count("at the limit key_size"), 1)
+
+
+def urls(gateway):
+    return [url for member in gateway.etcd("cluster/member/list", linearizable=True)["members"]
+            for url in member.get("clientURLs", [])]
+
+
+def lists(gateway, *members):
+    until(lambda: urls(gateway) == [f"http://{member.address}" for member in members])
+
+
+def test_each_prefix_has_its_own_member_list():
+    hosts = cluster()
+    first = [hosts.start("etcd", "Prefix = first/", member=n) for n in (1, 2, 3)]
+    second = [hosts.start("etcd", "Prefix = second/", member=n) for n in (1, 2)]
+    lists(second[0], *second)
+    lists(first[0], *first)
+    first[2].config.write_text(first[2].config.read_text().replace("first/", "second/"))
+    first[2].restart()
+    lists(second[0], *second, first[2])
+    lists(first[0], *first[:2])
+
+
+def test_member_lists_during_an_upgrade():
+    """Earlier releases write and read etcd-urls/MEMBER."""
+    hosts, old = cluster(), "http://old:2379"
+    new = hosts.prepare("etcd")
+    for member in 1, 2:
+        new.paxosctl("kv", "put", f"etcd-urls/{member}", old)
+    other = hosts.start("etcd", "Prefix = other/")
+    until(lambda: "of/1/other/" in new.paxosctl("kv", "get", "--prefix", "etcd-urls/"))
+    equal(urls(other), [f"http://{other.address}"])
+    assert old in new.paxosctl("kv", "get", "etcd-urls/1")
+
+    new = cluster().start("etcd", "Prefix = only/")
+    new.paxosctl("kv", "put", "etcd-urls/2", old)
+    until(lambda: new.address in new.paxosctl("kv", "get", "--prefix", "etcd-urls/1"))
+    equal(urls(new), [f"http://{new.address}", old])
+
+
+def test_prefixes_must_not_overlap():
+    hosts = cluster()
+    etcd = hosts.start("etcd", "Prefix = apps/etcd/")
+    etcd.etcd("kv/put", key=b"a")
+    for kind, prefix in (("zookeeper", "apps/etcd/"), ("consul", "apps/"), ("etcd", "apps/etcd/x/")):
+        gateway = hosts.prepare(kind, f"Prefix = {prefix}", member=2)
+        done = subprocess.run([gateway.program, gateway.config], env=gateway.env, text=True,
+                              capture_output=True, timeout=launch.PATIENCE)
+        assert done.returncode and "kv del /gateways/etcd/apps/etcd/" in done.stderr, done
+    # As if an earlier release had served it.
+    etcd.paxosctl("kv", "put", "apps/old", "")
+    outer = hosts.start("etcd", "Prefix = apps/")
+    until(lambda: "can change the keys of the other" in outer.log())
+
+
+def test_an_overlap_that_shows_only_with_a_quorum_stops_the_gateway():
+    hosts = cluster()
+    hosts.start("etcd")
+    late = hosts.prepare("etcd", "Prefix = etcd/late/", member=2)
+    late.fault("cut")
+    cleanup.callback(late.end, 9)
+    late.start()
+    late.fault("heal")
+    equal(late.process.wait(launch.PATIENCE), 1)
+    assert "overlaps etcd/" in late.log()
 
 
 main(globals())

@@ -109,7 +109,8 @@ def held_at(number, *words):
 
 
 def keys():
-    return gateways[0].paxosctl("kv", "get", "--prefix", "")
+    listing = gateways[0].paxosctl("kv", "get", "--prefix", "")
+    return re.sub(r"(?m)^/gateways/.*\n", "", listing)
 
 
 def refuses_sessions():
