@@ -22,6 +22,8 @@ static const struct {
 	[LIMIT_OPERATIONS] = { "operations", "a transaction has too many operations" },
 	[LIMIT_LEASE_TTL] = { "lease_ttl", "the TTL of a lease is too long" },
 	[LIMIT_WATCHES] = { "watches", "a client has too many watches" },
+	[LIMIT_HOST_WATCHES] = { "host_watches",
+		"other programs on this host hold all of the kernel's watches, so events are delayed" },
 	[LIMIT_CHECKS] = { "checks", "this node runs too many checks" },
 	[LIMIT_JOBS] = { "jobs", "too many logins, snapshots or reloads are in progress" },
 	[LIMIT_IN_FLIGHT] = { "in_flight", "too many requests are waiting for the store" },

@@ -11,8 +11,8 @@
 
 static int32_t status_of(const struct probe *probe)
 {
-	return probe->quorum.error || probe->state.error ? API_NOT_SERVING :
-							   API_SERVING;
+	return probe->quorum.error || probe->state.error || probe->deaf ? API_NOT_SERVING :
+									  API_SERVING;
 }
 
 static void reply_status(struct call *call, int32_t status)

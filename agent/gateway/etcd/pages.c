@@ -36,7 +36,7 @@ static const char *check_local(const struct probe *probe)
 
 static const char *check_quorum(const struct probe *probe)
 {
-	return probe->quorum.why;
+	return probe->deaf && !probe->quorum.error ? STORE_DEAF : probe->quorum.why;
 }
 
 static const char *check_voter(const struct probe *probe)
@@ -166,6 +166,8 @@ static void answer_health(struct probe *probe)
 		strcpy(reason, "RAFT NO LEADER");
 	else if (*why)
 		snprintf(reason, sizeof(reason), "RANGE ERROR:%s", why);
+	else if (probe->deaf)
+		strcpy(reason, "WATCH ERROR:" STORE_DEAF);
 	json_into(&body);
 	json_object(NULL);
 	json_string("health", *reason ? "false" : "true");

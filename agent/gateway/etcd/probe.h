@@ -28,6 +28,7 @@ struct probe_step {
  * @local, @quorum: the reads; one that was not asked for has no error
  * @state: the question about the store, which needs no quorum
  * @group: as it was at the end
+ * @deaf: see store_deaf()
  * @keys: with PROBE_COUNT, unless @local failed
  * @revision, @compacted, @used, @in_use, @limit, @alarm: unless @state failed
  */
@@ -40,7 +41,7 @@ struct probe {
 	const struct group *group;
 	uint64_t keys;
 	uint64_t revision, compacted, used, in_use, limit;
-	bool alarm;
+	bool alarm, deaf;
 };
 
 /* Never calls @done before it returns. @done may free @probe. */

@@ -41,8 +41,11 @@ static void monitor_metrics(struct http1 *http1)
 
 static void monitor_health(struct http1 *http1, const char *trouble)
 {
-	const struct group *group = store_group(http1->connection->wire->gateway->store);
+	struct store *store = http1->connection->wire->gateway->store;
+	const struct group *group = store_group(store);
 
+	if (store_deaf(store))
+		trouble = STORE_DEAF;
 	if (!group->leader || !group->healthy)
 		trouble = MONITOR_UNAVAILABLE;
 	monitor_text(http1, trouble ? 503 : 200, trouble ?: "ok");

@@ -3,12 +3,14 @@
 #include <stdlib.h>
 #include <time.h>
 #include "gateway/gateway.h"
+#include "gateway/refusal.h"
 #include "group.h"
 #include "hub.h"
 #include "lib/module_missing.h"
 #include "store.h"
 
 #define GROUP_US 10000	/* how long the group's status is used */
+#define DEAF_US	 7000000	/* a watch that is still wanted is refused again by then */
 #define TURNS	 16	/* of a busy loop, after which requests are sent all the same */
 
 /**
@@ -16,6 +18,7 @@
  * @status: a socket to ask about @group
  * @idle: fires when nothing else is to be done, to send what has accumulated
  * @turns: of the loop, for which @idle has waited
+ * @deaf_until: see store_deaf()
  * @starved: calls for which there was no memory; @idle fails them
  */
 struct store {
@@ -26,6 +29,7 @@ struct store {
 	uint64_t group_at;
 	sd_event_source *source, *idle;
 	unsigned int turns;
+	uint64_t deaf_until;
 	struct store_call *starved;
 };
 
@@ -72,6 +76,21 @@ const struct group *store_group(struct store *store)
 							store_group_now(store);
 }
 
+bool store_deaf(const struct store *store)
+{
+	return now_us() < store->deaf_until;
+}
+
+static void watch_answered(struct store *store, int error)
+{
+	if (!error) {
+		store->deaf_until = 0;
+	} else if (error == -EAGAIN) {
+		store->deaf_until = now_us() + DEAF_US;
+		refusal_note(LIMIT_HOST_WATCHES);
+	}
+}
+
 static void answered(void *context, const struct paxos_result *answer)
 {
 	struct store_call *call = context;
@@ -80,6 +99,8 @@ static void answered(void *context, const struct paxos_result *answer)
 		call->store->gateway->lost = true;
 		call->store->gateway->stops = true;
 	}
+	if (call->watches)
+		watch_answered(call->store, answer->error);
 	call->asked = answer->partial;
 	call->done(call, answer);
 }
@@ -90,7 +111,13 @@ void store_ask(struct store *store, struct store_call *call,
 	call->asked = true;
 	call->store = store;
 	call->done = done;
+	/* However many clients it has, a gateway has at most three watches that wait. */
+	call->watches = request->op == PAXOS_OP_WATCH;
+	if (call->watches)
+		paxos_client_set_reserve(store->client, PAXOS_KV_RESERVE_PLACES);
 	call->call = paxos_submit(store->client, request, answered, call);
+	if (call->watches)
+		paxos_client_set_reserve(store->client, PAXOS_KV_RESERVE_NONE);
 	if (!call->call) {
 		call->next = store->starved;
 		store->starved = call;

@@ -26,6 +26,7 @@ typedef void (*store_done)(struct store_call *call,
 /* A request in the caller's memory, cleared at first. @asked: it is in flight. */
 struct store_call {
 	bool asked;
+	bool watches;
 	struct store *store;
 	store_done done;
 	struct paxos_call *call;
@@ -57,6 +58,10 @@ static inline bool store_timed_out(int error)
 	return error == PAXOS_UNKNOWN || error == -ETIMEDOUT ||
 	       error == -ENOLINK || error == -EUNATCH;
 }
+
+/* Does the kernel refuse this gateway's watches? Then its clients hear of no change. */
+bool store_deaf(const struct store *store);
+#define STORE_DEAF "the kernel refuses watches: this host has too many"
 
 /* The latest revision that any answer has named. */
 uint64_t store_seen(const struct store *store);

@@ -160,4 +160,23 @@ def test_an_overlap_that_shows_only_with_a_quorum_stops_the_gateway():
     assert "overlaps etcd/" in late.log()
 
 
+def test_a_gateway_that_cannot_watch_is_not_healthy():
+    hosts = cluster()
+    gateways = hosts.all_three()
+    watch = http.client.HTTPConnection(gateways[0].address, timeout=launch.PATIENCE)
+    cleanup.callback(watch.close)
+    watch.request("POST", "/v3/watch", '{"create_request":{"key":"YQ=="}}')
+    stream = watch.getresponse()
+    assert b"created" in stream.readline()
+    gateways[0].fault("refused watch 100")
+    for gateway in gateways:
+        until(lambda: "refuses watches" in gateway.page("/health")[1])
+        assert "host_watches" in gateway.refusals()
+    gateways[0].etcd("kv/put", key=b"a")
+    gateways[0].fault("none")
+    assert b"events" in stream.readline()
+    for gateway in gateways:
+        until(lambda: gateway.page("/health")[0] == 200)
+
+
 main(globals())

@@ -90,6 +90,32 @@ static void requests_of_one_turn_travel_together(void **state)
 	assert_int_equal(questions[0].answers + questions[3].answers, 0);
 }
 
+static void ignore(void *context, const struct paxos_result *answer)
+{
+}
+
+static void it_watches_when_others_have_taken_all_watches(void **state)
+{
+	const struct paxos_request watch = {
+		.op = PAXOS_OP_WATCH, .key = paxos_string("a"), .timeout = 30000,
+	};
+	struct paxos_request other = watch;
+	struct question watching = { .answers = 0 }, writing;
+	int i;
+
+	other.key = paxos_string("b");
+	for (i = 0; i < WATCHES_MAX; i++)
+		paxos_submit(client, &other, ignore, NULL);
+	other.timeout = 50;
+	assert_int_equal(paxos_call(client, &other)->error, -EAGAIN);
+	store_ask(gateway.store, &watching.call, &watch, take);
+	turn();
+	put(&writing);
+	turn();
+	assert_int_equal(watching.answers, 1);
+	assert_int_equal(watching.error, 0);
+}
+
 static void it_stops_when_the_module_is_gone(void **state)
 {
 	struct question question;
@@ -127,6 +153,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 #define LOOP(name) cmocka_unit_test_setup_teardown(name, start, stop)
 		LOOP(requests_of_one_turn_travel_together),
+		LOOP(it_watches_when_others_have_taken_all_watches),
 		LOOP(it_stops_when_the_module_is_gone),
 		LOOP(a_busy_gateway_still_looks_at_the_group),
 	};

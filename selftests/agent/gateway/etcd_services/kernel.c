@@ -759,6 +759,12 @@ void store_forget(struct store *store, struct store_call *call)
 			unlist(i);
 }
 
+bool store_deaf(const struct store *store)
+{
+	(void)store;
+	return false;
+}
+
 uint64_t store_seen(const struct store *store)
 {
 	(void)store;
