@@ -2,14 +2,17 @@
 /*
  * The thread that measures what can run out; warnings.c judges the figures. A
  * file system or a busy store may keep it waiting, so it does nothing else. If a
- * measurement fails, the last one stands.
+ * measurement fails, the last one stands. With AutoLimit it also raises the store's limit.
  */
 
+#include <inttypes.h>
 #include <poll.h>
 #include <string.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 #include "agent.h"
+#include "common/say.h"
+#include "common/store_ram.h"
 #include "fencing.h"
 #include "kernel/consumer.h"
 #include "kernel/group.h"
@@ -26,6 +29,8 @@
  * @group: a socket of the family "paxos"
  * @store: a client, while the store is open
  * @epoch: of the configuration whose ids were counted
+ * @limit: of the store, at the last look
+ * @space: free bytes in the state directory; UINT64_MAX: unknown, or it holds no log
  * @fencing: what earlier looks at the hosts' leases found
  */
 struct capacity {
@@ -33,18 +38,22 @@ struct capacity {
 	struct netlink group;
 	struct paxos_client *store;
 	uint32_t epoch;
+	uint64_t limit, space;
 	struct fencing fencing;
 };
 
 /* As df(1) counts: blocks that are reserved for root are not free. */
-static void measure_disk(struct agent *agent)
+static void measure_disk(struct capacity *capacity)
 {
+	struct agent *agent = capacity->agent;
 	struct statvfs disk;
 	uint64_t used;
 
 	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ||
 	    fstatvfs(agent->state.directory, &disk))
 		return;
+	if (disk.f_blocks)
+		capacity->space = (uint64_t)disk.f_bavail * disk.f_frsize;
 	used = disk.f_blocks - disk.f_bfree;
 	warning_measure(WARNING_DISK_SPACE, used * disk.f_frsize,
 			(used + disk.f_bavail) * disk.f_frsize, false);
@@ -53,10 +62,10 @@ static void measure_disk(struct agent *agent)
 		pace_check_room(agent, (uint64_t)disk.f_bavail * disk.f_frsize);
 }
 
-static int measure_space(struct paxos_client *store)
+static int measure_space(struct capacity *capacity)
 {
 	const struct paxos_result *result =
-		paxos_call(store, &(struct paxos_request){ .op = PAXOS_OP_INFO });
+		paxos_call(capacity->store, &(struct paxos_request){ .op = PAXOS_OP_INFO });
 	/* History that is compacted automatically never takes a key's room. */
 	const uint64_t used = result->info.automatic ? result->info.live :
 						       result->info.used;
@@ -70,7 +79,31 @@ static int measure_space(struct paxos_client *store)
 		return result->error;
 	warning_measure(WARNING_STORE_SPACE, used, limit, full);
 	ram_judge(limit);
+	capacity->limit = limit;
 	return 0;
+}
+
+static void raise_limit(struct capacity *capacity)
+{
+	const struct config *config = &capacity->agent->config;
+	struct paxos_request raise = { .op = PAXOS_OP_LIMIT };
+	struct group_state state;
+	struct control_ram ram;
+	char error[256];
+
+	if (!config->auto_limit || capacity->limit != STORE_LIMIT_DEFAULT ||
+	    group_get(&capacity->group, config->group, &state) || state.leader != config->self ||
+	    ram_mib() < 2048 || control_ask_ram(config->group, &ram, error, sizeof(error)))
+		return;
+	raise.number = ram_limit(&ram, capacity->space);
+	/* A replica that is still replaying the log may not know the limit yet. */
+	if (raise.number == STORE_LIMIT_DEFAULT ||
+	    paxos_call(capacity->store, &(struct paxos_request){ .op = PAXOS_OP_BARRIER })->error ||
+	    measure_space(capacity) || capacity->limit != STORE_LIMIT_DEFAULT)
+		return;
+	if (!paxos_call(capacity->store, &raise)->error)
+		say_notice("raised the store's limit to %" PRIu64 "M, which suits the members' RAM (AutoLimit)",
+			   raise.number >> 20);
 }
 
 static bool has_store(const struct consumers *consumers)
@@ -103,10 +136,12 @@ static void measure_store(struct capacity *capacity)
 	paxos_client_set_timeout(capacity->store, CALL_MS);
 	/* Somebody may be unloading the module right now. */
 	paxos_client_set_autoload(capacity->store, false);
-	if (!measure_space(capacity->store) &&
+	if (!measure_space(capacity) &&
 	    !fencing_measure(&capacity->fencing, &capacity->group,
-			     capacity->store, group))
+			     capacity->store, group)) {
+		raise_limit(capacity);
 		return;
+	}
 	/* A client that has seen a later store would wait for a quorum each time. */
 	paxos_client_close(capacity->store);
 	capacity->store = NULL;
@@ -142,18 +177,18 @@ static void measure_ids(struct capacity *capacity)
 
 void *capacity_run(void *context)
 {
-	struct capacity capacity = { .agent = context };
+	struct capacity capacity = { .agent = context, .space = UINT64_MAX };
 	struct pollfd stop = { .fd = capacity.agent->stop, .events = POLLIN };
 
 	agent_lower_priority("capacity");
 	do {
+		measure_disk(&capacity);
 		if (capacity.group.socket || !netlink_open(&capacity.group)) {
 			measure_ids(&capacity);
 			measure_store(&capacity);
 		} else {
 			netlink_close(&capacity.group);
 		}
-		measure_disk(capacity.agent);
 	} while (poll(&stop, 1, EVERY_MS) <= 0);
 	paxos_client_close(capacity.store);
 	netlink_close(&capacity.group);

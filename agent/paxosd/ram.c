@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <stdatomic.h>
+#include <sys/param.h>
 #include <sys/sysinfo.h>
 #include "agent.h"
 #include "common/store_ram.h"
 #include "ram.h"
 #include "warnings.h"
+
+#define LIMIT_MOST (2ULL << 30)	/* etcd's default quota */
 
 static _Atomic uint32_t measured;
 
@@ -57,4 +60,18 @@ void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list)
 				!detector_suspects(&agent->detector, id, now / 1000);
 		member->mib = agent->said[id].host.ram;
 	}
+}
+
+/*
+ * History fills any limit, so stay far below store_ram_highest(): the store then takes
+ * about a twelfth of the RAM. On disk it takes up to seven times its size.
+ */
+uint64_t ram_limit(const struct control_ram *list, uint64_t space)
+{
+	uint64_t steps = MIN(space / 10, LIMIT_MOST) / STORE_LIMIT_DEFAULT;
+	uint32_t i;
+
+	for (i = 0; i < list->n; i++)
+		steps = MIN(steps, list->members[i].mib / 1024);
+	return list->n && steps ? steps * STORE_LIMIT_DEFAULT : STORE_LIMIT_DEFAULT;
 }

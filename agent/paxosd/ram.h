@@ -15,5 +15,10 @@ uint32_t ram_mib(void);
 void ram_judge(uint64_t limit);
 /* This host's, and what the others' heartbeats say. Heart thread; @now is in ns. */
 void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list);
+/*
+ * The limit that suits all members in @list, and a disk with @space free bytes. It is the
+ * default while the RAM of any of them is unknown.
+ */
+uint64_t ram_limit(const struct control_ram *list, uint64_t space);
 
 #endif

@@ -50,6 +50,7 @@ static void test_members(void **state)
 	assert_int_equal(config.n_members, 2);
 	assert_int_equal(config.log_space, 2ULL * PAXOS_NL_BYTES_MAX);
 	assert_int_equal(config.feature_level, configuration_level());
+	assert_true(config.auto_limit);
 	assert_string_equal(address_name(&config.members[0].address, name),
 			    "127.0.0.2:7400");
 	assert_string_equal(address_name(&config.members[1].address, name),

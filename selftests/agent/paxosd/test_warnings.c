@@ -88,6 +88,22 @@ static void a_limit_that_the_ram_cannot_hold_is_a_warning(void **state)
 	assert_int_equal(warning_state(WARNING_STORE_RAM).level, WARNING_NONE);
 }
 
+static void the_automatic_limit_suits_the_smallest_member_and_the_disk(void **state)
+{
+	struct control_ram ram = { .n = 2, .members = { { .mib = 1 << 20 }, { .mib = 0 } } };
+	uint32_t *mib = &ram.members[1].mib;
+
+	(void)state;
+	assert_int_equal(ram_limit(&ram, UINT64_MAX), STORE_LIMIT_DEFAULT);
+	for (*mib = 1; *mib < 100000; *mib += 97)
+		assert_true(store_ram_holds(*mib, ram_limit(&ram, UINT64_MAX)));
+	assert_int_equal(ram_limit(&ram, UINT64_MAX), 2ULL << 30);
+	assert_int_equal(ram_limit(&ram, 10ULL << 30), 1ULL << 30);
+	assert_int_equal(ram_limit(&ram, 0), STORE_LIMIT_DEFAULT);
+	*mib = 7900;
+	assert_int_equal(ram_limit(&ram, UINT64_MAX), 448 << 20);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -95,6 +111,7 @@ int main(void)
 		cmocka_unit_test(a_file_system_may_have_no_size_or_a_huge_one),
 		cmocka_unit_test(the_most_serious_is_listed_first),
 		cmocka_unit_test(a_limit_that_the_ram_cannot_hold_is_a_warning),
+		cmocka_unit_test(the_automatic_limit_suits_the_smallest_member_and_the_disk),
 	};
 
 	return cmocka_run_group_tests_name("warnings", tests, NULL, NULL);
