@@ -17,6 +17,10 @@ struct wire;
  * @settings: of its configuration file
  * @level: the feature level that store_start() requires
  * @small: its watchers need neither large values nor the pairs before
+ * @marks_growth: its transactions have a ROOM item if they add data. The others, and new
+ *	leases, must also work in a full store. Without it, every put adds data
+ * @over_quota: so writes that add data are refused
+ * @has_grown: called whenever a good part of the quota has been written
  * @store: the group's store in the kernel (store.h)
  * @wire: the clients (wire.h)
  * @stops: a signal came, or @lost, or @failed
@@ -28,6 +32,9 @@ struct gateway {
 	struct settings settings;
 	uint8_t level;
 	bool small;
+	bool marks_growth;
+	bool over_quota;
+	void (*has_grown)(void);
 	struct store *store;
 	struct wire *wire;
 	bool stops;

@@ -18,6 +18,7 @@
 #include "gateway/store/claim.h"
 #include "gateway/store/leader.h"
 #include "gateway/store/store.h"
+#include "gateway/store/usage.h"
 #include "metrics.h"
 
 #define LEAVE_US 2000000	/* for calls that are under way */
@@ -65,7 +66,7 @@ static int start(struct gateway *gateway, char *error, size_t size)
 		return EXIT_FAILURE;
 	result = tls_reload_start(gateway, error, size) ?: wait_for_store(gateway, error, size) ?:
 		 claim_start(gateway, error, size);
-	if (!result && leader_start(gateway)) {
+	if (!result && (leader_start(gateway) || usage_start(gateway) < 0)) {
 		snprintf(error, size, "cannot start a timer");
 		result = EXIT_FAILURE;
 	}

@@ -53,6 +53,18 @@ static void add_refusals(struct metrics_page *page)
 	}
 }
 
+static void add_usage(struct metrics_page *page, struct wire_counters *counters)
+{
+	__atomic_store_n(&counters->scraped, 1, __ATOMIC_RELAXED);
+	if (__atomic_load_n(&counters->store_measured, __ATOMIC_ACQUIRE))
+		metrics_single(page, "store_used_bytes", "gauge",
+			       "What the keys below Prefix take, without history.",
+			       read_counter(&counters->store_used));
+	if (counters->store_quota)
+		metrics_single(page, "store_quota_bytes", "gauge", "Quota, if it is set.",
+			       counters->store_quota);
+}
+
 static void add_tls(struct metrics_page *page, const struct wire_counters *counters)
 {
 	const uint64_t expires = read_counter(&counters->tls_expires);
@@ -71,7 +83,7 @@ static void add_tls(struct metrics_page *page, const struct wire_counters *count
 
 bool metrics_fill(FILE *out, void *context)
 {
-	const struct wire_counters *counters = context;
+	struct wire_counters *counters = context;
 	char prefix[32];
 	struct metrics_page page = { .out = out, .prefix = prefix };
 
@@ -89,6 +101,7 @@ bool metrics_fill(FILE *out, void *context)
 		       read_counter(&counters->sent));
 	dialect.metrics(&page, counters);
 	add_refusals(&page);
+	add_usage(&page, counters);
 	add_tls(&page, counters);
 	/* A gateway that is killed leaves its last page behind. */
 	metrics_single(&page, "written_timestamp_seconds", "gauge",

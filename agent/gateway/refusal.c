@@ -29,6 +29,7 @@ static const struct {
 	[LIMIT_IN_FLIGHT] = { "in_flight", "too many requests are waiting for the store" },
 	[LIMIT_STORE_SIZE] = { "store_size",
 		"the store is full: delete data, or raise its limit with paxosctl kv limit" },
+	[LIMIT_QUOTA] = { "quota", "this gateway's keys take too much room: delete some, or raise Quota" },
 };
 
 static struct {
@@ -52,9 +53,6 @@ void refusal_note(enum limit limit)
 void refusal_note_error(int error)
 {
 	switch (-error) {
-	case ENOSPC:
-		refusal_note(LIMIT_STORE_SIZE);
-		break;
 	case EAGAIN:
 		refusal_note(LIMIT_IN_FLIGHT);
 		break;

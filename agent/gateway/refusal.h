@@ -26,12 +26,16 @@ enum limit {
 	LIMIT_JOBS,
 	LIMIT_IN_FLIGHT,
 	LIMIT_STORE_SIZE,
+	LIMIT_QUOTA,
 	LIMITS,
 };
 
 /* Count a refusal, and log it, once a minute at most for each limit. */
 void refusal_note(enum limit limit);
-/* The same for a client that is told of the store's @error, if that stands for a limit. */
+/*
+ * The same for a client that is told of the store's @error, if that stands for a limit.
+ * store.c has noted -ENOSPC already.
+ */
 void refusal_note_error(int error);
 
 const char *refusal_name(enum limit limit);

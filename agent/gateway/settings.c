@@ -121,6 +121,12 @@ const char *settings_prefix(struct settings *settings, const char *value)
 	return NULL;
 }
 
+const char *settings_quota(struct settings *settings, const char *value)
+{
+	return config_size(value, 1ULL << 40, &settings->quota) && settings->quota ? NULL :
+		       "a size of up to 1T with its unit, such as 256M";
+}
+
 const char *settings_metrics(struct settings *settings, const char *value)
 {
 	return config_set_metrics(settings->metrics, value);

@@ -24,6 +24,7 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
  * @tokens: the dialect admits nobody without a token
  * @certificate, @private_key, @client_ca, @revocation_list, @cipher_priority: "": not set
  * @prefix: of all keys of clients in the store
+ * @quota: how many bytes they may take; 0: any number
  * @advertise: how clients reach this member, as the dialect spells it; never ""
  * @metrics: "": not set
  * @progress: ms between the reports that an idle watch gets, if it asks for any
@@ -44,6 +45,7 @@ struct settings {
 	char revocation_list[PATH_MAX];
 	char cipher_priority[4 * SETTINGS_TEXT];
 	char prefix[SETTINGS_TEXT];
+	uint64_t quota;
 	char advertise[SETTINGS_TEXT];
 	char metrics[PATH_MAX];
 	uint32_t progress;
@@ -70,6 +72,7 @@ const char *settings_client_ca(struct settings *settings, const char *value);
 const char *settings_revocation_list(struct settings *settings, const char *value);
 const char *settings_cipher_priority(struct settings *settings, const char *value);
 const char *settings_prefix(struct settings *settings, const char *value);
+const char *settings_quota(struct settings *settings, const char *value);
 const char *settings_metrics(struct settings *settings, const char *value);
 
 #endif

@@ -27,6 +27,7 @@ const struct method methods[] = { { .path = NULL } };
 void methods_start(struct gateway *gateway)
 {
 	consul = gateway;
+	gateway->marks_growth = true;
 	gateway->wire->gate = &access_gate;
 }
 

@@ -162,6 +162,7 @@ const struct config_key options_keys[] = {
 	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
 	{ "CipherPriority", 0, settings_cipher_priority },
 	{ "Prefix", 0, settings_prefix },
+	{ "Quota", 0, settings_quota },
 	{ "Metrics", CONFIG_PATH, settings_metrics },
 	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
 	{ "NodeName", 0, set_node },

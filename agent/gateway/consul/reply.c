@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include "gateway/refusal.h"
+#include "options.h"
 #include "lib/paxosclient.h"
 #include "print.h"
 #include "request.h"
@@ -108,7 +109,8 @@ void fault_of_error(struct fault *fault, int error)
 		fault_set(fault, 429, "Too many requests at a time, or too large a result");
 		break;
 	case -ENOSPC:
-		fault_set(fault, 500, "The store is full: delete keys, or see paxosctl kv limit");
+		fault_set(fault, 500, "The store is full: delete keys, or see %s",
+			  consul->over_quota ? "Quota in consul.conf" : "paxosctl kv limit");
 		break;
 	case -E2BIG:
 	case -EMSGSIZE:

@@ -89,7 +89,8 @@ static void alarm_step(struct store_call *ask, const struct paxos_result *answer
 		return;
 	}
 	if (alarming->op == PAXOS_OP_INFO) {
-		alarming->raised = is_about_space(request) && alarm_raised(answer);
+		alarming->raised = is_about_space(request) &&
+				   (alarm_raised(answer) || call_gateway(alarming->call)->over_quota);
 		if (alarming->raised && request->action == API_ALARM_DEACTIVATE) {
 			alarm_ask(alarming, PAXOS_OP_TXN);
 			return;

@@ -46,6 +46,7 @@ static const struct config_key keys[] = {
 	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
 	{ "CipherPriority", 0, settings_cipher_priority },
 	{ "Prefix", 0, settings_prefix },
+	{ "Quota", 0, settings_quota },
 	{ "Advertise", 0, set_advertise },
 	{ "ProgressInterval", 0, set_progress },
 	{ "Metrics", CONFIG_PATH, settings_metrics },

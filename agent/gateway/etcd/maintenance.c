@@ -72,7 +72,7 @@ static void answer_status(struct store_call *ask,
 	response.db_size_in_use = alarm_in_use(answer);
 	if (!group->leader)
 		errors[response.errors.n++] = no_leader;
-	if (alarm_raised(answer))
+	if (alarm_raised(answer) || gateway->over_quota)
 		errors[response.errors.n++] = (struct bytes){
 			.at = (const uint8_t *)alarm,
 			.length = snprintf(alarm, sizeof(alarm),

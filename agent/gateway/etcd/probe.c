@@ -36,7 +36,7 @@ static void take_state(struct store_call *ask, const struct paxos_result *answer
 	probe->used = answer->info.used;
 	probe->in_use = alarm_in_use(answer);
 	probe->limit = answer->info.limit;
-	probe->alarm = !answer->error && alarm_raised(answer);
+	probe->alarm = !answer->error && (alarm_raised(answer) || probe->gateway->over_quota);
 	probe->deaf = store_deaf(probe->gateway->store);
 	probe->done(probe);
 }

@@ -57,6 +57,10 @@ struct wire_counters {
 	uint64_t tls_failures;		/* of handshakes */
 	uint64_t tls_expires;		/* the certificate in use, in Unix time; 0: no TLS */
 	uint64_t tls_reload_failed;	/* 1 if the last reload did */
+	uint64_t store_quota;		/* 0: none */
+	uint64_t store_used;		/* below Prefix, if store_measured: usage.h */
+	uint64_t store_measured;
+	uint64_t scraped;		/* set by metrics.c */
 	uint64_t started[WIRE_METHODS];
 	uint64_t calls[WIRE_METHODS][WIRE_STATUSES];
 	uint64_t puts, deletes, watches;

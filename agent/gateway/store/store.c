@@ -7,10 +7,12 @@
 #include "group.h"
 #include "hub.h"
 #include "lib/module_missing.h"
+#include "rescue.h"
 #include "store.h"
 
 #define GROUP_US 10000	/* how long the group's status is used */
 #define DEAF_US	 7000000	/* a watch that is still wanted is refused again by then */
+#define ITEM_COST 256	/* in the store, at most, besides its bytes */
 #define TURNS	 16	/* of a busy loop, after which requests are sent all the same */
 
 /**
@@ -18,6 +20,7 @@
  * @status: a socket to ask about @group
  * @idle: fires when nothing else is to be done, to send what has accumulated
  * @turns: of the loop, for which @idle has waited
+ * @written: bytes that were admitted since the last call of has_grown()
  * @deaf_until: see store_deaf()
  * @starved: calls for which there was no memory; @idle fails them
  */
@@ -29,7 +32,7 @@ struct store {
 	uint64_t group_at;
 	sd_event_source *source, *idle;
 	unsigned int turns;
-	uint64_t deaf_until;
+	uint64_t written, deaf_until;
 	struct store_call *starved;
 };
 
@@ -91,8 +94,17 @@ static void watch_answered(struct store *store, int error)
 	}
 }
 
+static void finish(struct store_call *call, const struct paxos_result *answer)
+{
+	call->asked = answer->partial;
+	call->done(call, answer);
+}
+
 static void answered(void *context, const struct paxos_result *answer)
 {
+	static const struct paxos_result over_quota = {
+		.error = -ENOSPC, .text = "the gateway's Quota is exceeded",
+	};
 	struct store_call *call = context;
 
 	if (answer->error == -ENOPROTOOPT) {
@@ -101,22 +113,58 @@ static void answered(void *context, const struct paxos_result *answer)
 	}
 	if (call->watches)
 		watch_answered(call->store, answer->error);
-	call->asked = answer->partial;
-	call->done(call, answer);
+	if (call->over_quota) {
+		refusal_note(LIMIT_QUOTA);
+		answer = &over_quota;
+	} else if (answer->error == -ENOSPC) {
+		if (rescue_start(call, finish))
+			return;
+		refusal_note(LIMIT_STORE_SIZE);
+	}
+	if (call->rescue)
+		rescue_end(call);
+	finish(call, answer);
+}
+
+static bool within_quota(struct store *store, const struct paxos_request *request)
+{
+	const struct gateway *gateway = store->gateway;
+	size_t i;
+
+	if (!gateway->settings.quota || !rescue_grows(gateway, request))
+		return true;
+	if (gateway->over_quota)
+		return false;
+	for (i = 0; i < request->n_items; i++)
+		store->written += ITEM_COST + request->items[i].key.length +
+				  request->items[i].value.length;
+	if (store->written > gateway->settings.quota / 32 && gateway->has_grown) {
+		store->written = 0;
+		gateway->has_grown();
+	}
+	return true;
 }
 
 void store_ask(struct store *store, struct store_call *call,
 	       const struct paxos_request *request, store_done done)
 {
+	/* Any answer will do to carry a refusal, which must not come before this returns. */
+	static const struct paxos_request nothing = { .op = PAXOS_OP_INFO };
+	uint8_t reserve;
+
 	call->asked = true;
 	call->store = store;
 	call->done = done;
-	/* However many clients it has, a gateway has at most three watches that wait. */
 	call->watches = request->op == PAXOS_OP_WATCH;
-	if (call->watches)
-		paxos_client_set_reserve(store->client, PAXOS_KV_RESERVE_PLACES);
-	call->call = paxos_submit(store->client, request, answered, call);
-	if (call->watches)
+	call->over_quota = !within_quota(store, request);
+	rescue_prepare(store->gateway, call, request);
+	/* However many clients it has, a gateway has at most three watches that wait. */
+	reserve = call->watches ? PAXOS_KV_RESERVE_PLACES : call->reserve;
+	if (reserve)
+		paxos_client_set_reserve(store->client, reserve);
+	call->call = paxos_submit(store->client, call->over_quota ? &nothing : request, answered,
+				  call);
+	if (reserve)
 		paxos_client_set_reserve(store->client, PAXOS_KV_RESERVE_NONE);
 	if (!call->call) {
 		call->next = store->starved;
@@ -144,6 +192,8 @@ void store_forget(struct store *store, struct store_call *call)
 	if (!call->asked)
 		return;
 	call->asked = false;
+	if (call->rescue && rescue_end(call))
+		return;
 	if (call->call) {
 		paxos_cancel(call->call);
 		return;

@@ -16,6 +16,7 @@
 
 struct gateway;
 struct group;
+struct rescue;
 struct store;
 struct store_call;
 
@@ -23,10 +24,15 @@ struct store_call;
 typedef void (*store_done)(struct store_call *call,
 			   const struct paxos_result *answer);
 
-/* A request in the caller's memory, cleared at first. @asked: it is in flight. */
+/*
+ * A request in the caller's memory, cleared at first. @asked: it is in flight. The rest is
+ * private to this directory.
+ */
 struct store_call {
 	bool asked;
-	bool watches;
+	bool watches, over_quota;
+	uint8_t reserve;	/* enum paxos_kv_reserve */
+	struct rescue *rescue;
 	struct store *store;
 	store_done done;
 	struct paxos_call *call;

@@ -94,6 +94,7 @@ static const struct config_key keys[] = {
 	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
 	{ "CipherPriority", 0, settings_cipher_priority },
 	{ "Prefix", 0, settings_prefix },
+	{ "Quota", 0, settings_quota },
 	{ "Metrics", CONFIG_PATH, settings_metrics },
 	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
 	{ "MinSessionTimeout", 0, set_min_timeout },
@@ -146,6 +147,7 @@ const struct method methods[] = { { .path = NULL } };
 
 void methods_start(struct gateway *gateway)
 {
+	gateway->marks_growth = true;
 	if (sodium_init() < 0 || !reap_start(gateway))
 		say_error("cannot start a timer: containers and TTL nodes are not deleted here");
 	feed_start(gateway);

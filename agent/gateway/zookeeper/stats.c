@@ -84,8 +84,7 @@ static enum limit stats_limit(enum drop why)
 	       why == DROP_SLOW ? LIMIT_UNREAD :
 	       why == DROP_WATCHES ? LIMIT_WATCHES :
 	       why == DROP_SURPLUS ? LIMIT_CONNECTIONS :
-	       why == DROP_MEMORY ? LIMIT_REQUEST_MEMORY :
-	       why == DROP_FULL ? LIMIT_STORE_SIZE : LIMITS;
+	       why == DROP_MEMORY ? LIMIT_REQUEST_MEMORY : LIMITS;
 }
 
 void stats_drop_because(enum drop why, const char *text, const union address *address,

@@ -88,7 +88,6 @@ static void write_answered(struct store_call *call, const struct paxos_result *a
 		write_refused(request, answer);
 	} else if (answer->error == -ENOSPC) {
 		stats.full++;
-		refusal_note_error(answer->error);
 		request_done(request, ZK_SYSTEM_ERROR);
 	} else if (answer->error == -E2BIG || answer->error == -EMSGSIZE) {
 		refusal_note_error(answer->error);

@@ -9,6 +9,7 @@
 #include "echo.h"
 #include "gateway/store/claim.h"
 #include "gateway/store/leader.h"
+#include "gateway/store/usage.h"
 #include "gateway/store/store.h"
 
 #define KEYS 64
@@ -58,6 +59,12 @@ void methods_start(struct gateway *gateway)
 int claim_start(struct gateway *gateway, char *error, size_t size)
 {
 	(void)gateway, (void)error, (void)size;
+	return 0;
+}
+
+int usage_start(struct gateway *gateway)
+{
+	(void)gateway;
 	return 0;
 }
 

@@ -52,6 +52,10 @@ class Gateway(launch.Gateway):
     def page(self, path):
         return self.request("GET", path, port=self.spare_port)
 
+    def used(self):
+        found = re.search(r"_store_used_bytes (\d+)", self.page("/metrics")[1])
+        return found and int(found[1])
+
     def refusals(self):
         found = re.findall(rf'^paxos_{self.kind}_refusals_total{{limit="(\w+)"}} ([1-9]\d*)$',
                            self.page("/metrics")[1], re.M)
@@ -177,6 +181,59 @@ def test_a_gateway_that_cannot_watch_is_not_healthy():
     assert b"events" in stream.readline()
     for gateway in gateways:
         until(lambda: gateway.page("/health")[0] == 200)
+
+
+def fill(etcd):
+    keys = (b"%d" % n for n in range(1000))
+    for size in 200000, 5000, 0:
+        while "error" not in etcd.etcd("kv/put", key=next(keys), value=bytes(size)):
+            pass
+
+
+def test_a_full_store_stops_no_failover():
+    hosts = cluster()
+    etcd, zookeeper, consul = hosts.all_three()
+    doomed = hosts.start("consul", "NodeTimeout = 1s", member=2)
+
+    def lock():
+        status, text = doomed.request("PUT", "/v1/session/create")
+        return status == 200 and doomed.request(
+            "PUT", f"/v1/kv/leader?acquire={json.loads(text)['ID']}", bytes(9000))[1] == "true"
+    until(lock)
+    zk, paths = zookeeper.zookeeper(), [f"/{n}" for n in range(20)]
+    assert not any(reply.err for reply in zk.pipeline(map(raw.create, paths)))
+    etcd.paxosctl("kv", "limit", "2M")
+    fill(etcd)
+    # No deletion can make room now.
+    etcd.paxosctl("kv", "limit", "1M")
+    doomed.kill()
+    until(lambda: "Session" not in consul.request("GET", "/v1/kv/leader")[1])
+    until(lambda: "critical" in consul.request("GET", "/v1/health/node/node2")[1])
+    equal(consul.request("DELETE", "/v1/kv/leader")[0], 200)
+    equal(consul.request("PUT", "/v1/kv/new")[0], 500)
+    replies = zookeeper.zookeeper().pipeline([raw.create("/new"), *map(raw.delete, paths)])
+    equal([reply.err for reply in replies], [raw.Error.SYSTEM_ERROR] + [0] * len(paths))
+    equal([gateway.refusals() for gateway in (etcd, zookeeper)],
+          [{"store_size": 3}, {"store_size": 1}])
+
+
+def test_a_quota_stops_one_gateway_and_no_deletes():
+    etcd, zookeeper, consul = gateways = cluster().all_three("Quota = 1M")
+    zk, value = zookeeper.zookeeper(), bytes(50000)
+    writers = (lambda n: "error" not in etcd.etcd("kv/put", key=b"%d" % n, value=value),
+               lambda n: not zk.call(raw.create(f"/{n}", value)).err,
+               lambda n: consul.request("PUT", f"/v1/kv/{n}", value)[0] == 200)
+    counts = []
+    for gateway, write in zip(gateways, writers):
+        counts.append(next(n for n in range(200) if not write(n)))
+        until(lambda: counts[-1] * 50000 < (gateway.used() or 0) < counts[-1] * 51000)
+        assert counts[-1] > 20 and gateway.refusals() == {"quota": 1}, counts
+    assert "NOSPACE" in etcd.page("/health")[1]
+    etcd.etcd("kv/deleterange", key=b"0", range_end=b"a")
+    assert not any(zk.call(raw.delete(f"/{n}")).err for n in range(counts[1]))
+    equal(consul.request("DELETE", "/v1/kv/?recurse")[0], 200)
+    for write in writers:
+        until(lambda: write(0))
 
 
 main(globals())

@@ -6,7 +6,9 @@
 
 int main(void)
 {
-	static struct wire_counters counters = { .tls_expires = 1 };
+	static struct wire_counters counters = {
+		.tls_expires = 1, .store_quota = 1, .store_measured = 1,
+	};
 
 	metrics_fill(stdout, &counters);
 	return !!fflush(stdout);

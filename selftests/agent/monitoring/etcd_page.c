@@ -15,6 +15,8 @@ int main(void)
 	for (status = 0; status < WIRE_STATUSES; status++)
 		wire.counters.calls[0][status] = 1;
 	wire.counters.tls_expires = 1;
+	wire.counters.store_quota = 1;
+	wire.counters.store_measured = 1;
 	prometheus_fill(stdout, &probe, 1);
 	return !!fflush(stdout);
 }

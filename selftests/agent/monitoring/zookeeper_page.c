@@ -13,7 +13,9 @@ uint64_t __wrap_census_nodes(void)
 
 int main(void)
 {
-	static struct wire_counters counters = { .tls_expires = 1 };
+	static struct wire_counters counters = {
+		.tls_expires = 1, .store_quota = 1, .store_measured = 1,
+	};
 
 	metrics_fill(stdout, &counters);
 	return !!fflush(stdout);

@@ -325,7 +325,8 @@ def test_a_full_store_keeps_enough_history_for_a_gateway_that_lags():
 def test_a_store_beyond_its_limit_keeps_sessions_and_names_the_cure():
     gateway, other = start(2)
     zk, leaving = connect(gateway), connect(gateway)
-    zk.ok(create("/large", bytes(MEGABYTE)))
+    # More than the reserve for new sessions.
+    all_ok(zk, [create(f"/large{n or ''}", bytes(MEGABYTE)) for n in range(5)])
     gateway.paxosctl("kv", "history", "all")
     gateway.paxosctl("kv", "limit", "512k")
     equal([reply.err for reply in zk.pipeline([create("/a"), get_data("/large"), ping()])],
