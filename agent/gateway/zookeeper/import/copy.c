@@ -17,12 +17,15 @@
 #define BATCH_BYTES	(256 << 10)
 /* For the versions that a batch replaces, and for what the gateway keeps free. */
 #define SPARE		(2 * MIB)
+#define NOTIFICATION	768
 
 static struct paxos_client *client;
 static struct paxos_bytes space;
 /* The revision that copy_open() saw, what its nodes cost, and the mod of LAYOUT_IMPORTING. */
 static uint64_t seen, old_cost, marker;
 static bool unfinished;
+/* What the ephemeral nodes will cost when clients create them again. */
+static uint64_t expected;
 
 /* @live, @history: what all batches so far count against the store's limit */
 static struct {
@@ -214,6 +217,17 @@ static void batch_discard(void)
 	batch_clear(&batch.txn);
 }
 
+void copy_expect(const struct znode *node)
+{
+	const struct paxos_bytes key = { NULL, LAYOUT_KEY_SIZE(node->path.length) };
+
+	/* With the notification of its parent: see PAXOS_KV_CMD_TXN. */
+	expected += key_cost(key, to_store(&node->data)) + sizeof(struct node_head) +
+		    2 * (space.length + key.length) + NOTIFICATION;
+	if (!bytes_equal(node->acl, layout_open_acl))
+		expected += key_cost(key, to_store(&node->acl));
+}
+
 void copy_check_room(void)
 {
 	const struct paxos_result *answer;
@@ -222,7 +236,7 @@ void copy_check_room(void)
 	show_phase(NULL);
 	batch_all(batch_discard);
 	answer = copy_read((struct paxos_request){ .op = PAXOS_OP_INFO });
-	need = batch.live + SPARE + (answer->info.automatic ? 0 : batch.history);
+	need = batch.live + expected + SPARE + (answer->info.automatic ? 0 : batch.history);
 	used = !answer->info.automatic ? answer->info.used :
 	       answer->info.live > old_cost ? answer->info.live - old_cost : 0;
 	if (used + need > answer->info.limit)

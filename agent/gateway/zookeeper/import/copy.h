@@ -6,10 +6,13 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include "znode.h"
 
 /* Refuse a store that has sessions, or nodes unless they may be @replaced. */
 void copy_open(uint32_t group, const char *prefix, bool replaced);
-/* Refuse one that has no room for the spool. */
+/* Note an ephemeral node, which a client will create again. */
+void copy_expect(const struct znode *node);
+/* Refuse a store that has no room for the spool and for those. */
 void copy_check_room(void);
 /* Lock the gateways out, delete the old nodes, and write those of the spool. */
 void copy_write(void);

@@ -97,6 +97,11 @@ int main(int argc, char **argv)
 	if (survey.unfit)
 		errx(EXIT_FAILURE, "%" PRIu64 " of the nodes cannot be imported; nothing was written",
 		     survey.unfit);
+	if (survey.unfit_ephemeral)
+		warnx("%sclients could not create %" PRIu64 " of the ephemeral nodes again",
+		      dry_run ? "" : "warning: ", survey.unfit_ephemeral);
+	if (survey.unfit_ephemeral && dry_run)
+		return EXIT_FAILURE;
 	copy_check_room();
 	if (!dry_run)
 		import();

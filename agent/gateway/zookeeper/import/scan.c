@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <stdlib.h>
+#include "copy.h"
 #include "gateway/etcd/migrate/show.h"
 #include "gateway/zookeeper/layout.h"
 #include "gateway/zookeeper/protocol.h"
@@ -47,7 +48,7 @@ static bool acl_is_unfit(const struct znode *node)
 		scheme = jute_string(&in);
 		id = jute_string(&in);
 		if (bytes_are(scheme, "digest")) {
-			if (ends_with(id, ":x"))
+			if (ends_with(id, ":x") && !node->stat.ephemeral)
 				return report(HIDDEN_DIGEST, node,
 					      "ZooKeeper hides the digests of its ACL: use --credentials of a user with the ADMIN permission");
 		} else if (!bytes_are(scheme, "world") && !bytes_are(scheme, "ip") &&
@@ -98,6 +99,8 @@ static bool read_node(struct survey *survey, uint64_t *known)
 		return false;
 	if (node->stat.ephemeral) {
 		survey->ephemeral++;
+		survey->unfit_ephemeral += is_unfit(node);
+		copy_expect(node);
 		return false;
 	}
 	if (scan_is_internal(node->path)) {

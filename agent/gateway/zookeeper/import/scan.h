@@ -6,9 +6,12 @@
 
 #include "znode.h"
 
-/* @nodes: to be imported; @ephemeral: skipped; @unfit: reported as impossible to import */
+/*
+ * @nodes: to be imported; @ephemeral: skipped. @unfit, @unfit_ephemeral: those of them that were
+ * reported, because a gateway cannot have them
+ */
 struct survey {
-	uint64_t nodes, ephemeral, unfit;
+	uint64_t nodes, ephemeral, unfit, unfit_ephemeral;
 };
 
 /* Read the tree into the spool, parents first. */

@@ -197,6 +197,15 @@ def a_dry_run_writes_nothing():
     assert not keys()
 
 
+def a_dry_run_checks_ephemeral_nodes():
+    owner = connect(zookeeper)
+    do(owner, [raw.create("/" + "u" * 1100, flags=raw.EPHEMERAL),
+               raw.create("/masked", flags=raw.EPHEMERAL, acl=BOB)])
+    ends(start("--dry-run"), 1, "/uuu.*1101 bytes", "could not create 1 of the ephemeral")
+    ends(start(), 0, "warning: clients could not create 1 of")
+    owner.close()
+
+
 def a_target_in_use_is_refused():
     source.ok(raw.create("/new"))
     gateways[0].paxosctl("kv", "put", "etcd/other", "stays")
@@ -322,7 +331,8 @@ def a_large_tree_is_imported():
 
 TESTS = (every_kind_of_node_is_kept, ephemeral_nodes_count_as_deleted_and_may_expire_meanwhile,
          what_cannot_be_kept_is_named_before_anything_is_written, quotas_are_named_and_left_out,
-         a_dry_run_writes_nothing, a_target_in_use_is_refused,
+         a_dry_run_writes_nothing, a_dry_run_checks_ephemeral_nodes,
+         a_target_in_use_is_refused,
          a_small_store_is_refused_and_the_advised_limit_is_enough,
          each_kind_of_write_to_the_source_is_noticed,
          an_interrupted_import_is_not_served_and_can_be_repeated, a_second_import_stops_the_first,
