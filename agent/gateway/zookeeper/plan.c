@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "acl.h"
+#include "bulk.h"
 #include "client.h"
 #include "feed.h"
 #include "gateway/store/space.h"
@@ -81,7 +82,7 @@ static void plan_protect(struct plan *plan)
 /* The store fills in the digits of a sequential node, which @after more bytes of a key follow. */
 static void plan_number(struct plan *plan, size_t after)
 {
-	if (op_sequential(plan->op))
+	if (op_sequential(plan->op) && !plan->request->write.bulk)
 		batch_op(plan->txn, PAXOS_KV_OPERATION_NUMBERED,
 			 txn_key(plan->txn, plan->op->parent->path, PART_CREATES), NO_BYTES, after);
 }
@@ -111,8 +112,6 @@ static void plan_add_node(struct plan *plan)
 		plan_number(plan, 0);
 		batch_op(txn, PAXOS_KV_OPERATION_PUT, txn_reap_key(txn, op->path), NO_BYTES, 0);
 	}
-	batch_op(txn, PAXOS_KV_OPERATION_PUT, txn_key(txn, op->parent->path, PART_CREATES),
-		 NO_BYTES, 0);
 	if (op->node)
 		op->node->acl = acl;
 	plan->grows = true;
@@ -135,6 +134,8 @@ static bool plan_create(struct plan *plan)
 	plan_check(plan, txn_exists(txn_key(plan->txn, op->path, PART_DATA), false),
 		   ZK_NODE_EXISTS);
 	plan_add_node(plan);
+	batch_op(plan->txn, PAXOS_KV_OPERATION_PUT,
+		 txn_key(plan->txn, op->parent->path, PART_CREATES), NO_BYTES, 0);
 	return true;
 }
 
@@ -154,22 +155,28 @@ static bool plan_delete(struct plan *plan)
 	return true;
 }
 
+static void plan_put_data(struct plan *plan)
+{
+	const struct op *op = plan->op;
+	const struct node_head head = layout_head(0, 0, 0, plan->request->write.time, op->data);
+
+	batch_op(plan->txn, PAXOS_KV_OPERATION_PUT_VALUE, txn_key(plan->txn, op->path, PART_DATA),
+		 txn_value(plan->txn, (const uint8_t *)&head + NODE_HEAD_KEPT,
+			   sizeof(head) - NODE_HEAD_KEPT, op->data), NODE_HEAD_KEPT);
+	plan->grows = true;
+}
+
 /* setData and check */
 static bool plan_set_data(struct plan *plan)
 {
 	const struct op *op = plan->op;
-	const struct node_head head = layout_head(0, 0, 0, plan->request->write.time, op->data);
 
 	plan_exists(plan, op->path);
 	if (!plan_allows(plan, op->node, op->opcode == ZK_CHECK ? ZK_MAY_READ : ZK_MAY_WRITE))
 		return plan_refuse(plan, ZK_NO_AUTH);
 	plan_version(plan, PART_DATA);
-	if (op->opcode == ZK_CHECK)
-		return true;
-	batch_op(plan->txn, PAXOS_KV_OPERATION_PUT_VALUE, txn_key(plan->txn, op->path, PART_DATA),
-		 txn_value(plan->txn, (const uint8_t *)&head + NODE_HEAD_KEPT,
-			   sizeof(head) - NODE_HEAD_KEPT, op->data), NODE_HEAD_KEPT);
-	plan->grows = true;
+	if (op->opcode != ZK_CHECK)
+		plan_put_data(plan);
 	return true;
 }
 
@@ -231,6 +238,61 @@ static struct paxos_bytes plan_turn(struct plan *plan, uint64_t count)
 	return txn_value(plan->txn, &turn, sizeof(turn), BYTES(""));
 }
 
+static void plan_checked(struct plan *plan)
+{
+	const struct request *request = plan->request;
+	struct target *target;
+
+	for (target = target_first(request); target; target = target_next(target))
+		if (target->governs)
+			plan_guard(plan, target);
+	for (target = target_first(request); target; target = target_next(target))
+		if (target->wanted)
+			plan_get(plan->txn, target);
+	for (plan->op = request->ops; plan->op; plan->op = plan->op->next) {
+		plan->op->n_checks = 0;
+		if (!plan_op(plan))
+			break;
+	}
+}
+
+/* Delete only the keys that the node has, which bulk.c knows. */
+static void plan_remove_keys(struct plan *plan)
+{
+	const struct op *op = plan->op;
+	struct batch *txn = plan->txn;
+
+	batch_op(txn, op->bare ? PAXOS_KV_OPERATION_DELETE : PAXOS_KV_OPERATION_DELETE_RANGE,
+		 txn_key(txn, op->path, PART_DATA),
+		 op->bare ? NO_BYTES : txn_key(txn, op->path, PART_END), 0);
+	if (op->reaped)
+		batch_op(txn, PAXOS_KV_OPERATION_DELETE, txn_reap_key(txn, op->path), NO_BYTES, 0);
+}
+
+static void plan_bulk(struct plan *plan)
+{
+	const struct request *request = plan->request;
+	int32_t error;
+
+	bulk_guard(plan->txn, request);
+	for (plan->op = request->ops; plan->op; plan->op = plan->op->next)
+		plan->op->n_checks = 0;
+	plan->op = bulk_failure(request, &error);
+	if (plan->op) {
+		plan_refuse(plan, error);
+		return;
+	}
+	for (plan->op = request->ops; plan->op; plan->op = plan->op->next) {
+		if (op_creates(plan->op))
+			plan_add_node(plan);
+		else if (plan->op->opcode == ZK_DELETE)
+			plan_remove_keys(plan);
+		else if (plan->op->opcode == ZK_SET_DATA)
+			plan_put_data(plan);
+	}
+	bulk_count(plan->txn, request);
+}
+
 void plan_write(struct batch *txn, struct request *request)
 {
 	struct plan plan = {
@@ -238,25 +300,17 @@ void plan_write(struct batch *txn, struct request *request)
 		.protects = feed_protected(),
 	};
 	const struct paxos_bytes session = session_key(&request->client->session);
-	struct target *target;
 
 	batch_add(txn, txn_has_value(session, plan_turn(&plan, request->write.turn)));
-	for (target = target_first(request); target; target = target_next(target))
-		if (target->governs)
-			plan_guard(&plan, target);
 	if (request->write.raises) {
 		batch_op(txn, PAXOS_KV_OPERATION_PUT_VALUE, session,
 			 plan_turn(&plan, request->write.turn + 1), 0);
 		batch_op(txn, PAXOS_KV_OPERATION_CHECKPOINT, NO_BYTES, NO_BYTES, 0);
 	}
-	for (target = target_first(request); target; target = target_next(target))
-		if (target->wanted)
-			plan_get(txn, target);
-	for (plan.op = request->ops; plan.op; plan.op = plan.op->next) {
-		plan.op->n_checks = 0;
-		if (!plan_op(&plan))
-			break;
-	}
+	if (request->write.bulk)
+		plan_bulk(&plan);
+	else
+		plan_checked(&plan);
 	if (plan.grows)
 		batch_op(txn, PAXOS_KV_OPERATION_ROOM, NO_BYTES, NO_BYTES, HEADROOM);
 	batch_add(txn, paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, session));

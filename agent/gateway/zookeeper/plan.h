@@ -14,7 +14,7 @@
  *	ELSE	read the session's key
  *
  * No compare is about something that other clients' writes change by the way, so these never
- * make it fail.
+ * make it fail. That does not hold for a multi in bulk: see bulk.h.
  */
 void plan_write(struct batch *txn, struct request *request);
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "acl.h"
+#include "bulk.h"
 #include "client.h"
 #include "control.h"
 #include "login.h"
@@ -183,6 +184,8 @@ void request_free(struct request *request)
 	store_forget(request->client->gateway->store, &request->call);
 	if (request->verb->class == VERB_READ)
 		scan_stop(&request->read.scan);
+	else
+		bulk_end(request);
 	connection_keep(request->client->connection, -request->kept);
 	buffer_free(&request->body);
 	arena_free(request->arena);

@@ -8,6 +8,7 @@
 #include "protocol.h"
 #include "restore.h"
 
+struct bulk;
 struct client;
 struct request;
 struct target;
@@ -18,6 +19,7 @@ struct target;
  * @wants: enum watch_mode that it may set; @watch: and does, once it is answered
  * @event: enum zk_event that it sends instead
  * @node, @parent: of a write; NULL if no node can have that path
+ * @bare, @reaped: of a delete in bulk: the node has only PART_DATA; it may have a key for reap.c
  * @refusal: its error, if that is plain without the store
  * @checks: its compares, by their position in the transaction, and what it means if one fails
  */
@@ -29,6 +31,7 @@ struct op {
 	int64_t ttl;
 	uint8_t wants, watch, event;
 	uint8_t n_checks;
+	bool bare, reaped;
 	int32_t refusal;
 	struct target *node, *parent;
 	struct {
@@ -71,6 +74,13 @@ enum request_state {
 	REQUEST_DONE,
 };
 
+/* A multi that is too large for the store takes the next form. */
+enum write_form {
+	FORM_CHECKED,	/* the store checks each op */
+	FORM_SIBLINGS,	/* in bulk (bulk.h), with compares for the children of each parent */
+	FORM_SUBTREE,	/* in bulk, with compares for one subtree */
+};
+
 /**
  * struct request - from its arrival until its answer is in the connection's buffer
  * @arena: has the request itself, its frame of @size bytes, and all that it points to
@@ -85,7 +95,7 @@ enum request_state {
  * @read: the @node being read, and a @scan below it, perhaps @deep. That has found @count
  *	  keys, which is to be written at offset @count_at of the body
  * @write: its @targets, of which one @target is being read; its ctime or mtime; the @turn that
- *	   it expects, and whether it @raises that
+ *	   it expects, and whether it @raises that; its @form, perhaps in @bulk
  */
 struct request {
 	struct store_call call;
@@ -123,6 +133,8 @@ struct request {
 			struct target *target;
 			int64_t time;
 			uint64_t turn;
+			struct bulk *bulk;
+			enum write_form form;
 			bool prepared, looked, raises;
 		} write;
 	};

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "bulk.h"
 #include "client.h"
 #include "result.h"
 #include "target.h"
@@ -37,16 +38,6 @@ static void result_fail(struct request *request, uint32_t position)
 	request_done(request, ZK_OK);
 }
 
-static void result_number(struct op *op)
-{
-	uint8_t *digit = (uint8_t *)op->path.at + op->path.length;
-	uint64_t number = op->parent->node.creates;
-	unsigned int i;
-
-	for (i = 0; i < LAYOUT_DIGITS; i++, number /= 10)
-		*--digit = '0' + number % 10;
-}
-
 static void result_create(struct request *request, struct op *op)
 {
 	const uint64_t revision = request->revision;
@@ -59,7 +50,7 @@ static void result_create(struct request *request, struct op *op)
 	};
 
 	if (op_sequential(op)) {
-		result_number(op);
+		op_set_digits(op, op->parent->node.creates);
 		op->node = target_find(request, op->path);
 	}
 	if (op->node)
@@ -147,7 +138,11 @@ void result_take(struct request *request, const struct paxos_result *answer)
 		result_fail(request, answer->failed - 1);
 		return;
 	}
-	if (answer->more) {
+	if (request->write.bulk && bulk_knows_targets(request)) {
+		result_succeed(request);
+		return;
+	}
+	if (answer->more || request->write.bulk) {
 		result_look(request, target_first(request));
 		return;
 	}

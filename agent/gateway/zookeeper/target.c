@@ -46,6 +46,15 @@ static struct bytes target_join(struct request *request, struct bytes first, str
 	return (struct bytes){ to, first.length + second.length };
 }
 
+void op_set_digits(struct op *op, uint64_t number)
+{
+	uint8_t *digit = (uint8_t *)op->path.at + op->path.length;
+	unsigned int i;
+
+	for (i = 0; i < LAYOUT_DIGITS; i++, number /= 10)
+		*--digit = '0' + number % 10;
+}
+
 static int32_t prepare_acl(struct request *request, struct op *op)
 {
 	static struct buffer acl;

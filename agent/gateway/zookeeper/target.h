@@ -29,6 +29,8 @@ struct target {
  */
 bool targets_prepare(struct request *request);
 struct target *target_find(const struct request *request, struct bytes path);
+/* Complete the path of a sequential node. */
+void op_set_digits(struct op *op, uint64_t number);
 
 static inline struct target *target_first(const struct request *request)
 {

@@ -15,7 +15,7 @@ struct paxos_bytes txn_reap_key(struct batch *txn, struct bytes path)
 	return to ? layout_reap_key(to, path) : NO_BYTES;
 }
 
-static struct paxos_bytes txn_below(struct batch *txn, struct bytes path, char separator)
+struct paxos_bytes txn_below(struct batch *txn, struct bytes path, char separator)
 {
 	uint8_t *to = batch_memory(txn, LAYOUT_KEY_SIZE(path.length));
 

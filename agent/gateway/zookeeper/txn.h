@@ -10,6 +10,7 @@
 /* These live as long as @txn. txn_value(): @head and @rest, joined. */
 struct paxos_bytes txn_key(struct batch *txn, struct bytes path, enum part part);
 struct paxos_bytes txn_reap_key(struct batch *txn, struct bytes path);
+struct paxos_bytes txn_below(struct batch *txn, struct bytes path, char separator);
 struct paxos_bytes txn_value(struct batch *txn, const void *head, size_t length, struct bytes rest);
 
 /* A compare that holds if @path has no children. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <time.h>
+#include "bulk.h"
 #include "client.h"
 #include "feed.h"
 #include "gateway/refusal.h"
@@ -76,6 +77,18 @@ static void write_refused(struct request *request, const struct paxos_result *an
 	}
 }
 
+static void write_too_large(struct request *request, int error)
+{
+	if (request->verb->opcode == ZK_MULTI && request->write.form != FORM_SUBTREE) {
+		request->write.form++;
+		request->write.looked = false;
+		request->state = REQUEST_REFUSED;
+	} else {
+		refusal_note_error(error);
+		request_done(request, ZK_BAD_ARGUMENTS);
+	}
+}
+
 static void write_answered(struct store_call *call, const struct paxos_result *answer)
 {
 	struct request *request = (struct request *)call;
@@ -90,8 +103,7 @@ static void write_answered(struct store_call *call, const struct paxos_result *a
 		stats.full++;
 		request_done(request, ZK_SYSTEM_ERROR);
 	} else if (answer->error == -E2BIG || answer->error == -EMSGSIZE) {
-		refusal_note_error(answer->error);
-		request_done(request, ZK_BAD_ARGUMENTS);
+		write_too_large(request, answer->error);
 	} else {
 		client_fail(client, answer->error);
 	}
@@ -168,7 +180,9 @@ void write_start(struct request *request)
 		return;
 	request->write.prepared = true;
 	/* Decide only once: a write that began to read when its turn came would lose that turn. */
-	if (!request->write.looked)
+	if (!request->write.looked && request->write.form != FORM_CHECKED)
+		bulk_start(request);
+	else if (!request->write.looked)
 		write_look(request, looks ? target_first(request) : NULL);
 	/* Reading may take long, so it must not occupy the window. */
 	if (request->state == REQUEST_WAITING && window_enter(request))

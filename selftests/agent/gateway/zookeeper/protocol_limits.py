@@ -165,7 +165,7 @@ def test_paths_acls_ids_and_multis_have_limits():
     equal([error_of(reply) for reply in zk.pipeline([
         create(longest + "x"), create(longest[:-9], flags=SEQUENTIAL), get_data(longest * 1000),
         create("/a", acl=many), create("/a", acl=many[:300]),
-        multi(*(create(f"/a{n}") for n in range(10000))), exists("/a0")])],
+        multi(*(create(f"/a{n}", flags=EPHEMERAL) for n in range(17000))), exists("/a0")])],
         [Error.BAD_ARGUMENTS, Error.BAD_ARGUMENTS, Error.NO_NODE, Error.INVALID_ACL, Error.OK,
          Error.BAD_ARGUMENTS, Error.NO_NODE])
     zk.send(*(auth("digest", f"user{n}:secret") for n in range(66)))
