@@ -132,6 +132,16 @@ const char *settings_metrics(struct settings *settings, const char *value)
 	return config_set_metrics(settings->metrics, value);
 }
 
+const char *settings_max_txn_ops(struct settings *settings, const char *value)
+{
+	uint64_t ops;
+
+	if (!config_number(value, SETTINGS_TXN_OPS, &ops) || !ops)
+		return "a number from 1 to 4096";
+	settings->txn_ops = ops;
+	return NULL;
+}
+
 /* The defaults serve, so the usual file need not be there. */
 static bool is_absent(const char *path)
 {

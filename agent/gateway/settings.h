@@ -11,6 +11,7 @@
 
 #define SETTINGS_LIST	8
 #define SETTINGS_TEXT	128
+#define SETTINGS_TXN_OPS 4096
 
 enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
 
@@ -28,6 +29,7 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
  * @advertise: how clients reach this member, as the dialect spells it; never ""
  * @metrics: "": not set
  * @progress: ms between the reports that an idle watch gets, if it asks for any
+ * @txn_ops: the most operations in a transaction; 0: the dialect's default
  * @snapshot: clients may fetch a snapshot of the whole group
  */
 struct settings {
@@ -49,6 +51,7 @@ struct settings {
 	char advertise[SETTINGS_TEXT];
 	char metrics[PATH_MAX];
 	uint32_t progress;
+	uint32_t txn_ops;
 	enum setting snapshot;
 };
 
@@ -74,5 +77,7 @@ const char *settings_cipher_priority(struct settings *settings, const char *valu
 const char *settings_prefix(struct settings *settings, const char *value);
 const char *settings_quota(struct settings *settings, const char *value);
 const char *settings_metrics(struct settings *settings, const char *value);
+/* For the dialects whose original limits that. */
+const char *settings_max_txn_ops(struct settings *settings, const char *value);
 
 #endif

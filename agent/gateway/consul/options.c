@@ -173,6 +173,7 @@ const struct config_key options_keys[] = {
 	{ "DNSListen", CONFIG_REPEATED | CONFIG_LIST, set_dns_listen },
 	{ "DNSTTL", 0, set_dns_ttl },
 	{ "MinSessionTTL", 0, set_min_session_ttl },
+	{ "MaxTxnOps", 0, settings_max_txn_ops },
 	{ "ServiceDirectory", CONFIG_PATH, set_services },
 };
 

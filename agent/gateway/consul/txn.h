@@ -12,8 +12,6 @@
 #include "request.h"
 #include "turn.h"
 
-#define TXN_STEPS 64
-
 struct step;
 struct txn;
 

@@ -5,12 +5,14 @@
 #include "access.h"
 #include "answer.h"
 #include "gateway/refusal.h"
+#include "options.h"
 #include "print.h"
 #include "query.h"
 #include "txn.h"
 
-/* Consul's default. */
-#define BODY_MOST (512 << 10)
+/* Consul's defaults. */
+#define OPERATIONS 64
+#define BODY_MOST  (512 << 10)
 
 static void print_errors(struct buffer *out, const struct txn *txn)
 {
@@ -152,14 +154,15 @@ static void txn_serve(struct request *request)
 {
 	const json_t *operations = request_json(request, JSON_ARRAY, BODY_MOST);
 	const size_t n = json_array_size(operations);
+	const size_t most = consul->settings.txn_ops ?: OPERATIONS;
 	struct fault fault = { 0 };
 	struct txn *txn;
 	size_t i;
 
-	if (n > TXN_STEPS) {
+	if (n > most) {
 		refusal_note(LIMIT_OPERATIONS);
-		reply_text(request, 413, "Transaction contains too many operations (%zu > %d)", n,
-			   TXN_STEPS);
+		reply_text(request, 413, "Transaction contains too many operations (%zu > %zu)", n,
+			   most);
 		return;
 	}
 	txn = operations ? txn_new(request, n, txn_report) : NULL;

@@ -7,7 +7,9 @@
 #include "txn.h"
 
 #define ERROR_SIZE (KEY_SIZE + 256)
-#define BLIND_KEYS 4096	/* bytes, so that the store's answer has room for all of them */
+/* So that the store's answer has room for all of them. */
+#define BLIND_SETS 64
+#define BLIND_KEYS 4096	/* bytes */
 
 struct cell {
 	struct kv_node node;
@@ -125,10 +127,10 @@ void verbs_simplify(struct txn *txn)
 {
 	static const struct verb blind = { "set", VERB_WRITES | VERB_BLIND, verb_set_blind };
 	struct step *step;
-	size_t bytes = 0;
+	size_t bytes = 0, sets = 0;
 
 	for (step = txn->steps; step < txn->steps + txn->n_steps; step++) {
-		if (step->verb->apply != verb_set || shares_key(txn, step))
+		if (step->verb->apply != verb_set || sets++ >= BLIND_SETS || shares_key(txn, step))
 			continue;
 		bytes += strlen(step->given.key);
 		if (bytes <= BLIND_KEYS)

@@ -235,7 +235,7 @@ void txn_start(struct call *call, const struct api_txn_request *request,
 	txn->done = done;
 	txn->reading = txn_only_reads(request);
 	/* Too many steps must be refused before the entry, not after it. */
-	if (!txn->reading && txn_most_steps(request) <= TXN_STEPS)
+	if (!txn->reading && txn_most_steps(request) <= txn_steps_limit(call))
 		propose(txn);
 	else if (txn_gather(txn))
 		begin(txn);

@@ -26,8 +26,20 @@
 #include "answer.h"
 #include "range.h"
 
-#define TXN_OPS	  128	/* of etcd, in one list */
-#define TXN_STEPS 512	/* of the store, in one entry */
+#define TXN_OPS	   128	/* in one list, by default */
+#define TXN_NESTED 384	/* more, with nested transactions */
+
+/* The most operations in one list. */
+static inline size_t txn_ops_limit(const struct call *call)
+{
+	return call_gateway(call)->settings.txn_ops ?: TXN_OPS;
+}
+
+/* The most that one entry does. By default, that is what every feature level takes. */
+static inline size_t txn_steps_limit(const struct call *call)
+{
+	return txn_ops_limit(call) + TXN_NESTED;
+}
 
 struct txn;
 typedef void (*txn_done)(struct txn *txn, struct api_txn_response *response);
@@ -134,7 +146,7 @@ bool txn_plan(struct txn *txn);
 
 /*
  * txn_write.c: send the entry. -EMSGSIZE: no memory;
- * -E2BIG: a section has more than TXN_STEPS items.
+ * -E2BIG: a section has more than txn_steps_limit() items.
  */
 int txn_write(struct txn *txn, store_done done);
 

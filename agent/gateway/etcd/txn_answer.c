@@ -37,13 +37,13 @@ static bool changed(const struct txn *txn, const struct txn_step *step,
 	return false;
 }
 
-static size_t deletions(const struct txn *txn)
+static bool deletes_twice(const struct txn *txn)
 {
 	size_t n = 0, i;
 
-	for (i = 0; i < txn->n_steps; i++)
+	for (i = 0; i < txn->n_steps && n < 2; i++)
 		n += txn->steps[i].op->request_delete_range != NULL;
-	return n;
+	return n == 2;
 }
 
 /* Does the answer of @op need to know what was there? */
@@ -52,7 +52,7 @@ static bool needs(const struct txn *txn, const struct api_request_op *op)
 	if (op->request_put)
 		return op->request_put->prev_kv;
 	return op->request_range || op->request_delete_range->prev_kv ||
-	       deletions(txn) > 1;
+	       deletes_twice(txn);
 }
 
 static void set_request(struct api_range_request *request,

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <stdlib.h>
 #include "gateway/refusal.h"
 #include "gateway/store/space.h"
 #include "txn.h"
@@ -7,8 +8,6 @@
  * What etcd refuses before it looks at any key: lists that are too long, keys that are
  * missing, and a key that two operations would change.
  */
-
-#define WRITES 1024	/* in all branches; the store takes fewer in one entry */
 
 /* In which branch of which transaction something is; it is within @up. */
 struct place {
@@ -23,12 +22,11 @@ struct write {
 	const struct place *place;
 };
 
-/* @duplicate: etcd says so only if nothing else is wrong */
+/* @writes: the @n of all branches. The store takes fewer in one entry */
 struct check {
 	struct call *call;
-	struct write writes[WRITES];
+	struct write *writes;
 	size_t n;
-	bool duplicate;
 };
 
 static bool refuse(struct check *check, const char *says)
@@ -90,17 +88,38 @@ static bool collide(const struct write *a, const struct write *b)
 static bool add_write(struct check *check, const struct bytes *key,
 		      const struct bytes *end, const struct place *place)
 {
-	const struct write new = { .key = key, .end = end, .place = place };
-	size_t i;
-
-	if (check->n == WRITES) {
+	if (check->n == 2 * txn_steps_limit(check->call)) {
 		refusal_note(LIMIT_OPERATIONS);
 		return refuse(check, SAYS_TOO_MANY_OPS);
 	}
-	for (i = 0; i < check->n && !check->duplicate; i++)
-		check->duplicate = collide(&check->writes[i], &new);
-	check->writes[check->n++] = new;
+	check->writes[check->n++] = (struct write){ .key = key, .end = end, .place = place };
 	return true;
+}
+
+static int write_order(const void *a, const void *b)
+{
+	return space_order(((const struct write *)a)->key, ((const struct write *)b)->key);
+}
+
+/* Does @write touch @later, a key that is not before its own? */
+static bool reaches(const struct write *write, const struct bytes *later)
+{
+	return !space_order(write->key, later) ||
+	       (write->end && space_has(write->key, write->end, later));
+}
+
+static bool has_duplicate(struct write *writes, size_t n)
+{
+	size_t i, j;
+
+	if (n < 2)
+		return false;
+	qsort(writes, n, sizeof(*writes), write_order);
+	for (i = 0; i < n; i++)
+		for (j = i + 1; j < n && reaches(&writes[i], writes[j].key); j++)
+			if (collide(&writes[i], &writes[j]))
+				return true;
+	return false;
 }
 
 static bool check_txn(struct check *check, const struct api_txn_request *txn,
@@ -177,11 +196,10 @@ static bool check_txn(struct check *check, const struct api_txn_request *txn,
 
 bool txn_check(struct call *call, const struct api_txn_request *request)
 {
-	struct check check;
+	static struct write writes[2 * (SETTINGS_TXN_OPS + TXN_NESTED)];
+	struct check check = { .call = call, .writes = writes };
 
-	check.call = call;
-	check.n = 0;
-	check.duplicate = false;
-	return check_txn(&check, request, NULL, TXN_OPS) &&
-	       (!check.duplicate || refuse(&check, SAYS_DUPLICATE_KEY));
+	/* etcd names a duplicate only if nothing else is wrong. */
+	return check_txn(&check, request, NULL, txn_ops_limit(call)) &&
+	       (!has_duplicate(writes, check.n) || refuse(&check, SAYS_DUPLICATE_KEY));
 }

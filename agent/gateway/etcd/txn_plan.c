@@ -15,7 +15,7 @@ static void *grow(struct txn *txn, void *array, size_t n, size_t size)
 {
 	void *more;
 
-	if (n == TXN_STEPS) {
+	if (n == txn_steps_limit(txn->call)) {
 		refusal_note(LIMIT_OPERATIONS);
 		call_fail(txn->call, GRPC_INVALID_ARGUMENT, SAYS_TOO_MANY_OPS);
 		return NULL;

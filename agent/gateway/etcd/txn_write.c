@@ -224,15 +224,15 @@ static void write_guarded(struct batch *entry, const struct txn *txn)
 }
 
 /* Whatever the store would take, the limit is the same at every feature level. */
-static bool too_many(const struct batch *entry)
+static bool too_many(const struct batch *entry, size_t most)
 {
 	const struct paxos_item *operations = entry->operations.at;
 	size_t i;
 
-	for (i = TXN_STEPS; i < entry->operations.n; i++)
-		if (operations[i].section == operations[i - TXN_STEPS].section)
+	for (i = most; i < entry->operations.n; i++)
+		if (operations[i].section == operations[i - most].section)
 			return true;
-	return entry->compares.n > TXN_STEPS;
+	return entry->compares.n > most;
 }
 
 int txn_write(struct txn *txn, store_done done)
@@ -246,7 +246,7 @@ int txn_write(struct txn *txn, store_done done)
 		write_ops(&entry, PAXOS_KV_SECTION_THEN, &txn->request->success);
 		write_ops(&entry, PAXOS_KV_SECTION_ELSE, &txn->request->failure);
 	}
-	if (!too_many(&entry))
+	if (!too_many(&entry, txn_steps_limit(txn->call)))
 		return batch_send(&entry, call_gateway(txn->call), &txn->ask, done) ? 0 : -EMSGSIZE;
 	batch_clear(&entry);
 	return -E2BIG;

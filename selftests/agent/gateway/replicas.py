@@ -50,8 +50,8 @@ class Gateways(launch.Gateways):
     program = launch.BUILD / "paxos-etcd"
 
 
-def start(count):
-    started.extend(cleanup.enter_context(Gateways(count)))
+def start(count, *lines):
+    started.extend(cleanup.enter_context(Gateways(count, *lines)))
     # A new gateway serves nothing until it has reached a quorum.
     for gateway in started:
         gateway.put(b"old")
@@ -86,6 +86,16 @@ def test_a_transaction_sees_the_latest_state():
     for success in [], [read], [{"request_put": {"key": b"b"}}]:
         compare = {"key": b"a", "target": "MOD", "mod_revision": other.put(b"newer")}
         assert gateway.ok("kv/txn", compare=[compare], success=success).get("succeeded"), success
+
+
+def test_a_transaction_may_be_as_long_as_the_setting_allows():
+    gateway, = start(1, "MaxTxnOps = 1000")
+    puts = [{"request_put": {"key": b"k%d" % n}} for n in range(1001)]
+    twice = [*puts[:999], {"request_delete_range": {"key": b"k50!", "range_end": b"k501"}}]
+    for operations, error in (puts, b"too many operations"), (twice, b"duplicate key"):
+        assert error in gateway.ask("kv/txn", success=operations).read()
+    equal(len(gateway.ok("kv/txn", success=puts[:1000])["responses"]), 1000)
+    equal(gateway.ok("kv/range", key=b"k", range_end=b"l", count_only=True)["count"], "1000")
 
 
 def test_leases_and_compactions_see_the_latest_state():

@@ -135,6 +135,8 @@ static void test_wrong(void **state)
 		{ "Listen = 2379", "For this host alone, write 127.0.0.1:2379" },
 		{ "Listen = 65536", "an address such as" },
 		{ "Listen = :0", "an address such as" },
+		{ "MaxTxnOps = 0", "from 1 to 4096" },
+		{ "MaxTxnOps = 4097", "from 1 to 4096" },
 		{ "ProgressInterval = 2", "a time" },
 		{ "ProgressInterval = 61m", "a time" },
 		{ "name: a\nclient-transport-security:\n  key-file: /k",

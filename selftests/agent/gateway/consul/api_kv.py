@@ -60,6 +60,15 @@ def test_a_tree_of_many_pages_keeps_its_holders():
           [(key, holder) for key in keys])
 
 
+def test_the_number_of_operations_is_a_setting():
+    gateway, = start(1, "MaxTxnOps = 700")
+    sets = [op("set", str(n), b"x") for n in range(701)]
+    equal(gateway.request("PUT", "/v1/txn", sets).status, 413)
+    results = [each["KV"] for each in gateway.ok("PUT", "/v1/txn", sets[:700])["Results"]]
+    equal([(entry["Key"], entry["ModifyIndex"]) for entry in results],
+          [(str(n), get(gateway, "699")["ModifyIndex"]) for n in range(700)])
+
+
 def test_bad_input_changes_nothing():
     gateway, = start(1, QUIET)
     before = revision(gateway)
