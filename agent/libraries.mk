@@ -16,9 +16,11 @@ library_ncurses := curses.h libncurses-dev
 library_nghttp2 := nghttp2/nghttp2.h libnghttp2-dev
 library_nl := netlink/genl/genl.h libnl-genl-3-dev
 library_sasl := sasl/sasl.h libsasl2-dev
+library_pcre2 := pcre2.h libpcre2-dev
 library_sodium := sodium.h libsodium-dev
 library_ssl := openssl/ssl.h libssl-dev
 library_systemd := systemd/sd-event.h libsystemd-dev
+library_zlib := zlib.h zlib1g-dev
 library_zookeeper := zookeeper/zookeeper.h libzookeeper-mt-dev
 LIBRARIES := $(patsubst library_%,%,$(filter library_%,$(.VARIABLES)))
 # paxosd, paxosctl, paxos-dlm and libpaxosclient need these. Nothing is built without them.

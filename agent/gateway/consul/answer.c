@@ -75,6 +75,7 @@ static struct buffer question_of(const struct request *request, draft_step step)
 	print_number(&question, "/", (uintptr_t)step);
 	buffer_text(&question, "/");
 	question_add(&question, request->rest);
+	question_add(&question, request->gzip ? "gzip" : "");
 	for (given = request->parameters; given; given = given->next) {
 		if (!changes_body(given->name))
 			continue;
@@ -131,7 +132,8 @@ static bool delivery_send(struct delivery *delivery)
 	}
 	if (!delivery->begun) {
 		request->index = answer->index;
-		reply_head(request, answer->draft.code, answer->draft.type, body->length);
+		reply_head(request, answer->draft.code, answer->draft.type, body->length,
+			   answer->encoder.gzip);
 	}
 	delivery->begun = true;
 	buffer_add(&connection->out, buffer_at(body) + delivery->sent, length);
@@ -272,6 +274,7 @@ static struct answer *answer_new(struct request *request, draft_step step, uint6
 	answer->draft.step = step;
 	answer->draft.request = request;
 	answer->encoder.pretty = request_option(request, "pretty");
+	answer->encoder.gzip = request->gzip;
 	answer->task.run = answer_build;
 	answer->index = index;
 	answer->listed = request->gets;

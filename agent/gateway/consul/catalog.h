@@ -34,6 +34,9 @@ json_t *catalog_parse_service(const char *node, const json_t *given, const char 
 			      struct fault *fault);
 json_t *catalog_parse_check(const char *node, const json_t *given, struct fault *fault);
 
+/* What is wrong with the metadata of a service or node; NULL: nothing. */
+const char *catalog_meta_problem(json_t *meta);
+
 /* As /v1/health shows them; new references. */
 json_t *catalog_show_service(const struct record *service);
 json_t *catalog_show_check(const struct record *check);

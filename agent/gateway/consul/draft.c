@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "draft.h"
+#include "filter.h"
 #include "gateway/net/pace.h"
 #include "print.h"
 
@@ -51,7 +52,7 @@ bool draft_close(struct draft *draft, const char *brackets)
 	return false;
 }
 
-void draft_add(struct draft *draft, const char *name, json_t *json)
+void draft_write(struct draft *draft, const char *name, json_t *json)
 {
 	draft_item(draft, name ? "{}" : "[]");
 	if (name) {
@@ -59,6 +60,16 @@ void draft_add(struct draft *draft, const char *name, json_t *json)
 		buffer_text(&draft->text, ":");
 	}
 	print_json(&draft->text, json);
+}
+
+void draft_add(struct draft *draft, const char *name, json_t *json)
+{
+	const struct filter *filter = draft->request->filter;
+
+	if (json && filter && !filter_accepts(filter, json, &draft->fault))
+		json_decref(json);
+	else
+		draft_write(draft, name, json);
 }
 
 const struct record *draft_next(struct draft *draft, const char *prefix)

@@ -48,6 +48,8 @@ void draft_reply(struct draft *draft, struct request *request);
 void draft_item(struct draft *draft, const char *brackets);
 bool draft_close(struct draft *draft, const char *brackets);
 /* Takes over @json; NULL: out of memory. With a @name, the item is a member of an object. */
+void draft_write(struct draft *draft, const char *name, json_t *json);
+/* The same, unless the request's filter rejects it. */
 void draft_add(struct draft *draft, const char *name, json_t *json);
 /* The next record below @prefix, or NULL. */
 const struct record *draft_next(struct draft *draft, const char *prefix);

@@ -6,11 +6,16 @@
 
 #include "gateway/buffer.h"
 
-/* Cleared at first. @pretty: indent the text, which is JSON; it is at @depth. */
+/**
+ * struct encoder - cleared at first
+ * @pretty: indent the text, which is JSON; it is at @depth
+ * @gzip: compress it, with @stream. Cleared if it turns out to be short
+ */
 struct encoder {
 	struct buffer body;
-	bool pretty;
+	bool pretty, gzip;
 	unsigned int depth;
+	struct z_stream_s *stream;
 };
 
 /* Take what is in @text, which must not end within a string. */

@@ -4,11 +4,13 @@
 #include <unistd.h>
 #include "access.h"
 #include "agent.h"
+#include "catalog.h"
 #include "gateway/net/place.h"
 #include "options.h"
 
 #define DNS_PORT   "8600"
 #define LABEL_MOST 63
+#define META_MOST  (16 << 10)
 
 struct options options = {
 	.datacenter = "dc1",
@@ -58,6 +60,28 @@ static const char *set_address(struct settings *settings, const char *value)
 		return "the IP address at which others reach this host, without a port";
 	inet_ntop(family, &address, options.address, sizeof(options.address));
 	return NULL;
+}
+
+static const char *set_meta(struct settings *settings, const char *value)
+{
+	const char *colon = strchr(value, ':'), *problem;
+	static char should[128];
+	char key[SETTINGS_TEXT + 2];
+
+	(void)settings;
+	if (!colon)
+		return "KEY:VALUE, such as rack:7";
+	snprintf(key, sizeof(key), "%.*s", (int)(colon - value), value);
+	options.meta = options.meta ?: json_object();
+	if (json_object_get(options.meta, key))
+		return "given only once for each key";
+	if (json_object_set_new(options.meta, key, json_string(colon + 1)))
+		return "UTF-8";
+	if (json_dumpb(options.meta, NULL, 0, JSON_COMPACT) > META_MOST)
+		return "at most 16 KiB for all keys together";
+	problem = catalog_meta_problem(options.meta);
+	snprintf(should, sizeof(should), "KEY:VALUE as in Consul: %s", problem ?: "");
+	return problem ? should : NULL;
 }
 
 static const char *set_datacenter(struct settings *settings, const char *value)
@@ -167,6 +191,7 @@ const struct config_key options_keys[] = {
 	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
 	{ "NodeName", 0, set_node },
 	{ "NodeAddress", 0, set_address },
+	{ "NodeMeta", CONFIG_REPEATED, set_meta },
 	{ "NodeTimeout", 0, set_node_timeout },
 	{ "Datacenter", 0, set_datacenter },
 	{ "Domain", 0, set_domain },

@@ -13,6 +13,7 @@
  * @domain: in lower case, without a final dot
  * @dns_listen: @n_dns_listen places (place.h) with a port; 0: DNS is off
  * @dns_ttl, @node_timeout, @min_session_ttl: in ms
+ * @meta: of this node, an object of strings; or NULL
  * @services: the directory of service definitions
  */
 struct options {
@@ -25,6 +26,7 @@ struct options {
 	uint32_t dns_ttl;
 	uint32_t node_timeout;
 	uint32_t min_session_ttl;
+	struct json_t *meta;
 	char services[PATH_MAX];
 	bool allow_anonymous;
 };
@@ -32,7 +34,7 @@ struct options {
 #define OPTIONS_SERVICES "/etc/paxos/consul.d"
 #define OPTIONS_OPEN \
 	"lets anyone on other hosts change all keys and services: set TokenFile, or ClientCA with https://, or AllowAnonymous = yes"
-#define OPTIONS_KEYS	 25
+#define OPTIONS_KEYS	 26
 
 extern const struct config_key options_keys[];
 /* For dialect.complete. */

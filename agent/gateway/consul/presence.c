@@ -71,9 +71,10 @@ static json_t *presence_node(void)
 
 	crypto_generichash(id.bytes, sizeof(id), (const uint8_t *)options.node,
 			   strlen(options.node), NULL, 0);
-	return json_pack("{ss ss ss s{ss ss} s{}}", "ID", uuid_text(id, text),
+	return json_pack("{ss ss ss s{ss ss} so}", "ID", uuid_text(id, text),
 			 "Node", options.node, "Address", options.address,
-			 "TaggedAddresses", "lan", options.address, "wan", options.address, "Meta");
+			 "TaggedAddresses", "lan", options.address, "wan", options.address,
+			 "Meta", json_incref(options.meta) ?: json_object());
 }
 
 static void presence_register(struct update *update)

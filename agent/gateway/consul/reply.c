@@ -7,9 +7,10 @@
 #include "request.h"
 #include "stats.h"
 
-void reply_head(const struct request *request, unsigned int code, const char *type, size_t length)
+void reply_head(const struct request *request, unsigned int code, const char *type, size_t length,
+		bool gzip)
 {
-	char fields[160] = "";
+	char fields[224] = "";
 
 	if (request->index)
 		snprintf(fields, sizeof(fields),
@@ -18,6 +19,8 @@ void reply_head(const struct request *request, unsigned int code, const char *ty
 			 request->contact ? "false" : "true", request->contact);
 	if (strcmp(type, HTTP1_JSON))
 		strcat(fields, "X-Content-Type-Options: nosniff\r\n");
+	if (gzip)
+		strcat(fields, "Content-Encoding: gzip\r\nVary: Accept-Encoding\r\n");
 	http1_answer_head(request->http1, code, type, request->fields ?: fields, length);
 	stats.answers[code / 100]++;
 }
@@ -40,7 +43,7 @@ void reply_bytes(struct request *request, unsigned int code, const char *type, s
 		refusal_note(LIMIT_UNREAD);
 		connection_break(http1->connection);
 	} else if (http1) {
-		reply_head(request, code, type, body.length);
+		reply_head(request, code, type, body.length, false);
 		if (http1->verb != HTTP_HEAD)
 			buffer_add(&http1->connection->out, body.at, body.length);
 	}

@@ -163,6 +163,7 @@ void request_begin(struct http1 *http1, struct bytes body)
 	}
 	*request = (struct request){
 		.call = call, .http1 = http1, .body = body, .gets = http1->verb == HTTP_GET,
+		.gzip = http1->gzip,
 	};
 	*call_context(call) = request;
 	http1->call = call;

@@ -25,7 +25,9 @@ struct parameter {
  * @index: for X-Consul-Index; 0: none
  * @contact: of a stale read: ms since this host knew a leader; 0: it does
  * @fields: more header fields for the answer, or NULL
+ * @filter: of ?filter, or NULL
  * @gets: it is a GET
+ * @gzip: the client accepts that
  * @may_write: the client is not limited to reading
  * @ended: called before it is freed. If set, the request also ends when its client leaves
  * @left: if set, it is called instead when the client leaves
@@ -44,7 +46,8 @@ struct request {
 	uint64_t index;
 	uint64_t contact;
 	const char *fields;
-	bool gets, may_write;
+	const struct filter *filter;
+	bool gets, gzip, may_write;
 	void (*ended)(struct request *request);
 	void (*left)(struct request *request);
 	struct task task;
@@ -95,7 +98,8 @@ void reply_fault(struct request *request, const struct fault *fault);
 /* @error: of the store. */
 void reply_error(struct request *request, int error);
 /* For a body of @length bytes that is sent in parts: before them, and after the last one. */
-void reply_head(const struct request *request, unsigned int code, const char *type, size_t length);
+void reply_head(const struct request *request, unsigned int code, const char *type, size_t length,
+		bool gzip);
 void reply_end(struct request *request);
 void fault_of_error(struct fault *fault, int error);
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "access.h"
+#include "filter.h"
 #include "layout.h"
 #include "options.h"
 #include "route.h"
@@ -46,7 +47,7 @@ static const struct {
 static const struct {
 	const char *name, *harmless;
 } unsupported[] = {
-	{ "filter", "" }, { "near", "" }, { "hash", "" }, { "peer", "" },
+	{ "hash", "" }, { "peer", "" },
 	{ "ns", "default" }, { "partition", "default" }, { "segment", "_all" },
 	{ "sameness-group", "" }, { "connect", "false" }, { "ingress", "false" }, { NULL, NULL },
 };
@@ -156,6 +157,7 @@ void route_request(struct request *request)
 	const enum http_method method = request->http1->verb;
 	const struct route *route = route_find(request->rest, method);
 	const enum access access = access_of(request);
+	const char *filter = request_option(request, "filter") ?: "";
 	struct fault fault = { 0 };
 
 	if (route_redirects(request))
@@ -179,6 +181,9 @@ void route_request(struct request *request)
 	else if (method != HTTP_GET && !request->may_write && route != txn_routes)
 		fault_set(&fault, 403, ACCESS_READ_ONLY);
 	route_check_options(request, &fault);
+	if (route && !fault.code && *filter)
+		request->filter = filter_parse(filter, route->path, call_arena(request->call),
+					       &fault);
 	if (fault.code || !route) {
 		reply_fault(request, &fault);
 		return;

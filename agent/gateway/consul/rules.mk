@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 PROGRAMS += $(B)/paxos-consul
 # curl is for its probe. The headers of ldns include OpenSSL's.
-NEEDS_paxos-consul := curl gnutls $(HTTP_LIBRARY) jansson ldns ssl
+NEEDS_paxos-consul := curl gnutls $(HTTP_LIBRARY) jansson ldns pcre2 ssl zlib
 
-CONSUL_SOURCES := $(wildcard $(addprefix agent/gateway/consul/,*.c agent/*.c catalog/*.c dns/*.c)) \
+CONSUL_SOURCES := $(wildcard $(addprefix agent/gateway/consul/,*.c agent/*.c catalog/*.c dns/*.c \
+	filter/*.c)) \
 	$(addprefix agent/gateway/,net/monitor net/pace net/timer worker) $(GATEWAY_SHARED)
-CONSUL_LIBS := -lgnutls -l$(HTTP_LIBRARY) -ljansson -lldns -lmnl -lresolv -lsodium \
-	-lsystemd -lpthread
+CONSUL_LIBS := -lgnutls -l$(HTTP_LIBRARY) -ljansson -lldns -lmnl -lpcre2-8 -lresolv -lsodium \
+	-lsystemd -lz -lpthread
 
 $(B)/paxos-consul: $(call fast,$(CONSUL_SOURCES))
 	$(call link,$(CONSUL_LIBS))

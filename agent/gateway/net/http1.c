@@ -180,11 +180,26 @@ static bool on_name(void *context, const char *at, size_t length)
 
 	http1->field = is_word(at, length, "Expect") ? FIELD_EXPECT :
 		       is_word(at, length, "Transfer-Encoding") ? FIELD_CODING :
+		       is_word(at, length, "Accept-Encoding") ? FIELD_ACCEPT :
 		       is_word(at, length, "Authorization") ? FIELD_TOKEN : FIELD_OTHER;
 	http1->name = (struct bytes){ (const uint8_t *)at, length };
 	http1->page |= is_word(at, length, "Origin");
 	/* A blank there is what smugglers use. */
 	return !memchr(at, ' ', length);
+}
+
+/* "gzip;q=0" refuses it. */
+static bool accepts_gzip(const char *at, size_t length)
+{
+	char list[128], *weight;
+
+	snprintf(list, sizeof(list), "%.*s", (int)length, at);
+	weight = strcasestr(list, "gzip");
+	if (!weight)
+		return false;
+	weight[strcspn(weight, ",")] = '\0';
+	weight = strchr(weight, '=');
+	return !weight || strpbrk(weight, "123456789");
 }
 
 static bool on_value(void *context, const char *at, size_t length)
@@ -195,6 +210,8 @@ static bool on_value(void *context, const char *at, size_t length)
 		length--;
 	if (http1->field == FIELD_EXPECT)
 		http1->waits = is_word(at, length, "100-continue");
+	if (http1->field == FIELD_ACCEPT)
+		http1->gzip |= accepts_gzip(at, length);
 	if (http1->field == FIELD_TOKEN && !http1->token)
 		http1->token = strndup(at, length < WIRE_TOKEN ? length : WIRE_TOKEN);
 	if (dialect.field && !http1->has_head)
@@ -333,6 +350,7 @@ static bool take_head(struct http1 *http1)
 	http1->verb = HTTP_OTHER;
 	http1->waits = false;
 	http1->page = false;
+	http1->gzip = false;
 	http1->framing = 0;
 	if (end ? size > WHOLE_HEAD_MOST : in->length > HEAD_MOST)
 		refusal_note(LIMIT_REQUEST_SIZE);

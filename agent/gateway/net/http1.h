@@ -26,6 +26,7 @@ enum http_method { HTTP_GET, HTTP_HEAD, HTTP_POST, HTTP_PUT, HTTP_DELETE, HTTP_O
  * @has_head: its body is awaited
  * @waits: the client sends the body only when it is told to (Expect: 100-continue)
  * @page: a web page in somebody's browser asks
+ * @gzip: the client accepts a compressed answer
  * @call: NULL: it has not begun, or is answered
  * @method: of @call
  * @begun: the client has got the head of the answer
@@ -44,11 +45,12 @@ struct http1 {
 	size_t charged;
 	size_t chunk;
 	size_t framing;
-	enum { FIELD_OTHER, FIELD_EXPECT, FIELD_CODING, FIELD_TOKEN } field;
+	enum { FIELD_OTHER, FIELD_EXPECT, FIELD_CODING, FIELD_ACCEPT, FIELD_TOKEN } field;
 	struct bytes name;
 	bool has_head;
 	bool waits;
 	bool page;
+	bool gzip;
 	struct call *call;
 	const struct method *method;
 	bool begun;

@@ -2,10 +2,11 @@
 /* Describes the gateways as the servers of a Consul cluster. */
 #include "define.h"
 #include "gateway/consul/answer.h"
+#include "gateway/net/place.h"
 #include "routes.h"
 
-/* Clients choose the features that they use by this. */
-#define API_VERSION "1.7.3"
+/* Clients choose the features that they use by this. Nomad places no services below 1.8. */
+#define API_VERSION "1.8.0"
 /* Consul's gossip port. Nothing listens there. */
 #define MEMBER_PORT 8301
 
@@ -50,6 +51,25 @@ void show_members(struct request *request)
 	answer_list(request, list_members, NULL);
 }
 
+/* What Nomad looks for. A port of -1 is off. */
+static json_t *debug_config(void)
+{
+	json_t *addresses = json_array();
+	char name[ADDRESS_NAME_SIZE];
+	union address address;
+	unsigned int i;
+	int port = -1;
+
+	for (i = 0; i < options.n_dns_listen; i++) {
+		if (place_address(options.dns_listen[i], &address))
+			continue;
+		port = port < 0 ? address_port(&address) : port;
+		catalog_append(&addresses, json_sprintf("udp://%s", address_name(&address, name)));
+	}
+	return json_pack("{ss+,si,so,si,sb}", "DNSDomain", options.domain, ".", "DNSPort", port,
+			 "DNSAddrs", addresses, "GRPCPort", -1, "ConnectEnabled", false);
+}
+
 void show_self(struct request *request)
 {
 	const struct record *node = mirror_get(KEY(LAYOUT_NODE, options.node, NULL));
@@ -61,8 +81,8 @@ void show_self(struct request *request)
 				   "Version", API_VERSION);
 
 	reply_json(request, 200,
-		   json_pack("{so,s{ss+},sn,so,s{s{ss,so}},so}", "Config", config,
-			     "DebugConfig", "DNSDomain", options.domain, ".", "Coord",
+		   json_pack("{so,so,sn,so,s{s{ss,so}},so}", "Config", config,
+			     "DebugConfig", debug_config(), "Coord",
 			     "Member", member(json_string(options.node), options.address, id, true),
 			     "Stats", "consul", "server", "true",
 			     "leader_addr", catalog_show_leader(),

@@ -32,7 +32,7 @@ static void add_checks_of(struct draft *draft, const struct record *service)
 
 static bool answer_checks(struct draft *draft)
 {
-	return draft_walk(draft, KEY(BY_NAME, draft->request->rest, ""), "[]", add_checks_of);
+	return catalog_walk(draft, KEY(BY_NAME, draft->request->rest, ""), add_checks_of);
 }
 
 static void add_check_in_state(struct draft *draft, const struct record *check)
@@ -46,7 +46,7 @@ static void add_check_in_state(struct draft *draft, const struct record *check)
 
 static bool answer_state(struct draft *draft)
 {
-	return draft_walk(draft, LAYOUT_CHECK, "[]", add_check_in_state);
+	return catalog_walk(draft, LAYOUT_CHECK, add_check_in_state);
 }
 
 /* The value of ?passing: 1, 0, or -EINVAL. */
@@ -82,7 +82,7 @@ static void add_instance(struct draft *draft, const struct record *service)
 
 static bool answer_service(struct draft *draft)
 {
-	return draft_walk(draft, KEY(BY_NAME, draft->request->rest, ""), "[]", add_instance);
+	return catalog_walk(draft, KEY(BY_NAME, draft->request->rest, ""), add_instance);
 }
 
 static void get_node(struct request *request)

@@ -56,6 +56,9 @@ void catalog_set(json_t **object, const char *name, json_t *value);
 /* select.c: does the node of @record match ?node-meta, and @service match ?tag as well? */
 bool catalog_wants_node(const struct request *request, const struct record *record);
 bool catalog_wants_service(const struct request *request, const struct record *service);
+/* draft_walk() for a list, which begins with the records of the node that ?near names. */
+bool catalog_walk(struct draft *draft, const char *prefix,
+		  void (*add)(struct draft *draft, const struct record *record));
 /* A query for the @what at the end of the path, which must not be empty. */
 void catalog_query(struct request *request, const char *topic, const char *what, draft_step step);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The queries of /v1/catalog. */
 #include <stdlib.h>
+#include "gateway/consul/filter.h"
 #include "gateway/consul/options.h"
 #include "gateway/consul/print.h"
 #include "gateway/consul/query.h"
@@ -14,7 +15,7 @@ static void add_node(struct draft *draft, const struct record *node)
 
 static bool answer_nodes(struct draft *draft)
 {
-	return draft_walk(draft, LAYOUT_NODE, "[]", add_node);
+	return catalog_walk(draft, LAYOUT_NODE, add_node);
 }
 
 /* @sets has an object for each name of a service, whose keys are the tags. */
@@ -53,6 +54,22 @@ static json_t *sorted_keys(json_t *set)
 	return sorted;
 }
 
+static bool filter_wants(struct draft *draft, const struct record *service)
+{
+	const struct record *node;
+	json_t *instance;
+	bool wants;
+
+	if (!draft->request->filter)
+		return true;
+	node = catalog_node_of(service);
+	instance = node ? catalog_show_instance(node, service) : NULL;
+	draft->text.failed |= node && !instance;
+	wants = instance && filter_accepts(draft->request->filter, instance, &draft->fault);
+	json_decref(instance);
+	return wants;
+}
+
 /* Names that differ only in case are listed among each other, so collect them together. */
 static bool answer_services(struct draft *draft)
 {
@@ -63,13 +80,13 @@ static bool answer_services(struct draft *draft)
 	if (!last || !service ||
 	    strcasecmp(record_text(last, "Service"), record_text(service, "Service"))) {
 		json_object_foreach(draft->json, name, set)
-			draft_add(draft, name, sorted_keys(set));
+			draft_write(draft, name, sorted_keys(set));
 		json_decref(draft->json);
 		draft->json = json_object();
 	}
 	if (!service)
 		return draft_close(draft, "{}");
-	if (catalog_wants_node(draft->request, service))
+	if (catalog_wants_node(draft->request, service) && filter_wants(draft, service))
 		collect_tags(&draft->json, service);
 	draft->text.failed |= !draft->json;
 	return true;
@@ -85,7 +102,7 @@ static void add_instance(struct draft *draft, const struct record *service)
 
 static bool answer_service(struct draft *draft)
 {
-	return draft_walk(draft, KEY(BY_NAME, draft->request->rest, ""), "[]", add_instance);
+	return catalog_walk(draft, KEY(BY_NAME, draft->request->rest, ""), add_instance);
 }
 
 static const struct record *find_node(const char *name_or_id)
@@ -121,7 +138,7 @@ static bool node_with_services(struct draft *draft, bool map)
 			  catalog_show_service(service));
 		return true;
 	}
-	if (map || draft->items)
+	if (map || draft->items || draft->request->filter)
 		draft_close(draft, map ? "{}" : "[]");
 	else
 		buffer_text(&draft->text, "null");

@@ -100,7 +100,7 @@ static void refuse_unsupported(const json_t *given, struct fault *fault)
 	body_default_namespace(given, fault);
 }
 
-static const char *meta_problem(json_t *meta)
+const char *catalog_meta_problem(json_t *meta)
 {
 	const char *key;
 	json_t *value;
@@ -166,7 +166,7 @@ json_t *catalog_parse_service(const char *node, const json_t *given, const char 
 	const char *address = read_name(given, "Address", fault);
 	const char *name = read_name(given, name_field, fault);
 	const char *id = read_name(given, "ID", fault);
-	const char *problem = meta_problem(meta);
+	const char *problem = catalog_meta_problem(meta);
 	json_t *record;
 
 	record = json_pack("{ss,ss,ss,so,ss,si,sO?,so,sb}", "Node", node, "ID", *id ? id : name,

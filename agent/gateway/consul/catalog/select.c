@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What a query asks for: a name in its path, tags, and the metadata of nodes. */
+/* What a query asks for: a name in its path, tags, the metadata of nodes, and an order. */
+#include "gateway/consul/options.h"
 #include "gateway/consul/query.h"
 #include "internal.h"
 
@@ -48,6 +49,24 @@ bool catalog_wants_node(const struct request *request, const struct record *reco
 bool catalog_wants_service(const struct request *request, const struct record *service)
 {
 	return has_all(request, "tag", service, has_tag) && catalog_wants_node(request, service);
+}
+
+/* There are no network coordinates, so all other nodes are equally far away. */
+bool catalog_walk(struct draft *draft, const char *prefix,
+		  void (*add)(struct draft *draft, const struct record *record))
+{
+	const char *given = request_option(draft->request, "near") ?: "";
+	const char *near = strcmp(given, "_agent") ? given : options.node;
+	const bool first_pass = *near && !draft->context;
+	const struct record *record = draft_next(draft, prefix);
+
+	if (!record) {
+		draft->context = near;
+		return first_pass || draft_close(draft, "[]");
+	}
+	if (first_pass == !strcasecmp(record_text(record, "Node"), near))
+		add(draft, record);
+	return true;
 }
 
 void catalog_query(struct request *request, const char *topic, const char *what, draft_step step)

@@ -2,10 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0
 """/v1/catalog, /v1/health and /v1/status."""
 import contextlib
+import gzip
 import json
+import subprocess
 from typing import Any
 
-from cases import cleanup, equal, main, start, until
+import filters
+from cases import cleanup, draw, equal, main, start, until
 from catalog import QUERIES, REFUSED, UUID, deregister, instances, random_write, register
 from servers import exchange
 
@@ -30,6 +33,72 @@ def test_queries_select_by_tags_metadata_and_health() -> None:
     equal(instances(reader, "web?passing"), ["b"])
     equal(reader.ok("GET", "/v1/catalog/node/a"), None)
     equal({check["CheckID"] for check in reader.ok("GET", "/v1/health/state/any")}, {"serfHealth"})
+
+
+def test_filters() -> None:
+    gateway, = start()
+    filters.fill(gateway)
+    filters.check_expressions(gateway)
+    for name in "one", "two":
+        gateway.ok("PUT", "/v1/agent/service/register", {"Name": name, "Check": {"TTL": "1h"}})
+    for path, expression, expected in (
+            ("agent/services", "Service == one", ["one"]),
+            ("agent/checks", "ServiceName != one", ["service:two"]),
+            ("catalog/services", "NodeMeta.rack == 1", ["db", "web"]),
+            ("catalog/services", "Node == a and ServiceMeta.v is empty", ["db"]),
+            ("catalog/services", "ServiceMeta.v matches `.*`", ["web"])):
+        equal(list(gateway.ok("GET", filters.filtered(path, expression))), expected)
+    register(gateway, "a", Check={"Name": "long", "Output": "a" * 60 + "b"})
+    for expression, status, why in (("Output matches `^(a|aa)+$`", 500, b"takes too long"),
+                                    ("(" * 5000, 500, b"expected a value"),
+                                    ("x" * 9000, 413, b"8192 byte limit")):
+        answer = gateway.request("GET", filters.filtered("health/node/a", expression))
+        assert answer.status == status and why in answer.body, answer
+    for _ in range(150):
+        text = list(draw.choice(list(filters.SELECTED)))
+        text[draw.randrange(len(text))] = draw.choice(["", *'"`\\()[]. '])
+        path = filters.filtered("health/service/web", "".join(text[:draw.randrange(1, 80)]))
+        assert gateway.request("GET", path).status in (200, 500)
+
+
+def test_near_puts_that_node_first() -> None:
+    gateway, = start()
+    for node in "a", "b", gateway.node:
+        register(gateway, node, SkipNodeUpdate=True, Service={"Service": "web", "ID": node})
+    for near, order in ("_agent", "node1 a b"), ("B", "b a node1"), ("gone", "a b node1"):
+        equal(instances(gateway, f"web?near={near}"), order.split())
+        for path in "nodes", "service/web":
+            equal([entry["Node"] for entry in gateway.ok("GET", f"/v1/catalog/{path}?near={near}")],
+                  order.split())
+
+
+def test_node_metadata_comes_from_the_configuration() -> None:
+    gateway, = start(1, "NodeMeta = rack:7", "NodeMeta = url:http://a, b")
+    equal(gateway.ok("GET", "/v1/agent/self")["Meta"], {"rack": "7", "url": "http://a, b"})
+    equal(instances(gateway, "consul?node-meta=rack:7"), ["consul"])
+    settings = gateway.config.read_text()
+    for wrong, why in ("zone", "KEY:VALUE"), ("rack:8", "once"), ("consul-a:1", "reserved"):
+        gateway.config.write_text(f"{settings}NodeMeta = {wrong}\n")
+        done = subprocess.run([gateway.program, "--check", gateway.config], capture_output=True)
+        assert done.returncode and why in done.stderr.decode(), done
+    gateway.config.write_text(settings.replace("rack:7", "rack:8"))
+    gateway.restart()
+    until(lambda: instances(gateway, "consul?node-meta=rack:8"))
+
+
+def test_long_answers_are_compressed_for_those_who_accept_it() -> None:
+    gateway, = start()
+    register(gateway, "a", Checks=[{"Name": str(n), "Notes": draw.randbytes(2000).hex()}
+                                   for n in range(20)])
+    gateway.ok("PUT", "/v1/kv/a", draw.randbytes(100_000))
+    for path, accepted, compressed in (
+            ("health/node/a", "gzip", True), ("health/node/a?pretty", "br, GZIP;q=0.5", True),
+            ("kv/a?raw", "gzip, br;q=0", True), ("health/node/a", "gzip; q=0.0, br", False),
+            ("catalog/nodes", "gzip", False)):
+        answer = gateway.request("GET", f"/v1/{path}", headers={"Accept-Encoding": accepted})
+        equal(answer.headers["Content-Encoding"], "gzip" if compressed else None)
+        equal(gzip.decompress(answer.body) if compressed else answer.body,
+              gateway.request("GET", f"/v1/{path}").body)
 
 
 def test_status_names_the_members() -> None:

@@ -59,7 +59,8 @@ def test_no_turn_is_long():
     watch("keys", "kv/tree/?recurse", lambda: put(other, "tree/0"))
     with turns.measure("four different lists at once"):
         for client in [send(gateway, path) for path in (
-                "health/service/app", "health/checks/app", "catalog/services", "kv/?keys&pretty")]:
+                "health/service/app", "health/checks/app", "health/state/any?filter=Name==x",
+                "kv/?keys&pretty")]:
             body(client)
     with turns.measure(f"{RECORDS} pipelined requests"):
         client = send(gateway, "agent/self", RECORDS)

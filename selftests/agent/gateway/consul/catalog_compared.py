@@ -5,6 +5,7 @@ the same indexes."""
 import contextlib
 from typing import Any
 
+import filters
 from cases import cleanup, equal, main, start
 from catalog import QUERIES, REFUSED, UUID, random_write, register
 from servers import Consul, Response, exchange
@@ -51,6 +52,16 @@ def test_random_and_refused_writes() -> None:
             ours, theirs = (in_order(path, comparable(exchange(each, "GET", path).json))
                             for each in connections)
             assert ours == theirs, f"{path} after {write}:\n{ours}\n{theirs}"
+
+
+def test_filters() -> None:
+    servers = *start(), cleanup.enter_context(Consul())
+    for server in servers:
+        filters.fill(server)
+    filters.check_expressions(servers[1])
+    for path, expression in filters.ELSEWHERE.items():
+        path = filters.filtered(path, expression)
+        equal(*((path, in_order(path, comparable(each.ok("GET", path)))) for each in servers))
 
 
 def subject(path: str) -> list[str]:
