@@ -417,7 +417,8 @@ size_t checks_count(void)
 
 void checks_metrics(struct metrics_page *page)
 {
-	metrics_single(page, "checks", "gauge", "TTL, TCP and HTTP checks of this node.", count);
+	metrics_single(page, "checks", "gauge", "TTL, TCP, HTTP and gRPC checks of this node.",
+		       count);
 	metrics_single(page, "check_results_total", "counter",
-		       "Runs of TCP and HTTP checks, and reports on TTL checks.", results);
+		       "Runs of TCP, HTTP and gRPC checks, and reports on TTL checks.", results);
 }

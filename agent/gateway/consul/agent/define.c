@@ -21,14 +21,15 @@ static const char *const check_fields[] = {
 	"id", "checkid", "name", "notes", "status", "serviceid", "token", "ttl", "tcp", "http",
 	"interval", "timeout", "method", "header", "body", "tlsskipverify", "disableredirects",
 	"successbeforepassing", "failuresbeforewarning", "failuresbeforecritical",
-	"deregistercriticalserviceafter", "outputmaxsize", NULL
+	"deregistercriticalserviceafter", "outputmaxsize", "tlsservername", "grpc", "grpcusetls",
+	NULL
 };
 static const char *const scope_fields[] = { "namespace", "partition", NULL };
 static const char *const mesh_fields[] = {
 	"kind", "proxy", "proxydestination", "connect", NULL
 };
 static const char *const other_checks[] = {
-	"script", "args", "scriptargs", "shell", "dockercontainerid", "grpc", "grpcusetls",
+	"script", "args", "scriptargs", "shell", "dockercontainerid",
 	"aliasnode", "aliasservice", "h2ping", "h2pingusetls", "udp", "osservice", NULL
 };
 
@@ -52,7 +53,7 @@ static const char *refusal(const char *name, const char *const *fields)
 	if (is_among(name, mesh_fields))
 		return "paxos-consul has no service mesh";
 	if (is_among(name, other_checks))
-		return "paxos-consul runs only TTL, TCP and HTTP checks";
+		return "paxos-consul runs only TTL, TCP, HTTP and gRPC checks";
 	return "unknown field";
 }
 

@@ -65,7 +65,7 @@ static void launch_done(struct job *job)
 	close(launch.socket);
 	launch.busy = false;
 	if (launch.error && !prober.quiet) {
-		say_error("TCP and HTTP checks fail: cannot start %s: %s", launch.path,
+		say_error("TCP, HTTP and gRPC checks fail: cannot start %s: %s", launch.path,
 			  strerror(launch.error));
 		prober.quiet = true;
 	}
@@ -162,6 +162,6 @@ void prober_stop(void)
 void prober_metrics(struct metrics_page *page)
 {
 	metrics_single(page, "probe_starts_total", "counter",
-		       "Attempts to start the process that runs TCP and HTTP checks.",
+		       "Attempts to start the process that runs TCP, HTTP and gRPC checks.",
 		       prober.starts);
 }

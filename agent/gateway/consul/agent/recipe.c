@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <strings.h>
 #include "define.h"
+#include "gateway/consul/probe/protocol.h"
 #include "recipe.h"
 
 #define ALNUM "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
@@ -72,6 +73,17 @@ static bool valid_headers(json_t *headers)
 	return true;
 }
 
+static void parse_tls(json_t *recipe, const json_t *given, struct fault *fault)
+{
+	const char *name = body_text(given, "TLSServerName", fault);
+
+	if (name[strspn(name, ALNUM ".-_")] || strlen(name) > NAME_MOST)
+		invalid(fault, "TLSServerName must be a host name");
+	if (*name)
+		set(recipe, "TLSServerName", json_string(name), fault);
+	copy_flag(recipe, given, "TLSSkipVerify", fault);
+}
+
 static void parse_http(json_t *recipe, const json_t *given, const char *url, struct fault *fault)
 {
 	json_t *headers = body_typed(given, "Header", JSON_OBJECT, fault);
@@ -89,45 +101,69 @@ static void parse_http(json_t *recipe, const json_t *given, const char *url, str
 	set(recipe, "Body", json_string(body_text(given, "Body", fault)), fault);
 	if (headers)
 		set(recipe, "Header", json_incref(headers), fault);
-	copy_flag(recipe, given, "TLSSkipVerify", fault);
+	parse_tls(recipe, given, fault);
 	copy_flag(recipe, given, "DisableRedirects", fault);
+}
+
+/* Are the first @length bytes of @text HOST:PORT? */
+static bool is_target(const char *text, size_t length)
+{
+	const char *colon = memrchr(text, ':', length);
+	unsigned long port;
+
+	if (!colon || strspn(text, ALNUM ".-_:[]%") != length ||
+	    colon + 1 + strspn(colon + 1, "0123456789") != text + length)
+		return false;
+	port = strtoul(colon + 1, NULL, 10);
+	return port && port <= UINT16_MAX;
 }
 
 static void parse_tcp(json_t *recipe, const char *target, struct fault *fault)
 {
-	const char *colon = strrchr(target, ':');
-	uint64_t port;
-
-	if (!colon || !parse_number(colon + 1, &port) || !port || port > UINT16_MAX ||
-	    target[strspn(target, ALNUM ".-_:[]%")])
+	if (!is_target(target, strlen(target)))
 		invalid(fault, "TCP must be HOST:PORT");
 	set(recipe, "TCP", json_string(target), fault);
+}
+
+static void parse_grpc(json_t *recipe, const json_t *given, const char *target, struct fault *fault)
+{
+	const size_t length = strcspn(target, "/");
+
+	if (!is_target(target, length) || strlen(target + length) > 1 + PROBE_SERVICE_MOST)
+		invalid(fault, "GRPC must be HOST:PORT, or HOST:PORT/SERVICE with up to 512 bytes");
+	set(recipe, "GRPC", json_string(target), fault);
+	copy_flag(recipe, given, "GRPCUseTLS", fault);
+	parse_tls(recipe, given, fault);
 }
 
 static const char *parse_type(json_t *recipe, const json_t *given, struct fault *fault)
 {
 	const char *http = body_text(given, "HTTP", fault), *tcp = body_text(given, "TCP", fault);
+	const char *grpc = body_text(given, "GRPC", fault);
 	const bool interval = copy_duration(recipe, given, "Interval", fault);
 	const bool ttl = copy_duration(recipe, given, "TTL", fault);
+	const int targets = !!*http + !!*tcp + !!*grpc;
 
 	if (interval && ttl)
 		invalid(fault, "Interval and TTL cannot both be specified");
-	if (!*http && !*tcp) {
+	if (!targets) {
 		if (!ttl)
 			invalid(fault, "TTL must be > 0 for TTL checks");
 		return "ttl";
 	}
 	if (!interval)
-		invalid(fault, "Interval must be > 0 for HTTP or TCP checks");
-	if (*http && *tcp)
-		invalid(fault, "HTTP and TCP cannot both be specified");
+		invalid(fault, "Interval must be > 0 for HTTP, TCP or gRPC checks");
+	if (targets > 1)
+		invalid(fault, "only one of HTTP, TCP and GRPC can be specified");
 	if (!copy_duration(recipe, given, "Timeout", fault))
 		set(recipe, "Timeout", json_integer(TIMEOUT_US), fault);
 	if (*http)
 		parse_http(recipe, given, http, fault);
-	else
+	else if (*tcp)
 		parse_tcp(recipe, tcp, fault);
-	return *http ? "http" : "tcp";
+	else
+		parse_grpc(recipe, given, grpc, fault);
+	return *http ? "http" : *tcp ? "tcp" : "grpc";
 }
 
 json_t *recipe_parse(const json_t *given, const char **type, struct fault *fault)

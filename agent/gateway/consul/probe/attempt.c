@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "attempt.h"
+#include "grpc.h"
+#include "trust.h"
 
 #define REDIRECTS_MOST 10L
 
@@ -10,7 +12,9 @@ struct attempt {
 	struct probe_ticket ticket;
 	json_t *definition;
 	CURL *easy;
-	struct curl_slist *headers;
+	struct curl_slist *headers, *detour;
+	struct trust trust;
+	struct grpc_call call;
 	char error[CURL_ERROR_SIZE];
 	char body[PROBE_OUTPUT_MOST];
 	size_t length;
@@ -32,10 +36,11 @@ static const char *text(const struct attempt *attempt, const char *name)
 static size_t take_body(char *bytes, size_t size, size_t n, void *context)
 {
 	struct attempt *attempt = context;
+	const char nul = field(attempt, "GRPC") ? '\0' : '?';
 	size_t i;
 
 	for (i = 0; i < size * n && attempt->length < sizeof(attempt->body); i++)
-		attempt->body[attempt->length++] = bytes[i] ?: '?';
+		attempt->body[attempt->length++] = bytes[i] ?: nul;
 	return i;
 }
 
@@ -70,7 +75,7 @@ static bool set_headers(struct attempt *attempt)
 				return false;
 		}
 	}
-	return SET(attempt, HTTPHEADER, attempt->headers);
+	return true;
 }
 
 static bool set_method(struct attempt *attempt)
@@ -85,18 +90,83 @@ static bool set_method(struct attempt *attempt)
 	return post || SET(attempt, CUSTOMREQUEST, method);
 }
 
-static bool set_http(struct attempt *attempt)
+/*
+ * libcurl takes the name for TLS from the URL. So put TLSServerName there, and send the
+ * connection and the Host header to the original host. A Host of the definition comes first.
+ */
+static bool set_server_name(struct attempt *attempt, const char *target)
 {
-	const long verify = !json_is_true(field(attempt, "TLSSkipVerify"));
-	const long follow = !json_is_true(field(attempt, "DisableRedirects"));
+	char *host = NULL, *port = NULL, *renamed = NULL, both[512], detour[1024];
+	const char *name = text(attempt, "TLSServerName");
+	CURLU *url = curl_url();
+	bool fine = url && !curl_url_set(url, CURLUPART_URL, target, 0) &&
+		    !curl_url_get(url, CURLUPART_HOST, &host, 0) &&
+		    !curl_url_get(url, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) &&
+		    !curl_url_set(url, CURLUPART_HOST, name, 0) &&
+		    !curl_url_get(url, CURLUPART_URL, &renamed, 0);
 
-	return SET(attempt, URL, text(attempt, "HTTP")) &&
+	if (fine) {
+		snprintf(both, sizeof(both), "%s:%s", host, port);
+		snprintf(detour, sizeof(detour), "%s:%s:%s", name, port, both);
+		attempt->detour = curl_slist_append(NULL, detour);
+		fine = attempt->detour && SET(attempt, CONNECT_TO, attempt->detour) &&
+		       SET(attempt, URL, renamed) &&
+		       add_header(attempt, "Host", strcmp(port, "443") ? both : host);
+	}
+	curl_free(host);
+	curl_free(port);
+	curl_free(renamed);
+	curl_url_cleanup(url);
+	return fine;
+}
+
+/* What HTTP and gRPC share. It comes after their headers. */
+static bool set_request(struct attempt *attempt, const char *url)
+{
+	const char *name = text(attempt, "TLSServerName");
+	const bool renames = *name && !strncasecmp(url, "https:", strlen("https:"));
+	long verify;
+
+	attempt->trust = (struct trust){ .easy = attempt->easy, .name = name };
+	verify = !json_is_true(field(attempt, "TLSSkipVerify")) &&
+		 !trust_take_over(&attempt->trust);
+	return (renames ? set_server_name(attempt, url) : SET(attempt, URL, url)) &&
+	       SET(attempt, HTTPHEADER, attempt->headers) &&
 	       SET(attempt, USERAGENT, "Consul Health Check") &&
-	       SET(attempt, FOLLOWLOCATION, follow) && SET(attempt, MAXREDIRS, REDIRECTS_MOST) &&
 	       SET(attempt, SSL_VERIFYPEER, verify) && SET(attempt, SSL_VERIFYHOST, 2 * verify) &&
 	       (verify || (SET(attempt, CAINFO, NULL) && SET(attempt, CAPATH, NULL))) &&
-	       SET(attempt, WRITEFUNCTION, take_body) && SET(attempt, WRITEDATA, attempt) &&
-	       set_method(attempt) && set_headers(attempt);
+	       SET(attempt, WRITEFUNCTION, take_body) && SET(attempt, WRITEDATA, attempt);
+}
+
+static bool set_http(struct attempt *attempt)
+{
+	const long follow = !json_is_true(field(attempt, "DisableRedirects"));
+
+	return SET(attempt, FOLLOWLOCATION, follow) && SET(attempt, MAXREDIRS, REDIRECTS_MOST) &&
+	       set_method(attempt) && set_headers(attempt) &&
+	       set_request(attempt, text(attempt, "HTTP"));
+}
+
+static bool set_grpc(struct attempt *attempt)
+{
+	const char *target = text(attempt, "GRPC"), *slash = strchrnul(target, '/');
+	const long length = grpc_ask(&attempt->call, slash + !!*slash);
+	const bool tls = json_is_true(field(attempt, "GRPCUseTLS"));
+	char *url;
+	bool fine;
+
+	if (asprintf(&url, "http%s://%s%.*s" GRPC_PATH, tls ? "s" : "",
+		     *target == ':' ? "localhost" : "", (int)(slash - target), target) < 0)
+		return false;
+	fine = SET(attempt, HTTP_VERSION, (long)CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE) &&
+	       SET(attempt, POSTFIELDSIZE, length) &&
+	       SET(attempt, POSTFIELDS, (char *)attempt->call.request) &&
+	       SET(attempt, HEADERFUNCTION, grpc_take_field) &&
+	       SET(attempt, HEADERDATA, &attempt->call) &&
+	       add_header(attempt, "Content-Type", "application/grpc") &&
+	       add_header(attempt, "TE", "trailers") && set_request(attempt, url);
+	free(url);
+	return fine;
 }
 
 static bool set_tcp(struct attempt *attempt)
@@ -138,13 +208,15 @@ static bool set_options(struct attempt *attempt)
 	       SET(attempt, FRESH_CONNECT, 1L) && SET(attempt, FORBID_REUSE, 1L) &&
 	       SET(attempt, DNS_CACHE_TIMEOUT, 0L) &&
 	       SET(attempt, TIMEOUT_MS, (long)(ms < INT_MAX ? ms : INT_MAX)) &&
-	       (*text(attempt, "TCP") ? set_tcp(attempt) : set_http(attempt));
+	       (*text(attempt, "TCP") ? set_tcp(attempt) :
+		*text(attempt, "GRPC") ? set_grpc(attempt) : set_http(attempt));
 }
 
 static void attempt_free(struct attempt *attempt)
 {
 	curl_easy_cleanup(attempt->easy);
 	curl_slist_free_all(attempt->headers);
+	curl_slist_free_all(attempt->detour);
 	json_decref(attempt->definition);
 	free(attempt);
 }
@@ -177,9 +249,22 @@ static int name_request(const struct attempt *attempt, char *output, size_t size
 	return strlen(output);
 }
 
+static enum probe_verdict judge_grpc(const struct attempt *attempt, const char *error, char *output,
+				     size_t size)
+{
+	const int n = snprintf(output, size, "gRPC check %.1000s: ", text(attempt, "GRPC"));
+
+	if (!*attempt->call.status)
+		snprintf(output + n, size - n, "%s", error);
+	else if (grpc_serves(&attempt->call, attempt->body, attempt->length, output + n, size - n))
+		return PROBE_PASSING;
+	return PROBE_CRITICAL;
+}
+
 static enum probe_verdict judge(struct attempt *attempt, CURLcode code, char *output, size_t size)
 {
-	const char *error = *attempt->error ? attempt->error : curl_easy_strerror(code);
+	const char *error = *attempt->trust.error ? attempt->trust.error :
+			    *attempt->error ? attempt->error : curl_easy_strerror(code);
 	const char *target = text(attempt, "TCP");
 	long status = 0;
 	bool cut_short;
@@ -189,6 +274,8 @@ static enum probe_verdict judge(struct attempt *attempt, CURLcode code, char *ou
 		snprintf(output, size, "TCP connect %s: %s", target, code ? error : "Success");
 		return code ? PROBE_CRITICAL : PROBE_PASSING;
 	}
+	if (*text(attempt, "GRPC"))
+		return judge_grpc(attempt, code ? error : "not a gRPC server", output, size);
 	n = name_request(attempt, output, size / 2);
 	curl_easy_getinfo(attempt->easy, CURLINFO_RESPONSE_CODE, &status);
 	/* As in Consul, only the status counts, even if the body or TLS ends abruptly. */

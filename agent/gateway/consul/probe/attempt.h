@@ -2,7 +2,7 @@
 #ifndef _PAXOS_CONSUL_PROBE_ATTEMPT_H
 #define _PAXOS_CONSUL_PROBE_ATTEMPT_H
 
-/* One run of a TCP or HTTP check. */
+/* One run of a TCP, HTTP or gRPC check. */
 
 #include <curl/curl.h>
 #include <stdbool.h>

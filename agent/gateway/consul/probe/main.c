@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Runs the TCP and HTTP checks of paxos-consul without that program's privileges. */
+/* Runs the TCP, HTTP and gRPC checks of paxos-consul without that program's privileges. */
 #include <dirent.h>
 #include <err.h>
 #include <errno.h>

@@ -11,6 +11,7 @@
 
 #define PROBE_PROGRAM "paxos-consul-probe"
 #define PROBE_OUTPUT_MOST 4096
+#define PROBE_SERVICE_MOST 512	/* bytes of the name that a gRPC check asks for */
 
 /* Copied from an order to its result. */
 struct probe_ticket {

@@ -2,7 +2,7 @@
 PROGRAMS += $(B)/paxos-consul-probe
 
 CONSUL_PROBE_SOURCES := $(wildcard agent/gateway/consul/probe/*.c)
-CONSUL_PROBE_LIBS := -lcurl -ljansson
+CONSUL_PROBE_LIBS := -lcurl -lgnutls -ljansson
 
 $(B)/paxos-consul-probe: $(call fast,$(CONSUL_PROBE_SOURCES))
 	$(call link,$(CONSUL_PROBE_LIBS))

@@ -137,14 +137,17 @@ def test_refusals_say_why_and_change_nothing() -> None:
         answer = gateway.request("PUT", "/v1/agent/service/register", dict(service, Name="x"))
         assert answer.status // 100 == 4 and why in answer.body.decode(), (why, answer)
 
-    for kind in "Script", "Args", "DockerContainerID", "GRPC", "alias_service", "H2PING", "UDP":
-        refused("only TTL, TCP and HTTP", Check={kind: gateway.address, "Interval": "1s"})
+    for kind in "Script", "Args", "DockerContainerID", "alias_service", "H2PING", "UDP":
+        refused("only TTL, TCP, HTTP and gRPC", Check={kind: gateway.address, "Interval": "1s"})
     web = {"HTTP": f"http://{gateway.address}/", "Interval": "1s"}
     refused("URL", Check={**web, "HTTP": gateway.config.as_uri()})
     refused("Method", Check={**web, "Method": "GET /"})
     refused("Header", Check=dict(web, Header={"A": ["b\r\nC: d"]}))
     refused("exceeds", Check={**web, "Body": "x" * 30000})
     refused("HOST:PORT", Check={"TCP": web["HTTP"], "Interval": "1s"})
+    refused("HOST:PORT/SERVICE", Check={"GRPC": "127.0.0.1/health", "Interval": "1s"})
+    refused("only one of", Check={**web, "GRPC": gateway.address})
+    refused("host name", Check={**web, "TLSServerName": "a/b"})
     refused("mesh", Connect={"SidecarService": {}})
     refused("reserved", ID="consul")
     refused("reserved", Check={"CheckID": "serfHealth", **TTL})

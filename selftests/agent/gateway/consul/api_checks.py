@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
-"""TTL, TCP and HTTP checks, and the probe that runs them. All targets are the test's own."""
+"""TTL, TCP, HTTP and gRPC checks, and the probe that runs them. All targets are the test's own."""
 import contextlib
 import ctypes
 import os
@@ -18,6 +18,7 @@ from pathlib import Path
 from cases import cleanup, equal, main, start, until
 from local import contents, get, probes, put, reaches, stored
 from servers import PATIENCE, SANITIZED, Gateway, exchange, free_port
+from targets import LONG, grpc_server
 
 SYS_PIDFD_GETFD = 438
 
@@ -124,6 +125,22 @@ def test_http_and_tcp_results() -> None:
     assert not select.select([ftp], [], [], 0)[0]
     listener.close()
     reaches(gateway, tcp="critical")
+
+
+def test_grpc_results() -> None:
+    server = grpc_server()
+    gateway, = start()
+    expected = {server: "success", f"{server}/up": "success", f"{server}/{LONG}": "success",
+                f"{server}/down": "NOT_SERVING", f"{server}/unsure": "UNKNOWN",
+                f"{server}/other": "code = 5 desc = unknown service",
+                gateway.address: ""}
+    for n, target in enumerate(expected):
+        add(gateway, str(n), GRPC=target, Status="warning")
+    reaches(gateway, **{str(n): "passing" if output == "success" else "critical"
+                        for n, output in enumerate(expected.values())})
+    for output, end in zip(stored(gateway, "Output").values(), expected.values()):
+        assert output.endswith(end), (output, end)
+    equal(set(stored(gateway, "Type").values()), {"grpc"})
 
 
 def test_thresholds_count_results_in_a_row() -> None:

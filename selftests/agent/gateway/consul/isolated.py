@@ -1,23 +1,29 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
-"""Cases that need namespaces: listeners on all addresses, and a gateway with all capabilities."""
+"""Cases that need namespaces: listeners on all addresses, all capabilities, and other CAs."""
 import contextlib
+import ctypes
 import http.client
 import os
+import re
 import socket
 import ssl
 import subprocess
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import dns.message
 import dns.query
 
-from cases import equal, main, start, until
-from local import probes, put, reaches
+from cases import cleanup, equal, main, start, until
+from local import probes, put, reaches, stored
 from servers import PATIENCE, PROGRAM, exchange
+from targets import grpc_server
 import pki
 
 TOKEN = "write-0123456789abcdef"
+CLONE_NEWNS = 0x20000
 
 
 def test_a_public_listener_with_tls_and_tokens_gets_no_warning() -> None:
@@ -74,6 +80,77 @@ def test_the_probe_is_unprivileged() -> None:
     assert gateway.process
     parent = gateway.process.pid
     until(lambda: not sockets(probe) & sockets(parent))
+
+
+class Handler(BaseHTTPRequestHandler):
+    """Notes each request with its Host and its name for TLS. /PATH?URL redirects."""
+
+    seen: list[tuple[str, str, object]] = []
+
+    def do_GET(self) -> None:
+        path, _, location = self.path.partition("?")
+        self.seen.append((path, self.headers["Host"], getattr(self.connection, "asked", None)))
+        self.send_response_only(302 if location else 200)
+        self.send_header("Location", location)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
+
+def https_server(certificate: str) -> str:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(f"{certificate}.pem", f"{certificate}.key")
+    context.sni_callback = lambda connection, name, _: setattr(connection, "asked", name)
+    server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+    server.socket.listen(64)
+    threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+    cleanup.callback(server.shutdown)
+    return f"127.0.0.1:{server.server_port}"
+
+
+def test_checks_verify_servers_and_read_the_cas_only_when_they_change() -> None:
+    for ca in "ca", "other":
+        pki.issue(ca, "authority")
+        pki.issue(f"{ca}-server", "server", ca)
+    pki.issue("old", "server", "ca", dates="-startdate 200101000000Z -enddate 200102000000Z")
+    Path("certs").mkdir()
+    bundle = Path("certs/ca-certificates.crt")
+    bundle.write_text(pki.read("ca.pem") + "#\n" * 50_000)
+    assert not ctypes.CDLL(None).unshare(CLONE_NEWNS)
+    subprocess.run("mount --make-rprivate / && mount --bind certs /etc/ssl/certs", shell=True,
+                   check=True)
+    cleanup.callback(subprocess.run, ["umount", "/etc/ssl/certs"], check=True)
+    good, unknown, old = map(https_server, ("ca-server", "other-server", "old"))
+    grpc = {"GRPC": grpc_server("ca-server"), "GRPCUseTLS": True}
+    passing: dict[str, dict[str, object]] = {
+        "good": {"HTTP": f"https://{good}/good"}, "grpc": grpc,
+        "named": {"HTTP": f"https://{good}/?/named", "TLSServerName": "localhost"},
+        "skipped": {"HTTP": f"https://{old}/skipped", "TLSServerName": "a.test",
+                    "TLSSkipVerify": True, "Header": {"Host": ["own"]}}}
+    failing: dict[str, dict[str, object]] = {
+        "unknown": {"HTTP": f"https://{unknown}/unknown"}, "old": {"HTTP": f"https://{old}/old"},
+        "moved": {"HTTP": f"https://{good}/?https://{old}/moved"},
+        "misnamed": {"HTTP": f"https://{good}/misnamed", "TLSServerName": "a.test"},
+        "grpc_misnamed": {**grpc, "TLSServerName": "a.test"}}
+    gateway, = start()
+    for name, fields in (passing | failing).items():
+        put(gateway, "check/register", Name=name, Interval="300ms", Timeout="5m", Status="warning",
+            **fields)
+    reaches(gateway, **dict.fromkeys(passing, "passing"), **dict.fromkeys(failing, "critical"))
+    assert all("cannot verify" in stored(gateway, "Output")[name] for name in failing)
+    equal({request for request in Handler.seen if request[0] != "/"},
+          {("/good", good, None), ("/named", good, "localhost"), ("/skipped", "own", "a.test")})
+
+    def bytes_read() -> int:
+        return int(re.findall(r"rchar: (\d+)", Path(f"/proc/{probe}/io").read_text())[0])
+
+    probe, = probes(gateway)
+    before, requests = bytes_read(), len(Handler.seen)
+    until(lambda: len(Handler.seen) > requests + 5)
+    # Once is allowed, because a minute may have passed.
+    assert bytes_read() - before < 2 * bundle.stat().st_size
+    Path("other.pem").replace(bundle)
+    reaches(gateway, good="critical", unknown="passing")
 
 
 main(globals(), isolated=True)
