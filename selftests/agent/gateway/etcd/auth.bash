@@ -80,6 +80,8 @@ users_and_tokens_survive_a_restart() {
 }
 
 another_prefix_has_its_own_users() {
+	# One within another is served only if it is in use already.
+	on_host_1 'paxosctl kv put -g 1 auth/user/old 1'
 	serve 3 auth/user
 	[ -z "$(at=localhost:20010 ctl user list)" ]
 }
