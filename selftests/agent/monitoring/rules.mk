@@ -12,7 +12,7 @@ $(B)/agent/monitoring/zookeeper_page: $(call fast,$(filter-out %/main,$(ZOOKEEPE
 $(B)/agent/monitoring/consul_page: $(call fast,$(filter-out %/main,$(CONSUL_SOURCES)))
 $(call fast,selftests/agent/monitoring/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(MONITORING_PAGES): $(B)/agent/%: $(call fast,selftests/agent/%)
-	$(call link,$(ETCD_LIBS) $(CONSUL_LIBS) $(call wrap,census_nodes))
+	$(call link,$(ETCD_LIBS) $(CONSUL_LIBS) $(ZOOKEEPER_LIBS) $(call wrap,census_nodes))
 
 check-monitoring: $(MONITORING_PAGES)
 	@selftests/agent/monitoring/check.py $(<D)
