@@ -24,6 +24,8 @@ def three_hosts_begin_with_paxosd_init():
             systemctl enable --now paxosd@one""")
     local.until(lambda: all(status(host)["level"] >= 4 for host in hosts.ALL))
     start_gateways(*hosts.ALL)
+    local.until(lambda: any("zk_synced_followers\t2\n" in raw.four_letters(port, "mntr")
+                            for port in hosts.PORTS.values()))
 
 
 def status(host):
@@ -36,6 +38,10 @@ def others(host):
 
 def follower():
     return others(local.until(hosts.leader))[0]
+
+
+def sessions_on(host):
+    return len(hosts.on(host, "ss -Htn state established sport 2181").splitlines())
 
 
 def connect(host, timeout=600000):

@@ -15,10 +15,6 @@ RIVALS = ("rival0", "rival1", "rival2")
 the = types.SimpleNamespace()
 
 
-def sessions_on(host):
-    return len(hosts.on(host, "ss -Htn state established sport 2181").splitlines())
-
-
 def connections():
     """How often each session has connected."""
     counts = {name: len(the.waiter.said(f"^{name} is (RE)?CONNECTED"))
@@ -39,7 +35,7 @@ def await_turns():
 def gather(host):
     """Move all sessions to HOST, by killing the other gateways. Return connections()."""
     cluster.kill_gateways(*cluster.others(host))
-    local.until(lambda: sessions_on(host) == len(connections()))
+    local.until(lambda: cluster.sessions_on(host) == len(connections()))
     await_turns()
     counts = connections()
     cluster.start_gateways(*cluster.others(host))

@@ -2,6 +2,7 @@
 """Runs the tests in order, and prints TAP. usage: main.py KERNEL [STAGE...]"""
 import sys
 
+import clickhouse
 import cluster
 import failover
 import hosts
@@ -23,7 +24,12 @@ STAGES = {
                 restart.all_hosts_restart_from_snapshots,
                 restart.an_expiry_after_a_snapshot_updates_the_parent),
     "restore": (restore.no_session_outlives_a_restore,),
+    # It leaves a host dead.
+    "clickhouse": (clickhouse.two_replicas_share_their_inserts, clickhouse.an_alter_reaches_both,
+                   clickhouse.inserts_go_on_when_the_leaders_host_dies,
+                   clickhouse.restarts_alters_and_merges_work_without_that_host),
 }
+USUAL = "failover", "partition", "restart", "restore"
 
 
 def the_kernel_has_not_complained():
@@ -33,10 +39,10 @@ def the_kernel_has_not_complained():
 kernel, *stages = sys.argv[1:]
 if unknown := set(stages) - set(STAGES):
     sys.exit(f"hosts: no such stage: {' '.join(unknown)}")
-tests = [test for stage in stages or STAGES for test in STAGES[stage]]
+tests = [test for stage in stages or USUAL for test in STAGES[stage]]
 with tap.run():
     hosts.boot(kernel, "one", "paxos-zookeeper", 2181)
     # Each test relies on the state that the one before has left.
     for test in cluster.three_hosts_begin_with_paxosd_init, *tests, the_kernel_has_not_complained:
-        if not tap.check(test, "zkcli", "holder", "waiter"):
+        if not tap.check(test, "zkcli", "holder", "waiter", *clickhouse.REPLICAS):
             break
