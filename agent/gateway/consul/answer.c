@@ -208,8 +208,9 @@ static void answer_finish(struct answer *answer)
 	buffer_free(&draft->text);
 	json_decref(draft->json);
 	request_release(draft->request);
-	TAILQ_FOREACH(delivery, &answer->waiting, link)
+	TAILQ_FOREACH(delivery, &answer->waiting, link) {
 		pace_queue(&delivery->request->task);
+	}
 }
 
 /* Returns whether more is left to build. */

@@ -81,7 +81,7 @@ def test_a_bad_file_is_named_and_changes_nothing() -> None:
             (b'{"service": {"name": "x", "port": "80"}}', "Port"),
             (b'{"service": {"name": "x", "a\\u001b": 1}}', "a\\x1b"),
             (b'{"check": {"name": "x", "ttl": 30}}', "unit"),
-            (b'{"check": {"name": "x", "args": ["true"]}}', "only TTL, TCP and HTTP"),
+            (b'{"check": {"name": "x", "args": ["true"]}}', "only TTL, TCP, HTTP and gRPC"),
             (b'{"check": {"name": "x", "ttl": "1s", "service_id": "no"}}', 'service "no"')):
         (gateway.services / "b.json").write_bytes(content)
         refused("b.json", why)
