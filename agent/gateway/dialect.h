@@ -8,8 +8,11 @@
 #include "gateway/net/call.h"
 
 struct foreign;
+#define FIRST_KEYS 2
+
 struct http1;
 struct metrics_page;
+struct paxos_item;
 struct protocol;
 struct wire_counters;
 
@@ -29,6 +32,8 @@ struct wire_counters;
  * @complete: sets the defaults that depend on other settings. Returns NULL, or what is wrong
  * @metrics: adds to those that every gateway has, perhaps in another thread
  * @stopped, @no_leader, @too_large: errors, in the words that clients look for
+ * @first_keys: sets the FIRST_KEYS puts that a new store gets along with the claim of Prefix,
+ *	so that both take one revision. May be NULL
  * @start: the listeners are open. Returns 0, or an exit status with a sentence in @error
  * @reload, @leave: SIGHUP has come; the gateway stops. These three may be NULL
  * @field: sees each header field of a request of HTTP/1. May be NULL
@@ -57,6 +62,7 @@ struct dialect {
 	const char *stopped;
 	const char *no_leader;
 	const char *too_large;
+	void (*first_keys)(struct gateway *gateway, struct paxos_item *puts);
 	int (*start)(char *error, size_t size);
 	void (*reload)(void);
 	void (*leave)(void);

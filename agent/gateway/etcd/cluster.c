@@ -5,6 +5,7 @@
 #include <string.h>
 #include <linux/paxos_keys.h>
 #include "answer.h"
+#include "cluster.h"
 #include "gateway/store/consistency.h"
 #include "gateway/store/group.h"
 #include "gateway/store/space.h"
@@ -21,6 +22,7 @@
  */
 
 #define URLS	 "etcd-urls/"
+#define OWN_URL	 "of/%u/%s"
 #define ID_SIZE	 16
 #define URL_KEY	 (ID_SIZE + SETTINGS_TEXT)
 #define OUTDATED 8
@@ -92,7 +94,7 @@ static void looked(struct store_call *ask, const struct paxos_result *answer)
 		else
 			several |= kind == URL_FOREIGN;
 	}
-	snprintf(own, sizeof(own), "of/%u/%s", ours->self, settings->prefix);
+	snprintf(own, sizeof(own), OWN_URL, ours->self, settings->prefix);
 	snprintf(shared, sizeof(shared), "%u", ours->self);
 	if (!bytes_are(was[URL_OURS], settings->advertise))
 		items[n++] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(own), url, 0);
@@ -113,6 +115,19 @@ static void advertise(struct advertisement *ours)
 	store_read(ours->gateway->store, &ours->ask, READ_LATEST,
 		   &(struct paxos_request){ .flags = PAXOS_F_PREFIX, .space = paxos_string(URLS) },
 		   looked);
+}
+
+/* Then advertise() has nothing to do, and the first put gets revision 2, as in etcd. */
+void cluster_first_keys(struct gateway *gateway, struct paxos_item *puts)
+{
+	static char own[sizeof(URLS) + URL_KEY], shared[sizeof(URLS) + ID_SIZE];
+	const struct paxos_bytes url = paxos_string(gateway->settings.advertise);
+	const unsigned int self = store_group(gateway->store)->self;
+
+	snprintf(own, sizeof(own), URLS OWN_URL, self, gateway->settings.prefix);
+	snprintf(shared, sizeof(shared), URLS "%u", self);
+	puts[0] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(own), url, 0);
+	puts[1] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(shared), url, 0);
 }
 
 /* Clients learn from any member where else they can go, so tell the others our URL. */

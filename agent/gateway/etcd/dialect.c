@@ -2,6 +2,7 @@
 #include <string.h>
 #include <linux/paxos_keys.h>
 #include <systemd/sd-daemon.h>
+#include "cluster.h"
 #include "gateway/dialect.h"
 #include "gateway/foreign.h"
 #include "gateway/metrics.h"
@@ -142,6 +143,7 @@ const struct dialect dialect = {
 	.stopped = "etcdserver: server stopped",
 	.no_leader = "etcdserver: no leader",
 	.too_large = "etcdserver: request is too large",
+	.first_keys = cluster_first_keys,
 	.request = take_request,
 	.refuse = http_refuse,
 };

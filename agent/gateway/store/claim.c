@@ -88,15 +88,18 @@ static void claim_written(struct store_call *ask, const struct paxos_result *ans
 
 static void claim_write(void)
 {
-	const struct paxos_item items[] = {
+	struct paxos_item items[3 + FIRST_KEYS] = {
 		paxos_if(PAXOS_KV_TARGET_MOD, paxos_string(CLAIMS), PAXOS_KV_RELATION_EQUAL,
 			 claim.guard),
 		paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(CLAIMS), paxos_string(""), 0),
 		paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(claim.key), paxos_string(""), 0),
 	};
+	const bool first = !claim.revision && dialect.first_keys;
 
+	if (first)
+		dialect.first_keys(claim.gateway, items + 3);
 	store_ask(claim.gateway->store, &claim.ask, &(struct paxos_request){
-		.op = PAXOS_OP_TXN, .items = items, .n_items = sizeof(items) / sizeof(items[0]),
+		.op = PAXOS_OP_TXN, .items = items, .n_items = first ? 3 + FIRST_KEYS : 3,
 	}, claim_written);
 }
 

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "echo.h"
+#include "gateway/etcd/cluster.h"
 #include "gateway/store/claim.h"
 #include "gateway/store/leader.h"
 #include "gateway/store/usage.h"
@@ -60,6 +61,11 @@ int claim_start(struct gateway *gateway, char *error, size_t size)
 {
 	(void)gateway, (void)error, (void)size;
 	return 0;
+}
+
+void cluster_first_keys(struct gateway *gateway, struct paxos_item *puts)
+{
+	(void)gateway, (void)puts;
 }
 
 int usage_start(struct gateway *gateway)

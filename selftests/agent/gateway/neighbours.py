@@ -140,7 +140,7 @@ def test_member_lists_during_an_upgrade():
 def test_prefixes_must_not_overlap():
     hosts = cluster()
     etcd = hosts.start("etcd", "Prefix = apps/etcd/")
-    etcd.etcd("kv/put", key=b"a")
+    equal(etcd.etcd("kv/put", key=b"a")["header"]["revision"], "2")     # as in a new etcd
     for kind, prefix in (("zookeeper", "apps/etcd/"), ("consul", "apps/"), ("etcd", "apps/etcd/x/")):
         gateway = hosts.prepare(kind, f"Prefix = {prefix}", member=2)
         done = subprocess.run([gateway.program, gateway.config], env=gateway.env, text=True,
