@@ -294,7 +294,8 @@ static void bulk_take(struct store_call *call, const struct paxos_result *page)
 		/* A page has all keys of its first node, but perhaps not of its last. */
 		if (end == page->n_pairs && page->more && cell != bulk->reading)
 			break;
-		if (!cell_fill(request, cell, end > first ? &page->pairs[first] : NULL, end - first))
+		if (!cell_fill(request, cell, end > first ? &page->pairs[first] : NULL,
+			       end - first))
 			return;
 	}
 	bulk_go_on(request, cell);

@@ -121,11 +121,9 @@ static void batch_begin(void)
 
 static const struct paxos_result *batch_call(void)
 {
-	const struct batch_items *items = batch_finish(&batch.txn);
+	const struct batch_items *items = needed((void *)batch_finish(&batch.txn));
 	const struct paxos_result *answer;
 
-	if (!items)
-		needed(NULL);
 	answer = paxos_call(client, &(struct paxos_request){
 		.op = PAXOS_OP_TXN, .timeout = WRITE_MS, .space = space,
 		.items = items->at, .n_items = items->n,

@@ -67,18 +67,20 @@ def compare(parents, cases):
     for number, case in enumerate(cases):
         outcomes = []
         for top, more in (f"/a/{number}", []), (f"/b/{number}", pad):
-            all_ok(zk, [multi(create(top), create(f"{top}/d"), create(f"{top}/box", flags=CONTAINER),
-                              create(f"{top}/own", flags=EPHEMERAL), create(f"{top}/ro", acl=LOCKED),
-                              *(create(f"{top}/d/{name}") for name in "xyz"))])
+            all_ok(zk, [multi(
+                create(top), create(f"{top}/d"), create(f"{top}/box", flags=CONTAINER),
+                create(f"{top}/own", flags=EPHEMERAL), create(f"{top}/ro", acl=LOCKED),
+                *(create(f"{top}/d/{name}") for name in "xyz"))])
             events(zk)
             theirs, ours = case(top)
             all_ok(rival, theirs)
             steps = zk.ok(multi(*more, *ours))[len(more):]
-            outcomes.append((comparable(tuple(steps)), comparable(tuple(events(zk))), tree(zk, top)))
+            outcomes.append((comparable((*steps, *events(zk))), tree(zk, top)))
         equal((number, outcomes[1]), (number, outcomes[0]))
     keys = [json.loads(line)["key"] for line in
             gateway.paxosctl("kv", "get", "--prefix", "--json", "zookeeper/reap").splitlines()]
-    equal(*([key.replace(top, "", 1) for key in keys if top in key] for top in ("reap/a", "reap/b")))
+    equal(*([key.replace(top, "", 1) for key in keys if top in key]
+            for top in ("reap/a", "reap/b")))
 
 
 def checks(t):
@@ -97,7 +99,7 @@ CASES = (
     lambda t: ([create(f"{t}/d/w")], [create(f"{t}/d/a"), create(f"{t}/d/b")]),
     lambda t: ([create(f"{t}/d/w")], [create(f"{t}/d/s", flags=SEQUENTIAL)]),
     lambda t: ([delete(f"{t}/d/z")],
-               [delete(f"{t}/d/x"), create(f"{t}/d/x"), delete(f"{t}/d/x")]),
+               [delete(f"{t}/d/x"), create(f"{t}/d/x")] * 3),
     lambda t: ([set_acl(f"{t}/d", LOCKED)], [create(f"{t}/d/w")]),
     lambda t: ([set_acl(f"{t}/d", LOCKED)], [delete(f"{t}/d/x")]),
     lambda t: ([delete(f"{t}/box")], [create(f"{t}/box/w")]),
