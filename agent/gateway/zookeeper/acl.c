@@ -181,6 +181,7 @@ bool acl_allows(struct bytes acl, const struct identity *identity, unsigned int 
 		if (!(entry.permissions & permissions))
 			continue;
 		if (acl_is_anyone(entry) || identity_has(identity, entry.scheme, entry.id) ||
+		    (identity->sasl_super && bytes_are(entry.scheme, "sasl")) ||
 		    (bytes_are(entry.scheme, "ip") && network_has(entry.id, &identity->address)))
 			return true;
 	}

@@ -16,12 +16,15 @@ struct id {
 	char *name;
 };
 
-/* @address: without a family on a unix socket. @super: no ACL restricts it. */
+/*
+ * @address: without a family on a unix socket. @super: it has SuperDigest's password.
+ * @sasl_super: it has that of the SASL user "super", who matches every id of the scheme sasl.
+ */
 struct identity {
 	union address address;
 	struct id *ids;
 	unsigned int n_ids;
-	bool super;
+	bool super, sasl_super;
 };
 
 /* False: out of memory. */

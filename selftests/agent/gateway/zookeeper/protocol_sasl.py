@@ -64,6 +64,9 @@ def test_acls_know_users_by_their_passwords():
                         (resume(connect(gateway), gateway), [False, False])):
         equal([not zk.call(request).err for request in (get_data("/a"), set_data("/a", b""))],
               allowed)
+    ann.ok(create("/c", acl=[Acl(ALL, "digest", digest("eve:e")), Acl(READ, "sasl", "bob")]))
+    equal([root.call(request).err for request in (get_data("/c"), set_data("/c", b""))],
+          [Error.OK, Error.NO_AUTH])
     equal(resume(ann, gateway).call(get_data("/a")).err, Error.NO_AUTH)
 
 
@@ -135,7 +138,8 @@ def test_kerberos():
     equal(ids(log_in(gateway, kerberos("hbase/a"))), [("sasl", f"hbase@{REALM}")])
     restart_with("KerberosRemoveRealm = yes")
     for principal, name in ("hbase/a", "hbase"), ("super", "super"):
-        equal(ids(log_in(gateway, kerberos(principal))), [("sasl", name)])
+        zk = log_in(gateway, kerberos(principal))
+        equal((ids(zk), zk.call(get_data("/ann")).err), ([("sasl", name)], Error.NO_AUTH))
     Path("foreign.conf").write_text(configuration(kdc.port, "ELSEWHERE.TEST"))
     gateway.env["KRB5_CONFIG"] = os.path.abspath("foreign.conf")
     gateway.restart()
