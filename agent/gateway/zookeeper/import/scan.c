@@ -4,6 +4,7 @@
 #include "copy.h"
 #include "gateway/etcd/migrate/show.h"
 #include "gateway/zookeeper/layout.h"
+#include "gateway/zookeeper/options.h"
 #include "gateway/zookeeper/protocol.h"
 #include "scan.h"
 #include "source.h"
@@ -51,11 +52,15 @@ static bool acl_is_unfit(const struct znode *node)
 			if (ends_with(id, ":x") && !node->stat.ephemeral)
 				return report(HIDDEN_DIGEST, node,
 					      "ZooKeeper hides the digests of its ACL: use --credentials of a user with the ADMIN permission");
+		} else if (bytes_are(scheme, "sasl")) {
+			if (!options_sasl())
+				return report(SCHEME, node,
+					      "its ACL has the scheme 'sasl': set SASLUserFile or KerberosKeytab in the gateways' configuration");
 		} else if (!bytes_are(scheme, "world") && !bytes_are(scheme, "ip") &&
 			   !bytes_are(scheme, "x509")) {
 			snprintf(name, sizeof(name), "%s", show_bytes(scheme));
 			return report(SCHEME, node,
-				      "its ACL has the scheme '%s': change that to world, digest, ip or x509",
+				      "its ACL has the scheme '%s': change that to world, digest, ip, sasl or x509",
 				      name);
 		}
 	}

@@ -178,6 +178,16 @@ def what_cannot_be_kept_is_named_before_anything_is_written():
     assert not keys()
 
 
+def sasl_acls_are_kept_if_the_gateway_has_sasl():
+    users = gateways.work / "users"
+    users.touch(0o600)
+    with gateways[0].config.open("a") as config:
+        print(f"\nSASLUserFile = {users}", file=config)
+    source.ok(raw.create("/kafka", acl=(*raw.OPEN, Acl(raw.ALL, "sasl", "kafka"))))
+    ends(start(), 0)
+    is_copied()
+
+
 def quotas_are_named_and_left_out():
     quota = "/zookeeper/quota/app"
     do(source, [raw.create("/app"), raw.create(quota),
@@ -332,7 +342,7 @@ def a_large_tree_is_imported():
 TESTS = (every_kind_of_node_is_kept, ephemeral_nodes_count_as_deleted_and_may_expire_meanwhile,
          what_cannot_be_kept_is_named_before_anything_is_written, quotas_are_named_and_left_out,
          a_dry_run_writes_nothing, a_dry_run_checks_ephemeral_nodes,
-         a_target_in_use_is_refused,
+         sasl_acls_are_kept_if_the_gateway_has_sasl, a_target_in_use_is_refused,
          a_small_store_is_refused_and_the_advised_limit_is_enough,
          each_kind_of_write_to_the_source_is_noticed,
          an_interrupted_import_is_not_served_and_can_be_repeated, a_second_import_stops_the_first,
