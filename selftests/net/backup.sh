@@ -227,7 +227,7 @@ without_a_gap_the_log_stays() {
 		paxosctl snapshot restore -c $CONF.ahead /var/backups/one
 		cp $STATE.ahead/0*.snapshot $STATE"
 	start_host
-	not compgen -G "$PAXOS_RUN/lib-1/1/0000[1-9]*.snapshot"
+	not compgen -G "$PAXOS_RUN/lib-1/1/0000000[1-9]*.snapshot"
 	log_of 1 | grep 'a plain value'
 }
 
