@@ -156,7 +156,8 @@ void store_ask(struct store *store, struct store_call *call,
 	call->store = store;
 	call->done = done;
 	call->watches = request->op == PAXOS_OP_WATCH;
-	call->over_quota = !within_quota(store, request);
+	/* The ROOM item of a second attempt only bounds its share of the reserve. */
+	call->over_quota = !call->reserve && !within_quota(store, request);
 	rescue_prepare(store->gateway, call, request);
 	/* However many clients it has, a gateway has at most three watches that wait. */
 	reserve = call->watches ? PAXOS_KV_RESERVE_PLACES : call->reserve;

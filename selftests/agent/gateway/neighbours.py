@@ -229,6 +229,10 @@ def test_a_quota_stops_one_gateway_and_no_deletes():
         until(lambda: counts[-1] * 50000 < (gateway.used() or 0) < counts[-1] * 51000)
         assert counts[-1] > 20 and gateway.refusals() == {"quota": 1}, counts
     assert "NOSPACE" in etcd.page("/health")[1]
+    # Whoever is to delete must be able to connect, even if the store is full, too.
+    etcd.paxosctl("kv", "limit", str(sum(counts) * 50000))
+    zk = zookeeper.zookeeper()
+    etcd.paxosctl("kv", "limit", "64M")
     etcd.etcd("kv/deleterange", key=b"0", range_end=b"a")
     assert not any(zk.call(raw.delete(f"/{n}")).err for n in range(counts[1]))
     equal(consul.request("DELETE", "/v1/kv/?recurse")[0], 200)
