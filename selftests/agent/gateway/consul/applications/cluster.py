@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Three hosts with a gateway each, on the fake kernel or in a guest."""
+import http.client
+import json
+import socket
+import sys
+from pathlib import Path
+
+import hosts
+import local
+
+FAKE = sys.argv[1] == "--fake"
+
+
+def ask(port, path, body=None, method=None, headers=None):
+    """The body of an answer that must be a success; parsed if it is JSON."""
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=local.PATIENCE)
+    try:
+        connection.request(method or ("GET" if body is None else "PUT"), path,
+                           None if body is None else json.dumps(body), headers or {})
+        answer = connection.getresponse()
+        text = answer.read().decode()
+    except http.client.HTTPException as error:
+        raise OSError(error) from error
+    finally:
+        connection.close()
+    assert answer.status // 100 == 2, f"{path}: {answer.status} {text}"
+    return json.loads(text) if text and "json" in answer.headers.get_content_type() else text
+
+
+def address(host):
+    return f"127.0.0.1:{hosts.PORTS[host]}"
+
+
+def consul(path, body=None):
+    return ask(hosts.PORTS[3], f"/v1/{path}", body)
+
+
+def healthy(service):
+    """The nodes that have a healthy instance."""
+    return [entry["Node"]["Node"] for entry in consul(f"health/service/{service}")
+            if all(check["Status"] == "passing" for check in entry["Checks"])]
+
+
+def configure(name, settings):
+    path = local.work / name
+    path.write_text(settings if isinstance(settings, str) else json.dumps(settings))
+    return str(path)
+
+
+def settings(host):
+    """All programs are on this machine, so that is every node's address."""
+    return f"NodeName = host{host}\nNodeAddress = 127.0.0.1\nDNSListen = none\n"
+
+
+def start_fake():
+    local.sh("ip link set lo up; mkdir kernel services")
+    local.start("guest", [Path("build/fake/paxos-fake").absolute(), "kernel"])
+    local.until(lambda: "ready" in local.log("guest"))
+    for host in hosts.ALL:
+        file = configure(f"gateway{host}.conf", settings(host) + f"Listen = {address(host)}\n"
+                         f"ServiceDirectory = {local.work}/services\n")
+        local.start(f"gateway{host}", ["paxos-consul", file], env={
+            **local.environment, "LD_PRELOAD": str(Path("build/fake/preload.so").absolute()),
+            "PAXOS_FAKE": f"{local.work}/kernel/{host}"})
+
+
+def start_guest():
+    hosts.boot(sys.argv[1], "one", "paxos-consul", 8500)
+    hosts.await_boot()
+    hosts.on(1, "paxosd init /etc/paxos/one.conf 10.77.0.1 10.77.0.2 10.77.0.3")
+    for host in 2, 3:
+        hosts.on(host, """scp -p host1:/etc/paxos/one.conf /etc/paxos/
+            sed -i "s/^Self = .*/Self = $N/" /etc/paxos/one.conf
+            paxosd init /etc/paxos/one.conf""")
+    for host in hosts.ALL:
+        text = settings(host) + "Listen = 0.0.0.0\nAllowPlaintext = yes\nAllowAnonymous = yes\n"
+        hosts.on(host, f"""head -c {len(text)} >/etc/paxos/consul.conf
+            systemctl enable --now paxosd@one paxos-consul""", text.encode())
+
+
+def three_gateways_serve():
+    (start_fake if FAKE else start_guest)()
+    local.until(lambda: len(healthy("consul")) == 3)
+
+
+def kill(host):
+    if not FAKE:
+        hosts.kill(host)
+        return
+    with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as kernel:
+        kernel.connect(f"{local.work}/kernel/{host}")
+        kernel.send(b"fault cut")
+        kernel.recv(100)
+    local.stop(f"gateway{host}")
