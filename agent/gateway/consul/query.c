@@ -24,7 +24,9 @@
  * @read: of the keys; for the mirror, only its barrier
  * @highest: the last revision in which one of the @n @entries changed
  * @until: when it stops blocking; 0: it does not block
- * @turn: the queries of a topic read their keys again one at a time, to share the answer
+ * @least: the revision of a first page, which the answer must not be older than
+ * @turn: the queries of a topic read one at a time if they wake, or if it has several pages.
+ *	So they share the answer, and do not all hold a copy of the keys
  * @stirred: the topic has changed since the read began; @changed: since the query did
  */
 struct query {
@@ -39,15 +41,21 @@ struct query {
 	draft_step answer_list, answer_keys;
 	const struct entry *entries;
 	size_t n;
-	uint64_t highest, after, until;
+	uint64_t highest, after, until, least;
 	unsigned int restarts;
 	bool tree, stale, blocked, stirred, changed;
 	char topic[];
 };
 
 static LIST_HEAD(blocked, query) blocked;
+/* The last read of a prefix, if it has ended since a query last began to wait with a first page. */
+static struct {
+	char topic[KEY_SIZE];
+	uint64_t revision, index;
+} last_read;
 
 static void query_read(struct query *query, enum read_purpose purpose);
+static bool query_blocks(struct query *query, uint64_t index);
 
 /* Milliseconds since this host knew a leader; 0: it does. */
 static uint64_t last_contact(void)
@@ -105,8 +113,14 @@ static void query_resume(struct turn *turn)
 
 	query->request->contact = query->stale ? last_contact() : 0;
 	if (query->answer_keys && query->after < store_seen(consul->store) &&
-	    answer_share(query->request, query->answer_keys, query->after + 1))
+	    answer_share(query->request, query->answer_keys, MAX(query->after + 1, query->least)))
 		return;
+	/* Another query has just found the index, so this one needs no keys to block. */
+	if (!query->stirred && last_read.revision >= query->least &&
+	    !strcmp(last_read.topic, query->topic) && query_blocks(query, last_read.index)) {
+		turn_end(turn);
+		return;
+	}
 	query_subscribe(query);
 	query_read(query, READ_FOLLOW_UP);
 }
@@ -206,6 +220,11 @@ static void query_mirrored(struct feed_wait *wait)
 	/* The mirror may know of a deletion that the entries do not show yet. */
 	if (query->answer_keys)
 		index = MAX(query->highest, MIN(index, query->read.revision));
+	if (query->tree) {
+		snprintf(last_read.topic, sizeof(last_read.topic), "%s", query->topic);
+		last_read.revision = query->read.revision;
+		last_read.index = index ?: 1;
+	}
 	query_decide(query, index ?: 1);
 }
 
@@ -227,6 +246,12 @@ static void query_scanned(struct collection *all, int error, const struct paxos_
 
 	if (error == -ESTALE && query->restarts++ < RESTARTS) {
 		collection_start(all, consul->store);
+		return;
+	}
+	if (error == -EFBIG && all->one_page) {
+		query->least = all->revision;
+		*last_read.topic = '\0';
+		turn_take(&query->turn, query->topic, query_resume);
 		return;
 	}
 	query->entries = error ? NULL : entries_of(all, pairs, &n);
@@ -258,6 +283,7 @@ static void query_read(struct query *query, enum read_purpose purpose)
 {
 	query_unblock(query);
 	query->stirred = false;
+	query->read.one_page = query->tree && !query->turn.name;
 	if (query->stale)
 		purpose = READ_STALE;
 	if (query->answer_keys) {

@@ -71,6 +71,8 @@ static int collection_keep(struct collection *all, const struct paxos_result *pa
 	struct paxos_pair pair;
 	size_t i;
 
+	if (all->one_page && page->more)
+		return -EFBIG;
 	all->arena = all->arena ?: arena_new(MEMORY);
 	if (!all->arena)
 		return -ENOMEM;

@@ -49,6 +49,7 @@ static inline void scan_stop(struct scan *scan)
  *	collection_end(). A 0 byte follows each key and value
  * @revision: of the pairs
  * @arena: has their bytes
+ * @one_page: if there are more, fail with -EFBIG. @revision is set all the same
  */
 struct collection {
 	struct scan scan;
@@ -57,6 +58,7 @@ struct collection {
 	struct buffer pairs;
 	size_t charged;
 	struct arena *arena;
+	bool one_page;
 };
 
 void collection_start(struct collection *all, struct store *store);

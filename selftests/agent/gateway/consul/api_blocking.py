@@ -3,6 +3,7 @@
 """Blocking queries on keys and sessions, and the consistency modes."""
 import resource
 import socket
+from select import select
 
 from cases import cleanup, draw, equal, main, start, until
 from catalog import register
@@ -139,14 +140,18 @@ def test_only_a_stale_read_may_lag():
     equal([response.result().json[0]["ID"] for response in current], [holder] * 2)
 
 
-def test_queries_that_wake_together_may_read_more_than_fits_into_memory():
+def test_queries_that_start_or_wake_together_may_read_more_than_fits_into_memory():
     """The sanitized gateway has 64 MiB for all requests."""
     gateway, = start(1, METRICS, QUIET)
     run_all(gateway, [op("set", f"t/a/{n:01000}") for n in range(1000)])
     index = revision(gateway)
-    waiting = [blocked(gateway, "/v1/kv/t/?keys&separator=/", index) for _ in range(70)]
+    clients = [gateway.connect() for _ in range(200)]
+    for client in clients:
+        client.request("GET", f"/v1/kv/t/?keys&separator=/&index={index}")
+    sockets = [client.sock for client in clients]
+    until(lambda: metric(gateway, "blocking_queries") == 200 or select(sockets, [], [], 0)[0])
     put(gateway, "t/b")
-    equal({response.result().body for response in waiting}, {b'["t/a/","t/b"]'})
+    equal({client.getresponse().read() for client in clients}, {b'["t/a/","t/b"]'})
 
 
 def test_an_answer_is_built_once_for_all_who_ask_the_same():

@@ -47,17 +47,16 @@ def test_no_turn_is_long():
     run_all(other, [op("set", f"tree/{n}", bytes(300)) for n in range(RECORDS)])
     turns = Turns(gateway, PROMISED // SHARE)
 
-    def watch(count, what, path, change):
+    def watch(what, path, change):
         index = gateway.request("GET", f"/v1/{path}").index
-        clients = [send(gateway, f"{path}&index={index}") for _ in range(count)]
-        until(lambda: metric(gateway, "blocking_queries") == count)
-        with turns.measure(f"{count} blocking queries for {RECORDS} {what}"):
+        clients = [send(gateway, f"{path}&index={index}") for _ in range(CLIENTS)]
+        until(lambda: metric(gateway, "blocking_queries") == CLIENTS)
+        with turns.measure(f"{CLIENTS} blocking queries for {RECORDS} {what}"):
             change()
             equal({body(client) for client in clients}, {other.request("GET", f"/v1/{path}").body})
 
-    watch(CLIENTS, "checks", "health/state/any?", lambda: register_host(other, 0, "critical"))
-    # Fewer, because each reads all the keys for itself before it blocks.
-    watch(CLIENTS // 5, "keys", "kv/tree/?recurse", lambda: put(other, "tree/0"))
+    watch("checks", "health/state/any?", lambda: register_host(other, 0, "critical"))
+    watch("keys", "kv/tree/?recurse", lambda: put(other, "tree/0"))
     with turns.measure("four different lists at once"):
         for client in [send(gateway, path) for path in (
                 "health/service/app", "health/checks/app", "health/state/any?filter=Name==x",
