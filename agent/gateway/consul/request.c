@@ -113,10 +113,14 @@ static bool request_parse(struct request *request, const struct buffer *target)
 static void request_serve(struct request *request)
 {
 	const struct buffer *target = &request->http1->target;
+	const bool idle = pace_idle();
 
 	pace_spend(REQUEST_WORK + BYTE_WORK * (target->length + request->body.length));
 	if (request_parse(request, target))
 		route_request(request);
+	/* A short answer is then sent before the next read, which may find the client's end. */
+	if (idle)
+		pace_hurry();
 }
 
 static void request_resume(struct task *task)

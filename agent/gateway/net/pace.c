@@ -51,6 +51,17 @@ void pace_cancel(struct task *task)
 	task->queued = false;
 }
 
+bool pace_idle(void)
+{
+	return TAILQ_EMPTY(&pace.tasks);
+}
+
+void pace_hurry(void)
+{
+	if (!pace_idle())
+		sd_event_source_set_priority(pace.source, SD_EVENT_PRIORITY_IMPORTANT);
+}
+
 static int pace_run(sd_event_source *source, void *context)
 {
 	struct task *task;

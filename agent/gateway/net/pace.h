@@ -26,6 +26,9 @@ int pace_start(sd_event *event);
 /* Run @task once, after those that are queued. Nothing happens if it is among them. */
 void pace_queue(struct task *task);
 void pace_cancel(struct task *task);
+bool pace_idle(void);
+/* Give the next turn to the tasks that are queued, if any. */
+void pace_hurry(void);
 void pace_spend(size_t work);
 /* Is the budget of this turn used up? */
 bool pace_spent(void);

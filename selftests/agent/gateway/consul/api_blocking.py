@@ -204,6 +204,17 @@ def test_a_client_that_reads_late_or_leaves_holds_up_nobody():
     equal(responses[0].read().count(b'"Key"'), 20)
 
 
+def test_a_client_that_closes_its_end_gets_a_short_list_that_needs_no_quorum():
+    gateway, = start(1, QUIET)
+    gateway.ok("GET", "/v1/catalog/nodes")
+    for path in ("agent/checks", "catalog/nodes?stale") * 10:
+        with socket.create_connection(("127.0.0.1", gateway.port), PATIENCE) as client:
+            # The request and the end arrive together.
+            client.send(f"GET /v1/{path} HTTP/1.1\r\n\r\n".encode(), socket.MSG_MORE)
+            client.shutdown(socket.SHUT_WR)
+            equal(client.recv(12), b"HTTP/1.1 200")
+
+
 def test_5000_queries_wait_and_an_unrelated_write_rereads_none():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     gateway, = start(1, METRICS, QUIET, program=PROGRAM)
