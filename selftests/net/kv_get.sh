@@ -40,12 +40,16 @@ a_get_sees_what_another_host_has_just_put() {
 # together ITEM... [then ITEM...]...: gets in one datagram, and how they end
 together() { on 2 nlsend -k -n 1 get "$@" </dev/null | tee -a /dev/stderr; }
 
+# Without sharing, each datagram takes at least two. With it, only one does that the store's
+# tick interrupts.
 gets_in_one_datagram_share_a_round_trip() {
 	local one=(group=u32:1 timeout=u32:60000 key=text:one) all=() before i
-	for i in {1..19}; do all+=("${one[@]}" 'then'); done
+	for i in {1..4}; do all+=("${one[@]}" 'then'); done
 	before=$(counter 2 reads)
-	[ "$(together "${all[@]}" "${one[@]}")" = '20 answers, 0 errors' ]
-	[ "$(counter 2 reads)" -eq $((before + 1)) ]
+	for i in {1..8}; do
+		[ "$(together "${all[@]}" "${one[@]}")" = '5 answers, 0 errors' ]
+	done
+	[ "$(counter 2 reads)" -lt $((before + 2 * 8)) ]
 }
 
 a_get_is_answered_whatever_follows_it() {
