@@ -7,6 +7,8 @@
  *
  * It runs one priority above them, so it also stops a thread that spins. Timers on
  * their CPU clocks wake it: that costs a commit nothing, and an idle agent next to nothing.
+ * Such a timer fires only when its thread returns from the kernel, which one in direct
+ * reclaim may not do for minutes. So this thread also looks once a second.
  */
 
 #include <errno.h>
@@ -23,7 +25,7 @@
 #include "ioprio.h"
 
 #define SLICE_NS	25000000	/* of CPU time, between two checks of a thread */
-#define PENALTY_MS	1000		/* for which a demoted thread must keep to its share */
+#define PERIOD_MS	1000		/* for which a demoted thread must keep to its share */
 #define DISK_PERCENT	50
 #define HEART_PERCENT	25
 
@@ -109,23 +111,44 @@ static void release(struct urgent *urgent)
 	timer_delete(urgent->timer);
 }
 
+/* Its timer expired before it was demoted. Until that fires, it has not left the kernel. */
+static bool still_spins(const struct urgent *urgent)
+{
+	struct itimerspec left;
+
+	return urgent->demoted && !timer_gettime(urgent->timer, &left) && left.it_value.tv_nsec;
+}
+
 static void check_share(struct urgent *urgent)
 {
 	const uint64_t elapsed = agent_now() - urgent->since;
 	const uint64_t used = cpu_time(urgent) - urgent->used;
-	const bool exceeds = used > elapsed / 100 * urgent->percent;
+	const bool exceeds = used > elapsed / 100 * urgent->percent || still_spins(urgent);
 
-	if (urgent->demoted ? elapsed < PENALTY_MS * 1000000ULL : used < SLICE_NS)
+	if (elapsed < PERIOD_MS * 1000000ULL && (urgent->demoted || used < SLICE_NS))
 		return;
 	if (exceeds != urgent->demoted &&
 	    !set_priority(urgent->thread, exceeds ? NORMAL : URGENT))
 		urgent->demoted = exceeds;
 	begin_period(urgent);
-	if (!urgent->demoted || urgent->reported)
-		return;
+}
+
+/* Logging allocates, so it may spin in reclaim, too. Nobody has priority meanwhile. */
+static void report(struct urgent *urgent, const struct urgent *threads, size_t n)
+{
+	size_t i;
+
+	for (i = 0; i < n; i++)
+		set_priority(threads[i].thread, NORMAL);
+	set_priority(pthread_self(), NORMAL);
 	urgent->reported = true;
 	say_notice("the %s thread uses more than %u %% of a CPU: whenever it does, it runs without real-time priority",
 		   urgent->name, urgent->percent);
+	if (set_priority(pthread_self(), SUPERVISOR))
+		return;
+	for (i = 0; i < n; i++)
+		if (!threads[i].demoted)
+			set_priority(threads[i].thread, URGENT);
 }
 
 /* Until the agent ends. Returns an errno. */
@@ -136,19 +159,17 @@ static int supervise(const struct agent *agent, int timers, struct urgent *threa
 		{ .fd = timers, .events = POLLIN },
 	};
 	struct signalfd_siginfo expiry;
-	int ms = -1;
 	size_t i;
 
 	while (!events[0].revents) {
-		if (poll(events, 2, ms) < 0 && errno != EINTR)
+		if (poll(events, 2, PERIOD_MS) < 0 && errno != EINTR)
 			return errno;
 		if (read(timers, &expiry, sizeof(expiry)) < 0 && errno != EAGAIN)
 			return errno;
-		ms = -1;
 		for (i = 0; i < n; i++) {
 			check_share(&threads[i]);
-			if (threads[i].demoted)
-				ms = PENALTY_MS;
+			if (threads[i].demoted && !threads[i].reported)
+				report(&threads[i], threads, n);
 		}
 	}
 	return 0;

@@ -366,7 +366,7 @@ no_divergence() {
 # What makes a kernel fail is of one test.
 mend() {
 	local module
-	for module in paxos_fail paxos_corrupt; do
+	for module in paxos_fail paxos_corrupt paxos_spin; do
 		[ ! -d "/sys/module/$module" ] || rmmod "$module"
 	done
 }

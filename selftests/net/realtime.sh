@@ -72,8 +72,32 @@ it_can_be_turned_off() {
 	not grep real-time "$work/said"
 }
 
+# Timers on its CPU clock fire only when it returns from the kernel. Busy programs keep it
+# below its share, which must not get it promoted again.
+a_thread_loses_it_while_it_spins_in_the_kernel() {
+	local i
+	cluster down
+	cluster up 2
+	cluster kill --agent 2
+	agent=$(agent_pid 1)
+	until_true urgent "$ALL"
+	need_module paxos_spin
+	until_true urgent '(disk) 1 (realtime) 2'
+	for ((i = 0; i < 5 * $(nproc); i++)); do
+		while :; do :; done &
+	done
+	for i in {1..4}; do
+		nap 500
+		urgent '(disk) 1 (realtime) 2'
+	done
+	stop_spawned
+	rmmod paxos_spin
+	until_true urgent "$ALL"
+}
+
 run_tests \
 	only_votes_and_heartbeats_have_it_and_do_not_pass_it_on \
 	a_thread_loses_it_while_it_spins \
 	a_refusal_is_logged_once_and_the_agent_works \
-	it_can_be_turned_off
+	it_can_be_turned_off \
+	a_thread_loses_it_while_it_spins_in_the_kernel
