@@ -127,14 +127,17 @@ a_large_put_without_a_quorum_is_not_chosen() {
 	fails 'No such file' tell 5 get never
 }
 
+# Without their agents the others cannot vote. If they were cut off, the leader might notice
+# first, and refuse the put.
 a_group_goes_in_the_middle_of_a_large_put() {
-	local pid
+	local pid others=("$(agent_pid 2)" "$(agent_pid 3)")
 	user 1 5
-	cluster cut 1 2
-	cluster cut 1 3
+	tell 5 wait 60000
+	kill -STOP "${others[@]}"
 	tell 5 large never 300000 &
 	pid=$!
 	until_true is_not 1 pending 0
+	kill -KILL "${others[@]}"
 	cluster down
 	not wait "$pid"
 }
