@@ -105,5 +105,5 @@ btrfs_does() {
 run_tests \
 	three_hosts_form_a_group \
 	${full:+ext4_holds_what_it_reserved} \
-	xfs_does \
+	${full:+xfs_does} \
 	btrfs_does

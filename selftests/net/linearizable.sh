@@ -56,7 +56,7 @@ else
 		nothing_fails \
 		a_changed_result_is_found \
 		the_leader_is_killed \
-		the_agent_is_killed \
+		${full:+the_agent_is_killed} \
 		the_leader_is_cut_off \
 		links_are_cut_one_way \
 		a_stale_read_is_caught

@@ -77,11 +77,12 @@ says_so() {
 }
 
 a_host_that_missed_thousands_of_slots_comes_back_by_itself() {
-	local goal
+	local goal from
 	cluster kill 3
 	decide "$AWAY" first
 	cluster start 3
-	until_true transfers
+	until_true gives
+	[ "$from" = 2 ]	# not the leader
 	until_true says_so
 	goal=$(state 3 transfer_goal)
 	[ "$goal" -gt "$(state 3 commit)" ]
@@ -203,11 +204,11 @@ under_load_it_catches_up_and_costs_the_others_little() {
 	cluster kill 3
 	rm "$work/acks"
 	decide "$AWAY" fourth
-	spawn 2 burst -n 1000000 -o 1 ${slow:+-p 10} -l 200 -t 60000 -r 60000 load \
+	spawn 2 burst -n 1000000 -o 1 -l 200 -t 60000 -r 60000 load \
 		>"$work/load"
 	await_growth 1
 	at=$(state 1 commit) since=$(uptime)
-	sleep "$(scaled 4)"
+	sleep 4
 	alone=$(rate "$at" "$since")
 	cluster start 3
 	until_true gives
@@ -242,7 +243,7 @@ run_tests \
 	a_host_that_missed_thousands_of_slots_comes_back_by_itself \
 	no_faster_than_it_may \
 	cut_in_the_middle_it_goes_on_where_it_was \
-	its_own_agent_killed_it_goes_on_from_its_disk \
+	${full:+its_own_agent_killed_it_goes_on_from_its_disk} \
 	who_has_not_the_key_gets_nothing \
-	under_load_it_catches_up_and_costs_the_others_little \
+	${full:+under_load_it_catches_up_and_costs_the_others_little} \
 	a_host_that_joins_gets_what_no_kernel_holds

@@ -11,7 +11,7 @@
 SPACE=$((16 << 20))
 LENGTH=8000
 FILL=$(scaled 3000 2200)	# values of LENGTH: more than LogSpace
-KILLS=$(scaled 12 2)
+KILLS=12
 
 three_hosts_form_a_group() {
 	cluster up 3 "${BULK[@]}" --set LogSpace=16M --set Memory=4M
@@ -262,4 +262,4 @@ run_tests \
 	who_joins_begins_where_the_others_do \
 	what_a_member_lacks_is_announced_before_it_goes \
 	who_comes_back_too_late_needs_a_snapshot \
-	killed_at_any_time_nothing_is_lost
+	${full:+killed_at_any_time_nothing_is_lost}

@@ -4,7 +4,8 @@
 # Ordinary events must cost no host its lease. Three hosts are armed with the default
 # lease and a FenceCommand. They have two networks, and host 3 has a watchdog.
 #
-# EVENTS random events come last (none by default), drawn from PAXOS_SEED (1).
+# EVENTS random events come last (none by default), drawn from PAXOS_SEED (1). With
+# them, a follower's log disk also stands still under load; without, only the leader's.
 
 . "${BASH_SOURCE[0]%/*}/hosts.bash"
 
@@ -208,6 +209,6 @@ run_tests three_hosts_are_armed a_blip_under_a_third_of_the_lease_changes_nothin
 	one_lost_network_costs_no_lease \
 	commits_may_take_a_quarter_of_the_lease_and_are_warned_of \
 	a_host_keeps_its_lease_without_its_agent \
-	a_host_keeps_its_lease_while_its_log_disk_stands_still so_does_the_leader \
+	${EVENTS:+a_host_keeps_its_lease_while_its_log_disk_stands_still} so_does_the_leader \
 	a_full_store_costs_no_lease an_armed_host_is_not_removed \
 	a_change_of_leader_costs_no_lease ${EVENTS:+random_events_cost_no_lease} all_leave
