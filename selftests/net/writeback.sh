@@ -12,6 +12,9 @@ GATE=/sys/module/paxos_gate/parameters
 MIN_FREE=/proc/sys/vm/min_free_kbytes
 DISK=/dev/mapper/paxos-gate
 TTL=$(term 2000 8000)	# ms
+# KiB. KASAN delays frees, and the other checkers complain if an atomic allocation fails.
+RESERVE=$(term 2700 6000)
+LEAST=$(term 14 8)	# MiB that each program writes
 
 # swap [GROUP]: to a disk whose writes wait for GROUP on host 2.
 swap() {
@@ -73,7 +76,7 @@ the_machine_has_small_reserves() {
 	mkdir "$work/files"
 	undo "echo $(<"$MIN_FREE") >$MIN_FREE"
 	undo no_swap
-	echo 2700 >"$MIN_FREE"
+	echo "$RESERVE" >"$MIN_FREE"
 	cluster up 3 --durability memory
 	lead 1
 }
@@ -82,12 +85,12 @@ the_machine_has_small_reserves() {
 a_lease_is_kept_while_no_memory_can_be_freed() {
 	swap
 	echo $((2 * TTL)) >"$GATE/hold_ms"
-	keeps_lease press "$(scaled 80 14)"
+	keeps_lease press "$(scaled 80 "$LEAST")"
 }
 
 swap_goes_through_a_group_with_memory_durability() {
 	swap 1
-	press "$(scaled 80 14)"
+	press "$(scaled 80 "$LEAST")"
 }
 
 # Memory cannot stop the agent of host 2 more thoroughly than this signal.

@@ -18,6 +18,7 @@
 #include <linux/vmstat.h>
 
 #define STALL_S		20
+#define DEPTH		32	/* with more, a slow machine serves proposals that have timed out */
 #define BALLOON_ORDER	4
 
 static uint hold_ms;
@@ -29,6 +30,8 @@ struct gate {
 	struct paxos_handle *handle;
 	void *sectors;
 	struct workqueue_struct *queue;
+	struct list_head waiting;	/* writes beyond DEPTH */
+	unsigned int admitted;
 	unsigned long passed;	/* when the last write did */
 	u64 sectors_written;
 	u64 refused;
@@ -40,7 +43,9 @@ struct write {
 	struct delayed_work work;
 	struct gate *gate;
 	struct bio *bio;
+	struct list_head node;
 	unsigned long began;
+	bool admitted;
 };
 
 static void gate_copy(struct gate *gate, struct bio *bio)
@@ -67,12 +72,29 @@ static void write_done(struct paxos_request *request)
 	queue_delayed_work(write->gate->queue, &write->work, 0);
 }
 
+static void gate_admit(struct gate *gate)
+{
+	struct write *write = list_first_entry_or_null(&gate->waiting, struct write, node);
+
+	if (!write || gate->admitted == DEPTH)
+		return;
+	list_del(&write->node);
+	write->admitted = true;
+	gate->admitted++;
+	queue_delayed_work(gate->queue, &write->work, 0);
+}
+
 static void write_work(struct work_struct *work)
 {
 	struct write *write = container_of(work, struct write, work.work);
 	static const u8 value[64] = "GATE";
 	struct gate *gate = write->gate;
 
+	if (!write->admitted) {
+		list_add_tail(&write->node, &gate->waiting);
+		gate_admit(gate);
+		return;
+	}
 	if (hold_ms)
 		msleep(xchg(&hold_ms, 0));
 	if (time_after(jiffies, write->began + STALL_S * HZ) &&
@@ -81,6 +103,8 @@ static void write_work(struct work_struct *work)
 	if (!gate->handle || gate->stalled || write->request.result == PAXOS_RESULT_CHOSEN) {
 		gate->sectors_written += bio_sectors(write->bio);
 		gate->passed = jiffies;
+		gate->admitted--;
+		gate_admit(gate);
 		gate_copy(gate, write->bio);
 	} else if (paxos_propose(gate->handle, &write->request, value, sizeof(value), 5000)) {
 		gate->refused++;
@@ -140,6 +164,7 @@ static int gate_new(struct dm_target *target, unsigned int argc, char **argv)
 	target->private = gate;
 	target->per_io_data_size = sizeof(struct write);
 	gate->passed = jiffies;
+	INIT_LIST_HEAD(&gate->waiting);
 	gate->sectors = vmalloc(target->len << SECTOR_SHIFT);
 	gate->queue = alloc_ordered_workqueue("paxos_gate", WQ_MEM_RECLAIM);
 	if (group)
