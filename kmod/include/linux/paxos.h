@@ -30,8 +30,9 @@
  * Agents do wait for memory, in their system calls and in their file systems.
  * With durability sync every vote needs the agent, so write-back must not wait
  * for a proposal: swapping through such a consumer deadlocks the host. With
- * durability memory, write-back goes on for as long as the group keeps its leader:
- * an election needs the agents. paxos_propose_vital() needs no agent on this host.
+ * durability memory, write-back goes on if few proposals are under way and the group
+ * keeps its leader: an election needs the agents. See api.md. paxos_propose_vital()
+ * needs no agent on this host.
  *
  * Limits: PAXOS_VALUE_MAX bytes for a value; 1024 proposals and 64 reads under
  * way for each group on this host, of which paxos_reserve() sets PAXOS_RESERVE
