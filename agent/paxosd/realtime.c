@@ -7,8 +7,9 @@
  *
  * It runs one priority above them, so it also stops a thread that spins. Timers on
  * their CPU clocks wake it: that costs a commit nothing, and an idle agent next to nothing.
- * Such a timer fires only when its thread returns from the kernel, which one in direct
- * reclaim may not do for minutes. So this thread also looks once a second.
+ * With POSIX_CPU_TIMERS_TASK_WORK, as on x86 and arm64, such a timer fires only when its
+ * thread returns from the kernel, which one in direct reclaim may not do for minutes. So
+ * this thread also looks once a second.
  */
 
 #include <errno.h>
@@ -133,9 +134,13 @@ static void check_share(struct urgent *urgent)
 	begin_period(urgent);
 }
 
-/* Logging allocates, so it may spin in reclaim, too. Nobody has priority meanwhile. */
-static void report(struct urgent *urgent, const struct urgent *threads, size_t n)
+/*
+ * Logging allocates, so it may spin in reclaim, too. Nobody has priority meanwhile.
+ * Returns an errno.
+ */
+static int report(struct urgent *urgent, const struct urgent *threads, size_t n)
 {
+	int error;
 	size_t i;
 
 	for (i = 0; i < n; i++)
@@ -144,11 +149,11 @@ static void report(struct urgent *urgent, const struct urgent *threads, size_t n
 	urgent->reported = true;
 	say_notice("the %s thread uses more than %u %% of a CPU: whenever it does, it runs without real-time priority",
 		   urgent->name, urgent->percent);
-	if (set_priority(pthread_self(), SUPERVISOR))
-		return;
-	for (i = 0; i < n; i++)
+	error = set_priority(pthread_self(), SUPERVISOR);
+	for (i = 0; i < n && !error; i++)
 		if (!threads[i].demoted)
-			set_priority(threads[i].thread, URGENT);
+			error = set_priority(threads[i].thread, URGENT);
+	return error;
 }
 
 /* Until the agent ends. Returns an errno. */
@@ -159,20 +164,21 @@ static int supervise(const struct agent *agent, int timers, struct urgent *threa
 		{ .fd = timers, .events = POLLIN },
 	};
 	struct signalfd_siginfo expiry;
+	int error = 0;
 	size_t i;
 
-	while (!events[0].revents) {
+	while (!events[0].revents && !error) {
 		if (poll(events, 2, PERIOD_MS) < 0 && errno != EINTR)
 			return errno;
 		if (read(timers, &expiry, sizeof(expiry)) < 0 && errno != EAGAIN)
 			return errno;
-		for (i = 0; i < n; i++) {
+		for (i = 0; i < n && !error; i++) {
 			check_share(&threads[i]);
 			if (threads[i].demoted && !threads[i].reported)
-				report(&threads[i], threads, n);
+				error = report(&threads[i], threads, n);
 		}
 	}
-	return 0;
+	return error;
 }
 
 static int open_timers(void)
