@@ -29,15 +29,21 @@ stop_agent() {
 	cat "$work/said" >&2
 }
 
-only_votes_and_heartbeats_have_it_and_do_not_pass_it_on() {
+# These fail, too, if some other thread ends meanwhile.
+three_reset_on_fork() { [ "$(chrt -ap "$agent" | grep -c SCHED_RESET_ON_FORK)" = 3 ]; }
+disk_is_best_effort() {
 	local disk
+	disk=$(grep -lx disk "/proc/$agent"/task/*/comm | cut -d/ -f5) &&
+		[ "$(ionice -p "$disk")" = 'best-effort: prio 4' ]
+}
+
+only_votes_and_heartbeats_have_it_and_do_not_pass_it_on() {
 	need chrt ionice prlimit
 	cluster up 1
 	agent=$(agent_pid 1)
 	until_true urgent "$ALL"
-	[ "$(chrt -ap "$agent" | grep -c SCHED_RESET_ON_FORK)" = 3 ]
-	disk=$(grep -lx disk "/proc/$agent"/task/*/comm | cut -d/ -f5)
-	[ "$(ionice -p "$disk")" = 'best-effort: prio 4' ]
+	until_true three_reset_on_fork
+	until_true disk_is_best_effort
 	cluster kill --agent 1
 }
 
