@@ -145,9 +145,9 @@ else
 		a_lock_held_twice_is_found \
 		the_leader_is_killed \
 		${full:+the_agent_is_killed} \
-		the_leader_is_cut_off \
+		${full:+the_leader_is_cut_off} \
 		${full:+links_are_cut_one_way} \
 		the_clock_steps \
-		each_item_is_acknowledged_once_while_hosts_fail \
+		${full:+each_item_is_acknowledged_once_while_hosts_fail} \
 		a_stale_read_is_caught
 fi
