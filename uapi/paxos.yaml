@@ -113,6 +113,21 @@ definitions:
         doc: Nothing is recorded. The group survives the loss of a minority.
   -
     type: enum
+    name: encryption
+    enum-name: paxos-nl-encryption
+    name-prefix: paxos-nl-encryption-
+    entries:
+      -
+        name: "no"
+        doc: Sends plain traffic, and accepts both kinds.
+      -
+        name: send
+        doc: Sends encrypted traffic, and accepts both kinds.
+      -
+        name: "yes"
+        doc: Sends and accepts only encrypted traffic.
+  -
+    type: enum
     name: roaming
     enum-name: paxos-nl-roaming
     name-prefix: paxos-nl-roaming-

@@ -529,6 +529,7 @@ void config_take(struct config *running, const struct config *config)
 	memcpy(running->other_key, config->other_key,
 	       sizeof(running->other_key));
 	running->two_keys = config->two_keys;
+	running->encryption = config->encryption;
 	running->interval = config->interval;
 	running->adaptive = config->adaptive;
 	running->threshold = config->threshold;

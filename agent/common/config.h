@@ -56,6 +56,7 @@ struct config_member {
  * @key: Key, or what KeyFile holds
  * @other_key: the same of OtherKey and OtherKeyFile, if @two_keys
  * @two_keys: another key is accepted, too, while the group changes its key
+ * @encryption: Encryption, enum paxos_nl_encryption
  * @self: Self, always one of @members
  * @durability: enum paxos_nl_durability
  * @q1: PrepareQuorum, 0: a majority
@@ -92,6 +93,7 @@ struct config {
 	uint8_t key[PAXOS_KEY_SIZE];
 	uint8_t other_key[PAXOS_KEY_SIZE];
 	bool two_keys;
+	uint8_t encryption;
 	uint8_t self;
 	uint8_t durability;
 	uint8_t q1;
@@ -148,8 +150,8 @@ int config_read_again(struct config *config, const struct config *running,
 
 /*
  * Copy the settings that can change from @config to @running: Key, OtherKey,
- * Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, TransferRate,
- * SnapshotAfter, SnapshotsKept, DSCP, Priority and SecondAddress.
+ * Encryption, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election,
+ * TransferRate, SnapshotAfter, SnapshotsKept, DSCP, Priority and SecondAddress.
  */
 void config_take(struct config *running, const struct config *config);
 

@@ -228,6 +228,19 @@ static int set_roaming(struct parser *parser, const char *value)
 	return 0;
 }
 
+static int set_encryption(struct parser *parser, const char *value)
+{
+	bool yes;
+
+	if (!strcasecmp(value, "send"))
+		parser->config->encryption = PAXOS_NL_ENCRYPTION_SEND;
+	else if (!parse_yes(value, &yes))
+		parser->config->encryption = yes ? PAXOS_NL_ENCRYPTION_YES : PAXOS_NL_ENCRYPTION_NO;
+	else
+		return -1;
+	return 0;
+}
+
 /* The names are those of RFC 2474, 2597 and 3246. */
 static int set_dscp(struct parser *parser, const char *value)
 {
@@ -477,6 +490,7 @@ const struct key config_keys[KEYS_MAX] = {
 	{ GROUP, "OtherKey", set_other_key,
 	  "16 bytes in base64, as `paxosctl genkey` prints them" },
 	{ GROUP, "OtherKeyFile", set_other_key_file, "an absolute path" },
+	{ GROUP, "Encryption", set_encryption, "yes, send or no" },
 	{ GROUP, "Self", set_self, "the Id of this host's member" },
 	{ GROUP, "StateDirectory", set_state_directory, "an absolute path" },
 	{ GROUP, "Metrics", set_metrics,

@@ -694,6 +694,12 @@ enum paxos_nl_roaming {
 	PAXOS_NL_ROAMING_NO,		/* only configured addresses are used */
 };
 
+enum paxos_nl_encryption {
+	PAXOS_NL_ENCRYPTION_NO,		/* sends plain traffic, and accepts both kinds */
+	PAXOS_NL_ENCRYPTION_SEND,	/* sends encrypted traffic, and accepts both kinds */
+	PAXOS_NL_ENCRYPTION_YES,	/* sends and accepts only encrypted traffic */
+};
+
 enum paxos_nl_role {
 	PAXOS_NL_ROLE_VOTER,
 	PAXOS_NL_ROLE_LEARNER,
