@@ -27,6 +27,10 @@ definitions:
     value: 16
   -
     type: const
+    name: cipher-key-size
+    value: 32
+  -
+    type: const
     name: cluster-size
     value: 16
   -
@@ -733,6 +737,25 @@ attribute-sets:
         doc: >-
           Of this host: the epoch that admitted it in place of an earlier one
           with its id. Absent: 0.
+      -
+        name: encryption
+        type: u8
+        enum: encryption
+        doc: >-
+          Whether datagrams are encrypted. Absent from answers if this kernel
+          cannot encrypt.
+      -
+        name: cipher-key
+        type: binary
+        doc: The key of encrypted datagrams. It is replaced whenever "key" is.
+        checks:
+          exact-len: cipher-key-size
+      -
+        name: other-cipher-key
+        type: binary
+        doc: As "other-key", for encrypted datagrams.
+        checks:
+          exact-len: cipher-key-size
   -
     name: member
     name-prefix: paxos-a-member-
@@ -909,6 +932,12 @@ attribute-sets:
           max: 1
         doc: >-
           1: give this member, which must be down, a new generation as a learner.
+      -
+        name: other-mode
+        type: u32
+        doc: >-
+          As "other-key", for a datagram that was plain although encryption is
+          yes here, or encrypted although the group has no "cipher-key".
   -
     name: record
     name-prefix: paxos-a-record-
@@ -1078,6 +1107,8 @@ operations:
             - roaming
             - dscp
             - generation
+            - encryption
+            - cipher-key
             - member
     -
       name: group-set
@@ -1095,6 +1126,9 @@ operations:
             - bytes
             - roaming
             - dscp
+            - encryption
+            - cipher-key
+            - other-cipher-key
             - member
     -
       name: group-del
@@ -1128,6 +1162,7 @@ operations:
             - roaming
             - dscp
             - generation
+            - encryption
             - instance
             - state
             - phase
@@ -1258,6 +1293,7 @@ operations:
             - counter
             - drop
             - latency
+            - encryption
     -
       name: attach
       doc: >-

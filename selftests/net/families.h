@@ -37,6 +37,7 @@ static const struct attribute member_attributes[] = {
 	[PAXOS_A_MEMBER_LINKS_BARRED] = { "links-barred", 1 },
 	[PAXOS_A_MEMBER_GENERATION] = { "generation", 4 },
 	[PAXOS_A_MEMBER_RENEW] = { "renew", 1, .max = 1 },
+	[PAXOS_A_MEMBER_OTHER_MODE] = { "other-mode", 4 },
 };
 static const struct attribute_set member_set = {
 	0, PAXOS_A_MEMBER_MAX, member_attributes
@@ -167,6 +168,9 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_ROAMING] = { "roaming", 1, .max = 2 },
 	[PAXOS_A_DSCP] = { "dscp", 1, .max = 63 },
 	[PAXOS_A_GENERATION] = { "generation", 4 },
+	[PAXOS_A_ENCRYPTION] = { "encryption", 1, .max = 2 },
+	[PAXOS_A_CIPHER_KEY] = { "cipher-key", BYTES, .min = 32, .max = 32 },
+	[PAXOS_A_OTHER_CIPHER_KEY] = { "other-cipher-key", BYTES, .min = 32, .max = 32 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes
@@ -188,6 +192,8 @@ static const struct command paxos_commands[] = {
 		PAXOS_A_ROAMING,
 		PAXOS_A_DSCP,
 		PAXOS_A_GENERATION,
+		PAXOS_A_ENCRYPTION,
+		PAXOS_A_CIPHER_KEY,
 		PAXOS_A_MEMBER,
 	} },
 	{ "group-set", PAXOS_CMD_GROUP_SET, DO, {
@@ -197,6 +203,9 @@ static const struct command paxos_commands[] = {
 		PAXOS_A_BYTES,
 		PAXOS_A_ROAMING,
 		PAXOS_A_DSCP,
+		PAXOS_A_ENCRYPTION,
+		PAXOS_A_CIPHER_KEY,
+		PAXOS_A_OTHER_CIPHER_KEY,
 		PAXOS_A_MEMBER,
 	} },
 	{ "group-del", PAXOS_CMD_GROUP_DEL, DO, {

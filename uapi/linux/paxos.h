@@ -38,6 +38,10 @@
  *		their addresses by themselves (default: interface)
  *	PAXOS_A_DSCP: u8, 0..63: the code point (RFC 2474) in the IP header of
  *		the datagrams that this member sends (default: 0)
+ *	PAXOS_A_CIPHER_KEY: binary, 32 bytes, the same on all members: datagrams
+ *		that are encrypted with this key are accepted
+ *	PAXOS_A_ENCRYPTION: u8, enum paxos_nl_encryption (default: no). Send and
+ *		yes need PAXOS_A_CIPHER_KEY
  *	PAXOS_A_GENERATION: u32, which RECONFIGURE made for this host and no
  *		other (default: 0). It needs PAXOS_A_EPOCH 0, and incarnations
  *		above 2^44 + 2^28 * generation
@@ -50,13 +54,18 @@
  *
  *	The member listens on its own address and port.
  *	-EEXIST: the group already exists; -ENOSPC: too many groups;
- *	-EADDRINUSE, -EADDRNOTAVAIL: from binding the socket.
+ *	-EADDRINUSE, -EADDRNOTAVAIL: from binding the socket; -EOPNOTSUPP: this
+ *	kernel cannot encrypt (see STATS_GET).
  *
  * PAXOS_CMD_GROUP_SET (admin): change PAXOS_A_KEY, PAXOS_A_BYTES,
  *	PAXOS_A_ROAMING, PAXOS_A_DSCP, or the addresses and ports of members
  *	other than self, in PAXOS_A_MEMBER.
  *	PAXOS_A_OTHER_KEY: binary, 16 bytes, beside PAXOS_A_KEY: datagrams with
  *	this key are accepted as well, until PAXOS_A_KEY is set again.
+ *	PAXOS_A_KEY replaces all keys. These may stand beside it:
+ *	PAXOS_A_CIPHER_KEY; PAXOS_A_OTHER_CIPHER_KEY, which also needs
+ *	PAXOS_A_OTHER_KEY; PAXOS_A_ENCRYPTION (default: unchanged).
+ *	-ENOKEY: the group would encrypt, and PAXOS_A_CIPHER_KEY is missing.
  *
  * PAXOS_CMD_LINKS_SET (admin): PAXOS_A_GROUP, PAXOS_A_MEMBER, repeated: the
  *	second addresses of all members that have one, in PAXOS_A_MEMBER_ID,
@@ -70,7 +79,7 @@
  *
  * PAXOS_CMD_GROUP_GET: with PAXOS_A_GROUP, that group; as a dump, all groups of
  *	this network namespace. Answers with what GROUP_ADD took, except the
- *	key, and with
+ *	keys (and PAXOS_A_ENCRYPTION if this kernel cannot encrypt), and with
  *
  *	PAXOS_A_INSTANCE: u64, random, identifies this group in this kernel
  *	PAXOS_A_STATE: u8, enum paxos_nl_state
@@ -147,6 +156,9 @@
  *			cluster id. Given only while the member's kernel is not
  *			heard, and for 5 s. A hint: anybody can forge such a
  *			datagram
+ *		PAXOS_A_MEMBER_OTHER_MODE: u32, the same for a datagram that was
+ *			plain although encryption is yes here, or encrypted
+ *			although the group has no PAXOS_A_CIPHER_KEY
  *		PAXOS_A_MEMBER_PATH: u32, bytes of the largest datagram that is
  *			known to reach it. Larger values travel in parts
  *		PAXOS_A_MEMBER_NARROW: u8, 1: it answers small datagrams, but
@@ -272,7 +284,8 @@
  *		2^i us, and not in less than half of that; the last one also
  *		counts all that took longer. The counter "proposals-us" is the
  *		sum of their times.
- *	Without PAXOS_A_GROUP: datagrams that belong to no group.
+ *	Without PAXOS_A_GROUP: datagrams that belong to no group, and
+ *	PAXOS_A_ENCRYPTION (yes) if this kernel can encrypt.
  *
  * The agent's part (admin). One socket serves one group; closing it detaches
  * the agent.
@@ -461,6 +474,7 @@
 #define PAXOS_MCGRP_LOG		"log"
 
 #define PAXOS_KEY_SIZE		16
+#define PAXOS_CIPHER_KEY_SIZE	32
 #define PAXOS_CLUSTER_SIZE	16
 #define PAXOS_NL_MEMBERS_MAX	64
 #define PAXOS_NL_VALUE_MAX	32768
@@ -592,6 +606,9 @@ enum paxos_nl_attr {
 	PAXOS_A_ROAMING,
 	PAXOS_A_DSCP,
 	PAXOS_A_GENERATION,
+	PAXOS_A_ENCRYPTION,
+	PAXOS_A_CIPHER_KEY,
+	PAXOS_A_OTHER_CIPHER_KEY,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)
@@ -633,6 +650,7 @@ enum paxos_nl_member_attr {
 	PAXOS_A_MEMBER_LINKS_BARRED,
 	PAXOS_A_MEMBER_GENERATION,
 	PAXOS_A_MEMBER_RENEW,
+	PAXOS_A_MEMBER_OTHER_MODE,
 	__PAXOS_A_MEMBER_MAX
 };
 #define PAXOS_A_MEMBER_MAX (__PAXOS_A_MEMBER_MAX - 1)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <linux/genetlink.h>
+#include "common/derive.h"
 #include "kernel/addresses.h"
 
 #define RESTORE_BATCH (64 << 10)
@@ -21,17 +22,71 @@ static void put_member(struct nlmsghdr *message, uint8_t id, uint8_t role,
 	mnl_attr_nest_end(message, nest);
 }
 
+static int take_support(void *context, const struct nlmsghdr *message,
+			const struct nlattr *const attrs[])
+{
+	*(bool *)context = attrs[PAXOS_A_ENCRYPTION];
+	return 0;
+}
+
+int group_can_encrypt(struct netlink *netlink)
+{
+	bool can = false;
+
+	netlink_begin_all(netlink, PAXOS_CMD_STATS_GET);
+	return netlink_ask(netlink, take_support, &can) ?: can;
+}
+
+static void put_cipher_key(struct nlmsghdr *message, uint16_t type, const uint8_t *key,
+			   const uint8_t *cluster)
+{
+	uint8_t derived[PAXOS_CIPHER_KEY_SIZE];
+
+	derive_key(derived, key, cluster, DERIVE_DATAGRAMS);
+	mnl_attr_put(message, type, sizeof(derived), derived);
+	explicit_bzero(derived, sizeof(derived));
+}
+
+/* Begin a GROUP_ADD or GROUP_SET with the keys. Only the latter takes OtherKey. */
+static int begin_with_keys(struct netlink *netlink, uint8_t cmd, const struct config *config)
+{
+	const bool other = config->two_keys && cmd == PAXOS_CMD_GROUP_SET;
+	const int can = group_can_encrypt(netlink);
+	struct nlmsghdr *message;
+
+	if (can < 0)
+		return can;
+	if (!can && config->encryption != PAXOS_NL_ENCRYPTION_NO) {
+		snprintf(netlink->error, sizeof(netlink->error),
+			 "the loaded module cannot encrypt: load a newer one, built for a kernel with CONFIG_CRYPTO_LIB_CHACHA20POLY1305, or set Encryption = no");
+		return -EOPNOTSUPP;
+	}
+	message = netlink_begin(netlink, cmd, config->group);
+	mnl_attr_put(message, PAXOS_A_KEY, PAXOS_KEY_SIZE, config->key);
+	if (other)
+		mnl_attr_put(message, PAXOS_A_OTHER_KEY, PAXOS_KEY_SIZE, config->other_key);
+	if (!can)
+		return 0;
+	mnl_attr_put_u8(message, PAXOS_A_ENCRYPTION, config->encryption);
+	put_cipher_key(message, PAXOS_A_CIPHER_KEY, config->key, config->cluster);
+	if (other)
+		put_cipher_key(message, PAXOS_A_OTHER_CIPHER_KEY, config->other_key,
+			       config->cluster);
+	return 0;
+}
+
 int group_add(struct netlink *netlink, const struct config *config, bool joins,
 	      uint32_t generation)
 {
-	struct nlmsghdr *message = netlink_begin(netlink, PAXOS_CMD_GROUP_ADD,
-						 config->group);
+	struct nlmsghdr *message = netlink->request;
 	unsigned int i;
 	int result;
 
+	result = begin_with_keys(netlink, PAXOS_CMD_GROUP_ADD, config);
+	if (result)
+		return result;
 	mnl_attr_put(message, PAXOS_A_CLUSTER, PAXOS_CLUSTER_SIZE,
 		     config->cluster);
-	mnl_attr_put(message, PAXOS_A_KEY, PAXOS_KEY_SIZE, config->key);
 	mnl_attr_put_u8(message, PAXOS_A_SELF, config->self);
 	mnl_attr_put_u8(message, PAXOS_A_DURABILITY, config->durability);
 	if (joins || generation)
@@ -156,6 +211,7 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->diverged = netlink_u64(attrs[PAXOS_A_DIVERGED]);
 	state->knows_roaming = attrs[PAXOS_A_ROAMING];
 	state->knows_dscp = attrs[PAXOS_A_DSCP];
+	state->encryption = netlink_u8(attrs[PAXOS_A_ENCRYPTION]);
 	state->halted = netlink_u8(attrs[PAXOS_A_HALTED]);
 	state->forgot = netlink_u64(attrs[PAXOS_A_FORGOT]);
 	state->generation = netlink_u32(attrs[PAXOS_A_GENERATION]);
@@ -168,14 +224,12 @@ static int take_state(void *context, const struct nlmsghdr *message,
 
 int group_set(struct netlink *netlink, const struct config *config)
 {
-	struct nlmsghdr *message = netlink_begin(netlink, PAXOS_CMD_GROUP_SET,
-						 config->group);
+	struct nlmsghdr *message = netlink->request;
 	int result;
 
-	mnl_attr_put(message, PAXOS_A_KEY, PAXOS_KEY_SIZE, config->key);
-	if (config->two_keys)
-		mnl_attr_put(message, PAXOS_A_OTHER_KEY, PAXOS_KEY_SIZE,
-			     config->other_key);
+	result = begin_with_keys(netlink, PAXOS_CMD_GROUP_SET, config);
+	if (result)
+		return result;
 	if (config->bytes)
 		mnl_attr_put_u32(message, PAXOS_A_BYTES, config->bytes);
 	result = netlink_ask(netlink, NULL, NULL);

@@ -57,6 +57,7 @@ struct group_member {
  * @halted: this member applies nothing more because of that
  * @knows_roaming: the module takes group_roaming() and group_hint()
  * @knows_dscp: the module marks its datagrams
+ * @encryption: enum paxos_nl_encryption, of the kernel's datagrams
  * @forgot: as PAXOS_A_FORGOT
  * @generation: of this host
  * @superseded: a later generation has its id
@@ -100,6 +101,7 @@ struct group_state {
 	bool halted;
 	bool knows_roaming;
 	bool knows_dscp;
+	uint8_t encryption;
 	uint64_t forgot;
 	uint32_t generation;
 	bool superseded;
@@ -134,12 +136,14 @@ struct group_peer {
 };
 
 /* Results are 0 or a negative errno, with netlink->error set. */
+/* Can the module encrypt? 1, 0 or a negative errno. No group has to exist. */
+int group_can_encrypt(struct netlink *netlink);
 /* @joins: no configuration names this host yet. */
 int group_add(struct netlink *netlink, const struct config *config, bool joins,
 	      uint32_t generation);
 int group_get(struct netlink *netlink, uint32_t group,
 	      struct group_state *state);
-/* Update what can change in a group that exists: its key, and Memory. */
+/* Update what can change in a group that exists: its keys, Encryption and Memory. */
 int group_set(struct netlink *netlink, const struct config *config);
 int group_roaming(struct netlink *netlink, const struct config *config);
 /* -EOPNOTSUPP, without netlink->error: the module is too old. */
