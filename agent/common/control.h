@@ -36,6 +36,7 @@ enum {
 	CONTROL_PROGRESS,
 	CONTROL_TRUST,		/* decide a dispute for this member */
 	CONTROL_DAMAGE,
+	CONTROL_ENCRYPTION,
 };
 
 struct control_request {
@@ -190,6 +191,19 @@ struct control_damage {
 	uint32_t repaired;
 };
 
+/**
+ * struct control_encryption - the answer to CONTROL_ENCRYPTION
+ * @mode: the agent's, enum paxos_nl_encryption
+ * @plain: members whose last accepted heartbeat was not encrypted, by 1 << (id - 1)
+ * @refused: plain heartbeats since the agent started
+ */
+struct control_encryption {
+	uint32_t version;
+	uint32_t mode;
+	uint64_t plain;
+	uint64_t refused;
+};
+
 #define CONTROL_WARNINGS_MAX	16
 #define CONTROL_WARNING_SIZE	768
 
@@ -316,6 +330,9 @@ int control_ask_progress(uint32_t group, unsigned int ms,
 
 /* The same for damaged files. */
 int control_ask_damage(uint32_t group, unsigned int ms, struct control_damage *answer);
+
+/* The same for Encryption. */
+int control_ask_encryption(uint32_t group, unsigned int ms, struct control_encryption *answer);
 
 /* Has its work on snapshot files got on since the last call? @mark begins as 0. */
 bool control_has_moved(uint32_t group, uint64_t *mark);

@@ -217,6 +217,12 @@ int control_ask_damage(uint32_t group, unsigned int ms, struct control_damage *a
 	       answer->version == CONTROL_VERSION ? 0 : -ENOENT;
 }
 
+int control_ask_encryption(uint32_t group, unsigned int ms, struct control_encryption *answer)
+{
+	return ask_within(group, CONTROL_ENCRYPTION, ms, answer, sizeof(*answer)) ?:
+	       answer->version == CONTROL_VERSION ? 0 : -ENOENT;
+}
+
 bool control_has_moved(uint32_t group, uint64_t *mark)
 {
 	const uint64_t before = *mark;

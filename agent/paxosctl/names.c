@@ -60,6 +60,7 @@ struct nla_policy name_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_MISSING] = { .type = NLA_STRING },
 	[PAXOS_A_FORGOT] = { .type = NLA_U64 },
 	[PAXOS_A_TWIN] = { .type = NLA_U32 },
+	[PAXOS_A_ENCRYPTION] = { .type = NLA_U8 },
 	[PAXOS_A_REMOVED] = { .type = NLA_U8 },
 	[PAXOS_A_AWAY] = { .type = NLA_U32 },
 };

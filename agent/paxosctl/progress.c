@@ -11,6 +11,8 @@ void progress_get(uint32_t group, const struct warnings *warnings,
 						&progress->list);
 	progress->knows_damage = warnings->known &&
 				 !control_ask_damage(group, WARNINGS_GLANCE, &progress->damage);
+	progress->knows_encryption = warnings->known &&
+		!control_ask_encryption(group, WARNINGS_GLANCE, &progress->encryption);
 }
 
 void progress_print(const struct progress *progress)

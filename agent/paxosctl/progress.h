@@ -6,12 +6,14 @@
 
 #include "warnings.h"
 
-/* @known, @knows_damage: the agent has answered, which older ones do not. */
+/* @known, @knows_damage, @knows_encryption: the agent has answered, which older ones do not. */
 struct progress {
 	bool known;
 	struct control_progress list;
 	bool knows_damage;
 	struct control_damage damage;
+	bool knows_encryption;
+	struct control_encryption encryption;
 };
 
 /* Asks only an agent that has told its @warnings, so as not to wait twice. */

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+#include "encryption.h"
 #include "member.h"
 #include "names.h"
 #include "status.h"
@@ -50,6 +51,7 @@ static void print_head(const struct group_view *view)
 		print(", epoch %" PRIu64, view->epoch.value);
 	if (view->level.value)
 		print(", feature level %" PRIu64, view->level.value);
+	print(", %s", encryption_summary(view));
 	if (view->pending.value)
 		print(", %" PRIu64 " pending", view->pending.value);
 	if (view->state == PAXOS_NL_STATE_STOPPED)
@@ -407,6 +409,7 @@ void status_print(const struct group_view *view)
 	else if (*view_other_key(view, reason))
 		print("  %s\n", reason);
 	warnings_print(&view->warnings);
+	encryption_print(view);
 	print_transfer(view);
 	if (view->away.known && !any_link_is_up(view))
 		print("  this host no longer has the address of member %u (ip address), and cannot reach any member from its other addresses\n",
@@ -581,6 +584,7 @@ void status_print_json(const struct group_view *view)
 		 view->instance.value);
 	json_string("instance", instance);
 	json_maybe("incarnation", view->incarnation);
+	encryption_json(view);
 	json_array("members");
 	for (i = 0; i < view->n_members; i++)
 		status_json_member(view, &view->members[i]);

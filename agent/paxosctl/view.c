@@ -108,6 +108,7 @@ int view_parse(struct nlmsghdr *message, struct group_view *view)
 	view->leader = kernel_u8(attrs[PAXOS_A_LEADER]).value;
 	view->epoch = kernel_u32(attrs[PAXOS_A_EPOCH]);
 	view->level = kernel_u8(attrs[PAXOS_A_LEVEL]);
+	view->encryption = kernel_u8(attrs[PAXOS_A_ENCRYPTION]);
 	view->q1 = kernel_u8(attrs[PAXOS_A_Q1]);
 	view->q2 = kernel_u8(attrs[PAXOS_A_Q2]);
 	view->window = kernel_u32(attrs[PAXOS_A_WINDOW]);

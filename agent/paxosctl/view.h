@@ -58,6 +58,7 @@ struct group_view {
 	uint8_t wait;
 	uint8_t leader;
 	struct maybe level;		/* the feature level agreed on */
+	struct maybe encryption;	/* not known: the module cannot encrypt */
 	struct maybe epoch, q1, q2, window, log_size, bytes;
 	struct maybe instance, incarnation, ballot, promised;
 	struct maybe slot, first, commit, lsn, durable;

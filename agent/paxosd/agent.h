@@ -11,6 +11,7 @@
 #include "control.h"
 #include "election/detector.h"
 #include "election/heartbeat.h"
+#include "encryption.h"
 #include "links.h"
 #include "metrics.h"
 #include "quiet.h"
@@ -52,7 +53,7 @@
  * @filed: what the file says; @config differs if this host got another id
  * @fresh: the reloaded configuration; main's until it writes to @reload
  * @refusal: why the heart thread did not take it, or ""
- * @key_lock: other threads read the keys in @config with it
+ * @key_lock: other threads read the keys and Encryption in @config with it
  * @state: main's
  * @wal: main's, and the disk thread's while that runs
  * @index: of @wal, with a lock of its own
@@ -69,6 +70,7 @@
  * @detector: which members are suspected; the heart thread's
  * @said: each member's last heartbeat, with "from" 0 if there was none; the
  *        heart thread's
+ * @encryption: the heartbeats that were refused; the heart thread's
  * @penalty: of this member in elections; the heart thread's
  * @serve_socket: TCP, the serve thread's, or -1
  * @signals: a signalfd, main's
@@ -125,6 +127,7 @@ struct agent {
 	struct control control;
 	struct detector detector;
 	struct heartbeat said[PAXOS_NL_MEMBERS_MAX + 1];
+	struct encryption encryption;
 	unsigned int penalty;
 	int serve_socket;
 	int signals;

@@ -224,6 +224,14 @@ static void answer_damage(struct agent *agent)
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
+static void answer_encryption(struct agent *agent)
+{
+	struct control_encryption packet;
+
+	encryption_list(agent, &packet);
+	send(agent->control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 static void answer_trust(struct agent *agent)
 {
 	struct digests *digests = &agent->snapshots.digests;
@@ -256,7 +264,9 @@ void control_serve(struct agent *agent, uint64_t now)
 		    sizeof(request) &&
 	    request.version == CONTROL_VERSION &&
 	    (!agent->repair.mute || request.what == CONTROL_WARNINGS ||
-	     request.what == CONTROL_DAMAGE)) {
+	     request.what == CONTROL_DAMAGE || request.what == CONTROL_ENCRYPTION)) {
+		if (request.what == CONTROL_ENCRYPTION)
+			answer_encryption(agent);
 		if (request.what == CONTROL_DAMAGE)
 			answer_damage(agent);
 		if (request.what == CONTROL_DETECTOR)

@@ -35,7 +35,7 @@ static int find_self(char *const addresses[], char *error, size_t size)
 			     "none of these addresses belongs to this host");
 }
 
-static void print(FILE *file, char *const addresses[], int self)
+static void print(FILE *file, char *const addresses[], int self, bool encrypt)
 {
 	char text[KEY_SIZE], cluster[2 * PAXOS_CLUSTER_SIZE + 1];
 	uint8_t random[PAXOS_KEY_SIZE + PAXOS_CLUSTER_SIZE];
@@ -52,6 +52,9 @@ static void print(FILE *file, char *const addresses[], int self)
 		"# See paxosd.conf(5). It is the same on all hosts, except for Self.\n"
 		"[Group]\nId = 1\nCluster = %s\nKey = %s\nSelf = %d\nFeatureLevel = %u\n",
 		cluster, text, self, configuration_level());
+	/* Older builds refuse the word, so "no" is left unsaid. */
+	if (encrypt)
+		fputs("Encryption = yes\n", file);
 	/* Twice the largest Memory, so it is valid with any. */
 	fputs("\n# The oldest log entries are deleted to stay within this size. The store of\n"
 	      "# keys loses nothing: snapshots hold it. Old values of `paxosctl propose`\n"
@@ -67,8 +70,8 @@ static void print(FILE *file, char *const addresses[], int self)
 	sodium_memzero(text, sizeof(text));
 }
 
-int first_config_write(const char *path, char *const addresses[], char *error,
-		       size_t size)
+int first_config_write(const char *path, char *const addresses[], bool encrypt,
+		       char *error, size_t size)
 {
 	static struct config config;
 	const int self = find_self(addresses, error, size);
@@ -86,7 +89,7 @@ int first_config_write(const char *path, char *const addresses[], char *error,
 	if (!file)
 		return wrong(error, size, "%s: cannot create: %s", path,
 			     strerror(errno));
-	print(file, addresses, self);
+	print(file, addresses, self, encrypt);
 	/* Nobody else has this key yet. */
 	result = fflush(file) || fsync(fd) || whole_file_settle(path) ?
 			 wrong(error, size, "%s: cannot write: %s", path,

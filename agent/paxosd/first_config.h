@@ -2,6 +2,7 @@
 #ifndef _PAXOSD_FIRST_CONFIG_H
 #define _PAXOSD_FIRST_CONFIG_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /*
@@ -9,7 +10,7 @@
  * Its members are at @addresses, which end with a NULL; one of them is this host's.
  * 0, or -1 with the reason in @error; then there is no new file.
  */
-int first_config_write(const char *path, char *const addresses[], char *error,
-		       size_t size);
+int first_config_write(const char *path, char *const addresses[], bool encrypt,
+		       char *error, size_t size);
 
 #endif

@@ -8,6 +8,7 @@
 #include "heart.h"
 #include "warnings.h"
 #include "recovery/configuration.h"
+#include "route.h"
 
 #define SAY_AGAIN_NS	60000000000ULL	/* until the same warning */
 #define RECEIVE_MAX	256		/* datagrams in a row */
@@ -83,8 +84,7 @@ static void note(struct heart *heart, const struct heartbeat *heartbeat)
 	if (heartbeat->life >> 32 == atomic_load(&agent->heard_of[id]) &&
 	    heartbeat->durable > atomic_load(&agent->heard[id]))
 		atomic_store(&agent->heard[id], heartbeat->durable);
-	/* Other kinds are sent out of turn, and would look like jitter. */
-	if (heartbeat->word.kind == ELECTION_BEAT)
+	if (challenge_in_turn(&heart->senders[id].challenge, heartbeat))
 		detector_heard(&agent->detector, id, heartbeat->life,
 			       heart->heard[id] / NS_PER_US);
 	heart->news = true;
@@ -160,10 +160,39 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 		sighting_hear(heart, &heartbeat->host.sighting);
 		break;
 	}
+	if (challenge_learn(&sender->challenge, heartbeat) && !lost)
+		heart_answer(heart, id, heartbeat->challenge);
 	if (lost)
 		hear_lost(heart, heartbeat, address);
 	else if (!too_old(heart, heartbeat))
 		note(heart, heartbeat);
+}
+
+/* @heartbeat may be a recording: have its source send one that cannot be. */
+static void challenge_source(struct heart *heart, enum link link,
+			     const struct heartbeat *heartbeat, const union address *address)
+{
+	struct sender *sender = &heart->senders[heartbeat->from];
+	const enum challenge_path path = link == LINK_SECOND ? CHALLENGE_SECOND_LINK :
+		address_same(address, &sender->expected) ? CHALLENGE_FIRST_LINK :
+							   CHALLENGE_ELSEWHERE;
+	const struct heartbeat bare = {
+		.from = heart->filter.self,
+		.to = heartbeat->from,
+		.group = heartbeat->group,
+		.challenge = challenge_raise(&sender->challenge, heartbeat, address, path,
+					     agent_now()),
+	};
+	uint8_t bytes[HEARTBEAT_SIZE_MAX];
+	size_t size;
+
+	if (!bare.challenge)
+		return;
+	/* A member that refuses plain traffic must be heard, so that status can say so. */
+	size = heartbeat->encrypted ? heartbeat_encrypt(bytes, &bare, heart->filter.cipher) :
+				      heartbeat_pack(bytes, &bare, &heart->filter, true);
+	/* If it is lost, the next heartbeat causes another. */
+	route_send(heart->agent, bare.to, link, address, bytes, size);
 }
 
 /* The same on @link. The kernel knows at the end of which links the member is. */
@@ -176,12 +205,21 @@ static void hear_on(struct heart *heart, enum link link,
 	struct sender *sender = &heart->senders[id];
 	union address second;
 
-	if (link == LINK_SECOND) {
-		if (!links_agent(&heart->agent->config, member, &second) ||
-		    !address_same(address, &second))
-			return;
-		heart->has_second |= 1ULL << (id - 1);
+	if (link == LINK_SECOND &&
+	    (!links_agent(&heart->agent->config, member, &second) ||
+	     !address_same(address, &second)))
+		return;
+	if (!heartbeat->count) {
+		if (heartbeat->challenge)
+			heart_answer(heart, id, heartbeat->challenge);
+		return;
 	}
+	if (!challenge_is_met(&sender->challenge, heartbeat, address, agent_now())) {
+		challenge_source(heart, link, heartbeat, address);
+		return;
+	}
+	if (link == LINK_SECOND)
+		heart->has_second |= 1ULL << (id - 1);
 	links_hear(&heart->agent->links, id, link, agent_now());
 	if (!barred)
 		hear_from(heart, heartbeat,
@@ -212,6 +250,10 @@ void heart_receive(struct heart *heart, enum link link)
 		if (n < 0)
 			return;
 		reason = heartbeat_open(&heart->filter, &heartbeat, bytes, n);
+		if (reason == HEARTBEAT_PLAIN) {
+			heart->agent->encryption.refused++;
+			heart->agent->encryption.last[heartbeat.from] = agent_now();
+		}
 		if (reason == HEARTBEAT_FINE)
 			hear_on(heart, link, &heartbeat, &address);
 		else

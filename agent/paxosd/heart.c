@@ -75,20 +75,24 @@ static bool send_second(struct heart *heart, uint8_t id, const void *bytes,
 static void send_one(struct heart *heart, const struct config_member *member,
 		     struct heartbeat *heartbeat)
 {
-	/* Older builds read no longer ones. */
-	const bool more = heart->agent->said[member->id].word.flags &
-			  HEARTBEAT_READS;
+	struct challenge *challenge = &heart->senders[member->id].challenge;
 	uint8_t bytes[HEARTBEAT_SIZE_MAX];
 	char name[ADDRESS_NAME_SIZE];
 	uint64_t count;
+	bool more, sent;
 	size_t size;
-	bool sent;
 
 	heartbeat->to = member->id;
+	heartbeat->word.flags |= HEARTBEAT_PROVES;
+	heartbeat->challenge = challenge_own(challenge);
+	if (!heartbeat->answer)
+		heartbeat->echo = challenge->theirs;
+	/* Older builds read no longer ones. */
+	more = heartbeat->echo || heart->agent->said[member->id].word.flags & HEARTBEAT_READS;
 	heartbeat->count = ++heart->sent[member->id];
 	subsystem_announce(&heart->agent->snapshots, heartbeat->count,
 			   heartbeat->host.subsystem);
-	size = heartbeat_encode(bytes, heartbeat, heart->filter.key, more);
+	size = heartbeat_pack(bytes, heartbeat, &heart->filter, more);
 	sent = send_second(heart, member->id, bytes, size);
 	if (!route_send(heart->agent, member->id, LINK_FIRST, &member->heartbeat,
 			bytes, size) || sent)
@@ -104,8 +108,8 @@ static void send_one(struct heart *heart, const struct config_member *member,
 			  strerror(errno), count);
 }
 
-/* Send a heartbeat of @kind to the members of @set. */
-static void tell(struct heart *heart, uint64_t set, uint8_t kind)
+/* Send a heartbeat of @kind to the members of @set. @echo: it answers this challenge. */
+static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t echo)
 {
 	struct agent *agent = heart->agent;
 	const struct config *config = &agent->config;
@@ -125,9 +129,13 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 		.epoch = state->epoch,
 		.writing = since && now > since ? (now - since) / NS_PER_MS : 0,
 		.late = heart->late / NS_PER_US,
+		.echo = echo,
+		.answer = echo,
 		.host = {
 			.levels = heart_levels(state),
 			.level = state->level,
+			.encryption = 1 + config->encryption,
+			.kernel_encrypts = state->knows_encryption,
 			.key = heart->keys.uses,
 			.also = heart->keys.also,
 			.ram = ram_mib(),
@@ -144,7 +152,7 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 	/* Without its log it cannot vote: let the others count it as down. */
 	if (atomic_load(&agent->state.lost))
 		return;
-	if (kind == ELECTION_BEAT)
+	if (kind == ELECTION_BEAT && !echo)
 		digests_announce(&agent->snapshots.digests, state->voters, now,
 				 &heartbeat.digests);
 	for (i = 0; i < heart->members.n; i++) {
@@ -168,6 +176,16 @@ static void tell(struct heart *heart, uint64_t set, uint8_t kind)
 		heartbeat.host.sighting = sighting_make(heart, member->id);
 		send_one(heart, &host, &heartbeat);
 	}
+}
+
+static void tell(struct heart *heart, uint64_t set, uint8_t kind)
+{
+	tell_with(heart, set, kind, 0);
+}
+
+void heart_answer(struct heart *heart, uint8_t id, uint64_t challenge)
+{
+	tell_with(heart, 1ULL << (id - 1), ELECTION_BEAT, challenge);
 }
 
 static bool is_member(const struct heart *heart, uint8_t id)
@@ -273,6 +291,7 @@ static int beat(struct heart *heart)
 	links_follow(agent, &state, heart->suspected);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);
+	encryption_watch(agent, heart->suspected, agent_now());
 	quiet_tell(agent, quiet_look(&heart->quiet, &state, agent_now()));
 	tell(heart, ~0ULL, ELECTION_BEAT);
 	return 0;
@@ -531,21 +550,24 @@ static int prepare(struct heart *heart)
 	return 0;
 }
 
-/* Go on with other keys, the kernel first. False: this cannot be. */
+/* Go on with other keys or another Encryption, the kernel first. False: this cannot be. */
 static bool change_keys(struct heart *heart, const struct config *next)
 {
 	struct agent *agent = heart->agent;
+	const struct group_state *state = &heart->driver.state;
 	const struct keys keys = keys_of(next);
 
-	if (keys.uses == heart->keys.uses && keys.also == heart->keys.also)
+	if (keys.uses == heart->keys.uses && keys.also == heart->keys.also &&
+	    next->encryption == agent->config.encryption && next->encryption == state->encryption)
 		return true;
-	if (!keys_may_follow(agent, next, agent->refusal,
-			     sizeof(agent->refusal)))
+	if (!keys_may_follow(agent, next, agent->refusal, sizeof(agent->refusal)) ||
+	    !encryption_may_follow(agent, state, heart->suspected, next->encryption,
+				   agent->refusal, sizeof(agent->refusal)))
 		return false;
 	if (!group_set(&agent->heart, next))
 		return true;
 	snprintf(agent->refusal, sizeof(agent->refusal),
-		 "the kernel refuses the keys: %s", agent->heart.error);
+		 "the kernel refuses the keys or Encryption: %s", agent->heart.error);
 	return false;
 }
 

@@ -77,6 +77,8 @@ bool heart_complain(struct complaint *complaint, uint64_t *count);
 uint8_t heart_levels(const struct group_state *state);
 /* hear.c: take the heartbeats that have come on @link. */
 void heart_receive(struct heart *heart, enum link link);
+/* heart.c: send member @id a heartbeat out of turn, which echoes @challenge. */
+void heart_answer(struct heart *heart, uint8_t id, uint64_t challenge);
 /* sighting.c: what to tell member @to in its next heartbeat. */
 struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to);
 /* sighting.c: pass on to the kernel what another member has told. */

@@ -23,9 +23,13 @@ struct keys keys_of(const struct config *config)
 void keys_filter(const struct config *config, struct heartbeat_filter *filter)
 {
 	heartbeat_key(filter->key, config->key, config->cluster);
+	derive_key(filter->cipher, config->key, config->cluster, DERIVE_HEARTBEATS);
+	filter->encryption = config->encryption;
 	filter->changes = config->two_keys;
-	if (config->two_keys)
-		heartbeat_key(filter->also, config->other_key, config->cluster);
+	if (!config->two_keys)
+		return;
+	heartbeat_key(filter->also, config->other_key, config->cluster);
+	derive_key(filter->cipher_also, config->other_key, config->cluster, DERIVE_HEARTBEATS);
 }
 
 static bool accepts(const struct keys *keys, uint32_t id)
@@ -79,15 +83,25 @@ bool keys_may_follow(const struct agent *agent, const struct config *config,
 	return true;
 }
 
-unsigned int keys_frame(struct agent *agent, uint8_t keys[2][FRAME_KEY_SIZE])
+bool keys_frame(struct agent *agent, bool other, struct frame_keys *keys)
 {
 	const struct config *config = &agent->config;
-	unsigned int n = 1;
+	bool found;
 
 	pthread_mutex_lock(&agent->key_lock);
-	frame_key(keys[0], config->key, config->cluster);
-	if (config->two_keys)
-		frame_key(keys[n++], config->other_key, config->cluster);
+	found = !other || config->two_keys;
+	if (found)
+		frame_derive(keys, other ? config->other_key : config->key, config->cluster);
 	pthread_mutex_unlock(&agent->key_lock);
-	return n;
+	return found;
+}
+
+bool keys_encrypt(struct agent *agent)
+{
+	bool encrypt;
+
+	pthread_mutex_lock(&agent->key_lock);
+	encrypt = agent->config.encryption != PAXOS_NL_ENCRYPTION_NO;
+	pthread_mutex_unlock(&agent->key_lock);
+	return encrypt;
 }

@@ -25,7 +25,7 @@ struct keys {
 };
 
 struct keys keys_of(const struct config *config);
-/* Believe heartbeats with either key. */
+/* Believe heartbeats with either key, in the forms that Encryption allows. */
 void keys_filter(const struct config *config, struct heartbeat_filter *filter);
 
 /*
@@ -36,9 +36,11 @@ bool keys_may_follow(const struct agent *agent, const struct config *next,
 		     char *error, size_t size);
 
 /*
- * The keys for connections between agents. Returns how many there are, 1 or 2. Any
- * thread's.
+ * The keys for connections between agents, from Key or, if @other, from OtherKey.
+ * False: there is none. Any thread's.
  */
-unsigned int keys_frame(struct agent *agent, uint8_t keys[2][FRAME_KEY_SIZE]);
+bool keys_frame(struct agent *agent, bool other, struct frame_keys *keys);
+/* Must this host's connections be encrypted? Any thread's. */
+bool keys_encrypt(struct agent *agent);
 
 #endif

@@ -12,6 +12,7 @@
 #include "common/daemon.h"
 #include "common/say.h"
 #include "first_config.h"
+#include "kernel/group.h"
 #include "members.h"
 #include "recovery/claim.h"
 #include "recovery/configuration.h"
@@ -449,17 +450,30 @@ static int run_snapshot(struct agent *agent, int argc, char **argv)
 	return -1;
 }
 
+/* A module that is not loaded yet is taken to be this build's. */
+static bool module_encrypts(void)
+{
+	struct netlink netlink = { 0 };
+	const bool encrypts = netlink_open(&netlink) || group_can_encrypt(&netlink);
+
+	netlink_close(&netlink);
+	return encrypts;
+}
+
 /* init CONFIG ADDRESS... */
 static int run_first(struct agent *agent, char **argv)
 {
+	const bool encrypt = module_encrypts();
 	char error[WAL_ERROR_SIZE];
 
-	if (first_config_write(argv[0], argv + 1, error, sizeof(error))) {
+	if (first_config_write(argv[0], argv + 1, encrypt, error, sizeof(error))) {
 		say_error("%s", error);
 		return -1;
 	}
 	if (read_config(&agent->config, argv[0]) || run_init(agent, INIT_FOUNDS))
 		return -1;
+	if (!encrypt)
+		say_warning("the loaded module cannot encrypt, so traffic between members will be plain: see ENCRYPTION in paxosd(8)");
 	if (agent->config.n_members > 1)
 		say_notice("copy %s to the other hosts, set Self there, and run: paxosd init %s",
 			   argv[0], argv[0]);

@@ -55,6 +55,7 @@ static bool fill(FILE *out, void *context)
 				     config->group);
 	struct nlmsghdr *stats = ask(&reporter->netlink, PAXOS_CMD_STATS_GET,
 				     config->group);
+	struct control_encryption encryption;
 	struct control_progress progress;
 	struct metrics_sources sources = {
 		.id = config->group,
@@ -67,6 +68,9 @@ static bool fill(FILE *out, void *context)
 
 	if (!control_ask(config->group, &detector, error, sizeof(error)))
 		sources.detector = &detector;
+	if (sources.detector &&
+	    !control_ask_encryption(config->group, CONTROL_PATIENCE_MS, &encryption))
+		sources.encryption = &encryption;
 	if (config->durability == PAXOS_NL_DURABILITY_SYNC)
 		sources.disk = &reporter->agent->disk;
 	progress_list(&progress);

@@ -42,6 +42,7 @@ void metrics_batch(struct metrics_disk *disk, uint64_t ns, uint64_t bytes);
  * @group: answer to GROUP_GET, a message of generic netlink
  * @stats: answer to STATS_GET
  * @detector: of the agent
+ * @encryption: of the agent
  * @disk: NULL with durability in memory
  * @progress: of long work
  * @snapshot_size: see &snapshots.size
@@ -51,6 +52,7 @@ struct metrics_sources {
 	const struct nlmsghdr *group;
 	const struct nlmsghdr *stats;
 	const struct control_detector *detector;
+	const struct control_encryption *encryption;
 	const struct metrics_disk *disk;
 	const struct control_progress *progress;
 	uint64_t snapshot_size;

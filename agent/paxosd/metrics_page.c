@@ -309,6 +309,9 @@ static void put_group(struct metrics_page *page, const struct nlmsghdr *group)
 	metrics_single(page, "ballot_round", "gauge",
 		       "Round of the current ballot; grows with each election.",
 		       netlink_u64(find(group, PAXOS_A_BALLOT)) >> 8);
+	metrics_single(page, "kernel_encryption", "gauge",
+		       "Encryption of datagrams: 0: no, 1: send, 2: yes.",
+		       netlink_u8(find(group, PAXOS_A_ENCRYPTION)));
 	put_standing(page, group);
 	put_wait(page, netlink_u8(find(group, PAXOS_A_WAIT)));
 	for (i = 0; i < ENTRIES(member_gauges); i++)
@@ -498,6 +501,16 @@ static void put_detector(struct metrics_page *page,
 		       detector->health);
 }
 
+static void put_encryption(struct metrics_page *page, const struct control_encryption *encryption)
+{
+	metrics_single(page, "agent_encryption", "gauge",
+		       "Encryption of heartbeats and TCP: 0: no, 1: send, 2: yes.",
+		       encryption->mode);
+	metrics_single(page, "plain_heartbeats_total", "counter",
+		       "Heartbeats that were refused because they were not encrypted.",
+		       encryption->refused);
+}
+
 static void put_disk(struct metrics_page *page, const struct metrics_disk *disk)
 {
 	uint64_t count = 0;
@@ -597,6 +610,8 @@ void metrics_print(FILE *out, const struct metrics_sources *sources)
 		put_stats(&page, sources->stats);
 	if (sources->detector)
 		put_detector(&page, sources->detector);
+	if (sources->encryption)
+		put_encryption(&page, sources->encryption);
 	if (sources->disk) {
 		put_disk(&page, sources->disk);
 		metrics_single(&page, "snapshot_bytes", "gauge",

@@ -8,6 +8,7 @@
  * No sockets and no clocks here; times are in ns.
  */
 
+#include "challenge.h"
 #include "election/heartbeat.h"
 #include "kernel/group.h"
 
@@ -32,6 +33,7 @@ enum sender_verdict {
  * @split_since, @split_heard: when a third member first and last vouched for it
  * @last: the newest of each kind; apart, so that a copy that was started more
  *	often cannot make the member's heartbeats look like replays
+ * @challenge: begins afresh with @last, so that nothing can be heard twice
  */
 struct sender {
 	union address expected;
@@ -45,6 +47,7 @@ struct sender {
 	uint64_t split_since;
 	uint64_t split_heard;
 	struct heartbeat_last last[SENDER_UNPROVEN + 1];
+	struct challenge challenge;
 };
 
 /* The member's agent should be at @address. If that is new, begin afresh. */

@@ -76,7 +76,7 @@ static int add_group(struct agent *agent)
 	if (result != -EEXIST) {
 		say_error("cannot add group %u: %s", config->group,
 			  netlink->error);
-		return -1;
+		return result == -EOPNOTSUPP ? agent_refuse(agent) : -1;
 	}
 	result = group_compare(netlink, config, difference,
 			       sizeof(difference));

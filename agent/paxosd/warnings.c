@@ -15,8 +15,6 @@
 #define MIB (1024.0 * 1024)
 #define GIB (1024 * MIB)
 
-_Static_assert(WARNING_KINDS <= CONTROL_WARNINGS_MAX, "all fit in a packet");
-
 /**
  * struct kind - what there is to say about a kind of warning
  * @name: in JSON and in the metrics; never change one
@@ -51,6 +49,10 @@ static const struct kind {
 	[WARNING_NO_STORE] = {
 		.name = "no_store",
 		.over = "this member holds the store again",
+	},
+	[WARNING_ENCRYPTION] = {
+		.name = "encryption",
+		.over = "the warning about encryption no longer applies",
 	},
 	[WARNING_SECOND_LINK] = {
 		.name = "second_link",
@@ -224,7 +226,7 @@ void warnings_list(struct control_warnings *list)
 	memset(list, 0, sizeof(*list));
 	list->version = CONTROL_VERSION;
 	pthread_mutex_lock(&lock);
-	for (kind = 0; kind < WARNING_KINDS; kind++) {
+	for (kind = 0; kind < WARNING_KINDS && list->n < CONTROL_WARNINGS_MAX; kind++) {
 		if (!states[kind].level)
 			continue;
 		warning = &list->warnings[list->n++];

@@ -20,6 +20,7 @@ enum warning_kind {
 	WARNING_RECOVERY,
 	WARNING_STATE_DIFFERS,
 	WARNING_NO_STORE,
+	WARNING_ENCRYPTION,
 	WARNING_SECOND_LINK,
 	WARNING_SECOND_HOST,
 	WARNING_UNFENCED,
@@ -64,7 +65,7 @@ void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,
 
 const char *warning_name(enum warning_kind kind);
 struct warning_state warning_state(enum warning_kind kind);
-/* All that are raised, for paxosctl. */
+/* Those that are raised, for paxosctl: the most serious, if not all fit. */
 void warnings_list(struct control_warnings *list);
 
 #endif

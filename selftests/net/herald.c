@@ -21,7 +21,8 @@ int main(int argc, char **argv)
 		.count = 1,
 		.host = { .build = "9.9" },
 	};
-	uint8_t key[16], bytes[HEARTBEAT_SIZE_MAX];
+	struct heartbeat_filter keys = { 0 };
+	uint8_t bytes[HEARTBEAT_SIZE_MAX];
 	const struct config_member *to, *self;
 	static struct config config;
 	char error[512];
@@ -43,8 +44,10 @@ int main(int argc, char **argv)
 	heartbeat.group = config.group;
 	heartbeat.host.level = atoi(argv[3]);
 	heartbeat.host.levels = heartbeat.host.level + 1;
-	heartbeat_key(key, config.key, config.cluster);
-	size = heartbeat_encode(bytes, &heartbeat, key, true);
+	keys.encryption = config.encryption;
+	heartbeat_key(keys.key, config.key, config.cluster);
+	derive_key(keys.cipher, config.key, config.cluster, DERIVE_HEARTBEATS);
+	size = heartbeat_pack(bytes, &heartbeat, &keys, true);
 	fd = to ? socket(to->heartbeat.any.sa_family, SOCK_DGRAM, 0) : -1;
 	if (fd < 0 ||
 	    bind(fd, &self->heartbeat.any, address_size(&self->heartbeat)) ||

@@ -6,6 +6,10 @@
 
 _Static_assert(crypto_shorthash_KEYBYTES == FRAME_KEY_SIZE, "SipHash-2-4");
 _Static_assert(crypto_shorthash_BYTES == FRAME_TAG_SIZE, "SipHash-2-4");
+_Static_assert(crypto_aead_chacha20poly1305_ietf_KEYBYTES == DERIVED_KEY_SIZE, "RFC 8439");
+_Static_assert(crypto_aead_chacha20poly1305_ietf_ABYTES == FRAME_AEAD_TAG_SIZE, "RFC 8439");
+
+#define AEAD_NONCE_SIZE crypto_aead_chacha20poly1305_ietf_NPUBBYTES
 
 /* Purposes of the keys derived from a group's key; heartbeat.c has others. */
 enum {
@@ -28,6 +32,7 @@ const char *frame_fault_name(enum frame_fault fault)
 		[FRAME_VERSIONS] = "of another version",
 		[FRAME_GROUP] = "of another group",
 		[FRAME_MEMBER] = "not from another member to this one",
+		[FRAME_PLAIN] = "not offering encryption",
 	};
 
 	return names[fault];
@@ -42,39 +47,50 @@ static void derive(uint8_t derived[FRAME_KEY_SIZE], uint8_t *input, size_t size,
 	crypto_shorthash(derived + crypto_shorthash_BYTES, input, size, key);
 }
 
-void frame_key(uint8_t derived[FRAME_KEY_SIZE],
-	       const uint8_t key[PAXOS_KEY_SIZE],
-	       const uint8_t cluster[PAXOS_CLUSTER_SIZE])
+void frame_derive(struct frame_keys *keys, const uint8_t key[PAXOS_KEY_SIZE],
+		  const uint8_t cluster[PAXOS_CLUSTER_SIZE])
 {
 	uint8_t input[PAXOS_CLUSTER_SIZE + 1];
 
 	memcpy(input, cluster, PAXOS_CLUSTER_SIZE);
-	derive(derived, input, sizeof(input), key, PURPOSE_TRANSFER_LOW,
+	derive(keys->tag, input, sizeof(input), key, PURPOSE_TRANSFER_LOW,
 	       PURPOSE_TRANSFER_HIGH);
+	derive_key(keys->cipher, key, cluster, DERIVE_CONNECTIONS);
 }
 
 void frame_begin(struct frame_way *asks, struct frame_way *answers,
-		 const uint8_t key[FRAME_KEY_SIZE])
+		 const struct frame_keys *keys)
 {
-	memcpy(asks->key, key, FRAME_KEY_SIZE);
-	asks->count = ASKS_BEGIN;
-	memcpy(answers->key, key, FRAME_KEY_SIZE);
-	answers->count = ANSWERS_BEGIN;
+	*asks = (struct frame_way){ .count = ASKS_BEGIN };
+	memcpy(asks->key, keys->tag, FRAME_KEY_SIZE);
+	*answers = (struct frame_way){ .count = ANSWERS_BEGIN };
+	memcpy(answers->key, keys->tag, FRAME_KEY_SIZE);
 }
 
 void frame_agree(struct frame_way *asks, struct frame_way *answers,
-		 const uint8_t key[FRAME_KEY_SIZE],
-		 const uint8_t asker[FRAME_NONCE_SIZE],
-		 const uint8_t answerer[FRAME_NONCE_SIZE])
+		 const struct frame_keys *keys, const struct frame_offer *asker,
+		 const struct frame_offer *answerer)
 {
 	uint8_t input[2 * FRAME_NONCE_SIZE + 1];
 
-	memcpy(input, asker, FRAME_NONCE_SIZE);
-	memcpy(input + FRAME_NONCE_SIZE, answerer, FRAME_NONCE_SIZE);
-	derive(asks->key, input, sizeof(input), key, 0, 1);
-	asks->count = 1;
-	derive(answers->key, input, sizeof(input), key, 2, 3);
-	answers->count = 1;
+	memcpy(input, asker->nonce, FRAME_NONCE_SIZE);
+	memcpy(input + FRAME_NONCE_SIZE, answerer->nonce, FRAME_NONCE_SIZE);
+	*asks = (struct frame_way){
+		.count = 1,
+		.encrypted = asker->encrypts || answerer->encrypts,
+	};
+	*answers = *asks;
+	if (!asks->encrypted) {
+		derive(asks->key, input, sizeof(input), keys->tag, 0, 1);
+		derive(answers->key, input, sizeof(input), keys->tag, 2, 3);
+		return;
+	}
+	input[sizeof(input) - 1] = 0;
+	crypto_generichash_blake2b(asks->key, sizeof(asks->key), input, sizeof(input),
+				   keys->cipher, sizeof(keys->cipher));
+	input[sizeof(input) - 1] = 1;
+	crypto_generichash_blake2b(answers->key, sizeof(answers->key), input, sizeof(input),
+				   keys->cipher, sizeof(keys->cipher));
 }
 
 /* The tag covers number, header and payload, which follow each other at @at. */
@@ -89,18 +105,41 @@ static void make_tag(const struct frame_way *way, uint8_t *at, uint32_t length,
 			 way->key);
 }
 
+/* Four zero bytes, then the frame's number. */
+static void make_nonce(const struct frame_way *way, uint8_t nonce[AEAD_NONCE_SIZE])
+{
+	const __le64 count = htole64(way->count);
+
+	memset(nonce, 0, AEAD_NONCE_SIZE);
+	memcpy(nonce + AEAD_NONCE_SIZE - sizeof(count), &count, sizeof(count));
+}
+
+static size_t overhead(bool encrypted)
+{
+	return encrypted ? FRAME_OVERHEAD_MAX : FRAME_SIZE_MIN;
+}
+
 size_t frame_seal(struct frame_way *way, uint8_t *at, uint8_t type,
 		  uint32_t length)
 {
 	const struct frame_header header = {
 		.length = htole32(length),
 		.type = type,
+		.encrypted = way->encrypted,
 	};
+	uint8_t *payload = frame_payload(at), nonce[AEAD_NONCE_SIZE];
 
 	memcpy(at + FRAME_ROOM, &header, sizeof(header));
-	make_tag(way, at, length, frame_payload(at) + length);
+	if (way->encrypted) {
+		make_nonce(way, nonce);
+		crypto_aead_chacha20poly1305_ietf_encrypt(payload, NULL, payload, length,
+							  at + FRAME_ROOM, sizeof(header), NULL,
+							  nonce, way->key);
+	} else {
+		make_tag(way, at, length, payload + length);
+	}
 	way->count++;
-	return FRAME_SIZE_MIN + length;
+	return overhead(way->encrypted) + length;
 }
 
 size_t frame_size(const uint8_t *at, size_t size, size_t max)
@@ -112,27 +151,41 @@ size_t frame_size(const uint8_t *at, size_t size, size_t max)
 		return sizeof(header);
 	memcpy(&header, at + FRAME_ROOM, sizeof(header));
 	length = le32toh(header.length);
-	if (length > FRAME_PAYLOAD_MAX || FRAME_SIZE_MIN + length > max)
+	if (length > FRAME_PAYLOAD_MAX || overhead(header.encrypted) + length > max)
 		return 0;
-	return FRAME_SIZE_MIN + length;
+	return overhead(header.encrypted) + length;
+}
+
+static bool unseal(const struct frame_way *way, uint8_t *at, uint32_t length)
+{
+	uint8_t *payload = frame_payload(at), tag[FRAME_TAG_SIZE], nonce[AEAD_NONCE_SIZE];
+
+	if (!way->encrypted) {
+		make_tag(way, at, length, tag);
+		return !sodium_memcmp(tag, payload + length, sizeof(tag));
+	}
+	make_nonce(way, nonce);
+	return !crypto_aead_chacha20poly1305_ietf_decrypt(payload, NULL, NULL, payload,
+							  length + FRAME_AEAD_TAG_SIZE,
+							  at + FRAME_ROOM,
+							  sizeof(struct frame_header), nonce,
+							  way->key);
 }
 
 enum frame_fault frame_open(struct frame_way *way, uint8_t *at, size_t size,
 			    struct frame *frame)
 {
-	uint8_t tag[FRAME_TAG_SIZE];
 	struct frame_header header;
 	uint32_t length;
 
 	if (size < FRAME_SIZE_MIN ||
 	    frame_size(at, size, FRAME_SIZE_MAX) != size)
 		return FRAME_LENGTH;
-	length = size - FRAME_SIZE_MIN;
-	make_tag(way, at, length, tag);
-	if (sodium_memcmp(tag, frame_payload(at) + length, sizeof(tag)))
-		return FRAME_TAG;
 	memcpy(&header, at + FRAME_ROOM, sizeof(header));
-	if (header.zero[0] || header.zero[1] || header.zero[2])
+	length = le32toh(header.length);
+	if (header.encrypted != way->encrypted || !unseal(way, at, length))
+		return FRAME_TAG;
+	if (header.zero[0] || header.zero[1])
 		return FRAME_MALFORMED;
 	if (!header.type || header.type >= FRAME_TYPES)
 		return FRAME_TYPE;
@@ -144,27 +197,28 @@ enum frame_fault frame_open(struct frame_way *way, uint8_t *at, size_t size,
 }
 
 uint32_t frame_put_hello(uint8_t *payload, const struct frame_party *party,
-			 uint8_t to, const uint8_t nonce[FRAME_NONCE_SIZE],
-			 const uint8_t answers[FRAME_NONCE_SIZE])
+			 uint8_t to, const struct frame_offer *offer,
+			 const struct frame_offer *answers)
 {
 	struct frame_hello hello = {
 		.version = FRAME_VERSION,
 		.from = party->self,
 		.to = to,
+		.encrypts = offer->encrypts || (answers && answers->encrypts),
 		.group = htole32(party->group),
 	};
 
-	memcpy(hello.nonce, nonce, FRAME_NONCE_SIZE);
+	memcpy(hello.nonce, offer->nonce, FRAME_NONCE_SIZE);
 	if (answers)
-		memcpy(hello.answers, answers, FRAME_NONCE_SIZE);
+		memcpy(hello.answers, answers->nonce, FRAME_NONCE_SIZE);
 	memcpy(payload, &hello, sizeof(hello));
 	return sizeof(hello);
 }
 
 enum frame_fault frame_get_hello(const struct frame *frame,
 				 const struct frame_party *party,
-				 const uint8_t *answers, uint8_t *from,
-				 uint8_t nonce[FRAME_NONCE_SIZE])
+				 const struct frame_offer *answers, uint8_t *from,
+				 struct frame_offer *offer)
 {
 	static const uint8_t none[FRAME_NONCE_SIZE];
 	struct frame_hello hello;
@@ -182,11 +236,14 @@ enum frame_fault frame_get_hello(const struct frame *frame,
 	    hello.from < 1 || hello.from > PAXOS_NL_MEMBERS_MAX ||
 	    !(party->members & 1ULL << (hello.from - 1)))
 		return FRAME_MEMBER;
-	if (hello.zero ||
-	    memcmp(hello.answers, answers ? answers : none, FRAME_NONCE_SIZE))
+	if (hello.encrypts > 1 ||
+	    memcmp(hello.answers, answers ? answers->nonce : none, FRAME_NONCE_SIZE))
 		return FRAME_MALFORMED;
+	if (answers && answers->encrypts && !hello.encrypts)
+		return FRAME_PLAIN;
 	*from = hello.from;
-	memcpy(nonce, hello.nonce, FRAME_NONCE_SIZE);
+	memcpy(offer->nonce, hello.nonce, FRAME_NONCE_SIZE);
+	offer->encrypts = hello.encrypts;
 	return FRAME_FINE;
 }
 

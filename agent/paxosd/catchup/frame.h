@@ -41,8 +41,11 @@
  * derived from the group's; all other frames have one key for each direction,
  * derived from that key and the two nonces. So frames that were recorded,
  * reordered, left out or reflected are detected, and their connection is
- * closed. Frames are authenticated and not encrypted, like everything that
- * members say.
+ * closed.
+ *
+ * If either HELLO asks for encryption, all later frames use ChaCha20-Poly1305
+ * (RFC 8439) instead: the frame's number is the nonce, and its header the
+ * associated data. Older agents reject such a HELLO, and so get nothing.
  */
 
 #include <stdbool.h>
@@ -50,6 +53,7 @@
 #include <stdint.h>
 #include <linux/paxos.h>
 #include <linux/types.h>
+#include "common/derive.h"
 #include "common/lease_times.h"
 #include "common/relay.h"
 #include "kernel/kv_lookup.h"
@@ -59,6 +63,7 @@
 #define FRAME_KEY_SIZE		16
 #define FRAME_NONCE_SIZE	16
 #define FRAME_TAG_SIZE		8
+#define FRAME_AEAD_TAG_SIZE	16
 #define FRAME_PAYLOAD_MAX	(64 << 10)
 /* Of TCP, in bytes: fits any IPv6 link, with options. */
 #define FRAME_SEGMENT	1200
@@ -91,18 +96,20 @@ enum frame_type {
 struct frame_header {
 	__le32 length;		/* of the payload */
 	__u8 type;
-	__u8 zero[3];
+	__u8 zero[2];
+	__u8 encrypted;		/* 1: the tag has FRAME_AEAD_TAG_SIZE */
 };
 _Static_assert(sizeof(struct frame_header) == 8, "on the wire");
 
 #define FRAME_SIZE_MIN (sizeof(struct frame_header) + FRAME_TAG_SIZE)
-#define FRAME_SIZE_MAX (FRAME_SIZE_MIN + FRAME_PAYLOAD_MAX)
+#define FRAME_OVERHEAD_MAX (sizeof(struct frame_header) + FRAME_AEAD_TAG_SIZE)
+#define FRAME_SIZE_MAX (FRAME_OVERHEAD_MAX + FRAME_PAYLOAD_MAX)
 
 struct frame_hello {
 	__u8 version;
 	__u8 from;
 	__u8 to;
-	__u8 zero;
+	__u8 encrypts;			/* 1: the later frames are encrypted */
 	__le32 group;
 	__u8 nonce[FRAME_NONCE_SIZE];
 	__u8 answers[FRAME_NONCE_SIZE];	/* the asker's nonce, or 0 */
@@ -179,12 +186,25 @@ _Static_assert(sizeof(struct frame_value) == 32, "on the wire");
 
 /**
  * struct frame_way - one direction of a connection
- * @key: for the tags
+ * @key: only its first FRAME_KEY_SIZE bytes unless @encrypted
  * @count: number of the next frame
  */
 struct frame_way {
-	uint8_t key[FRAME_KEY_SIZE];
+	uint8_t key[DERIVED_KEY_SIZE];
 	uint64_t count;
+	bool encrypted;
+};
+
+/* What connections derive from one key of the group. */
+struct frame_keys {
+	uint8_t tag[FRAME_KEY_SIZE];
+	uint8_t cipher[DERIVED_KEY_SIZE];
+};
+
+/* What one side says in its HELLO, besides who it is. */
+struct frame_offer {
+	uint8_t nonce[FRAME_NONCE_SIZE];
+	bool encrypts;
 };
 
 /**
@@ -207,28 +227,27 @@ enum frame_fault {
 	FRAME_VERSIONS,
 	FRAME_GROUP,
 	FRAME_MEMBER,
+	FRAME_PLAIN,
 	FRAME_FAULTS,
 };
 
 /* In words, for people. */
 const char *frame_fault_name(enum frame_fault fault);
 
-/* The key for HELLOs. Datagrams and heartbeats have other keys. */
-void frame_key(uint8_t derived[FRAME_KEY_SIZE],
-	       const uint8_t key[PAXOS_KEY_SIZE],
-	       const uint8_t cluster[PAXOS_CLUSTER_SIZE]);
+/* Datagrams and heartbeats have other keys. */
+void frame_derive(struct frame_keys *keys, const uint8_t key[PAXOS_KEY_SIZE],
+		  const uint8_t cluster[PAXOS_CLUSTER_SIZE]);
 /* Set keys and numbers: before the HELLOs, and once both were exchanged. */
 void frame_begin(struct frame_way *asks, struct frame_way *answers,
-		 const uint8_t key[FRAME_KEY_SIZE]);
+		 const struct frame_keys *keys);
 void frame_agree(struct frame_way *asks, struct frame_way *answers,
-		 const uint8_t key[FRAME_KEY_SIZE],
-		 const uint8_t asker[FRAME_NONCE_SIZE],
-		 const uint8_t answerer[FRAME_NONCE_SIZE]);
+		 const struct frame_keys *keys, const struct frame_offer *asker,
+		 const struct frame_offer *answerer);
 
 /*
  * @at has FRAME_ROOM bytes, room for a header, @length bytes of payload and
  * room for a tag. Completes the frame, which begins after FRAME_ROOM, and
- * returns its size.
+ * returns its size. The payload may be encrypted in place.
  */
 size_t frame_seal(struct frame_way *way, uint8_t *at, uint8_t type,
 		  uint32_t length);
@@ -243,7 +262,7 @@ static inline uint8_t *frame_payload(uint8_t *at)
  * than any frame.
  */
 size_t frame_size(const uint8_t *at, size_t size, size_t max);
-/* Check the frame at @at. Only a valid one counts as the next of this way. */
+/* Check and decrypt the frame at @at. Only a valid one counts as the next of this way. */
 enum frame_fault frame_open(struct frame_way *way, uint8_t *at, size_t size,
 			    struct frame *frame);
 
@@ -255,13 +274,13 @@ struct frame_party {
 };
 
 uint32_t frame_put_hello(uint8_t *payload, const struct frame_party *party,
-			 uint8_t to, const uint8_t nonce[FRAME_NONCE_SIZE],
-			 const uint8_t answers[FRAME_NONCE_SIZE]);
-/* @answers: the nonce that it must return, or NULL if it is the asker's. */
+			 uint8_t to, const struct frame_offer *offer,
+			 const struct frame_offer *answers);
+/* @answers: the offer that it must answer, or NULL if it is the asker's. */
 enum frame_fault frame_get_hello(const struct frame *frame,
 				 const struct frame_party *party,
-				 const uint8_t *answers, uint8_t *from,
-				 uint8_t nonce[FRAME_NONCE_SIZE]);
+				 const struct frame_offer *answers, uint8_t *from,
+				 struct frame_offer *offer);
 uint32_t frame_put_slot(uint8_t *payload, uint64_t slot);
 enum frame_fault frame_get_slot(const struct frame *frame, uint64_t *slot);
 /* The caller has already put the bytes into the payload, after the slot. */

@@ -192,8 +192,7 @@ enum end connection_open(struct log_client *client)
 	return connection_try(client);
 }
 
-enum end connection_send(struct log_client *client, uint8_t type,
-			   uint32_t length)
+static enum end send_frame(struct log_client *client, uint8_t type, uint32_t length)
 {
 	const uint8_t *at = client->buffer + FRAME_ROOM;
 	size_t left = frame_seal(&client->asks, client->buffer, type,
@@ -218,7 +217,7 @@ enum end connection_send(struct log_client *client, uint8_t type,
 	return END_DONE;
 }
 
-enum end connection_receive(struct log_client *client, struct frame *frame)
+static enum end receive_frame(struct log_client *client, struct frame *frame)
 {
 	size_t size = 0, wanted = frame_size(client->buffer, 0, FRAME_SIZE_MAX);
 	const uint64_t since = agent_now();
@@ -255,33 +254,51 @@ enum end connection_receive(struct log_client *client, struct frame *frame)
 	return END_DONE;
 }
 
+/* A plain connection ends when a reload turns encryption on. */
+static enum end check_encryption(struct log_client *client)
+{
+	if (client->asks.encrypted || !keys_encrypt(client->agent))
+		return END_DONE;
+	return connection_fails(client, "encryption was turned on, so a new connection is needed");
+}
+
+enum end connection_send(struct log_client *client, uint8_t type, uint32_t length)
+{
+	return check_encryption(client) ?: send_frame(client, type, length);
+}
+
+enum end connection_receive(struct log_client *client, struct frame *frame)
+{
+	return check_encryption(client) ?: receive_frame(client, frame);
+}
+
 enum end connection_greet(struct log_client *client)
 {
 	uint8_t *payload = frame_payload(client->buffer);
-	uint8_t nonce[FRAME_NONCE_SIZE], other[FRAME_NONCE_SIZE], id;
-	uint8_t keys[2][FRAME_KEY_SIZE];
+	struct frame_offer other, offer = { .encrypts = keys_encrypt(client->agent) };
+	struct frame_keys keys;
 	enum frame_fault fault;
 	struct frame frame;
 	enum end end;
+	uint8_t id;
 
-	keys_frame(client->agent, keys);
-	frame_begin(&client->asks, &client->answers, keys[0]);
-	randombytes_buf(nonce, sizeof(nonce));
-	end = connection_send(client, FRAME_HELLO,
+	keys_frame(client->agent, false, &keys);
+	frame_begin(&client->asks, &client->answers, &keys);
+	randombytes_buf(offer.nonce, sizeof(offer.nonce));
+	end = send_frame(client, FRAME_HELLO,
 			 frame_put_hello(payload, &client->party,
-					 client->learn.from, nonce, NULL));
+					 client->learn.from, &offer, NULL));
 	if (!end)
-		end = connection_receive(client, &frame);
+		end = receive_frame(client, &frame);
 	if (end)
 		return end;
-	fault = frame_get_hello(&frame, &client->party, nonce, &id, other);
+	fault = frame_get_hello(&frame, &client->party, &offer, &id, &other);
 	if (!fault && id != client->learn.from)
 		fault = FRAME_MEMBER;
 	if (fault)
 		return connection_fails(client, "its greeting is %s",
 				    frame_fault_name(fault));
-	frame_agree(&client->asks, &client->answers, keys[0], nonce,
-		    other);
+	frame_agree(&client->asks, &client->answers, &keys, &offer, &other);
 	return END_DONE;
 }
 

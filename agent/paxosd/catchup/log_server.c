@@ -115,12 +115,9 @@ static struct guest *place_for(struct server *server)
  */
 static bool greet_with(struct server *server, struct guest *guest, bool other)
 {
-	uint8_t keys[2][FRAME_KEY_SIZE];
-
-	if (keys_frame(server->agent, keys) <= other)
+	if (!keys_frame(server->agent, other, &guest->keys))
 		return false;
-	memcpy(guest->key, keys[other], sizeof(guest->key));
-	frame_begin(&guest->asks, &guest->answers, guest->key);
+	frame_begin(&guest->asks, &guest->answers, &guest->keys);
 	return true;
 }
 
@@ -162,19 +159,19 @@ void guest_identify(struct server *server, struct guest *guest)
 static enum frame_fault take_hello(struct server *server, struct guest *guest,
 				   const struct frame *frame)
 {
-	uint8_t asker[FRAME_NONCE_SIZE], nonce[FRAME_NONCE_SIZE];
+	struct frame_offer asker, offer = { .encrypts = keys_encrypt(server->agent) };
 	enum frame_fault fault;
 
 	server->party.members = atomic_load(&server->agent->members);
 	fault = frame_get_hello(frame, &server->party, NULL, &guest->claims,
-				asker);
+				&asker);
 	if (fault)
 		return fault;
-	randombytes_buf(nonce, sizeof(nonce));
+	randombytes_buf(offer.nonce, sizeof(offer.nonce));
 	guest_send(guest, FRAME_HELLO,
 		   frame_put_hello(frame_payload(guest->out), &server->party,
-				   guest->claims, nonce, asker));
-	frame_agree(&guest->asks, &guest->answers, guest->key, asker, nonce);
+				   guest->claims, &offer, &asker));
+	frame_agree(&guest->asks, &guest->answers, &guest->keys, &asker, &offer);
 	return FRAME_FINE;
 }
 
@@ -266,6 +263,12 @@ static bool may_have_more(const struct server *server,
 	return server->budget.left > 0 || agent_now() - guest->moved >= SIGN_NS;
 }
 
+/* A reload has turned encryption on since the greeting. The guest will connect again. */
+static bool is_outdated(struct server *server, const struct guest *guest)
+{
+	return guest->claims && !guest->answers.encrypted && keys_encrypt(server->agent);
+}
+
 static void attend(struct server *server, struct guest *guest, short events)
 {
 	const uint64_t patience = guest->id ? IDLE_NS : HELLO_NS;
@@ -275,7 +278,7 @@ static void attend(struct server *server, struct guest *guest, short events)
 			request_finish_relay(guest);
 		return;
 	}
-	if (events & (POLLERR | POLLNVAL) ||
+	if (events & (POLLERR | POLLNVAL) || is_outdated(server, guest) ||
 	    route_bind(server->agent, guest->claims, guest->link, guest->fd)) {
 		dismiss(guest);
 		return;

@@ -17,7 +17,7 @@
 #include "wal/chosen.h"
 
 #define GUESTS_MAX	8
-#define ASK_SIZE	(FRAME_SIZE_MIN + PAXOS_KV_KEY_MAX)
+#define ASK_SIZE	(FRAME_OVERHEAD_MAX + PAXOS_KV_KEY_MAX)
 _Static_assert(PAXOS_KV_KEY_MAX >= sizeof(struct frame_hello), "the longest");
 _Static_assert(PAXOS_KV_KEY_MAX >= LEASE_TIMES_MAX * sizeof(struct lease_question),
 	       "the longest");
@@ -55,7 +55,7 @@ struct request {
  * @moved: when it connected, or when bytes last went in or out
  * @asks: frames from it
  * @answers: frames to it
- * @key: the one that it has, if this host has two
+ * @keys: from the key that it has, if this host has two
  * @in: the frame that is being received
  * @in_size: bytes of it that have arrived
  * @out: the frame that is being sent; @out_size bytes from @out_at on are left
@@ -68,7 +68,7 @@ struct guest {
 	uint64_t moved;
 	struct frame_way asks;
 	struct frame_way answers;
-	uint8_t key[FRAME_KEY_SIZE];
+	struct frame_keys keys;
 	struct request request;
 	uint8_t in[FRAME_ROOM + ASK_SIZE];
 	size_t in_size;

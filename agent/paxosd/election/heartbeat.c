@@ -6,6 +6,12 @@
 
 _Static_assert(crypto_shorthash_KEYBYTES == PAXOS_KEY_SIZE, "SipHash-2-4");
 _Static_assert(crypto_shorthash_BYTES == HEARTBEAT_TAG_SIZE, "SipHash-2-4");
+_Static_assert(crypto_aead_xchacha20poly1305_ietf_KEYBYTES == DERIVED_KEY_SIZE, "XChaCha20");
+_Static_assert(crypto_aead_xchacha20poly1305_ietf_NPUBBYTES == HEARTBEAT_NONCE_SIZE, "XChaCha20");
+_Static_assert(crypto_aead_xchacha20poly1305_ietf_ABYTES == HEARTBEAT_AEAD_TAG_SIZE, "Poly1305");
+
+#define CIPHERTEXT_AT	(1 + HEARTBEAT_NONCE_SIZE)
+#define AEAD_OVERHEAD	(CIPHERTEXT_AT + HEARTBEAT_AEAD_TAG_SIZE)
 
 /* Purposes of derived keys; 0 and 1 are for the kernel's. */
 enum {
@@ -24,6 +30,7 @@ const char *heartbeat_drop_name(enum heartbeat_drop drop)
 		[HEARTBEAT_GROUP] = "of another group",
 		[HEARTBEAT_MEMBER] = "not from another member to this one",
 		[HEARTBEAT_REPLAY] = "repeated or late",
+		[HEARTBEAT_PLAIN] = "not encrypted",
 	};
 
 	return names[drop];
@@ -57,6 +64,8 @@ static size_t encode_more(uint8_t *at, const struct heartbeat_host *host)
 	struct heartbeat_more more = {
 		.levels = host->levels,
 		.level = host->level,
+		.encryption = host->encryption,
+		.kernel_encrypts = host->kernel_encrypts,
 		.ram = htole32(host->ram),
 		.key = htole32(host->key),
 		.also = htole32(host->also),
@@ -87,9 +96,19 @@ static size_t encode_digests(uint8_t *at, const struct digest_word *word)
 	return sizeof(wire);
 }
 
-size_t heartbeat_encode(uint8_t bytes[HEARTBEAT_SIZE_MAX],
-			const struct heartbeat *heartbeat,
-			const uint8_t key[16], bool more)
+static size_t encode_proof(uint8_t *at, const struct heartbeat *heartbeat)
+{
+	const struct heartbeat_proof proof = {
+		.challenge = htole64(heartbeat->challenge),
+		.echo = htole64(heartbeat->echo),
+		.answer = heartbeat->answer,
+	};
+
+	memcpy(at, &proof, sizeof(proof));
+	return sizeof(proof);
+}
+
+static size_t encode(uint8_t *bytes, const struct heartbeat *heartbeat, bool more)
 {
 	const struct heartbeat_wire wire = {
 		.version = HEARTBEAT_VERSION,
@@ -120,12 +139,44 @@ size_t heartbeat_encode(uint8_t bytes[HEARTBEAT_SIZE_MAX],
 	size_t size = sizeof(wire);
 
 	memcpy(bytes, &wire, sizeof(wire));
-	if (more)
-		size += encode_more(bytes + size, &heartbeat->host);
-	if (more && heartbeat->digests.name[0])
+	if (!more)
+		return size;
+	size += encode_more(bytes + size, &heartbeat->host);
+	if (heartbeat->digests.name[0])
 		size += encode_digests(bytes + size, &heartbeat->digests);
+	return size + encode_proof(bytes + size, heartbeat);
+}
+
+size_t heartbeat_encode(uint8_t bytes[HEARTBEAT_SIZE_MAX],
+			const struct heartbeat *heartbeat,
+			const uint8_t key[16], bool more)
+{
+	const size_t size = encode(bytes, heartbeat, more);
+
 	crypto_shorthash(bytes + size, bytes, size, key);
 	return size + HEARTBEAT_TAG_SIZE;
+}
+
+size_t heartbeat_encrypt(uint8_t bytes[HEARTBEAT_SIZE_MAX], const struct heartbeat *heartbeat,
+			 const uint8_t key[DERIVED_KEY_SIZE])
+{
+	uint8_t *text = bytes + CIPHERTEXT_AT;
+	const size_t size = encode(text, heartbeat, true);
+
+	bytes[0] = HEARTBEAT_ENCRYPTED;
+	/* Straight from the kernel: a counter or a buffer would be copied with the host. */
+	randombytes_buf(bytes + 1, HEARTBEAT_NONCE_SIZE);
+	crypto_aead_xchacha20poly1305_ietf_encrypt(text, NULL, text, size, bytes, 1, NULL,
+						   bytes + 1, key);
+	return size + AEAD_OVERHEAD;
+}
+
+size_t heartbeat_pack(uint8_t bytes[HEARTBEAT_SIZE_MAX], const struct heartbeat *heartbeat,
+		      const struct heartbeat_filter *filter, bool more)
+{
+	return filter->encryption == PAXOS_NL_ENCRYPTION_NO ?
+	       heartbeat_encode(bytes, heartbeat, filter->key, more) :
+	       heartbeat_encrypt(bytes, heartbeat, filter->cipher);
 }
 
 static void decode(struct heartbeat *heartbeat,
@@ -171,6 +222,8 @@ static void decode_more(struct heartbeat_host *host, const uint8_t *bytes,
 	host->build[sizeof(host->build) - 1] = '\0';
 	host->levels = more.levels;
 	host->level = more.level;
+	host->encryption = more.encryption;
+	host->kernel_encrypts = more.kernel_encrypts;
 	host->ram = le32toh(more.ram);
 	host->key = le32toh(more.key);
 	host->also = le32toh(more.also);
@@ -200,6 +253,29 @@ static void decode_digests(struct digest_word *word, const uint8_t *bytes, size_
 	}
 }
 
+/* @bytes: as above. Older agents and short heartbeats have none. */
+static void decode_proof(struct heartbeat *heartbeat, const uint8_t *bytes, size_t size)
+{
+	size_t at = sizeof(struct heartbeat_wire) + sizeof(struct heartbeat_more);
+	struct heartbeat_proof proof = { 0 };
+
+	if (size >= at + sizeof(struct heartbeat_digests))
+		at += sizeof(struct heartbeat_digests);
+	if (size >= at + sizeof(proof))
+		memcpy(&proof, bytes + at, sizeof(proof));
+	heartbeat->challenge = le64toh(proof.challenge);
+	heartbeat->echo = le64toh(proof.echo);
+	heartbeat->answer = proof.answer;
+}
+
+static bool decrypt(uint8_t *text, const uint8_t *bytes, size_t size,
+		    const uint8_t key[DERIVED_KEY_SIZE])
+{
+	return !crypto_aead_xchacha20poly1305_ietf_decrypt(text, NULL, NULL, bytes + CIPHERTEXT_AT,
+							   size - CIPHERTEXT_AT, bytes, 1,
+							   bytes + 1, key);
+}
+
 static bool tag_fits(const uint8_t *bytes, size_t size, const uint8_t key[16])
 {
 	uint8_t tag[HEARTBEAT_TAG_SIZE];
@@ -227,31 +303,51 @@ static bool is_heard(const struct heartbeat_filter *filter,
 		heartbeat->word.flags & HEARTBEAT_LOST);
 }
 
-enum heartbeat_drop heartbeat_open(const struct heartbeat_filter *filter,
-				   struct heartbeat *heartbeat,
-				   const void *bytes, size_t size)
+/* The @size bytes at @bytes are authentic. */
+static enum heartbeat_drop take(const struct heartbeat_filter *filter,
+				struct heartbeat *heartbeat, const uint8_t *bytes, size_t size)
 {
-	const size_t tagged = size - HEARTBEAT_TAG_SIZE;
 	struct heartbeat_wire wire;
 
-	if (size < HEARTBEAT_SIZE_MIN || size > HEARTBEAT_SIZE_MAX)
+	if (size < sizeof(wire))
 		return HEARTBEAT_SIZE;
-	if (!tag_fits(bytes, tagged, filter->key) &&
-	    !(filter->changes && tag_fits(bytes, tagged, filter->also)))
-		return HEARTBEAT_TAG;
 	memcpy(&wire, bytes, sizeof(wire));
 	if (wire.version != HEARTBEAT_VERSION)
 		return HEARTBEAT_VERSIONS;
 	decode(heartbeat, &wire);
-	decode_more(&heartbeat->host, (const uint8_t *)bytes + sizeof(wire),
-		    tagged - sizeof(wire));
-	decode_digests(&heartbeat->digests, bytes, tagged);
+	decode_more(&heartbeat->host, bytes + sizeof(wire), size - sizeof(wire));
+	decode_digests(&heartbeat->digests, bytes, size);
+	decode_proof(heartbeat, bytes, size);
 	if (heartbeat->group != filter->group)
 		return HEARTBEAT_GROUP;
 	if (!is_for(filter, heartbeat) || heartbeat->from == filter->self ||
 	    !is_heard(filter, heartbeat))
 		return HEARTBEAT_MEMBER;
+	if (!heartbeat->encrypted && filter->encryption == PAXOS_NL_ENCRYPTION_YES)
+		return HEARTBEAT_PLAIN;
 	return HEARTBEAT_FINE;
+}
+
+enum heartbeat_drop heartbeat_open(const struct heartbeat_filter *filter,
+				   struct heartbeat *heartbeat,
+				   const void *bytes, size_t size)
+{
+	const size_t tagged = size - HEARTBEAT_TAG_SIZE;
+	uint8_t text[HEARTBEAT_SIZE_MAX];
+
+	if (size < HEARTBEAT_SIZE_MIN || size > HEARTBEAT_SIZE_MAX)
+		return HEARTBEAT_SIZE;
+	heartbeat->encrypted = *(const uint8_t *)bytes == HEARTBEAT_ENCRYPTED;
+	if (heartbeat->encrypted) {
+		if (!decrypt(text, bytes, size, filter->cipher) &&
+		    !(filter->changes && decrypt(text, bytes, size, filter->cipher_also)))
+			return HEARTBEAT_TAG;
+		return take(filter, heartbeat, text, size - AEAD_OVERHEAD);
+	}
+	if (!tag_fits(bytes, tagged, filter->key) &&
+	    !(filter->changes && tag_fits(bytes, tagged, filter->also)))
+		return HEARTBEAT_TAG;
+	return take(filter, heartbeat, bytes, tagged);
 }
 
 bool heartbeat_advance(struct heartbeat_last *last,

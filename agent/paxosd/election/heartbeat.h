@@ -12,14 +12,24 @@
 #include <stdint.h>
 #include <linux/paxos.h>
 #include <linux/types.h>
+#include "common/derive.h"
 #include "election/election.h"
 #include "snapshot/verdict.h"
 
 #define HEARTBEAT_VERSION	4
 #define HEARTBEAT_TAG_SIZE	8
 
+/*
+ * An encrypted heartbeat is this byte, a random nonce, and a long heartbeat without its tag
+ * under XChaCha20-Poly1305. The byte is the associated data. Older agents see a wrong tag.
+ */
+#define HEARTBEAT_ENCRYPTED	5
+#define HEARTBEAT_NONCE_SIZE	24
+#define HEARTBEAT_AEAD_TAG_SIZE	16
+
 /* Flags besides those of enum election_flag. */
 #define HEARTBEAT_READS		16	/* the sender reads longer heartbeats */
+#define HEARTBEAT_PROVES	32	/* it answers challenges: see challenge.h */
 #define HEARTBEAT_LOST		64	/* the sender has lost its memory */
 #define HEARTBEAT_WANTS		128	/* it learns, and wants to vote */
 
@@ -32,7 +42,8 @@
  * @from: member that sends
  * @to: member that it is for; 0: everybody, only with HEARTBEAT_LOST
  * @life: of the agent, higher in each later life; the upper half is its generation
- * @count: number of the heartbeat to this member in this life, from 1
+ * @count: number of the heartbeat to this member in this life, from 1; 0: it is
+ *	only a challenge, which older agents drop as a replay
  * @writing: ms that the current write to the disk has taken so far
  * @late: by how many us the sending thread ran late
  * @kind: enum election_kind; all but the first are sent out of turn
@@ -43,8 +54,9 @@
  * The last 8 bytes of a heartbeat are SipHash-2-4 of all before them under the key
  * of heartbeat_key(). Between both there is nothing, or struct heartbeat_more, for
  * members that read longer heartbeats: only to these may it be sent, and they ignore
- * what they do not know. So fields can be added after struct heartbeat_digests, which
- * is then sent as zeros if there is nothing to say.
+ * what they do not know. Then come struct heartbeat_digests, if there is something to
+ * say, and struct heartbeat_proof. Fields can be added after these; the digests must
+ * then always be sent, as zeros if need be.
  */
 struct heartbeat_wire {
 	__u8 version;
@@ -87,7 +99,8 @@ struct heartbeat_more {
 	char build[PAXOS_NL_BUILD_MAX + 1];
 	__u8 levels;
 	__u8 level;
-	__u8 zero[2];
+	__u8 encryption;
+	__u8 kernel_encrypts;
 	__le32 ram;
 	__le32 key;
 	__le32 also;
@@ -107,12 +120,22 @@ struct heartbeat_digests {
 };
 _Static_assert(sizeof(struct heartbeat_digests) == 136, "on the wire");
 
+struct heartbeat_proof {
+	__le64 challenge;
+	__le64 echo;
+	__u8 answer;
+	__u8 zero[7];
+};
+_Static_assert(sizeof(struct heartbeat_proof) == 24, "on the wire");
+
 /**
  * struct heartbeat_host - what a build since 1.2 says about itself
  * @build: name of the build in its kernel, "" if that is older
  * @levels: 1 + the highest feature level that kernel and agent know; 0 in a
  *	heartbeat of an older agent
  * @level: the feature level on which the group has agreed, as far as it knows
+ * @encryption: 1 + its enum paxos_nl_encryption; 0 in a heartbeat of an older agent
+ * @kernel_encrypts: its module supports encryption
  * @ram: of its host, in MiB; 0 in a heartbeat of an older agent
  * @key: heartbeat_key_id() of the key that it uses
  * @also: the same of another key that it accepts; 0: none
@@ -124,6 +147,8 @@ struct heartbeat_host {
 	char build[PAXOS_NL_BUILD_MAX + 1];
 	uint8_t levels;
 	uint8_t level;
+	uint8_t encryption;
+	bool kernel_encrypts;
 	uint32_t ram;
 	uint32_t key;
 	uint32_t also;
@@ -145,6 +170,10 @@ struct heartbeat_host {
  * @mark: the same up to the last multiple of PAXOS_NL_MARK_EVERY
  * @successor: the new id for a host that has lost its memory; @incarnation is
  *	then the life of its agent. Else 0
+ * @challenge: what the receiver must echo to be believed; 0: none
+ * @echo: the receiver's challenge; 0: none
+ * @answer: it is sent out of turn, only for its @echo
+ * @encrypted: it came in that form
  * @host: about the build of the sender
  * @digests: of one of its consumers, if it has a name
  * @word: for the election; its commit and writing are those of the heartbeat
@@ -166,6 +195,10 @@ struct heartbeat {
 	uint32_t writing;
 	uint32_t late;
 	uint8_t successor;
+	uint64_t challenge;
+	uint64_t echo;
+	bool answer;
+	bool encrypted;
 	struct heartbeat_host host;
 	struct digest_word digests;
 	struct election_word word;
@@ -194,7 +227,10 @@ struct heartbeat_filter {
 	uint64_t members;	/* set, by 1 << (id - 1) */
 	uint8_t key[16];
 	uint8_t also[16];	/* only if @changes */
+	uint8_t cipher[DERIVED_KEY_SIZE];
+	uint8_t cipher_also[DERIVED_KEY_SIZE];	/* only if @changes */
 	bool changes;
+	uint8_t encryption;	/* enum paxos_nl_encryption */
 	struct heartbeat_last last[PAXOS_NL_MEMBERS_MAX + 1];
 };
 
@@ -207,6 +243,7 @@ enum heartbeat_drop {
 	HEARTBEAT_GROUP,
 	HEARTBEAT_MEMBER,
 	HEARTBEAT_REPLAY,
+	HEARTBEAT_PLAIN,	/* fine, and decoded, but not encrypted */
 	HEARTBEAT_DROPS,
 };
 
@@ -225,6 +262,12 @@ uint32_t heartbeat_key_id(const uint8_t derived[16]);
 size_t heartbeat_encode(uint8_t bytes[HEARTBEAT_SIZE_MAX],
 			const struct heartbeat *heartbeat,
 			const uint8_t key[16], bool more);
+/* The encrypted form. */
+size_t heartbeat_encrypt(uint8_t bytes[HEARTBEAT_SIZE_MAX], const struct heartbeat *heartbeat,
+			 const uint8_t key[DERIVED_KEY_SIZE]);
+/* Whichever of the two @filter->encryption asks for. */
+size_t heartbeat_pack(uint8_t bytes[HEARTBEAT_SIZE_MAX], const struct heartbeat *heartbeat,
+		      const struct heartbeat_filter *filter, bool more);
 /* Check and decode a heartbeat, which may still be a replay. */
 enum heartbeat_drop heartbeat_open(const struct heartbeat_filter *filter,
 				   struct heartbeat *heartbeat,

@@ -25,6 +25,7 @@ static void put_member(struct nlmsghdr *message, uint8_t id, uint8_t role,
 static int take_support(void *context, const struct nlmsghdr *message,
 			const struct nlattr *const attrs[])
 {
+	(void)message;
 	*(bool *)context = attrs[PAXOS_A_ENCRYPTION];
 	return 0;
 }
@@ -211,6 +212,7 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->diverged = netlink_u64(attrs[PAXOS_A_DIVERGED]);
 	state->knows_roaming = attrs[PAXOS_A_ROAMING];
 	state->knows_dscp = attrs[PAXOS_A_DSCP];
+	state->knows_encryption = attrs[PAXOS_A_ENCRYPTION];
 	state->encryption = netlink_u8(attrs[PAXOS_A_ENCRYPTION]);
 	state->halted = netlink_u8(attrs[PAXOS_A_HALTED]);
 	state->forgot = netlink_u64(attrs[PAXOS_A_FORGOT]);

@@ -57,6 +57,7 @@ struct group_member {
  * @halted: this member applies nothing more because of that
  * @knows_roaming: the module takes group_roaming() and group_hint()
  * @knows_dscp: the module marks its datagrams
+ * @knows_encryption: the module can encrypt them
  * @encryption: enum paxos_nl_encryption, of the kernel's datagrams
  * @forgot: as PAXOS_A_FORGOT
  * @generation: of this host
@@ -101,6 +102,7 @@ struct group_state {
 	bool halted;
 	bool knows_roaming;
 	bool knows_dscp;
+	bool knows_encryption;
 	uint8_t encryption;
 	uint64_t forgot;
 	uint32_t generation;

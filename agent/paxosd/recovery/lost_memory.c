@@ -15,6 +15,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include "agent.h"
+#include "challenge.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "keys.h"
@@ -28,26 +29,43 @@
 #define NS_PER_MS 1000000ULL
 #define RECEIVE_MAX 256		/* datagrams in a row */
 
-static void announce(struct agent *agent, const uint8_t key[16], uint64_t count)
+/* @count: of the heartbeats sent. @challenge: what the leader must echo. */
+struct plea {
+	struct heartbeat_filter filter;
+	struct challenge challenge;
+	uint64_t count;
+};
+
+/* It names no receiver: the file's members may have been replaced. @echo: 0, or a challenge. */
+static size_t pack(const struct agent *agent, struct plea *plea, uint64_t echo,
+		   uint8_t bytes[HEARTBEAT_SIZE_MAX])
+{
+	const struct heartbeat heartbeat = {
+		.from = agent->config.self,
+		.group = agent->config.group,
+		.life = agent->wal.lives,
+		.count = ++plea->count,
+		.challenge = challenge_own(&plea->challenge),
+		.echo = echo,
+		.answer = echo,
+		.word.flags = HEARTBEAT_LOST | HEARTBEAT_PROVES,
+	};
+
+	return heartbeat_pack(bytes, &heartbeat, &plea->filter, echo);
+}
+
+static void announce(struct agent *agent, struct plea *plea)
 {
 	const struct config *config = &agent->config;
 	const struct config_member *member;
 	uint8_t bytes[HEARTBEAT_SIZE_MAX];
-	struct heartbeat heartbeat = {
-		.from = config->self,
-		.group = config->group,
-		.life = agent->wal.lives,
-		.count = count,
-		.word.flags = HEARTBEAT_LOST,
-	};
 	struct group_state state;
 	unsigned int i;
 	size_t size;
 
 	if (!group_get(&agent->attached, config->group, &state))
 		route_follow(agent, &state);
-	/* It names no receiver: the file's members may have been replaced. */
-	size = heartbeat_encode(bytes, &heartbeat, key, false);
+	size = pack(agent, plea, 0, bytes);
 	for (i = 0; i < config->n_members; i++) {
 		member = &config->members[i];
 		if (member->id == config->self)
@@ -75,8 +93,7 @@ static uint8_t was(const struct config *config, uint8_t id,
  * Has a leader given an id to this agent, in this life of it? That is 0 if the group has
  * generations: then none will.
  */
-static bool hear(struct agent *agent, struct heartbeat_filter *filter,
-		 struct new_identity *identity)
+static bool hear(struct agent *agent, struct plea *plea, struct new_identity *identity)
 {
 	uint8_t bytes[HEARTBEAT_SIZE_MAX + 1];
 	struct heartbeat heartbeat;
@@ -92,15 +109,20 @@ static bool hear(struct agent *agent, struct heartbeat_filter *filter,
 			     &address.any, &size);
 		if (n < 0)
 			return false;
-		if (heartbeat_decode(filter, &heartbeat, bytes, n) != HEARTBEAT_FINE)
+		if (heartbeat_open(&plea->filter, &heartbeat, bytes, n) != HEARTBEAT_FINE)
 			continue;
+		if (!heartbeat.count && heartbeat.challenge)
+			route_send(agent, heartbeat.from, LINK_FIRST, &address, bytes,
+				   pack(agent, plea, heartbeat.challenge, bytes));
+		/* The level never falls, so even a recording is right about this. */
 		if (configuration_has_generations(heartbeat.host.level)) {
 			identity->id = 0;
 			return true;
 		}
 		if (!heartbeat.successor ||
 		    heartbeat.successor > PAXOS_NL_MEMBERS_MAX ||
-		    heartbeat.incarnation != agent->wal.lives)
+		    heartbeat.incarnation != agent->wal.lives ||
+		    !challenge_is_met(&plea->challenge, &heartbeat, &address, agent_now()))
 			continue;
 		*identity = (struct new_identity) {
 			.id = heartbeat.successor,
@@ -116,23 +138,21 @@ static bool hear(struct agent *agent, struct heartbeat_filter *filter,
 static bool wait_for_id(struct agent *agent, struct new_identity *identity)
 {
 	const struct config *config = &agent->config;
-	struct heartbeat_filter filter = {
-		.group = config->group,
-		.self = config->self,
-		.members = ~0ULL,
+	struct plea plea = {
+		.filter = { .group = config->group, .self = config->self, .members = ~0ULL },
 	};
 	struct pollfd events[] = {
 		{ .fd = agent->signals, .events = POLLIN },
 		{ .fd = agent->heart_socket, .events = POLLIN },
 	};
-	uint64_t due = agent_now(), count = 0, now;
+	uint64_t due = agent_now(), now;
 	struct signalfd_siginfo signal;
 
-	keys_filter(config, &filter);
+	keys_filter(config, &plea.filter);
 	for (;;) {
 		now = agent_now();
 		if (now >= due) {
-			announce(agent, filter.key, ++count);
+			announce(agent, &plea);
 			systemd_waits("has lost its memory, and waits for the leader to give it a new id");
 			due = now + config->interval * NS_PER_MS;
 		}
@@ -142,7 +162,7 @@ static bool wait_for_id(struct agent *agent, struct new_identity *identity)
 		    read(agent->signals, &signal, sizeof(signal)) > 0 &&
 		    signal.ssi_signo != SIGHUP)
 			return false;
-		if (hear(agent, &filter, identity))
+		if (hear(agent, &plea, identity))
 			return true;
 	}
 }

@@ -97,6 +97,8 @@ static int listen_for_others(struct recovery *recovery)
 	struct pollfd event = { .fd = agent->heart_socket, .events = POLLIN };
 
 	keys_filter(config, &filter);
+	/* A member that does not encrypt is running all the same. */
+	filter.encryption = PAXOS_NL_ENCRYPTION_NO;
 	recovery->begun = agent_now();
 	while (agent_now() - recovery->begun < time) {
 		poll(&event, 1, LOOK_MS);

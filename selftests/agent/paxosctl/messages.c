@@ -89,13 +89,52 @@ static void status_is_a_table(void **state)
 	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
 	status_print(&view);
 	assert_string_equal(output(),
-"group 7: leader 1, ballot 3.1, commit 42, quorum 2 of 3, sync\n"
+"group 7: leader 1, ballot 3.1, commit 42, quorum 2 of 3, sync, not encrypted\n"
 "  MEMBER  ADDRESS         KERNEL      AGENT         ROLE     COMMIT  LAG      RTT  DURABLE\n"
 "       1  10.77.0.1:7400  up          up            leader       42    0   212 us       84\n"
 "       2  10.77.0.2:7400  here        here          voter        42    0        -       88\n"
 "       3  10.77.0.3:7400  down 3.2 s  silent 4.0 s  voter        40    2  1.45 ms       80\n"
 "       4  10.77.0.4:7400  -           -             learner       -    -        -        -\n");
 	nlmsg_free(message);
+}
+
+/* -1: the module cannot encrypt, the agent does not answer; -2: there is no agent. */
+static void status_says_what_is_encrypted(void **state)
+{
+	static const struct {
+		int kernel, agent;
+		const char *text, *json;
+	} cases[] = {
+		{ -1, -1, "sync, not encrypted\n", "false,\"kernel_can_encrypt\":false" },
+		{ 0, 0, "sync, not encrypted\n", "false,\"kernel_can_encrypt\":true" },
+		{ 1, 1, "partly encrypted\n  encryption: this host encrypts what it sends, and still accepts plain traffic; members 1, 3 last",
+		  "\"agent_encryption\":\"send\",\"plain_members\":[1,3]" },
+		{ 2, 2, "sync, encrypted\n", "\"encrypted\":true" },
+		{ 2, -2, "sync, encrypted\n", "\"encrypted\":true" },
+		{ 2, -1, "sync, datagrams encrypted\n", "\"encrypted\":false" },
+		{ 0, 2, "partly encrypted\n  encryption: no in the kernel, but yes in the agent",
+		  "\"encrypted\":false" },
+	};
+	struct group_view view;
+	struct nl_msg *message;
+	unsigned int i;
+
+	(void)state;
+	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);
+		if (cases[i].kernel >= 0)
+			nla_put_u8(message, PAXOS_A_ENCRYPTION, cases[i].kernel);
+		assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+		view.agent.value = cases[i].agent != -2;
+		view.progress.knows_encryption = cases[i].agent >= 0;
+		view.progress.encryption.mode = cases[i].agent;
+		view.progress.encryption.plain = 5;
+		status_print(&view);
+		assert_non_null(strstr(output(), cases[i].text));
+		status_print_json(&view);
+		assert_non_null(strstr(output(), cases[i].json));
+		nlmsg_free(message);
+	}
 }
 
 static void status_says_why_it_waits(void **state)
@@ -668,6 +707,7 @@ int test_messages(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(status_is_a_table),
+		TEST(status_says_what_is_encrypted),
 		TEST(status_says_why_it_waits),
 		TEST(a_check_is_a_line_and_a_status),
 		TEST(status_shows_a_transfer),

@@ -139,7 +139,7 @@ static void test_init_keeps_names(void **state)
 	char *const hosts[] = { "self", "127.0.0.2", NULL };
 
 	(void)state;
-	assert_int_equal(first_config_write(path, hosts, error, sizeof(error)), 0);
+	assert_int_equal(first_config_write(path, hosts, false, error, sizeof(error)), 0);
 	assert_int_equal(config_read(&config, path, error, sizeof(error)), 0);
 	assert_string_equal(config.names[0], "self");
 }

@@ -35,7 +35,7 @@ static int teardown(void **state)
 	return 0;
 }
 
-/* The file may go to a host with 1e1d7c9, which refuses a key that it does not know. */
+/* Without encryption, the file may go to a host with 1e1d7c9, which refuses unknown keys. */
 static void assert_released_keys(void)
 {
 	FILE *file = fopen(path, "r");
@@ -56,7 +56,7 @@ static void test_members(void **state)
 	struct stat status;
 
 	(void)state;
-	assert_int_equal(first_config_write(path, addresses, error,
+	assert_int_equal(first_config_write(path, addresses, false, error,
 					    sizeof(error)), 0);
 	assert_int_equal(config_read(&config, path, error, sizeof(error)), 0);
 	assert_string_equal(config.warning, "");
@@ -64,6 +64,7 @@ static void test_members(void **state)
 	assert_int_equal(config.log_space, 2ULL * PAXOS_NL_BYTES_MAX);
 	assert_int_equal(config.feature_level, configuration_level());
 	assert_released_keys();
+	assert_int_equal(config.encryption, PAXOS_NL_ENCRYPTION_NO);
 	assert_string_equal(address_name(&config.members[0].address, name),
 			    "127.0.0.2:7400");
 	assert_string_equal(address_name(&config.members[1].address, name),
@@ -73,9 +74,10 @@ static void test_members(void **state)
 
 	/* Another cluster never has this one's key or id. */
 	unlink(path);
-	assert_int_equal(first_config_write(path, addresses, error,
+	assert_int_equal(first_config_write(path, addresses, true, error,
 					    sizeof(error)), 0);
 	assert_int_equal(config_read(&another, path, error, sizeof(error)), 0);
+	assert_int_equal(another.encryption, PAXOS_NL_ENCRYPTION_YES);
 	assert_memory_not_equal(config.key, another.key, sizeof(config.key));
 	assert_memory_not_equal(config.cluster, another.cluster,
 				sizeof(config.cluster));
@@ -87,11 +89,11 @@ static void test_self(void **state)
 	char *const elsewhere[] = { "203.0.113.1", "203.0.113.2", NULL };
 
 	(void)state;
-	assert_int_equal(first_config_write(path, elsewhere, error,
+	assert_int_equal(first_config_write(path, elsewhere, false, error,
 					    sizeof(error)), -1);
 	assert_string_equal(error, "none of these addresses belongs to this host");
 	/* What paxosd.conf(5) forbids leaves no file. */
-	assert_int_equal(first_config_write(path, addresses, error,
+	assert_int_equal(first_config_write(path, addresses, false, error,
 					    sizeof(error)), -1);
 	assert_non_null(strstr(error, "loopback"));
 	assert_int_equal(access(path, F_OK), -1);
@@ -107,13 +109,13 @@ static void test_is_on_the_disk(void **state)
 	for (i = 1; i <= 2; i++) {
 		disk_reset(i);
 		disk_fail(DISK_FSYNC, i, EIO);
-		assert_int_equal(first_config_write(path, one, error,
+		assert_int_equal(first_config_write(path, one, false, error,
 						    sizeof(error)), -1);
 		assert_non_null(strstr(error, "cannot write: Input/output error"));
 		assert_int_equal(access(path, F_OK), -1);
 	}
 	disk_reset(1);
-	assert_int_equal(first_config_write(path, one, error, sizeof(error)), 0);
+	assert_int_equal(first_config_write(path, one, false, error, sizeof(error)), 0);
 }
 
 /* The file was copied from another host, and Self is still that one's. */
@@ -144,11 +146,11 @@ static void test_refusals(void **state)
 	char should[256];
 
 	(void)state;
-	assert_int_equal(first_config_write(path, names, error,
+	assert_int_equal(first_config_write(path, names, false, error,
 					    sizeof(error)), -1);
 	assert_non_null(strstr(error, "'host2' must be "));
-	assert_int_equal(first_config_write(path, one, error, sizeof(error)), 0);
-	assert_int_equal(first_config_write(path, one, error, sizeof(error)), -1);
+	assert_int_equal(first_config_write(path, one, false, error, sizeof(error)), 0);
+	assert_int_equal(first_config_write(path, one, false, error, sizeof(error)), -1);
 	snprintf(should, sizeof(should), "%s exists already; without addresses, paxosd init uses it",
 		 path);
 	assert_string_equal(error, should);

@@ -20,22 +20,27 @@ static const struct frame_party server_party = {
 	.group = 7, .self = 1, .members = 7,
 };
 
+/* All tests run with and without. */
+static bool encrypts;
+
 /* The two ends of a connection, as each sees the ways. */
 struct pair {
-	uint8_t key[FRAME_KEY_SIZE];
+	struct frame_keys keys;
 	struct frame_way asks[2];	/* the asker's, the server's */
 	struct frame_way answers[2];
-	uint8_t nonce[2][FRAME_NONCE_SIZE];
+	struct frame_offer offer[2];
 	uint8_t *at;
 };
 
 static void begin(struct pair *pair)
 {
 	memset(pair, 0, sizeof(*pair));
-	frame_key(pair->key, group_key, cluster);
-	frame_begin(&pair->asks[0], &pair->answers[0], pair->key);
-	frame_begin(&pair->asks[1], &pair->answers[1], pair->key);
-	randombytes_buf(pair->nonce, sizeof(pair->nonce));
+	frame_derive(&pair->keys, group_key, cluster);
+	frame_begin(&pair->asks[0], &pair->answers[0], &pair->keys);
+	frame_begin(&pair->asks[1], &pair->answers[1], &pair->keys);
+	randombytes_buf(pair->offer[0].nonce, FRAME_NONCE_SIZE);
+	randombytes_buf(pair->offer[1].nonce, FRAME_NONCE_SIZE);
+	pair->offer[0].encrypts = encrypts;
 	pair->at = malloc(FRAME_ROOM + FRAME_SIZE_MAX);
 }
 
@@ -44,8 +49,8 @@ static void agree(struct pair *pair)
 	int side;
 
 	for (side = 0; side < 2; side++)
-		frame_agree(&pair->asks[side], &pair->answers[side], pair->key,
-			    pair->nonce[0], pair->nonce[1]);
+		frame_agree(&pair->asks[side], &pair->answers[side], &pair->keys,
+			    &pair->offer[0], &pair->offer[1]);
 }
 
 static size_t seal_slot(struct pair *pair, struct frame_way *way, uint8_t type,
@@ -57,7 +62,8 @@ static size_t seal_slot(struct pair *pair, struct frame_way *way, uint8_t type,
 
 static void test_greeting(void **state)
 {
-	uint8_t nonce[FRAME_NONCE_SIZE], from;
+	struct frame_offer offer;
+	uint8_t from;
 	struct frame frame;
 	struct pair pair;
 	size_t size;
@@ -66,30 +72,31 @@ static void test_greeting(void **state)
 	begin(&pair);
 	size = frame_seal(&pair.asks[0], pair.at, FRAME_HELLO,
 			  frame_put_hello(frame_payload(pair.at), &asker_party,
-					  1, pair.nonce[0], NULL));
+					  1, &pair.offer[0], NULL));
 	assert_int_equal(frame_open(&pair.asks[1], pair.at, size, &frame),
 			 FRAME_FINE);
 	assert_int_equal(frame_get_hello(&frame, &server_party, NULL, &from,
-					 nonce), FRAME_FINE);
+					 &offer), FRAME_FINE);
 	assert_int_equal(from, 3);
-	assert_memory_equal(nonce, pair.nonce[0], sizeof(nonce));
+	assert_memory_equal(&offer, &pair.offer[0], sizeof(offer));
 	size = frame_seal(&pair.answers[1], pair.at, FRAME_HELLO,
 			  frame_put_hello(frame_payload(pair.at), &server_party,
-					  3, pair.nonce[1], nonce));
+					  3, &pair.offer[1], &offer));
 	assert_int_equal(frame_open(&pair.answers[0], pair.at, size, &frame),
 			 FRAME_FINE);
-	assert_int_equal(frame_get_hello(&frame, &asker_party, pair.nonce[0],
-					 &from, nonce), FRAME_FINE);
+	assert_int_equal(frame_get_hello(&frame, &asker_party, &pair.offer[0],
+					 &from, &offer), FRAME_FINE);
 	assert_int_equal(from, 1);
 	/* The answer to another's greeting is none to this one. */
-	assert_int_equal(frame_get_hello(&frame, &asker_party, pair.nonce[1],
-					 &from, nonce), FRAME_MALFORMED);
+	assert_int_equal(frame_get_hello(&frame, &asker_party, &pair.offer[1],
+					 &from, &offer), FRAME_MALFORMED);
 	free(pair.at);
 }
 
 static enum frame_fault greet_as(struct frame_hello *hello)
 {
-	uint8_t nonce[FRAME_NONCE_SIZE], from;
+	struct frame_offer offer;
+	uint8_t from;
 	enum frame_fault fault;
 	struct frame frame;
 	struct pair pair;
@@ -100,7 +107,7 @@ static enum frame_fault greet_as(struct frame_hello *hello)
 	size = frame_seal(&pair.asks[0], pair.at, FRAME_HELLO, sizeof(*hello));
 	assert_int_equal(frame_open(&pair.asks[1], pair.at, size, &frame),
 			 FRAME_FINE);
-	fault = frame_get_hello(&frame, &server_party, NULL, &from, nonce);
+	fault = frame_get_hello(&frame, &server_party, NULL, &from, &offer);
 	free(pair.at);
 	return fault;
 }
@@ -146,11 +153,11 @@ static void test_another_key(void **state)
 
 	(void)state;
 	begin(&pair);
-	frame_key(pair.key, other, cluster);
-	frame_begin(&pair.asks[0], &pair.answers[0], pair.key);
+	frame_derive(&pair.keys, other, cluster);
+	frame_begin(&pair.asks[0], &pair.answers[0], &pair.keys);
 	size = frame_seal(&pair.asks[0], pair.at, FRAME_HELLO,
 			  frame_put_hello(frame_payload(pair.at), &asker_party,
-					  1, pair.nonce[0], NULL));
+					  1, &pair.offer[0], NULL));
 	assert_int_equal(frame_open(&pair.asks[1], pair.at, size, &frame),
 			 FRAME_TAG);
 	free(pair.at);
@@ -222,7 +229,7 @@ static void test_another_connection(void **state)
 	agree(&one);
 	begin(&other);
 	/* The enemy plays a recorded greeting, and gets a new nonce. */
-	memcpy(other.nonce[0], one.nonce[0], FRAME_NONCE_SIZE);
+	other.offer[0] = one.offer[0];
 	agree(&other);
 	size = seal_slot(&one, &one.asks[0], FRAME_ASK, 1);
 	assert_int_equal(frame_open(&other.asks[1], one.at, size, &frame),
@@ -244,6 +251,10 @@ static void test_lengths(void **state)
 			 sizeof(header));
 	assert_int_equal(frame_size(pair.at, 7, FRAME_SIZE_MAX),
 			 sizeof(header));
+	memcpy(pair.at + FRAME_ROOM, &header, sizeof(header));
+	assert_int_equal(frame_size(pair.at, 8, FRAME_SIZE_MAX),
+			 FRAME_SIZE_MIN + FRAME_PAYLOAD_MAX);
+	header.encrypted = 1;
 	memcpy(pair.at + FRAME_ROOM, &header, sizeof(header));
 	assert_int_equal(frame_size(pair.at, 8, FRAME_SIZE_MAX),
 			 FRAME_SIZE_MAX);
@@ -603,9 +614,9 @@ static void test_relay(void **state)
 	/* A recording, in this connection and after a recorded greeting. */
 	assert_int_equal(frame_open(&pair.asks[1], pair.at, size, &frame),
 			 FRAME_TAG);
-	pair.nonce[1][0]++;
-	frame_agree(&later, &pair.answers[1], pair.key, pair.nonce[0],
-		    pair.nonce[1]);
+	pair.offer[1].nonce[0]++;
+	frame_agree(&later, &pair.answers[1], &pair.keys, &pair.offer[0],
+		    &pair.offer[1]);
 	assert_int_equal(frame_open(&later, pair.at, size, &frame), FRAME_TAG);
 
 	frame.payload = (const uint8_t *)&request;
@@ -618,6 +629,80 @@ static void test_relay(void **state)
 	free(pair.at);
 }
 
+/* Either side's wish is enough, and the payload is then hidden in both directions. */
+static void test_either_side_encrypts(void **state)
+{
+	static const char marker[] = "a marker value";
+	struct frame_way *ways[2];
+	unsigned int wish, way;
+	struct frame frame;
+	struct pair pair;
+	size_t size;
+
+	(void)state;
+	for (wish = 0; wish < 4; wish++) {
+		begin(&pair);
+		pair.offer[0].encrypts = wish & 1;
+		pair.offer[1].encrypts = wish & 2;
+		agree(&pair);
+		ways[0] = pair.asks;
+		ways[1] = pair.answers;
+		for (way = 0; way < 2; way++) {
+			memcpy(frame_payload(pair.at), marker, sizeof(marker));
+			size = frame_seal(&ways[way][0], pair.at, FRAME_KEY, sizeof(marker));
+			assert_int_equal(!memmem(pair.at + FRAME_ROOM, size, marker, sizeof(marker)),
+					 !!wish);
+			assert_int_equal(frame_open(&ways[way][1], pair.at, size, &frame),
+					 FRAME_FINE);
+			assert_memory_equal(frame.payload, marker, sizeof(marker));
+		}
+		free(pair.at);
+	}
+}
+
+static void test_no_downgrade(void **state)
+{
+	struct frame frame = { .type = FRAME_HELLO };
+	struct frame_offer offer;
+	struct frame_way plain;
+	struct pair pair;
+	uint8_t from;
+	size_t size;
+
+	(void)state;
+	begin(&pair);
+	pair.offer[0].encrypts = false;
+	frame.payload = pair.at;
+	frame.length = frame_put_hello(pair.at, &server_party, 3, &pair.offer[1], &pair.offer[0]);
+	agree(&pair);
+	plain = pair.answers[1];
+	pair.offer[0].encrypts = true;
+	assert_int_equal(frame_get_hello(&frame, &asker_party, &pair.offer[0], &from, &offer),
+			 FRAME_PLAIN);
+	agree(&pair);
+	size = seal_slot(&pair, &plain, FRAME_END, 1);
+	assert_int_equal(frame_open(&pair.answers[0], pair.at, size, &frame), FRAME_TAG);
+	free(pair.at);
+}
+
+/* As the security page says; computed with Python's hashlib and OpenSSL. */
+static void test_vector(void **state)
+{
+	char hex[2 * (FRAME_OVERHEAD_MAX + 8) + 1];
+	struct pair pair;
+	size_t size;
+
+	(void)state;
+	begin(&pair);
+	pair.offer[0] = (struct frame_offer){ "the asker's one", true };
+	pair.offer[1] = (struct frame_offer){ "the other's one", false };
+	agree(&pair);
+	size = seal_slot(&pair, &pair.asks[0], FRAME_ASK, 77);
+	assert_string_equal(sodium_bin2hex(hex, sizeof(hex), pair.at + FRAME_ROOM, size),
+			    "0800000002000001a9a99c2bce13037cec4dee43638c6ca5aa09bd6e3c362f3a");
+	free(pair.at);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -625,6 +710,9 @@ int main(void)
 		  NULL, NULL, NULL },
 		{ "strangers and members of other groups are told apart",
 		  test_strangers, NULL, NULL, NULL },
+		{ "either side turns encryption on", test_either_side_encrypts, NULL, NULL, NULL },
+		{ "nobody turns it off", test_no_downgrade, NULL, NULL, NULL },
+		{ "an encrypted frame has the documented bytes", test_vector, NULL, NULL, NULL },
 		{ "another group's key opens nothing", test_another_key,
 		  NULL, NULL, NULL },
 		{ "no bit of a frame can be changed", test_every_bit,
@@ -653,5 +741,8 @@ int main(void)
 
 	if (sodium_init() < 0)
 		return 1;
-	return cmocka_run_group_tests_name("frame", tests, NULL, NULL);
+	if (cmocka_run_group_tests_name("frame", tests, NULL, NULL))
+		return 1;
+	encrypts = true;
+	return cmocka_run_group_tests_name("encrypted frame", tests, NULL, NULL);
 }

@@ -43,6 +43,7 @@ static int setup(void **state)
 	filter.self = 1;
 	filter.members = 0x7;
 	heartbeat_key(filter.key, key, cluster);
+	derive_key(filter.cipher, key, cluster, DERIVE_HEARTBEATS);
 	return 0;
 }
 
@@ -317,6 +318,70 @@ static void test_lost_memory_is_told_to_all(void **state)
 	assert_int_equal(hear(&sent), HEARTBEAT_FINE);
 }
 
+static void test_proof_with_and_without_digests(void **state)
+{
+	struct heartbeat sent = sample(1, 1), heard;
+	unsigned int i;
+
+	(void)state;
+	sent.challenge = 1ULL << 63 | 1;
+	sent.echo = 1ULL << 62 | 2;
+	sent.answer = true;
+	for (i = 0; i < 4; i++) {
+		filter.encryption = i & 1;
+		strcpy(sent.digests.name, i & 2 ? "kv" : "");
+		wire_size = heartbeat_pack(wire, &sent, &filter, true);
+		assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_FINE);
+		assert_int_equal(heard.encrypted, i & 1);
+		assert_int_equal(heard.challenge, sent.challenge);
+		assert_int_equal(heard.echo, sent.echo);
+		assert_true(heard.answer);
+		assert_string_equal(heard.digests.name, sent.digests.name);
+	}
+}
+
+static void test_encrypted(void **state)
+{
+	struct heartbeat sent = sample(1, 1), heard;
+	uint8_t again[HEARTBEAT_SIZE_MAX];
+	unsigned int bit;
+
+	(void)state;
+	strcpy(sent.host.build, "a marker");
+	filter.encryption = PAXOS_NL_ENCRYPTION_SEND;
+	wire_size = heartbeat_pack(wire, &sent, &filter, false);
+	assert_null(memmem(wire, wire_size, "a marker", 8));
+	heartbeat_pack(again, &sent, &filter, false);
+	assert_memory_not_equal(wire + 1, again + 1, HEARTBEAT_NONCE_SIZE);
+	for (bit = 0; bit < 8 * wire_size; bit++) {
+		wire[bit / 8] ^= 1 << bit % 8;
+		assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_TAG);
+		wire[bit / 8] ^= 1 << bit % 8;
+	}
+	assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_FINE);
+	assert_string_equal(heard.host.build, "a marker");
+
+	/* Its key becomes the other one. */
+	memcpy(filter.cipher_also, filter.cipher, sizeof(filter.cipher));
+	filter.cipher[0] ^= 1;
+	assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_TAG);
+	filter.changes = true;
+	assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_FINE);
+}
+
+static void test_only_yes_refuses_plain(void **state)
+{
+	struct heartbeat sent = sample(1, 1);
+
+	(void)state;
+	filter.encryption = PAXOS_NL_ENCRYPTION_SEND;
+	assert_int_equal(hear(&sent), HEARTBEAT_FINE);
+	filter.encryption = PAXOS_NL_ENCRYPTION_YES;
+	sent.count++;
+	assert_int_equal(hear(&sent), HEARTBEAT_PLAIN);
+	assert_int_equal(filter.last[2].count, 1);
+}
+
 #define TEST(name) cmocka_unit_test_setup(test_##name, setup)
 
 int main(void)
@@ -332,6 +397,9 @@ int main(void)
 		TEST(key_is_derived_as_said),
 		TEST(version_group_member),
 		TEST(replay),
+		TEST(proof_with_and_without_digests),
+		TEST(encrypted),
+		TEST(only_yes_refuses_plain),
 		TEST(lost_memory_is_told_to_all),
 	};
 

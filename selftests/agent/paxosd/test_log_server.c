@@ -159,6 +159,7 @@ struct asker {
 	int fd;
 	struct frame_way asks;
 	struct frame_way answers;
+	bool encrypts;
 	uint8_t buffer[FRAME_ROOM + FRAME_SIZE_MAX];
 };
 
@@ -197,8 +198,9 @@ static void greet(struct asker *asker)
 		.self = ASKER,
 		.members = atomic_load(&agent.members),
 	};
-	uint8_t key[FRAME_KEY_SIZE], nonce[FRAME_NONCE_SIZE] = "a nonce";
-	uint8_t other[FRAME_NONCE_SIZE], id;
+	struct frame_offer other, offer = { "a nonce", asker->encrypts };
+	struct frame_keys keys;
+	uint8_t id;
 	struct sockaddr_un address;
 	socklen_t size = sizeof(address);
 	struct frame frame;
@@ -208,15 +210,15 @@ static void greet(struct asker *asker)
 	asker->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	assert_int_equal(connect(asker->fd, (struct sockaddr *)&address, size),
 			 0);
-	frame_key(key, agent.config.key, agent.config.cluster);
-	frame_begin(&asker->asks, &asker->answers, key);
+	frame_derive(&keys, agent.config.key, agent.config.cluster);
+	frame_begin(&asker->asks, &asker->answers, &keys);
 	tell(asker, FRAME_HELLO,
 	    frame_put_hello(frame_payload(asker->buffer), &party,
-			    agent.config.self, nonce, NULL));
+			    agent.config.self, &offer, NULL));
 	frame = await(asker);
-	assert_int_equal(frame_get_hello(&frame, &party, nonce, &id, other),
+	assert_int_equal(frame_get_hello(&frame, &party, &offer, &id, &other),
 			 FRAME_FINE);
-	frame_agree(&asker->asks, &asker->answers, key, nonce, other);
+	frame_agree(&asker->asks, &asker->answers, &keys, &offer, &other);
 }
 
 static void test_is_heard_while_it_reads(void **state)
@@ -273,6 +275,45 @@ static void test_holds_the_log_after_the_snapshot_that_it_sends(void **state)
 	assert_int_equal(holds_limit(&agent), about.slot);
 }
 
+static void set_encryption(uint8_t mode)
+{
+	pthread_mutex_lock(&agent.key_lock);
+	agent.config.encryption = mode;
+	pthread_mutex_unlock(&agent.key_lock);
+}
+
+static void test_sends_nothing_plain_once_it_encrypts(void **state)
+{
+	static struct asker asker;
+	pthread_t thread;
+	unsigned int i;
+	size_t size;
+
+	(void)state;
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent), 0);
+	greet(&asker);
+	assert_false(asker.answers.encrypted);
+	set_encryption(PAXOS_NL_ENCRYPTION_SEND);
+	size = frame_seal(&asker.asks, asker.buffer, FRAME_STATE,
+			  frame_put_slot(frame_payload(asker.buffer), 1));
+	/* The connection may be closed already. */
+	__real_send(asker.fd, asker.buffer + FRAME_ROOM, size, MSG_NOSIGNAL);
+	assert_true(read(asker.fd, asker.buffer, 1) <= 0);
+	close(asker.fd);
+
+	/* The server's wish is enough, and so is the asker's. */
+	for (i = 0; i < 2; i++) {
+		greet(&asker);
+		assert_true(asker.answers.encrypted);
+		tell(&asker, FRAME_STATE, frame_put_slot(frame_payload(asker.buffer), 1));
+		assert_int_equal(await(&asker).type, FRAME_END);
+		close(asker.fd);
+		set_encryption(PAXOS_NL_ENCRYPTION_NO);
+		asker.encrypts = true;
+	}
+	stop(thread);
+}
+
 /* Bytes that may be read and sent in a second in which the log grows by @load. */
 static uint64_t allowed(uint64_t rate, uint64_t load)
 {
@@ -309,6 +350,7 @@ int main(void)
 		TEST(test_ends_and_closes_its_own),
 		TEST(test_is_heard_while_it_reads),
 		TEST(test_holds_the_log_after_the_snapshot_that_it_sends),
+		TEST(test_sends_nothing_plain_once_it_encrypts),
 		cmocka_unit_test(test_the_default_rate_outruns_any_load),
 	};
 

@@ -8,7 +8,8 @@ CLANG ?= clang
 # The sources of each target.
 FUZZ_WIRE := selftests/kmod/fuzz/wire.c selftests/kmod/fuzz/make.c $(CORE_SOURCES)
 FUZZ_CORE := selftests/kmod/fuzz/core.c selftests/kmod/fuzz/make.c $(CORE_HARNESS) $(CORE_SOURCES)
-FUZZ_FRAME := selftests/kmod/fuzz/frame.c agent/paxosd/catchup/frame.c
+FUZZ_FRAME := selftests/kmod/fuzz/frame.c agent/paxosd/catchup/frame.c \
+	agent/paxosd/election/heartbeat.c
 FUZZ_KV := selftests/kmod/fuzz/kv.c selftests/kmod/kv/draw.c $(KV_SOURCES)
 
 $(call safe,$(addprefix selftests/kmod/fuzz/,driver make wire core kv)): \
@@ -21,7 +22,7 @@ $(B)/fuzz/clang-core: $(FUZZ_CORE)
 $(B)/fuzz/clang-kv: $(FUZZ_KV)
 $(addprefix $(B)/fuzz/clang-,wire core kv): FUZZ_CFLAGS = $(CORE_CFLAGS)
 
-# What agents say over TCP: with the agent's headers, not the core's.
+# What agents say to each other: with the agent's headers, not the core's.
 $(call safe,selftests/kmod/fuzz/frame): MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(B)/fuzz/fuzz-frame: $(call safe,$(FUZZ_FRAME))
 $(B)/fuzz/clang-frame: $(FUZZ_FRAME)

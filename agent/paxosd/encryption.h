@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_ENCRYPTION_H
+#define _PAXOSD_ENCRYPTION_H
+
+/*
+ * Changing Encryption while everything runs: first all hosts go to send, then all to yes,
+ * or back the same way. Heartbeats tell each member's setting, so a reload that would cut
+ * a member off is refused, and settings that do not fit are reported. All of this is the
+ * heart thread's.
+ */
+
+#include "common/control.h"
+#include "kernel/group.h"
+
+struct agent;
+
+/**
+ * struct encryption - plain heartbeats that were refused
+ * @refused: how many
+ * @last: when the last one came, by member; 0: never
+ */
+struct encryption {
+	uint64_t refused;
+	uint64_t last[PAXOS_NL_MEMBERS_MAX + 1];
+};
+
+/*
+ * May this host change to @next, an enum paxos_nl_encryption? If not, it returns false with
+ * a sentence in @error. @suspected: the silent agents, by 1 << (id - 1).
+ */
+bool encryption_may_follow(const struct agent *agent, const struct group_state *state,
+			   uint64_t suspected, uint8_t next, char *error, size_t size);
+/* Raise or clear WARNING_ENCRYPTION. */
+void encryption_watch(const struct agent *agent, uint64_t suspected, uint64_t now);
+void encryption_list(const struct agent *agent, struct control_encryption *list);
+
+#endif

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Recorded heartbeats are not believed, and no reload of Encryption cuts a member off. */
+#include <setjmp.h>
+#include <sodium.h>
+#include <stdarg.h>
+#include <string.h>
+#include <cmocka.h>
+#include "agent.h"
+#include "challenge.h"
+#include "warnings.h"
+
+#define NOW	1000000000000ULL
+#define NO	PAXOS_NL_ENCRYPTION_NO
+#define SEND	PAXOS_NL_ENCRYPTION_SEND
+#define YES	PAXOS_NL_ENCRYPTION_YES
+
+static struct agent agent;	/* too large for a stack */
+static struct group_state kernel;
+static union address here, elsewhere;
+static char error[512];
+
+static int setup(void **state)
+{
+	(void)state;
+	memset(&agent, 0, sizeof(agent));
+	memset(kernel.heard, 0xff, sizeof(kernel.heard));
+	agent.config.self = 1;
+	agent.config.timeout_max = 5000;
+	atomic_store(&agent.members, 0x3);
+	return address_parse(&here, "192.0.2.1:7401") || address_parse(&elsewhere, "192.0.2.2:7401");
+}
+
+static void test_only_this_lifes_echo_is_believed(void **state)
+{
+	struct heartbeat heartbeat = { .word.flags = HEARTBEAT_PROVES };
+	struct challenge life = { 0 }, next = { 0 };
+
+	(void)state;
+	assert_false(challenge_is_met(&life, &heartbeat, &here, NOW));
+	heartbeat.echo = challenge_raise(&life, &heartbeat, &here, CHALLENGE_FIRST_LINK, NOW);
+	/* A link that works in one direction only is enough from now on. */
+	assert_true(challenge_is_met(&life, &heartbeat, &elsewhere, 1000 * NOW));
+	assert_false(challenge_is_met(&next, &heartbeat, &here, NOW));
+	/* A released agent cannot echo. */
+	heartbeat = (struct heartbeat){ 0 };
+	assert_true(challenge_is_met(&next, &heartbeat, &here, NOW));
+}
+
+static void test_a_lost_host_must_answer_at_its_address(void **state)
+{
+	struct heartbeat heartbeat = { .word.flags = HEARTBEAT_PROVES | HEARTBEAT_LOST };
+	struct challenge challenge = { 0 };
+
+	(void)state;
+	heartbeat.echo = challenge_own(&challenge);
+	assert_false(challenge_is_met(&challenge, &heartbeat, &here, NOW));
+	heartbeat.echo = challenge_raise(&challenge, &heartbeat, &here, CHALLENGE_ELSEWHERE, NOW);
+	assert_true(challenge_is_met(&challenge, &heartbeat, &here, NOW + CHALLENGE_LOST_NS));
+	assert_false(challenge_is_met(&challenge, &heartbeat, &elsewhere, NOW));
+	assert_false(challenge_is_met(&challenge, &heartbeat, &here, NOW + 2 * CHALLENGE_LOST_NS));
+}
+
+static void test_challenges_are_limited_by_path(void **state)
+{
+	struct heartbeat heartbeat = { .word.flags = HEARTBEAT_PROVES };
+	struct challenge challenge = { 0 };
+	enum challenge_path path;
+
+	(void)state;
+	for (path = 0; path < CHALLENGE_PATHS; path++) {
+		assert_true(challenge_raise(&challenge, &heartbeat, &here, path, NOW));
+		assert_false(challenge_raise(&challenge, &heartbeat, &here, path, NOW + 1));
+	}
+	assert_true(challenge_raise(&challenge, &heartbeat, &here, 0, NOW + CHALLENGE_PAUSE_NS));
+	heartbeat.answer = true;
+	assert_false(challenge_raise(&challenge, &heartbeat, &here, 0, 2 * NOW));
+}
+
+static void test_an_answer_stands_in_for_one_heartbeat(void **state)
+{
+	const struct heartbeat regular = { .word.flags = HEARTBEAT_PROVES };
+	const struct heartbeat answer = { .answer = true, .challenge = 7 };
+	struct challenge challenge = { 0 };
+
+	(void)state;
+	assert_false(challenge_in_turn(&challenge, &answer));
+	challenge_raise(&challenge, &regular, &here, CHALLENGE_FIRST_LINK, NOW);
+	assert_true(challenge_in_turn(&challenge, &answer));
+	assert_false(challenge_in_turn(&challenge, &answer));
+	assert_true(challenge_in_turn(&challenge, &regular));
+	/* Or answers would cause answers for ever. */
+	assert_true(challenge_learn(&challenge, &answer));
+	assert_false(challenge_learn(&challenge, &answer));
+}
+
+enum peer { UNHEARD = -3, OLD_AGENT, OLD_MODULE };
+
+/* @peer: one of the above, or its mode. */
+static void hear(int peer)
+{
+	agent.said[2] = (struct heartbeat) {
+		.from = peer == UNHEARD ? 0 : 2,
+		.word.flags = peer > OLD_AGENT ? HEARTBEAT_PROVES : 0,
+		.host.encryption = peer >= 0 ? 1 + peer : peer == OLD_MODULE,
+		.host.kernel_encrypts = peer >= 0,
+	};
+}
+
+static void test_reloads(void **state)
+{
+	static const struct {
+		uint8_t now, next;
+		int peer;
+		bool agent_up, kernel_up;
+		const char *refusal;
+	} cases[] = {
+		{ NO, SEND, NO, true, true, NULL },
+		{ NO, SEND, UNHEARD, false, false, NULL },
+		{ NO, SEND, OLD_AGENT, true, true, "the agent of member 2 does not support" },
+		{ NO, YES, OLD_MODULE, false, false, "the module of member 2 does not support" },
+		{ NO, YES, SEND, true, true, NULL },
+		{ SEND, YES, NO, true, false, "member 2 still sends plain" },
+		{ SEND, YES, NO, false, true, "member 2 still sends plain" },
+		{ SEND, YES, NO, false, false, NULL },
+		{ SEND, YES, UNHEARD, false, true, "member 2 has not been heard" },
+		{ SEND, YES, UNHEARD, true, false, NULL },
+		{ YES, SEND, OLD_AGENT, true, true, NULL },
+		{ SEND, NO, YES, true, true, "member 2 refuses plain" },
+		{ YES, NO, YES, false, false, NULL },
+		{ SEND, NO, OLD_AGENT, true, true, NULL },
+	};
+	unsigned int i;
+
+	(void)state;
+	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		agent.config.encryption = cases[i].now;
+		hear(cases[i].peer);
+		kernel.heard[2] = cases[i].kernel_up ? 0 : UINT32_MAX;
+		error[0] = '\0';
+		if (encryption_may_follow(&agent, &kernel, cases[i].agent_up ? 0 : 0x2,
+					  cases[i].next, error, sizeof(error)) != !cases[i].refusal ||
+		    !strstr(error, cases[i].refusal ?: ""))
+			fail_msg("case %u: '%s'", i, error);
+	}
+}
+
+static const char *warning(uint8_t mode, int peer, bool suspected, uint64_t now)
+{
+	static struct control_warnings list;
+
+	agent.config.encryption = mode;
+	hear(peer);
+	encryption_watch(&agent, suspected ? 0x2 : 0, now);
+	warnings_list(&list);
+	return list.warnings[0].text;
+}
+
+static void test_warnings(void **state)
+{
+	(void)state;
+	assert_string_equal(warning(SEND, NO, false, NOW), "");
+	assert_string_equal(warning(YES, UNHEARD, true, NOW), "");
+	assert_non_null(strstr(warning(NO, YES, false, NOW), "member 2 refuses"));
+	assert_non_null(strstr(warning(SEND, OLD_AGENT, false, NOW), "agent of member 2 cannot"));
+	agent.encryption.last[2] = NOW;
+	assert_non_null(strstr(warning(YES, UNHEARD, true, NOW), "member 2 is running, but"));
+	assert_string_equal(warning(YES, YES, false, NOW), "");
+	assert_string_equal(warning(YES, UNHEARD, true, 2 * NOW), "");
+}
+
+#define TEST(name) cmocka_unit_test_setup(test_##name, setup)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(only_this_lifes_echo_is_believed),
+		TEST(a_lost_host_must_answer_at_its_address),
+		TEST(challenges_are_limited_by_path),
+		TEST(an_answer_stands_in_for_one_heartbeat),
+		TEST(reloads),
+		TEST(warnings),
+	};
+
+	if (sodium_init() < 0)
+		return 1;
+	return cmocka_run_group_tests_name("encryption", tests, NULL, NULL);
+}
