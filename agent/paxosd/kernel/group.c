@@ -34,7 +34,8 @@ int group_can_encrypt(struct netlink *netlink)
 {
 	bool can = false;
 
-	netlink_begin_all(netlink, PAXOS_CMD_STATS_GET);
+	/* Neither one group nor a dump. */
+	netlink_begin_all(netlink, PAXOS_CMD_STATS_GET)->nlmsg_flags &= ~NLM_F_DUMP;
 	return netlink_ask(netlink, take_support, &can) ?: can;
 }
 
