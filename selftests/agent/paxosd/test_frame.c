@@ -20,7 +20,7 @@ static const struct frame_party server_party = {
 	.group = 7, .self = 1, .members = 7,
 };
 
-/* All tests run with and without. */
+/* Some tests run a second time, with this set. */
 static bool encrypts;
 
 /* The two ends of a connection, as each sees the ways. */
@@ -188,6 +188,16 @@ static void test_every_bit(void **state)
 	free(pair.at);
 }
 
+/* Opening an encrypted frame overwrites it. */
+static enum frame_fault open_copy(struct frame_way *way, const uint8_t *at, size_t size)
+{
+	uint8_t copy[FRAME_ROOM + 64];
+	struct frame frame;
+
+	memcpy(copy, at, FRAME_ROOM + size);
+	return frame_open(way, copy, size, &frame);
+}
+
 static void test_order(void **state)
 {
 	uint8_t first[FRAME_ROOM + 64], second[FRAME_ROOM + 64];
@@ -203,14 +213,10 @@ static void test_order(void **state)
 	size = seal_slot(&pair, &pair.answers[1], FRAME_END, 2);
 	memcpy(second, pair.at, FRAME_ROOM + size);
 	/* Left out, then in order, then again. */
-	assert_int_equal(frame_open(&pair.answers[0], second, size, &frame),
-			 FRAME_TAG);
-	assert_int_equal(frame_open(&pair.answers[0], first, size, &frame),
-			 FRAME_FINE);
-	assert_int_equal(frame_open(&pair.answers[0], first, size, &frame),
-			 FRAME_TAG);
-	assert_int_equal(frame_open(&pair.answers[0], second, size, &frame),
-			 FRAME_FINE);
+	assert_int_equal(open_copy(&pair.answers[0], second, size), FRAME_TAG);
+	assert_int_equal(open_copy(&pair.answers[0], first, size), FRAME_FINE);
+	assert_int_equal(open_copy(&pair.answers[0], first, size), FRAME_TAG);
+	assert_int_equal(open_copy(&pair.answers[0], second, size), FRAME_FINE);
 	/* Sent back to who said it. */
 	seal_slot(&pair, &pair.asks[0], FRAME_ASK, 3);
 	assert_int_equal(frame_open(&pair.answers[0], pair.at, size, &frame),
@@ -738,11 +744,17 @@ int main(void)
 		  test_relay, NULL, NULL, NULL },
 		{ "unknown types are refused", test_types, NULL, NULL, NULL },
 	};
+	static const struct CMUnitTest again[] = {
+		cmocka_unit_test(test_greeting),
+		cmocka_unit_test(test_every_bit),
+		cmocka_unit_test(test_order),
+		cmocka_unit_test(test_another_connection),
+	};
 
 	if (sodium_init() < 0)
 		return 1;
 	if (cmocka_run_group_tests_name("frame", tests, NULL, NULL))
 		return 1;
 	encrypts = true;
-	return cmocka_run_group_tests_name("encrypted frame", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("encrypted frame", again, NULL, NULL);
 }

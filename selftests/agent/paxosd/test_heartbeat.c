@@ -260,7 +260,7 @@ static void test_version_group_member(void **state)
 
 	(void)state;
 	wire_size = heartbeat_encode(wire, &sent, filter.key, true);
-	wire[0]++;
+	wire[0] = HEARTBEAT_ENCRYPTED + 1;
 	crypto_shorthash(wire + wire_size - HEARTBEAT_TAG_SIZE, wire,
 			 wire_size - HEARTBEAT_TAG_SIZE, filter.key);
 	assert_int_equal(heartbeat_decode(&filter, &heard, wire, wire_size),
