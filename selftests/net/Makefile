@@ -19,7 +19,7 @@ TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash
 	$(ROOT)/selftests/cluster/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking
-TEST_GEN_FILES += kv_churn application elect enter
+TEST_GEN_FILES += kv_churn application elect enter tape
 LOCAL_HDRS := enter.h genl.h recording.h family.h families.h nlfuzz.h
 TEST_FILES += consul.bash http installed.bash links.bash runbooks.awk
 TEST_FILES += $(ROOT)/agent/docs/operate.md $(ROOT)/agent/docs/upgrade.md

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 # What the namespace tests need beside the tools.
 NET_HELPERS := $(addprefix $(B)/net/,burst failover flood glance herald nlsend nlfuzz logwrites notified journaled recorder kv_burst kv_recorder udplisten)
-NET_HELPERS += $(B)/net/kv_churn $(B)/net/enter
+NET_HELPERS += $(B)/net/kv_churn $(B)/net/enter $(B)/net/tape
 TEST_PROGRAMS += $(NET_HELPERS)
 
 $(NET_HELPERS): $(B)/%: $(call fast,selftests/%)
 	$(call link,$(NET_LIBS))
 
-NET_NETLINK := $(filter-out %/enter %/flood %/herald %/logwrites,$(NET_HELPERS))
+NET_NETLINK := $(filter-out %/enter %/flood %/herald %/logwrites %/tape,$(NET_HELPERS))
 $(NET_NETLINK): $(call fast,selftests/net/genl)
 $(NET_NETLINK): NET_LIBS := -lmnl
 $(B)/net/nlfuzz: $(call fast,selftests/net/nlfuzz_message selftests/net/nlfuzz_answer)
