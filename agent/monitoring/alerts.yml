@@ -162,6 +162,15 @@ groups:
           summary: The log's disk is almost full, and the member will stop voting
           description: Free space on it, or set a lower LogSpace.
 
+      - alert: PaxosEncryptionMismatch
+        expr: paxos_warning{kind="encryption"} == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A member is cut off, because only one side encrypts
+          description: paxosctl status names the member and the remedy.
+
       - alert: PaxosSecondHost
         expr: paxos_warning{kind="second_host"} == 1
         for: 1m

@@ -215,6 +215,8 @@ tests:
     input_series:
       - series: paxos_warning{kind="disk_space"}
         values: 0x9 1x9
+      - series: paxos_warning{kind="encryption"}
+        values: 0x9 1x9
       - series: paxos_warning{kind="second_host"}
         values: 0x9 1x9
       - series: paxos_warning{kind="second_link"}
@@ -237,6 +239,7 @@ tests:
         eval_time: 16m
         exp_samples:
           - {labels: '{alertname="PaxosDiskFillingUp",kind="disk_space"}', value: 1}
+          - {labels: '{alertname="PaxosEncryptionMismatch",kind="encryption"}', value: 1}
           - {labels: '{alertname="PaxosSecondHost",kind="second_host"}', value: 1}
           - {labels: '{alertname="PaxosSecondLinkUnusable",kind="second_link"}', value: 1}
           - {labels: '{alertname="PaxosMemberIdsRunningOut",kind="member_ids"}', value: 1}

@@ -71,12 +71,14 @@ int main(int argc, char **argv)
 		.n = 1,
 		.works = { { .name = "copy_snapshot", .done = 1, .total = 2 } },
 	};
+	static const struct control_encryption encryption;
 	static struct metrics_disk disk;
 	const struct metrics_sources sources = {
 		.id = 1,
 		.group = group_answer(),
 		.stats = stats_answer(argv + 1),
 		.detector = &detector,
+		.encryption = &encryption,
 		.disk = &disk,
 		.progress = &progress,
 	};
