@@ -16,7 +16,9 @@ version: 1
 
 doc: >-
   A replicated store of keys on top of a group of the family paxos. All commands
-  need CAP_NET_ADMIN in the user namespace that owns the network namespace.
+  need CAP_NET_ADMIN in the user namespace that owns the network namespace. Those
+  without the flag uns-admin-perm also work within a scope, which a narrowed socket
+  or a user with grants has.
 
 definitions:
   -
@@ -67,6 +69,34 @@ definitions:
     type: const
     name: history-auto
     value: 0x7ffffffffffffffe
+  -
+    type: const
+    name: prefixes-max
+    value: 32
+  -
+    type: const
+    name: grants-max
+    value: 512
+  -
+    type: const
+    name: right-compact
+    value: 1
+  -
+    type: const
+    name: right-reserve
+    value: 2
+  -
+    type: const
+    name: right-chosen
+    value: 4
+  -
+    type: const
+    name: right-attach
+    value: 8
+  -
+    type: const
+    name: rights-all
+    value: 15
   -
     type: enum
     name: status
@@ -389,6 +419,17 @@ attribute-sets:
         doc: 1 means that the limit is set only if it has never been set.
         checks:
           max: 1
+      -
+        name: prefix
+        type: nest
+        nested-attributes: prefix
+        multi-attr: true
+      -
+        name: rights
+        type: u32
+        doc: What a scope may do besides using its keys; a sum of the constants right-*.
+        checks:
+          max: 15
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -487,6 +528,45 @@ attribute-sets:
       - name: lease
       - name: size
       - name: sub
+  -
+    name: prefix
+    name-prefix: paxos-kv-a-prefix-
+    enum-name: paxos-kv-prefix-attr
+    attributes:
+      -
+        name: unspec
+        type: unused
+        value: 0
+      -
+        name: pad
+        type: pad
+      -
+        name: key
+        type: binary
+        checks:
+          max-len: key-max
+      -
+        name: write
+        type: u8
+        doc: 1 means that its keys may be changed, and not only read.
+        checks:
+          max: 1
+      -
+        name: exact
+        type: u8
+        doc: 1 means only this key.
+        checks:
+          max: 1
+      -
+        name: uid
+        type: u32
+      -
+        name: gid
+        type: u32
+      -
+        name: quota
+        type: u64
+        doc: How many bytes the current keys of a granted prefix may take.
 
 operations:
   name-prefix: paxos-kv-cmd-
@@ -497,7 +577,6 @@ operations:
       doc: Compares, and operations that depend on them, all in one revision.
       value: 1
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -525,7 +604,6 @@ operations:
       name: grant
       doc: Begin a lease.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -539,7 +617,6 @@ operations:
       name: keep
       doc: The lease's time begins again.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -552,7 +629,6 @@ operations:
       name: revoke
       doc: The lease ends, and its keys are deleted.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -565,7 +641,6 @@ operations:
       name: compact
       doc: Forget the history up to a revision.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -590,7 +665,6 @@ operations:
       name: barrier
       doc: Answers with a revision that has everything that was chosen before.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -604,7 +678,6 @@ operations:
       name: get
       doc: Read keys, all as of one revision.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -646,7 +719,6 @@ operations:
       name: watch
       doc: Wait for what happens next to keys.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -670,7 +742,6 @@ operations:
       name: info
       doc: The state of the store on this host.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -691,7 +762,6 @@ operations:
       name: leases
       doc: Dump all leases, or see one with the rest of its time.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -790,7 +860,6 @@ operations:
       name: value
       doc: A part of a value that was left out of a pair.
       attribute-set: paxos-kv
-      flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
@@ -801,3 +870,35 @@ operations:
         reply:
           attributes:
             - data
+    -
+      name: narrow
+      doc: Bind this socket to a scope, for good.
+      attribute-set: paxos-kv
+      do:
+        request:
+          attributes:
+            - group
+            - prefix
+            - rights
+    -
+      name: access-set
+      doc: Replace the grants to users and groups of this host.
+      attribute-set: paxos-kv
+      flags: [ uns-admin-perm ]
+      do:
+        request:
+          attributes:
+            - group
+            - prefix
+    -
+      name: access-get
+      doc: List those grants.
+      attribute-set: paxos-kv
+      flags: [ uns-admin-perm ]
+      dump:
+        request:
+          attributes:
+            - group
+        reply:
+          attributes:
+            - prefix

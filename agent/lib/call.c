@@ -125,6 +125,8 @@ static bool transient(const struct paxos_call *call, int error)
 		/* A watch from "now" would start later, and miss events. */
 		return !(call->traits & CHANGES) &&
 		       (call->op != PAXOS_OP_WATCH || call->traits & PAST);
+	case EBADFD:
+		return call->client->broker;
 	case EBUSY:	/* the socket's previous dump is still draining */
 		return call->traits & DUMPS;
 	case ESTALE:	/* what was "now" a moment ago is gone already */
@@ -326,6 +328,10 @@ static void failed(struct paxos_call *call, struct paxos_result *result)
 	char why[TEXT_SIZE];
 	int error;
 
+	if (result->error == -EPERM)
+		result->text = scope_advice(call, result->text, why);
+	if (result->error == -EBADFD && call->client->broker)
+		call->lane->spent = true;
 	if (call->callback && adapt(call, result, why)) {
 		error = lane_queue(call);
 		if (error)

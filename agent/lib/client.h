@@ -137,12 +137,13 @@ TAILQ_HEAD(calls, paxos_call);
  * @size: of that buffer
  * @used: the cost of the @n_sent calls that are sent; @booked: and of those in @queue
  * @held: it is not read for now
+ * @spent: it was narrowed before the module was reloaded, so the broker is to replace it
  */
 struct lane {
 	struct mnl_socket *socket;
 	size_t size, used, booked;
 	unsigned int n_sent;
-	bool held;
+	bool held, spent;
 	struct calls queue;
 };
 
@@ -175,6 +176,7 @@ struct fetch {
  * @unflushed: bit i: lane i may have something to send
  * @current: the call whose partial result is being delivered
  * @pairs: memory for the pairs of one answer
+ * @broker: or NULL: see broker.h
  * @result: of the last blocking call; @failure: stands in if there is no memory
  */
 struct paxos_client {
@@ -193,6 +195,8 @@ struct paxos_client {
 	void *answer;
 	struct paxos_pair *pairs;
 	size_t n_pairs;
+	int (*broker)(void *context, int receive, int send);
+	void *broker_context;
 	struct paxos_result *result, failure;
 	struct fetch fetch;
 	struct lane lanes[LANES];
@@ -280,6 +284,9 @@ void fetch_next(struct paxos_client *client);
 
 /* lane.c */
 struct mnl_socket *lane_socket(void);
+/* The same with buffers of @receive and @send bytes, if it may; 0: the default. */
+struct mnl_socket *lane_socket_sized(int receive, int send);
+int lane_open(struct paxos_client *client, struct lane *lane);
 /* Open the sockets that renewals need. 0 or an error. */
 int lane_prepare(struct paxos_client *client);
 int lane_queue(struct paxos_call *call);
@@ -292,6 +299,9 @@ void lane_receive(struct paxos_client *client, struct lane *lane, bool all);
 /* family.c: find the number of @family, and the group if none was named. */
 int family_find(struct paxos_client *client, enum family family,
 		char text[TEXT_SIZE]);
+
+/* scope.c: better words than @text, with which the kernel has said -EPERM. */
+const char *scope_advice(const struct paxos_call *call, const char *text, char why[TEXT_SIZE]);
 
 /* blocking.c */
 const struct paxos_result *blocking_failure(struct paxos_client *client,

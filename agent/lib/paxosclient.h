@@ -6,8 +6,9 @@
  * libpaxosclient: the log and the store of a paxos group, through the kernel of
  * this host. See paxosclient(3).
  *
- * A client belongs to one thread at a time, and needs CAP_NET_ADMIN. Times are in
- * milliseconds. Errors are negative errnos, the same as in the kernel's own API:
+ * A client belongs to one thread at a time. It needs CAP_NET_ADMIN, or a Grant in
+ * paxosd.conf(5), or to be narrowed. Times are in milliseconds. Errors are negative
+ * errnos, the same as in the kernel's own API:
  *
  *	PAXOS_UNKNOWN	 a change may have taken effect, or may still do so
  *
@@ -18,7 +19,8 @@
  *	-EAGAIN		 too many requests are in flight
  *	-ENOMEM
  *	-ETIMEDOUT	 a read got no answer in time
- *	-ENOSPC		 the store is full
+ *	-EPERM		 not allowed; the result's text says what to grant
+ *	-ENOSPC		 the store is full, or the user's quota is used up
  *	-EKEYEXPIRED	 there is no such lease
  *	-ENOKEY		 there is no key whose value or lease could be kept
  *	-EEXIST		 there is a lease with that id; or a limit, for PAXOS_F_INITIAL
@@ -328,6 +330,27 @@ void paxos_client_set_long_keys(struct paxos_client *client, bool long_keys);
 size_t paxos_client_key_max(const struct paxos_client *client);
 /* The highest revision that this client has seen to exist. */
 uint64_t paxos_client_seen(const struct paxos_client *client);
+
+enum paxos_prefix_flag {
+	PAXOS_PREFIX_WRITE = 1 << 0,	/* its keys may be changed, and not only read */
+	PAXOS_PREFIX_EXACT = 1 << 1,	/* only @key itself */
+};
+
+/* The keys that begin with @key. @reserved: 0 */
+struct paxos_prefix {
+	struct paxos_bytes key;
+	uint32_t flags, reserved;
+};
+
+/*
+ * Confine the client for good to its group, to @prefixes, to its own leases and to @rights,
+ * a sum of PAXOS_KV_RIGHT_*. This needs CAP_NET_ADMIN; afterwards the client works without
+ * it, and can only be narrowed further. It opens all of its 64 sockets now.
+ * 0; -EBUSY: calls are in flight; -EOPNOTSUPP: the loaded module cannot narrow; -EPERM;
+ * -EINVAL, -E2BIG or -ENAMETOOLONG for the prefixes. After any other error, close the client.
+ */
+int paxos_client_narrow(struct paxos_client *client, const struct paxos_prefix *prefixes,
+			size_t n, uint32_t rights);
 
 /* Readable whenever paxos_client_dispatch() has work to do, time-outs included. */
 int paxos_client_fd(const struct paxos_client *client);

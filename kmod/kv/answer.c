@@ -36,11 +36,12 @@ int kv_answer_send(struct kv_answer *answer)
 	return err ? -ENOBUFS : 0;
 }
 
-/* Free an answer that will not be sent. */
+/* Free what is left of an answer, which need not have been sent. */
 void kv_answer_free(struct kv_answer *answer)
 {
 	nlmsg_free(answer->skb);
 	nlmsg_free(answer->ack);
+	kv_pass_put(answer->pass);
 }
 
 /*
@@ -153,6 +154,8 @@ bool kv_pairs_found(void *context, const struct kv_pair *pair)
 	size_t size;
 	bool both;
 
+	if (pairs->scope && !kv_scope_shows(pairs->scope, pair))
+		return true;
 	if (pairs->only)
 		*pairs->only = shown;
 	if (pairs->keys)

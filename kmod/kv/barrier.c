@@ -46,6 +46,12 @@ static int answer_barrier(struct kv_replica *replica,
 	return kv_answer_send(&answer);
 }
 
+static void waiter_free(struct kv_waiter *waiter)
+{
+	kv_pass_put(waiter->get.pass);
+	kfree(waiter);
+}
+
 /* @err: why this host cannot answer, or 0 */
 static void waiter_end(struct kv_replica *replica, struct kv_waiter *waiter,
 		       int err)
@@ -67,7 +73,7 @@ static void waiter_end(struct kv_replica *replica, struct kv_waiter *waiter,
 		kv_get_refuse(&extack, &waiter->get, err);
 	}
 	kv_answer_end(replica->net, request, err, &extack);
-	kfree(waiter);
+	waiter_free(waiter);
 }
 
 /* End commands whose time is over; if there is an @error, end all with it. */
@@ -235,6 +241,7 @@ static struct kv_waiter *waiter_new(struct genl_info *info,
 			nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]);
 	waiter->gets = info->genlhdr->cmd == PAXOS_KV_CMD_GET;
 	kv_get_copy(&waiter->get, waiter->bytes, get);
+	waiter->get.pass = kv_pass_hold(info->user_ptr[1]);
 	return waiter;
 }
 
@@ -289,7 +296,7 @@ int kv_wait(struct kv_replica *replica, const struct sk_buff *skb,
 	mutex_unlock(&replica->mutex);
 	if (!err)
 		return paxos_ack_later(info);
-	kfree(waiter);
+	waiter_free(waiter);
 	return kv_refuse(info->extack, err);
 }
 

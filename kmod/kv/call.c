@@ -64,6 +64,10 @@ static void call_answer(struct kv_call *call, u8 outcome, u64 slot,
 			    result);
 	if (!skb)
 		return;
+	if (answer->pass->tenancy)
+		answer->pass->unknown = outcome == PAXOS_RESULT_UNKNOWN;
+	if (kv_socket_closed(answer->pass->socket))
+		return;
 	err = nla_put_u8(skb, PAXOS_KV_A_OUTCOME, outcome);
 	if (!err && result)
 		err = nla_put_u8(skb, PAXOS_KV_A_STATUS, result->status) ?:
@@ -540,6 +544,7 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 	struct sk_buff *skb = call ? call->answer.skb : NULL;
 	struct paxos_kv_page *page = NULL;
 	unsigned int before = skb ? skb->len : 0;
+	bool stands = true;
 	int err;
 
 	if (call && call->answer.user)
@@ -562,10 +567,12 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 		call_relist(replica, call);
 		return err;
 	}
+	if (!err && skb && call->answer.pass->rules)
+		stands = kv_pass_applied(call->answer.pass, replica->store, result);
 	/* it would take a missing pair for a missing key, and an error for no change */
 	if (err || (finding.refused && !result->status))
 		call_answer(call, PAXOS_RESULT_UNKNOWN, slot, NULL);
-	else if (result->status == KV_INCOMPLETE)
+	else if (result->status == KV_INCOMPLETE || !stands)
 		call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
 	else if (result->status != KV_NO_SPACE ||
 		 !call_park(call, slot, bytes, len, result->need))

@@ -59,6 +59,10 @@ int kv_refuse(struct netlink_ext_ack *extack, int err)
 		NL_SET_ERR_MSG(extack,
 			       "this member's log differs from the others', or its store does");
 		break;
+	case -EBADFD:
+		NL_SET_ERR_MSG(extack,
+			       "this socket was narrowed before the module was reloaded: open another");
+		break;
 	default:
 		NL_SET_ERR_MSG(extack, "the request was refused");
 	}
@@ -83,10 +87,12 @@ static void bulk_refuse(struct genl_info *info, const struct nlattr *attr,
 static int item_refuse(struct genl_info *info, const struct nlattr *attr,
 		       const struct kv_writer *writer)
 {
+	const struct kv_pass *pass = info->user_ptr[1];
+
 	if (!writer->err)
 		return 0;
 	if (writer->err != -EINVAL && writer->large && writer->nests <= KV_NESTS_MAX &&
-	    kv_nl_flag(info->attrs[PAXOS_KV_A_BULK]))
+	    kv_nl_flag(info->attrs[PAXOS_KV_A_BULK]) && !pass->scope.granted)
 		bulk_refuse(info, attr, writer);
 	else if (writer->err == -EMSGSIZE && writer->large)
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
@@ -186,26 +192,50 @@ static int level_refuse(struct genl_info *info, const struct kv_writer *writer)
 	return -EPROTONOSUPPORT;
 }
 
+/* An entry that has timed out may still be in the log, but no longer counts for its user. */
+#define GRANTED_TIMEOUT_MIN	1000U
+
+static int change_confine(struct genl_info *info, struct kv_writer *writer,
+			  struct kv_rank *rank, u32 *timeout)
+{
+	struct kv_pass *pass = info->user_ptr[1];
+	int err = kv_pass_entry(pass, info->user_ptr[0], writer, info->extack);
+
+	/* it no longer names that lease, and so must not share an entry that would */
+	if (pass->doubts[0] && rank->kept)
+		*rank = (struct kv_rank){ .kept = 0 };
+	if (pass->scope.granted) {
+		rank->places = min_t(u8, rank->places, KV_PLACES_KEEP_CHOSEN);
+		*timeout = max(*timeout, GRANTED_TIMEOUT_MIN);
+	}
+	return err;
+}
+
 /* Propose what @writer has. The answer comes later. */
 static int change_propose(struct genl_info *info, struct kv_writer *writer)
 {
+	u32 timeout = nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]);
 	struct kv_replica *replica = info->user_ptr[0];
+	struct kv_pass *pass = info->user_ptr[1];
+	struct kv_rank rank = kv_nl_rank(info);
 	struct kv_answer answer;
 	int err;
 
+	err = pass->rules ? change_confine(info, writer, &rank, &timeout) : 0;
+	if (err)
+		return err;
 	err = kv_answer_new(&answer, genl_info_net(info), info->snd_portid,
 			    info->snd_seq, info->genlhdr->cmd, KV_ANSWER);
 	if (err)
 		return kv_refuse(info->extack, err);
+	answer.pass = kv_pass_hold(pass);
 	answer.large = kv_nl_flag(info->attrs[PAXOS_KV_A_LARGE]);
 	answer.long_keys = writer->long_keys;
 	err = paxos_ack_reserve(info, GFP_KERNEL_ACCOUNT, &answer.ack);
 	if (err)
 		kv_answer_free(&answer);
 	else
-		err = kv_call(replica, &answer, writer, kv_nl_rank(info),
-			      GFP_KERNEL_ACCOUNT,
-			      nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]));
+		err = kv_call(replica, &answer, writer, rank, GFP_KERNEL_ACCOUNT, timeout);
 	if (err == -EPROTONOSUPPORT)
 		return level_refuse(info, writer);
 	return err ? kv_refuse(info->extack, err) : paxos_ack_later(info);
@@ -244,10 +274,12 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	       sizeof(struct kv_counts);
 	/* a short one reaches neither limit, whatever the level is */
 	if (size > KV_ITEMS_FEW * sizeof(struct kv_wire_item)) {
+		const struct kv_pass *pass = info->user_ptr[1];
 		const u8 level = kv_level(info->user_ptr[0]);
 
 		writer.large = level >= 4;
-		writer.bulk = level >= 5 && kv_nl_flag(info->attrs[PAXOS_KV_A_BULK]);
+		writer.bulk = level >= 5 && kv_nl_flag(info->attrs[PAXOS_KV_A_BULK]) &&
+			      !pass->scope.granted;
 		size = min_t(size_t, size, kv_writer_room(&writer));
 	}
 	writer.long_keys = kv_nl_flag(info->attrs[PAXOS_KV_A_LONG]);

@@ -115,6 +115,8 @@ int kv_get_refuse(struct netlink_ext_ack *extack, const struct kv_get *get,
 	else if (err == -ERANGE)
 		PAXOS_REFUSE_FMT(extack, "revision %llu does not exist yet",
 				 get->range.revision);
+	else if (err == -EAGAIN && get->pass && kv_pass_void(get->pass))
+		NL_SET_ERR_MSG(extack, "the scope has changed meanwhile: try again");
 	else if (err == -EAGAIN)
 		NL_SET_ERR_MSG(extack, "the read could not keep up with writes: try again");
 	else if (err == -EINVAL && get->range.end)
@@ -240,6 +242,8 @@ int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 	pairs.skb = answer.skb;
 	get->range.budget = 0;
 	err = answer_fill(store, get, &pairs, total ? &count : NULL);
+	if (!err && kv_pass_void(get->pass))
+		err = -EAGAIN;
 	if (err) {
 		WARN_ON_ONCE(err != -EAGAIN);
 		nlmsg_free(answer.skb);
@@ -281,6 +285,7 @@ static void long_get_run(struct kv_replica *replica, struct kv_aside *aside)
 		err = get_run(replica, &later->get, &later->request, &extack);
 	mutex_unlock(&replica->mutex);
 	kv_answer_end(replica->net, &later->request, err, &extack);
+	kv_pass_put(later->get.pass);
 	kfree(later);
 }
 
@@ -297,8 +302,10 @@ static bool get_set_aside(struct kv_replica *replica, const struct kv_get *get,
 		return false;
 	later->request = *request;
 	kv_get_copy(&later->get, later->bytes, get);
+	kv_pass_hold(get->pass);
 	if (kv_set_aside(replica, &later->aside, long_get_run))
 		return true;
+	kv_pass_put(get->pass);
 	kfree(later);
 	return false;
 }
@@ -312,6 +319,8 @@ int kv_nl_get(struct sk_buff *skb, struct genl_info *info)
 
 	if (kv_get_parse(info->attrs, info->extack, &get))
 		return -EINVAL;
+	if (kv_pass_read(info->user_ptr[1], &get, info->extack))
+		return -EPERM;
 	if (info->attrs[PAXOS_KV_A_TIMEOUT])
 		return kv_wait(replica, skb, info, &get);
 	brief = get;
@@ -348,6 +357,7 @@ int kv_nl_value(struct sk_buff *skb, struct genl_info *info)
 {
 	struct nlattr *from = info->attrs[PAXOS_KV_A_OFFSET];
 	struct kv_replica *replica = info->user_ptr[0];
+	const struct kv_pass *pass = info->user_ptr[1];
 	u32 offset = from ? nla_get_u32(from) : 0;
 	struct kv_get get = { .exact = true };
 	struct kv_pair pair;
@@ -365,6 +375,11 @@ int kv_nl_value(struct sk_buff *skb, struct genl_info *info)
 	}
 	err = kv_get_placed(replica->store, get.range.revision,
 			    nla_get_u32(info->attrs[PAXOS_KV_A_SUB]), &pair);
+	if (!err && pass->rules && !kv_scope_shows(&pass->scope, &pair)) {
+		GENL_SET_ERR_MSG(info, "that value is outside the scope");
+		err = -EPERM;
+		goto out;
+	}
 	if (!err && offset > pair.value_len) {
 		NL_SET_ERR_MSG_ATTR(info->extack, from,
 				    "the offset is beyond the end of the value");

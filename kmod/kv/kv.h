@@ -38,6 +38,7 @@
 #include "ack.h"
 #include "compat.h"
 #include "core/store.h"
+#include "pass.h"
 #include "refuse.h"
 
 struct kv_call;
@@ -252,6 +253,7 @@ struct kv_aside {
  * @fence_mutex: protects @fence and its use, and @n_relying
  * @fence: the lease of this host; NULL: none. Set under both mutexes
  * @n_relying: for so many of @fenced the host is armed, or is about to be
+ * @access: the grants to users
  */
 struct kv_replica {
 	struct kref refs;
@@ -317,6 +319,8 @@ struct kv_replica {
 	struct mutex fence_mutex;	/* the host's lease */
 	struct kv_fence *fence;
 	int n_relying;
+
+	struct kv_access access;
 };
 
 /**
@@ -345,6 +349,7 @@ struct paxos_kv {
  * @request: of @user
  * @skb: the netlink answer; NULL: there is none, or it was sent
  * @ack: what follows @skb, or NULL
+ * @pass: of a netlink command that changes the store, with a reference; or NULL
  * @net: of the socket that asked
  * @portid: of the socket that asked
  * @large: a pair may have the size of its value instead of the value
@@ -356,6 +361,7 @@ struct kv_answer {
 	struct paxos_kv_request *request;
 	struct sk_buff *skb;
 	struct sk_buff *ack;
+	struct kv_pass *pass;
 	struct net *net;
 	u32 portid;
 	bool large;
@@ -367,6 +373,7 @@ struct kv_answer {
  * struct kv_get - which keys a command names, and what it wants of them
  * @range: the keys; with @exact, its prefix is the key
  * @choice: for @oldest
+ * @pass: of a netlink command, from kv_pass_read()
  * @exact: one key
  * @oldest: only the key that was created first
  * @large: as in struct kv_answer
@@ -377,6 +384,7 @@ struct kv_answer {
 struct kv_get {
 	struct kv_range range;
 	struct kv_choice choice;
+	struct kv_pass *pass;
 	bool exact;
 	bool oldest;
 	bool large;
@@ -390,6 +398,7 @@ struct kv_get {
  * @skb: the answer; NULL: only see how large it must be
  * @size: bytes of the pairs
  * @history: set: show each pair with the one before it, from this store
+ * @scope: set: pass over the keys that it may not read
  * @only: set: there is at most one pair, which is copied here
  * @keys: values are empty
  * @large: as in struct kv_answer
@@ -401,6 +410,7 @@ struct kv_pairs {
 	struct sk_buff *skb;
 	size_t size;
 	const struct kv_store *history;
+	const struct kv_scope *scope;
 	struct kv_pair *only;
 	bool keys;
 	bool large;
@@ -523,8 +533,12 @@ extern struct genl_family paxos_kv_family;
 /* main.c */
 struct kv_net *kv_net(const struct net *net);
 
+/* netlink.c: process context */
+struct kv_replica *kv_nl_replica(struct genl_info *info);
+
 /* replica.c: process context */
 u64 kv_now_ms(void);
+struct kv_replica *kv_replica_find(struct net *net, u32 group);
 struct kv_replica *kv_replica_get(struct net *net, u32 group);
 void kv_replica_put(struct kv_replica *replica);
 void kv_replicas_gone(struct work_struct *work);
@@ -650,6 +664,7 @@ int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 		  u32 seq);
 
 /* read.c: process context */
+int kv_dump_admit(struct netlink_callback *cb, struct kv_pass **pass);
 struct kv_replica *kv_dump_replica(struct netlink_callback *cb);
 int kv_nl_info(struct sk_buff *skb, struct genl_info *info);
 int kv_nl_gets_start(struct netlink_callback *cb);
@@ -658,7 +673,9 @@ int kv_nl_gets_done(struct netlink_callback *cb);
 
 /* lease.c: process context */
 int kv_nl_lease(struct sk_buff *skb, struct genl_info *info);
+int kv_nl_leases_start(struct netlink_callback *cb);
 int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb);
+int kv_nl_leases_done(struct netlink_callback *cb);
 
 /* user.c: process context */
 struct paxos_kv *kv_user_new(struct kv_replica *replica);
@@ -736,6 +753,7 @@ int kv_nl_watch(struct sk_buff *skb, struct genl_info *info);
 /* watch.c: process context, kv_replica.mutex held */
 void kv_watches_start(struct kv_replica *replica, u64 slot);
 void kv_watches_tell(struct kv_replica *replica);
+void kv_watches_review(struct kv_replica *replica);
 void kv_watches_tick(struct kv_replica *replica);
 void kv_watches_end(struct kv_replica *replica);
 

@@ -14,15 +14,49 @@ static int lease_put(struct sk_buff *skb, const struct kv_lease *lease)
 				 PAXOS_KV_A_PAD);
 }
 
-/* ctx: the last lease that was shown */
+static bool lease_shown(const struct kv_pass *pass, const struct kv_store *store,
+			const struct kv_lease *lease)
+{
+	return !pass->rules || kv_scope_owns(&pass->scope, store, lease);
+}
+
+/* @last: the last lease that was looked at */
+struct lease_dump {
+	u64 last;
+	struct kv_pass *pass;
+};
+
+static struct lease_dump *lease_dump(struct netlink_callback *cb)
+{
+	BUILD_BUG_ON(sizeof(struct lease_dump) > sizeof(cb->ctx));
+	return (struct lease_dump *)cb->ctx;
+}
+
+int kv_nl_leases_start(struct netlink_callback *cb)
+{
+	return kv_dump_admit(cb, &lease_dump(cb)->pass);
+}
+
+int kv_nl_leases_done(struct netlink_callback *cb)
+{
+	kv_pass_put(lease_dump(cb)->pass);
+	return 0;
+}
+
 int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	struct nlattr **attrs = paxos_dump_attrs(cb);
-	u64 *last = (u64 *)cb->ctx;
+	struct lease_dump *dump = lease_dump(cb);
 	const struct kv_lease *lease;
 	struct kv_replica *replica;
+	struct kv_store *store;
+	u32 steps = 0;
 	void *header;
+	int err;
 
+	err = kv_dump_admit(cb, &dump->pass);
+	if (err)
+		return err;
 	if (attrs[PAXOS_KV_A_LEASE] || attrs[PAXOS_KV_A_SHOW]) {
 		NL_SET_ERR_MSG(cb->extack,
 			       "a dump lists all leases: it takes no lease or show");
@@ -32,7 +66,13 @@ int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
 	if (IS_ERR(replica))
 		return PTR_ERR(replica);
 	mutex_lock(&replica->mutex);
-	while ((lease = kv_lease_after(replica->store, *last))) {
+	store = replica->store;
+	while ((lease = kv_lease_after(store, dump->last))) {
+		if (!lease_shown(dump->pass, store, lease)) {
+			dump->last = lease->id;
+			kv_step(store, &steps, 2);
+			continue;
+		}
 		header = genlmsg_put(skb, NETLINK_CB(cb->skb).portid,
 				     cb->nlh->nlmsg_seq, &paxos_kv_family,
 				     NLM_F_MULTI, PAXOS_KV_CMD_LEASES);
@@ -43,7 +83,7 @@ int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
 			break;
 		}
 		genlmsg_end(skb, header);
-		*last = lease->id;
+		dump->last = lease->id;
 	}
 	mutex_unlock(&replica->mutex);
 	kv_replica_put(replica);
@@ -54,7 +94,9 @@ static int lease_answer(struct kv_replica *replica, const struct genl_info *info
 			const struct kv_lease *lease, bool keys)
 {
 	u64 now = kv_now_ms(), end = kv_lease_deadline(replica, lease);
+	const struct kv_pass *pass = info->user_ptr[1];
 	struct kv_pairs pairs = {
+		.scope = pass->rules ? &pass->scope : NULL,
 		.keys = true,
 		.long_keys = kv_nl_flag(info->attrs[PAXOS_KV_A_LONG]),
 	};
@@ -102,6 +144,8 @@ int kv_nl_lease(struct sk_buff *skb, struct genl_info *info)
 	mutex_lock(&replica->mutex);
 	err = replica->error;
 	lease = err ? NULL : kv_lease_find(replica->store, nla_get_u64(attr));
+	if (lease && !lease_shown(info->user_ptr[1], replica->store, lease))
+		lease = NULL;
 	if (lease)
 		err = lease_answer(replica, info, lease, show &&
 				   nla_get_u8(show) == PAXOS_KV_SHOW_KEYS);

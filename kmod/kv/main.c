@@ -44,16 +44,28 @@ static int __init kv_init(void)
 
 	if (err)
 		return err;
+	kv_rules_init();
+	err = kv_sockets_init();
+	if (err)
+		goto err_net;
 	err = genl_register_family(&paxos_kv_family);
 	if (err)
-		unregister_pernet_subsys(&net_ops);
+		goto err_sockets;
+	return 0;
+
+err_sockets:
+	kv_sockets_exit();
+err_net:
+	unregister_pernet_subsys(&net_ops);
 	return err;
 }
 
 static void __exit kv_exit(void)
 {
 	genl_unregister_family(&paxos_kv_family);
+	/* first, so that those who wait are told */
 	unregister_pernet_subsys(&net_ops);
+	kv_sockets_exit();
 }
 
 module_init(kv_init);

@@ -147,27 +147,53 @@ static const struct nla_policy group_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
 };
 
-/* info->user_ptr[0] becomes the store, with a reference. */
-static int find_replica(paxos_genl_ops *ops, struct sk_buff *skb,
-			struct genl_info *info)
+static const struct nla_policy prefix_policy[PAXOS_KV_A_PREFIX_MAX + 1] = {
+	[PAXOS_KV_A_PREFIX_KEY] = { .type = NLA_BINARY, .len = PAXOS_KV_KEY_MAX },
+	[PAXOS_KV_A_PREFIX_WRITE] = POLICY_FLAG,
+	[PAXOS_KV_A_PREFIX_EXACT] = POLICY_FLAG,
+	[PAXOS_KV_A_PREFIX_UID] = { .type = NLA_U32 },
+	[PAXOS_KV_A_PREFIX_GID] = { .type = NLA_U32 },
+	[PAXOS_KV_A_PREFIX_QUOTA] = { .type = NLA_U64 },
+};
+
+static const struct nla_policy narrow_policy[PAXOS_KV_A_MAX + 1] = {
+	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
+	[PAXOS_KV_A_PREFIX] = NLA_POLICY_NESTED(prefix_policy),
+	[PAXOS_KV_A_RIGHTS] = NLA_POLICY_MAX(NLA_U32, PAXOS_KV_RIGHTS_ALL),
+};
+
+static const struct nla_policy access_policy[PAXOS_KV_A_MAX + 1] = {
+	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
+	[PAXOS_KV_A_PREFIX] = NLA_POLICY_NESTED(prefix_policy),
+};
+
+enum {
+	SCOPED = BIT(0),	/* it holds itself to a scope; any other is refused to one */
+	NO_STORE = BIT(1),	/* it does not open the store */
+};
+
+/* The store that @info names, with a reference; or ERR_PTR() with a message. */
+struct kv_replica *kv_nl_replica(struct genl_info *info)
 {
 	struct nlattr *attr = info->attrs[PAXOS_KV_A_GROUP];
-	struct kv_replica *replica;
-	int err;
+	struct kv_replica *replica = kv_replica_get(genl_info_net(info), nla_get_u32(attr));
 
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_GROUP)) {
-		GENL_SET_ERR_MSG(info, "a group must be named");
-		return -EINVAL;
-	}
-	replica = kv_replica_get(genl_info_net(info), nla_get_u32(attr));
-	if (IS_ERR(replica)) {
-		err = PTR_ERR(replica);
-		if (err != -ENOENT)
-			return kv_refuse(info->extack, err);
+	if (replica == ERR_PTR(-ENOENT)) {
 		NL_SET_BAD_ATTR(info->extack, attr);
 		PAXOS_KV_REFUSE_GROUP(info->extack, attr);
-		return err;
+	} else if (IS_ERR(replica)) {
+		kv_refuse(info->extack, PTR_ERR(replica));
 	}
+	return replica;
+}
+
+static int find_replica(struct genl_info *info)
+{
+	struct kv_replica *replica = kv_nl_replica(info);
+	int err;
+
+	if (IS_ERR(replica))
+		return PTR_ERR(replica);
 	err = kv_replica_able(replica);
 	if (err) {
 		kv_replica_put(replica);
@@ -177,40 +203,78 @@ static int find_replica(paxos_genl_ops *ops, struct sk_buff *skb,
 	return 0;
 }
 
-static void release_replica(paxos_genl_ops *ops, struct sk_buff *skb,
-			    struct genl_info *info)
+static int command_check(paxos_genl_ops *ops, struct genl_info *info, struct kv_pass *pass)
 {
-	kv_replica_put(info->user_ptr[0]);
+	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_GROUP)) {
+		GENL_SET_ERR_MSG(info, "a group must be named");
+		return -EINVAL;
+	}
+	if (likely(!pass->rules))
+		return 0;
+	if (ops->internal_flags & SCOPED)
+		return kv_pass_reserve(pass, info);
+	GENL_SET_ERR_MSG(info, "this socket is narrowed, and may not do that");
+	return -EPERM;
+}
+
+/* info->user_ptr[0] becomes the store, and [1] the pass, each with a reference. */
+static int command_begin(paxos_genl_ops *ops, struct sk_buff *skb,
+			 struct genl_info *info)
+{
+	const enum kv_use use = ops->cmd == PAXOS_KV_CMD_WATCH ? KV_USE_WATCHES :
+				ops->cmd == PAXOS_KV_CMD_KEEP ? KV_USE_KEEPS : KV_USE_REQUESTS;
+	struct kv_pass *pass;
+	int err;
+
+	pass = kv_pass_new(skb, info->attrs[PAXOS_KV_A_GROUP], use, info->extack);
+	if (IS_ERR(pass))
+		return PTR_ERR(pass);
+	info->user_ptr[0] = NULL;
+	info->user_ptr[1] = pass;
+	err = command_check(ops, info, pass);
+	if (!err && !(ops->internal_flags & NO_STORE))
+		err = find_replica(info);
+	if (err)
+		kv_pass_put(pass);
+	return err;
+}
+
+static void command_end(paxos_genl_ops *ops, struct sk_buff *skb,
+			struct genl_info *info)
+{
+	if (info->user_ptr[0])
+		kv_replica_put(info->user_ptr[0]);
+	kv_pass_put(info->user_ptr[1]);
 }
 
 static const struct genl_ops family_ops[] = {
 	{
 		.cmd = PAXOS_KV_CMD_TXN,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = txn_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_txn,
 	}, {
 		.cmd = PAXOS_KV_CMD_GRANT,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = grant_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_numbers,
 	}, {
 		.cmd = PAXOS_KV_CMD_KEEP,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = lease_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_numbers,
 	}, {
 		.cmd = PAXOS_KV_CMD_REVOKE,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = lease_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_numbers,
 	}, {
 		.cmd = PAXOS_KV_CMD_COMPACT,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = compact_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_numbers,
@@ -222,13 +286,13 @@ static const struct genl_ops family_ops[] = {
 		.doit = kv_nl_numbers,
 	}, {
 		.cmd = PAXOS_KV_CMD_BARRIER,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = barrier_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_barrier,
 	}, {
 		.cmd = PAXOS_KV_CMD_GET,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = get_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_get,
@@ -237,23 +301,25 @@ static const struct genl_ops family_ops[] = {
 		.done = kv_nl_gets_done,
 	}, {
 		.cmd = PAXOS_KV_CMD_WATCH,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = watch_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_watch,
 	}, {
 		.cmd = PAXOS_KV_CMD_INFO,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = group_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_info,
 	}, {
 		.cmd = PAXOS_KV_CMD_LEASES,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = leases_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_lease,
+		.start = kv_nl_leases_start,
 		.dumpit = kv_nl_leases,
+		.done = kv_nl_leases_done,
 	}, {
 		.cmd = PAXOS_KV_CMD_HISTORY,
 		.flags = GENL_UNS_ADMIN_PERM,
@@ -286,10 +352,29 @@ static const struct genl_ops family_ops[] = {
 		.doit = kv_nl_fence_get,
 	}, {
 		.cmd = PAXOS_KV_CMD_VALUE,
-		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = SCOPED,
 		.policy = value_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_value,
+	}, {
+		.cmd = PAXOS_KV_CMD_NARROW,
+		.internal_flags = SCOPED | NO_STORE,
+		.policy = narrow_policy,
+		.maxattr = PAXOS_KV_A_MAX,
+		.doit = kv_nl_narrow,
+	}, {
+		.cmd = PAXOS_KV_CMD_ACCESS_SET,
+		.flags = GENL_UNS_ADMIN_PERM,
+		.internal_flags = NO_STORE,
+		.policy = access_policy,
+		.maxattr = PAXOS_KV_A_MAX,
+		.doit = kv_nl_access_set,
+	}, {
+		.cmd = PAXOS_KV_CMD_ACCESS_GET,
+		.flags = GENL_UNS_ADMIN_PERM,
+		.policy = group_policy,
+		.maxattr = PAXOS_KV_A_MAX,
+		.dumpit = kv_nl_access_get,
 	},
 };
 
@@ -300,8 +385,8 @@ struct genl_family paxos_kv_family __ro_after_init = {
 	.netnsok = true,
 	.parallel_ops = true,
 	.module = THIS_MODULE,
-	.pre_doit = find_replica,
-	.post_doit = release_replica,
+	.pre_doit = command_begin,
+	.post_doit = command_end,
 	.ops = family_ops,
 	.n_ops = ARRAY_SIZE(family_ops),
 };

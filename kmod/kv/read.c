@@ -51,16 +51,33 @@ int kv_nl_info(struct sk_buff *skb, struct genl_info *info)
  * A GET under way. @replica is set from the first page on. @get.range.limit says
  * how many keys are left to show, @after is the last key that was shown, and
  * @need is the size of the next one. What else @get points to is in the command,
- * which is kept until the end.
+ * which is kept until the end. @pass has a reference.
  */
 struct get_dump {
 	struct kv_replica *replica;
+	struct kv_pass *pass;
 	struct kv_get get;
 	size_t need;
 	bool latest;
 	bool over;
 	u8 after[KV_LONG_KEY_MAX];
 };
+
+/* Before each page: get *@pass, unless there is one that is still good. */
+int kv_dump_admit(struct netlink_callback *cb, struct kv_pass **pass)
+{
+	struct kv_pass *new;
+
+	if (*pass && !kv_pass_void(*pass))
+		return 0;
+	new = kv_pass_new(cb->skb, paxos_dump_attrs(cb)[PAXOS_KV_A_GROUP], KV_USE_REQUESTS,
+			  cb->extack);
+	if (IS_ERR(new))
+		return PTR_ERR(new);
+	kv_pass_put(*pass);
+	*pass = new;
+	return 0;
+}
 
 struct kv_replica *kv_dump_replica(struct netlink_callback *cb)
 {
@@ -125,6 +142,8 @@ static int dump_begin(struct get_dump *dump, struct netlink_callback *cb)
 
 	if (dump_parse(dump, cb))
 		return -EINVAL;
+	if (kv_pass_read(dump->pass, &dump->get, cb->extack))
+		return -EPERM;
 	replica = kv_dump_replica(cb);
 	if (IS_ERR(replica))
 		return PTR_ERR(replica);
@@ -141,10 +160,19 @@ static int dump_begin(struct get_dump *dump, struct netlink_callback *cb)
 
 int kv_nl_gets_start(struct netlink_callback *cb)
 {
-	struct get_dump *dump = kmalloc(sizeof(*dump), GFP_KERNEL_ACCOUNT);
+	struct kv_pass *pass = NULL;
+	struct get_dump *dump;
+	int err;
 
-	if (!dump)
+	err = kv_dump_admit(cb, &pass);
+	if (err)
+		return err;
+	dump = kmalloc(sizeof(*dump), GFP_KERNEL_ACCOUNT);
+	if (!dump) {
+		kv_pass_put(pass);
 		return -ENOMEM;
+	}
+	dump->pass = pass;
 	dump->replica = NULL;
 	dump->need = 0;
 	dump->over = false;
@@ -161,6 +189,7 @@ int kv_nl_gets_done(struct netlink_callback *cb)
 	if (dump) {
 		if (dump->replica)
 			kv_replica_put(dump->replica);
+		kv_pass_put(dump->pass);
 		kfree(dump);
 	}
 	return 0;
@@ -235,11 +264,12 @@ int kv_nl_gets(struct sk_buff *skb, struct netlink_callback *cb)
 
 	if (dump->over)
 		return 0;
-	if (!dump->replica) {
-		err = dump_begin(dump, cb);
-		if (err)
-			return err;
-	}
+	err = kv_dump_admit(cb, &dump->pass);
+	if (!err)
+		err = dump->replica ? kv_pass_read(dump->pass, &dump->get, cb->extack) :
+				      dump_begin(dump, cb);
+	if (err)
+		return err;
 	replica = dump->replica;
 	mutex_lock(&replica->mutex);
 	err = kv_replica_able(replica);

@@ -330,8 +330,10 @@ static void replica_tick(struct work_struct *work)
 	if (!replica->error && !halted) {
 		watch_leases(replica, leads);
 		kv_watches_tick(replica);
+		if (READ_ONCE(replica->access.review))
+			kv_watches_review(replica);
 	}
-	/* those two may have rested */
+	/* those may have rested */
 	if (!replica->error) {
 		if (halted) {
 			give_up(replica);
@@ -365,6 +367,7 @@ static void replica_free(struct kref *refs)
 	if (replica->store)
 		kv_store_free(replica->store);
 	kv_fenced_free(replica);
+	kv_access_free(&replica->access);
 	kvfree(replica->upload.bytes);
 	kfree(replica);
 }
@@ -395,6 +398,7 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 	INIT_LIST_HEAD(&replica->waiters);
 	INIT_LIST_HEAD(&replica->calls);
 	INIT_LIST_HEAD(&replica->fenced);
+	kv_access_init(&replica->access);
 	kv_batch_init(&replica->batch);
 	kv_upload_init(&replica->upload);
 	INIT_WORK(&replica->sweep, kv_history_sweep_work);
@@ -494,6 +498,22 @@ struct kv_replica *kv_replica_get(struct net *net, u32 group)
 	if (!IS_ERR(replica))
 		replica_close(replica);
 	return ERR_PTR(err);
+}
+
+/* The same, but NULL if this host does not hold that store yet. */
+struct kv_replica *kv_replica_find(struct net *net, u32 group)
+{
+	struct kv_net *replicas = kv_net(net);
+	struct kv_replica *replica;
+
+	mutex_lock(&replicas->mutex);
+	replica = xa_load(&replicas->replicas, group);
+	if (replica && paxos_gone(replica->handle))
+		replica = NULL;
+	if (replica)
+		kref_get(&replica->refs);
+	mutex_unlock(&replicas->mutex);
+	return replica;
 }
 
 /* Take a store out of the table, to close it: if @gone, one without a group. */

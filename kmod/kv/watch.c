@@ -21,6 +21,7 @@
  * @node: in &kv_replica.starting, in &kv_replica.woken, or in no list
  * @until: when its time is over, in kv_now_ms()
  * @request: header of the command
+ * @pass: of the command, with a reference
  * @places: of its struct kv_rank
  * @waits: it is not to be answered as soon as it has seen all there is
  * @question: the first one to a quorum that can tell where it begins
@@ -36,6 +37,7 @@ struct kv_watch {
 	struct list_head node;
 	u64 until;
 	struct nlmsghdr request;
+	struct kv_pass *pass;
 	u8 places;
 	bool waits;
 	u64 question;
@@ -46,6 +48,12 @@ struct kv_watch {
 };
 
 #define turn_watch(at)	container_of(at, struct kv_watch, turn)
+
+static void watch_free(struct kv_watch *watch)
+{
+	kv_pass_put(watch->pass);
+	kfree(watch);
+}
 
 /* Look at a part of the history, from @position on. */
 static int watch_look(struct kv_replica *replica, struct kv_watch *watch,
@@ -84,7 +92,12 @@ static int watch_answer(struct kv_replica *replica, struct kv_watch *watch,
 	struct kv_answer answer;
 	int err = 0;
 
-	if (next.revision)
+	if (kv_socket_closed(watch->pass->socket))
+		return 1;
+	/* asking again shows what the new rules allow */
+	if (kv_pass_void(watch->pass))
+		over = true;
+	else if (next.revision)
 		err = watch_look(replica, watch, &next, &pairs);
 	/* if the time is over, the user hears of an error when asking again */
 	if (err < 0 && !over)
@@ -128,7 +141,7 @@ static void watch_drop(struct kv_replica *replica, struct kv_watch *watch,
 	kv_tree_remove(&replica->watches, &watch->turn, NULL);
 	list_del(&watch->node);
 	replica->n_watches--;
-	kfree(watch);
+	watch_free(watch);
 }
 
 static int turn_order(const struct kv_node *node, const void *until)
@@ -190,6 +203,22 @@ void kv_watches_tell(struct kv_replica *replica)
 		watch_serve(replica, watch, false, &steps);
 		kv_step(replica->store, &steps, ANSWER_STEPS);
 	}
+}
+
+/* End the watches whose socket or rules are gone. It may rest. */
+void kv_watches_review(struct kv_replica *replica)
+{
+	struct kv_watch *watch;
+	struct kv_node *node;
+
+	lockdep_assert_held(&replica->mutex);
+	WRITE_ONCE(replica->access.review, false);
+	for (node = kv_tree_end(replica->watches.root, 0); node; node = kv_tree_step(node, 1)) {
+		watch = turn_watch(node);
+		if (watch->pass->rules && kv_pass_void(watch->pass))
+			watch_wake(replica, &watch->sleeper);
+	}
+	kv_watches_tell(replica);
 }
 
 /* Answer those whose time is over. It may rest. */
@@ -296,7 +325,7 @@ static void watch_go_on(struct kv_replica *replica, struct kv_aside *aside)
 	if (!err)
 		return;
 	kv_answer_end(replica->net, &watch->request, min(err, 0), &extack);
-	kfree(watch);
+	watch_free(watch);
 }
 
 /*
@@ -334,6 +363,7 @@ static struct kv_watch *watch_new(const struct genl_info *info,
 	if (!watch)
 		return NULL;
 	watch->request = paxos_ack_request(info);
+	watch->pass = kv_pass_hold(get->pass);
 	watch->until = kv_now_ms() + timeout;
 	watch->waits = timeout > 1;
 	watch->places = kv_nl_rank(info).places;
@@ -369,6 +399,8 @@ int kv_nl_watch(struct sk_buff *skb, struct genl_info *info)
 	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout") ||
 	    kv_get_parse(info->attrs, info->extack, &get))
 		return -EINVAL;
+	if (kv_pass_read(info->user_ptr[1], &get, info->extack))
+		return -EPERM;
 	/* limited, because the socket may be closed meanwhile */
 	timeout = min(nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]),
 		      WATCH_MAX_MS);
@@ -378,6 +410,6 @@ int kv_nl_watch(struct sk_buff *skb, struct genl_info *info)
 	err = watch_begin(replica, watch, KV_SLICE / KV_SCAN_MAX, info->extack);
 	if (!err)
 		return paxos_ack_later(info);
-	kfree(watch);
+	watch_free(watch);
 	return min(err, 0);
 }

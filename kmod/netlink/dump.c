@@ -2,6 +2,7 @@
 #include <net/genetlink.h>
 #include <net/sock.h>
 #include "group.h"
+#include "narrowed.h"
 
 /* Chosen slots: LOG_GET, and the multicast group "log". */
 
@@ -58,7 +59,7 @@ static struct log_dump *log_dump(struct netlink_callback *cb)
 int paxos_nl_log_start(struct netlink_callback *cb)
 {
 	cb->min_dump_alloc = PAXOS_VALUE_MAX + 512;
-	return 0;
+	return paxos_refuse_narrowed(cb->skb, cb->extack);
 }
 
 static int log_begin(struct paxos_group *group, struct netlink_callback *cb)
@@ -138,6 +139,8 @@ int paxos_nl_log_dump(struct sk_buff *skb, struct netlink_callback *cb)
 	struct paxos_group *group;
 	int err = -ESHUTDOWN;
 
+	if (paxos_refuse_narrowed(cb->skb, cb->extack))
+		return -EPERM;
 	if (!attr) {
 		NL_SET_ERR_MSG(cb->extack, "a group must be named");
 		return -EINVAL;

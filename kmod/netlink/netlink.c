@@ -4,6 +4,7 @@
 #include <linux/user_namespace.h>
 #include <net/genetlink.h>
 #include "group.h"
+#include "narrowed.h"
 #include "refuse.h"
 
 /*
@@ -25,6 +26,8 @@ static int find_group(paxos_genl_ops *ops, struct sk_buff *skb,
 	int err;
 
 	info->user_ptr[0] = NULL;
+	if (ops->flags & GENL_UNS_ADMIN_PERM && paxos_refuse_narrowed(skb, info->extack))
+		return -EPERM;
 	err = paxos_attr_once(info);
 	if (err)
 		return err;

@@ -4,6 +4,7 @@
 #include <net/sock.h>
 #include "core/quorum.h"
 #include "group.h"
+#include "narrowed.h"
 #include "refuse.h"
 
 /* Size of a GROUP_GET answer. A member takes up to 348 bytes, a consumer 88. */
@@ -405,8 +406,8 @@ static int status_show(struct sk_buff *skb, struct paxos_group *group)
 static int status_put(struct sk_buff *skb, struct paxos_group *group,
 		      const struct sk_buff *request)
 {
-	return netlink_ns_capable(request, group->net->user_ns,
-				  CAP_NET_ADMIN) ?
+	return !paxos_narrowed(request) &&
+	       netlink_ns_capable(request, group->net->user_ns, CAP_NET_ADMIN) ?
 	       status_take(skb, group) : status_show(skb, group);
 }
 

@@ -364,6 +364,19 @@ static const struct attribute_set pair_set = {
 	6, PAXOS_KV_A_PAIR_MAX, pair_attributes
 };
 
+static const struct attribute prefix_attributes[] = {
+	[PAXOS_KV_A_PREFIX_PAD] = { "pad", PAD },
+	[PAXOS_KV_A_PREFIX_KEY] = { "key", BYTES, .max = 1024 },
+	[PAXOS_KV_A_PREFIX_WRITE] = { "write", 1, .max = 1 },
+	[PAXOS_KV_A_PREFIX_EXACT] = { "exact", 1, .max = 1 },
+	[PAXOS_KV_A_PREFIX_UID] = { "uid", 4 },
+	[PAXOS_KV_A_PREFIX_GID] = { "gid", 4 },
+	[PAXOS_KV_A_PREFIX_QUOTA] = { "quota", 8 },
+};
+static const struct attribute_set prefix_set = {
+	7, PAXOS_KV_A_PREFIX_MAX, prefix_attributes
+};
+
 static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_PAD] = { "pad", PAD },
 	[PAXOS_KV_A_GROUP] = { "group", 4, .min = 1 },
@@ -412,9 +425,11 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_LONG] = { "long", 1, .max = 1 },
 	[PAXOS_KV_A_BULK] = { "bulk", 1, .max = 1 },
 	[PAXOS_KV_A_INITIAL] = { "initial", 1, .max = 1 },
+	[PAXOS_KV_A_PREFIX] = { "prefix", NEST, .nest = &prefix_set },
+	[PAXOS_KV_A_RIGHTS] = { "rights", 4, .max = 15 },
 };
 static const struct attribute_set paxos_kv_set = {
-	7, PAXOS_KV_A_MAX, paxos_kv_attributes
+	8, PAXOS_KV_A_MAX, paxos_kv_attributes
 };
 
 static const struct command paxos_kv_commands[] = {
@@ -540,13 +555,25 @@ static const struct command paxos_kv_commands[] = {
 		PAXOS_KV_A_SUB,
 		PAXOS_KV_A_OFFSET,
 	} },
+	{ "narrow", PAXOS_KV_CMD_NARROW, DO, {
+		PAXOS_KV_A_GROUP,
+		PAXOS_KV_A_PREFIX,
+		PAXOS_KV_A_RIGHTS,
+	} },
+	{ "access-set", PAXOS_KV_CMD_ACCESS_SET, DO, {
+		PAXOS_KV_A_GROUP,
+		PAXOS_KV_A_PREFIX,
+	} },
+	{ "access-get", PAXOS_KV_CMD_ACCESS_GET, DUMP | ANSWERS, {
+		PAXOS_KV_A_GROUP,
+	} },
 };
 
 static const struct family families[] = {
 	{ 0, "paxos", &paxos_set, paxos_commands, 28, 0 },
-	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 17, 28 },
+	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 20, 28 },
 };
 
 #define FAMILIES 2
-#define COMMANDS 45
-#define ATTRIBUTE_SETS 8
+#define COMMANDS 48
+#define ATTRIBUTE_SETS 9

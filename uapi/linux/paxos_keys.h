@@ -174,4 +174,73 @@ static inline int paxos_keys_short(const void *key, unsigned int len)
 	return 0;
 }
 
+/* Does any key begin both with the @len bytes of @prefix and with @other? */
+static inline int paxos_keys_overlap(const void *prefix, unsigned int len,
+				     const char *other)
+{
+	unsigned int at;
+
+	for (at = 0; at < len && other[at]; at++)
+		if (((const char *)prefix)[at] != other[at])
+			return 0;
+	return 1;
+}
+
+/* How long @prefix is, if @key begins with it; otherwise 0. */
+static inline unsigned int __paxos_keys_after(const char *prefix, const char *key,
+					      unsigned int len)
+{
+	unsigned int at;
+
+	for (at = 0; prefix[at]; at++)
+		if (at == len || key[at] != prefix[at])
+			return 0;
+	return at;
+}
+
+#define PAXOS_KEYS_GRANT_SIZE	38
+
+/**
+ * paxos_keys_grant() - what to grant in paxosd.conf(5), so that a user may use a key
+ * @text: gets the words after the user, such as "write config/" or "lock nightly"
+ * @bytes: a key or a prefix
+ * @len: of @bytes
+ * @write: the key is to be changed
+ *
+ * The text ends before a byte that a configuration file cannot hold, or that does not fit.
+ *
+ * Return: 0 if there is nothing to suggest, as for keys below dlm/.
+ */
+static inline int paxos_keys_grant(char text[PAXOS_KEYS_GRANT_SIZE], const void *bytes,
+				   unsigned int len, int write)
+{
+	const char *key = (const char *)bytes, *what = write ? "write " : "read ";
+	unsigned int service = __paxos_keys_after(PAXOS_KEYS_SERVICE, key, len);
+	unsigned int name = service + __paxos_keys_after(PAXOS_KEYS_LOCK, key, len) +
+			    __paxos_keys_after(PAXOS_KEYS_ELECT, key, len) +
+			    __paxos_keys_after(PAXOS_KEYS_QUEUE, key, len);
+	unsigned int at = write ? name : 0, from, n = 0, slash = 0;
+
+	if (paxos_keys_overlap(key, len, PAXOS_KEYS_DLM))
+		return 0;
+	if (write && name)
+		what = service ? "service " : "lock ";
+	while (*what)
+		text[n++] = *what++;
+	for (from = n; at < len && n < PAXOS_KEYS_GRANT_SIZE - 2; at++) {
+		if (key[at] <= ' ' || key[at] > '~' || key[at] == '#' || key[at] == '"' ||
+		    key[at] == '*' || (key[at] == '/' && write && name))
+			break;
+		text[n++] = key[at];
+		if (key[at] == '/' && n > from + 1)
+			slash = n;
+	}
+	if (n == from)
+		return 0;
+	if (write && name && (at == len || key[at] != '/'))
+		text[n++] = '*';
+	text[slash ? slash : n] = 0;
+	return 1;
+}
+
 #endif

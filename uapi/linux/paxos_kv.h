@@ -5,7 +5,9 @@
  *
  * uapi/paxos_kv.yaml has the same definitions for programs; a test checks that
  * both agree with the kernel's policies. Integers are in host order. "admin"
- * means CAP_NET_ADMIN in the user namespace that owns the network namespace.
+ * means CAP_NET_ADMIN in the user namespace that owns the network namespace, on a
+ * socket that is not narrowed. "scope" means that, or a scope that covers the
+ * request: see PAXOS_KV_CMD_NARROW. Otherwise the error is -EPERM.
  * Every refusal carries an extack message and, if a single attribute is to
  * blame, points at it.
  *
@@ -71,7 +73,7 @@
  * if the lease's id was chosen. Modules that know the attribute answer INFO with
  * PAXOS_KV_A_FULL.
  *
- * PAXOS_KV_CMD_TXN (admin): a transaction: PAXOS_KV_A_ITEM, repeated, each
+ * PAXOS_KV_CMD_TXN (scope): a transaction: PAXOS_KV_A_ITEM, repeated, each
  *	nested. If all compares (section IF) hold, the operations of section
  *	THEN are done, else those of section ELSE, one after the other, all in
  *	one revision:
@@ -127,7 +129,7 @@
  *	The status is MALFORMED if REQUIRE, NUMBERED or NOTIFY lacks the items that
  *	it needs.
  *
- * PAXOS_KV_CMD_GRANT (admin): PAXOS_KV_A_TTL: u64, ms: begin a lease. If it is
+ * PAXOS_KV_CMD_GRANT (scope): PAXOS_KV_A_TTL: u64, ms: begin a lease. If it is
  *	not kept for that long it ends, and its keys are deleted.
  *	PAXOS_KV_A_LEASE: the id that it is to have, with PAXOS_KV_LEASE_CHOSEN;
  *	the status is EXISTS if there is such a lease. Otherwise the id is the
@@ -136,15 +138,15 @@
  * A lease whose id was chosen, and ranges in a transaction, need feature level 2
  * of the group. -EPROTONOSUPPORT: it has not agreed on that.
  *
- * PAXOS_KV_CMD_COMPACT (admin): forget the history up to PAXOS_KV_A_REVISION,
+ * PAXOS_KV_CMD_COMPACT (scope): forget the history up to PAXOS_KV_A_REVISION,
  *	which can still be read. On feature level 2 a watch can begin there, too,
  *	otherwise at the next one
- * PAXOS_KV_CMD_KEEP (admin): the time of PAXOS_KV_A_LEASE begins again. A keep
+ * PAXOS_KV_CMD_KEEP (scope): the time of PAXOS_KV_A_LEASE begins again. A keep
  *	does not wait for long work on earlier entries. If it overtakes any, its
  *	PAXOS_KV_A_REVISION is the last one that this host has applied. From feature
  *	level 4 on, keeps that come in quick succession wait up to 10 ms to share a
  *	revision
- * PAXOS_KV_CMD_REVOKE (admin): PAXOS_KV_A_LEASE ends now
+ * PAXOS_KV_CMD_REVOKE (scope): PAXOS_KV_A_LEASE ends now
  * PAXOS_KV_CMD_LIMIT (admin): PAXOS_KV_A_LIMIT: u64, how many bytes the store
  *	may have. -EPERM: more than 64 MiB, outside the initial user namespace;
  *	-EFBIG: it is raised above both 64 MiB and what this host's RAM can hold.
@@ -159,12 +161,12 @@
  *	PAXOS_KV_HISTORY_AUTO: the oldest history is compacted when the store
  *	nears its limit, and a change that needs the room waits for that
  *
- * PAXOS_KV_CMD_BARRIER (admin): answers, within PAXOS_KV_A_TIMEOUT, with a
+ * PAXOS_KV_CMD_BARRIER (scope): answers, within PAXOS_KV_A_TIMEOUT, with a
  *	PAXOS_KV_A_REVISION that has everything that was chosen before the
  *	command. A GET of that revision is linearizable. Costs a round trip to a
  *	quorum.
  *
- * PAXOS_KV_CMD_GET (admin): dumps the keys that begin with PAXOS_KV_A_KEY:
+ * PAXOS_KV_CMD_GET (scope): dumps the keys that begin with PAXOS_KV_A_KEY:
  *	binary (default: all), one PAXOS_KV_A_PAIR in each message; with
  *	PAXOS_KV_A_EXACT: u8, 1: that key alone. PAXOS_KV_A_REVISION: as the
  *	keys were then (default: now, as far as this host knows);
@@ -200,13 +202,13 @@
  *	PAXOS_KV_A_PAIR_OPERATION: u32, the operation of a transaction that
  *		found it
  *
- * PAXOS_KV_CMD_VALUE (admin): a part of the value of a pair. Give its PAIR_MOD as
+ * PAXOS_KV_CMD_VALUE (scope): a part of the value of a pair. Give its PAIR_MOD as
  *	PAXOS_KV_A_REVISION, its PAIR_SUB as PAXOS_KV_A_SUB. The answer comes
  *	at once, and has PAXOS_KV_A_DATA: as much as fits from PAXOS_KV_A_OFFSET:
  *	u32 (default: 0) on. -ESTALE: the value was replaced and compacted since;
  *	-ERANGE: that revision does not exist yet; -EINVAL: the value is shorter
  *
- * PAXOS_KV_CMD_WATCH (admin): what happened to keys, which are named as for
+ * PAXOS_KV_CMD_WATCH (scope): what happened to keys, which are named as for
  *	GET, from PAXOS_KV_A_REVISION on (default: from now on, which a quorum
  *	is asked for). PAXOS_KV_A_SUB: u32, the place within that revision to
  *	begin at (default: 0). Answers as soon as something has happened, or
@@ -221,7 +223,7 @@
  *	48 KiB. If it has a size instead of its value, the event has a PAIR_SUB.
  *	-ESTALE: some of it was compacted; -EAGAIN: too many watches wait (16384).
  *
- * PAXOS_KV_CMD_INFO (admin): PAXOS_KV_A_REVISION, the last one applied here;
+ * PAXOS_KV_CMD_INFO (scope): PAXOS_KV_A_REVISION, the last one applied here;
  *	PAXOS_KV_A_COMPACTED: u64; PAXOS_KV_A_USED: u64, bytes, of
  *	PAXOS_KV_A_LIMIT; PAXOS_KV_A_SUCCEEDED: u8, 1: this member leads;
  *	PAXOS_KV_A_HISTORY or PAXOS_KV_A_PERIOD, if history is limited by them;
@@ -230,7 +232,7 @@
  *	PAXOS_KV_A_FULL: u8, 1: a change from any host was refused for lack of
  *	space, and still would be. A TXN without items resets it on all hosts
  *
- * PAXOS_KV_CMD_LEASES (admin): dumps the leases: PAXOS_KV_A_LEASE,
+ * PAXOS_KV_CMD_LEASES (scope): dumps the leases: PAXOS_KV_A_LEASE,
  *	PAXOS_KV_A_TTL, and PAXOS_KV_A_RENEWED: u64, the revision in which the
  *	lease was last granted or kept. Without NLM_F_DUMP, it answers for
  *	PAXOS_KV_A_LEASE alone, also with PAXOS_KV_A_REMAINING: u64, ms, as far as
@@ -286,6 +288,51 @@
  *	it; with PAXOS_KV_A_PERIOD: u64, ms between keeps; and with
  *	PAXOS_KV_A_TOOK: u64, ms that the last keep took. They also know
  *	FENCE_KEEP with a time, and how to change a watchdog's time-out
+ *
+ * A scope is one group, some key prefixes, and its own leases. A socket has one if it
+ * was narrowed, or if its user has grants. A prefix is PAXOS_KV_A_PREFIX, repeated,
+ * each nested:
+ *
+ *	PAXOS_KV_A_PREFIX_KEY: binary, at most PAXOS_KV_KEY_MAX bytes
+ *	PAXOS_KV_A_PREFIX_WRITE: u8, 1: its keys may be changed, and not only read.
+ *		-EINVAL: that would include keys below dlm/
+ *	PAXOS_KV_A_PREFIX_EXACT: u8, 1: only this key
+ *
+ * Every key that a request names must be in the scope, even in a branch that is not
+ * taken, and a range must lie within one prefix. A scope that may write nothing has
+ * no TXN, GRANT, KEEP or REVOKE. No scope has PAXOS_KV_RESERVE_ALL.
+ *
+ * A lease is a scope's own if that scope was granted it through this host, or may
+ * write its oldest key; but never if the lease has a key in dlm/fence/. To the scope,
+ * other leases do not exist: NO_LEASE, or -EKEYEXPIRED. If this host learns only
+ * meanwhile that a lease is the scope's, the outcome is NOT_CHOSEN: send it again.
+ * LEASES shows only the keys that the scope may read.
+ *
+ * PAXOS_KV_CMD_NARROW (scope): bind this socket to PAXOS_KV_A_GROUP, which need not
+ *	exist yet, to at most PAXOS_KV_PREFIXES_MAX prefixes, and to PAXOS_KV_A_RIGHTS:
+ *	u32, a sum of PAXOS_KV_RIGHT_*. From then on, whoever holds it needs no
+ *	capability, and gains nothing from one, also in the family "paxos". It receives no
+ *	more notifications. Requests that were accepted before are still answered.
+ *	The first narrowing needs "admin". Later ones can only take away: -EPERM. -EBUSY:
+ *	the socket has a filter. If the module is unloaded, the socket stays useless: all
+ *	its commands then fail with -EBADFD
+ *
+ * PAXOS_KV_CMD_ACCESS_SET (admin): replace the grants of the group on this host by at
+ *	most PAXOS_KV_GRANTS_MAX prefixes. Each also has either PAXOS_KV_A_PREFIX_UID:
+ *	u32, or PAXOS_KV_A_PREFIX_GID: u32; and if it is writable,
+ *	PAXOS_KV_A_PREFIX_QUOTA: u64, how many bytes its current keys may take, as in
+ *	PAXOS_KV_A_LIVE. Grants last until the group is deleted or the module unloaded.
+ *
+ *	The scope of a socket that is neither privileged nor narrowed has the prefixes
+ *	that apply both to its opener and to the sender: by effective uid, effective or
+ *	supplementary gid, or CAP_NET_ADMIN. It has no rights and no BULK, and its
+ *	time-outs for changes are at least a second. A change of the grants ends its
+ *	waiting watches as if their time were over, and its waiting reads with -EAGAIN.
+ *	Beyond the limits of a user, the error is -EAGAIN for requests, watches and
+ *	sockets, and -ENOSPC for leases and stored bytes
+ *
+ * PAXOS_KV_CMD_ACCESS_GET (admin): dumps the grants, one PAXOS_KV_A_PREFIX in each
+ *	message
  */
 #ifndef _UAPI_LINUX_PAXOS_KV_H
 #define _UAPI_LINUX_PAXOS_KV_H
@@ -310,6 +357,17 @@
 /* Values of PAXOS_KV_A_HISTORY. Modules before 1.4 keep all history for both. */
 #define PAXOS_KV_HISTORY_ALL	0x7fffffffffffffffULL
 #define PAXOS_KV_HISTORY_AUTO	0x7ffffffffffffffeULL
+#define PAXOS_KV_PREFIXES_MAX	32	/* of a narrowed socket */
+#define PAXOS_KV_GRANTS_MAX	512	/* prefixes, of all users and groups */
+/* COMPACT, and the TXN without items. Both affect the whole store. */
+#define PAXOS_KV_RIGHT_COMPACT	1
+/* PAXOS_KV_RESERVE_PLACES and PAXOS_KV_RESERVE_HALF */
+#define PAXOS_KV_RIGHT_RESERVE	2
+/* Leases with chosen ids. While one has no key, all scopes with this right own it. */
+#define PAXOS_KV_RIGHT_CHOSEN	4
+/* Attach keys to a lease whose oldest key the scope may only read. */
+#define PAXOS_KV_RIGHT_ATTACH	8
+#define PAXOS_KV_RIGHTS_ALL	15
 
 enum paxos_kv_status {
 	PAXOS_KV_STATUS_OK,
@@ -450,6 +508,8 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_LONG,
 	PAXOS_KV_A_BULK,
 	PAXOS_KV_A_INITIAL,
+	PAXOS_KV_A_PREFIX,
+	PAXOS_KV_A_RIGHTS,
 	__PAXOS_KV_A_MAX
 };
 
@@ -487,6 +547,20 @@ enum paxos_kv_pair_attr {
 
 #define PAXOS_KV_A_PAIR_MAX (__PAXOS_KV_A_PAIR_MAX - 1)
 
+enum paxos_kv_prefix_attr {
+	PAXOS_KV_A_PREFIX_UNSPEC,
+	PAXOS_KV_A_PREFIX_PAD,
+	PAXOS_KV_A_PREFIX_KEY,
+	PAXOS_KV_A_PREFIX_WRITE,
+	PAXOS_KV_A_PREFIX_EXACT,
+	PAXOS_KV_A_PREFIX_UID,
+	PAXOS_KV_A_PREFIX_GID,
+	PAXOS_KV_A_PREFIX_QUOTA,
+	__PAXOS_KV_A_PREFIX_MAX
+};
+
+#define PAXOS_KV_A_PREFIX_MAX (__PAXOS_KV_A_PREFIX_MAX - 1)
+
 enum paxos_kv_cmd {
 	PAXOS_KV_CMD_UNSPEC,
 	PAXOS_KV_CMD_TXN,
@@ -506,6 +580,9 @@ enum paxos_kv_cmd {
 	PAXOS_KV_CMD_FENCE_WATCHDOG,
 	PAXOS_KV_CMD_FENCE_GET,
 	PAXOS_KV_CMD_VALUE,
+	PAXOS_KV_CMD_NARROW,
+	PAXOS_KV_CMD_ACCESS_SET,
+	PAXOS_KV_CMD_ACCESS_GET,
 	__PAXOS_KV_CMD_MAX
 };
 

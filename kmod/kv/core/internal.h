@@ -12,6 +12,7 @@
  * @newest: the last of them
  * @changed: of the keys in its subtree: the revision of the newest version
  * @first: the lowest create revision of those that exist; ~0: none does
+ * @bytes: what they add to &kv_store.live
  * @count: how many of them exist
  * @len: of @name
  * @name: the key
@@ -22,6 +23,7 @@ struct kv_key {
 	struct kv_version *newest;
 	u64 changed;
 	u64 first;
+	u64 bytes;
 	u32 count;
 	u16 len;
 	u8 name[];

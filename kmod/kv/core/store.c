@@ -147,6 +147,14 @@ void kv_version_pair(const struct kv_version *version, struct kv_pair *pair)
 	};
 }
 
+/* What @key adds to &kv_store.live. */
+static u64 key_live(const struct kv_key *key)
+{
+	const struct kv_version *version = kv_key_current(key);
+
+	return version ? kv_key_cost(key) + kv_version_cost(version) : 0;
+}
+
 static void key_sum(struct kv_node *node)
 {
 	struct kv_key *key = node_key(node);
@@ -157,6 +165,7 @@ static void key_sum(struct kv_node *node)
 	key->changed = key->newest ? key->newest->revision : 0;
 	key->first = version ? version->create : ~0ULL;
 	key->count = !!version;
+	key->bytes = key_live(key);
 	for (side = 0; side < 2; side++) {
 		if (!node->child[side])
 			continue;
@@ -164,14 +173,48 @@ static void key_sum(struct kv_node *node)
 		key->changed = max(key->changed, child->changed);
 		key->first = min(key->first, child->first);
 		key->count += child->count;
+		key->bytes += child->bytes;
 	}
 }
 
+static u64 subtree_bytes(const struct kv_node *node)
+{
+	return node ? node_key(node)->bytes : 0;
+}
+
+/* Of the keys before @span, and with @through of its own, too. */
+static u64 bytes_before(const struct kv_store *store, const struct kv_span *span,
+			bool through)
+{
+	const struct kv_node *node = store->keys.root;
+	const struct kv_key *key;
+	u64 bytes = 0;
+	bool before;
+
+	for (; node; node = node->child[before]) {
+		key = node_key(node);
+		before = through ? !kv_span_ends_before(span, key->name, key->len) :
+				   kv_order_bytes(key->name, key->len, span->key, span->key_len) < 0;
+		if (before)
+			bytes += key->bytes - subtree_bytes(node->child[1]);
+	}
+	return bytes;
+}
+
+/* What the keys with a prefix add to &kv_store.live, in logarithmic time. */
+u64 kv_prefix_bytes(const struct kv_store *store, const void *prefix, u16 len)
+{
+	const struct kv_span span = { .key = prefix, .key_len = len, .reach = KV_REACH_PREFIX };
+
+	return bytes_before(store, &span, true) - bytes_before(store, &span, false);
+}
+
 /*
- * @key has a new version after @old, which is NULL if it did not exist. As far as
- * possible the summaries are changed without a look at other keys' versions.
+ * @key has a new version after @old, which is NULL if it did not exist, and has
+ * @grown by so many bytes, modulo 2^64. As far as possible the summaries are changed
+ * without a look at other keys' versions.
  */
-static void key_changed(struct kv_key *key, const struct kv_version *old)
+static void key_changed(struct kv_key *key, const struct kv_version *old, u64 grown)
 {
 	const struct kv_version *new = kv_key_current(key);
 	bool gone = old && (!new || new->create != old->create);
@@ -186,6 +229,7 @@ static void key_changed(struct kv_key *key, const struct kv_version *old)
 		}
 		key->changed = revision;
 		key->count += !!new - !!old;
+		key->bytes += grown;
 		if (new && new->create < key->first)
 			key->first = new->create;
 	}
@@ -206,14 +250,6 @@ static struct kv_key *key_add(struct kv_store *store, const void *name, u16 len)
 	memcpy(key->name, name, len);
 	kv_tree_insert(&store->keys, &key->node, key_order, &place, key_sum);
 	return key;
-}
-
-/* What @key adds to &kv_store.live. */
-static u64 key_live(const struct kv_key *key)
-{
-	const struct kv_version *version = kv_key_current(key);
-
-	return version ? kv_key_cost(key) + kv_version_cost(version) : 0;
 }
 
 /* A version with its value and notification, after @old. NULL: no memory. */
@@ -263,6 +299,7 @@ struct kv_version *kv_version_make(struct kv_store *store, struct kv_key *key,
 	const struct kv_version *old = kv_key_current(key);
 	struct kv_version *version;
 	struct kv_lease *lease;
+	u64 grown;
 
 	version = version_alloc(store, old, pair, extra);
 	if (!version)
@@ -288,10 +325,11 @@ struct kv_version *kv_version_make(struct kv_store *store, struct kv_key *key,
 	if (!kv_key_counts(key))
 		store->used += kv_key_cost(key);
 	store->used += kv_version_cost(version);
-	store->live -= key_live(key);
+	grown = -key_live(key);
 	key->newest = version;
-	store->live += key_live(key);
-	key_changed(key, old);
+	grown += key_live(key);
+	store->live += grown;
+	key_changed(key, old, grown);
 
 	INIT_LIST_HEAD(&version->list);
 	lease = pair->lease && pair->version ?

@@ -131,6 +131,7 @@ struct kv_result {
  * @turn: in &kv_store.turns
  * @ahead: the last slot in which kv_ahead() found that it will be kept
  * @doubt: an entry up to this slot may end it
+ * @holder: &kv_scope.holder of whoever was granted it through this host, or 0
  */
 struct kv_lease {
 	struct kv_node node;
@@ -143,6 +144,7 @@ struct kv_lease {
 	struct kv_node turn;
 	u64 ahead;
 	u64 doubt;
+	u64 holder;
 };
 
 /* The compacted and watched of a store, as a compaction has set them. */
@@ -301,6 +303,7 @@ u64 kv_revision_freeing(const struct kv_store *store, u64 bytes);
 void kv_store_init(struct kv_store *store, void *(*alloc)(size_t size),
 		   void (*free)(void *memory));
 void kv_store_clear(struct kv_store *store);
+u64 kv_prefix_bytes(const struct kv_store *store, const void *prefix, u16 len);
 
 /* lease.c */
 struct kv_lease *kv_lease_find(const struct kv_store *store, u64 id);

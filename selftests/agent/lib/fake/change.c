@@ -111,9 +111,13 @@ static int propose(struct request *request, struct kv_writer *writer)
 	struct replica *replica = request->replica;
 	struct finding finding;
 	const struct kv_result *result = &finding.result;
+	struct kv_verdict verdict;
 	u64 slot;
 	int error;
 
+	error = scope_entry(request, writer, &verdict);
+	if (error)
+		return error;
 	if (reserve >= PAXOS_KV_RESERVE_HALF && fake.level >= 3)
 		kv_entry_reserves(writer, reserve == PAXOS_KV_RESERVE_ALL ? KV_RESERVES : 1);
 	if (kv_entry_level(writer->bytes, writer->len) > fake.level)
@@ -128,9 +132,13 @@ static int propose(struct request *request, struct kv_writer *writer)
 		slot = apply(request, writer, &finding);
 	while (result->status == KV_NO_SPACE && kv_can_fit(&replica->store, result->need) &&
 	       replica_make_room(replica, result->need));
-	/* A keep overtakes the entries that wait to be applied, as in kmod/kv/overtake.c. */
-	if (request->cmd == PAXOS_KV_CMD_KEEP && !result->status &&
-	    kv_lease_find(member_store(request), result->lease)) {
+	if (scope_of(request) &&
+	    !kv_scope_applied(scope_of(request), &replica->store, verdict.doubts, result)) {
+		mnl_attr_put_u8(finding.answer, PAXOS_KV_A_OUTCOME, PAXOS_NL_OUTCOME_NOT_CHOSEN);
+		error = waiter_change(request, finding.answer);
+	} else if (request->cmd == PAXOS_KV_CMD_KEEP && !result->status &&
+		   kv_lease_find(member_store(request), result->lease)) {
+		/* It overtakes the entries that wait to be applied, as in kmod/kv/overtake.c. */
 		put_result(&finding, member_store(request)->applied);
 		error = answer_send(request->port, finding.answer);
 	} else {

@@ -19,7 +19,7 @@
 #include <linux/genetlink.h>
 #include <linux/paxos.h>
 #include <linux/paxos_kv.h>
-#include "kv/core/store.h"
+#include "kv/core/scope.h"
 
 #define FAKE_GROUPS	16
 #define FAKE_TICK_MS	20
@@ -37,11 +37,21 @@ struct datagram {
 	u8 bytes[];
 };
 
+/* @family: the number that paxos_kv had then; another one means that it was reloaded */
+struct narrowing {
+	u16 family;
+	u32 group;
+	struct kv_scope scope;
+	struct kv_prefix prefixes[PAXOS_KV_PREFIXES_MAX];
+	u8 keys[PAXOS_KV_PREFIXES_MAX][PAXOS_KV_KEY_MAX];
+};
+
 /**
  * struct port - the kernel's side of a netlink socket
  * @member: whose host the socket is on; 0: one that is never behind
  * @size: of its receive buffer, of which @queue takes @used
  * @overrun: an answer did not fit, which the next recv() must say
+ * @narrowing: or NULL
  * @changed: called when there is something new to receive
  */
 struct port {
@@ -50,6 +60,7 @@ struct port {
 	size_t size, used;
 	bool overrun;
 	struct request *dump;
+	struct narrowing *narrowing;
 	void (*changed)(struct port *port);
 };
 
@@ -191,6 +202,13 @@ struct request *request_keep(const struct request *request);
 /* policy.c */
 int policy_check(struct request *request);
 
+/* scope.c. The checks return 0, or an error from refuse(). */
+const struct kv_scope *scope_of(const struct request *request);
+int scope_admit(struct request *request, bool scoped);
+int scope_read(struct request *request, const struct kv_range *range);
+int scope_entry(struct request *request, struct kv_writer *writer, struct kv_verdict *verdict);
+bool scope_owns(const struct request *request, const struct kv_lease *lease);
+
 /* fault.c */
 /* Carry out a request, and drop its answer. */
 void run_unheard(const struct nlmsghdr *header);
@@ -226,6 +244,7 @@ bool dump_add(struct nlmsghdr *answer);
 /**
  * struct pairs - the pairs of one answer
  * @history: where to find the previous pairs, or NULL
+ * @scope: pass over the keys that it may not read; or NULL
  * @keys: without values
  * @large: the reader takes a size instead of a value; otherwise that is @refused
  * @long_keys: the reader takes those; otherwise they are @refused, too
@@ -234,6 +253,7 @@ bool dump_add(struct nlmsghdr *answer);
 struct pairs {
 	struct nlmsghdr *answer;
 	const struct kv_store *history;
+	const struct kv_scope *scope;
 	bool keys, large, long_keys, refused, more;
 	size_t size;
 };
@@ -261,6 +281,7 @@ int read_value(struct request *request);
 int read_barrier(struct request *request);
 int read_info(struct request *request);
 int read_leases(struct request *request);
+int scope_narrow(struct request *request);
 int watch_start(struct request *request);
 void watches_tell(struct replica *replica);
 void watches_drop(struct replica *replica, const struct port *port);

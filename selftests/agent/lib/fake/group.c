@@ -37,7 +37,8 @@ static struct nlmsghdr *family(const struct request *request, const char *name, 
 	mnl_attr_put_u32(answer, CTRL_ATTR_MAXATTR,
 			 id == fake.kv_family && fake.attr_max >= PAXOS_KV_A_LONG ? fake.attr_max : 0);
 	put_commands(answer, id == fake.log_family ? PAXOS_CMD_MAX :
-			     fake_large() ? PAXOS_KV_CMD_MAX : PAXOS_KV_CMD_FENCE_GET);
+			     fake.attr_max >= PAXOS_KV_A_PREFIX ? PAXOS_KV_CMD_MAX :
+			     fake_large() ? PAXOS_KV_CMD_VALUE : PAXOS_KV_CMD_FENCE_GET);
 	return answer;
 }
 

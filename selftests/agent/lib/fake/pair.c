@@ -52,6 +52,8 @@ bool pairs_found(void *context, const struct kv_pair *pair)
 	size_t size;
 	bool both;
 
+	if (pairs->scope && !kv_scope_shows(pairs->scope, pair))
+		return true;
 	if (pairs->keys)
 		shown.value_len = 0;
 	if (shown.key_len + shown.value_len > PAXOS_KV_SMALL_MAX)

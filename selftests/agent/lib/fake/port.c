@@ -173,6 +173,8 @@ void port_close(struct port *port)
 		waiters_drop(&fake.replicas[i], port);
 	}
 	dump_free(port);
+	free(port->narrowing);
+	port->narrowing = NULL;
 	while (!STAILQ_EMPTY(&port->queue))
 		port_pop(port);
 }

@@ -32,7 +32,7 @@ int read_range(struct request *request, struct kv_range *range)
 	if (number(attrs[PAXOS_KV_A_EXACT]) && (range->after || range->end))
 		return refuse(request, -EINVAL, "%s cannot be given with an exact key",
 			      range->after ? "'after'" : "an end");
-	return 0;
+	return scope_read(request, range);
 }
 
 static int get_refuse(struct request *request, const struct kv_range *range, int error)
@@ -180,6 +180,8 @@ int read_value(struct request *request)
 			      number(attrs[PAXOS_KV_A_SUB]), &pair);
 	if (error)
 		return get_refuse(request, &range, error);
+	if (scope_of(request) && !kv_scope_shows(scope_of(request), &pair))
+		return refuse(request, -EPERM, "that value is outside the scope");
 	if (offset > pair.value_len)
 		return refuse(request, -EINVAL, "the offset is beyond the end of the value");
 	mnl_attr_put(answer, PAXOS_KV_A_DATA, min_t(u32, pair.value_len - offset, VALUE_PART),
@@ -246,7 +248,7 @@ static int leases_page(struct request *dump)
 	if (error)
 		return error;
 	while ((lease = kv_lease_after(member_store(dump), dump->position.revision))) {
-		if (!dump_add(lease_answer(dump, lease)))
+		if (scope_owns(dump, lease) && !dump_add(lease_answer(dump, lease)))
 			return LATER;
 		dump->position.revision = lease->id;
 	}
@@ -256,7 +258,7 @@ static int leases_page(struct request *dump)
 int read_leases(struct request *request)
 {
 	const u64 id = number(request->attrs[PAXOS_KV_A_LEASE]);
-	struct pairs pairs = { .keys = true };
+	struct pairs pairs = { .scope = scope_of(request), .keys = true };
 	const struct kv_lease *lease;
 
 	if (is_dump(request))
@@ -264,7 +266,7 @@ int read_leases(struct request *request)
 	if (!request->attrs[PAXOS_KV_A_LEASE])
 		return refuse(request, -EINVAL, "name a lease, or request a dump");
 	lease = kv_lease_find(member_store(request), id);
-	if (!lease)
+	if (!lease || !scope_owns(request, lease))
 		return refuse(request, -EKEYEXPIRED, "there is no lease %llu", id);
 	pairs.answer = lease_answer(request, lease);
 	pairs.long_keys = number(request->attrs[PAXOS_KV_A_LONG]);

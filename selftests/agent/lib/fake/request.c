@@ -3,33 +3,34 @@
 #include <string.h>
 #include "fake.h"
 
-/* @timed: it needs a time-out */
+/* @timed: it needs a time-out; @scoped: a narrowed socket may send it */
 struct command {
 	int (*run)(struct request *request);
-	bool timed;
+	bool timed, scoped;
 };
 
 static const struct command kv_commands[PAXOS_KV_CMD_MAX + 1] = {
-	[PAXOS_KV_CMD_TXN] = { change_txn, true },
-	[PAXOS_KV_CMD_GRANT] = { change_numbers, true },
-	[PAXOS_KV_CMD_KEEP] = { change_numbers, true },
-	[PAXOS_KV_CMD_REVOKE] = { change_numbers, true },
-	[PAXOS_KV_CMD_COMPACT] = { change_numbers, true },
-	[PAXOS_KV_CMD_LIMIT] = { change_numbers, true },
-	[PAXOS_KV_CMD_HISTORY] = { change_history, true },
-	[PAXOS_KV_CMD_BARRIER] = { read_barrier, true },
-	[PAXOS_KV_CMD_GET] = { read_get, false },
-	[PAXOS_KV_CMD_VALUE] = { read_value, false },
-	[PAXOS_KV_CMD_WATCH] = { watch_start, true },
-	[PAXOS_KV_CMD_INFO] = { read_info, false },
-	[PAXOS_KV_CMD_LEASES] = { read_leases, false },
+	[PAXOS_KV_CMD_TXN] = { change_txn, true, true },
+	[PAXOS_KV_CMD_GRANT] = { change_numbers, true, true },
+	[PAXOS_KV_CMD_KEEP] = { change_numbers, true, true },
+	[PAXOS_KV_CMD_REVOKE] = { change_numbers, true, true },
+	[PAXOS_KV_CMD_COMPACT] = { change_numbers, true, true },
+	[PAXOS_KV_CMD_LIMIT] = { change_numbers, true, false },
+	[PAXOS_KV_CMD_HISTORY] = { change_history, true, false },
+	[PAXOS_KV_CMD_BARRIER] = { read_barrier, true, true },
+	[PAXOS_KV_CMD_GET] = { read_get, false, true },
+	[PAXOS_KV_CMD_VALUE] = { read_value, false, true },
+	[PAXOS_KV_CMD_WATCH] = { watch_start, true, true },
+	[PAXOS_KV_CMD_INFO] = { read_info, false, true },
+	[PAXOS_KV_CMD_LEASES] = { read_leases, false, true },
+	[PAXOS_KV_CMD_NARROW] = { scope_narrow, false, true },
 };
 
 static const struct command log_commands[PAXOS_CMD_MAX + 1] = {
-	[PAXOS_CMD_GROUP_GET] = { group_get, false },
-	[PAXOS_CMD_PROPOSE] = { group_propose, true },
-	[PAXOS_CMD_READ] = { group_barrier, true },
-	[PAXOS_CMD_LOG_GET] = { group_log, false },
+	[PAXOS_CMD_GROUP_GET] = { group_get, false, true },
+	[PAXOS_CMD_PROPOSE] = { group_propose, true, false },
+	[PAXOS_CMD_READ] = { group_barrier, true, false },
+	[PAXOS_CMD_LOG_GET] = { group_log, false, false },
 };
 
 /* Of any size; 0 if there is no @attr. */
@@ -98,14 +99,17 @@ static int run(struct request *request)
 	if (!kv && family != fake.log_family)
 		return -ENOENT;
 	if (request->cmd > (kv ? PAXOS_KV_CMD_MAX : PAXOS_CMD_MAX) ||
-	    (kv && request->cmd == PAXOS_KV_CMD_VALUE && !fake_large()))
+	    (kv && request->cmd == PAXOS_KV_CMD_VALUE && !fake_large()) ||
+	    (kv && request->cmd == PAXOS_KV_CMD_NARROW && fake.attr_max < PAXOS_KV_A_PREFIX))
 		return -EOPNOTSUPP;
 	command = &(kv ? kv_commands : log_commands)[request->cmd];
 	if (!command->run)
 		return -EOPNOTSUPP;
-	error = kv ? policy_check(request) : 0;
+	error = (kv ? policy_check(request) : 0) ?: scope_admit(request, command->scoped);
 	if (error)
 		return error;
+	if (command->run == scope_narrow)
+		return scope_narrow(request);
 	/* A dump of the store reports a missing group in its first page. */
 	if (is_dump(request) && (kv || command->run == group_get))
 		return command->run(request);
