@@ -139,7 +139,7 @@ static int open_section(struct parser *parser, const char *name)
 
 static int unknown_key(struct parser *parser, const char *name)
 {
-	char known[384] = "";
+	char known[448] = "";
 	unsigned int i;
 
 	for (i = 0; config_keys[i].name; i++)
@@ -179,7 +179,7 @@ static int read_line(void *arg, char *text)
 	i = key_index(parser->section, name);
 	if (i < 0)
 		return unknown_key(parser, config_stray_name(name, value));
-	if (parser->at[i])
+	if (parser->at[i] && config_keys[i].set != config_set_grant)
 		return config_wrong(parser, parser->file.line,
 				    "a second %s; the first is on line %u",
 				    config_keys[i].name, parser->at[i]);
@@ -541,6 +541,8 @@ void config_take(struct config *running, const struct config *config)
 	running->snapshots_kept = config->snapshots_kept;
 	running->feature_level = config->feature_level;
 	running->dscp = config->dscp;
+	running->n_grants = config->n_grants;
+	memcpy(running->grants, config->grants, sizeof(running->grants));
 	for (i = 0; i < running->n_members; i++) {
 		id = running->members[i].id;
 		/* This host may have got another id than the file says. */

@@ -40,6 +40,25 @@
 #define CONFIG_RETIRED_MAX	8
 #define CONFIG_MEMORY_DEFAULT	(64U << 20)	/* the kernel's */
 
+#define CONFIG_GRANTS_MAX	128
+#define CONFIG_GRANT_PREFIXES	3	/* that one of them covers, at most */
+#define CONFIG_GRANT_PREFIX_SIZE 144
+
+enum config_grant_kind {
+	CONFIG_GRANT_READ,
+	CONFIG_GRANT_WRITE,
+	CONFIG_GRANT_LOCK,
+	CONFIG_GRANT_SERVICE,
+};
+
+struct config_grant {
+	uint64_t quota;		/* bytes; 0: it only reads */
+	unsigned int line;
+	uint8_t kind;		/* enum config_grant_kind */
+	char who[66];		/* a user or @group, by name or number */
+	char what[129];		/* a prefix, or a name that may end in a star */
+};
+
 struct config_member {
 	uint8_t id;			/* 1..64 */
 	uint8_t role;			/* enum paxos_nl_role */
@@ -82,6 +101,8 @@ struct config_member {
  * @auto_replace: AutoReplace: a host that lost its memory gets a new id
  * @realtime: Realtime: votes and heartbeats have real-time priority
  * @state_directory: StateDirectory, an absolute path
+ * @n_grants: how many @grants there are
+ * @grants: the lines of Grant
  * @n_members: how many @members there are, in the order of the file
  * @names: for each of them, its Address if that is a host name, else ""
  * @unresolved: the file was refused for a name that may resolve later
@@ -119,6 +140,8 @@ struct config {
 	bool realtime;
 	uint8_t dscp;
 	char state_directory[PATH_MAX];
+	unsigned int n_grants;
+	struct config_grant grants[CONFIG_GRANTS_MAX];
 	unsigned int n_members;
 	struct config_member members[PAXOS_NL_MEMBERS_MAX];
 	char names[PAXOS_NL_MEMBERS_MAX][ADDRESS_TEXT_SIZE];
@@ -151,7 +174,7 @@ int config_read_again(struct config *config, const struct config *running,
 /*
  * Copy the settings that can change from @config to @running: Key, OtherKey,
  * Encryption, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election,
- * TransferRate, SnapshotAfter, SnapshotsKept, DSCP, Priority and SecondAddress.
+ * TransferRate, SnapshotAfter, SnapshotsKept, DSCP, Grant, Priority and SecondAddress.
  */
 void config_take(struct config *running, const struct config *config);
 
@@ -163,6 +186,10 @@ int config_names_save(const struct config *config);
 
 /* Is @name one of RetiredSubsystems? */
 bool config_retires(const struct config *config, const char *name);
+
+/* The prefixes that @grant covers. Returns how many: up to CONFIG_GRANT_PREFIXES. */
+unsigned int config_grant_prefixes(const struct config_grant *grant,
+				   char prefixes[][CONFIG_GRANT_PREFIX_SIZE]);
 
 /* The member with @id, or NULL. */
 const struct config_member *config_member(const struct config *config,

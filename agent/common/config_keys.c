@@ -529,6 +529,8 @@ const struct key config_keys[KEYS_MAX] = {
 	{ GROUP, "FeatureLevel", set_feature_level, "a number from 0 to 255" },
 	{ GROUP, "PrepareQuorum", set_q1, "a number of voters" },
 	{ GROUP, "AcceptQuorum", set_q2, "a number of voters" },
+	{ GROUP, "Grant", config_set_grant,
+	  "a user or @group; read, write, lock or service; a prefix or a name; and optionally a quota" },
 	{ MEMBER, "Id", set_member_id, "a number from 1 to 64" },
 	{ MEMBER, "Address", set_member_address,
 	  "a host name or an IP address, with an optional port" },

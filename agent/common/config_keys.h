@@ -22,9 +22,11 @@ struct key {
 	const char *should;
 };
 
-#define KEYS_MAX 40
+#define KEYS_MAX 48
 extern const struct key config_keys[KEYS_MAX];	/* ends with a NULL name */
 bool config_is_path(const struct key *key);
+/* The one key that may be repeated. */
+int config_set_grant(struct parser *parser, const char *value);
 
 /**
  * struct parser - one reading of one file

@@ -300,7 +300,12 @@ void lane_receive(struct paxos_client *client, struct lane *lane, bool all);
 int family_find(struct paxos_client *client, enum family family,
 		char text[TEXT_SIZE]);
 
-/* scope.c: better words than @text, with which the kernel has said -EPERM. */
+/* scope.c */
+struct nlmsghdr *scope_command(struct paxos_client *client, uint8_t cmd, size_t n, int *error);
+struct nlattr *scope_prefix(struct nlmsghdr *command, struct paxos_bytes key, bool write);
+int scope_ask(struct paxos_client *client, struct mnl_socket *socket, struct nlmsghdr *command,
+	      void (*take)(void *context, const struct nlmsghdr *answer), void *context);
+/* Better words than @text, with which the kernel has said -EPERM. */
 const char *scope_advice(const struct paxos_call *call, const char *text, char why[TEXT_SIZE]);
 
 /* blocking.c */

@@ -8,7 +8,7 @@
 #include "broker.h"
 #include "client.h"
 
-#define PREFIX_SIZE	(PAXOS_KV_KEY_MAX + 32)
+#define PREFIX_SIZE	(PAXOS_KV_KEY_MAX + 64)
 
 static int narrow_check(const struct paxos_prefix *prefixes, size_t n, uint32_t rights)
 {
@@ -23,58 +23,80 @@ static int narrow_check(const struct paxos_prefix *prefixes, size_t n, uint32_t 
 	return rights & ~PAXOS_KV_RIGHTS_ALL ? -EINVAL : 0;
 }
 
-/* Returns the command, for free(); or NULL with *@error. */
-static struct nlmsghdr *narrow_command(struct paxos_client *client,
-				       const struct paxos_prefix *prefix, size_t n,
-				       uint32_t rights, int *error)
+/* A command with room for @n prefixes, for free(); or NULL with *@error. */
+struct nlmsghdr *scope_command(struct paxos_client *client, uint8_t cmd, size_t n, int *error)
 {
 	struct nlmsghdr *command;
 	char why[TEXT_SIZE];
-	struct nlattr *nest;
 
-	*error = narrow_check(prefix, n, rights) ?: family_find(client, FAMILY_KV, why);
+	*error = family_find(client, FAMILY_KV, why);
 	command = *error ? NULL : calloc(n + 1, PREFIX_SIZE);
 	if (!command) {
 		*error = *error ?: -ENOMEM;
 		return NULL;
 	}
-	encode_header(command, PAXOS_KV_CMD_NARROW);
+	encode_header(command, cmd);
 	command->nlmsg_type = client->families[FAMILY_KV];
 	command->nlmsg_flags |= NLM_F_ACK;
 	mnl_attr_put_u32(command, PAXOS_KV_A_GROUP, client->group);
-	mnl_attr_put_u32(command, PAXOS_KV_A_RIGHTS, rights);
-	for (; n--; prefix++) {
-		nest = mnl_attr_nest_start(command, PAXOS_KV_A_PREFIX);
-		mnl_attr_put(command, PAXOS_KV_A_PREFIX_KEY, prefix->key.length,
-			     prefix->key.at ?: "");
-		mnl_attr_put_u8(command, PAXOS_KV_A_PREFIX_WRITE,
-				!!(prefix->flags & PAXOS_PREFIX_WRITE));
-		mnl_attr_put_u8(command, PAXOS_KV_A_PREFIX_EXACT,
-				!!(prefix->flags & PAXOS_PREFIX_EXACT));
-		mnl_attr_nest_end(command, nest);
-	}
 	return command;
 }
 
-/* The kernel answers before sendto() returns. Late answers to earlier calls are dropped. */
-static int narrow(struct paxos_client *client, struct mnl_socket *socket,
-		  struct nlmsghdr *command)
+/* Begin a prefix; the caller ends its nest. */
+struct nlattr *scope_prefix(struct nlmsghdr *command, struct paxos_bytes key, bool write)
 {
-	uint32_t memory[256];
-	const struct nlmsghdr *answer = (void *)memory;
-	ssize_t length;
+	struct nlattr *nest = mnl_attr_nest_start(command, PAXOS_KV_A_PREFIX);
+
+	mnl_attr_put(command, PAXOS_KV_A_PREFIX_KEY, key.length, key.at ?: "");
+	mnl_attr_put_u8(command, PAXOS_KV_A_PREFIX_WRITE, write);
+	return nest;
+}
+
+/* The kernel answers before sendto() returns. Late answers to earlier calls are dropped. */
+int scope_ask(struct paxos_client *client, struct mnl_socket *socket, struct nlmsghdr *command,
+	      void (*take)(void *context, const struct nlmsghdr *answer), void *context)
+{
+	const struct nlmsghdr *answer;
+	int length;
 
 	command->nlmsg_seq = ++client->seq;
 	if (mnl_socket_sendto(socket, command, command->nlmsg_len) < 0)
 		return -errno;
-	do {
-		length = recv(mnl_socket_get_fd(socket), memory, sizeof(memory), 0);
-		if (length < 0 && errno == EINTR)
-			continue;
-		if (length < (ssize_t)NLMSG_LENGTH(sizeof(int)))
-			return length < 0 ? -errno : -EPROTO;
-	} while (length < 0 || answer->nlmsg_seq != command->nlmsg_seq);
-	return *(const int *)mnl_nlmsg_get_payload(answer);
+	for (;;) {
+		length = recv(mnl_socket_get_fd(socket), client->answer, ANSWER_SIZE, 0);
+		if (length <= 0 && (!length || errno != EINTR))
+			return length ? -errno : -EPROTO;
+		for (answer = client->answer; mnl_nlmsg_ok(answer, length);
+		     answer = mnl_nlmsg_next(answer, &length)) {
+			if (answer->nlmsg_seq != command->nlmsg_seq)
+				continue;
+			if (answer->nlmsg_type < NLMSG_MIN_TYPE)
+				return *(const int *)mnl_nlmsg_get_payload(answer);
+			if (take)
+				take(context, answer);
+		}
+	}
+}
+
+static struct nlmsghdr *narrow_command(struct paxos_client *client,
+				       const struct paxos_prefix *prefix, size_t n,
+				       uint32_t rights, int *error)
+{
+	struct nlmsghdr *command;
+	struct nlattr *nest;
+
+	*error = narrow_check(prefix, n, rights);
+	command = *error ? NULL : scope_command(client, PAXOS_KV_CMD_NARROW, n, error);
+	if (!command)
+		return NULL;
+	mnl_attr_put_u32(command, PAXOS_KV_A_RIGHTS, rights);
+	for (; n--; prefix++) {
+		nest = scope_prefix(command, prefix->key, prefix->flags & PAXOS_PREFIX_WRITE);
+		if (prefix->flags & PAXOS_PREFIX_EXACT)
+			mnl_attr_put_u8(command, PAXOS_KV_A_PREFIX_EXACT, 1);
+		mnl_attr_nest_end(command, nest);
+	}
+	return command;
 }
 
 int paxos_client_narrow(struct paxos_client *client, const struct paxos_prefix *prefixes,
@@ -91,7 +113,7 @@ int paxos_client_narrow(struct paxos_client *client, const struct paxos_prefix *
 	for (lane = client->lanes; !error && lane < client->lanes + LANES; lane++)
 		error = lane_open(client, lane);
 	for (lane = client->lanes; !error && lane < client->lanes + LANES; lane++)
-		error = narrow(client, lane->socket, command);
+		error = scope_ask(client, lane->socket, command, NULL, NULL);
 	free(command);
 	return error;
 }
@@ -107,7 +129,7 @@ int paxos_broker_socket(struct paxos_client *client, const struct paxos_prefix *
 	if (!command)
 		return result;
 	socket = lane_socket_sized(receive, send);
-	result = socket ? narrow(client, socket, command) : -errno;
+	result = socket ? scope_ask(client, socket, command, NULL, NULL) : -errno;
 	if (!result) {
 		result = fcntl(mnl_socket_get_fd(socket), F_DUPFD_CLOEXEC, 0);
 		result = result < 0 ? -errno : result;

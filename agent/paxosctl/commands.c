@@ -233,6 +233,13 @@ const struct command commands[] = {
 		.run = run_kv_history,
 	},
 	{
+		.name = "kv grants",
+		.operands = "",
+		.summary = "List what users and groups may do with the store on this host",
+		.options = kv_status_options,
+		.run = run_kv_grants,
+	},
+	{
 		.name = "kv status",
 		.operands = "",
 		.summary = "Show the revision and the size of the store on this host",

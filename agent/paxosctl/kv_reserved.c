@@ -233,9 +233,12 @@ int check_revoke(const struct arguments *arguments, uint64_t id)
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
 	snprintf(key, sizeof(key), PAXOS_KEYS_FENCE "%" PRIu64, id);
-	result = store_call(&store, &(struct paxos_request){
+	store.result = paxos_call(store.client, &(struct paxos_request){
 		.op = PAXOS_OP_LIST, .key = paxos_string(key),
 	});
+	/* The kernel keeps such a lease from whoever may not read that key. */
+	result = store.result->error == -EPERM ? EXIT_FINE :
+		 store_complain(&store, store.result->error, store.result->text);
 	if (!result && store.result->n_pairs)
 		result = wrong(arguments, "lease %" PRIu64 " belongs to a host which may write to shared disks: it expires once that host is off. Use --reserved to end it now, which restarts the host if it is running",
 			       id);

@@ -3,7 +3,7 @@
 # the agent. What an entry of the store says is known to the store.
 PAXOSCTL_SOURCES := $(wildcard agent/paxosctl/*.c) \
 	agent/dlm/fence/paths kmod/kv/core/entry \
-	$(addprefix agent/common/,address config config_keys \
+	$(addprefix agent/common/,address config config_grants config_keys \
 	config_lines config_names control_ask control_snapshot fence_host json \
 	plain_text scratch standing whole_file) $(LIB)
 PAXOSCTL_PACKAGES := libmnl libnl-3.0 libnl-genl-3.0 libsodium ncursesw

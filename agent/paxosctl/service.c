@@ -130,6 +130,7 @@ static int enter(struct service *service)
 
 	result = store_call(store, &(struct paxos_request){
 		.op = PAXOS_OP_GRANT, .ttl = service->ttl,
+		.space = paxos_string(service->key),	/* for a refusal to name */
 	});
 	if (result)
 		return result;

@@ -19,6 +19,7 @@
 #include "common/mutex.h"
 #include "common/say.h"
 #include "ioprio.h"
+#include "kernel/grants.h"
 #include "kernel/group.h"
 #include "recovery/heard.h"
 #include "systemd.h"
@@ -121,13 +122,16 @@ static void reload(struct agent *agent)
 	if (!events[0].revents ||
 	    read(agent->reloaded, &count, sizeof(count)) < 0)
 		return;
-	if (agent->refusal[0])
+	if (agent->refusal[0]) {
 		say_about(LOG_ERR, SAY(.event = SAY_NOT_RELOADED),
 			  "%s: %s. Nothing was changed", agent->path,
 			  agent->refusal);
-	else
+	} else {
+		grants_resolve(&agent->fresh, agent->path);
+		grants_apply();
 		say_about(LOG_NOTICE, SAY(.event = SAY_RELOADED),
 			  "%s was read again, and its changes are applied", agent->path);
+	}
 	systemd_ready(&agent->config);
 }
 
@@ -142,8 +146,8 @@ static bool wait_for_end(struct agent *agent)
 	};
 
 	for (;;) {
-		while (poll(events, 3, -1) < 0)
-			;
+		while (poll(events, 3, grants_patience()) <= 0)
+			grants_renew();
 		if (!events[0].revents && !events[1].revents)
 			return true;
 		if (events[1].revents ||
@@ -302,6 +306,8 @@ int agent_run(struct agent *agent)
 	if (heart && agent->config.metrics[0])
 		start_thread(agent, &agent->metrics_thread, &metrics,
 			     metrics_run);
+	grants_resolve(&agent->config, agent->path);
+	grants_apply();
 	if (!atomic_load(&agent->has_failed))
 		systemd_ready(&agent->config);
 	repaired = wait_for_end(agent);

@@ -12,6 +12,7 @@
 #include "common/daemon.h"
 #include "common/say.h"
 #include "first_config.h"
+#include "kernel/grants.h"
 #include "kernel/group.h"
 #include "members.h"
 #include "recovery/claim.h"
@@ -85,6 +86,7 @@ static int run_check(struct agent *agent, const char *path)
 {
 	const struct config *config = &agent->config;
 
+	grants_resolve(config, path);
 	printf("%s: fine: member %u of group %u, %u members, state in %s\n",
 	       path, config->self, config->group, config->n_members,
 	       config->state_directory);

@@ -17,9 +17,9 @@
  *
  * Locks, outermost first: kv_net.mutex; kv_replica.fence_mutex; kv_replica.mutex,
  * which protects the store; kv_replica.lock, which protects the calls, with
- * softirqs off. Whatever "may rest" drops kv_replica.mutex now and then
- * (overtake.c). Anything may happen meanwhile. If a snapshot replaces the store, the
- * old one stays until the mutex is released for good.
+ * softirqs off. Those of pass.h are taken with none of these. Whatever "may rest"
+ * drops kv_replica.mutex now and then (overtake.c). Anything may happen meanwhile. If
+ * a snapshot replaces the store, the old one stays until the mutex is released for good.
  */
 
 #include <linux/hrtimer.h>

@@ -19,7 +19,7 @@ TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash
 	$(ROOT)/selftests/cluster/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking
-TEST_GEN_FILES += kv_churn application elect enter tape
+TEST_GEN_FILES += kv_churn scoped application elect enter tape
 LOCAL_HDRS := enter.h genl.h recording.h family.h families.h nlfuzz.h
 TEST_FILES += consul.bash http installed.bash links.bash runbooks.awk
 TEST_FILES += $(ROOT)/agent/docs/operate.md $(ROOT)/agent/docs/upgrade.md
@@ -32,14 +32,14 @@ WAL := $(addprefix $(ROOT)/agent/paxosd/wal/,wal.c segment.c read.c format.c ind
 $(OUTPUT)/logwrites: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/logwrites: LDLIBS += -lsodium -lisal
 HERALD := $(addprefix $(ROOT)/agent/,common/address.c common/config.c common/config_keys.c \
-	common/config_names.c common/whole_file.c \
+	common/config_grants.c common/config_names.c common/whole_file.c \
 	common/config_lines.c common/plain_text.c paxosd/election/heartbeat.c)
 $(OUTPUT)/herald: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/herald: LDLIBS += -lsodium
 DLM := $(wildcard $(ROOT)/agent/lib/*.c) $(addprefix $(ROOT)/agent/,dlm/store.c common/say.c)
 PLOCK := $(wildcard $(ROOT)/agent/dlm/plock/*.c) $(addprefix $(ROOT)/selftests/agent/dlm/plock/,host.c doubt.c)
 $(OUTPUT)/storing $(OUTPUT)/plocking: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent
-NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_burst kv_churn kv_recorder)
+NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_burst kv_churn kv_recorder scoped)
 $(NETLINK): CFLAGS += -I$(ROOT)/uapi
 $(NETLINK): LDLIBS += -lmnl
 
@@ -47,7 +47,7 @@ include $(KSELFTEST)/lib.mk
 
 $(NETLINK): genl.c
 $(OUTPUT)/recorder $(OUTPUT)/kv_recorder: recording.c
-$(OUTPUT)/nlfuzz: nlfuzz_message.c nlfuzz_answer.c
+$(OUTPUT)/nlfuzz: nlfuzz_message.c nlfuzz_answer.c nlfuzz_scope.c
 $(OUTPUT)/logwrites: $(WAL)
 $(OUTPUT)/herald: $(HERALD)
 $(OUTPUT)/linearizable: $(addprefix $(ROOT)/selftests/cluster/linearizability/,main.c history.c \

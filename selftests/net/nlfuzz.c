@@ -8,7 +8,8 @@
  * usage: unshare --user --map-root-user --net nlfuzz [-s SEED] [-t SECONDS]
  *                                                    [-r ROUND] [-v]
  *
- * A round begins with two hosts, network namespaces that a link joins. Several
+ * A round begins with two hosts, network namespaces that a link joins. First one
+ * process tries to get out of a scope there (nlfuzz_scope.c). Then several
  * processes make, start, lead, change and delete groups there, play their
  * agents, and use their stores; then all of it goes, whatever still waits. It
  * ends once SECONDS (1) are over and every command was done and every state was
@@ -288,6 +289,12 @@ static void step(void)
 	    fuzz.command->cmd == PAXOS_CMD_GROUP_DEL && one_in(&fuzz, 2))
 		return;
 	ask(socket);
+	/* A narrowed socket is tried for a few steps, and then it would only be in the way. */
+	if (fuzz.family == families || fuzz.command->cmd != PAXOS_KV_CMD_NARROW)
+		return;
+	while (!one_in(&fuzz, 4))
+		advance(socket);
+	open_socket(socket);
 }
 
 static uint64_t mix(uint64_t seed, uint64_t with)
@@ -333,10 +340,19 @@ static int play_round(unsigned int round, uint64_t seed)
 	pid_t children[PROCESSES];
 	unsigned int i;
 	bool early;
+	int status;
 
 	seed = mix(seed, round);
 	early = one_in(&fuzz, 3);
 	make_hosts();
+	children[0] = fork();
+	if (!children[0]) {
+		prctl(PR_SET_NAME, "scope");
+		fuzz_scope(&fuzz);
+		_exit(0);
+	}
+	if (waitpid(children[0], &status, 0) < 0 || status)
+		return 1;
 	for (i = 0; i < PROCESSES; i++) {
 		children[i] = fork();
 		if (!children[i]) {

@@ -19,6 +19,7 @@ struct totals {
 	uint64_t refused[COMMANDS];
 	uint64_t answers[COMMANDS];	/* that say more than an errno */
 	uint64_t reached[STATES_MAX];
+	uint64_t scoped;	/* times that a scope has had entries chosen */
 };
 
 struct said {
@@ -51,9 +52,9 @@ struct fuzz {
 	unsigned int group;
 	const struct family *family;
 	const struct command *command;
-	uint32_t member;	/* ids given so far */
+	uint32_t member;	/* ids given so far; of a prefix: its UID or GID */
 	uint32_t section;	/* of the last item */
-	uint32_t operation;	/* of that item; 0: it is a compare */
+	uint32_t operation;	/* of that item; 0: it is a compare. Of a prefix: WRITE */
 	uint32_t before;	/* the same of the item before it */
 	uint32_t record;	/* type of the last one */
 	uint64_t slot;
@@ -78,6 +79,9 @@ static inline bool one_in(struct fuzz *fuzz, unsigned int n)
 void fuzz_build(struct fuzz *fuzz, uint32_t seq);
 /* Tells it on standard error; @where: in which step */
 void fuzz_print(const struct fuzz *fuzz, const char *where);
+
+/* nlfuzz_scope.c: in the current namespace, which has no groups, and none afterwards. */
+void fuzz_scope(struct fuzz *fuzz);
 
 /* nlfuzz_answer.c */
 /* The newest number that the kernel said @type is; 0: none. */

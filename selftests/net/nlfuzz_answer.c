@@ -231,7 +231,7 @@ const char *fuzz_lacks(const struct totals *totals)
 	for (i = 0; i < STATES; i++)
 		if (!totals->reached[i])
 			return states[i].name;
-	return NULL;
+	return totals->scoped ? NULL : "a scope has had entries chosen";
 }
 
 void fuzz_report(const struct totals *totals)
@@ -239,6 +239,7 @@ void fuzz_report(const struct totals *totals)
 	const struct family *family;
 	unsigned int i, command;
 
+	printf("%llu times: a scope has had entries chosen\n", (unsigned long long)totals->scoped);
 	printf("%-24s %9s %9s %9s\n", "", "ok", "refused", "answers");
 	for (family = families; family < families + FAMILIES; family++)
 		for (i = 0; i < family->count; i++) {

@@ -201,6 +201,7 @@ static uint64_t kv_number(struct fuzz *fuzz, unsigned int type)
 	case PAXOS_KV_A_LONG:
 	case PAXOS_KV_A_BULK:
 	case PAXOS_KV_A_INITIAL:
+	case PAXOS_KV_A_RIGHTS:
 		return fuzz_draw(fuzz, paxos_kv_attributes[type].max + 1);
 	default:
 		return 1 + fuzz_draw(fuzz, 3000);
@@ -273,6 +274,11 @@ static uint64_t right_number(struct fuzz *fuzz, const struct attribute_set *set,
 		return member_number(fuzz, type);
 	if (is(set, &item_set))
 		return item_number(fuzz, type);
+	/* This user namespace has only root. */
+	if (is(set, &prefix_set))
+		return type == PAXOS_KV_A_PREFIX_QUOTA ? fuzz_draw(fuzz, 100000) :
+		       type == PAXOS_KV_A_PREFIX_WRITE ? fuzz->operation :
+		       type == PAXOS_KV_A_PREFIX_EXACT && one_in(fuzz, 4);
 	return record_number(fuzz, type);
 }
 
@@ -341,6 +347,15 @@ static bool fits(struct fuzz *fuzz, const struct attribute_set *set,
 		/* What compares a number has no value, what deletes neither. */
 		return type != PAXOS_KV_A_ITEM_VALUE ||
 		       (fuzz->operation < PAXOS_KV_OPERATION_NEST && one_in(fuzz, 2));
+	}
+	if (is(set, &prefix_set)) {
+		if (type == PAXOS_KV_A_PREFIX_KEY) {
+			fuzz->operation = fuzz_draw(fuzz, 2);
+			fuzz->member = PAXOS_KV_A_PREFIX_UID + fuzz_draw(fuzz, 2);
+		}
+		return type < PAXOS_KV_A_PREFIX_UID ||
+		       (cmd == PAXOS_KV_CMD_ACCESS_SET &&
+			(type == PAXOS_KV_A_PREFIX_QUOTA ? fuzz->operation : type == fuzz->member));
 	}
 	if (is(set, &record_set))
 		return type != PAXOS_A_RECORD_LSN || cmd == PAXOS_CMD_RESTORE;

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # What the namespace tests need beside the tools.
 NET_HELPERS := $(addprefix $(B)/net/,burst failover flood glance herald nlsend nlfuzz logwrites notified journaled recorder kv_burst kv_recorder udplisten)
-NET_HELPERS += $(B)/net/kv_churn $(B)/net/enter $(B)/net/tape
+NET_HELPERS += $(B)/net/kv_churn $(B)/net/enter $(B)/net/tape $(B)/net/scoped
 TEST_PROGRAMS += $(NET_HELPERS)
 
 $(NET_HELPERS): $(B)/%: $(call fast,selftests/%)
@@ -10,7 +10,7 @@ $(NET_HELPERS): $(B)/%: $(call fast,selftests/%)
 NET_NETLINK := $(filter-out %/enter %/flood %/herald %/logwrites %/tape,$(NET_HELPERS))
 $(NET_NETLINK): $(call fast,selftests/net/genl)
 $(NET_NETLINK): NET_LIBS := -lmnl
-$(B)/net/nlfuzz: $(call fast,selftests/net/nlfuzz_message selftests/net/nlfuzz_answer)
+$(B)/net/nlfuzz: $(call fast,$(addprefix selftests/net/nlfuzz_,message answer scope))
 $(B)/net/recorder $(B)/net/kv_recorder: $(call fast,selftests/net/recording)
 
 $(call fast,selftests/net/flood): BASE_CFLAGS = $(CORE_CFLAGS)
@@ -38,7 +38,7 @@ $(call fast,selftests/net/logwrites selftests/net/herald): MORE_CFLAGS = $(PAXOS
 $(B)/net/logwrites: $(call fast,$(addprefix agent/paxosd/wal/,wal segment read format \
 	index trim file zero summary))
 $(B)/net/logwrites: NET_LIBS := -lsodium -lisal
-$(B)/net/herald: $(call fast,$(addprefix agent/common/,address config config_keys \
+$(B)/net/herald: $(call fast,$(addprefix agent/common/,address config config_grants config_keys \
 	config_lines config_names whole_file plain_text) agent/paxosd/election/heartbeat)
 
 # The clients of chaos.sh that talk to paxos-etcd.

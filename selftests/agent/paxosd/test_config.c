@@ -206,7 +206,7 @@ static void test_unknown_things(void **state)
 	refuse("[Gruppe]\n", 1, NULL,
 	       "unknown section; there are [Group] and [Member]");
 	refuse(GROUP "Colour = red\n", 6, NULL,
-	       "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, DSCP, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum");
+	       "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, DSCP, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum, Grant");
 	refuse(GROUP "[Member]\n  Port = 1\n", 7, NULL,
 	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority, SecondAddress");
 	refuse(GROUP "Durability sync\n", 6, NULL,
@@ -644,6 +644,44 @@ static void test_what_can_change_is_taken(void **state)
 	assert_memory_equal(&config, &before, sizeof(config));
 }
 
+static void test_grants(void **state)
+{
+	static const char *const wrong[][2] = {
+		{ "ann write d", "this prefix reaches keys of fencing, below dlm/" },
+		{ "ann read dlm/fence/", "this prefix reaches keys of fencing, below dlm/" },
+		{ "ann write lock/a/", "this prefix reaches keys of locks, below lock/: grant lock NAME" },
+		{ "ann read etc", "this prefix reaches keys of paxos-etcd, below etcd/" },
+		{ "ann read /", "this prefix reaches keys of the gateways, below /gateways/" },
+		{ "ann write", "write needs a prefix of 1 to 128 bytes" },
+		{ "ann write \"\"", "a prefix or a name is written without quotes" },
+		{ "ann write a/*", "a prefix needs no *, it covers all keys that begin with it" },
+		{ "ann lock a/b", "a name has no /, and a * only at its end" },
+		{ "ann read a/ b/", "read takes one prefix, and no quota" },
+		{ "ann write a/ 1K", "a quota is from 16K to 1T with its unit, such as 4M" },
+	};
+	char prefixes[CONFIG_GRANT_PREFIXES][CONFIG_GRANT_PREFIX_SIZE], line[64], should[128];
+	static struct config again;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(wrong) / sizeof(*wrong); i++) {
+		snprintf(line, sizeof(line), "Grant = %s", wrong[i][0]);
+		snprintf(should, sizeof(should), "Grant: %s", wrong[i][1]);
+		refuse_group(line, should);
+	}
+	take_group("Grant = ann lock job\nGrant = @7 SERVICE web-* 1 MiB\nGrant = 0 read etcd/a");
+	assert_int_equal(config_grant_prefixes(&config.grants[0], prefixes), 3);
+	assert_string_equal(prefixes[2], "queue/job/");
+	assert_int_equal(config_grant_prefixes(&config.grants[1], prefixes), 1);
+	assert_string_equal(prefixes[0], "service/web-");
+	assert_int_equal(config.grants[0].quota, 4 << 20);
+	assert_int_equal(config.grants[1].quota, 1 << 20);
+	assert_int_equal(config.grants[2].quota, 0);
+	assert_int_equal(config.grants[2].line, 8);
+	assert_int_equal(read_again(GROUP MEMBERS, &again), 0);
+	config_take(&config, &again);
+	assert_int_equal(config.n_grants, 0);
+}
+
 static void refuse_second(const char *value, const char *should)
 {
 	char text[512], line[64];
@@ -889,6 +927,7 @@ int main(void)
 		TEST(loopback),
 		TEST(example_shows_the_defaults),
 		TEST(what_can_change_is_taken),
+		TEST(grants),
 		TEST(second_address),
 		TEST(what_cannot_change_is_refused_with_its_line),
 	};

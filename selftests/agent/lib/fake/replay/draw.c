@@ -181,7 +181,7 @@ static const struct command *draw_command(void)
 		cmd = below(2) ? 1 + below(PAXOS_KV_CMD_MAX) :
 		      ONE_OF(PAXOS_KV_CMD_TXN, PAXOS_KV_CMD_TXN, PAXOS_KV_CMD_GET,
 			     PAXOS_KV_CMD_GET, PAXOS_KV_CMD_WATCH);
-	while (cmd >= PAXOS_KV_CMD_FENCE_KEEP && cmd <= PAXOS_KV_CMD_FENCE_GET);
+	while (cmd >= PAXOS_KV_CMD_FENCE_KEEP && cmd != PAXOS_KV_CMD_VALUE);
 	while (command->cmd != cmd)
 		command++;
 	return command;

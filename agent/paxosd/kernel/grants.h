@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_KERNEL_GRANTS_H
+#define _PAXOSD_KERNEL_GRANTS_H
+
+/* Hands the lines of Grant to the kernel. Only for the main thread: looking up names may block. */
+
+#include "common/config.h"
+
+/* Look up the users and groups of @config, read from @path, and warn of unknown ones. */
+void grants_resolve(const struct config *config, const char *path);
+/* Give the kernel those. */
+void grants_apply(void);
+/* In so many ms, call grants_renew(); -1: never. */
+int grants_patience(void);
+/* Give them again, to a module that may have been reloaded. */
+void grants_renew(void);
+
+#endif
