@@ -27,13 +27,13 @@ refusal() {
 	571c539:*:@(keys|levels|agree|list|gencluster|fence|dlm)) echo 'unknown subcommand' ;;
 	571c539:*:init) echo 'usage' ;;
 	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
-	@(571c539|444919a|1e1d7c9):*:@(bench|trust|volume|volume-open)) echo 'unknown subcommand' ;;
+	@(571c539|444919a|1e1d7c9):*:@(bench|grants|trust|volume|volume-open)) echo 'unknown subcommand' ;;
 	today:*:trust) echo 'no state on this member waits' ;;
 	# and its modules these.
 	*:571c539:levels) echo '(knows no|does not support) feature levels' ;;
 	@(1e1d7c9|today):571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
 		echo 'module is too old for this' ;;
-	today:!(today):volume-open) echo 'module is too old for this' ;;
+	today:!(today):@(grants|volume-open)) echo 'module is too old for this' ;;
 	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
 	444919a:571c539:range) echo 'integer out of range' ;;
 	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
@@ -153,6 +153,7 @@ the_store_is_used() {
 	ctl 1 kv history "$T" all
 	ctl 1 kv limit "$T" 32M
 	prints 33554432 1 kv status
+	offers grants '^$' 1 kv grants
 }
 
 locks_are_held() {
