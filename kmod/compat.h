@@ -7,6 +7,7 @@
  * older kernels get what the newest one has, under the same name.
  */
 
+#include <crypto/chacha.h>
 #include <linux/hrtimer.h>
 #include <linux/netlink.h>
 #include <linux/sched/mm.h>
@@ -133,6 +134,23 @@ hrtimer_setup(struct hrtimer *timer,
 
 #ifndef PAXOS_HAS_SYSTEM_DFL_WQ
 #define system_dfl_wq	system_unbound_wq
+#endif
+
+/* The library has no prompt in the kernel's configuration; WireGuard selects it. */
+#define PAXOS_CAN_ENCRYPT	IS_ENABLED(CONFIG_CRYPTO_LIB_CHACHA20POLY1305)
+
+#ifndef PAXOS_HAS_CHACHA_STATE
+struct chacha_state {
+	u32 x[CHACHA_STATE_WORDS];
+};
+
+#define chacha_init(state, key, iv)		chacha_init((state)->x, key, iv)
+#define hchacha_block(state, out, rounds)	hchacha_block((state)->x, out, rounds)
+#endif
+
+#ifndef PAXOS_HAS_VMFORK_NOTIFIER
+#define register_random_vmfork_notifier(block)		((void)(block), 0)
+#define unregister_random_vmfork_notifier(block)	((void)(block))
 #endif
 
 /* <net/udp_tunnel.h> is slow to compile: a file that needs it includes it first. */

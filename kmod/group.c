@@ -243,6 +243,8 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 	/* Now they belong to the group, and group_free() releases them. */
 	paxos_endpoint_move(&group->transport.first, config->endpoints[settings->self]);
 	RCU_INIT_POINTER(group->transport.key, config->key);
+	group->transport.overhead = paxos_key_overhead(config->key);
+	settings->payload = PAXOS_PAYLOAD_DEFAULT - group->transport.overhead;
 	config->key = NULL;
 	for (i = 0; i <= PAXOS_MEMBERS_MAX; i++) {
 		RCU_INIT_POINTER(group->transport.endpoints[i], config->endpoints[i]);

@@ -107,11 +107,16 @@ static int __init paxos_init(void)
 	err = paxos_agent_init();
 	if (err)
 		goto err_devices;
-	err = paxos_netlink_init();
+	err = paxos_seal_init();
 	if (err)
 		goto err_agent;
+	err = paxos_netlink_init();
+	if (err)
+		goto err_seal;
 	return 0;
 
+err_seal:
+	paxos_seal_exit();
 err_agent:
 	paxos_agent_exit();
 err_devices:
@@ -140,6 +145,7 @@ static void __exit paxos_exit(void)
 	up_read(&net_rwsem);
 
 	paxos_netlink_exit();
+	paxos_seal_exit();
 	paxos_agent_exit();
 	/* After this, namespaces that were already being removed are gone. */
 	unregister_pernet_device(&net_device_stage);

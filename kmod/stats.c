@@ -74,6 +74,8 @@ static const char * const drop_names[PAXOS_DROPS] = {
 	[PAXOS_DROP_PARTS] = "parts",
 	[PAXOS_DROP_ELSEWHERE] = "elsewhere",
 	[PAXOS_DROP_SEND_CONGESTED] = "send-congested",
+	[PAXOS_DROP_PLAIN] = "plain",
+	[PAXOS_DROP_SEND_HIBERNATING] = "send-hibernating",
 };
 
 /* NULL if there is no memory. */

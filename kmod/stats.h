@@ -18,6 +18,8 @@ enum {
 	PAXOS_DROP_PARTS,		/* of a value whose rest never came */
 	PAXOS_DROP_ELSEWHERE,		/* not from the member's address */
 	PAXOS_DROP_SEND_CONGESTED,	/* too much waits for the member */
+	PAXOS_DROP_PLAIN,		/* authentic, but it must be encrypted */
+	PAXOS_DROP_SEND_HIBERNATING,	/* no nonce would be safe */
 	PAXOS_DROPS,
 };
 

@@ -58,6 +58,8 @@
 			 { PAXOS_DROP_NOTICE_NOMEM, "notice-no-memory" }, \
 			 { PAXOS_DROP_ELSEWHERE, "elsewhere" }, \
 			 { PAXOS_DROP_SEND_CONGESTED, "send-congested" }, \
+			 { PAXOS_DROP_PLAIN, "plain" }, \
+			 { PAXOS_DROP_SEND_HIBERNATING, "send-hibernating" }, \
 			 { PAXOS_DROP_PARTS, "parts" })
 
 DECLARE_EVENT_CLASS(paxos_message,

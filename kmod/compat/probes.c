@@ -8,6 +8,9 @@
 #if defined(PROBE_NOTHING) || defined(PROBE_TUNNEL_FLAGS)
 #include <net/udp_tunnel.h>
 #endif
+#if defined(PROBE_NOTHING) || defined(PROBE_CHACHA_STATE)
+#include <crypto/chacha.h>
+#endif
 #ifdef PROBE_UNALIGNED_H
 #include <linux/unaligned.h>
 #endif
@@ -45,6 +48,12 @@ void paxos_probe(void *any)
 #endif
 #ifdef PROBE_SYSTEM_DFL_WQ
 	queue_work(system_dfl_wq, any);
+#endif
+#ifdef PROBE_CHACHA_STATE
+	*(size_t *)any = sizeof(struct chacha_state);
+#endif
+#ifdef PROBE_VMFORK_NOTIFIER
+	register_random_vmfork_notifier(any);
 #endif
 #ifdef PROBE_TUNNEL_FLAGS
 	udp_tunnel_xmit_skb(any, any, any, 0, 0, 0, 0, 0, 0, 0, false, false, 0);

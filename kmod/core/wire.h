@@ -27,9 +27,18 @@
  * A datagram of version 3 has struct paxos_marks in bits that were always 0 before:
  * flags in bits 8 to 15 of header.count, ack in its upper half, and number in the upper
  * half of header.part. So marks change no datagram's size.
+ *
+ * An encrypted datagram has PAXOS_WIRE_SEALED in its version, which builds without
+ * encryption do not know. It is made of a plain one, outside the core (net/seal.c):
+ *
+ *	counter, for the tag | version to group | the rest, encrypted | seal
+ *
+ * The cipher is XChaCha20-Poly1305. The first 16 bytes are its associated data, and
+ * its nonce is seal.prefix followed by the counter.
  */
 #define PAXOS_WIRE_VERSION	3	/* 2: Path, parts, Witness */
 #define PAXOS_WIRE_MARKED	3	/* marks, Ack, Vote, Wait */
+#define PAXOS_WIRE_SEALED	0x80
 #define PAXOS_DATAGRAM_MAX	65000	/* bytes, fits UDP over IPv4 and IPv6 */
 
 struct paxos_wire_header {
@@ -45,6 +54,11 @@ struct paxos_wire_header {
 	__le64 commit;
 	__le32 count;
 	__le32 part;		/* 1 + its offset / PAXOS_PART_UNIT; 0: whole */
+};
+
+struct paxos_wire_seal {
+	__u8 tag[16];
+	__u8 prefix[16];
 };
 
 struct paxos_wire_item {

@@ -25,16 +25,24 @@ static u64 auth_derive(const siphash_key_t *secret, const u8 *cluster, u8 use)
  *
  * @secret: PAXOS_KEY_SIZE bytes
  * @cluster: PAXOS_CLUSTER_SIZE bytes
+ * @cipher: PAXOS_CIPHER_KEY_SIZE bytes, or NULL
  *
  * May sleep. NULL if there is no memory.
  */
-struct paxos_key *paxos_key_new(const u8 *secret, const u8 *cluster)
+struct paxos_key *paxos_key_new(const u8 *secret, const u8 *cluster, const u8 *cipher)
 {
-	struct paxos_key *key = kmalloc(sizeof(*key), GFP_KERNEL);
+	struct paxos_key *key = kzalloc(sizeof(*key), GFP_KERNEL);
 	siphash_key_t bare;
 
 	if (!key)
 		return NULL;
+	if (cipher) {
+		key->cipher = paxos_cipher_new(cipher);
+		if (!key->cipher) {
+			kfree(key);
+			return NULL;
+		}
+	}
 	bare.key[0] = get_unaligned_le64(secret);
 	bare.key[1] = get_unaligned_le64(secret + sizeof(u64));
 	key->derived.key[0] = auth_derive(&bare, cluster, 0);
@@ -45,7 +53,10 @@ struct paxos_key *paxos_key_new(const u8 *secret, const u8 *cluster)
 
 static void key_free_rcu(struct rcu_head *rcu)
 {
-	kfree_sensitive(container_of(rcu, struct paxos_key, rcu));
+	struct paxos_key *key = container_of(rcu, struct paxos_key, rcu);
+
+	kfree_sensitive(key->cipher);
+	kfree_sensitive(key);
 }
 
 /* Readers under RCU may still use it. */
@@ -53,6 +64,12 @@ void paxos_key_free(struct paxos_key *key)
 {
 	if (key)
 		call_rcu(&key->rcu, key_free_rcu);
+}
+
+/* How much longer than its message a datagram is that was sent with @key. */
+u32 paxos_key_overhead(const struct paxos_key *key)
+{
+	return key->encryption ? sizeof(struct paxos_wire_seal) : 0;
 }
 
 /* The tag is the first field of a datagram, and covers everything after it. */

@@ -110,6 +110,21 @@ static void flows_arm(struct paxos_group *group, u64 wake)
 			       HRTIMER_MODE_ABS_SOFT);
 }
 
+/*
+ * Send @packet, unless the path has shrunk since it was made, or encryption takes more of
+ * it. Then the flow fails: the core has to cut its messages anew.
+ */
+static bool flow_transmit(struct paxos_group *group, u8 id, const struct paxos_packet *packet,
+			  bool numbered)
+{
+	if (packet->len > (group->core.peers[id].payload ?: group->core.settings.payload)) {
+		group->transport.flows[id]->failed = true;
+		return false;
+	}
+	paxos_send_packet(group, id, packet, numbered);
+	return true;
+}
+
 static void flow_drain(struct paxos_group *group, u8 id, u64 now)
 {
 	struct paxos_flow *flow = group->transport.flows[id];
@@ -121,14 +136,10 @@ static void flow_drain(struct paxos_group *group, u8 id, u64 now)
 	if (core->state != PAXOS_RUNNING)
 		paxos_flow_reset(flow);
 	while (!flow->failed && (packet = paxos_flow_next(flow, now))) {
-		/* The path has shrunk: the core has to cut its messages anew. */
-		if (packet->len > (core->peers[id].payload ?: core->settings.payload)) {
-			flow->failed = true;
+		if (!flow_transmit(group, id, packet, true))
 			break;
-		}
 		if (packet->losses)
 			paxos_count(group->stats, PAXOS_COUNT_RETRANSMITS);
-		paxos_send_packet(group, id, packet, true);
 		if (!--left) {
 			flow->wake = min(flow->wake, now + 1);
 			break;
@@ -284,7 +295,7 @@ static enum hrtimer_restart flows_timer(struct hrtimer *timer)
 
 		copy = paxos_flow_tick(flow, now);
 		if (copy && group->core.state == PAXOS_RUNNING)
-			paxos_send_packet(group, id, copy, false);
+			flow_transmit(group, id, copy, false);
 		paxos_flow_flush(group, id, now);
 		wake = min(wake, flow->wake);
 	}

@@ -14,14 +14,22 @@
 #include "core/core.h"
 
 struct netlink_ext_ack;
+struct paxos_cipher;
 struct paxos_flow;
 struct paxos_group;
 struct paxos_packet;
 struct paxos_stats;
 
-/* Derived from a group's key and cluster id; replaced as a whole. */
+/**
+ * struct paxos_key - what protects a group's datagrams; replaced as a whole
+ * @derived: for plain ones, from the group's key and cluster id
+ * @cipher: for encrypted ones, or NULL
+ * @encryption: enum paxos_nl_encryption; no, unless there is a @cipher
+ */
 struct paxos_key {
 	siphash_key_t derived;
+	struct paxos_cipher *cipher;
+	u8 encryption;
 	struct rcu_head rcu;
 };
 
@@ -194,7 +202,7 @@ struct paxos_links {
 
 /* A member is probed if its kernel was not heard for this long. */
 #define PAXOS_PROBE_US		250000
-/* Datagrams under another key are reported for this long. */
+/* Datagrams under another key or mode are reported for this long. */
 #define PAXOS_FOREIGN_MS	5000
 
 /*
@@ -205,7 +213,7 @@ struct paxos_links {
 struct paxos_transport {
 	struct socket *socket;
 	struct sock __rcu *sock;	/* NULL: nothing is sent any more */
-	struct paxos_key __rcu *key;
+	struct paxos_key __rcu *key;	/* writers also hold the group's lock */
 	struct paxos_key __rcu *other_key;	/* accepted as well, or NULL */
 	struct paxos_endpoint __rcu *endpoints[PAXOS_MEMBERS_MAX + 1];
 	struct paxos_endpoint first;	/* own address at first; no route */
@@ -214,6 +222,7 @@ struct paxos_transport {
 
 	/* The group's lock protects the fields from here to @connected. */
 	struct sk_buff_head out;	/* datagrams to send, after the lock */
+	u32 overhead;			/* bytes that encryption adds to each */
 	struct sk_buff *accept;		/* being handled; or NULL: send.c */
 	struct paxos_probe_seen probes[PAXOS_MEMBERS_MAX + 1];
 	u64 probe_due;			/* when to probe again */
@@ -235,6 +244,8 @@ struct paxos_transport {
 
 	/* Jiffies when a member's address last sent a wrong tag; no lock. */
 	unsigned long foreign[PAXOS_MEMBERS_MAX + 1];
+	/* The same for a datagram that should have been encrypted, or plain. */
+	unsigned long other_mode[PAXOS_MEMBERS_MAX + 1];
 
 	/* Each holds a reference to the group while it is queued. */
 	struct work_struct roam;	/* members that moved */
@@ -243,11 +254,21 @@ struct paxos_transport {
 };
 
 /* auth.c */
-struct paxos_key *paxos_key_new(const u8 *secret, const u8 *cluster);
+struct paxos_key *paxos_key_new(const u8 *secret, const u8 *cluster, const u8 *cipher);
 void paxos_key_free(struct paxos_key *key);
+u32 paxos_key_overhead(const struct paxos_key *key);
 void paxos_tag(const struct paxos_key *key, void *datagram, size_t len);
 bool paxos_tag_valid(const struct paxos_key *key, const void *datagram,
 		     size_t len);
+
+/* seal.c: process context */
+int paxos_seal_init(void);
+void paxos_seal_exit(void);
+struct paxos_cipher *paxos_cipher_new(const u8 *secret);
+/* seal.c: group locked */
+bool paxos_seal(struct paxos_cipher *cipher, void *datagram, size_t len);
+/* seal.c: softirq, RCU */
+bool paxos_unseal(struct paxos_cipher *cipher, void *datagram, size_t len);
 
 /* socket.c: process context */
 struct paxos_endpoint *paxos_endpoint_new(void);

@@ -26,6 +26,8 @@
  *
  * A member that answers the Probe, but not even the smallest Path, has a build
  * that does not know them. It gets large values in IP fragments.
+ *
+ * Sizes here include what encryption adds. Those of the core and of messages do not.
  */
 #define SIZE_SMALL	(sizeof(struct paxos_wire_header) +		\
 			 sizeof(struct paxos_wire_path))
@@ -55,15 +57,17 @@ static void path_apply(struct paxos_group *group, u8 id)
 {
 	const struct paxos_path *path = &group->transport.paths[id];
 
-	group->core.peers[id].payload = path->size ?: path_begins(path);
+	group->core.peers[id].payload = (path->size ?: path_begins(path)) -
+					group->transport.overhead;
 }
 
-/* The core forgets a peer that was not a member for a while. */
+/* The overhead has changed, or the core has forgotten peers that were not members. */
 void paxos_paths_apply(struct paxos_group *group)
 {
 	unsigned int id;
 
 	lockdep_assert_held(&group->lock);
+	group->core.settings.payload = SIZE_BEGIN - group->transport.overhead;
 	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++)
 		path_apply(group, id);
 }
@@ -133,7 +137,7 @@ static void path_try(struct paxos_group *group, u8 id, u64 now)
 	} else {
 		path->due = now + TRY_LATE_US;
 	}
-	path_send(group, PAXOS_PATH, id, path->nonce, path->tried);
+	path_send(group, PAXOS_PATH, id, path->nonce, path->tried - group->transport.overhead);
 	if (path->tries > TRIES)
 		paxos_probe_path(group, id, path_stamp(path));
 }

@@ -72,18 +72,19 @@ source_check(struct paxos_group *group, const struct sk_buff *skb,
 }
 
 /*
- * The tag is wrong. If the datagram came from a member's address, that member
- * may have another key or cluster id. The status gives this as a hint to
+ * @skb is not protected as it must be. If it came from a member's address, that
+ * member may have other settings. The status gives this, from @when, as a hint to
  * whoever wonders why the member is silent. Any address can be forged, so
  * nothing else may depend on this.
  */
-static void note_foreign(struct paxos_group *group, const struct sk_buff *skb)
+static void note_foreign(struct paxos_group *group, const struct sk_buff *skb,
+			 unsigned long *when)
 {
 	u8 id;
 
 	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++)
 		if (source_is(skb, rcu_dereference(group->transport.endpoints[id])))
-			WRITE_ONCE(group->transport.foreign[id], jiffies ?: 1);
+			WRITE_ONCE(when[id], jiffies ?: 1);
 }
 
 /*
@@ -149,6 +150,49 @@ static bool tag_fits(const struct paxos_group *group, const void *datagram,
 	return other && paxos_tag_valid(other, datagram, len);
 }
 
+/* Why to drop the @len bytes in @skb, which are not encrypted, or 0. */
+static __always_inline unsigned int plain_check(struct paxos_group *group, struct sk_buff *skb,
+						unsigned int len)
+{
+	if (unlikely(skb_linearize(skb)))
+		return PAXOS_DROP_LINEARIZE;
+	if (unlikely(!tag_fits(group, skb->data + sizeof(struct udphdr), len))) {
+		note_foreign(group, skb, group->transport.foreign);
+		return PAXOS_DROP_TAG;
+	}
+	if (unlikely(rcu_dereference(group->transport.key)->encryption ==
+		     PAXOS_NL_ENCRYPTION_YES)) {
+		note_foreign(group, skb, group->transport.other_mode);
+		return PAXOS_DROP_PLAIN;
+	}
+	return PAXOS_DROP_NONE;
+}
+
+/* Decrypt the @len bytes in @skb that precede the seal. Returns why to drop them, or 0. */
+static unsigned int sealed_open(struct paxos_group *group, struct sk_buff *skb, unsigned int len)
+{
+	const struct paxos_key *key = rcu_dereference(group->transport.key);
+	void *datagram;
+
+	if (unlikely(!key->cipher)) {
+		note_foreign(group, skb, group->transport.other_mode);
+		return PAXOS_DROP_VERSION;
+	}
+	if (unlikely(len < sizeof(struct paxos_wire_header)))
+		return PAXOS_DROP_SHORT;
+	/* A packet capture may share the bytes, and must not see them decrypted. */
+	if (unlikely(skb_linearize_cow(skb)))
+		return PAXOS_DROP_LINEARIZE;
+	datagram = skb->data + sizeof(struct udphdr);
+	if (likely(paxos_unseal(key->cipher, datagram, len)))
+		return PAXOS_DROP_NONE;
+	key = rcu_dereference(group->transport.other_key);
+	if (key && key->cipher && paxos_unseal(key->cipher, datagram, len))
+		return PAXOS_DROP_NONE;
+	note_foreign(group, skb, group->transport.foreign);
+	return PAXOS_DROP_TAG;
+}
+
 /*
  * A datagram to this group's address. UDP has verified its checksum. Only the
  * tag proves that a member sent it; before that is verified, nothing in it is
@@ -161,26 +205,30 @@ static unsigned int group_receive(struct paxos_group *group,
 	struct sk_buff *skb = *datagram;
 	struct paxos_message message;
 	unsigned int reason, len;
+	u8 version;
 
 	len = skb->len - sizeof(struct udphdr);
 	if (unlikely(!pskb_may_pull(skb, sizeof(struct udphdr) +
 					 sizeof(*header))))
 		return PAXOS_DROP_SHORT;
 	header = (void *)(skb->data + sizeof(struct udphdr));
-	if (unlikely(!header->version ||
-		     header->version > PAXOS_WIRE_VERSION))
+	version = header->version & ~PAXOS_WIRE_SEALED;
+	if (unlikely(!version || version > PAXOS_WIRE_VERSION))
 		return PAXOS_DROP_VERSION;
 	if (unlikely(get_unaligned_le32(&header->group) != group->id))
 		return PAXOS_DROP_GROUP;
 	if (unlikely(len > PAXOS_DATAGRAM_MAX))
 		return PAXOS_DROP_LONG;
-	if (unlikely(skb_linearize(skb)))
-		return PAXOS_DROP_LINEARIZE;
-	header = (void *)(skb->data + sizeof(struct udphdr));
-	if (unlikely(!tag_fits(group, header, len))) {
-		note_foreign(group, skb);
-		return PAXOS_DROP_TAG;
+	if (header->version & PAXOS_WIRE_SEALED) {
+		BUILD_BUG_ON(sizeof(struct paxos_wire_seal) > sizeof(*header));
+		len -= sizeof(struct paxos_wire_seal);
+		reason = sealed_open(group, skb, len);
+	} else {
+		reason = plain_check(group, skb, len);
 	}
+	if (unlikely(reason))
+		return reason;
+	header = (void *)(skb->data + sizeof(struct udphdr));
 	if (unlikely(paxos_wire_is_part(header))) {
 		if (header->from > PAXOS_MEMBERS_MAX)
 			return PAXOS_DROP_SENDER;

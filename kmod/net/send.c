@@ -105,23 +105,49 @@ static bool send_queue(struct paxos_group *group, struct sk_buff *skb,
 	return true;
 }
 
+/* An empty datagram for @size bytes of a message of @type, or NULL. */
+static __always_inline struct sk_buff *send_skb(struct paxos_group *group, u8 type, size_t size)
+{
+	struct sk_buff *skb;
+
+	size += group->transport.overhead;
+	skb = type == PAXOS_ACCEPTED ? skb_turn(group, size) : NULL;
+	return skb ?: skb_small(size);
+}
+
+/* Tag or encrypt the @size bytes in @skb, which is from send_skb(), and queue it. */
+static __always_inline bool send_protected(struct paxos_group *group, struct sk_buff *skb,
+					   size_t size, u8 to)
+{
+	const struct paxos_key *key = send_key(group);
+
+	if (unlikely(!skb))
+		return send_queue(group, NULL, size, to, false);
+	if (!key->encryption) {
+		paxos_tag(key, skb->data, size);
+	} else if (likely(paxos_seal(key->cipher, skb->data, size))) {
+		skb_put(skb, sizeof(struct paxos_wire_seal));
+	} else {
+		paxos_drop(group, group->stats, PAXOS_DROP_SEND_HIBERNATING, size);
+		kfree_skb(skb);
+		return false;
+	}
+	return send_queue(group, skb, size, to, false);
+}
+
 /* Send a copy of @packet, which its flow keeps. */
 void paxos_send_packet(struct paxos_group *group, u8 to,
 		       const struct paxos_packet *packet, bool numbered)
 {
 	const struct paxos_wire_header *header = (void *)packet->bytes;
-	struct sk_buff *skb = header->type == PAXOS_ACCEPTED ?
-			      skb_turn(group, packet->len) : NULL;
+	struct sk_buff *skb = send_skb(group, header->type, packet->len);
 	void *datagram;
 
-	if (!skb)
-		skb = skb_small(packet->len);
 	if (likely(skb)) {
 		datagram = __skb_put_data(skb, packet->bytes, packet->len);
 		paxos_flow_mark(group->transport.flows[to], numbered ? packet : NULL, datagram);
-		paxos_tag(send_key(group), datagram, packet->len);
 	}
-	send_queue(group, skb, packet->len, to, false);
+	send_protected(group, skb, packet->len, to);
 }
 
 /* The protocol's messages take an ack along, even if they are no packets. */
@@ -139,19 +165,15 @@ static void send_mark(struct paxos_group *group, const struct paxos_message *mes
 static bool send_whole(struct paxos_group *group,
 		       const struct paxos_message *message, size_t size)
 {
-	struct sk_buff *skb = message->type == PAXOS_ACCEPTED ?
-			      skb_turn(group, size) : NULL;
+	struct sk_buff *skb = send_skb(group, message->type, size);
 	void *datagram;
 
-	if (!skb)
-		skb = skb_small(size);
 	if (likely(skb)) {
 		datagram = skb_put(skb, size);
 		paxos_wire_encode(message, group->id, datagram);
 		send_mark(group, message, datagram);
-		paxos_tag(send_key(group), datagram, size);
 	}
-	return send_queue(group, skb, size, message->to, false);
+	return send_protected(group, skb, size, message->to);
 }
 
 /*
@@ -174,19 +196,15 @@ static bool send_parts(struct paxos_group *group,
 	}
 	for (offset = 0; left; offset += len, left -= len) {
 		struct sk_buff *skb;
-		void *datagram;
 		size_t size;
 
 		len = min(left, room);
 		size = paxos_part_size(message, len);
-		skb = skb_small(size);
-		if (likely(skb)) {
-			datagram = skb_put(skb, size);
+		skb = send_skb(group, message->type, size);
+		if (likely(skb))
 			paxos_part_encode(message, group->id, offset, len,
-					  datagram);
-			paxos_tag(send_key(group), datagram, size);
-		}
-		if (!send_queue(group, skb, size, message->to, false))
+					  skb_put(skb, size));
+		if (!send_protected(group, skb, size, message->to))
 			return false;
 		paxos_count(group->stats, PAXOS_COUNT_PARTS_OUT);
 	}
@@ -196,7 +214,8 @@ static bool send_parts(struct paxos_group *group,
 /*
  * Builds that do not know parts get such a value in one datagram, and IP
  * fragments it. It is encoded in one piece and then copied into single pages,
- * because softirq context cannot rely on finding many adjacent ones.
+ * because softirq context cannot rely on finding many adjacent ones. It is never
+ * encrypted: those builds do not know that either.
  */
 static bool send_fragmented(struct paxos_group *group,
 			    const struct paxos_message *message, size_t size)
@@ -246,7 +265,7 @@ void paxos_send(struct paxos_core *core, const struct paxos_message *message)
 		sent = send_whole(group, message, size);
 	else if (WARN_ON_ONCE(!paxos_part_possible(message)))
 		sent = false;
-	else if (path->version == 1)
+	else if (path->version == 1 && !send_key(group)->encryption)
 		sent = send_fragmented(group, message, size);
 	else
 		sent = send_parts(group, message,

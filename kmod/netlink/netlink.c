@@ -217,6 +217,8 @@ static int stats_get(struct sk_buff *skb, struct genl_info *info)
 	else
 		err = paxos_stats_put_net(answer,
 					  paxos_net(genl_info_net(info))->stats);
+	if (!err && !group && PAXOS_CAN_ENCRYPT)
+		err = nla_put_u8(answer, PAXOS_A_ENCRYPTION, PAXOS_NL_ENCRYPTION_YES);
 	if (WARN_ON_ONCE(err)) {
 		nlmsg_free(answer);
 		return err;

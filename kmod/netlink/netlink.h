@@ -15,6 +15,7 @@ struct paxos_change;
 struct paxos_endpoint;
 struct paxos_consumer;
 struct paxos_group;
+struct paxos_key;
 struct paxos_group_config;
 
 /* What a member's agent says in its heartbeats, as our agent reports it. */
@@ -197,6 +198,13 @@ int paxos_nl_consumer_feed(struct sk_buff *skb, struct genl_info *info);
 extern struct genl_family paxos_family;
 int paxos_netlink_init(void);
 void paxos_netlink_exit(void);
+
+/* keys.c: process context */
+int paxos_keys_parse(struct genl_info *info, const u8 *cluster, struct paxos_key **key,
+		     struct paxos_key **other);
+int paxos_keys_mode(struct genl_info *info, struct paxos_key *key, const struct paxos_key *old);
+/* keys.c: process context; paxos_net.mutex */
+void paxos_keys_swap(struct paxos_group *group, struct paxos_key *keys[2]);
 
 /* netlink_attr.c: process context */
 int paxos_attr_config(struct genl_info *info,

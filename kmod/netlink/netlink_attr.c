@@ -220,7 +220,6 @@ static int parse_settings(struct genl_info *info,
 	size = max_t(u32, PAXOS_LOG_DEFAULT, 2 * settings->window);
 	settings->log_size = u32_or(attrs[PAXOS_A_LOG_SIZE], size);
 	settings->bytes = u32_or(attrs[PAXOS_A_BYTES], PAXOS_BYTES_DEFAULT);
-	settings->payload = PAXOS_PAYLOAD_DEFAULT;
 
 	if (!is_power_of_2(settings->window))
 		return REFUSE(info, attrs[PAXOS_A_WINDOW], -EINVAL,
@@ -276,10 +275,10 @@ int paxos_attr_config(struct genl_info *info,
 	if (!config->endpoints[config->settings.self])
 		return REFUSE(info, attrs[PAXOS_A_SELF], -EINVAL,
 			      "this host is not one of the members");
-	config->key = paxos_key_new(nla_data(attrs[PAXOS_A_KEY]),
-				    config->cluster);
-	if (!config->key)
-		return paxos_no_memory(info);
+	err = paxos_keys_parse(info, config->cluster, &config->key, NULL) ?:
+	      paxos_keys_mode(info, config->key, NULL);
+	if (err)
+		return err;
 	if (attrs[PAXOS_A_EPOCH] && !nla_get_u32(attrs[PAXOS_A_EPOCH])) {
 		paxos_config_none(&config->config, voters | learners);
 		return 0;
@@ -362,11 +361,6 @@ static int parse_moves(struct genl_info *info, struct paxos_group *group,
 	return 0;
 }
 
-/* Readers under RCU see either the old or the new pointer. */
-#define SWAP(groups, pointer, new)					\
-	rcu_replace_pointer(pointer, new,				\
-			    lockdep_is_held(&(groups)->mutex))
-
 static void set_bytes(struct paxos_group *group, u32 bytes)
 {
 	bool more;
@@ -401,29 +395,6 @@ static void set_addresses(struct paxos_group *group,
 		paxos_routes_reset(group);
 }
 
-/* Make the keys of a GROUP_SET; @keys are freed by the caller in any case. */
-static int parse_keys(struct genl_info *info, const struct paxos_group *group,
-		      struct paxos_key *keys[2])
-{
-	static const int types[] = { PAXOS_A_KEY, PAXOS_A_OTHER_KEY };
-	struct nlattr *attr;
-	int i;
-
-	if (info->attrs[PAXOS_A_OTHER_KEY] && !info->attrs[PAXOS_A_KEY]) {
-		GENL_SET_ERR_MSG(info, "OtherKey requires Key");
-		return -EINVAL;
-	}
-	for (i = 0; i < 2; i++) {
-		attr = info->attrs[types[i]];
-		if (!attr)
-			continue;
-		keys[i] = paxos_key_new(nla_data(attr), group->cluster);
-		if (!keys[i])
-			return paxos_no_memory(info);
-	}
-	return 0;
-}
-
 int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = info->user_ptr[0];
@@ -434,7 +405,7 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 	unsigned int noio;
 	int i, err;
 
-	err = parse_keys(info, group, keys);
+	err = paxos_keys_parse(info, group->cluster, &keys[0], &keys[1]);
 	if (err)
 		goto out;
 	mutex_lock(&groups->mutex);
@@ -443,15 +414,14 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 		err = -ESHUTDOWN;
 	} else {
 		noio = memalloc_noio_save();
-		err = parse_moves(info, group, moved);
+		err = paxos_keys_mode(info, keys[0], rcu_dereference_raw(group->transport.key)) ?:
+		      parse_moves(info, group, moved);
 		memalloc_noio_restore(noio);
 	}
 	if (!err) {
 		set_addresses(group, moved, attrs[PAXOS_A_ROAMING]);
-		if (keys[0]) {
-			keys[0] = SWAP(groups, group->transport.key, keys[0]);
-			keys[1] = SWAP(groups, group->transport.other_key, keys[1]);
-		}
+		if (keys[0])
+			paxos_keys_swap(group, keys);
 		if (attrs[PAXOS_A_BYTES])
 			set_bytes(group, nla_get_u32(attrs[PAXOS_A_BYTES]));
 		if (attrs[PAXOS_A_DSCP])

@@ -7,10 +7,10 @@
 #include "narrowed.h"
 #include "refuse.h"
 
-/* Size of a GROUP_GET answer. A member takes up to 348 bytes, a consumer 88. */
-#define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 348 + \
+/* Size of a GROUP_GET answer. A member takes up to 356 bytes, a consumer 88. */
+#define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 356 + \
 			 PAXOS_NL_CONSUMERS_MAX * 96)
-#define STATUS_SIZE_USUAL(members)	(512 + (members) * 348)
+#define STATUS_SIZE_USUAL(members)	(512 + (members) * 356)
 /* How old a status may be when shown to users without privileges. */
 #define SHOWN_US	10000
 
@@ -69,17 +69,17 @@ static int self_put(struct sk_buff *skb, const struct paxos_core *core)
 			      core->incarnation);
 }
 
-/* If its kernel is silent: how long ago did its address send a wrong tag? */
-static int foreign_put(struct sk_buff *skb, const struct paxos_group *group,
-		       u8 id, u64 heard, u64 now)
+/* If its kernel is silent: how long ago did its address send what @attr is about? */
+static int foreign_put(struct sk_buff *skb, int attr, const unsigned long *noted,
+		       u64 heard, u64 now)
 {
-	unsigned long when = READ_ONCE(group->transport.foreign[id]);
+	unsigned long when = READ_ONCE(*noted);
 	unsigned int ago = jiffies_to_msecs(jiffies - when);
 
 	if (!when || ago >= PAXOS_FOREIGN_MS ||
 	    (heard && now < heard + PAXOS_SILENCE_US))
 		return 0;
-	return nla_put_u32(skb, PAXOS_A_MEMBER_OTHER_KEY, ago);
+	return nla_put_u32(skb, attr, ago);
 }
 
 static int member_put_path(struct sk_buff *skb, const struct paxos_path *path)
@@ -127,7 +127,10 @@ static int peer_put(struct sk_buff *skb, const struct paxos_group *group,
 	       member_put_interface(skb, group, id) ?:
 	       member_put_u64(skb, PAXOS_A_MEMBER_INSTANCE, peer->instance) ?:
 	       member_put_ago(skb, PAXOS_A_MEMBER_HEARD, heard, now) ?:
-	       foreign_put(skb, group, id, heard, now) ?:
+	       foreign_put(skb, PAXOS_A_MEMBER_OTHER_KEY, &group->transport.foreign[id],
+			   heard, now) ?:
+	       foreign_put(skb, PAXOS_A_MEMBER_OTHER_MODE, &group->transport.other_mode[id],
+			   heard, now) ?:
 	       member_put_ago(skb, PAXOS_A_MEMBER_AGENT_HEARD, seen->heard,
 			      now) ?:
 	       member_put_us(skb, PAXOS_A_MEMBER_RTT,
@@ -246,6 +249,9 @@ static int config_put(struct sk_buff *skb, const struct paxos_group *group)
 	    nla_put_u32(skb, PAXOS_A_WINDOW, settings->window) ||
 	    nla_put_u8(skb, PAXOS_A_ROAMING, group->transport.roaming) ||
 	    nla_put_u8(skb, PAXOS_A_DSCP, READ_ONCE(group->transport.dscp)) ||
+	    (PAXOS_CAN_ENCRYPT &&
+	     nla_put_u8(skb, PAXOS_A_ENCRYPTION,
+			rcu_dereference(group->transport.key)->encryption)) ||
 	    nla_put_u32(skb, PAXOS_A_LOG_SIZE, settings->log_size) ||
 	    nla_put_u32(skb, PAXOS_A_BYTES, settings->bytes))
 		return -EMSGSIZE;
