@@ -10,6 +10,10 @@
 
 #define DERIVED_KEY_SIZE 32
 
+/* Why programs refuse Encryption = send or yes. */
+#define CANNOT_ENCRYPT \
+	"the loaded module cannot encrypt: load a newer one, built for a kernel with CONFIG_CRYPTO_LIB_CHACHA20POLY1305, or set Encryption = no"
+
 enum derive_purpose {
 	DERIVE_DATAGRAMS,	/* between kernels */
 	DERIVE_HEARTBEATS,

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <sodium.h>
 #include <string.h>
 #include <time.h>
+#include "common/derive.h"
 #include "group.h"
 #include "key.h"
 #include "names.h"
@@ -235,15 +237,68 @@ static void put_member(struct nl_msg *request,
 	nla_nest_end(request, nest);
 }
 
-static struct nl_msg *add_request(struct kernel *kernel,
-				  const struct config *config)
+/* What the kernel's answer to STATS_GET or GROUP_GET says. */
+struct cipher {
+	bool supported;
+	uint8_t cluster[PAXOS_CLUSTER_SIZE];
+};
+
+static int take_cipher(struct nlmsghdr *message, void *arg)
+{
+	struct nlattr *attrs[PAXOS_A_MAX + 1];
+	struct cipher *cipher = arg;
+
+	if (kernel_parse(message, attrs))
+		return 0;
+	cipher->supported = attrs[PAXOS_A_ENCRYPTION];
+	if (attrs[PAXOS_A_CLUSTER])
+		nla_memcpy(cipher->cluster, attrs[PAXOS_A_CLUSTER], sizeof(cipher->cluster));
+	return 0;
+}
+
+/* Can the module do what @config asks for? @exists: ask the group, whose cluster counts. */
+static int ask_cipher(struct kernel *kernel, const struct config *config, bool exists,
+		      struct cipher *cipher)
+{
+	struct nl_msg *request = kernel_request(kernel, exists ? PAXOS_CMD_GROUP_GET :
+								 PAXOS_CMD_STATS_GET);
+
+	*cipher = (struct cipher){ 0 };
+	memcpy(cipher->cluster, config->cluster, sizeof(cipher->cluster));
+	if (exists)
+		nla_put_u32(request, PAXOS_A_GROUP, config->group);
+	if (kernel_call(kernel, request, REPLY_ONE, take_cipher, cipher))
+		return -1;
+	if (cipher->supported || config->encryption == PAXOS_NL_ENCRYPTION_NO)
+		return 0;
+	kernel_set_failure(kernel, &(struct failure){ EOPNOTSUPP, CANNOT_ENCRYPT, "" });
+	return -1;
+}
+
+static void put_key(struct nl_msg *request, const struct config *config,
+		    const struct cipher *cipher)
+{
+	uint8_t derived[PAXOS_CIPHER_KEY_SIZE];
+
+	nla_put(request, PAXOS_A_KEY, PAXOS_KEY_SIZE, config->key);
+	if (!cipher->supported)
+		return;
+	derive_key(derived, config->key, cipher->cluster, DERIVE_DATAGRAMS);
+	nla_put(request, PAXOS_A_CIPHER_KEY, sizeof(derived), derived);
+	sodium_memzero(derived, sizeof(derived));
+}
+
+static struct nl_msg *add_request(struct kernel *kernel, const struct config *config,
+				  const struct cipher *cipher)
 {
 	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_GROUP_ADD);
 	unsigned int i;
 
 	nla_put_u32(request, PAXOS_A_GROUP, config->group);
 	nla_put(request, PAXOS_A_CLUSTER, PAXOS_CLUSTER_SIZE, config->cluster);
-	nla_put(request, PAXOS_A_KEY, PAXOS_KEY_SIZE, config->key);
+	put_key(request, config, cipher);
+	if (config->encryption)
+		nla_put_u8(request, PAXOS_A_ENCRYPTION, config->encryption);
 	nla_put_u8(request, PAXOS_A_SELF, config->self);
 	nla_put_u8(request, PAXOS_A_DURABILITY, config->durability);
 	if (config->q1)
@@ -298,6 +353,7 @@ int run_group_add(const struct arguments *arguments)
 	bool start = argument(arguments, "start"), has_key;
 	struct config config = { 0 };
 	struct kernel *kernel;
+	struct cipher cipher;
 	int result;
 
 	if (read_common(arguments, &config, &has_key) ||
@@ -312,7 +368,8 @@ int run_group_add(const struct arguments *arguments)
 	kernel = view_connect(arguments);
 	if (!kernel)
 		return EXIT_ERROR;
-	result = kernel_call(kernel, add_request(kernel, &config), REPLY_ACK,
+	result = ask_cipher(kernel, &config, false, &cipher) ?:
+		 kernel_call(kernel, add_request(kernel, &config, &cipher), REPLY_ACK,
 			     NULL, NULL);
 	sodium_memzero(config.key, sizeof(config.key));
 	if (!result && start)
@@ -325,12 +382,35 @@ int run_group_add(const struct arguments *arguments)
 	return result;
 }
 
+/* @mode: set Encryption, too. Otherwise the group keeps its own. */
+static struct nl_msg *set_request(struct kernel *kernel, const struct config *config,
+				  const struct cipher *cipher, bool mode)
+{
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_GROUP_SET);
+	unsigned int i;
+
+	nla_put_u32(request, PAXOS_A_GROUP, config->group);
+	if (cipher)
+		put_key(request, config, cipher);
+	if (cipher && cipher->supported && mode)
+		nla_put_u8(request, PAXOS_A_ENCRYPTION, config->encryption);
+	if (config->bytes)
+		nla_put_u32(request, PAXOS_A_BYTES, config->bytes);
+	if (config->roaming)
+		nla_put_u8(request, PAXOS_A_ROAMING, config->roaming);
+	if (config->dscp)
+		nla_put_u8(request, PAXOS_A_DSCP, config->dscp);
+	for (i = 0; i < config->n_members; i++)
+		if (config->members[i].id != config->self)
+			put_member(request, &config->members[i], false);
+	return request;
+}
+
 int run_group_set(const struct arguments *arguments)
 {
 	struct config config = { 0 };
-	struct nl_msg *request;
 	struct kernel *kernel;
-	unsigned int i;
+	struct cipher cipher;
 	bool has_key;
 	int result;
 
@@ -341,20 +421,11 @@ int run_group_set(const struct arguments *arguments)
 	kernel = view_connect(arguments);
 	if (!kernel)
 		return EXIT_ERROR;
-	request = kernel_request(kernel, PAXOS_CMD_GROUP_SET);
-	nla_put_u32(request, PAXOS_A_GROUP, config.group);
-	if (has_key)
-		nla_put(request, PAXOS_A_KEY, PAXOS_KEY_SIZE, config.key);
-	if (config.bytes)
-		nla_put_u32(request, PAXOS_A_BYTES, config.bytes);
-	if (config.roaming)
-		nla_put_u8(request, PAXOS_A_ROAMING, config.roaming);
-	if (config.dscp)
-		nla_put_u8(request, PAXOS_A_DSCP, config.dscp);
-	for (i = 0; i < config.n_members; i++)
-		if (config.members[i].id != config.self)
-			put_member(request, &config.members[i], false);
-	result = kernel_call(kernel, request, REPLY_ACK, NULL, NULL);
+	result = has_key ? ask_cipher(kernel, &config, true, &cipher) : 0;
+	if (!result)
+		result = kernel_call(kernel, set_request(kernel, &config, has_key ? &cipher : NULL,
+							 argument(arguments, "config")),
+				     REPLY_ACK, NULL, NULL);
 	result = result ? view_complain(arguments, kernel, config.group) :
 			  report(config.group, "changed");
 	kernel_close(kernel);

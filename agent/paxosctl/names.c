@@ -85,6 +85,7 @@ struct nla_policy name_member_policy[PAXOS_A_MEMBER_MAX + 1] = {
 	[PAXOS_A_MEMBER_SAME] = { .type = NLA_U64 },
 	[PAXOS_A_MEMBER_DIFFERS] = { .type = NLA_U64 },
 	[PAXOS_A_MEMBER_OTHER_KEY] = { .type = NLA_U32 },
+	[PAXOS_A_MEMBER_OTHER_MODE] = { .type = NLA_U32 },
 	[PAXOS_A_MEMBER_PATH] = { .type = NLA_U32 },
 	[PAXOS_A_MEMBER_NARROW] = { .type = NLA_U8 },
 	[PAXOS_A_MEMBER_LACKS] = { .type = NLA_U64 },

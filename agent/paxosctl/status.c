@@ -480,6 +480,7 @@ void status_json_member(const struct group_view *view,
 	else
 		json_null("diverged_slot");
 	json_maybe("other_key_ms", member->other_key);
+	json_maybe("other_mode_ms", member->other_mode);
 	json_maybe("path_bytes", member->path);
 	json_bool("narrow", member->narrow);
 	json_maybe("lacks_record", member->lacks);

@@ -56,6 +56,7 @@ static int parse_member(struct nlattr *nest, struct member_view *member)
 	member->suspected = kernel_u8(attrs[PAXOS_A_MEMBER_SUSPECTED]);
 	member->same = kernel_u64(attrs[PAXOS_A_MEMBER_SAME]);
 	member->differs = kernel_u64(attrs[PAXOS_A_MEMBER_DIFFERS]);
+	member->other_mode = kernel_u32(attrs[PAXOS_A_MEMBER_OTHER_MODE]);
 	member->other_key = kernel_u32(attrs[PAXOS_A_MEMBER_OTHER_KEY]);
 	member->path = kernel_u32(attrs[PAXOS_A_MEMBER_PATH]);
 	member->narrow = kernel_u8(attrs[PAXOS_A_MEMBER_NARROW]).value;
@@ -267,22 +268,38 @@ const char *view_link_address(const struct member_view *member,
 	return link == 1 ? member->address : member->second;
 }
 
+/* List the members that may have another Encryption if @mode, else another key. */
+static unsigned int list_foreign(const struct group_view *view, bool mode, char ids[256])
+{
+	unsigned int i, n = 0;
+	size_t at = 0;
+
+	for (i = 0; i < view->n_members && at < 256; i++)
+		if (mode ? view->members[i].other_mode.known : view->members[i].other_key.known)
+			at += snprintf(ids + at, 256 - at, "%s%u",
+				       n++ ? ", " : "", view->members[i].id);
+	return n;
+}
+
 /* Anybody can fake another key, so this is only likely. */
 const char *view_other_key(const struct group_view *view,
 			   char text[VIEW_REASON_SIZE])
 {
-	unsigned int i, n = 0;
+	unsigned int n;
 	char ids[256];
-	size_t at = 0;
 
 	text[0] = '\0';
-	for (i = 0; i < view->n_members && at < sizeof(ids); i++)
-		if (view->members[i].other_key.known)
-			at += snprintf(ids + at, sizeof(ids) - at, "%s%u",
-				       n++ ? ", " : "", view->members[i].id);
-	if (n)
+	n = list_foreign(view, false, ids);
+	if (n) {
 		snprintf(text, VIEW_REASON_SIZE,
 			 "member%s %s may have another Key or Cluster than this host: make them the same in all configurations, then restart the agents whose configuration you changed",
+			 n > 1 ? "s" : "", ids);
+		return text;
+	}
+	n = list_foreign(view, true, ids);
+	if (n)
+		snprintf(text, VIEW_REASON_SIZE,
+			 "member%s %s may have another Encryption than this host: make it the same in all configurations, then restart the agents whose configuration you changed",
 			 n > 1 ? "s" : "", ids);
 	return text;
 }

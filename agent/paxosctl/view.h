@@ -30,6 +30,7 @@ struct member_view {
 	struct maybe suspected;
 	struct maybe same, differs;	/* slots: checksums equal, different */
 	struct maybe other_key;	/* ms since its address sent one */
+	struct maybe other_mode;	/* the same for another Encryption */
 	struct maybe path;	/* bytes of the largest datagram that arrives */
 	bool narrow;		/* not even 1232 do */
 	struct maybe lacks;	/* a record that its disk once held */
@@ -108,7 +109,7 @@ bool view_no_quorum(const struct group_view *view);
 void view_say_standing(const struct group_view *view,
 		       char reason[VIEW_REASON_SIZE]);
 /*
- * view_other_key - say which members may have another key, and what to do
+ * view_other_key - say which members may have another key or Encryption, and what to do
  *
  * Returns "" if none has. If this may be why nothing can be decided,
  * view_reason() ends with it.

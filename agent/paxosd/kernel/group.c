@@ -59,8 +59,7 @@ static int begin_with_keys(struct netlink *netlink, uint8_t cmd, const struct co
 	if (can < 0)
 		return can;
 	if (!can && config->encryption != PAXOS_NL_ENCRYPTION_NO) {
-		snprintf(netlink->error, sizeof(netlink->error),
-			 "the loaded module cannot encrypt: load a newer one, built for a kernel with CONFIG_CRYPTO_LIB_CHACHA20POLY1305, or set Encryption = no");
+		snprintf(netlink->error, sizeof(netlink->error), CANNOT_ENCRYPT);
 		return -EOPNOTSUPP;
 	}
 	message = netlink_begin(netlink, cmd, config->group);
