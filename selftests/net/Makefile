@@ -19,14 +19,15 @@ TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash
 	$(ROOT)/selftests/cluster/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking
-TEST_GEN_FILES += kv_churn scoped application elect enter tape
-LOCAL_HDRS := enter.h genl.h recording.h family.h families.h nlfuzz.h
+TEST_GEN_FILES += kv_churn scoped application elect enter tape sealer wiretap
+LOCAL_HDRS := enter.h genl.h recording.h family.h families.h nlfuzz.h seal.h
 TEST_FILES += consul.bash http installed.bash links.bash runbooks.awk
 TEST_FILES += $(ROOT)/agent/docs/operate.md $(ROOT)/agent/docs/upgrade.md
 
 CFLAGS += -O2 -g -std=gnu11 -D_GNU_SOURCE -Wall -Wextra
-$(OUTPUT)/flood: CFLAGS += -I$(ROOT)/kmod/shim -I$(ROOT)/kmod
-$(OUTPUT)/flood: LDLIBS += -lsodium
+SEALING := $(addprefix $(OUTPUT)/,flood sealer wiretap)
+$(SEALING): CFLAGS += $(addprefix -I$(ROOT)/,kmod/shim kmod uapi agent)
+$(SEALING): LDLIBS += -lsodium
 WAL := $(addprefix $(ROOT)/agent/paxosd/wal/,wal.c segment.c read.c format.c index.c trim.c \
 	file.c zero.c summary.c)
 $(OUTPUT)/logwrites: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd

@@ -3,7 +3,7 @@
  * Datagrams that must change nothing. Prints, as "REASON COUNT" lines, how
  * many of them the receiver has to have dropped for which reason.
  *
- * usage: flood [OPTION...] outsider|insider|recorded ADDRESS PORT
+ * usage: flood [OPTION...] outsider|insider|recorded|tamperer|babbler ADDRESS PORT
  *
  * It fails if anything comes back.
  *
@@ -11,13 +11,16 @@
  *   -g GROUP    its id                       -n COUNT    datagrams to send
  *   -f FROM     who the datagrams say sent them, -t TO: and to whom
  *   -s SEED     the same seed sends the same datagrams
+ *   -e          encrypt them
  *
  * An outsider has heard the group's datagrams but has no key: random bytes,
  * genuine datagrams cut, lengthened or with a bit flipped, whole ones under
  * another key, and some as large as UDP carries. An insider has the key and is
  * broken: the tag is right, one other thing is not. The Accept that all of them
  * start from has so high a ballot that its acceptance would show. Recorded are
- * right answers to Probes of long ago.
+ * right answers to Probes of long ago. A tamperer flips one bit after the other
+ * of the same datagram. A babbler has the key, and fills datagrams at random;
+ * its reason is "any".
  */
 
 #include <arpa/inet.h>
@@ -34,7 +37,7 @@
 #include <unistd.h>
 #include <asm/byteorder.h>
 #include "core/config.h"
-#include "core/wire.h"
+#include "seal.h"
 
 #define KEY_SIZE	16	/* of the group's key, and of the cluster id */
 #define VALUE_SIZE	600	/* of the largest value that is in an Accept */
@@ -45,12 +48,12 @@
 #define BALLOT		(1000000ULL << 8)
 
 enum reason { SHORT, LONG, VERSION, TYPE, MALFORMED, SENDER, ADDRESSEE,
-	      ELSEWHERE, GROUP, TAG, STALE, REASONS };
+	      ELSEWHERE, GROUP, TAG, STALE, ANY, REASONS };
 #define INSIDERS STALE	/* reasons that one who has the key may give */
 
 static const char * const names[REASONS] = {
 	"short", "long", "version", "type", "malformed", "sender",
-	"addressee", "elsewhere", "group", "tag", "stale",
+	"addressee", "elsewhere", "group", "tag", "stale", "any",
 };
 
 struct flood {
@@ -59,6 +62,7 @@ struct flood {
 	uint32_t group;
 	uint8_t from;
 	uint8_t to;
+	bool encrypts;
 	uint64_t random;
 	uint8_t datagram[UDP_MAX];
 	size_t len;
@@ -98,12 +102,27 @@ static struct paxos_wire_header *header(struct flood *flood)
 	return (struct paxos_wire_header *)flood->datagram;
 }
 
+static void encrypt_datagram(struct flood *flood)
+{
+	uint8_t derived[DERIVED_KEY_SIZE];
+
+	derive_key(derived, flood->key, flood->cluster, DERIVE_DATAGRAMS);
+	scribble(flood, 0, sizeof(header(flood)->tag));
+	scribble(flood, flood->len, flood->len + SEAL_SIZE);
+	seal(derived, flood->datagram, flood->len);
+	flood->len += SEAL_SIZE;
+}
+
 /* As the kernel derives the key of datagrams from the group's: kmod/net/auth.c */
 static void sign(struct flood *flood)
 {
 	uint8_t derived[KEY_SIZE], text[KEY_SIZE + 1];
 	unsigned int half;
 
+	if (flood->encrypts) {
+		encrypt_datagram(flood);
+		return;
+	}
 	memcpy(text, flood->cluster, KEY_SIZE);
 	for (half = 0; half < 2; half++) {
 		text[KEY_SIZE] = half;
@@ -114,10 +133,9 @@ static void sign(struct flood *flood)
 			 derived);
 }
 
-/* A genuine Accept for the first slot, of a value with a length of its own. */
-static void genuine(struct flood *flood)
+/* An Accept for the first slot, of @value bytes. It has no tag yet. */
+static void make_accept(struct flood *flood, uint32_t value)
 {
-	uint32_t value = draw(flood, VALUE_SIZE);
 	struct paxos_wire_item *item =
 		(struct paxos_wire_item *)(header(flood) + 1);
 
@@ -141,21 +159,30 @@ static void genuine(struct flood *flood)
 	item->kind = PAXOS_DATA;
 	item->member = flood->from;
 	memset(item->bytes, 'x', value);
+}
+
+static void genuine(struct flood *flood)
+{
+	make_accept(flood, draw(flood, VALUE_SIZE));
 	sign(flood);
 }
 
 /* What is wrong with a datagram that has no right tag, in the order of looks. */
 static enum reason look(struct flood *flood)
 {
+	const uint8_t version = header(flood)->version & ~PAXOS_WIRE_SEALED;
+
 	if (flood->len < sizeof(*header(flood)))
 		return SHORT;
-	if (!header(flood)->version ||
-	    header(flood)->version > PAXOS_WIRE_VERSION)
+	if (!version || version > PAXOS_WIRE_VERSION)
 		return VERSION;
 	if (header(flood)->group != cpu_to_le32(flood->group))
 		return GROUP;
 	if (flood->len > PAXOS_DATAGRAM_MAX)
 		return LONG;
+	if (header(flood)->version & PAXOS_WIRE_SEALED &&
+	    flood->len < sizeof(*header(flood)) + SEAL_SIZE)
+		return SHORT;
 	return TAG;
 }
 
@@ -180,7 +207,7 @@ static enum reason outsider(struct flood *flood, uint64_t number)
 	case 1:
 		flood->len = draw(flood, RANDOM_MAX);
 		scribble(flood, 0, flood->len);
-		header(flood)->version = 1;
+		header(flood)->version = flood->encrypts ? 1 | PAXOS_WIRE_SEALED : 1;
 		header(flood)->group = cpu_to_le32(flood->group);
 		break;
 	case 2:
@@ -212,7 +239,7 @@ static enum reason insider(struct flood *flood, uint64_t number)
 	enum reason reason;
 	size_t more;
 
-	genuine(flood);
+	make_accept(flood, draw(flood, VALUE_SIZE));
 	reason = number % INSIDERS;
 	switch (reason) {
 	case SHORT:
@@ -245,7 +272,8 @@ static enum reason insider(struct flood *flood, uint64_t number)
 		header(flood)->group = cpu_to_le32(flood->group + 1);
 		break;
 	default:
-		/* The tag itself, the right one but for its last bit. */
+		/* The tag itself, or the counter: the right one but for its last bit. */
+		sign(flood);
 		header(flood)->tag ^= cpu_to_le64(1ULL << 63);
 		return TAG;
 	}
@@ -272,6 +300,32 @@ static enum reason recorded(struct flood *flood, uint64_t number)
 	probe->incarnation = cpu_to_le64(1);
 	sign(flood);
 	return STALE;
+}
+
+static enum reason tamperer(struct flood *flood, uint64_t number)
+{
+	make_accept(flood, 8);
+	sign(flood);
+	number %= 8 * flood->len;
+	flood->datagram[number / 8] ^= 1 << number % 8;
+	return look(flood);
+}
+
+static enum reason babbler(struct flood *flood, uint64_t number)
+{
+	unsigned int i;
+
+	make_accept(flood, draw(flood, VALUE_SIZE));
+	header(flood)->version = 1 + draw(flood, PAXOS_WIRE_VERSION);
+	header(flood)->type = draw(flood, PAXOS_TYPES + 1);
+	header(flood)->from = number % 4 ? flood->from : draw(flood, 256);
+	flood->len = sizeof(*header(flood)) + draw(flood, flood->len);
+	if (number % 2)
+		scribble(flood, SEAL_CLEAR, flood->len);
+	for (i = draw(flood, 8); i; i--)
+		flood->datagram[SEAL_CLEAR + draw(flood, flood->len - SEAL_CLEAR)] = draw(flood, 256);
+	sign(flood);
+	return ANY;
 }
 
 static int connected(const char *address, const char *port)
@@ -314,7 +368,7 @@ int main(int argc, char **argv)
 	size_t length;
 	int option, fd;
 
-	while ((option = getopt(argc, argv, "k:c:g:n:f:t:s:")) != -1) {
+	while ((option = getopt(argc, argv, "k:c:g:n:f:t:s:e")) != -1) {
 		switch (option) {
 		case 'k':
 			if (sodium_base642bin(flood.key, KEY_SIZE, optarg,
@@ -346,6 +400,9 @@ int main(int argc, char **argv)
 		case 's':
 			flood.random = strtoull(optarg, NULL, 10);
 			break;
+		case 'e':
+			flood.encrypts = true;
+			break;
 		default:
 			return 1;
 		}
@@ -356,8 +413,12 @@ int main(int argc, char **argv)
 		next = insider;
 	if (argc - optind == 3 && !strcmp(argv[optind], "recorded"))
 		next = recorded;
+	if (argc - optind == 3 && !strcmp(argv[optind], "tamperer"))
+		next = tamperer;
+	if (argc - optind == 3 && !strcmp(argv[optind], "babbler"))
+		next = babbler;
 	if (!next)
-		fail("usage: flood [OPTION...] outsider|insider|recorded ADDRESS PORT");
+		fail("usage: flood [OPTION...] outsider|insider|recorded|tamperer|babbler ADDRESS PORT");
 
 	fd = connected(argv[optind + 1], argv[optind + 2]);
 	for (number = 0; number < count; number++) {

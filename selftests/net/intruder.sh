@@ -25,7 +25,7 @@ deepen_backlog() {
 	echo 100000 >"$sysctl"
 }
 
-# flood COUNT outsider|insider: from host 3 to host 1. Each datagram must show
+# flood COUNT WHO [-e]: from host 3 to host 1. Each datagram must show
 # in the drops of host 1, under the reason that the sender expects.
 flood() {
 	local count=$1 who=$2
@@ -34,7 +34,7 @@ flood() {
 	unmoved 1 >"$work/before"
 	drops 1 >"$work/drops-before"
 	logged on 3 flood -k "$(config_of 1 Key)" -c "$(config_of 1 Cluster)" \
-		-f 2 -t 1 -n "$count" -s 1 "$who" "$(address_of 1)" 7400 |
+		-f 2 -t 1 -n "$count" -s 1 "${@:3}" "$who" "$(address_of 1)" 7400 |
 		sort >"$work/sent"
 	awk '{ sum += $2 } END { exit sum != '"$count"' }' "$work/sent"
 	until_true all_are_counted
@@ -44,12 +44,12 @@ flood() {
 all_are_counted() {
 	drops 1 >"$work/drops-after"
 	awk -v sent="$work/sent" '
-	FILENAME ~ /before$/ { drops[$1] -= $2 }
-	FILENAME ~ /after$/ { drops[$1] += $2 }
+	FILENAME ~ /before$/ { drops[$1] -= $2; drops["any"] -= $2 }
+	FILENAME ~ /after$/ { drops[$1] += $2; drops["any"] += $2 }
 	FILENAME == sent { drops[$1] -= $2; expected[$1]; print }
 	END {
 		for (reason in expected)
-			if (drops[reason]) {
+			if (reason == "any" ? drops[reason] < 0 : drops[reason]) {
 				print reason ": " drops[reason] " too many"
 				bad = 1
 			}
@@ -107,10 +107,19 @@ says() {
 
 datagrams_over_IPv6_change_nothing_either() {
 	cluster down
-	cluster up 3 -6
+	cluster up 3 -6 --set Encryption=send
 	lead 1
 	flood "$(scaled 10000 1000)" outsider
 	flood "$(scaled 10000 1000)" insider
+}
+
+# The tamperer's datagram has 128 bytes, and the babbler's include broken parts.
+nor_do_encrypted_ones() {
+	flood "$(scaled 10000 1000)" outsider -e
+	flood "$(scaled 10000 500)" insider -e
+	flood 1024 tamperer -e
+	flood "$(scaled 20000 1000)" babbler -e
+	on 3 paxosctl propose 'after the flood'
 }
 
 run_tests \
@@ -118,4 +127,5 @@ run_tests \
 	broken_datagrams_with_the_right_tag_change_nothing \
 	and_the_group_still_decides \
 	a_member_with_the_wrong_key_is_not_heard \
-	datagrams_over_IPv6_change_nothing_either
+	datagrams_over_IPv6_change_nothing_either \
+	nor_do_encrypted_ones

@@ -226,6 +226,8 @@ static uint64_t paxos_number(struct fuzz *fuzz, unsigned int type)
 					 PAXOS_NL_DURABILITY_SYNC;
 	case PAXOS_A_EPOCH:
 		return 1;
+	case PAXOS_A_ENCRYPTION:	/* mostly so that both hosts hear each other */
+		return (fuzz->group + one_in(fuzz, 4)) % 3;
 	case PAXOS_A_Q1:
 	case PAXOS_A_Q2:
 		return members(fuzz) / 2 + 1;

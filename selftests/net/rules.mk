@@ -1,20 +1,22 @@
 # SPDX-License-Identifier: GPL-2.0
 # What the namespace tests need beside the tools.
 NET_HELPERS := $(addprefix $(B)/net/,burst failover flood glance herald nlsend nlfuzz logwrites notified journaled recorder kv_burst kv_recorder udplisten)
-NET_HELPERS += $(B)/net/kv_churn $(B)/net/enter $(B)/net/tape $(B)/net/scoped
+NET_HELPERS += $(B)/net/kv_churn $(B)/net/enter $(B)/net/tape $(B)/net/scoped $(B)/net/sealer $(B)/net/wiretap
+NET_SEALING := flood sealer wiretap
 TEST_PROGRAMS += $(NET_HELPERS)
 
 $(NET_HELPERS): $(B)/%: $(call fast,selftests/%)
 	$(call link,$(NET_LIBS))
 
-NET_NETLINK := $(filter-out %/enter %/flood %/herald %/logwrites %/tape,$(NET_HELPERS))
+NET_NETLINK := $(filter-out %/enter %/herald %/logwrites %/tape \
+	$(addprefix %/,$(NET_SEALING)),$(NET_HELPERS))
 $(NET_NETLINK): $(call fast,selftests/net/genl)
 $(NET_NETLINK): NET_LIBS := -lmnl
 $(B)/net/nlfuzz: $(call fast,$(addprefix selftests/net/nlfuzz_,message answer scope))
 $(B)/net/recorder $(B)/net/kv_recorder: $(call fast,selftests/net/recording)
 
-$(call fast,selftests/net/flood): BASE_CFLAGS = $(CORE_CFLAGS)
-$(B)/net/flood $(B)/net/herald: NET_LIBS := -lsodium
+$(call fast,$(NET_SEALING:%=selftests/net/%)): BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent
+$(NET_SEALING:%=$(B)/net/%) $(B)/net/herald: NET_LIBS := -lsodium
 
 # $(call archive,NAME): the static libNAME, if this system has it.
 archive = $(filter /%,$(shell $(CC) -print-file-name=lib$(1).a))
