@@ -4,6 +4,7 @@
 # Recorded heartbeats deceive nobody, and agents whose Encryption does not fit say so.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
+# shellcheck source-path=SCRIPTDIR source=reload.bash
 . "$here/reload.bash"
 
 hears() { quietly_on "$1" paxosctl -j detector | grep "\"member\":$2,\"heard\":true"; }
@@ -66,7 +67,7 @@ a_reload_that_would_cut_a_member_off_is_refused() {
 	shows 1 ', partly encrypted'
 	shows 1 'member 2 last sent plain'
 	# The leader's agent has this connection encrypted.
-	on 2 paxosctl level 1
+	on 2 paxosctl member demote -t "${PATIENCE}s" 3
 	encrypts 2 send
 	until_true not shows 1 'last sent plain'
 	encrypts 1 yes

@@ -93,10 +93,17 @@ a_directory_that_holds_other_things_is_refused() {
 		paxosd join "$work/strange.conf"
 }
 
+a_new_cluster_encrypts() {
+	unshare -mn sh -ec "ip link set lo up; mount -t tmpfs none /var/lib
+		paxosd init $work/new.conf 127.0.0.1"
+	grep -x 'Encryption = yes' "$work/new.conf"
+}
+
 run_tests \
 	init_makes_a_log_once \
 	join_makes_a_log_once \
 	a_join_that_was_cut_short_is_finished \
 	a_members_log_does_not_join_and_a_guests_is_no_first_members \
 	another_members_log_is_refused \
-	a_directory_that_holds_other_things_is_refused
+	a_directory_that_holds_other_things_is_refused \
+	a_new_cluster_encrypts
