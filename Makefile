@@ -223,7 +223,7 @@ check-consul: WHAT = $$(scripts/check --list check ci | awk '/consul/ { print $$
 	consul-patroni
 check-kubernetes: WHAT = kubernetes kubernetes-storage
 check-deb: WHAT = deb
-check-debian: WHAT = debian-packages
+check-debian: WHAT = debian-packages debian-gateways
 check-fresh: WHAT = fresh
 $(CHECKS):
 	@$(CHECK) $(WHAT)
@@ -272,6 +272,7 @@ install-programs: $(call built,$(PROGRAMS))
 		$(DESTDIR)$(PREFIX)/share/paxos \
 		$(DESTDIR)$(PREFIX)/lib/systemd/system \
 		$(DESTDIR)$(PREFIX)/lib/systemd/system-generators \
+		$(DESTDIR)$(PREFIX)/lib/sysusers.d \
 		$(DESTDIR)$(PREFIX)/lib/udev/rules.d \
 		$(DESTDIR)$(PREFIX)/lib/modules-load.d
 	install -d -m 700 $(DESTDIR)$(SYSCONFDIR)/paxos
@@ -292,6 +293,8 @@ install-programs: $(call built,$(PROGRAMS))
 	sed '$(PLACES)' agent/paxosd/paxosd-generator >$(DESTDIR)$(GENERATOR)
 	chmod 755 $(DESTDIR)$(GENERATOR)
 	echo paxos >$(DESTDIR)$(PREFIX)/lib/modules-load.d/paxos.conf
+	install -m 644 agent/gateway/sysusers.conf $(DESTDIR)$(PREFIX)/lib/sysusers.d/paxos.conf
+	$(if $(DESTDIR)$(filter-out /usr /usr/local,$(PREFIX)),,-systemd-sysusers paxos.conf)
 
 # An ARCH in the environment is meant for the kernel, which has other names.
 deb:
@@ -313,7 +316,7 @@ uninstall: uninstall-manual uninstall-lib
 		$(addprefix share/bash-completion/completions/,paxosctl paxosd) \
 		$(addprefix lib/systemd/system/,$(notdir $(call agent,*.service))) \
 		share/paxos/alerts.yml lib/udev/rules.d/51-paxos-dlm.rules \
-		lib/modules-load.d/paxos.conf) \
+		lib/modules-load.d/paxos.conf lib/sysusers.d/paxos.conf) \
 		$(DESTDIR)$(GENERATOR)
 	for dir in $(addprefix $(DESTDIR)$(PREFIX)/share/,doc/paxos paxos); do \
 		! [ -d $$dir ] || rmdir --ignore-fail-on-non-empty $$dir || exit; \

@@ -352,7 +352,7 @@ int config_time(const char *value, uint32_t min, uint32_t max,
 
 static ssize_t read_bytes(struct config_lines *file, char *bytes)
 {
-	const int fd = open(file->path, O_RDONLY | O_CLOEXEC);
+	const int fd = file->open ? file->open(file->path) : open(file->path, O_RDONLY | O_CLOEXEC);
 	struct stat status;
 	ssize_t length;
 

@@ -12,8 +12,9 @@
 
 /**
  * struct config_lines - one reading of one file
- * @path, @error, @size, @secret: set by the caller
+ * @path, @error, @size, @secret, @open: set by the caller
  * @secret: what to show instead of a line that holds a secret; NULL: show it
+ * @open: returns a descriptor for @path, or -1 with errno; NULL: open(2)
  * @text: the file as plain text, of @length
  * @lines: 1-based, as written; @n_lines
  * @line: number of the line that is being read
@@ -26,6 +27,7 @@ struct config_lines {
 	char *error;
 	size_t size;
 	const char *(*secret)(const char *line);
+	int (*open)(const char *path);
 
 	char *text;
 	size_t length;

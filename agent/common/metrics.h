@@ -47,12 +47,15 @@ void metrics_totals(struct metrics_page *page, double sum, uint64_t count);
  * @path: "": no metrics are wanted
  * @fill: prints the page, in the thread. False: there is nothing to report yet
  * @context: for @fill
+ * @write, @remove: replace whole_file_write() and unlink(), unless they are NULL
  * @stop: becomes readable when the thread has to end
  */
 struct metrics_file {
 	const char *path;
 	bool (*fill)(FILE *out, void *context);
 	void *context;
+	int (*write)(const char *path, const char *text, size_t size);
+	int (*remove)(const char *path);
 	int stop;
 	pthread_t thread;
 	bool runs;

@@ -20,7 +20,7 @@ static int write_page(const struct metrics_file *file, bool *failing)
 	FILE *out = open_memstream(&text, &size);
 	const bool filled = out && file->fill(out, file->context);
 	const bool failed = !out || fclose(out) ||
-			    (filled && whole_file_write(file->path, text, size));
+			    (filled && (file->write ?: whole_file_write)(file->path, text, size));
 
 	if (failed && !*failing)
 		say_warning("cannot write %s: %s", file->path, strerror(errno));
@@ -37,7 +37,7 @@ void metrics_renew(const struct metrics_file *file)
 	while (poll(&stop, 1, write_page(file, &failing)) <= 0)
 		;
 	/* Outdated metrics are worse than none. */
-	unlink(file->path);
+	(file->remove ?: unlink)(file->path);
 }
 
 static void *run(void *file)

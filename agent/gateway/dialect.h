@@ -14,6 +14,7 @@ struct http1;
 struct metrics_page;
 struct paxos_item;
 struct protocol;
+struct scope;
 struct wire_counters;
 
 /**
@@ -22,6 +23,8 @@ struct wire_counters;
  * @title: the same as it is written in a sentence
  * @program: "paxos-etcd"
  * @file, @listen, @port, @prefix: the defaults
+ * @spare_id: its user and group id if there is no user @program. systemd and Debian assign
+ *	neither 65520 nor the 13 ids after it
  * @level: the feature level that the group must have before anything is served
  * @connections: how many clients it serves at a time
  * @files: that it opens besides, if they are more than a few
@@ -34,6 +37,10 @@ struct wire_counters;
  * @stopped, @no_leader, @too_large: errors, in the words that clients look for
  * @first_keys: sets the FIRST_KEYS puts that a new store gets along with the claim of Prefix,
  *	so that both take one revision. May be NULL
+ * @scope: adds what it needs of the store besides Prefix (store/scope.h). May be NULL
+ * @delegate: allows what else the broker does for it (privsep/broker.h). May be NULL
+ * @bind: opens its other sockets, while it still has privileges. Starts no thread, and returns
+ *	as @open. May be NULL
  * @open: does what can fail at the start, and writes nothing: Prefix is not claimed yet. Returns
  *	0, or an exit status with a sentence in @error
  * @reload, @leave: SIGHUP has come; the gateway stops. These three may be NULL
@@ -49,6 +56,7 @@ struct dialect {
 	const char *listen;
 	uint16_t port;
 	const char *prefix;
+	unsigned int spare_id;
 	uint8_t level;
 	unsigned int connections;
 	unsigned int files;
@@ -64,6 +72,9 @@ struct dialect {
 	const char *no_leader;
 	const char *too_large;
 	void (*first_keys)(struct gateway *gateway, struct paxos_item *puts);
+	void (*scope)(struct scope *scope, const struct settings *settings);
+	void (*delegate)(const struct settings *settings);
+	int (*bind)(struct gateway *gateway, char *error, size_t size);
 	int (*open)(struct gateway *gateway, char *error, size_t size);
 	void (*reload)(void);
 	void (*leave)(void);

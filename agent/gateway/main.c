@@ -15,6 +15,8 @@
 #include "gateway/net/tls_proof.h"
 #include "gateway/net/tls_reload.h"
 #include "gateway/net/wire.h"
+#include "gateway/privsep/paths.h"
+#include "gateway/privsep/privsep.h"
 #include "gateway/store/claim.h"
 #include "gateway/store/leader.h"
 #include "gateway/store/store.h"
@@ -24,7 +26,9 @@
 #define LEAVE_US 2000000	/* for calls that are under way */
 #define AGAIN_US 1000000
 
-static struct metrics_file metrics = { .fill = metrics_fill };
+static struct metrics_file metrics = {
+	.fill = metrics_fill, .write = paths_write, .remove = paths_remove,
+};
 
 static int take_signal(sd_event_source *source, int fd, uint32_t revents,
 		       void *context)
@@ -58,15 +62,25 @@ static int wait_for_store(struct gateway *gateway, char *error, size_t size)
 	return result;
 }
 
+/* What needs privileges. It starts no thread, and reads nothing from clients. */
+static int prepare(struct gateway *gateway, char *error, size_t size)
+{
+	if (wire_start(gateway, error, size))
+		return EXIT_FAILURE;
+	return tls_reload_start(gateway, error, size) ?: wait_for_store(gateway, error, size) ?:
+	       listen_start(gateway, error, size) ?:
+	       dialect.bind ? dialect.bind(gateway, error, size) : 0;
+}
+
 /* A start that fails must leave nothing in the store, so whatever can fail precedes the claim. */
 static int start(struct gateway *gateway, char *error, size_t size)
 {
-	int result;
+	int result = prepare(gateway, error, size) ?: privsep_drop(gateway, error, size);
 
-	if (wire_start(gateway, error, size))
-		return EXIT_FAILURE;
-	result = tls_reload_start(gateway, error, size) ?: wait_for_store(gateway, error, size) ?:
-		 listen_start(gateway, error, size);
+	if (result)
+		return result;
+	daemon_say_apart("clients");
+	result = tls_reload_watch(error, size);
 	if (!result && (leader_start(gateway) || usage_start(gateway) < 0)) {
 		snprintf(error, size, "cannot start a timer");
 		result = EXIT_FAILURE;
@@ -171,7 +185,8 @@ int main(int argc, char **argv)
 	bool check;
 
 	path = daemon_arguments(argc, argv, dialect.program, dialect.file, &check);
-	if (settings_read(&gateway.settings, path, error, sizeof(error))) {
+	if (settings_read(&gateway.settings, path, error, sizeof(error)) ||
+	    privsep_configure(&gateway.settings, error, sizeof(error))) {
 		say_error("%s", error);
 		return check ? EXIT_FAILURE : EXIT_REFUSES;
 	}
@@ -183,14 +198,18 @@ int main(int argc, char **argv)
 	gateway.level = dialect.level;
 	say_with_times();
 	signals = daemon_signals(SIGHUP);
-	daemon_say_apart("clients");
+	if (privsep_start(&gateway, error, sizeof(error))) {
+		say_error("%s", error);
+		return EXIT_FAILURE;
+	}
 	if (sd_event_default(&gateway.event) < 0 ||
 	    sd_event_add_io(gateway.event, NULL, signals, EPOLLIN, take_signal,
-			    &gateway) < 0) {
+			    &gateway) < 0 || privsep_watch(&gateway) < 0) {
 		say_error("cannot create an event loop");
 		return EXIT_FAILURE;
 	}
 	result = run(&gateway);
+	privsep_stop();
 	sd_event_unref(gateway.event);
 	settings_free(&gateway.settings);
 	say_end();

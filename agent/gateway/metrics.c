@@ -103,6 +103,11 @@ bool metrics_fill(FILE *out, void *context)
 	add_refusals(&page);
 	add_usage(&page, counters);
 	add_tls(&page, counters);
+	metrics_single(&page, "store_narrowed", "gauge",
+		       "1 if the kernel confines the gateway to its own keys.", counters->store_narrowed);
+	metrics_single(&page, "runs_as_root", "gauge",
+		       "1 if the gateway could not leave root, and handles clients as that user.",
+		       counters->runs_as_root);
 	/* A gateway that is killed leaves its last page behind. */
 	metrics_single(&page, "written_timestamp_seconds", "gauge",
 		       "When the gateway wrote this page.", time(NULL));

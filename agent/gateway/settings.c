@@ -18,6 +18,14 @@ const char *settings_group(struct settings *settings, const char *value)
 	return config_set_group(&settings->group, value);
 }
 
+const char *settings_user(struct settings *settings, const char *value)
+{
+	if (!value[0] || strlen(value) >= sizeof(settings->user))
+		return "the name of a user";
+	strcpy(settings->user, value);
+	return NULL;
+}
+
 static const char *add_place(char **places, unsigned int *n, const char *value)
 {
 	char place[PLACE_SIZE];

@@ -19,6 +19,7 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
  * struct settings - what the file says
  * @path: of the file
  * @group: 0: see service_group()
+ * @user: that handles clients; "": the default
  * @listen: list of @n_listen: places, as place.h describes them
  * @metrics_listen: likewise
  * @allow_plaintext: also beyond loopback
@@ -35,6 +36,7 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
 struct settings {
 	const char *path;
 	uint32_t group;
+	char user[SETTINGS_TEXT];
 	char *listen[SETTINGS_LIST];
 	unsigned int n_listen;
 	char *metrics_listen[SETTINGS_LIST];
@@ -66,6 +68,7 @@ const char *settings_path(char path[PATH_MAX], const char *value);
 
 /* For the dialect's table: the keys that every gateway has. */
 const char *settings_group(struct settings *settings, const char *value);
+const char *settings_user(struct settings *settings, const char *value);
 const char *settings_listen(struct settings *settings, const char *value);
 const char *settings_metrics_listen(struct settings *settings, const char *value);
 const char *settings_allow_plaintext(struct settings *settings, const char *value);

@@ -22,7 +22,7 @@ TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified jou
 TEST_GEN_FILES += kv_churn scoped application elect enter tape sealer wiretap
 LOCAL_HDRS := enter.h genl.h recording.h family.h families.h nlfuzz.h seal.h
 TEST_FILES += consul.bash http installed.bash links.bash runbooks.awk
-TEST_FILES += $(ROOT)/agent/docs/operate.md $(ROOT)/agent/docs/upgrade.md
+TEST_FILES += $(ROOT)/agent/docs/operate.md $(ROOT)/agent/docs/upgrade.md $(ROOT)/agent/docs/security.md
 
 CFLAGS += -O2 -g -std=gnu11 -D_GNU_SOURCE -Wall -Wextra
 SEALING := $(addprefix $(OUTPUT)/,flood sealer wiretap)

@@ -62,6 +62,43 @@ a_value_may_have_512_KiB() {
 	until_true has_large_value 2
 }
 
+# as_gateway LINE: on host 1, with the ids of its gateway.
+as_gateway() {
+	local id
+	id=$(awk '/^Uid:/ { print $2 }' "/proc/$(<"$work/gateway-1")/status")
+	shell 1 "setpriv --reuid $id --regid $id --clear-groups $1"
+}
+
+it_serves_without_privileges() {
+	local status
+	status=/proc/$(<"$work/gateway-1")/status
+	not grep -E '^(Cap(Inh|Prm|Eff|Bnd|Amb):.*[1-9a-f]|[UG]id:.*\s0(\s|$))' "$status"
+	as_gateway 'paxosctl status'
+	refused 1 'Permission denied' as_gateway "cat $CONF"
+	refused '[1-9]*' CAP_NET_ADMIN as_gateway 'paxosctl log'
+	refused '[1-9]*' 'CAP_NET_ADMIN|only root' as_gateway 'paxosctl snapshot save /tmp/snapshot'
+	# Consul's copy of this service is attached to a lease that is not the gateway's.
+	spawn 1 paxosctl service register native 10.77.0.1:81
+	until_true shows 2 catalog/service/native '"ServicePort":81'
+	stop_spawned
+	until_true shows 2 catalog/service/native '^\[\]'
+}
+
+has_dropped() { quietly_on 1 nft list table inet paxos_gateways | grep 'packets [1-9]'; }
+
+the_firewall_rule_of_the_manual_admits_only_root() {
+	local page=$top/agent/docs/security.md
+	need nft
+	[ -e "$page" ] || page=$here/security.md
+	sed -n '/^table inet paxos_gateways/,/^}/p' "$page" | on 1 nft -f -
+	shows 1 status/leader 10.77
+	not has_dropped
+	spawn 1 setpriv --reuid 1000 bash -c 'exec 3<>/dev/tcp/127.0.0.1/8500'
+	until_true has_dropped
+	stop_spawned
+	on 1 nft delete table inet paxos_gateways
+}
+
 an_http_check_runs_in_a_process_without_capabilities() {
 	local probe
 	mkdir "$work/site"
@@ -70,7 +107,7 @@ an_http_check_runs_in_a_process_without_capabilities() {
 	until_true puts 1 agent/service/register \
 		'{"Name": "site", "Check": {"HTTP": "http://127.0.0.1:8080/", "Interval": "2s"}}'
 	until_true shows 2 health/checks/site '"Status":"passing"'
-	probe=$(pgrep -P "$(<"$work/gateway-1")" -f paxos-consul-probe)
+	probe=$(pgrep -P "$(pgrep -P "$(<"$work/gateway-1")")" -f paxos-consul-probe)
 	grep -E '^(Cap|NoNewPrivs)' "/proc/$probe/status" | tee "$work/privileges"
 	not grep -E '^Cap(Inh|Prm|Eff|Amb):.*[1-9a-f]' "$work/privileges"
 	grep -q '^NoNewPrivs:.1' "$work/privileges"
@@ -142,6 +179,8 @@ keys_locks_services_and_checks_survive_a_restart_of_all_hosts() {
 run_tests \
 	it_serves_http_and_dns_on_loopback_without_configuration \
 	a_value_may_have_512_KiB \
+	it_serves_without_privileges \
+	the_firewall_rule_of_the_manual_admits_only_root \
 	an_http_check_runs_in_a_process_without_capabilities \
 	a_host_that_is_cut_off_ends_its_blocking_queries_and_loses_its_locks \
 	its_services_turn_critical_elsewhere \

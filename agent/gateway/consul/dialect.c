@@ -14,6 +14,7 @@
 #include "native.h"
 #include "options.h"
 #include "presence.h"
+#include "privileged.h"
 #include "query.h"
 #include "reap.h"
 #include "session.h"
@@ -45,14 +46,19 @@ static bool find_address(void)
 	return true;
 }
 
-static int open_all(struct gateway *gateway, char *error, size_t size)
+static int bind_all(struct gateway *gateway, char *error, size_t size)
 {
 	consul = gateway;
 	if (consul->wire->exposed && !consul->settings.tokens && !options.allow_anonymous) {
 		snprintf(error, size, "the socket unit " OPTIONS_OPEN);
 		return EXIT_REFUSES;
 	}
-	if (sodium_init() < 0 || timers_start(consul->event) < 0) {
+	return dns_listen(error, size);
+}
+
+static int open_all(struct gateway *gateway, char *error, size_t size)
+{
+	if (sodium_init() < 0 || timers_start(gateway->event) < 0) {
 		snprintf(error, size, "cannot start a timer");
 		return EXIT_FAILURE;
 	}
@@ -66,7 +72,8 @@ static int open_all(struct gateway *gateway, char *error, size_t size)
 	reap_start();
 	queries_start();
 	native_start();
-	return dns_start(error, size) ?: agent_start(error, size);
+	dns_start();
+	return agent_start(error, size);
 }
 
 static void leave(void)
@@ -119,6 +126,7 @@ const struct dialect dialect = {
 	.listen = "127.0.0.1:8500",
 	.port = 8500,
 	.prefix = PAXOS_KEYS_CONSUL,
+	.spare_id = 65523,
 	.level = 4,
 	/* Each blocking query has its own. */
 	.connections = 16384,
@@ -133,6 +141,9 @@ const struct dialect dialect = {
 	.metrics = stats_metrics,
 	.stopped = "the gateway is stopping",
 	.too_large = "the request is too large",
+	.scope = privileged_scope,
+	.delegate = privileged_allow,
+	.bind = bind_all,
 	.open = open_all,
 	.reload = agent_reload,
 	.leave = leave,

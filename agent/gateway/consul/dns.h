@@ -8,8 +8,9 @@
 
 struct metrics_page;
 
-/* 0, or an exit status with a sentence in @error. */
-int dns_start(char *error, size_t size);
+/* Open the sockets. 0, or an exit status with a sentence in @error. */
+int dns_listen(char *error, size_t size);
+void dns_start(void);
 /* May be called in another thread. */
 void dns_metrics(struct metrics_page *page);
 

@@ -175,6 +175,7 @@ static const char *set_allow_anonymous(struct settings *settings, const char *va
 
 const struct config_key options_keys[] = {
 	{ "Group", 0, settings_group },
+	{ "User", 0, settings_user },
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
 	{ "AllowPlaintext", 0, settings_allow_plaintext },
 	{ "AllowAnonymous", 0, set_allow_anonymous },

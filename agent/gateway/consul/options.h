@@ -34,7 +34,7 @@ struct options {
 #define OPTIONS_SERVICES "/etc/paxos/consul.d"
 #define OPTIONS_OPEN \
 	"lets anyone on other hosts change all keys and services: set TokenFile, or ClientCA with https://, or AllowAnonymous = yes"
-#define OPTIONS_KEYS	 26
+#define OPTIONS_KEYS	 27
 
 extern const struct config_key options_keys[];
 /* For dialect.complete. */

@@ -1,40 +1,34 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <fcntl.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "backup.h"
-#include "common/control_snapshot.h"
 #include "common/snapshot_seal.h"
 #include "common/wrong.h"
+#include "gateway/privsep/broker.h"
 
 _Static_assert(BACKUP_PIECE % SEAL_ALIGN == 0, "the zeros are in one piece");
 
-int backup_open(struct backup *backup, uint32_t group, uint64_t least,
-		const atomic_bool *cancelled)
+int backup_open(struct backup *backup, uint64_t least, const atomic_bool *cancelled)
 {
-	const struct control_wait wait = {
-		.ms = CONTROL_SNAPSHOT_MS, .idle = true, .cancelled = cancelled,
-	};
+	const struct broker_request request = { .op = BROKER_SNAPSHOT, .cancelled = cancelled };
 	const size_t size = sizeof(backup->error);
-	struct control_snapshot answer;
+	struct broker_answer answer;
 	char *error = backup->error;
 	struct stat status;
 
-	backup->fd = -1;
-	if (control_take_snapshot(group, &wait, &answer, error, size))
-		return -1;
-	if (answer.lost)
-		return wrong(error, size, "this host's state directory is gone");
-	if (answer.slot < least)
+	broker_ask(&request, &answer);
+	backup->fd = answer.fd;
+	if (answer.error)
+		return wrong(error, size, "%s", answer.text[0] ? answer.text : strerror(answer.error));
+	if (answer.number < least)
 		return wrong(error, size,
 			     "this host's snapshot is incomplete: see paxosctl status");
-	backup->fd = control_open_snapshot(&answer, error, size);
-	if (backup->fd < 0)
-		return -1;
 	if (fstat(backup->fd, &status))
 		return wrong(error, size, "cannot read it: %s", strerror(errno));
-	backup->slot = answer.slot;
+	backup->slot = answer.number;
 	backup->size = status.st_size;
 	backup->left = seal_hash_offset(backup->size);
 	backup->ended = false;

@@ -36,8 +36,7 @@ struct backup {
 };
 
 /* It must include the slot @least. backup_close() follows in either case. */
-int backup_open(struct backup *backup, uint32_t group, uint64_t least,
-		const atomic_bool *cancelled);
+int backup_open(struct backup *backup, uint64_t least, const atomic_bool *cancelled);
 int backup_read(struct backup *backup);
 void backup_close(struct backup *backup);
 

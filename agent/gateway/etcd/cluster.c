@@ -21,7 +21,6 @@
  * The second kind is used only while nothing shows that there are several prefixes.
  */
 
-#define URLS	 "etcd-urls/"
 #define OWN_URL	 "of/%u/%s"
 #define ID_SIZE	 16
 #define URL_KEY	 (ID_SIZE + SETTINGS_TEXT)

@@ -2,6 +2,8 @@
 #ifndef _PAXOS_ETCD_CLUSTER_H
 #define _PAXOS_ETCD_CLUSTER_H
 
+#define URLS "etcd-urls/"	/* see cluster.c */
+
 struct gateway;
 struct paxos_item;
 

@@ -10,6 +10,7 @@
 #include "gateway/settings.h"
 #include "http.h"
 #include "pages.h"
+#include "privileged.h"
 
 #define PROGRESS_MS 600000	/* as in etcd */
 
@@ -39,6 +40,7 @@ static const char *set_progress(struct settings *settings, const char *value)
 
 static const struct config_key keys[] = {
 	{ "Group", 0, settings_group },
+	{ "User", 0, settings_user },
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
 	{ "AllowPlaintext", 0, settings_allow_plaintext },
 	{ "Certificate", CONFIG_PATH, settings_certificate },
@@ -131,6 +133,7 @@ const struct dialect dialect = {
 	.listen = "/run/paxos-etcd/etcd.sock",
 	.port = 2379,
 	.prefix = PAXOS_KEYS_ETCD,
+	.spare_id = 65521,
 	.connections = WIRE_CONNECTIONS,
 	.protocol = &http2,
 	.preface = "PRI",	/* which is no method of HTTP/1 */
@@ -144,6 +147,8 @@ const struct dialect dialect = {
 	.no_leader = "etcdserver: no leader",
 	.too_large = "etcdserver: request is too large",
 	.first_keys = cluster_first_keys,
+	.scope = privileged_scope,
+	.delegate = privileged_allow,
 	.request = take_request,
 	.refuse = http_refuse,
 };

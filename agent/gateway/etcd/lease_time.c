@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* One batch of questions is under way at a time; those that come meanwhile form the next. */
 #include <endian.h>
-#include "common/control.h"
-#include "common/lease_times.h"
 #include "gateway/gateway.h"
+#include "gateway/privsep/broker.h"
 #include "gateway/store/group.h"
 #include "gateway/store/store.h"
 #include "gateway/worker.h"
@@ -11,18 +10,17 @@
 
 /*
  * @first, @last: all unanswered questions, oldest first. The first @n of them are in
- * @request, which the worker owns along with @answers and @failed.
+ * @questions, which the worker owns along with @leader and @answer.
  */
 static struct {
 	struct gateway *gateway;
 	struct worker *worker;
 	struct lease_time *first, *last;
 	struct job job;
-	uint32_t group;
+	uint8_t leader;
 	unsigned int n;
-	struct control_leases request;
-	__le64 answers[LEASE_TIMES_MAX];
-	bool failed;
+	struct lease_question questions[LEASE_TIMES_MAX];
+	struct broker_answer answer;
 } batch;
 
 static void finish_first(uint64_t answer)
@@ -45,8 +43,10 @@ static void finish_all(void)
 static void batch_run(struct job *job)
 {
 	(void)job;
-	batch.failed = control_ask_leases(batch.group, &batch.request, batch.n,
-					  batch.answers);
+	broker_ask(&(struct broker_request){
+		.op = BROKER_LEASE_TIMES, .number = batch.leader,
+		.bytes = batch.questions, .length = batch.n * sizeof(*batch.questions),
+	}, &batch.answer);
 }
 
 static void batch_start(void);
@@ -57,10 +57,10 @@ static void batch_done(struct job *job)
 
 	(void)job;
 	/* A long queue must not wait for one timeout after another. */
-	if (batch.failed)
+	if (batch.answer.error)
 		finish_all();
-	for (i = 0; !batch.failed && i < batch.n; i++)
-		finish_first(le64toh(batch.answers[i]));
+	for (i = 0; !batch.answer.error && i < batch.n; i++)
+		finish_first(le64toh(batch.answer.times[i]));
 	batch.n = 0;
 	if (batch.first)
 		batch_start();
@@ -79,13 +79,11 @@ static void batch_start(void)
 		return;
 	}
 	for (time = batch.first; time && batch.n < LEASE_TIMES_MAX; time = time->next)
-		batch.request.questions[batch.n++] = (struct lease_question){
+		batch.questions[batch.n++] = (struct lease_question){
 			.lease = htole64(time->lease),
 			.renewed = htole64(time->renewed),
 		};
-	batch.group = group->number;
-	batch.request.version = CONTROL_VERSION;
-	batch.request.leader = group->leader;
+	batch.leader = group->leader;
 	batch.job.run = batch_run;
 	batch.job.done = batch_done;
 	worker_add(batch.worker, &batch.job);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Maintenance.Snapshot. After a barrier, this host has applied every acknowledged write.
- * A worker then has the agent take a snapshot, and reads a piece of the file whenever
+ * A worker then has the broker fetch a snapshot, and reads a piece of the file whenever
  * the client has room for one.
  */
 #include "answer.h"
@@ -9,7 +9,6 @@
 #include "gateway/etcd/grpc/fields.h"
 #include "gateway/refusal.h"
 #include "gateway/store/consistency.h"
-#include "gateway/store/group.h"
 #include "gateway/worker.h"
 #include "snapshot.h"
 
@@ -39,7 +38,6 @@ struct transfer {
 	struct call *call;
 	struct worker *worker;
 	sd_event_source *stalled;
-	uint32_t group;
 	uint64_t least;
 	bool busy;
 	bool working;
@@ -104,8 +102,7 @@ static void run_open(struct job *job)
 {
 	struct transfer *transfer = transfer_of(job);
 
-	transfer->failed = backup_open(&transfer->backup, transfer->group,
-				       transfer->least, &job->cancelled) ||
+	transfer->failed = backup_open(&transfer->backup, transfer->least, &job->cancelled) ||
 			   backup_read(&transfer->backup);
 }
 
@@ -203,7 +200,6 @@ void snapshot_take(struct call *call, const void *request)
 	}
 	transfer->busy = true;
 	transfer->call = call;
-	transfer->group = store_group(gateway->store)->number;
 	transfer->backup.fd = -1;
 	*call_context(call) = transfer;
 	store_revision(gateway->store, &transfer->ask, READ_LATEST, take_barrier);

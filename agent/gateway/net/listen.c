@@ -17,12 +17,14 @@
 #include "common/say.h"
 #include "connection.h"
 #include "gateway/dialect.h"
+#include "gateway/privsep/paths.h"
 #include "gateway/refusal.h"
 #include "listen.h"
 #include "place.h"
 
 #define BACKLOG 1024
-#define FILES	(dialect.connections + WIRE_SURPLUS + dialect.files + 64)
+#define STORE	64	/* sockets: see paxos_client_narrow() */
+#define FILES	(dialect.connections + WIRE_SURPLUS + dialect.files + STORE + 64)
 
 union place {
 	struct sockaddr any;
@@ -297,7 +299,7 @@ static void allow_files(void)
 	setrlimit(RLIMIT_NOFILE, &files);
 	if (files.rlim_cur == FILES)
 		return;
-	client_files = files.rlim_cur / 8 * 7;
+	client_files = files.rlim_cur > STORE ? (files.rlim_cur - STORE) / 8 * 7 : 0;
 	say_warning("only %lu files may be open: more clients than that are turned away (LimitNOFILE=%u)",
 		    (unsigned long)files.rlim_cur, FILES);
 }
@@ -400,7 +402,7 @@ void listen_stop(struct gateway *gateway)
 		if (!getsockname(fd, &place.any, &length) &&
 		    place.any.sa_family == AF_UNIX &&
 		    place.path.sun_path[0] == '/' && !wire->given)
-			unlink(place.path.sun_path);
+			paths_remove(place.path.sun_path);
 		sd_event_source_disable_unref(source);
 	}
 }

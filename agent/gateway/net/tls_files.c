@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -9,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "common/plain_text.h"
+#include "gateway/privsep/paths.h"
 #include "tls_files.h"
 
 #define FILE_MIB    4
@@ -75,11 +75,13 @@ static int read_open(struct reading *reading, int fd)
 
 static int read_file(struct reading *reading, const char *key, const char *path)
 {
-	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	const int fd = paths_open(path);
 	int result;
 
 	reading->key = key;
 	reading->path = path;
+	if (fd < 0 && errno == PATHS_IRREGULAR)
+		return fault(reading, "this is not a regular file");
 	if (fd < 0)
 		return fault(reading, "cannot read the file: %s", strerror(errno));
 	forget_content(reading);

@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include "common/daemon.h"
 #include "common/say.h"
+#include "gateway/privsep/paths.h"
 #include "tls_files.h"
 #include "tls_proof.h"
 #include "tls_reload.h"
@@ -63,7 +64,7 @@ static void take_stamp(struct stamp *stamp)
 
 	memset(stamp, 0, sizeof(*stamp));
 	for (i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
-		if (!paths[i][0] || stat(paths[i], &status))
+		if (!paths[i][0] || paths_stat(paths[i], &status))
 			continue;
 		stamp->files[i].device = status.st_dev;
 		stamp->files[i].inode = status.st_ino;
@@ -155,6 +156,12 @@ static int take_fresh(sd_event_source *source, int fd, uint32_t revents, void *w
 	return 0;
 }
 
+static int cannot_watch(int why, char *error, size_t size)
+{
+	snprintf(error, size, "cannot watch the certificates: %s", strerror(why));
+	return EXIT_FAILURE;
+}
+
 int tls_reload_start(struct gateway *gateway, char *error, size_t size)
 {
 	struct tls_files *files;
@@ -177,18 +184,23 @@ int tls_reload_start(struct gateway *gateway, char *error, size_t size)
 	result = reload.wake < 0 || reload.ready < 0 ? -errno :
 		 sd_event_add_io(gateway->event, &reload.source, reload.ready, EPOLLIN,
 				 take_fresh, gateway->wire);
-	if (result >= 0)
-		result = -pthread_create(&reload.thread, NULL, watch_files, NULL);
-	reload.runs = !result;
-	if (reload.runs)
+	return result < 0 ? cannot_watch(-result, error, size) : 0;
+}
+
+int tls_reload_watch(char *error, size_t size)
+{
+	int result;
+
+	if (!reload.source)
 		return 0;
-	snprintf(error, size, "cannot watch the certificates: %s", strerror(-result));
-	return EXIT_FAILURE;
+	result = pthread_create(&reload.thread, NULL, watch_files, NULL);
+	reload.runs = !result;
+	return result ? cannot_watch(result, error, size) : 0;
 }
 
 void tls_reload_now(void)
 {
-	if (reload.runs)
+	if (reload.source)
 		eventfd_write(reload.wake, 1);
 }
 

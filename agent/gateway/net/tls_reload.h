@@ -11,6 +11,8 @@
  * in @error.
  */
 int tls_reload_start(struct gateway *gateway, char *error, size_t size);
+/* Start the thread. Returns as above. */
+int tls_reload_watch(char *error, size_t size);
 /* Read them again, even if they seem unchanged. */
 void tls_reload_now(void);
 void tls_reload_stop(struct gateway *gateway);

@@ -8,6 +8,7 @@
 #include "gateway/dialect.h"
 #include "gateway/gateway.h"
 #include "group.h"
+#include "scope.h"
 
 /* No Prefix begins with a slash. Each new claim also puts this key itself. */
 #define CLAIMS	   "/gateways/"
@@ -191,13 +192,27 @@ static void claim_read(void)
 	}, claim_listed);
 }
 
+static void claim_key(char key[CLAIM_SIZE], const struct settings *settings)
+{
+	snprintf(key, CLAIM_SIZE, CLAIMS "%s/%.64s", dialect.name, settings->prefix);
+}
+
+void claim_scope(struct scope *scope, const struct settings *settings)
+{
+	char key[CLAIM_SIZE];
+
+	claim_key(key, settings);
+	scope_add(scope, CLAIMS, SCOPE_READ);
+	scope_add(scope, CLAIMS, SCOPE_WRITE_KEY);
+	scope_add(scope, key, SCOPE_WRITE_KEY);
+}
+
 int claim_start(struct gateway *gateway, char *error, size_t size)
 {
 	uint64_t start, now;
 
 	claim = (struct claim){ .gateway = gateway, .waited_for = true };
-	snprintf(claim.key, sizeof(claim.key), CLAIMS "%s/%.64s", dialect.name,
-		 gateway->settings.prefix);
+	claim_key(claim.key, &gateway->settings);
 	claim_read();
 	sd_event_now(gateway->event, CLOCK_MONOTONIC, &start);
 	for (now = start; now < start + START_US && !claim.settled && !gateway->stops &&

@@ -10,6 +10,11 @@
 #include <stddef.h>
 
 struct gateway;
+struct scope;
+struct settings;
+
+/* Add the keys that claiming needs. */
+void claim_scope(struct scope *scope, const struct settings *settings);
 
 /*
  * Returns 0, or an exit status with a sentence in @error. It waits only briefly for a quorum. If

@@ -88,14 +88,14 @@ int group_read(struct group *group, struct netlink *netlink, char *error,
 	return EXIT_FAILURE;
 }
 
-int group_transfer(const struct group *group, uint8_t to, uint32_t ms)
+int group_transfer(uint32_t group, uint8_t to, uint32_t ms)
 {
 	struct nlmsghdr *message;
 	struct netlink netlink;
 	int error = netlink_open(&netlink);
 
 	if (!error) {
-		message = netlink_begin(&netlink, PAXOS_CMD_TRANSFER, group->number);
+		message = netlink_begin(&netlink, PAXOS_CMD_TRANSFER, group);
 		mnl_attr_put_u8(message, PAXOS_A_LEADER, to);
 		mnl_attr_put_u32(message, PAXOS_A_TIMEOUT, ms);
 		error = netlink_ask(&netlink, NULL, NULL);

@@ -58,6 +58,6 @@ static inline bool group_in_cluster(const struct group *group, const struct clus
 int group_read(struct group *group, struct netlink *netlink, char *error,
 	       size_t size);
 /* Start handing the lead over. Returns 0, or the error of PAXOS_CMD_TRANSFER. */
-int group_transfer(const struct group *group, uint8_t to, uint32_t ms);
+int group_transfer(uint32_t group, uint8_t to, uint32_t ms);
 
 #endif

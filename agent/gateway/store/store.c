@@ -10,6 +10,7 @@
 #include "lib/module_missing.h"
 #include "lib/yield.h"
 #include "rescue.h"
+#include "scope.h"
 #include "store.h"
 
 #define GROUP_US 10000	/* how long the group's status is used */
@@ -124,7 +125,8 @@ static void answered(void *context, const struct paxos_result *answer)
 	};
 	struct store_call *call = context;
 
-	if (answer->error == -ENOPROTOOPT) {
+	/* -EBADFD: it is back, but has forgotten the scope of our sockets. */
+	if (answer->error == -ENOPROTOOPT || answer->error == -EBADFD) {
 		call->store->gateway->lost = true;
 		call->store->gateway->stops = true;
 	}
@@ -297,7 +299,8 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 	}
 	store->group.number = gateway->settings.group;
 	store->group.config = gateway->settings.path;
-	result = group_read(&store->group, &store->status, error, size);
+	result = gateway->choose_group ? gateway->choose_group(&store->group.number, error, size) : 0;
+	result = result ?: group_read(&store->group, &store->status, error, size);
 	if (result)
 		return result;
 	if (store->group.too_old) {
@@ -332,6 +335,11 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 	/* From now on, never undo an rmmod. */
 	paxos_client_set_autoload(store->client, false);
 	return 0;
+}
+
+int store_narrow(struct store *store, const struct scope *scope)
+{
+	return paxos_client_narrow(store->client, scope->prefixes, scope->n, scope->rights);
 }
 
 void store_stop(struct gateway *gateway)

@@ -17,6 +17,7 @@
 struct gateway;
 struct group;
 struct rescue;
+struct scope;
 struct store;
 struct store_call;
 
@@ -42,6 +43,8 @@ struct store_call {
 /* 0, or an exit status with a sentence in @error. */
 int store_start(struct gateway *gateway, char *error, size_t size);
 void store_stop(struct gateway *gateway);
+/* As paxos_client_narrow(). */
+int store_narrow(struct store *store, const struct scope *scope);
 
 /* The longest key that this host's module can look for. */
 size_t store_key_max(const struct store *store);

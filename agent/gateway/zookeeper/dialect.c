@@ -8,6 +8,7 @@
 #include "gateway/dialect.h"
 #include "gateway/foreign.h"
 #include "gateway/net/monitor.h"
+#include "gateway/privsep/paths.h"
 #include "login.h"
 #include "options.h"
 #include "reap.h"
@@ -86,6 +87,7 @@ static const char *set_remove_realm(struct settings *settings, const char *value
 
 static const struct config_key keys[] = {
 	{ "Group", 0, settings_group },
+	{ "User", 0, settings_user },
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
 	{ "AllowPlaintext", 0, settings_allow_plaintext },
 	{ "Certificate", CONFIG_PATH, settings_certificate },
@@ -142,6 +144,13 @@ static const char *complete(struct settings *settings)
 	return options_sasl() ? exchanges_start() : NULL;
 }
 
+static void delegate(const struct settings *settings)
+{
+	(void)settings;
+	paths_allow(options.sasl_users, PATH_READ, NULL);
+	paths_allow(options.keytab, PATH_READ, NULL);
+}
+
 /* Requests are not calls here: see verbs[]. */
 const struct method methods[] = { { .path = NULL } };
 
@@ -167,6 +176,7 @@ const struct dialect dialect = {
 	.listen = "127.0.0.1:2181",
 	.port = 2181,
 	.prefix = PAXOS_KEYS_ZOOKEEPER,
+	.spare_id = 65522,
 	.level = 4,
 	.connections = WIRE_CONNECTIONS,
 	.protocol = &zookeeper,
@@ -179,6 +189,7 @@ const struct dialect dialect = {
 	.metrics = stats_metrics,
 	.stopped = "the gateway is stopping",
 	.too_large = "the request is too large",
+	.delegate = delegate,
 	.leave = logins_stop,
 	.request = take_request,
 	.refuse = monitor_refuse,

@@ -5,8 +5,11 @@
 #include <sasl/saslplug.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <unistd.h>
 #include "common/plain_text.h"
 #include "exchange.h"
+#include "gateway/privsep/paths.h"
 #include "options.h"
 #include "users.h"
 
@@ -16,6 +19,8 @@
 #define CALLBACK(id, function) { id, (int (*)(void))(void (*)(void))(function), NULL }
 
 static gss_cred_id_t keytab;
+/* Kerberos opens a keytab by its name at each login. So it gets a copy that this user can read. */
+static int keytab_copy = -1;
 /* The one whose step is running. */
 static struct exchange *current;
 
@@ -86,9 +91,9 @@ static bool exchange_has(const char *mechanism)
 }
 
 /* Without a name, tickets for any of its principals are accepted, and DNS plays no part. */
-static bool exchange_open_keytab(char *error, size_t size)
+static bool exchange_acquire(const char *path, char *error, size_t size)
 {
-	gss_key_value_element_desc element = { "keytab", options.keytab };
+	gss_key_value_element_desc element = { "keytab", path };
 	const gss_key_value_set_desc from = { 1, &element };
 	gss_buffer_desc text = GSS_C_EMPTY_BUFFER;
 	OM_uint32 minor, ignored, more = 0;
@@ -101,6 +106,41 @@ static bool exchange_open_keytab(char *error, size_t size)
 		 text.value ? (const char *)text.value : "");
 	gss_release_buffer(&ignored, &text);
 	return false;
+}
+
+/* If this fails, the copy has no keys. */
+static bool exchange_copy_keytab(void)
+{
+	const int fd = ftruncate(keytab_copy, 0) ? -1 : paths_open(options.keytab);
+	char block[4096];
+	off_t at = 0;
+	ssize_t n;
+
+	if (fd < 0)
+		return false;
+	while ((n = read(fd, block, sizeof(block))) > 0 && pwrite(keytab_copy, block, n, at) == n)
+		at += n;
+	explicit_bzero(block, sizeof(block));
+	close(fd);
+	return !n;
+}
+
+static bool exchange_open_keytab(char *error, size_t size)
+{
+	OM_uint32 ignored;
+	char copy[32];
+
+	/* The original first, so that an error names it. */
+	if (!exchange_acquire(options.keytab, error, size))
+		return false;
+	gss_release_cred(&ignored, &keytab);
+	keytab_copy = memfd_create("keytab", MFD_CLOEXEC);
+	if (keytab_copy < 0 || !exchange_copy_keytab()) {
+		snprintf(error, size, "cannot copy KerberosKeytab: %m");
+		return false;
+	}
+	snprintf(copy, sizeof(copy), "/proc/self/fd/%d", keytab_copy);
+	return exchange_acquire(copy, error, size);
 }
 
 const char *exchanges_start(void)
@@ -180,6 +220,8 @@ static bool exchange_begin(struct exchange *exchange, struct bytes token)
 	else if (!exchange->kerberos && !options.sasl_users[0])
 		exchange_fail(exchange, EXCHANGE_REFUSED,
 			      "it wants SASL with DIGEST-MD5, but SASLUserFile is not set");
+	else if (exchange->kerberos && !exchange_copy_keytab())
+		exchange_fail(exchange, EXCHANGE_BROKEN, "cannot read KerberosKeytab");
 	else if (sasl_server_new(SERVICE, HOST, NULL, NULL, NULL, NULL, SASL_SUCCESS_DATA,
 				 &exchange->sasl) ||
 		 sasl_setprop(exchange->sasl, SASL_SEC_PROPS, &no_layer) ||

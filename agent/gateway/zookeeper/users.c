@@ -2,6 +2,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include "common/config_lines.h"
+#include "gateway/privsep/paths.h"
 #include "options.h"
 #include "users.h"
 
@@ -34,7 +35,8 @@ static int users_take(void *context, char *line)
 bool users_find(const char *user, char password[PASSWORD_SIZE], char *error, size_t size)
 {
 	struct search search = {
-		{ .path = options.sasl_users, .error = error, .size = size }, user, password,
+		{ .path = options.sasl_users, .error = error, .size = size, .open = paths_open },
+		user, password,
 	};
 	int result;
 

@@ -8,8 +8,10 @@
 #include <string.h>
 #include "echo.h"
 #include "gateway/etcd/cluster.h"
+#include "gateway/etcd/privileged.h"
 #include "gateway/store/claim.h"
 #include "gateway/store/leader.h"
+#include "gateway/store/scope.h"
 #include "gateway/store/usage.h"
 #include "gateway/store/store.h"
 
@@ -66,6 +68,22 @@ int claim_start(struct gateway *gateway, char *error, size_t size)
 void cluster_first_keys(struct gateway *gateway, struct paxos_item *puts)
 {
 	(void)gateway, (void)puts;
+}
+
+int scope_narrow(struct gateway *gateway)
+{
+	(void)gateway;
+	return 0;
+}
+
+void privileged_scope(struct scope *scope, const struct settings *settings)
+{
+	(void)scope, (void)settings;
+}
+
+void privileged_allow(const struct settings *settings)
+{
+	(void)settings;
 }
 
 int usage_start(struct gateway *gateway)

@@ -20,6 +20,15 @@ BUILD = Path(__file__).resolve().parents[3] / "build"
 PATIENCE = 120
 
 
+def children(pid: int) -> list[int]:
+    found = []
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if b"\nPPid:\t%d\n" % pid in (process / "status").read_bytes():
+                found.append(int(process.name))
+    return found
+
+
 class Server:
     """A process that can be started again on the same port."""
 
@@ -91,6 +100,12 @@ class Gateway(Server):
     def restart(self) -> None:
         self.stop()
         self.start()
+
+    def broker(self) -> int:
+        """The pid of its privileged process."""
+        assert self.process
+        pid, = children(self.process.pid)
+        return pid
 
     def check(self, status: int | None, expected: int) -> None:
         if status is not None and (status != expected

@@ -30,6 +30,10 @@ class Turns:
         self.too_long: list[str] = []
         self.counts = gateway.config.with_suffix(".turns")
         self.offset = 0
+        # The gateway opens it for each turn, as its own user.
+        self.counts.parent.chmod(0o711)
+        self.counts.touch()
+        self.counts.chmod(0o666)
         wrapper = gateway.config.with_suffix(".sh")
         wrapper.write_text("#!/bin/sh\n" + shlex.join([
             "exec", "env", f"GLIBC_TUNABLES={TUNABLES}", "valgrind", "--quiet", "--tool=callgrind",

@@ -20,7 +20,7 @@ unit-lib: $(LIB_TESTS)
 # The fuzzer of paxos-zookeeper uses the same sockets, in real time.
 FUZZ_ZOOKEEPER := $(addprefix selftests/kmod/fuzz/,zookeeper zookeeper_make) \
 	selftests/agent/lib/sockets $(basename $(FAKE_SOURCES) $(KV_SOURCES) \
-	$(filter-out %/main %/group %/service_group %/netlink kmod/%,$(ZOOKEEPER_SOURCES)))
+	$(filter-out %/main %/privsep %/group %/service_group %/netlink kmod/%,$(ZOOKEEPER_SOURCES)))
 FUZZ_ZOOKEEPER_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
 FUZZ_ZOOKEEPER_LIBS := -lcmocka $(ZOOKEEPER_LIBS) $(call wrap,$(SOCKET_WRAPS))
 FUZZ_TARGETS += $(B)/fuzz/fuzz-zookeeper

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <strings.h>
 #include <sys/stat.h>
@@ -9,6 +7,7 @@
 #include "checks.h"
 #include "common/plain_text.h"
 #include "files.h"
+#include "gateway/privsep/paths.h"
 
 /* Of one file, and of all records with their keys, which must fit in one transaction. */
 #define BYTES_MOST (1024 * 1024)
@@ -26,10 +25,9 @@ static bool has_suffix(const char *name, const char *suffix)
 	return !strcasecmp(strrchr(name, '.') ?: "", suffix);
 }
 
-static int is_definition(const struct dirent *entry)
+bool files_is_definition(const char *name)
 {
-	return entry->d_name[0] != '.' &&
-	       (has_suffix(entry->d_name, ".json") || has_suffix(entry->d_name, ".hcl"));
+	return name[0] != '.' && (has_suffix(name, ".json") || has_suffix(name, ".hcl"));
 }
 
 static bool read_bytes(int fd, struct buffer *bytes, struct fault *fault)
@@ -38,9 +36,9 @@ static bool read_bytes(int fd, struct buffer *bytes, struct fault *fault)
 	char block[4096];
 	ssize_t n;
 
-	if (fd < 0 || fstat(fd, &status))
+	if (fd < 0 ? errno != PATHS_IRREGULAR : fstat(fd, &status))
 		return fault_set(fault, 500, "%m");
-	if (!S_ISREG(status.st_mode))
+	if (fd < 0 || !S_ISREG(status.st_mode))
 		return fault_set(fault, 500, "not a regular file");
 	while ((n = read(fd, block, sizeof(block))) > 0) {
 		buffer_add(bytes, block, n);
@@ -92,7 +90,6 @@ static json_t *parse(const char *bytes, size_t length, struct fault *fault)
 
 static json_t *load(const char *name, struct fault *fault)
 {
-	char path[PATH_MAX + NAME_MAX + 1];
 	struct buffer bytes = { 0 };
 	json_t *json = NULL;
 	int fd;
@@ -101,8 +98,7 @@ static json_t *load(const char *name, struct fault *fault)
 		fault_set(fault, 500, "HCL is not supported: write the definitions as JSON");
 		return NULL;
 	}
-	snprintf(path, sizeof(path), "%s/%s", options.services, name);
-	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	fd = paths_open_in(options.services, name);
 	if (read_bytes(fd, &bytes, fault))
 		json = parse((const char *)buffer_at(&bytes), bytes.length, fault);
 	if (fd >= 0)
@@ -165,16 +161,15 @@ json_t *files_read(char error[FILES_ERROR])
 {
 	struct reading reading = { .records = json_object(), .origins = json_object(), .file = "" };
 	char text[PATH_MAX + FILES_ERROR];
-	struct dirent **entries = NULL;
-	int i, n;
+	char *names = paths_list(options.services, files_is_definition);
+	const char *name;
 
-	n = scandir(options.services, &entries, is_definition, alphasort);
-	if (n < 0 && (errno != ENOENT || strcmp(options.services, OPTIONS_SERVICES)))
+	if (!names && (errno != ENOENT || strcmp(options.services, OPTIONS_SERVICES)))
 		fault_set(&reading.fault, 500, "cannot read ServiceDirectory: %m");
 	if (!reading.records)
 		fault_set(&reading.fault, 500, "out of memory");
-	for (i = 0; i < n && !reading.fault.code; i++)
-		read_file(&reading, entries[i]->d_name);
+	for (name = names ?: ""; *name && !reading.fault.code; name += strlen(name) + 1)
+		read_file(&reading, name);
 	if (reading.fault.code || !check_references(&reading)) {
 		snprintf(text, sizeof(text), "%s/%s: %s", options.services, reading.file,
 			 reading.fault.text);
@@ -182,9 +177,7 @@ json_t *files_read(char error[FILES_ERROR])
 		json_decref(reading.records);
 		reading.records = NULL;
 	}
-	for (i = 0; i < n; i++)
-		free(entries[i]);
-	free(entries);
+	free(names);
 	json_decref(reading.origins);
 	return reading.records;
 }

@@ -3,6 +3,7 @@
 #define _PAXOS_CONSUL_AGENT_FILES_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
 #define FILES_ERROR 1024
 
@@ -11,5 +12,7 @@
  * the cause in @error, escaped for the log.
  */
 json_t *files_read(char error[FILES_ERROR]);
+/* Is a file of that name read? */
+bool files_is_definition(const char *name);
 
 #endif

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <libgen.h>
-#include <signal.h>
-#include <spawn.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include "common/metrics.h"
 #include "common/say.h"
 #include "gateway/consul/options.h"
 #include "gateway/net/timer.h"
-#include "gateway/worker.h"
+#include "gateway/privsep/broker.h"
 #include "prober.h"
 
 #define RESTART_US (SECOND / 2)
@@ -19,57 +15,11 @@
 static struct {
 	void (*answered)(const struct probe_result *result);
 	void (*lost)(void);
-	struct worker *worker;
 	sd_event_source *source;
 	uint64_t next_start;
 	atomic_ulong starts;
 	bool quiet;
 } prober;
-
-/* Starting a program waits for the disk, so a worker does it. Orders wait in the socket. */
-static struct {
-	struct job job;
-	char path[PATH_MAX + sizeof(PROBE_PROGRAM)];
-	int socket, error;
-	bool busy;
-} launch = { .path = PROBE_PROGRAM };
-
-static int spawn(void)
-{
-	char *const arguments[2] = { launch.path }, *const environment[1] = { NULL };
-	posix_spawn_file_actions_t actions;
-	char self[PATH_MAX] = "";
-	int error;
-
-	if (readlink("/proc/self/exe", self, sizeof(self) - 1) < 0)
-		return errno;
-	snprintf(launch.path, sizeof(launch.path), "%s/" PROBE_PROGRAM, dirname(self));
-	error = posix_spawn_file_actions_init(&actions);
-	if (error)
-		return error;
-	error = posix_spawn_file_actions_adddup2(&actions, launch.socket, STDIN_FILENO) ?:
-		posix_spawn(NULL, launch.path, &actions, NULL, arguments, environment);
-	posix_spawn_file_actions_destroy(&actions);
-	return error;
-}
-
-static void launch_run(struct job *job)
-{
-	(void)job;
-	launch.error = spawn();
-}
-
-static void launch_done(struct job *job)
-{
-	(void)job;
-	close(launch.socket);
-	launch.busy = false;
-	if (launch.error && !prober.quiet) {
-		say_error("TCP, HTTP and gRPC checks fail: cannot start %s: %s", launch.path,
-			  strerror(launch.error));
-		prober.quiet = true;
-	}
-}
 
 void prober_abandon(const char *why)
 {
@@ -99,30 +49,25 @@ static int take_result(sd_event_source *source, int fd, uint32_t revents, void *
 	return 0;
 }
 
+/* Orders wait in the socket until the broker has started the probe. */
 static int start_process(void)
 {
-	int ends[2], error;
+	int socket, error;
 
-	if (launch.busy || consul->stops || timer_now() < prober.next_start)
+	if (consul->stops || timer_now() < prober.next_start)
 		return -ESRCH;
 	prober.next_start = timer_now() + RESTART_US;
-	prober.worker = prober.worker ?: worker_new(consul->event, "probe", 1);
-	if (!prober.worker)
-		return -ENOMEM;
-	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends))
-		return -errno;
-	error = sd_event_add_io(consul->event, &prober.source, ends[0], EPOLLIN, take_result, NULL);
+	socket = broker_send(&(struct broker_request){ .op = BROKER_PROBE });
+	if (socket < 0)
+		return socket;
+	error = sd_event_add_io(consul->event, &prober.source, socket, EPOLLIN, take_result, NULL);
 	if (error < 0) {
-		close(ends[0]);
-		close(ends[1]);
+		close(socket);
 		return error;
 	}
 	sd_event_source_set_io_fd_own(prober.source, true);
 	prober.starts++;
-	launch.job = (struct job){ .run = launch_run, .done = launch_done };
-	launch.socket = ends[1];
-	launch.busy = true;
-	return worker_add(prober.worker, &launch.job);
+	return 0;
 }
 
 int prober_send(const struct probe_ticket *ticket, const json_t *definition)
@@ -148,14 +93,10 @@ void prober_start(void (*answered)(const struct probe_result *result), void (*lo
 {
 	prober.answered = answered;
 	prober.lost = lost;
-	/* The kernel reaps the probe; its socket tells us when it ends. */
-	signal(SIGCHLD, SIG_IGN);
 }
 
 void prober_stop(void)
 {
-	worker_free(prober.worker);
-	prober.worker = NULL;
 	prober.source = sd_event_source_disable_unref(prober.source);
 }
 

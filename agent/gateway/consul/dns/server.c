@@ -84,13 +84,17 @@ static int open_place(const char *place, char *error, size_t size)
 	return 0;
 }
 
-int dns_start(char *error, size_t size)
+int dns_listen(char *error, size_t size)
 {
 	unsigned int i;
 	int result = 0;
 
-	rosters_start();
 	for (i = 0; i < options.n_dns_listen && !result; i++)
 		result = open_place(options.dns_listen[i], error, size);
 	return result;
+}
+
+void dns_start(void)
+{
+	rosters_start();
 }

@@ -22,7 +22,7 @@
 static struct follower {
 	struct gateway *gateway;
 	void (*changed)(void);
-	char space[SETTINGS_TEXT + 32];
+	char space[AUTH_SPACE_SIZE];
 	struct store_call watch, read;
 	struct scan reload;
 	uint64_t next;
@@ -284,16 +284,9 @@ static void watch_ask(void)
 
 void auth_sync_start(struct gateway *gateway, void (*changed)(void))
 {
-	const char *prefix = gateway->settings.prefix;
-
 	follower = (struct follower){ .gateway = gateway, .changed = changed };
 	follower.waits.next = &follower.waits;
 	follower.waits.previous = &follower.waits;
-	/*
-	 * No Prefix may start with a slash, so no client reaches these keys. The length
-	 * keeps the users of a/ apart from those of a/user/.
-	 */
-	snprintf(follower.space, sizeof(follower.space), "/etcd-auth/%zu/%s",
-		 strlen(prefix), prefix);
+	auth_space(follower.space, gateway->settings.prefix);
 	round_start();
 }

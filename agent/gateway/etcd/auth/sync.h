@@ -8,7 +8,12 @@
  * writes. All calls that arrive during one round share the next.
  */
 
+#include <stdio.h>
+#include <string.h>
+#include "gateway/settings.h"
 #include "gateway/store/store.h"
+
+#define AUTH_SPACE_SIZE (SETTINGS_TEXT + 32)
 
 /* @done: @failure is NULL if the round succeeded. */
 struct auth_wait {
@@ -21,6 +26,16 @@ struct auth_wait {
 void auth_sync_start(struct gateway *gateway, void (*changed)(void));
 /* What precedes our keys in the store. */
 struct paxos_bytes auth_sync_space(void);
+
+/*
+ * The same for the Prefix @prefix; returns @space. No Prefix may start with a slash, so no client
+ * reaches these keys. The length keeps the users of a/ apart from those of a/user/.
+ */
+static inline const char *auth_space(char space[AUTH_SPACE_SIZE], const char *prefix)
+{
+	snprintf(space, AUTH_SPACE_SIZE, "/etcd-auth/%zu/%s", strlen(prefix), prefix);
+	return space;
+}
 
 /* The cache was confirmed by a quorum, and has followed the store since. */
 bool auth_sync_valid(void);

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0
 """TTL, TCP, HTTP and gRPC checks, and the probe that runs them. All targets are the test's own."""
 import contextlib
-import ctypes
 import os
 import queue
 import select
@@ -17,10 +16,8 @@ from pathlib import Path
 
 from cases import cleanup, equal, main, start, until
 from local import contents, get, probes, put, reaches, stored
-from servers import PATIENCE, SANITIZED, Gateway, exchange, free_port
+from servers import PATIENCE, SANITIZED, Gateway, free_port
 from targets import LONG, grpc_server
-
-SYS_PIDFD_GETFD = 438
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -207,22 +204,6 @@ def test_checks_outlive_the_probe_and_the_gateway() -> None:
     gateway.start()
     runs_on()
     equal(proxy.hits, 0)
-
-
-def test_a_client_leaves_while_the_probe_starts() -> None:
-    """Until its exec, the child has copies of all descriptors. Here the test holds them."""
-    gateway, = start()
-    assert gateway.process
-    handle = os.pidfd_open(gateway.process.pid)
-    with contextlib.closing(gateway.connect()) as client:
-        exchange(client, "GET", "/v1/agent/self")
-        for number in os.listdir(f"/proc/{gateway.process.pid}/fd"):
-            copy = ctypes.CDLL(None).syscall(SYS_PIDFD_GETFD, handle, int(number), 0)
-            if copy >= 0:
-                cleanup.callback(os.close, copy)
-            else:
-                print(f"# cannot copy descriptor {number}")
-    put(gateway, "service/register", Name="web")
 
 
 def test_the_probe_closes_what_it_inherits() -> None:

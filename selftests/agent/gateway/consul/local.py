@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
 """What the tests of /v1/agent share."""
-import contextlib
 import json
-from pathlib import Path
 from typing import Any
 
 from cases import until
 from servers import Gateway
+from launch import children
 
 
 def get(gateway: Gateway, path: str) -> Any:
@@ -29,13 +28,7 @@ def reaches(gateway: Gateway, **statuses: str) -> None:
 
 
 def probes(gateway: Gateway) -> list[int]:
-    assert gateway.process
-    found = []
-    for process in Path("/proc").glob("[0-9]*"):
-        with contextlib.suppress(OSError):
-            if b"\nPPid:\t%d\n" % gateway.process.pid in (process / "status").read_bytes():
-                found.append(int(process.name))
-    return found
+    return children(gateway.broker())
 
 
 def contents(gateway: Gateway) -> list[Any]:

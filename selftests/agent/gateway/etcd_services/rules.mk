@@ -14,6 +14,7 @@ ETCD_SERVICES += agent/gateway/etcd/auth/messages selftests/agent/gateway/etcd_s
 ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/etcd/backup agent/gateway/worker \
 	agent/common/control_ask agent/common/control_snapshot \
 	agent/gateway/etcd/move_leader agent/gateway/store/group agent/gateway/etcd/lease_time \
+	agent/gateway/etcd/privileged selftests/agent/gateway/etcd_services/no_broker \
 	$(addprefix agent/common/,config_lines plain_text say service_group whole_file)
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \

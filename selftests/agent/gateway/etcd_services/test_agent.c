@@ -10,6 +10,7 @@
 #include "gateway/etcd/answer.h"
 #include "gateway/etcd/backup.h"
 #include "gateway/etcd/move_leader.h"
+#include "gateway/etcd/privileged.h"
 #include "gateway/etcd/snapshot.h"
 #include "gateway/gateway.h"
 #include "gateway/net/wire.h"
@@ -170,6 +171,7 @@ static int reset(void **state)
 	agent.batches = 0;
 	hurried = false;
 	call_gateway(NULL)->settings.snapshot = SETTING_YES;
+	privileged_allow(&call_gateway(NULL)->settings);
 	return 0;
 }
 

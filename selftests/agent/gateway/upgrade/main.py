@@ -15,6 +15,7 @@ from zookeeper import ZooKeeper
 
 KINDS = {"etcd": Etcd, "zookeeper": ZooKeeper, "consul": Consul}
 UNITS = " ".join(f"paxos-{name}" for name in KINDS)
+CAP_NET_ADMIN = 12
 RELEASED = "export PATH=/share:$PATH"
 
 gateways = {name: kind(hosts.ports(number)) for number, (name, kind) in enumerate(KINDS.items())}
@@ -117,8 +118,19 @@ def two_new_hosts_and_an_old_one_serve_the_same():
     upgrade(old_follower())
 
 
+def check_privileges(capabilities):
+    """Those of the new gateways, which are never root."""
+    found = hosts.guest("""cd /run/paxos-cluster
+        for file in paxos-*-?.pid; do
+            awk '/^(Uid|CapPrm):/ { print $2 }' /proc/$(<$file)/status
+        done""").split()
+    assert "0" not in found[::2] and found[1::2] == [f"{capabilities:016x}"] * 9, found
+
+
 def three_new_hosts_serve_the_same():
     upgrade(*old)
+    check_privileges(1 << CAP_NET_ADMIN)
+    hosts.guest("grep -q 'keeps CAP_NET_ADMIN' /run/paxos-cluster/paxos-etcd-1.log")
 
 
 def they_serve_the_same_with_the_new_modules():
@@ -128,6 +140,7 @@ def they_serve_the_same_with_the_new_modules():
     for host in hosts.ALL:
         hosts.revive(host)
     await_gateways(*hosts.ALL)
+    check_privileges(0)
     go_on()
 
 

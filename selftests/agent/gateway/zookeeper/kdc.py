@@ -56,9 +56,15 @@ class Kdc(Server):
     def __enter__(self) -> Kdc:
         config = Path("krb5.conf").absolute()
         config.write_text(configuration(self.port))
+        # The gateway reads that file, and keeps its replay cache, as its own user.
+        config.chmod(0o644)
+        Path.cwd().chmod(0o711)
+        replays = Path("replays").absolute()
+        replays.mkdir(exist_ok=True)
+        replays.chmod(0o1777)
         self.before = dict(os.environ)
         os.environ.update(KRB5_CONFIG=str(config), KRB5_KDC_PROFILE=str(config),
-                          KRB5CCNAME=f"FILE:{Path.cwd()}/tickets", KRB5RCACHEDIR=os.getcwd())
+                          KRB5CCNAME=f"FILE:{Path.cwd()}/tickets", KRB5RCACHEDIR=str(replays))
         subprocess.run(["/usr/sbin/kdb5_util", "create", "-s", "-P", "master"], check=True,
                        capture_output=True)
         self.administer(*(f"addprinc -nokey {name}\nktadd -k {keytab}.keytab {name}"

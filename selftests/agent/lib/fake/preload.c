@@ -26,6 +26,8 @@
 })
 
 static bool faked[FILES];
+/* Leads to $PAXOS_FAKE after the program has left root, even if its directory is private. */
+static char pinned[32];
 
 static bool is_fake(int fd)
 {
@@ -54,7 +56,7 @@ int socket(int domain, int type, int protocol)
 	errno = EPROTONOSUPPORT;
 	if (!path || !*path)
 		return -1;
-	snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
+	snprintf(address.sun_path, sizeof(address.sun_path), "%s", *pinned ? pinned : path);
 	fd = REAL(socket)(AF_UNIX, SOCK_SEQPACKET | (type & SOCK_CLOEXEC), 0);
 	if (fd < 0)
 		return -1;
@@ -68,6 +70,15 @@ int socket(int domain, int type, int protocol)
 		fcntl(fd, F_SETFL, O_NONBLOCK);
 	faked[fd] = true;
 	return fd;
+}
+
+int setresuid(uid_t real_id, uid_t effective_id, uid_t saved_id)
+{
+	const int fd = open(getenv("PAXOS_FAKE") ?: "", O_PATH | O_CLOEXEC);
+
+	if (fd >= 0)
+		snprintf(pinned, sizeof(pinned), "/proc/self/fd/%d", fd);
+	return REAL(setresuid)(real_id, effective_id, saved_id);
 }
 
 int close(int fd)

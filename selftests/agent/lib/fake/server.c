@@ -11,6 +11,7 @@
 #include <unistd.h>
 #include <sys/epoll.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include "fake.h"
 
@@ -173,7 +174,8 @@ static void listen_as(const char *directory, u8 member)
 	if (snprintf(address.sun_path, sizeof(address.sun_path), "%s/%u", directory,
 		     member) >= (int)sizeof(address.sun_path))
 		errx(1, "%s: too long for the path of a socket", directory);
-	if (fd < 0 || bind(fd, (void *)&address, sizeof(address)) || listen(fd, SOMAXCONN))
+	if (fd < 0 || bind(fd, (void *)&address, sizeof(address)) ||
+	    chmod(address.sun_path, 0666) || listen(fd, SOMAXCONN))
 		err(1, "%s", address.sun_path);
 	peer_new(fd, member)->listens = true;
 }

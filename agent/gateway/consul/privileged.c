@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <libgen.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include <linux/paxos_keys.h>
+#include "agent/files.h"
+#include "common/say.h"
+#include "gateway/privsep/broker.h"
+#include "gateway/privsep/paths.h"
+#include "gateway/store/scope.h"
+#include "options.h"
+#include "privileged.h"
+#include "probe/protocol.h"
+
+static int spawn_probe(char *path, size_t size, int socket)
+{
+	char *const arguments[2] = { path }, *const environment[1] = { NULL };
+	posix_spawn_file_actions_t actions;
+	char self[PATH_MAX] = "";
+	int error;
+
+	if (readlink("/proc/self/exe", self, sizeof(self) - 1) < 0)
+		return errno;
+	snprintf(path, size, "%s/" PROBE_PROGRAM, dirname(self));
+	error = posix_spawn_file_actions_init(&actions);
+	if (error)
+		return error;
+	/* The kernel reaps the probe; its socket tells the server when it ends. */
+	signal(SIGCHLD, SIG_IGN);
+	error = posix_spawn_file_actions_adddup2(&actions, socket, STDIN_FILENO) ?:
+		posix_spawn(NULL, path, &actions, NULL, arguments, environment);
+	posix_spawn_file_actions_destroy(&actions);
+	return error;
+}
+
+static int serve_probe(const struct broker_request *request, struct broker_answer *answer)
+{
+	char path[PATH_MAX + sizeof(PROBE_PROGRAM)] = PROBE_PROGRAM;
+	const int error = spawn_probe(path, sizeof(path), request->socket);
+	static atomic_bool failing;
+
+	(void)answer;
+	if (!atomic_exchange(&failing, error) && error)
+		say_error("TCP, HTTP and gRPC checks fail: cannot start %s: %s", path,
+			  strerror(error));
+	return BROKER_NO_ANSWER;
+}
+
+/* The catalog has copies of paxosctl's services, under their leases: catalog/native.c. */
+void privileged_scope(struct scope *scope, const struct settings *settings)
+{
+	(void)settings;
+	scope_add(scope, PAXOS_KEYS_SERVICE, SCOPE_READ);
+	scope->rights |= PAXOS_KV_RIGHT_ATTACH;
+}
+
+void privileged_allow(const struct settings *settings)
+{
+	(void)settings;
+	paths_allow(options.services, PATH_DIRECTORY, files_is_definition);
+	broker_allow(BROKER_PROBE, serve_probe);
+}
