@@ -242,6 +242,8 @@ the_history_of_many_reinstalls_is_linearizable() {
 		until_true all_vote 1
 		until_true all_vote 2
 		until_true all_vote 3
+		[ $((n % 10)) -ne 0 ] && [ -z "${V-}" ] ||
+			say "$n reinstalls, $SECONDS s, slot $(state 1 commit)" 2>&3
 	done
 	sleep 3
 	recorded
@@ -252,6 +254,7 @@ the_history_of_many_reinstalls_is_linearizable() {
 }
 
 if [ -n "${LONG-}" ]; then
+	exec 3>&1	# for progress
 	run_tests \
 		three_hosts_have_a_small_log \
 		the_history_of_many_reinstalls_is_linearizable
