@@ -293,8 +293,7 @@ void settings_draw(struct settings *settings)
 	if (settings->durability == PAXOS_SYNC && !settings->knobs[KNOB_FORGET] &&
 	    !random_below(&random, 3))
 		settings->knobs[KNOB_DAMAGE] = 700000;
-	if (settings->knobs[KNOB_MEMBER] && !settings->knobs[KNOB_DAMAGE] &&
-	    !random_below(&random, 3))
+	if (settings->knobs[KNOB_MEMBER] && !random_below(&random, 3))
 		settings->knobs[KNOB_REINSTALL] = 300000;
 }
 
