@@ -67,6 +67,14 @@ void mend_leap(struct mend *mend, uint64_t slot, const void *bytes, uint32_t len
 	memcpy(mend->base.bytes, bytes, length);
 }
 
+void mend_note_config(struct mend *mend, const struct record *record)
+{
+	if (record->slot < mend->config.slot)
+		return;
+	mend->config = *record;
+	mend->config.value = memcpy(mend->config_bytes, record->value, record->length);
+}
+
 static int note_other(struct mend *mend, const struct record *record)
 {
 	const struct wal_checkpoint *checkpoint = record->value;
@@ -94,8 +102,7 @@ static int note_other(struct mend *mend, const struct record *record)
 		mend_leap(mend, record->slot, record->value, record->length);
 		return 0;
 	case PAXOS_NL_RECORD_CONFIG:
-		mend->config = *record;
-		mend->config.value = memcpy(mend->config_bytes, record->value, record->length);
+		mend_note_config(mend, record);
 		return 0;
 	}
 	return mend_wrong(mend, "%s has an invalid record of type %u", mend->source.log->path,

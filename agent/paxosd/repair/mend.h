@@ -54,6 +54,7 @@ struct mend_limits {
  * @checkpoint: for its next segment
  * @commit: its last commit; since then it has values up to slot @slot, of @bytes
  * @altered: a lost slot has become a no-op
+ * @keeps: the old log has values that the new one lacks, and is not to be deleted
  */
 struct mend {
 	struct scan_source source;
@@ -83,6 +84,7 @@ struct mend {
 	uint64_t slot;
 	uint64_t bytes;
 	bool altered;
+	bool keeps;
 	char error[WAL_ERROR_SIZE];
 };
 
@@ -122,5 +124,6 @@ int mend_finish(struct mend *mend);
 __attribute__((format(printf, 2, 3)))
 int mend_wrong(struct mend *mend, const char *format, ...);
 int mend_stage(struct mend *mend);
+void mend_note_config(struct mend *mend, const struct record *record);
 
 #endif

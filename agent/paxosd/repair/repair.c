@@ -181,6 +181,8 @@ static bool leap(struct attempt *attempt, uint64_t slot, const void *bytes, uint
 	say_warning("no reachable log holds slot %" PRIu64
 		    ": the repaired log begins after slot %" PRIu64, mend_wanted(mend), slot);
 	mend_leap(mend, slot, bytes, length);
+	/* This may be the only copy of the earlier values, unless they are due to be trimmed. */
+	mend->keeps |= !attempt->peers.trimmed.slot || !attempt->agent->config.log_space;
 	return true;
 }
 
@@ -345,7 +347,7 @@ static int install(struct agent *agent, struct mend *mend)
 		return 0;
 	}
 	wal_close(&agent->wal);
-	if (swap_commit(agent->state.directory, false)) {
+	if (swap_commit(agent->state.directory, mend->keeps)) {
 		say_error("%s: cannot put the repaired log in place: %s", agent->wal.path,
 			  strerror(errno));
 		return -1;
@@ -356,6 +358,10 @@ static int install(struct agent *agent, struct mend *mend)
 		  agent->wal.path, agent->repair.places,
 		  *mend_names(mend, slots, sizeof(slots)) ? "copied from other members: " :
 							    "no value was copied", slots);
+	if (mend->keeps)
+		say_warning("the repaired log lacks the slots up to %" PRIu64
+			    ". The old files are kept in %s/" SWAP_KEPT "TIME until you delete them",
+			    mend->base.slot, agent->wal.path);
 	atomic_fetch_add(&agent->disk.repaired, agent->repair.places);
 	return 0;
 }

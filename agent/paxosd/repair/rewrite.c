@@ -192,6 +192,8 @@ static int copy_other(struct mend *mend, const struct record *record)
 
 	if (record->type == PAXOS_NL_RECORD_TRIM && record->slot > mend->base.slot)
 		return mend_wrong(mend, "the member has skipped slots during the repair");
+	if (record->type == PAXOS_NL_RECORD_CONFIG)
+		mend_note_config(mend, record);
 	if (record->type != WAL_CHECKPOINT || record->length < sizeof(*checkpoint) ||
 	    checkpoint->floor)
 		return 0;
@@ -295,9 +297,9 @@ int mend_finish(struct mend *mend)
 	if (mend->copy.unclosed && !mend->limits.salvages)
 		return mend_wrong(mend, "%s: the end of the log was damaged during the repair",
 				  mend->source.log->path);
-	/* The members must not fall back with the no-op that replaces a configuration. */
+	/* From this record, a later repair or a salvage knows the members. */
 	if (add_commit(mend) ||
-	    (mend->altered && mend->config.slot && add(mend, mend->config, 0)) ||
+	    (mend->config.slot > mend->base.slot && add(mend, mend->config, 0)) ||
 	    add_open(mend) || add_promise(mend) || (mend->log.filled && write_batch(mend)))
 		return -1;
 	/* It only saves the next start some time. */

@@ -502,6 +502,25 @@ static void a_value_that_a_hole_may_have_replaced_is_lost(void **state)
 	repair_alone(expect_lost("slots 5 to 6", false));
 }
 
+/* A second repair asks the members in it. */
+static void the_last_configuration_is_kept(void **state)
+{
+	struct mend *mend;
+
+	(void)state;
+	history_add(one, (struct record){ .type = PAXOS_NL_RECORD_CONFIG, .slot = 4,
+					  .kind = PAXOS_NL_KIND_CONFIG, .length = 4, .value = "them" });
+	history_write(one);
+	wal_close(&one->wal);
+	harm_batch(one, WRONG_BYTE, 2, 180);
+	repair_alone(expect_lost("slot 2", false));
+	wal_close(&one->wal);
+	mend = survey(one, NULL, NULL);
+	assert_int_equal(mend->config.slot, 4);
+	assert_memory_equal(mend->config.value, "them", 4);
+	mend_free(mend);
+}
+
 static void a_lost_trim_chooses_no_value(void **state)
 {
 	(void)state;
@@ -766,6 +785,7 @@ int main(int argc, char **argv)
 		TEST(a_lost_vote_in_an_open_slot_is_not_taken_for_none),
 		TEST(a_lost_promise_is_kept),
 		TEST(a_value_that_a_hole_may_have_replaced_is_lost),
+		TEST(the_last_configuration_is_kept),
 		TEST(a_lost_trim_chooses_no_value),
 		TEST(a_torn_write_after_older_damage_is_cut_off),
 		TEST(a_last_batch_that_was_durable_is_not_torn),
