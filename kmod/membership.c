@@ -180,6 +180,11 @@ static int check_renewal(struct paxos_group *group, struct genl_info *info,
 	if (config->level < PAXOS_LEVEL_GENERATIONS)
 		return REFUSE(info, -EPROTONOSUPPORT, "generations need feature level %u",
 			      PAXOS_LEVEL_GENERATIONS);
+	/* A deposed leader may not know that the id has been used. */
+	if (!group->core.quorum)
+		return REFUSE(info, -ENOLINK, "the leader has no quorum");
+	if (config->gone & paxos_member_bit(id))
+		return REFUSE(info, -EKEYREVOKED, "member %u was removed", id);
 	if (!paxos_config_has(config, id))
 		return REFUSE(info, -ENOENT, "there is no member %u", id);
 	/* It would be safe, but a stray copy must not put out a healthy member. */

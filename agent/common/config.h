@@ -62,6 +62,7 @@ struct config_grant {
 struct config_member {
 	uint8_t id;			/* 1..64 */
 	uint8_t role;			/* enum paxos_nl_role */
+	bool invited;			/* a voter that is promoted when it has joined */
 	uint8_t priority;		/* to lead; 0: hands the lead on */
 	union address address;	/* the kernel's */
 	union address heartbeat;	/* the agent's */

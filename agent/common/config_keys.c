@@ -424,7 +424,8 @@ static int set_member_id(struct parser *parser, const char *value)
 
 static int set_member_role(struct parser *parser, const char *value)
 {
-	if (!strcasecmp(value, "voter"))
+	parser->member->invited = !strcasecmp(value, "invited");
+	if (!strcasecmp(value, "voter") || parser->member->invited)
 		parser->member->role = PAXOS_NL_ROLE_VOTER;
 	else if (!strcasecmp(value, "learner"))
 		parser->member->role = PAXOS_NL_ROLE_LEARNER;
@@ -534,7 +535,7 @@ const struct key config_keys[KEYS_MAX] = {
 	{ MEMBER, "Id", set_member_id, "a number from 1 to 64" },
 	{ MEMBER, "Address", set_member_address,
 	  "a host name or an IP address, with an optional port" },
-	{ MEMBER, "Role", set_member_role, "voter or learner" },
+	{ MEMBER, "Role", set_member_role, "voter, learner or invited" },
 	{ MEMBER, "Priority", set_member_priority, "a number from 0 to 255" },
 	{ MEMBER, "SecondAddress", set_member_second,
 	  "a host's IP address without a port: it has the ports of Address" },

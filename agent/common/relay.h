@@ -31,7 +31,8 @@ enum relay_command {
 	RELAY_RENEW,		/* like RELAY_MEMBER, with a new generation */
 	/*
 	 * Any member answers this: outcome is the leader's id, or 0; text is its
-	 * address; epoch is the feature level.
+	 * address; epoch is the feature level; slot is the set of members whose next
+	 * generation is to vote.
 	 */
 	RELAY_LEADER,
 };

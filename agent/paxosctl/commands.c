@@ -353,9 +353,8 @@ const struct command commands[] = {
 		.summary = "Add a host to the group, as a learner",
 		.about = "Run this and the other commands that change members on any member's host. Run\n"
 			 "paxosd join on the new host, before or after this: it catches up once both are\n"
-			 "done. Then member promote makes it a voter; from feature level 5, a host that\n"
-			 "joins after this becomes one by itself, unless its Role is learner. The id of a\n"
-			 "former member needs that level, and its host must join after this.",
+			 "done. Then member promote makes it a voter. The id of a former member needs\n"
+			 "feature level 5; its host votes once it has caught up, unless its Role is learner.",
 		.options = member_options,
 		.run = run_member_add,
 	},

@@ -96,6 +96,7 @@
  * @heard_crc: of what it stored
  * @heard_of: for each member, the generation that @heard is about
  * @generation: of this host
+ * @generation_lost: its file does not say which that is, or its incarnations are used up
  * @wants: this host got a new id or generation, and wants to vote
  * @transfer_rate: TransferRate, 0: not set
  * @interval: Interval, in ms
@@ -140,6 +141,7 @@ struct agent {
 	int failed;
 	bool wants;
 	uint32_t generation;
+	bool generation_lost;
 	bool refuses;
 	atomic_bool has_failed;
 	atomic_bool quiet;
@@ -237,6 +239,11 @@ int start_examined(struct agent *agent, struct group_state *state);
  * -1 after an error.
  */
 int lost_memory(struct agent *agent, char **argv);
+/*
+ * If generation_needed(): ask the group before starting. If that takes waiting, run paxosd
+ * again with @argv. Returns 0 to go on, 1 after a signal, and -1 after an error.
+ */
+int confirm_join(struct agent *agent, char **argv);
 
 /*
  * `paxosd recover`: the survivor of a cluster that lost its quorum for good

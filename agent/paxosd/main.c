@@ -125,23 +125,30 @@ enum init {
 };
 
 /*
- * This host has no votes. Returns 1 if it got a new generation, and 0 if it may begin as the
- * first host of its id.
+ * This host has no votes. Returns 1 if it got a new generation, and 0 if its agent is to ask
+ * again: see recovery/confirm.c.
  */
 static int ask_to_join(struct agent *agent, enum init how)
 {
 	const struct config *config = &agent->config;
 	struct claim claim;
 
-	claim_ask(agent, &claim);
+	claim_await(agent, &claim, NULL, how == INIT_JOINS ? CLAIM_GLANCES : CLAIM_ASKS);
 	if (claim.verdict == CLAIM_GRANTED)
-		return generation_store(agent, claim.generation) ?: 1;
-	/* Files from before generations could always be used offline. */
-	if (how == INIT_AGAIN || claim.verdict > CLAIM_TOO_OLD ||
-	    (claim.verdict == CLAIM_SILENT && configuration_has_generations(config->feature_level)))
+		return generation_store(agent, &claim) ?: 1;
+	if (how == INIT_AGAIN || claim.verdict >= CLAIM_TAKEN)
 		return claim_explain(agent, &claim);
-	say_notice("this host gets no new generation (%s), so id %u must never have voted. If it has, do not start paxosd: empty %s, and see GENERATIONS in paxosd(8)",
-		   claim.reason, config->self, config->state_directory);
+	/* systemd tries again. */
+	if (how == INIT_RETURNS &&
+	    (claim.verdict == CLAIM_LATER ||
+	     (claim.verdict == CLAIM_SILENT && configuration_has_generations(config->feature_level))))
+		return claim_explain(agent, &claim);
+	if (claim.verdict == CLAIM_TOO_OLD)
+		say_notice("this host gets no new generation (%s), so id %u must never have voted",
+			   claim.reason, config->self);
+	else if (claim.verdict != CLAIM_UNUSED)
+		say_notice("this host has no generation yet (%s). paxosd asks again before it takes part; below feature level 5, id %u must never have voted",
+			   claim.reason, config->self);
 	return 0;
 }
 
@@ -164,10 +171,11 @@ static int run_init(struct agent *agent, enum init how)
 	}
 	init_wal(agent);
 	found = wal_found(agent->state.directory);
-	if (!found && generation_drop(agent))
+	if (!found && generation_drop(agent, join))
 		return -1;
+	generation_load(agent);
 	/* A log holds no votes with Durability = memory. */
-	if (join && (!found || config->durability == PAXOS_NL_DURABILITY_MEMORY))
+	if (join && (generation_needed(agent) || config->durability == PAXOS_NL_DURABILITY_MEMORY))
 		renewed = ask_to_join(agent, how);
 	if (renewed < 0 || (renewed ? found : how == INIT_RETURNS))
 		return renewed < 0 ? -1 : 0;
@@ -263,10 +271,11 @@ static int open_log(struct agent *agent, const char *path)
 	if (lock_log(agent, path))
 		return -1;
 	result = wal_open(&agent->wal);
+	generation_load(agent);
 	if (result && (agent->wal.damaged || agent->wal.unreadable) &&
 	    agent->config.durability == PAXOS_NL_DURABILITY_SYNC &&
 	    wal_found(agent->state.directory))
-		return generation_load(agent) ?: LOG_DAMAGED;
+		return LOG_DAMAGED;
 	if (result == -ENOENT)
 		tell_no_log(agent, path);
 	else if (result)
@@ -274,8 +283,8 @@ static int open_log(struct agent *agent, const char *path)
 			  agent->wal.error);
 	agent->refuses = result == -ENOENT || result == -ESTALE ||
 			 agent->wal.damaged || agent->wal.foreign;
-	if (result || generation_load(agent))
-		return result ?: -1;
+	if (result)
+		return result;
 	if (agent->state.fleeting &&
 	    agent->config.durability == PAXOS_NL_DURABILITY_SYNC)
 		say_warning("%s is on a file system in memory: its content does not survive a reboot",
@@ -331,20 +340,25 @@ static int join_unasked(struct agent *agent)
 }
 
 /*
- * The state directory comes from another machine, which may still vote. Returns 1 if a
- * signal came before this host got a generation of its own.
+ * The state directory comes from another machine, which may still vote, or its generation is
+ * lost. Returns 1 if a signal came before this host got a generation of its own.
  */
 static int take_over(struct agent *agent)
 {
 	const char *directory = agent->config.state_directory;
 	struct claim claim;
 
-	say_notice("%s was last used on another machine, so member %u needs a new generation. If the other voters have no quorum to grant it, and the former machine is off for good, remove %s/machine and restart paxosd",
-		   directory, agent->config.self, directory);
-	if (!claim_await(agent, &claim, "is on another machine, and waits for the leader", true))
+	if (agent->generation_lost)
+		say_warning("%s/generation is damaged, missing or older than the log, so member %u needs a new generation. If the other voters have no quorum to grant it, put the file back and restart paxosd",
+			    directory, agent->config.self);
+	else
+		say_notice("%s was last used on another machine, so member %u needs a new generation. If the other voters have no quorum to grant it, and the former machine is off for good, remove %s/machine and restart paxosd",
+			   directory, agent->config.self, directory);
+	if (!claim_await(agent, &claim, "needs a new generation, and waits for the leader",
+			 CLAIM_INSISTS))
 		return 1;
 	if (claim.verdict == CLAIM_GRANTED)
-		return generation_store(agent, claim.generation);
+		return generation_store(agent, &claim);
 	claim_explain(agent, &claim);
 	return agent_refuse(agent);
 }
@@ -357,12 +371,15 @@ static int run_agent(struct agent *agent, const char *path, char **argv)
 	if (join_unasked(agent))
 		return -1;
 	result = open_log(agent, path);
-	if (result < 0 || open_kernel(agent) || agent_open(agent))
+	if (result < 0 || open_kernel(agent) || agent_open(agent) || generation_find(agent, !result))
 		return -1;
 	agent->path = path;
 	if (result == LOG_DAMAGED)
 		return repair_mute(agent, argv);
-	result = machine_differs(agent) ? take_over(agent) : 0;
+	if (agent->generation_lost || machine_differs(agent))
+		result = take_over(agent);
+	else if (generation_needed(agent))
+		result = confirm_join(agent, argv);
 	if (result)
 		return result < 0 ? -1 : 0;
 	if (config_names_save(&agent->filed))
@@ -416,7 +433,12 @@ static int run_recover(struct agent *agent, int argc, char **argv)
 	if (result >= 0 && open_kernel(agent))
 		return -1;
 	result = result == LOG_DAMAGED ? salvage_begin(agent) : 0;
+	/* recover() compares it with the members in the log. */
+	if (agent->generation_lost)
+		agent->generation = configuration_generation(agent->wal.incarnation);
 	result = result ?: recover(agent, path, name, gap, json);
+	if (!result && agent->generation_lost)
+		result = generation_rewrite(agent);
 	salvage_end(agent);
 	return result;
 }

@@ -18,6 +18,16 @@ generation_of() {
 }
 start() { shell "$1" 'systemctl start paxosd@one'; }
 join() { shell "$1" "paxosd join $CONF"; }
+join_again() { shell "$1" "paxosd join --again $CONF"; }
+# begin I: start the agent of a host of scripts/cluster, which may not get far.
+begin() {
+	setsid ip netns exec "paxos-$1" paxosd "$PAXOS_RUN/$1.conf" \
+		>>"$PAXOS_RUN/$1.log" 2>&1 </dev/null &
+	echo $! >"$PAXOS_RUN/$1.pid"
+	disown
+}
+# tcp add|del I: the rule that keeps host I from using TCP.
+tcp() { ip -n "paxos-$2" rule "$1" ipproto 6 prohibit; }
 # all_vote I [COUNT]
 all_vote() { is "$1" voters "${2:-3}" && is "$1" wait none; }
 lose_state() {
@@ -26,7 +36,7 @@ lose_state() {
 }
 reinstall() {
 	lose_state "$1"
-	until_true join "$1"
+	join "$1"
 	start "$1"
 	until_true all_vote "$1"
 }
@@ -107,9 +117,9 @@ with_again_a_wrong_key_creates_no_log() {
 
 of_two_joins_only_the_later_one_counts() {
 	lose_state 3
-	until_true join 3
+	until_true join_again 3
 	mv "$(state_of 3)" "$work/first"
-	until_true join 3
+	until_true join_again 3
 	mv "$(state_of 3)" "$work/second"
 	mv "$work/first" "$(state_of 3)"
 	refuses 3 'later generation has taken the place'
@@ -120,12 +130,29 @@ of_two_joins_only_the_later_one_counts() {
 	until_true all_vote 3
 }
 
-a_log_without_its_generation_does_not_run() {
-	power_off 3
-	mv "$(state_of 3)/generation" "$work"
-	refuses 3 'generation is damaged, missing'
-	mv "$work/generation" "$(state_of 3)"
+a_running_kernel_restores_a_damaged_generation() {
+	shell 3 'systemctl stop paxosd@one'
+	cp "$(state_of 3)/generation" "$work"
+	printf X | dd of="$(state_of 3)/generation" conv=notrunc status=none
+	refused 2 'generation: damaged' shell 3 "paxosd verify $CONF"
 	start 3
+	cmp "$work/generation" "$(state_of 3)/generation"
+}
+
+the_scrub_restores_it_too() {
+	rm "$(state_of 3)/generation"
+	until_true cmp "$work/generation" "$(state_of 3)/generation"
+}
+
+# So is one whose repairs have used up the incarnations of its generation.
+a_log_that_is_ahead_of_its_generation_gets_a_new_one() {
+	local before
+	before=$(generation_of 3 1)
+	power_off 3
+	printf '%d %08x\n' $((before - 1)) $((~(before - 1) & 0xffffffff)) >"$(state_of 3)/generation"
+	start 3
+	until_true all_vote 3
+	[ "$(generation_of 3 1)" -gt "$before" ]
 }
 
 a_copy_on_another_machine_does_not_displace_the_original() {
@@ -153,6 +180,19 @@ after_a_move_it_votes_and_the_original_does_not() {
 	wipe 3
 }
 
+a_host_that_is_added_by_hand_is_not_promoted() {
+	sed 's/^Self = .*/Self = 9/; /^\[Member\]/,$s/^Id = 3$/Id = 9/' "$(conf_of 1)" >"$(conf_of 3)"
+	until_true on 1 paxosctl member add 9 10.77.0.3:7400
+	until_true join_again 3
+	start 3
+	until_true holds 3 key new
+	nap 2000
+	is 1 voters 3
+	power_off 3
+	until_true on 1 paxosctl member remove 9
+	wipe 3
+}
+
 a_host_is_invited_and_votes_when_it_has_caught_up() {
 	until_true shell 2 "paxosd invite $CONF 10.77.0.3 >$(conf_of 3)"
 	grep -x 'Self = 4' "$(conf_of 3)"
@@ -167,9 +207,10 @@ a_removed_id_returns_through_a_leader_that_its_file_lacks() {
 	until_true on 1 paxosctl transfer --to 4
 	until_true on 1 paxosctl member remove 2
 	lose_state 2
+	until_true refused 1 'member 2 was removed.*member add' join_again 2
 	until_true on 1 paxosctl member add 2 10.77.0.2:7400
 	until_true leads 3
-	until_true join 2
+	join 2
 	start 2
 	until_true all_vote 2 4
 }
@@ -179,7 +220,7 @@ an_armed_host_is_fenced_before_its_id_passes_on() {
 	until_true on 1 paxosctl kv put --reserved dlm/fence/7 \
 		'id=2 life=1 lease=4000 watchdog=0 program=0 disks=0 name=two'
 	lose_state 2
-	refused 124 'host 2 is armed' shell 2 "timeout 5 paxosd join $CONF"
+	refused 124 'host 2 is armed' shell 2 "timeout 5 paxosd join --again $CONF"
 	until_true on 1 paxosctl kv del --reserved dlm/fence/7
 }
 
@@ -194,7 +235,7 @@ without_an_answer_no_log_is_created() {
 	wipe 3 4
 	power_off 1
 	lose_state 2
-	refused 1 'gets no new generation' join 2
+	refused 1 'gets no new generation' join_again 2
 	refused 1 'gets no new generation' shell 2 "paxosd $CONF"
 	not ls "$(state_of 2)"/*.wal
 }
@@ -208,21 +249,48 @@ in_memory_a_host_keeps_its_id_across_reboots() {
 	until_true on 1 paxosctl kv put key kept
 	for i in 1 1 2; do
 		power_off "$i"
-		[ "$i" = 1 ] || ip -n paxos-2 rule add ipproto 6 prohibit
-		setsid ip netns exec "paxos-$i" paxosd "$PAXOS_RUN/$i.conf" \
-			>>"$PAXOS_RUN/$i.log" 2>&1 </dev/null &
-		echo $! >"$PAXOS_RUN/$i.pid"
-		disown
+		[ "$i" = 1 ] || tcp add 2
+		begin "$i"
 		# Nobody answers at first. It gets no other id meanwhile.
 		if [ "$i" = 2 ]; then
 			until_true grep 'member 2 waits for a new generation' "$PAXOS_RUN/2.log"
-			ip -n paxos-2 rule del ipproto 6 prohibit
+			tcp del 2
 		fi
 		until_true all_vote "$i"
 		until_true holds "$i" key kept
 	done
 	is 1 self 1
 	is 2 self 2
+}
+
+# Without disks there are no witnesses to stop it.
+a_host_that_joins_unanswered_takes_no_part_without_a_generation() {
+	local conf=$PAXOS_RUN/3.conf
+	power_off 3
+	rm -r "$PAXOS_RUN/state-3"
+	sed "s|^Key = .*|Key = $(paxosctl genkey)|" "$conf" >"$conf.old"
+	on 3 paxosd join "$conf.old"
+	tcp add 3
+	begin 3
+	until_true grep 'member 3 takes no part until' "$PAXOS_RUN/3.log"
+	nap 2000
+	is 3 state restoring
+	tcp del 3
+	until_true all_vote 3
+	[ "$(generation_of 3 1)" -gt 0 ]
+	until_true holds 3 key kept
+}
+
+below_level_5_a_host_joins_without_tcp() {
+	cluster down
+	cluster up 1 --durability memory
+	lead 1
+	tcp add 1
+	PAXOS_PATIENCE=0 cluster grow 2>/dev/null || true
+	until_true grep 'member 2 takes no part until' "$PAXOS_RUN/2.log"
+	on 1 paxosctl member add 2 10.77.0.2:7400
+	on 1 paxosctl member promote 2
+	until_true all_vote 2 2
 }
 
 three_hosts_have_a_small_log() {
@@ -267,13 +335,18 @@ else
 		an_earlier_generation_that_comes_back_is_stopped \
 		with_again_a_wrong_key_creates_no_log \
 		of_two_joins_only_the_later_one_counts \
-		a_log_without_its_generation_does_not_run \
+		a_running_kernel_restores_a_damaged_generation \
+		${full:+the_scrub_restores_it_too} \
+		a_log_that_is_ahead_of_its_generation_gets_a_new_one \
 		a_copy_on_another_machine_does_not_displace_the_original \
 		after_a_move_it_votes_and_the_original_does_not \
+		a_host_that_is_added_by_hand_is_not_promoted \
 		a_host_is_invited_and_votes_when_it_has_caught_up \
 		a_removed_id_returns_through_a_leader_that_its_file_lacks \
 		an_armed_host_is_fenced_before_its_id_passes_on \
 		with_autoreplace_it_returns_by_itself \
 		without_an_answer_no_log_is_created \
-		in_memory_a_host_keeps_its_id_across_reboots
+		in_memory_a_host_keeps_its_id_across_reboots \
+		a_host_that_joins_unanswered_takes_no_part_without_a_generation \
+		below_level_5_a_host_joins_without_tcp
 fi

@@ -59,6 +59,13 @@ alone_it_waits_and_names_the_slot() {
 	is 1 state restoring
 }
 
+a_join_does_not_take_it_for_an_older_build() {
+	sed "s/^Self = .*/Self = 9/; s|^StateDirectory = .*|StateDirectory = $work/joins|; /:7400$/q" \
+		"$PAXOS_RUN/1.conf" >"$work/9.conf"
+	printf '%s\n' '[Member]' 'Id = 9' 'Address = 10.77.0.1:7500' >>"$work/9.conf"
+	until_true refused 1 'member 1: it is repairing' on 1 paxosd join --again "$work/9.conf"
+}
+
 three_damaged_members_repair_each_other() {
 	local i
 	cluster start 2 3
@@ -112,6 +119,27 @@ the_scrub_repairs_a_log_and_a_snapshot_while_the_member_runs() {
 	same_logs 1 2 3
 }
 
+a_value_that_all_have_lost_gives_way_to_a_snapshot_and_the_files_are_kept() {
+	local i
+	until_true on 1 paxosctl kv put k9 everywhere
+	until_true is_even 1 2 3
+	for i in 1 2 3; do
+		on "$i" paxosctl snapshot save "$work/late-$i"
+	done
+	until_true on 1 paxosctl kv put last key
+	until_true is_idle 3
+	cluster kill 1 2 3
+	for i in 1 2 3; do
+		spoil "$i" everywhere
+	done
+	cluster start 1 2 3
+	for i in 1 2 3; do
+		until_true holds_keys "$i" "$KEYS"
+		grep -la value-1 "$PAXOS_RUN/state-$i"/damaged.*/*.wal.damaged
+	done
+	on 2 paxosctl kv get k9 | grep everywhere
+}
+
 a_last_survivor_is_salvaged_and_keeps_its_files() {
 	local conf=$PAXOS_RUN/1.conf state=$PAXOS_RUN/state-1 slot
 	slot=$(awk '/value-3/ { print $1 }' "$work/log")
@@ -131,12 +159,40 @@ a_last_survivor_is_salvaged_and_keeps_its_files() {
 	until_true holds_keys 1 $((KEYS - 1))
 }
 
+is_trimmed() { [ ! -e "$PAXOS_RUN/state-$1/0000000002.wal" ]; }
+
+a_trimmed_log_and_its_damaged_snapshots_are_repaired_from_others() {
+	local file
+	cluster down
+	cluster up 3 --mtu 9000 --set Election=yes --set LogSpace=16M --set Memory=4M
+	until_true on 1 paxosctl kv put k1 value-1
+	until_true on 1 burst -n 700 -l 30000 -r "${PATIENCE}000" fill >/dev/null
+	until_true is_trimmed 3
+	until_true on 3 paxosctl kv put k2 value-2
+	until_true on 3 paxosctl kv put last key
+	until_true is_idle 3
+	cluster kill 3
+	spoil 3 value-2
+	for file in "$PAXOS_RUN"/state-3/0*.snapshot; do
+		spoil 3 value-1 "${file##*/}"
+	done
+	cluster start 3
+	until_true holds_keys 3 2
+	until_true repaired 3
+	until_true is_fine 3
+	cluster kill 3
+	verify 3
+}
+
 run_tests \
 	three_hosts_hold_some_keys \
 	verify_names_the_place_and_the_slot \
 	alone_it_waits_and_names_the_slot \
+	a_join_does_not_take_it_for_an_older_build \
 	three_damaged_members_repair_each_other \
 	a_member_that_has_lost_the_end_of_its_log_asks_all_others \
 	${full:+a_kernel_that_still_runs_says_what_the_log_held} \
 	the_scrub_repairs_a_log_and_a_snapshot_while_the_member_runs \
-	a_last_survivor_is_salvaged_and_keeps_its_files
+	a_value_that_all_have_lost_gives_way_to_a_snapshot_and_the_files_are_kept \
+	a_last_survivor_is_salvaged_and_keeps_its_files \
+	${full:+a_trimmed_log_and_its_damaged_snapshots_are_repaired_from_others}

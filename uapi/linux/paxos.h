@@ -259,7 +259,8 @@
  *	they change and its role does not. Only the leader accepts this command.
  *	PAXOS_A_MEMBER_RENEW: u8, 1, with the role of learner, gives a member that
  *	is down a new generation, from level 5. That is the PAXOS_A_EPOCH of the
- *	answer; give it to one host only. A former id is added in the same way.
+ *	answer; give it to one host only. A former id is not renewed, but added
+ *	as a learner, which gives it a new generation too.
  *	PAXOS_A_Q1, PAXOS_A_Q2 (default: majorities if both were majorities,
  *	else unchanged). Answers as PROPOSE does, and with
  *	PAXOS_A_EPOCH: u32, of the new configuration, if it is in force.
@@ -269,7 +270,7 @@
  *	leader cannot change its own address, or the member to renew is up;
  *	-ENOTUNIQ: another member has that id or address; -EKEYREVOKED: the id
  *	belonged to a former member, and the level is below 5 or the role is
- *	voter; -EOVERFLOW: generations have run out;
+ *	voter or it is to be renewed; -EOVERFLOW: generations have run out;
  *	-EDOM: quorums of the old and the new configuration
  *	might not meet; -EHOSTDOWN: too few voters would be up; -EAGAIN: the
  *	member is too far behind to be promoted; -EPROTONOSUPPORT: a member's

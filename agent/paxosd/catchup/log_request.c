@@ -201,7 +201,11 @@ static enum frame_fault take_relay(struct server *server, struct guest *guest,
 
 	if (guest->request.wants || guest->out_size)
 		return FRAME_TYPE;
-	if (frame->length) {
+	/* To hang up would be the sign of a build without generations. */
+	if (server->agent->repair.mute) {
+		answer = (struct relay_answer){ .status = RELAY_UNREACHED,
+						.text = "it is repairing its log" };
+	} else if (frame->length) {
 		fault = frame_get_relay(frame, &request);
 		if (fault)
 			return fault;
@@ -279,15 +283,26 @@ static enum frame_fault take_ask(struct server *server, struct guest *guest,
 	return FRAME_FINE;
 }
 
+static bool asks_to_join(const struct guest *guest, const struct frame *frame)
+{
+	struct relay_request request;
+
+	return frame->type == FRAME_RELAY && !frame_get_relay(frame, &request) &&
+	       (request.command == RELAY_LEADER ||
+		(request.command == RELAY_RENEW && request.member == guest->claims));
+}
+
 enum frame_fault request_take(struct server *server, struct guest *guest,
 			      const struct frame *frame)
 {
+	if (guest->stranger && !asks_to_join(guest, frame))
+		return FRAME_MEMBER;
 	if (frame->type == FRAME_HOW_FAR)
 		return take_how_far(server, guest);
-	if (server->agent->repair.mute)
-		return take_ask(server, guest, frame);
 	if (frame->type == FRAME_RELAY)
 		return take_relay(server, guest, frame);
+	if (server->agent->repair.mute)
+		return take_ask(server, guest, frame);
 	if (frame->type == FRAME_LEASES)
 		return take_leases(server, guest, frame);
 	if (server->agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)

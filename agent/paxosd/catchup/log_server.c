@@ -162,11 +162,11 @@ static enum frame_fault take_hello(struct server *server, struct guest *guest,
 	struct frame_offer asker, offer = { .encrypts = keys_encrypt(server->agent) };
 	enum frame_fault fault;
 
-	server->party.members = atomic_load(&server->agent->members);
 	fault = frame_get_hello(frame, &server->party, NULL, &guest->claims,
 				&asker);
 	if (fault)
 		return fault;
+	guest->stranger = !(atomic_load(&server->agent->members) >> (guest->claims - 1) & 1);
 	randombytes_buf(offer.nonce, sizeof(offer.nonce));
 	guest_send(guest, FRAME_HELLO,
 		   frame_put_hello(frame_payload(guest->out), &server->party,
@@ -366,7 +366,7 @@ void *log_server_run(void *context)
 	const struct config *config = &agent->config;
 	struct server server = {
 		.agent = agent,
-		.party = { .group = config->group, .self = config->self },
+		.party = { .group = config->group, .self = config->self, .members = ~0ULL },
 		.budget = { .refilled = agent_now(),
 			    .logged = wal_index_bytes(&agent->index) },
 	};

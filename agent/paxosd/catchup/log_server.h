@@ -51,7 +51,8 @@ struct request {
  * struct guest - a connection from another member
  * @fd, @link: the socket, and on which link it is; -1: this entry is free
  * @claims: the member that its HELLO names, 0: there was no HELLO
- * @id: the same, once it has shown that it has the key; else 0
+ * @stranger: that is not a member, so it may only ask to join
+ * @id: @claims, once it has shown that it has the key; else 0
  * @moved: when it connected, or when bytes last went in or out
  * @asks: frames from it
  * @answers: frames to it
@@ -64,6 +65,7 @@ struct guest {
 	int fd;
 	enum link link;
 	uint8_t claims;
+	bool stranger;
 	uint8_t id;
 	uint64_t moved;
 	struct frame_way asks;

@@ -26,6 +26,7 @@ struct asking {
 	struct log_client link;
 	struct claim *claim;
 	const char *waits;
+	bool hung_up;		/* after the last request */
 	char error[CLIENT_ERROR_SIZE];
 };
 
@@ -60,6 +61,7 @@ static bool ask(struct asking *asking, uint8_t id, const union address *place,
 
 	if (asking->waits)
 		systemd_waits(asking->waits);
+	asking->hung_up = false;
 	link->learn.from = id;
 	link->place = place;
 	link->patience = RELAY_PATIENCE_MS;
@@ -75,7 +77,8 @@ static bool ask(struct asking *asking, uint8_t id, const union address *place,
 	link->patience += le32toh(request->timeout);
 	answered = !connection_send(link, FRAME_RELAY, sizeof(*request)) &&
 		   !connection_receive(link, &frame) && !frame_get_relayed(&frame, answer);
-	failure = hung_up(link) ? mute : CLAIM_LATER;
+	asking->hung_up = hung_up(link);
+	failure = asking->hung_up ? mute : CLAIM_LATER;
 out:
 	if (!answered)
 		conclude(asking, failure, asking->error);
@@ -89,6 +92,9 @@ static enum claim_verdict verdict_of(int error)
 	case EBUSY:
 		return CLAIM_TAKEN;
 	case ENOENT:
+		return CLAIM_UNUSED;
+	case EKEYREVOKED:
+		return CLAIM_REMOVED;
 	case ENOTUNIQ:
 	case EAFNOSUPPORT:
 	case EOVERFLOW:
@@ -123,15 +129,21 @@ static void ask_leader(struct asking *asking, uint8_t leader, const union addres
 	asking->claim->generation = le32toh(answer.epoch);
 }
 
-/* The leader may have joined after the file was written, so go by what @member says. */
-static void ask_member(struct asking *asking, const struct config_member *member)
+/*
+ * The leader may have joined after the file was written, so go by what member @id says.
+ * @referred: another member has named this one.
+ */
+static void ask_member(struct asking *asking, uint8_t id, const union address *place,
+		       bool referred)
 {
 	const struct config *config = &asking->link.agent->config;
 	struct relay_request request = { .command = RELAY_LEADER };
 	struct relay_answer answer;
-	union address kernel, place;
+	union address kernel, next;
 
-	if (!ask(asking, member->id, &member->heartbeat, &request, &answer, CLAIM_TOO_OLD))
+	/* An older build hangs up every time, unlike an agent that is just exiting. */
+	if (!ask(asking, id, place, &request, &answer, CLAIM_SILENT) &&
+	    !(asking->hung_up && ask(asking, id, place, &request, &answer, CLAIM_TOO_OLD)))
 		return;
 	if (answer.status != RELAY_ANSWERED) {
 		conclude(asking, CLAIM_SILENT, answer.text);
@@ -144,12 +156,13 @@ static void ask_member(struct asking *asking, const struct config_member *member
 	conclude(asking, CLAIM_LATER, "it knows no leader that can be reached");
 	if (answer.outcome == config->self) {
 		conclude(asking, CLAIM_TAKEN, "the host that has this id is its leader");
-	} else if (answer.outcome == member->id) {
-		ask_leader(asking, member->id, &member->heartbeat);
-	} else if (answer.outcome && answer.outcome <= PAXOS_NL_MEMBERS_MAX &&
+	} else if (answer.outcome == id) {
+		asking->claim->votes = le64toh(answer.slot) >> (config->self - 1) & 1;
+		ask_leader(asking, id, place);
+	} else if (!referred && answer.outcome && answer.outcome <= PAXOS_NL_MEMBERS_MAX &&
 		   !address_parse(&kernel, answer.text)) {
-		members_agent(config, answer.outcome, &kernel, &place);
-		ask_leader(asking, answer.outcome, &place);
+		members_agent(config, answer.outcome, &kernel, &next);
+		ask_member(asking, answer.outcome, &next, true);
 	}
 }
 
@@ -176,9 +189,10 @@ static void ask_all(struct agent *agent, struct claim *claim, const char *waits)
 		snprintf(claim->reason, sizeof(claim->reason), "%s", asking.error);
 		return;
 	}
-	for (i = 0; i < config->n_members && claim->verdict < CLAIM_TAKEN; i++)
+	for (i = 0; i < config->n_members && claim->verdict < CLAIM_REMOVED; i++)
 		if (config->members[i].id != config->self)
-			ask_member(&asking, &config->members[i]);
+			ask_member(&asking, config->members[i].id, &config->members[i].heartbeat,
+				   false);
 }
 
 /* True: a signal to end came. SIGHUP is ignored, as nothing could be reloaded. */
@@ -192,16 +206,13 @@ static bool pause_ends(struct agent *agent)
 }
 
 /* For how many ns must @verdict stand to be final? */
-static uint64_t patience(const struct agent *agent, enum claim_verdict verdict, bool waits,
-			 bool insists)
+static uint64_t final_after(enum claim_verdict verdict, enum claim_patience patience)
 {
 	switch (verdict) {
 	case CLAIM_SILENT:
-		return insists ? UINT64_MAX : 0;
-	case CLAIM_STRANGER:	/* agents notice a new member with their next heartbeat */
-		return (AGAIN_MS + 2ULL * agent->config.interval) * 1000000;
+		return patience == CLAIM_INSISTS ? UINT64_MAX : 0;
 	case CLAIM_LATER:
-		return waits ? UINT64_MAX : PATIENCE_NS;
+		return patience >= CLAIM_WAITS ? UINT64_MAX : patience == CLAIM_ASKS ? PATIENCE_NS : 0;
 	case CLAIM_TAKEN:
 		return TAKEN_NS;
 	default:
@@ -209,7 +220,8 @@ static uint64_t patience(const struct agent *agent, enum claim_verdict verdict, 
 	}
 }
 
-bool claim_await(struct agent *agent, struct claim *claim, const char *waits, bool insists)
+bool claim_await(struct agent *agent, struct claim *claim, const char *waits,
+		 enum claim_patience patience)
 {
 	uint64_t since[CLAIM_GRANTED + 1] = { 0 }, tell = agent_now() + TAKEN_NS, now;
 
@@ -217,7 +229,7 @@ bool claim_await(struct agent *agent, struct claim *claim, const char *waits, bo
 		ask_all(agent, claim, waits);
 		now = agent_now();
 		since[claim->verdict] = since[claim->verdict] ?: now;
-		if (now - since[claim->verdict] >= patience(agent, claim->verdict, waits, insists))
+		if (now - since[claim->verdict] >= final_after(claim->verdict, patience))
 			return true;
 		if (now >= tell) {
 			say_notice("member %u waits for a new generation: %s",
@@ -231,9 +243,19 @@ bool claim_await(struct agent *agent, struct claim *claim, const char *waits, bo
 	}
 }
 
-void claim_ask(struct agent *agent, struct claim *claim)
+const char *claim_remedy(const struct claim *claim)
 {
-	claim_await(agent, claim, NULL, false);
+	switch (claim->verdict) {
+	case CLAIM_SILENT:
+		return "A member in the file must answer over TCP on its heartbeat port";
+	case CLAIM_STRANGER:
+		return "Check Key and Cluster; members with an older build answer only after paxosctl member add";
+	case CLAIM_REMOVED:
+	case CLAIM_UNUSED:
+		return "Run paxosctl member add on a member";
+	default:
+		return "That needs feature level 5, and a leader with a quorum of the other voters";
+	}
 }
 
 int claim_explain(const struct agent *agent, const struct claim *claim)
@@ -243,11 +265,8 @@ int claim_explain(const struct agent *agent, const struct claim *claim)
 	if (claim->verdict == CLAIM_TAKEN)
 		say_error("member %u is still up, so this host does not take its place (%s). If it should, stop paxosd where the member runs, run paxosctl group del %u there, and try again",
 			  config->self, claim->reason, config->group);
-	else if (claim->verdict == CLAIM_STRANGER)
-		say_error("the others do not take this host for member %u (%s). Check Key and Cluster; if it was removed, run paxosctl member add on a member first",
-			  config->self, claim->reason);
 	else
-		say_error("member %u gets no new generation (%s). That needs feature level 5, and a leader with a quorum of the other voters",
-			  config->self, claim->reason);
+		say_error("member %u gets no new generation (%s). %s", config->self, claim->reason,
+			  claim_remedy(claim));
 	return -1;
 }

@@ -13,9 +13,11 @@
 /* If members differ, the later one here counts. */
 enum claim_verdict {
 	CLAIM_SILENT,		/* no member answers */
-	CLAIM_STRANGER,		/* they do not know this id, or this key */
+	CLAIM_STRANGER,		/* they have another key; or are older, and lack this id */
 	CLAIM_TOO_OLD,		/* the group has no generations */
 	CLAIM_LATER,		/* it has no leader, or is busy */
+	CLAIM_REMOVED,		/* the id must be added again */
+	CLAIM_UNUSED,		/* the id has never been a member's */
 	CLAIM_TAKEN,		/* the member is still up */
 	CLAIM_REFUSED,
 	CLAIM_GRANTED,
@@ -23,18 +25,27 @@ enum claim_verdict {
 
 struct claim {
 	enum claim_verdict verdict;
-	uint32_t generation;		/* if granted; pass it to generation_store() */
+	uint32_t generation;		/* if granted */
+	bool votes;			/* it inherits a vote */
 	char reason[CLIENT_ERROR_SIZE + 32];	/* otherwise */
 };
 
-/* Ask the members in the file. Gives up at once if none answers. */
-void claim_ask(struct agent *agent, struct claim *claim);
+/* How long to go on asking. */
+enum claim_patience {
+	CLAIM_GLANCES,		/* not for a leader */
+	CLAIM_ASKS,		/* half a minute for a leader */
+	CLAIM_WAITS,		/* without a limit for a leader */
+	CLAIM_INSISTS,		/* and for a member that answers */
+};
+
 /*
- * The same for a service: wait for a leader without a limit, with @waits as for
- * systemd_waits(), and if @insists also for a member that answers. False: a signal to
+ * Ask the members in the file. @waits, if set, is for systemd_waits(). False: a signal to
  * end came.
  */
-bool claim_await(struct agent *agent, struct claim *claim, const char *waits, bool insists);
+bool claim_await(struct agent *agent, struct claim *claim, const char *waits,
+		 enum claim_patience patience);
+/* What a person can do about a verdict below CLAIM_TAKEN, as a sentence. */
+const char *claim_remedy(const struct claim *claim);
 /* Say why there is no new generation. Returns -1. */
 int claim_explain(const struct agent *agent, const struct claim *claim);
 

@@ -20,6 +20,15 @@ uint64_t configuration_incarnation(uint32_t generation)
 	return paxos_generation_incarnation(generation);
 }
 
+uint32_t configuration_generation(uint64_t incarnation)
+{
+	const uint64_t first = paxos_generation_incarnation(1);
+
+	if (incarnation <= first)
+		return 0;
+	return 1 + (incarnation - first - 1) / (paxos_generation_incarnation(2) - first);
+}
+
 int configuration_decode(struct configuration *configuration,
 			 const void *bytes, size_t length)
 {

@@ -29,6 +29,8 @@ uint8_t configuration_level(void);
 bool configuration_has_generations(uint32_t level);
 /* The incarnations of @generation are above this. */
 uint64_t configuration_incarnation(uint32_t generation);
+/* The generation that @incarnation is of. */
+uint32_t configuration_generation(uint64_t incarnation);
 
 /* Returns 0, or -1: these bytes are not a configuration. */
 int configuration_decode(struct configuration *configuration,

@@ -9,11 +9,13 @@
 #include "agent.h"
 #include "common/say.h"
 #include "kernel/group.h"
+#include "recovery/claim.h"
 #include "recovery/configuration.h"
 #include "recovery/generation.h"
 #include "recovery/machine.h"
 
-#define TEXT_SIZE 32
+#define TEXT_SIZE	32
+#define NEEDS		"needs-generation"
 
 /* The number and its complement: with a wrong one, a host would take another's place. */
 static int print(char text[TEXT_SIZE], uint32_t generation)
@@ -28,49 +30,120 @@ static int fail(const struct agent *agent, const char *name)
 	return -1;
 }
 
-int generation_load(struct agent *agent)
+/* False: the file is damaged. */
+static bool read_file(const struct agent *agent, uint32_t *generation)
 {
 	char text[TEXT_SIZE] = "", again[TEXT_SIZE];
-	const ssize_t n = state_read(&agent->state, "generation", text, sizeof(text) - 1);
-	uint32_t generation = 0;
 
-	if (n < 0 && errno != ENOENT)
+	*generation = 0;
+	if (state_read(&agent->state, "generation", text, sizeof(text) - 1) < 0)
+		return errno == ENOENT;
+	if (sscanf(text, "%8" SCNu32, generation) != 1)
+		return false;
+	print(again, *generation);
+	return !strcmp(text, again);
+}
+
+static bool exists(const struct agent *agent, const char *name)
+{
+	return !faccessat(agent->state.directory, name, F_OK, 0) || errno != ENOENT;
+}
+
+/*
+ * The log's incarnation does not replace the file: a repair may have raised it to that of
+ * another generation's values.
+ */
+void generation_load(struct agent *agent)
+{
+	uint32_t generation;
+
+	agent->generation_lost = !read_file(agent, &generation) ||
+				 configuration_generation(agent->wal.incarnation + 1) > generation;
+	agent->generation = agent->generation_lost ? 0 : generation;
+	if (agent->generation)
+		agent->wants = exists(agent, "promote");
+}
+
+int generation_rewrite(struct agent *agent)
+{
+	char text[TEXT_SIZE];
+
+	if (state_write(&agent->state, "generation", text, print(text, agent->generation)))
 		return fail(agent, "generation");
-	if (sscanf(text, "%8" SCNu32, &generation) != 1)
-		generation = 0;
-	print(again, generation);
-	if ((n >= 0 && strcmp(text, again)) ||
-	    agent->wal.incarnation > configuration_incarnation(generation + 1)) {
-		say_error("%s/generation is damaged, missing or older than the log. Put it back, or empty the directory and run paxosd join",
-			  agent->config.state_directory);
-		return agent_refuse(agent);
-	}
-	agent->generation = generation;
-	if (generation)
-		agent->wants = !faccessat(agent->state.directory, "promote", F_OK, 0);
+	agent->generation_lost = false;
 	return 0;
 }
 
-int generation_store(struct agent *agent, uint32_t generation)
+static int repair(struct agent *agent)
+{
+	atomic_fetch_add(&agent->disk.damaged, 1);
+	if (generation_rewrite(agent))
+		return -1;
+	atomic_fetch_add(&agent->disk.repaired, 1);
+	say_about(LOG_NOTICE, SAY(.event = SAY_REPAIRED),
+		  "%s/generation was damaged or missing, and is repaired. Check the disk",
+		  agent->config.state_directory);
+	return 0;
+}
+
+int generation_find(struct agent *agent, bool intact)
+{
+	struct group_state state;
+
+	if (!agent->generation_lost || group_get(&agent->attached, agent->config.group, &state))
+		return 0;
+	/* The repair of a log starts no group, and must leave the kernel's alone. */
+	agent->generation = state.generation;
+	if (!intact || state.state != PAXOS_NL_STATE_RUNNING ||
+	    state.instance != agent->wal.instance)
+		return 0;
+	if (agent->generation)
+		agent->wants = exists(agent, "promote");
+	return repair(agent);
+}
+
+void generation_scrub(struct agent *agent)
+{
+	uint32_t generation;
+
+	if (!read_file(agent, &generation) || generation != agent->generation)
+		repair(agent);
+}
+
+int generation_store(struct agent *agent, const struct claim *claim)
 {
 	const struct config *config = &agent->config;
-	char text[TEXT_SIZE];
+	const struct config_member *self = config_member(config, config->self);
 
-	agent->wants = config_member(config, config->self)->role == PAXOS_NL_ROLE_VOTER;
+	/* Whoever adds a learner by hand also promotes it. */
+	agent->wants = self->role == PAXOS_NL_ROLE_VOTER && (claim->votes || self->invited);
 	if (agent->wants ? state_write(&agent->state, "promote", "", 0) :
 			   state_remove(&agent->state, "promote"))
 		return fail(agent, "promote");
-	if (state_write(&agent->state, "generation", text, print(text, generation)))
-		return fail(agent, "generation");
-	agent->generation = generation;
+	agent->generation = claim->generation;
+	if (generation_rewrite(agent))
+		return -1;
 	say_notice("this host is generation %" PRIu32 " of member %u: it catches up%s",
-		   generation, config->self, agent->wants ? ", and then votes" : "");
+		   agent->generation, config->self,
+		   agent->wants ? ", and then votes" : " as a learner");
 	return machine_record(agent) ? fail(agent, "machine") : 0;
 }
 
-int generation_drop(struct agent *agent)
+int generation_drop(struct agent *agent, bool joins)
 {
+	if (joins ? state_write(&agent->state, NEEDS, "", 0) : state_remove(&agent->state, NEEDS))
+		return fail(agent, NEEDS);
 	return state_remove(&agent->state, "generation") ? fail(agent, "generation") : 0;
+}
+
+bool generation_needed(const struct agent *agent)
+{
+	return !agent->generation && exists(agent, NEEDS);
+}
+
+int generation_waive(struct agent *agent)
+{
+	return state_remove(&agent->state, NEEDS) ? fail(agent, NEEDS) : 0;
 }
 
 bool generation_ran(const struct agent *agent)

@@ -4,7 +4,8 @@
 
 /*
  * This host's generation (kmod/core/README.md), in the file "generation" of its state
- * directory. No file means 0. The file "promote" says that it has not voted yet.
+ * directory. No file means 0. The file "promote" says that it has not voted yet, and
+ * "needs-generation" that it may not be the first host of its id.
  *
  * Functions that return int give 0, or -1 after saying why.
  */
@@ -13,14 +14,25 @@
 #include <stdint.h>
 
 struct agent;
+struct claim;
 struct group_state;
 
-/* Set agent->generation and agent->wants, once the log is open. */
-int generation_load(struct agent *agent);
-/* The leader has given @generation to this process. On the disk on return. */
-int generation_store(struct agent *agent, uint32_t generation);
+/* Set agent->generation, ->generation_lost and ->wants, once the log is open. */
+void generation_load(struct agent *agent);
+/* If it is lost: a kernel that runs from this log knows it. @intact: the log is. */
+int generation_find(struct agent *agent, bool intact);
+/* Write the file again. */
+int generation_rewrite(struct agent *agent);
+/* While the member runs: repair the file if it is damaged. */
+void generation_scrub(struct agent *agent);
+/* The leader has granted @claim to this process. On the disk on return. */
+int generation_store(struct agent *agent, const struct claim *claim);
 /* Before a log is created: a generation must not outlive its votes. */
-int generation_drop(struct agent *agent);
+int generation_drop(struct agent *agent, bool joins);
+/* Has this host joined, and neither got a generation nor heard that it needs none? */
+bool generation_needed(const struct agent *agent);
+/* It has heard that. */
+int generation_waive(struct agent *agent);
 /* Has this generation ever been started in a kernel? */
 bool generation_ran(const struct agent *agent);
 /* The incarnation to start with. */

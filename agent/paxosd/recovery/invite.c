@@ -127,6 +127,7 @@ static int print_file(const struct config *config, const char *path,
 		if (state->members[i].id != id && state->members[i].address.any.sa_family)
 			print_member(state->members[i].id, &state->members[i].address);
 	print_member(id, address);
+	puts("Role = invited");
 	if (result)
 		say_error("%s", error);
 	else if (fflush(stdout) || ferror(stdout))

@@ -233,10 +233,10 @@ static int get_identity(struct agent *agent)
 
 	for (;;) {
 		if (!claim_await(agent, &claim, "has lost its memory, and waits for the leader",
-				 generations))
+				 generations ? CLAIM_INSISTS : CLAIM_WAITS))
 			return 1;
 		if (claim.verdict == CLAIM_GRANTED)
-			return generation_store(agent, claim.generation);
+			return generation_store(agent, &claim);
 		if (claim.verdict >= CLAIM_TAKEN)
 			return claim_explain(agent, &claim);
 		if (!wait_for_id(agent, &identity))

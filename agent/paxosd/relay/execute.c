@@ -62,6 +62,18 @@ static void explain(struct relay_answer *answer, const struct netlink *netlink)
 		 (int)sizeof(answer->text) - 1, netlink->error);
 }
 
+/* A learner that has a generation may be a voter whose return was interrupted. */
+static uint64_t heirs_to_a_vote(const struct group_state *state)
+{
+	uint64_t set = state->voters;
+	unsigned int i;
+
+	for (i = 0; i < state->n_members; i++)
+		if (state->members[i].generation)
+			set |= 1ULL << (state->members[i].id - 1);
+	return set;
+}
+
 static bool name_leader(struct netlink *netlink, uint32_t group, struct relay_answer *answer)
 {
 	const struct group_member *leader;
@@ -72,6 +84,7 @@ static bool name_leader(struct netlink *netlink, uint32_t group, struct relay_an
 	*answer = (struct relay_answer){
 		.status = RELAY_ANSWERED,
 		.outcome = state.leader,
+		.slot = htole64(heirs_to_a_vote(&state)),
 		.epoch = htole32(state.level),
 	};
 	/* The level of a host that is catching up says nothing. */

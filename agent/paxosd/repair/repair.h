@@ -17,7 +17,8 @@ struct mend_limits;
 
 /**
  * struct repair - what the repair shares with other threads
- * @mute: the log could not be opened, and the agent does nothing but repair it
+ * @mute: the log could not be opened, and the agent does nothing but repair it; or it
+ *	waits in confirm_join()
  * @waits: it needs other members for that
  * @suspect: an eventfd: a thread has met damage
  * @ready: an eventfd that tells main that @mend lacks only the newest records

@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "agent.h"
+#include "recovery/generation.h"
 #include "repair/scan.h"
 #include "snapshot/store.h"
 #include "warnings.h"
@@ -181,6 +182,7 @@ static enum repair_end pass(struct scrub *scrub)
 	/* If the whole directory was emptied, only a person knows why. */
 	if (faccessat(agent->state.directory, "lock", F_OK, 0))
 		return REPAIR_INTACT;
+	generation_scrub(agent);
 	if (agent->repair.places || log_is_damaged(scrub))
 		return repair_log(agent, NULL);
 	return REPAIR_INTACT;

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include "agent.h"
+#include "recovery/generation.h"
 #include "repair/mend.h"
 #include "repair/offline.h"
 #include "snapshot/store.h"
@@ -75,6 +76,11 @@ int verify(struct agent *agent)
 			return EXIT_FAILURE;
 		}
 		survey(agent);
+		damaged++;
+	}
+	generation_load(agent);
+	if (agent->generation_lost) {
+		printf("%s/generation: damaged, missing or older than the log\n", wal->path);
 		damaged++;
 	}
 	snapshots = verify_snapshots(agent, &damaged);

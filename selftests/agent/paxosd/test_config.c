@@ -338,7 +338,7 @@ static void test_bad_values(void **state)
 	refuse(GROUP "[Member]\nId = 0\n", 7, "Id = 0",
 	       "Id must be a number from 1 to 64");
 	refuse(GROUP "[Member]\nRole = boss\n", 7, "Role = boss",
-	       "Role must be voter or learner");
+	       "Role must be voter, learner or invited");
 	refuse(GROUP "[Member]\nPriority = 256\n", 7, "Priority = 256",
 	       "Priority must be a number from 0 to 255");
 }

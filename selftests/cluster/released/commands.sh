@@ -368,6 +368,31 @@ a_group_runs_without_an_agent() {
 	ctl 3 group del 7
 }
 
+# Hosts 1 and 2 have not been upgraded.
+a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
+	local found
+	[[ $programs == today && $modules != today ]] || return 0
+	[ ! -e "$PAXOS_RUN/hosts" ] || cluster down
+	install_programs "$modules"
+	cluster up 2
+	install_programs today
+	lead 1
+	PAXOS_PATIENCE=0 cluster grow 2>/dev/null || true
+	until_true grep 'member 3 takes no part until' "$PAXOS_RUN/3.log"
+	ctl 1 member add "$T" 3 10.77.0.3:7400
+	ctl 1 member promote "$T" 3
+	until_true on 1 paxosctl propose 'to be damaged'
+	until_true is_idle 3
+	on 1 paxosctl propose 'after it'
+	until_true is_idle 3
+	cluster kill 3
+	found=$(grep -Habo -m1 'to be damaged' "$PAXOS_RUN"/state-3/*.wal | sed -n 1p)
+	printf X | dd of="${found%%:*}" bs=1 seek="$(cut -d: -f2 <<<"$found")" conv=notrunc status=none
+	cluster start 3
+	grep 'copied from other members' "$PAXOS_RUN/3.log"
+	same_logs 1 3
+}
+
 no_command_or_daemon_was_left_out() {
 	local name all
 	all=$'\n'$(<"$work/tried")
@@ -387,4 +412,5 @@ run_tests the_tool_works_with_the_agents_that_still_run new_agents_take_over \
 	the_Consul_gateway_serves the_DLM_daemon_gets_its_lease volumes_are_listed \
 	members_come_and_go a_survivor_recovers a_backup_is_restored \
 	a_new_cluster_runs_with_what_init_writes a_group_runs_without_an_agent \
+	a_new_host_joins_released_agents_and_repairs_its_log_from_them \
 	no_command_or_daemon_was_left_out

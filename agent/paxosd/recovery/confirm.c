@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Law 3: a host that joined without getting a generation may have the id of one that has
+ * voted. So its group is not started until it gets one, or the others say that it needs none.
+ */
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <time.h>
+#include <unistd.h>
+#include "agent.h"
+#include "challenge.h"
+#include "common/say.h"
+#include "keys.h"
+#include "recovery/claim.h"
+#include "recovery/configuration.h"
+#include "recovery/generation.h"
+#include "route.h"
+#include "systemd.h"
+
+#define AGAIN_MS	500
+#define TELL_NS		60000000000ULL
+#define RECEIVE_MAX	256	/* datagrams in a row */
+
+/* A recording from before level 5 must not count. */
+static struct challenge challenge;
+
+/* An agent tells its level only to members that it has heard. */
+static void answer(struct agent *agent, const struct heartbeat_filter *filter,
+		   const struct heartbeat *heard, const union address *address)
+{
+	static uint64_t count;
+	const struct heartbeat heartbeat = {
+		.from = filter->self,
+		.to = heard->from,
+		.group = filter->group,
+		.life = agent->wal.lives,
+		.count = ++count,
+		.challenge = challenge_own(&challenge),
+		.echo = heard->challenge,
+		.answer = heard->challenge,
+		.word.flags = HEARTBEAT_PROVES,
+	};
+	uint8_t bytes[HEARTBEAT_SIZE_MAX];
+
+	route_send(agent, heard->from, LINK_FIRST, address, bytes,
+		   heartbeat_pack(bytes, &heartbeat, filter, heartbeat.echo));
+}
+
+/* Does a heartbeat say that the group has no generations? Then it may do without TCP. */
+static bool hears_low_level(struct agent *agent, const struct heartbeat_filter *filter)
+{
+	uint8_t bytes[HEARTBEAT_SIZE_MAX + 1];
+	struct heartbeat heartbeat;
+	union address address;
+	socklen_t size;
+	unsigned int i;
+	ssize_t n;
+
+	for (i = 0; i < RECEIVE_MAX; i++) {
+		memset(&address, 0, sizeof(address));
+		size = sizeof(address);
+		n = recvfrom(agent->heart_socket, bytes, sizeof(bytes), 0, &address.any, &size);
+		if (n < 0)
+			break;
+		if (heartbeat_open(filter, &heartbeat, bytes, n) != HEARTBEAT_FINE ||
+		    heartbeat.word.flags & HEARTBEAT_LOST)
+			continue;
+		if (!heartbeat.count || !heartbeat_host_known(&heartbeat) ||
+		    !challenge_is_met(&challenge, &heartbeat, &address, agent_now()))
+			answer(agent, filter, &heartbeat, &address);
+		/* Without an epoch, the sender is no wiser. */
+		else if (heartbeat.epoch && !configuration_has_generations(heartbeat.host.level))
+			return true;
+	}
+	return false;
+}
+
+static bool is_settled(const struct claim *claim)
+{
+	return claim->verdict == CLAIM_TOO_OLD || claim->verdict >= CLAIM_UNUSED;
+}
+
+/* Answer paxosctl for a while. True: a signal to end came; SIGHUP is ignored. */
+static bool rest(struct agent *agent)
+{
+	const uint64_t end = agent_now() + AGAIN_MS * 1000000ULL;
+	struct pollfd events[] = { { .fd = agent->signals, .events = POLLIN }, { .events = POLLIN } };
+	struct signalfd_siginfo signal;
+	uint64_t now;
+
+	while ((now = agent_now()) < end) {
+		events[1].fd = control_wait(&agent->control, now);
+		if (poll(events, 2, (end - now) / 1000000 + 1) <= 0)
+			continue;
+		if (events[0].revents && read(agent->signals, &signal, sizeof(signal)) > 0 &&
+		    signal.ssi_signo != SIGHUP)
+			return true;
+		if (events[1].revents)
+			control_serve(agent, agent_now());
+	}
+	return false;
+}
+
+/* Returns false if a signal to end came. */
+static bool await_answer(struct agent *agent, struct claim *claim)
+{
+	static const char waits[] = "has joined, and waits for an answer from its group";
+	const struct config *config = &agent->config;
+	struct heartbeat_filter filter = {
+		.group = config->group,
+		.self = config->self,
+		.members = ~0ULL,
+	};
+	uint64_t tell = 0;
+
+	keys_filter(config, &filter);
+	while (!is_settled(claim)) {
+		if (agent_now() >= tell) {
+			say_warning("member %u takes no part until its group says whether this id has voted (%s). %s",
+				    config->self, claim->reason, claim_remedy(claim));
+			tell = agent_now() + TELL_NS;
+		}
+		systemd_waits(waits);
+		if (rest(agent))
+			return false;
+		if (claim->verdict <= CLAIM_STRANGER && hears_low_level(agent, &filter))
+			claim->verdict = CLAIM_TOO_OLD;
+		else if (!claim_await(agent, claim, waits, CLAIM_GLANCES))
+			return false;
+	}
+	return true;
+}
+
+static int settle(struct agent *agent, const struct claim *claim)
+{
+	if (claim->verdict == CLAIM_GRANTED)
+		return generation_store(agent, claim);
+	if (claim->verdict < CLAIM_TAKEN)
+		return generation_waive(agent);
+	claim_explain(agent, claim);
+	return agent_refuse(agent);
+}
+
+int confirm_join(struct agent *agent, char **argv)
+{
+	struct claim claim;
+
+	if (!claim_await(agent, &claim, NULL, CLAIM_GLANCES))
+		return 1;
+	if (is_settled(&claim))
+		return settle(agent, &claim);
+	/* For paxosctl status, and for heartbeats: these need a life of the agent. */
+	agent->repair.mute = true;
+	if (start_mute(agent))
+		return -1;
+	if (wal_confirm(&agent->wal, time(NULL))) {
+		say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);
+		return -1;
+	}
+	/* Other agents must not wait for this one. */
+	shutdown(agent->serve_socket, SHUT_RDWR);
+	if (!await_answer(agent, &claim))
+		return 1;
+	if (settle(agent, &claim))
+		return -1;
+	/* This closes everything, the netlink sockets and the locks, too. */
+	execv("/proc/self/exe", argv);
+	say_error("cannot run paxosd again: %s. Start it by hand", strerror(errno));
+	return -1;
+}
