@@ -8,15 +8,15 @@
 # have some, beside those of registers and locks. PAXOS_SEED is another order of
 # mixed faults. Where PAXOS_SHARE is set, histories are kept there.
 
-# record: two clients on each host, in the background, until recorded. Each
+# record [OPTION...]: two clients on each host, in the background, until recorded. Each
 # history begins with nothing.
 record() {
 	local host history=history-$SECONDS
 	rm -f "$work"/client-*
 	for host in 1 2 3; do
-		spawn "$host" "$recorder" -s 3600 "$history" "$host" \
+		spawn "$host" "$recorder" -s 3600 "$@" "$history" "$host" \
 			>"$work/client-$host"
-		spawn "$host" "$recorder" -s 3600 "$history" $((host + 10)) \
+		spawn "$host" "$recorder" -s 3600 "$@" "$history" $((host + 10)) \
 			>"$work/client-$host-too"
 	done
 	recorders=$(jobs -pr)

@@ -21,7 +21,7 @@ join() { shell "$1" "paxosd join $CONF"; }
 join_again() { shell "$1" "paxosd join --again $CONF"; }
 # begin I: start the agent of a host of scripts/cluster, which may not get far.
 begin() {
-	setsid ip netns exec "paxos-$1" paxosd "$PAXOS_RUN/$1.conf" \
+	"$enter" "--net=/run/netns/paxos-$1" paxosd "$PAXOS_RUN/$1.conf" \
 		>>"$PAXOS_RUN/$1.log" 2>&1 </dev/null &
 	echo $! >"$PAXOS_RUN/$1.pid"
 	disown
@@ -29,7 +29,10 @@ begin() {
 # tcp add|del I: the rule that keeps host I from using TCP.
 tcp() { ip -n "paxos-$2" rule "$1" ipproto 6 prohibit; }
 # all_vote I [COUNT]
-all_vote() { is "$1" voters "${2:-3}" && is "$1" wait none; }
+all_vote() {
+	local json
+	read_status "$1" && [[ $json == *"\"voters\":${2:-3},"* && $json == *'"wait":"none"'* ]]
+}
 lose_state() {
 	power_off "$1"
 	rm -r "$(state_of "$1")"
@@ -295,30 +298,44 @@ below_level_5_a_host_joins_without_tcp() {
 
 three_hosts_have_a_small_log() {
 	need_module paxos_kv
-	install_hosts 3
-	new_cluster 3 's/^LogSpace = .*/LogSpace = 16M\nMemory = 8M/'
+	cluster up 3 --set Election=yes --set FeatureLevel=5 --set LogSpace=16M --set Memory=8M
+	until_true is 1 level 5
 	until_true on 1 paxosctl kv put key old
+}
+
+# Under emulation, starting processes is most of what a reinstall costs. So this starts few.
+reinstall_quickly() {
+	local pid i
+	read -r pid <"$PAXOS_RUN/$1.pid"
+	kill -KILL "$pid"
+	until_true [ ! -e "/proc/$pid" ]
+	on "$1" paxosctl group del 1
+	rm -r "$PAXOS_RUN/state-$1"
+	# Until then, it counts as up.
+	nap 1100
+	on "$1" paxosd join "$PAXOS_RUN/$1.conf"
+	begin "$1"
+	nap 400
+	# The next one to go may be the only other that knows of the promotion.
+	for i in "$1" $(($1 % 3 + 1)) $((($1 + 1) % 3 + 1)); do
+		until_true all_vote "$i"
+	done
 }
 
 the_history_of_many_reinstalls_is_linearizable() {
 	local n count
 	count=${PAXOS_REINSTALLS:-200}
-	record
+	record -w 200
 	for ((n = 1; n <= count; n++)); do
-		reinstall $((RANDOM % 3 + 1))
-		# The next one to go may be the only other that knows of the promotion.
-		until_true all_vote 1
-		until_true all_vote 2
-		until_true all_vote 3
-		[ $((n % 10)) -ne 0 ] && [ -z "${V-}" ] ||
-			say "$n reinstalls, $SECONDS s, slot $(state 1 commit)" 2>&3
+		reinstall_quickly $((RANDOM % 3 + 1))
+		[ $((n % 10)) -ne 0 ] || say "$n reinstalls, $SECONDS s, slot $(state 1 commit)" 2>&3
 	done
 	sleep 3
 	recorded
 	it_is_linearizable "$count"
 	until_true holds 1 key old
 	[ "$(state 1 epoch)" -gt $((2 * count)) ]
-	on 1 paxosctl status >&2
+	say "$(wc -l <"$work/history") operations, $SECONDS s" 2>&3
 }
 
 if [ -n "${LONG-}" ]; then
