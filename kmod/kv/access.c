@@ -97,7 +97,8 @@ static struct kv_pass *access_pass(struct kv_access *access, struct callers call
 	account = kv_account_get(access, uid);
 	if (IS_ERR(account))
 		return ERR_CAST(account);
-	pass = kvzalloc(sizeof(*pass) + count * sizeof(struct kv_prefix), GFP_KERNEL_ACCOUNT);
+	/* the account bounds these; the sender's cgroup could hold up the mutex */
+	pass = kvzalloc(sizeof(*pass) + count * sizeof(struct kv_prefix), GFP_KERNEL);
 	if (!pass) {
 		kv_account_put(account);
 		return ERR_PTR(-ENOMEM);

@@ -14,6 +14,7 @@
  *	a lease's time		keep.c, renew.c, batch.c	softirq
  *	a fragment was chosen	upload.c	work
  *	a long get or watch	aside.c		work
+ *	a user with grants	pass.c		work, while the sender waits
  *
  * Locks, outermost first: kv_net.mutex; kv_replica.fence_mutex; kv_replica.mutex,
  * which protects the store; kv_replica.lock, which protects the calls, with
@@ -55,6 +56,7 @@ struct paxos_lock;
 #define KV_UPLOAD_WINDOW	48	/* fragments under way, on the longest path */
 #define KV_QUESTIONS		16	/* to a quorum, likewise */
 #define KV_ASIDE_WORKERS	4
+#define KV_ERRAND_WORKERS	4
 #define KV_AGES		16
 #define KV_AGAIN_MS	100		/* until a slot tries again */
 #define KV_ANSWER	160		/* bytes of an answer without pairs */
@@ -200,6 +202,7 @@ struct kv_aside {
  * @handle: of the group; closed when kv_net releases the store
  * @users: how many use @handle and @net at this moment
  * @queue: for @catch_up, which waits, and for @tick, @sweep and @upload
+ * @errands: for kv_pass_run()
  * @asides: for struct kv_aside
  * @n_aside: how many of those have not ended
  * @catch_up: the end of @questions
@@ -263,6 +266,7 @@ struct kv_replica {
 	struct paxos_handle *handle;
 	atomic_t users;
 	struct workqueue_struct *queue;
+	struct workqueue_struct *errands;
 	struct workqueue_struct *asides;
 	atomic_t n_aside;
 	struct work_struct catch_up;

@@ -43,28 +43,24 @@ int kv_nl_leases_done(struct netlink_callback *cb)
 	return 0;
 }
 
-int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
-{
-	struct nlattr **attrs = paxos_dump_attrs(cb);
-	struct lease_dump *dump = lease_dump(cb);
-	const struct kv_lease *lease;
+struct lease_page {
+	struct sk_buff *skb;
+	struct netlink_callback *cb;
 	struct kv_replica *replica;
+};
+
+static int lease_page_fill(void *context)
+{
+	const struct lease_page *page = context;
+	struct kv_replica *replica = page->replica;
+	struct netlink_callback *cb = page->cb;
+	struct lease_dump *dump = lease_dump(cb);
+	struct sk_buff *skb = page->skb;
+	const struct kv_lease *lease;
 	struct kv_store *store;
 	u32 steps = 0;
 	void *header;
-	int err;
 
-	err = kv_dump_admit(cb, &dump->pass);
-	if (err)
-		return err;
-	if (attrs[PAXOS_KV_A_LEASE] || attrs[PAXOS_KV_A_SHOW]) {
-		NL_SET_ERR_MSG(cb->extack,
-			       "a dump lists all leases: it takes no lease or show");
-		return -EINVAL;
-	}
-	replica = kv_dump_replica(cb);
-	if (IS_ERR(replica))
-		return PTR_ERR(replica);
 	mutex_lock(&replica->mutex);
 	store = replica->store;
 	while ((lease = kv_lease_after(store, dump->last))) {
@@ -86,8 +82,30 @@ int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
 		dump->last = lease->id;
 	}
 	mutex_unlock(&replica->mutex);
-	kv_replica_put(replica);
 	return skb->len;
+}
+
+int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
+{
+	struct nlattr **attrs = paxos_dump_attrs(cb);
+	struct lease_dump *dump = lease_dump(cb);
+	struct lease_page page = { skb, cb };
+	int result;
+
+	result = kv_dump_admit(cb, &dump->pass);
+	if (result)
+		return result;
+	if (attrs[PAXOS_KV_A_LEASE] || attrs[PAXOS_KV_A_SHOW]) {
+		NL_SET_ERR_MSG(cb->extack,
+			       "a dump lists all leases: it takes no lease or show");
+		return -EINVAL;
+	}
+	page.replica = kv_dump_replica(cb);
+	if (IS_ERR(page.replica))
+		return PTR_ERR(page.replica);
+	result = kv_pass_run(dump->pass, page.replica, lease_page_fill, &page);
+	kv_replica_put(page.replica);
+	return result;
 }
 
 static int lease_answer(struct kv_replica *replica, const struct genl_info *info,

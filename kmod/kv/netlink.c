@@ -247,37 +247,73 @@ static void command_end(paxos_genl_ops *ops, struct sk_buff *skb,
 	kv_pass_put(info->user_ptr[1]);
 }
 
+static int (* const scoped_commands[])(struct sk_buff *skb, struct genl_info *info) = {
+	[PAXOS_KV_CMD_TXN] = kv_nl_txn,
+	[PAXOS_KV_CMD_GRANT] = kv_nl_numbers,
+	[PAXOS_KV_CMD_KEEP] = kv_nl_numbers,
+	[PAXOS_KV_CMD_REVOKE] = kv_nl_numbers,
+	[PAXOS_KV_CMD_COMPACT] = kv_nl_numbers,
+	[PAXOS_KV_CMD_BARRIER] = kv_nl_barrier,
+	[PAXOS_KV_CMD_GET] = kv_nl_get,
+	[PAXOS_KV_CMD_WATCH] = kv_nl_watch,
+	[PAXOS_KV_CMD_INFO] = kv_nl_info,
+	[PAXOS_KV_CMD_LEASES] = kv_nl_lease,
+	[PAXOS_KV_CMD_VALUE] = kv_nl_value,
+};
+
+struct command {
+	struct sk_buff *skb;
+	struct genl_info *info;
+};
+
+static int command_run(void *context)
+{
+	const struct command *command = context;
+
+	return scoped_commands[command->info->genlhdr->cmd](command->skb, command->info);
+}
+
+static int scoped_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	const struct kv_pass *pass = info->user_ptr[1];
+	struct command command = { skb, info };
+
+	if (likely(!pass->account))
+		return command_run(&command);
+	return kv_pass_run(pass, info->user_ptr[0], command_run, &command);
+}
+
 static const struct genl_ops family_ops[] = {
 	{
 		.cmd = PAXOS_KV_CMD_TXN,
 		.internal_flags = SCOPED,
 		.policy = txn_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_txn,
+		.doit = scoped_doit,
 	}, {
 		.cmd = PAXOS_KV_CMD_GRANT,
 		.internal_flags = SCOPED,
 		.policy = grant_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_numbers,
+		.doit = scoped_doit,
 	}, {
 		.cmd = PAXOS_KV_CMD_KEEP,
 		.internal_flags = SCOPED,
 		.policy = lease_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_numbers,
+		.doit = scoped_doit,
 	}, {
 		.cmd = PAXOS_KV_CMD_REVOKE,
 		.internal_flags = SCOPED,
 		.policy = lease_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_numbers,
+		.doit = scoped_doit,
 	}, {
 		.cmd = PAXOS_KV_CMD_COMPACT,
 		.internal_flags = SCOPED,
 		.policy = compact_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_numbers,
+		.doit = scoped_doit,
 	}, {
 		.cmd = PAXOS_KV_CMD_LIMIT,
 		.flags = GENL_UNS_ADMIN_PERM,
@@ -289,13 +325,13 @@ static const struct genl_ops family_ops[] = {
 		.internal_flags = SCOPED,
 		.policy = barrier_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_barrier,
+		.doit = scoped_doit,
 	}, {
 		.cmd = PAXOS_KV_CMD_GET,
 		.internal_flags = SCOPED,
 		.policy = get_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_get,
+		.doit = scoped_doit,
 		.start = kv_nl_gets_start,
 		.dumpit = kv_nl_gets,
 		.done = kv_nl_gets_done,
@@ -304,19 +340,19 @@ static const struct genl_ops family_ops[] = {
 		.internal_flags = SCOPED,
 		.policy = watch_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_watch,
+		.doit = scoped_doit,
 	}, {
 		.cmd = PAXOS_KV_CMD_INFO,
 		.internal_flags = SCOPED,
 		.policy = group_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_info,
+		.doit = scoped_doit,
 	}, {
 		.cmd = PAXOS_KV_CMD_LEASES,
 		.internal_flags = SCOPED,
 		.policy = leases_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_lease,
+		.doit = scoped_doit,
 		.start = kv_nl_leases_start,
 		.dumpit = kv_nl_leases,
 		.done = kv_nl_leases_done,
@@ -355,7 +391,7 @@ static const struct genl_ops family_ops[] = {
 		.internal_flags = SCOPED,
 		.policy = value_policy,
 		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_value,
+		.doit = scoped_doit,
 	}, {
 		.cmd = PAXOS_KV_CMD_NARROW,
 		.internal_flags = SCOPED | NO_STORE,

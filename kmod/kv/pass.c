@@ -87,6 +87,49 @@ bool kv_pass_void(const struct kv_pass *pass)
 	       (pass->rules ? READ_ONCE(pass->rules->replaced) : !!READ_ONCE(pass->socket->rules));
 }
 
+struct errand {
+	struct work_struct work;
+	int (*run)(void *context);
+	void *context;
+	int result;
+};
+
+static void errand_work(struct work_struct *work)
+{
+	struct errand *errand = container_of(work, struct errand, work);
+
+	errand->result = errand->run(errand->context);
+}
+
+/**
+ * kv_pass_run() - do the part of a command that locks the store
+ * @pass: of the command
+ * @replica: not locked
+ * @run: that part
+ * @context: for @run
+ *
+ * An ordinary user can have its own task throttled for seconds, by the limits of a cgroup.
+ * With the store locked, that would keep the host from renewing its lease. So a worker does
+ * this for such a user, which also bounds how many of them wait for the lock.
+ *
+ * Return: what @run returns.
+ */
+int kv_pass_run(const struct kv_pass *pass, struct kv_replica *replica,
+		int (*run)(void *context), void *context)
+{
+	struct errand errand = { .run = run, .context = context };
+
+	/* a store that has stopped renews nothing */
+	if (!pass->account || kv_replica_enter(replica))
+		return run(context);
+	INIT_WORK_ONSTACK(&errand.work, errand_work);
+	queue_work(replica->errands, &errand.work);
+	flush_work(&errand.work);
+	destroy_work_on_stack(&errand.work);
+	kv_replica_leave(replica);
+	return errand.result;
+}
+
 static int verdict_tell(const struct kv_verdict *verdict, int err, struct netlink_ext_ack *extack)
 {
 	if (err)

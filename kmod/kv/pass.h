@@ -196,6 +196,8 @@ void kv_account_put(struct kv_account *account);
 /* pass.c: process context */
 struct kv_pass *kv_pass_new(const struct sk_buff *request, const struct nlattr *group,
 			    enum kv_use use, struct netlink_ext_ack *extack);
+int kv_pass_run(const struct kv_pass *pass, struct kv_replica *replica,
+		int (*run)(void *context), void *context);
 int kv_pass_reserve(const struct kv_pass *pass, struct genl_info *info);
 int kv_pass_read(struct kv_pass *pass, struct kv_get *get, struct netlink_ext_ack *extack);
 int kv_pass_entry(struct kv_pass *pass, struct kv_replica *replica, struct kv_writer *writer,

@@ -135,6 +135,19 @@ static int dump_parse(struct get_dump *dump, struct netlink_callback *cb)
 	return kv_get_parse(attrs, cb->extack, &dump->get);
 }
 
+static int dump_measure(void *context)
+{
+	struct get_dump *dump = context;
+	struct kv_replica *replica = dump->replica;
+
+	mutex_lock(&replica->mutex);
+	if (dump->latest)
+		dump->get.range.revision = replica->store->applied;
+	kv_get_find(replica->store, &dump->get, pair_measured, dump);
+	mutex_unlock(&replica->mutex);
+	return 0;
+}
+
 /* Find the store, and see how large the first pair is. */
 static int dump_begin(struct get_dump *dump, struct netlink_callback *cb)
 {
@@ -149,11 +162,7 @@ static int dump_begin(struct get_dump *dump, struct netlink_callback *cb)
 		return PTR_ERR(replica);
 	dump->replica = replica;
 	dump->latest = !dump->get.range.revision;
-	mutex_lock(&replica->mutex);
-	if (dump->latest)
-		dump->get.range.revision = replica->store->applied;
-	kv_get_find(replica->store, &dump->get, pair_measured, dump);
-	mutex_unlock(&replica->mutex);
+	kv_pass_run(dump->pass, replica, dump_measure, dump);
 	dump_room(cb, dump);
 	return 0;
 }
@@ -255,11 +264,28 @@ static int dump_next(struct get_dump *dump, struct get_message *message)
 	return 0;
 }
 
+static int dump_fill(void *context)
+{
+	struct get_message *message = context;
+	struct netlink_ext_ack *extack = message->cb->extack;
+	struct get_dump *dump = message->dump;
+	struct kv_replica *replica = dump->replica;
+	int err;
+
+	mutex_lock(&replica->mutex);
+	err = kv_replica_able(replica);
+	if (err)
+		kv_refuse(extack, err);
+	else
+		err = kv_get_refuse(extack, &dump->get, dump_next(dump, message));
+	mutex_unlock(&replica->mutex);
+	return err;
+}
+
 int kv_nl_gets(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	struct get_dump *dump = (struct get_dump *)cb->args[0];
 	struct get_message message = { skb, cb, dump };
-	struct kv_replica *replica;
 	int err;
 
 	if (dump->over)
@@ -270,15 +296,7 @@ int kv_nl_gets(struct sk_buff *skb, struct netlink_callback *cb)
 				      dump_begin(dump, cb);
 	if (err)
 		return err;
-	replica = dump->replica;
-	mutex_lock(&replica->mutex);
-	err = kv_replica_able(replica);
-	if (err)
-		kv_refuse(cb->extack, err);
-	else
-		err = kv_get_refuse(cb->extack, &dump->get,
-				    dump_next(dump, &message));
-	mutex_unlock(&replica->mutex);
+	err = kv_pass_run(dump->pass, dump->replica, dump_fill, &message);
 	/* 0 ends the dump: the last message has room after the pairs */
 	return err ?: dump->over ? 0 : skb->len;
 }

@@ -411,7 +411,9 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 					 WQ_MEM_RECLAIM | WQ_UNBOUND, 4, group);
 	replica->asides = alloc_workqueue("paxos_kv_aside_%u", WQ_UNBOUND,
 					  KV_ASIDE_WORKERS, group);
-	handle = replica->store && replica->queue && replica->asides ?
+	replica->errands = alloc_workqueue("paxos_kv_user_%u", WQ_UNBOUND,
+					   KV_ERRAND_WORKERS, group);
+	handle = replica->store && replica->queue && replica->asides && replica->errands ?
 		paxos_open(net, group, 1, &replica_ops, replica, 0) :
 		ERR_PTR(-ENOMEM);
 	if (IS_ERR(handle)) {
@@ -419,6 +421,8 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 			destroy_workqueue(replica->queue);
 		if (replica->asides)
 			destroy_workqueue(replica->asides);
+		if (replica->errands)
+			destroy_workqueue(replica->errands);
 		kv_replica_put(replica);
 		return ERR_CAST(handle);
 	}
@@ -453,6 +457,7 @@ static void replica_close(struct kv_replica *replica)
 	kv_upload_kick(replica);
 	destroy_workqueue(replica->queue);
 	destroy_workqueue(replica->asides);
+	destroy_workqueue(replica->errands);
 	paxos_close(replica->handle);
 	kv_replica_put(replica);
 }

@@ -34,12 +34,8 @@ static void socket_publish(struct sock *sk, struct kv_socket *socket, bool narro
 			  (void *)((unsigned long)socket | (narrowed ? PAXOS_NARROWED : 0)));
 }
 
-static struct kv_socket *socket_add(struct sock *sk, u32 portid)
+static void socket_add(struct kv_socket *socket, struct sock *sk, u32 portid)
 {
-	struct kv_socket *socket = kzalloc(sizeof(*socket), GFP_KERNEL_ACCOUNT);
-
-	if (!socket)
-		return ERR_PTR(-ENOMEM);
 	refcount_set(&socket->own.refs, 1);
 	socket->own.socket = socket;
 	RCU_INIT_POINTER(socket->sk, sk);
@@ -48,7 +44,6 @@ static struct kv_socket *socket_add(struct sock *sk, u32 portid)
 	spin_lock_init(&socket->lock);
 	hash_add(sockets, &socket->node, socket_hash(socket->net, portid));
 	socket_publish(sk, socket, false);
-	return socket;
 }
 
 /*
@@ -58,17 +53,22 @@ static struct kv_socket *socket_add(struct sock *sk, u32 portid)
 struct kv_socket *kv_socket_of(const struct sk_buff *request)
 {
 	struct sock *sk = NETLINK_CB(request).sk;
-	struct kv_socket *socket = socket_peek(sk);
+	struct kv_socket *socket = socket_peek(sk), *new;
 
 	if (likely(socket))
 		return socket;
+	/* first, because the sender's cgroup may make this slow */
+	new = kzalloc(sizeof(*new), GFP_KERNEL_ACCOUNT);
+	if (!new)
+		return ERR_PTR(-ENOMEM);
 	mutex_lock(&sockets_mutex);
+	if (!sk->sk_user_data)
+		socket_add(new, sk, NETLINK_CB(request).portid);
 	socket = socket_peek(sk);
-	if (!socket)
-		socket = paxos_narrowed(request) ? ERR_PTR(-EBADFD) :
-			 socket_add(sk, NETLINK_CB(request).portid);
 	mutex_unlock(&sockets_mutex);
-	return socket;
+	if (socket != new)
+		kfree(new);
+	return socket ?: ERR_PTR(-EBADFD);
 }
 
 /* Then its port id may be somebody else's, who must not get its answers. */

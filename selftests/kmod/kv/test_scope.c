@@ -57,7 +57,7 @@ static void test_ranges(void **state)
 		for (key = words; key < words + 21; key++)
 			for (end = words; end < words + WORDS; end++) {
 				const struct kv_prefix one = { prefix->bytes, .len = prefix->len };
-				const struct kv_scope scope = { &one, 1 };
+				const struct kv_scope scope = { &one, .count = 1 };
 				const struct kv_range range = {
 					.prefix = key->bytes, .prefix_len = key->len,
 					.end = end->bytes, .end_len = end->len,
@@ -149,7 +149,7 @@ static void test_transactions(void **state)
 		if (f->writer.err || judge(f, &scope, &verdict))
 			continue;
 		live = f->store.live;
-		at = (struct kv_position){ f->store.applied + 1 };
+		at = (struct kv_position){ .revision = f->store.applied + 1 };
 		f->result.found = is_readable;
 		assert_int_equal(kv_apply(&f->store, at.revision, f->bytes, f->writer.len,
 					  &f->result), 0);
