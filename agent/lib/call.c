@@ -125,8 +125,6 @@ static bool transient(const struct paxos_call *call, int error)
 		/* A watch from "now" would start later, and miss events. */
 		return !(call->traits & CHANGES) &&
 		       (call->op != PAXOS_OP_WATCH || call->traits & PAST);
-	case EBADFD:
-		return call->client->broker;
 	case EBUSY:	/* the socket's previous dump is still draining */
 		return call->traits & DUMPS;
 	case ESTALE:	/* what was "now" a moment ago is gone already */
@@ -330,8 +328,6 @@ static void failed(struct paxos_call *call, struct paxos_result *result)
 
 	if (result->error == -EPERM)
 		result->text = scope_advice(call, result->text, why);
-	if (result->error == -EBADFD && call->client->broker)
-		call->lane->spent = true;
 	if (call->callback && adapt(call, result, why)) {
 		error = lane_queue(call);
 		if (error)

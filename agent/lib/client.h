@@ -137,13 +137,12 @@ TAILQ_HEAD(calls, paxos_call);
  * @size: of that buffer
  * @used: the cost of the @n_sent calls that are sent; @booked: and of those in @queue
  * @held: it is not read for now
- * @spent: it was narrowed before the module was reloaded, so the broker is to replace it
  */
 struct lane {
 	struct mnl_socket *socket;
 	size_t size, used, booked;
 	unsigned int n_sent;
-	bool held, spent;
+	bool held;
 	struct calls queue;
 };
 
@@ -176,7 +175,6 @@ struct fetch {
  * @unflushed: bit i: lane i may have something to send
  * @current: the call whose partial result is being delivered
  * @pairs: memory for the pairs of one answer
- * @broker: or NULL: see broker.h
  * @result: of the last blocking call; @failure: stands in if there is no memory
  */
 struct paxos_client {
@@ -195,8 +193,6 @@ struct paxos_client {
 	void *answer;
 	struct paxos_pair *pairs;
 	size_t n_pairs;
-	int (*broker)(void *context, int receive, int send);
-	void *broker_context;
 	struct paxos_result *result, failure;
 	struct fetch fetch;
 	struct lane lanes[LANES];
@@ -284,8 +280,6 @@ void fetch_next(struct paxos_client *client);
 
 /* lane.c */
 struct mnl_socket *lane_socket(void);
-/* The same with buffers of @receive and @send bytes, if it may; 0: the default. */
-struct mnl_socket *lane_socket_sized(int receive, int send);
 int lane_open(struct paxos_client *client, struct lane *lane);
 /* Open the sockets that renewals need. 0 or an error. */
 int lane_prepare(struct paxos_client *client);

@@ -5,7 +5,6 @@
  * answer. Requests that hold their room for long get further sockets, so they cannot
  * starve the others, even with the small buffers of a user namespace.
  */
-#include <unistd.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include "client.h"
@@ -53,60 +52,31 @@ static void grow_buffer(int fd, int forced, int plain, int size)
 		setsockopt(fd, SOL_SOCKET, plain, &size, sizeof(size));
 }
 
-struct mnl_socket *lane_socket_sized(int receive, int send)
-{
-	struct mnl_socket *socket = lane_socket();
-
-	if (socket && receive)
-		grow_buffer(mnl_socket_get_fd(socket), SO_RCVBUFFORCE, SO_RCVBUF, receive);
-	if (socket && send)
-		grow_buffer(mnl_socket_get_fd(socket), SO_SNDBUFFORCE, SO_SNDBUF, send);
-	return socket;
-}
-
-static struct mnl_socket *brokered_socket(struct paxos_client *client, int receive, int send)
-{
-	const int fd = client->broker(client->broker_context, receive, send);
-	struct mnl_socket *socket = fd < 0 ? NULL : mnl_socket_fdopen(fd);
-	const int error = fd < 0 ? -fd : errno;
-
-	if (!socket && fd >= 0)
-		close(fd);
-	errno = error;
-	return socket;
-}
-
 int lane_open(struct paxos_client *client, struct lane *lane)
 {
 	struct epoll_event event = { .events = EPOLLIN, .data.ptr = lane };
 	int size = lane - client->lanes == LANE_HISTORY ? BUFFER_HISTORY : BUFFER;
-	const int send = lane - client->lanes == LANE_UPLOAD ? BUFFER_SEND : 0;
 	socklen_t length = sizeof(size);
 	struct mnl_socket *socket;
 	int fd, error;
 
-	if (lane->socket && (!lane->spent || lane->n_sent))
+	if (lane->socket)
 		return 0;
-	socket = client->broker ? brokered_socket(client, size, send) :
-				  lane_socket_sized(size, send);
+	socket = lane_socket();
 	if (!socket)
 		return -errno;
 	fd = mnl_socket_get_fd(socket);
+	grow_buffer(fd, SO_RCVBUFFORCE, SO_RCVBUF, size);
+	if (lane - client->lanes == LANE_UPLOAD)
+		grow_buffer(fd, SO_SNDBUFFORCE, SO_SNDBUF, BUFFER_SEND);
 	if (getsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, &length) ||
 	    epoll_ctl(client->poll, EPOLL_CTL_ADD, fd, &event)) {
 		error = -errno;
 		mnl_socket_close(socket);
 		return error;
 	}
-	if (lane->socket) {
-		epoll_ctl(client->poll, EPOLL_CTL_DEL, mnl_socket_get_fd(lane->socket), NULL);
-		mnl_socket_close(lane->socket);
-	} else {
-		TAILQ_INIT(&lane->queue);
-		lane->size = size;
-	}
-	lane->socket = socket;
-	lane->spent = false;
+	*lane = (struct lane){ .socket = socket, .size = size };
+	TAILQ_INIT(&lane->queue);
 	return 0;
 }
 

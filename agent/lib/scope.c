@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /* Narrowing sockets, and telling a user without a scope what to ask for. */
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
-#include "broker.h"
 #include "client.h"
 
 #define PREFIX_SIZE	(PAXOS_KV_KEY_MAX + 64)
@@ -116,36 +114,6 @@ int paxos_client_narrow(struct paxos_client *client, const struct paxos_prefix *
 		error = scope_ask(client, lane->socket, command, NULL, NULL);
 	free(command);
 	return error;
-}
-
-int paxos_broker_socket(struct paxos_client *client, const struct paxos_prefix *prefixes,
-			size_t n, uint32_t rights, int receive, int send)
-{
-	struct mnl_socket *socket;
-	struct nlmsghdr *command;
-	int result;
-
-	command = narrow_command(client, prefixes, n, rights, &result);
-	if (!command)
-		return result;
-	socket = lane_socket_sized(receive, send);
-	result = socket ? scope_ask(client, socket, command, NULL, NULL) : -errno;
-	if (!result) {
-		result = fcntl(mnl_socket_get_fd(socket), F_DUPFD_CLOEXEC, 0);
-		result = result < 0 ? -errno : result;
-	}
-	if (socket)
-		mnl_socket_close(socket);
-	free(command);
-	return result;
-}
-
-void paxos_client_set_broker(struct paxos_client *client,
-			     int (*socket)(void *context, int receive, int send),
-			     void *context)
-{
-	client->broker = socket;
-	client->broker_context = context;
 }
 
 /* The first key that @call names, or else its space. */

@@ -350,6 +350,9 @@ static void try_rule(struct mnl_socket *socket, const struct rule *rule, uint16_
 	if (rule->fill == a_lease || rule->fill == a_look)
 		own_lease = grant(socket, 0);
 	begin(*rule->family, rule->cmd, flags);
+	/* That dump is of all groups. */
+	if (rule->family == &paxos && rule->cmd == PAXOS_CMD_GROUP_GET && flags == NLM_F_DUMP)
+		message->nlmsg_len = NLMSG_LENGTH(GENL_HDRLEN);
 	if (rule->fill)
 		rule->fill();
 	if (ask(socket) != (rule->allowed ? 0 : -EPERM) ||

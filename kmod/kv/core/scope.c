@@ -366,7 +366,7 @@ static int txn_check(const struct kv_scope *scope, const struct kv_entry *entry,
 		     const struct kv_pace *pace, struct kv_verdict *verdict)
 {
 	struct pass pass = pass_begin(entry);
-	int err;
+	int err = 0;
 
 	if (!pass.left && !(scope->rights & KV_RIGHT_COMPACT))
 		return kv_scope_lacks(scope, verdict);
@@ -374,14 +374,16 @@ static int txn_check(const struct kv_scope *scope, const struct kv_entry *entry,
 	while (pass_next(&pass)) {
 		if (pass.use == USE_UNKNOWN)
 			return kv_scope_lacks(scope, verdict);
-		err = pass.use ? scope_check(scope, &pass.span, pass.use == USE_WRITE, verdict) : 0;
-		if (err)
-			return err;
+		/* name a write if one is refused: its grant may well cover the reads */
+		if (pass.use == USE_WRITE && scope_check(scope, &pass.span, true, verdict))
+			return -EPERM;
+		if (pass.use == USE_READ && !err)
+			err = scope_check(scope, &pass.span, false, verdict);
 		verdict->consults |= item_attaches(&pass.item);
 		if (pace && pass.left && !(pass.left % KV_PACE_ITEMS))
 			pace->pause(pace->context);
 	}
-	return scope_writes(scope) ? 0 : scope_lacks_writing(scope, verdict);
+	return err ?: scope_writes(scope) ? 0 : scope_lacks_writing(scope, verdict);
 }
 
 /**
