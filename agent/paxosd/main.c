@@ -141,7 +141,8 @@ static int ask_to_join(struct agent *agent, enum init how)
 	/* systemd tries again. */
 	if (how == INIT_RETURNS &&
 	    (claim.verdict == CLAIM_LATER ||
-	     (claim.verdict == CLAIM_SILENT && configuration_has_generations(config->feature_level))))
+	     (claim.verdict == CLAIM_SILENT &&
+	      configuration_has_generations(config->feature_level))))
 		return claim_explain(agent, &claim);
 	if (claim.verdict == CLAIM_TOO_OLD)
 		say_notice("this host gets no new generation (%s), so id %u must never have voted",
@@ -371,7 +372,8 @@ static int run_agent(struct agent *agent, const char *path, char **argv)
 	if (join_unasked(agent))
 		return -1;
 	result = open_log(agent, path);
-	if (result < 0 || open_kernel(agent) || agent_open(agent) || generation_find(agent, !result))
+	if (result < 0 || open_kernel(agent) || agent_open(agent) ||
+	    generation_find(agent, !result))
 		return -1;
 	agent->path = path;
 	if (result == LOG_DAMAGED)

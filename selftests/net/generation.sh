@@ -152,7 +152,8 @@ a_log_that_is_ahead_of_its_generation_gets_a_new_one() {
 	local before
 	before=$(generation_of 3 1)
 	power_off 3
-	printf '%d %08x\n' $((before - 1)) $((~(before - 1) & 0xffffffff)) >"$(state_of 3)/generation"
+	printf '%d %08x\n' $((before - 1)) $((~(before - 1) & 0xffffffff)) \
+		>"$(state_of 3)/generation"
 	start 3
 	until_true all_vote 3
 	[ "$(generation_of 3 1)" -gt "$before" ]
@@ -184,7 +185,8 @@ after_a_move_it_votes_and_the_original_does_not() {
 }
 
 a_host_that_is_added_by_hand_is_not_promoted() {
-	sed 's/^Self = .*/Self = 9/; /^\[Member\]/,$s/^Id = 3$/Id = 9/' "$(conf_of 1)" >"$(conf_of 3)"
+	sed 's/^Self = .*/Self = 9/; /^\[Member\]/,$s/^Id = 3$/Id = 9/' \
+		"$(conf_of 1)" >"$(conf_of 3)"
 	until_true on 1 paxosctl member add 9 10.77.0.3:7400
 	until_true join_again 3
 	start 3
@@ -328,7 +330,8 @@ the_history_of_many_reinstalls_is_linearizable() {
 	record -w 200
 	for ((n = 1; n <= count; n++)); do
 		reinstall_quickly $((RANDOM % 3 + 1))
-		[ $((n % 10)) -ne 0 ] || say "$n reinstalls, $SECONDS s, slot $(state 1 commit)" 2>&3
+		[ $((n % 10)) -ne 0 ] ||
+			say "$n reinstalls, $SECONDS s, slot $(state 1 commit)" 2>&3
 	done
 	sleep 3
 	recorded

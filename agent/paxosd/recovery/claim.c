@@ -212,7 +212,9 @@ static uint64_t final_after(enum claim_verdict verdict, enum claim_patience pati
 	case CLAIM_SILENT:
 		return patience == CLAIM_INSISTS ? UINT64_MAX : 0;
 	case CLAIM_LATER:
-		return patience >= CLAIM_WAITS ? UINT64_MAX : patience == CLAIM_ASKS ? PATIENCE_NS : 0;
+		if (patience >= CLAIM_WAITS)
+			return UINT64_MAX;
+		return patience == CLAIM_ASKS ? PATIENCE_NS : 0;
 	case CLAIM_TAKEN:
 		return TAKEN_NS;
 	default:

@@ -89,7 +89,10 @@ static bool is_settled(const struct claim *claim)
 static bool rest(struct agent *agent)
 {
 	const uint64_t end = agent_now() + AGAIN_MS * 1000000ULL;
-	struct pollfd events[] = { { .fd = agent->signals, .events = POLLIN }, { .events = POLLIN } };
+	struct pollfd events[] = {
+		{ .fd = agent->signals, .events = POLLIN },
+		{ .events = POLLIN },
+	};
 	struct signalfd_siginfo signal;
 	uint64_t now;
 

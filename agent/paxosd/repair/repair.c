@@ -360,7 +360,7 @@ static int install(struct agent *agent, struct mend *mend)
 							    "no value was copied", slots);
 	if (mend->keeps)
 		say_warning("the repaired log lacks the slots up to %" PRIu64
-			    ". The old files are kept in %s/" SWAP_KEPT "TIME until you delete them",
+			    ". The old files are kept in %s/" SWAP_KEPT "TIME",
 			    mend->base.slot, agent->wal.path);
 	atomic_fetch_add(&agent->disk.repaired, agent->repair.places);
 	return 0;

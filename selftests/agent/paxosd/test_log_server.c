@@ -282,6 +282,42 @@ static void set_encryption(uint8_t mode)
 	pthread_mutex_unlock(&agent.key_lock);
 }
 
+/* Ask as a host that is no member. Returns whether there is an answer. */
+static bool answers_stranger(uint8_t type, const void *payload, uint32_t length)
+{
+	static struct asker asker;
+	bool answers;
+
+	greet(&asker);
+	memcpy(frame_payload(asker.buffer), payload, length);
+	tell(&asker, type, length);
+	answers = read(asker.fd, asker.buffer, 1) > 0;
+	close(asker.fd);
+	return answers;
+}
+
+static void test_a_stranger_may_only_ask_to_join(void **state)
+{
+	const struct relay_request leader = { .command = RELAY_LEADER };
+	const struct relay_request own = { .command = RELAY_RENEW, .member = ASKER };
+	const struct relay_request other = { .command = RELAY_RENEW, .member = ASKER + 1 };
+	const struct relay_request add = { .command = RELAY_MEMBER, .member = ASKER };
+	uint8_t slot[sizeof(struct frame_slot)];
+	pthread_t thread;
+
+	(void)state;
+	atomic_store(&agent.members, 1 << (agent.config.self - 1));
+	/* Then it answers without a kernel. */
+	agent.repair.mute = true;
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent), 0);
+	assert_true(answers_stranger(FRAME_RELAY, &leader, sizeof(leader)));
+	assert_true(answers_stranger(FRAME_RELAY, &own, sizeof(own)));
+	assert_false(answers_stranger(FRAME_RELAY, &other, sizeof(other)));
+	assert_false(answers_stranger(FRAME_RELAY, &add, sizeof(add)));
+	assert_false(answers_stranger(FRAME_STATE, slot, frame_put_slot(slot, 1)));
+	stop(thread);
+}
+
 static void test_sends_nothing_plain_once_it_encrypts(void **state)
 {
 	static struct asker asker;
@@ -350,6 +386,7 @@ int main(void)
 		TEST(test_ends_and_closes_its_own),
 		TEST(test_is_heard_while_it_reads),
 		TEST(test_holds_the_log_after_the_snapshot_that_it_sends),
+		TEST(test_a_stranger_may_only_ask_to_join),
 		TEST(test_sends_nothing_plain_once_it_encrypts),
 		cmocka_unit_test(test_the_default_rate_outruns_any_load),
 	};

@@ -509,7 +509,8 @@ static void the_last_configuration_is_kept(void **state)
 
 	(void)state;
 	history_add(one, (struct record){ .type = PAXOS_NL_RECORD_CONFIG, .slot = 4,
-					  .kind = PAXOS_NL_KIND_CONFIG, .length = 4, .value = "them" });
+					  .kind = PAXOS_NL_KIND_CONFIG, .length = 4,
+					  .value = "them" });
 	history_write(one);
 	wal_close(&one->wal);
 	harm_batch(one, WRONG_BYTE, 2, 180);

@@ -387,7 +387,8 @@ a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 	until_true is_idle 3
 	cluster kill 3
 	found=$(grep -Habo -m1 'to be damaged' "$PAXOS_RUN"/state-3/*.wal | sed -n 1p)
-	printf X | dd of="${found%%:*}" bs=1 seek="$(cut -d: -f2 <<<"$found")" conv=notrunc status=none
+	printf X | dd of="${found%%:*}" bs=1 seek="$(cut -d: -f2 <<<"$found")" \
+		conv=notrunc status=none
 	cluster start 3
 	grep 'copied from other members' "$PAXOS_RUN/3.log"
 	same_logs 1 3

@@ -116,7 +116,7 @@ reinstall() {
 	operates
 	nap 2000
 	plug "$1" up
-	until_true shell "$1" "paxosd join $CONF"
+	until_true shell "$1" "paxosd join --again $CONF"
 	boot "$1"
 	until_true is "$1" voters ${#HOSTS[@]}
 	until_true is "$1" wait none
