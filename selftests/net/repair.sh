@@ -193,6 +193,6 @@ run_tests \
 	a_member_that_has_lost_the_end_of_its_log_asks_all_others \
 	${full:+a_kernel_that_still_runs_says_what_the_log_held} \
 	the_scrub_repairs_a_log_and_a_snapshot_while_the_member_runs \
-	a_value_that_all_have_lost_gives_way_to_a_snapshot_and_the_files_are_kept \
+	${full:+a_value_that_all_have_lost_gives_way_to_a_snapshot_and_the_files_are_kept} \
 	a_last_survivor_is_salvaged_and_keeps_its_files \
 	${full:+a_trimmed_log_and_its_damaged_snapshots_are_repaired_from_others}
