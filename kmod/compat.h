@@ -145,6 +145,7 @@ struct chacha_state {
 };
 
 #define chacha_init(state, key, iv)		chacha_init((state)->x, key, iv)
+#define chacha20_crypt(state, to, from, len)	chacha20_crypt((state)->x, to, from, len)
 #define hchacha_block(state, out, rounds)	hchacha_block((state)->x, out, rounds)
 #endif
 

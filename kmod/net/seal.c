@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <crypto/chacha.h>
 #include <crypto/chacha20poly1305.h>
 #include <linux/hash.h>
 #include <linux/random.h>
@@ -7,8 +6,7 @@
 #include <linux/slab.h>
 #include <linux/suspend.h>
 #include <linux/timex.h>
-#include "compat.h"
-#include "core/wire.h"
+#include "aead.h"
 #include "net.h"
 #include <uapi/linux/paxos.h>
 
@@ -22,7 +20,6 @@
  * been copied.
  */
 #define PREFIX_LIFE	(10 * HZ)
-#define CLEAR_SIZE	offsetof(struct paxos_wire_header, epoch)
 
 static_assert(PAXOS_CIPHER_KEY_SIZE == CHACHA20POLY1305_KEY_SIZE);
 static_assert(sizeof_field(struct paxos_wire_seal, tag) == CHACHA20POLY1305_AUTHTAG_SIZE);
@@ -113,8 +110,6 @@ bool paxos_seal(struct paxos_cipher *cipher, void *datagram, size_t len)
 	struct paxos_wire_header *header = datagram;
 	struct paxos_wire_seal *seal = datagram + len;
 
-	if (!PAXOS_CAN_ENCRYPT)
-		return false;
 	if (unlikely(cipher->era != atomic_read(&seal_era) || cipher->counter > S64_MAX ||
 		     time_after(jiffies, cipher->until)) && !seal_renew(cipher))
 		return false;
@@ -125,8 +120,7 @@ bool paxos_seal(struct paxos_cipher *cipher, void *datagram, size_t len)
 	cipher->counter += 1ULL + __hash_32(random_get_entropy());
 	put_unaligned_le64(cipher->counter, &header->tag);
 	header->version |= PAXOS_WIRE_SEALED;
-	chacha20poly1305_encrypt(datagram + CLEAR_SIZE, datagram + CLEAR_SIZE, len - CLEAR_SIZE,
-				 datagram, CLEAR_SIZE, cipher->counter, cipher->own.key);
+	paxos_aead_encrypt(cipher->own.key, datagram, len);
 	memcpy(seal->prefix, cipher->own.prefix, sizeof(seal->prefix));
 	return true;
 }
@@ -144,8 +138,6 @@ bool paxos_unseal(struct paxos_cipher *cipher, void *datagram, size_t len)
 	bool known, valid;
 	unsigned int seq;
 
-	if (!PAXOS_CAN_ENCRYPT)
-		return false;
 	heard = &cipher->heard[header->from <= PAXOS_MEMBERS_MAX ? header->from : 0];
 	do {
 		seq = read_seqbegin(&cipher->lock);
@@ -156,9 +148,7 @@ bool paxos_unseal(struct paxos_cipher *cipher, void *datagram, size_t len)
 		memcpy(subkey.prefix, seal->prefix, sizeof(subkey.prefix));
 		subkey_derive(&subkey, cipher);
 	}
-	valid = chacha20poly1305_decrypt(datagram + CLEAR_SIZE, datagram + CLEAR_SIZE,
-					 len - CLEAR_SIZE + sizeof(seal->tag), datagram, CLEAR_SIZE,
-					 get_unaligned_le64(&header->tag), subkey.key);
+	valid = paxos_aead_decrypt(subkey.key, datagram, len);
 	if (likely(valid))
 		header->version &= ~PAXOS_WIRE_SEALED;
 	if (unlikely(valid && !known)) {

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_AEAD_H
+#define _PAXOS_AEAD_H
+
+/* The cipher of seal.c. Any context. */
+
+#include "compat.h"
+#include "core/wire.h"
+
+/* So many bytes of an encrypted datagram stay readable. */
+#define PAXOS_WIRE_CLEAR	offsetof(struct paxos_wire_header, epoch)
+
+void paxos_aead_encrypt(const u8 *key, u8 *datagram, size_t len);
+bool paxos_aead_decrypt(const u8 *key, u8 *datagram, size_t len);
+
+#endif
