@@ -137,10 +137,11 @@ admit() {
 	cluster grow
 	on "$2" paxosctl member add -t "${PATIENCE}s" "$1" "10.77.0.$1:7400"
 	until_true is_even 1 "$1"
-	grep 'continues after the snapshot at slot' "$PAXOS_RUN/$1.log"
+	until_true grep 'sent its snapshot' "$PAXOS_RUN/$1.log"
 	[ "$(counter "$1" transferred)" -gt 0 ]
-	[ "$(on "$1" paxosctl kv get -t "${PATIENCE}s" --raw secret)" = "$(twice Snapshot-Marker)" ]
+	until_true knows_secret "$1"
 }
+knows_secret() { [ "$(quietly_on "$1" paxosctl kv get --raw secret)" = "$(twice Snapshot-Marker)" ]; }
 
 # The log of a restored cluster begins after its snapshot, so each new member needs that.
 without_encryption_the_links_show_every_marker() {
@@ -191,6 +192,7 @@ a_running_cluster_turns_it_on_under_load() {
 	local ballot i reason
 	on 1 paxosctl member promote -t "${PATIENCE}s" 2
 	on 1 paxosctl member promote -t "${PATIENCE}s" 3
+	until_true on 3 paxosctl propose 'in the last epoch'
 	ballot=$(state 1 ballot)
 	spawn 2 burst -n 1000000 -o 2 -p 50 -t 60000 small >"$work/acks"
 	spawn 3 burst -n 1000000 -o 1 -p 200 -l 5000 -t 60000 large >"$work/large"
