@@ -18,7 +18,8 @@ await() {
 	done
 }
 
-# Each agent has its directory in /mnt/HOST. The first leads.
+# Each agent has its directory in /mnt/HOST. The first leads. $encryption (yes) is the
+# setting, and $network (10.9.0) begins the members' addresses.
 agents_start() {
 	local i j
 	for i in 1 2 3; do
@@ -29,12 +30,13 @@ agents_start() {
 				Id = 9
 				Cluster = 7468652062656e63682773206f776e00
 				Key = dGhlIGJlbmNoJ3Mga2V5AA==
+				Encryption = ${encryption:-yes}
 				Self = $i
 				StateDirectory = /mnt/$i/state
 			END
 			for j in 1 2 3; do
-				printf '[Member]\nId = %s\nAddress = 10.9.0.%s:7777\n' \
-					$j $j
+				printf '[Member]\nId = %s\nAddress = %s.%s:7777\n' \
+					$j "${network:-10.9.0}" $j
 			done
 		} >"/run/bench$i.conf"
 		chmod 600 "/run/bench$i.conf"

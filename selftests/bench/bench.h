@@ -26,6 +26,7 @@
  * @outstanding: proposals at any time (load)
  * @seconds: to go on for (load, raw)
  * @running: of a group that is there, whose agents this did not start
+ * @encrypted: a group that this starts encrypts its datagrams
  * @path: file to write (raw)
  */
 struct run {
@@ -36,6 +37,7 @@ struct run {
 	uint32_t outstanding;
 	uint32_t seconds;
 	bool running;
+	bool encrypted;
 	const char *path;
 };
 

@@ -60,8 +60,9 @@ static void put_member(struct nlmsghdr *message, int id)
 	mnl_attr_nest_end(message, nest);
 }
 
-void group_memory(int self, int members)
+void group_memory(int self, int members, bool encrypted)
 {
+	static const uint8_t cipher_key[PAXOS_CIPHER_KEY_SIZE] = { 1 };
 	uint8_t buffer[4096];
 	struct group *group = group_open(self, BENCH_GROUP);
 	struct nlmsghdr *message;
@@ -71,6 +72,10 @@ void group_memory(int self, int members)
 	mnl_attr_put(message, PAXOS_A_CLUSTER, PAXOS_CLUSTER_SIZE,
 		     bench_cluster);
 	mnl_attr_put(message, PAXOS_A_KEY, PAXOS_KEY_SIZE, bench_secret);
+	if (encrypted) {
+		mnl_attr_put(message, PAXOS_A_CIPHER_KEY, sizeof(cipher_key), cipher_key);
+		mnl_attr_put_u8(message, PAXOS_A_ENCRYPTION, PAXOS_NL_ENCRYPTION_YES);
+	}
 	mnl_attr_put_u8(message, PAXOS_A_SELF, self);
 	mnl_attr_put_u8(message, PAXOS_A_DURABILITY,
 			PAXOS_NL_DURABILITY_MEMORY);
@@ -164,14 +169,14 @@ static void wait_leader(void)
 	fail("the group has no leader: %s", strerror(-ret));
 }
 
-void group_memory_all(int members)
+void group_memory_all(int members, bool encrypted)
 {
 	struct group *group;
 	uint8_t buffer[256];
 	int id, ret;
 
 	for (id = 1; id <= members; id++)
-		group_memory(id, members);
+		group_memory(id, members, encrypted);
 	group = group_open(1, BENCH_GROUP);
 	ret = command(group, request(group, buffer, PAXOS_CMD_CAMPAIGN,
 				     NLM_F_ACK));
@@ -227,7 +232,7 @@ void group_commit_user(const char *key, const struct run *run)
 	struct group *group;
 	uint32_t i;
 
-	group_memory_all(BENCH_MEMBERS);
+	group_memory_all(BENCH_MEMBERS, run->encrypted);
 	group = group_open(1, BENCH_GROUP);
 	for (i = 0; i < run_total(run); i++) {
 		uint64_t start = place_clock();

@@ -11,10 +11,10 @@ struct group *group_open(int member, uint32_t id);
 void group_close(struct group *group);
 
 /* Makes member @self of @members, durability in memory, started. */
-void group_memory(int self, int members);
+void group_memory(int self, int members, bool encrypted);
 void group_delete(int self);
 /* All members in memory, and the first leads. */
-void group_memory_all(int members);
+void group_memory_all(int members, bool encrypted);
 void group_delete_all(int members);
 /* The members agree on a feature level; there are no agents to say who knows it. */
 void group_level(uint8_t level, int members);

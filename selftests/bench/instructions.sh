@@ -22,7 +22,7 @@ fi
 
 for size in 64 1024; do
 	for key in echo echo_lookup echo_inplace echo_fanout \
-		accept commit commit_user \
+		accept commit commit_encrypted commit_user \
 		userspace_accept userspace_accept_sockets userspace_commit; do
 		$bench -s $size -r "$1" -w "$2" $key
 	done

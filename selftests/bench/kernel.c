@@ -122,7 +122,7 @@ void kernel_commit_run(const char *key, const struct run *run, int members)
 	};
 	int fd;
 
-	group_memory_all(members);
+	group_memory_all(members, run->encrypted);
 	fd = kernel_open(1);
 	steps = place_alloc(rounds.n_steps * sizeof(*steps));
 	rounds.steps = (uintptr_t)steps;

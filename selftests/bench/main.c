@@ -37,7 +37,7 @@ static void echo_fanout_4(const char *key, const struct run *run)
 
 static void accept_run(const char *key, const struct run *run)
 {
-	group_memory(2, BENCH_MEMBERS);
+	group_memory(2, BENCH_MEMBERS, false);
 	kernel_accept_run(key, run);
 	group_delete(2);
 }
@@ -45,6 +45,14 @@ static void accept_run(const char *key, const struct run *run)
 static void commit(const char *key, const struct run *run)
 {
 	kernel_commit_run(key, run, BENCH_MEMBERS);
+}
+
+static void commit_encrypted(const char *key, const struct run *run)
+{
+	struct run encrypted = *run;
+
+	encrypted.encrypted = true;
+	commit(key, &encrypted);
 }
 
 static void commit_5(const char *key, const struct run *run)
@@ -63,6 +71,7 @@ static const struct {
 	{ "echo_fanout_4", echo_fanout_4 },
 	{ "accept", accept_run },
 	{ "commit", commit },
+	{ "commit_encrypted", commit_encrypted },
 	{ "commit_5", commit_5 },
 	{ "commit_user", group_commit_user },
 	{ "commit_sync", sync_commit },

@@ -324,7 +324,7 @@ static void begin(const struct run *run)
 	int id;
 
 	if (!run->running) {
-		group_memory_all(BENCH_MEMBERS);
+		group_memory_all(BENCH_MEMBERS, run->encrypted);
 		group_level(2, BENCH_MEMBERS);
 	}
 	for (id = 1; id <= BENCH_MEMBERS; id++) {

@@ -12,7 +12,7 @@ $1 == "slow.pipeline" {
 	next
 }
 
-$1 ~ /^(fast|slow)\./ {
+$1 ~ /^(fast|slow|plain|wireguard)\./ {
 	sync_cost[$1, $2] = $3
 	sync_mean[$1, $2] = $4
 	sync_p50[$1, $2] = $5
@@ -35,6 +35,20 @@ function sync_latency(disk, key) {
 		target(key, sync_p99[key] / sync_p50[key], "p50", 2, 1))
 }
 
+function sync_encryption(ours, plain, tunnel) {
+	ours = "fast.commit_sync"
+	plain = "plain.commit_sync"
+	tunnel = "wireguard.commit_sync"
+	sync_row("  unencrypted", sync_cost[plain, 64], sync_cost[plain, 1024],
+		"commit_sync takes " target(ours, sync_cost[ours, 64] / sync_cost[plain, 64],
+			"this", 1.15, 1))
+	sync_row("  over WireGuard instead", sync_cost[tunnel, 64], sync_cost[tunnel, 1024], "")
+	sync_row("p50, ns", sync_p50[ours, 64], sync_p50[ours, 1024],
+		target(ours, sync_p50[ours, 64] / sync_p50[tunnel, 64], "WireGuard", 1, 1))
+	sync_row("  unencrypted", sync_p50[plain, 64], sync_p50[plain, 1024], "")
+	sync_row("  over WireGuard instead", sync_p50[tunnel, 64], sync_p50[tunnel, 1024], "")
+}
+
 function sync_table(commit, request) {
 	commit = "fast.commit_sync"
 	request = sync_p50["slow.sync_request", 4096]
@@ -45,6 +59,7 @@ function sync_table(commit, request) {
 			1.5, 1))
 	sync_row("  mean, with new segments", sync_mean["fast.steady.commit_sync", 64],
 		"", "")
+	sync_encryption()
 	sync_row("idle, in a second", sync_idle, "",
 		"at most 4000000" verdict(sync_idle <= 4e6))
 	sync_row("sync, ns", "p50", "p99", "")
@@ -71,6 +86,10 @@ function sync_latency_json(name, key) {
 function sync_json() {
 	return sync_sizes_json("commit_sync", sync_cost["fast.commit_sync", 64],
 			sync_cost["fast.commit_sync", 1024]) \
+		sync_sizes_json("commit_sync_plain", sync_cost["plain.commit_sync", 64],
+			sync_cost["plain.commit_sync", 1024]) \
+		sync_sizes_json("commit_sync_wireguard", sync_cost["wireguard.commit_sync", 64],
+			sync_cost["wireguard.commit_sync", 1024]) \
 		sync_sizes_json("sync_floor", sync_floor(64), sync_floor(1024)) \
 		sync_latency_json("sync_fast_ns", "fast.steady.commit_sync" SUBSEP 64) \
 		sync_latency_json("sync_slow_ns", "slow.steady.commit_sync" SUBSEP 64) \

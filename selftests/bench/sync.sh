@@ -3,13 +3,15 @@
 #
 # In the guest, under --icount: three members with their agents, each with ext4 on
 # a disk of its own. First the disks take 20 us for a request; then 1 ms, with a
-# write cache and FUA.
+# write cache and FUA. The group encrypts; for comparison, it also runs on the fast
+# disks without that, and then over WireGuard.
 #
 # usage: selftests/bench/sync.sh ROUNDS SECONDS
+#        selftests/bench/sync.sh ROUNDS --encryption     only that comparison
 #
-# Prints what sync.h says, with "fast." or "slow." before each key. A segment
-# holds 4,095 batches. With more ROUNDS than that, the "steady." keys cover a whole
-# one, during which the agents prepare the next.
+# Prints what sync.h says, with "fast.", "slow.", "plain." or "wireguard." before
+# each key. A segment holds 4,095 batches. With more ROUNDS than that, the "steady."
+# keys cover a whole one, during which the agents prepare the next.
 
 set -euo pipefail
 rounds=$1 seconds=$2
@@ -44,15 +46,55 @@ bench() {
 	build/selftests/bench/bench -f /mnt/1/raw -w 10 "$@"
 }
 
-modprobe -a veth paxos_kv paxos_bench
+commits() {
+	bench -s 64 -r $((rounds / 2)) commit_sync
+	bench -s 1024 -r $((rounds / 8)) commit_sync
+}
+
+# Host I has 10.8.0.I in it.
+tunnel_up() {
+	local i j
+	for i in 1 2 3; do
+		(umask 077 && wg genkey >"/run/wg$i")
+	done
+	for i in 1 2 3; do
+		ip -n "bench$i" link add wg0 type wireguard
+		at $i wg set wg0 listen-port 51820 private-key "/run/wg$i"
+		for j in 1 2 3; do
+			[ $j = $i ] || at $i wg set wg0 peer "$(wg pubkey <"/run/wg$j")" \
+				endpoint "10.9.0.$j:51820" allowed-ips "10.8.0.$j"
+		done
+		ip -n "bench$i" addr add "10.8.0.$i/24" dev wg0
+		ip -n "bench$i" link set wg0 up
+	done
+}
+
+unencrypted() {
+	local encryption=no network speed=plain
+	group_up 20000 0
+	commits
+	group_down
+	tunnel_up
+	speed=wireguard network=10.8.0
+	group_up 20000 0
+	commits
+	group_down
+}
+
+modprobe -a veth paxos_kv paxos_bench wireguard
 selftests/bench/topology.sh
 
 speed=fast
 group_up 20000 0
+if [ "$seconds" = --encryption ]; then
+	commits
+	group_down
+	unencrypted
+	exit
+fi
 bench -d "$seconds" idle
 bench -s 4096 -r $((rounds / 16)) sync_request
-bench -s 64 -r $((rounds / 2)) commit_sync
-bench -s 1024 -r $((rounds / 8)) commit_sync
+commits
 # From here on, the agents have no time to write zeros in advance.
 speed=fast.steady
 bench -s 64 -w $((rounds * 3 / 8)) -r "$rounds" commit_sync
@@ -66,3 +108,5 @@ bench -n 1024 -r $((rounds * 8)) pipeline
 speed=slow.steady
 bench -s 64 -w $((rounds * 2 / 3)) -r "$rounds" commit_sync
 group_down
+
+unencrypted
