@@ -323,7 +323,8 @@ static enum reason babbler(struct flood *flood, uint64_t number)
 	if (number % 2)
 		scribble(flood, SEAL_CLEAR, flood->len);
 	for (i = draw(flood, 8); i; i--)
-		flood->datagram[SEAL_CLEAR + draw(flood, flood->len - SEAL_CLEAR)] = draw(flood, 256);
+		flood->datagram[SEAL_CLEAR + draw(flood, flood->len - SEAL_CLEAR)] =
+			draw(flood, 256);
 	sign(flood);
 	return ANY;
 }
