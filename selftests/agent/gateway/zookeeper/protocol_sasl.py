@@ -1,6 +1,8 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """SASL, with the client of python3-pure-sasl and a KDC of the test's own."""
+import signal
+
 from kazoo.client import KazooClient
 from puresasl.client import SASLClient
 
@@ -88,16 +90,21 @@ def test_a_slow_or_broken_file_stops_only_logins():
     bystander = connect(gateway)
     (zk, token), (leaving, other), (late, third) = (
         last_token(gateway, digest_md5("ann", "a")) for _ in range(3))
-    os.unlink("users")
-    os.mkfifo("users", 0o600)
-    zk.send(sasl(token))
-    with open("users", "w") as pipe:
+    # The gateway cannot open the file itself, and its broker does not answer.
+    os.chmod("users", 0)
+    broker = gateway.broker()
+    os.kill(broker, signal.SIGSTOP)
+    try:
+        zk.send(sasl(token))
+        until(lambda: mntr(gateway)["zk_outstanding_requests"] == "1")
         leaving.send(sasl(other))
         until(lambda: mntr(gateway)["zk_outstanding_requests"] == "2")
         leaving.drop()
         until(lambda: mntr(gateway)["zk_outstanding_requests"] == "1")
         bystander.ok(create("/a"))
-        pipe.write("ann:a\n")
+        os.chmod("users", 0o600)
+    finally:
+        os.kill(broker, signal.SIGCONT)
     equal((zk.reply().err, ids(zk)), (Error.OK, [("sasl", "ann")]))
     os.unlink("users")
     users("ann:a", "hunter2")
