@@ -22,7 +22,8 @@ int backup_open(struct backup *backup, uint64_t least, const atomic_bool *cancel
 	broker_ask(&request, &answer);
 	backup->fd = answer.fd;
 	if (answer.error)
-		return wrong(error, size, "%s", answer.text[0] ? answer.text : strerror(answer.error));
+		return wrong(error, size, "%s",
+			     answer.text[0] ? answer.text : strerror(answer.error));
 	if (answer.number < least)
 		return wrong(error, size,
 			     "this host's snapshot is incomplete: see paxosctl status");

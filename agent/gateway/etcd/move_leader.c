@@ -87,7 +87,8 @@ static int await_leader(sd_event_source *source, int socket, uint32_t events, vo
 	move_leader_gone(call);
 	if (!error)
 		error = sd_event_add_time_relative(call_gateway(call)->event, &move->source,
-						   CLOCK_MONOTONIC, LOOK_MS * 1000, 1000, look, call);
+						   CLOCK_MONOTONIC, LOOK_MS * 1000, 1000, look,
+						   call);
 	if (error < 0)
 		end_early(call, error);
 	return 0;
@@ -95,6 +96,7 @@ static int await_leader(sd_event_source *source, int socket, uint32_t events, vo
 
 static void ask_broker(struct call *call, uint8_t target)
 {
+	const struct broker_request request = { .op = BROKER_MOVE_LEADER, .number = target };
 	struct move *move = answer_take(call, sizeof(*move));
 	int socket;
 
@@ -102,7 +104,7 @@ static void ask_broker(struct call *call, uint8_t target)
 		return;
 	move->target = target;
 	*call_context(call) = move;
-	socket = broker_send(&(struct broker_request){ .op = BROKER_MOVE_LEADER, .number = target });
+	socket = broker_send(&request);
 	if (socket < 0) {
 		end_early(call, socket);
 	} else if (sd_event_add_io(call_gateway(call)->event, &move->source, socket, EPOLLIN,

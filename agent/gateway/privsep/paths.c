@@ -69,11 +69,12 @@ int paths_open_in(const char *directory, const char *name)
 
 int paths_stat(const char *path, struct stat *status)
 {
+	const struct broker_request request = { .op = BROKER_STAT };
 	struct broker_answer answer;
 
 	if (!stat(path, status))
 		return 0;
-	if (!paths_denied() || paths_ask(path, (struct broker_request){ .op = BROKER_STAT }, &answer))
+	if (!paths_denied() || paths_ask(path, request, &answer))
 		return -1;
 	*status = answer.status;
 	return 0;

@@ -4,7 +4,7 @@
 
 /*
  * The files that the configuration names. Both processes have the list from before the fork, and a
- * request names a path by its number there. paths.c is the server's side, paths_serve.c the broker's.
+ * request names a path by its number there. paths_serve.c is the broker's side.
  */
 
 #include <errno.h>

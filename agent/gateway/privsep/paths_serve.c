@@ -77,7 +77,8 @@ static int open_regular(const char *path, struct broker_answer *answer)
 static int serve_open(const struct broker_request *request, struct broker_answer *answer)
 {
 	const char *name = request->bytes;
-	const struct allowed_path *allowed = allowed_for(request, *name ? PATH_DIRECTORY : PATH_READ);
+	const enum path_use use = *name ? PATH_DIRECTORY : PATH_READ;
+	const struct allowed_path *allowed = allowed_for(request, use);
 	char path[PATH_MAX + NAME_MAX + 1];
 
 	if (!allowed)

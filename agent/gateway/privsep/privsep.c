@@ -57,7 +57,8 @@ static int privsep_lost(sd_event_source *source, int fd, uint32_t revents, void 
 
 int privsep_watch(struct gateway *gateway)
 {
-	return sd_event_add_io(gateway->event, NULL, broker_socket, EPOLLRDHUP, privsep_lost, gateway);
+	return sd_event_add_io(gateway->event, NULL, broker_socket, EPOLLRDHUP, privsep_lost,
+			       gateway);
 }
 
 int privsep_drop(struct gateway *gateway, char *error, size_t size)

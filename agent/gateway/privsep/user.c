@@ -79,8 +79,8 @@ int user_become(const struct user *user, bool net_admin, char *error, size_t siz
 	else
 		say_notice("handles clients as user %u, who started it", geteuid());
 	if (!user_limit_capabilities(net_admin ? CAP_TO_MASK(CAP_NET_ADMIN) : 0) &&
-	    !prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) && !prctl(PR_SET_DUMPABLE, 0L, 0L, 0L, 0L) &&
-	    !chdir("/"))
+	    !prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) &&
+	    !prctl(PR_SET_DUMPABLE, 0L, 0L, 0L, 0L) && !chdir("/"))
 		return 0;
 	snprintf(error, size, "cannot drop privileges: %m");
 	return EXIT_FAILURE;

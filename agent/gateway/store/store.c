@@ -299,7 +299,8 @@ int store_start(struct gateway *gateway, char *error, size_t size)
 	}
 	store->group.number = gateway->settings.group;
 	store->group.config = gateway->settings.path;
-	result = gateway->choose_group ? gateway->choose_group(&store->group.number, error, size) : 0;
+	result = !gateway->choose_group ? 0 :
+		 gateway->choose_group(&store->group.number, error, size);
 	result = result ?: group_read(&store->group, &store->status, error, size);
 	if (result)
 		return result;

@@ -250,7 +250,8 @@ static void slow_requests_are_bounded_and_delay_no_others(void **state)
 {
 	const struct lease_question question = { 0 };
 	struct broker_request request = {
-		.op = BROKER_LEASE_TIMES, .number = 9, .bytes = &question, .length = sizeof(question),
+		.op = BROKER_LEASE_TIMES, .number = 9, .bytes = &question,
+		.length = sizeof(question),
 	};
 	int i;
 
@@ -281,7 +282,8 @@ static int start(void **state)
 	static const enum path_use uses[] = { PATH_READ, PATH_DIRECTORY, PATH_WRITE, PATH_SOCKET };
 	unsigned int i;
 
-	if (!mkdtemp(work) || chdir(work) || mkdir("services", 0700) || mkdir("services/d.json", 0700))
+	if (!mkdtemp(work) || chdir(work) || mkdir("services", 0700) ||
+	    mkdir("services/d.json", 0700))
 		return -1;
 	put("certificate", "public");
 	put("secret.json", "secret");
