@@ -95,7 +95,7 @@ a_directory_that_holds_other_things_is_refused() {
 }
 
 a_new_cluster_encrypts() {
-	unshare -mn sh -ec "ip link set lo up; mount -t tmpfs none /var/lib
+	unshare -mn sh -ec "ip link set lo up; mount -t tmpfs none /var
 		paxosd init $work/new.conf 127.0.0.1"
 	grep -x 'Encryption = yes' "$work/new.conf"
 }
