@@ -64,7 +64,7 @@ int privsep_watch(struct gateway *gateway)
 int privsep_drop(struct gateway *gateway, char *error, size_t size)
 {
 	struct wire_counters *counters = &gateway->wire->counters;
-	const int refusal = scope_narrow(gateway);
+	const int refusal = scope_confine(gateway);
 	int result;
 
 	if (refusal == -EOPNOTSUPP) {

@@ -16,7 +16,7 @@ void scope_add(struct scope *scope, const char *key, enum scope_access access)
 	scope->n++;
 }
 
-int scope_narrow(struct gateway *gateway)
+int scope_confine(struct gateway *gateway)
 {
 	struct scope scope = { .rights = PAXOS_KV_RIGHT_RESERVE };
 

@@ -70,7 +70,7 @@ void cluster_first_keys(struct gateway *gateway, struct paxos_item *puts)
 	(void)gateway, (void)puts;
 }
 
-int scope_narrow(struct gateway *gateway)
+int scope_confine(struct gateway *gateway)
 {
 	(void)gateway;
 	return 0;
