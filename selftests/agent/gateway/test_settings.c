@@ -163,7 +163,7 @@ static void test_wrong(void **state)
 		{ "Metrics = /x", ".prom" },
 		{ "AllowSnapshot = root", "yes or no" },
 		{ "Prefix = a/\nPrefix = b/", "the first is on line 1" },
-		{ "Port = 1", "there are Group, Listen" },
+		{ "Port = 1", "there are Group, User, Listen" },
 		{ "[etcd]", "no sections" },
 		{ "Group", "not 'Key = value'" },
 	};
