@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "aead.h"
+
+#if PAXOS_CAN_ENCRYPT
 #include <crypto/algapi.h>
 #include <crypto/chacha20poly1305.h>
 #include <crypto/poly1305.h>
-#include "aead.h"
 
 /*
  * ChaCha20-Poly1305 (RFC 8439, 2.8) of a datagram, in place. The first PAXOS_WIRE_CLEAR
@@ -59,8 +61,6 @@ void paxos_aead_encrypt(const u8 *key, u8 *datagram, size_t len)
 	u8 *text = datagram + PAXOS_WIRE_CLEAR;
 	struct stream stream;
 
-	if (!PAXOS_CAN_ENCRYPT)
-		return;
 	if (len > SHORT_MAX) {
 		chacha20poly1305_encrypt(text, text, len - PAXOS_WIRE_CLEAR, datagram,
 					 PAXOS_WIRE_CLEAR, get_unaligned_le64(datagram), key);
@@ -79,8 +79,6 @@ bool paxos_aead_decrypt(const u8 *key, u8 *datagram, size_t len)
 	struct stream stream;
 	bool valid;
 
-	if (!PAXOS_CAN_ENCRYPT)
-		return false;
 	if (len > SHORT_MAX)
 		return chacha20poly1305_decrypt(text, text, len - PAXOS_WIRE_CLEAR + sizeof(tag),
 						datagram, PAXOS_WIRE_CLEAR,
@@ -94,3 +92,4 @@ bool paxos_aead_decrypt(const u8 *key, u8 *datagram, size_t len)
 	memzero_explicit(tag, sizeof(tag));
 	return valid;
 }
+#endif
