@@ -105,7 +105,6 @@ datagrams_stay_within_their_path() {
 	spawn 1 burst -n 64 -o 64 -l 1280 -t "${PATIENCE}000" full >"$work/acks"
 	until_true is 1 pending 64
 	set_mode 1 send
-	nap 500
 	cluster heal
 	wait $!
 	all_chosen "$work/acks" 64
