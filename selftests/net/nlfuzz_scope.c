@@ -104,6 +104,7 @@ static void make_group(struct fuzz *fuzz)
 	must(fuzz, root, "");
 	begin(fuzz, 0, PAXOS_CMD_START);
 	mnl_attr_put_u64(message, PAXOS_A_INCARNATION, 1);
+	mnl_attr_put_u64(message, PAXOS_A_LSN, 0);
 	must(fuzz, root, "");
 	begin(fuzz, 0, PAXOS_CMD_CAMPAIGN);
 	must(fuzz, root, "");
