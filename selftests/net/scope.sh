@@ -139,7 +139,7 @@ a_reload_ends_an_open_watch() {
 	reload 1
 	until_true grep -q '"Grant = 1002 read app/"' "$work/ended"
 	wait $! || code=$?
-	[ $code -eq 1 ]
+	[ "$code" -eq 1 ]
 }
 is_watched() { on 1 paxosctl kv put app/seen now && grep -q app/seen "$work/seen"; }
 

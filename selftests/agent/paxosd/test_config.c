@@ -206,7 +206,7 @@ static void test_unknown_things(void **state)
 	refuse("[Gruppe]\n", 1, NULL,
 	       "unknown section; there are [Group] and [Member]");
 	refuse(GROUP "Colour = red\n", 6, NULL,
-	       "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, DSCP, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum, Grant");
+	       "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Encryption, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, DSCP, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum, Grant");
 	refuse(GROUP "[Member]\n  Port = 1\n", 7, NULL,
 	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority, SecondAddress");
 	refuse(GROUP "Durability sync\n", 6, NULL,
