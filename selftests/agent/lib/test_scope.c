@@ -53,7 +53,8 @@ static void test_locks_and_queues_need_only_their_prefix(void **state)
 
 static void test_a_host_that_lags_does_not_call_a_lease_ended(void **state)
 {
-	struct kv_writer writer = { .bytes = (u8[256]){ 0 } };
+	u8 bytes[256];
+	struct kv_writer writer = { .bytes = bytes };
 	struct kv_result result = { .found = NULL };
 	uint64_t lease;
 

@@ -128,6 +128,7 @@ static bool any_pair(void *context, const struct kv_pair *pair)
 
 static void test_transactions(void **state)
 {
+	static const char *const others[] = { "a", "c", "ca", "d" };
 	const struct kv_prefix prefixes[] = { PREFIX("b", .write = true, .quota = 2000), PREFIX("c") };
 	const struct kv_scope scope = { prefixes, 2, .holder = 1, .granted = true };
 	struct fixture *f = fixture_new();
@@ -139,7 +140,7 @@ static void test_transactions(void **state)
 	assert_int_equal(numbers(f, KV_GRANT, 1000, 0), KV_OK);
 	foreign = f->result.lease;
 	for (i = 0; i < 4; i++)
-		assert_int_equal(put(f, (const char *[]){ "a", "c", "ca", "d" }[i], "v", foreign), KV_OK);
+		assert_int_equal(put(f, others[i], "v", foreign), KV_OK);
 	for (i = 0; i < 200000; i++) {
 		kv_entry_txn(&f->writer);
 		if (!below(4))
