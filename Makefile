@@ -293,7 +293,7 @@ install-programs: $(call built,$(PROGRAMS))
 	sed '$(PLACES)' agent/paxosd/paxosd-generator >$(DESTDIR)$(GENERATOR)
 	chmod 755 $(DESTDIR)$(GENERATOR)
 	echo paxos >$(DESTDIR)$(PREFIX)/lib/modules-load.d/paxos.conf
-	install -m 644 agent/gateway/sysusers.conf $(DESTDIR)$(PREFIX)/lib/sysusers.d/paxos.conf
+	install -m 644 agent/gateway/paxos.sysusers $(DESTDIR)$(PREFIX)/lib/sysusers.d/paxos.conf
 	$(if $(DESTDIR)$(filter-out /usr /usr/local,$(PREFIX)),,-systemd-sysusers paxos.conf)
 
 # An ARCH in the environment is meant for the kernel, which has other names.
