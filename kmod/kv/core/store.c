@@ -194,7 +194,7 @@ static u64 bytes_before(const struct kv_store *store, const struct kv_span *span
 	for (; node; node = node->child[before]) {
 		key = node_key(node);
 		before = through ? !kv_span_ends_before(span, key->name, key->len) :
-				   kv_order_bytes(key->name, key->len, span->key, span->key_len) < 0;
+			 kv_order_bytes(key->name, key->len, span->key, span->key_len) < 0;
 		if (before)
 			bytes += key->bytes - subtree_bytes(node->child[1]);
 	}

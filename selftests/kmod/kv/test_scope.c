@@ -51,6 +51,7 @@ static void test_ranges(void **state)
 	const struct kv_choice all = { .unless = NULL };
 	const struct word *prefix, *key, *end;
 	struct kv_verdict verdict;
+	int err;
 
 	make_words();
 	for (prefix = words; prefix < words + 21; prefix++)
@@ -67,7 +68,8 @@ static void test_ranges(void **state)
 					.end = end->bytes, .end_len = end->len,
 				};
 
-				assert_int_equal(!kv_scope_read(&scope, &range, false, &all, &verdict),
+				err = kv_scope_read(&scope, &range, false, &all, &verdict);
+				assert_int_equal(!err,
 						 begins(key, prefix) && range_stays(&span, prefix));
 			}
 }
@@ -129,7 +131,9 @@ static bool any_pair(void *context, const struct kv_pair *pair)
 static void test_transactions(void **state)
 {
 	static const char *const others[] = { "a", "c", "ca", "d" };
-	const struct kv_prefix prefixes[] = { PREFIX("b", .write = true, .quota = 2000), PREFIX("c") };
+	const struct kv_prefix prefixes[] = {
+		PREFIX("b", .write = true, .quota = 2000), PREFIX("c"),
+	};
 	const struct kv_scope scope = { prefixes, 2, .holder = 1, .granted = true };
 	struct fixture *f = fixture_new();
 	struct kv_position at;
@@ -217,7 +221,8 @@ static void test_room(void **state)
 	for (; !judge_put(f, &scope, key, 0, &verdict); key[2]++)
 		assert_int_equal(chosen(f), KV_OK);
 	assert_string_equal(key, "q/9");
-	assert_string_equal(verdict.text, "over the quota of 2331 bytes that is granted for \"q/\"");
+	assert_string_equal(verdict.text,
+			    "over the quota of 2331 bytes that is granted for \"q/\"");
 	assert_int_equal(judge_put(f, &scope, key, 1, &verdict), 0);
 	assert_int_equal(delete_prefix(f, "q/"), KV_OK);
 	assert_int_equal(numbers(f, KV_LIMIT, 4000, 0), KV_OK);
@@ -236,7 +241,8 @@ static void test_words(void **state)
 		{ "a b/c", "write a" },
 		{ "queue/jobs/item/1", "lock jobs" },
 		{ "service/web/1", "service web" },
-		{ "lock/a-name-that-is-too-long-for-a-message/x1", "lock a-name-that-is-too-long-for-a-m*" },
+		{ "lock/a-name-that-is-too-long-for-a-message/x1",
+		  "lock a-name-that-is-too-long-for-a-m*" },
 	};
 	const struct kv_scope scope = { .holder = 1, .uid = 4294967294, .granted = true };
 	struct fixture *f = fixture_new();
