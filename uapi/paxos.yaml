@@ -756,6 +756,12 @@ attribute-sets:
         doc: As "other-key", for encrypted datagrams.
         checks:
           exact-len: cipher-key-size
+      -
+        name: behind
+        type: u64
+        doc: >-
+          This member lacks slots below this one, which the other kernels no
+          longer hold. "wait" may name another reason.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1194,6 +1200,7 @@ operations:
             - diverged
             - halted
             - untold
+            - behind
             - removed
             - snapshot
             - unsaved

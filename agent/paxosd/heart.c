@@ -416,8 +416,9 @@ static void report(struct heart *heart)
 			.incarnation = said->incarnation,
 			.checksum = said->checksum,
 			.mark = said->mark,
-			.build = heart->driver.state.levels && heartbeat_host_known(said) ?
-					 said->host.build : NULL,
+			/* In the epochs before its generation, a host cannot tell its build. */
+			.build = heart->driver.state.levels && heartbeat_host_known(said) &&
+				 said->epoch >= said->life >> 32 ? said->host.build : NULL,
 			.level = said->host.levels ? said->host.levels - 1 : 0,
 		};
 	}

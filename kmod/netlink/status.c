@@ -299,6 +299,8 @@ static int state_put(struct sk_buff *skb, const struct paxos_group *group,
 		       paxos_quorum_weight(&core->config, up)) ||
 	    nla_put_u32(skb, PAXOS_A_AGENT, group->netlink.agent.portid))
 		return -EMSGSIZE;
+	if (core->behind > core->commit + 1 && put_u64(skb, PAXOS_A_BEHIND, core->behind))
+		return -EMSGSIZE;
 	if (core->twin && nla_put_u32(skb, PAXOS_A_TWIN,
 				      div_u64(now - core->twin, USEC_PER_MSEC)))
 		return -EMSGSIZE;

@@ -171,6 +171,7 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_ENCRYPTION] = { "encryption", 1, .max = 2 },
 	[PAXOS_A_CIPHER_KEY] = { "cipher-key", BYTES, .min = 32, .max = 32 },
 	[PAXOS_A_OTHER_CIPHER_KEY] = { "other-cipher-key", BYTES, .min = 32, .max = 32 },
+	[PAXOS_A_BEHIND] = { "behind", 8 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes

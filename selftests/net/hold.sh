@@ -122,6 +122,7 @@ members_that_lack_the_store_say_so() {
 	cluster down
 	cluster up 3 "${BULK[@]}" "${SMALL[@]}" --set RetiredSubsystems=kv
 	lead 1
+	until_true on 1 paxosctl level 5
 	on 1 paxosctl kv put -t "${PATIENCE}s" precious data
 	overflow 2 3
 	on 1 paxosctl kv put -t "${PATIENCE}s" recent data
@@ -141,10 +142,22 @@ they_heal_when_the_member_that_has_it_is_back() {
 		until_true covered "$i" kv
 		until_true is_fine "$i"
 	done
-	cluster kill 1
+	cluster kill --agent 1
+	on 1 paxosctl group del 1
 	lead 2
 	has_key 2
 	has_key 3
+}
+
+# It begins in an epoch before its generation, where no member can be its witness.
+a_reinstalled_host_catches_up_from_trimmed_logs() {
+	rm -r "$PAXOS_RUN/state-1"
+	until_true on 1 paxosd join --again "$PAXOS_RUN/1.conf"
+	cluster start 1
+	until_true grep 'will never know earlier ones' "$PAXOS_RUN/1.log"
+	until_true is 1 voters 3
+	until_true is_fine 1
+	has_key 1
 }
 
 members_without_a_disk_hold_it_too() {
@@ -175,4 +188,5 @@ run_tests \
 	a_retired_subsystem_is_not_missed \
 	members_that_lack_the_store_say_so \
 	they_heal_when_the_member_that_has_it_is_back \
+	a_reinstalled_host_catches_up_from_trimmed_logs \
 	members_without_a_disk_hold_it_too

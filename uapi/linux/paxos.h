@@ -120,6 +120,8 @@
  *		as the same member
  *	PAXOS_A_UNTOLD: u64, bit id - 1 for each id that must not be told
  *		PAXOS_A_DURABLE yet: it has not said what it knows of this disk
+ *	PAXOS_A_BEHIND: u64, this member lacks slots below this one, which the
+ *		other kernels no longer hold. PAXOS_A_WAIT may name another reason
  *	PAXOS_A_REMOVED: u8, 1: this host was removed from the group. With 0,
  *		a host that is not among the members is still joining. If the
  *		group is stopped, too, a later generation has its id
@@ -610,6 +612,7 @@ enum paxos_nl_attr {
 	PAXOS_A_ENCRYPTION,
 	PAXOS_A_CIPHER_KEY,
 	PAXOS_A_OTHER_CIPHER_KEY,
+	PAXOS_A_BEHIND,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)

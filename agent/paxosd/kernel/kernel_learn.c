@@ -24,10 +24,12 @@ static int take_state(void *context, const struct nlmsghdr *message,
 		      const struct nlattr *const attrs[])
 {
 	struct kernel_learn_state *state = context;
+	const uint8_t wait = netlink_u8(attrs[PAXOS_A_WAIT]);
 	const struct nlattr *attr;
 
-	state->behind = netlink_u8(attrs[PAXOS_A_WAIT]) ==
-			PAXOS_NL_WAIT_BEHIND;
+	/* Witnesses may count only in an epoch that this member has yet to reach. */
+	state->behind = wait == PAXOS_NL_WAIT_BEHIND ||
+			(wait == PAXOS_NL_WAIT_WITNESS && attrs[PAXOS_A_BEHIND]);
 	state->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
 	state->agent = netlink_u32(attrs[PAXOS_A_AGENT]);
 	state->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
