@@ -294,6 +294,21 @@ static enum end transfer_from(struct log_client *client,
 	return end;
 }
 
+/* Has every other member said that its log is trimmed? */
+static bool all_have_trimmed(const struct log_client *client,
+			     const struct kernel_learn_state *state)
+{
+	unsigned int i;
+	uint8_t id;
+
+	for (i = 0; i < state->n; i++) {
+		id = state->sources[i].id;
+		if (id != client->party.self && !client->first[id])
+			return false;
+	}
+	return true;
+}
+
 /*
  * Nobody is left to ask. True: this member has delivered nothing yet, so it may
  * leave slots out, and is to begin where learn.from's log begins.
@@ -309,12 +324,13 @@ static bool is_stuck(struct log_client *client,
 
 	/* Other members may soon be heard. */
 	client->stuck += id && client->pause == LOOK_MS;
-	if (!id || client->stuck < PATIENT_LOOKS)
-		return false;
-	if (!state->commit) {
+	if (id && !state->commit &&
+	    (client->stuck >= PATIENT_LOOKS || all_have_trimmed(client, state))) {
 		client->learn.from = id;
 		return true;
 	}
+	if (!id || client->stuck < PATIENT_LOOKS)
+		return false;
 	client->learn.from = id;
 	first = client->first[id];
 	if (tries && snapshot_leap(client, state, first) == END_STOP)
