@@ -11,6 +11,7 @@
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <sodium.h>
 #include <string.h>
 #include <time.h>
 #include "agent.h"
@@ -134,10 +135,27 @@ static int attach_group(struct agent *agent, struct group_state *state)
 /*
  * The group may have been added before the file was corrected, with a key that
  * nobody else has. Only an attached agent may change it.
+ *
+ * Law 3: while a join is unconfirmed, the kernel gets a random key, so that it hears nobody.
  */
-static int set_group(struct agent *agent)
+static int set_group(struct agent *agent, const struct group_state *state)
 {
-	if (!group_set(&agent->attached, &agent->config))
+	const bool unconfirmed = generation_needed(agent);
+	struct config config;
+	int error;
+
+	/* It was started from another log. */
+	if (unconfirmed && state->state == PAXOS_NL_STATE_RUNNING &&
+	    state->instance != agent->wal.instance)
+		return 0;
+	config = agent->config;
+	if (unconfirmed) {
+		randombytes_buf(config.key, sizeof(config.key));
+		config.two_keys = false;
+	}
+	error = group_set(&agent->attached, &config);
+	explicit_bzero(&config, sizeof(config));
+	if (!error)
 		return 0;
 	say_error("cannot set the key and Memory of group %u from the file: %s",
 		  agent->config.group, agent->attached.error);
@@ -387,7 +405,7 @@ int start_group(struct agent *agent)
 		return -1;
 	find_self(agent);
 	/* Ports come last: the kernel's message names another agent best. */
-	if (attach_group(agent, &state) || set_group(agent) ||
+	if (attach_group(agent, &state) || set_group(agent, &state) ||
 	    set_roaming(agent) || heart_open(agent) || log_server_open(agent) ||
 	    links_open(agent))
 		return -1;
@@ -418,7 +436,7 @@ int start_mute(struct agent *agent)
 	if (add_group(agent))
 		return -1;
 	find_self(agent);
-	return attach_group(agent, &state) || set_group(agent) || set_roaming(agent) ||
+	return attach_group(agent, &state) || set_group(agent, &state) || set_roaming(agent) ||
 	       heart_open(agent) || log_server_open(agent) || links_open(agent) ? -1 : 0;
 }
 

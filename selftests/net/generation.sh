@@ -279,7 +279,8 @@ a_host_that_joins_unanswered_takes_no_part_without_a_generation() {
 	begin 3
 	until_true grep 'member 3 takes no part until' "$PAXOS_RUN/3.log"
 	nap 2000
-	is 3 state restoring
+	is 3 epoch 0
+	is 3 commit 0
 	tcp del 3
 	until_true all_vote 3
 	[ "$(generation_of 3 1)" -gt 0 ]
@@ -288,11 +289,12 @@ a_host_that_joins_unanswered_takes_no_part_without_a_generation() {
 
 below_level_5_a_host_joins_without_tcp() {
 	cluster down
-	cluster up 1 --durability memory
+	cluster up 1 --set Encryption=yes
 	lead 1
 	tcp add 1
-	PAXOS_PATIENCE=0 cluster grow 2>/dev/null || true
+	cluster grow
 	until_true grep 'member 2 takes no part until' "$PAXOS_RUN/2.log"
+	on 2 paxosctl status | grep 'waiting to be added'
 	on 1 paxosctl member add 2 10.77.0.2:7400
 	on 1 paxosctl member promote 2
 	until_true all_vote 2 2

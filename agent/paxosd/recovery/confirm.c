@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Law 3: a host that joined without getting a generation may have the id of one that has
- * voted. So its group is not started until it gets one, or the others say that it needs none.
+ * voted. So its kernel does not get the key until the host has a generation, or the others
+ * say that it needs none: see set_group().
  */
 
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <time.h>
@@ -70,11 +73,15 @@ static bool hears_low_level(struct agent *agent, const struct heartbeat_filter *
 		if (heartbeat_open(filter, &heartbeat, bytes, n) != HEARTBEAT_FINE ||
 		    heartbeat.word.flags & HEARTBEAT_LOST)
 			continue;
+		/* A build without challenges has no generations, and may never tell a level. */
+		if (heartbeat.epoch && !(heartbeat.word.flags & HEARTBEAT_PROVES))
+			return true;
 		if (!heartbeat.count || !heartbeat_host_known(&heartbeat) ||
 		    !challenge_is_met(&challenge, &heartbeat, &address, agent_now()))
 			answer(agent, filter, &heartbeat, &address);
-		/* Without an epoch, the sender is no wiser. */
-		else if (heartbeat.epoch && !configuration_has_generations(heartbeat.host.level))
+		/* A sender that has a generation may be replaying the epochs of a lower level. */
+		else if (heartbeat.epoch && !(heartbeat.life >> 32) &&
+			 !configuration_has_generations(heartbeat.host.level))
 			return true;
 	}
 	return false;
@@ -149,26 +156,64 @@ static int settle(struct agent *agent, const struct claim *claim)
 	return agent_refuse(agent);
 }
 
+/*
+ * Unless the group is known to have generations, this is probably a new host, and scripts
+ * wait for it to run before they add it. Without a disk, a log can be started only once.
+ */
+static int stand_by(struct agent *agent, const struct claim *claim)
+{
+	if (claim->verdict <= CLAIM_STRANGER &&
+	    (agent->config.durability == PAXOS_NL_DURABILITY_SYNC || !generation_ran(agent)))
+		return start_group(agent);
+	/* For paxosctl status, and for heartbeats: these need a life of the agent. */
+	if (start_mute(agent))
+		return -1;
+	if (!wal_confirm(&agent->wal, time(NULL)))
+		return 0;
+	say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);
+	return -1;
+}
+
+/* Returns 1 if a signal to end came. */
+static int await_with_metrics(struct agent *agent, struct claim *claim)
+{
+	pthread_t thread;
+	bool answered;
+	int error;
+
+	if (!agent->config.metrics[0])
+		return !await_answer(agent, claim);
+	error = pthread_create(&thread, NULL, metrics_run, agent);
+	if (error) {
+		say_error("cannot start a thread: %s", strerror(error));
+		return -1;
+	}
+	answered = await_answer(agent, claim);
+	/* The thread may be waiting for an answer on it. */
+	control_close(&agent->control);
+	if (eventfd_write(agent->stop, 1))
+		abort();
+	pthread_join(thread, NULL);
+	return !answered;
+}
+
 int confirm_join(struct agent *agent, char **argv)
 {
 	struct claim claim;
+	int result;
 
 	if (!claim_await(agent, &claim, NULL, CLAIM_GLANCES))
 		return 1;
 	if (is_settled(&claim))
 		return settle(agent, &claim);
-	/* For paxosctl status, and for heartbeats: these need a life of the agent. */
 	agent->repair.mute = true;
-	if (start_mute(agent))
+	if (stand_by(agent, &claim))
 		return -1;
-	if (wal_confirm(&agent->wal, time(NULL))) {
-		say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);
-		return -1;
-	}
 	/* Other agents must not wait for this one. */
 	shutdown(agent->serve_socket, SHUT_RDWR);
-	if (!await_answer(agent, &claim))
-		return 1;
+	result = await_with_metrics(agent, &claim);
+	if (result)
+		return result;
 	if (settle(agent, &claim))
 		return -1;
 	/* This closes everything, the netlink sockets and the locks, too. */

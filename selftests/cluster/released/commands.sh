@@ -377,7 +377,7 @@ a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 	cluster up 2
 	install_programs today
 	lead 1
-	PAXOS_PATIENCE=0 cluster grow 2>/dev/null || true
+	cluster grow
 	until_true grep 'member 3 takes no part until' "$PAXOS_RUN/3.log"
 	ctl 1 member add "$T" 3 10.77.0.3:7400
 	ctl 1 member promote "$T" 3
