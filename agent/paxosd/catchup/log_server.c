@@ -57,7 +57,12 @@ static void distrust(struct server *server, struct guest *guest,
 {
 	if (!server_may_warn(server))
 		fault = FRAME_FINE;
-	if (fault && guest->id)
+	/* A host that has just been added may know that before this one does. */
+	if (fault == FRAME_MEMBER && guest->stranger)
+		say_about(LOG_NOTICE, SAY(.peer = guest->claims),
+			  "a host connected over TCP as member %u, which is not a member as far as this host knows: the connection is closed. If it has just been added, it will try again",
+			  guest->claims);
+	else if (fault && guest->id)
 		say_about(LOG_WARNING, SAY(.peer = guest->id),
 			  "member %u sent something over TCP that is %s: the connection is closed",
 			  guest->id, frame_fault_name(fault));
