@@ -85,7 +85,10 @@ struct paxos_cipher *paxos_cipher_new(const u8 *secret)
 	return cipher;
 }
 
-/* A hibernation image holds the random generator's state, too. So no prefix is safe then. */
+/*
+ * A hibernation image holds the random generator's state, too, and resuming does not reseed
+ * it. So a prefix that was drawn after the image was made could be drawn again.
+ */
 static noinline bool seal_renew(struct paxos_cipher *cipher)
 {
 	unsigned int era = atomic_read_acquire(&seal_era);
@@ -176,8 +179,7 @@ static int seal_sleeps(struct notifier_block *block, unsigned long action, void 
 }
 
 static struct notifier_block seal_fork_notifier = { .notifier_call = seal_forked };
-/* It runs after that of the random generator, which reseeds. */
-static struct notifier_block seal_pm_notifier = { .notifier_call = seal_sleeps, .priority = -1 };
+static struct notifier_block seal_pm_notifier = { .notifier_call = seal_sleeps };
 
 int __init paxos_seal_init(void)
 {
