@@ -101,12 +101,19 @@ static void task_end(struct task *task)
 	task->bytes = NULL;
 }
 
-/* The process that made the pair of sockets, or 0. */
+/*
+ * The process that made the pair of sockets, or 0. A datagram socket does not count: it keeps
+ * these credentials when it is connected to something else.
+ */
 static pid_t broker_peer(int socket)
 {
-	socklen_t size = sizeof(struct ucred);
+	socklen_t size = sizeof(int);
 	struct ucred peer;
+	int type;
 
+	if (getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &size) || type != SOCK_SEQPACKET)
+		return 0;
+	size = sizeof(peer);
 	return getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &size) ? 0 : peer.pid;
 }
 

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
@@ -246,6 +247,23 @@ static void it_answers_only_the_server(void **state)
 	expect_silence(ends, &header, sizeof(header));
 }
 
+static void it_does_not_answer_into_a_redirected_socket(void **state)
+{
+	const struct sockaddr_un address = { AF_UNIX, "other" };
+	const int other = socket(AF_UNIX, SOCK_DGRAM, 0);
+	struct broker_header header = { .op = BROKER_OPS };
+	int ends[2];
+
+	assert_false(bind(other, (const void *)&address, sizeof(address)) ||
+		     socketpair(AF_UNIX, SOCK_DGRAM, 0, ends) ||
+		     connect(ends[1], (const void *)&address, sizeof(address)) ||
+		     packet_pass(broker_socket, &(struct iovec){ &header, sizeof(header) }, 1,
+				 ends[1]));
+	/* Refusals are sent in order. */
+	assert_int_equal(ask(BROKER_OPS, 0, ""), EPERM);
+	assert_int_equal(recv(other, &answer, sizeof(answer), MSG_DONTWAIT), -1);
+}
+
 static void slow_requests_are_bounded_and_delay_no_others(void **state)
 {
 	const struct lease_question question = { 0 };
@@ -321,6 +339,7 @@ int main(void)
 		cmocka_unit_test(it_checks_arguments),
 		cmocka_unit_test(it_drops_malformed_packets),
 		cmocka_unit_test(it_answers_only_the_server),
+		cmocka_unit_test(it_does_not_answer_into_a_redirected_socket),
 		cmocka_unit_test(slow_requests_are_bounded_and_delay_no_others),
 		cmocka_unit_test(a_cancelled_request_frees_its_place),
 	};
