@@ -43,7 +43,7 @@ static void user_leave_root(const struct user *user)
 {
 	if ((setgroups(0, NULL) && errno != EPERM) || setresgid(user->gid, user->gid, user->gid) ||
 	    setresuid(user->uid, user->uid, user->uid))
-		say_warning("handles clients as root, which can read the group's key: cannot become user %s (%u): %m",
+		say_warning("handles clients as root, which can read the group's key: cannot become user %s (%u): %m. Under systemd, add CAP_SETUID and CAP_SETGID to CapabilityBoundingSet",
 			    user->name, user->uid);
 	else if (user->spare)
 		say_notice("handles clients with the unused user id %u, because there is no user %s: run systemd-sysusers, or set User",
@@ -68,16 +68,19 @@ static int user_limit_capabilities(uint32_t keep)
 
 int user_become(const struct user *user, bool net_admin, char *error, size_t size)
 {
+	const bool root = !geteuid(), may_signal = prctl(PR_CAPBSET_READ, CAP_KILL, 0L, 0L, 0L);
 	unsigned long capability = 0;
 
 	/* This needs CAP_SETPCAP. Without it, no_new_privs still keeps exec from granting any. */
 	while (!prctl(PR_CAPBSET_DROP, capability, 0L, 0L, 0L))
 		capability++;
 	prctl(PR_SET_KEEPCAPS, (unsigned long)net_admin, 0L, 0L, 0L);
-	if (!geteuid())
+	if (root)
 		user_leave_root(user);
 	else
 		say_notice("handles clients as user %u, who started it", geteuid());
+	if (root && geteuid() && !may_signal)
+		say_warning("systemctl reload cannot signal this user: add CAP_KILL to CapabilityBoundingSet");
 	if (!user_limit_capabilities(net_admin ? CAP_TO_MASK(CAP_NET_ADMIN) : 0) &&
 	    !prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) &&
 	    !prctl(PR_SET_DUMPABLE, 0L, 0L, 0L, 0L) && !chdir("/"))
