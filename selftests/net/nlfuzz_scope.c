@@ -118,7 +118,7 @@ static void make_group(struct fuzz *fuzz)
 	must(fuzz, root, "");
 }
 
-/* Keys on both sides of the scope. Returns their lease. */
+/* Keys in the scope, and on both sides of it. Returns the lease of the latter. */
 static uint64_t plant(struct fuzz *fuzz)
 {
 	static const char *const keys[] = { "a", "ab", "b", "c", "ca", "d", "db" };
@@ -136,7 +136,8 @@ static uint64_t plant(struct fuzz *fuzz)
 		mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_SECTION, PAXOS_KV_SECTION_THEN);
 		mnl_attr_put_u8(message, PAXOS_KV_A_ITEM_WHAT, PAXOS_KV_OPERATION_PUT);
 		mnl_attr_put_str(message, PAXOS_KV_A_ITEM_KEY, keys[i]);
-		mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER, *keys[i] == 'b' ? 0 : lease);
+		mnl_attr_put_u64(message, PAXOS_KV_A_ITEM_NUMBER,
+				 strchr("bc", *keys[i]) ? 0 : lease);
 		mnl_attr_nest_end(message, nest);
 		must(fuzz, root, "");
 	}
@@ -227,7 +228,7 @@ static void check_outside(struct fuzz *fuzz, uint64_t lease, uint64_t planted)
 	begin(fuzz, 1, PAXOS_KV_CMD_LEASES);
 	mnl_attr_put_u64(message, PAXOS_KV_A_LEASE, lease);
 	mnl_attr_put_u8(message, PAXOS_KV_A_SHOW, PAXOS_KV_SHOW_KEYS);
-	must(fuzz, root, "acd");
+	must(fuzz, root, "ad");
 	if (numbers[PAXOS_KV_A_RENEWED] != lease)
 		genl_fail("a scope has renewed the lease of another");
 	begin(fuzz, 1, PAXOS_KV_CMD_INFO);

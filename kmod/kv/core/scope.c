@@ -13,6 +13,7 @@
  * any case, and once the entry is applied, this host has caught up and can tell.
  */
 #define LEASE_NEVER	KV_COUNT_MAX	/* not chosen, and above any slot */
+#define ATTACH_LOOKS	16		/* keys of a lease, for KV_RIGHT_ATTACH */
 
 struct text {
 	char *at;
@@ -223,6 +224,21 @@ static bool lease_fences(const struct kv_store *store, u64 id)
 	return kv_key_current(kv_key_find(store, key, text.at - key));
 }
 
+/* May @scope read one of the oldest keys of @lease? */
+static bool lease_readable(const struct kv_scope *scope, const struct kv_lease *lease)
+{
+	const struct kv_version *version;
+	u32 looks = 0;
+
+	list_for_each_entry(version, &lease->versions, list) {
+		if (looks++ == ATTACH_LOOKS)
+			break;
+		if (scope_has(scope, version->key->name, version->key->len, false))
+			return true;
+	}
+	return false;
+}
+
 /* May @scope use the lease @id, which is @lease here, or NULL? With @attach: only for a put. */
 static bool lease_usable(const struct kv_scope *scope, const struct kv_store *store, u64 id,
 			 const struct kv_lease *lease, bool attach)
@@ -235,9 +251,9 @@ static bool lease_usable(const struct kv_scope *scope, const struct kv_store *st
 		return !(id & KV_LEASE_CHOSEN) || scope->rights & KV_RIGHT_CHOSEN;
 	if (!lease || list_empty(&lease->versions))
 		return id & KV_LEASE_CHOSEN && scope->rights & KV_RIGHT_CHOSEN;
-	oldest = list_version(lease->versions.next)->key;
 	if (attach && scope->rights & KV_RIGHT_ATTACH)
-		return scope_has(scope, oldest->name, oldest->len, false);
+		return lease_readable(scope, lease);
+	oldest = list_version(lease->versions.next)->key;
 	/* by the time of the entry, a chosen id may name another lease */
 	return (!(id & KV_LEASE_CHOSEN) || scope->rights & KV_RIGHT_CHOSEN) &&
 	       scope_has(scope, oldest->name, oldest->len, true);

@@ -233,6 +233,34 @@ static void test_room(void **state)
 	fixture_free(f);
 }
 
+static bool may_attach(struct fixture *f, const struct kv_scope *scope, u64 lease)
+{
+	struct kv_verdict verdict;
+
+	assert_int_equal(judge_put(f, scope, "own/copy", lease, &verdict), 0);
+	return chosen(f) == KV_OK;
+}
+
+static void test_attach(void **state)
+{
+	const struct kv_prefix prefixes[] = { PREFIX("own/", .write = true), PREFIX("service/") };
+	const struct kv_scope scope = { prefixes, 2, KV_RIGHT_ATTACH, .holder = 1 };
+	struct fixture *f = fixture_new();
+	u64 lease;
+
+	assert_int_equal(numbers(f, KV_GRANT, 1000, 0), KV_OK);
+	lease = f->result.lease;
+	assert_false(may_attach(f, &scope, lease));
+	assert_int_equal(put(f, "config", "v", lease), KV_OK);
+	assert_false(may_attach(f, &scope, lease));
+	assert_int_equal(put(f, "service/web/1", "v", lease), KV_OK);
+	assert_true(may_attach(f, &scope, lease));
+	assert_int_equal(put(f, "service/web/1", "moved", lease), KV_OK);
+	assert_true(may_attach(f, &scope, lease));
+	assert_false(kv_scope_owns(&scope, &f->store, kv_lease_find(&f->store, lease)));
+	fixture_free(f);
+}
+
 static void test_words(void **state)
 {
 	static const char *const cases[][2] = {
@@ -267,6 +295,7 @@ int main(void)
 		TEST("a transaction that passes reaches nothing outside", test_transactions),
 		TEST("the bytes of a prefix are those of its keys", test_bytes),
 		TEST("a grant has its quota, and three quarters of the store", test_room),
+		TEST("a key may follow a readable one that is not its lease's oldest", test_attach),
 		TEST("a refusal names a line that can be pasted", test_words),
 	};
 
