@@ -56,6 +56,7 @@ static void waiter_free(struct kv_waiter *waiter)
 static void waiter_end(struct kv_replica *replica, struct kv_waiter *waiter,
 		       int err)
 {
+	const struct kv_socket *socket = waiter->get.pass->socket;
 	const struct nlmsghdr *request = &waiter->request;
 	struct netlink_ext_ack extack = { ._msg = NULL };
 
@@ -65,14 +66,15 @@ static void waiter_end(struct kv_replica *replica, struct kv_waiter *waiter,
 	replica->n_waiters--;
 	if (err) {
 		kv_refuse(&extack, err);
-	} else {
+	} else if (!kv_socket_closed(socket)) {
 		err = waiter->gets ?
 			kv_get_answer(replica, &waiter->get, request->nlmsg_pid,
 				      request->nlmsg_seq) :
 			answer_barrier(replica, request);
 		kv_get_refuse(&extack, &waiter->get, err);
 	}
-	kv_answer_end(replica->net, request, err, &extack);
+	if (!kv_socket_closed(socket))
+		kv_answer_end(replica->net, request, err, &extack);
 	waiter_free(waiter);
 }
 

@@ -284,7 +284,8 @@ static void long_get_run(struct kv_replica *replica, struct kv_aside *aside)
 	else
 		err = get_run(replica, &later->get, &later->request, &extack);
 	mutex_unlock(&replica->mutex);
-	kv_answer_end(replica->net, &later->request, err, &extack);
+	if (!kv_socket_closed(later->get.pass->socket))
+		kv_answer_end(replica->net, &later->request, err, &extack);
 	kv_pass_put(later->get.pass);
 	kfree(later);
 }

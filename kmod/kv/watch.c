@@ -55,6 +55,13 @@ static void watch_free(struct kv_watch *watch)
 	kfree(watch);
 }
 
+static void watch_end(struct kv_replica *replica, const struct kv_watch *watch, int err,
+		      const struct netlink_ext_ack *extack)
+{
+	if (!kv_socket_closed(watch->pass->socket))
+		kv_answer_end(replica->net, &watch->request, err, extack);
+}
+
 /* Look at a part of the history, from @position on. */
 static int watch_look(struct kv_replica *replica, struct kv_watch *watch,
 		      struct kv_position *position, struct kv_pairs *pairs)
@@ -136,7 +143,7 @@ static void watch_drop(struct kv_replica *replica, struct kv_watch *watch,
 
 	if (err)
 		kv_refuse(&extack, err);
-	kv_answer_end(replica->net, &watch->request, err, &extack);
+	watch_end(replica, watch, err, &extack);
 	kv_rouse(replica, &watch->sleeper);
 	kv_tree_remove(&replica->watches, &watch->turn, NULL);
 	list_del(&watch->node);
@@ -324,7 +331,7 @@ static void watch_go_on(struct kv_replica *replica, struct kv_aside *aside)
 	err = err ? kv_refuse(&extack, err) : watch_begin(replica, watch, 0, &extack);
 	if (!err)
 		return;
-	kv_answer_end(replica->net, &watch->request, min(err, 0), &extack);
+	watch_end(replica, watch, min(err, 0), &extack);
 	watch_free(watch);
 }
 

@@ -623,8 +623,7 @@ static void port(void)
 	struct mnl_socket *socket = plain();
 
 	CHECK(!put(root, "secret", 0));
-	begin(kv, PAXOS_KV_CMD_WATCH, 0);
-	timed();
+	TIMED(WATCH);
 	U64(REVISION, got.numbers[PAXOS_KV_A_REVISION] + 1);
 	post(socket);
 	socket = succeed(socket);
@@ -679,22 +678,25 @@ static void callers(void)
 	CHECK(!read_as(0, opened_by(1001), "app/") && read_as(0, opened_by(1001), "secret") == -EPERM);
 }
 
+/* A dump of a lease is under way until it is read. The grant may still count at first. */
 static void greedy_requests(void)
 {
-	static uint8_t all[100 * 64];
-	unsigned int refused = 0, i;
-	size_t length = 0;
+	const uint64_t lease = grant(root, 0);
+	struct mnl_socket *held[64];
+	unsigned int n;
 
-	/* Barriers in one datagram all wait for the last one. */
-	for (i = 0; i < 70; i++) {
-		TIMED(BARRIER);
-		length += message->nlmsg_len;
-		memcpy(all + length - message->nlmsg_len, message, message->nlmsg_len);
+	for (n = 0; !(BEGIN(INFO), ask(root)); n++) {
+		CHECK(n < 64);
+		held[n] = plain();
+		DUMP(LEASES);
+		post(held[n]);
 	}
-	CHECK(mnl_socket_sendto(root, all, length) > 0);
-	for (i = 0; i < 70; i++)
-		refused += await(root) == -EAGAIN && strstr(got.text, "at most 64 requests");
-	CHECK(refused && refused <= 6);
+	CHECK(n >= 63 && got.error == -EAGAIN && strstr(got.text, "at most 64 requests"));
+	while (n--) {
+		CHECK(!await(held[n]));
+		mnl_socket_close(held[n]);
+	}
+	CHECK(!on_lease(root, PAXOS_KV_CMD_REVOKE, lease));
 }
 
 /* Returns how many @socket was allowed. */
