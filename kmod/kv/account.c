@@ -24,8 +24,8 @@ static struct kv_account *account_new(struct kv_account *all)
 {
 	struct kv_account *account;
 
-	account = kvzalloc(struct_size(account, leases, all ? KV_USER_LEASES : 0),
-			   GFP_KERNEL_ACCOUNT);
+	/* ACCOUNTS_MAX bounds these; the sender's cgroup could hold up the mutex */
+	account = kvzalloc(struct_size(account, leases, all ? KV_USER_LEASES : 0), GFP_KERNEL);
 	if (!account)
 		return NULL;
 	refcount_set(&account->refs, 1);
@@ -73,7 +73,7 @@ struct kv_account *kv_account_get(struct kv_access *access, kuid_t uid)
 		access->all = access->all ?: account_new(NULL);
 		account = access->all ? account_new(access->all) : NULL;
 		if (!account ||
-		    xa_insert(&access->accounts, __kuid_val(uid), account, GFP_KERNEL_ACCOUNT)) {
+		    xa_insert(&access->accounts, __kuid_val(uid), account, GFP_KERNEL)) {
 			kv_account_put(account);
 			return ERR_PTR(-ENOMEM);
 		}
