@@ -41,6 +41,7 @@
 #define STEPS		500
 #define ASKED_MAX	4096	/* steps whose answers are told apart */
 #define PATIENCE	300	/* s for all that has to be reached, or a round */
+#define ROUNDS		100	/* for all that has to be reached, however slow they are */
 
 uint16_t fuzz_ids[FAMILIES];
 
@@ -196,13 +197,33 @@ static bool find_agent(unsigned int *socket, uint32_t port)
 	return false;
 }
 
+/*
+ * The store of group 1 begins once its log has lost the first slots, so that it
+ * lacks something, which agents have to bring.
+ */
+static bool is_early(void)
+{
+	return fuzz.group == 1 && fuzz_memory(&fuzz)->now[PAXOS_A_FIRST] <= 1;
+}
+
+/* By chance alone these would rarely come in the right order. */
+static void save(unsigned int socket)
+{
+	ask_right(socket, 1, PAXOS_KV_CMD_INFO);
+	ask_right(socket, 0, PAXOS_CMD_CONSUMER_GET);
+	ask_right(socket, 0, PAXOS_CMD_SNAPSHOT_BEGIN);
+	ask_right(socket, 0, PAXOS_CMD_SNAPSHOT_PULL);
+	usleep(2000);
+	ask_right(socket, 0, PAXOS_CMD_SNAPSHOT_PULL);
+}
+
 /* What the agent of a group does, on its own socket. */
 static void serve(unsigned int socket)
 {
 	static const uint8_t serves[] = {
 		PAXOS_CMD_SNAPSHOT_BEGIN, PAXOS_CMD_SNAPSHOT_PULL,
 		PAXOS_CMD_SNAPSHOT_PULL, PAXOS_CMD_LEARN,
-		PAXOS_CMD_CHECKPOINT_GET,
+		PAXOS_CMD_CHECKPOINT_GET, PAXOS_CMD_SPACE_SET,
 	};
 
 	if (fuzz_memory(&fuzz)->now[PAXOS_A_STATE] == PAXOS_NL_STATE_RESTORING) {
@@ -219,15 +240,8 @@ static void serve(unsigned int socket)
 		ask_right(socket, 0, PAXOS_CMD_CONSUMER_GET);
 		ask_right(socket, 0, PAXOS_CMD_CONSUMER_FEED);
 	}
-}
-
-/*
- * The store of group 1 begins once its log has lost the first slots, so that it
- * lacks something, which agents have to bring.
- */
-static bool is_early(void)
-{
-	return fuzz.group == 1 && fuzz_memory(&fuzz)->now[PAXOS_A_FIRST] <= 1;
+	if (one_in(&fuzz, 8) && !is_early())
+		save(socket);
 }
 
 /* What a group needs next to get anywhere, without a mistake. */
@@ -287,6 +301,10 @@ static void step(void)
 	/* Rarely, or nothing would live long enough to be asked. */
 	if (fuzz.family == families &&
 	    fuzz.command->cmd == PAXOS_CMD_GROUP_DEL && one_in(&fuzz, 2))
+		return;
+	/* Rarely, too: a group may lose its agent with the socket. */
+	if (fuzz.family != families &&
+	    fuzz.command->cmd == PAXOS_KV_CMD_NARROW && !one_in(&fuzz, 4))
 		return;
 	ask(socket);
 	/* A narrowed socket is tried for a few steps, and then it would only be in the way. */
@@ -436,7 +454,8 @@ int main(int argc, char **argv)
 		run_round(round++, seed);
 	} while (!once && (time(NULL) < began + seconds ||
 			   (fuzz_lacks(fuzz.totals) &&
-			    time(NULL) < began + seconds + PATIENCE)));
+			    (round <= ROUNDS ||
+			     time(NULL) < began + seconds + PATIENCE))));
 	fuzz_report(fuzz.totals);
 	return !once && fuzz_lacks(fuzz.totals) ? 1 : 0;
 }
