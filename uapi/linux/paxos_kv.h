@@ -365,7 +365,7 @@
 #define PAXOS_KV_RIGHT_RESERVE	2
 /* Leases with chosen ids. While one has no key, all scopes with this right own it. */
 #define PAXOS_KV_RIGHT_CHOSEN	4
-/* Attach keys to a lease whose oldest key the scope may only read. */
+/* Attach keys to a lease if the scope may read one of its 16 oldest keys. */
 #define PAXOS_KV_RIGHT_ATTACH	8
 #define PAXOS_KV_RIGHTS_ALL	15
 
