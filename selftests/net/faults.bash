@@ -10,6 +10,7 @@
 
 # record [OPTION...]: two clients on each host, in the background, until recorded. Each
 # history begins with nothing.
+# shellcheck disable=SC2120	# few callers pass options
 record() {
 	local host history=history-$SECONDS
 	rm -f "$work"/client-*
