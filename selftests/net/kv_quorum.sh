@@ -50,7 +50,7 @@ what_makes_no_sense_is_refused() {
 	refused 1 'no such key' kv 1 get --quorum nothing
 	refused 1 'cannot compare keys of more than 1024 bytes' kv 1 get --quorum \
 		"$(head -c 2000 /dev/zero | tr '\0' k)"
-	refused 1 'not permitted|hung up' on 1 setpriv --reuid 65534 \
+	refused 1 'CAP_NET_ADMIN|hung up' on 1 setpriv --reuid 65534 \
 		--clear-groups paxosctl kv get --quorum greeting
 }
 
