@@ -10,7 +10,9 @@
 
 static const char *name_of(const struct paxos_grant *grant)
 {
+	/* cppcheck-suppress getgrgidCalled ; there is only one thread */
 	const struct group *group = grant->group ? getgrgid(grant->id) : NULL;
+	/* cppcheck-suppress getpwuidCalled */
 	const struct passwd *user = grant->group ? NULL : getpwuid(grant->id);
 
 	return group ? group->gr_name : user ? user->pw_name : NULL;

@@ -20,7 +20,7 @@ static int group_serve(const struct broker_request *request, struct broker_answe
 {
 	int result = EXIT_FAILURE;
 	struct netlink netlink;
-	uint32_t group;
+	uint32_t group = 0;
 
 	(void)request;
 	if (chosen) {

@@ -51,7 +51,9 @@ static int paths_open_as(const char *whole, const char *path, const char *name)
 	const int fd = open(whole, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	struct broker_answer answer;
 
-	return fd >= 0 || !paths_denied() ? fd : paths_ask(path, request, &answer) ?: answer.fd;
+	if (fd >= 0)
+		return fd;
+	return !paths_denied() || paths_ask(path, request, &answer) ? -1 : answer.fd;
 }
 
 int paths_open(const char *path)

@@ -19,6 +19,7 @@
 int user_find(struct user *user, const struct settings *settings, char *error, size_t size)
 {
 	const char *name = settings->user[0] ? settings->user : dialect.program;
+	/* cppcheck-suppress getpwnamCalled ; there is no other thread yet */
 	const struct passwd *account = getpwnam(name);
 	uid_t id = dialect.spare_id;
 
@@ -32,6 +33,7 @@ int user_find(struct user *user, const struct settings *settings, char *error, s
 				   "there is no such user");
 		return EXIT_REFUSES;
 	}
+	/* cppcheck-suppress [getpwuidCalled,getgrgidCalled] */
 	while (getpwuid(id) || getgrgid(id))
 		id -= SPARE_STEP;
 	*user = (struct user){ name, id, id, true };

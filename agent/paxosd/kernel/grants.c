@@ -22,8 +22,8 @@ static struct {
 
 static bool look_up(const char *who, struct paxos_grant *grant)
 {
-	const struct passwd *user = NULL;
-	const struct group *group = NULL;
+	const struct passwd *user;
+	const struct group *group;
 	uint64_t number;
 
 	grant->group = *who == '@';
@@ -32,10 +32,10 @@ static bool look_up(const char *who, struct paxos_grant *grant)
 		grant->id = number;
 		return true;
 	}
-	if (grant->group)
-		group = getgrnam(who);
-	else
-		user = getpwnam(who);
+	/* cppcheck-suppress getgrnamCalled ; only the main thread looks up names */
+	group = grant->group ? getgrnam(who) : NULL;
+	/* cppcheck-suppress getpwnamCalled */
+	user = grant->group ? NULL : getpwnam(who);
 	grant->id = group ? group->gr_gid : user ? user->pw_uid : 0;
 	return group || user;
 }

@@ -36,13 +36,13 @@ static struct challenge challenge;
 static void answer(struct agent *agent, const struct heartbeat_filter *filter,
 		   const struct heartbeat *heard, const union address *address)
 {
-	static uint64_t count;
+	static uint64_t sent;
 	const struct heartbeat heartbeat = {
 		.from = filter->self,
 		.to = heard->from,
 		.group = filter->group,
 		.life = agent->wal.lives,
-		.count = ++count,
+		.count = ++sent,
 		.challenge = challenge_own(&challenge),
 		.echo = heard->challenge,
 		.answer = heard->challenge,

@@ -312,8 +312,13 @@ static enum use item_use(const struct kv_item *item, struct kv_span *span)
 
 /**
  * struct pass - over all items of a transaction
+ * @items: those that follow
+ * @left: how many these are
  * @digits: after KV_NUMBERED: so many bytes at the end of the next key are not known yet
  * @numbered: @item has such a key. Then @span is the prefix that is known
+ * @item: the current one
+ * @span: the keys that it is about
+ * @use: what it does with them
  */
 struct pass {
 	struct kv_items items;
