@@ -103,7 +103,7 @@ refusals_say_why() {
 	refused 1 'no agent is attached' on 1 paxosctl kv put -t 2s a b
 }
 
-# An agent names its build only to those that it has heard.
+# An agent names its build only to those that it has heard. Until then it is not believed.
 a_member_that_has_just_started_is_not_taken_for_an_old_one() {
 	cluster down
 	cluster up 2
@@ -111,7 +111,8 @@ a_member_that_has_just_started_is_not_taken_for_an_old_one() {
 	cluster kill --agent 2
 	cluster cut --one-way 1 2
 	cluster start 2
-	until_true build_of_2 '- +-'
+	until_true grep 'member 1: its agent has not been heard yet' "$PAXOS_RUN/2.log"
+	build_of_2 '[0-9.]+ +[1-9]'
 	on 1 paxosctl keys | not grep older
 	cluster heal
 	until_true build_of_2 '[0-9.]+ +[1-9]'
