@@ -235,7 +235,7 @@ const struct command commands[] = {
 	{
 		.name = "kv grants",
 		.operands = "",
-		.summary = "List what users and groups may do with the store on this host",
+		.summary = "List what users and groups may do on this host",
 		.options = kv_status_options,
 		.run = run_kv_grants,
 	},
@@ -354,7 +354,8 @@ const struct command commands[] = {
 		.about = "Run this and the other commands that change members on any member's host. Run\n"
 			 "paxosd join on the new host, before or after this: it catches up once both are\n"
 			 "done. Then member promote makes it a voter. The id of a former member needs\n"
-			 "feature level 5; its host votes once it has caught up, unless its Role is learner.",
+			 "feature level 5; its host votes once it has caught up, unless its Role is\n"
+			 "learner.",
 		.options = member_options,
 		.run = run_member_add,
 	},
