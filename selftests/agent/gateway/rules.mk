@@ -29,19 +29,11 @@ $(B)/gateway/llhttp: $(call safe,$(addprefix selftests/agent/gateway/,llhttp tes
 	$(call link_safe,-lcmocka $(LLHTTP_ROOT)/usr/lib/*/libllhttp.a $(ETCD_LIBS))
 
 # In the way of selftests/kmod/fuzz, whose rules come first.
-FUZZ_TARGETS += $(B)/fuzz/fuzz-gateway
-FUZZ_MORE += gateway
-
 $(call safe,selftests/kmod/fuzz/gateway): MORE_CFLAGS = -Iselftests/agent
 $(B)/fuzz/fuzz-gateway: $(call safe,selftests/kmod/fuzz/gateway $(GATEWAY_CLIENT)) \
 	$(GATEWAY_SAFE)
-$(B)/fuzz/clang-gateway: $(addsuffix .c,selftests/kmod/fuzz/gateway $(GATEWAY_CLIENT) \
-	$(filter-out $(LIB),$(GATEWAY_SOURCES)) agent/lib/module_missing)
-$(B)/fuzz/clang-gateway: FUZZ_CFLAGS = $(USER_CFLAGS) -Iselftests/agent -DARENA_ALONE
-$(B)/fuzz/fuzz-gateway $(B)/fuzz/clang-gateway: FUZZ_LIBS = $(ETCD_LIBS)
-
-fuzz: $(B)/fuzz/fuzz-gateway
-fuzz-clang: $(B)/fuzz/clang-gateway
+$(B)/fuzz/fuzz-gateway: FUZZ_LIBS = $(ETCD_LIBS)
+FUZZ_MORE += gateway
 UNIT_TESTS += $(B)/fuzz/fuzz-gateway
 
 $(B)/gateway/clients: selftests/agent/gateway/clients $(B)/gateway/paxos-etcd

@@ -21,19 +21,10 @@ unit-lib: $(LIB_TESTS)
 FUZZ_ZOOKEEPER := $(addprefix selftests/kmod/fuzz/,zookeeper zookeeper_make) \
 	selftests/agent/lib/sockets $(basename $(FAKE_SOURCES) $(KV_SOURCES) \
 	$(filter-out %/main %/privsep %/group %/service_group %/netlink kmod/%,$(ZOOKEEPER_SOURCES)))
-FUZZ_ZOOKEEPER_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
-FUZZ_ZOOKEEPER_LIBS := -lcmocka $(ZOOKEEPER_LIBS) $(call wrap,$(SOCKET_WRAPS))
-FUZZ_TARGETS += $(B)/fuzz/fuzz-zookeeper
-FUZZ_MORE += zookeeper
 
-$(call safe,$(filter selftests/kmod/%,$(FUZZ_ZOOKEEPER))): BASE_CFLAGS = $(FUZZ_ZOOKEEPER_CFLAGS)
+$(call safe,$(filter selftests/kmod/%,$(FUZZ_ZOOKEEPER))): \
+	BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
 $(B)/fuzz/fuzz-zookeeper: $(patsubst %/arena.o,%/arena-alone.o,$(call safe,$(FUZZ_ZOOKEEPER)))
-# The library's own names would clash with the gateway's, so clang gets it as it is shipped.
-$(B)/fuzz/clang-zookeeper: $(addsuffix .c,$(filter-out $(LIB),$(FUZZ_ZOOKEEPER))) $(call fast,$(LIB))
-$(B)/fuzz/clang-zookeeper: FUZZ_CFLAGS = $(USER_CFLAGS) $(FUZZ_ZOOKEEPER_CFLAGS) -DARENA_ALONE
-$(B)/fuzz/fuzz-zookeeper: FUZZ_LIBS = $(FUZZ_ZOOKEEPER_LIBS)
-$(B)/fuzz/clang-zookeeper: FUZZ_LIBS = $(call fast,$(LIB)) $(FUZZ_ZOOKEEPER_LIBS)
-
-fuzz: $(B)/fuzz/fuzz-zookeeper
-fuzz-clang: $(B)/fuzz/clang-zookeeper
+$(B)/fuzz/fuzz-zookeeper: FUZZ_LIBS = -lcmocka $(ZOOKEEPER_LIBS) $(call wrap,$(SOCKET_WRAPS))
+FUZZ_MORE += zookeeper
 UNIT_TESTS += $(B)/fuzz/fuzz-zookeeper

@@ -19,3 +19,4 @@ $(B)/selftests/agent/dlm/plock/test_locks: $(call safe,selftests/agent/dlm/plock
 	$(call link_safe,-lcmocka)
 
 $(B)/fuzz/fuzz-plock: $(call safe,selftests/agent/dlm/plock/fuzz $(PLOCK_LOCKS))
+FUZZ_MORE += plock
