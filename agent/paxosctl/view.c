@@ -540,8 +540,8 @@ static void advise(char *advice, size_t size, struct kernel *kernel,
 			 "this needs CAP_NET_ADMIN in this network namespace: run it as root");
 		break;
 	case ENOENT:
-		/* It may be a member that does not exist. */
-		if (*failure->blame)
+		/* It may be a member that does not exist; or the module is gone, too. */
+		if (*failure->blame || !kernel)
 			break;
 		list_groups(kernel, ids, sizeof(ids));
 		snprintf(advice, size,

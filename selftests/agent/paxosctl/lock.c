@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Unit tests of lock --show: what others say of themselves, as text. */
+/* Unit tests of lock and elect: what they show, and how they fail. */
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "kernel.h"
 #include "print.h"
 #include "recipe.h"
 #include "test.h"
@@ -34,10 +36,28 @@ static void names_of_hosts_are_only_text(void **state)
 		"waits  -                      -  -          3\n");
 }
 
+/* No test here reaches a kernel. */
+typeof(kernel_open) __wrap_kernel_open;
+struct kernel *__wrap_kernel_open(void)
+{
+	return NULL;
+}
+
+static void the_module_may_be_gone_right_after_the_group(void **state)
+{
+	const struct arguments arguments = { .command = commands };
+	const struct store store = { .arguments = &arguments, .group = 7 };
+
+	(void)state;
+	assert_int_equal(store_complain(&store, -ENOENT, "no such group"), EXIT_ERROR);
+	assert_non_null(strstr(complaint(), "group 7: no such group\n"));
+}
+
 int test_lock(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(names_of_hosts_are_only_text),
+		TEST(the_module_may_be_gone_right_after_the_group),
 	};
 
 	return cmocka_run_group_tests_name("paxosctl: lock", tests, NULL, NULL);
