@@ -222,18 +222,22 @@ void warnings_list(struct control_warnings *list)
 {
 	struct control_warning *warning;
 	enum warning_kind kind;
+	size_t length;
 
 	memset(list, 0, sizeof(*list));
 	list->version = CONTROL_VERSION;
 	pthread_mutex_lock(&lock);
-	for (kind = 0; kind < WARNING_KINDS && list->n < CONTROL_WARNINGS_MAX; kind++) {
+	for (kind = 0; kind < WARNING_KINDS; kind++) {
 		if (!states[kind].level)
 			continue;
-		warning = &list->warnings[list->n++];
-		warning->critical = states[kind].level == WARNING_CRITICAL;
-		snprintf(warning->kind, sizeof(warning->kind), "%s",
-			 kinds[kind].name);
-		memcpy(warning->text, texts[kind], sizeof(warning->text));
+		if (list->n < CONTROL_WARNINGS_MAX)
+			snprintf(list->warnings[list->n++].kind, sizeof(warning->kind), "%s",
+				 kinds[kind].name);
+		warning = &list->warnings[list->n - 1];
+		warning->critical |= states[kind].level == WARNING_CRITICAL;
+		length = strlen(warning->text);
+		snprintf(warning->text + length, sizeof(warning->text) - length, "%s%s",
+			 length ? ". Also, " : "", texts[kind]);
 	}
 	pthread_mutex_unlock(&lock);
 }

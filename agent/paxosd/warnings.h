@@ -65,7 +65,7 @@ void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,
 
 const char *warning_name(enum warning_kind kind);
 struct warning_state warning_state(enum warning_kind kind);
-/* Those that are raised, for paxosctl: the most serious, if not all fit. */
+/* Those that are raised, for paxosctl. If not all fit, the last entry has the rest, too. */
 void warnings_list(struct control_warnings *list);
 
 #endif

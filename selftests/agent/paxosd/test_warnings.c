@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/param.h>
 #include <cmocka.h>
 #include "common/say.h"
 #include "common/store_ram.h"
@@ -78,6 +79,28 @@ static void the_most_serious_is_listed_first(void **state)
 	assert_int_equal(list.n, 2);
 }
 
+static void all_at_once_share_the_last_place(void **state)
+{
+	static struct control_warnings list;
+	const struct control_warning *warning;
+	enum warning_kind kind;
+	char text[16];
+
+	(void)state;
+	for (kind = 0; kind < WARNING_KINDS; kind++)
+		warning_caution(kind, "<%u>", kind);
+	warning_raise(WARNING_KINDS - 1, "<%u>", WARNING_KINDS - 1);
+	warnings_list(&list);
+	assert_int_equal(list.n, CONTROL_WARNINGS_MAX);
+	for (kind = 0; kind < WARNING_KINDS; kind++) {
+		warning = &list.warnings[MIN(kind, list.n - 1)];
+		snprintf(text, sizeof(text), "<%u>", kind);
+		assert_non_null(strstr(warning->text, text));
+		assert_int_equal(warning->critical, kind >= list.n - 1);
+		warning_clear(kind);
+	}
+}
+
 static void a_limit_that_the_ram_cannot_hold_is_a_warning(void **state)
 {
 	(void)state;
@@ -110,6 +133,7 @@ int main(void)
 		cmocka_unit_test(a_figure_that_hovers_at_a_threshold_is_logged_once),
 		cmocka_unit_test(a_file_system_may_have_no_size_or_a_huge_one),
 		cmocka_unit_test(the_most_serious_is_listed_first),
+		cmocka_unit_test(all_at_once_share_the_last_place),
 		cmocka_unit_test(a_limit_that_the_ram_cannot_hold_is_a_warning),
 		cmocka_unit_test(the_automatic_limit_suits_the_smallest_member_and_the_disk),
 	};
