@@ -8,6 +8,7 @@
 #define WAIT_MS	 1000	/* the kernel's watch says how far it has come after that */
 #define AGAIN_US 200000	/* after an error */
 #define ADMITTED 1024	/* at a time */
+#define STARVED	 10	/* attempts without memory, after which a revision counts as too large */
 
 /* In instructions: to look a change up, to find or compare a watcher, and to tell or admit it. */
 #define CHANGE_WORK  300
@@ -96,6 +97,7 @@ static void add(struct watcher *watcher)
 		.reach = pull->end.length ? KV_REACH_BELOW : KV_REACH_EXACT,
 	};
 	watcher->matches = 0;
+	watcher->starved = 0;
 	kv_spans_add(&hub.spans, &watcher->span);
 	list(&hub.joined, watcher);
 	hub.n_joined++;
@@ -204,8 +206,10 @@ static void caught(struct pull *pull, int error, const struct change *changes,
 {
 	struct watcher *watcher = (struct watcher *)pull;
 
-	/* A revision that is too large to hold would be so each time. */
-	if (error == -ESTALE || error == -ENOMEM) {
+	if (n || (!error && !pull->sub))
+		watcher->starved = 0;
+	/* Others may have the memory for now, but a revision that is too large stays so. */
+	if (error == -ESTALE || (error == -ENOMEM && ++watcher->starved >= STARVED)) {
 		refusal_note_error(error);
 		hub_leave(watcher);
 		watcher->lost(watcher);

@@ -27,7 +27,7 @@ enum watcher_state {
  * @began: the place is known; @revision is the present one. Called once after each
  *	   hub_join(), perhaps before that returns
  * @changed: takes what has happened, if anything has. pull.next: all below it is known
- * @lost: it has left, as what it wants was compacted
+ * @lost: it has left, as what it wants was compacted, or does not fit in memory
  * @curious: call @changed also if nothing has happened, after hub_hurry()
  *
  * Callbacks may make any watcher leave, or free it after that.
@@ -41,6 +41,7 @@ struct watcher {
 	bool curious;
 
 	enum watcher_state state;
+	unsigned int starved;
 	struct kv_span span;
 	struct task task;
 	size_t first, last, matches;

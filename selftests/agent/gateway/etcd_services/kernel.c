@@ -597,6 +597,9 @@ static int reply(const struct nlmsghdr *question, const struct nlattr *const att
 	case PAXOS_KV_CMD_GET:
 		return get(attrs, answer);
 	case PAXOS_KV_CMD_WATCH:
+		if (kernel.too_large &&
+		    kernel.too_large == mnl_attr_get_u64(attrs[PAXOS_KV_A_REVISION]))
+			return -ENOMEM;
 		return watch(attrs, answer);
 	case PAXOS_KV_CMD_LEASES:
 		return show_lease(attrs, answer);

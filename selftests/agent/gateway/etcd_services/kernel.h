@@ -32,6 +32,7 @@ struct version {
  * @slow: all work goes to the worker, which has run so many @jobs
  * @fail: the next question is refused with this error, once; but for a watch:
  * @fail_watch: the same for one
+ * @too_large: watches from this revision fail for lack of memory; 0: none does
  * @asked: how many questions were answered, by command
  */
 struct kernel {
@@ -45,6 +46,7 @@ struct kernel {
 	bool slow;
 	unsigned int jobs;
 	int fail, fail_watch;
+	uint64_t too_large;
 	unsigned int asked[32];
 };
 

@@ -302,25 +302,38 @@ static void test_compacted_and_future(void **state)
 	client_end(call);
 }
 
+/* A watch from revision 11, which has failed once for lack of memory. */
+static struct call *starved_watch(void)
+{
+	struct call *call = client_call("Watch", NULL);
+
+	kernel_put("p/a", "1");
+	kernel.too_large = 11;
+	create(call, wish("a", "", 11));
+	kernel_run();
+	assert_string_equal(client_said(call), "@11 created=1;");
+	return call;
+}
+
+/* Other calls may have taken the memory for a moment. Nothing was compacted. */
+static void test_memory_is_short(void **state)
+{
+	struct call *call = starved_watch();
+
+	(void)state;
+	kernel.too_large = 0;
+	assert_non_null(strstr(client_wait(call), "value=1 ) );"));
+	client_end(call);
+}
+
 /* It would fail again at the same revision, and stall without a word. */
 static void test_too_large_to_hold(void **state)
 {
 	const uint64_t refused = refusal_count(LIMIT_REQUEST_MEMORY);
-	struct call *call = client_call("Watch", NULL);
+	struct call *call = starved_watch();
 
 	(void)state;
-	kernel_put("p/a", "1");
-	create(call, wish("b", "", 0));
-	client_said(call);
-	kernel_hold(PAXOS_KV_CMD_WATCH, true);
-	create(call, wish("a", "", 11));
-	kernel_hold(PAXOS_KV_CMD_WATCH, false);
-	/* First the hub's own watch fails, then the one that catches up. */
-	kernel.fail_watch = -ENOMEM;
-	kernel_step();
-	kernel.fail_watch = -ENOMEM;
-	kernel_run();
-	assert_non_null(strstr(client_said(call), "canceled=1"));
+	assert_non_null(strstr(client_wait(call), "canceled=1"));
 	assert_int_equal(refusal_count(LIMIT_REQUEST_MEMORY), refused + 1);
 	client_end(call);
 }
@@ -878,6 +891,7 @@ int main(void)
 		TEST(test_pause_before_it_is_told),
 		TEST(test_before_is_wanted_later),
 		TEST(test_compacted_and_future),
+		TEST(test_memory_is_short),
 		TEST(test_too_large_to_hold),
 		TEST(test_group_created_again),
 		TEST(test_progress),
