@@ -20,6 +20,8 @@ $(B)/selftests/agent/paxosd/test_wal_summary: AGENT_WRAPS += segment_load
 # These play the kernel and the clock, too.
 $(B)/selftests/agent/paxosd/test_snapshot_large: AGENT_WRAPS += consumer_pull agent_now \
 	say_about fstatvfs
+$(B)/selftests/agent/paxosd/test_confirm: AGENT_WRAPS += agent_now start_group claim_await \
+	route_send generation_waive
 $(B)/selftests/agent/paxosd/test_scrub: AGENT_WRAPS += poll netlink_open group_get
 $(B)/selftests/agent/paxosd/test_log_server: AGENT_WRAPS += send agent_now
 $(B)/selftests/agent/paxosd/test_log_space: AGENT_WRAPS += group_checkpoint group_space fstatvfs \
