@@ -288,6 +288,17 @@ static void put_key(struct nl_msg *request, const struct config *config,
 	sodium_memzero(derived, sizeof(derived));
 }
 
+/* Those that a running group can change, too. */
+static void put_settings(struct nl_msg *request, const struct config *config)
+{
+	if (config->bytes)
+		nla_put_u32(request, PAXOS_A_BYTES, config->bytes);
+	if (config->roaming)
+		nla_put_u8(request, PAXOS_A_ROAMING, config->roaming);
+	if (config->dscp)
+		nla_put_u8(request, PAXOS_A_DSCP, config->dscp);
+}
+
 static struct nl_msg *add_request(struct kernel *kernel, const struct config *config,
 				  const struct cipher *cipher)
 {
@@ -309,12 +320,7 @@ static struct nl_msg *add_request(struct kernel *kernel, const struct config *co
 		nla_put_u32(request, PAXOS_A_WINDOW, config->window);
 	if (config->log_size)
 		nla_put_u32(request, PAXOS_A_LOG_SIZE, config->log_size);
-	if (config->bytes)
-		nla_put_u32(request, PAXOS_A_BYTES, config->bytes);
-	if (config->roaming)
-		nla_put_u8(request, PAXOS_A_ROAMING, config->roaming);
-	if (config->dscp)
-		nla_put_u8(request, PAXOS_A_DSCP, config->dscp);
+	put_settings(request, config);
 	for (i = 0; i < config->n_members; i++)
 		put_member(request, &config->members[i], true);
 	return request;
@@ -394,12 +400,7 @@ static struct nl_msg *set_request(struct kernel *kernel, const struct config *co
 		put_key(request, config, cipher);
 	if (cipher && cipher->supported && mode)
 		nla_put_u8(request, PAXOS_A_ENCRYPTION, config->encryption);
-	if (config->bytes)
-		nla_put_u32(request, PAXOS_A_BYTES, config->bytes);
-	if (config->roaming)
-		nla_put_u8(request, PAXOS_A_ROAMING, config->roaming);
-	if (config->dscp)
-		nla_put_u8(request, PAXOS_A_DSCP, config->dscp);
+	put_settings(request, config);
 	for (i = 0; i < config->n_members; i++)
 		if (config->members[i].id != config->self)
 			put_member(request, &config->members[i], false);
