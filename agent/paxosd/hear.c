@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <sys/socket.h>
 #include "common/say.h"
 #include "heart.h"
 #include "warnings.h"
@@ -11,7 +10,6 @@
 #include "route.h"
 
 #define SAY_AGAIN_NS	60000000000ULL	/* until the same warning */
-#define RECEIVE_MAX	256		/* datagrams in a row */
 
 bool heart_complain(struct complaint *complaint, uint64_t *count)
 {
@@ -235,21 +233,15 @@ void heart_receive(struct heart *heart, enum link link)
 {
 	const int fd = link == LINK_FIRST ? heart->agent->heart_socket :
 					    heart->agent->links.heart_socket;
-	uint8_t bytes[HEARTBEAT_SIZE_MAX + 1];
 	struct heartbeat heartbeat;
-	enum heartbeat_drop reason;
 	union address address;
-	socklen_t size;
 	unsigned int i;
-	ssize_t n;
+	int reason;
 
-	for (i = 0; i < RECEIVE_MAX; i++) {
-		size = sizeof(address);
-		memset(&address, 0, sizeof(address));
-		n = recvfrom(fd, bytes, sizeof(bytes), 0, &address.any, &size);
-		if (n < 0)
+	for (i = 0; i < ROUTE_RECEIVE_MAX; i++) {
+		reason = route_receive(fd, &heart->filter, &heartbeat, &address);
+		if (reason < 0)
 			return;
-		reason = heartbeat_open(&heart->filter, &heartbeat, bytes, n);
 		if (reason == HEARTBEAT_PLAIN) {
 			heart->agent->encryption.refused++;
 			heart->agent->encryption.last[heartbeat.from] = agent_now();

@@ -147,3 +147,15 @@ int route_send(struct agent *agent, uint8_t id, enum link link,
 		route_control(&message, IPPROTO_IPV6, IPV6_TCLASS, &tos, sizeof(tos));
 	return sendmsg(fd, &message, 0) < 0 ? -1 : 0;
 }
+
+int route_receive(int fd, const struct heartbeat_filter *filter, struct heartbeat *heartbeat,
+		  union address *from)
+{
+	uint8_t bytes[HEARTBEAT_SIZE_MAX + 1];
+	socklen_t size = sizeof(*from);
+	ssize_t n;
+
+	memset(from, 0, sizeof(*from));
+	n = recvfrom(fd, bytes, sizeof(bytes), 0, &from->any, &size);
+	return n < 0 ? -1 : (int)heartbeat_open(filter, heartbeat, bytes, n);
+}

@@ -27,7 +27,6 @@
 
 #define AGAIN_MS	500
 #define TELL_NS		60000000000ULL
-#define RECEIVE_MAX	256	/* datagrams in a row */
 
 /* A recording from before level 5 must not count. */
 static struct challenge challenge;
@@ -57,21 +56,16 @@ static void answer(struct agent *agent, const struct heartbeat_filter *filter,
 /* Does a heartbeat say that the group has no generations? Then it may do without TCP. */
 static bool hears_low_level(struct agent *agent, const struct heartbeat_filter *filter)
 {
-	uint8_t bytes[HEARTBEAT_SIZE_MAX + 1];
 	struct heartbeat heartbeat;
 	union address address;
-	socklen_t size;
 	unsigned int i;
-	ssize_t n;
+	int reason;
 
-	for (i = 0; i < RECEIVE_MAX; i++) {
-		memset(&address, 0, sizeof(address));
-		size = sizeof(address);
-		n = recvfrom(agent->heart_socket, bytes, sizeof(bytes), 0, &address.any, &size);
-		if (n < 0)
+	for (i = 0; i < ROUTE_RECEIVE_MAX; i++) {
+		reason = route_receive(agent->heart_socket, filter, &heartbeat, &address);
+		if (reason < 0)
 			break;
-		if (heartbeat_open(filter, &heartbeat, bytes, n) != HEARTBEAT_FINE ||
-		    heartbeat.word.flags & HEARTBEAT_LOST)
+		if (reason != HEARTBEAT_FINE || heartbeat.word.flags & HEARTBEAT_LOST)
 			continue;
 		/* A build without challenges has no generations, and may never tell a level. */
 		if (heartbeat.epoch && !(heartbeat.word.flags & HEARTBEAT_PROVES))

@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/signalfd.h>
-#include <sys/socket.h>
 #include <unistd.h>
 #include "agent.h"
 #include "challenge.h"
@@ -27,7 +26,6 @@
 #include "systemd.h"
 
 #define NS_PER_MS 1000000ULL
-#define RECEIVE_MAX 256		/* datagrams in a row */
 
 /* @count: of the heartbeats sent. @challenge: what the leader must echo. */
 struct plea {
@@ -95,21 +93,17 @@ static uint8_t was(const struct config *config, uint8_t id,
  */
 static bool hear(struct agent *agent, struct plea *plea, struct new_identity *identity)
 {
-	uint8_t bytes[HEARTBEAT_SIZE_MAX + 1];
+	uint8_t bytes[HEARTBEAT_SIZE_MAX];
 	struct heartbeat heartbeat;
 	union address address;
-	socklen_t size;
 	unsigned int i;
-	ssize_t n;
+	int reason;
 
-	for (i = 0; i < RECEIVE_MAX; i++) {
-		memset(&address, 0, sizeof(address));
-		size = sizeof(address);
-		n = recvfrom(agent->heart_socket, bytes, sizeof(bytes), 0,
-			     &address.any, &size);
-		if (n < 0)
+	for (i = 0; i < ROUTE_RECEIVE_MAX; i++) {
+		reason = route_receive(agent->heart_socket, &plea->filter, &heartbeat, &address);
+		if (reason < 0)
 			return false;
-		if (heartbeat_open(&plea->filter, &heartbeat, bytes, n) != HEARTBEAT_FINE)
+		if (reason != HEARTBEAT_FINE)
 			continue;
 		if (!heartbeat.count && heartbeat.challenge)
 			route_send(agent, heartbeat.from, LINK_FIRST, &address, bytes,
