@@ -18,13 +18,11 @@
 #include "common/say.h"
 #include "heart.h"
 #include "kernel/group.h"
-#include "ram.h"
 #include "recovery/heard.h"
 #include "route.h"
 #include "systemd.h"
 #include "warnings.h"
 
-#define NS_PER_MS	1000000ULL
 #define REPORT_NS	(250 * NS_PER_MS)	/* to the kernel, not more often */
 #define KERNEL_SILENCE	(250 * NS_PER_MS)	/* of a leader's */
 #define SHORT_INTERVAL	50			/* ms */
@@ -60,132 +58,6 @@ int heart_open(struct agent *agent)
 		say_warning("paxosctl cannot reach this agent: %s",
 			    strerror(errno));
 	return 0;
-}
-
-static bool send_second(struct heart *heart, uint8_t id, const void *bytes,
-			size_t size)
-{
-	union address place;
-
-	return links_agent(&heart->agent->config,
-			   members_find(&heart->driver.state, id), &place) &&
-	       !route_send(heart->agent, id, LINK_SECOND, &place, bytes, size);
-}
-
-static void send_one(struct heart *heart, const struct config_member *member,
-		     struct heartbeat *heartbeat)
-{
-	struct challenge *challenge = &heart->senders[member->id].challenge;
-	uint8_t bytes[HEARTBEAT_SIZE_MAX];
-	char name[ADDRESS_NAME_SIZE];
-	uint64_t count;
-	bool more, sent;
-	size_t size;
-
-	heartbeat->to = member->id;
-	heartbeat->word.flags |= HEARTBEAT_PROVES;
-	heartbeat->challenge = challenge_own(challenge);
-	if (!heartbeat->answer)
-		heartbeat->echo = challenge->theirs;
-	/* Older builds read no longer ones. */
-	more = heartbeat->echo || heart->agent->said[member->id].word.flags & HEARTBEAT_READS;
-	heartbeat->count = ++heart->sent[member->id];
-	subsystem_announce(&heart->agent->snapshots, heartbeat->count,
-			   heartbeat->host.subsystem);
-	size = heartbeat_pack(bytes, heartbeat, &heart->filter, more);
-	sent = send_second(heart, member->id, bytes, size);
-	if (!route_send(heart->agent, member->id, LINK_FIRST, &member->heartbeat,
-			bytes, size) || sent)
-		return;
-	/* If the other host has no agent, that is no fault of this one. */
-	if (errno == ECONNREFUSED || errno == EAGAIN || errno == EINTR)
-		return;
-	if (heart_complain(&heart->unsent[member->id], &count))
-		say_about(LOG_WARNING, SAY(.peer = member->id),
-			  "cannot send heartbeats to member %u at %s: %s (%" PRIu64
-			  " of them)",
-			  member->id, address_name(&member->heartbeat, name),
-			  strerror(errno), count);
-}
-
-/* Send a heartbeat of @kind to the members of @set. @echo: it answers this challenge. */
-static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t echo)
-{
-	struct agent *agent = heart->agent;
-	const struct config *config = &agent->config;
-	const struct group_state *state = &heart->driver.state;
-	const struct group_member *self = members_find(state, config->self);
-	const uint64_t since = atomic_load(&agent->writing_since);
-	const uint64_t now = agent_now();
-	struct heartbeat heartbeat = {
-		.from = config->self,
-		.group = config->group,
-		/* Then the heartbeats of an earlier generation count as replays. */
-		.life = ((uint64_t)agent->generation << 32) + agent->wal.lives,
-		.incarnation = state->incarnation,
-		.commit = state->commit,
-		.applied = state->applied,
-		.stored = wal_index_chosen(&agent->index),
-		.epoch = state->epoch,
-		.writing = since && now > since ? (now - since) / NS_PER_MS : 0,
-		.late = heart->late / NS_PER_US,
-		.echo = echo,
-		.answer = echo,
-		.host = {
-			.levels = heart_levels(state),
-			.level = state->level,
-			.encryption = 1 + config->encryption,
-			.kernel_encrypts = state->knows_encryption,
-			.key = heart->keys.uses,
-			.also = heart->keys.also,
-			.ram = ram_mib(),
-			.instance = self ? self->instance : 0,
-		},
-	};
-	unsigned int i;
-
-	memcpy(heartbeat.host.build, state->build, sizeof(state->build));
-
-	/* While this host waits to be added, nobody knows it. */
-	if (!state->epoch)
-		return;
-	/* Without its log it cannot vote: let the others count it as down. */
-	if (atomic_load(&agent->state.lost))
-		return;
-	if (kind == ELECTION_BEAT && !echo)
-		digests_announce(&agent->snapshots.digests, state->voters, now,
-				 &heartbeat.digests);
-	for (i = 0; i < heart->members.n; i++) {
-		const struct config_member *member = &heart->members.list[i];
-		const struct config_member host = {
-			.id = member->id,
-			.heartbeat = *sender_address(&heart->senders[member->id],
-						     now),
-		};
-
-		if (member->id == config->self || !host.heartbeat.any.sa_family ||
-		    !(set & 1ULL << (member->id - 1)))
-			continue;
-		heartbeat.to = member->id;
-		heartbeat.durable = state->untold & 1ULL << (member->id - 1) ?
-				    0 : state->durable;
-		election_driver_fill(&heart->driver, kind, &heartbeat);
-		if (agent->wants &&
-		    !(state->voters & 1ULL << (config->self - 1)))
-			heartbeat.word.flags |= HEARTBEAT_WANTS;
-		heartbeat.host.sighting = sighting_make(heart, member->id);
-		send_one(heart, &host, &heartbeat);
-	}
-}
-
-static void tell(struct heart *heart, uint64_t set, uint8_t kind)
-{
-	tell_with(heart, set, kind, 0);
-}
-
-void heart_answer(struct heart *heart, uint8_t id, uint64_t challenge)
-{
-	tell_with(heart, 1ULL << (id - 1), ELECTION_BEAT, challenge);
 }
 
 static bool is_member(const struct heart *heart, uint8_t id)
@@ -293,7 +165,7 @@ static int beat(struct heart *heart)
 	follow(heart, &state);
 	encryption_watch(agent, heart->suspected, agent_now());
 	quiet_tell(agent, quiet_look(&heart->quiet, &state, agent_now()));
-	tell(heart, ~0ULL, ELECTION_BEAT);
+	heart_tell(heart, ~0ULL, ELECTION_BEAT);
 	return 0;
 }
 
@@ -338,34 +210,6 @@ static void suspect(const struct heart *heart, uint64_t now, uint64_t *agents,
 	}
 }
 
-/* Take the next step for a host that has lost its memory. */
-static void heart_replace(struct heart *heart)
-{
-	const struct config *config = &heart->agent->config;
-	const struct replacement *lost = &heart->replacement.replacement;
-	struct config_member host = { .id = lost->lost };
-	struct heartbeat heartbeat = {
-		.from = config->self,
-		.to = lost->lost,
-		.group = config->group,
-		.life = heart->agent->wal.lives,
-		.incarnation = lost->life,
-	};
-
-	heartbeat.successor = replacement_driver_step(&heart->replacement,
-						      &heart->driver.state);
-	if (!heartbeat.successor)
-		return;
-	host.heartbeat = lost->place;
-	address_set_port(&host.heartbeat,
-			 address_port(&lost->place) + members_distance(config));
-	send_one(heart, &host, &heartbeat);
-	replacement_tried(&heart->replacement.replacement,
-			  (struct replacement_step) {
-				  .act = REPLACEMENT_TELL,
-			  }, 0, agent_now());
-}
-
 static void elect(struct heart *heart)
 {
 	uint64_t agents, hosts, next;
@@ -375,13 +219,13 @@ static void elect(struct heart *heart)
 	suspect(heart, agent_now(), &agents, &hosts, &next);
 	election_driver_step(&heart->driver, agents, hosts, next, heart->next, &out);
 	if (out.ask)
-		tell(heart, out.ask, ELECTION_ASK);
+		heart_tell(heart, out.ask, ELECTION_ASK);
 	if (out.grant)
-		tell(heart, out.grant, ELECTION_GRANT);
+		heart_tell(heart, out.grant, ELECTION_GRANT);
 	if (out.refuse)
-		tell(heart, out.refuse, ELECTION_REFUSE);
+		heart_tell(heart, out.refuse, ELECTION_REFUSE);
 	if (out.tell || out.left)
-		tell(heart, ~0ULL, ELECTION_BEAT);
+		heart_tell(heart, ~0ULL, ELECTION_BEAT);
 }
 
 static void report(struct heart *heart)

@@ -2,7 +2,7 @@
 #ifndef _PAXOSD_HEART_H
 #define _PAXOSD_HEART_H
 
-/* What the heart thread's files share: heart.c sends, hear.c receives. */
+/* What the heart thread's files share: heart.c runs it, tell.c sends, hear.c receives. */
 
 #include "agent.h"
 #include "election/election_driver.h"
@@ -16,6 +16,7 @@
 #include "sender.h"
 
 #define NS_PER_US	1000ULL
+#define NS_PER_MS	1000000ULL
 
 /* A warning that may come often is printed once a minute, with a count. */
 struct complaint {
@@ -77,7 +78,11 @@ bool heart_complain(struct complaint *complaint, uint64_t *count);
 uint8_t heart_levels(const struct group_state *state);
 /* hear.c: take the heartbeats that have come on @link. */
 void heart_receive(struct heart *heart, enum link link);
-/* heart.c: send member @id a heartbeat out of turn, which echoes @challenge. */
+/* tell.c: send a heartbeat of @kind to the members of @set. */
+void heart_tell(struct heart *heart, uint64_t set, uint8_t kind);
+/* tell.c: take the next step for a host that has lost its memory. */
+void heart_replace(struct heart *heart);
+/* tell.c: send member @id a heartbeat out of turn, which echoes @challenge. */
 void heart_answer(struct heart *heart, uint8_t id, uint64_t challenge);
 /* sighting.c: what to tell member @to in its next heartbeat. */
 struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to);
