@@ -392,7 +392,7 @@ static void say_reason(const struct group_view *view, char *reason)
 		break;
 	case PAXOS_NL_WAIT_MEMORY:
 		snprintf(reason, VIEW_REASON_SIZE,
-			 "this member has lost its memory and its votes, so it cannot vote. With AutoReplace the leader's agent brings it back under a new id; otherwise run paxosctl member replace %u NEW ADDRESS on another host",
+			 "this member has lost its memory and its votes, so it cannot vote. With AutoReplace it returns by itself; otherwise run paxosctl member replace %u NEW ADDRESS on another host or, from feature level 5, paxosd join on this one",
 			 view->self);
 		break;
 	case PAXOS_NL_WAIT_FORGOT:

@@ -58,6 +58,18 @@ static void a_host_that_catches_up_is_not_called_removed(void **state)
 	check_says(&view, EXIT_ERROR, "this host was removed");
 }
 
+/* It has lost the group's feature level, too, so it names the remedies of all levels. */
+static void a_host_without_its_memory_is_told_how_to_return(void **state)
+{
+	struct group_view view = started;
+
+	(void)state;
+	view.state = PAXOS_NL_STATE_STOPPED;
+	view.wait = PAXOS_NL_WAIT_MEMORY;
+	check_says(&view, EXIT_ERROR, "paxosctl member replace 1 NEW ADDRESS");
+	check_says(&view, EXIT_ERROR, "from feature level 5, paxosd join");
+}
+
 static void warnings_hide_no_other_problem(void **state)
 {
 	struct group_view view = started;
@@ -77,6 +89,7 @@ int test_standing(void)
 	const struct CMUnitTest tests[] = {
 		TEST(a_starting_member_needs_a_prepare_quorum),
 		TEST(a_host_that_catches_up_is_not_called_removed),
+		TEST(a_host_without_its_memory_is_told_how_to_return),
 		TEST(warnings_hide_no_other_problem),
 	};
 
