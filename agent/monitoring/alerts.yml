@@ -223,7 +223,7 @@ groups:
           severity: warning
         annotations:
           summary: The group is running out of member ids
-          description: Plan to restore a snapshot into a new cluster.
+          description: Raise the feature level to 5, or remove members.
 
       - alert: PaxosCritical
         expr: paxos_warning == 2

@@ -566,8 +566,8 @@ static const struct capacity_gauges {
 	  "disk_bytes", "Space used on the file system of the log.",
 	  "disk_limit_bytes", "Space used plus space available on that file system." },
 	{ WARNING_MEMBER_IDS,
-	  "member_ids", "Ids that new members can no longer get.",
-	  "member_ids_limit", "Ids that a group has in its lifetime." },
+	  "member_ids", "Ids in use; below feature level 5, also those that can no longer be given out.",
+	  "member_ids_limit", "Ids that a group has." },
 };
 
 static void put_capacity(struct metrics_page *page,

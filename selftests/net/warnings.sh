@@ -125,6 +125,12 @@ a_new_cluster_has_all_ids_again() {
 	spend_id 2
 }
 
+from_level_5_former_members_do_not_count() {
+	until_true metric member_ids 2
+	ctl level -t 60s 5
+	until_true metric member_ids 1
+}
+
 undo "umount -l $STATE 2>/dev/null"
 run_tests \
 	measuring_does_not_open_the_store \
@@ -134,4 +140,5 @@ run_tests \
 	history_counts_only_if_it_is_kept \
 	a_stopped_agent_is_not_fine_and_does_not_hang_the_status \
 	member_ids_warn_also_after_a_reboot \
-	a_new_cluster_has_all_ids_again
+	a_new_cluster_has_all_ids_again \
+	from_level_5_former_members_do_not_count
