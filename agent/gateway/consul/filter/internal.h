@@ -36,6 +36,9 @@ enum operator { OP_OR, OP_AND, OP_NOT, OP_EQUAL, OP_EMPTY, OP_IN, OP_MATCHES };
  * The first three operators have operands. The others test what @selector names, which has a
  * @shape, against @text, or against the @number or @pattern that this stands for.
  * @negated, as in "!=", is not OP_NOT: below a list, a test holds if it does for any element.
+ *
+ * PCRE2 reports only the steps between the items of a pattern. An item, such as [a-z]{9}, has at
+ * most @widest bytes, and may fail after looking at @reach characters. A step copies @frame bytes.
  */
 struct filter {
 	enum operator op;
@@ -46,6 +49,7 @@ struct filter {
 	const char *text;
 	int64_t number;
 	const pcre2_code *pattern;
+	size_t widest, reach, frame;
 };
 
 #endif

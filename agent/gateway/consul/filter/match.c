@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <sys/param.h>
 #include "gateway/net/pace.h"
 #include "internal.h"
 
@@ -12,19 +13,23 @@
 #define TESTS_MOST   30000000
 #define HEAP_KIB     4096
 
-/* Of one item. @position: where the pattern was last seen. */
+/* Of one item. @position: where the pattern of @test was last seen. */
 struct match {
 	struct fault *fault;
+	const struct filter *test;
 	size_t work, pattern_work, position;
 };
 
 static int count_work(pcre2_callout_block *block, void *context)
 {
 	struct match *match = context;
+	const struct filter *test = match->test;
+	size_t bytes = MIN(test->reach, block->subject_length);
 
-	match->pattern_work += CALLOUT_WORK;
 	if (block->current_position > match->position)
-		match->pattern_work += BYTE_WORK * (block->current_position - match->position);
+		bytes += block->current_position - match->position;
+	/* A class beyond Latin-1 is a list, which is searched for each character. */
+	match->pattern_work += CALLOUT_WORK + test->frame / 8 + (BYTE_WORK + test->widest) * bytes;
 	match->position = block->current_position;
 	return match->pattern_work > PATTERN_MOST ? PCRE2_ERROR_CALLOUT : 0;
 }
@@ -38,6 +43,7 @@ static bool pattern_matches(struct match *match, const struct filter *test, cons
 	context = context ?: pcre2_match_context_create(NULL);
 	frames = frames ?: pcre2_match_data_create(1, NULL);
 	if (context && frames) {
+		match->test = test;
 		match->position = 0;
 		pcre2_set_callout(context, count_work, match);
 		pcre2_set_heap_limit(context, HEAP_KIB);

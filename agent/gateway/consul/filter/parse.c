@@ -7,6 +7,7 @@
  *		SELECTOR "is" ["not"] "empty" | SELECTOR ["not"] ("contains" | "matches") VALUE
  */
 #include <errno.h>
+#include <sys/param.h>
 #include "gateway/consul/request.h"
 #include "gateway/refusal.h"
 #include "internal.h"
@@ -232,6 +233,36 @@ static void pattern_leave(void *memory, void *context)
 	(void)memory, (void)context;
 }
 
+/* Returns 1 if its work cannot be counted. */
+static int weigh_item(pcre2_callout_enumerate_block *block, void *context)
+{
+	struct filter *test = context;
+	const char *item = test->text + block->pattern_position;
+	/* After a final (?i), PCRE2 reports an item beyond the end. */
+	const size_t length = strnlen(item, block->next_item_length);
+	size_t i;
+
+	test->widest = MAX(test->widest, length);
+	for (i = 1; i < length; i++)
+		if (item[i] == '{')
+			test->reach = MAX(test->reach, strtoul(item + i + 1, NULL, 10));
+	return length >= 2 && (!strncmp(item, "\\X", 2) || !strncmp(item, "(*", 2));
+}
+
+/* What this refuses is not in Go's syntax either. */
+static bool weigh(struct reader *reader, struct filter *test)
+{
+	uint32_t behind = 0, references = 0;
+
+	pcre2_pattern_info(test->pattern, PCRE2_INFO_MAXLOOKBEHIND, &behind);
+	pcre2_pattern_info(test->pattern, PCRE2_INFO_BACKREFMAX, &references);
+	pcre2_pattern_info(test->pattern, PCRE2_INFO_FRAMESIZE, &test->frame);
+	test->reach = MAX(behind, 1);
+	return (!references && !pcre2_callout_enumerate(test->pattern, weigh_item, test)) ||
+	       fail(reader, "Failed to compile regular expression \"%.80s\": %s", test->text,
+		    "backreferences, \\X and (* are not supported");
+}
+
 static bool compile(struct reader *reader, struct filter *test)
 {
 	/* The callouts let match.c count the work. */
@@ -248,7 +279,7 @@ static bool compile(struct reader *reader, struct filter *test)
 		test->pattern = pcre2_compile((PCRE2_SPTR)test->text, PCRE2_ZERO_TERMINATED, flags,
 					      &error, &offset, context);
 	if (test->pattern)
-		return true;
+		return weigh(reader, test);
 	pcre2_get_error_message(error, why, sizeof(why));
 	return fail(reader, "Failed to compile regular expression \"%.80s\": %s", test->text,
 		    reader->patterns > PATTERNS_MOST ? "too large" : (const char *)why);

@@ -49,7 +49,18 @@ def test_filters() -> None:
             ("catalog/services", "ServiceMeta.v matches `.*`", ["web"])):
         equal(list(gateway.ok("GET", filters.filtered(path, expression))), expected)
     register(gateway, "a", Check={"Name": "long", "Output": "a" * 60 + "b"})
+    register(gateway, "a", Check={"Name": "longer", "Notes": "a" * 4000 + "\u0100" * 200})
+    for pattern in r"\w{4}\pL+$", "a(?i)(?i)":
+        equal(len(gateway.ok("GET", filters.filtered("health/node/a", f"Notes matches `{pattern}`"))), 1)
+    wide = "".join(chr(0x1000 + 2 * i) for i in range(1000)) + "\u0100"
     for expression, status, why in (("Output matches `^(a|aa)+$`", 500, b"takes too long"),
+                                    # These do their work within single items of the pattern.
+                                    ("Notes matches `.{5000}|b`", 500, b"takes too long"),
+                                    ("Notes matches `(?<=.{5000})a|b`", 500, b"takes too long"),
+                                    (f"Notes matches `[{wide}]+[bc]`", 500, b"takes too long"),
+                                    (r"Notes matches `(a+)\1b`", 500, b"not supported"),
+                                    (r"Notes matches `\X{2}b`", 500, b"not supported"),
+                                    ("Notes matches `(*sr:a+)b`", 500, b"not supported"),
                                     ("(" * 5000, 500, b"expected a value"),
                                     ("x" * 9000, 413, b"8192 byte limit")):
         answer = gateway.request("GET", filters.filtered("health/node/a", expression))
