@@ -210,6 +210,37 @@ static void mirror_replace(struct record *was, struct record *is, uint64_t revis
 		record_free(was);
 }
 
+/* Updates find a record by its fields, so one that names another key could never be removed. */
+static bool record_fits(const char *key, json_t *json)
+{
+	const struct record fields = { .json = json };
+	const char *node = record_text(&fields, "Node");
+
+	if (strlen(node) > NAME_MOST)
+		return false;
+	if (layout_after(key, LAYOUT_NODE))
+		return !strcmp(key, KEY(LAYOUT_NODE, node, NULL));
+	if (layout_after(key, LAYOUT_SERVICE))
+		return !strcmp(key, KEY(LAYOUT_SERVICE, node, record_text(&fields, "ID")));
+	if (layout_after(key, LAYOUT_CHECK))
+		return !strcmp(key, KEY(LAYOUT_CHECK, node, record_text(&fields, "CheckID")));
+	if (layout_after(key, LAYOUT_SESSION))
+		return !strcmp(key, KEY(LAYOUT_SESSION, record_text(&fields, "ID"), NULL));
+	return true;
+}
+
+/* NULL: it counts as absent, or errno is ENOMEM. */
+static json_t *record_parse(const char *key, struct paxos_bytes value)
+{
+	json_t *json = json_loadb(value.at, value.length, 0, NULL);
+
+	if (json ? record_fits(key, json) : errno == ENOMEM)
+		return json;
+	json_decref(json);
+	/* Transactions compare the revisions of these, and would fail for as long as the key exists. */
+	return layout_after(key, LAYOUT_GUARD) || layout_after(key, LAYOUT_DELAY) ? json_array() : NULL;
+}
+
 /* What no gateway can have written counts as absent. */
 static bool mirror_take(const struct paxos_pair *pair, uint64_t revision)
 {
@@ -226,7 +257,7 @@ static bool mirror_take(const struct paxos_pair *pair, uint64_t revision)
 		return true;
 	pace_spend(BYTE_WORK * pair->value.length);
 	errno = 0;
-	json = pair->version ? json_loadb(pair->value.at, pair->value.length, 0, NULL) : NULL;
+	json = pair->version ? record_parse(key, pair->value) : NULL;
 	if (json)
 		record = record_new(key, json, pair);
 	if (!record && errno == ENOMEM)

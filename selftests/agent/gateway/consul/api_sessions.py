@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """Sessions and their locks: expiry, races, restarts and a full store."""
+import json
 import signal
 import socket
 import subprocess
@@ -200,6 +201,17 @@ def test_a_new_member_takes_the_name_of_the_one_that_it_replaces():
     gateway.paxosctl("kv", "put", "consul/alive/node1", '{"Member": 7}')
     gateway.start()
     until(lambda: "TTL" in gateway.paxosctl("kv", "get", "consul/alive/node1"))
+
+
+def test_records_that_no_gateway_has_written_hold_up_nothing():
+    gateway, = start()
+    for key, value in (("guard/node1", "junk"), ("delay/k", "junk"),
+                       ("delay/l", json.dumps({"Node": "x" * 300})),
+                       ("session/a", '{"ID": "b", "Node": "node1", "TTL": "1s"}')):
+        gateway.paxosctl("kv", "put", f"consul/{key}", value)
+    until(lambda: "consul/delay/" not in gateway.paxosctl("kv", "get", "--prefix", "consul/"))
+    equal(sessions(gateway), [])
+    equal(gateway.ok("PUT", f"/v1/kv/k?acquire={session(gateway)}"), True)
 
 
 main(globals())
