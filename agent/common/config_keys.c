@@ -8,6 +8,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "common/base64.h"
 #include "common/config_keys.h"
 #include "common/plain_text.h"
 
@@ -37,8 +38,8 @@ static int parse_key(uint8_t key[PAXOS_KEY_SIZE], const char *value)
 {
 	size_t length;
 
-	if (sodium_base642bin(key, PAXOS_KEY_SIZE, value, strlen(value), NULL,
-			      &length, NULL, sodium_base64_VARIANT_ORIGINAL) ||
+	if (!base64_decode(key, PAXOS_KEY_SIZE, value, strlen(value), NULL,
+			   &length, sodium_base64_VARIANT_ORIGINAL) ||
 	    length != PAXOS_KEY_SIZE)
 		return -1;
 	return 0;

@@ -7,6 +7,7 @@
 #include <sys/random.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "common/base64.h"
 #include "common/plain_text.h"
 #include "key.h"
 #include "print.h"
@@ -61,8 +62,8 @@ static int parse_key(char *text, uint8_t key[PAXOS_KEY_SIZE])
 
 	text += strspn(text, " \t");
 	text[strcspn(text, " \t\n")] = '\0';
-	if (sodium_base642bin(key, PAXOS_KEY_SIZE, text, strlen(text), NULL,
-			      &length, NULL, sodium_base64_VARIANT_ORIGINAL) ||
+	if (!base64_decode(key, PAXOS_KEY_SIZE, text, strlen(text), NULL,
+			   &length, sodium_base64_VARIANT_ORIGINAL) ||
 	    length != PAXOS_KEY_SIZE)
 		return -1;
 	return 0;

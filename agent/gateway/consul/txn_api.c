@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /* /v1/txn */
 
-#include <sodium.h>
 #include "access.h"
 #include "answer.h"
+#include "common/base64.h"
 #include "gateway/refusal.h"
 #include "options.h"
 #include "print.h"
@@ -98,8 +98,8 @@ static struct bytes parse_value(struct txn *txn, const char *text, struct fault 
 
 	if (!bytes)
 		fault_of_error(fault, -ENOMEM);
-	else if (sodium_base642bin(bytes, size, text, size, "\r\n", &length, NULL,
-				   sodium_base64_VARIANT_ORIGINAL))
+	else if (!base64_decode(bytes, size, text, size, "\r\n", &length,
+				sodium_base64_VARIANT_ORIGINAL))
 		fault_set(fault, 400, "Failed to parse body: Value must be base64");
 	return (struct bytes){ bytes, length };
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include "common/base64.h"
 #include "gateway/gateway.h"
 #include "password.h"
 
@@ -27,9 +28,8 @@ enum auth_error auth_password_import(struct auth_hashing *hashing, struct bytes 
 	size_t length;
 	int end = 0;
 
-	if (sodium_base642bin((uint8_t *)hashing->hash, AUTH_HASH_LENGTH,
-			      (const char *)text.at, text.length, NULL, &length, NULL,
-			      sodium_base64_VARIANT_ORIGINAL) ||
+	if (!base64_decode(hashing->hash, AUTH_HASH_LENGTH, (const char *)text.at, text.length,
+			   NULL, &length, sodium_base64_VARIANT_ORIGINAL) ||
 	    sscanf(hashing->hash, "$2%*1[aby]$%2u$%*53[./0-9A-Za-z]%n", &cost, &end) != 1 ||
 	    end != AUTH_HASH_LENGTH || cost < 4 || cost > COST_MAX)
 		return AUTH_BAD_HASH;

@@ -2,6 +2,7 @@
 #include <endian.h>
 #include <sodium.h>
 #include <stddef.h>
+#include "common/base64.h"
 #include "token.h"
 
 #define BASE64	sodium_base64_VARIANT_URLSAFE_NO_PADDING
@@ -87,8 +88,8 @@ struct auth_entry *auth_token_check(struct bytes text, int64_t now)
 		text.at += strlen(BEARER);
 		text.length -= strlen(BEARER);
 	}
-	if (sodium_base642bin((uint8_t *)&token, sizeof(token), (const char *)text.at,
-			      text.length, NULL, &length, NULL, BASE64) ||
+	if (!base64_decode(&token, sizeof(token), (const char *)text.at, text.length, NULL,
+			   &length, BASE64) ||
 	    length < HEAD)
 		return NULL;
 	user = auth_find(&auth_cache.users, (struct bytes){ token.name, length - HEAD });

@@ -111,6 +111,11 @@ def test_a_transaction_sees_what_changed_before_its_commit():
               other.request("PUT", "/v1/txn", [op(verb, key)]).json["Results"])
 
 
+def test_a_value_beyond_ascii_is_not_base64():
+    gateway, = start()
+    equal(gateway.request("PUT", "/v1/txn", [op("set", "k", Value="AA\u00e9")]).status, 400)
+
+
 def test_later_operations_see_a_deleted_tree():
     gateway, = start()
     run_all(gateway, [op("lock", "t/a", Session=session(gateway)), op("set", "t/b")])
