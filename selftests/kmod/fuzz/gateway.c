@@ -2,13 +2,15 @@
 /*
  * What clients of etcd send, with some bytes changed: messages in protobuf and JSON, and
  * whole connections. What is accepted must stay the same when written and read again, and
- * no connection may leave anything behind.
+ * no connection may leave anything behind. Also users and roles as they are stored, and
+ * tokens, of which none that was changed may be accepted.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#include "gateway/etcd/auth/token.h"
 #include "gateway/etcd/grpc/json.h"
 #include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/client.h"
@@ -101,6 +103,65 @@ static void try_message(uint64_t seed, bool json, const uint8_t *bytes,
 	arena_free(arena);
 }
 
+static void store_auth(const char *key, const struct auth_value *value,
+		       const uint8_t *bytes, size_t size)
+{
+	static uint64_t revision;
+	struct buffer text = { 0 }, json = { 0 };
+
+	write_both(&auth_value, value, &text, &json);
+	change(&text, bytes, size, 0);
+	revision++;
+	auth_cache_apply(&(struct paxos_pair){
+		.key = paxos_string(key), .value = { buffer_at(&text), text.length },
+		.create = revision, .mod = revision, .version = 1,
+	});
+	buffer_free(&text);
+	buffer_free(&json);
+}
+
+static void try_token(struct auth_entry *user, const uint8_t *bytes, size_t size)
+{
+	char room[AUTH_TOKEN_SIZE];
+	const struct bytes token = auth_token_make(room, user, 1);
+	struct buffer text = { 0 };
+	struct bytes copy;
+
+	buffer_add(&text, token.at, token.length);
+	change(&text, bytes, size, 0);
+	copy = (struct bytes){ memcpy(malloc(text.length), buffer_at(&text), text.length),
+			       text.length };
+	if (auth_token_check(copy, 1) != (space_order(&copy, &token) ? NULL : user))
+		broken("a token must be valid if, and only if, it is unchanged");
+	free((void *)copy.at);
+	buffer_free(&text);
+}
+
+static void try_auth(uint64_t seed, const uint8_t *bytes, size_t size)
+{
+	static const uint8_t secret[AUTH_SECRET];
+	const struct auth_value state = { .enabled = true, .secret = { secret, AUTH_SECRET } };
+	struct bytes name = { (const uint8_t *)"a", 1 };
+	struct arena *arena = arena_new(MEMORY);
+	struct auth_value *value = draw_message(&seed, &auth_value, arena);
+	const size_t few = size < 6 ? size : 6;
+	const struct auth_ranges *ranges;
+	struct auth_entry *user;
+
+	value->roles = (struct list){ &name, 1 };
+	store_auth(AUTH_KEY_STATE, &state, bytes, seed % 4 == 0 ? few : 0);
+	store_auth(AUTH_KEY_ROLE "a", value, bytes, seed % 4 == 1 ? few : 0);
+	store_auth(AUTH_KEY_USER "a", value, bytes, seed % 4 == 2 ? few : 0);
+	user = auth_find(&auth_cache.users, name);
+	ranges = user ? auth_user_ranges(user, AUTH_READ) : NULL;
+	if (ranges)
+		auth_ranges_cover(ranges, name, (struct bytes){ bytes, few });
+	if (user && auth_enabled())
+		try_token(user, bytes, seed % 8 < 4 ? size : few / 2);
+	auth_cache_clear();
+	arena_free(arena);
+}
+
 static void add_http1(struct buffer *text)
 {
 	buffer_text(
@@ -178,6 +239,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 		add_http2(&http2);
 	}
 	memcpy(&seed, bytes, sizeof(seed));
+	if (bytes[8] >= 224) {
+		try_auth(seed, bytes + 9, size - 9);
+		return 0;
+	}
 	if (bytes[8] % 4 < 2) {
 		try_message(seed, bytes[8] % 2, bytes + 9, size - 9);
 		return 0;

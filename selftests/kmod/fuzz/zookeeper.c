@@ -2,7 +2,7 @@
 /*
  * paxos-zookeeper with three clients, on the fake kernel. The input says what happens next: a
  * client sends requests, perhaps damaged or in pieces, reads, hangs up or takes a session; the
- * kernel holds a request back or loses its outcome; time passes.
+ * kernel holds a request back or loses its outcome; a damaged record is stored; time passes.
  *
  * Answers must come in the order of the requests, and their zxids must not fall. In the end
  * each complete request is answered or its connection closed, and nothing is left behind.
@@ -13,6 +13,7 @@
 #include "gateway/net/connection.h"
 #include "gateway/gateway.h"
 #include "gateway/store/group.h"
+#include "gateway/store/space.h"
 #include "gateway/store/store.h"
 #include "gateway/zookeeper/census.h"
 #include "gateway/zookeeper/feed.h"
@@ -21,8 +22,6 @@
 #include "zookeeper.h"
 
 #define PEERS 3
-
-int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size);
 
 /* For driver.c: each input starts a gateway. */
 unsigned int fuzz_runs = 300;
@@ -58,14 +57,6 @@ int group_read(struct group *group, struct netlink *netlink, char *error, size_t
 {
 	*group = (struct group){ .number = 1, .self = 1, .leader = 1, .level = fake.level };
 	return 0;
-}
-
-static void must(bool holds, const char *otherwise)
-{
-	if (holds)
-		return;
-	fprintf(stderr, "zookeeper: %s\n", otherwise);
-	abort();
 }
 
 /* Returns whether anything has happened. */
@@ -187,13 +178,23 @@ static void dial(struct peer *peer, const struct peer *from, struct bytes *input
 	peer->zxid = 0;
 }
 
-static void damage(struct buffer *text, struct bytes *input)
+/* An administrator can put any key there. */
+static void tamper(struct bytes *input)
 {
-	const size_t back = choose(input, 256);
-	const uint8_t byte = choose(input, 256);
+	struct buffer key = { 0 }, value = { 0 };
+	struct paxos_request request;
+	struct paxos_item put;
 
-	if (text->length)
-		text->bytes[text->from + text->length - 1 - back % text->length] = byte;
+	make_record(&key, &value, input);
+	damage(rarely(input, 4) ? &key : &value, input);
+	if (rarely(input, 4))
+		value.length = choose(input, value.length);
+	put = paxos_put(THEN, (struct paxos_bytes){ buffer_at(&key), key.length },
+			(struct paxos_bytes){ buffer_at(&value), value.length }, 0);
+	request = space_txn(&gateway, &put, 1);
+	store_tell(gateway.store, &request);
+	buffer_free(&key);
+	buffer_free(&value);
 }
 
 static void disturb(struct bytes *input)
@@ -228,8 +229,10 @@ static void step(struct bytes *input)
 		run_gateway();
 	} else if (action < 53) {
 		receive(peer);
-	} else if (action < 61) {
+	} else if (action < 60) {
 		disturb(input);
+	} else if (action < 61) {
+		tamper(input);
 	} else if (action < 63) {
 		damage(&peer->unsent, input);
 	} else {

@@ -1,17 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Turns bytes into ZooKeeper's requests, by the gateway's own table of their fields. */
+#include "gateway/zookeeper/layout.h"
 #include "gateway/zookeeper/stats.h"
 #include "zookeeper.h"
-
-#define PICK(input, array) ((array)[choose(input, sizeof(array) / sizeof((array)[0]))])
-
-unsigned int choose(struct bytes *input, unsigned int below)
-{
-	if (!input->length)
-		return 0;
-	input->length--;
-	return *input->at++ % below;
-}
 
 static void put_text(struct buffer *out, const char *text)
 {
@@ -143,6 +134,26 @@ void make_request(struct buffer *out, struct bytes *input, int32_t xid)
 	jute_put_int(out, verb->opcode);
 	put_record(out, input, verb);
 	jute_set_int(out, start, out->length - start - sizeof(uint32_t));
+}
+
+void make_record(struct buffer *key, struct buffer *value, struct bytes *input)
+{
+	static const char *const paths[] = { "/a", "/a", "/b", "/a/b", "/zookeeper" };
+	const char *name = PICK(input, paths);
+	const struct bytes path = { (const uint8_t *)name, strlen(name) };
+	const unsigned int part = choose(input, PART_END);
+	const struct node_head head = layout_head(choose(input, NODE_BUILTIN + 2), 1, 1, 1, path);
+	uint8_t room[LAYOUT_KEY_MOST];
+	const struct paxos_bytes made = part ? layout_key(room, path, part) :
+					       layout_reap_key(room, path);
+
+	buffer_add(key, made.at, made.length);
+	if (part == PART_ACL) {
+		put_acl(value, input);
+	} else {
+		buffer_add(value, &head, sizeof(head));
+		buffer_add(value, path.at, path.length);
+	}
 }
 
 bool anything_counted(void)
