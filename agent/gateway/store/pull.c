@@ -239,7 +239,7 @@ static void take_pull(struct store_call *ask, const struct paxos_result *answer)
 	late = pull->before && (any_lacks_before(found, n) ||
 				(whole && any_lacks_before(whole->changes, whole->n)));
 	if (((whole || late) && !bundle_add(&whole, found, n)) ||
-	    !bundle_add(&pull->held, found + n, n_found - n))
+	    (n < n_found && !bundle_add(&pull->held, found + n, n_found - n)))
 		goto no_memory;
 	if (!late) {
 		tell(pull, whole, n);
