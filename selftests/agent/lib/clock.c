@@ -10,7 +10,7 @@
 #define TIMERS		16
 #define FOR_EVER_MS	600000
 
-typeof(clock_gettime) __wrap_clock_gettime;
+typeof(clock_gettime) __wrap_clock_gettime, __real_clock_gettime;
 typeof(timerfd_create) __wrap_timerfd_create;
 typeof(timerfd_settime) __wrap_timerfd_settime;
 typeof(epoll_wait) __wrap_epoll_wait, __real_epoll_wait;
@@ -47,7 +47,7 @@ void clock_step(u64 until)
 
 	for (i = 0; i < TIMERS; i++)
 		if (timers[i].when)
-			next = min(next, timers[i].when);
+			next = min(next, max(timers[i].when, fake.now));
 	fake_tick(next);
 	for (i = 0; i < TIMERS; i++)
 		fire(&timers[i]);
@@ -55,6 +55,9 @@ void clock_step(u64 until)
 
 int __wrap_clock_gettime(clockid_t clock, struct timespec *now)
 {
+	/* libFuzzer times itself by it. */
+	if (clock == CLOCK_REALTIME)
+		return __real_clock_gettime(clock, now);
 	*now = (struct timespec){ fake.now / 1000, fake.now % 1000 * 1000000 };
 	return 0;
 }

@@ -11,6 +11,8 @@ $(LIB_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/lib/,harness soc
 $(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway/store/store \
 	agent/gateway/store/rescue agent/gateway/net/pace agent/gateway/refusal agent/common/say)
 $(B)/selftests/agent/lib/test_dlm: $(call safe,agent/dlm/store)
+$(B)/fuzz/fuzz-consul: $(call safe,$(addprefix selftests/agent/lib/,sockets clock) $(FAKE_SOURCES)) \
+	$(KV_SAFE)
 
 UNIT_TESTS += $(LIB_TESTS)
 unit-lib: $(LIB_TESTS)

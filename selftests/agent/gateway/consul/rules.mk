@@ -3,3 +3,21 @@
 CONSUL_SAFE := $(patsubst %/arena.o,%/arena-alone.o,$(call safe,$(CONSUL_SOURCES)))
 $(B)/gateway/paxos-consul: $(CONSUL_SAFE)
 	$(call link_safe,$(CONSUL_LIBS))
+
+# In the way of selftests/kmod/fuzz, whose rules come first.
+CONSUL_FUZZ := selftests/agent/gateway/consul/fuzz
+FUZZ_MORE += consul filter
+UNIT_TESTS += $(B)/fuzz/fuzz-consul $(B)/fuzz/fuzz-filter
+
+$(call safe,$(CONSUL_FUZZ)/%): BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
+$(B)/fuzz/fuzz-filter: $(call safe,$(CONSUL_FUZZ)/filter $(wildcard agent/gateway/consul/filter/*.c) \
+	$(addprefix agent/gateway/,arena-alone buffer consul/body pool))
+$(B)/fuzz/fuzz-filter: FUZZ_LIBS = -ljansson -lpcre2-8
+
+# selftests/agent/lib adds the fake kernel and its clock. outside.c has the other stand-ins.
+CONSUL_WRAPS := sd_event_now sd_event_add_time sd_event_add_time_relative \
+	sd_event_source_set_time paths_list paths_open_in broker_send accept4 randombytes_buf say_about
+$(B)/fuzz/fuzz-consul: $(call safe,$(addprefix $(CONSUL_FUZZ)/,consul dns host make outside)) \
+	$(filter-out $(patsubst %,\%/%.o,main privsep group service_group netlink worker),$(CONSUL_SAFE))
+$(B)/fuzz/fuzz-consul: FUZZ_LIBS = -lcmocka $(CONSUL_LIBS) $(call wrap,$(LIB_WRAPS) $(CONSUL_WRAPS))
+$(call safe,$(CONSUL_FUZZ)/make): MORE_CFLAGS = -Wno-missing-field-initializers
