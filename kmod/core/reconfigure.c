@@ -122,12 +122,14 @@ int paxos_config_restore(struct paxos_core *core,
 }
 
 /*
- * Ask @from, which knows more. If it is not a member as far as this one knows,
- * ask the known members, one after the other: the last one asked may be gone.
+ * Ask @from, which knows more. If this member does not know where that is, ask
+ * those that it knows, one after the other: the last one asked may be gone. All
+ * members of its epoch may be, so those that it was started with count, too.
  */
 static void reconfigure_ask(struct paxos_core *core, u8 from)
 {
-	u64 others = paxos_config_members(&core->config) &
+	u64 others = (paxos_config_members(&core->config) |
+		      paxos_config_members(&core->first)) &
 		     ~paxos_member_bit(core->settings.self);
 	u64 above;
 

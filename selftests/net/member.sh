@@ -218,6 +218,26 @@ a_replacement_that_began_with_the_removal_goes_on() {
 	until_true votes 1 '1 4'
 }
 
+# So does a new host that replays the log. Only its file knows where the others are.
+a_host_catches_up_after_all_others_of_its_epoch_have_left() {
+	cluster down
+	cluster up 1 --set LogSize=512 --set Window=256
+	lead 1
+	cluster grow 2
+	until_true on 1 paxosctl member add 3 10.77.0.3:7400
+	until_true is_even 1 3
+	cluster kill 3
+	until_true on 1 paxosctl member add 2 10.77.0.2:7400
+	until_true on 1 paxosctl member promote 2
+	until_true on 1 paxosctl member remove 1
+	lead 2
+	cluster kill 1
+	on 2 burst -n 1000 -o 64 -t 60000 -r 60000 away >"$work/acks"
+	cluster start 3
+	until_true is_even 2 3
+	grep 'member 2 sends the missing slots' "$PAXOS_RUN/3.log" >&2
+}
+
 run_tests \
 	three_grow_to_five_under_load \
 	new_voters_make_the_quorum \
@@ -229,4 +249,5 @@ run_tests \
 	a_host_with_a_new_disk_keeps_its_address \
 	the_leader_removes_itself \
 	all_come_back_in_their_epoch \
-	a_replacement_that_began_with_the_removal_goes_on
+	a_replacement_that_began_with_the_removal_goes_on \
+	a_host_catches_up_after_all_others_of_its_epoch_have_left

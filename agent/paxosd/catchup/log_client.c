@@ -239,6 +239,40 @@ static uint8_t choose(const struct log_client *client,
 	return best ? best->id : 0;
 }
 
+/*
+ * All other members of the epoch that this one has reached may have left since. If none
+ * of them can help for a while, add those that only the file has, until each has failed.
+ */
+static void add_filed(struct log_client *client, struct kernel_learn_state *state)
+{
+	const struct config *config = &client->agent->config;
+	const unsigned int n = state->n;
+	uint64_t passed = client->failed;
+	bool helped = false;
+	unsigned int i;
+	uint8_t id;
+
+	for (i = 0; i < n; i++) {
+		helped |= is_source(client, state, &state->sources[i]);
+		passed |= 1ULL << (state->sources[i].id - 1);
+	}
+	if (!helped && client->alone < PATIENT_LOOKS) {
+		client->alone += client->pause == LOOK_MS;
+		return;
+	}
+	for (i = 0; !helped && i < config->n_members; i++) {
+		id = config->members[i].id;
+		if (id != config->self && !(passed >> (id - 1) & 1))
+			state->sources[state->n++] = (struct kernel_learn_source){
+				.id = id, .heard = true, .commit = UINT64_MAX,
+			};
+	}
+	if (state->n == n) {
+		client->alone = 0;
+		client->failed = 0;
+	}
+}
+
 /* Transfer from one member, for as long as it helps. */
 static enum end transfer_from(struct log_client *client,
 			      struct kernel_learn_state *state, bool begins)
@@ -385,6 +419,7 @@ static void loop(struct log_client *client)
 			return;
 		if (!state.behind) {
 			client->stuck = 0;
+			client->alone = 0;
 			if (rests(client))
 				return;
 			continue;
@@ -392,6 +427,7 @@ static void loop(struct log_client *client)
 		/* A member may return with an old disk, and a longer log. */
 		if (agent_now() - client->trimmed > TELL_NS)
 			memset(client->first, 0, sizeof(client->first));
+		add_filed(client, &state);
 		from = choose(client, &state);
 		client->learn.from = from;
 		begins = !from && is_stuck(client, &state);
@@ -400,6 +436,8 @@ static void loop(struct log_client *client)
 		end = transfer_from(client, &state, begins);
 		if (end == END_STOP)
 			return;
+		if (end == END_SOURCE || (!end && !begins && !client->values))
+			client->failed |= 1ULL << (client->learn.from - 1);
 		/* Under load, the others' logs move on while this member waits. */
 		if (end == END_TRIMMED || (!end && (begins || client->values)))
 			client->pause = SOON_MS;

@@ -34,6 +34,8 @@ enum end {
  * @trimmed: when the last TRIMMED came
  * @stuck: times in a row that nobody was left to ask
  * @told: when that was last reported
+ * @alone: times in a row that no member of this epoch knew more
+ * @failed: members that were asked in vain since, by 1 << (id - 1)
  * @address: where the other agent is; NULL: where the kernel says
  * @link: on which @fd is connected
  * @place: where the other agent is; NULL: ask the kernel
@@ -60,6 +62,8 @@ struct log_client {
 	uint64_t trimmed;
 	unsigned int stuck;
 	uint64_t told;
+	unsigned int alone;
+	uint64_t failed;
 	struct kernel_learn learn;
 	struct frame_way asks;
 	struct frame_way answers;

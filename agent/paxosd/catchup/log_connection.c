@@ -92,7 +92,8 @@ static enum end await(struct log_client *client, short events)
 }
 
 /*
- * Find the member's agent where the kernel, not the file, says that it is.
+ * Find the member's agent where the kernel says that it is. Only the file knows
+ * those of later epochs.
  * @second: gets this host's second address, if it has one.
  */
 static bool locate(struct log_client *client, union address *address,
@@ -101,6 +102,7 @@ static bool locate(struct log_client *client, union address *address,
 	struct agent *agent = client->agent;
 	const struct config *config = &agent->config;
 	const uint8_t id = client->learn.from;
+	const struct config_member *filed = config_member(config, id);
 	struct group_state state;
 	bool found = false;
 	unsigned int i;
@@ -112,8 +114,8 @@ static bool locate(struct log_client *client, union address *address,
 	if (group_get(client->learn.netlink, config->group, &state))
 		return false;
 	route_follow(agent, &state);
-	if (client->address) {
-		*address = *client->address;
+	if (client->address || (filed && !members_find(&state, id))) {
+		*address = client->address ? *client->address : filed->heartbeat;
 		client->link = LINK_FIRST;
 		return true;
 	}

@@ -219,6 +219,7 @@ static void op_send(struct paxos_core *core,
 			  message->from);
 	if (message->to == core->settings.self ||
 	    (!paxos_config_has(&core->config, message->to) &&
+	     !(message->type == PAXOS_FETCH && paxos_config_has(&core->first, message->to)) &&
 	     message->type != PAXOS_CHOSEN && message->type != PAXOS_COMMIT))
 		broken_by("member %u sends to %u", message->from, message->to);
 	if (message->epoch != core->config.epoch)

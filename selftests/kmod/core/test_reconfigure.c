@@ -394,6 +394,25 @@ static void test_joins(void **state)
 	cluster_free(c);
 }
 
+static void test_all_have_left(void **state)
+{
+	struct cluster *c = led(1);
+	u8 stays = cluster_grow(c), lags = cluster_grow(c);
+
+	changed(c, 1, SET(1), SET(lags));
+	host_crash(c, lags);
+	changed(c, 1, SET(1), SET(stays, lags));
+	changed(c, 1, SET(1, stays), SET(lags));
+	changed(c, 1, SET(stays), SET(lags));
+	host_crash(c, 1);
+	elect(c, stays);
+	host_restart(c, lags);
+	assert_epoch(c, lags, 2);
+	run(c, 300 * MS);
+	assert_epoch(c, lags, 5);
+	cluster_free(c);
+}
+
 static void test_found(void **state)
 {
 	struct cluster *c = led(3);
@@ -801,6 +820,8 @@ int main(void)
 		     test_learner_vote),
 		TEST("a new host waits for its configuration, learns, then votes",
 		     test_joins),
+		TEST("a host catches up after all others of its epoch have left",
+		     test_all_have_left),
 		TEST("a change found in phase 1 is a barrier, too", test_found),
 		TEST("what was chosen after a change before it was stays chosen",
 		     test_hole),
