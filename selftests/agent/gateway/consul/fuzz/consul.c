@@ -26,7 +26,7 @@
 #define GO_ON	    "HTTP/1.1 100 Continue\r\n\r\n"
 
 /* For driver.c. */
-unsigned int fuzz_runs = 100;
+unsigned int fuzz_runs = 60;
 
 /**
  * struct peer - a client; @fd is 0 while it has no connection
@@ -357,6 +357,20 @@ static void empty_store(void)
 	tampered = false;
 }
 
+static void fill_store(struct peer *peer)
+{
+	const uint64_t before = stats.answers[2];
+	unsigned int i;
+
+	dial(peer);
+	for (i = 0; make_basic(&peer->unsent, i); i++) {
+		buffer_add(&peer->asked, "", 1);
+		rest();
+	}
+	must(stats.answers[2] == before + i && mirror_next(LAYOUT_LOCK, NULL),
+	     "a basic request has failed");
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 {
 	struct bytes input = { bytes, size };
@@ -367,6 +381,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 		host_start();
 		empty_store();
 	}
+	fill_store(peers);
 	while (input.length)
 		step(&input);
 	host_heal();

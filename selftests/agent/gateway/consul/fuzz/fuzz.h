@@ -40,6 +40,8 @@ void make_json(struct buffer *out, struct bytes *input, const char *form);
 void make_mutant(struct buffer *out, struct bytes *input, const json_t *json);
 /* One request of HTTP/1. */
 void make_request(struct buffer *out, struct bytes *input);
+/* Request @i of those with which every input begins. False: there are no more. */
+bool make_basic(struct buffer *out, unsigned int i);
 /* One of the mirror's records below @prefix, or NULL. */
 const struct record *choose_record(struct bytes *input, const char *prefix);
 

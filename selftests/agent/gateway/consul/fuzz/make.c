@@ -140,6 +140,18 @@ static const struct endpoint {
 	{ "GET", "<list>?<option>" }, { "GET", "<list>?<option>" }, { "GET", "<list>?<option>" },
 };
 
+/* So that a single request finds something to read or to break. */
+static const struct endpoint basics[] = {
+	{ "PUT", "catalog/register",
+	  "{'Node':'far','Address':'127.0.0.2','NodeMeta':{'k':'x'},'Checks':[<listed>],"
+	  "'Service':{'Service':'web','Tags':['y','x']}}" },
+	{ "PUT", "agent/service/register",
+	  "{'Name':'web','Checks':[{'ID':'up','Status':'passing','TTL':'1m'},"
+	  "{'ID':'disk','TCP':'127.0.0.1:1','Interval':'1s'}]}" },
+	{ "PUT", "session/create", "{'TTL':'10s','Checks':['up']}" },
+	{ "PUT", "kv/a/b?acquire=<session>", "<tag>" },
+};
+
 static void add_number(struct buffer *out, const char *format, uint64_t number)
 {
 	char text[48];
@@ -313,9 +325,8 @@ static void add_body(struct buffer *out, struct bytes *input, struct buffer *bod
 	} while (n);
 }
 
-void make_request(struct buffer *out, struct bytes *input)
+static void add_request(struct buffer *out, struct bytes *input, const struct endpoint *endpoint)
 {
-	const struct endpoint *endpoint = &PICK(input, endpoints);
 	struct buffer body = { 0 };
 	size_t before;
 
@@ -334,4 +345,34 @@ void make_request(struct buffer *out, struct bytes *input)
 		make_json(&body, input, endpoint->body);
 	add_body(out, input, &body);
 	buffer_free(&body);
+}
+
+void make_request(struct buffer *out, struct bytes *input)
+{
+	add_request(out, input, &PICK(input, endpoints));
+}
+
+bool make_basic(struct buffer *out, unsigned int i)
+{
+	if (i == sizeof(basics) / sizeof(*basics))
+		return false;
+	add_request(out, &(struct bytes){ 0 }, &basics[i]);
+	return true;
+}
+
+size_t LLVMFuzzerCustomMutator(uint8_t *bytes, size_t size, size_t most, unsigned int seed);
+__attribute__((weak)) size_t LLVMFuzzerMutate(uint8_t *bytes, size_t size, size_t most);
+
+/* libFuzzer lengthens an input mostly by repeating it. Fresh bytes make new requests. */
+size_t LLVMFuzzerCustomMutator(uint8_t *bytes, size_t size, size_t most, unsigned int seed)
+{
+	const size_t n = 1 + rand_r(&seed) % 96;
+	size_t i;
+
+	if (rand_r(&seed) % 2 || size + n > most)
+		return LLVMFuzzerMutate(bytes, size, most);
+	size -= rand_r(&seed) % (size / 2 + 1);
+	for (i = 0; i < n; i++)
+		bytes[size + i] = rand_r(&seed);
+	return size + n;
 }
