@@ -194,7 +194,8 @@ const char *recover_log_decide(struct recover_log *survivor,
 	uint32_t length;
 
 	survivor->missing = 0;
-	for (slot = survivor->commit + 1; slot <= survivor->highest; slot++) {
+	for (slot = survivor->commit + 1;
+	     slot <= survivor->highest && survivor->missing <= RECOVER_LOG_MISSING_MAX; slot++) {
 		if (slot_at(survivor, slot)->slot != slot)
 			survivor->missing++;
 		deliver(survivor, slot);

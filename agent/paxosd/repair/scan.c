@@ -11,29 +11,44 @@
 
 #define SCAN_MORE	((enum scan_event)0)	/* nothing to report yet */
 #define CRC32C		0x82f63b78		/* the polynomial, reflected */
+#define MISSING_MAX	65536			/* segments; each is looked for, and reported */
+
+/* Without an index, the files say which segments there should be. */
+static int scan_find_span(struct scan *scan)
+{
+	struct wal *wal = &scan->wal;
+	const int64_t count = segment_count(wal->directory, &scan->first, &scan->last);
+	char first[WAL_NAME_SIZE], last[WAL_NAME_SIZE];
+	struct wal_durable durable;
+
+	if (count < 0)
+		return wal_wrong(wal, "%s: cannot list: %s", wal->path, strerror(errno));
+	if (!count)
+		return wal_wrong(wal, "%s: no segment of the log is left", wal->path);
+	wal_read_durable(wal, &durable);
+	if (le64toh(durable.sequence) >= scan->last) {
+		scan->last = le64toh(durable.sequence);
+		scan->end = le64toh(durable.end);
+	}
+	if (scan->last - scan->first + 1 - count <= MISSING_MAX)
+		return 0;
+	return wal_wrong(wal,
+			 "%s: over %u segments are missing from %s to %s: if one of these two is not part of the log, move it away",
+			 wal->path, MISSING_MAX, wal_segment_name(first, scan->first),
+			 wal_segment_name(last, scan->last));
+}
 
 int scan_open(struct scan *scan, const struct scan_source *source, uint64_t from)
 {
 	const struct wal *log = source->log;
-	struct wal_durable durable;
 
 	memset(scan, 0, sizeof(*scan));
 	scan->source = *source;
 	wal_init(&scan->wal, &log->identity, log->path, log->directory);
-	if (source->index) {
+	if (source->index)
 		wal_index_span(source->index, &scan->first, &scan->last, &scan->end);
-	} else {
-		if (segment_ends(log->directory, &scan->first, &scan->last))
-			return wal_wrong(&scan->wal, "%s: cannot list: %s", log->path,
-					 strerror(errno));
-		wal_read_durable(&scan->wal, &durable);
-		if (le64toh(durable.sequence) >= scan->last) {
-			scan->last = le64toh(durable.sequence);
-			scan->end = le64toh(durable.end);
-		}
-	}
-	if (!scan->first)
-		return wal_wrong(&scan->wal, "%s: no segment of the log is left", log->path);
+	else if (scan_find_span(scan))
+		return -1;
 	scan->first = MAX(scan->first, from);
 	scan->segment.sequence = scan->first;
 	scan->lost = scan->first > 1;

@@ -99,6 +99,8 @@ static void take_trailer(struct sieve *sieve, const struct wal_reach *reach)
 	if (sieve->unclosed)
 		close_holes(sieve, reach);
 	wal_reach_merge(&sieve->reach, reach);
+	if (reach->highest > AHEAD)
+		sieve->reach.commit = MAX(sieve->reach.commit, reach->highest - AHEAD);
 	sieve->trailed = true;
 	sieve->settled = sieve->reach.commit;
 }
@@ -191,6 +193,11 @@ enum sieve_event sieve_next(struct sieve *sieve)
 				return SIEVE_END;
 			break;
 		case SCAN_FAILED:
+			return SIEVE_FAILED;
+		}
+		/* No slot could follow it. */
+		if (MAX(sieve->reach.highest, sieve->reach.commit) == UINT64_MAX) {
+			wal_wrong(&scan->wal, "%s has an invalid slot", scan->wal.path);
 			return SIEVE_FAILED;
 		}
 	}

@@ -69,18 +69,29 @@ static int clear(int directory, const char *name, int staged, bool keep)
 	return unlinkat(directory, name, 0) && errno != ENOENT ? -1 : 0;
 }
 
-/* The first step. Once the new "durable" is in place, it is not repeated. */
-static int clear_old(int directory, int staged, bool keep)
+/* Run by run, because a stray file may have any number. */
+static int clear_segments(int directory, int staged, bool keep)
 {
 	char name[WAL_NAME_SIZE];
 	uint64_t sequence, last;
 
-	if (segment_ends(directory, &sequence, &last))
-		return -1;
-	for (; sequence && sequence <= last; sequence++)
-		if (clear(directory, wal_segment_name(name, sequence), staged, keep))
-			return -1;
-	return clear(directory, WAL_SUMMARY, staged, false) || fsync(directory) ||
+	while (!segment_ends(directory, &sequence, &last)) {
+		if (!sequence)
+			return 0;
+		wal_segment_name(name, sequence);
+		do {
+			if (clear(directory, name, staged, keep))
+				return -1;
+		} while (sequence < last && exists(directory, wal_segment_name(name, ++sequence)));
+	}
+	return -1;
+}
+
+/* The first step. Once the new "durable" is in place, it is not repeated. */
+static int clear_old(int directory, int staged, bool keep)
+{
+	return clear_segments(directory, staged, keep) ||
+	       clear(directory, WAL_SUMMARY, staged, false) || fsync(directory) ||
 	       renameat2(staged, "durable", directory, "durable", 0) ||
 	       fsync(directory) || fsync(staged) ? -1 : 0;
 }

@@ -67,6 +67,9 @@ static bool sound(struct wal *wal, const struct record *record,
 
 	if (!wal->replays)
 		wal_note(wal, record);
+	/* No slot could follow it. */
+	if (wal->reach.highest == UINT64_MAX)
+		return false;
 	switch (record->type) {
 	case WAL_SESSION:
 		if (record->length != sizeof(*session) ||

@@ -43,14 +43,14 @@ static bool parse_segment_name(const char *name, uint64_t *sequence)
 	return !strcmp(name, wal_segment_name(again, *sequence)) && *sequence;
 }
 
-/* Find the lowest and the highest segment; 0: there is none. -1 and errno. */
-int segment_ends(int directory, uint64_t *lowest, uint64_t *highest)
+int64_t segment_count(int directory, uint64_t *lowest, uint64_t *highest)
 {
 	const int fd = openat(directory, ".",
 			      O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	DIR *list = fd < 0 ? NULL : fdopendir(fd);
 	struct dirent *entry;
 	uint64_t sequence;
+	int64_t count = 0;
 	int error;
 
 	*lowest = 0;
@@ -66,6 +66,7 @@ int segment_ends(int directory, uint64_t *lowest, uint64_t *highest)
 	while ((entry = readdir(list))) {
 		if (!parse_segment_name(entry->d_name, &sequence))
 			continue;
+		count++;
 		if (sequence > *highest)
 			*highest = sequence;
 		if (!*lowest || sequence < *lowest)
@@ -74,7 +75,12 @@ int segment_ends(int directory, uint64_t *lowest, uint64_t *highest)
 	error = errno;
 	closedir(list);
 	errno = error;
-	return error ? -1 : 0;
+	return error ? -1 : count;
+}
+
+int segment_ends(int directory, uint64_t *lowest, uint64_t *highest)
+{
+	return segment_count(directory, lowest, highest) < 0 ? -1 : 0;
 }
 
 bool wal_found(int directory)

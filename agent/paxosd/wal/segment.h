@@ -24,6 +24,8 @@ int segment_of_another(struct wal *wal, const struct wal_segment *header,
 		       uint64_t sequence);
 /* Find the lowest and the highest segment; 0: there is none. -1 and errno. */
 int segment_ends(int directory, uint64_t *lowest, uint64_t *highest);
+/* The same, but returns how many segments there are. */
+int64_t segment_count(int directory, uint64_t *lowest, uint64_t *highest);
 /* The first segment from which on none is missing up to @highest. */
 uint64_t segment_first(const struct wal *wal, uint64_t highest);
 

@@ -222,6 +222,9 @@ static void test_who_may_not(void **state)
 	begin(&survivor, &three);
 	accept_slot(&survivor, RECOVER_LOG_MISSING_MAX + 2);
 	refuse(&survivor, "too many slots");
+	begin(&survivor, &three);
+	accept_slot(&survivor, 1ULL << 60);
+	refuse(&survivor, "too many slots");
 	begin(&survivor, &learner);
 	decide(&survivor, &out);
 	check_end(&out, 1, 5, 1);

@@ -728,6 +728,58 @@ static void a_salvage_keeps_what_follows_a_lost_slot(void **state)
 	assert_true(meaning.votes[5].ballot && !meaning.votes[3].variant);
 }
 
+static void expect_refused(const char *why)
+{
+	const struct scan_source source = { .log = &one->wal };
+	struct mend *mend = mend_new(&source, &limits);
+
+	wal_close(&one->wal);
+	assert_int_equal(mend_survey(mend), -1);
+	assert_non_null(strstr(mend->error, why));
+	mend_free(mend);
+}
+
+static void add_stray_file(void)
+{
+	assert_int_equal(mknodat(one->wal.directory, "9999999999.wal", S_IFREG | 0600, 0), 0);
+}
+
+static void a_stray_file_does_not_make_a_survey_endless(void **state)
+{
+	(void)state;
+	add_stray_file();
+	expect_refused("from 0000000001.wal to 9999999999.wal");
+}
+
+static void a_stray_file_does_not_make_a_swap_endless(void **state)
+{
+	(void)state;
+	add_stray_file();
+	harm_batch(one, WRONG_BYTE, 2, 180);
+	repair_alone(survey(one, &one->index, NULL));
+}
+
+/* No kernel accepts a slot that far above its commit, so the slots before are chosen. */
+static void a_trailer_far_above_its_commit_is_surveyed_at_once(void **state)
+{
+	(void)state;
+	one->wal.reach.highest = 1000000000000;
+	history_promise(one);
+	history_write(one);
+	wal_close(&one->wal);
+	harm_batch(one, UNREADABLE, 5, 0);
+	mend_free(expect_lost("slots 5 to 999999934464, 999999934465 to 1000000000000", false));
+}
+
+static void a_slot_without_a_successor_is_refused(void **state)
+{
+	(void)state;
+	history_add(one, (struct record){ .type = PAXOS_NL_RECORD_COMMIT, .slot = UINT64_MAX });
+	history_write(one);
+	expect_refused("invalid slot");
+	assert_int_equal(history_open(one), -1);
+}
+
 #define P (7 << 8 | 2)
 
 /* Member 1 asks; member 2 leads. Returns what it waits for after @change, or "". */
@@ -799,6 +851,10 @@ int main(int argc, char **argv)
 		TEST(a_lost_incarnation_is_above_those_of_its_chosen_values),
 		TEST(a_lost_incarnation_is_above_that_in_a_checkpoint),
 		TEST(a_salvage_keeps_what_follows_a_lost_slot),
+		TEST(a_stray_file_does_not_make_a_survey_endless),
+		TEST(a_stray_file_does_not_make_a_swap_endless),
+		TEST(a_trailer_far_above_its_commit_is_surveyed_at_once),
+		TEST(a_slot_without_a_successor_is_refused),
 		cmocka_unit_test(a_lost_end_needs_all_others_and_their_own_leader),
 		cmocka_unit_test(a_kernel_bounds_it_only_with_a_leader_and_no_open_slot),
 		cmocka_unit_test_teardown(damage_is_repaired_or_waited_for_and_never_served,
