@@ -4,24 +4,7 @@
 
 #include "core/core.h"
 #include "core/wire.h"
-
-/* The bytes that steer a run; after their end all is 0. */
-struct input {
-	const u8 *at;
-	const u8 *end;
-};
-
-static inline u8 input_u8(struct input *in)
-{
-	return in->at < in->end ? *in->at++ : 0;
-}
-
-static inline u16 input_u16(struct input *in)
-{
-	u16 low = input_u8(in);
-
-	return low | input_u8(in) << 8;
-}
+#include "input.h"
 
 /* Mostly small, at times anything. */
 u64 input_u64(struct input *in);
@@ -34,8 +17,5 @@ struct made {
 };
 
 void message_from(struct input *in, struct made *made, u64 slot);
-
-/* The target: what libFuzzer calls, and the driver where there is none. */
-int LLVMFuzzerTestOneInput(const u8 *bytes, size_t size);
 
 #endif

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * consul.conf, its files of tokens, and service definitions. What is accepted is within its
+ * manual's limits, and admits no stranger unless it says so.
+ */
+#include "format.h"
+
+/* The program reads its settings once. To forget them, this file has their variables. */
+#define agent_configure consul_services
+#include "gateway/consul/access.c"
+#include "gateway/consul/options.c"
+#include "gateway/consul/agent/files.h"
+
+const char *consul_services(void)
+{
+	static char error[FILES_ERROR];
+	json_t *records = files_read(error);
+
+	json_decref(records);
+	return records ? NULL : error;
+}
+
+static int consul_read(void)
+{
+	static struct settings settings;
+	static struct options defaults;
+	int result;
+
+	if (!defaults.node_timeout)
+		defaults = options;
+	options = defaults;
+	dns_off = false;
+	n_tokens = 0;
+	result = gateway_read(&settings);
+	json_decref(options.meta);
+	if (result)
+		return -1;
+	REQUIRE(IS_STRING(options.node) && *options.node && IS_STRING(options.address));
+	REQUIRE(*options.datacenter && strlen(options.datacenter) <= 63 && *options.domain);
+	REQUIRE(options.n_dns_listen <= 8 && IS_PATH(options.services));
+	REQUIRE(options.dns_ttl <= 86400000 && !(options.dns_ttl % 1000));
+	REQUIRE(options.node_timeout >= 100 && options.node_timeout <= 3600000);
+	REQUIRE(options.min_session_ttl >= 100 && options.min_session_ttl <= 3600000);
+	REQUIRE(settings.tokens == !!n_tokens && n_tokens <= 256);
+	for (unsigned int i = 0; i < settings.n_listen; i++)
+		REQUIRE(!place_is_public(settings.listen[i]) || options.allow_anonymous ||
+			header_access(NULL) == ACCESS_NONE ||
+			(place_is_tls(settings.listen[i]) && *settings.client_ca));
+	settings_free(&settings);
+	return 0;
+}
+
+const struct format format_consul = {
+	.read = consul_read,
+	.samples = {
+		{ "main.conf",
+		  GATEWAY_SAMPLE "TokenFile = /etc/paxos/tokens|?ReadOnlyTokenFile = /readers|"
+		  "?AllowAnonymous = no|NodeName = Node-1.example.|?NodeAddress = fd00::1|"
+		  "?NodeMeta = rack$:7|?NodeTimeout = 5s|?Datacenter = East|?Domain = my.consul|"
+		  "?DNSListen = 127.0.0.$, [::1]:53|?DNSTTL = 30s|?MinSessionTTL = 1s|"
+		  "?MaxTxnOps = 64|?ServiceDirectory = /srv/consul.d|" },
+		{ "tokens", "?# A comment|token-of-writer-$|" },
+		{ "readers", "token-of-reader-$|" },
+		{ "web.json",
+		  "{|?\"check\": {\"id\": \"disk\", \"name\": \"disk\", \"ttl\": \"1m\"},|"
+		  "\"services\": [|?{\"name\": \"db\", \"id\": \"db$\", \"port\": 5432},|{|"
+		  "?\"tags\": [\"a\", \"b\"],|?\"address\": \"10.0.0.1\",|?\"port\": 80,|"
+		  "?\"meta\": {\"version\": \"1\"},|?\"enable_tag_override\": true,|"
+		  "?\"weights\": {\"passing\": 5, \"warning\": 1},|\"checks\": [|"
+		  "?{\"tcp\": \"127.0.0.1:80\",\n\"interval\": \"5s\",\n\"timeout\": \"1s\"},|"
+		  "?{\"http\": \"http://127.0.0.1/\",\n\"method\": \"HEAD\",\n\"interval\": \"5s\",\n"
+		  "\"header\": {\"a\": [\"b\"]},\n\"deregister_critical_service_after\": \"1h\"},|"
+		  "{\"ttl\": \"10s\"}],|\"name\": \"web\"|}]}|" },
+	},
+};

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _SELFTESTS_FILES_FORMAT_H
+#define _SELFTESTS_FILES_FORMAT_H
+
+/* What config.c needs to know about the settings of one program. */
+
+#include <string.h>
+#include "trial.h"
+
+#define FORMAT_FILES	4
+#define FORMAT_PATH	"/etc/paxos/main.conf"
+
+/* For a char array. */
+#define IS_STRING(array)	memchr(array, '\0', sizeof(array))
+#define IS_PATH(array)		(IS_STRING(array) && (!(array)[0] || (array)[0] == '/'))
+
+/**
+ * struct sample - a valid file
+ * @name: every path that ends with this name leads to it
+ * @text: its pieces, each ended by '|'. The input may leave out those that begin with '?'. A '$'
+ *	counts the copies of its piece, from 1
+ */
+struct sample {
+	const char *name;
+	const char *text;
+};
+
+/**
+ * struct format - the files of a program
+ * @samples: the first is FORMAT_PATH
+ * @read: reads that, and checks what it accepts. Returns 0, or -1 with trial_error
+ */
+struct format {
+	struct sample samples[FORMAT_FILES];
+	int (*read)(void);
+};
+
+extern const struct format format_paxosd, format_dlm, format_etcd, format_zookeeper, format_consul;
+
+/* config_gateway.c: the settings of every gateway. */
+#define GATEWAY_SAMPLE \
+	"?Group = 7|?User = nobody|?Listen = /run/$.sock, 127.0.0.1:200$|" \
+	"?Listen = [::1]:$ http://local/|?AllowPlaintext = yes\nListen = 300$|" \
+	"?Listen = https://db1:40$\nCertificate = /cert.pem\nPrivateKey = \"/my key.pem\"\n" \
+	"CipherPriority = NORMAL:-VERS-TLS1.0\nClientCA = /ca.pem\nRevocationList = /crl.pem|" \
+	"?Prefix = app/|?Quota = 1.5G|?Metrics = /var/lib/a.prom|?MetricsListen = [::]:900$|"
+
+struct settings;
+
+/* Like &format.read. If it returns 0, the caller frees @settings. */
+int gateway_read(struct settings *settings);
+
+#endif

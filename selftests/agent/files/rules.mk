@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: GPL-2.0
+# In the way of selftests/kmod/fuzz, whose rules come first.
+FILES := selftests/agent/files
+FILES_TARGETS := config log snapshot
+FUZZ_MORE += $(FILES_TARGETS)
+UNIT_TESTS += $(FILES_TARGETS:%=$(B)/fuzz/fuzz-%)
+
+$(call safe,$(FILES)/%): MORE_CFLAGS = $(PAXOSD_CFLAGS) $(CORE_INCLUDES)
+$(call safe,$(FILES)/config_consul): MORE_CFLAGS = -DGATEWAY_DIALECT $(CORE_INCLUDES)
+
+# The programs use the same names for different things. So each becomes one object, which exports
+# only its struct format.
+FILES_PROGRAMS := $(foreach name,dlm etcd zookeeper consul,$(call safe,$(FILES)/program_$(name)))
+$(FILES_PROGRAMS): $(call safe,$(FILES)/program_%): $(call safe,$(FILES)/config_%)
+	$(call say,LD,$@)$(CC) -r -nostdlib -o $@ $^ && \
+		$(OBJCOPY) --wildcard --keep-global-symbol=format_$* \
+			--keep-global-symbol='__llvm_profile_*' $@
+$(call safe,$(FILES)/program_dlm): $(call safe,agent/dlm/settings agent/common/config_table)
+$(filter-out %_dlm.o,$(FILES_PROGRAMS)): $(call safe,$(FILES)/config_gateway)
+$(call safe,$(FILES)/program_etcd): $(call safe,$(addprefix agent/gateway/etcd/,api dialect http \
+	pages prometheus) $(ETCD_GRPC) $(GATEWAY_BASE) $(GATEWAY_NET) selftests/agent/gateway/echo)
+$(call safe,$(FILES)/program_zookeeper): $(call safe,$(ZOOKEEPER_SOURCES))
+$(call safe,$(FILES)/program_consul): \
+	$(call safe,$(filter-out %/consul/access.c %/consul/options.c,$(CONSUL_SOURCES)))
+
+$(B)/fuzz/fuzz-config: $(FILES_PROGRAMS) $(call safe,$(addprefix $(FILES)/,config config_paxosd \
+	trial) selftests/agent/paxosd/resolver agent/paxosd/first_config \
+	agent/paxosd/recovery/configuration kmod/core/config kmod/core/wire_config \
+	$(addprefix agent/common/,address config config_grants config_keys config_lines \
+	config_names plain_text whole_file))
+$(B)/fuzz/fuzz-config: FUZZ_LIBS = $(sort $(ETCD_LIBS) $(ZOOKEEPER_LIBS) $(CONSUL_LIBS)) \
+	$(call wrap,access address_here fopen getaddrinfo open scandir)
+
+FILES_PAXOSD := $(call safe,$(addprefix $(FILES)/,image offline trial) \
+	selftests/agent/paxosd/resolver $(filter-out %/main.c,$(PAXOSD_SOURCES)))
+FILES_WRAPS := advance_clock getaddrinfo netlink_open randombytes_buf say_about
+$(B)/fuzz/fuzz-log: $(FILES_PAXOSD) \
+	$(call safe,$(addprefix $(FILES)/,log log_sample log_seal) selftests/agent/paxosd/disk)
+$(B)/fuzz/fuzz-log: FUZZ_LIBS = -lcmocka $(PAXOSD_LIBS) $(call wrap,$(FILES_WRAPS) $(AGENT_WRAPS))
+
+$(call safe,$(FILES)/snapshot_store): BASE_CFLAGS = $(CORE_CFLAGS)
+$(B)/fuzz/fuzz-snapshot: $(FILES_PAXOSD) $(KV_SAFE) \
+	$(call safe,$(FILES)/snapshot $(FILES)/snapshot_store selftests/kmod/kv/draw)
+$(B)/fuzz/fuzz-snapshot: FUZZ_LIBS = $(PAXOSD_LIBS) $(call wrap,$(FILES_WRAPS))

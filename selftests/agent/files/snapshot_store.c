@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The store's section of a snapshot, which the kernel loads. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include "../../kmod/kv/draw.h"
+#include "kv/core/saved.h"
+#include "snapshot.h"
+
+static void store_save(struct kv_store *store, struct image *saved)
+{
+	static u8 piece[KV_PIECE_MAX];
+	struct kv_view *view = kv_view_pin(store);
+	struct wire_saved wire;
+	int length;
+
+	*saved = (struct image){ .name = "the store" };
+	while ((length = kv_view_read(store, view, piece, sizeof(piece))))
+		image_append(saved, piece, length);
+	kv_view_unpin(store, view);
+	for (size_t at = 0; at < saved->size;) {
+		image_spot(saved, at);
+		memcpy(&wire, saved->bytes + at, sizeof(wire));
+		at += sizeof(wire) + le16_to_cpu(wire.key_len) + le32_to_cpu(wire.value_len);
+	}
+}
+
+static int store_take(void *context, void *bytes, size_t length)
+{
+	struct input *rest = context;
+
+	if (length > (size_t)(rest->end - rest->at))
+		return -EIO;
+	memcpy(bytes, rest->at, length);
+	rest->at += length;
+	return 0;
+}
+
+/* The caller clears @store in any case. */
+static bool store_load(struct kv_store *store, const struct image *saved)
+{
+	struct input rest = { saved->bytes, saved->bytes + saved->size };
+	int error;
+
+	kv_store_init(store, malloc, free);
+	error = kv_store_load(store, store_take, NULL, &rest);
+	REQUIRE(!error || error == -EINVAL || error == -EPROTO || error == -EIO);
+	return !error;
+}
+
+static void store_apply(struct kv_store *store, const u8 *entry, u32 length)
+{
+	struct kv_result result = { 0 };
+
+	REQUIRE(!kv_apply(store, store->applied + 1, entry, length, &result));
+}
+
+static void store_run(struct kv_store *store, unsigned int entries, u16 seed)
+{
+	static u8 entry[KV_ENTRY_MAX];
+	struct random random;
+
+	random_seed(&random, seed);
+	while (entries--)
+		store_apply(store, entry, draw_entry(&random, store->applied + 1, entry));
+}
+
+static void store_put_long_key(struct kv_store *store)
+{
+	static u8 entry[KV_ENTRY_MAX], key[KV_KEY_MAX + 1];
+	struct kv_writer writer = { .bytes = entry, .large = true, .long_keys = true };
+
+	kv_entry_txn(&writer);
+	kv_entry_item(&writer, KV_THEN,
+		      &(struct kv_item){ .what = KV_PUT, .key = key, .key_len = sizeof(key) });
+	kv_entry_sign(&writer, 1, 1);
+	store_apply(store, entry, writer.len);
+}
+
+uint64_t store_draw(struct image *saved, struct input *in)
+{
+	const unsigned int entries = 1 + input_u8(in) % 128;
+	static struct kv_store store;
+	u64 slot;
+
+	kv_store_init(&store, malloc, free);
+	if (input_u8(in) % 4 == 3)
+		store_put_long_key(&store);
+	store_run(&store, entries, input_u16(in));
+	store_save(&store, saved);
+	slot = store.applied;
+	kv_store_clear(&store);
+	return slot;
+}
+
+static void store_check_saves(struct kv_store *store)
+{
+	static struct kv_store copy;
+	struct image saved, again;
+
+	store_save(store, &saved);
+	REQUIRE(store_load(&copy, &saved));
+	store_save(&copy, &again);
+	REQUIRE(image_same(&saved, &again));
+	image_free(&saved);
+	image_free(&again);
+	kv_store_clear(&copy);
+}
+
+bool store_check(const struct image *saved, struct input *in)
+{
+	const unsigned int entries = input_u8(in) % 64;
+	static struct kv_store store;
+	const bool loads = store_load(&store, saved);
+
+	trial_trace("the store %s\n", loads ? "loads" : "does not load");
+	if (loads) {
+		/* No slot follows the highest. */
+		if (store.applied < KV_COUNT_MAX - entries)
+			store_run(&store, entries, input_u16(in));
+		store_check_saves(&store);
+	}
+	kv_store_clear(&store);
+	return loads;
+}
