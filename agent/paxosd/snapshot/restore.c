@@ -31,6 +31,8 @@
 #include "snapshot/source.h"
 #include "wal/log_space.h"
 
+#define SLOT_MAX (1ULL << 62)	/* the store counts up to twice that */
+
 /* A verified backup. @level: its feature level, -1: one of a later build. */
 struct backup {
 	int fd;
@@ -170,6 +172,9 @@ static int check_config(const struct config *config,
 	else if (backup->level < 0 || backup->level > configuration_level())
 		say_error("the snapshot needs a feature level above %u, the highest that this build knows: install the build that took it",
 			  configuration_level());
+	else if (content->about.slot > SLOT_MAX)
+		say_error("the snapshot is invalid: its slot, %" PRIu64 ", leaves no room for later ones",
+			  content->about.slot);
 	else
 		return 0;
 	return -1;

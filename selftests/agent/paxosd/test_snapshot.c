@@ -15,8 +15,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "agent.h"
 #include "disk.h"
+#include "recovery/configuration.h"
 #include "snapshot/file.h"
+#include "snapshot/restore.h"
 #include "snapshot/store.h"
 
 #define SLOT 4711
@@ -376,6 +379,29 @@ static void of_too_many_the_newest_are_listed(void **state)
 				   F_OK, 0), 0);
 }
 
+/* The slots of the new cluster would wrap, and fencing tokens with them. */
+static void a_slot_that_leaves_no_room_is_not_restored(void **state)
+{
+	static struct agent agent = {
+		.config = { .group = 7, .self = 1, .n_members = 1,
+			    .members = { { .id = 1, .role = PAXOS_NL_ROLE_VOTER } } },
+	};
+	static uint8_t checkpoint[WAL_CHECKPOINT_MAX];
+	struct snapshot_about last = about;
+	char name[SNAPSHOT_FILE_SIZE], path[PATH_MAX];
+	struct snapshot_writer writer;
+	struct place *place = *state;
+
+	last.slot = UINT64_MAX - 1;
+	assert_int_equal(snapshot_create(&writer, place->directory, &last, checkpoint,
+					 configuration_first_checkpoint(checkpoint, 0, 0, 0, NULL)), 0);
+	assert_int_equal(snapshot_finish(&writer), 0);
+	sprintf(path, "%s/%s", place->path, snapshot_file_name(name, last.slot));
+	sprintf(agent.config.state_directory, "%s/state", place->path);
+	assert_int_equal(restore_member(&agent, path, false, 0, false), -1);
+	assert_int_equal(access(agent.config.state_directory, F_OK), -1);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -403,6 +429,8 @@ int main(void)
 						teardown),
 		cmocka_unit_test_setup_teardown(
 			of_too_many_the_newest_are_listed, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_slot_that_leaves_no_room_is_not_restored, setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
