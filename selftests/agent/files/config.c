@@ -225,7 +225,7 @@ int __wrap_scandir(const char *path, struct dirent ***entries,
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 {
 	static const struct format *const formats[] = {
-		&format_paxosd, &format_paxosd, &format_paxosd, &format_dlm, &format_etcd,
+		&format_paxosd, &format_paxosd, &format_paxosd_ipv6, &format_dlm, &format_etcd,
 		&format_zookeeper, &format_consul, &format_consul,
 	};
 	static const uint8_t counts[] = { 0, 1, 1, 1, 2, 2, 3, 4, 8, 24 };

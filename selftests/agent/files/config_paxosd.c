@@ -171,3 +171,18 @@ const struct format format_paxosd = {
 		{ "host-names", "?db2:7410 10.1.0.9:7410|gone 10.1.0.4:7400|?db6 [fd00::$]:7400|" },
 	},
 };
+
+/* What cannot be in the same file. */
+const struct format format_paxosd_ipv6 = {
+	.read = paxosd_read,
+	.samples = {
+		{ "main.conf",
+		  "[member] ; first\nid=$\naddress=[fd00::1:$]:7400|?second_address=fd01::1|"
+		  "?[Member]\nId = 64\nAddress = db6|?[Member]\nId = 63\nAddress = db2|"
+		  "?[Member]\nId = 62\nAddress = [fe80::1%lo]:7400|"
+		  "[Group]|Id = 7|Cluster = 000102030405060708090A0B0C0D0E0F|Self = 1|"
+		  "KeyFile = '/etc/paxos/key' # quoted|?OtherKey = " OTHER_KEY "|"
+		  "?Durability = memory|" },
+		{ "key", KEY "|" },
+	},
+};

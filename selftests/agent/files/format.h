@@ -35,7 +35,8 @@ struct format {
 	int (*read)(void);
 };
 
-extern const struct format format_paxosd, format_dlm, format_etcd, format_zookeeper, format_consul;
+extern const struct format format_paxosd, format_paxosd_ipv6, format_dlm;
+extern const struct format format_etcd, format_zookeeper, format_consul;
 
 /* config_gateway.c: the settings of every gateway. */
 #define GATEWAY_SAMPLE \

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A snapshot or a backup that the real writer has made. The input damages the store or the
- * checkpoint before they are written, or the file afterwards, and may correct its checksums.
+ * A snapshot or a backup that the real writer has made. The input damages the head, the
+ * checkpoint or the store before they are written, or the file, and may correct its checksums.
  * The file is then verified, shown or restored, and every refusal has a message.
  *
  * - An intact file is accepted. With its checksums left alone, no other is.
@@ -50,16 +50,15 @@ static void write_section(struct snapshot_writer *writer, const char *name,
 	REQUIRE(!snapshot_section_end(writer));
 }
 
-static void write_file(struct image *file, uint64_t slot, const struct image *checkpoint,
-		       const struct image *store, struct input *in)
+static void write_file(struct image *file, const struct snapshot_about *about,
+		       const struct image *checkpoint, const struct image *store, struct input *in)
 {
-	const struct snapshot_about about = { "the old cluster", 7, 2, 3, slot, 1790000000 };
 	const int fd = openat(trial_directory, NAME, O_RDWR | O_CREAT, 0600);
 	const unsigned int others = input_u8(in), how = input_u8(in) % 8;
 	static struct snapshot_writer writer;
 	char name[SNAPSHOT_NAME_MAX + 1];
 
-	REQUIRE(!snapshot_begin(&writer, fd, &about, checkpoint->bytes,
+	REQUIRE(!snapshot_begin(&writer, fd, about, checkpoint->bytes,
 				MIN(checkpoint->size, WAL_CHECKPOINT_MAX)));
 	for (unsigned int i = others == 255 ? SNAPSHOT_SECTIONS_MAX - 1 : others % 3; i; i--) {
 		sprintf(name, "subsystem-%05u", i % 100);
@@ -227,16 +226,22 @@ static bool verify_own(bool sound, struct input *in)
 /* Returns whether its content is undamaged. */
 static bool draw_file(struct image *file, bool damages, struct input *in)
 {
-	struct image store, checkpoint = { .name = "the checkpoint" };
-	const uint64_t slot = store_draw(&store, in);
+	struct image store, checkpoint = { .name = "the checkpoint" }, head = { .name = "the head" };
+	struct snapshot_about about = { "the old cluster", 7, 2, 3, store_draw(&store, in), 1790000000 };
+	struct image *const parts[] = { &store, &store, &store, &store, &checkpoint, &head };
 	const uint8_t level = input_u8(in) % (configuration_level() + 1);
 	static uint8_t bytes[WAL_CHECKPOINT_MAX];
 	bool sound;
 
-	image_append(&checkpoint, bytes, configuration_first_checkpoint(bytes, slot, level, 3,
-									&agent.config.members[0].address));
-	sound = !damages || !damage(input_u8(in) % 4 ? &store : &checkpoint, in);
-	write_file(file, slot, &checkpoint, &store, in);
+	image_append(&checkpoint, bytes,
+		     configuration_first_checkpoint(bytes, about.slot, level, about.member,
+						    &agent.config.members[0].address));
+	image_append(&head, &about, sizeof(about));
+	image_spot(&head, offsetof(struct snapshot_about, slot));
+	sound = !damages || !damage(PICK(in, parts), in);
+	memcpy(&about, head.bytes, MIN(head.size, sizeof(about)));
+	write_file(file, &about, &checkpoint, &store, in);
+	image_free(&head);
 	image_free(&store);
 	image_free(&checkpoint);
 	return sound;
