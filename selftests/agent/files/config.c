@@ -14,6 +14,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 #include "../paxosd/resolver.h"
+#include "common/address.h"
 #include "format.h"
 
 #define PIECES		64
@@ -181,45 +182,50 @@ static void document_put(const struct document *document, const char *name)
 	trial_put(name, wide, 2 * (length + 1));
 }
 
-/* Set while a program reads its settings. */
-static bool confined;
-
 /* Settings may name any file, even a device. So only the last part of a path counts. */
 static const char *confine(const char *path)
 {
 	const char *name;
 
-	if (!confined || !strcmp(path, trial_path))
+	if (!strcmp(path, trial_path))
 		return path;
 	name = strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
 	return trial_file(*name == '.' || !strcmp(name, "consul.d") ? "" : name);
 }
 
-typeof(open) __real_open, __wrap_open;
-typeof(fopen) __real_fopen, __wrap_fopen;
-typeof(access) __real_access, __wrap_access;
-typeof(scandir) __real_scandir, __wrap_scandir;
+/* Only the programs call these: see rules.mk. */
+typeof(open) __wrap_open;
+typeof(fopen) __wrap_fopen;
+typeof(access) __wrap_access;
+typeof(scandir) __wrap_scandir;
+typeof(address_here) __wrap_address_here;
 
 int __wrap_open(const char *path, int flags, ...)
 {
-	return __real_open(confine(path), flags, 0600);
+	return open(confine(path), flags, 0600);
 }
 
 FILE *__wrap_fopen(const char *path, const char *mode)
 {
-	return __real_fopen(confine(path), mode);
+	return fopen(confine(path), mode);
 }
 
 int __wrap_access(const char *path, int mode)
 {
-	return __real_access(confine(path), mode);
+	return access(confine(path), mode);
 }
 
 int __wrap_scandir(const char *path, struct dirent ***entries,
 		   int (*filter)(const struct dirent *),
 		   int (*compare)(const struct dirent **, const struct dirent **))
 {
-	return __real_scandir(confine(path), entries, filter, compare);
+	return scandir(confine(path), entries, filter, compare);
+}
+
+bool __wrap_address_here(const union address *address)
+{
+	(void)address;
+	return true;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
@@ -245,9 +251,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 		document_put(&documents[i], format->samples[i].name);
 	resolver_hosts = "db1 10.1.0.1 db2 10.1.0.2 db2 fd00::2 db3 10.1.0.3 db6 fd00::6 "
 			 "local 127.0.0.1 twice 10.1.0.7 twice 10.1.0.8";
-	confined = true;
 	result = format->read();
-	confined = false;
 	trial_trace("%s\n", result ? trial_error : "accepted");
 	if (result) {
 		REQUIRE(edits);

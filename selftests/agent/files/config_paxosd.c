@@ -17,14 +17,6 @@
 
 static struct config config, again;
 
-typeof(address_here) __wrap_address_here;
-
-bool __wrap_address_here(const union address *address)
-{
-	(void)address;
-	return true;
-}
-
 static void check_group(void)
 {
 	const uint32_t window = config.window ?: 1024, log_size = config.log_size ?: 4096;

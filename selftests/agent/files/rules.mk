@@ -9,27 +9,31 @@ $(call safe,$(FILES)/%): MORE_CFLAGS = $(PAXOSD_CFLAGS) $(CORE_INCLUDES)
 $(call safe,$(FILES)/config_consul): MORE_CFLAGS = -DGATEWAY_DIALECT $(CORE_INCLUDES)
 
 # The programs use the same names for different things. So each becomes one object, which exports
-# only its struct format.
-FILES_PROGRAMS := $(foreach name,dlm etcd zookeeper consul,$(call safe,$(FILES)/program_$(name)))
+# only its struct format. Calls are wrapped here, because libFuzzer must reach its own files.
+FILES_GATEWAYS := $(call safe,$(addprefix $(FILES)/program_,etcd zookeeper consul))
+FILES_PROGRAMS := $(call safe,$(addprefix $(FILES)/program_,paxosd dlm)) $(FILES_GATEWAYS)
 $(FILES_PROGRAMS): $(call safe,$(FILES)/program_%): $(call safe,$(FILES)/config_%)
-	$(call say,LD,$@)$(CC) -r -nostdlib -o $@ $^ && \
-		$(OBJCOPY) --wildcard --keep-global-symbol=format_$* \
-			--keep-global-symbol='__llvm_profile_*' $@
-$(call safe,$(FILES)/program_dlm): $(call safe,agent/dlm/settings agent/common/config_table)
-$(filter-out %_dlm.o,$(FILES_PROGRAMS)): $(call safe,$(FILES)/config_gateway)
+	$(call say,LD,$@)$(CC) -r -nostdlib -o $(@:.o=-all.o) $^ \
+		$(call wrap,access address_here fopen open scandir) && \
+		$(OBJCOPY) --wildcard --keep-global-symbol='format_*' \
+			--keep-global-symbol='__llvm_profile_*' $(@:.o=-all.o) $@
+$(call safe,$(FILES)/program_paxosd): $(call safe,agent/paxosd/first_config \
+	agent/paxosd/recovery/configuration kmod/core/config kmod/core/wire_config \
+	$(addprefix agent/common/,address config config_grants config_keys config_lines \
+	config_names plain_text whole_file))
+$(call safe,$(FILES)/program_dlm): $(call safe,agent/dlm/settings \
+	$(addprefix agent/common/,config_lines config_table plain_text))
+$(FILES_GATEWAYS): $(call safe,$(FILES)/config_gateway)
 $(call safe,$(FILES)/program_etcd): $(call safe,$(addprefix agent/gateway/etcd/,api dialect http \
 	pages prometheus) $(ETCD_GRPC) $(GATEWAY_BASE) $(GATEWAY_NET) selftests/agent/gateway/echo)
 $(call safe,$(FILES)/program_zookeeper): $(call safe,$(ZOOKEEPER_SOURCES))
 $(call safe,$(FILES)/program_consul): \
 	$(call safe,$(filter-out %/consul/access.c %/consul/options.c,$(CONSUL_SOURCES)))
 
-$(B)/fuzz/fuzz-config: $(FILES_PROGRAMS) $(call safe,$(addprefix $(FILES)/,config config_paxosd \
-	trial) selftests/agent/paxosd/resolver agent/paxosd/first_config \
-	agent/paxosd/recovery/configuration kmod/core/config kmod/core/wire_config \
-	$(addprefix agent/common/,address config config_grants config_keys config_lines \
-	config_names plain_text whole_file))
+$(B)/fuzz/fuzz-config: $(FILES_PROGRAMS) \
+	$(call safe,$(FILES)/config $(FILES)/trial selftests/agent/paxosd/resolver)
 $(B)/fuzz/fuzz-config: FUZZ_LIBS = $(sort $(ETCD_LIBS) $(ZOOKEEPER_LIBS) $(CONSUL_LIBS)) \
-	$(call wrap,access address_here fopen getaddrinfo open scandir)
+	$(call wrap,getaddrinfo)
 
 FILES_PAXOSD := $(call safe,$(addprefix $(FILES)/,image offline trial) \
 	selftests/agent/paxosd/resolver $(filter-out %/main.c,$(PAXOSD_SOURCES)))
