@@ -240,7 +240,16 @@ bool wal_chosen_trimmed(const struct wal_chosen *chosen)
 	return chosen->next < wal_index_first(chosen->index);
 }
 
-/* Returns 1 if more was read, 0 if there is no more for now, or -1. */
+static int value_missing(struct wal_chosen *chosen)
+{
+	return wrong(chosen, "slot %" PRIu64 " is chosen, but its value is not in the log",
+		     chosen->next);
+}
+
+/*
+ * The index says that the next slot is chosen, so its value and its commit are on
+ * the disk. Returns 1 if more was read, or -1.
+ */
 static int read_on(struct wal_chosen *chosen)
 {
 	uint64_t sequence, offset, end = 0;
@@ -251,7 +260,7 @@ static int read_on(struct wal_chosen *chosen)
 	if (!chosen->sequence) {
 		if (!wal_index_find(chosen->index, chosen->next, &sequence,
 				    &offset))
-			return 0;
+			return value_missing(chosen);
 		if (enter_segment(chosen, sequence, offset))
 			return -1;
 	}
@@ -260,7 +269,7 @@ static int read_on(struct wal_chosen *chosen)
 	if (chosen->offset < end)
 		return read_batch(chosen, end) ? -1 : 1;
 	if (last)
-		return 0;
+		return value_missing(chosen);
 	return enter_segment(chosen, chosen->sequence + 1, WAL_BLOCK) ? -1 : 1;
 }
 
@@ -289,9 +298,7 @@ int wal_chosen_peek(struct wal_chosen *chosen, const struct record **record)
 	}
 	*record = *place_of(chosen, chosen->next);
 	if (!*record || (*record)->slot != chosen->next)
-		return wrong(chosen, "slot %" PRIu64
-			     " is chosen, but its value is not in the log",
-			     chosen->next);
+		return value_missing(chosen);
 	return 1;
 }
 

@@ -405,6 +405,31 @@ static void test_missing_value(void **state)
 	next_fails(fixture, "slot 2 is chosen, but its value is not in the log");
 }
 
+static void test_missing_last_value(void **state)
+{
+	struct fixture *fixture = *state;
+
+	begin(fixture);
+	accept(fixture, 1, 1, 10);
+	choose(fixture, 2);
+	commit(fixture);
+	read_from(fixture, 2);
+	next_fails(fixture, "slot 2 is chosen, but its value is not in the log");
+}
+
+/* The index may come from a summary, which says what it likes. */
+static void test_missing_commit(void **state)
+{
+	struct fixture *fixture = *state;
+
+	begin(fixture);
+	accept(fixture, 1, 1, 10);
+	fixture->index.added = 1;
+	commit(fixture);
+	read_from(fixture, 1);
+	next_fails(fixture, "slot 1 is chosen, but its value is not in the log");
+}
+
 static void test_too_far_ahead(void **state)
 {
 	struct fixture *fixture = *state;
@@ -436,6 +461,8 @@ int main(void)
 		TEST("a segment that vanished is named", test_missing_segment),
 		TEST("a segment that has become unreadable is not sent", test_unreadable_segment),
 		TEST("a chosen slot without a value is not skipped", test_missing_value),
+		TEST("a chosen slot after the last value is not waited for", test_missing_last_value),
+		TEST("a commit that only the index has is not waited for", test_missing_commit),
 		TEST("a slot far ahead does not replace an earlier one", test_too_far_ahead),
 	};
 
