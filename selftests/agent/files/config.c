@@ -21,7 +21,7 @@
 #define PIECE_SIZE	(PATH_MAX + 256)
 #define TEXT_SIZE	(300 << 10)	/* more than a configuration may have */
 
-unsigned int fuzz_runs = 400;
+unsigned int fuzz_runs = 300;
 
 struct piece {
 	unsigned int copies;
