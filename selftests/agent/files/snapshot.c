@@ -97,7 +97,7 @@ static void seal(struct image *file)
 		memcpy(&block, file->bytes + at, sizeof(block));
 		bytes = file->bytes + at + sizeof(block);
 		length = le32toh(block.length);
-		if (!block.type || length > file->size - at - sizeof(block))
+		if (length > file->size - at - sizeof(block))
 			return;
 		if (block.type == SNAPSHOT_SECTION) {
 			sections++;
@@ -116,6 +116,8 @@ static void seal(struct image *file)
 					    sizeof(block) - sizeof(block.crc) + length));
 		memcpy(file->bytes + at, &block, sizeof(block));
 		image_spot(file, at);
+		if (block.type == SNAPSHOT_END)
+			return;
 	}
 }
 
