@@ -82,12 +82,13 @@ help:
 ##                   and libpaxosclient (the default). A gateway whose library is missing
 ##                   is left out; with REQUIRE_ALL=1 that is an error
 ## programs          these, and what tests them
-## module            paxos.ko for the running kernel (KDIR)
-## install           these, headers, the manual, units (DESTDIR, PREFIX, LIBDIR); uninstall
-## module_install    paxos.ko
+## module            paxos.ko, paxos_kv.ko and dm-paxos.ko for the running kernel (KDIR)
+## install           programs, library, headers, manual and units (DESTDIR, PREFIX, LIBDIR);
+##                   uninstall
+## module_install    the modules, for that kernel only
 ## dkms-install      the modules for every kernel, through dkms (KVER, DESTDIR); dkms-uninstall
 ## deb               Debian packages of all this, in build/deb; ARCH=arm64 cross-builds them
-## dist              a tarball of the last commit, in build
+## dist              a tarball of the last commit, in build; needs a git checkout
 ## demo              five hosts agree, die and come back, in a virtual machine
 ## demo-gfs2         three share a disk with GFS2; one loses power, one its network
 ## demo-patroni      three run PostgreSQL with Patroni; the primary loses its power
@@ -122,10 +123,10 @@ help:
 ## check-deb         builds the packages in several ways, and compares and checks them
 ## check-debian      the packages in complete Debian 12 and 13, installed, updated and
 ##                   removed as an administrator does
-## check-fresh       the first two on fresh Debian 12 and 13, in chroots
+## check-fresh       make demo and make check on fresh Debian 12 and 13, in chroots
 ## check-monitoring  the alert rules, and the table that metrics-table writes
 ## coverage          the lines of agent/ that tests reach; TESTS selects them (check ci)
-## mutants           the core with one rule broken, again and again
+## mutants           the simulator must catch each broken rule of the core
 ## unit, fuzz        unit tests; the fuzzers
 ## bench             instructions and commits a second; bench-detector,
 ##                   bench-failover: how fast and how wrong failures are noticed;
