@@ -303,6 +303,8 @@ deb:
 
 dist:
 	@mkdir -p $(B)
+	@git cat-file -e HEAD:./Kbuild 2>/dev/null || { \
+		echo "make dist needs a git checkout of paxos" >&2; exit 1; }
 	git archive --prefix=paxos-$(VERSION)/ -o $(B)/paxos-$(VERSION).tar.gz HEAD
 
 dkms-install dkms-uninstall:
