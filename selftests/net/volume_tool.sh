@@ -93,7 +93,7 @@ a_standby_guards_the_disk_and_takes_over() {
 	pid=$!
 	waits_for 'held by host 1 ([^,]*)$'
 	refused 1 'held by host 1' volume open data "$disk"
-	refused 32 busy mount -t ext4 "$disk" "$work/mnt"
+	refused 32 "busy|Can't open blockdev" mount -t ext4 "$disk" "$work/mnt"
 	on 1 paxosctl maintenance on
 	waits_for 'maintenance mode'
 	on 1 paxosctl maintenance off
