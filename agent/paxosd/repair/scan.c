@@ -486,6 +486,20 @@ static enum scan_event end_batch(struct scan *scan, uint64_t records)
 	return SCAN_TRAILER;
 }
 
+/* Has the disk written a record of a later batch into this one? */
+static bool is_misplaced(const struct scan *scan, const struct wal_record *record)
+{
+	const struct wal_trailer *trailer = NULL;
+	struct wal_reach reach;
+
+	if (scan->records)
+		trailer = trailer_at(scan, wal_blocks(scan->records));
+	if (!trailer)
+		return false;
+	wal_trailer_decode(&reach, trailer);
+	return le64toh(record->lsn) > reach.lsn;
+}
+
 /* Take the record here, or look for the next one. */
 static enum scan_event take_record(struct scan *scan)
 {
@@ -493,7 +507,8 @@ static enum scan_event take_record(struct scan *scan)
 	const struct wal_record *record = scan->between ? NULL : record_at(scan, scan->at, end);
 
 	/* Within a hole, an earlier record could be part of a value. */
-	if (record && (!scan->lost || le64toh(record->lsn) > scan->lsn)) {
+	if (record && !is_misplaced(scan, record) &&
+	    (!scan->lost || le64toh(record->lsn) > scan->lsn)) {
 		wal_decode(&scan->record, record);
 		scan->at += sizeof(*record) + wal_padded(scan->record.length);
 		scan->lsn = scan->record.lsn ?: scan->lsn;

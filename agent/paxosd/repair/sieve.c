@@ -94,20 +94,26 @@ static void close_holes(struct sieve *sieve, const struct wal_reach *reach)
 	sieve->unclosed = false;
 }
 
+static uint64_t implied_commit(const struct sieve *sieve)
+{
+	return MAX(sieve->reach.highest, AHEAD) - AHEAD;
+}
+
 static void take_trailer(struct sieve *sieve, const struct wal_reach *reach)
 {
 	if (sieve->unclosed)
 		close_holes(sieve, reach);
 	wal_reach_merge(&sieve->reach, reach);
-	if (reach->highest > AHEAD)
-		sieve->reach.commit = MAX(sieve->reach.commit, reach->highest - AHEAD);
+	sieve->reach.commit = MAX(sieve->reach.commit, implied_commit(sieve));
 	sieve->trailed = true;
+	sieve->adrift = false;
 	sieve->settled = sieve->reach.commit;
 }
 
 static void take_hole(struct sieve *sieve)
 {
 	sieve->holes++;
+	sieve->adrift = true;
 	sieve->unclosed = true;
 }
 
@@ -124,7 +130,12 @@ void sieve_bound(struct sieve *sieve, const struct wal_reach *reach)
 /* Returns whether the caller is to get it. */
 static bool take_record(struct sieve *sieve, const struct record *record)
 {
+	const uint64_t commit = sieve->reach.commit;
+
 	wal_reach_note(&sieve->reach, record);
+	/* It may belong to a later batch, and follow values that are yet to come. */
+	if (sieve->adrift)
+		sieve->reach.commit = MAX(commit, implied_commit(sieve));
 	switch (record->type) {
 	case PAXOS_NL_RECORD_ACCEPT:
 		sieve->waits = record->slot >= sieve->next;
@@ -185,6 +196,7 @@ enum sieve_event sieve_next(struct sieve *sieve)
 			take_hole(sieve);
 			break;
 		case SCAN_BATCH:
+			sieve->adrift = false;
 			sieve->settled = sieve->reach.commit;
 			break;
 		case SCAN_END:

@@ -24,6 +24,7 @@ struct sieve_value;
  * @reach: of the log so far; a bound on what was lost only unless @unclosed
  * @holes: how many there were
  * @unclosed: no trailer has followed the last one
+ * @adrift: no batch has ended since the last one
  * @trailed: there was a trailer
  * @doubt: up to this slot, one without a value may have lost it
  * @next: the slot to report next
@@ -37,6 +38,7 @@ struct sieve {
 	struct wal_reach reach;
 	uint64_t holes;
 	bool unclosed;
+	bool adrift;
 	bool trailed;
 	uint64_t doubt;
 	uint64_t next;

@@ -728,6 +728,46 @@ static void a_salvage_keeps_what_follows_a_lost_slot(void **state)
 	assert_true(meaning.votes[5].ballot && !meaning.votes[3].variant);
 }
 
+/*
+ * Slot 6 has a value that loses. The commit of its successor is then written to the wrong place:
+ * to byte @at of the batch in between, which begins with a promise.
+ */
+static struct mend *misdirect_commit(uint64_t at)
+{
+	const int fd = openat(one->wal.directory, "0000000002.wal", O_RDWR);
+	struct wal_record commit;
+
+	history_accept(one, 6, 1);
+	history_write(one);
+	history_promise(one);
+	history_promise(one);
+	history_write(one);
+	history_accept(one, 6, 0);
+	history_write(one);
+	history_commit(one);
+	history_write(one);
+	wal_close(&one->wal);
+	assert_int_equal(pread(fd, &commit, sizeof(commit),
+			       one->batches[9].begin + sizeof(struct wal_batch)), sizeof(commit));
+	assert_int_equal(commit.type, PAXOS_NL_RECORD_COMMIT);
+	assert_int_equal(pwrite(fd, &commit, sizeof(commit), one->batches[7].begin + at),
+			 sizeof(commit));
+	close(fd);
+	return expect_lost("", false);
+}
+
+static void a_misdirected_commit_in_a_hole_chooses_no_value(void **state)
+{
+	(void)state;
+	repair_alone(misdirect_commit(8));
+}
+
+static void a_misdirected_commit_in_place_of_a_record_chooses_no_value(void **state)
+{
+	(void)state;
+	repair_alone(misdirect_commit(sizeof(struct wal_batch)));
+}
+
 static void expect_refused(const char *why)
 {
 	const struct scan_source source = { .log = &one->wal };
@@ -769,6 +809,18 @@ static void a_trailer_far_above_its_commit_is_surveyed_at_once(void **state)
 	wal_close(&one->wal);
 	harm_batch(one, UNREADABLE, 5, 0);
 	mend_free(expect_lost("slots 5 to 999999934464, 999999934465 to 1000000000000", false));
+}
+
+static void a_far_commit_in_a_hole_at_the_end_is_surveyed_at_once(void **state)
+{
+	(void)state;
+	history_promise(one);
+	history_add(one, (struct record){ .type = PAXOS_NL_RECORD_COMMIT, .slot = 1000000000000 });
+	history_write(one);
+	wal_close(&one->wal);
+	harm_batch(one, WRONG_BYTE, 6, 60);
+	harm_batch(one, WRONG_BYTE, 6, WAL_BLOCK - 1);
+	mend_free(expect_lost("slots 5 to 999999934464, 999999934465 to 1000000000000", true));
 }
 
 static void a_slot_without_a_successor_is_refused(void **state)
@@ -851,9 +903,12 @@ int main(int argc, char **argv)
 		TEST(a_lost_incarnation_is_above_those_of_its_chosen_values),
 		TEST(a_lost_incarnation_is_above_that_in_a_checkpoint),
 		TEST(a_salvage_keeps_what_follows_a_lost_slot),
+		TEST(a_misdirected_commit_in_a_hole_chooses_no_value),
+		TEST(a_misdirected_commit_in_place_of_a_record_chooses_no_value),
 		TEST(a_stray_file_does_not_make_a_survey_endless),
 		TEST(a_stray_file_does_not_make_a_swap_endless),
 		TEST(a_trailer_far_above_its_commit_is_surveyed_at_once),
+		TEST(a_far_commit_in_a_hole_at_the_end_is_surveyed_at_once),
 		TEST(a_slot_without_a_successor_is_refused),
 		cmocka_unit_test(a_lost_end_needs_all_others_and_their_own_leader),
 		cmocka_unit_test(a_kernel_bounds_it_only_with_a_leader_and_no_open_slot),
