@@ -9,7 +9,6 @@
 
 #define DETECTOR_WINDOW		1024
 #define DETECTOR_HEALTH_MAX	8
-#define DETECTOR_THRESHOLD	8	/* the default */
 
 /**
  * struct detector_settings - what is configured; all times in us

@@ -11,7 +11,6 @@ static int take(void *context, const struct nlmsghdr *message,
 	uint8_t id;
 
 	members->self = netlink_u8(attrs[PAXOS_A_SELF]);
-	members->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
 	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
 			continue;

@@ -14,13 +14,11 @@
 /**
  * struct members - the group as this host's kernel knows it
  * @addresses: by id; AF_UNSPEC: there is no such member
- * @leader: 0: none is known
  * @silent: ms since the host's kernel was heard; 0: it takes part
  */
 struct members {
 	uint32_t group;
 	uint8_t self;
-	uint8_t leader;
 	union address addresses[VIEW_HOSTS];
 	uint32_t silent[VIEW_HOSTS];
 };

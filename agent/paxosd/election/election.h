@@ -29,7 +29,6 @@ enum election_kind {
 	ELECTION_ASK,		/* may I campaign? */
 	ELECTION_GRANT,		/* I hear no leader: go ahead */
 	ELECTION_REFUSE,	/* I hear one, or let another go first */
-	ELECTION_KINDS,
 };
 
 enum election_flag {

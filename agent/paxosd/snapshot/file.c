@@ -326,21 +326,6 @@ void snapshot_close(struct snapshot_reader *reader)
 	reader->bytes = NULL;
 }
 
-int snapshot_check(struct snapshot_reader *reader,
-		   const uint8_t cluster[PAXOS_CLUSTER_SIZE], uint32_t group)
-{
-	char theirs[WAL_CLUSTER_NAME_SIZE];
-
-	if (memcmp(reader->about.cluster, cluster, PAXOS_CLUSTER_SIZE))
-		return wrong(reader, offsetof(struct snapshot_header, cluster),
-			     "it belongs to cluster %s",
-			     wal_cluster_name(theirs, reader->about.cluster));
-	if (reader->about.group != group)
-		return wrong(reader, offsetof(struct snapshot_header, group),
-			     "it belongs to group %u", reader->about.group);
-	return 0;
-}
-
 /* Is a block of that type and length allowed here? */
 static bool in_order(const struct snapshot_reader *reader, uint8_t type,
 		     uint32_t length)

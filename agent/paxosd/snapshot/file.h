@@ -190,9 +190,6 @@ int snapshot_open(struct snapshot_reader *reader, int directory,
 		  const char *path);
 int snapshot_read(struct snapshot_reader *reader);
 void snapshot_close(struct snapshot_reader *reader);
-/* Is it of that cluster and group? 0, or -1 with the sentence. */
-int snapshot_check(struct snapshot_reader *reader,
-		   const uint8_t cluster[PAXOS_CLUSTER_SIZE], uint32_t group);
 
 /* What a whole file holds. */
 struct snapshot_content {

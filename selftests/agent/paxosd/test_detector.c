@@ -10,6 +10,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <cmocka.h>
+#include "common/config.h"
 #include "election/detector.h"
 
 #define MS 1000ULL
@@ -23,7 +24,7 @@ static struct detector_settings settings(bool adaptive)
 {
 	return (struct detector_settings) {
 		.interval = INTERVAL, .timeout_min = 2 * INTERVAL,
-		.timeout_max = 20 * INTERVAL, .threshold = DETECTOR_THRESHOLD,
+		.timeout_max = 20 * INTERVAL, .threshold = CONFIG_THRESHOLD_DEFAULT,
 		.adaptive = adaptive,
 	};
 }
@@ -349,7 +350,7 @@ static void test_fixed_stays_fixed(void **state)
 	}
 	assert_int_equal(peer(2)->mistakes, 5);
 	assert_int_equal(peer(2)->failures, 5);
-	assert_true(peer(2)->threshold == DETECTOR_THRESHOLD);
+	assert_true(peer(2)->threshold == CONFIG_THRESHOLD_DEFAULT);
 }
 
 static void test_time_without_mistakes_brings_it_down(void **state)

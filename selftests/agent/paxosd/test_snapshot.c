@@ -218,12 +218,11 @@ static void blocks_of_another_file_or_order_are_refused(void **state)
 	free(mixed);
 }
 
-static void another_version_cluster_or_group_is_refused(void **state)
+static void another_version_is_refused(void **state)
 {
 	struct place *place = *state;
-	struct snapshot_reader reader;
 	struct snapshot_header *header;
-	uint8_t *bytes, cluster[PAXOS_CLUSTER_SIZE] = "another";
+	uint8_t *bytes;
 	char *name = write_one(place->directory, SLOT);
 	size_t size = load(place->directory, name, &bytes);
 
@@ -233,14 +232,6 @@ static void another_version_cluster_or_group_is_refused(void **state)
 				      offsetof(struct snapshot_header, crc)));
 	refused(place, bytes, size, "has version 2, and this program reads version 1");
 	free(bytes);
-
-	assert_int_equal(snapshot_open(&reader, place->directory, name), 0);
-	assert_int_equal(snapshot_check(&reader, about.cluster, 7), 0);
-	assert_int_equal(snapshot_check(&reader, cluster, 7), -1);
-	assert_non_null(strstr(reader.error, "it belongs to cluster "));
-	assert_int_equal(snapshot_check(&reader, about.cluster, 8), -1);
-	assert_non_null(strstr(reader.error, "it belongs to group 7"));
-	snapshot_close(&reader);
 }
 
 /* The name stands for a file that is on the disk as a whole. */
@@ -414,9 +405,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			blocks_of_another_file_or_order_are_refused, setup,
 			teardown),
-		cmocka_unit_test_setup_teardown(
-			another_version_cluster_or_group_is_refused, setup,
-			teardown),
+		cmocka_unit_test_setup_teardown(another_version_is_refused, setup, teardown),
 		cmocka_unit_test_setup_teardown(without_its_end_it_has_no_name,
 						setup, teardown),
 		cmocka_unit_test_setup_teardown(

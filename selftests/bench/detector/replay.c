@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "common/config.h"
 #include "election/detector.h"
 #include "trace.h"
 
@@ -64,8 +65,7 @@ static void begin(struct subject *subject, const struct setting *setting)
 		.interval = INTERVAL,
 		.timeout_min = TIMEOUT_MIN,
 		.timeout_max = TIMEOUT_MAX,
-		.threshold = setting->kind == FIXED ? DETECTOR_THRESHOLD :
-						      setting->number,
+		.threshold = setting->kind == FIXED ? CONFIG_THRESHOLD_DEFAULT : setting->number,
 		.adaptive = setting->kind == ADAPTIVE,
 	};
 
