@@ -69,7 +69,6 @@ static void draw_value(uint64_t *state, const struct field *field, void *at,
 	case KIND_ENUM:
 		*(int32_t *)at = number % 6;
 		break;
-	case KIND_INT32:
 	case KIND_UINT32:
 		*(uint32_t *)at = number;
 		break;

@@ -50,17 +50,15 @@ static bool read_digits(const char *text, bool sign, int64_t *number)
 
 static bool read_number(const struct field *field, void *at, const char *text)
 {
-	const bool sign = field->kind == KIND_INT64 ||
-			  field->kind == KIND_INT32;
 	int64_t number;
 
-	if (!read_digits(text, sign, &number))
+	if (!read_digits(text, field->kind == KIND_INT64, &number))
 		return fails("%s must be a number", field->name);
 	if (field->kind == KIND_INT64 || field->kind == KIND_UINT64) {
 		*(int64_t *)at = number;
 		return true;
 	}
-	if (sign ? number != (int32_t)number : number != (uint32_t)number)
+	if (number != (uint32_t)number)
 		return fails("%s is out of range", field->name);
 	*(uint32_t *)at = number;
 	return true;

@@ -37,9 +37,6 @@ static void write_value(const char *name, const struct field *field, const void 
 	case KIND_BOOL:
 		json_bool(name, *(const bool *)at);
 		break;
-	case KIND_INT32:
-		json_signed(name, *(const int32_t *)at);
-		break;
 	case KIND_UINT32:
 		json_number(name, *(const uint32_t *)at);
 		break;

@@ -6,7 +6,6 @@ size_t item_size(const struct field *field)
 	switch (field->kind) {
 	case KIND_BOOL:
 		return sizeof(bool);
-	case KIND_INT32:
 	case KIND_UINT32:
 	case KIND_ENUM:
 		return sizeof(int32_t);

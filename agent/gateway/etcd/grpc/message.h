@@ -12,7 +12,6 @@
 
 enum field_kind {
 	KIND_BOOL,	/* bool */
-	KIND_INT32,	/* int32_t */
 	KIND_INT64,	/* int64_t */
 	KIND_UINT32,	/* uint32_t */
 	KIND_UINT64,	/* uint64_t */
@@ -68,7 +67,6 @@ static inline bool field_empty(const struct field *field, const void *at)
 	switch (field->kind) {
 	case KIND_BOOL:
 		return !*(const bool *)at;
-	case KIND_INT32:
 	case KIND_UINT32:
 	case KIND_ENUM:
 		return !*(const uint32_t *)at;

@@ -103,7 +103,6 @@ static void set_number(enum field_kind kind, void *at, uint64_t number)
 	case KIND_BOOL:
 		*(bool *)at = number;
 		break;
-	case KIND_INT32:
 	case KIND_ENUM:
 	case KIND_UINT32:
 		*(uint32_t *)at = number;

@@ -74,7 +74,6 @@ static uint64_t number_at(enum field_kind kind, const void *at)
 		return *(const bool *)at;
 	case KIND_UINT32:
 		return *(const uint32_t *)at;
-	case KIND_INT32:
 	case KIND_ENUM:
 		return (int64_t)*(const int32_t *)at;
 	default:

@@ -74,7 +74,6 @@ static void say_one(struct call *call, const struct field *field, const void *at
 	case KIND_BOOL:
 		say_number(call, field->name, *(const bool *)at);
 		break;
-	case KIND_INT32:
 	case KIND_ENUM:
 	case KIND_UINT32:
 		say_number(call, field->name, *(const int32_t *)at);
