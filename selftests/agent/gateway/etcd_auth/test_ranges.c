@@ -40,12 +40,12 @@ static int order(struct bytes a, struct bytes b)
 	       (int)a.length - (int)b.length;
 }
 
-static bool has(struct pair range, struct bytes key)
+static bool has(const struct pair *range, struct bytes key)
 {
-	if (!range.end.length)
-		return !order(range.key, key);
-	return order(key, range.key) >= 0 &&
-	       (!order(range.end, keys[0]) || order(key, range.end) < 0);
+	if (!range->end.length)
+		return !order(range->key, key);
+	return order(key, range->key) >= 0 &&
+	       (!order(range->end, keys[0]) || order(key, range->end) < 0);
 }
 
 static struct pair draw(void)
@@ -57,14 +57,14 @@ static struct pair draw(void)
 	return pair;
 }
 
-static bool model_covers(const struct pair *grants, size_t n, struct pair wanted)
+static bool model_covers(const struct pair *grants, size_t n, const struct pair *wanted)
 {
 	size_t i, j;
 
 	for (i = 0; i < KEYS; i++) {
-		if (!has(wanted, keys[i]) && order(wanted.key, keys[i]))
+		if (!has(wanted, keys[i]) && order(wanted->key, keys[i]))
 			continue;
-		for (j = 0; j < n && !has(grants[j], keys[i]); j++)
+		for (j = 0; j < n && !has(&grants[j], keys[i]); j++)
 			;
 		if (j == n)
 			return false;
@@ -91,13 +91,13 @@ static void test_against_model(void **state)
 		for (n = 0; n < set.n; n++) {
 			do
 				grants[n] = draw();
-			while (!has(grants[n], grants[n].key));
+			while (!has(&grants[n], grants[n].key));
 			items[n] = auth_range(grants[n].key, grants[n].end);
 		}
 		auth_ranges_merge(&set);
 		for (i = 0; i < 40; i++) {
 			wanted = draw();
-			expected = model_covers(grants, n, wanted);
+			expected = model_covers(grants, n, &wanted);
 			assert_int_equal(auth_ranges_cover(&set, wanted.key, wanted.end), expected);
 			allowed += expected;
 		}
