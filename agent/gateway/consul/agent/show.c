@@ -123,7 +123,7 @@ static void reply_health(struct request *request, const struct grade *grade, jso
 	if (grade)
 		reply_text(request, grade->code, "%s", grade->name);
 	else
-		reply_text(request, 404, "Service %s not found", request->rest);
+		reply_text(request, 404, "ServiceId %s not found", request->rest);
 }
 
 void show_health_by_id(struct request *request)
@@ -162,7 +162,7 @@ static bool list_health(struct draft *draft)
 	if (!wants_text(request))
 		return draft_close(draft, "[]");
 	if (!draft->context)
-		return fault_set(&draft->fault, 404, "Service %s not found", request->rest);
+		return fault_set(&draft->fault, 404, "ServiceName %s Not Found", request->rest);
 	draft->type = REPLY_TEXT;
 	buffer_text(&draft->text, grade->name);
 	return false;

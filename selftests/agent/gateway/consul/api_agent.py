@@ -87,8 +87,9 @@ def test_health_and_maintenance() -> None:
         put(gateway, change)
         answer = gateway.request("GET", "/v1/agent/health/service/id/a")
         equal((answer.status, answer.json["AggregatedStatus"]), (code, status))
-        answer = gateway.request("GET", "/v1/agent/health/service/name/web?format=text")
-        equal((answer.status, answer.body.decode()), (code, status))
+        for which in "name/web", "id/a":
+            answer = gateway.request("GET", f"/v1/agent/health/service/{which}?format=text")
+            equal((answer.status, answer.body.decode()), (code, status))
     equal({each["Service"]["ID"]: len(each["Checks"])
            for each in get(gateway, "health/service/name/web")}, {"a": 1, "b": 0})
     for reason in "first", "second":
@@ -124,6 +125,15 @@ def test_bad_requests() -> None:
     for path, code in (("service/x", 404), ("health/service/id/x", 404),
                        ("health/service/name/x", 404), ("service/register", 405)):
         equal((path, gateway.request("GET", f"/v1/agent/{path}").status), (path, code))
+    for path, code, text in (
+            ("/v1/agent/health/service/id/", 500, "Bad request: Missing serviceID"),
+            ("/v1/agent/health/service/name/", 500, "Bad request: Missing service Name"),
+            ("/v1/agent/health/service/id/x?format=text", 404, "ServiceId x not found"),
+            ("/v1/agent/health/service/name/x?format=text", 404, "ServiceName x Not Found"),
+            ("/v1/catalog/nodes?max_stale=soon", 400, 'Invalid max_stale value "soon"'),
+            *([] if REAL else [("/", 200, "Consul Agent")])):
+        answer = gateway.request("GET", path)
+        assert answer.status == code and text in answer.body.decode(), (path, answer)
     equal((get(gateway, "services"), stored(gateway)), ({}, {}))
 
 
