@@ -78,6 +78,7 @@ def test_the_monitoring_port_has_metrics_and_no_keys():
 def test_a_wrong_configuration_is_explained_without_its_tokens():
     Path("short").write_text("hidden\n")
     Path("empty").write_text("# none\n")
+    Path("many").write_text("".join(f"hidden{n:030}\n" for n in range(257)))
     public = "Listen = 0.0.0.0", "AllowPlaintext = yes"
     for cause, *lines in (
             ("without TLS", public[0], *token_files()), ("set TokenFile", *public),
@@ -91,6 +92,11 @@ def test_a_wrong_configuration_is_explained_without_its_tokens():
             ("acl -> TokenFile", 'datacenter = "a"', "acl {", 'tokens { agent = "hidden" }', "}"),
             ("node_name -> NodeName", '{"encrypt": "hidden", "node_name": "a"}'),
             ("unknown key 'license'", 'license = "hidden"'), ("or none", "DNSListen = 53"),
+            ("at most 256 tokens", f"TokenFile = {Path.cwd()}/many"),
+            ("at most 8 times", *(f"DNSListen = 127.0.0.1:{8600 + n}" for n in range(9))),
+            ("both an address and none", "DNSListen = none", "DNSListen = 127.0.0.1:8600"),
+            ("at most 16 KiB", *(f"NodeMeta = key{n}:{'x' * 500}" for n in range(40))),
+            ("path of a directory", "ServiceDirectory = services"),
             ("whole seconds", "DNSTTL = 10ms")):
         done = checked(*lines)
         assert done.returncode == 1 and cause in done.stderr and "hidden" not in done.stderr, done

@@ -30,6 +30,7 @@ REFUSED: list[tuple[dict[str, Any], int]] = [
     ({"Service": {"Service": "s"}, "Check": {"Name": "c", "ServiceID": "other"}}, 500),
     ({"Check": {"Name": "c", "Definition": {"Interval": "soon"}}}, 400),
     ({"Check": {"Name": "c", "Definition": {"Header": {"a": "b"}}}}, 400),
+    ({"Check": {"Name": "c", "Definition": {"Header": {"a": ["b", 1]}}}}, 400),
 ]
 
 

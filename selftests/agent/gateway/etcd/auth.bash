@@ -47,6 +47,23 @@ a_role_limits_its_users() {
 	[ "$(admin user list | xargs)" = 'ann root' ]
 }
 
+roles_add_up_until_one_is_revoked() {
+	admin role add all
+	admin role grant-permission all read secret
+	admin role grant-permission all read other
+	admin user grant-role ann all
+	admin user grant-role ann all
+	[ "$(admin user get ann | xargs)" = 'User: ann Roles: all app' ]
+	[ "$(admin role get all | xargs)" = 'Role all KV Read: other secret KV Write:' ]
+	[ "$(admin role list | xargs)" = 'all app root' ]
+	[ "$(as ann get secret --print-value-only)" = s ]
+	admin user revoke-role ann all
+	refused 'permission denied' as ann get secret
+	[ "$(as ann get app/a --print-value-only)" = 1 ]
+	admin role delete all
+	refused 'role name not found' admin role get all
+}
+
 a_lock_needs_its_prefix() {
 	as ann lock app/lock true
 	refused 'permission denied' as ann lock other true
@@ -77,6 +94,7 @@ users_and_tokens_survive_a_restart() {
 	token=$(token)
 	serve 2 auth
 	post auth/user/list '{}' "$token" | grep -oF '"many0' | wc -l | grep -x 2000
+	post auth/status '{}' "Bearer $token" | grep -F '"enabled":true'
 }
 
 another_prefix_has_its_own_users() {
@@ -114,7 +132,8 @@ a_lost_root_password_can_be_replaced() {
 	refused 'permission denied' as ann get secret
 }
 
-check authentication_needs_a_root_user a_role_limits_its_users a_lock_needs_its_prefix \
+check authentication_needs_a_root_user a_role_limits_its_users \
+	roles_add_up_until_one_is_revoked a_lock_needs_its_prefix \
 	every_part_of_a_request_is_checked a_lease_needs_all_its_keys elections_need_their_keys \
 	management_follows_etcd maintenance_needs_root a_revoked_watch_ends \
 	concurrent_changes_are_all_kept monitoring_needs_no_credentials \

@@ -12,7 +12,7 @@ import subprocess
 import time
 
 from lib import (DEBIAN, MIB, PATIENT, TRIXIE, Etcd, Member, directory, free_port, main, meanwhile,
-                 migrate, relay, rpc, run, start)
+                 migrate, relay, rpc, run, start, write)
 
 
 def small(release=TRIXIE, *flags, **more):
@@ -83,8 +83,14 @@ def mistakes_are_refused_before_etcd_is_asked():
         Member("Prefix = lock/\n").imports(url, status=1, says="Prefix must be")
         for words, says in ((("--limit", "1000T"), "MiB of RAM"), (("--limit", "big"), "'big'"),
                             (("--dest-key", "x"), "import takes no --dest-key"),
-                            (("--cacert", directory() + "/none"), "No such file")):
+                            (("--cacert", directory() + "/none"), "No such file"),
+                            (("--cacert", write("text")), "no certificate in PEM format"),
+                            (("--cert", write("text")), "and its key, or neither"),
+                            (("--dial-timeout", "soon"), "--dial-timeout must be a time"),
+                            (("--unknown",), "usage:"), (("surplus",), "usage:")):
             Member().imports(url, *words, status=1, says=says)
+        migrate("import", "--endpoints", url, status=1, says="--config is missing")
+        migrate("copy", "--endpoints", url, status=1, says="usage:")
         door.setblocking(False)
         try:
             door.accept()
@@ -101,6 +107,15 @@ def endpoints_that_do_not_answer_are_skipped():
         member.imports(silent, "--command-timeout", "100ms", status=1, says="timed out")
         member.imports(closed, status=1, says="no endpoint")
         member.imports(f"{closed},http://{etcd.url}/", says="Connection refused")
+
+
+def an_endpoint_may_be_a_unix_socket():
+    path = directory() + "/etcd"
+    small(also=f",unix://{path}")
+    member = Member()
+    member.imports("unix:///" + "x" * 200, status=1, says="File name too long")
+    member.imports("no-port", status=1, says="an endpoint is")
+    member.imports(f"unix://{path}", says="verified 41 keys")
 
 
 def writes_during_an_import_are_noticed():
@@ -276,6 +291,7 @@ main((every_kind_of_key_is_imported, a_long_key_raises_the_feature_level,
       an_empty_etcd_is_imported_once,
       a_page_that_is_too_large_is_read_in_parts, what_paxos_cannot_store_is_named,
       mistakes_are_refused_before_etcd_is_asked, endpoints_that_do_not_answer_are_skipped,
+      an_endpoint_may_be_a_unix_socket,
       writes_during_an_import_are_noticed, a_lease_may_end_during_an_import,
       damage_is_found_before_anything_is_written, an_interrupted_import_leaves_nothing,
       tls_is_verified_both_ways, authentication_is_not_dropped_silently,

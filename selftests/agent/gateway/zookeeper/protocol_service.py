@@ -114,10 +114,11 @@ def test_four_letter_words():
 
 
 def test_the_whitelist_replaces_the_usual_words():
-    gateway, = start(1, "FourLetterWords = conf, wchc")
+    gateway, = start(1, "FourLetterWords = conf, envi, wchc")
     assert "whitelist" in four_letters(gateway.port, "ruok")
     assert "Mode: leader" in four_letters(gateway.port, "srvr")
     assert "not supported" in four_letters(gateway.port, "wchc")
+    assert four_letters(gateway.port, "envi").startswith("Environment:\nzookeeper.version=3.8")
     equal(four_letters(gateway.port, "conf").split("\n"), [
         f"clientPort={gateway.port}", "secureClientPort=-1", "maxClientCnxns=0",
         "minSessionTimeout=1000", "maxSessionTimeout=900000", "serverId=1", "electionPort=7400",
