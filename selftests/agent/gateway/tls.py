@@ -177,6 +177,8 @@ def test_check_names_the_mistake():
     write("cut.pem", read("ca.pem", "other.pem")[:-100])
     write("foreign.crl", revocations("other"))
     write("empty", "")
+    write("bad.pem", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")
+    write("bad.crl", read("bad.pem").replace("CERTIFICATE", "X509 CRL"))
     assert check() == (0, "")
     for files, why in (
             ({"PrivateKey": "alice.key"}, "does not match"),
@@ -190,6 +192,10 @@ def test_check_names_the_mistake():
             ({"ClientCA": "cut.pem"}, "incomplete"),
             ({"ClientCA": "empty"}, "is empty"),
             ({"ClientCA": "."}, "not a regular file"),
+            ({"Certificate": "bad.pem"}, "cannot parse a certificate"),
+            ({"RevocationList": "bad.crl"}, "cannot parse the list"),
+            ({"RevocationList": "ca.pem"}, "no PEM block 'X509 CRL'"),
+            ({"RevocationList": "absent"}, "No such file"),
             ({"RevocationList": "foreign.crl"}, "'CN=other', is not in ClientCA")):
         status, words = check(**files)
         assert status == 1 and why in words, (files, words)

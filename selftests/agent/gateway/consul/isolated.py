@@ -6,6 +6,7 @@ import ctypes
 import http.client
 import os
 import re
+import resource
 import socket
 import ssl
 import subprocess
@@ -162,6 +163,25 @@ def test_checks_verify_servers_and_read_the_cas_only_when_they_change() -> None:
     assert bytes_read() - before < 2 * bundle.stat().st_size
     Path("other.pem").replace(bundle)
     reaches(gateway, good="critical", unknown="passing")
+
+
+def test_without_descriptors_clients_are_turned_away_or_wait() -> None:
+    gateway, = start(program=PROGRAM)
+    assert gateway.process
+    pid = gateway.process.pid
+    limits = resource.prlimit(pid, resource.RLIMIT_NOFILE)
+    spare = max(int(fd.name) for fd in Path(f"/proc/{pid}/fd").iterdir()
+                if fd.resolve() == Path("/dev/null"))
+    resource.prlimit(pid, resource.RLIMIT_NOFILE, (spare + 1, limits[1]))
+    waiting = cleanup.enter_context(socket.create_connection(("127.0.0.1", gateway.dns_port)))
+    dns.query.send_tcp(waiting, dns.message.make_query("node1.node.consul", "A"))
+    for _ in range(2):
+        with socket.create_connection(("127.0.0.1", gateway.port), PATIENCE) as client:
+            equal(client.recv(1), b"")
+    resource.prlimit(pid, resource.RLIMIT_NOFILE, limits)
+    assert gateway.alive()
+    waiting.settimeout(PATIENCE)
+    equal(str(dns.query.receive_tcp(waiting)[0].answer[0][0]), "127.0.0.1")
 
 
 main(globals(), isolated=True)
