@@ -243,7 +243,8 @@ static int name_request(const struct attempt *attempt, char *output, size_t size
 {
 	const char *url = text(attempt, "HTTP"), *host = strstr(url, "://"), *at;
 
-	host = host ? host + strlen("://") : url;
+	/* libcurl accepts a third slash. */
+	host = host ? host + 1 + strspn(host + 1, "/") : url;
 	at = memrchr(host, '@', strcspn(host, "/?#"));
 	snprintf(output, size, "HTTP %s %.*s%s", text(attempt, "Method"), (int)(host - url), url,
 		 at ? at + 1 : host);

@@ -103,6 +103,7 @@ def test_http_and_tcp_results() -> None:
         expect("passing", method, HTTP=f"{web.url}/201", Method=method, Body="hi",
                Header={"X-A": ["1", "2"]})
     expect("passing", "head", HTTP=f"{web.url}/200".replace("//", "//me:secret@"), Method="HEAD")
+    expect("passing", "slashes", HTTP=f"{web.url}/200".replace("//", "///me:secret@"))
     expect("passing", "typed", HTTP=f"{web.url}/200", Body="hi", Header={"content-type": ["a/b"]})
     expect("passing", "moved", HTTP=f"{web.url}/302?/200")
     expect("passing", "endless", HTTP=f"{web.url}/endless")
