@@ -32,7 +32,7 @@ $(B)/gateway/llhttp: $(call safe,$(addprefix selftests/agent/gateway/,llhttp tes
 $(call safe,selftests/kmod/fuzz/gateway): MORE_CFLAGS = -Iselftests/agent
 $(B)/fuzz/fuzz-gateway: $(call safe,selftests/kmod/fuzz/gateway $(GATEWAY_CLIENT) \
 	$(addprefix agent/gateway/,etcd/auth/cache etcd/auth/messages etcd/auth/ranges \
-		etcd/auth/token store/space)) $(GATEWAY_SAFE)
+		etcd/auth/password etcd/auth/token store/space worker)) $(GATEWAY_SAFE)
 $(B)/fuzz/fuzz-gateway: FUZZ_LIBS = $(ETCD_LIBS)
 FUZZ_MORE += gateway
 UNIT_TESTS += $(B)/fuzz/fuzz-gateway

@@ -3,13 +3,17 @@
  * What clients of etcd send, with some bytes changed: messages in protobuf and JSON, and
  * whole connections. What is accepted must stay the same when written and read again, and
  * no connection may leave anything behind. Also users and roles as they are stored, and
- * tokens, of which none that was changed may be accepted.
+ * tokens, of which none that was changed may be accepted. A hashedPassword must be accepted
+ * if, and only if, it is a bcrypt hash of a cost that the gateway can bear.
  */
+#include <regex.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#include "gateway/etcd/auth/password.h"
 #include "gateway/etcd/auth/token.h"
 #include "gateway/etcd/grpc/json.h"
 #include "gateway/etcd/grpc/protobuf.h"
@@ -71,11 +75,25 @@ static const char *read_one(const struct message *message, void *to,
 		      protobuf_read(message, to, bytes, arena);
 }
 
+static const struct message *choose_message(uint64_t number)
+{
+	static const struct message *const auth[] = {
+		&auth_empty_request, &auth_login_request, &auth_user_request,
+		&auth_user_add_request, &auth_user_password_request, &auth_user_grant_request,
+		&auth_user_revoke_request, &auth_role_request, &auth_role_add_request,
+		&auth_role_grant_request, &auth_role_revoke_request, &auth_status_response,
+		&auth_login_response, &auth_users_response, &auth_roles_response,
+		&auth_role_response,
+	};
+
+	number %= MESSAGES + sizeof(auth) / sizeof(*auth);
+	return number < MESSAGES ? draw_messages[number] : auth[number - MESSAGES];
+}
+
 static void try_message(uint64_t seed, bool json, const uint8_t *bytes,
 			size_t size)
 {
-	const struct message *message =
-		draw_messages[draw_number(&seed) % MESSAGES];
+	const struct message *message = choose_message(draw_number(&seed));
 	struct buffer texts[4] = { 0 };
 	struct arena *arena = arena_new(MEMORY);
 	void *one = arena_take(arena, message->size), *two;
@@ -162,6 +180,50 @@ static void try_auth(uint64_t seed, const uint8_t *bytes, size_t size)
 	arena_free(arena);
 }
 
+static bool is_bcrypt(const char *hash)
+{
+	static regex_t form;
+
+	if (!form.re_nsub &&
+	    regcomp(&form, "^\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./0-9A-Za-z]{53}$", REG_EXTENDED))
+		broken("cannot compile a pattern");
+	return !regexec(&form, hash, 0, NULL, 0);
+}
+
+static void try_hash(uint64_t seed, const uint8_t *bytes, size_t size)
+{
+	static const char costs[] = "0014590 \t+-x";
+	char hash[AUTH_HASH_LENGTH + 2], encoded[2 * sizeof(hash)];
+	struct buffer plain = { 0 }, text = { 0 };
+	struct auth_hashing hashing = { 0 };
+	const size_t few = size < 3 ? 0 : 3;
+	struct bytes copy;
+	bool accepted;
+
+	snprintf(hash, sizeof(hash), "$2%c$%c%c$%0*d", "abyx"[draw_number(&seed) % 4],
+		 costs[draw_number(&seed) % strlen(costs)], costs[draw_number(&seed) % strlen(costs)],
+		 seed % 8 ? 53 : 54, 0);
+	buffer_text(&plain, hash);
+	change(&plain, bytes, seed % 3 == 1 ? few : 0, 0);
+	sodium_bin2base64(encoded, sizeof(encoded), buffer_at(&plain), plain.length,
+			  sodium_base64_VARIANT_ORIGINAL);
+	buffer_text(&text, encoded);
+	change(&text, bytes, seed % 3 == 2 ? few : 0, 0);
+	copy = (struct bytes){ memcpy(malloc(text.length), buffer_at(&text), text.length),
+			       text.length };
+	accepted = !auth_password_import(&hashing, copy);
+	buffer_add(&plain, "", 1);
+	if (accepted && !is_bcrypt(hashing.hash))
+		broken("accepts a hashedPassword that is not one");
+	if (bytes_are(copy, encoded) && plain.length == AUTH_HASH_LENGTH + 1 &&
+	    is_bcrypt((const char *)buffer_at(&plain)) &&
+	    (!accepted || memcmp(hashing.hash, buffer_at(&plain), plain.length)))
+		broken("refuses or changes a valid hashedPassword");
+	free((void *)copy.at);
+	buffer_free(&plain);
+	buffer_free(&text);
+}
+
 static void add_http1(struct buffer *text)
 {
 	buffer_text(
@@ -241,6 +303,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	memcpy(&seed, bytes, sizeof(seed));
 	if (bytes[8] >= 224) {
 		try_auth(seed, bytes + 9, size - 9);
+		try_hash(seed, bytes + 9, size - 9);
 		return 0;
 	}
 	if (bytes[8] % 4 < 2) {

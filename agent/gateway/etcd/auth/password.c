@@ -2,6 +2,7 @@
 #include <crypt.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "common/base64.h"
@@ -24,14 +25,14 @@ enum auth_error auth_password_check(struct bytes password)
 
 enum auth_error auth_password_import(struct auth_hashing *hashing, struct bytes text)
 {
-	unsigned int cost;
+	char digits[3];
 	size_t length;
 	int end = 0;
 
 	if (!base64_decode(hashing->hash, AUTH_HASH_LENGTH, (const char *)text.at, text.length,
 			   NULL, &length, sodium_base64_VARIANT_ORIGINAL) ||
-	    sscanf(hashing->hash, "$2%*1[aby]$%2u$%*53[./0-9A-Za-z]%n", &cost, &end) != 1 ||
-	    end != AUTH_HASH_LENGTH || cost < 4 || cost > COST_MAX)
+	    sscanf(hashing->hash, "$2%*1[aby]$%2[0-9]$%*53[./0-9A-Za-z]%n", digits, &end) != 1 ||
+	    end != AUTH_HASH_LENGTH || atoi(digits) < 4 || atoi(digits) > COST_MAX)
 		return AUTH_BAD_HASH;
 	return AUTH_OK;
 }
