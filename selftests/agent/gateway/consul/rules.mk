@@ -6,13 +6,18 @@ $(B)/gateway/paxos-consul: $(CONSUL_SAFE)
 
 # In the way of selftests/kmod/fuzz, whose rules come first.
 CONSUL_FUZZ := selftests/agent/gateway/consul/fuzz
-FUZZ_MORE += consul filter
-UNIT_TESTS += $(B)/fuzz/fuzz-consul $(B)/fuzz/fuzz-filter
+FUZZ_MORE += consul filter probe
+UNIT_TESTS += $(B)/fuzz/fuzz-consul $(B)/fuzz/fuzz-filter $(B)/fuzz/fuzz-probe
 
 $(call safe,$(CONSUL_FUZZ)/%): BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
 $(B)/fuzz/fuzz-filter: $(call safe,$(CONSUL_FUZZ)/filter $(wildcard agent/gateway/consul/filter/*.c) \
 	$(addprefix agent/gateway/,arena-alone buffer consul/body pool))
 $(B)/fuzz/fuzz-filter: FUZZ_LIBS = -ljansson -lpcre2-8
+
+$(B)/fuzz/fuzz-probe: $(call safe,$(CONSUL_FUZZ)/probe agent/gateway/buffer \
+	$(filter-out %/main.c,$(CONSUL_PROBE_SOURCES)))
+$(B)/fuzz/fuzz-probe: FUZZ_LIBS = $(CONSUL_PROBE_LIBS) \
+	$(call wrap,curl_easy_getinfo curl_easy_setopt curl_multi_add_handle)
 
 # selftests/agent/lib adds the fake kernel and its clock. outside.c has the other stand-ins.
 CONSUL_WRAPS := sd_event_now sd_event_add_time sd_event_add_time_relative \
