@@ -234,6 +234,33 @@ static void another_version_is_refused(void **state)
 	free(bytes);
 }
 
+/* A recovered cluster may use those of the former one, up to the slot where they part. */
+static void another_cluster_or_group_is_refused(void **state)
+{
+	static struct agent agent = { .config = { .group = 7 } };
+	static struct snapshot snapshot = { .agent = &agent };
+	struct wal_recovery *recovery = &agent.wal.recovery;
+	struct place *place = *state;
+
+	agent.state.directory = place->directory;
+	write_one(place->directory, SLOT);
+	memcpy(agent.config.cluster, about.cluster, PAXOS_CLUSTER_SIZE);
+	assert_true(snapshot_newest(&snapshot, SLOT, &snapshot.content));
+	agent.config.group = 8;
+	assert_false(snapshot_newest(&snapshot, SLOT, &snapshot.content));
+	agent.config.group = 7;
+	agent.config.cluster[PAXOS_CLUSTER_SIZE - 1] ^= 1;
+	assert_false(snapshot_newest(&snapshot, SLOT, &snapshot.content));
+
+	recovery->time = htole64(about.time);
+	recovery->commit = htole64(SLOT);
+	assert_false(snapshot_newest(&snapshot, SLOT, &snapshot.content));
+	memcpy(recovery->former, about.cluster, PAXOS_CLUSTER_SIZE);
+	assert_true(snapshot_newest(&snapshot, SLOT, &snapshot.content));
+	recovery->commit = htole64(SLOT - 1);
+	assert_false(snapshot_newest(&snapshot, SLOT, &snapshot.content));
+}
+
 /* The name stands for a file that is on the disk as a whole. */
 static void without_its_end_it_has_no_name(void **state)
 {
@@ -406,6 +433,8 @@ int main(void)
 			blocks_of_another_file_or_order_are_refused, setup,
 			teardown),
 		cmocka_unit_test_setup_teardown(another_version_is_refused, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			another_cluster_or_group_is_refused, setup, teardown),
 		cmocka_unit_test_setup_teardown(without_its_end_it_has_no_name,
 						setup, teardown),
 		cmocka_unit_test_setup_teardown(
