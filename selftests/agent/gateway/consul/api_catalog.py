@@ -50,7 +50,7 @@ def test_filters() -> None:
         equal(list(gateway.ok("GET", filters.filtered(path, expression))), expected)
     register(gateway, "a", Check={"Name": "long", "Output": "a" * 60 + "b"})
     register(gateway, "a", Check={"Name": "longer", "Notes": "a" * 4000 + "\u0100" * 200})
-    for pattern in r"\w{4}\pL+$", "a(?i)(?i)":
+    for pattern in r"\w{4}\pL+$", "a(?i)(?i)", r"[^\x{2603}]$":
         equal(len(gateway.ok("GET", filters.filtered("health/node/a", f"Notes matches `{pattern}`"))), 1)
     wide = "".join(chr(0x1000 + 2 * i) for i in range(1000)) + "\u0100"
     for expression, status, why in (("Output matches `^(a|aa)+$`", 500, b"takes too long"),
