@@ -7,8 +7,6 @@
 #include <stdbool.h>
 #include "../../kmod/fuzz/input.h"
 
-#define COUNT(array)		(sizeof(array) / sizeof((array)[0]))
-#define PICK(in, array)		((array)[input_u8(in) % COUNT(array)])
 #define REQUIRE(condition)	((condition) ? (void)0 : trial_fail(__FILE__, __LINE__, #condition))
 
 extern char trial_path[];

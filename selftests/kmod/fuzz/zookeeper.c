@@ -153,7 +153,7 @@ static bool transmit(struct peer *peer, size_t most)
 }
 
 /* Connect with the session of @from, if that has one; or send a four-letter word. */
-static void dial(struct peer *peer, const struct peer *from, struct bytes *input)
+static void dial(struct peer *peer, const struct peer *from, struct input *input)
 {
 	static const char *const words[] = { "wchs", "stat", "cons", "dump" };
 	const unsigned int kind = choose(input, 64);
@@ -179,7 +179,7 @@ static void dial(struct peer *peer, const struct peer *from, struct bytes *input
 }
 
 /* An administrator can put any key there. */
-static void tamper(struct bytes *input)
+static void tamper(struct input *input)
 {
 	struct buffer key = { 0 }, value = { 0 };
 	struct paxos_request request;
@@ -197,7 +197,7 @@ static void tamper(struct bytes *input)
 	buffer_free(&value);
 }
 
-static void disturb(struct bytes *input)
+static void disturb(struct input *input)
 {
 	static const uint8_t commands[] = {
 		PAXOS_KV_CMD_TXN, PAXOS_KV_CMD_TXN, PAXOS_KV_CMD_GET, PAXOS_KV_CMD_WATCH,
@@ -215,7 +215,7 @@ static void disturb(struct bytes *input)
 		inject(FAULT_HOLD, commands[kind % sizeof(commands)], 1 + choose(input, 3));
 }
 
-static void step(struct bytes *input)
+static void step(struct input *input)
 {
 	struct peer *peer = &peers[choose(input, PEERS)];
 	const unsigned int action = choose(input, 64);
@@ -284,11 +284,11 @@ static void stop(void)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 {
-	struct bytes input = { bytes, size };
+	struct input input = { bytes, bytes + size };
 	struct peer *peer;
 
 	start();
-	while (input.length)
+	while (input.at < input.end)
 		step(&input);
 	settle();
 	for (peer = peers; peer < peers + PEERS; peer++) {

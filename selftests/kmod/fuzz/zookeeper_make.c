@@ -10,7 +10,7 @@ static void put_text(struct buffer *out, const char *text)
 }
 
 /* Few, so that requests meet. */
-static void put_path(struct buffer *out, struct bytes *input)
+static void put_path(struct buffer *out, struct input *input)
 {
 	static const char *const paths[] = {
 		"/a", "/a", "/a", "/b", "/b", "/a/b", "/a/b", "/a/b/c", "/", "/a/", "/a/0000000000",
@@ -20,7 +20,7 @@ static void put_path(struct buffer *out, struct bytes *input)
 	put_text(out, PICK(input, paths));
 }
 
-static void put_data(struct buffer *out, struct bytes *input)
+static void put_data(struct buffer *out, struct input *input)
 {
 	static const uint8_t data[40000] = "u:p";
 	static const int lengths[] = { 3, 3, 3, 3, 3, 3, 0, 0, -1, -1, 500, sizeof(data) };
@@ -29,7 +29,7 @@ static void put_data(struct buffer *out, struct bytes *input)
 	jute_put_bytes(out, (struct bytes){ length < 0 ? NULL : data, length < 0 ? 0 : length });
 }
 
-static void put_acl(struct buffer *out, struct bytes *input)
+static void put_acl(struct buffer *out, struct input *input)
 {
 	static const char *const ids[][2] = {
 		{ "world", "anyone" }, { "world", "anyone" }, { "world", "anyone" },
@@ -49,7 +49,7 @@ static void put_acl(struct buffer *out, struct bytes *input)
 	}
 }
 
-static void put_record(struct buffer *out, struct bytes *input, const struct verb *verb);
+static void put_record(struct buffer *out, struct input *input, const struct verb *verb);
 
 static bool is_step(const struct verb *multi, const struct verb *step)
 {
@@ -58,7 +58,7 @@ static bool is_step(const struct verb *multi, const struct verb *step)
 	return step->class == VERB_WRITE && step != multi && step->opcode != ZK_SET_ACL;
 }
 
-static void put_steps(struct buffer *out, struct bytes *input, const struct verb *multi)
+static void put_steps(struct buffer *out, struct input *input, const struct verb *multi)
 {
 	unsigned int n = choose(input, 6), i;
 
@@ -71,7 +71,7 @@ static void put_steps(struct buffer *out, struct bytes *input, const struct verb
 	jute_put_last_step(out);
 }
 
-static int32_t draw_number(struct bytes *input, const struct verb *verb)
+static int32_t draw_number(struct input *input, const struct verb *verb)
 {
 	static const int32_t versions[] = { -1, -1, -1, -1, 0, 0, 1, INT32_MAX };
 	static const int32_t modes[] = { 0, 0, 0, 0, 1, 1, 2, 3, 4, 5, 6, -1 };
@@ -82,7 +82,7 @@ static int32_t draw_number(struct bytes *input, const struct verb *verb)
 		       PICK(input, versions) : PICK(input, modes);
 }
 
-static void put_record(struct buffer *out, struct bytes *input, const struct verb *verb)
+static void put_record(struct buffer *out, struct input *input, const struct verb *verb)
 {
 	static const char *const schemes[] = { "digest", "digest", "digest", "ip", "x509" };
 	const char *field;
@@ -123,7 +123,7 @@ static void put_record(struct buffer *out, struct bytes *input, const struct ver
 	}
 }
 
-void make_request(struct buffer *out, struct bytes *input, int32_t xid)
+void make_request(struct buffer *out, struct input *input, int32_t xid)
 {
 	/* The first ones twice as often: the last ones end the connection. */
 	const struct verb *verb = &verbs[choose(input, 2 * VERBS - 5) % VERBS];
@@ -136,7 +136,7 @@ void make_request(struct buffer *out, struct bytes *input, int32_t xid)
 	jute_set_int(out, start, out->length - start - sizeof(uint32_t));
 }
 
-void make_record(struct buffer *key, struct buffer *value, struct bytes *input)
+void make_record(struct buffer *key, struct buffer *value, struct input *input)
 {
 	static const char *const paths[] = { "/a", "/a", "/b", "/a/b", "/zookeeper" };
 	const char *name = PICK(input, paths);

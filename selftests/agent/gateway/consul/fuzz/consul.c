@@ -174,7 +174,7 @@ static void dial(struct peer *peer)
 	peer->fd = pair[1];
 }
 
-static void ask(struct peer *peer, struct bytes *input)
+static void ask(struct peer *peer, struct input *input)
 {
 	struct buffer request = { 0 };
 	bool head;
@@ -201,7 +201,7 @@ static void ask(struct peer *peer, struct bytes *input)
 }
 
 /* A mutant of one record, under its own key or another one; or its deletion. */
-static void tamper(struct bytes *input)
+static void tamper(struct input *input)
 {
 	const struct record *record = choose_record(input, "");
 	struct buffer key = { 0 }, value = { 0 };
@@ -224,7 +224,7 @@ static void tamper(struct bytes *input)
 	buffer_free(&value);
 }
 
-static void register_natively(struct bytes *input)
+static void register_natively(struct input *input)
 {
 	struct buffer key = { 0 }, address = { 0 };
 
@@ -236,7 +236,7 @@ static void register_natively(struct bytes *input)
 	buffer_free(&address);
 }
 
-static void step(struct bytes *input)
+static void step(struct input *input)
 {
 	static const unsigned int waits[] = { 100, 1000, 6000, 25000, 100000, 2 * NODE_TIMEOUT_MS };
 	struct peer *peer = &peers[choose(input, PEERS)];
@@ -373,7 +373,7 @@ static void fill_store(struct peer *peer)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 {
-	struct bytes input = { bytes, size };
+	struct input input = { bytes, bytes + size };
 	const struct record *record;
 	struct peer *peer;
 
@@ -382,7 +382,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 		empty_store();
 	}
 	fill_store(peers);
-	while (input.length)
+	while (input.at < input.end)
 		step(&input);
 	host_heal();
 	settle();

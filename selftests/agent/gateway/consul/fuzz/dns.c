@@ -12,7 +12,7 @@ static void add_u16(struct buffer *out, uint16_t number)
 	buffer_add(out, (uint8_t []){ number >> 8, number }, 2);
 }
 
-static void add_name(struct buffer *out, struct bytes *input)
+static void add_name(struct buffer *out, struct input *input)
 {
 	struct buffer text = { 0 };
 	const char *at;
@@ -29,7 +29,7 @@ static void add_name(struct buffer *out, struct bytes *input)
 	buffer_free(&text);
 }
 
-static void make_query(struct buffer *out, struct bytes *input)
+static void make_query(struct buffer *out, struct input *input)
 {
 	static const uint16_t types[] = {
 		LDNS_RR_TYPE_A, LDNS_RR_TYPE_SRV, LDNS_RR_TYPE_ANY, LDNS_RR_TYPE_AAAA,
@@ -69,7 +69,7 @@ static size_t ask_udp(const struct buffer *query, uint8_t *response)
 	return length;
 }
 
-static size_t ask_tcp(const struct buffer *query, uint8_t *response, struct bytes *input)
+static size_t ask_tcp(const struct buffer *query, uint8_t *response, struct input *input)
 {
 	const int fd = outside_dial_dns();
 	struct buffer out = { 0 };
@@ -111,7 +111,7 @@ static void check_response(const struct buffer *query, const uint8_t *response, 
 	ldns_pkt_free(packet);
 }
 
-void ask_dns(struct bytes *input)
+void ask_dns(struct input *input)
 {
 	static uint8_t response[DNS_RESPONSE_MOST];
 	const bool tcp = rarely(input, 8);

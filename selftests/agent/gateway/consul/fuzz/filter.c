@@ -10,7 +10,7 @@
 #include "gateway/consul/filter.h"
 #include "gateway/consul/request.h"
 #include "gateway/refusal.h"
-#include "../../../../kmod/fuzz/choose.h"
+#include "../../../../kmod/fuzz/text.h"
 
 #define HEALTH	  "/v1/health/service/"
 #define WORK_MOST 64000000	/* instructions, to parse one filter or to judge one item */
@@ -51,7 +51,7 @@ static void put(struct buffer *out, const char *format, ...)
 	buffer_text(out, text);
 }
 
-static const char *word(struct bytes *input)
+static const char *word(struct input *input)
 {
 	static const char *const words[] = {
 		"a", "ab", "", "b", "10.0.0.1/8", "A", "a b", "\"a\\", "\a\b\f\n\r\t\v", "a`", "(a|b)*",
@@ -61,7 +61,7 @@ static const char *word(struct bytes *input)
 	return PICK(input, words);
 }
 
-static json_t *make_item(struct bytes *input)
+static json_t *make_item(struct input *input)
 {
 	json_t *tags = json_array(), *checks = json_array();
 	unsigned int i;
@@ -86,7 +86,7 @@ static json_t *make_item(struct bytes *input)
 }
 
 /* One character, in any of its spellings. Returns its length. */
-static size_t put_character(struct buffer *out, struct bytes *input, const uint8_t *at)
+static size_t put_character(struct buffer *out, struct input *input, const uint8_t *at)
 {
 	static const char controls[] = "\a\b\f\n\r\t\v\\\"", letters[] = "abfnrtv\\\"";
 	const size_t length = *at < 0x80 ? 1 : *at < 0xe0 ? 2 : *at < 0xf0 ? 3 : 4;
@@ -108,7 +108,7 @@ static size_t put_character(struct buffer *out, struct bytes *input, const uint8
 	return length;
 }
 
-static void put_value(struct buffer *out, struct bytes *input, const char *text)
+static void put_value(struct buffer *out, struct input *input, const char *text)
 {
 	const unsigned int form = choose(input, 3);
 
@@ -126,7 +126,7 @@ static void put_value(struct buffer *out, struct bytes *input, const char *text)
 
 enum test { EQUALS, IS_EMPTY, CONTAINS, IS_IN, MATCHES, TESTS };
 
-static void put_test(struct buffer *out, struct bytes *input, const char *selector, enum test test,
+static void put_test(struct buffer *out, struct input *input, const char *selector, enum test test,
 		     bool negated, const char *value)
 {
 	const char *not = negated ? "not " : "";
@@ -158,7 +158,7 @@ static bool text_passes(const char *text, enum test test, const char *value)
 }
 
 /* This and the next three functions return whether what they have written holds. */
-static bool write_test(struct buffer *out, struct bytes *input)
+static bool write_test(struct buffer *out, struct input *input)
 {
 	static const char *const metas[] = { "Service.Meta.k", "Service[\"Meta\"][`k`]" };
 	static const char *const flags[] = { "false", "true", "F", "T", "0", "1" };
@@ -198,9 +198,9 @@ static bool write_test(struct buffer *out, struct bytes *input)
 	}
 }
 
-static bool write_or(struct buffer *out, struct bytes *input);
+static bool write_or(struct buffer *out, struct input *input);
 
-static bool write_unary(struct buffer *out, struct bytes *input)
+static bool write_unary(struct buffer *out, struct input *input)
 {
 	const unsigned int form = out->length < 1000 ? choose(input, 8) : 0;
 	bool holds;
@@ -213,7 +213,7 @@ static bool write_unary(struct buffer *out, struct bytes *input)
 	return holds;
 }
 
-static bool write_and(struct buffer *out, struct bytes *input)
+static bool write_and(struct buffer *out, struct input *input)
 {
 	bool holds = write_unary(out, input);
 
@@ -224,7 +224,7 @@ static bool write_and(struct buffer *out, struct bytes *input)
 	return holds;
 }
 
-static bool write_or(struct buffer *out, struct bytes *input)
+static bool write_or(struct buffer *out, struct input *input)
 {
 	bool holds = write_and(out, input);
 
@@ -259,7 +259,7 @@ static int judge(struct buffer *text, const char *route, const json_t *json)
 	return fault.code ? -1 : accepts;
 }
 
-static void write_pattern(struct buffer *out, struct bytes *input)
+static void write_pattern(struct buffer *out, struct input *input)
 {
 	static const char *const parts[] = {
 		"a", ".", "*", "+", "?", "|", "(", ")", "(a|aa)", "(.*)", "{2}", "{99}", "{3,9000}", "^",
@@ -274,7 +274,7 @@ static void write_pattern(struct buffer *out, struct bytes *input)
 	buffer_text(out, "`");
 }
 
-static void spoil(struct buffer *text, struct bytes *input)
+static void spoil(struct buffer *text, struct input *input)
 {
 	static const char *const parts[] = {
 		"(", "not ", "not (", "a in Service.Tags or ", "Service.ID matches `a{9}` and ", ".k",
@@ -308,7 +308,7 @@ static void spoil(struct buffer *text, struct bytes *input)
 	*text = out;
 }
 
-static void try_spoiled(struct buffer *text, struct bytes *input, json_t *json)
+static void try_spoiled(struct buffer *text, struct input *input, json_t *json)
 {
 	static const char *const routes[] = {
 		"/v1/agent/services", "/v1/agent/checks", "/v1/catalog/nodes", "/v1/catalog/services",
@@ -341,14 +341,14 @@ static void try_spoiled(struct buffer *text, struct bytes *input, json_t *json)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 {
-	struct bytes input = { bytes, size };
+	struct input input = { bytes, bytes + size };
 	json_t *json = make_item(&input);
 	struct buffer text = { 0 };
 	const bool holds = write_or(&text, &input);
 	unsigned int i;
 
 	must(judge(&text, HEALTH, json) == holds, "a filter gives the wrong result");
-	for (i = 0; i < 3 && input.length; i++)
+	for (i = 0; i < 3 && input.at < input.end; i++)
 		try_spoiled(&text, &input, json);
 	buffer_free(&text);
 	json_decref(json);

@@ -77,7 +77,7 @@ uint64_t host_revision(void)
 	return fake.replicas[0].store.applied;
 }
 
-void host_disturb(struct bytes *input)
+void host_disturb(struct input *input)
 {
 	static const uint8_t commands[] = {
 		PAXOS_KV_CMD_TXN, PAXOS_KV_CMD_TXN, PAXOS_KV_CMD_GET, PAXOS_KV_CMD_WATCH,

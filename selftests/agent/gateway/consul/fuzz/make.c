@@ -159,7 +159,7 @@ static void add_number(struct buffer *out, const char *format, uint64_t number)
 	buffer_add(out, text, snprintf(text, sizeof(text), format, number));
 }
 
-const struct record *choose_record(struct bytes *input, const char *prefix)
+const struct record *choose_record(struct input *input, const char *prefix)
 {
 	const struct record *record;
 	unsigned int n = 0;
@@ -174,7 +174,7 @@ const struct record *choose_record(struct bytes *input, const char *prefix)
 }
 
 /* Bytes of the input, a text near one of the limits, or an odd one. */
-static void add_anything(struct buffer *out, struct bytes *input)
+static void add_anything(struct buffer *out, struct input *input)
 {
 	static const size_t lengths[] = { 63, 128, 240, 255, 512, 1016, 2048, 4088, 9000, 33000 };
 	const unsigned int kind = choose(input, 4);
@@ -193,7 +193,7 @@ static void add_anything(struct buffer *out, struct bytes *input)
 	}
 }
 
-static void expand(struct buffer *out, struct bytes *input, struct bytes name)
+static void expand(struct buffer *out, struct input *input, struct bytes name)
 {
 	const struct rule *rule = rules;
 	const struct record *session;
@@ -216,7 +216,7 @@ static void expand(struct buffer *out, struct bytes *input, struct bytes name)
 	}
 }
 
-void make_text(struct buffer *out, struct bytes *input, const char *form)
+void make_text(struct buffer *out, struct input *input, const char *form)
 {
 	size_t n;
 
@@ -235,7 +235,7 @@ void make_text(struct buffer *out, struct bytes *input, const char *form)
 }
 
 /* A new reference to @json with one change, or NULL to leave it out. */
-static json_t *mutate(struct bytes *input, const json_t *json)
+static json_t *mutate(struct input *input, const json_t *json)
 {
 	static const char *const values[] = {
 		"null", "<flag>", "<number>", "<odd>", "'<odd>'", "'<node>'", "'<service>'",
@@ -266,7 +266,7 @@ static json_t *mutate(struct bytes *input, const json_t *json)
 	return copy;
 }
 
-void make_mutant(struct buffer *out, struct bytes *input, const json_t *json)
+void make_mutant(struct buffer *out, struct input *input, const json_t *json)
 {
 	json_t *mutant = mutate(input, json);
 	char *text = json_dumps(mutant, JSON_ENCODE_ANY | JSON_COMPACT);
@@ -276,7 +276,7 @@ void make_mutant(struct buffer *out, struct bytes *input, const json_t *json)
 	json_decref(mutant);
 }
 
-void make_json(struct buffer *out, struct bytes *input, const char *form)
+void make_json(struct buffer *out, struct input *input, const char *form)
 {
 	json_t *json;
 
@@ -292,7 +292,7 @@ void make_json(struct buffer *out, struct bytes *input, const char *form)
 }
 
 /* Escaped, so that it cannot end its line. */
-static void add_escaped(struct buffer *out, struct bytes *input, const char *form, uint8_t least)
+static void add_escaped(struct buffer *out, struct input *input, const char *form, uint8_t least)
 {
 	struct buffer text = { 0 };
 	const uint8_t *at;
@@ -306,7 +306,7 @@ static void add_escaped(struct buffer *out, struct bytes *input, const char *for
 	buffer_free(&text);
 }
 
-static void add_body(struct buffer *out, struct bytes *input, struct buffer *body)
+static void add_body(struct buffer *out, struct input *input, struct buffer *body)
 {
 	size_t n;
 
@@ -325,7 +325,7 @@ static void add_body(struct buffer *out, struct bytes *input, struct buffer *bod
 	} while (n);
 }
 
-static void add_request(struct buffer *out, struct bytes *input, const struct endpoint *endpoint)
+static void add_request(struct buffer *out, struct input *input, const struct endpoint *endpoint)
 {
 	struct buffer body = { 0 };
 	size_t before;
@@ -347,7 +347,7 @@ static void add_request(struct buffer *out, struct bytes *input, const struct en
 	buffer_free(&body);
 }
 
-void make_request(struct buffer *out, struct bytes *input)
+void make_request(struct buffer *out, struct input *input)
 {
 	add_request(out, input, &PICK(input, endpoints));
 }
@@ -356,7 +356,7 @@ bool make_basic(struct buffer *out, unsigned int i)
 {
 	if (i == sizeof(basics) / sizeof(*basics))
 		return false;
-	add_request(out, &(struct bytes){ 0 }, &basics[i]);
+	add_request(out, &(struct input){ 0 }, &basics[i]);
 	return true;
 }
 

@@ -141,7 +141,7 @@ int __wrap_broker_send(const struct broker_request *request)
 	return pair[1];
 }
 
-void outside_probe(struct bytes *input)
+void outside_probe(struct input *input)
 {
 	static struct probe_order order;
 	struct probe_result result = { .verdict = choose(input, 4) };
