@@ -39,7 +39,8 @@ fence() {
 }
 # signal SIGNAL I
 signal() { kill "-$1" "$(<"$work/pid-$2")"; }
-has_ended() { ! grep -qs '^State:.[^Z]' "/proc/$(<"$work/pid-$1")/status"; }
+# Its sockets stay bound until the last thread has ended.
+has_ended() { ! grep -qs '^State:.[^Z]' "/proc/$(<"$work/pid-$1")"/task/*/status; }
 # has_logged I PATTERN
 has_logged() { grep "$2" "$PAXOS_RUN/fence-$1.log" >&2; }
 
