@@ -245,7 +245,7 @@ static int weigh_item(pcre2_callout_enumerate_block *block, void *context)
 	test->widest = MAX(test->widest, length);
 	/* The braces of \x{2603} hold no count. */
 	for (i = 1; i < length; i++)
-		if (item[i] == '{' && (i < 2 || strncmp(item + i - 2, "\\x", 2)))
+		if (item[i] == '{' && (i == 1 || strncmp(item + i - 2, "\\x", 2)))
 			test->reach = MAX(test->reach, strtoul(item + i + 1, NULL, 10));
 	return length >= 2 && (!strncmp(item, "\\X", 2) || !strncmp(item, "(*", 2));
 }
