@@ -20,7 +20,7 @@
 #include "gateway/privsep/paths.h"
 #include "gateway/store/group.h"
 #include "gateway/store/scope.h"
-#include "../../../kmod/fuzz/choose.h"
+#include "../../../kmod/fuzz/text.h"
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
@@ -334,14 +334,14 @@ static void finish(struct ask *ask)
 }
 
 /* At times with high bits, which a narrower type would lose. */
-static uint64_t make_number(struct bytes *input, unsigned int below)
+static uint64_t make_number(struct input *input, unsigned int below)
 {
 	const uint64_t low = choose(input, below);
 
 	return rarely(input, 8) ? low + (1ULL << choose(input, 64)) : low;
 }
 
-static void make_bytes(struct buffer *out, struct bytes *input)
+static void make_bytes(struct buffer *out, struct input *input)
 {
 	static const char *const parts[] = {
 		"a.json", "notes", "directory.json", "fifo.json", "link.json", "../secret.json",
@@ -405,7 +405,7 @@ static int model_refusal(uint64_t op)
 	return n < AT_A_TIME ? 0 : EAGAIN;
 }
 
-static void begin(struct ask *ask, struct bytes *input)
+static void begin(struct ask *ask, struct input *input)
 {
 	const unsigned int descriptors = rarely(input, 16) ? choose(input, 3) : 1;
 	const int type = rarely(input, 16) ? SOCK_STREAM : SOCK_SEQPACKET;
@@ -442,7 +442,7 @@ static void cancel(struct ask *ask)
 	broker_serve(channel[1]);
 }
 
-static void configure(struct bytes *input)
+static void configure(struct input *input)
 {
 	if (!*files->path) {
 		make_files();
@@ -461,14 +461,14 @@ static void configure(struct bytes *input)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 {
-	struct bytes input = { bytes, size };
+	struct input input = { bytes, bytes + size };
 	unsigned int descriptors, others, steps;
 	struct ask *ask;
 
 	configure(&input);
 	descriptors = entries("/proc/self/fd");
 	others = entries(work) - 2;
-	for (steps = 0; steps < 32 && input.length; steps++) {
+	for (steps = 0; steps < 32 && input.at < input.end; steps++) {
 		ask = &PICK(&input, asks);
 		if (!ask->task)
 			begin(ask, &input);

@@ -10,7 +10,7 @@
 #include <stdarg.h>
 #include <sys/param.h>
 #include "gateway/consul/probe/attempt.h"
-#include "../../../../kmod/fuzz/choose.h"
+#include "../../../../kmod/fuzz/text.h"
 
 #define PASSWORD "s3cret"
 #define FRAME	 5
@@ -82,7 +82,7 @@ CURLMcode __wrap_curl_multi_add_handle(CURLM *multi, CURL *easy)
 }
 
 /* At times so many that a limit is near. */
-static void add_padding(struct buffer *out, struct bytes *input)
+static void add_padding(struct buffer *out, struct input *input)
 {
 	static const size_t lengths[] = { 128, 256, PROBE_SERVICE_MOST, 1000, PROBE_OUTPUT_MOST };
 	size_t n;
@@ -95,7 +95,7 @@ static void add_padding(struct buffer *out, struct bytes *input)
 	buffer_added(out, n);
 }
 
-static json_t *make_text(struct bytes *input, const char *start)
+static json_t *make_text(struct input *input, const char *start)
 {
 	static const char *const parts[] = {
 		"a.invalid", "me:" PASSWORD "@", "/", ":80", "[::1]", "@", "?", "#", "://", "%2f",
@@ -115,7 +115,7 @@ static json_t *make_text(struct bytes *input, const char *start)
 	return json;
 }
 
-static json_t *make_value(struct bytes *input)
+static json_t *make_value(struct input *input)
 {
 	static const json_int_t numbers[] = { 0, -1, 1000000, LLONG_MAX, LLONG_MIN };
 
@@ -132,7 +132,7 @@ static json_t *make_value(struct bytes *input)
 }
 
 /* Returns the length of its definition. */
-static size_t make_order(struct probe_order *order, struct bytes *input)
+static size_t make_order(struct probe_order *order, struct input *input)
 {
 	static const char *const kinds[][2] = {
 		{ "HTTP", "http://" }, { "HTTP", "HTTPS://" }, { "GRPC", "a.invalid:1/" },
@@ -174,7 +174,7 @@ static size_t give(curl_write_callback take, void *context, struct buffer *text,
 	return taken;
 }
 
-static void give_body(struct buffer *body, struct bytes *input)
+static void give_body(struct buffer *body, struct input *input)
 {
 	const size_t length = body->length, first = choose(input, 16);
 
@@ -182,7 +182,7 @@ static void give_body(struct buffer *body, struct bytes *input)
 	     MIN(length, PROBE_OUTPUT_MOST), "a body is not taken up to its limit");
 }
 
-static void give_field(const char *start, struct bytes *input)
+static void give_field(const char *start, struct input *input)
 {
 	struct buffer line = { 0 };
 	size_t length;
@@ -214,7 +214,7 @@ static void check_request(const char *target)
 }
 
 /* These two return the verdict that is due, or -1 if the answer leaves it open. */
-static int answer_grpc(struct bytes *input)
+static int answer_grpc(struct input *input)
 {
 	static const char *const fields[] = {
 		"grpc-status: 0\r\n", "grpc-status: 14\r\n", "grpc-status: 01\r\n",
@@ -238,7 +238,7 @@ static int answer_grpc(struct bytes *input)
 	return spoiled ? -1 : !field && status == 1 ? PROBE_PASSING : PROBE_CRITICAL;
 }
 
-static int answer_http(struct bytes *input, CURLcode code)
+static int answer_http(struct input *input, CURLcode code)
 {
 	static const long statuses[] = { 200, 299, 429, 0, 199, 300, 404, 500 };
 	const struct bytes raw = verbatim(input, sizeof(PASSWORD) - 1);
@@ -273,7 +273,7 @@ static const char *text_of(const json_t *definition, const char *name)
 	return json_string_value(json_object_get(definition, name)) ?: "";
 }
 
-static void run(const struct probe_order *order, const json_t *definition, struct bytes *input)
+static void run(const struct probe_order *order, const json_t *definition, struct input *input)
 {
 	static const CURLcode codes[] = {
 		CURLE_COULDNT_CONNECT, CURLE_OPERATION_TIMEDOUT, CURLE_RECV_ERROR, CURLE_WRITE_ERROR,
@@ -308,7 +308,7 @@ static void run(const struct probe_order *order, const json_t *definition, struc
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 {
 	static struct probe_order order;
-	struct bytes input = { bytes, size };
+	struct input input = { bytes, bytes + size };
 	const size_t length = make_order(&order, &input);
 	json_t *definition = json_loadb(order.definition, length, 0, NULL);
 
