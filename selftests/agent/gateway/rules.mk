@@ -33,7 +33,12 @@ $(call safe,selftests/kmod/fuzz/gateway): MORE_CFLAGS = -Iselftests/agent
 $(B)/fuzz/fuzz-gateway: $(call safe,selftests/kmod/fuzz/gateway $(GATEWAY_CLIENT) \
 	$(addprefix agent/gateway/,etcd/auth/cache etcd/auth/messages etcd/auth/ranges \
 		etcd/auth/password etcd/auth/token store/space worker)) $(GATEWAY_SAFE)
-$(B)/fuzz/fuzz-gateway: FUZZ_LIBS = $(ETCD_LIBS)
+$(call safe,selftests/agent/gateway/fuzz_migrate): MORE_CFLAGS = -Iagent/paxosd \
+	$(CORE_INCLUDES) -Wno-unused-parameter
+$(B)/fuzz/fuzz-gateway: $(KV_SAFE) $(call safe,selftests/agent/gateway/fuzz_migrate \
+	$(addprefix agent/gateway/etcd/migrate/,image import scan users view) \
+	$(filter agent/paxosd/% kmod/core/%,$(MIGRATE_SOURCES)))
+$(B)/fuzz/fuzz-gateway: FUZZ_LIBS = $(ETCD_LIBS) -lisal $(call wrap,calloc errx free malloc warnx)
 FUZZ_MORE += gateway
 UNIT_TESTS += $(B)/fuzz/fuzz-gateway
 

@@ -19,6 +19,7 @@
 #include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/client.h"
 #include "gateway/draw.h"
+#include "gateway/fuzz_migrate.h"
 
 #define MESSAGES 23
 #define MEMORY	 (256 << 20)
@@ -304,6 +305,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	if (bytes[8] >= 224) {
 		try_auth(seed, bytes + 9, size - 9);
 		try_hash(seed, bytes + 9, size - 9);
+		return 0;
+	}
+	if (bytes[8] >= 208) {
+		fuzz_migrate(bytes + 9, size - 9);
 		return 0;
 	}
 	if (bytes[8] % 4 < 2) {

@@ -99,7 +99,7 @@ void image_write(int fd, const struct view *source, struct api_key_value **pairs
 	store.large = true;
 	for (i = 0; i < source->n_leases; i++)
 		kv_lease_add(&store, space_lease(source->leases[i].id),
-			     source->leases[i].ttl * 1000, store.applied);
+			     (u64)source->leases[i].ttl * 1000, store.applied);
 	add_keys(&store, pairs, n, prefix);
 	show("writing the snapshot");
 	if (snapshot_begin(&writer, fd, &about, checkpoint, length) ||

@@ -74,6 +74,8 @@ static const struct api_key_value *scan_next(struct view *view)
 		return NULL;
 	}
 	pair = (const struct api_key_value *)scan->page->kvs.items + scan->at++;
+	if (!pair->key.length)
+		errx(EXIT_FAILURE, "%s returned an empty key", view->name);
 	scan->read++;
 	if (scan->at == scan->page->kvs.n)
 		go_after(scan, pair->key);
@@ -164,7 +166,7 @@ struct api_key_value **scan_all(struct scan *scan, size_t *n,
 				void *context)
 {
 	struct view *view = &scan->view;
-	struct api_key_value **pairs = needed(calloc(view->count + 1, sizeof(*pairs)));
+	struct api_key_value **pairs = needed(calloc((size_t)view->count + 1, sizeof(*pairs)));
 	const struct api_key_value *pair;
 
 	show_phase("reading keys");
