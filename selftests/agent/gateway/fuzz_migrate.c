@@ -18,7 +18,7 @@
 #include "gateway/etcd/migrate/target.h"
 #include "gateway/store/space.h"
 #include "progress.h"
-#include "../../kmod/fuzz/choose.h"
+#include "../../kmod/fuzz/text.h"
 
 #define PREFIX	 "etcd/"
 #define KEYS	 24
@@ -236,7 +236,7 @@ void target_restore(const char *config, int fd)
 	longjmp(end, RESTORED);
 }
 
-static void make_pair(size_t i, struct bytes *input)
+static void make_pair(size_t i, struct input *input)
 {
 	static const size_t lengths[] = { KV_KEY_MAX, KV_KEY_MAX + 1, KV_LONG_KEY_MAX };
 	struct api_key_value *pair = &etcd.pairs[i];
@@ -254,7 +254,7 @@ static void make_pair(size_t i, struct bytes *input)
 	pair->lease = choose(input, 2) ? PICK(input, etcd.leases).id : 0;
 }
 
-static void make_etcd(struct bytes *input)
+static void make_etcd(struct input *input)
 {
 	static const int64_t ttls[] = { 1, 0, 60, INT32_MAX, TTL_MOST };
 	size_t i;
@@ -280,7 +280,7 @@ static void make_etcd(struct bytes *input)
 		make_pair(i, input);
 }
 
-static void spoil_etcd(struct bytes *input)
+static void spoil_etcd(struct input *input)
 {
 	static const int64_t values[] = { 0, 1, 2, 8, -1, -2, INT64_MAX, INT64_MIN };
 	struct api_key_value *pair = &etcd.pairs[choose(input, etcd.n_pairs ?: 1)];
@@ -325,7 +325,7 @@ static void import(void)
 
 void fuzz_migrate(const uint8_t *bytes, size_t size)
 {
-	struct bytes input = { bytes, size };
+	struct input input = { bytes, bytes + size };
 	FILE *const output = stdout;
 	unsigned int faults = choose(&input, 4);
 	size_t length;

@@ -202,8 +202,8 @@ static void try_hash(uint64_t seed, const uint8_t *bytes, size_t size)
 	bool accepted;
 
 	snprintf(hash, sizeof(hash), "$2%c$%c%c$%0*d", "abyx"[draw_number(&seed) % 4],
-		 costs[draw_number(&seed) % strlen(costs)], costs[draw_number(&seed) % strlen(costs)],
-		 seed % 8 ? 53 : 54, 0);
+		 costs[draw_number(&seed) % strlen(costs)],
+		 costs[draw_number(&seed) % strlen(costs)], seed % 8 ? 53 : 54, 0);
 	buffer_text(&plain, hash);
 	change(&plain, bytes, seed % 3 == 1 ? few : 0, 0);
 	sodium_bin2base64(encoded, sizeof(encoded), buffer_at(&plain), plain.length,

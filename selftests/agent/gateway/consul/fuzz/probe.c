@@ -276,7 +276,8 @@ static const char *text_of(const json_t *definition, const char *name)
 static void run(const struct probe_order *order, const json_t *definition, struct input *input)
 {
 	static const CURLcode codes[] = {
-		CURLE_COULDNT_CONNECT, CURLE_OPERATION_TIMEDOUT, CURLE_RECV_ERROR, CURLE_WRITE_ERROR,
+		CURLE_COULDNT_CONNECT, CURLE_OPERATION_TIMEDOUT, CURLE_RECV_ERROR,
+		CURLE_WRITE_ERROR,
 	};
 	const CURLcode code = rarely(input, 4) ? PICK(input, codes) : CURLE_OK;
 	const char *url = text_of(definition, "HTTP"), *password = strstr(url, PASSWORD);
