@@ -152,30 +152,47 @@ struct bundle *hub_keep(void)
 }
 
 static void ask_now(void);
+static void catch_up(struct watcher *watcher);
+
+static void retry(struct watcher *watcher)
+{
+	for (; watcher; watcher = watcher->next)
+		if (watcher->state == WATCHER_WRONG)
+			catch_up(watcher);
+}
 
 static int on_timer(sd_event_source *source, uint64_t usec, void *context)
 {
 	(void)source, (void)usec, (void)context;
-	if (hub.state == HUB_RESTS)
+	if (hub.state == HUB_RESTS) {
 		ask_now();
+	} else if (hub.state == HUB_RUNS) {
+		retry(hub.joined);
+		retry(hub.due);
+	}
 	return 0;
+}
+
+static void retry_later(void)
+{
+	uint64_t now;
+
+	if (!hub.timer) {
+		sd_event_add_time_relative(hub.gateway->event, &hub.timer,
+					   CLOCK_MONOTONIC, AGAIN_US, 0,
+					   on_timer, NULL);
+	} else if (sd_event_source_get_enabled(hub.timer, NULL) <= 0) {
+		sd_event_now(hub.gateway->event, CLOCK_MONOTONIC, &now);
+		sd_event_source_set_time(hub.timer, now + AGAIN_US);
+		sd_event_source_set_enabled(hub.timer, SD_EVENT_ONESHOT);
+	}
 }
 
 static void rest(void)
 {
-	uint64_t now;
-
 	pull_end(&hub.pull);
 	hub.state = HUB_RESTS;
-	if (hub.timer) {
-		sd_event_now(hub.gateway->event, CLOCK_MONOTONIC, &now);
-		sd_event_source_set_time(hub.timer, now + AGAIN_US);
-		sd_event_source_set_enabled(hub.timer, SD_EVENT_ONESHOT);
-	} else {
-		sd_event_add_time_relative(hub.gateway->event, &hub.timer,
-					   CLOCK_MONOTONIC, AGAIN_US, 0,
-					   on_timer, NULL);
-	}
+	retry_later();
 }
 
 static void watch(void)
@@ -216,10 +233,13 @@ static void caught(struct pull *pull, int error, const struct change *changes,
 		return;
 	}
 	if (fatal(error)) {
-		/* It goes on when the hub begins anew. */
 		pull_end(pull);
 		watcher->state = WATCHER_WRONG;
-		rest();
+		/* What one watcher needs must not hold up the others. */
+		if (error == -ENOMEM)
+			retry_later();
+		else
+			rest();
 		return;
 	}
 	if (!error && !pull->sub && pull->next >= hub.until) {

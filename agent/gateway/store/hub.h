@@ -16,7 +16,7 @@ enum watcher_state {
 	WATCHER_AWAY,
 	WATCHER_WAITS,	 /* for the hub to know where "now" is */
 	WATCHER_BEHIND,	 /* catches up */
-	WATCHER_WRONG,	 /* could not catch up; the hub begins anew */
+	WATCHER_WRONG,	 /* could not catch up, and tries again later */
 	WATCHER_PRESENT,
 };
 

@@ -326,6 +326,21 @@ static void test_memory_is_short(void **state)
 	client_end(call);
 }
 
+static void test_starved_delays_no_other(void **state)
+{
+	struct call *starved = starved_watch(), *other = client_call("Watch", NULL);
+
+	(void)state;
+	create(other, wish("b", "", 0));
+	kernel_run();
+	assert_string_equal(client_said(other), "@11 created=1;");
+	kernel_put("p/b", "2");
+	kernel_run();
+	assert_non_null(strstr(client_said(other), "value=2 ) );"));
+	client_end(other);
+	client_end(starved);
+}
+
 /* It would fail again at the same revision, and stall without a word. */
 static void test_too_large_to_hold(void **state)
 {
@@ -892,6 +907,7 @@ int main(void)
 		TEST(test_before_is_wanted_later),
 		TEST(test_compacted_and_future),
 		TEST(test_memory_is_short),
+		TEST(test_starved_delays_no_other),
 		TEST(test_too_large_to_hold),
 		TEST(test_group_created_again),
 		TEST(test_progress),
