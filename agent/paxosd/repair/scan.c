@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "repair/scan.h"
+#include "wal/summary.h"
 
 #define SCAN_MORE	((enum scan_event)0)	/* nothing to report yet */
 #define CRC32C		0x82f63b78		/* the polynomial, reflected */
@@ -20,6 +21,7 @@ static int scan_find_span(struct scan *scan)
 	const int64_t count = segment_count(wal->directory, &scan->first, &scan->last);
 	char first[WAL_NAME_SIZE], last[WAL_NAME_SIZE];
 	struct wal_durable durable;
+	uint64_t summarized;
 
 	if (count < 0)
 		return wal_wrong(wal, "%s: cannot list: %s", wal->path, strerror(errno));
@@ -30,6 +32,9 @@ static int scan_find_span(struct scan *scan)
 		scan->last = le64toh(durable.sequence);
 		scan->end = le64toh(durable.end);
 	}
+	/* wal_open() holds the log to both, so a repair must. */
+	summarized = wal_summary_end(wal, scan->last);
+	scan->end = MAX(scan->end, summarized);
 	if (scan->last - scan->first + 1 - count <= MISSING_MAX)
 		return 0;
 	return wal_wrong(wal,

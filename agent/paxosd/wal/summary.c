@@ -301,6 +301,22 @@ struct wal_summary *wal_summary_load(struct wal *wal, uint64_t first)
 	return summary;
 }
 
+uint64_t wal_summary_end(const struct wal *wal, uint64_t sequence)
+{
+	struct cursor cursor;
+	uint8_t *bytes = summary_read(wal, &cursor);
+	const struct summary_head *head = (const void *)bytes;
+	uint64_t end = 0;
+	__le64 salt;
+
+	if (head && !memcmp(head->magic, SUMMARY_MAGIC, sizeof(head->magic)) &&
+	    le64toh(head->last) == sequence && !read_salt(wal, sequence, &salt) &&
+	    salt == head->salt)
+		end = le64toh(head->end);
+	free(bytes);
+	return end;
+}
+
 int wal_summary_apply(struct wal *wal, const struct wal_summary *summary)
 {
 	struct wal_index *index = wal->index;

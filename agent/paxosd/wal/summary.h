@@ -50,6 +50,8 @@ int wal_summary_keep(const struct wal *wal, uint64_t limit);
  */
 struct wal_summary *wal_summary_load(struct wal *wal, uint64_t first);
 int wal_summary_apply(struct wal *wal, const struct wal_summary *summary);
+/* How far this segment was durable when the summary was written; 0: it does not say. */
+uint64_t wal_summary_end(const struct wal *wal, uint64_t sequence);
 
 /* read.c. Like wal_replay(), as if the log had been trimmed up to slot @limit. */
 int wal_replay_recent(struct wal *wal, uint64_t limit, wal_visit visit,

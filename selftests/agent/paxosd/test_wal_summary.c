@@ -4,6 +4,7 @@
  * all of it. test_trim.c cuts the power meanwhile.
  */
 #include <endian.h>
+#include "repair/scan.h"
 #include "wal/chosen.h"
 #include "wal/segment.h"
 #include "wal/summary.h"
@@ -249,6 +250,22 @@ static void a_missing_segment_is_still_damage(void **state)
 	assert_non_null(strstr(fixture_of(state)->wal.error, "4.wal: damaged"));
 }
 
+/* As paxosd verify and a repair count them. */
+static uint64_t faults(struct fixture *fixture)
+{
+	const struct scan_source source = { .log = &fixture->wal };
+	enum scan_event event;
+	struct scan scan;
+	uint64_t found;
+
+	assert_int_equal(scan_open(&scan, &source, 0), 0);
+	while ((event = scan_next(&scan)) != SCAN_END)
+		assert_int_not_equal(event, SCAN_FAILED);
+	found = scan.faults;
+	scan_close(&scan);
+	return found;
+}
+
 static void a_log_that_is_shorter_than_its_summary_is_damaged(void **state)
 {
 	struct fixture *fixture = *state;
@@ -258,10 +275,18 @@ static void a_log_that_is_shorter_than_its_summary_is_damaged(void **state)
 	decide(fixture, 40, "plain");
 	image = take(fixture, wal_segment_name(name, fixture->wal.end.sequence));
 	age(fixture, 1);
+	assert_int_equal(faults(fixture), 0);
 	put(fixture, &image);
 	free(image.bytes);
 	drop(fixture, "durable");
 	assert_int_equal(reopen(fixture), -1);
+	assert_true(fixture->wal.damaged);
+	assert_int_not_equal(faults(fixture), 0);
+	/* As paxosd verify opens it. */
+	wal_close(&fixture->wal);
+	begin(fixture);
+	assert_null(fixture->wal.index);
+	assert_int_equal(wal_open(&fixture->wal), -1);
 	assert_true(fixture->wal.damaged);
 }
 
