@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 #include "scale.h"
@@ -117,6 +118,30 @@ void run_watches(const uint64_t *number)
 			CALL(TXN, .items = items, .n_items = i % 100 + 1);
 	}
 	await_ends(number[0]);
+}
+
+/* Overwrite one key until three compactions have passed, and report the least they left. */
+void run_history(const uint64_t *number)
+{
+	const struct paxos_item item = paxos_put(THEN, key_of(0), value_of(number[1], 0), 0);
+	uint64_t sent = 0, compacted = 0, fewest = UINT64_MAX;
+	const struct paxos_result *state;
+	char name[32];
+
+	CALL(LIMIT, .number = number[0] << 20);
+	for (int compactions = 0; compactions < 3;) {
+		for (int i = 0; i < 128; i++, sent++)
+			submit(REQUEST(TXN, .items = &item, .n_items = 1), count_end, NULL);
+		await_ends(sent);
+		state = CALL(INFO);
+		if (state->info.compacted == compacted)
+			continue;
+		compactions++;
+		compacted = state->info.compacted;
+		fewest = MIN(fewest, state->revision - compacted);
+	}
+	snprintf(name, sizeof(name), "history_of_%" PRIu64, number[1]);
+	report(name, number[0], fewest);
 }
 
 static uint64_t from, events;

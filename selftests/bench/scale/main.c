@@ -14,6 +14,7 @@
  *        scale lock TIMES             the first and the last acquisitions
  *        scale watches COUNT          a put beside so many unrelated watches
  *        scale previous VERSIONS      an event with its previous value
+ *        scale history MIB BYTES      how many puts of such values fit under that limit
  *        scale leases COUNT MS TIMES  keep so many leases every MS
  *        scale large COUNT            put so many values of 1.5 MiB, beside small ones
  *        scale verify COUNT           read those, and compare them
@@ -111,6 +112,7 @@ static const struct {
 	{ "lock", run_lock },
 	{ "watches", run_watches },
 	{ "previous", run_previous },
+	{ "history", run_history },
 	{ "leases", run_leases },
 	{ "large", run_large },
 	{ "verify", run_verify },

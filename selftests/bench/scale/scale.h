@@ -39,6 +39,7 @@ void run_queue(const uint64_t *number);
 void run_lock(const uint64_t *number);
 void run_watches(const uint64_t *number);
 void run_previous(const uint64_t *number);
+void run_history(const uint64_t *number);
 void run_leases(const uint64_t *number);
 void run_large(const uint64_t *number);
 void run_verify(const uint64_t *number);
