@@ -264,6 +264,9 @@ static int try(struct dlm *dlm, char *error, size_t size)
 		result = choose_role(dlm, error, size) ?: find_group(dlm, error, size);
 		if (result)
 			return result;
+		if (dlm->settings.cluster[0] && !dlm->serves)
+			say_warning("this kernel has no dlm (modprobe dlm fails), so GFS2 and the like cannot be used: install a standard kernel, such as linux-image-amd64, or remove Cluster from %s",
+				    dlm->settings.path);
 		if (status_start(&dlm->status, dlm->members.group,
 				 dlm->settings.metrics, error, size) ||
 		    (dlm->serves && kernel_open(dlm->settings.cluster, error, size)))
@@ -327,9 +330,6 @@ static int ready_to_fence(struct dlm *dlm)
 {
 	fence_arm(dlm->fence, false);
 	mark_waiting(false);
-	if (dlm->settings.cluster[0])
-		say_warning("this kernel has no dlm (modprobe dlm fails), so GFS2 and the like cannot be used: install a standard kernel, such as linux-image-amd64, or remove Cluster from %s",
-			    dlm->settings.path);
 	say_notice("host %u is ready, for volumes only%s", dlm->members.self,
 		   dlm->settings.cluster[0] ? "" : ": the DLM needs Cluster = NAME");
 	sd_notifyf(0, "READY=1\nSTATUS=host %u, fencing only", dlm->members.self);

@@ -11,8 +11,8 @@ TTL=$(term 20000 60000)
 TRACE=/sys/kernel/tracing
 KEY=dlm/lock/volume:data
 
-# daemon I [LINE...]: start paxos-dlm there. It outlasts the test.
-daemon() {
+# daemon_spawn I [LINE...]: start paxos-dlm there. It outlasts the test.
+daemon_spawn() {
 	printf '%s\n' "Lease = ${TTL}ms" "FenceCommand = $work/program" "${@:2}" \
 		>"$work/dlm-$1.conf"
 	: >"$PAXOS_RUN/fence-$1.log"
@@ -20,8 +20,8 @@ daemon() {
 		spawn "$1" paxos-dlm "$work/dlm-$1.conf" 2>>"$PAXOS_RUN/fence-$1.log"
 		echo $! >"$work/pid-$1"
 	)
-	until_true has_logged "$1" 'is ready'
 }
+daemon() { daemon_spawn "$@" && until_true has_logged "$1" 'is ready'; }
 daemon_stop() { signal "${2:-TERM}" "$1" && until_true has_ended "$1"; }
 
 # load I DEVICE TABLE: host I is called node-I.
@@ -60,8 +60,12 @@ without_fencing_no_volume_is_opened() {
 	undo 'dmsetup remove_all'
 	fails 'start paxos-dlm' take 1
 	daemon 1
-	daemon 2 'Cluster = unused'
+	# Both are named at once: the driver of a watchdog may come with the other kernel.
+	daemon_spawn 2 'Cluster = unused' 'Watchdog = /dev/none'
+	until_true has_ended 2
+	has_logged 2 'there is no watchdog'
 	has_logged 2 'this kernel has no dlm'
+	daemon 2 'Cluster = unused'
 	on 1 paxosctl dlm | grep 'fencing only'
 }
 
