@@ -354,7 +354,7 @@ static int walk(struct wal *wal, uint64_t *lacks)
 	result = walk_segments(wal, summary ? summary->from : first, highest,
 			       NULL, NULL);
 	if (!result && summary)
-		wal_summary_apply(wal, summary);
+		result = wal_summary_apply(wal, summary);
 	free(summary);
 	if (!result && wal->base.slot)
 		wal_index_base(wal->index, &wal->base);
@@ -397,9 +397,9 @@ int wal_open(struct wal *wal)
 		return result;
 	if (sequence > wal->end.sequence)
 		return segment_damaged(wal, sequence, 0, "the file is missing");
-	/* The summary counts, too: the record of the floor that it names could be lost. */
+	/* With an index, wal_summary_apply() has compared the very copy that it relies on. */
 	if ((sequence == wal->end.sequence && end > wal->end.offset) ||
-	    wal_summary_end(wal, wal->end.sequence) > wal->end.offset)
+	    (!wal->index && wal_summary_end(wal, wal->end.sequence) > wal->end.offset))
 		return segment_damaged(wal, wal->end.sequence, wal->end.offset,
 				       "the records were intact before, and have become corrupt");
 	if (lacks >= wal->floor)

@@ -30,7 +30,6 @@ struct summary_base {
 /**
  * struct summary_head - see struct wal_summary
  * @begin: the first segment that has a part
- * @last, @end: the log reached this offset in this segment
  * @salt: of segment @last. Each segment continues the one before, so this ties
  *	the summary to one log
  */
@@ -267,15 +266,16 @@ static bool summary_decode(struct wal *wal, struct cursor *cursor,
 			   uint64_t first, struct wal_summary *summary)
 {
 	const struct summary_head *head = take(cursor, sizeof(*head));
-	const uint64_t last = le64toh(head->last);
 	__le64 salt;
 
 	summary->from = le64toh(head->from);
+	summary->last = le64toh(head->last);
+	summary->end = le64toh(head->end);
 	summary->floor = le64toh(head->begin);
 	summary->store_slot = le64toh(head->store_slot);
 	if (memcmp(head->magic, SUMMARY_MAGIC, sizeof(head->magic)) ||
-	    summary->from <= first || summary->from > last ||
-	    read_salt(wal, last, &salt) || salt != head->salt ||
+	    summary->from <= first || summary->from > summary->last ||
+	    read_salt(wal, summary->last, &salt) || salt != head->salt ||
 	    !take_base(cursor, &head->trimmed, &summary->trimmed) ||
 	    !take_base(cursor, &head->begins, &summary->begins) ||
 	    !take_parts(*cursor, head, NULL, first))
@@ -317,10 +317,14 @@ uint64_t wal_summary_end(const struct wal *wal, uint64_t sequence)
 	return end;
 }
 
-void wal_summary_apply(struct wal *wal, const struct wal_summary *summary)
+int wal_summary_apply(struct wal *wal, const struct wal_summary *summary)
 {
 	struct wal_index *index = wal->index;
 
+	/* Otherwise the floor could be one whose record is lost. */
+	if (wal->end.sequence == summary->last && wal->end.offset < summary->end)
+		return segment_damaged(wal, summary->last, wal->end.offset,
+				       "the records were intact before, and have become corrupt");
 	if (summary->trimmed.slot && summary->floor > wal->floor) {
 		wal->floor = summary->floor;
 		wal->base = summary->trimmed;
@@ -331,4 +335,5 @@ void wal_summary_apply(struct wal *wal, const struct wal_summary *summary)
 	if (summary->store_slot >= wal_index_first(index))
 		atomic_store(&index->store_used, true);
 	index->summarized = summary->from;
+	return 0;
 }

@@ -22,12 +22,15 @@
 /**
  * struct wal_summary - what a start has not read
  * @from: the segments below this one
+ * @last, @end: the log reached this offset in this segment
  * @floor, @trimmed: as &wal.floor and &wal.base were
  * @begins: the log began after this
  * @store_slot: as in the index
  */
 struct wal_summary {
 	uint64_t from;
+	uint64_t last;
+	uint64_t end;
 	uint64_t floor;
 	struct wal_base trimmed;
 	struct wal_base begins;
@@ -46,7 +49,7 @@ int wal_summary_keep(const struct wal *wal, uint64_t limit);
  * call wal_summary_apply(), and free() the result.
  */
 struct wal_summary *wal_summary_load(struct wal *wal, uint64_t first);
-void wal_summary_apply(struct wal *wal, const struct wal_summary *summary);
+int wal_summary_apply(struct wal *wal, const struct wal_summary *summary);
 /* How far this segment was durable when the summary was written; 0: it does not say. */
 uint64_t wal_summary_end(const struct wal *wal, uint64_t sequence);
 

@@ -35,7 +35,7 @@
  *   damage.
  * - In the last segment the log ends at the first batch that is not whole. If
  *   the header or trailer of a later batch stands anywhere after, or if "durable"
- *   names a later end, then this is damage and no torn tail.
+ *   or the summary names a later end, then this is damage and no torn tail.
  * - A checkpoint with a floor says that the segments below are not needed any
  *   more. It is on the disk before the first of them is deleted. So a segment
  *   that is missing from the floor on is damage, and one that is still there
