@@ -192,6 +192,11 @@ static bool waits_for_path(const struct paxos_group *group)
 	return false;
 }
 
+static bool was_removed(const struct paxos_core *core)
+{
+	return core->config.gone & paxos_member_bit(core->settings.self);
+}
+
 /* Why nothing can be decided here; the most basic reason comes first. */
 static u8 waits_for(const struct paxos_group *group, u64 now)
 {
@@ -209,7 +214,8 @@ static u8 waits_for(const struct paxos_group *group, u64 now)
 		return PAXOS_NL_WAIT_AGENT;
 	if (core->state == PAXOS_RESTORING)
 		return PAXOS_NL_WAIT_START;
-	if (!core->vouched && core->config.epoch)
+	/* Members do not answer a host that was removed. */
+	if (!core->vouched && core->config.epoch && !was_removed(core))
 		return PAXOS_NL_WAIT_WITNESS;
 	if (oldest && now >= oldest + PAXOS_STALL_US)
 		return PAXOS_NL_WAIT_DISK;
@@ -242,8 +248,7 @@ static int config_put(struct sk_buff *skb, const struct paxos_group *group)
 	    nla_put_u8(skb, PAXOS_A_DURABILITY, settings->durability) ||
 	    nla_put_u32(skb, PAXOS_A_EPOCH, config->epoch) ||
 	    nla_put_u8(skb, PAXOS_A_LEVEL, config->level) ||
-	    nla_put_u8(skb, PAXOS_A_REMOVED,
-		       !!(config->gone & paxos_member_bit(settings->self))) ||
+	    nla_put_u8(skb, PAXOS_A_REMOVED, was_removed(&group->core)) ||
 	    nla_put_u8(skb, PAXOS_A_Q1, config->q1) ||
 	    nla_put_u8(skb, PAXOS_A_Q2, config->q2) ||
 	    nla_put_u32(skb, PAXOS_A_WINDOW, settings->window) ||

@@ -81,6 +81,8 @@ what_may_not_be_is_refused_with_a_reason() {
 	# It was down, and does not know; whoever it asks for votes tells it.
 	not on 5 paxosctl campaign --wait -t 2s
 	until_true is 5 standing removed
+	# No member will be its witness, so it does not wait for one.
+	is 5 wait member
 	refused 1 'was a member before' on 1 paxosctl member add 5 10.77.0.5:7400
 	on 1 paxosctl propose 'goes on'
 	same_logs 1 2 3 4
