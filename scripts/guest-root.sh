@@ -70,7 +70,8 @@ copy_program() {
 	done
 }
 
-pack() { (cd "$1" && find . -print0 | cpio -0 -o -H newc -R 0:0 --quiet); }
+# Some programs in the guest leave root, so the caller's umask must not apply.
+pack() { (cd "$1" && chmod -R a+rX . && find . -print0 | cpio -0 -o -H newc -R 0:0 --quiet); }
 
 # forget PATTERN: remove what matches from the cache if it is over a day old.
 # Younger files may be in use by another checkout.
