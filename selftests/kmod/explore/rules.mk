@@ -5,7 +5,8 @@ EXPLORE_MUTANTS := $(patsubst selftests/kmod/sim/mutants/%.patch,%, \
 # One of each kind of law.
 EXPLORE_SAMPLE := accepts-lower-ballot vote-before-durable noop-over-found \
 	restart-forgets-vote no-barrier later-change-of-an-epoch-holds \
-	removed-member-counted sent-called-not-chosen tally-own-vote-not-durable
+	removed-member-counted sent-called-not-chosen tally-own-vote-not-durable \
+	commit-before-values
 
 $(call fast,selftests/kmod/explore/%): BASE_CFLAGS = $(CORE_CFLAGS)
 $(B)/explore/explore: $(call fast,$(wildcard selftests/kmod/explore/*.c) $(CORE_HARNESS)) \
