@@ -18,8 +18,13 @@ await() {
 	done
 }
 
+at_highest_level() {
+	at "$1" build/paxosctl -j level -g 9 | grep -E '"level":([0-9]+),"all_know":\1,'
+}
+
 # Each agent has its directory in /mnt/HOST. The first leads. $encryption (yes) is the
-# setting, and $network (10.9.0) begins the members' addresses.
+# setting, and $network (10.9.0) begins the members' addresses. As after paxosd init, the
+# group is at the highest feature level.
 agents_start() {
 	local i j
 	for i in 1 2 3; do
@@ -31,6 +36,7 @@ agents_start() {
 				Cluster = 7468652062656e63682773206f776e00
 				Key = dGhlIGJlbmNoJ3Mga2V5AA==
 				Encryption = ${encryption:-yes}
+				FeatureLevel = 255
 				Self = $i
 				StateDirectory = /mnt/$i/state
 			END
@@ -48,6 +54,9 @@ agents_start() {
 		agents+=($!)
 	done
 	await 30 at 1 build/paxosctl campaign -w -g 9
+	for i in 1 2 3; do
+		await 30 at_highest_level $i
+	done
 }
 
 agents_stop() {

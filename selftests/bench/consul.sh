@@ -62,7 +62,6 @@ modprobe paxos_kv
 # shellcheck source-path=SCRIPTDIR source=agents.sh
 . selftests/bench/agents.sh
 agents_on_one_disk
-await 30 at 1 build/paxosctl level 4
 for i in 1 2 3; do
 	gateway_settings $i "${ports[paxos]}" /mnt >/run/gateway$i.conf
 	nsenter "--net=/run/netns/bench$i" build/paxos-consul /run/gateway$i.conf \

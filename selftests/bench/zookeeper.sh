@@ -52,7 +52,6 @@ modprobe paxos_kv
 # shellcheck source-path=SCRIPTDIR source=agents.sh
 . selftests/bench/agents.sh
 agents_on_one_disk
-await 30 at 1 build/paxosctl level 4
 # The default holds 100,000 nodes and some history.
 [ "$nodes" -le 100000 ] || await 30 at 1 build/paxosctl kv limit $((nodes * 671))
 echo 'Listen = 127.0.0.1:2182' >/run/gateway.conf
