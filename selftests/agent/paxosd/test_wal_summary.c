@@ -19,11 +19,15 @@ typeof(segment_load) __real_segment_load, __wrap_segment_load;
 static struct wal_index index_;		/* too large for a stack */
 static uint64_t slots;
 static unsigned int loads;
+static struct fixture *loses_summary;	/* at the next load of a segment */
 
 int __wrap_segment_load(struct wal *wal, struct segment *segment,
 			uint64_t sequence)
 {
 	loads++;
+	if (loses_summary)
+		drop(loses_summary, WAL_SUMMARY);
+	loses_summary = NULL;
 	return __real_segment_load(wal, segment, sequence);
 }
 
@@ -288,6 +292,11 @@ static void a_log_that_is_shorter_than_its_summary_is_damaged(void **state)
 	assert_null(fixture->wal.index);
 	assert_int_equal(wal_open(&fixture->wal), -1);
 	assert_true(fixture->wal.damaged);
+	/* A start relies on the copy that it has read, even if it cannot read another. */
+	loses_summary = fixture;
+	assert_int_equal(reopen(fixture), -1);
+	assert_true(fixture->wal.damaged);
+	assert_null(loses_summary);
 }
 
 #define TEST(function) \
