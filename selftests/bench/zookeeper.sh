@@ -52,8 +52,8 @@ modprobe paxos_kv
 # shellcheck source-path=SCRIPTDIR source=agents.sh
 . selftests/bench/agents.sh
 agents_on_one_disk
-# The default holds 100,000 nodes and some history.
-[ "$nodes" -le 100000 ] || await 30 at 1 build/paxosctl kv limit $((nodes * 671))
+# With this guest's RAM the default is 192M, which holds 300,000 nodes and some history.
+[ "$nodes" -le 300000 ] || await 30 at 1 build/paxosctl kv limit $((nodes * 671))
 echo 'Listen = 127.0.0.1:2182' >/run/gateway.conf
 for i in 1 2 3; do
 	nsenter "--net=/run/netns/bench$i" build/paxos-zookeeper /run/gateway.conf \
