@@ -204,14 +204,32 @@ def many_stalled_readers_share_a_bound():
         reader.close()
 
 
+def range_in_json(request):
+    body = {name: base64.b64encode(getattr(request, name)).decode() for name in ("key", "range_end")}
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    return json.load(direct.open(f"http://127.0.0.1:{port}/v3/kv/range", json.dumps(body).encode(),
+                                 PATIENCE))
+
+
+def responses_that_another_thread_encodes_are_whole():
+    """Neither can be streamed, and both are more than the loop encodes in one turn."""
+    revision = kv.Put(etcdrpc.PutRequest(key=b"other")).header.revision
+    response = kv.Range(etcdrpc.RangeRequest(key=b"large/00000", range_end=b"large/00040",
+                                             sort_order=etcdrpc.RangeRequest.DESCEND), PATIENCE)
+    assert (response.header.revision, response.count) == (revision, 40)
+    assert [pair.value for pair in response.kvs] == [large_value(i) for i in reversed(range(40))]
+    response = range_in_json(etcdrpc.RangeRequest(key=b"large/00000", range_end=b"large/00002"))
+    assert int(response["header"]["revision"]) == revision
+    assert [base64.b64decode(pair["value"]) for pair in response["kvs"]] == [
+        large_value(0), large_value(1)]
+
+
 def a_range_that_is_too_large_names_its_limit():
     assert "2 GiB" in refusal(under(b"large"))
     request = under(b"large", sort_order=etcdrpc.RangeRequest.DESCEND)
     assert "256 MiB" in refusal(request)
-    body = {name: base64.b64encode(getattr(request, name)).decode() for name in ("key", "range_end")}
-    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     try:
-        direct.open(f"http://127.0.0.1:{port}/v3/kv/range", json.dumps(body).encode())
+        range_in_json(request)
     except urllib.error.HTTPError as error:
         assert b"256 MiB" in error.read()
     else:
@@ -239,7 +257,8 @@ def start(work):
 
 TESTS = (lists_of_every_shape_match_a_model, a_large_range_takes_little_memory,
          a_slow_reader_gets_one_revision, a_compaction_midway_is_an_error,
-         a_compaction_while_it_is_sized_goes_unnoticed, many_stalled_readers_share_a_bound)
+         a_compaction_while_it_is_sized_goes_unnoticed, many_stalled_readers_share_a_bound,
+         responses_that_another_thread_encodes_are_whole)
 if LARGE >= 2048:
     TESTS += (a_range_that_is_too_large_names_its_limit,)
 started, failed = [], 0
