@@ -51,6 +51,7 @@ static void takes_all_keys(void **state)
 		"cluster = \"my_cluster-1\"  # quoted\n"
 		"Group=7\n"
 		"lease = 15 s\n"
+		"OnQuorumLoss = Freeze\n"
 		"Watchdog = /dev/watchdog1\n"
 		"fence_command = /bin/true\n"
 		"FenceOption = ip={name}-ipmi\n"
@@ -61,6 +62,7 @@ static void takes_all_keys(void **state)
 	assert_string_equal(settings.cluster, "my_cluster-1");
 	assert_int_equal(settings.group, 7);
 	assert_int_equal(settings.lease, 15000);
+	assert_true(settings.freezes);
 	assert_string_equal(settings.watchdog, "/dev/watchdog1");
 	assert_string_equal(settings.command, "/bin/true");
 	assert_int_equal(settings.n_options, 2);
@@ -132,6 +134,7 @@ static void each_mistake_has_its_sentence(void **state)
 		  ":2: 'Lease = 9': Lease must be a time from 4s to 600s" },
 		{ "Cluster = a\nLease = 3999ms\n", "Lease must be" },
 		{ "Cluster = a\nLease = 601s\n", "Lease must be" },
+		{ "OnQuorumLoss = wait\n", "OnQuorumLoss must be reset or freeze" },
 		{ "Cluster = a\nGroup = 0\n", "Group must be" },
 		{ "Cluster = a\nWatchdog = watchdog\n", "Watchdog must be" },
 		{ "Cluster = a\nMember = 1\n", ":2: unknown key 'Member'; there are Cluster, Group," },
