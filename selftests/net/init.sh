@@ -94,6 +94,25 @@ a_directory_that_holds_other_things_is_refused() {
 		paxosd join "$work/strange.conf"
 }
 
+check_reads_the_file_and_writes_nothing() {
+	config unused
+	refused 0 "fine: member 2 of group 1, 2 members, state in $work/state-unused\$" \
+		paxosd --check "$work/unused.conf"
+	[ ! -e "$work/state-unused" ]
+}
+
+# on_host ADDRESS: start the member of first.conf on a host with only that address.
+on_host() {
+	unshare -n sh -ec "ip link set lo up; ip address add $1/32 dev lo
+		exec timeout $PATIENCE paxosd $work/first.conf"
+}
+
+the_agent_says_when_self_is_not_this_host() {
+	refused '[1-9]' 'set Self = 1, remove .*state-first, whose log was never used' \
+		on_host 10.77.0.1
+	refused '[1-9]' '10.77.0.2:7400, which is not an address of this host' on_host 10.77.0.9
+}
+
 a_new_cluster_encrypts() {
 	unshare -mn sh -ec "ip link set lo up; mount -t tmpfs none /var
 		paxosd init $work/new.conf 127.0.0.1"
@@ -107,4 +126,6 @@ run_tests \
 	a_members_log_does_not_join_and_a_guests_is_no_first_members \
 	another_members_log_is_refused \
 	a_directory_that_holds_other_things_is_refused \
+	check_reads_the_file_and_writes_nothing \
+	the_agent_says_when_self_is_not_this_host \
 	a_new_cluster_encrypts

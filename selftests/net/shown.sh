@@ -65,6 +65,11 @@ the_log_says_what_was_done_to_the_store() {
 	quietly_on 2 paxosctl -j log | grep '"kv":"put temperature -5"' >&2
 }
 
+completion_offers_only_keys_that_a_shell_leaves_alone() {
+	on 1 paxosctl kv txn then put tab/plain-1 a put 'tab/a;b' b put 'tab/a b' c put tab/é d
+	[ "$(quietly_on 1 paxosctl --complete kv get ta)" = tab/plain-1 ]
+}
+
 shows() {
 	quietly_on 3 paxosctl lock --show disk >"$work/shown" 2>&1 &&
 		[ "$(grep -c "^$1 " "$work/shown")" -eq "$2" ]
@@ -124,6 +129,7 @@ run_tests \
 	members_are_listed \
 	a_value_may_be_a_negative_number \
 	the_log_says_what_was_done_to_the_store \
+	completion_offers_only_keys_that_a_shell_leaves_alone \
 	who_holds_a_lock_and_who_waits \
 	refusals_say_why \
 	a_member_that_has_just_started_is_not_taken_for_an_old_one

@@ -77,9 +77,23 @@ help_has_headings_and_agrees_with_completion() {
 	[ "$(grep '^[a-z]' "$work/outline")" = "$(paxosctl --complete '')" ]
 }
 
+a_wrong_subcommand_is_answered_with_the_choices() {
+	refused 1 "unknown subcommand 'stauts'; see paxosctl --help" paxosctl stauts
+	refused 1 "unknown subcommand 'group ad'; choose one of .*add, " paxosctl group ad
+	refused 1 "'group' needs a subcommand, one of .*add, " paxosctl group -g 7
+}
+
+completion_offers_groups_and_members() {
+	says 7 on 1 paxosctl --complete group del ''
+	says '' on 1 paxosctl --complete group del 8
+	says $'1\n2' on 1 paxosctl --complete member promote ''
+}
+
 run_tests \
 	help_has_headings_and_agrees_with_completion \
+	a_wrong_subcommand_is_answered_with_the_choices \
 	a_group_is_added_then_started \
+	completion_offers_groups_and_members \
 	it_is_changed \
 	it_is_deleted \
 	added_and_started_at_once \
