@@ -66,7 +66,7 @@ the_log_says_what_was_done_to_the_store() {
 }
 
 completion_offers_only_keys_that_a_shell_leaves_alone() {
-	on 1 paxosctl kv txn then put tab/plain-1 a put 'tab/a;b' b put 'tab/a b' c put tab/é d
+	on 1 paxosctl kv txn 'then' put tab/plain-1 a put 'tab/a;b' b put 'tab/a b' c put tab/é d
 	[ "$(quietly_on 1 paxosctl --complete kv get ta)" = tab/plain-1 ]
 }
 
