@@ -77,6 +77,17 @@ func sortRevoked(events []*mvccpb.Event, revoked map[int64]bool) {
 	}
 }
 
+// writesTwice tells whether a transaction may both put and delete a key, which etcd allows if the
+// delete has an open end. That leads to one more known difference: compacting at its revision makes
+// etcd forget the first of the two events, which a watch from there still gets from us.
+func writesTwice(txn *pb.TxnRequest) bool {
+	all := leaves(&pb.RequestOp{Request: &pb.RequestOp_RequestTxn{RequestTxn: txn}})
+	return slices.ContainsFunc(all, func(op *pb.RequestOp) bool {
+		r := op.GetRequestDeleteRange()
+		return r != nil && bytes.Equal(r.RangeEnd, open) && putsInto(all, r)
+	})
+}
+
 // otherFault is a known difference, too: if a put's lease is missing and something else is wrong,
 // we may name the other fault. From level 4 on, a transaction names the same one as etcd.
 func otherFault(request message, theirs, ours error) bool {

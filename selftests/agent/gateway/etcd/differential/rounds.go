@@ -30,6 +30,7 @@ type generator struct {
 	compacted int64
 	lastStart int64                      // of any watch
 	keys      map[string]mvccpb.KeyValue // as last read, so that compares can hit
+	twice     map[int64]bool             // the revisions of which writesTwice holds
 	watches   [][]int64                  // the ids that may be cancelled, by member
 	lastID    []int64                    // that etcd chose, by member
 }
@@ -39,6 +40,7 @@ func newGenerator(address string, members int, exchanges chan<- exchange) *gener
 		Rand:      rand.New(rand.NewSource(*seed)),
 		exchanges: exchanges,
 		keys:      map[string]mvccpb.KeyValue{},
+		twice:     map[int64]bool{},
 		watches:   make([][]int64, members),
 		lastID:    make([]int64, members),
 	}
@@ -71,6 +73,10 @@ func (g *generator) learn(request, answer message) {
 	case *pb.RangeRequest:
 		for _, kv := range answer.(*pb.RangeResponse).Kvs {
 			g.keys[string(kv.Key)] = *kv
+		}
+	case *pb.TxnRequest:
+		if writesTwice(r) {
+			g.twice[g.revision] = true
 		}
 	case *pb.CompactionRequest:
 		g.compacted = r.Revision
@@ -162,6 +168,10 @@ func (g *generator) watchRequest() message {
 	if g.chance(70) {
 		r.StartRevision = pick(g, g.someRevision(), g.revision+g.Int63n(10), g.compacted,
 			g.compacted-1)
+	}
+	if r.StartRevision == g.compacted && g.twice[g.compacted] {
+		count("known difference: watch from a compacted revision that wrote a key twice")
+		r.StartRevision++
 	}
 	for g.chance(25) {
 		r.Filters = append(r.Filters, pb.WatchCreateRequest_FilterType(g.Intn(3)))
