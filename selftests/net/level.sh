@@ -50,8 +50,8 @@ the_group_agrees_on_a_level_for_good() {
 	on 1 paxosctl level 1 | grep -q 'already at level 1'
 	refused 1 'cannot go back' on 1 paxosctl level 0
 	on 1 paxosctl status | grep -q 'feature level 1'
-	quietly_on 2 paxosctl -j level |
-		grep -E '^\{"group":1,"level":1,"all_know":[0-9a-z]+,"members":\[\{"member":1,"build":'
+	quietly_on 1 paxosctl -j level |
+		grep '^{"group":1,"level":1,"all_know":5,"members":\[{"member":1,"build":'
 	on 1 paxosctl propose 'and goes on'
 }
 

@@ -66,6 +66,20 @@ a_watch_sees_all_in_order() {
 }
 has_lines() { [ "$(wc -l <"$1")" -ge "$2" ]; }
 
+# etcd differs here, so the differential test leaves this case out.
+a_compaction_keeps_all_events_of_its_revision() {
+	local revision watcher
+	revision=$(printf '%s\n' '' 'put zz first' 'del zz --from-key' '' '' | ctl txn -w json |
+		grep -o '"revision":[0-9]*' | sed -n '1s/.*://p')
+	ctl compact "$revision"
+	ctl put zz last
+	etcdctl --endpoints localhost:20005 watch zz --rev "$revision" >"$work/both" &
+	watcher=$!
+	until_true grep -qx last "$work/both"
+	kill $watcher
+	[ "$(xargs <"$work/both")" = 'PUT zz first DELETE zz PUT zz last' ]
+}
+
 a_value_has_up_to_one_and_a_half_mib() {
 	local revision watcher
 	seq 300000 | tr '\n' ' ' >"$work/numbers"
@@ -168,6 +182,7 @@ the_alarm_ends_when_there_is_room() {
 
 check what_is_put_on_one_host_is_got_on_another ranges_are_sorted_and_cut \
 	a_transaction_does_one_or_the_other a_watch_sees_all_in_order \
+	a_compaction_keeps_all_events_of_its_revision \
 	a_value_has_up_to_one_and_a_half_mib keys_end_with_their_lease a_lock_has_one_holder \
 	a_full_store_raises_an_alarm_on_all_hosts the_alarm_ends_when_there_is_room \
 	an_election_has_one_winner_at_a_time
