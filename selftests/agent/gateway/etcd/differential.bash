@@ -21,9 +21,8 @@ answers_and_events_match_those_of_etcd() {
 	# shellcheck disable=SC2064 # $data is local
 	trap "end_test; rm -rf '$data'" EXIT
 	at=127.0.0.1:20020 until_true ctl get ready
-	# With the default seed, a watch soon meets the rare case of writesTwice in known.go.
 	"$program" --etcd 127.0.0.1:20020 --gateways "${all//localhost/127.0.0.1}" \
-		--seed "${PAXOS_SEED:-1798656309}" --requests "$requests" --level "$level" \
+		--seed "${PAXOS_SEED:-1}" --requests "$requests" --level "$level" \
 		${PAXOS_KEEP_GOING:+--keep-going} 2>&1 | sed -u 's/^\([^#]\)/# \1/' >&"$report" ||
 		status=$?
 	return $status

@@ -68,16 +68,30 @@ has_lines() { [ "$(wc -l <"$1")" -ge "$2" ]; }
 
 # etcd differs here, so the differential test leaves this case out.
 a_compaction_keeps_all_events_of_its_revision() {
-	local revision watcher
-	revision=$(printf '%s\n' '' 'put zz first' 'del zz --from-key' '' '' | ctl txn -w json |
+	local revision
+	revision=$(compact_after 'put zz first' 'del zz --from-key')
+	[ -z "$(ctl get zz)" ]
+	[ "$(events_since "$revision")" = 'PUT zz first DELETE zz PUT zz last' ]
+	revision=$(compact_after 'del zz --from-key' 'put zz again')
+	[ "$(ctl get zz --print-value-only)" = again ]
+	[ "$(events_since "$revision")" = 'DELETE zz PUT zz again PUT zz last' ]
+}
+# compact_after OPERATION...: run a transaction, compact at its revision, and print that.
+compact_after() {
+	local revision
+	revision=$(printf '%s\n' '' "$@" '' '' | ctl txn -w json |
 		grep -o '"revision":[0-9]*' | sed -n '1s/.*://p')
-	ctl compact "$revision"
-	ctl put zz last
-	etcdctl --endpoints localhost:20005 watch zz --rev "$revision" >"$work/both" &
-	watcher=$!
-	until_true grep -qx last "$work/both"
-	kill $watcher
-	[ "$(xargs <"$work/both")" = 'PUT zz first DELETE zz PUT zz last' ]
+	ctl compact --physical "$revision" >&2
+	echo "$revision"
+}
+# events_since REVISION: those of zz, up to a put that marks the end.
+events_since() {
+	ctl put zz last >&2
+	: >"$work/both"
+	etcdctl --endpoints localhost:20005 watch zz --rev "$1" >"$work/both" &
+	until_true grep -qx last "$work/both" >&2
+	kill $!
+	xargs <"$work/both"
 }
 
 a_value_has_up_to_one_and_a_half_mib() {

@@ -78,8 +78,8 @@ func sortRevoked(events []*mvccpb.Event, revoked map[int64]bool) {
 }
 
 // writesTwice tells whether a transaction may both put and delete a key, which etcd allows if the
-// delete has an open end. That leads to one more known difference: compacting at its revision makes
-// etcd forget the first of the two events, which a watch from there still gets from us.
+// delete has an open end. We never compact at its revision: etcd 3.5.16 would keep only the delete,
+// and if the put came last, crash on the next read of the key. etcdctl.bash tests our side.
 func writesTwice(txn *pb.TxnRequest) bool {
 	all := leaves(&pb.RequestOp{Request: &pb.RequestOp_RequestTxn{RequestTxn: txn}})
 	return slices.ContainsFunc(all, func(op *pb.RequestOp) bool {

@@ -150,8 +150,12 @@ func (g *generator) endRound() {
 	g.member = g.Intn(len(g.servers))
 	g.send(&pb.CompactionRequest{Revision: pick(g, g.compacted, g.compacted-1, -1, g.revision+1)})
 	g.send(&pb.CompactionRequest{Revision: g.revision + 1 + g.Int63n(3)})
-	g.send(&pb.CompactionRequest{Physical: g.chance(10),
-		Revision: pick(g, g.revision, g.revision-g.Int63n(200), g.pastRevision())})
+	compaction := &pb.CompactionRequest{Physical: g.chance(10),
+		Revision: pick(g, g.revision, g.revision-g.Int63n(200), g.pastRevision())}
+	for g.twice[compaction.Revision] {
+		compaction.Revision--
+	}
+	g.send(compaction)
 }
 
 func (g *generator) doomed(r *pb.WatchCreateRequest) bool {
@@ -168,10 +172,6 @@ func (g *generator) watchRequest() message {
 	if g.chance(70) {
 		r.StartRevision = pick(g, g.someRevision(), g.revision+g.Int63n(10), g.compacted,
 			g.compacted-1)
-	}
-	if r.StartRevision == g.compacted && g.twice[g.compacted] {
-		count("known difference: watch from a compacted revision that wrote a key twice")
-		r.StartRevision++
 	}
 	for g.chance(25) {
 		r.Filters = append(r.Filters, pb.WatchCreateRequest_FilterType(g.Intn(3)))
