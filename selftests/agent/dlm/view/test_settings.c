@@ -37,7 +37,12 @@ static void one_line_is_enough(void **state)
 	assert_string_equal(settings.cluster, "demo");
 	assert_int_equal(settings.lease, 9000);
 	assert_int_equal(settings.group, 0);
+	assert_false(settings.freezes);
 	assert_string_equal(settings.watchdog, "");
+	settings_free(&settings);
+
+	assert_int_equal(read_text(&settings, "Cluster = demo\nOnQuorumLoss = reset"), 0);
+	assert_false(settings.freezes);
 	settings_free(&settings);
 }
 
