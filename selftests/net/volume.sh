@@ -82,7 +82,7 @@ a_bad_table_is_refused() {
 }
 
 the_holder_passes_everything_on_without_a_commit() {
-	local before
+	local before flags
 	take 1
 	says 1 '^0 2048 paxos holder node-1 token [0-9]+ active$'
 	is_recorded 1
@@ -101,8 +101,10 @@ the_holder_passes_everything_on_without_a_commit() {
 	echo 1 >"$TRACE/events/block/block_bio_queue/enable"
 	dd if=/dev/zero of=/dev/mapper/v1 bs=4k count=1 oflag=direct,dsync status=none
 	echo 0 >"$TRACE/events/block/block_bio_queue/enable"
-	# F after W is FUA.
-	grep -E ' 7,[0-9]+ WFS? 8 \+ 8 ' "$TRACE/trace"
+	# F after W is FUA. Linux 7.3 sends a flush instead, which has its F first.
+	flags=$(sed -nE 's/.* (W[A-Z]*) 0 \+ 8 .*/\1/p' "$TRACE/trace")
+	grep -E " 7,[0-9]+ $flags 8 \+ 8 " "$TRACE/trace"
+	[[ $flags = WF* ]] || grep -E ' 7,[0-9]+ FWS? [0-9]+ \+ 0 ' "$TRACE/trace"
 	busybox blkdiscard /dev/mapper/v1
 	[ "$(requests 12)" -gt 0 ]
 	cmp -n 1048576 /dev/zero "$work/image" 0 4096
