@@ -37,6 +37,20 @@ start_mute() {
 
 says() { quietly_on "$1" paxosctl status | grep -q "$2"; }
 
+# Only a member that knew of the lost records reports them, and a follower hears of
+# another follower's with the next heartbeat.
+all_hear_of_disk_3() {
+	local i lsn
+	lsn=$(state 3 lsn)
+	for i in 1 2; do
+		until_true knows_of_disk_3 "$i" "$lsn"
+	done
+}
+knows_of_disk_3() {
+	local json
+	json=$(status "$1") && [ "$(field durable "${json#*\{\"member\":3,}")" -ge "$2" ]
+}
+
 an_older_copy_of_a_disk_is_noticed_everywhere() {
 	local i
 	cluster up 3
@@ -47,6 +61,7 @@ an_older_copy_of_a_disk_is_noticed_everywhere() {
 	cluster start 3
 	on 1 burst -n 20 after >"$work/acks-2"
 	same_logs 1 2 3
+	all_hear_of_disk_3
 	cluster kill 3
 	put_back 3
 	start_mute 3
@@ -173,6 +188,7 @@ learning_does_not_make_up_for_votes() {
 	cluster start 3
 	on 1 burst -n 20 after >"$work/acks"
 	same_logs 1 2 3
+	all_hear_of_disk_3
 	cluster kill 3
 	put_back 3
 	# The type of a message is byte 9; these are Witness and its answer.
