@@ -37,8 +37,13 @@ decide() {
 
 # taken SINCE MEMBERS: KiB for each of them.
 taken() {
+	local cache
 	sync
 	echo 3 >/proc/sys/vm/drop_caches
+	# Linux 7.3 keeps most of a MiB of freed objects in its slab caches.
+	for cache in /sys/kernel/slab/*/shrink; do
+		echo 1 >"$cache"
+	done
 	echo $((($(memory) - $1) / $2))
 }
 takes_at_most() {
