@@ -9,6 +9,7 @@ from manifest import Suite
 VERDICT = re.compile(r"(not )?ok(?: \d+)?(?: -)?(?: (.*?))??"
                      r"(?: *# *(SKIP|XFAIL|TODO)\S* *(.*))?", re.IGNORECASE)
 PLAN = re.compile(r"1\.\.(\d+)(?: .*)?")
+AGAIN = "vm: QEMU ran half of a patched instruction; all of it once more"
 
 
 @dataclass
@@ -36,6 +37,9 @@ def count(suite: Suite, title: str, output: list[str], trouble: str) -> Tally:
     tally = Tally()
     missing = 0
     for line in output:
+        # What has failed stays failed, but the rest of its plan follows in the next attempt.
+        if line == AGAIN:
+            missing = tally.passed = 0
         plan = PLAN.fullmatch(line)
         if plan:
             missing += int(plan[1])

@@ -57,6 +57,23 @@ def test_output_that_ends_early_fails():
     expect(suite("echo ok 1; echo 'Bail out! no'"), 1, "1 passed, 1 failed")
 
 
+def test_a_guest_that_the_emulator_has_crashed_starts_its_plan_again():
+    again = "vm: QEMU ran half of a patched instruction; all of it once more"
+    assert again[4:] in (MAIN.parents[2] / "scripts/vm").read_text()
+    second = f"echo '{again}'; echo 1..2; echo ok 1"
+    expect(suite(f"echo 1..2; echo ok 1; {second}; echo ok 2"), 0, "2 passed, 0 failed")
+    expect(suite(f"echo 1..2; echo ok 1; {second}"), 1, "1 passed, 1 failed", says="1 planned")
+    expect(suite(f"echo 1..2; echo not ok 1; {second}; echo ok 2"), 1, "2 passed, 1 failed")
+
+
+def test_only_the_known_warning_of_a_guests_dlm_is_no_complaint():
+    known = "WARNING: CPU: 0 at fs/dlm/requestqueue.c:47 dlm_add_requestqueue+0xe7\nCall Trace:\n"
+    other = "WARNING: CPU: 0 at kmod/core/leader.c:1\nCall Trace:\n"
+    command = ["bash", "-c", '. "$0"; complaints', MAIN.parents[2] / "scripts/guest.sh"]
+    for rest in "", other, "Call Trace:\n":
+        assert subprocess.check_output(command, input=known + rest, text=True) == rest
+
+
 def test_only_declared_skips_pass_and_they_are_in_the_last_line():
     run = "echo ok 1 x; echo 'ok 2 y z # SKIP no disk'"
     expect(suite(run), 1, "1 passed, 1 failed", says="undeclared SKIP")

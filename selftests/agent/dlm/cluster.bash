@@ -141,12 +141,10 @@ is_clean() {
 
 withdrawn=''
 
-# What the kernel says of a withdrawal, and a warning of its own about fs/dlm.
+# What the kernel says of a withdrawal.
 forgives() {
-	local file=$work/err-$1-${life[$1]} expected='WARNING: .*dlm_add_requestqueue'
-	grep -q "$expected" "$file" || [ "$withdrawn" = "$1-${life[$1]}" ] || return
-	[ "$2" -eq 70 ] && ! grep '^  ! ' "$file" |
-		grep -qv -e "$expected" -e 'Call Trace:'
+	[ "$withdrawn" = "$1-${life[$1]}" ] && [ "$2" -eq 70 ] &&
+		! grep '^  ! ' "$work/err-$1-${life[$1]}" | grep -qv 'Call Trace:'
 }
 
 # must COMMAND...: it works, or all that follows is void.
