@@ -193,10 +193,7 @@ complaints() {
 		-e '(list_add|list_del) corruption|unreferenced object' \
 		-e 'suspected memory leaks|page allocation failure' \
 		-e 'Objects remaining in|held lock freed|bad unlock balance' "$@" |
-		# Linux 6.1's fs/dlm warns about its own memcpy() of a message during recovery.
-		awk '/WARNING: .*dlm_add_requestqueue/ { known = 1; next }
-			!(known && /Call Trace:/) { print }
-			{ known = 0 }'
+		awk -f "$top/selftests/net/complaints.awk"
 }
 
 # verdict: return the status to end with, and say why. A complaint of the kernel

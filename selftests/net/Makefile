@@ -15,7 +15,8 @@ $(shell mkdir -p $(OUTPUT))
 
 # Those that are left out need the whole tree.
 TEST_PROGS := $(filter-out lib.sh chaos.sh fake.sh released_store.sh volume%,$(wildcard *.sh))
-TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash acknowledged.awk $(ROOT)/scripts/cluster \
+TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash acknowledged.awk \
+	complaints.awk $(ROOT)/scripts/cluster \
 	$(ROOT)/selftests/cluster/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking

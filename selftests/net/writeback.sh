@@ -10,7 +10,6 @@
 
 GATE=/sys/module/paxos_gate/parameters
 MIN_FREE=/proc/sys/vm/min_free_kbytes
-BOOST=/proc/sys/vm/watermark_boost_factor
 DISK=/dev/mapper/paxos-gate
 TTL=$(term 2000 8000)	# ms
 # KiB. KASAN delays frees, and the other checkers complain if an atomic allocation fails.
@@ -76,11 +75,7 @@ the_machine_has_small_reserves() {
 	not grep -q / /proc/swaps || skip "this machine has swap of its own"
 	mkdir "$work/files"
 	undo "echo $(<"$MIN_FREE") >$MIN_FREE"
-	undo "echo $(<"$BOOST") >$BOOST"
 	undo no_swap
-	# A boost suddenly triples the reserve. Linux 7.3 then fails to allocate its own swap
-	# tables, and complains.
-	echo 0 >"$BOOST"
 	echo "$RESERVE" >"$MIN_FREE"
 	cluster up 3 --durability memory
 	lead 1

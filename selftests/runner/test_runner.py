@@ -66,9 +66,12 @@ def test_a_guest_that_the_emulator_has_crashed_starts_its_plan_again():
     expect(suite(f"echo 1..2; echo not ok 1; {second}; echo ok 2"), 1, "2 passed, 1 failed")
 
 
-def test_only_the_known_warning_of_a_guests_dlm_is_no_complaint():
+def test_only_known_warnings_of_a_guests_kernel_are_no_complaints():
     known = "WARNING: CPU: 0 at fs/dlm/requestqueue.c:47 dlm_add_requestqueue+0xe7\nCall Trace:\n"
-    other = "WARNING: CPU: 0 at kmod/core/leader.c:1\nCall Trace:\n"
+    known += ("dd: page allocation failure: order:0, mode:0xc0de0(GFP_KERNEL|__GFP_HIGH|"
+              "__GFP_ZERO|__GFP_COMP|__GFP_NOMEMALLOC)\nCall Trace:\n")
+    other = ("WARNING: CPU: 0 at kmod/core/leader.c:1\nCall Trace:\n"
+             "dd: page allocation failure: order:0, mode:0x820(GFP_ATOMIC)\nCall Trace:\n")
     command = ["bash", "-c", '. "$0"; complaints', MAIN.parents[2] / "scripts/guest.sh"]
     for rest in "", other, "Call Trace:\n":
         assert subprocess.check_output(command, input=known + rest, text=True) == rest
