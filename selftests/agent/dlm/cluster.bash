@@ -157,19 +157,30 @@ must() {
 
 now() { date '+%F %T.%6N'; }
 
-# has_written I TIME: host I has written to the shared disk several times since.
+# has_written I: host I has written the block at $locked several times since $from.
 has_written() {
-	awk -v name="host$1" -v from="$2" '
+	awk -v name="host$1" -v from="$from" -v offset="offset=$locked" '
 		$4 == "Connect" { host[$3] = $5; gsub(/export=|"/, "", host[$3]) }
-		$4 == "Write" && host[$3] == name && $1 " " $2 > from { n++ }
-		END { exit n < 10 }' "$work/requests"
+		$4 == "Write" && $6 == offset && host[$3] == name && $1 " " $2 > from { n++ }
+		END { exit n < 3 }' "$work/requests"
 }
 
-# beats I FILE: host I writes the same block of it, since $from, and nobody else does.
+# beats I FILE: host I writes the same block of it, and nobody else does. FILE is in the
+# first partition.
 beats() {
 	ordered "$1" start_files beat "$2" && all_say "$1" beats "$2" || return
-	from=$(now)
-	until_true has_written "$1" "$from"
+	printf -v locked %#x $(((1 << 20) + $(last_of "$1" offset)))
+	from=$(now) cut=''
+	until_true has_written "$1"
+}
+
+# cut_off I: after `beats`.
+cut_off() { ordered "$1" unplug && cut=$(now); }
+
+# order_of I: after `beats`, the three times of requests.awk.
+order_of() {
+	awk -v victim="host$1" -v locked="$locked" -v from="$from" -v cut="$cut" \
+		-f "$top/selftests/agent/dlm/requests.awk" "$work/requests"
 }
 
 # Host I was switched off by its own watchdog or kernel.

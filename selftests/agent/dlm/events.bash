@@ -126,6 +126,6 @@ frozen_hosts_outlast_an_outage() {
 }
 
 a_frozen_host_that_is_cut_off_is_switched_off_before_others_write() {
-	count_replays '1 2' && writes_alone 3 frozen && ordered 3 unplug &&
+	count_replays '1 2' && writes_alone 3 frozen && cut_off 3 &&
 		is_switched_off frozen && sets OnQuorumLoss && sets FenceCommand
 }

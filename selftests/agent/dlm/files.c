@@ -6,8 +6,8 @@
  *   files write DIR NAME      files NAME-1, NAME-2 ... with these names in them,
  *                             until something fails: "synced DIR/NAME-1" when it
  *                             must outlast everything
- *   files beat FILE           writes the same block of FILE again and again: "beats"
- *                             when it has done so once
+ *   files beat FILE           writes the same block of FILE again and again: "offset"
+ *                             on its device and "beats" when it has done so once
  *   files lock FILE           a POSIX lock for writing: "locked FILE" once it has
  *                             it, which it keeps until it is killed
  *   files mkdir DIR COUNT     directories in DIR: microseconds for each
@@ -16,10 +16,12 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fs.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -83,8 +85,13 @@ static int beat(const char *path)
 		if (pwrite(fd, block, sizeof(block), 0) != sizeof(block) ||
 		    fdatasync(fd))
 			return fails("to write", path);
-		if (!n)
-			printf("beats %s\n", path);
+		if (!n) {
+			int number = 0, size;
+
+			if (ioctl(fd, FIBMAP, &number) || ioctl(fd, FIGETBSZ, &size))
+				return fails("to map", path);
+			printf("offset %lld\nbeats %s\n", (long long)number * size, path);
+		}
 		rest(20);
 	}
 }

@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # What the shared disk saw, from the log of nbdkit, when host VICTIM stopped: its last
-# write, when it ended, and the first write of another host to a block that only VICTIM
-# had written since FROM. All times are of one clock. Fails unless they are in this order.
+# write, when it ended, and the first write of another host to a block that VICTIM had
+# locked. All times are of one clock, in seconds since FROM. Fails unless they are in this order.
 #
-# usage: awk -v victim=host3 -v from='2026-01-31 12:00:00.000000' -f requests.awk LOG
+# VICTIM has locked the block at offset LOCKED, and all that it writes once it is CUT off. Others
+# it may have handed over: every 30 s, for one, all hosts write GFS2's statfs file in turn.
+#
+# usage: awk -v victim=host3 -v locked=0x1a0000 -v from='2026-01-31 12:00:00.000000' \
+#	[-v cut=TIME] -f requests.awk LOG
 
 function hex(text,	i, number) {
 	text = tolower(text)
@@ -32,7 +36,8 @@ $4 == "Write" {
 	last = int((hex($6) + hex($7) - 1) / 4096)
 	if (host[$3] == victim && !end) {
 		for (block = first; block <= last; block++)
-			its[block]
+			if (block * 4096 == hex(locked) || cut && time >= cut)
+				its[block]
 		write = time
 	} else if (host[$3] != victim && !others) {
 		for (block = first; block <= last; block++)

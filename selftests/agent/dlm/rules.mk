@@ -5,6 +5,7 @@ TEST_PROGRAMS += $(B)/dlm/files
 $(B)/dlm/files: $(call fast,selftests/agent/dlm/files)
 	$(call link)
 
-UNIT_TESTS += $(B)/selftests/agent/dlm/test_tenures
-$(B)/selftests/agent/dlm/test_tenures: selftests/agent/dlm/test_tenures
+DLM_LOG_TESTS := $(addprefix $(B)/selftests/agent/dlm/,test_requests test_tenures)
+UNIT_TESTS += $(DLM_LOG_TESTS)
+$(DLM_LOG_TESTS): $(B)/%: %
 	@mkdir -p $(@D) && printf '#!/bin/sh\nexec %s\n' $< >$@ && chmod +x $@
