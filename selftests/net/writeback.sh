@@ -10,6 +10,7 @@
 
 GATE=/sys/module/paxos_gate/parameters
 MIN_FREE=/proc/sys/vm/min_free_kbytes
+CPU_LISTS=/proc/sys/vm/percpu_pagelist_high_fraction	# since Linux 5.14
 DISK=/dev/mapper/paxos-gate
 TTL=$(term 2000 8000)	# ms
 # KiB. KASAN delays frees, and the other checkers complain if an atomic allocation fails.
@@ -77,6 +78,12 @@ the_machine_has_small_reserves() {
 	undo "echo $(<"$MIN_FREE") >$MIN_FREE"
 	undo no_swap
 	echo "$RESERVE" >"$MIN_FREE"
+	# Since Linux 6.7, one refill of a per-CPU list could take all of it, and nothing drains
+	# that list while reclaim makes no progress.
+	if [ -e "$CPU_LISTS" ]; then
+		undo "echo $(<"$CPU_LISTS") >$CPU_LISTS"
+		echo 100000 >"$CPU_LISTS"
+	fi
 	cluster up 3 --durability memory
 	lead 1
 }
