@@ -81,7 +81,7 @@ compact_after() {
 	local revision
 	revision=$(printf '%s\n' '' "$@" '' '' | ctl txn -w json |
 		grep -o '"revision":[0-9]*' | sed -n '1s/.*://p')
-	ctl compact --physical "$revision" >&2
+	ctl compact --physical "$revision" >&2 || return
 	echo "$revision"
 }
 # events_since REVISION: those of zz, up to a put that marks the end.
