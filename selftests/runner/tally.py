@@ -39,7 +39,7 @@ def count(suite: Suite, title: str, output: list[str], trouble: str) -> Tally:
     for line in output:
         # What has failed stays failed, but the rest of its plan follows in the next attempt.
         if line == AGAIN:
-            missing = tally.passed = 0
+            missing, tally = 0, Tally(failed=tally.failed)
         plan = PLAN.fullmatch(line)
         if plan:
             missing += int(plan[1])

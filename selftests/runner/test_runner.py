@@ -64,6 +64,9 @@ def test_a_guest_that_the_emulator_has_crashed_starts_its_plan_again():
     expect(suite(f"echo 1..2; echo ok 1; {second}; echo ok 2"), 0, "2 passed, 0 failed")
     expect(suite(f"echo 1..2; echo ok 1; {second}"), 1, "1 passed, 1 failed", says="1 planned")
     expect(suite(f"echo 1..2; echo not ok 1; {second}; echo ok 2"), 1, "2 passed, 1 failed")
+    first = "echo 1..2; echo 'ok 1 x # SKIP no disk'"
+    expect(suite(f"{first}; echo '{again}'; {first}; echo ok 2", "skips = x: no disk"), 0,
+           "1 passed, 0 failed, 1 skipped")
 
 
 def test_only_known_warnings_of_a_guests_kernel_are_no_complaints():
