@@ -51,6 +51,10 @@ END {
 			"', end '" end "', first write of others '" others "'"
 		exit 1
 	}
+	if (write < cut) {
+		print "# the victim wrote nothing once it was cut off"
+		exit 1
+	}
 	printf "%.2f %.2f %.2f\n", seconds(write) - seconds(from),
 		seconds(end) - seconds(from), seconds(others) - seconds(from)
 	exit !(write <= end && end < others)
