@@ -78,8 +78,8 @@ the_machine_has_small_reserves() {
 	undo "echo $(<"$MIN_FREE") >$MIN_FREE"
 	undo no_swap
 	echo "$RESERVE" >"$MIN_FREE"
-	# Since Linux 6.7, one refill of a per-CPU list could take all of it, and nothing drains
-	# that list while reclaim makes no progress.
+	# Since Linux 6.7, one refill of a per-CPU list could take all of it, and that list
+	# shrinks only slowly while reclaim makes no progress.
 	if [ -e "$CPU_LISTS" ]; then
 		undo "echo $(<"$CPU_LISTS") >$CPU_LISTS"
 		echo 100000 >"$CPU_LISTS"
