@@ -11,6 +11,7 @@
 GATE=/sys/module/paxos_gate/parameters
 MIN_FREE=/proc/sys/vm/min_free_kbytes
 CPU_LISTS=/proc/sys/vm/percpu_pagelist_high_fraction	# since Linux 5.14
+LRU_GEN=/sys/kernel/mm/lru_gen/enabled
 DISK=/dev/mapper/paxos-gate
 TTL=$(term 2000 8000)	# ms
 # KiB. KASAN delays frees, and the other checkers complain if an atomic allocation fails.
@@ -88,11 +89,19 @@ the_machine_has_small_reserves() {
 	lead 1
 }
 
-# Every allocation that may sleep does so until the disk takes writes again.
+# Every allocation that may sleep does so until the disk takes writes again. That needs the
+# classic LRU: with the multi-generational one, Linux 7.3 sometimes runs the OOM killer instead.
 a_lease_is_kept_while_no_memory_can_be_freed() {
+	local lru=''
+	if [ -e "$LRU_GEN" ]; then
+		lru=$(<"$LRU_GEN")
+		undo "echo $lru >$LRU_GEN"
+		echo n >"$LRU_GEN"
+	fi
 	swap
 	echo $((2 * TTL)) >"$GATE/hold_ms"
 	keeps_lease press "$(scaled 80 "$LEAST")"
+	[ -z "$lru" ] || echo "$lru" >"$LRU_GEN"
 }
 
 swap_goes_through_a_group_with_memory_durability() {
