@@ -117,7 +117,8 @@ let_tasks_hang() {
 }
 
 turned_read_only_its_member_is_mute_and_says_so() {
-	local durable device
+	# ext4 of Linux 6.12 shuts down instead, and answers EIO.
+	local durable device lines why='read-only file system|input/output error'
 	device=$(dmsetup info -c --noheadings --separator : -o major,minor \
 		paxos-fs)
 	device=$(readlink -f "/sys/dev/block/$device")
@@ -128,12 +129,13 @@ turned_read_only_its_member_is_mute_and_says_so() {
 	until_true is 3 wait agent
 	durable=$(state 3 durable)
 	await_growth 1
-	agent_log 3 | grep -iE 'read-only file system|input/output error' >&2
+	agent_log 3 | grep -iE "$why" >&2
 	is 3 durable "$durable"
 	# Nor does it start there.
 	cluster kill 3
+	lines=$(agent_log 3 | wc -l)
 	not cluster start 3
-	agent_log 3 | tail -n 2 | grep -i 'read-only file system' >&2
+	agent_log 3 | tail -n +$((lines + 1)) | grep -iE "$why" >&2
 	stop_spawned
 	cp "$work/acks" "$work/read-only-acks"
 	acknowledged "$work/acks" 1 2
