@@ -89,8 +89,8 @@ the_machine_has_small_reserves() {
 	lead 1
 }
 
-# Every allocation that may sleep does so until the disk takes writes again. That needs the
-# classic LRU: with the multi-generational one, Linux 7.3 sometimes runs the OOM killer instead.
+# Every allocation that may sleep does so until the disk takes writes again. Linux 7.3 was seen
+# to run the OOM killer instead; the multi-generational LRU is the suspected cause.
 a_lease_is_kept_while_no_memory_can_be_freed() {
 	local lru=''
 	if [ -e "$LRU_GEN" ]; then
