@@ -114,8 +114,11 @@ has_synced() { [ "$(synced "$1" | wc -l)" -ge "$2" ]; }
 # goes_on DIRECTORY: something more is written there.
 goes_on() { until_true has_synced "$1" $(($(synced "$1" | wc -l) + 3)); }
 
+files_read() { grep -c '^has ' "$(out_of "$1")" || true; }
+
 # shows I PARTITION: host I sees each file that must be there, with what is in it.
 shows() {
+	local progress=(files_read "$1")	# thousands of them take minutes
 	synced "/srv/$2" >"$work/synced"
 	ordered "$1" show "$2" || return
 	lines_of "$(out_of "$1")" | awk -v start="shows $2" '

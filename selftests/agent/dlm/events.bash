@@ -94,8 +94,7 @@ one_harmless_event_of_each_kind_fences_nobody() {
 }
 
 a_hundred_harmless_events_fence_nobody() {
-	# shellcheck disable=SC2034 # until_true needs it, to read all of their files
-	local n PATIENCE=900
+	local n
 	RANDOM=${PAXOS_SEED:-1}
 	all_work random || return
 	for ((n = 0; n < 100; n++)); do

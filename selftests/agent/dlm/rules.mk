@@ -5,7 +5,7 @@ TEST_PROGRAMS += $(B)/dlm/files
 $(B)/dlm/files: $(call fast,selftests/agent/dlm/files)
 	$(call link)
 
-DLM_LOG_TESTS := $(addprefix $(B)/selftests/agent/dlm/,test_requests test_tenures)
-UNIT_TESTS += $(DLM_LOG_TESTS)
-$(DLM_LOG_TESTS): $(B)/%: %
+DLM_SCRIPTS := $(addprefix $(B)/selftests/agent/dlm/,test_patience test_requests test_tenures)
+UNIT_TESTS += $(DLM_SCRIPTS)
+$(DLM_SCRIPTS): $(B)/%: %
 	@mkdir -p $(@D) && printf '#!/bin/sh\nexec %s\n' $< >$@ && chmod +x $@

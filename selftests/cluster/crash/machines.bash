@@ -158,11 +158,16 @@ lines_of() {
 
 acknowledged() { cat "$work"/out-* | grep -c '^chosen ' || true; }
 
+# A command. Whenever its output changes, until_true's patience starts over.
+progress=(true)
+
 # until_true COMMAND...: poll it, and the machines.
 until_true() {
-	local end=$((SECONDS + PATIENCE))
+	local end=$((SECONDS + PATIENCE)) reached='' before
 	until "$@"; do
 		look_after
+		before=$reached reached=$("${progress[@]}")
+		[ "$reached" = "$before" ] || end=$((SECONDS + PATIENCE))
 		if [ $SECONDS -ge $end ] || [ $failures -gt 0 ]; then
 			wrong "not within $PATIENCE s: $*"
 			for i in 1 2 3; do
