@@ -4,7 +4,7 @@
 # What a commit takes while a host that was away has the log brought to it, at
 # each of these rates:
 #
-#	scripts/vm --icount --mem 2048 -- selftests/bench/transfer.sh RATE...
+#	scripts/vm --icount --mem 2048 --timeout 3000 -- selftests/bench/transfer.sh RATE...
 #
 # Three hosts, each with a disk of its own whose writes take 0.5 ms, in memory;
 # the clock counts instructions, a nanosecond each, of the one processor that all

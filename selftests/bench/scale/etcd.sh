@@ -21,7 +21,7 @@ start() {
 		--listen-peer-urls $peer --initial-advertise-peer-urls $peer \
 		--initial-cluster default=$peer >>"$work/log" 2>&1 &
 	pid=$!
-	until grep -q 'serving insecure client requests' "$work/log"; do
+	until grep -qs 'serving insecure client requests' "$work/log"; do
 		if ! kill -0 $pid || [ $SECONDS -ge $end ]; then
 			cat "$work/log" >&2
 			exit 1
