@@ -139,7 +139,7 @@ join() {
 	$cluster grow >&2
 	on_disk 2 "$2"
 	nsenter --net=/run/netns/paxos-1 \
-		kv_burst key 4000000000 $VALUE 4 $(($1 * PER_MIB / 2)) &
+		kv_burst key 4000000000 $VALUE 2 $(($1 * PER_MIB / 2)) &
 	load=$!
 	on 1 paxosctl member add 2 10.77.0.2:7400 >&2 &
 	began=$(ms) commit=$(state 1 commit)
