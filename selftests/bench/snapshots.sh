@@ -8,7 +8,7 @@
 #   writes[=STORE,...]         write four times the size of a store to it
 #   small[=COUNT]              so many puts of 64 bytes, one at a time
 #   restart[=STORE:LOG,...]    reboot a member that has written so much log
-#   join[=STORE:LOGSPACE,...]  add a member while a client writes as fast as the disk allows
+#   join[=STORE:LOGSPACE,...]  add a member while a client keeps two puts in flight
 #
 # Sizes are in MiB. Without a PART it runs all four. Prints a line for each
 # measurement: the part, then NAME=VALUE. README.md explains the figures.
@@ -129,7 +129,7 @@ on_disk() {
 	$cluster start "$1" >&2
 }
 
-# The disk limits the load. All hosts share one processor, which must not.
+# All hosts share one processor. With more puts in flight, it has no time left for the transfer.
 join() {
 	local began commit load took
 	begin "$1" --set "LogSpace=$2M"
