@@ -553,10 +553,28 @@ void paxos_group_work(struct paxos_group *group, struct work_struct *work)
 		refcount_dec(&group->refs);
 }
 
+/* What was heard of a host says nothing about the next one with its id. */
+static void membership_forget(struct paxos_group *group)
+{
+	u64 rest = paxos_config_members(&group->core.config);
+
+	for (; rest; rest &= rest - 1) {
+		const u8 id = __ffs64(rest) + 1;
+		const u32 generation = paxos_core_generation(&group->core, id);
+
+		if (generation == group->netlink.seen[id].generation)
+			continue;
+		group->netlink.seen[id] = (struct paxos_agent_seen){ .generation = generation };
+		group->transport.probes[id] = (struct paxos_probe_seen){};
+		group->divergence.members[id] = (struct paxos_compared){};
+	}
+}
+
 /* ops->event: a new configuration is in force. */
 void paxos_membership_changed(struct paxos_group *group, u64 slot)
 {
 	lockdep_assert_held(&group->lock);
+	membership_forget(group);
 	group->up &= paxos_config_members(&group->core.config);
 	group->replayed = group->core.state != PAXOS_RUNNING;
 	paxos_paths_apply(group);

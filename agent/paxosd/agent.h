@@ -95,6 +95,7 @@
  * @heard_kept: when the disk thread last looked whether that must be stored
  * @heard_crc: of what it stored
  * @heard_of: for each member, the generation that @heard is about
+ * @heard_reset: and the one for which the kernel's lsn was reset; the heart thread's
  * @generation: of this host
  * @generation_lost: its file does not say which that is, or its incarnations are used up
  * @wants: this host got a new id or generation, and wants to vote
@@ -158,6 +159,7 @@ struct agent {
 	_Atomic uint64_t held[PAXOS_NL_MEMBERS_MAX + 1];
 	_Atomic uint64_t heard[PAXOS_NL_MEMBERS_MAX + 1];
 	_Atomic uint32_t heard_of[PAXOS_NL_MEMBERS_MAX + 1];
+	uint32_t heard_reset[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t heard_kept;
 	uint32_t heard_crc;
 	pthread_t disk_thread;

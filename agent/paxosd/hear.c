@@ -162,7 +162,8 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 		heart_answer(heart, id, heartbeat->challenge);
 	if (lost)
 		hear_lost(heart, heartbeat, address);
-	else if (!too_old(heart, heartbeat))
+	else if (heartbeat->life >> 32 >= atomic_load(&heart->agent->heard_of[id]) &&
+		 !too_old(heart, heartbeat))
 		note(heart, heartbeat);
 }
 

@@ -131,6 +131,24 @@ static void follow_home(struct heart *heart, const struct group_state *state)
 		   self, address_name(kernel, name));
 }
 
+/* The members in @renewed have new generations: forget what their former hosts said. */
+static void forget(struct heart *heart, uint64_t renewed)
+{
+	struct agent *agent = heart->agent;
+
+	for (; renewed; renewed &= renewed - 1) {
+		const uint8_t id = __builtin_ctzll(renewed) + 1;
+
+		if (agent->said[id].life >> 32 >= atomic_load(&agent->heard_of[id]))
+			continue;
+		memset(&agent->said[id], 0, sizeof(agent->said[id]));
+		atomic_store(&agent->stored[id], 0);
+		replacement_wants(&heart->replacement.replacement, id, 0);
+		heart->has_second &= ~(1ULL << (id - 1));
+		heart->turned |= 1ULL << (id - 1);
+	}
+}
+
 static int beat(struct heart *heart)
 {
 	struct agent *agent = heart->agent;
@@ -149,7 +167,7 @@ static int beat(struct heart *heart)
 	}
 	if (agent_forgot(agent, &state))
 		return -1;
-	heard_merge(agent, &state);
+	forget(heart, heard_merge(agent, &state));
 	/* If it is demoted later, it stays so. */
 	if (agent->generation && state.voters & 1ULL << (config->self - 1))
 		agent->wants = false;

@@ -24,6 +24,7 @@ struct paxos_agent_seen {
 	u64 commit;
 	u64 durable;
 	u64 incarnation;
+	u32 generation;		/* of the member, in the configuration in force */
 	bool suspected;		/* our agent suspects that it has failed */
 	u8 levels;		/* 1 + the highest that its build knows, or 0 */
 	char build[PAXOS_NL_BUILD_MAX + 1];

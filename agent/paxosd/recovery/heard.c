@@ -39,7 +39,8 @@ static bool read_file(const struct agent *agent, struct whole *whole)
 	    memcmp(file->cluster, agent->config.cluster, sizeof(file->cluster)))
 		return false;
 	if (le32toh(file->crc) != crc_of(whole))
-		return n == WHOLE_SIZE && le32toh(whole->generations.crc) == crc_of_all(whole);
+		return n >= (ssize_t)offsetof(struct whole, generations.trusted) &&
+		       le32toh(whole->generations.crc) == crc_of_all(whole);
 	memset(&whole->generations, 0, sizeof(whole->generations));
 	return true;
 }
@@ -57,23 +58,26 @@ static void note_generation(struct agent *agent, uint8_t id, uint32_t generation
 void heard_load(struct agent *agent)
 {
 	const unsigned int self = agent->config.self;
-	struct whole whole;
+	struct whole whole = { 0 };
 	const struct heard_file *file = &whole.file;
 	unsigned int id;
 
 	/* What this host heard under a former id could accuse a healthy member. */
 	if (read_file(agent, &whole) && (!file->self || le32toh(file->self) == self)) {
+		const bool trusted = whole.generations.trusted == whole.generations.crc;
+
 		for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
 			agent->heard_of[id] = le32toh(whole.generations.of[id - 1]);
-			if (id != self || file->self)
+			if (id == self ? file->self : trusted || !agent->heard_of[id])
 				agent->heard[id] = le64toh(file->lsn[id - 1]);
 		}
 	}
 	note_generation(agent, self, agent->generation);
 }
 
-void heard_merge(struct agent *agent, const struct group_state *state)
+uint64_t heard_merge(struct agent *agent, const struct group_state *state)
 {
+	uint64_t renewed = 0;
 	unsigned int i;
 
 	for (i = 0; i < state->n_members; i++) {
@@ -83,6 +87,13 @@ void heard_merge(struct agent *agent, const struct group_state *state)
 		if (id == agent->config.self)
 			continue;
 		note_generation(agent, id, member->generation);
+		/* A module of version 1.5 shows the former disk's lsn until it gets another. */
+		if (member->generation != agent->heard_reset[id]) {
+			if (!group_heard(&agent->heart, agent->config.group, id, member->generation, 0))
+				agent->heard_reset[id] = member->generation;
+			renewed |= 1ULL << (id - 1);
+			continue;
+		}
 		if (member->generation != atomic_load(&agent->heard_of[id]))
 			continue;
 		if (state->doubles & 1ULL << (id - 1))
@@ -90,6 +101,7 @@ void heard_merge(struct agent *agent, const struct group_state *state)
 		if (member->durable > atomic_load(&agent->heard[id]))
 			atomic_store(&agent->heard[id], member->durable);
 	}
+	return renewed;
 }
 
 void heard_restore(struct agent *agent)
@@ -126,6 +138,7 @@ static size_t fill(struct agent *agent, struct whole *whole)
 	}
 	file->crc = htole32(any ? ~crc_of(whole) : crc_of(whole));
 	whole->generations.crc = any ? htole32(crc_of_all(whole)) : 0;
+	whole->generations.trusted = whole->generations.crc;
 	return any ? WHOLE_SIZE : sizeof(*file);
 }
 

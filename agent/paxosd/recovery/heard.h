@@ -42,16 +42,24 @@ _Static_assert(sizeof(struct heard_file) == 544, "on disk");
 /*
  * This follows once a member has a generation. @crc covers the whole file, and that of
  * struct heard_file is inverted, so that the file is invalid without this.
+ *
+ * @trusted repeats @crc. Version 1.5 neither reads nor writes it, and could record the lsn
+ * of a former disk under the new generation. So without it, the lsn of another member counts
+ * only for generation 0.
  */
 struct heard_generations {
 	__le32 of[PAXOS_NL_MEMBERS_MAX];
 	__le32 crc;
+	__le32 trusted;
 };
 
 /* Read the file, whatever state the group is in, before anything writes it. */
 void heard_load(struct agent *agent);
-/* Add what the kernel has heard, also while no agent ran. The heart thread's. */
-void heard_merge(struct agent *agent, const struct group_state *state);
+/*
+ * Add what the kernel has heard, also while no agent ran. The heart thread's. Returns the
+ * members that have a generation which this process had not seen in the kernel.
+ */
+uint64_t heard_merge(struct agent *agent, const struct group_state *state);
 /* Tell the kernel what the file says, before START. Failures are not fatal. */
 void heard_restore(struct agent *agent);
 /*

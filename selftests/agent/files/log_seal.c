@@ -78,6 +78,19 @@ static void seal_end(struct image *image, uint32_t seed)
 		image_spot(image, at);
 }
 
+/* With generations, the CRC is there twice. */
+static void seal_heard(struct image *image)
+{
+	const size_t again = image->size == sizeof(struct heard_file) +
+					    sizeof(struct heard_generations) ? sizeof(__le32) : 0;
+
+	image->size -= again;
+	seal_end(image, 0);
+	if (again)
+		memcpy(image->bytes + image->size, image->bytes + image->size - again, again);
+	image->size += again;
+}
+
 void log_seal(struct files *files, const struct wal *wal)
 {
 	struct image *images = files->images;
@@ -90,7 +103,7 @@ void log_seal(struct files *files, const struct wal *wal)
 	if (images[FILE_DURABLE].size >= sizeof(*durable))
 		durable->crc = htole32(wal_durable_crc(wal, durable));
 	seal_end(&images[FILE_SUMMARY], ~0U);
-	seal_end(&images[FILE_HEARD], 0);
+	seal_heard(&images[FILE_HEARD]);
 	seal_end(&images[FILE_MACHINE], 0);
 	for (i = FILE_SEGMENTS; i < files->n; i++)
 		seal_segment(&images[i], &chain);
