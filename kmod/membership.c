@@ -283,6 +283,31 @@ static int check_next(struct paxos_group *group, struct genl_info *info,
 	return 0;
 }
 
+/*
+ * A member can have caught up with the log and still lack the snapshot that precedes it.
+ * It could vote, but the consumers' state would not survive on it.
+ */
+static int check_ready(struct paxos_group *group, struct genl_info *info,
+		       const struct paxos_change *change, const struct paxos_config *next)
+{
+	const struct paxos_config *now = &group->core.config;
+	const u64 up = paxos_members_up(group, paxos_now());
+	const u64 unready = group->netlink.unready;
+	const u64 leaving = (now->voters & ~next->voters) |
+			    (now->learners & ~paxos_config_members(next));
+	const u8 ready = paxos_quorum_weight(next, up & ~unready);
+
+	if (now->learners & next->voters & unready)
+		return REFUSE(info, -EAGAIN,
+			      "member %u does not hold the state yet: see its status",
+			      change->wanted.id);
+	/* Nothing is lost with a disk that is gone already, or lacks the state. */
+	if (change->renews || !(leaving & ~(up & unready)) || ready >= next->q2)
+		return 0;
+	return REFUSE(info, -EAGAIN, "only %u of the remaining voters hold the state, %u needed",
+		      ready, next->q2);
+}
+
 /* Encode @next, with its members where they are, or where @change wants them. */
 void paxos_change_encode(struct paxos_group *group,
 			 const struct paxos_config *next,
@@ -351,7 +376,7 @@ int paxos_change_make(struct paxos_group *group, struct genl_info *info,
 	next.gone = (now->gone | paxos_config_members(now)) &
 		    ~(voters | learners);
 	next.level = now->level;
-	err = check_next(group, info, &next);
+	err = check_next(group, info, &next) ?: check_ready(group, info, change, &next);
 	if (err)
 		return err;
 	paxos_change_encode(group, &next, change);
@@ -567,6 +592,8 @@ static void membership_forget(struct paxos_group *group)
 		group->netlink.seen[id] = (struct paxos_agent_seen){ .generation = generation };
 		group->transport.probes[id] = (struct paxos_probe_seen){};
 		group->divergence.members[id] = (struct paxos_compared){};
+		if (group->netlink.unready)
+			group->netlink.unready |= paxos_member_bit(id);
 	}
 }
 

@@ -762,6 +762,12 @@ attribute-sets:
         doc: >-
           This member lacks slots below this one, which the other kernels no
           longer hold. "wait" may name another reason.
+      -
+        name: unready
+        type: u64
+        doc: >-
+          Bit id - 1 for each id whose disk is not known to hold the state of
+          every consumer. peer-set takes it only with the epoch in force.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1201,6 +1207,7 @@ operations:
             - halted
             - untold
             - behind
+            - unready
             - removed
             - snapshot
             - unsaved
@@ -1367,6 +1374,8 @@ operations:
           attributes:
             - group
             - member
+            - epoch
+            - unready
     -
       name: event
       doc: Something happened to a group.

@@ -119,8 +119,11 @@ static bool takes_part(const struct group_view *view)
 }
 
 /* Refusals that end when the lead has moved, or another change is through. */
-static bool is_transient(int error)
+static bool is_transient(const struct relay_request *request, int error)
 {
+	/* The remaining voters may be about to hold the state. A promotion has its own --wait. */
+	if (error == EAGAIN)
+		return request->command == RELAY_MEMBER && request->role != PAXOS_NL_ROLE_VOTER;
 	return error == ENOLINK || error == EINPROGRESS || error == EREMOTE;
 }
 
@@ -138,7 +141,7 @@ int leader_ask(const struct asking *asking, struct relay_request request,
 		if (!ask_here(asking, &request, change))
 			return 0;
 		failure = *kernel_failure(asking->kernel);
-		if (!is_transient(failure.error) ||
+		if (!is_transient(&request, failure.error) ||
 		    view_get(asking->kernel, asking->group, &view) ||
 		    !takes_part(&view))
 			break;
@@ -151,7 +154,7 @@ int leader_ask(const struct asking *asking, struct relay_request request,
 			}
 			declined += answer.status == RELAY_DECLINED;
 		}
-		if (!is_transient(failure.error) || declined == DECLINED_MAX ||
+		if (!is_transient(&request, failure.error) || declined == DECLINED_MAX ||
 		    now_ms() >= end)
 			break;
 	}

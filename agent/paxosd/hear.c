@@ -86,7 +86,8 @@ static void note(struct heart *heart, const struct heartbeat *heartbeat)
 		detector_heard(&agent->detector, id, heartbeat->life,
 			       heart->heard[id] / NS_PER_US);
 	heart->news = true;
-	if (heartbeat->word.flags & HEARTBEAT_WANTS)
+	if (heartbeat->word.flags & HEARTBEAT_WANTS &&
+	    readiness_suffices(agent, &heart->driver.state, heartbeat))
 		replacement_wants(&heart->replacement.replacement, id,
 				  heart->heard[id]);
 	election_driver_hear(&heart->driver, heartbeat);

@@ -181,6 +181,7 @@ static int beat(struct heart *heart)
 	links_follow(agent, &state, heart->suspected);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);
+	readiness_report(heart, &state);
 	encryption_watch(agent, heart->suspected, agent_now());
 	quiet_tell(agent, quiet_look(&heart->quiet, &state, agent_now()));
 	heart_tell(heart, ~0ULL, ELECTION_BEAT);

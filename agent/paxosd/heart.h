@@ -84,6 +84,13 @@ void heart_tell(struct heart *heart, uint64_t set, uint8_t kind);
 void heart_replace(struct heart *heart);
 /* tell.c: send member @id a heartbeat out of turn, which echoes @challenge. */
 void heart_answer(struct heart *heart, uint8_t id, uint64_t challenge);
+/* readiness.c: this member's enum heartbeat_readiness. Read the log's commit before this. */
+uint8_t readiness_own(struct agent *agent, const struct group_state *state);
+/* readiness.c: does the sender of @said count as a copy of the consumers' state? */
+bool readiness_suffices(struct agent *agent, const struct group_state *state,
+			const struct heartbeat *said);
+/* readiness.c: tell the kernel which members do not, and warn of such voters. */
+void readiness_report(struct heart *heart, const struct group_state *state);
 /* sighting.c: what to tell member @to in its next heartbeat. */
 struct heartbeat_sighting sighting_make(const struct heart *heart, uint8_t to);
 /* sighting.c: pass on to the kernel what another member has told. */

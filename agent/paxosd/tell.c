@@ -92,6 +92,7 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 	unsigned int i;
 
 	memcpy(heartbeat.host.build, state->build, sizeof(state->build));
+	heartbeat.readiness = readiness_own(agent, state);
 
 	/* While this host waits to be added, nobody knows it. */
 	if (!state->epoch)
@@ -117,7 +118,8 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 		heartbeat.durable = state->untold & 1ULL << (member->id - 1) ?
 				    0 : state->durable;
 		election_driver_fill(&heart->driver, kind, &heartbeat);
-		if (agent->wants &&
+		/* A leader of version 1.5 promotes whoever asks. */
+		if (agent->wants && readiness_suffices(agent, state, &heartbeat) &&
 		    !(state->voters & 1ULL << (config->self - 1)))
 			heartbeat.word.flags |= HEARTBEAT_WANTS;
 		heartbeat.host.sighting = sighting_make(heart, member->id);

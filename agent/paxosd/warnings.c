@@ -50,6 +50,10 @@ static const struct kind {
 		.name = "no_store",
 		.over = "this member holds the store again",
 	},
+	[WARNING_VOTER_STATE] = {
+		.name = "voter_state",
+		.over = "no other voter reports missing state any more",
+	},
 	[WARNING_ENCRYPTION] = {
 		.name = "encryption",
 		.over = "the warning about encryption no longer applies",

@@ -61,6 +61,7 @@ static int agent_attach(struct paxos_group *group, struct genl_info *info)
 		paxos_notify_agent(group, PAXOS_NL_EVENT_AGENT_ATTACHED,
 				   info->snd_portid);
 	agent->portid = info->snd_portid;
+	group->netlink.unready = 0;	/* an older agent would never update it */
 	paxos_persist_cancel(group);
 	return 0;
 }

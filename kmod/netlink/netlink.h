@@ -119,6 +119,7 @@ struct paxos_netlink {
 	struct paxos_agent agent;
 	struct paxos_transfer transfer;
 	struct paxos_space space;
+	u64 unready;		/* PAXOS_A_UNREADY */
 	struct paxos_agent_seen seen[PAXOS_MEMBERS_MAX + 1];
 
 	/* Notices in their order; the lock of this queue nests inside the group's. */

@@ -516,6 +516,15 @@ int paxos_nl_peer_set(struct sk_buff *skb, struct genl_info *info)
 		if (err)
 			return err;
 	}
+	if (!info->attrs[PAXOS_A_UNREADY])
+		return 0;
+	if (PAXOS_LACKS(info, PAXOS_A_EPOCH, "an epoch"))
+		return -EINVAL;
+	paxos_group_lock(group);
+	/* In another epoch, an id may belong to another disk. */
+	if (nla_get_u32(info->attrs[PAXOS_A_EPOCH]) == group->core.config.epoch)
+		group->netlink.unready = nla_get_u64(info->attrs[PAXOS_A_UNREADY]);
+	paxos_group_unlock(group);
 	return 0;
 }
 

@@ -212,6 +212,8 @@ const struct nla_policy paxos_snapshot_pull_policy[PAXOS_A_MAX + 1] = {
 const struct nla_policy paxos_peer_set_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_GROUP] = POLICY_GROUP,
 	[PAXOS_A_MEMBER] = NLA_POLICY_NESTED(paxos_member_peer_policy),
+	[PAXOS_A_EPOCH] = { .type = NLA_U32 },
+	[PAXOS_A_UNREADY] = { .type = NLA_U64 },
 };
 
 const struct nla_policy paxos_links_set_policy[PAXOS_A_MAX + 1] = {

@@ -172,6 +172,7 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_CIPHER_KEY] = { "cipher-key", BYTES, .min = 32, .max = 32 },
 	[PAXOS_A_OTHER_CIPHER_KEY] = { "other-cipher-key", BYTES, .min = 32, .max = 32 },
 	[PAXOS_A_BEHIND] = { "behind", 8 },
+	[PAXOS_A_UNREADY] = { "unready", 8 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes
@@ -257,6 +258,8 @@ static const struct command paxos_commands[] = {
 	{ "peer-set", PAXOS_CMD_PEER_SET, DO, {
 		PAXOS_A_GROUP,
 		PAXOS_A_MEMBER,
+		PAXOS_A_EPOCH,
+		PAXOS_A_UNREADY,
 	} },
 	{ "event", PAXOS_CMD_EVENT, 0, {
 	} },

@@ -122,6 +122,7 @@
  *		PAXOS_A_DURABLE yet: it has not said what it knows of this disk
  *	PAXOS_A_BEHIND: u64, this member lacks slots below this one, which the
  *		other kernels no longer hold. PAXOS_A_WAIT may name another reason
+ *	PAXOS_A_UNREADY: u64, as set by PAXOS_CMD_PEER_SET
  *	PAXOS_A_REMOVED: u8, 1: this host was removed from the group. With 0,
  *		a host that is not among the members is still joining. If the
  *		group is stopped, too, a later generation has its id
@@ -275,7 +276,8 @@
  *	voter or it is to be renewed; -EOVERFLOW: generations have run out;
  *	-EDOM: quorums of the old and the new configuration
  *	might not meet; -EHOSTDOWN: too few voters would be up; -EAGAIN: the
- *	member is too far behind to be promoted; -EPROTONOSUPPORT: a member's
+ *	member is too far behind to be promoted, or PAXOS_A_UNREADY forbids the
+ *	change; -EPROTONOSUPPORT: a member's
  *	build does not know that level; -EINVAL; others as for PROPOSE.
  *
  * PAXOS_CMD_STATS_GET: PAXOS_A_GROUP. Answers PAXOS_A_COUNTER and
@@ -457,6 +459,11 @@
  *	_CHECKSUM (u64, of all slots up to its _COMMIT) and _MARK (u64, as
  *	PAXOS_A_MARK). _ADDRESS, _PORT and _SCOPE say where to look for a member
  *	that is silent; it must answer there before the address is used.
+ *	PAXOS_A_UNREADY: u64, bit id - 1 for each id whose disk is not known to
+ *	hold the state of every consumer. These are not promoted, and do not
+ *	count towards the quorum that must remain when a member is removed or
+ *	demoted. It is ignored unless PAXOS_A_EPOCH is the epoch in force.
+ *	ATTACH resets it to 0.
  *
  * Multicast group "events" (anybody): PAXOS_CMD_EVENT: PAXOS_A_GROUP,
  *	PAXOS_A_EVENT: u8, enum paxos_nl_event, and what belongs to it:
@@ -613,6 +620,7 @@ enum paxos_nl_attr {
 	PAXOS_A_CIPHER_KEY,
 	PAXOS_A_OTHER_CIPHER_KEY,
 	PAXOS_A_BEHIND,
+	PAXOS_A_UNREADY,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)

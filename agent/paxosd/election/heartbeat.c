@@ -102,6 +102,7 @@ static size_t encode_proof(uint8_t *at, const struct heartbeat *heartbeat)
 		.challenge = htole64(heartbeat->challenge),
 		.echo = htole64(heartbeat->echo),
 		.answer = heartbeat->answer,
+		.readiness = heartbeat->readiness,
 	};
 
 	memcpy(at, &proof, sizeof(proof));
@@ -266,6 +267,7 @@ static void decode_proof(struct heartbeat *heartbeat, const uint8_t *bytes, size
 	heartbeat->challenge = le64toh(proof.challenge);
 	heartbeat->echo = le64toh(proof.echo);
 	heartbeat->answer = proof.answer;
+	heartbeat->readiness = proof.readiness;
 }
 
 static bool decrypt(uint8_t *text, const uint8_t *bytes, size_t size,

@@ -33,6 +33,14 @@
 #define HEARTBEAT_LOST		64	/* the sender has lost its memory */
 #define HEARTBEAT_WANTS		128	/* it learns, and wants to vote */
 
+/* Could the sender rebuild the state of every consumer from its disk? */
+enum heartbeat_readiness {
+	HEARTBEAT_UNSAID,	/* before version 1.6, or without a disk */
+	HEARTBEAT_READY,
+	HEARTBEAT_PENDING,	/* it is catching up, or knows no snapshot that reaches its log */
+	HEARTBEAT_MISSING,	/* it knows of a state that it lacks */
+};
+
 #define HEARTBEAT_SIZE_MIN	128
 #define HEARTBEAT_SIZE_MAX	1024
 
@@ -124,7 +132,8 @@ struct heartbeat_proof {
 	__le64 challenge;
 	__le64 echo;
 	__u8 answer;
-	__u8 zero[7];
+	__u8 readiness;
+	__u8 zero[6];
 };
 _Static_assert(sizeof(struct heartbeat_proof) == 24, "on the wire");
 
@@ -173,6 +182,7 @@ struct heartbeat_host {
  * @challenge: what the receiver must echo to be believed; 0: none
  * @echo: the receiver's challenge; 0: none
  * @answer: it is sent out of turn, only for its @echo
+ * @readiness: enum heartbeat_readiness
  * @encrypted: it came in that form
  * @host: about the build of the sender
  * @digests: of one of its consumers, if it has a name
@@ -198,6 +208,7 @@ struct heartbeat {
 	uint64_t challenge;
 	uint64_t echo;
 	bool answer;
+	uint8_t readiness;
 	bool encrypted;
 	struct heartbeat_host host;
 	struct digest_word digests;

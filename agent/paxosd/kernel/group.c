@@ -208,6 +208,8 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->checksum = netlink_u64(attrs[PAXOS_A_CHECKSUM]);
 	state->mark = netlink_u64(attrs[PAXOS_A_MARK]);
 	state->diverged = netlink_u64(attrs[PAXOS_A_DIVERGED]);
+	state->unready = netlink_u64(attrs[PAXOS_A_UNREADY]);
+	state->knows_unready = attrs[PAXOS_A_UNREADY];
 	state->knows_roaming = attrs[PAXOS_A_ROAMING];
 	state->knows_dscp = attrs[PAXOS_A_DSCP];
 	state->knows_encryption = attrs[PAXOS_A_ENCRYPTION];
@@ -391,6 +393,15 @@ int group_peers(struct netlink *netlink, uint32_t group,
 		mnl_attr_nest_end(message, nest);
 	}
 	return confirm ? netlink_ask(netlink, NULL, NULL) : netlink_send(netlink);
+}
+
+int group_unready(struct netlink *netlink, uint32_t group, uint32_t epoch, uint64_t unready)
+{
+	struct nlmsghdr *message = netlink_begin(netlink, PAXOS_CMD_PEER_SET, group);
+
+	mnl_attr_put_u32(message, PAXOS_A_EPOCH, epoch);
+	mnl_attr_put_u64(message, PAXOS_A_UNREADY, unready);
+	return netlink_ask(netlink, NULL, NULL);
 }
 
 int group_heard(struct netlink *netlink, uint32_t group, uint8_t id,

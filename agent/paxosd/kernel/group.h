@@ -64,6 +64,7 @@ struct group_member {
  * @superseded: a later generation has its id
  * @twin: another host with the same address takes part as this member
  * @untold: set of the members that must not be told @durable yet
+ * @unready: as PAXOS_A_UNREADY, if the module @knows_unready
  * @lacks: set of the members whose disks are older copies
  * @doubles: set of the members that two hosts are
  * @level: the feature level on which the group has agreed
@@ -109,6 +110,8 @@ struct group_state {
 	bool superseded;
 	bool twin;
 	uint64_t untold;
+	uint64_t unready;
+	bool knows_unready;
 	uint64_t lacks;
 	uint64_t doubles;
 	uint8_t level;
@@ -175,6 +178,8 @@ int group_start(struct netlink *netlink, uint32_t group, uint64_t incarnation,
 /* Without @confirm, a refusal goes unnoticed: the next request skips it as stale. */
 int group_peers(struct netlink *netlink, uint32_t group,
 		const struct group_peer *peers, unsigned int n, bool confirm);
+/* Set PAXOS_A_UNREADY, unless @epoch has ended. */
+int group_unready(struct netlink *netlink, uint32_t group, uint32_t epoch, uint64_t unready);
 
 /*
  * Get a checkpoint: what the slots up to @slot have left behind. @bytes has
