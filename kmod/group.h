@@ -130,6 +130,7 @@ struct paxos_group_config {
  * @role: enum paxos_nl_role that it gets
  * @addressed: @wanted has an address
  * @renews: it gets a new generation
+ * @exclusive: it must not be a member yet
  * @members: of the next configuration, to encode
  * @len: of @bytes
  * @bytes: the next configuration, encoded
@@ -139,6 +140,7 @@ struct paxos_change {
 	u8 role;
 	bool addressed;
 	bool renews;
+	bool exclusive;
 	struct paxos_member members[PAXOS_MEMBERS_MAX];
 	u32 len;
 	u8 bytes[PAXOS_CONFIG_MAX];

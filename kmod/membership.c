@@ -120,6 +120,8 @@ int paxos_change_parse(struct genl_info *info, struct paxos_change *change)
 	change->role = nla_get_u8(part[PAXOS_A_MEMBER_ROLE]);
 	change->wanted.id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);
 	change->renews = part[PAXOS_A_MEMBER_RENEW] && nla_get_u8(part[PAXOS_A_MEMBER_RENEW]);
+	change->exclusive = part[PAXOS_A_MEMBER_EXCLUSIVE] &&
+			    nla_get_u8(part[PAXOS_A_MEMBER_EXCLUSIVE]);
 	if (!part[PAXOS_A_MEMBER_ADDRESS])
 		return 0;
 	err = paxos_attr_endpoint(info, attr, part, &endpoint);
@@ -228,6 +230,10 @@ static int check_wanted(struct paxos_group *group, struct genl_info *info,
 	}
 	if (!member_find(group, id, &other))
 		return -EINVAL;
+	if (change->exclusive)
+		return member_same_place(&other, wanted) ?
+		       REFUSE(info, -EALREADY, "member %u exists", id) :
+		       REFUSE(info, -EEXIST, "member %u exists, with another address", id);
 	is = change->role == (paxos_config_votes(config, id) ?
 			      PAXOS_NL_ROLE_VOTER : PAXOS_NL_ROLE_LEARNER);
 	if (change->addressed && !member_same_place(&other, wanted))

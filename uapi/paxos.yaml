@@ -950,6 +950,12 @@ attribute-sets:
         doc: >-
           As "other-key", for a datagram that was plain although encryption is
           yes here, or encrypted although the group has no "cipher-key".
+      -
+        name: exclusive
+        type: u8
+        doc: With 1, reconfigure only adds, and leaves an existing member alone.
+        checks:
+          max: 1
   -
     name: record
     name-prefix: paxos-a-record-

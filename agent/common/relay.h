@@ -41,6 +41,7 @@ enum relay_command {
  * struct relay_request - a command for the leader
  * @command: enum relay_command
  * @leader: the member whose kernel is to get it
+ * @exclusive: of RELAY_MEMBER: as PAXOS_A_MEMBER_EXCLUSIVE; builds before 1.6 ignore it
  * @address_size: 4 or 16; 0: no address
  * @timeout: in ms
  * @scope: of a link-local address, on the host where the command was given
@@ -50,7 +51,10 @@ struct relay_request {
 	__u8 leader;
 	__u8 member;
 	__u8 role;
-	__u8 level;
+	union {
+		__u8 level;
+		__u8 exclusive;
+	};
 	__u8 address_size;
 	__be16 port;
 	__le32 timeout;

@@ -10,6 +10,8 @@ static void put_member(struct nl_msg *message,
 {
 	struct nlattr *nest = nla_nest_start(message, PAXOS_A_MEMBER);
 
+	if (request->exclusive)
+		nla_put_u8(message, PAXOS_A_MEMBER_EXCLUSIVE, 1);
 	nla_put_u8(message, PAXOS_A_MEMBER_ID, request->member);
 	nla_put_u8(message, PAXOS_A_MEMBER_ROLE, request->role);
 	if (request->address_size) {
@@ -49,7 +51,9 @@ static int take_outcome(struct nlmsghdr *message, void *arg)
 static int ask_here(const struct asking *asking,
 		    const struct relay_request *request, struct change *change)
 {
+	struct relay_request older = *request;
 	struct nl_msg *message;
+	int result;
 
 	if (request->command == RELAY_TRANSFER) {
 		message = begin(asking, PAXOS_CMD_TRANSFER);
@@ -62,8 +66,13 @@ static int ask_here(const struct asking *asking,
 		nla_put_u8(message, PAXOS_A_LEVEL, request->level);
 	else
 		put_member(message, request);
-	return kernel_call(asking->kernel, message, REPLY_ONE, take_outcome,
-			   change);
+	result = kernel_call(asking->kernel, message, REPLY_ONE, take_outcome, change);
+	if (!result || request->command != RELAY_MEMBER || !request->exclusive ||
+	    kernel_failure(asking->kernel)->error != EINVAL)
+		return result;
+	/* Modules before 1.6 reject the attribute. */
+	older.exclusive = false;
+	return ask_here(asking, &older, change);
 }
 
 /* The next command on this host is to see the change. */

@@ -162,10 +162,13 @@ static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
 			 const union address *address,
 			 const struct doing *doing, bool *busy)
 {
+	struct relay_request request = member_request(id, role, address);
 	struct change change = { 0 };
 	int error;
 
-	if (leader_ask(asking, member_request(id, role, address), &change)) {
+	/* Another caller may have just added this id: do not move or demote that host. */
+	request.exclusive = address && doing == &learns;
+	if (leader_ask(asking, request, &change)) {
 		error = kernel_failure(asking->kernel)->error;
 		if (error == EALREADY) {
 			if (busy)

@@ -65,6 +65,7 @@ const struct nla_policy paxos_member_change_policy[PAXOS_A_MEMBER_MAX + 1] = {
 	[PAXOS_A_MEMBER_PORT] = { .type = NLA_U16 },
 	[PAXOS_A_MEMBER_SCOPE] = { .type = NLA_U32 },
 	[PAXOS_A_MEMBER_RENEW] = NLA_POLICY_MAX(NLA_U8, 1),
+	[PAXOS_A_MEMBER_EXCLUSIVE] = NLA_POLICY_MAX(NLA_U8, 1),
 };
 
 const struct nla_policy paxos_record_policy[PAXOS_A_RECORD_MAX + 1] = {

@@ -38,6 +38,7 @@ static const struct attribute member_attributes[] = {
 	[PAXOS_A_MEMBER_GENERATION] = { "generation", 4 },
 	[PAXOS_A_MEMBER_RENEW] = { "renew", 1, .max = 1 },
 	[PAXOS_A_MEMBER_OTHER_MODE] = { "other-mode", 4 },
+	[PAXOS_A_MEMBER_EXCLUSIVE] = { "exclusive", 1, .max = 1 },
 };
 static const struct attribute_set member_set = {
 	0, PAXOS_A_MEMBER_MAX, member_attributes

@@ -260,6 +260,8 @@
  *	PAXOS_A_MEMBER, the member to add, change or remove: its id; its new
  *	role (none: remove it); its address, port and scope if it is new, or if
  *	they change and its role does not. Only the leader accepts this command.
+ *	PAXOS_A_MEMBER_EXCLUSIVE: u8, 1 only adds: an existing member is left
+ *	alone, with -EALREADY if it has that address, else -EEXIST.
  *	PAXOS_A_MEMBER_RENEW: u8, 1, with the role of learner, gives a member that
  *	is down a new generation, from level 5. That is the PAXOS_A_EPOCH of the
  *	answer; give it to one host only. A former id is not renewed, but added
@@ -663,6 +665,7 @@ enum paxos_nl_member_attr {
 	PAXOS_A_MEMBER_GENERATION,
 	PAXOS_A_MEMBER_RENEW,
 	PAXOS_A_MEMBER_OTHER_MODE,
+	PAXOS_A_MEMBER_EXCLUSIVE,
 	__PAXOS_A_MEMBER_MAX
 };
 #define PAXOS_A_MEMBER_MAX (__PAXOS_A_MEMBER_MAX - 1)

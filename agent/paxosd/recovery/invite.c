@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <poll.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include "agent.h"
 #include "common/config_lines.h"
 #include "common/relay.h"
 #include "common/say.h"
 #include "members.h"
 #include "recovery/configuration.h"
 #include "recovery/invite.h"
+#include "relay/execute.h"
 
-#define CHANGE_MS 10000
+#define CHANGE_MS	10000
+#define AGAIN_MS	50
 
 static uint8_t member_at(const struct group_state *state, const union address *address)
 {
@@ -34,38 +38,72 @@ static uint8_t free_id(const struct group_state *state)
 	return id;
 }
 
-/* Returns the new member's id, or 0. */
+static void ask_leader(const struct config *config, const struct relay_request *request,
+		       struct relay_answer *answer)
+{
+	struct netlink netlink = { 0 };
+
+	*answer = (struct relay_answer){ .status = RELAY_UNREACHED, .text = "it has no leader" };
+	if (request->leader && request->leader != config->self) {
+		control_relay(config->group, request, answer);
+	} else if (request->leader && relay_execute(&netlink, config->group, -1, request, answer)) {
+		poll(&(struct pollfd){ .fd = netlink_fd(&netlink), .events = POLLIN }, 1, -1);
+		relay_finish(&netlink, answer);
+	}
+	netlink_close(&netlink);
+}
+
+/* Other changes may be under way, and this host may not have learned of them yet. */
+static bool is_transient(const struct relay_answer *answer)
+{
+	switch (le16toh(answer->error)) {
+	case 0:
+		return answer->status != RELAY_DECLINED;
+	case EAGAIN:
+	case EALREADY:
+	case EEXIST:
+	case EINPROGRESS:
+	case ENOLINK:
+	case ENOTUNIQ:
+		return true;
+	default:
+		return false;
+	}
+}
+
+/* Returns the id of the member at @address, which is added if need be; or 0. */
 static uint8_t add(struct netlink *netlink, const struct config *config,
-		   const struct group_state *state, const union address *address)
+		   struct group_state *state, const union address *address)
 {
 	struct relay_request request = {
 		.command = RELAY_MEMBER,
-		.leader = state->leader,
-		.member = free_id(state),
 		.role = PAXOS_NL_ROLE_LEARNER,
+		.exclusive = true,
 		.timeout = htole32(CHANGE_MS),
 	};
-	struct relay_answer answer = { .text = "it has no leader" };
-	bool made = false;
-	int error;
+	struct relay_answer answer;
+	uint32_t epoch = 0;
+	uint64_t end = 0;
 
 	relay_set_address(&request, address);
-	if (request.member > PAXOS_NL_MEMBERS_MAX) {
-		snprintf(answer.text, sizeof(answer.text), "it is full");
-	} else if (state->leader == config->self) {
-		error = group_change(netlink, config->group, request.member, request.role,
-				     address, CHANGE_MS);
-		if (!error)
-			do
-				error = group_changed(netlink, &made);
-			while (error == -EAGAIN && !netlink->error[0]);
-		snprintf(answer.text, sizeof(answer.text), "%.255s", error ? netlink->error : "");
-	} else if (state->leader) {
-		control_relay(config->group, &request, &answer);
-		made = answer.status == RELAY_ANSWERED && answer.epoch;
-	}
-	if (made)
-		return request.member;
+	do {
+		if (member_at(state, address))
+			return member_at(state, address);
+		if (state->epoch != epoch)
+			end = agent_now() + CHANGE_MS * 1000000ULL;
+		epoch = state->epoch;
+		request.leader = state->leader;
+		request.member = free_id(state);
+		if (request.member > PAXOS_NL_MEMBERS_MAX) {
+			snprintf(answer.text, sizeof(answer.text), "it is full");
+			break;
+		}
+		ask_leader(config, &request, &answer);
+		if (answer.status == RELAY_ANSWERED && answer.epoch)
+			return request.member;
+		poll(NULL, 0, AGAIN_MS);
+	} while (is_transient(&answer) && agent_now() < end &&
+		 !group_get(netlink, config->group, state));
 	say_error("cannot add the host to group %u: %s. It is safe to try again", config->group,
 		  *answer.text ? answer.text : "the change was not confirmed in time");
 	return 0;
@@ -151,7 +189,7 @@ static int invite_with(struct netlink *netlink, const struct config *config, con
 		say_error("this needs feature level 5: run paxosctl level. Until then, use paxosctl member add");
 		return -1;
 	}
-	id = member_at(&state, address) ?: add(netlink, config, &state, address);
+	id = add(netlink, config, &state, address);
 	if (!id || print_file(config, path, &state, id, address))
 		return -1;
 	say_notice("that host is member %u. Save the output there, readable only by root, and run paxosd join",

@@ -18,11 +18,13 @@ static uint32_t scope_here(int from)
 	return own.in6.sin6_scope_id;
 }
 
-static void put_member(struct nlmsghdr *message, int from,
+static void put_member(struct nlmsghdr *message, int from, bool exclusive,
 		       const struct relay_request *request)
 {
 	struct nlattr *nest = mnl_attr_nest_start(message, PAXOS_A_MEMBER);
 
+	if (exclusive)
+		mnl_attr_put_u8(message, PAXOS_A_MEMBER_EXCLUSIVE, 1);
 	mnl_attr_put_u8(message, PAXOS_A_MEMBER_ID, request->member);
 	mnl_attr_put_u8(message, PAXOS_A_MEMBER_ROLE, request->role);
 	if (request->address_size) {
@@ -33,13 +35,18 @@ static void put_member(struct nlmsghdr *message, int from,
 	if (request->command == RELAY_RENEW)
 		mnl_attr_put_u8(message, PAXOS_A_MEMBER_RENEW, 1);
 	if (request->scope)
-		mnl_attr_put_u32(message, PAXOS_A_MEMBER_SCOPE, scope_here(from));
+		mnl_attr_put_u32(message, PAXOS_A_MEMBER_SCOPE,
+				 from < 0 ? le32toh(request->scope) : scope_here(from));
 	mnl_attr_nest_end(message, nest);
 }
 
 static void put_request(struct netlink *netlink, uint32_t group, int from,
 			const struct relay_request *request)
 {
+	struct group_state state;
+	/* Both attributes came with version 1.6. Older modules would reject the request. */
+	const bool exclusive = request->command == RELAY_MEMBER && request->exclusive &&
+			       (group_get(netlink, group, &state) || state.knows_unready);
 	struct nlmsghdr *message;
 
 	if (request->command == RELAY_TRANSFER) {
@@ -51,7 +58,7 @@ static void put_request(struct netlink *netlink, uint32_t group, int from,
 		if (request->command == RELAY_LEVEL)
 			mnl_attr_put_u8(message, PAXOS_A_LEVEL, request->level);
 		else
-			put_member(message, from, request);
+			put_member(message, from, exclusive, request);
 	}
 	mnl_attr_put_u32(message, PAXOS_A_TIMEOUT, le32toh(request->timeout));
 }

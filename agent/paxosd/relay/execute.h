@@ -8,7 +8,7 @@
 #include "common/relay.h"
 
 /*
- * Open @netlink, and give the kernel @request, which came over the socket @from.
+ * Open @netlink, and give the kernel @request, which came over the socket @from (-1: none).
  * True: call relay_finish() once @netlink is readable. False: @answer says why
  * not. The caller closes @netlink in any case.
  */
