@@ -768,6 +768,12 @@ attribute-sets:
         doc: >-
           Bit id - 1 for each id whose disk is not known to hold the state of
           every consumer. peer-set takes it only with the epoch in force.
+      -
+        name: epoch-heard
+        type: u32
+        doc: >-
+          A host that is not known here has sent this member an authentic
+          datagram of this later epoch.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1214,6 +1220,7 @@ operations:
             - untold
             - behind
             - unready
+            - epoch-heard
             - removed
             - snapshot
             - unsaved

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/syscall.h>
@@ -196,11 +197,35 @@ bool agent_forgot_late(struct agent *agent)
 	if (!lost)
 		return false;
 	agent->refuses = true;
+	if (lost == HEARD_FORKED) {
+		agent_fail_as(agent, SAY(.event = SAY_FORGOT, .peer = self),
+			      "member %u is the only voter of its log, but other hosts of its cluster are at a later epoch: this log is new or an older copy, and would be a second history. The cluster lacks whatever this host has acknowledged from it; until it reboots, paxosctl snapshot save --rescue FILE saves that. Empty %s and run paxosd join --again, or below feature level 5, join under a new id",
+			      self, agent->config.state_directory);
+		return true;
+	}
 	agent_fail_as(agent, SAY(.event = SAY_FORGOT, .peer = self),
 		      "the disk of member %u went back in time: it once held records up to %" PRIu64
 		      ", started with fewer, and has voted since. Acknowledged values may be lost: see OLDER COPIES in paxosd(8). Replace the member under a new id: paxosctl member replace %u NEW ADDRESS on another host. From feature level 5, empty its state directory and run paxosd join instead",
 		      self, lost, self);
 	return true;
+}
+
+/*
+ * No epoch can follow without the only voter. Others may be one ahead if it has accepted the
+ * change and then restarted; beyond that, it has lost votes.
+ */
+bool agent_forked(struct agent *agent, const struct group_state *state)
+{
+	const unsigned int self = agent->config.self;
+
+	if (!state->epoch || state->voters != 1ULL << (self - 1) ||
+	    MAX(agent->epoch_heard, state->epoch_heard) <=
+		    state->epoch + (state->highest > state->commit))
+		return false;
+	atomic_store(&agent->heard[self], HEARD_FORKED);
+	/* A leader would answer reads without its agent. */
+	group_resign(&agent->heart, agent->config.group);
+	return agent_forgot_late(agent);
 }
 
 bool agent_forgot(struct agent *agent, const struct group_state *state)
@@ -339,10 +364,10 @@ int agent_run(struct agent *agent)
 		pthread_join(agent->transfer_thread, NULL);
 	if (serve)
 		pthread_join(agent->serve_thread, NULL);
-	if (disk) {
+	if (disk)
 		pthread_join(agent->disk_thread, NULL);
+	if (disk || agent->heard[agent->config.self])
 		heard_close(agent);
-	}
 	say_end();
 	return atomic_load(&agent->has_failed) ? -1 : repaired ? AGENT_REPAIRED : 0;
 }

@@ -96,6 +96,8 @@
  * @heard_crc: of what it stored
  * @heard_of: for each member, the generation that @heard is about
  * @heard_reset: and the one for which the kernel's lsn was reset; the heart thread's
+ * @epoch_heard: the latest epoch in an authentic heartbeat; the heart thread's
+ * @contacts: the members in @config that the file lacks: see recovery/contacts.h
  * @generation: of this host
  * @generation_lost: its file does not say which that is, or its incarnations are used up
  * @wants: this host got a new id or generation, and wants to vote
@@ -140,6 +142,8 @@ struct agent {
 	int stirred[QUIET_THREADS];
 	int stop;
 	int failed;
+	uint32_t epoch_heard;
+	uint64_t contacts;
 	bool wants;
 	uint32_t generation;
 	bool generation_lost;
@@ -203,6 +207,8 @@ static inline int agent_refuse(struct agent *agent)
 bool agent_forgot(struct agent *agent, const struct group_state *state);
 /* The same if a late witness has said so, also in a former life: see heard.h. */
 bool agent_forgot_late(struct agent *agent);
+/* The same if this member is the only voter of its log, and its cluster has gone on. */
+bool agent_forked(struct agent *agent, const struct group_state *state);
 /* Pass SnapshotAfter and SnapshotsKept on to the snapshot thread. */
 void agent_take_snapshots(struct agent *agent);
 /* Name the calling thread, and let the disk and heart threads go first. */

@@ -244,6 +244,10 @@ void heart_receive(struct heart *heart, enum link link)
 		reason = route_receive(fd, &heart->filter, &heartbeat, &address);
 		if (reason < 0)
 			return;
+		/* These are authentic, and even a recording proves that its epoch has existed. */
+		if ((reason == HEARTBEAT_FINE || reason == HEARTBEAT_MEMBER) &&
+		    heartbeat.to == heart->filter.self && heartbeat.epoch > heart->agent->epoch_heard)
+			heart->agent->epoch_heard = heartbeat.epoch;
 		if (reason == HEARTBEAT_PLAIN) {
 			heart->agent->encryption.refused++;
 			heart->agent->encryption.last[heartbeat.from] = agent_now();

@@ -165,7 +165,7 @@ static int beat(struct heart *heart)
 			   config->group, agent->heart.error);
 		return error;
 	}
-	if (agent_forgot(agent, &state))
+	if (agent_forgot(agent, &state) || agent_forked(agent, &state))
 		return -1;
 	forget(heart, heard_merge(agent, &state));
 	/* If it is demoted later, it stays so. */

@@ -17,6 +17,7 @@
 #include "members.h"
 #include "recovery/claim.h"
 #include "recovery/configuration.h"
+#include "recovery/contacts.h"
 #include "recovery/generation.h"
 #include "recovery/invite.h"
 #include "recovery/machine.h"
@@ -221,7 +222,6 @@ static int open_state(struct agent *agent, char *error, size_t size)
 	struct config *config = &agent->config;
 	struct new_identity identity;
 
-	agent->filed = *config;
 	for (;;) {
 		if (state_open(&agent->state, config->state_directory, error,
 			       size))
@@ -355,6 +355,7 @@ static int take_over(struct agent *agent)
 	else
 		say_notice("%s was last used on another machine, so member %u needs a new generation. If the other voters have no quorum to grant it, and the former machine is off for good, remove %s/machine and restart paxosd",
 			   directory, agent->config.self, directory);
+	contacts_from_log(agent);
 	if (!claim_await(agent, &claim, "needs a new generation, and waits for the leader",
 			 CLAIM_INSISTS))
 		return 1;
@@ -369,6 +370,7 @@ static int run_agent(struct agent *agent, const char *path, char **argv)
 	int result;
 
 	say_with_times();
+	agent->filed = agent->config;
 	if (join_unasked(agent))
 		return -1;
 	result = open_log(agent, path);
@@ -376,6 +378,7 @@ static int run_agent(struct agent *agent, const char *path, char **argv)
 	    generation_find(agent, !result))
 		return -1;
 	agent->path = path;
+	contacts_load(agent);
 	if (result == LOG_DAMAGED)
 		return repair_mute(agent, argv);
 	if (agent->generation_lost || machine_differs(agent))

@@ -18,6 +18,7 @@
 #include "common/say.h"
 #include "kernel/group.h"
 #include "members.h"
+#include "recovery/contacts.h"
 #include "recovery/generation.h"
 #include "recovery/heard.h"
 #include "route.h"
@@ -79,7 +80,7 @@ static int add_group(struct agent *agent)
 			  netlink->error);
 		return result == -EOPNOTSUPP ? agent_refuse(agent) : -1;
 	}
-	result = group_compare(netlink, config, difference,
+	result = group_compare(netlink, agent->contacts ? &agent->filed : config, difference,
 			       sizeof(difference));
 	if (result < 0)
 		say_error("group %u exists but cannot be read: %s",
@@ -275,6 +276,27 @@ static int check_first(struct agent *agent)
 	return agent_refuse(agent);
 }
 
+/* The only voter waits for no witnesses, so give hosts that its log lacks time to be heard. */
+static int check_alone(struct agent *agent)
+{
+	const struct config *config = &agent->config;
+	struct group_state state;
+	int error = group_get(&agent->attached, config->group, &state);
+
+	if (!error && state.epoch && state.voters == 1ULL << (config->self - 1)) {
+		contacts_listen(agent, false);
+		error = group_get(&agent->attached, config->group, &state);
+	}
+	if (error)
+		say_error("cannot read the state of group %u: %s", config->group,
+			  agent->attached.error);
+	else if (agent_forked(agent, &state))
+		heard_close(agent);
+	else
+		return 0;
+	return -1;
+}
+
 static int confirm(struct agent *agent)
 {
 	if (!wal_confirm(&agent->wal, time(NULL)))
@@ -329,7 +351,7 @@ static int start_restored(struct agent *agent, const struct group_state *state)
 	if (agent_forgot_late(agent))
 		return -1;
 	if (restore_records(agent, &records) || check_first(agent) ||
-	    confirm(agent))
+	    check_alone(agent) || confirm(agent))
 		return -1;
 	heard_restore(agent);
 	if (wal_session(wal, state->instance, incarnation)) {
@@ -380,7 +402,7 @@ static int go_on(struct agent *agent, const struct group_state *state)
 	const struct config *config = &agent->config;
 	const struct wal *wal = &agent->wal;
 
-	if (check_running(agent, state))
+	if (agent_forgot_late(agent) || check_running(agent, state))
 		return -1;
 	say_about(LOG_NOTICE, SAY(.event = SAY_READY),
 		  "member %u of group %u still runs: incarnation %" PRIu64

@@ -164,6 +164,7 @@ static bool is_ours(const char *name)
 					     "generation", "generation.new",
 					     "machine", "machine.new",
 					     "promote", "promote.new",
+					     "contacts", "contacts.new",
 					     "needs-generation", "needs-generation.new",
 					     "snapshot.new",
 					     "snapshot.fetched", SWAP_STAGING,

@@ -226,6 +226,7 @@ struct paxos_transport {
 	struct sk_buff *accept;		/* being handled; or NULL: send.c */
 	struct paxos_probe_seen probes[PAXOS_MEMBERS_MAX + 1];
 	u64 probe_due;			/* when to probe again */
+	u32 epoch_heard;		/* PAXOS_A_EPOCH_HEARD */
 	/* Each is set once, with paxos_net.mutex held as well. */
 	struct paxos_roam *roams[PAXOS_MEMBERS_MAX + 1];
 	u8 roaming;			/* enum paxos_nl_roaming; READ_ONCE() */

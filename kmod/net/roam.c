@@ -337,6 +337,7 @@ static unsigned int roam_judge(struct paxos_group *group,
 		return PAXOS_DROP_ADDRESSEE;
 	if (id == group->core.settings.self)
 		return PAXOS_DROP_SENDER;
+	group->transport.epoch_heard = max(group->transport.epoch_heard, message->epoch);
 	if (paxos_link_is_probe(message)) {
 		paxos_link_seen(group, message, from);
 		return PAXOS_DROP_NONE;

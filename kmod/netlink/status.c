@@ -307,6 +307,9 @@ static int state_put(struct sk_buff *skb, const struct paxos_group *group,
 		return -EMSGSIZE;
 	if (core->behind > core->commit + 1 && put_u64(skb, PAXOS_A_BEHIND, core->behind))
 		return -EMSGSIZE;
+	if (group->transport.epoch_heard > core->config.epoch &&
+	    nla_put_u32(skb, PAXOS_A_EPOCH_HEARD, group->transport.epoch_heard))
+		return -EMSGSIZE;
 	if (core->twin && nla_put_u32(skb, PAXOS_A_TWIN,
 				      div_u64(now - core->twin, USEC_PER_MSEC)))
 		return -EMSGSIZE;

@@ -174,6 +174,7 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_OTHER_CIPHER_KEY] = { "other-cipher-key", BYTES, .min = 32, .max = 32 },
 	[PAXOS_A_BEHIND] = { "behind", 8 },
 	[PAXOS_A_UNREADY] = { "unready", 8 },
+	[PAXOS_A_EPOCH_HEARD] = { "epoch-heard", 4 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes

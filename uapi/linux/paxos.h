@@ -123,6 +123,8 @@
  *	PAXOS_A_BEHIND: u64, this member lacks slots below this one, which the
  *		other kernels no longer hold. PAXOS_A_WAIT may name another reason
  *	PAXOS_A_UNREADY: u64, as set by PAXOS_CMD_PEER_SET
+ *	PAXOS_A_EPOCH_HEARD: u32, a host that is not known here has sent this
+ *		member an authentic datagram of this later epoch
  *	PAXOS_A_REMOVED: u8, 1: this host was removed from the group. With 0,
  *		a host that is not among the members is still joining. If the
  *		group is stopped, too, a later generation has its id
@@ -623,6 +625,7 @@ enum paxos_nl_attr {
 	PAXOS_A_OTHER_CIPHER_KEY,
 	PAXOS_A_BEHIND,
 	PAXOS_A_UNREADY,
+	PAXOS_A_EPOCH_HEARD,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)

@@ -192,6 +192,7 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->lsn = netlink_u64(attrs[PAXOS_A_LSN]);
 	state->durable = netlink_u64(attrs[PAXOS_A_DURABLE]);
 	state->epoch = netlink_u32(attrs[PAXOS_A_EPOCH]);
+	state->epoch_heard = netlink_u32(attrs[PAXOS_A_EPOCH_HEARD]);
 	state->level = netlink_u8(attrs[PAXOS_A_LEVEL]);
 	state->state = netlink_u8(attrs[PAXOS_A_STATE]);
 	state->phase = netlink_u8(attrs[PAXOS_A_PHASE]);

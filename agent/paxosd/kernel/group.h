@@ -48,6 +48,7 @@ struct group_member {
  * @highest: slot with a value
  * @applied: slot up to which all kernel subsystems have applied the log;
  *	@commit if there are none
+ * @epoch_heard: as PAXOS_A_EPOCH_HEARD
  * @state, @phase, @wait: enum paxos_nl_state, _phase, _wait
  * @stalled: ms that the oldest record has waited for the disk
  * @voters: set, by 1 << (id - 1)
@@ -86,6 +87,7 @@ struct group_state {
 	uint64_t lsn;
 	uint64_t durable;
 	uint32_t epoch;
+	uint32_t epoch_heard;
 	uint8_t state;
 	uint8_t phase;
 	uint8_t wait;

@@ -14,6 +14,7 @@
 #include "members.h"
 #include "recovery/claim.h"
 #include "recovery/configuration.h"
+#include "recovery/contacts.h"
 #include "systemd.h"
 
 #define CHANGE_MS	5000
@@ -183,7 +184,7 @@ static void ask_all(struct agent *agent, struct claim *claim, const char *waits)
 	};
 	unsigned int i;
 
-	*claim = (struct claim){ .reason = "the file lists no other member" };
+	*claim = (struct claim){ .reason = "the file lists no other member, and none is heard" };
 	/* Otherwise a file that was copied from another host would put that one out. */
 	if (members_here(config, asking.error, sizeof(asking.error)) != config->self) {
 		snprintf(claim->reason, sizeof(claim->reason), "%s", asking.error);
@@ -229,6 +230,13 @@ bool claim_await(struct agent *agent, struct claim *claim, const char *waits,
 
 	for (;;) {
 		ask_all(agent, claim, waits);
+		/* The members in the file may all have left. The present ones send heartbeats. */
+		if (claim->verdict <= CLAIM_STRANGER &&
+		    (patience != CLAIM_GLANCES || agent->contacts || agent->config.n_members == 1)) {
+			contacts_listen(agent, true);
+			if (agent->contacts)
+				ask_all(agent, claim, waits);
+		}
 		now = agent_now();
 		since[claim->verdict] = since[claim->verdict] ?: now;
 		if (now - since[claim->verdict] >= final_after(claim->verdict, patience))

@@ -39,8 +39,8 @@ enum claim_patience {
 };
 
 /*
- * Ask the members in the file. @waits, if set, is for systemd_waits(). False: a signal to
- * end came.
+ * Ask the members in the file, or else contacts. @waits, if set, is for systemd_waits().
+ * False: a signal to end came.
  */
 bool claim_await(struct agent *agent, struct claim *claim, const char *waits,
 		 enum claim_patience patience);

@@ -11,6 +11,7 @@
 #include "kernel/group.h"
 #include "recovery/claim.h"
 #include "recovery/configuration.h"
+#include "recovery/contacts.h"
 #include "recovery/generation.h"
 #include "recovery/machine.h"
 
@@ -120,6 +121,8 @@ int generation_store(struct agent *agent, const struct claim *claim)
 	if (agent->wants ? state_write(&agent->state, "promote", "", 0) :
 			   state_remove(&agent->state, "promote"))
 		return fail(agent, "promote");
+	if (contacts_save(agent))
+		return fail(agent, CONTACTS_FILE);
 	agent->generation = claim->generation;
 	if (generation_rewrite(agent))
 		return -1;
@@ -163,6 +166,9 @@ void generation_follow(struct agent *agent, const struct group_state *state)
 	if (state->voters & 1ULL << (agent->config.self - 1) &&
 	    state_remove(&agent->state, "promote"))
 		fail(agent, "promote");
+	if (state->voters & 1ULL << (agent->config.self - 1) &&
+	    state_remove(&agent->state, CONTACTS_FILE))
+		fail(agent, CONTACTS_FILE);
 	/* Nobody could give the only member a new generation after a move. */
 	if (state->n_members > 1 ? machine_record(agent) :
 				   state_remove(&agent->state, "machine"))

@@ -22,11 +22,12 @@ struct group_state;
 
 #define HEARD_MAGIC	"paxohrd1"
 #define HEARD_KEEP_MS	10000	/* the file lags by at most this */
+#define HEARD_FORKED	PAXOS_NL_DOUBLE	/* see agent_forked() */
 
 /**
  * struct heard_file - the whole file, little-endian
  * @lsn: by member, from 1; PAXOS_NL_DOUBLE: two hosts are that member. For
- *	@self: 0, or the lsn that a late witness has shown it to have lost
+ *	@self: 0, HEARD_FORKED, or the lsn that a late witness has shown it to have lost
  * @self: the member that heard all this; 0 before version 1.4
  * @crc: CRC32C of all before it
  */

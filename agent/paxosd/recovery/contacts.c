@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+#include "agent.h"
+#include "keys.h"
+#include "members.h"
+#include "recovery/configuration.h"
+#include "recovery/contacts.h"
+#include "route.h"
+#include "wal/log_space.h"
+#include "wal/summary.h"
+
+/* Besides one interval. After this host was down, the others repeat ARP only once a second. */
+#define LISTEN_MS	1500
+#define NS_PER_MS	1000000ULL
+#define TEXT_SIZE	(PAXOS_NL_MEMBERS_MAX * (ADDRESS_NAME_SIZE + 4))
+
+static void contact_add(struct agent *agent, uint8_t id, const union address *kernel)
+{
+	struct config_member contact = { .id = id, .role = PAXOS_NL_ROLE_LEARNER, .address = *kernel };
+	struct config *config = &agent->config;
+	unsigned int i, at = config->n_members;
+
+	for (i = 0; i < config->n_members; i++) {
+		const struct config_member *member = &config->members[i];
+
+		if (member->id == id && agent->contacts >> (id - 1) & 1)
+			at = i;
+		else if (member->id == id || address_same(&member->address, kernel) ||
+			 member->address.any.sa_family != kernel->any.sa_family)
+			return;
+	}
+	members_agent(config, id, kernel, &contact.heartbeat);
+	config->members[at] = contact;
+	config->n_members += at == config->n_members;
+	agent->contacts |= 1ULL << (id - 1);
+}
+
+/* A recording does no harm: its epoch has existed, and a contact must answer over TCP. */
+void contacts_listen(struct agent *agent, bool add)
+{
+	const struct config *config = &agent->config;
+	struct heartbeat_filter filter = {
+		.group = config->group,
+		.self = config->self,
+		.members = ~0ULL,
+	};
+	struct pollfd event = { .fd = agent->heart_socket, .events = POLLIN };
+	uint64_t end = agent_now() + (LISTEN_MS + config->interval) * NS_PER_MS, now;
+	struct heartbeat heartbeat;
+	union address from;
+	int reason;
+
+	if (event.fd < 0)
+		event.fd = heart_listen(&config_member(config, config->self)->heartbeat, LINK_FIRST);
+	if (event.fd < 0)
+		return;
+	keys_filter(config, &filter);
+	while ((now = agent_now()) < end) {
+		if (poll(&event, 1, (end - now) / NS_PER_MS + 1) <= 0)
+			continue;
+		reason = route_receive(event.fd, &filter, &heartbeat, &from);
+		if ((reason != HEARTBEAT_FINE && reason != HEARTBEAT_PLAIN) || !heartbeat.epoch)
+			continue;
+		agent->epoch_heard = MAX(agent->epoch_heard, heartbeat.epoch);
+		if (!add)
+			continue;
+		address_set_port(&from, address_port(&from) - members_distance(config));
+		contact_add(agent, heartbeat.from, &from);
+		now = agent_now();
+		end = MIN(end, now + 2 * NS_PER_MS * config->interval);
+	}
+	if (event.fd != agent->heart_socket)
+		close(event.fd);
+}
+
+struct logged {
+	uint64_t members;
+	union address kernels[PAXOS_NL_MEMBERS_MAX + 1];
+};
+
+static int logged_take(void *context, const struct record *record)
+{
+	const bool checkpoint = record->type == PAXOS_NL_RECORD_TRIM;
+	struct logged *logged = context;
+
+	if (checkpoint || record->type == PAXOS_NL_RECORD_CONFIG)
+		logged->members = configuration_addresses(logged->kernels, record->value,
+							  record->length, checkpoint);
+	return 0;
+}
+
+void contacts_from_log(struct agent *agent)
+{
+	const struct config *config = &agent->config;
+	struct logged logged = { 0 };
+	unsigned int i;
+
+	if (wal_replay_recent(&agent->wal, log_space_old(agent), logged_take, &logged))
+		return;
+	logged.members &= ~(1ULL << (config->self - 1));
+	/* The file of a copied cluster has other addresses, to leave the original alone. */
+	for (i = 0; i < config->n_members; i++)
+		if ((logged.members & ~agent->contacts) >> (config->members[i].id - 1) & 1)
+			return;
+	for (i = 1; i <= PAXOS_NL_MEMBERS_MAX; i++)
+		if (logged.members >> (i - 1) & 1)
+			contact_add(agent, i, &logged.kernels[i]);
+}
+
+void contacts_load(struct agent *agent)
+{
+	char text[TEXT_SIZE] = "", *rest = text, *line;
+	union address kernel;
+	unsigned long id;
+
+	if (state_read(&agent->state, CONTACTS_FILE, text, sizeof(text) - 1) < 0)
+		return;
+	while ((line = strsep(&rest, "\n"))) {
+		id = strtoul(line, &line, 10);
+		if (id && id <= PAXOS_NL_MEMBERS_MAX && *line && !address_parse(&kernel, line + 1))
+			contact_add(agent, id, &kernel);
+	}
+}
+
+int contacts_save(const struct agent *agent)
+{
+	const struct config_member *member = agent->config.members;
+	char text[TEXT_SIZE] = "", name[ADDRESS_NAME_SIZE];
+	size_t length = 0;
+
+	for (; member < agent->config.members + agent->config.n_members; member++)
+		if (agent->contacts >> (member->id - 1) & 1)
+			length += sprintf(text + length, "%u %s\n", member->id,
+					  address_name(&member->address, name));
+	return length ? state_write(&agent->state, CONTACTS_FILE, text, length) : 0;
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_RECOVERY_CONTACTS_H
+#define _PAXOSD_RECOVERY_CONTACTS_H
+
+/*
+ * A contact is a member that the configuration file does not list. The first host of a
+ * cluster has no other way to reach the hosts that joined later, once it needs a new
+ * generation. Contacts are added to agent->config, so use these before any thread reads that.
+ *
+ * The file "contacts" keeps them until the log names the members. Each line has an id and
+ * the address of its kernel.
+ */
+
+#include <stdbool.h>
+
+#define CONTACTS_FILE "contacts"
+
+struct agent;
+
+/*
+ * Wait a moment for heartbeats to this member, and raise agent->epoch_heard. @add: their
+ * senders become contacts, and the wait ends soon after the first.
+ */
+void contacts_listen(struct agent *agent, bool add);
+/* Add the members in the log, if the configuration file lists none of the others. */
+void contacts_from_log(struct agent *agent);
+void contacts_load(struct agent *agent);
+/* Returns 0, or -1 with errno. */
+int contacts_save(const struct agent *agent);
+
+#endif
