@@ -61,10 +61,12 @@ int config_wrong(struct parser *parser, unsigned int line, const char *format,
 
 void config_warn_readable(struct config *config, mode_t mode, const char *path)
 {
+	const size_t used = strlen(config->warning);
+
 	if (mode & S_IRWXO)
-		snprintf(config->warning, sizeof(config->warning),
-			 "%s holds the key and other users can read it: chmod o= %s",
-			 path, path);
+		snprintf(config->warning + used, sizeof(config->warning) - used,
+			 "%s%s holds the key and other users can read it: chmod o= %s",
+			 used ? ". " : "", path, path);
 }
 
 static int key_index(enum section section, const char *name)
@@ -185,7 +187,9 @@ static int read_line(void *arg, char *text)
 				    config_keys[i].name, parser->at[i]);
 	parser->at[i] = parser->file.line;
 	parser->file.error[0] = '\0';
-	value = config_value(&parser->file, value, config_is_path(&config_keys[i]));
+	value = config_keys[i].set == config_set_grant ?
+		config_grant_value(&parser->file, value) :
+		config_value(&parser->file, value, config_is_path(&config_keys[i]));
 	if (config_check_value(&parser->file, value,
 			       config_is_path(&config_keys[i])))
 		return -1;

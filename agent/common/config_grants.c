@@ -6,6 +6,7 @@
 #include "config_keys.h"
 
 #define BLANKS		" \t"
+#define MARKS		"#;"	/* of a comment */
 #define QUOTA_MIN	(16U << 10)
 #define QUOTA_MAX	(1ULL << 40)
 #define QUOTA_DEFAULT	(4U << 20)
@@ -77,7 +78,7 @@ static bool take_word(const char **text, char *word, size_t size)
 	return true;
 }
 
-int config_set_grant(struct parser *parser, const char *value)
+static int parse_grant(struct parser *parser, const char *value)
 {
 	struct config *config = parser->config;
 	struct config_grant *grant = &config->grants[config->n_grants];
@@ -109,6 +110,44 @@ int config_set_grant(struct parser *parser, const char *value)
 	if (*value && (!config_size(value, QUOTA_MAX, &grant->quota) || grant->quota < QUOTA_MIN))
 		return wrong(parser, "Grant: a quota is from 16K to 1T with its unit, such as 4M");
 	config->n_grants++;
+	return 0;
+}
+
+/* A comment that began within the prefix or name would leave a wider one. */
+char *config_grant_value(struct config_lines *file, char *value)
+{
+	char *end, *comment;
+	int i;
+
+	value = config_trim(value);
+	if (config_is_quoted(value))
+		return config_value(file, value, false);
+	for (end = value, i = 0; i < 3; i++) {
+		end += strspn(end, BLANKS);
+		if (!strchr(MARKS, *end))
+			end += strcspn(end, BLANKS);
+	}
+	comment = end + strcspn(end, MARKS);
+	*comment = '\0';
+	return config_trim(value);
+}
+
+int config_set_grant(struct parser *parser, const char *value)
+{
+	struct config *config = parser->config;
+	const size_t used = strlen(config->warning);
+
+	if (!parse_grant(parser, value))
+		return 0;
+	if (parser->running || config->n_grants == CONFIG_GRANTS_MAX ||
+	    !strpbrk(config->grants[config->n_grants].what, MARKS))
+		return -1;
+	/* Version 1.5 saw a comment there, so this must not keep a member from starting. */
+	snprintf(config->warning + used, sizeof(config->warning) - used,
+		 "%s%s. This line grants nothing. If its # or ; begins a comment, put a space before it",
+		 used ? ". " : "", parser->file.error);
+	parser->file.error[0] = '\0';
+	memset(&config->grants[config->n_grants], 0, sizeof(config->grants[0]));
 	return 0;
 }
 

@@ -27,6 +27,8 @@ extern const struct key config_keys[KEYS_MAX];	/* ends with a NULL name */
 bool config_is_path(const struct key *key);
 /* The one key that may be repeated. */
 int config_set_grant(struct parser *parser, const char *value);
+/* Its config_value(). */
+char *config_grant_value(struct config_lines *file, char *value);
 
 /**
  * struct parser - one reading of one file

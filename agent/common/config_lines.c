@@ -151,6 +151,11 @@ static const char *const *quotes_of(const char *value)
 	return NULL;
 }
 
+bool config_is_quoted(const char *value)
+{
+	return quotes_of(value);
+}
+
 /* Does @path exist, up to the end of the name that @at is in? */
 static bool exists_through(const char *path, const char *at)
 {

@@ -73,6 +73,8 @@ bool config_named(const char *line, const char *name);
  * blank, because it may be part of a name.
  */
 char *config_value(struct config_lines *file, char *value, bool path);
+/* Does @value begin with a quotation mark? */
+bool config_is_quoted(const char *value);
 /* The length of the first item of a value; CONFIG_SEPARATORS follow it, or nothing. */
 #define CONFIG_SEPARATORS ", \t"
 size_t config_item(const struct config_lines *file, const char *list);

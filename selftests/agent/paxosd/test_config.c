@@ -682,6 +682,37 @@ static void test_grants(void **state)
 	assert_int_equal(config.n_grants, 0);
 }
 
+static void test_a_comment_never_widens_a_grant(void **state)
+{
+	static const struct {
+		const char *line, *what;
+		unsigned int mib;
+	} lines[] = {
+		{ "Grant = ann write tenant#1/", "tenant#1/", 4 },
+		{ "Grant = ann write tenant#1/ 1M#small", "tenant#1/", 1 },
+		{ "Grant = ann\twrite  tenant#", "tenant#", 4 },
+		{ "Grant = ann write tenant;", "tenant;", 4 },
+		{ "Grant = ann write tenant; 1M; small", "tenant;", 1 },
+		{ "Grant = ann lock job#1 # the first", "job#1", 4 },
+		{ "Grant = ann read a/ ;b/", "a/", 0 },
+		{ "Grant = \"ann read a#1\" # quoted", "a#1", 0 },
+	};
+	static struct config again;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++) {
+		take_group(lines[i].line);
+		assert_string_equal(config.grants[0].what, lines[i].what);
+		assert_int_equal(config.grants[0].quota, lines[i].mib << 20);
+	}
+	/* Released builds start with such a line. */
+	take_group("Grant = ann write a/# hers\nGrant = bob read b/");
+	assert_non_null(strstr(config.warning, "This line grants nothing"));
+	assert_int_equal(config.n_grants, 1);
+	assert_int_equal(config.grants[0].quota, 0);
+	assert_int_equal(read_again(GROUP "Grant = ann write a/# hers\n" MEMBERS, &again), -1);
+}
+
 static void refuse_second(const char *value, const char *should)
 {
 	char text[512], line[64];
@@ -928,6 +959,7 @@ int main(void)
 		TEST(example_shows_the_defaults),
 		TEST(what_can_change_is_taken),
 		TEST(grants),
+		TEST(a_comment_never_widens_a_grant),
 		TEST(second_address),
 		TEST(what_cannot_change_is_refused_with_its_line),
 	};
