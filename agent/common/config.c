@@ -473,11 +473,13 @@ static int parse(struct parser *parser)
 }
 
 static int read_file(struct config *config, const struct config *running,
-		     bool offline, const char *path, char *error, size_t size)
+		     const struct config *group, bool offline, const char *path,
+		     char *error, size_t size)
 {
 	struct parser parser = {
 		.config = config,
 		.running = running,
+		.group = group,
 		.offline = offline,
 		.file = {
 			.path = path,
@@ -508,19 +510,19 @@ static int read_file(struct config *config, const struct config *running,
 int config_read(struct config *config, const char *path, char *error,
 		size_t size)
 {
-	return read_file(config, NULL, false, path, error, size);
+	return read_file(config, NULL, NULL, false, path, error, size);
 }
 
 int config_read_offline(struct config *config, const char *path, char *error,
 			size_t size)
 {
-	return read_file(config, NULL, true, path, error, size);
+	return read_file(config, NULL, NULL, true, path, error, size);
 }
 
 int config_read_again(struct config *config, const struct config *running,
-		      const char *path, char *error, size_t size)
+		      const struct config *group, const char *path, char *error, size_t size)
 {
-	return read_file(config, running, false, path, error, size);
+	return read_file(config, running, group, false, path, error, size);
 }
 
 void config_take(struct config *running, const struct config *config)

@@ -167,10 +167,11 @@ int config_read_offline(struct config *config, const char *path, char *error,
 
 /*
  * The same for a member that already runs with @running: returns -1 if a
- * setting differs that cannot change while the agent runs.
+ * setting differs that cannot change while the agent runs. [Member] sections may change
+ * to match the members of @group, which are the group's present ones.
  */
 int config_read_again(struct config *config, const struct config *running,
-		      const char *path, char *error, size_t size);
+		      const struct config *group, const char *path, char *error, size_t size);
 
 /*
  * Copy the settings that can change from @config to @running: Key, OtherKey,

@@ -555,7 +555,7 @@ bool config_is_path(const struct key *key)
 #define ADDED "it is set when the group is added"
 #define FIRST "the group was created with the old value"
 #define MEMBERS \
-	"paxosctl member changes the members; then update the file and restart the agent"
+	"paxosctl member changes the members; the file may then be updated to match"
 
 /* Keys that config_take() does not copy, and why they cannot change. */
 static const struct {
@@ -599,29 +599,45 @@ static unsigned int line_of(const struct parser *parser, const char *name)
 	return line;
 }
 
+static bool is_placed_as(const struct config_member *member, const struct config_member *other)
+{
+	return other && address_same(&member->address, &other->address) &&
+	       address_same(&member->heartbeat, &other->heartbeat);
+}
+
+static bool has_role_of(const struct config_member *member, const struct config_member *other)
+{
+	return other && member->role == other->role;
+}
+
 static int keep_members(struct parser *parser, const struct config *running)
 {
 	const struct config *config = parser->config;
 	unsigned int i;
 
 	for (i = 0; i < config->n_members; i++) {
-		struct config_member member = config->members[i];
-		const struct config_member *was = &running->members[i];
+		const struct config_member *member = &config->members[i];
+		const struct config_member *was = config_member(running, member->id);
+		const struct config_member *is = config_member(parser->group, member->id);
 
-		member.priority = was->priority;
-		member.second = was->second;
-		if (i < running->n_members &&
-		    !memcmp(&member, was, sizeof(member)))
+		if (was && address_same(&member->address, &was->address) && !is_placed_as(member, was))
+			return config_wrong(parser, line_of(parser, "HeartbeatPort"),
+					    "HeartbeatPort cannot change while the agent runs");
+		/* A new section may precede the promotion. */
+		if ((is_placed_as(member, was) || is_placed_as(member, is)) &&
+		    (!was || has_role_of(member, was) || has_role_of(member, is)))
 			continue;
 		return config_wrong(parser, parser->member_at[i],
-				    "member %u differs from when the agent started. " MEMBERS,
-				    member.id);
+				    "member %u differs from paxosctl member list. " MEMBERS,
+				    member->id);
 	}
-	if (config->n_members == running->n_members)
-		return 0;
-	return config_wrong(parser, 0,
-			    "member %u is missing. " MEMBERS,
-			    running->members[config->n_members].id);
+	for (i = 0; i < running->n_members; i++) {
+		const uint8_t id = running->members[i].id;
+
+		if (!config_member(config, id) && config_member(parser->group, id))
+			return config_wrong(parser, 0, "member %u is missing. " MEMBERS, id);
+	}
+	return 0;
 }
 
 int config_keep(struct parser *parser, const struct config *running)
@@ -643,6 +659,8 @@ int config_keep(struct parser *parser, const struct config *running)
 	/* A key that is in neither list cannot change either. */
 	same = *running;
 	config_take(&same, parser->config);
+	same.n_members = parser->config->n_members;
+	memcpy(same.members, parser->config->members, sizeof(same.members));
 	memcpy(same.names, parser->config->names, sizeof(same.names));
 	memcpy(same.warning, parser->config->warning, sizeof(same.warning));
 	if (!memcmp(&same, parser->config, sizeof(same)))

@@ -33,6 +33,7 @@ char *config_grant_value(struct config_lines *file, char *value);
 /**
  * struct parser - one reading of one file
  * @running: the configuration in use, part of which must not change; or NULL
+ * @group: see config_read_again()
  * @offline: see config_read_offline()
  * @looked_up: the resolver was asked, so the same file may be fine later
  * @at: for each of config_keys[], the line that set it in this section, 0: none
@@ -46,6 +47,7 @@ char *config_grant_value(struct config_lines *file, char *value);
 struct parser {
 	struct config *config;
 	const struct config *running;
+	const struct config *group;
 	bool offline;
 	bool looked_up;
 	struct config_lines file;

@@ -114,11 +114,14 @@ int config_names_resolve(struct parser *parser)
 	unsigned int i;
 	int family;
 
-	/* A reload cannot change an address, so it does not ask again. */
-	for (i = 0; running && i < config->n_members; i++)
-		if (config->names[i][0] &&
-		    !strcmp(config->names[i], running->names[i]))
-			config->members[i].address = running->members[i].address;
+	/* A reload cannot move a member, so it looks up only new names. */
+	for (i = 0; running && i < config->n_members; i++) {
+		const struct config_member *was = config_member(running, config->members[i].id);
+
+		if (was && config->names[i][0] &&
+		    !strcmp(config->names[i], running->names[was - running->members]))
+			config->members[i].address = was->address;
+	}
 	do {
 		family = names_family(config);
 		for (i = 0; i < config->n_members; i++)

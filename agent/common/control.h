@@ -291,6 +291,21 @@ static inline socklen_t control_address(struct sockaddr_un *address,
 
 #define CONTROL_AGENT	""
 #define CONTROL_KEYS	"/keys"
+/* Named by process id instead of group, which a broken file may not tell. To connect is to ask. */
+#define CONTROL_RELOAD	"/reload"
+
+/* The verdict on a reload. @text: why it has @failed; otherwise a warning, or "". */
+struct control_reload {
+	uint32_t version;
+	uint32_t failed;
+	char text[2048];
+};
+
+/*
+ * Have the agent with process id @pid reload its file. Returns 0; -ENOENT if it takes no such
+ * requests; or -1 with a sentence in @error.
+ */
+int control_ask_reload(uint32_t pid, struct control_reload *answer, char *error, size_t size);
 
 /*
  * Ask the agent of @group. Returns 0, or -1 with a sentence in @error. Waits

@@ -14,6 +14,7 @@
 #include "wrong.h"
 
 #define MOVED_MS 100	/* for an answer that is asked for again soon */
+#define RELOAD_MS 30000	/* the agent may have to look up hosts and users */
 
 static int connect_within(uint32_t group, const char *what, unsigned int ms,
 			  char *error, size_t room)
@@ -138,6 +139,23 @@ int control_ask_ram(uint32_t group, struct control_ram *answer, char *error,
 	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION ||
 	    answer->n > PAXOS_NL_MEMBERS_MAX)
 		return no_answer(error, size, n);
+	return 0;
+}
+
+int control_ask_reload(uint32_t pid, struct control_reload *answer, char *error, size_t size)
+{
+	ssize_t n;
+	int fd;
+
+	errno = 0;
+	fd = connect_within(pid, CONTROL_RELOAD, RELOAD_MS, error, size);
+	if (fd < 0)
+		return errno == ECONNREFUSED ? -ENOENT : -1;
+	n = recv(fd, answer, sizeof(*answer), 0);
+	close(fd);
+	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION)
+		return no_answer(error, size, n);
+	answer->text[sizeof(answer->text) - 1] = '\0';
 	return 0;
 }
 

@@ -180,6 +180,24 @@ groups:
           summary: Another host uses a member's id and key
           description: Stop the copy. paxosctl status has its address.
 
+      - alert: PaxosReloadFailed
+        expr: paxos_warning{kind="reload"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The agent has refused its configuration file
+          description: Earlier settings and grants still apply. The journal says why.
+
+      - alert: PaxosVoterLacksState
+        expr: paxos_warning{kind="voter_state"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The store has fewer copies than the group has voters
+          description: paxosctl status names the voters that lack it.
+
       - alert: PaxosHostNotFenced
         expr: paxos_warning{kind="unfenced"} == 1
         for: 1m

@@ -23,6 +23,7 @@
 #include "kernel/grants.h"
 #include "kernel/group.h"
 #include "recovery/heard.h"
+#include "reload.h"
 #include "systemd.h"
 
 #define HAND_OVER_MS 2000
@@ -76,6 +77,7 @@ int agent_open(struct agent *agent)
 	mutex_init_inheriting(&agent->key_lock);
 	/* The process that reads our messages may end. */
 	signal(SIGPIPE, SIG_IGN);
+	reload_open(agent);
 	agent->signals = daemon_signals(SIGHUP);
 	agent->leave = eventfd(0, EFD_CLOEXEC);
 	agent->left = eventfd(0, EFD_CLOEXEC);
@@ -91,51 +93,6 @@ int agent_open(struct agent *agent)
 	return -1;
 }
 
-/*
- * Read the configuration again. The heart thread takes it, between two beats,
- * because that thread uses it. If anything changed that cannot change, nothing
- * is taken.
- */
-static void reload(struct agent *agent)
-{
-	const uint64_t one = 1;
-	char error[WAL_ERROR_SIZE];
-	struct pollfd events[] = {
-		{ .fd = agent->reloaded, .events = POLLIN },
-		{ .fd = agent->failed, .events = POLLIN },
-	};
-	uint64_t count;
-
-	systemd_reloading();
-	if (config_read_again(&agent->fresh, &agent->filed, agent->path,
-			      error, sizeof(error))) {
-		say_about(LOG_ERR, SAY(.event = SAY_NOT_RELOADED),
-			  "%s. Nothing was changed", error);
-		systemd_ready(&agent->config);
-		return;
-	}
-	if (agent->fresh.warning[0])
-		say_warning("%s", agent->fresh.warning);
-	if (write(agent->reload, &one, sizeof(one)) < 0)
-		abort();
-	while (poll(events, 2, -1) < 0)
-		;
-	if (!events[0].revents ||
-	    read(agent->reloaded, &count, sizeof(count)) < 0)
-		return;
-	if (agent->refusal[0]) {
-		say_about(LOG_ERR, SAY(.event = SAY_NOT_RELOADED),
-			  "%s: %s. Nothing was changed", agent->path,
-			  agent->refusal);
-	} else {
-		grants_resolve(&agent->fresh, agent->path);
-		grants_apply();
-		say_about(LOG_NOTICE, SAY(.event = SAY_RELOADED),
-			  "%s was read again, and its changes are applied", agent->path);
-	}
-	systemd_ready(&agent->config);
-}
-
 /* Wait for a signal that ends the agent, or for a thread that fails. True: for a repair. */
 static bool wait_for_end(struct agent *agent)
 {
@@ -144,19 +101,24 @@ static bool wait_for_end(struct agent *agent)
 		{ .fd = agent->signals, .events = POLLIN },
 		{ .fd = agent->failed, .events = POLLIN },
 		{ .fd = agent->repair.ready, .events = POLLIN },
+		{ .fd = agent->reload_socket, .events = POLLIN },
 	};
 
 	for (;;) {
-		while (poll(events, 3, grants_patience()) <= 0)
+		while (poll(events, 4, grants_patience()) <= 0)
 			grants_renew();
-		if (!events[0].revents && !events[1].revents)
-			return true;
+		if (!events[0].revents && !events[1].revents) {
+			if (events[2].revents)
+				return true;
+			reload_serve(agent);
+			continue;
+		}
 		if (events[1].revents ||
 		    read(agent->signals, &signal, sizeof(signal)) < 0)
 			return false;
 		if (signal.ssi_signo != SIGHUP)
 			break;
-		reload(agent);
+		reload_signalled(agent);
 	}
 	say_about(LOG_NOTICE, SAY(.event = SAY_STOPPING),
 		  "%s: the agent exits; group %u stays in the kernel, silent until an agent attaches",

@@ -73,6 +73,7 @@
  * @encryption: the heartbeats that were refused; the heart thread's
  * @penalty: of this member in elections; the heart thread's
  * @serve_socket: TCP, the serve thread's, or -1
+ * @reload_socket: for `paxosd reload`, main's, or -1
  * @signals: a signalfd, main's
  * @leave: an eventfd that tells the heart thread to hand the lead over
  * @left: an eventfd: the lead was handed over, or cannot be
@@ -134,6 +135,7 @@ struct agent {
 	struct encryption encryption;
 	unsigned int penalty;
 	int serve_socket;
+	int reload_socket;
 	int signals;
 	int leave;
 	int left;

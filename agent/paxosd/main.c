@@ -22,6 +22,7 @@
 #include "recovery/invite.h"
 #include "recovery/machine.h"
 #include "recovery/new_identity.h"
+#include "reload.h"
 #include "repair/offline.h"
 #include "repair/swap.h"
 #include "snapshot/rescue.h"
@@ -38,6 +39,8 @@ static const char usage[] =
 	"       paxosd invite CONFIG ADDRESS\n"
 	"                              add a host, and print the CONFIG for it to join with\n"
 	"       paxosd CONFIG          run that member, in the foreground\n"
+	"       paxosd reload CONFIG PID\n"
+	"                              have that agent reread CONFIG, and fail if it refuses\n"
 	"       paxosd verify CONFIG   read all of its StateDirectory, and list any damage\n"
 	"       paxosd recover [--json] [--compact|--no-gap] CONFIG [CLUSTER]\n"
 	"                              what paxosctl recover runs\n"
@@ -529,6 +532,9 @@ int main(int argc, char **argv)
 	daemon_help(argc, argv, "paxosd", usage);
 	if (!strcmp(verb, "--state-directory"))
 		return run_state_directory(&agent.config, path);
+	if (argc == 4 && !strcmp(argv[1], "reload"))
+		return sodium_init() < 0 || reload_request(argv[2], argv[3]) ? EXIT_FAILURE :
+									       EXIT_SUCCESS;
 	if (argc >= 2 && !strcmp(argv[1], "snapshot")) {
 		if (sodium_init() < 0)
 			return EXIT_FAILURE;

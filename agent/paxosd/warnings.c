@@ -82,6 +82,10 @@ static const struct kind {
 		.name = "no_spare_voter",
 		.over = "this host no longer depends on every voter",
 	},
+	[WARNING_RELOAD] = {
+		.name = "reload",
+		.over = "the configuration file is in force again",
+	},
 	[WARNING_STORE_RAM] = {
 		.name = "store_ram",
 		.over = "this host's RAM is no longer too small for the store's limit",

@@ -81,7 +81,7 @@ systemctl() {
 	'stop paxosd@one' | 'disable --now paxosd@one') unit_stop ;;
 	'restart paxosd@one') unit_stop && unit_start ;;
 	'reload paxosd@one')
-		paxosd --check "$CONF" && kill -HUP "$(<"$PAXOS_RUN/$HOST.pid")"
+		paxosd reload "$CONF" "$(<"$PAXOS_RUN/$HOST.pid")"
 		;;
 	*) echo "no stand-in for: systemctl $*" >&2 && false ;;
 	esac

@@ -80,7 +80,7 @@ static int grants_send(bool load)
 }
 
 /* Also without any, because an earlier run may have left some. */
-void grants_apply(void)
+int grants_apply(void)
 {
 	const int error = grants_send(grants.n);
 
@@ -91,6 +91,7 @@ void grants_apply(void)
 		say_warning("Grant has no effect: %s", error == -EOPNOTSUPP ?
 			    "the loaded module paxos_kv is too old. Upgrade it, and reboot" :
 			    "the module paxos_kv cannot be loaded");
+	return grants.failed ? error : 0;
 }
 
 int grants_patience(void)

@@ -8,8 +8,8 @@
 
 /* Look up the users and groups of @config, read from @path, and warn of unknown ones. */
 void grants_resolve(const struct config *config, const char *path);
-/* Give the kernel those. */
-void grants_apply(void);
+/* Give the kernel those. Returns a negative errno if it may still have earlier ones. */
+int grants_apply(void);
 /* In so many ms, call grants_renew(); -1: never. */
 int grants_patience(void);
 /* Give them again, to a module that may have been reloaded. */

@@ -135,7 +135,8 @@ static int paxosd_read(void)
 	for (unsigned int i = 0; i < config.n_grants; i++)
 		check_grant(&config.grants[i]);
 	REQUIRE(!config_read_offline(&again, FORMAT_PATH, trial_error, sizeof(trial_error)));
-	REQUIRE(!config_read_again(&again, &config, FORMAT_PATH, trial_error, sizeof(trial_error)));
+	REQUIRE(!config_read_again(&again, &config, &config, FORMAT_PATH, trial_error,
+				   sizeof(trial_error)));
 	check_names();
 	check_first();
 	return 0;

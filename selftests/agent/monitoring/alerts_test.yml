@@ -217,6 +217,10 @@ tests:
         values: 0x9 1x9
       - series: paxos_warning{kind="encryption"}
         values: 0x9 1x9
+      - series: paxos_warning{kind="reload"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="voter_state"}
+        values: 0x9 1x9
       - series: paxos_warning{kind="second_host"}
         values: 0x9 1x9
       - series: paxos_warning{kind="second_link"}
@@ -240,6 +244,8 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosDiskFillingUp",kind="disk_space"}', value: 1}
           - {labels: '{alertname="PaxosEncryptionMismatch",kind="encryption"}', value: 1}
+          - {labels: '{alertname="PaxosReloadFailed",kind="reload"}', value: 1}
+          - {labels: '{alertname="PaxosVoterLacksState",kind="voter_state"}', value: 1}
           - {labels: '{alertname="PaxosSecondHost",kind="second_host"}', value: 1}
           - {labels: '{alertname="PaxosSecondLinkUnusable",kind="second_link"}', value: 1}
           - {labels: '{alertname="PaxosMemberIdsRunningOut",kind="member_ids"}', value: 1}

@@ -614,7 +614,7 @@ static void test_rubbish(void **state)
 static int read_again(const char *text, struct config *again)
 {
 	put(path, text, strlen(text), 0600);
-	return config_read_again(again, &config, path, error, sizeof(error));
+	return config_read_again(again, &config, &config, path, error, sizeof(error));
 }
 
 static void test_what_can_change_is_taken(void **state)
@@ -781,9 +781,9 @@ static void test_what_cannot_change_is_refused_with_its_line(void **state)
 		{ GROUP "Realtime = no\n" MEMBERS, ":6: 'Realtime" },
 		{ GROUP "AutoReplace = yes\n" MEMBERS, ":6: 'AutoReplace" },
 		{ GROUP "HeartbeatPort = 9000\n" MEMBERS,
-		  ":9: 'Address = 10.0.0.1:7400': member 1 differs" },
+		  ":6: 'HeartbeatPort = 9000': HeartbeatPort cannot" },
 		{ GROUP MEMBERS "[Member]\nId = 3\nAddress = 10.0.0.3:7400\n",
-		  ":14: 'Address = 10.0.0.3:7400': member 3 differs from when the agent started. paxosctl member changes the members; then update the file and restart the agent" },
+		  ":14: 'Address = 10.0.0.3:7400': member 3 differs from paxosctl member list. paxosctl member changes the members; the file may then be updated to match" },
 		{ GROUP MEMBERS "Role = learner\n",
 		  ":11: 'Address = 10.0.0.2:7400': member 2 differs" },
 		{ GROUP "[Member]\nId = 1\nAddress = 10.0.0.1:7400\n",

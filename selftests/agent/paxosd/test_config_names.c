@@ -128,7 +128,7 @@ static void test_reload_and_boot_need_no_dns(void **state)
 	(void)state;
 	means("one", "two.example", "10.0.0.1:7400 10.0.0.2:7400");
 	resolver_hosts = NULL;
-	assert_int_equal(config_read_again(&again, &config, path, error,
+	assert_int_equal(config_read_again(&again, &config, &config, path, error,
 					   sizeof(error)), 0);
 	assert_int_equal(config_read_offline(&again, path, error, sizeof(error)), 0);
 	assert_string_equal(again.state_directory, directory);

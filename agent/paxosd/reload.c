@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+#include "agent.h"
+#include "common/config_lines.h"
+#include "common/wrong.h"
+#include "kernel/grants.h"
+#include "members.h"
+#include "reload.h"
+#include "systemd.h"
+#include "warnings.h"
+
+static int read_again(struct agent *agent, char *error, size_t size)
+{
+	static struct config group;	/* too large for a stack */
+	struct netlink netlink = { 0 };
+	struct group_state state;
+	unsigned int i;
+	int result;
+
+	result = netlink_open(&netlink) ?: group_get(&netlink, agent->config.group, &state);
+	if (result)
+		wrong(error, size, "cannot read the members: %s", netlink.error);
+	netlink_close(&netlink);
+	if (result)
+		return -1;
+	group.n_members = state.n_members;
+	for (i = 0; i < state.n_members; i++) {
+		struct config_member *member = &group.members[i];
+
+		member->id = state.members[i].id;
+		member->role = state.voters >> (member->id - 1) & 1 ? PAXOS_NL_ROLE_VOTER :
+								      PAXOS_NL_ROLE_LEARNER;
+		member->address = state.members[i].address;
+		members_agent(&agent->config, member->id, &member->address, &member->heartbeat);
+	}
+	return config_read_again(&agent->fresh, &agent->filed, &group, agent->path, error, size);
+}
+
+/* The heart thread uses the settings, so it takes them, between two beats. */
+static int apply(struct agent *agent, char *error, size_t size)
+{
+	struct pollfd events[] = {
+		{ .fd = agent->reloaded, .events = POLLIN },
+		{ .fd = agent->failed, .events = POLLIN },
+	};
+	eventfd_t count;
+
+	if (eventfd_write(agent->reload, 1))
+		abort();
+	while (poll(events, 2, -1) < 0)
+		;
+	if (!events[0].revents || eventfd_read(agent->reloaded, &count))
+		return wrong(error, size, "the agent is exiting");
+	return agent->refusal[0] ? wrong(error, size, "%s: %s", agent->path, agent->refusal) : 0;
+}
+
+/* A member that is new in the file and has a SecondAddress, or 0. */
+static uint8_t unapplied_link(const struct agent *agent)
+{
+	const struct config_member *member = agent->fresh.members;
+
+	for (; member < agent->fresh.members + agent->fresh.n_members; member++)
+		if (member->second.any.sa_family && member->id != agent->fresh.self &&
+		    !config_member(&agent->config, member->id))
+			return member->id;
+	return 0;
+}
+
+/* If anything has changed that cannot change, nothing is taken. */
+static int reload_file(struct agent *agent, char *text, size_t size)
+{
+	char error[WAL_ERROR_SIZE];
+	int result;
+
+	if (read_again(agent, error, sizeof(error)) || apply(agent, error, sizeof(error)))
+		return wrong(text, size, "%s. Nothing was changed", error);
+	agent->filed = agent->fresh;
+	if (agent->fresh.warning[0])
+		say_warning("%s", agent->fresh.warning);
+	grants_resolve(&agent->fresh, agent->path);
+	result = grants_apply();
+	if (result)
+		return wrong(text, size, "%s is applied, except for its grants: %s", agent->path,
+			     strerror(-result));
+	text[0] = '\0';
+	if (unapplied_link(agent)) {
+		snprintf(text, size, "the SecondAddress of the new member %u is used only after the agent restarts",
+			 unapplied_link(agent));
+		say_warning("%s", text);
+	}
+	return 0;
+}
+
+static void reload(struct agent *agent, struct control_reload *verdict)
+{
+	systemd_reloading();
+	verdict->failed = !!reload_file(agent, verdict->text, sizeof(verdict->text));
+	if (verdict->failed) {
+		/* Anybody can read a warning, so it quotes nothing from the file. */
+		warning_caution(WARNING_RELOAD,
+				"%s is not in force, because the last reload failed: see the journal. Correct the file and reload, or restart the agent",
+				agent->path);
+		say_about(LOG_ERR, SAY(.event = SAY_NOT_RELOADED), "%s", verdict->text);
+	} else {
+		warning_clear(WARNING_RELOAD);
+		say_about(LOG_NOTICE, SAY(.event = SAY_RELOADED),
+			  "%s was read again, and its changes are applied", agent->path);
+	}
+	systemd_ready(&agent->config);
+}
+
+void reload_open(struct agent *agent)
+{
+	agent->reload_socket = control_listen(getpid(), CONTROL_RELOAD);
+	if (agent->reload_socket < 0)
+		say_warning("paxosd reload cannot reach this agent: %s", strerror(errno));
+}
+
+void reload_signalled(struct agent *agent)
+{
+	struct control_reload verdict;
+
+	reload(agent, &verdict);
+}
+
+void reload_serve(struct agent *agent)
+{
+	const int client = accept4(agent->reload_socket, NULL, NULL, SOCK_CLOEXEC);
+	struct control_reload verdict = {
+		.version = CONTROL_VERSION,
+		.failed = true,
+		.text = "a reload needs root or the agent's user",
+	};
+
+	if (client < 0)
+		return;
+	if (control_trusts(client))
+		reload(agent, &verdict);
+	send(client, &verdict, sizeof(verdict), MSG_DONTWAIT | MSG_NOSIGNAL);
+	close(client);
+}
+
+/* After an upgrade, the agent may still be one that knows only the signal. */
+static int request_by_signal(const char *path, pid_t pid, char *error, size_t size)
+{
+	static struct config config;
+	char name[32];
+	FILE *file;
+
+	/* SIGHUP ends most other programs. */
+	snprintf(name, sizeof(name), "/proc/%d/comm", pid);
+	file = fopen(name, "re");
+	if (file && !fgets(name, sizeof(name), file))
+		name[0] = '\0';
+	if (!file || fclose(file) || strcmp(name, "paxosd\n"))
+		return wrong(error, size, "process %d is not a paxosd", pid);
+	if (config_read(&config, path, error, size))
+		return -1;
+	if (kill(pid, SIGHUP))
+		return wrong(error, size, "cannot signal process %d: %s", pid, strerror(errno));
+	say_warning("the agent is older than 1.6, or in another network namespace, and got SIGHUP instead: only its journal shows whether it accepts %s",
+		    path);
+	return 0;
+}
+
+int reload_request(const char *path, const char *process)
+{
+	struct control_reload verdict = { 0 };
+	char error[WAL_ERROR_SIZE];
+	uint64_t pid;
+	int result;
+
+	if (!config_number(process, INT32_MAX, &pid) || !pid) {
+		say_error("'%s' is not a process id", process);
+		return -1;
+	}
+	result = control_ask_reload(pid, &verdict, error, sizeof(error));
+	if (result == -ENOENT)
+		result = request_by_signal(path, pid, error, sizeof(error));
+	if (result || verdict.failed) {
+		say_error("%s", result ? error : verdict.text);
+		return -1;
+	}
+	if (verdict.text[0])
+		say_warning("%s", verdict.text);
+	return 0;
+}
