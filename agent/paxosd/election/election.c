@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 #include "election/leadership.h"
+#include "election/reach.h"
 
 #define NEVER			UINT64_MAX
 #define PENALTY_STEP		16	/* of priority, for each */
@@ -47,6 +48,12 @@ static uint64_t slice(const struct election *election)
 	return quarter < 50 * MS ? quarter : 50 * MS;
 }
 
+/* A kernel probes another after half a second of silence at most, and then repeats that. */
+uint64_t election_kernel_silence(const struct election *election)
+{
+	return SECOND + election->round_trip;
+}
+
 void election_init(struct election *election,
 		   const struct election_settings *settings, uint64_t round,
 		   uint64_t now)
@@ -90,13 +97,13 @@ static bool votes(const struct election *election, uint8_t id)
 	return election->kernel.voters & bit(id);
 }
 
-/* Could this member lead? */
-static bool is_able(const struct election *election)
+/* Could this member lead, whatever its priority? */
+static bool is_fit(const struct election *election)
 {
 	const struct election_kernel *kernel = &election->kernel;
 
-	if (!election->settings.enabled || !election->settings.priority ||
-	    election->leaving || kernel->state != PAXOS_NL_STATE_RUNNING ||
+	if (!election->settings.enabled || election->leaving ||
+	    kernel->state != PAXOS_NL_STATE_RUNNING ||
 	    !votes(election, election->settings.self))
 		return false;
 	switch (kernel->wait) {
@@ -107,6 +114,22 @@ static bool is_able(const struct election *election)
 		return false;
 	}
 	return true;
+}
+
+/* Could this member lead, and is it willing to? */
+static bool is_able(const struct election *election)
+{
+	return is_fit(election) &&
+	       (election->settings.priority ||
+		(election->needed &&
+		 election->stepped - election->needed >= stall_limit(election)));
+}
+
+/* Even a tie-breaker offers to take over from a leader that reaches fewer members. */
+static bool would_relieve(const struct election *election, uint8_t id)
+{
+	return id == election->leader && is_fit(election) &&
+	       !reach_covers(election, id, election->settings.self);
 }
 
 /* Can this member promise anything? If not, its grant is worthless. */
@@ -490,6 +513,39 @@ static void watch_promise(struct election *election, uint64_t now)
 	election->promised = election->kernel.promised;
 }
 
+/* Is this a tie-breaker that could be elected, while those who want to lead cannot? */
+static bool is_needed(const struct election *election)
+{
+	bool others = false;
+	uint8_t id;
+
+	if (election->settings.priority)
+		return false;
+	for_each_member(id, election_hears(election)) {
+		const struct election_word *word = &election->peers[id].word;
+
+		if (!word->priority || !(word->flags & ELECTION_ABLE))
+			continue;
+		if (reach_can_win(election, id))
+			return false;
+		others = true;
+	}
+	return others && reach_can_win(election, election->settings.self);
+}
+
+/* Would a campaign only take the turn from a member that can win? */
+static bool is_in_the_way(const struct election *election)
+{
+	uint8_t id;
+
+	if (reach_can_win(election, election->settings.self))
+		return false;
+	for_each_member(id, election_hears(election))
+		if (reach_can_win(election, id))
+			return true;
+	return false;
+}
+
 /* Ask the voters, count the answers, and campaign. */
 static void stand(struct election *election, uint64_t now, uint64_t random,
 		  struct election_out *out)
@@ -520,7 +576,8 @@ static void stand(struct election *election, uint64_t now, uint64_t random,
 	}
 	if (!election->asked) {
 		if (now < election->stand || is_held(election, self, now) ||
-		    __builtin_popcountll(election_hears(election)) < q1)
+		    __builtin_popcountll(election_hears(election)) < q1 ||
+		    is_in_the_way(election))
 			return;
 		election->round++;
 		election->began = now;
@@ -584,6 +641,7 @@ void election_step(struct election *election, uint64_t now, uint64_t random,
 	measure(election, now);
 	watch_promise(election, now);
 	leadership_watch(election, now);
+	election->needed = is_needed(election) ? election->needed ?: now : 0;
 	look(election, now, random, out);
 	answer(election, now, out);
 	stand(election, now, random >> 32, out);
@@ -620,6 +678,8 @@ void election_word(const struct election *election, uint8_t to, uint8_t kind,
 	word->leader = election->leader;
 	word->ballot = kernel->ballot;
 	word->hears = election_hears(election);
+	word->kernels = reach_kernels(election, self);
+	word->deaf = reach_deaf(election, to);
 	word->round = kind == ELECTION_ASK ? election->round :
 		      kind == ELECTION_BEAT ?
 		      round_trip_tell(&election->peers[to].trip, now) :
@@ -631,6 +691,6 @@ void election_word(const struct election *election, uint8_t to, uint8_t kind,
 		 (kernel->ballot & 0xff) == self &&
 		 kernel->promised <= kernel->ballot)
 		word->flags |= ELECTION_RESIGNED;
-	if (is_able(election))
+	if (is_able(election) || would_relieve(election, to))
 		word->flags |= ELECTION_ABLE;
 }

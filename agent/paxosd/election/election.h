@@ -43,11 +43,13 @@ enum election_flag {
  * @kind: enum election_kind
  * @leader: the leader that the sender hears and that can commit; 0: none
  * @flags: of enum election_flag
- * @priority: higher is preferred; 0: never campaigns, nor stays leader
+ * @priority: higher is preferred; 0: leads only while no other voter reaches as much
  * @round: in an Ask a number that the asker chose; in Grant and Refuse that of
  *	the Ask; else from round_trip_tell()
  * @ballot: of the leader that the sender's kernel follows, or its own
  * @hears: set of the agents that the sender hears
+ * @kernels: set of the kernels that the sender's kernel hears; 0 from an older agent
+ * @deaf: set of the members that told the sender that they miss the receiver's kernel
  * @commit: as in the heartbeat
  * @writing: ms that the sender's disk has been busy with one write
  */
@@ -59,6 +61,8 @@ struct election_word {
 	uint64_t round;
 	uint64_t ballot;
 	uint64_t hears;
+	uint64_t kernels;
+	uint64_t deaf;
 	uint64_t commit;
 	uint32_t writing;
 };
@@ -91,12 +95,15 @@ struct election_settings {
  * @wait: enum paxos_nl_wait
  * @leader: the leader that it follows, 0: none
  * @q1: how many promises make a leader
+ * @q2: how many votes choose a value
  * @stalled: ms that the oldest record has waited for the disk
  * @ballot: of @leader, or its own
  * @promised: the highest ballot that it promised
  * @commit: all slots up to this one are chosen, and known here
  * @first: the lowest slot held
  * @voters: set
+ * @members: set of the voters and learners
+ * @hears: set of the kernels that it has heard within election_kernel_silence()
  */
 struct election_kernel {
 	uint8_t state;
@@ -104,12 +111,15 @@ struct election_kernel {
 	uint8_t wait;
 	uint8_t leader;
 	uint8_t q1;
+	uint8_t q2;
 	uint32_t stalled;
 	uint64_t ballot;
 	uint64_t promised;
 	uint64_t commit;
 	uint64_t first;
 	uint64_t voters;
+	uint64_t members;
+	uint64_t hears;
 };
 
 /**
@@ -122,6 +132,9 @@ struct election_kernel {
  * @trip: round trip to it
  * @slowest: ns of a long write of its disk lately; see leadership_slowest()
  * @slowest_at: when that was heard
+ * @wider_since: since when it reaches more than this member, 0: it does not
+ * @narrower_at: when it last missed a member that this one reached as the leader
+ * @offered_at: when TRANSFER was last called for it
  */
 struct election_peer {
 	struct election_word word;
@@ -132,6 +145,9 @@ struct election_peer {
 	struct round_trip trip;
 	uint64_t slowest;
 	uint64_t slowest_at;
+	uint64_t wider_since;
+	uint64_t narrower_at;
+	uint64_t offered_at;
 };
 
 /**
@@ -186,8 +202,8 @@ struct election_out {
  * @promised_at: when that rose
  * @led: since when this member leads, 0: it does not
  * @no_quorum: since when it leads without a quorum, 0: it has one
- * @outreached: since when another member would serve more as the leader, 0:
- *	none would
+ * @cut_off: it leads, but reaches no quorum in both directions
+ * @needed: since when this tie-breaker alone could be elected, 0: that is not so
  * @transferred: when TRANSFER was called, 0: none is under way
  * @transfer_next: no TRANSFER before this time
  * @leaving: the agent ends
@@ -225,7 +241,8 @@ struct election {
 	uint64_t promised_at;
 	uint64_t led;
 	uint64_t no_quorum;
-	uint64_t outreached;
+	bool cut_off;
+	uint64_t needed;
 	uint64_t transferred;
 	uint64_t transfer_next;
 	bool leaving;
@@ -237,6 +254,9 @@ struct election {
 void election_init(struct election *election,
 		   const struct election_settings *settings, uint64_t round,
 		   uint64_t now);
+
+/* After this long a silence, another kernel no longer counts as heard. */
+uint64_t election_kernel_silence(const struct election *election);
 
 /* Inputs; call election_step() after them. */
 void election_configure(struct election *election,

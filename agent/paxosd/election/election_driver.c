@@ -148,15 +148,31 @@ static void tell_forgotten(const struct election_driver *driver,
 	}
 }
 
+static void look_at_members(const struct election_driver *driver,
+			    const struct group_state *state, struct election_kernel *kernel)
+{
+	const uint64_t silence = election_kernel_silence(&driver->election) / NS_PER_MS;
+	unsigned int i;
+
+	for (i = 0; i < state->n_members; i++) {
+		const uint8_t id = state->members[i].id;
+
+		kernel->members |= 1ULL << (id - 1);
+		if (state->heard[id] < silence)
+			kernel->hears |= 1ULL << (id - 1);
+	}
+}
+
 void election_driver_look(struct election_driver *driver,
 			  const struct group_state *state)
 {
-	const struct election_kernel kernel = {
+	struct election_kernel kernel = {
 		.state = state->state,
 		.phase = state->phase,
 		.wait = state->wait,
 		.leader = state->leader,
 		.q1 = state->q1,
+		.q2 = state->q2,
 		.stalled = state->stalled,
 		.ballot = state->ballot,
 		.promised = state->promised,
@@ -165,6 +181,7 @@ void election_driver_look(struct election_driver *driver,
 		.voters = state->voters,
 	};
 
+	look_at_members(driver, state, &kernel);
 	tell_leader(driver, state);
 	tell_divergence(driver, state);
 	tell_forgotten(driver, state);

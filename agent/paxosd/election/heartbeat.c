@@ -109,6 +109,17 @@ static size_t encode_proof(uint8_t *at, const struct heartbeat *heartbeat)
 	return sizeof(proof);
 }
 
+static size_t encode_reach(uint8_t *at, const struct election_word *word)
+{
+	const struct heartbeat_reach reach = {
+		.kernels = htole64(word->kernels),
+		.deaf = htole64(word->deaf),
+	};
+
+	memcpy(at, &reach, sizeof(reach));
+	return sizeof(reach);
+}
+
 static size_t encode(uint8_t *bytes, const struct heartbeat *heartbeat, bool more)
 {
 	const struct heartbeat_wire wire = {
@@ -145,7 +156,10 @@ static size_t encode(uint8_t *bytes, const struct heartbeat *heartbeat, bool mor
 	size += encode_more(bytes + size, &heartbeat->host);
 	if (heartbeat->digests.name[0])
 		size += encode_digests(bytes + size, &heartbeat->digests);
-	return size + encode_proof(bytes + size, heartbeat);
+	size += encode_proof(bytes + size, heartbeat);
+	if (heartbeat->word.kernels)
+		size += encode_reach(bytes + size, &heartbeat->word);
+	return size;
 }
 
 size_t heartbeat_encode(uint8_t bytes[HEARTBEAT_SIZE_MAX],
@@ -254,11 +268,12 @@ static void decode_digests(struct digest_word *word, const uint8_t *bytes, size_
 	}
 }
 
-/* @bytes: as above. Older agents and short heartbeats have none. */
-static void decode_proof(struct heartbeat *heartbeat, const uint8_t *bytes, size_t size)
+/* @bytes: as above. What follows the digests; older agents send less or none of it. */
+static void decode_tail(struct heartbeat *heartbeat, const uint8_t *bytes, size_t size)
 {
 	size_t at = sizeof(struct heartbeat_wire) + sizeof(struct heartbeat_more);
 	struct heartbeat_proof proof = { 0 };
+	struct heartbeat_reach reach = { 0 };
 
 	if (size >= at + sizeof(struct heartbeat_digests))
 		at += sizeof(struct heartbeat_digests);
@@ -268,6 +283,11 @@ static void decode_proof(struct heartbeat *heartbeat, const uint8_t *bytes, size
 	heartbeat->echo = le64toh(proof.echo);
 	heartbeat->answer = proof.answer;
 	heartbeat->readiness = proof.readiness;
+	at += sizeof(proof);
+	if (size >= at + sizeof(reach))
+		memcpy(&reach, bytes + at, sizeof(reach));
+	heartbeat->word.kernels = le64toh(reach.kernels);
+	heartbeat->word.deaf = le64toh(reach.deaf);
 }
 
 static bool decrypt(uint8_t *text, const uint8_t *bytes, size_t size,
@@ -319,7 +339,7 @@ static enum heartbeat_drop take(const struct heartbeat_filter *filter,
 	decode(heartbeat, &wire);
 	decode_more(&heartbeat->host, bytes + sizeof(wire), size - sizeof(wire));
 	decode_digests(&heartbeat->digests, bytes, size);
-	decode_proof(heartbeat, bytes, size);
+	decode_tail(heartbeat, bytes, size);
 	if (heartbeat->group != filter->group)
 		return HEARTBEAT_GROUP;
 	if (!is_for(filter, heartbeat) || heartbeat->from == filter->self ||

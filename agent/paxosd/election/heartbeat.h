@@ -63,8 +63,8 @@ enum heartbeat_readiness {
  * of heartbeat_key(). Between both there is nothing, or struct heartbeat_more, for
  * members that read longer heartbeats: only to these may it be sent, and they ignore
  * what they do not know. Then come struct heartbeat_digests, if there is something to
- * say, and struct heartbeat_proof. Fields can be added after these; the digests must
- * then always be sent, as zeros if need be.
+ * say, struct heartbeat_proof and struct heartbeat_reach. Only the size shows whether
+ * there are digests, so all that follows them must stay shorter than they are.
  */
 struct heartbeat_wire {
 	__u8 version;
@@ -136,6 +136,13 @@ struct heartbeat_proof {
 	__u8 zero[6];
 };
 _Static_assert(sizeof(struct heartbeat_proof) == 24, "on the wire");
+
+/* As in struct election_word. Absent if @kernels is 0. */
+struct heartbeat_reach {
+	__le64 kernels;
+	__le64 deaf;
+};
+_Static_assert(sizeof(struct heartbeat_reach) == 16, "on the wire");
 
 /**
  * struct heartbeat_host - what a build since 1.2 says about itself

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "election/leadership.h"
+#include "election/reach.h"
 
 #define SHORT_LEAD		(5 * SECOND)
 #define PENALTY_MAX		5
@@ -7,16 +8,19 @@
 #define TRANSFER_TIMEOUT	SECOND
 #define TRANSFER_PAUSE		(10 * SECOND)
 #define TIEBREAKER_LEAD		(2 * SECOND)	/* so that paxosctl sees it lead */
+#define OUTREACHED_LEAD		(400 * MS)	/* likewise */
+#define TIEBREAKER_HOLD		(10 * SECOND)	/* a repaired link may fail again */
 
 /*
- * How long another member must have reached more. Members notice one by one
- * that somebody has died, the last one after TimeoutMax. Until then that one
- * seems to hear more.
+ * How long @peer must have reached more. With the second that it takes to notice, this
+ * ignores short outages and still saves the default fencing lease. An older agent
+ * may seem to reach a dead member until TimeoutMax.
  */
-static uint64_t outreach_limit(const struct election *election)
+static uint64_t outreach_limit(const struct election *election,
+			       const struct election_peer *peer)
 {
-	return most(election->settings.timeout_max + intervals(election, 10),
-		    3 * SECOND);
+	return most(2 * SECOND, peer->word.kernels ? 0 : election->settings.timeout_max) +
+	       intervals(election, 2);
 }
 
 uint64_t leadership_slowest(const struct election_peer *peer, uint64_t now)
@@ -33,8 +37,34 @@ void leadership_blame(struct election *election, uint64_t now)
 	election->penalty_at = now;
 }
 
+/* Followers compare, too: one that wins an election must not start waiting only then. */
+static void watch_reach(struct election *election, uint64_t now)
+{
+	const uint8_t self = election->settings.self;
+	const bool partial = now >= election->blind_until && !reach_is_full(election);
+	const uint64_t heard = partial ? election_hears(election) : 0;
+	uint8_t id;
+
+	for_each_member(id, election->kernel.members & ~bit(self)) {
+		struct election_peer *peer = &election->peers[id];
+
+		if (!(heard & bit(id)) || !reach_is_wider(election, id))
+			peer->wider_since = 0;
+		else if (!peer->wider_since)
+			peer->wider_since = now;
+		if (!election->settings.priority && leads(election) && heard & bit(id) &&
+		    !reach_covers(election, id, self))
+			peer->narrower_at = now;
+	}
+	/* The kernel counts voters that it hears, even if they do not hear it. */
+	election->cut_off = partial && election->led &&
+			    now - election->led >= stall_limit(election) &&
+			    !reach_can_commit(election);
+}
+
 void leadership_watch(struct election *election, uint64_t now)
 {
+	watch_reach(election, now);
 	if (leads(election) == !!election->led)
 		return;
 	if (leads(election)) {
@@ -46,59 +76,7 @@ void leadership_watch(struct election *election, uint64_t now)
 		leadership_blame(election, now);
 	election->led = 0;
 	election->no_quorum = 0;
-	election->outreached = 0;
 	election->transferred = 0;
-}
-
-/* Of the members that are heard here, which ones hear member @id? */
-static uint64_t heard_by(const struct election *election, uint8_t id)
-{
-	const uint8_t self = election->settings.self;
-	const uint64_t own = election_hears(election);
-	uint64_t set = own & bit(id) ? bit(self) : 0;
-	uint8_t from;
-
-	for_each_member(from, own)
-		if (from != self && election->peers[from].word.hears & bit(id))
-			set |= bit(from);
-	return set;
-}
-
-/* Which members of @set follow this one as their leader? */
-static uint64_t served(const struct election *election, uint64_t set)
-{
-	const uint8_t self = election->settings.self;
-	uint64_t served = 0;
-	uint8_t id;
-
-	for_each_member(id, set)
-		if (election->peers[id].word.leader == self)
-			served |= bit(id);
-	return served;
-}
-
-/*
- * Would member @id serve voters that this one cannot, and all that this one
- * does? Either it hears more: members whose agent and kernel are both silent
- * here, as the middle of a chain hears more than its ends. Or it hears the same
- * members, and more of them hear it. Both are orders by inclusion, the same for
- * all members, so a lead that follows them never returns by itself.
- */
-static bool reaches_more(const struct election *election, uint8_t id)
-{
-	const uint64_t own = election_hears(election);
-	const uint64_t other = election->peers[id].word.hears &
-			       election->kernel.voters;
-	uint64_t by_own, by_other;
-
-	if (own & ~other)
-		return false;
-	if (own != other)
-		return other & ~own & election->silent_hosts;
-	by_own = heard_by(election, election->settings.self);
-	by_other = heard_by(election, id);
-	return !(by_own & ~by_other) &&
-	       by_other & ~by_own & ~served(election, by_other);
 }
 
 /*
@@ -114,55 +92,75 @@ static bool is_as_slow(const struct election *election, uint8_t id)
 	       stalled;
 }
 
-/* The member that should lead instead, or 0. @more: it must reach more. */
-static uint8_t successor(const struct election *election, bool more)
+/* Has @peer reached more than this leader for long enough? */
+static bool is_outreached(const struct election *election, const struct election_peer *peer,
+			  uint64_t now)
+{
+	/* The reach of an older agent is a guess. If the lead came back, it was wrong. */
+	if (!peer->word.kernels && peer->wider_since < peer->offered_at &&
+	    peer->offered_at < election->led)
+		return false;
+	return peer->wider_since && now - peer->wider_since >= outreach_limit(election, peer) &&
+	       now - election->led >= OUTREACHED_LEAD;
+}
+
+/* Is there a reason to hand the lead over to member @id? */
+static bool should_hand_over(const struct election *election, uint8_t id, uint64_t now)
+{
+	const struct election_peer *peer = &election->peers[id];
+
+	if (election->leaving)
+		return true;
+	/* A stranded host cannot wait for a pause that began in an earlier lead. */
+	if (is_outreached(election, peer, now))
+		return now >= election->transfer_next ||
+		       election->transfer_next < election->led + TRANSFER_PAUSE;
+	if (now < election->transfer_next)
+		return false;
+	if (election->penalty >= PENALTY_HANDS_OVER ||
+	    (election->settings.sync && election->kernel.stalled >= stall_limit(election) / MS))
+		return reach_covers(election, id, election->settings.self);
+	return !election->settings.priority && peer->word.priority &&
+	       now >= election->blind_until && now - election->led >= TIEBREAKER_LEAD &&
+	       (!peer->narrower_at || now - peer->narrower_at >= TIEBREAKER_HOLD) &&
+	       reach_covers_agents(election, id);
+}
+
+/* Higher is better: first the kernels that member @id reaches, then the agents that it hears. */
+static int connectivity(const struct election *election, uint8_t id)
+{
+	return __builtin_popcountll(reach_of(election, id)) * PAXOS_NL_MEMBERS_MAX +
+	       __builtin_popcountll(election->peers[id].word.hears & election->kernel.voters);
+}
+
+/* The member that should lead instead, or 0. */
+static uint8_t successor(const struct election *election, uint64_t now)
 {
 	const uint64_t limit = stall_limit(election) / MS;
 	const uint64_t heard = election_hears(election);
-	int hears, most_heard = 0;
+	int score, best_score = 0;
 	uint8_t id, best = 0;
 
 	for_each_member(id, heard) {
 		const struct election_word *word = &election->peers[id].word;
 
 		if (id == election->settings.self ||
+		    !should_hand_over(election, id, now) ||
 		    election->silent_hosts & bit(id) ||
 		    !(word->flags & ELECTION_ABLE) ||
 		    word->leader != election->settings.self ||
-		    2 * word->writing >= limit || is_as_slow(election, id) ||
-		    (more && !reaches_more(election, id)))
+		    2 * word->writing >= limit || is_as_slow(election, id))
 			continue;
-		hears = __builtin_popcountll(word->hears &
-					     election->kernel.voters);
-		if (!best || hears > most_heard ||
-		    (hears == most_heard &&
+		score = connectivity(election, id);
+		if (!best || score > best_score ||
+		    (score == best_score &&
 		     election_prefers(word, id, &election->peers[best].word,
 				      best))) {
 			best = id;
-			most_heard = hears;
+			best_score = score;
 		}
 	}
 	return best;
-}
-
-/* Is there a reason to hand the lead over, if another member can take it? */
-static bool should_hand_over(const struct election *election, uint64_t now)
-{
-	return election->leaving ||
-	       (!election->settings.priority &&
-		now - election->led >= TIEBREAKER_LEAD) ||
-	       election->penalty >= PENALTY_HANDS_OVER ||
-	       (election->settings.sync && election->kernel.stalled >=
-		stall_limit(election) / MS);
-}
-
-/* Note since when there is a member that reaches more. */
-static void watch_reach(struct election *election, uint64_t now)
-{
-	if (now < election->blind_until || !successor(election, true))
-		election->outreached = 0;
-	else if (!election->outreached)
-		election->outreached = now;
 }
 
 void leadership_step(struct election *election, uint64_t now,
@@ -176,21 +174,16 @@ void leadership_step(struct election *election, uint64_t now,
 		election->no_quorum = now;
 	else if (now - election->no_quorum >= stall_limit(election))
 		out->resign = true;
-	watch_reach(election, now);
 	if (election->transferred &&
 	    now - election->transferred >= TRANSFER_TIMEOUT)
 		election->transferred = 0;
-	if (election->transferred || lacks_quorum(election) ||
-	    (!election->leaving && now < election->transfer_next))
+	if (election->transferred || lacks_quorum(election))
 		return;
-	if (should_hand_over(election, now))
-		out->client = successor(election, false);
-	else if (election->outreached &&
-		 now - election->outreached >= outreach_limit(election))
-		out->client = successor(election, true);
+	out->client = successor(election, now);
 	if (!out->client)
 		return;
 	election->transferred = now;
+	election->peers[out->client].offered_at = now;
 	election->transfer_next = now + TRANSFER_PAUSE;
 	election->handed_over = election->leaving;
 }

@@ -48,7 +48,7 @@ static inline bool leads(const struct election *election)
 
 static inline bool lacks_quorum(const struct election *election)
 {
-	return election->kernel.wait == PAXOS_NL_WAIT_QUORUM;
+	return election->kernel.wait == PAXOS_NL_WAIT_QUORUM || election->cut_off;
 }
 
 /* Voters whose agents are heard, self included. */
@@ -61,7 +61,7 @@ bool election_prefers(const struct election_word *a, uint8_t a_id,
 uint64_t leadership_slowest(const struct election_peer *peer, uint64_t now);
 /* This member's lead or campaign failed: prefer others for a while. */
 void leadership_blame(struct election *election, uint64_t now);
-/* Notice when this member begins or stops to lead. */
+/* Notice when this member begins or stops to lead, and whom it reaches. */
 void leadership_watch(struct election *election, uint64_t now);
 /* Should it resign, or hand the lead over? */
 void leadership_step(struct election *election, uint64_t now,

@@ -202,6 +202,7 @@ static int take_state(void *context, const struct nlmsghdr *message,
 			netlink_u64(attrs[PAXOS_A_UNTOLD]);
 	state->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
 	state->q1 = netlink_u8(attrs[PAXOS_A_Q1]);
+	state->q2 = netlink_u8(attrs[PAXOS_A_Q2]);
 	state->stalled = netlink_u32(attrs[PAXOS_A_STALLED]);
 	state->ballot = netlink_u64(attrs[PAXOS_A_BALLOT]);
 	state->promised = netlink_u64(attrs[PAXOS_A_PROMISED]);

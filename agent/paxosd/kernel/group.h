@@ -93,6 +93,7 @@ struct group_state {
 	uint8_t wait;
 	uint8_t leader;
 	uint8_t q1;
+	uint8_t q2;
 	uint32_t stalled;
 	uint64_t ballot;
 	uint64_t promised;

@@ -8,6 +8,8 @@
 #define NS		1000000ULL
 #define KERNEL_BEAT	100
 #define KERNEL_SILENCE	1000
+#define PROBE_EVERY	250
+#define WITNESS_EVERY	2000
 #define HOST_SILENCE	250
 #define STALL		1000	/* PAXOS_STALL_US */
 #define RETRY		200	/* the first; PAXOS_RTO_*_US */
@@ -22,6 +24,9 @@ enum letter_type {
 	COMMIT,
 	ACCEPTED,
 	YIELD,
+	PROBE,
+	PROBE_REPLY,
+	WITNESS,
 };
 
 struct letter {
@@ -75,9 +80,11 @@ static unsigned int majority(const struct electorate *electorate)
 
 static void post(struct electorate *electorate, const struct letter *letter)
 {
+	const enum port port = letter->type == HEARTBEAT ? AGENT_PORT : KERNEL_PORT;
 	struct letter **at = &electorate->letters, *copy;
 
 	if (electorate->cut[letter->from][letter->to] ||
+	    electorate->blocked[letter->from][letter->to] & port ||
 	    electorate_random(electorate, 1000) < electorate->loss)
 		return;
 	copy = malloc(sizeof(*copy));
@@ -220,18 +227,42 @@ static void disk_tick(struct electorate *electorate, uint8_t id)
 	}
 }
 
-static unsigned int kernels_up(const struct electorate *electorate, uint8_t id)
+static unsigned int kernels_up(const struct electorate *electorate, uint8_t id,
+			       const uint64_t *heard)
 {
-	const struct kernel *kernel = &electorate->hosts[id].kernel;
 	unsigned int n = 1;
 	uint8_t peer;
 
 	for (peer = 1; peer <= electorate->n; peer++)
 		if (peer != id && !electorate->hosts[peer].learner &&
-		    kernel->heard[peer] &&
-		    kernel->heard[peer] + KERNEL_SILENCE > electorate->now)
+		    heard[peer] && heard[peer] + KERNEL_SILENCE > electorate->now)
 			n++;
 	return n;
+}
+
+static uint64_t last_heard(const struct kernel *kernel, uint8_t id)
+{
+	return kernel->heard[id] > kernel->probed[id] ? kernel->heard[id] : kernel->probed[id];
+}
+
+/* A Witness counts as a sign of life even if the link works in only one direction. */
+static void probe_tick(struct electorate *electorate, uint8_t id)
+{
+	struct kernel *kernel = &electorate->hosts[id].kernel;
+	const uint64_t now = electorate->now;
+	uint8_t to;
+
+	if (now < kernel->probe_due)
+		return;
+	for (to = 1; to <= electorate->n; to++) {
+		if (to != id && now >= last_heard(kernel, to) + PROBE_EVERY)
+			say(electorate, PROBE, id, to, 0, 0);
+		if (to != id && now >= kernel->witness_due)
+			say(electorate, WITNESS, id, to, 0, 0);
+	}
+	kernel->probe_due = now + PROBE_EVERY;
+	if (now >= kernel->witness_due)
+		kernel->witness_due = now + WITNESS_EVERY;
 }
 
 static void kernel_tick(struct electorate *electorate, uint8_t id)
@@ -249,7 +280,7 @@ static void kernel_tick(struct electorate *electorate, uint8_t id)
 	if (kernel->phase != PAXOS_NL_PHASE_LEADER ||
 	    electorate->now < kernel->beat)
 		return;
-	kernel->quorum = kernels_up(electorate, id) >= majority(electorate);
+	kernel->quorum = kernels_up(electorate, id, kernel->heard) >= majority(electorate);
 	if (kernel->quorum && !kernel->yields_to)
 		kernel->commit++;
 	kernel->beat = electorate->now + KERNEL_BEAT;
@@ -257,7 +288,9 @@ static void kernel_tick(struct electorate *electorate, uint8_t id)
 		if (to != id)
 			say(electorate, COMMIT, id, to, kernel->ballot,
 			    kernel->commit);
-	if (kernel->yields_to)
+	/* It yields only after its open proposals are chosen. */
+	if (kernel->yields_to &&
+	    kernels_up(electorate, id, kernel->accepted) >= majority(electorate))
 		say(electorate, YIELD, id, kernel->yields_to, kernel->ballot,
 		    0);
 	if (kernel->yields_until <= electorate->now)
@@ -323,8 +356,18 @@ static void kernel_receive(struct electorate *electorate, struct host *host,
 
 	if (!runs(host) || host->deaf_kernel)
 		return;
-	kernel->heard[letter->from] = electorate->now;
+	if (letter->type != PROBE && letter->type != PROBE_REPLY)
+		kernel->heard[letter->from] = electorate->now;
 	switch (letter->type) {
+	case PROBE:
+		say(electorate, PROBE_REPLY, letter->to, letter->from, 0, 0);
+		break;
+	case PROBE_REPLY:
+		kernel->probed[letter->from] = electorate->now;
+		break;
+	case ACCEPTED:
+		kernel->accepted[letter->from] = electorate->now;
+		break;
 	case PREPARE:
 		prepared(electorate, host, letter);
 		break;
@@ -368,6 +411,10 @@ static void beat(struct electorate *electorate, uint8_t from, uint64_t set,
 			      &letter.word);
 		if (host->older && kind == ELECTION_BEAT)
 			letter.word.round = 0;
+		if (host->older) {
+			letter.word.kernels = 0;
+			letter.word.deaf = 0;
+		}
 		if (host->disk.began)
 			letter.word.writing = electorate->now -
 					      host->disk.began;
@@ -406,6 +453,18 @@ static uint8_t waits(const struct electorate *electorate,
 	return kernel->leader ? PAXOS_NL_WAIT_NONE : PAXOS_NL_WAIT_LEADER;
 }
 
+static uint64_t kernels_heard(const struct electorate *electorate, const struct host *host)
+{
+	const uint64_t silence = election_kernel_silence(&host->election) / NS;
+	uint64_t set = 0;
+	uint8_t id;
+
+	for (id = 1; id <= electorate->n; id++)
+		if (electorate->now < last_heard(&host->kernel, id) + silence)
+			set |= bit(id);
+	return set;
+}
+
 static void look(struct electorate *electorate, uint8_t id)
 {
 	struct host *host = &electorate->hosts[id];
@@ -417,12 +476,15 @@ static void look(struct electorate *electorate, uint8_t id)
 		.wait = waits(electorate, host),
 		.leader = kernel->leader,
 		.q1 = majority(electorate),
+		.q2 = majority(electorate),
 		.stalled = stalled(electorate, host),
 		.ballot = kernel->ballot,
 		.promised = kernel->promised,
 		.commit = kernel->commit,
 		.first = 1,
 		.voters = voters(electorate),
+		.members = (1ULL << electorate->n) - 1,
+		.hears = kernels_heard(electorate, host),
 	};
 	const uint64_t silence = host->silence ? host->silence :
 				 host->election.settings.silence / NS;
@@ -436,7 +498,7 @@ static void look(struct electorate *electorate, uint8_t id)
 		    electorate->now < host->agents[peer] + silence)
 			continue;
 		agents |= bit(peer);
-		if (electorate->now >= kernel->heard[peer] + kernels)
+		if (electorate->now >= last_heard(kernel, peer) + kernels)
 			hosts |= bit(peer);
 	}
 	election_kernel(&host->election, &seen);
@@ -585,6 +647,7 @@ void electorate_run(struct electorate *electorate, unsigned int ms)
 		for (id = 1; id <= electorate->n; id++) {
 			if (runs(&electorate->hosts[id])) {
 				kernel_tick(electorate, id);
+				probe_tick(electorate, id);
 				disk_tick(electorate, id);
 			}
 			agent_tick(electorate, id);
@@ -645,6 +708,7 @@ void electorate_cut(struct electorate *electorate, uint8_t a, uint8_t b)
 void electorate_heal(struct electorate *electorate)
 {
 	memset(electorate->cut, 0, sizeof(electorate->cut));
+	memset(electorate->blocked, 0, sizeof(electorate->blocked));
 }
 
 void electorate_kill(struct electorate *electorate, uint8_t id)

@@ -5,8 +5,8 @@
 /*
  * All members' elections in one program, over a network that loses, delays and
  * cuts, with disks that take their time. The kernels are played: phase 1,
- * Commit, Reject and the loss of a quorum as kmod/core has them, without values.
- * Time goes in milliseconds.
+ * Commit, Reject, Probe, Witness and the loss of a quorum as kmod has them,
+ * without values. Time goes in milliseconds.
  */
 
 #include <stdbool.h>
@@ -15,6 +15,12 @@
 
 #define HOSTS_MAX 9
 
+enum port {
+	KERNEL_PORT = 1,
+	AGENT_PORT = 2,
+	BOTH_PORTS = KERNEL_PORT | AGENT_PORT,
+};
+
 struct kernel {
 	uint64_t promised;
 	uint64_t ballot;
@@ -22,6 +28,10 @@ struct kernel {
 	uint8_t leader;
 	uint64_t leader_heard;
 	uint64_t heard[HOSTS_MAX + 1];
+	uint64_t probed[HOSTS_MAX + 1];		/* when it answered a Probe */
+	uint64_t accepted[HOSTS_MAX + 1];	/* when it answered a Commit */
+	uint64_t probe_due;
+	uint64_t witness_due;
 	uint64_t promises;
 	uint64_t commit;
 	uint64_t beat;
@@ -47,7 +57,7 @@ struct host {
 	bool learner;
 	bool stalled;		/* its disk */
 	bool deaf_kernel;	/* kernels' datagrams do not reach it */
-	bool older;		/* its agent measures no round trips */
+	bool older;		/* its agent reports neither round trips nor kernels */
 	uint64_t stalled_since;
 	unsigned int silence;	/* ms; 0: 7/2 intervals */
 	uint64_t beat;		/* when the agent's next heartbeat is due */
@@ -62,6 +72,7 @@ struct host {
 /**
  * struct electorate - the world
  * @cut: [from][to]: nothing passes
+ * @blocked: [from][to]: the ports on which nothing passes
  * @loss: in 1000
  * @delay, @jitter: ms
  * @fsync: ms that a write takes
@@ -75,6 +86,7 @@ struct electorate {
 	unsigned int interval;	/* ms */
 	bool sync;
 	bool cut[HOSTS_MAX + 1][HOSTS_MAX + 1];
+	uint8_t blocked[HOSTS_MAX + 1][HOSTS_MAX + 1];
 	unsigned int loss;
 	unsigned int delay;
 	unsigned int jitter;

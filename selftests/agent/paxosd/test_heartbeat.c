@@ -340,6 +340,28 @@ static void test_proof_with_and_without_digests(void **state)
 	}
 }
 
+static void test_reach_follows_the_proof(void **state)
+{
+	struct heartbeat sent = sample(1, 1), heard;
+	unsigned int i;
+
+	(void)state;
+	sent.echo = 3;
+	for (i = 0; i < 8; i++) {
+		filter.encryption = i & 1;
+		strcpy(sent.digests.name, i & 2 ? "kv" : "");
+		/* Without it, the heartbeat is that of a released agent. */
+		sent.word.kernels = i & 4 ? 0 : 1ULL << 63 | 2;
+		sent.word.deaf = i & 4 ? 0 : 1ULL << 62 | 4;
+		wire_size = heartbeat_pack(wire, &sent, &filter, true);
+		assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_FINE);
+		assert_int_equal(heard.word.kernels, sent.word.kernels);
+		assert_int_equal(heard.word.deaf, sent.word.deaf);
+		assert_int_equal(heard.echo, sent.echo);
+		assert_string_equal(heard.digests.name, sent.digests.name);
+	}
+}
+
 static void test_encrypted(void **state)
 {
 	struct heartbeat sent = sample(1, 1), heard;
@@ -398,6 +420,7 @@ int main(void)
 		TEST(version_group_member),
 		TEST(replay),
 		TEST(proof_with_and_without_digests),
+		TEST(reach_follows_the_proof),
 		TEST(encrypted),
 		TEST(only_yes_refuses_plain),
 		TEST(lost_memory_is_told_to_all),
