@@ -307,8 +307,11 @@ static int check_ready(struct paxos_group *group, struct genl_info *info,
 		return REFUSE(info, -EAGAIN,
 			      "member %u does not hold the state yet: see its status",
 			      change->wanted.id);
-	/* Nothing is lost with a disk that is gone already, or lacks the state. */
-	if (change->renews || !(leaving & ~(up & unready)) || ready >= next->q2)
+	/* The disk of a member that is renewed is gone already. */
+	if (!leaving || change->renews || ready >= next->q2)
+		return 0;
+	/* An unready one may go, unless it could turn out to have the only copy. */
+	if (leaving & up & unready && ready)
 		return 0;
 	return REFUSE(info, -EAGAIN, "only %u of the remaining voters hold the state, %u needed",
 		      ready, next->q2);

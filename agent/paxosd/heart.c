@@ -504,6 +504,16 @@ static int patience(struct heart *heart, struct systemd_watchdog *watchdog)
 	return wait / 1000 + 1;
 }
 
+/* A second history must not grow until the next beat. */
+static bool is_forked(struct heart *heart)
+{
+	struct agent *agent = heart->agent;
+	struct group_state state;
+
+	return agent->epoch_heard > heart->driver.state.epoch &&
+	       !group_get(&agent->heart, agent->config.group, &state) && agent_forked(agent, &state);
+}
+
 static void loop(struct heart *heart)
 {
 	struct pollfd events[] = {
@@ -547,6 +557,8 @@ static void loop(struct heart *heart)
 			heart_receive(heart, LINK_FIRST);
 		if (events[9].revents)
 			heart_receive(heart, LINK_SECOND);
+		if (is_forked(heart))
+			return;
 		if (events[4].revents) {
 			election_driver_leave(&heart->driver);
 			events[4].fd = -1;

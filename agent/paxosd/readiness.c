@@ -10,10 +10,13 @@
 
 uint8_t readiness_own(struct agent *agent, const struct group_state *state)
 {
+	const bool lags = state->behind || state->wait == PAXOS_NL_WAIT_WITNESS ||
+			  state->wait == PAXOS_NL_WAIT_DISK;
+
 	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		return HEARTBEAT_UNSAID;
 	if (wal_index_first(&agent->index) <= atomic_load(&agent->snapshots.slot) + 1)
-		return state->wait == PAXOS_NL_WAIT_BEHIND ? HEARTBEAT_PENDING : HEARTBEAT_READY;
+		return lags ? HEARTBEAT_PENDING : HEARTBEAT_READY;
 	return warning_state(WARNING_NO_STORE).level ? HEARTBEAT_MISSING : HEARTBEAT_PENDING;
 }
 

@@ -122,12 +122,24 @@ static void find_self(struct agent *agent)
 	}
 }
 
+/* ATTACH has made all members count as ready: see readiness.c. */
+static void doubt_readiness(struct agent *agent)
+{
+	struct group_state state;
+
+	if (agent->config.durability == PAXOS_NL_DURABILITY_SYNC &&
+	    !group_get(&agent->attached, agent->config.group, &state) && state.knows_unready)
+		group_unready(&agent->attached, agent->config.group, state.epoch, ~0ULL);
+}
+
 static int attach_group(struct agent *agent, struct group_state *state)
 {
 	struct netlink *netlink = &agent->attached;
 
-	if (!group_attach(netlink, agent->config.group, state))
+	if (!group_attach(netlink, agent->config.group, state)) {
+		doubt_readiness(agent);
 		return 0;
+	}
 	say_error("cannot attach to group %u: %s", agent->config.group,
 		  netlink->error);
 	return -1;
@@ -283,7 +295,8 @@ static int check_alone(struct agent *agent)
 	struct group_state state;
 	int error = group_get(&agent->attached, config->group, &state);
 
-	if (!error && state.epoch && state.voters == 1ULL << (config->self - 1)) {
+	if (!error && state.state == PAXOS_NL_STATE_RESTORING && state.epoch &&
+	    state.voters == 1ULL << (config->self - 1)) {
 		contacts_listen(agent, false);
 		error = group_get(&agent->attached, config->group, &state);
 	}
@@ -402,7 +415,7 @@ static int go_on(struct agent *agent, const struct group_state *state)
 	const struct config *config = &agent->config;
 	const struct wal *wal = &agent->wal;
 
-	if (agent_forgot_late(agent) || check_running(agent, state))
+	if (agent_forgot_late(agent) || check_running(agent, state) || check_alone(agent))
 		return -1;
 	say_about(LOG_NOTICE, SAY(.event = SAY_READY),
 		  "member %u of group %u still runs: incarnation %" PRIu64

@@ -64,6 +64,15 @@ the_only_copy_cannot_leave_whoever_leads() {
 	done
 }
 
+# The leader's new agent has never heard that of host 1, whose kernel is up.
+nor_while_nobody_knows_that_it_is_one() {
+	shell 1 'systemctl stop paxosd@one'
+	shell 2 'systemctl restart paxosd@one'
+	lead 2
+	refused 1 'only 0 .* hold the state' on 2 paxosctl member remove -t 1s 1
+	start 1
+}
+
 it_leaves_when_the_others_have_the_store() {
 	allow_snapshots 2
 	allow_snapshots 3
@@ -116,6 +125,7 @@ run_tests \
 	they_vote_once_they_have_the_snapshot \
 	voters_without_the_store_are_reported \
 	the_only_copy_cannot_leave_whoever_leads \
+	nor_while_nobody_knows_that_it_is_one \
 	it_leaves_when_the_others_have_the_store \
 	parallel_invitations_get_different_ids \
 	of_parallel_additions_of_one_id_only_one_succeeds

@@ -467,7 +467,7 @@
  *	hold the state of every consumer. These are not promoted, and do not
  *	count towards the quorum that must remain when a member is removed or
  *	demoted. It is ignored unless PAXOS_A_EPOCH is the epoch in force.
- *	ATTACH resets it to 0.
+ *	ATTACH resets it to 0. A new id that is added as a voter is not checked.
  *
  * Multicast group "events" (anybody): PAXOS_CMD_EVENT: PAXOS_A_GROUP,
  *	PAXOS_A_EVENT: u8, enum paxos_nl_event, and what belongs to it:

@@ -37,7 +37,7 @@
 enum heartbeat_readiness {
 	HEARTBEAT_UNSAID,	/* before version 1.6, or without a disk */
 	HEARTBEAT_READY,
-	HEARTBEAT_PENDING,	/* it is catching up, or knows no snapshot that reaches its log */
+	HEARTBEAT_PENDING,	/* its disk lags, or it knows no snapshot that reaches its log */
 	HEARTBEAT_MISSING,	/* it knows of a state that it lacks */
 };
 

@@ -197,6 +197,7 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->state = netlink_u8(attrs[PAXOS_A_STATE]);
 	state->phase = netlink_u8(attrs[PAXOS_A_PHASE]);
 	state->wait = netlink_u8(attrs[PAXOS_A_WAIT]);
+	state->behind = attrs[PAXOS_A_BEHIND] || state->wait == PAXOS_NL_WAIT_BEHIND;
 	/* Modules before 1.4 only say whether they wait for witnesses. */
 	state->untold = state->wait == PAXOS_NL_WAIT_WITNESS ? ~0ULL :
 			netlink_u64(attrs[PAXOS_A_UNTOLD]);

@@ -56,6 +56,7 @@ struct group_member {
  * @diverged: the lowest slot at which another member's log differs, 0: none
  * @differ: set of the members whose logs differ
  * @halted: this member applies nothing more because of that
+ * @behind: it lacks slots that the other kernels no longer hold
  * @knows_roaming: the module takes group_roaming() and group_hint()
  * @knows_dscp: the module marks its datagrams
  * @knows_encryption: the module can encrypt them
@@ -104,6 +105,7 @@ struct group_state {
 	uint64_t diverged;
 	uint64_t differ;
 	bool halted;
+	bool behind;
 	bool knows_roaming;
 	bool knows_dscp;
 	bool knows_encryption;

@@ -5,7 +5,7 @@
 /*
  * A contact is a member that the configuration file does not list. The first host of a
  * cluster has no other way to reach the hosts that joined later, once it needs a new
- * generation. Contacts are added to agent->config, so use these before any thread reads that.
+ * generation. Contacts are added to agent->config, so use these only before agent_run().
  *
  * The file "contacts" keeps them until the log names the members. Each line has an id and
  * the address of its kernel.
