@@ -60,6 +60,7 @@ static void group_free(struct paxos_group *group)
 	kfree(group->transport.paths);
 	kvfree(group->chunks);
 	paxos_value_drop(group->free);
+	paxos_blocks_drain(&group->blocks);
 	mem_cgroup_put(group->payer);
 	kvfree(group);
 }
@@ -222,6 +223,7 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 	settings->instance = (group->instance & PAXOS_NUMBER_MAX) ?: 1;
 	memcpy(group->cluster, config->cluster, sizeof(group->cluster));
 	spin_lock_init(&group->lock);
+	spin_lock_init(&group->blocks.lock);
 	group->armed = PAXOS_NEVER;
 	group->watch = PAXOS_NEVER;
 	INIT_WORK(&group->membership, paxos_membership_work);

@@ -43,6 +43,7 @@
 #include <linux/timer.h>
 #include <linux/workqueue.h>
 #include <linux/xarray.h>
+#include "block.h"
 #include "compat.h"
 #include "consumer/consumer.h"
 #include "core/core.h"
@@ -105,6 +106,7 @@ struct paxos_group {
 
 	/* A value that was freed, for the next one; no lock: memory.c. */
 	struct paxos_value *free;
+	struct paxos_block_pool blocks;	/* used only with @payer */
 
 	refcount_t refs;
 	struct list_head node;		/* in paxos_net.doomed */
@@ -222,7 +224,7 @@ void paxos_memory_work(struct work_struct *work);
 struct mem_cgroup *paxos_payer_get(const struct net *net);
 /* memory.c: any context */
 void *paxos_value_memory(u32 len, gfp_t gfp);
-void *paxos_group_memory(const struct paxos_group *group, u32 len, gfp_t gfp);
+void *paxos_group_memory(struct paxos_group *group, u32 len, gfp_t gfp);
 void paxos_value_release(void *value, u32 len);
 void *paxos_group_memory_now(struct paxos_group *group, u32 len);
 struct paxos_value *paxos_value_make(struct paxos_group *group,

@@ -113,6 +113,7 @@ static int __init paxos_init(void)
 	err = paxos_netlink_init();
 	if (err)
 		goto err_seal;
+	paxos_blocks_init();
 	return 0;
 
 err_seal:
@@ -154,6 +155,7 @@ static void __exit paxos_exit(void)
 	static_key_deferred_flush(&paxos_stages_timed);
 	paxos_snapshot_exit();
 	paxos_membership_exit();
+	paxos_blocks_exit();
 	/* Keys and endpoints are freed by callbacks of this module. */
 	rcu_barrier();
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/memcontrol.h>
+#include <linux/mm.h>
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
 #include <linux/user_namespace.h>
@@ -40,7 +41,7 @@ noinline void *paxos_value_memory(u32 len, gfp_t gfp)
  * The same, charged to the payer of @group. If that cgroup is full, the group
  * can go on by dropping its oldest values, so the OOM killer is not called.
  */
-void *paxos_group_memory(const struct paxos_group *group, u32 len, gfp_t gfp)
+static void *memory_charged(const struct paxos_group *group, u32 len, gfp_t gfp)
 {
 	struct mem_cgroup *before;
 	void *value;
@@ -53,11 +54,34 @@ void *paxos_group_memory(const struct paxos_group *group, u32 len, gfp_t gfp)
 	return value;
 }
 
+static bool value_large(u32 len)
+{
+	return sizeof(struct paxos_value) + len > PAXOS_CONTIGUOUS_MAX;
+}
+
+static noinline void *memory_large(struct paxos_group *group, u32 len, gfp_t gfp)
+{
+	void *value = memory_charged(group, len, gfp | __GFP_NORETRY);
+
+	if (value || sizeof(struct paxos_value) + len > PAXOS_BLOCK_SIZE)
+		return value;
+	return paxos_block_get(group, gfp);
+}
+
+/* Memory for a value of @group. It need not be physically contiguous. */
+void *paxos_group_memory(struct paxos_group *group, u32 len, gfp_t gfp)
+{
+	return unlikely(value_large(len)) ? memory_large(group, len, gfp) :
+					    memory_charged(group, len, gfp);
+}
+
 void paxos_value_release(void *value, u32 len)
 {
 	size_t size = sizeof(struct paxos_value) + len;
 
-	if (size <= KMALLOC_MAX_CACHE_SIZE)
+	if (value_large(len) && is_vmalloc_addr(value))
+		paxos_block_put(value);
+	else if (size <= KMALLOC_MAX_CACHE_SIZE)
 		kfree(value);
 	else if (value)
 		free_pages_exact(value, size);
@@ -109,17 +133,19 @@ struct paxos_value *paxos_value_make(struct paxos_group *group,
 }
 
 /*
- * The payer's cgroup is full, perhaps of memory that can be reclaimed, such as
- * cached files. Only a task that may sleep can have that reclaimed.
+ * A block was taken from the pool. Or the payer's cgroup is full, perhaps of memory
+ * that can be reclaimed, such as cached files. Both need a task that may sleep.
  */
 void paxos_memory_work(struct work_struct *work)
 {
 	struct paxos_group *group = container_of(work, struct paxos_group,
 						 memory);
 
+	paxos_blocks_refill(group);
 	/* do not write pages back: they may wait for this */
-	paxos_value_release(paxos_group_memory(group, PAXOS_VALUE_MAX,
-					       GFP_NOIO), PAXOS_VALUE_MAX);
+	if (group->payer)
+		paxos_value_release(paxos_group_memory(group, PAXOS_VALUE_MAX, GFP_NOIO),
+				    PAXOS_VALUE_MAX);
 	paxos_group_put(group);
 }
 
@@ -129,7 +155,7 @@ void *paxos_group_memory_now(struct paxos_group *group, u32 len)
 	void *value;
 
 	if (likely(!group->payer))
-		return paxos_value_memory(len, GFP_ATOMIC);
+		return paxos_group_memory(group, len, GFP_ATOMIC);
 	/* GFP_ATOMIC would be charged even if the cgroup is full */
 	value = paxos_group_memory(group, len, GFP_NOWAIT);
 	if (!value)
@@ -160,7 +186,8 @@ void paxos_value_free(struct paxos_core *core, struct paxos_value *value)
 		paxos_spare_free(group, value);
 		return;
 	}
-	if (likely(sizeof(*value) + value->len <= KMALLOC_MAX_CACHE_SIZE))
+	if (likely(sizeof(*value) + value->len <= KMALLOC_MAX_CACHE_SIZE &&
+		   !value_large(value->len)))
 		value = xchg(&group->free, value);
 	if (unlikely(value))
 		paxos_value_release(value, value->len);

@@ -454,8 +454,7 @@ int paxos_queue_ack(struct paxos_kv *kv, const char *name, size_t name_len,
 
 	if (IS_ERR(keys))
 		return PTR_ERR(keys);
-	items = kmalloc_array(ACK_ITEMS + (size_t)n_with, sizeof(*items),
-			      GFP_NOIO);
+	items = kv_memory(array_size(ACK_ITEMS + (size_t)n_with, sizeof(*items)), GFP_NOIO);
 	if (!items) {
 		kfree(keys);
 		return -ENOMEM;
@@ -471,7 +470,7 @@ int paxos_queue_ack(struct paxos_kv *kv, const char *name, size_t name_len,
 	while (i < n_with)
 		items[n++] = with[i++];
 	err = paxos_kv_txn(kv, &request, items, n, timeout_ms);
-	kfree(items);
+	kvfree(items);
 	kfree(keys);
 	if (err)
 		return err;

@@ -8,6 +8,7 @@
 #include <linux/user_namespace.h>
 #include <linux/vmalloc.h>
 #include <linux/wait_bit.h>
+#include "block.h"
 #include "kv.h"
 
 /*
@@ -20,14 +21,15 @@
 
 /*
  * If there is no memory the slot waits, and no process is killed for it. kmalloc()
- * is used only where its rounding to a power of two costs no extra page.
+ * is used only where its rounding to a power of two costs no extra page, and where
+ * it does not have to search fragmented memory for a large block.
  */
 static void *store_memory(size_t size, gfp_t gfp)
 {
 	const int order = get_order(size);
 
 	gfp |= __GFP_NOWARN;
-	if (order <= PAGE_ALLOC_COSTLY_ORDER && PAGE_ALIGN(size) == PAGE_SIZE << order)
+	if (order <= get_order(PAXOS_CONTIGUOUS_MAX) && PAGE_ALIGN(size) == PAGE_SIZE << order)
 		return kvmalloc(size, gfp | __GFP_RETRY_MAYFAIL);
 	/* Linux 6.19 warns of __GFP_RETRY_MAYFAIL here, and drops it. */
 	return __vmalloc(size, gfp | __GFP_NORETRY);

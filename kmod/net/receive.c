@@ -7,6 +7,8 @@
 #include "group.h"
 #include "trace.h"
 
+#define LINEARIZE_MAX	9000	/* a jumbo frame */
+
 /* paxos_drop - the only place where a drop is counted and traced */
 void paxos_drop(struct paxos_group *group, struct paxos_stats __percpu *stats,
 		unsigned int reason, unsigned int len)
@@ -150,13 +152,11 @@ static bool tag_fits(const struct paxos_group *group, const void *datagram,
 	return other && paxos_tag_valid(other, datagram, len);
 }
 
-/* Why to drop the @len bytes in @skb, which are not encrypted, or 0. */
+/* Why to drop the @len bytes at @datagram, which came unencrypted in @skb, or 0. */
 static __always_inline unsigned int plain_check(struct paxos_group *group, struct sk_buff *skb,
-						unsigned int len)
+						const void *datagram, unsigned int len)
 {
-	if (unlikely(skb_linearize(skb)))
-		return PAXOS_DROP_LINEARIZE;
-	if (unlikely(!tag_fits(group, skb->data + sizeof(struct udphdr), len))) {
+	if (unlikely(!tag_fits(group, datagram, len))) {
 		note_foreign(group, skb, group->transport.foreign);
 		return PAXOS_DROP_TAG;
 	}
@@ -166,6 +166,27 @@ static __always_inline unsigned int plain_check(struct paxos_group *group, struc
 		return PAXOS_DROP_PLAIN;
 	}
 	return PAXOS_DROP_NONE;
+}
+
+/*
+ * Builds that do not know parts send a large value in IP fragments. Copy it, because
+ * skb_linearize() would need contiguous memory.
+ */
+static noinline unsigned int fragmented_receive(struct paxos_group *group, struct sk_buff *skb,
+						unsigned int len)
+{
+	void *copy = paxos_group_memory(group, len, GFP_ATOMIC);
+	unsigned int reason = PAXOS_DROP_LINEARIZE;
+	struct paxos_message message;
+	struct sk_buff *none = NULL;
+
+	if (copy && !skb_copy_bits(skb, sizeof(struct udphdr), copy, len))
+		reason = plain_check(group, skb, copy, len) ?:
+			 paxos_wire_decode(copy, len, &message) ?:
+			 source_check(group, skb, &message) ?:
+			 paxos_message_receive(group, &message, len, &none);
+	paxos_value_release(copy, len);
+	return reason;
 }
 
 /* Decrypt the @len bytes in @skb that precede the seal. Returns why to drop them, or 0. */
@@ -224,7 +245,13 @@ static unsigned int group_receive(struct paxos_group *group,
 		len -= sizeof(struct paxos_wire_seal);
 		reason = sealed_open(group, skb, len);
 	} else {
-		reason = plain_check(group, skb, len);
+		if (unlikely(skb_is_nonlinear(skb))) {
+			if (len > LINEARIZE_MAX && !paxos_wire_is_part(header))
+				return fragmented_receive(group, skb, len);
+			if (skb_linearize(skb))
+				return PAXOS_DROP_LINEARIZE;
+		}
+		reason = plain_check(group, skb, skb->data + sizeof(struct udphdr), len);
 	}
 	if (unlikely(reason))
 		return reason;

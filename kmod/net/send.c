@@ -33,6 +33,16 @@ static struct send_cb *send_cb(struct sk_buff *skb)
 	return (struct send_cb *)skb->cb;
 }
 
+/* A page fragment larger than a page needs 32 KiB of contiguous memory. This does not. */
+static noinline struct sk_buff *skb_from_slab(size_t size)
+{
+	struct sk_buff *skb = alloc_skb(HEADROOM + size, GFP_ATOMIC | __GFP_NOWARN);
+
+	if (skb)
+		skb_reserve(skb, HEADROOM);
+	return skb;
+}
+
 /*
  * Take a page fragment and an skb from the caches of the receive path. That
  * avoids the slab, and does not zero memory that is overwritten at once.
@@ -47,7 +57,7 @@ static struct sk_buff *skb_small(size_t size)
 
 	bytes = napi_alloc_frag(room);
 	if (unlikely(!bytes))
-		return NULL;
+		return skb_from_slab(size);
 	skb = napi_build_skb(bytes, room);
 	if (unlikely(!skb)) {
 		skb_free_frag(bytes);
