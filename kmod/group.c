@@ -6,6 +6,7 @@
 #include <linux/slab.h>
 #include <net/sock.h>
 #include "core/wire.h"
+#include "draft.h"
 #include "group.h"
 
 #define COMPLETIONS_MAX	64	/* done() calls before others get the CPU */
@@ -52,7 +53,7 @@ static void group_free(struct paxos_group *group)
 	paxos_links_free(group);
 	paxos_key_free(rcu_dereference_raw(group->transport.key));
 	paxos_key_free(rcu_dereference_raw(group->transport.other_key));
-	kfree_skb(group->netlink.shown.status);
+	paxos_msg_free(group->netlink.shown.status);
 	free_percpu(group->stats);
 	mempool_destroy(group->spare);
 	bitmap_free(group->consumer.deliverable);

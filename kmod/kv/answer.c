@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "draft.h"
 #include "kv.h"
 
 /*
@@ -12,7 +13,7 @@ int kv_answer_new(struct kv_answer *answer, struct net *net, u32 portid,
 {
 	/* the store may be locked, and apply() waits for that lock */
 	*answer = (struct kv_answer){ .net = net, .portid = portid };
-	answer->skb = genlmsg_new(size, GFP_NOIO | __GFP_ACCOUNT);
+	answer->skb = paxos_msg_new(size, GFP_NOIO | __GFP_ACCOUNT);
 	if (!answer->skb)
 		return -ENOMEM;
 	genlmsg_put(answer->skb, portid, seq, &paxos_kv_family, 0, cmd);
@@ -31,7 +32,7 @@ int kv_answer_send(struct kv_answer *answer)
 	answer->skb = NULL;
 	answer->ack = NULL;
 	nlmsg_end(skb, nlmsg_hdr(skb));
-	err = genlmsg_unicast(answer->net, skb, answer->portid);
+	err = genlmsg_unicast(answer->net, paxos_msg_finish(skb), answer->portid);
 	paxos_ack_send(answer->net, ack, !err);
 	return err ? -ENOBUFS : 0;
 }
@@ -39,7 +40,7 @@ int kv_answer_send(struct kv_answer *answer)
 /* Free what is left of an answer, which need not have been sent. */
 void kv_answer_free(struct kv_answer *answer)
 {
-	nlmsg_free(answer->skb);
+	paxos_msg_free(answer->skb);
 	nlmsg_free(answer->ack);
 	kv_pass_put(answer->pass);
 }

@@ -40,7 +40,7 @@ static int answer_barrier(struct kv_replica *replica,
 	err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_REVISION,
 				replica->store->applied, PAXOS_KV_A_PAD);
 	if (WARN_ON_ONCE(err)) {
-		nlmsg_free(answer.skb);
+		kv_answer_free(&answer);
 		return err;
 	}
 	return kv_answer_send(&answer);

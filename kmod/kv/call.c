@@ -3,6 +3,7 @@
 #include <linux/mm.h>
 #include <linux/slab.h>
 #include <linux/wait_bit.h>
+#include "draft.h"
 #include "kv.h"
 
 /*
@@ -486,16 +487,30 @@ struct finding {
 
 /*
  * Make room for a pair of @need bytes. Few transactions find much, so an answer
- * begins small.
+ * begins small. This may replace its skb with a draft, which never has to grow.
  */
-static bool answer_grow(struct sk_buff *skb, size_t need)
+static bool answer_grow(struct kv_answer *answer, size_t need)
 {
+	const gfp_t gfp = GFP_NOIO | __GFP_ACCOUNT | __GFP_NOWARN;
+	struct sk_buff *skb = answer->skb, *draft;
+
 	need += ANSWER_REST;
 	if (skb_tailroom(skb) >= need)
 		return true;
-	return skb->len + need <= KV_ANSWER_MAX &&
-	       !pskb_expand_head(skb, 0, max_t(size_t, need, skb->len),
-				 GFP_NOIO | __GFP_ACCOUNT | __GFP_NOWARN);
+	if (skb->len + need > KV_ANSWER_MAX)
+		return false;
+	need = max_t(size_t, need, skb->len);
+	if (!pskb_expand_head(skb, 0, need, skb_end_offset(skb) + need > PAXOS_LINEAR_MAX ?
+					    gfp & ~__GFP_DIRECT_RECLAIM : gfp))
+		return true;
+	BUILD_BUG_ON(KV_ANSWER_LONG + 2 * KV_ANSWER > PAXOS_DRAFT_MAX);
+	draft = paxos_draft_new(PAXOS_DRAFT_MAX, gfp);
+	if (!draft)
+		return false;
+	skb_put_data(draft, skb->data, skb->len);
+	consume_skb(skb);
+	answer->skb = draft;
+	return true;
 }
 
 /* kv_found: add what a get of the transaction found to the answer. */
@@ -503,7 +518,6 @@ static bool call_found(void *context, const struct kv_pair *pair)
 {
 	struct finding *finding = context;
 	struct kv_answer *answer = &finding->call->answer;
-	struct sk_buff *skb = answer->skb;
 	struct kv_pair shown = *pair;
 
 	if (kv_pair_refused(pair, answer->user ? answer->user->large : answer->large,
@@ -515,11 +529,11 @@ static bool call_found(void *context, const struct kv_pair *pair)
 		return kv_filling_add(&filling, pair, finding->result->operation);
 	}
 	if (kv_pair_large(pair) ||
-	    (answer->large && !answer_grow(skb, kv_pair_size(pair) + nla_total_size(4))))
+	    (answer->large && !answer_grow(answer, kv_pair_size(pair) + nla_total_size(4))))
 		kv_pair_shorten(&shown);
 	if (answer->more || finding->refused ||
-	    !answer_grow(skb, kv_pair_size(&shown) + nla_total_size(4)) ||
-	    kv_pair_put(skb, &shown, NULL, &finding->result->operation)) {
+	    !answer_grow(answer, kv_pair_size(&shown) + nla_total_size(4)) ||
+	    kv_pair_put(answer->skb, &shown, NULL, &finding->result->operation)) {
 		answer->more = true;
 		return false;
 	}
@@ -559,6 +573,7 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 		kv_calls_kept(replica, result->seq, 0);
 	if (!call)
 		return err;
+	skb = call->answer.skb;	/* see answer_grow() */
 	if (skb && (err || result->status || finding.refused)) {
 		skb_trim(skb, before);
 		call->answer.more = false;

@@ -245,7 +245,7 @@ int kv_nl_fence_get(struct sk_buff *skb, struct genl_info *info)
 		err = put_state(answer.skb, replica->fence);
 	mutex_unlock(&replica->fence_mutex);
 	if (WARN_ON_ONCE(err)) {
-		nlmsg_free(answer.skb);
+		kv_answer_free(&answer);
 		return err;
 	}
 	return kv_answer_send(&answer);

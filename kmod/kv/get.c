@@ -246,7 +246,7 @@ int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 		err = -EAGAIN;
 	if (err) {
 		WARN_ON_ONCE(err != -EAGAIN);
-		nlmsg_free(answer.skb);
+		kv_answer_free(&answer);
 		return err;
 	}
 	return kv_answer_send(&answer);
@@ -348,7 +348,7 @@ static int value_answer(struct kv_replica *replica, struct genl_info *info,
 		return err;
 	err = nla_put(answer.skb, PAXOS_KV_A_DATA, len, pair->value + offset);
 	if (WARN_ON_ONCE(err)) {
-		nlmsg_free(answer.skb);
+		kv_answer_free(&answer);
 		return err;
 	}
 	return kv_answer_send(&answer);

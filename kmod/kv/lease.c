@@ -141,7 +141,7 @@ static int lease_answer(struct kv_replica *replica, const struct genl_info *info
 	if (!err && keys)
 		kv_lease_keys(replica->store, lease, kv_pairs_found, &pairs);
 	if (WARN_ON_ONCE(err)) {
-		nlmsg_free(answer.skb);
+		kv_answer_free(&answer);
 		return err;
 	}
 	return kv_answer_send(&answer);

@@ -2,6 +2,7 @@
 #include <linux/err.h>
 #include <linux/slab.h>
 #include <net/sock.h>
+#include "draft.h"
 #include "kv.h"
 
 /* The state of the store, and GET as a dump: what this host knows. */
@@ -41,7 +42,7 @@ int kv_nl_info(struct sk_buff *skb, struct genl_info *info)
 		err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_PERIOD,
 					is.period_ms, PAXOS_KV_A_PAD);
 	if (err) {
-		nlmsg_free(answer.skb);
+		kv_answer_free(&answer);
 		return err;
 	}
 	return kv_answer_send(&answer);
@@ -104,10 +105,15 @@ struct kv_replica *kv_dump_replica(struct netlink_callback *cb)
 	return ERR_PTR(kv_refuse(cb->extack, err));
 }
 
-/* A page is as large as the user's buffer, but the next pair must fit. */
+static size_t dump_need(const struct get_dump *dump)
+{
+	return GENL_HDRLEN + NLMSG_HDRLEN + dump->need;
+}
+
+/* A page is as large as the user's buffer, but the next pair must fit, or go into a draft. */
 static void dump_room(struct netlink_callback *cb, const struct get_dump *dump)
 {
-	cb->min_dump_alloc = GENL_HDRLEN + NLMSG_HDRLEN + dump->need;
+	cb->min_dump_alloc = min_t(size_t, dump_need(dump), PAXOS_LINEAR_MAX);
 }
 
 static bool pair_measured(void *context, const struct kv_pair *pair)
@@ -282,10 +288,19 @@ static int dump_fill(void *context)
 	return err;
 }
 
-int kv_nl_gets(struct sk_buff *skb, struct netlink_callback *cb)
+static int dump_next_page(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	struct get_dump *dump = (struct get_dump *)cb->args[0];
 	struct get_message message = { skb, cb, dump };
+	int err = kv_pass_run(dump->pass, dump->replica, dump_fill, &message);
+
+	/* 0 ends the dump */
+	return err ?: dump->over ? 0 : skb->len;
+}
+
+int kv_nl_gets(struct sk_buff *skb, struct netlink_callback *cb)
+{
+	struct get_dump *dump = (struct get_dump *)cb->args[0];
 	int err;
 
 	if (dump->over)
@@ -296,7 +311,7 @@ int kv_nl_gets(struct sk_buff *skb, struct netlink_callback *cb)
 				      dump_begin(dump, cb);
 	if (err)
 		return err;
-	err = kv_pass_run(dump->pass, dump->replica, dump_fill, &message);
-	/* 0 ends the dump: the last message has room after the pairs */
-	return err ?: dump->over ? 0 : skb->len;
+	if (skb_tailroom(skb) < dump_need(dump))
+		return paxos_draft_dump(skb, cb, dump_need(dump), dump_next_page);
+	return dump_next_page(skb, cb);
 }

@@ -128,7 +128,7 @@ static int watch_answer(struct kv_replica *replica, struct kv_watch *watch,
 				position->revision, PAXOS_KV_A_PAD) ?:
 	      nla_put_u32(answer.skb, PAXOS_KV_A_SUB, position->sub);
 	if (WARN_ON_ONCE(err)) {
-		nlmsg_free(answer.skb);
+		kv_answer_free(&answer);
 		return err;
 	}
 	*steps += pairs.size / 256;

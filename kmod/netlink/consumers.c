@@ -3,6 +3,7 @@
 #include <linux/slab.h>
 #include <net/genetlink.h>
 #include "core/wire.h"
+#include "draft.h"
 #include "group.h"
 #include "refuse.h"
 
@@ -423,7 +424,7 @@ static int consumers_reply(struct genl_info *info, unsigned int most)
 	u32 n = 0;
 	int err;
 
-	answer = genlmsg_new(128 + most * PAXOS_CONSUMER_SIZE, GFP_KERNEL);
+	answer = paxos_msg_new(128 + most * PAXOS_CONSUMER_SIZE, GFP_KERNEL);
 	if (!answer)
 		return paxos_no_memory(info);
 	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
@@ -443,11 +444,11 @@ static int consumers_reply(struct genl_info *info, unsigned int most)
 	paxos_group_unlock(group);
 	if (err) {
 		WARN_ON_ONCE(most == PAXOS_NL_CONSUMERS_MAX);
-		nlmsg_free(answer);
+		paxos_msg_free(answer);
 		return err;
 	}
 	genlmsg_end(answer, header);
-	return genlmsg_reply(answer, info);
+	return genlmsg_reply(paxos_msg_finish(answer), info);
 }
 
 /* An agent keeps asking, and many kernels zero what they allocate: begin small. */
@@ -538,9 +539,9 @@ int paxos_nl_snapshot_begin(struct sk_buff *skb, struct genl_info *info)
 	if (PAXOS_LACKS(info, PAXOS_A_AGENT, "the agent's port"))
 		return -EINVAL;
 	bytes = kmalloc(PAXOS_CHECKPOINT_MAX, GFP_KERNEL);
-	answer = genlmsg_new(PAXOS_CHECKPOINT_MAX + 128 +
-			     PAXOS_NL_CONSUMERS_MAX * PAXOS_CONSUMER_SIZE,
-			     GFP_KERNEL);
+	answer = paxos_msg_new(PAXOS_CHECKPOINT_MAX + 128 +
+			       PAXOS_NL_CONSUMERS_MAX * PAXOS_CONSUMER_SIZE,
+			       GFP_KERNEL);
 	if (!bytes || !answer) {
 		err = paxos_no_memory(info);
 		goto out;
@@ -558,11 +559,11 @@ int paxos_nl_snapshot_begin(struct sk_buff *skb, struct genl_info *info)
 out:
 	kfree(bytes);
 	if (err) {
-		nlmsg_free(answer);
+		paxos_msg_free(answer);
 		return err;
 	}
 	genlmsg_end(answer, header);
-	return genlmsg_reply(answer, info);
+	return genlmsg_reply(paxos_msg_finish(answer), info);
 }
 
 /*
@@ -623,7 +624,7 @@ int paxos_nl_snapshot_pull(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		return err;
 
-	answer = genlmsg_new((chunk ? chunk->len : 0) + 128, GFP_KERNEL);
+	answer = paxos_msg_new((chunk ? chunk->len : 0) + 128, GFP_KERNEL);
 	if (!answer)
 		goto lost;
 	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
@@ -634,7 +635,7 @@ int paxos_nl_snapshot_pull(struct sk_buff *skb, struct genl_info *info)
 			      chunk->bytes)))
 		goto lost;
 	genlmsg_end(answer, header);
-	err = genlmsg_reply(answer, info);
+	err = genlmsg_reply(paxos_msg_finish(answer), info);
 	answer = NULL;
 	if (err)
 		goto lost;
@@ -643,7 +644,7 @@ int paxos_nl_snapshot_pull(struct sk_buff *skb, struct genl_info *info)
 
 lost:
 	/* This chunk is lost, so the snapshot is not complete. */
-	nlmsg_free(answer);
+	paxos_msg_free(answer);
 	kvfree(chunk);
 	paxos_group_lock(group);
 	paxos_snapshot_end(group, -ENOMEM);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <net/genetlink.h>
 #include <net/sock.h>
+#include "draft.h"
 #include "group.h"
 #include "narrowed.h"
 
@@ -58,7 +59,7 @@ static struct log_dump *log_dump(struct netlink_callback *cb)
 
 int paxos_nl_log_start(struct netlink_callback *cb)
 {
-	cb->min_dump_alloc = PAXOS_VALUE_MAX + 512;
+	cb->min_dump_alloc = PAXOS_LINEAR_MAX;
 	return paxos_refuse_narrowed(cb->skb, cb->extack);
 }
 
@@ -133,7 +134,7 @@ static int log_dump_some(struct sk_buff *skb, struct netlink_callback *cb,
 	return err == -EMSGSIZE && skb->len ? 0 : err;
 }
 
-int paxos_nl_log_dump(struct sk_buff *skb, struct netlink_callback *cb)
+static int log_dump_page(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	struct nlattr *attr = paxos_dump_attrs(cb)[PAXOS_A_GROUP];
 	struct paxos_group *group;
@@ -161,4 +162,13 @@ int paxos_nl_log_dump(struct sk_buff *skb, struct netlink_callback *cb)
 	if (err == -ESHUTDOWN)
 		NL_SET_ERR_MSG(cb->extack, "the group was deleted");
 	return err ?: skb->len;
+}
+
+int paxos_nl_log_dump(struct sk_buff *skb, struct netlink_callback *cb)
+{
+	int result = log_dump_page(skb, cb);
+
+	if (result == -EMSGSIZE)
+		result = paxos_draft_dump(skb, cb, PAXOS_VALUE_MAX + 512, log_dump_page);
+	return result;
 }

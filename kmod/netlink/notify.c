@@ -2,6 +2,7 @@
 #include <net/genetlink.h>
 #include "ack.h"
 #include "core/quorum.h"
+#include "draft.h"
 #include "group.h"
 
 /*
@@ -58,7 +59,7 @@ static struct sk_buff *notify_begin(struct paxos_group *group, u8 to,
 	if (!genl_has_listeners(&paxos_family, group->net, to))
 		return NULL;
 	if (skb_queue_len(&group->netlink.notices) < NOTICES_MAX)
-		skb = genlmsg_new(size, GFP_ATOMIC | __GFP_NOWARN);
+		skb = paxos_msg_atomic(group, size);
 	if (!skb)
 		notify_lose(group, to);
 	return skb;
@@ -265,11 +266,11 @@ void paxos_notify_chosen(struct paxos_group *group, u64 slot)
 		return;
 	header = genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_CHOSEN);
 	if (WARN_ON_ONCE(!header || paxos_chosen_put(skb, group, slot))) {
-		nlmsg_free(skb);
+		paxos_msg_free(skb);
 		return;
 	}
 	genlmsg_end(skb, header);
-	notify_queue(group, skb, NOTICE_LOG, 0);
+	notify_queue(group, paxos_msg_finish(skb), NOTICE_LOG, 0);
 }
 
 /* The waiting @request fails after all; @sentence says why. */

@@ -2,6 +2,7 @@
 #include <linux/math64.h>
 #include <net/genetlink.h>
 #include "ack.h"
+#include "draft.h"
 #include "group.h"
 #include "refuse.h"
 #include "trace.h"
@@ -190,6 +191,7 @@ static struct sk_buff *persist_fill(struct paxos_group *group,
 	if (!batch.count)
 		goto empty;
 	genlmsg_end(skb, header);
+	skb = paxos_msg_finish(skb);
 	skb->next = ack;
 
 	agent->waiting = false;
@@ -205,7 +207,7 @@ static struct sk_buff *persist_fill(struct paxos_group *group,
 
 empty:
 	nlmsg_free(ack);
-	nlmsg_free(skb);
+	paxos_msg_free(skb);
 	return NULL;
 }
 
@@ -226,7 +228,10 @@ struct sk_buff *paxos_persist_answer(struct paxos_group *group, u32 *portid)
 	size = persist_measure(group, PULL_ATOMIC);
 	if (!size)
 		return NULL;
-	skb = genlmsg_new(size, GFP_ATOMIC | __GFP_NOWARN);
+	skb = paxos_msg_atomic(group, size);
+	/* Try fewer records, as long as the first one fits. */
+	while (unlikely(!skb) && (size = persist_measure(group, size / 2)))
+		skb = genlmsg_new(size, GFP_ATOMIC | __GFP_NOWARN);
 	if (!skb) {
 		persist_postpone(group);
 		return NULL;
@@ -370,13 +375,13 @@ int paxos_nl_pull(struct sk_buff *skb, struct genl_info *info)
 		group->netlink.agent.retry = paxos_now() + RETRY_US;
 		paxos_group_watch(group, group->netlink.agent.retry);
 		paxos_group_unlock(group);
-		answer = genlmsg_new(size, GFP_NOIO | __GFP_NOWARN);
+		answer = paxos_msg_new(size, GFP_NOIO | __GFP_NOWARN);
 		paxos_group_lock(group);
 		if (answer && group->netlink.agent.waiting &&
 		    group->netlink.agent.portid == info->snd_portid) {
 			answer = persist_fill(group, answer);
 		} else {
-			nlmsg_free(answer);
+			paxos_msg_free(answer);
 			answer = NULL;
 		}
 		group->netlink.agent.retry = 0;

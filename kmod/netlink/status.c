@@ -3,6 +3,7 @@
 #include <net/genetlink.h>
 #include <net/sock.h>
 #include "core/quorum.h"
+#include "draft.h"
 #include "group.h"
 #include "narrowed.h"
 #include "refuse.h"
@@ -402,7 +403,7 @@ static int status_show(struct sk_buff *skb, struct paxos_group *group)
 	mutex_lock(&shown->mutex);
 	now = paxos_now();
 	if (!shown->status)
-		shown->status = nlmsg_new(STATUS_SIZE, GFP_KERNEL_ACCOUNT);
+		shown->status = paxos_msg_new(STATUS_SIZE, GFP_KERNEL_ACCOUNT);
 	if (!shown->status) {
 		err = -ENOMEM;
 	} else if (!shown->taken || now >= shown->taken + SHOWN_US) {
@@ -435,14 +436,14 @@ static int status_reply(struct sk_buff *skb, struct genl_info *info, size_t size
 	void *header;
 	int err;
 
-	answer = genlmsg_new(size, GFP_KERNEL);
+	answer = paxos_msg_new(size, GFP_KERNEL);
 	if (!answer)
 		return paxos_no_memory(info);
 	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
 				   PAXOS_CMD_GROUP_GET);
 	err = status_put(answer, group, skb);
 	if (err) {
-		nlmsg_free(answer);
+		paxos_msg_free(answer);
 		if (err == -ENOMEM)
 			return paxos_no_memory(info);
 		if (err == -ENOENT)
@@ -450,7 +451,7 @@ static int status_reply(struct sk_buff *skb, struct genl_info *info, size_t size
 		return err;
 	}
 	genlmsg_end(answer, header);
-	return genlmsg_reply(answer, info);
+	return genlmsg_reply(paxos_msg_finish(answer), info);
 }
 
 /*
@@ -470,7 +471,7 @@ int paxos_nl_group_get(struct sk_buff *skb, struct genl_info *info)
 
 int paxos_nl_group_start(struct netlink_callback *cb)
 {
-	cb->min_dump_alloc = STATUS_SIZE;
+	cb->min_dump_alloc = PAXOS_LINEAR_MAX;
 	return 0;
 }
 
@@ -498,7 +499,7 @@ static int group_dump_one(struct sk_buff *skb, struct netlink_callback *cb,
  * In the order of ids. Resumes at cb->args[0], unless cb->args[1] is set: then
  * all were shown.
  */
-int paxos_nl_group_dump(struct sk_buff *skb, struct netlink_callback *cb)
+static int group_dump_page(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	struct paxos_net *groups = paxos_net(sock_net(skb->sk));
 	struct paxos_group *group;
@@ -530,4 +531,13 @@ int paxos_nl_group_dump(struct sk_buff *skb, struct netlink_callback *cb)
 	}
 	cb->args[1] = true;
 	return skb->len;
+}
+
+int paxos_nl_group_dump(struct sk_buff *skb, struct netlink_callback *cb)
+{
+	int result = group_dump_page(skb, cb);
+
+	if (result == -EMSGSIZE)
+		result = paxos_draft_dump(skb, cb, STATUS_SIZE, group_dump_page);
+	return result;
 }
