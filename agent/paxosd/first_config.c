@@ -56,10 +56,11 @@ static void print(FILE *file, char *const addresses[], int self, bool encrypt)
 	if (encrypt)
 		fputs("Encryption = yes\n", file);
 	/* Twice the largest Memory, so it is valid with any. */
-	fputs("\n# The oldest log entries are deleted to stay within this size. The store of\n"
-	      "# keys loses nothing: snapshots hold it. Old values of `paxosctl propose`\n"
-	      "# are gone for good. Remove the line to keep the whole log, and for a group\n"
-	      "# with memory durability, which has none.\n"
+	fputs("\n# The oldest log entries are deleted to stay within this size, or within\n"
+	      "# half of the available disk space if that is less. The store of keys loses\n"
+	      "# nothing: snapshots hold it. Old values of `paxosctl propose` are gone for\n"
+	      "# good. Remove the line to keep the whole log, and for a group with memory\n"
+	      "# durability, which has none.\n"
 	      "LogSpace = 2G\n", file);
 	/* Host names stay names. */
 	for (i = 0; addresses[i]; i++)

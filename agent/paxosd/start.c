@@ -22,6 +22,7 @@
 #include "recovery/generation.h"
 #include "recovery/heard.h"
 #include "route.h"
+#include "wal/log_room.h"
 #include "wal/log_space.h"
 #include "wal/summary.h"
 
@@ -312,6 +313,7 @@ static int check_alone(struct agent *agent)
 
 static int confirm(struct agent *agent)
 {
+	log_room_fit(agent);
 	if (!wal_confirm(&agent->wal, time(NULL)))
 		return 0;
 	say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);

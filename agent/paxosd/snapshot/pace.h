@@ -26,6 +26,12 @@ static inline uint64_t pace_log_space(uint64_t size)
 	return 2 * size;
 }
 
+/* Space to keep for the snapshot after one of @size: it may be a little larger. */
+static inline uint64_t pace_next_size(uint64_t size)
+{
+	return size + size / 4;
+}
+
 /* Warn if @free bytes on the disk will not last until the next one is complete. */
 void pace_check_room(struct agent *agent, uint64_t free);
 /* Has the log grown enough since the snapshot at @slot, of @size bytes? */

@@ -295,8 +295,11 @@ static int take(struct snapshot *snapshot)
 				  port(snapshot)) && result >= 0)
 		return fails(snapshot, "%s", agent->consumer.error);
 	/* The consumers need not hold their views while the file is verified. */
-	if (result > 0)
+	if (result > 0) {
+		atomic_store(&agent->snapshots.unpruned, true);
 		result = adopt_taken(snapshot, &begun, began);
+		atomic_store(&agent->snapshots.unpruned, false);
+	}
 	if (result)
 		return result;
 	snapshot->failed = 0;

@@ -32,6 +32,7 @@ struct agent;
  * @sought: another member asked in vain for one at this slot or later
  * @fetching: the transfer thread is copying one from another member
  * @fetched: it has copied one; the snapshot thread clears this
+ * @unpruned: a new one is being verified, and the oldest is not deleted yet
  * @after: SnapshotAfter
  * @kept: SnapshotsKept
  * @digests: for comparing the consumers' state
@@ -55,6 +56,7 @@ struct snapshots {
 	_Atomic uint64_t sought;
 	atomic_bool fetching;
 	atomic_bool fetched;
+	atomic_bool unpruned;
 	_Atomic uint64_t after;
 	_Atomic uint32_t kept;
 	struct digests digests;

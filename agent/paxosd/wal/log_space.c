@@ -14,6 +14,7 @@
  * A large store needs a larger log (snapshot/pace.h), and a member that is
  * catching up may need twice as much again (catchup/hold.h). They get that, with
  * a warning, as far as the disk still has room for the next snapshot then.
+ * On a small disk, a lower limit takes the place of LogSpace (log_room.h).
  */
 
 #include <inttypes.h>
@@ -25,6 +26,7 @@
 #include "kernel/group.h"
 #include "snapshot/flush.h"
 #include "snapshot/pace.h"
+#include "wal/log_room.h"
 #include "wal/log_space.h"
 #include "wal/trim.h"
 #include "warnings.h"
@@ -34,9 +36,9 @@
 #define FULL_NS		50000000ULL	/* the same while nothing is written */
 #define EARLY_NS	(3 * LOOK_NS)	/* at the start, to hear the others */
 #define PATIENT_NS	(10 * LOOK_NS)	/* for a snapshot to make room */
+#define SETTLED_NS	(10 * LOOK_NS)	/* others may fill or free the disk */
 #define SEGMENT_MIN	(1 << 20)
 #define STEP_SEGMENTS	16		/* deleted between two batches */
-#define SPARE_SEGMENTS	4		/* left free on the disk */
 
 uint64_t log_space_segment(uint64_t bound)
 {
@@ -216,16 +218,6 @@ static void ask_for_snapshot(struct agent *agent, uint64_t needed,
 			     cut.slot > needed);
 }
 
-/* How far the log's limit may be raised. The next snapshot may be a little larger. */
-static uint64_t bound_most(struct agent *agent)
-{
-	const uint64_t size = atomic_load(&agent->snapshots.size);
-	const uint64_t spare = size + size / 4 + SPARE_SEGMENTS * agent->wal.size;
-	const uint64_t all = wal_used(&agent->wal) + flush_room(agent->wal.directory);
-
-	return MAX(agent->config.log_space, all > spare ? all - spare : 0);
-}
-
 /* Bytes that the next segment will add. A deleted one may have become its space. */
 static uint64_t next_takes(const struct wal *wal)
 {
@@ -264,7 +256,7 @@ static int force_room(struct agent *agent, struct log_space *space,
 static void tell_raised(const struct agent *agent, struct log_space *space)
 {
 	space->raised &= space->bound > agent->config.log_space;
-	if (space->raised || space->bound == agent->config.log_space ||
+	if (space->raised || space->bound <= agent->config.log_space ||
 	    wal_used(&agent->wal) <= agent->config.log_space)
 		return;
 	space->raised = true;
@@ -273,15 +265,26 @@ static void tell_raised(const struct agent *agent, struct log_space *space)
 		    space->bound >> 20);
 }
 
+static void tell_lowered(const struct agent *agent, struct log_space *space)
+{
+	if (space->lowered || space->bound >= agent->config.log_space)
+		return;
+	space->lowered = true;
+	say_notice("LogSpace is lowered from %" PRIu64 " to %" PRIu64
+		   " MiB for now, to fit the log's disk: see THE LOG'S SPACE in paxosd(8)",
+		   agent->config.log_space >> 20, space->bound >> 20);
+}
+
 static int make_room(struct agent *agent, struct log_space *space)
 {
 	const uint64_t needed = snapshot_limit(agent);
-	const uint64_t most = bound_most(agent), hold = holds_limit(agent);
+	const uint64_t usual = log_room_limit(agent), room = log_room_most(agent);
+	const uint64_t most = MAX(usual, room), hold = holds_limit(agent);
 	uint64_t bound = pace_log_space(atomic_load(&agent->snapshots.size)), limit;
 	struct wal *wal = &agent->wal;
 	uint8_t least;
 
-	bound = MIN(MAX(bound, agent->config.log_space), most);
+	bound = MIN(MAX(bound, usual), most);
 	limit = all_have(agent, &least);
 	limit = MIN(limit, MIN(needed, hold));
 	space->more = false;
@@ -297,6 +300,9 @@ static int make_room(struct agent *agent, struct log_space *space)
 		return -1;
 	space->bound = bound;
 	tell_raised(agent, space);
+	tell_lowered(agent, space);
+	log_room_grow(agent);
+	space->starved = flush_room(wal->directory) < WAL_SEGMENT_SIZE;
 	wal->full = !space->more && wal->spare < 0 &&
 		    wal_used(wal) + wal->size > bound;
 	if (!wal->full)
@@ -320,7 +326,12 @@ static uint64_t look_after(const struct agent *agent,
 {
 	if (log_space_waits(agent, space))
 		return FULL_NS;
-	return agent->wal.full ? 0 : LOOK_NS;
+	if (agent->wal.full)
+		return 0;
+	if (space->held || space->early || atomic_load(&agent->snapshots.wanted) ||
+	    space->bound > agent->config.log_space)
+		return LOOK_NS;
+	return agent->config.log_space ? SETTLED_NS : UINT64_MAX;
 }
 
 int log_space_keep(struct agent *agent, struct log_space *space)
@@ -331,10 +342,7 @@ int log_space_keep(struct agent *agent, struct log_space *space)
 	if (!space->since)
 		space->since = now;
 	if (sequence == space->sequence && !space->more &&
-	    ((!space->held && !space->early &&
-	      !atomic_load(&agent->snapshots.wanted) && !agent->wal.full &&
-	      space->bound == agent->config.log_space) ||
-	     now - space->looked < look_after(agent, space)))
+	    now - space->looked < look_after(agent, space))
 		return 0;
 	space->early = now - space->since < EARLY_NS;
 	if (agent->config.log_space && make_room(agent, space))
@@ -347,8 +355,10 @@ int log_space_keep(struct agent *agent, struct log_space *space)
 
 bool log_space_exceeds(const struct agent *agent, const struct log_space *space)
 {
+	if (space->starved && !atomic_load(&agent->snapshots.known))
+		return false;
 	return agent->wal.full &&
-	       ((atomic_load(&agent->snapshots.wanted) &&
+	       ((!space->starved && atomic_load(&agent->snapshots.wanted) &&
 		 atomic_load(&agent->snapshots.fails)) ||
 		agent_now() - space->full >= PATIENT_NS);
 }
@@ -356,7 +366,7 @@ bool log_space_exceeds(const struct agent *agent, const struct log_space *space)
 bool log_space_waits(const struct agent *agent, const struct log_space *space)
 {
 	return agent->wal.full && !log_space_exceeds(agent, space) &&
-	       atomic_load(&agent->snapshots.size) < SNAPSHOT_LARGE &&
+	       (space->starved || atomic_load(&agent->snapshots.size) < SNAPSHOT_LARGE) &&
 	       (atomic_load(&agent->snapshots.wanted) ||
 		!atomic_load(&agent->snapshots.known));
 }

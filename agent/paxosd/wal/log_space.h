@@ -18,8 +18,10 @@ struct agent;
  * @sequence: of the last segment when it was last looked at
  * @looked: when that was
  * @since: when it was first looked at
- * @bound: LogSpace, or more if the log needs it; 0: no limit
+ * @bound: LogSpace; more if the log needs it, less on a small disk; 0: no limit
  * @raised: it was logged that the log takes more than LogSpace for that reason
+ * @lowered: it was logged that the disk has no room for LogSpace
+ * @starved: the disk is all but full
  * @early: just started: do not report members that were not heard yet
  * @full: since when there is no room for the next segment, 0: there is
  * @more: the last look deleted only a part of what can go
@@ -35,6 +37,8 @@ struct log_space {
 	uint64_t since;
 	uint64_t bound;
 	bool raised;
+	bool lowered;
+	bool starved;
 	bool early;
 	uint64_t full;
 	bool more;
@@ -60,6 +64,7 @@ int log_space_keep(struct agent *agent, struct log_space *space);
  * The log is full, but can perhaps be trimmed soon: once there is a newer
  * snapshot, or once it is known that nobody needs one. Nothing is written until
  * then, unless the snapshot is large: that wait would cost the host its lease.
+ * On a full disk it always waits, because the trim needs the last free blocks.
  */
 bool log_space_waits(const struct agent *agent, const struct log_space *space);
 /* Waiting did not help, or nothing can go: the log grows beyond LogSpace. */

@@ -149,7 +149,7 @@ int wal_prepare(struct wal *wal)
 		return 0;
 	return wal_wrong(wal,
 			 "%s: no space for the next segment of %" PRIu64 " MiB: %s",
-			 wal->path, wal->size >> 20, strerror(errno));
+			 wal->path, (wal->size + (1 << 20) - 1) >> 20, strerror(errno));
 }
 
 static void fill_segment(struct wal *wal, struct wal_segment *header)
@@ -227,6 +227,15 @@ static void shorten(struct wal *wal)
 	    ftruncate(fd, wal->end.offset))
 		errno = 0;
 	close(fd);
+}
+
+void wal_release(struct wal *wal)
+{
+	wal_fill_end(wal);
+	wal_file_close(&wal->fd);
+	wal_file_close(&wal->spare);
+	unlinkat(wal->directory, "spare", 0);
+	shorten(wal);
 }
 
 static int put_durable(struct wal *wal)

@@ -375,6 +375,7 @@ struct wal_index;
  * @index: where slots are, for other threads that read the log, or NULL
  * @seed: CRC of the salt of @fd
  * @size: of a new segment
+ * @usual: what @size would be on a large disk; 0: the same
  * @batch: the batch that is being filled, after a block for a segment's header
  * @filled: bytes in it, its header included; 0: no batch has begun
  * @blank: bytes at the end of its first block that the last batch left zero, but
@@ -423,6 +424,7 @@ struct wal {
 	struct wal_index *index;
 	uint32_t seed;
 	uint64_t size;
+	uint64_t usual;
 	uint8_t *batch;
 	uint32_t filled;
 	uint32_t blank;
@@ -485,6 +487,8 @@ int wal_recover(struct wal *wal, const struct wal_recovery *recovery,
 		struct record *records, size_t n);
 /* Allocate space for the next segment, unless that was done. */
 int wal_prepare(struct wal *wal);
+/* Free all space that is allocated ahead. The next batch begins a segment, of any &wal.size. */
+void wal_release(struct wal *wal);
 /*
  * Have a thread write zeros into that space (zero.c): a few for each batch, or
  * if the log is @idle, until the next batch comes. Never waits; call it after each

@@ -19,6 +19,7 @@
 #include "kernel/group.h"
 #include "records.h"
 #include "snapshot/pace.h"
+#include "wal/log_room.h"
 #include "wal/log_space.h"
 #include "wal/trim.h"
 #include "warnings.h"
@@ -496,6 +497,53 @@ static void test_a_larger_log_leaves_room_for_the_snapshot(void **state)
 	end();
 }
 
+/* A store that only grows puts all of the log into its next snapshot. */
+static void test_a_small_disk_lowers_the_limit(void **state)
+{
+	struct fixture *fixture = *state;
+	const uint64_t size = BOUND / 4;
+
+	disk_size = 2 * BOUND;
+	begin(fixture, 100 * BOUND, true);
+	write_and_save(fixture, size, 800);
+	assert_in_range(fixture->most, BOUND / 2, (disk_size - size) / 2);
+	end();
+}
+
+static void test_a_snapshot_that_is_being_verified_counts_once(void **state)
+{
+	uint64_t before;
+
+	disk_size = 4 * BOUND;
+	begin(*state, 100 * BOUND, true);
+	atomic_store(&agent.snapshots.size, BOUND);
+	before = log_room_limit(&agent);
+	disk_size -= BOUND;
+	assert_true(log_room_limit(&agent) < before);
+	atomic_store(&agent.snapshots.unpruned, true);
+	assert_true(log_room_limit(&agent) >= before);
+	end();
+}
+
+/* Verifying a large snapshot takes minutes, and nothing can be deleted before. */
+static void test_a_full_disk_keeps_its_last_blocks_for_the_trim(void **state)
+{
+	struct fixture *fixture = *state;
+	struct log_space space = { 0 };
+
+	fill(fixture, BOUND);
+	begin(fixture, 100 * BOUND, false);
+	disk_size = wal_used(&agent.wal) + SIZE;
+	atomic_store(&agent.snapshots.size, SNAPSHOT_LARGE);
+	must(log_space_keep(&agent, &space));
+	now += 300 * 1000000000ULL;
+	assert_true(log_space_waits(&agent, &space));
+	consumers(true, kernel_commit);
+	write_slots(fixture, &space, 1, true);
+	assert_true(wal_used(&agent.wal) <= BOUND / 2);
+	end();
+}
+
 /* Ten seconds are not enough for it, and too much for a lease. */
 static void test_a_large_snapshot_is_not_waited_for(void **state)
 {
@@ -645,6 +693,9 @@ int main(void)
 		TEST(test_a_restart_does_not_put_a_snapshot_off),
 		TEST(test_snapshots_write_less_than_the_log_at_any_size),
 		TEST(test_a_larger_log_leaves_room_for_the_snapshot),
+		TEST(test_a_small_disk_lowers_the_limit),
+		TEST(test_a_snapshot_that_is_being_verified_counts_once),
+		TEST(test_a_full_disk_keeps_its_last_blocks_for_the_trim),
 		TEST(test_a_large_snapshot_is_not_waited_for),
 		TEST(test_without_log_space_a_restart_has_a_checkpoint),
 		TEST(test_the_log_stays_for_a_member_that_copies_a_snapshot),
