@@ -452,7 +452,7 @@ const struct command commands[] = {
 		.about = "Backs up the subsystems' state as of one slot. It covers those that have the\n"
 			 "group open on this host and support snapshots. They keep running. The agent\n"
 			 "keeps its own copy next to its log. FILE may be a pipe, a device, or - for\n"
-			 "standard output.",
+			 "standard output. Exit status 2: FILE was written, but may be stale.",
 		.options = snapshot_save_options,
 		.run = run_snapshot_save,
 	},

@@ -96,7 +96,7 @@ a_wrong_snapshot_is_not_loaded_again() {
 	cluster start 2
 	until_true is_broken 2
 	rmmod paxos_corrupt
-	until_true on 2 paxosctl snapshot save "$work/saved"
+	until_true refused 2 'may be stale' on 2 paxosctl snapshot save -t 100ms "$work/saved"
 	wrong=$(snapshots 2 | tail -n 1)
 	cluster kill 2
 	cluster heal
