@@ -73,3 +73,13 @@ answer_large_store() {
 answer_snapshot() {
 	paxosctl -j snapshot show "$1" | pick slot group cluster member epoch size
 }
+
+# generations I: the role and the generation of each member.
+answer_generations() {
+	status "$1" | grep -o '{"member":[0-9]*,"address"[^}]*' | pick member role generation
+}
+
+# volumes I
+answer_volumes() {
+	quietly_on "$1" paxosctl -j volume list -t 60s | pick volume state host name since token
+}

@@ -28,12 +28,13 @@ refusal() {
 	571c539:*:init) echo 'usage' ;;
 	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
 	@(571c539|444919a|1e1d7c9):*:@(bench|grants|trust|volume|volume-open)) echo 'unknown subcommand' ;;
-	today:*:trust) echo 'no state on this member waits' ;;
+	@(dc04019|today):*:trust) echo 'no state on this member waits' ;;
 	# and its modules these.
 	*:571c539:levels) echo '(knows no|does not support) feature levels' ;;
-	@(1e1d7c9|today):571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
+	!(571c539|444919a):571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
 		echo 'module is too old for this' ;;
-	today:!(today):@(grants|volume-open)) echo 'module is too old for this' ;;
+	@(dc04019|today):@(571c539|444919a|1e1d7c9):@(grants|volume-open))
+		echo 'module is too old for this' ;;
 	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
 	444919a:571c539:range) echo 'integer out of range' ;;
 	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
@@ -378,7 +379,12 @@ a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 	install_programs today
 	lead 1
 	cluster grow
-	until_true grep 'member 3 takes no part until' "$PAXOS_RUN/3.log"
+	case $modules in
+	# These agents cannot say whether an id has voted.
+	571c539 | 444919a | 1e1d7c9)
+		until_true grep 'member 3 takes no part until' "$PAXOS_RUN/3.log" ;;
+	*) until_true grep 'member 3 of group 1 runs' "$PAXOS_RUN/3.log" ;;
+	esac
 	ctl 1 member add "$T" 3 10.77.0.3:7400
 	ctl 1 member promote "$T" 3
 	until_true on 1 paxosctl propose 'to be damaged'

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Has the module write the entries of a feature level that paxosctl cannot ask for.
- * Each leaves a trace in the leases, or in the keys below small/.
+ * Each leaves a trace in the leases, or in the keys below small/ or large/.
  *
- * usage: entries 3|4
+ * usage: entries 3|4|5
  */
 #include <err.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 #include "lib/paxosclient.h"
 
@@ -166,6 +167,17 @@ static void notify(void)
 	CALL(0, .op = PAXOS_OP_REVOKE, .lease = LEASE(4));
 }
 
+/* More bytes than level 4 allows. */
+static void put_in_bulk(void)
+{
+	static char value[1 << 20];
+
+	memset(value, 'b', sizeof(value) - 1);
+	DO(PUT, "large/bulk-1", value, 0);
+	DO(PUT, "large/bulk-2", value, 0);
+	CALL(0, .op = PAXOS_OP_TXN, .flags = PAXOS_F_BULK, .items = items, .n_items = n_items);
+}
+
 int main(int argc, char **argv)
 {
 	const int level = argc == 2 ? atoi(argv[1]) : 0;
@@ -182,8 +194,11 @@ int main(int argc, char **argv)
 		branch();
 		require();
 		notify();
+	} else if (level == 5) {
+		CALL(0, .op = PAXOS_OP_LIMIT, .flags = PAXOS_F_INITIAL, .number = 48 << 20);
+		put_in_bulk();
 	} else {
-		errx(64, "usage: entries 3|4");
+		errx(64, "usage: entries 3|4|5");
 	}
 	paxos_client_close(client);
 	return 0;
