@@ -56,7 +56,7 @@ setup() {
 	else
 		mount -t tmpfs failover /mnt
 	fi
-	$cluster up 5 --interval "$1" --set Election=yes --set Encryption=yes >&2
+	$cluster up 5 --interval "$1" --minimal --set Encryption=yes >&2
 	settle
 }
 

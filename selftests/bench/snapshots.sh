@@ -38,7 +38,7 @@ await() {
 # begin STORE [OPTION...]: one member. Keys will take half of its store, and history
 # most of the rest.
 begin() {
-	$cluster up 1 --mtu 9000 --set Election=yes --set Encryption=yes "${@:2}" >&2
+	$cluster up 1 --mtu 9000 --minimal --set Encryption=yes "${@:2}" >&2
 	await on 1 paxosctl kv limit "$1M"
 }
 # write MIB STORE

@@ -87,7 +87,8 @@ phase() {
 modprobe -a null_blk ext4
 mount -t configfs configfs /sys/kernel/config 2>/run/mounted || true
 for rate; do
-	$cluster up 3 --set TransferRate="$rate" --set LogSize=2048 --set Encryption=yes >&2
+	$cluster up 3 --minimal --set Election=no --set TransferRate="$rate" \
+		--set LogSize=2048 --set Encryption=yes >&2
 	$cluster kill 1 2 3
 	disks
 	$cluster start 1 2 3

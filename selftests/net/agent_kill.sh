@@ -7,7 +7,8 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 three_hosts_form_a_group() {
-	cluster up 3 --set LogSize=65536
+	# The tests compare ballots, which an election would change.
+	cluster up 3 --set LogSize=65536 --set Election=no
 	lead 1
 	lives >"$work/lives"
 }

@@ -24,8 +24,8 @@ reboot() {
 }
 
 three_hosts_in_memory_decide() {
-	cluster up 3 --durability memory --set AutoReplace=yes \
-		--set Election=yes
+	# From level 5 on, a host keeps its id: see generation.sh.
+	cluster up 3 --durability memory --set AutoReplace=yes --set FeatureLevel=4
 	on 2 burst -n "$(scaled 100 20)" -o 8 -t 60000 -r 60000 before \
 		>"$work/acks"
 	all_chosen "$work/acks" "$(scaled 100 20)"

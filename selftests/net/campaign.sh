@@ -6,7 +6,8 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 five_hosts_form_a_group() {
-	cluster up 5
+	# The tests choose the leader.
+	cluster up 5 --set Election=no
 	lead 1
 }
 
@@ -70,14 +71,15 @@ one_who_leads_already_is_told_so() {
 a_learner_may_not_lead() {
 	local i
 	cluster down
-	cluster up 3
+	cluster up 3 --set Election=no
+	cluster kill 1 2 3
 	for i in 1 2 3; do
-		cluster kill "$i"
 		rm -r "$PAXOS_RUN/state-$i"
 		printf 'Role = learner\n' >>"$PAXOS_RUN/$i.conf"
 		cluster start "$i"
 	done
 	lead 1
+	until_true is 3 epoch 2
 	refused 1 'learner' on 3 paxosctl campaign
 	# But it learns, and proposes.
 	on 3 paxosctl propose 'by a learner'

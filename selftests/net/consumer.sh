@@ -28,7 +28,8 @@ it_is_there() {
 	need_module paxos_sample
 	undo no_modules
 	paxosctl genkey >"$work/key"
-	cluster up 3
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	lead 1
 }
 
@@ -130,23 +131,23 @@ views_come_with_the_configurations() {
 	consume 6
 	at 1 5 open 1 0 0
 	at 3 6 open 1 1 0
-	until_true says 5 epoch 1
+	until_true says 5 epoch 2
 	says 5 voters 7
 	on 1 paxosctl member demote 3
-	until_true says 5 epoch 2
+	until_true says 5 epoch 3
 	says 5 voters 3
-	until_true says 6 epoch 2
+	until_true says 6 epoch 3
 	# In the log, and as what precedes it.
 	consume 7
 	at 2 7 open 1 1 0
-	until_true says 7 epoch 2
+	until_true says 7 epoch 3
 	consume 8
 	at 2 8 open 1 0 0
-	until_true says 8 epoch 2
+	until_true says 8 epoch 3
 	says 8 voters 3
 	on 1 paxosctl member promote 3
 	for fd in 5 6 7 8; do
-		until_true says "$fd" epoch 3
+		until_true says "$fd" epoch 4
 		says "$fd" voters 7
 	done
 }

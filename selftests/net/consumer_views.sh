@@ -77,7 +77,8 @@ has_loaded() { look "$1" && [ "$loaded" -gt 0 ]; }
 
 a_replay_from_the_kernel_has_the_same_calls() {
 	need_module paxos_views
-	cluster up 3 --set LogSize="$LOG" --set Window=16
+	# The tests choose the leader.
+	cluster up 3 --set LogSize="$LOG" --set Window=16 --set Election=no
 	lead 1
 	reopen 1
 	values 2

@@ -51,8 +51,7 @@ a_copy_with_its_own_addresses_never_contacts_the_original() {
 	local i
 	need nft
 	# The feature level puts the addresses into the log.
-	cluster up 3 --set Election=yes --set FeatureLevel=2
-	until_true is 1 epoch 2
+	cluster up 3
 	the_original_works
 	until_true is_idle 1
 	cluster kill 1 2 3
@@ -118,7 +117,8 @@ a_copy_gets_its_own_cluster_id() {
 # Only the agent was stopped on the old machine, so its kernel still answers.
 a_member_moves_to_a_new_machine_while_the_old_one_is_up() {
 	drop_hosts 11 12 13
-	fresh_cluster 3
+	# An election would leave the copy behind the original.
+	fresh_cluster 3 --set Election=no
 	lead 1
 	on 1 paxosctl propose before
 	until_true is_idle 3
@@ -138,7 +138,7 @@ a_member_moves_to_a_new_machine_while_the_old_one_is_up() {
 	until_true is 13 wait none
 	until_true hears_agent 1 3
 	until_true on 1 paxosctl member move 3 10.77.0.13:7400
-	until_true is 13 epoch 2
+	until_true is 13 epoch 3
 	cluster kill 2
 	until_true on 1 paxosctl propose 'with its vote'
 	stop_copies 13
@@ -158,7 +158,7 @@ an_outdated_instance_does_not_keep_the_member_out() {
 # Member 1 hears the original and member 2 the copy, so two quorums need not overlap.
 two_hosts_that_both_take_part_as_one_member_are_stopped() {
 	drop_hosts 13
-	fresh_cluster 3
+	fresh_cluster 3 --set Election=no
 	cluster kill 2 3
 	copy 3
 	sed -i 's/10.77.0.3:/10.77.0.13:/' "$PAXOS_RUN/2.conf"

@@ -22,7 +22,8 @@ connected() {
 }
 
 followers_are_connected_to_the_leader() {
-	cluster up 3
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	lead 1
 	until_true connected 2 10.77.0.1:7400
 	until_true connected 3 10.77.0.1:7400

@@ -42,7 +42,8 @@ kernel_answers() { [ "$(member "$1" "$2" heard_ms)" -lt 1000 ]; }
 kernel_is_silent() { not kernel_answers "$1" "$2"; }
 
 three_agents_and_no_leader() {
-	cluster up 3
+	# Nobody leads, so nobody raises the level.
+	cluster up 3 --set Election=no --set FeatureLevel=0
 	until_true all_trust
 	until_true kernel_answers 1 3
 	is 1 leader null
@@ -88,7 +89,7 @@ recorded_answers_make_nobody_alive() {
 	local before
 	before=$(stale)
 	logged on 2 flood -k "$(config_of 1 Key)" -c "$(config_of 1 Cluster)" \
-		-f 3 -t 1 -n 500 recorded "$(address_of 1)" 7400
+		-f 3 -t 1 -n 500 -e recorded "$(address_of 1)" 7400
 	[ "$(stale)" -ge $((before + 500)) ]
 	kernel_is_silent 1 3
 	member_is 1 3 up false

@@ -10,7 +10,8 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 three_hosts_form_a_group() {
-	cluster up 3 "${BULK[@]}" --set LogSize=65536 --set Memory=128M
+	# With LogSpace, the log would shrink to fit a full disk.
+	cluster up 3 "${BULK[@]}" --set LogSize=65536 --set Memory=128M --set LogSpace=
 	lead 1
 }
 

@@ -68,7 +68,8 @@ metric() {
 three_hosts_compare_their_logs() {
 	[ -e /sys/kernel/debug/kprobes ] ||
 		grep -qw register_kprobe /proc/kallsyms || skip "no kprobes"
-	cluster up 3
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	lead 1
 	on 1 paxosctl propose one
 	all_compared 1 2 3
@@ -254,7 +255,7 @@ a_leader_that_halts_leads_on_and_others_end_leases() {
 	local lease
 	# Voters only: a learner would get what it holds from this leader.
 	cluster down
-	cluster up 3
+	cluster up 3 --set Election=no
 	lead 1
 	modprobe paxos_kv
 	on 1 paxosctl kv put there yes

@@ -45,7 +45,7 @@ others() {
 }
 
 a_group_finds_its_first_leader() {
-	cluster up 5 --set Election=yes
+	cluster up 5
 	await_leader 1 2 3 4 5
 	on 3 paxosctl propose 'nobody campaigned by hand'
 	[ "$(campaigns 1 2 3 4 5)" -le 2 ]
@@ -187,7 +187,7 @@ a_leader_without_a_quorum_resigns() {
 a_one_way_link_moves_the_lead_away_from_it() {
 	local from middle to
 	cluster down
-	cluster up 3 --set Election=yes
+	cluster up 3
 	await_leader 1 2 3
 	from=$leader
 	to=$((leader % 3 + 1))
@@ -210,7 +210,7 @@ a_one_way_link_moves_the_lead_away_from_it() {
 in_a_chain_the_middle_leads() {
 	local ballot
 	cluster down
-	cluster up 3 --set Election=yes
+	cluster up 3
 	await_leader 1 2 3
 	on "$leader" paxosctl transfer --to 1
 	await_leader 1 2 3

@@ -42,7 +42,7 @@ replaces_its_leader() {
 }
 
 over_round_trips_of_440_ms() {
-	cluster up 3 --set Election=yes
+	cluster up 3
 	until_true leader_among 1 2 3
 	cluster netem all delay 220ms 10ms
 	campaigns

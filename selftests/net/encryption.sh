@@ -41,7 +41,7 @@ answers() { on 1 nlsend group-set group=u32:1 "${@:2}" | tee /dev/stderr | grep 
 # --- Without agents ---------------------------------------------------------
 
 the_kernel_and_libsodium_agree() {
-	cluster up 2 --no-agents --set Encryption=yes
+	cluster up 2 --no-agents
 	on 1 paxosctl group add -c "$PAXOS_RUN/1.conf"
 	sealer "$(config_of 1 Key)" "$(config_of 1 Cluster)"
 	# A new key keeps the mode, and brings its own cipher key.
@@ -97,7 +97,7 @@ no_nonce_comes_twice_although_the_module_is_loaded_again() {
 # Unacknowledged packets of the full size wait in the flow when encryption begins.
 datagrams_stay_within_their_path() {
 	need nft
-	fresh_cluster 2 --no-agents --durability memory --mtu 1400
+	fresh_cluster 2 --no-agents --durability memory --mtu 1400 --set Encryption=no
 	lead 1
 	until_true says 1 '"path_bytes":1372'
 	tally 1 output 'udp length > 1380'
@@ -146,8 +146,8 @@ knows_secret() { [ "$(quietly_on "$1" paxosctl kv get --raw secret)" = "$(twice 
 without_encryption_the_links_show_every_marker() {
 	local marker
 	need_module paxos_kv
-	fresh_cluster 1 --set Window=16 --set LogSize=32 --set Election=yes \
-		--set TimeoutMin=10s --set TimeoutMax=20s
+	fresh_cluster 1 --set Window=16 --set LogSize=32 \
+		--set TimeoutMin=10s --set TimeoutMax=20s --set Encryption=no
 	lead 1
 	on 1 paxosctl kv put -t "${PATIENCE}s" secret "$(twice Snapshot-Marker)"
 	on 1 paxosctl snapshot save "$work/backup"

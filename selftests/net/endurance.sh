@@ -21,21 +21,8 @@ disk() { { du -skc "$PAXOS_RUN"/state-* 2>"$work/du" || true; } | awk 'END { pri
 ram() { echo $(($(memory) - $(awk '/^Shmem:/ { print $2 }' /proc/meminfo))); }
 
 a_cluster_begins_with_paxosd_init() {
-	local i conf=$work/init.conf
-	need unshare
-	cluster up 3 --no-agents --mtu 9000	# jumbo frames only save time
-	sed -i 's/ agents=.*/ agents=1/' "$PAXOS_RUN/hosts"
-	# It also creates the default state directory, which must not stay.
-	mkdir -p /var/lib
-	on 1 unshare --mount sh -c \
-		"mount -t tmpfs none /var/lib && paxosd init $conf 10.77.0.1 10.77.0.2 10.77.0.3"
-	# Memory shrinks with LogSpace, of which it may be half at most.
-	for i in 1 2 3; do
-		sed -e "s|^Self = .*|Self = $i\nStateDirectory = $PAXOS_RUN/state-$i|" \
-			-e "s/^LogSpace = .*/LogSpace = $((LOG / 1024))M\nMemory = $((LOG / 2048))M/" \
-			"$conf" >"$PAXOS_RUN/$i.conf"
-	done
-	cluster start 1 2 3
+	# Jumbo frames only save time. Memory may be half of LogSpace at most.
+	cluster up 3 --mtu 9000 --set LogSpace=$((LOG / 1024))M --set Memory=$((LOG / 2048))M
 	until_true is_fine 1
 	until_true kv 1 limit "$((STORE / 1024))M"
 	until_true kv 1 lease grant 3600s >"$work/granted"

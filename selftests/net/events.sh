@@ -8,7 +8,8 @@
 shows() { grep -Eq -- "$1" "$work/events"; }
 
 three_hosts_of_which_one_is_watched() {
-	cluster up 3
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	nsenter --net=/run/netns/paxos-1 setsid paxosctl watch --log \
 		>"$work/events" 2>&1 &
 	undo "kill $!"
@@ -79,7 +80,7 @@ the_log_can_be_followed() {
 	until_true grep -q 'follow me' "$work/follow"
 	kill %%
 	wait
-	log_of 2 | sed 's/^[0-9]*  //' | grep -v '(no-op)' |
+	log_of 2 | sed 's/^[0-9]*  //' | grep -v '^(' |
 		diff - "$work/follow" >&2
 }
 

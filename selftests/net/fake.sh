@@ -14,7 +14,8 @@ order() { replay "$work/$1" "$2"; }
 the_answers_agree_at_each_feature_level() {
 	local level
 	need paxos-fake replay
-	cluster up 3 --durability memory
+	# The fake holds no elections, and the test raises the level.
+	cluster up 3 --durability memory --set Election=no --set FeatureLevel=0
 	lead 1
 	modprobe paxos_kv
 	paxos-fake "$work" >"$work/fake" 2>&1 &

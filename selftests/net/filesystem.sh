@@ -31,7 +31,9 @@ three_hosts_form_a_group() {
 	make_file_system
 	# Direct writes to a read-only ext4 succeed until the segment is full. A small
 	# LogSpace makes small segments.
-	cluster up 3 --set LogSize=65536 ${slow:+--set LogSpace=24M --set Memory=12M}
+	# The last test turns elections on.
+	cluster up 3 --set LogSize=65536 ${slow:+--set LogSpace=24M --set Memory=12M} \
+		--set Election=no
 	cluster kill 3
 	mv "$state" "$PAXOS_RUN/moved"
 	mkdir "$state"

@@ -13,9 +13,9 @@ gets_votes() { kv "$1" put key value && grew "$2" vote-in "${3:-0}"; }
 
 only_a_follower_that_waits_gets_votes() {
 	need_module paxos_kv
-	cluster up 3
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	lead 1
-	until_true on 1 paxosctl level 4
 	until_true gets_votes 2 2
 	local before
 	kv 3 get key

@@ -8,12 +8,13 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 LENGTH=30000
-SEGMENT=16	# MiB, without LogSpace
+SEGMENT=16	# MiB
 
 STATE=$PAXOS_RUN/state-3
 
 three_hosts_form_a_group() {
-	cluster up 3 "${BULK[@]}" --set Election=yes
+	# With LogSpace, the log would shrink to fit a full disk.
+	cluster up 3 "${BULK[@]}" --set LogSpace=
 	on 1 paxosctl propose 'at home'
 	until_true is_even 1 2 3
 }

@@ -248,9 +248,7 @@ without_an_answer_no_log_is_created() {
 in_memory_a_host_keeps_its_id_across_reboots() {
 	local i
 	cluster down
-	cluster up 3 --durability memory --set Election=yes --set AutoReplace=yes \
-		--set FeatureLevel=5
-	until_true is 1 level 5
+	cluster up 3 --durability memory --set AutoReplace=yes
 	until_true on 1 paxosctl kv put key kept
 	for i in 1 1 2; do
 		power_off "$i"
@@ -289,7 +287,7 @@ a_host_that_joins_unanswered_takes_no_part_without_a_generation() {
 
 below_level_5_a_host_joins_without_tcp() {
 	cluster down
-	cluster up 1 --set Encryption=yes
+	cluster up 1 --set FeatureLevel=4
 	lead 1
 	tcp add 1
 	cluster grow
@@ -302,8 +300,7 @@ below_level_5_a_host_joins_without_tcp() {
 
 three_hosts_have_a_small_log() {
 	need_module paxos_kv
-	cluster up 3 --set Election=yes --set FeatureLevel=5 --set LogSpace=16M --set Memory=8M
-	until_true is 1 level 5
+	cluster up 3 --set LogSpace=16M --set Memory=8M
 	until_true on 1 paxosctl kv put key old
 }
 

@@ -20,7 +20,8 @@ in_order() {
 }
 
 the_leader_tells_each_stage() {
-	cluster up 3
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	lead 1
 	on 1 paxosctl propose 'a value'
 	health 1
@@ -66,7 +67,7 @@ nobody_is_handed_anything() {
 	health 3
 	same_logs 1 2 3
 	[ "$(counter 1 values-delivered)" -eq "$((before + 1))" ]
-	[ "$(log_of 1 | grep -vc '(no-op)')" -eq 2 ]
+	[ "$(log_of 1 | grep -vc '  (')" -eq 2 ]
 	on 1 paxosctl read --last | tee "$work/last" >&2
 	grep -q 'another value' "$work/last"
 }

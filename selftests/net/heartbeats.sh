@@ -26,7 +26,10 @@ play() {
 }
 
 a_recording_does_not_revive_a_member() {
-	cluster up 3 --durability memory --set AutoReplace=yes
+	# Host 1 stays the leader, the tests turn encryption on, and only below level 5 do
+	# heartbeats ask for a new id.
+	cluster up 3 --durability memory --set AutoReplace=yes --set Election=no \
+		--set FeatureLevel=4 --set Encryption=no
 	lead 1
 	until_true hears 1 3
 	until_true hears 3 1
@@ -55,7 +58,7 @@ a_recording_does_not_get_an_address_added() {
 	leads 1
 	play 10.77.0.13
 	on 1 paxosctl propose 'after any change'
-	is 1 epoch 1
+	is 1 epoch 2
 }
 
 a_reload_that_would_cut_a_member_off_is_refused() {

@@ -122,7 +122,6 @@ members_that_lack_the_store_say_so() {
 	cluster down
 	cluster up 3 "${BULK[@]}" "${SMALL[@]}" --set RetiredSubsystems=kv
 	lead 1
-	until_true on 1 paxosctl level 5
 	on 1 paxosctl kv put -t "${PATIENCE}s" precious data
 	overflow 2 3
 	on 1 paxosctl kv put -t "${PATIENCE}s" recent data

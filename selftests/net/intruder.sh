@@ -60,7 +60,8 @@ nothing_moved() { unmoved 1 | diff "$work/before" - >&2; }
 
 datagrams_of_an_outsider_change_nothing() {
 	deepen_backlog
-	cluster up 3
+	# The first floods are plain, and an election would change the status.
+	cluster up 3 --set Election=no --set Encryption=no
 	lead 1
 	on 2 burst -n 20 -t 60000 -r 60000 real >"$work/acks"
 	all_chosen "$work/acks" 20
@@ -107,7 +108,7 @@ says() {
 
 datagrams_over_IPv6_change_nothing_either() {
 	cluster down
-	cluster up 3 -6 --set Encryption=send
+	cluster up 3 -6 --set Encryption=send --set Election=no
 	lead 1
 	flood "$(scaled 10000 1000)" outsider
 	flood "$(scaled 10000 1000)" insider

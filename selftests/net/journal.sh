@@ -46,7 +46,8 @@ end_journal() {
 
 the_member_and_the_leader_have_fields() {
 	[ ! -e /run/systemd/journal/socket ] || skip "there is a journal"
-	cluster up 4
+	# The tests choose the leader.
+	cluster up 4 --set Election=no
 	lead 1
 	cluster kill --agent 3
 	journal 3
@@ -99,12 +100,12 @@ members_come_and_go() {
 	await_entry "MESSAGE_ID=$LEADER" PAXOS_PEER=1
 	on 1 paxosctl member demote 4
 	on 1 paxosctl member remove 4
-	await_entry 'MESSAGE=member 4 was removed: epoch 3' PAXOS_PEER=4 \
+	await_entry 'MESSAGE=member 4 was removed: epoch 4' PAXOS_PEER=4 \
 		"MESSAGE_ID=$REMOVED"
 	cluster grow
 	host=$(address_of 1)
 	on 1 paxosctl member add 5 "${host%.*}.5:7400"
-	await_entry 'MESSAGE=member 5 was added: epoch 4' PAXOS_PEER=5 \
+	await_entry 'MESSAGE=member 5 was added: epoch 5' PAXOS_PEER=5 \
 		"MESSAGE_ID=$ADDED"
 	end_journal
 }

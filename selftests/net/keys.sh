@@ -28,7 +28,8 @@ agree_on_keys() {
 }
 
 nobody_is_cut_off_by_haste() {
-	cluster up 3 --set Window=16 --set LogSize=32
+	# An election could leave a proposal without an outcome.
+	cluster up 3 --set Window=16 --set LogSize=32 --set Election=no
 	lead 1
 	until_true agree_on_keys 1
 	set_key 1 OtherKey "$new"

@@ -16,7 +16,9 @@ TTL=$(term 4s 20s)
 number() { sed -n "s/.*\"$1\":\([0-9]*\).*/\1/p"; }
 
 what_one_host_puts_the_others_get() {
-	cluster up 3
+	# The first tests meet the size limits below level 4.
+	# Later ones choose the leader.
+	cluster up 3 --set FeatureLevel=3 --set Election=no
 	lead 1
 	modprobe paxos_kv
 	kv 1 put greeting hello
@@ -56,6 +58,7 @@ what_is_too_large_is_refused() {
 	refused 1 '4352 bytes at most' kv 1 txn 'then' del "$big"
 	[ "$(kv 2 get --raw guarded)" = old ]
 	kv 1 del guarded
+	raise_level 1 2 3
 }
 
 ranges_are_of_one_revision() {
@@ -188,7 +191,7 @@ compacted_history_is_said_to_be() {
 	kv 1 compact "$revision"
 	[ "$(kv 3 get --raw w/0 -r "$revision")" = again ]
 	refused 1 'was compacted' kv 3 get w/0 -r $((revision - 1))
-	refused 1 'compacted: history begins' kv 3 watch w/0 -r "$revision"
+	refused 1 'compacted: history begins' kv 3 watch w/0 -r $((revision - 1))
 	refused 1 'already compacted' kv 3 compact "$revision"
 	refused 1 'does not exist yet' kv 3 compact 1000000
 }

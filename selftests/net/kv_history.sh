@@ -19,7 +19,8 @@ was_compacted() { [ "$(store 1 compacted)" -gt 0 ]; }
 
 nothing_is_compacted_before_the_store_nears_its_limit() {
 	need_module paxos_kv
-	cluster up 3
+	# Compaction must not depend on a feature level.
+	cluster up 3 --set FeatureLevel=0
 	lead 1
 	until_true kv 2 put first value
 	kv 1 limit 256K

@@ -14,7 +14,9 @@ tool() { on "$1" paxosctl kv "${@:2}"; }
 
 it_is_there() {
 	need_module paxos_kv_user
-	cluster up 3
+	# The first tests meet the size limits below level 4.
+	# Host 1 must go on leading without a quorum.
+	cluster up 3 --set FeatureLevel=3 --set Election=no
 	lead 1
 }
 
@@ -120,6 +122,7 @@ what_makes_no_sense_is_refused() {
 	fails 'Key has expired' tell 5 keep 3
 	fails 'Key has expired' tell 5 lease 3
 	fails 'Key has expired' tell 5 put a b 3
+	raise_level 1 2 3
 }
 
 a_lease_takes_its_keys_with_it() {

@@ -20,7 +20,8 @@ holds() {
 
 below_level_4_it_is_refused() {
 	need_module paxos_kv
-	cluster up 3 --mtu 9000
+	# The tests raise the level.
+	cluster up 3 --mtu 9000 --set FeatureLevel=3
 	lead 1
 	head -c $((MOST * 3 / 4)) /dev/urandom | base64 -w 0 >"$work/value"
 	refused 1 '32768 bytes below feature level 4' kv 2 put large -f "$work/value"

@@ -27,7 +27,8 @@ refused_below() {
 }
 
 nothing_new_is_proposed_before_all_know_it() {
-	cluster up 3
+	# The tests raise the level.
+	cluster up 3 --set FeatureLevel=0
 	lead 1
 	modprobe paxos_kv
 	for key in a b c d; do

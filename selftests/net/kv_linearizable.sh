@@ -17,7 +17,7 @@ recorder=kv_recorder module=paxos_kv also='push pop share'
 
 three_hosts_have_a_store() {
 	need_module paxos_kv
-	cluster up 3 --set Election=yes --set LogSize=65536 --set Memory=128M
+	cluster up 3 --set LogSize=65536 --set Memory=128M
 	until_true any_leads
 	on 1 paxosctl kv put begun yes
 }

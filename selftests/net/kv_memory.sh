@@ -67,7 +67,6 @@ begin() {
 	local taken
 	cluster up "$1" "${OPTIONS[@]}" "${@:2}"
 	lead 1
-	until_true on 1 paxosctl level 4
 }
 open_store() {
 	kv limit "${LIMIT}K"

@@ -32,7 +32,8 @@ all_answer_in_JSON() {
 }
 
 all_hold_the_same() {
-	cluster up 3
+	# Host 1 must go on leading without a quorum.
+	cluster up 3 --set Election=no
 	lead 1
 	modprobe paxos_kv
 	kv 1 put greeting hello

@@ -84,9 +84,9 @@ the_dlm_watches_when_clients_have_taken_all_watches() {
 no_kind_of_request_takes_the_places_of_a_more_urgent_one() {
 	local client lock host
 	cluster down
+	# From level 4 on, keeps share entries, so their places cannot be counted.
 	cluster up 1 --set FeatureLevel=2
 	lead 1
-	until_true is 1 level 2
 	client=$(grant 600s --id 7) lock=$(grant 600s) host=$(grant 600s)
 	# This is answered by the store's next tick, which sets the places aside.
 	on 1 nlsend -k watch group=u32:1 timeout=u32:2

@@ -22,7 +22,8 @@ user() { device "$2" paxos_kv_user && at "$1" "$2" open 1 5000; }
 
 below_level_4_nothing_is_large_or_shared() {
 	need_module paxos_kv_user
-	cluster up 3 --set FeatureLevel=3
+	# Host 1 must go on leading without a quorum.
+	cluster up 3 --set FeatureLevel=3 --set Election=no
 	lead 1
 	until_true is 2 level 3
 	user 2 5
@@ -149,9 +150,8 @@ own_reads_overtaken() {
 }
 
 a_short_read_overtakes_long_ones_of_its_own_process() {
-	cluster up 1 --durability memory --set FeatureLevel=4
+	cluster up 1 --durability memory
 	lead 1
-	until_true is 1 level 4
 	on 1 scale past "$MANY"
 	until_true own_reads_overtaken
 }
@@ -204,9 +204,8 @@ a_group_goes_in_the_middle_of_a_long_entry() {
 
 a_group_goes_while_reads_are_set_aside() {
 	cluster down
-	cluster up 1 --durability memory --set FeatureLevel=4
+	cluster up 1 --durability memory
 	lead 1
-	until_true is 1 level 4
 	on 1 scale past "$MANY"
 	on 1 scale flood "$MANY" 79 >&2
 	on 1 paxosctl group del 1

@@ -11,7 +11,8 @@ is_level() { is "$1" level "$2"; }
 
 each_member_says_which_build_it_has() {
 	local build i
-	cluster up 3
+	# The tests choose the leader, and raise the level.
+	cluster up 3 --set Election=no --set FeatureLevel=0
 	lead 1
 	build=$(paxosctl --version | sed -n 's/^paxosctl //p')
 	for i in 1 2 3; do
@@ -82,9 +83,12 @@ too_old() { agent_log "$1" | grep -q 'too old for group' && ! kill -0 "$(agent_p
 # But only while all know it, and only as far as the leader's file allows.
 a_group_may_take_new_levels_by_itself() {
 	cluster down
-	cluster up 3 --set FeatureLevel=1
+	cluster up 3 --set Election=no --set FeatureLevel=0
 	cluster kill 3
 	until_true is_silent 3
+	sed -i 's/^FeatureLevel = 0/FeatureLevel = 1/' "$PAXOS_RUN"/[123].conf
+	kill -HUP "$(agent_pid 1)"
+	until_true grep 'was read again' "$PAXOS_RUN/1.log"
 	lead 1
 	on 1 paxosctl propose 'host 3 has an unknown build'
 	is_level 1 0

@@ -244,6 +244,16 @@ lead() {
 }
 campaign() { quietly_on "$1" paxosctl campaign --wait -t 2s -g 1; }
 
+# raise_level I...: the group goes to the newest feature level, and these hosts know it.
+raise_level() {
+	local i level
+	level=$(field all_know "$(quietly_on "$1" paxosctl -j level)")
+	until_true on "$1" paxosctl level "$level"
+	for i; do
+		until_true is "$i" level "$level"
+	done
+}
+
 # Has every host the same commit, with nothing open after it?
 is_even() {
 	local i json seen commit=''

@@ -179,7 +179,7 @@ who_listens_is_told_where_too_much_came_at_once() {
 	kill "$follow"
 	wait
 	[ "$(counter 1 notice-no-memory)" -gt 0 ]
-	log_of 1 | sed 's/^[0-9]*  //' | grep -v '(no-op)' |
+	log_of 1 | sed 's/^[0-9]*  //' | grep -v '^(' |
 		diff - "$work/follow" >&2
 }
 

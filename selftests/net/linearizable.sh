@@ -18,7 +18,7 @@
 recorder=recorder module=paxos also=
 
 three_hosts_that_elect() {
-	cluster up 3 --set Election=yes --set LogSize=65536 --set Memory=128M
+	cluster up 3 --set LogSize=65536 --set Memory=128M
 	until_true any_leads
 }
 

@@ -18,7 +18,7 @@ is_heard() { [ "$(of "$@")" -lt 500 ]; }
 
 a_running_cluster_gets_its_second_link_host_by_host() {
 	local i
-	cluster up 3 --links 2 --set Election=yes --set TimeoutMin=3s --set TimeoutMax=4s
+	cluster up 3 --links 2 --set TimeoutMin=3s --set TimeoutMax=4s
 	set_key 1 Metrics "$work/1.prom"
 	for i in 1 2 3; do
 		cp "$PAXOS_RUN/$i.conf" "$work/$i.conf"

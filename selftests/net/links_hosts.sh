@@ -135,7 +135,8 @@ wire_copy() {
 # copy_on LINK: host 13, a copy of host 3, takes its place on that network.
 copy_on() {
 	local link=$1 before
-	fresh_cluster 3 --links 2
+	# An election would leave the copy behind the original.
+	fresh_cluster 3 --links 2 --set Election=no
 	lead 1
 	until_true is_idle 3
 	copy_state 3
@@ -171,7 +172,7 @@ a_copy_on_the_first_network_does_not_displace_the_member() { copy_on 1; }
 
 # It has run with a copy of member 1, and would say that member 1 has lost votes.
 a_copy_that_ran_ahead_does_not_replace_a_silent_member() {
-	fresh_cluster 3 --links 2
+	fresh_cluster 3 --links 2 --set Election=no
 	lead 1
 	until_true is_idle 1
 	until_true is_idle 3
@@ -207,7 +208,7 @@ a_copy_that_ran_ahead_does_not_replace_a_silent_member() {
 
 # Member 1 never hears the original, so nothing keeps it from the copy.
 two_hosts_that_take_part_on_different_links_are_stopped() {
-	fresh_cluster 3 --links 2
+	fresh_cluster 3 --links 2 --set Election=no
 	until_true is_idle 3
 	cluster kill 1 2
 	copy_state 3

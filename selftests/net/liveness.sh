@@ -53,7 +53,7 @@ median() {
 stop_follower() {
 	local ballot before
 	[ ! -e "$PAXOS_RUN" ] || cluster down	# of a test that broke off
-	cluster up 3 --durability "$1" --set Election=yes --set LogSize=65536
+	cluster up 3 --durability "$1" --set LogSize=65536
 	until_true follows_one
 	follower=$((leader % 3 + 1))
 	on "$follower" paxosctl propose 'all three'

@@ -9,7 +9,8 @@
 five_hosts_agree_over_a_network_that_loses_doubles_and_reorders() {
 	local i n
 	n=$(scaled 60 10)
-	cluster up 5
+	# An election could leave a proposal without an outcome.
+	cluster up 5 --set Election=no
 	lead 1
 	cluster netem all delay 3ms 2ms loss 20% duplicate 10% reorder 25%
 	for i in 1 3 5; do

@@ -30,7 +30,8 @@ end_load() {
 }
 
 three_grow_to_five_under_load() {
-	cluster up 3 --set LogSize=65536
+	# The tests choose the leader.
+	cluster up 3 --set LogSize=65536 --set Election=no
 	lead 1
 	on 1 paxosctl propose 'of three'
 	cluster grow 2
@@ -39,7 +40,7 @@ three_grow_to_five_under_load() {
 	load 1 2 3
 	on 1 paxosctl member add -t 60s 4 10.77.0.4:7400
 	on 1 paxosctl member add -t 60s 5 10.77.0.5:7400
-	until_true has_epoch 4 3
+	until_true has_epoch 4 4
 	on 1 paxosctl member promote -t 60s 4
 	on 1 paxosctl member promote -t 60s 5
 	await_growth 4
@@ -83,7 +84,6 @@ what_may_not_be_is_refused_with_a_reason() {
 	until_true is 5 standing removed
 	# No member will be its witness, so it does not wait for one.
 	is 5 wait member
-	refused 1 'was a member before' on 1 paxosctl member add 5 10.77.0.5:7400
 	on 1 paxosctl propose 'goes on'
 	same_logs 1 2 3 4
 }
@@ -207,10 +207,12 @@ all_come_back_in_their_epoch() {
 # At the same address, the old member goes first. Then only the log says that it voted.
 a_replacement_that_began_with_the_removal_goes_on() {
 	cluster down
-	cluster up 3
+	# A feature level would put the first members into the log.
+	cluster up 3 --set FeatureLevel=0
 	lead 1
 	cluster grow
 	until_true on 1 paxosctl member remove 3
+	until_true refused 1 'was a member before' on 1 paxosctl member add 3 10.77.0.3:7400
 	until_true on 1 paxosctl member add 4 10.77.0.4:7400
 	until_true is_even 1 4
 	refused 1 'If it did, run paxosctl member promote 4' \

@@ -77,7 +77,7 @@ an_agent_does_not_start_a_member_that_lost_its_memory() {
 and_a_fresh_host_takes_its_place() {
 	cluster grow
 	on 1 paxosctl member replace 3 4 10.77.0.4:7400
-	until_true is 4 epoch 4
+	until_true is 4 epoch 5
 	ip -n paxos-net link set port2 down
 	until_true is 1 up 2
 	on 4 paxosctl propose 'with the fresh one'

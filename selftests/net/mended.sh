@@ -15,7 +15,8 @@ start_with() {
 
 a_wrong_key_is_mended_by_a_restart() {
 	local key
-	cluster up 3
+	# Host 1 stays the leader. A feature level would put the members into the log.
+	cluster up 3 --set Election=no --set FeatureLevel=0
 	lead 1
 	key=$(sed -n 's/^Key = //p' "$PAXOS_RUN/3.conf")
 	cluster kill 3

@@ -62,7 +62,8 @@ says() { [ "$(sample "$1" "${3-}")" = "$2" ]; }
 the_agent_writes_a_page() {
 	undo rm -rf "${page%/*}"
 	mkdir -p "${page%/*}"
-	cluster up 3
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	cluster kill --agent 1
 	sed -i "/^\[Group\]/a Metrics = $page" "$PAXOS_RUN/1.conf"
 	cluster start 1
@@ -72,6 +73,8 @@ the_agent_writes_a_page() {
 }
 
 it_says_what_the_status_says() {
+	local before
+	before=$(sample proposal_seconds_count)
 	lead 1
 	on 1 burst -n 50 -t 60000 -r 60000 metrics >"$work/acks"
 	all_chosen "$work/acks" 50
@@ -83,9 +86,9 @@ it_says_what_the_status_says() {
 	until_true says leads 1
 	until_true says leader 1
 	until_true says voters_up 3
-	until_true says epoch 1
+	until_true says epoch 2
 	until_true says proposals_total 50
-	until_true says proposal_seconds_count 50
+	until_true says proposal_seconds_count $((before + 50))
 	until_true says waits 0 ',for="quorum"'
 	until_true says member_up 1 ',member="3"'
 	until_true says member_commit_slot "$(state 1 commit)" ',member="2"'

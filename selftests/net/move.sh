@@ -6,7 +6,8 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 three_hosts_decide() {
-	cluster up 3
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	lead 1
 	on 1 burst -n "$(scaled 50 20)" -o 8 -t 60000 -r 60000 before \
 		>"$work/acks"
@@ -24,7 +25,7 @@ what_may_not_be_is_refused_with_a_reason() {
 	on 1 paxosctl member move 3 10.77.0.3:7400
 	refused 1 'member 2 has that address' \
 		on 2 paxosctl member move 3 10.77.0.2:7400 -t "${PATIENCE}s"
-	is 1 epoch 1
+	is 1 epoch 2
 }
 
 # Another address for host $1; its agent and its group there have ended.
@@ -41,7 +42,7 @@ a_member_moves_and_the_others_follow() {
 	renumber 3 10.77.0.33 10.77.0.3
 	on 1 paxosctl member move 3 10.77.0.33:7400
 	cluster start 3
-	until_true is 3 epoch 2
+	until_true is 3 epoch 3
 	until_true knows 1 10.77.0.33
 	until_true knows 2 10.77.0.33
 	# Agents as well, each in both directions.
@@ -94,7 +95,7 @@ it_moves_back_under_load() {
 	renumber 3 10.77.0.3 10.77.0.33
 	on 1 paxosctl member move 3 10.77.0.3:7400
 	cluster start 3
-	until_true is 3 epoch 3
+	until_true is 3 epoch 4
 	await_growth 3
 	stop_spawned
 	same_logs 1 2 3

@@ -7,7 +7,8 @@
 
 the_smaller_side_decides_nothing_and_reads_nothing() {
 	local i j
-	cluster up 5
+	# The tests choose the leader.
+	cluster up 5 --set Election=no
 	lead 1
 	on 1 paxosctl propose 'before the split'
 	same_logs 1 2 3 4 5
@@ -42,7 +43,7 @@ a_chain_of_three_decides_with_its_middle() {
 	local n
 	n=$(scaled 50 10)
 	cluster down
-	cluster up 3
+	cluster up 3 --set Election=no
 	# 1 - 2 - 3: the ends do not hear each other.
 	cluster cut 1 3
 	lead 2

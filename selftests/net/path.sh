@@ -63,7 +63,8 @@ nothing_is_fragmented() {
 }
 
 jumbo_frames_on_the_hosts_and_none_on_the_switch() {
-	cluster up 3
+	# Host 1 must go on leading over paths that lose its values.
+	cluster up 3 --set Election=no
 	lead 1
 	until_true paths_are 1472
 	links_take 9000

@@ -28,7 +28,8 @@ pass_large() {
 }
 
 a_round_trip_of_800_ms_does_not_shrink_the_path() {
-	cluster up 2 --set FeatureLevel=0
+	# Host 1 stays the leader, and the sizes below are those of plain datagrams.
+	cluster up 2 --set Election=no --set Encryption=no
 	lead 1
 	cluster kill 2
 	cluster netem all delay 400ms
@@ -83,6 +84,7 @@ has_lost_a_vote() { quietly_on 2 nft list chain inet votes out | grep 'packets [
 the_configuration_of_64_members_passes_the_smallest_IPv6_link() {
 	local i
 	cluster down
+	# A feature level would put the first two members into the log.
 	cluster up 2 -6 --set FeatureLevel=0
 	cluster kill 1 2
 	links_take 1280 1 2

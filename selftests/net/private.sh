@@ -34,6 +34,7 @@ private_cluster() {
 	local i
 	fresh_cluster 2 --set Window=16 --set LogSize=32
 	cluster kill 1 2
+	rm -r "$PAXOS_RUN"/state-[12]	# their logs have the public addresses
 	wg genkey >"$work/wg-1"
 	wg genkey >"$work/wg-2"
 	for i in 1 2; do

@@ -10,7 +10,8 @@ SENTENCE='no quorum: 2 of 5, 3 needed'
 
 three_of_five_dead_and_the_proposer_is_told() {
 	local i
-	cluster up 5
+	# Host 1 must go on leading without a quorum.
+	cluster up 5 --set Election=no
 	lead 1
 	on 1 paxosctl propose 'before'
 	for i in 3 4 5; do
@@ -75,7 +76,7 @@ they_come_back_and_nothing_is_lost() {
 
 flexible_quorums_of_4_and_2_decide_with_two_hosts() {
 	cluster down
-	cluster up 5 --set PrepareQuorum=4 --set AcceptQuorum=2
+	cluster up 5 --set PrepareQuorum=4 --set AcceptQuorum=2 --set Election=no
 	lead 1
 	for i in 3 4 5; do
 		cluster kill "$i"

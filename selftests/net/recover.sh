@@ -9,7 +9,8 @@
 recover() { on "$1" paxosctl recover -c "$PAXOS_RUN/$1.conf" "${@:2}"; }
 
 five_hosts_decide_and_three_are_lost() {
-	cluster up 5
+	# The tests choose the leader. From level 5 on, an id may be used again.
+	cluster up 5 --set Election=no --set FeatureLevel=4
 	lead 1
 	on 3 burst -n "$(scaled 200 20)" -o 8 -t 60000 -r 60000 before \
 		>"$work/acks"
@@ -45,7 +46,7 @@ a_person_must_name_the_cluster() {
 	refused 1 'config is missing' on 2 paxosctl recover
 	# All that was asked for so far has changed nothing.
 	cluster start 2
-	is 2 epoch 1
+	is 2 epoch 2
 	log_of 2 | cmp "$work/whole" -
 	cluster kill --agent 2
 }
@@ -102,7 +103,7 @@ a_survivor_goes_on_alone() {
 	cluster start 2
 	agent_log 2 | grep "began with a recovery.*$former" >&2
 	lead 2
-	is 2 epoch 2
+	is 2 epoch 3
 	is 2 voters 1
 	on 2 paxosctl propose 'alone'
 	# What was chosen is there, in its slots.
@@ -147,9 +148,9 @@ the_other_survivor_comes_back_as_a_fresh_host() {
 	on 3 paxosd join "$PAXOS_RUN/3.conf"
 	cluster start 3
 	on 2 paxosctl member add 6 10.77.0.3:7400
-	until_true is 3 epoch 3
-	on 2 paxosctl member promote 6
 	until_true is 3 epoch 4
+	on 2 paxosctl member promote 6
+	until_true is 3 epoch 5
 	until_true leads 2
 	on 3 paxosctl propose 'from the fresh host'
 	same_logs 2 3

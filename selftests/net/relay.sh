@@ -18,7 +18,8 @@ led_by() {
 }
 
 every_command_works_on_a_follower() {
-	cluster up 3 --set FeatureLevel=0
+	# The tests choose the leader and raise the level.
+	cluster up 3 --set FeatureLevel=0 --set Election=no
 	led_by 1 2 3
 	until_true ask 2 level 1
 	is 2 epoch 2

@@ -13,7 +13,8 @@ detector_field() { field "$2" "$(quietly_on "$1" paxosctl -j detector)"; }
 
 three_hosts_take_other_time_outs() {
 	local i
-	cluster up 3
+	# A test turns elections on.
+	cluster up 3 --set Election=no
 	lead 1
 	[ "$(detector_field 2 interval_us)" = 100000 ]
 	for i in 1 2 3; do
@@ -66,7 +67,6 @@ what_cannot_change_is_refused_and_nothing_changes() {
 	on 3 paxosctl propose 'goes on'
 }
 
-# Election = no, as the harness has it, until now.
 elections_begin_and_end() {
 	local i
 	for i in 2 3; do

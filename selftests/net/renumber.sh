@@ -21,7 +21,7 @@ two_hosts_renumbered_at_once_find_each_other() {
 
 member_move_records_an_address_found_by_roaming() {
 	until_true on 1 paxosctl member move 3 10.77.0.33:7400
-	is 1 epoch 2
+	is 1 epoch 3
 	until_true on 1 paxosctl member move 3 10.77.0.33:7400
 	until_true on 1 paxosctl member move 2 10.77.0.22:7400
 	same_logs 1 2 3

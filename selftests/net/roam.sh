@@ -72,7 +72,7 @@ says_away() {
 # They are authentic, and nobody there can answer a Probe.
 recorded_datagrams_move_nobody() {
 	on 2 flood -k "$(config_of 1 Key)" -c "$(config_of 1 Cluster)" \
-		-f 3 -t 1 -n 500 recorded "$(state_address 1)" 7400
+		-f 3 -t 1 -n 500 -e recorded "$(state_address 1)" 7400
 	at 1 10.77.0.3:7400
 	on 3 paxosctl propose 'from the same address'
 }

@@ -30,8 +30,6 @@ every_command_is_listed_for_a_narrowed_socket() {
 	need_module paxos_kv
 	cluster up 2
 	lead 1
-	until_true on 1 paxosctl level 4
-	until_true is 2 level 4
 	on 1 scoped commands
 }
 

@@ -35,7 +35,6 @@ the_only_group_is_the_default() {
 	need paxos-{dlm,etcd,zookeeper,consul}
 	cluster up 1
 	lead 1
-	until_true on 1 paxosctl level 4
 	# Several agents of one group are still one group.
 	cp "$PAXOS_RUN/1.conf" "$work/one.conf"
 	printf '%s\n' '[Member]' 'Id = 2' '[Group]' 'Id = 1' >"$work/two.conf"

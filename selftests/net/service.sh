@@ -80,7 +80,8 @@ what_only_a_person_mends_ends_with_another_status_than_what_may_go_by() {
 # Without a leader, it gets none.
 waiting_for_a_new_id_does_not_hold_up_the_boot() {
 	cluster down
-	cluster up 2 --durability memory --set AutoReplace=yes
+	cluster up 2 --durability memory --set AutoReplace=yes --set Election=no \
+		--set FeatureLevel=0
 	cluster kill --agent 2
 	on 2 paxosctl group del 1
 	spawn 2 notified 300000 paxosd "$PAXOS_RUN/2.conf" >"$work/said"
@@ -112,7 +113,6 @@ exit_statuses_of_the_gateways() {
 	cluster down
 	cluster up 1 --durability memory
 	lead 1
-	until_true on 1 paxosctl level 4
 	for name in paxos-{etcd,zookeeper,consul}; do
 		refused 1 usage "$name" --wrong
 		echo 'Wrong = 1' >"$file"

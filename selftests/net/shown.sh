@@ -23,7 +23,7 @@ monitoring_has_a_status_to_trust() {
 	need setpriv
 	need_module paxos_kv
 	undo rmmod paxos_kv
-	cluster up 3 --set Election=yes
+	cluster up 3
 	until_true fine 1
 	cluster kill 3
 	until_true says_wrong 1 '^group 1: not up: member 3$'
@@ -96,7 +96,7 @@ who_holds_a_lock_and_who_waits() {
 refusals_say_why() {
 	# Without elections, or the leader might resign before it is asked.
 	cluster down
-	cluster up 3
+	cluster up 3 --set Election=no
 	lead 1
 	on 1 paxosctl kv put a b
 	cluster kill 2 3

@@ -25,8 +25,7 @@ three_hosts_and_a_consumer_on_each() {
 	mkdir "$work/disk"
 	mount "$PAXOS_DISK" "$work/disk"
 	undo umount "$work/disk"
-	cluster up 3 --set LogSpace=16M --set Memory=4M --set SnapshotAfter=4M \
-		--set Encryption=yes
+	cluster up 3 --set LogSpace=16M --set Memory=4M --set SnapshotAfter=4M
 	lead 1
 	need_module paxos_kv
 	for i in 1 2 3; do

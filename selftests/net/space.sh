@@ -18,7 +18,7 @@ fits() { [ "$(bytes "$1")" -le $((16 << 20)) ]; }
 
 three_hosts_have_more_than_16_mib() {
 	local i
-	cluster up 3 "${BULK[@]}" --set Memory=4M
+	cluster up 3 "${BULK[@]}" --set Memory=4M --set LogSpace=
 	lead 1
 	fill "$FILL" before
 	for i in 1 2 3; do

@@ -20,7 +20,7 @@ comes_back() {
 }
 
 it_hands_on_a_lead_that_it_was_given() {
-	cluster up 3 --set Election=yes --set Window=16 --set LogSize=32
+	cluster up 3 --set Window=16 --set LogSize=32
 	echo 'Priority = 0' >>"$PAXOS_RUN/3.conf"
 	reload 3
 	log_lines 3 'member 3 campaigns' >"$work/campaigns"

@@ -23,7 +23,8 @@ on_terminal() {
 }
 
 text_shows_members_rates_and_latencies() {
-	cluster up 3
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	lead 1
 	spawn 1 burst -n 100000 -o 1 -p 20 load >"$work/acks"
 	on 1 paxosctl top -n 2 -i 500ms >"$work/text"

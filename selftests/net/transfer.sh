@@ -29,7 +29,8 @@ more_room_on_host_3() {
 }
 
 three_hosts_form_a_group() {
-	cluster up 3 "${SMALL[@]}" --set TransferRate=1M
+	# The tests choose the leader.
+	cluster up 3 "${SMALL[@]}" --set TransferRate=1M --set Election=no
 	more_room_on_host_3
 }
 
@@ -199,7 +200,7 @@ used_by() {
 under_load_it_catches_up_and_costs_the_others_little() {
 	local alone during at since from ticks
 	cluster down
-	cluster up 3 "${SMALL[@]}"
+	cluster up 3 "${SMALL[@]}" --set Election=no
 	more_room_on_host_3
 	cluster kill 3
 	rm "$work/acks"

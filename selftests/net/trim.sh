@@ -14,7 +14,8 @@ FILL=$(scaled 3000 2200)	# values of LENGTH: more than LogSpace
 KILLS=12
 
 three_hosts_form_a_group() {
-	cluster up 3 "${BULK[@]}" --set LogSpace=16M --set Memory=4M
+	# The tests compare promises, which an election would change.
+	cluster up 3 "${BULK[@]}" --set LogSpace=16M --set Memory=4M --set Election=no
 	lead 1
 	on 1 paxosctl propose 'the first'
 }

@@ -36,8 +36,9 @@ put() { head -c 30000 /dev/zero | ctl kv put -t 60s "$1" >/dev/null; }
 
 measuring_does_not_open_the_store() {
 	need setpriv
-	cluster up 1 --set Election=yes --set LogSpace=16M --set Memory=8M \
-		--set "Metrics=$work/1.prom"
+	# Member ids run out only below level 5.
+	cluster up 1 --set LogSpace=16M --set Memory=8M \
+		--set "Metrics=$work/1.prom" --set FeatureLevel=4
 	cluster kill 1
 	mv "$STATE" "$work/state"
 	mkdir "$STATE"

@@ -24,10 +24,9 @@ decide() {
 # Member 3 writes on while 2 is away, so it is far beyond the lsn that it
 # started with.
 a_late_witness_accuses_no_healthy_member() {
-	cluster up 3 --set FeatureLevel=2
+	# The tests choose who votes.
+	cluster up 3 --set Election=no
 	lead 1
-	until_true is 2 epoch 2
-	until_true is 3 epoch 2
 	cluster kill 2 3
 	cluster start 3
 	lead 1
@@ -113,7 +112,7 @@ is_agent() { [ -e "/proc/$1/exe" ]; }
 # The newer files would pass every witness, and lack the votes cast since.
 the_same_if_it_has_written_less_than_it_lost() {
 	cluster down
-	cluster up 3 --set FeatureLevel=0
+	cluster up 3 --set Election=no
 	cluster kill 2 3
 	cp -a "$PAXOS_RUN/state-3" "$work/old"
 	cluster start 3

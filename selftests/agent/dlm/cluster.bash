@@ -70,8 +70,8 @@ power_on() {
 			[ "$links" -eq 1 ] || [ "$peer" -eq "$i" ] ||
 				more+=(--wire "$work/second-$i-$peer:$work/second-$peer-$i")
 		done
-		boot "$i" "$work/disk-$i" "LINKS=$links" selftests/agent/dlm/host "$i" \
-			"$MAILBOX" "${orders[$i]}" $LEASE "${lines[@]}"
+		boot "$i" "$work/disk-$i" "LINKS=$links" "BENCH=${BENCH-}" selftests/agent/dlm/host \
+			"$i" "$MAILBOX" "${orders[$i]}" $LEASE "${lines[@]}"
 	done
 }
 

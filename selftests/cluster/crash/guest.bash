@@ -21,11 +21,14 @@ plug_in() {
 	done
 }
 
+# configure [LINE...]: print a file with these lines in [Group]. Without any, every release
+# accepts it, and the kernel holds a test's whole log.
+WHOLE_LOG=('LogSize = 65536' 'Memory = 128M')
 configure() {
 	local member
+	[ $# -gt 0 ] || set -- "${WHOLE_LOG[@]}"
 	printf '%s\n' '[Group]' 'Id = 1' "Cluster = $CLUSTER" "Key = $KEY" \
-		"Self = $self" "StateDirectory = ${state:?}" \
-		'LogSize = 65536' 'Memory = 128M'
+		"Self = $self" "StateDirectory = ${state:?}" "$@"
 	for member in 1 2 3; do
 		printf '%s\n' '[Member]' "Id = $member" \
 			"Address = $(address "$member"):7400"

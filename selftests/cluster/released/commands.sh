@@ -106,7 +106,7 @@ ask_agents() {
 # Where a filesystem uses the DLM, the package does not restart them.
 the_tool_works_with_the_agents_that_still_run() {
 	install_programs "$modules"
-	cluster up 2
+	cluster up 2 --minimal --set Election=no
 	lead 1
 	on 1 paxosctl kv put "$T" kept before
 	install_programs "$programs"
@@ -375,7 +375,7 @@ a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 	[[ $programs == today && $modules != today ]] || return 0
 	[ ! -e "$PAXOS_RUN/hosts" ] || cluster down
 	install_programs "$modules"
-	cluster up 2
+	cluster up 2 --minimal --set Election=no
 	install_programs today
 	lead 1
 	cluster grow

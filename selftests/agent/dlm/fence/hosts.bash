@@ -14,8 +14,7 @@ POLL=400	# looking costs instructions, and waiting does not
 # hosts N [OPTION...]: a group as paxosd init sets it up. Host 1 leads.
 hosts() {
 	need_module paxos_kv
-	cluster up "$1" --set Election=yes --set FeatureLevel=3 --set LogSpace=2G "${@:2}"
-	until_true is 1 level 3
+	cluster up "$@"
 	until_true hands_to 1
 }
 # hands_to I: host I leads, or is about to.

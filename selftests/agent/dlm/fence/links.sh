@@ -12,7 +12,7 @@
 . "${BASH_SOURCE[0]%/*}/../../../net/links.bash"
 
 a_cluster_elects_a_leader() {
-	cluster up 3 --links 2 --set Election=yes
+	cluster up 3 --links 2
 	until_true fine 1 2 3
 	sleep 2		# the detectors learn the interval
 	state 1 ballot >"$work/ballot"

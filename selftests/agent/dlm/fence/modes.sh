@@ -17,7 +17,7 @@ restart() { end "$1" && fence "$@"; }
 
 below_level_3_nothing_of_this_is_offered() {
 	need_module paxos_kv
-	cluster up 1 --set Election=yes --set FeatureLevel=2
+	cluster up 1 --set FeatureLevel=2
 	until_true is 1 level 2
 	fence 1 command=/bin/false
 	arm 1

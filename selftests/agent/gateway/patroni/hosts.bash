@@ -10,28 +10,25 @@ pg=/run/pg		# the root of PostgreSQL's programs
 client=10.77.0.100	# who uses the database: the address of the switch
 observer=10.77.0.101	# this shell
 
-# The lowest feature level that the store needs, its address, and Patroni's settings for it.
+# The store's address, and Patroni's settings for it.
 case ${STORE:=paxos-etcd} in
 paxos-zookeeper)
-	store_level=4 store_address=127.0.0.1:2181
+	store_address=127.0.0.1:2181
 	store_settings=$'zookeeper:\n  hosts: '$store_address
 	;;
 paxos-consul)
-	store_level=4 store_address=127.0.0.1:8500
+	store_address=127.0.0.1:8500
 	store_settings=$'consul:\n  register_service: true\n  host: '$store_address
 	;;
 *)
-	store_level=2 store_address=127.0.0.1:2379
+	store_address=127.0.0.1:2379
 	store_settings=$'etcd3:\n  host: '$store_address
 	;;
 esac
 
-# begin_postgres: after `cluster up 3 --set FeatureLevel=$store_level`.
+# begin_postgres: after `cluster up 3`.
 begin_postgres() {
-	if [ "$STORE" != etcd ]; then
-		modprobe paxos_kv
-		until_true is 1 level "$store_level"
-	fi
+	[ "$STORE" = etcd ] || modprobe paxos_kv
 	mkdir -p $pg
 	mount -o ro "$PAXOS_SHARED" $pg
 	# A host that loses its power keeps its page cache, so a disk would only cost time.
