@@ -180,7 +180,9 @@ build_modules() {
 	exec 8>&-
 }
 
-# complaints LOG...: print what a kernel without errors does not say.
+# complaints LOG...: print what a kernel without errors does not say. That includes a
+# program's crash. Of that, a guest that loses its power leaves only the registers on its
+# console; on x86, only those of a program end with a bare FS and GS.
 complaints() {
 	grep -ahE -e '(^|[^a-z])(WARNING|BUG): |kernel BUG at|Oops|KASAN:|UBSAN:' \
 		-e 'Kernel panic|general protection fault|Call Trace:' \
@@ -192,6 +194,7 @@ complaints() {
 		-e 'scheduling while atomic|sleeping function called' \
 		-e '(list_add|list_del) corruption|unreferenced object' \
 		-e 'suspected memory leaks|page allocation failure' \
+		-e 'unexpected fatal signal|FS: +[0-9a-f]+ GS: +[0-9a-f]+$' \
 		-e 'Objects remaining in|held lock freed|bad unlock balance' "$@" |
 		awk -f "$top/selftests/net/complaints.awk"
 }
@@ -205,7 +208,7 @@ verdict() {
 	if [ -n "$found" ]; then
 		line=${found%%:*}
 		say "the kernel complained; its log from there:"
-		sed -n "$((line > 5 ? line - 5 : 1)),$((line + 150))p" "$log" |
+		sed -n "$((line > 12 ? line - 12 : 1)),$((line + 150))p" "$log" |
 			sed 's/^/  | /' >&2
 		say "the lines at fault (the command returned ${status:-nothing}):"
 		echo "  ! ${found//$'\n'/$'\n'  ! }" >&2

@@ -63,8 +63,15 @@ say() { echo "# $*" >&2; }
 not() {
 	local code=0
 	"$@" || code=$?
-	# 126 and 127: it could not be run.
-	[ $code -ne 0 ] && [ $code -ne 126 ] && [ $code -ne 127 ]
+	[ $code -ne 0 ] && ran $code
+}
+# ran STATUS: the command was found, and did not crash. Tests do send HUP, INT, KILL,
+# PIPE and TERM.
+ran() {
+	case $1 in
+	126 | 127) wrong "status $1: it could not be run" ;;
+	13[1-6] | 139 | 15[239]) wrong "status $1: it crashed" ;;
+	esac
 }
 skip() { say "SKIP: $*"; echo "$*" >"$work/skip"; exit $SKIP; }
 wrong() { say "$*"; return 1; }
@@ -329,6 +336,7 @@ refused() {
 	shift 2
 	"$@" >"$work/refused" 2>&1 || code=$?
 	cat "$work/refused" >&2
+	ran $code || return
 	# shellcheck disable=SC2053	# a pattern
 	[[ $code == $expected ]] ||
 		wrong "status $code, expected $expected: $*" || return

@@ -2,6 +2,7 @@
 """One command of a suite: run it, keep its output, and judge each of its tests."""
 
 import os
+import tempfile
 import time
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
@@ -103,12 +104,18 @@ class Job:
 
     def run(self, logs: Path, limit: float | None) -> Iterator[Result]:
         """Yield a result for each test. In a batch, a line '# NAME' begins the next."""
+        with tempfile.NamedTemporaryFile(prefix="paxos-crashes.") as crashes:
+            os.chmod(crashes.name, 0o622)  # gateways change their user
+            yield from self.results(logs, limit, Path(crashes.name))
+
+    def results(self, logs: Path, limit: float | None, crashes: Path) -> Iterator[Result]:
         waiting = list(self.tests)
         # Jobs that do not depend on the clock give way to those that do.
         command = ["nice", "-n", "19" if self.suite.clock == "none" else "0",
                    "bash", "-eo", "pipefail", "-c", self.suite.run, self.suite.name,
                    *(test.name for test in waiting)]
-        self.process = process = Process(command, self.environment(), min(GRACE, limit or GRACE))
+        environment = self.environment() | {"PAXOS_CRASHES": str(crashes)}
+        self.process = process = Process(command, environment, min(GRACE, limit or GRACE))
         transcript = self.begin(waiting.pop(0), logs, limit)
         explained = False
         for line in process.lines():
@@ -118,6 +125,8 @@ class Job:
                 yield result
                 transcript = self.begin(waiting.pop(0), logs, limit)
             transcript.add(line)
+        for line in crashes.read_text(errors="replace").splitlines():
+            transcript.add(f"not ok - {line}")
         status = process.child.poll()
         trouble = f"ended with status {status}"
         if process.overdue:

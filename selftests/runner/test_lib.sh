@@ -60,9 +60,23 @@ a_missing_command_is_no_refusal() {
 	fi
 }
 
+dies_of() { bash -c 'ulimit -c 0; echo no; kill -"$0" $$' "$1"; }
+
+a_crash_is_no_refusal() {
+	local signal
+	not dies_of KILL
+	refused '[1-9]*' no dies_of TERM
+	for signal in ILL TRAP ABRT BUS FPE SEGV SYS; do
+		if not dies_of $signal || refused '[1-9]*' no dies_of $signal; then
+			return 1
+		fi
+	done
+}
+
 failed=0 number=0
 for name in only_skip_skips predicates_follow_the_status \
-	no_predicate_holds_if_paxosctl_fails a_missing_command_is_no_refusal; do
+	no_predicate_holds_if_paxosctl_fails a_missing_command_is_no_refusal \
+	a_crash_is_no_refusal; do
 	run_one $name $((++number))
 done
 [ $failed -eq 0 ]

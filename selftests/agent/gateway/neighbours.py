@@ -146,7 +146,7 @@ def test_prefixes_must_not_overlap():
         gateway = hosts.prepare(kind, f"Prefix = {prefix}", member=2)
         done = subprocess.run([gateway.program, gateway.config], env=gateway.env, text=True,
                               capture_output=True, timeout=launch.PATIENCE)
-        assert done.returncode and "kv del /gateways/etcd/apps/etcd/" in done.stderr, done
+        assert done.returncode > 0 and "kv del /gateways/etcd/apps/etcd/" in done.stderr, done
     # As if an earlier release had served it.
     etcd.paxosctl("kv", "put", "apps/old", "")
     outer = hosts.start("etcd", "Prefix = apps/")
@@ -163,7 +163,7 @@ def test_a_start_that_fails_claims_no_prefix():
         gateway.config.write_text(gateway.config.read_text().replace("DNSListen = none\n", ""))
         done = subprocess.run([gateway.program, gateway.config], env=gateway.env, text=True,
                               capture_output=True, timeout=launch.PATIENCE)
-        assert done.returncode and "listens there" in done.stderr, done
+        assert done.returncode > 0 and "listens there" in done.stderr, done
         equal(json.loads(gateway.paxosctl("kv", "status", "--json"))["revision"], 0)
     hosts.start("etcd", "Prefix = apps/etcd/")
 

@@ -91,7 +91,7 @@ def test_node_metadata_comes_from_the_configuration() -> None:
     for wrong, why in ("zone", "KEY:VALUE"), ("rack:8", "once"), ("consul-a:1", "reserved"):
         gateway.config.write_text(f"{settings}NodeMeta = {wrong}\n")
         done = subprocess.run([gateway.program, "--check", gateway.config], capture_output=True)
-        assert done.returncode and why in done.stderr.decode(), done
+        assert done.returncode > 0 and why in done.stderr.decode(), done
     gateway.config.write_text(settings.replace("rack:7", "rack:8"))
     gateway.restart()
     until(lambda: instances(gateway, "consul?node-meta=rack:8"))
