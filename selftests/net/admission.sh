@@ -117,6 +117,7 @@ of_parallel_additions_of_one_id_only_one_succeeds() {
 	logged test $added -eq 1
 	on 2 paxosctl member remove 20
 	cluster heal
+	rolling_reboot 2 3
 }
 
 run_tests \

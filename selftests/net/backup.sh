@@ -213,6 +213,7 @@ the_gap_survives_a_reboot_and_a_host_joins_after_it() {
 	until_true holds 2 latest "$(<"$work/former")"
 	is 2 level "$(<"$work/level")"
 	numbers_rise
+	rolling_reboot 1 2
 }
 
 without_a_gap_the_log_stays() {
@@ -229,6 +230,7 @@ without_a_gap_the_log_stays() {
 	start_host
 	not compgen -G "$PAXOS_RUN/lib-1/1/0000000[1-9]*.snapshot"
 	log_of 1 | grep 'a plain value'
+	rolling_reboot 1
 }
 
 # Earlier releases continued at the time in microseconds.

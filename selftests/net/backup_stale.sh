@@ -13,7 +13,7 @@ holds() { paxosctl snapshot show "$work/backup" && grep -qa "value-$1" "$work/ba
 
 a_lagging_follower_catches_up_first() {
 	need_module sch_netem
-	cluster up 3 --set Election=yes --set FeatureLevel=5 --set Encryption=yes --set LogSpace=2G
+	cluster up 3
 	lead 1
 	put first
 	until_true on 3 paxosctl kv get first
@@ -56,6 +56,7 @@ a_removed_host_says_so() {
 	put removed
 	refused 2 'may be stale' save "$work/backup"
 	holds unseen
+	rolling_reboot 1 2
 }
 
 run_tests \

@@ -112,6 +112,7 @@ a_copy_gets_its_own_cluster_id() {
 	is 11 voters 1
 	stop_copies 11
 	tallied 11 -eq 0
+	rolling_reboot 1 2 3
 }
 
 # Only the agent was stopped on the old machine, so its kernel still answers.

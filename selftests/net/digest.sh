@@ -135,6 +135,7 @@ until_a_person_decides() {
 	agreed 1 2 3
 	is 1 reloads 0
 	for i in 1 2 3; do until_true on "$i" paxosctl status --check; done
+	rolling_reboot 1 2 3
 }
 
 run_tests \

@@ -248,6 +248,7 @@ a_replay_from_its_disk_heals_it() {
 	until_true grep -q 'no member differs any more' "$work/watch-2"
 	until_true metric 2 member_diverged_slot ',member="3"' 0
 	until_true metric 3 halted '' 0
+	rolling_reboot 1 2 3
 }
 
 # Its log is as good as before, and what it decides; not what it has applied.

@@ -227,6 +227,8 @@ with_it_they_show_none_even_while_the_key_changes() {
 	heard
 	printf '%s packet\n' datagram heartbeat tcp | diff - "$work/heard"
 	sort "$work/nonces" | uniq -d | not grep .
+	rolling_reboot 1 2 3 4
+	lead 1
 }
 
 the_kernel_answers_without_its_agent() {

@@ -46,8 +46,7 @@ chosen_burst() {
 reads_return_what_was_written_before() {
 	local i
 	need_module paxos_kv
-	cluster up 3 --mtu 9000 --set Election=yes --set FeatureLevel=5 --set Encryption=yes \
-		--set LogSpace=2G
+	cluster up 3 --mtu 9000
 	for i in 1 2 3; do
 		until_true is "$i" level 5
 	done
@@ -180,7 +179,7 @@ values_travel_in_ip_fragments_as_with_the_first_release() {
 	local i
 	need nft
 	cluster down
-	cluster up 3 --set Election=yes --set Encryption=no
+	cluster up 3 --minimal
 	cluster kill 1 2 3
 	for i in 1 2 3; do
 		on "$i" nft 'add table inet old

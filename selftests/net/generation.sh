@@ -234,6 +234,7 @@ with_autoreplace_it_returns_by_itself() {
 	until_true start 2
 	until_true all_vote 2 4
 	until_true holds 2 key new
+	rolling_reboot 1 2 3 4
 }
 
 without_an_answer_no_log_is_created() {

@@ -111,6 +111,11 @@ power_off() {
 	done
 }
 
+# reboot_host I: for rolling_reboot.
+reboot_host() {
+	shell "$1" 'systemctl stop paxosd@one; paxosctl group del 1; systemctl start paxosd@one'
+}
+
 # wipe I...: as freshly installed.
 wipe() {
 	local i

@@ -99,6 +99,7 @@ nobody_accepts_the_old_one_in_the_end() {
 	on 3 paxosctl propose 'after a restart, too'
 	until_true uses_and_accepts 3 0
 	until_true agree_on_keys 3
+	rolling_reboot 1 2 3
 }
 
 run_tests \

@@ -344,6 +344,47 @@ refused() {
 		wrong "it should say '$pattern': $*"
 }
 
+# --- After a runbook --------------------------------------------------------
+
+# reboot_host I: a clean shutdown, and a start from the disk. installed.bash has its own.
+reboot_host() {
+	kill "$(agent_pid "$1")"
+	until_true [ ! -e "/proc/$(agent_pid "$1")/exe" ]
+	cluster kill "$1"
+	cluster start "$1"
+	not grep -qx 'Election = no' "$PAXOS_RUN/$1.conf" || lead "$1"
+}
+
+# read_all I FILE: with a quorum, every key, and the plain values that the kernel holds.
+read_all() {
+	quietly_on "$1" paxosctl -j kv get --prefix '' | sed 's/"revision":[0-9]*//' >"$2" &&
+		quietly_on "$1" paxosctl log -g 1 --values >"$2.values"
+}
+
+# rolling_reboot I...: how every test of a runbook ends, because a procedure can leave
+# damage that only the next start shows. These hosts reboot one at a time. All of them
+# commit after each reboot, and in the end each has all data.
+rolling_reboot() {
+	local i j first
+	until_true on "$1" paxosctl kv put before-the-reboots "$SECONDS"
+	until_true read_all "$1" "$work/all-before"
+	for i; do
+		reboot_host "$i"
+		for j; do
+			until_true on "$j" paxosctl health -g 1 -t 2s
+		done
+	done
+	for i; do
+		until_true read_all "$i" "$work/all-after"
+		cmp "$work/all-before" "$work/all-after" >&2
+		first=$(state "$i" first)
+		awk -v first="$first" 'FILENAME == ARGV[1] { has[$0]; next }
+			$1 >= first && !($0 in has) { print "lost: " $0; exit 1 }' \
+			"$work"/all-{after,before}.values >&2
+		until_true is "$i" wait none
+	done
+}
+
 # --- Old kernels ------------------------------------------------------------
 
 # Linux 5.10 cannot charge their memory, so there they must be off by default.

@@ -127,6 +127,9 @@ connections_follow_the_routing_rule_of_the_second_address() {
 	on 2 paxosctl transfer --to 1
 	until_true leads 1
 	agent_log 3 | grep 'member 2 forwards a paxosctl command'
+	cluster heal
+	ip -n paxos-2 route add 10.78.0.0/24 dev eth1
+	rolling_reboot 1 2 3
 }
 
 run_tests a_running_cluster_gets_its_second_link_host_by_host \

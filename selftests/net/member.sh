@@ -202,6 +202,7 @@ all_come_back_in_their_epoch() {
 	on 2 paxosctl propose 'after all'
 	same_logs 2 6
 	on 6 paxosctl log >&2
+	rolling_reboot 2 6
 }
 
 # At the same address, the old member goes first. Then only the log says that it voted.

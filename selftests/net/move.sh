@@ -100,6 +100,7 @@ it_moves_back_under_load() {
 	stop_spawned
 	same_logs 1 2 3
 	acknowledged "$work/acks-2" 1 2 3
+	rolling_reboot 1 2 3
 }
 
 run_tests \

@@ -120,6 +120,7 @@ it_is_replaced_as_the_message_says() {
 	on 1 paxosctl member replace 3 4 10.77.0.4:7400
 	not says 1 'went back in time'
 	same_logs 1 2 4
+	rolling_reboot 1 2 4
 }
 
 a_member_that_starts_alone_waits_for_a_quorum() {

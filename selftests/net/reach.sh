@@ -49,7 +49,7 @@ all_write_through_the_tiebreaker() {
 
 a_server_is_elected() {
 	need_module paxos_kv
-	cluster up 3 --set Election=yes --set FeatureLevel=5 --set Encryption=yes --set LogSpace=2G
+	cluster up 3
 	echo 'Priority = 0' >>"$PAXOS_RUN/3.conf"
 	reload 3
 	until_true is 1 level 5

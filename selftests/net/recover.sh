@@ -161,6 +161,7 @@ the_other_survivor_comes_back_as_a_fresh_host() {
 	lead 3
 	on 2 paxosctl propose 'after all'
 	same_logs 2 3
+	rolling_reboot 2 3
 }
 
 run_tests \

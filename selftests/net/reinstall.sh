@@ -143,6 +143,7 @@ it_joins_again_with_its_unchanged_file() {
 	start 1
 	until_true all_vote
 	until_true holds 1 key old
+	rolling_reboot 1 2 3
 }
 
 run_tests \

@@ -113,6 +113,7 @@ many_in_a_row_harm_nobody() {
 	reload 2
 	on 2 paxosctl propose 'after them'
 	same_logs 1 2 3
+	rolling_reboot 1 2 3
 }
 
 run_tests \

@@ -70,6 +70,7 @@ an_agent_that_does_not_answer_fails_the_reload() {
 	refused 1 'does not answer' reload
 	kill -CONT "$(agent_pid 1)"
 	reload
+	rolling_reboot 1 2
 }
 
 run_tests \

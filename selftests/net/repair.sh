@@ -117,6 +117,7 @@ the_scrub_repairs_a_log_and_a_snapshot_while_the_member_runs() {
 	cluster start 2 3
 	until_true holds_keys 2 $((KEYS + 1))
 	same_logs 1 2 3
+	rolling_reboot 1 2 3
 }
 
 a_value_that_all_have_lost_gives_way_to_a_snapshot_and_the_files_are_kept() {
@@ -157,6 +158,7 @@ a_last_survivor_is_salvaged_and_keeps_its_files() {
 	sed -i "s/^Cluster = .*/$(grep -om1 'Cluster = .*' "$work/said")/" "$conf"
 	cluster start 1
 	until_true holds_keys 1 $((KEYS - 1))
+	rolling_reboot 1
 }
 
 is_trimmed() { [ ! -e "$PAXOS_RUN/state-$1/0000000002.wal" ]; }

@@ -103,6 +103,7 @@ corrected_files_are_enough() {
 	lead 1
 	on 2 paxosctl propose 'in the other subnet'
 	same_logs 1 2 3
+	rolling_reboot 1 2 3
 }
 
 over_IPv6_too() {

@@ -44,8 +44,16 @@ runbook() {
 printed() { grep -Eq "$1" "$work/printed"; }
 greets() { until_true holds "$1" greeting 'Hello World'; }
 
+# ends_well I...: these members still have the data from before the runbook.
+ends_well() {
+	rolling_reboot "$@"
+	greets "$1"
+	until_true is_fine "$1"
+}
+
+# three_hosts [SCRIPT]: as for new_cluster.
 three_hosts() {
-	new_cluster 3
+	new_cluster 3 "$@"
 	until_true on 1 paxosctl kv put greeting 'Hello World'
 	until_true is_fine 1
 }
@@ -55,6 +63,7 @@ is_it_well() {
 	three_hosts
 	runbook 'Health checks' 1 2
 	printed 'fine: leader'
+	ends_well 1 2 3
 }
 
 a_reinstalled_host_returns() {
@@ -63,6 +72,7 @@ a_reinstalled_host_returns() {
 	runbook 'A host is dead' 2
 	until_true is 2 voters 3
 	greets 2
+	ends_well 1 2 3
 }
 
 a_dead_host_is_replaced() {
@@ -75,11 +85,13 @@ a_dead_host_is_replaced() {
 	until_true is_fine 4
 	is 4 voters 3
 	greets 4
+	ends_well 1 3 4
 }
 
 a_backup_is_taken() {
 	runbook Backups 1
 	printed '^  kv '
+	ends_well 1 3 4
 }
 
 one_survivor_goes_on() {
@@ -88,6 +100,7 @@ one_survivor_goes_on() {
 	runbook 'The quorum is lost for good' 1 2
 	greets 1
 	is 1 voters 1
+	ends_well 1
 }
 
 a_backup_is_restored_over_a_running_member() {
@@ -95,12 +108,14 @@ a_backup_is_restored_over_a_running_member() {
 	runbook 'Restoring a backup' 1
 	printed '^greeting  Hello World$'
 	until_true is_fine 1
+	ends_well 1
 }
 
 a_host_joins_the_restored_cluster() {
 	runbook 'A host joins' 2 3
 	until_true is 4 voters 2
 	greets 4
+	ends_well 1 4
 }
 
 the_store_is_rescued_without_a_state_directory() {
@@ -112,20 +127,23 @@ the_store_is_rescued_without_a_state_directory() {
 	mv "$BACKUPS"/paxos.{rescue,snapshot}
 	runbook 'Restoring a backup' 1
 	printed '^greeting  Hello World$'
+	ends_well 1
 }
 
 # An upgraded cluster: its files have no FeatureLevel.
 the_feature_level_is_raised() {
 	wipe 1
-	new_cluster 3 '/^FeatureLevel/d'
+	three_hosts '/^FeatureLevel/d'
 	until_true refused 0 'all members know' quietly_on 3 paxosctl level
 	runbook 'Feature levels' 1
 	until_true is_not 1 level 0
+	ends_well 1 2 3
 }
 
 a_host_is_invited() {
 	runbook 'A host joins' 1
 	until_true is 4 voters 3
+	ends_well 1 2 4
 }
 
 a_host_leaves() {
@@ -135,6 +153,7 @@ a_host_leaves() {
 	runbook 'A host leaves' 2
 	until_true is_fine 1
 	is 1 voters 2
+	ends_well 1 2
 }
 
 every_block_is_run_here_or_by_a_named_test() {

@@ -25,8 +25,7 @@ comes_back() {
 # Older builds left the same files with LogSpace = 2G.
 without_log_space_the_log_fills_the_disk() {
 	# Memory shrinks with the disk, which must have room for it.
-	cluster up 1 --set Election=yes --set FeatureLevel=5 --set Encryption=yes \
-		--set LogSpace=2G --set Memory=8M
+	cluster up 1 --set Memory=8M
 	cluster kill 1
 	rm -r "${STATE:?}"/*
 	mount -t tmpfs -o "size=${DISK}M,mode=700" small "$STATE"
@@ -74,6 +73,7 @@ a_disk_that_is_too_small_is_reported() {
 	until_true is_fine
 	until_true is 1 log_space $((2 << 30))
 	until_true has_large_segments
+	rolling_reboot 1
 }
 
 run_tests \

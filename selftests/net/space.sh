@@ -50,6 +50,7 @@ so_they_do_after_a_reboot_of_all() {
 	for i in 1 2 3; do
 		until_true fits "$i"
 	done
+	rolling_reboot 1 2 3
 }
 
 run_tests \

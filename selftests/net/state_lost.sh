@@ -67,6 +67,7 @@ it_is_rescued_after_a_failed_restart_too() {
 	shell 1 "paxosctl snapshot restore -c $CONF /var/backups/late"
 	shell 1 'systemctl start paxosd@one'
 	until_true holds 1 greeting 'in no backup'
+	rolling_reboot 1
 }
 
 a_busy_leader_stops_voting_and_the_others_go_on() {

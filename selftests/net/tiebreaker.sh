@@ -53,6 +53,8 @@ the_other_host_takes_over_what_only_the_tiebreaker_has() {
 	until_true is_even 2 3
 	on 2 paxosctl log -g 1 --from 90 | grep -w alone-100
 	not said_more 3 'member 3 campaigns' "$(<"$work/campaigns")"
+	cluster start 1
+	rolling_reboot 1 2 3
 }
 
 run_tests it_hands_on_a_lead_that_it_was_given \

@@ -130,6 +130,7 @@ from_level_5_former_members_do_not_count() {
 	until_true metric member_ids 2
 	ctl level -t 60s 5
 	until_true metric member_ids 1
+	rolling_reboot 1
 }
 
 undo "umount -l $STATE 2>/dev/null"
