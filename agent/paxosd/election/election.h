@@ -133,6 +133,7 @@ struct election_kernel {
  * @slowest: ns of a long write of its disk lately; see leadership_slowest()
  * @slowest_at: when that was heard
  * @wider_since: since when it reaches more than this member, 0: it does not
+ * @wider_at: when that was last seen
  * @narrower_at: when it last missed a member that this one reached as the leader
  * @offered_at: when TRANSFER was last called for it
  */
@@ -146,6 +147,7 @@ struct election_peer {
 	uint64_t slowest;
 	uint64_t slowest_at;
 	uint64_t wider_since;
+	uint64_t wider_at;
 	uint64_t narrower_at;
 	uint64_t offered_at;
 };

@@ -9,6 +9,8 @@
 #define TRANSFER_PAUSE		(10 * SECOND)
 #define TIEBREAKER_LEAD		(2 * SECOND)	/* so that paxosctl sees it lead */
 #define OUTREACHED_LEAD		(400 * MS)	/* likewise */
+#define OUTREACH_GAP		(750 * MS)	/* of a false suspicion; the wait goes on */
+#define OUTREACH_RETRIES	(3 * SECOND)	/* then the default lease is lost anyway */
 #define TIEBREAKER_HOLD		(10 * SECOND)	/* a repaired link may fail again */
 
 /*
@@ -48,10 +50,12 @@ static void watch_reach(struct election *election, uint64_t now)
 	for_each_member(id, election->kernel.members & ~bit(self)) {
 		struct election_peer *peer = &election->peers[id];
 
-		if (!(heard & bit(id)) || !reach_is_wider(election, id))
+		if (heard & bit(id) && reach_is_wider(election, id)) {
+			peer->wider_since = peer->wider_since ?: now;
+			peer->wider_at = now;
+		} else if (now - peer->wider_at >= OUTREACH_GAP) {
 			peer->wider_since = 0;
-		else if (!peer->wider_since)
-			peer->wider_since = now;
+		}
 		if (!election->settings.priority && leads(election) && heard & bit(id) &&
 		    !reach_covers(election, id, self))
 			peer->narrower_at = now;
@@ -100,8 +104,17 @@ static bool is_outreached(const struct election *election, const struct election
 	if (!peer->word.kernels && peer->wider_since < peer->offered_at &&
 	    peer->offered_at < election->led)
 		return false;
-	return peer->wider_since && now - peer->wider_since >= outreach_limit(election, peer) &&
+	return peer->wider_at == now && now - peer->wider_since >= outreach_limit(election, peer) &&
 	       now - election->led >= OUTREACHED_LEAD;
+}
+
+/* A handover may time out. Commits go on for a moment before the next try. */
+static bool may_hurry(const struct election *election, const struct election_peer *peer,
+		      uint64_t now)
+{
+	return now - peer->wider_since < outreach_limit(election, peer) + OUTREACH_RETRIES &&
+	       now + TRANSFER_PAUSE >=
+		       election->transfer_next + TRANSFER_TIMEOUT + intervals(election, 2);
 }
 
 /* Is there a reason to hand the lead over to member @id? */
@@ -113,7 +126,7 @@ static bool should_hand_over(const struct election *election, uint8_t id, uint64
 		return true;
 	/* A stranded host cannot wait for a pause that began in an earlier lead. */
 	if (is_outreached(election, peer, now))
-		return now >= election->transfer_next ||
+		return now >= election->transfer_next || may_hurry(election, peer, now) ||
 		       election->transfer_next < election->led + TRANSFER_PAUSE;
 	if (now < election->transfer_next)
 		return false;

@@ -522,7 +522,8 @@ static void step(struct electorate *electorate, uint8_t id)
 	}
 	if (out.client && kernel->phase == PAXOS_NL_PHASE_LEADER) {
 		electorate->transfers++;
-		kernel->yields_to = out.client;
+		kernel->yields_to = electorate->transfer_fails ? 0 : out.client;
+		electorate->transfer_fails = false;
 		kernel->yields_until = electorate->now + 1000;
 		kernel->beat = electorate->now;
 	}

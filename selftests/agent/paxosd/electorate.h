@@ -74,6 +74,7 @@ struct host {
  * @cut: [from][to]: nothing passes
  * @blocked: [from][to]: the ports on which nothing passes
  * @loss: in 1000
+ * @transfer_fails: the next TRANSFER times out
  * @delay, @jitter: ms
  * @fsync: ms that a write takes
  * @campaigns, @changes, @resigned, @transfers: counted since the last clear
@@ -88,6 +89,7 @@ struct electorate {
 	bool cut[HOSTS_MAX + 1][HOSTS_MAX + 1];
 	uint8_t blocked[HOSTS_MAX + 1][HOSTS_MAX + 1];
 	unsigned int loss;
+	bool transfer_fails;
 	unsigned int delay;
 	unsigned int jitter;
 	unsigned int fsync;

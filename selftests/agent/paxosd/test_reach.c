@@ -192,6 +192,30 @@ static void test_the_lead_follows_a_fault_that_moves(void **state)
 	}
 }
 
+static void test_a_handover_that_fails_is_repeated_within_the_lease(void **state)
+{
+	(void)state;
+	start(3, 0);
+	block(1, 2, ALL_CUT);
+	world.transfer_fails = true;
+	check(!recovers() && world.transfers == 1);
+	electorate_run(&world, 1000);
+	check(all_can_commit());
+}
+
+static void test_a_brief_suspicion_of_the_hub_does_not_restart_the_wait(void **state)
+{
+	(void)state;
+	start(3, 0);
+	block(1, 2, ALL_CUT);
+	electorate_run(&world, 2000);
+	world.blocked[3][1] = AGENT_PORT;
+	electorate_run(&world, 700);
+	world.blocked[3][1] = 0;
+	electorate_run(&world, RECOVERY - 2700);
+	check(all_can_commit());
+}
+
 static void test_a_learner_counts_too(void **state)
 {
 	(void)state;
@@ -258,6 +282,8 @@ int main(int argc, char **argv)
 		TEST(the_hub_of_a_star_is_elected),
 		TEST(one_voter_that_reaches_all_is_enough),
 		TEST(the_lead_follows_a_fault_that_moves),
+		TEST(a_handover_that_fails_is_repeated_within_the_lease),
+		TEST(a_brief_suspicion_of_the_hub_does_not_restart_the_wait),
 		TEST(a_learner_counts_too),
 		TEST(a_stalled_leader_strands_nobody),
 		TEST(older_agents_cause_no_flapping),
