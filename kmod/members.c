@@ -14,6 +14,9 @@ static bool is_up(const struct paxos_group *group, u8 id, u64 now, u64 *until)
 	u64 kernel = group->core.peers[id].heard;
 	u64 agent = leads ? 0 : group->netlink.seen[id].heard;
 
+	/* A leader that resigns must not revive a member by its last heartbeat. */
+	if (group->netlink.seen[id].suspected && !(group->up & paxos_member_bit(id)))
+		agent = 0;
 	if (!leads && probe->runs)
 		kernel = max(kernel, probe->heard);
 	*until = max(kernel ? kernel + PAXOS_SILENCE_US : 0,

@@ -71,7 +71,7 @@ one_who_leads_already_is_told_so() {
 a_learner_may_not_lead() {
 	local i
 	cluster down
-	cluster up 3 --set Election=no
+	cluster up 3
 	cluster kill 1 2 3
 	for i in 1 2 3; do
 		rm -r "$PAXOS_RUN/state-$i"
@@ -88,6 +88,9 @@ a_learner_may_not_lead() {
 	# Its vote does not count: with the other voter dead there is no quorum.
 	cluster kill 2
 	until_true is 1 up 1
+	# Its last heartbeat must not revive it when the leader resigns.
+	until_true is_not 1 phase leader
+	is 1 up 1
 	refused 2 'no quorum: 1 of 2, 2 needed' \
 		on 1 paxosctl propose -t 1s 'without the other voter'
 }
