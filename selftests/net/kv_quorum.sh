@@ -17,11 +17,12 @@ asked() {
 # row MEMBER PATTERN: of that table.
 row() { grep -Eq "^ *$1 +$2" "$work/table"; }
 
+# Slot 1 has raised the feature level.
 all_have_it() {
 	local i
 	asked 2 || return
 	for i in 1 2 3; do
-		row "$i" '[0-9]+ +1 +hello +latest$' || return
+		row "$i" '[0-9]+ +2 +hello +latest$' || return
 	done
 	grep -x '3 of 3 voters answered' "$work/table"
 }
@@ -76,14 +77,14 @@ who_is_behind_has_an_older_value() {
 
 two_have_the_next() {
 	asked 1 &&
-		row 1 '[0-9]+ +2 +hello again +latest$' &&
-		row 2 '[0-9]+ +2 +hello again +latest$' &&
-		row 3 '[0-9]+ +1 +hello +older, [0-9]+ slots behind$'
+		row 1 '[0-9]+ +3 +hello again +latest$' &&
+		row 2 '[0-9]+ +3 +hello again +latest$' &&
+		row 3 '[0-9]+ +2 +hello +older, [0-9]+ slots behind$'
 }
 two_have_none() {
 	refused 1 'no such key' asked 1 &&
 		row 1 '[0-9]+ +- +no such key +latest$' &&
-		row 3 '[0-9]+ +1 +hello +older'
+		row 3 '[0-9]+ +2 +hello +older'
 }
 
 who_is_away_gives_no_answer() {
