@@ -219,7 +219,7 @@ replace_host() {
 		-e "s|^StateDirectory = .*|StateDirectory = $PAXOS_RUN/state-3/$new|" \
 		"$conf"
 	on 3 paxosd join "$conf"
-	cluster start 3
+	start_joined 3
 	member add "$new" 10.77.0.3:7400
 	member promote "$new"
 }

@@ -169,7 +169,7 @@ a_host_with_a_new_disk_keeps_its_address() {
 	rm -r "$PAXOS_RUN/state-6"
 	sed -i 's/^Self = 6$/Self = 7/; s/^Id = 6$/Id = 7/' "$file"
 	logged paxosd join "$file"
-	cluster start 6
+	start_joined 6
 	until_true is 1 up 2
 	on 1 paxosctl member replace 6 7 10.77.0.6:7400
 	until_true votes 6 '1 2 7'

@@ -199,7 +199,7 @@ a_new_cluster_begins_with_it() {
 	printf '%s\n' '' '[Member]' 'Id = 2' "Address = 10.77.0.2:7400" \
 		>>"$PAXOS_RUN/2.conf"
 	on 2 paxosd join "$PAXOS_RUN/2.conf"
-	cluster start 2
+	start_joined 2
 	on 1 paxosctl member add 2 10.77.0.2:7400
 	counted 2 open 1
 	until_true says 2 sum "$(tells 1 sum)"
