@@ -513,9 +513,13 @@ static void watch_promise(struct election *election, uint64_t now)
 	election->promised = election->kernel.promised;
 }
 
-/* Is this a tie-breaker that could be elected, while those who want to lead cannot? */
+/*
+ * Is this a tie-breaker that could be elected, while those who want to lead cannot? A quorum of
+ * tie-breakers does not wait for such a member, which may never come.
+ */
 static bool is_needed(const struct election *election)
 {
+	unsigned int tie_breakers = 0;
 	bool others = false;
 	uint8_t id;
 
@@ -524,13 +528,15 @@ static bool is_needed(const struct election *election)
 	for_each_member(id, election_hears(election)) {
 		const struct election_word *word = &election->peers[id].word;
 
+		tie_breakers += id == election->settings.self || !word->priority;
 		if (!word->priority || !(word->flags & ELECTION_ABLE))
 			continue;
 		if (reach_can_win(election, id))
 			return false;
 		others = true;
 	}
-	return others && reach_can_win(election, election->settings.self);
+	return (others || tie_breakers >= election->kernel.q1) &&
+	       reach_can_win(election, election->settings.self);
 }
 
 /* Would a campaign only take the turn from a member that can win? */

@@ -137,6 +137,25 @@ static void test_a_tie_breaker_is_the_last_choice(void **state)
 	}
 }
 
+/* As when all other members of a tie-breaker's group have been removed. */
+static void test_a_quorum_of_tie_breakers_elects_one(void **state)
+{
+	unsigned int n;
+	uint8_t id;
+
+	(void)state;
+	for (n = 1; n <= 3; n++) {
+		electorate_free(&world);
+		electorate_init(&world, n, 100, n);
+		for (id = 1; id <= n; id++)
+			electorate_set(&world, id, id < 3 ? 0 : 100, true);
+		if (n == 3)
+			electorate_kill(&world, 3);
+		electorate_run(&world, 5000);
+		check(electorate_leader(&world));
+	}
+}
+
 /* The leader has no quorum left, so it cannot hand over. */
 static void test_the_hub_of_a_star_is_elected(void **state)
 {
@@ -279,6 +298,7 @@ int main(int argc, char **argv)
 		TEST(a_tie_breaker_leads_until_the_link_is_back),
 		TEST(a_tie_breaker_keeps_the_lead_while_the_link_flaps),
 		TEST(a_tie_breaker_is_the_last_choice),
+		TEST(a_quorum_of_tie_breakers_elects_one),
 		TEST(the_hub_of_a_star_is_elected),
 		TEST(one_voter_that_reaches_all_is_enough),
 		TEST(the_lead_follows_a_fault_that_moves),
