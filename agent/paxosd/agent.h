@@ -88,6 +88,7 @@
  * @gap_after: no record is written until a gap follows this slot; 0: none is due
  * @writing_since: when the current write to the disk began, 0: there is none
  * @disk: what the disk thread has done
+ * @unreached: the voters whose agents and this one do not hear each other
  * @stored: for each member, 1 + the slot up to which its disk has everything
  *          that is chosen; 0: it was not heard yet
  * @held: for each member that is catching up from this one, the first slot that
@@ -161,6 +162,7 @@ struct agent {
 	struct repair repair;
 	_Atomic uint64_t members;
 	_Atomic uint32_t epoch;
+	_Atomic uint64_t unreached;
 	_Atomic uint64_t stored[PAXOS_NL_MEMBERS_MAX + 1];
 	_Atomic uint64_t held[PAXOS_NL_MEMBERS_MAX + 1];
 	_Atomic uint64_t heard[PAXOS_NL_MEMBERS_MAX + 1];

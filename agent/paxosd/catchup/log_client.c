@@ -215,9 +215,18 @@ static uint8_t choose_first(const struct log_client *client,
 }
 
 /*
- * Choose whom to ask: of the members that are heard and know more, the one that
- * failed least. Prefer others to the leader, which has most to do. 0: nobody.
+ * A link that loses heartbeats counts as the failed looks that would fit into the wait for a
+ * connection over it. Others come before the leader, which has most to do.
  */
+static uint64_t source_rank(const struct log_client *client,
+			    const struct kernel_learn_state *state, uint8_t id)
+{
+	const uint64_t unreached = atomic_load(&client->agent->unreached) >> (id - 1) & 1;
+
+	return 2 * (client->failures[id] + unreached * (PATIENCE_MS / LOOK_MS)) + (id == state->leader);
+}
+
+/* Choose whom to ask, of the members that are heard and know more. 0: nobody. */
 static uint8_t choose(const struct log_client *client,
 		      const struct kernel_learn_state *state)
 {
@@ -229,11 +238,8 @@ static uint8_t choose(const struct log_client *client,
 		if (!is_source(client, state, source) ||
 		    client->first[source->id] > state->commit + 1)
 			continue;
-		if (!best || client->failures[source->id] <
-				     client->failures[best->id] ||
-		    (client->failures[source->id] ==
-			     client->failures[best->id] &&
-		     best->id == state->leader))
+		if (!best ||
+		    source_rank(client, state, source->id) < source_rank(client, state, best->id))
 			best = source;
 	}
 	return best ? best->id : 0;

@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include "common/say.h"
 #include "election/election_driver.h"
+#include "election/reach.h"
 
 #define NS_PER_MS	1000000ULL
 #define TRANSFER_MS	1000
@@ -293,6 +294,7 @@ void election_driver_step(struct election_driver *driver, uint64_t agents,
 	if (!election->leader)
 		randombytes_buf(&driver->random, sizeof(driver->random));
 	driver->agent->penalty = election->penalty;
+	atomic_store(&driver->agent->unreached, reach_lost_agents(election));
 	if (out->resign || out->client || out->campaign) {
 		act(driver, out);
 		look_again(driver);

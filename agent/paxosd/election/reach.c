@@ -72,6 +72,15 @@ static uint64_t reach_agents(const struct election *election, uint8_t id)
 	return set;
 }
 
+/* Heartbeats do not say which learners are heard. */
+uint64_t reach_lost_agents(const struct election *election)
+{
+	const uint8_t self = election->settings.self;
+	const uint64_t voters = election->kernel.voters;
+
+	return voters & ~(voters & bit(self) ? reach_agents(election, self) : election_hears(election));
+}
+
 /* Like reach_of() this member, but with relayed reports and no guesses about older agents. */
 static uint64_t reach_own(const struct election *election)
 {

@@ -26,6 +26,8 @@ uint64_t reach_of(const struct election *election, uint8_t id);
 bool reach_covers(const struct election *election, uint8_t a, uint8_t b);
 /* Does member @id exchange heartbeats with all voters that this member does? */
 bool reach_covers_agents(const struct election *election, uint8_t id);
+/* The voters whose agents and this one are known not to hear each other. */
+uint64_t reach_lost_agents(const struct election *election);
 /* Would member @id serve all that this member does, and more? */
 bool reach_is_wider(const struct election *election, uint8_t id);
 /* Does member @id reach enough agents and kernels to be elected? */
