@@ -64,6 +64,9 @@ int paxos_feed_turn(struct paxos_consumer *consumer)
 		paxos_saving_leave(consumer);
 		return -ESTALE;
 	}
+	/* The agent feeds nobody while it waits for a view, and this one needs the feed. */
+	if (consumer->saving.state == PAXOS_SAVING_WANTED)
+		paxos_saving_leave(consumer);
 	consumer->feeding.wants = true;
 	if (consumer->feeding.state == PAXOS_FEEDING_LOADS ||
 	    !list_empty(&consumer->feeding.in.chunks))

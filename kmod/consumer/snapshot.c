@@ -359,7 +359,7 @@ void paxos_snapshot_watch(struct paxos_group *group, u64 now)
 		paxos_snapshot_end(group, -ETIMEDOUT);
 }
 
-/* The handle is being closed, or will get no more callbacks. */
+/* The handle is being closed, or will not reach the snapshot's slot by itself. */
 void paxos_saving_leave(struct paxos_consumer *consumer)
 {
 	if (consumer->saving.state == PAXOS_SAVING_NONE)

@@ -81,6 +81,21 @@ one_that_falls_behind_loads_it() {
 	at_least 3 loaded 1
 }
 
+# The agent must not wait for a view that the consumer can reach only with its help.
+so_does_one_that_a_snapshot_waits_for() {
+	local saver
+	counted 3 slow 50
+	fill 300 before
+	spawn 3 paxosctl snapshot save "$work/none" 2>"$work/saver"
+	saver=$!
+	nap 1500
+	fill "$FILL" meanwhile
+	counted 3 slow 0
+	same_state 1 2 3
+	wait "$saver" || say "it was given up"
+	not grep 'has produced no data' "$work/saver" "$PAXOS_RUN/3.log"
+}
+
 a_saved_one_is_shown_and_damage_told() {
 	local json slot file=$work/backup
 	json=$(quietly_on 2 paxosctl -j snapshot save "$file")
@@ -226,6 +241,7 @@ run_tests \
 	a_restart_loads_it_and_what_follows \
 	a_consumer_that_comes_late_gets_all \
 	one_that_falls_behind_loads_it \
+	so_does_one_that_a_snapshot_waits_for \
 	a_saved_one_is_shown_and_damage_told \
 	old_ones_are_deleted \
 	an_agent_killed_while_it_takes_one_loses_nothing \

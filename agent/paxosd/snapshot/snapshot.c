@@ -146,6 +146,20 @@ static int not_yet(struct snapshot *snapshot, const char *why)
 	return -EAGAIN;
 }
 
+/* The kernel ends a snapshot that waits for such a consumer. */
+static bool any_needs_feeding(struct agent *agent)
+{
+	struct consumers consumers;
+	unsigned int i;
+
+	if (consumer_list(&agent->consumer, agent->config.group, &consumers))
+		return false;
+	for (i = 0; i < consumers.n; i++)
+		if (consumers.list[i].wants)
+			return true;
+	return false;
+}
+
 static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 		const struct consumer_snapshot *begun, bool unused)
 {
@@ -171,7 +185,9 @@ static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 			    begun->checkpoint, begun->length) ||
 	    snapshot_pull(&pull, &begun->consumers, writer) ||
 	    (unused && unused_store_save(writer)) || snapshot_finish(writer))
-		return fails(snapshot, "%s", writer->error);
+		return any_needs_feeding(snapshot->agent) ?
+		       not_yet(snapshot, "a subsystem has fallen behind") :
+		       fails(snapshot, "%s", writer->error);
 	return 0;
 }
 
