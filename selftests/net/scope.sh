@@ -141,6 +141,15 @@ a_reload_ends_an_open_watch() {
 }
 is_watched() { on 1 paxosctl kv put app/seen now && grep -q app/seen "$work/seen"; }
 
+a_reload_that_changes_only_the_user_moves_the_grant() {
+	grants 1 '1003 write app/'
+	reload 1
+	refused 1 '"Grant = 1001 read app/"' alice kv get app/a
+	carol kv get "${wait[@]}" app/a >&2
+	grants 1 '1001 write app/'
+	reload 1
+}
+
 a_socket_stays_narrowed_when_the_module_is_reloaded() {
 	on 1 scoped reload 'rmmod paxos_kv && modprobe paxos_kv'
 	# The agent gives the new module the grants.
@@ -171,5 +180,6 @@ run_tests \
 	a_greedy_user_meets_its_limits_alone \
 	grants_outlast_the_agent \
 	a_reload_ends_an_open_watch \
+	a_reload_that_changes_only_the_user_moves_the_grant \
 	a_socket_stays_narrowed_when_the_module_is_reloaded \
 	the_last_grant_can_be_taken_back_by_a_restart

@@ -155,6 +155,16 @@ another_host_takes_over_after_a_release_even_in_a_full_store() {
 	until_true is_disarmed 1
 }
 
+# A direct write stays in the disk's cache. Field 16 counts flushes.
+a_release_flushes_the_disk() {
+	local before
+	write 2
+	before=$(requests 16)
+	release 2
+	[ "$(requests 16)" -gt "$before" ]
+	take 2
+}
+
 io_waits_while_the_lease_is_in_doubt() {
 	local before writer
 	plug down 2
@@ -274,7 +284,7 @@ run_tests without_fencing_no_volume_is_opened a_bad_table_is_refused \
 	a_second_host_fails_with_the_holders_name a_new_table_keeps_the_lock \
 	the_host_stays_armed_whatever_becomes_of_its_daemon \
 	another_host_takes_over_after_a_release_even_in_a_full_store \
-	io_waits_while_the_lease_is_in_doubt \
+	a_release_flushes_the_disk io_waits_while_the_lease_is_in_doubt \
 	in_maintenance_mode_a_volume_outlasts_an_outage \
 	a_release_without_a_quorum_is_made_up_for io_fails_once_the_key_is_deleted \
 	a_host_that_closes_in_doubt_is_not_reset \
