@@ -67,6 +67,14 @@ a_join_that_was_cut_short_is_finished() {
 	again short join
 }
 
+a_new_log_does_not_inherit_a_generation() {
+	config lost
+	mkdir "$work/state-lost"
+	echo '9 fffffff6' >"$work/state-lost/generation"
+	logged paxosd init "$work/lost.conf"
+	[ ! -e "$work/state-lost/generation" ]
+}
+
 a_members_log_does_not_join_and_a_guests_is_no_first_members() {
 	stays first 'the log of a founding member of the group, which cannot be used to join' \
 		paxosd join "$work/first.conf"
@@ -123,6 +131,7 @@ run_tests \
 	init_makes_a_log_once \
 	join_makes_a_log_once \
 	a_join_that_was_cut_short_is_finished \
+	a_new_log_does_not_inherit_a_generation \
 	a_members_log_does_not_join_and_a_guests_is_no_first_members \
 	another_members_log_is_refused \
 	a_directory_that_holds_other_things_is_refused \

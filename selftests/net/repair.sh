@@ -148,10 +148,8 @@ a_last_survivor_is_salvaged_and_keeps_its_files() {
 	rm -r "$state"
 	cp -a "$work/survivor" "$state"
 	ip -n paxos-net link set port1 up
-	if [ -n "$full" ]; then
-		refused 1 "the value of slot $slot is lost" on 1 paxosctl recover -c "$conf" </dev/null
-		diff -r -x lock "$work/survivor" "$state"
-	fi
+	refused 1 "the value of slot $slot is lost" on 1 paxosctl recover -c "$conf" </dev/null
+	diff -r -x lock "$work/survivor" "$state"
 	on 1 paxosctl recover -c "$conf" --confirm "$(config_of 1 Cluster)" >"$work/said"
 	grep "the value of slot $slot is lost" "$work/said"
 	cmp "$work/survivor/0000000002.wal" "$state"/damaged.*/0000000002.wal.damaged
