@@ -71,7 +71,9 @@ static struct {
 	off_t offset;
 } spoilt[SPOILT];
 static unsigned int n_spoilt;
+static ino_t watched;
 
+unsigned int disk_touches;
 bool disk_forgets_nothing;
 
 uint32_t disk_random(uint32_t below)
@@ -89,10 +91,27 @@ static ino_t inode_of(int fd)
 	return fstat(fd, &status) ? 0 : status.st_ino;
 }
 
+void disk_watch(int directory, const char *name)
+{
+	struct stat status;
+
+	if (fstatat(directory, name, &status, 0))
+		abort();
+	watched = status.st_ino;
+	disk_touches = 0;
+}
+
+static void touch(ino_t inode)
+{
+	if (watched && inode == watched)
+		disk_touches++;
+}
+
 static void forget(ino_t inode, bool undo)
 {
 	struct before **at = &befores, *before;
 
+	touch(inode);
 	while ((before = *at)) {
 		if (inode && before->inode != inode) {
 			at = &before->next;
@@ -144,6 +163,7 @@ void disk_reset(uint32_t seed)
 	forget(0, false);
 	settle(false);
 	n_spoilt = 0;
+	watched = 0;
 	memset(countdown, 0, sizeof(countdown));
 	cut_countdown = 0;
 	is_cut = false;
@@ -201,6 +221,7 @@ static void remember(int fd, off_t offset, size_t size)
 	off_t at;
 	int copy;
 
+	touch(inode);
 	for (at = first; at < (off_t)(offset + size) && !disk_forgets_nothing; at += SECTOR) {
 		for (before = befores; before; before = before->next)
 			if (before->inode == inode && before->offset == at)

@@ -40,6 +40,9 @@ void disk_restart(void);
 uint32_t disk_random(uint32_t below);
 /* Reads fail if they touch the block at @offset of this file, until disk_reset(). */
 void disk_spoil(int fd, uint64_t offset);
+/* Count the writes to this file, and its syncs, in disk_touches until disk_reset(). */
+void disk_watch(int directory, const char *name);
+extern unsigned int disk_touches;
 /* Nothing that was written is ever lost, which is faster. */
 extern bool disk_forgets_nothing;
 /* As NFS, 9p and Ceph: renameat2() knows no flags. */

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Law 3: which heartbeats let a host that has joined unanswered vote as generation 0. */
+/*
+ * Law 3: which heartbeats let a host that has joined unanswered vote as generation 0, and when
+ * a host keeps a generation.
+ */
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,12 +12,16 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "agent.h"
+#include "disk.h"
+#include "kernel/group.h"
 #include "keys.h"
 #include "recovery/claim.h"
 #include "recovery/generation.h"
 #include "route.h"
 
 #define ROUNDS 3
+#define GENERATION 9
+#define INSTANCE 1000
 
 static struct agent agent = { .config = { .group = 7, .self = 1 }, .serve_socket = -1 };
 /* Member 2: its socket, its keys, and what it says. */
@@ -22,6 +30,7 @@ static struct heartbeat_filter filter = { .group = 7, .self = 2, .members = 3 };
 static struct heartbeat beat;
 static unsigned int rounds;
 static bool waived;
+static enum claim_verdict verdict;
 
 typeof(agent_now) __wrap_agent_now;
 uint64_t __wrap_agent_now(void)
@@ -38,7 +47,7 @@ int __wrap_start_group(struct agent *started)
 	return 0;
 }
 
-/* Nobody answers over TCP. A heartbeat comes in each round, and a signal after the last. */
+/* If nobody answers over TCP, a heartbeat comes in each round, and a signal after the last. */
 typeof(claim_await) __wrap_claim_await;
 bool __wrap_claim_await(struct agent *asker, struct claim *claim, const char *waits,
 			enum claim_patience patience)
@@ -47,7 +56,9 @@ bool __wrap_claim_await(struct agent *asker, struct claim *claim, const char *wa
 	size_t size;
 
 	(void)asker, (void)waits, (void)patience;
-	*claim = (struct claim){ .verdict = CLAIM_SILENT };
+	*claim = (struct claim){ .verdict = verdict, .generation = GENERATION };
+	if (verdict != CLAIM_SILENT)
+		return true;
 	beat.count++;
 	size = heartbeat_pack(bytes, &beat, &filter, beat.word.flags & HEARTBEAT_READS);
 	assert_int_equal(send(peer, bytes, size, 0), size);
@@ -73,6 +84,18 @@ int __wrap_generation_waive(struct agent *waiver)
 	(void)waiver;
 	waived = true;
 	return -1;
+}
+
+typeof(group_get) __wrap_group_get;
+int __wrap_group_get(struct netlink *netlink, uint32_t group, struct group_state *state)
+{
+	(void)netlink, (void)group;
+	*state = (struct group_state){
+		.state = PAXOS_NL_STATE_RUNNING,
+		.instance = INSTANCE,
+		.generation = GENERATION,
+	};
+	return 0;
 }
 
 static bool votes_after(uint32_t generation, uint8_t level, uint8_t flags)
@@ -122,12 +145,83 @@ static void a_build_that_tells_no_level_has_no_generations(void **state)
 	assert_true(votes_after(0, 0, 0));
 }
 
+static int setup(void **state)
+{
+	disk_reset(1);
+	*state = disk_directory(DISK_MEMORY);
+	agent.state.directory = open(*state, O_RDONLY | O_DIRECTORY);
+	agent.config.members[0].id = agent.config.self;
+	agent.config.n_members = 1;
+	return agent.state.directory < 0;
+}
+
+static int teardown(void **state)
+{
+	disk_remove(*state);
+	close(agent.state.directory);
+	verdict = CLAIM_SILENT;
+	return 0;
+}
+
+/* What the next process finds. */
+static uint32_t stored(void)
+{
+	generation_load(&agent);
+	return agent.generation;
+}
+
+static void only_a_granted_generation_is_stored(void **state)
+{
+	(void)state;
+	for (verdict = CLAIM_TOO_OLD; verdict <= CLAIM_GRANTED; verdict++) {
+		if (verdict == CLAIM_LATER || verdict == CLAIM_REMOVED)
+			continue;	/* it would ask again */
+		confirm_join(&agent, NULL);
+		assert_int_equal(stored(), verdict == CLAIM_GRANTED ? GENERATION : 0);
+	}
+}
+
+static uint32_t found_with_log_of(uint64_t instance)
+{
+	agent.generation_lost = true;
+	agent.wal.instance = instance;
+	assert_int_equal(generation_find(&agent, true), 0);
+	return stored();
+}
+
+static void a_kernel_gives_its_generation_only_to_its_own_log(void **state)
+{
+	(void)state;
+	assert_int_equal(found_with_log_of(INSTANCE + 1), 0);
+	assert_int_equal(found_with_log_of(INSTANCE), GENERATION);
+}
+
+static void a_generation_does_not_outlive_its_log(void **state)
+{
+	unsigned int round;
+
+	(void)state;
+	for (round = 0; round < 8; round++) {
+		agent.generation = GENERATION;
+		assert_int_equal(generation_rewrite(&agent), 0);
+		assert_int_equal(generation_drop(&agent, round % 2), 0);
+		disk_restart();
+		assert_int_equal(stored(), 0);
+		assert_int_equal(generation_needed(&agent), round % 2);
+	}
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(below_level_5_a_host_needs_no_generation),
 		cmocka_unit_test(a_member_that_replays_a_lower_level_is_not_believed),
 		cmocka_unit_test(a_build_that_tells_no_level_has_no_generations),
+		TEST(only_a_granted_generation_is_stored),
+		TEST(a_kernel_gives_its_generation_only_to_its_own_log),
+		TEST(a_generation_does_not_outlive_its_log),
 	};
 
 	return cmocka_run_group_tests_name("confirm", tests, NULL, NULL);

@@ -275,6 +275,27 @@ static void test_holds_the_log_after_the_snapshot_that_it_sends(void **state)
 	assert_int_equal(holds_limit(&agent), about.slot);
 }
 
+static void test_sends_no_snapshot_of_a_disputed_state(void **state)
+{
+	const struct snapshot_about about = { .slot = 77 };
+	struct snapshot_writer writer;
+	static struct asker asker;
+	pthread_t thread;
+	uint8_t answer;
+
+	(void)state;
+	assert_int_equal(snapshot_create(&writer, agent.state.directory, &about,
+					 "", 0) ?: snapshot_finish(&writer), 0);
+	atomic_store(&agent.snapshots.digests.withheld, true);
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent), 0);
+	greet(&asker);
+	tell(&asker, FRAME_STATE, frame_put_slot(frame_payload(asker.buffer), 1));
+	answer = await(&asker).type;
+	close(asker.fd);
+	stop(thread);
+	assert_int_equal(answer, FRAME_END);
+}
+
 static void set_encryption(uint8_t mode)
 {
 	pthread_mutex_lock(&agent.key_lock);
@@ -386,6 +407,7 @@ int main(void)
 		TEST(test_ends_and_closes_its_own),
 		TEST(test_is_heard_while_it_reads),
 		TEST(test_holds_the_log_after_the_snapshot_that_it_sends),
+		TEST(test_sends_no_snapshot_of_a_disputed_state),
 		TEST(test_a_stranger_may_only_ask_to_join),
 		TEST(test_sends_nothing_plain_once_it_encrypts),
 		cmocka_unit_test(test_the_default_rate_outruns_any_load),

@@ -638,6 +638,51 @@ static void a_repair_may_be_killed_at_any_step(void **state)
 	assert_true(step > 8);
 }
 
+/* The member votes from the new log at once, so the old one must never come back. */
+static void a_finished_repair_outlives_a_power_cut(void **state)
+{
+	uint32_t seed;
+
+	for (seed = 1; seed <= 8; seed++) {
+		disk_reset(seed);
+		history_run(one, 40);
+		wal_close(&one->wal);
+		harm_batch(one, WRONG_BYTE, 2, 180);
+		repair_alone(expect_lost("slot 2", false));
+		disk_restart();
+		assert_int_equal(swap_resume(one->wal.directory), 0);
+		expect_whole(one, 0);
+		teardown(state);
+		setup(state);
+	}
+}
+
+static void a_repair_changes_no_file_of_the_old_log(void **state)
+{
+	static uint8_t before[2 * SEGMENT], after[sizeof(before)];
+	const int directory = one->wal.directory;
+	const char *name = "0000000002.wal";
+	struct mend *mend;
+	ssize_t size;
+	int fd;
+
+	(void)state;
+	wal_close(&one->wal);
+	harm_batch(one, WRONG_BYTE, 2, 180);
+	fd = openat(directory, name, O_RDONLY);
+	size = pread(fd, before, sizeof(before), 0);
+	disk_watch(directory, "durable");
+	mend = expect_lost("slot 2", false);
+	give(mend);
+	rewrite(mend);
+	assert_int_equal(faccessat(directory, name, F_OK, 0), 0);
+	install(one, mend);
+	assert_int_equal(disk_touches, 0);
+	assert_int_equal(pread(fd, after, sizeof(after), 0), size);
+	assert_memory_equal(before, after, size);
+	close(fd);
+}
+
 static void a_file_from_before_a_repair_brings_back_no_replaced_value(void **state)
 {
 	const int directory = one->wal.directory;
@@ -899,6 +944,8 @@ int main(int argc, char **argv)
 		TEST(the_log_grows_during_a_repair_and_keeps_its_lsn),
 		TEST(segments_that_are_trimmed_meanwhile_are_no_damage),
 		TEST(a_repair_may_be_killed_at_any_step),
+		TEST(a_finished_repair_outlives_a_power_cut),
+		TEST(a_repair_changes_no_file_of_the_old_log),
 		TEST(a_file_from_before_a_repair_brings_back_no_replaced_value),
 		TEST(a_lost_incarnation_is_above_those_of_its_chosen_values),
 		TEST(a_lost_incarnation_is_above_that_in_a_checkpoint),

@@ -4,6 +4,7 @@
 #include "agent.h"
 #include "history.h"
 #include "kernel/group.h"
+#include "repair/mend.h"
 #include "repair/scan.h"
 #include "snapshot/file.h"
 #include "../../seed.h"
@@ -19,6 +20,7 @@ int __wrap_group_get(struct netlink *netlink, uint32_t group, struct group_state
 static struct agent agent;
 static struct history history;
 static unsigned int rests;
+static uint64_t running;	/* the instance that the kernel runs, or 0 */
 static void (*meanwhile)(void);
 
 /* The agent stops after one pass. */
@@ -43,7 +45,8 @@ int __wrap_group_get(struct netlink *netlink, uint32_t group, struct group_state
 	(void)netlink;
 	(void)group;
 	memset(state, 0, sizeof(*state));
-	state->state = PAXOS_NL_STATE_RESTORING;
+	state->state = running ? PAXOS_NL_STATE_RUNNING : PAXOS_NL_STATE_RESTORING;
+	state->instance = running;
 	return 0;
 }
 
@@ -58,6 +61,7 @@ static int setup(void **state)
 	wal_init(&agent.wal, &history.wal.identity, history.path, history.wal.directory);
 	wal_index_init(&agent.index);
 	rests = 0;
+	running = 0;
 	meanwhile = NULL;
 	return 0;
 }
@@ -203,6 +207,22 @@ static void a_lone_member_gives_up_on_wrong_bytes_but_not_on_a_failed_read(void 
 	assert_int_equal(repair_at_startup(), REPAIR_HOPELESS);
 }
 
+static void no_log_is_repaired_for_a_kernel_that_runs_from_another(void **state)
+{
+	const int fd = openat(agent.state.directory, "0000000001.wal", O_WRONLY);
+
+	(void)state;
+	history_run(&history, 5);
+	wal_close(&history.wal);
+	assert_int_equal(pwrite(fd, "wrong", 5, 0), 5);
+	close(fd);
+	running = history.wal.instance + 1;
+	assert_int_equal(repair_at_startup(), REPAIR_HOPELESS);
+	running = history.wal.instance;
+	assert_int_equal(repair_at_startup(), REPAIR_READY);
+	mend_free(agent.repair.mend);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -212,6 +232,7 @@ int main(void)
 		TEST(the_newest_snapshot_survives_a_disk_that_reads_again_later),
 		TEST(a_snapshot_that_is_deleted_is_not_read_to_its_end),
 		TEST(a_lone_member_gives_up_on_wrong_bytes_but_not_on_a_failed_read),
+		TEST(no_log_is_repaired_for_a_kernel_that_runs_from_another),
 	};
 
 	disk_forgets_nothing = true;

@@ -280,6 +280,24 @@ static bool is_padding(const struct image *image, size_t at)
 }
 
 /* Without "durable", which would only help. */
+/* It was synced before the segment got its name, so this needs no mark. */
+static void test_the_first_batch_of_a_segment_is_never_torn(void **state)
+{
+	struct fixture *fixture = fixture_of(state);
+	struct image image;
+
+	create(fixture);
+	live(fixture);
+	commit(fixture, 1, 20);
+	wal_close(&fixture->wal);
+	drop(fixture, "durable");
+	image = take(fixture, "0000000002.wal");
+	image.bytes[WAL_BLOCK] ^= 1;
+	put(fixture, &image);
+	free(image.bytes);
+	refuse(fixture, "0000000002.wal: damaged at offset");
+}
+
 static void test_flipped_bit_in_the_middle_at_every_byte(void **state)
 {
 	static const char *const names[] = {
@@ -477,6 +495,7 @@ int main(void)
 		TEST(acknowledged_tail_is_no_torn_tail),
 		TEST(a_mark_outlives_the_power),
 		TEST(without_a_mark_a_rotten_tail_looks_torn),
+		TEST(the_first_batch_of_a_segment_is_never_torn),
 		TEST(flipped_bit_in_the_middle_at_every_byte),
 		TEST(segment_missing),
 		TEST(segment_cut_short),

@@ -139,6 +139,25 @@ static void test_sync_fails_and_is_not_tried_again(void **state)
 	expect(fixture, fixture->written);
 }
 
+/* After a failed sync, the kernel may report success for pages that it has dropped. */
+static void test_the_next_life_leaves_the_old_segment_alone(void **state)
+{
+	struct fixture *fixture = fixture_of(state);
+	char name[WAL_NAME_SIZE];
+
+	create(fixture);
+	live(fixture);
+	commit(fixture, 1, 20);
+	disk_fail(DISK_FDATASYNC, 1, EIO);
+	assert_int_equal(add(fixture, 2, 20) ?: wal_commit(&fixture->wal), -1);
+	disk_watch(fixture->directory, wal_segment_name(name, fixture->wal.end.sequence));
+	wal_close(&fixture->wal);
+	live(fixture);
+	must(fixture, wal_session(&fixture->wal, 1000, 1));
+	wal_close(&fixture->wal);
+	assert_int_equal(disk_touches, 0);
+}
+
 static void test_space_is_missed_before_it_is_needed(void **state)
 {
 	struct fixture *fixture = fixture_of(state);
@@ -166,6 +185,7 @@ int main(void)
 		TEST(half_a_write),
 		TEST(a_read_fails),
 		TEST(sync_fails_and_is_not_tried_again),
+		TEST(the_next_life_leaves_the_old_segment_alone),
 		TEST(space_is_missed_before_it_is_needed),
 	};
 

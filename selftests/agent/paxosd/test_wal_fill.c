@@ -189,6 +189,15 @@ static void test_it_has_ended_when_the_log_is_closed(void **state)
 	assert_null(waiting);
 }
 
+static void test_it_has_ended_when_the_spare_is_given_back(void **state)
+{
+	struct fixture *fixture = prepared(state, DISK_AS_IT_IS);
+
+	must(fixture, wal_fill(&fixture->wal, true));
+	wal_release(&fixture->wal);
+	assert_null(waiting);
+}
+
 static void test_refused_direct_writes_are_no_failure(void **state)
 {
 	struct fixture *fixture = prepared(state, DISK_LARGE_SECTORS);
@@ -280,6 +289,7 @@ int main(void)
 		TEST(three_members_take_turns_and_are_ready_in_time),
 		TEST(it_has_ended_before_its_file_is_used),
 		TEST(it_has_ended_when_the_log_is_closed),
+		TEST(it_has_ended_when_the_spare_is_given_back),
 		TEST(refused_direct_writes_are_no_failure),
 		TEST(a_failure_costs_that_file_and_is_told_once),
 		TEST(so_does_one_just_before_the_file_is_needed),

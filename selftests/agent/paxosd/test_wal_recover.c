@@ -168,6 +168,27 @@ static void test_becomes_another(void **state)
 	close_fixture(&fixture);
 }
 
+/* As after the records that a running kernel still had. Only a new segment has a new header. */
+static void test_after_a_batch(void **state)
+{
+	const struct record record = records_make(BEFORE + 1, 20);
+	struct fixture fixture;
+
+	(void)state;
+	disk_reset(1);
+	open_fixture(&fixture);
+	sample(&fixture, 0);
+	begin(&fixture, 0);
+	must(&fixture, wal_open(&fixture.wal) ?: wal_confirm(&fixture.wal, 0));
+	must(&fixture, wal_add(&fixture.wal, &record) ?: wal_commit(&fixture.wal));
+	must(&fixture, recover(&fixture, 0, 1));
+	wal_close(&fixture.wal);
+	begin(&fixture, 1);
+	must(&fixture, wal_open(&fixture.wal));
+	wal_close(&fixture.wal);
+	close_fixture(&fixture);
+}
+
 /* The log after @cut: what it was, or what it should be. */
 static bool is_recovered(struct fixture *fixture)
 {
@@ -267,6 +288,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_becomes_another),
+		cmocka_unit_test(test_after_a_batch),
 		cmocka_unit_test(test_cut_anywhere),
 		cmocka_unit_test(test_no_recovery_no_change),
 	};
