@@ -1,0 +1,239 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# One-line bugs for mutate, by the rule of agent/paxosd/README.md that they break:
+#
+#   mutant NAME TEST CASE FILE OLD NEW
+
+# A record is reported as durable only after wal_commit(), or wal_confirm().
+mutant pull-before-commit test_disk_thread only_committed_records_are_reported \
+	disk.c $'agent->wal.end.lsn);\n\twhile' $'agent->wal.lsn);\n\twhile'
+mutant batch-is-not-synced test_wal_crash test_power_cuts \
+	wal/wal.c 'if (fdatasync(wal->fd))' 'if (false)'
+mutant direct-write-is-not-synced test_wal_direct test_batches_outlive_the_power_on_every_kind \
+	wal/file.c 'offset, RWF_DSYNC)' 'offset, 0)'
+mutant segment-is-not-synced test_wal_crash test_power_cuts \
+	wal/wal.c 'if (fdatasync(wal->spare))' 'if (false)'
+mutant segment-name-is-not-synced test_wal_crash test_power_cuts \
+	wal/wal.c $'next segment");\n\tif (fsync(wal->directory))' $'next segment");\n\tif (false)'
+mutant last-batch-is-trusted test_start an_unsynced_batch_is_confirmed_for_a_group_that_runs \
+	wal/wal.c 'if (!wal->confirmed)' 'if (false)'
+mutant restart-confirms-nothing test_start an_unsynced_batch_is_confirmed_for_a_group_that_runs \
+	start.c $'}\n\treturn confirm(agent);' $'}\n\treturn 0;'
+
+# A failed write or sync ends the agent. The next one never writes or syncs an old segment.
+mutant failed-write-is-ignored test_disk_thread a_failed_write_ends_the_agent \
+	wal/wal.c 'size, wal->end.offset))' 'size, wal->end.offset) && false)'
+mutant failed-sync-is-retried test_disk_thread a_failed_sync_ends_the_agent \
+	wal/wal.c 'if (fdatasync(wal->fd))' 'if (fdatasync(wal->fd) && fdatasync(wal->fd))'
+mutant failure-ends-only-the-thread test_disk_thread a_failed_sync_ends_the_agent \
+	disk.c 'disk_write_failed(agent);' ''
+mutant failed-log-goes-on test_wal_fails test_any_call_fails \
+	wal/wal.c $'if (wal->failed)\n\t\treturn wal_wrong' $'if (false)\n\t\treturn wal_wrong'
+mutant old-segment-is-written test_wal_fails test_the_next_life_leaves_the_old_segment_alone \
+	wal/wal.c 'ftruncate(fd, wal->end.offset))' \
+	'wal_file_zero(fd, wal->end.offset, status.st_size))'
+mutant old-segment-is-synced test_wal_fails test_the_next_life_leaves_the_old_segment_alone \
+	wal/wal.c 'ftruncate(fd, wal->end.offset))' '(ftruncate(fd, wal->end.offset) || fsync(fd)))'
+
+# The session is on disk before START. A group that the log does not name is left alone.
+mutant start-without-session test_start the_session_is_on_the_disk_before_the_group_starts \
+	start.c 'wal_session(wal, state->instance, incarnation)' 'false'
+mutant session-is-not-committed test_start the_session_is_on_the_disk_before_the_group_starts \
+	wal/wal.c 'wal_add(wal, &record) || wal_commit(wal)' 'wal_add(wal, &record)'
+mutant foreign-group-is-taken test_start a_group_that_runs_from_another_log_is_left_alone \
+	start.c '!wal->incarnation || wal->instance != state->instance' '!wal->incarnation'
+mutant foreign-group-gets-a-key test_start a_group_that_runs_from_another_log_is_left_alone \
+	start.c 'state->instance != agent->wal.instance' 'false'
+mutant foreign-group-gets-a-repair test_scrub no_log_is_repaired_for_a_kernel_that_runs_from_another \
+	repair/repair.c 'if (is_foreign(attempt))' 'if (is_foreign(attempt) && false)'
+
+# Only the process that was given a generation stores it. It is dropped before a new log.
+mutant refused-generation-is-stored test_confirm only_a_granted_generation_is_stored \
+	recovery/confirm.c 'claim->verdict == CLAIM_GRANTED' 'claim->verdict >= CLAIM_TAKEN'
+mutant foreign-generation-is-stored test_confirm a_kernel_gives_its_generation_only_to_its_own_log \
+	recovery/generation.c 'state.instance != agent->wal.instance' 'false'
+mutant copy-keeps-the-generation net/generation a_copy_on_another_machine_does_not_displace_the_original \
+	main.c 'agent->generation_lost || machine_differs(agent)' 'agent->generation_lost'
+mutant generation-outlives-its-log test_confirm a_generation_does_not_outlive_its_log \
+	recovery/generation.c 'state_remove(&agent->state, "generation")' '0'
+mutant drop-is-not-synced test_confirm a_generation_does_not_outlive_its_log \
+	state.c 'name, 0) ?: fsync(state->directory)' 'name, 0)'
+mutant init-keeps-the-generation net/init a_new_log_does_not_inherit_a_generation \
+	main.c '!found && generation_drop' '!found && join && generation_drop'
+
+# Only an unacknowledged batch is truncated. After other faults, the member does not vote.
+mutant marked-batch-is-torn test_wal test_acknowledged_tail_is_no_torn_tail \
+	wal/read.c 'end > wal->end.offset) ||' 'end > UINT32_MAX) ||'
+mutant middle-batch-is-torn test_wal test_flipped_bit_in_the_middle_at_every_byte \
+	wal/read.c 'if (is_later(segment, at, offset))' 'if (is_later(segment, at, offset) && false)'
+mutant first-batch-is-torn test_wal test_the_first_batch_of_a_segment_is_never_torn \
+	wal/read.c 'offset == WAL_BLOCK && segment->sequence > 1' 'false'
+mutant older-segment-is-torn test_wal test_segment_cut_short \
+	wal/read.c $'if (!next)\n' $'if (true)\n'
+mutant newest-segment-is-not-missed test_wal test_segment_missing \
+	wal/read.c 'if (sequence > wal->end.sequence)' 'if (false)'
+mutant damaged-member-starts net/repair alone_it_waits_and_names_the_slot \
+	main.c $'contacts_load(agent);\n\tif (result == LOG_DAMAGED)' \
+	$'contacts_load(agent);\n\tif ((result = 0))'
+
+# A repair never changes the old log. No-ops get into place only with a recovery.
+mutant repair-writes-in-place test_repair a_repair_changes_no_file_of_the_old_log \
+	repair/mend.c 'swap_stage(old->directory)' 'dup(old->directory)'
+mutant repair-empties-old-files test_repair a_repair_changes_no_file_of_the_old_log \
+	repair/swap.c 'if (keep)' \
+	'if (keep || ftruncate(openat(directory, name, O_WRONLY), 0) > 0)'
+mutant repair-never-syncs test_repair a_finished_repair_outlives_a_power_cut \
+	repair/swap.c '#include "wal/summary.h"' \
+	$'#include "wal/summary.h"\n#define fsync(fd) ((fd) < 0)'
+mutant repair-writes-no-ops test_repair a_lost_vote_in_an_open_slot_is_not_taken_for_none \
+	repair/rewrite.c 'if (mend->limits.salvages)' 'if (true)'
+mutant salvage-without-recovery net/repair a_last_survivor_is_salvaged_and_keeps_its_files \
+	repair/salvage.c 'mend_free(agent->repair.mend);' \
+	'salvage_commit(agent); mend_free(agent->repair.mend);'
+
+# The zeroing thread exits before its file gets a header or is closed.
+mutant zeros-after-the-header test_wal_fill test_it_has_ended_before_its_file_is_used \
+	wal/wal.c $'wal_fill_end(wal);\n\tif (wal->spare' $'\n\tif (wal->spare'
+mutant zeros-after-close test_wal_fill test_three_members_take_turns_and_are_ready_in_time \
+	wal/wal.c $'wal_fill_end(wal);\n\twal_note_end' $'\n\twal_note_end'
+mutant zeros-after-release test_wal_fill test_it_has_ended_when_the_spare_is_given_back \
+	wal/wal.c $'wal_fill_end(wal);\n\twal_file_close' $'\n\twal_file_close'
+mutant zeroing-is-not-awaited test_wal_fill test_three_members_take_turns_and_are_ready_in_time \
+	wal/zero.c 'pthread_join(filler->thread, NULL);' ''
+
+# Only durable, committed entries are sent.
+mutant unwritten-commit-is-served test_chosen "a slot's value is the last accepted before it is chosen" \
+	wal/index.c $'commit = index->commit;\n\tpthread' $'commit = index->added;\n\tpthread'
+mutant accepted-value-is-served test_chosen "a slot's value is the last accepted before it is chosen" \
+	wal/chosen.c 'record.type == PAXOS_NL_RECORD_COMMIT &&' 'record.type < WAL_SESSION &&'
+
+# A log changes its cluster in one rename, after the id was typed, if no other member is heard.
+mutant recovery-is-appended test_wal_recover test_after_a_batch \
+	wal/wal.c $'wal_file_close(&wal->fd);\n\tif (wal_commit' $'\n\tif (wal_commit'
+mutant recovery-takes-two-batches test_wal_recover test_cut_anywhere \
+	wal/wal.c 'wal_add(wal, &first) ||' 'wal_add(wal, &first) || wal_commit(wal) ||'
+mutant any-name-confirms test_recover the_operator_must_name_the_cluster \
+	recovery/recover.c '!strcasecmp(name, should)' '*name'
+mutant no-terminal-is-needed test_recover the_operator_must_name_the_cluster \
+	recovery/recover.c 'json || !isatty(STDIN_FILENO)' 'json'
+mutant heard-kernel-is-ignored test_recover another_kernel_or_agent_forbids_it \
+	recovery/recover.c '!kernels && !agents' '!agents'
+mutant heard-agent-is-ignored test_recover another_kernel_or_agent_forbids_it \
+	recovery/recover.c '!kernels && !agents' '!kernels'
+mutant listens-only-once test_recover so_does_a_member_that_returns_during_the_prompt \
+	recovery/recover.c '(!name && (listen_for_others' '(false && (listen_for_others'
+
+# A snapshot is named when it is complete. A corrupt one is logged, set aside and replaced.
+mutant snapshot-is-not-synced test_snapshot the_power_cut_at_any_call_leaves_none_or_all_of_it \
+	snapshot/file.c 'return fdatasync(fd) ||' 'return fd < 0 ||'
+mutant snapshot-name-is-not-synced test_snapshot the_power_cut_at_any_call_leaves_none_or_all_of_it \
+	snapshot/file.c 'fsync(directory) ?' 'false ?'
+mutant copy-is-not-verified test_snapshot_fetch a_copy_that_lacks_its_end_gets_no_name \
+	snapshot/fetch.c 'if (snapshot_verify(' 'if (0 < snapshot_verify('
+mutant damage-is-not-logged test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \
+	snapshot/snapshot.c $'if (slot > snapshot->damaged)\n' $'if (false)\n'
+mutant damage-has-no-offset test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \
+	snapshot/file.c 'reader->path, at)' 'reader->path, at * 0)'
+mutant damaged-snapshot-stays test_scrub the_newest_snapshot_survives_a_disk_that_reads_again_later \
+	repair/scrub.c 'renameat(directory, reader->path, directory, aside)' 'false'
+mutant no-fallback test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \
+	snapshot/snapshot.c 'if (slots[i] <= most &&' 'if (!i && slots[i] <= most &&'
+mutant fallback-leaves-a-gap test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \
+	snapshot/feed.c 'feed->slot + 1 < first' 'feed->slot + 2 < first'
+
+# The log is trimmed only up to a complete snapshot. A copy never replaces one that has more.
+mutant trim-ignores-snapshots test_log_space test_started_while_it_waits_for_a_snapshot \
+	wal/log_space.c 'needed = snapshot_limit(agent)' 'needed = UINT64_MAX'
+mutant trim-before-the-first-look test_snapshot_thread nothing_is_trimmed_without_a_snapshot_of_every_subsystem \
+	snapshot/snapshot.c 'snapshots->stands = true;' ''
+mutant trim-on-a-partial-snapshot test_snapshot_thread nothing_is_trimmed_without_a_snapshot_of_every_subsystem \
+	snapshot/snapshot.c 'names_unsaved(&snapshot->needed, &snapshot->content) ||' ''
+mutant partial-snapshot-is-taken test_snapshot_thread nothing_is_trimmed_without_a_snapshot_of_every_subsystem \
+	snapshot/snapshot.c 'gone = subsystem_missing(snapshot, &begun->consumers)' 'gone = NULL'
+mutant poorer-copy-is-kept test_snapshot_fetch a_copy_must_have_every_subsystem_that_is_saved_here \
+	snapshot/fetch.c 'if (check_sections(' 'if (false && check_sections('
+mutant saved-subsystems-are-not-shared test_snapshot_thread nothing_is_trimmed_without_a_snapshot_of_every_subsystem \
+	snapshot/subsystem.c 'shared->saved = saved;' ''
+
+# A state in doubt is not saved, sent or trimmed on. Its snapshots go before the reload.
+mutant disputed-snapshot-is-taken test_snapshot_thread a_disputed_state_is_neither_saved_nor_trimmed_on \
+	snapshot/snapshot.c 'atomic_load(&agent->snapshots.digests.withheld)' 'false'
+mutant disputed-snapshot-is-sent test_log_server test_sends_no_snapshot_of_a_disputed_state \
+	catchup/log_request.c 'atomic_load(&server->agent->snapshots.digests.withheld)' 'false'
+mutant disputed-snapshot-is-trimmed-on test_snapshot_thread a_disputed_state_is_neither_saved_nor_trimmed_on \
+	snapshot/snapshot.c 'atomic_load(&shared->digests.withheld) ||' ''
+mutant dispute-withholds-nothing test_snapshot_thread a_disputed_state_is_neither_saved_nor_trimmed_on \
+	snapshot/digests.c 'withheld |= consumer->saves' 'withheld |= outvoted'
+mutant outvoted-state-is-saved test_snapshot_thread an_outvoted_member_has_no_snapshot_when_it_reloads \
+	snapshot/digests.c 'withheld |= consumer->saves' 'withheld |= disputed'
+mutant reload-keeps-the-snapshots test_snapshot_thread an_outvoted_member_has_no_snapshot_when_it_reloads \
+	snapshot/digests.c 'this->cleared || !set_aside' 'true || !set_aside'
+mutant reload-although-one-stays test_snapshot_thread it_does_not_reload_while_they_may_come_back \
+	snapshot/digests.c '!this->cleared || (again' '(again'
+mutant set-aside-is-not-synced test_snapshot_thread it_does_not_reload_while_they_may_come_back \
+	snapshot/store.c ' || fsync(directory)' ''
+
+# A member counts for a promotion or a removal only if its disk can rebuild every subsystem.
+mutant ready-without-a-snapshot test_readiness a_trimmed_log_needs_a_snapshot_that_reaches_it \
+	readiness.c 'snapshots.slot) + 1' 'snapshots.slot) + 2'
+mutant pending-member-counts test_readiness a_trimmed_log_needs_a_snapshot_that_reaches_it \
+	readiness.c ' && !atomic_load(&agent->snapshots.stands)' ' && agent'
+mutant empty-learner-counts test_readiness a_learner_with_an_empty_log_does_not_count \
+	readiness.c '!said->stored &&' 'false &&'
+mutant unready-member-is-promoted net/admission hosts_that_have_only_the_log_are_not_promoted \
+	kmod/membership.c 'now->learners & next->voters & unready' 'false'
+mutant only-copy-is-removed net/admission the_only_copy_cannot_leave_whoever_leads \
+	kmod/membership.c 'next, up & ~unready' 'next, up'
+
+# The store is recorded as empty only if no slot so far can be an entry of it.
+mutant trimmed-slots-are-plain test_subsystem test_a_store_is_unused_only_if_no_slot_is_unknown \
+	snapshot/unused_store.c '<= proven + 1' '<= proven + 2'
+mutant logged-entry-is-ignored test_subsystem test_an_entry_in_the_log_makes_the_store_needed \
+	snapshot/unused_store.c '!atomic_load(&index->store_used) &&' ''
+mutant unwritten-entry-is-ignored test_snapshot_thread slots_that_only_the_kernel_has_count_for_the_store \
+	snapshot/snapshot.c 'unused && !unused_store_up_to(snapshot, begun->slot)' 'false'
+mutant unseen-slots-are-plain test_snapshot_thread so_do_slots_that_it_does_not_show \
+	snapshot/unused_store.c ' && !scan.left' ''
+
+# Rules of the module that depend on a single line.
+mutant reload-keeps-the-former-grantee net/scope a_reload_that_changes_only_the_user_moves_the_grant \
+	kmod/kv/access.c '!memcmp(a->grantees, b->grantees, a->scope.count * sizeof(*a->grantees))' 'true'
+mutant no-flush-before-release net/volume a_release_flushes_the_disk \
+	kmod/dm/target.c 'blkdev_issue_flush(target->dev->bdev)' '0'
+
+# The rules of "Damaged disks" in kmod/core/README.md.
+mutant replaced-value-counts test_repair damage_is_repaired_or_waited_for_and_never_served \
+	repair/sieve.c 'value->record.lsn < reach->repeated' 'false'
+mutant unclosed-hole-ignored test_repair a_last_batch_that_was_durable_is_not_torn \
+	repair/sieve.c 'sieve->unclosed && value->holes' 'false && value->holes'
+mutant old-file-trusted test_repair a_file_from_before_a_repair_brings_back_no_replaced_value \
+	repair/sieve.c 'mixed = sieve->trailed' 'mixed = false'
+mutant trim-chooses-values test_repair damage_is_repaired_or_waited_for_and_never_served \
+	repair/sieve.c 'drop_up_to(sieve, record->slot);' ''
+mutant lost-vote-is-none test_repair damage_is_repaired_or_waited_for_and_never_served \
+	repair/sieve.c 'doubt = MAX(sieve->reach.highest, reach->highest)' 'doubt = 0'
+mutant trim-replaces-nothing test_repair a_lost_trim_chooses_no_value \
+	wal/format.c $'reach->repeated = MAX(reach->repeated, record->lsn);\n\t\t__' '__'
+mutant lost-promise-forgotten test_repair a_lost_promise_is_kept \
+	wal/format.c 'MAX(reach->promised, later->promised)' 'reach->promised + 0'
+mutant ballot-of-the-other test_repair damage_is_repaired_or_waited_for_and_never_served \
+	repair/rewrite.c 'MAX(record.ballot, mend->survey.reach.voted)' 'record.ballot + 0'
+mutant ballot-of-the-promise test_repair a_lost_vote_in_an_open_slot_is_not_taken_for_none \
+	repair/rewrite.c 'mend->survey.reach.voted' 'mend->survey.reach.promised'
+mutant lsn-goes-back test_repair damage_is_repaired_or_waited_for_and_never_served \
+	repair/rewrite.c 'add(mend, promise, reach->lsn)' 'add(mend, promise, 0)'
+mutant incarnation-goes-back test_repair a_lost_incarnation_is_above_those_of_its_chosen_values \
+	repair/rewrite.c 'MAX(trimmed, mend->proposed)' 'trimmed'
+mutant durable-batch-is-torn test_repair damage_is_repaired_or_waited_for_and_never_served \
+	repair/scan.c 'if (begin >= durable)' 'if (begin)'
+mutant unreadable-is-the-end test_repair an_unreadable_block_at_the_end_may_hide_a_batch \
+	repair/scan.c 'while (is_bad(scan, scan->limit))' 'while (false)'
+mutant later-trailer-ignored test_repair a_later_trailer_shows_that_a_batch_is_not_torn \
+	wal/read.c 'le32toh(trailer->begin) > offset' 'le32toh(trailer->begin) > offset + WAL_SEGMENT_MAX'
+mutant some-members-are-enough test_repair a_lost_end_needs_all_others_and_their_own_leader \
+	repair/bound.c 'first->members & ~' 'first->members & 0 & ~'
+mutant no-quorum-of-the-others test_repair a_lost_end_needs_all_others_and_their_own_leader \
+	repair/bound.c 'promises < first->q1' '!promises'
+mutant kernel-with-open-slots test_repair a_kernel_bounds_it_only_with_a_leader_and_no_open_slot \
+	repair/bound.c 'state->highest > state->commit' 'false'
