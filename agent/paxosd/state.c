@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
+#include "common/whole_file.h"
 #include "common/wrong.h"
 #include "repair/swap.h"
 #include "state.h"
@@ -58,7 +59,13 @@ int state_open(struct state *state, const char *path, char *error, size_t size)
 	state->fleeting = !fstatfs(state->directory, &system) &&
 			  (system.f_type == TMPFS_MAGIC ||
 			   system.f_type == RAMFS_MAGIC);
-	return take_lock(state, path, error, size);
+	if (take_lock(state, path, error, size))
+		return -1;
+	/* The last process may have been killed between a rename and its sync. */
+	if (fsync(state->directory) && errno != EINVAL)
+		return wrong(error, size, "%s: cannot sync: %s", path,
+			     strerror(errno));
+	return 0;
 }
 
 /*
@@ -127,26 +134,30 @@ void state_close(struct state *state)
 	state->directory = -1;
 }
 
-/* Create @path and its missing parents; each is on the disk before the next. */
+/*
+ * Create @path and its missing parents. Those that exist are synced, too:
+ * whoever created them may not have got that far.
+ */
 static int make_directories(char *path, char *error, size_t size)
 {
 	char *slash = strrchr(path, '/');
-	int parent, result;
+	bool existed;
 
-	if (!slash || !access(path, F_OK))
+	if (!slash)
 		return 0;
 	*slash = '\0';
-	result = make_directories(path, error, size);
-	if (result)
-		return result;
-	parent = open(*path ? path : "/", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (make_directories(path, error, size))
+		return -1;
 	*slash = '/';
-	if (parent < 0 || mkdir(path, 0700) || fsync(parent))
-		result = wrong(error, size, "%s: cannot create: %s", path,
-			       strerror(errno));
-	if (parent >= 0)
-		close(parent);
-	return result;
+	existed = !access(path, F_OK);
+	if (!existed && mkdir(path, 0700))
+		return wrong(error, size, "%s: cannot create: %s", path,
+			     strerror(errno));
+	if (!whole_file_settle(path) ||
+	    (existed && (errno == EACCES || errno == EROFS)))
+		return 0;
+	return wrong(error, size, "%s: cannot sync its parent: %s", path,
+		     strerror(errno));
 }
 
 bool state_is_blank(const char *name)

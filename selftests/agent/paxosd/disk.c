@@ -17,6 +17,7 @@
 #define BLOCK 4096
 #define FILES 1024
 #define SPOILT 64
+#define SYNCED 16
 
 ssize_t __real_pwrite(int fd, const void *bytes, size_t size, off_t offset);
 int __real_fdatasync(int fd);
@@ -72,6 +73,8 @@ static struct {
 } spoilt[SPOILT];
 static unsigned int n_spoilt;
 static ino_t watched;
+static struct stat synced[SYNCED];	/* the last directories */
+static unsigned int n_synced;
 
 unsigned int disk_touches;
 bool disk_forgets_nothing;
@@ -164,6 +167,7 @@ void disk_reset(uint32_t seed)
 	settle(false);
 	n_spoilt = 0;
 	watched = 0;
+	n_synced = 0;
 	memset(countdown, 0, sizeof(countdown));
 	cut_countdown = 0;
 	is_cut = false;
@@ -421,11 +425,26 @@ int __wrap_fsync(int fd)
 	case -1:
 		return -1;
 	}
-	if (!fstat(fd, &status) && S_ISDIR(status.st_mode))
+	if (!fstat(fd, &status) && S_ISDIR(status.st_mode)) {
+		synced[n_synced++ % SYNCED] = status;
 		settle(false);
-	else
+	} else {
 		forget(inode_of(fd), false);
+	}
 	return 0;
+}
+
+bool disk_has_synced(const char *path)
+{
+	struct stat status;
+	unsigned int i;
+
+	if (stat(path, &status))
+		return false;
+	for (i = 0; i < n_synced && i < SYNCED; i++)
+		if (synced[i].st_dev == status.st_dev && synced[i].st_ino == status.st_ino)
+			return true;
+	return false;
 }
 
 bool disk_renames_plainly;

@@ -43,6 +43,8 @@ void disk_spoil(int fd, uint64_t offset);
 /* Count the writes to this file, and its syncs, in disk_touches until disk_reset(). */
 void disk_watch(int directory, const char *name);
 extern unsigned int disk_touches;
+/* Was this directory synced since disk_reset()? */
+bool disk_has_synced(const char *path);
 /* Nothing that was written is ever lost, which is faster. */
 extern bool disk_forgets_nothing;
 /* As NFS, 9p and Ceph: renameat2() knows no flags. */
