@@ -63,10 +63,13 @@ int config_names_save(const struct config *config)
 		length += sprintf(text + length, "%s %s\n", config->names[i],
 				  address_name(address, name));
 	}
-	if (!changed)
+	if (!length)
 		return 0;
 	snprintf(path, sizeof(path), "%s" CACHE, config->state_directory);
-	return whole_file_write(path, text, length) ?: names_sync(path);
+	if (changed && whole_file_write(path, text, length))
+		return -1;
+	/* An earlier process may have written it, and got no further. */
+	return names_sync(path);
 }
 
 static int names_resolve_one(struct parser *parser, unsigned int i, int family)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Host names, default ports, comments and sizes, as people write them. */
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -121,6 +122,18 @@ static void test_starts_without_dns(void **state)
 	means("one", "two.example:7500", "10.0.0.1:7400 10.0.0.2:7500");
 }
 
+/* The first attempt leaves the right addresses, but only in the cache. */
+static void test_saved_names_are_synced(void **state)
+{
+	(void)state;
+	means("one", "two.example", "10.0.0.1:7400 10.0.0.2:7400");
+	disk_reset(1);
+	disk_fail(DISK_FSYNC, 1, EIO);
+	assert_int_equal(config_names_save(&config), -1);
+	assert_int_equal(config_names_save(&config), 0);
+	assert_true(disk_has_synced(directory));
+}
+
 static void test_reload_and_boot_need_no_dns(void **state)
 {
 	static struct config again;
@@ -195,6 +208,7 @@ int main(void)
 		TEST(test_names),
 		TEST(test_names_that_cannot_serve),
 		TEST(test_starts_without_dns),
+		TEST(test_saved_names_are_synced),
 		TEST(test_reload_and_boot_need_no_dns),
 		TEST(test_init_keeps_names),
 		TEST(test_semicolon),
