@@ -78,6 +78,7 @@ void mend_note_config(struct mend *mend, const struct record *record)
 static int note_other(struct mend *mend, const struct record *record)
 {
 	const struct wal_checkpoint *checkpoint = record->value;
+	const struct wal_recovery *recovery = record->value;
 
 	if ((record->type == WAL_SESSION || record->type == WAL_CHECKPOINT) && record->incarnation)
 		mend->first = (struct wal_first){ record->incarnation, record->kind,
@@ -96,7 +97,10 @@ static int note_other(struct mend *mend, const struct record *record)
 	case WAL_RECOVERY:
 		if (record->length != sizeof(mend->recovery))
 			break;
-		memcpy(&mend->recovery, record->value, record->length);
+		/* An earlier one must not pass for the last, if that is lost. */
+		if (!memcmp(recovery->cluster, mend->source.log->identity.cluster,
+			    PAXOS_CLUSTER_SIZE))
+			mend->recovery = *recovery;
 		return 0;
 	case PAXOS_NL_RECORD_TRIM:
 		mend_leap(mend, record->slot, record->value, record->length);

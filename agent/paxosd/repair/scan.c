@@ -347,25 +347,40 @@ static void find_limit(struct scan *scan)
 		scan->torn = begin;
 }
 
-/* A log changes its cluster only with a recovery. */
+static const struct wal_record *first_record(const struct scan *scan)
+{
+	return record_at(scan, WAL_BLOCK + sizeof(struct wal_batch), scan->segment.size);
+}
+
+/* The recovery that ends the cluster of the segments before this one, or NULL. */
+static const struct wal_recovery *recovery_here(const struct scan *scan)
+{
+	const struct wal_record *first = first_record(scan);
+	const struct wal_recovery *recovery;
+
+	if (!scan->header.sequence || !first || first->type != WAL_RECOVERY ||
+	    le32toh(first->length) != sizeof(*recovery))
+		return NULL;
+	recovery = (const void *)(first + 1);
+	return memcmp(recovery->former, scan->header.cluster, PAXOS_CLUSTER_SIZE) ? NULL : recovery;
+}
+
+/* A log changes its cluster only with a recovery. If that record is lost, the chain shows it. */
 static bool changes_cluster(const struct scan *scan, const struct wal_segment *header)
 {
-	const struct wal_record *first;
-
 	if (!scan->header.sequence ||
 	    !memcmp(scan->header.cluster, header->cluster, PAXOS_CLUSTER_SIZE))
 		return false;
-	first = record_at(scan, WAL_BLOCK + sizeof(struct wal_batch), scan->segment.size);
-	return !first || first->type != WAL_RECOVERY ||
-	       le32toh(first->length) != sizeof(struct wal_recovery) ||
-	       memcmp(((const struct wal_recovery *)(first + 1))->former, scan->header.cluster,
-		      PAXOS_CLUSTER_SIZE);
+	if (first_record(scan))
+		return !recovery_here(scan);
+	return !scan->chained || le32toh(header->previous_crc) != scan->crc;
 }
 
 static enum scan_event enter(struct scan *scan)
 {
 	struct segment *segment = &scan->segment;
 	const uint64_t before = scan->at;
+	const struct wal_recovery *recovery;
 	const struct wal_segment *header;
 	bool intact, continues;
 
@@ -375,6 +390,9 @@ static enum scan_event enter(struct scan *scan)
 	intact = segment->size >= WAL_BLOCK && segment_has_header(header);
 	if (!intact) {
 		find_seed(scan);
+		recovery = recovery_here(scan);
+		if (recovery)
+			memcpy(scan->header.cluster, recovery->cluster, PAXOS_CLUSTER_SIZE);
 	} else if (segment_check(&scan->wal, segment)) {
 		if (scan->wal.foreign)
 			return SCAN_FAILED;

@@ -52,7 +52,8 @@ struct scan_source {
  * @lost: nothing intact has come since the last hole
  * @unclosed: no trailer has
  * @lsn, @crc: what the next batch must continue; @crc only if @chained
- * @header: the last intact one; its sequence is 0 if there was none
+ * @header: the last intact one, with the cluster of any recovery since; its sequence is 0
+ *	if there was none
  * @faults: how many damaged places there were; the last is in @faulty
  * @read: bytes so far
  * @trimmed: it failed because the segment was trimmed meanwhile

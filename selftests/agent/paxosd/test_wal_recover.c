@@ -11,6 +11,7 @@
 #include <unistd.h>
 #include "disk.h"
 #include "records.h"
+#include "repair/mend.h"
 
 #define BEFORE	12	/* records of the former cluster */
 #define AFTER	3	/* that the recovery brings */
@@ -189,6 +190,63 @@ static void test_after_a_batch(void **state)
 	close_fixture(&fixture);
 }
 
+/* Recover a log twice, and overwrite @length bytes of the second recovery's segment. */
+static void damage_recovery(struct fixture *fixture, uint64_t offset, size_t length)
+{
+	static const uint8_t zeros[2 * WAL_BLOCK];
+	char name[WAL_NAME_SIZE];
+	uint8_t times;
+	int fd;
+
+	disk_reset(1);
+	open_fixture(fixture);
+	sample(fixture, 0);
+	for (times = 0; times <= 2; times++) {
+		begin(fixture, times);
+		must(fixture, wal_open(&fixture->wal));
+		must(fixture, wal_confirm(&fixture->wal, 0));
+		wal_segment_name(name, fixture->wal.end.sequence);
+		must(fixture, times < 2 ? recover(fixture, times, times + 1) :
+					  wal_session(&fixture->wal, 78, 9));
+		wal_close(&fixture->wal);
+	}
+	fd = openat(fixture->directory, name, O_WRONLY);
+	assert_int_equal(pwrite(fd, zeros, length, offset), length);
+	close(fd);
+}
+
+/* Returns what mend_survey() does; @time: that of the recovery which the repair keeps. */
+static int survey_damaged(uint64_t offset, size_t length, uint64_t *time)
+{
+	const struct mend_limits limits = { .slots = 1024, .bytes = 1 << 20 };
+	struct fixture fixture;
+	struct mend *mend;
+	int result;
+
+	damage_recovery(&fixture, offset, length);
+	mend = mend_new(&(struct scan_source){ .log = &fixture.wal }, &limits);
+	result = mend_survey(mend);
+	assert_true(result || mend->survey.scan.faults);
+	*time = le64toh(mend->recovery.time);
+	mend_free(mend);
+	close_fixture(&fixture);
+	return result;
+}
+
+/* Either the header or the record shows that the earlier segments belong to this log. */
+static void test_damaged_recovery_is_repaired(void **state)
+{
+	uint64_t time;
+
+	(void)state;
+	assert_int_equal(survey_damaged(0, WAL_BLOCK, &time), 0);
+	assert_int_equal(time, 1002);
+	assert_int_equal(survey_damaged(WAL_BLOCK, WAL_BLOCK, &time), 0);
+	/* With the first one, `paxosctl recover` would believe that it has run already. */
+	assert_int_equal(time, 0);
+	assert_int_equal(survey_damaged(0, 2 * WAL_BLOCK, &time), -1);
+}
+
 /* The log after @cut: what it was, or what it should be. */
 static bool is_recovered(struct fixture *fixture)
 {
@@ -289,6 +347,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_becomes_another),
 		cmocka_unit_test(test_after_a_batch),
+		cmocka_unit_test(test_damaged_recovery_is_repaired),
 		cmocka_unit_test(test_cut_anywhere),
 		cmocka_unit_test(test_no_recovery_no_change),
 	};
