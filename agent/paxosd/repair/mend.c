@@ -189,7 +189,7 @@ int mend_survey(struct mend *mend)
 	mend->mapped = scan->first - 1;
 	if (walk(mend))
 		return -1;
-	if (!index && mend->floor < scan->first)
+	if (!index && !scan->strangers && mend->floor < scan->first)
 		scan_fault(scan, scan->first - 1, 0, "the file is missing");
 	if (mend->map && mend->base.slot)
 		wal_index_follows(mend->map, &mend->base);

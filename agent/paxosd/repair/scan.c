@@ -43,24 +43,6 @@ static int scan_find_span(struct scan *scan)
 			 wal_segment_name(last, scan->last));
 }
 
-int scan_open(struct scan *scan, const struct scan_source *source, uint64_t from)
-{
-	const struct wal *log = source->log;
-
-	memset(scan, 0, sizeof(*scan));
-	scan->source = *source;
-	wal_init(&scan->wal, &log->identity, log->path, log->directory);
-	if (source->index)
-		wal_index_span(source->index, &scan->first, &scan->last, &scan->end);
-	else if (scan_find_span(scan))
-		return -1;
-	scan->first = MAX(scan->first, from);
-	scan->segment.sequence = scan->first;
-	scan->lost = scan->first > 1;
-	scan->chained = !scan->lost;
-	return 0;
-}
-
 void scan_close(struct scan *scan)
 {
 	segment_unload(&scan->segment);
@@ -287,25 +269,33 @@ static void find_seed(struct scan *scan)
 		segment->size = MIN(segment->size, WAL_BLOCK);
 }
 
-/* Where the next segment says that this one ends, or 0. */
-static uint64_t end_by_next(const struct scan *scan)
+/* Returns whether segment @sequence has an intact header of its own. */
+static bool read_header(const struct scan *scan, uint64_t sequence, struct wal_segment *header)
 {
-	const uint64_t sequence = scan->segment.sequence + 1;
 	_Alignas(WAL_BLOCK) uint8_t block[WAL_BLOCK];
-	const struct wal_segment *header = (const void *)block;
 	char name[WAL_NAME_SIZE];
 	ssize_t n;
 	int fd;
 
 	fd = segment_open(scan->wal.directory, wal_segment_name(name, sequence));
 	if (fd < 0)
-		return 0;
+		return false;
 	n = pread(fd, block, sizeof(block), 0);
 	close(fd);
-	if (n != sizeof(block) || !segment_has_header(header) ||
-	    le64toh(header->sequence) != sequence)
+	if (n != sizeof(block))
+		return false;
+	memcpy(header, block, sizeof(*header));
+	return segment_has_header(header) && le64toh(header->sequence) == sequence;
+}
+
+/* Where the next segment says that this one ends, or 0. */
+static uint64_t end_by_next(const struct scan *scan)
+{
+	struct wal_segment header;
+
+	if (!read_header(scan, scan->segment.sequence + 1, &header))
 		return 0;
-	return MIN(le64toh(header->previous_end), WAL_SEGMENT_MAX);
+	return MIN(le64toh(header.previous_end), WAL_SEGMENT_MAX);
 }
 
 /* The end of the last batch that has left a trace; @begin: its offset. */
@@ -374,6 +364,58 @@ static bool changes_cluster(const struct scan *scan, const struct wal_segment *h
 	if (first_record(scan))
 		return !recovery_here(scan);
 	return !scan->chained || le32toh(header->previous_crc) != scan->crc;
+}
+
+/*
+ * If a recovery is lost together with its segment's header, nothing shows that the earlier
+ * segments, which have another cluster, belong to this log. Then they count as lost.
+ */
+static int skip_strangers(struct scan *scan)
+{
+	struct segment *segment = &scan->segment;
+	struct wal_segment header;
+	uint64_t ours, gap;
+
+	for (ours = scan->first; ours <= scan->last; ours++) {
+		if (!read_header(scan, ours, &header))
+			continue;
+		if (!memcmp(header.cluster, scan->wal.identity.cluster, PAXOS_CLUSTER_SIZE))
+			break;
+		scan->header = header;
+	}
+	gap = le64toh(scan->header.sequence) + 1;
+	scan->strangers = scan->header.sequence && gap < ours && ours <= scan->last;
+	for (segment->sequence = gap; scan->strangers && segment->sequence <= ours;
+	     segment->sequence++) {
+		if (load(scan, 0))
+			return -1;
+		find_seed(scan);
+		scan->strangers = !recovery_here(scan);
+	}
+	if (scan->strangers)
+		scan->first = gap;
+	memset(&scan->header, 0, sizeof(scan->header));
+	return 0;
+}
+
+int scan_open(struct scan *scan, const struct scan_source *source, uint64_t from)
+{
+	const struct wal *log = source->log;
+
+	memset(scan, 0, sizeof(*scan));
+	scan->source = *source;
+	wal_init(&scan->wal, &log->identity, log->path, log->directory);
+	if (source->index)
+		wal_index_span(source->index, &scan->first, &scan->last, &scan->end);
+	else if (scan_find_span(scan))
+		return -1;
+	if (skip_strangers(scan))
+		return -1;
+	scan->first = MAX(scan->first, from);
+	scan->segment.sequence = scan->first;
+	scan->lost = scan->first > 1;
+	scan->chained = !scan->lost;
+	return 0;
 }
 
 static enum scan_event enter(struct scan *scan)

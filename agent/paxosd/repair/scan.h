@@ -40,6 +40,7 @@ struct scan_source {
  * struct scan - a walk over the log
  * @wal: for errors; &wal.failed: another attempt may succeed
  * @first, @last: the segments to read; the last one goes at least up to @end
+ * @strangers: those before @first are left out, because they have another cluster
  * @segment: the one that is being read; its size is that of the part in memory
  * @entered: it was loaded
  * @missing: its file is
@@ -65,6 +66,7 @@ struct scan {
 	uint64_t first;
 	uint64_t last;
 	uint64_t end;
+	bool strangers;
 	struct segment segment;
 	bool entered;
 	bool missing;

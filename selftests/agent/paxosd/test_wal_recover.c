@@ -215,22 +215,25 @@ static void damage_recovery(struct fixture *fixture, uint64_t offset, size_t len
 	close(fd);
 }
 
-/* Returns what mend_survey() does; @time: that of the recovery which the repair keeps. */
-static int survey_damaged(uint64_t offset, size_t length, uint64_t *time)
+/* Returns whether the first cluster's segments count. @time: of the recovery that is kept. */
+static bool survey_damaged(uint64_t offset, size_t length, uint64_t *time)
 {
 	const struct mend_limits limits = { .slots = 1024, .bytes = 1 << 20 };
 	struct fixture fixture;
 	struct mend *mend;
-	int result;
+	bool counted;
 
 	damage_recovery(&fixture, offset, length);
 	mend = mend_new(&(struct scan_source){ .log = &fixture.wal }, &limits);
-	result = mend_survey(mend);
-	assert_true(result || mend->survey.scan.faults);
+	assert_int_equal(mend_survey(mend), 0);
+	assert_true(mend->survey.scan.faults);
+	counted = mend->survey.scan.first == 1;
+	/* Whatever is left out counts as lost. */
+	assert_true(counted || mend_wanted(mend) == 1);
 	*time = le64toh(mend->recovery.time);
 	mend_free(mend);
 	close_fixture(&fixture);
-	return result;
+	return counted;
 }
 
 /* Either the header or the record shows that the earlier segments belong to this log. */
@@ -239,12 +242,12 @@ static void test_damaged_recovery_is_repaired(void **state)
 	uint64_t time;
 
 	(void)state;
-	assert_int_equal(survey_damaged(0, WAL_BLOCK, &time), 0);
+	assert_true(survey_damaged(0, WAL_BLOCK, &time));
 	assert_int_equal(time, 1002);
-	assert_int_equal(survey_damaged(WAL_BLOCK, WAL_BLOCK, &time), 0);
+	assert_true(survey_damaged(WAL_BLOCK, WAL_BLOCK, &time));
 	/* With the first one, `paxosctl recover` would believe that it has run already. */
 	assert_int_equal(time, 0);
-	assert_int_equal(survey_damaged(0, 2 * WAL_BLOCK, &time), -1);
+	assert_false(survey_damaged(0, 2 * WAL_BLOCK, &time));
 }
 
 /* The log after @cut: what it was, or what it should be. */
