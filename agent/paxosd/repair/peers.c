@@ -3,13 +3,16 @@
 #include <string.h>
 #include "agent.h"
 #include "common/wrong.h"
+#include "keys.h"
 #include "members.h"
 #include "recovery/configuration.h"
 #include "repair/peers.h"
+#include "route.h"
 
 #define PATIENCE_MS	10000
 #define CONNECT_MS	2000
 #define NEAR_SLOTS	1024	/* cheaper to receive than a new connection */
+#define BEATS_MAX	4096	/* read in one round */
 
 static uint64_t bit(unsigned int id)
 {
@@ -81,10 +84,11 @@ static bool greet_at(struct peers *peers, uint8_t id, const union address *addre
 /* The file may know of a member that the intact records do not, or the other way round. */
 static bool greet(struct peers *peers, uint8_t id)
 {
-	const union address *logged = &peers->logged[id];
+	const union address *logged = &peers->logged[id], *heard = &peers->heard[id];
 
 	return (peers->placed & bit(id) && greet_at(peers, id, NULL)) ||
-	       (peers->members & bit(id) && logged->any.sa_family && greet_at(peers, id, logged));
+	       (peers->members & bit(id) && logged->any.sa_family && greet_at(peers, id, logged)) ||
+	       (peers->named & bit(id) && heard->any.sa_family && greet_at(peers, id, heard));
 }
 
 static enum end ask(struct log_client *client, uint8_t type, uint64_t slot, struct frame *answer)
@@ -165,19 +169,48 @@ int peers_fetch(struct peers *peers, struct mend *mend)
 	return 0;
 }
 
+/*
+ * The lost end may have added a member, or moved one. A recorded heartbeat does no harm:
+ * the member must still answer over TCP.
+ */
+static void listen_for_members(struct peers *peers)
+{
+	const struct agent *agent = peers->client.agent;
+	struct heartbeat_filter filter = {
+		.group = agent->config.group,
+		.self = agent->config.self,
+		.members = ~0ULL,
+	};
+	struct heartbeat heartbeat;
+	union address from;
+	int i, reason = 0;
+
+	keys_filter(&agent->config, &filter);
+	for (i = 0; i < BEATS_MAX && reason >= 0; i++) {
+		reason = route_receive(agent->heart_socket, &filter, &heartbeat, &from);
+		if (reason == HEARTBEAT_FINE || reason == HEARTBEAT_PLAIN)
+			peers->heard[heartbeat.from] = from;
+	}
+}
+
 const char *peers_bound(struct peers *peers, struct wal_reach *reach)
 {
 	struct bound *bound = &peers->bound;
 	struct frame frame;
 	unsigned int id;
 
+	/* Otherwise the heart thread reads that socket. */
+	if (peers->client.agent->repair.mute)
+		listen_for_members(peers);
 	bound->answered = 0;
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
 		if (!greet(peers, id))
 			continue;
 		if (!ask(&peers->client, FRAME_HOW_FAR, 1, &frame) &&
-		    !frame_get_reach(&frame, &bound->answers[id]))
+		    !frame_get_reach(&frame, &bound->answers[id])) {
 			bound->answered |= bit(id);
+			peers->named |= bound->answers[id].members;
+		}
 		connection_close(&peers->client);
 	}
 	return bound_by_members(bound, peers->client.party.self, reach);

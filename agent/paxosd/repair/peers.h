@@ -13,6 +13,8 @@
  * @members: as far as they are known, by 1 << (id - 1)
  * @placed: those of them that the kernel knows
  * @logged: by id: its agent, according to the log; family 0: not known
+ * @named: the members according to those that have answered
+ * @heard: by id: where its heartbeats come from; family 0: none came
  * @start: the member to ask first
  * @answered: the members that have said in the last round that they lack the slot
  * @trimmed: the earliest base of those that have trimmed it; slot 0: none has
@@ -24,6 +26,8 @@ struct peers {
 	uint64_t members;
 	uint64_t placed;
 	union address logged[PAXOS_NL_MEMBERS_MAX + 1];
+	uint64_t named;
+	union address heard[PAXOS_NL_MEMBERS_MAX + 1];
 	unsigned int start;
 	uint64_t answered;
 	struct wal_base trimmed;

@@ -36,6 +36,8 @@ $(B)/selftests/agent/paxosd/test_snapshot_thread: AGENT_WRAPS += quiet_wait netl
 $(B)/selftests/agent/paxosd/test_snapshot_fetch: AGENT_WRAPS += connection_send \
 	connection_receive
 $(B)/selftests/agent/paxosd/test_scrub: AGENT_WRAPS += poll netlink_open group_get
+$(B)/selftests/agent/paxosd/test_peers: AGENT_WRAPS += netlink_open route_receive \
+	connection_open connection_greet connection_send connection_receive
 $(B)/selftests/agent/paxosd/test_log_server: AGENT_WRAPS += send agent_now
 $(B)/selftests/agent/paxosd/test_log_space: AGENT_WRAPS += group_checkpoint group_space fstatvfs \
 	netlink_port agent_now
