@@ -4,7 +4,6 @@
  * down after a power cut or have dropped a dead host. So the agent keeps the last answers
  * in its state directory, as lines of "NAME ADDRESS".
  */
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -34,16 +33,6 @@ static bool names_recall(const struct config *config, const char *name,
 	return found;
 }
 
-static int names_sync(const char *path)
-{
-	const int fd = open(path, O_RDONLY | O_CLOEXEC);
-	const int result = fd < 0 ? -1 : fsync(fd);
-
-	if (fd >= 0)
-		close(fd);
-	return result ?: whole_file_settle(path);
-}
-
 int config_names_save(const struct config *config)
 {
 	char text[PAXOS_NL_MEMBERS_MAX * LINE_SIZE], name[ADDRESS_NAME_SIZE];
@@ -69,7 +58,7 @@ int config_names_save(const struct config *config)
 	if (changed && whole_file_write(path, text, length))
 		return -1;
 	/* An earlier process may have written it, and got no further. */
-	return names_sync(path);
+	return whole_file_sync(path);
 }
 
 static int names_resolve_one(struct parser *parser, unsigned int i, int family)

@@ -49,3 +49,14 @@ int whole_file_settle(const char *path)
 	errno = error;
 	return error ? -1 : 0;
 }
+
+int whole_file_sync(const char *path)
+{
+	/* A FIFO must not block this. */
+	const int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const int result = fd < 0 ? -1 : fsync(fd);
+
+	if (fd >= 0)
+		close(fd);
+	return result ?: whole_file_settle(path);
+}

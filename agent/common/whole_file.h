@@ -14,5 +14,7 @@ int whole_file_write(const char *path, const char *text, size_t size);
  * then a loss of power may undo it. 0, or -1 with errno.
  */
 int whole_file_settle(const char *path);
+/* The same, after syncing the file itself. */
+int whole_file_sync(const char *path);
 
 #endif

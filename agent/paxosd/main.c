@@ -11,6 +11,7 @@
 #include "common/config_lines.h"
 #include "common/daemon.h"
 #include "common/say.h"
+#include "common/whole_file.h"
 #include "first_config.h"
 #include "kernel/grants.h"
 #include "kernel/group.h"
@@ -581,6 +582,9 @@ int main(int argc, char **argv)
 			       EXIT_FAILURE : EXIT_REFUSES;
 	if (!strcmp(verb, "verify"))
 		return lock_log(&agent, path) ? EXIT_FAILURE : verify(&agent);
+	/* An interrupted init may have left the only copy of the key in the cache. */
+	if (!strcmp(verb, "init") && whole_file_sync(path) && errno == EIO)
+		say_warning("%s: cannot sync: %s", path, strerror(errno));
 	if (!strcmp(verb, "init") || !strcmp(verb, "join"))
 		result = run_init(&agent, strcmp(verb, "join") ? INIT_FOUNDS : INIT_JOINS);
 	else if (!strcmp(verb, "--check"))
