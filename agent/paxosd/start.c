@@ -11,6 +11,7 @@
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <sodium.h>
 #include <string.h>
 #include <time.h>
@@ -25,6 +26,9 @@
 #include "wal/log_room.h"
 #include "wal/log_space.h"
 #include "wal/summary.h"
+
+#define ROAM_NS		5000000000ULL	/* the kernel takes three seconds: kmod/net/home.c */
+#define ROAM_LOOK_MS	100
 
 /* The kernel cannot listen at the address of Self. It may come later. */
 static int tell_elsewhere(const struct agent *agent)
@@ -62,6 +66,22 @@ static int check_generation(struct agent *agent)
 	return agent_refuse(agent);
 }
 
+/* If the host has just lost the address of its group, the kernel is about to move. */
+static void await_roaming(struct agent *agent)
+{
+	const struct config *config = &agent->config;
+	const uint64_t end = agent_now() + ROAM_NS;
+	const struct group_member *self;
+	struct group_state state;
+
+	while (agent_now() < end && !group_get(&agent->attached, config->group, &state)) {
+		self = members_find(&state, config->self);
+		if (!self || !self->address.any.sa_family || address_here(&self->address))
+			return;
+		poll(NULL, 0, ROAM_LOOK_MS);
+	}
+}
+
 static int add_group(struct agent *agent)
 {
 	struct netlink *netlink = &agent->attached;
@@ -81,6 +101,7 @@ static int add_group(struct agent *agent)
 			  netlink->error);
 		return result == -EOPNOTSUPP ? agent_refuse(agent) : -1;
 	}
+	await_roaming(agent);
 	result = group_compare(netlink, agent->contacts ? &agent->filed : config, difference,
 			       sizeof(difference));
 	if (result < 0)

@@ -116,6 +116,14 @@ over_IPv6_too() {
 	same_logs 1 2 3
 }
 
+an_agent_may_start_with_the_new_file_before_its_kernel_has_moved() {
+	cluster kill --agent 2
+	sed -i 's/fd77::2]/fd77::22]/' "$PAXOS_RUN/2.conf"
+	renumber 2 fd77::22/64 nodad
+	cluster start 2
+	until_true hears_agent 1 2
+}
+
 run_tests \
 	a_host_that_gets_another_address_is_back_by_itself \
 	the_leader_may_move_too \
@@ -124,4 +132,5 @@ run_tests \
 	a_host_without_any_address_says_so \
 	recorded_datagrams_move_nobody \
 	corrected_files_are_enough \
-	over_IPv6_too
+	over_IPv6_too \
+	an_agent_may_start_with_the_new_file_before_its_kernel_has_moved
