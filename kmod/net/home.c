@@ -189,6 +189,9 @@ static int home_find(struct paxos_group *group, struct paxos_endpoint *self)
 		if (other && id != group->core.settings.self)
 			err = home_route(group, other, self);
 	}
+	/* A group's only member has no other address to go by. */
+	if (err)
+		err = home_route(group, &group->transport.first, self);
 	rcu_read_unlock();
 	return err;
 }

@@ -124,6 +124,14 @@ an_agent_may_start_with_the_new_file_before_its_kernel_has_moved() {
 	until_true hears_agent 1 2
 }
 
+the_only_member_moves_too() {
+	fresh_cluster 1
+	lead 1
+	renumber 1 10.77.0.11/24
+	until_true on 1 paxosctl member move 1 10.77.0.11:7400
+	at 1 10.77.0.11:7400
+}
+
 run_tests \
 	a_host_that_gets_another_address_is_back_by_itself \
 	the_leader_may_move_too \
@@ -133,4 +141,5 @@ run_tests \
 	recorded_datagrams_move_nobody \
 	corrected_files_are_enough \
 	over_IPv6_too \
-	an_agent_may_start_with_the_new_file_before_its_kernel_has_moved
+	an_agent_may_start_with_the_new_file_before_its_kernel_has_moved \
+	the_only_member_moves_too
