@@ -319,7 +319,7 @@ static int check_alone(struct agent *agent)
 
 	if (!error && state.state == PAXOS_NL_STATE_RESTORING && state.epoch &&
 	    state.voters == 1ULL << (config->self - 1)) {
-		contacts_listen(agent, false);
+		contacts_listen(agent, NULL);
 		error = group_get(&agent->attached, config->group, &state);
 	}
 	if (error)

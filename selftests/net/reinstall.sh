@@ -146,6 +146,12 @@ it_joins_again_with_its_unchanged_file() {
 	rolling_reboot 1 2 3
 }
 
+it_joins_again_although_the_others_have_moved() {
+	printf '\n[Member]\nId = %s\nAddress = %s\n' 2 10.77.0.22 3 10.77.0.33 >>"$(conf_of 1)"
+	reinstall 1
+	rolling_reboot 1
+}
+
 run_tests \
 	a_cluster_grows_from_one_host \
 	after_two_reinstalls_a_reboot_of_the_third_stops_nobody \
@@ -154,4 +160,5 @@ run_tests \
 	after_init_it_does_not_start_while_either_port_is_reachable \
 	if_it_started_while_cut_off_it_stops_when_it_is_reached \
 	it_remembers_that_after_a_reboot \
-	it_joins_again_with_its_unchanged_file
+	it_joins_again_with_its_unchanged_file \
+	it_joins_again_although_the_others_have_moved

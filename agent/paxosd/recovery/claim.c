@@ -167,7 +167,9 @@ static void ask_member(struct asking *asking, uint8_t id, const union address *p
 	}
 }
 
-static void ask_all(struct agent *agent, struct claim *claim, const char *waits)
+/* Ask the configured members. With @senders, from contacts_listen(), continue with those. */
+static void ask_all(struct agent *agent, struct claim *claim, const char *waits,
+		    const union address *senders)
 {
 	static uint8_t buffer[FRAME_ROOM + FRAME_SIZE_MAX];
 	const struct config *config = &agent->config;
@@ -184,13 +186,15 @@ static void ask_all(struct agent *agent, struct claim *claim, const char *waits)
 	};
 	unsigned int i;
 
-	*claim = (struct claim){ .reason = "the file lists no other member, and none is heard" };
 	/* Otherwise a file that was copied from another host would put that one out. */
 	if (members_here(config, asking.error, sizeof(asking.error)) != config->self) {
 		snprintf(claim->reason, sizeof(claim->reason), "%s", asking.error);
 		return;
 	}
-	for (i = 0; i < config->n_members && claim->verdict < CLAIM_REMOVED; i++)
+	for (i = 1; senders && i <= PAXOS_NL_MEMBERS_MAX && claim->verdict < CLAIM_REMOVED; i++)
+		if (senders[i].any.sa_family)
+			ask_member(&asking, i, &senders[i], false);
+	for (i = 0; !senders && i < config->n_members && claim->verdict < CLAIM_REMOVED; i++)
 		if (config->members[i].id != config->self)
 			ask_member(&asking, config->members[i].id, &config->members[i].heartbeat,
 				   false);
@@ -229,13 +233,15 @@ bool claim_await(struct agent *agent, struct claim *claim, const char *waits,
 	uint64_t since[CLAIM_GRANTED + 1] = { 0 }, tell = agent_now() + TAKEN_NS, now;
 
 	for (;;) {
-		ask_all(agent, claim, waits);
-		/* The members in the file may all have left. The present ones send heartbeats. */
+		*claim = (struct claim){ .reason = "the file lists no other member, and none is heard" };
+		ask_all(agent, claim, waits, NULL);
+		/* The members in the file may have left or moved. The present ones send heartbeats. */
 		if (claim->verdict <= CLAIM_STRANGER &&
 		    (patience != CLAIM_GLANCES || agent->contacts || agent->config.n_members == 1)) {
-			contacts_listen(agent, true);
-			if (agent->contacts)
-				ask_all(agent, claim, waits);
+			union address senders[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };
+
+			contacts_listen(agent, senders);
+			ask_all(agent, claim, waits, senders);
 		}
 		now = agent_now();
 		since[claim->verdict] = since[claim->verdict] ?: now;

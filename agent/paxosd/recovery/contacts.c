@@ -40,7 +40,7 @@ static void contact_add(struct agent *agent, uint8_t id, const union address *ke
 }
 
 /* A recording does no harm: its epoch has existed, and a contact must answer over TCP. */
-void contacts_listen(struct agent *agent, bool add)
+void contacts_listen(struct agent *agent, union address *senders)
 {
 	const struct config *config = &agent->config;
 	struct heartbeat_filter filter = {
@@ -66,8 +66,9 @@ void contacts_listen(struct agent *agent, bool add)
 		if ((reason != HEARTBEAT_FINE && reason != HEARTBEAT_PLAIN) || !heartbeat.epoch)
 			continue;
 		agent->epoch_heard = MAX(agent->epoch_heard, heartbeat.epoch);
-		if (!add)
+		if (!senders)
 			continue;
+		senders[heartbeat.from] = from;
 		address_set_port(&from, address_port(&from) - members_distance(config));
 		contact_add(agent, heartbeat.from, &from);
 		now = agent_now();

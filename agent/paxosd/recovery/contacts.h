@@ -11,17 +11,18 @@
  * the address of its kernel.
  */
 
-#include <stdbool.h>
+#include "common/address.h"
 
 #define CONTACTS_FILE "contacts"
 
 struct agent;
 
 /*
- * Wait a moment for heartbeats to this member, and raise agent->epoch_heard. @add: their
- * senders become contacts, and the wait ends soon after the first.
+ * Wait a moment for heartbeats to this member, and raise agent->epoch_heard.
+ * If @senders is set, it gets their source addresses, by id. Then senders that the file lacks
+ * become contacts, and the wait ends soon after the first.
  */
-void contacts_listen(struct agent *agent, bool add);
+void contacts_listen(struct agent *agent, union address *senders);
 /* Add the members in the log, if the configuration file lists none of the others. */
 void contacts_from_log(struct agent *agent);
 void contacts_load(struct agent *agent);
