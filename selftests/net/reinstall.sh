@@ -152,6 +152,19 @@ it_joins_again_although_the_others_have_moved() {
 	rolling_reboot 1
 }
 
+# Host 2 looks for the silent member 1 where its file says.
+the_former_address_of_a_member_is_free_for_another() {
+	power_off 1 2
+	start 2
+	until_true decides 2
+	at 2 10.77.0.1:7400
+	until_true shell 2 "umask 077; paxosd invite $CONF 10.77.0.1 >$work/invited"
+	grep -x 'Self = 4' "$work/invited"
+	paxosd --check "$work/invited"
+	shell 2 "paxosd invite $CONF 10.77.0.1" | grep -x 'Self = 4'
+	on 2 paxosctl member remove 4
+}
+
 run_tests \
 	a_cluster_grows_from_one_host \
 	after_two_reinstalls_a_reboot_of_the_third_stops_nobody \
@@ -161,4 +174,5 @@ run_tests \
 	if_it_started_while_cut_off_it_stops_when_it_is_reached \
 	it_remembers_that_after_a_reboot \
 	it_joins_again_with_its_unchanged_file \
-	it_joins_again_although_the_others_have_moved
+	it_joins_again_although_the_others_have_moved \
+	the_former_address_of_a_member_is_free_for_another

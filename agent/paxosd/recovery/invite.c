@@ -17,12 +17,14 @@
 #define CHANGE_MS	10000
 #define AGAIN_MS	50
 
-static uint8_t member_at(const struct group_state *state, const union address *address)
+static uint8_t member_at(const struct group_state *state, const union address *address,
+			 uint64_t elsewhere)
 {
 	unsigned int i;
 
 	for (i = 0; i < state->n_members; i++)
-		if (address_same(&state->members[i].address, address))
+		if (address_same(&state->members[i].address, address) &&
+		    !(elsewhere >> (state->members[i].id - 1) & 1))
 			return state->members[i].id;
 	return 0;
 }
@@ -60,7 +62,6 @@ static bool is_transient(const struct relay_answer *answer)
 	case 0:
 		return answer->status != RELAY_DECLINED;
 	case EAGAIN:
-	case EALREADY:
 	case EEXIST:
 	case EINPROGRESS:
 	case ENOLINK:
@@ -71,36 +72,42 @@ static bool is_transient(const struct relay_answer *answer)
 	}
 }
 
-/* Returns the id of the member at @address, which is added if need be; or 0. */
+/*
+ * Returns the id of the member at @address, which is added if need be; or 0.
+ * This host may lag, or have an address from an outdated file, so the leader must confirm it.
+ */
 static uint8_t add(struct netlink *netlink, const struct config *config,
 		   struct group_state *state, const union address *address)
 {
 	struct relay_request request = {
 		.command = RELAY_MEMBER,
-		.role = PAXOS_NL_ROLE_LEARNER,
 		.exclusive = true,
 		.timeout = htole32(CHANGE_MS),
 	};
 	struct relay_answer answer;
+	uint64_t end = 0, elsewhere = 0, bit;
 	uint32_t epoch = 0;
-	uint64_t end = 0;
 
 	relay_set_address(&request, address);
 	do {
-		if (member_at(state, address))
-			return member_at(state, address);
 		if (state->epoch != epoch)
 			end = agent_now() + CHANGE_MS * 1000000ULL;
 		epoch = state->epoch;
 		request.leader = state->leader;
-		request.member = free_id(state);
+		request.member = member_at(state, address, elsewhere) ?: free_id(state);
 		if (request.member > PAXOS_NL_MEMBERS_MAX) {
 			snprintf(answer.text, sizeof(answer.text), "it is full");
 			break;
 		}
+		bit = 1ULL << (request.member - 1);
+		/* A leader that ignores .exclusive must not demote a voter. */
+		request.role = state->voters & bit ? PAXOS_NL_ROLE_VOTER : PAXOS_NL_ROLE_LEARNER;
 		ask_leader(config, &request, &answer);
-		if (answer.status == RELAY_ANSWERED && answer.epoch)
+		if (answer.status == RELAY_ANSWERED &&
+		    (answer.epoch || le16toh(answer.error) == EALREADY))
 			return request.member;
+		if (le16toh(answer.error) == EEXIST)
+			elsewhere |= bit;
 		poll(NULL, 0, AGAIN_MS);
 	} while (is_transient(&answer) && agent_now() < end &&
 		 !group_get(netlink, config->group, state));
@@ -162,7 +169,8 @@ static int print_file(const struct config *config, const char *path,
 	result = config_load(&file, print_setting, &in_group);
 	config_unload(&file);
 	for (i = 0; i < state->n_members; i++)
-		if (state->members[i].id != id && state->members[i].address.any.sa_family)
+		if (state->members[i].id != id && state->members[i].address.any.sa_family &&
+		    !address_same(&state->members[i].address, address))
 			print_member(state->members[i].id, &state->members[i].address);
 	print_member(id, address);
 	puts("Role = invited");
