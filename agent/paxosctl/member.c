@@ -166,8 +166,8 @@ static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
 	struct change change = { 0 };
 	int error;
 
-	/* Another caller may have just added this id: do not move or demote that host. */
-	request.exclusive = address && doing == &learns;
+	/* The leader may know this id at another address: do not move or demote that host. */
+	request.exclusive = address && doing != &moved;
 	if (leader_ask(asking, request, &change)) {
 		error = kernel_failure(asking->kernel)->error;
 		if (error == EALREADY) {

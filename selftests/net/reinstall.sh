@@ -163,6 +163,7 @@ the_former_address_of_a_member_is_free_for_another() {
 	paxosd --check "$work/invited"
 	shell 2 "paxosd invite $CONF 10.77.0.1" | grep -x 'Self = 4'
 	on 2 paxosctl member remove 4
+	refused 1 'member 1 exists, with another address' on 2 paxosctl member add 1 10.77.0.1:7400
 }
 
 run_tests \
