@@ -147,8 +147,17 @@ it_joins_again_with_its_unchanged_file() {
 }
 
 it_joins_again_although_the_others_have_moved() {
+	need nft
 	printf '\n[Member]\nId = %s\nAddress = %s\n' 2 10.77.0.22 3 10.77.0.33 >>"$(conf_of 1)"
-	reinstall 1
+	lose_state 1
+	shell 1 "paxosd join --again $CONF"
+	# Roaming would not find a member that an early epoch of the log lacks.
+	block 7400,7401
+	tally 1 output 'ip daddr { 10.77.0.2, 10.77.0.3 } udp dport { 7400, 7401 }'
+	start 1
+	until_true tallied 1 -gt 0
+	unblock
+	until_true all_vote
 	rolling_reboot 1
 }
 

@@ -242,6 +242,8 @@ bool claim_await(struct agent *agent, struct claim *claim, const char *waits,
 
 			contacts_listen(agent, senders);
 			ask_all(agent, claim, waits, senders);
+			if (claim->verdict == CLAIM_GRANTED)
+				contacts_adopt(agent, senders);
 		}
 		now = agent_now();
 		since[claim->verdict] = since[claim->verdict] ?: now;

@@ -16,11 +16,14 @@
 /* Besides one interval. After this host was down, the others repeat ARP only once a second. */
 #define LISTEN_MS	1500
 #define NS_PER_MS	1000000ULL
-#define TEXT_SIZE	(PAXOS_NL_MEMBERS_MAX * (ADDRESS_NAME_SIZE + 4))
+#define TEXT_SIZE	(PAXOS_NL_MEMBERS_MAX * (2 * ADDRESS_NAME_SIZE + 4))
+
+/* By id: the address in the configuration file that a contact has replaced. */
+static union address outdated[PAXOS_NL_MEMBERS_MAX + 1];
 
 static void contact_add(struct agent *agent, uint8_t id, const union address *kernel)
 {
-	struct config_member contact = { .id = id, .role = PAXOS_NL_ROLE_LEARNER, .address = *kernel };
+	struct config_member contact = { .id = id, .role = PAXOS_NL_ROLE_LEARNER };
 	struct config *config = &agent->config;
 	unsigned int i, at = config->n_members;
 
@@ -33,10 +36,42 @@ static void contact_add(struct agent *agent, uint8_t id, const union address *ke
 			 member->address.any.sa_family != kernel->any.sa_family)
 			return;
 	}
+	if (at < config->n_members)
+		contact = config->members[at];
 	members_agent(config, id, kernel, &contact.heartbeat);
+	contact.address = *kernel;
 	config->members[at] = contact;
 	config->n_members += at == config->n_members;
 	agent->contacts |= 1ULL << (id - 1);
+}
+
+/* Member @id is at @kernel, whatever the file says. */
+static void contact_move(struct agent *agent, uint8_t id, const union address *kernel)
+{
+	const struct config_member *member = config_member(&agent->config, id);
+	const uint64_t bit = 1ULL << (id - 1);
+
+	if (member && !(agent->contacts & bit)) {
+		if (id == agent->config.self || address_same(&member->address, kernel))
+			return;
+		outdated[id] = member->address;
+		agent->contacts |= bit;
+	}
+	contact_add(agent, id, kernel);
+}
+
+void contacts_adopt(struct agent *agent, const union address *senders)
+{
+	union address kernel;
+	uint8_t id;
+
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
+		kernel = senders[id];
+		if (!kernel.any.sa_family)
+			continue;
+		address_set_port(&kernel, address_port(&kernel) - members_distance(&agent->config));
+		contact_move(agent, id, &kernel);
+	}
 }
 
 /* A recording does no harm: its epoch has existed, and a contact must answer over TCP. */
@@ -51,7 +86,7 @@ void contacts_listen(struct agent *agent, union address *senders)
 	struct pollfd event = { .fd = agent->heart_socket, .events = POLLIN };
 	uint64_t end = agent_now() + (LISTEN_MS + config->interval) * NS_PER_MS, now;
 	struct heartbeat heartbeat;
-	union address from;
+	union address from, kernel;
 	int reason;
 
 	if (event.fd < 0)
@@ -68,9 +103,11 @@ void contacts_listen(struct agent *agent, union address *senders)
 		agent->epoch_heard = MAX(agent->epoch_heard, heartbeat.epoch);
 		if (!senders)
 			continue;
-		senders[heartbeat.from] = from;
-		address_set_port(&from, address_port(&from) - members_distance(config));
-		contact_add(agent, heartbeat.from, &from);
+		kernel = from;
+		address_set_port(&kernel, address_port(&from) - members_distance(config));
+		contact_add(agent, heartbeat.from, &kernel);
+		if (config->roaming != PAXOS_NL_ROAMING_NO || agent->contacts >> (heartbeat.from - 1) & 1)
+			senders[heartbeat.from] = from;
 		now = agent_now();
 		end = MIN(end, now + 2 * NS_PER_MS * config->interval);
 	}
@@ -115,14 +152,22 @@ void contacts_from_log(struct agent *agent)
 void contacts_load(struct agent *agent)
 {
 	char text[TEXT_SIZE] = "", *rest = text, *line;
-	union address kernel;
+	const struct config_member *member;
+	union address kernel, former;
 	unsigned long id;
 
 	if (state_read(&agent->state, CONTACTS_FILE, text, sizeof(text) - 1) < 0)
 		return;
 	while ((line = strsep(&rest, "\n"))) {
-		id = strtoul(line, &line, 10);
-		if (id && id <= PAXOS_NL_MEMBERS_MAX && *line && !address_parse(&kernel, line + 1))
+		id = strtoul(strsep(&line, " "), NULL, 10);
+		if (!id || id > PAXOS_NL_MEMBERS_MAX || !line ||
+		    address_parse(&kernel, strsep(&line, " ")))
+			continue;
+		member = config_member(&agent->config, id);
+		if (member && line && !address_parse(&former, line) &&
+		    address_same(&member->address, &former))
+			contact_move(agent, id, &kernel);
+		else
 			contact_add(agent, id, &kernel);
 	}
 }
@@ -133,9 +178,14 @@ int contacts_save(const struct agent *agent)
 	char text[TEXT_SIZE] = "", name[ADDRESS_NAME_SIZE];
 	size_t length = 0;
 
-	for (; member < agent->config.members + agent->config.n_members; member++)
-		if (agent->contacts >> (member->id - 1) & 1)
-			length += sprintf(text + length, "%u %s\n", member->id,
-					  address_name(&member->address, name));
+	for (; member < agent->config.members + agent->config.n_members; member++) {
+		if (!(agent->contacts >> (member->id - 1) & 1))
+			continue;
+		length += sprintf(text + length, "%u %s", member->id,
+				  address_name(&member->address, name));
+		if (outdated[member->id].any.sa_family)
+			length += sprintf(text + length, " %s", address_name(&outdated[member->id], name));
+		text[length++] = '\n';
+	}
 	return length ? state_write(&agent->state, CONTACTS_FILE, text, length) : 0;
 }

@@ -3,12 +3,14 @@
 #define _PAXOSD_RECOVERY_CONTACTS_H
 
 /*
- * A contact is a member that the configuration file does not list. The first host of a
- * cluster has no other way to reach the hosts that joined later, once it needs a new
- * generation. Contacts are added to agent->config, so use these only before agent_run().
+ * A contact is a member that the configuration file does not list, or lists at an outdated
+ * address. The first host of a cluster has no other way to reach the hosts that joined later,
+ * once it needs a new generation.
+ * Contacts are added to agent->config, so use these only before agent_run().
  *
  * The file "contacts" keeps them until the log names the members. Each line has an id and
- * the address of its kernel.
+ * the address of its kernel. If an outdated address follows, the contact replaces it for as
+ * long as the configuration file has it.
  */
 
 #include "common/address.h"
@@ -23,6 +25,8 @@ struct agent;
  * become contacts, and the wait ends soon after the first.
  */
 void contacts_listen(struct agent *agent, union address *senders);
+/* Only @senders have answered: use their addresses instead of the file's. */
+void contacts_adopt(struct agent *agent, const union address *senders);
 /* Add the members in the log, if the configuration file lists none of the others. */
 void contacts_from_log(struct agent *agent);
 void contacts_load(struct agent *agent);
