@@ -177,7 +177,7 @@ static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
 		}
 		if (busy) {
 			*busy = error == EAGAIN || error == EINPROGRESS ||
-				error == EHOSTDOWN;
+				error == EHOSTDOWN || error == ENOTUNIQ;
 			if (*busy)
 				return EXIT_ERROR;
 		}
@@ -456,6 +456,11 @@ static int check_replace(const struct asking *asking,
 	return EXIT_FINE;
 }
 
+static bool is_down(const struct member_view *member)
+{
+	return member && member->up.known && !member->up.value;
+}
+
 /*
  * A host that got a new disk keeps its address, and the member that it was has to go
  * before it can be another one there. Nobody misses that member: it cannot vote.
@@ -463,7 +468,22 @@ static int check_replace(const struct asking *asking,
 static bool is_in_the_way(const struct member_view *was,
 			  const union address *address)
 {
-	return was && is_at(was, address) && was->up.known && !was->up.value;
+	return is_down(was) && is_at(was, address);
+}
+
+/*
+ * Is it @member that has @address? This host may know a silent one only from an outdated
+ * file. Some member must have that address, or a leader before 1.6 would move this one.
+ */
+static bool leader_has_at(const struct asking *asking, const struct member_view *member,
+			  const union address *address)
+{
+	struct relay_request request = member_request(member->id, member->role, address);
+	struct change change = { 0 };
+
+	request.exclusive = true;
+	return leader_ask(asking, request, &change) &&
+	       kernel_failure(asking->kernel)->error == EALREADY;
 }
 
 /*
@@ -475,7 +495,7 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 {
 	const struct member_view *was, *is;
 	struct group_view view;
-	bool first;
+	bool first, to_add;
 	int result;
 
 	if (old == new)
@@ -493,13 +513,22 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 	result = check_replace(asking, was, is, address) ?:
 		 fence_check_removal(asking, old);
 	first = is_in_the_way(was, address);
+	to_add = was && !is;
+	if (!result && to_add && !first && is_down(was)) {
+		result = change_member(asking, new, PAXOS_NL_ROLE_LEARNER, address, &learns, &to_add);
+		if (to_add) {
+			result = EXIT_FINE;
+			first = kernel_failure(asking->kernel)->error == ENOTUNIQ &&
+				leader_has_at(asking, was, address);
+		}
+	}
 	if (!result && first)
 		result = change_member(asking, old, PAXOS_NL_ROLE_NONE, NULL,
 				       &removed, NULL);
 	if (!result && first)
 		change_settle(asking, view.epoch.value + 1);
 	/* The kernel knows whether @old was removed or never existed. */
-	if (!result && was && !is)
+	if (!result && to_add)
 		result = change_member(asking, new, PAXOS_NL_ROLE_LEARNER,
 				       address, &learns, NULL);
 	if (!result && was && was->role == PAXOS_NL_ROLE_VOTER &&

@@ -175,6 +175,13 @@ the_former_address_of_a_member_is_free_for_another() {
 	refused 1 'member 1 exists, with another address' on 2 paxosctl member add 1 10.77.0.1:7400
 }
 
+# Nobody runs the new member, so only its promotion fails.
+a_member_is_replaced_at_an_address_that_the_file_lacks() {
+	at 2 10.77.0.1:7400
+	not on 2 paxosctl member replace --wait 1s 1 5 10.77.0.9:7400
+	on 2 paxosctl member list | grep -E '^ *5 +10.77.0.9:'
+}
+
 run_tests \
 	a_cluster_grows_from_one_host \
 	after_two_reinstalls_a_reboot_of_the_third_stops_nobody \
@@ -185,4 +192,5 @@ run_tests \
 	it_remembers_that_after_a_reboot \
 	it_joins_again_with_its_unchanged_file \
 	it_joins_again_although_the_others_have_moved \
-	the_former_address_of_a_member_is_free_for_another
+	the_former_address_of_a_member_is_free_for_another \
+	a_member_is_replaced_at_an_address_that_the_file_lacks
