@@ -153,6 +153,7 @@ void paxos_acceptor_flush(struct paxos_core *core);
 void paxos_witness_start(struct paxos_core *core);
 void paxos_witness_renew(struct paxos_core *core);
 void paxos_witness_tick(struct paxos_core *core);
+void paxos_witness_lags(struct paxos_core *core);
 void paxos_witness_doubt(struct paxos_core *core);
 void paxos_witness_recorded(struct paxos_core *core);
 u64 paxos_witness_durable(const struct paxos_core *core, u8 to);

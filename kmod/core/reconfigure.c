@@ -160,6 +160,7 @@ enum paxos_drop paxos_epoch_differs(struct paxos_core *core,
 				   core->commit, message->stamp);
 	} else if (message->commit > core->commit) {
 		core->commit_known = max(core->commit_known, message->commit);
+		paxos_witness_lags(core);
 		reconfigure_ask(core, message->from);
 	}
 	return PAXOS_DROP_EPOCH;

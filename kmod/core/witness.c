@@ -105,6 +105,20 @@ static void witness_blame(struct paxos_core *core, u8 id, bool lacks)
 	peer->suspect = 0;
 }
 
+/*
+ * Others are in a later epoch, in which a suspect may be a new generation. That would not
+ * answer a question from this one (rule 4), so its silence says nothing.
+ */
+void paxos_witness_lags(struct paxos_core *core)
+{
+	u64 rest;
+	u8 id;
+
+	paxos_for_each_member(id, rest, paxos_config_members(&core->config))
+		if (core->peers[id].suspect)
+			core->peers[id].suspect = core->now;
+}
+
 static void witness_ask(struct paxos_core *core)
 {
 	u64 others = paxos_config_members(&core->config) &

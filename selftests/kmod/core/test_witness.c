@@ -326,6 +326,40 @@ static void test_late_message(void **state)
 	cluster_free(c);
 }
 
+/* In an epoch that member 1 has yet to learn, the empty disk may be a new generation's. */
+static void test_lagging_witness(void **state)
+{
+	struct cluster *c = after_work();
+	struct paxos_core *core = core_of(c, 1);
+	const struct paxos_message later = {
+		.type = PAXOS_WITNESS,
+		.from = 2,
+		.to = 1,
+		.epoch = core->config.epoch + 1,
+		.commit = core->commit + 1,
+		.stamp = 1,
+		.witness.mine = core_of(c, 2)->settings.instance,
+	};
+	u32 i;
+
+	host_crash(c, 3);
+	drop(c, ANY, ANY, ANY);
+	c->wiped = true;
+	put_back(&c->hosts[3]->disk, 0);
+	start(c, 3);
+	advance(c, 100 * MS);
+	deliver(c, PAXOS_WITNESS, 3, 1);
+	for (i = 0; i < 5; i++) {
+		paxos_core_receive(core, &later, c->now);
+		advance(c, 2000 * MS);
+	}
+	assert_false(core->peers[3].lacks);
+	for (i = 0; i < 3; i++)
+		advance(c, 2000 * MS);
+	assert_true(core->peers[3].lacks);
+	cluster_free(c);
+}
+
 /* Member 3 starts, votes and writes beyond @lsn; member 2 is not asked. */
 static void vote_beyond(struct cluster *c, u64 lsn)
 {
@@ -487,6 +521,8 @@ int main(void)
 		     test_former_answer),
 		TEST("what a member said before is no sign of an older disk",
 		     test_late_message),
+		TEST("a witness that lacks an epoch blames nobody for silence",
+		     test_lagging_witness),
 		TEST("law 3: a late witness is compared with the lsn at the start",
 		     test_late_witness),
 		TEST("a late witness accuses no healthy member",
