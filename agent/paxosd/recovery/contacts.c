@@ -45,6 +45,25 @@ static void contact_add(struct agent *agent, uint8_t id, const union address *ke
 	agent->contacts |= 1ULL << (id - 1);
 }
 
+/*
+ * The host at @kernel has a new id, which the file lacks. A founder's file may be its first
+ * configuration, so only a host that joins forgets the former id.
+ */
+static void contact_rename(struct agent *agent, uint8_t id, const union address *kernel)
+{
+	struct config *config = &agent->config;
+	struct config_member *member = config->members;
+
+	if (config_member(config, id) ||
+	    (wal_found(agent->state.directory) && !state_joined(&agent->state)))
+		return;
+	for (; member < config->members + config->n_members; member++)
+		if (member->id != config->self && address_same(&member->address, kernel)) {
+			member->id = id;
+			agent->contacts |= 1ULL << (id - 1);
+		}
+}
+
 /* Member @id is at @kernel, whatever the file says. */
 static void contact_move(struct agent *agent, uint8_t id, const union address *kernel)
 {
@@ -71,6 +90,7 @@ void contacts_adopt(struct agent *agent, const union address *senders)
 			continue;
 		address_set_port(&kernel, address_port(&kernel) - members_distance(&agent->config));
 		contact_move(agent, id, &kernel);
+		contact_rename(agent, id, &kernel);
 	}
 }
 
@@ -169,6 +189,7 @@ void contacts_load(struct agent *agent)
 			contact_move(agent, id, &kernel);
 		else
 			contact_add(agent, id, &kernel);
+		contact_rename(agent, id, &kernel);
 	}
 }
 
