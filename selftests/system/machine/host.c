@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
+#include <stdio.h>
+#include "disk.h"
+#include "host.h"
+#include "image.h"
+#include "process.h"
+#include "tree.h"
+
+#define BOOT_TAKES	(3 * SECOND)
+#define EPOCH		(1800000000 * SECOND)
+
+struct host hosts[HOSTS_MAX + 1];
+
+void host_boot(struct host *host)
+{
+	struct host *caller = this_host;
+	char product[40];
+
+	host->boots++;
+	host->booted = world_now;
+	host->last_pid = 100;
+	tree_remove(host, "/sys");
+	snprintf(product, sizeof(product), "%036" PRIx64 "\n", host->product);
+	tree_write(host, "/sys/class/dmi/id/product_uuid", product);
+	host->image = image_take("kernel");
+	host->kernel = image_symbol(host->image, "kernel");
+	this_host = host;
+	host->kernel->boot();
+	this_host = caller;
+}
+
+void host_cut_power(struct host *host)
+{
+	if (!host->kernel)
+		return;
+	host->kernel = NULL;
+	host->sockets = NULL;
+	host->paused_until = 0;
+	host->fragmented = false;
+	alarm_cancel(&host->power);
+	while (host->tasks)
+		task_drop(host->tasks);
+	alarms_drop(host);
+	processes_drop(host);
+	disk_lose_power(host->disk);
+	image_release(host->image);
+	waiters_wake(&host->power_fails);
+}
+
+static void host_power_ends(struct alarm *alarm)
+{
+	host_cut_power(PARENT(alarm, struct host, power));
+}
+
+void host_die(void)
+{
+	this_host->paused_until = FOREVER;
+	this_host->power.ring = host_power_ends;
+	alarm_set(&this_host->power, world_now);
+	for (;;)
+		task_block(FOREVER);
+}
+
+void host_set_address(struct host *host, uint32_t address)
+{
+	host->address = address;
+	if (host->kernel)
+		host->kernel->routes_flush();
+}
+
+void host_module_loaded(const char *name)
+{
+	char path[64];
+
+	snprintf(path, sizeof(path), "/sys/module/%s", name);
+	tree_write(this_host, path, "");
+}
+
+uint64_t host_latency(const struct host *host)
+{
+	if (!host)
+		return 0;
+	return MICROSECOND + draw(one_in(host->stall_one_in) ? 20 * MILLISECOND : host->jitter + 1);
+}
+
+uint64_t host_monotonic(void)
+{
+	return world_now - this_host->booted + BOOT_TAKES;
+}
+
+uint64_t host_wall_clock(void)
+{
+	return EPOCH + world_now + this_host->clock_offset;
+}
+
+uint64_t host_deadline(uint64_t time)
+{
+	const uint64_t now = host_monotonic();
+
+	if (time >= INT64_MAX)
+		return FOREVER;
+	return time > now ? world_now + (time - now) : world_now;
+}

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _SYSTEM_HOST_H
+#define _SYSTEM_HOST_H
+
+#include "schedule.h"
+
+#define HOSTS_MAX	7
+#define HOST_RAM	(4ULL << 30)
+
+/* What kernel.so exports, as "kernel". */
+struct kernel {
+	void (*boot)(void);
+	struct socket_file *(*netlink_socket)(void);
+	/* An address has changed. */
+	void (*routes_flush)(void);
+};
+
+/**
+ * struct host - a machine with one processor, one network interface and one disk
+ * @number: from 1
+ * @address: IPv4, in network order
+ * @product: the firmware's id of this machine
+ * @boots: how often it has started
+ * @booted: when, as world_now
+ * @clock_offset: of its wall clock
+ * @jitter: the longest usual delay before a task runs
+ * @stall_one_in: how often that takes up to 20 ms instead; 0: never
+ * @allocation_one_in: how often a kernel allocation fails that may fail; 0: never
+ * @fragmented: the kernel has no contiguous memory above 16 KiB
+ * @paused_until: nothing runs on it before then
+ * @kernel: NULL while the power is off
+ * @sockets: those that are bound, of all families
+ */
+struct host {
+	unsigned int number;
+	uint32_t address;
+	uint64_t product;
+	unsigned int boots;
+	uint64_t booted;
+	int64_t clock_offset;
+	uint64_t jitter;
+	unsigned int stall_one_in, allocation_one_in;
+	bool fragmented;
+	uint64_t paused_until;
+	struct disk *disk;
+	const struct kernel *kernel;
+	struct image *image;
+	struct task *tasks;
+	struct process *processes;
+	struct socket_file *sockets;
+	int last_pid;
+	struct alarm power;
+	struct waiters power_fails;
+};
+
+extern struct host hosts[HOSTS_MAX + 1];
+
+void host_boot(struct host *host);
+/* Not from one of its own tasks. */
+void host_cut_power(struct host *host);
+/* From one of its own tasks. */
+__attribute__((noreturn)) void host_die(void);
+void host_set_address(struct host *host, uint32_t address);
+void host_module_loaded(const char *name);
+/* How long a task that is woken takes to run. */
+uint64_t host_latency(const struct host *host);
+
+/* The clocks of this_host, and the world's time at which its monotonic one shows @time. */
+uint64_t host_monotonic(void);
+uint64_t host_wall_clock(void);
+uint64_t host_deadline(uint64_t time);
+
+#endif

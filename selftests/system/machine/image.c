@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: GPL-2.0
+/* This copies the red zones between variables, too, so it is compiled without sanitizers. */
+
+#include <dlfcn.h>
+#include <err.h>
+#include <fcntl.h>
+#include <link.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/param.h>
+#include <sys/sendfile.h>
+#include <unistd.h>
+#include "image.h"
+#include "schedule.h"
+
+/* The variables are at @data: @initialized words as in @initial, then zeros up to @size. */
+struct image {
+	struct image *next;
+	const char *name;
+	void *handle;
+	long *data, *initial;
+	size_t initialized, size;
+	bool taken, used;
+};
+
+static struct image *images;
+
+/* The sanitizers check memcpy(), whoever calls it. Pages that are equal stay shared. */
+static void words_copy(volatile long *to, const long *from, size_t n)
+{
+	for (; n--; to++, from++)
+		if (*to != *from)
+			*to = *from;
+}
+
+static int image_find_data(struct dl_phdr_info *object, size_t size, void *context)
+{
+	struct image *image = context;
+	const ElfW(Phdr) *segment;
+	struct link_map *map;
+
+	if (dlinfo(image->handle, RTLD_DI_LINKMAP, &map) || map->l_addr != object->dlpi_addr)
+		return 0;
+	for (segment = object->dlpi_phdr; segment < object->dlpi_phdr + object->dlpi_phnum; segment++)
+		if (segment->p_type == PT_LOAD && segment->p_flags & PF_W) {
+			if (image->data)
+				errx(2, "%s.so has several writable segments", image->name);
+			image->data = (long *)(object->dlpi_addr + segment->p_vaddr);
+			image->initialized = (segment->p_filesz + sizeof(long) - 1) / sizeof(long);
+			image->size = (segment->p_memsz + sizeof(long) - 1) / sizeof(long);
+		}
+	return 1;
+}
+
+/* The loader knows a file by its inode, so each copy needs another. */
+static void image_load(const char *path, const char *name)
+{
+	struct image *image = calloc(1, sizeof(*image));
+	const int from = open(path, O_RDONLY), copy = memfd_create(name, 0);
+	char copy_path[64];
+	ssize_t n = -1;
+
+	while (from >= 0 && copy >= 0 && (n = sendfile(copy, from, NULL, 1 << 30)) > 0)
+		;
+	if (n)
+		err(2, "%s", path);
+	close(from);
+	snprintf(copy_path, sizeof(copy_path), "/proc/%d/fd/%d", getpid(), copy);
+	image->name = name;
+	image->handle = dlopen(copy_path, RTLD_NOW);
+	if (!image->handle)
+		errx(2, "%s: %s", path, dlerror());
+	dl_iterate_phdr(image_find_data, image);
+	image->initial = calloc(image->initialized, sizeof(long));
+	words_copy(image->initial, image->data, image->initialized);
+	image->next = images;
+	images = image;
+}
+
+void images_load(const char *directory, const char *name, unsigned int copies)
+{
+	char path[4200];
+
+	snprintf(path, sizeof(path), "%s/%s.so", directory, name);
+	while (copies--)
+		image_load(path, name);
+}
+
+static void image_reset(struct image *image)
+{
+	long *first = (long *)roundup((uintptr_t)(image->data + image->initialized), getpagesize());
+	const long *end = image->data + image->size;
+	volatile long *word;
+
+	words_copy(image->data, image->initial, image->initialized);
+	for (word = image->data + image->initialized; word < first; word++)
+		*word = 0;
+	/* This frees whole pages, which come back as zeros. Most of them are never used. */
+	if (first < end && madvise(first, (end - first) * sizeof(long), MADV_DONTNEED))
+		fail("cannot reset %s", image->name);
+}
+
+struct image *image_take(const char *name)
+{
+	struct image *image;
+	bool known = false;
+
+	for (image = images; image; image = image->next) {
+		if (strcmp(image->name, name))
+			continue;
+		known = true;
+		if (image->taken)
+			continue;
+		if (image->used)
+			image_reset(image);
+		image->taken = true;
+		image->used = true;
+		return image;
+	}
+	if (known)
+		fail("too many instances of %s are running", name);
+	return NULL;
+}
+
+void image_release(struct image *image)
+{
+	image->taken = false;
+}
+
+void *image_symbol(const struct image *image, const char *symbol)
+{
+	return dlsym(image->handle, symbol);
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What a program asks about its host, and the calls that have no effect on this machine. */
+
+#include <linux/capability.h>
+#include <net/if.h>
+#include <netdb.h>
+#include <stdarg.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <sys/sysinfo.h>
+#include <sys/utsname.h>
+#include "network.h"
+#include "process.h"
+
+#define RETURNS(name, result) LIBC(long, name, void) { return result; }
+
+RETURNS(geteuid, 0)
+RETURNS(getgrgid, 0)
+RETURNS(getgrnam, 0)
+RETURNS(getpriority, 0)
+RETURNS(getpwnam, 0)
+RETURNS(getpwuid, 0)
+RETURNS(isatty, 0)
+RETURNS(mlockall, 0)
+RETURNS(prctl, 0)
+RETURNS(pthread_detach, 0)
+RETURNS(pthread_mutex_destroy, 0)
+RETURNS(pthread_setname_np, 0)
+RETURNS(sd_watchdog_enabled, 0)
+RETURNS(sem_destroy, 0)
+RETURNS(setpriority, 0)
+RETURNS(setrlimit, 0)
+RETURNS(sodium_init, 0)
+RETURNS(openlog, 0)
+RETURNS(syslog, 0)
+RETURNS(closelog, 0)
+/* SCHED_FIFO: the administrator has chosen a policy, so paxosd leaves priorities alone. */
+RETURNS(sched_getscheduler, 1)
+
+LIBC(int, sysinfo, struct sysinfo *host)
+{
+	*host = (struct sysinfo){ .totalram = HOST_RAM, .freeram = HOST_RAM / 2, .mem_unit = 1 };
+	return 0;
+}
+
+LIBC(int, gethostname, char *name, size_t size)
+{
+	snprintf(name, size, "host%u", this_host->number);
+	return 0;
+}
+
+LIBC(int, uname, struct utsname *system)
+{
+	*system = (struct utsname){ .sysname = "Linux", .release = "6.12.0-simulated" };
+	return __wrap_gethostname(system->nodename, sizeof(system->nodename));
+}
+
+LIBC(long, syscall, long number, ...)
+{
+	struct __user_cap_data_struct *sets;
+	va_list args;
+
+	if (number == SYS_gettid)
+		return this_process->pid;
+	if (number == SYS_ioprio_get || number == SYS_ioprio_set)
+		return 0;
+	if (number != SYS_capget)
+		fail("system call %ld is not simulated", number);
+	va_start(args, number);
+	va_arg(args, void *);
+	sets = va_arg(args, void *);
+	va_end(args);
+	memset(sets, 0xff, _LINUX_CAPABILITY_U32S_3 * sizeof(*sets));
+	return 0;
+}
+
+LIBC(void, randombytes_buf, void *bytes, size_t size)
+{
+	draw_bytes(bytes, size);
+}
+
+LIBC(ssize_t, getrandom, void *bytes, size_t size, unsigned int flags)
+{
+	draw_bytes(bytes, size);
+	return size;
+}
+
+LIBC(unsigned int, if_nametoindex, const char *name)
+{
+	return strcmp(name, "eth0") ? 0 : NETWORK_IFINDEX;
+}
+
+LIBC(char *, if_indextoname, unsigned int index, char *name)
+{
+	return index == NETWORK_IFINDEX ? strcpy(name, "eth0") : NULL;
+}
+
+/* There is no DNS. */
+LIBC(int, getaddrinfo, const char *name, const char *service, const struct addrinfo *hints,
+     struct addrinfo **found)
+{
+	struct addrinfo numeric = *hints;
+
+	numeric.ai_flags = (numeric.ai_flags & ~AI_ADDRCONFIG) | AI_NUMERICHOST | AI_NUMERICSERV;
+	return getaddrinfo(name, service, &numeric, found);
+}
+
+LIBC(int, getnameinfo, const struct sockaddr *address, socklen_t size, char *host,
+     socklen_t host_size, char *service, socklen_t service_size, int flags)
+{
+	return getnameinfo(address, size, host, host_size, service, service_size,
+			   flags | NI_NUMERICHOST | NI_NUMERICSERV);
+}
+
+/* Only commands that the administrator never runs here need these. */
+#define MISSING(name) LIBC(void, name, void) { fail("%s is not simulated", #name); }
+
+MISSING(dprintf)
+MISSING(dup2)
+MISSING(fork)
+MISSING(getpgid)
+MISSING(getpgrp)
+MISSING(getppid)
+MISSING(gettid)
+MISSING(glob)
+MISSING(globfree)
+MISSING(kill)
+MISSING(newterm)
+MISSING(pclose)
+MISSING(pipe2)
+MISSING(popen)
+MISSING(pthread_getcpuclockid)
+MISSING(pthread_setschedparam)
+MISSING(raise)
+MISSING(scandirat)
+MISSING(setpgid)
+MISSING(sigtimedwait)
+MISSING(socketpair)
+MISSING(tcgetpgrp)
+MISSING(tcsetpgrp)
+MISSING(timer_create)
+MISSING(timer_delete)
+MISSING(timer_gettime)
+MISSING(timer_settime)
+MISSING(waitpid)
