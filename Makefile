@@ -99,6 +99,7 @@ help:
 ## check-net         the namespace tests, with reduced counts and without variants;
 ##                   check-612, check-new: on 6.12, on the newest kernel
 ## check-operating   those of clusters that wear out, lose hosts, move and are restored
+## check-system      lives of whole clusters on a simulated machine (SEED, MINUTES)
 ## check-chaos       faults, operations and clients, all at once (SEED, MINUTES, SCHEDULE)
 ## check-long        those that wait for long time-outs, and larger groups of the explorer
 ## soak              ten minutes at full rate: memory and disk end flat

@@ -17,7 +17,7 @@ guest_commands=(
 optional_commands=(wg mkfs.xfs mkfs.btrfs)
 
 # Parts of build/ for tests that run on the host only, as a regex for find.
-host_only='logs\|coverage\|paxosctl-test\|gateway\|deb[^/]*\|bench-\(etcd\|zookeeper\|consul\|latency\)\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv'
+host_only='logs\|coverage\|paxosctl-test\|gateway\|deb[^/]*\|bench-\(etcd\|zookeeper\|consul\|latency\)\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv\|system\|quick'
 
 native_libraries() {
 	{ ldd "$@" 2>&1 || true; } | awk '

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _SYSTEM_ADMIN_H
+#define _SYSTEM_ADMIN_H
+
+/* What the administrator knows of the hosts, and can do on them. */
+
+#include "life.h"
+#include "machine/process.h"
+
+#define CONFIG		"/etc/paxos/one.conf"
+#define STATE		"/var/lib/paxos/1"
+
+/* How long anything may take once the faults have stopped. */
+#define PATIENCE	(150 * SECOND)
+
+enum role { SPARE, JOINING, VOTER, LEAVING };
+
+/**
+ * struct node - a host, with its systemd
+ * @id: of its member, unless it is a spare
+ * @busy: a step has it to itself, though faults may strike it
+ * @wounded: it may lack what it has voted for, or be unable to vote until the others help
+ * @off: it is not switched on again when it has no power
+ * @enabled: paxosd@one starts at boot
+ * @active: systemd keeps paxosd@one running
+ * @refused: that has exited with 3, and @last_words
+ * @removed: it has logged its removal
+ * @lost_end: it is wounded, and may lack the end of its log
+ * @begins_late: it has logged that its log begins after slot 1
+ * @troubled: until when its agent has a reason to exit with 1
+ * @repair_error: why its agent last could not repair the log
+ */
+struct node {
+	struct host *host;
+	enum role role;
+	unsigned int id;
+	bool busy, wounded, off, enabled, active, refused, removed, begins_late, lost_end;
+	uint64_t troubled;
+	struct process *agent, *clients[2];
+	char last_words[600], repair_error[600];
+	struct waiters changed;
+};
+
+extern struct node nodes[HOSTS_MAX];
+/* The group's feature level, and the highest id that it has had. */
+extern unsigned int cluster_level, cluster_last_id;
+
+#define for_each_node(node) for (node = nodes; node < nodes + HOSTS_MAX; node++)
+#define for_each_member(node) for_each_node(node) if (node->role == SPARE) {} else
+#define NUMBER(node) ((node)->host->number)
+
+/* node.c */
+void admin_begin(void);
+unsigned int nodes_count(enum role role);
+/* A random one in @role that @fits, or NULL. @fits may be NULL. */
+struct node *node_pick(struct step *step, enum role role, bool (*fits)(const struct node *node));
+bool node_is_idle(const struct node *node);
+/* Valid until the fourth call after this one. */
+const char *node_address(const struct node *node);
+void node_renumber(struct node *node);
+void node_await_power(struct node *node);
+void node_switch_off(struct node *node);
+void node_switch_on(struct node *node);
+void node_reboot(struct node *node);
+/* An empty state directory, as after a new disk. */
+void node_wipe(struct node *node);
+/* It forgets the cluster, and becomes a spare. */
+void node_retire(struct node *node);
+/* systemctl enable --now, disable --now, and reload. */
+void service_start(struct node *node);
+void service_stop(struct node *node);
+bool service_reload(struct step *step, struct node *node);
+
+/* command.c. A command is words with blanks between them; @step may be NULL. */
+PRINTF(3) const struct process *run(struct step *step, struct node *node, const char *format, ...);
+/* The same without a line for the reader. */
+PRINTF(2) const struct process *look(struct node *node, const char *format, ...);
+/* Repeat it until it succeeds. */
+PRINTF(3) const struct process *insist(struct step *step, struct node *node, const char *format, ...);
+/* The last line that @process printed, without its end. */
+const char *last_line(const struct process *process);
+
+/* A wait for something that must happen once the faults have stopped. */
+struct patience {
+	uint64_t since, pause;
+};
+
+/* Sleep before the next try. Returns false if that has taken too long. */
+bool patience_left(struct patience *patience);
+
+/* config.c: editing CONFIG */
+void config_write(struct node *node, const char *text);
+/* For free(). NULL: there is no such line. */
+char *config_get(const struct node *node, const char *key);
+/* In [Group]. A @value of NULL removes the line. */
+void config_set(struct node *node, const char *key, const char *value);
+/* In its own [Member]. */
+void config_set_own(struct node *node, const char *key, const char *value);
+/* Does its file list other members, all of which have left? */
+bool config_lists_only_former(const struct node *node);
+/* Add the settings of this life. */
+void config_adjust(struct node *node);
+/* The file of @from, for @node as the member that it is, with all present members. */
+void config_derive(struct node *node, const struct node *from);
+
+/* membership.c */
+void cluster_found(struct step *step);
+void cluster_await_level(void);
+/* Make @count spares voters, at once. */
+void cluster_grow(struct step *step, unsigned int count);
+/* May one more voter be wounded? Then a majority still has everything. */
+bool cluster_can_spare(void);
+/* Another voter that is not wounded, to run commands on. */
+struct node *cluster_other(struct step *step, const struct node *node);
+void node_await_vote(struct node *node);
+/* Bring back a wounded member with an empty state directory. */
+void node_rejoin(struct step *step, struct node *node);
+bool runbook_join(struct step *step);
+bool runbook_leave(struct step *step);
+bool runbook_demote(struct step *step);
+bool runbook_reinstall(struct step *step);
+bool runbook_move(struct step *step);
+bool runbook_new_mainboard(struct step *step);
+
+/* disaster.c */
+bool runbook_back_up(struct step *step);
+bool runbook_restore(struct step *step);
+bool runbook_recover(struct step *step);
+bool mistake_older_copy(struct step *step);
+bool mistake_init_again(struct step *step);
+
+/* damage.c */
+bool fault_damage(struct step *step);
+/* Take a snapshot; later, damage only what that covers, so that a salvage loses no key. */
+bool salvage_prepare(struct node *node);
+void salvage_provoke(struct step *step, struct node *node);
+
+/* runbooks.c */
+void cluster_reboot_in_turn(struct step *step);
+
+#endif

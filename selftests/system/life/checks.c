@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <fnmatch.h>
+#include <signal.h>
+#include <string.h>
+#include "checks.h"
+#include "history.h"
+#include "machine/tree.h"
+
+/* Time for an agent to meet a fault of its disk, and to exit. */
+#define AFTERMATH (15 * SECOND)
+
+static bool id_is_wounded(unsigned int id)
+{
+	const struct node *node;
+
+	for_each_member(node)
+		if (node->id == id)
+			return node->wounded;
+	return true;
+}
+
+static bool has_snapshot(const struct node *node)
+{
+	const struct entry *entry = tree_find(node->host, STATE)->cached.entries;
+
+	while (entry && fnmatch("[0-9]*.snapshot", entry->name, 0))
+		entry = entry->next;
+	return entry;
+}
+
+/* A log that begins after trimmed slots is useless without a snapshot. */
+static void check_promotion(unsigned int id)
+{
+	const struct node *node;
+
+	for_each_member(node)
+		if (node->id == id && node->role == JOINING && node->begins_late && !has_snapshot(node))
+			fail("host%u is promoted, but lacks the state", NUMBER(node));
+}
+
+void check_journal(const struct node *node, const char *line)
+{
+	static const char *const never[] = {
+		"divergence at", "contradicts", "takes part as member", "two hosts take part",
+		"is not served",
+	};
+	const char *disk = strstr(line, "the disk of member ");
+	unsigned int i, id;
+
+	for (i = 0; i < COUNT(never); i++)
+		if (strstr(line, never[i]))
+			fail("host%u reports what no fault explains: %s", NUMBER(node), line);
+	if (strstr(line, "is now a voter") && sscanf(line, "paxosd: member %u", &id) == 1)
+		check_promotion(id);
+	if (disk && sscanf(disk, "the disk of member %u", &id) == 1 && strstr(disk, "went back") &&
+	    !id_is_wounded(id))
+		fail("host%u accuses a healthy member: %s", NUMBER(node), line);
+}
+
+void check_exit(const struct node *node, int status)
+{
+	if (status == 128 + SIGKILL || status == 128 + SIGPWR || node->wounded ||
+	    node->role == LEAVING)
+		return;
+	if (status != 1 || !node->troubled || node->troubled + AFTERMATH < world_now)
+		fail("the agent of the healthy host%u exits with %d: %s", NUMBER(node), status,
+		     node->last_words);
+}
+
+/* The smallest disks make the log turn over quickly, at the price of this warning. */
+static bool is_only_small(const struct process *said)
+{
+	static const char warning[] = "group 1: the log's disk is too small";
+
+	return settings.capacity < SMALL_DISK && said->status == 1 &&
+	       !strncmp(said->out.text, warning, strlen(warning)) && !strstr(said->out.text, "; ");
+}
+
+/* Returns the first member that does not say so, and what it says in *@said. */
+static struct node *first_not_fine(const struct process **said)
+{
+	const unsigned int n = nodes_count(VOTER);
+	struct node *node;
+	char all_up[32], voters[32];
+
+	snprintf(voters, sizeof(voters), " of %u, sync", n);
+	snprintf(all_up, sizeof(all_up), ", %u of %u up\n", n, n);
+	for_each_member(node) {
+		*said = look(node, "paxosctl status --check");
+		if (is_only_small(*said) ? !strstr(look(node, "paxosctl status")->out.text, voters) :
+					   (*said)->status || !strstr((*said)->out.text, all_up))
+			return node;
+	}
+	return NULL;
+}
+
+void check_fine(void)
+{
+	struct patience patience = { 0 };
+	const struct process *said;
+	struct node *node;
+
+	while ((node = first_not_fine(&said)))
+		if (!patience_left(&patience))
+			fail("the cluster does not heal: host%u says: %s", NUMBER(node), last_line(said));
+	narrate("every host says \"fine\"");
+}
+
+static void check_works(struct node *node, const char *command)
+{
+	struct patience patience = { 0 };
+	const struct process *process;
+
+	while ((process = look(node, "%s", command))->status)
+		if (!patience_left(&patience) || world_now - patience.since > 30 * SECOND)
+			fail("host%u said \"fine\", but %s fails: %s", NUMBER(node), command,
+			     last_line(process));
+}
+
+void check_data(void)
+{
+	struct node *node;
+
+	for_each_member(node) {
+		if (node->off)
+			continue;
+		check_works(node, "paxosctl kv put check x");
+		check_works(node, "client ledger");
+	}
+}
+
+void check_clients(void)
+{
+	const uint64_t since = world_now;
+	struct patience patience = { 0 };
+	const struct node *node;
+
+	for_each_member(node)
+		while (history_served[NUMBER(node)] < since || history_locked < since)
+			if (!patience_left(&patience))
+				fail("the lock, or the client on host%u, is no longer served", NUMBER(node));
+}
+
+static bool is_on(const struct node *node)
+{
+	return !node->off;
+}
+
+bool check_minority(struct step *step)
+{
+	unsigned int n = (nodes_count(VOTER) - 1) / 2;
+	struct node *node;
+
+	if (!n)
+		return false;
+	while (n--)
+		node_switch_off(node_pick(step, VOTER, is_on));
+	/* What the others have only in memory does not count. */
+	if (pick(step, 2)) {
+		narrate("all other hosts lose their power");
+		for_each_member(node)
+			host_cut_power(node->host);
+	}
+	check_data();
+	for_each_member(node)
+		node_switch_on(node);
+	return true;
+}

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A program on the simulated hosts, which uses libpaxosclient.
+ *
+ *	client keys	reads and writes for ever
+ *	client burst	writes as fast as it can, for two seconds
+ *	client lock	takes and releases a lock for ever
+ *	client ledger	compares all keys that were written once with what was acknowledged
+ */
+
+#include <inttypes.h>
+#include <poll.h>
+#include <stdlib.h>
+#include "history.h"
+#include "lib/paxosclient.h"
+#include "life.h"
+
+#define LEDGER		"ledger/"
+#define VALUE_MAX	30000
+#define BURST_MAX	300
+#define LOCK_TTL	3000
+
+static struct paxos_client *client;
+static uint64_t seen[REGISTERS];
+
+static const struct paxos_result *transact(const struct paxos_item *items, size_t n)
+{
+	return paxos_call(client, &(struct paxos_request){
+		.op = PAXOS_OP_TXN,
+		.items = items,
+		.n_items = n,
+	});
+}
+
+static const struct paxos_result *put(const char *key, struct paxos_bytes value)
+{
+	const struct paxos_item item = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(key), value, 0);
+
+	return transact(&item, 1);
+}
+
+/* From 1 to 8 bytes, which differ from key to key. */
+static struct paxos_bytes ledger_value(uint64_t number, uint64_t *bytes)
+{
+	*bytes = draw_from(&number, UINT64_MAX);
+	return (struct paxos_bytes){ bytes, 1 + *bytes % sizeof(*bytes) };
+}
+
+static void write_once(void)
+{
+	const uint64_t number = ledger_write();
+	const struct paxos_result *result;
+	uint64_t bytes;
+	char key[32];
+
+	snprintf(key, sizeof(key), LEDGER "%" PRIu64, number);
+	result = put(key, ledger_value(number, &bytes));
+	ledger_written(number, result->error, result->revision);
+}
+
+/* It fills the log. The history of these would fill the store, and the small disks. */
+static void write_bulk(void)
+{
+	static char bytes[VALUE_MAX];
+	const struct paxos_bytes value = { bytes, 1 + draw(settings.value_size) };
+
+	draw_bytes(bytes, 64);
+	paxos_call(client, &(struct paxos_request){ .op = PAXOS_OP_PROPOSE, .value = value });
+}
+
+static void call_register(unsigned int number, enum kind kind)
+{
+	const uint64_t value = kind == GET ? 0 : history_new_value(), expected = seen[number];
+	const struct call call = history_call(number, kind, value, kind == CAS ? expected : 0);
+	const struct paxos_result *result;
+	struct paxos_item items[2];
+	uint64_t found = 0;
+	char key[32];
+
+	snprintf(key, sizeof(key), "register/%u/%u", call.era, number);
+	items[0] = paxos_if(PAXOS_KV_TARGET_VALUE, paxos_string(key), PAXOS_KV_RELATION_EQUAL, 0);
+	items[0].value = (struct paxos_bytes){ &expected, sizeof(expected) };
+	items[1] = paxos_put(PAXOS_KV_SECTION_THEN, items[0].key,
+			     (struct paxos_bytes){ &value, sizeof(value) }, 0);
+	result = kind == CAS ? transact(items, 2) : kind == PUT ? transact(items + 1, 1) :
+		 paxos_call(client, &(struct paxos_request){ .op = PAXOS_OP_GET, .key = items[0].key });
+	if (kind == GET && !result->error && result->n_pairs)
+		memcpy(&found, result->pairs->value.at, sizeof(found));
+	history_return(call, result->error, kind != CAS || result->succeeded, found);
+	seen[number] = kind == GET ? found : value;
+}
+
+static void use_register(void)
+{
+	const unsigned int number = draw(REGISTERS);
+
+	call_register(number, draw(2) ? GET : seen[number] && draw(2) ? CAS : PUT);
+}
+
+static void write_ballast(void)
+{
+	static const char bytes[VALUE_MAX];
+	static const struct paxos_request count = {
+		.op = PAXOS_OP_GET,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_COUNT,
+		.key = { "ballast/", sizeof("ballast/") - 1 },
+	};
+	const struct paxos_result *result;
+	char key[32];
+
+	while (!(result = paxos_call(client, &count))->error && result->count < settings.ballast) {
+		snprintf(key, sizeof(key), "ballast/%" PRIu64, result->count);
+		put(key, (struct paxos_bytes){ bytes, sizeof(bytes) });
+	}
+}
+
+static void use_keys(void)
+{
+	static void (*const calls[])(void) = { write_once, write_bulk, use_register, use_register };
+	unsigned int n;
+
+	/* The store stays small enough for the disks. */
+	while (paxos_call(client, &(struct paxos_request){ .op = PAXOS_OP_HISTORY, .number = 100 })->error)
+		poll(NULL, 0, 1000);
+	if (settings.ballast)
+		write_ballast();
+	for (;;) {
+		poll(NULL, 0, draw(2 * settings.think / MILLISECOND));
+		for (n = one_in(40) ? 20 : 1; n--;)
+			calls[draw(COUNT(calls))]();
+	}
+}
+
+static int burst(void)
+{
+	const uint64_t end = world_now + 2 * SECOND;
+	unsigned int n;
+
+	for (n = 0; n < BURST_MAX && world_now < end; n++)
+		write_once();
+	return 0;
+}
+
+static void hold(struct paxos_lock *lock)
+{
+	const uint64_t end = world_now + draw(6 * SECOND);
+	uint32_t remaining;
+
+	while (world_now < end && (remaining = paxos_lock_remaining(lock))) {
+		lock_held(paxos_lock_token(lock), remaining * MILLISECOND);
+		paxos_client_dispatch(client, 500);
+	}
+	if (world_now < end)
+		reached("a lock is lost");
+}
+
+static void use_lock(void)
+{
+	struct paxos_lock *lock;
+
+	for (;;) {
+		poll(NULL, 0, draw(12000));
+		lock = paxos_lock_start(client, PAXOS_LOCK_EXCLUSIVE, "one", paxos_string(""), LOCK_TTL,
+					NULL, NULL);
+		if (!lock)
+			continue;
+		if (!paxos_lock_wait(lock, 5000))
+			hold(lock);
+		lock_releasing();
+		paxos_lock_release(lock);
+	}
+}
+
+static int compare_ledger(void)
+{
+	const uint64_t since = world_now;
+	const struct paxos_result *result = paxos_call(client, &(struct paxos_request){
+		.op = PAXOS_OP_LIST,
+		.flags = PAXOS_F_PREFIX,
+		.key = paxos_string(LEDGER),
+	});
+	struct paxos_bytes value;
+	uint64_t *keys, bytes;
+	size_t i;
+
+	if (result->error) {
+		fprintf(stderr, "%s: %s\n", strerror(-result->error), result->text);
+		return 1;
+	}
+	keys = calloc(result->n_pairs + 1, sizeof(*keys));
+	for (i = 0; i < result->n_pairs; i++) {
+		keys[i] = strtoull((const char *)result->pairs[i].key.at + strlen(LEDGER), NULL, 10);
+		value = ledger_value(keys[i], &bytes);
+		if (result->pairs[i].value.length != value.length ||
+		    memcmp(result->pairs[i].value.at, value.at, value.length))
+			fail("host%u has a wrong value in key %" PRIu64, this_host->number, keys[i]);
+	}
+	ledger_compare(since, keys, result->n_pairs);
+	free(keys);
+	for (i = 0; i < REGISTERS; i++)
+		call_register(i, GET);
+	paxos_client_close(client);
+	return 0;
+}
+
+int main(int argc, char **argv)
+{
+	client = paxos_client_open(1);
+	paxos_client_set_timeout(client, 3000);
+	if (!strcmp(argv[1], "keys"))
+		use_keys();
+	if (!strcmp(argv[1], "lock"))
+		use_lock();
+	return strcmp(argv[1], "burst") ? compare_ledger() : burst();
+}

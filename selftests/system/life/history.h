@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _SYSTEM_HISTORY_H
+#define _SYSTEM_HISTORY_H
+
+/* What the clients did and saw. A restore or a recovery begins a new era. */
+
+#include "cluster/linearizability/history.h"
+#include "machine/host.h"
+
+#define REGISTERS 3
+
+extern unsigned int history_era;
+/* When the lasting client of each host was last served, and when the lock was last held. */
+extern uint64_t history_served[HOSTS_MAX + 1], history_locked;
+
+/* A call on a register is recorded when it begins, so that its host may die. */
+struct call {
+	unsigned int key, index, era;
+};
+
+uint64_t history_new_value(void);
+struct call history_call(unsigned int key, enum kind kind, uint64_t value, uint64_t expected);
+/* @error: the library's. @found: by a get. */
+void history_return(struct call call, int error, bool succeeded, uint64_t found);
+
+/* The ledger: keys that are written once, and never deleted. */
+uint64_t ledger_write(void);
+void ledger_written(uint64_t key, int error, uint64_t revision);
+/* A linearizable list of it, which began at @since, has exactly these @keys. */
+void ledger_compare(uint64_t since, const uint64_t *keys, size_t n);
+
+/* This process holds the lock, and is promised it for @remaining; or is about to release it. */
+void lock_held(uint64_t token, uint64_t remaining);
+void lock_releasing(void);
+
+/* The registers must be linearizable. */
+void history_check(void);
+/*
+ * Only those writes must survive that were acknowledged before @time, or have a
+ * revision up to @revision.
+ */
+void history_cut(uint64_t time, uint64_t revision);
+
+#endif

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _SYSTEM_LIFE_H
+#define _SYSTEM_LIFE_H
+
+/* The life of one cluster: its settings and steps, all drawn from a seed. */
+
+#include "machine/host.h"
+
+#define STEPS_MAX	32
+#define MEMBERS_MAX	5
+#define SMALL_DISK	(20 << 20)
+
+/* Which other steps may run at the same time. */
+enum company {
+	FAULT,		/* any but a quiet one */
+	OPERATION,	/* faults and other operations */
+	SOLE,		/* only faults */
+	QUIET,		/* none, and it begins in a cluster that is fine */
+};
+
+struct step;
+
+/* @run returns false if the cluster is in no state for it. */
+struct action {
+	const char *name;
+	enum company company;
+	unsigned int weight;
+	bool (*run)(struct step *step);
+};
+
+/* Both end with an empty one. */
+extern const struct action faults[], runbooks[];
+
+/**
+ * struct step - a fault or a runbook
+ * @random: its own choices, so that it does the same if other steps are left out
+ * @overlaps: the next step begins @gap after this one has begun, and not after it has ended
+ * @interrupted: some of its commands are killed, or meet a power cut
+ */
+struct step {
+	const struct action *action;
+	uint64_t random, gap;
+	bool overlaps, interrupted;
+};
+
+/*
+ * @sizes are lines for [Group]. @think is a client's mean time between calls. So many large
+ * keys of @ballast make snapshots take their time.
+ */
+extern struct settings {
+	unsigned int founders, invited, level;
+	const char *sizes;
+	uint64_t capacity, think;
+	unsigned int value_size, ballast;
+} settings;
+
+static inline uint64_t pick(struct step *step, uint64_t bound)
+{
+	return draw_from(&step->random, bound);
+}
+
+/* From 1 ms to about @most, with each order of magnitude as likely as any other. */
+uint64_t pick_time(struct step *step, uint64_t most);
+
+/* If set, lives have only the actions whose names contain one of these words. */
+extern const char *life_only;
+
+/* Live with the steps that have a bit in @steps. Returns a hash of all that happened. */
+uint64_t life_run(uint64_t seed, uint32_t steps);
+/* For how long no fault has been in effect. */
+uint64_t life_calm(void);
+
+/* report.c */
+extern enum verbosity { SILENT, COMMANDS, EVERYTHING } verbosity;
+
+#define PATHS_MAX 160
+
+/* What a life tells its parent. @rule tells kinds of failure apart. */
+extern struct report {
+	const char *rule;
+	char failure[600];
+	uint64_t hash, duration, calls;
+	unsigned int steps, paths[PATHS_MAX];
+} *report;
+
+/* A line for whoever reads what the administrator did. */
+PRINTF(1) void narrate(const char *format, ...);
+
+/* paths.c. Count the rare paths of which @line tells. */
+void paths_hear(const char *line);
+/* NULL after the last one. */
+const char *path_name(unsigned int i);
+
+#endif

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The rare paths that a long run must reach. Every fault and runbook counts as one, too. */
+
+#include <string.h>
+#include "life.h"
+
+/* One with @words is reached when a program prints them; the others call reached(). */
+static const struct path {
+	const char *name, *words;
+} paths[] = {
+	{ "the power fails during a write" },
+	{ "a power cut loses written data" },
+	{ "a power cut loses a change to a directory" },
+	{ "a failed sync loses written data" },
+	{ "an allocation fails" },
+	{ "contiguous memory is refused" },
+	{ "a command is interrupted" },
+	{ "a write has an unknown outcome" },
+	{ "a lock passes to another host" },
+	{ "a lock is lost" },
+	{ "every host commits despite a lost link" },
+	{ "the administrator follows the advice to rejoin" },
+	{ "the administrator makes room for a repair" },
+	{ "the power fails between the old log and the repaired one" },
+	{ "a damaged log is salvaged" },
+	{ "a log is repaired", "is repaired: damaged places" },
+	{ "a repair copies values", "copied from other members: " },
+	{ "a repair begins while the member votes", "votes, but could not restart: the repair is under way" },
+	{ "a repair waits for other members", "cannot repair its log yet" },
+	{ "a repair skips trimmed slots", "the repaired log begins after slot" },
+	{ "a segment is missing", ": the file is missing" },
+	{ "a segment is truncated", ": the file ends here" },
+	{ "a damaged snapshot is set aside", "It is now damaged" },
+	{ "a snapshot is copied from another member", "sent its snapshot" },
+	{ "a snapshot is loaded and the log replayed", "loading the snapshot" },
+	{ "a member catches up over TCP", "asks for the log from slot" },
+	{ "a new member begins after trimmed slots", "will never know earlier ones" },
+	{ "an older disk is noticed", "went back in time" },
+	{ "a second history is prevented", "would be a second history" },
+	{ "a moved directory is noticed", "was last used on another machine" },
+	{ "a command is forwarded to the leader", "forwards a paxosctl command" },
+	{ "a disk is full", "No space left on device" },
+	{ "a write fails", "Input/output error" },
+};
+
+const char *path_name(unsigned int i)
+{
+	const struct action *action;
+
+	if (i < COUNT(paths))
+		return paths[i].name;
+	i -= COUNT(paths);
+	for (action = faults; action->name; action++)
+		if (!i--)
+			return action->name;
+	for (action = runbooks; action->name && i; action++)
+		i--;
+	return action->name;
+}
+
+void reached(const char *path)
+{
+	unsigned int i;
+
+	for (i = 0; path_name(i) && i < PATHS_MAX; i++)
+		if (!strcmp(path_name(i), path)) {
+			report->paths[i]++;
+			return;
+		}
+	fail("paths.c lacks '%s'", path);
+}
+
+void paths_hear(const char *line)
+{
+	unsigned int i;
+
+	for (i = 0; i < COUNT(paths); i++)
+		if (paths[i].words && strstr(line, paths[i].words))
+			report->paths[i]++;
+}

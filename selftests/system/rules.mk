@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-2.0
+# The system simulator: see README.md. Its images are the product's sources, compiled as
+# shared objects whose calls of libc go to the machine.
+SYSTEM := selftests/system
+SYSTEM_B := $(B)/system
+system_objects = $(patsubst %,$(SYSTEM_B)/%.o,$(basename $(1)))
+SYSTEM_SANITIZE ?= $(SANITIZE) -O1
+# UBSan traps, and ASan prints the stack: its messages would be megabytes to reset at each exec.
+SYSTEM_FLAGS = $(SYSTEM_SANITIZE) -fsanitize-undefined-trap-on-error -fPIC \
+	-fno-semantic-interposition -U_FORTIFY_SOURCE -fcf-protection=none
+
+SYSTEM_LIB := $(LIB_SOURCES) agent/lib/module_missing
+SYSTEM_MACHINE := $(call system_objects,$(wildcard $(SYSTEM)/machine/*.c))
+SYSTEM_CLIENT := $(call system_objects,$(SYSTEM)/life/client $(SYSTEM_LIB))
+SYSTEM_LIFE := $(filter-out $(SYSTEM_CLIENT), \
+	$(call system_objects,$(wildcard $(SYSTEM)/life/*.c) $(LINEAR_SOURCES)))
+SYSTEM_MODULES := $(wildcard $(addsuffix /*.c,kmod $(addprefix kmod/,consumer net netlink kv)))
+SYSTEM_KERNEL := $(call system_objects,$(SYSTEM_MODULES) $(wildcard $(SYSTEM)/kernel/*.c))
+SYSTEM_IMAGES := $(addprefix $(SYSTEM_B)/,kernel.so paxosd.so paxosctl.so client.so)
+
+$(SYSTEM_B)/%.o: %.c Makefile $(SYSTEM)/rules.mk
+	$(call compile,$(SYSTEM_FLAGS))
+-include $(shell find $(SYSTEM_B) -name '*.d' 2>/dev/null)
+
+# A task is no real thread, so these are plain variables of the image.
+$(SYSTEM_B)/agent/%.o: SYSTEM_FLAGS += -D__thread= -D_Thread_local=
+$(SYSTEM_B)/agent/paxosd/%.o: MORE_CFLAGS = $(PAXOSD_CFLAGS)
+$(SYSTEM_B)/agent/paxosctl/%.o: MORE_CFLAGS = $(PAXOSCTL_CFLAGS)
+$(call system_objects,agent/paxosd/recovery/configuration agent/paxosctl/store_entry): \
+	BASE_CFLAGS += $(CORE_INCLUDES)
+$(SYSTEM_B)/kmod/%.o: BASE_CFLAGS = $(CORE_CFLAGS)
+$(SYSTEM_MACHINE) $(SYSTEM_LIFE) $(call system_objects,$(SYSTEM)/life/client): MORE_CFLAGS = \
+	-I$(SYSTEM) -Iselftests -Wno-unused-parameter -Wno-missing-field-initializers
+$(call system_objects,$(SYSTEM)/machine/fiber $(SYSTEM)/machine/image): \
+	SYSTEM_FLAGS += -fno-sanitize=all -O2
+
+# kernel/netlink.h and what it includes are all of the kernel's headers. Those that the
+# modules name, and that neither the cores' shim nor the UAPI has, are empty files.
+SYSTEM_REAL_HEADERS := linux/(capability|errno|filter|types|netlink|watchdog|paxos.*)\.h|uapi/.*
+$(SYSTEM_B)/include/made: $(SYSTEM_MODULES) $(wildcard kmod/*.h kmod/*/*.h)
+	@for name in $$(sed -n 's/^\#include <\(.*\)>.*/\1/p' $^ kmod/include/linux/*.h | \
+			sort -u | grep -vxE '$(SYSTEM_REAL_HEADERS)'); do \
+		[ -e $(@D)/$$name ] || install -D -m 644 /dev/null $(@D)/$$name || exit; \
+	done; touch $@
+$(SYSTEM_KERNEL): | $(SYSTEM_B)/include/made
+$(SYSTEM_KERNEL): SYSTEM_FLAGS += -fno-sanitize=alignment,nonnull-attribute
+$(SYSTEM_KERNEL): BASE_CFLAGS = $(CORE_CFLAGS) -Ikmod/include -I. -I$(SYSTEM) \
+	-I$(SYSTEM_B)/include -iquote $(SYSTEM)/kernel -include $(SYSTEM)/kernel/netlink.h \
+	-fno-strict-aliasing -fno-strict-overflow -fno-delete-null-pointer-checks \
+	-Wno-sign-compare -Wno-missing-field-initializers -Wno-pointer-sign -Wno-type-limits \
+	-DPAXOS_BUILD='"$(VERSION)"' -DMODULE_INIT=$(if $(findstring /kv/,$@),paxos_kv,paxos)_module_init
+
+$(SYSTEM_B)/wraps: $(SYSTEM_MACHINE)
+	@nm -P --defined-only $^ | sed -n 's/^__wrap_\([^ ]*\) .*/--wrap=\1/p' >$@
+
+# A call that is neither simulated nor known to be harmless would reach the real machine. The static
+# libgcc has a __wrap_pthread_create of its own.
+define system_image
+$(call say,LD,$@)$(CC) $(CFLAGS) $(SYSTEM_FLAGS) -shared -o $@.new $(filter %.o,$^) $(1) \
+	-nodefaultlibs -l:libgcc_s.so.1 -lc -Wl,-Bsymbolic,-z,norelro,@$(SYSTEM_B)/wraps
+@! nm -DPu $@.new | grep -E '@(GLIBC|LIBSYSTEMD)|^randombytes|_keygen' | sed 's/[@ ].*//' | \
+	grep -vxEf $(SYSTEM)/harmless | \
+	sed 's|.*|$@ calls &: simulate it, or list it in $(SYSTEM)/harmless|' | grep . >&2
+@mv $@.new $@
+endef
+$(SYSTEM_IMAGES): $(SYSTEM_B)/wraps $(SYSTEM)/harmless
+$(SYSTEM_B)/kernel.so: $(SYSTEM_KERNEL) $(call system_objects,$(CORE_SOURCES) $(KV_SOURCES))
+	$(call system_image,-lsodium)
+$(SYSTEM_B)/paxosd.so: $(call system_objects,$(filter-out $(LIB),$(PAXOSD_SOURCES)) $(SYSTEM_LIB))
+	$(call system_image,$(PAXOSD_LIBS))
+$(SYSTEM_B)/paxosctl.so: $(call system_objects,$(filter-out $(LIB),$(PAXOSCTL_SOURCES)) $(SYSTEM_LIB))
+	$(call system_image,$(PAXOSCTL_LIBS))
+$(SYSTEM_B)/client.so: $(SYSTEM_CLIENT)
+	$(call system_image,-lmnl)
+
+$(SYSTEM_B)/system: $(SYSTEM_MACHINE) $(SYSTEM_LIFE) | $(SYSTEM_IMAGES)
+	$(call link,$(SYSTEM_SANITIZE) -rdynamic -ldl -ljansson -lsodium)
+
+system: $(SYSTEM_B)/system
+check-system: system
+	@$(SYSTEM_B)/system --seed $(or $(SEED),$$(date +%s)000) --jobs $$(nproc) \
+		$(if $(MINUTES),--minutes $(MINUTES),--lives $(if $(SEED),1,100))
+.PHONY: system check-system
