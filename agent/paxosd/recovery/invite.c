@@ -75,6 +75,7 @@ static bool is_transient(const struct relay_answer *answer)
 /*
  * Returns the id of the member at @address, which is added if need be; or 0.
  * This host may lag, or have an address from an outdated file, so the leader must confirm it.
+ * A leader before 1.6 would take that question for a move, unless the address is taken.
  */
 static uint8_t add(struct netlink *netlink, const struct config *config,
 		   struct group_state *state, const union address *address)
@@ -87,6 +88,7 @@ static uint8_t add(struct netlink *netlink, const struct config *config,
 	struct relay_answer answer;
 	uint64_t end = 0, elsewhere = 0, bit;
 	uint32_t epoch = 0;
+	bool taken = false;
 
 	relay_set_address(&request, address);
 	do {
@@ -94,7 +96,8 @@ static uint8_t add(struct netlink *netlink, const struct config *config,
 			end = agent_now() + CHANGE_MS * 1000000ULL;
 		epoch = state->epoch;
 		request.leader = state->leader;
-		request.member = member_at(state, address, elsewhere) ?: free_id(state);
+		taken |= free_id(state) > PAXOS_NL_MEMBERS_MAX;
+		request.member = (taken ? member_at(state, address, elsewhere) : 0) ?: free_id(state);
 		if (request.member > PAXOS_NL_MEMBERS_MAX) {
 			snprintf(answer.text, sizeof(answer.text), "it is full");
 			break;
@@ -108,6 +111,7 @@ static uint8_t add(struct netlink *netlink, const struct config *config,
 			return request.member;
 		if (le16toh(answer.error) == EEXIST)
 			elsewhere |= bit;
+		taken = le16toh(answer.error) == ENOTUNIQ;
 		poll(NULL, 0, AGAIN_MS);
 	} while (is_transient(&answer) && agent_now() < end &&
 		 !group_get(netlink, config->group, state));
