@@ -20,6 +20,8 @@
 
 /* By id: the address in the configuration file that a contact has replaced. */
 static union address outdated[PAXOS_NL_MEMBERS_MAX + 1];
+/* The same for the id. */
+static uint8_t former_ids[PAXOS_NL_MEMBERS_MAX + 1];
 
 static void contact_add(struct agent *agent, uint8_t id, const union address *kernel)
 {
@@ -47,9 +49,10 @@ static void contact_add(struct agent *agent, uint8_t id, const union address *ke
 
 /*
  * The host at @kernel has a new id, which the file lacks. A founder's file may be its first
- * configuration, so only a host that joins forgets the former id.
+ * configuration, so only a host that joins forgets the @former id; 0: whichever it has there.
  */
-static void contact_rename(struct agent *agent, uint8_t id, const union address *kernel)
+static void contact_rename(struct agent *agent, uint8_t id, const union address *kernel,
+			   unsigned long former)
 {
 	struct config *config = &agent->config;
 	struct config_member *member = config->members;
@@ -58,7 +61,9 @@ static void contact_rename(struct agent *agent, uint8_t id, const union address 
 	    (wal_found(agent->state.directory) && !state_joined(&agent->state)))
 		return;
 	for (; member < config->members + config->n_members; member++)
-		if (member->id != config->self && address_same(&member->address, kernel)) {
+		if (member->id != config->self && (!former || member->id == former) &&
+		    address_same(&member->address, kernel)) {
+			former_ids[id] = member->id;
 			member->id = id;
 			agent->contacts |= 1ULL << (id - 1);
 		}
@@ -81,16 +86,22 @@ static void contact_move(struct agent *agent, uint8_t id, const union address *k
 
 void contacts_adopt(struct agent *agent, const union address *senders)
 {
+	const struct config_member *member;
 	union address kernel;
 	uint8_t id;
 
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
 		kernel = senders[id];
+		member = config_member(&agent->config, id);
 		if (!kernel.any.sa_family)
 			continue;
-		address_set_port(&kernel, address_port(&kernel) - members_distance(&agent->config));
+		/* With HeartbeatPort, the distance between the ports differs from member to member. */
+		if (member && address_port(&member->heartbeat) == address_port(&kernel))
+			address_set_port(&kernel, address_port(&member->address));
+		else
+			address_set_port(&kernel, address_port(&kernel) - members_distance(&agent->config));
 		contact_move(agent, id, &kernel);
-		contact_rename(agent, id, &kernel);
+		contact_rename(agent, id, &kernel, 0);
 	}
 }
 
@@ -126,7 +137,8 @@ void contacts_listen(struct agent *agent, union address *senders)
 		kernel = from;
 		address_set_port(&kernel, address_port(&from) - members_distance(config));
 		contact_add(agent, heartbeat.from, &kernel);
-		if (config->roaming != PAXOS_NL_ROAMING_NO || agent->contacts >> (heartbeat.from - 1) & 1)
+		if (config->roaming != PAXOS_NL_ROAMING_NO || !config_member(config, heartbeat.from) ||
+		    agent->contacts >> (heartbeat.from - 1) & 1)
 			senders[heartbeat.from] = from;
 		now = agent_now();
 		end = MIN(end, now + 2 * NS_PER_MS * config->interval);
@@ -187,9 +199,10 @@ void contacts_load(struct agent *agent)
 		if (member && line && !address_parse(&former, line) &&
 		    address_same(&member->address, &former))
 			contact_move(agent, id, &kernel);
+		else if (line && line[0] == '#')
+			contact_rename(agent, id, &kernel, strtoul(line + 1, NULL, 10));
 		else
 			contact_add(agent, id, &kernel);
-		contact_rename(agent, id, &kernel);
 	}
 }
 
@@ -206,6 +219,8 @@ int contacts_save(const struct agent *agent)
 				  address_name(&member->address, name));
 		if (outdated[member->id].any.sa_family)
 			length += sprintf(text + length, " %s", address_name(&outdated[member->id], name));
+		else if (former_ids[member->id])
+			length += sprintf(text + length, " #%u", former_ids[member->id]);
 		text[length++] = '\n';
 	}
 	return length ? state_write(&agent->state, CONTACTS_FILE, text, length) : 0;

@@ -10,7 +10,7 @@
  *
  * The file "contacts" keeps them until the log names the members. Each line has an id and
  * the address of its kernel. If an outdated address follows, the contact replaces it for as
- * long as the configuration file has it.
+ * long as the configuration file has it. The same holds for "#" and a former id.
  */
 
 #include "common/address.h"
@@ -25,7 +25,7 @@ struct agent;
  * become contacts, and the wait ends soon after the first.
  */
 void contacts_listen(struct agent *agent, union address *senders);
-/* Only @senders have answered: use their addresses instead of the file's. */
+/* One of @senders has answered, and nobody in the file: use their addresses instead. */
 void contacts_adopt(struct agent *agent, const union address *senders);
 /* Add the members in the log, if the configuration file lists none of the others. */
 void contacts_from_log(struct agent *agent);

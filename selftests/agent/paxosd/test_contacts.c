@@ -35,6 +35,12 @@ static void test_a_host_with_a_new_id_replaces_its_former_one(void **state)
 	contacts_adopt(&agent, senders);
 	assert_int_equal(contacts_save(&agent), 0);
 
+	/* A file that has been corrected since then counts. */
+	read_file();
+	agent.config.members[0].id = 5;
+	contacts_load(&agent);
+	assert_int_equal(agent.config.members[0].id, 5);
+
 	read_file();
 	contacts_load(&agent);
 	snprintf(file, sizeof(file), "%s/" CONTACTS_FILE, path);
