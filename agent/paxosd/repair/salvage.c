@@ -64,7 +64,7 @@ static int rewrite(struct agent *agent, struct mend *mend)
 int salvage_begin(struct agent *agent)
 {
 	static struct wal damaged;	/* the mend refers to it until the end */
-	const struct scan_source source = { .log = &damaged, .found = found };
+	const struct scan_source source = { .log = &damaged, .alone = true, .found = found };
 	const uint32_t group = agent->config.group;
 	struct wal *wal = &agent->wal;
 	struct mend_limits limits;

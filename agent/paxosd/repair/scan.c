@@ -409,7 +409,7 @@ int scan_open(struct scan *scan, const struct scan_source *source, uint64_t from
 		wal_index_span(source->index, &scan->first, &scan->last, &scan->end);
 	else if (scan_find_span(scan))
 		return -1;
-	if (skip_strangers(scan))
+	if (!source->alone && skip_strangers(scan))
 		return -1;
 	scan->first = MAX(scan->first, from);
 	scan->segment.sequence = scan->first;

@@ -25,12 +25,14 @@ enum scan_event {
  * struct scan_source - which log to read, and whom to tell
  * @log: only its identity, path and directory are used
  * @index: of the agent that writes the log meanwhile, or NULL: none does
+ * @alone: no other member can supply what the scan leaves out
  * @pause: called after each read; true ends the scan. May be NULL
  * @found: gets a sentence for each damaged place. May be NULL
  */
 struct scan_source {
 	const struct wal *log;
 	struct wal_index *index;
+	bool alone;
 	bool (*pause)(void *context, size_t bytes);
 	void (*found)(void *context, const char *text);
 	void *context;
