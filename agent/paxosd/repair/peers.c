@@ -85,10 +85,12 @@ static bool greet_at(struct peers *peers, uint8_t id, const union address *addre
 static bool greet(struct peers *peers, uint8_t id)
 {
 	const union address *logged = &peers->logged[id], *heard = &peers->heard[id];
+	const uint64_t pinned = peers->client.agent->config.roaming == PAXOS_NL_ROAMING_NO ?
+				peers->placed | peers->members : 0;
 
 	return (peers->placed & bit(id) && greet_at(peers, id, NULL)) ||
 	       (peers->members & bit(id) && logged->any.sa_family && greet_at(peers, id, logged)) ||
-	       (peers->named & bit(id) && heard->any.sa_family && greet_at(peers, id, heard));
+	       (peers->named & ~pinned & bit(id) && heard->any.sa_family && greet_at(peers, id, heard));
 }
 
 static enum end ask(struct log_client *client, uint8_t type, uint64_t slot, struct frame *answer)
