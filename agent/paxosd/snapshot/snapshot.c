@@ -155,7 +155,7 @@ static bool any_needs_feeding(struct agent *agent)
 	if (consumer_list(&agent->consumer, agent->config.group, &consumers))
 		return false;
 	for (i = 0; i < consumers.n; i++)
-		if (consumers.list[i].wants)
+		if (consumers.list[i].saves && consumers.list[i].wants)
 			return true;
 	return false;
 }
