@@ -179,6 +179,7 @@ static int home_find(struct paxos_group *group, struct paxos_endpoint *self)
 	const struct paxos_endpoint *other;
 	unsigned int id;
 	int err = -EADDRNOTAVAIL;
+	bool alone = true;
 
 	paxos_endpoint_move(self, &group->transport.first);
 	if (home_is_here(group->net, self))
@@ -186,11 +187,13 @@ static int home_find(struct paxos_group *group, struct paxos_endpoint *self)
 	rcu_read_lock();
 	for (id = 1; id <= PAXOS_MEMBERS_MAX && err; id++) {
 		other = rcu_dereference(group->transport.endpoints[id]);
-		if (other && id != group->core.settings.self)
-			err = home_route(group, other, self);
+		if (!other || id == group->core.settings.self)
+			continue;
+		alone = false;
+		err = home_route(group, other, self);
 	}
 	/* A group's only member has no other address to go by. */
-	if (err)
+	if (alone)
 		err = home_route(group, &group->transport.first, self);
 	rcu_read_unlock();
 	return err;
