@@ -531,7 +531,7 @@ static void test_all_agents_asleep_wake_without_a_change(void **state)
 	}
 }
 
-static void test_priority_orders_and_zero_never_stands(void **state)
+static void test_priority_orders_and_zero_stands_last(void **state)
 {
 	unsigned int seed, wins = 0;
 	uint8_t id;
@@ -553,9 +553,12 @@ static void test_priority_orders_and_zero_never_stands(void **state)
 	electorate_set(&world, 2, 0, true);
 	electorate_run(&world, 3000);
 	assert_int_equal(electorate_leader(&world), 3);
+	assert_int_equal(world.campaigns, 1);
+	/* The group survives one failure, whichever host it is. */
 	electorate_kill(&world, 3);
 	electorate_run(&world, 30000);
-	assert_int_equal(world.campaigns, 1);
+	assert_in_range(electorate_leader(&world), 1, 2);
+	assert_int_equal(world.campaigns, 2);
 }
 
 static void test_priority_zero_does_not_stay_leader(void **state)
@@ -893,7 +896,7 @@ int main(void)
 		TEST(a_leader_that_stalls_again_and_again_gives_way),
 		TEST(in_memory_a_leader_needs_no_agent),
 		TEST(all_agents_asleep_wake_without_a_change),
-		TEST(priority_orders_and_zero_never_stands),
+		TEST(priority_orders_and_zero_stands_last),
 		TEST(priority_zero_does_not_stay_leader),
 		TEST(priority_zero_leads_until_another_can),
 		TEST(left_to_a_person_it_does_nothing),
