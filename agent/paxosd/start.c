@@ -250,6 +250,11 @@ static int restore_records(struct agent *agent, uint64_t *records)
 	if (result && !restore.result) {
 		say_about(LOG_ERR, agent_wal_fault(agent), "%s",
 			  agent->wal.error);
+		/* wal_open() has skipped that segment. The next start reads all, and repairs it. */
+		if ((agent->wal.damaged || agent->wal.unreadable) &&
+		    state_remove(&agent->state, WAL_SUMMARY))
+			say_error("%s/%s: cannot remove: %s", agent->wal.path, WAL_SUMMARY,
+				  strerror(errno));
 		return -1;
 	}
 	if (!result)

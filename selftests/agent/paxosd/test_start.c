@@ -4,6 +4,7 @@
 #include "kernel/group.h"
 #include "recovery/generation.h"
 #include "route.h"
+#include "wal/summary.h"
 #include "wal_fixture.h"
 
 #define INSTANCE 1000
@@ -12,6 +13,7 @@ static struct agent agent;	/* too large for a stack */
 static struct fixture *on_disk;
 static struct group_state kernel;
 static unsigned int starts, keys;
+static bool summary_hides_damage;
 
 /* Calls that succeed and change nothing here. */
 #pragma GCC diagnostic ignored "-Wunused-parameter"
@@ -35,6 +37,16 @@ void __wrap_route_mark(struct agent *marker, struct netlink *netlink)
 typeof(group_restore_begin) __wrap_group_restore_begin;
 void __wrap_group_restore_begin(struct netlink *netlink, uint32_t group)
 {
+	char name[WAL_NAME_SIZE];
+	int fd;
+
+	if (!summary_hides_damage)
+		return;
+	summary_hides_damage = false;
+	assert_int_equal(state_write(&agent.state, WAL_SUMMARY, "x", 1), 0);
+	fd = openat(on_disk->directory, wal_segment_name(name, 1), O_RDONLY);
+	disk_spoil(fd, 0);
+	close(fd);
 }
 
 typeof(group_get) __wrap_group_get, __wrap_group_attach;
@@ -137,6 +149,18 @@ static void a_group_that_runs_from_another_log_is_left_alone(void **state)
 	assert_int_equal(starts + keys, 0);
 }
 
+/* Otherwise no start would ever find it in time to repair it. */
+static void damage_that_only_the_replay_meets_ends_the_summary(void **state)
+{
+	struct fixture *fixture = *state;
+
+	write_log(fixture);
+	summary_hides_damage = true;
+	assert_int_equal(start(fixture, PAXOS_NL_STATE_RESTORING, INSTANCE + 1), -1);
+	assert_false(agent.refuses);
+	assert_int_equal(faccessat(fixture->directory, WAL_SUMMARY, F_OK, 0), -1);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -144,6 +168,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(the_session_is_on_the_disk_before_the_group_starts),
 		TEST(an_unsynced_batch_is_confirmed_for_a_group_that_runs),
+		TEST(damage_that_only_the_replay_meets_ends_the_summary),
 		TEST(a_group_that_runs_from_another_log_is_left_alone),
 	};
 
