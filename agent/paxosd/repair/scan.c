@@ -470,8 +470,12 @@ static enum scan_event leave(struct scan *scan)
 	const uint64_t sequence = scan->segment.sequence;
 	uint64_t at;
 
-	/* They hide nothing, but keep wal_open() from reading the file. */
-	for (at = scan->limit; at < scan->segment.size; at += WAL_BLOCK)
+	/*
+	 * Bad blocks after the records, or among the zeros of a value, hide nothing. But they
+	 * keep wal_open() from reading the file.
+	 */
+	for (at = scan->faulty.sequence == sequence ? scan->limit : WAL_BLOCK;
+	     at < scan->segment.size; at += WAL_BLOCK)
 		if (is_bad(scan, at) && !is_bad(scan, at - WAL_BLOCK))
 			scan_fault(scan, sequence, at, "the disk cannot read it");
 	segment_unload(&scan->segment);

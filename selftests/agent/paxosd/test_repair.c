@@ -476,6 +476,28 @@ static void a_lost_vote_in_an_open_slot_is_not_taken_for_none(void **state)
 	assert_int_equal(history_read(one).votes[5].ballot, one->meaning.votes[5].ballot);
 }
 
+/* The scan puts zeros in its place, so every checksum is right. */
+static void an_unreadable_block_of_zeros_is_damage(void **state)
+{
+	static const uint8_t zeros[3 * WAL_BLOCK];
+	struct record record = history_value(6, 0, one->meaning.promised);
+	struct mend *mend;
+
+	(void)state;
+	record.value = zeros;
+	record.length = sizeof(zeros);
+	history_add(one, record);
+	history_write(one);
+	wal_close(&one->wal);
+	harm_batch(one, UNREADABLE, one->n - 1, WAL_BLOCK);
+	mend = expect_lost("", false);
+	assert_int_equal(mend->survey.scan.faults, 1);
+	rewrite(mend);
+	install(one, mend);
+	assert_int_equal(history_open(one), 0);
+	assert_int_equal(one->wal.end.lsn, one->meaning.lsn);
+}
+
 static void a_lost_promise_is_kept(void **state)
 {
 	(void)state;
@@ -933,6 +955,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		TEST(a_damaged_header_costs_no_value),
 		TEST(a_lost_vote_in_an_open_slot_is_not_taken_for_none),
+		TEST(an_unreadable_block_of_zeros_is_damage),
 		TEST(a_lost_promise_is_kept),
 		TEST(a_value_that_a_hole_may_have_replaced_is_lost),
 		TEST(the_last_configuration_is_kept),
