@@ -238,6 +238,9 @@ static bool node_await_repair(struct step *step, struct node *node)
 		if (!patience.pause && pick(step, 2))
 			repair_interrupt(step, node);
 		node_await_scrub(node);
+		/* Each look restarts the agent, and with it a repair that needs longer. */
+		if (patience.pause)
+			node_await_scrub(node);
 		if (node_is_hopeless(node))
 			return false;
 		if (!patience_left(&patience))
