@@ -8,6 +8,7 @@ SYSTEM_SANITIZE ?= $(SANITIZE) -O1
 # UBSan traps, and ASan prints the stack: its messages would be megabytes to reset at each exec.
 SYSTEM_FLAGS = $(SYSTEM_SANITIZE) -fsanitize-undefined-trap-on-error -fPIC \
 	-fno-semantic-interposition -U_FORTIFY_SOURCE -fcf-protection=none
+SYSTEM_CFLAGS := -I$(SYSTEM) -Iselftests -Wno-unused-parameter -Wno-missing-field-initializers
 
 SYSTEM_LIB := $(LIB_SOURCES) agent/lib/module_missing
 SYSTEM_MACHINE := $(call system_objects,$(wildcard $(SYSTEM)/machine/*.c))
@@ -30,7 +31,7 @@ $(call system_objects,agent/paxosd/recovery/configuration agent/paxosctl/store_e
 	BASE_CFLAGS += $(CORE_INCLUDES)
 $(SYSTEM_B)/kmod/%.o: BASE_CFLAGS = $(CORE_CFLAGS)
 $(SYSTEM_MACHINE) $(SYSTEM_LIFE) $(call system_objects,$(SYSTEM)/life/client): MORE_CFLAGS = \
-	-I$(SYSTEM) -Iselftests -Wno-unused-parameter -Wno-missing-field-initializers
+	$(SYSTEM_CFLAGS)
 $(call system_objects,$(SYSTEM)/machine/fiber $(SYSTEM)/machine/image): \
 	SYSTEM_FLAGS += -fno-sanitize=all -O2
 
@@ -75,6 +76,15 @@ $(SYSTEM_B)/client.so: $(SYSTEM_CLIENT)
 
 $(SYSTEM_B)/system: $(SYSTEM_MACHINE) $(SYSTEM_LIFE) | $(SYSTEM_IMAGES)
 	$(call link,$(SYSTEM_SANITIZE) -rdynamic -ldl -ljansson -lsodium)
+
+# The same lives with the real kernel: see guest/guest.h.
+SYSTEM_GUEST := $(call fast,$(SYSTEM)/machine/schedule $(SYSTEM)/machine/fiber \
+	$(filter-out %/damage.c,$(wildcard $(SYSTEM)/life/*.c $(SYSTEM)/guest/*.c)))
+$(SYSTEM_GUEST): MORE_CFLAGS = $(SYSTEM_CFLAGS) -fcf-protection=none
+$(call fast,$(SYSTEM)/life/client): MORE_CFLAGS += -Dmain=client_main -Wno-missing-prototypes
+$(B)/net/life: $(SYSTEM_GUEST) $(call fast,$(LINEAR_SOURCES) $(LIB))
+	$(call link,-ljansson -lsodium -lmnl $(call wrap,history_new_value history_call history_return \
+		ledger_write ledger_written ledger_compare lock_held lock_releasing))
 
 system: $(SYSTEM_B)/system
 check-system: system

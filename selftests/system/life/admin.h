@@ -77,6 +77,8 @@ PRINTF(3) const struct process *run(struct step *step, struct node *node, const 
 PRINTF(2) const struct process *look(struct node *node, const char *format, ...);
 /* Repeat it until it succeeds. */
 PRINTF(3) const struct process *insist(struct step *step, struct node *node, const char *format, ...);
+/* Returns false if @process still runs after @patience. */
+bool process_wait(struct process *process, uint64_t patience);
 /* The last line that @process printed, without its end. */
 const char *last_line(const struct process *process);
 
@@ -129,7 +131,10 @@ bool runbook_recover(struct step *step);
 bool mistake_older_copy(struct step *step);
 bool mistake_init_again(struct step *step);
 
-/* damage.c */
+/* damage.c, which needs the simulated disk. A guest has none of these. */
+#pragma weak fault_damage
+#pragma weak salvage_prepare
+#pragma weak salvage_provoke
 bool fault_damage(struct step *step);
 /* Take a snapshot; later, damage only what that covers, so that a salvage loses no key. */
 bool salvage_prepare(struct node *node);

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <fnmatch.h>
 #include <signal.h>
 #include <string.h>
 #include "checks.h"
@@ -19,22 +18,14 @@ static bool id_is_wounded(unsigned int id)
 	return true;
 }
 
-static bool has_snapshot(const struct node *node)
-{
-	const struct entry *entry = tree_find(node->host, STATE)->cached.entries;
-
-	while (entry && fnmatch("[0-9]*.snapshot", entry->name, 0))
-		entry = entry->next;
-	return entry;
-}
-
 /* A log that begins after trimmed slots is useless without a snapshot. */
 static void check_promotion(unsigned int id)
 {
 	const struct node *node;
 
 	for_each_member(node)
-		if (node->id == id && node->role == JOINING && node->begins_late && !has_snapshot(node))
+		if (node->id == id && node->role == JOINING && node->begins_late &&
+		    !tree_has(node->host, STATE, "[0-9]*.snapshot"))
 			fail("host%u is promoted, but lacks the state", NUMBER(node));
 }
 

@@ -133,24 +133,24 @@ static void use_keys(void)
 
 static int burst(void)
 {
-	const uint64_t end = world_now + 2 * SECOND;
+	const uint64_t end = machine_now() + 2 * SECOND;
 	unsigned int n;
 
-	for (n = 0; n < BURST_MAX && world_now < end; n++)
+	for (n = 0; n < BURST_MAX && machine_now() < end; n++)
 		write_once();
 	return 0;
 }
 
 static void hold(struct paxos_lock *lock)
 {
-	const uint64_t end = world_now + draw(6 * SECOND);
-	uint32_t remaining;
+	const uint64_t end = machine_now() + draw(6 * SECOND);
+	uint64_t now, remaining;
 
-	while (world_now < end && (remaining = paxos_lock_remaining(lock))) {
-		lock_held(paxos_lock_token(lock), remaining * MILLISECOND);
+	while ((now = machine_now()) < end && (remaining = paxos_lock_remaining(lock))) {
+		lock_held(paxos_lock_token(lock), now + remaining * MILLISECOND);
 		paxos_client_dispatch(client, 500);
 	}
-	if (world_now < end)
+	if (now < end)
 		reached("a lock is lost");
 }
 
@@ -173,7 +173,7 @@ static void use_lock(void)
 
 static int compare_ledger(void)
 {
-	const uint64_t since = world_now;
+	const uint64_t since = machine_now();
 	const struct paxos_result *result = paxos_call(client, &(struct paxos_request){
 		.op = PAXOS_OP_LIST,
 		.flags = PAXOS_F_PREFIX,

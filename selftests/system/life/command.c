@@ -25,6 +25,17 @@ bool patience_left(struct patience *patience)
 	       (life_calm() < PATIENCE && world_now - patience->since < 10 * PATIENCE);
 }
 
+bool process_wait(struct process *process, uint64_t patience)
+{
+	const uint64_t deadline = patience == FOREVER ? FOREVER : world_now + patience;
+
+	while (!process->ended && world_now < deadline) {
+		task_watch(&process->changed);
+		task_block(deadline);
+	}
+	return process->ended;
+}
+
 const char *last_line(const struct process *process)
 {
 	static char line[500];

@@ -9,7 +9,6 @@
 #include "machine/tree.h"
 
 #define EARLIER		"/var/backups/earlier"
-#define CRC32C		0x82f63b78	/* the polynomial, reflected */
 /* What an agent leaves free when it copies its log while it runs, and a little more. */
 #define RESERVE		(68 << 20)
 
@@ -66,22 +65,6 @@ static bool spot_pick(struct step *step, const struct node *node, struct spot *s
 	return n;
 }
 
-/*
- * The files "heard" and "machine" end with their own CRC32C. Written over zeros in a value, they
- * leave its checksum valid, and "damage that passes CRC32C" is not repaired.
- */
-static bool spot_passes_for_zeros(const struct spot *spot)
-{
-	char bytes[DISK_BLOCK];
-	const size_t size = spot_read(spot, bytes);
-	uint32_t crc = 0;
-	size_t bit;
-
-	for (bit = 0; bit < 8 * size; bit++)
-		crc = crc >> 1 ^ ((crc ^ bytes[bit / 8] >> bit % 8) & 1 ? CRC32C : 0);
-	return !crc;
-}
-
 static bool spot_damage(struct step *step, const struct node *node)
 {
 	static const char *const kinds[] = {
@@ -94,7 +77,7 @@ static bool spot_damage(struct step *step, const struct node *node)
 
 	if (!spot_pick(step, node, &spot))
 		return false;
-	if (kind == MISDIRECTED && (!spot_pick(step, node, &source) || spot_passes_for_zeros(&source)))
+	if (kind == MISDIRECTED && !spot_pick(step, node, &source))
 		return false;
 	size = spot_read(&spot, bytes);
 	narrate("host%u: %s at offset %u of %s", NUMBER(node), kinds[kind], (unsigned int)spot.offset,

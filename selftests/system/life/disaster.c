@@ -106,7 +106,7 @@ bool runbook_recover(struct step *step)
 
 	if (nodes_count(VOTER) < 2)
 		return false;
-	damaged = pick(step, 2) && salvage_prepare(node);
+	damaged = pick(step, 2) && machine_is_simulated && salvage_prepare(node);
 	fine = world_now;
 	check_data();
 	task_sleep(2 * SECOND + pick_time(step, 4 * SECOND));
@@ -183,7 +183,7 @@ bool mistake_init_again(struct step *step)
 {
 	struct node *node = node_pick(step, VOTER, NULL);
 
-	if (!cluster_can_spare() || tree_find(node->host, STATE "/joined"))
+	if (!cluster_can_spare() || tree_has(node->host, STATE, "joined"))
 		return false;
 	node_stop_heard(node);
 	node_wipe(node);

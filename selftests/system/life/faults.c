@@ -232,6 +232,9 @@ bool fault_link(struct step *step)
 	task_sleep(4 * SECOND);
 	for_each_member(node) {
 		process = look(node, "paxosctl kv put -t 3s link x");
+		/* "plus the time to copy what it has missed": every host's ballast, at 1 MiB/s. */
+		if (settings.ballast && process->status && strstr(last_line(process), ": behind: "))
+			process = look(node, "paxosctl kv put -t 12s link x");
 		if (process->status)
 			fail("host%u cannot commit, though a voter reaches all: %s", NUMBER(node),
 			     last_line(process));
@@ -358,18 +361,18 @@ const struct action faults[] = {
 	{ "fault: a host is off for long", FAULT, 2, fault_outage },
 	{ "fault: all hosts lose power", FAULT, 2, fault_blackout },
 	{ "fault: the agent is killed", FAULT, 2, fault_kill },
-	{ "fault: a pause", FAULT, 2, fault_pause },
-	{ "fault: a clock jumps", FAULT, 1, fault_clock },
+	{ "fault: a pause", FAULT, 2, fault_pause, .simulated = true },
+	{ "fault: a clock jumps", FAULT, 1, fault_clock, .simulated = true },
 	{ "fault: a partition", FAULT, 6, fault_partition },
 	{ "fault: one link is lost", QUIET, 3, fault_link },
 	{ "fault: packet loss", FAULT, 2, fault_loss },
-	{ "fault: a slow disk", FAULT, 2, fault_slow_disk },
+	{ "fault: a slow disk", FAULT, 2, fault_slow_disk, .simulated = true },
 	{ "fault: a frozen disk", FAULT, 2, fault_frozen_disk },
-	{ "fault: a failing disk", FAULT, 2, fault_failing_disk },
+	{ "fault: a failing disk", FAULT, 2, fault_failing_disk, .simulated = true },
 	{ "fault: a full disk", FAULT, 2, fault_full_disk },
-	{ "fault: allocations fail", FAULT, 2, fault_allocations },
-	{ "fault: fragmented memory", FAULT, 1, fault_fragmentation },
-	{ "fault: damaged files", OPERATION, 2, fault_damage },
+	{ "fault: allocations fail", FAULT, 2, fault_allocations, .simulated = true },
+	{ "fault: fragmented memory", FAULT, 1, fault_fragmentation, .simulated = true },
+	{ "fault: damaged files", OPERATION, 2, fault_damage, .simulated = true },
 	{ "fault: an older copy", QUIET, 1, mistake_older_copy },
 	{ "fault: paxosd init on a reinstalled host", QUIET, 1, mistake_init_again },
 	{ "fault: a minority is lost", QUIET, 2, check_minority },

@@ -154,8 +154,10 @@ void ledger_compare(uint64_t since, const uint64_t *keys, size_t n)
 	free(present);
 }
 
-void lock_held(uint64_t token, uint64_t remaining)
+void lock_held(uint64_t token, uint64_t until)
 {
+	if (until <= world_now)
+		return;
 	if (holder.process != this_process || holder.token != token) {
 		if (holder.until > world_now)
 			fail("the lock has two holders: host%u, and host%u for %.3f s more",
@@ -169,7 +171,7 @@ void lock_held(uint64_t token, uint64_t remaining)
 	history_locked = world_now;
 	holder.process = this_process;
 	holder.token = token;
-	holder.until = world_now + remaining;
+	holder.until = until;
 }
 
 void lock_releasing(void)

@@ -29,8 +29,8 @@ void ledger_written(uint64_t key, int error, uint64_t revision);
 /* A linearizable list of it, which began at @since, has exactly these @keys. */
 void ledger_compare(uint64_t since, const uint64_t *keys, size_t n);
 
-/* This process holds the lock, and is promised it for @remaining; or is about to release it. */
-void lock_held(uint64_t token, uint64_t remaining);
+/* This process holds the lock, and is promised it @until then; or is about to release it. */
+void lock_held(uint64_t token, uint64_t until);
 void lock_releasing(void);
 
 /* The registers must be linearizable. */

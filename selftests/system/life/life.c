@@ -163,7 +163,7 @@ static void life_main(void *context)
 	admin_begin();
 	cluster_found(&founding);
 	for (step = plan; step < plan + STEPS_MAX; step++) {
-		if (!(chosen >> (step - plan) & 1))
+		if (!(chosen >> (step - plan) & 1) || (step->action->simulated && !machine_is_simulated))
 			continue;
 		await_turn(step->action->company);
 		running[step->action->company]++;

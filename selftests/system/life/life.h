@@ -20,12 +20,13 @@ enum company {
 
 struct step;
 
-/* @run returns false if the cluster is in no state for it. */
+/* @run returns false if the cluster is in no state for it. A guest skips it if @simulated. */
 struct action {
 	const char *name;
 	enum company company;
 	unsigned int weight;
 	bool (*run)(struct step *step);
+	bool simulated;
 };
 
 /* Both end with an empty one. */

@@ -15,7 +15,6 @@
 #include <time.h>
 #include <unistd.h>
 #include "life.h"
-#include "machine/image.h"
 
 #define ALL_STEPS	((uint32_t)((1ULL << STEPS_MAX) - 1))
 #define JOBS_MAX	256
@@ -271,10 +270,7 @@ int main(int argc, char **argv)
 		    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (jobs == MAP_FAILED || sodium_init() < 0)
 		errx(2, "cannot start");
-	images_load(directory, "kernel", HOSTS_MAX);
-	images_load(directory, "paxosd", 2 * HOSTS_MAX);
-	images_load(directory, "paxosctl", 10);
-	images_load(directory, "client", 3 * HOSTS_MAX);
+	machine_open(directory);
 	run_lives();
 	return conclude();
 }

@@ -167,10 +167,7 @@ void admin_begin(void)
 		node->host = &hosts[1 + node - nodes];
 		node->off = true;
 		node_renumber(node);
-		tree_make_directory(node->host, "/etc/paxos");
-		tree_make_directory(node->host, "/var/backups");
-		tree_make_directory(node->host, "/var/tmp");
-		tree_make_directory(node->host, "/var/lib/paxos")->limited = true;
+		host_install(node->host);
 		task_start(NULL, node_run, node);
 	}
 }

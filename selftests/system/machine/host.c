@@ -11,6 +11,36 @@
 #define EPOCH		(1800000000 * SECOND)
 
 struct host hosts[HOSTS_MAX + 1];
+const bool machine_is_simulated = true;
+
+void machine_open(const char *directory)
+{
+	images_load(directory, "kernel", HOSTS_MAX);
+	images_load(directory, "paxosd", 2 * HOSTS_MAX);
+	images_load(directory, "paxosctl", 10);
+	images_load(directory, "client", 3 * HOSTS_MAX);
+}
+
+uint64_t machine_now(void)
+{
+	return world_now;
+}
+
+bool machine_await(uint64_t when)
+{
+	if (when == FOREVER)
+		fail("everything waits for ever");
+	world_now = when;
+	return true;
+}
+
+void host_install(struct host *host)
+{
+	tree_make_directory(host, "/etc/paxos");
+	tree_make_directory(host, "/var/backups");
+	tree_make_directory(host, "/var/tmp");
+	tree_make_directory(host, "/var/lib/paxos")->limited = true;
+}
 
 void host_boot(struct host *host)
 {

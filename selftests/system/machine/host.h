@@ -55,6 +55,18 @@ struct host {
 
 extern struct host hosts[HOSTS_MAX + 1];
 
+/* False in a guest, where guest/ implements these headers with a real kernel. */
+extern const bool machine_is_simulated;
+
+/* Once, before any life. @directory has this program. */
+void machine_open(const char *directory);
+/* Like world_now, but also in a guest's clients, where time passes while they run. */
+uint64_t machine_now(void);
+/* Advance world_now to @when. Returns false if something may have happened before then. */
+bool machine_await(uint64_t when);
+
+/* Put the directories of a fresh system onto its disk. */
+void host_install(struct host *host);
 void host_boot(struct host *host);
 /* Not from one of its own tasks. */
 void host_cut_power(struct host *host);

@@ -194,17 +194,6 @@ void process_call(void)
 		process_block(world_now + host_latency(this_host));
 }
 
-bool process_wait(struct process *process, uint64_t patience)
-{
-	const uint64_t deadline = patience == FOREVER ? FOREVER : world_now + patience;
-
-	while (!process->ended && world_now < deadline) {
-		task_watch(&process->changed);
-		task_block(deadline);
-	}
-	return process->ended;
-}
-
 static uint64_t signal_bits(const sigset_t *set)
 {
 	uint64_t bits = 0;

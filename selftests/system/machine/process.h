@@ -59,8 +59,6 @@ struct process {
 /* It is never freed, so its status and output stay. */
 struct process *process_start(struct host *host, const char *const *argv);
 void process_signal(struct process *process, int signal);
-/* Returns false if @process still runs after @patience. */
-bool process_wait(struct process *process, uint64_t patience);
 
 /* For the rest of the machine. */
 void process_enter(struct process *process);

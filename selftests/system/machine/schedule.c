@@ -121,10 +121,9 @@ uint64_t alarms_run(const bool *done)
 	struct alarm *alarm;
 
 	while (!*done) {
-		if (!n_due || heap[1].when == FOREVER)
-			fail("everything waits for ever");
+		if (!machine_await(n_due ? heap[1].when : FOREVER))
+			continue;
 		alarm = heap[1].alarm;
-		world_now = alarm->when;
 		if (alarm->host && alarm->host->paused_until > world_now) {
 			alarm_set(alarm, alarm->host->paused_until);
 			continue;

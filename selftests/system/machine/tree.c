@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,6 +61,16 @@ struct inode *tree_find(const struct host *host, const char *path)
 	struct inode *directory = tree_walk(host->disk->root, path, name);
 
 	return directory ? tree_child(directory, name) : NULL;
+}
+
+bool tree_has(const struct host *host, const char *directory, const char *pattern)
+{
+	const struct inode *inode = tree_find(host, directory);
+	const struct entry *entry = inode ? inode->cached.entries : NULL;
+
+	while (entry && fnmatch(pattern, entry->name, 0))
+		entry = entry->next;
+	return entry;
 }
 
 char *tree_read(const struct host *host, const char *path)

@@ -19,6 +19,8 @@ struct inode *tree_child(struct inode *directory, const char *name);
 
 /* NULL: there is none. */
 struct inode *tree_find(const struct host *host, const char *path);
+/* Does @directory have a name that matches the glob @pattern? */
+bool tree_has(const struct host *host, const char *directory, const char *pattern);
 /* For free(). NULL: there is none. */
 char *tree_read(const struct host *host, const char *path);
 /* These create the directories on the way. */
