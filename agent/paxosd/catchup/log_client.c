@@ -334,19 +334,27 @@ static enum end transfer_from(struct log_client *client,
 	return end;
 }
 
-/* Has every other member said that its log is trimmed? */
+/* Has every other member, except those in @ignored, said that its log is trimmed? */
 static bool all_have_trimmed(const struct log_client *client,
-			     const struct kernel_learn_state *state)
+			     const struct kernel_learn_state *state, uint64_t ignored)
 {
 	unsigned int i;
 	uint8_t id;
 
 	for (i = 0; i < state->n; i++) {
 		id = state->sources[i].id;
-		if (id != client->party.self && !client->first[id])
+		if (id != client->party.self && !client->first[id] && !(ignored >> (id - 1) & 1))
 			return false;
 	}
 	return true;
+}
+
+/* The members that are not worth a wait. An agent that has just started cannot tell. */
+static uint64_t members_cut_off(const struct log_client *client)
+{
+	if (agent_now() - client->started < PATIENT_LOOKS * NS_PER_S)
+		return 0;
+	return atomic_load(&client->agent->unreached);
 }
 
 /*
@@ -365,11 +373,12 @@ static bool is_stuck(struct log_client *client,
 	/* Other members may soon be heard. */
 	client->stuck += id && client->pause == LOOK_MS;
 	if (id && !state->commit &&
-	    (client->stuck >= PATIENT_LOOKS || all_have_trimmed(client, state))) {
+	    (client->stuck >= PATIENT_LOOKS || all_have_trimmed(client, state, 0))) {
 		client->learn.from = id;
 		return true;
 	}
-	if (!id || client->stuck < PATIENT_LOOKS)
+	if (!id || (client->stuck < PATIENT_LOOKS &&
+		    (!state->commit || !all_have_trimmed(client, state, members_cut_off(client)))))
 		return false;
 	client->learn.from = id;
 	first = client->first[id];
@@ -379,6 +388,8 @@ static bool is_stuck(struct log_client *client,
 		client->pause = SOON_MS;
 		return false;
 	}
+	if (client->stuck < PATIENT_LOOKS)
+		return false;
 	client->learn.from = 0;
 	client->learn.agent = state->agent;
 	kernel_learn_trimmed(&client->learn, first);
@@ -463,6 +474,7 @@ void *log_client_run(void *context)
 		.fd = -1,
 		.patience = PATIENCE_MS,
 		.pause = LOOK_MS,
+		.started = agent_now(),
 		.buffer = malloc(FRAME_ROOM + FRAME_SIZE_MAX),
 	};
 	unsigned int i;

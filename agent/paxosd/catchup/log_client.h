@@ -32,6 +32,7 @@ enum end {
  * @first: slot that each member's log begins with, from its last TRIMMED; 0:
  *         there was none, or it is old
  * @trimmed: when the last TRIMMED came
+ * @started: when the transfer thread began
  * @stuck: times in a row that nobody was left to ask
  * @told: when that was last reported
  * @alone: times in a row that no member of this epoch knew more
@@ -60,6 +61,7 @@ struct log_client {
 	uint64_t tells[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t first[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t trimmed;
+	uint64_t started;
 	unsigned int stuck;
 	uint64_t told;
 	unsigned int alone;
