@@ -69,19 +69,43 @@ static void contact_rename(struct agent *agent, uint8_t id, const union address 
 		}
 }
 
-/* Member @id is at @kernel, whatever the file says. */
+static void contact_place(struct agent *agent, struct config_member *member,
+			  const union address *kernel)
+{
+	const uint64_t bit = 1ULL << (member->id - 1);
+
+	if (!(agent->contacts & bit))
+		outdated[member->id] = member->address;
+	agent->contacts |= bit;
+	members_agent(&agent->config, member->id, kernel, &member->heartbeat);
+	member->address = *kernel;
+}
+
+/*
+ * Member @id is at @kernel, whatever the file says. If that has another member there, the two
+ * swap their addresses, which must stay unique.
+ */
 static void contact_move(struct agent *agent, uint8_t id, const union address *kernel)
 {
-	const struct config_member *member = config_member(&agent->config, id);
-	const uint64_t bit = 1ULL << (id - 1);
+	struct config *config = &agent->config;
+	struct config_member *at, *member = NULL, *occupant = NULL;
 
-	if (member && !(agent->contacts & bit)) {
-		if (id == agent->config.self || address_same(&member->address, kernel))
-			return;
-		outdated[id] = member->address;
-		agent->contacts |= bit;
+	for (at = config->members; at < config->members + config->n_members; at++) {
+		if (at->id == id)
+			member = at;
+		if (address_same(&at->address, kernel))
+			occupant = at;
 	}
-	contact_add(agent, id, kernel);
+	if (!member) {
+		contact_add(agent, id, kernel);
+		return;
+	}
+	if (id == config->self || occupant == member || (occupant && occupant->id == config->self) ||
+	    member->address.any.sa_family != kernel->any.sa_family)
+		return;
+	if (occupant)
+		contact_place(agent, occupant, &member->address);
+	contact_place(agent, member, kernel);
 }
 
 void contacts_adopt(struct agent *agent, const union address *senders)
@@ -197,7 +221,8 @@ void contacts_load(struct agent *agent)
 			continue;
 		member = config_member(&agent->config, id);
 		if (member && line && !address_parse(&former, line) &&
-		    address_same(&member->address, &former))
+		    address_same(agent->contacts >> (id - 1) & 1 ? &outdated[id] : &member->address,
+				 &former))
 			contact_move(agent, id, &kernel);
 		else if (line && line[0] == '#')
 			contact_rename(agent, id, &kernel, strtoul(line + 1, NULL, 10));

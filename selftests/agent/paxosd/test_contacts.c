@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Member 2 has lost its state. The host that its file calls member 1 is member 3 by now. */
+/* Member 2 has lost its state, and its file is outdated. */
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,15 +10,20 @@
 
 static struct agent agent;
 
-static void read_file(void)
+static void read_file(unsigned int n)
 {
-	struct config *config = &agent.config;
+	struct config_member *member = agent.config.members;
+	char text[32];
+	uint8_t id;
 
-	*config = (struct config){ .self = 2, .n_members = 2, .members = { { .id = 1 }, { .id = 2 } } };
-	assert_null(address_parse(&config->members[0].address, "192.0.2.1:7400"));
-	assert_null(address_parse(&config->members[0].heartbeat, "192.0.2.1:7401"));
-	assert_null(address_parse(&config->members[1].address, "192.0.2.2:7400"));
-	assert_null(address_parse(&config->members[1].heartbeat, "192.0.2.2:7401"));
+	agent.config = (struct config){ .self = 2, .n_members = n };
+	for (id = 1; id <= n; id++, member++) {
+		member->id = id;
+		snprintf(text, sizeof(text), "192.0.2.%u:7400", id);
+		assert_null(address_parse(&member->address, text));
+		member->heartbeat = member->address;
+		address_set_port(&member->heartbeat, 7401);
+	}
 	agent.contacts = 0;
 }
 
@@ -29,19 +34,19 @@ static void test_a_host_with_a_new_id_replaces_its_former_one(void **state)
 
 	(void)state;
 	agent.state.directory = open(mkdtemp(path), O_RDONLY | O_DIRECTORY);
-	read_file();
+	read_file(2);
 	senders[3] = agent.config.members[0].heartbeat;
 	senders[4] = agent.config.members[1].heartbeat;
 	contacts_adopt(&agent, senders);
 	assert_int_equal(contacts_save(&agent), 0);
 
 	/* A file that has been corrected since then counts. */
-	read_file();
+	read_file(2);
 	agent.config.members[0].id = 5;
 	contacts_load(&agent);
 	assert_int_equal(agent.config.members[0].id, 5);
 
-	read_file();
+	read_file(2);
 	contacts_load(&agent);
 	snprintf(file, sizeof(file), "%s/" CONTACTS_FILE, path);
 	assert_int_equal(remove(file), 0);
@@ -51,10 +56,42 @@ static void test_a_host_with_a_new_id_replaces_its_former_one(void **state)
 	assert_int_equal(agent.config.members[1].id, 2);
 }
 
+/* As after a recovery, when the same hosts were invited in another order. */
+static void test_hosts_may_have_swapped_their_ids(void **state)
+{
+	static const uint8_t ids[] = { 1, 3, 4, 5 };
+	union address senders[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };
+	char path[] = "/tmp/paxos-contacts.XXXXXX";
+	unsigned int order, used, host, i;
+
+	(void)state;
+	agent.state.directory = open(mkdtemp(path), O_RDONLY | O_DIRECTORY);
+	for (order = 0; order < 256; order++) {
+		read_file(5);
+		for (used = 0, i = 0; i < 4; i++) {
+			host = order >> 2 * i & 3;
+			used |= 1 << host;
+			senders[ids[i]] = config_member(&agent.config, ids[host])->heartbeat;
+		}
+		if (used != 15)
+			continue;
+		contacts_adopt(&agent, senders);
+		assert_int_equal(contacts_save(&agent), 0);
+		read_file(5);
+		contacts_load(&agent);
+		assert_int_equal(state_remove(&agent.state, CONTACTS_FILE), 0);
+		for (i = 0; i < 4; i++)
+			assert_true(address_same(&config_member(&agent.config, ids[i])->heartbeat,
+						 &senders[ids[i]]));
+	}
+	assert_int_equal(rmdir(path), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_host_with_a_new_id_replaces_its_former_one),
+		cmocka_unit_test(test_hosts_may_have_swapped_their_ids),
 	};
 
 	return cmocka_run_group_tests_name("contacts", tests, NULL, NULL);
