@@ -171,6 +171,10 @@ the_former_address_of_a_member_is_free_for_another() {
 	grep -x 'Self = 4' "$work/invited"
 	paxosd --check "$work/invited"
 	shell 2 "paxosd invite $CONF 10.77.0.1" | grep -x 'Self = 4'
+	# Host 2 now has members 1 and 4 at one address.
+	shell 2 "paxosd invite $CONF 10.77.0.8 >$work/invited"
+	paxosd --check "$work/invited"
+	on 2 paxosctl member remove 5
 	on 2 paxosctl member remove 4
 	refused 1 'member 1 exists, with another address' on 2 paxosctl member add 1 10.77.0.1:7400
 }
@@ -178,8 +182,8 @@ the_former_address_of_a_member_is_free_for_another() {
 # Nobody runs the new member, so only its promotion fails.
 a_member_is_replaced_at_an_address_that_the_file_lacks() {
 	at 2 10.77.0.1:7400
-	not on 2 paxosctl member replace --wait 1s 1 5 10.77.0.9:7400
-	on 2 paxosctl member list | grep -E '^ *5 +10.77.0.9:'
+	not on 2 paxosctl member replace --wait 1s 1 6 10.77.0.9:7400
+	on 2 paxosctl member list | grep -E '^ *6 +10.77.0.9:'
 }
 
 run_tests \

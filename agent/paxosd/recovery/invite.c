@@ -157,6 +157,26 @@ static void print_member(uint8_t id, const union address *address)
 	printf("\n[Member]\nId = %u\nAddress = %s\n", id, address_name(address, name));
 }
 
+/*
+ * This kernel may have a silent member at an address from an outdated file, where another
+ * member is by now. A file must not list an address twice.
+ */
+static bool is_displaced(const struct config *config, const struct group_state *state,
+			 const struct group_member *member)
+{
+	const struct group_member *other, *best = NULL;
+
+	for (other = state->members; other < state->members + state->n_members; other++) {
+		if (!address_same(&other->address, &member->address))
+			continue;
+		if (other->id == config->self)
+			return other != member;
+		if (!best || state->heard[other->id] <= state->heard[best->id])
+			best = other;
+	}
+	return best != member;
+}
+
 static int print_file(const struct config *config, const char *path,
 		      const struct group_state *state, uint8_t id, const union address *address)
 {
@@ -174,7 +194,8 @@ static int print_file(const struct config *config, const char *path,
 	config_unload(&file);
 	for (i = 0; i < state->n_members; i++)
 		if (state->members[i].id != id && state->members[i].address.any.sa_family &&
-		    !address_same(&state->members[i].address, address))
+		    !address_same(&state->members[i].address, address) &&
+		    !is_displaced(config, state, &state->members[i]))
 			print_member(state->members[i].id, &state->members[i].address);
 	print_member(id, address);
 	puts("Role = invited");
