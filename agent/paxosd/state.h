@@ -11,6 +11,12 @@
 #include <sys/types.h>
 
 #define STATE_STAGING "restore.new"	/* where a restore makes its files */
+/*
+ * Bytes that end with their own unseeded CRC have the CRC of zeros. A misdirected write of them
+ * onto zeros in a value would leave its checksum valid. So such files end with this, which
+ * readers ignore.
+ */
+#define STATE_TRAILER 0xffffffff
 
 /**
  * struct state - a state directory that this process has locked

@@ -122,8 +122,7 @@ void heard_restore(struct agent *agent)
 	}
 }
 
-/* Returns how many bytes of @whole belong in the file. */
-static size_t fill(struct agent *agent, struct whole *whole)
+static void fill(struct agent *agent, struct whole *whole)
 {
 	struct heard_file *file = &whole->file;
 	uint32_t any = 0;
@@ -138,22 +137,22 @@ static size_t fill(struct agent *agent, struct whole *whole)
 	}
 	file->crc = htole32(any ? ~crc_of(whole) : crc_of(whole));
 	whole->generations.crc = any ? htole32(crc_of_all(whole)) : 0;
-	whole->generations.trusted = whole->generations.crc;
-	return any ? WHOLE_SIZE : sizeof(*file);
+	whole->generations.trusted = any ? whole->generations.crc : STATE_TRAILER;
 }
 
 static void write_file(struct agent *agent, bool sync)
 {
 	struct whole whole = { .file.magic = HEARD_MAGIC };
-	const ssize_t size = fill(agent, &whole);
-	const uint32_t crc = whole.file.crc ^ whole.generations.crc;
+	uint32_t crc;
 	int fd;
 
+	fill(agent, &whole);
+	crc = whole.file.crc ^ whole.generations.crc;
 	if (crc == agent->heard_crc && !sync)
 		return;
 	fd = openat(agent->state.directory, "heard",
 		    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	if (fd < 0 || pwrite(fd, &whole, size, 0) != size ||
+	if (fd < 0 || pwrite(fd, &whole, WHOLE_SIZE, 0) != WHOLE_SIZE ||
 	    (sync && fsync(fd)))
 		say_warning("%s/heard: cannot write: %s. If another member comes back with an older disk while this host is down, this host will not know",
 			    agent->config.state_directory, strerror(errno));

@@ -41,8 +41,9 @@ struct heard_file {
 _Static_assert(sizeof(struct heard_file) == 544, "on disk");
 
 /*
- * This follows once a member has a generation. @crc covers the whole file, and that of
- * struct heard_file is inverted, so that the file is invalid without this.
+ * This follows. Once a member has a generation, @crc covers the whole file, and that of
+ * struct heard_file is inverted, so that the file is invalid without this. Until then it is
+ * optional, and holds only STATE_TRAILER.
  *
  * @trusted repeats @crc. Version 1.5 neither reads nor writes it, and could record the lsn
  * of a former disk under the new generation. So without it, the lsn of another member counts

@@ -15,14 +15,16 @@
  * @source: 1 + index in sources[]
  * @mark: a keyed hash, since these ids are not meant to be passed on
  * @crc: CRC32C of all before it
+ * @trailer: STATE_TRAILER; missing before version 1.6
  */
 struct machine {
 	__u8 cluster[PAXOS_CLUSTER_SIZE];
 	__le32 source;
 	__u8 mark[crypto_shorthash_BYTES];
 	__le32 crc;
+	__le32 trailer;
 };
-_Static_assert(sizeof(struct machine) == 32, "on disk");
+_Static_assert(sizeof(struct machine) == 36, "on disk");
 
 /* The firmware's id comes first: a cloned disk has the original's machine-id. */
 static const struct {
@@ -66,6 +68,7 @@ static bool identify(const struct agent *agent, struct machine *machine)
 		machine->source = htole32(i + 1);
 		crypto_shorthash(machine->mark, id, n, machine->cluster);
 		machine->crc = crc_of(machine);
+		machine->trailer = STATE_TRAILER;
 		return true;
 	}
 	return false;
@@ -73,8 +76,9 @@ static bool identify(const struct agent *agent, struct machine *machine)
 
 static bool recorded(const struct agent *agent, struct machine *machine)
 {
-	return state_read(&agent->state, "machine", machine, sizeof(*machine)) ==
-	       sizeof(*machine) && machine->crc == crc_of(machine);
+	machine->trailer = 0;
+	return state_read(&agent->state, "machine", machine, sizeof(*machine)) >=
+	       (ssize_t)offsetof(struct machine, trailer) && machine->crc == crc_of(machine);
 }
 
 int machine_record(const struct agent *agent)

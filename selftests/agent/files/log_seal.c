@@ -91,6 +91,16 @@ static void seal_heard(struct image *image)
 	image->size += again;
 }
 
+static void seal_machine(struct image *image)
+{
+	const size_t size = image->size;
+
+	/* Without the trailer. */
+	image->size = MIN(size, 32);
+	seal_end(image, 0);
+	image->size = size;
+}
+
 void log_seal(struct files *files, const struct wal *wal)
 {
 	struct image *images = files->images;
@@ -104,7 +114,7 @@ void log_seal(struct files *files, const struct wal *wal)
 		durable->crc = htole32(wal_durable_crc(wal, durable));
 	seal_end(&images[FILE_SUMMARY], ~0U);
 	seal_heard(&images[FILE_HEARD]);
-	seal_end(&images[FILE_MACHINE], 0);
+	seal_machine(&images[FILE_MACHINE]);
 	for (i = FILE_SEGMENTS; i < files->n; i++)
 		seal_segment(&images[i], &chain);
 }
