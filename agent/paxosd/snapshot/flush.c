@@ -7,6 +7,8 @@
 #include "snapshot/flush.h"
 
 #define LOG_RESERVE	(4ULL * WAL_SEGMENT_SIZE)
+/* ext4 counts up to so many reserved clusters as free, although not even root gets them. */
+#define UNUSABLE_BLOCKS	4096
 
 uint64_t flush_room(int fd)
 {
@@ -15,7 +17,9 @@ uint64_t flush_room(int fd)
 	/* Some file systems tell no size. */
 	if (fstatvfs(fd, &disk) || !disk.f_blocks)
 		return INT64_MAX;
-	return (uint64_t)(geteuid() ? disk.f_bavail : disk.f_bfree) * disk.f_frsize;
+	if (geteuid() || disk.f_bfree < disk.f_bavail + UNUSABLE_BLOCKS)
+		return (uint64_t)disk.f_bavail * disk.f_frsize;
+	return (uint64_t)(disk.f_bfree - UNUSABLE_BLOCKS) * disk.f_frsize;
 }
 
 bool flush_has_room(int fd, uint64_t more)

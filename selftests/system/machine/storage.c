@@ -273,6 +273,8 @@ void storage_statfs(const struct inode *inode, struct statfs *status)
 {
 	const struct disk *disk = inode->disk;
 	const uint64_t capacity = inode->limited ? MAX(disk->capacity, disk->used) : ROOT_CAPACITY;
+	/* ext4 shows these blocks as free, but not even root can use them. */
+	const uint64_t reserved = disk->direct ? 4096 : 0;
 
 	*status = (struct statfs){
 		.f_type = disk->direct ? EXT4_SUPER_MAGIC : F2FS_SUPER_MAGIC,
@@ -280,7 +282,8 @@ void storage_statfs(const struct inode *inode, struct statfs *status)
 		.f_blocks = capacity / DISK_BLOCK,
 		.f_bavail = (capacity - disk->used) / DISK_BLOCK,
 	};
-	status->f_bfree = status->f_bavail;
+	status->f_blocks += reserved;
+	status->f_bfree = status->f_bavail + reserved;
 }
 
 LIBC(int, fstatfs, int fd, struct statfs *status)
