@@ -3,28 +3,34 @@
 #
 # Minutes at full rate, with two consumers on each host, snapshots, and a log that
 # is trimmed after them: memory and disk end flat. Prints the series. One counts;
-# the other is a store, whose history is kept for 5 s, with a watch and a lock.
+# the other is a store, whose history is kept briefly, with a watch and a lock.
 #
-# It takes ten minutes, or PAXOS_SOAK seconds.
+# It takes ten minutes, or PAXOS_SOAK seconds. With reduced counts it takes nine looks, and the
+# state is in memory, because a disk does not keep to virtual time.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/counted.bash"
 
 TIME=${PAXOS_SOAK:-600}
 STEP=10		# seconds between two looks
+LENGTH=200 HISTORY=5s
+[ -z "$slow" ] || TIME=0 STEP=1 LENGTH=2000 HISTORY=20
 SPACE=$((16 << 20))
-# On the scratch disk: what is in memory is no disk.
 export PAXOS_RUN=$work/disk/run
 
-three_hosts_and_a_consumer_on_each() {
-	local i
-	need_counted
+mount_disk() {
 	need mke2fs
 	[ -n "${PAXOS_DISK-}" ] || skip "no scratch disk (PAXOS_DISK)"
 	mke2fs -q -t ext4 -m 0 -J size=8 "$PAXOS_DISK"
 	mkdir "$work/disk"
 	mount "$PAXOS_DISK" "$work/disk"
 	undo umount "$work/disk"
+}
+
+three_hosts_and_a_consumer_on_each() {
+	local i
+	need_counted
+	[ -n "$slow" ] || mount_disk
 	cluster up 3 --set LogSpace=16M --set Memory=4M --set SnapshotAfter=4M
 	lead 1
 	need_module paxos_kv
@@ -33,7 +39,7 @@ three_hosts_and_a_consumer_on_each() {
 		counted "$i" pad 200000
 		on "$i" paxosctl kv get --prefix ''
 	done
-	on 1 paxosctl kv history 5s
+	on 1 paxosctl kv history "$HISTORY"
 }
 
 # writer I: a hundred keys anew, again and again.
@@ -60,6 +66,7 @@ used() {
 		du -sk "$(directory "$1")" 2>"$work/du" || cat "$work/du" >&2
 	} | cut -f 1
 }
+memory_without_files() { echo $(($(memory) - $(awk '/^Shmem:/ { print $2 }' /proc/meminfo))); }
 agents() {
 	local i
 	for i in 1 2 3; do
@@ -86,7 +93,7 @@ flat() {
 
 memory_and_disk_end_flat() {
 	local i end=$((SECONDS + TIME)) began=$SECONDS most=0 used looks pids=()
-	spawn 1 burst -n 100000000 -o 64 -l 200 -t 60000 -r 60000 soak \
+	spawn 1 burst -n 100000000 -o 64 -l "$LENGTH" -t 60000 -r 60000 soak \
 		>/dev/null
 	writer 2 &
 	pids+=($!)
@@ -104,7 +111,7 @@ memory_and_disk_end_flat() {
 		done
 		most=$((used > most ? used : most))
 		echo "$((SECONDS - began)) $(state 1 commit) $used" \
-			"$(newest 1) $(memory) $(agents) $(stored 1)" \
+			"$(newest 1) $(memory_without_files) $(agents) $(stored 1)" \
 			>>"$work/series"
 		say "$(tail -n 1 "$work/series")"
 	done
@@ -129,7 +136,7 @@ memory_and_disk_end_flat() {
 	# Three logs, three snapshots each at most, and a file system's own.
 	[ "$most" -le $((3 * (SPACE / 1024 + 4096))) ]
 	flat 3 disk 4096
-	flat 5 memory 4096
+	flat 5 memory $((slow ? 1024 : 4096))
 	flat 6 "the agents' memory" 1024
 	# Its history is as long as the machine is quick.
 	flat 7 "the store" 1024
