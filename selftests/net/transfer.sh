@@ -6,13 +6,12 @@
 #
 # Host 3 is the one that is away. Its own kernel holds all slots, so that its
 # whole log can be looked at. The others give their logs at 1 MiB a second, until
-# the last test, so that a transfer lasts long enough to be cut.
+# the last test, so that a transfer lasts long enough to be seen.
+# ../system/scenario/test_transfer.c checks that rate, and interrupts transfers.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 AWAY=$(scaled 20000 3200)
-AGAIN=$((AWAY * 3 / 4))	# in all of them together there is room on host 3
-RATE=$((1 << 20))
 LENGTH=200
 SMALL=()
 # With fewer values, the kernels hold fewer, and longer ones make a transfer last.
@@ -41,16 +40,10 @@ decide() {
 }
 # In hundredths of a second.
 uptime() { tr -d . </proc/uptime | cut -d' ' -f1; }
-transfers() { is_not 3 transfer_from null; }
 # $from gives.
 gives() {
 	from=$(state 3 transfer_from) || return
 	[ "$from" != null ]
-}
-# A transfer that has gone on for some slots.
-await_transfer() {
-	until_true transfers
-	until_true grows_from 3 "$(($(state 3 commit) + AWAY / 100))"
 }
 # is_level [I]: host 3, or I, knows all that host 1 does, give or take what is
 # under way.
@@ -94,56 +87,6 @@ a_host_that_missed_thousands_of_slots_comes_back_by_itself() {
 	cluster kill 2
 	on 3 paxosctl propose 'the third is back'
 	cluster start 2
-}
-
-no_faster_than_it_may() {
-	local before after start end
-	cluster kill 3
-	decide "$AGAIN" second
-	cluster start 3
-	await_transfer
-	before=$(state 3 commit) start=$(uptime)
-	until_true grows_from 3 $((before + AGAIN / 8))
-	after=$(state 3 commit) end=$(uptime)
-	say "$((after - before)) slots of $LENGTH bytes in $((end - start))0 ms"
-	# Time only makes it less; a tenth of a second's worth may come at once.
-	[ $(((after - before) * LENGTH)) -le \
-		$((RATE * (end - start + 20) / 100)) ]
-}
-
-cut_in_the_middle_it_goes_on_where_it_was() {
-	local from commit
-	await_transfer
-	logged ip -n paxos-net link set port3 down
-	commit=$(state 3 commit)
-	until_true is 3 transfer_from null
-	logged ip -n paxos-net link set port3 up
-	await_transfer
-	[ "$(state 3 commit)" -gt "$commit" ]
-	# The agent that gives dies: the other one does.
-	until_true gives
-	cluster kill --agent "$from"
-	until_true is 3 transfer_from $((3 - from))
-	await_transfer
-	cluster start "$from"
-	lead 1
-	until_true is_level
-	whole_log $((AWAY + AGAIN))
-}
-
-its_own_agent_killed_it_goes_on_from_its_disk() {
-	cluster kill 3
-	decide "$AGAIN" third
-	cluster start 3
-	await_transfer
-	kill -9 "$(agent_pid 3)"
-	until_true is 3 wait agent
-	cluster start 3
-	await_transfer
-	# And with its kernel's memory gone.
-	cluster kill 3
-	cluster start 3
-	whole_log $((AWAY + 2 * AGAIN))
 }
 
 # say_to I TEXT: over TCP; what comes back.
@@ -242,9 +185,6 @@ a_host_that_joins_gets_what_no_kernel_holds() {
 run_tests \
 	three_hosts_form_a_group \
 	a_host_that_missed_thousands_of_slots_comes_back_by_itself \
-	no_faster_than_it_may \
-	cut_in_the_middle_it_goes_on_where_it_was \
-	${full:+its_own_agent_killed_it_goes_on_from_its_disk} \
 	who_has_not_the_key_gets_nothing \
 	${full:+under_load_it_catches_up_and_costs_the_others_little} \
 	a_host_that_joins_gets_what_no_kernel_holds

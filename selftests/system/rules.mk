@@ -15,6 +15,7 @@ SYSTEM_MACHINE := $(call system_objects,$(wildcard $(SYSTEM)/machine/*.c))
 SYSTEM_CLIENT := $(call system_objects,$(SYSTEM)/life/client $(SYSTEM_LIB))
 SYSTEM_LIFE := $(filter-out $(SYSTEM_CLIENT), \
 	$(call system_objects,$(wildcard $(SYSTEM)/life/*.c) $(LINEAR_SOURCES)))
+SYSTEM_SCENARIOS := $(call system_objects,$(wildcard $(SYSTEM)/scenario/*.c))
 SYSTEM_MODULES := $(wildcard $(addsuffix /*.c,kmod $(addprefix kmod/,consumer net netlink kv)))
 SYSTEM_KERNEL := $(call system_objects,$(SYSTEM_MODULES) $(wildcard $(SYSTEM)/kernel/*.c))
 SYSTEM_IMAGES := $(addprefix $(SYSTEM_B)/,kernel.so paxosd.so paxosctl.so client.so)
@@ -30,8 +31,8 @@ $(SYSTEM_B)/agent/paxosctl/%.o: MORE_CFLAGS = $(PAXOSCTL_CFLAGS)
 $(call system_objects,agent/paxosd/recovery/configuration agent/paxosctl/store_entry): \
 	BASE_CFLAGS += $(CORE_INCLUDES)
 $(SYSTEM_B)/kmod/%.o: BASE_CFLAGS = $(CORE_CFLAGS)
-$(SYSTEM_MACHINE) $(SYSTEM_LIFE) $(call system_objects,$(SYSTEM)/life/client): MORE_CFLAGS = \
-	$(SYSTEM_CFLAGS)
+$(SYSTEM_MACHINE) $(SYSTEM_LIFE) $(SYSTEM_SCENARIOS) $(call system_objects,$(SYSTEM)/life/client): \
+	MORE_CFLAGS = $(SYSTEM_CFLAGS)
 $(call system_objects,$(SYSTEM)/machine/fiber $(SYSTEM)/machine/image): \
 	SYSTEM_FLAGS += -fno-sanitize=all -O2
 
@@ -74,7 +75,9 @@ $(SYSTEM_B)/paxosctl.so: $(call system_objects,$(filter-out $(LIB),$(PAXOSCTL_SO
 $(SYSTEM_B)/client.so: $(SYSTEM_CLIENT)
 	$(call system_image,-lmnl)
 
-$(SYSTEM_B)/system: $(SYSTEM_MACHINE) $(SYSTEM_LIFE) | $(SYSTEM_IMAGES)
+$(SYSTEM_B)/system: $(SYSTEM_LIFE)
+$(SYSTEM_B)/scenarios: $(SYSTEM_SCENARIOS) $(filter-out %/main.o,$(SYSTEM_LIFE))
+$(SYSTEM_B)/system $(SYSTEM_B)/scenarios: $(SYSTEM_MACHINE) | $(SYSTEM_IMAGES)
 	$(call link,$(SYSTEM_SANITIZE) -rdynamic -ldl -ljansson -lsodium)
 
 # The same lives with the real kernel: see guest/guest.h.
@@ -86,7 +89,7 @@ $(B)/net/life: $(SYSTEM_GUEST) $(call fast,$(LINEAR_SOURCES) $(LIB))
 	$(call link,-ljansson -lsodium -lmnl $(call wrap,history_new_value history_call history_return \
 		ledger_write ledger_written ledger_compare lock_held lock_releasing))
 
-system: $(SYSTEM_B)/system
+system: $(SYSTEM_B)/system $(SYSTEM_B)/scenarios
 check-system: system
 	@$(SYSTEM_B)/system --seed $(or $(SEED),$$(date +%s)000) --jobs $$(nproc) \
 		$(if $(MINUTES),--minutes $(MINUTES),--lives $(if $(SEED),1,100))

@@ -16,9 +16,9 @@ mutant segment-is-not-synced test_wal_crash test_power_cuts \
 	wal/wal.c 'if (fdatasync(wal->spare))' 'if (false)'
 mutant segment-name-is-not-synced test_wal_crash test_power_cuts \
 	wal/wal.c $'next segment");\n\tif (fsync(wal->directory))' $'next segment");\n\tif (false)'
-mutant last-batch-is-trusted test_start an_unsynced_batch_is_confirmed_for_a_group_that_runs \
+mutant last-batch-is-trusted scenario/start an_unsynced_batch_is_confirmed_for_a_group_that_runs \
 	wal/wal.c 'if (!wal->confirmed)' 'if (false)'
-mutant restart-confirms-nothing test_start an_unsynced_batch_is_confirmed_for_a_group_that_runs \
+mutant restart-confirms-nothing scenario/start an_unsynced_batch_is_confirmed_for_a_group_that_runs \
 	start.c $'}\n\treturn confirm(agent);' $'}\n\treturn 0;'
 
 # A failed write or sync ends the agent. The next one never writes or syncs an old segment.
@@ -37,13 +37,13 @@ mutant old-segment-is-synced test_wal_fails test_the_next_life_leaves_the_old_se
 	wal/wal.c 'ftruncate(fd, wal->end.offset))' '(ftruncate(fd, wal->end.offset) || fsync(fd)))'
 
 # The session is on disk before START. A group that the log does not name is left alone.
-mutant start-without-session test_start the_session_is_on_the_disk_before_the_group_starts \
+mutant start-without-session scenario/start the_session_is_on_the_disk_before_the_group_starts \
 	start.c 'wal_session(wal, state->instance, incarnation)' 'false'
-mutant session-is-not-committed test_start the_session_is_on_the_disk_before_the_group_starts \
+mutant session-is-not-committed scenario/start the_session_is_on_the_disk_before_the_group_starts \
 	wal/wal.c 'wal_add(wal, &record) || wal_commit(wal)' 'wal_add(wal, &record)'
-mutant foreign-group-is-taken test_start a_group_that_runs_from_another_log_is_left_alone \
+mutant foreign-group-is-taken scenario/start a_group_that_runs_from_another_log_is_left_alone \
 	start.c '!wal->incarnation || wal->instance != state->instance' '!wal->incarnation'
-mutant foreign-group-gets-a-key test_start a_group_that_runs_from_another_log_is_left_alone \
+mutant foreign-group-gets-a-key scenario/start a_group_that_runs_from_another_log_is_left_alone \
 	start.c 'state->instance != agent->wal.instance' 'false'
 mutant foreign-group-gets-a-repair test_scrub no_log_is_repaired_for_a_kernel_that_runs_from_another \
 	repair/repair.c 'if (is_foreign(attempt))' 'if (is_foreign(attempt) && false)'
@@ -76,6 +76,12 @@ mutant newest-segment-is-not-missed test_wal test_segment_missing \
 mutant damaged-member-starts net/repair alone_it_waits_and_names_the_slot \
 	main.c $'contacts_load(agent);\n\tif (result == LOG_DAMAGED)' \
 	$'contacts_load(agent);\n\tif ((result = 0))'
+mutant summary-keeps-hiding-damage scenario/start damage_that_only_the_replay_meets_is_repaired \
+	start.c 'state_remove(&agent->state, WAL_SUMMARY)' 'false'
+mutant heard-passes-for-zeros scenario/start a_misdirected_write_of_heard_is_noticed \
+	recovery/heard.c 'STATE_TRAILER' '0'
+mutant machine-passes-for-zeros scenario/start a_misdirected_write_of_machine_is_noticed \
+	recovery/machine.c '= STATE_TRAILER' '= 0'
 
 # A repair never changes the old log. No-ops get into place only with a recovery.
 mutant repair-writes-in-place test_repair a_repair_changes_no_file_of_the_old_log \
@@ -113,15 +119,15 @@ mutant recovery-is-appended test_wal_recover test_after_a_batch \
 	wal/wal.c $'wal_file_close(&wal->fd);\n\tif (wal_commit' $'\n\tif (wal_commit'
 mutant recovery-takes-two-batches test_wal_recover test_cut_anywhere \
 	wal/wal.c 'wal_add(wal, &first) ||' 'wal_add(wal, &first) || wal_commit(wal) ||'
-mutant any-name-confirms test_recover the_operator_must_name_the_cluster \
+mutant any-name-confirms scenario/recover the_operator_must_name_the_cluster \
 	recovery/recover.c '!strcasecmp(name, should)' '*name'
-mutant no-terminal-is-needed test_recover the_operator_must_name_the_cluster \
+mutant no-terminal-is-needed scenario/recover the_operator_must_name_the_cluster \
 	recovery/recover.c 'json || !isatty(STDIN_FILENO)' 'json'
-mutant heard-kernel-is-ignored test_recover another_kernel_or_agent_forbids_it \
+mutant heard-kernel-is-ignored scenario/recover another_kernel_or_agent_forbids_it \
 	recovery/recover.c '!kernels && !agents' '!agents'
-mutant heard-agent-is-ignored test_recover another_kernel_or_agent_forbids_it \
+mutant heard-agent-is-ignored scenario/recover another_kernel_or_agent_forbids_it \
 	recovery/recover.c '!kernels && !agents' '!kernels'
-mutant listens-only-once test_recover so_does_a_member_that_returns_during_the_prompt \
+mutant listens-only-once scenario/recover so_does_a_member_that_returns_during_the_prompt \
 	recovery/recover.c '(!name && (listen_for_others' '(false && (listen_for_others'
 
 # A snapshot is named when it is complete. A corrupt one is logged, set aside and replaced.
@@ -195,6 +201,18 @@ mutant unwritten-entry-is-ignored test_snapshot_thread slots_that_only_the_kerne
 	snapshot/snapshot.c 'unused && !unused_store_up_to(snapshot, begun->slot)' 'false'
 mutant unseen-slots-are-plain test_snapshot_thread so_do_slots_that_it_does_not_show \
 	snapshot/unused_store.c ' && !scan.left' ''
+
+# The log fits its space, and a member catches up whatever the others have trimmed.
+mutant unusable-blocks-count scenario/trim the_log_counts_only_blocks_that_it_can_get \
+	snapshot/flush.c $'UNUSABLE_BLOCKS\t4096' 'UNUSABLE_BLOCKS 0'
+mutant log-exceeds-its-space scenario/trim a_burst_of_twice_the_space_stays_within_it \
+	wal/log_space.c 'MIN(MAX(bound, usual), most)' 'MIN(MAX(bound, 2 * usual), most)'
+mutant trim-is-unannounced scenario/trim what_a_member_lacks_is_announced_before_it_goes \
+	wal/log_space.c 'space->held = least;' ''
+mutant lost-link-is-waited-for scenario/trim a_host_behind_a_lost_link_does_not_wait_for_a_longer_log \
+	catchup/log_client.c 'members_cut_off(client)' '0 * members_cut_off(client)'
+mutant transfer-has-no-limit scenario/transfer a_transfer_keeps_to_its_rate \
+	catchup/log_server.c 'budget.left > 0 ||' 'budget.left ||'
 
 # Rules of the module that depend on a single line.
 mutant reload-keeps-the-former-grantee net/scope a_reload_that_changes_only_the_user_moves_the_grant \

@@ -24,11 +24,6 @@ $(B)/selftests/agent/paxosd/test_confirm: AGENT_WRAPS += agent_now start_group c
 	route_send generation_waive group_get
 $(B)/selftests/agent/paxosd/test_disk_thread: AGENT_WRAPS += netlink_fd log_space_keep \
 	log_space_begin group_records group_pull
-$(B)/selftests/agent/paxosd/test_start: AGENT_WRAPS += group_add group_attach group_get \
-	group_set group_restore_begin group_restore group_restore_end group_start heart_open \
-	log_server_open links_open route_mark
-$(B)/selftests/agent/paxosd/test_recover: AGENT_WRAPS += agent_now poll isatty fgets \
-	start_examined group_get kernel_learn_get group_del netlink_fd
 $(B)/selftests/agent/paxosd/test_snapshot_thread: AGENT_WRAPS += quiet_wait netlink_port \
 	netlink_begin netlink_ask group_get consumer_list consumer_begin_snapshot consumer_pull \
 	consumer_end_snapshot consumer_report consumer_verdict consumer_feed kv_lookup \

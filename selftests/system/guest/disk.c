@@ -8,6 +8,7 @@
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 #include "guest.h"
@@ -20,7 +21,7 @@
 #define NO_LOG_FLUSH	2
 
 #define ROOT_SIZE	(64 << 20)
-#define GROWTH		(64 << 20)	/* for the journal, and for a disk that is enlarged */
+#define OVERHEAD	(5 << 20)	/* the journal and other metadata */
 
 enum { ROOT, LIMITED, MOUNTS };
 
@@ -31,13 +32,14 @@ static const char *const shared[] = { "/usr", "/proc", "/dev", "/paxos", "/sys/m
  * struct guest_disk - the state behind a struct disk
  * @mounts: open directories
  * @room: the free bytes of the empty limited file system
+ * @filler: how many of them disk_limit() has taken
  * @capacity: as last applied
  * @changes: a fanotify group, while disk.cut_in counts; else 0
  */
 struct guest_disk {
 	struct disk disk;
 	int mounts[MOUNTS], changes;
-	uint64_t room, capacity;
+	uint64_t room, filler, capacity;
 	bool frozen;
 	struct waiters changed;
 };
@@ -92,7 +94,6 @@ static void disk_mount(const struct host *host)
 	}
 	for (i = 0; i < COUNT(shared); i++)
 		MUST(mount(shared[i], disk_path(host, shared[i]), NULL, MS_BIND, NULL));
-	disk->capacity = 0;
 }
 
 static uint64_t disk_free(const struct guest_disk *disk)
@@ -100,7 +101,7 @@ static uint64_t disk_free(const struct guest_disk *disk)
 	struct statfs status;
 
 	MUST(fstatfs(disk->mounts[LIMITED], &status));
-	return status.f_bfree * DISK_BLOCK;
+	return status.f_bavail * DISK_BLOCK;
 }
 
 static void disk_format(const struct host *host, unsigned int which, uint64_t size)
@@ -121,7 +122,7 @@ void host_install(struct host *host)
 		      "cp -P /lib /lib64 /sbin . && cp /etc/ld.so.cache etc");
 	shell("mkdir %s", disk_path(host, ""));
 	disk_format(host, ROOT, ROOT_SIZE);
-	disk_format(host, LIMITED, host->disk->capacity + GROWTH);
+	disk_format(host, LIMITED, host->disk->capacity + OVERHEAD);
 	disk_mount(host);
 	disk->room = disk_free(disk);
 }
@@ -211,18 +212,21 @@ static void disk_arm(struct host *host)
 	task_start(NULL, disk_count_changes, host);
 }
 
-/* Not even root can use the clusters that ext4 reserves. */
+/* Another file takes what exceeds the capacity. The disk cannot grow beyond its first one. */
 static void disk_limit(const struct host *host)
 {
 	struct guest_disk *disk = GUEST_DISK(host->disk);
-	char path[64];
-	int fd;
+	const int fd = MUST(open(disk_thawed_path(host, "/var/lib/paxos/filler"), O_WRONLY | O_CREAT, 0600));
+	const uint64_t size = disk->room - MIN(disk->room, host->disk->capacity);
+	struct stat status;
 
-	disk->capacity = host->disk->capacity;
-	snprintf(path, sizeof(path), "/sys/fs/ext4/loop%u/reserved_clusters", loop_number(host, LIMITED));
-	fd = MUST(open(path, O_WRONLY));
-	MUST(dprintf(fd, "%" PRIu64, (disk->room - MIN(disk->room, disk->capacity)) / DISK_BLOCK));
+	MUST(ftruncate(fd, size));
+	if (size && fallocate(fd, 0, 0, size) && errno != ENOSPC)
+		fail("cannot fill the disk of host%u: %s", host->number, strerror(errno));
+	MUST(fsync(fd) ?: fstat(fd, &status));
 	close(fd);
+	disk->filler = status.st_blocks * DISK_SECTOR;
+	disk->capacity = host->disk->capacity;
 }
 
 void disk_follow(struct host *host)
@@ -231,7 +235,7 @@ void disk_follow(struct host *host)
 
 	if (!host->kernel)
 		return;
-	host->disk->used = disk->room - disk_free(disk);
+	host->disk->used = disk->room - disk->filler - disk_free(disk);
 	if (disk->capacity != host->disk->capacity)
 		disk_limit(host);
 	disk_freeze(disk, host->disk->frozen_until > world_now);

@@ -68,7 +68,7 @@ static void child_bury(struct child *child, int status)
 	unsigned int i;
 
 	/* A client has called fail(). */
-	if (report->rule)
+	if (report->rule && !strcmp(process->argv[0], "client"))
 		_exit(1);
 	for (i = 0; i < CHANNELS; i++)
 		guest_unwatch(child->channels[i]);

@@ -28,6 +28,7 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @lost_end: it is wounded, and may lack the end of its log
  * @begins_late: it has logged that its log begins after slot 1
  * @troubled: until when its agent has a reason to exit with 1
+ * @journal: if set, it gets all that its agents log
  * @repair_error: why its agent last could not repair the log
  */
 struct node {
@@ -38,6 +39,7 @@ struct node {
 	uint64_t troubled;
 	struct process *agent, *clients[2];
 	char last_words[600], repair_error[600];
+	FILE *journal;
 	struct waiters changed;
 };
 
@@ -73,7 +75,9 @@ bool service_reload(struct step *step, struct node *node);
 
 /* command.c. A command is words with blanks between them; @step may be NULL. */
 PRINTF(3) const struct process *run(struct step *step, struct node *node, const char *format, ...);
-/* The same without a line for the reader. */
+/* The same in the background. */
+struct process *command_start(struct node *node, const char *command);
+/* Like run(), without a line for the reader. */
 PRINTF(2) const struct process *look(struct node *node, const char *format, ...);
 /* Repeat it until it succeeds. */
 PRINTF(3) const struct process *insist(struct step *step, struct node *node, const char *format, ...);
@@ -114,6 +118,8 @@ void cluster_grow(struct step *step, unsigned int count);
 bool cluster_can_spare(void);
 /* Another voter that is not wounded, to run commands on. */
 struct node *cluster_other(struct step *step, const struct node *node);
+/* paxosd invite, paxosd join, and the start of its agent. */
+void node_invite(struct step *step, struct node *node);
 void node_await_vote(struct node *node);
 /* Bring back a wounded member with an empty state directory. */
 void node_rejoin(struct step *step, struct node *node);

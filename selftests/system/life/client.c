@@ -4,6 +4,7 @@
  *
  *	client keys	reads and writes for ever
  *	client burst	writes as fast as it can, for two seconds
+ *	client propose N SIZE	proposes N values, and prints the slot and the name of each
  *	client lock	takes and releases a lock for ever
  *	client ledger	compares all keys that were written once with what was acknowledged
  */
@@ -18,6 +19,7 @@
 #define LEDGER		"ledger/"
 #define VALUE_MAX	30000
 #define BURST_MAX	300
+#define PROPOSALS_MAX	64
 #define LOCK_TTL	3000
 
 static struct paxos_client *client;
@@ -141,6 +143,36 @@ static int burst(void)
 	return 0;
 }
 
+static unsigned int proposals_open;
+
+static void proposal_ends(void *name, const struct paxos_result *result)
+{
+	if (result->error)
+		fail("host%u cannot propose: %s", this_host->number, result->text);
+	printf("%" PRIu64 "  %s\n", result->revision, (char *)name);
+	free(name);
+	proposals_open--;
+}
+
+static int propose(unsigned int count, unsigned int size)
+{
+	static char bytes[VALUE_MAX];
+	const struct paxos_request request = { .op = PAXOS_OP_PROPOSE, .value = { bytes, size } };
+	int length;
+
+	paxos_client_set_timeout(client, 60000);
+	memset(bytes, '.', size);
+	while (count || proposals_open) {
+		for (; count && proposals_open < PROPOSALS_MAX; count--, proposals_open++) {
+			length = sprintf(bytes, "value-%" PRIu64, history_new_value());
+			bytes[length++] = '.';
+			paxos_submit(client, &request, proposal_ends, strndup(bytes, length));
+		}
+		paxos_client_dispatch(client, -1);
+	}
+	return 0;
+}
+
 static void hold(struct paxos_lock *lock)
 {
 	const uint64_t end = machine_now() + draw(6 * SECOND);
@@ -211,5 +243,7 @@ int main(int argc, char **argv)
 		use_keys();
 	if (!strcmp(argv[1], "lock"))
 		use_lock();
+	if (!strcmp(argv[1], "propose"))
+		return propose(atoi(argv[2]), atoi(argv[3]));
 	return strcmp(argv[1], "burst") ? compare_ledger() : burst();
 }

@@ -55,7 +55,7 @@ static void command_says(struct process *process, const char *line)
 	paths_hear(line);
 }
 
-static struct process *command_start(struct node *node, const char *command)
+struct process *command_start(struct node *node, const char *command)
 {
 	char *text = strdupa(command);
 	const char *words[WORDS_MAX] = { 0 };

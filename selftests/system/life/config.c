@@ -84,20 +84,16 @@ bool config_lists_only_former(const struct node *node)
 
 void config_adjust(struct node *node)
 {
-	char *text = tree_read(node->host, CONFIG), edited[TEXT_SIZE], level[8];
-	const int head = strstr(text, "[Group]\n") + strlen("[Group]\n") - text;
+	char key[32], value[32], level[8];
 	const char *line;
 
-	snprintf(edited, sizeof(edited), "%.*s%s%s", head, text, settings.sizes, text + head);
-	config_write(node, edited);
-	for (line = settings.sizes; *line; line = strchr(line, '\n') + 1)
-		narrate("host%u: in its file, %.*s", NUMBER(node), (int)strcspn(line, "\n"), line);
+	for (line = settings.sizes; sscanf(line, "%31s = %31s", key, value) == 2; line = strchr(line, '\n') + 1)
+		config_set(node, key, value);
 	/* A disk below the 16 MiB that paxosd asks for has no room for a segment of full size. */
 	if (settings.capacity < SMALL_DISK)
 		config_set(node, "LogSpace", "16M");
 	snprintf(level, sizeof(level), "%u", cluster_level);
 	config_set(node, "FeatureLevel", level);
-	free(text);
 }
 
 void config_derive(struct node *node, const struct node *from)

@@ -98,6 +98,22 @@ static bool fault_kill(struct step *step)
 	return true;
 }
 
+static bool fault_stop(struct step *step)
+{
+	const uint64_t duration = pick_duration(step);
+	const struct node *node = victim(step);
+	struct process *agent = node ? node->agent : NULL;
+
+	if (!agent)
+		return false;
+	narrate("host%u# pkill -STOP paxosd; sleep %.3f; pkill -CONT paxosd", NUMBER(node),
+		seconds(duration));
+	process_signal(agent, SIGSTOP);
+	task_sleep(duration);
+	process_signal(agent, SIGCONT);
+	return true;
+}
+
 static bool fault_pause(struct step *step)
 {
 	const uint64_t duration = pick_duration(step);
@@ -361,6 +377,7 @@ const struct action faults[] = {
 	{ "fault: a host is off for long", FAULT, 2, fault_outage },
 	{ "fault: all hosts lose power", FAULT, 2, fault_blackout },
 	{ "fault: the agent is killed", FAULT, 2, fault_kill },
+	{ "fault: the agent is stopped", FAULT, 1, fault_stop },
 	{ "fault: a pause", FAULT, 2, fault_pause, .simulated = true },
 	{ "fault: a clock jumps", FAULT, 1, fault_clock, .simulated = true },
 	{ "fault: a partition", FAULT, 6, fault_partition },

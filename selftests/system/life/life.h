@@ -45,8 +45,8 @@ struct step {
 };
 
 /*
- * @sizes are lines for [Group]. @think is a client's mean time between calls. So many large
- * keys of @ballast make snapshots take their time.
+ * @sizes are lines for [Group]. @think is a client's mean time between calls; 0: no clients.
+ * So many large keys of @ballast make snapshots take their time.
  */
 extern struct settings {
 	unsigned int founders, invited, level;

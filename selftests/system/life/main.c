@@ -50,14 +50,6 @@ static struct {
 	uint64_t paths[PATHS_MAX];
 } total;
 
-const char *__asan_default_options(void);
-const char *__asan_default_options(void)
-{
-	/* A power cut leaks, and the tasks' stacks are not ASan's. */
-	return "detect_leaks=0:detect_stack_use_after_return=0:handle_sigill=1:handle_abort=1:"
-	       "malloc_context_size=0:quarantine_size_mb=8";
-}
-
 static void job_start(struct job *job, uint64_t seed, uint32_t steps, enum verbosity level)
 {
 	pid_t pid;

@@ -151,7 +151,7 @@ void cluster_found(struct step *step)
 	cluster_grow(step, settings.invited);
 }
 
-static void node_invite(struct step *step, struct node *node)
+void node_invite(struct step *step, struct node *node)
 {
 	const struct node *other;
 	char *self;

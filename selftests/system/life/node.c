@@ -69,6 +69,8 @@ static void agent_says(struct process *process, const char *line)
 
 	line = strstr(line, "paxosd: ") ?: line;
 	journal("%s", line);
+	if (node->journal)
+		fprintf(node->journal, "%s\n", line);
 	paths_hear(line);
 	snprintf(node->last_words, sizeof(node->last_words), "%s", line);
 	if (strstr(line, "cannot repair the log: "))
@@ -133,7 +135,7 @@ static uint64_t systemd_step(struct node *node, uint64_t *restart)
 		*restart = 0;
 	if (node->active && !node->agent && world_now >= *restart)
 		agent_start(node);
-	if (node->active && node->agent && node->agent->ready)
+	if (node->active && node->agent && node->agent->ready && settings.think)
 		clients_follow(node);
 	return node->active && !node->agent ? *restart : FOREVER;
 }

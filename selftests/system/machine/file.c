@@ -188,7 +188,7 @@ LIBC(ssize_t, write, int fd, const void *bytes, size_t size)
 	return libc_result(n);
 }
 
-/* Standard input is empty. The other two are kept in the process. */
+/* Input and output are kept in the process. */
 struct standard_file {
 	struct open_file file;
 	struct output *output;
@@ -196,7 +196,23 @@ struct standard_file {
 
 static ssize_t standard_read(struct open_file *file, void *bytes, size_t size)
 {
-	return 0;
+	struct process *process = this_process;
+
+	if (!process->typed)
+		return 0;
+	while (!*process->typed) {
+		task_watch(&process->changed);
+		process_block(FOREVER);
+	}
+	size = strnlen(process->typed, size);
+	memcpy(bytes, process->typed, size);
+	process->typed += size;
+	return size;
+}
+
+LIBC(int, isatty, int fd)
+{
+	return !fd && this_process->typed;
 }
 
 static ssize_t standard_write(struct open_file *file, const void *bytes, size_t size)

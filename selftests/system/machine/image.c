@@ -27,6 +27,14 @@ struct image {
 
 static struct image *images;
 
+const char *__asan_default_options(void);
+const char *__asan_default_options(void)
+{
+	/* A power cut leaks, and the tasks' stacks are not ASan's. */
+	return "detect_leaks=0:detect_stack_use_after_return=0:handle_sigill=1:handle_abort=1:"
+	       "malloc_context_size=0:quarantine_size_mb=8";
+}
+
 /* The sanitizers check memcpy(), whoever calls it. Pages that are equal stay shared. */
 static void words_copy(volatile long *to, const long *from, size_t n)
 {

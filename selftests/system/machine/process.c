@@ -176,6 +176,10 @@ void process_block(uint64_t deadline)
 {
 	if (!this_process->dying)
 		task_block(deadline);
+	while (this_process->stopped && !this_process->dying) {
+		task_watch(&this_process->changed);
+		task_block(FOREVER);
+	}
 	if (this_process->dying)
 		process_end_thread();
 }
@@ -190,7 +194,8 @@ void process_sleep(uint64_t duration)
 
 void process_call(void)
 {
-	if (this_process->dying || ++this_task->calls > CALLS_PER_SLICE || one_in(32))
+	if (this_process->dying || this_process->stopped || ++this_task->calls > CALLS_PER_SLICE ||
+	    one_in(32))
 		process_block(world_now + host_latency(this_host));
 }
 
@@ -209,6 +214,11 @@ void process_signal(struct process *process, int signal)
 {
 	if (process->ended || process->ignored >> signal & 1)
 		return;
+	if (signal == SIGSTOP || signal == SIGCONT) {
+		process->stopped = signal == SIGSTOP;
+		waiters_wake(&process->changed);
+		return;
+	}
 	if (process->blocked >> signal & 1) {
 		process->pending |= 1ULL << signal;
 		waiters_wake(&process->changed);

@@ -27,9 +27,11 @@ struct output {
  * struct process - a program that runs, or has run, as root
  * @next_argv: what it executes when its threads have ended
  * @dying: none of its code runs any more
+ * @stopped: by SIGSTOP
+ * @typed: what is left to read from its terminal; NULL: its standard input is empty
  * @status: once it has @ended: its exit status, or 128 plus the signal
  * @ready: it has told systemd so
- * @changed: woken when it is @ready or has @ended, or has a new signal
+ * @changed: woken when it is @ready or has @ended, or has a new signal or input
  * @heard: gets each line of its standard error
  * @owner: for whoever started it
  */
@@ -47,7 +49,8 @@ struct process {
 	struct output out, err;
 	unsigned int threads;
 	uint64_t blocked, ignored, pending;
-	bool dying, ended, ready;
+	bool dying, stopped, ended, ready;
+	const char *typed;
 	int status;
 	struct waiters changed;
 	void (*heard)(struct process *process, const char *line);

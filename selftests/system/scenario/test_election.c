@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A leader that can commit comes without help, and is then left alone. Host 1 leads at first. */
+
+#include "scenario.h"
+
+static bool all_follow(unsigned int first, unsigned int last, uint64_t ballot)
+{
+	for (; first <= last; first++)
+		if (state(first, "ballot") != ballot || !is(first, "wait", "none"))
+			return false;
+	return true;
+}
+
+SCENARIO(a_stopped_agent_of_a_follower_costs_no_leader)
+{
+	unsigned int i;
+	uint64_t ballot;
+
+	found(5, "");
+	ballot = state(1, "ballot");
+	process_signal(NODE(5)->agent, SIGSTOP);
+	for (i = 0; i < 5; i++) {
+		ON(1, "paxosctl propose x");
+		task_sleep(2 * SECOND);
+	}
+	process_signal(NODE(5)->agent, SIGCONT);
+	task_sleep(2 * SECOND);
+	CHECK(ballot && all_follow(1, 5, ballot));
+}
+
+SCENARIO(a_stopped_agent_of_the_leader_costs_one_change)
+{
+	uint64_t ballot;
+
+	found(5, "");
+	task_sleep(SECOND);
+	process_signal(NODE(1)->agent, SIGSTOP);
+	UNTIL(state(2, "leader") > 1);
+	ballot = state(2, "ballot");
+	fill(2, 1, 20);
+	task_sleep(7 * SECOND);
+	process_signal(NODE(1)->agent, SIGCONT);
+	task_sleep(2 * SECOND);
+	CHECK(all_follow(1, 5, ballot));
+	check_log(1);
+}
+
+SCENARIO(a_leader_without_a_quorum_resigns)
+{
+	unsigned int host;
+
+	found(5, "");
+	for (host = 3; host <= 5; host++)
+		power_off(host);
+	UNTIL(is(1, "phase", "follower") && state(1, "up") == 2);
+	REFUSED(2, "no quorum", 1, "paxosctl propose -t 1s x");
+	for (host = 3; host <= 5; host++)
+		power_on(host);
+	check_fine();
+	fill(3, 1, 20);
+	check_log(1);
+}
+
+SCENARIO(a_one_way_link_moves_the_lead_away_from_it)
+{
+	found(3, "");
+	network.blocked[1][2] = TRAFFIC_ALL;
+	fill(3, 1, 20);
+	UNTIL(state(2, "leader") == 3);
+	fill(2, 1, 20);
+	cut(1, 2, 0);
+	check_fine();
+	network.blocked[1][3] = TRAFFIC_ALL;
+	UNTIL(state(1, "leader") == 2);
+	fill(1, 1, 20);
+	cut(1, 3, 0);
+	check_fine();
+	CHECK(is(2, "phase", "leader"));
+	check_log(3);
+}
+
+SCENARIO(in_a_chain_the_middle_leads)
+{
+	uint64_t ballot;
+
+	found(3, "");
+	cut(1, 3, TRAFFIC_ALL);
+	fill(2, 1, 20);
+	UNTIL(state(3, "leader") == 2);
+	fill(3, 1, 20);
+	ballot = state(2, "ballot");
+	task_sleep(15 * SECOND);
+	fill(1, 1, 20);
+	check_log(3);
+	cut(1, 3, 0);
+	task_sleep(5 * SECOND);
+	CHECK(all_follow(1, 3, ballot));
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Laws 2 and 3: what is on the disk when the agent starts a group, or takes over one that runs. */
+
+#include "scenario.h"
+
+#define COPY "/var/backups/state"
+
+/* Without a quorum, nothing is written after the start. */
+SCENARIO(the_session_is_on_the_disk_before_the_group_starts)
+{
+	uint64_t incarnation;
+	unsigned int boots;
+
+	found(2, "");
+	power_off(2);
+	for (boots = 0; boots < 3; boots++) {
+		incarnation = state(1, "incarnation");
+		power_off(1);
+		power_on(1);
+		CHECK(state(1, "incarnation") > incarnation);
+	}
+}
+
+/* The first PULL reports the end of the log as durable. */
+SCENARIO(an_unsynced_batch_is_confirmed_for_a_group_that_runs)
+{
+	struct disk *disk = hosts[2].disk;
+	struct process *proposal;
+
+	disk->direct = false;
+	found(2, "");
+	task_sleep(5 * SECOND);
+	disk->latency += SECOND;
+	proposal = fill_start(1, 1, 8000);
+	task_sleep(100 * MILLISECOND);
+	process_signal(NODE(2)->agent, SIGKILL);
+	disk->latency -= SECOND;
+	fill_end(proposal);
+	power_off(2);
+	power_on(2);
+	check_fine();
+	check_log(2);
+	CHECK(!logged(2, "repair"));
+}
+
+static void second_refuses(void)
+{
+	service_start(NODE(2));
+	UNTIL(NODE(2)->refused);
+	CHECK(strstr(NODE(2)->last_words, "this agent leaves it alone"));
+	task_sleep(3 * SECOND);
+	CHECK(state(1, "up") == 3);
+}
+
+SCENARIO(a_group_that_runs_from_another_log_is_left_alone)
+{
+	found(3, "");
+	power_off(2);
+	tree_copy(&hosts[2], STATE, &hosts[2], COPY);
+	power_on(2);
+	check_fine();
+	service_stop(NODE(2));
+	NODE(2)->wounded = true;
+	tree_copy(&hosts[2], COPY, &hosts[2], STATE);
+	second_refuses();
+	/* A host whose join is unconfirmed would give the kernel a random key. */
+	tree_write(&hosts[2], STATE "/needs-generation", "");
+	cut(2, 1, TRAFFIC_TCP);
+	cut(2, 3, TRAFFIC_TCP);
+	second_refuses();
+}
+
+/* The summary lets a start skip that segment until it restores a larger log in the kernel. */
+SCENARIO(damage_that_only_the_replay_meets_is_repaired)
+{
+	found(3, "LogSpace = 16M\nMemory = 4M\nWindow = 64\nLogSize = 256\n");
+	fill(1, 1000, 8000);
+	task_sleep(5 * SECOND);
+	CHECK(tree_has(&hosts[2], STATE, "summary.snapshot"));
+	node_reboot(NODE(2));
+	check_fine();
+	power_off(2);
+	NODE(2)->wounded = true;
+	config_set(NODE(2), "LogSize", "4096");
+	inode_spoil(tree_find(&hosts[2], STATE "/0000000002.wal"), 16 * DISK_BLOCK);
+	node_switch_on(NODE(2));
+	UNTIL(logged(2, "is repaired"));
+	check_log(2);
+}
+
+/* Most of these values are zeros, and the file lands in the middle of one. */
+static void misdirect(const char *path)
+{
+	static const char zeros[DISK_BLOCK];
+	struct inode *segment;
+	char block[DISK_BLOCK];
+	uint64_t offset = 0;
+
+	settings.ballast = 4;
+	settings.think = SECOND;
+	settings.value_size = 100;
+	found(3, "");
+	check_clients();
+	UNTIL(tree_find(&hosts[2], path));
+	service_stop(NODE(2));
+	ON(2, "paxosd verify " CONFIG);
+	segment = tree_find(&hosts[2], STATE "/0000000002.wal");
+	do
+		CHECK(inode_read(segment, block, DISK_BLOCK, offset += DISK_BLOCK) == DISK_BLOCK);
+	while (memcmp(block, zeros, DISK_BLOCK));
+	CHECK(inode_read(tree_find(&hosts[2], path), block, DISK_BLOCK, 0) > 0);
+	inode_write(segment, block, DISK_BLOCK, offset);
+	inode_sync(segment);
+	CHECK(run(NULL, NODE(2), "paxosd verify " CONFIG)->status);
+}
+
+SCENARIO(a_misdirected_write_of_heard_is_noticed)
+{
+	misdirect(STATE "/heard");
+}
+
+SCENARIO(a_misdirected_write_of_machine_is_noticed)
+{
+	misdirect(STATE "/machine");
+}

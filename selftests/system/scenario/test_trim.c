@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The log stays within LogSpace, what is deleted is needed by nobody or was announced, and a log
+ * that begins later is as good as another. Host 3 is the one that is away.
+ */
+
+#include <sys/param.h>
+#include "scenario.h"
+
+#define SETTINGS	"LogSpace = 16M\nMemory = 4M\n"
+#define SPACE		(16 << 20)
+#define OTHER_FILES	(64 << 10)
+#define LENGTH		8000
+#define FILL		2200	/* values of LENGTH: more than SPACE */
+
+static bool is_within(unsigned int host)
+{
+	return hosts[host].disk->used <= SPACE + OTHER_FILES;
+}
+
+SCENARIO(a_burst_of_twice_the_space_stays_within_it)
+{
+	struct process *burst;
+	unsigned int host;
+	uint64_t most = 0;
+
+	/* Any faster, and the others would trim past a member that waits for its snapshot. */
+	network.delay = 20 * MILLISECOND;
+	found(3, SETTINGS);
+	burst = fill_start(1, 2 * FILL, LENGTH);
+	while (!process_wait(burst, MILLISECOND))
+		for (host = 1; host <= 3; host++) {
+			CHECK(is_within(host));
+			most = MAX(most, hosts[host].disk->used);
+		}
+	fill_end(burst);
+	CHECK(most > SPACE / 2);
+	task_sleep(3 * SECOND);
+	for (host = 1; host <= 3; host++) {
+		CHECK(state(host, "log_first") > FILL);
+		check_log(host);
+		/* Each takes its own. */
+		CHECK(!logged(host, "sent its snapshot") && !logged(host, "connected over TCP"));
+	}
+	CHECK(shows(1, "log: * MiB of 16.0 MiB, from slot * on; snapshot at"));
+	CHECK(!shows(1, "will be deleted"));
+}
+
+/* Other files have left 8 MiB of a large ext4 file system. */
+SCENARIO(the_log_counts_only_blocks_that_it_can_get)
+{
+	hosts[1].disk->direct = true;
+	hosts[1].disk->capacity = settings.capacity = 8 << 20;
+	found(1, "Memory = 1M\n");
+	fill(1, FILL, LENGTH);
+	check_log(1);
+}
+
+SCENARIO(a_trimmed_log_restores_the_promise_and_the_values)
+{
+	unsigned int host;
+	uint64_t promised;
+
+	found(3, SETTINGS);
+	fill(1, FILL, LENGTH);
+	UNTIL(state(2, "log_first") > 10);
+	promised = state(2, "promised");
+	for (host = 1; host <= 3; host++)
+		power_off(host);
+	power_on(2);
+	CHECK(promised && state(2, "promised") == promised);
+	power_on(1);
+	power_on(3);
+	check_fine();
+	fill(2, 1, LENGTH);
+	for (host = 1; host <= 3; host++)
+		check_log(host);
+}
+
+SCENARIO(a_host_that_joins_begins_where_the_others_do)
+{
+	uint64_t begins;
+
+	found(3, SETTINGS);
+	fill(1, FILL, LENGTH);
+	invite(4);
+	node_await_vote(NODE(4));
+	begins = state(4, "log_first");
+	CHECK(begins > 1 && logged(4, "will never know earlier ones"));
+	power_off(4);
+	power_on(4);
+	check_fine();
+	CHECK(state(4, "log_first") >= begins);
+	power_off(3);
+	fill(1, 50, LENGTH);
+	check_log(4);
+}
+
+/* Returns the last slot that it knows. */
+static uint64_t third_goes_away(void)
+{
+	uint64_t known;
+
+	found(3, SETTINGS);
+	fill(1, 10, LENGTH);
+	task_sleep(2 * SECOND);
+	known = state(3, "commit");
+	power_off(3);
+	return known;
+}
+
+SCENARIO(what_a_member_lacks_is_announced_before_it_goes)
+{
+	const uint64_t known = third_goes_away();
+	const struct process *watch = command_start(NODE(1), "paxosctl -j watch");
+	uint64_t announced = 0;
+
+	while (state(1, "log_first") <= known + 1) {
+		if (state(1, "log_held_by") == 3)
+			announced = state(1, "log_goes");
+		fill(1, 40, LENGTH);
+		task_sleep(100 * MILLISECOND);
+		CHECK(is_within(1) && is_within(2));
+	}
+	CHECK(announced > known);
+	CHECK(logged(1, "at 100 % slots * to * will be deleted, and member 3, at slot"));
+	CHECK(strstr(watch->out.text, "\"event\":\"space\"") && strstr(watch->out.text, "\"log_held_by\":3"));
+	UNTIL(logged(1, "replace it: paxosctl member replace 3"));
+}
+
+SCENARIO(a_member_that_returns_too_late_needs_a_snapshot)
+{
+	const uint64_t known = third_goes_away();
+
+	fill(1, FILL, LENGTH);
+	/* At first it cannot store one. */
+	tree_make_directory(&hosts[3], STATE "/snapshot.fetched");
+	power_on(3);
+	UNTIL(logged(3, "Replace it: paxosctl member replace"));
+	CHECK(is(3, "wait", "behind") && state(3, "log_lacks_below"));
+	CHECK(shows(3, "paxosctl member replace 3"));
+	fill(1, 20, LENGTH);
+	CHECK(state(3, "commit") == known);
+	tree_remove(&hosts[3], STATE "/snapshot.fetched");
+	fill(1, 20, LENGTH);
+	check_log(3);
+	UNTIL(!state(3, "log_lacks_below"));
+}
+
+/* Its fencing lease would not last. */
+SCENARIO(a_host_behind_a_lost_link_does_not_wait_for_a_longer_log)
+{
+	found(3, SETTINGS);
+	task_sleep(5 * SECOND);
+	cut(1, 3, TRAFFIC_ALL);
+	cut(2, 3, TRAFFIC_KERNEL);
+	fill(1, FILL, LENGTH);
+	cut(2, 3, 0);
+	UNTIL(logged(3, "earlier slots were trimmed there"));
+	task_sleep(SECOND / 2);
+	CHECK(logged(3, "continues after the snapshot"));
+	node_await_vote(NODE(3));
+}
+
+SCENARIO(an_agent_that_is_killed_while_it_trims_loses_nothing)
+{
+	struct process *burst;
+	unsigned int kills;
+
+	found(3, SETTINGS);
+	fill(1, FILL, LENGTH);
+	for (kills = 0; kills < 12; kills++) {
+		burst = fill_start(1, 300, LENGTH);
+		task_sleep(draw(20 * MILLISECOND));
+		process_signal(NODE(2)->agent, SIGKILL);
+		fill_end(burst);
+		CHECK(is_within(2));
+		check_fine();
+	}
+	power_off(2);
+	power_on(2);
+	check_log(2);
+	CHECK(state(2, "log_first") > FILL);
+}
