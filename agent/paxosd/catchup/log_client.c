@@ -31,6 +31,7 @@
 #define LOOK_MS		1000	/* is this member behind? */
 #define SOON_MS		20	/* the same after a step forward; it doubles */
 #define PATIENT_LOOKS	5	/* before it gives up */
+#define FAILURES_MAX	2	/* of a member, before a snapshot is preferred to its log */
 #define ROOM_MS		2	/* until the kernel has room again */
 #define ROOM_MAX_MS	20
 #define TELL_NS		(60 * NS_PER_S)
@@ -350,11 +351,33 @@ static bool all_have_trimmed(const struct log_client *client,
 }
 
 /* The members that are not worth a wait. An agent that has just started cannot tell. */
-static uint64_t members_cut_off(const struct log_client *client)
+static uint64_t members_cut_off(const struct log_client *client,
+				const struct kernel_learn_state *state)
 {
+	uint64_t set = atomic_load(&client->agent->unreached);
+	const struct kernel_learn_source *source;
+
 	if (agent_now() - client->started < PATIENT_LOOKS * NS_PER_S)
 		return 0;
-	return atomic_load(&client->agent->unreached);
+	for (source = state->sources; source < state->sources + state->n; source++)
+		if (!source->heard || client->failures[source->id] >= FAILURES_MAX)
+			set |= 1ULL << (source->id - 1);
+	return set;
+}
+
+/* Continue after a snapshot, from the member whose log begins first. False: that has failed. */
+static bool leap(struct log_client *client, const struct kernel_learn_state *state)
+{
+	const uint8_t id = choose_first(client, state);
+
+	if (client->first[id] <= state->commit + 1 || agent_now() < client->leap_due ||
+	    !atomic_load(&client->agent->snapshots.known))
+		return false;
+	client->learn.from = id;
+	if (snapshot_leap(client, state, client->first[id]) != END_STOP && client->first[id])
+		return false;
+	client->pause = SOON_MS;
+	return true;
 }
 
 /*
@@ -366,9 +389,7 @@ static bool is_stuck(struct log_client *client,
 {
 	const uint64_t now = agent_now();
 	const uint8_t id = choose_first(client, state);
-	const bool tries = now >= client->leap_due &&
-			   atomic_load(&client->agent->snapshots.known);
-	uint64_t first;
+	const uint64_t first = client->first[id];
 
 	/* Other members may soon be heard. */
 	client->stuck += id && client->pause == LOOK_MS;
@@ -377,23 +398,13 @@ static bool is_stuck(struct log_client *client,
 		client->learn.from = id;
 		return true;
 	}
-	if (!id || (client->stuck < PATIENT_LOOKS &&
-		    (!state->commit || !all_have_trimmed(client, state, members_cut_off(client)))))
-		return false;
-	client->learn.from = id;
-	first = client->first[id];
-	if (tries && snapshot_leap(client, state, first) == END_STOP)
-		return false;
-	if (!client->first[id]) {
-		client->pause = SOON_MS;
-		return false;
-	}
-	if (client->stuck < PATIENT_LOOKS)
+	if (!id || client->stuck < PATIENT_LOOKS || leap(client, state))
 		return false;
 	client->learn.from = 0;
 	client->learn.agent = state->agent;
 	kernel_learn_trimmed(&client->learn, first);
-	if (!tries || (client->told && now - client->told < TELL_NS))
+	/* Not before a leap has been tried. */
+	if (!client->leap_due || (client->told && now - client->told < TELL_NS))
 		return false;
 	client->told = now;
 	say_error("member %u lacks slot %" PRIu64
@@ -445,6 +456,9 @@ static void loop(struct log_client *client)
 		if (agent_now() - client->trimmed > TELL_NS)
 			memset(client->first, 0, sizeof(client->first));
 		add_filed(client, &state);
+		if (state.commit && all_have_trimmed(client, &state, members_cut_off(client, &state)) &&
+		    leap(client, &state))
+			continue;
 		from = choose(client, &state);
 		client->learn.from = from;
 		begins = !from && is_stuck(client, &state);

@@ -64,6 +64,7 @@ static void contact_rename(struct agent *agent, uint8_t id, const union address 
 		if (member->id != config->self && (!former || member->id == former) &&
 		    address_same(&member->address, kernel)) {
 			former_ids[id] = member->id;
+			outdated[id].any.sa_family = 0;
 			member->id = id;
 			agent->contacts |= 1ULL << (id - 1);
 		}
@@ -205,7 +206,7 @@ void contacts_from_log(struct agent *agent)
 			contact_add(agent, i, &logged.kernels[i]);
 }
 
-void contacts_load(struct agent *agent)
+static void contacts_read(struct agent *agent)
 {
 	char text[TEXT_SIZE] = "", *rest = text, *line;
 	const struct config_member *member;
@@ -229,6 +230,14 @@ void contacts_load(struct agent *agent)
 		else
 			contact_add(agent, id, &kernel);
 	}
+}
+
+/* A line may depend on a later one, which frees its address or swaps it. */
+void contacts_load(struct agent *agent)
+{
+	contacts_read(agent);
+	if (agent->contacts)
+		contacts_read(agent);
 }
 
 int contacts_save(const struct agent *agent)

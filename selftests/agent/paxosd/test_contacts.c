@@ -87,11 +87,32 @@ static void test_hosts_may_have_swapped_their_ids(void **state)
 	assert_int_equal(rmdir(path), 0);
 }
 
+static void test_a_host_may_have_the_former_id_of_another(void **state)
+{
+	union address senders[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };
+	char path[] = "/tmp/paxos-contacts.XXXXXX";
+
+	(void)state;
+	agent.state.directory = open(mkdtemp(path), O_RDONLY | O_DIRECTORY);
+	read_file(3);
+	senders[3] = agent.config.members[0].heartbeat;
+	senders[4] = agent.config.members[2].heartbeat;
+	contacts_adopt(&agent, senders);
+	assert_int_equal(contacts_save(&agent), 0);
+	read_file(3);
+	contacts_load(&agent);
+	assert_int_equal(state_remove(&agent.state, CONTACTS_FILE) ?: rmdir(path), 0);
+	assert_null(config_member(&agent.config, 1));
+	assert_true(address_same(&config_member(&agent.config, 3)->heartbeat, &senders[3]));
+	assert_true(address_same(&config_member(&agent.config, 4)->heartbeat, &senders[4]));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_host_with_a_new_id_replaces_its_former_one),
 		cmocka_unit_test(test_hosts_may_have_swapped_their_ids),
+		cmocka_unit_test(test_a_host_may_have_the_former_id_of_another),
 	};
 
 	return cmocka_run_group_tests_name("contacts", tests, NULL, NULL);
