@@ -14,7 +14,7 @@
 TIME=${PAXOS_SOAK:-600}
 STEP=10		# seconds between two looks
 LENGTH=200 HISTORY=5s
-[ -z "$slow" ] || TIME=0 STEP=1 LENGTH=2000 HISTORY=20
+[ -z "$slow" ] || TIME=${PAXOS_SOAK:-0} STEP=1 LENGTH=2000 HISTORY=20
 SPACE=$((16 << 20))
 export PAXOS_RUN=$work/disk/run
 
@@ -133,6 +133,7 @@ memory_and_disk_end_flat() {
 	[ -z "${PAXOS_SHARE-}" ] || cp "$work/series" "$PAXOS_SHARE/soak.series"
 	[ "$(awk 'END { print $2 }' "$work/series")" -gt \
 		"$(awk 'NR == 1 { print 2 * $2 }' "$work/series")" ]
+	[ "$(state 1 log_first)" -gt 1000 ]
 	# Three logs, three snapshots each at most, and a file system's own.
 	[ "$most" -le $((3 * (SPACE / 1024 + 4096))) ]
 	flat 3 disk 4096

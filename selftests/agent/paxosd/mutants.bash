@@ -39,6 +39,9 @@ mutant old-segment-is-synced test_wal_fails test_the_next_life_leaves_the_old_se
 # The session is on disk before START. A group that the log does not name is left alone.
 mutant start-without-session scenario/start the_session_is_on_the_disk_before_the_group_starts \
 	start.c 'wal_session(wal, state->instance, incarnation)' 'false'
+mutant start-before-session scenario/start the_session_is_on_the_disk_before_the_group_starts \
+	start.c $'wal_session(wal, state->instance, incarnation)) {\n\t\tsay_about(LOG_ERR, agent_wal_fault(agent), "%s", wal->error);\n\t\treturn -1;\n\t}\n\tif (' \
+	'(group_start(&agent->attached, config->group, incarnation, wal->end.lsn, wal->doubtful) || wal_session(wal, state->instance, incarnation)) && '
 mutant session-is-not-committed scenario/start the_session_is_on_the_disk_before_the_group_starts \
 	wal/wal.c 'wal_add(wal, &record) || wal_commit(wal)' 'wal_add(wal, &record)'
 mutant foreign-group-is-taken scenario/start a_group_that_runs_from_another_log_is_left_alone \
@@ -210,7 +213,9 @@ mutant log-exceeds-its-space scenario/trim a_burst_of_twice_the_space_stays_with
 mutant trim-is-unannounced scenario/trim what_a_member_lacks_is_announced_before_it_goes \
 	wal/log_space.c 'space->held = least;' ''
 mutant lost-link-is-waited-for scenario/trim a_host_behind_a_lost_link_does_not_wait_for_a_longer_log \
-	catchup/log_client.c 'members_cut_off(client)' '0 * members_cut_off(client)'
+	catchup/log_client.c 'set = atomic_load' 'set = 0 * atomic_load'
+mutant failing-source-is-waited-for scenario/trim nor_does_it_ask_a_member_for_ever_that_it_cannot_connect_to \
+	catchup/log_client.c '>= FAILURES_MAX' '>= 1000'
 mutant transfer-has-no-limit scenario/transfer a_transfer_keeps_to_its_rate \
 	catchup/log_server.c 'budget.left > 0 ||' 'budget.left ||'
 

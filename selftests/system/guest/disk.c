@@ -20,7 +20,7 @@
 #define SHUTDOWN	_IOR('X', 125, uint32_t)
 #define NO_LOG_FLUSH	2
 
-#define ROOT_SIZE	(64 << 20)
+#define ROOT_SIZE	(1 << 30)
 #define OVERHEAD	(5 << 20)	/* the journal and other metadata */
 
 enum { ROOT, LIMITED, MOUNTS };

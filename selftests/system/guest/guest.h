@@ -49,8 +49,10 @@ void network_unplug(const struct host *host);
 void network_enter(const struct host *host);
 void network_follow(const struct host *host);
 
-/* process.c */
+/* process.c. SIGCONT skips those that process_signal() has stopped. */
 void processes_signal(const struct host *host, int signal);
+/* Returns when all have stopped. Their disk must not be frozen. */
+void processes_stop(const struct host *host);
 
 /* record.c */
 int client_main(int argc, char **argv);

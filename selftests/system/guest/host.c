@@ -92,6 +92,7 @@ bool machine_await(uint64_t when)
 		disk_follow(host);
 		network_follow(host);
 	}
+	world_now = MIN(machine_now(), when);
 	n = epoll_wait(events, ready, COUNT(ready), howmany(MIN(when - world_now, SECOND), MILLISECOND));
 	world_now = machine_now();
 	while (n-- > 0)

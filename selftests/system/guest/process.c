@@ -162,25 +162,47 @@ struct process *process_start(struct host *host, const char *const *argv)
 
 void process_signal(struct process *process, int signal)
 {
-	if (!process->ended)
-		MUST(kill(process->pid, signal));
+	if (process->ended)
+		return;
+	MUST(kill(process->pid, signal));
+	if (signal == SIGSTOP || signal == SIGCONT)
+		process->stopped = signal == SIGSTOP;
 }
 
 void processes_signal(const struct host *host, int signal)
 {
-	struct process *process;
+	const struct process *process;
 
 	for (process = host->processes; process; process = process->next)
-		process_signal(process, signal);
+		if (signal != SIGCONT || !process->stopped)
+			MUST(kill(process->pid, signal));
 }
 
+void processes_stop(const struct host *host)
+{
+	const struct process *process;
+	siginfo_t info;
+
+	processes_signal(host, SIGSTOP);
+	for (process = host->processes; process; process = process->next)
+		MUST(waitid(P_PID, process->pid, &info, WSTOPPED | WEXITED | WNOWAIT));
+}
+
+/* What they said just before the end counts most. */
 void processes_drop(struct host *host)
 {
+	struct task *caller = this_task;
+	struct child *child;
+
 	processes_signal(host, SIGKILL);
-	while (host->tasks)
-		task_drop(host->tasks);
-	while (host->processes) {
-		MUST(waitpid(host->processes->pid, NULL, 0));
-		child_bury(PARENT(host->processes, struct child, process), 128 + SIGPWR);
+	this_host = host;
+	while ((this_task = host->tasks)) {
+		child = this_task->context;
+		MUST(waitpid(child->process.pid, NULL, 0));
+		child_listen(child);
+		child_bury(child, 128 + SIGPWR);
+		task_drop(this_task);
 	}
+	this_task = caller;
+	this_host = NULL;
 }

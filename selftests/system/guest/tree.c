@@ -69,11 +69,10 @@ void tree_remove(struct host *host, const char *path)
 /* A running agent's files come and go, so it is stopped meanwhile. */
 bool tree_copy(const struct host *from, const char *from_path, struct host *to, const char *to_path)
 {
-	if (access(disk_path(from, from_path), F_OK))
+	if (access(disk_thawed_path(from, from_path), F_OK))
 		return false;
-	disk_follow(to);
 	to_path = disk_thawed_path(to, to_path);
-	processes_signal(from, SIGSTOP);
+	processes_stop(from);
 	shell("to=%s; rm -rf $to && cp -a %s $to && sync -f $to", to_path, disk_path(from, from_path));
 	processes_signal(from, SIGCONT);
 	return true;

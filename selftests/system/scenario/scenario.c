@@ -78,7 +78,11 @@ static const char *field(unsigned int host, const char *name)
 
 uint64_t state(unsigned int host, const char *name)
 {
-	return strtoull(field(host, name), NULL, 10);
+	char *end;
+	const uint64_t number = strtoull(field(host, name), &end, 10);
+
+	/* A ballot is "round.member". */
+	return *end == '.' ? number << 8 | atoi(end + 1) : number;
 }
 
 bool is(unsigned int host, const char *name, const char *value)
@@ -150,15 +154,25 @@ void fill(unsigned int host, unsigned int count, unsigned int size)
 	fill_end(fill_start(host, count, size));
 }
 
-void check_log(unsigned int host)
+uint64_t check_log(unsigned int host)
 {
-	uint64_t slot, last = 0;
+	uint64_t slot, first, last = 0;
 	unsigned int number;
 	char *text;
 
 	UNTIL(state(host, "commit") >= highest && is(host, "wait", "none"));
 	text = look(NODE(host), "paxosctl log")->out.text;
+	first = strtoull(text, NULL, 10);
 	for (; (slot = line_take(&text, &number)); last = slot)
 		CHECK((!last || slot == last + 1) && number == acknowledged[slot]);
 	CHECK(last && last >= highest);
+	return first;
+}
+
+void check_logs(void)
+{
+	const struct node *node;
+
+	for_each_member(node)
+		check_log(NUMBER(node));
 }

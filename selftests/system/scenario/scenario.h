@@ -74,7 +74,11 @@ unsigned int logged(unsigned int host, const char *pattern);
 struct process *fill_start(unsigned int host, unsigned int count, unsigned int size);
 void fill_end(struct process *process);
 void fill(unsigned int host, unsigned int count, unsigned int size);
-/* Its kernel's log has no hole, ends after all of those, and has each in its slot only. */
-void check_log(unsigned int host);
+/*
+ * Its kernel's log has no hole, ends after all of those, and has each in its slot only.
+ * Returns its first slot.
+ */
+uint64_t check_log(unsigned int host);
+void check_logs(void);
 
 #endif

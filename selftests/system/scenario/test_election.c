@@ -42,7 +42,7 @@ SCENARIO(a_stopped_agent_of_the_leader_costs_one_change)
 	process_signal(NODE(1)->agent, SIGCONT);
 	task_sleep(2 * SECOND);
 	CHECK(all_follow(1, 5, ballot));
-	check_log(1);
+	check_logs();
 }
 
 SCENARIO(a_leader_without_a_quorum_resigns)
@@ -58,7 +58,7 @@ SCENARIO(a_leader_without_a_quorum_resigns)
 		power_on(host);
 	check_fine();
 	fill(3, 1, 20);
-	check_log(1);
+	check_logs();
 }
 
 SCENARIO(a_one_way_link_moves_the_lead_away_from_it)
@@ -76,7 +76,7 @@ SCENARIO(a_one_way_link_moves_the_lead_away_from_it)
 	cut(1, 3, 0);
 	check_fine();
 	CHECK(is(2, "phase", "leader"));
-	check_log(3);
+	check_logs();
 }
 
 SCENARIO(in_a_chain_the_middle_leads)
@@ -91,8 +91,8 @@ SCENARIO(in_a_chain_the_middle_leads)
 	ballot = state(2, "ballot");
 	task_sleep(15 * SECOND);
 	fill(1, 1, 20);
-	check_log(3);
 	cut(1, 3, 0);
 	task_sleep(5 * SECOND);
 	CHECK(all_follow(1, 3, ballot));
+	check_logs();
 }

@@ -5,7 +5,7 @@
 
 #define COPY "/var/backups/state"
 
-/* Without a quorum, nothing is written after the start. */
+/* The disk is slow, and the power fails as soon as the kernel may vote. */
 SCENARIO(the_session_is_on_the_disk_before_the_group_starts)
 {
 	uint64_t incarnation;
@@ -13,10 +13,12 @@ SCENARIO(the_session_is_on_the_disk_before_the_group_starts)
 
 	found(2, "");
 	power_off(2);
+	hosts[1].disk->latency = SECOND;
 	for (boots = 0; boots < 3; boots++) {
 		incarnation = state(1, "incarnation");
 		power_off(1);
-		power_on(1);
+		node_switch_on(NODE(1));
+		UNTIL(is(1, "state", "running"));
 		CHECK(state(1, "incarnation") > incarnation);
 	}
 }

@@ -35,7 +35,7 @@ SCENARIO(a_transfer_keeps_to_its_rate)
 	task_sleep(2 * SECOND);
 	/* A tenth of a second's worth may come at once. */
 	CHECK((state(3, "commit") - before) * LENGTH <= 2.2 * RATE);
-	check_log(3);
+	CHECK(check_log(3) == 1);
 }
 
 SCENARIO(it_continues_after_a_partition_and_from_another_source)
@@ -52,7 +52,7 @@ SCENARIO(it_continues_after_a_partition_and_from_another_source)
 	from = state(3, "transfer_from");
 	process_signal(NODE(from)->agent, SIGKILL);
 	UNTIL(state(3, "transfer_from") == 3 - from);
-	check_log(3);
+	CHECK(check_log(3) == 1);
 }
 
 SCENARIO(it_continues_from_its_own_disk)
@@ -68,5 +68,5 @@ SCENARIO(it_continues_from_its_own_disk)
 	power_off(3);
 	power_on(3);
 	CHECK(state(3, "commit") >= commit);
-	check_log(3);
+	CHECK(check_log(3) == 1);
 }

@@ -18,14 +18,12 @@ static bool is_within(unsigned int host)
 	return hosts[host].disk->used <= SPACE + OTHER_FILES;
 }
 
-SCENARIO(a_burst_of_twice_the_space_stays_within_it)
+static void burst_stays_within(void)
 {
 	struct process *burst;
 	unsigned int host;
 	uint64_t most = 0;
 
-	/* Any faster, and the others would trim past a member that waits for its snapshot. */
-	network.delay = 20 * MILLISECOND;
 	found(3, SETTINGS);
 	burst = fill_start(1, 2 * FILL, LENGTH);
 	while (!process_wait(burst, MILLISECOND))
@@ -35,11 +33,24 @@ SCENARIO(a_burst_of_twice_the_space_stays_within_it)
 		}
 	fill_end(burst);
 	CHECK(most > SPACE / 2);
+}
+
+SCENARIO(a_burst_of_twice_the_space_stays_within_it)
+{
+	burst_stays_within();
+}
+
+SCENARIO(members_that_keep_up_need_nothing_from_each_other)
+{
+	unsigned int host;
+
+	/* Any faster, and the others would trim past a member that waits for its snapshot. */
+	network.delay = 20 * MILLISECOND;
+	burst_stays_within();
 	task_sleep(3 * SECOND);
 	for (host = 1; host <= 3; host++) {
 		CHECK(state(host, "log_first") > FILL);
 		check_log(host);
-		/* Each takes its own. */
 		CHECK(!logged(host, "sent its snapshot") && !logged(host, "connected over TCP"));
 	}
 	CHECK(shows(1, "log: * MiB of 16.0 MiB, from slot * on; snapshot at"));
@@ -73,8 +84,7 @@ SCENARIO(a_trimmed_log_restores_the_promise_and_the_values)
 	power_on(3);
 	check_fine();
 	fill(2, 1, LENGTH);
-	for (host = 1; host <= 3; host++)
-		check_log(host);
+	check_logs();
 }
 
 SCENARIO(a_host_that_joins_begins_where_the_others_do)
@@ -147,18 +157,34 @@ SCENARIO(a_member_that_returns_too_late_needs_a_snapshot)
 	UNTIL(!state(3, "log_lacks_below"));
 }
 
-/* Its fencing lease would not last. */
-SCENARIO(a_host_behind_a_lost_link_does_not_wait_for_a_longer_log)
+/* All that host 3 sends to host 1 of @traffic is lost, and for a while it hears no kernel. */
+static void third_falls_behind(enum traffic traffic)
 {
 	found(3, SETTINGS);
 	task_sleep(5 * SECOND);
-	cut(1, 3, TRAFFIC_ALL);
+	cut(1, 3, TRAFFIC_KERNEL);
 	cut(2, 3, TRAFFIC_KERNEL);
+	network.blocked[3][1] = traffic;
 	fill(1, FILL, LENGTH);
+	task_sleep(SECOND);
 	cut(2, 3, 0);
+	network.blocked[1][3] = 0;
 	UNTIL(logged(3, "earlier slots were trimmed there"));
+}
+
+/* Its fencing lease would not last. */
+SCENARIO(a_host_behind_a_lost_link_does_not_wait_for_a_longer_log)
+{
+	third_falls_behind(TRAFFIC_ALL);
 	task_sleep(SECOND / 2);
 	CHECK(logged(3, "continues after the snapshot"));
+	node_await_vote(NODE(3));
+}
+
+SCENARIO(nor_does_it_ask_a_member_for_ever_that_it_cannot_connect_to)
+{
+	third_falls_behind(TRAFFIC_TCP);
+	UNTIL(logged(3, "continues after the snapshot"));
 	node_await_vote(NODE(3));
 }
 
