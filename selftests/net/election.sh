@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Agents elect by themselves: a leader that can commit comes soon, without
-# anybody's hand. ../system/scenario/test_election.c has stopped agents and lost links.
+# anybody's hand. ../system/scenario/election.c has stopped agents and lost links.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -7,7 +7,7 @@
 # Host 3 is the one that is away. Its own kernel holds all slots, so that its
 # whole log can be looked at. The others give their logs at 1 MiB a second, until
 # the last test, so that a transfer lasts long enough to be seen.
-# ../system/scenario/test_transfer.c checks that rate, and interrupts transfers.
+# ../system/scenario/transfer.c checks that rate, and interrupts transfers.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

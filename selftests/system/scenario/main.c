@@ -67,7 +67,7 @@ static bool is_chosen(const struct scenario *scenario, const char *word)
 {
 	char file[100];
 
-	snprintf(file, sizeof(file), "/test_%s.c", word);
+	snprintf(file, sizeof(file), "/%s.c", word);
 	return !*word || !strcmp(scenario->name, word) || strstr(scenario->file, file);
 }
 
