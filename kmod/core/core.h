@@ -366,6 +366,8 @@ struct paxos_core {
 	u64 started;
 	u64 started_lsn;		/* durable at that time */
 	u64 twin;			/* another host with this id was noticed */
+	u64 stray;			/* an answer to such a host came */
+	u8 stray_from;
 
 	/* persistence */
 	struct list_head records;	/* not durable yet, by lsn */

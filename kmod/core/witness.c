@@ -257,10 +257,19 @@ static void witness_compare(struct paxos_core *core, u8 from, u64 mine)
 	peer->instance = mine;
 }
 
-/* An answer to another host came here. A late or recorded one is no proof. */
-static void witness_twin(struct paxos_core *core)
+/*
+ * An answer to another host came here. A late or recorded one is no proof, and neither is a burst:
+ * a member that was paused answers a former life all at once. A twin keeps asking it.
+ */
+static void witness_twin(struct paxos_core *core, u8 from)
 {
 	if (core->now < core->started + LATE_US)
+		return;
+	if (!core->stray || core->now > core->stray + LATE_US) {
+		core->stray = core->now;
+		core->stray_from = from;
+	}
+	if (from != core->stray_from || core->now < core->stray + ASK_AGAIN_US / 2)
 		return;
 	if (!core->twin || core->now > core->twin + LATE_US)
 		paxos_observe(core, PAXOS_EVENT_DOUBLE, core->settings.self, 0);
@@ -340,7 +349,7 @@ enum paxos_drop paxos_witness_receive(struct paxos_core *core,
 		return PAXOS_DROP_NONE;
 	}
 	if (message->witness.yours != core->settings.instance) {
-		witness_twin(core);
+		witness_twin(core, message->from);
 		return PAXOS_DROP_STALE;
 	}
 	if (message->stamp == peer->asked && !peer->lacks) {

@@ -481,6 +481,40 @@ static void test_moved_and_back(void **state)
 	cluster_free(c);
 }
 
+/* Member @from answers a question that another instance of member 1 has asked. */
+static void answer_astray(struct cluster *c, u8 from)
+{
+	struct paxos_core *core = core_of(c, 1);
+	const struct paxos_message answer = {
+		.type = PAXOS_WITNESS_REPLY,
+		.from = from,
+		.to = 1,
+		.epoch = core->config.epoch,
+		.witness.yours = core->settings.instance + 1,
+		.witness.durable = core_of(c, from)->durable,
+	};
+
+	assert_int_equal(paxos_core_receive(core, &answer, c->now), PAXOS_DROP_STALE);
+}
+
+static void test_a_twin_keeps_asking(void **state)
+{
+	struct cluster *c = after_work();
+	u8 id;
+
+	/* Hosts that were paused answer a former life, all at once. */
+	advance(c, 20000 * MS);
+	for (id = 2; id <= 3; id++) {
+		answer_astray(c, id);
+		answer_astray(c, id);
+		advance(c, 2000 * MS);
+	}
+	assert_false(happened(c, 1, PAXOS_EVENT_DOUBLE));
+	answer_astray(c, 2);
+	assert_true(happened(c, 1, PAXOS_EVENT_DOUBLE));
+	cluster_free(c);
+}
+
 static void test_two_hosts(void **state)
 {
 	struct cluster *c = after_work();
@@ -533,6 +567,7 @@ int main(void)
 		TEST("a member that moves and returns is no double",
 		     test_moved_and_back),
 		TEST("two hosts with one id: both stop", test_two_hosts),
+		TEST("late answers to a former life prove no twin", test_a_twin_keeps_asking),
 	};
 
 	return RUN_TESTS(tests);
