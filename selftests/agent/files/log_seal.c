@@ -78,27 +78,31 @@ static void seal_end(struct image *image, uint32_t seed)
 		image_spot(image, at);
 }
 
+/* The same for its first @size bytes, which a trailer may follow. */
+static void seal_head(struct image *image, size_t size)
+{
+	const size_t whole = image->size;
+
+	image->size = MIN(whole, size);
+	seal_end(image, 0);
+	image->size = whole;
+}
+
 /* With generations, the CRC is there twice. */
 static void seal_heard(struct image *image)
 {
 	const size_t again = image->size == sizeof(struct heard_file) +
 					    sizeof(struct heard_generations) ? sizeof(__le32) : 0;
 
+	if (again && !memcmp(image->bytes + image->size - again, &(__le32){ STATE_TRAILER }, again)) {
+		seal_head(image, sizeof(struct heard_file));
+		return;
+	}
 	image->size -= again;
 	seal_end(image, 0);
 	if (again)
 		memcpy(image->bytes + image->size, image->bytes + image->size - again, again);
 	image->size += again;
-}
-
-static void seal_machine(struct image *image)
-{
-	const size_t size = image->size;
-
-	/* Without the trailer. */
-	image->size = MIN(size, 32);
-	seal_end(image, 0);
-	image->size = size;
 }
 
 void log_seal(struct files *files, const struct wal *wal)
@@ -114,7 +118,7 @@ void log_seal(struct files *files, const struct wal *wal)
 		durable->crc = htole32(wal_durable_crc(wal, durable));
 	seal_end(&images[FILE_SUMMARY], ~0U);
 	seal_heard(&images[FILE_HEARD]);
-	seal_machine(&images[FILE_MACHINE]);
+	seal_head(&images[FILE_MACHINE], 32);
 	for (i = FILE_SEGMENTS; i < files->n; i++)
 		seal_segment(&images[i], &chain);
 }
