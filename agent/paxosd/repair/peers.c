@@ -195,6 +195,17 @@ static void listen_for_members(struct peers *peers)
 	}
 }
 
+bool peers_discover(struct peers *peers)
+{
+	unsigned int id;
+
+	listen_for_members(peers);
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		if (peers->heard[id].any.sa_family)
+			peers->named |= bit(id);
+	return peers->named;
+}
+
 const char *peers_bound(struct peers *peers, struct wal_reach *reach)
 {
 	struct bound *bound = &peers->bound;
@@ -215,5 +226,7 @@ const char *peers_bound(struct peers *peers, struct wal_reach *reach)
 		}
 		connection_close(&peers->client);
 	}
+	if (!bound->answered && peers->client.agent->repair.mute)
+		peers_discover(peers);
 	return bound_by_members(bound, peers->client.party.self, reach);
 }

@@ -13,7 +13,7 @@
  * @members: as far as they are known, by 1 << (id - 1)
  * @placed: those of them that the kernel knows
  * @logged: by id: its agent, according to the log; family 0: not known
- * @named: the members according to those that have answered
+ * @named: the members according to those that have answered, and see peers_discover()
  * @heard: by id: where its heartbeats come from; family 0: none came
  * @start: the member to ask first
  * @answered: the members that have said in the last round that they lack the slot
@@ -43,5 +43,10 @@ void peers_find(struct peers *peers, const struct group_state *state, const stru
 int peers_fetch(struct peers *peers, struct mend *mend);
 /* Ask each how far it has got, and return what bound_by_members() says. */
 const char *peers_bound(struct peers *peers, struct wal_reach *reach);
+/*
+ * No known member helps a mute agent: also ask those whose heartbeats arrive. The lost records
+ * may have added all of them. Returns false if there are none.
+ */
+bool peers_discover(struct peers *peers);
 
 #endif

@@ -14,6 +14,7 @@
 #include "snapshot/store.h"
 #include "warnings.h"
 
+#define LISTEN_MS	3000	/* for heartbeats of members that the log has lost */
 #define ROUND_MS	1000
 #define PATIENT_ROUNDS	5		/* before a checkpoint replaces slots */
 #define ATTEMPT_NS	60000000000ULL	/* and ten times as long as the survey took */
@@ -242,7 +243,7 @@ static int collect(struct attempt *attempt)
 	}
 	if (attempt->closed && result)
 		return result;
-	tell_waits(attempt, peers->members || !why ? why : "no other member is known");
+	tell_waits(attempt, peers->members || peers->named || !why ? why : "no other member is known");
 	return 0;
 }
 
@@ -260,6 +261,7 @@ static enum repair_end attempt_run(struct attempt *attempt, int (*surveyed)(stru
 	struct agent *agent = attempt->agent;
 	struct mend *mend = attempt->mend;
 	const uint64_t began = agent_now();
+	unsigned int silent = 0;
 	uint64_t end;
 	int result;
 
@@ -276,7 +278,8 @@ static enum repair_end attempt_run(struct attempt *attempt, int (*surveyed)(stru
 	if (mend_stage(mend))
 		return fails(attempt, mend->error, false);
 	while (!(result = collect(attempt))) {
-		if (agent->repair.mute && !attempt->peers.members && !attempt->peers.placed)
+		if (agent->repair.mute && !attempt->peers.members && !attempt->peers.placed &&
+		    !peers_discover(&attempt->peers) && silent++ * ROUND_MS > LISTEN_MS)
 			return fails(attempt, "there is no other member to ask",
 				     !agent->wal.unreadable);
 		if (stops(agent, ROUND_MS))

@@ -86,8 +86,27 @@ SCENARIO(damage_that_only_the_replay_meets_is_repaired)
 	config_set(NODE(2), "LogSize", "4096");
 	inode_spoil(tree_find(&hosts[2], STATE "/0000000002.wal"), 16 * DISK_BLOCK);
 	node_switch_on(NODE(2));
-	UNTIL(logged(2, "is repaired"));
+	UNTIL(logged(2, "is repaired: damaged places"));
 	check_log(2);
+}
+
+/* Neither its file nor the rest of its log names them. */
+SCENARIO(the_first_host_repairs_the_segment_that_added_all_others)
+{
+	found(1, "");
+	node_reboot(NODE(1));
+	check_fine();
+	invite(2);
+	invite(3);
+	check_fine();
+	fill(1, 10, 100);
+	task_sleep(5 * SECOND);
+	power_off(1);
+	tree_remove(&hosts[1], STATE "/0000000003.wal");
+	node_switch_on(NODE(1));
+	UNTIL(logged(1, "is repaired: damaged places"));
+	check_fine();
+	CHECK(check_log(1) == 1);
 }
 
 /* Most of these values are zeros, and the file lands in the middle of one. */
