@@ -109,7 +109,7 @@ static enum end take_values(struct log_client *client,
 	*next += count;
 	progress_step(WORK_COPY_LOG, client->values,
 		      client->values + client->learn.goal + 1 - *next);
-	return END_DONE;
+	return snapshot_interrupts(client) ? END_YIELD : END_DONE;
 }
 
 static enum end take_trimmed(struct log_client *client,
@@ -470,7 +470,7 @@ static void loop(struct log_client *client)
 		if (end == END_SOURCE || (!end && !begins && !client->values))
 			client->failed |= 1ULL << (client->learn.from - 1);
 		/* Under load, the others' logs move on while this member waits. */
-		if (end == END_TRIMMED || (!end && (begins || client->values)))
+		if (end == END_TRIMMED || end == END_YIELD || (!end && (begins || client->values)))
 			client->pause = SOON_MS;
 		else
 			client->pause = LOOK_MS;

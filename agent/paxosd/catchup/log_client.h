@@ -21,6 +21,7 @@ enum end {
 	END_SOURCE,	/* the other side failed: try another */
 	END_KERNEL,	/* this kernel refused: look again later */
 	END_TRIMMED,	/* its log does not go back that far */
+	END_YIELD,	/* a snapshot must be copied first */
 };
 
 #define CLIENT_ERROR_SIZE	256
@@ -45,6 +46,7 @@ enum end {
  * @state_failed: one of them gave no proper answer
  * @state_asked: when the last one was asked
  * @state_pause: ns from then to the next round
+ * @state_yielded: when a transfer of the log last gave way to that
  * @leap_due: when to try again to continue after a snapshot
  * @values: received in this transfer
  * @pause: ms until the next look whether this member is behind
@@ -78,6 +80,7 @@ struct log_client {
 	bool state_failed;
 	uint64_t state_asked;
 	uint64_t state_pause;
+	uint64_t state_yielded;
 	uint64_t leap_due;
 	uint64_t values;
 	int pause;
@@ -111,6 +114,8 @@ enum end snapshot_fetch(struct log_client *client, uint64_t least,
 /* If a consumer lacks values that are not on this disk, ask another member. */
 enum end snapshot_look(struct log_client *client,
 		       const struct kernel_learn_state *state);
+/* Must a transfer of the log give way to snapshot_look() now? */
+bool snapshot_interrupts(struct log_client *client);
 /*
  * Nobody's log holds what this member lacks: go on after a snapshot. Not before
  * client->leap_due, nor before the consumers are known.

@@ -230,6 +230,19 @@ enum end snapshot_look(struct log_client *client,
 	return end;
 }
 
+/* Under load a transfer may last for ever, and the log cannot be trimmed without the copy. */
+bool snapshot_interrupts(struct log_client *client)
+{
+	const struct snapshots *snapshots = &client->agent->snapshots;
+
+	if (!atomic_load(&snapshots->wanted) || !atomic_load(&snapshots->lacks) ||
+	    atomic_load(&snapshots->fetched) ||
+	    agent_now() - client->state_yielded < client->state_pause)
+		return false;
+	client->state_yielded = agent_now();
+	return true;
+}
+
 /* Is the newest snapshot here of this cluster, and at slot @least or later? */
 static bool is_here(const struct agent *agent, uint64_t least,
 		    struct snapshot_content *content)

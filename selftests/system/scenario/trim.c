@@ -106,6 +106,18 @@ SCENARIO(a_host_that_joins_begins_where_the_others_do)
 	check_log(4);
 }
 
+/* It cannot trim what it copies until it has a snapshot. */
+SCENARIO(a_host_that_joins_may_have_less_space_than_the_log_takes)
+{
+	found(1, "LogSpace = 16M\nMemory = 1M\nTransferRate = 1M\n");
+	ON(1, "paxosctl kv put key value");
+	fill(1, FILL, LENGTH);
+	hosts[2].disk->capacity = 8 << 20;
+	invite(2);
+	node_await_vote(NODE(2));
+	CHECK(ends_with(run(NULL, NODE(2), "paxosctl kv get key"), 0, "value"));
+}
+
 /* Returns the last slot that it knows. */
 static uint64_t third_goes_away(void)
 {
