@@ -366,34 +366,49 @@ static bool changes_cluster(const struct scan *scan, const struct wal_segment *h
 	return !scan->chained || le32toh(header->previous_crc) != scan->crc;
 }
 
+/* Does a segment from @from to @to end the cluster of scan->header? 1, 0 or -1. */
+static int find_recovery(struct scan *scan, uint64_t from, uint64_t to)
+{
+	struct segment *segment = &scan->segment;
+
+	for (segment->sequence = from; segment->sequence <= to; segment->sequence++) {
+		if (load(scan, 0))
+			return -1;
+		find_seed(scan);
+		if (recovery_here(scan))
+			return 1;
+	}
+	return 0;
+}
+
 /*
  * If a recovery is lost together with its segment's header, nothing shows that the earlier
  * segments, which have another cluster, belong to this log. Then they count as lost.
  */
 static int skip_strangers(struct scan *scan)
 {
-	struct segment *segment = &scan->segment;
+	uint64_t sequence, gap, first = 0;
 	struct wal_segment header;
-	uint64_t ours, gap;
+	bool ours = false;
+	int found;
 
-	for (ours = scan->first; ours <= scan->last; ours++) {
-		if (!read_header(scan, ours, &header))
+	for (sequence = scan->first; sequence <= scan->last && !ours; sequence++) {
+		if (!read_header(scan, sequence, &header))
 			continue;
-		if (!memcmp(header.cluster, scan->wal.identity.cluster, PAXOS_CLUSTER_SIZE))
-			break;
+		gap = le64toh(scan->header.sequence) + 1;
+		if (scan->header.sequence && gap < sequence &&
+		    memcmp(header.cluster, scan->header.cluster, PAXOS_CLUSTER_SIZE)) {
+			found = find_recovery(scan, gap, sequence);
+			if (found < 0)
+				return -1;
+			first = found ? first : gap;
+		}
+		ours = !memcmp(header.cluster, scan->wal.identity.cluster, PAXOS_CLUSTER_SIZE);
 		scan->header = header;
 	}
-	gap = le64toh(scan->header.sequence) + 1;
-	scan->strangers = scan->header.sequence && gap < ours && ours <= scan->last;
-	for (segment->sequence = gap; scan->strangers && segment->sequence <= ours;
-	     segment->sequence++) {
-		if (load(scan, 0))
-			return -1;
-		find_seed(scan);
-		scan->strangers = !recovery_here(scan);
-	}
+	scan->strangers = ours && first;
 	if (scan->strangers)
-		scan->first = gap;
+		scan->first = first;
 	memset(&scan->header, 0, sizeof(scan->header));
 	return 0;
 }
@@ -430,16 +445,17 @@ static enum scan_event enter(struct scan *scan)
 		return SCAN_FAILED;
 	header = (const void *)segment->bytes;
 	intact = segment->size >= WAL_BLOCK && segment_has_header(header);
+	if (intact && segment_check(&scan->wal, segment)) {
+		if (scan->wal.foreign)
+			return SCAN_FAILED;
+		/* It is another segment's header, but the records may be this one's. */
+		intact = false;
+	}
 	if (!intact) {
 		find_seed(scan);
 		recovery = recovery_here(scan);
 		if (recovery)
 			memcpy(scan->header.cluster, recovery->cluster, PAXOS_CLUSTER_SIZE);
-	} else if (segment_check(&scan->wal, segment)) {
-		if (scan->wal.foreign)
-			return SCAN_FAILED;
-		intact = false;
-		segment->size = WAL_BLOCK;
 	} else if (changes_cluster(scan, header)) {
 		segment_of_another(&scan->wal, header, segment->sequence);
 		return SCAN_FAILED;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* When `paxosctl recover` may end a cluster. */
+/* When `paxosctl recover` may end a cluster, and what becomes of its log. */
 
 #include "scenario.h"
 
@@ -62,4 +62,59 @@ SCENARIO(so_does_a_member_that_returns_during_the_prompt)
 
 	cut(1, 2, 0);
 	CHECK(ends_with(answer(process, cluster), 1, "other members are heard"));
+}
+
+/* Host 1 begins a new cluster, and restarts. Returns the segment with that recovery. */
+static struct inode *recover_alone(void)
+{
+	unsigned int last = 100;
+	struct inode *segment;
+	char text[64];
+
+	service_stop(NODE(1));
+	CHECK(sscanf(strstr(insist(NULL, NODE(1), RECOVER " --no-gap --confirm %s",
+				   config_get(NODE(1), "Cluster"))->out.text, "Cluster = "),
+		     "Cluster = %32s", text) == 1);
+	config_set(NODE(1), "Cluster", text);
+	do
+		snprintf(text, sizeof(text), STATE "/%010u.wal", last--);
+	while (!(segment = tree_find(&hosts[1], text)));
+	service_start(NODE(1));
+	check_fine();
+	return segment;
+}
+
+static void overwrite_is_repaired(struct inode *segment, const char *bytes, size_t size)
+{
+	invite(2);
+	invite(3);
+	check_fine();
+	fill(1, 10, 100);
+	power_off(1);
+	inode_write(segment, bytes, size, 0);
+	inode_sync(segment);
+	node_switch_on(NODE(1));
+	UNTIL(logged(1, "is repaired: damaged places"));
+	check_fine();
+	check_logs();
+}
+
+SCENARIO(a_recovery_under_the_header_of_another_segment_is_repaired)
+{
+	char header[DISK_BLOCK];
+
+	found(1, "");
+	inode_read(tree_find(&hosts[1], STATE "/0000000001.wal"), header, sizeof(header), 0);
+	overwrite_is_repaired(recover_alone(), header, sizeof(header));
+}
+
+SCENARIO(so_is_the_loss_of_the_first_of_two_recoveries)
+{
+	static const char zeros[2 * DISK_BLOCK];
+	struct inode *first;
+
+	found(1, "");
+	first = recover_alone();
+	recover_alone();
+	overwrite_is_repaired(first, zeros, sizeof(zeros));
 }
