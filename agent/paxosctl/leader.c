@@ -178,8 +178,15 @@ int leader_view(const struct asking *asking, struct group_view *view)
 
 	if (view_get(kernel, asking->group, view))
 		return change_refused(asking);
-	if (view->leader == view->self || !takes_part(view))
+	if (view->leader == view->self)
 		return EXIT_FINE;
+	if (!takes_part(view)) {
+		kernel_set_failure(kernel, &(struct failure){
+			.error = view->state == PAXOS_NL_STATE_RUNNING ? ENOLINK : EUNATCH,
+			.sentence = "this member may not know the present members yet: try again",
+		});
+		return change_refused(asking);
+	}
 	/* A follower may lag: adding a voter that it lacks would demote it. */
 	if (kernel_call(kernel, begin(asking, PAXOS_CMD_READ), REPLY_ONE,
 			take_outcome, &read) ||

@@ -45,6 +45,21 @@ SCENARIO(an_unsynced_batch_is_confirmed_for_a_group_that_runs)
 	CHECK(!logged(2, "repair"));
 }
 
+/* Until it has restored its log and reached a quorum, its list of members may be outdated. */
+SCENARIO(a_host_that_cannot_know_the_members_gives_no_advice)
+{
+	found(3, "");
+	power_off(3);
+	invite(4);
+	UNTIL(state(4, "commit"));
+	cut(3, 1, TRAFFIC_ALL);
+	cut(3, 2, TRAFFIC_ALL);
+	cut(3, 4, TRAFFIC_ALL);
+	power_on(3);
+	REFUSED(2, "", 3, "paxosctl member replace 4 5 10.77.0.4:7400");
+	REFUSED(2, "", 3, "paxosctl member move 4 10.77.0.5:7400");
+}
+
 static void second_refuses(void)
 {
 	service_start(NODE(2));
