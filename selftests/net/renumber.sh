@@ -36,6 +36,8 @@ the_log_helps_where_the_files_are_outdated() {
 	cluster start 2 3
 	lead 2
 	until_true hears_agent 2 3
+	cluster start 1
+	rolling_reboot 1 2 3
 }
 
 # behind_NAT OPTION...: what host 2 begins comes from 10.77.0.102, from other ports.
