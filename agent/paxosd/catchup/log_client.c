@@ -430,6 +430,17 @@ static bool rests(struct log_client *client)
 	return quiet_wait(agent, QUIET_TRANSFER, -1);
 }
 
+/* This member has caught up. Next time, those that have failed are asked last, but asked. */
+static void start_over(struct log_client *client)
+{
+	uint8_t id;
+
+	client->stuck = 0;
+	client->alone = 0;
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		client->failures[id] = MIN(client->failures[id], FAILURES_MAX - 1);
+}
+
 static void loop(struct log_client *client)
 {
 	struct agent *agent = client->agent;
@@ -446,8 +457,7 @@ static void loop(struct log_client *client)
 		if (snapshot_look(client, &state) == END_STOP)
 			return;
 		if (!state.behind) {
-			client->stuck = 0;
-			client->alone = 0;
+			start_over(client);
 			if (rests(client))
 				return;
 			continue;

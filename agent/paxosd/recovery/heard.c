@@ -45,6 +45,19 @@ static bool read_file(const struct agent *agent, struct whole *whole)
 	return true;
 }
 
+bool heard_any_other(const struct agent *agent)
+{
+	struct whole whole = { 0 };
+	unsigned int id;
+
+	if (!read_file(agent, &whole))
+		return false;
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		if (id != agent->config.self && whole.file.lsn[id - 1])
+			return true;
+	return false;
+}
+
 /* Member @id has @generation: what was heard of an earlier one is void. */
 static void note_generation(struct agent *agent, uint8_t id, uint32_t generation)
 {

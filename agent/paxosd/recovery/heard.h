@@ -55,6 +55,8 @@ struct heard_generations {
 	__le32 trusted;
 };
 
+/* Does the file know of any other member? */
+bool heard_any_other(const struct agent *agent);
 /* Read the file, whatever state the group is in, before anything writes it. */
 void heard_load(struct agent *agent);
 /*

@@ -92,6 +92,13 @@ int machine_record(const struct agent *agent)
 	return state_write(&agent->state, "machine", &is, sizeof(is));
 }
 
+bool machine_is_recorded(const struct agent *agent)
+{
+	struct machine was;
+
+	return recorded(agent, &was) && !memcmp(was.cluster, agent->config.cluster, sizeof(was.cluster));
+}
+
 bool machine_differs(const struct agent *agent)
 {
 	struct machine is, was;

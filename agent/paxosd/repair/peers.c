@@ -6,6 +6,8 @@
 #include "keys.h"
 #include "members.h"
 #include "recovery/configuration.h"
+#include "recovery/heard.h"
+#include "recovery/machine.h"
 #include "repair/peers.h"
 #include "route.h"
 
@@ -197,8 +199,12 @@ static void listen_for_members(struct peers *peers)
 
 bool peers_discover(struct peers *peers)
 {
+	const struct agent *agent = peers->client.agent;
 	unsigned int id;
 
+	/* A log that never had another member may be a second history: see agent_forked(). */
+	if (!peers->members && !machine_is_recorded(agent) && !heard_any_other(agent))
+		return false;
 	listen_for_members(peers);
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (peers->heard[id].any.sa_family)

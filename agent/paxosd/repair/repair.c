@@ -213,12 +213,14 @@ static bool do_without(struct attempt *attempt)
 {
 	const struct peers *peers = &attempt->peers;
 	const struct wal_base *trimmed = &peers->trimmed;
+	const uint64_t self = 1ULL << (attempt->agent->config.self - 1);
+	const uint64_t others = peers->members ?: peers->named & ~self;
 
-	if (peers->members && ++attempt->rounds % PATIENT_ROUNDS)
+	if (others && ++attempt->rounds % PATIENT_ROUNDS)
 		return false;
 	if (trimmed->slot && leap(attempt, trimmed->slot, trimmed->bytes, trimmed->length))
 		return true;
-	return (trimmed->slot || !(peers->members & ~peers->answered)) && leap_to_snapshot(attempt);
+	return (trimmed->slot || !(others & ~peers->answered)) && leap_to_snapshot(attempt);
 }
 
 /* One round. 1: nothing is missing any more; 0: it waits; -1: see mend->error. */
@@ -279,7 +281,8 @@ static enum repair_end attempt_run(struct attempt *attempt, int (*surveyed)(stru
 		return fails(attempt, mend->error, false);
 	while (!(result = collect(attempt))) {
 		if (agent->repair.mute && !attempt->peers.members && !attempt->peers.placed &&
-		    !peers_discover(&attempt->peers) && silent++ * ROUND_MS > LISTEN_MS)
+		    !peers_discover(&attempt->peers) &&
+		    silent++ * ROUND_MS > LISTEN_MS + agent->config.interval)
 			return fails(attempt, "there is no other member to ask",
 				     !agent->wal.unreadable);
 		if (stops(agent, ROUND_MS))

@@ -124,6 +124,35 @@ SCENARIO(the_first_host_repairs_the_segment_that_added_all_others)
 	CHECK(check_log(1) == 1);
 }
 
+/* Its repair would put the cluster's values after its own. */
+SCENARIO(a_second_history_is_not_repaired_from_the_first)
+{
+	found(1, "");
+	fill(1, 10, 100);
+	invite(2);
+	invite(3);
+	check_fine();
+	service_stop(NODE(1));
+	cut(1, 2, TRAFFIC_ALL);
+	cut(1, 3, TRAFFIC_ALL);
+	NODE(1)->wounded = true;
+	node_reboot(NODE(1));
+	node_wipe(NODE(1));
+	ON(1, "paxosd init " CONFIG);
+	service_start(NODE(1));
+	insist(NULL, NODE(1), "paxosctl propose ghost");
+	task_sleep(5 * SECOND);
+	node_reboot(NODE(1));
+	task_sleep(10 * SECOND);
+	power_off(1);
+	tree_remove(&hosts[1], STATE "/0000000003.wal");
+	cut(1, 2, 0);
+	cut(1, 3, 0);
+	node_switch_on(NODE(1));
+	UNTIL(NODE(1)->refused || logged(1, "is repaired: damaged places"));
+	CHECK(logged(1, "there is no other member to ask"));
+}
+
 /* Most of these values are zeros, and the file lands in the middle of one. */
 static void misdirect(const char *path)
 {

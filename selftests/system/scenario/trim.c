@@ -200,6 +200,25 @@ SCENARIO(nor_does_it_ask_a_member_for_ever_that_it_cannot_connect_to)
 	node_await_vote(NODE(3));
 }
 
+SCENARIO(but_it_asks_that_member_again_the_next_time)
+{
+	third_falls_behind(TRAFFIC_TCP);
+	UNTIL(logged(3, "continues after the snapshot"));
+	cut(1, 3, 0);
+	config_set(NODE(1), "LogSpace", "1G");
+	node_reboot(NODE(1));
+	check_fine();
+	lead(1);
+	cut(1, 3, TRAFFIC_KERNEL);
+	cut(2, 3, TRAFFIC_KERNEL);
+	fill(1, FILL, LENGTH);
+	task_sleep(2 * SECOND);
+	cut(1, 3, 0);
+	cut(2, 3, 0);
+	check_log(3);
+	CHECK(logged(3, "continues after the snapshot") == 1);
+}
+
 SCENARIO(an_agent_that_is_killed_while_it_trims_loses_nothing)
 {
 	struct process *burst;
