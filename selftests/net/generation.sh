@@ -200,7 +200,7 @@ a_host_that_is_added_by_hand_is_not_promoted() {
 
 a_host_is_invited_and_votes_when_it_has_caught_up() {
 	until_true shell 2 "paxosd invite $CONF 10.77.0.3 >$(conf_of 3)"
-	grep -x 'Self = 4' "$(conf_of 3)"
+	grep -x 'Self = 10' "$(conf_of 3)"
 	shell 1 "paxosd invite $CONF 10.77.0.3" | cmp - "$(conf_of 3)"
 	until_true join 3
 	start 3
@@ -209,7 +209,7 @@ a_host_is_invited_and_votes_when_it_has_caught_up() {
 }
 
 a_removed_id_returns_through_a_leader_that_its_file_lacks() {
-	until_true on 1 paxosctl transfer --to 4
+	until_true on 1 paxosctl transfer --to 10
 	until_true on 1 paxosctl member remove 2
 	lose_state 2
 	until_true refused 1 'member 2 was removed.*member add' join_again 2

@@ -29,11 +29,29 @@ static uint8_t member_at(const struct group_state *state, const union address *a
 	return 0;
 }
 
-/* One above the highest, which is probably unused; after 64, the lowest that is free. */
-static uint8_t free_id(const struct group_state *state)
+static uint64_t former_ids(struct netlink *netlink, uint32_t group)
+{
+	uint8_t checkpoint[WAL_CHECKPOINT_MAX];
+	struct configuration chosen;
+	uint32_t length;
+	uint64_t slot;
+
+	if (group_checkpoint(netlink, group, &slot, checkpoint, &length) || !slot ||
+	    configuration_of_checkpoint(&chosen, checkpoint, length))
+		return 0;
+	return chosen.gone;
+}
+
+/*
+ * One above the highest that was ever used, so that a repeated removal cannot hit the new host.
+ * After 64, the lowest that is free.
+ */
+static uint8_t free_id(const struct group_state *state, uint64_t former)
 {
 	uint8_t id = state->members[state->n_members - 1].id + 1;
 
+	while (id <= PAXOS_NL_MEMBERS_MAX && former >> (id - 1))
+		id++;
 	if (id > PAXOS_NL_MEMBERS_MAX)
 		for (id = 1; members_find(state, id);)
 			id++;
@@ -89,6 +107,7 @@ static uint8_t add(struct netlink *netlink, const struct config *config,
 	uint64_t end = 0, elsewhere = 0, bit;
 	uint32_t epoch = 0;
 	bool taken = false;
+	uint8_t unused;
 
 	relay_set_address(&request, address);
 	do {
@@ -96,8 +115,9 @@ static uint8_t add(struct netlink *netlink, const struct config *config,
 			end = agent_now() + CHANGE_MS * 1000000ULL;
 		epoch = state->epoch;
 		request.leader = state->leader;
-		taken |= free_id(state) > PAXOS_NL_MEMBERS_MAX;
-		request.member = (taken ? member_at(state, address, elsewhere) : 0) ?: free_id(state);
+		unused = free_id(state, former_ids(netlink, config->group));
+		taken |= unused > PAXOS_NL_MEMBERS_MAX;
+		request.member = (taken ? member_at(state, address, elsewhere) : 0) ?: unused;
 		if (request.member > PAXOS_NL_MEMBERS_MAX) {
 			snprintf(answer.text, sizeof(answer.text), "it is full");
 			break;
