@@ -262,9 +262,6 @@ static int check_group(struct parser *parser)
 				    "[Group] has no Cluster = ");
 	if (check_keys(parser))
 		return -1;
-	if (!config->self)
-		return config_wrong(parser, parser->group_section,
-				    "[Group] has no Self = ");
 	if (log_size < 2 * window)
 		return config_wrong(
 			parser,
@@ -431,6 +428,30 @@ static int check_seconds(struct parser *parser)
 	return 0;
 }
 
+static int find_self(struct parser *parser)
+{
+	struct config *config = parser->config;
+	unsigned int i;
+
+	if (config->self)
+		return 0;
+	for (i = 0; i < config->n_members; i++) {
+		if (!address_here(&config->members[i].address))
+			continue;
+		if (config->self)
+			return config_wrong(parser, parser->member_at[i],
+					    "this host also has the address of member %u: set Self",
+					    config->self);
+		config->self = config->members[i].id;
+	}
+	if (config->self)
+		return 0;
+	parser->looked_up = true;
+	return config_wrong(parser, parser->group_section,
+			    "[Group] has no Self = , and no [Member] has an address of this host%s",
+			    config->omitted ? "; some names do not resolve" : "");
+}
+
 static int check(struct parser *parser)
 {
 	struct config *config = parser->config;
@@ -440,7 +461,9 @@ static int check(struct parser *parser)
 		return -1;
 	if (!config->n_members)
 		return config_wrong(parser, 0, "there is no [Member] section");
-	if (!config_member(config, config->self))
+	if (!config->self && parser->running)
+		config->self = parser->running->self;
+	if (config->self && !config_member(config, config->self))
 		return config_wrong(parser, group_line(parser, "Self"),
 				    "no [Member] has that Id");
 	for (i = 0; i < config->n_members; i++)
@@ -457,7 +480,7 @@ static int check(struct parser *parser)
 	if (parser->offline)
 		return 0;
 	return config_names_resolve(parser) ?: check_addresses(parser) ?:
-	       check_loopback(parser) ?: check_seconds(parser);
+	       check_loopback(parser) ?: check_seconds(parser) ?: find_self(parser);
 }
 
 static int parse(struct parser *parser)
@@ -473,14 +496,15 @@ static int parse(struct parser *parser)
 }
 
 static int read_file(struct config *config, const struct config *running,
-		     const struct config *group, bool offline, const char *path,
-		     char *error, size_t size)
+		     const struct config *group, bool offline, uint64_t optional,
+		     const char *path, char *error, size_t size)
 {
 	struct parser parser = {
 		.config = config,
 		.running = running,
 		.group = group,
 		.offline = offline,
+		.optional = optional,
 		.file = {
 			.path = path,
 			.error = error,
@@ -510,19 +534,24 @@ static int read_file(struct config *config, const struct config *running,
 int config_read(struct config *config, const char *path, char *error,
 		size_t size)
 {
-	return read_file(config, NULL, NULL, false, path, error, size);
+	return read_file(config, NULL, NULL, false, 0, path, error, size);
+}
+
+int config_read_partly(struct config *config, const char *path, char *error, size_t size)
+{
+	return read_file(config, NULL, NULL, false, ~0ULL, path, error, size);
 }
 
 int config_read_offline(struct config *config, const char *path, char *error,
 			size_t size)
 {
-	return read_file(config, NULL, NULL, true, path, error, size);
+	return read_file(config, NULL, NULL, true, 0, path, error, size);
 }
 
 int config_read_again(struct config *config, const struct config *running,
 		      const struct config *group, const char *path, char *error, size_t size)
 {
-	return read_file(config, running, group, false, path, error, size);
+	return read_file(config, running, group, false, running->omitted, path, error, size);
 }
 
 void config_take(struct config *running, const struct config *config)

@@ -77,7 +77,7 @@ struct config_member {
  * @other_key: the same of OtherKey and OtherKeyFile, if @two_keys
  * @two_keys: another key is accepted, too, while the group changes its key
  * @encryption: Encryption, enum paxos_nl_encryption
- * @self: Self, always one of @members
+ * @self: Self, or the member whose address this host has; always one of @members
  * @durability: enum paxos_nl_durability
  * @q1: PrepareQuorum, 0: a majority
  * @q2: AcceptQuorum, 0: a majority
@@ -99,14 +99,15 @@ struct config_member {
  * @feature_level: FeatureLevel
  * @roaming: Roaming, enum paxos_nl_roaming
  * @dscp: DSCP, from 0 to 63
- * @auto_replace: AutoReplace: a host that lost its memory gets a new id
+ * @auto_replace: AutoReplace: a member that cannot trust its state returns by itself
  * @realtime: Realtime: votes and heartbeats have real-time priority
  * @state_directory: StateDirectory, an absolute path
  * @n_grants: how many @grants there are
  * @grants: the lines of Grant
  * @n_members: how many @members there are, in the order of the file
  * @names: for each of them, its Address if that is a host name, else ""
- * @unresolved: the file was refused for a name that may resolve later
+ * @omitted: members that config_read_partly() has left out, by 1 << (id - 1)
+ * @unresolved: the file was refused for a name or an address that may appear later
  * @warning: a warning to show, or ""
  */
 struct config {
@@ -146,6 +147,7 @@ struct config {
 	unsigned int n_members;
 	struct config_member members[PAXOS_NL_MEMBERS_MAX];
 	char names[PAXOS_NL_MEMBERS_MAX][ADDRESS_TEXT_SIZE];
+	uint64_t omitted;
 	bool unresolved;
 	char warning[PATH_MAX + 128];
 };
@@ -161,7 +163,9 @@ struct config {
 int config_read(struct config *config, const char *path, char *error,
 		size_t size);
 
-/* The same early in boot: host names are not resolved, nor addresses compared. */
+/* The same, but other members whose names do not resolve are left out, with a warning. */
+int config_read_partly(struct config *config, const char *path, char *error, size_t size);
+/* The same early in boot: names are not resolved, nor addresses compared. @self may be 0. */
 int config_read_offline(struct config *config, const char *path, char *error,
 			size_t size);
 

@@ -659,6 +659,7 @@ int config_keep(struct parser *parser, const struct config *running)
 	/* A key that is in neither list cannot change either. */
 	same = *running;
 	config_take(&same, parser->config);
+	same.omitted = parser->config->omitted;
 	same.n_members = parser->config->n_members;
 	memcpy(same.members, parser->config->members, sizeof(same.members));
 	memcpy(same.names, parser->config->names, sizeof(same.names));

@@ -35,6 +35,7 @@ char *config_grant_value(struct config_lines *file, char *value);
  * @running: the configuration in use, part of which must not change; or NULL
  * @group: see config_read_again()
  * @offline: see config_read_offline()
+ * @optional: members that may be left out: see config_read_partly()
  * @looked_up: the resolver was asked, so the same file may be fine later
  * @at: for each of config_keys[], the line that set it in this section, 0: none
  * @group_at: the same for [Group], kept after that section ends
@@ -49,6 +50,7 @@ struct parser {
 	const struct config *running;
 	const struct config *group;
 	bool offline;
+	uint64_t optional;
 	bool looked_up;
 	struct config_lines file;
 

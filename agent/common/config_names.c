@@ -67,6 +67,7 @@ static int names_resolve_one(struct parser *parser, unsigned int i, int family)
 	union address *address = &config->members[i].address;
 	const size_t used = strlen(config->warning);
 	const char *name = config->names[i], *should;
+	const uint8_t id = config->members[i].id;
 	char last[ADDRESS_NAME_SIZE];
 	union address saved;
 	const bool known = names_recall(config, name, &saved);
@@ -78,6 +79,14 @@ static int names_resolve_one(struct parser *parser, unsigned int i, int family)
 		should = "a host name that does not resolve to a loopback address";
 	if (!should)
 		return 0;
+	if (!known && id != config->self && parser->optional >> (id - 1) & 1) {
+		config->omitted |= 1ULL << (id - 1);
+		address->any.sa_family = AF_UNSPEC;
+		snprintf(config->warning + used, sizeof(config->warning) - used,
+			 "%s%s should be %s; member %u is not contacted there",
+			 used ? ". " : "", name, should, id);
+		return 0;
+	}
 	if (!known)
 		return config_wrong(parser, parser->member_at[i],
 				    "Address must be %s", should);
@@ -97,6 +106,22 @@ static int names_family(const struct config *config)
 		if (config->members[i].address.any.sa_family == AF_INET6)
 			return AF_INET6;
 	return AF_INET;
+}
+
+static void names_drop_omitted(struct parser *parser)
+{
+	struct config *config = parser->config;
+	unsigned int i, n = 0;
+
+	for (i = 0; i < config->n_members; i++) {
+		if (config->omitted >> (config->members[i].id - 1) & 1)
+			continue;
+		config->members[n] = config->members[i];
+		memmove(config->names[n], config->names[i], sizeof(config->names[n]));
+		parser->member_at[n] = parser->member_at[i];
+		parser->second_at[n++] = parser->second_at[i];
+	}
+	config->n_members = n;
 }
 
 int config_names_resolve(struct parser *parser)
@@ -121,6 +146,7 @@ int config_names_resolve(struct parser *parser)
 			    config->members[i].address.any.sa_family != family &&
 			    names_resolve_one(parser, i, family))
 				return -1;
+		names_drop_omitted(parser);
 	} while (family != names_family(config));
 	return 0;
 }

@@ -37,6 +37,7 @@ enum {
 	CONTROL_TRUST,		/* decide a dispute for this member */
 	CONTROL_DAMAGE,
 	CONTROL_ENCRYPTION,
+	CONTROL_LIFECYCLE,
 };
 
 struct control_request {
@@ -204,6 +205,15 @@ struct control_encryption {
 	uint64_t refused;
 };
 
+#define CONTROL_LIFECYCLE_SIZE 1024
+
+/* The answer to CONTROL_LIFECYCLE. @text: what the member waits for in that @state, or "". */
+struct control_lifecycle {
+	uint32_t version;
+	char state[16];
+	char text[CONTROL_LIFECYCLE_SIZE];
+};
+
 #define CONTROL_WARNINGS_MAX	16
 #define CONTROL_WARNING_SIZE	768
 
@@ -346,6 +356,8 @@ int control_ask_progress(uint32_t group, unsigned int ms,
 /* The same for damaged files. */
 int control_ask_damage(uint32_t group, unsigned int ms, struct control_damage *answer);
 
+/* The same for the member's state. */
+int control_ask_lifecycle(uint32_t group, unsigned int ms, struct control_lifecycle *answer);
 /* The same for Encryption. */
 int control_ask_encryption(uint32_t group, unsigned int ms, struct control_encryption *answer);
 

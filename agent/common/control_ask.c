@@ -235,6 +235,15 @@ int control_ask_damage(uint32_t group, unsigned int ms, struct control_damage *a
 	       answer->version == CONTROL_VERSION ? 0 : -ENOENT;
 }
 
+int control_ask_lifecycle(uint32_t group, unsigned int ms, struct control_lifecycle *answer)
+{
+	const int error = ask_within(group, CONTROL_LIFECYCLE, ms, answer, sizeof(*answer));
+
+	answer->state[sizeof(answer->state) - 1] = '\0';
+	answer->text[sizeof(answer->text) - 1] = '\0';
+	return error ?: answer->version == CONTROL_VERSION ? 0 : -ENOENT;
+}
+
 int control_ask_encryption(uint32_t group, unsigned int ms, struct control_encryption *answer)
 {
 	return ask_within(group, CONTROL_ENCRYPTION, ms, answer, sizeof(*answer)) ?:

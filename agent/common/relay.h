@@ -32,9 +32,15 @@ enum relay_command {
 	/*
 	 * Any member answers this: outcome is the leader's id, or 0; text is its
 	 * address; epoch is the feature level; slot is the set of members whose next
-	 * generation is to vote.
+	 * generation is to vote; elapsed is the set of voters, or 0 before version 1.6.
 	 */
 	RELAY_LEADER,
+	/*
+	 * From 1.6, any agent answers this: outcome is its enum founding_stage; slot is the
+	 * founding voters; epoch is their q1 << 8 | q2; elapsed is the commit of its log << 1,
+	 * plus 1 if its member runs.
+	 */
+	RELAY_STATE,
 };
 
 /**
@@ -42,6 +48,7 @@ enum relay_command {
  * @command: enum relay_command
  * @leader: the member whose kernel is to get it
  * @exclusive: of RELAY_MEMBER: as PAXOS_A_MEMBER_EXCLUSIVE; builds before 1.6 ignore it
+ * @discards: of RELAY_RENEW: the member still has a state, and will delete it; likewise
  * @address_size: 4 or 16; 0: no address
  * @timeout: in ms
  * @scope: of a link-local address, on the host where the command was given
@@ -54,6 +61,7 @@ struct relay_request {
 	union {
 		__u8 level;
 		__u8 exclusive;
+		__u8 discards;
 	};
 	__u8 address_size;
 	__be16 port;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <string.h>
 #include "print.h"
 #include "progress.h"
 
@@ -13,6 +14,16 @@ void progress_get(uint32_t group, const struct warnings *warnings,
 				 !control_ask_damage(group, WARNINGS_GLANCE, &progress->damage);
 	progress->knows_encryption = warnings->known &&
 		!control_ask_encryption(group, WARNINGS_GLANCE, &progress->encryption);
+	progress->knows_lifecycle = warnings->known &&
+		!control_ask_lifecycle(group, WARNINGS_GLANCE, &progress->lifecycle);
+}
+
+void progress_print_lifecycle(const struct progress *progress)
+{
+	const struct control_lifecycle *lifecycle = &progress->lifecycle;
+
+	if (progress->knows_lifecycle && strcmp(lifecycle->state, "running"))
+		print("  %s%s%s\n", lifecycle->state, *lifecycle->text ? ": " : "", lifecycle->text);
 }
 
 void progress_print(const struct progress *progress)
@@ -43,6 +54,10 @@ void progress_json(const struct progress *progress)
 	const struct control_work *work;
 	unsigned int i;
 
+	if (progress->knows_lifecycle)
+		json_string("lifecycle", progress->lifecycle.state);
+	else
+		json_null("lifecycle");
 	damage_json(progress);
 	if (!progress->known) {
 		json_null("progress");

@@ -6,7 +6,7 @@
 
 #include "warnings.h"
 
-/* @known, @knows_damage, @knows_encryption: the agent has answered, which older ones do not. */
+/* @known, @knows_*: the agent has answered, which older ones do not. */
 struct progress {
 	bool known;
 	struct control_progress list;
@@ -14,6 +14,8 @@ struct progress {
 	struct control_damage damage;
 	bool knows_encryption;
 	struct control_encryption encryption;
+	bool knows_lifecycle;
+	struct control_lifecycle lifecycle;
 };
 
 /* Asks only an agent that has told its @warnings, so as not to wait twice. */
@@ -21,7 +23,9 @@ void progress_get(uint32_t group, const struct warnings *warnings,
 		  struct progress *progress);
 /* One indented line each. */
 void progress_print(const struct progress *progress);
-/* The keys "damage" and "progress". */
+/* One indented line, unless the member runs. */
+void progress_print_lifecycle(const struct progress *progress);
+/* The keys "lifecycle", "damage" and "progress". */
 void progress_json(const struct progress *progress);
 
 #endif

@@ -399,6 +399,7 @@ void status_print(const struct group_view *view)
 	/* What such a host knows of leader, quorum and members is not current. */
 	if (!standing_is_member(view_standing(view))) {
 		print("group %u: %s\n", view->id, view_reason(view, reason));
+		progress_print_lifecycle(&view->progress);
 		warnings_print(&view->warnings);
 		print_transfer(view);
 		return;
@@ -408,6 +409,7 @@ void status_print(const struct group_view *view)
 		print("  waits: %s\n", reason);
 	else if (*view_other_key(view, reason))
 		print("  %s\n", reason);
+	progress_print_lifecycle(&view->progress);
 	warnings_print(&view->warnings);
 	encryption_print(view);
 	print_transfer(view);

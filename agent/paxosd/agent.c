@@ -161,13 +161,13 @@ bool agent_forgot_late(struct agent *agent)
 	agent->refuses = true;
 	if (lost == HEARD_FORKED) {
 		agent_fail_as(agent, SAY(.event = SAY_FORGOT, .peer = self),
-			      "member %u is the only voter of its log, but other hosts of its cluster are at a later epoch: this log is new or an older copy, and would be a second history. The cluster lacks whatever this host has acknowledged from it; until it reboots, paxosctl snapshot save --rescue FILE saves that. Empty %s and run paxosd join --again, or below feature level 5, join under a new id",
+			      "member %u is the only voter of its log, but other hosts of its cluster are at a later epoch: this log is new or an older copy, and would be a second history. The cluster lacks whatever this host has acknowledged from it; until it reboots, paxosctl snapshot save --rescue FILE saves that. Empty %s and run paxosd setup, or below feature level 5, join under a new id",
 			      self, agent->config.state_directory);
 		return true;
 	}
 	agent_fail_as(agent, SAY(.event = SAY_FORGOT, .peer = self),
 		      "the disk of member %u went back in time: it once held records up to %" PRIu64
-		      ", started with fewer, and has voted since. Acknowledged values may be lost: see OLDER COPIES in paxosd(8). Replace the member under a new id: paxosctl member replace %u NEW ADDRESS on another host. From feature level 5, empty its state directory and run paxosd join instead",
+		      ", started with fewer, and has voted since. Acknowledged values may be lost: see OLDER COPIES in paxosd(8). Replace the member under a new id: paxosctl member replace %u NEW ADDRESS on another host. From feature level 5, empty its state directory and run paxosd setup instead",
 		      self, lost, self);
 	return true;
 }
@@ -202,7 +202,7 @@ bool agent_forgot(struct agent *agent, const struct group_state *state)
 	if (state->superseded) {
 		agent->refuses = true;
 		agent_fail(agent,
-			   "a later generation has taken the place of this host as member %u. To bring this host back instead, stop the other one, empty %s, and run paxosd join",
+			   "a later generation has taken the place of this host as member %u. To bring this host back instead, stop the other one, empty %s, and run paxosd setup",
 			   self, agent->config.state_directory);
 		return true;
 	}
@@ -216,6 +216,7 @@ bool agent_forgot(struct agent *agent, const struct group_state *state)
 		return agent_forgot_late(agent);
 	}
 	agent->refuses = true;
+	agent->older_copy = state->forgot != PAXOS_NL_DOUBLE;
 	if (state->forgot == PAXOS_NL_DOUBLE)
 		agent_fail_as(agent, SAY(.event = SAY_DOUBLE, .peer = self),
 			      "another host takes part as member %u of group %u, so this one must not vote again: stop both, and replace the member under a new id: paxosctl member replace %u NEW ADDRESS, on another host",
@@ -224,7 +225,7 @@ bool agent_forgot(struct agent *agent, const struct group_state *state)
 		agent_fail_as(agent, SAY(.event = SAY_FORGOT, .peer = self),
 			      "the disk of member %u went back in time: others know that it held records up to %" PRIu64
 			      ", and %s ended with %" PRIu64
-			      ". It has lost votes and must not vote again. Put the newer files back, or replace the member under a new id: paxosctl member replace %u NEW ADDRESS, on another host. From feature level 5, empty the directory and run paxosd join instead",
+			      ". It has lost votes and must not vote again. Put the newer files back, or replace the member under a new id: paxosctl member replace %u NEW ADDRESS, on another host. From feature level 5, it returns by itself with AutoReplace, or after you empty the directory and run paxosd setup. If the others have no quorum, keep the files, and run paxosctl recover on a member that has not stopped",
 			      self, state->forgot, wal->path,
 			      ended, self);
 	return true;
@@ -236,25 +237,10 @@ void agent_take_snapshots(struct agent *agent)
 	atomic_store(&agent->snapshots.kept, agent->config.snapshots_kept);
 }
 
-static int start_thread(struct agent *agent, pthread_t *thread, bool *started,
-			void *(*run)(void *))
-{
-	const int error = pthread_create(thread, NULL, run, agent);
-
-	*started = !error;
-	if (error)
-		agent_fail(agent, "cannot start a thread: %s", strerror(error));
-	return error;
-}
-
 int agent_run(struct agent *agent)
 {
-	const uint64_t one = 1;
-	bool disk = false, heart = false, serve = false, client = false;
-	bool metrics = false, snapshot = false, question = false;
-	bool capacity = false, relay = false, leases = false, realtime = false;
-	bool scrub = false, repaired;
 	unsigned int i;
+	bool repaired;
 
 	for (i = 0; i < agent->config.n_members; i++)
 		agent->members |= 1ULL << (agent->config.members[i].id - 1);
@@ -267,69 +253,18 @@ int agent_run(struct agent *agent)
 	 * must not wait for a page from a disk.
 	 */
 	memory_stay();
-	daemon_say_apart("the agent");
-	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ||
-	    (!start_thread(agent, &agent->disk_thread, &disk, disk_run) &&
-	     !start_thread(agent, &agent->transfer_thread, &client,
-			   log_client_run) &&
-	     !start_thread(agent, &agent->question_thread, &question,
-			   kv_quorum_run)))
-		start_thread(agent, &agent->heart_thread, &heart, heart_run);
-	if (heart && agent->config.realtime)
-		start_thread(agent, &agent->realtime_thread, &realtime, realtime_run);
-	if (heart)
-		start_thread(agent, &agent->snapshot_thread, &snapshot,
-			     snapshot_run);
-	if (heart)
-		start_thread(agent, &agent->capacity_thread, &capacity,
-			     capacity_run);
-	if (heart &&
-	    !start_thread(agent, &agent->serve_thread, &serve, log_server_run))
-		start_thread(agent, &agent->relay_thread, &relay, relay_run);
-	if (relay)
-		start_thread(agent, &agent->leases_thread, &leases, leases_run);
-	if (heart && disk)
-		start_thread(agent, &agent->scrub_thread, &scrub, scrub_run);
-	if (heart && agent->config.metrics[0])
-		start_thread(agent, &agent->metrics_thread, &metrics,
-			     metrics_run);
+	threads_start(agent);
 	grants_resolve(&agent->config, agent->path);
 	grants_apply();
 	if (!atomic_load(&agent->has_failed))
 		systemd_ready(&agent->config);
 	repaired = wait_for_end(agent);
-	if (!repaired)
+	if (!repaired && !(agent->older_copy && agent->config.auto_replace))
 		systemd_stopping();
-	if (heart && !atomic_load(&agent->has_failed))
+	if (!atomic_load(&agent->has_failed))
 		hand_over(agent);
-	if (write(agent->stop, &one, sizeof(one)) < 0)
-		abort();
-	if (realtime)
-		pthread_join(agent->realtime_thread, NULL);
-	if (heart)
-		pthread_join(agent->heart_thread, NULL);
-	if (metrics)
-		pthread_join(agent->metrics_thread, NULL);
-	if (scrub)
-		pthread_join(agent->scrub_thread, NULL);
-	if (capacity)
-		pthread_join(agent->capacity_thread, NULL);
-	if (leases)
-		pthread_join(agent->leases_thread, NULL);
-	if (relay)
-		pthread_join(agent->relay_thread, NULL);
-	if (question)
-		pthread_join(agent->question_thread, NULL);
-	if (snapshot)
-		pthread_join(agent->snapshot_thread, NULL);
-	if (client)
-		pthread_join(agent->transfer_thread, NULL);
-	if (serve)
-		pthread_join(agent->serve_thread, NULL);
-	if (disk)
-		pthread_join(agent->disk_thread, NULL);
-	if (disk || agent->heard[agent->config.self])
+	threads_stop(agent);
+	if (agent->config.durability == PAXOS_NL_DURABILITY_SYNC || agent->heard[agent->config.self])
 		heard_close(agent);
-	say_end();
 	return atomic_load(&agent->has_failed) ? -1 : repaired ? AGENT_REPAIRED : 0;
 }

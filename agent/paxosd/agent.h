@@ -19,31 +19,9 @@
 #include "repair/repair.h"
 #include "snapshot/snapshot.h"
 #include "state.h"
+#include "threads.h"
 #include "wal/index.h"
 #include "wal/wal.h"
-
-/*
- * An agent has several threads, so that a slow disk does not make this
- * member look dead:
- *
- *	main	starts the others, then waits for a signal or a failed thread
- *	disk	PULL, write, sync, PULL
- *	zero	writes zeros into the next segment of the log, and ends
- *	heart	sends and receives heartbeats, and drives elections
- *	realtime	gives disk and heart real-time priority, within limits
- *	serve	sends the log to members that are behind
- *	question	asks all members' stores about a key
- *	transfer	fetches the log when this member is behind
- *	snapshot	takes snapshots of consumers, which are kernel
- *		subsystems, and restores them
- *	scrub	reads the state directory back, and repairs it
- *	capacity	measures what can run out
- *	metrics	writes the file of Metrics, if one is configured
- *	(say.h)	writes everybody's messages to standard error
- *
- * With Durability = memory there are only main, heart, snapshot, capacity,
- * realtime, metrics and (say.h).
- */
 
 /**
  * struct agent - everything that the threads share
@@ -84,6 +62,8 @@
  * @failed: an eventfd that tells main that a thread has failed
  * @has_failed: a thread has failed
  * @refuses: it is useless to start again until a person has fixed something
+ * @standby: the member may not run: see standby.h
+ * @older_copy: it has lost votes, and has not voted since
  * @quiet: nothing has happened in the group for a while: see quiet.h
  * @gap_after: no record is written until a gap follows this slot; 0: none is due
  * @writing_since: when the current write to the disk began, 0: there is none
@@ -151,6 +131,8 @@ struct agent {
 	uint32_t generation;
 	bool generation_lost;
 	bool refuses;
+	bool standby;
+	atomic_bool older_copy;
 	atomic_bool has_failed;
 	atomic_bool quiet;
 	_Atomic uint64_t gap_after;
@@ -170,18 +152,7 @@ struct agent {
 	uint32_t heard_reset[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t heard_kept;
 	uint32_t heard_crc;
-	pthread_t disk_thread;
-	pthread_t heart_thread;
-	pthread_t realtime_thread;
-	pthread_t serve_thread;
-	pthread_t question_thread;
-	pthread_t relay_thread;
-	pthread_t leases_thread;
-	pthread_t transfer_thread;
-	pthread_t snapshot_thread;
-	pthread_t scrub_thread;
-	pthread_t capacity_thread;
-	pthread_t metrics_thread;
+	pthread_t threads[THREADS];
 };
 
 struct group_state;
@@ -196,6 +167,11 @@ void agent_fail_as(struct agent *agent, struct say_about about,
 	agent_fail_as(agent, SAY(.event = SAY_PLAIN), __VA_ARGS__)
 /* What the sentence in agent->wal.error is about. */
 struct say_about agent_wal_fault(const struct agent *agent);
+
+static inline bool agent_log_is_damaged(const struct agent *agent)
+{
+	return agent->wal.damaged || agent->wal.unreadable;
+}
 
 /* Starting again is useless: see @refuses. Returns -1. */
 static inline int agent_refuse(struct agent *agent)
@@ -235,8 +211,14 @@ int agent_run(struct agent *agent);
  */
 int start_group(struct agent *agent);
 
-/* The same for repair_mute(): the group is neither restored nor started. */
-int start_mute(struct agent *agent);
+/*
+ * The same for standby_enter(): the group is neither restored nor started. As a @placeholder,
+ * it is added without a configuration.
+ */
+int start_mute(struct agent *agent, bool placeholder);
+/* Give the kernel the file's settings. With @silent, its key is random, so nobody hears it. */
+int start_set_key(struct agent *agent, bool silent);
+void start_explain_foreign(const struct agent *agent);
 
 /*
  * The same for `paxosd recover`, but without starting the group. A group that
@@ -244,18 +226,6 @@ int start_mute(struct agent *agent);
  * pulled.
  */
 int start_examined(struct agent *agent, struct group_state *state);
-
-/*
- * After START_LOST, with AutoReplace = yes: wait until this host gets a new
- * generation or id, then run paxosd again with @argv. Returns 0 after a signal, and
- * -1 after an error.
- */
-int lost_memory(struct agent *agent, char **argv);
-/*
- * If generation_needed(): ask the group before starting. If that takes waiting, run paxosd
- * again with @argv. Returns 0 to go on, 1 after a signal, and -1 after an error.
- */
-int confirm_join(struct agent *agent, char **argv);
 
 /*
  * `paxosd recover`: the survivor of a cluster that lost its quorum for good

@@ -8,6 +8,7 @@
 #include "keys.h"
 #include "progress.h"
 #include "ram.h"
+#include "standby.h"
 #include "warnings.h"
 
 _Static_assert(sizeof(((struct control_snapshot *)NULL)->error) ==
@@ -232,6 +233,14 @@ static void answer_encryption(struct agent *agent)
 	send(agent->control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
+static void answer_lifecycle(struct agent *agent)
+{
+	struct control_lifecycle packet;
+
+	standby_report(&packet);
+	send(agent->control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 static void answer_trust(struct agent *agent)
 {
 	struct digests *digests = &agent->snapshots.digests;
@@ -263,8 +272,11 @@ void control_serve(struct agent *agent, uint64_t now)
 	if (recv(control->client, &request, sizeof(request), MSG_DONTWAIT) ==
 		    sizeof(request) &&
 	    request.version == CONTROL_VERSION &&
-	    (!agent->repair.mute || request.what == CONTROL_WARNINGS ||
-	     request.what == CONTROL_DAMAGE || request.what == CONTROL_ENCRYPTION)) {
+	    (!agent->standby || request.what == CONTROL_WARNINGS ||
+	     request.what == CONTROL_DAMAGE || request.what == CONTROL_ENCRYPTION ||
+	     request.what == CONTROL_LIFECYCLE)) {
+		if (request.what == CONTROL_LIFECYCLE)
+			answer_lifecycle(agent);
 		if (request.what == CONTROL_ENCRYPTION)
 			answer_encryption(agent);
 		if (request.what == CONTROL_DAMAGE)

@@ -49,9 +49,12 @@ static void print(FILE *file, char *const addresses[], int self, bool encrypt)
 	sodium_bin2hex(cluster, sizeof(cluster), random + PAXOS_KEY_SIZE,
 		       PAXOS_CLUSTER_SIZE);
 	fprintf(file,
-		"# See paxosd.conf(5). It is the same on all hosts, except for Self.\n"
-		"[Group]\nId = 1\nCluster = %s\nKey = %s\nSelf = %d\nFeatureLevel = %u\n",
-		cluster, text, self, configuration_level());
+		"# See paxosd.conf(5). It is the same on all hosts%s.\n"
+		"[Group]\nId = 1\nCluster = %s\nKey = %s\n",
+		self ? ", except for Self" : "", cluster, text);
+	if (self)
+		fprintf(file, "Self = %d\n", self);
+	fprintf(file, "FeatureLevel = %u\nAutoReplace = yes\n", configuration_level());
 	/* Older builds refuse the word, so "no" is left unsaid. */
 	if (encrypt)
 		fputs("Encryption = yes\n", file);
@@ -69,6 +72,30 @@ static void print(FILE *file, char *const addresses[], int self, bool encrypt)
 				addresses[i] : address_name(&address, name));
 	sodium_memzero(random, sizeof(random));
 	sodium_memzero(text, sizeof(text));
+}
+
+int first_config_print(char *const addresses[], char *error, size_t size)
+{
+	union address address;
+	const char *should;
+	unsigned int i, j;
+
+	for (i = 0; addresses[i]; i++) {
+		if (i == PAXOS_NL_MEMBERS_MAX)
+			return wrong(error, size, "more than %u members", PAXOS_NL_MEMBERS_MAX);
+		should = address_resolve(&address, addresses[i], ADDRESS_PORT, AF_INET);
+		if (should)
+			return wrong(error, size, "'%s' must be %s", addresses[i], should);
+		for (j = 0; j < i; j++)
+			if (!strcmp(addresses[i], addresses[j]))
+				return wrong(error, size, "'%s' is listed twice", addresses[i]);
+	}
+	if (isatty(STDOUT_FILENO))
+		return wrong(error, size, "the output contains the key: redirect it to a file or a pipe");
+	print(stdout, addresses, 0, true);
+	if (fflush(stdout) || ferror(stdout))
+		return wrong(error, size, "cannot print the configuration: %s", strerror(errno));
+	return 0;
 }
 
 int first_config_write(const char *path, char *const addresses[], bool encrypt,

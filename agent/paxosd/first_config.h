@@ -12,5 +12,7 @@
  */
 int first_config_write(const char *path, char *const addresses[], bool encrypt,
 		       char *error, size_t size);
+/* The same on standard output and without Self, on any machine. */
+int first_config_print(char *const addresses[], char *error, size_t size);
 
 #endif

@@ -210,8 +210,8 @@ void *realtime_run(void *context)
 {
 	struct agent *agent = context;
 	struct urgent threads[] = {
-		{ .name = "heart", .thread = agent->heart_thread, .percent = HEART_PERCENT },
-		{ .name = "disk", .thread = agent->disk_thread, .percent = DISK_PERCENT },
+		{ .name = "heart", .thread = agent->threads[THREAD_HEART], .percent = HEART_PERCENT },
+		{ .name = "disk", .thread = agent->threads[THREAD_DISK], .percent = DISK_PERCENT },
 	};
 	const size_t n = agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ? 1 : 2;
 	int timers, error;

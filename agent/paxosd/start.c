@@ -20,6 +20,8 @@
 #include "kernel/group.h"
 #include "members.h"
 #include "recovery/contacts.h"
+#include "recovery/evidence.h"
+#include "recovery/founding.h"
 #include "recovery/generation.h"
 #include "recovery/heard.h"
 #include "route.h"
@@ -82,14 +84,33 @@ static void await_roaming(struct agent *agent)
 	}
 }
 
-static int add_group(struct agent *agent)
+static bool has_log(const struct agent *agent)
+{
+	return wal_found(agent->state.directory) && !state_has(&agent->state, EVIDENCE_REASON);
+}
+
+/* The group that an agent has added while it waited for admission holds nothing. */
+static bool delete_placeholder(struct agent *agent)
+{
+	const uint32_t group = agent->config.group;
+	struct group_state state;
+
+	return !group_get(&agent->attached, group, &state) &&
+	       state.state == PAXOS_NL_STATE_RESTORING && !state.epoch && !state.generation &&
+	       !group_attach(&agent->attached, group, &state) && !group_del(&agent->attached, group);
+}
+
+static int add_group(struct agent *agent, bool placeholder)
 {
 	struct netlink *netlink = &agent->attached;
 	const struct config *config = &agent->config;
 	char difference[256];
 	int result;
 
-	result = group_add(netlink, config, state_joined(&agent->state), agent->generation);
+	result = group_add(netlink, config, state_joined(&agent->state) || placeholder,
+			   agent->generation);
+	if (result == -EEXIST && delete_placeholder(agent))
+		return add_group(agent, placeholder);
 	if (!result) {
 		say_notice("group %u added to the kernel", config->group);
 		return 0;
@@ -109,7 +130,7 @@ static int add_group(struct agent *agent)
 			  config->group, netlink->error);
 	if (!result) {
 		result = check_generation(agent);
-		return result > 0 ? add_group(agent) : result;
+		return result > 0 ? add_group(agent, placeholder) : result;
 	}
 	if (result < 0)
 		return result;
@@ -173,18 +194,12 @@ static int attach_group(struct agent *agent, struct group_state *state)
  *
  * Law 3: while a join is unconfirmed, the kernel gets a random key, so that it hears nobody.
  */
-static int set_group(struct agent *agent, const struct group_state *state)
+int start_set_key(struct agent *agent, bool silent)
 {
-	const bool unconfirmed = generation_needed(agent);
-	struct config config;
+	struct config config = agent->config;
 	int error;
 
-	/* It was started from another log. */
-	if (unconfirmed && state->state == PAXOS_NL_STATE_RUNNING &&
-	    state->instance != agent->wal.instance)
-		return 0;
-	config = agent->config;
-	if (unconfirmed) {
+	if (silent || (generation_needed(agent) && has_log(agent))) {
 		randombytes_buf(config.key, sizeof(config.key));
 		config.two_keys = false;
 	}
@@ -269,20 +284,6 @@ static int restore_records(struct agent *agent, uint64_t *records)
 	return 0;
 }
 
-static struct wal_first first_of(const struct config *config)
-{
-	struct wal_first first = { 0 };
-	unsigned int i, majority;
-
-	for (i = 0; i < config->n_members; i++)
-		if (config->members[i].role == PAXOS_NL_ROLE_VOTER)
-			first.voters |= 1ULL << (config->members[i].id - 1);
-	majority = __builtin_popcountll(first.voters) / 2 + 1;
-	first.q1 = config->q1 ?: majority;
-	first.q2 = config->q2 ?: majority;
-	return first;
-}
-
 /*
  * Until the members change for the first time, only the file says who votes. With
  * other voters there, a quorum of this host's need not meet one that has decided
@@ -290,7 +291,7 @@ static struct wal_first first_of(const struct config *config)
  */
 static int check_first(struct agent *agent)
 {
-	const struct wal_first first = first_of(&agent->config);
+	const struct wal_first first = founding_voters(&agent->config);
 	const struct wal_first *was = &agent->wal.first;
 	const uint32_t group = agent->config.group;
 	struct group_state state;
@@ -414,6 +415,12 @@ static int start_restored(struct agent *agent, const struct group_state *state)
 	return 0;
 }
 
+void start_explain_foreign(const struct agent *agent)
+{
+	say_error("group %u runs in this kernel, but was not started from the log in %s: this agent leaves it alone. Is there another StateDirectory that it was started from? If not, its votes are in no log, and member %u must be replaced under a new id",
+		  agent->config.group, agent->wal.path, agent->config.self);
+}
+
 /* Does the log belong to the group that runs in the kernel? */
 static int check_running(struct agent *agent, const struct group_state *state)
 {
@@ -421,8 +428,7 @@ static int check_running(struct agent *agent, const struct group_state *state)
 	const struct wal *wal = &agent->wal;
 
 	if (!wal->incarnation || wal->instance != state->instance) {
-		say_error("group %u runs in this kernel, but was not started from the log in %s: this agent leaves it alone. Is there another StateDirectory that it was started from? If not, its votes are in no log, and member %u must be replaced under a new id",
-			  config->group, wal->path, config->self);
+		start_explain_foreign(agent);
 		return agent_refuse(agent);
 	}
 	if (config->durability == PAXOS_NL_DURABILITY_SYNC &&
@@ -433,6 +439,7 @@ static int check_running(struct agent *agent, const struct group_state *state)
 			  " were on the disk once: some are lost, and member %u must not vote. Put the lost files back, or replace the member under a new id",
 			  wal->path, wal->end.lsn, state->durable,
 			  config->self);
+		agent->older_copy = true;
 		return agent_refuse(agent);
 	}
 	return confirm(agent);
@@ -464,11 +471,11 @@ int start_group(struct agent *agent)
 {
 	struct group_state state;
 
-	if (add_group(agent))
+	if (add_group(agent, false))
 		return -1;
 	find_self(agent);
 	/* Ports come last: the kernel's message names another agent best. */
-	if (attach_group(agent, &state) || set_group(agent, &state) ||
+	if (attach_group(agent, &state) || start_set_key(agent, false) ||
 	    set_roaming(agent) || heart_open(agent) || log_server_open(agent) ||
 	    links_open(agent))
 		return -1;
@@ -492,14 +499,14 @@ int start_group(struct agent *agent)
 	return tell_stopped(agent);
 }
 
-int start_mute(struct agent *agent)
+int start_mute(struct agent *agent, bool placeholder)
 {
 	struct group_state state;
 
-	if (add_group(agent))
+	if (add_group(agent, placeholder))
 		return -1;
 	find_self(agent);
-	return attach_group(agent, &state) || set_group(agent, &state) || set_roaming(agent) ||
+	return attach_group(agent, &state) || start_set_key(agent, false) || set_roaming(agent) ||
 	       heart_open(agent) || log_server_open(agent) || links_open(agent) ? -1 : 0;
 }
 
@@ -507,7 +514,7 @@ int start_examined(struct agent *agent, struct group_state *state)
 {
 	uint64_t records;
 
-	if (add_group(agent) || attach_group(agent, state) || heart_open(agent))
+	if (add_group(agent, false) || attach_group(agent, state) || heart_open(agent))
 		return -1;
 	switch (state->state) {
 	case PAXOS_NL_STATE_RESTORING:

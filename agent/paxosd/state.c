@@ -12,6 +12,7 @@
 #include <unistd.h>
 #include "common/whole_file.h"
 #include "common/wrong.h"
+#include "recovery/evidence.h"
 #include "repair/swap.h"
 #include "state.h"
 
@@ -68,13 +69,18 @@ int state_open(struct state *state, const char *path, char *error, size_t size)
 	return 0;
 }
 
+bool state_has(const struct state *state, const char *name)
+{
+	return !faccessat(state->directory, name, F_OK, 0);
+}
+
 /*
  * Did the host of this log join an existing group? Then it began without a
  * configuration, and does so again whenever the log is replayed.
  */
 bool state_joined(const struct state *state)
 {
-	return !faccessat(state->directory, "joined", F_OK, 0);
+	return state_has(state, "joined");
 }
 
 /* Record that it joined, before there is a log. 0 once it is on the disk. */
@@ -124,6 +130,27 @@ int state_remove(const struct state *state, const char *name)
 	return unlinkat(state->directory, name, 0) ?: fsync(state->directory);
 }
 
+int state_remove_directory(int directory, const char *name)
+{
+	struct dirent *entry;
+	DIR *list;
+	int fd;
+
+	fd = openat(directory, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0)
+		return errno == ENOENT ? 0 : -1;
+	list = fdopendir(fd);
+	if (!list) {
+		close(fd);
+		return -1;
+	}
+	while ((entry = readdir(list)))
+		if (entry->d_name[0] != '.' && unlinkat(fd, entry->d_name, 0))
+			break;
+	closedir(list);
+	return unlinkat(directory, name, AT_REMOVEDIR) || fsync(directory) ? -1 : 0;
+}
+
 void state_close(struct state *state)
 {
 	if (state->lock >= 0)
@@ -168,23 +195,18 @@ bool state_is_blank(const char *name)
 
 static bool is_ours(const char *name)
 {
-	static const char *const names[] = { "spare", "durable", "gap",
-					     "joined", "heard", "successor",
-					     "successor.new", "host-names",
-					     "host-names.new",
-					     "generation", "generation.new",
-					     "machine", "machine.new",
-					     "promote", "promote.new",
-					     "contacts", "contacts.new",
-					     "needs-generation", "needs-generation.new",
-					     "snapshot.new",
-					     "snapshot.fetched", SWAP_STAGING,
-					     SWAP_DECIDED, SWAP_KEEPING };
+	static const char *const names[] = {
+		"spare", "durable", "gap", "joined", "heard", "successor", "host-names",
+		"generation", "machine", "promote", "contacts", "needs-generation", "setup",
+		"founders", "snapshot.new", "snapshot.fetched", SWAP_DECIDED, SWAP_KEEPING,
+		EVIDENCE, EVIDENCE_REASON,
+	};
 	const char *dot = strrchr(name, '.');
 	unsigned int i;
 
 	for (i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		if (!strcmp(name, names[i]))
+		if (!strcmp(name, names[i]) || (!strncmp(name, names[i], strlen(names[i])) &&
+						!strcmp(name + strlen(names[i]), ".new")))
 			return true;
 	if (!strncmp(name, SWAP_KEPT, strlen(SWAP_KEPT)))
 		return true;
@@ -217,19 +239,21 @@ static int check_content(const char *path, char *error, size_t size)
 	return result;
 }
 
-int state_create(struct state *state, const char *path, char *error,
-		 size_t size)
+int state_prepare(const char *path, char *error, size_t size)
 {
 	char copy[PATH_MAX];
 	size_t length;
 
-	state->directory = -1;
-	state->lock = -1;
 	snprintf(copy, sizeof(copy), "%s", path);
 	for (length = strlen(copy); length > 1 && copy[length - 1] == '/';)
 		copy[--length] = '\0';
-	if (make_directories(copy, error, size) ||
-	    check_content(path, error, size))
-		return -1;
-	return state_open(state, path, error, size);
+	return make_directories(copy, error, size) ?: check_content(path, error, size);
+}
+
+int state_create(struct state *state, const char *path, char *error,
+		 size_t size)
+{
+	state->directory = -1;
+	state->lock = -1;
+	return state_prepare(path, error, size) ?: state_open(state, path, error, size);
 }

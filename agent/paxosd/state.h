@@ -40,6 +40,9 @@ struct state {
 int state_open(struct state *state, const char *path, char *error, size_t size);
 int state_create(struct state *state, const char *path, char *error,
 		 size_t size);
+/* state_create() without opening it. */
+int state_prepare(const char *path, char *error, size_t size);
+bool state_has(const struct state *state, const char *name);
 /* May a directory with this entry count as empty? */
 bool state_is_blank(const char *name);
 bool state_joined(const struct state *state);
@@ -51,6 +54,8 @@ int state_join(const struct state *state, char *error, size_t size);
 ssize_t state_read(const struct state *state, const char *name, void *bytes, size_t size);
 int state_write(const struct state *state, const char *name, const void *bytes, size_t size);
 int state_remove(const struct state *state, const char *name);
+/* The same for a subdirectory that holds only files. */
+int state_remove_directory(int directory, const char *name);
 void state_close(struct state *state);
 
 #endif

@@ -51,7 +51,7 @@ a_copy_with_its_own_addresses_never_contacts_the_original() {
 	local i
 	need nft
 	# The feature level puts the addresses into the log.
-	cluster up 3
+	cluster up 3 --set AutoReplace=
 	the_original_works
 	until_true is_idle 1
 	cluster kill 1 2 3

@@ -58,7 +58,7 @@ three_hosts_have_a_store() {
 	for i in 1 2 3 4; do
 		be_machine "$i" "$i"
 	done
-	new_cluster 3
+	new_cluster 3 /^AutoReplace/d
 	until_true on 1 paxosctl kv put key old
 	on 1 paxosctl status | not grep GENERATION
 }
@@ -242,7 +242,7 @@ without_an_answer_no_log_is_created() {
 	power_off 1
 	lose_state 2
 	refused 1 'gets no new generation' join_again 2
-	refused 1 'gets no new generation' shell 2 "paxosd $CONF"
+	refused 124 'waits for a new generation' shell 2 "timeout 8 paxosd $CONF"
 	not ls "$(state_of 2)"/*.wal
 }
 

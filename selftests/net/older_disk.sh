@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # A disk that went back in time has lost votes, and its member does not vote again.
-# The others know how far it was.
+# The others know how far it was. Without AutoReplace, it then waits for a person.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
@@ -54,7 +54,7 @@ knows_of_disk_3() {
 an_older_copy_of_a_disk_is_noticed_everywhere() {
 	local i
 	# An election would add votes that the copies of the disks lack.
-	cluster up 3 --set Election=no
+	cluster up 3 --set Election=no --set AutoReplace=
 	lead 1
 	on 1 burst -n 20 before >"$work/acks-1"
 	cluster kill 3
@@ -125,7 +125,7 @@ it_is_replaced_as_the_message_says() {
 
 a_member_that_starts_alone_waits_for_a_quorum() {
 	cluster down
-	cluster up 3 --set Election=no
+	cluster up 3 --set Election=no --set AutoReplace=
 	lead 1
 	on 1 paxosctl propose 'x'
 	cluster kill 1 2 3
@@ -182,7 +182,7 @@ what_was_heard_is_on_the_disk() {
 # It learns while nobody can tell it, and then its host restarts.
 learning_does_not_make_up_for_votes() {
 	cluster down
-	cluster up 3 --set Election=no
+	cluster up 3 --set Election=no --set AutoReplace=
 	lead 1
 	on 1 paxosctl propose 'before'
 	cluster kill 3
@@ -215,7 +215,7 @@ learning_does_not_make_up_for_votes() {
 # The copy runs beside the original, with its address.
 a_clone_beside_the_original_is_noticed() {
 	cluster down
-	cluster up 3 --set Election=no
+	cluster up 3 --set Election=no --set AutoReplace=
 	lead 1
 	on 1 paxosctl propose 'x'
 	cluster kill 3

@@ -34,7 +34,7 @@ block() {
 }
 unblock() { on 1 nft flush ruleset; }
 first_refuses() {
-	refused 3 'second history.*join --again' shell 1 "timeout $PATIENCE paxosd $CONF"
+	refused 3 'second history.*paxosd setup' shell 1 "timeout $PATIENCE paxosd $CONF"
 }
 
 a_cluster_grows_from_one_host() {
@@ -80,6 +80,7 @@ an_older_copy_of_a_reinstalled_disk_is_still_noticed() {
 	mv "$(state_of 3)" "$work/newer"
 	mv "$work/older" "$(state_of 3)"
 	start 1
+	sed -i /^AutoReplace/d "$(conf_of 3)"
 	refused 3 'went back in time' shell 3 "paxosd $CONF"
 	lose_state 3
 	mv "$work/newer" "$(state_of 3)"

@@ -382,7 +382,7 @@ enum frame_fault frame_get_relay(const struct frame *frame,
 	memcpy(request, frame->payload, sizeof(*request));
 	/* The kernel checks the rest. */
 	if (request->command < RELAY_MEMBER ||
-	    request->command > RELAY_LEADER ||
+	    request->command > RELAY_STATE ||
 	    request->address_size > sizeof(request->address))
 		return FRAME_MALFORMED;
 	return FRAME_FINE;

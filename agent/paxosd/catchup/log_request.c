@@ -15,6 +15,7 @@
 #include "catchup/log_server.h"
 #include "common/say.h"
 #include "kernel/kv_leases.h"
+#include "recovery/founding.h"
 #include "relay/execute.h"
 #include "repair/serve.h"
 #include "snapshot/file.h"
@@ -196,23 +197,23 @@ static enum frame_fault take_relay(struct server *server, struct guest *guest,
 				   const struct frame *frame)
 {
 	struct relay_answer answer = { .status = RELAY_READY };
-	struct relay_request request;
+	struct relay_request request = { 0 };
 	enum frame_fault fault;
 
 	if (guest->request.wants || guest->out_size)
 		return FRAME_TYPE;
+	fault = frame->length ? frame_get_relay(frame, &request) : FRAME_FINE;
+	if (fault)
+		return fault;
+	if (request.command == RELAY_STATE)
+		founding_answer(server->agent, &answer);
 	/* To hang up would be the sign of a build without generations. */
-	if (server->agent->repair.mute) {
+	else if (server->agent->standby)
 		answer = (struct relay_answer){ .status = RELAY_UNREACHED,
-						.text = "it is repairing its log" };
-	} else if (frame->length) {
-		fault = frame_get_relay(frame, &request);
-		if (fault)
-			return fault;
-		if (relay_execute(&guest->request.command, server->party.group,
-				  guest->fd, &request, &answer))
-			return FRAME_FINE;
-	}
+						.text = "it is repairing its log, or waiting to be admitted" };
+	else if (request.command && relay_execute(&guest->request.command, server->party.group,
+						  guest->fd, &request, &answer))
+		return FRAME_FINE;
 	send_relayed(guest, &answer);
 	return FRAME_FINE;
 }
@@ -277,7 +278,7 @@ static enum frame_fault take_ask(struct server *server, struct guest *guest,
 	wal_chosen_seek(&request->chosen, slot);
 	serve_close(request->sifted);
 	request->sifted = NULL;
-	request->sifts = server->agent->repair.mute;
+	request->sifts = server->agent->standby;
 	if (!wal_chosen_trimmed(&request->chosen))
 		hold_begin(&server->holds[guest->id], slot - 1);
 	return FRAME_FINE;
@@ -287,9 +288,14 @@ static bool asks_to_join(const struct guest *guest, const struct frame *frame)
 {
 	struct relay_request request;
 
-	return frame->type == FRAME_RELAY && !frame_get_relay(frame, &request) &&
-	       (request.command == RELAY_LEADER ||
-		(request.command == RELAY_RENEW && request.member == guest->claims));
+	if (frame->type != FRAME_RELAY || frame_get_relay(frame, &request))
+		return false;
+	if (request.command == RELAY_LEADER || request.command == RELAY_STATE)
+		return true;
+	return request.member == guest->claims &&
+	       (request.command == RELAY_RENEW ||
+		(request.command == RELAY_MEMBER && request.exclusive &&
+		 request.role == PAXOS_NL_ROLE_LEARNER));
 }
 
 enum frame_fault request_take(struct server *server, struct guest *guest,
@@ -297,11 +303,16 @@ enum frame_fault request_take(struct server *server, struct guest *guest,
 {
 	if (guest->stranger && !asks_to_join(guest, frame))
 		return FRAME_MEMBER;
-	if (frame->type == FRAME_HOW_FAR)
-		return take_how_far(server, guest);
 	if (frame->type == FRAME_RELAY)
 		return take_relay(server, guest, frame);
-	if (server->agent->repair.mute)
+	/* There is no log to serve, which is no fault of the peer. */
+	if (server->agent->standby && !atomic_load(&server->agent->repair.serves)) {
+		shutdown(guest->fd, SHUT_RDWR);
+		return FRAME_FINE;
+	}
+	if (frame->type == FRAME_HOW_FAR)
+		return take_how_far(server, guest);
+	if (server->agent->standby)
 		return take_ask(server, guest, frame);
 	if (frame->type == FRAME_LEASES)
 		return take_leases(server, guest, frame);
@@ -343,7 +354,7 @@ static void sift_values(struct server *server, struct guest *guest, uint64_t goa
 	struct agent *agent = server->agent;
 	const struct scan_source source = {
 		.log = &agent->wal,
-		.index = agent->repair.mute ? NULL : &agent->index,
+		.index = agent->standby ? NULL : &agent->index,
 	};
 	struct request *request = &guest->request;
 	uint8_t *payload = frame_payload(guest->out);

@@ -2,10 +2,8 @@
 #include <endian.h>
 #include <errno.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include "agent.h"
@@ -15,19 +13,19 @@
 #include "recovery/claim.h"
 #include "recovery/configuration.h"
 #include "recovery/contacts.h"
-#include "systemd.h"
+#include "recovery/evidence.h"
+#include "recovery/generation.h"
 
 #define CHANGE_MS	5000
 #define AGAIN_MS	250
-#define TAKEN_NS	3000000000ULL	/* a host that has just gone still counts as up */
 #define PATIENCE_NS	30000000000ULL
-#define TELL_NS		60000000000ULL
 
 struct asking {
 	struct log_client link;
 	struct claim *claim;
-	const char *waits;
-	bool hung_up;		/* after the last request */
+	const struct claim_request *request;
+	bool sent;		/* the last request */
+	bool hung_up;		/* after it */
 	char error[CLIENT_ERROR_SIZE];
 };
 
@@ -60,8 +58,7 @@ static bool ask(struct asking *asking, uint8_t id, const union address *place,
 	bool answered = false;
 	struct frame frame;
 
-	if (asking->waits)
-		systemd_waits(asking->waits);
+	asking->sent = false;
 	asking->hung_up = false;
 	link->learn.from = id;
 	link->place = place;
@@ -74,6 +71,7 @@ static bool ask(struct asking *asking, uint8_t id, const union address *place,
 		failure = hung_up(link) ? CLAIM_STRANGER : CLAIM_SILENT;
 		goto out;
 	}
+	asking->sent = true;
 	memcpy(frame_payload(link->buffer), request, sizeof(*request));
 	link->patience += le32toh(request->timeout);
 	answered = !connection_send(link, FRAME_RELAY, sizeof(*request)) &&
@@ -107,6 +105,32 @@ static enum claim_verdict verdict_of(int error)
 	}
 }
 
+/* @leader: its answer to RELAY_LEADER. */
+static bool inherits_a_vote(const struct asking *asking, const struct relay_answer *leader)
+{
+	const struct config *config = &asking->link.agent->config;
+	const bool blank = asking->request->blank;
+	const uint64_t heirs = le64toh(blank || !leader->elapsed ? leader->slot : leader->elapsed);
+
+	return heirs >> (config->self - 1) & 1 || asking->request->adds ||
+	       (blank && config_member(config, config->self)->invited);
+}
+
+/* The leader may grant the request without this process hearing of it. */
+static bool record_intent(struct asking *asking, bool votes)
+{
+	struct agent *agent = asking->link.agent;
+	const char *reason = asking->request->discards;
+
+	if ((!reason || !evidence_begin(&agent->state, reason)) &&
+	    (!votes || !state_write(&agent->state, GENERATION_PROMOTE, "", 0)))
+		return true;
+	snprintf(asking->error, sizeof(asking->error),
+		 "it was not asked, because this host cannot write to its disk: %s", strerror(errno));
+	conclude(asking, CLAIM_LATER, asking->error);
+	return false;
+}
+
 static void ask_leader(struct asking *asking, uint8_t leader, const union address *place)
 {
 	const struct config *config = &asking->link.agent->config;
@@ -114,20 +138,43 @@ static void ask_leader(struct asking *asking, uint8_t leader, const union addres
 		.command = RELAY_RENEW,
 		.member = config->self,
 		.role = PAXOS_NL_ROLE_LEARNER,
+		.discards = !!asking->request->discards,
 		.timeout = htole32(CHANGE_MS),
 	};
 	struct relay_answer answer;
 
 	relay_set_address(&request, &config_member(config, config->self)->address);
-	if (!ask(asking, leader, place, &request, &answer, CLAIM_LATER))
+	if (!ask(asking, leader, place, &request, &answer, CLAIM_LATER)) {
+		asking->claim->uncertain |= asking->sent;
 		return;
+	}
+	if (le16toh(answer.error) == ENOENT && asking->request->adds) {
+		request.command = RELAY_MEMBER;
+		request.exclusive = true;
+		if (ask(asking, leader, place, &request, &answer, CLAIM_UNUSED))
+			conclude(asking, CLAIM_LATER, *answer.text ? answer.text : "it is adding this host");
+		return;
+	}
 	if (answer.status != RELAY_ANSWERED || !answer.epoch) {
+		asking->claim->uncertain |= !answer.error && answer.status != RELAY_UNREACHED;
 		conclude(asking, verdict_of(le16toh(answer.error)),
 			 *answer.text ? answer.text : "the change was not confirmed in time");
 		return;
 	}
 	asking->claim->verdict = CLAIM_GRANTED;
 	asking->claim->generation = le32toh(answer.epoch);
+}
+
+static void claim_from(struct asking *asking, uint8_t leader, const union address *place, bool votes)
+{
+	const struct state *state = &asking->link.agent->state;
+	const bool wanted = state_has(state, GENERATION_PROMOTE);
+
+	if (record_intent(asking, votes && !wanted))
+		ask_leader(asking, leader, place);
+	/* It may be demoted before it asks again. */
+	if (!wanted && asking->claim->verdict != CLAIM_GRANTED && !asking->claim->uncertain)
+		state_remove(state, GENERATION_PROMOTE);
 }
 
 /*
@@ -158,8 +205,7 @@ static void ask_member(struct asking *asking, uint8_t id, const union address *p
 	if (answer.outcome == config->self) {
 		conclude(asking, CLAIM_TAKEN, "the host that has this id is its leader");
 	} else if (answer.outcome == id) {
-		asking->claim->votes = le64toh(answer.slot) >> (config->self - 1) & 1;
-		ask_leader(asking, id, place);
+		claim_from(asking, id, place, inherits_a_vote(asking, &answer));
 	} else if (!referred && answer.outcome && answer.outcome <= PAXOS_NL_MEMBERS_MAX &&
 		   !address_parse(&kernel, answer.text)) {
 		members_agent(config, answer.outcome, &kernel, &next);
@@ -167,25 +213,49 @@ static void ask_member(struct asking *asking, uint8_t id, const union address *p
 	}
 }
 
-/* Ask the configured members. With @senders, from contacts_listen(), continue with those. */
-static void ask_all(struct agent *agent, struct claim *claim, const char *waits,
-		    const union address *senders)
+static void asking_init(struct asking *asking, struct agent *agent, struct claim *claim)
 {
 	static uint8_t buffer[FRAME_ROOM + FRAME_SIZE_MAX];
 	const struct config *config = &agent->config;
-	struct asking asking = {
+
+	*asking = (struct asking){
 		.link = {
 			.agent = agent,
 			.party = { .group = config->group, .self = config->self, .members = ~0ULL },
 			.fd = -1,
-			.error = asking.error,
+			.error = asking->error,
 			.buffer = buffer,
 		},
 		.claim = claim,
-		.waits = waits,
 	};
+}
+
+bool claim_ask_state(struct agent *agent, const struct config_member *member,
+		     struct relay_answer *answer, char *error, size_t size)
+{
+	struct relay_request request = { .command = RELAY_STATE };
+	struct claim claim = { 0 };
+	struct asking asking;
+
+	asking_init(&asking, agent, &claim);
+	if (ask(&asking, member->id, &member->heartbeat, &request, answer, CLAIM_SILENT) &&
+	    answer->status == RELAY_ANSWERED)
+		return true;
+	snprintf(error, size, "member %u: %s", member->id,
+		 claim.verdict == CLAIM_STRANGER ? "it may have another Key or Cluster" : asking.error);
+	return false;
+}
+
+/* Ask the configured members. With @senders, from contacts_listen(), continue with those. */
+static void ask_all(struct agent *agent, struct claim *claim, const struct claim_request *request,
+		    const union address *senders)
+{
+	const struct config *config = &agent->config;
+	struct asking asking;
 	unsigned int i;
 
+	asking_init(&asking, agent, claim);
+	asking.request = request;
 	/* Otherwise a file that was copied from another host would put that one out. */
 	if (members_here(config, asking.error, sizeof(asking.error)) != config->self) {
 		snprintf(claim->reason, sizeof(claim->reason), "%s", asking.error);
@@ -200,64 +270,43 @@ static void ask_all(struct agent *agent, struct claim *claim, const char *waits,
 				   false);
 }
 
-/* True: a signal to end came. SIGHUP is ignored, as nothing could be reloaded. */
-static bool pause_ends(struct agent *agent)
+void claim_ask(struct agent *agent, const struct claim_request *request, struct claim *claim)
 {
-	struct pollfd event = { .fd = agent->signals, .events = POLLIN };
-	struct signalfd_siginfo signal;
+	union address senders[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };
 
-	return poll(&event, 1, AGAIN_MS) > 0 &&
-	       read(agent->signals, &signal, sizeof(signal)) > 0 && signal.ssi_signo != SIGHUP;
+	*claim = (struct claim){ .reason = "the file lists no other member, and none is heard" };
+	ask_all(agent, claim, request, NULL);
+	if (claim->verdict > CLAIM_STRANGER ||
+	    !(request->listens || agent->contacts || agent->config.n_members == 1))
+		return;
+	/* The members in the file may have left or moved. The present ones send heartbeats. */
+	contacts_listen(agent, senders);
+	ask_all(agent, claim, request, senders);
+	if (claim->verdict == CLAIM_GRANTED)
+		contacts_adopt(agent, senders);
 }
 
-/* For how many ns must @verdict stand to be final? */
-static uint64_t final_after(enum claim_verdict verdict, enum claim_patience patience)
+void claim_await(struct agent *agent, struct claim *claim, bool patient)
 {
-	switch (verdict) {
-	case CLAIM_SILENT:
-		return patience == CLAIM_INSISTS ? UINT64_MAX : 0;
-	case CLAIM_LATER:
-		if (patience >= CLAIM_WAITS)
-			return UINT64_MAX;
-		return patience == CLAIM_ASKS ? PATIENCE_NS : 0;
-	case CLAIM_TAKEN:
-		return TAKEN_NS;
-	default:
-		return 0;
-	}
-}
-
-bool claim_await(struct agent *agent, struct claim *claim, const char *waits,
-		 enum claim_patience patience)
-{
-	uint64_t since[CLAIM_GRANTED + 1] = { 0 }, tell = agent_now() + TAKEN_NS, now;
+	const uint64_t patience[CLAIM_GRANTED + 1] = {
+		[CLAIM_LATER] = patient ? PATIENCE_NS : 0,
+		[CLAIM_TAKEN] = CLAIM_TAKEN_NS,
+	};
+	const struct claim_request request = { .blank = true, .listens = patient };
+	uint64_t since[CLAIM_GRANTED + 1] = { 0 }, tell = agent_now() + CLAIM_TAKEN_NS, now;
 
 	for (;;) {
-		*claim = (struct claim){ .reason = "the file lists no other member, and none is heard" };
-		ask_all(agent, claim, waits, NULL);
-		/* The members in the file may have left or moved. The present ones send heartbeats. */
-		if (claim->verdict <= CLAIM_STRANGER &&
-		    (patience != CLAIM_GLANCES || agent->contacts || agent->config.n_members == 1)) {
-			union address senders[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };
-
-			contacts_listen(agent, senders);
-			ask_all(agent, claim, waits, senders);
-			if (claim->verdict == CLAIM_GRANTED)
-				contacts_adopt(agent, senders);
-		}
+		claim_ask(agent, &request, claim);
 		now = agent_now();
 		since[claim->verdict] = since[claim->verdict] ?: now;
-		if (now - since[claim->verdict] >= final_after(claim->verdict, patience))
-			return true;
+		if (now - since[claim->verdict] >= patience[claim->verdict])
+			return;
 		if (now >= tell) {
 			say_notice("member %u waits for a new generation: %s",
 				   agent->config.self, claim->reason);
-			tell = now + TELL_NS;
+			tell = UINT64_MAX;
 		}
-		if (waits)
-			systemd_waits(waits);
-		if (pause_ends(agent))
-			return false;
+		poll(NULL, 0, AGAIN_MS);
 	}
 }
 
@@ -268,6 +317,8 @@ const char *claim_remedy(const struct claim *claim)
 		return "A member in the file must answer over TCP on its heartbeat port";
 	case CLAIM_STRANGER:
 		return "Check Key and Cluster; members with an older build answer only after paxosctl member add";
+	case CLAIM_TOO_OLD:
+		return "If that lasts and this is a founder that has never voted, stop its agent and run paxosd init. Otherwise it needs a new id: see upgrade.md";
 	case CLAIM_REMOVED:
 	case CLAIM_UNUSED:
 		return "Run paxosctl member add on a member";

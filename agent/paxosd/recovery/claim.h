@@ -26,24 +26,34 @@ enum claim_verdict {
 struct claim {
 	enum claim_verdict verdict;
 	uint32_t generation;		/* if granted */
-	bool votes;			/* it inherits a vote */
+	bool uncertain;			/* a request may have been granted without an answer */
 	char reason[CLIENT_ERROR_SIZE + 32];	/* otherwise */
 };
 
-/* How long to go on asking. */
-enum claim_patience {
-	CLAIM_GLANCES,		/* not for a leader */
-	CLAIM_ASKS,		/* half a minute for a leader */
-	CLAIM_WAITS,		/* without a limit for a leader */
-	CLAIM_INSISTS,		/* and for a member that answers */
+/* A host that has just gone still counts as up. */
+#define CLAIM_TAKEN_NS 3000000000ULL
+
+/**
+ * struct claim_request - who asks
+ * @blank: it cannot know whether its id was waiting to be promoted
+ * @adds: an unused id is added to the group, and the file decides whether it votes
+ * @listens: if no member in the file answers, wait for heartbeats of others
+ * @discards: for evidence_begin(); NULL: it keeps its files
+ */
+struct claim_request {
+	bool blank;
+	bool adds;
+	bool listens;
+	const char *discards;
 };
 
-/*
- * Ask the members in the file, or else contacts. @waits, if set, is for systemd_waits().
- * False: a signal to end came.
- */
-bool claim_await(struct agent *agent, struct claim *claim, const char *waits,
-		 enum claim_patience patience);
+/* Ask the members in the file, or else contacts, once. */
+void claim_ask(struct agent *agent, const struct claim_request *request, struct claim *claim);
+/* For `paxosd join`. @patient: wait half a minute for a leader. */
+void claim_await(struct agent *agent, struct claim *claim, bool patient);
+/* Send RELAY_STATE. False: there is no answer, for the reason in @error. */
+bool claim_ask_state(struct agent *agent, const struct config_member *member,
+		     struct relay_answer *answer, char *error, size_t size);
 /* What a person can do about a verdict below CLAIM_TAKEN, as a sentence. */
 const char *claim_remedy(const struct claim *claim);
 /* Say why there is no new generation. Returns -1. */

@@ -62,7 +62,7 @@ void generation_load(struct agent *agent)
 				 configuration_generation(agent->wal.incarnation + 1) > generation;
 	agent->generation = agent->generation_lost ? 0 : generation;
 	if (agent->generation)
-		agent->wants = exists(agent, "promote");
+		agent->wants = exists(agent, GENERATION_PROMOTE);
 }
 
 int generation_rewrite(struct agent *agent)
@@ -99,7 +99,7 @@ int generation_find(struct agent *agent, bool intact)
 	    state.instance != agent->wal.instance)
 		return 0;
 	if (agent->generation)
-		agent->wants = exists(agent, "promote");
+		agent->wants = exists(agent, GENERATION_PROMOTE);
 	return repair(agent);
 }
 
@@ -117,10 +117,9 @@ int generation_store(struct agent *agent, const struct claim *claim)
 	const struct config_member *self = config_member(config, config->self);
 
 	/* Whoever adds a learner by hand also promotes it. */
-	agent->wants = self->role == PAXOS_NL_ROLE_VOTER && (claim->votes || self->invited);
-	if (agent->wants ? state_write(&agent->state, "promote", "", 0) :
-			   state_remove(&agent->state, "promote"))
-		return fail(agent, "promote");
+	agent->wants = self->role == PAXOS_NL_ROLE_VOTER && exists(agent, GENERATION_PROMOTE);
+	if (!agent->wants && state_remove(&agent->state, GENERATION_PROMOTE))
+		return fail(agent, GENERATION_PROMOTE);
 	if (contacts_save(agent))
 		return fail(agent, CONTACTS_FILE);
 	agent->generation = claim->generation;
@@ -164,8 +163,8 @@ void generation_follow(struct agent *agent, const struct group_state *state)
 	if (!configuration_has_generations(state->level) || atomic_load(&agent->state.lost))
 		return;
 	if (state->voters & 1ULL << (agent->config.self - 1) &&
-	    state_remove(&agent->state, "promote"))
-		fail(agent, "promote");
+	    state_remove(&agent->state, GENERATION_PROMOTE))
+		fail(agent, GENERATION_PROMOTE);
 	if (state->voters & 1ULL << (agent->config.self - 1) &&
 	    state_remove(&agent->state, CONTACTS_FILE))
 		fail(agent, CONTACTS_FILE);

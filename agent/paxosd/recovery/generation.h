@@ -13,6 +13,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define GENERATION_PROMOTE "promote"
+
 struct agent;
 struct claim;
 struct group_state;

@@ -92,6 +92,7 @@ static bool name_leader(struct netlink *netlink, uint32_t group, struct relay_an
 		.status = RELAY_ANSWERED,
 		.outcome = state.leader,
 		.slot = htole64(heirs_to_a_vote(&state)),
+		.elapsed = htole64(state.voters),
 		.epoch = htole32(state.level),
 	};
 	/* The level of a host that is catching up says nothing. */
@@ -127,6 +128,32 @@ static bool awaits_fencing(struct netlink *netlink, uint32_t group, uint8_t id,
 	return true;
 }
 
+/* Member @id is about to delete its state. Is that needed? Then @answer says so. */
+static bool is_needed(struct netlink *netlink, uint32_t group, uint8_t id,
+		      struct relay_answer *answer)
+{
+	uint64_t others = 0, ready = 0;
+	struct group_state state;
+	unsigned int i;
+
+	if (!group_get(netlink, group, &state)) {
+		if (!members_find(&state, id))
+			return false;
+		others = state.voters & ~(1ULL << (id - 1));
+		for (i = 0; i < state.n_members; i++)
+			if (state.members[i].up || state.members[i].id == state.leader)
+				ready |= 1ULL << (state.members[i].id - 1) & others & ~state.unready;
+	}
+	if (2 * __builtin_popcountll(ready) > __builtin_popcountll(others))
+		return false;
+	*answer = (struct relay_answer){
+		.status = RELAY_ANSWERED,
+		.error = htole16(EAGAIN),
+		.text = "too few of the other voters are up and hold the whole state",
+	};
+	return true;
+}
+
 bool relay_execute(struct netlink *netlink, uint32_t group, int from,
 		   const struct relay_request *request,
 		   struct relay_answer *answer)
@@ -138,7 +165,8 @@ bool relay_execute(struct netlink *netlink, uint32_t group, int from,
 			return false;
 	} else if (opened) {
 		if (request->command == RELAY_RENEW &&
-		    awaits_fencing(netlink, group, request->member, answer))
+		    (awaits_fencing(netlink, group, request->member, answer) ||
+		     (request->discards && is_needed(netlink, group, request->member, answer))))
 			return false;
 		put_request(netlink, group, from, request);
 		if (!netlink_send(netlink))

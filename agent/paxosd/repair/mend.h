@@ -115,6 +115,8 @@ void mend_leap(struct mend *mend, uint64_t slot, const void *bytes, uint32_t len
 
 /* Write the chosen slots; if called again, those that the old log has gained since. */
 int mend_copy(struct mend *mend);
+/* Is there room for another segment, and for the old log to grow? */
+bool mend_has_room(const struct mend *mend);
 /* Read back what was written so far. */
 int mend_check(struct mend *mend);
 /* Add the open slots and the promise, and close it. The old log must not grow any more. */

@@ -219,7 +219,7 @@ const char *peers_bound(struct peers *peers, struct wal_reach *reach)
 	unsigned int id;
 
 	/* Otherwise the heart thread reads that socket. */
-	if (peers->client.agent->repair.mute)
+	if (peers->client.agent->standby)
 		listen_for_members(peers);
 	bound->answered = 0;
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
@@ -232,7 +232,7 @@ const char *peers_bound(struct peers *peers, struct wal_reach *reach)
 		}
 		connection_close(&peers->client);
 	}
-	if (!bound->answered && peers->client.agent->repair.mute)
+	if (!bound->answered && peers->client.agent->standby)
 		peers_discover(peers);
 	return bound_by_members(bound, peers->client.party.self, reach);
 }

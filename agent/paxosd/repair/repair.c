@@ -12,12 +12,13 @@
 #include "repair/peers.h"
 #include "repair/swap.h"
 #include "snapshot/store.h"
+#include "systemd.h"
 #include "warnings.h"
 
 #define LISTEN_MS	3000	/* for heartbeats of members that the log has lost */
 #define ROUND_MS	1000
 #define PATIENT_ROUNDS	5		/* before a checkpoint replaces slots */
-#define ATTEMPT_NS	60000000000ULL	/* and ten times as long as the survey took */
+#define ATTEMPT_NS	20000000000ULL	/* and ten times as long as the survey took */
 #define PLACES_TOLD	10
 #define REPAIRED	"PAXOSD_REPAIRED"	/* carries the count over to the next life */
 
@@ -67,7 +68,7 @@ void repair_limits(const struct agent *agent, struct mend_limits *limits)
 
 static void warn(const struct agent *agent, const char *what)
 {
-	if (agent->repair.mute)
+	if (agent->standby)
 		warning_raise(WARNING_DAMAGE,
 			      "the log in %s is damaged, and member %u does not vote until it is repaired: %s",
 			      agent->wal.path, agent->config.self, what);
@@ -105,7 +106,7 @@ static bool is_stopped(void *context, size_t bytes)
 	return stops(((struct attempt *)context)->agent, 0);
 }
 
-static enum repair_end fails(struct attempt *attempt, const char *why, bool hopeless)
+static enum repair_end fails(struct attempt *attempt, const char *why, enum repair_end end)
 {
 	struct agent *agent = attempt->agent;
 	const struct mend *mend = attempt->mend;
@@ -117,7 +118,23 @@ static enum repair_end fails(struct attempt *attempt, const char *why, bool hope
 	say_error("cannot repair the log: %s. See DAMAGED FILES in paxosd(8)", why);
 	if (agent->repair.places)
 		warn(agent, why);
-	return hopeless ? REPAIR_HOPELESS : REPAIR_FAILED;
+	return end;
+}
+
+/* Call this while the incomplete copy still takes its space. */
+static enum repair_end fails_to_write(struct attempt *attempt)
+{
+	struct agent *agent = attempt->agent;
+	char why[WAL_ERROR_SIZE + 64];
+
+	if (mend_has_room(attempt->mend))
+		return fails(attempt, attempt->mend->error, REPAIR_FAILED);
+	agent->repair.cramped = true;
+	/* For shorten(). */
+	atomic_store(&agent->snapshots.sought, attempt->state.commit);
+	snprintf(why, sizeof(why), "%s. If this lasts, free some space on that disk",
+		 attempt->mend->error);
+	return fails(attempt, why, REPAIR_NO_ROOM);
 }
 
 /* Name the slots. @why: the end of the log is not closed, or NULL. */
@@ -128,8 +145,9 @@ static void tell_waits(struct attempt *attempt, const char *why)
 	mend_names(attempt->mend, slots, sizeof(slots));
 	if (why)
 		snprintf(text, sizeof(text),
-			 "it may have lost votes in %s%sthe slots after %" PRIu64 ", and %s", slots,
-			 *slots ? ", and in " : "", attempt->mend->survey.reach.highest, why);
+			 "it may have lost votes in %s%sthe slots after %" PRIu64
+			 ", and %s. If that lasts, replace this member: see DAMAGED FILES in paxosd(8)",
+			 slots, *slots ? ", and in " : "", attempt->mend->survey.reach.highest, why);
 	else
 		snprintf(text, sizeof(text),
 			 "it has lost %s, and waits for a member that knows the value chosen in slot %"
@@ -139,7 +157,8 @@ static void tell_waits(struct attempt *attempt, const char *why)
 	strcpy(attempt->waits, text);
 	say_warning("member %u cannot repair its log yet: %s", attempt->agent->config.self, text);
 	warn(attempt->agent, text);
-	atomic_store(&attempt->agent->repair.waits, true);
+	if (attempt->agent->standby)
+		systemd_waits("has a damaged log, and waits for other members to repair it");
 }
 
 /*
@@ -187,22 +206,51 @@ static bool leap(struct attempt *attempt, uint64_t slot, const void *bytes, uint
 	return true;
 }
 
-static bool leap_to_snapshot(struct attempt *attempt)
+/* NULL: it is not intact, or not this cluster's. */
+static const struct snapshot_content *read_snapshot(const struct agent *agent, uint64_t slot)
 {
 	static struct snapshot_content content;	/* too large for a stack */
+	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
+
+	if (snapshot_verify(agent->state.directory, snapshot_file_name(name, slot), &content, error,
+			    sizeof(error)) ||
+	    content.about.slot != slot || content.about.group != agent->config.group ||
+	    memcmp(content.about.cluster, agent->config.cluster, PAXOS_CLUSTER_SIZE))
+		return NULL;
+	return &content;
+}
+
+/* Leave out what could be trimmed. Only a member that runs knows what that is. */
+static void shorten(struct attempt *attempt)
+{
+	struct agent *agent = attempt->agent;
+	const uint64_t slot = atomic_load(&agent->snapshots.slot);
+	const struct snapshot_content *content;
+	struct mend *mend = attempt->mend;
+
+	if (agent->standby || !agent->config.log_space || slot <= mend->base.slot ||
+	    slot > snapshot_limit(agent) || slot > mend->survey.reach.commit)
+		return;
+	content = read_snapshot(agent, slot);
+	if (!content)
+		return;
+	say_notice("to fit its disk, the repaired log is trimmed up to slot %" PRIu64, slot);
+	mend_leap(mend, slot, content->checkpoint, content->checkpoint_length);
+}
+
+static bool leap_to_snapshot(struct attempt *attempt)
+{
 	struct agent *agent = attempt->agent;
 	const uint64_t wanted = mend_wanted(attempt->mend);
-	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
+	const struct snapshot_content *content;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	unsigned int n = snapshot_list(agent->state.directory, slots);
 
-	while (n--)
-		if (slots[n] >= wanted &&
-		    !snapshot_verify(agent->state.directory, snapshot_file_name(name, slots[n]),
-				     &content, error, sizeof(error)) &&
-		    content.about.slot == slots[n] && content.about.group == agent->config.group &&
-		    !memcmp(content.about.cluster, agent->config.cluster, PAXOS_CLUSTER_SIZE))
-			return leap(attempt, slots[n], content.checkpoint, content.checkpoint_length);
+	while (n--) {
+		content = slots[n] >= wanted ? read_snapshot(agent, slots[n]) : NULL;
+		if (content)
+			return leap(attempt, slots[n], content->checkpoint, content->checkpoint_length);
+	}
 	/* If the member runs, it can take one. */
 	atomic_store(&agent->snapshots.sought, wanted);
 	return false;
@@ -258,10 +306,11 @@ static bool is_foreign(const struct attempt *attempt)
 	       !(survey->unclosed && attempt->state.incarnation > survey->reach.incarnation);
 }
 
-static enum repair_end attempt_run(struct attempt *attempt, int (*surveyed)(struct agent *agent))
+static enum repair_end attempt_run(struct attempt *attempt)
 {
 	struct agent *agent = attempt->agent;
 	struct mend *mend = attempt->mend;
+	const enum repair_end unaided = agent->wal.unreadable ? REPAIR_FAILED : REPAIR_HOPELESS;
 	const uint64_t began = agent_now();
 	unsigned int silent = 0;
 	uint64_t end;
@@ -269,22 +318,23 @@ static enum repair_end attempt_run(struct attempt *attempt, int (*surveyed)(stru
 
 	if (mend_survey(mend))
 		return fails(attempt, mend->error,
-			     !mend->survey.scan.wal.failed && !agent->wal.unreadable);
+			     mend->survey.scan.wal.failed ? REPAIR_FAILED : unaided);
 	if (!mend->survey.scan.faults)
 		return REPAIR_INTACT;
 	if (is_foreign(attempt))
-		return fails(attempt, "the group in this kernel was not started from it", true);
-	if (surveyed && surveyed(agent))
-		return REPAIR_FAILED;
+		return fails(attempt, "the group in this kernel was not started from it", REPAIR_FOREIGN);
+	if (mend->map)
+		atomic_store(&agent->repair.serves, true);
+	if (agent->repair.cramped)
+		shorten(attempt);
 	end = agent_now() + 10 * (agent_now() - began) + ATTEMPT_NS;
 	if (mend_stage(mend))
-		return fails(attempt, mend->error, false);
+		return fails_to_write(attempt);
 	while (!(result = collect(attempt))) {
-		if (agent->repair.mute && !attempt->peers.members && !attempt->peers.placed &&
+		if (agent->standby && !attempt->peers.members && !attempt->peers.placed &&
 		    !peers_discover(&attempt->peers) &&
 		    silent++ * ROUND_MS > LISTEN_MS + agent->config.interval)
-			return fails(attempt, "there is no other member to ask",
-				     !agent->wal.unreadable);
+			return fails(attempt, "there is no other member to ask", unaided);
 		if (stops(agent, ROUND_MS))
 			return REPAIR_STOPPED;
 		if (agent_now() >= end)
@@ -292,18 +342,18 @@ static enum repair_end attempt_run(struct attempt *attempt, int (*surveyed)(stru
 	}
 	/* Catch up once more, so that little is left to do while the member is silent. */
 	if (result < 0 || mend_copy(mend) ||
-	    (agent->repair.mute ? mend_finish(mend) || mend_check(mend) :
+	    (agent->standby ? mend_finish(mend) || mend_check(mend) :
 				  mend_check(mend) || mend_copy(mend)))
-		return fails(attempt, mend->error, false);
+		return fails_to_write(attempt);
 	return REPAIR_READY;
 }
 
-enum repair_end repair_log(struct agent *agent, int (*surveyed)(struct agent *agent))
+enum repair_end repair_log(struct agent *agent)
 {
 	static struct attempt attempt;	/* too large for a stack */
 	const struct scan_source source = {
 		.log = &agent->wal,
-		.index = agent->repair.mute ? NULL : &agent->index,
+		.index = agent->standby ? NULL : &agent->index,
 		.pause = is_stopped,
 		.found = found,
 		.context = &attempt,
@@ -317,16 +367,17 @@ enum repair_end repair_log(struct agent *agent, int (*surveyed)(struct agent *ag
 	attempt.rounds = 0;
 	repair_limits(agent, &limits);
 	if (peers_open(&attempt.peers, agent)) {
-		end = fails(&attempt, attempt.peers.error, false);
+		end = fails(&attempt, attempt.peers.error, REPAIR_FAILED);
 	} else if (group_get(&attempt.peers.netlink, agent->config.group, &attempt.state)) {
-		end = fails(&attempt, attempt.peers.netlink.error, false);
+		end = fails(&attempt, attempt.peers.netlink.error, REPAIR_FAILED);
 	} else {
-		limits.runs = attempt.state.state == PAXOS_NL_STATE_RUNNING || !agent->repair.mute;
+		limits.runs = attempt.state.state == PAXOS_NL_STATE_RUNNING || !agent->standby;
 		attempt.mend = mend_new(&source, &limits);
-		if (attempt.mend && surveyed)
+		if (attempt.mend && agent->standby && !agent->repair.mapped)
 			attempt.mend->map = &agent->index;
-		end = attempt.mend ? attempt_run(&attempt, surveyed) :
-				     fails(&attempt, "out of memory", false);
+		agent->repair.mapped |= !!attempt.mend;
+		end = attempt.mend ? attempt_run(&attempt) :
+				     fails(&attempt, "out of memory", REPAIR_FAILED);
 	}
 	peers_close(&attempt.peers);
 	if (end == REPAIR_READY)
@@ -336,6 +387,7 @@ enum repair_end repair_log(struct agent *agent, int (*surveyed)(struct agent *ag
 	if (end == REPAIR_INTACT && agent->repair.places) {
 		atomic_fetch_add(&agent->disk.repaired, agent->repair.places);
 		agent->repair.places = 0;
+		agent->repair.cramped = false;
 		attempt.waits[0] = '\0';
 		warning_clear(WARNING_DAMAGE);
 	}
@@ -348,7 +400,7 @@ static int install(struct agent *agent, struct mend *mend)
 
 	/* The agent is stopping, and that must not end this. */
 	mend->copy.scan.source.pause = NULL;
-	if (!agent->repair.mute && (mend_copy(mend) || mend_finish(mend))) {
+	if (!agent->standby && (mend_copy(mend) || mend_finish(mend))) {
 		say_error("cannot repair the log: %s", mend->error);
 		return 0;
 	}
@@ -372,19 +424,19 @@ static int install(struct agent *agent, struct mend *mend)
 	return 0;
 }
 
-int repair_conclude(struct agent *agent, char **argv)
+int repair_conclude(struct agent *agent)
 {
-	const int result = agent->repair.mend ? install(agent, agent->repair.mend) : 0;
-	char count[24];
+	const int result = install(agent, agent->repair.mend);
 
 	mend_free(agent->repair.mend);
 	agent->repair.mend = NULL;
-	wal_close(&agent->wal);
+	return result;
+}
+
+int repair_pass_on(struct agent *agent)
+{
+	char count[24];
+
 	snprintf(count, sizeof(count), "%" PRIu64, atomic_load(&agent->disk.repaired));
-	say_end();
-	/* This closes everything, the netlink sockets and the locks, too. */
-	if (!result && (setenv(REPAIRED, count, 1) || execv("/proc/self/exe", argv)))
-		say_error("cannot run paxosd again: %s", strerror(errno));
-	say_end();
-	return -1;
+	return setenv(REPAIRED, count, 1);
 }

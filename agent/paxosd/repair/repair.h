@@ -17,17 +17,18 @@ struct mend_limits;
 
 /**
  * struct repair - what the repair shares with other threads
- * @mute: the log could not be opened, and the agent does nothing but repair it; or it
- *	waits in confirm_join()
- * @waits: it needs other members for that
+ * @serves: in standby: the damaged log has been read, and others may ask for it
+ * @mapped: an attempt has begun to fill the agent's index for that
+ * @cramped: an attempt has run out of disk space
  * @suspect: an eventfd: a thread has met damage
  * @ready: an eventfd that tells main that @mend lacks only the newest records
  * @mend: the new log; the scrub thread's while that runs
  * @places: how many damaged places the log is known to have; likewise
  */
 struct repair {
-	bool mute;
-	atomic_bool waits;
+	atomic_bool serves;
+	bool mapped;
+	bool cramped;
 	int suspect;
 	int ready;
 	struct mend *mend;
@@ -40,7 +41,9 @@ enum repair_end {
 	REPAIR_AGAIN,	/* it has waited for long, or the log has moved on */
 	REPAIR_STOPPED,
 	REPAIR_FAILED,	/* it has said why */
+	REPAIR_NO_ROOM,
 	REPAIR_HOPELESS,
+	REPAIR_FOREIGN,	/* the kernel runs from another log */
 };
 
 /* 0, or -1 with errno. */
@@ -48,13 +51,13 @@ int repair_open(struct agent *agent);
 /* Have the scrub look now. Any thread. */
 void repair_suspect(struct agent *agent);
 void repair_limits(const struct agent *agent, struct mend_limits *limits);
-/* One attempt. @surveyed, if set, is called once the old log can be served. */
-enum repair_end repair_log(struct agent *agent, int (*surveyed)(struct agent *agent));
-/* With no other thread left: put the new log in place, if any, and run @argv. Returns -1. */
-int repair_conclude(struct agent *agent, char **argv);
+/* One attempt. */
+enum repair_end repair_log(struct agent *agent);
+/* With no other thread left: put the new log in place. 0, or -1 after saying why. */
+int repair_conclude(struct agent *agent);
+/* Before execv(): keep the count of repairs for repair_open(). 0, or -1 with errno. */
+int repair_pass_on(struct agent *agent);
 
-/* mute.c: wal_open() has found damage. Returns 0 after a signal, or -1. */
-int repair_mute(struct agent *agent, char **argv);
 /* scrub.c */
 void *scrub_run(void *agent);
 

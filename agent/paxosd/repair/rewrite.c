@@ -18,10 +18,16 @@
 #include "wal/trim.h"
 
 #define BATCH_BYTES	(256 << 10)
+#define RESERVE		4	/* segments, for the log that is in use */
 
 static int failed(struct mend *mend)
 {
 	return mend_wrong(mend, "%s", mend->log.error);
+}
+
+bool mend_has_room(const struct mend *mend)
+{
+	return flush_room(mend->source.log->directory) >= (1 + RESERVE) * mend->limits.segment;
 }
 
 static int write_batch(struct mend *mend)
@@ -31,7 +37,7 @@ static int write_batch(struct mend *mend)
 
 	if (!wal_turns(log))
 		return wal_commit(log) ? failed(mend) : 0;
-	if (mend->source.index && !flush_has_room(mend->staging, log->size))
+	if (mend->source.index && !mend_has_room(mend))
 		return mend_wrong(mend, "%s has no room for a copy of the log",
 				  mend->source.log->path);
 	/* Later checksums are not those of a log with no-ops in it. */

@@ -184,7 +184,7 @@ static enum repair_end pass(struct scrub *scrub)
 		return REPAIR_INTACT;
 	generation_scrub(agent);
 	if (agent->repair.places || log_is_damaged(scrub))
-		return repair_log(agent, NULL);
+		return repair_log(agent);
 	return REPAIR_INTACT;
 }
 

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -7,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "repair/swap.h"
+#include "state.h"
 #include "wal/segment.h"
 #include "wal/summary.h"
 
@@ -20,30 +20,9 @@ static bool exists(int directory, const char *name)
 	return !faccessat(directory, name, F_OK, 0) || errno != ENOENT;
 }
 
-static int remove_directory(int directory, const char *name)
-{
-	struct dirent *entry;
-	DIR *list;
-	int fd;
-
-	fd = open_in(directory, name);
-	if (fd < 0)
-		return errno == ENOENT ? 0 : -1;
-	list = fdopendir(fd);
-	if (!list) {
-		close(fd);
-		return -1;
-	}
-	while ((entry = readdir(list)))
-		if (entry->d_name[0] != '.' && unlinkat(fd, entry->d_name, 0))
-			break;
-	closedir(list);
-	return unlinkat(directory, name, AT_REMOVEDIR) || fsync(directory) ? -1 : 0;
-}
-
 int swap_discard(int directory)
 {
-	return remove_directory(directory, SWAP_STAGING);
+	return state_remove_directory(directory, SWAP_STAGING);
 }
 
 int swap_stage(int directory)
@@ -126,7 +105,7 @@ static int complete(int directory, bool keep)
 	if (failed)
 		return -1;
 	if (!keep)
-		return remove_directory(directory, name);
+		return state_remove_directory(directory, name);
 	snprintf(kept, sizeof(kept), SWAP_KEPT "%lld", (long long)time(NULL));
 	return renameat2(directory, name, directory, kept, 0) || fsync(directory) ? -1 : 0;
 }

@@ -47,23 +47,49 @@ mutant session-is-not-committed scenario/start the_session_is_on_the_disk_before
 mutant foreign-group-is-taken scenario/start a_group_that_runs_from_another_log_is_left_alone \
 	start.c '!wal->incarnation || wal->instance != state->instance' '!wal->incarnation'
 mutant foreign-group-gets-a-key scenario/start a_group_that_runs_from_another_log_is_left_alone \
-	start.c 'state->instance != agent->wal.instance' 'false'
+	member.c 'state.instance == agent->wal.instance' 'true'
 mutant foreign-group-gets-a-repair test_scrub no_log_is_repaired_for_a_kernel_that_runs_from_another \
 	repair/repair.c 'if (is_foreign(attempt))' 'if (is_foreign(attempt) && false)'
 
 # Only the process that was given a generation stores it. It is dropped before a new log.
-mutant refused-generation-is-stored test_confirm only_a_granted_generation_is_stored \
-	recovery/confirm.c 'claim->verdict == CLAIM_GRANTED' 'claim->verdict >= CLAIM_TAKEN'
-mutant foreign-generation-is-stored test_confirm a_kernel_gives_its_generation_only_to_its_own_log \
+mutant refused-generation-is-stored test_lifecycle no_combination_of_facts_breaks_a_rule \
+	lifecycle.c 'facts->lasts ? ACTION_REFUSE' 'facts->lasts ? ACTION_ADMIT'
+mutant foreign-generation-is-stored test_generation a_kernel_gives_its_generation_only_to_its_own_log \
 	recovery/generation.c 'state.instance != agent->wal.instance' 'false'
 mutant copy-keeps-the-generation net/generation a_copy_on_another_machine_does_not_displace_the_original \
-	main.c 'agent->generation_lost || machine_differs(agent)' 'agent->generation_lost'
-mutant generation-outlives-its-log test_confirm a_generation_does_not_outlive_its_log \
+	member.c 'machine_differs(agent)' 'false'
+mutant generation-outlives-its-log test_generation a_generation_does_not_outlive_its_log \
 	recovery/generation.c 'state_remove(&agent->state, "generation")' '0'
-mutant drop-is-not-synced test_confirm a_generation_does_not_outlive_its_log \
+mutant drop-is-not-synced test_generation a_generation_does_not_outlive_its_log \
 	state.c 'name, 0) ?: fsync(state->directory)' 'name, 0)'
 mutant init-keeps-the-generation net/init a_new_log_does_not_inherit_a_generation \
-	main.c '!found && generation_drop' '!found && join && generation_drop'
+	setup.c '!found && generation_drop' '!found && join && generation_drop'
+
+# A cluster is founded only if every host in the file confirms that it has no state.
+mutant silence-confirms scenario/admission not_even_a_reinstalled_majority_founds_again \
+	recovery/founding.c 'stages |= 1 << stage;' 'stages |= 1 << (stage ?: FOUNDING_READY);'
+mutant boot-founds scenario/admission a_boot_never_founds \
+	recovery/founding.c 'state_has(state, "setup")' 'state'
+mutant kernel-is-no-state scenario/admission a_kernel_that_runs_is_state \
+	member.c 'facts->kernel = KERNEL_STARTED;' ''
+mutant any-quorums-found scenario/admission founders_must_have_the_same_quorums \
+	recovery/founding.c ' && answer.epoch == founding_quorums(&first)' ''
+mutant one-member-confirms-itself scenario/admission a_file_with_one_member_does_not_found_again \
+	lifecycle.c 'FOUNDING_EMPTY && !facts->alone' 'FOUNDING_EMPTY'
+
+# A member that starts over trusts none of its files, and regains only what it had.
+mutant abandoned-state-is-used scenario/rejoin an_older_copy_returns_wherever_the_power_fails \
+	open.c 'if (state_has(&agent->state, EVIDENCE_REASON))' 'if (false)'
+mutant only-copy-is-discarded scenario/rejoin the_only_copy_of_the_store_is_not_set_aside \
+	relay/execute.c ' & ~state.unready' ''
+mutant removed-host-adds-itself scenario/admission a_removed_host_stays_removed \
+	recovery/claim.c '== ENOENT &&' '>= ENOENT &&'
+mutant demoted-member-votes scenario/rejoin a_demoted_member_stays_so_after_a_new_mainboard \
+	recovery/claim.c 'blank || !leader->elapsed' 'true'
+mutant new-machine-id-is-a-move scenario/rejoin a_machine_id_may_change_under_a_running_kernel \
+	member.c '[CAUSE_OTHER_MACHINE] = false' '[CAUSE_OTHER_MACHINE] |= false'
+mutant repair-never-trims scenario/rejoin a_bad_byte_on_a_crowded_disk_is_repaired_while_the_member_votes \
+	repair/repair.c 'repair.cramped = true' 'repair.cramped = false'
 
 # Only an unacknowledged batch is truncated. After other faults, the member does not vote.
 mutant marked-batch-is-torn test_wal test_acknowledged_tail_is_no_torn_tail \
@@ -77,8 +103,7 @@ mutant older-segment-is-torn test_wal test_segment_cut_short \
 mutant newest-segment-is-not-missed test_wal test_segment_missing \
 	wal/read.c 'if (sequence > wal->end.sequence)' 'if (false)'
 mutant damaged-member-starts net/repair alone_it_waits_and_names_the_slot \
-	main.c $'contacts_load(agent);\n\tif (result == LOG_DAMAGED)' \
-	$'contacts_load(agent);\n\tif ((result = 0))'
+	member.c '= log == OPEN_DAMAGED' '= false'
 mutant summary-keeps-hiding-damage scenario/start damage_that_only_the_replay_meets_is_repaired \
 	start.c 'state_remove(&agent->state, WAL_SUMMARY)' 'false'
 mutant heard-passes-for-zeros scenario/start a_misdirected_write_of_heard_is_noticed \

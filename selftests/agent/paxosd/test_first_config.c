@@ -43,7 +43,7 @@ static void assert_released_keys(void)
 
 	while (fgets(line, sizeof(line), file))
 		if (sscanf(line, "%30[A-Za-z]", key + 1) == 1)
-			assert_non_null(strstr(" Id Cluster Key Self FeatureLevel LogSpace Address ",
+			assert_non_null(strstr(" Id Cluster Key Self FeatureLevel AutoReplace LogSpace Address ",
 					       strcat(key, " ")));
 	fclose(file);
 }

@@ -628,7 +628,7 @@ static void test_relay(void **state)
 	frame.payload = (const uint8_t *)&request;
 	request.address_size = sizeof(request.address) + 1;
 	assert_int_equal(frame_get_relay(&frame, &got), FRAME_MALFORMED);
-	request = (struct relay_request){ .command = RELAY_LEADER + 1 };
+	request = (struct relay_request){ .command = RELAY_STATE + 1 };
 	assert_int_equal(frame_get_relay(&frame, &got), FRAME_MALFORMED);
 	frame.length--;
 	assert_int_equal(frame_get_relay(&frame, &got), FRAME_LENGTH);

@@ -329,7 +329,7 @@ static void test_a_stranger_may_only_ask_to_join(void **state)
 	(void)state;
 	atomic_store(&agent.members, 1 << (agent.config.self - 1));
 	/* Then it answers without a kernel. */
-	agent.repair.mute = true;
+	agent.standby = true;
 	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent), 0);
 	assert_true(answers_stranger(FRAME_RELAY, &leader, sizeof(leader)));
 	assert_true(answers_stranger(FRAME_RELAY, &own, sizeof(own)));

@@ -79,7 +79,7 @@ static const char *ask_twice(bool mute)
 	const char *why;
 
 	agent.config.self = 1;
-	agent.repair.mute = mute;
+	agent.standby = mute;
 	beats = 1 << (2 - 1) | 1 << (3 - 1) | 1 << (REMOVED - 1);
 	assert_int_equal(peers_open(&peers, &agent), 0);
 	peers.placed = 1 << (2 - 1);

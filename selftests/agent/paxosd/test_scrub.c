@@ -182,8 +182,8 @@ static enum repair_end repair_at_startup(void)
 {
 	wal_init(&agent.wal, &history.wal.identity, history.path, history.wal.directory);
 	assert_int_equal(wal_open(&agent.wal), -1);
-	agent.repair.mute = true;
-	return repair_log(&agent, NULL);
+	agent.standby = true;
+	return repair_log(&agent);
 }
 
 /* systemd does not restart an agent that gives up. */
@@ -217,7 +217,7 @@ static void no_log_is_repaired_for_a_kernel_that_runs_from_another(void **state)
 	assert_int_equal(pwrite(fd, "wrong", 5, 0), 5);
 	close(fd);
 	running = history.wal.instance + 1;
-	assert_int_equal(repair_at_startup(), REPAIR_HOPELESS);
+	assert_int_equal(repair_at_startup(), REPAIR_FOREIGN);
 	running = history.wal.instance;
 	assert_int_equal(repair_at_startup(), REPAIR_READY);
 	mend_free(agent.repair.mend);

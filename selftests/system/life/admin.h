@@ -27,6 +27,7 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @removed: it has logged its removal
  * @lost_end: it is wounded, and may lack the end of its log
  * @begins_late: it has logged that its log begins after slot 1
+ * @started_over: it has logged that it has set its state aside
  * @troubled: until when its agent has a reason to exit with 1
  * @journal: if set, it gets all that its agents log
  * @repair_error: why its agent last could not repair the log
@@ -36,6 +37,7 @@ struct node {
 	enum role role;
 	unsigned int id;
 	bool busy, wounded, off, enabled, active, refused, removed, begins_late, lost_end;
+	bool started_over;
 	uint64_t troubled;
 	struct process *agent, *clients[2];
 	char last_words[600], repair_error[600];
@@ -118,6 +120,10 @@ void cluster_grow(struct step *step, unsigned int count);
 bool cluster_can_spare(void);
 /* Another voter that is not wounded, to run commands on. */
 struct node *cluster_other(struct step *step, const struct node *node);
+/* Must a wounded member return without the administrator? */
+bool cluster_heals_itself(void);
+/* paxosd setup, and the start of its agent. */
+void node_set_up(struct step *step, struct node *node);
 /* paxosd invite, paxosd join, and the start of its agent. */
 void node_invite(struct step *step, struct node *node);
 void node_await_vote(struct node *node);

@@ -92,6 +92,8 @@ void config_adjust(struct node *node)
 	/* A disk below the 16 MiB that paxosd asks for has no room for a segment of full size. */
 	if (settings.capacity < SMALL_DISK)
 		config_set(node, "LogSpace", "16M");
+	if (settings.manual)
+		config_set(node, "AutoReplace", NULL);
 	snprintf(level, sizeof(level), "%u", cluster_level);
 	config_set(node, "FeatureLevel", level);
 }
@@ -111,6 +113,6 @@ void config_derive(struct node *node, const struct node *from)
 	config_write(node, derived);
 	narrate("host%u gets the file of host%u, with all present members", NUMBER(node), NUMBER(from));
 	snprintf(self, sizeof(self), "%u", node->id);
-	config_set(node, "Self", self);
+	config_set(node, "Self", settings.one_file ? NULL : self);
 	free(text);
 }

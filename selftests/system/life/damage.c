@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include "exclusions.h"
+#include "admin.h"
 #include "machine/tree.h"
 
 #define EARLIER		"/var/backups/earlier"
@@ -128,7 +128,7 @@ static bool segment_damage(struct step *step, struct node *node)
 		if (!--tries)
 			return false;
 	if (segment_number(spot.name) == segment_last(directory)) {
-		if (!durable || excluded_second_lost_end(node))
+		if (!durable)
 			return false;
 		/* The manual allows it to lag after a power cut, which makes the disk an older copy. */
 		inode_sync(durable);
@@ -159,7 +159,8 @@ static void node_enlarge_disk(const struct node *node)
 /* Not while another fault decides how full the disk is. */
 static void node_make_room(struct node *node)
 {
-	if (!excluded_repair_without_room(node) || node->troubled >= world_now)
+	if (cluster_heals_itself() || !strstr(node->repair_error, "free some space") ||
+	    node->troubled >= world_now)
 		return;
 	node->repair_error[0] = '\0';
 	node_enlarge_disk(node);
@@ -205,11 +206,24 @@ static void repair_interrupt(struct step *step, const struct node *node)
 		reached("the power fails between the old log and the repaired one");
 }
 
-/* The manual lists these as beyond repair, whether the agent exits with 3 or with 1. */
+static unsigned int ends_lost(void)
+{
+	const struct node *node;
+	unsigned int n = 0;
+
+	for_each_member(node)
+		n += node->lost_end;
+	return n;
+}
+
+/* For these, the manual advises a replacement. */
 static bool node_is_hopeless(const struct node *node)
 {
-	return (node->refused && !segment_last(tree_find(node->host, STATE))) ||
-	       strstr(node->repair_error, "no segment has an intact header");
+	if (node->refused && !segment_last(tree_find(node->host, STATE)))
+		return true;
+	return !cluster_heals_itself() &&
+	       (strstr(node->repair_error, "no segment has an intact header") ||
+		(ends_lost() > 1 && strstr(node->repair_error, "replace this member")));
 }
 
 /* Returns false if the agent has given up. */
@@ -267,9 +281,9 @@ bool fault_damage(struct step *step)
 		node_await_scrub(node);
 	if (!node_await_repair(step, node)) {
 		narrate("host%u says: %s", NUMBER(node), node->last_words);
-		if (!node_is_hopeless(node) && !strstr(node->last_words, "paxosd join") &&
-		    !strstr(node->last_words, "eplace"))
-			fail("host%u gives up without advice: %s", NUMBER(node), node->last_words);
+		if (!node_is_hopeless(node) &&
+		    (cluster_heals_itself() || !strstr(node->last_words, "eplace")))
+			fail("host%u gives up: %s", NUMBER(node), node->last_words);
 		reached("the administrator follows the advice to rejoin");
 		node_rejoin(step, node);
 	}

@@ -155,10 +155,19 @@ static void node_await_verdict(struct step *step, struct node *node)
 {
 	struct patience patience = { 0 };
 
+	node->started_over = false;
 	service_start(node);
-	while (!node->refused)
+	while (!node->refused && !node->started_over)
 		if (!patience_left(&patience))
 			fail("host%u has lost its votes, and nobody stops it", NUMBER(node));
+	if (node->started_over) {
+		node_await_vote(node);
+		node->wounded = false;
+		return;
+	}
+	if (cluster_heals_itself() && !strstr(node->last_words, "second history") &&
+	    !strstr(node->last_words, "a later generation"))
+		fail("host%u does not return by itself: %s", NUMBER(node), node->last_words);
 	node_rejoin(step, node);
 }
 

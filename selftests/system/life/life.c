@@ -77,6 +77,8 @@ static void draw_settings(struct step *step)
 	settings.invited = members - settings.founders;
 	settings.think = ONE_OF(step, 100, 200, 400, 1500) * MILLISECOND;
 	settings.value_size = ONE_OF(step, 100, 3000, 3000, 20000);
+	settings.one_file = pick(step, 3) && settings.level == 5;
+	settings.manual = !pick(step, 5);
 }
 
 static bool is_named(const struct action *action)

@@ -24,6 +24,11 @@ bool cluster_can_spare(void)
 	return !nodes_count(LEAVING) && 2 * (nodes_wounded() + 1) < nodes_count(VOTER);
 }
 
+bool cluster_heals_itself(void)
+{
+	return !settings.manual && settings.level == 5;
+}
+
 static const struct node *excluded;
 
 static bool is_other(const struct node *node)
@@ -124,6 +129,56 @@ void cluster_await_level(void)
 				fail("host%u never reaches feature level %u", NUMBER(node), cluster_level);
 }
 
+void node_set_up(struct step *step, struct node *node)
+{
+	insist(step, node, "paxosd setup " CONFIG);
+	service_start(node);
+	if (!pick(step, 3) &&
+	    strncmp(insist(step, node, "paxosd setup " CONFIG)->out.text, "unchanged", 9))
+		fail("a second paxosd setup changes host%u", NUMBER(node));
+}
+
+static bool is_disabled(const struct node *node)
+{
+	return !node->enabled;
+}
+
+/* In any order, and perhaps with a power cut on each host. */
+static void founders_set_up(struct step *step, const char *addresses)
+{
+	struct node *node;
+
+	config_write(nodes, insist(step, nodes, "paxosd config%s", addresses)->out.text);
+	config_adjust(nodes);
+	if (settings.founders == 1)
+		insist(step, nodes, "paxosd setup --alone " CONFIG);
+	while ((node = node_pick(step, VOTER, is_disabled))) {
+		config_derive(node, nodes);
+		node_set_up(step, node);
+		node->host->disk->cut_at_names = pick(step, 2);
+		node->host->disk->cut_in = step->interrupted ? pick(step, 24) : 0;
+		task_sleep(pick_time(step, 4 * SECOND));
+	}
+	cluster_await_level();
+	for_each_member(node)
+		node->host->disk->cut_in = 0;
+}
+
+static void founders_init(struct step *step, const char *addresses)
+{
+	struct node *node;
+
+	first_init(step, nodes, addresses);
+	for_each_member(node) {
+		if (node != nodes) {
+			config_derive(node, nodes);
+			insist(step, node, "paxosd init " CONFIG);
+		}
+		service_start(node);
+		task_sleep(pick_time(step, 2 * SECOND));
+	}
+}
+
 void cluster_found(struct step *step)
 {
 	char addresses[200] = "";
@@ -138,15 +193,10 @@ void cluster_found(struct step *step)
 		node_enter(node, NUMBER(node));
 		sprintf(addresses + strlen(addresses), " %s", node_address(node));
 	}
-	first_init(step, nodes, addresses);
-	for_each_member(node) {
-		if (node != nodes) {
-			config_derive(node, nodes);
-			insist(step, node, "paxosd init " CONFIG);
-		}
-		service_start(node);
-		task_sleep(pick_time(step, 2 * SECOND));
-	}
+	if (settings.one_file)
+		founders_set_up(step, addresses);
+	else
+		founders_init(step, addresses);
 	cluster_await_level();
 	cluster_grow(step, settings.invited);
 }
@@ -185,7 +235,11 @@ static void node_add(struct step *step, const struct node *node)
 
 static void node_join(struct step *step, struct node *node)
 {
-	if (cluster_level >= 5) {
+	if (settings.one_file) {
+		node_enter(node, cluster_last_id + 1);
+		config_derive(node, cluster_other(step, node));
+		node_set_up(step, node);
+	} else if (cluster_level >= 5) {
 		node_invite(step, node);
 	} else {
 		node_prepare(step, node);
@@ -329,10 +383,19 @@ static void node_heal(struct node *node)
 void node_rejoin(struct step *step, struct node *node)
 {
 	const unsigned int old_id = node->id;
+	const bool unaided = cluster_heals_itself() && !pick(step, 3);
 
-	node_forget_group(step, node);
+	if (settings.one_file && !unaided && pick(step, 2))
+		service_stop(node);
+	else
+		node_forget_group(step, node);
 	node_wipe(node);
-	if (cluster_level < 5) {
+	if (unaided) {
+		service_start(node);
+	} else if (settings.one_file) {
+		config_derive(node, node);
+		node_set_up(step, node);
+	} else if (cluster_level < 5) {
 		node_prepare(step, node);
 		node_replace(step, node, old_id);
 	} else if (pick(step, 3)) {

@@ -73,9 +73,10 @@ static void agent_says(struct process *process, const char *line)
 		fprintf(node->journal, "%s\n", line);
 	paths_hear(line);
 	snprintf(node->last_words, sizeof(node->last_words), "%s", line);
-	if (strstr(line, "cannot repair the log: "))
+	if (strstr(line, "cannot repair the log: ") || strstr(line, "cannot repair its log yet"))
 		strcpy(node->repair_error, node->last_words);
 	node->begins_late |= !!strstr(line, "will never know earlier ones");
+	node->started_over |= !!strstr(line, " starts over. ");
 	node->removed |= !!strstr(line, "That is this host: once the others have a leader");
 	if (strstr(line, " leads, ballot "))
 		sscanf(line, "paxosd: group 1: member %u", &last_leader);

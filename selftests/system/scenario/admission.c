@@ -13,3 +13,176 @@ SCENARIO(an_invitation_prefers_an_id_that_was_never_used)
 	run(NULL, NODE(1), "paxosctl member remove 3");
 	node_await_vote(NODE(4));
 }
+
+static void found_with_one_file(unsigned int count)
+{
+	settings.one_file = true;
+	found(count, "");
+	fill(1, 10, 100);
+}
+
+static void set_up(unsigned int host)
+{
+	node_switch_on(NODE(host));
+	NODE(host)->role = VOTER;
+	NODE(host)->id = host;
+	config_derive(NODE(host), NODE(1));
+	node_set_up(&calm, NODE(host));
+}
+
+/* It keeps its file. */
+static void reinstall(unsigned int host)
+{
+	service_stop(NODE(host));
+	NODE(host)->wounded = true;
+	node_reboot(NODE(host));
+	node_wipe(NODE(host));
+}
+
+static void stays_without_log(unsigned int host, const char *pattern)
+{
+	task_sleep(20 * SECOND);
+	CHECK(!tree_has(&hosts[host], STATE, "*.wal"));
+	CHECK(shows(host, pattern));
+}
+
+SCENARIO(one_command_founds_adds_and_brings_back)
+{
+	found_with_one_file(3);
+	CHECK(is(1, "lifecycle", "running"));
+	REFUSED(0, "unchanged", 1, "paxosd setup " CONFIG);
+	set_up(4);
+	set_up(5);
+	/* Its kernel still runs. */
+	service_stop(NODE(2));
+	node_wipe(NODE(2));
+	set_up(2);
+	UNTIL(is(2, "lifecycle", "joining"));
+	REFUSED(1, "has no log, and does not vote", 2, "paxosctl status --check");
+	check_fine();
+	cluster_reboot_in_turn(&calm);
+	check_logs();
+}
+
+SCENARIO(not_even_a_reinstalled_majority_founds_again)
+{
+	found_with_one_file(3);
+	power_off(3);
+	reinstall(1);
+	reinstall(2);
+	set_up(1);
+	set_up(2);
+	stays_without_log(1, "founding: * Missing: 3 ");
+	cut(3, 1, TRAFFIC_HEARTBEATS);
+	cut(3, 2, TRAFFIC_HEARTBEATS);
+	power_on(3);
+	stays_without_log(1, "joining: * paxosctl recover on member 3");
+}
+
+/* As if no disk were mounted. */
+SCENARIO(a_boot_never_founds)
+{
+	found_with_one_file(2);
+	reinstall(1);
+	reinstall(2);
+	set_up(1);
+	service_start(NODE(2));
+	stays_without_log(2, "joining: * is its disk mounted?");
+	CHECK(shows(1, "founding: * it needs paxosd setup"));
+}
+
+SCENARIO(a_kernel_that_runs_is_state)
+{
+	found_with_one_file(2);
+	reinstall(1);
+	service_stop(NODE(2));
+	node_wipe(NODE(2));
+	set_up(1);
+	set_up(2);
+	stays_without_log(1, "joining");
+	CHECK(state(2, "commit") > 10);
+}
+
+SCENARIO(founders_must_have_the_same_quorums)
+{
+	found_with_one_file(2);
+	reinstall(1);
+	reinstall(2);
+	config_set(NODE(2), "AcceptQuorum", "1");
+	node_set_up(&calm, NODE(1));
+	node_set_up(&calm, NODE(2));
+	stays_without_log(1, "its file has other voters or quorums");
+}
+
+SCENARIO(a_file_with_one_member_does_not_found_again)
+{
+	found_with_one_file(1);
+	set_up(2);
+	set_up(3);
+	check_fine();
+	reinstall(1);
+	cut(1, 2, TRAFFIC_ALL);
+	cut(1, 3, TRAFFIC_ALL);
+	node_set_up(&calm, NODE(1));
+	stays_without_log(1, "paxosd setup --alone");
+	/* Nor does the flag help once the cluster is heard. */
+	cut(1, 2, TRAFFIC_TCP);
+	task_sleep(5 * SECOND);
+	ON(1, "paxosd setup --alone " CONFIG);
+	stays_without_log(1, "joining");
+	cut(1, 2, 0);
+	cut(1, 3, 0);
+	check_fine();
+	check_logs();
+}
+
+SCENARIO(a_removed_host_stays_removed)
+{
+	found_with_one_file(3);
+	ON(1, "paxosctl member remove 3");
+	reinstall(3);
+	service_start(NODE(3));
+	UNTIL(NODE(3)->refused);
+	set_up(3);
+	stays_without_log(3, "member 3 was removed");
+	CHECK(state(1, "voters") == 2);
+	ON(1, "paxosctl member add 3 10.77.0.3:7400");
+	check_fine();
+}
+
+SCENARIO(a_name_that_does_not_resolve_blocks_no_return)
+{
+	char *text;
+
+	found_with_one_file(3);
+	reinstall(2);
+	text = tree_read(&hosts[2], CONFIG);
+	strcpy(strstr(text, "10.77.0.3"), "db3\n");
+	config_write(NODE(2), text);
+	node_set_up(&calm, NODE(2));
+	check_fine();
+	CHECK(service_reload(NULL, NODE(2)));
+	cluster_reboot_in_turn(&calm);
+}
+
+/* Only their kernels send. */
+SCENARIO(former_founders_hear_the_members_that_their_file_lacks)
+{
+	unsigned int host;
+
+	found_with_one_file(2);
+	for (host = 3; host <= 5; host++)
+		set_up(host);
+	check_fine();
+	for (host = 3; host <= 5; host++)
+		service_stop(NODE(host));
+	for (host = 1; host <= 2; host++) {
+		reinstall(host);
+		node_set_up(&calm, NODE(host));
+	}
+	stays_without_log(1, "joining");
+	for (host = 3; host <= 5; host++)
+		service_start(NODE(host));
+	check_fine();
+	check_logs();
+}

@@ -15,8 +15,8 @@
 #include "disk.h"
 #include "kernel/group.h"
 #include "keys.h"
-#include "recovery/claim.h"
 #include "recovery/generation.h"
+#include "recovery/legacy.h"
 #include "route.h"
 
 #define ROUNDS 3
@@ -28,9 +28,6 @@ static struct agent agent = { .config = { .group = 7, .self = 1 }, .serve_socket
 static int peer;
 static struct heartbeat_filter filter = { .group = 7, .self = 2, .members = 3 };
 static struct heartbeat beat;
-static unsigned int rounds;
-static bool waived;
-static enum claim_verdict verdict;
 
 typeof(agent_now) __wrap_agent_now;
 uint64_t __wrap_agent_now(void)
@@ -38,31 +35,6 @@ uint64_t __wrap_agent_now(void)
 	static uint64_t now;
 
 	return now += 1000000000;
-}
-
-typeof(start_group) __wrap_start_group;
-int __wrap_start_group(struct agent *started)
-{
-	(void)started;
-	return 0;
-}
-
-/* If nobody answers over TCP, a heartbeat comes in each round, and a signal after the last. */
-typeof(claim_await) __wrap_claim_await;
-bool __wrap_claim_await(struct agent *asker, struct claim *claim, const char *waits,
-			enum claim_patience patience)
-{
-	uint8_t bytes[HEARTBEAT_SIZE_MAX];
-	size_t size;
-
-	(void)asker, (void)waits, (void)patience;
-	*claim = (struct claim){ .verdict = verdict, .generation = GENERATION };
-	if (verdict != CLAIM_SILENT)
-		return true;
-	beat.count++;
-	size = heartbeat_pack(bytes, &beat, &filter, beat.word.flags & HEARTBEAT_READS);
-	assert_int_equal(send(peer, bytes, size, 0), size);
-	return rounds++ < ROUNDS;
 }
 
 typeof(route_send) __wrap_route_send;
@@ -75,15 +47,6 @@ int __wrap_route_send(struct agent *sender, uint8_t id, enum link link,
 	assert_int_equal(heartbeat_open(&filter, &answer, bytes, size), HEARTBEAT_FINE);
 	beat.echo = answer.challenge;
 	return 0;
-}
-
-/* It fails, or the test would be executed again. */
-typeof(generation_waive) __wrap_generation_waive;
-int __wrap_generation_waive(struct agent *waiver)
-{
-	(void)waiver;
-	waived = true;
-	return -1;
 }
 
 typeof(group_get) __wrap_group_get;
@@ -100,7 +63,10 @@ int __wrap_group_get(struct netlink *netlink, uint32_t group, struct group_state
 
 static bool votes_after(uint32_t generation, uint8_t level, uint8_t flags)
 {
+	uint8_t bytes[HEARTBEAT_SIZE_MAX];
+	bool waived = false;
 	int ends[2];
+	size_t size;
 
 	assert_int_equal(socketpair(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0, ends), 0);
 	agent.heart_socket = ends[0];
@@ -116,9 +82,11 @@ static bool votes_after(uint32_t generation, uint8_t level, uint8_t flags)
 		.host = { .levels = 6, .level = level },
 		.word.flags = flags,
 	};
-	rounds = 0;
-	waived = false;
-	confirm_join(&agent, NULL);
+	while (!waived && beat.count++ < ROUNDS) {
+		size = heartbeat_pack(bytes, &beat, &filter, flags & HEARTBEAT_READS);
+		assert_int_equal(send(peer, bytes, size, 0), size);
+		waived = legacy_is_heard(&agent);
+	}
 	close(ends[0]);
 	close(ends[1]);
 	return waived;
@@ -159,7 +127,6 @@ static int teardown(void **state)
 {
 	disk_remove(*state);
 	close(agent.state.directory);
-	verdict = CLAIM_SILENT;
 	return 0;
 }
 
@@ -168,17 +135,6 @@ static uint32_t stored(void)
 {
 	generation_load(&agent);
 	return agent.generation;
-}
-
-static void only_a_granted_generation_is_stored(void **state)
-{
-	(void)state;
-	for (verdict = CLAIM_TOO_OLD; verdict <= CLAIM_GRANTED; verdict++) {
-		if (verdict == CLAIM_LATER || verdict == CLAIM_REMOVED)
-			continue;	/* it would ask again */
-		confirm_join(&agent, NULL);
-		assert_int_equal(stored(), verdict == CLAIM_GRANTED ? GENERATION : 0);
-	}
 }
 
 static uint32_t found_with_log_of(uint64_t instance)
@@ -219,10 +175,9 @@ int main(void)
 		cmocka_unit_test(below_level_5_a_host_needs_no_generation),
 		cmocka_unit_test(a_member_that_replays_a_lower_level_is_not_believed),
 		cmocka_unit_test(a_build_that_tells_no_level_has_no_generations),
-		TEST(only_a_granted_generation_is_stored),
 		TEST(a_kernel_gives_its_generation_only_to_its_own_log),
 		TEST(a_generation_does_not_outlive_its_log),
 	};
 
-	return cmocka_run_group_tests_name("confirm", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("generation", tests, NULL, NULL);
 }

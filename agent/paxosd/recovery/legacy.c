@@ -1,31 +1,78 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * A member that lost its memory stays mute (law 3). With AutoReplace = yes its
- * agent asks for a new generation. Below feature level 5 it tells the others, until the
- * leader's agent gives it a new id.
- */
-
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/signalfd.h>
 #include <unistd.h>
 #include "agent.h"
 #include "challenge.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "keys.h"
-#include "recovery/claim.h"
 #include "recovery/configuration.h"
-#include "recovery/generation.h"
-#include "recovery/new_identity.h"
+#include "recovery/legacy.h"
 #include "route.h"
-#include "systemd.h"
 
 #define NS_PER_MS 1000000ULL
+
+/* A recording from before level 5 must not count. */
+static struct challenge challenge;
+
+/* An agent tells its level only to members that it has heard. */
+static void answer(struct agent *agent, const struct heartbeat_filter *filter,
+		   const struct heartbeat *heard, const union address *address)
+{
+	static uint64_t sent;
+	const struct heartbeat heartbeat = {
+		.from = filter->self,
+		.to = heard->from,
+		.group = filter->group,
+		.life = agent->wal.lives,
+		.count = ++sent,
+		.challenge = challenge_own(&challenge),
+		.echo = heard->challenge,
+		.answer = heard->challenge,
+		.word.flags = HEARTBEAT_PROVES,
+	};
+	uint8_t bytes[HEARTBEAT_SIZE_MAX];
+
+	route_send(agent, heard->from, LINK_FIRST, address, bytes,
+		   heartbeat_pack(bytes, &heartbeat, filter, heartbeat.echo));
+}
+
+bool legacy_is_heard(struct agent *agent)
+{
+	struct heartbeat_filter filter = {
+		.group = agent->config.group,
+		.self = agent->config.self,
+		.members = ~0ULL,
+	};
+	struct heartbeat heartbeat;
+	union address address;
+	unsigned int i;
+	int reason;
+
+	keys_filter(&agent->config, &filter);
+	for (i = 0; i < ROUTE_RECEIVE_MAX; i++) {
+		reason = route_receive(agent->heart_socket, &filter, &heartbeat, &address);
+		if (reason < 0)
+			break;
+		if (reason != HEARTBEAT_FINE || heartbeat.word.flags & HEARTBEAT_LOST)
+			continue;
+		/* A build without challenges has no generations, and may never tell a level. */
+		if (heartbeat.epoch && !(heartbeat.word.flags & HEARTBEAT_PROVES))
+			return true;
+		if (!heartbeat.count || !heartbeat_host_known(&heartbeat) ||
+		    !challenge_is_met(&challenge, &heartbeat, &address, agent_now()))
+			answer(agent, &filter, &heartbeat, &address);
+		/* A sender that has a generation may be replaying the epochs of a lower level. */
+		else if (heartbeat.epoch && !(heartbeat.life >> 32) &&
+			 !configuration_has_generations(heartbeat.host.level))
+			return true;
+	}
+	return false;
+}
 
 /* @count: of the heartbeats sent. @challenge: what the leader must echo. */
 struct plea {
@@ -128,33 +175,27 @@ static bool hear(struct agent *agent, struct plea *plea, struct new_identity *id
 	return false;
 }
 
-/* Returns false if a signal to end came. */
-static bool wait_for_id(struct agent *agent, struct new_identity *identity)
+bool legacy_await_id(struct agent *agent, struct new_identity *identity)
 {
 	const struct config *config = &agent->config;
 	struct plea plea = {
 		.filter = { .group = config->group, .self = config->self, .members = ~0ULL },
 	};
 	struct pollfd events[] = {
-		{ .fd = agent->signals, .events = POLLIN },
+		{ .fd = agent->stop, .events = POLLIN },
 		{ .fd = agent->heart_socket, .events = POLLIN },
 	};
 	uint64_t due = agent_now(), now;
-	struct signalfd_siginfo signal;
 
 	keys_filter(config, &plea.filter);
 	for (;;) {
 		now = agent_now();
 		if (now >= due) {
 			announce(agent, &plea);
-			systemd_waits("has lost its memory, and waits for the leader to give it a new id");
 			due = now + config->interval * NS_PER_MS;
 		}
 		poll(events, 2, (due - now) / NS_PER_MS + 1);
-		/* SIGHUP is ignored: nothing here could be reloaded. */
-		if (events[0].revents &&
-		    read(agent->signals, &signal, sizeof(signal)) > 0 &&
-		    signal.ssi_signo != SIGHUP)
+		if (events[0].revents)
 			return false;
 		if (hear(agent, &plea, identity))
 			return true;
@@ -193,7 +234,7 @@ static int make_state(struct agent *agent,
  * The kernel's group is deleted before the new id is recorded. So nothing has
  * to be cleaned up, wherever this is interrupted.
  */
-static int become(struct agent *agent, const struct new_identity *identity)
+int legacy_take_id(struct agent *agent, const struct new_identity *identity)
 {
 	const struct config *config = &agent->config;
 	char error[WAL_ERROR_SIZE];
@@ -213,46 +254,4 @@ static int become(struct agent *agent, const struct new_identity *identity)
 		"member %u has lost its memory, and is member %u from now on",
 		config->self, identity->id);
 	return 0;
-}
-
-/*
- * Returns 1 if a signal to end came first. Silence over TCP says nothing about the level:
- * without a log, older agents do not listen, and the port need not be open.
- */
-static int get_identity(struct agent *agent)
-{
-	struct new_identity identity;
-	bool generations = false;
-	struct claim claim;
-
-	for (;;) {
-		if (!claim_await(agent, &claim, "has lost its memory, and waits for the leader",
-				 generations ? CLAIM_INSISTS : CLAIM_WAITS))
-			return 1;
-		if (claim.verdict == CLAIM_GRANTED)
-			return generation_store(agent, &claim);
-		if (claim.verdict >= CLAIM_TAKEN)
-			return claim_explain(agent, &claim);
-		if (!wait_for_id(agent, &identity))
-			return 1;
-		if (identity.id)
-			return become(agent, &identity);
-		generations = true;
-	}
-}
-
-int lost_memory(struct agent *agent, char **argv)
-{
-	int result;
-
-	say_notice("AutoReplace = yes: waiting for the leader's agent to replace member %u",
-		   agent->config.self);
-	result = get_identity(agent);
-	if (result)
-		return result < 0 ? -1 : 0;
-	/* This closes everything, the netlink sockets and the locks, too. */
-	execv("/proc/self/exe", argv);
-	say_error("cannot run paxosd again: %s. Start it by hand",
-		  strerror(errno));
-	return -1;
 }

@@ -1,0 +1,458 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+#include "agent.h"
+#include "member.h"
+#include "open.h"
+#include "recovery/configuration.h"
+#include "recovery/contacts.h"
+#include "recovery/evidence.h"
+#include "recovery/generation.h"
+#include "recovery/heard.h"
+#include "recovery/legacy.h"
+#include "recovery/machine.h"
+#include "standby.h"
+
+#define ROUND_MS	500
+#define REPAIR_MS	5000		/* after a repair has failed */
+#define RESOLVE_NS	5000000000ULL
+
+enum outcome {
+	GO_ON,
+	RESTART,	/* the state has changed, and a new process reads it */
+	STOP,
+	FAIL,
+};
+
+static enum outcome member_fails(const struct agent *agent, const char *what)
+{
+	say_error("%s: cannot %s: %s", agent->config.state_directory, what, strerror(errno));
+	return FAIL;
+}
+
+/* Until a founder's log names the members, only the whole file does. */
+static bool member_lacks_a_name(struct agent *agent)
+{
+	const uint64_t founders = agent->wal.first.voters ?: ~0ULL;
+	char error[WAL_ERROR_SIZE];
+
+	if (!(agent->config.omitted & founders) || agent->generation || state_joined(&agent->state))
+		return false;
+	config_read(&agent->fresh, agent->path, error, sizeof(error));
+	say_error("%s", *error ? error : "a host name did not resolve: start paxosd again");
+	return true;
+}
+
+static enum outcome member_read_kernel(struct member *member, enum open_log log)
+{
+	struct lifecycle_facts *facts = &member->facts;
+	struct agent *agent = member->agent;
+	struct group_state state;
+	const int error = group_get(&agent->attached, agent->config.group, &state);
+
+	if (error == -ENOMEM || error == -ENOBUFS) {
+		say_error("cannot read the state of group %u: %s", agent->config.group,
+			  agent->attached.error);
+		return FAIL;
+	}
+	if (error)
+		return GO_ON;
+	/* The group stays until its successor is granted. */
+	if (log == OPEN_MISSING || log == OPEN_ABANDONED)
+		agent->generation = state.generation;
+	if (state.state == PAXOS_NL_STATE_RESTORING || state.generation < agent->generation)
+		return GO_ON;
+	facts->kernel = KERNEL_STARTED;
+	if (log != OPEN_INTACT || state.state != PAXOS_NL_STATE_RUNNING)
+		return GO_ON;
+	/* A kernel that runs from this log proves that it has not moved. */
+	if (state.instance == agent->wal.instance)
+		facts->causes[CAUSE_OTHER_MACHINE] = false;
+	else
+		facts->kernel = KERNEL_FOREIGN;
+	return GO_ON;
+}
+
+/* `paxosd setup` may run at any time. */
+static void member_read_setup(struct member *member)
+{
+	struct lifecycle_facts *facts = &member->facts;
+
+	if (!facts->causes[CAUSE_NO_LOG])
+		return;
+	facts->set_up = founding_is_allowed(&member->agent->state);
+	facts->own = founding_load(member->agent, facts->kernel != KERNEL_IDLE);
+}
+
+static enum outcome member_read_disk(struct member *member, enum open_log log)
+{
+	struct lifecycle_facts *facts = &member->facts;
+	struct agent *agent = member->agent;
+	const struct config *config = &agent->config;
+	const bool shared = agent->generation || machine_is_recorded(agent);
+
+	facts->causes[CAUSE_INTERRUPTED] = log == OPEN_ABANDONED;
+	facts->causes[CAUSE_NO_LOG] = log == OPEN_MISSING;
+	facts->causes[CAUSE_DAMAGE] = log == OPEN_DAMAGED;
+	facts->causes[CAUSE_LOST_GENERATION] = agent->generation_lost;
+	facts->causes[CAUSE_OTHER_MACHINE] = machine_differs(agent);
+	facts->causes[CAUSE_UNCONFIRMED] = generation_needed(agent);
+	facts->automatic = config->auto_replace;
+	facts->alone = config->n_members == 1 && !config->omitted && !shared &&
+		       !heard_any_other(agent);
+	facts->generations = shared || configuration_has_generations(config->feature_level);
+	if (log == OPEN_MISSING || log == OPEN_ABANDONED)
+		return GO_ON;
+	if (founding_end(&agent->state) || evidence_end(&agent->state))
+		return member_fails(agent, "complete the new state");
+	return member_lacks_a_name(agent) ? FAIL : GO_ON;
+}
+
+static enum outcome member_open(struct member *member)
+{
+	struct agent *agent = member->agent;
+	enum open_log log;
+
+	agent->filed = agent->config;
+	log = open_log_to_run(agent);
+	if (log < 0 || open_kernel(agent) || agent_open(agent) ||
+	    generation_find(agent, log == OPEN_INTACT) || member_read_disk(member, log) ||
+	    member_read_kernel(member, log))
+		return FAIL;
+	member_read_setup(member);
+	contacts_load(agent);
+	if (config_names_save(&agent->filed))
+		say_warning("%s: cannot save the addresses of the host names, so the next start needs DNS: %s",
+			    agent->filed.state_directory, strerror(errno));
+	return GO_ON;
+}
+
+static enum outcome member_take_part(struct member *member)
+{
+	struct lifecycle_facts *facts = &member->facts;
+	struct agent *agent = member->agent;
+	int result = start_group(agent);
+
+	if (result == START_LOST) {
+		facts->causes[CAUSE_LOST_MEMORY] = true;
+		/* The file's level may not have been reached. Heartbeats will tell. */
+		facts->generations = false;
+		return GO_ON;
+	}
+	if (result) {
+		facts->causes[CAUSE_OLDER_COPY] = agent->older_copy;
+		return agent->older_copy ? GO_ON : FAIL;
+	}
+	result = agent_run(agent);
+	if (result == AGENT_REPAIRED)
+		return repair_conclude(agent) ? FAIL : RESTART;
+	/* The kernel repeats its verdict to the next process. */
+	if (agent->older_copy && facts->automatic)
+		return RESTART;
+	return result ? FAIL : STOP;
+}
+
+static enum outcome member_repair(struct member *member)
+{
+	struct lifecycle_facts *facts = &member->facts;
+	struct agent *agent = member->agent;
+
+	if (standby_enter(agent))
+		return FAIL;
+	switch (repair_log(agent)) {
+	case REPAIR_READY:
+		standby_leave(agent);
+		return repair_conclude(agent) ? FAIL : RESTART;
+	case REPAIR_INTACT:
+		/* wal_open() objects to intact records, or could not read them just then. */
+		if (!agent->wal.damaged) {
+			say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);
+			return FAIL;
+		}
+		if (atomic_load(&agent->repair.serves))
+			return RESTART;
+		facts->repair = LOG_HOPELESS;
+		break;
+	case REPAIR_FOREIGN:
+		facts->kernel = KERNEL_FOREIGN;
+		break;
+	case REPAIR_HOPELESS:
+		facts->repair = LOG_HOPELESS;
+		break;
+	case REPAIR_FAILED:
+		facts->repair = LOG_FAILED;
+		break;
+	default:
+		facts->repair = LOG_STALLED;
+	}
+	facts->failures = facts->repair == LOG_FAILED ? facts->failures + 1 : 0;
+	return GO_ON;
+}
+
+static enum outcome member_silence(struct member *member, bool silent)
+{
+	if (member->facts.silenced == silent)
+		return GO_ON;
+	member->facts.silenced = silent;
+	member->facts.lasts = false;
+	member->since = agent_now();
+	return start_set_key(member->agent, silent) ? FAIL : GO_ON;
+}
+
+static struct claim_request member_request(const struct member *member)
+{
+	const enum lifecycle_cause cause = member->step.cause;
+	const struct agent *agent = member->agent;
+
+	return (struct claim_request){
+		.blank = cause == CAUSE_NO_LOG || cause == CAUSE_UNCONFIRMED,
+		.adds = member->facts.set_up,
+		.listens = cause != CAUSE_UNCONFIRMED,
+		.discards = lifecycle_discards(cause) && evidence_of_a_past(&agent->state) ?
+			    advice_reason(member) : NULL,
+	};
+}
+
+/* Members that the file lacks send heartbeats, and their kernels send even without an agent. */
+static bool member_hears_cluster(struct agent *agent)
+{
+	struct group_state state;
+
+	return agent->epoch_heard || group_get(&agent->attached, agent->config.group, &state) ||
+	       state.epoch_heard;
+}
+
+static enum outcome member_ask(struct member *member)
+{
+	const enum lifecycle_cause cause = member->step.cause;
+	const struct claim_request request = member_request(member);
+	struct lifecycle_facts *facts = &member->facts;
+	struct claim *claim = &member->claim;
+	struct agent *agent = member->agent;
+
+	if (!member->waiting) {
+		member->waiting = agent_now();
+		advice_begin(member);
+		if (cause == CAUSE_LOST_GENERATION || cause == CAUSE_OTHER_MACHINE)
+			contacts_from_log(agent);
+	}
+	/* See member_stand_by_unconfirmed(). */
+	if (cause != CAUSE_UNCONFIRMED && standby_enter(agent))
+		return FAIL;
+	agent->epoch_heard = 0;
+	if (cause == CAUSE_UNCONFIRMED && agent->standby && claim->verdict <= CLAIM_STRANGER &&
+	    legacy_is_heard(agent))
+		claim->verdict = CLAIM_TOO_OLD;
+	else
+		claim_ask(agent, &request, claim);
+	if (claim->verdict <= CLAIM_LATER && lifecycle_discards(cause))
+		founding_survey(agent, &member->survey);
+
+	if (claim->verdict != facts->answer)
+		member->since = agent_now();
+	facts->asked = true;
+	facts->answer = claim->verdict;
+	facts->lasts = agent_now() - member->since >= CLAIM_TAKEN_NS;
+	facts->founders = member->survey.stage;
+	facts->heard = member_hears_cluster(agent);
+	facts->causes[CAUSE_INTERRUPTED] |= request.discards && claim->uncertain;
+	if (claim->verdict == CLAIM_GRANTED)
+		return GO_ON;
+	if (!facts->causes[CAUSE_INTERRUPTED] && evidence_cancel(&agent->state))
+		return member_fails(agent, "remove " EVIDENCE_REASON);
+	return claim->verdict == CLAIM_TAKEN ? GO_ON : member_silence(member, false);
+}
+
+/*
+ * Unless the group is known to have generations, this is probably a new host, and scripts
+ * wait for it to run before they add it. Without a disk, a log can be started only once.
+ */
+static int member_stand_by_unconfirmed(struct member *member)
+{
+	struct agent *agent = member->agent;
+
+	if (member->claim.verdict <= CLAIM_STRANGER &&
+	    (agent->config.durability == PAXOS_NL_DURABILITY_SYNC || !generation_ran(agent)))
+		return start_group(agent) ?: standby_enter(agent);
+	/* Heartbeats need a life of the agent. */
+	if (!wal_confirm(&agent->wal, time(NULL)))
+		return standby_enter(agent);
+	say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);
+	return -1;
+}
+
+/* Has a disk been mounted, a log been put back, or a name begun to resolve? */
+static bool member_is_outdated(struct member *member)
+{
+	struct agent *agent = member->agent;
+	struct stat held, named;
+	char error[256];
+
+	if (fstat(agent->state.directory, &held) || stat(agent->config.state_directory, &named) ||
+	    held.st_dev != named.st_dev || held.st_ino != named.st_ino ||
+	    (member->step.cause == CAUSE_NO_LOG && wal_found(agent->state.directory)))
+		return true;
+	if (!agent->filed.omitted || agent_now() - member->resolved < RESOLVE_NS)
+		return false;
+	member->resolved = agent_now();
+	return !config_read_partly(&agent->fresh, agent->path, error, sizeof(error)) &&
+	       agent->filed.omitted & ~agent->fresh.omitted;
+}
+
+static enum outcome member_wait(struct member *member)
+{
+	struct lifecycle_facts *facts = &member->facts;
+	struct agent *agent = member->agent;
+	struct pollfd stop = { .fd = agent->stop, .events = POLLIN };
+	const bool repairs = member->step.state == LIFECYCLE_REPAIRING &&
+			     facts->answer != CLAIM_TAKEN;
+
+	advice_wait(member);
+	poll(&stop, 1, repairs && (facts->failures || agent->repair.cramped) ? REPAIR_MS : ROUND_MS);
+	facts->asked = false;
+	if (repairs)
+		facts->repair = LOG_UNTRIED;
+	member_read_setup(member);
+	return member_is_outdated(member) ? RESTART : GO_ON;
+}
+
+static enum outcome member_create_log(struct agent *agent)
+{
+	wal_close(&agent->wal);
+	wal_index_free(&agent->index);
+	open_wal(agent);
+	if (wal_create(&agent->wal) >= 0)
+		return evidence_end(&agent->state) ? member_fails(agent, "keep " EVIDENCE) : RESTART;
+	say_error("%s", agent->wal.error);
+	return FAIL;
+}
+
+static enum outcome member_admit(struct member *member)
+{
+	struct agent *agent = member->agent;
+	unsigned int deleted;
+
+	standby_leave(agent);
+	/* The next process deletes that group. */
+	member->facts.silenced = false;
+	if (!lifecycle_discards(member->step.cause))
+		return generation_store(agent, &member->claim) ? FAIL : RESTART;
+	wal_close(&agent->wal);
+	if (state_has(&agent->state, EVIDENCE_REASON)) {
+		if (evidence_collect(&agent->state, &deleted))
+			return member_fails(agent, "set the former state aside");
+		say_warning("member %u starts over. Its former state is in %s/" EVIDENCE
+			    "; files deleted for lack of room: %u",
+			    agent->config.self, agent->config.state_directory, deleted);
+		atomic_fetch_add(&agent->disk.repaired, agent->repair.places);
+	}
+	if (state_write(&agent->state, "joined", "", 0))
+		return member_fails(agent, "write joined");
+	if (generation_drop(agent, true) || generation_store(agent, &member->claim))
+		return FAIL;
+	return member_create_log(agent);
+}
+
+static enum outcome member_prepare(struct member *member)
+{
+	struct agent *agent = member->agent;
+
+	if (founding_prepare(&agent->state, &agent->filed))
+		return member_fails(agent, "write founders");
+	member_read_setup(member);
+	return member->facts.own == FOUNDING_READY ? GO_ON : member_fails(agent, "read founders");
+}
+
+static enum outcome member_found(struct agent *agent)
+{
+	standby_leave(agent);
+	say_notice("no host in the file had any state: member %u founds group %u",
+		   agent->config.self, agent->config.group);
+	if (state_remove(&agent->state, CONTACTS_FILE))
+		return member_fails(agent, "remove " CONTACTS_FILE);
+	return generation_drop(agent, false) ? FAIL : member_create_log(agent);
+}
+
+static enum outcome member_take_id(struct member *member)
+{
+	struct new_identity identity;
+
+	advice_wait(member);
+	if (!legacy_await_id(member->agent, &identity))
+		return GO_ON;
+	if (identity.id)
+		return legacy_take_id(member->agent, &identity) ? FAIL : RESTART;
+	member->facts.generations = true;
+	return GO_ON;
+}
+
+static enum outcome member_step(struct member *member)
+{
+	struct agent *agent = member->agent;
+
+	member->step = lifecycle_decide(&member->facts);
+	standby_show(member->step.state, NULL);
+	/* The answers may have been cut short. A generation that was granted is not wasted. */
+	if (member->step.action != ACTION_ADMIT && agent->standby &&
+	    (standby_is_signalled() || atomic_load(&agent->has_failed)))
+		return standby_is_signalled() ? STOP : FAIL;
+	switch (member->step.action) {
+	case ACTION_RUN:
+		return member_take_part(member);
+	case ACTION_REPAIR:
+		return member_repair(member);
+	case ACTION_ASK:
+		return member_ask(member);
+	case ACTION_WAIT:
+	case ACTION_SILENCE:
+		if (!agent->standby && member_stand_by_unconfirmed(member))
+			return FAIL;
+		return member->step.action == ACTION_WAIT ? member_wait(member) :
+							    member_silence(member, true);
+	case ACTION_ADMIT:
+		return member_admit(member);
+	case ACTION_PREPARE:
+		return member_prepare(member);
+	case ACTION_FOUND:
+		return member_found(agent);
+	case ACTION_WAIVE:
+		return generation_waive(agent) ? FAIL : RESTART;
+	case ACTION_NEW_ID:
+		return member_take_id(member);
+	case ACTION_REFUSE:
+		break;
+	}
+	advice_refuse(member);
+	/* After a failed read, systemd tries again. */
+	agent->refuses = member->facts.repair != LOG_FAILED || member->facts.answer >= CLAIM_REMOVED;
+	return FAIL;
+}
+
+int member_run(struct agent *agent, char **argv)
+{
+	struct member member = { .agent = agent };
+	enum outcome outcome;
+
+	say_with_times();
+	for (outcome = member_open(&member); outcome == GO_ON;)
+		outcome = member_step(&member);
+	standby_leave(agent);
+	member_silence(&member, false);
+	if (outcome == RESTART && standby_is_signalled())
+		outcome = STOP;
+	if (outcome == RESTART) {
+		wal_close(&agent->wal);
+		say_end();
+		/* This closes everything, so no thread ever sees its log or its identity change. */
+		if (!repair_pass_on(agent))
+			execv("/proc/self/exe", argv);
+		say_error("cannot run paxosd again: %s", strerror(errno));
+		agent->refuses = false;
+	}
+	say_end();
+	return outcome == STOP ? 0 : -1;
+}

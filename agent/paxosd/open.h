@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_OPEN_H
+#define _PAXOSD_OPEN_H
+
+/* Opens a member's state directory, log and netlink sockets. Negative results have been logged. */
+
+struct agent;
+
+enum open_log {
+	OPEN_FAILED = -1,
+	OPEN_INTACT,
+	OPEN_DAMAGED,		/* a repair may help */
+	OPEN_MISSING,
+	OPEN_ABANDONED,		/* see recovery/evidence.h */
+};
+
+/* Initialize agent->wal and its index, without reading anything. */
+void open_wal(struct agent *agent);
+/* Lock the directory, and call open_wal(). */
+int open_directory(struct agent *agent);
+/* Read the log, too. Returns OPEN_INTACT, OPEN_DAMAGED or the error of wal_open(). */
+int open_log(struct agent *agent);
+/* The same for an agent, which may be allowed to get a new log. */
+enum open_log open_log_to_run(struct agent *agent);
+int open_kernel(struct agent *agent);
+void open_explain_no_log(const struct agent *agent);
+
+#endif

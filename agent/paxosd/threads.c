@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include "agent.h"
+#include "common/daemon.h"
+#include "standby.h"
+
+enum {
+	IF_RUNNING	= 1 << 0,
+	IF_STANDBY	= 1 << 1,
+	IF_SYNC		= 1 << 2,
+	IF_REALTIME	= 1 << 3,
+	IF_METRICS	= 1 << 4,
+};
+
+static const struct {
+	void *(*run)(void *agent);
+	unsigned int conditions;
+} table[THREADS] = {
+	[THREAD_DISK]		= { disk_run, IF_RUNNING | IF_SYNC },
+	[THREAD_TRANSFER]	= { log_client_run, IF_RUNNING | IF_SYNC },
+	[THREAD_QUESTION]	= { kv_quorum_run, IF_RUNNING | IF_SYNC },
+	[THREAD_HEART]		= { heart_run, IF_RUNNING },
+	[THREAD_STANDBY]	= { standby_run, IF_STANDBY },
+	[THREAD_REALTIME]	= { realtime_run, IF_RUNNING | IF_REALTIME },
+	[THREAD_SNAPSHOT]	= { snapshot_run, IF_RUNNING },
+	[THREAD_CAPACITY]	= { capacity_run, IF_RUNNING },
+	[THREAD_SERVE]		= { log_server_run, 0 },
+	[THREAD_RELAY]		= { relay_run, IF_RUNNING },
+	[THREAD_LEASES]		= { leases_run, IF_RUNNING },
+	[THREAD_SCRUB]		= { scrub_run, IF_RUNNING | IF_SYNC },
+	[THREAD_METRICS]	= { metrics_run, IF_METRICS },
+};
+
+static bool started[THREADS];
+
+int threads_start(struct agent *agent)
+{
+	const struct config *config = &agent->config;
+	const unsigned int met = (agent->standby ? IF_STANDBY : IF_RUNNING) |
+				 (config->durability == PAXOS_NL_DURABILITY_SYNC ? IF_SYNC : 0) |
+				 (config->realtime ? IF_REALTIME : 0) |
+				 (config->metrics[0] ? IF_METRICS : 0);
+	unsigned int i;
+	int error;
+
+	daemon_say_apart("the agent");
+	for (i = 0; i < THREADS; i++) {
+		if (table[i].conditions & ~met)
+			continue;
+		error = pthread_create(&agent->threads[i], NULL, table[i].run, agent);
+		if (error) {
+			agent_fail(agent, "cannot start a thread: %s", strerror(error));
+			return -1;
+		}
+		started[i] = true;
+	}
+	return 0;
+}
+
+void threads_stop(struct agent *agent)
+{
+	unsigned int i = THREADS;
+
+	if (eventfd_write(agent->stop, 1))
+		abort();
+	while (i--) {
+		if (started[i])
+			pthread_join(agent->threads[i], NULL);
+		started[i] = false;
+	}
+}
