@@ -20,7 +20,7 @@ type_in() {
 	local expected=0 code=0
 	if [[ $2 =~ \#\ exits\ ([0-9]+) ]]; then
 		expected=${BASH_REMATCH[1]}
-	elif [[ $2 =~ ^paxosctl\ (member|level|health|kv)|^paxosd\ invite ]]; then
+	elif [[ $2 =~ ^paxosctl\ (member|level|health|kv) ]]; then
 		until_true decides "$1"
 	fi
 	shell "$1" "$2" </dev/null || code=$?
@@ -54,6 +54,7 @@ ends_well() {
 # three_hosts [SCRIPT]: as for new_cluster.
 three_hosts() {
 	new_cluster 3 "$@"
+	sed -i /^Self/d "$PAXOS_RUN"/etc-[123]/one.conf
 	until_true on 1 paxosctl kv put greeting 'Hello World'
 	until_true is_fine 1
 }
@@ -80,8 +81,7 @@ a_dead_host_is_replaced() {
 	until_true is 1 up 2
 	until_true decides 1
 	runbook 'A host is dead' 1
-	runbook 'A host joins' 2
-	runbook 'A host is dead' 3
+	runbook 'Members below feature level 5' 1 3
 	until_true is_fine 4
 	is 4 voters 3
 	greets 4
@@ -112,7 +112,7 @@ a_backup_is_restored_over_a_running_member() {
 }
 
 a_host_joins_the_restored_cluster() {
-	runbook 'A host joins' 2 3
+	runbook 'Members below feature level 5' 1 2
 	until_true is 4 voters 2
 	greets 4
 	ends_well 1 4
@@ -140,7 +140,7 @@ the_feature_level_is_raised() {
 	ends_well 1 2 3
 }
 
-a_host_is_invited() {
+a_host_joins() {
 	runbook 'A host joins' 1
 	until_true is 4 voters 3
 	ends_well 1 2 4
@@ -181,5 +181,5 @@ run_tests \
 	the_store_is_rescued_without_a_state_directory \
 	the_feature_level_is_raised \
 	a_host_leaves \
-	a_host_is_invited \
+	a_host_joins \
 	every_block_is_run_here_or_by_a_named_test
