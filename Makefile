@@ -72,7 +72,8 @@ KV_SAFE := $(call safe,$(KV_SOURCES))
 LIB := agent/lib/whole agent/lib/module_missing
 $(call both,kmod/%): BASE_CFLAGS = $(CORE_CFLAGS)
 # Only what simulations spend their time in is optimised.
-$(call safe,kmod/% agent/paxosd/election/% selftests/agent/paxosd/electorate \
+$(call safe,kmod/% agent/paxosd/membership/election/% agent/paxosd/peer/heartbeat \
+	selftests/agent/paxosd/electorate \
 	selftests/kmod/kv/model selftests/kmod/sim/settle): SANITIZE += -O2
 
 help:

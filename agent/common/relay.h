@@ -11,7 +11,7 @@
  * it is ready, so a failure until then certainly changed nothing. Once the
  * request is sent, a missing answer is an unknown outcome (law 7), and nobody
  * repeats the request. Over TCP they travel in authenticated frames, which cannot
- * be replayed: paxosd/catchup/frame.h.
+ * be replayed: paxosd/peer/frame.h.
  */
 
 #include <endian.h>

@@ -5,12 +5,12 @@
 #include <stdio.h>
 #include <string.h>
 #include "agent.h"
+#include "base/systemd.h"
+#include "base/warnings.h"
+#include "kernel/members.h"
 #include "member.h"
-#include "members.h"
 #include "open.h"
 #include "standby.h"
-#include "systemd.h"
-#include "warnings.h"
 
 #define QUIET_NS	3000000000ULL	/* a shorter wait is not logged */
 #define AGAIN_NS	60000000000ULL

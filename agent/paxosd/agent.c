@@ -15,16 +15,16 @@
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
+#include "base/ioprio.h"
+#include "base/systemd.h"
 #include "common/daemon.h"
 #include "common/memory.h"
 #include "common/mutex.h"
 #include "common/say.h"
-#include "ioprio.h"
 #include "kernel/grants.h"
 #include "kernel/group.h"
-#include "recovery/heard.h"
+#include "membership/admission/heard.h"
 #include "reload.h"
-#include "systemd.h"
 
 #define HAND_OVER_MS 2000
 #define NICE 10

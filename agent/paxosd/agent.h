@@ -8,20 +8,20 @@
 #include "common/config.h"
 #include "common/netlink.h"
 #include "common/say.h"
-#include "control.h"
-#include "election/detector.h"
-#include "election/heartbeat.h"
-#include "encryption.h"
-#include "links.h"
-#include "metrics.h"
-#include "quiet.h"
-#include "recovery/gap.h"
-#include "repair/repair.h"
-#include "snapshot/snapshot.h"
-#include "state.h"
+#include "control/control.h"
+#include "control/metrics.h"
+#include "membership/election/detector.h"
+#include "peer/encryption.h"
+#include "peer/heartbeat.h"
+#include "peer/links.h"
+#include "storage/state.h"
+#include "storage/wal/index.h"
+#include "storage/wal/wal.h"
+#include "sync/gap.h"
+#include "sync/quiet.h"
+#include "sync/repair/repair.h"
+#include "sync/snapshot/snapshot.h"
 #include "threads.h"
-#include "wal/index.h"
-#include "wal/wal.h"
 
 /**
  * struct agent - everything that the threads share
@@ -79,7 +79,7 @@
  * @heard_of: for each member, the generation that @heard is about
  * @heard_reset: and the one for which the kernel's lsn was reset; the heart thread's
  * @epoch_heard: the latest epoch in an authentic heartbeat; the heart thread's
- * @contacts: the members in @config that the file lacks: see recovery/contacts.h
+ * @contacts: the members in @config that the file lacks: see membership/admission/contacts.h
  * @generation: of this host
  * @generation_lost: its file does not say which that is, or its incarnations are used up
  * @wants: this host got a new id or generation, and wants to vote

@@ -10,13 +10,13 @@
 #include <string.h>
 #include <sys/socket.h>
 #include "agent.h"
+#include "base/warnings.h"
 #include "common/say.h"
 #include "kernel/group.h"
-#include "recovery/heard.h"
-#include "wal/log_space.h"
-#include "wal/presence.h"
-#include "wal/trim.h"
-#include "warnings.h"
+#include "membership/admission/heard.h"
+#include "storage/wal/presence.h"
+#include "storage/wal/trim.h"
+#include "sync/log_space.h"
 
 #define BUSY_MS		10	/* until the end of the log is noted */
 #define IDLE_MS		1000	/* until the end of the log is marked */

@@ -3,11 +3,11 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include "base/warnings.h"
 #include "common/say.h"
 #include "heart.h"
-#include "warnings.h"
-#include "recovery/configuration.h"
-#include "route.h"
+#include "kernel/configuration.h"
+#include "peer/route.h"
 
 #define SAY_AGAIN_NS	60000000000ULL	/* until the same warning */
 

@@ -15,13 +15,13 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 #include "agent.h"
+#include "base/systemd.h"
+#include "base/warnings.h"
 #include "common/say.h"
 #include "heart.h"
 #include "kernel/group.h"
-#include "recovery/heard.h"
-#include "route.h"
-#include "systemd.h"
-#include "warnings.h"
+#include "membership/admission/heard.h"
+#include "peer/route.h"
 
 #define REPORT_NS	(250 * NS_PER_MS)	/* to the kernel, not more often */
 #define KERNEL_SILENCE	(250 * NS_PER_MS)	/* of a leader's */

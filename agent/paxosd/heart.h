@@ -5,15 +5,15 @@
 /* What the heart thread's files share: heart.c runs it, tell.c sends, hear.c receives. */
 
 #include "agent.h"
-#include "election/election_driver.h"
+#include "base/pollset.h"
 #include "kernel/group.h"
-#include "keys.h"
-#include "level.h"
-#include "members.h"
-#include "pollset.h"
-#include "quiet.h"
-#include "recovery/replacement_driver.h"
-#include "sender.h"
+#include "kernel/members.h"
+#include "membership/admission/replacement_driver.h"
+#include "membership/election/election_driver.h"
+#include "membership/level.h"
+#include "peer/keys.h"
+#include "peer/sender.h"
+#include "sync/quiet.h"
 
 #define NS_PER_US	1000ULL
 #define NS_PER_MS	1000000ULL

@@ -8,8 +8,8 @@
  */
 
 #include <stdbool.h>
-#include "recovery/claim.h"
-#include "recovery/founding.h"
+#include "membership/admission/claim.h"
+#include "membership/admission/founding.h"
 
 enum lifecycle_state {
 	LIFECYCLE_RUNNING,

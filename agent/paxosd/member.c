@@ -6,16 +6,16 @@
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
+#include "kernel/configuration.h"
 #include "member.h"
+#include "membership/admission/contacts.h"
+#include "membership/admission/generation.h"
+#include "membership/admission/heard.h"
+#include "membership/admission/legacy.h"
 #include "open.h"
-#include "recovery/configuration.h"
-#include "recovery/contacts.h"
-#include "recovery/evidence.h"
-#include "recovery/generation.h"
-#include "recovery/heard.h"
-#include "recovery/legacy.h"
-#include "recovery/machine.h"
 #include "standby.h"
+#include "storage/evidence.h"
+#include "storage/machine.h"
 
 #define ROUND_MS	500
 #define REPAIR_MS	5000		/* after a repair has failed */

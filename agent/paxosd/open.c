@@ -3,13 +3,13 @@
 #include <string.h>
 #include <unistd.h>
 #include "agent.h"
+#include "membership/admission/founding.h"
+#include "membership/admission/generation.h"
 #include "open.h"
-#include "recovery/evidence.h"
-#include "recovery/founding.h"
-#include "recovery/generation.h"
-#include "recovery/new_identity.h"
-#include "repair/swap.h"
-#include "wal/log_space.h"
+#include "storage/evidence.h"
+#include "storage/new_identity.h"
+#include "storage/repair/swap.h"
+#include "sync/log_space.h"
 
 void open_wal(struct agent *agent)
 {

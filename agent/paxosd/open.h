@@ -11,7 +11,7 @@ enum open_log {
 	OPEN_INTACT,
 	OPEN_DAMAGED,		/* a repair may help */
 	OPEN_MISSING,
-	OPEN_ABANDONED,		/* see recovery/evidence.h */
+	OPEN_ABANDONED,		/* see storage/evidence.h */
 };
 
 /* Initialize agent->wal and its index, without reading anything. */

@@ -5,8 +5,8 @@
  * a member leave only if a quorum of them remains.
  */
 
+#include "base/warnings.h"
 #include "heart.h"
-#include "warnings.h"
 
 uint8_t readiness_own(struct agent *agent, const struct group_state *state)
 {

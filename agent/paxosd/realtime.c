@@ -23,7 +23,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
-#include "ioprio.h"
+#include "base/ioprio.h"
 
 #define SLICE_NS	25000000	/* of CPU time, between two checks of a thread */
 #define PERIOD_MS	1000		/* for which a demoted thread must keep to its share */

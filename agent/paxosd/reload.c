@@ -6,13 +6,13 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 #include "agent.h"
+#include "base/systemd.h"
+#include "base/warnings.h"
 #include "common/config_lines.h"
 #include "common/wrong.h"
 #include "kernel/grants.h"
-#include "members.h"
+#include "kernel/members.h"
 #include "reload.h"
-#include "systemd.h"
-#include "warnings.h"
 
 static int read_again(struct agent *agent, char *error, size_t size)
 {

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 # What the agent knows of configurations is the core's.
-PAXOSD_SOURCES := $(wildcard agent/common/*.c agent/paxosd/*.c agent/paxosd/*/*.c) \
+PAXOSD_SOURCES := $(wildcard agent/common/*.c agent/paxosd/*.c agent/paxosd/*/*.c \
+	agent/paxosd/*/*/*.c) \
 	kmod/core/config.c kmod/core/wire_config.c $(LIB)
 PAXOSD_LIBS := -lmnl -lsodium -lisal -lsystemd -lm -lpthread -lrt
 PAXOSD_CFLAGS := -Iagent/paxosd
 
 $(call both,agent/paxosd/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)
-$(call both,agent/paxosd/recovery/configuration): BASE_CFLAGS += $(CORE_INCLUDES)
+$(call both,agent/paxosd/kernel/configuration): BASE_CFLAGS += $(CORE_INCLUDES)
 
 $(B)/paxosd: $(call fast,$(PAXOSD_SOURCES))
 	$(call link,$(PAXOSD_LIBS))

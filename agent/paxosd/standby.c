@@ -8,8 +8,8 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 #include "agent.h"
+#include "base/systemd.h"
 #include "standby.h"
-#include "systemd.h"
 
 #define LOOK_MS	1000	/* for a client of the control socket that says nothing */
 

@@ -6,8 +6,8 @@
 #include <string.h>
 #include "common/say.h"
 #include "heart.h"
-#include "ram.h"
-#include "route.h"
+#include "membership/ram.h"
+#include "peer/route.h"
 
 static bool send_second(struct heart *heart, uint8_t id, const void *bytes,
 			size_t size)

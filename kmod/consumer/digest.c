@@ -3,7 +3,7 @@
 #include "group.h"
 
 /*
- * Digests of a consumer's state, which the agents compare (paxosd/snapshot/verdict.c).
+ * Digests of a consumer's state, which the agents compare (paxosd/sync/snapshot/verdict.c).
  *
  * Members must take them at the same slots without a log entry. So each keeps the
  * one at the last multiple of 64, of 512, and so on: however fast the log grows, two

@@ -29,7 +29,7 @@ TEST_PROGRAMS += $(DETECTOR_BENCH)
 
 $(call fast,selftests/bench/detector/%): MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(DETECTOR_BENCH): $(call fast,$(wildcard selftests/bench/detector/*.c) \
-		agent/paxosd/election/detector)
+		agent/paxosd/membership/election/detector)
 	$(call link,-lm)
 
 bench-detector: $(DETECTOR_BENCH)

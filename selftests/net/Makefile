@@ -29,13 +29,13 @@ CFLAGS += -O2 -g -std=gnu11 -D_GNU_SOURCE -Wall -Wextra
 SEALING := $(addprefix $(OUTPUT)/,flood sealer wiretap)
 $(SEALING): CFLAGS += $(addprefix -I$(ROOT)/,kmod/shim kmod uapi agent)
 $(SEALING): LDLIBS += -lsodium
-WAL := $(addprefix $(ROOT)/agent/paxosd/wal/,wal.c segment.c read.c format.c index.c trim.c \
+WAL := $(addprefix $(ROOT)/agent/paxosd/storage/wal/,wal.c segment.c read.c format.c index.c trim.c \
 	file.c zero.c summary.c)
 $(OUTPUT)/logwrites: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/logwrites: LDLIBS += -lsodium -lisal
 HERALD := $(addprefix $(ROOT)/agent/,common/address.c common/config.c common/config_keys.c \
 	common/config_grants.c common/config_names.c common/whole_file.c \
-	common/config_lines.c common/plain_text.c paxosd/election/heartbeat.c)
+	common/config_lines.c common/plain_text.c paxosd/peer/heartbeat.c)
 $(OUTPUT)/herald: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/herald: LDLIBS += -lsodium
 DLM := $(wildcard $(ROOT)/agent/lib/*.c) $(addprefix $(ROOT)/agent/,dlm/store.c common/say.c)

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include "common/config.h"
-#include "election/heartbeat.h"
+#include "peer/heartbeat.h"
 
 int main(int argc, char **argv)
 {

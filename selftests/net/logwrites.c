@@ -25,9 +25,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "wal/index.h"
-#include "wal/trim.h"
-#include "wal/wal.h"
+#include "storage/wal/index.h"
+#include "storage/wal/trim.h"
+#include "storage/wal/wal.h"
 
 #define LENGTH_MAX 9000
 #define COMMITS 8

@@ -37,11 +37,11 @@ $(NET_APPLICATIONS):
 
 # With the agent's own log, and its own heartbeats.
 $(call fast,selftests/net/logwrites selftests/net/herald): MORE_CFLAGS = $(PAXOSD_CFLAGS)
-$(B)/net/logwrites: $(call fast,$(addprefix agent/paxosd/wal/,wal segment read format \
+$(B)/net/logwrites: $(call fast,$(addprefix agent/paxosd/storage/wal/,wal segment read format \
 	index trim file zero summary))
 $(B)/net/logwrites: NET_LIBS := -lsodium -lisal
 $(B)/net/herald: $(call fast,$(addprefix agent/common/,address config config_grants config_keys \
-	config_lines config_names whole_file plain_text) agent/paxosd/election/heartbeat)
+	config_lines config_names whole_file plain_text) agent/paxosd/peer/heartbeat)
 
 # The clients of chaos.sh that talk to paxos-etcd.
 NET_ETCD := $(B)/net/etcd_recorder $(B)/net/etcd_watcher

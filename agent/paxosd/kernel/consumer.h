@@ -9,8 +9,8 @@
 
 #include <stdbool.h>
 #include "common/netlink.h"
-#include "snapshot/file.h"
-#include "snapshot/verdict.h"
+#include "storage/snapshot/file.h"
+#include "sync/snapshot/verdict.h"
 
 /**
  * struct consumer - a kernel subsystem

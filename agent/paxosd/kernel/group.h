@@ -6,7 +6,7 @@
 
 #include "common/config.h"
 #include "common/netlink.h"
-#include "wal/wal.h"
+#include "storage/wal/wal.h"
 
 #define GROUP_SILENT_MS	1000	/* a kernel that answers is heard more often */
 

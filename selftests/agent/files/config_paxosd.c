@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include "../paxosd/resolver.h"
 #include "common/config.h"
-#include "first_config.h"
+#include "offline/first_config.h"
 #include "format.h"
 
 #define KEY		"c2l4dGVlbiBieXRlcyB4eA=="

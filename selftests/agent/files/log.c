@@ -13,16 +13,16 @@
 #include <unistd.h>
 #include "../paxosd/disk.h"
 #include "log.h"
-#include "recovery/generation.h"
-#include "recovery/heard.h"
-#include "recovery/machine.h"
-#include "recovery/new_identity.h"
-#include "recovery/recover_log.h"
-#include "repair/mend.h"
-#include "repair/offline.h"
-#include "repair/swap.h"
-#include "wal/chosen.h"
-#include "wal/summary.h"
+#include "membership/admission/generation.h"
+#include "membership/admission/heard.h"
+#include "storage/machine.h"
+#include "storage/new_identity.h"
+#include "offline/recover_log.h"
+#include "storage/repair/mend.h"
+#include "offline/offline.h"
+#include "storage/repair/swap.h"
+#include "storage/wal/chosen.h"
+#include "storage/wal/summary.h"
 
 #define LOST_MOST 1000	/* slots that a repair here is given */
 

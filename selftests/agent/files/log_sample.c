@@ -2,12 +2,12 @@
 /* State directories as paxosd writes them: restarted, trimmed, summarized and recovered. */
 #include "../paxosd/history.h"
 #include "log.h"
-#include "recovery/generation.h"
-#include "recovery/heard.h"
-#include "recovery/machine.h"
-#include "recovery/new_identity.h"
-#include "recovery/recover_log.h"
-#include "wal/summary.h"
+#include "membership/admission/generation.h"
+#include "membership/admission/heard.h"
+#include "storage/machine.h"
+#include "storage/new_identity.h"
+#include "offline/recover_log.h"
+#include "storage/wal/summary.h"
 
 static void record_keep(struct record *kept, const struct record *record)
 {

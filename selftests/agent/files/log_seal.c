@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include "log.h"
-#include "recovery/heard.h"
+#include "membership/admission/heard.h"
 
 static void seal_records(struct image *image, size_t at, size_t end, uint32_t seed)
 {

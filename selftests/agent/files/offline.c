@@ -7,7 +7,7 @@
 #include <string.h>
 #include "common/netlink.h"
 #include "common/say.h"
-#include "snapshot/advance.h"
+#include "sync/snapshot/advance.h"
 #include "trial.h"
 
 typeof(advance_clock) __wrap_advance_clock;

@@ -17,8 +17,8 @@ $(FILES_PROGRAMS): $(call safe,$(FILES)/program_%): $(call safe,$(FILES)/config_
 		$(call wrap,access address_here fopen open scandir) && \
 		$(OBJCOPY) --wildcard --keep-global-symbol='format_*' \
 			--keep-global-symbol='__llvm_profile_*' $(@:.o=-all.o) $@
-$(call safe,$(FILES)/program_paxosd): $(call safe,agent/paxosd/first_config \
-	agent/paxosd/recovery/configuration kmod/core/config kmod/core/wire_config \
+$(call safe,$(FILES)/program_paxosd): $(call safe,agent/paxosd/offline/first_config \
+	agent/paxosd/kernel/configuration kmod/core/config kmod/core/wire_config \
 	$(addprefix agent/common/,address config config_grants config_keys config_lines \
 	config_names plain_text whole_file))
 $(call safe,$(FILES)/program_dlm): $(call safe,agent/dlm/settings \

@@ -15,11 +15,11 @@
 #include <unistd.h>
 #include "agent.h"
 #include "common/snapshot_seal.h"
-#include "recovery/configuration.h"
+#include "kernel/configuration.h"
 #include "snapshot.h"
-#include "snapshot/restore.h"
-#include "snapshot/store.h"
-#include "snapshot/unused_store.h"
+#include "offline/restore.h"
+#include "storage/snapshot/store.h"
+#include "sync/snapshot/unused_store.h"
 
 #define NAME		"backup"
 #define PIPE_SIZE	(64 << 10)

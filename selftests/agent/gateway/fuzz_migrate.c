@@ -17,7 +17,7 @@
 #include "gateway/etcd/migrate/show.h"
 #include "gateway/etcd/migrate/target.h"
 #include "gateway/store/space.h"
-#include "progress.h"
+#include "base/progress.h"
 #include "../../kmod/fuzz/text.h"
 
 #define PREFIX	 "etcd/"

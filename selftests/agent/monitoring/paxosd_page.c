@@ -5,8 +5,8 @@
  */
 #include <stdio.h>
 #include <linux/genetlink.h>
-#include "metrics.h"
-#include "warnings.h"
+#include "control/metrics.h"
+#include "base/warnings.h"
 
 static struct nlmsghdr *begin(void *buffer)
 {

@@ -3,8 +3,8 @@
 MONITORING_PAGES := $(addprefix $(B)/agent/monitoring/,paxosd_page dlm_page etcd_page \
 	zookeeper_page consul_page)
 
-$(B)/agent/monitoring/paxosd_page: $(call fast,$(addprefix agent/,paxosd/metrics_page \
-	paxosd/warnings common/metrics_page common/standing \
+$(B)/agent/monitoring/paxosd_page: $(call fast,$(addprefix agent/,paxosd/control/metrics_page \
+	paxosd/base/warnings common/metrics_page common/standing \
 	common/netlink lib/module_missing common/say))
 $(B)/agent/monitoring/dlm_page: $(call fast,agent/dlm/status_page agent/common/metrics_page)
 $(B)/agent/monitoring/etcd_page: $(call fast,$(filter-out %/main,$(ETCD_SOURCES)))

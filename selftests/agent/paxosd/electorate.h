@@ -11,7 +11,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "election/election.h"
+#include "membership/election/election.h"
 
 #define HOSTS_MAX 9
 

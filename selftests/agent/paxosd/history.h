@@ -16,7 +16,7 @@
 #include <unistd.h>
 #include "disk.h"
 #include "records.h"
-#include "wal/trim.h"
+#include "storage/wal/trim.h"
 
 #define SLOTS		100
 #define BATCHES		256

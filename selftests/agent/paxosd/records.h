@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <string.h>
 #include <cmocka.h>
-#include "wal/wal.h"
+#include "storage/wal/wal.h"
 
 static const struct wal_identity records_identity = {
 	.cluster = "a cluster of 16",

@@ -6,8 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "recovery/configuration.h"
-#include "snapshot/advance.h"
+#include "kernel/configuration.h"
+#include "sync/snapshot/advance.h"
 
 #define US	1000000ULL
 #define TODAY	1800000000ULL

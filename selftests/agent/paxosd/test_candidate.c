@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <string.h>
 #include <cmocka.h>
-#include "election/election.h"
+#include "membership/election/election.h"
 
 #define MS	1000000ULL
 #define ALL	0x1fULL		/* members 1 to 5 */

@@ -7,7 +7,7 @@
 #include <unistd.h>
 #include "disk.h"
 #include "records.h"
-#include "wal/chosen.h"
+#include "storage/wal/chosen.h"
 
 struct fixture {
 	char *path;

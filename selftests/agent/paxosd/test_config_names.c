@@ -12,7 +12,7 @@
 #include <cmocka.h>
 #include "common/config.h"
 #include "disk.h"
-#include "first_config.h"
+#include "offline/first_config.h"
 #include "resolver.h"
 
 static char *directory;

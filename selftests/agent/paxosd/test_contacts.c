@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 #include "agent.h"
-#include "recovery/contacts.h"
+#include "membership/admission/contacts.h"
 #include "records.h"
 
 static struct agent agent;

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 #include "common/config.h"
-#include "election/detector.h"
+#include "membership/election/detector.h"
 
 #define MS 1000ULL
 #define HOUR (3600000 * MS)

@@ -5,7 +5,7 @@
 #include <sys/socket.h>
 #include "agent.h"
 #include "kernel/group.h"
-#include "wal/log_space.h"
+#include "sync/log_space.h"
 #include "wal_fixture.h"
 
 static struct agent agent;	/* too large for a stack */

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <cmocka.h>
 #include "agent.h"
-#include "challenge.h"
-#include "warnings.h"
+#include "peer/challenge.h"
+#include "base/warnings.h"
 
 #define NOW	1000000000000ULL
 #define NO	PAXOS_NL_ENCRYPTION_NO

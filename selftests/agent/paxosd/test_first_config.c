@@ -12,9 +12,9 @@
 #include <cmocka.h>
 #include "common/config.h"
 #include "disk.h"
-#include "first_config.h"
-#include "members.h"
-#include "recovery/configuration.h"
+#include "offline/first_config.h"
+#include "kernel/members.h"
+#include "kernel/configuration.h"
 
 static char *directory;
 static char path[128];

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "catchup/frame.h"
+#include "peer/frame.h"
 
 static const uint8_t group_key[PAXOS_KEY_SIZE] = "0123456789abcdef";
 static const uint8_t cluster[PAXOS_CLUSTER_SIZE] = "a cluster of 16";

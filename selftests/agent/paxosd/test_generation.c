@@ -14,10 +14,10 @@
 #include "agent.h"
 #include "disk.h"
 #include "kernel/group.h"
-#include "keys.h"
-#include "recovery/generation.h"
-#include "recovery/legacy.h"
-#include "route.h"
+#include "peer/keys.h"
+#include "membership/admission/generation.h"
+#include "membership/admission/legacy.h"
+#include "peer/route.h"
 
 #define ROUNDS 3
 #define GENERATION 9

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include <sodium.h>
-#include "election/heartbeat.h"
+#include "peer/heartbeat.h"
 
 static const uint8_t key[16] = "0123456789abcde";
 static const uint8_t cluster[16] = "a cluster of 16";

@@ -8,7 +8,7 @@
 #include <sys/eventfd.h>
 #include <cmocka.h>
 #include "agent.h"
-#include "warnings.h"
+#include "base/warnings.h"
 
 static struct agent agent;
 static int module_says;

@@ -16,9 +16,9 @@
 #include <sys/un.h>
 #include <unistd.h>
 #include "agent.h"
-#include "catchup/frame.h"
-#include "catchup/hold.h"
-#include "catchup/rate.h"
+#include "peer/frame.h"
+#include "sync/catchup/hold.h"
+#include "sync/catchup/rate.h"
 #include "disk.h"
 #include "records.h"
 

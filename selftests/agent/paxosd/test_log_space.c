@@ -14,15 +14,15 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 #include "agent.h"
-#include "catchup/hold.h"
+#include "sync/catchup/hold.h"
 #include "disk.h"
 #include "kernel/group.h"
 #include "records.h"
-#include "snapshot/pace.h"
-#include "wal/log_room.h"
-#include "wal/log_space.h"
-#include "wal/trim.h"
-#include "warnings.h"
+#include "sync/snapshot/pace.h"
+#include "sync/log_room.h"
+#include "sync/log_space.h"
+#include "storage/wal/trim.h"
+#include "base/warnings.h"
 
 #define BOUND	(LOG_SPACE_SEGMENTS * SIZE)
 #define SIZE	(16 * WAL_BLOCK)	/* of a segment */

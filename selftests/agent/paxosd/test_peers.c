@@ -2,8 +2,8 @@
 /* Member 1 has lost the end of its log, and with it that member 3 was added. It knows member 2. */
 #include "agent.h"
 #include "records.h"
-#include "repair/peers.h"
-#include "route.h"
+#include "sync/repair/peers.h"
+#include "peer/route.h"
 
 #define BALLOT	(5 << 8 | 2)
 #define REMOVED	4	/* a former member that does not know it */

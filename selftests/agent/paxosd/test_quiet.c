@@ -8,7 +8,7 @@
 #include <poll.h>
 #include <sys/eventfd.h>
 #include "agent.h"
-#include "quiet.h"
+#include "sync/quiet.h"
 
 static const struct group_state well = { .commit = 7, .applied = 7, .n_consumers = 1 };
 

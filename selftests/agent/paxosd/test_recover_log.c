@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "recovery/recover_log.h"
+#include "offline/recover_log.h"
 
 #define SELF	2
 #define OTHERS	(1ULL << 0 | 1ULL << 2)

@@ -8,10 +8,10 @@
 #include <inttypes.h>
 #include <sys/stat.h>
 #include "history.h"
-#include "repair/bound.h"
-#include "repair/mend.h"
-#include "repair/serve.h"
-#include "repair/swap.h"
+#include "sync/repair/bound.h"
+#include "storage/repair/mend.h"
+#include "sync/repair/serve.h"
+#include "storage/repair/swap.h"
 #include "../../seed.h"
 
 #define MEMBERS		3

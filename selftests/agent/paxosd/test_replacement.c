@@ -10,8 +10,8 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "disk.h"
-#include "recovery/new_identity.h"
-#include "recovery/replacement.h"
+#include "storage/new_identity.h"
+#include "membership/admission/replacement.h"
 
 #define SECOND 1000000000ULL
 

@@ -4,9 +4,9 @@
 #include "agent.h"
 #include "history.h"
 #include "kernel/group.h"
-#include "repair/mend.h"
-#include "repair/scan.h"
-#include "snapshot/file.h"
+#include "storage/repair/mend.h"
+#include "storage/repair/scan.h"
+#include "storage/snapshot/file.h"
 #include "../../seed.h"
 
 #define HISTORIES	10

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "sender.h"
+#include "peer/sender.h"
 
 #define HOME	"10.0.0.3:7401"
 #define NAT	"10.0.0.3:40000"

@@ -17,10 +17,10 @@
 #include <cmocka.h>
 #include "agent.h"
 #include "disk.h"
-#include "recovery/configuration.h"
-#include "snapshot/file.h"
-#include "snapshot/restore.h"
-#include "snapshot/store.h"
+#include "kernel/configuration.h"
+#include "storage/snapshot/file.h"
+#include "offline/restore.h"
+#include "storage/snapshot/store.h"
 
 #define SLOT 4711
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Which copies of another member's snapshot get a name. The connection is a fake. */
 #include "agent.h"
-#include "catchup/log_client.h"
-#include "snapshot/store.h"
+#include "peer/log_client.h"
+#include "storage/snapshot/store.h"
 #include "wal_fixture.h"
 
 #define SLOT 9

@@ -15,13 +15,13 @@
 #include <cmocka.h>
 #include "agent.h"
 #include "disk.h"
-#include "progress.h"
-#include "snapshot/flush.h"
-#include "snapshot/pace.h"
-#include "snapshot/pull.h"
-#include "snapshot/source.h"
-#include "snapshot/verified.h"
-#include "warnings.h"
+#include "base/progress.h"
+#include "storage/snapshot/flush.h"
+#include "sync/snapshot/pace.h"
+#include "sync/snapshot/pull.h"
+#include "sync/snapshot/source.h"
+#include "storage/snapshot/verified.h"
+#include "base/warnings.h"
 
 #define MIB	(1ULL << 20)
 #define GIB	(1ULL << 30)

@@ -7,8 +7,8 @@
 #include "agent.h"
 #include "kernel/group.h"
 #include "kernel/kv_lookup.h"
-#include "snapshot/store.h"
-#include "snapshot/unused_store.h"
+#include "storage/snapshot/store.h"
+#include "sync/snapshot/unused_store.h"
 #include "wal_fixture.h"
 
 #define COMMIT 20

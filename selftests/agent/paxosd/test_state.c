@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What an interrupted process has left in the cache is synced before the next one relies on it. */
 #include <errno.h>
-#include "state.h"
+#include "storage/state.h"
 #include "wal_fixture.h"
 
 static char error[WAL_ERROR_SIZE];

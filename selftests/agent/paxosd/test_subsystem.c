@@ -14,9 +14,9 @@
 #include <cmocka.h>
 #include "agent.h"
 #include "disk.h"
-#include "snapshot/snapshot.h"
-#include "snapshot/store.h"
-#include "snapshot/unused_store.h"
+#include "sync/snapshot/snapshot.h"
+#include "storage/snapshot/store.h"
+#include "sync/snapshot/unused_store.h"
 
 static struct snapshot snapshot;	/* too large for a stack */
 static struct agent agent;

@@ -15,9 +15,9 @@
 #include <unistd.h>
 #include "disk.h"
 #include "records.h"
-#include "wal/chosen.h"
-#include "wal/summary.h"
-#include "wal/trim.h"
+#include "storage/wal/chosen.h"
+#include "storage/wal/summary.h"
+#include "storage/wal/trim.h"
 
 #define SEEDS 60
 #define LIVES 40

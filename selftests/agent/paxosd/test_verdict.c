@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <string.h>
 #include <cmocka.h>
-#include "election/heartbeat.h"
+#include "peer/heartbeat.h"
 
 static struct digest_word words[8];
 static struct ballot_box box;

@@ -2,7 +2,7 @@
 /* An open log notices when the next start would not find it. */
 
 #include "wal_fixture.h"
-#include "wal/presence.h"
+#include "storage/wal/presence.h"
 
 static struct wal_presence presence;
 

@@ -11,7 +11,7 @@
 #include <unistd.h>
 #include "disk.h"
 #include "records.h"
-#include "repair/mend.h"
+#include "storage/repair/mend.h"
 
 #define BEFORE	12	/* records of the former cluster */
 #define AFTER	3	/* that the recovery brings */

@@ -4,11 +4,11 @@
  * all of it. test_trim.c cuts the power meanwhile.
  */
 #include <endian.h>
-#include "repair/scan.h"
-#include "wal/chosen.h"
-#include "wal/segment.h"
-#include "wal/summary.h"
-#include "wal/trim.h"
+#include "storage/repair/scan.h"
+#include "storage/wal/chosen.h"
+#include "storage/wal/segment.h"
+#include "storage/wal/summary.h"
+#include "storage/wal/trim.h"
 #include "wal_fixture.h"
 
 #define PROMISE	(99 << 8)

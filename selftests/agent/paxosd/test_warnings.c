@@ -8,8 +8,8 @@
 #include <cmocka.h>
 #include "common/say.h"
 #include "common/store_ram.h"
-#include "ram.h"
-#include "warnings.h"
+#include "membership/ram.h"
+#include "base/warnings.h"
 
 static unsigned int said[SAY_EVENTS];
 

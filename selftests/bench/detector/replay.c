@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "common/config.h"
-#include "election/detector.h"
+#include "membership/election/detector.h"
 #include "trace.h"
 
 #define PEER		2

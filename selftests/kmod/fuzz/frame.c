@@ -9,8 +9,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "catchup/frame.h"
-#include "election/heartbeat.h"
+#include "peer/frame.h"
+#include "peer/heartbeat.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size);
 

@@ -18,8 +18,8 @@ $(B)/fuzz/fuzz-kv: $(call safe,selftests/kmod/fuzz/kv selftests/kmod/kv/draw) $(
 
 # What agents say to each other: with the agent's headers, not the core's.
 $(call safe,selftests/kmod/fuzz/frame): MORE_CFLAGS = $(PAXOSD_CFLAGS)
-$(B)/fuzz/fuzz-frame: $(call safe,selftests/kmod/fuzz/frame agent/paxosd/catchup/frame \
-	agent/paxosd/election/heartbeat)
+$(B)/fuzz/fuzz-frame: $(call safe,selftests/kmod/fuzz/frame agent/paxosd/peer/frame \
+	agent/paxosd/peer/heartbeat)
 $(B)/fuzz/fuzz-frame: FUZZ_LIBS = -lsodium
 
 FUZZ_DRIVER := $(call safe,selftests/kmod/fuzz/driver)

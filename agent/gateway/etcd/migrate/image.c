@@ -8,10 +8,10 @@
 #include "gateway/store/space.h"
 #include "image.h"
 #include "kv/core/internal.h"
-#include "recovery/configuration.h"
+#include "kernel/configuration.h"
 #include "show.h"
-#include "snapshot/file.h"
-#include "snapshot/unused_store.h"
+#include "storage/snapshot/file.h"
+#include "sync/snapshot/unused_store.h"
 
 #define FILE_NAME "the temporary snapshot"
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
-#include "paxosd/progress.h"
+#include "paxosd/base/progress.h"
 #include "show.h"
 
 #define EVERY_S		2

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The thread that measures what can run out; warnings.c judges the figures. A
+ * file system or a busy store may keep it waiting, so it does nothing else. If a
+ * measurement fails, the last one stands. It also sets a new store's limit.
+ */
+
+#include <inttypes.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+#include "agent.h"
+#include "base/warnings.h"
+#include "common/say.h"
+#include "common/store_ram.h"
+#include "kernel/configuration.h"
+#include "kernel/consumer.h"
+#include "kernel/group.h"
+#include "membership/admission/generation.h"
+#include "membership/fencing.h"
+#include "membership/ram.h"
+#include "sync/snapshot/pace.h"
+
+#define EVERY_MS 2000
+#define CALL_MS	 200	/* the agent waits for this thread when it stops */
+
+/**
+ * struct capacity - the thread's own
+ * @group: a socket of the family "paxos"
+ * @store: a client, while the store is open
+ * @epoch: of the configuration whose ids were counted
+ * @limit: of the store, at the last look
+ * @limit_set: somebody has set that, or may have
+ * @space: free bytes in the state directory; UINT64_MAX: unknown, or it holds no log
+ * @fencing: what earlier looks at the hosts' leases found
+ */
+struct capacity {
+	struct agent *agent;
+	struct netlink group;
+	struct paxos_client *store;
+	uint32_t epoch;
+	uint64_t limit, space;
+	bool limit_set;
+	struct fencing fencing;
+};
+
+/* As df(1) counts: blocks that are reserved for root are not free. */
+static void measure_disk(struct capacity *capacity)
+{
+	struct agent *agent = capacity->agent;
+	struct statvfs disk;
+	uint64_t used;
+
+	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ||
+	    fstatvfs(agent->state.directory, &disk))
+		return;
+	if (disk.f_blocks)
+		capacity->space = (uint64_t)disk.f_bavail * disk.f_frsize;
+	used = disk.f_blocks - disk.f_bfree;
+	warning_measure(WARNING_DISK_SPACE, used * disk.f_frsize,
+			(used + disk.f_bavail) * disk.f_frsize, false);
+	/* A snapshot that is being written has taken some of its room already. */
+	if (disk.f_blocks && faccessat(agent->state.directory, SNAPSHOT_NEW, F_OK, 0))
+		pace_check_room(agent, (uint64_t)disk.f_bavail * disk.f_frsize);
+}
+
+static int measure_space(struct capacity *capacity)
+{
+	const struct paxos_result *result =
+		paxos_call(capacity->store, &(struct paxos_request){ .op = PAXOS_OP_INFO });
+	/* History that is compacted automatically never takes a key's room. */
+	const uint64_t used = result->info.automatic ? result->info.live :
+						       result->info.used;
+	const uint64_t limit = result->info.limit;
+	/* Modules before 1.4 do not say whether they have refused a write. */
+	const bool full = result->info.knows_full ?
+				  result->info.full :
+				  used + PAXOS_NL_VALUE_MAX > limit;
+
+	if (result->error)
+		return result->error;
+	warning_measure(WARNING_STORE_SPACE, used, limit, full);
+	ram_judge(limit);
+	capacity->limit = limit;
+	return 0;
+}
+
+/* paxosd init writes this FeatureLevel, which older builds can read, unlike a new key. */
+static void raise_limit(struct capacity *capacity)
+{
+	const struct config *config = &capacity->agent->config;
+	struct paxos_request raise = { .op = PAXOS_OP_LIMIT, .flags = PAXOS_F_INITIAL };
+	struct group_state state;
+	struct control_ram ram;
+	char error[256];
+	int result;
+
+	if (config->feature_level < 5 || capacity->limit_set ||
+	    capacity->limit != STORE_LIMIT_DEFAULT || ram_mib() < 2048 ||
+	    group_get(&capacity->group, config->group, &state) || state.leader != config->self ||
+	    state.level < 5 || control_ask_ram(config->group, &ram, error, sizeof(error)))
+		return;
+	raise.number = ram_limit(&ram, capacity->space);
+	/* A replica that is still replaying the log may not know the limit yet. */
+	if (raise.number == STORE_LIMIT_DEFAULT ||
+	    paxos_call(capacity->store, &(struct paxos_request){ .op = PAXOS_OP_BARRIER })->error)
+		return;
+	result = paxos_call(capacity->store, &raise)->error;
+	capacity->limit_set = !result || result == -EEXIST;
+	if (!result)
+		say_notice("raised the store's limit to %" PRIu64 "M, which suits the members' RAM",
+			   raise.number >> 20);
+}
+
+static void measure_store(struct capacity *capacity)
+{
+	const uint32_t group = capacity->agent->config.group;
+	struct consumers consumers;
+
+	if (consumer_list(&capacity->group, group, &consumers))
+		return;
+	/* Asking would open the store. */
+	if (!consumers_have_store(&consumers)) {
+		warning_clear(WARNING_STORE_SPACE);
+		warning_clear(WARNING_STORE_RAM);
+		fencing_clear(&capacity->fencing);
+		return;
+	}
+	capacity->store = capacity->store ?: paxos_client_open(group);
+	if (!capacity->store)
+		return;
+	paxos_client_set_timeout(capacity->store, CALL_MS);
+	/* Somebody may be unloading the module right now. */
+	paxos_client_set_autoload(capacity->store, false);
+	if (!measure_space(capacity) &&
+	    !fencing_measure(&capacity->fencing, &capacity->group,
+			     capacity->store, group)) {
+		raise_limit(capacity);
+		return;
+	}
+	/* A client that has seen a later store would wait for a quorum each time. */
+	paxos_client_close(capacity->store);
+	capacity->store = NULL;
+}
+
+static void measure_ids(struct capacity *capacity)
+{
+	const struct config *config = &capacity->agent->config;
+	uint8_t checkpoint[WAL_CHECKPOINT_MAX];
+	struct configuration chosen;
+	struct group_state state;
+	uint64_t slot, ids = 0;
+	uint32_t length, i;
+	bool reused;
+
+	if ((capacity->epoch && capacity->epoch == atomic_load(&capacity->agent->epoch)) ||
+	    group_get(&capacity->group, config->group, &state) ||
+	    state.epoch == capacity->epoch ||
+	    group_checkpoint(&capacity->group, config->group, &slot, checkpoint,
+			     &length))
+		return;
+	capacity->epoch = state.epoch;
+	generation_follow(capacity->agent, &state);
+	reused = configuration_has_generations(state.level);
+	/* The first configuration is in no checkpoint, and has no former ids. */
+	if (slot && !reused && !configuration_of_checkpoint(&chosen, checkpoint, length))
+		ids = chosen.gone;
+	for (i = 0; i < state.n_members; i++)
+		ids |= 1ULL << (state.members[i].id - 1);
+	/* AutoReplace counts up from the highest member, and skips gaps. */
+	for (i = 0; config->auto_replace && !reused && i < state.n_members; i++)
+		ids |= (1ULL << (state.members[i].id - 1)) - 1;
+	warning_measure(WARNING_MEMBER_IDS, __builtin_popcountll(ids),
+			PAXOS_NL_MEMBERS_MAX, false);
+}
+
+void *capacity_run(void *context)
+{
+	struct capacity capacity = { .agent = context, .space = UINT64_MAX };
+	struct pollfd stop = { .fd = capacity.agent->stop, .events = POLLIN };
+
+	agent_lower_priority("capacity");
+	do {
+		measure_disk(&capacity);
+		if (capacity.group.socket || !netlink_open(&capacity.group)) {
+			measure_ids(&capacity);
+			measure_store(&capacity);
+		} else {
+			netlink_close(&capacity.group);
+		}
+	} while (poll(&stop, 1, EVERY_MS) <= 0);
+	paxos_client_close(capacity.store);
+	netlink_close(&capacity.group);
+	return NULL;
+}

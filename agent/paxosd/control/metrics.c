@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The thread that writes the file of Metrics. It has sockets of its own and
+ * asks as paxosctl does, so that no other thread waits for it or for that file.
+ */
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include "agent.h"
+#include "base/progress.h"
+#include "common/metrics.h"
+#include "common/say.h"
+#include "control/metrics.h"
+
+struct reporter {
+	const struct agent *agent;
+	struct netlink netlink;
+};
+
+/* Keep the kernel's answer. */
+static int keep(void *context, const struct nlmsghdr *message,
+		const struct nlattr *const attrs[])
+{
+	struct nlmsghdr **kept = context;
+
+	(void)attrs;
+	free(*kept);
+	*kept = malloc(message->nlmsg_len);
+	if (!*kept)
+		return -ENOMEM;
+	memcpy(*kept, message, message->nlmsg_len);
+	return 0;
+}
+
+static struct nlmsghdr *ask(struct netlink *netlink, uint8_t cmd,
+			    uint32_t group)
+{
+	struct nlmsghdr *message = NULL;
+
+	netlink_begin(netlink, cmd, group);
+	if (netlink_ask(netlink, keep, &message)) {
+		free(message);
+		return NULL;
+	}
+	return message;
+}
+
+static bool fill(FILE *out, void *context)
+{
+	static struct control_detector detector;
+	struct reporter *reporter = context;
+	const struct config *config = &reporter->agent->config;
+	struct nlmsghdr *group = ask(&reporter->netlink, PAXOS_CMD_GROUP_GET,
+				     config->group);
+	struct nlmsghdr *stats = ask(&reporter->netlink, PAXOS_CMD_STATS_GET,
+				     config->group);
+	struct control_encryption encryption;
+	struct control_progress progress;
+	struct metrics_sources sources = {
+		.id = config->group,
+		.group = group,
+		.stats = stats,
+		.progress = &progress,
+		.snapshot_size = atomic_load(&reporter->agent->snapshots.size),
+	};
+	char error[256];
+
+	if (!control_ask(config->group, &detector, error, sizeof(error)))
+		sources.detector = &detector;
+	if (sources.detector &&
+	    !control_ask_encryption(config->group, CONTROL_PATIENCE_MS, &encryption))
+		sources.encryption = &encryption;
+	if (config->durability == PAXOS_NL_DURABILITY_SYNC)
+		sources.disk = &reporter->agent->disk;
+	progress_list(&progress);
+	metrics_print(out, &sources);
+	free(group);
+	free(stats);
+	return true;
+}
+
+void *metrics_run(void *context)
+{
+	struct reporter reporter = { .agent = context };
+	const struct metrics_file file = {
+		.path = reporter.agent->config.metrics,
+		.fill = fill,
+		.context = &reporter,
+		.stop = reporter.agent->stop,
+	};
+
+	agent_lower_priority("metrics");
+	if (netlink_open(&reporter.netlink))
+		say_warning("cannot write metrics: %s", reporter.netlink.error);
+	else
+		metrics_renew(&file);
+	netlink_close(&reporter.netlink);
+	return NULL;
+}

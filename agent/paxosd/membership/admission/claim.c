@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <endian.h>
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include "agent.h"
+#include "common/relay.h"
+#include "common/say.h"
+#include "kernel/configuration.h"
+#include "kernel/members.h"
+#include "membership/admission/claim.h"
+#include "membership/admission/contacts.h"
+#include "membership/admission/generation.h"
+#include "storage/evidence.h"
+
+#define CHANGE_MS	5000
+#define AGAIN_MS	250
+#define PATIENCE_NS	30000000000ULL
+
+struct asking {
+	struct log_client link;
+	struct claim *claim;
+	const struct claim_request *request;
+	bool sent;		/* the last request */
+	bool hung_up;		/* after it */
+	char error[CLIENT_ERROR_SIZE];
+};
+
+static void conclude(struct asking *asking, enum claim_verdict verdict, const char *why)
+{
+	struct claim *claim = asking->claim;
+
+	if (verdict < claim->verdict)
+		return;
+	claim->verdict = verdict;
+	snprintf(claim->reason, sizeof(claim->reason), "member %u: %s",
+		 asking->link.learn.from, why);
+}
+
+/* Did the other end close the connection, rather than fall silent? */
+static bool hung_up(const struct log_client *link)
+{
+	char byte;
+
+	return !recv(link->fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT);
+}
+
+/* @mute: what it means if the agent takes the request, and hangs up. */
+static bool ask(struct asking *asking, uint8_t id, const union address *place,
+		struct relay_request *request, struct relay_answer *answer,
+		enum claim_verdict mute)
+{
+	struct log_client *link = &asking->link;
+	enum claim_verdict failure = CLAIM_SILENT;
+	bool answered = false;
+	struct frame frame;
+
+	asking->sent = false;
+	asking->hung_up = false;
+	link->learn.from = id;
+	link->place = place;
+	link->patience = RELAY_PATIENCE_MS;
+	request->leader = id;
+	snprintf(asking->error, sizeof(asking->error), "its answer is not understood");
+	if (connection_open(link))
+		goto out;
+	if (connection_greet(link)) {
+		failure = hung_up(link) ? CLAIM_STRANGER : CLAIM_SILENT;
+		goto out;
+	}
+	asking->sent = true;
+	memcpy(frame_payload(link->buffer), request, sizeof(*request));
+	link->patience += le32toh(request->timeout);
+	answered = !connection_send(link, FRAME_RELAY, sizeof(*request)) &&
+		   !connection_receive(link, &frame) && !frame_get_relayed(&frame, answer);
+	asking->hung_up = hung_up(link);
+	failure = asking->hung_up ? mute : CLAIM_LATER;
+out:
+	if (!answered)
+		conclude(asking, failure, asking->error);
+	connection_close(link);
+	return answered;
+}
+
+static enum claim_verdict verdict_of(int error)
+{
+	switch (error) {
+	case EBUSY:
+		return CLAIM_TAKEN;
+	case ENOENT:
+		return CLAIM_UNUSED;
+	case EKEYREVOKED:
+		return CLAIM_REMOVED;
+	case ENOTUNIQ:
+	case EAFNOSUPPORT:
+	case EOVERFLOW:
+	case EDOM:
+	case EINVAL:
+		return CLAIM_REFUSED;
+	default:
+		return CLAIM_LATER;
+	}
+}
+
+/* @leader: its answer to RELAY_LEADER. */
+static bool inherits_a_vote(const struct asking *asking, const struct relay_answer *leader)
+{
+	const struct config *config = &asking->link.agent->config;
+	const bool blank = asking->request->blank;
+	const uint64_t heirs = le64toh(blank || !leader->elapsed ? leader->slot : leader->elapsed);
+
+	return heirs >> (config->self - 1) & 1 || asking->request->adds ||
+	       (blank && config_member(config, config->self)->invited);
+}
+
+/* The leader may grant the request without this process hearing of it. */
+static bool record_intent(struct asking *asking, bool votes)
+{
+	struct agent *agent = asking->link.agent;
+	const char *reason = asking->request->discards;
+
+	if ((!reason || !evidence_begin(&agent->state, reason)) &&
+	    (!votes || !state_write(&agent->state, GENERATION_PROMOTE, "", 0)))
+		return true;
+	snprintf(asking->error, sizeof(asking->error),
+		 "it was not asked, because this host cannot write to its disk: %s", strerror(errno));
+	conclude(asking, CLAIM_LATER, asking->error);
+	return false;
+}
+
+static void ask_leader(struct asking *asking, uint8_t leader, const union address *place)
+{
+	const struct config *config = &asking->link.agent->config;
+	struct relay_request request = {
+		.command = RELAY_RENEW,
+		.member = config->self,
+		.role = PAXOS_NL_ROLE_LEARNER,
+		.discards = !!asking->request->discards,
+		.timeout = htole32(CHANGE_MS),
+	};
+	struct relay_answer answer;
+
+	relay_set_address(&request, &config_member(config, config->self)->address);
+	if (!ask(asking, leader, place, &request, &answer, CLAIM_LATER)) {
+		asking->claim->uncertain |= asking->sent;
+		return;
+	}
+	if (le16toh(answer.error) == ENOENT && asking->request->adds) {
+		request.command = RELAY_MEMBER;
+		request.exclusive = true;
+		if (ask(asking, leader, place, &request, &answer, CLAIM_UNUSED))
+			conclude(asking, CLAIM_LATER, *answer.text ? answer.text : "it is adding this host");
+		return;
+	}
+	if (answer.status != RELAY_ANSWERED || !answer.epoch) {
+		asking->claim->uncertain |= !answer.error && answer.status != RELAY_UNREACHED;
+		conclude(asking, verdict_of(le16toh(answer.error)),
+			 *answer.text ? answer.text : "the change was not confirmed in time");
+		return;
+	}
+	asking->claim->verdict = CLAIM_GRANTED;
+	asking->claim->generation = le32toh(answer.epoch);
+}
+
+static void claim_from(struct asking *asking, uint8_t leader, const union address *place, bool votes)
+{
+	const struct state *state = &asking->link.agent->state;
+	const bool wanted = state_has(state, GENERATION_PROMOTE);
+
+	if (record_intent(asking, votes && !wanted))
+		ask_leader(asking, leader, place);
+	/* It may be demoted before it asks again. */
+	if (!wanted && asking->claim->verdict != CLAIM_GRANTED && !asking->claim->uncertain)
+		state_remove(state, GENERATION_PROMOTE);
+}
+
+/*
+ * The leader may have joined after the file was written, so go by what member @id says.
+ * @referred: another member has named this one.
+ */
+static void ask_member(struct asking *asking, uint8_t id, const union address *place,
+		       bool referred)
+{
+	const struct config *config = &asking->link.agent->config;
+	struct relay_request request = { .command = RELAY_LEADER };
+	struct relay_answer answer;
+	union address kernel, next;
+
+	/* An older build hangs up every time, unlike an agent that is just exiting. */
+	if (!ask(asking, id, place, &request, &answer, CLAIM_SILENT) &&
+	    !(asking->hung_up && ask(asking, id, place, &request, &answer, CLAIM_TOO_OLD)))
+		return;
+	if (answer.status != RELAY_ANSWERED) {
+		conclude(asking, CLAIM_SILENT, answer.text);
+		return;
+	}
+	if (!configuration_has_generations(le32toh(answer.epoch))) {
+		conclude(asking, CLAIM_TOO_OLD, "the feature level is below 5");
+		return;
+	}
+	conclude(asking, CLAIM_LATER, "it knows no leader that can be reached");
+	if (answer.outcome == config->self) {
+		conclude(asking, CLAIM_TAKEN, "the host that has this id is its leader");
+	} else if (answer.outcome == id) {
+		claim_from(asking, id, place, inherits_a_vote(asking, &answer));
+	} else if (!referred && answer.outcome && answer.outcome <= PAXOS_NL_MEMBERS_MAX &&
+		   !address_parse(&kernel, answer.text)) {
+		members_agent(config, answer.outcome, &kernel, &next);
+		ask_member(asking, answer.outcome, &next, true);
+	}
+}
+
+static void asking_init(struct asking *asking, struct agent *agent, struct claim *claim)
+{
+	static uint8_t buffer[FRAME_ROOM + FRAME_SIZE_MAX];
+	const struct config *config = &agent->config;
+
+	*asking = (struct asking){
+		.link = {
+			.agent = agent,
+			.party = { .group = config->group, .self = config->self, .members = ~0ULL },
+			.fd = -1,
+			.error = asking->error,
+			.buffer = buffer,
+		},
+		.claim = claim,
+	};
+}
+
+bool claim_ask_state(struct agent *agent, const struct config_member *member,
+		     struct relay_answer *answer, char *error, size_t size)
+{
+	struct relay_request request = { .command = RELAY_STATE };
+	struct claim claim = { 0 };
+	struct asking asking;
+
+	asking_init(&asking, agent, &claim);
+	if (ask(&asking, member->id, &member->heartbeat, &request, answer, CLAIM_SILENT) &&
+	    answer->status == RELAY_ANSWERED)
+		return true;
+	snprintf(error, size, "member %u: %s", member->id,
+		 claim.verdict == CLAIM_STRANGER ? "it may have another Key or Cluster" : asking.error);
+	return false;
+}
+
+/* Ask the configured members. With @senders, from contacts_listen(), continue with those. */
+static void ask_all(struct agent *agent, struct claim *claim, const struct claim_request *request,
+		    const union address *senders)
+{
+	const struct config *config = &agent->config;
+	struct asking asking;
+	unsigned int i;
+
+	asking_init(&asking, agent, claim);
+	asking.request = request;
+	/* Otherwise a file that was copied from another host would put that one out. */
+	if (members_here(config, asking.error, sizeof(asking.error)) != config->self) {
+		snprintf(claim->reason, sizeof(claim->reason), "%s", asking.error);
+		return;
+	}
+	for (i = 1; senders && i <= PAXOS_NL_MEMBERS_MAX && claim->verdict < CLAIM_REMOVED; i++)
+		if (senders[i].any.sa_family)
+			ask_member(&asking, i, &senders[i], false);
+	for (i = 0; !senders && i < config->n_members && claim->verdict < CLAIM_REMOVED; i++)
+		if (config->members[i].id != config->self)
+			ask_member(&asking, config->members[i].id, &config->members[i].heartbeat,
+				   false);
+}
+
+void claim_ask(struct agent *agent, const struct claim_request *request, struct claim *claim)
+{
+	union address senders[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };
+
+	*claim = (struct claim){ .reason = "the file lists no other member, and none is heard" };
+	ask_all(agent, claim, request, NULL);
+	if (claim->verdict > CLAIM_STRANGER ||
+	    !(request->listens || agent->contacts || agent->config.n_members == 1))
+		return;
+	/* The members in the file may have left or moved. The present ones send heartbeats. */
+	contacts_listen(agent, senders);
+	ask_all(agent, claim, request, senders);
+	if (claim->verdict == CLAIM_GRANTED)
+		contacts_adopt(agent, senders);
+}
+
+void claim_await(struct agent *agent, struct claim *claim, bool patient)
+{
+	const uint64_t patience[CLAIM_GRANTED + 1] = {
+		[CLAIM_LATER] = patient ? PATIENCE_NS : 0,
+		[CLAIM_TAKEN] = CLAIM_TAKEN_NS,
+	};
+	const struct claim_request request = { .blank = true, .listens = patient };
+	uint64_t since[CLAIM_GRANTED + 1] = { 0 }, tell = agent_now() + CLAIM_TAKEN_NS, now;
+
+	for (;;) {
+		claim_ask(agent, &request, claim);
+		now = agent_now();
+		since[claim->verdict] = since[claim->verdict] ?: now;
+		if (now - since[claim->verdict] >= patience[claim->verdict])
+			return;
+		if (now >= tell) {
+			say_notice("member %u waits for a new generation: %s",
+				   agent->config.self, claim->reason);
+			tell = UINT64_MAX;
+		}
+		poll(NULL, 0, AGAIN_MS);
+	}
+}
+
+const char *claim_remedy(const struct claim *claim)
+{
+	switch (claim->verdict) {
+	case CLAIM_SILENT:
+		return "A member in the file must answer over TCP on its heartbeat port";
+	case CLAIM_STRANGER:
+		return "Check Key and Cluster; members with an older build answer only after paxosctl member add";
+	case CLAIM_TOO_OLD:
+		return "If that lasts and this is a founder that has never voted, stop its agent and run paxosd init. Otherwise it needs a new id: see upgrade.md";
+	case CLAIM_REMOVED:
+	case CLAIM_UNUSED:
+		return "Run paxosctl member add on a member";
+	default:
+		return "That needs feature level 5, and a leader with a quorum of the other voters";
+	}
+}
+
+int claim_explain(const struct agent *agent, const struct claim *claim)
+{
+	const struct config *config = &agent->config;
+
+	if (claim->verdict == CLAIM_TAKEN)
+		say_error("member %u is still up, so this host does not take its place (%s). If it should, stop paxosd where the member runs, run paxosctl group del %u there, and try again",
+			  config->self, claim->reason, config->group);
+	else
+		say_error("member %u gets no new generation (%s). %s", config->self, claim->reason,
+			  claim_remedy(claim));
+	return -1;
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <endian.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+#include "agent.h"
+#include "common/relay.h"
+#include "membership/admission/claim.h"
+#include "membership/admission/founding.h"
+#include "storage/evidence.h"
+
+#define TEXT_SIZE (WAL_CLUSTER_NAME_SIZE + 40)
+
+static _Atomic enum founding_stage own = FOUNDING_PAST;
+
+struct wal_first founding_voters(const struct config *config)
+{
+	struct wal_first first = { 0 };
+	unsigned int i, majority;
+
+	for (i = 0; i < config->n_members; i++)
+		if (config->members[i].role == PAXOS_NL_ROLE_VOTER)
+			first.voters |= 1ULL << (config->members[i].id - 1);
+	majority = __builtin_popcountll(first.voters) / 2 + 1;
+	first.q1 = config->q1 ?: majority;
+	first.q2 = config->q2 ?: majority;
+	return first;
+}
+
+static int founding_print(char text[TEXT_SIZE], const struct config *config)
+{
+	const struct wal_first first = founding_voters(config);
+	char cluster[WAL_CLUSTER_NAME_SIZE];
+
+	return snprintf(text, TEXT_SIZE, "%s %u %" PRIx64 " %u %u\n",
+			wal_cluster_name(cluster, config->cluster), config->self, first.voters,
+			first.q1, first.q2);
+}
+
+bool founding_is_allowed(const struct state *state)
+{
+	return state_has(state, "setup");
+}
+
+int founding_allow(const struct state *state)
+{
+	return state_write(state, "setup", "", 0);
+}
+
+int founding_prepare(const struct state *state, const struct config *config)
+{
+	char text[TEXT_SIZE];
+
+	return state_write(state, "founders", text, founding_print(text, config));
+}
+
+int founding_end(const struct state *state)
+{
+	return state_remove(state, "founders") ?: state_remove(state, "setup");
+}
+
+enum founding_stage founding_load(const struct agent *agent, bool kernel_started)
+{
+	char recorded[TEXT_SIZE] = "", filed[TEXT_SIZE];
+
+	founding_print(filed, &agent->filed);
+	state_read(&agent->state, "founders", recorded, sizeof(recorded) - 1);
+	if (kernel_started || evidence_of_a_past(&agent->state))
+		own = FOUNDING_PAST;
+	else if (!founding_is_allowed(&agent->state) || agent->filed.omitted)
+		own = FOUNDING_UNKNOWN;
+	else
+		own = strcmp(recorded, filed) ? FOUNDING_EMPTY : FOUNDING_READY;
+	return own;
+}
+
+static __le32 founding_quorums(const struct wal_first *first)
+{
+	return htole32(first->q1 << 8 | first->q2);
+}
+
+static uint64_t founding_commit(struct agent *agent)
+{
+	return agent->standby && agent_log_is_damaged(agent) ? 0 : wal_index_chosen(&agent->index);
+}
+
+void founding_answer(struct agent *agent, struct relay_answer *answer)
+{
+	const bool started = !agent->standby && !agent->generation && !state_joined(&agent->state);
+	const struct wal_first first = started ? agent->wal.first : founding_voters(&agent->filed);
+
+	*answer = (struct relay_answer){
+		.status = RELAY_ANSWERED,
+		.outcome = started ? FOUNDING_STARTED : own,
+		.epoch = founding_quorums(&first),
+		.slot = htole64(first.voters),
+		.elapsed = htole64(founding_commit(agent) << 1 | !agent->standby),
+	};
+}
+
+/* @rank: of its log, as in RELAY_STATE. */
+static enum founding_stage founding_ask(struct agent *agent, const struct config_member *member,
+					struct founding_survey *survey, uint64_t *rank)
+{
+	const struct wal_first first = founding_voters(&agent->filed);
+	struct relay_answer answer;
+	bool same;
+
+	*rank = 0;
+	if (!claim_ask_state(agent, member, &answer, survey->reason, sizeof(survey->reason)))
+		return FOUNDING_UNKNOWN;
+	*rank = le64toh(answer.elapsed);
+	same = le64toh(answer.slot) == first.voters && answer.epoch == founding_quorums(&first);
+	if (answer.outcome >= FOUNDING_STARTED)
+		return same && answer.outcome == FOUNDING_STARTED ? FOUNDING_STARTED : FOUNDING_PAST;
+	if (same && answer.outcome)
+		return answer.outcome;
+	snprintf(survey->reason, sizeof(survey->reason), "member %u: %s", member->id,
+		 answer.outcome ? "its file has other voters or quorums" :
+				  "it needs paxosd setup, or cannot resolve a name");
+	return FOUNDING_UNKNOWN;
+}
+
+void founding_survey(struct agent *agent, struct founding_survey *survey)
+{
+	const struct config *config = &agent->config;
+	const struct config_member *member;
+	uint64_t rank, best = founding_commit(agent) << 1;
+	unsigned int stages = 1 << FOUNDING_READY;
+	enum founding_stage stage;
+
+	*survey = (struct founding_survey){ .best = config->self, .unranked = config->omitted };
+	if (!best)
+		survey->unranked |= 1ULL << (config->self - 1);
+	for (member = config->members; member < config->members + config->n_members; member++) {
+		if (member->id == config->self)
+			continue;
+		stage = founding_ask(agent, member, survey, &rank);
+		stages |= 1 << stage;
+		if (stage == FOUNDING_UNKNOWN)
+			survey->missing |= 1ULL << (member->id - 1);
+		if (!rank)
+			survey->unranked |= 1ULL << (member->id - 1);
+		if (rank > best)
+			survey->best = member->id;
+		best = MAX(best, rank);
+	}
+	survey->commit = best >> 1;
+	survey->best = survey->commit ? survey->best : 0;
+	survey->stage = __builtin_ctz(stages & ~0U << FOUNDING_STARTED ?: stages);
+}

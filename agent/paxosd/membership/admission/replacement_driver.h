@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_RECOVERY_REPLACEMENT_DRIVER_H
+#define _PAXOSD_RECOVERY_REPLACEMENT_DRIVER_H
+
+/* Connects replacement.h with the kernel; the heart thread's. */
+
+#include "agent.h"
+#include "membership/admission/replacement.h"
+
+/**
+ * struct replacement_driver - the heart thread's part in replacements
+ * @netlink: a socket of its own, because an answer may take seconds
+ * @asked: what the kernel was asked for and has not answered yet
+ * @said: what was last logged, with @said_error, at the time @when
+ */
+struct replacement_driver {
+	struct agent *agent;
+	struct replacement replacement;
+	struct netlink netlink;
+	struct replacement_step asked;
+	struct replacement_step said;
+	int said_error;
+	uint64_t when;
+};
+
+/* 0, or -1 and the agent has failed. */
+int replacement_driver_open(struct replacement_driver *driver,
+			    struct agent *agent);
+void replacement_driver_close(struct replacement_driver *driver);
+/* What to poll for POLLIN, or -1. Then call replacement_driver_answer(). */
+int replacement_driver_fd(const struct replacement_driver *driver);
+void replacement_driver_answer(struct replacement_driver *driver);
+/*
+ * Take the next step. Returns the new id to tell the host that has lost its
+ * memory, or 0.
+ */
+uint8_t replacement_driver_step(struct replacement_driver *driver,
+				const struct group_state *state);
+
+#endif

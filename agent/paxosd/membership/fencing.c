@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <linux/genetlink.h>
+#include <linux/paxos_keys.h>
+#include "base/warnings.h"
+#include "common/fence_host.h"
+#include "kernel/consumer.h"
+#include "membership/fencing.h"
+
+#define SLOW_LOOKS	3	/* so that the warning does not flap */
+#define UNFENCED_LOOKS	5	/* fencing that works is done by then */
+#define HOLDS_MS	1000
+
+/* The lease of this host, in ms. */
+struct own {
+	bool armed, waits;
+	uint32_t ttl, watchdog;
+	uint64_t age, took;
+};
+
+/* What the keys of paxos-dlm say. */
+struct keys {
+	bool maintenance;
+	unsigned int n;
+	uint64_t leases[PAXOS_NL_MEMBERS_MAX];	/* that hosts have */
+	struct fence_host unfenced;
+};
+
+static int read_own(struct paxos_client *store, struct own *own)
+{
+	const struct paxos_result *result =
+		paxos_call(store, &(struct paxos_request){ .op = PAXOS_OP_FENCE_GET });
+
+	*own = (struct own){
+		.armed = result->fence.armed,
+		.waits = result->fence.waits,
+		.ttl = result->ttl,
+		.watchdog = result->fence.watchdog,
+		.age = result->fence.age,
+		.took = result->fence.took,
+	};
+	return result->error;
+}
+
+static void judge_lease(struct fencing *fencing, const struct own *own)
+{
+	const char *danger = own->waits ? "lose its lease" : "be reset";
+	uint32_t limit = own->ttl / 4;
+	struct fence_times times;
+
+	fence_times(&times, own->ttl, own->watchdog);
+	if (own->watchdog && times.young < limit)
+		limit = times.young;
+	if (own->armed && own->age > own->ttl / 2) {
+		warning_caution(WARNING_SLOW_LEASE,
+				"this host's lease of %g s was last renewed %g s ago: the host may %s. Check the network and the other members",
+				own->ttl / 1000.0, own->age / 1000.0, danger);
+		fencing->slow = SLOW_LOOKS;
+	} else if (own->armed && own->took > limit / 2) {
+		warning_caution(WARNING_SLOW_LEASE,
+				"renewing this host's lease took %g s; above %g s the host may %s. Check the log disks and the network, or raise Lease in dlm.conf",
+				own->took / 1000.0, limit / 1000.0, danger);
+		fencing->slow = SLOW_LOOKS;
+	} else if (!fencing->slow || !--fencing->slow) {
+		warning_clear(WARNING_SLOW_LEASE);
+	}
+}
+
+static int take_group(void *context, const struct nlmsghdr *message,
+		      const struct nlattr *const attrs[])
+{
+	const struct nlattr *member[PAXOS_A_MEMBER_MAX + 1], *attr;
+	const struct own *own = context;
+	unsigned int voters = 0;
+
+	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
+		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
+			continue;
+		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
+		voters += netlink_u8(member[PAXOS_A_MEMBER_ROLE]) ==
+			  PAXOS_NL_ROLE_VOTER;
+	}
+	if (own->armed && voters > 1 &&
+	    (netlink_u8(attrs[PAXOS_A_Q1]) == voters ||
+	     netlink_u8(attrs[PAXOS_A_Q2]) == voters))
+		warning_caution(WARNING_NO_SPARE,
+				"the group needs all of its %u voters: if any of them stops, this host %s. Add a tie-breaker (operate.md)",
+				voters, own->waits ? "freezes" : "is reset");
+	else
+		warning_clear(WARNING_NO_SPARE);
+	return 0;
+}
+
+static bool is_alive(const struct keys *keys, uint64_t lease)
+{
+	unsigned int i;
+
+	for (i = 0; i < keys->n; i++)
+		if (keys->leases[i] == lease)
+			return true;
+	return false;
+}
+
+static bool begins(const char *key, const char *prefix)
+{
+	return !strncmp(key, prefix, strlen(prefix));
+}
+
+static void take_key(struct keys *keys, const struct paxos_pair *pair)
+{
+	const char *key = pair->key.at;
+	struct fence_host host;
+
+	if (!paxos_keys_owner(key, pair->key.length, 0))
+		return;
+	if (!strcmp(key, PAXOS_KEYS_MAINTENANCE))
+		keys->maintenance = true;
+	else if (begins(key, FENCE_HOST_KEYS) && keys->n < PAXOS_NL_MEMBERS_MAX)
+		keys->leases[keys->n++] = pair->lease;
+	else if (begins(key, PAXOS_KEYS_FENCE) &&
+		 !is_alive(keys, strtoull(key + strlen(PAXOS_KEYS_FENCE), NULL,
+					  10)) &&
+		 fence_host_parse(&host, pair->value.at, pair->value.length))
+		keys->unfenced = host;
+}
+
+static int list(struct paxos_client *store, const char *prefix, struct keys *keys)
+{
+	const struct paxos_result *result = paxos_call(store, &(struct paxos_request){
+		.op = PAXOS_OP_LIST,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL,
+		.key = paxos_string(prefix),
+	});
+	size_t i;
+
+	for (i = 0; i < result->n_pairs; i++)
+		take_key(keys, &result->pairs[i]);
+	return result->error;
+}
+
+static void judge_keys(struct fencing *fencing, const struct keys *keys)
+{
+	const struct fence_host *host = &keys->unfenced;
+
+	if (keys->maintenance)
+		warning_caution(WARNING_MAINTENANCE,
+				"maintenance mode: no host is reset, fenced or recovered. End it with paxosctl maintenance off");
+	else
+		warning_clear(WARNING_MAINTENANCE);
+	if (!host->id) {
+		fencing->unfenced = 0;
+		warning_clear(WARNING_UNFENCED);
+	} else if (++fencing->unfenced >= UNFENCED_LOOKS) {
+		warning_caution(WARNING_UNFENCED,
+				"host %u (%s) has lost its lease and is not fenced, so its lockspaces and volumes wait: see paxosctl dlm. If it is off, run paxosctl fence --off %u",
+				host->id, host->name, host->id);
+	}
+}
+
+int fencing_measure(struct fencing *fencing, struct netlink *kernel,
+		    struct paxos_client *store, uint32_t group)
+{
+	struct keys keys = { .n = 0 };
+	struct own own;
+	int error;
+
+	if (!read_own(store, &own)) {
+		judge_lease(fencing, &own);
+		netlink_begin(kernel, PAXOS_CMD_GROUP_GET, group);
+		netlink_ask(kernel, take_group, &own);
+	}
+	error = list(store, FENCE_HOST_KEYS, &keys) ?:
+		list(store, PAXOS_KEYS_FENCE, &keys) ?:
+		list(store, PAXOS_KEYS_MAINTENANCE, &keys);
+	if (!error)
+		judge_keys(fencing, &keys);
+	return error;
+}
+
+int fencing_holds(struct netlink *kernel, uint32_t group, uint8_t id)
+{
+	const struct paxos_result *result;
+	struct paxos_client *store;
+	struct consumers consumers;
+	struct fence_host host;
+	int holds = consumer_list(kernel, group, &consumers);
+	size_t i;
+
+	/* Asking would open the store. */
+	if (holds || !consumers_have_store(&consumers))
+		return holds;
+	store = paxos_client_open(group);
+	if (!store)
+		return -errno;
+	result = paxos_call(store, &(struct paxos_request){
+		.op = PAXOS_OP_LIST,
+		.flags = PAXOS_F_PREFIX,
+		.timeout = HOLDS_MS,
+		.key = paxos_string(PAXOS_KEYS_FENCE),
+	});
+	holds = result->error;
+	for (i = 0; !holds && i < result->n_pairs; i++)
+		holds = fence_host_parse(&host, result->pairs[i].value.at,
+					 result->pairs[i].value.length) && host.id == id;
+	paxos_client_close(store);
+	return holds;
+}
+
+void fencing_clear(struct fencing *fencing)
+{
+	static const struct keys none;
+
+	judge_keys(fencing, &none);
+	warning_clear(WARNING_SLOW_LEASE);
+	warning_clear(WARNING_NO_SPARE);
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include "common/say.h"
+#include "membership/level.h"
+
+#define CHANGE_MS	5000
+#define AGAIN_NS	1000000000ULL
+
+int level_driver_open(struct level_driver *driver, struct agent *agent)
+{
+	driver->agent = agent;
+	if (!netlink_open(&driver->netlink))
+		return 0;
+	agent_fail(agent, "%s", driver->netlink.error);
+	return -1;
+}
+
+void level_driver_close(struct level_driver *driver)
+{
+	netlink_close(&driver->netlink);
+}
+
+int level_driver_fd(const struct level_driver *driver)
+{
+	return driver->asked ? netlink_fd(&driver->netlink) : -1;
+}
+
+void level_driver_answer(struct level_driver *driver)
+{
+	const uint8_t asked = driver->asked;
+	bool made = false;
+	int error;
+
+	error = group_changed(&driver->netlink, &made);
+	if (error == -EAGAIN && !driver->netlink.error[0])
+		return;
+	driver->asked = 0;
+	driver->next = agent_now() + AGAIN_NS;
+	/* If not, the next look at the group shows what it lacks. */
+	if (!error && made)
+		say_notice("the group has agreed on feature level %u: FeatureLevel allows that, and all members know it",
+			   asked);
+}
+
+/* The highest level that FeatureLevel allows and all members know. */
+static uint8_t highest(const struct agent *agent, const struct members *members,
+		       uint8_t own)
+{
+	uint8_t level = agent->config.feature_level;
+	unsigned int i;
+
+	if (own < level)
+		level = own;
+	for (i = 0; i < members->n; i++) {
+		const uint8_t id = members->list[i].id;
+		const uint8_t levels = agent->said[id].host.levels;
+
+		if (id != agent->config.self && levels <= level)
+			level = levels ? levels - 1 : 0;
+	}
+	return level;
+}
+
+void level_driver_step(struct level_driver *driver, const struct members *members,
+		       const struct group_state *state, uint8_t own)
+{
+	const struct agent *agent = driver->agent;
+	uint8_t level;
+
+	if (driver->asked || state->level >= agent->config.feature_level ||
+	    state->leader != agent->config.self || agent_now() < driver->next)
+		return;
+	level = highest(agent, members, own);
+	if (level <= state->level)
+		return;
+	driver->netlink.error[0] = '\0';
+	if (!group_raise(&driver->netlink, agent->config.group, level, CHANGE_MS))
+		driver->asked = level;
+}

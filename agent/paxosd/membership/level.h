@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_LEVEL_H
+#define _PAXOSD_LEVEL_H
+
+/* FeatureLevel: on the leader's host, the agent has the group agree on it. */
+
+#include "agent.h"
+#include "kernel/group.h"
+#include "kernel/members.h"
+
+/**
+ * struct level_driver - the heart thread's part in that
+ * @netlink: a socket of its own, because an answer may take seconds
+ * @asked: for this level, and there is no answer yet; 0: nothing is under way
+ * @next: not before this time again
+ */
+struct level_driver {
+	struct agent *agent;
+	struct netlink netlink;
+	uint8_t asked;
+	uint64_t next;
+};
+
+/* 0, or -1 and the agent has failed. */
+int level_driver_open(struct level_driver *driver, struct agent *agent);
+void level_driver_close(struct level_driver *driver);
+/* What to poll for POLLIN, or -1. Then call level_driver_answer(). */
+int level_driver_fd(const struct level_driver *driver);
+void level_driver_answer(struct level_driver *driver);
+/* Ask the kernel if it is time for that. @own: the highest level that this host knows. */
+void level_driver_step(struct level_driver *driver, const struct members *members,
+		       const struct group_state *state, uint8_t own);
+
+#endif

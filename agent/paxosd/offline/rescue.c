@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A snapshot that needs no state directory, no quorum and no agent. It runs as a
+ * child of paxosctl, so the agent's sandbox does not matter either.
+ *
+ * The kernel gives snapshots to whoever names the attached socket. If there is
+ * none, this process attaches. It pulls no records, so the member stays mute.
+ */
+
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+#include "common/control.h"
+#include "common/say.h"
+#include "kernel/group.h"
+#include "offline/rescue.h"
+#include "sync/snapshot/pull.h"
+
+#define BUSY_MS		100	/* the agent may be taking one of its own */
+#define BUSY_TRIES	600	/* while that makes no progress */
+
+struct rescue {
+	struct snapshot_pull pull;
+	struct snapshot_about about;
+	struct consumer_snapshot begun;
+};
+
+static int take_group(void *context, const struct nlmsghdr *message,
+		      const struct nlattr *const attrs[])
+{
+	const struct nlattr *cluster = attrs[PAXOS_A_CLUSTER];
+	struct rescue *rescue = context;
+
+	(void)message;
+	if (!cluster || mnl_attr_get_payload_len(cluster) != PAXOS_CLUSTER_SIZE)
+		return -EPROTO;
+	memcpy(rescue->about.cluster, mnl_attr_get_payload(cluster),
+	       PAXOS_CLUSTER_SIZE);
+	rescue->about.member = netlink_u8(attrs[PAXOS_A_SELF]);
+	rescue->pull.agent = netlink_u32(attrs[PAXOS_A_AGENT]);
+	if (attrs[PAXOS_A_MISSING])
+		say_warning("'%s' is not loaded, so the snapshot lacks its state",
+			    mnl_attr_get_str(attrs[PAXOS_A_MISSING]));
+	return 0;
+}
+
+static int rescue_begin(struct rescue *rescue)
+{
+	struct snapshot_pull *pull = &rescue->pull;
+	struct group_state state;
+	int error, tries = 0;
+	uint64_t mark = 0;
+
+	netlink_begin(pull->netlink, PAXOS_CMD_GROUP_GET, pull->group);
+	error = netlink_ask(pull->netlink, take_group, rescue);
+	if (!error && !pull->agent) {
+		error = group_attach(pull->netlink, pull->group, &state);
+		pull->agent = netlink_port(pull->netlink);
+	}
+	if (error)
+		return error;
+	do {
+		error = consumer_begin_snapshot(pull->netlink, pull->group,
+						pull->agent, &rescue->begun);
+		if (error == -EBUSY && control_has_moved(pull->group, &mark))
+			tries = 0;
+	} while (error == -EBUSY && ++tries < BUSY_TRIES &&
+		 !poll(NULL, 0, BUSY_MS));
+	return error;
+}
+
+static int rescue_write(struct rescue *rescue, int fd)
+{
+	const struct consumer_snapshot *begun = &rescue->begun;
+	struct snapshot_writer writer;
+
+	if (!begun->consumers.n) {
+		say_error("no kernel subsystem that has snapshots has the group open; paxosctl log prints the values that the kernel holds");
+		return -1;
+	}
+	rescue->about.group = rescue->pull.group;
+	rescue->about.epoch = begun->epoch;
+	rescue->about.slot = begun->slot;
+	rescue->about.time = time(NULL);
+	if (snapshot_begin(&writer, fd, &rescue->about, begun->checkpoint,
+			   begun->length) ||
+	    snapshot_pull(&rescue->pull, &begun->consumers, &writer) ||
+	    snapshot_end(&writer)) {
+		say_error("%s", writer.error);
+		return -1;
+	}
+	printf("%" PRIu64 "\n", begun->slot);
+	return 0;
+}
+
+int snapshot_rescue(uint32_t group, int fd)
+{
+	struct netlink netlink;
+	struct rescue rescue = {
+		.pull = { .netlink = &netlink, .group = group, .stop = -1 },
+	};
+	int result = -1;
+
+	if (netlink_open(&netlink) || rescue_begin(&rescue)) {
+		say_error("group %u: %s", group, netlink.error);
+	} else {
+		result = rescue_write(&rescue, fd);
+		/* If this fails, the kernel ends it after a timeout. */
+		consumer_end_snapshot(&netlink, group, rescue.pull.agent);
+	}
+	netlink_close(&netlink);
+	return result;
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
+#include <stdarg.h>
+#include <string.h>
+#include "agent.h"
+#include "kernel/group.h"
+#include "offline/offline.h"
+#include "storage/repair/mend.h"
+#include "storage/repair/swap.h"
+#include "storage/snapshot/store.h"
+
+#define NOOPS_MAX	(1 << 24)
+
+/* The snapshot that replaces the beginning of the log, or 0. */
+static uint64_t leapt;
+
+static void found(void *context, const char *text)
+{
+	(void)context;
+	say_warning("%s", text);
+}
+
+/* A snapshot from after a lost slot has its effect, and would contradict a no-op. */
+static void use_snapshot(struct agent *agent, struct mend *mend)
+{
+	static struct snapshot_content content;	/* too large for a stack */
+	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
+	const uint64_t lost = mend_wanted(mend) ?: UINT64_MAX;
+	uint64_t slots[SNAPSHOTS_LISTED];
+	const unsigned int n = snapshot_list(agent->state.directory, slots);
+	unsigned int i;
+
+	for (i = 0; i < n && (slots[i] >= lost || slots[i] > mend->survey.reach.commit); i++) {
+		if (snapshot_verify(agent->state.directory, snapshot_file_name(name, slots[i]),
+				    &content, error, sizeof(error))) {
+			say_warning("%s/%s", agent->wal.path, error);
+		} else if (content.about.slot == slots[i] &&
+			   content.about.group == agent->config.group &&
+			   !memcmp(content.about.cluster, agent->config.cluster, PAXOS_CLUSTER_SIZE)) {
+			mend_leap(mend, slots[i], content.checkpoint, content.checkpoint_length);
+			leapt = slots[i];
+			return;
+		}
+	}
+}
+
+static int rewrite(struct agent *agent, struct mend *mend)
+{
+	uint64_t first, last = 0, count = 0;
+
+	if (mend_survey(mend))
+		return -1;
+	if (!mend->survey.scan.faults)
+		return mend_wrong(mend, "%s", agent->wal.error);
+	use_snapshot(agent, mend);
+	while ((first = mend_lost(mend, last + 1, &last)))
+		count += last - first + 1;
+	if (count > NOOPS_MAX)
+		return mend_wrong(mend, "%" PRIu64 " slots are lost, and no snapshot covers them",
+				  count);
+	return mend_copy(mend) || mend_finish(mend) ? -1 : 0;
+}
+
+int salvage_begin(struct agent *agent)
+{
+	static struct wal damaged;	/* the mend refers to it until the end */
+	const struct scan_source source = { .log = &damaged, .alone = true, .found = found };
+	const uint32_t group = agent->config.group;
+	struct wal *wal = &agent->wal;
+	struct mend_limits limits;
+	struct group_state state;
+
+	if (!group_get(&agent->attached, group, &state) && state.state == PAXOS_NL_STATE_RUNNING) {
+		say_error("%s. The kernel still holds what the log has lost: paxosctl snapshot save --rescue FILE saves that, for paxosctl snapshot restore. To salvage the log instead, run paxosctl group del %u, and this command again",
+			  wal->error, group);
+		return -1;
+	}
+	wal_init(&damaged, &wal->identity, wal->path, wal->directory);
+	repair_limits(agent, &limits);
+	limits.salvages = true;
+	agent->repair.mend = mend_new(&source, &limits);
+	if (!agent->repair.mend || rewrite(agent, agent->repair.mend)) {
+		say_error("cannot salvage the log: %s. Nothing was changed",
+			  agent->repair.mend ? agent->repair.mend->error : "out of memory");
+		return -1;
+	}
+	wal_index_free(&agent->index);
+	wal_index_init(&agent->index);
+	wal_init(wal, &damaged.identity, damaged.path, agent->repair.mend->staging);
+	wal->index = &agent->index;
+	wal->size = limits.segment;
+	if (!wal_open(wal))
+		return 0;
+	say_error("the salvaged log cannot be read back: %s. Nothing was changed", wal->error);
+	return -1;
+}
+
+__attribute__((format(printf, 2, 3)))
+static void tell(bool json, const char *format, ...)
+{
+	char text[512];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	if (json)
+		say_warning("%s", text);
+	else
+		printf("  %s\n", text);
+}
+
+void salvage_report(const struct agent *agent, bool json)
+{
+	const struct mend *mend = agent->repair.mend;
+	uint64_t first, last = 0;
+
+	if (!mend)
+		return;
+	if (!json)
+		printf("Its log is damaged, and what is said above holds for the salvaged copy:\n");
+	if (leapt)
+		tell(json, "the snapshot at slot %" PRIu64
+		     " replaces the slots up to it: subsystems keep their state, plain values are lost",
+		     leapt);
+	while ((first = mend_lost(mend, last + 1, &last)))
+		if (first == last)
+			tell(json, "the value of slot %" PRIu64 " is lost", first);
+		else
+			tell(json, "the values of slots %" PRIu64 " to %" PRIu64 " are lost", first,
+			     last);
+	if (mend->survey.unclosed)
+		tell(json, "its end is lost, with any values after slot %" PRIu64,
+		     mend->survey.reach.highest);
+	else if (!leapt && !mend_wanted(mend))
+		tell(json, "the damage has cost no value");
+	tell(json, "the old files are kept in %s/" SWAP_KEPT "TIME", agent->wal.path);
+	if (!json)
+		printf("\n");
+	fflush(stdout);
+}
+
+int salvage_commit(struct agent *agent)
+{
+	if (!agent->repair.mend)
+		return 0;
+	wal_close(&agent->wal);
+	if (!swap_commit(agent->state.directory, true))
+		return 0;
+	say_error("%s: cannot put the salvaged log in place: %s. Run this command again",
+		  agent->wal.path, strerror(errno));
+	return -1;
+}
+
+void salvage_end(struct agent *agent)
+{
+	wal_close(&agent->wal);
+	mend_free(agent->repair.mend);
+	agent->repair.mend = NULL;
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include "agent.h"
+#include "common/whole_file.h"
+#include "kernel/members.h"
+#include "membership/admission/claim.h"
+#include "membership/admission/founding.h"
+#include "membership/admission/generation.h"
+#include "offline/setup.h"
+#include "open.h"
+#include "storage/evidence.h"
+
+static bool setup_is_done(const struct agent *agent, bool alone)
+{
+	const struct state *state = &agent->state;
+
+	if (state->directory < 0)
+		return false;
+	return wal_found(state->directory) || state_has(state, EVIDENCE_REASON) ||
+	       (founding_is_allowed(state) &&
+		(!alone || founding_load(agent, false) != FOUNDING_EMPTY));
+}
+
+/* It takes no lock, because the agent may be running or waiting. */
+int setup(struct agent *agent, bool alone)
+{
+	const struct config *config = &agent->config;
+	const bool single = config->n_members == 1 && !config->omitted;
+	const char *directory = config->state_directory;
+	struct state *state = &agent->state;
+	char error[WAL_ERROR_SIZE];
+
+	if (alone && !single) {
+		say_error("--alone needs a file with one member");
+		return -1;
+	}
+	agent->filed = *config;
+	state->directory = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (setup_is_done(agent, alone)) {
+		/* An interrupted run may have left its files in the cache. */
+		if (whole_file_sync(directory) && errno == EIO)
+			goto unwritten;
+		printf("unchanged: %s is already set up\n", directory);
+		return 0;
+	}
+	state_close(state);
+	if (members_here(config, error, sizeof(error)) != config->self ||
+	    state_prepare(directory, error, sizeof(error))) {
+		say_error("%s", error);
+		return -1;
+	}
+	state->directory = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (state->directory < 0 || (alone && founding_prepare(state, config)) ||
+	    founding_allow(state))
+		goto unwritten;
+	printf("changed: %s is ready for member %u of group %u; its agent does the rest\n",
+	       directory, config->self, config->group);
+	if (single && !alone)
+		say_notice("the file lists only this host, so it waits for its cluster. For a new one, use --alone");
+	return 0;
+unwritten:
+	say_error("%s: cannot write: %s", directory, strerror(errno));
+	return -1;
+}
+
+/* The file may have been copied from another host, and Self is still that one's. */
+static void doubt_self(const struct config *config)
+{
+	char error[WAL_ERROR_SIZE];
+	const uint8_t here = members_here(config, error, sizeof(error));
+
+	if (here && here != config->self)
+		say_warning("%s, remove %s and run this again, unless it is for another host",
+			    error, config->state_directory);
+}
+
+/*
+ * This host has no votes. Returns 1 if it got a new generation, and 0 if its agent is to ask
+ * again.
+ */
+static int ask_to_join(struct agent *agent, enum init how)
+{
+	const struct config *config = &agent->config;
+	struct claim claim;
+
+	claim_await(agent, &claim, how == INIT_AGAIN);
+	if (claim.verdict == CLAIM_GRANTED)
+		return generation_store(agent, &claim) ?: 1;
+	if (how == INIT_AGAIN || claim.verdict >= CLAIM_TAKEN)
+		return claim_explain(agent, &claim);
+	if (claim.verdict == CLAIM_TOO_OLD)
+		say_notice("this host gets no new generation (%s), so id %u must never have voted",
+			   claim.reason, config->self);
+	else if (claim.verdict != CLAIM_UNUSED)
+		say_notice("this host has no generation yet (%s). paxosd asks again before it takes part; below feature level 5, id %u must never have voted",
+			   claim.reason, config->self);
+	return 0;
+}
+
+/*
+ * An existing log stays what it is: a first member's log cannot be used to
+ * join, nor that of a host that joined to be a first member.
+ */
+int setup_log(struct agent *agent, enum init how)
+{
+	const bool join = how != INIT_FOUNDS;
+	const struct config *config = &agent->config;
+	char error[WAL_ERROR_SIZE];
+	int result, renewed = 0;
+	bool found;
+
+	if (state_create(&agent->state, config->state_directory, error,
+			 sizeof(error))) {
+		say_error("%s", error);
+		return -1;
+	}
+	open_wal(agent);
+	found = wal_found(agent->state.directory);
+	if (!found && generation_drop(agent, join))
+		return -1;
+	generation_load(agent);
+	/* A log holds no votes with Durability = memory. */
+	if (join && (generation_needed(agent) || config->durability == PAXOS_NL_DURABILITY_MEMORY))
+		renewed = ask_to_join(agent, how);
+	if (renewed < 0 || (renewed && found))
+		return renewed < 0 ? -1 : 0;
+	if (join && !state_joined(&agent->state) && !found &&
+	    state_join(&agent->state, error, sizeof(error))) {
+		say_error("%s/%s", config->state_directory, error);
+		return -1;
+	}
+	if (join != state_joined(&agent->state)) {
+		say_error(join ? "%s holds the log of a founding member of the group, which cannot be used to join" :
+				 "%s belongs to a host that joined: run paxosd join, or name another StateDirectory",
+			  config->state_directory);
+		return -1;
+	}
+	result = wal_create(&agent->wal);
+	if (result < 0)
+		say_error("%s", agent->wal.error);
+	else if (result > 0)
+		say_notice("%s already holds the log of member %u of group %u",
+			   config->state_directory, config->self,
+			   config->group);
+	else
+		say_notice(join && !renewed ?
+				  "%s is ready; member %u waits until group %u adds it: paxosctl member add" :
+				  "%s is ready for member %u of group %u",
+			   config->state_directory, config->self,
+			   config->group);
+	if (!result)
+		doubt_self(config);
+	return result < 0 ? -1 : 0;
+}

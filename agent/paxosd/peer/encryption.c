@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include "agent.h"
+#include "base/warnings.h"
+
+#define NS_PER_MS 1000000ULL
+
+static uint64_t others(const struct agent *agent)
+{
+	return atomic_load(&agent->members) & ~(1ULL << (agent->config.self - 1));
+}
+
+/* The lowest member of @set, which loses it. */
+static uint8_t take_member(uint64_t *set)
+{
+	const uint8_t id = __builtin_ctzll(*set) + 1;
+
+	*set &= *set - 1;
+	return id;
+}
+
+static uint8_t mode_of(const struct heartbeat *said)
+{
+	return said->host.encryption ? said->host.encryption - 1 : PAXOS_NL_ENCRYPTION_NO;
+}
+
+/* What cannot decrypt on that member, as far as is known; or NULL. */
+static const char *lacks_support(const struct heartbeat *said)
+{
+	if (said->from && !(said->word.flags & HEARTBEAT_PROVES))
+		return "agent";
+	return said->host.encryption && !said->host.kernel_encrypts ? "module" : NULL;
+}
+
+static bool cuts_off(const struct heartbeat *said, uint8_t id, bool live, uint8_t next,
+		     char *error, size_t size)
+{
+	if (next != PAXOS_NL_ENCRYPTION_NO && lacks_support(said))
+		snprintf(error, size,
+			 "the %s of member %u does not support encryption: upgrade that host and reboot it first",
+			 lacks_support(said), id);
+	else if (live && next == PAXOS_NL_ENCRYPTION_YES && !said->from)
+		snprintf(error, size,
+			 "the agent of member %u has not been heard, so its kernel may still send plain traffic: start that agent with Encryption = send first",
+			 id);
+	else if (live && next == PAXOS_NL_ENCRYPTION_YES && mode_of(said) == PAXOS_NL_ENCRYPTION_NO)
+		snprintf(error, size,
+			 "member %u still sends plain traffic: set Encryption = send on all hosts, and reload them first",
+			 id);
+	else if (live && next == PAXOS_NL_ENCRYPTION_NO && mode_of(said) == PAXOS_NL_ENCRYPTION_YES)
+		snprintf(error, size,
+			 "member %u refuses plain traffic: set Encryption = send on all hosts, and reload them first",
+			 id);
+	else
+		return false;
+	return true;
+}
+
+bool encryption_may_follow(const struct agent *agent, const struct group_state *state,
+			   uint64_t suspected, uint8_t next, char *error, size_t size)
+{
+	const uint8_t now = agent->config.encryption;
+	uint64_t set = others(agent);
+
+	/* To accept more harms nobody. */
+	if (next == now || (now == PAXOS_NL_ENCRYPTION_YES && next == PAXOS_NL_ENCRYPTION_SEND))
+		return true;
+	while (set) {
+		const uint8_t id = take_member(&set);
+		const struct heartbeat *said = &agent->said[id];
+		const bool live = (said->from && !(suspected >> (id - 1) & 1)) ||
+				  state->heard[id] < GROUP_SILENT_MS;
+
+		if (cuts_off(said, id, live, next, error, size))
+			return false;
+	}
+	return true;
+}
+
+static bool is_refused(const struct agent *agent, uint8_t id, uint64_t now)
+{
+	const uint64_t last = agent->encryption.last[id];
+
+	return agent->config.encryption == PAXOS_NL_ENCRYPTION_YES && last &&
+	       now - last < agent->config.timeout_max * NS_PER_MS;
+}
+
+static bool warn_about(const struct agent *agent, uint8_t id, bool suspected, uint64_t now)
+{
+	const struct heartbeat *said = &agent->said[id];
+	const bool plain = agent->config.encryption == PAXOS_NL_ENCRYPTION_NO;
+
+	/* While the member is heard, plain heartbeats are late, or recordings. */
+	if (suspected && is_refused(agent, id, now))
+		warning_caution(WARNING_ENCRYPTION,
+				"member %u is running, but its traffic is refused because it is not encrypted: set Encryption = yes there, after an upgrade if need be",
+				id);
+	else if (!suspected && plain && mode_of(said) == PAXOS_NL_ENCRYPTION_YES)
+		warning_caution(WARNING_ENCRYPTION,
+				"member %u refuses this host's traffic because it is not encrypted: set Encryption = yes here, and reload paxosd",
+				id);
+	else if (!suspected && !plain && lacks_support(said))
+		warning_caution(WARNING_ENCRYPTION,
+				"the %s of member %u cannot decrypt this host's traffic: upgrade that host and reboot it, or set Encryption = no here",
+				lacks_support(said), id);
+	else
+		return false;
+	return true;
+}
+
+void encryption_watch(const struct agent *agent, uint64_t suspected, uint64_t now)
+{
+	uint64_t set = others(agent);
+
+	while (set) {
+		const uint8_t id = take_member(&set);
+
+		if (warn_about(agent, id, suspected >> (id - 1) & 1, now))
+			return;
+	}
+	warning_clear(WARNING_ENCRYPTION);
+}
+
+void encryption_list(const struct agent *agent, struct control_encryption *list)
+{
+	uint64_t set = others(agent);
+
+	*list = (struct control_encryption) {
+		.version = CONTROL_VERSION,
+		.mode = agent->config.encryption,
+		.refused = agent->encryption.refused,
+	};
+	while (set) {
+		const uint8_t id = take_member(&set);
+
+		if (agent->said[id].from && !agent->said[id].encrypted)
+			list->plain |= 1ULL << (id - 1);
+	}
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include "agent.h"
+#include "peer/keys.h"
+
+static uint32_t id_of(const uint8_t *key, const uint8_t *cluster)
+{
+	uint8_t derived[16];
+
+	heartbeat_key(derived, key, cluster);
+	return heartbeat_key_id(derived);
+}
+
+struct keys keys_of(const struct config *config)
+{
+	return (struct keys) {
+		.uses = id_of(config->key, config->cluster),
+		.also = config->two_keys ?
+				id_of(config->other_key, config->cluster) : 0,
+	};
+}
+
+void keys_filter(const struct config *config, struct heartbeat_filter *filter)
+{
+	heartbeat_key(filter->key, config->key, config->cluster);
+	derive_key(filter->cipher, config->key, config->cluster, DERIVE_HEARTBEATS);
+	filter->encryption = config->encryption;
+	filter->changes = config->two_keys;
+	if (!config->two_keys)
+		return;
+	heartbeat_key(filter->also, config->other_key, config->cluster);
+	derive_key(filter->cipher_also, config->other_key, config->cluster, DERIVE_HEARTBEATS);
+}
+
+static bool accepts(const struct keys *keys, uint32_t id)
+{
+	return keys->uses == id || keys->also == id;
+}
+
+/* What keeps member @id from understanding this host, or the other way round? */
+static bool may_cut_off(const struct heartbeat *said, uint8_t id,
+			const struct keys *now, const struct keys *next,
+			char *error, size_t size)
+{
+	const struct keys there = { said->host.key, said->host.also };
+
+	if (!heartbeat_host_known(said))
+		snprintf(error, size,
+			 "member %u was not heard since this agent started, so nobody knows which keys it accepts. If it will not come back, restart this agent instead",
+			 id);
+	else if (!there.uses)
+		snprintf(error, size,
+			 "member %u has a build older than 1.2, which accepts one key only: upgrade it first",
+			 id);
+	else if (next->uses != now->uses && !accepts(&there, next->uses))
+		snprintf(error, size,
+			 "member %u does not accept the new key yet: set it as OtherKey there, and reload that agent first",
+			 id);
+	else if (!accepts(next, there.uses))
+		snprintf(error, size,
+			 "member %u uses a key that this host would not accept any more: give it the new Key first",
+			 id);
+	else
+		return false;
+	return true;
+}
+
+bool keys_may_follow(const struct agent *agent, const struct config *config,
+		     char *error, size_t size)
+{
+	const struct keys now = keys_of(&agent->config);
+	const struct keys next = keys_of(config);
+	const uint64_t members = atomic_load(&agent->members);
+	uint8_t id;
+
+	/* To accept one more harms nobody. */
+	if (next.uses == now.uses && (next.also == now.also || !now.also))
+		return true;
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		if (id != agent->config.self && members >> (id - 1) & 1 &&
+		    may_cut_off(&agent->said[id], id, &now, &next, error, size))
+			return false;
+	return true;
+}
+
+bool keys_frame(struct agent *agent, bool other, struct frame_keys *keys)
+{
+	const struct config *config = &agent->config;
+	bool found;
+
+	pthread_mutex_lock(&agent->key_lock);
+	found = !other || config->two_keys;
+	if (found)
+		frame_derive(keys, other ? config->other_key : config->key, config->cluster);
+	pthread_mutex_unlock(&agent->key_lock);
+	return found;
+}
+
+bool keys_encrypt(struct agent *agent)
+{
+	bool encrypt;
+
+	pthread_mutex_lock(&agent->key_lock);
+	encrypt = agent->config.encryption != PAXOS_NL_ENCRYPTION_NO;
+	pthread_mutex_unlock(&agent->key_lock);
+	return encrypt;
+}

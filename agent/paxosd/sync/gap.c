@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The lost members may have chosen slots that the survivor never saw, and clients
+ * hold these as revisions and fencing tokens. Subsystems can skip slots only by
+ * loading a snapshot, and only a running group can take one. So `recover` leaves
+ * an order in GAP_FILE, and the agent's next start carries it out:
+ *
+ *  1. The disk thread waits, so nothing is promised or chosen.
+ *  2. The subsystems apply the log, and a snapshot is taken at its end.
+ *  3. That is copied to a later slot (advance.h).
+ *  4. The kernel continues after the copy, like a member that was far behind.
+ *  5. The disk thread starts, and writes the kernel's Trim record.
+ *
+ * The order counts only while the log ends where the recovery left it. After a
+ * crash, the next start therefore continues where this one stopped.
+ */
+
+#include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "agent.h"
+#include "base/warnings.h"
+#include "common/say.h"
+#include "common/wrong.h"
+#include "kernel/kernel_learn.h"
+#include "sync/gap.h"
+#include "sync/snapshot/advance.h"
+
+#define COMPACT		"compact\n"	/* in GAP_FILE, which is otherwise empty */
+#define RETRY_MS	5000
+
+static bool order_write(int directory, const char *text)
+{
+	const int fd = openat(directory, GAP_FILE,
+			      O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	const ssize_t length = strlen(text);
+	bool done;
+
+	if (fd < 0)
+		return false;
+	done = pwrite(fd, text, length, 0) == length && !fsync(fd);
+	close(fd);
+	return done;
+}
+
+int gap_order(const struct agent *agent, enum gap gap)
+{
+	const int directory = agent->state.directory;
+	bool done;
+
+	if (gap == GAP_NONE)
+		done = !unlinkat(directory, GAP_FILE, 0) || errno == ENOENT;
+	else
+		done = order_write(directory, gap == GAP_COMPACTS ? COMPACT : "");
+	if (done && !fsync(directory))
+		return 0;
+	say_error("%s/%s: cannot write: %s", agent->config.state_directory,
+		  GAP_FILE, strerror(errno));
+	return -1;
+}
+
+static enum gap order_read(const struct agent *agent)
+{
+	struct stat status;
+
+	if (fstatat(agent->state.directory, GAP_FILE, &status, 0))
+		return errno == ENOENT ? GAP_NONE : GAP_KEEPS_HISTORY;
+	return status.st_size ? GAP_COMPACTS : GAP_KEEPS_HISTORY;
+}
+
+void gap_open(struct agent *agent)
+{
+	const uint64_t decided = le64toh(agent->wal.recovery.decided);
+
+	/* Even without an order: one that was withdrawn may have left its copy. */
+	if (decided && wal_index_chosen(&agent->index) == decided)
+		atomic_store(&agent->gap_after, decided);
+	else if (order_read(agent) != GAP_NONE)
+		gap_order(agent, GAP_NONE);
+}
+
+/* Step 3. The copy becomes the newest snapshot. */
+static int gap_copy(struct snapshot *snapshot, enum gap gap)
+{
+	static struct snapshot_content to;	/* too large for a stack */
+	const int directory = snapshot->agent->state.directory;
+	char name[SNAPSHOT_FILE_SIZE];
+	int from, result;
+
+	to = snapshot->content;
+	from = openat(directory, snapshot_file_name(name, to.about.slot),
+		      O_RDONLY | O_CLOEXEC);
+	if (from < 0)
+		return wrong(snapshot->error, sizeof(snapshot->error), "%s: %s",
+			     name, strerror(errno));
+	to.about.slot = advance_slot(&to.about, advance_clock());
+	result = advance_copy(from, directory, &to, gap == GAP_COMPACTS,
+			      snapshot->error, sizeof(snapshot->error));
+	close(from);
+	if (!result)
+		snapshot_newest(snapshot, UINT64_MAX, &snapshot->content);
+	return result;
+}
+
+/* Step 4. */
+static int gap_skip(struct snapshot *snapshot, uint64_t after)
+{
+	const struct snapshot_content *content = &snapshot->content;
+	struct agent *agent = snapshot->agent;
+	const struct kernel_learn learn = {
+		.netlink = &agent->consumer,
+		.group = agent->config.group,
+		.agent = netlink_port(&agent->attached),
+		.from = agent->config.self,
+		.goal = content->about.slot,
+	};
+	int error;
+
+	error = kernel_learn_snapshot(&learn, learn.goal, true,
+				      content->checkpoint,
+				      content->checkpoint_length);
+	if (!error) {
+		say_notice("the log continues at slot %" PRIu64 " after slot %" PRIu64
+			   ", so that no revision or fencing token of the former cluster repeats",
+			   learn.goal + 1, after);
+		return 0;
+	}
+	return wrong(snapshot->error, sizeof(snapshot->error), "%s",
+		     error == -ENOTEMPTY ?
+		     "a kernel subsystem that cannot load snapshots has the group open" :
+		     agent->consumer.error);
+}
+
+/* Undo step 3. Without the gap, the copy would seem to cover future slots. */
+static int gap_discard(struct snapshot *snapshot)
+{
+	const int directory = snapshot->agent->state.directory;
+	char name[SNAPSHOT_FILE_SIZE];
+
+	snapshot_file_name(name, snapshot->content.about.slot);
+	if ((unlinkat(directory, name, 0) && errno != ENOENT) || fsync(directory))
+		return wrong(snapshot->error, sizeof(snapshot->error),
+			     "cannot remove %s: %s", name, strerror(errno));
+	snapshot_newest(snapshot, UINT64_MAX, &snapshot->content);
+	return 0;
+}
+
+/* Returns 1: the member may vote; 0: not yet; -1: see snapshot->error. */
+static int gap_step(struct snapshot *snapshot, uint64_t after)
+{
+	const enum gap gap = order_read(snapshot->agent);
+	const uint64_t newest = snapshot->content.about.slot;
+
+	if (snapshot->consumers.commit > after)
+		return 1;
+	if (newest > after)
+		return gap == GAP_NONE ? gap_discard(snapshot) :
+					 gap_skip(snapshot, after);
+	/* A group of plain values has nothing but its log, and must keep it. */
+	if (gap == GAP_NONE || !snapshot->needed.n)
+		return 1;
+	if (newest == after && !names_unsaved(&snapshot->needed, &snapshot->content))
+		return gap_copy(snapshot, gap);
+	atomic_store(&snapshot->agent->snapshots.wanted, true);
+	return snapshot->failed ? -1 : 0;
+}
+
+void gap_look(struct snapshot *snapshot)
+{
+	struct agent *agent = snapshot->agent;
+	const uint64_t after = atomic_load(&agent->gap_after);
+	const int result = after ? gap_step(snapshot, after) : 0;
+
+	if (result > 0) {
+		warning_clear(WARNING_RECOVERY);
+		atomic_store(&agent->snapshots.wanted, false);
+		atomic_store(&agent->gap_after, 0);
+	} else if (result < 0) {
+		warning_raise(WARNING_RECOVERY,
+			      "the recovered member cannot vote until it has left a gap in its slots: %s. To continue without the gap, so that fencing tokens may repeat, remove %s/%s",
+			      snapshot->error, agent->config.state_directory,
+			      GAP_FILE);
+		snapshot_pauses(snapshot, RETRY_MS);
+	}
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <poll.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include "agent.h"
+#include "sync/quiet.h"
+
+bool quiet_look(struct quiet *quiet, const struct group_state *state, uint64_t now)
+{
+	if (!quiet->since || state->commit != quiet->commit ||
+	    state->n_consumers != quiet->consumers ||
+	    state->applied != state->commit || state->halted ||
+	    state->wait != PAXOS_NL_WAIT_NONE)
+		*quiet = (struct quiet){
+			.commit = state->commit,
+			.consumers = state->n_consumers,
+			.since = now,
+		};
+	return now - quiet->since >= QUIET_AFTER_NS;
+}
+
+int quiet_open(struct agent *agent)
+{
+	unsigned int i;
+
+	for (i = 0; i < QUIET_THREADS; i++) {
+		agent->stirred[i] = eventfd(0, EFD_CLOEXEC);
+		if (agent->stirred[i] < 0)
+			return -1;
+	}
+	return 0;
+}
+
+void quiet_wake(struct agent *agent, enum quiet_thread thread)
+{
+	if (eventfd_write(agent->stirred[thread], 1))
+		abort();
+}
+
+void quiet_tell(struct agent *agent, bool quiet)
+{
+	const struct snapshots *snapshots = &agent->snapshots;
+	unsigned int i;
+
+	if (atomic_load(&snapshots->wanted) || atomic_load(&snapshots->fetched))
+		quiet = false;
+	if (!atomic_exchange(&agent->quiet, quiet) || quiet)
+		return;
+	for (i = 0; i < QUIET_THREADS; i++)
+		quiet_wake(agent, i);
+}
+
+bool quiet_wait(struct agent *agent, enum quiet_thread thread, int ms)
+{
+	struct pollfd events[] = {
+		{ .fd = agent->stop, .events = POLLIN },
+		{ .fd = agent->stirred[thread], .events = POLLIN },
+	};
+	eventfd_t count;
+
+	if (poll(events, 2, ms) <= 0)
+		return false;
+	if (events[1].revents && eventfd_read(events[1].fd, &count))
+		abort();
+	return events[0].revents;
+}

@@ -1,0 +1,442 @@
+// SPDX-License-Identifier: GPL-2.0
+/* One repair of the log, whether the member runs meanwhile or not. */
+
+#include <inttypes.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/param.h>
+#include <unistd.h>
+#include "agent.h"
+#include "base/systemd.h"
+#include "base/warnings.h"
+#include "storage/repair/swap.h"
+#include "storage/snapshot/store.h"
+#include "sync/repair/peers.h"
+
+#define LISTEN_MS	3000	/* for heartbeats of members that the log has lost */
+#define ROUND_MS	1000
+#define PATIENT_ROUNDS	5		/* before a checkpoint replaces slots */
+#define ATTEMPT_NS	20000000000ULL	/* and ten times as long as the survey took */
+#define PLACES_TOLD	10
+#define REPAIRED	"PAXOSD_REPAIRED"	/* carries the count over to the next life */
+
+/**
+ * struct attempt - an attempt to repair the log
+ * @state: of the kernel, in this round
+ * @closed: it is known what the end of the log held
+ * @rounds: in a row without a value
+ * @waits: what for, as it was last logged
+ */
+struct attempt {
+	struct agent *agent;
+	struct mend *mend;
+	struct peers peers;
+	struct group_state state;
+	bool closed;
+	unsigned int rounds;
+	char waits[CONTROL_WARNING_SIZE];
+};
+
+int repair_open(struct agent *agent)
+{
+	const char *repaired = getenv(REPAIRED);
+
+	agent->disk.repaired = repaired ? strtoull(repaired, NULL, 10) : 0;
+	agent->disk.damaged = agent->disk.repaired;
+	agent->repair.suspect = eventfd(0, EFD_CLOEXEC);
+	agent->repair.ready = eventfd(0, EFD_CLOEXEC);
+	return agent->repair.suspect < 0 || agent->repair.ready < 0 ? -1 : 0;
+}
+
+void repair_suspect(struct agent *agent)
+{
+	/* Only the agent that runs a member has one. */
+	if (agent->repair.suspect > 0 && eventfd_write(agent->repair.suspect, 1))
+		abort();
+}
+
+void repair_limits(const struct agent *agent, struct mend_limits *limits)
+{
+	*limits = (struct mend_limits){
+		.slots = agent->config.log_size ?: CONFIG_LOG_SIZE_DEFAULT,
+		.bytes = agent->config.bytes ?: CONFIG_MEMORY_DEFAULT,
+		.segment = agent->wal.size,
+	};
+}
+
+static void warn(const struct agent *agent, const char *what)
+{
+	if (agent->standby)
+		warning_raise(WARNING_DAMAGE,
+			      "the log in %s is damaged, and member %u does not vote until it is repaired: %s",
+			      agent->wal.path, agent->config.self, what);
+	else
+		warning_caution(WARNING_DAMAGE,
+				"the log in %s is damaged; member %u votes, but could not restart: %s",
+				agent->wal.path, agent->config.self, what);
+}
+
+static void found(void *context, const char *text)
+{
+	struct attempt *attempt = context;
+	struct agent *agent = attempt->agent;
+
+	/* An earlier attempt has counted it. */
+	if (attempt->mend->survey.scan.faults <= agent->repair.places)
+		return;
+	atomic_fetch_add(&agent->disk.damaged, 1);
+	if (++agent->repair.places <= PLACES_TOLD)
+		say_about(LOG_ERR, SAY(.event = SAY_LOG_DAMAGED), "%s", text);
+	if (agent->repair.places == 1)
+		warn(agent, "the repair is under way");
+}
+
+static bool stops(struct agent *agent, int ms)
+{
+	struct pollfd stop = { .fd = agent->stop, .events = POLLIN };
+
+	return poll(&stop, 1, ms) > 0;
+}
+
+static bool is_stopped(void *context, size_t bytes)
+{
+	(void)bytes;
+	return stops(((struct attempt *)context)->agent, 0);
+}
+
+static enum repair_end fails(struct attempt *attempt, const char *why, enum repair_end end)
+{
+	struct agent *agent = attempt->agent;
+	const struct mend *mend = attempt->mend;
+
+	if (stops(agent, 0))
+		return REPAIR_STOPPED;
+	if (mend && (mend->survey.scan.trimmed || mend->copy.scan.trimmed))
+		return REPAIR_AGAIN;
+	say_error("cannot repair the log: %s. See DAMAGED FILES in paxosd(8)", why);
+	if (agent->repair.places)
+		warn(agent, why);
+	return end;
+}
+
+/* Call this while the incomplete copy still takes its space. */
+static enum repair_end fails_to_write(struct attempt *attempt)
+{
+	struct agent *agent = attempt->agent;
+	char why[WAL_ERROR_SIZE + 64];
+
+	if (mend_has_room(attempt->mend))
+		return fails(attempt, attempt->mend->error, REPAIR_FAILED);
+	agent->repair.cramped = true;
+	/* For shorten(). */
+	atomic_store(&agent->snapshots.sought, attempt->state.commit);
+	snprintf(why, sizeof(why), "%s. If this lasts, free some space on that disk",
+		 attempt->mend->error);
+	return fails(attempt, why, REPAIR_NO_ROOM);
+}
+
+/* Name the slots. @why: the end of the log is not closed, or NULL. */
+static void tell_waits(struct attempt *attempt, const char *why)
+{
+	char slots[256], text[sizeof(attempt->waits)];
+
+	mend_names(attempt->mend, slots, sizeof(slots));
+	if (why)
+		snprintf(text, sizeof(text),
+			 "it may have lost votes in %s%sthe slots after %" PRIu64
+			 ", and %s. If that lasts, replace this member: see DAMAGED FILES in paxosd(8)",
+			 slots, *slots ? ", and in " : "", attempt->mend->survey.reach.highest, why);
+	else
+		snprintf(text, sizeof(text),
+			 "it has lost %s, and waits for a member that knows the value chosen in slot %"
+			 PRIu64, slots, mend_wanted(attempt->mend));
+	if (!strcmp(text, attempt->waits))
+		return;
+	strcpy(attempt->waits, text);
+	say_warning("member %u cannot repair its log yet: %s", attempt->agent->config.self, text);
+	warn(attempt->agent, text);
+	if (attempt->agent->standby)
+		systemd_waits("has a damaged log, and waits for other members to repair it");
+}
+
+/*
+ * A kernel that runs goes on from its own open slots and lsn, so the new log must
+ * match them. Values from others would not.
+ */
+static bool fits_kernel(const struct attempt *attempt)
+{
+	const struct mend *mend = attempt->mend;
+	uint64_t last;
+
+	return !mend_lost(mend, mend->survey.next, &last) &&
+	       (mend->source.index || mend->survey.reach.lsn >= attempt->state.durable);
+}
+
+/* Set @closed, or say @why not. 0 or -1. */
+static int close_end(struct attempt *attempt, const char **why)
+{
+	struct mend *mend = attempt->mend;
+	struct wal_reach reach;
+
+	if (mend->source.index && mend_survey(mend))
+		return -1;
+	attempt->closed = !mend->survey.unclosed && (!mend->limits.runs || fits_kernel(attempt));
+	if (attempt->closed)
+		return 0;
+	reach = mend->survey.reach;
+	*why = mend->limits.runs ? bound_by_kernel(&attempt->state, &reach) :
+				   peers_bound(&attempt->peers, &reach);
+	attempt->closed = !*why;
+	return *why ? 0 : mend_bound(mend, &reach);
+}
+
+static bool leap(struct attempt *attempt, uint64_t slot, const void *bytes, uint32_t length)
+{
+	struct mend *mend = attempt->mend;
+
+	if (slot < mend_wanted(mend) || (mend->limits.runs && slot > mend->survey.reach.commit))
+		return false;
+	say_warning("no reachable log holds slot %" PRIu64
+		    ": the repaired log begins after slot %" PRIu64, mend_wanted(mend), slot);
+	mend_leap(mend, slot, bytes, length);
+	/* This may be the only copy of the earlier values, unless they are due to be trimmed. */
+	mend->keeps |= !attempt->peers.trimmed.slot || !attempt->agent->config.log_space;
+	return true;
+}
+
+/* NULL: it is not intact, or not this cluster's. */
+static const struct snapshot_content *read_snapshot(const struct agent *agent, uint64_t slot)
+{
+	static struct snapshot_content content;	/* too large for a stack */
+	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
+
+	if (snapshot_verify(agent->state.directory, snapshot_file_name(name, slot), &content, error,
+			    sizeof(error)) ||
+	    content.about.slot != slot || content.about.group != agent->config.group ||
+	    memcmp(content.about.cluster, agent->config.cluster, PAXOS_CLUSTER_SIZE))
+		return NULL;
+	return &content;
+}
+
+/* Leave out what could be trimmed. Only a member that runs knows what that is. */
+static void shorten(struct attempt *attempt)
+{
+	struct agent *agent = attempt->agent;
+	const uint64_t slot = atomic_load(&agent->snapshots.slot);
+	const struct snapshot_content *content;
+	struct mend *mend = attempt->mend;
+
+	if (agent->standby || !agent->config.log_space || slot <= mend->base.slot ||
+	    slot > snapshot_limit(agent) || slot > mend->survey.reach.commit)
+		return;
+	content = read_snapshot(agent, slot);
+	if (!content)
+		return;
+	say_notice("to fit its disk, the repaired log is trimmed up to slot %" PRIu64, slot);
+	mend_leap(mend, slot, content->checkpoint, content->checkpoint_length);
+}
+
+static bool leap_to_snapshot(struct attempt *attempt)
+{
+	struct agent *agent = attempt->agent;
+	const uint64_t wanted = mend_wanted(attempt->mend);
+	const struct snapshot_content *content;
+	uint64_t slots[SNAPSHOTS_LISTED];
+	unsigned int n = snapshot_list(agent->state.directory, slots);
+
+	while (n--) {
+		content = slots[n] >= wanted ? read_snapshot(agent, slots[n]) : NULL;
+		if (content)
+			return leap(attempt, slots[n], content->checkpoint, content->checkpoint_length);
+	}
+	/* If the member runs, it can take one. */
+	atomic_store(&agent->snapshots.sought, wanted);
+	return false;
+}
+
+/* No member has sent the slot. Give it up only if one has trimmed it, or none has it. */
+static bool do_without(struct attempt *attempt)
+{
+	const struct peers *peers = &attempt->peers;
+	const struct wal_base *trimmed = &peers->trimmed;
+	const uint64_t self = 1ULL << (attempt->agent->config.self - 1);
+	const uint64_t others = peers->members ?: peers->named & ~self;
+
+	if (others && ++attempt->rounds % PATIENT_ROUNDS)
+		return false;
+	if (trimmed->slot && leap(attempt, trimmed->slot, trimmed->bytes, trimmed->length))
+		return true;
+	return (trimmed->slot || !(others & ~peers->answered)) && leap_to_snapshot(attempt);
+}
+
+/* One round. 1: nothing is missing any more; 0: it waits; -1: see mend->error. */
+static int collect(struct attempt *attempt)
+{
+	struct mend *mend = attempt->mend;
+	struct peers *peers = &attempt->peers;
+	const char *why = NULL;
+	int result = 1;
+
+	if (group_get(&peers->netlink, attempt->agent->config.group, &attempt->state))
+		return mend_wrong(mend, "%s", peers->netlink.error);
+	peers_find(peers, &attempt->state, mend);
+	if (!attempt->closed && close_end(attempt, &why))
+		return -1;
+	while (attempt->closed && result > 0 && mend_wanted(mend)) {
+		result = peers_fetch(peers, mend);
+		if (result)
+			attempt->rounds = 0;
+		else
+			result = do_without(attempt);
+	}
+	if (attempt->closed && result)
+		return result;
+	tell_waits(attempt, peers->members || peers->named || !why ? why : "no other member is known");
+	return 0;
+}
+
+/* A kernel that runs from another log must be left alone: see start.c. */
+static bool is_foreign(const struct attempt *attempt)
+{
+	const struct sieve *survey = &attempt->mend->survey;
+
+	return attempt->mend->limits.runs && attempt->state.instance != survey->reach.instance &&
+	       !(survey->unclosed && attempt->state.incarnation > survey->reach.incarnation);
+}
+
+static enum repair_end attempt_run(struct attempt *attempt)
+{
+	struct agent *agent = attempt->agent;
+	struct mend *mend = attempt->mend;
+	const enum repair_end unaided = agent->wal.unreadable ? REPAIR_FAILED : REPAIR_HOPELESS;
+	const uint64_t began = agent_now();
+	unsigned int silent = 0;
+	uint64_t end;
+	int result;
+
+	if (mend_survey(mend))
+		return fails(attempt, mend->error,
+			     mend->survey.scan.wal.failed ? REPAIR_FAILED : unaided);
+	if (!mend->survey.scan.faults)
+		return REPAIR_INTACT;
+	if (is_foreign(attempt))
+		return fails(attempt, "the group in this kernel was not started from it", REPAIR_FOREIGN);
+	if (mend->map)
+		atomic_store(&agent->repair.serves, true);
+	if (agent->repair.cramped)
+		shorten(attempt);
+	end = agent_now() + 10 * (agent_now() - began) + ATTEMPT_NS;
+	if (mend_stage(mend))
+		return fails_to_write(attempt);
+	while (!(result = collect(attempt))) {
+		if (agent->standby && !attempt->peers.members && !attempt->peers.placed &&
+		    !peers_discover(&attempt->peers) &&
+		    silent++ * ROUND_MS > LISTEN_MS + agent->config.interval)
+			return fails(attempt, "there is no other member to ask", unaided);
+		if (stops(agent, ROUND_MS))
+			return REPAIR_STOPPED;
+		if (agent_now() >= end)
+			return REPAIR_AGAIN;
+	}
+	/* Catch up once more, so that little is left to do while the member is silent. */
+	if (result < 0 || mend_copy(mend) ||
+	    (agent->standby ? mend_finish(mend) || mend_check(mend) :
+				  mend_check(mend) || mend_copy(mend)))
+		return fails_to_write(attempt);
+	return REPAIR_READY;
+}
+
+enum repair_end repair_log(struct agent *agent)
+{
+	static struct attempt attempt;	/* too large for a stack */
+	const struct scan_source source = {
+		.log = &agent->wal,
+		.index = agent->standby ? NULL : &agent->index,
+		.pause = is_stopped,
+		.found = found,
+		.context = &attempt,
+	};
+	struct mend_limits limits;
+	enum repair_end end;
+
+	attempt.agent = agent;
+	attempt.mend = NULL;
+	attempt.closed = false;
+	attempt.rounds = 0;
+	repair_limits(agent, &limits);
+	if (peers_open(&attempt.peers, agent)) {
+		end = fails(&attempt, attempt.peers.error, REPAIR_FAILED);
+	} else if (group_get(&attempt.peers.netlink, agent->config.group, &attempt.state)) {
+		end = fails(&attempt, attempt.peers.netlink.error, REPAIR_FAILED);
+	} else {
+		limits.runs = attempt.state.state == PAXOS_NL_STATE_RUNNING || !agent->standby;
+		attempt.mend = mend_new(&source, &limits);
+		if (attempt.mend && agent->standby && !agent->repair.mapped)
+			attempt.mend->map = &agent->index;
+		agent->repair.mapped |= !!attempt.mend;
+		end = attempt.mend ? attempt_run(&attempt) :
+				     fails(&attempt, "out of memory", REPAIR_FAILED);
+	}
+	peers_close(&attempt.peers);
+	if (end == REPAIR_READY)
+		agent->repair.mend = attempt.mend;
+	else
+		mend_free(attempt.mend);
+	if (end == REPAIR_INTACT && agent->repair.places) {
+		atomic_fetch_add(&agent->disk.repaired, agent->repair.places);
+		agent->repair.places = 0;
+		agent->repair.cramped = false;
+		attempt.waits[0] = '\0';
+		warning_clear(WARNING_DAMAGE);
+	}
+	return end;
+}
+
+static int install(struct agent *agent, struct mend *mend)
+{
+	char slots[256];
+
+	/* The agent is stopping, and that must not end this. */
+	mend->copy.scan.source.pause = NULL;
+	if (!agent->standby && (mend_copy(mend) || mend_finish(mend))) {
+		say_error("cannot repair the log: %s", mend->error);
+		return 0;
+	}
+	wal_close(&agent->wal);
+	if (swap_commit(agent->state.directory, mend->keeps)) {
+		say_error("%s: cannot put the repaired log in place: %s", agent->wal.path,
+			  strerror(errno));
+		return -1;
+	}
+	mend->given = 0;
+	say_about(LOG_NOTICE, SAY(.event = SAY_REPAIRED),
+		  "the log in %s is repaired: damaged places: %" PRIu64 "; %s%s. Check the disk",
+		  agent->wal.path, agent->repair.places,
+		  *mend_names(mend, slots, sizeof(slots)) ? "copied from other members: " :
+							    "no value was copied", slots);
+	if (mend->keeps)
+		say_warning("the repaired log lacks the slots up to %" PRIu64
+			    ". The old files are kept in %s/" SWAP_KEPT "TIME",
+			    mend->base.slot, agent->wal.path);
+	atomic_fetch_add(&agent->disk.repaired, agent->repair.places);
+	return 0;
+}
+
+int repair_conclude(struct agent *agent)
+{
+	const int result = install(agent, agent->repair.mend);
+
+	mend_free(agent->repair.mend);
+	agent->repair.mend = NULL;
+	return result;
+}
+
+int repair_pass_on(struct agent *agent)
+{
+	char count[24];
+
+	snprintf(count, sizeof(count), "%" PRIu64, atomic_load(&agent->disk.repaired));
+	return setenv(REPAIRED, count, 1);
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Nobody knows how far the former cluster got, nor how often its backup has been
+ * restored before, so no fixed distance is enough. The new slot is therefore a
+ * time, however often that is done: tens of microseconds since 2025. That is ahead
+ * of every cluster that has averaged less than 100,000 slots a second, and stays
+ * below 10^14, where Lua's JSON encoder begins to round, until 2056.
+ *
+ * Earlier releases took microseconds since 1970. Slots cannot go back, so their
+ * successors do the same. That stays below 2^53, where other JSON libraries begin
+ * to round, for two centuries.
+ */
+
+#include <endian.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+#include "base/progress.h"
+#include "common/say.h"
+#include "sync/snapshot/advance.h"
+#include "sync/snapshot/unused_store.h"
+
+#define US_PER_S	1000000ULL
+#define YEAR_2025	(1735689600 * US_PER_S)
+#define CLOCK_MIN	(1767225600 * US_PER_S)	/* the year 2026 */
+#define CLOCK_MAX	(7ULL << 50)		/* 2219 */
+#define BLIND_US	(1ULL << 40)		/* 12 days */
+
+/* The start of the store's section: SAVED_HEAD in kmod/kv/core/saved.h. */
+struct store_head {
+	__le64 what;
+	__le32 version;
+	__le32 magic;
+	__le64 applied;
+	__le64 compacted;
+};
+
+#define STORE_MAGIC	0x534b5850
+
+uint64_t advance_clock(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return now.tv_sec * US_PER_S + now.tv_nsec / 1000;
+}
+
+uint64_t advance_slot(const struct snapshot_about *about, uint64_t now)
+{
+	const bool is_short = about->slot < ADVANCE_SHORT_SLOTS;
+	const uint64_t us_per_slot = is_short ? 10 : 1, start = is_short ? YEAR_2025 : 0;
+	const uint64_t slot = now >= CLOCK_MIN && now < CLOCK_MAX ?
+				      (now - start) / us_per_slot : 0;
+	const uint64_t gap = BLIND_US / us_per_slot;
+
+	if (slot > about->slot && now / US_PER_S >= about->time)
+		return slot;
+	say_warning("the clock is wrong, here or where the snapshot was taken, or the snapshot's slot is ahead of it: skipping at least %" PRIu64 " slots. Fencing tokens may repeat if another cluster is begun from the same state",
+		    gap);
+	return gap + (slot > about->slot ? slot : about->slot + now % BLIND_US / us_per_slot);
+}
+
+/* The head of the store, if that is the block that was just read, or NULL. */
+static struct store_head *store_head(const struct snapshot_reader *reader)
+{
+	struct store_head *head = (void *)reader->bytes;
+
+	return reader->type == SNAPSHOT_DATA && reader->section_blocks == 1 &&
+	       !strcmp(reader->name, STORE_NAME) &&
+	       reader->length >= sizeof(*head) &&
+	       le32toh(head->magic) == STORE_MAGIC ? head : NULL;
+}
+
+uint8_t advance_store_level(int from)
+{
+	const struct store_head *head = NULL;
+	struct snapshot_reader reader;
+	uint32_t version;
+
+	if (!snapshot_open_fd(&reader, from, "the snapshot"))
+		while (!head && snapshot_read(&reader) > 0)
+			head = store_head(&reader);
+	version = head ? le32toh(head->version) : 1;
+	snapshot_close(&reader);
+	return version >= 5 ? 5 : version >= 3 ? 4 : version == 2 ? 2 : 0;
+}
+
+static int copy_block(struct snapshot_writer *writer,
+		      struct snapshot_reader *reader, bool compact)
+{
+	struct store_head *head = store_head(reader);
+
+	/* Even before the first write, no client sees the revision go back. */
+	if (head && head->applied) {
+		head->applied = htole64(writer->about.slot);
+		if (compact)
+			head->compacted = head->applied;
+	}
+	switch (reader->type) {
+	case SNAPSHOT_SECTION:
+		return snapshot_section_begin(writer, reader->name);
+	case SNAPSHOT_DATA:
+		return snapshot_bytes(writer, reader->bytes, reader->length);
+	case SNAPSHOT_SECTION_END:
+		return snapshot_section_end(writer);
+	}
+	return 0;
+}
+
+int advance_copy(int from, int directory, const struct snapshot_content *to,
+		 bool compact, char *error, size_t size)
+{
+	struct snapshot_writer writer = { .fd = -1 };
+	struct snapshot_reader reader;
+	int result;
+
+	result = snapshot_open_fd(&reader, from, "the snapshot") ?:
+		 snapshot_create(&writer, directory, &to->about, to->checkpoint,
+				 to->checkpoint_length);
+	while (!result && (result = snapshot_read(&reader)) > 0) {
+		result = copy_block(&writer, &reader, compact);
+		progress_step(WORK_WRITE_SNAPSHOT, reader.at, reader.size);
+	}
+	progress_end(WORK_WRITE_SNAPSHOT);
+	result = result ?: snapshot_finish(&writer);
+	if (result)
+		snprintf(error, size, "%s",
+			 reader.error[0] ? reader.error : writer.error);
+	snapshot_abandon(&writer);
+	snapshot_close(&reader);
+	return result;
+}

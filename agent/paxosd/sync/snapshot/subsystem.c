@@ -1,0 +1,354 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Asks the kernel for the generic netlink family paxos_NAME; the kernel then
+ * loads the module that has it as an alias. This needs no right to load
+ * modules, which the unit does not give.
+ */
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include <linux/genetlink.h>
+#include "agent.h"
+#include "base/warnings.h"
+#include "common/say.h"
+#include "kernel/kv_lookup.h"
+#include "sync/snapshot/subsystem.h"
+#include "sync/snapshot/unused_store.h"
+
+#define AWAITED_NEW	"awaited-new.snapshot"	/* older builds know it, too */
+#define RETRY_NS	5000000000ULL
+#define TELL_NS		600000000000ULL
+
+void awaited_read(int directory, struct names *awaited)
+{
+	int fd = openat(directory, AWAITED_FILE, O_RDONLY | O_CLOEXEC);
+	char line[SNAPSHOT_NAME_MAX + 2];
+	FILE *file = fd < 0 ? NULL : fdopen(fd, "r");
+
+	memset(awaited, 0, sizeof(*awaited));
+	while (file && fgets(line, sizeof(line), file)) {
+		line[strcspn(line, "\n")] = '\0';
+		names_add(awaited, line);
+	}
+	if (file)
+		fclose(file);
+	else if (fd >= 0)
+		close(fd);
+}
+
+int awaited_write(int directory, const struct names *awaited)
+{
+	char text[sizeof(awaited->names) + 1] = "";
+	size_t length = 0;
+	unsigned int i;
+	bool fine;
+	int fd;
+
+	if (!awaited->n)
+		return unlinkat(directory, AWAITED_FILE, 0) &&
+		       errno != ENOENT ? -1 : 0;
+	for (i = 0; i < awaited->n; i++)
+		length += sprintf(text + length, "%s\n", awaited->names[i]);
+	fd = openat(directory, AWAITED_NEW,
+		    O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	fine = fd >= 0 && pwrite(fd, text, length, 0) == (ssize_t)length &&
+	       !fdatasync(fd);
+	if (fd >= 0)
+		close(fd);
+	return fine &&
+	       !renameat2(directory, AWAITED_NEW, directory, AWAITED_FILE, 0) &&
+	       !fsync(directory) ? 0 : -1;
+}
+
+void subsystem_announce(struct snapshots *shared, uint64_t turn,
+			char name[SNAPSHOT_NAME_MAX + 1])
+{
+	if (pthread_mutex_trylock(&shared->lock))
+		return;
+	if (shared->here.n)
+		memcpy(name, shared->here.names[turn % shared->here.n],
+		       sizeof(shared->here.names[0]));
+	pthread_mutex_unlock(&shared->lock);
+}
+
+void subsystem_hear(struct snapshots *shared, const char *name)
+{
+	if (!*name || pthread_mutex_trylock(&shared->lock))
+		return;
+	names_add(&shared->elsewhere, name);
+	pthread_mutex_unlock(&shared->lock);
+}
+
+static bool has_disk(const struct snapshot *snapshot)
+{
+	return snapshot->agent->config.durability == PAXOS_NL_DURABILITY_SYNC;
+}
+
+/* Add @name to @names, unless the configuration says to forget it. */
+static void keep(const struct snapshot *snapshot, struct names *names,
+		 const char *name)
+{
+	if (!config_retires(&snapshot->agent->config, name))
+		names_add(names, name);
+}
+
+static void need_all(struct snapshot *snapshot, const struct names *names)
+{
+	unsigned int i;
+
+	for (i = 0; i < names->n; i++)
+		keep(snapshot, &snapshot->needed, names->names[i]);
+}
+
+/* Tell the other threads what this host has, and learn what other hosts have. */
+static void exchange(struct snapshot *snapshot)
+{
+	const struct snapshot_content *content = &snapshot->content;
+	struct snapshots *shared = &snapshot->agent->snapshots;
+	struct names saved = { 0 }, here;
+	const struct consumer *consumer;
+	unsigned int i;
+
+	for (i = 0; i < content->n; i++)
+		if (!unused_store_is(content, i))
+			keep(snapshot, &saved, content->sections[i].name);
+	here = saved;
+	for (i = 0; i < snapshot->consumers.n; i++) {
+		consumer = &snapshot->consumers.list[i];
+		/*
+		 * Before its first slot it has no state. But without a disk,
+		 * the other members must open it as early as possible.
+		 */
+		if (!consumer->saves ||
+		    (consumer->next <= 1 && has_disk(snapshot)))
+			continue;
+		keep(snapshot, &here, consumer->name);
+		names_add(&snapshot->seen, consumer->name);
+	}
+	need_all(snapshot, &here);
+	pthread_mutex_lock(&shared->lock);
+	shared->saved = saved;
+	shared->here = here;
+	need_all(snapshot, &shared->elsewhere);
+	pthread_mutex_unlock(&shared->lock);
+}
+
+bool subsystem_update(struct snapshot *snapshot)
+{
+	struct names *needed = &snapshot->needed;
+	struct names awaited = { 0 };
+	unsigned int i;
+
+	need_all(snapshot, &snapshot->awaited);
+	exchange(snapshot);
+	if (atomic_load(&snapshot->agent->index.store_used))
+		keep(snapshot, needed, STORE_NAME);
+	for (i = 0; i < needed->n; i++)
+		if (!snapshot_has(&snapshot->content, needed->names[i]))
+			names_add(&awaited, needed->names[i]);
+	if (!memcmp(&awaited, &snapshot->awaited, sizeof(awaited)))
+		return false;
+	snapshot->awaited = awaited;
+	return true;
+}
+
+bool subsystem_is_open(const struct consumers *consumers, const char *name)
+{
+	unsigned int i;
+
+	for (i = 0; i < consumers->n; i++)
+		if (consumers->list[i].saves &&
+		    !strcmp(consumers->list[i].name, name))
+			return true;
+	return false;
+}
+
+const char *subsystem_missing(const struct snapshot *snapshot,
+			      const struct consumers *consumers)
+{
+	const struct names *needed = &snapshot->needed;
+	unsigned int i;
+
+	for (i = 0; i < needed->n; i++)
+		if (!subsystem_is_open(consumers, needed->names[i]))
+			return needed->names[i];
+	return NULL;
+}
+
+bool subsystem_is_on_disk(const struct snapshot *snapshot, const char *name)
+{
+	const struct snapshot_content *content = &snapshot->content;
+
+	return wal_index_first(&snapshot->agent->index) <=
+	       (snapshot_has(content, name) ? content->about.slot : 0) + 1;
+}
+
+bool subsystem_is_elsewhere(const struct snapshot *snapshot, const char *name)
+{
+	struct agent *agent = snapshot->agent;
+	const uint64_t members = atomic_load(&agent->members);
+	bool announced;
+	uint8_t id;
+
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		if (id != agent->config.self && members >> (id - 1) & 1 &&
+		    !atomic_load(&agent->stored[id]))
+			return true;
+	pthread_mutex_lock(&agent->snapshots.lock);
+	announced = names_have(&agent->snapshots.elsewhere, name);
+	pthread_mutex_unlock(&agent->snapshots.lock);
+	return announced;
+}
+
+static bool is_loaded(const char *family)
+{
+	char path[64];
+
+	snprintf(path, sizeof(path), "/sys/module/%s", family);
+	return !access(path, F_OK);
+}
+
+/* Returns 0 also if the module is loaded, but has not opened the group yet. */
+static int load(struct agent *agent, const char *name)
+{
+	static struct kv_held held;	/* too large for a stack */
+	struct netlink *netlink = &agent->consumer;
+	char family[sizeof("paxos_") + SNAPSHOT_NAME_MAX];
+	struct nlmsghdr *message;
+	int error;
+
+	/* The first question to the store makes this host hold it. */
+	if (!strcmp(name, STORE_NAME)) {
+		kv_lookup(agent->config.group, "-", 1, &held);
+		return -(int)held.error;
+	}
+	snprintf(family, sizeof(family), "paxos_%s", name);
+	message = netlink_begin(netlink, CTRL_CMD_GETFAMILY,
+				agent->config.group);
+	message->nlmsg_type = GENL_ID_CTRL;
+	/* Cut off the group, which is only for our own family. */
+	message->nlmsg_len = NLMSG_LENGTH(GENL_HDRLEN);
+	mnl_attr_put_strz(message, CTRL_ATTR_FAMILY_NAME, family);
+	error = netlink_ask(netlink, NULL, NULL);
+	return error && is_loaded(family) ? 0 : error;
+}
+
+static void bring(struct snapshot *snapshot, const char *name)
+{
+	const uint64_t now = agent_now();
+	const int error = load(snapshot->agent, name);
+
+	snapshot->tried = now;
+	if (!strcmp(name, STORE_NAME))
+		snapshot->store_stale = error == -ESTALE;
+	if (!error || error == -ESTALE)
+		return;
+	if (snapshot->told_missing && now - snapshot->told_missing < TELL_NS)
+		return;
+	snapshot->told_missing = now;
+	say_error("'%s' does not have group %u open, but every member must hold its state, and its module cannot be loaded: %s. See what modprobe paxos_%s says",
+		  name, snapshot->agent->config.group, strerror(-error), name);
+}
+
+/*
+ * Returns whether anything was tried. A subsystem that a person has unloaded is
+ * left alone until a snapshot needs it, and so is one that could only wait for
+ * its state.
+ */
+static bool bring_missing(struct snapshot *snapshot, bool asked)
+{
+	const bool wanted = atomic_load(&snapshot->agent->snapshots.wanted);
+	bool tried = false;
+	const char *name;
+	unsigned int i;
+
+	if (!asked && snapshot->tried &&
+	    agent_now() - snapshot->tried < RETRY_NS)
+		return false;
+	for (i = 0; i < snapshot->needed.n; i++) {
+		name = snapshot->needed.names[i];
+		if (subsystem_is_open(&snapshot->consumers, name) ||
+		    !subsystem_is_on_disk(snapshot, name) ||
+		    (names_have(&snapshot->seen, name) && !wanted && !asked))
+			continue;
+		bring(snapshot, name);
+		tried = true;
+	}
+	return tried;
+}
+
+/* Returns whether there was a reason to warn. */
+static bool warn_of(const struct snapshot *snapshot, const char *name)
+{
+	const bool stale = snapshot->store_stale && !strcmp(name, STORE_NAME);
+
+	if (!subsystem_is_on_disk(snapshot, name))
+		warning_raise(WARNING_NO_STORE,
+			      "this member lacks the state of '%s' and waits for a snapshot from another: start a member that has it, or restore a backup. If neither helps, see SNAPSHOTS in paxosd(8)",
+			      name);
+	else if (subsystem_is_open(&snapshot->consumers, name))
+		return false;
+	else if (!has_disk(snapshot))
+		warning_raise(WARNING_NO_STORE,
+			      "this member does not hold '%s': modprobe paxos_%s. With Durability = memory that helps only while this kernel still has slot 1",
+			      name, name);
+	else if (stale)
+		warning_raise(WARNING_NO_STORE,
+			      "the store stopped here before its snapshot arrived: run rmmod paxos_kv, and the agent loads it again");
+	else
+		return false;	/* status names the module that is missing */
+	return true;
+}
+
+static void warn(const struct snapshot *snapshot)
+{
+	unsigned int i;
+
+	for (i = 0; i < snapshot->needed.n; i++)
+		if (warn_of(snapshot, snapshot->needed.names[i]))
+			return;
+	warning_clear(WARNING_NO_STORE);
+}
+
+static void write_awaited(struct snapshot *snapshot)
+{
+	const struct agent *agent = snapshot->agent;
+	const bool told = snapshot->unwritten;
+
+	snapshot->unwritten = awaited_write(agent->state.directory,
+					    &snapshot->awaited);
+	if (snapshot->unwritten && !told)
+		say_warning("%s/%s: cannot write: %s. If this host fails before there is a snapshot, load the modules that use the group by hand",
+			    agent->config.state_directory, AWAITED_FILE,
+			    strerror(errno));
+}
+
+static int list(struct snapshot *snapshot)
+{
+	struct agent *agent = snapshot->agent;
+	const int error = consumer_list(&agent->consumer, agent->config.group,
+					&snapshot->consumers);
+
+	if (!error && (subsystem_update(snapshot) || snapshot->unwritten) &&
+	    has_disk(snapshot))
+		write_awaited(snapshot);
+	return error;
+}
+
+int subsystem_look(struct snapshot *snapshot, bool asked)
+{
+	int error = list(snapshot);
+
+	if (!error && bring_missing(snapshot, asked))
+		error = list(snapshot);
+	if (error)
+		return error;
+	if (!subsystem_missing(snapshot, &snapshot->consumers))
+		snapshot->told_missing = 0;
+	warn(snapshot);
+	return 0;
+}
