@@ -129,7 +129,7 @@ without_a_majority_nobody_is_replaced() {
 
 where_it_is_not_asked_for_nothing_is_done() {
 	cluster down
-	cluster up 3 --durability memory
+	cluster up 3 --durability memory --set AutoReplace=
 	lead 1
 	cluster kill 3
 	refused 1 'host 3 does not come up' cluster start 3
