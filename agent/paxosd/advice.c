@@ -10,7 +10,6 @@
 #include "kernel/members.h"
 #include "member.h"
 #include "open.h"
-#include "standby.h"
 
 #define QUIET_NS	3000000000ULL	/* a shorter wait is not logged */
 #define AGAIN_NS	60000000000ULL
@@ -34,13 +33,13 @@ const char *advice_reason(const struct member *member)
 	const enum lifecycle_cause cause = member->step.cause;
 
 	snprintf(text, sizeof(text), "This member %s. %s\n", causes[cause],
-		 cause == CAUSE_DAMAGE ? member->agent->wal.error : "See its journal.");
+		 cause == CAUSE_DAMAGE ? storage.wal.error : "See its journal.");
 	return text;
 }
 
 void advice_begin(const struct member *member)
 {
-	const struct config *config = &member->agent->config;
+	const struct config *config = &process.config;
 
 	/* That kernel may still commit through the others, and would pass for healthy. */
 	if (member->facts.kernel == KERNEL_STARTED && lifecycle_discards(member->step.cause) &&
@@ -60,7 +59,7 @@ void advice_begin(const struct member *member)
 
 static void advice_founding(const struct member *member, char text[TEXT_SIZE])
 {
-	const unsigned int self = member->agent->config.self;
+	const unsigned int self = process.config.self;
 	char names[256];
 
 	if (member->facts.alone)
@@ -78,7 +77,7 @@ static void advice_founding(const struct member *member, char text[TEXT_SIZE])
 static void advice_generation(const struct member *member, char text[TEXT_SIZE])
 {
 	const struct founding_survey *survey = &member->survey;
-	const struct config *config = &member->agent->config;
+	const struct config *config = &process.config;
 	const enum lifecycle_cause cause = member->step.cause;
 	const size_t n = snprintf(text, TEXT_SIZE, "member %u %s (%s). %s", config->self,
 				  cause == CAUSE_UNCONFIRMED ?
@@ -118,7 +117,7 @@ void advice_wait(struct member *member)
 		advice_founding(member, text);
 	else
 		advice_generation(member, text);
-	standby_show(member->step.state, text);
+	control_show(lifecycle_name(member->step.state), text);
 	if (member->logged ? now - member->logged < AGAIN_NS :
 			     now - member->waiting < QUIET_NS && cause != CAUSE_UNCONFIRMED)
 		return;
@@ -129,14 +128,12 @@ void advice_wait(struct member *member)
 
 void advice_refuse(const struct member *member)
 {
-	const struct agent *agent = member->agent;
-
 	if (member->facts.asked)
-		claim_explain(agent, &member->claim);
+		claim_explain(&member->claim);
 	if (member->step.cause == CAUSE_DAMAGE)
-		say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);
+		say_about(LOG_ERR, agent_wal_fault(), "%s", storage.wal.error);
 	else if (member->facts.kernel == KERNEL_FOREIGN)
-		start_explain_foreign(agent);
+		start_explain_foreign();
 	else if (member->step.cause == CAUSE_NO_LOG && member->claim.verdict < CLAIM_REMOVED)
-		open_explain_no_log(agent);
+		open_explain_no_log();
 }

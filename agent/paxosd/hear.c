@@ -26,10 +26,10 @@ bool heart_complain(struct complaint *complaint, uint64_t *count)
 
 uint8_t heart_levels(const struct group_state *state)
 {
-	const uint8_t agent = configuration_level() + 1;
+	const uint8_t own = configuration_level() + 1;
 	const uint8_t kernel = state->levels ? state->levels : 1;
 
-	return kernel < agent ? kernel : agent;
+	return kernel < own ? kernel : own;
 }
 
 /* The agent at @address says that its member has lost its memory. */
@@ -39,7 +39,7 @@ static void hear_lost(struct heart *heart, const struct heartbeat *heartbeat,
 	union address place = *address;
 
 	address_set_port(&place, address_port(address) -
-				 members_distance(&heart->agent->config));
+				 members_distance(&process.config));
 	replacement_hear(&heart->replacement.replacement, heartbeat->from,
 			 heartbeat->life, &place, agent_now());
 }
@@ -52,42 +52,40 @@ static bool too_old(struct heart *heart, const struct heartbeat *heartbeat)
 {
 	const struct group_state *state = &heart->driver.state;
 	const uint8_t levels = heart_levels(state);
-	struct agent *agent = heart->agent;
 
 	/*
 	 * The kernel names its level only in this member's own entry. A joining
 	 * host has none while it replays the epochs before it was added.
 	 */
-	if (!members_find(state, agent->config.self) ||
+	if (!members_find(state, process.config.self) ||
 	    heartbeat->host.level < levels)
 		return false;
-	agent->refuses = true;
-	agent_fail_as(agent, SAY(.event = SAY_TOO_OLD, .peer = heartbeat->from),
+	process.refuses = true;
+	agent_fail_as(SAY(.event = SAY_TOO_OLD, .peer = heartbeat->from),
 		      "this build of paxos is too old for group %u: its members have agreed on feature level %u, and this host knows levels up to %u. Install the build that the others have (member %u: %s), and start paxosd again",
-		      agent->config.group, heartbeat->host.level, levels - 1,
+		      process.config.group, heartbeat->host.level, levels - 1,
 		      heartbeat->from, heartbeat->host.build);
 	return true;
 }
 
 static void note(struct heart *heart, const struct heartbeat *heartbeat)
 {
-	struct agent *agent = heart->agent;
 	const uint8_t id = heartbeat->from;
 
-	agent->said[id] = *heartbeat;
-	subsystem_hear(&agent->snapshots, heartbeat->host.subsystem);
+	transport.said[id] = *heartbeat;
+	subsystem_hear(&replica.snapshots, heartbeat->host.subsystem);
 	heart->heard[id] = agent_now();
-	digests_hear(&agent->snapshots.digests, id, &heartbeat->digests, heart->heard[id]);
-	atomic_store(&agent->stored[id], heartbeat->stored + 1);
-	if (heartbeat->life >> 32 == atomic_load(&agent->heard_of[id]) &&
-	    heartbeat->durable > atomic_load(&agent->heard[id]))
-		atomic_store(&agent->heard[id], heartbeat->durable);
+	digests_hear(&replica.snapshots.digests, id, &heartbeat->digests, heart->heard[id]);
+	atomic_store(&transport.stored[id], heartbeat->stored + 1);
+	if (heartbeat->life >> 32 == atomic_load(&membership.heard_of[id]) &&
+	    heartbeat->durable > atomic_load(&membership.heard[id]))
+		atomic_store(&membership.heard[id], heartbeat->durable);
 	if (challenge_in_turn(&heart->senders[id].challenge, heartbeat))
-		detector_heard(&agent->detector, id, heartbeat->life,
+		detector_heard(&membership.detector, id, heartbeat->life,
 			       heart->heard[id] / NS_PER_US);
 	heart->news = true;
 	if (heartbeat->word.flags & HEARTBEAT_WANTS &&
-	    readiness_suffices(agent, &heart->driver.state, heartbeat))
+	    readiness_suffices(&heart->driver.state, heartbeat))
 		replacement_wants(&heart->replacement.replacement, id,
 				  heart->heard[id]);
 	election_driver_hear(&heart->driver, heartbeat);
@@ -119,12 +117,12 @@ static void hear_other(struct heart *heart, uint8_t id,
 	    !sender_lasts(&heart->senders[id], agent_now()))
 		return;
 	if (member && member->link == LINK_SECOND)
-		links_agent(&heart->agent->config, member, &used);
+		links_agent(&process.config, member, &used);
 	heart->copy_heard = agent_now();
 	warning_caution(WARNING_SECOND_HOST,
 			"a second host at %s claims to be member %u, and is ignored while %s answers. If it is a copy, stop it; if the member has moved, run paxosctl group del %u on the old host",
 			address_name(address, name), id, address_name(&used, real),
-			heart->agent->config.group);
+			process.config.group);
 }
 
 /* An authentic heartbeat came from @address. */
@@ -163,7 +161,7 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 		heart_answer(heart, id, heartbeat->challenge);
 	if (lost)
 		hear_lost(heart, heartbeat, address);
-	else if (heartbeat->life >> 32 >= atomic_load(&heart->agent->heard_of[id]) &&
+	else if (heartbeat->life >> 32 >= atomic_load(&membership.heard_of[id]) &&
 		 !too_old(heart, heartbeat))
 		note(heart, heartbeat);
 }
@@ -192,7 +190,7 @@ static void challenge_source(struct heart *heart, enum link link,
 	size = heartbeat->encrypted ? heartbeat_encrypt(bytes, &bare, heart->filter.cipher) :
 				      heartbeat_pack(bytes, &bare, &heart->filter, true);
 	/* If it is lost, the next heartbeat causes another. */
-	route_send(heart->agent, bare.to, link, address, bytes, size);
+	route_send(bare.to, link, address, bytes, size);
 }
 
 /* The same on @link. The kernel knows at the end of which links the member is. */
@@ -206,7 +204,7 @@ static void hear_on(struct heart *heart, enum link link,
 	union address second;
 
 	if (link == LINK_SECOND &&
-	    (!links_agent(&heart->agent->config, member, &second) ||
+	    (!links_agent(&process.config, member, &second) ||
 	     !address_same(address, &second)))
 		return;
 	if (!heartbeat->count) {
@@ -220,7 +218,7 @@ static void hear_on(struct heart *heart, enum link link,
 	}
 	if (link == LINK_SECOND)
 		heart->has_second |= 1ULL << (id - 1);
-	links_hear(&heart->agent->links, id, link, agent_now());
+	links_hear(&transport.links, id, link, agent_now());
 	if (!barred)
 		hear_from(heart, heartbeat,
 			  link == LINK_FIRST ? address : &sender->expected);
@@ -233,8 +231,8 @@ static void hear_on(struct heart *heart, enum link link,
 
 void heart_receive(struct heart *heart, enum link link)
 {
-	const int fd = link == LINK_FIRST ? heart->agent->heart_socket :
-					    heart->agent->links.heart_socket;
+	const int fd = link == LINK_FIRST ? transport.heart_socket :
+					    transport.links.heart_socket;
 	struct heartbeat heartbeat;
 	union address address;
 	unsigned int i;
@@ -246,11 +244,11 @@ void heart_receive(struct heart *heart, enum link link)
 			return;
 		/* These are authentic, and even a recording proves that its epoch has existed. */
 		if ((reason == HEARTBEAT_FINE || reason == HEARTBEAT_MEMBER) &&
-		    heartbeat.to == heart->filter.self && heartbeat.epoch > heart->agent->epoch_heard)
-			heart->agent->epoch_heard = heartbeat.epoch;
+		    heartbeat.to == heart->filter.self && heartbeat.epoch > membership.epoch_heard)
+			membership.epoch_heard = heartbeat.epoch;
 		if (reason == HEARTBEAT_PLAIN) {
-			heart->agent->encryption.refused++;
-			heart->agent->encryption.last[heartbeat.from] = agent_now();
+			transport.encryption.refused++;
+			transport.encryption.last[heartbeat.from] = agent_now();
 		}
 		if (reason == HEARTBEAT_FINE)
 			hear_on(heart, link, &heartbeat, &address);

@@ -24,37 +24,23 @@
 #include "peer/route.h"
 
 #define REPORT_NS	(250 * NS_PER_MS)	/* to the kernel, not more often */
-#define KERNEL_SILENCE	(250 * NS_PER_MS)	/* of a leader's */
-#define SHORT_INTERVAL	50			/* ms */
 
-int heart_listen(const union address *place, enum link link)
+int heart_open(void)
 {
-	const int fd = socket(place->any.sa_family,
-			      SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-
-	if (fd >= 0 && route_listen(fd, place, link)) {
-		close(fd);
-		return -1;
-	}
-	return fd;
-}
-
-int heart_open(struct agent *agent)
-{
-	const struct config_member *self = config_member(&agent->config,
-							 agent->config.self);
+	const struct config_member *self = config_member(&process.config,
+							 process.config.self);
 	char name[ADDRESS_NAME_SIZE];
 
-	agent->heart_place = self->heartbeat;
-	agent->heart_socket = heart_listen(&self->heartbeat, LINK_FIRST);
-	if (agent->heart_socket < 0) {
+	transport.heart_place = self->heartbeat;
+	transport.heart_socket = heart_listen(&self->heartbeat, LINK_FIRST);
+	if (transport.heart_socket < 0) {
 		say_error("cannot bind %s for heartbeats: %s",
 			  address_name(&self->heartbeat, name),
 			  strerror(errno));
 		return -1;
 	}
 	/* If another process has that name, this is no reason to stay mute. */
-	if (control_open(&agent->control, agent->config.group))
+	if (control_open(process.config.group))
 		say_warning("paxosctl cannot reach this agent: %s",
 			    strerror(errno));
 	return 0;
@@ -79,19 +65,17 @@ static void expect_members(struct heart *heart)
 /* Listen to the current members. */
 static void follow(struct heart *heart, const struct group_state *state)
 {
-	struct agent *agent = heart->agent;
 	const uint64_t was = heart->filter.members;
 	uint8_t id;
 
-	if (!members_follow(&heart->members, &agent->config, state))
+	if (!members_follow(&heart->members, &process.config, state))
 		return;
 	expect_members(heart);
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (is_member(heart, id) && !(was >> (id - 1) & 1))
-			detector_admit(&agent->detector, id,
-				       agent_now() / NS_PER_US);
-	atomic_store(&agent->members, heart->members.set);
-	atomic_store(&agent->epoch, heart->members.epoch);
+			detector_admit(&membership.detector, id, agent_now() / NS_PER_US);
+	atomic_store(&transport.members, heart->members.set);
+	atomic_store(&transport.epoch, heart->members.epoch);
 }
 
 /*
@@ -101,8 +85,7 @@ static void follow(struct heart *heart, const struct group_state *state)
  */
 static void follow_home(struct heart *heart, const struct group_state *state)
 {
-	struct agent *agent = heart->agent;
-	const uint8_t self = agent->config.self;
+	const uint8_t self = process.config.self;
 	char name[ADDRESS_NAME_SIZE];
 	const union address *kernel = NULL;
 	union address place = { 0 };
@@ -113,18 +96,18 @@ static void follow_home(struct heart *heart, const struct group_state *state)
 		if (state->members[i].id == self)
 			kernel = &state->members[i].address;
 	if (kernel)
-		members_agent(&agent->config, self, kernel, &place);
-	if (!place.any.sa_family || address_same(&place, &agent->heart_place))
+		members_agent(&process.config, self, kernel, &place);
+	if (!place.any.sa_family || address_same(&place, &transport.heart_place))
 		return;
 	fd = heart_listen(&place, LINK_FIRST);
 	if (fd < 0)
 		return;		/* the next beat tries again */
-	if (dup3(fd, agent->heart_socket, O_CLOEXEC) < 0)
+	if (dup3(fd, transport.heart_socket, O_CLOEXEC) < 0)
 		abort();
 	close(fd);
 	pollset_reset(&heart->pollset);
-	agent->heart_place = place;
-	if (log_server_move(agent, &place))
+	transport.heart_place = place;
+	if (log_server_move(&place))
 		say_warning("cannot bind TCP %s to send the log to other members: %s",
 			    address_name(&place, name), strerror(errno));
 	say_notice("the addresses of this host have changed: member %u is at %s now",
@@ -134,15 +117,13 @@ static void follow_home(struct heart *heart, const struct group_state *state)
 /* The members in @renewed have new generations: forget what their former hosts said. */
 static void forget(struct heart *heart, uint64_t renewed)
 {
-	struct agent *agent = heart->agent;
-
 	for (; renewed; renewed &= renewed - 1) {
 		const uint8_t id = __builtin_ctzll(renewed) + 1;
 
-		if (agent->said[id].life >> 32 >= atomic_load(&agent->heard_of[id]))
+		if (transport.said[id].life >> 32 >= atomic_load(&membership.heard_of[id]))
 			continue;
-		memset(&agent->said[id], 0, sizeof(agent->said[id]));
-		atomic_store(&agent->stored[id], 0);
+		memset(&transport.said[id], 0, sizeof(transport.said[id]));
+		atomic_store(&transport.stored[id], 0);
 		replacement_wants(&heart->replacement.replacement, id, 0);
 		heart->has_second &= ~(1ULL << (id - 1));
 		heart->turned |= 1ULL << (id - 1);
@@ -151,58 +132,47 @@ static void forget(struct heart *heart, uint64_t renewed)
 
 static int beat(struct heart *heart)
 {
-	struct agent *agent = heart->agent;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct group_state state;
 	int error;
 
-	error = group_get(&agent->heart, config->group, &state);
+	error = group_get(&netlinks.heart, config->group, &state);
 	if (error == -ENOBUFS || error == -ENOMEM)
 		return 0;	/* this beat is missed, as if lost on the way */
 	if (error) {
-		agent_fail(agent,
-			   "group %u is gone from the kernel (%s): the agent exits",
-			   config->group, agent->heart.error);
+		agent_fail("group %u is gone from the kernel (%s): the agent exits",
+			   config->group, netlinks.heart.error);
 		return error;
 	}
-	if (agent_forgot(agent, &state) || agent_forked(agent, &state))
+	if (agent_forgot(&state) || agent_forked(&state))
 		return -1;
-	forget(heart, heard_merge(agent, &state));
+	forget(heart, heard_merge(&state));
 	/* If it is demoted later, it stays so. */
-	if (agent->generation && state.voters & 1ULL << (config->self - 1))
-		agent->wants = false;
+	if (membership.generation && state.voters & 1ULL << (config->self - 1))
+		membership.wants = false;
 	if (heart->copy_heard && agent_now() - heart->copy_heard >
 				 SENDER_FRESH_NS + config->timeout_max * NS_PER_MS) {
 		heart->copy_heard = 0;
 		warning_clear(WARNING_SECOND_HOST);
 	}
 	follow_home(heart, &state);
-	route_follow(agent, &state);
-	links_follow(agent, &state, heart->suspected);
+	route_follow(&state);
+	links_follow(&state, heart->suspected);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);
 	readiness_report(heart, &state);
-	encryption_watch(agent, heart->suspected, agent_now());
-	quiet_tell(agent, quiet_look(&heart->quiet, &state, agent_now()));
+	encryption_watch(heart->suspected, agent_now());
+	quiet_tell(quiet_look(&heart->quiet, &state, agent_now()));
 	heart_tell(heart, ~0ULL, ELECTION_BEAT);
 	return 0;
-}
-
-/*
- * A leader's kernel is heard ten times a second. If intervals are much shorter,
- * there is no time to wait for that: only the agent's silence counts.
- */
-uint64_t heart_kernel_silence(const struct config *config)
-{
-	return config->interval < SHORT_INTERVAL ? 0 : KERNEL_SILENCE;
 }
 
 /* Find silent agents, and hosts whose kernel is silent, too. */
 static void suspect(const struct heart *heart, uint64_t now, uint64_t *agents,
 		    uint64_t *hosts, uint64_t *next)
 {
-	const struct config *config = &heart->agent->config;
-	const uint64_t kernels = heart_kernel_silence(config);
+	const struct config *config = &process.config;
+	const uint64_t kernels = election_driver_silence(config);
 	const uint64_t looked = heart->driver.looked;
 	unsigned int i;
 
@@ -213,7 +183,7 @@ static void suspect(const struct heart *heart, uint64_t now, uint64_t *agents,
 		const uint8_t id = heart->members.list[i].id;
 		const uint32_t kernel = heart->driver.state.heard[id];
 		uint64_t until = NS_PER_US *
-			detector_deadline(&heart->agent->detector, id);
+			detector_deadline(&membership.detector, id);
 
 		if (id == config->self)
 			continue;
@@ -249,7 +219,6 @@ static void elect(struct heart *heart)
 
 static void report(struct heart *heart)
 {
-	struct agent *agent = heart->agent;
 	struct group_peer peers[PAXOS_NL_MEMBERS_MAX];
 	const struct heartbeat *said;
 	const uint64_t now = agent_now();
@@ -267,7 +236,7 @@ static void report(struct heart *heart)
 		     !(heart->turned & 1ULL << (id - 1))) ||
 		    !is_member(heart, id))
 			continue;
-		said = &agent->said[id];
+		said = &transport.said[id];
 		peers[n++] = (struct group_peer) {
 			.id = id,
 			.suspected = heart->suspected & 1ULL << (id - 1),
@@ -289,7 +258,7 @@ static void report(struct heart *heart)
 	 * Report it all again; if the group is gone, the next beat notices. Only a
 	 * turn needs an acknowledgement: the next heartbeats bring the rest anew.
 	 */
-	if (n && group_peers(&agent->heart, agent->config.group, peers, n, heart->turned))
+	if (n && group_peers(&netlinks.heart, process.config.group, peers, n, heart->turned))
 		return;
 	heart->news = false;
 	heart->turned = 0;
@@ -298,7 +267,7 @@ static void report(struct heart *heart)
 
 static void tell_suspicion(const struct heart *heart, uint8_t id, uint64_t now)
 {
-	const struct detector *detector = &heart->agent->detector;
+	const struct detector *detector = &membership.detector;
 	const struct detector_peer *peer = &detector->peers[id];
 
 	if (!(heart->suspected & 1ULL << (id - 1)))
@@ -321,8 +290,8 @@ static void tell_suspicion(const struct heart *heart, uint8_t id, uint64_t now)
 /* Has a suspicion begun or ended? Returns us until the next one may begin. */
 static uint64_t watch(struct heart *heart)
 {
-	const struct config *config = &heart->agent->config;
-	const struct detector *detector = &heart->agent->detector;
+	const struct config *config = &process.config;
+	const struct detector *detector = &membership.detector;
 	const uint64_t now = agent_now() / NS_PER_US;
 	uint64_t next = UINT64_MAX, deadline, bit;
 	unsigned int i;
@@ -358,7 +327,7 @@ static void set_timer(struct heart *heart)
 /* The timer has run out. Setting it again clears it, so it is not read. */
 static int due(struct heart *heart)
 {
-	const uint64_t interval = heart->agent->config.interval * NS_PER_MS;
+	const uint64_t interval = process.config.interval * NS_PER_MS;
 	const uint64_t now = agent_now();
 
 	heart->late = now > heart->next ? now - heart->next : 0;
@@ -382,13 +351,13 @@ static struct detector_settings settings_of(const struct config *config)
 
 static void take_keys(struct heart *heart)
 {
-	keys_filter(&heart->agent->config, &heart->filter);
-	heart->keys = keys_of(&heart->agent->config);
+	keys_filter(&process.config, &heart->filter);
+	heart->keys = keys_of(&process.config);
 }
 
 static int prepare(struct heart *heart)
 {
-	const struct config *config = &heart->agent->config;
+	const struct config *config = &process.config;
 	const struct detector_settings settings = settings_of(config);
 
 	heart->filter.group = config->group;
@@ -399,17 +368,15 @@ static int prepare(struct heart *heart)
 	heart->timer = timerfd_create(CLOCK_MONOTONIC,
 				      TFD_CLOEXEC | TFD_NONBLOCK);
 	if (heart->timer < 0) {
-		agent_fail(heart->agent, "cannot create a timer: %s",
-			   strerror(errno));
+		agent_fail("cannot create a timer: %s", strerror(errno));
 		return -1;
 	}
-	if (election_driver_open(&heart->driver, heart->agent) ||
-	    replacement_driver_open(&heart->replacement, heart->agent) ||
-	    level_driver_open(&heart->level, heart->agent))
+	if (election_driver_open(&heart->driver) ||
+	    replacement_driver_open(&heart->replacement) ||
+	    level_driver_open(&heart->level))
 		return -1;
 	heart->next = agent_now();
-	detector_init(&heart->agent->detector, &settings,
-		      heart->next / NS_PER_US);
+	detector_init(&membership.detector, &settings, heart->next / NS_PER_US);
 	set_timer(heart);
 	return 0;
 }
@@ -417,56 +384,53 @@ static int prepare(struct heart *heart)
 /* Go on with other keys or another Encryption, the kernel first. False: this cannot be. */
 static bool change_keys(struct heart *heart, const struct config *next)
 {
-	struct agent *agent = heart->agent;
 	const struct group_state *state = &heart->driver.state;
 	const struct keys keys = keys_of(next);
 
 	if (keys.uses == heart->keys.uses && keys.also == heart->keys.also &&
-	    next->encryption == agent->config.encryption && next->encryption == state->encryption)
+	    next->encryption == process.config.encryption && next->encryption == state->encryption)
 		return true;
-	if (!keys_may_follow(agent, next, agent->refusal, sizeof(agent->refusal)) ||
-	    !encryption_may_follow(agent, state, heart->suspected, next->encryption,
-				   agent->refusal, sizeof(agent->refusal)))
+	if (!keys_may_follow(next, transport.refusal, sizeof(transport.refusal)) ||
+	    !encryption_may_follow(state, heart->suspected, next->encryption,
+				   transport.refusal, sizeof(transport.refusal)))
 		return false;
-	if (!group_set(&agent->heart, next))
+	if (!group_set(&netlinks.heart, next))
 		return true;
-	snprintf(agent->refusal, sizeof(agent->refusal),
-		 "the kernel refuses the keys or Encryption: %s", agent->heart.error);
+	snprintf(transport.refusal, sizeof(transport.refusal),
+		 "the kernel refuses the keys or Encryption: %s", netlinks.heart.error);
 	return false;
 }
 
 /* Have the kernel take what is new. False: it has the old keys and links. */
 static bool change_kernel(struct heart *heart)
 {
-	struct agent *agent = heart->agent;
-	struct config next = agent->config;
+	struct config next = process.config;
 	bool changed;
 
-	config_take(&next, &agent->fresh);
-	changed = links_reload(agent, &next);
+	config_take(&next, &agent.fresh);
+	changed = links_reload(&next);
 	explicit_bzero(&next, sizeof(next));
-	if (!changed || change_keys(heart, &agent->fresh))
+	if (!changed || change_keys(heart, &agent.fresh))
 		return changed;
-	links_reload(agent, &agent->config);
+	links_reload(&process.config);
 	return false;
 }
 
 static void take_config(struct heart *heart)
 {
-	struct agent *agent = heart->agent;
 	struct detector_settings settings;
 
-	pthread_mutex_lock(&agent->key_lock);
-	config_take(&agent->config, &agent->fresh);
-	pthread_mutex_unlock(&agent->key_lock);
+	pthread_mutex_lock(&process.key_lock);
+	config_take(&process.config, &agent.fresh);
+	pthread_mutex_unlock(&process.key_lock);
 	take_keys(heart);
-	route_mark(agent, &agent->heart);
-	atomic_store(&agent->transfer_rate, agent->config.transfer_rate);
-	atomic_store(&agent->interval, agent->config.interval);
-	quiet_tell(agent, false);
-	agent_take_snapshots(agent);
-	settings = settings_of(&agent->config);
-	detector_configure(&agent->detector, &settings);
+	route_mark(&netlinks.heart);
+	atomic_store(&process.transfer_rate, process.config.transfer_rate);
+	atomic_store(&process.interval, process.config.interval);
+	quiet_tell(false);
+	agent_take_snapshots();
+	settings = settings_of(&process.config);
+	detector_configure(&membership.detector, &settings);
 	election_driver_configure(&heart->driver);
 	heart->next = agent_now();
 	set_timer(heart);
@@ -475,18 +439,17 @@ static void take_config(struct heart *heart)
 /* Take the configuration that main has read again, and beat at once. */
 static void reload(struct heart *heart)
 {
-	struct agent *agent = heart->agent;
 	const uint64_t one = 1;
 	uint64_t count;
 
-	if (read(agent->reload, &count, sizeof(count)) < 0)
+	if (read(agent.reload, &count, sizeof(count)) < 0)
 		return;
-	agent->refusal[0] = '\0';
+	transport.refusal[0] = '\0';
 	if (change_kernel(heart))
 		take_config(heart);
 	/* The second link may have a new socket. */
 	pollset_reset(&heart->pollset);
-	if (write(agent->reloaded, &one, sizeof(one)) < 0)
+	if (write(agent.reloaded, &one, sizeof(one)) < 0)
 		abort();
 }
 
@@ -507,25 +470,24 @@ static int patience(struct heart *heart, struct systemd_watchdog *watchdog)
 /* A second history must not grow until the next beat. */
 static bool is_forked(struct heart *heart)
 {
-	struct agent *agent = heart->agent;
 	struct group_state state;
 
-	return agent->epoch_heard > heart->driver.state.epoch &&
-	       !group_get(&agent->heart, agent->config.group, &state) && agent_forked(agent, &state);
+	return membership.epoch_heard > heart->driver.state.epoch &&
+	       !group_get(&netlinks.heart, process.config.group, &state) && agent_forked(&state);
 }
 
 static void loop(struct heart *heart)
 {
 	struct pollfd events[] = {
-		{ .fd = heart->agent->stop, .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
 		{ .fd = heart->timer, .events = POLLIN },
-		{ .fd = heart->agent->heart_socket, .events = POLLIN },
+		{ .fd = transport.heart_socket, .events = POLLIN },
 		{ .fd = heart->driver.timer, .events = POLLIN },
-		{ .fd = heart->agent->leave, .events = POLLIN },
+		{ .fd = agent.leave, .events = POLLIN },
 		{ .events = POLLIN },	/* struct control's */
 		{ .events = POLLIN },	/* struct replacement_driver's */
 		{ .events = POLLIN },	/* struct level_driver's */
-		{ .fd = heart->agent->reload, .events = POLLIN },
+		{ .fd = agent.reload, .events = POLLIN },
 		{ .events = POLLIN },	/* struct links' */
 	};
 	struct systemd_watchdog watchdog = { 0 };
@@ -535,21 +497,20 @@ static void loop(struct heart *heart)
 	for (;;) {
 		ms = patience(heart, &watchdog);
 		report(heart);
-		events[5].fd = control_wait(&heart->agent->control, agent_now());
+		events[5].fd = control_wait(agent_now());
 		events[6].fd = replacement_driver_fd(&heart->replacement);
 		events[7].fd = level_driver_fd(&heart->level);
-		events[9].fd = heart->agent->links.heart_socket;
+		events[9].fd = transport.links.heart_socket;
 		if (pollset_wait(&heart->pollset, events,
 				 sizeof(events) / sizeof(events[0]), ms) < 0) {
 			if (errno == EINTR)
 				continue;
-			agent_fail(heart->agent, "cannot poll: %s",
-				   strerror(errno));
+			agent_fail("cannot poll: %s", strerror(errno));
 			return;
 		}
 		if (events[0].revents)
 			return;
-		detector_awake(&heart->agent->detector, heart->next / NS_PER_US,
+		detector_awake(&membership.detector, heart->next / NS_PER_US,
 			       agent_now() / NS_PER_US);
 		if (events[1].revents && due(heart))
 			return;
@@ -564,7 +525,7 @@ static void loop(struct heart *heart)
 			events[4].fd = -1;
 		}
 		if (events[5].revents)
-			control_serve(heart->agent, agent_now());
+			control_serve(agent_now());
 		if (events[6].revents)
 			replacement_driver_answer(&heart->replacement);
 		if (events[7].revents)
@@ -579,9 +540,9 @@ static void loop(struct heart *heart)
 	}
 }
 
-void *heart_run(void *context)
+void *heart_run(void *unused __attribute__((unused)))
 {
-	struct heart heart = { .agent = context };
+	struct heart heart = { 0 };
 
 	pthread_setname_np(pthread_self(), "heart");
 	if (prepare(&heart))

@@ -40,14 +40,13 @@ struct complaint {
  * @replacement: its part in replacing hosts that lost their memory
  * @level: its part in FeatureLevel
  * @members: who the members are
- * @quiet: for agent->quiet
+ * @quiet: for replica.quiet
  * @senders: which host each of them is
  * @has_second: members that were ever heard on link 2, by 1 << (id - 1)
  * @pollset: what the thread waits for
  * @copy_heard: when a second host was last heard; 0: there is none
  */
 struct heart {
-	struct agent *agent;
 	struct heartbeat_filter filter;
 	uint64_t heard[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t sent[PAXOS_NL_MEMBERS_MAX + 1];
@@ -85,10 +84,9 @@ void heart_replace(struct heart *heart);
 /* tell.c: send member @id a heartbeat out of turn, which echoes @challenge. */
 void heart_answer(struct heart *heart, uint8_t id, uint64_t challenge);
 /* readiness.c: this member's enum heartbeat_readiness. Read the log's commit before this. */
-uint8_t readiness_own(struct agent *agent, const struct group_state *state);
+uint8_t readiness_own(const struct group_state *state);
 /* readiness.c: does the sender of @said count as a copy of the consumers' state? */
-bool readiness_suffices(struct agent *agent, const struct group_state *state,
-			const struct heartbeat *said);
+bool readiness_suffices(const struct group_state *state, const struct heartbeat *said);
 /* readiness.c: tell the kernel which members do not, and warn of such voters. */
 void readiness_report(struct heart *heart, const struct group_state *state);
 /* sighting.c: what to tell member @to in its next heartbeat. */

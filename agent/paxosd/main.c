@@ -59,12 +59,12 @@ static const char usage[] =
 	"       paxosd --version\n";
 
 /* @partly: see config_read_partly(). */
-static int read_config(struct agent *agent, const char *path, bool partly)
+static int read_config(const char *path, bool partly)
 {
-	struct config *config = &agent->config;
+	struct config *config = &process.config;
 	char error[WAL_ERROR_SIZE];
 
-	agent->path = path;
+	agent.path = path;
 	if ((partly ? config_read_partly : config_read)(config, path, error, sizeof(error))) {
 		say_error("%s", error);
 		return -1;
@@ -75,9 +75,9 @@ static int read_config(struct agent *agent, const char *path, bool partly)
 	return 0;
 }
 
-static int run_check(struct agent *agent, const char *path)
+static int run_check(const char *path)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 
 	grants_resolve(config, path);
 	printf("%s: fine: member %u of group %u, %u members, state in %s\n",
@@ -110,7 +110,7 @@ static bool take_word(int *argc, char ***argv, const char *word)
 }
 
 /* recover [--json] [--compact|--no-gap] CONFIG [CLUSTER] */
-static int run_recover(struct agent *agent, int argc, char **argv)
+static int run_recover(int argc, char **argv)
 {
 	const bool json = take_word(&argc, &argv, "--json");
 	enum gap gap = GAP_KEEPS_HISTORY;
@@ -128,34 +128,34 @@ static int run_recover(struct agent *agent, int argc, char **argv)
 	path = argv[0];
 	if (argc == 2)
 		name = argv[1];
-	if (read_config(agent, path, false))
+	if (read_config(path, false))
 		return -1;
-	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY) {
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY) {
 		say_error("with Durability = memory there is no log to recover. Start over: paxosd init, with another Cluster");
 		return -1;
 	}
-	result = open_log(agent);
+	result = open_log();
 	if (result < 0 && result != -ESTALE)
 		return -1;
-	if (result >= 0 && open_kernel(agent))
+	if (result >= 0 && open_kernel())
 		return -1;
-	result = result == OPEN_DAMAGED ? salvage_begin(agent) : 0;
+	result = result == OPEN_DAMAGED ? salvage_begin() : 0;
 	/* recover() compares it with the members in the log. */
-	if (agent->generation_lost)
-		agent->generation = configuration_generation(agent->wal.incarnation);
-	result = result ?: recover(agent, path, name, gap, json);
-	if (!result && agent->generation_lost)
-		result = generation_rewrite(agent);
-	if (!result && evidence_cancel(&agent->state)) {
-		say_error("cannot remove %s/" EVIDENCE_REASON ": %s", agent->wal.path, strerror(errno));
+	if (membership.generation_lost)
+		membership.generation = configuration_generation(storage.wal.incarnation);
+	result = result ?: recover(path, name, gap, json);
+	if (!result && membership.generation_lost)
+		result = generation_rewrite();
+	if (!result && evidence_cancel(&storage.state)) {
+		say_error("cannot remove %s/" EVIDENCE_REASON ": %s", storage.wal.path, strerror(errno));
 		result = -1;
 	}
-	salvage_end(agent);
+	salvage_end();
 	return result;
 }
 
 /* show, check, rescue and restore, as in the usage */
-static int run_snapshot(struct agent *agent, int argc, char **argv)
+static int run_snapshot(int argc, char **argv)
 {
 	const char *verb = argc ? argv[0] : "";
 	const bool json = argc > 1 && !strcmp(argv[1], "--json");
@@ -168,7 +168,7 @@ static int run_snapshot(struct agent *agent, int argc, char **argv)
 	if (argc == 1 && !strcmp(verb, "show"))
 		return restore_show(argv[0], json);
 	if (argc == 1 && !strcmp(verb, "check"))
-		return read_config(agent, argv[0], false) ?: restore_check(agent);
+		return read_config(argv[0], false) ?: restore_check();
 	if (argc == 2 && !strcmp(verb, "rescue") &&
 	    sscanf(argv[0], "%u", &group) == 1 && sscanf(argv[1], "%u", &fd) == 1)
 		return snapshot_rescue(group, fd);
@@ -179,8 +179,8 @@ static int run_snapshot(struct agent *agent, int argc, char **argv)
 		argv += 2;
 	}
 	if (argc == 2 && !strcmp(verb, "restore") && argv[0][0] != '-')
-		return read_config(agent, argv[0], false) ?:
-		       restore_member(agent, argv[1], compact, after, json);
+		return read_config(argv[0], false) ?:
+		       restore_member(argv[1], compact, after, json);
 	fputs(usage, stderr);
 	return -1;
 }
@@ -196,7 +196,7 @@ static bool module_encrypts(void)
 }
 
 /* init CONFIG ADDRESS... */
-static int run_first(struct agent *agent, char **argv)
+static int run_first(char **argv)
 {
 	const bool encrypt = module_encrypts();
 	char error[WAL_ERROR_SIZE];
@@ -205,11 +205,11 @@ static int run_first(struct agent *agent, char **argv)
 		say_error("%s", error);
 		return -1;
 	}
-	if (read_config(agent, argv[0], false) || setup_log(agent, INIT_FOUNDS))
+	if (read_config(argv[0], false) || setup_log(INIT_FOUNDS))
 		return -1;
 	if (!encrypt)
 		say_warning("the loaded module cannot encrypt, so traffic between members will be plain: see ENCRYPTION in paxosd(8)");
-	if (agent->config.n_members > 1)
+	if (process.config.n_members > 1)
 		say_notice("copy %s to the other hosts, set Self there, and run: paxosd init %s",
 			   argv[0], argv[0]);
 	return 0;
@@ -226,78 +226,74 @@ static int run_config(char **addresses)
 }
 
 /* The only copy of the key may still be in the cache. */
-static int read_new_config(struct agent *agent, const char *path, bool partly)
+static int read_new_config(const char *path, bool partly)
 {
-	if (read_config(agent, path, partly))
+	if (read_config(path, partly))
 		return -1;
 	if (whole_file_sync(path) && errno == EIO)
 		say_warning("%s: cannot sync: %s", path, strerror(errno));
 	return 0;
 }
 
-static int run_member(struct agent *agent, char **argv)
+static int run_member(char **argv)
 {
-	if (read_config(agent, argv[1], true))
-		return agent->config.unresolved ? EXIT_FAILURE : EXIT_REFUSES;
-	if (!member_run(agent, argv))
+	if (read_config(argv[1], true))
+		return process.config.unresolved ? EXIT_FAILURE : EXIT_REFUSES;
+	if (!member_run(argv))
 		return 0;
-	return agent->refuses ? EXIT_REFUSES : EXIT_FAILURE;
+	return process.refuses ? EXIT_REFUSES : EXIT_FAILURE;
 }
 
 /* Returns an exit status, or a negative number for EXIT_FAILURE. */
-static int run_verb(struct agent *agent, const char *verb, int argc, char **argv)
+static int run_verb(const char *verb, int argc, char **argv)
 {
 	const bool again = !strcmp(verb, "join") && take_word(&argc, &argv, "--again");
 	const bool alone = !strcmp(verb, "setup") && take_word(&argc, &argv, "--alone");
 	const char *path = argv[0];
 
 	if (!strcmp(verb, "snapshot"))
-		return !!run_snapshot(agent, argc, argv);
+		return !!run_snapshot(argc, argv);
 	if (!strcmp(verb, "recover"))
-		return !!run_recover(agent, argc, argv);
+		return !!run_recover(argc, argv);
 	if (argc && path[0] == '-')
 		argc = 0;
 	if (argc && !strcmp(verb, "config"))
 		return run_config(argv);
 	if (argc == 1 && !strcmp(verb, "setup"))
-		return read_new_config(agent, path, true) ?: setup(agent, alone);
+		return read_new_config(path, true) ?: setup(alone);
 	if (argc > 1 && !strcmp(verb, "init"))
-		return run_first(agent, argv);
+		return run_first(argv);
 	if (argc == 1 && !strcmp(verb, "init"))
-		return read_new_config(agent, path, false) ?: setup_log(agent, INIT_FOUNDS);
+		return read_new_config(path, false) ?: setup_log(INIT_FOUNDS);
 	if (argc == 1 && !strcmp(verb, "join"))
-		return read_config(agent, path, true) ?:
-		       setup_log(agent, again ? INIT_AGAIN : INIT_JOINS);
+		return read_config(path, true) ?:
+		       setup_log(again ? INIT_AGAIN : INIT_JOINS);
 	if (argc == 2 && !strcmp(verb, "invite"))
-		return read_config(agent, path, true) ?: invite(&agent->config, path, argv[1]);
+		return read_config(path, true) ?: invite(&process.config, path, argv[1]);
 	if (argc == 2 && !strcmp(verb, "reload"))
 		return !!reload_request(path, argv[1]);
 	if (argc == 1 && !strcmp(verb, "verify"))
-		return read_config(agent, path, true) ?: open_directory(agent) ?: verify(agent);
+		return read_config(path, true) ?: open_directory() ?: verify();
 	if (argc == 1 && !strcmp(verb, "--check"))
-		return read_config(agent, path, false) ?: run_check(agent, path);
+		return read_config(path, false) ?: run_check(path);
 	fputs(usage, stderr);
 	return -1;
 }
 
 int main(int argc, char **argv)
 {
-	static struct agent agent = {
-		.state = { .directory = -1, .lock = -1 },
-		.wal = { .fd = -1, .spare = -1, .durable = -1 },
-		.heart_socket = -1,
-		.control = { .listener = -1, .client = -1 },
-		.serve_socket = -1,
-		.signals = -1,
-		.stop = -1,
-	};
 	int result;
 
+	storage.state = (struct state){ .directory = -1, .lock = -1 };
+	storage.wal = (struct wal){ .fd = -1, .spare = -1, .durable = -1 };
+	transport.heart_socket = -1;
+	transport.serve_socket = -1;
+	process.stop = -1;
 	/* After it has executed itself, its name would be "exe". */
 	prctl(PR_SET_NAME, program_invocation_short_name);
 	daemon_help(argc, argv, "paxosd", usage);
 	if (argc == 3 && !strcmp(argv[1], "--state-directory"))
-		return run_state_directory(&agent.config, argv[2]);
+		return run_state_directory(&process.config, argv[2]);
 	if (argc < 2 || (argc == 2 && argv[1][0] == '-')) {
 		fputs(usage, stderr);
 		return EXIT_FAILURE;
@@ -307,17 +303,17 @@ int main(int argc, char **argv)
 		return EXIT_FAILURE;
 	}
 	if (argc == 2 && strcmp(argv[1], "snapshot") && strcmp(argv[1], "recover"))
-		result = run_member(&agent, argv);
+		result = run_member(argv);
 	else
-		result = run_verb(&agent, argv[1], argc - 2, argv + 2);
+		result = run_verb(argv[1], argc - 2, argv + 2);
 	/* The agent is detached from the group when this socket closes. */
-	netlink_close(&agent.attached);
-	netlink_close(&agent.space);
-	netlink_close(&agent.heart);
-	control_close(&agent.control);
-	netlink_close(&agent.learn);
-	netlink_close(&agent.consumer);
-	wal_close(&agent.wal);
-	state_close(&agent.state);
+	netlink_close(&netlinks.attached);
+	netlink_close(&netlinks.space);
+	netlink_close(&netlinks.heart);
+	control_close();
+	netlink_close(&netlinks.learn);
+	netlink_close(&netlinks.consumer);
+	wal_close(&storage.wal);
+	state_close(&storage.state);
 	return result < 0 ? EXIT_FAILURE : result;
 }

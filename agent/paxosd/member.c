@@ -28,21 +28,21 @@ enum outcome {
 	FAIL,
 };
 
-static enum outcome member_fails(const struct agent *agent, const char *what)
+static enum outcome member_fails(const char *what)
 {
-	say_error("%s: cannot %s: %s", agent->config.state_directory, what, strerror(errno));
+	say_error("%s: cannot %s: %s", process.config.state_directory, what, strerror(errno));
 	return FAIL;
 }
 
 /* Until a founder's log names the members, only the whole file does. */
-static bool member_lacks_a_name(struct agent *agent)
+static bool member_lacks_a_name(void)
 {
-	const uint64_t founders = agent->wal.first.voters ?: ~0ULL;
+	const uint64_t founders = storage.wal.first.voters ?: ~0ULL;
 	char error[WAL_ERROR_SIZE];
 
-	if (!(agent->config.omitted & founders) || agent->generation || state_joined(&agent->state))
+	if (!(process.config.omitted & founders) || membership.generation || state_joined(&storage.state))
 		return false;
-	config_read(&agent->fresh, agent->path, error, sizeof(error));
+	config_read(&agent.fresh, agent.path, error, sizeof(error));
 	say_error("%s", *error ? error : "a host name did not resolve: start paxosd again");
 	return true;
 }
@@ -50,27 +50,26 @@ static bool member_lacks_a_name(struct agent *agent)
 static enum outcome member_read_kernel(struct member *member, enum open_log log)
 {
 	struct lifecycle_facts *facts = &member->facts;
-	struct agent *agent = member->agent;
 	struct group_state state;
-	const int error = group_get(&agent->attached, agent->config.group, &state);
+	const int error = group_get(&netlinks.attached, process.config.group, &state);
 
 	if (error == -ENOMEM || error == -ENOBUFS) {
-		say_error("cannot read the state of group %u: %s", agent->config.group,
-			  agent->attached.error);
+		say_error("cannot read the state of group %u: %s", process.config.group,
+			  netlinks.attached.error);
 		return FAIL;
 	}
 	if (error)
 		return GO_ON;
 	/* The group stays until its successor is granted. */
 	if (log == OPEN_MISSING || log == OPEN_ABANDONED)
-		agent->generation = state.generation;
-	if (state.state == PAXOS_NL_STATE_RESTORING || state.generation < agent->generation)
+		membership.generation = state.generation;
+	if (state.state == PAXOS_NL_STATE_RESTORING || state.generation < membership.generation)
 		return GO_ON;
 	facts->kernel = KERNEL_STARTED;
 	if (log != OPEN_INTACT || state.state != PAXOS_NL_STATE_RUNNING)
 		return GO_ON;
 	/* A kernel that runs from this log proves that it has not moved. */
-	if (state.instance == agent->wal.instance)
+	if (state.instance == storage.wal.instance)
 		facts->causes[CAUSE_OTHER_MACHINE] = false;
 	else
 		facts->kernel = KERNEL_FOREIGN;
@@ -84,58 +83,55 @@ static void member_read_setup(struct member *member)
 
 	if (!facts->causes[CAUSE_NO_LOG])
 		return;
-	facts->set_up = founding_is_allowed(&member->agent->state);
-	facts->own = founding_load(member->agent, facts->kernel != KERNEL_IDLE);
+	facts->set_up = founding_is_allowed(&storage.state);
+	facts->own = founding_load(facts->kernel != KERNEL_IDLE);
 }
 
 static enum outcome member_read_disk(struct member *member, enum open_log log)
 {
 	struct lifecycle_facts *facts = &member->facts;
-	struct agent *agent = member->agent;
-	const struct config *config = &agent->config;
-	const bool shared = agent->generation || machine_is_recorded(agent);
+	const struct config *config = &process.config;
+	const bool shared = membership.generation || machine_is_recorded();
 
 	facts->causes[CAUSE_INTERRUPTED] = log == OPEN_ABANDONED;
 	facts->causes[CAUSE_NO_LOG] = log == OPEN_MISSING;
 	facts->causes[CAUSE_DAMAGE] = log == OPEN_DAMAGED;
-	facts->causes[CAUSE_LOST_GENERATION] = agent->generation_lost;
-	facts->causes[CAUSE_OTHER_MACHINE] = machine_differs(agent);
-	facts->causes[CAUSE_UNCONFIRMED] = generation_needed(agent);
+	facts->causes[CAUSE_LOST_GENERATION] = membership.generation_lost;
+	facts->causes[CAUSE_OTHER_MACHINE] = machine_differs();
+	facts->causes[CAUSE_UNCONFIRMED] = generation_needed();
 	facts->automatic = config->auto_replace;
 	facts->alone = config->n_members == 1 && !config->omitted && !shared &&
-		       !heard_any_other(agent);
+		       !heard_any_other();
 	facts->generations = shared || configuration_has_generations(config->feature_level);
 	if (log == OPEN_MISSING || log == OPEN_ABANDONED)
 		return GO_ON;
-	if (founding_end(&agent->state) || evidence_end(&agent->state))
-		return member_fails(agent, "complete the new state");
-	return member_lacks_a_name(agent) ? FAIL : GO_ON;
+	if (founding_end(&storage.state) || evidence_end(&storage.state))
+		return member_fails("complete the new state");
+	return member_lacks_a_name() ? FAIL : GO_ON;
 }
 
 static enum outcome member_open(struct member *member)
 {
-	struct agent *agent = member->agent;
 	enum open_log log;
 
-	agent->filed = agent->config;
-	log = open_log_to_run(agent);
-	if (log < 0 || open_kernel(agent) || agent_open(agent) ||
-	    generation_find(agent, log == OPEN_INTACT) || member_read_disk(member, log) ||
+	process.filed = process.config;
+	log = open_log_to_run();
+	if (log < 0 || open_kernel() || agent_open() ||
+	    generation_find(log == OPEN_INTACT) || member_read_disk(member, log) ||
 	    member_read_kernel(member, log))
 		return FAIL;
 	member_read_setup(member);
-	contacts_load(agent);
-	if (config_names_save(&agent->filed))
+	contacts_load();
+	if (config_names_save(&process.filed))
 		say_warning("%s: cannot save the addresses of the host names, so the next start needs DNS: %s",
-			    agent->filed.state_directory, strerror(errno));
+			    process.filed.state_directory, strerror(errno));
 	return GO_ON;
 }
 
 static enum outcome member_take_part(struct member *member)
 {
 	struct lifecycle_facts *facts = &member->facts;
-	struct agent *agent = member->agent;
-	int result = start_group(agent);
+	int result = start_group();
 
 	if (result == START_LOST) {
 		facts->causes[CAUSE_LOST_MEMORY] = true;
@@ -144,14 +140,14 @@ static enum outcome member_take_part(struct member *member)
 		return GO_ON;
 	}
 	if (result) {
-		facts->causes[CAUSE_OLDER_COPY] = agent->older_copy;
-		return agent->older_copy ? GO_ON : FAIL;
+		facts->causes[CAUSE_OLDER_COPY] = agent.older_copy;
+		return agent.older_copy ? GO_ON : FAIL;
 	}
-	result = agent_run(agent);
+	result = agent_run();
 	if (result == AGENT_REPAIRED)
-		return repair_conclude(agent) ? FAIL : RESTART;
+		return repair_conclude() ? FAIL : RESTART;
 	/* The kernel repeats its verdict to the next process. */
-	if (agent->older_copy && facts->automatic)
+	if (agent.older_copy && facts->automatic)
 		return RESTART;
 	return result ? FAIL : STOP;
 }
@@ -159,21 +155,20 @@ static enum outcome member_take_part(struct member *member)
 static enum outcome member_repair(struct member *member)
 {
 	struct lifecycle_facts *facts = &member->facts;
-	struct agent *agent = member->agent;
 
-	if (standby_enter(agent))
+	if (standby_enter())
 		return FAIL;
-	switch (repair_log(agent)) {
+	switch (repair_log()) {
 	case REPAIR_READY:
-		standby_leave(agent);
-		return repair_conclude(agent) ? FAIL : RESTART;
+		standby_leave();
+		return repair_conclude() ? FAIL : RESTART;
 	case REPAIR_INTACT:
 		/* wal_open() objects to intact records, or could not read them just then. */
-		if (!agent->wal.damaged) {
-			say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);
+		if (!storage.wal.damaged) {
+			say_about(LOG_ERR, agent_wal_fault(), "%s", storage.wal.error);
 			return FAIL;
 		}
-		if (atomic_load(&agent->repair.serves))
+		if (atomic_load(&replica.repair.serves))
 			return RESTART;
 		facts->repair = LOG_HOPELESS;
 		break;
@@ -200,29 +195,28 @@ static enum outcome member_silence(struct member *member, bool silent)
 	member->facts.silenced = silent;
 	member->facts.lasts = false;
 	member->since = agent_now();
-	return start_set_key(member->agent, silent) ? FAIL : GO_ON;
+	return start_set_key(silent) ? FAIL : GO_ON;
 }
 
 static struct claim_request member_request(const struct member *member)
 {
 	const enum lifecycle_cause cause = member->step.cause;
-	const struct agent *agent = member->agent;
 
 	return (struct claim_request){
 		.blank = cause == CAUSE_NO_LOG || cause == CAUSE_UNCONFIRMED,
 		.adds = member->facts.set_up,
 		.listens = cause != CAUSE_UNCONFIRMED,
-		.discards = lifecycle_discards(cause) && evidence_of_a_past(&agent->state) ?
+		.discards = lifecycle_discards(cause) && evidence_of_a_past(&storage.state) ?
 			    advice_reason(member) : NULL,
 	};
 }
 
 /* Members that the file lacks send heartbeats, and their kernels send even without an agent. */
-static bool member_hears_cluster(struct agent *agent)
+static bool member_hears_cluster(void)
 {
 	struct group_state state;
 
-	return agent->epoch_heard || group_get(&agent->attached, agent->config.group, &state) ||
+	return membership.epoch_heard || group_get(&netlinks.attached, process.config.group, &state) ||
 	       state.epoch_heard;
 }
 
@@ -232,25 +226,24 @@ static enum outcome member_ask(struct member *member)
 	const struct claim_request request = member_request(member);
 	struct lifecycle_facts *facts = &member->facts;
 	struct claim *claim = &member->claim;
-	struct agent *agent = member->agent;
 
 	if (!member->waiting) {
 		member->waiting = agent_now();
 		advice_begin(member);
 		if (cause == CAUSE_LOST_GENERATION || cause == CAUSE_OTHER_MACHINE)
-			contacts_from_log(agent);
+			contacts_from_log();
 	}
 	/* See member_stand_by_unconfirmed(). */
-	if (cause != CAUSE_UNCONFIRMED && standby_enter(agent))
+	if (cause != CAUSE_UNCONFIRMED && standby_enter())
 		return FAIL;
-	agent->epoch_heard = 0;
-	if (cause == CAUSE_UNCONFIRMED && agent->standby && claim->verdict <= CLAIM_STRANGER &&
-	    legacy_is_heard(agent))
+	membership.epoch_heard = 0;
+	if (cause == CAUSE_UNCONFIRMED && process.standby && claim->verdict <= CLAIM_STRANGER &&
+	    legacy_is_heard())
 		claim->verdict = CLAIM_TOO_OLD;
 	else
-		claim_ask(agent, &request, claim);
+		claim_ask(&request, claim);
 	if (claim->verdict <= CLAIM_LATER && lifecycle_discards(cause))
-		founding_survey(agent, &member->survey);
+		founding_survey(&member->survey);
 
 	if (claim->verdict != facts->answer)
 		member->since = agent_now();
@@ -258,12 +251,12 @@ static enum outcome member_ask(struct member *member)
 	facts->answer = claim->verdict;
 	facts->lasts = agent_now() - member->since >= CLAIM_TAKEN_NS;
 	facts->founders = member->survey.stage;
-	facts->heard = member_hears_cluster(agent);
+	facts->heard = member_hears_cluster();
 	facts->causes[CAUSE_INTERRUPTED] |= request.discards && claim->uncertain;
 	if (claim->verdict == CLAIM_GRANTED)
 		return GO_ON;
-	if (!facts->causes[CAUSE_INTERRUPTED] && evidence_cancel(&agent->state))
-		return member_fails(agent, "remove " EVIDENCE_REASON);
+	if (!facts->causes[CAUSE_INTERRUPTED] && evidence_cancel(&storage.state))
+		return member_fails("remove " EVIDENCE_REASON);
 	return claim->verdict == CLAIM_TAKEN ? GO_ON : member_silence(member, false);
 }
 
@@ -273,46 +266,42 @@ static enum outcome member_ask(struct member *member)
  */
 static int member_stand_by_unconfirmed(struct member *member)
 {
-	struct agent *agent = member->agent;
-
 	if (member->claim.verdict <= CLAIM_STRANGER &&
-	    (agent->config.durability == PAXOS_NL_DURABILITY_SYNC || !generation_ran(agent)))
-		return start_group(agent) ?: standby_enter(agent);
+	    (process.config.durability == PAXOS_NL_DURABILITY_SYNC || !generation_ran()))
+		return start_group() ?: standby_enter();
 	/* Heartbeats need a life of the agent. */
-	if (!wal_confirm(&agent->wal, time(NULL)))
-		return standby_enter(agent);
-	say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);
+	if (!wal_confirm(&storage.wal, time(NULL)))
+		return standby_enter();
+	say_about(LOG_ERR, agent_wal_fault(), "%s", storage.wal.error);
 	return -1;
 }
 
 /* Has a disk been mounted, a log been put back, or a name begun to resolve? */
 static bool member_is_outdated(struct member *member)
 {
-	struct agent *agent = member->agent;
 	struct stat held, named;
 	char error[256];
 
-	if (fstat(agent->state.directory, &held) || stat(agent->config.state_directory, &named) ||
+	if (fstat(storage.state.directory, &held) || stat(process.config.state_directory, &named) ||
 	    held.st_dev != named.st_dev || held.st_ino != named.st_ino ||
-	    (member->step.cause == CAUSE_NO_LOG && wal_found(agent->state.directory)))
+	    (member->step.cause == CAUSE_NO_LOG && wal_found(storage.state.directory)))
 		return true;
-	if (!agent->filed.omitted || agent_now() - member->resolved < RESOLVE_NS)
+	if (!process.filed.omitted || agent_now() - member->resolved < RESOLVE_NS)
 		return false;
 	member->resolved = agent_now();
-	return !config_read_partly(&agent->fresh, agent->path, error, sizeof(error)) &&
-	       agent->filed.omitted & ~agent->fresh.omitted;
+	return !config_read_partly(&agent.fresh, agent.path, error, sizeof(error)) &&
+	       process.filed.omitted & ~agent.fresh.omitted;
 }
 
 static enum outcome member_wait(struct member *member)
 {
 	struct lifecycle_facts *facts = &member->facts;
-	struct agent *agent = member->agent;
-	struct pollfd stop = { .fd = agent->stop, .events = POLLIN };
+	struct pollfd stop = { .fd = process.stop, .events = POLLIN };
 	const bool repairs = member->step.state == LIFECYCLE_REPAIRING &&
 			     facts->answer != CLAIM_TAKEN;
 
 	advice_wait(member);
-	poll(&stop, 1, repairs && (facts->failures || agent->repair.cramped) ? REPAIR_MS : ROUND_MS);
+	poll(&stop, 1, repairs && (facts->failures || replica.repair.cramped) ? REPAIR_MS : ROUND_MS);
 	facts->asked = false;
 	if (repairs)
 		facts->repair = LOG_UNTRIED;
@@ -320,61 +309,58 @@ static enum outcome member_wait(struct member *member)
 	return member_is_outdated(member) ? RESTART : GO_ON;
 }
 
-static enum outcome member_create_log(struct agent *agent)
+static enum outcome member_create_log(void)
 {
-	wal_close(&agent->wal);
-	wal_index_free(&agent->index);
-	open_wal(agent);
-	if (wal_create(&agent->wal) >= 0)
-		return evidence_end(&agent->state) ? member_fails(agent, "keep " EVIDENCE) : RESTART;
-	say_error("%s", agent->wal.error);
+	wal_close(&storage.wal);
+	wal_index_free(&storage.index);
+	open_wal();
+	if (wal_create(&storage.wal) >= 0)
+		return evidence_end(&storage.state) ? member_fails("keep " EVIDENCE) : RESTART;
+	say_error("%s", storage.wal.error);
 	return FAIL;
 }
 
 static enum outcome member_admit(struct member *member)
 {
-	struct agent *agent = member->agent;
 	unsigned int deleted;
 
-	standby_leave(agent);
+	standby_leave();
 	/* The next process deletes that group. */
 	member->facts.silenced = false;
 	if (!lifecycle_discards(member->step.cause))
-		return generation_store(agent, &member->claim) ? FAIL : RESTART;
-	wal_close(&agent->wal);
-	if (state_has(&agent->state, EVIDENCE_REASON)) {
-		if (evidence_collect(&agent->state, &deleted))
-			return member_fails(agent, "set the former state aside");
+		return generation_store(&member->claim) ? FAIL : RESTART;
+	wal_close(&storage.wal);
+	if (state_has(&storage.state, EVIDENCE_REASON)) {
+		if (evidence_collect(&storage.state, &deleted))
+			return member_fails("set the former state aside");
 		say_warning("member %u starts over. Its former state is in %s/" EVIDENCE
 			    "; files deleted for lack of room: %u",
-			    agent->config.self, agent->config.state_directory, deleted);
-		atomic_fetch_add(&agent->disk.repaired, agent->repair.places);
+			    process.config.self, process.config.state_directory, deleted);
+		atomic_fetch_add(&storage.disk.repaired, replica.repair.places);
 	}
-	if (state_write(&agent->state, "joined", "", 0))
-		return member_fails(agent, "write joined");
-	if (generation_drop(agent, true) || generation_store(agent, &member->claim))
+	if (state_write(&storage.state, "joined", "", 0))
+		return member_fails("write joined");
+	if (generation_drop(true) || generation_store(&member->claim))
 		return FAIL;
-	return member_create_log(agent);
+	return member_create_log();
 }
 
 static enum outcome member_prepare(struct member *member)
 {
-	struct agent *agent = member->agent;
-
-	if (founding_prepare(&agent->state, &agent->filed))
-		return member_fails(agent, "write founders");
+	if (founding_prepare(&storage.state, &process.filed))
+		return member_fails("write founders");
 	member_read_setup(member);
-	return member->facts.own == FOUNDING_READY ? GO_ON : member_fails(agent, "read founders");
+	return member->facts.own == FOUNDING_READY ? GO_ON : member_fails("read founders");
 }
 
-static enum outcome member_found(struct agent *agent)
+static enum outcome member_found(void)
 {
-	standby_leave(agent);
+	standby_leave();
 	say_notice("no host in the file had any state: member %u founds group %u",
-		   agent->config.self, agent->config.group);
-	if (state_remove(&agent->state, CONTACTS_FILE))
-		return member_fails(agent, "remove " CONTACTS_FILE);
-	return generation_drop(agent, false) ? FAIL : member_create_log(agent);
+		   process.config.self, process.config.group);
+	if (state_remove(&storage.state, CONTACTS_FILE))
+		return member_fails("remove " CONTACTS_FILE);
+	return generation_drop(false) ? FAIL : member_create_log();
 }
 
 static enum outcome member_take_id(struct member *member)
@@ -382,23 +368,21 @@ static enum outcome member_take_id(struct member *member)
 	struct new_identity identity;
 
 	advice_wait(member);
-	if (!legacy_await_id(member->agent, &identity))
+	if (!legacy_await_id(&identity))
 		return GO_ON;
 	if (identity.id)
-		return legacy_take_id(member->agent, &identity) ? FAIL : RESTART;
+		return legacy_take_id(&identity) ? FAIL : RESTART;
 	member->facts.generations = true;
 	return GO_ON;
 }
 
 static enum outcome member_step(struct member *member)
 {
-	struct agent *agent = member->agent;
-
 	member->step = lifecycle_decide(&member->facts);
-	standby_show(member->step.state, NULL);
+	control_show(lifecycle_name(member->step.state), NULL);
 	/* The answers may have been cut short. A generation that was granted is not wasted. */
-	if (member->step.action != ACTION_ADMIT && agent->standby &&
-	    (standby_is_signalled() || atomic_load(&agent->has_failed)))
+	if (member->step.action != ACTION_ADMIT && process.standby &&
+	    (standby_is_signalled() || atomic_load(&process.has_failed)))
 		return standby_is_signalled() ? STOP : FAIL;
 	switch (member->step.action) {
 	case ACTION_RUN:
@@ -409,7 +393,7 @@ static enum outcome member_step(struct member *member)
 		return member_ask(member);
 	case ACTION_WAIT:
 	case ACTION_SILENCE:
-		if (!agent->standby && member_stand_by_unconfirmed(member))
+		if (!process.standby && member_stand_by_unconfirmed(member))
 			return FAIL;
 		return member->step.action == ACTION_WAIT ? member_wait(member) :
 							    member_silence(member, true);
@@ -418,9 +402,9 @@ static enum outcome member_step(struct member *member)
 	case ACTION_PREPARE:
 		return member_prepare(member);
 	case ACTION_FOUND:
-		return member_found(agent);
+		return member_found();
 	case ACTION_WAIVE:
-		return generation_waive(agent) ? FAIL : RESTART;
+		return generation_waive() ? FAIL : RESTART;
 	case ACTION_NEW_ID:
 		return member_take_id(member);
 	case ACTION_REFUSE:
@@ -428,30 +412,30 @@ static enum outcome member_step(struct member *member)
 	}
 	advice_refuse(member);
 	/* After a failed read, systemd tries again. */
-	agent->refuses = member->facts.repair != LOG_FAILED || member->facts.answer >= CLAIM_REMOVED;
+	process.refuses = member->facts.repair != LOG_FAILED || member->facts.answer >= CLAIM_REMOVED;
 	return FAIL;
 }
 
-int member_run(struct agent *agent, char **argv)
+int member_run(char **argv)
 {
-	struct member member = { .agent = agent };
+	struct member member = { 0 };
 	enum outcome outcome;
 
 	say_with_times();
 	for (outcome = member_open(&member); outcome == GO_ON;)
 		outcome = member_step(&member);
-	standby_leave(agent);
+	standby_leave();
 	member_silence(&member, false);
 	if (outcome == RESTART && standby_is_signalled())
 		outcome = STOP;
 	if (outcome == RESTART) {
-		wal_close(&agent->wal);
+		wal_close(&storage.wal);
 		say_end();
 		/* This closes everything, so no thread ever sees its log or its identity change. */
-		if (!repair_pass_on(agent))
+		if (!repair_pass_on())
 			execv("/proc/self/exe", argv);
 		say_error("cannot run paxosd again: %s", strerror(errno));
-		agent->refuses = false;
+		process.refuses = false;
 	}
 	say_end();
 	return outcome == STOP ? 0 : -1;

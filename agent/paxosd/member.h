@@ -16,7 +16,6 @@
  * @resolved: when the names in the file were last looked up
  */
 struct member {
-	struct agent *agent;
 	struct lifecycle_facts facts;
 	struct lifecycle_step step;
 	struct claim claim;
@@ -28,7 +27,7 @@ struct member {
 };
 
 /* `paxosd CONFIG`. Returns 0 after a signal, or -1 after saying why. It may execute @argv. */
-int member_run(struct agent *agent, char **argv);
+int member_run(char **argv);
 
 /* Why the state is set aside, as a line for its file. */
 const char *advice_reason(const struct member *member);

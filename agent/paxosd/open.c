@@ -11,9 +11,9 @@
 #include "storage/repair/swap.h"
 #include "sync/log_space.h"
 
-void open_wal(struct agent *agent)
+void open_wal(void)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct wal_identity identity = {
 		.group = config->group,
 		.member = config->self,
@@ -21,126 +21,123 @@ void open_wal(struct agent *agent)
 	};
 
 	memcpy(identity.cluster, config->cluster, sizeof(identity.cluster));
-	wal_init(&agent->wal, &identity, config->state_directory,
-		 agent->state.directory);
-	wal_index_init(&agent->index);
-	agent->wal.index = &agent->index;
-	agent->wal.size = log_space_segment(config->log_space);
+	wal_init(&storage.wal, &identity, config->state_directory, storage.state.directory);
+	wal_index_init(&storage.index);
+	storage.wal.index = &storage.index;
+	storage.wal.size = log_space_segment(config->log_space);
 }
 
-void open_explain_no_log(const struct agent *agent)
+void open_explain_no_log(void)
 {
 	say_error("%s: no log here. Is its disk mounted? If member %u is new or its disk was lost, run: paxosd setup %s. Below feature level 5, a member that has voted must be replaced under a new id. Until this host restarts, paxosctl snapshot save --rescue FILE saves what its kernel holds",
-		  agent->config.state_directory, agent->config.self, agent->path);
+		  process.config.state_directory, process.config.self, agent.path);
 }
 
 /* Open the state directory of the member that this host is now. */
-static int open_state(struct agent *agent, char *error, size_t size)
+static int open_state(char *error, size_t size)
 {
-	struct config *config = &agent->config;
+	struct config *config = &process.config;
 	struct new_identity identity;
 
 	for (;;) {
-		if (state_open(&agent->state, config->state_directory, error,
-			       size))
+		if (state_open(&storage.state, config->state_directory, error, size))
 			return -1;
-		if (new_identity_read(&agent->state, &identity, error, size))
+		if (new_identity_read(&storage.state, &identity, error, size))
 			return -1;
 		if (!identity.id)
 			return 0;
 		/* The former one's lock is kept until this process ends. */
 		new_identity_apply(config, &identity);
-		agent->wants = config_member(config, config->self)->role ==
+		membership.wants = config_member(config, config->self)->role ==
 			       PAXOS_NL_ROLE_VOTER;
 		say_notice("this host is now member %u, in place of the one that lost its memory",
 			   config->self);
 	}
 }
 
-int open_directory(struct agent *agent)
+int open_directory(void)
 {
-	const char *directory = agent->config.state_directory;
+	const char *directory = process.config.state_directory;
 	char error[WAL_ERROR_SIZE];
 
 	if (access(directory, F_OK) && errno == ENOENT) {
-		open_explain_no_log(agent);
-		return agent_refuse(agent);
+		open_explain_no_log();
+		return agent_refuse();
 	}
-	if (open_state(agent, error, sizeof(error))) {
+	if (open_state(error, sizeof(error))) {
 		say_error("%s", error);
 		return -1;
 	}
-	if (swap_resume(agent->state.directory)) {
+	if (swap_resume(storage.state.directory)) {
 		say_error("%s: cannot complete an interrupted repair: %s",
-			  agent->config.state_directory, strerror(errno));
+			  process.config.state_directory, strerror(errno));
 		return -1;
 	}
-	open_wal(agent);
+	open_wal();
 	return 0;
 }
 
-static int open_segments(struct agent *agent)
+static int open_segments(void)
 {
-	const char *directory = agent->config.state_directory;
+	const char *directory = process.config.state_directory;
 	int result;
 
-	result = wal_open(&agent->wal);
-	generation_load(agent);
-	if (result && agent_log_is_damaged(agent) &&
-	    agent->config.durability == PAXOS_NL_DURABILITY_SYNC &&
-	    wal_found(agent->state.directory))
+	result = wal_open(&storage.wal);
+	generation_load();
+	if (result && agent_log_is_damaged() &&
+	    process.config.durability == PAXOS_NL_DURABILITY_SYNC &&
+	    wal_found(storage.state.directory))
 		return OPEN_DAMAGED;
 	if (result == -ENOENT)
-		open_explain_no_log(agent);
+		open_explain_no_log();
 	else if (result)
-		say_about(LOG_ERR, agent_wal_fault(agent), "%s",
-			  agent->wal.error);
-	agent->refuses = result == -ENOENT || result == -ESTALE ||
-			 agent->wal.damaged || agent->wal.foreign;
+		say_about(LOG_ERR, agent_wal_fault(), "%s", storage.wal.error);
+	process.refuses = result == -ENOENT || result == -ESTALE ||
+			 storage.wal.damaged || storage.wal.foreign;
 	if (result)
 		return result;
-	if (agent->state.fleeting &&
-	    agent->config.durability == PAXOS_NL_DURABILITY_SYNC)
+	if (storage.state.fleeting &&
+	    process.config.durability == PAXOS_NL_DURABILITY_SYNC)
 		say_warning("%s is on a file system in memory: its content does not survive a reboot",
 			    directory);
 	return 0;
 }
 
-int open_log(struct agent *agent)
+int open_log(void)
 {
-	if (open_directory(agent))
+	if (open_directory())
 		return -1;
-	if (!state_has(&agent->state, EVIDENCE_REASON) || !state_has(&agent->state, EVIDENCE_STAGING))
-		return open_segments(agent);
+	if (!state_has(&storage.state, EVIDENCE_REASON) || !state_has(&storage.state, EVIDENCE_STAGING))
+		return open_segments();
 	say_error("%s: this member has begun to set its log aside: use another member",
-		  agent->config.state_directory);
+		  process.config.state_directory);
 	return -1;
 }
 
-enum open_log open_log_to_run(struct agent *agent)
+enum open_log open_log_to_run(void)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	char error[WAL_ERROR_SIZE];
 	int result;
 
 	if (config->auto_replace && access(config->state_directory, F_OK) &&
 	    state_prepare(config->state_directory, error, sizeof(error)))
 		goto refused;
-	if (open_directory(agent))
+	if (open_directory())
 		return OPEN_FAILED;
-	if (state_has(&agent->state, EVIDENCE_REASON))
+	if (state_has(&storage.state, EVIDENCE_REASON))
 		return OPEN_ABANDONED;
-	if (!wal_found(agent->state.directory) &&
-	    (config->auto_replace || founding_is_allowed(&agent->state))) {
+	if (!wal_found(storage.state.directory) &&
+	    (config->auto_replace || founding_is_allowed(&storage.state))) {
 		if (state_prepare(config->state_directory, error, sizeof(error)))
 			goto refused;
 		return OPEN_MISSING;
 	}
-	result = open_segments(agent);
+	result = open_segments();
 	/* The repair fills it again. */
 	if (result == OPEN_DAMAGED) {
-		wal_index_free(&agent->index);
-		wal_index_init(&agent->index);
+		wal_index_free(&storage.index);
+		wal_index_init(&storage.index);
 	}
 	return result < 0 ? OPEN_FAILED : result;
 refused:
@@ -148,10 +145,10 @@ refused:
 	return OPEN_FAILED;
 }
 
-int open_kernel(struct agent *agent)
+int open_kernel(void)
 {
 	struct netlink *const sockets[] = {
-		&agent->attached, &agent->space, &agent->heart, &agent->learn, &agent->consumer,
+		&netlinks.attached, &netlinks.space, &netlinks.heart, &netlinks.learn, &netlinks.consumer,
 	};
 	unsigned int i;
 	int error;
@@ -161,9 +158,9 @@ int open_kernel(struct agent *agent)
 		if (error) {
 			say_error("%s", sockets[i]->error);
 			/* The module does not come by itself. */
-			return error == -ENOENT ? agent_refuse(agent) : -1;
+			return error == -ENOENT ? agent_refuse() : -1;
 		}
 	}
-	snapshots_init(&agent->snapshots);
+	snapshots_init(&replica.snapshots);
 	return 0;
 }

@@ -4,8 +4,6 @@
 
 /* Opens a member's state directory, log and netlink sockets. Negative results have been logged. */
 
-struct agent;
-
 enum open_log {
 	OPEN_FAILED = -1,
 	OPEN_INTACT,
@@ -14,15 +12,15 @@ enum open_log {
 	OPEN_ABANDONED,		/* see storage/evidence.h */
 };
 
-/* Initialize agent->wal and its index, without reading anything. */
-void open_wal(struct agent *agent);
+/* Initialize storage.wal and its index, without reading anything. */
+void open_wal(void);
 /* Lock the directory, and call open_wal(). */
-int open_directory(struct agent *agent);
+int open_directory(void);
 /* Read the log, too. Returns OPEN_INTACT, OPEN_DAMAGED or the error of wal_open(). */
-int open_log(struct agent *agent);
+int open_log(void);
 /* The same for an agent, which may be allowed to get a new log. */
-enum open_log open_log_to_run(struct agent *agent);
-int open_kernel(struct agent *agent);
-void open_explain_no_log(const struct agent *agent);
+enum open_log open_log_to_run(void);
+int open_kernel(void);
+void open_explain_no_log(void);
 
 #endif

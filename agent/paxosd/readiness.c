@@ -8,20 +8,19 @@
 #include "base/warnings.h"
 #include "heart.h"
 
-uint8_t readiness_own(struct agent *agent, const struct group_state *state)
+uint8_t readiness_own(const struct group_state *state)
 {
 	const bool lags = state->behind || state->wait == PAXOS_NL_WAIT_WITNESS ||
 			  state->wait == PAXOS_NL_WAIT_DISK;
 
-	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		return HEARTBEAT_UNSAID;
-	if (wal_index_first(&agent->index) <= atomic_load(&agent->snapshots.slot) + 1)
+	if (wal_index_first(&storage.index) <= atomic_load(&replica.snapshots.slot) + 1)
 		return lags ? HEARTBEAT_PENDING : HEARTBEAT_READY;
 	return warning_state(WARNING_NO_STORE).level ? HEARTBEAT_MISSING : HEARTBEAT_PENDING;
 }
 
-bool readiness_suffices(struct agent *agent, const struct group_state *state,
-			const struct heartbeat *said)
+bool readiness_suffices(const struct group_state *state, const struct heartbeat *said)
 {
 	if (!heartbeat_host_known(said))
 		return false;
@@ -32,34 +31,33 @@ bool readiness_suffices(struct agent *agent, const struct group_state *state,
 		return false;
 	/* A group without consumers may have no snapshots at all. */
 	return said->readiness == HEARTBEAT_READY ||
-	       (said->readiness == HEARTBEAT_PENDING && !atomic_load(&agent->snapshots.stands));
+	       (said->readiness == HEARTBEAT_PENDING && !atomic_load(&replica.snapshots.stands));
 }
 
 void readiness_report(struct heart *heart, const struct group_state *state)
 {
-	struct agent *agent = heart->agent;
 	struct heartbeat own = {
-		.from = agent->config.self,
-		.stored = wal_index_chosen(&agent->index),
+		.from = process.config.self,
+		.stored = wal_index_chosen(&storage.index),
 	};
 	uint64_t ready = 0, missing = 0;
 	char names[256];
 	unsigned int i;
 
-	own.readiness = readiness_own(agent, state);
+	own.readiness = readiness_own(state);
 	if (own.readiness == HEARTBEAT_UNSAID)
 		return;
 	for (i = 0; i < state->n_members; i++) {
 		const uint8_t id = state->members[i].id;
 
-		if (readiness_suffices(agent, state, id == own.from ? &own : &agent->said[id]))
+		if (readiness_suffices(state, id == own.from ? &own : &transport.said[id]))
 			ready |= 1ULL << (id - 1);
-		if (agent->said[id].readiness == HEARTBEAT_MISSING)
+		if (transport.said[id].readiness == HEARTBEAT_MISSING)
 			missing |= 1ULL << (id - 1);
 	}
 	/* After a failure, the next beat tries again. */
 	if (state->knows_unready && state->unready != ~ready)
-		group_unready(&agent->heart, agent->config.group, state->epoch, ~ready);
+		group_unready(&netlinks.heart, process.config.group, state->epoch, ~ready);
 	missing &= state->voters & ~heart->suspected;
 	if (missing)
 		warning_caution(WARNING_VOTER_STATE,

@@ -157,10 +157,10 @@ static int report(struct urgent *urgent, const struct urgent *threads, size_t n)
 }
 
 /* Until the agent ends. Returns an errno. */
-static int supervise(const struct agent *agent, int timers, struct urgent *threads, size_t n)
+static int supervise(int timers, struct urgent *threads, size_t n)
 {
 	struct pollfd events[] = {
-		{ .fd = agent->stop, .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
 		{ .fd = timers, .events = POLLIN },
 	};
 	struct signalfd_siginfo expiry;
@@ -206,14 +206,13 @@ void realtime_keep_io_class(void)
 			IOPRIO_PRIO_VALUE(IOPRIO_CLASS_BE, level));
 }
 
-void *realtime_run(void *context)
+void *realtime_run(void *unused __attribute__((unused)))
 {
-	struct agent *agent = context;
 	struct urgent threads[] = {
-		{ .name = "heart", .thread = agent->threads[THREAD_HEART], .percent = HEART_PERCENT },
-		{ .name = "disk", .thread = agent->threads[THREAD_DISK], .percent = DISK_PERCENT },
+		{ .name = "heart", .thread = agent.threads[THREAD_HEART], .percent = HEART_PERCENT },
+		{ .name = "disk", .thread = agent.threads[THREAD_DISK], .percent = DISK_PERCENT },
 	};
-	const size_t n = agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ? 1 : 2;
+	const size_t n = process.config.durability == PAXOS_NL_DURABILITY_MEMORY ? 1 : 2;
 	int timers, error;
 	size_t i;
 
@@ -226,10 +225,10 @@ void *realtime_run(void *context)
 	for (i = 0; i < n && !error; i++)
 		error = promote(&threads[i]);
 	if (!error)
-		error = supervise(agent, timers, threads, n);
+		error = supervise(timers, threads, n);
 	for (i = 0; i < n; i++)
 		release(&threads[i]);
-	if (error && !atomic_load(&agent->has_failed))
+	if (error && !atomic_load(&process.has_failed))
 		say_notice("running without real-time priority: %s. Busy CPUs will delay votes and heartbeats. See SCHEDULING in paxosd(8), or set Realtime = no",
 			   strerror(error));
 	if (timers >= 0)

@@ -14,7 +14,7 @@
 #include "kernel/members.h"
 #include "reload.h"
 
-static int read_again(struct agent *agent, char *error, size_t size)
+static int read_again(char *error, size_t size)
 {
 	static struct config group;	/* too large for a stack */
 	struct netlink netlink = { 0 };
@@ -22,7 +22,7 @@ static int read_again(struct agent *agent, char *error, size_t size)
 	unsigned int i;
 	int result;
 
-	result = netlink_open(&netlink) ?: group_get(&netlink, agent->config.group, &state);
+	result = netlink_open(&netlink) ?: group_get(&netlink, process.config.group, &state);
 	if (result)
 		wrong(error, size, "cannot read the members: %s", netlink.error);
 	netlink_close(&netlink);
@@ -36,101 +36,101 @@ static int read_again(struct agent *agent, char *error, size_t size)
 		member->role = state.voters >> (member->id - 1) & 1 ? PAXOS_NL_ROLE_VOTER :
 								      PAXOS_NL_ROLE_LEARNER;
 		member->address = state.members[i].address;
-		members_agent(&agent->config, member->id, &member->address, &member->heartbeat);
+		members_agent(&process.config, member->id, &member->address, &member->heartbeat);
 	}
-	return config_read_again(&agent->fresh, &agent->filed, &group, agent->path, error, size);
+	return config_read_again(&agent.fresh, &process.filed, &group, agent.path, error, size);
 }
 
 /* The heart thread uses the settings, so it takes them, between two beats. */
-static int apply(struct agent *agent, char *error, size_t size)
+static int apply(char *error, size_t size)
 {
 	struct pollfd events[] = {
-		{ .fd = agent->reloaded, .events = POLLIN },
-		{ .fd = agent->failed, .events = POLLIN },
+		{ .fd = agent.reloaded, .events = POLLIN },
+		{ .fd = process.failed, .events = POLLIN },
 	};
 	eventfd_t count;
 
-	if (eventfd_write(agent->reload, 1))
+	if (eventfd_write(agent.reload, 1))
 		abort();
 	while (poll(events, 2, -1) < 0)
 		;
-	if (!events[0].revents || eventfd_read(agent->reloaded, &count))
+	if (!events[0].revents || eventfd_read(agent.reloaded, &count))
 		return wrong(error, size, "the agent is exiting");
-	return agent->refusal[0] ? wrong(error, size, "%s: %s", agent->path, agent->refusal) : 0;
+	return transport.refusal[0] ? wrong(error, size, "%s: %s", agent.path, transport.refusal) : 0;
 }
 
 /* A member that is new in the file and has a SecondAddress, or 0. */
-static uint8_t unapplied_link(const struct agent *agent)
+static uint8_t unapplied_link(void)
 {
-	const struct config_member *member = agent->fresh.members;
+	const struct config_member *member = agent.fresh.members;
 
-	for (; member < agent->fresh.members + agent->fresh.n_members; member++)
-		if (member->second.any.sa_family && member->id != agent->fresh.self &&
-		    !config_member(&agent->config, member->id))
+	for (; member < agent.fresh.members + agent.fresh.n_members; member++)
+		if (member->second.any.sa_family && member->id != agent.fresh.self &&
+		    !config_member(&process.config, member->id))
 			return member->id;
 	return 0;
 }
 
 /* If anything has changed that cannot change, nothing is taken. */
-static int reload_file(struct agent *agent, char *text, size_t size)
+static int reload_file(char *text, size_t size)
 {
 	char error[WAL_ERROR_SIZE];
 	int result;
 
-	if (read_again(agent, error, sizeof(error)) || apply(agent, error, sizeof(error)))
+	if (read_again(error, sizeof(error)) || apply(error, sizeof(error)))
 		return wrong(text, size, "%s. Nothing was changed", error);
-	agent->filed = agent->fresh;
-	if (agent->fresh.warning[0])
-		say_warning("%s", agent->fresh.warning);
-	grants_resolve(&agent->fresh, agent->path);
+	process.filed = agent.fresh;
+	if (agent.fresh.warning[0])
+		say_warning("%s", agent.fresh.warning);
+	grants_resolve(&agent.fresh, agent.path);
 	result = grants_apply();
 	if (result)
-		return wrong(text, size, "%s is applied, except for its grants: %s", agent->path,
+		return wrong(text, size, "%s is applied, except for its grants: %s", agent.path,
 			     strerror(-result));
 	text[0] = '\0';
-	if (unapplied_link(agent)) {
+	if (unapplied_link()) {
 		snprintf(text, size, "the SecondAddress of the new member %u is used only after the agent restarts",
-			 unapplied_link(agent));
+			 unapplied_link());
 		say_warning("%s", text);
 	}
 	return 0;
 }
 
-static void reload(struct agent *agent, struct control_reload *verdict)
+static void reload(struct control_reload *verdict)
 {
 	systemd_reloading();
-	verdict->failed = !!reload_file(agent, verdict->text, sizeof(verdict->text));
+	verdict->failed = !!reload_file(verdict->text, sizeof(verdict->text));
 	if (verdict->failed) {
 		/* Anybody can read a warning, so it quotes nothing from the file. */
 		warning_caution(WARNING_RELOAD,
 				"%s is not in force, because the last reload failed: see the journal. Correct the file and reload, or restart the agent",
-				agent->path);
+				agent.path);
 		say_about(LOG_ERR, SAY(.event = SAY_NOT_RELOADED), "%s", verdict->text);
 	} else {
 		warning_clear(WARNING_RELOAD);
 		say_about(LOG_NOTICE, SAY(.event = SAY_RELOADED),
-			  "%s was read again, and its changes are applied", agent->path);
+			  "%s was read again, and its changes are applied", agent.path);
 	}
-	systemd_ready(&agent->config);
+	systemd_ready(&process.config);
 }
 
-void reload_open(struct agent *agent)
+void reload_open(void)
 {
-	agent->reload_socket = control_listen(getpid(), CONTROL_RELOAD);
-	if (agent->reload_socket < 0)
+	agent.reload_socket = control_listen(getpid(), CONTROL_RELOAD);
+	if (agent.reload_socket < 0)
 		say_warning("paxosd reload cannot reach this agent: %s", strerror(errno));
 }
 
-void reload_signalled(struct agent *agent)
+void reload_signalled(void)
 {
 	struct control_reload verdict;
 
-	reload(agent, &verdict);
+	reload(&verdict);
 }
 
-void reload_serve(struct agent *agent)
+void reload_serve(void)
 {
-	const int client = accept4(agent->reload_socket, NULL, NULL, SOCK_CLOEXEC);
+	const int client = accept4(agent.reload_socket, NULL, NULL, SOCK_CLOEXEC);
 	struct control_reload verdict = {
 		.version = CONTROL_VERSION,
 		.failed = true,
@@ -140,7 +140,7 @@ void reload_serve(struct agent *agent)
 	if (client < 0)
 		return;
 	if (control_trusts(client))
-		reload(agent, &verdict);
+		reload(&verdict);
 	send(client, &verdict, sizeof(verdict), MSG_DONTWAIT | MSG_NOSIGNAL);
 	close(client);
 }

@@ -4,14 +4,12 @@
 
 /* Reading the configuration again, in the main thread. */
 
-struct agent;
-
-/* Open agent->reload_socket. An agent can do without it. */
-void reload_open(struct agent *agent);
+/* Open agent.reload_socket. An agent can do without it. */
+void reload_open(void);
 /* That socket is readable: reload, and answer with the verdict. */
-void reload_serve(struct agent *agent);
+void reload_serve(void);
 /* SIGHUP came. */
-void reload_signalled(struct agent *agent);
+void reload_signalled(void);
 /* `paxosd reload`, for the agent with that process id. 0, or -1 after saying why. */
 int reload_request(const char *path, const char *process);
 

@@ -51,9 +51,8 @@ void sighting_hear(struct heart *heart,
 {
 	const struct group_state *state = &heart->driver.state;
 	const struct group_member *member = members_find(state, sighting->id);
-	struct agent *agent = heart->agent;
 	/* Family and scope are this host's. */
-	union address address = agent->heart_place;
+	union address address = transport.heart_place;
 
 	if (!member || !state->knows_roaming)
 		return;
@@ -66,12 +65,11 @@ void sighting_hear(struct heart *heart,
 	if (state->heard[member->id] < GROUP_SILENT_MS) {
 		if (member->instance &&
 		    sender_is_split(&heart->senders[member->id], &address, agent_now()))
-			group_heard(&agent->heart, agent->config.group, member->id,
+			group_heard(&netlinks.heart, process.config.group, member->id,
 				    member->generation, PAXOS_NL_DOUBLE);
 		return;
 	}
 	if (member->instance || (!address_same(&address, &member->address) &&
 				 !address_same(&address, &member->second)))
-		group_hint(&agent->heart, agent->config.group, member->id,
-			   &address);
+		group_hint(&netlinks.heart, process.config.group, member->id, &address);
 }

@@ -33,17 +33,17 @@
 #define ROAM_LOOK_MS	100
 
 /* The kernel cannot listen at the address of Self. It may come later. */
-static int tell_elsewhere(const struct agent *agent)
+static int tell_elsewhere(void)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	char error[256];
 
-	if (members_here(config, error, sizeof(error)) && !agent->wal.incarnation)
+	if (members_here(config, error, sizeof(error)) && !storage.wal.incarnation)
 		say_error("cannot add group %u: %s, remove %s, whose log was never used, and run paxosd init",
 			  config->group, error, config->state_directory);
 	else
 		say_error("cannot add group %u: %s", config->group,
-			  *error ? error : agent->attached.error);
+			  *error ? error : netlinks.attached.error);
 	return -1;
 }
 
@@ -51,32 +51,32 @@ static int tell_elsewhere(const struct agent *agent)
  * The group exists. Returns 1 if it was an earlier generation's, and is deleted: the
  * others have gone on without it.
  */
-static int check_generation(struct agent *agent)
+static int check_generation(void)
 {
-	const uint32_t group = agent->config.group;
+	const uint32_t group = process.config.group;
 	struct group_state state;
 
-	if (group_get(&agent->attached, group, &state) ||
-	    (state.generation < agent->generation && group_del(&agent->attached, group))) {
-		say_error("cannot take over group %u: %s", group, agent->attached.error);
+	if (group_get(&netlinks.attached, group, &state) ||
+	    (state.generation < membership.generation && group_del(&netlinks.attached, group))) {
+		say_error("cannot take over group %u: %s", group, netlinks.attached.error);
 		return -1;
 	}
-	if (state.generation <= agent->generation)
-		return state.generation < agent->generation;
+	if (state.generation <= membership.generation)
+		return state.generation < membership.generation;
 	say_error("group %u is generation %u in the kernel, and %s belongs to an earlier one: put the newer directory back",
-		  group, state.generation, agent->config.state_directory);
-	return agent_refuse(agent);
+		  group, state.generation, process.config.state_directory);
+	return agent_refuse();
 }
 
 /* If the host has just lost the address of its group, the kernel is about to move. */
-static void await_roaming(struct agent *agent)
+static void await_roaming(void)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	const uint64_t end = agent_now() + ROAM_NS;
 	const struct group_member *self;
 	struct group_state state;
 
-	while (agent_now() < end && !group_get(&agent->attached, config->group, &state)) {
+	while (agent_now() < end && !group_get(&netlinks.attached, config->group, &state)) {
 		self = members_find(&state, config->self);
 		if (!self || !self->address.any.sa_family || address_here(&self->address))
 			return;
@@ -84,107 +84,105 @@ static void await_roaming(struct agent *agent)
 	}
 }
 
-static bool has_log(const struct agent *agent)
+static bool has_log(void)
 {
-	return wal_found(agent->state.directory) && !state_has(&agent->state, EVIDENCE_REASON);
+	return wal_found(storage.state.directory) && !state_has(&storage.state, EVIDENCE_REASON);
 }
 
 /* The group that an agent has added while it waited for admission holds nothing. */
-static bool delete_placeholder(struct agent *agent)
+static bool delete_placeholder(void)
 {
-	const uint32_t group = agent->config.group;
+	const uint32_t group = process.config.group;
 	struct group_state state;
 
-	return !group_get(&agent->attached, group, &state) &&
+	return !group_get(&netlinks.attached, group, &state) &&
 	       state.state == PAXOS_NL_STATE_RESTORING && !state.epoch && !state.generation &&
-	       !group_attach(&agent->attached, group, &state) && !group_del(&agent->attached, group);
+	       !group_attach(&netlinks.attached, group, &state) && !group_del(&netlinks.attached, group);
 }
 
-static int add_group(struct agent *agent, bool placeholder)
+static int add_group(bool placeholder)
 {
-	struct netlink *netlink = &agent->attached;
-	const struct config *config = &agent->config;
+	struct netlink *netlink = &netlinks.attached;
+	const struct config *config = &process.config;
 	char difference[256];
 	int result;
 
-	result = group_add(netlink, config, state_joined(&agent->state) || placeholder,
-			   agent->generation);
-	if (result == -EEXIST && delete_placeholder(agent))
-		return add_group(agent, placeholder);
+	result = group_add(netlink, config, state_joined(&storage.state) || placeholder,
+			   membership.generation);
+	if (result == -EEXIST && delete_placeholder())
+		return add_group(placeholder);
 	if (!result) {
 		say_notice("group %u added to the kernel", config->group);
 		return 0;
 	}
 	if (result == -EADDRNOTAVAIL)
-		return tell_elsewhere(agent);
+		return tell_elsewhere();
 	if (result != -EEXIST) {
 		say_error("cannot add group %u: %s", config->group,
 			  netlink->error);
-		return result == -EOPNOTSUPP ? agent_refuse(agent) : -1;
+		return result == -EOPNOTSUPP ? agent_refuse() : -1;
 	}
-	await_roaming(agent);
-	result = group_compare(netlink, agent->contacts ? &agent->filed : config, difference,
+	await_roaming();
+	result = group_compare(netlink, membership.contacts ? &process.filed : config, difference,
 			       sizeof(difference));
 	if (result < 0)
 		say_error("group %u exists but cannot be read: %s",
 			  config->group, netlink->error);
 	if (!result) {
-		result = check_generation(agent);
-		return result > 0 ? add_group(agent, placeholder) : result;
+		result = check_generation();
+		return result > 0 ? add_group(placeholder) : result;
 	}
 	if (result < 0)
 		return result;
 	say_error("group %u exists but differs from the configuration: %s. Correct the file, or delete that group: paxosctl group del %u",
 		  config->group, difference, config->group);
-	return agent_refuse(agent);
+	return agent_refuse();
 }
 
 /* The group may have gone on from another address than that in the file. */
-static void find_self(struct agent *agent)
+static void find_self(void)
 {
-	const uint8_t id = agent->config.self;
+	const uint8_t id = process.config.self;
 	struct config_member *self = NULL;
 	struct group_state state;
 	union address place;
 	unsigned int i;
 
-	for (i = 0; i < agent->config.n_members; i++)
-		if (agent->config.members[i].id == id)
-			self = &agent->config.members[i];
+	for (i = 0; i < process.config.n_members; i++)
+		if (process.config.members[i].id == id)
+			self = &process.config.members[i];
 	if (!self || address_here(&self->address) ||
-	    group_get(&agent->attached, agent->config.group, &state))
+	    group_get(&netlinks.attached, process.config.group, &state))
 		return;
 	for (i = 0; i < state.n_members; i++) {
 		if (state.members[i].id != id ||
 		    !state.members[i].address.any.sa_family)
 			continue;
-		members_agent(&agent->config, id, &state.members[i].address,
-			      &place);
+		members_agent(&process.config, id, &state.members[i].address, &place);
 		self->address = state.members[i].address;
 		self->heartbeat = place;
 	}
 }
 
 /* ATTACH has made all members count as ready: see readiness.c. */
-static void doubt_readiness(struct agent *agent)
+static void doubt_readiness(void)
 {
 	struct group_state state;
 
-	if (agent->config.durability == PAXOS_NL_DURABILITY_SYNC &&
-	    !group_get(&agent->attached, agent->config.group, &state) && state.knows_unready)
-		group_unready(&agent->attached, agent->config.group, state.epoch, ~0ULL);
+	if (process.config.durability == PAXOS_NL_DURABILITY_SYNC &&
+	    !group_get(&netlinks.attached, process.config.group, &state) && state.knows_unready)
+		group_unready(&netlinks.attached, process.config.group, state.epoch, ~0ULL);
 }
 
-static int attach_group(struct agent *agent, struct group_state *state)
+static int attach_group(struct group_state *state)
 {
-	struct netlink *netlink = &agent->attached;
+	struct netlink *netlink = &netlinks.attached;
 
-	if (!group_attach(netlink, agent->config.group, state)) {
-		doubt_readiness(agent);
+	if (!group_attach(netlink, process.config.group, state)) {
+		doubt_readiness();
 		return 0;
 	}
-	say_error("cannot attach to group %u: %s", agent->config.group,
-		  netlink->error);
+	say_error("cannot attach to group %u: %s", process.config.group, netlink->error);
 	return -1;
 }
 
@@ -194,29 +192,29 @@ static int attach_group(struct agent *agent, struct group_state *state)
  *
  * Law 3: while a join is unconfirmed, the kernel gets a random key, so that it hears nobody.
  */
-int start_set_key(struct agent *agent, bool silent)
+int start_set_key(bool silent)
 {
-	struct config config = agent->config;
+	struct config config = process.config;
 	int error;
 
-	if (silent || (generation_needed(agent) && has_log(agent))) {
+	if (silent || (generation_needed() && has_log())) {
 		randombytes_buf(config.key, sizeof(config.key));
 		config.two_keys = false;
 	}
-	error = group_set(&agent->attached, &config);
+	error = group_set(&netlinks.attached, &config);
 	explicit_bzero(&config, sizeof(config));
 	if (!error)
 		return 0;
 	say_error("cannot set the key and Memory of group %u from the file: %s",
-		  agent->config.group, agent->attached.error);
+		  process.config.group, netlinks.attached.error);
 	return -1;
 }
 
 /* The group may be older than the file, and the module older than Roaming. */
-static int set_roaming(struct agent *agent)
+static int set_roaming(void)
 {
-	const struct config *config = &agent->config;
-	struct netlink *netlink = &agent->attached;
+	const struct config *config = &process.config;
+	struct netlink *netlink = &netlinks.attached;
 	struct group_state state;
 	unsigned int i;
 
@@ -236,7 +234,6 @@ static int set_roaming(struct agent *agent)
 }
 
 struct restore {
-	struct agent *agent;
 	uint64_t records;
 	int result;
 };
@@ -244,40 +241,37 @@ struct restore {
 static int restore_record(void *context, const struct record *record)
 {
 	struct restore *restore = context;
-	struct agent *agent = restore->agent;
 
 	if (record->type >= WAL_SESSION)
 		return 0;
 	restore->records++;
-	restore->result = group_restore(&agent->attached, agent->config.group,
-					record);
+	restore->result = group_restore(&netlinks.attached, process.config.group, record);
 	return restore->result;
 }
 
-static int restore_records(struct agent *agent, uint64_t *records)
+static int restore_records(uint64_t *records)
 {
-	struct restore restore = { .agent = agent };
+	struct restore restore = { 0 };
 	int result;
 
-	group_restore_begin(&agent->attached, agent->config.group);
-	result = wal_replay_recent(&agent->wal, log_space_old(agent),
+	group_restore_begin(&netlinks.attached, process.config.group);
+	result = wal_replay_recent(&storage.wal, storage_old_slots(),
 				   restore_record, &restore);
 	if (result && !restore.result) {
-		say_about(LOG_ERR, agent_wal_fault(agent), "%s",
-			  agent->wal.error);
+		say_about(LOG_ERR, agent_wal_fault(), "%s", storage.wal.error);
 		/* wal_open() has skipped that segment. The next start reads all, and repairs it. */
-		if ((agent->wal.damaged || agent->wal.unreadable) &&
-		    state_remove(&agent->state, WAL_SUMMARY))
-			say_error("%s/%s: cannot remove: %s", agent->wal.path, WAL_SUMMARY,
+		if ((storage.wal.damaged || storage.wal.unreadable) &&
+		    state_remove(&storage.state, WAL_SUMMARY))
+			say_error("%s/%s: cannot remove: %s", storage.wal.path, WAL_SUMMARY,
 				  strerror(errno));
 		return -1;
 	}
 	if (!result)
-		result = group_restore_end(&agent->attached);
+		result = group_restore_end(&netlinks.attached);
 	if (result) {
 		say_error("the kernel refuses the log in %s: %s. Member %u does not vote. LogSize and Memory must not be less than when the log was written",
-			  agent->wal.path, agent->attached.error,
-			  agent->config.self);
+			  storage.wal.path, netlinks.attached.error,
+			  process.config.self);
 		return -1;
 	}
 	*records = restore.records;
@@ -289,22 +283,22 @@ static int restore_records(struct agent *agent, uint64_t *records)
  * other voters there, a quorum of this host's need not meet one that has decided
  * before, or one of the hosts that still have the former file (law 1).
  */
-static int check_first(struct agent *agent)
+static int check_first(void)
 {
-	const struct wal_first first = founding_voters(&agent->config);
-	const struct wal_first *was = &agent->wal.first;
-	const uint32_t group = agent->config.group;
+	const struct wal_first first = founding_voters(&process.config);
+	const struct wal_first *was = &storage.wal.first;
+	const uint32_t group = process.config.group;
 	struct group_state state;
 	char names[256];
 
 	if (!was->voters)
-		agent->wal.first = first;
+		storage.wal.first = first;
 	if (was->voters == first.voters && was->q1 == first.q1 &&
 	    was->q2 == first.q2)
 		return 0;
-	if (group_get(&agent->attached, group, &state)) {
+	if (group_get(&netlinks.attached, group, &state)) {
 		say_error("cannot read the state of group %u: %s", group,
-			  agent->attached.error);
+			  netlinks.attached.error);
 		return -1;
 	}
 	if (state.epoch != 1)
@@ -312,46 +306,46 @@ static int check_first(struct agent *agent)
 	say_error("group %u began with the voters %s, a PrepareQuorum of %u and an AcceptQuorum of %u, and the configuration has others: put them back. Members are added and removed with paxosctl member, not in the file",
 		  group, members_names(was->voters, names), was->q1, was->q2);
 	/* It would be in the way of the right file. */
-	group_del(&agent->attached, group);
-	return agent_refuse(agent);
+	group_del(&netlinks.attached, group);
+	return agent_refuse();
 }
 
 /* The only voter waits for no witnesses, so give hosts that its log lacks time to be heard. */
-static int check_alone(struct agent *agent)
+static int check_alone(void)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct group_state state;
-	int error = group_get(&agent->attached, config->group, &state);
+	int error = group_get(&netlinks.attached, config->group, &state);
 
 	if (!error && state.state == PAXOS_NL_STATE_RESTORING && state.epoch &&
 	    state.voters == 1ULL << (config->self - 1)) {
-		contacts_listen(agent, NULL);
-		error = group_get(&agent->attached, config->group, &state);
+		contacts_listen(NULL);
+		error = group_get(&netlinks.attached, config->group, &state);
 	}
 	if (error)
 		say_error("cannot read the state of group %u: %s", config->group,
-			  agent->attached.error);
-	else if (agent_forked(agent, &state))
-		heard_close(agent);
+			  netlinks.attached.error);
+	else if (agent_forked(&state))
+		heard_close();
 	else
 		return 0;
 	return -1;
 }
 
-static int confirm(struct agent *agent)
+static int confirm(void)
 {
-	log_room_fit(agent);
-	if (!wal_confirm(&agent->wal, time(NULL)))
+	log_room_fit();
+	if (!wal_confirm(&storage.wal, time(NULL)))
 		return 0;
-	say_about(LOG_ERR, agent_wal_fault(agent), "%s", agent->wal.error);
+	say_about(LOG_ERR, agent_wal_fault(), "%s", storage.wal.error);
 	return -1;
 }
 
-static void tell_lost(struct agent *agent)
+static void tell_lost(void)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 
-	agent->refuses = true;
+	process.refuses = true;
 	say_error("member %u has lost its votes, and cannot vote again: with Durability = memory they are lost when the host restarts or the group is deleted. Replace it under a new id: paxosctl member replace %u NEW ADDRESS, on another host. From feature level 5, run paxosd join here instead",
 		  config->self, config->self);
 }
@@ -374,36 +368,35 @@ static void tell_recovered(const struct wal *wal)
 		   (uint64_t)le64toh(recovery->decided));
 }
 
-static int start_restored(struct agent *agent, const struct group_state *state)
+static int start_restored(const struct group_state *state)
 {
-	const struct config *config = &agent->config;
-	struct wal *wal = &agent->wal;
-	const uint64_t incarnation = generation_incarnation(agent);
+	const struct config *config = &process.config;
+	struct wal *wal = &storage.wal;
+	const uint64_t incarnation = generation_incarnation();
 	uint64_t records = 0;
 
 	if (config->durability == PAXOS_NL_DURABILITY_MEMORY &&
-	    generation_ran(agent) && wal->instance != state->instance) {
+	    generation_ran() && wal->instance != state->instance) {
 		/* Law 3; the status says so, too. */
-		group_start(&agent->attached, config->group, 0, wal->end.lsn,
-			    0);
-		tell_lost(agent);
+		group_start(&netlinks.attached, config->group, 0, wal->end.lsn, 0);
+		tell_lost();
 		/* Count a life of the agent, for its heartbeats that say so. */
-		return confirm(agent) ? -1 : START_LOST;
+		return confirm() ? -1 : START_LOST;
 	}
-	if (agent_forgot_late(agent))
+	if (agent_forgot_late())
 		return -1;
-	if (restore_records(agent, &records) || check_first(agent) ||
-	    check_alone(agent) || confirm(agent))
+	if (restore_records(&records) || check_first() ||
+	    check_alone() || confirm())
 		return -1;
-	heard_restore(agent);
+	heard_restore();
 	if (wal_session(wal, state->instance, incarnation)) {
-		say_about(LOG_ERR, agent_wal_fault(agent), "%s", wal->error);
+		say_about(LOG_ERR, agent_wal_fault(), "%s", wal->error);
 		return -1;
 	}
-	if (group_start(&agent->attached, config->group, incarnation,
+	if (group_start(&netlinks.attached, config->group, incarnation,
 			wal->end.lsn, wal->doubtful)) {
 		say_error("cannot start group %u: %s", config->group,
-			  agent->attached.error);
+			  netlinks.attached.error);
 		return -1;
 	}
 	tell_recovered(wal);
@@ -415,21 +408,21 @@ static int start_restored(struct agent *agent, const struct group_state *state)
 	return 0;
 }
 
-void start_explain_foreign(const struct agent *agent)
+void start_explain_foreign(void)
 {
 	say_error("group %u runs in this kernel, but was not started from the log in %s: this agent leaves it alone. Is there another StateDirectory that it was started from? If not, its votes are in no log, and member %u must be replaced under a new id",
-		  agent->config.group, agent->wal.path, agent->config.self);
+		  process.config.group, storage.wal.path, process.config.self);
 }
 
 /* Does the log belong to the group that runs in the kernel? */
-static int check_running(struct agent *agent, const struct group_state *state)
+static int check_running(const struct group_state *state)
 {
-	const struct config *config = &agent->config;
-	const struct wal *wal = &agent->wal;
+	const struct config *config = &process.config;
+	const struct wal *wal = &storage.wal;
 
 	if (!wal->incarnation || wal->instance != state->instance) {
-		start_explain_foreign(agent);
-		return agent_refuse(agent);
+		start_explain_foreign();
+		return agent_refuse();
 	}
 	if (config->durability == PAXOS_NL_DURABILITY_SYNC &&
 	    wal->end.lsn < state->durable) {
@@ -439,18 +432,18 @@ static int check_running(struct agent *agent, const struct group_state *state)
 			  " were on the disk once: some are lost, and member %u must not vote. Put the lost files back, or replace the member under a new id",
 			  wal->path, wal->end.lsn, state->durable,
 			  config->self);
-		agent->older_copy = true;
-		return agent_refuse(agent);
+		agent.older_copy = true;
+		return agent_refuse();
 	}
-	return confirm(agent);
+	return confirm();
 }
 
-static int go_on(struct agent *agent, const struct group_state *state)
+static int go_on(const struct group_state *state)
 {
-	const struct config *config = &agent->config;
-	const struct wal *wal = &agent->wal;
+	const struct config *config = &process.config;
+	const struct wal *wal = &storage.wal;
 
-	if (agent_forgot_late(agent) || check_running(agent, state) || check_alone(agent))
+	if (agent_forgot_late() || check_running(state) || check_alone())
 		return -1;
 	say_about(LOG_NOTICE, SAY(.event = SAY_READY),
 		  "member %u of group %u still runs: incarnation %" PRIu64
@@ -460,68 +453,68 @@ static int go_on(struct agent *agent, const struct group_state *state)
 	return 0;
 }
 
-static int tell_stopped(struct agent *agent)
+static int tell_stopped(void)
 {
 	say_error("the kernel has stopped group %u for good: see the kernel's log. To start it again from the disk: paxosctl group del %u, then start paxosd",
-		  agent->config.group, agent->config.group);
-	return agent_refuse(agent);
+		  process.config.group, process.config.group);
+	return agent_refuse();
 }
 
-int start_group(struct agent *agent)
+int start_group(void)
 {
 	struct group_state state;
 
-	if (add_group(agent, false))
+	if (add_group(false))
 		return -1;
-	find_self(agent);
+	find_self();
 	/* Ports come last: the kernel's message names another agent best. */
-	if (attach_group(agent, &state) || start_set_key(agent, false) ||
-	    set_roaming(agent) || heart_open(agent) || log_server_open(agent) ||
-	    links_open(agent))
+	if (attach_group(&state) || start_set_key(false) ||
+	    set_roaming() || heart_open() || log_server_open() ||
+	    links_open())
 		return -1;
-	route_mark(agent, &agent->attached);
-	heard_load(agent);
+	route_mark(&netlinks.attached);
+	heard_load();
 	switch (state.state) {
 	case PAXOS_NL_STATE_RESTORING:
-		return start_restored(agent, &state);
+		return start_restored(&state);
 	case PAXOS_NL_STATE_RUNNING:
-		return go_on(agent, &state);
+		return go_on(&state);
 	}
-	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY) {
-		tell_lost(agent);
-		return confirm(agent) ? -1 : START_LOST;
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY) {
+		tell_lost();
+		return confirm() ? -1 : START_LOST;
 	}
-	if (!group_get(&agent->heart, agent->config.group, &state) &&
-	    agent_forgot(agent, &state)) {
-		heard_close(agent);
+	if (!group_get(&netlinks.heart, process.config.group, &state) &&
+	    agent_forgot(&state)) {
+		heard_close();
 		return -1;
 	}
-	return tell_stopped(agent);
+	return tell_stopped();
 }
 
-int start_mute(struct agent *agent, bool placeholder)
+int start_mute(bool placeholder)
 {
 	struct group_state state;
 
-	if (add_group(agent, placeholder))
+	if (add_group(placeholder))
 		return -1;
-	find_self(agent);
-	return attach_group(agent, &state) || start_set_key(agent, false) || set_roaming(agent) ||
-	       heart_open(agent) || log_server_open(agent) || links_open(agent) ? -1 : 0;
+	find_self();
+	return attach_group(&state) || start_set_key(false) || set_roaming() ||
+	       heart_open() || log_server_open() || links_open() ? -1 : 0;
 }
 
-int start_examined(struct agent *agent, struct group_state *state)
+int start_examined(struct group_state *state)
 {
 	uint64_t records;
 
-	if (add_group(agent, false) || attach_group(agent, state) || heart_open(agent))
+	if (add_group(false) || attach_group(state) || heart_open())
 		return -1;
 	switch (state->state) {
 	case PAXOS_NL_STATE_RESTORING:
-		return restore_records(agent, &records) || check_first(agent) ||
-		       confirm(agent) ? -1 : 0;
+		return restore_records(&records) || check_first() ||
+		       confirm() ? -1 : 0;
 	case PAXOS_NL_STATE_RUNNING:
-		return check_running(agent, state);
+		return check_running(state);
 	}
-	return tell_stopped(agent);
+	return tell_stopped();
 }

@@ -14,9 +14,9 @@ static bool send_second(struct heart *heart, uint8_t id, const void *bytes,
 {
 	union address place;
 
-	return links_agent(&heart->agent->config,
+	return links_agent(&process.config,
 			   members_find(&heart->driver.state, id), &place) &&
-	       !route_send(heart->agent, id, LINK_SECOND, &place, bytes, size);
+	       !route_send(id, LINK_SECOND, &place, bytes, size);
 }
 
 static void send_one(struct heart *heart, const struct config_member *member,
@@ -35,14 +35,12 @@ static void send_one(struct heart *heart, const struct config_member *member,
 	if (!heartbeat->answer)
 		heartbeat->echo = challenge->theirs;
 	/* Older builds read no longer ones. */
-	more = heartbeat->echo || heart->agent->said[member->id].word.flags & HEARTBEAT_READS;
+	more = heartbeat->echo || transport.said[member->id].word.flags & HEARTBEAT_READS;
 	heartbeat->count = ++heart->sent[member->id];
-	subsystem_announce(&heart->agent->snapshots, heartbeat->count,
-			   heartbeat->host.subsystem);
+	subsystem_announce(&replica.snapshots, heartbeat->count, heartbeat->host.subsystem);
 	size = heartbeat_pack(bytes, heartbeat, &heart->filter, more);
 	sent = send_second(heart, member->id, bytes, size);
-	if (!route_send(heart->agent, member->id, LINK_FIRST, &member->heartbeat,
-			bytes, size) || sent)
+	if (!route_send(member->id, LINK_FIRST, &member->heartbeat, bytes, size) || sent)
 		return;
 	/* If the other host has no agent, that is no fault of this one. */
 	if (errno == ECONNREFUSED || errno == EAGAIN || errno == EINTR)
@@ -58,21 +56,20 @@ static void send_one(struct heart *heart, const struct config_member *member,
 /* Send a heartbeat of @kind to the members of @set. @echo: it answers this challenge. */
 static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t echo)
 {
-	struct agent *agent = heart->agent;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	const struct group_state *state = &heart->driver.state;
 	const struct group_member *self = members_find(state, config->self);
-	const uint64_t since = atomic_load(&agent->writing_since);
+	const uint64_t since = atomic_load(&storage.writing_since);
 	const uint64_t now = agent_now();
 	struct heartbeat heartbeat = {
 		.from = config->self,
 		.group = config->group,
 		/* Then the heartbeats of an earlier generation count as replays. */
-		.life = ((uint64_t)agent->generation << 32) + agent->wal.lives,
+		.life = ((uint64_t)membership.generation << 32) + storage.wal.lives,
 		.incarnation = state->incarnation,
 		.commit = state->commit,
 		.applied = state->applied,
-		.stored = wal_index_chosen(&agent->index),
+		.stored = wal_index_chosen(&storage.index),
 		.epoch = state->epoch,
 		.writing = since && now > since ? (now - since) / NS_PER_MS : 0,
 		.late = heart->late / NS_PER_US,
@@ -92,16 +89,16 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 	unsigned int i;
 
 	memcpy(heartbeat.host.build, state->build, sizeof(state->build));
-	heartbeat.readiness = readiness_own(agent, state);
+	heartbeat.readiness = readiness_own(state);
 
 	/* While this host waits to be added, nobody knows it. */
 	if (!state->epoch)
 		return;
 	/* Without its log it cannot vote: let the others count it as down. */
-	if (atomic_load(&agent->state.lost))
+	if (atomic_load(&storage.state.lost))
 		return;
 	if (kind == ELECTION_BEAT && !echo)
-		digests_announce(&agent->snapshots.digests, state->voters, now,
+		digests_announce(&replica.snapshots.digests, state->voters, now,
 				 &heartbeat.digests);
 	for (i = 0; i < heart->members.n; i++) {
 		const struct config_member *member = &heart->members.list[i];
@@ -119,7 +116,7 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 				    0 : state->durable;
 		election_driver_fill(&heart->driver, kind, &heartbeat);
 		/* A leader of version 1.5 promotes whoever asks. */
-		if (agent->wants && readiness_suffices(agent, state, &heartbeat) &&
+		if (membership.wants && readiness_suffices(state, &heartbeat) &&
 		    !(state->voters & 1ULL << (config->self - 1)))
 			heartbeat.word.flags |= HEARTBEAT_WANTS;
 		heartbeat.host.sighting = sighting_make(heart, member->id);
@@ -139,14 +136,14 @@ void heart_answer(struct heart *heart, uint8_t id, uint64_t challenge)
 
 void heart_replace(struct heart *heart)
 {
-	const struct config *config = &heart->agent->config;
+	const struct config *config = &process.config;
 	const struct replacement *lost = &heart->replacement.replacement;
 	struct config_member host = { .id = lost->lost };
 	struct heartbeat heartbeat = {
 		.from = config->self,
 		.to = lost->lost,
 		.group = config->group,
-		.life = heart->agent->wal.lives,
+		.life = storage.wal.lives,
 		.incarnation = lost->life,
 	};
 

@@ -15,7 +15,7 @@ enum {
 };
 
 static const struct {
-	void *(*run)(void *agent);
+	void *(*run)(void *unused);
 	unsigned int conditions;
 } table[THREADS] = {
 	[THREAD_DISK]		= { disk_run, IF_RUNNING | IF_SYNC },
@@ -35,10 +35,10 @@ static const struct {
 
 static bool started[THREADS];
 
-int threads_start(struct agent *agent)
+int threads_start(void)
 {
-	const struct config *config = &agent->config;
-	const unsigned int met = (agent->standby ? IF_STANDBY : IF_RUNNING) |
+	const struct config *config = &process.config;
+	const unsigned int met = (process.standby ? IF_STANDBY : IF_RUNNING) |
 				 (config->durability == PAXOS_NL_DURABILITY_SYNC ? IF_SYNC : 0) |
 				 (config->realtime ? IF_REALTIME : 0) |
 				 (config->metrics[0] ? IF_METRICS : 0);
@@ -49,9 +49,9 @@ int threads_start(struct agent *agent)
 	for (i = 0; i < THREADS; i++) {
 		if (table[i].conditions & ~met)
 			continue;
-		error = pthread_create(&agent->threads[i], NULL, table[i].run, agent);
+		error = pthread_create(&agent.threads[i], NULL, table[i].run, NULL);
 		if (error) {
-			agent_fail(agent, "cannot start a thread: %s", strerror(error));
+			agent_fail("cannot start a thread: %s", strerror(error));
 			return -1;
 		}
 		started[i] = true;
@@ -59,15 +59,15 @@ int threads_start(struct agent *agent)
 	return 0;
 }
 
-void threads_stop(struct agent *agent)
+void threads_stop(void)
 {
 	unsigned int i = THREADS;
 
-	if (eventfd_write(agent->stop, 1))
+	if (eventfd_write(process.stop, 1))
 		abort();
 	while (i--) {
 		if (started[i])
-			pthread_join(agent->threads[i], NULL);
+			pthread_join(agent.threads[i], NULL);
 		started[i] = false;
 	}
 }

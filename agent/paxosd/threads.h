@@ -23,11 +23,9 @@ enum thread {
 	THREADS
 };
 
-struct agent;
-
-/* Start those that the settings and agent->standby call for. 0, or -1 after agent_fail(). */
-int threads_start(struct agent *agent);
+/* Start those that the settings and process.standby call for. 0, or -1 after agent_fail(). */
+int threads_start(void);
 /* Always call this afterwards. It may be repeated. */
-void threads_stop(struct agent *agent);
+void threads_stop(void);
 
 #endif

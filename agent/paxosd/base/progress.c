@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <pthread.h>
-#include "agent.h"
+#include "base/process.h"
 #include "base/progress.h"
 #include "common/mutex.h"
 #include "common/say.h"

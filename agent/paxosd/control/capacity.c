@@ -10,16 +10,17 @@
 #include <string.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
-#include "agent.h"
 #include "base/warnings.h"
 #include "common/say.h"
 #include "common/store_ram.h"
+#include "control/control.h"
 #include "kernel/configuration.h"
 #include "kernel/consumer.h"
 #include "kernel/group.h"
 #include "membership/admission/generation.h"
 #include "membership/fencing.h"
 #include "membership/ram.h"
+#include "sync/replica.h"
 #include "sync/snapshot/pace.h"
 
 #define EVERY_MS 2000
@@ -36,7 +37,6 @@
  * @fencing: what earlier looks at the hosts' leases found
  */
 struct capacity {
-	struct agent *agent;
 	struct netlink group;
 	struct paxos_client *store;
 	uint32_t epoch;
@@ -48,12 +48,11 @@ struct capacity {
 /* As df(1) counts: blocks that are reserved for root are not free. */
 static void measure_disk(struct capacity *capacity)
 {
-	struct agent *agent = capacity->agent;
 	struct statvfs disk;
 	uint64_t used;
 
-	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY ||
-	    fstatvfs(agent->state.directory, &disk))
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY ||
+	    fstatvfs(storage.state.directory, &disk))
 		return;
 	if (disk.f_blocks)
 		capacity->space = (uint64_t)disk.f_bavail * disk.f_frsize;
@@ -61,8 +60,8 @@ static void measure_disk(struct capacity *capacity)
 	warning_measure(WARNING_DISK_SPACE, used * disk.f_frsize,
 			(used + disk.f_bavail) * disk.f_frsize, false);
 	/* A snapshot that is being written has taken some of its room already. */
-	if (disk.f_blocks && faccessat(agent->state.directory, SNAPSHOT_NEW, F_OK, 0))
-		pace_check_room(agent, (uint64_t)disk.f_bavail * disk.f_frsize);
+	if (disk.f_blocks && faccessat(storage.state.directory, SNAPSHOT_NEW, F_OK, 0))
+		pace_check_room((uint64_t)disk.f_bavail * disk.f_frsize);
 }
 
 static int measure_space(struct capacity *capacity)
@@ -89,7 +88,7 @@ static int measure_space(struct capacity *capacity)
 /* paxosd init writes this FeatureLevel, which older builds can read, unlike a new key. */
 static void raise_limit(struct capacity *capacity)
 {
-	const struct config *config = &capacity->agent->config;
+	const struct config *config = &process.config;
 	struct paxos_request raise = { .op = PAXOS_OP_LIMIT, .flags = PAXOS_F_INITIAL };
 	struct group_state state;
 	struct control_ram ram;
@@ -115,7 +114,7 @@ static void raise_limit(struct capacity *capacity)
 
 static void measure_store(struct capacity *capacity)
 {
-	const uint32_t group = capacity->agent->config.group;
+	const uint32_t group = process.config.group;
 	struct consumers consumers;
 
 	if (consumer_list(&capacity->group, group, &consumers))
@@ -146,7 +145,7 @@ static void measure_store(struct capacity *capacity)
 
 static void measure_ids(struct capacity *capacity)
 {
-	const struct config *config = &capacity->agent->config;
+	const struct config *config = &process.config;
 	uint8_t checkpoint[WAL_CHECKPOINT_MAX];
 	struct configuration chosen;
 	struct group_state state;
@@ -154,14 +153,14 @@ static void measure_ids(struct capacity *capacity)
 	uint32_t length, i;
 	bool reused;
 
-	if ((capacity->epoch && capacity->epoch == atomic_load(&capacity->agent->epoch)) ||
+	if ((capacity->epoch && capacity->epoch == atomic_load(&transport.epoch)) ||
 	    group_get(&capacity->group, config->group, &state) ||
 	    state.epoch == capacity->epoch ||
 	    group_checkpoint(&capacity->group, config->group, &slot, checkpoint,
 			     &length))
 		return;
 	capacity->epoch = state.epoch;
-	generation_follow(capacity->agent, &state);
+	generation_follow(&state);
 	reused = configuration_has_generations(state.level);
 	/* The first configuration is in no checkpoint, and has no former ids. */
 	if (slot && !reused && !configuration_of_checkpoint(&chosen, checkpoint, length))
@@ -175,10 +174,10 @@ static void measure_ids(struct capacity *capacity)
 			PAXOS_NL_MEMBERS_MAX, false);
 }
 
-void *capacity_run(void *context)
+void *capacity_run(void *unused __attribute__((unused)))
 {
-	struct capacity capacity = { .agent = context, .space = UINT64_MAX };
-	struct pollfd stop = { .fd = capacity.agent->stop, .events = POLLIN };
+	struct capacity capacity = { .space = UINT64_MAX };
+	struct pollfd stop = { .fd = process.stop, .events = POLLIN };
 
 	agent_lower_priority("capacity");
 	do {

@@ -4,17 +4,41 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "agent.h"
 #include "base/progress.h"
 #include "base/warnings.h"
+#include "control/control.h"
+#include "membership/election/election_driver.h"
 #include "membership/ram.h"
 #include "peer/keys.h"
-#include "standby.h"
+#include "sync/replica.h"
 
 _Static_assert(sizeof(((struct control_snapshot *)NULL)->error) ==
 	       SNAPSHOT_ERROR_SIZE, "copied");
 
 #define CLIENT_NS	1000000000ULL	/* that a client may take */
+
+/*
+ * The heart or standby thread's. It serves one client at a time, for a second at most, and
+ * never waits for one.
+ */
+static struct {
+	int listener;
+	int client;
+	uint64_t since;
+} control = { .listener = -1, .client = -1 };
+
+/* Nobody else takes it while the heart thread runs. */
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static struct control_lifecycle shown = { .version = CONTROL_VERSION };
+
+void control_show(const char *state, const char *text)
+{
+	pthread_mutex_lock(&lock);
+	snprintf(shown.state, sizeof(shown.state), "%s", state);
+	if (text)
+		snprintf(shown.text, sizeof(shown.text), "%s", text);
+	pthread_mutex_unlock(&lock);
+}
 
 int control_listen(uint32_t group, const char *what)
 {
@@ -34,41 +58,40 @@ int control_listen(uint32_t group, const char *what)
 	return fd;
 }
 
-int control_open(struct control *control, uint32_t group)
+int control_open(uint32_t group)
 {
-	control->client = -1;
-	control->listener = control_listen(group, CONTROL_AGENT);
-	return control->listener < 0 ? -1 : 0;
+	control.client = -1;
+	control.listener = control_listen(group, CONTROL_AGENT);
+	return control.listener < 0 ? -1 : 0;
 }
 
-static void end_client(struct control *control)
+static void end_client(void)
 {
-	if (control->client >= 0)
-		close(control->client);
-	control->client = -1;
+	if (control.client >= 0)
+		close(control.client);
+	control.client = -1;
 }
 
-void control_close(struct control *control)
+void control_close(void)
 {
-	end_client(control);
-	if (control->listener >= 0)
-		close(control->listener);
-	control->listener = -1;
+	end_client();
+	if (control.listener >= 0)
+		close(control.listener);
+	control.listener = -1;
 }
 
-int control_wait(struct control *control, uint64_t now)
+int control_wait(uint64_t now)
 {
-	if (control->client >= 0 && now - control->since > CLIENT_NS)
-		end_client(control);
-	return control->client >= 0 ? control->client : control->listener;
+	if (control.client >= 0 && now - control.since > CLIENT_NS)
+		end_client();
+	return control.client >= 0 ? control.client : control.listener;
 }
 
-static void copy_peer(struct control_peer *to, const struct agent *agent,
-		      uint8_t id, uint64_t now)
+static void copy_peer(struct control_peer *to, uint8_t id, uint64_t now)
 {
-	const struct detector *detector = &agent->detector;
+	const struct detector *detector = &membership.detector;
 	const struct detector_peer *peer = &detector->peers[id];
-	const struct heartbeat *said = &agent->said[id];
+	const struct heartbeat *said = &transport.said[id];
 	const uint64_t since = peer->life ? peer->heard : peer->since;
 	const uint32_t gaps = peer->n < CONTROL_GAPS ? peer->n : CONTROL_GAPS;
 	uint32_t i;
@@ -97,26 +120,25 @@ static void copy_peer(struct control_peer *to, const struct agent *agent,
 					  i) % DETECTOR_WINDOW];
 }
 
-static void answer(struct agent *agent, uint64_t now)
+static void answer(uint64_t now)
 {
 	static struct control_detector packet;	/* too large for a stack */
-	const uint64_t members = atomic_load(&agent->members);
-	const struct detector *detector = &agent->detector;
+	const uint64_t members = atomic_load(&transport.members);
+	const struct detector *detector = &membership.detector;
 	uint8_t id;
 
 	packet.version = CONTROL_VERSION;
 	packet.n = 0;
 	packet.health = detector->health;
 	packet.late = detector->late;
-	packet.kernel_silence = heart_kernel_silence(&agent->config) / 1000;
-	packet.penalty = agent->penalty;
+	packet.kernel_silence = election_driver_silence(&process.config) / 1000;
+	packet.penalty = membership.penalty;
 	packet.settings = detector->settings;
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
-		if (id != agent->config.self && members >> (id - 1) & 1)
-			copy_peer(&packet.peers[packet.n++], agent, id,
-				  now / 1000);
+		if (id != process.config.self && members >> (id - 1) & 1)
+			copy_peer(&packet.peers[packet.n++], id, now / 1000);
 	/* A client that cannot take it at once does not get it. */
-	send(agent->control.client, &packet,
+	send(control.client, &packet,
 	     offsetof(struct control_detector, peers) +
 	     packet.n * sizeof(packet.peers[0]), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
@@ -130,25 +152,25 @@ bool control_trusts(int client)
 	       (!peer.uid || peer.uid == geteuid());
 }
 
-static void answer_snapshot(struct agent *agent, bool take)
+static void answer_snapshot(bool take)
 {
 	static struct control_snapshot packet;	/* too large for a stack */
-	struct snapshots *snapshots = &agent->snapshots;
-	const int client = agent->control.client;
+	struct snapshots *snapshots = &replica.snapshots;
+	const int client = control.client;
 
 	memset(&packet, 0, sizeof(packet));
 	packet.version = CONTROL_VERSION;
 	snprintf(packet.directory, sizeof(packet.directory), "%s",
-		 agent->config.state_directory);
+		 process.config.state_directory);
 	pthread_mutex_lock(&snapshots->lock);
-	if (take && agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
+	if (take && process.config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		snprintf(packet.error, sizeof(packet.error),
 			 "there are no snapshots with Durability = memory");
 	else if (take && control_trusts(client))
 		snapshots->asked++;
 	else
 		packet.refused = take;
-	packet.lost = atomic_load(&agent->state.lost);
+	packet.lost = atomic_load(&storage.state.lost);
 	packet.asked = snapshots->asked;
 	packet.done = snapshots->done;
 	/* Read after done, so that a finished snapshot comes with its slot. */
@@ -158,21 +180,21 @@ static void answer_snapshot(struct agent *agent, bool take)
 		memcpy(packet.error, snapshots->error, sizeof(packet.error));
 	pthread_mutex_unlock(&snapshots->lock);
 	if (packet.asked != packet.done)
-		quiet_tell(agent, false);
+		quiet_tell(false);
 	send(client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-static void answer_keys(struct agent *agent)
+static void answer_keys(void)
 {
-	const uint64_t members = atomic_load(&agent->members);
-	const struct keys here = keys_of(&agent->config);
+	const uint64_t members = atomic_load(&transport.members);
+	const struct keys here = keys_of(&process.config);
 	struct control_group_keys packet = { .version = CONTROL_VERSION };
 	struct control_group_key *member;
 	uint8_t id;
 
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
-		const struct heartbeat *said = &agent->said[id];
-		const bool self = id == agent->config.self;
+		const struct heartbeat *said = &transport.said[id];
+		const bool self = id == process.config.self;
 
 		if (!self && !(members >> (id - 1) & 1))
 			continue;
@@ -182,121 +204,121 @@ static void answer_keys(struct agent *agent)
 		member->uses = self ? here.uses : said->host.key;
 		member->also = self ? here.also : said->host.also;
 	}
-	send(agent->control.client, &packet, sizeof(packet),
+	send(control.client, &packet, sizeof(packet),
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-static void answer_warnings(struct agent *agent)
+static void answer_warnings(void)
 {
 	static struct control_warnings packet;	/* too large for a stack */
 
 	warnings_list(&packet);
-	send(agent->control.client, &packet, sizeof(packet),
+	send(control.client, &packet, sizeof(packet),
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-static void answer_ram(struct agent *agent, uint64_t now)
+static void answer_ram(uint64_t now)
 {
 	struct control_ram packet;
 
-	ram_list(agent, now, &packet);
-	send(agent->control.client, &packet, sizeof(packet),
+	ram_list(now, &packet);
+	send(control.client, &packet, sizeof(packet),
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-static void answer_progress(struct agent *agent)
+static void answer_progress(void)
 {
 	struct control_progress packet;
 
 	progress_list(&packet);
-	send(agent->control.client, &packet, sizeof(packet),
+	send(control.client, &packet, sizeof(packet),
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-static void answer_damage(struct agent *agent)
+static void answer_damage(void)
 {
 	const struct control_damage packet = {
 		.version = CONTROL_VERSION,
-		.found = atomic_load(&agent->disk.damaged),
-		.repaired = atomic_load(&agent->disk.repaired),
+		.found = atomic_load(&storage.disk.damaged),
+		.repaired = atomic_load(&storage.disk.repaired),
 	};
 
-	send(agent->control.client, &packet, sizeof(packet),
+	send(control.client, &packet, sizeof(packet),
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-static void answer_encryption(struct agent *agent)
+static void answer_encryption(void)
 {
 	struct control_encryption packet;
 
-	encryption_list(agent, &packet);
-	send(agent->control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
+	encryption_list(&packet);
+	send(control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-static void answer_lifecycle(struct agent *agent)
+static void answer_lifecycle(void)
 {
 	struct control_lifecycle packet;
 
-	standby_report(&packet);
-	send(agent->control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
+	pthread_mutex_lock(&lock);
+	packet = shown;
+	pthread_mutex_unlock(&lock);
+	send(control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-static void answer_trust(struct agent *agent)
+static void answer_trust(void)
 {
-	struct digests *digests = &agent->snapshots.digests;
+	struct digests *digests = &replica.snapshots.digests;
 	const struct control_trust packet = {
 		.version = CONTROL_VERSION,
-		.refused = !control_trusts(agent->control.client),
+		.refused = !control_trusts(control.client),
 		.disputed = atomic_load(&digests->disputed),
 	};
 
 	if (packet.disputed && !packet.refused) {
 		atomic_store(&digests->trust, true);
-		quiet_wake(agent, QUIET_SNAPSHOT);
+		quiet_wake(QUIET_SNAPSHOT);
 	}
-	send(agent->control.client, &packet, sizeof(packet),
+	send(control.client, &packet, sizeof(packet),
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-void control_serve(struct agent *agent, uint64_t now)
+void control_serve(uint64_t now)
 {
-	struct control *control = &agent->control;
 	struct control_request request;
 
-	if (control->client < 0) {
-		control->client = accept4(control->listener, NULL, NULL,
+	if (control.client < 0) {
+		control.client = accept4(control.listener, NULL, NULL,
 					  SOCK_CLOEXEC | SOCK_NONBLOCK);
-		control->since = now;
+		control.since = now;
 		return;
 	}
-	if (recv(control->client, &request, sizeof(request), MSG_DONTWAIT) ==
+	if (recv(control.client, &request, sizeof(request), MSG_DONTWAIT) ==
 		    sizeof(request) &&
 	    request.version == CONTROL_VERSION &&
-	    (!agent->standby || request.what == CONTROL_WARNINGS ||
+	    (!process.standby || request.what == CONTROL_WARNINGS ||
 	     request.what == CONTROL_DAMAGE || request.what == CONTROL_ENCRYPTION ||
 	     request.what == CONTROL_LIFECYCLE)) {
 		if (request.what == CONTROL_LIFECYCLE)
-			answer_lifecycle(agent);
+			answer_lifecycle();
 		if (request.what == CONTROL_ENCRYPTION)
-			answer_encryption(agent);
+			answer_encryption();
 		if (request.what == CONTROL_DAMAGE)
-			answer_damage(agent);
+			answer_damage();
 		if (request.what == CONTROL_DETECTOR)
-			answer(agent, now);
+			answer(now);
 		if (request.what == CONTROL_GROUP_KEYS)
-			answer_keys(agent);
+			answer_keys();
 		if (request.what == CONTROL_WARNINGS)
-			answer_warnings(agent);
+			answer_warnings();
 		if (request.what == CONTROL_RAM)
-			answer_ram(agent, now);
+			answer_ram(now);
 		if (request.what == CONTROL_TRUST)
-			answer_trust(agent);
+			answer_trust();
 		if (request.what == CONTROL_PROGRESS)
-			answer_progress(agent);
+			answer_progress();
 		if (request.what == CONTROL_SNAPSHOT ||
 		    request.what == CONTROL_SNAPSHOT_TAKE)
-			answer_snapshot(agent,
-					request.what == CONTROL_SNAPSHOT_TAKE);
+			answer_snapshot(request.what == CONTROL_SNAPSHOT_TAKE);
 	}
-	end_client(control);
+	end_client();
 }

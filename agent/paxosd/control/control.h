@@ -8,29 +8,25 @@
 #include <stdint.h>
 #include "common/control.h"
 
-struct agent;
-
 /* The client is root, or the user that this process runs as. */
 bool control_trusts(int client);
 
-/*
- * The heart thread's. It serves one client at a time, for a second at most, and
- * never waits for one.
- */
-struct control {
-	int listener;
-	int client;
-	uint64_t since;
-};
-
 /* 0, or -1 and errno. control_close() may follow in either case. */
-int control_open(struct control *control, uint32_t group);
-void control_close(struct control *control);
+int control_open(uint32_t group);
+void control_close(void);
 /* What to poll for POLLIN; -1 for nothing. */
-int control_wait(struct control *control, uint64_t now);
+int control_wait(uint64_t now);
 /* Call this when that is readable. */
-void control_serve(struct agent *agent, uint64_t now);
+void control_serve(uint64_t now);
 /* A listening socket at control_address(), or -1 with errno. */
 int control_listen(uint32_t group, const char *what);
+
+/* Set the member's @state for paxosctl status. @text: what it waits for; NULL: no change. */
+void control_show(const char *state, const char *text);
+
+void *capacity_run(void *unused);
+void *kv_quorum_run(void *unused);
+void *relay_run(void *unused);
+void *leases_run(void *unused);
 
 #endif

@@ -9,10 +9,11 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 #include <linux/capability.h>
-#include "agent.h"
 #include "common/relay.h"
 #include "common/say.h"
+#include "control/control.h"
 #include "peer/log_client.h"
+#include "sync/replica.h"
 
 _Static_assert(sizeof(((struct relay_answer *)NULL)->text) == CLIENT_ERROR_SIZE,
 	       "gets the errors of a connection");
@@ -65,11 +66,11 @@ static bool is_privileged(int client)
 }
 
 /* Is @fd readable within @ms? Gives up if the agent ends or @client hangs up. */
-static bool await(const struct log_client *link, int client, int fd, uint64_t ms)
+static bool await(int client, int fd, uint64_t ms)
 {
 	struct pollfd events[] = {
 		{ .fd = fd, .events = POLLIN },
-		{ .fd = link->agent->stop, .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
 		{ .fd = client },
 	};
 	int n;
@@ -96,7 +97,7 @@ static void reach(struct log_client *link, int client,
 	if (connection_open(link) || connection_greet(link) ||
 	    connection_send(link, FRAME_RELAY, 0))
 		return;
-	if (!await(link, client, link->fd, RELAY_PATIENCE_MS)) {
+	if (!await(client, link->fd, RELAY_PATIENCE_MS)) {
 		connection_fails(link, "it does not respond");
 	} else if (!receive(link, answer)) {
 		answer->status = RELAY_DECLINED;
@@ -116,7 +117,7 @@ static void forward(struct log_client *link, int client,
 	if (answer->status == RELAY_READY) {
 		memcpy(frame_payload(link->buffer), request, sizeof(*request));
 		if (connection_send(link, FRAME_RELAY, sizeof(*request)) ||
-		    !await(link, client, link->fd, timeout + RELAY_PATIENCE_MS) ||
+		    !await(client, link->fd, timeout + RELAY_PATIENCE_MS) ||
 		    !receive(link, answer))
 			answer->status = RELAY_UNKNOWN;
 	}
@@ -144,7 +145,7 @@ static void serve(struct log_client *link, int client)
 		return;
 	}
 	if (!reply(client, &answer) ||
-	    !await(link, client, client, RELAY_PATIENCE_MS) ||
+	    !await(client, client, RELAY_PATIENCE_MS) ||
 	    recv(client, &request, sizeof(request), MSG_TRUNC) != sizeof(request) ||
 	    !request.leader || request.leader > PAXOS_NL_MEMBERS_MAX)
 		return;
@@ -162,8 +163,8 @@ static void loop(struct log_client *link)
 			    strerror(errno));
 		return;
 	}
-	while (!client_stops(link, 0)) {
-		if (!await(link, -1, listener, INT_MAX))
+	while (!client_stops(0)) {
+		if (!await(-1, listener, INT_MAX))
 			continue;
 		client = accept4(listener, NULL, NULL,
 				 SOCK_CLOEXEC | SOCK_NONBLOCK);
@@ -175,13 +176,11 @@ static void loop(struct log_client *link)
 	close(listener);
 }
 
-void *relay_run(void *context)
+void *relay_run(void *unused __attribute__((unused)))
 {
-	struct agent *agent = context;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct netlink netlink = { 0 };
 	struct log_client link = {
-		.agent = agent,
 		.party = { .group = config->group, .self = config->self },
 		.learn = { .netlink = &netlink, .group = config->group },
 		.fd = -1,
@@ -191,9 +190,9 @@ void *relay_run(void *context)
 
 	agent_lower_priority("relay");
 	if (!link.buffer)
-		agent_fail(agent, "out of memory");
+		agent_fail("out of memory");
 	else if (netlink_open(&netlink))
-		agent_fail(agent, "%s", netlink.error);
+		agent_fail("%s", netlink.error);
 	else
 		loop(&link);
 	netlink_close(&netlink);

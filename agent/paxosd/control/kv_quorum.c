@@ -12,10 +12,11 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/say.h"
+#include "control/control.h"
 #include "kernel/group.h"
 #include "peer/log_client.h"
+#include "sync/replica.h"
 
 #define PATIENCE_MS	1000	/* without a byte from a member */
 #define DEADLINE_NS	3000000000ULL	/* for each member */
@@ -89,7 +90,7 @@ static bool answer(struct log_client *link, int client,
 			connection_close(link);
 		}
 	} while (!end && is_beginning(&packet->held) && agent_now() < begins &&
-		 !client_stops(link, BEGINS_MS));
+		 !client_stops(BEGINS_MS));
 	return end != END_STOP &&
 	       send(client, packet, sizeof(*packet), MSG_NOSIGNAL) ==
 		       sizeof(*packet);
@@ -124,16 +125,15 @@ static void serve_client(struct log_client *link, int client)
 
 static void loop(struct log_client *link)
 {
-	struct agent *agent = link->agent;
 	struct pollfd events[] = {
-		{ .fd = agent->stop, .events = POLLIN },
-		{ .fd = open_socket(agent->config.group), .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
+		{ .fd = open_socket(process.config.group), .events = POLLIN },
 	};
 	int client;
 
 	for (;;) {
 		if (poll(events, 2, -1) < 0 && errno != EINTR) {
-			agent_fail(agent, "cannot poll: %s", strerror(errno));
+			agent_fail("cannot poll: %s", strerror(errno));
 			break;
 		}
 		if (events[0].revents)
@@ -148,13 +148,11 @@ static void loop(struct log_client *link)
 		close(events[1].fd);
 }
 
-void *kv_quorum_run(void *context)
+void *kv_quorum_run(void *unused __attribute__((unused)))
 {
-	struct agent *agent = context;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct netlink netlink = { 0 };
 	struct log_client link = {
-		.agent = agent,
 		.party = { .group = config->group, .self = config->self },
 		.learn = { .netlink = &netlink, .group = config->group },
 		.fd = -1,
@@ -164,9 +162,9 @@ void *kv_quorum_run(void *context)
 
 	agent_lower_priority("question");
 	if (!link.buffer)
-		agent_fail(agent, "out of memory");
+		agent_fail("out of memory");
 	else if (netlink_open(&netlink))
-		agent_fail(agent, "%s", netlink.error);
+		agent_fail("%s", netlink.error);
 	else
 		loop(&link);
 	netlink_close(&netlink);

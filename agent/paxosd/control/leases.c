@@ -9,10 +9,11 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/lease_times.h"
 #include "common/say.h"
+#include "control/control.h"
 #include "peer/log_client.h"
+#include "sync/replica.h"
 
 #define NS_PER_MS	1000000ULL
 #define REST_MS		2000	/* after a failure; an older agent always fails */
@@ -87,7 +88,7 @@ static void loop(struct asker *asker)
 {
 	struct log_client *link = &asker->link;
 	struct pollfd events[] = {
-		{ .fd = link->agent->stop, .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
 		{ .fd = control_listen(link->party.group, CONTROL_LEASES),
 		  .events = POLLIN },
 		{ .events = POLLIN },
@@ -115,14 +116,12 @@ static void loop(struct asker *asker)
 	close(events[1].fd);
 }
 
-void *leases_run(void *context)
+void *leases_run(void *unused __attribute__((unused)))
 {
-	struct agent *agent = context;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	char unlogged[CLIENT_ERROR_SIZE];
 	struct netlink netlink = { 0 };
 	struct asker asker = { .link = {
-		.agent = agent,
 		.party = { .group = config->group, .self = config->self },
 		.learn = { .netlink = &netlink, .group = config->group },
 		.fd = -1,
@@ -133,9 +132,9 @@ void *leases_run(void *context)
 
 	agent_lower_priority("leases");
 	if (!asker.link.buffer)
-		agent_fail(agent, "out of memory");
+		agent_fail("out of memory");
 	else if (netlink_open(&netlink))
-		agent_fail(agent, "%s", netlink.error);
+		agent_fail("%s", netlink.error);
 	else
 		loop(&asker);
 	netlink_close(&netlink);

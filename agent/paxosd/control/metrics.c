@@ -7,14 +7,14 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include "agent.h"
 #include "base/progress.h"
 #include "common/metrics.h"
 #include "common/say.h"
+#include "control/control.h"
 #include "control/metrics.h"
+#include "sync/replica.h"
 
 struct reporter {
-	const struct agent *agent;
 	struct netlink netlink;
 };
 
@@ -50,7 +50,7 @@ static bool fill(FILE *out, void *context)
 {
 	static struct control_detector detector;
 	struct reporter *reporter = context;
-	const struct config *config = &reporter->agent->config;
+	const struct config *config = &process.config;
 	struct nlmsghdr *group = ask(&reporter->netlink, PAXOS_CMD_GROUP_GET,
 				     config->group);
 	struct nlmsghdr *stats = ask(&reporter->netlink, PAXOS_CMD_STATS_GET,
@@ -62,7 +62,7 @@ static bool fill(FILE *out, void *context)
 		.group = group,
 		.stats = stats,
 		.progress = &progress,
-		.snapshot_size = atomic_load(&reporter->agent->snapshots.size),
+		.snapshot_size = atomic_load(&replica.snapshots.size),
 	};
 	char error[256];
 
@@ -72,7 +72,7 @@ static bool fill(FILE *out, void *context)
 	    !control_ask_encryption(config->group, CONTROL_PATIENCE_MS, &encryption))
 		sources.encryption = &encryption;
 	if (config->durability == PAXOS_NL_DURABILITY_SYNC)
-		sources.disk = &reporter->agent->disk;
+		sources.disk = &storage.disk;
 	progress_list(&progress);
 	metrics_print(out, &sources);
 	free(group);
@@ -80,14 +80,14 @@ static bool fill(FILE *out, void *context)
 	return true;
 }
 
-void *metrics_run(void *context)
+void *metrics_run(void *unused __attribute__((unused)))
 {
-	struct reporter reporter = { .agent = context };
+	struct reporter reporter = { 0 };
 	const struct metrics_file file = {
-		.path = reporter.agent->config.metrics,
+		.path = process.config.metrics,
 		.fill = fill,
 		.context = &reporter,
-		.stop = reporter.agent->stop,
+		.stop = process.stop,
 	};
 
 	agent_lower_priority("metrics");

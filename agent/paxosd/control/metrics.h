@@ -9,30 +9,10 @@
 #include <stdio.h>
 #include "common/netlink.h"
 #include "control/control.h"
-
-#define METRICS_BOUNDS 10
+#include "storage/counters.h"
 
 /* Upper bounds in us for the histogram of writes to the disk. */
 extern const uint32_t metrics_bounds[METRICS_BOUNDS];
-
-/**
- * struct metrics_disk - what the disk thread has done; others read it
- * @batches: how many were written and synced within each bound; the last counts
- *           those above all bounds
- * @ns: time that they took
- * @bytes: their size
- * @scrubs, @scrubbed: the scrub thread's complete passes, and its bytes
- * @damaged, @repaired: places in the state directory
- */
-struct metrics_disk {
-	_Atomic uint64_t batches[METRICS_BOUNDS + 1];
-	_Atomic uint64_t ns;
-	_Atomic uint64_t bytes;
-	_Atomic uint64_t scrubs;
-	_Atomic uint64_t scrubbed;
-	_Atomic uint64_t damaged;
-	_Atomic uint64_t repaired;
-};
 
 /* A batch of @bytes took @ns, from write to the end of fdatasync. */
 void metrics_batch(struct metrics_disk *disk, uint64_t ns, uint64_t bytes);
@@ -61,6 +41,6 @@ struct metrics_sources {
 void metrics_print(FILE *out, const struct metrics_sources *sources);
 
 /* Writes the file of Metrics every few seconds, and removes it at the end. */
-void *metrics_run(void *agent);
+void *metrics_run(void *unused);
 
 #endif

@@ -6,12 +6,11 @@
 #define CHANGE_MS	5000
 #define AGAIN_NS	1000000000ULL
 
-int level_driver_open(struct level_driver *driver, struct agent *agent)
+int level_driver_open(struct level_driver *driver)
 {
-	driver->agent = agent;
 	if (!netlink_open(&driver->netlink))
 		return 0;
-	agent_fail(agent, "%s", driver->netlink.error);
+	agent_fail("%s", driver->netlink.error);
 	return -1;
 }
 
@@ -43,19 +42,18 @@ void level_driver_answer(struct level_driver *driver)
 }
 
 /* The highest level that FeatureLevel allows and all members know. */
-static uint8_t highest(const struct agent *agent, const struct members *members,
-		       uint8_t own)
+static uint8_t highest(const struct members *members, uint8_t own)
 {
-	uint8_t level = agent->config.feature_level;
+	uint8_t level = process.config.feature_level;
 	unsigned int i;
 
 	if (own < level)
 		level = own;
 	for (i = 0; i < members->n; i++) {
 		const uint8_t id = members->list[i].id;
-		const uint8_t levels = agent->said[id].host.levels;
+		const uint8_t levels = transport.said[id].host.levels;
 
-		if (id != agent->config.self && levels <= level)
+		if (id != process.config.self && levels <= level)
 			level = levels ? levels - 1 : 0;
 	}
 	return level;
@@ -64,16 +62,15 @@ static uint8_t highest(const struct agent *agent, const struct members *members,
 void level_driver_step(struct level_driver *driver, const struct members *members,
 		       const struct group_state *state, uint8_t own)
 {
-	const struct agent *agent = driver->agent;
 	uint8_t level;
 
-	if (driver->asked || state->level >= agent->config.feature_level ||
-	    state->leader != agent->config.self || agent_now() < driver->next)
+	if (driver->asked || state->level >= process.config.feature_level ||
+	    state->leader != process.config.self || agent_now() < driver->next)
 		return;
-	level = highest(agent, members, own);
+	level = highest(members, own);
 	if (level <= state->level)
 		return;
 	driver->netlink.error[0] = '\0';
-	if (!group_raise(&driver->netlink, agent->config.group, level, CHANGE_MS))
+	if (!group_raise(&driver->netlink, process.config.group, level, CHANGE_MS))
 		driver->asked = level;
 }

@@ -4,9 +4,9 @@
 
 /* FeatureLevel: on the leader's host, the agent has the group agree on it. */
 
-#include "agent.h"
 #include "kernel/group.h"
 #include "kernel/members.h"
+#include "membership/membership.h"
 
 /**
  * struct level_driver - the heart thread's part in that
@@ -15,14 +15,13 @@
  * @next: not before this time again
  */
 struct level_driver {
-	struct agent *agent;
 	struct netlink netlink;
 	uint8_t asked;
 	uint64_t next;
 };
 
 /* 0, or -1 and the agent has failed. */
-int level_driver_open(struct level_driver *driver, struct agent *agent);
+int level_driver_open(struct level_driver *driver);
 void level_driver_close(struct level_driver *driver);
 /* What to poll for POLLIN, or -1. Then call level_driver_answer(). */
 int level_driver_fd(const struct level_driver *driver);

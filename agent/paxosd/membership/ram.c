@@ -3,9 +3,9 @@
 #include <stdatomic.h>
 #include <sys/param.h>
 #include <sys/sysinfo.h>
-#include "agent.h"
 #include "base/warnings.h"
 #include "common/store_ram.h"
+#include "membership/membership.h"
 #include "membership/ram.h"
 
 #define LIMIT_MOST (2ULL << 30)	/* etcd's default quota */
@@ -38,9 +38,9 @@ void ram_judge(uint64_t limit)
 				limit >> 20, mib, store_ram_highest(mib) >> 20);
 }
 
-void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list)
+void ram_list(uint64_t now, struct control_ram *list)
 {
-	const uint64_t members = atomic_load(&agent->members);
+	const uint64_t members = atomic_load(&transport.members);
 	struct control_member_ram *member;
 	uint8_t id;
 
@@ -51,14 +51,14 @@ void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list)
 			continue;
 		member = &list->members[list->n++];
 		member->id = id;
-		if (id == agent->config.self) {
+		if (id == process.config.self) {
 			member->heard = true;
 			member->mib = ram_measure();
 			continue;
 		}
-		member->heard = heartbeat_host_known(&agent->said[id]) &&
-				!detector_suspects(&agent->detector, id, now / 1000);
-		member->mib = agent->said[id].host.ram;
+		member->heard = heartbeat_host_known(&transport.said[id]) &&
+				!detector_suspects(&membership.detector, id, now / 1000);
+		member->mib = transport.said[id].host.ram;
 	}
 }
 

@@ -6,7 +6,6 @@
 
 #include <stdint.h>
 
-struct agent;
 struct control_ram;
 
 /* Of this host, when it was last measured; 0: unknown. Any thread. */
@@ -14,7 +13,7 @@ uint32_t ram_mib(void);
 /* Measure it again, and warn if it cannot hold a store of @limit bytes. */
 void ram_judge(uint64_t limit);
 /* This host's, and what the others' heartbeats say. Heart thread; @now is in ns. */
-void ram_list(const struct agent *agent, uint64_t now, struct control_ram *list);
+void ram_list(uint64_t now, struct control_ram *list);
 /*
  * The limit that suits all members in @list, and a disk with @space free bytes. It is the
  * default while the RAM of any of them is unknown.

@@ -6,21 +6,19 @@
 
 #include <stdbool.h>
 
-struct agent;
-
 #define EXIT_DAMAGED 2
 
 /* `paxosd verify`, with the state directory locked. Returns the exit status. */
-int verify(struct agent *agent);
+int verify(void);
 
 /*
- * For `paxosd recover`: make agent->wal a copy of the damaged log, with no-ops in the
+ * For `paxosd recover`: make storage.wal a copy of the damaged log, with no-ops in the
  * lost slots. That is no log of its cluster, so only a recovery may put it in place.
  */
-int salvage_begin(struct agent *agent);
+int salvage_begin(void);
 /* These do nothing without salvage_begin(). */
-void salvage_report(const struct agent *agent, bool json);
-int salvage_commit(struct agent *agent);
-void salvage_end(struct agent *agent);
+void salvage_report(bool json);
+int salvage_commit(void);
+void salvage_end(void);
 
 #endif

@@ -50,7 +50,6 @@
  *	it
  */
 struct recovery {
-	struct agent *agent;
 	struct group_state state;
 	struct kernel_learn_state known;
 	uint64_t agents;
@@ -73,8 +72,7 @@ static void hear(struct recovery *recovery, struct heartbeat_filter *filter)
 	ssize_t n;
 
 	for (;;) {
-		n = recv(recovery->agent->heart_socket, bytes, sizeof(bytes),
-			 0);
+		n = recv(transport.heart_socket, bytes, sizeof(bytes), 0);
 		if (n < 0)
 			return;
 		if (heartbeat_decode(filter, &heartbeat, bytes, n) ==
@@ -86,15 +84,14 @@ static void hear(struct recovery *recovery, struct heartbeat_filter *filter)
 /* Meanwhile the kernel probes the other kernels. */
 static int listen_for_others(struct recovery *recovery)
 {
-	struct agent *agent = recovery->agent;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	const uint64_t time = (LISTEN_MS + 3 * config->interval) * NS_PER_MS;
 	struct heartbeat_filter filter = {
 		.group = config->group,
 		.self = config->self,
 		.members = ~0ULL,
 	};
-	struct pollfd event = { .fd = agent->heart_socket, .events = POLLIN };
+	struct pollfd event = { .fd = transport.heart_socket, .events = POLLIN };
 
 	keys_filter(config, &filter);
 	/* A member that does not encrypt is running all the same. */
@@ -104,19 +101,18 @@ static int listen_for_others(struct recovery *recovery)
 		poll(&event, 1, LOOK_MS);
 		hear(recovery, &filter);
 	}
-	if (!group_get(&agent->attached, config->group, &recovery->state) &&
-	    !kernel_learn_get(&agent->attached, config->group,
-			      &recovery->known))
+	if (!group_get(&netlinks.attached, config->group, &recovery->state) &&
+	    !kernel_learn_get(&netlinks.attached, config->group, &recovery->known))
 		return 0;
 	say_error("cannot read the state of group %u: %s", config->group,
-		  agent->attached.error);
+		  netlinks.attached.error);
 	return -1;
 }
 
 /* Refuse if another member is heard, whatever a person says. */
 static int check_silence(const struct recovery *recovery)
 {
-	const struct config *config = &recovery->agent->config;
+	const struct config *config = &process.config;
 	const uint64_t listened = (agent_now() - recovery->begun) / NS_PER_MS;
 	const struct group_state *state = &recovery->state;
 	uint64_t kernels = 0, agents = 0;
@@ -149,19 +145,17 @@ static int add_record(void *context, const struct record *record)
 /* Write down the records that the kernel has and no agent has written yet. */
 static int drain(struct recovery *recovery)
 {
-	struct agent *agent = recovery->agent;
 	const uint64_t end = agent_now() + DRAIN_MS * NS_PER_MS;
-	struct pollfd event = { .fd = netlink_fd(&agent->attached),
+	struct pollfd event = { .fd = netlink_fd(&netlinks.attached),
 				.events = POLLIN };
-	struct wal *wal = &agent->wal;
+	struct wal *wal = &storage.wal;
 	int error = 0;
 
 	while (wal->end.lsn < recovery->state.lsn && agent_now() < end) {
-		error = group_pull(&agent->attached, agent->config.group,
-				   wal->end.lsn);
+		error = group_pull(&netlinks.attached, process.config.group, wal->end.lsn);
 		if (error || poll(&event, 1, DRAIN_MS) <= 0)
 			break;
-		error = group_records(&agent->attached, add_record, wal);
+		error = group_records(&netlinks.attached, add_record, wal);
 		if (error && error != -EAGAIN && error != -ENOBUFS)
 			break;
 		if (wal_commit(wal)) {
@@ -174,18 +168,17 @@ static int drain(struct recovery *recovery)
 	say_error("the kernel did not provide records %" PRIu64 " to %" PRIu64
 		  ", which are not on the disk: %s", wal->end.lsn + 1,
 		  recovery->state.lsn,
-		  wal->error[0] ? wal->error : agent->attached.error);
+		  wal->error[0] ? wal->error : netlinks.attached.error);
 	return -1;
 }
 
-static void first_configuration(const struct agent *agent,
-				struct configuration *first)
+static void first_configuration(struct configuration *first)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	unsigned int i;
 
 	memset(first, 0, sizeof(*first));
-	if (state_joined(&agent->state))
+	if (state_joined(&storage.state))
 		return;
 	first->epoch = 1;
 	for (i = 0; i < config->n_members; i++)
@@ -198,26 +191,25 @@ static void first_configuration(const struct agent *agent,
 /* Find out what the log holds, and decide what becomes of it. */
 static int examine(struct recovery *recovery)
 {
-	struct agent *agent = recovery->agent;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct configuration first;
 	const char *why;
 
-	first_configuration(agent, &first);
+	first_configuration(&first);
 	if (recover_log_init(&recovery->survivor, config->self, &first)) {
 		say_error("out of memory");
 		return -1;
 	}
-	if (wal_replay(&agent->wal, recover_log_add, &recovery->survivor)) {
-		say_error("%s", agent->wal.error[0] ? agent->wal.error :
+	if (wal_replay(&storage.wal, recover_log_add, &recovery->survivor)) {
+		say_error("%s", storage.wal.error[0] ? storage.wal.error :
 						      "out of memory");
 		return -1;
 	}
 	why = recover_log_decide(&recovery->survivor,
 				 &config_member(config, config->self)->address,
-				 agent->wal.incarnation + 1,
+				 storage.wal.incarnation + 1,
 				 &recovery->records);
-	if (!why && recovery->survivor.configuration.generations[config->self] != agent->generation)
+	if (!why && recovery->survivor.configuration.generations[config->self] != membership.generation)
 		why = "its log ends while another generation has its id. Recover another member";
 	if (!why)
 		return 0;
@@ -273,7 +265,7 @@ static uint64_t known_elsewhere(const struct recovery *recovery)
 
 	for (i = 0; i < recovery->known.n; i++)
 		if (recovery->known.sources[i].id !=
-			    recovery->agent->config.self &&
+			    process.config.self &&
 		    recovery->known.sources[i].commit > highest)
 			highest = recovery->known.sources[i].commit;
 	return highest;
@@ -318,7 +310,7 @@ static void report_log(const struct recovery *recovery)
 
 static void report(const struct recovery *recovery)
 {
-	const struct config *config = &recovery->agent->config;
+	const struct config *config = &process.config;
 	const uint64_t others = former_members(recovery) &
 				~member_bit(config->self);
 	char name[WAL_CLUSTER_NAME_SIZE];
@@ -339,10 +331,10 @@ static void report(const struct recovery *recovery)
 }
 
 /* Check the cluster's id, from the command line or typed by a person. */
-static int check_name(const struct recovery *recovery, const char *name,
+static int check_name(const char *name,
 		      bool json)
 {
-	const struct config *config = &recovery->agent->config;
+	const struct config *config = &process.config;
 	char should[WAL_CLUSTER_NAME_SIZE], line[80];
 
 	wal_cluster_name(should, config->cluster);
@@ -364,17 +356,16 @@ static int check_name(const struct recovery *recovery, const char *name,
 	return -1;
 }
 
-static void print_json(const struct agent *agent,
-		       const struct wal_recovery *done, bool before)
+static void print_json(const struct wal_recovery *done, bool before)
 {
 	char former[WAL_CLUSTER_NAME_SIZE], cluster[WAL_CLUSTER_NAME_SIZE];
 	const uint64_t gone = le64toh(done->members) &
-			      ~member_bit(agent->config.self);
+			      ~member_bit(process.config.self);
 	uint8_t id;
 
 	json_object(NULL);
-	json_number("group", agent->config.group);
-	json_number("member", agent->config.self);
+	json_number("group", process.config.group);
+	json_number("member", process.config.self);
 	json_string("done", before ? "before" : "now");
 	json_number("time", le64toh(done->time));
 	json_string("former_cluster", wal_cluster_name(former, done->former));
@@ -390,13 +381,13 @@ static void print_json(const struct agent *agent,
 	json_end();
 }
 
-static void tell_done(const struct agent *agent, const char *path,
+static void tell_done(const char *path,
 		      const struct wal_recovery *done, bool before, bool json)
 {
 	char cluster[WAL_CLUSTER_NAME_SIZE];
 
 	if (json) {
-		print_json(agent, done, before);
+		print_json(done, before);
 		return;
 	}
 	wal_cluster_name(cluster, done->cluster);
@@ -405,14 +396,14 @@ static void tell_done(const struct agent *agent, const char *path,
 	       "  2. start paxosd, and look at paxosctl status and log\n"
 	       "  3. let fresh hosts join, with that Cluster and ids that were never used:\n"
 	       "     paxosd join there, paxosctl member add and promote here\n",
-	       agent->config.self, before ? "already is" : "is", cluster, path,
+	       process.config.self, before ? "already is" : "is", cluster, path,
 	       cluster);
 }
 
 static void write_down(const struct recovery *recovery,
 		       const struct wal_recovery *done)
 {
-	const struct config *config = &recovery->agent->config;
+	const struct config *config = &process.config;
 	char former[WAL_CLUSTER_NAME_SIZE], cluster[WAL_CLUSTER_NAME_SIZE];
 	char text[768], members[256];
 
@@ -436,10 +427,9 @@ static void write_down(const struct recovery *recovery,
 
 static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 {
-	struct agent *agent = recovery->agent;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct recover_log *survivor = &recovery->survivor;
-	struct wal *wal = &agent->wal;
+	struct wal *wal = &storage.wal;
 
 	memset(done, 0, sizeof(*done));
 	memcpy(done->former, config->cluster, sizeof(done->former));
@@ -449,11 +439,11 @@ static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 	done->commit = htole64(survivor->commit);
 	done->decided = htole64(recovery->records.slot);
 	done->missing = htole64(survivor->missing);
-	if (gap_order(agent, recovery->gap))
+	if (gap_order(recovery->gap))
 		return -1;
-	if (group_del(&agent->attached, config->group)) {
+	if (group_del(&netlinks.attached, config->group)) {
 		say_error("cannot delete group %u in the kernel: %s. Nothing was changed",
-			  config->group, agent->attached.error);
+			  config->group, netlinks.attached.error);
 		return -1;
 	}
 	recovery->restored = false;
@@ -463,7 +453,7 @@ static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 			  wal->error);
 		return -1;
 	}
-	if (salvage_commit(agent))
+	if (salvage_commit())
 		return -1;
 	write_down(recovery, done);
 	return 0;
@@ -472,10 +462,9 @@ static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 static int run(struct recovery *recovery, const char *path, const char *name,
 	       bool json)
 {
-	struct agent *agent = recovery->agent;
 	struct wal_recovery done;
 
-	if (start_examined(agent, &recovery->state))
+	if (start_examined(&recovery->state))
 		return -1;
 	recovery->restored = recovery->state.state ==
 			     PAXOS_NL_STATE_RESTORING;
@@ -484,35 +473,34 @@ static int run(struct recovery *recovery, const char *path, const char *name,
 		return -1;
 	if (!json)
 		report(recovery);
-	salvage_report(agent, json);
+	salvage_report(json);
 	/* A person may take an hour to answer, so listen again. */
-	if (check_name(recovery, name, json) ||
+	if (check_name(name, json) ||
 	    (!name && (listen_for_others(recovery) ||
 		       check_silence(recovery))) ||
 	    carry_out(recovery, &done))
 		return -1;
-	tell_done(agent, path, &done, false, json);
+	tell_done(path, &done, false, json);
 	if (!json && recovery->gap != GAP_COMPACTS)
 		puts(ADVANCE_WATCHERS);
 	return 0;
 }
 
-int recover(struct agent *agent, const char *path, const char *name,
-	    enum gap gap, bool json)
+int recover(const char *path, const char *name, enum gap gap, bool json)
 {
-	struct recovery recovery = { .agent = agent, .gap = gap };
+	struct recovery recovery = { .gap = gap };
 	int result;
 
-	if (agent->wal.recovery.time &&
-	    memcmp(agent->wal.recovery.cluster, agent->config.cluster,
+	if (storage.wal.recovery.time &&
+	    memcmp(storage.wal.recovery.cluster, process.config.cluster,
 		   PAXOS_CLUSTER_SIZE)) {
-		tell_done(agent, path, &agent->wal.recovery, true, json);
+		tell_done(path, &storage.wal.recovery, true, json);
 		return 0;
 	}
 	result = run(&recovery, path, name, json);
 	/* Else this group would answer probes, and others could not recover. */
 	if (recovery.restored)
-		group_del(&agent->attached, agent->config.group);
+		group_del(&netlinks.attached, process.config.group);
 	free(recovery.records.records);
 	recover_log_free(&recovery.survivor);
 	return result;

@@ -215,9 +215,9 @@ static void plan(const struct config *config, const struct backup *backup,
 					       &config->members[0].address);
 }
 
-static void init_log(struct agent *agent, int directory)
+static void init_log(int directory)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct wal_identity identity = {
 		.group = config->group,
 		.member = config->self,
@@ -225,13 +225,12 @@ static void init_log(struct agent *agent, int directory)
 	};
 
 	memcpy(identity.cluster, config->cluster, sizeof(identity.cluster));
-	wal_init(&agent->wal, &identity, config->state_directory, directory);
-	agent->wal.size = log_space_segment(config->log_space);
+	wal_init(&storage.wal, &identity, config->state_directory, directory);
+	storage.wal.size = log_space_segment(config->log_space);
 }
 
 /* Create a log that begins after the snapshot @first. */
-static int make_log(struct agent *agent, int directory,
-		    const struct snapshot_content *first)
+static int make_log(int directory, const struct snapshot_content *first)
 {
 	const struct record trim = {
 		.type = PAXOS_NL_RECORD_TRIM,
@@ -240,14 +239,14 @@ static int make_log(struct agent *agent, int directory,
 		.value = first->checkpoint,
 		.length = first->checkpoint_length,
 	};
-	struct wal *wal = &agent->wal;
+	struct wal *wal = &storage.wal;
 	int result;
 
-	init_log(agent, directory);
+	init_log(directory);
 	result = wal_create(wal);
 	if (!result) {
 		wal_close(wal);
-		init_log(agent, directory);
+		init_log(directory);
 		result = wal_open(wal);
 	}
 	if (!result)
@@ -264,27 +263,27 @@ static int make_log(struct agent *agent, int directory,
  * `paxosd init` is how a configuration gets written, and it also creates a log.
  * Is there such a log of this member, from which no agent has ever started?
  */
-static bool has_unused_log(struct agent *agent)
+static bool has_unused_log(void)
 {
-	struct wal *wal = &agent->wal;
+	struct wal *wal = &storage.wal;
 	bool unused;
 
-	init_log(agent, agent->state.directory);
+	init_log(storage.state.directory);
 	/* If this fails, check_empty() names the file. */
-	unused = !state_joined(&agent->state) && !wal_open(wal) &&
+	unused = !state_joined(&storage.state) && !wal_open(wal) &&
 		 wal->end.sequence == 1 && wal->end.offset == WAL_BLOCK;
 	wal_close(wal);
 	return unused;
 }
 
-static void drop_unused_log(struct agent *agent)
+static void drop_unused_log(void)
 {
 	char name[WAL_NAME_SIZE];
 
-	if (!has_unused_log(agent))
+	if (!has_unused_log())
 		return;
-	unlinkat(agent->state.directory, "durable", 0);
-	unlinkat(agent->state.directory, wal_segment_name(name, 1), 0);
+	unlinkat(storage.state.directory, "durable", 0);
+	unlinkat(storage.state.directory, wal_segment_name(name, 1), 0);
 }
 
 static int check_empty(const char *path)
@@ -313,10 +312,10 @@ static int move_up(int staging, int directory, const char *name)
 	return renameat(staging, name, directory, name) ?: fsync(directory);
 }
 
-static int publish(struct agent *agent, int staging, uint64_t slot)
+static int publish(int staging, uint64_t slot)
 {
-	const int directory = agent->state.directory;
-	uint64_t sequence = agent->wal.end.sequence;
+	const int directory = storage.state.directory;
+	uint64_t sequence = storage.wal.end.sequence;
 	char name[SNAPSHOT_FILE_SIZE];
 	int result;
 
@@ -327,7 +326,7 @@ static int publish(struct agent *agent, int staging, uint64_t slot)
 				 wal_segment_name(name, sequence));
 	if (result)
 		say_error("%s: cannot move the new files here: %s",
-			  agent->config.state_directory, strerror(errno));
+			  process.config.state_directory, strerror(errno));
 	return result;
 }
 
@@ -344,11 +343,10 @@ static void staging_remove(int directory, int staging)
 	unlinkat(directory, STATE_STAGING, AT_REMOVEDIR);
 }
 
-static int make_state(struct agent *agent, int from,
-		      const struct snapshot_content *first, bool compact)
+static int make_state(int from, const struct snapshot_content *first, bool compact)
 {
-	const char *path = agent->config.state_directory;
-	struct state *state = &agent->state;
+	const char *path = process.config.state_directory;
+	struct state *state = &storage.state;
 	char error[WAL_ERROR_SIZE];
 	int staging = -1, result;
 
@@ -356,7 +354,7 @@ static int make_state(struct agent *agent, int from,
 		say_error("%s", error);
 		return -1;
 	}
-	drop_unused_log(agent);
+	drop_unused_log();
 	if (check_empty(path))
 		return -1;
 	if (!mkdirat(state->directory, STATE_STAGING, 0700))
@@ -371,8 +369,8 @@ static int make_state(struct agent *agent, int from,
 			      sizeof(error));
 	if (result)
 		say_error("%s: %s", path, error);
-	result = result ?: make_log(agent, staging, first) ?:
-		 publish(agent, staging, first->about.slot);
+	result = result ?: make_log(staging, first) ?:
+		 publish(staging, first->about.slot);
 	staging_remove(state->directory, staging);
 	return result;
 }
@@ -405,28 +403,27 @@ static void tell_restored(const struct config *config,
 	       slot, backup->level, next, config->group);
 }
 
-int restore_check(struct agent *agent)
+int restore_check(void)
 {
-	const char *path = agent->config.state_directory;
+	const char *path = process.config.state_directory;
 	char error[WAL_ERROR_SIZE];
 
-	if (check_first_member(&agent->config))
+	if (check_first_member(&process.config))
 		return -1;
 	if (access(path, F_OK) && errno == ENOENT)
 		return 0;
-	if (state_open(&agent->state, path, error, sizeof(error))) {
+	if (state_open(&storage.state, path, error, sizeof(error))) {
 		say_error("%s", error);
 		return -1;
 	}
-	return has_unused_log(agent) ? 0 : check_empty(path);
+	return has_unused_log() ? 0 : check_empty(path);
 }
 
-int restore_member(struct agent *agent, const char *path, bool compact,
-		   uint64_t after, bool json)
+int restore_member(const char *path, bool compact, uint64_t after, bool json)
 {
 	static struct snapshot_content first;	/* too large for a stack */
 	static struct backup backup;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	int result;
 
 	if (backup_open(&backup, path))
@@ -434,7 +431,7 @@ int restore_member(struct agent *agent, const char *path, bool compact,
 	result = check_config(config, &backup);
 	if (!result) {
 		plan(config, &backup, after, &first);
-		result = make_state(agent, backup.fd, &first, compact);
+		result = make_state(backup.fd, &first, compact);
 	}
 	close(backup.fd);
 	if (result)

@@ -7,19 +7,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct agent;
-
 /* Verify @path and print what is in it. Returns 0, or -1 after saying why. */
 int restore_show(const char *path, bool json);
-/* Is agent->config's member ready for a restore? Returns 0, or -1 after saying why. */
-int restore_check(struct agent *agent);
+/* Is process.config's member ready for a restore? Returns 0, or -1 after saying why. */
+int restore_check(void);
 /*
- * Begin the log of agent->config's member, the first of a new cluster, with the
+ * Begin the log of process.config's member, the first of a new cluster, with the
  * snapshot in @path. @compact: as for advance_copy(). @after: a slot that the
  * former cluster is known to have reached, or 0.
  * Returns 0, or -1 after saying why.
  */
-int restore_member(struct agent *agent, const char *path, bool compact,
-		   uint64_t after, bool json);
+int restore_member(const char *path, bool compact, uint64_t after, bool json);
 
 #endif

@@ -21,22 +21,22 @@ static void found(void *context, const char *text)
 }
 
 /* A snapshot from after a lost slot has its effect, and would contradict a no-op. */
-static void use_snapshot(struct agent *agent, struct mend *mend)
+static void use_snapshot(struct mend *mend)
 {
 	static struct snapshot_content content;	/* too large for a stack */
 	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
 	const uint64_t lost = mend_wanted(mend) ?: UINT64_MAX;
 	uint64_t slots[SNAPSHOTS_LISTED];
-	const unsigned int n = snapshot_list(agent->state.directory, slots);
+	const unsigned int n = snapshot_list(storage.state.directory, slots);
 	unsigned int i;
 
 	for (i = 0; i < n && (slots[i] >= lost || slots[i] > mend->survey.reach.commit); i++) {
-		if (snapshot_verify(agent->state.directory, snapshot_file_name(name, slots[i]),
+		if (snapshot_verify(storage.state.directory, snapshot_file_name(name, slots[i]),
 				    &content, error, sizeof(error))) {
-			say_warning("%s/%s", agent->wal.path, error);
+			say_warning("%s/%s", storage.wal.path, error);
 		} else if (content.about.slot == slots[i] &&
-			   content.about.group == agent->config.group &&
-			   !memcmp(content.about.cluster, agent->config.cluster, PAXOS_CLUSTER_SIZE)) {
+			   content.about.group == process.config.group &&
+			   !memcmp(content.about.cluster, process.config.cluster, PAXOS_CLUSTER_SIZE)) {
 			mend_leap(mend, slots[i], content.checkpoint, content.checkpoint_length);
 			leapt = slots[i];
 			return;
@@ -44,15 +44,15 @@ static void use_snapshot(struct agent *agent, struct mend *mend)
 	}
 }
 
-static int rewrite(struct agent *agent, struct mend *mend)
+static int rewrite(struct mend *mend)
 {
 	uint64_t first, last = 0, count = 0;
 
 	if (mend_survey(mend))
 		return -1;
 	if (!mend->survey.scan.faults)
-		return mend_wrong(mend, "%s", agent->wal.error);
-	use_snapshot(agent, mend);
+		return mend_wrong(mend, "%s", storage.wal.error);
+	use_snapshot(mend);
 	while ((first = mend_lost(mend, last + 1, &last)))
 		count += last - first + 1;
 	if (count > NOOPS_MAX)
@@ -61,33 +61,33 @@ static int rewrite(struct agent *agent, struct mend *mend)
 	return mend_copy(mend) || mend_finish(mend) ? -1 : 0;
 }
 
-int salvage_begin(struct agent *agent)
+int salvage_begin(void)
 {
 	static struct wal damaged;	/* the mend refers to it until the end */
 	const struct scan_source source = { .log = &damaged, .alone = true, .found = found };
-	const uint32_t group = agent->config.group;
-	struct wal *wal = &agent->wal;
+	const uint32_t group = process.config.group;
+	struct wal *wal = &storage.wal;
 	struct mend_limits limits;
 	struct group_state state;
 
-	if (!group_get(&agent->attached, group, &state) && state.state == PAXOS_NL_STATE_RUNNING) {
+	if (!group_get(&netlinks.attached, group, &state) && state.state == PAXOS_NL_STATE_RUNNING) {
 		say_error("%s. The kernel still holds what the log has lost: paxosctl snapshot save --rescue FILE saves that, for paxosctl snapshot restore. To salvage the log instead, run paxosctl group del %u, and this command again",
 			  wal->error, group);
 		return -1;
 	}
 	wal_init(&damaged, &wal->identity, wal->path, wal->directory);
-	repair_limits(agent, &limits);
+	repair_limits(&limits);
 	limits.salvages = true;
-	agent->repair.mend = mend_new(&source, &limits);
-	if (!agent->repair.mend || rewrite(agent, agent->repair.mend)) {
+	replica.repair.mend = mend_new(&source, &limits);
+	if (!replica.repair.mend || rewrite(replica.repair.mend)) {
 		say_error("cannot salvage the log: %s. Nothing was changed",
-			  agent->repair.mend ? agent->repair.mend->error : "out of memory");
+			  replica.repair.mend ? replica.repair.mend->error : "out of memory");
 		return -1;
 	}
-	wal_index_free(&agent->index);
-	wal_index_init(&agent->index);
-	wal_init(wal, &damaged.identity, damaged.path, agent->repair.mend->staging);
-	wal->index = &agent->index;
+	wal_index_free(&storage.index);
+	wal_index_init(&storage.index);
+	wal_init(wal, &damaged.identity, damaged.path, replica.repair.mend->staging);
+	wal->index = &storage.index;
 	wal->size = limits.segment;
 	if (!wal_open(wal))
 		return 0;
@@ -110,9 +110,9 @@ static void tell(bool json, const char *format, ...)
 		printf("  %s\n", text);
 }
 
-void salvage_report(const struct agent *agent, bool json)
+void salvage_report(bool json)
 {
-	const struct mend *mend = agent->repair.mend;
+	const struct mend *mend = replica.repair.mend;
 	uint64_t first, last = 0;
 
 	if (!mend)
@@ -134,27 +134,27 @@ void salvage_report(const struct agent *agent, bool json)
 		     mend->survey.reach.highest);
 	else if (!leapt && !mend_wanted(mend))
 		tell(json, "the damage has cost no value");
-	tell(json, "the old files are kept in %s/" SWAP_KEPT "TIME", agent->wal.path);
+	tell(json, "the old files are kept in %s/" SWAP_KEPT "TIME", storage.wal.path);
 	if (!json)
 		printf("\n");
 	fflush(stdout);
 }
 
-int salvage_commit(struct agent *agent)
+int salvage_commit(void)
 {
-	if (!agent->repair.mend)
+	if (!replica.repair.mend)
 		return 0;
-	wal_close(&agent->wal);
-	if (!swap_commit(agent->state.directory, true))
+	wal_close(&storage.wal);
+	if (!swap_commit(storage.state.directory, true))
 		return 0;
 	say_error("%s: cannot put the salvaged log in place: %s. Run this command again",
-		  agent->wal.path, strerror(errno));
+		  storage.wal.path, strerror(errno));
 	return -1;
 }
 
-void salvage_end(struct agent *agent)
+void salvage_end(void)
 {
-	wal_close(&agent->wal);
-	mend_free(agent->repair.mend);
-	agent->repair.mend = NULL;
+	wal_close(&storage.wal);
+	mend_free(replica.repair.mend);
+	replica.repair.mend = NULL;
 }

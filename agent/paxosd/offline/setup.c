@@ -13,33 +13,33 @@
 #include "open.h"
 #include "storage/evidence.h"
 
-static bool setup_is_done(const struct agent *agent, bool alone)
+static bool setup_is_done(bool alone)
 {
-	const struct state *state = &agent->state;
+	const struct state *state = &storage.state;
 
 	if (state->directory < 0)
 		return false;
 	return wal_found(state->directory) || state_has(state, EVIDENCE_REASON) ||
 	       (founding_is_allowed(state) &&
-		(!alone || founding_load(agent, false) != FOUNDING_EMPTY));
+		(!alone || founding_load(false) != FOUNDING_EMPTY));
 }
 
 /* It takes no lock, because the agent may be running or waiting. */
-int setup(struct agent *agent, bool alone)
+int setup(bool alone)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	const bool single = config->n_members == 1 && !config->omitted;
 	const char *directory = config->state_directory;
-	struct state *state = &agent->state;
+	struct state *state = &storage.state;
 	char error[WAL_ERROR_SIZE];
 
 	if (alone && !single) {
 		say_error("--alone needs a file with one member");
 		return -1;
 	}
-	agent->filed = *config;
+	process.filed = *config;
 	state->directory = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (setup_is_done(agent, alone)) {
+	if (setup_is_done(alone)) {
 		/* An interrupted run may have left its files in the cache. */
 		if (whole_file_sync(directory) && errno == EIO)
 			goto unwritten;
@@ -81,16 +81,16 @@ static void doubt_self(const struct config *config)
  * This host has no votes. Returns 1 if it got a new generation, and 0 if its agent is to ask
  * again.
  */
-static int ask_to_join(struct agent *agent, enum init how)
+static int ask_to_join(enum init how)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct claim claim;
 
-	claim_await(agent, &claim, how == INIT_AGAIN);
+	claim_await(&claim, how == INIT_AGAIN);
 	if (claim.verdict == CLAIM_GRANTED)
-		return generation_store(agent, &claim) ?: 1;
+		return generation_store(&claim) ?: 1;
 	if (how == INIT_AGAIN || claim.verdict >= CLAIM_TAKEN)
-		return claim_explain(agent, &claim);
+		return claim_explain(&claim);
 	if (claim.verdict == CLAIM_TOO_OLD)
 		say_notice("this host gets no new generation (%s), so id %u must never have voted",
 			   claim.reason, config->self);
@@ -104,43 +104,42 @@ static int ask_to_join(struct agent *agent, enum init how)
  * An existing log stays what it is: a first member's log cannot be used to
  * join, nor that of a host that joined to be a first member.
  */
-int setup_log(struct agent *agent, enum init how)
+int setup_log(enum init how)
 {
 	const bool join = how != INIT_FOUNDS;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	char error[WAL_ERROR_SIZE];
 	int result, renewed = 0;
 	bool found;
 
-	if (state_create(&agent->state, config->state_directory, error,
-			 sizeof(error))) {
+	if (state_create(&storage.state, config->state_directory, error, sizeof(error))) {
 		say_error("%s", error);
 		return -1;
 	}
-	open_wal(agent);
-	found = wal_found(agent->state.directory);
-	if (!found && generation_drop(agent, join))
+	open_wal();
+	found = wal_found(storage.state.directory);
+	if (!found && generation_drop(join))
 		return -1;
-	generation_load(agent);
+	generation_load();
 	/* A log holds no votes with Durability = memory. */
-	if (join && (generation_needed(agent) || config->durability == PAXOS_NL_DURABILITY_MEMORY))
-		renewed = ask_to_join(agent, how);
+	if (join && (generation_needed() || config->durability == PAXOS_NL_DURABILITY_MEMORY))
+		renewed = ask_to_join(how);
 	if (renewed < 0 || (renewed && found))
 		return renewed < 0 ? -1 : 0;
-	if (join && !state_joined(&agent->state) && !found &&
-	    state_join(&agent->state, error, sizeof(error))) {
+	if (join && !state_joined(&storage.state) && !found &&
+	    state_join(&storage.state, error, sizeof(error))) {
 		say_error("%s/%s", config->state_directory, error);
 		return -1;
 	}
-	if (join != state_joined(&agent->state)) {
+	if (join != state_joined(&storage.state)) {
 		say_error(join ? "%s holds the log of a founding member of the group, which cannot be used to join" :
 				 "%s belongs to a host that joined: run paxosd join, or name another StateDirectory",
 			  config->state_directory);
 		return -1;
 	}
-	result = wal_create(&agent->wal);
+	result = wal_create(&storage.wal);
 	if (result < 0)
-		say_error("%s", agent->wal.error);
+		say_error("%s", storage.wal.error);
 	else if (result > 0)
 		say_notice("%s already holds the log of member %u of group %u",
 			   config->state_directory, config->self,

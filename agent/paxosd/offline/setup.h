@@ -6,10 +6,8 @@
 
 #include <stdbool.h>
 
-struct agent;
-
 /* `paxosd setup`: leave it to the agent. @alone: the caller vouches that there is no cluster. */
-int setup(struct agent *agent, bool alone);
+int setup(bool alone);
 
 enum init {
 	INIT_FOUNDS,
@@ -18,6 +16,6 @@ enum init {
 };
 
 /* `paxosd init` and `paxosd join`: create the log now. */
-int setup_log(struct agent *agent, enum init how);
+int setup_log(enum init how);
 
 #endif

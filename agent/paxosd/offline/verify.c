@@ -28,44 +28,44 @@ static void print_lost(const struct mend *mend)
 }
 
 /* List all the damage; wal_open() stops at the first. */
-static void survey(struct agent *agent)
+static void survey(void)
 {
-	const struct scan_source source = { .log = &agent->wal, .found = print };
+	const struct scan_source source = { .log = &storage.wal, .found = print };
 	struct mend_limits limits;
 	struct mend *mend;
 
-	repair_limits(agent, &limits);
+	repair_limits(&limits);
 	mend = mend_new(&source, &limits);
 	if (!mend || mend_survey(mend))
 		puts(mend ? mend->error : "out of memory");
 	else if (mend->survey.scan.faults)
 		print_lost(mend);
 	else
-		puts(agent->wal.error);
+		puts(storage.wal.error);
 	mend_free(mend);
 }
 
-static unsigned int verify_snapshots(struct agent *agent, unsigned int *damaged)
+static unsigned int verify_snapshots(unsigned int *damaged)
 {
 	static struct snapshot_content content;	/* too large for a stack */
 	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
 	uint64_t slots[SNAPSHOTS_LISTED];
-	const unsigned int n = snapshot_list(agent->state.directory, slots);
+	const unsigned int n = snapshot_list(storage.state.directory, slots);
 	unsigned int i;
 
 	for (i = 0; i < n; i++) {
-		if (!snapshot_verify(agent->state.directory, snapshot_file_name(name, slots[i]),
+		if (!snapshot_verify(storage.state.directory, snapshot_file_name(name, slots[i]),
 				     &content, error, sizeof(error)))
 			continue;
-		printf("%s/%s\n", agent->wal.path, error);
+		printf("%s/%s\n", storage.wal.path, error);
 		++*damaged;
 	}
 	return n;
 }
 
-int verify(struct agent *agent)
+int verify(void)
 {
-	struct wal *wal = &agent->wal;
+	struct wal *wal = &storage.wal;
 	unsigned int damaged = 0, snapshots;
 
 	/* Without an index it skips nothing. */
@@ -75,15 +75,15 @@ int verify(struct agent *agent)
 			say_error("%s", wal->error);
 			return EXIT_FAILURE;
 		}
-		survey(agent);
+		survey();
 		damaged++;
 	}
-	generation_load(agent);
-	if (agent->generation_lost) {
+	generation_load();
+	if (membership.generation_lost) {
 		printf("%s/generation: damaged, missing or older than the log\n", wal->path);
 		damaged++;
 	}
-	snapshots = verify_snapshots(agent, &damaged);
+	snapshots = verify_snapshots(&damaged);
 	if (damaged) {
 		printf("%s: damaged: see DAMAGED FILES in paxosd(8)\n", wal->path);
 		return EXIT_DAMAGED;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
-#include "agent.h"
 #include "base/warnings.h"
+#include "peer/transport.h"
 
 #define NS_PER_MS 1000000ULL
 
-static uint64_t others(const struct agent *agent)
+static uint64_t others(void)
 {
-	return atomic_load(&agent->members) & ~(1ULL << (agent->config.self - 1));
+	return atomic_load(&transport.members) & ~(1ULL << (process.config.self - 1));
 }
 
 /* The lowest member of @set, which loses it. */
@@ -56,18 +56,18 @@ static bool cuts_off(const struct heartbeat *said, uint8_t id, bool live, uint8_
 	return true;
 }
 
-bool encryption_may_follow(const struct agent *agent, const struct group_state *state,
+bool encryption_may_follow(const struct group_state *state,
 			   uint64_t suspected, uint8_t next, char *error, size_t size)
 {
-	const uint8_t now = agent->config.encryption;
-	uint64_t set = others(agent);
+	const uint8_t now = process.config.encryption;
+	uint64_t set = others();
 
 	/* To accept more harms nobody. */
 	if (next == now || (now == PAXOS_NL_ENCRYPTION_YES && next == PAXOS_NL_ENCRYPTION_SEND))
 		return true;
 	while (set) {
 		const uint8_t id = take_member(&set);
-		const struct heartbeat *said = &agent->said[id];
+		const struct heartbeat *said = &transport.said[id];
 		const bool live = (said->from && !(suspected >> (id - 1) & 1)) ||
 				  state->heard[id] < GROUP_SILENT_MS;
 
@@ -77,21 +77,21 @@ bool encryption_may_follow(const struct agent *agent, const struct group_state *
 	return true;
 }
 
-static bool is_refused(const struct agent *agent, uint8_t id, uint64_t now)
+static bool is_refused(uint8_t id, uint64_t now)
 {
-	const uint64_t last = agent->encryption.last[id];
+	const uint64_t last = transport.encryption.last[id];
 
-	return agent->config.encryption == PAXOS_NL_ENCRYPTION_YES && last &&
-	       now - last < agent->config.timeout_max * NS_PER_MS;
+	return process.config.encryption == PAXOS_NL_ENCRYPTION_YES && last &&
+	       now - last < process.config.timeout_max * NS_PER_MS;
 }
 
-static bool warn_about(const struct agent *agent, uint8_t id, bool suspected, uint64_t now)
+static bool warn_about(uint8_t id, bool suspected, uint64_t now)
 {
-	const struct heartbeat *said = &agent->said[id];
-	const bool plain = agent->config.encryption == PAXOS_NL_ENCRYPTION_NO;
+	const struct heartbeat *said = &transport.said[id];
+	const bool plain = process.config.encryption == PAXOS_NL_ENCRYPTION_NO;
 
 	/* While the member is heard, plain heartbeats are late, or recordings. */
-	if (suspected && is_refused(agent, id, now))
+	if (suspected && is_refused(id, now))
 		warning_caution(WARNING_ENCRYPTION,
 				"member %u is running, but its traffic is refused because it is not encrypted: set Encryption = yes there, after an upgrade if need be",
 				id);
@@ -108,32 +108,32 @@ static bool warn_about(const struct agent *agent, uint8_t id, bool suspected, ui
 	return true;
 }
 
-void encryption_watch(const struct agent *agent, uint64_t suspected, uint64_t now)
+void encryption_watch(uint64_t suspected, uint64_t now)
 {
-	uint64_t set = others(agent);
+	uint64_t set = others();
 
 	while (set) {
 		const uint8_t id = take_member(&set);
 
-		if (warn_about(agent, id, suspected >> (id - 1) & 1, now))
+		if (warn_about(id, suspected >> (id - 1) & 1, now))
 			return;
 	}
 	warning_clear(WARNING_ENCRYPTION);
 }
 
-void encryption_list(const struct agent *agent, struct control_encryption *list)
+void encryption_list(struct control_encryption *list)
 {
-	uint64_t set = others(agent);
+	uint64_t set = others();
 
 	*list = (struct control_encryption) {
 		.version = CONTROL_VERSION,
-		.mode = agent->config.encryption,
-		.refused = agent->encryption.refused,
+		.mode = process.config.encryption,
+		.refused = transport.encryption.refused,
 	};
 	while (set) {
 		const uint8_t id = take_member(&set);
 
-		if (agent->said[id].from && !agent->said[id].encrypted)
+		if (transport.said[id].from && !transport.said[id].encrypted)
 			list->plain |= 1ULL << (id - 1);
 	}
 }

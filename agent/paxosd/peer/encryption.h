@@ -12,8 +12,6 @@
 #include "common/control.h"
 #include "kernel/group.h"
 
-struct agent;
-
 /**
  * struct encryption - plain heartbeats that were refused
  * @refused: how many
@@ -28,10 +26,10 @@ struct encryption {
  * May this host change to @next, an enum paxos_nl_encryption? If not, it returns false with
  * a sentence in @error. @suspected: the silent agents, by 1 << (id - 1).
  */
-bool encryption_may_follow(const struct agent *agent, const struct group_state *state,
+bool encryption_may_follow(const struct group_state *state,
 			   uint64_t suspected, uint8_t next, char *error, size_t size);
 /* Raise or clear WARNING_ENCRYPTION. */
-void encryption_watch(const struct agent *agent, uint64_t suspected, uint64_t now);
-void encryption_list(const struct agent *agent, struct control_encryption *list);
+void encryption_watch(uint64_t suspected, uint64_t now);
+void encryption_list(struct control_encryption *list);
 
 #endif

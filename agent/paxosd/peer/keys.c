@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
-#include "agent.h"
 #include "peer/keys.h"
+#include "peer/transport.h"
 
 static uint32_t id_of(const uint8_t *key, const uint8_t *cluster)
 {
@@ -65,43 +65,42 @@ static bool may_cut_off(const struct heartbeat *said, uint8_t id,
 	return true;
 }
 
-bool keys_may_follow(const struct agent *agent, const struct config *config,
-		     char *error, size_t size)
+bool keys_may_follow(const struct config *config, char *error, size_t size)
 {
-	const struct keys now = keys_of(&agent->config);
+	const struct keys now = keys_of(&process.config);
 	const struct keys next = keys_of(config);
-	const uint64_t members = atomic_load(&agent->members);
+	const uint64_t members = atomic_load(&transport.members);
 	uint8_t id;
 
 	/* To accept one more harms nobody. */
 	if (next.uses == now.uses && (next.also == now.also || !now.also))
 		return true;
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
-		if (id != agent->config.self && members >> (id - 1) & 1 &&
-		    may_cut_off(&agent->said[id], id, &now, &next, error, size))
+		if (id != process.config.self && members >> (id - 1) & 1 &&
+		    may_cut_off(&transport.said[id], id, &now, &next, error, size))
 			return false;
 	return true;
 }
 
-bool keys_frame(struct agent *agent, bool other, struct frame_keys *keys)
+bool keys_frame(bool other, struct frame_keys *keys)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	bool found;
 
-	pthread_mutex_lock(&agent->key_lock);
+	pthread_mutex_lock(&process.key_lock);
 	found = !other || config->two_keys;
 	if (found)
 		frame_derive(keys, other ? config->other_key : config->key, config->cluster);
-	pthread_mutex_unlock(&agent->key_lock);
+	pthread_mutex_unlock(&process.key_lock);
 	return found;
 }
 
-bool keys_encrypt(struct agent *agent)
+bool keys_encrypt(void)
 {
 	bool encrypt;
 
-	pthread_mutex_lock(&agent->key_lock);
-	encrypt = agent->config.encryption != PAXOS_NL_ENCRYPTION_NO;
-	pthread_mutex_unlock(&agent->key_lock);
+	pthread_mutex_lock(&process.key_lock);
+	encrypt = process.config.encryption != PAXOS_NL_ENCRYPTION_NO;
+	pthread_mutex_unlock(&process.key_lock);
 	return encrypt;
 }

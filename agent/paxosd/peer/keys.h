@@ -16,8 +16,6 @@
 #include "peer/frame.h"
 #include "peer/heartbeat.h"
 
-struct agent;
-
 /* heartbeat_key_id() of the key that a host uses, and of another one, or 0. */
 struct keys {
 	uint32_t uses;
@@ -32,15 +30,14 @@ void keys_filter(const struct config *config, struct heartbeat_filter *filter);
  * May this host go on with the keys of @next? If not, it returns false with a
  * sentence in @error. The heart thread's.
  */
-bool keys_may_follow(const struct agent *agent, const struct config *next,
-		     char *error, size_t size);
+bool keys_may_follow(const struct config *next, char *error, size_t size);
 
 /*
  * The keys for connections between agents, from Key or, if @other, from OtherKey.
  * False: there is none. Any thread's.
  */
-bool keys_frame(struct agent *agent, bool other, struct frame_keys *keys);
+bool keys_frame(bool other, struct frame_keys *keys);
 /* Must this host's connections be encrypted? Any thread's. */
-bool keys_encrypt(struct agent *agent);
+bool keys_encrypt(void);
 
 #endif

@@ -5,11 +5,11 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "agent.h"
 #include "base/warnings.h"
 #include "common/mutex.h"
 #include "kernel/members.h"
 #include "membership/election/leadership.h"
+#include "peer/transport.h"
 
 /* Both must be reached: heartbeats may be rare, or come in a burst. */
 #define GAP_COUNT	10
@@ -94,32 +94,31 @@ static void links_warn(const struct links *links)
 		warning_clear(WARNING_SECOND_LINK);
 }
 
-/* False: nothing was changed, and agent->refusal says why. */
-static bool links_set(struct agent *agent, struct netlink *netlink,
-		      const struct config *config)
+/* False: nothing was changed, and transport.refusal says why. */
+static bool links_set(struct netlink *netlink, const struct config *config)
 {
 	const union address place = links_place(config);
-	const bool moves = links_is_new(&agent->links, &place);
+	const bool moves = links_is_new(&transport.links, &place);
 	char name[ADDRESS_NAME_SIZE];
 	int heart = -1, serve = -1, error;
 
 	if (moves && place.any.sa_family &&
-	    links_listen(&agent->links, &place, &heart, &serve)) {
-		snprintf(agent->refusal, sizeof(agent->refusal),
+	    links_listen(&transport.links, &place, &heart, &serve)) {
+		snprintf(transport.refusal, sizeof(transport.refusal),
 			 "cannot bind %s for the second link: %s",
 			 address_name(&place, name), strerror(errno));
 		goto error;
 	}
 	error = group_links(netlink, config);
 	if (error && error != -EOPNOTSUPP) {
-		snprintf(agent->refusal, sizeof(agent->refusal),
+		snprintf(transport.refusal, sizeof(transport.refusal),
 			 "the kernel refuses SecondAddress: %s", netlink->error);
 		goto error;
 	}
-	agent->links.unsupported = error && place.any.sa_family;
-	links_warn(&agent->links);
+	transport.links.unsupported = error && place.any.sa_family;
+	links_warn(&transport.links);
 	if (moves)
-		links_move(&agent->links, &place, heart, serve);
+		links_move(&transport.links, &place, heart, serve);
 	return true;
 
 error:
@@ -128,24 +127,24 @@ error:
 }
 
 /* Is the own SecondAddress of @config new, and not on this host? */
-static bool links_is_absent(struct agent *agent, const struct config *config)
+static bool links_is_absent(const struct config *config)
 {
 	const union address place = links_place(config);
 	char name[ADDRESS_NAME_SIZE];
 
-	if (!place.any.sa_family || !links_is_new(&agent->links, &place) ||
+	if (!place.any.sa_family || !links_is_new(&transport.links, &place) ||
 	    address_here(&place))
 		return false;
-	snprintf(agent->refusal, sizeof(agent->refusal),
+	snprintf(transport.refusal, sizeof(transport.refusal),
 		 "the SecondAddress of member %u, %s, is not an address of this host (ip address)",
 		 config->self,
 		 address_name(&config_member(config, config->self)->second, name));
 	return true;
 }
 
-int links_open(struct agent *agent)
+int links_open(void)
 {
-	struct links *links = &agent->links;
+	struct links *links = &transport.links;
 	unsigned int id;
 
 	links->heart_socket = -1;
@@ -159,18 +158,18 @@ int links_open(struct agent *agent)
 		return -1;
 	}
 	/* A failed interface must not keep the member from starting. */
-	if (links_is_absent(agent, &agent->config))
-		say_warning("%s: link 2 is down until the address is added", agent->refusal);
-	if (links_set(agent, &agent->attached, &agent->config))
+	if (links_is_absent(&process.config))
+		say_warning("%s: link 2 is down until the address is added", transport.refusal);
+	if (links_set(&netlinks.attached, &process.config))
 		return 0;
-	say_error("%s", agent->refusal);
+	say_error("%s", transport.refusal);
 	return -1;
 }
 
-bool links_reload(struct agent *agent, const struct config *config)
+bool links_reload(const struct config *config)
 {
-	return !links_is_absent(agent, config) &&
-	       links_set(agent, &agent->heart, config);
+	return !links_is_absent(config) &&
+	       links_set(&netlinks.heart, config);
 }
 
 static void links_tell(const struct group_member *member, enum link lost,
@@ -216,8 +215,7 @@ static void links_check_gaps(struct links *links, const struct group_state *stat
 	links_warn(links);
 }
 
-void links_follow(struct agent *agent, const struct group_state *state,
-		  uint64_t suspected)
+void links_follow(const struct group_state *state, uint64_t suspected)
 {
 	unsigned int i;
 
@@ -227,12 +225,12 @@ void links_follow(struct agent *agent, const struct group_state *state,
 			member->links_up == 1 << LINK_FIRST ? LINK_SECOND :
 			member->links_up == 1 << LINK_SECOND ? LINK_FIRST : LINKS;
 		const enum link was =
-			atomic_exchange(&agent->links.lost[member->id], lost);
+			atomic_exchange(&transport.links.lost[member->id], lost);
 
 		if (lost != was)
 			links_tell(member, lost, was);
 	}
-	links_check_gaps(&agent->links, state, suspected);
+	links_check_gaps(&transport.links, state, suspected);
 }
 
 bool links_agent(const struct config *config, const struct group_member *member,
@@ -248,15 +246,15 @@ bool links_agent(const struct config *config, const struct group_member *member,
 	return true;
 }
 
-int links_accept(struct agent *agent, enum link link)
+int links_accept(enum link link)
 {
 	const int flags = SOCK_CLOEXEC | SOCK_NONBLOCK;
 	int fd;
 
 	if (link == LINK_FIRST)
-		return accept4(agent->serve_socket, NULL, NULL, flags);
-	pthread_mutex_lock(&agent->links.lock);
-	fd = accept4(agent->links.serve_socket, NULL, NULL, flags);
-	pthread_mutex_unlock(&agent->links.lock);
+		return accept4(transport.serve_socket, NULL, NULL, flags);
+	pthread_mutex_lock(&transport.links.lock);
+	fd = accept4(transport.links.serve_socket, NULL, NULL, flags);
+	pthread_mutex_unlock(&transport.links.lock);
 	return fd;
 }

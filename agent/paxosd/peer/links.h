@@ -12,8 +12,6 @@
 #include <stdatomic.h>
 #include "kernel/group.h"
 
-struct agent;
-
 /**
  * struct link_gap - a member's heartbeats that came only on the other link
  * @count: how many, since the last one on this link
@@ -50,18 +48,17 @@ struct links {
 };
 
 /* At the start. 0, or -1 after saying why. */
-int links_open(struct agent *agent);
-/* Use the second addresses of @config. False: agent->refusal says why not. */
-bool links_reload(struct agent *agent, const struct config *config);
+int links_open(void);
+/* Use the second addresses of @config. False: transport.refusal says why not. */
+bool links_reload(const struct config *config);
 /* A heartbeat of member @id has come on @link. */
 void links_hear(struct links *links, uint8_t id, enum link link, uint64_t now);
 /* Note which links are lost, and tell what has changed. @suspected: silent agents. */
-void links_follow(struct agent *agent, const struct group_state *state,
-		  uint64_t suspected);
+void links_follow(const struct group_state *state, uint64_t suspected);
 /* Find the agent of @member on the second link. False: there is no such link. */
 bool links_agent(const struct config *config, const struct group_member *member,
 		 union address *place);
 /* Accept a TCP connection on @link. The socket, or -1. */
-int links_accept(struct agent *agent, enum link link);
+int links_accept(enum link link);
 
 #endif

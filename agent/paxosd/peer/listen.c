@@ -9,10 +9,10 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/say.h"
 #include "peer/frame.h"
 #include "peer/route.h"
+#include "peer/transport.h"
 
 #define BACKLOG	8
 
@@ -39,12 +39,12 @@ int log_server_listen(const union address *place, enum link link)
 	return fd;
 }
 
-int log_server_move(struct agent *agent, const union address *place)
+int log_server_move(const union address *place)
 {
 	struct epoll_event event = { .events = EPOLLIN };
 	int fd;
 
-	if (agent->serve_socket < 0)
+	if (transport.serve_socket < 0)
 		return 0;
 	fd = log_server_listen(place, LINK_FIRST);
 	if (fd < 0)
@@ -53,31 +53,31 @@ int log_server_move(struct agent *agent, const union address *place)
 	 * A poll() that has begun stays on the old socket's wait queue, whatever becomes
 	 * of the descriptor. The serve thread also polls this epoll, which wakes it.
 	 */
-	if (epoll_ctl(agent->links.serve_events, EPOLL_CTL_ADD, fd, &event)) {
+	if (epoll_ctl(transport.links.serve_events, EPOLL_CTL_ADD, fd, &event)) {
 		close(fd);
 		return -1;
 	}
-	shutdown(agent->serve_socket, SHUT_RDWR);
-	if (dup3(fd, agent->serve_socket, O_CLOEXEC) < 0)
+	shutdown(transport.serve_socket, SHUT_RDWR);
+	if (dup3(fd, transport.serve_socket, O_CLOEXEC) < 0)
 		abort();
 	close(fd);
 	return 0;
 }
 
-int log_server_open(struct agent *agent)
+int log_server_open(void)
 {
-	const struct config_member *self = config_member(&agent->config,
-							 agent->config.self);
+	const struct config_member *self = config_member(&process.config,
+							 process.config.self);
 	char name[ADDRESS_NAME_SIZE];
 
-	agent->serve_socket = log_server_listen(&self->heartbeat, LINK_FIRST);
+	transport.serve_socket = log_server_listen(&self->heartbeat, LINK_FIRST);
 	/* A member without a log can do without the port. */
-	if (agent->serve_socket < 0 &&
-	    agent->config.durability == PAXOS_NL_DURABILITY_MEMORY) {
+	if (transport.serve_socket < 0 &&
+	    process.config.durability == PAXOS_NL_DURABILITY_MEMORY) {
 		say_warning("cannot bind TCP %s to take commands from other hosts: %s",
 			    address_name(&self->heartbeat, name),
 			    strerror(errno));
-	} else if (agent->serve_socket < 0) {
+	} else if (transport.serve_socket < 0) {
 		say_error("cannot bind TCP %s to send the log to other members: %s",
 			  address_name(&self->heartbeat, name),
 			  strerror(errno));

@@ -57,7 +57,6 @@ enum end {
  * @buffer: for one frame, in either direction
  */
 struct log_client {
-	struct agent *agent;
 	struct frame_party party;
 	unsigned int failures[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t tells[PAXOS_NL_MEMBERS_MAX + 1];
@@ -91,7 +90,7 @@ struct log_client {
 };
 
 /* log_connection.c. Wait for @ms. True: the agent ends. */
-bool client_stops(struct log_client *client, int ms);
+bool client_stops(int ms);
 /* The other side failed. Logged once a minute. Returns END_SOURCE. */
 __attribute__((format(printf, 2, 3)))
 enum end connection_fails(struct log_client *client, const char *format, ...);

@@ -10,22 +10,22 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "kernel/members.h"
 #include "peer/keys.h"
 #include "peer/log_client.h"
 #include "peer/route.h"
+#include "peer/transport.h"
 
 #define TELL_NS		60000000000ULL
 #define FRAME_NS	30000000000ULL	/* for a whole frame, even a slow one */
 #define LOOK_MS		250		/* whether the link is lost */
 
 /* Wait for @ms. True: the agent ends. */
-bool client_stops(struct log_client *client, int ms)
+bool client_stops(int ms)
 {
-	struct pollfd event = { .fd = client->agent->stop, .events = POLLIN };
+	struct pollfd event = { .fd = process.stop, .events = POLLIN };
 
 	return poll(&event, 1, ms) > 0;
 }
@@ -60,14 +60,14 @@ enum end connection_fails(struct log_client *client, const char *format, ...)
 static bool link_is_lost(const struct log_client *client)
 {
 	return !client->place &&
-	       atomic_load(&client->agent->links.lost[client->learn.from]) == client->link;
+	       atomic_load(&transport.links.lost[client->learn.from]) == client->link;
 }
 
 /* Wait until the socket is ready for @events. Returns why not, or END_DONE. */
 static enum end await(struct log_client *client, short events)
 {
 	struct pollfd fds[] = {
-		{ .fd = client->agent->stop, .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
 		{ .fd = client->fd, .events = events },
 	};
 	int n, left = client->patience;
@@ -99,8 +99,7 @@ static enum end await(struct log_client *client, short events)
 static bool locate(struct log_client *client, union address *address,
 		   union address *second)
 {
-	struct agent *agent = client->agent;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	const uint8_t id = client->learn.from;
 	const struct config_member *filed = config_member(config, id);
 	struct group_state state;
@@ -113,7 +112,7 @@ static bool locate(struct log_client *client, union address *address,
 	}
 	if (group_get(client->learn.netlink, config->group, &state))
 		return false;
-	route_follow(agent, &state);
+	route_follow(&state);
 	if (client->address || (filed && !members_find(&state, id))) {
 		*address = client->address ? *client->address : filed->heartbeat;
 		client->link = LINK_FIRST;
@@ -162,7 +161,7 @@ static enum end connection_try(struct log_client *client)
 			return connection_fails(client, "cannot bind to SecondAddress: %s",
 						strerror(errno));
 	}
-	if (!route_bind(client->agent, client->learn.from, client->link, client->fd) &&
+	if (!route_bind(client->learn.from, client->link, client->fd) &&
 	    !connect(client->fd, &address->any, address_size(address)))
 		return END_DONE;
 	if (errno != EINPROGRESS)
@@ -259,7 +258,7 @@ static enum end receive_frame(struct log_client *client, struct frame *frame)
 /* A plain connection ends when a reload turns encryption on. */
 static enum end check_encryption(struct log_client *client)
 {
-	if (client->asks.encrypted || !keys_encrypt(client->agent))
+	if (client->asks.encrypted || !keys_encrypt())
 		return END_DONE;
 	return connection_fails(client, "encryption was turned on, so a new connection is needed");
 }
@@ -277,14 +276,14 @@ enum end connection_receive(struct log_client *client, struct frame *frame)
 enum end connection_greet(struct log_client *client)
 {
 	uint8_t *payload = frame_payload(client->buffer);
-	struct frame_offer other, offer = { .encrypts = keys_encrypt(client->agent) };
+	struct frame_offer other, offer = { .encrypts = keys_encrypt() };
 	struct frame_keys keys;
 	enum frame_fault fault;
 	struct frame frame;
 	enum end end;
 	uint8_t id;
 
-	keys_frame(client->agent, false, &keys);
+	keys_frame(false, &keys);
 	frame_begin(&client->asks, &client->answers, &keys);
 	randombytes_buf(offer.nonce, sizeof(offer.nonce));
 	end = send_frame(client, FRAME_HELLO,

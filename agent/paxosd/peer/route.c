@@ -9,13 +9,13 @@
 #include "kernel/members.h"
 #include "peer/route.h"
 
-void route_follow(struct agent *agent, const struct group_state *state)
+void route_follow(const struct group_state *state)
 {
 	unsigned int i, link;
 
 	for (i = 0; i < state->n_members; i++)
 		for (link = 0; link < LINKS; link++)
-			atomic_store(&agent->interfaces[state->members[i].id][link],
+			atomic_store(&transport.interfaces[state->members[i].id][link],
 				     state->members[i].interfaces[link]);
 }
 
@@ -31,9 +31,9 @@ int route_listen(int fd, const union address *place, enum link link)
 }
 
 /* An interface, 0 for any, or -1 with errno. */
-static int route_interface(struct agent *agent, uint8_t id, enum link link)
+static int route_interface(uint8_t id, enum link link)
 {
-	const int interface = atomic_load(&agent->interfaces[id][link]);
+	const int interface = atomic_load(&transport.interfaces[id][link]);
 
 	if (interface < 0)
 		errno = ENETUNREACH;
@@ -45,9 +45,9 @@ static int route_interface(struct agent *agent, uint8_t id, enum link link)
  * asymmetric routes. So only tunnels are bound to. Elsewhere the caller asks
  * again as it sends, and closes the connection once the route is gone.
  */
-int route_bind(struct agent *agent, uint8_t id, enum link link, int fd)
+int route_bind(uint8_t id, enum link link, int fd)
 {
-	const int interface = route_interface(agent, id, link);
+	const int interface = route_interface(id, link);
 	const struct linger discard = { .l_onoff = 1 };
 	struct ifreq device = { .ifr_ifindex = interface };
 	socklen_t size = sizeof(int);
@@ -78,15 +78,15 @@ bool route_same_peer(int a, int b)
 	       members_same_host(&peers[0], &peers[1]);
 }
 
-void route_mark(struct agent *agent, struct netlink *netlink)
+void route_mark(struct netlink *netlink)
 {
-	const int error = group_dscp(netlink, &agent->config);
+	const int error = group_dscp(netlink, &process.config);
 
 	if (error == -EOPNOTSUPP)
 		say_warning("DSCP marks only heartbeats, because the loaded module is too old. Load a newer module");
 	else if (error)
 		say_warning("cannot set DSCP of group %u: %s. Reload to try again",
-			    agent->config.group, netlink->error);
+			    process.config.group, netlink->error);
 }
 
 static void route_control(struct msghdr *message, int level, int type,
@@ -106,14 +106,14 @@ static void route_control(struct msghdr *message, int level, int type,
  * One socket serves all members, so each datagram names its interface. It also
  * names its source: IPv6 would go on sending from an address that is gone.
  */
-int route_send(struct agent *agent, uint8_t id, enum link link,
+int route_send(uint8_t id, enum link link,
 	       const union address *to, const void *bytes, size_t size)
 {
 	const bool first = link == LINK_FIRST;
-	const union address *from = first ? &agent->heart_place :
-					    &agent->links.place;
-	const int fd = first ? agent->heart_socket : agent->links.heart_socket;
-	const int interface = route_interface(agent, id, link);
+	const union address *from = first ? &transport.heart_place :
+					    &transport.links.place;
+	const int fd = first ? transport.heart_socket : transport.links.heart_socket;
+	const int interface = route_interface(id, link);
 	const struct in_pktinfo v4 = {
 		.ipi_ifindex = interface,
 		.ipi_spec_dst = from->in.sin_addr,
@@ -122,7 +122,7 @@ int route_send(struct agent *agent, uint8_t id, enum link link,
 		.ipi6_ifindex = interface,
 		.ipi6_addr = from->in6.sin6_addr,
 	};
-	const int tos = agent->config.dscp << 2;
+	const int tos = process.config.dscp << 2;
 	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(v6)) +
 					      CMSG_SPACE(sizeof(tos))] = { 0 };
 	struct iovec payload = { (void *)bytes, size };

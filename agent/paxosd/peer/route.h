@@ -7,22 +7,22 @@
  * These functions make the agent's sockets obey. Any thread may call them.
  */
 
-#include "agent.h"
+#include "peer/transport.h"
 
 /* Take the interfaces from what the kernel has just said. */
-void route_follow(struct agent *agent, const struct group_state *state);
+void route_follow(const struct group_state *state);
 /* Like bind(). On the second link, the host need not have the address yet. */
 int route_listen(int fd, const union address *place, enum link link);
 /* Confine the TCP socket @fd to @link to member @id. -1 with errno: close it. */
-int route_bind(struct agent *agent, uint8_t id, enum link link, int fd);
+int route_bind(uint8_t id, enum link link, int fd);
 /* Are two TCP sockets connected to the same host? */
 bool route_same_peer(int a, int b);
 
 /* These two read the configuration: for the heart thread, or before it runs. */
 /* Have the kernel mark its datagrams with DSCP, or warn that it does not. */
-void route_mark(struct agent *agent, struct netlink *netlink);
+void route_mark(struct netlink *netlink);
 /* Send a heartbeat to member @id at @to. 0, or -1 with errno. */
-int route_send(struct agent *agent, uint8_t id, enum link link,
+int route_send(uint8_t id, enum link link,
 	       const union address *to, const void *bytes, size_t size);
 
 #define ROUTE_RECEIVE_MAX	256	/* datagrams in a row, so that a flood starves nothing */

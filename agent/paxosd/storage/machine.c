@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/vfs.h>
 #include <unistd.h>
-#include "agent.h"
 #include "storage/machine.h"
+#include "storage/storage.h"
 
 /**
  * struct machine - the whole file
@@ -49,7 +49,7 @@ static uint32_t crc_of(const struct machine *machine)
 	return htole32(wal_crc(0, (const uint8_t *)machine, offsetof(struct machine, crc)));
 }
 
-static bool identify(const struct agent *agent, struct machine *machine)
+static bool identify(struct machine *machine)
 {
 	uint8_t id[64];
 	unsigned int i;
@@ -64,7 +64,7 @@ static bool identify(const struct agent *agent, struct machine *machine)
 		close(fd);
 		if (n < 32)
 			continue;
-		memcpy(machine->cluster, agent->config.cluster, sizeof(machine->cluster));
+		memcpy(machine->cluster, process.config.cluster, sizeof(machine->cluster));
 		machine->source = htole32(i + 1);
 		crypto_shorthash(machine->mark, id, n, machine->cluster);
 		machine->crc = crc_of(machine);
@@ -74,36 +74,36 @@ static bool identify(const struct agent *agent, struct machine *machine)
 	return false;
 }
 
-static bool recorded(const struct agent *agent, struct machine *machine)
+static bool recorded(struct machine *machine)
 {
 	machine->trailer = 0;
-	return state_read(&agent->state, "machine", machine, sizeof(*machine)) >=
+	return state_read(&storage.state, "machine", machine, sizeof(*machine)) >=
 	       (ssize_t)offsetof(struct machine, trailer) && machine->crc == crc_of(machine);
 }
 
-int machine_record(const struct agent *agent)
+int machine_record(void)
 {
 	struct machine is, was;
 
 	/* Without a disk, a copy has no votes anyway. */
-	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY || !identify(agent, &is) ||
-	    (recorded(agent, &was) && !memcmp(&is, &was, sizeof(is))))
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY || !identify(&is) ||
+	    (recorded(&was) && !memcmp(&is, &was, sizeof(is))))
 		return 0;
-	return state_write(&agent->state, "machine", &is, sizeof(is));
+	return state_write(&storage.state, "machine", &is, sizeof(is));
 }
 
-bool machine_is_recorded(const struct agent *agent)
+bool machine_is_recorded(void)
 {
 	struct machine was;
 
-	return recorded(agent, &was) && !memcmp(was.cluster, agent->config.cluster, sizeof(was.cluster));
+	return recorded(&was) && !memcmp(was.cluster, process.config.cluster, sizeof(was.cluster));
 }
 
-bool machine_differs(const struct agent *agent)
+bool machine_differs(void)
 {
 	struct machine is, was;
 
-	return recorded(agent, &was) && identify(agent, &is) &&
+	return recorded(&was) && identify(&is) &&
 	       !memcmp(&is, &was, offsetof(struct machine, mark)) &&
 	       memcmp(is.mark, was.mark, sizeof(is.mark));
 }

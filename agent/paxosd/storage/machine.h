@@ -9,13 +9,11 @@
 
 #include <stdbool.h>
 
-struct agent;
-
 /* Note this machine, unless the file already does. 0, or -1 with errno. */
-int machine_record(const struct agent *agent);
+int machine_record(void);
 /* A cluster's only member keeps no record. */
-bool machine_is_recorded(const struct agent *agent);
+bool machine_is_recorded(void);
 /* Is this certainly another machine than the one on record? */
-bool machine_differs(const struct agent *agent);
+bool machine_differs(void);
 
 #endif

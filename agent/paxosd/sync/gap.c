@@ -22,12 +22,12 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "agent.h"
 #include "base/warnings.h"
 #include "common/say.h"
 #include "common/wrong.h"
 #include "kernel/kernel_learn.h"
 #include "sync/gap.h"
+#include "sync/replica.h"
 #include "sync/snapshot/advance.h"
 
 #define COMPACT		"compact\n"	/* in GAP_FILE, which is otherwise empty */
@@ -47,9 +47,9 @@ static bool order_write(int directory, const char *text)
 	return done;
 }
 
-int gap_order(const struct agent *agent, enum gap gap)
+int gap_order(enum gap gap)
 {
-	const int directory = agent->state.directory;
+	const int directory = storage.state.directory;
 	bool done;
 
 	if (gap == GAP_NONE)
@@ -58,36 +58,36 @@ int gap_order(const struct agent *agent, enum gap gap)
 		done = order_write(directory, gap == GAP_COMPACTS ? COMPACT : "");
 	if (done && !fsync(directory))
 		return 0;
-	say_error("%s/%s: cannot write: %s", agent->config.state_directory,
+	say_error("%s/%s: cannot write: %s", process.config.state_directory,
 		  GAP_FILE, strerror(errno));
 	return -1;
 }
 
-static enum gap order_read(const struct agent *agent)
+static enum gap order_read(void)
 {
 	struct stat status;
 
-	if (fstatat(agent->state.directory, GAP_FILE, &status, 0))
+	if (fstatat(storage.state.directory, GAP_FILE, &status, 0))
 		return errno == ENOENT ? GAP_NONE : GAP_KEEPS_HISTORY;
 	return status.st_size ? GAP_COMPACTS : GAP_KEEPS_HISTORY;
 }
 
-void gap_open(struct agent *agent)
+void gap_open(void)
 {
-	const uint64_t decided = le64toh(agent->wal.recovery.decided);
+	const uint64_t decided = le64toh(storage.wal.recovery.decided);
 
 	/* Even without an order: one that was withdrawn may have left its copy. */
-	if (decided && wal_index_chosen(&agent->index) == decided)
-		atomic_store(&agent->gap_after, decided);
-	else if (order_read(agent) != GAP_NONE)
-		gap_order(agent, GAP_NONE);
+	if (decided && wal_index_chosen(&storage.index) == decided)
+		atomic_store(&replica.gap_after, decided);
+	else if (order_read() != GAP_NONE)
+		gap_order(GAP_NONE);
 }
 
 /* Step 3. The copy becomes the newest snapshot. */
 static int gap_copy(struct snapshot *snapshot, enum gap gap)
 {
 	static struct snapshot_content to;	/* too large for a stack */
-	const int directory = snapshot->agent->state.directory;
+	const int directory = storage.state.directory;
 	char name[SNAPSHOT_FILE_SIZE];
 	int from, result;
 
@@ -110,12 +110,11 @@ static int gap_copy(struct snapshot *snapshot, enum gap gap)
 static int gap_skip(struct snapshot *snapshot, uint64_t after)
 {
 	const struct snapshot_content *content = &snapshot->content;
-	struct agent *agent = snapshot->agent;
 	const struct kernel_learn learn = {
-		.netlink = &agent->consumer,
-		.group = agent->config.group,
-		.agent = netlink_port(&agent->attached),
-		.from = agent->config.self,
+		.netlink = &netlinks.consumer,
+		.group = process.config.group,
+		.agent = netlink_port(&netlinks.attached),
+		.from = process.config.self,
 		.goal = content->about.slot,
 	};
 	int error;
@@ -132,13 +131,13 @@ static int gap_skip(struct snapshot *snapshot, uint64_t after)
 	return wrong(snapshot->error, sizeof(snapshot->error), "%s",
 		     error == -ENOTEMPTY ?
 		     "a kernel subsystem that cannot load snapshots has the group open" :
-		     agent->consumer.error);
+		     netlinks.consumer.error);
 }
 
 /* Undo step 3. Without the gap, the copy would seem to cover future slots. */
 static int gap_discard(struct snapshot *snapshot)
 {
-	const int directory = snapshot->agent->state.directory;
+	const int directory = storage.state.directory;
 	char name[SNAPSHOT_FILE_SIZE];
 
 	snapshot_file_name(name, snapshot->content.about.slot);
@@ -152,7 +151,7 @@ static int gap_discard(struct snapshot *snapshot)
 /* Returns 1: the member may vote; 0: not yet; -1: see snapshot->error. */
 static int gap_step(struct snapshot *snapshot, uint64_t after)
 {
-	const enum gap gap = order_read(snapshot->agent);
+	const enum gap gap = order_read();
 	const uint64_t newest = snapshot->content.about.slot;
 
 	if (snapshot->consumers.commit > after)
@@ -165,25 +164,24 @@ static int gap_step(struct snapshot *snapshot, uint64_t after)
 		return 1;
 	if (newest == after && !names_unsaved(&snapshot->needed, &snapshot->content))
 		return gap_copy(snapshot, gap);
-	atomic_store(&snapshot->agent->snapshots.wanted, true);
+	atomic_store(&replica.snapshots.wanted, true);
 	return snapshot->failed ? -1 : 0;
 }
 
 void gap_look(struct snapshot *snapshot)
 {
-	struct agent *agent = snapshot->agent;
-	const uint64_t after = atomic_load(&agent->gap_after);
+	const uint64_t after = atomic_load(&replica.gap_after);
 	const int result = after ? gap_step(snapshot, after) : 0;
 
 	if (result > 0) {
 		warning_clear(WARNING_RECOVERY);
-		atomic_store(&agent->snapshots.wanted, false);
-		atomic_store(&agent->gap_after, 0);
+		atomic_store(&replica.snapshots.wanted, false);
+		atomic_store(&replica.gap_after, 0);
 	} else if (result < 0) {
 		warning_raise(WARNING_RECOVERY,
 			      "the recovered member cannot vote until it has left a gap in its slots: %s. To continue without the gap, so that fencing tokens may repeat, remove %s/%s",
-			      snapshot->error, agent->config.state_directory,
+			      snapshot->error, process.config.state_directory,
 			      GAP_FILE);
-		snapshot_pauses(snapshot, RETRY_MS);
+		snapshot_pauses(RETRY_MS);
 	}
 }

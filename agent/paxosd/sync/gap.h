@@ -6,7 +6,6 @@
 
 #define GAP_FILE "gap"
 
-struct agent;
 struct snapshot;
 
 enum gap {
@@ -16,9 +15,9 @@ enum gap {
 };
 
 /* Before the log is recovered. 0 once it is durable, or -1 after saying why. */
-int gap_order(const struct agent *agent, enum gap gap);
-/* Before the threads start: set agent->gap_after if a gap may be due. */
-void gap_open(struct agent *agent);
+int gap_order(enum gap gap);
+/* Before the threads start: set replica.gap_after if a gap may be due. */
+void gap_open(void);
 /* For the snapshot thread: leave the gap, as soon as that is possible. */
 void gap_look(struct snapshot *snapshot);
 

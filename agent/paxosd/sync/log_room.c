@@ -10,12 +10,12 @@
 
 #include <sys/param.h>
 #include <sys/stat.h>
-#include "agent.h"
 #include "storage/snapshot/flush.h"
 #include "storage/snapshot/store.h"
 #include "storage/wal/trim.h"
 #include "sync/log_room.h"
 #include "sync/log_space.h"
+#include "sync/replica.h"
 #include "sync/snapshot/pace.h"
 
 #define SPARE_SEGMENTS	4	/* left free on the disk */
@@ -23,71 +23,71 @@
 #define SEGMENT_TINY	(4 * WAL_BLOCK)
 
 /* What the log takes or could take, less the next snapshot and @spare bytes. */
-static uint64_t room_beside(struct agent *agent, uint64_t spare)
+static uint64_t room_beside(uint64_t spare)
 {
-	uint64_t all = wal_used(&agent->wal) + flush_room(agent->wal.directory);
-	uint64_t next = pace_next_size(atomic_load(&agent->snapshots.size));
+	uint64_t all = wal_used(&storage.wal) + flush_room(storage.wal.directory);
+	uint64_t next = pace_next_size(atomic_load(&replica.snapshots.size));
 	struct stat written;
 
 	/* The next one may have taken its room already. */
-	if (atomic_load(&agent->snapshots.unpruned) || atomic_load(&agent->snapshots.fetched))
+	if (atomic_load(&replica.snapshots.unpruned) || atomic_load(&replica.snapshots.fetched))
 		next = 0;
-	else if (!fstatat(agent->wal.directory, SNAPSHOT_NEW, &written, 0) ||
-		 !fstatat(agent->wal.directory, SNAPSHOT_FETCHED, &written, 0))
+	else if (!fstatat(storage.wal.directory, SNAPSHOT_NEW, &written, 0) ||
+		 !fstatat(storage.wal.directory, SNAPSHOT_FETCHED, &written, 0))
 		next -= MIN(next, (uint64_t)written.st_size);
 	return all - MIN(all, next + spare);
 }
 
-static uint64_t room_share(struct agent *agent)
+static uint64_t room_share(void)
 {
 	/* A large snapshot fails unless it leaves that much free: see flush_behind(). */
-	const bool large = atomic_load(&agent->snapshots.size) >= SNAPSHOT_LARGE;
+	const bool large = atomic_load(&replica.snapshots.size) >= SNAPSHOT_LARGE;
 
-	return room_beside(agent, large ? SPARE_SEGMENTS * WAL_SEGMENT_SIZE : 0) / 2;
+	return room_beside(large ? SPARE_SEGMENTS * WAL_SEGMENT_SIZE : 0) / 2;
 }
 
-uint64_t log_room_limit(struct agent *agent)
+uint64_t log_room_limit(void)
 {
-	const uint64_t share = room_share(agent);
+	const uint64_t share = room_share();
 
-	return MIN(agent->config.log_space, MAX(share, LEAST_SEGMENTS * agent->wal.size));
+	return MIN(process.config.log_space, MAX(share, LEAST_SEGMENTS * storage.wal.size));
 }
 
-uint64_t log_room_most(struct agent *agent)
+uint64_t log_room_most(void)
 {
-	return room_beside(agent, SPARE_SEGMENTS * (agent->wal.usual ?: agent->wal.size));
+	return room_beside(SPARE_SEGMENTS * (storage.wal.usual ?: storage.wal.size));
 }
 
 /* Two segments leave most of the free space to the snapshot that a trim may need. */
-static uint64_t room_segment(struct agent *agent)
+static uint64_t room_segment(void)
 {
-	const uint64_t part = flush_room(agent->wal.directory) / 8 / WAL_BLOCK * WAL_BLOCK;
-	const uint64_t size = log_space_segment(room_share(agent) ?: 1);
+	const uint64_t part = flush_room(storage.wal.directory) / 8 / WAL_BLOCK * WAL_BLOCK;
+	const uint64_t size = log_space_segment(room_share() ?: 1);
 
-	return MIN(MIN(size, agent->wal.usual), MAX(part, SEGMENT_TINY));
+	return MIN(MIN(size, storage.wal.usual), MAX(part, SEGMENT_TINY));
 }
 
-void log_room_fit(struct agent *agent)
+void log_room_fit(void)
 {
-	struct wal *wal = &agent->wal;
+	struct wal *wal = &storage.wal;
 
 	wal->usual = wal->usual ?: wal->size;
-	if (!agent->config.log_space || room_segment(agent) == wal->size)
+	if (!process.config.log_space || room_segment() == wal->size)
 		return;
 	snapshot_tidy(wal->directory);
 	wal_release(wal);
-	wal->size = room_segment(agent);
+	wal->size = room_segment();
 }
 
 /* Segments never shrink while the agent runs: what the log has reserved, it keeps. */
-void log_room_grow(struct agent *agent)
+void log_room_grow(void)
 {
-	struct wal *wal = &agent->wal;
+	struct wal *wal = &storage.wal;
 	uint64_t size;
 
 	if (wal->size >= wal->usual)
 		return;
-	size = room_segment(agent);
+	size = room_segment();
 	if (size < MIN(2 * wal->size, wal->usual))
 		return;
 	wal_release(wal);

@@ -6,15 +6,13 @@
 
 #include <stdint.h>
 
-struct agent;
-
 /* LogSpace, or less if the disk has no room for it. */
-uint64_t log_room_limit(struct agent *agent);
+uint64_t log_room_limit(void);
 /* How far that limit may be raised. */
-uint64_t log_room_most(struct agent *agent);
+uint64_t log_room_most(void);
 /* Before the first write: choose segments that fit, even on a disk that the log has filled. */
-void log_room_fit(struct agent *agent);
+void log_room_fit(void);
 /* Between two batches: go back to larger segments once there is room. */
-void log_room_grow(struct agent *agent);
+void log_room_grow(void);
 
 #endif

@@ -20,7 +20,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/param.h>
-#include "agent.h"
 #include "base/warnings.h"
 #include "common/say.h"
 #include "kernel/group.h"
@@ -28,7 +27,9 @@
 #include "storage/wal/trim.h"
 #include "sync/catchup/hold.h"
 #include "sync/log_room.h"
+#include "sync/log_lost.h"
 #include "sync/log_space.h"
+#include "sync/replica.h"
 #include "sync/snapshot/pace.h"
 
 #define LOOK_NS		1000000000ULL
@@ -53,38 +54,30 @@ uint64_t log_space_segment(uint64_t bound)
  * Each segment gets a checkpoint, also without LogSpace: a restart begins at one.
  * The first segment of a life is begun before the kernel has one.
  */
-static bool needs_checkpoint(struct agent *agent)
+static bool needs_checkpoint(void)
 {
-	return wal_turns(&agent->wal) || !wal_index_heads(&agent->index);
+	return wal_turns(&storage.wal) || !wal_index_heads(&storage.index);
 }
 
-int log_space_begin(struct agent *agent)
+int log_space_begin(void)
 {
 	uint8_t bytes[WAL_CHECKPOINT_MAX];
 	uint32_t length;
 	uint64_t slot;
 
-	if (!needs_checkpoint(agent))
+	if (!needs_checkpoint())
 		return 0;
 	/* A segment without one is kept until a later one has a checkpoint. */
-	if (group_checkpoint(&agent->space, agent->config.group, &slot, bytes,
+	if (group_checkpoint(&netlinks.space, process.config.group, &slot, bytes,
 			     &length) || !slot)
 		return 0;
-	return wal_checkpoint(&agent->wal, slot, bytes, length);
-}
-
-uint64_t log_space_old(struct agent *agent)
-{
-	const uint64_t held = agent->config.log_size ?: CONFIG_LOG_SIZE_DEFAULT;
-	const uint64_t commit = wal_index_chosen(&agent->index);
-
-	return commit > held ? commit - held : 0;
+	return wal_checkpoint(&storage.wal, slot, bytes, length);
 }
 
 /* The slot up to which @id has the log on its disk; false: not heard yet. */
-static bool stored(const struct agent *agent, uint8_t id, uint64_t *slot)
+static bool stored(uint8_t id, uint64_t *slot)
 {
-	const uint64_t said = atomic_load(&agent->stored[id]);
+	const uint64_t said = atomic_load(&transport.stored[id]);
 
 	*slot = said ? said - 1 : 0;
 	return said;
@@ -94,19 +87,19 @@ static bool stored(const struct agent *agent, uint8_t id, uint64_t *slot)
  * The slot up to which all members have the log, and the member that has
  * @least. Members that already lack what was deleted here do not count.
  */
-static uint64_t all_have(struct agent *agent, uint8_t *least)
+static uint64_t all_have(uint8_t *least)
 {
-	const uint64_t members = atomic_load(&agent->members);
-	const uint64_t first = wal_index_first(&agent->index);
+	const uint64_t members = atomic_load(&transport.members);
+	const uint64_t first = wal_index_first(&storage.index);
 	uint64_t limit = UINT64_MAX, slot;
 	bool heard;
 	uint8_t id;
 
 	*least = 0;
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
-		if (id == agent->config.self || !(members >> (id - 1) & 1))
+		if (id == process.config.self || !(members >> (id - 1) & 1))
 			continue;
-		heard = stored(agent, id, &slot);
+		heard = stored(id, &slot);
 		if ((heard && slot + 1 < first) || slot >= limit)
 			continue;
 		limit = slot;
@@ -115,23 +108,23 @@ static uint64_t all_have(struct agent *agent, uint8_t *least)
 	return limit;
 }
 
-static int trim(struct agent *agent, const struct wal_cut *cut)
+static int trim(const struct wal_cut *cut)
 {
 	int result;
 
-	atomic_store(&agent->writing_since, agent_now());
-	result = wal_trim(&agent->wal, cut);
-	atomic_store(&agent->writing_since, 0);
+	atomic_store(&storage.writing_since, agent_now());
+	result = wal_trim(&storage.wal, cut);
+	atomic_store(&storage.writing_since, 0);
 	if (result)
-		disk_write_failed(agent);
+		disk_write_failed();
 	return result;
 }
 
 /* Log which members lack what was deleted: they cannot catch up from here. */
-static void tell_lost(struct agent *agent, struct log_space *space)
+static void tell_lost(struct log_space *space)
 {
-	const uint64_t members = atomic_load(&agent->members);
-	const uint64_t first = wal_index_first(&agent->index);
+	const uint64_t members = atomic_load(&transport.members);
+	const uint64_t first = wal_index_first(&storage.index);
 	uint64_t slot;
 	bool heard;
 	uint8_t id;
@@ -139,9 +132,9 @@ static void tell_lost(struct agent *agent, struct log_space *space)
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
 		const uint64_t bit = 1ULL << (id - 1);
 
-		if (id == agent->config.self || !(members & bit))
+		if (id == process.config.self || !(members & bit))
 			continue;
-		heard = stored(agent, id, &slot);
+		heard = stored(id, &slot);
 		if (slot + 1 >= first)
 			space->lost &= ~bit;
 		/* A member that has nothing yet begins where this log does. */
@@ -157,10 +150,9 @@ static void tell_lost(struct agent *agent, struct log_space *space)
 }
 
 /* Warn of what will be deleted next, though a member still lacks it. */
-static void look_ahead(struct agent *agent, struct log_space *space,
-		       uint8_t least, uint64_t limit)
+static void look_ahead(struct log_space *space, uint8_t least, uint64_t limit)
 {
-	struct wal *wal = &agent->wal;
+	struct wal *wal = &storage.wal;
 	const uint64_t used = wal_used(wal);
 	struct wal_cut cut;
 	char at[64];
@@ -180,41 +172,39 @@ static void look_ahead(struct agent *agent, struct log_space *space,
 		    " to %" PRIu64
 		    " will be deleted, and member %u, %s, will need a snapshot to catch up",
 		    used * 100 / space->bound,
-		    wal_index_first(&agent->index), space->goes, least,
-		    stored(agent, least, &limit) ? at :
+		    wal_index_first(&storage.index), space->goes, least,
+		    stored(least, &limit) ? at :
 		    "not heard since this agent started");
 }
 
-static void report(struct agent *agent, const struct log_space *space)
+static void report(const struct log_space *space)
 {
 	const struct group_space state = {
-		.agent = netlink_port(&agent->attached),
-		.used = wal_used(&agent->wal),
+		.agent = netlink_port(&netlinks.attached),
+		.used = wal_used(&storage.wal),
 		.bound = space->bound,
-		.first = wal_index_first(&agent->index),
+		.first = wal_index_first(&storage.index),
 		.goes = space->goes,
 		.held = space->held,
 	};
 
 	/* It does not matter if this fails: the next report comes soon. */
-	group_space(&agent->space, agent->config.group, &state);
+	group_space(&netlinks.space, process.config.group, &state);
 }
 
 /*
  * If more could be deleted with a newer snapshot, ask for one, but only once
  * the consumers are known.
  */
-static void ask_for_snapshot(struct agent *agent, uint64_t needed,
-			     uint64_t target)
+static void ask_for_snapshot(uint64_t needed, uint64_t target)
 {
-	struct snapshots *snapshots = &agent->snapshots;
+	struct snapshots *snapshots = &replica.snapshots;
 	struct wal_cut cut;
 
 	atomic_store(&snapshots->wanted,
 		     atomic_load(&snapshots->known) && needed != UINT64_MAX &&
-			     wal_used(&agent->wal) > target &&
-			     wal_may_cut(&agent->wal, UINT64_MAX, target,
-					 &cut) &&
+			     wal_used(&storage.wal) > target &&
+			     wal_may_cut(&storage.wal, UINT64_MAX, target, &cut) &&
 			     cut.slot > needed);
 }
 
@@ -228,10 +218,9 @@ static uint64_t next_takes(const struct wal *wal)
  * Delete slots up to @limit, to stay within @bound. Votes wait meanwhile, so if
  * much can go, only a part goes now. Returns 1 if something was deleted, 0, or -1.
  */
-static int shrink(struct agent *agent, struct log_space *space, uint64_t limit,
-		  uint64_t bound)
+static int shrink(struct log_space *space, uint64_t limit, uint64_t bound)
 {
-	struct wal *wal = &agent->wal;
+	struct wal *wal = &storage.wal;
 	const uint64_t step = wal->lowest + STEP_SEGMENTS;
 	struct wal_cut cut;
 
@@ -240,24 +229,23 @@ static int shrink(struct agent *agent, struct log_space *space, uint64_t limit,
 	    !wal_may_cut(wal, cut.slot, bound - next_takes(wal), &cut))
 		return 0;
 	space->more = cut.floor >= step;
-	return trim(agent, &cut) ?: 1;
+	return trim(&cut) ?: 1;
 }
 
 /* The same, whoever lacks these slots. Returns 0 or -1. */
-static int force_room(struct agent *agent, struct log_space *space,
-		      uint64_t limit, uint64_t bound)
+static int force_room(struct log_space *space, uint64_t limit, uint64_t bound)
 {
-	const int result = shrink(agent, space, limit, bound);
+	const int result = shrink(space, limit, bound);
 
 	space->forced |= result > 0;
 	return MIN(result, 0);
 }
 
-static void tell_raised(const struct agent *agent, struct log_space *space)
+static void tell_raised(struct log_space *space)
 {
-	space->raised &= space->bound > agent->config.log_space;
-	if (space->raised || space->bound <= agent->config.log_space ||
-	    wal_used(&agent->wal) <= agent->config.log_space)
+	space->raised &= space->bound > process.config.log_space;
+	if (space->raised || space->bound <= process.config.log_space ||
+	    wal_used(&storage.wal) <= process.config.log_space)
 		return;
 	space->raised = true;
 	say_warning("the log takes more than LogSpace, and may take %" PRIu64
@@ -265,43 +253,43 @@ static void tell_raised(const struct agent *agent, struct log_space *space)
 		    space->bound >> 20);
 }
 
-static void tell_lowered(const struct agent *agent, struct log_space *space)
+static void tell_lowered(struct log_space *space)
 {
-	if (space->lowered || space->bound >= agent->config.log_space)
+	if (space->lowered || space->bound >= process.config.log_space)
 		return;
 	space->lowered = true;
 	say_notice("LogSpace is lowered from %" PRIu64 " to %" PRIu64
 		   " MiB for now, to fit the log's disk: see THE LOG'S SPACE in paxosd(8)",
-		   agent->config.log_space >> 20, space->bound >> 20);
+		   process.config.log_space >> 20, space->bound >> 20);
 }
 
-static int make_room(struct agent *agent, struct log_space *space)
+static int make_room(struct log_space *space)
 {
-	const uint64_t needed = snapshot_limit(agent);
-	const uint64_t usual = log_room_limit(agent), room = log_room_most(agent);
-	const uint64_t most = MAX(usual, room), hold = holds_limit(agent);
-	uint64_t bound = pace_log_space(atomic_load(&agent->snapshots.size)), limit;
-	struct wal *wal = &agent->wal;
+	const uint64_t needed = snapshot_limit();
+	const uint64_t usual = log_room_limit(), room = log_room_most();
+	const uint64_t most = MAX(usual, room), hold = holds_limit();
+	uint64_t bound = pace_log_space(atomic_load(&replica.snapshots.size)), limit;
+	struct wal *wal = &storage.wal;
 	uint8_t least;
 
 	bound = MIN(MAX(bound, usual), most);
-	limit = all_have(agent, &least);
+	limit = all_have(&least);
 	limit = MIN(limit, MIN(needed, hold));
 	space->more = false;
-	if (shrink(agent, space, limit, LOG_SPACE_SOFT(bound)) < 0)
+	if (shrink(space, limit, LOG_SPACE_SOFT(bound)) < 0)
 		return -1;
-	ask_for_snapshot(agent, needed, LOG_SPACE_SOFT(bound) - next_takes(wal));
+	ask_for_snapshot(needed, LOG_SPACE_SOFT(bound) - next_takes(wal));
 	if (hold != UINT64_MAX) {
-		if (force_room(agent, space, MIN(needed, hold), bound))
+		if (force_room(space, MIN(needed, hold), bound))
 			return -1;
 		bound = MIN(2 * bound, most);
 	}
-	if (force_room(agent, space, needed, bound))
+	if (force_room(space, needed, bound))
 		return -1;
 	space->bound = bound;
-	tell_raised(agent, space);
-	tell_lowered(agent, space);
-	log_room_grow(agent);
+	tell_raised(space);
+	tell_lowered(space);
+	log_room_grow();
 	space->starved = flush_room(wal->directory) < WAL_SEGMENT_SIZE;
 	wal->full = !space->more && wal->spare < 0 &&
 		    wal_used(wal) + wal->size > bound;
@@ -311,9 +299,9 @@ static int make_room(struct agent *agent, struct log_space *space)
 		space->full = agent_now();
 	if (space->early || space->more)
 		return 0;
-	tell_lost(agent, space);
-	limit = all_have(agent, &least);
-	look_ahead(agent, space, least, limit);
+	tell_lost(space);
+	limit = all_have(&least);
+	look_ahead(space, least, limit);
 	return 0;
 }
 
@@ -321,59 +309,58 @@ static int make_room(struct agent *agent, struct log_space *space)
  * How long until the next look. If the log is full and does not wait, look at
  * once: the next batch may need the room.
  */
-static uint64_t look_after(const struct agent *agent,
-			   const struct log_space *space)
+static uint64_t look_after(const struct log_space *space)
 {
-	if (log_space_waits(agent, space))
+	if (log_space_waits(space))
 		return FULL_NS;
-	if (agent->wal.full)
+	if (storage.wal.full)
 		return 0;
-	if (space->held || space->early || atomic_load(&agent->snapshots.wanted) ||
-	    space->bound > agent->config.log_space)
+	if (space->held || space->early || atomic_load(&replica.snapshots.wanted) ||
+	    space->bound > process.config.log_space)
 		return LOOK_NS;
-	return agent->config.log_space ? SETTLED_NS : UINT64_MAX;
+	return process.config.log_space ? SETTLED_NS : UINT64_MAX;
 }
 
-int log_space_keep(struct agent *agent, struct log_space *space)
+int log_space_keep(struct log_space *space)
 {
-	const uint64_t sequence = agent->wal.end.sequence;
+	const uint64_t sequence = storage.wal.end.sequence;
 	const uint64_t now = agent_now();
 
 	if (!space->since)
 		space->since = now;
 	if (sequence == space->sequence && !space->more &&
-	    now - space->looked < look_after(agent, space))
+	    now - space->looked < look_after(space))
 		return 0;
 	space->early = now - space->since < EARLY_NS;
-	if (agent->config.log_space && make_room(agent, space))
+	if (process.config.log_space && make_room(space))
 		return -1;
-	space->sequence = agent->wal.end.sequence;
+	space->sequence = storage.wal.end.sequence;
 	space->looked = now;
-	report(agent, space);
+	report(space);
 	return 0;
 }
 
-bool log_space_exceeds(const struct agent *agent, const struct log_space *space)
+bool log_space_exceeds(const struct log_space *space)
 {
-	if (space->starved && !atomic_load(&agent->snapshots.known))
+	if (space->starved && !atomic_load(&replica.snapshots.known))
 		return false;
-	return agent->wal.full &&
-	       ((!space->starved && atomic_load(&agent->snapshots.wanted) &&
-		 atomic_load(&agent->snapshots.fails)) ||
+	return storage.wal.full &&
+	       ((!space->starved && atomic_load(&replica.snapshots.wanted) &&
+		 atomic_load(&replica.snapshots.fails)) ||
 		agent_now() - space->full >= PATIENT_NS);
 }
 
-bool log_space_waits(const struct agent *agent, const struct log_space *space)
+bool log_space_waits(const struct log_space *space)
 {
-	return agent->wal.full && !log_space_exceeds(agent, space) &&
-	       (space->starved || atomic_load(&agent->snapshots.size) < SNAPSHOT_LARGE) &&
-	       (atomic_load(&agent->snapshots.wanted) ||
-		!atomic_load(&agent->snapshots.known));
+	return storage.wal.full && !log_space_exceeds(space) &&
+	       (space->starved || atomic_load(&replica.snapshots.size) < SNAPSHOT_LARGE) &&
+	       (atomic_load(&replica.snapshots.wanted) ||
+		!atomic_load(&replica.snapshots.known));
 }
 
-int log_space_wait(const struct agent *agent, const struct log_space *space)
+int log_space_wait(const struct log_space *space)
 {
-	return agent->config.log_space &&
-	       (space->held || space->early || space->more || agent->wal.full ||
-		atomic_load(&agent->snapshots.wanted)) ? LOOK_MS : -1;
+	return process.config.log_space &&
+	       (space->held || space->early || space->more || storage.wal.full ||
+		atomic_load(&replica.snapshots.wanted)) ? LOOK_MS : -1;
 }

@@ -7,8 +7,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct agent;
-
 /* From this part of LogSpace on, what all members have is deleted. */
 #define LOG_SPACE_SOFT(bound)	((bound) / 4 * 3)
 #define LOG_SPACE_SEGMENTS 16 /* so many fit into LogSpace, at least */
@@ -51,26 +49,23 @@ struct log_space {
 
 /* The size of a segment if the log may take @bound bytes; 0: no limit. */
 uint64_t log_space_segment(uint64_t bound);
-/* Slots up to this one are older than what a kernel holds. Any thread. */
-uint64_t log_space_old(struct agent *agent);
 /* Add a checkpoint to the batch that is being filled, if it needs one. */
-int log_space_begin(struct agent *agent);
+int log_space_begin(void);
 /*
  * Between two batches, delete what may go, and warn of what will. Returns 0, or
  * -1 after agent_fail().
  */
-int log_space_keep(struct agent *agent, struct log_space *space);
+int log_space_keep(struct log_space *space);
 /*
  * The log is full, but can perhaps be trimmed soon: once there is a newer
  * snapshot, or once it is known that nobody needs one. Nothing is written until
  * then, unless the snapshot is large: that wait would cost the host its lease.
  * On a full disk it always waits, because the trim needs the last free blocks.
  */
-bool log_space_waits(const struct agent *agent, const struct log_space *space);
+bool log_space_waits(const struct log_space *space);
 /* Waiting did not help, or nothing can go: the log grows beyond LogSpace. */
-bool log_space_exceeds(const struct agent *agent,
-		       const struct log_space *space);
+bool log_space_exceeds(const struct log_space *space);
 /* ms until there is something to look at, -1: not before the next batch. */
-int log_space_wait(const struct agent *agent, const struct log_space *space);
+int log_space_wait(const struct log_space *space);
 
 #endif

@@ -2,8 +2,8 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
-#include "agent.h"
 #include "sync/quiet.h"
+#include "sync/replica.h"
 
 bool quiet_look(struct quiet *quiet, const struct group_state *state, uint64_t now)
 {
@@ -19,42 +19,42 @@ bool quiet_look(struct quiet *quiet, const struct group_state *state, uint64_t n
 	return now - quiet->since >= QUIET_AFTER_NS;
 }
 
-int quiet_open(struct agent *agent)
+int quiet_open(void)
 {
 	unsigned int i;
 
 	for (i = 0; i < QUIET_THREADS; i++) {
-		agent->stirred[i] = eventfd(0, EFD_CLOEXEC);
-		if (agent->stirred[i] < 0)
+		replica.stirred[i] = eventfd(0, EFD_CLOEXEC);
+		if (replica.stirred[i] < 0)
 			return -1;
 	}
 	return 0;
 }
 
-void quiet_wake(struct agent *agent, enum quiet_thread thread)
+void quiet_wake(enum quiet_thread thread)
 {
-	if (eventfd_write(agent->stirred[thread], 1))
+	if (eventfd_write(replica.stirred[thread], 1))
 		abort();
 }
 
-void quiet_tell(struct agent *agent, bool quiet)
+void quiet_tell(bool quiet)
 {
-	const struct snapshots *snapshots = &agent->snapshots;
+	const struct snapshots *snapshots = &replica.snapshots;
 	unsigned int i;
 
 	if (atomic_load(&snapshots->wanted) || atomic_load(&snapshots->fetched))
 		quiet = false;
-	if (!atomic_exchange(&agent->quiet, quiet) || quiet)
+	if (!atomic_exchange(&replica.quiet, quiet) || quiet)
 		return;
 	for (i = 0; i < QUIET_THREADS; i++)
-		quiet_wake(agent, i);
+		quiet_wake(i);
 }
 
-bool quiet_wait(struct agent *agent, enum quiet_thread thread, int ms)
+bool quiet_wait(enum quiet_thread thread, int ms)
 {
 	struct pollfd events[] = {
-		{ .fd = agent->stop, .events = POLLIN },
-		{ .fd = agent->stirred[thread], .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
+		{ .fd = replica.stirred[thread], .events = POLLIN },
 	};
 	eventfd_t count;
 

@@ -11,8 +11,6 @@
 
 #define QUIET_AFTER_NS	2000000000ULL
 
-struct agent;
-
 /* The threads that rest meanwhile. */
 enum quiet_thread {
 	QUIET_SNAPSHOT,
@@ -31,15 +29,15 @@ struct quiet {
 bool quiet_look(struct quiet *quiet, const struct group_state *state, uint64_t now);
 
 /* 0, or -1 with errno. */
-int quiet_open(struct agent *agent);
+int quiet_open(void);
 /*
- * For the heart thread: set agent->quiet, and wake the threads if it ends. It also
+ * For the heart thread: set replica.quiet, and wake the threads if it ends. It also
  * ends if one thread has left work for another in struct snapshots.
  */
-void quiet_tell(struct agent *agent, bool quiet);
+void quiet_tell(bool quiet);
 /* End the current or the next wait of one thread. */
-void quiet_wake(struct agent *agent, enum quiet_thread thread);
+void quiet_wake(enum quiet_thread thread);
 /* Wait to be woken, at most for @ms if that is not -1. True: the agent ends. */
-bool quiet_wait(struct agent *agent, enum quiet_thread thread, int ms);
+bool quiet_wait(enum quiet_thread thread, int ms);
 
 #endif

@@ -31,7 +31,6 @@ unsigned int fuzz_runs = 60;
 static struct log_sample *sample;
 static const struct outcome *was;
 static struct outcome is;
-static struct agent agent;
 /* The checksums were left alone; so was "durable"; so was everything. */
 static bool honest, durable, intact;
 
@@ -54,29 +53,29 @@ static bool succeeds(int result, const char *error)
 
 static bool reopen(void)
 {
-	log_agent_close(&agent);
-	log_agent(&agent, &sample->agent.wal.identity);
-	return succeeds(wal_open(&agent.wal), agent.wal.error);
+	log_agent_close();
+	log_agent(&sample->wal.identity);
+	return succeeds(wal_open(&storage.wal), storage.wal.error);
 }
 
 static bool replay(void)
 {
 	outcome_clear(&is);
-	return succeeds(wal_replay(&agent.wal, outcome_add, &is), agent.wal.error);
+	return succeeds(wal_replay(&storage.wal, outcome_add, &is), storage.wal.error);
 }
 
 static void check_small_files(void)
 {
 	struct new_identity identity;
 
-	generation_load(&agent);
-	REQUIRE(!intact || !agent.generation_lost);
-	heard_load(&agent);
+	generation_load();
+	REQUIRE(!intact || !membership.generation_lost);
+	heard_load();
 	for (unsigned int id = 1; honest && id <= PAXOS_NL_MEMBERS_MAX; id++)
-		REQUIRE(agent.heard[id] == sample->agent.heard[id] || (!agent.heard[id] && !intact));
-	REQUIRE(!machine_differs(&agent) || !honest);
-	if (succeeds(new_identity_read(&agent.state, &identity, agent.wal.error,
-				       sizeof(agent.wal.error)), agent.wal.error))
+		REQUIRE(membership.heard[id] == sample->heard[id] || (!membership.heard[id] && !intact));
+	REQUIRE(!machine_differs() || !honest);
+	if (succeeds(new_identity_read(&storage.state, &identity, storage.wal.error,
+				       sizeof(storage.wal.error)), storage.wal.error))
 		REQUIRE(identity.id <= 64 && identity.leader <= 64 && identity.was <= 64);
 }
 
@@ -88,8 +87,8 @@ static void read_chosen(void)
 	unsigned int calls = 0;
 	int result = 0;
 
-	REQUIRE(!wal_chosen_open(&chosen, &agent.index, trial_path, trial_directory));
-	wal_chosen_seek(&chosen, wal_index_first(&agent.index));
+	REQUIRE(!wal_chosen_open(&chosen, &storage.index, trial_path, trial_directory));
+	wal_chosen_seek(&chosen, wal_index_first(&storage.index));
 	while (result >= 0 && !wal_chosen_done(&chosen) && !wal_chosen_trimmed(&chosen)) {
 		REQUIRE(++calls < 4 * LOG_RECORDS);
 		result = wal_chosen_peek(&chosen, &record);
@@ -113,8 +112,8 @@ static void decide(void)
 	struct recover_log_records records;
 	struct recover_log survivor;
 
-	REQUIRE(!recover_log_init(&survivor, agent.config.self, &first));
-	if (succeeds(wal_replay(&agent.wal, recover_log_add, &survivor), agent.wal.error) &&
+	REQUIRE(!recover_log_init(&survivor, process.config.self, &first));
+	if (succeeds(wal_replay(&storage.wal, recover_log_add, &survivor), storage.wal.error) &&
 	    !recover_log_decide(&survivor, &address, 1, &records))
 		free(records.records);
 	recover_log_free(&survivor);
@@ -123,11 +122,11 @@ static void decide(void)
 /* The next life finds what this one has written. */
 static void go_on(void)
 {
-	const uint64_t incarnation = agent.wal.incarnation + 1, lsn = agent.wal.end.lsn;
+	const uint64_t incarnation = storage.wal.incarnation + 1, lsn = storage.wal.end.lsn;
 
-	if (succeeds(wal_confirm(&agent.wal, 0) || wal_session(&agent.wal, 1, incarnation),
-		     agent.wal.error) && reopen())
-		REQUIRE(!honest || (agent.wal.incarnation == incarnation && agent.wal.end.lsn == lsn));
+	if (succeeds(wal_confirm(&storage.wal, 0) || wal_session(&storage.wal, 1, incarnation),
+		     storage.wal.error) && reopen())
+		REQUIRE(!honest || (storage.wal.incarnation == incarnation && storage.wal.end.lsn == lsn));
 	else
 		REQUIRE(!honest);
 }
@@ -138,7 +137,7 @@ static bool start(struct input *in)
 	const unsigned int then = input_u8(in) % 4;
 
 	if (!reopen() ||
-	    !succeeds(wal_replay_recent(&agent.wal, input_u8(in), NULL, NULL), agent.wal.error))
+	    !succeeds(wal_replay_recent(&storage.wal, input_u8(in), NULL, NULL), storage.wal.error))
 		return false;
 	check_small_files();
 	if (then == 1)
@@ -192,7 +191,7 @@ static void check_repaired(bool whole)
 	REQUIRE(reopen() && replay());
 	REQUIRE(is.commit <= was->commit && is.base.slot <= was->base.slot);
 	REQUIRE(!whole || (is.commit == was->commit && is.promised >= was->promised));
-	REQUIRE(!whole || agent.wal.end.lsn >= sample->agent.wal.end.lsn);
+	REQUIRE(!whole || storage.wal.end.lsn >= sample->wal.end.lsn);
 	for (uint64_t slot = was->base.slot + 1; slot < LOG_SLOTS; slot++) {
 		const struct record *before = &was->votes[slot], *after = &is.votes[slot];
 
@@ -213,12 +212,12 @@ static void note_fault(void *context, const char *text)
 /* With @index, as by an agent that was running when the damage came. */
 static void repair(struct wal_index *index, bool salvages)
 {
-	const struct scan_source source = { .log = &agent.wal, .index = index, .found = note_fault };
+	const struct scan_source source = { .log = &storage.wal, .index = index, .found = note_fault };
 	struct mend_limits limits;
 	struct mend *mend;
 	bool done = false;
 
-	repair_limits(&agent, &limits);
+	repair_limits(&limits);
 	mend = mend_new(&source, &limits);
 	if (succeeds(mend_survey(mend), mend->error) && mend->survey.scan.faults) {
 		REQUIRE(!intact);
@@ -275,7 +274,7 @@ static void put_damaged(struct input *in)
 		image = pick_file(&files, in);
 		image_damage(image, input_u8(in) % 2 ? pick_file(&files, in) : image, in);
 		if (i == forgeries)
-			log_seal(&files, &sample->agent.wal);
+			log_seal(&files, &sample->wal);
 	}
 	honest = !forgeries;
 	intact = !total;
@@ -296,19 +295,19 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	trial_begin();
 	sample = log_sample(number);
 	was = &sample->outcome;
-	log_agent(&agent, &sample->agent.wal.identity);
+	log_agent(&sample->wal.identity);
 	put_damaged(&in);
 	trial_trace("sample %u, run %u, honest %d, durable %d\n", number, how, honest, durable);
 	if (how == 7)
-		repair(&sample->agent.index, false);
-	else if (how == 6 && verify(&agent) == EXIT_SUCCESS)
+		repair(&sample->index, false);
+	else if (how == 6 && verify() == EXIT_SUCCESS)
 		REQUIRE(start(&in) || !honest);
 	else if (how == 6)
 		REQUIRE(!intact);
 	else if (!start(&in))
 		repair(NULL, how == 5);
 	outcome_clear(&is);
-	log_agent_close(&agent);
+	log_agent_close();
 	disk_reset(0);
 	trial_end();
 	return 0;

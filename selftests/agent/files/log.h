@@ -42,18 +42,20 @@ struct outcome {
 	struct record base, votes[LOG_SLOTS];
 };
 
-/* An intact state directory, with the @agent that has opened it. */
+/* An intact state directory, with what an agent knew that had opened it. */
 struct log_sample {
 	struct files files;
 	struct outcome outcome;
-	struct agent agent;
+	struct wal wal;
+	struct wal_index index;
+	uint64_t heard[PAXOS_NL_MEMBERS_MAX + 1];
 };
 
 /* log_sample.c. Samples are written once, and kept. */
 struct log_sample *log_sample(unsigned int number);
-/* Make @agent that of a log with @identity in the trial's directory. */
-void log_agent(struct agent *agent, const struct wal_identity *identity);
-void log_agent_close(struct agent *agent);
+/* Make the agent that of a log with @identity in the trial's directory. */
+void log_agent(const struct wal_identity *identity);
+void log_agent_close(void);
 /* A wal_visit. */
 int outcome_add(void *outcome, const struct record *record);
 void outcome_clear(struct outcome *outcome);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* State directories as paxosd writes them: restarted, trimmed, summarized and recovered. */
+#include "../paxosd/forget.h"
 #include "../paxosd/history.h"
 #include "log.h"
 #include "membership/admission/generation.h"
@@ -46,24 +47,24 @@ void outcome_clear(struct outcome *outcome)
 	memset(outcome, 0, sizeof(*outcome));
 }
 
-void log_agent(struct agent *agent, const struct wal_identity *identity)
+void log_agent(const struct wal_identity *identity)
 {
-	memset(agent, 0, sizeof(*agent));
-	memcpy(agent->config.cluster, identity->cluster, sizeof(identity->cluster));
-	agent->config.group = identity->group;
-	agent->config.self = identity->member;
-	agent->config.log_size = WINDOW;
-	agent->state.directory = trial_directory;
-	wal_index_init(&agent->index);
-	wal_init(&agent->wal, identity, trial_path, trial_directory);
-	agent->wal.size = LOG_SEGMENT;
-	agent->wal.index = &agent->index;
+	forget_agent();
+	memcpy(process.config.cluster, identity->cluster, sizeof(identity->cluster));
+	process.config.group = identity->group;
+	process.config.self = identity->member;
+	process.config.log_size = WINDOW;
+	storage.state.directory = trial_directory;
+	wal_index_init(&storage.index);
+	wal_init(&storage.wal, identity, trial_path, trial_directory);
+	storage.wal.size = LOG_SEGMENT;
+	storage.wal.index = &storage.index;
 }
 
-void log_agent_close(struct agent *agent)
+void log_agent_close(void)
 {
-	wal_close(&agent->wal);
-	wal_index_free(&agent->index);
+	wal_close(&storage.wal);
+	wal_index_free(&storage.index);
 }
 
 static void sample_recover(struct wal *wal)
@@ -100,18 +101,18 @@ static void sample_write_log(struct history *history, unsigned int number, struc
 	wal_close(&history->wal);
 }
 
-static void sample_write_rest(struct agent *agent, unsigned int number)
+static void sample_write_rest(unsigned int number)
 {
 	const struct new_identity identity = { 12, 4, number % 2 };
 
-	for (unsigned int id = 1; id < agent->config.self; id++) {
-		agent->heard[id] = 1000 + id;
-		agent->heard_of[id] = number % 2 * LOG_GENERATION;
+	for (unsigned int id = 1; id < process.config.self; id++) {
+		membership.heard[id] = 1000 + id;
+		membership.heard_of[id] = number % 2 * LOG_GENERATION;
 	}
-	heard_close(agent);
-	agent->generation = number % 2;
-	REQUIRE(!generation_rewrite(agent) && !machine_record(agent));
-	REQUIRE(!new_identity_write(&agent->state, &identity, trial_error, sizeof(trial_error)));
+	heard_close();
+	membership.generation = number % 2;
+	REQUIRE(!generation_rewrite() && !machine_record());
+	REQUIRE(!new_identity_write(&storage.state, &identity, trial_error, sizeof(trial_error)));
 }
 
 static void sample_read(struct log_sample *sample, int directory)
@@ -122,7 +123,7 @@ static void sample_read(struct log_sample *sample, int directory)
 		[FILE_MACHINE] = "machine",
 	};
 	struct files *files = &sample->files;
-	struct wal *wal = &sample->agent.wal;
+	struct wal *wal = &storage.wal;
 	char name[WAL_NAME_SIZE];
 
 	REQUIRE(!wal_open(wal) && !wal_replay(wal, outcome_add, &sample->outcome));
@@ -144,7 +145,7 @@ static void sample_survey(struct log_sample *sample)
 
 	for (i = 0; i < sample->files.n; i++)
 		image_copy(&before.images[i], &sample->files.images[i]);
-	log_seal(&sample->files, &sample->agent.wal);
+	log_seal(&sample->files, &storage.wal);
 	for (i = 0; i < sample->files.n; i++) {
 		REQUIRE(image_same(&before.images[i], &sample->files.images[i]));
 		image_free(&before.images[i]);
@@ -156,7 +157,6 @@ struct log_sample *log_sample(unsigned int number)
 	static struct log_sample samples[LOG_SAMPLES];
 	static struct history history;
 	struct log_sample *sample = &samples[number];
-	struct agent *agent = &sample->agent;
 
 	if (sample->files.n)
 		return sample;
@@ -165,14 +165,19 @@ struct log_sample *log_sample(unsigned int number)
 	trial_salt = (1 + number) << 16;
 	history_begin(&history, 3);
 	sample_write_log(&history, number, &sample->files);
-	log_agent(agent, &history.wal.identity);
-	agent->state.directory = agent->wal.directory = history.wal.directory;
-	sample_write_rest(agent, number);
+	log_agent(&history.wal.identity);
+	storage.state.directory = storage.wal.directory = history.wal.directory;
+	sample_write_rest(number);
 	sample_read(sample, history.wal.directory);
 	sample_survey(sample);
 	disk_reset(0);
 	history_end(&history);
-	agent->state.directory = agent->wal.directory = trial_directory;
+	/* The sample takes over the open log. */
+	sample->wal = storage.wal;
+	sample->wal.directory = trial_directory;
+	sample->wal.index = &sample->index;
+	sample->index = storage.index;
+	memcpy(sample->heard, membership.heard, sizeof(sample->heard));
 	trial_salt = 0;
 	return sample;
 }

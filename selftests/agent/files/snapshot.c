@@ -28,7 +28,6 @@ unsigned int fuzz_runs = 150;
 
 static const uint8_t counts[] = { 0, 0, 1, 1, 1, 2, 3, 6 };
 static struct snapshot_content content;
-static struct agent agent;
 
 /* Returns how often it was damaged. */
 static unsigned int damage(struct image *image, struct input *in)
@@ -166,8 +165,8 @@ static void read_store(struct image *store, int directory, const char *name)
 static void check_restored(bool sound, struct input *in)
 {
 	static struct snapshot_content restored;
-	const struct wal_identity identity = agent.wal.identity;
-	const int directory = agent.state.directory;
+	const struct wal_identity identity = storage.wal.identity;
+	const int directory = storage.state.directory;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	char name[SNAPSHOT_FILE_SIZE];
 	struct image store;
@@ -180,9 +179,9 @@ static void check_restored(bool sound, struct input *in)
 		REQUIRE(restored.sections[i].length == content.sections[i].length &&
 			(restored.sections[i].crc == content.sections[i].crc ||
 			 !strcmp(content.sections[i].name, STORE_NAME)));
-	wal_close(&agent.wal);
-	wal_init(&agent.wal, &identity, trial_path, directory);
-	REQUIRE(!wal_open(&agent.wal) && agent.wal.reach.commit == slots[0]);
+	wal_close(&storage.wal);
+	wal_init(&storage.wal, &identity, trial_path, directory);
+	REQUIRE(!wal_open(&storage.wal) && storage.wal.reach.commit == slots[0]);
 	read_store(&store, directory, name);
 	if (store.size)
 		REQUIRE(store_check(&store, in) || !sound);
@@ -194,16 +193,16 @@ static bool restore(bool compact, bool json, bool sound, struct input *in)
 	const int fd = openat(trial_directory, NAME, O_RDONLY);
 	int result;
 
-	agent.state = (struct state){ .directory = -1, .lock = -1 };
-	wal_init(&agent.wal, &(struct wal_identity){ .group = 0 }, "", -1);
-	strcpy(agent.config.state_directory, trial_file("state"));
-	result = restore_member(&agent, trial_file(NAME), compact, 0, json);
+	storage.state = (struct state){ .directory = -1, .lock = -1 };
+	wal_init(&storage.wal, &(struct wal_identity){ .group = 0 }, "", -1);
+	strcpy(process.config.state_directory, trial_file("state"));
+	result = restore_member(trial_file(NAME), compact, 0, json);
 	if (!result) {
 		REQUIRE(!snapshot_verify_fd(fd, NAME, &content, trial_error, sizeof(trial_error)));
 		check_restored(sound, in);
 	}
-	wal_close(&agent.wal);
-	state_close(&agent.state);
+	wal_close(&storage.wal);
+	state_close(&storage.state);
 	close(fd);
 	return !result;
 }
@@ -237,7 +236,7 @@ static bool draw_file(struct image *file, bool damages, struct input *in)
 
 	image_append(&checkpoint, bytes,
 		     configuration_first_checkpoint(bytes, about.slot, level, about.member,
-						    &agent.config.members[0].address));
+						    &process.config.members[0].address));
 	image_append(&head, &about, sizeof(about));
 	image_spot(&head, offsetof(struct snapshot_about, slot));
 	sound = !damages || !damage(PICK(in, parts), in);
@@ -269,7 +268,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	bool sound, accepted, intact;
 
 	trial_begin();
-	configure(&agent.config);
+	configure(&process.config);
 	where = input_u8(&in) % 3;
 	sound = draw_file(&written, where == CONTENT, &in);
 	image_copy(&file, &written);

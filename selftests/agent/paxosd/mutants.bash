@@ -7,7 +7,7 @@
 
 # A record is reported as durable only after wal_commit(), or wal_confirm().
 mutant pull-before-commit test_disk_thread only_committed_records_are_reported \
-	disk.c $'agent->wal.end.lsn);\n\twhile' $'agent->wal.lsn);\n\twhile'
+	disk.c $'storage.wal.end.lsn);\n\twhile' $'storage.wal.lsn);\n\twhile'
 mutant batch-is-not-synced test_wal_crash test_power_cuts \
 	storage/wal/wal.c 'if (fdatasync(wal->fd))' 'if (false)'
 mutant direct-write-is-not-synced test_wal_direct test_batches_outlive_the_power_on_every_kind \
@@ -19,7 +19,7 @@ mutant segment-name-is-not-synced test_wal_crash test_power_cuts \
 mutant last-batch-is-trusted scenario/start an_unsynced_batch_is_confirmed_for_a_group_that_runs \
 	storage/wal/wal.c 'if (!wal->confirmed)' 'if (false)'
 mutant restart-confirms-nothing scenario/start an_unsynced_batch_is_confirmed_for_a_group_that_runs \
-	start.c $'}\n\treturn confirm(agent);' $'}\n\treturn 0;'
+	start.c $'}\n\treturn confirm();' $'}\n\treturn 0;'
 
 # A failed write or sync ends the agent. The next one never writes or syncs an old segment.
 mutant failed-write-is-ignored test_disk_thread a_failed_write_ends_the_agent \
@@ -27,7 +27,7 @@ mutant failed-write-is-ignored test_disk_thread a_failed_write_ends_the_agent \
 mutant failed-sync-is-retried test_disk_thread a_failed_sync_ends_the_agent \
 	storage/wal/wal.c 'if (fdatasync(wal->fd))' 'if (fdatasync(wal->fd) && fdatasync(wal->fd))'
 mutant failure-ends-only-the-thread test_disk_thread a_failed_sync_ends_the_agent \
-	disk.c 'disk_write_failed(agent);' ''
+	disk.c 'disk_write_failed();' ''
 mutant failed-log-goes-on test_wal_fails test_any_call_fails \
 	storage/wal/wal.c $'if (wal->failed)\n\t\treturn wal_wrong' $'if (false)\n\t\treturn wal_wrong'
 mutant old-segment-is-written test_wal_fails test_the_next_life_leaves_the_old_segment_alone \
@@ -40,14 +40,14 @@ mutant old-segment-is-synced test_wal_fails test_the_next_life_leaves_the_old_se
 mutant start-without-session scenario/start the_session_is_on_the_disk_before_the_group_starts \
 	start.c 'wal_session(wal, state->instance, incarnation)' 'false'
 mutant start-before-session scenario/start the_session_is_on_the_disk_before_the_group_starts \
-	start.c $'wal_session(wal, state->instance, incarnation)) {\n\t\tsay_about(LOG_ERR, agent_wal_fault(agent), "%s", wal->error);\n\t\treturn -1;\n\t}\n\tif (' \
-	'(group_start(&agent->attached, config->group, incarnation, wal->end.lsn, wal->doubtful) || wal_session(wal, state->instance, incarnation)) && '
+	start.c $'wal_session(wal, state->instance, incarnation)) {\n\t\tsay_about(LOG_ERR, agent_wal_fault(), "%s", wal->error);\n\t\treturn -1;\n\t}\n\tif (' \
+	'(group_start(&netlinks.attached, config->group, incarnation, wal->end.lsn, wal->doubtful) || wal_session(wal, state->instance, incarnation)) && '
 mutant session-is-not-committed scenario/start the_session_is_on_the_disk_before_the_group_starts \
 	storage/wal/wal.c 'wal_add(wal, &record) || wal_commit(wal)' 'wal_add(wal, &record)'
 mutant foreign-group-is-taken scenario/start a_group_that_runs_from_another_log_is_left_alone \
 	start.c '!wal->incarnation || wal->instance != state->instance' '!wal->incarnation'
 mutant foreign-group-gets-a-key scenario/start a_group_that_runs_from_another_log_is_left_alone \
-	member.c 'state.instance == agent->wal.instance' 'true'
+	member.c 'state.instance == storage.wal.instance' 'true'
 mutant foreign-group-gets-a-repair test_scrub no_log_is_repaired_for_a_kernel_that_runs_from_another \
 	sync/repair/repair.c 'if (is_foreign(attempt))' 'if (is_foreign(attempt) && false)'
 
@@ -55,11 +55,11 @@ mutant foreign-group-gets-a-repair test_scrub no_log_is_repaired_for_a_kernel_th
 mutant refused-generation-is-stored test_lifecycle no_combination_of_facts_breaks_a_rule \
 	lifecycle.c 'facts->lasts ? ACTION_REFUSE' 'facts->lasts ? ACTION_ADMIT'
 mutant foreign-generation-is-stored test_generation a_kernel_gives_its_generation_only_to_its_own_log \
-	membership/admission/generation.c 'state.instance != agent->wal.instance' 'false'
+	membership/admission/generation.c 'state.instance != storage.wal.instance' 'false'
 mutant copy-keeps-the-generation net/generation a_copy_on_another_machine_does_not_displace_the_original \
-	member.c 'machine_differs(agent)' 'false'
+	member.c 'machine_differs()' 'false'
 mutant generation-outlives-its-log test_generation a_generation_does_not_outlive_its_log \
-	membership/admission/generation.c 'state_remove(&agent->state, "generation")' '0'
+	membership/admission/generation.c 'state_remove(&storage.state, "generation")' '0'
 mutant drop-is-not-synced test_generation a_generation_does_not_outlive_its_log \
 	storage/state.c 'name, 0) ?: fsync(state->directory)' 'name, 0)'
 mutant init-keeps-the-generation net/init a_new_log_does_not_inherit_a_generation \
@@ -79,7 +79,7 @@ mutant one-member-confirms-itself scenario/admission a_file_with_one_member_does
 
 # A member that starts over trusts none of its files, and regains only what it had.
 mutant abandoned-state-is-used scenario/rejoin an_older_copy_returns_wherever_the_power_fails \
-	open.c 'if (state_has(&agent->state, EVIDENCE_REASON))' 'if (false)'
+	open.c 'if (state_has(&storage.state, EVIDENCE_REASON))' 'if (false)'
 mutant only-copy-is-discarded scenario/rejoin the_only_copy_of_the_store_is_not_set_aside \
 	membership/execute.c ' & ~state.unready' ''
 mutant removed-host-adds-itself scenario/admission a_removed_host_stays_removed \
@@ -105,7 +105,7 @@ mutant newest-segment-is-not-missed test_wal test_segment_missing \
 mutant damaged-member-starts net/repair alone_it_waits_and_names_the_slot \
 	member.c '= log == OPEN_DAMAGED' '= false'
 mutant summary-keeps-hiding-damage scenario/start damage_that_only_the_replay_meets_is_repaired \
-	start.c 'state_remove(&agent->state, WAL_SUMMARY)' 'false'
+	start.c 'state_remove(&storage.state, WAL_SUMMARY)' 'false'
 mutant heard-passes-for-zeros scenario/start a_misdirected_write_of_heard_is_noticed \
 	membership/admission/heard.c 'STATE_TRAILER' '0'
 mutant machine-passes-for-zeros scenario/start a_misdirected_write_of_machine_is_noticed \
@@ -123,8 +123,8 @@ mutant repair-never-syncs test_repair a_finished_repair_outlives_a_power_cut \
 mutant repair-writes-no-ops test_repair a_lost_vote_in_an_open_slot_is_not_taken_for_none \
 	storage/repair/rewrite.c 'if (mend->limits.salvages)' 'if (true)'
 mutant salvage-without-recovery net/repair a_last_survivor_is_salvaged_and_keeps_its_files \
-	offline/salvage.c 'mend_free(agent->repair.mend);' \
-	'salvage_commit(agent); mend_free(agent->repair.mend);'
+	offline/salvage.c 'mend_free(replica.repair.mend);' \
+	'salvage_commit(); mend_free(replica.repair.mend);'
 
 # The zeroing thread exits before its file gets a header or is closed.
 mutant zeros-after-the-header test_wal_fill test_it_has_ended_before_its_file_is_used \
@@ -178,7 +178,7 @@ mutant fallback-leaves-a-gap test_snapshot_thread a_corrupt_snapshot_gives_way_t
 
 # The log is trimmed only up to a complete snapshot. A copy never replaces one that has more.
 mutant trim-ignores-snapshots test_log_space test_started_while_it_waits_for_a_snapshot \
-	sync/log_space.c 'needed = snapshot_limit(agent)' 'needed = UINT64_MAX'
+	sync/log_space.c 'needed = snapshot_limit()' 'needed = UINT64_MAX'
 mutant trim-before-the-first-look test_snapshot_thread nothing_is_trimmed_without_a_snapshot_of_every_subsystem \
 	sync/snapshot/snapshot.c 'snapshots->stands = true;' ''
 mutant trim-on-a-partial-snapshot test_snapshot_thread nothing_is_trimmed_without_a_snapshot_of_every_subsystem \
@@ -192,9 +192,9 @@ mutant saved-subsystems-are-not-shared test_snapshot_thread nothing_is_trimmed_w
 
 # A state in doubt is not saved, sent or trimmed on. Its snapshots go before the reload.
 mutant disputed-snapshot-is-taken test_snapshot_thread a_disputed_state_is_neither_saved_nor_trimmed_on \
-	sync/snapshot/snapshot.c 'atomic_load(&agent->snapshots.digests.withheld)' 'false'
+	sync/snapshot/snapshot.c 'atomic_load(&replica.snapshots.digests.withheld)' 'false'
 mutant disputed-snapshot-is-sent test_log_server test_sends_no_snapshot_of_a_disputed_state \
-	sync/catchup/log_request.c 'atomic_load(&server->agent->snapshots.digests.withheld)' 'false'
+	sync/catchup/log_request.c 'atomic_load(&replica.snapshots.digests.withheld)' 'false'
 mutant disputed-snapshot-is-trimmed-on test_snapshot_thread a_disputed_state_is_neither_saved_nor_trimmed_on \
 	sync/snapshot/snapshot.c 'atomic_load(&shared->digests.withheld) ||' ''
 mutant dispute-withholds-nothing test_snapshot_thread a_disputed_state_is_neither_saved_nor_trimmed_on \
@@ -212,7 +212,7 @@ mutant set-aside-is-not-synced test_snapshot_thread it_does_not_reload_while_the
 mutant ready-without-a-snapshot test_readiness a_trimmed_log_needs_a_snapshot_that_reaches_it \
 	readiness.c 'snapshots.slot) + 1' 'snapshots.slot) + 2'
 mutant pending-member-counts test_readiness a_trimmed_log_needs_a_snapshot_that_reaches_it \
-	readiness.c ' && !atomic_load(&agent->snapshots.stands)' ' && agent'
+	readiness.c ' && !atomic_load(&replica.snapshots.stands)' ' && agent'
 mutant empty-learner-counts test_readiness a_learner_with_an_empty_log_does_not_count \
 	readiness.c '!said->stored &&' 'false &&'
 mutant unready-member-is-promoted net/admission hosts_that_have_only_the_log_are_not_promoted \

@@ -8,15 +8,13 @@
 #include "membership/admission/contacts.h"
 #include "records.h"
 
-static struct agent agent;
-
 static void read_file(unsigned int n)
 {
-	struct config_member *member = agent.config.members;
+	struct config_member *member = process.config.members;
 	char text[32];
 	uint8_t id;
 
-	agent.config = (struct config){ .self = 2, .n_members = n };
+	process.config = (struct config){ .self = 2, .n_members = n };
 	for (id = 1; id <= n; id++, member++) {
 		member->id = id;
 		snprintf(text, sizeof(text), "192.0.2.%u:7400", id);
@@ -24,7 +22,7 @@ static void read_file(unsigned int n)
 		member->heartbeat = member->address;
 		address_set_port(&member->heartbeat, 7401);
 	}
-	agent.contacts = 0;
+	membership.contacts = 0;
 }
 
 static void test_a_host_with_a_new_id_replaces_its_former_one(void **state)
@@ -33,27 +31,27 @@ static void test_a_host_with_a_new_id_replaces_its_former_one(void **state)
 	char path[] = "/tmp/paxos-contacts.XXXXXX", file[64];
 
 	(void)state;
-	agent.state.directory = open(mkdtemp(path), O_RDONLY | O_DIRECTORY);
+	storage.state.directory = open(mkdtemp(path), O_RDONLY | O_DIRECTORY);
 	read_file(2);
-	senders[3] = agent.config.members[0].heartbeat;
-	senders[4] = agent.config.members[1].heartbeat;
-	contacts_adopt(&agent, senders);
-	assert_int_equal(contacts_save(&agent), 0);
+	senders[3] = process.config.members[0].heartbeat;
+	senders[4] = process.config.members[1].heartbeat;
+	contacts_adopt(senders);
+	assert_int_equal(contacts_save(), 0);
 
 	/* A file that has been corrected since then counts. */
 	read_file(2);
-	agent.config.members[0].id = 5;
-	contacts_load(&agent);
-	assert_int_equal(agent.config.members[0].id, 5);
+	process.config.members[0].id = 5;
+	contacts_load();
+	assert_int_equal(process.config.members[0].id, 5);
 
 	read_file(2);
-	contacts_load(&agent);
+	contacts_load();
 	snprintf(file, sizeof(file), "%s/" CONTACTS_FILE, path);
 	assert_int_equal(remove(file), 0);
 	assert_int_equal(rmdir(path), 0);
-	assert_int_equal(agent.config.n_members, 2);
-	assert_int_equal(agent.config.members[0].id, 3);
-	assert_int_equal(agent.config.members[1].id, 2);
+	assert_int_equal(process.config.n_members, 2);
+	assert_int_equal(process.config.members[0].id, 3);
+	assert_int_equal(process.config.members[1].id, 2);
 }
 
 /* As after a recovery, when the same hosts were invited in another order. */
@@ -65,23 +63,23 @@ static void test_hosts_may_have_swapped_their_ids(void **state)
 	unsigned int order, used, host, i;
 
 	(void)state;
-	agent.state.directory = open(mkdtemp(path), O_RDONLY | O_DIRECTORY);
+	storage.state.directory = open(mkdtemp(path), O_RDONLY | O_DIRECTORY);
 	for (order = 0; order < 256; order++) {
 		read_file(5);
 		for (used = 0, i = 0; i < 4; i++) {
 			host = order >> 2 * i & 3;
 			used |= 1 << host;
-			senders[ids[i]] = config_member(&agent.config, ids[host])->heartbeat;
+			senders[ids[i]] = config_member(&process.config, ids[host])->heartbeat;
 		}
 		if (used != 15)
 			continue;
-		contacts_adopt(&agent, senders);
-		assert_int_equal(contacts_save(&agent), 0);
+		contacts_adopt(senders);
+		assert_int_equal(contacts_save(), 0);
 		read_file(5);
-		contacts_load(&agent);
-		assert_int_equal(state_remove(&agent.state, CONTACTS_FILE), 0);
+		contacts_load();
+		assert_int_equal(state_remove(&storage.state, CONTACTS_FILE), 0);
 		for (i = 0; i < 4; i++)
-			assert_true(address_same(&config_member(&agent.config, ids[i])->heartbeat,
+			assert_true(address_same(&config_member(&process.config, ids[i])->heartbeat,
 						 &senders[ids[i]]));
 	}
 	assert_int_equal(rmdir(path), 0);
@@ -93,18 +91,18 @@ static void test_a_host_may_have_the_former_id_of_another(void **state)
 	char path[] = "/tmp/paxos-contacts.XXXXXX";
 
 	(void)state;
-	agent.state.directory = open(mkdtemp(path), O_RDONLY | O_DIRECTORY);
+	storage.state.directory = open(mkdtemp(path), O_RDONLY | O_DIRECTORY);
 	read_file(3);
-	senders[3] = agent.config.members[0].heartbeat;
-	senders[4] = agent.config.members[2].heartbeat;
-	contacts_adopt(&agent, senders);
-	assert_int_equal(contacts_save(&agent), 0);
+	senders[3] = process.config.members[0].heartbeat;
+	senders[4] = process.config.members[2].heartbeat;
+	contacts_adopt(senders);
+	assert_int_equal(contacts_save(), 0);
 	read_file(3);
-	contacts_load(&agent);
-	assert_int_equal(state_remove(&agent.state, CONTACTS_FILE) ?: rmdir(path), 0);
-	assert_null(config_member(&agent.config, 1));
-	assert_true(address_same(&config_member(&agent.config, 3)->heartbeat, &senders[3]));
-	assert_true(address_same(&config_member(&agent.config, 4)->heartbeat, &senders[4]));
+	contacts_load();
+	assert_int_equal(state_remove(&storage.state, CONTACTS_FILE) ?: rmdir(path), 0);
+	assert_null(config_member(&process.config, 1));
+	assert_true(address_same(&config_member(&process.config, 3)->heartbeat, &senders[3]));
+	assert_true(address_same(&config_member(&process.config, 4)->heartbeat, &senders[4]));
 }
 
 int main(void)

@@ -3,12 +3,11 @@
 #include <errno.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
-#include "agent.h"
+#include "forget.h"
 #include "kernel/group.h"
 #include "sync/log_space.h"
 #include "wal_fixture.h"
 
-static struct agent agent;	/* too large for a stack */
 static int ends[2];		/* the first is always readable */
 /*
  * Each step sends a record. Then 'b': the batch ends; 'o': the socket overflows;
@@ -27,16 +26,15 @@ int __wrap_netlink_fd(const struct netlink *netlink)
 }
 
 typeof(log_space_keep) __wrap_log_space_keep;
-int __wrap_log_space_keep(struct agent *keeper, struct log_space *space)
+int __wrap_log_space_keep(struct log_space *space)
 {
-	(void)keeper, (void)space;
+	(void)space;
 	return 0;
 }
 
 typeof(log_space_begin) __wrap_log_space_begin;
-int __wrap_log_space_begin(struct agent *writer)
+int __wrap_log_space_begin(void)
 {
-	(void)writer;
 	return 0;
 }
 
@@ -48,7 +46,7 @@ int __wrap_group_records(struct netlink *netlink, wal_visit visit, void *context
 
 	(void)netlink;
 	if (!step) {
-		assert_int_equal(eventfd_write(agent.stop, 1), 0);
+		assert_int_equal(eventfd_write(process.stop, 1), 0);
 		return -EAGAIN;
 	}
 	script++;
@@ -73,28 +71,28 @@ int __wrap_group_pull(struct netlink *netlink, uint32_t group, uint64_t lsn)
 /* Run the thread until the script ends or the agent fails. Then cut the power. */
 static void play(struct fixture *fixture, const char *steps)
 {
-	memset(&agent, 0, sizeof(agent));
-	agent.stop = eventfd(0, EFD_CLOEXEC);
-	agent.failed = eventfd(0, EFD_CLOEXEC);
-	agent.state.directory = fixture->directory;
+	forget_agent();
+	process.stop = eventfd(0, EFD_CLOEXEC);
+	process.failed = eventfd(0, EFD_CLOEXEC);
+	storage.state.directory = fixture->directory;
 	assert_int_equal(socketpair(AF_UNIX, SOCK_DGRAM, 0, ends), 0);
 	assert_int_equal(write(ends[1], "", 1), 1);
 	create(fixture);
-	wal_init(&agent.wal, &records_identity, fixture->path, fixture->directory);
-	agent.wal.size = 16 * WAL_BLOCK;
+	wal_init(&storage.wal, &records_identity, fixture->path, fixture->directory);
+	storage.wal.size = 16 * WAL_BLOCK;
 	/* No zeroing thread: it would compete for the call that fails. */
-	agent.wal.plain = true;
-	assert_false(wal_open(&agent.wal) || wal_confirm(&agent.wal, 0));
+	storage.wal.plain = true;
+	assert_false(wal_open(&storage.wal) || wal_confirm(&storage.wal, 0));
 	script = steps;
 	sent = 0;
 	synced = 0;
-	disk_run(&agent);
+	disk_run(NULL);
 	disk_restart();
-	wal_close(&agent.wal);
+	wal_close(&storage.wal);
 	close(ends[0]);
 	close(ends[1]);
-	close(agent.stop);
-	close(agent.failed);
+	close(process.stop);
+	close(process.failed);
 	live(fixture);
 	assert_int_equal(reported, records_lsn(synced));
 	assert_true(fixture->wal.end.lsn >= reported);
@@ -104,14 +102,14 @@ static void only_committed_records_are_reported(void **state)
 {
 	play(*state, "bboobo");
 	assert_int_equal(synced, 5);
-	assert_false(agent.has_failed);
+	assert_false(process.has_failed);
 }
 
 static void expect_end(struct fixture *fixture, enum disk_call call)
 {
 	failing = call;
 	play(fixture, "bbfb");
-	assert_true(agent.has_failed);
+	assert_true(process.has_failed);
 	assert_string_equal(script, "b");
 }
 

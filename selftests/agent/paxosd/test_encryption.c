@@ -5,7 +5,7 @@
 #include <stdarg.h>
 #include <string.h>
 #include <cmocka.h>
-#include "agent.h"
+#include "forget.h"
 #include "peer/challenge.h"
 #include "base/warnings.h"
 
@@ -14,7 +14,6 @@
 #define SEND	PAXOS_NL_ENCRYPTION_SEND
 #define YES	PAXOS_NL_ENCRYPTION_YES
 
-static struct agent agent;	/* too large for a stack */
 static struct group_state kernel;
 static union address here, elsewhere;
 static char error[512];
@@ -22,11 +21,11 @@ static char error[512];
 static int setup(void **state)
 {
 	(void)state;
-	memset(&agent, 0, sizeof(agent));
+	forget_agent();
 	memset(kernel.heard, 0xff, sizeof(kernel.heard));
-	agent.config.self = 1;
-	agent.config.timeout_max = 5000;
-	atomic_store(&agent.members, 0x3);
+	process.config.self = 1;
+	process.config.timeout_max = 5000;
+	atomic_store(&transport.members, 0x3);
 	return address_parse(&here, "192.0.2.1:7401") || address_parse(&elsewhere, "192.0.2.2:7401");
 }
 
@@ -98,7 +97,7 @@ enum peer { UNHEARD = -3, OLD_AGENT, OLD_MODULE };
 /* @peer: one of the above, or its mode. */
 static void hear(int peer)
 {
-	agent.said[2] = (struct heartbeat) {
+	transport.said[2] = (struct heartbeat) {
 		.from = peer == UNHEARD ? 0 : 2,
 		.word.flags = peer > OLD_AGENT ? HEARTBEAT_PROVES : 0,
 		.host.encryption = peer >= 0 ? 1 + peer : peer == OLD_MODULE,
@@ -133,11 +132,11 @@ static void test_reloads(void **state)
 
 	(void)state;
 	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		agent.config.encryption = cases[i].now;
+		process.config.encryption = cases[i].now;
 		hear(cases[i].peer);
 		kernel.heard[2] = cases[i].kernel_up ? 0 : UINT32_MAX;
 		error[0] = '\0';
-		if (encryption_may_follow(&agent, &kernel, cases[i].agent_up ? 0 : 0x2,
+		if (encryption_may_follow(&kernel, cases[i].agent_up ? 0 : 0x2,
 					  cases[i].next, error, sizeof(error)) != !cases[i].refusal ||
 		    !strstr(error, cases[i].refusal ?: ""))
 			fail_msg("case %u: '%s'", i, error);
@@ -148,9 +147,9 @@ static const char *warning(uint8_t mode, int peer, bool suspected, uint64_t now)
 {
 	static struct control_warnings list;
 
-	agent.config.encryption = mode;
+	process.config.encryption = mode;
 	hear(peer);
-	encryption_watch(&agent, suspected ? 0x2 : 0, now);
+	encryption_watch(suspected ? 0x2 : 0, now);
 	warnings_list(&list);
 	return list.warnings[0].text;
 }
@@ -162,7 +161,7 @@ static void test_warnings(void **state)
 	assert_string_equal(warning(YES, UNHEARD, true, NOW), "");
 	assert_non_null(strstr(warning(NO, YES, false, NOW), "member 2 refuses"));
 	assert_non_null(strstr(warning(SEND, OLD_AGENT, false, NOW), "agent of member 2 cannot"));
-	agent.encryption.last[2] = NOW;
+	transport.encryption.last[2] = NOW;
 	assert_non_null(strstr(warning(YES, UNHEARD, true, NOW), "member 2 is running, but"));
 	assert_string_equal(warning(YES, YES, false, NOW), "");
 	assert_string_equal(warning(YES, UNHEARD, true, 2 * NOW), "");

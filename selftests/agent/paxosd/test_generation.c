@@ -23,7 +23,6 @@
 #define GENERATION 9
 #define INSTANCE 1000
 
-static struct agent agent = { .config = { .group = 7, .self = 1 }, .serve_socket = -1 };
 /* Member 2: its socket, its keys, and what it says. */
 static int peer;
 static struct heartbeat_filter filter = { .group = 7, .self = 2, .members = 3 };
@@ -38,12 +37,12 @@ uint64_t __wrap_agent_now(void)
 }
 
 typeof(route_send) __wrap_route_send;
-int __wrap_route_send(struct agent *sender, uint8_t id, enum link link,
+int __wrap_route_send(uint8_t id, enum link link,
 		      const union address *to, const void *bytes, size_t size)
 {
 	struct heartbeat answer;
 
-	(void)sender, (void)id, (void)link, (void)to;
+	(void)id, (void)link, (void)to;
 	assert_int_equal(heartbeat_open(&filter, &answer, bytes, size), HEARTBEAT_FINE);
 	beat.echo = answer.challenge;
 	return 0;
@@ -69,9 +68,9 @@ static bool votes_after(uint32_t generation, uint8_t level, uint8_t flags)
 	size_t size;
 
 	assert_int_equal(socketpair(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0, ends), 0);
-	agent.heart_socket = ends[0];
+	transport.heart_socket = ends[0];
 	peer = ends[1];
-	keys_filter(&agent.config, &filter);
+	keys_filter(&process.config, &filter);
 	beat = (struct heartbeat){
 		.from = 2,
 		.to = 1,
@@ -85,7 +84,7 @@ static bool votes_after(uint32_t generation, uint8_t level, uint8_t flags)
 	while (!waived && beat.count++ < ROUNDS) {
 		size = heartbeat_pack(bytes, &beat, &filter, flags & HEARTBEAT_READS);
 		assert_int_equal(send(peer, bytes, size, 0), size);
-		waived = legacy_is_heard(&agent);
+		waived = legacy_is_heard();
 	}
 	close(ends[0]);
 	close(ends[1]);
@@ -117,31 +116,31 @@ static int setup(void **state)
 {
 	disk_reset(1);
 	*state = disk_directory(DISK_MEMORY);
-	agent.state.directory = open(*state, O_RDONLY | O_DIRECTORY);
-	agent.config.members[0].id = agent.config.self;
-	agent.config.n_members = 1;
-	return agent.state.directory < 0;
+	storage.state.directory = open(*state, O_RDONLY | O_DIRECTORY);
+	process.config.members[0].id = process.config.self;
+	process.config.n_members = 1;
+	return storage.state.directory < 0;
 }
 
 static int teardown(void **state)
 {
 	disk_remove(*state);
-	close(agent.state.directory);
+	close(storage.state.directory);
 	return 0;
 }
 
 /* What the next process finds. */
 static uint32_t stored(void)
 {
-	generation_load(&agent);
-	return agent.generation;
+	generation_load();
+	return membership.generation;
 }
 
 static uint32_t found_with_log_of(uint64_t instance)
 {
-	agent.generation_lost = true;
-	agent.wal.instance = instance;
-	assert_int_equal(generation_find(&agent, true), 0);
+	membership.generation_lost = true;
+	storage.wal.instance = instance;
+	assert_int_equal(generation_find(true), 0);
 	return stored();
 }
 
@@ -158,12 +157,12 @@ static void a_generation_does_not_outlive_its_log(void **state)
 
 	(void)state;
 	for (round = 0; round < 8; round++) {
-		agent.generation = GENERATION;
-		assert_int_equal(generation_rewrite(&agent), 0);
-		assert_int_equal(generation_drop(&agent, round % 2), 0);
+		membership.generation = GENERATION;
+		assert_int_equal(generation_rewrite(), 0);
+		assert_int_equal(generation_drop(round % 2), 0);
 		disk_restart();
 		assert_int_equal(stored(), 0);
-		assert_int_equal(generation_needed(&agent), round % 2);
+		assert_int_equal(generation_needed(), round % 2);
 	}
 }
 
@@ -179,5 +178,7 @@ int main(void)
 		TEST(a_generation_does_not_outlive_its_log),
 	};
 
+	process.config.group = 7;
+	process.config.self = 1;
 	return cmocka_run_group_tests_name("generation", tests, NULL, NULL);
 }

@@ -10,7 +10,6 @@
 #include "agent.h"
 #include "base/warnings.h"
 
-static struct agent agent;
 static int module_says;
 
 typeof(group_links) __wrap_group_links;
@@ -43,26 +42,26 @@ static bool warns(void)
 static void an_old_module_is_a_warning_while_the_key_is_set(void **state)
 {
 	static const struct group_state kernel;
-	struct config_member *self = &agent.config.members[0];
+	struct config_member *self = &process.config.members[0];
 
 	(void)state;
-	agent.config.self = 1;
-	agent.config.n_members = 1;
+	process.config.self = 1;
+	process.config.n_members = 1;
 	self->id = 1;
 	self->second.in.sin_family = AF_INET;
 	self->second.in.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
 	module_says = -EOPNOTSUPP;
-	assert_int_equal(links_open(&agent), 0);
-	links_follow(&agent, &kernel, 0);
+	assert_int_equal(links_open(), 0);
+	links_follow(&kernel, 0);
 	assert_true(warns());
 	module_says = 0;
-	assert_true(links_reload(&agent, &agent.config));
+	assert_true(links_reload(&process.config));
 	assert_false(warns());
 	module_says = -EOPNOTSUPP;
-	assert_true(links_reload(&agent, &agent.config));
+	assert_true(links_reload(&process.config));
 	assert_true(warns());
 	self->second = (union address){ 0 };
-	assert_true(links_reload(&agent, &agent.config));
+	assert_true(links_reload(&process.config));
 	assert_false(warns());
 }
 
@@ -78,8 +77,8 @@ static void beats(unsigned int n, uint64_t ms, uint8_t up, uint8_t arrive)
 		now += ms * 1000000;
 		for (link = 0; link < LINKS; link++)
 			if (arrive & 1 << link)
-				links_hear(&agent.links, 2, link, now);
-		links_follow(&agent, &kernel, arrive ? 0 : 1 << 1);
+				links_hear(&transport.links, 2, link, now);
+		links_follow(&kernel, arrive ? 0 : 1 << 1);
 	}
 }
 

@@ -15,7 +15,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
-#include "agent.h"
+#include "forget.h"
 #include "peer/frame.h"
 #include "sync/catchup/hold.h"
 #include "sync/catchup/rate.h"
@@ -34,7 +34,6 @@ uint64_t __wrap_agent_now(void);
 ssize_t __wrap_send(int fd, const void *bytes, size_t size, int flags);
 ssize_t __real_send(int fd, const void *bytes, size_t size, int flags);
 
-static struct agent agent;	/* too large for a stack */
 static _Atomic uint64_t now, moved, silence;
 static char *path;
 
@@ -59,14 +58,14 @@ static void put(uint8_t type, uint64_t slot, uint32_t length)
 	static const uint8_t value[PAXOS_NL_VALUE_MAX];
 	const struct record record = {
 		.type = type,
-		.lsn = agent.wal.lsn + 1,
+		.lsn = storage.wal.lsn + 1,
 		.slot = slot,
 		.ballot = type == PAXOS_NL_RECORD_ACCEPT ? 257 : 0,
 		.value = value,
 		.length = length,
 	};
 
-	assert_int_equal(wal_add(&agent.wal, &record), 0);
+	assert_int_equal(wal_add(&storage.wal, &record), 0);
 }
 
 /* All of it was accepted before any of it was known to be chosen. */
@@ -74,56 +73,56 @@ static void write_log(void)
 {
 	unsigned int slot;
 
-	assert_int_equal(wal_create(&agent.wal), 0);
-	wal_close(&agent.wal);
-	wal_init(&agent.wal, &records_identity, path, agent.state.directory);
-	agent.wal.index = &agent.index;
-	assert_int_equal(wal_open(&agent.wal), 0);
-	assert_int_equal(wal_confirm(&agent.wal, 0), 0);
+	assert_int_equal(wal_create(&storage.wal), 0);
+	wal_close(&storage.wal);
+	wal_init(&storage.wal, &records_identity, path, storage.state.directory);
+	storage.wal.index = &storage.index;
+	assert_int_equal(wal_open(&storage.wal), 0);
+	assert_int_equal(wal_confirm(&storage.wal, 0), 0);
 	for (slot = 1; slot <= SLOTS; slot++) {
 		put(PAXOS_NL_RECORD_ACCEPT, slot, LENGTH);
 		if (slot % TOGETHER == 0)
-			assert_int_equal(wal_commit(&agent.wal), 0);
+			assert_int_equal(wal_commit(&storage.wal), 0);
 	}
 	put(PAXOS_NL_RECORD_COMMIT, SLOTS, 0);
-	assert_int_equal(wal_commit(&agent.wal), 0);
+	assert_int_equal(wal_commit(&storage.wal), 0);
 }
 
 static int setup(void **state)
 {
 	const struct sockaddr_un any = { .sun_family = AF_UNIX };
-	struct config *config = &agent.config;
+	struct config *config = &process.config;
 
 	(void)state;
 	disk_reset(1);
 	path = disk_directory(DISK_MEMORY);
-	memset(&agent, 0, sizeof(agent));
-	agent.state.directory = open(path, O_RDONLY | O_DIRECTORY);
-	agent.stop = eventfd(0, EFD_CLOEXEC);
-	agent.failed = eventfd(0, EFD_CLOEXEC);
-	wal_index_init(&agent.index);
-	wal_init(&agent.wal, &records_identity, path, agent.state.directory);
+	forget_agent();
+	storage.state.directory = open(path, O_RDONLY | O_DIRECTORY);
+	process.stop = eventfd(0, EFD_CLOEXEC);
+	process.failed = eventfd(0, EFD_CLOEXEC);
+	wal_index_init(&storage.index);
+	wal_init(&storage.wal, &records_identity, path, storage.state.directory);
 	config->group = records_identity.group;
 	config->self = records_identity.member;
-	atomic_store(&agent.members, 1 << (config->self - 1) | 1 << (ASKER - 1));
-	atomic_store(&agent.transfer_rate, 1 << 20);
-	agent.links.serve_events = -1;
+	atomic_store(&transport.members, 1 << (config->self - 1) | 1 << (ASKER - 1));
+	atomic_store(&process.transfer_rate, 1 << 20);
+	transport.links.serve_events = -1;
 	/* It gets a name of its own. */
-	agent.serve_socket = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC |
+	transport.serve_socket = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC |
 				    SOCK_NONBLOCK, 0);
-	return bind(agent.serve_socket, (const struct sockaddr *)&any,
-		    sizeof(any.sun_family)) || listen(agent.serve_socket, 8);
+	return bind(transport.serve_socket, (const struct sockaddr *)&any,
+		    sizeof(any.sun_family)) || listen(transport.serve_socket, 8);
 }
 
 static int teardown(void **state)
 {
 	(void)state;
-	wal_close(&agent.wal);
-	wal_index_free(&agent.index);
-	close(agent.serve_socket);
-	close(agent.failed);
-	close(agent.stop);
-	close(agent.state.directory);
+	wal_close(&storage.wal);
+	wal_index_free(&storage.index);
+	close(transport.serve_socket);
+	close(process.failed);
+	close(process.stop);
+	close(storage.state.directory);
 	disk_remove(path);
 	return 0;
 }
@@ -132,7 +131,7 @@ static void stop(pthread_t thread)
 {
 	const uint64_t one = 1;
 
-	assert_int_equal(write(agent.stop, &one, sizeof(one)), sizeof(one));
+	assert_int_equal(write(process.stop, &one, sizeof(one)), sizeof(one));
 	pthread_join(thread, NULL);
 }
 
@@ -144,8 +143,7 @@ static void test_ends_and_closes_its_own(void **state)
 
 	(void)state;
 	assert_int_equal(dup2(null, 0), 0);
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent),
-			 0);
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
 	stop(thread);
 	assert_int_not_equal(fcntl(0, F_GETFD), -1);
 	if (before >= 0) {
@@ -194,9 +192,9 @@ static struct frame await(struct asker *asker)
 static void greet(struct asker *asker)
 {
 	const struct frame_party party = {
-		.group = agent.config.group,
+		.group = process.config.group,
 		.self = ASKER,
-		.members = atomic_load(&agent.members),
+		.members = atomic_load(&transport.members),
 	};
 	struct frame_offer other, offer = { "a nonce", asker->encrypts };
 	struct frame_keys keys;
@@ -205,16 +203,16 @@ static void greet(struct asker *asker)
 	socklen_t size = sizeof(address);
 	struct frame frame;
 
-	assert_int_equal(getsockname(agent.serve_socket,
+	assert_int_equal(getsockname(transport.serve_socket,
 				     (struct sockaddr *)&address, &size), 0);
 	asker->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	assert_int_equal(connect(asker->fd, (struct sockaddr *)&address, size),
 			 0);
-	frame_derive(&keys, agent.config.key, agent.config.cluster);
+	frame_derive(&keys, process.config.key, process.config.cluster);
 	frame_begin(&asker->asks, &asker->answers, &keys);
 	tell(asker, FRAME_HELLO,
 	    frame_put_hello(frame_payload(asker->buffer), &party,
-			    agent.config.self, &offer, NULL));
+			    process.config.self, &offer, NULL));
 	frame = await(asker);
 	assert_int_equal(frame_get_hello(&frame, &party, &offer, &id, &other),
 			 FRAME_FINE);
@@ -231,8 +229,7 @@ static void test_is_heard_while_it_reads(void **state)
 
 	(void)state;
 	write_log();
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent),
-			 0);
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
 	greet(&asker);
 	atomic_store(&moved, atomic_load(&now));
 	atomic_store(&silence, 0);
@@ -263,16 +260,15 @@ static void test_holds_the_log_after_the_snapshot_that_it_sends(void **state)
 	pthread_t thread;
 
 	(void)state;
-	assert_int_equal(snapshot_create(&writer, agent.state.directory, &about,
+	assert_int_equal(snapshot_create(&writer, storage.state.directory, &about,
 					 "", 0) ?: snapshot_finish(&writer), 0);
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent),
-			 0);
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
 	greet(&asker);
 	tell(&asker, FRAME_STATE, frame_put_slot(frame_payload(asker.buffer), 1));
 	assert_int_equal(await(&asker).type, FRAME_PART);
 	close(asker.fd);
 	stop(thread);
-	assert_int_equal(holds_limit(&agent), about.slot);
+	assert_int_equal(holds_limit(), about.slot);
 }
 
 static void test_sends_no_snapshot_of_a_disputed_state(void **state)
@@ -284,10 +280,10 @@ static void test_sends_no_snapshot_of_a_disputed_state(void **state)
 	uint8_t answer;
 
 	(void)state;
-	assert_int_equal(snapshot_create(&writer, agent.state.directory, &about,
+	assert_int_equal(snapshot_create(&writer, storage.state.directory, &about,
 					 "", 0) ?: snapshot_finish(&writer), 0);
-	atomic_store(&agent.snapshots.digests.withheld, true);
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent), 0);
+	atomic_store(&replica.snapshots.digests.withheld, true);
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
 	greet(&asker);
 	tell(&asker, FRAME_STATE, frame_put_slot(frame_payload(asker.buffer), 1));
 	answer = await(&asker).type;
@@ -298,9 +294,9 @@ static void test_sends_no_snapshot_of_a_disputed_state(void **state)
 
 static void set_encryption(uint8_t mode)
 {
-	pthread_mutex_lock(&agent.key_lock);
-	agent.config.encryption = mode;
-	pthread_mutex_unlock(&agent.key_lock);
+	pthread_mutex_lock(&process.key_lock);
+	process.config.encryption = mode;
+	pthread_mutex_unlock(&process.key_lock);
 }
 
 /* Ask as a host that is no member. Returns whether there is an answer. */
@@ -327,10 +323,10 @@ static void test_a_stranger_may_only_ask_to_join(void **state)
 	pthread_t thread;
 
 	(void)state;
-	atomic_store(&agent.members, 1 << (agent.config.self - 1));
+	atomic_store(&transport.members, 1 << (process.config.self - 1));
 	/* Then it answers without a kernel. */
-	agent.standby = true;
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent), 0);
+	process.standby = true;
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
 	assert_true(answers_stranger(FRAME_RELAY, &leader, sizeof(leader)));
 	assert_true(answers_stranger(FRAME_RELAY, &own, sizeof(own)));
 	assert_false(answers_stranger(FRAME_RELAY, &other, sizeof(other)));
@@ -347,7 +343,7 @@ static void test_sends_nothing_plain_once_it_encrypts(void **state)
 	size_t size;
 
 	(void)state;
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, &agent), 0);
+	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
 	greet(&asker);
 	assert_false(asker.answers.encrypted);
 	set_encryption(PAXOS_NL_ENCRYPTION_SEND);

@@ -13,7 +13,7 @@
 #include <sys/eventfd.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
-#include "agent.h"
+#include "forget.h"
 #include "sync/catchup/hold.h"
 #include "disk.h"
 #include "kernel/group.h"
@@ -46,7 +46,6 @@ struct fixture {
 	uint64_t most;		/* bytes that the log took */
 };
 
-static struct agent agent;	/* too large for a stack */
 static uint64_t kernel_commit, now;
 static uint64_t disk_size;	/* for the log and the next snapshot; 0: any */
 static bool no_checkpoints;	/* as released builds write without LogSpace */
@@ -85,7 +84,7 @@ uint64_t __wrap_agent_now(void)
 
 int __wrap_fstatvfs(int fd, struct statvfs *disk)
 {
-	const uint64_t used = wal_used(&agent.wal);
+	const uint64_t used = wal_used(&storage.wal);
 
 	(void)fd;
 	*disk = (struct statvfs){ .f_frsize = 1, .f_blocks = disk_size };
@@ -103,13 +102,12 @@ static int setup(void **state)
 	kernel_commit = 0;
 	disk_size = 0;
 	fixture->path = disk_directory(DISK_MEMORY);
-	memset(&agent, 0, sizeof(agent));
-	agent.failed = eventfd(0, EFD_CLOEXEC);
-	agent.state.directory = open(fixture->path, O_RDONLY | O_DIRECTORY);
-	wal_init(&agent.wal, &records_identity, fixture->path,
-		 agent.state.directory);
-	assert_int_equal(wal_create(&agent.wal), 0);
-	wal_close(&agent.wal);
+	forget_agent();
+	process.failed = eventfd(0, EFD_CLOEXEC);
+	storage.state.directory = open(fixture->path, O_RDONLY | O_DIRECTORY);
+	wal_init(&storage.wal, &records_identity, fixture->path, storage.state.directory);
+	assert_int_equal(wal_create(&storage.wal), 0);
+	wal_close(&storage.wal);
 	*state = fixture;
 	return 0;
 }
@@ -119,8 +117,8 @@ static int teardown(void **state)
 	struct fixture *fixture = *state;
 
 	disk_remove(fixture->path);
-	close(agent.state.directory);
-	close(agent.failed);
+	close(storage.state.directory);
+	close(process.failed);
 	free(fixture);
 	return 0;
 }
@@ -128,39 +126,38 @@ static int teardown(void **state)
 static void must(int result)
 {
 	if (result)
-		fail_msg("%s", agent.wal.error);
+		fail_msg("%s", storage.wal.error);
 }
 
 /* What the snapshot thread finds: a consumer's newest is at @slot, or none. */
 static void consumers(bool stands, uint64_t slot)
 {
-	atomic_store(&agent.snapshots.slot, slot);
-	atomic_store(&agent.snapshots.stands, stands);
-	atomic_store(&agent.snapshots.known, true);
+	atomic_store(&replica.snapshots.slot, slot);
+	atomic_store(&replica.snapshots.stands, stands);
+	atomic_store(&replica.snapshots.known, true);
 }
 
 /* A life begins, with LogSpace = @bound; @anew: so does the kernel's. */
 static void begin(struct fixture *fixture, uint64_t bound, bool anew)
 {
-	wal_index_init(&agent.index);
-	wal_init(&agent.wal, &records_identity, fixture->path,
-		 agent.state.directory);
-	agent.wal.index = &agent.index;
-	agent.wal.size = SIZE;
-	agent.config.log_space = bound;
-	agent.config.self = records_identity.member;
-	must(wal_open(&agent.wal));
-	must(wal_confirm(&agent.wal, 0));
+	wal_index_init(&storage.index);
+	wal_init(&storage.wal, &records_identity, fixture->path, storage.state.directory);
+	storage.wal.index = &storage.index;
+	storage.wal.size = SIZE;
+	process.config.log_space = bound;
+	process.config.self = records_identity.member;
+	must(wal_open(&storage.wal));
+	must(wal_confirm(&storage.wal, 0));
 	if (anew)
-		must(wal_session(&agent.wal, 9, agent.wal.incarnation + 1));
-	snapshots_init(&agent.snapshots);
+		must(wal_session(&storage.wal, 9, storage.wal.incarnation + 1));
+	snapshots_init(&replica.snapshots);
 	fixture->most = 0;
 }
 
 static void end(void)
 {
-	wal_close(&agent.wal);
-	wal_index_free(&agent.index);
+	wal_close(&storage.wal);
+	wal_index_free(&storage.index);
 	disk_kill();
 }
 
@@ -177,7 +174,7 @@ static void put(struct fixture *fixture, uint8_t type, uint64_t slot,
 		.length = length,
 	};
 
-	must(wal_add(&agent.wal, &record));
+	must(wal_add(&storage.wal, &record));
 }
 
 /*
@@ -191,25 +188,25 @@ static unsigned int write_slots(struct fixture *fixture,
 	unsigned int waited = 0;
 
 	while (count--) {
-		must(log_space_keep(&agent, space));
-		while (log_space_waits(&agent, space)) {
+		must(log_space_keep(space));
+		while (log_space_waits(space)) {
 			now += 50000000;
 			waited += 50;
 			if (waited > 60000)
 				fail_msg("the member is silent for good");
-			must(log_space_keep(&agent, space));
+			must(log_space_keep(space));
 		}
-		must(wal_prepare(&agent.wal));
+		must(wal_prepare(&storage.wal));
 		put(fixture, PAXOS_NL_RECORD_ACCEPT, ++fixture->slot, LENGTH);
 		if (chosen && fixture->slot > 1) {
 			kernel_commit = fixture->slot - 1;
 			put(fixture, PAXOS_NL_RECORD_COMMIT, kernel_commit, 0);
 		}
-		must(log_space_begin(&agent));
-		must(wal_commit(&agent.wal));
+		must(log_space_begin());
+		must(wal_commit(&storage.wal));
 		now += 1000000;
-		if (wal_used(&agent.wal) > fixture->most)
-			fixture->most = wal_used(&agent.wal);
+		if (wal_used(&storage.wal) > fixture->most)
+			fixture->most = wal_used(&storage.wal);
 	}
 	return waited;
 }
@@ -220,7 +217,7 @@ static void fill(struct fixture *fixture, uint64_t bytes)
 	struct log_space space = { 0 };
 
 	begin(fixture, 0, true);
-	while (wal_used(&agent.wal) < bytes)
+	while (wal_used(&storage.wal) < bytes)
 		write_slots(fixture, &space, 1, true);
 	end();
 }
@@ -238,8 +235,8 @@ static void comes_back(struct fixture *fixture, bool anew, uint64_t before)
 		fail_msg("%u KiB at most, with %u KiB at the start",
 			 (unsigned int)(fixture->most >> 10),
 			 (unsigned int)(before >> 10));
-	assert_true(wal_used(&agent.wal) <= BOUND);
-	assert_true(wal_index_first(&agent.index) > 1);
+	assert_true(wal_used(&storage.wal) <= BOUND);
+	assert_true(wal_index_first(&storage.index) > 1);
 	end();
 	/* So it is in the lives after that. */
 	begin(fixture, BOUND, !anew);
@@ -247,7 +244,7 @@ static void comes_back(struct fixture *fixture, bool anew, uint64_t before)
 	memset(&space, 0, sizeof(space));
 	write_slots(fixture, &space, 300, true);
 	assert_true(fixture->most <= BOUND + START);
-	assert_true(wal_used(&agent.wal) <= BOUND);
+	assert_true(wal_used(&storage.wal) <= BOUND);
 	end();
 }
 
@@ -275,7 +272,7 @@ static void test_lowered(void **state)
 	begin(fixture, 4 * BOUND, true);
 	consumers(false, 0);
 	write_slots(fixture, &space, 800, true);
-	assert_true(wal_used(&agent.wal) > 2 * BOUND);
+	assert_true(wal_used(&storage.wal) > 2 * BOUND);
 	end();
 	comes_back(fixture, false, 4 * BOUND);
 }
@@ -283,8 +280,8 @@ static void test_lowered(void **state)
 /* A member that has the first of what is here, and nothing else. */
 static void lags_behind(void)
 {
-	atomic_store(&agent.members, 1 << (AWAY - 1));
-	atomic_store(&agent.stored[AWAY], wal_index_first(&agent.index) + 1);
+	atomic_store(&transport.members, 1 << (AWAY - 1));
+	atomic_store(&transport.stored[AWAY], wal_index_first(&storage.index) + 1);
 }
 
 /*
@@ -300,7 +297,7 @@ static void test_killed_at_any_batch(void **state)
 	begin(fixture, BOUND, true);
 	consumers(false, 0);
 	lags_behind();
-	while (wal_used(&agent.wal) + SIZE <= BOUND)
+	while (wal_used(&storage.wal) + SIZE <= BOUND)
 		write_slots(fixture, &space, 1, true);
 	end();
 	for (i = 0; i < 40; i++) {
@@ -326,21 +323,21 @@ static void test_started_while_it_waits_for_a_snapshot(void **state)
 
 	begin(fixture, BOUND, true);
 	consumers(true, 10);
-	for (must(log_space_keep(&agent, &space));
-	     !log_space_waits(&agent, &space);
-	     must(log_space_keep(&agent, &space)))
+	for (must(log_space_keep(&space));
+	     !log_space_waits(&space);
+	     must(log_space_keep(&space)))
 		write_slots(fixture, &space, 1, true);
 	end();
 	memset(&space, 0, sizeof(space));
 	begin(fixture, BOUND, false);
 	consumers(true, 10);
-	must(log_space_keep(&agent, &space));
-	assert_true(log_space_waits(&agent, &space));
-	assert_true(atomic_load(&agent.snapshots.wanted));
+	must(log_space_keep(&space));
+	assert_true(log_space_waits(&space));
+	assert_true(atomic_load(&replica.snapshots.wanted));
 	consumers(true, kernel_commit);
 	assert_in_range(write_slots(fixture, &space, 1, true), 0, 50);
-	assert_false(atomic_load(&agent.snapshots.wanted));
-	assert_true(wal_used(&agent.wal) <= BOUND);
+	assert_false(atomic_load(&replica.snapshots.wanted));
+	assert_true(wal_used(&storage.wal) <= BOUND);
 	end();
 }
 
@@ -355,15 +352,15 @@ static void test_no_snapshot_stops_nobody(void **state)
 	consumers(true, 10);
 	waited = write_slots(fixture, &space, 400, true);
 	assert_in_range(waited, 1, 20000);
-	assert_true(wal_used(&agent.wal) > 3 * BOUND / 2);
+	assert_true(wal_used(&storage.wal) > 3 * BOUND / 2);
 	/* There is one at last, and it is as it should be. */
 	consumers(true, kernel_commit);
 	assert_int_equal(write_slots(fixture, &space, 20, true), 0);
-	assert_true(wal_used(&agent.wal) <= BOUND);
+	assert_true(wal_used(&storage.wal) <= BOUND);
 	/* One that is known to fail is not waited for at all. */
-	atomic_store(&agent.snapshots.fails, true);
+	atomic_store(&replica.snapshots.fails, true);
 	assert_int_equal(write_slots(fixture, &space, 300, true), 0);
-	assert_true(wal_used(&agent.wal) > BOUND);
+	assert_true(wal_used(&storage.wal) > BOUND);
 	end();
 }
 
@@ -377,9 +374,9 @@ static void test_what_is_not_chosen_stops_nobody(void **state)
 	consumers(false, 0);
 	write_slots(fixture, &space, 10, true);
 	assert_int_equal(write_slots(fixture, &space, 300, false), 0);
-	assert_true(wal_used(&agent.wal) > BOUND);
+	assert_true(wal_used(&storage.wal) > BOUND);
 	assert_int_equal(write_slots(fixture, &space, 100, true), 0);
-	assert_true(wal_used(&agent.wal) <= BOUND);
+	assert_true(wal_used(&storage.wal) <= BOUND);
 	end();
 }
 
@@ -395,17 +392,17 @@ static void test_no_snapshot_is_asked_for_that_nobody_needs(void **state)
 	end();
 	memset(&space, 0, sizeof(space));
 	begin(fixture, BOUND, false);
-	must(log_space_keep(&agent, &space));
-	assert_false(atomic_load(&agent.snapshots.wanted));
+	must(log_space_keep(&space));
+	assert_false(atomic_load(&replica.snapshots.wanted));
 	write_slots(fixture, &space, 20, true);
-	assert_false(atomic_load(&agent.snapshots.wanted));
+	assert_false(atomic_load(&replica.snapshots.wanted));
 	/* The last consumer that needed one may go while it is wanted. */
 	consumers(true, 10);
 	write_slots(fixture, &space, 200, true);
-	assert_true(atomic_load(&agent.snapshots.wanted));
+	assert_true(atomic_load(&replica.snapshots.wanted));
 	consumers(false, 0);
 	write_slots(fixture, &space, 20, true);
-	assert_false(atomic_load(&agent.snapshots.wanted));
+	assert_false(atomic_load(&replica.snapshots.wanted));
 	end();
 }
 
@@ -416,14 +413,14 @@ static void test_a_snapshot_is_due_by_the_bytes_on_the_disk(void **state)
 	unsigned int batches;
 
 	begin(fixture, 0, true);
-	atomic_store(&agent.snapshots.after, 1 << 20);
-	for (batches = 0; !pace_is_due(&agent, 0, 0); batches++) {
+	atomic_store(&replica.snapshots.after, 1 << 20);
+	for (batches = 0; !pace_is_due(0, 0); batches++) {
 		assert_true(batches < (1 << 20) / WAL_BLOCK);
 		put(fixture, PAXOS_NL_RECORD_ACCEPT, ++fixture->slot, 64);
 		put(fixture, PAXOS_NL_RECORD_COMMIT, fixture->slot, 0);
-		must(wal_commit(&agent.wal));
+		must(wal_commit(&storage.wal));
 	}
-	assert_false(pace_is_due(&agent, fixture->slot, 0));
+	assert_false(pace_is_due(fixture->slot, 0));
 	end();
 }
 
@@ -435,10 +432,10 @@ static void test_a_restart_does_not_put_a_snapshot_off(void **state)
 
 	for (life = 1; life <= 6; life++) {
 		begin(fixture, 0, life % 2);
-		atomic_store(&agent.snapshots.after, 1 << 20);
+		atomic_store(&replica.snapshots.after, 1 << 20);
 		write_slots(fixture, &space, 32, true);	/* 256 KiB */
 		if (life != 4)
-			assert_int_equal(pace_is_due(&agent, 32, 0), life > 4);
+			assert_int_equal(pace_is_due(32, 0), life > 4);
 		end();
 	}
 }
@@ -450,16 +447,16 @@ static uint64_t write_and_save(struct fixture *fixture, uint64_t size,
 	struct log_space space = { 0 };
 	uint64_t slot = kernel_commit, saved = 0;
 
-	atomic_store(&agent.snapshots.after, SIZE);
-	atomic_store(&agent.snapshots.size, size);
+	atomic_store(&replica.snapshots.after, SIZE);
+	atomic_store(&replica.snapshots.size, size);
 	consumers(true, slot);
 	while (count--) {
-		must(log_space_keep(&agent, &space));
-		if (atomic_load(&agent.snapshots.wanted) ||
-		    pace_is_due(&agent, slot, size)) {
+		must(log_space_keep(&space));
+		if (atomic_load(&replica.snapshots.wanted) ||
+		    pace_is_due(slot, size)) {
 			slot = kernel_commit;
 			saved += size;
-			atomic_store(&agent.snapshots.wanted, false);
+			atomic_store(&replica.snapshots.wanted, false);
 			consumers(true, slot);
 		}
 		write_slots(fixture, &space, 1, true);
@@ -481,7 +478,7 @@ static void test_snapshots_write_less_than_the_log_at_any_size(void **state)
 	}
 	/* The store has shrunk, and LogSpace holds again. */
 	write_and_save(fixture, SIZE, 100);
-	assert_true(wal_used(&agent.wal) <= BOUND);
+	assert_true(wal_used(&storage.wal) <= BOUND);
 	end();
 }
 
@@ -516,12 +513,12 @@ static void test_a_snapshot_that_is_being_verified_counts_once(void **state)
 
 	disk_size = 4 * BOUND;
 	begin(*state, 100 * BOUND, true);
-	atomic_store(&agent.snapshots.size, BOUND);
-	before = log_room_limit(&agent);
+	atomic_store(&replica.snapshots.size, BOUND);
+	before = log_room_limit();
 	disk_size -= BOUND;
-	assert_true(log_room_limit(&agent) < before);
-	atomic_store(&agent.snapshots.unpruned, true);
-	assert_true(log_room_limit(&agent) >= before);
+	assert_true(log_room_limit() < before);
+	atomic_store(&replica.snapshots.unpruned, true);
+	assert_true(log_room_limit() >= before);
 	end();
 }
 
@@ -533,14 +530,14 @@ static void test_a_full_disk_keeps_its_last_blocks_for_the_trim(void **state)
 
 	fill(fixture, BOUND);
 	begin(fixture, 100 * BOUND, false);
-	disk_size = wal_used(&agent.wal) + SIZE;
-	atomic_store(&agent.snapshots.size, SNAPSHOT_LARGE);
-	must(log_space_keep(&agent, &space));
+	disk_size = wal_used(&storage.wal) + SIZE;
+	atomic_store(&replica.snapshots.size, SNAPSHOT_LARGE);
+	must(log_space_keep(&space));
 	now += 300 * 1000000000ULL;
-	assert_true(log_space_waits(&agent, &space));
+	assert_true(log_space_waits(&space));
 	consumers(true, kernel_commit);
 	write_slots(fixture, &space, 1, true);
-	assert_true(wal_used(&agent.wal) <= BOUND / 2);
+	assert_true(wal_used(&storage.wal) <= BOUND / 2);
 	end();
 }
 
@@ -552,12 +549,12 @@ static void test_a_large_snapshot_is_not_waited_for(void **state)
 
 	begin(fixture, BOUND, true);
 	consumers(true, 10);
-	for (must(log_space_keep(&agent, &space));
-	     !log_space_waits(&agent, &space);
-	     must(log_space_keep(&agent, &space)))
+	for (must(log_space_keep(&space));
+	     !log_space_waits(&space);
+	     must(log_space_keep(&space)))
 		write_slots(fixture, &space, 1, true);
-	atomic_store(&agent.snapshots.size, SNAPSHOT_LARGE);
-	assert_false(log_space_waits(&agent, &space));
+	atomic_store(&replica.snapshots.size, SNAPSHOT_LARGE);
+	assert_false(log_space_waits(&space));
 	end();
 }
 
@@ -575,9 +572,9 @@ static void test_without_log_space_a_restart_has_a_checkpoint(void **state)
 		end();
 	}
 	begin(fixture, 0, true);
-	assert_true(wal_index_recent(&agent.index, UINT64_MAX, &cut));
+	assert_true(wal_index_recent(&storage.index, UINT64_MAX, &cut));
 	assert_true(cut.slot > 24);
-	assert_int_equal(wal_index_first(&agent.index), 1);
+	assert_int_equal(wal_index_first(&storage.index), 1);
 	end();
 }
 
@@ -587,11 +584,11 @@ static uint64_t begin_copy(struct fixture *fixture, struct log_space *space,
 {
 	begin(fixture, BOUND, true);
 	consumers(false, 0);
-	atomic_store(&agent.members, 1 << (AWAY - 1));
-	atomic_store(&agent.stored[AWAY], 1);
+	atomic_store(&transport.members, 1 << (AWAY - 1));
+	atomic_store(&transport.stored[AWAY], 1);
 	write_slots(fixture, space, 200, true);
 	hold_begin(&holds[AWAY], kernel_commit);
-	assert_true(holds_update(&agent, holds, 1 << (AWAY - 1)));
+	assert_true(holds_update(holds, 1 << (AWAY - 1)));
 	return kernel_commit;
 }
 
@@ -606,15 +603,15 @@ static void test_the_log_stays_for_a_member_that_copies_a_snapshot(void **state)
 	/* It hangs up, and verifies its 8 GiB. */
 	hold_linger(&holds[AWAY], 8ULL << 30);
 	now += 300 * 1000000000ULL;
-	assert_true(holds_update(&agent, holds, 0));
+	assert_true(holds_update(holds, 0));
 	write_slots(fixture, &space, 30, true);
-	assert_true(wal_used(&agent.wal) > BOUND);
-	assert_true(wal_index_first(&agent.index) <= slot + 1);
+	assert_true(wal_used(&storage.wal) > BOUND);
+	assert_true(wal_index_first(&storage.index) <= slot + 1);
 	/* It never comes back. */
 	now += 300 * 1000000000ULL;
-	assert_false(holds_update(&agent, holds, 0));
-	must(log_space_keep(&agent, &space));
-	assert_true(wal_used(&agent.wal) <= BOUND);
+	assert_false(holds_update(holds, 0));
+	must(log_space_keep(&space));
+	assert_true(wal_used(&storage.wal) <= BOUND);
 	end();
 }
 
@@ -627,7 +624,7 @@ static void test_a_slow_copy_cannot_fill_the_disk(void **state)
 	begin_copy(fixture, &space, holds);
 	assert_int_equal(write_slots(fixture, &space, 600, true), 0);
 	assert_in_range(fixture->most, BOUND + START, 2 * BOUND);
-	assert_true(wal_used(&agent.wal) <= BOUND);
+	assert_true(wal_used(&storage.wal) <= BOUND);
 	end();
 	memset(&space, 0, sizeof(space));
 	disk_size = BOUND + 4 * SIZE;
@@ -647,10 +644,10 @@ static void test_much_is_deleted_in_steps(void **state)
 	fill(fixture, 8 * BOUND);
 	begin(fixture, BOUND, false);
 	consumers(false, 0);
-	while ((before = wal_used(&agent.wal)) > BOUND) {
-		must(log_space_keep(&agent, &space));
-		assert_in_range(before - wal_used(&agent.wal), 1, 20 * SIZE);
-		assert_false(log_space_waits(&agent, &space));
+	while ((before = wal_used(&storage.wal)) > BOUND) {
+		must(log_space_keep(&space));
+		assert_in_range(before - wal_used(&storage.wal), 1, 20 * SIZE);
+		assert_false(log_space_waits(&space));
 	}
 	end();
 }
@@ -669,9 +666,9 @@ static void test_a_log_with_only_one_checkpoint_shrinks(void **state)
 	write_slots(fixture, &space, 3, true);
 	for (steps = 0; steps < 16; steps++) {
 		now += 1000000000;
-		must(log_space_keep(&agent, &space));
+		must(log_space_keep(&space));
 	}
-	assert_true(wal_used(&agent.wal) <= BOUND);
+	assert_true(wal_used(&storage.wal) <= BOUND);
 	end();
 }
 

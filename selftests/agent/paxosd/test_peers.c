@@ -8,7 +8,6 @@
 #define BALLOT	(5 << 8 | 2)
 #define REMOVED	4	/* a former member that does not know it */
 
-static struct agent agent;
 static unsigned int beats;	/* members whose heartbeats wait in the socket */
 
 typeof(netlink_open) __wrap_netlink_open;
@@ -78,10 +77,10 @@ static const char *ask_twice(bool mute)
 	struct wal_reach reach = { 0 };
 	const char *why;
 
-	agent.config.self = 1;
-	agent.standby = mute;
+	process.config.self = 1;
+	process.standby = mute;
 	beats = 1 << (2 - 1) | 1 << (3 - 1) | 1 << (REMOVED - 1);
-	assert_int_equal(peers_open(&peers, &agent), 0);
+	assert_int_equal(peers_open(&peers), 0);
 	peers.placed = 1 << (2 - 1);
 	peers.members = peers.placed;
 	peers_bound(&peers, &reach);

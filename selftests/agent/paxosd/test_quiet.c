@@ -64,15 +64,15 @@ static void test_a_new_group_is_not_quiet_at_once(void **unused)
 }
 
 /* Would all threads that rest wake now? Each of them then does, once. */
-static bool wakes(struct agent *agent)
+static bool wakes(void)
 {
 	unsigned int i, n = 0;
 
 	for (i = 0; i < QUIET_THREADS; i++) {
-		struct pollfd event = { .fd = agent->stirred[i], .events = POLLIN };
+		struct pollfd event = { .fd = replica.stirred[i], .events = POLLIN };
 
 		n += poll(&event, 1, 0);
-		assert_false(quiet_wait(agent, i, 0));
+		assert_false(quiet_wait(i, 0));
 		assert_int_equal(poll(&event, 1, 0), 0);
 	}
 	assert_true(!n || n == QUIET_THREADS);
@@ -81,30 +81,29 @@ static bool wakes(struct agent *agent)
 
 static void test_threads_wake_when_it_ends_or_work_is_left(void **unused)
 {
-	static struct agent agent;
 	unsigned int i;
 
 	(void)unused;
-	agent.stop = eventfd(0, 0);
-	assert_int_equal(quiet_open(&agent), 0);
+	process.stop = eventfd(0, 0);
+	assert_int_equal(quiet_open(), 0);
 	for (i = 0; i < 3; i++) {
-		snapshots_init(&agent.snapshots);
+		snapshots_init(&replica.snapshots);
 		/* Perhaps nobody will ever have one. */
-		agent.snapshots.lacks = 1;
-		quiet_tell(&agent, true);
-		quiet_tell(&agent, true);
-		assert_true(agent.quiet);
-		assert_false(wakes(&agent));
-		agent.snapshots.wanted = i == 1;
-		agent.snapshots.fetched = i == 2;
-		quiet_tell(&agent, i);
-		assert_false(agent.quiet);
-		assert_true(wakes(&agent));
-		quiet_tell(&agent, i);
-		assert_false(wakes(&agent));
+		replica.snapshots.lacks = 1;
+		quiet_tell(true);
+		quiet_tell(true);
+		assert_true(replica.quiet);
+		assert_false(wakes());
+		replica.snapshots.wanted = i == 1;
+		replica.snapshots.fetched = i == 2;
+		quiet_tell(i);
+		assert_false(replica.quiet);
+		assert_true(wakes());
+		quiet_tell(i);
+		assert_false(wakes());
 	}
-	eventfd_write(agent.stop, 1);
-	assert_true(quiet_wait(&agent, QUIET_TRANSFER, -1));
+	eventfd_write(process.stop, 1);
+	assert_true(quiet_wait(QUIET_TRANSFER, -1));
 }
 
 int main(void)

@@ -7,7 +7,6 @@
 #include <cmocka.h>
 #include "heart.h"
 
-static struct agent agent = { .config.durability = PAXOS_NL_DURABILITY_SYNC };
 static const struct group_state kernel = { .commit = 20, .voters = 1 };
 
 /* Member 2 has a log from slot @first to slot @stored, and a usable snapshot at @saved. */
@@ -15,12 +14,12 @@ static bool counts(uint64_t saved, uint64_t first, uint64_t stored)
 {
 	struct heartbeat beat = { .from = 2, .stored = stored };
 
-	snapshots_init(&agent.snapshots);
-	wal_index_init(&agent.index);
-	agent.index.first = first;
-	atomic_store(&agent.snapshots.slot, saved);
-	beat.readiness = readiness_own(&agent, &kernel);
-	return readiness_suffices(&agent, &kernel, &beat);
+	snapshots_init(&replica.snapshots);
+	wal_index_init(&storage.index);
+	storage.index.first = first;
+	atomic_store(&replica.snapshots.slot, saved);
+	beat.readiness = readiness_own(&kernel);
+	return readiness_suffices(&kernel, &beat);
 }
 
 static void a_trimmed_log_needs_a_snapshot_that_reaches_it(void **state)
@@ -45,5 +44,6 @@ int main(void)
 		cmocka_unit_test(a_learner_with_an_empty_log_does_not_count),
 	};
 
+	process.config.durability = PAXOS_NL_DURABILITY_SYNC;
 	return cmocka_run_group_tests_name("readiness", tests, NULL, NULL);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The scrub, and the repair on a member that is alone. No time passes, and there is no kernel. */
 #include <poll.h>
-#include "agent.h"
+#include "forget.h"
 #include "history.h"
 #include "kernel/group.h"
 #include "storage/repair/mend.h"
@@ -17,7 +17,6 @@ int __wrap_poll(struct pollfd *events, nfds_t n, int ms);
 int __wrap_netlink_open(struct netlink *netlink);
 int __wrap_group_get(struct netlink *netlink, uint32_t group, struct group_state *state);
 
-static struct agent agent;
 static struct history history;
 static unsigned int rests;
 static uint64_t running;	/* the instance that the kernel runs, or 0 */
@@ -55,11 +54,11 @@ static int setup(void **state)
 	(void)state;
 	disk_reset(1);
 	history_begin(&history, 1);
-	memset(&agent, 0, sizeof(agent));
-	agent.config.self = 1;
-	agent.state.directory = history.wal.directory;
-	wal_init(&agent.wal, &history.wal.identity, history.path, history.wal.directory);
-	wal_index_init(&agent.index);
+	forget_agent();
+	process.config.self = 1;
+	storage.state.directory = history.wal.directory;
+	wal_init(&storage.wal, &history.wal.identity, history.path, history.wal.directory);
+	wal_index_init(&storage.index);
 	rests = 0;
 	running = 0;
 	meanwhile = NULL;
@@ -69,8 +68,8 @@ static int setup(void **state)
 static int teardown(void **state)
 {
 	(void)state;
-	wal_close(&agent.wal);
-	wal_index_free(&agent.index);
+	wal_close(&storage.wal);
+	wal_index_free(&storage.index);
 	history_end(&history);
 	return 0;
 }
@@ -118,7 +117,7 @@ static void an_intact_log_has_no_fault_however_it_was_written(void **state)
 
 static void spoil(const char *name, uint64_t offset)
 {
-	const int fd = openat(agent.state.directory, name, O_RDONLY);
+	const int fd = openat(storage.state.directory, name, O_RDONLY);
 
 	disk_spoil(fd, offset);
 	close(fd);
@@ -131,7 +130,7 @@ static void take_snapshot(uint64_t slot)
 	struct snapshot_writer writer;
 	unsigned int i;
 
-	assert_false(snapshot_create(&writer, agent.state.directory, &about, "", 0) ||
+	assert_false(snapshot_create(&writer, storage.state.directory, &about, "", 0) ||
 		     snapshot_section_begin(&writer, "kv"));
 	for (i = 0; i < BLOCKS; i++)
 		assert_int_equal(snapshot_bytes(&writer, bytes, sizeof(bytes)), 0);
@@ -150,10 +149,10 @@ static void the_newest_snapshot_survives_a_disk_that_reads_again_later(void **st
 		take_snapshot(slot);
 		spoil(snapshot_file_name(name, slot), 0);
 	}
-	scrub_run(&agent);
-	assert_int_equal(agent.disk.damaged, 2);
+	scrub_run(NULL);
+	assert_int_equal(storage.disk.damaged, 2);
 	disk_reset(1);
-	assert_int_equal(snapshot_verify(agent.state.directory, SNAPSHOT_DAMAGED, &content, error,
+	assert_int_equal(snapshot_verify(storage.state.directory, SNAPSHOT_DAMAGED, &content, error,
 					 sizeof(error)), 0);
 	assert_int_equal(content.about.slot, 2);
 }
@@ -173,17 +172,17 @@ static void a_snapshot_that_is_deleted_is_not_read_to_its_end(void **state)
 	(void)state;
 	take_snapshot(1);
 	meanwhile = prune;
-	scrub_run(&agent);
-	assert_in_range(agent.disk.scrubbed, SCAN_CHUNK, 2 * SCAN_CHUNK - 1);
-	assert_int_equal(agent.disk.damaged, 0);
+	scrub_run(NULL);
+	assert_in_range(storage.disk.scrubbed, SCAN_CHUNK, 2 * SCAN_CHUNK - 1);
+	assert_int_equal(storage.disk.damaged, 0);
 }
 
 static enum repair_end repair_at_startup(void)
 {
-	wal_init(&agent.wal, &history.wal.identity, history.path, history.wal.directory);
-	assert_int_equal(wal_open(&agent.wal), -1);
-	agent.standby = true;
-	return repair_log(&agent);
+	wal_init(&storage.wal, &history.wal.identity, history.path, history.wal.directory);
+	assert_int_equal(wal_open(&storage.wal), -1);
+	process.standby = true;
+	return repair_log();
 }
 
 /* systemd does not restart an agent that gives up. */
@@ -201,7 +200,7 @@ static void a_lone_member_gives_up_on_wrong_bytes_but_not_on_a_failed_read(void 
 	spoil(name, offset);
 	assert_int_equal(repair_at_startup(), REPAIR_FAILED);
 	disk_reset(1);
-	fd = openat(agent.state.directory, name, O_WRONLY);
+	fd = openat(storage.state.directory, name, O_WRONLY);
 	assert_int_equal(pwrite(fd, "wrong", 5, offset + 170), 5);
 	close(fd);
 	assert_int_equal(repair_at_startup(), REPAIR_HOPELESS);
@@ -209,7 +208,7 @@ static void a_lone_member_gives_up_on_wrong_bytes_but_not_on_a_failed_read(void 
 
 static void no_log_is_repaired_for_a_kernel_that_runs_from_another(void **state)
 {
-	const int fd = openat(agent.state.directory, "0000000001.wal", O_WRONLY);
+	const int fd = openat(storage.state.directory, "0000000001.wal", O_WRONLY);
 
 	(void)state;
 	history_run(&history, 5);
@@ -220,7 +219,7 @@ static void no_log_is_repaired_for_a_kernel_that_runs_from_another(void **state)
 	assert_int_equal(repair_at_startup(), REPAIR_FOREIGN);
 	running = history.wal.instance;
 	assert_int_equal(repair_at_startup(), REPAIR_READY);
-	mend_free(agent.repair.mend);
+	mend_free(replica.repair.mend);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)

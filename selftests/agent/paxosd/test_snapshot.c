@@ -15,7 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "agent.h"
+#include "forget.h"
 #include "disk.h"
 #include "kernel/configuration.h"
 #include "storage/snapshot/file.h"
@@ -237,19 +237,20 @@ static void another_version_is_refused(void **state)
 /* A recovered cluster may use those of the former one, up to the slot where they part. */
 static void another_cluster_or_group_is_refused(void **state)
 {
-	static struct agent agent = { .config = { .group = 7 } };
-	static struct snapshot snapshot = { .agent = &agent };
-	struct wal_recovery *recovery = &agent.wal.recovery;
+	static struct snapshot snapshot;
+	struct wal_recovery *recovery = &storage.wal.recovery;
 	struct place *place = *state;
 
-	agent.state.directory = place->directory;
+	forget_agent();
+	process.config.group = 7;
+	storage.state.directory = place->directory;
 	write_one(place->directory, SLOT);
-	memcpy(agent.config.cluster, about.cluster, PAXOS_CLUSTER_SIZE);
+	memcpy(process.config.cluster, about.cluster, PAXOS_CLUSTER_SIZE);
 	assert_true(snapshot_newest(&snapshot, SLOT, &snapshot.content));
-	agent.config.group = 8;
+	process.config.group = 8;
 	assert_false(snapshot_newest(&snapshot, SLOT, &snapshot.content));
-	agent.config.group = 7;
-	agent.config.cluster[PAXOS_CLUSTER_SIZE - 1] ^= 1;
+	process.config.group = 7;
+	process.config.cluster[PAXOS_CLUSTER_SIZE - 1] ^= 1;
 	assert_false(snapshot_newest(&snapshot, SLOT, &snapshot.content));
 
 	recovery->time = htole64(about.time);
@@ -400,24 +401,23 @@ static void of_too_many_the_newest_are_listed(void **state)
 /* The slots of the new cluster would wrap, and fencing tokens with them. */
 static void a_slot_that_leaves_no_room_is_not_restored(void **state)
 {
-	static struct agent agent = {
-		.config = { .group = 7, .self = 1, .n_members = 1,
-			    .members = { { .id = 1, .role = PAXOS_NL_ROLE_VOTER } } },
-	};
 	static uint8_t checkpoint[WAL_CHECKPOINT_MAX];
 	struct snapshot_about last = about;
 	char name[SNAPSHOT_FILE_SIZE], path[PATH_MAX];
 	struct snapshot_writer writer;
 	struct place *place = *state;
 
+	forget_agent();
+	process.config = (struct config){ .group = 7, .self = 1, .n_members = 1,
+					  .members = { { .id = 1, .role = PAXOS_NL_ROLE_VOTER } } };
 	last.slot = UINT64_MAX - 1;
 	assert_int_equal(snapshot_create(&writer, place->directory, &last, checkpoint,
 					 configuration_first_checkpoint(checkpoint, 0, 0, 0, NULL)), 0);
 	assert_int_equal(snapshot_finish(&writer), 0);
 	sprintf(path, "%s/%s", place->path, snapshot_file_name(name, last.slot));
-	sprintf(agent.config.state_directory, "%s/state", place->path);
-	assert_int_equal(restore_member(&agent, path, false, 0, false), -1);
-	assert_int_equal(access(agent.config.state_directory, F_OK), -1);
+	sprintf(process.config.state_directory, "%s/state", place->path);
+	assert_int_equal(restore_member(path, false, 0, false), -1);
+	assert_int_equal(access(process.config.state_directory, F_OK), -1);
 }
 
 int main(void)

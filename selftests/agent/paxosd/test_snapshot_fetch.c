@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Which copies of another member's snapshot get a name. The connection is a fake. */
-#include "agent.h"
+#include "forget.h"
 #include "peer/log_client.h"
 #include "storage/snapshot/store.h"
 #include "wal_fixture.h"
 
 #define SLOT 9
 
-static struct agent agent;	/* too large for a stack */
 static struct image offered;
 
 typeof(connection_send) __wrap_connection_send;
@@ -43,9 +42,9 @@ static int setup_offer(void **state)
 		return -1;
 	fixture = *state;
 	begin(fixture);
-	memset(&agent, 0, sizeof(agent));
-	snapshots_init(&agent.snapshots);
-	agent.state.directory = fixture->directory;
+	forget_agent();
+	snapshots_init(&replica.snapshots);
+	storage.state.directory = fixture->directory;
 	assert_false(snapshot_create(&writer, fixture->directory, &about, "", 0) ||
 		     snapshot_section_begin(&writer, "kv") || snapshot_bytes(&writer, "keys", 4) ||
 		     snapshot_section_end(&writer) || snapshot_finish(&writer));
@@ -61,12 +60,12 @@ static bool is_kept(void)
 {
 	static uint8_t buffer[FRAME_ROOM + FRAME_SIZE_MAX];
 	char error[CLIENT_ERROR_SIZE];
-	struct log_client client = { .agent = &agent, .buffer = buffer, .error = error };
+	struct log_client client = { .buffer = buffer, .error = error };
 	uint64_t slot;
 
 	snapshot_fetch(&client, 1, &slot);
 	disk_restart();
-	assert_int_equal(slot == SLOT, !snapshot_absent(agent.state.directory, SLOT));
+	assert_int_equal(slot == SLOT, !snapshot_absent(storage.state.directory, SLOT));
 	return slot;
 }
 
@@ -81,7 +80,7 @@ static void a_copy_that_lacks_its_end_gets_no_name(void **state)
 
 static void a_copy_must_have_every_subsystem_that_is_saved_here(void **state)
 {
-	struct names *saved = &agent.snapshots.saved;
+	struct names *saved = &replica.snapshots.saved;
 
 	(void)state;
 	*saved = (struct names){ 2, { "kv", "counted" } };

@@ -203,14 +203,12 @@ static void progress_is_told_beyond_32_bits(void **state)
 
 static void a_disk_without_room_for_the_next_one_is_warned_of(void **state)
 {
-	static struct agent agent;
-
 	(void)state;
-	wal_index_init(&agent.index);
-	atomic_store(&agent.snapshots.size, 8 * GIB);
-	pace_check_room(&agent, 19 * GIB);
+	wal_index_init(&storage.index);
+	atomic_store(&replica.snapshots.size, 8 * GIB);
+	pace_check_room(19 * GIB);
 	assert_int_equal(warning_state(WARNING_SNAPSHOT_SPACE).level, WARNING_EARLY);
-	pace_check_room(&agent, 21 * GIB);
+	pace_check_room(21 * GIB);
 	assert_int_equal(warning_state(WARNING_SNAPSHOT_SPACE).level, WARNING_NONE);
 }
 

@@ -4,7 +4,7 @@
  * The kernel and the verdict on the digests are fakes.
  */
 #include <errno.h>
-#include "agent.h"
+#include "forget.h"
 #include "kernel/group.h"
 #include "kernel/kv_lookup.h"
 #include "storage/snapshot/store.h"
@@ -13,7 +13,6 @@
 
 #define COMMIT 20
 
-static struct agent agent;	/* too large for a stack */
 static struct consumers kernel;
 static struct consumer *const counted = &kernel.list[0];
 static enum stand stand;
@@ -30,14 +29,14 @@ static char said[4096];
 
 /* The agent stops after one look. */
 typeof(quiet_wait) __wrap_quiet_wait;
-bool __wrap_quiet_wait(struct agent *waiter, enum quiet_thread thread, int ms)
+bool __wrap_quiet_wait(enum quiet_thread thread, int ms)
 {
 	looked = !looked;
 	return !looked;
 }
 
 typeof(quiet_wake) __wrap_quiet_wake;
-void __wrap_quiet_wake(struct agent *waker, enum quiet_thread thread)
+void __wrap_quiet_wake(enum quiet_thread thread)
 {
 }
 
@@ -154,7 +153,7 @@ int __wrap_consumer_verdict(struct netlink *netlink, uint32_t group, uint32_t po
 
 	if (what == PAXOS_NL_FEED_RELOAD) {
 		reloads++;
-		stale += snapshot_list(agent.state.directory, slots);
+		stale += snapshot_list(storage.state.directory, slots);
 	}
 	return 0;
 }
@@ -173,17 +172,17 @@ static int setup_member(void **state)
 	if (setup(state))
 		return -1;
 	begin(*state);
-	memset(&agent, 0, sizeof(agent));
-	agent.config.durability = PAXOS_NL_DURABILITY_SYNC;
-	agent.config.self = 1;
-	agent.state.directory = fixture_of(state)->directory;
-	agent.stop = -1;
-	wal_index_init(&agent.index);
-	wal_init(&agent.wal, &records_identity, fixture_of(state)->path, agent.state.directory);
-	agent.wal.index = &agent.index;
-	snapshots_init(&agent.snapshots);
-	agent.snapshots.kept = 2;
-	agent.snapshots.wanted = true;
+	forget_agent();
+	process.config.durability = PAXOS_NL_DURABILITY_SYNC;
+	process.config.self = 1;
+	storage.state.directory = fixture_of(state)->directory;
+	process.stop = -1;
+	wal_index_init(&storage.index);
+	wal_init(&storage.wal, &records_identity, fixture_of(state)->path, storage.state.directory);
+	storage.wal.index = &storage.index;
+	snapshots_init(&replica.snapshots);
+	replica.snapshots.kept = 2;
+	replica.snapshots.wanted = true;
 	kernel = (struct consumers){ .commit = COMMIT, .n = 1 };
 	*counted = (struct consumer){ .id = 1, .name = "counted", .next = COMMIT + 1,
 				      .saves = true, .loads = true, .digests = true };
@@ -201,7 +200,7 @@ static void look(void)
 		memset(own, 0, sizeof(*own));
 	fed = 0;
 	said[0] = '\0';
-	snapshot_run(&agent);
+	snapshot_run(NULL);
 }
 
 static void save(uint64_t slot)
@@ -209,15 +208,15 @@ static void save(uint64_t slot)
 	const struct snapshot_about about = { .slot = slot };
 	struct snapshot_writer writer;
 
-	assert_false(snapshot_create(&writer, agent.state.directory, &about, "", 0) ||
+	assert_false(snapshot_create(&writer, storage.state.directory, &about, "", 0) ||
 		     snapshot_section_begin(&writer, "counted") ||
 		     snapshot_section_end(&writer) || snapshot_finish(&writer));
-	agent.index.first = 2;	/* so nothing is known about the store */
+	storage.index.first = 2;	/* so nothing is known about the store */
 }
 
 static bool is_taken(void)
 {
-	return !snapshot_absent(agent.state.directory, COMMIT);
+	return !snapshot_absent(storage.state.directory, COMMIT);
 }
 
 static void a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches(void **state)
@@ -233,12 +232,12 @@ static void a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches(void **stat
 	free(newest.bytes);
 	counted->next = 0;
 	counted->wants = true;
-	agent.index.first = 6;
+	storage.index.first = 6;
 	look();
 	assert_int_equal(fed, 5);
 	assert_non_null(strstr(said, "9.snapshot, offset 64: a block is damaged"));
-	agent.index.first = 7;
-	agent.snapshots.fetching = true;	/* or it would pause */
+	storage.index.first = 7;
+	replica.snapshots.fetching = true;	/* or it would pause */
 	look();
 	assert_int_equal(fed, 0);
 }
@@ -246,19 +245,19 @@ static void a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches(void **stat
 static void nothing_is_trimmed_without_a_snapshot_of_every_subsystem(void **state)
 {
 	(void)state;
-	assert_int_equal(snapshot_limit(&agent), 0);
+	assert_int_equal(snapshot_limit(), 0);
 	save(9);
-	agent.snapshots.wanted = false;
-	agent.snapshots.after = UINT64_MAX;
+	replica.snapshots.wanted = false;
+	replica.snapshots.after = UINT64_MAX;
 	look();
-	assert_int_equal(snapshot_limit(&agent), 9);
+	assert_int_equal(snapshot_limit(), 9);
 	/* A copy from another member must have it, too. */
-	assert_true(names_have(&agent.snapshots.saved, "counted"));
-	subsystem_hear(&agent.snapshots, "theirs");
-	agent.snapshots.wanted = true;
+	assert_true(names_have(&replica.snapshots.saved, "counted"));
+	subsystem_hear(&replica.snapshots, "theirs");
+	replica.snapshots.wanted = true;
 	look();
 	assert_false(is_taken());
-	assert_int_equal(snapshot_limit(&agent), 0);
+	assert_int_equal(snapshot_limit(), 0);
 }
 
 static void a_disputed_state_is_neither_saved_nor_trimmed_on(void **state)
@@ -268,10 +267,10 @@ static void a_disputed_state_is_neither_saved_nor_trimmed_on(void **state)
 	stand = STAND_DISPUTED;
 	look();
 	assert_false(is_taken());
-	assert_int_equal(snapshot_limit(&agent), 0);
+	assert_int_equal(snapshot_limit(), 0);
 	stand = STAND_SERVES;
 	look();
-	assert_int_equal(snapshot_limit(&agent), COMMIT);
+	assert_int_equal(snapshot_limit(), COMMIT);
 }
 
 static void an_outvoted_member_has_no_snapshot_when_it_reloads(void **state)
@@ -311,7 +310,7 @@ static void so_do_slots_that_it_does_not_show(void **state)
 	look();
 	assert_true(snapshot_has(&own->content, STORE_NAME));
 	unwritten = NULL;
-	agent.stop = agent.state.directory;	/* readable, so there is no second try */
+	process.stop = storage.state.directory;	/* readable, so there is no second try */
 	assert_false(unused_store_up_to(own, COMMIT));
 }
 

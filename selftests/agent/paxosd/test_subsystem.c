@@ -12,14 +12,13 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "agent.h"
+#include "forget.h"
 #include "disk.h"
 #include "sync/snapshot/snapshot.h"
 #include "storage/snapshot/store.h"
 #include "sync/snapshot/unused_store.h"
 
 static struct snapshot snapshot;	/* too large for a stack */
-static struct agent agent;
 static char *path;
 static int directory;
 
@@ -28,11 +27,10 @@ static int setup(void **state)
 	(void)state;
 	disk_reset(1);
 	memset(&snapshot, 0, sizeof(snapshot));
-	memset(&agent, 0, sizeof(agent));
-	agent.config.durability = PAXOS_NL_DURABILITY_SYNC;
-	snapshots_init(&agent.snapshots);
-	wal_index_init(&agent.index);
-	snapshot.agent = &agent;
+	forget_agent();
+	process.config.durability = PAXOS_NL_DURABILITY_SYNC;
+	snapshots_init(&replica.snapshots);
+	wal_index_init(&storage.index);
 	path = disk_directory(DISK_MEMORY);
 	directory = open(path, O_RDONLY | O_DIRECTORY);
 	return directory < 0;
@@ -105,16 +103,16 @@ static void expect_announced(uint64_t turn, const char *expected)
 {
 	char name[SNAPSHOT_NAME_MAX + 1] = "";
 
-	subsystem_announce(&agent.snapshots, turn, name);
+	subsystem_announce(&replica.snapshots, turn, name);
 	assert_string_equal(name, expected);
 }
 
 static void test_what_others_hold_is_needed_but_not_announced(void **state)
 {
 	(void)state;
-	subsystem_hear(&agent.snapshots, "");
+	subsystem_hear(&replica.snapshots, "");
 	assert_false(update());
-	subsystem_hear(&agent.snapshots, "theirs");
+	subsystem_hear(&replica.snapshots, "theirs");
 	assert_true(update());
 	assert_string_equal(subsystem_missing(&snapshot, &snapshot.consumers),
 			    "theirs");
@@ -130,9 +128,9 @@ static void test_what_others_hold_is_needed_but_not_announced(void **state)
 static void test_a_retired_one_is_forgotten(void **state)
 {
 	(void)state;
-	strcpy(agent.config.retired[0], "old");
+	strcpy(process.config.retired[0], "old");
 	names_add(&snapshot.awaited, "old");
-	subsystem_hear(&agent.snapshots, "old");
+	subsystem_hear(&replica.snapshots, "old");
 	add_section("old");
 	assert_true(update());
 	assert_int_equal(snapshot.needed.n, 0);
@@ -147,7 +145,7 @@ static void log_value(const char *value)
 		.length = strlen(value),
 	};
 
-	wal_index_add(&agent.index, &record);
+	wal_index_add(&storage.index, &record);
 }
 
 static void test_an_entry_in_the_log_makes_the_store_needed(void **state)
@@ -171,7 +169,7 @@ static void test_a_store_is_unused_only_if_no_slot_is_unknown(void **state)
 	struct snapshot_writer writer = { .fd = -1 };
 
 	(void)state;
-	agent.index.first = 10;
+	storage.index.first = 10;
 	assert_false(unused_store_so_far(&snapshot));
 	assert_false(snapshot_create(&writer, directory, &about, "x", 1) ||
 		     unused_store_save(&writer) || snapshot_finish(&writer));
@@ -181,7 +179,7 @@ static void test_a_store_is_unused_only_if_no_slot_is_unknown(void **state)
 	update();
 	assert_int_equal(snapshot.needed.n, 0);
 	assert_true(unused_store_so_far(&snapshot));
-	agent.index.first = 11;
+	storage.index.first = 11;
 	assert_false(unused_store_so_far(&snapshot));
 }
 

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/relay.h"
 #include "common/say.h"
 #include "kernel/configuration.h"
@@ -14,6 +13,7 @@
 #include "membership/admission/claim.h"
 #include "membership/admission/contacts.h"
 #include "membership/admission/generation.h"
+#include "membership/membership.h"
 #include "storage/evidence.h"
 
 #define CHANGE_MS	5000
@@ -108,7 +108,7 @@ static enum claim_verdict verdict_of(int error)
 /* @leader: its answer to RELAY_LEADER. */
 static bool inherits_a_vote(const struct asking *asking, const struct relay_answer *leader)
 {
-	const struct config *config = &asking->link.agent->config;
+	const struct config *config = &process.config;
 	const bool blank = asking->request->blank;
 	const uint64_t heirs = le64toh(blank || !leader->elapsed ? leader->slot : leader->elapsed);
 
@@ -119,11 +119,10 @@ static bool inherits_a_vote(const struct asking *asking, const struct relay_answ
 /* The leader may grant the request without this process hearing of it. */
 static bool record_intent(struct asking *asking, bool votes)
 {
-	struct agent *agent = asking->link.agent;
 	const char *reason = asking->request->discards;
 
-	if ((!reason || !evidence_begin(&agent->state, reason)) &&
-	    (!votes || !state_write(&agent->state, GENERATION_PROMOTE, "", 0)))
+	if ((!reason || !evidence_begin(&storage.state, reason)) &&
+	    (!votes || !state_write(&storage.state, GENERATION_PROMOTE, "", 0)))
 		return true;
 	snprintf(asking->error, sizeof(asking->error),
 		 "it was not asked, because this host cannot write to its disk: %s", strerror(errno));
@@ -133,7 +132,7 @@ static bool record_intent(struct asking *asking, bool votes)
 
 static void ask_leader(struct asking *asking, uint8_t leader, const union address *place)
 {
-	const struct config *config = &asking->link.agent->config;
+	const struct config *config = &process.config;
 	struct relay_request request = {
 		.command = RELAY_RENEW,
 		.member = config->self,
@@ -167,7 +166,7 @@ static void ask_leader(struct asking *asking, uint8_t leader, const union addres
 
 static void claim_from(struct asking *asking, uint8_t leader, const union address *place, bool votes)
 {
-	const struct state *state = &asking->link.agent->state;
+	const struct state *state = &storage.state;
 	const bool wanted = state_has(state, GENERATION_PROMOTE);
 
 	if (record_intent(asking, votes && !wanted))
@@ -184,7 +183,7 @@ static void claim_from(struct asking *asking, uint8_t leader, const union addres
 static void ask_member(struct asking *asking, uint8_t id, const union address *place,
 		       bool referred)
 {
-	const struct config *config = &asking->link.agent->config;
+	const struct config *config = &process.config;
 	struct relay_request request = { .command = RELAY_LEADER };
 	struct relay_answer answer;
 	union address kernel, next;
@@ -213,14 +212,13 @@ static void ask_member(struct asking *asking, uint8_t id, const union address *p
 	}
 }
 
-static void asking_init(struct asking *asking, struct agent *agent, struct claim *claim)
+static void asking_init(struct asking *asking, struct claim *claim)
 {
 	static uint8_t buffer[FRAME_ROOM + FRAME_SIZE_MAX];
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 
 	*asking = (struct asking){
 		.link = {
-			.agent = agent,
 			.party = { .group = config->group, .self = config->self, .members = ~0ULL },
 			.fd = -1,
 			.error = asking->error,
@@ -230,14 +228,14 @@ static void asking_init(struct asking *asking, struct agent *agent, struct claim
 	};
 }
 
-bool claim_ask_state(struct agent *agent, const struct config_member *member,
+bool claim_ask_state(const struct config_member *member,
 		     struct relay_answer *answer, char *error, size_t size)
 {
 	struct relay_request request = { .command = RELAY_STATE };
 	struct claim claim = { 0 };
 	struct asking asking;
 
-	asking_init(&asking, agent, &claim);
+	asking_init(&asking, &claim);
 	if (ask(&asking, member->id, &member->heartbeat, &request, answer, CLAIM_SILENT) &&
 	    answer->status == RELAY_ANSWERED)
 		return true;
@@ -247,14 +245,14 @@ bool claim_ask_state(struct agent *agent, const struct config_member *member,
 }
 
 /* Ask the configured members. With @senders, from contacts_listen(), continue with those. */
-static void ask_all(struct agent *agent, struct claim *claim, const struct claim_request *request,
+static void ask_all(struct claim *claim, const struct claim_request *request,
 		    const union address *senders)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct asking asking;
 	unsigned int i;
 
-	asking_init(&asking, agent, claim);
+	asking_init(&asking, claim);
 	asking.request = request;
 	/* Otherwise a file that was copied from another host would put that one out. */
 	if (members_here(config, asking.error, sizeof(asking.error)) != config->self) {
@@ -270,23 +268,23 @@ static void ask_all(struct agent *agent, struct claim *claim, const struct claim
 				   false);
 }
 
-void claim_ask(struct agent *agent, const struct claim_request *request, struct claim *claim)
+void claim_ask(const struct claim_request *request, struct claim *claim)
 {
 	union address senders[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };
 
 	*claim = (struct claim){ .reason = "the file lists no other member, and none is heard" };
-	ask_all(agent, claim, request, NULL);
+	ask_all(claim, request, NULL);
 	if (claim->verdict > CLAIM_STRANGER ||
-	    !(request->listens || agent->contacts || agent->config.n_members == 1))
+	    !(request->listens || membership.contacts || process.config.n_members == 1))
 		return;
 	/* The members in the file may have left or moved. The present ones send heartbeats. */
-	contacts_listen(agent, senders);
-	ask_all(agent, claim, request, senders);
+	contacts_listen(senders);
+	ask_all(claim, request, senders);
 	if (claim->verdict == CLAIM_GRANTED)
-		contacts_adopt(agent, senders);
+		contacts_adopt(senders);
 }
 
-void claim_await(struct agent *agent, struct claim *claim, bool patient)
+void claim_await(struct claim *claim, bool patient)
 {
 	const uint64_t patience[CLAIM_GRANTED + 1] = {
 		[CLAIM_LATER] = patient ? PATIENCE_NS : 0,
@@ -296,14 +294,14 @@ void claim_await(struct agent *agent, struct claim *claim, bool patient)
 	uint64_t since[CLAIM_GRANTED + 1] = { 0 }, tell = agent_now() + CLAIM_TAKEN_NS, now;
 
 	for (;;) {
-		claim_ask(agent, &request, claim);
+		claim_ask(&request, claim);
 		now = agent_now();
 		since[claim->verdict] = since[claim->verdict] ?: now;
 		if (now - since[claim->verdict] >= patience[claim->verdict])
 			return;
 		if (now >= tell) {
 			say_notice("member %u waits for a new generation: %s",
-				   agent->config.self, claim->reason);
+				   process.config.self, claim->reason);
 			tell = UINT64_MAX;
 		}
 		poll(NULL, 0, AGAIN_MS);
@@ -327,9 +325,9 @@ const char *claim_remedy(const struct claim *claim)
 	}
 }
 
-int claim_explain(const struct agent *agent, const struct claim *claim)
+int claim_explain(const struct claim *claim)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 
 	if (claim->verdict == CLAIM_TAKEN)
 		say_error("member %u is still up, so this host does not take its place (%s). If it should, stop paxosd where the member runs, run paxosctl group del %u there, and try again",

@@ -48,15 +48,15 @@ struct claim_request {
 };
 
 /* Ask the members in the file, or else contacts, once. */
-void claim_ask(struct agent *agent, const struct claim_request *request, struct claim *claim);
+void claim_ask(const struct claim_request *request, struct claim *claim);
 /* For `paxosd join`. @patient: wait half a minute for a leader. */
-void claim_await(struct agent *agent, struct claim *claim, bool patient);
+void claim_await(struct claim *claim, bool patient);
 /* Send RELAY_STATE. False: there is no answer, for the reason in @error. */
-bool claim_ask_state(struct agent *agent, const struct config_member *member,
+bool claim_ask_state(const struct config_member *member,
 		     struct relay_answer *answer, char *error, size_t size);
 /* What a person can do about a verdict below CLAIM_TAKEN, as a sentence. */
 const char *claim_remedy(const struct claim *claim);
 /* Say why there is no new generation. Returns -1. */
-int claim_explain(const struct agent *agent, const struct claim *claim);
+int claim_explain(const struct claim *claim);
 
 #endif

@@ -4,14 +4,13 @@
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
-#include "agent.h"
 #include "kernel/configuration.h"
 #include "kernel/members.h"
 #include "membership/admission/contacts.h"
+#include "membership/membership.h"
 #include "peer/keys.h"
 #include "peer/route.h"
 #include "storage/wal/summary.h"
-#include "sync/log_space.h"
 
 /* Besides one interval. After this host was down, the others repeat ARP only once a second. */
 #define LISTEN_MS	1500
@@ -23,16 +22,16 @@ static union address outdated[PAXOS_NL_MEMBERS_MAX + 1];
 /* The same for the id. */
 static uint8_t former_ids[PAXOS_NL_MEMBERS_MAX + 1];
 
-static void contact_add(struct agent *agent, uint8_t id, const union address *kernel)
+static void contact_add(uint8_t id, const union address *kernel)
 {
 	struct config_member contact = { .id = id, .role = PAXOS_NL_ROLE_LEARNER };
-	struct config *config = &agent->config;
+	struct config *config = &process.config;
 	unsigned int i, at = config->n_members;
 
 	for (i = 0; i < config->n_members; i++) {
 		const struct config_member *member = &config->members[i];
 
-		if (member->id == id && agent->contacts >> (id - 1) & 1)
+		if (member->id == id && membership.contacts >> (id - 1) & 1)
 			at = i;
 		else if (member->id == id || address_same(&member->address, kernel) ||
 			 member->address.any.sa_family != kernel->any.sa_family)
@@ -44,21 +43,20 @@ static void contact_add(struct agent *agent, uint8_t id, const union address *ke
 	contact.address = *kernel;
 	config->members[at] = contact;
 	config->n_members += at == config->n_members;
-	agent->contacts |= 1ULL << (id - 1);
+	membership.contacts |= 1ULL << (id - 1);
 }
 
 /*
  * The host at @kernel has a new id, which the file lacks. A founder's file may be its first
  * configuration, so only a host that joins forgets the @former id; 0: whichever it has there.
  */
-static void contact_rename(struct agent *agent, uint8_t id, const union address *kernel,
-			   unsigned long former)
+static void contact_rename(uint8_t id, const union address *kernel, unsigned long former)
 {
-	struct config *config = &agent->config;
+	struct config *config = &process.config;
 	struct config_member *member = config->members;
 
 	if (config_member(config, id) ||
-	    (wal_found(agent->state.directory) && !state_joined(&agent->state)))
+	    (wal_found(storage.state.directory) && !state_joined(&storage.state)))
 		return;
 	for (; member < config->members + config->n_members; member++)
 		if (member->id != config->self && (!former || member->id == former) &&
@@ -66,19 +64,18 @@ static void contact_rename(struct agent *agent, uint8_t id, const union address 
 			former_ids[id] = member->id;
 			outdated[id].any.sa_family = 0;
 			member->id = id;
-			agent->contacts |= 1ULL << (id - 1);
+			membership.contacts |= 1ULL << (id - 1);
 		}
 }
 
-static void contact_place(struct agent *agent, struct config_member *member,
-			  const union address *kernel)
+static void contact_place(struct config_member *member, const union address *kernel)
 {
 	const uint64_t bit = 1ULL << (member->id - 1);
 
-	if (!(agent->contacts & bit))
+	if (!(membership.contacts & bit))
 		outdated[member->id] = member->address;
-	agent->contacts |= bit;
-	members_agent(&agent->config, member->id, kernel, &member->heartbeat);
+	membership.contacts |= bit;
+	members_agent(&process.config, member->id, kernel, &member->heartbeat);
 	member->address = *kernel;
 }
 
@@ -86,9 +83,9 @@ static void contact_place(struct agent *agent, struct config_member *member,
  * Member @id is at @kernel, whatever the file says. If that has another member there, the two
  * swap their addresses, which must stay unique.
  */
-static void contact_move(struct agent *agent, uint8_t id, const union address *kernel)
+static void contact_move(uint8_t id, const union address *kernel)
 {
-	struct config *config = &agent->config;
+	struct config *config = &process.config;
 	struct config_member *at, *member = NULL, *occupant = NULL;
 
 	for (at = config->members; at < config->members + config->n_members; at++) {
@@ -98,18 +95,18 @@ static void contact_move(struct agent *agent, uint8_t id, const union address *k
 			occupant = at;
 	}
 	if (!member) {
-		contact_add(agent, id, kernel);
+		contact_add(id, kernel);
 		return;
 	}
 	if (id == config->self || occupant == member || (occupant && occupant->id == config->self) ||
 	    member->address.any.sa_family != kernel->any.sa_family)
 		return;
 	if (occupant)
-		contact_place(agent, occupant, &member->address);
-	contact_place(agent, member, kernel);
+		contact_place(occupant, &member->address);
+	contact_place(member, kernel);
 }
 
-void contacts_adopt(struct agent *agent, const union address *senders)
+void contacts_adopt(const union address *senders)
 {
 	const struct config_member *member;
 	union address kernel;
@@ -117,29 +114,29 @@ void contacts_adopt(struct agent *agent, const union address *senders)
 
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
 		kernel = senders[id];
-		member = config_member(&agent->config, id);
+		member = config_member(&process.config, id);
 		if (!kernel.any.sa_family)
 			continue;
 		/* With HeartbeatPort, the distance between the ports differs from member to member. */
 		if (member && address_port(&member->heartbeat) == address_port(&kernel))
 			address_set_port(&kernel, address_port(&member->address));
 		else
-			address_set_port(&kernel, address_port(&kernel) - members_distance(&agent->config));
-		contact_move(agent, id, &kernel);
-		contact_rename(agent, id, &kernel, 0);
+			address_set_port(&kernel, address_port(&kernel) - members_distance(&process.config));
+		contact_move(id, &kernel);
+		contact_rename(id, &kernel, 0);
 	}
 }
 
 /* A recording does no harm: its epoch has existed, and a contact must answer over TCP. */
-void contacts_listen(struct agent *agent, union address *senders)
+void contacts_listen(union address *senders)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct heartbeat_filter filter = {
 		.group = config->group,
 		.self = config->self,
 		.members = ~0ULL,
 	};
-	struct pollfd event = { .fd = agent->heart_socket, .events = POLLIN };
+	struct pollfd event = { .fd = transport.heart_socket, .events = POLLIN };
 	uint64_t end = agent_now() + (LISTEN_MS + config->interval) * NS_PER_MS, now;
 	struct heartbeat heartbeat;
 	union address from, kernel;
@@ -156,19 +153,19 @@ void contacts_listen(struct agent *agent, union address *senders)
 		reason = route_receive(event.fd, &filter, &heartbeat, &from);
 		if ((reason != HEARTBEAT_FINE && reason != HEARTBEAT_PLAIN) || !heartbeat.epoch)
 			continue;
-		agent->epoch_heard = MAX(agent->epoch_heard, heartbeat.epoch);
+		membership.epoch_heard = MAX(membership.epoch_heard, heartbeat.epoch);
 		if (!senders)
 			continue;
 		kernel = from;
 		address_set_port(&kernel, address_port(&from) - members_distance(config));
-		contact_add(agent, heartbeat.from, &kernel);
+		contact_add(heartbeat.from, &kernel);
 		if (config->roaming != PAXOS_NL_ROAMING_NO || !config_member(config, heartbeat.from) ||
-		    agent->contacts >> (heartbeat.from - 1) & 1)
+		    membership.contacts >> (heartbeat.from - 1) & 1)
 			senders[heartbeat.from] = from;
 		now = agent_now();
 		end = MIN(end, now + 2 * NS_PER_MS * config->interval);
 	}
-	if (event.fd != agent->heart_socket)
+	if (event.fd != transport.heart_socket)
 		close(event.fd);
 }
 
@@ -188,66 +185,66 @@ static int logged_take(void *context, const struct record *record)
 	return 0;
 }
 
-void contacts_from_log(struct agent *agent)
+void contacts_from_log(void)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct logged logged = { 0 };
 	unsigned int i;
 
-	if (wal_replay_recent(&agent->wal, log_space_old(agent), logged_take, &logged))
+	if (wal_replay_recent(&storage.wal, storage_old_slots(), logged_take, &logged))
 		return;
 	logged.members &= ~(1ULL << (config->self - 1));
 	/* The file of a copied cluster has other addresses, to leave the original alone. */
 	for (i = 0; i < config->n_members; i++)
-		if ((logged.members & ~agent->contacts) >> (config->members[i].id - 1) & 1)
+		if ((logged.members & ~membership.contacts) >> (config->members[i].id - 1) & 1)
 			return;
 	for (i = 1; i <= PAXOS_NL_MEMBERS_MAX; i++)
 		if (logged.members >> (i - 1) & 1)
-			contact_add(agent, i, &logged.kernels[i]);
+			contact_add(i, &logged.kernels[i]);
 }
 
-static void contacts_read(struct agent *agent)
+static void contacts_read(void)
 {
 	char text[TEXT_SIZE] = "", *rest = text, *line;
 	const struct config_member *member;
 	union address kernel, former;
 	unsigned long id;
 
-	if (state_read(&agent->state, CONTACTS_FILE, text, sizeof(text) - 1) < 0)
+	if (state_read(&storage.state, CONTACTS_FILE, text, sizeof(text) - 1) < 0)
 		return;
 	while ((line = strsep(&rest, "\n"))) {
 		id = strtoul(strsep(&line, " "), NULL, 10);
 		if (!id || id > PAXOS_NL_MEMBERS_MAX || !line ||
 		    address_parse(&kernel, strsep(&line, " ")))
 			continue;
-		member = config_member(&agent->config, id);
+		member = config_member(&process.config, id);
 		if (member && line && !address_parse(&former, line) &&
-		    address_same(agent->contacts >> (id - 1) & 1 ? &outdated[id] : &member->address,
+		    address_same(membership.contacts >> (id - 1) & 1 ? &outdated[id] : &member->address,
 				 &former))
-			contact_move(agent, id, &kernel);
+			contact_move(id, &kernel);
 		else if (line && line[0] == '#')
-			contact_rename(agent, id, &kernel, strtoul(line + 1, NULL, 10));
+			contact_rename(id, &kernel, strtoul(line + 1, NULL, 10));
 		else
-			contact_add(agent, id, &kernel);
+			contact_add(id, &kernel);
 	}
 }
 
 /* A line may depend on a later one, which frees its address or swaps it. */
-void contacts_load(struct agent *agent)
+void contacts_load(void)
 {
-	contacts_read(agent);
-	if (agent->contacts)
-		contacts_read(agent);
+	contacts_read();
+	if (membership.contacts)
+		contacts_read();
 }
 
-int contacts_save(const struct agent *agent)
+int contacts_save(void)
 {
-	const struct config_member *member = agent->config.members;
+	const struct config_member *member = process.config.members;
 	char text[TEXT_SIZE] = "", name[ADDRESS_NAME_SIZE];
 	size_t length = 0;
 
-	for (; member < agent->config.members + agent->config.n_members; member++) {
-		if (!(agent->contacts >> (member->id - 1) & 1))
+	for (; member < process.config.members + process.config.n_members; member++) {
+		if (!(membership.contacts >> (member->id - 1) & 1))
 			continue;
 		length += sprintf(text + length, "%u %s", member->id,
 				  address_name(&member->address, name));
@@ -257,5 +254,5 @@ int contacts_save(const struct agent *agent)
 			length += sprintf(text + length, " #%u", former_ids[member->id]);
 		text[length++] = '\n';
 	}
-	return length ? state_write(&agent->state, CONTACTS_FILE, text, length) : 0;
+	return length ? state_write(&storage.state, CONTACTS_FILE, text, length) : 0;
 }

@@ -6,7 +6,7 @@
  * A contact is a member that the configuration file does not list, or lists at an outdated
  * address. The first host of a cluster has no other way to reach the hosts that joined later,
  * once it needs a new generation.
- * Contacts are added to agent->config, so use these only before agent_run().
+ * Contacts are added to process.config, so use these only before agent_run().
  *
  * The file "contacts" keeps them until the log names the members. Each line has an id and
  * the address of its kernel. If an outdated address follows, the contact replaces it for as
@@ -17,20 +17,18 @@
 
 #define CONTACTS_FILE "contacts"
 
-struct agent;
-
 /*
- * Wait a moment for heartbeats to this member, and raise agent->epoch_heard.
+ * Wait a moment for heartbeats to this member, and raise membership.epoch_heard.
  * If @senders is set, it gets their source addresses, by id. Then senders that the file lacks
  * become contacts, and the wait ends soon after the first.
  */
-void contacts_listen(struct agent *agent, union address *senders);
+void contacts_listen(union address *senders);
 /* One of @senders has answered, and nobody in the file: use their addresses instead. */
-void contacts_adopt(struct agent *agent, const union address *senders);
+void contacts_adopt(const union address *senders);
 /* Add the members in the log, if the configuration file lists none of the others. */
-void contacts_from_log(struct agent *agent);
-void contacts_load(struct agent *agent);
+void contacts_from_log(void);
+void contacts_load(void);
 /* Returns 0, or -1 with errno. */
-int contacts_save(const struct agent *agent);
+int contacts_save(void);
 
 #endif

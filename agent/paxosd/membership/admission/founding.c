@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
-#include "agent.h"
 #include "common/relay.h"
 #include "membership/admission/claim.h"
 #include "membership/admission/founding.h"
+#include "membership/membership.h"
 #include "storage/evidence.h"
 
 #define TEXT_SIZE (WAL_CLUSTER_NAME_SIZE + 40)
@@ -60,15 +60,15 @@ int founding_end(const struct state *state)
 	return state_remove(state, "founders") ?: state_remove(state, "setup");
 }
 
-enum founding_stage founding_load(const struct agent *agent, bool kernel_started)
+enum founding_stage founding_load(bool kernel_started)
 {
 	char recorded[TEXT_SIZE] = "", filed[TEXT_SIZE];
 
-	founding_print(filed, &agent->filed);
-	state_read(&agent->state, "founders", recorded, sizeof(recorded) - 1);
-	if (kernel_started || evidence_of_a_past(&agent->state))
+	founding_print(filed, &process.filed);
+	state_read(&storage.state, "founders", recorded, sizeof(recorded) - 1);
+	if (kernel_started || evidence_of_a_past(&storage.state))
 		own = FOUNDING_PAST;
-	else if (!founding_is_allowed(&agent->state) || agent->filed.omitted)
+	else if (!founding_is_allowed(&storage.state) || process.filed.omitted)
 		own = FOUNDING_UNKNOWN;
 	else
 		own = strcmp(recorded, filed) ? FOUNDING_EMPTY : FOUNDING_READY;
@@ -80,35 +80,35 @@ static __le32 founding_quorums(const struct wal_first *first)
 	return htole32(first->q1 << 8 | first->q2);
 }
 
-static uint64_t founding_commit(struct agent *agent)
+static uint64_t founding_commit(void)
 {
-	return agent->standby && agent_log_is_damaged(agent) ? 0 : wal_index_chosen(&agent->index);
+	return process.standby && agent_log_is_damaged() ? 0 : wal_index_chosen(&storage.index);
 }
 
-void founding_answer(struct agent *agent, struct relay_answer *answer)
+void founding_answer(struct relay_answer *answer)
 {
-	const bool started = !agent->standby && !agent->generation && !state_joined(&agent->state);
-	const struct wal_first first = started ? agent->wal.first : founding_voters(&agent->filed);
+	const bool started = !process.standby && !membership.generation && !state_joined(&storage.state);
+	const struct wal_first first = started ? storage.wal.first : founding_voters(&process.filed);
 
 	*answer = (struct relay_answer){
 		.status = RELAY_ANSWERED,
 		.outcome = started ? FOUNDING_STARTED : own,
 		.epoch = founding_quorums(&first),
 		.slot = htole64(first.voters),
-		.elapsed = htole64(founding_commit(agent) << 1 | !agent->standby),
+		.elapsed = htole64(founding_commit() << 1 | !process.standby),
 	};
 }
 
 /* @rank: of its log, as in RELAY_STATE. */
-static enum founding_stage founding_ask(struct agent *agent, const struct config_member *member,
+static enum founding_stage founding_ask(const struct config_member *member,
 					struct founding_survey *survey, uint64_t *rank)
 {
-	const struct wal_first first = founding_voters(&agent->filed);
+	const struct wal_first first = founding_voters(&process.filed);
 	struct relay_answer answer;
 	bool same;
 
 	*rank = 0;
-	if (!claim_ask_state(agent, member, &answer, survey->reason, sizeof(survey->reason)))
+	if (!claim_ask_state(member, &answer, survey->reason, sizeof(survey->reason)))
 		return FOUNDING_UNKNOWN;
 	*rank = le64toh(answer.elapsed);
 	same = le64toh(answer.slot) == first.voters && answer.epoch == founding_quorums(&first);
@@ -122,11 +122,11 @@ static enum founding_stage founding_ask(struct agent *agent, const struct config
 	return FOUNDING_UNKNOWN;
 }
 
-void founding_survey(struct agent *agent, struct founding_survey *survey)
+void founding_survey(struct founding_survey *survey)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	const struct config_member *member;
-	uint64_t rank, best = founding_commit(agent) << 1;
+	uint64_t rank, best = founding_commit() << 1;
 	unsigned int stages = 1 << FOUNDING_READY;
 	enum founding_stage stage;
 
@@ -136,7 +136,7 @@ void founding_survey(struct agent *agent, struct founding_survey *survey)
 	for (member = config->members; member < config->members + config->n_members; member++) {
 		if (member->id == config->self)
 			continue;
-		stage = founding_ask(agent, member, survey, &rank);
+		stage = founding_ask(member, survey, &rank);
 		stages |= 1 << stage;
 		if (stage == FOUNDING_UNKNOWN)
 			survey->missing |= 1ULL << (member->id - 1);

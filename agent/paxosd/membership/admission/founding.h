@@ -10,7 +10,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct agent;
 struct config;
 struct relay_answer;
 struct state;
@@ -51,9 +50,9 @@ int founding_prepare(const struct state *state, const struct config *config);
 int founding_end(const struct state *state);
 
 /* Read the stage of a host without a log, and tell it to the others from now on. */
-enum founding_stage founding_load(const struct agent *agent, bool kernel_started);
+enum founding_stage founding_load(bool kernel_started);
 /* Answer RELAY_STATE. Any thread. */
-void founding_answer(struct agent *agent, struct relay_answer *answer);
-void founding_survey(struct agent *agent, struct founding_survey *survey);
+void founding_answer(struct relay_answer *answer);
+void founding_survey(struct founding_survey *survey);
 
 #endif

@@ -6,13 +6,13 @@
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/say.h"
 #include "kernel/configuration.h"
 #include "kernel/group.h"
 #include "membership/admission/claim.h"
 #include "membership/admission/contacts.h"
 #include "membership/admission/generation.h"
+#include "membership/membership.h"
 #include "storage/machine.h"
 
 #define TEXT_SIZE	32
@@ -25,19 +25,19 @@ static int print(char text[TEXT_SIZE], uint32_t generation)
 			~generation);
 }
 
-static int fail(const struct agent *agent, const char *name)
+static int fail(const char *name)
 {
-	say_error("%s/%s: %s", agent->config.state_directory, name, strerror(errno));
+	say_error("%s/%s: %s", process.config.state_directory, name, strerror(errno));
 	return -1;
 }
 
 /* False: the file is damaged. */
-static bool read_file(const struct agent *agent, uint32_t *generation)
+static bool read_file(uint32_t *generation)
 {
 	char text[TEXT_SIZE] = "", again[TEXT_SIZE];
 
 	*generation = 0;
-	if (state_read(&agent->state, "generation", text, sizeof(text) - 1) < 0)
+	if (state_read(&storage.state, "generation", text, sizeof(text) - 1) < 0)
 		return errno == ENOENT;
 	if (sscanf(text, "%8" SCNu32, generation) != 1)
 		return false;
@@ -45,131 +45,131 @@ static bool read_file(const struct agent *agent, uint32_t *generation)
 	return !strcmp(text, again);
 }
 
-static bool exists(const struct agent *agent, const char *name)
+static bool exists(const char *name)
 {
-	return !faccessat(agent->state.directory, name, F_OK, 0) || errno != ENOENT;
+	return !faccessat(storage.state.directory, name, F_OK, 0) || errno != ENOENT;
 }
 
 /*
  * The log's incarnation does not replace the file: a repair may have raised it to that of
  * another generation's values.
  */
-void generation_load(struct agent *agent)
+void generation_load(void)
 {
 	uint32_t generation;
 
-	agent->generation_lost = !read_file(agent, &generation) ||
-				 configuration_generation(agent->wal.incarnation + 1) > generation;
-	agent->generation = agent->generation_lost ? 0 : generation;
-	if (agent->generation)
-		agent->wants = exists(agent, GENERATION_PROMOTE);
+	membership.generation_lost = !read_file(&generation) ||
+				 configuration_generation(storage.wal.incarnation + 1) > generation;
+	membership.generation = membership.generation_lost ? 0 : generation;
+	if (membership.generation)
+		membership.wants = exists(GENERATION_PROMOTE);
 }
 
-int generation_rewrite(struct agent *agent)
+int generation_rewrite(void)
 {
 	char text[TEXT_SIZE];
 
-	if (state_write(&agent->state, "generation", text, print(text, agent->generation)))
-		return fail(agent, "generation");
-	agent->generation_lost = false;
+	if (state_write(&storage.state, "generation", text, print(text, membership.generation)))
+		return fail("generation");
+	membership.generation_lost = false;
 	return 0;
 }
 
-static int repair(struct agent *agent)
+static int repair(void)
 {
-	atomic_fetch_add(&agent->disk.damaged, 1);
-	if (generation_rewrite(agent))
+	atomic_fetch_add(&storage.disk.damaged, 1);
+	if (generation_rewrite())
 		return -1;
-	atomic_fetch_add(&agent->disk.repaired, 1);
+	atomic_fetch_add(&storage.disk.repaired, 1);
 	say_about(LOG_NOTICE, SAY(.event = SAY_REPAIRED),
 		  "%s/generation was damaged or missing, and is repaired. Check the disk",
-		  agent->config.state_directory);
+		  process.config.state_directory);
 	return 0;
 }
 
-int generation_find(struct agent *agent, bool intact)
+int generation_find(bool intact)
 {
 	struct group_state state;
 
-	if (!agent->generation_lost || group_get(&agent->attached, agent->config.group, &state))
+	if (!membership.generation_lost || group_get(&netlinks.attached, process.config.group, &state))
 		return 0;
 	/* The repair of a log starts no group, and must leave the kernel's alone. */
-	agent->generation = state.generation;
+	membership.generation = state.generation;
 	if (!intact || state.state != PAXOS_NL_STATE_RUNNING ||
-	    state.instance != agent->wal.instance)
+	    state.instance != storage.wal.instance)
 		return 0;
-	if (agent->generation)
-		agent->wants = exists(agent, GENERATION_PROMOTE);
-	return repair(agent);
+	if (membership.generation)
+		membership.wants = exists(GENERATION_PROMOTE);
+	return repair();
 }
 
-void generation_scrub(struct agent *agent)
+void generation_scrub(void)
 {
 	uint32_t generation;
 
-	if (!read_file(agent, &generation) || generation != agent->generation)
-		repair(agent);
+	if (!read_file(&generation) || generation != membership.generation)
+		repair();
 }
 
-int generation_store(struct agent *agent, const struct claim *claim)
+int generation_store(const struct claim *claim)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	const struct config_member *self = config_member(config, config->self);
 
 	/* Whoever adds a learner by hand also promotes it. */
-	agent->wants = self->role == PAXOS_NL_ROLE_VOTER && exists(agent, GENERATION_PROMOTE);
-	if (!agent->wants && state_remove(&agent->state, GENERATION_PROMOTE))
-		return fail(agent, GENERATION_PROMOTE);
-	if (contacts_save(agent))
-		return fail(agent, CONTACTS_FILE);
-	agent->generation = claim->generation;
-	if (generation_rewrite(agent))
+	membership.wants = self->role == PAXOS_NL_ROLE_VOTER && exists(GENERATION_PROMOTE);
+	if (!membership.wants && state_remove(&storage.state, GENERATION_PROMOTE))
+		return fail(GENERATION_PROMOTE);
+	if (contacts_save())
+		return fail(CONTACTS_FILE);
+	membership.generation = claim->generation;
+	if (generation_rewrite())
 		return -1;
 	say_notice("this host is generation %" PRIu32 " of member %u: it catches up%s",
-		   agent->generation, config->self,
-		   agent->wants ? ", and then votes" : " as a learner");
-	return machine_record(agent) ? fail(agent, "machine") : 0;
+		   membership.generation, config->self,
+		   membership.wants ? ", and then votes" : " as a learner");
+	return machine_record() ? fail("machine") : 0;
 }
 
-int generation_drop(struct agent *agent, bool joins)
+int generation_drop(bool joins)
 {
-	if (joins ? state_write(&agent->state, NEEDS, "", 0) : state_remove(&agent->state, NEEDS))
-		return fail(agent, NEEDS);
-	return state_remove(&agent->state, "generation") ? fail(agent, "generation") : 0;
+	if (joins ? state_write(&storage.state, NEEDS, "", 0) : state_remove(&storage.state, NEEDS))
+		return fail(NEEDS);
+	return state_remove(&storage.state, "generation") ? fail("generation") : 0;
 }
 
-bool generation_needed(const struct agent *agent)
+bool generation_needed(void)
 {
-	return !agent->generation && exists(agent, NEEDS);
+	return !membership.generation && exists(NEEDS);
 }
 
-int generation_waive(struct agent *agent)
+int generation_waive(void)
 {
-	return state_remove(&agent->state, NEEDS) ? fail(agent, NEEDS) : 0;
+	return state_remove(&storage.state, NEEDS) ? fail(NEEDS) : 0;
 }
 
-bool generation_ran(const struct agent *agent)
+bool generation_ran(void)
 {
-	return agent->wal.incarnation > configuration_incarnation(agent->generation);
+	return storage.wal.incarnation > configuration_incarnation(membership.generation);
 }
 
-uint64_t generation_incarnation(const struct agent *agent)
+uint64_t generation_incarnation(void)
 {
-	return MAX(agent->wal.incarnation, configuration_incarnation(agent->generation)) + 1;
+	return MAX(storage.wal.incarnation, configuration_incarnation(membership.generation)) + 1;
 }
 
-void generation_follow(struct agent *agent, const struct group_state *state)
+void generation_follow(const struct group_state *state)
 {
-	if (!configuration_has_generations(state->level) || atomic_load(&agent->state.lost))
+	if (!configuration_has_generations(state->level) || atomic_load(&storage.state.lost))
 		return;
-	if (state->voters & 1ULL << (agent->config.self - 1) &&
-	    state_remove(&agent->state, GENERATION_PROMOTE))
-		fail(agent, GENERATION_PROMOTE);
-	if (state->voters & 1ULL << (agent->config.self - 1) &&
-	    state_remove(&agent->state, CONTACTS_FILE))
-		fail(agent, CONTACTS_FILE);
+	if (state->voters & 1ULL << (process.config.self - 1) &&
+	    state_remove(&storage.state, GENERATION_PROMOTE))
+		fail(GENERATION_PROMOTE);
+	if (state->voters & 1ULL << (process.config.self - 1) &&
+	    state_remove(&storage.state, CONTACTS_FILE))
+		fail(CONTACTS_FILE);
 	/* Nobody could give the only member a new generation after a move. */
-	if (state->n_members > 1 ? machine_record(agent) :
-				   state_remove(&agent->state, "machine"))
-		fail(agent, "machine");
+	if (state->n_members > 1 ? machine_record() :
+				   state_remove(&storage.state, "machine"))
+		fail("machine");
 }

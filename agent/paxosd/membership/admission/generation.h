@@ -15,31 +15,30 @@
 
 #define GENERATION_PROMOTE "promote"
 
-struct agent;
 struct claim;
 struct group_state;
 
-/* Set agent->generation, ->generation_lost and ->wants, once the log is open. */
-void generation_load(struct agent *agent);
+/* Set membership.generation, ->generation_lost and ->wants, once the log is open. */
+void generation_load(void);
 /* If it is lost: a kernel that runs from this log knows it. @intact: the log is. */
-int generation_find(struct agent *agent, bool intact);
+int generation_find(bool intact);
 /* Write the file again. */
-int generation_rewrite(struct agent *agent);
+int generation_rewrite(void);
 /* While the member runs: repair the file if it is damaged. */
-void generation_scrub(struct agent *agent);
+void generation_scrub(void);
 /* The leader has granted @claim to this process. On the disk on return. */
-int generation_store(struct agent *agent, const struct claim *claim);
+int generation_store(const struct claim *claim);
 /* Before a log is created: a generation must not outlive its votes. */
-int generation_drop(struct agent *agent, bool joins);
+int generation_drop(bool joins);
 /* Has this host joined, and neither got a generation nor heard that it needs none? */
-bool generation_needed(const struct agent *agent);
+bool generation_needed(void);
 /* It has heard that. */
-int generation_waive(struct agent *agent);
+int generation_waive(void);
 /* Has this generation ever been started in a kernel? */
-bool generation_ran(const struct agent *agent);
+bool generation_ran(void);
 /* The incarnation to start with. */
-uint64_t generation_incarnation(const struct agent *agent);
+uint64_t generation_incarnation(void);
 /* From a thread that may wait for the disk, in each new epoch. */
-void generation_follow(struct agent *agent, const struct group_state *state);
+void generation_follow(const struct group_state *state);
 
 #endif

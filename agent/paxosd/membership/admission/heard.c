@@ -5,10 +5,10 @@
 #include <stdbool.h>
 #include <string.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "membership/admission/heard.h"
+#include "membership/membership.h"
 
 #define KEEP_NS	(HEARD_KEEP_MS * 1000000ULL)
 
@@ -29,14 +29,14 @@ static uint32_t crc_of_all(const struct whole *whole)
 	return wal_crc(0, (const uint8_t *)whole, offsetof(struct whole, generations.crc));
 }
 
-static bool read_file(const struct agent *agent, struct whole *whole)
+static bool read_file(struct whole *whole)
 {
-	const ssize_t n = state_read(&agent->state, "heard", whole, WHOLE_SIZE);
+	const ssize_t n = state_read(&storage.state, "heard", whole, WHOLE_SIZE);
 	const struct heard_file *file = &whole->file;
 
 	if (n < (ssize_t)sizeof(*file) ||
 	    memcmp(file->magic, HEARD_MAGIC, sizeof(file->magic)) ||
-	    memcmp(file->cluster, agent->config.cluster, sizeof(file->cluster)))
+	    memcmp(file->cluster, process.config.cluster, sizeof(file->cluster)))
 		return false;
 	if (le32toh(file->crc) != crc_of(whole))
 		return n >= (ssize_t)offsetof(struct whole, generations.trusted) &&
@@ -45,50 +45,50 @@ static bool read_file(const struct agent *agent, struct whole *whole)
 	return true;
 }
 
-bool heard_any_other(const struct agent *agent)
+bool heard_any_other(void)
 {
 	struct whole whole = { 0 };
 	unsigned int id;
 
-	if (!read_file(agent, &whole))
+	if (!read_file(&whole))
 		return false;
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
-		if (id != agent->config.self && whole.file.lsn[id - 1])
+		if (id != process.config.self && whole.file.lsn[id - 1])
 			return true;
 	return false;
 }
 
 /* Member @id has @generation: what was heard of an earlier one is void. */
-static void note_generation(struct agent *agent, uint8_t id, uint32_t generation)
+static void note_generation(uint8_t id, uint32_t generation)
 {
-	if (generation <= atomic_load(&agent->heard_of[id]))
+	if (generation <= atomic_load(&membership.heard_of[id]))
 		return;
 	/* In this order: write_file() must not give a new generation the old lsn. */
-	atomic_store(&agent->heard[id], 0);
-	atomic_store(&agent->heard_of[id], generation);
+	atomic_store(&membership.heard[id], 0);
+	atomic_store(&membership.heard_of[id], generation);
 }
 
-void heard_load(struct agent *agent)
+void heard_load(void)
 {
-	const unsigned int self = agent->config.self;
+	const unsigned int self = process.config.self;
 	struct whole whole = { 0 };
 	const struct heard_file *file = &whole.file;
 	unsigned int id;
 
 	/* What this host heard under a former id could accuse a healthy member. */
-	if (read_file(agent, &whole) && (!file->self || le32toh(file->self) == self)) {
+	if (read_file(&whole) && (!file->self || le32toh(file->self) == self)) {
 		const bool trusted = whole.generations.trusted == whole.generations.crc;
 
 		for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
-			agent->heard_of[id] = le32toh(whole.generations.of[id - 1]);
-			if (id == self ? file->self : trusted || !agent->heard_of[id])
-				agent->heard[id] = le64toh(file->lsn[id - 1]);
+			membership.heard_of[id] = le32toh(whole.generations.of[id - 1]);
+			if (id == self ? file->self : trusted || !membership.heard_of[id])
+				membership.heard[id] = le64toh(file->lsn[id - 1]);
 		}
 	}
-	note_generation(agent, self, agent->generation);
+	note_generation(self, membership.generation);
 }
 
-uint64_t heard_merge(struct agent *agent, const struct group_state *state)
+uint64_t heard_merge(const struct group_state *state)
 {
 	uint64_t renewed = 0;
 	unsigned int i;
@@ -97,55 +97,55 @@ uint64_t heard_merge(struct agent *agent, const struct group_state *state)
 		const struct group_member *member = &state->members[i];
 		const uint8_t id = member->id;
 
-		if (id == agent->config.self)
+		if (id == process.config.self)
 			continue;
-		note_generation(agent, id, member->generation);
+		note_generation(id, member->generation);
 		/* A module of version 1.5 shows the former disk's lsn until it gets another. */
-		if (member->generation != agent->heard_reset[id]) {
-			if (!group_heard(&agent->heart, agent->config.group, id, member->generation, 0))
-				agent->heard_reset[id] = member->generation;
+		if (member->generation != membership.heard_reset[id]) {
+			if (!group_heard(&netlinks.heart, process.config.group, id, member->generation, 0))
+				membership.heard_reset[id] = member->generation;
 			renewed |= 1ULL << (id - 1);
 			continue;
 		}
-		if (member->generation != atomic_load(&agent->heard_of[id]))
+		if (member->generation != atomic_load(&membership.heard_of[id]))
 			continue;
 		if (state->doubles & 1ULL << (id - 1))
-			atomic_store(&agent->heard[id], PAXOS_NL_DOUBLE);
-		if (member->durable > atomic_load(&agent->heard[id]))
-			atomic_store(&agent->heard[id], member->durable);
+			atomic_store(&membership.heard[id], PAXOS_NL_DOUBLE);
+		if (member->durable > atomic_load(&membership.heard[id]))
+			atomic_store(&membership.heard[id], member->durable);
 	}
 	return renewed;
 }
 
-void heard_restore(struct agent *agent)
+void heard_restore(void)
 {
 	struct group_state state;
 	unsigned int i;
 	uint8_t id;
 
-	if (group_get(&agent->attached, agent->config.group, &state))
+	if (group_get(&netlinks.attached, process.config.group, &state))
 		return;
 	for (i = 0; i < state.n_members; i++) {
 		id = state.members[i].id;
-		if (id != agent->config.self && agent->heard[id] &&
-		    group_heard(&agent->attached, agent->config.group, id,
-				agent->heard_of[id], agent->heard[id]))
+		if (id != process.config.self && membership.heard[id] &&
+		    group_heard(&netlinks.attached, process.config.group, id,
+				membership.heard_of[id], membership.heard[id]))
 			say_warning("the kernel rejects what member %u reported: %s",
-				    id, agent->attached.error);
+				    id, netlinks.attached.error);
 	}
 }
 
-static void fill(struct agent *agent, struct whole *whole)
+static void fill(struct whole *whole)
 {
 	struct heard_file *file = &whole->file;
 	uint32_t any = 0;
 	unsigned int id;
 
-	file->self = htole32(agent->config.self);
-	memcpy(file->cluster, agent->config.cluster, sizeof(file->cluster));
+	file->self = htole32(process.config.self);
+	memcpy(file->cluster, process.config.cluster, sizeof(file->cluster));
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
-		whole->generations.of[id - 1] = htole32(atomic_load(&agent->heard_of[id]));
-		file->lsn[id - 1] = htole64(atomic_load(&agent->heard[id]));
+		whole->generations.of[id - 1] = htole32(atomic_load(&membership.heard_of[id]));
+		file->lsn[id - 1] = htole64(atomic_load(&membership.heard[id]));
 		any |= whole->generations.of[id - 1];
 	}
 	file->crc = htole32(any ? ~crc_of(whole) : crc_of(whole));
@@ -153,42 +153,41 @@ static void fill(struct agent *agent, struct whole *whole)
 	whole->generations.trusted = any ? whole->generations.crc : STATE_TRAILER;
 }
 
-static void write_file(struct agent *agent, bool sync)
+static void write_file(bool sync)
 {
 	struct whole whole = { .file.magic = HEARD_MAGIC };
 	uint32_t crc;
 	int fd;
 
-	fill(agent, &whole);
+	fill(&whole);
 	crc = whole.file.crc ^ whole.generations.crc;
-	if (crc == agent->heard_crc && !sync)
+	if (crc == membership.heard_crc && !sync)
 		return;
-	fd = openat(agent->state.directory, "heard",
-		    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	fd = openat(storage.state.directory, "heard", O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	if (fd < 0 || pwrite(fd, &whole, WHOLE_SIZE, 0) != WHOLE_SIZE ||
 	    (sync && fsync(fd)))
 		say_warning("%s/heard: cannot write: %s. If another member comes back with an older disk while this host is down, this host will not know",
-			    agent->config.state_directory, strerror(errno));
+			    process.config.state_directory, strerror(errno));
 	else
-		agent->heard_crc = crc;
+		membership.heard_crc = crc;
 	if (fd >= 0)
 		close(fd);
 }
 
-void heard_keep(struct agent *agent, bool idle)
+void heard_keep(bool idle)
 {
 	const uint64_t now = agent_now();
 
-	if (!idle && now < agent->heard_kept + KEEP_NS)
+	if (!idle && now < membership.heard_kept + KEEP_NS)
 		return;
-	agent->heard_kept = now;
-	write_file(agent, false);
+	membership.heard_kept = now;
+	write_file(false);
 }
 
-void heard_close(struct agent *agent)
+void heard_close(void)
 {
 	/* After a failure the disk may be at fault, and is left alone. */
-	if (atomic_load(&agent->has_failed) && !agent->heard[agent->config.self])
+	if (atomic_load(&process.has_failed) && !membership.heard[process.config.self])
 		return;
-	write_file(agent, true);
+	write_file(true);
 }

@@ -17,7 +17,6 @@
 #include <linux/paxos.h>
 #include <linux/types.h>
 
-struct agent;
 struct group_state;
 
 #define HEARD_MAGIC	"paxohrd1"
@@ -56,22 +55,22 @@ struct heard_generations {
 };
 
 /* Does the file know of any other member? */
-bool heard_any_other(const struct agent *agent);
+bool heard_any_other(void);
 /* Read the file, whatever state the group is in, before anything writes it. */
-void heard_load(struct agent *agent);
+void heard_load(void);
 /*
  * Add what the kernel has heard, also while no agent ran. The heart thread's. Returns the
  * members that have a generation which this process had not seen in the kernel.
  */
-uint64_t heard_merge(struct agent *agent, const struct group_state *state);
+uint64_t heard_merge(const struct group_state *state);
 /* Tell the kernel what the file says, before START. Failures are not fatal. */
-void heard_restore(struct agent *agent);
+void heard_restore(void);
 /*
  * Write what is new, @idle or if the last time was a while ago. The disk
  * thread's.
  */
-void heard_keep(struct agent *agent, bool idle);
+void heard_keep(bool idle);
 /* Write and sync the file, once no other thread runs. */
-void heard_close(struct agent *agent);
+void heard_close(void);
 
 #endif

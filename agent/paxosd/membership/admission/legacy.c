@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/say.h"
 #include "kernel/configuration.h"
 #include "kernel/group.h"
 #include "membership/admission/legacy.h"
+#include "membership/membership.h"
 #include "peer/challenge.h"
 #include "peer/keys.h"
 #include "peer/route.h"
@@ -20,7 +20,7 @@
 static struct challenge challenge;
 
 /* An agent tells its level only to members that it has heard. */
-static void answer(struct agent *agent, const struct heartbeat_filter *filter,
+static void answer(const struct heartbeat_filter *filter,
 		   const struct heartbeat *heard, const union address *address)
 {
 	static uint64_t sent;
@@ -28,7 +28,7 @@ static void answer(struct agent *agent, const struct heartbeat_filter *filter,
 		.from = filter->self,
 		.to = heard->from,
 		.group = filter->group,
-		.life = agent->wal.lives,
+		.life = storage.wal.lives,
 		.count = ++sent,
 		.challenge = challenge_own(&challenge),
 		.echo = heard->challenge,
@@ -37,15 +37,15 @@ static void answer(struct agent *agent, const struct heartbeat_filter *filter,
 	};
 	uint8_t bytes[HEARTBEAT_SIZE_MAX];
 
-	route_send(agent, heard->from, LINK_FIRST, address, bytes,
+	route_send(heard->from, LINK_FIRST, address, bytes,
 		   heartbeat_pack(bytes, &heartbeat, filter, heartbeat.echo));
 }
 
-bool legacy_is_heard(struct agent *agent)
+bool legacy_is_heard(void)
 {
 	struct heartbeat_filter filter = {
-		.group = agent->config.group,
-		.self = agent->config.self,
+		.group = process.config.group,
+		.self = process.config.self,
 		.members = ~0ULL,
 	};
 	struct heartbeat heartbeat;
@@ -53,9 +53,9 @@ bool legacy_is_heard(struct agent *agent)
 	unsigned int i;
 	int reason;
 
-	keys_filter(&agent->config, &filter);
+	keys_filter(&process.config, &filter);
 	for (i = 0; i < ROUTE_RECEIVE_MAX; i++) {
-		reason = route_receive(agent->heart_socket, &filter, &heartbeat, &address);
+		reason = route_receive(transport.heart_socket, &filter, &heartbeat, &address);
 		if (reason < 0)
 			break;
 		if (reason != HEARTBEAT_FINE || heartbeat.word.flags & HEARTBEAT_LOST)
@@ -65,7 +65,7 @@ bool legacy_is_heard(struct agent *agent)
 			return true;
 		if (!heartbeat.count || !heartbeat_host_known(&heartbeat) ||
 		    !challenge_is_met(&challenge, &heartbeat, &address, agent_now()))
-			answer(agent, &filter, &heartbeat, &address);
+			answer(&filter, &heartbeat, &address);
 		/* A sender that has a generation may be replaying the epochs of a lower level. */
 		else if (heartbeat.epoch && !(heartbeat.life >> 32) &&
 			 !configuration_has_generations(heartbeat.host.level))
@@ -82,13 +82,12 @@ struct plea {
 };
 
 /* It names no receiver: the file's members may have been replaced. @echo: 0, or a challenge. */
-static size_t pack(const struct agent *agent, struct plea *plea, uint64_t echo,
-		   uint8_t bytes[HEARTBEAT_SIZE_MAX])
+static size_t pack(struct plea *plea, uint64_t echo, uint8_t bytes[HEARTBEAT_SIZE_MAX])
 {
 	const struct heartbeat heartbeat = {
-		.from = agent->config.self,
-		.group = agent->config.group,
-		.life = agent->wal.lives,
+		.from = process.config.self,
+		.group = process.config.group,
+		.life = storage.wal.lives,
 		.count = ++plea->count,
 		.challenge = challenge_own(&plea->challenge),
 		.echo = echo,
@@ -99,25 +98,24 @@ static size_t pack(const struct agent *agent, struct plea *plea, uint64_t echo,
 	return heartbeat_pack(bytes, &heartbeat, &plea->filter, echo);
 }
 
-static void announce(struct agent *agent, struct plea *plea)
+static void announce(struct plea *plea)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	const struct config_member *member;
 	uint8_t bytes[HEARTBEAT_SIZE_MAX];
 	struct group_state state;
 	unsigned int i;
 	size_t size;
 
-	if (!group_get(&agent->attached, config->group, &state))
-		route_follow(agent, &state);
-	size = pack(agent, plea, 0, bytes);
+	if (!group_get(&netlinks.attached, config->group, &state))
+		route_follow(&state);
+	size = pack(plea, 0, bytes);
 	for (i = 0; i < config->n_members; i++) {
 		member = &config->members[i];
 		if (member->id == config->self)
 			continue;
 		/* The answer will show whether it has arrived. */
-		route_send(agent, member->id, LINK_FIRST, &member->heartbeat, bytes,
-			   size);
+		route_send(member->id, LINK_FIRST, &member->heartbeat, bytes, size);
 	}
 }
 
@@ -138,7 +136,7 @@ static uint8_t was(const struct config *config, uint8_t id,
  * Has a leader given an id to this agent, in this life of it? That is 0 if the group has
  * generations: then none will.
  */
-static bool hear(struct agent *agent, struct plea *plea, struct new_identity *identity)
+static bool hear(struct plea *plea, struct new_identity *identity)
 {
 	uint8_t bytes[HEARTBEAT_SIZE_MAX];
 	struct heartbeat heartbeat;
@@ -147,14 +145,14 @@ static bool hear(struct agent *agent, struct plea *plea, struct new_identity *id
 	int reason;
 
 	for (i = 0; i < ROUTE_RECEIVE_MAX; i++) {
-		reason = route_receive(agent->heart_socket, &plea->filter, &heartbeat, &address);
+		reason = route_receive(transport.heart_socket, &plea->filter, &heartbeat, &address);
 		if (reason < 0)
 			return false;
 		if (reason != HEARTBEAT_FINE)
 			continue;
 		if (!heartbeat.count && heartbeat.challenge)
-			route_send(agent, heartbeat.from, LINK_FIRST, &address, bytes,
-				   pack(agent, plea, heartbeat.challenge, bytes));
+			route_send(heartbeat.from, LINK_FIRST, &address, bytes,
+				   pack(plea, heartbeat.challenge, bytes));
 		/* The level never falls, so even a recording is right about this. */
 		if (configuration_has_generations(heartbeat.host.level)) {
 			identity->id = 0;
@@ -162,28 +160,28 @@ static bool hear(struct agent *agent, struct plea *plea, struct new_identity *id
 		}
 		if (!heartbeat.successor ||
 		    heartbeat.successor > PAXOS_NL_MEMBERS_MAX ||
-		    heartbeat.incarnation != agent->wal.lives ||
+		    heartbeat.incarnation != storage.wal.lives ||
 		    !challenge_is_met(&plea->challenge, &heartbeat, &address, agent_now()))
 			continue;
 		*identity = (struct new_identity) {
 			.id = heartbeat.successor,
 			.leader = heartbeat.from,
-			.was = was(&agent->config, heartbeat.from, &address),
+			.was = was(&process.config, heartbeat.from, &address),
 		};
 		return true;
 	}
 	return false;
 }
 
-bool legacy_await_id(struct agent *agent, struct new_identity *identity)
+bool legacy_await_id(struct new_identity *identity)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct plea plea = {
 		.filter = { .group = config->group, .self = config->self, .members = ~0ULL },
 	};
 	struct pollfd events[] = {
-		{ .fd = agent->stop, .events = POLLIN },
-		{ .fd = agent->heart_socket, .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
+		{ .fd = transport.heart_socket, .events = POLLIN },
 	};
 	uint64_t due = agent_now(), now;
 
@@ -191,22 +189,21 @@ bool legacy_await_id(struct agent *agent, struct new_identity *identity)
 	for (;;) {
 		now = agent_now();
 		if (now >= due) {
-			announce(agent, &plea);
+			announce(&plea);
 			due = now + config->interval * NS_PER_MS;
 		}
 		poll(events, 2, (due - now) / NS_PER_MS + 1);
 		if (events[0].revents)
 			return false;
-		if (hear(agent, &plea, identity))
+		if (hear(&plea, identity))
 			return true;
 	}
 }
 
-static int make_state(struct agent *agent,
-		      const struct new_identity *identity)
+static int make_state(const struct new_identity *identity)
 {
-	struct config config = agent->config;
-	struct wal_identity own = agent->wal.identity;
+	struct config config = process.config;
+	struct wal_identity own = storage.wal.identity;
 	char error[WAL_ERROR_SIZE];
 	struct state state;
 	struct wal wal;
@@ -234,19 +231,19 @@ static int make_state(struct agent *agent,
  * The kernel's group is deleted before the new id is recorded. So nothing has
  * to be cleaned up, wherever this is interrupted.
  */
-int legacy_take_id(struct agent *agent, const struct new_identity *identity)
+int legacy_take_id(const struct new_identity *identity)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	char error[WAL_ERROR_SIZE];
 
-	if (make_state(agent, identity))
+	if (make_state(identity))
 		return -1;
-	if (group_del(&agent->attached, config->group)) {
+	if (group_del(&netlinks.attached, config->group)) {
 		say_error("cannot delete group %u in the kernel: %s",
-			  config->group, agent->attached.error);
+			  config->group, netlinks.attached.error);
 		return -1;
 	}
-	if (new_identity_write(&agent->state, identity, error, sizeof(error))) {
+	if (new_identity_write(&storage.state, identity, error, sizeof(error))) {
 		say_error("%s/%s", config->state_directory, error);
 		return -1;
 	}

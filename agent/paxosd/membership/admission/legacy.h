@@ -9,16 +9,14 @@
 
 #include "storage/new_identity.h"
 
-struct agent;
-
 /* Does a heartbeat that has arrived say that the group has no generations? */
-bool legacy_is_heard(struct agent *agent);
+bool legacy_is_heard(void);
 /*
  * Report lost memory until the leader assigns a new id. That is 0 if the group has generations.
  * Returns false if the agent stops first.
  */
-bool legacy_await_id(struct agent *agent, struct new_identity *identity);
+bool legacy_await_id(struct new_identity *identity);
 /* Make it the id of the next process. 0, or -1 after saying why. */
-int legacy_take_id(struct agent *agent, const struct new_identity *identity);
+int legacy_take_id(const struct new_identity *identity);
 
 #endif

@@ -7,14 +7,12 @@
 #define CHANGE_MS	5000
 #define SAY_AGAIN_NS	60000000000ULL
 
-int replacement_driver_open(struct replacement_driver *driver,
-			    struct agent *agent)
+int replacement_driver_open(struct replacement_driver *driver)
 {
-	driver->agent = agent;
-	driver->replacement.by_hand = !agent->config.auto_replace;
+	driver->replacement.by_hand = !process.config.auto_replace;
 	if (!netlink_open(&driver->netlink))
 		return 0;
-	agent_fail(agent, "%s", driver->netlink.error);
+	agent_fail("%s", driver->netlink.error);
 	return -1;
 }
 
@@ -99,7 +97,7 @@ static void ask(struct replacement_driver *driver,
 				     &driver->replacement.place : NULL;
 
 	driver->netlink.error[0] = '\0';
-	if (!group_change(&driver->netlink, driver->agent->config.group,
+	if (!group_change(&driver->netlink, process.config.group,
 			  step.id, role, place, CHANGE_MS))
 		driver->asked = step;
 }

@@ -4,8 +4,8 @@
 
 /* Connects replacement.h with the kernel; the heart thread's. */
 
-#include "agent.h"
 #include "membership/admission/replacement.h"
+#include "membership/membership.h"
 
 /**
  * struct replacement_driver - the heart thread's part in replacements
@@ -14,7 +14,6 @@
  * @said: what was last logged, with @said_error, at the time @when
  */
 struct replacement_driver {
-	struct agent *agent;
 	struct replacement replacement;
 	struct netlink netlink;
 	struct replacement_step asked;
@@ -24,8 +23,7 @@ struct replacement_driver {
 };
 
 /* 0, or -1 and the agent has failed. */
-int replacement_driver_open(struct replacement_driver *driver,
-			    struct agent *agent);
+int replacement_driver_open(struct replacement_driver *driver);
 void replacement_driver_close(struct replacement_driver *driver);
 /* What to poll for POLLIN, or -1. Then call replacement_driver_answer(). */
 int replacement_driver_fd(const struct replacement_driver *driver);

@@ -29,29 +29,27 @@ static struct election_settings settings_of(const struct config *config)
 	};
 }
 
-int election_driver_open(struct election_driver *driver, struct agent *agent)
+int election_driver_open(struct election_driver *driver)
 {
-	const struct election_settings settings = settings_of(&agent->config);
+	const struct election_settings settings = settings_of(&process.config);
 
-	driver->agent = agent;
 	driver->armed = UINT64_MAX;
 	randombytes_buf(&driver->random, sizeof(driver->random));
 	driver->timer = timerfd_create(CLOCK_MONOTONIC,
 				       TFD_CLOEXEC | TFD_NONBLOCK);
 	if (driver->timer < 0) {
-		agent_fail(agent, "no timer: %s", strerror(errno));
+		agent_fail("no timer: %s", strerror(errno));
 		return -1;
 	}
 	/* Higher than the rounds of all earlier lives. */
-	election_init(&driver->election, &settings, agent->wal.lives << 32,
-		      agent_now());
+	election_init(&driver->election, &settings, storage.wal.lives << 32, agent_now());
 	return 0;
 }
 
 void election_driver_configure(struct election_driver *driver)
 {
 	const struct election_settings settings =
-		settings_of(&driver->agent->config);
+		settings_of(&process.config);
 
 	election_configure(&driver->election, &settings);
 }
@@ -69,7 +67,7 @@ void election_driver_close(struct election_driver *driver)
 static void tell_leader(struct election_driver *driver,
 			const struct group_state *state)
 {
-	const uint32_t group = driver->agent->config.group;
+	const uint32_t group = process.config.group;
 	const uint8_t was = driver->leader;
 	const uint64_t now = agent_now();
 
@@ -96,8 +94,8 @@ static void tell_leader(struct election_driver *driver,
 static void tell_divergence(const struct election_driver *driver,
 			    const struct group_state *state)
 {
-	const uint32_t group = driver->agent->config.group;
-	const uint8_t self = driver->agent->config.self;
+	const uint32_t group = process.config.group;
+	const uint8_t self = process.config.self;
 	const struct group_state *was = &driver->state;
 	const uint64_t fresh = state->differ & ~was->differ;
 	uint8_t id;
@@ -126,7 +124,7 @@ static void tell_divergence(const struct election_driver *driver,
 static void tell_forgotten(const struct election_driver *driver,
 			   const struct group_state *state)
 {
-	const uint32_t group = driver->agent->config.group;
+	const uint32_t group = process.config.group;
 	const uint64_t lacks = state->lacks & ~driver->state.lacks;
 	const uint64_t doubles = state->doubles & ~driver->state.doubles;
 	unsigned int id;
@@ -134,9 +132,9 @@ static void tell_forgotten(const struct election_driver *driver,
 	if (state->twin && !driver->state.twin)
 		say_about(LOG_CRIT,
 			  SAY(.event = SAY_DOUBLE,
-			      .peer = driver->agent->config.self),
+			      .peer = process.config.self),
 			  "group %u: another host with this one's address takes part as member %u, too. It has a copy of this disk: stop it, and delete its StateDirectory",
-			  group, driver->agent->config.self);
+			  group, process.config.self);
 	for (id = 1; (lacks || doubles) && id <= PAXOS_NL_MEMBERS_MAX; id++) {
 		if (lacks & 1ULL << (id - 1))
 			say_about(LOG_CRIT, SAY(.event = SAY_FORGOT, .peer = id),
@@ -212,37 +210,34 @@ void election_driver_fill(const struct election_driver *driver, uint8_t kind,
 }
 
 /* Failures are ignored: the next step looks at the kernel's state again. */
-static void act(struct election_driver *driver, const struct election_out *out)
+static void act(const struct election_out *out)
 {
-	struct agent *agent = driver->agent;
-	const uint32_t group = agent->config.group;
+	const uint32_t group = process.config.group;
 
 	if (out->resign) {
 		say_notice("group %u: member %u resigns as leader, because it has had no quorum for a while",
-			   group, agent->config.self);
-		group_resign(&agent->heart, group);
+			   group, process.config.self);
+		group_resign(&netlinks.heart, group);
 	}
 	if (out->client) {
 		say_about(LOG_NOTICE, SAY(.peer = out->client),
 			  "group %u: member %u hands the lead over to member %u",
-			  group, agent->config.self, out->client);
-		group_transfer(&agent->heart, group, out->client,
-			       TRANSFER_MS);
+			  group, process.config.self, out->client);
+		group_transfer(&netlinks.heart, group, out->client, TRANSFER_MS);
 	}
 	if (out->campaign) {
 		say_notice("group %u: a quorum has no working leader: member %u campaigns",
-			   group, agent->config.self);
-		group_campaign(&agent->heart, group);
+			   group, process.config.self);
+		group_campaign(&netlinks.heart, group);
 	}
 }
 
 static void look_again(struct election_driver *driver)
 {
-	struct agent *agent = driver->agent;
 	struct group_state state;
 
 	/* If the group is gone, the next beat notices. */
-	if (!group_get(&agent->heart, agent->config.group, &state))
+	if (!group_get(&netlinks.heart, process.config.group, &state))
 		election_driver_look(driver, &state);
 }
 
@@ -278,7 +273,7 @@ static void tell_left(struct election_driver *driver)
 	const uint64_t one = 1;
 
 	driver->told = true;
-	if (write(driver->agent->left, &one, sizeof(one)) < 0)
+	if (write(membership.left, &one, sizeof(one)) < 0)
 		abort();
 }
 
@@ -293,10 +288,10 @@ void election_driver_step(struct election_driver *driver, uint64_t agents,
 	/* While there is a leader, it is not used. */
 	if (!election->leader)
 		randombytes_buf(&driver->random, sizeof(driver->random));
-	driver->agent->penalty = election->penalty;
-	atomic_store(&driver->agent->unreached, reach_lost_agents(election));
+	membership.penalty = election->penalty;
+	atomic_store(&membership.unreached, reach_lost_agents(election));
 	if (out->resign || out->client || out->campaign) {
-		act(driver, out);
+		act(out);
 		look_again(driver);
 	}
 	if (out->left && !driver->told)
@@ -310,4 +305,16 @@ void election_driver_leave(struct election_driver *driver)
 {
 	look_again(driver);
 	election_leave(&driver->election, agent_now());
+}
+
+#define KERNEL_SILENCE	250000000ULL		/* ns, of a leader's */
+#define SHORT_INTERVAL	50			/* ms */
+
+/*
+ * A leader's kernel is heard ten times a second. If intervals are much shorter,
+ * there is no time to wait for that: only the agent's silence counts.
+ */
+uint64_t election_driver_silence(const struct config *config)
+{
+	return config->interval < SHORT_INTERVAL ? 0 : KERNEL_SILENCE;
 }

@@ -7,9 +7,9 @@
  * carries out what was decided. The heart thread's.
  */
 
-#include "agent.h"
 #include "kernel/group.h"
 #include "membership/election/election.h"
+#include "membership/membership.h"
 
 /**
  * struct election_driver - the heart thread's part in elections
@@ -21,10 +21,9 @@
  * @armed: when that is, or UINT64_MAX
  * @random: for the next step
  * @urgent: a word came that needs the kernel's current state
- * @told: agent->left was written
+ * @told: membership.left was written
  */
 struct election_driver {
-	struct agent *agent;
 	struct election election;
 	struct group_state state;
 	uint64_t looked;
@@ -38,7 +37,7 @@ struct election_driver {
 };
 
 /* 0, or -1 and the agent has failed. */
-int election_driver_open(struct election_driver *driver, struct agent *agent);
+int election_driver_open(struct election_driver *driver);
 void election_driver_close(struct election_driver *driver);
 /* The agent's configuration has changed. */
 void election_driver_configure(struct election_driver *driver);
@@ -61,7 +60,10 @@ void election_driver_refresh(struct election_driver *driver);
 void election_driver_step(struct election_driver *driver, uint64_t agents,
 			  uint64_t hosts, uint64_t next, uint64_t beat,
 			  struct election_out *out);
-/* The agent is to end: hand the lead over, then write to agent->left. */
+/* The agent is to end: hand the lead over, then write to membership.left. */
 void election_driver_leave(struct election_driver *driver);
+
+/* ns that a kernel is silent, besides its agent, until the host is lost. */
+uint64_t election_driver_silence(const struct config *config);
 
 #endif

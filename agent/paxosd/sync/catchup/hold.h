@@ -12,8 +12,6 @@
 #include <stdint.h>
 #include <linux/paxos.h>
 
-struct agent;
-
 /**
  * struct log_hold - the serve thread's, for one member
  * @active: the member needs the values after @slot
@@ -33,10 +31,8 @@ void hold_linger(struct log_hold *hold, uint64_t size);
  * End the holds that are over, and tell the disk thread of the rest. @connected:
  * members, by 1 << (id - 1). Returns whether any is left.
  */
-bool holds_update(struct agent *agent,
-		  struct log_hold holds[PAXOS_NL_MEMBERS_MAX + 1],
-		  uint64_t connected);
+bool holds_update(struct log_hold holds[PAXOS_NL_MEMBERS_MAX + 1], uint64_t connected);
 /* For the disk thread: keep the values after this slot; UINT64_MAX: no hold. */
-uint64_t holds_limit(struct agent *agent);
+uint64_t holds_limit(void);
 
 #endif

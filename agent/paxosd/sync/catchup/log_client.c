@@ -18,13 +18,13 @@
 #include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "agent.h"
 #include "base/progress.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "kernel/kernel_learn.h"
 #include "peer/frame.h"
 #include "peer/log_client.h"
+#include "sync/replica.h"
 
 #define PATIENCE_MS	10000
 #define NS_PER_S	1000000000ULL
@@ -59,7 +59,7 @@ static enum end hand_over(struct log_client *client)
 			return connection_fails(client, "%s", netlink->error);
 		if (error != -EAGAIN && error != -ENOMEM && error != -ENOBUFS)
 			return END_KERNEL;
-		if (client_stops(client, pause))
+		if (client_stops(pause))
 			return END_STOP;
 		pause = MIN(2 * pause, ROOM_MAX_MS);
 	}
@@ -133,7 +133,7 @@ static enum end take_trimmed(struct log_client *client,
 /* Nobody has the first slots: begin where learn.from's log begins. */
 static enum end take_snapshot(struct log_client *client)
 {
-	const struct config *config = &client->agent->config;
+	const struct config *config = &process.config;
 	const uint8_t *bytes;
 	struct frame frame;
 	uint32_t length;
@@ -222,7 +222,7 @@ static uint8_t choose_first(const struct log_client *client,
 static uint64_t source_rank(const struct log_client *client,
 			    const struct kernel_learn_state *state, uint8_t id)
 {
-	const uint64_t unreached = atomic_load(&client->agent->unreached) >> (id - 1) & 1;
+	const uint64_t unreached = atomic_load(&membership.unreached) >> (id - 1) & 1;
 
 	return 2 * (client->failures[id] + unreached * (PATIENCE_MS / LOOK_MS)) + (id == state->leader);
 }
@@ -252,7 +252,7 @@ static uint8_t choose(const struct log_client *client,
  */
 static void add_filed(struct log_client *client, struct kernel_learn_state *state)
 {
-	const struct config *config = &client->agent->config;
+	const struct config *config = &process.config;
 	const unsigned int n = state->n;
 	uint64_t passed = client->failed;
 	bool helped = false;
@@ -284,10 +284,9 @@ static void add_filed(struct log_client *client, struct kernel_learn_state *stat
 static enum end transfer_from(struct log_client *client,
 			      struct kernel_learn_state *state, bool begins)
 {
-	struct agent *agent = client->agent;
 	const uint8_t from = client->learn.from;
 	/* With so few slots to go, the kernels are sure to hold them. */
-	const uint64_t few = (agent->config.log_size ?: CONFIG_LOG_SIZE_DEFAULT) / 4;
+	const uint64_t few = (process.config.log_size ?: CONFIG_LOG_SIZE_DEFAULT) / 4;
 	uint64_t got = 0, had;
 	enum end end;
 
@@ -301,7 +300,7 @@ static enum end transfer_from(struct log_client *client,
 					  .slot = state->commit),
 			  "member %u is behind at slot %" PRIu64
 			  ": member %u sends the missing slots from its log",
-			  agent->config.self, state->commit,
+			  process.config.self, state->commit,
 			  client->learn.from);
 	if (!end && begins) {
 		end = take_snapshot(client);
@@ -312,7 +311,7 @@ static enum end transfer_from(struct log_client *client,
 		had = client->values;
 		end = ask(client, state->commit + 1);
 		if (end ||
-		    kernel_learn_get(&agent->learn, agent->config.group, state))
+		    kernel_learn_get(&netlinks.learn, process.config.group, state))
 			break;
 		got = client->values - had;
 		if (got || !state->behind)
@@ -322,7 +321,7 @@ static enum end transfer_from(struct log_client *client,
 		if (choose(client, state) != from)
 			break;
 		/* Everything on its disk has arrived; the rest is too new. */
-		if (client_stops(client, LOOK_MS))
+		if (client_stops(LOOK_MS))
 			end = END_STOP;
 	}
 	connection_close(client);
@@ -354,7 +353,7 @@ static bool all_have_trimmed(const struct log_client *client,
 static uint64_t members_cut_off(const struct log_client *client,
 				const struct kernel_learn_state *state)
 {
-	uint64_t set = atomic_load(&client->agent->unreached);
+	uint64_t set = atomic_load(&membership.unreached);
 	const struct kernel_learn_source *source;
 
 	if (agent_now() - client->started < PATIENT_LOOKS * NS_PER_S)
@@ -371,7 +370,7 @@ static bool leap(struct log_client *client, const struct kernel_learn_state *sta
 	const uint8_t id = choose_first(client, state);
 
 	if (client->first[id] <= state->commit + 1 || agent_now() < client->leap_due ||
-	    !atomic_load(&client->agent->snapshots.known))
+	    !atomic_load(&replica.snapshots.known))
 		return false;
 	client->learn.from = id;
 	if (snapshot_leap(client, state, client->first[id]) != END_STOP && client->first[id])
@@ -421,13 +420,11 @@ static bool is_stuck(struct log_client *client,
  */
 static bool rests(struct log_client *client)
 {
-	struct agent *agent = client->agent;
-
-	if (!atomic_load(&agent->quiet) || atomic_load(&agent->interval) > LOOK_MS ||
-	    atomic_load(&agent->snapshots.lacks))
+	if (!atomic_load(&replica.quiet) || atomic_load(&process.interval) > LOOK_MS ||
+	    atomic_load(&replica.snapshots.lacks))
 		return false;
 	client->pause = SOON_MS;
-	return quiet_wait(agent, QUIET_TRANSFER, -1);
+	return quiet_wait(QUIET_TRANSFER, -1);
 }
 
 /* This member has caught up. Next time, those that have failed are asked last, but asked. */
@@ -443,16 +440,14 @@ static void start_over(struct log_client *client)
 
 static void loop(struct log_client *client)
 {
-	struct agent *agent = client->agent;
 	struct kernel_learn_state state;
 	bool begins;
 	enum end end;
 	uint8_t from;
 
-	while (!client_stops(client, client->pause)) {
+	while (!client_stops(client->pause)) {
 		client->pause = MIN(2 * client->pause, LOOK_MS);
-		if (kernel_learn_get(&agent->learn, agent->config.group,
-				     &state))
+		if (kernel_learn_get(&netlinks.learn, process.config.group, &state))
 			continue;
 		if (snapshot_look(client, &state) == END_STOP)
 			return;
@@ -487,14 +482,12 @@ static void loop(struct log_client *client)
 	}
 }
 
-void *log_client_run(void *context)
+void *log_client_run(void *unused __attribute__((unused)))
 {
-	struct agent *agent = context;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct log_client client = {
-		.agent = agent,
 		.party = { .group = config->group, .self = config->self },
-		.learn = { .netlink = &agent->learn, .group = config->group },
+		.learn = { .netlink = &netlinks.learn, .group = config->group },
 		.fd = -1,
 		.patience = PATIENCE_MS,
 		.pause = LOOK_MS,
@@ -509,7 +502,7 @@ void *log_client_run(void *context)
 	if (client.buffer)
 		loop(&client);
 	else
-		agent_fail(agent, "out of memory");
+		agent_fail("out of memory");
 	free(client.buffer);
 	return NULL;
 }

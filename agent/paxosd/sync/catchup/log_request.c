@@ -11,7 +11,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/say.h"
 #include "kernel/kv_leases.h"
 #include "membership/admission/founding.h"
@@ -20,14 +19,15 @@
 #include "storage/snapshot/store.h"
 #include "sync/catchup/log_server.h"
 #include "sync/repair/serve.h"
+#include "sync/replica.h"
 
 #define READS_MAX	64	/* batches in a row for one frame */
 
-int request_open(struct request *request, struct agent *agent)
+int request_open(struct request *request)
 {
 	*request = (struct request){ .state = -1 };
-	if (!wal_chosen_open(&request->chosen, &agent->index, agent->wal.path,
-			     agent->state.directory))
+	if (!wal_chosen_open(&request->chosen, &storage.index, storage.wal.path,
+			     storage.state.directory))
 		return 0;
 	wal_chosen_close(&request->chosen);
 	return -1;
@@ -42,9 +42,9 @@ void request_close(struct request *request)
 	netlink_close(&request->command);
 }
 
-static void send_trimmed(const struct server *server, struct guest *guest)
+static void send_trimmed(struct guest *guest)
 {
-	const uint64_t first = wal_index_first(&server->agent->index);
+	const uint64_t first = wal_index_first(&storage.index);
 
 	guest_send(guest, FRAME_TRIMMED,
 		   frame_put_slot(frame_payload(guest->out), first));
@@ -58,10 +58,10 @@ static void send_snapshot(struct server *server, struct guest *guest)
 	uint32_t length = 0;
 	uint64_t slot;
 
-	slot = wal_index_begins(&server->agent->index,
+	slot = wal_index_begins(&storage.index,
 				payload + sizeof(struct frame_slot), &length);
 	if (!slot) {
-		send_trimmed(server, guest);
+		send_trimmed(guest);
 		return;
 	}
 	guest_send(guest, FRAME_SNAPSHOT,
@@ -75,16 +75,16 @@ static void open_state(struct server *server, struct guest *guest,
 		       uint64_t least)
 {
 	struct request *request = &guest->request;
-	const int directory = server->agent->state.directory;
+	const int directory = storage.state.directory;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	char name[SNAPSHOT_FILE_SIZE];
 	struct stat status;
 
-	if (atomic_load(&server->agent->snapshots.digests.withheld))
+	if (atomic_load(&replica.snapshots.digests.withheld))
 		return;
 	if (!snapshot_list(directory, slots) || slots[0] < least) {
 		/* Have one ready when the member asks again. */
-		atomic_store(&server->agent->snapshots.sought, least);
+		atomic_store(&replica.snapshots.sought, least);
 		return;
 	}
 	request->state = openat(directory, snapshot_file_name(name, slots[0]),
@@ -206,9 +206,9 @@ static enum frame_fault take_relay(struct server *server, struct guest *guest,
 	if (fault)
 		return fault;
 	if (request.command == RELAY_STATE)
-		founding_answer(server->agent, &answer);
+		founding_answer(&answer);
 	/* To hang up would be the sign of a build without generations. */
-	else if (server->agent->standby)
+	else if (process.standby)
 		answer = (struct relay_answer){ .status = RELAY_UNREACHED,
 						.text = "it is repairing its log, or waiting to be admitted" };
 	else if (request.command && relay_execute(&guest->request.command, server->party.group,
@@ -230,14 +230,14 @@ void request_finish_relay(struct guest *guest)
 	send_relayed(guest, &answer);
 }
 
-static enum frame_fault take_how_far(struct server *server, struct guest *guest)
+static enum frame_fault take_how_far(struct guest *guest)
 {
 	uint8_t *payload = frame_payload(guest->out);
 	struct frame_reach reach;
 
 	if (guest->request.wants || guest->out_size)
 		return FRAME_TYPE;
-	if (serve_reach(server->agent, guest->claims, &reach))
+	if (serve_reach(guest->claims, &reach))
 		guest_send(guest, FRAME_END, frame_put_slot(payload, 0));
 	else
 		guest_send(guest, FRAME_REACH, frame_put_reach(payload, &reach));
@@ -278,7 +278,7 @@ static enum frame_fault take_ask(struct server *server, struct guest *guest,
 	wal_chosen_seek(&request->chosen, slot);
 	serve_close(request->sifted);
 	request->sifted = NULL;
-	request->sifts = server->agent->standby;
+	request->sifts = process.standby;
 	if (!wal_chosen_trimmed(&request->chosen))
 		hold_begin(&server->holds[guest->id], slot - 1);
 	return FRAME_FINE;
@@ -306,17 +306,17 @@ enum frame_fault request_take(struct server *server, struct guest *guest,
 	if (frame->type == FRAME_RELAY)
 		return take_relay(server, guest, frame);
 	/* There is no log to serve, which is no fault of the peer. */
-	if (server->agent->standby && !atomic_load(&server->agent->repair.serves)) {
+	if (process.standby && !atomic_load(&replica.repair.serves)) {
 		shutdown(guest->fd, SHUT_RDWR);
 		return FRAME_FINE;
 	}
 	if (frame->type == FRAME_HOW_FAR)
-		return take_how_far(server, guest);
-	if (server->agent->standby)
+		return take_how_far(guest);
+	if (process.standby)
 		return take_ask(server, guest, frame);
 	if (frame->type == FRAME_LEASES)
 		return take_leases(server, guest, frame);
-	if (server->agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		return FRAME_TYPE;
 	return frame->type == FRAME_KEY ? take_key(server, guest, frame) :
 					  take_ask(server, guest, frame);
@@ -351,10 +351,9 @@ static int fill_values(struct guest *guest, uint64_t goal)
 /* The same for a damaged log. The answer ends at the first slot that is lost. */
 static void sift_values(struct server *server, struct guest *guest, uint64_t goal)
 {
-	struct agent *agent = server->agent;
 	const struct scan_source source = {
-		.log = &agent->wal,
-		.index = agent->standby ? NULL : &agent->index,
+		.log = &storage.wal,
+		.index = process.standby ? NULL : &storage.index,
 	};
 	struct request *request = &guest->request;
 	uint8_t *payload = frame_payload(guest->out);
@@ -362,7 +361,7 @@ static void sift_values(struct server *server, struct guest *guest, uint64_t goa
 	struct frame_batch batch;
 
 	frame_batch_begin(&batch, payload, next);
-	request->sifted = request->sifted ?: serve_open(&source, &agent->index, next);
+	request->sifted = request->sifted ?: serve_open(&source, &storage.index, next);
 	if (request->sifted) {
 		serve_fill(request->sifted, &batch, goal);
 		server->budget.left -= request->sifted->sieve.scan.read;
@@ -380,7 +379,7 @@ static void sift_values(struct server *server, struct guest *guest, uint64_t goa
 int request_continue(struct server *server, struct guest *guest)
 {
 	struct request *request = &guest->request;
-	const uint64_t goal = wal_index_chosen(&server->agent->index);
+	const uint64_t goal = wal_index_chosen(&storage.index);
 	const uint64_t before = request->chosen.read, next = request->chosen.next;
 
 	if (request->asks_state)
@@ -392,7 +391,7 @@ int request_continue(struct server *server, struct guest *guest)
 		return 0;
 	}
 	if (wal_chosen_trimmed(&request->chosen)) {
-		send_trimmed(server, guest);
+		send_trimmed(guest);
 		return 0;
 	}
 	if (request->sifts) {
@@ -405,7 +404,7 @@ int request_continue(struct server *server, struct guest *guest)
 				  SAY(.event = SAY_LOG_DAMAGED, .peer = guest->id),
 				  "cannot send all of the log to member %u: %s",
 				  guest->id, request->chosen.error);
-		repair_suspect(server->agent);
+		repair_suspect();
 		wal_chosen_seek(&request->chosen, next);
 		request->sifts = true;
 	}

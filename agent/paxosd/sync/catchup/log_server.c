@@ -13,11 +13,11 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "agent.h"
 #include "common/say.h"
 #include "peer/keys.h"
 #include "peer/route.h"
 #include "sync/catchup/log_server.h"
+#include "sync/replica.h"
 
 #define NS_PER_S	1000000000ULL
 #define HELLO_NS	(3 * NS_PER_S)	/* for a client to say who it is */
@@ -72,10 +72,10 @@ static void distrust(struct server *server, struct guest *guest,
 	dismiss(guest);
 }
 
-static int new_guest(struct agent *agent, struct guest *guest, int fd)
+static int new_guest(struct guest *guest, int fd)
 {
 	guest->out = malloc(FRAME_ROOM + FRAME_SIZE_MAX);
-	if (!guest->out || request_open(&guest->request, agent)) {
+	if (!guest->out || request_open(&guest->request)) {
 		free(guest->out);
 		vacate(guest);
 		return -1;
@@ -118,9 +118,9 @@ static struct guest *place_for(struct server *server)
  * Expect a greeting with the key of this host, or, if @other, with the one that it
  * accepts as well. False: there is none.
  */
-static bool greet_with(struct server *server, struct guest *guest, bool other)
+static bool greet_with(struct guest *guest, bool other)
 {
-	if (!keys_frame(server->agent, other, &guest->keys))
+	if (!keys_frame(other, &guest->keys))
 		return false;
 	frame_begin(&guest->asks, &guest->answers, &guest->keys);
 	return true;
@@ -128,18 +128,18 @@ static bool greet_with(struct server *server, struct guest *guest, bool other)
 
 static void welcome(struct server *server, enum link link)
 {
-	const int fd = links_accept(server->agent, link);
+	const int fd = links_accept(link);
 	struct guest *guest;
 
 	if (fd < 0)
 		return;
 	guest = place_for(server);
-	if (!guest || new_guest(server->agent, guest, fd)) {
+	if (!guest || new_guest(guest, fd)) {
 		close(fd);
 		return;
 	}
 	guest->link = link;
-	greet_with(server, guest, false);
+	greet_with(guest, false);
 }
 
 void guest_send(struct guest *guest, uint8_t type, uint32_t length)
@@ -164,14 +164,14 @@ void guest_identify(struct server *server, struct guest *guest)
 static enum frame_fault take_hello(struct server *server, struct guest *guest,
 				   const struct frame *frame)
 {
-	struct frame_offer asker, offer = { .encrypts = keys_encrypt(server->agent) };
+	struct frame_offer asker, offer = { .encrypts = keys_encrypt() };
 	enum frame_fault fault;
 
 	fault = frame_get_hello(frame, &server->party, NULL, &guest->claims,
 				&asker);
 	if (fault)
 		return fault;
-	guest->stranger = !(atomic_load(&server->agent->members) >> (guest->claims - 1) & 1);
+	guest->stranger = !(atomic_load(&transport.members) >> (guest->claims - 1) & 1);
 	randombytes_buf(offer.nonce, sizeof(offer.nonce));
 	guest_send(guest, FRAME_HELLO,
 		   frame_put_hello(frame_payload(guest->out), &server->party,
@@ -187,7 +187,7 @@ static enum frame_fault take_frame(struct server *server, struct guest *guest)
 
 	fault = frame_open(&guest->asks, guest->in, guest->in_size, &frame);
 	if (fault == FRAME_TAG && !guest->claims &&
-	    greet_with(server, guest, true))
+	    greet_with(guest, true))
 		fault = frame_open(&guest->asks, guest->in, guest->in_size,
 				   &frame);
 	guest->in_size = 0;
@@ -224,7 +224,7 @@ static void hear(struct server *server, struct guest *guest)
 	fault = take_frame(server, guest);
 	if (fault)
 		distrust(server, guest, fault);
-	else if (route_bind(server->agent, guest->claims, guest->link, guest->fd))
+	else if (route_bind(guest->claims, guest->link, guest->fd))
 		dismiss(guest);
 	else
 		guest->moved = agent_now();
@@ -269,9 +269,9 @@ static bool may_have_more(const struct server *server,
 }
 
 /* A reload has turned encryption on since the greeting. The guest will connect again. */
-static bool is_outdated(struct server *server, const struct guest *guest)
+static bool is_outdated(const struct guest *guest)
 {
-	return guest->claims && !guest->answers.encrypted && keys_encrypt(server->agent);
+	return guest->claims && !guest->answers.encrypted && keys_encrypt();
 }
 
 static void attend(struct server *server, struct guest *guest, short events)
@@ -283,8 +283,8 @@ static void attend(struct server *server, struct guest *guest, short events)
 			request_finish_relay(guest);
 		return;
 	}
-	if (events & (POLLERR | POLLNVAL) || is_outdated(server, guest) ||
-	    route_bind(server->agent, guest->claims, guest->link, guest->fd)) {
+	if (events & (POLLERR | POLLNVAL) || is_outdated(guest) ||
+	    route_bind(guest->claims, guest->link, guest->fd)) {
 		dismiss(guest);
 		return;
 	}
@@ -333,11 +333,10 @@ static uint64_t connected_members(const struct server *server)
 /* Each guest that wants something gets one frame in turn. */
 static void loop(struct server *server)
 {
-	struct agent *agent = server->agent;
 	struct pollfd events[GUESTS_MAX + 3] = {
-		{ .fd = agent->stop, .events = POLLIN },
-		{ .fd = agent->serve_socket, .events = POLLIN },
-		{ .fd = agent->links.serve_events, .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
+		{ .fd = transport.serve_socket, .events = POLLIN },
+		{ .fd = transport.links.serve_events, .events = POLLIN },
 	};
 	unsigned int i;
 
@@ -347,33 +346,30 @@ static void loop(struct server *server)
 		if (poll(events, GUESTS_MAX + 3, time_out(server)) < 0) {
 			if (errno == EINTR)
 				continue;
-			agent_fail(agent, "cannot poll: %s", strerror(errno));
+			agent_fail("cannot poll: %s", strerror(errno));
 			return;
 		}
 		if (events[0].revents)
 			return;
-		budget_refill(&server->budget, atomic_load(&agent->transfer_rate),
-			      agent_now(), wal_index_bytes(&agent->index));
+		budget_refill(&server->budget, atomic_load(&process.transfer_rate),
+			      agent_now(), wal_index_bytes(&storage.index));
 		for (i = 0; i < GUESTS_MAX; i++)
 			if (server->guests[i].fd >= 0)
 				attend(server, &server->guests[i], events[i + 3].revents);
-		server->holding = holds_update(agent, server->holds,
-					       connected_members(server));
+		server->holding = holds_update(server->holds, connected_members(server));
 		for (i = 0; i < LINKS; i++)
 			if (events[i + 1].revents)
 				welcome(server, i);
 	}
 }
 
-void *log_server_run(void *context)
+void *log_server_run(void *unused __attribute__((unused)))
 {
-	struct agent *agent = context;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	struct server server = {
-		.agent = agent,
 		.party = { .group = config->group, .self = config->self, .members = ~0ULL },
 		.budget = { .refilled = agent_now(),
-			    .logged = wal_index_bytes(&agent->index) },
+			    .logged = wal_index_bytes(&storage.index) },
 	};
 	unsigned int i;
 

@@ -85,7 +85,6 @@ struct guest {
  * @told: when a warning was last logged
  */
 struct server {
-	struct agent *agent;
 	struct frame_party party;
 	struct transfer_budget budget;
 	struct log_hold holds[PAXOS_NL_MEMBERS_MAX + 1];
@@ -102,7 +101,7 @@ void guest_identify(struct server *server, struct guest *guest);
 bool server_may_warn(struct server *server);
 
 /* log_request.c. Returns 0, or -1 if there is no memory. */
-int request_open(struct request *request, struct agent *agent);
+int request_open(struct request *request);
 void request_close(struct request *request);
 /* Take an authentic frame that follows the HELLO. A fault ends the connection. */
 enum frame_fault request_take(struct server *server, struct guest *guest,

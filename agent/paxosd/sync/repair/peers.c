@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include <string.h>
-#include "agent.h"
 #include "common/wrong.h"
 #include "kernel/configuration.h"
 #include "kernel/members.h"
@@ -10,6 +9,7 @@
 #include "peer/route.h"
 #include "storage/machine.h"
 #include "sync/repair/peers.h"
+#include "sync/replica.h"
 
 #define PATIENCE_MS	10000
 #define CONNECT_MS	2000
@@ -21,13 +21,12 @@ static uint64_t bit(unsigned int id)
 	return 1ULL << (id - 1);
 }
 
-int peers_open(struct peers *peers, struct agent *agent)
+int peers_open(struct peers *peers)
 {
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 
 	memset(peers, 0, sizeof(*peers));
 	peers->client = (struct log_client){
-		.agent = agent,
 		.party = { .group = config->group, .self = config->self, .members = ~0ULL },
 		.learn = { .netlink = &peers->netlink, .group = config->group },
 		.fd = -1,
@@ -49,7 +48,7 @@ void peers_close(struct peers *peers)
 
 void peers_find(struct peers *peers, const struct group_state *state, const struct mend *mend)
 {
-	const struct config *config = &peers->client.agent->config;
+	const struct config *config = &process.config;
 	union address kernels[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t logged = 0;
 	unsigned int i;
@@ -87,7 +86,7 @@ static bool greet_at(struct peers *peers, uint8_t id, const union address *addre
 static bool greet(struct peers *peers, uint8_t id)
 {
 	const union address *logged = &peers->logged[id], *heard = &peers->heard[id];
-	const uint64_t pinned = peers->client.agent->config.roaming == PAXOS_NL_ROAMING_NO ?
+	const uint64_t pinned = process.config.roaming == PAXOS_NL_ROAMING_NO ?
 				peers->placed | peers->members : 0;
 
 	return (peers->placed & bit(id) && greet_at(peers, id, NULL)) ||
@@ -179,19 +178,18 @@ int peers_fetch(struct peers *peers, struct mend *mend)
  */
 static void listen_for_members(struct peers *peers)
 {
-	const struct agent *agent = peers->client.agent;
 	struct heartbeat_filter filter = {
-		.group = agent->config.group,
-		.self = agent->config.self,
+		.group = process.config.group,
+		.self = process.config.self,
 		.members = ~0ULL,
 	};
 	struct heartbeat heartbeat;
 	union address from;
 	int i, reason = 0;
 
-	keys_filter(&agent->config, &filter);
+	keys_filter(&process.config, &filter);
 	for (i = 0; i < BEATS_MAX && reason >= 0; i++) {
-		reason = route_receive(agent->heart_socket, &filter, &heartbeat, &from);
+		reason = route_receive(transport.heart_socket, &filter, &heartbeat, &from);
 		if (reason == HEARTBEAT_FINE || reason == HEARTBEAT_PLAIN)
 			peers->heard[heartbeat.from] = from;
 	}
@@ -199,11 +197,10 @@ static void listen_for_members(struct peers *peers)
 
 bool peers_discover(struct peers *peers)
 {
-	const struct agent *agent = peers->client.agent;
 	unsigned int id;
 
 	/* A log that never had another member may be a second history: see agent_forked(). */
-	if (!peers->members && !machine_is_recorded(agent) && !heard_any_other(agent))
+	if (!peers->members && !machine_is_recorded() && !heard_any_other())
 		return false;
 	listen_for_members(peers);
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
@@ -219,7 +216,7 @@ const char *peers_bound(struct peers *peers, struct wal_reach *reach)
 	unsigned int id;
 
 	/* Otherwise the heart thread reads that socket. */
-	if (peers->client.agent->standby)
+	if (process.standby)
 		listen_for_members(peers);
 	bound->answered = 0;
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
@@ -232,7 +229,7 @@ const char *peers_bound(struct peers *peers, struct wal_reach *reach)
 		}
 		connection_close(&peers->client);
 	}
-	if (!bound->answered && peers->client.agent->standby)
+	if (!bound->answered && process.standby)
 		peers_discover(peers);
 	return bound_by_members(bound, peers->client.party.self, reach);
 }

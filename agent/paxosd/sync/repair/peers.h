@@ -35,7 +35,7 @@ struct peers {
 };
 
 /* 0, or -1 with a sentence in @peers->error. Always close it. */
-int peers_open(struct peers *peers, struct agent *agent);
+int peers_open(struct peers *peers);
 void peers_close(struct peers *peers);
 /* Take the members from the kernel and, unless that runs, from what @mend has read. */
 void peers_find(struct peers *peers, const struct group_state *state, const struct mend *mend);

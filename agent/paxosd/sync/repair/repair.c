@@ -8,12 +8,12 @@
 #include <sys/eventfd.h>
 #include <sys/param.h>
 #include <unistd.h>
-#include "agent.h"
 #include "base/systemd.h"
 #include "base/warnings.h"
 #include "storage/repair/swap.h"
 #include "storage/snapshot/store.h"
 #include "sync/repair/peers.h"
+#include "sync/replica.h"
 
 #define LISTEN_MS	3000	/* for heartbeats of members that the log has lost */
 #define ROUND_MS	1000
@@ -30,7 +30,6 @@
  * @waits: what for, as it was last logged
  */
 struct attempt {
-	struct agent *agent;
 	struct mend *mend;
 	struct peers peers;
 	struct group_state state;
@@ -39,99 +38,96 @@ struct attempt {
 	char waits[CONTROL_WARNING_SIZE];
 };
 
-int repair_open(struct agent *agent)
+int repair_open(void)
 {
 	const char *repaired = getenv(REPAIRED);
 
-	agent->disk.repaired = repaired ? strtoull(repaired, NULL, 10) : 0;
-	agent->disk.damaged = agent->disk.repaired;
-	agent->repair.suspect = eventfd(0, EFD_CLOEXEC);
-	agent->repair.ready = eventfd(0, EFD_CLOEXEC);
-	return agent->repair.suspect < 0 || agent->repair.ready < 0 ? -1 : 0;
+	storage.disk.repaired = repaired ? strtoull(repaired, NULL, 10) : 0;
+	storage.disk.damaged = storage.disk.repaired;
+	replica.repair.suspect = eventfd(0, EFD_CLOEXEC);
+	replica.repair.ready = eventfd(0, EFD_CLOEXEC);
+	return replica.repair.suspect < 0 || replica.repair.ready < 0 ? -1 : 0;
 }
 
-void repair_suspect(struct agent *agent)
+void repair_suspect(void)
 {
 	/* Only the agent that runs a member has one. */
-	if (agent->repair.suspect > 0 && eventfd_write(agent->repair.suspect, 1))
+	if (replica.repair.suspect > 0 && eventfd_write(replica.repair.suspect, 1))
 		abort();
 }
 
-void repair_limits(const struct agent *agent, struct mend_limits *limits)
+void repair_limits(struct mend_limits *limits)
 {
 	*limits = (struct mend_limits){
-		.slots = agent->config.log_size ?: CONFIG_LOG_SIZE_DEFAULT,
-		.bytes = agent->config.bytes ?: CONFIG_MEMORY_DEFAULT,
-		.segment = agent->wal.size,
+		.slots = process.config.log_size ?: CONFIG_LOG_SIZE_DEFAULT,
+		.bytes = process.config.bytes ?: CONFIG_MEMORY_DEFAULT,
+		.segment = storage.wal.size,
 	};
 }
 
-static void warn(const struct agent *agent, const char *what)
+static void warn(const char *what)
 {
-	if (agent->standby)
+	if (process.standby)
 		warning_raise(WARNING_DAMAGE,
 			      "the log in %s is damaged, and member %u does not vote until it is repaired: %s",
-			      agent->wal.path, agent->config.self, what);
+			      storage.wal.path, process.config.self, what);
 	else
 		warning_caution(WARNING_DAMAGE,
 				"the log in %s is damaged; member %u votes, but could not restart: %s",
-				agent->wal.path, agent->config.self, what);
+				storage.wal.path, process.config.self, what);
 }
 
 static void found(void *context, const char *text)
 {
 	struct attempt *attempt = context;
-	struct agent *agent = attempt->agent;
 
 	/* An earlier attempt has counted it. */
-	if (attempt->mend->survey.scan.faults <= agent->repair.places)
+	if (attempt->mend->survey.scan.faults <= replica.repair.places)
 		return;
-	atomic_fetch_add(&agent->disk.damaged, 1);
-	if (++agent->repair.places <= PLACES_TOLD)
+	atomic_fetch_add(&storage.disk.damaged, 1);
+	if (++replica.repair.places <= PLACES_TOLD)
 		say_about(LOG_ERR, SAY(.event = SAY_LOG_DAMAGED), "%s", text);
-	if (agent->repair.places == 1)
-		warn(agent, "the repair is under way");
+	if (replica.repair.places == 1)
+		warn("the repair is under way");
 }
 
-static bool stops(struct agent *agent, int ms)
+static bool stops(int ms)
 {
-	struct pollfd stop = { .fd = agent->stop, .events = POLLIN };
+	struct pollfd stop = { .fd = process.stop, .events = POLLIN };
 
 	return poll(&stop, 1, ms) > 0;
 }
 
 static bool is_stopped(void *context, size_t bytes)
 {
-	(void)bytes;
-	return stops(((struct attempt *)context)->agent, 0);
+	(void)context, (void)bytes;
+	return stops(0);
 }
 
 static enum repair_end fails(struct attempt *attempt, const char *why, enum repair_end end)
 {
-	struct agent *agent = attempt->agent;
 	const struct mend *mend = attempt->mend;
 
-	if (stops(agent, 0))
+	if (stops(0))
 		return REPAIR_STOPPED;
 	if (mend && (mend->survey.scan.trimmed || mend->copy.scan.trimmed))
 		return REPAIR_AGAIN;
 	say_error("cannot repair the log: %s. See DAMAGED FILES in paxosd(8)", why);
-	if (agent->repair.places)
-		warn(agent, why);
+	if (replica.repair.places)
+		warn(why);
 	return end;
 }
 
 /* Call this while the incomplete copy still takes its space. */
 static enum repair_end fails_to_write(struct attempt *attempt)
 {
-	struct agent *agent = attempt->agent;
 	char why[WAL_ERROR_SIZE + 64];
 
 	if (mend_has_room(attempt->mend))
 		return fails(attempt, attempt->mend->error, REPAIR_FAILED);
-	agent->repair.cramped = true;
+	replica.repair.cramped = true;
 	/* For shorten(). */
-	atomic_store(&agent->snapshots.sought, attempt->state.commit);
+	atomic_store(&replica.snapshots.sought, attempt->state.commit);
 	snprintf(why, sizeof(why), "%s. If this lasts, free some space on that disk",
 		 attempt->mend->error);
 	return fails(attempt, why, REPAIR_NO_ROOM);
@@ -155,9 +151,9 @@ static void tell_waits(struct attempt *attempt, const char *why)
 	if (!strcmp(text, attempt->waits))
 		return;
 	strcpy(attempt->waits, text);
-	say_warning("member %u cannot repair its log yet: %s", attempt->agent->config.self, text);
-	warn(attempt->agent, text);
-	if (attempt->agent->standby)
+	say_warning("member %u cannot repair its log yet: %s", process.config.self, text);
+	warn(text);
+	if (process.standby)
 		systemd_waits("has a damaged log, and waits for other members to repair it");
 }
 
@@ -202,20 +198,20 @@ static bool leap(struct attempt *attempt, uint64_t slot, const void *bytes, uint
 		    ": the repaired log begins after slot %" PRIu64, mend_wanted(mend), slot);
 	mend_leap(mend, slot, bytes, length);
 	/* This may be the only copy of the earlier values, unless they are due to be trimmed. */
-	mend->keeps |= !attempt->peers.trimmed.slot || !attempt->agent->config.log_space;
+	mend->keeps |= !attempt->peers.trimmed.slot || !process.config.log_space;
 	return true;
 }
 
 /* NULL: it is not intact, or not this cluster's. */
-static const struct snapshot_content *read_snapshot(const struct agent *agent, uint64_t slot)
+static const struct snapshot_content *read_snapshot(uint64_t slot)
 {
 	static struct snapshot_content content;	/* too large for a stack */
 	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
 
-	if (snapshot_verify(agent->state.directory, snapshot_file_name(name, slot), &content, error,
+	if (snapshot_verify(storage.state.directory, snapshot_file_name(name, slot), &content, error,
 			    sizeof(error)) ||
-	    content.about.slot != slot || content.about.group != agent->config.group ||
-	    memcmp(content.about.cluster, agent->config.cluster, PAXOS_CLUSTER_SIZE))
+	    content.about.slot != slot || content.about.group != process.config.group ||
+	    memcmp(content.about.cluster, process.config.cluster, PAXOS_CLUSTER_SIZE))
 		return NULL;
 	return &content;
 }
@@ -223,15 +219,14 @@ static const struct snapshot_content *read_snapshot(const struct agent *agent, u
 /* Leave out what could be trimmed. Only a member that runs knows what that is. */
 static void shorten(struct attempt *attempt)
 {
-	struct agent *agent = attempt->agent;
-	const uint64_t slot = atomic_load(&agent->snapshots.slot);
+	const uint64_t slot = atomic_load(&replica.snapshots.slot);
 	const struct snapshot_content *content;
 	struct mend *mend = attempt->mend;
 
-	if (agent->standby || !agent->config.log_space || slot <= mend->base.slot ||
-	    slot > snapshot_limit(agent) || slot > mend->survey.reach.commit)
+	if (process.standby || !process.config.log_space || slot <= mend->base.slot ||
+	    slot > snapshot_limit() || slot > mend->survey.reach.commit)
 		return;
-	content = read_snapshot(agent, slot);
+	content = read_snapshot(slot);
 	if (!content)
 		return;
 	say_notice("to fit its disk, the repaired log is trimmed up to slot %" PRIu64, slot);
@@ -240,19 +235,18 @@ static void shorten(struct attempt *attempt)
 
 static bool leap_to_snapshot(struct attempt *attempt)
 {
-	struct agent *agent = attempt->agent;
 	const uint64_t wanted = mend_wanted(attempt->mend);
 	const struct snapshot_content *content;
 	uint64_t slots[SNAPSHOTS_LISTED];
-	unsigned int n = snapshot_list(agent->state.directory, slots);
+	unsigned int n = snapshot_list(storage.state.directory, slots);
 
 	while (n--) {
-		content = slots[n] >= wanted ? read_snapshot(agent, slots[n]) : NULL;
+		content = slots[n] >= wanted ? read_snapshot(slots[n]) : NULL;
 		if (content)
 			return leap(attempt, slots[n], content->checkpoint, content->checkpoint_length);
 	}
 	/* If the member runs, it can take one. */
-	atomic_store(&agent->snapshots.sought, wanted);
+	atomic_store(&replica.snapshots.sought, wanted);
 	return false;
 }
 
@@ -261,7 +255,7 @@ static bool do_without(struct attempt *attempt)
 {
 	const struct peers *peers = &attempt->peers;
 	const struct wal_base *trimmed = &peers->trimmed;
-	const uint64_t self = 1ULL << (attempt->agent->config.self - 1);
+	const uint64_t self = 1ULL << (process.config.self - 1);
 	const uint64_t others = peers->members ?: peers->named & ~self;
 
 	if (others && ++attempt->rounds % PATIENT_ROUNDS)
@@ -279,7 +273,7 @@ static int collect(struct attempt *attempt)
 	const char *why = NULL;
 	int result = 1;
 
-	if (group_get(&peers->netlink, attempt->agent->config.group, &attempt->state))
+	if (group_get(&peers->netlink, process.config.group, &attempt->state))
 		return mend_wrong(mend, "%s", peers->netlink.error);
 	peers_find(peers, &attempt->state, mend);
 	if (!attempt->closed && close_end(attempt, &why))
@@ -308,9 +302,8 @@ static bool is_foreign(const struct attempt *attempt)
 
 static enum repair_end attempt_run(struct attempt *attempt)
 {
-	struct agent *agent = attempt->agent;
 	struct mend *mend = attempt->mend;
-	const enum repair_end unaided = agent->wal.unreadable ? REPAIR_FAILED : REPAIR_HOPELESS;
+	const enum repair_end unaided = storage.wal.unreadable ? REPAIR_FAILED : REPAIR_HOPELESS;
 	const uint64_t began = agent_now();
 	unsigned int silent = 0;
 	uint64_t end;
@@ -324,36 +317,36 @@ static enum repair_end attempt_run(struct attempt *attempt)
 	if (is_foreign(attempt))
 		return fails(attempt, "the group in this kernel was not started from it", REPAIR_FOREIGN);
 	if (mend->map)
-		atomic_store(&agent->repair.serves, true);
-	if (agent->repair.cramped)
+		atomic_store(&replica.repair.serves, true);
+	if (replica.repair.cramped)
 		shorten(attempt);
 	end = agent_now() + 10 * (agent_now() - began) + ATTEMPT_NS;
 	if (mend_stage(mend))
 		return fails_to_write(attempt);
 	while (!(result = collect(attempt))) {
-		if (agent->standby && !attempt->peers.members && !attempt->peers.placed &&
+		if (process.standby && !attempt->peers.members && !attempt->peers.placed &&
 		    !peers_discover(&attempt->peers) &&
-		    silent++ * ROUND_MS > LISTEN_MS + agent->config.interval)
+		    silent++ * ROUND_MS > LISTEN_MS + process.config.interval)
 			return fails(attempt, "there is no other member to ask", unaided);
-		if (stops(agent, ROUND_MS))
+		if (stops(ROUND_MS))
 			return REPAIR_STOPPED;
 		if (agent_now() >= end)
 			return REPAIR_AGAIN;
 	}
 	/* Catch up once more, so that little is left to do while the member is silent. */
 	if (result < 0 || mend_copy(mend) ||
-	    (agent->standby ? mend_finish(mend) || mend_check(mend) :
+	    (process.standby ? mend_finish(mend) || mend_check(mend) :
 				  mend_check(mend) || mend_copy(mend)))
 		return fails_to_write(attempt);
 	return REPAIR_READY;
 }
 
-enum repair_end repair_log(struct agent *agent)
+enum repair_end repair_log(void)
 {
 	static struct attempt attempt;	/* too large for a stack */
 	const struct scan_source source = {
-		.log = &agent->wal,
-		.index = agent->standby ? NULL : &agent->index,
+		.log = &storage.wal,
+		.index = process.standby ? NULL : &storage.index,
 		.pause = is_stopped,
 		.found = found,
 		.context = &attempt,
@@ -361,82 +354,81 @@ enum repair_end repair_log(struct agent *agent)
 	struct mend_limits limits;
 	enum repair_end end;
 
-	attempt.agent = agent;
 	attempt.mend = NULL;
 	attempt.closed = false;
 	attempt.rounds = 0;
-	repair_limits(agent, &limits);
-	if (peers_open(&attempt.peers, agent)) {
+	repair_limits(&limits);
+	if (peers_open(&attempt.peers)) {
 		end = fails(&attempt, attempt.peers.error, REPAIR_FAILED);
-	} else if (group_get(&attempt.peers.netlink, agent->config.group, &attempt.state)) {
+	} else if (group_get(&attempt.peers.netlink, process.config.group, &attempt.state)) {
 		end = fails(&attempt, attempt.peers.netlink.error, REPAIR_FAILED);
 	} else {
-		limits.runs = attempt.state.state == PAXOS_NL_STATE_RUNNING || !agent->standby;
+		limits.runs = attempt.state.state == PAXOS_NL_STATE_RUNNING || !process.standby;
 		attempt.mend = mend_new(&source, &limits);
-		if (attempt.mend && agent->standby && !agent->repair.mapped)
-			attempt.mend->map = &agent->index;
-		agent->repair.mapped |= !!attempt.mend;
+		if (attempt.mend && process.standby && !replica.repair.mapped)
+			attempt.mend->map = &storage.index;
+		replica.repair.mapped |= !!attempt.mend;
 		end = attempt.mend ? attempt_run(&attempt) :
 				     fails(&attempt, "out of memory", REPAIR_FAILED);
 	}
 	peers_close(&attempt.peers);
 	if (end == REPAIR_READY)
-		agent->repair.mend = attempt.mend;
+		replica.repair.mend = attempt.mend;
 	else
 		mend_free(attempt.mend);
-	if (end == REPAIR_INTACT && agent->repair.places) {
-		atomic_fetch_add(&agent->disk.repaired, agent->repair.places);
-		agent->repair.places = 0;
-		agent->repair.cramped = false;
+	if (end == REPAIR_INTACT && replica.repair.places) {
+		atomic_fetch_add(&storage.disk.repaired, replica.repair.places);
+		replica.repair.places = 0;
+		replica.repair.cramped = false;
 		attempt.waits[0] = '\0';
 		warning_clear(WARNING_DAMAGE);
 	}
 	return end;
 }
 
-static int install(struct agent *agent, struct mend *mend)
+static int install(struct mend *mend)
 {
 	char slots[256];
 
 	/* The agent is stopping, and that must not end this. */
 	mend->copy.scan.source.pause = NULL;
-	if (!agent->standby && (mend_copy(mend) || mend_finish(mend))) {
+	if (!process.standby && (mend_copy(mend) || mend_finish(mend))) {
 		say_error("cannot repair the log: %s", mend->error);
 		return 0;
 	}
-	wal_close(&agent->wal);
-	if (swap_commit(agent->state.directory, mend->keeps)) {
-		say_error("%s: cannot put the repaired log in place: %s", agent->wal.path,
+	wal_close(&storage.wal);
+	if (swap_commit(storage.state.directory, mend->keeps)) {
+		say_error("%s: cannot put the repaired log in place: %s", storage.wal.path,
 			  strerror(errno));
 		return -1;
 	}
 	mend->given = 0;
 	say_about(LOG_NOTICE, SAY(.event = SAY_REPAIRED),
 		  "the log in %s is repaired: damaged places: %" PRIu64 "; %s%s. Check the disk",
-		  agent->wal.path, agent->repair.places,
+		  storage.wal.path, replica.repair.places,
 		  *mend_names(mend, slots, sizeof(slots)) ? "copied from other members: " :
 							    "no value was copied", slots);
 	if (mend->keeps)
 		say_warning("the repaired log lacks the slots up to %" PRIu64
 			    ". The old files are kept in %s/" SWAP_KEPT "TIME",
-			    mend->base.slot, agent->wal.path);
-	atomic_fetch_add(&agent->disk.repaired, agent->repair.places);
+			    mend->base.slot, storage.wal.path);
+	atomic_fetch_add(&storage.disk.repaired, replica.repair.places);
 	return 0;
 }
 
-int repair_conclude(struct agent *agent)
+int repair_conclude(void)
 {
-	const int result = install(agent, agent->repair.mend);
+	const int result = install(replica.repair.mend);
 
-	mend_free(agent->repair.mend);
-	agent->repair.mend = NULL;
+	mend_free(replica.repair.mend);
+	replica.repair.mend = NULL;
 	return result;
 }
 
-int repair_pass_on(struct agent *agent)
+int repair_pass_on(void)
 {
 	char count[24];
 
-	snprintf(count, sizeof(count), "%" PRIu64, atomic_load(&agent->disk.repaired));
+	snprintf(count, sizeof(count), "%" PRIu64, atomic_load(&storage.disk.repaired));
 	return setenv(REPAIRED, count, 1);
 }

@@ -11,7 +11,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct agent;
 struct mend;
 struct mend_limits;
 
@@ -47,18 +46,18 @@ enum repair_end {
 };
 
 /* 0, or -1 with errno. */
-int repair_open(struct agent *agent);
+int repair_open(void);
 /* Have the scrub look now. Any thread. */
-void repair_suspect(struct agent *agent);
-void repair_limits(const struct agent *agent, struct mend_limits *limits);
+void repair_suspect(void);
+void repair_limits(struct mend_limits *limits);
 /* One attempt. */
-enum repair_end repair_log(struct agent *agent);
+enum repair_end repair_log(void);
 /* With no other thread left: put the new log in place. 0, or -1 after saying why. */
-int repair_conclude(struct agent *agent);
+int repair_conclude(void);
 /* Before execv(): keep the count of repairs for repair_open(). 0, or -1 with errno. */
-int repair_pass_on(struct agent *agent);
+int repair_pass_on(void);
 
 /* scrub.c */
-void *scrub_run(void *agent);
+void *scrub_run(void *unused);
 
 #endif

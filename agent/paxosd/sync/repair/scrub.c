@@ -13,11 +13,11 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "agent.h"
 #include "base/warnings.h"
 #include "membership/admission/generation.h"
 #include "storage/repair/scan.h"
 #include "storage/snapshot/store.h"
+#include "sync/replica.h"
 
 #define BYTES_PER_MS	1024	/* about 1 MiB a second */
 #define REST		10	/* times as long as a pass took, between two */
@@ -33,7 +33,6 @@
  * @snapshots: how many were set aside, and are still missed
  */
 struct scrub {
-	struct agent *agent;
 	bool hurries;
 	bool stopped;
 	uint64_t snapshots;
@@ -44,8 +43,8 @@ struct scrub {
 static bool rest(struct scrub *scrub, int ms, bool listens)
 {
 	struct pollfd events[] = {
-		{ .fd = scrub->agent->stop, .events = POLLIN },
-		{ .fd = scrub->agent->repair.suspect, .events = POLLIN },
+		{ .fd = process.stop, .events = POLLIN },
+		{ .fd = replica.repair.suspect, .events = POLLIN },
 	};
 	eventfd_t count;
 
@@ -59,7 +58,7 @@ static bool pace(void *context, size_t bytes)
 {
 	struct scrub *scrub = context;
 
-	atomic_fetch_add(&scrub->agent->disk.scrubbed, bytes);
+	atomic_fetch_add(&storage.disk.scrubbed, bytes);
 	return rest(scrub, scrub->hurries ? 0 : bytes / BYTES_PER_MS, true);
 }
 
@@ -92,8 +91,7 @@ static int read_snapshot(struct scrub *scrub, struct snapshot_reader *reader)
 /* The snapshot thread replaces one that is gone, or copies another member's. */
 static void set_aside(struct scrub *scrub, const struct snapshot_reader *reader)
 {
-	struct agent *agent = scrub->agent;
-	const int directory = agent->state.directory;
+	const int directory = storage.state.directory;
 	/* The newest comes first. It may be the only copy, and be readable again later. */
 	const char *aside = scrub->snapshots ? SNAPSHOT_DAMAGED_TOO : SNAPSHOT_DAMAGED;
 	struct stat held, named;
@@ -102,19 +100,19 @@ static void set_aside(struct scrub *scrub, const struct snapshot_reader *reader)
 	    held.st_ino != named.st_ino)
 		return;
 	if (renameat(directory, reader->path, directory, aside)) {
-		say_error("%s/%s, and it cannot be renamed: %s", agent->wal.path, reader->error,
+		say_error("%s/%s, and it cannot be renamed: %s", storage.wal.path, reader->error,
 			  strerror(errno));
 		return;
 	}
 	say_about(LOG_ERR, SAY(.event = SAY_LOG_DAMAGED), "%s/%s. It is now %s",
-		  agent->wal.path, reader->error, aside);
-	atomic_fetch_add(&agent->disk.damaged, 1);
+		  storage.wal.path, reader->error, aside);
+	atomic_fetch_add(&storage.disk.damaged, 1);
 	scrub->snapshots++;
 }
 
 static void scrub_snapshots(struct scrub *scrub)
 {
-	const int directory = scrub->agent->state.directory;
+	const int directory = storage.state.directory;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	const unsigned int n = snapshot_list(directory, slots);
 	struct snapshot_reader reader;
@@ -133,21 +131,20 @@ static void scrub_snapshots(struct scrub *scrub)
 /* A damaged snapshot is missed until another one reaches the log. */
 static void judge_snapshots(struct scrub *scrub)
 {
-	struct agent *agent = scrub->agent;
 	uint64_t slots[SNAPSHOTS_LISTED] = { 0 };
 
-	if (!scrub->snapshots || agent->repair.places)
+	if (!scrub->snapshots || replica.repair.places)
 		return;
-	snapshot_list(agent->state.directory, slots);
-	if (slots[0] + 1 < wal_index_first(&agent->index)) {
+	snapshot_list(storage.state.directory, slots);
+	if (slots[0] + 1 < wal_index_first(&storage.index)) {
 		warning_caution(WARNING_DAMAGE,
 				"a snapshot in %s is damaged, and no other one reaches the log yet",
-				agent->wal.path);
+				storage.wal.path);
 		return;
 	}
 	say_about(LOG_NOTICE, SAY(.event = SAY_REPAIRED),
-		  "the damaged snapshot in %s is no longer needed. Check the disk", agent->wal.path);
-	atomic_fetch_add(&agent->disk.repaired, scrub->snapshots);
+		  "the damaged snapshot in %s is no longer needed. Check the disk", storage.wal.path);
+	atomic_fetch_add(&storage.disk.repaired, scrub->snapshots);
 	scrub->snapshots = 0;
 	warning_clear(WARNING_DAMAGE);
 }
@@ -155,8 +152,8 @@ static void judge_snapshots(struct scrub *scrub)
 static bool log_is_damaged(struct scrub *scrub)
 {
 	const struct scan_source source = {
-		.log = &scrub->agent->wal,
-		.index = &scrub->agent->index,
+		.log = &storage.wal,
+		.index = &storage.index,
 		.pause = pace,
 		.context = scrub,
 	};
@@ -169,7 +166,7 @@ static bool log_is_damaged(struct scrub *scrub)
 		while (event != SCAN_END && event != SCAN_FAILED && !scan->faults);
 	scan_close(scan);
 	if (event == SCAN_END)
-		atomic_fetch_add(&scrub->agent->disk.scrubs, 1);
+		atomic_fetch_add(&storage.disk.scrubs, 1);
 	else if (!scan->faults && !scan->trimmed && !scrub->stopped)
 		say_warning("cannot scrub the log: %s", scan->wal.error);
 	return scan->faults;
@@ -177,27 +174,23 @@ static bool log_is_damaged(struct scrub *scrub)
 
 static enum repair_end pass(struct scrub *scrub)
 {
-	struct agent *agent = scrub->agent;
-
 	/* If the whole directory was emptied, only a person knows why. */
-	if (faccessat(agent->state.directory, "lock", F_OK, 0))
+	if (faccessat(storage.state.directory, "lock", F_OK, 0))
 		return REPAIR_INTACT;
-	generation_scrub(agent);
-	if (agent->repair.places || log_is_damaged(scrub))
-		return repair_log(agent);
+	generation_scrub();
+	if (replica.repair.places || log_is_damaged(scrub))
+		return repair_log();
 	return REPAIR_INTACT;
 }
 
-void *scrub_run(void *context)
+void *scrub_run(void *unused __attribute__((unused)))
 {
 	static struct scrub scrub;	/* too large for a stack */
-	struct agent *agent = context;
 	/* Members that start together do not restart together. */
-	uint64_t ms = REST_MIN_MS + agent->config.self % 8 * 1000, began, took;
+	uint64_t ms = REST_MIN_MS + process.config.self % 8 * 1000, began, took;
 	enum repair_end end;
 
 	memset(&scrub, 0, sizeof(scrub));
-	scrub.agent = agent;
 	agent_lower_priority("scrub");
 	while (!rest(&scrub, ms, true)) {
 		began = agent_now();
@@ -205,7 +198,7 @@ void *scrub_run(void *context)
 		judge_snapshots(&scrub);
 		end = pass(&scrub);
 		if (end == REPAIR_READY) {
-			if (eventfd_write(agent->repair.ready, 1))
+			if (eventfd_write(replica.repair.ready, 1))
 				abort();
 			break;
 		}

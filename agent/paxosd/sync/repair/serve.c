@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include <sys/param.h>
-#include "agent.h"
 #include "kernel/members.h"
 #include "sync/repair/serve.h"
+#include "sync/replica.h"
 
 struct serve_values *serve_open(const struct scan_source *source, struct wal_index *index,
 				uint64_t slot)
@@ -44,7 +44,7 @@ void serve_fill(struct serve_values *values, struct frame_batch *batch, uint64_t
 	}
 }
 
-int serve_reach(struct agent *agent, uint8_t id, struct frame_reach *reach)
+int serve_reach(uint8_t id, struct frame_reach *reach)
 {
 	const struct group_member *member;
 	struct netlink netlink = { 0 };
@@ -52,7 +52,7 @@ int serve_reach(struct agent *agent, uint8_t id, struct frame_reach *reach)
 	unsigned int i;
 	int error;
 
-	error = netlink_open(&netlink) ?: group_get(&netlink, agent->config.group, &state);
+	error = netlink_open(&netlink) ?: group_get(&netlink, process.config.group, &state);
 	netlink_close(&netlink);
 	/* Until the witnesses have answered, this member may lack votes itself. */
 	if (error || state.state != PAXOS_NL_STATE_RUNNING || state.untold == ~0ULL)
@@ -65,7 +65,7 @@ int serve_reach(struct agent *agent, uint8_t id, struct frame_reach *reach)
 		.leads = state.phase == PAXOS_NL_PHASE_LEADER ? state.ballot : 0,
 		.commit = state.commit,
 		.highest = state.highest,
-		.heard = MAX(member->durable, atomic_load(&agent->heard[id])),
+		.heard = MAX(member->durable, atomic_load(&membership.heard[id])),
 		.epoch = state.epoch,
 		.voters = state.voters,
 		.q1 = state.q1,

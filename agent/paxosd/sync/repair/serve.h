@@ -7,8 +7,6 @@
 #include "peer/frame.h"
 #include "storage/repair/sieve.h"
 
-struct agent;
-
 /* Chosen values from around the holes. @held: the sieve's value was not sent yet. */
 struct serve_values {
 	struct sieve sieve;
@@ -23,6 +21,6 @@ void serve_close(struct serve_values *values);
 void serve_fill(struct serve_values *values, struct frame_batch *batch, uint64_t goal);
 
 /* The answer to HOW_FAR from member @id. -1: this member cannot tell. */
-int serve_reach(struct agent *agent, uint8_t id, struct frame_reach *reach);
+int serve_reach(uint8_t id, struct frame_reach *reach);
 
 #endif

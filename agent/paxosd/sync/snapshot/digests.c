@@ -9,11 +9,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
-#include "agent.h"
 #include "base/warnings.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "storage/snapshot/store.h"
+#include "sync/replica.h"
 
 #define NS_PER_MS	1000000ULL
 #define ANNOUNCE_NS	(400 * NS_PER_MS)
@@ -92,7 +92,7 @@ static void case_open(struct snapshot *snapshot, const struct consumer *consumer
 /* Give each consumer that has digests a place, and free those of closed ones. */
 static void cases_follow(struct snapshot *snapshot)
 {
-	struct digests *shared = &snapshot->agent->snapshots.digests;
+	struct digests *shared = &replica.snapshots.digests;
 	const struct consumers *consumers = &snapshot->consumers;
 	unsigned int i;
 
@@ -109,15 +109,15 @@ static void cases_follow(struct snapshot *snapshot)
 			case_open(snapshot, &consumers->list[i]);
 }
 
-static void judge(struct agent *agent, struct digests_heard *heard,
+static void judge(struct digests_heard *heard,
 		  const struct consumer *consumer, struct verdict *verdict)
 {
 	const uint64_t fresh = FRESH_NS +
-			       2 * DIGESTS_MAX * NS_PER_MS * atomic_load(&agent->interval);
-	struct digests *shared = &agent->snapshots.digests;
+			       2 * DIGESTS_MAX * NS_PER_MS * atomic_load(&process.interval);
+	struct digests *shared = &replica.snapshots.digests;
 	struct ballot_box box = {
-		.self = agent->config.self,
-		.members = atomic_load(&agent->members),
+		.self = process.config.self,
+		.members = atomic_load(&transport.members),
 	};
 	struct digest_word *own = &heard->own;
 	uint64_t now;
@@ -141,22 +141,22 @@ static void judge(struct agent *agent, struct digests_heard *heard,
 }
 
 /* If this fails, the next look finds that the kernel does not know yet. */
-static int tell(struct agent *agent, const struct consumer *consumer, uint8_t what, uint64_t slot)
+static int tell(const struct consumer *consumer, uint8_t what, uint64_t slot)
 {
-	return consumer_verdict(&agent->consumer, agent->config.group,
-				netlink_port(&agent->attached), consumer->id, what, slot);
+	return consumer_verdict(&netlinks.consumer, process.config.group,
+				netlink_port(&netlinks.attached), consumer->id, what, slot);
 }
 
-static bool can_reload(const struct agent *agent, const struct consumer *consumer)
+static bool can_reload(const struct consumer *consumer)
 {
 	return consumer->loads && consumer->saves &&
-	       agent->config.durability == PAXOS_NL_DURABILITY_SYNC;
+	       process.config.durability == PAXOS_NL_DURABILITY_SYNC;
 }
 
 /* Nobody knows since when the state is wrong. The newest file stays, for people. */
 static int set_aside(struct snapshot *snapshot, struct digests_case *this)
 {
-	const int directory = snapshot->agent->state.directory;
+	const int directory = storage.state.directory;
 	uint64_t slots[SNAPSHOTS_LISTED];
 
 	snapshot_prune(directory, 1);
@@ -175,24 +175,23 @@ static int set_aside(struct snapshot *snapshot, struct digests_case *this)
  * If the log here differs, its older snapshots are good, and the kernel would refuse
  * the others'. &snapshot.halted may be a look behind, so ask.
  */
-static bool log_may_differ(struct agent *agent)
+static bool log_may_differ(void)
 {
 	struct group_state state;
 
-	return group_get(&agent->consumer, agent->config.group, &state) || state.halted;
+	return group_get(&netlinks.consumer, process.config.group, &state) || state.halted;
 }
 
 static void reload(struct snapshot *snapshot, struct digests_case *this,
 		   const struct consumer *consumer)
 {
-	struct agent *agent = snapshot->agent;
-	struct digests *shared = &agent->snapshots.digests;
+	struct digests *shared = &replica.snapshots.digests;
 	const uint64_t since = agent_now() - this->reloaded;
 	const bool again = this->reloaded && since < 2 * PAUSE_MAX_NS;
 	const uint8_t last = atomic_load(&shared->source);
 	uint64_t sources = this->verdict.others;
 
-	if (log_may_differ(agent))
+	if (log_may_differ())
 		return;
 	this->cleared = this->cleared || !set_aside(snapshot, this);
 	if (!this->cleared || (again && since < this->pause))
@@ -201,7 +200,7 @@ static void reload(struct snapshot *snapshot, struct digests_case *this,
 	if (again && last && sources != 1ULL << (last - 1))
 		sources &= ~(1ULL << (last - 1));
 	atomic_store(&shared->sources, sources);
-	if (tell(agent, consumer, PAXOS_NL_FEED_RELOAD, 0))
+	if (tell(consumer, PAXOS_NL_FEED_RELOAD, 0))
 		return;
 	this->reloads = true;
 	this->pause = again ? MIN(2 * this->pause, PAUSE_MAX_NS) : PAUSE_MIN_NS;
@@ -211,19 +210,18 @@ static void act(struct snapshot *snapshot, struct digests_case *this,
 		const struct consumer *consumer)
 {
 	const struct verdict *verdict = &this->verdict;
-	struct agent *agent = snapshot->agent;
 
 	if (verdict->stand == STAND_SERVES || verdict->stand == STAND_TRUSTED) {
 		if (consumer->differs || verdict->agreed > consumer->agreed)
-			tell(agent, consumer, PAXOS_NL_FEED_AGREES,
+			tell(consumer, PAXOS_NL_FEED_AGREES,
 			     MAX(verdict->agreed, consumer->agreed));
 		return;
 	}
 	if (consumer->saves)
-		atomic_store(&agent->snapshots.digests.withheld, true);
+		atomic_store(&replica.snapshots.digests.withheld, true);
 	if (!consumer->differs)
-		tell(agent, consumer, PAXOS_NL_FEED_DIFFERS, verdict->slot);
-	if (verdict->stand == STAND_OUTVOTED && !this->reloads && can_reload(agent, consumer))
+		tell(consumer, PAXOS_NL_FEED_DIFFERS, verdict->slot);
+	if (verdict->stand == STAND_OUTVOTED && !this->reloads && can_reload(consumer))
 		reload(snapshot, this, consumer);
 }
 
@@ -244,7 +242,7 @@ static void warn(const struct snapshot *snapshot, const struct verdict *verdict,
 		remedy = "The log differs too: repair that first";
 	else if (verdict->stand == STAND_DISPUTED)
 		remedy = "No majority decides: start the missing members, or run paxosctl trust on the member whose state is right";
-	else if (can_reload(snapshot->agent, consumer))
+	else if (can_reload(consumer))
 		remedy = "It is being reloaded from another member";
 	else
 		remedy = "It cannot be reloaded from a snapshot: load its module anew";
@@ -256,7 +254,7 @@ static void warn(const struct snapshot *snapshot, const struct verdict *verdict,
 static void case_look(struct snapshot *snapshot, unsigned int i, const struct consumer *consumer,
 		      bool trust)
 {
-	struct digests *shared = &snapshot->agent->snapshots.digests;
+	struct digests *shared = &replica.snapshots.digests;
 	struct digests_case *this = &snapshot->cases[i];
 
 	if (this->reloads && !consumer->differs) {
@@ -270,13 +268,13 @@ static void case_look(struct snapshot *snapshot, unsigned int i, const struct co
 		say_notice("paxosctl trust: members whose '%s' differs will reload it from this one",
 			   consumer->name);
 	}
-	judge(snapshot->agent, &shared->heard[i], consumer, &this->verdict);
+	judge(&shared->heard[i], consumer, &this->verdict);
 	act(snapshot, this, consumer);
 }
 
 void digests_look(struct snapshot *snapshot)
 {
-	struct digests *shared = &snapshot->agent->snapshots.digests;
+	struct digests *shared = &replica.snapshots.digests;
 	const bool trust = atomic_exchange(&shared->trust, false);
 	bool disputed = false, outvoted = false, withheld = false;
 	const struct consumer *consumer;

@@ -12,12 +12,12 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
-#include "agent.h"
 #include "base/progress.h"
 #include "common/say.h"
 #include "kernel/kernel_learn.h"
 #include "storage/snapshot/verified.h"
 #include "storage/wal/chosen.h"
+#include "sync/replica.h"
 #include "sync/snapshot/pull.h"
 #include "sync/snapshot/snapshot.h"
 
@@ -43,23 +43,13 @@ struct feed {
 	char name[SNAPSHOT_FILE_SIZE];
 };
 
-static struct netlink *netlink_of(const struct feed *feed)
-{
-	return &feed->snapshot->agent->consumer;
-}
-
-static uint32_t group_of(const struct feed *feed)
-{
-	return feed->snapshot->agent->config.group;
-}
-
 /* Choose where to begin. False: nothing here helps. */
 static bool choose(struct feed *feed)
 {
 	static struct snapshot_content content;	/* too large for a stack */
 	static uint8_t base[WAL_CHECKPOINT_MAX];
 	struct snapshot *snapshot = feed->snapshot;
-	struct wal_index *index = &snapshot->agent->index;
+	struct wal_index *index = &storage.index;
 	const struct consumer *consumer = feed->consumer;
 	const uint64_t first = wal_index_first(index);
 	const bool reloads = consumer->differs == PAXOS_NL_DIFFERS_RELOADS;
@@ -94,7 +84,7 @@ static bool choose(struct feed *feed)
 static int await_room(struct feed *feed, uint64_t since)
 {
 	if (agent_now() - since < STUCK_S * 1000000000ULL)
-		return snapshot_naps(feed->snapshot->agent->stop, since);
+		return snapshot_naps(process.stop, since);
 	say_warning("'%s' has made no progress in catching up for %d s: is its apply() stuck?",
 		    feed->consumer->name, STUCK_S);
 	return -ETIMEDOUT;
@@ -106,7 +96,7 @@ static int send_section(struct feed *feed, const void *bytes, uint32_t length)
 	int error, result = 0;
 
 	do {
-		error = consumer_section(netlink_of(feed), group_of(feed),
+		error = consumer_section(&netlinks.consumer, process.config.group,
 					 feed->port, feed->consumer->id, bytes,
 					 length);
 		if (error == -EAGAIN)
@@ -127,7 +117,7 @@ static int send_sections(struct feed *feed, struct snapshot_reader *reader)
 		if (reader->type != SNAPSHOT_DATA)
 			continue;
 		error = send_section(feed, reader->bytes, reader->length);
-		if (error || snapshot_pauses(feed->snapshot, 0))
+		if (error || snapshot_pauses(0))
 			return error ?: 1;
 		progress_step(WORK_LOAD_SNAPSHOT, reader->at, reader->size);
 	}
@@ -139,11 +129,10 @@ static int send_sections(struct feed *feed, struct snapshot_reader *reader)
 
 static int load(struct feed *feed)
 {
-	const struct agent *agent = feed->snapshot->agent;
 	struct snapshot_reader reader;
 	int result;
 
-	result = snapshot_open(&reader, agent->state.directory, feed->name);
+	result = snapshot_open(&reader, storage.state.directory, feed->name);
 	if (result) {
 		say_warning("%s", reader.error);
 		result = -EIO;
@@ -166,7 +155,7 @@ static int send_values(struct feed *feed)
 	int error, result = 0;
 
 	do {
-		error = netlink_ask(netlink_of(feed), NULL, NULL);
+		error = netlink_ask(&netlinks.consumer, NULL, NULL);
 		if (error == -EAGAIN)
 			result = await_room(feed, since);
 	} while (error == -EAGAIN && !result);
@@ -179,8 +168,8 @@ static bool still_wants(struct feed *feed)
 	struct consumers consumers;
 	unsigned int i;
 
-	if (snapshot_pauses(feed->snapshot, MORE_MS) ||
-	    consumer_list(netlink_of(feed), group_of(feed), &consumers))
+	if (snapshot_pauses(MORE_MS) ||
+	    consumer_list(&netlinks.consumer, process.config.group, &consumers))
 		return false;
 	for (i = 0; i < consumers.n; i++)
 		if (consumers.list[i].id == feed->consumer->id)
@@ -190,13 +179,13 @@ static bool still_wants(struct feed *feed)
 
 static int walk(struct feed *feed, struct wal_chosen *chosen)
 {
-	const struct kernel_learn learn = { .netlink = netlink_of(feed) };
+	const struct kernel_learn learn = { .netlink = &netlinks.consumer };
 	const struct record *record;
 	unsigned int n;
 	int result = 0;
 
 	while (!result) {
-		consumer_begin_values(netlink_of(feed), group_of(feed),
+		consumer_begin_values(&netlinks.consumer, process.config.group,
 				      feed->port, feed->consumer->id);
 		for (n = 0; !wal_chosen_done(chosen) &&
 			    !wal_chosen_trimmed(chosen); ) {
@@ -211,7 +200,7 @@ static int walk(struct feed *feed, struct wal_chosen *chosen)
 			n++;
 		}
 		result = n ? send_values(feed) : 0;
-		result = result ?: snapshot_pauses(feed->snapshot, 0);
+		result = result ?: snapshot_pauses(0);
 		progress_step(WORK_APPLY_LOG, chosen->next - 1 - feed->slot,
 			      MAX(wal_index_chosen(chosen->index), feed->slot) -
 			      feed->slot);
@@ -226,12 +215,11 @@ static int walk(struct feed *feed, struct wal_chosen *chosen)
 
 static int replay(struct feed *feed)
 {
-	struct agent *agent = feed->snapshot->agent;
 	struct wal_chosen chosen;
 	int result = -ENOMEM;
 
-	if (!wal_chosen_open(&chosen, &agent->index, agent->wal.path,
-			     agent->state.directory)) {
+	if (!wal_chosen_open(&chosen, &storage.index, storage.wal.path,
+			     storage.state.directory)) {
 		wal_chosen_seek(&chosen, feed->slot + 1);
 		result = walk(feed, &chosen);
 		progress_end(WORK_APPLY_LOG);
@@ -248,9 +236,9 @@ static int replay(struct feed *feed)
 static void lacks(struct feed *feed)
 {
 	struct snapshot *snapshot = feed->snapshot;
-	struct snapshots *shared = &snapshot->agent->snapshots;
+	struct snapshots *shared = &replica.snapshots;
 	const struct consumer *consumer = feed->consumer;
-	uint64_t least = wal_index_first(&snapshot->agent->index) - 1;
+	uint64_t least = wal_index_first(&storage.index) - 1;
 
 	/* There is a snapshot, but this member has not learned that far yet. */
 	if (snapshot->content.about.slot > snapshot->consumers.commit)
@@ -267,11 +255,11 @@ static void lacks(struct feed *feed)
 	/* Stopping is final, so wait for as long as there is hope. */
 	if (snapshot->lacking_id != consumer->id ||
 	    consumer->differs == PAXOS_NL_DIFFERS_RELOADS ||
-	    (consumer->loads && subsystem_is_elsewhere(snapshot, consumer->name)))
+	    (consumer->loads && subsystem_is_elsewhere(consumer->name)))
 		snapshot->lacking = 0;
 	snapshot->lacking_id = consumer->id;
 	if (++snapshot->lacking < PATIENT_LOOKS) {
-		snapshot_pauses(snapshot, LACKS_MS);
+		snapshot_pauses(LACKS_MS);
 		return;
 	}
 	snapshot->lacking = 0;
@@ -280,8 +268,8 @@ static void lacks(struct feed *feed)
 		  " on: the log here begins with %" PRIu64
 		  ", and no snapshot covers the gap: it stops",
 		  consumer->name, consumer->next,
-		  wal_index_first(&snapshot->agent->index));
-	consumer_refuse(netlink_of(feed), group_of(feed), feed->port,
+		  wal_index_first(&storage.index));
+	consumer_refuse(&netlinks.consumer, process.config.group, feed->port,
 			consumer->id);
 }
 
@@ -290,13 +278,13 @@ void snapshot_feed(struct snapshot *snapshot, const struct consumer *consumer)
 	struct feed feed = {
 		.snapshot = snapshot,
 		.consumer = consumer,
-		.port = netlink_port(&snapshot->agent->attached),
+		.port = netlink_port(&netlinks.attached),
 	};
 	int result;
 
 	/* No other member's snapshot fits a log that differs, so ask for none. */
 	if (snapshot->halted && consumer->differs == PAXOS_NL_DIFFERS_RELOADS) {
-		atomic_store(&snapshot->agent->snapshots.urgent, false);
+		atomic_store(&replica.snapshots.urgent, false);
 		return;
 	}
 	if (!choose(&feed)) {
@@ -304,8 +292,8 @@ void snapshot_feed(struct snapshot *snapshot, const struct consumer *consumer)
 		return;
 	}
 	snapshot->lacking = 0;
-	atomic_store(&snapshot->agent->snapshots.urgent, false);
-	result = consumer_feed(netlink_of(&feed), group_of(&feed), feed.port,
+	atomic_store(&replica.snapshots.urgent, false);
+	result = consumer_feed(&netlinks.consumer, process.config.group, feed.port,
 			       consumer->id, feed.loads, feed.slot,
 			       feed.checkpoint, feed.length);
 	/* The kernel has another checksum at that slot: use an older one. */
@@ -329,7 +317,7 @@ void snapshot_feed(struct snapshot *snapshot, const struct consumer *consumer)
 	if (!result)
 		result = replay(&feed);
 	if (result == -EIO)
-		repair_suspect(snapshot->agent);
+		repair_suspect();
 	if (result == -EIO || result == -ETIMEDOUT)
 		snapshot->unread = agent_now();
 }

@@ -12,13 +12,13 @@
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
-#include "agent.h"
 #include "base/progress.h"
 #include "common/say.h"
 #include "peer/log_client.h"
 #include "storage/snapshot/flush.h"
 #include "storage/snapshot/store.h"
 #include "storage/snapshot/verified.h"
+#include "sync/replica.h"
 
 #define URGENT_NS	2000000000ULL	/* until a member is asked again */
 #define LEISURE_NS	60000000000ULL
@@ -47,7 +47,7 @@ static enum end put(struct log_client *client, struct copy *copy,
 		return connection_fails(client, "its snapshot of %" PRIu64
 					" MiB would leave no room for the log in %s",
 					size >> 20,
-					client->agent->config.state_directory);
+					process.config.state_directory);
 	errno = ENOSPC;		/* of a short write */
 	if (pwrite(copy->fd, bytes, length, offset) != length ||
 	    flush_behind(copy->fd, offset + length, length))
@@ -64,7 +64,7 @@ static enum end put(struct log_client *client, struct copy *copy,
 static enum end check_sections(struct log_client *client,
 			       const struct snapshot_content *content)
 {
-	struct snapshots *snapshots = &client->agent->snapshots;
+	struct snapshots *snapshots = &replica.snapshots;
 	const char *name;
 	struct names saved;
 
@@ -80,11 +80,10 @@ static enum end check_sections(struct log_client *client,
 static enum end take(struct log_client *client, const struct copy *copy)
 {
 	static struct snapshot_content content;	/* too large for a stack */
-	struct agent *agent = client->agent;
-	const struct config *config = &agent->config;
+	const struct config *config = &process.config;
 	char error[WAL_ERROR_SIZE];
 
-	if (snapshot_verify(agent->state.directory, SNAPSHOT_FETCHED, &content,
+	if (snapshot_verify(storage.state.directory, SNAPSHOT_FETCHED, &content,
 			    error, sizeof(error)))
 		return connection_fails(client, "%s", error);
 	if (content.about.slot != copy->slot ||
@@ -94,19 +93,19 @@ static enum end take(struct log_client *client, const struct copy *copy)
 		return connection_fails(client, "its snapshot belongs to another slot, group or cluster");
 	if (check_sections(client, &content))
 		return END_SOURCE;
-	if (snapshot_name_durably(agent->state.directory, SNAPSHOT_FETCHED,
+	if (snapshot_name_durably(storage.state.directory, SNAPSHOT_FETCHED,
 				  copy->fd, copy->slot))
 		return connection_fails(
 			client, "cannot sync the snapshot to the disk: %s",
 			strerror(errno));
-	verified_note(agent->state.directory, &content);
+	verified_note(storage.state.directory, &content);
 	say_about(LOG_NOTICE,
 		  SAY(.peer = client->learn.from, .slot = copy->slot),
 		  "member %u sent its snapshot at slot %" PRIu64 ", %" PRIu64
 		  " bytes",
 		  client->learn.from, copy->slot, copy->size);
-	atomic_store(&agent->snapshots.digests.source, client->learn.from);
-	atomic_store(&agent->snapshots.fetched, true);
+	atomic_store(&replica.snapshots.digests.source, client->learn.from);
+	atomic_store(&replica.snapshots.fetched, true);
 	return END_DONE;
 }
 
@@ -133,36 +132,35 @@ static enum end get(struct log_client *client, struct copy *copy)
 enum end snapshot_fetch(struct log_client *client, uint64_t least,
 			uint64_t *slot)
 {
-	struct agent *agent = client->agent;
 	struct copy copy = { 0 };
 	enum end end;
 
 	*slot = 0;
-	copy.fd = openat(agent->state.directory, SNAPSHOT_FETCHED,
+	copy.fd = openat(storage.state.directory, SNAPSHOT_FETCHED,
 			 O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (copy.fd < 0)
 		return connection_fails(client, "cannot create %s: %s",
 					SNAPSHOT_FETCHED, strerror(errno));
-	atomic_store(&agent->snapshots.fetching, true);
+	atomic_store(&replica.snapshots.fetching, true);
 	end = connection_send(client, FRAME_STATE,
 			      frame_put_slot(frame_payload(client->buffer),
 					     least));
 	if (!end)
 		end = get(client, &copy);
-	atomic_store(&agent->snapshots.fetching, false);
+	atomic_store(&replica.snapshots.fetching, false);
 	close(copy.fd);
 	if (!end)
 		*slot = copy.slot;
 	/* There is none if it already got its final name. */
-	if (unlinkat(agent->state.directory, SNAPSHOT_FETCHED, 0))
+	if (unlinkat(storage.state.directory, SNAPSHOT_FETCHED, 0))
 		errno = 0;
 	return end;
 }
 
 /* The members not to ask, while one is heard that has outvoted this member's state. */
-static uint64_t shunned(const struct log_client *client, const struct kernel_learn_state *state)
+static uint64_t shunned(const struct kernel_learn_state *state)
 {
-	const uint64_t sources = atomic_load(&client->agent->snapshots.digests.sources);
+	const uint64_t sources = atomic_load(&replica.snapshots.digests.sources);
 	unsigned int i;
 
 	for (i = 0; i < state->n; i++)
@@ -175,7 +173,7 @@ static uint64_t shunned(const struct log_client *client, const struct kernel_lea
 static uint8_t next_source(const struct log_client *client,
 			   const struct kernel_learn_state *state)
 {
-	const uint64_t passed = client->state_round | shunned(client, state);
+	const uint64_t passed = client->state_round | shunned(state);
 	unsigned int i;
 	uint8_t id;
 
@@ -195,7 +193,7 @@ static uint8_t next_source(const struct log_client *client,
 enum end snapshot_look(struct log_client *client,
 		       const struct kernel_learn_state *state)
 {
-	struct snapshots *snapshots = &client->agent->snapshots;
+	struct snapshots *snapshots = &replica.snapshots;
 	const bool fetched = atomic_load(&snapshots->fetched);
 	const uint64_t least = atomic_load(&snapshots->lacks);
 	uint64_t slot;
@@ -233,7 +231,7 @@ enum end snapshot_look(struct log_client *client,
 /* Under load a transfer may last for ever, and the log cannot be trimmed without the copy. */
 bool snapshot_interrupts(struct log_client *client)
 {
-	const struct snapshots *snapshots = &client->agent->snapshots;
+	const struct snapshots *snapshots = &replica.snapshots;
 
 	if (!atomic_load(&snapshots->wanted) || !atomic_load(&snapshots->lacks) ||
 	    atomic_load(&snapshots->fetched) ||
@@ -244,26 +242,23 @@ bool snapshot_interrupts(struct log_client *client)
 }
 
 /* Is the newest snapshot here of this cluster, and at slot @least or later? */
-static bool is_here(const struct agent *agent, uint64_t least,
-		    struct snapshot_content *content)
+static bool is_here(uint64_t least, struct snapshot_content *content)
 {
-	const int directory = agent->state.directory;
+	const int directory = storage.state.directory;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	char error[WAL_ERROR_SIZE];
 
 	return snapshot_list(directory, slots) && slots[0] >= least &&
 	       !verified_get(directory, slots[0], content, error, sizeof(error)) &&
 	       content->about.slot == slots[0] &&
-	       content->about.group == agent->config.group &&
-	       !memcmp(content->about.cluster, agent->config.cluster,
-		       PAXOS_CLUSTER_SIZE);
+	       content->about.group == process.config.group &&
+	       !memcmp(content->about.cluster, process.config.cluster, PAXOS_CLUSTER_SIZE);
 }
 
 enum end snapshot_leap(struct log_client *client,
 		       const struct kernel_learn_state *state, uint64_t first)
 {
 	static struct snapshot_content content;	/* too large for a stack */
-	struct agent *agent = client->agent;
 	const uint64_t now = agent_now();
 	char error[WAL_ERROR_SIZE];
 	uint64_t slot;
@@ -272,13 +267,13 @@ enum end snapshot_leap(struct log_client *client,
 
 	client->leap_due = now + URGENT_NS;
 	/* It may have been copied for a consumer, or for an earlier attempt. */
-	if (!is_here(agent, MAX(first - 1, state->commit + 1), &content)) {
+	if (!is_here(MAX(first - 1, state->commit + 1), &content)) {
 		end = connection_open(client) ?: connection_greet(client) ?:
 		      snapshot_fetch(client, first - 1, &slot);
 		connection_close(client);
 		if (end || slot <= state->commit)
 			return end;
-		if (verified_get(agent->state.directory, slot, &content, error,
+		if (verified_get(storage.state.directory, slot, &content, error,
 				 sizeof(error)))
 			return connection_fails(client, "%s", error);
 	}
@@ -292,14 +287,14 @@ enum end snapshot_leap(struct log_client *client,
 		say_warning(
 			"cannot continue after the snapshot at slot %" PRIu64
 			": %s",
-			slot, agent->learn.error);
+			slot, netlinks.learn.error);
 		client->leap_due = now + LEISURE_NS;
 		return END_KERNEL;
 	}
 	if (!refused) {
 		say_warning("no reachable log holds slot %" PRIu64
 			    ": member %u continues after the snapshot at slot %" PRIu64,
-			    state->commit + 1, agent->config.self, slot);
+			    state->commit + 1, process.config.self, slot);
 		client->leap_due = 0;
 	}
 	memset(client->first, 0, sizeof(client->first));

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <sys/param.h>
-#include "agent.h"
 #include "base/warnings.h"
+#include "sync/replica.h"
 #include "sync/snapshot/pace.h"
 
 /* The index counts whole blocks, and knows what earlier lives have written. */
-bool pace_is_due(struct agent *agent, uint64_t slot, uint64_t size)
+bool pace_is_due(uint64_t slot, uint64_t size)
 {
-	const uint64_t grown = wal_index_since(&agent->index, slot);
+	const uint64_t grown = wal_index_since(&storage.index, slot);
 
-	return grown >= atomic_load(&agent->snapshots.after) &&
+	return grown >= atomic_load(&replica.snapshots.after) &&
 	       grown >= pace_distance(size);
 }
 
@@ -23,14 +23,14 @@ static uint64_t pace_least_log(const struct config *config)
 }
 
 /* The older snapshots are deleted only after the next one has been verified. */
-void pace_check_room(struct agent *agent, uint64_t free)
+void pace_check_room(uint64_t free)
 {
-	const uint64_t size = atomic_load(&agent->snapshots.size);
-	const uint64_t log = wal_index_since(&agent->index, 0);
+	const uint64_t size = atomic_load(&replica.snapshots.size);
+	const uint64_t log = wal_index_since(&storage.index, 0);
 	const uint64_t needed = size + MAX(log, pace_distance(size)) - log;
-	const uint64_t least = pace_next_size(size) + pace_least_log(&agent->config);
+	const uint64_t least = pace_next_size(size) + pace_least_log(&process.config);
 
-	if (agent->config.log_space && log + free < least)
+	if (process.config.log_space && log + free < least)
 		warning_caution(WARNING_SNAPSHOT_SPACE,
 				"the log's disk is too small: the log and the next snapshot need at least %" PRIu64
 				" MiB, and have %" PRIu64

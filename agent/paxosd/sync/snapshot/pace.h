@@ -12,8 +12,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct agent;
-
 /* Bytes of log that pay for the snapshot after one of @size. */
 static inline uint64_t pace_distance(uint64_t size)
 {
@@ -33,8 +31,8 @@ static inline uint64_t pace_next_size(uint64_t size)
 }
 
 /* Warn if @free bytes on the disk will not last until the next one is complete. */
-void pace_check_room(struct agent *agent, uint64_t free);
+void pace_check_room(uint64_t free);
 /* Has the log grown enough since the snapshot at @slot, of @size bytes? */
-bool pace_is_due(struct agent *agent, uint64_t slot, uint64_t size);
+bool pace_is_due(uint64_t slot, uint64_t size);
 
 #endif

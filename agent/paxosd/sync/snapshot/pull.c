@@ -2,9 +2,9 @@
 #include <errno.h>
 #include <poll.h>
 #include <sys/param.h>
-#include "agent.h"
 #include "base/progress.h"
 #include "common/wrong.h"
+#include "sync/replica.h"
 #include "sync/snapshot/pull.h"
 
 #define NAP_MIN_NS	200000

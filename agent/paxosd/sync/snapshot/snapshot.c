@@ -15,7 +15,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include "agent.h"
 #include "common/mutex.h"
 #include "common/say.h"
 #include "kernel/group.h"
@@ -23,6 +22,7 @@
 #include "storage/snapshot/verified.h"
 #include "storage/wal/summary.h"
 #include "sync/log_space.h"
+#include "sync/replica.h"
 #include "sync/snapshot/pace.h"
 #include "sync/snapshot/pull.h"
 #include "sync/snapshot/snapshot.h"
@@ -45,33 +45,32 @@ void snapshots_init(struct snapshots *snapshots)
 	snapshots->stands = true;
 }
 
-uint64_t snapshot_limit(struct agent *agent)
+uint64_t snapshot_limit(void)
 {
-	const struct snapshots *snapshots = &agent->snapshots;
+	const struct snapshots *snapshots = &replica.snapshots;
 
 	return atomic_load(&snapshots->stands) ? atomic_load(&snapshots->slot) :
 						 UINT64_MAX;
 }
 
-bool snapshot_pauses(const struct snapshot *snapshot, int ms)
+bool snapshot_pauses(int ms)
 {
-	struct pollfd event = { .fd = snapshot->agent->stop,
+	struct pollfd event = { .fd = process.stop,
 				.events = POLLIN };
 
 	return poll(&event, 1, ms) > 0;
 }
 
-static uint32_t port(const struct snapshot *snapshot)
+static uint32_t port(void)
 {
-	return netlink_port(&snapshot->agent->attached);
+	return netlink_port(&netlinks.attached);
 }
 
 /* Does it belong to this cluster, or to the one this was recovered from? */
-static bool is_ours(const struct snapshot *snapshot,
-		    const struct snapshot_about *about)
+static bool is_ours(const struct snapshot_about *about)
 {
-	const struct wal_recovery *recovery = &snapshot->agent->wal.recovery;
-	const struct config *config = &snapshot->agent->config;
+	const struct wal_recovery *recovery = &storage.wal.recovery;
+	const struct config *config = &process.config;
 
 	return about->group == config->group &&
 	       (!memcmp(about->cluster, config->cluster,
@@ -86,13 +85,12 @@ static bool is_ours(const struct snapshot *snapshot,
 static bool verify(struct snapshot *snapshot, uint64_t slot,
 		   struct snapshot_content *content)
 {
-	const struct config *config = &snapshot->agent->config;
+	const struct config *config = &process.config;
 	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE] = "";
 
 	snapshot_file_name(name, slot);
-	if (!verified_get(snapshot->agent->state.directory, slot, content, error,
-			  sizeof(error)) &&
-	    content->about.slot == slot && is_ours(snapshot, &content->about))
+	if (!verified_get(storage.state.directory, slot, content, error, sizeof(error)) &&
+	    content->about.slot == slot && is_ours(&content->about))
 		return true;
 	if (slot > snapshot->damaged)
 		say_about(LOG_ERR, SAY(.event = SAY_LOG_DAMAGED, .slot = slot),
@@ -101,7 +99,7 @@ static bool verify(struct snapshot *snapshot, uint64_t slot,
 			  "it belongs to another slot, group or cluster");
 	if (slot > snapshot->damaged) {
 		snapshot->damaged = slot;
-		repair_suspect(snapshot->agent);
+		repair_suspect();
 	}
 	return false;
 }
@@ -109,7 +107,7 @@ static bool verify(struct snapshot *snapshot, uint64_t slot,
 bool snapshot_newest(struct snapshot *snapshot, uint64_t most,
 		     struct snapshot_content *content)
 {
-	const int directory = snapshot->agent->state.directory;
+	const int directory = storage.state.directory;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	const unsigned int n = snapshot_list(directory, slots);
 	unsigned int i;
@@ -128,7 +126,7 @@ static int fails(struct snapshot *snapshot, const char *format, ...)
 	va_list args;
 
 	snapshot->failed = now;
-	atomic_store(&snapshot->agent->snapshots.fails, true);
+	atomic_store(&replica.snapshots.fails, true);
 	va_start(args, format);
 	vsnprintf(snapshot->error, sizeof(snapshot->error), format, args);
 	va_end(args);
@@ -147,12 +145,12 @@ static int not_yet(struct snapshot *snapshot, const char *why)
 }
 
 /* The kernel ends a snapshot that waits for such a consumer. */
-static bool any_needs_feeding(struct agent *agent)
+static bool any_needs_feeding(void)
 {
 	struct consumers consumers;
 	unsigned int i;
 
-	if (consumer_list(&agent->consumer, agent->config.group, &consumers))
+	if (consumer_list(&netlinks.consumer, process.config.group, &consumers))
 		return false;
 	for (i = 0; i < consumers.n; i++)
 		if (consumers.list[i].saves && consumers.list[i].wants)
@@ -163,7 +161,7 @@ static bool any_needs_feeding(struct agent *agent)
 static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 		const struct consumer_snapshot *begun, bool unused)
 {
-	const struct config *config = &snapshot->agent->config;
+	const struct config *config = &process.config;
 	const struct snapshot_about about = {
 		.group = config->group,
 		.epoch = begun->epoch,
@@ -172,20 +170,20 @@ static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 		.time = time(NULL),
 	};
 	const struct snapshot_pull pull = {
-		.netlink = &snapshot->agent->consumer,
+		.netlink = &netlinks.consumer,
 		.group = config->group,
-		.agent = port(snapshot),
-		.stop = snapshot->agent->stop,
-		.size = &snapshot->agent->snapshots.size,
+		.agent = port(),
+		.stop = process.stop,
+		.size = &replica.snapshots.size,
 	};
 	struct snapshot_about whole = about;
 
 	memcpy(whole.cluster, config->cluster, sizeof(whole.cluster));
-	if (snapshot_create(writer, snapshot->agent->state.directory, &whole,
+	if (snapshot_create(writer, storage.state.directory, &whole,
 			    begun->checkpoint, begun->length) ||
 	    snapshot_pull(&pull, &begun->consumers, writer) ||
 	    (unused && unused_store_save(writer)) || snapshot_finish(writer))
-		return any_needs_feeding(snapshot->agent) ?
+		return any_needs_feeding() ?
 		       not_yet(snapshot, "a subsystem has fallen behind") :
 		       fails(snapshot, "%s", writer->error);
 	return 0;
@@ -193,7 +191,7 @@ static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 
 static void publish(struct snapshot *snapshot)
 {
-	struct snapshots *shared = &snapshot->agent->snapshots;
+	struct snapshots *shared = &replica.snapshots;
 	const struct consumers *consumers = &snapshot->consumers;
 	const bool unused = unused_store_so_far(snapshot);
 	/* A snapshot that lacks a consumer's true state cannot replace any slots. */
@@ -202,8 +200,8 @@ static void publish(struct snapshot *snapshot)
 			   (unused && !snapshot_has(&snapshot->content, STORE_NAME));
 	/* The store's first entry may have come since the last look. */
 	bool stands = snapshot->needed.n || unused ||
-		      (atomic_load(&snapshot->agent->index.store_used) &&
-		       !config_retires(&snapshot->agent->config, STORE_NAME));
+		      (atomic_load(&storage.index.store_used) &&
+		       !config_retires(&process.config, STORE_NAME));
 	unsigned int i;
 
 	for (i = 0; i < consumers->n; i++)
@@ -229,11 +227,10 @@ static bool is_fresh(const struct snapshot *snapshot,
 	if (!content->n)
 		return false;
 	/* It was deleted, and a trimmed log is useless without it. */
-	if (snapshot_absent(snapshot->agent->state.directory, content->about.slot))
+	if (snapshot_absent(storage.state.directory, content->about.slot))
 		return true;
 	/* One of a former cluster does not help hosts that join this one. */
-	return memcmp(content->about.cluster, snapshot->agent->config.cluster,
-		      PAXOS_CLUSTER_SIZE) ||
+	return memcmp(content->about.cluster, process.config.cluster, PAXOS_CLUSTER_SIZE) ||
 	       (!snapshot_has(content, STORE_NAME) &&
 		unused_store_so_far(snapshot));
 }
@@ -271,15 +268,12 @@ static int take_begun(struct snapshot *snapshot,
 static int adopt_taken(struct snapshot *snapshot,
 		       const struct consumer_snapshot *begun, uint64_t began)
 {
-	struct agent *agent = snapshot->agent;
-
 	verified_forget();
 	if (!verify(snapshot, begun->slot, &snapshot->content))
 		return fails(snapshot,
 			     "the file that was written cannot be read");
 	publish(snapshot);
-	snapshot_prune(agent->state.directory,
-		       atomic_load(&agent->snapshots.kept));
+	snapshot_prune(storage.state.directory, atomic_load(&replica.snapshots.kept));
 	say_about(LOG_INFO, SAY(.slot = begun->slot),
 		  "snapshot at slot %" PRIu64 ": %" PRIu64
 		  " bytes of %u subsystems, in %" PRIu64 " ms",
@@ -290,38 +284,37 @@ static int adopt_taken(struct snapshot *snapshot,
 
 static int take(struct snapshot *snapshot)
 {
-	struct agent *agent = snapshot->agent;
 	const uint64_t began = agent_now();
 	static struct consumer_snapshot begun;	/* too large for a stack */
 	int result;
 
-	if (atomic_load(&agent->state.lost))
+	if (atomic_load(&storage.state.lost))
 		return fails(snapshot, "the state directory is gone");
-	if (atomic_load(&agent->snapshots.digests.withheld))
+	if (atomic_load(&replica.snapshots.digests.withheld))
 		return fails(snapshot, "this member's state differs from another's: see paxosctl status");
-	result = consumer_begin_snapshot(&agent->consumer, agent->config.group,
-					 port(snapshot), &begun);
+	result = consumer_begin_snapshot(&netlinks.consumer, process.config.group,
+					 port(), &begun);
 	if (result == -EAGAIN &&
-	    (snapshot->requested || atomic_load(&agent->gap_after)))
-		return not_yet(snapshot, agent->consumer.error);
+	    (snapshot->requested || atomic_load(&replica.gap_after)))
+		return not_yet(snapshot, netlinks.consumer.error);
 	if (result)
-		return fails(snapshot, "%s", agent->consumer.error);
+		return fails(snapshot, "%s", netlinks.consumer.error);
 	result = take_begun(snapshot, &begun);
-	if (consumer_end_snapshot(&agent->consumer, agent->config.group,
-				  port(snapshot)) && result >= 0)
-		return fails(snapshot, "%s", agent->consumer.error);
+	if (consumer_end_snapshot(&netlinks.consumer, process.config.group,
+				  port()) && result >= 0)
+		return fails(snapshot, "%s", netlinks.consumer.error);
 	/* The consumers need not hold their views while the file is verified. */
 	if (result > 0) {
-		atomic_store(&agent->snapshots.unpruned, true);
+		atomic_store(&replica.snapshots.unpruned, true);
 		result = adopt_taken(snapshot, &begun, began);
-		atomic_store(&agent->snapshots.unpruned, false);
+		atomic_store(&replica.snapshots.unpruned, false);
 	}
 	if (result)
 		return result;
 	snapshot->failed = 0;
 	snapshot->told = 0;
-	atomic_store(&agent->snapshots.fails, false);
-	atomic_store(&agent->snapshots.wanted, false);
+	atomic_store(&replica.snapshots.fails, false);
+	atomic_store(&replica.snapshots.wanted, false);
 	return 0;
 }
 
@@ -338,7 +331,7 @@ bool snapshot_has(const struct snapshot_content *content, const char *name)
 /* A new consumer gets its first snapshot soon, to keep its state safe. */
 static bool is_due(const struct snapshot *snapshot)
 {
-	const struct snapshots *shared = &snapshot->agent->snapshots;
+	const struct snapshots *shared = &replica.snapshots;
 	const uint64_t sought = atomic_load(&shared->sought);
 	const uint64_t slot = snapshot->content.about.slot;
 	bool saves = false, fresh = is_fresh(snapshot, &snapshot->consumers);
@@ -354,7 +347,7 @@ static bool is_due(const struct snapshot *snapshot)
 			RETRY_NS + snapshot->wasted * RETRY_BYTE_NS) &&
 	       (fresh || atomic_load(&shared->wanted) ||
 		(saves && snapshot->consumers.commit > slot &&
-		 pace_is_due(snapshot->agent, slot, snapshot->content.size)));
+		 pace_is_due(slot, snapshot->content.size)));
 }
 
 static uint32_t requests(struct snapshots *shared)
@@ -373,7 +366,7 @@ static uint32_t requests(struct snapshots *shared)
  */
 static void answer(struct snapshot *snapshot, uint32_t asked)
 {
-	struct snapshots *shared = &snapshot->agent->snapshots;
+	struct snapshots *shared = &replica.snapshots;
 	const uint64_t now = agent_now();
 
 	if (asked == shared->done)
@@ -390,23 +383,22 @@ static void answer(struct snapshot *snapshot, uint32_t asked)
 	pthread_mutex_unlock(&shared->lock);
 }
 
-static int pause_ms(struct agent *agent)
+static int pause_ms(void)
 {
-	struct snapshots *shared = &agent->snapshots;
+	struct snapshots *shared = &replica.snapshots;
 
-	return atomic_load(&agent->quiet) && requests(shared) == shared->done ?
+	return atomic_load(&replica.quiet) && requests(shared) == shared->done ?
 	       QUIET_LOOK_MS : LOOK_MS;
 }
 
 static void adopt_fetched(struct snapshot *snapshot)
 {
-	struct snapshots *shared = &snapshot->agent->snapshots;
+	struct snapshots *shared = &replica.snapshots;
 
 	if (!atomic_load(&shared->fetched))
 		return;
 	snapshot_newest(snapshot, UINT64_MAX, &snapshot->content);
-	snapshot_prune(snapshot->agent->state.directory,
-		       atomic_load(&shared->kept));
+	snapshot_prune(storage.state.directory, atomic_load(&shared->kept));
 	atomic_store(&shared->lacks, 0);
 	atomic_store(&shared->fetched, false);
 }
@@ -417,9 +409,9 @@ static void adopt_fetched(struct snapshot *snapshot)
  */
 static void look_for_more(struct snapshot *snapshot)
 {
-	struct snapshots *shared = &snapshot->agent->snapshots;
+	struct snapshots *shared = &replica.snapshots;
 	const struct consumers *consumers = &snapshot->consumers;
-	const uint64_t base = wal_index_first(&snapshot->agent->index) - 1;
+	const uint64_t base = wal_index_first(&storage.index) - 1;
 	const uint64_t slot = snapshot->content.about.slot;
 	const bool missing = subsystem_missing(snapshot, consumers);
 	uint64_t least = 0;
@@ -440,12 +432,11 @@ static void look_for_more(struct snapshot *snapshot)
 
 void snapshot_reject(struct snapshot *snapshot, uint64_t slot)
 {
-	struct agent *agent = snapshot->agent;
-	const char *path = agent->config.state_directory;
+	const char *path = process.config.state_directory;
 	char name[SNAPSHOT_FILE_SIZE];
 
 	snapshot_file_name(name, slot);
-	if (snapshot_set_aside(agent->state.directory, slot))
+	if (snapshot_set_aside(storage.state.directory, slot))
 		say_error("%s/%s was made from a log that differs from the others', and cannot be renamed: %s. Remove it",
 			  path, name, strerror(errno));
 	else
@@ -462,39 +453,37 @@ void snapshot_reject(struct snapshot *snapshot, uint64_t slot)
  */
 static void look_for_divergence(struct snapshot *snapshot)
 {
-	struct agent *agent = snapshot->agent;
 	const bool was = snapshot->halted;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	struct group_state state;
 	unsigned int i, n;
 
 	/* A member that has halted is not quiet, from the next heartbeat on. */
-	if (!was && atomic_load(&agent->quiet) &&
-	    atomic_load(&agent->interval) <= QUIET_LOOK_MS)
+	if (!was && atomic_load(&replica.quiet) &&
+	    atomic_load(&process.interval) <= QUIET_LOOK_MS)
 		return;
-	if (group_get(&agent->consumer, agent->config.group, &state))
+	if (group_get(&netlinks.consumer, process.config.group, &state))
 		return;
 	snapshot->halted = state.halted;
 	if (was || !state.halted)
 		return;
-	n = snapshot_list(agent->state.directory, slots);
+	n = snapshot_list(storage.state.directory, slots);
 	for (i = 0; i < n && slots[i] > state.agreed; i++)
 		snapshot_reject(snapshot, slots[i]);
 }
 
 static void report(struct snapshot *snapshot)
 {
-	struct agent *agent = snapshot->agent;
 	const uint64_t slot = snapshot->content.about.slot;
 	const bool unsaved = snapshot->failed &&
-			     atomic_load(&agent->snapshots.wanted);
+			     atomic_load(&replica.snapshots.wanted);
 	const char *missing = subsystem_missing(snapshot, &snapshot->consumers);
 
 	missing = missing ?: "";
 	if ((slot == snapshot->shown && unsaved == snapshot->unsaved &&
 	     !strcmp(missing, snapshot->missing)) ||
-	    consumer_report(&agent->consumer, agent->config.group,
-			    port(snapshot), slot, unsaved, missing))
+	    consumer_report(&netlinks.consumer, process.config.group,
+			    port(), slot, unsaved, missing))
 		return;
 	snapshot->shown = slot;
 	snapshot->unsaved = unsaved;
@@ -504,31 +493,29 @@ static void report(struct snapshot *snapshot)
 /* A start still verifies what the kernel and its subsystems will be given. */
 static void summarize(struct snapshot *snapshot)
 {
-	struct agent *agent = snapshot->agent;
-	const uint64_t saved = atomic_load(&agent->snapshots.slot);
-	uint64_t limit = log_space_old(agent);
+	const uint64_t saved = atomic_load(&replica.snapshots.slot);
+	uint64_t limit = storage_old_slots();
 
 	if (snapshot->needed.n && saved < limit)
 		limit = saved;
-	if (!atomic_load(&agent->state.lost) && wal_summary_keep(&agent->wal, limit))
+	if (!atomic_load(&storage.state.lost) && wal_summary_keep(&storage.wal, limit))
 		say_warning("%s/%s: cannot write: %s. The next start will read more of the log",
-			    agent->config.state_directory, WAL_SUMMARY,
+			    process.config.state_directory, WAL_SUMMARY,
 			    strerror(errno));
 }
 
 static void look(struct snapshot *snapshot)
 {
-	struct agent *agent = snapshot->agent;
 	const struct consumers *consumers = &snapshot->consumers;
-	const uint32_t asked = requests(&agent->snapshots);
+	const uint32_t asked = requests(&replica.snapshots);
 	unsigned int i;
 
 	adopt_fetched(snapshot);
 	/* If something is wrong with the group, the heart thread says so. */
-	if (subsystem_look(snapshot, asked != agent->snapshots.done))
+	if (subsystem_look(snapshot, asked != replica.snapshots.done))
 		return;
 	digests_look(snapshot);
-	if (agent->config.durability == PAXOS_NL_DURABILITY_MEMORY)
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		return;
 	gap_look(snapshot);
 	publish(snapshot);
@@ -546,24 +533,22 @@ static void look(struct snapshot *snapshot)
 	summarize(snapshot);
 }
 
-void *snapshot_run(void *context)
+void *snapshot_run(void *unused __attribute__((unused)))
 {
 	static struct snapshot snapshot;	/* too large for a stack */
-	struct agent *agent = context;
 
-	snapshot.agent = agent;
 	agent_lower_priority("snapshot");
-	snapshot_tidy(agent->state.directory);
+	snapshot_tidy(storage.state.directory);
 	/* The log must know its room before a large file has been verified. */
-	atomic_store(&agent->snapshots.size,
-		     snapshot_newest_size(agent->state.directory));
+	atomic_store(&replica.snapshots.size,
+		     snapshot_newest_size(storage.state.directory));
 	snapshot_newest(&snapshot, UINT64_MAX, &snapshot.content);
-	awaited_read(agent->state.directory, &snapshot.awaited);
-	while (!quiet_wait(agent, QUIET_SNAPSHOT, pause_ms(agent))) {
+	awaited_read(storage.state.directory, &snapshot.awaited);
+	while (!quiet_wait(QUIET_SNAPSHOT, pause_ms())) {
 		look(&snapshot);
 		/* That may last for ever, so it does not end the quiet. */
-		if (atomic_load(&agent->snapshots.lacks))
-			quiet_wake(agent, QUIET_TRANSFER);
+		if (atomic_load(&replica.snapshots.lacks))
+			quiet_wake(QUIET_TRANSFER);
 	}
 	return NULL;
 }

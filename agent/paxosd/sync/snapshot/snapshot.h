@@ -17,8 +17,6 @@
 
 #define SNAPSHOT_ERROR_SIZE 512
 
-struct agent;
-
 /**
  * struct snapshots - what the snapshot thread shares with others
  * @slot: of the newest intact snapshot, 0: there is none
@@ -93,7 +91,6 @@ struct snapshots {
  * @error: why the last one failed, or ""
  */
 struct snapshot {
-	struct agent *agent;
 	struct consumers consumers;
 	struct snapshot_content content;
 	struct names needed;
@@ -120,12 +117,12 @@ struct snapshot {
 };
 
 void snapshots_init(struct snapshots *snapshots);
-void *snapshot_run(void *agent);
+void *snapshot_run(void *unused);
 /* The slot up to which consumers allow the log to be trimmed. */
-uint64_t snapshot_limit(struct agent *agent);
+uint64_t snapshot_limit(void);
 
 /* Shared by snapshot.c and feed.c. Wait for @ms. True: the agent ends. */
-bool snapshot_pauses(const struct snapshot *snapshot, int ms);
+bool snapshot_pauses(int ms);
 /* Find the newest intact snapshot up to slot @most. False: there is none. */
 bool snapshot_newest(struct snapshot *snapshot, uint64_t most,
 		     struct snapshot_content *content);

@@ -12,10 +12,10 @@
 #include <string.h>
 #include <unistd.h>
 #include <linux/genetlink.h>
-#include "agent.h"
 #include "base/warnings.h"
 #include "common/say.h"
 #include "kernel/kv_lookup.h"
+#include "sync/replica.h"
 #include "sync/snapshot/subsystem.h"
 #include "sync/snapshot/unused_store.h"
 
@@ -83,16 +83,16 @@ void subsystem_hear(struct snapshots *shared, const char *name)
 	pthread_mutex_unlock(&shared->lock);
 }
 
-static bool has_disk(const struct snapshot *snapshot)
+static bool has_disk(void)
 {
-	return snapshot->agent->config.durability == PAXOS_NL_DURABILITY_SYNC;
+	return process.config.durability == PAXOS_NL_DURABILITY_SYNC;
 }
 
 /* Add @name to @names, unless the configuration says to forget it. */
-static void keep(const struct snapshot *snapshot, struct names *names,
+static void keep(struct names *names,
 		 const char *name)
 {
-	if (!config_retires(&snapshot->agent->config, name))
+	if (!config_retires(&process.config, name))
 		names_add(names, name);
 }
 
@@ -101,21 +101,21 @@ static void need_all(struct snapshot *snapshot, const struct names *names)
 	unsigned int i;
 
 	for (i = 0; i < names->n; i++)
-		keep(snapshot, &snapshot->needed, names->names[i]);
+		keep(&snapshot->needed, names->names[i]);
 }
 
 /* Tell the other threads what this host has, and learn what other hosts have. */
 static void exchange(struct snapshot *snapshot)
 {
 	const struct snapshot_content *content = &snapshot->content;
-	struct snapshots *shared = &snapshot->agent->snapshots;
+	struct snapshots *shared = &replica.snapshots;
 	struct names saved = { 0 }, here;
 	const struct consumer *consumer;
 	unsigned int i;
 
 	for (i = 0; i < content->n; i++)
 		if (!unused_store_is(content, i))
-			keep(snapshot, &saved, content->sections[i].name);
+			keep(&saved, content->sections[i].name);
 	here = saved;
 	for (i = 0; i < snapshot->consumers.n; i++) {
 		consumer = &snapshot->consumers.list[i];
@@ -124,9 +124,9 @@ static void exchange(struct snapshot *snapshot)
 		 * the other members must open it as early as possible.
 		 */
 		if (!consumer->saves ||
-		    (consumer->next <= 1 && has_disk(snapshot)))
+		    (consumer->next <= 1 && has_disk()))
 			continue;
-		keep(snapshot, &here, consumer->name);
+		keep(&here, consumer->name);
 		names_add(&snapshot->seen, consumer->name);
 	}
 	need_all(snapshot, &here);
@@ -145,8 +145,8 @@ bool subsystem_update(struct snapshot *snapshot)
 
 	need_all(snapshot, &snapshot->awaited);
 	exchange(snapshot);
-	if (atomic_load(&snapshot->agent->index.store_used))
-		keep(snapshot, needed, STORE_NAME);
+	if (atomic_load(&storage.index.store_used))
+		keep(needed, STORE_NAME);
 	for (i = 0; i < needed->n; i++)
 		if (!snapshot_has(&snapshot->content, needed->names[i]))
 			names_add(&awaited, needed->names[i]);
@@ -183,24 +183,23 @@ bool subsystem_is_on_disk(const struct snapshot *snapshot, const char *name)
 {
 	const struct snapshot_content *content = &snapshot->content;
 
-	return wal_index_first(&snapshot->agent->index) <=
+	return wal_index_first(&storage.index) <=
 	       (snapshot_has(content, name) ? content->about.slot : 0) + 1;
 }
 
-bool subsystem_is_elsewhere(const struct snapshot *snapshot, const char *name)
+bool subsystem_is_elsewhere(const char *name)
 {
-	struct agent *agent = snapshot->agent;
-	const uint64_t members = atomic_load(&agent->members);
+	const uint64_t members = atomic_load(&transport.members);
 	bool announced;
 	uint8_t id;
 
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
-		if (id != agent->config.self && members >> (id - 1) & 1 &&
-		    !atomic_load(&agent->stored[id]))
+		if (id != process.config.self && members >> (id - 1) & 1 &&
+		    !atomic_load(&transport.stored[id]))
 			return true;
-	pthread_mutex_lock(&agent->snapshots.lock);
-	announced = names_have(&agent->snapshots.elsewhere, name);
-	pthread_mutex_unlock(&agent->snapshots.lock);
+	pthread_mutex_lock(&replica.snapshots.lock);
+	announced = names_have(&replica.snapshots.elsewhere, name);
+	pthread_mutex_unlock(&replica.snapshots.lock);
 	return announced;
 }
 
@@ -213,22 +212,22 @@ static bool is_loaded(const char *family)
 }
 
 /* Returns 0 also if the module is loaded, but has not opened the group yet. */
-static int load(struct agent *agent, const char *name)
+static int load(const char *name)
 {
 	static struct kv_held held;	/* too large for a stack */
-	struct netlink *netlink = &agent->consumer;
+	struct netlink *netlink = &netlinks.consumer;
 	char family[sizeof("paxos_") + SNAPSHOT_NAME_MAX];
 	struct nlmsghdr *message;
 	int error;
 
 	/* The first question to the store makes this host hold it. */
 	if (!strcmp(name, STORE_NAME)) {
-		kv_lookup(agent->config.group, "-", 1, &held);
+		kv_lookup(process.config.group, "-", 1, &held);
 		return -(int)held.error;
 	}
 	snprintf(family, sizeof(family), "paxos_%s", name);
 	message = netlink_begin(netlink, CTRL_CMD_GETFAMILY,
-				agent->config.group);
+				process.config.group);
 	message->nlmsg_type = GENL_ID_CTRL;
 	/* Cut off the group, which is only for our own family. */
 	message->nlmsg_len = NLMSG_LENGTH(GENL_HDRLEN);
@@ -240,7 +239,7 @@ static int load(struct agent *agent, const char *name)
 static void bring(struct snapshot *snapshot, const char *name)
 {
 	const uint64_t now = agent_now();
-	const int error = load(snapshot->agent, name);
+	const int error = load(name);
 
 	snapshot->tried = now;
 	if (!strcmp(name, STORE_NAME))
@@ -251,7 +250,7 @@ static void bring(struct snapshot *snapshot, const char *name)
 		return;
 	snapshot->told_missing = now;
 	say_error("'%s' does not have group %u open, but every member must hold its state, and its module cannot be loaded: %s. See what modprobe paxos_%s says",
-		  name, snapshot->agent->config.group, strerror(-error), name);
+		  name, process.config.group, strerror(-error), name);
 }
 
 /*
@@ -261,7 +260,7 @@ static void bring(struct snapshot *snapshot, const char *name)
  */
 static bool bring_missing(struct snapshot *snapshot, bool asked)
 {
-	const bool wanted = atomic_load(&snapshot->agent->snapshots.wanted);
+	const bool wanted = atomic_load(&replica.snapshots.wanted);
 	bool tried = false;
 	const char *name;
 	unsigned int i;
@@ -292,7 +291,7 @@ static bool warn_of(const struct snapshot *snapshot, const char *name)
 			      name);
 	else if (subsystem_is_open(&snapshot->consumers, name))
 		return false;
-	else if (!has_disk(snapshot))
+	else if (!has_disk())
 		warning_raise(WARNING_NO_STORE,
 			      "this member does not hold '%s': modprobe paxos_%s. With Durability = memory that helps only while this kernel still has slot 1",
 			      name, name);
@@ -316,25 +315,22 @@ static void warn(const struct snapshot *snapshot)
 
 static void write_awaited(struct snapshot *snapshot)
 {
-	const struct agent *agent = snapshot->agent;
 	const bool told = snapshot->unwritten;
 
-	snapshot->unwritten = awaited_write(agent->state.directory,
-					    &snapshot->awaited);
+	snapshot->unwritten = awaited_write(storage.state.directory, &snapshot->awaited);
 	if (snapshot->unwritten && !told)
 		say_warning("%s/%s: cannot write: %s. If this host fails before there is a snapshot, load the modules that use the group by hand",
-			    agent->config.state_directory, AWAITED_FILE,
+			    process.config.state_directory, AWAITED_FILE,
 			    strerror(errno));
 }
 
 static int list(struct snapshot *snapshot)
 {
-	struct agent *agent = snapshot->agent;
-	const int error = consumer_list(&agent->consumer, agent->config.group,
+	const int error = consumer_list(&netlinks.consumer, process.config.group,
 					&snapshot->consumers);
 
 	if (!error && (subsystem_update(snapshot) || snapshot->unwritten) &&
-	    has_disk(snapshot))
+	    has_disk())
 		write_awaited(snapshot);
 	return error;
 }

@@ -39,7 +39,7 @@ const char *subsystem_missing(const struct snapshot *snapshot,
 /* Can the state of @name be rebuilt from this disk? */
 bool subsystem_is_on_disk(const struct snapshot *snapshot, const char *name);
 /* Does another member have the state of @name, or may one that is not heard? */
-bool subsystem_is_elsewhere(const struct snapshot *snapshot, const char *name);
+bool subsystem_is_elsewhere(const char *name);
 /*
  * List the consumers, load those that are missing, and warn if one cannot be
  * held. @asked: a person waits for a snapshot. Returns 0 or a negative errno.

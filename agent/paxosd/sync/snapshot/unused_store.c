@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
-#include "agent.h"
+#include "sync/replica.h"
 #include "sync/snapshot/unused_store.h"
 
 #define TRIES		100
@@ -28,7 +28,7 @@ bool unused_store_is(const struct snapshot_content *content, unsigned int i)
 bool unused_store_so_far(const struct snapshot *snapshot)
 {
 	const struct snapshot_content *content = &snapshot->content;
-	struct wal_index *index = &snapshot->agent->index;
+	struct wal_index *index = &storage.index;
 	uint64_t proven = 0;
 	unsigned int i;
 
@@ -65,28 +65,28 @@ static int scan_value(void *context, const struct nlmsghdr *message,
  * Look at the values up to @slot that only the kernel has: the disk thread may
  * be waiting for this snapshot before it writes them. False: some were missed.
  */
-static bool scan_kernel(struct agent *agent, uint64_t slot)
+static bool scan_kernel(uint64_t slot)
 {
-	const uint64_t stored = wal_index_chosen(&agent->index);
-	struct scan scan = { &agent->index, slot - stored };
+	const uint64_t stored = wal_index_chosen(&storage.index);
+	struct scan scan = { &storage.index, slot - stored };
 	struct nlmsghdr *message;
 
 	if (stored >= slot)
 		return true;
-	message = netlink_begin(&agent->consumer, PAXOS_CMD_LOG_GET,
-				agent->config.group);
+	message = netlink_begin(&netlinks.consumer, PAXOS_CMD_LOG_GET,
+				process.config.group);
 	message->nlmsg_flags |= NLM_F_DUMP;
 	mnl_attr_put_u64(message, PAXOS_A_FIRST, stored + 1);
 	mnl_attr_put_u64(message, PAXOS_A_LAST, slot);
-	return !netlink_ask(&agent->consumer, scan_value, &scan) && !scan.left;
+	return !netlink_ask(&netlinks.consumer, scan_value, &scan) && !scan.left;
 }
 
 bool unused_store_up_to(struct snapshot *snapshot, uint64_t slot)
 {
 	unsigned int tries = 0;
 
-	while (!scan_kernel(snapshot->agent, slot))
-		if (++tries == TRIES || snapshot_pauses(snapshot, AGAIN_MS))
+	while (!scan_kernel(slot))
+		if (++tries == TRIES || snapshot_pauses(AGAIN_MS))
 			return false;
 	return unused_store_so_far(snapshot);
 }

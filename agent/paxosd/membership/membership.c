@@ -1,0 +1,4 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "membership/membership.h"
+
+struct membership membership;
