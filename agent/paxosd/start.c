@@ -123,8 +123,8 @@ static int add_group(bool placeholder)
 		return result == -EOPNOTSUPP ? agent_refuse() : -1;
 	}
 	await_roaming();
-	result = group_compare(netlink, membership.contacts ? &process.filed : config, difference,
-			       sizeof(difference));
+	result = group_compare(netlink, membership.contacts ? &process.filed : config,
+			       !placeholder && !membership.generation, difference, sizeof(difference));
 	if (result < 0)
 		say_error("group %u exists but cannot be read: %s",
 			  config->group, netlink->error);

@@ -9,6 +9,7 @@
 
 struct comparison {
 	const struct config *config;
+	bool founder;
 	uint64_t members;	/* in the kernel and the file */
 	char *difference;
 	size_t size;
@@ -146,7 +147,7 @@ static int compare(void *context, const struct nlmsghdr *message,
 	if (netlink_u8(attrs[PAXOS_A_DURABILITY]) != config->durability)
 		differs(comparison, "its Durability differs from the file's");
 	/* The file is only the first configuration; later ones were chosen. */
-	if (netlink_u32(attrs[PAXOS_A_EPOCH]) == 1)
+	if (comparison->founder && netlink_u32(attrs[PAXOS_A_EPOCH]) == 1)
 		compare_members(comparison, message, attrs);
 	else
 		compare_self(comparison, message);
@@ -159,11 +160,12 @@ static int compare(void *context, const struct nlmsghdr *message,
 	return 0;
 }
 
-int group_compare(struct netlink *netlink, const struct config *config,
+int group_compare(struct netlink *netlink, const struct config *config, bool founder,
 		  char *difference, size_t size)
 {
 	struct comparison comparison = {
 		.config = config,
+		.founder = founder,
 		.difference = difference,
 		.size = size,
 	};

@@ -166,9 +166,9 @@ int group_hint(struct netlink *netlink, uint32_t group, uint8_t id,
 int group_del(struct netlink *netlink, uint32_t group);
 /*
  * Does the group that exists differ from the configuration? 1: yes, and
- * @difference says what.
+ * @difference says what. Only a @founder's file must match the first members.
  */
-int group_compare(struct netlink *netlink, const struct config *config,
+int group_compare(struct netlink *netlink, const struct config *config, bool founder,
 		  char *difference, size_t size);
 int group_attach(struct netlink *netlink, uint32_t group,
 		 struct group_state *state);

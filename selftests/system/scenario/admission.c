@@ -186,3 +186,19 @@ SCENARIO(former_founders_hear_the_members_that_their_file_lacks)
 	check_fine();
 	check_logs();
 }
+
+/* Its kernel still has the group of one that the mistake created. */
+SCENARIO(the_current_file_brings_back_a_host_that_was_initialized_again)
+{
+	found_with_one_file(1);
+	set_up(2);
+	set_up(3);
+	check_fine();
+	reinstall(1);
+	ON(1, "paxosd init " CONFIG);
+	service_start(NODE(1));
+	UNTIL(NODE(1)->refused);
+	node_wipe(NODE(1));
+	set_up(1);
+	check_fine();
+}
