@@ -114,13 +114,24 @@ int open_log(void)
 	return -1;
 }
 
+static bool kernel_has_started(void)
+{
+	struct netlink netlink = { 0 };
+	struct group_state state;
+	const int error = netlink_open(&netlink) ?: group_get(&netlink, process.config.group, &state);
+
+	netlink_close(&netlink);
+	return !error && state.state != PAXOS_NL_STATE_RESTORING;
+}
+
 enum open_log open_log_to_run(void)
 {
 	const struct config *config = &process.config;
 	char error[WAL_ERROR_SIZE];
 	int result;
 
-	if (config->auto_replace && access(config->state_directory, F_OK) &&
+	/* The directory of a started group may be about to be moved back. */
+	if (config->auto_replace && access(config->state_directory, F_OK) && !kernel_has_started() &&
 	    state_prepare(config->state_directory, error, sizeof(error)))
 		goto refused;
 	if (open_directory())

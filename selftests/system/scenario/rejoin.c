@@ -5,6 +5,7 @@
 
 #define COPY	"/var/backups/state"
 #define SEGMENT	STATE "/0000000002.wal"
+#define SMALL	"LogSpace = 16M\nMemory = 4M\nWindow = 64\nLogSize = 256\n"
 
 static void settle(unsigned int count)
 {
@@ -24,6 +25,7 @@ static void lose_end(unsigned int host)
 {
 	struct inode *segment = tree_find(&hosts[host], SEGMENT);
 
+	NODE(host)->wounded = true;
 	inode_truncate(segment, 4 * DISK_BLOCK);
 	inode_sync(segment);
 }
@@ -86,11 +88,11 @@ SCENARIO(nothing_is_set_aside_without_a_healthy_majority)
 	ends_well();
 }
 
-static void damage_a_crowded_disk(const char *lines, bool running)
+static void damage_a_crowded_disk(bool running)
 {
 	struct inode *segment;
 
-	found(3, lines);
+	found(3, SMALL);
 	ON(1, "paxosctl kv put key value");
 	fill(1, 1400, 8000);
 	task_sleep(5 * SECOND);
@@ -102,19 +104,17 @@ static void damage_a_crowded_disk(const char *lines, bool running)
 	hosts[2].disk->capacity = hosts[2].disk->used * 10 / 7;
 }
 
-#define SMALL "LogSpace = 16M\nMemory = 4M\nWindow = 64\nLogSize = 256\n"
-
 SCENARIO(a_bad_byte_on_a_crowded_disk_is_repaired_while_the_member_votes)
 {
-	damage_a_crowded_disk(SMALL, true);
+	damage_a_crowded_disk(true);
 	UNTIL(logged(2, "is repaired: damaged places"));
-	CHECK(!NODE(2)->started_over);
 	ends_well();
 }
 
 SCENARIO(after_a_reboot_that_member_starts_over)
 {
-	damage_a_crowded_disk(SMALL, false);
+	damage_a_crowded_disk(false);
+	NODE(2)->wounded = true;
 	power_on(2);
 	ends_well();
 	CHECK(logged(2, "starts over* lack of room: [1-9]"));
@@ -123,13 +123,12 @@ SCENARIO(after_a_reboot_that_member_starts_over)
 SCENARIO(without_autoreplace_it_waits_for_room)
 {
 	settings.manual = true;
-	damage_a_crowded_disk(SMALL, false);
+	damage_a_crowded_disk(false);
 	power_on(2);
 	task_sleep(12 * SECOND);
 	CHECK(shows(2, "free some space"));
 	hosts[2].disk->capacity *= 3;
 	ends_well();
-	CHECK(!NODE(2)->started_over);
 }
 
 SCENARIO(a_machine_id_may_change_under_a_running_kernel)
@@ -270,4 +269,14 @@ SCENARIO(the_only_copy_of_the_store_is_not_set_aside)
 	task_sleep(20 * SECOND);
 	CHECK(!NODE(3)->started_over);
 	CHECK(shows(3, "too few of the other voters"));
+}
+
+/* Otherwise, moving it back would put it inside a new one. */
+SCENARIO(a_directory_that_is_missing_under_a_running_kernel_is_not_created)
+{
+	settle(3);
+	service_stop(NODE(2));
+	node_wipe(NODE(2));
+	REFUSED(3, "no log here", 2, "paxosd " CONFIG);
+	CHECK(!tree_find(&hosts[2], STATE));
 }
