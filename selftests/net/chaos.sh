@@ -146,6 +146,7 @@ no_daemon_crashed_or_gave_up() {
 	grep 'supervise: status' "$kept"/*.log >"$work/ends" ||
 		wrong 'no daemon ever ended'
 	not grep -Ev 'status (1|137)$' "$work/ends"
+	not grep 'went back in time' "$kept"/paxosd-*.log
 }
 
 the_backup_restores() {

@@ -119,7 +119,7 @@ a_copy_gets_its_own_cluster_id() {
 a_member_moves_to_a_new_machine_while_the_old_one_is_up() {
 	drop_hosts 11 12 13
 	# An election would leave the copy behind the original.
-	fresh_cluster 3 --set Election=no
+	fresh_cluster 3 --set Election=no --set AutoReplace=
 	lead 1
 	on 1 paxosctl propose before
 	until_true is_idle 3

@@ -11,7 +11,7 @@
 
 three_hosts_form_a_group() {
 	# With LogSpace, the log would shrink to fit a full disk.
-	cluster up 3 "${BULK[@]}" --set LogSize=65536 --set Memory=128M --set LogSpace=
+	cluster up 3 --set AutoReplace= "${BULK[@]}" --set LogSize=65536 --set Memory=128M --set LogSpace=
 	lead 1
 }
 

@@ -419,14 +419,14 @@ mkfifo "$work/silence"
 # undo COMMAND: at the end of the file, the last one first.
 undo() { echo "$*" >>"$work/undo"; }
 
-# Whatever else a file is about, its members must hold the same log and state. One that
-# breaks a memory sets DIVERGES.
+# Whatever else a file is about, its members must hold the same log and state, and none
+# may have given its own up. One that breaks a memory sets DIVERGES.
 no_divergence() {
 	local file
 	[ -z "${DIVERGES-}" ] || return 0
 	for file in "$PAXOS_RUN"/*.log; do
 		[ -e "$file" ] || continue
-		not grep 'divergence at slot\|is not served here' "$file" >&2 || return 1
+		not grep 'divergence at slot\|is not served here\| starts over\. ' "$file" >&2 || return 1
 	done
 }
 

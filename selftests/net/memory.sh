@@ -56,7 +56,7 @@ so_a_second_loss_stops_the_group_rather_than_its_agreement() {
 
 an_agent_does_not_start_a_member_that_lost_its_memory() {
 	cluster down
-	cluster up 3 --durability memory
+	cluster up 3 --set AutoReplace= --durability memory
 	lead 1
 	on 1 paxosctl propose 'with agents'
 	# The agent alone may die: the kernel has the memory.

@@ -40,9 +40,11 @@ a_host_reboots_while_no_name_resolves() {
 # Status 3 would keep systemd from trying again.
 a_name_that_never_resolved_is_worth_another_start() {
 	sed 's/node1/node9/' "$PAXOS_RUN/2.conf" >"$work/new.conf"
+	cluster kill --agent 2
 	refused 1 "'Address = node9': .* a host name that resolves" \
 		cluster exec 2 paxosd "$work/new.conf"
 	[ "$(on 2 paxosd --state-directory "$work/new.conf")" = "$PAXOS_RUN/state-2" ]
+	cluster start 2
 }
 
 a_member_is_added_by_name() {

@@ -29,7 +29,7 @@ is_fine() { quietly_on "$1" paxosctl status --check; }
 
 three_hosts_hold_some_keys() {
 	local n
-	cluster up 3
+	cluster up 3 --set AutoReplace=
 	until_true on 1 paxosctl kv put first key
 	until_true on 1 paxosctl snapshot save "$work/early"
 	for ((n = 1; n <= KEYS; n++)); do
@@ -164,7 +164,7 @@ is_trimmed() { [ ! -e "$PAXOS_RUN/state-$1/0000000002.wal" ]; }
 a_trimmed_log_and_its_damaged_snapshots_are_repaired_from_others() {
 	local file
 	cluster down
-	cluster up 3 --mtu 9000 --set LogSpace=16M --set Memory=4M
+	cluster up 3 --set AutoReplace= --mtu 9000 --set LogSpace=16M --set Memory=4M
 	until_true on 1 paxosctl kv put k1 value-1
 	until_true on 1 burst -n 700 -l 30000 -r "${PATIENCE}000" fill >/dev/null
 	until_true is_trimmed 3

@@ -6,7 +6,7 @@
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 two_hosts_of_three_are_up() {
-	cluster up 3
+	cluster up 3 --set AutoReplace=
 	lead 1
 	cluster kill --agent 3
 }

@@ -143,7 +143,7 @@ bad_sector() {
 	until_true killed "$2" paxosd
 	lasts "$1" has_repaired "$2" "$before"
 }
-repairs_of() { grep -c 'the log in .* is repaired' "$kept/paxosd-$1.log" || true; }
+repairs_of() { grep -c 'the log in .* is repaired\| starts over\. ' "$kept/paxosd-$1.log" || true; }
 has_repaired() { [ "$(repairs_of "$1")" -gt "$2" ]; }
 # The magic number of the first batch. The disk may be full, or stand still.
 spoil() {

@@ -41,6 +41,8 @@ void check_journal(const struct node *node, const char *line)
 	for (i = 0; i < COUNT(never); i++)
 		if (strstr(line, never[i]))
 			fail("host%u reports what no fault explains: %s", NUMBER(node), line);
+	if (strstr(line, " starts over. ") && !node->wounded)
+		fail("the healthy host%u starts over", NUMBER(node));
 	if (strstr(line, "is now a voter") && sscanf(line, "paxosd: member %u", &id) == 1)
 		check_promotion(id);
 	if (disk && sscanf(disk, "the disk of member %u", &id) == 1 && strstr(disk, "went back") &&
