@@ -200,6 +200,7 @@ struct paxos_run {
  * @durable: the highest durable lsn that the peer has reported
  * @known: the same, or PAXOS_NUMBER_MAX: two hosts have the id of this peer
  * @instance, @former: of the life that answered last, and the one before
+ * @asker: low bits of the instance that asked last; a collision only loses a report
  * @suspect: when its question named less than @known, 0: it has answered since
  * @asked: stamp of the last Witness to the peer, 0: it was answered
  * @least: @known when that was sent
@@ -253,6 +254,7 @@ struct paxos_peer {
 	u32 payload;
 	u32 asked;
 	u32 resent;
+	u16 asker;
 	u8 watches;
 	u8 retries;
 	bool doubt;

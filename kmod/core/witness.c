@@ -300,7 +300,8 @@ static enum paxos_drop witness_forgot(struct paxos_core *core,
  * Has the sender come back with less than it had? Then its answer names less than was
  * known when it was asked. But it stops as soon as it is told, and may answer nothing any
  * more. So if no answer comes, the question of its new life counts. By itself that proves
- * nothing: it may have come late.
+ * nothing: it may have come late. Only the first counts: once that is answered, a whole disk
+ * reports more, which may overtake its other questions.
  */
 static void witness_judge(struct paxos_core *core,
 			  const struct paxos_message *message,
@@ -310,10 +311,12 @@ static void witness_judge(struct paxos_core *core,
 		if (message->stamp == peer->asked)
 			witness_blame(core, message->from,
 				      message->witness.durable < peer->least);
-	} else if (message->witness.mine != peer->instance &&
-		   message->witness.durable < peer->known && !peer->suspect) {
-		peer->suspect = core->now;
+		return;
 	}
+	if (message->witness.mine != peer->instance && (u16)message->witness.mine != peer->asker &&
+	    message->witness.durable < peer->known && !peer->suspect)
+		peer->suspect = core->now;
+	peer->asker = message->witness.mine;
 }
 
 enum paxos_drop paxos_witness_receive(struct paxos_core *core,

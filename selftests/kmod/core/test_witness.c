@@ -322,6 +322,9 @@ static void test_late_message(void **state)
 	}
 	put(c, late);
 	deliver(c, PAXOS_WITNESS, 3, 1);
+	/* Even if nothing more is heard of it. */
+	for (i = 0; i < 4; i++)
+		advance(c, 2000 * MS);
 	assert_false(happened(c, 1, PAXOS_EVENT_FORGOT));
 	cluster_free(c);
 }
