@@ -94,6 +94,9 @@ static void damage_a_crowded_disk(bool running)
 
 	found(3, SMALL);
 	ON(1, "paxosctl kv put key value");
+	/* The log is then not trimmed until it is full. */
+	if (running)
+		power_off(3);
 	fill(1, 1400, 8000);
 	task_sleep(5 * SECOND);
 	if (!running)
@@ -107,7 +110,15 @@ static void damage_a_crowded_disk(bool running)
 SCENARIO(a_bad_byte_on_a_crowded_disk_is_repaired_while_the_member_votes)
 {
 	damage_a_crowded_disk(true);
-	UNTIL(logged(2, "is repaired: damaged places"));
+	/* Other files take whatever the log gives up. */
+	while (!logged(2, "is repaired: damaged places")) {
+		CHECK(world_now < PATIENCE);
+		if (!tree_has(&hosts[2], STATE, "repair.new"))
+			hosts[2].disk->capacity = hosts[2].disk->used + (4 << 20);
+		task_sleep(SECOND);
+	}
+	hosts[2].disk->capacity = settings.capacity;
+	power_on(3);
 	ends_well();
 }
 
