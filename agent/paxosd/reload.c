@@ -168,15 +168,15 @@ static int request_by_signal(const char *path, pid_t pid, char *error, size_t si
 	return 0;
 }
 
-int reload_request(const char *path, const char *process)
+int reload_request(const char *path, const char *pid_text)
 {
 	struct control_reload verdict = { 0 };
 	char error[WAL_ERROR_SIZE];
 	uint64_t pid;
 	int result;
 
-	if (!config_number(process, INT32_MAX, &pid) || !pid) {
-		say_error("'%s' is not a process id", process);
+	if (!config_number(pid_text, INT32_MAX, &pid) || !pid) {
+		say_error("'%s' is not a process id", pid_text);
 		return -1;
 	}
 	result = control_ask_reload(pid, &verdict, error, sizeof(error));

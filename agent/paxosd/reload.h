@@ -11,6 +11,6 @@ void reload_serve(void);
 /* SIGHUP came. */
 void reload_signalled(void);
 /* `paxosd reload`, for the agent with that process id. 0, or -1 after saying why. */
-int reload_request(const char *path, const char *process);
+int reload_request(const char *path, const char *pid_text);
 
 #endif

@@ -395,7 +395,7 @@ static void tell_done(const char *path,
 	       "  1. in %s set\n         Cluster = %s\n"
 	       "  2. start paxosd, and look at paxosctl status and log\n"
 	       "  3. let fresh hosts join, with that Cluster and ids that were never used:\n"
-	       "     paxosd join there, paxosctl member add and promote here\n",
+	       "     run paxosd setup there, and start the agent (below feature level 5, see upgrade.md)\n",
 	       process.config.self, before ? "already is" : "is", cluster, path,
 	       cluster);
 }

@@ -398,7 +398,7 @@ static void tell_restored(const struct config *config,
 	       "  1. if this kernel still has the former group: paxosctl group del %u\n"
 	       "  2. start paxosd, and check the data\n"
 	       "  3. join the other hosts, with this configuration and empty state directories:\n"
-	       "     paxosd join there, then paxosctl member add and member promote here\n",
+	       "     run paxosd setup there, and start the agent (below feature level 5, see upgrade.md)\n",
 	       config->state_directory, config->self, config->group, cluster,
 	       slot, backup->level, next, config->group);
 }

@@ -212,7 +212,7 @@ mutant set-aside-is-not-synced test_snapshot_thread it_does_not_reload_while_the
 mutant ready-without-a-snapshot test_readiness a_trimmed_log_needs_a_snapshot_that_reaches_it \
 	readiness.c 'snapshots.slot) + 1' 'snapshots.slot) + 2'
 mutant pending-member-counts test_readiness a_trimmed_log_needs_a_snapshot_that_reaches_it \
-	readiness.c ' && !atomic_load(&replica.snapshots.stands)' ' && agent'
+	readiness.c ' && !atomic_load(&replica.snapshots.stands)' ''
 mutant empty-learner-counts test_readiness a_learner_with_an_empty_log_does_not_count \
 	readiness.c '!said->stored &&' 'false &&'
 mutant unready-member-is-promoted net/admission hosts_that_have_only_the_log_are_not_promoted \
