@@ -124,6 +124,23 @@ SCENARIO(the_first_host_repairs_the_segment_that_added_all_others)
 	CHECK(check_log(1) == 1);
 }
 
+/* That level records no machine, so only the file "heard" shows that there are others. */
+SCENARIO(so_it_does_below_level_5)
+{
+	settings.level = 4;
+	found(1, "");
+	node_reboot(NODE(1));
+	check_fine();
+	cluster_grow(&calm, 2);
+	fill(1, 10, 100);
+	inode_sync(tree_find(&hosts[1], STATE "/durable"));
+	power_off(1);
+	tree_remove(&hosts[1], STATE "/0000000003.wal");
+	node_switch_on(NODE(1));
+	UNTIL(logged(1, "is repaired: damaged places"));
+	check_fine();
+}
+
 /* Its repair would put the cluster's values after its own. */
 SCENARIO(a_second_history_is_not_repaired_from_the_first)
 {

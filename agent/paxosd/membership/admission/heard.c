@@ -165,7 +165,7 @@ static void write_file(bool sync)
 		return;
 	fd = openat(storage.state.directory, "heard", O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	if (fd < 0 || pwrite(fd, &whole, WHOLE_SIZE, 0) != WHOLE_SIZE ||
-	    (sync && fsync(fd)))
+	    (sync && (fsync(fd) || fsync(storage.state.directory))))
 		say_warning("%s/heard: cannot write: %s. If another member comes back with an older disk while this host is down, this host will not know",
 			    process.config.state_directory, strerror(errno));
 	else
@@ -174,10 +174,26 @@ static void write_file(bool sync)
 		close(fd);
 }
 
+/* If the configuration lists nobody else, a repair relies on heard_any_other(). */
+static void keep_first_other(void)
+{
+	static bool kept;
+	uint64_t others;
+
+	if (kept || process.filed.n_members > 1)
+		return;
+	others = atomic_load(&transport.members) & ~(1ULL << (process.config.self - 1));
+	for (; others && !kept; others &= others - 1)
+		kept = atomic_load(&membership.heard[__builtin_ctzll(others) + 1]);
+	if (kept)
+		write_file(true);
+}
+
 void heard_keep(bool idle)
 {
 	const uint64_t now = agent_now();
 
+	keep_first_other();
 	if (!idle && now < membership.heard_kept + KEEP_NS)
 		return;
 	membership.heard_kept = now;
