@@ -124,20 +124,21 @@ int evidence_collect(const struct state *state, unsigned int *deleted)
 	struct collection collection = { .state = state };
 	char reason[WAL_ERROR_SIZE] = "";
 	bool failed;
+	int staging;
 
 	state_read(state, EVIDENCE_REASON, reason, sizeof(reason) - 1);
 	if (state_remove_directory(state->directory, EVIDENCE) ||
 	    (mkdirat(state->directory, EVIDENCE_STAGING, 0700) && errno != EEXIST) ||
 	    fsync(state->directory))
 		return -1;
-	collection.staging = openat(state->directory, EVIDENCE_STAGING,
-				    O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (collection.staging < 0)
+	staging = openat(state->directory, EVIDENCE_STAGING, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (staging < 0)
 		return -1;
+	collection.staging = staging;
 	collection.room = flush_room(state->directory) / FREE_SHARE;
 	failed = evidence_take_all(&collection, reason) || evidence_take_all(&collection, NULL) ||
-		 fsync(collection.staging) || fsync(state->directory);
-	close(collection.staging);
+		 fsync(staging) || fsync(state->directory);
+	close(staging);
 	*deleted = collection.deleted;
 	return failed ? -1 : 0;
 }
