@@ -275,8 +275,13 @@ SCENARIO(the_only_copy_of_the_store_is_not_set_aside)
 	service_start(NODE(1));
 	service_start(NODE(2));
 	task_sleep(5 * SECOND);
+	/* Otherwise they may copy its snapshot before it stops. */
+	cut(3, 1, TRAFFIC_TCP);
+	cut(3, 2, TRAFFIC_TCP);
 	power_on(3);
 	UNTIL(is(3, "lifecycle", "rejoining"));
+	cut(3, 1, 0);
+	cut(3, 2, 0);
 	task_sleep(20 * SECOND);
 	CHECK(!NODE(3)->started_over);
 	CHECK(shows(3, "too few of the other voters"));
