@@ -6,6 +6,8 @@
 #include "kernel/members.h"
 #include "membership/execute.h"
 #include "membership/fencing.h"
+#include "storage/snapshot/store.h"
+#include "storage/storage.h"
 
 /* Hosts number their interfaces differently: take the one that members use. */
 static uint32_t scope_here(int from)
@@ -128,6 +130,15 @@ static bool awaits_fencing(struct netlink *netlink, uint32_t group, uint8_t id,
 	return true;
 }
 
+/* Otherwise this member may not even know which subsystems the others lack. */
+static bool has_whole_state(void)
+{
+	uint64_t slots[SNAPSHOTS_LISTED] = { 0 };
+
+	snapshot_list(storage.state.directory, slots);
+	return wal_index_first(&storage.index) <= slots[0] + 1;
+}
+
 /* Member @id is about to delete its state. Is that needed? Then @answer says so. */
 static bool is_needed(struct netlink *netlink, uint32_t group, uint8_t id,
 		      struct relay_answer *answer)
@@ -144,7 +155,7 @@ static bool is_needed(struct netlink *netlink, uint32_t group, uint8_t id,
 			if (state.members[i].up || state.members[i].id == state.leader)
 				ready |= 1ULL << (state.members[i].id - 1) & others & ~state.unready;
 	}
-	if (2 * __builtin_popcountll(ready) > __builtin_popcountll(others))
+	if (2 * __builtin_popcountll(ready) > __builtin_popcountll(others) && has_whole_state())
 		return false;
 	*answer = (struct relay_answer){
 		.status = RELAY_ANSWERED,

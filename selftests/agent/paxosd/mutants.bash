@@ -81,6 +81,8 @@ mutant one-member-confirms-itself scenario/admission a_file_with_one_member_does
 mutant abandoned-state-is-used scenario/rejoin an_older_copy_returns_wherever_the_power_fails \
 	open.c 'if (state_has(&storage.state, EVIDENCE_REASON))' 'if (false)'
 mutant only-copy-is-discarded scenario/rejoin the_only_copy_of_the_store_is_not_set_aside \
+	membership/execute.c '&& has_whole_state()' '&& (has_whole_state() || true)'
+mutant unready-voter-is-a-copy scenario/rejoin nor_is_one_of_the_last_two \
 	membership/execute.c ' & ~state.unready' ''
 mutant removed-host-adds-itself scenario/admission a_removed_host_stays_removed \
 	membership/admission/claim.c '== ENOENT &&' '>= ENOENT &&'

@@ -249,7 +249,8 @@ SCENARIO(the_first_host_gets_a_new_mainboard)
 	ends_well();
 }
 
-SCENARIO(the_only_copy_of_the_store_is_not_set_aside)
+/* Host 3 comes back from an older copy, while the hosts from @first to 2 lack their snapshots. */
+static void third_is_needed(unsigned int first)
 {
 	unsigned int host;
 	char path[64];
@@ -270,21 +271,40 @@ SCENARIO(the_only_copy_of_the_store_is_not_set_aside)
 		snprintf(path, sizeof(path), STATE "/%s", entry->name);
 		service_stop(NODE(host));
 		node_reboot(NODE(host));
-		tree_remove(&hosts[host], path);
+		if (host >= first)
+			tree_remove(&hosts[host], path);
 	}
+	cut(1, 2, TRAFFIC_TCP);
 	service_start(NODE(1));
 	service_start(NODE(2));
 	task_sleep(5 * SECOND);
+	if (first > 1)
+		lead(1);
 	/* Otherwise they may copy its snapshot before it stops. */
 	cut(3, 1, TRAFFIC_TCP);
 	cut(3, 2, TRAFFIC_TCP);
+	/* Nor do they hear from it that there is a store. */
+	network.blocked[3][1] |= TRAFFIC_HEARTBEATS;
+	network.blocked[3][2] |= TRAFFIC_HEARTBEATS;
 	power_on(3);
 	UNTIL(is(3, "lifecycle", "rejoining"));
 	cut(3, 1, 0);
 	cut(3, 2, 0);
 	task_sleep(20 * SECOND);
 	CHECK(!NODE(3)->started_over);
-	CHECK(shows(3, "too few of the other voters"));
+	CHECK(shows(3, "rejoining"));
+}
+
+SCENARIO(the_only_copy_of_the_store_is_not_set_aside)
+{
+	third_is_needed(1);
+}
+
+SCENARIO(nor_is_one_of_the_last_two)
+{
+	third_is_needed(2);
+	cut(1, 2, 0);
+	ends_well();
 }
 
 /* Otherwise, moving it back would put it inside a new one. */
