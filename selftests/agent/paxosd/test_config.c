@@ -240,7 +240,7 @@ static void test_missing(void **state)
 	refuse("[Group]\nId = 1\nCluster = " CLUSTER "\nSelf = 1\n" MEMBERS, 1,
 	       "[Group]", "[Group] has no Key = or KeyFile = ");
 	refuse("[Group]\nId = 1\nCluster = " CLUSTER "\nKey = " KEY "\n" MEMBERS,
-	       1, "[Group]", "[Group] has no Self = ");
+	       1, "[Group]", "[Group] has no Self = , and no [Member] has an address of this host");
 	refuse(GROUP, 0, "", "there is no [Member] section");
 	refuse(GROUP "[Member]\nAddress = 10.0.0.1:1\n" MEMBERS, 6, "[Member]",
 	       "this member has no Id = ");

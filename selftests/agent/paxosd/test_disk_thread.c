@@ -72,6 +72,7 @@ int __wrap_group_pull(struct netlink *netlink, uint32_t group, uint64_t lsn)
 static void play(struct fixture *fixture, const char *steps)
 {
 	forget_agent();
+	process.config.self = 1;
 	process.stop = eventfd(0, EFD_CLOEXEC);
 	process.failed = eventfd(0, EFD_CLOEXEC);
 	storage.state.directory = fixture->directory;
