@@ -257,6 +257,7 @@ static void third_is_needed(unsigned int first)
 
 	found(3, SMALL "SnapshotsKept = 1\n");
 	ON(1, "paxosctl kv put key value");
+	task_sleep(10 * SECOND);
 	fill(1, 2200, 8000);
 	task_sleep(5 * SECOND);
 	tree_copy(&hosts[3], STATE, &hosts[3], COPY);
@@ -271,6 +272,8 @@ static void third_is_needed(unsigned int first)
 		snprintf(path, sizeof(path), STATE "/%s", entry->name);
 		service_stop(NODE(host));
 		node_reboot(NODE(host));
+		tree_remove(&hosts[host], STATE "/awaited.snapshot");
+		tree_remove(&hosts[host], STATE "/summary.snapshot");
 		if (host >= first)
 			tree_remove(&hosts[host], path);
 	}
