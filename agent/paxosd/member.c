@@ -322,6 +322,7 @@ static enum outcome member_create_log(void)
 
 static enum outcome member_admit(struct member *member)
 {
+	char error[WAL_ERROR_SIZE];
 	unsigned int deleted;
 
 	standby_leave();
@@ -338,8 +339,10 @@ static enum outcome member_admit(struct member *member)
 			    process.config.self, process.config.state_directory, deleted);
 		atomic_fetch_add(&storage.disk.repaired, replica.repair.places);
 	}
-	if (state_write(&storage.state, "joined", "", 0))
-		return member_fails("write joined");
+	if (state_join(&storage.state, error, sizeof(error))) {
+		say_error("%s/%s", process.config.state_directory, error);
+		return FAIL;
+	}
 	if (generation_drop(true) || generation_store(&member->claim))
 		return FAIL;
 	return member_create_log();
