@@ -6,10 +6,10 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include "agent.h"
+#include "base/wait.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "membership/admission/heard.h"
@@ -58,14 +58,13 @@ static void fail_pull(int error)
 
 static int pull(void)
 {
-	struct pollfd stop = { .fd = process.stop, .events = POLLIN };
 	int error;
 
 	do
 		error = group_pull(&netlinks.attached, process.config.group,
 				   storage.wal.end.lsn);
 	while ((error == -ENOBUFS || error == -ENOMEM) &&
-	       !poll(&stop, 1, FULL_MS));
+	       !agent_sleep(FULL_MS));
 	if (error)
 		fail_pull(error);
 	return error ? -1 : 0;
@@ -227,7 +226,6 @@ static int limit_receive(void)
  */
 void *disk_run(void *unused __attribute__((unused)))
 {
-	struct pollfd stop = { .fd = process.stop, .events = POLLIN };
 	struct log_space space = { 0 };
 	struct wal_presence presence = { 0 };
 	uint64_t check = 0, busy_until = 0, now;
@@ -237,7 +235,7 @@ void *disk_run(void *unused __attribute__((unused)))
 	pthread_setname_np(pthread_self(), "disk");
 	realtime_keep_io_class();
 	while (atomic_load(&replica.gap_after))
-		if (poll(&stop, 1, FULL_MS) > 0)
+		if (agent_sleep(FULL_MS))
 			return NULL;
 	if (limit_receive() || pull())
 		return NULL;
@@ -256,7 +254,7 @@ void *disk_run(void *unused __attribute__((unused)))
 		/* Write nothing for now: a snapshot will make room. */
 		if (log_space_waits(&space)) {
 			note_end();
-			if (poll(&stop, 1, FULL_MS) > 0)
+			if (agent_sleep(FULL_MS))
 				return NULL;
 			continue;
 		}

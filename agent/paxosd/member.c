@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <poll.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
+#include "base/wait.h"
 #include "kernel/configuration.h"
 #include "member.h"
 #include "membership/admission/contacts.h"
@@ -296,12 +296,11 @@ static bool member_is_outdated(struct member *member)
 static enum outcome member_wait(struct member *member)
 {
 	struct lifecycle_facts *facts = &member->facts;
-	struct pollfd stop = { .fd = process.stop, .events = POLLIN };
 	const bool repairs = member->step.state == LIFECYCLE_REPAIRING &&
 			     facts->answer != CLAIM_TAKEN;
 
 	advice_wait(member);
-	poll(&stop, 1, repairs && (facts->failures || replica.repair.cramped) ? REPAIR_MS : ROUND_MS);
+	agent_sleep(repairs && (facts->failures || replica.repair.cramped) ? REPAIR_MS : ROUND_MS);
 	facts->asked = false;
 	if (repairs)
 		facts->repair = LOG_UNTRIED;

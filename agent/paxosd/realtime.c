@@ -13,7 +13,6 @@
  */
 
 #include <errno.h>
-#include <poll.h>
 #include <sched.h>
 #include <signal.h>
 #include <string.h>
@@ -24,6 +23,7 @@
 #include <unistd.h>
 #include "agent.h"
 #include "base/ioprio.h"
+#include "base/wait.h"
 
 #define SLICE_NS	25000000	/* of CPU time, between two checks of a thread */
 #define PERIOD_MS	1000		/* for which a demoted thread must keep to its share */
@@ -159,17 +159,12 @@ static int report(struct urgent *urgent, const struct urgent *threads, size_t n)
 /* Until the agent ends. Returns an errno. */
 static int supervise(int timers, struct urgent *threads, size_t n)
 {
-	struct pollfd events[] = {
-		{ .fd = process.stop, .events = POLLIN },
-		{ .fd = timers, .events = POLLIN },
-	};
+	struct pollfd event = { .fd = timers, .events = POLLIN };
 	struct signalfd_siginfo expiry;
 	int error = 0;
 	size_t i;
 
-	while (!events[0].revents && !error) {
-		if (poll(events, 2, PERIOD_MS) < 0 && errno != EINTR)
-			return errno;
+	while (!error && !agent_wait(&event, 1, PERIOD_MS)) {
 		if (read(timers, &expiry, sizeof(expiry)) < 0 && errno != EAGAIN)
 			return errno;
 		for (i = 0; i < n && !error; i++) {

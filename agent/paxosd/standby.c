@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
@@ -8,6 +7,7 @@
 #include <unistd.h>
 #include "agent.h"
 #include "base/systemd.h"
+#include "base/wait.h"
 #include "standby.h"
 
 #define LOOK_MS	1000	/* for a client of the control socket that says nothing */
@@ -22,7 +22,6 @@ bool standby_is_signalled(void)
 void *standby_run(void *unused __attribute__((unused)))
 {
 	struct pollfd events[] = {
-		{ .fd = process.stop, .events = POLLIN },
 		{ .fd = process.failed, .events = POLLIN },
 		{ .fd = agent.signals, .events = POLLIN },
 		{ .events = POLLIN },
@@ -33,15 +32,15 @@ void *standby_run(void *unused __attribute__((unused)))
 
 	pthread_setname_np(pthread_self(), "standby");
 	systemd_watch(&watchdog, agent_now());
-	while (!events[0].revents && !events[1].revents && !signalled) {
+	while (!events[0].revents && !signalled) {
 		ms = systemd_beat(&watchdog, agent_now()) / 1000000 + 1;
-		events[3].fd = control_wait(agent_now());
-		if (poll(events, 4, MIN(ms, LOOK_MS)) <= 0)
-			continue;
+		events[2].fd = control_wait(agent_now());
+		if (agent_wait(events, 3, MIN(ms, LOOK_MS)))
+			break;
 		/* SIGHUP is ignored: the file is read again before the member runs. */
-		if (events[2].revents && read(agent.signals, &signal, sizeof(signal)) > 0)
+		if (events[1].revents && read(agent.signals, &signal, sizeof(signal)) > 0)
 			signalled = signal.ssi_signo != SIGHUP;
-		if (events[3].revents)
+		if (events[2].revents)
 			control_serve(agent_now());
 	}
 	/* The metrics thread may be waiting for an answer on it. */

@@ -11,11 +11,11 @@
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <sodium.h>
 #include <string.h>
 #include <time.h>
 #include "agent.h"
+#include "base/wait.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "kernel/members.h"
@@ -78,9 +78,9 @@ static void await_roaming(void)
 
 	while (agent_now() < end && !group_get(&netlinks.attached, config->group, &state)) {
 		self = members_find(&state, config->self);
-		if (!self || !self->address.any.sa_family || address_here(&self->address))
+		if (!self || !self->address.any.sa_family || address_here(&self->address) ||
+		    agent_sleep(ROAM_LOOK_MS))
 			return;
-		poll(NULL, 0, ROAM_LOOK_MS);
 	}
 }
 

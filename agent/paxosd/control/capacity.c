@@ -6,10 +6,10 @@
  */
 
 #include <inttypes.h>
-#include <poll.h>
 #include <string.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+#include "base/wait.h"
 #include "base/warnings.h"
 #include "common/say.h"
 #include "common/store_ram.h"
@@ -177,7 +177,6 @@ static void measure_ids(struct capacity *capacity)
 void *capacity_run(void *unused __attribute__((unused)))
 {
 	struct capacity capacity = { .space = UINT64_MAX };
-	struct pollfd stop = { .fd = process.stop, .events = POLLIN };
 
 	agent_lower_priority("capacity");
 	do {
@@ -188,7 +187,7 @@ void *capacity_run(void *unused __attribute__((unused)))
 		} else {
 			netlink_close(&capacity.group);
 		}
-	} while (poll(&stop, 1, EVERY_MS) <= 0);
+	} while (!agent_sleep(EVERY_MS));
 	paxos_client_close(capacity.store);
 	netlink_close(&capacity.group);
 	return NULL;

@@ -2,18 +2,16 @@
 /* The thread that passes commands of paxosctl to the leader: common/relay.h. */
 
 #include <endian.h>
-#include <errno.h>
 #include <limits.h>
-#include <poll.h>
-#include <stdlib.h>
+#include <stdio.h>
+#include <string.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 #include <linux/capability.h>
+#include "base/wait.h"
 #include "common/relay.h"
-#include "common/say.h"
 #include "control/control.h"
-#include "peer/log_client.h"
-#include "sync/replica.h"
+#include "control/service.h"
 
 _Static_assert(sizeof(((struct relay_answer *)NULL)->text) == CLIENT_ERROR_SIZE,
 	       "gets the errors of a connection");
@@ -68,17 +66,10 @@ static bool is_privileged(int client)
 /* Is @fd readable within @ms? Gives up if the agent ends or @client hangs up. */
 static bool await(int client, int fd, uint64_t ms)
 {
-	struct pollfd events[] = {
-		{ .fd = fd, .events = POLLIN },
-		{ .fd = process.stop, .events = POLLIN },
-		{ .fd = client },
-	};
-	int n;
+	struct pollfd events[] = { { .fd = fd, .events = POLLIN }, { .fd = client } };
 
-	do
-		n = poll(events, 3, ms < INT_MAX ? (int)ms : INT_MAX);
-	while (n < 0 && errno == EINTR);
-	return n > 0 && events[0].revents && !events[2].revents;
+	agent_wait(events, 2, ms < INT_MAX ? (int)ms : INT_MAX);
+	return events[0].revents && !events[1].revents;
 }
 
 static bool receive(struct log_client *link, struct relay_answer *answer)
@@ -122,7 +113,6 @@ static void forward(struct log_client *link, int client,
 			answer->status = RELAY_UNKNOWN;
 	}
 	connection_close(link);
-	link->error = NULL;
 }
 
 static bool reply(int client, const struct relay_answer *answer)
@@ -153,49 +143,14 @@ static void serve(struct log_client *link, int client)
 	reply(client, &answer);
 }
 
-static void loop(struct log_client *link)
-{
-	const int listener = control_listen(link->party.group, CONTROL_RELAY);
-	int client;
-
-	if (listener < 0) {
-		say_warning("cannot pass commands of paxosctl on to the leader: %s",
-			    strerror(errno));
-		return;
-	}
-	while (!client_stops(0)) {
-		if (!await(-1, listener, INT_MAX))
-			continue;
-		client = accept4(listener, NULL, NULL,
-				 SOCK_CLOEXEC | SOCK_NONBLOCK);
-		if (client < 0)
-			continue;
-		serve(link, client);
-		close(client);
-	}
-	close(listener);
-}
-
 void *relay_run(void *unused __attribute__((unused)))
 {
-	const struct config *config = &process.config;
-	struct netlink netlink = { 0 };
-	struct log_client link = {
-		.party = { .group = config->group, .self = config->self },
-		.learn = { .netlink = &netlink, .group = config->group },
-		.fd = -1,
+	service_run(&(struct service){
+		.name = "relay",
+		.socket = CONTROL_RELAY,
+		.failure = "cannot pass commands of paxosctl on to the leader",
 		.patience = RELAY_PATIENCE_MS,
-		.buffer = malloc(FRAME_ROOM + FRAME_SIZE_MAX),
-	};
-
-	agent_lower_priority("relay");
-	if (!link.buffer)
-		agent_fail("out of memory");
-	else if (netlink_open(&netlink))
-		agent_fail("%s", netlink.error);
-	else
-		loop(&link);
-	netlink_close(&netlink);
-	free(link.buffer);
+		.serve = serve,
+	});
 	return NULL;
 }

@@ -4,35 +4,26 @@
  * stores hold under a key: for `paxosctl kv get --quorum`.
  */
 
-#include <errno.h>
-#include <poll.h>
-#include <sodium.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/time.h>
 #include <unistd.h>
-#include "common/say.h"
+#include "base/process.h"
+#include "base/wait.h"
 #include "control/control.h"
+#include "control/service.h"
 #include "kernel/group.h"
-#include "peer/log_client.h"
-#include "sync/replica.h"
 
 #define PATIENCE_MS	1000	/* without a byte from a member */
 #define DEADLINE_NS	3000000000ULL	/* for each member */
-#define CLIENT_S	1	/* to ask, or to take an answer */
+#define CLIENT_MS	1000	/* to ask, or to take an answer */
 #define BEGINS_NS	1500000000ULL	/* until a store has its first slot */
 #define BEGINS_MS	50	/* until it is asked again */
 
-/* -1: nobody can ask, but that is no reason for the agent to end. */
-static int open_socket(uint32_t group)
+static bool client_is_ready(int client, short events)
 {
-	const int fd = control_listen(group, CONTROL_KEYS);
+	struct pollfd event = { .fd = client, .events = events };
 
-	if (fd < 0)
-		say_warning("paxosctl kv get --quorum cannot reach this agent: %s",
-			    strerror(errno));
-	return fd;
+	return !agent_wait(&event, 1, CLIENT_MS) && event.revents;
 }
 
 /* END_DONE: @held is what learn.from answered. */
@@ -90,8 +81,8 @@ static bool answer(struct log_client *link, int client,
 			connection_close(link);
 		}
 	} while (!end && is_beginning(&packet->held) && agent_now() < begins &&
-		 !client_stops(BEGINS_MS));
-	return end != END_STOP &&
+		 !agent_sleep(BEGINS_MS));
+	return end != END_STOP && client_is_ready(client, POLLOUT) &&
 	       send(client, packet, sizeof(*packet), MSG_NOSIGNAL) ==
 		       sizeof(*packet);
 }
@@ -99,15 +90,11 @@ static bool answer(struct log_client *link, int client,
 static void serve_client(struct log_client *link, int client)
 {
 	static struct control_held packet;	/* too large for a stack */
-	const struct timeval patience = { .tv_sec = CLIENT_S };
 	struct control_question question;
 	struct group_state state;
 	unsigned int i;
 
-	if (setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &patience,
-		       sizeof(patience)) ||
-	    setsockopt(client, SOL_SOCKET, SO_SNDTIMEO, &patience,
-		       sizeof(patience)) ||
+	if (!client_is_ready(client, POLLIN) ||
 	    recv(client, &question, sizeof(question), 0) != sizeof(question) ||
 	    question.version != CONTROL_VERSION || !question.length ||
 	    question.length > sizeof(question.key) || !control_trusts(client) ||
@@ -123,51 +110,14 @@ static void serve_client(struct log_client *link, int client)
 	}
 }
 
-static void loop(struct log_client *link)
-{
-	struct pollfd events[] = {
-		{ .fd = process.stop, .events = POLLIN },
-		{ .fd = open_socket(process.config.group), .events = POLLIN },
-	};
-	int client;
-
-	for (;;) {
-		if (poll(events, 2, -1) < 0 && errno != EINTR) {
-			agent_fail("cannot poll: %s", strerror(errno));
-			break;
-		}
-		if (events[0].revents)
-			break;
-		client = accept4(events[1].fd, NULL, NULL, SOCK_CLOEXEC);
-		if (client < 0)
-			continue;
-		serve_client(link, client);
-		close(client);
-	}
-	if (events[1].fd >= 0)
-		close(events[1].fd);
-}
-
 void *kv_quorum_run(void *unused __attribute__((unused)))
 {
-	const struct config *config = &process.config;
-	struct netlink netlink = { 0 };
-	struct log_client link = {
-		.party = { .group = config->group, .self = config->self },
-		.learn = { .netlink = &netlink, .group = config->group },
-		.fd = -1,
+	service_run(&(struct service){
+		.name = "question",
+		.socket = CONTROL_KEYS,
+		.failure = "paxosctl kv get --quorum cannot reach this agent",
 		.patience = PATIENCE_MS,
-		.buffer = malloc(FRAME_ROOM + FRAME_SIZE_MAX),
-	};
-
-	agent_lower_priority("question");
-	if (!link.buffer)
-		agent_fail("out of memory");
-	else if (netlink_open(&netlink))
-		agent_fail("%s", netlink.error);
-	else
-		loop(&link);
-	netlink_close(&netlink);
-	free(link.buffer);
+		.serve = serve_client,
+	});
 	return NULL;
 }

@@ -5,24 +5,16 @@
  * connection stays open between questions, until the leader closes it as idle.
  */
 
-#include <errno.h>
-#include <poll.h>
-#include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
+#include "base/process.h"
+#include "base/wait.h"
 #include "common/lease_times.h"
-#include "common/say.h"
 #include "control/control.h"
-#include "peer/log_client.h"
-#include "sync/replica.h"
+#include "control/service.h"
 
 #define NS_PER_MS	1000000ULL
 #define REST_MS		2000	/* after a failure; an older agent always fails */
-
-/* @rests: until when link.learn.from is not asked. */
-struct asker {
-	struct log_client link;
-	uint64_t rests;
-};
 
 /* On failure, the connection is closed. */
 static bool exchange(struct log_client *link, const struct control_leases *request,
@@ -42,27 +34,27 @@ static bool exchange(struct log_client *link, const struct control_leases *reque
 	return false;
 }
 
-static bool ask(struct asker *asker, const struct control_leases *request,
+static bool ask(struct log_client *link, const struct control_leases *request,
 		unsigned int n, __le64 answers[])
 {
-	struct log_client *link = &asker->link;
+	static uint64_t rests;	/* until when learn.from is not asked */
 	const uint64_t now = agent_now();
 
 	if (link->learn.from != request->leader)
 		connection_close(link);
-	else if (now < asker->rests)
+	else if (now < rests)
 		return false;
 	link->learn.from = request->leader;
 	link->deadline = now + LEASE_TIMES_MS * NS_PER_MS;
-	asker->rests = 0;
+	rests = 0;
 	if ((link->fd >= 0 && exchange(link, request, n, answers)) ||
 	    exchange(link, request, n, answers))
 		return true;
-	asker->rests = agent_now() + REST_MS * NS_PER_MS;
+	rests = agent_now() + REST_MS * NS_PER_MS;
 	return false;
 }
 
-static void serve(struct asker *asker, int client)
+static void serve(struct log_client *link, int client)
 {
 	const size_t head = offsetof(struct control_leases, questions);
 	struct pollfd event = { .fd = client, .events = POLLIN };
@@ -71,8 +63,8 @@ static void serve(struct asker *asker, int client)
 	unsigned int n;
 	ssize_t size;
 
-	if (!control_trusts(client) || poll(&event, 1, LEASE_TIMES_MS) <= 0 ||
-	    event.revents & POLLHUP)
+	if (!control_trusts(client) || agent_wait(&event, 1, LEASE_TIMES_MS) ||
+	    event.revents != POLLIN)
 		return;
 	size = recv(client, &request, sizeof(request), 0);
 	if (size < (ssize_t)(head + sizeof(request.questions[0])) ||
@@ -80,64 +72,18 @@ static void serve(struct asker *asker, int client)
 	    request.leader > PAXOS_NL_MEMBERS_MAX)
 		return;
 	n = (size - head) / sizeof(request.questions[0]);
-	if (ask(asker, &request, n, answers))
+	if (ask(link, &request, n, answers))
 		send(client, answers, n * sizeof(answers[0]), MSG_NOSIGNAL);
-}
-
-static void loop(struct asker *asker)
-{
-	struct log_client *link = &asker->link;
-	struct pollfd events[] = {
-		{ .fd = process.stop, .events = POLLIN },
-		{ .fd = control_listen(link->party.group, CONTROL_LEASES),
-		  .events = POLLIN },
-		{ .events = POLLIN },
-	};
-	int client;
-
-	if (events[1].fd < 0) {
-		say_warning("cannot ask the leader about leases for a gateway: %s",
-			    strerror(errno));
-		return;
-	}
-	while (!events[0].revents) {
-		events[2].fd = link->fd;
-		if (poll(events, 3, -1) <= 0)
-			continue;
-		if (events[2].revents)
-			connection_close(link);
-		client = accept4(events[1].fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
-		if (client < 0)
-			continue;
-		serve(asker, client);
-		close(client);
-	}
-	connection_close(link);
-	close(events[1].fd);
 }
 
 void *leases_run(void *unused __attribute__((unused)))
 {
-	const struct config *config = &process.config;
-	char unlogged[CLIENT_ERROR_SIZE];
-	struct netlink netlink = { 0 };
-	struct asker asker = { .link = {
-		.party = { .group = config->group, .self = config->self },
-		.learn = { .netlink = &netlink, .group = config->group },
-		.fd = -1,
+	service_run(&(struct service){
+		.name = "leases",
+		.socket = CONTROL_LEASES,
+		.failure = "cannot ask the leader about leases for a gateway",
 		.patience = LEASE_TIMES_MS,
-		.error = unlogged,
-		.buffer = malloc(FRAME_ROOM + FRAME_SIZE_MAX),
-	} };
-
-	agent_lower_priority("leases");
-	if (!asker.link.buffer)
-		agent_fail("out of memory");
-	else if (netlink_open(&netlink))
-		agent_fail("%s", netlink.error);
-	else
-		loop(&asker);
-	netlink_close(&netlink);
-	free(asker.link.buffer);
+		.serve = serve,
+	});
 	return NULL;
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <poll.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 #include "agent.h"
+#include "base/wait.h"
 #include "common/config_lines.h"
 #include "common/relay.h"
 #include "common/say.h"
@@ -67,7 +67,7 @@ static void ask_leader(const struct config *config, const struct relay_request *
 	if (request->leader && request->leader != config->self) {
 		control_relay(config->group, request, answer);
 	} else if (request->leader && relay_execute(&netlink, config->group, -1, request, answer)) {
-		poll(&(struct pollfd){ .fd = netlink_fd(&netlink), .events = POLLIN }, 1, -1);
+		agent_wait(&(struct pollfd){ .fd = netlink_fd(&netlink), .events = POLLIN }, 1, -1);
 		relay_finish(&netlink, answer);
 	}
 	netlink_close(&netlink);
@@ -132,7 +132,7 @@ static uint8_t add(struct netlink *netlink, const struct config *config,
 		if (le16toh(answer.error) == EEXIST)
 			elsewhere |= bit;
 		taken = le16toh(answer.error) == ENOTUNIQ;
-		poll(NULL, 0, AGAIN_MS);
+		agent_sleep(AGAIN_MS);
 	} while (is_transient(&answer) && agent_now() < end &&
 		 !group_get(netlink, config->group, state));
 	say_error("cannot add the host to group %u: %s. It is safe to try again", config->group,

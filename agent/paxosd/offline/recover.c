@@ -13,7 +13,6 @@
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,6 +23,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
+#include "base/wait.h"
 #include "common/json.h"
 #include "common/say.h"
 #include "kernel/group.h"
@@ -98,7 +98,7 @@ static int listen_for_others(struct recovery *recovery)
 	filter.encryption = PAXOS_NL_ENCRYPTION_NO;
 	recovery->begun = agent_now();
 	while (agent_now() - recovery->begun < time) {
-		poll(&event, 1, LOOK_MS);
+		agent_wait(&event, 1, LOOK_MS);
 		hear(recovery, &filter);
 	}
 	if (!group_get(&netlinks.attached, config->group, &recovery->state) &&
@@ -153,7 +153,7 @@ static int drain(struct recovery *recovery)
 
 	while (wal->end.lsn < recovery->state.lsn && agent_now() < end) {
 		error = group_pull(&netlinks.attached, process.config.group, wal->end.lsn);
-		if (error || poll(&event, 1, DRAIN_MS) <= 0)
+		if (error || agent_wait(&event, 1, DRAIN_MS) || !event.revents)
 			break;
 		error = group_records(&netlinks.attached, add_record, wal);
 		if (error && error != -EAGAIN && error != -ENOBUFS)

@@ -9,10 +9,10 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
+#include "base/wait.h"
 #include "common/control.h"
 #include "common/say.h"
 #include "kernel/group.h"
@@ -68,7 +68,7 @@ static int rescue_begin(struct rescue *rescue)
 		if (error == -EBUSY && control_has_moved(pull->group, &mark))
 			tries = 0;
 	} while (error == -EBUSY && ++tries < BUSY_TRIES &&
-		 !poll(NULL, 0, BUSY_MS));
+		 !agent_sleep(BUSY_MS));
 	return error;
 }
 
@@ -100,7 +100,7 @@ int snapshot_rescue(uint32_t group, int fd)
 {
 	struct netlink netlink;
 	struct rescue rescue = {
-		.pull = { .netlink = &netlink, .group = group, .stop = -1 },
+		.pull = { .netlink = &netlink, .group = group },
 	};
 	int result = -1;
 

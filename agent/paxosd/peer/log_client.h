@@ -4,8 +4,7 @@
 
 /*
  * Shared by log_client.c, log_connection.c and sync/snapshot/fetch.c, which run in
- * the transfer thread, and by kv_quorum.c and relay/, whose threads each
- * have a struct log_client of their own.
+ * the transfer thread, and by other threads, which each have their own.
  */
 
 #include <stdbool.h>
@@ -89,9 +88,7 @@ struct log_client {
 	uint8_t *buffer;
 };
 
-/* log_connection.c. Wait for @ms. True: the agent ends. */
-bool client_stops(int ms);
-/* The other side failed. Logged once a minute. Returns END_SOURCE. */
+/* log_connection.c. The other side failed. Logged once a minute. Returns END_SOURCE. */
 __attribute__((format(printf, 2, 3)))
 enum end connection_fails(struct log_client *client, const char *format, ...);
 /* Connect to learn.from, and greet it. Then always call connection_close(). */

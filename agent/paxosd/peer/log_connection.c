@@ -3,13 +3,13 @@
 
 #include <errno.h>
 #include <netinet/tcp.h>
-#include <poll.h>
 #include <sodium.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#include "base/wait.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "kernel/members.h"
@@ -21,14 +21,6 @@
 #define TELL_NS		60000000000ULL
 #define FRAME_NS	30000000000ULL	/* for a whole frame, even a slow one */
 #define LOOK_MS		250		/* whether the link is lost */
-
-/* Wait for @ms. True: the agent ends. */
-bool client_stops(int ms)
-{
-	struct pollfd event = { .fd = process.stop, .events = POLLIN };
-
-	return poll(&event, 1, ms) > 0;
-}
 
 __attribute__((format(printf, 2, 3)))
 enum end connection_fails(struct log_client *client, const char *format, ...)
@@ -66,29 +58,22 @@ static bool link_is_lost(const struct log_client *client)
 /* Wait until the socket is ready for @events. Returns why not, or END_DONE. */
 static enum end await(struct log_client *client, short events)
 {
-	struct pollfd fds[] = {
-		{ .fd = process.stop, .events = POLLIN },
-		{ .fd = client->fd, .events = events },
-	};
-	int n, left = client->patience;
+	struct pollfd event = { .fd = client->fd, .events = events };
+	int left = client->patience;
 
 	if (client->deadline && agent_now() >= client->deadline)
 		return connection_fails(client, "it is too slow");
 	do {
-		n = poll(fds, 2, left < LOOK_MS ? left : LOOK_MS);
-		if (!n && link_is_lost(client))
+		if (agent_wait(&event, 1, left < LOOK_MS ? left : LOOK_MS))
+			return END_STOP;
+		if (event.revents)
+			return END_DONE;
+		if (link_is_lost(client))
 			return connection_fails(client, "link %u is down",
 						client->link + 1);
-		left -= n ? 0 : LOOK_MS;
-	} while (n < 0 ? errno == EINTR : !n && left > 0);
-	if (n < 0)
-		return connection_fails(client, "cannot poll: %s",
-				    strerror(errno));
-	if (fds[0].revents)
-		return END_STOP;
-	if (!n)
-		return connection_fails(client, "it does not respond");
-	return END_DONE;
+		left -= LOOK_MS;
+	} while (left > 0);
+	return connection_fails(client, "it does not respond");
 }
 
 /*

@@ -22,6 +22,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "base/wait.h"
 #include "base/warnings.h"
 #include "common/say.h"
 #include "common/wrong.h"
@@ -182,6 +183,6 @@ void gap_look(struct snapshot *snapshot)
 			      "the recovered member cannot vote until it has left a gap in its slots: %s. To continue without the gap, so that fencing tokens may repeat, remove %s/%s",
 			      snapshot->error, process.config.state_directory,
 			      GAP_FILE);
-		snapshot_pauses(RETRY_MS);
+		agent_sleep(RETRY_MS);
 	}
 }

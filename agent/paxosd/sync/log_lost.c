@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <poll.h>
+#include "base/wait.h"
 #include "base/warnings.h"
 #include "sync/log_lost.h"
 #include "sync/replica.h"
@@ -8,7 +8,6 @@
 
 bool log_await(struct wal_presence *presence)
 {
-	struct pollfd stop = { .fd = process.stop, .events = POLLIN };
 	unsigned int checks = 0;
 
 	while (!wal_present(&storage.wal, presence)) {
@@ -19,7 +18,7 @@ bool log_await(struct wal_presence *presence)
 			      "the state directory %s %s, so member %u does not vote. Before this host restarts, run paxosctl snapshot save FILE. Then move the files back, or replace the member: see paxosd(8), A LOST STATE DIRECTORY",
 			      storage.wal.path, presence->fault,
 			      process.config.self);
-		if (poll(&stop, 1, LOG_CHECK_MS) > 0)
+		if (agent_sleep(LOG_CHECK_MS))
 			return false;
 	}
 	if (atomic_exchange(&storage.state.lost, false))

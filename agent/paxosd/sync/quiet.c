@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <poll.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
+#include "base/wait.h"
 #include "sync/quiet.h"
 #include "sync/replica.h"
 
@@ -52,15 +52,11 @@ void quiet_tell(bool quiet)
 
 bool quiet_wait(enum quiet_thread thread, int ms)
 {
-	struct pollfd events[] = {
-		{ .fd = process.stop, .events = POLLIN },
-		{ .fd = replica.stirred[thread], .events = POLLIN },
-	};
+	struct pollfd stirred = { .fd = replica.stirred[thread], .events = POLLIN };
+	const bool stops = agent_wait(&stirred, 1, ms);
 	eventfd_t count;
 
-	if (poll(events, 2, ms) <= 0)
-		return false;
-	if (events[1].revents && eventfd_read(events[1].fd, &count))
+	if (stirred.revents && eventfd_read(stirred.fd, &count))
 		abort();
-	return events[0].revents;
+	return stops;
 }

@@ -37,7 +37,7 @@ static struct snapshot_writer writer;
 static uint64_t now, left, room;
 static unsigned int said;
 static char error[WAL_ERROR_SIZE];
-static int directory, stop;
+static int directory;
 static char *path;
 
 int __wrap_consumer_pull(struct netlink *netlink, uint32_t group, uint32_t agent,
@@ -83,7 +83,7 @@ static int setup(void **state)
 	now = 1;
 	room = GIB;
 	said = 0;
-	stop = eventfd(0, EFD_CLOEXEC);
+	process.stop = eventfd(0, EFD_CLOEXEC);
 	path = disk_directory(DISK_MEMORY);
 	directory = open(path, O_RDONLY | O_DIRECTORY);
 	return directory < 0;
@@ -94,7 +94,7 @@ static int teardown(void **state)
 	(void)state;
 	snapshot_abandon(&writer);
 	disk_reset(1);
-	close(stop);
+	close(process.stop);
 	close(directory);
 	disk_remove(path);
 	return 0;
@@ -104,7 +104,7 @@ static int pull(uint64_t size)
 {
 	static const struct consumers consumers = { .n = 1, .list[0].name = "kv" };
 	const struct snapshot_about about = { .slot = SLOT };
-	const struct snapshot_pull from = { .stop = stop };
+	const struct snapshot_pull from = { 0 };
 
 	left = size;
 	return snapshot_create(&writer, directory, &about, "", 0) ?:
@@ -134,7 +134,7 @@ static void it_leaves_room_for_the_log_and_logs_its_progress(void **state)
 static void an_agent_that_ends_does_not_finish_it(void **state)
 {
 	(void)state;
-	assert_int_equal(eventfd_write(stop, 1), 0);
+	assert_int_equal(eventfd_write(process.stop, 1), 0);
 	assert_int_equal(pull(MIB), -1);
 	assert_int_not_equal(left, 0);
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <endian.h>
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#include "base/wait.h"
 #include "common/relay.h"
 #include "common/say.h"
 #include "kernel/configuration.h"
@@ -304,7 +304,8 @@ void claim_await(struct claim *claim, bool patient)
 				   process.config.self, claim->reason);
 			tell = UINT64_MAX;
 		}
-		poll(NULL, 0, AGAIN_MS);
+		if (agent_sleep(AGAIN_MS))
+			return;
 	}
 }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
+#include "base/wait.h"
 #include "kernel/configuration.h"
 #include "kernel/members.h"
 #include "membership/admission/contacts.h"
@@ -148,7 +148,9 @@ void contacts_listen(union address *senders)
 		return;
 	keys_filter(config, &filter);
 	while ((now = agent_now()) < end) {
-		if (poll(&event, 1, (end - now) / NS_PER_MS + 1) <= 0)
+		if (agent_wait(&event, 1, (end - now) / NS_PER_MS + 1))
+			break;
+		if (!event.revents)
 			continue;
 		reason = route_receive(event.fd, &filter, &heartbeat, &from);
 		if ((reason != HEARTBEAT_FINE && reason != HEARTBEAT_PLAIN) || !heartbeat.epoch)

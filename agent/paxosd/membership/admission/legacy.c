@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include "base/wait.h"
 #include "common/say.h"
 #include "kernel/configuration.h"
 #include "kernel/group.h"
@@ -179,10 +179,7 @@ bool legacy_await_id(struct new_identity *identity)
 	struct plea plea = {
 		.filter = { .group = config->group, .self = config->self, .members = ~0ULL },
 	};
-	struct pollfd events[] = {
-		{ .fd = process.stop, .events = POLLIN },
-		{ .fd = transport.heart_socket, .events = POLLIN },
-	};
+	struct pollfd event = { .fd = transport.heart_socket, .events = POLLIN };
 	uint64_t due = agent_now(), now;
 
 	keys_filter(config, &plea.filter);
@@ -192,8 +189,7 @@ bool legacy_await_id(struct new_identity *identity)
 			announce(&plea);
 			due = now + config->interval * NS_PER_MS;
 		}
-		poll(events, 2, (due - now) / NS_PER_MS + 1);
-		if (events[0].revents)
+		if (agent_wait(&event, 1, (due - now) / NS_PER_MS + 1))
 			return false;
 		if (hear(&plea, identity))
 			return true;

@@ -9,7 +9,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <sodium.h>
@@ -19,6 +18,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include "base/progress.h"
+#include "base/wait.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "kernel/kernel_learn.h"
@@ -59,7 +59,7 @@ static enum end hand_over(struct log_client *client)
 			return connection_fails(client, "%s", netlink->error);
 		if (error != -EAGAIN && error != -ENOMEM && error != -ENOBUFS)
 			return END_KERNEL;
-		if (client_stops(pause))
+		if (agent_sleep(pause))
 			return END_STOP;
 		pause = MIN(2 * pause, ROOM_MAX_MS);
 	}
@@ -321,7 +321,7 @@ static enum end transfer_from(struct log_client *client,
 		if (choose(client, state) != from)
 			break;
 		/* Everything on its disk has arrived; the rest is too new. */
-		if (client_stops(LOOK_MS))
+		if (agent_sleep(LOOK_MS))
 			end = END_STOP;
 	}
 	connection_close(client);
@@ -445,7 +445,7 @@ static void loop(struct log_client *client)
 	enum end end;
 	uint8_t from;
 
-	while (!client_stops(client->pause)) {
+	while (!agent_sleep(client->pause)) {
 		client->pause = MIN(2 * client->pause, LOOK_MS);
 		if (kernel_learn_get(&netlinks.learn, process.config.group, &state))
 			continue;

@@ -2,13 +2,13 @@
 /* One repair of the log, whether the member runs meanwhile or not. */
 
 #include <inttypes.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/param.h>
 #include <unistd.h>
 #include "base/systemd.h"
+#include "base/wait.h"
 #include "base/warnings.h"
 #include "storage/repair/swap.h"
 #include "storage/snapshot/store.h"
@@ -91,24 +91,17 @@ static void found(void *context, const char *text)
 		warn("the repair is under way");
 }
 
-static bool stops(int ms)
-{
-	struct pollfd stop = { .fd = process.stop, .events = POLLIN };
-
-	return poll(&stop, 1, ms) > 0;
-}
-
 static bool is_stopped(void *context, size_t bytes)
 {
 	(void)context, (void)bytes;
-	return stops(0);
+	return agent_sleep(0);
 }
 
 static enum repair_end fails(struct attempt *attempt, const char *why, enum repair_end end)
 {
 	const struct mend *mend = attempt->mend;
 
-	if (stops(0))
+	if (agent_sleep(0))
 		return REPAIR_STOPPED;
 	if (mend && (mend->survey.scan.trimmed || mend->copy.scan.trimmed))
 		return REPAIR_AGAIN;
@@ -328,7 +321,7 @@ static enum repair_end attempt_run(struct attempt *attempt)
 		    !peers_discover(&attempt->peers) &&
 		    silent++ * ROUND_MS > LISTEN_MS + process.config.interval)
 			return fails(attempt, "there is no other member to ask", unaided);
-		if (stops(ROUND_MS))
+		if (agent_sleep(ROUND_MS))
 			return REPAIR_STOPPED;
 		if (agent_now() >= end)
 			return REPAIR_AGAIN;

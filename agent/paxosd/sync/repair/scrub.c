@@ -6,13 +6,13 @@
 
 #include <fcntl.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "base/wait.h"
 #include "base/warnings.h"
 #include "membership/admission/generation.h"
 #include "storage/repair/scan.h"
@@ -42,15 +42,12 @@ struct scrub {
 /* Wait for @ms or, if it @listens, until damage is suspected. True: the agent ends. */
 static bool rest(struct scrub *scrub, int ms, bool listens)
 {
-	struct pollfd events[] = {
-		{ .fd = process.stop, .events = POLLIN },
-		{ .fd = replica.repair.suspect, .events = POLLIN },
-	};
+	struct pollfd suspect = { .fd = replica.repair.suspect, .events = POLLIN };
 	eventfd_t count;
 
-	if (poll(events, 1 + listens, ms) > 0 && events[1].revents)
-		scrub->hurries |= !eventfd_read(events[1].fd, &count);
-	scrub->stopped |= events[0].revents;
+	scrub->stopped |= agent_wait(&suspect, listens, ms);
+	if (suspect.revents)
+		scrub->hurries |= !eventfd_read(suspect.fd, &count);
 	return scrub->stopped;
 }
 

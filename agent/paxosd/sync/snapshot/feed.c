@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include "base/progress.h"
+#include "base/wait.h"
 #include "common/say.h"
 #include "kernel/kernel_learn.h"
 #include "storage/snapshot/verified.h"
@@ -84,7 +85,7 @@ static bool choose(struct feed *feed)
 static int await_room(struct feed *feed, uint64_t since)
 {
 	if (agent_now() - since < STUCK_S * 1000000000ULL)
-		return snapshot_naps(process.stop, since);
+		return snapshot_naps(since);
 	say_warning("'%s' has made no progress in catching up for %d s: is its apply() stuck?",
 		    feed->consumer->name, STUCK_S);
 	return -ETIMEDOUT;
@@ -117,7 +118,7 @@ static int send_sections(struct feed *feed, struct snapshot_reader *reader)
 		if (reader->type != SNAPSHOT_DATA)
 			continue;
 		error = send_section(feed, reader->bytes, reader->length);
-		if (error || snapshot_pauses(0))
+		if (error || agent_sleep(0))
 			return error ?: 1;
 		progress_step(WORK_LOAD_SNAPSHOT, reader->at, reader->size);
 	}
@@ -168,7 +169,7 @@ static bool still_wants(struct feed *feed)
 	struct consumers consumers;
 	unsigned int i;
 
-	if (snapshot_pauses(MORE_MS) ||
+	if (agent_sleep(MORE_MS) ||
 	    consumer_list(&netlinks.consumer, process.config.group, &consumers))
 		return false;
 	for (i = 0; i < consumers.n; i++)
@@ -200,7 +201,7 @@ static int walk(struct feed *feed, struct wal_chosen *chosen)
 			n++;
 		}
 		result = n ? send_values(feed) : 0;
-		result = result ?: snapshot_pauses(0);
+		result = result ?: agent_sleep(0);
 		progress_step(WORK_APPLY_LOG, chosen->next - 1 - feed->slot,
 			      MAX(wal_index_chosen(chosen->index), feed->slot) -
 			      feed->slot);
@@ -259,7 +260,7 @@ static void lacks(struct feed *feed)
 		snapshot->lacking = 0;
 	snapshot->lacking_id = consumer->id;
 	if (++snapshot->lacking < PATIENT_LOOKS) {
-		snapshot_pauses(LACKS_MS);
+		agent_sleep(LACKS_MS);
 		return;
 	}
 	snapshot->lacking = 0;

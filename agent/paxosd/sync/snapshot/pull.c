@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <poll.h>
 #include <sys/param.h>
+#include <time.h>
 #include "base/progress.h"
+#include "base/wait.h"
 #include "common/wrong.h"
 #include "sync/replica.h"
 #include "sync/snapshot/pull.h"
@@ -12,13 +13,13 @@
 #define STUCK_S		10	/* how long a consumer may write nothing */
 
 /* A stream holds 256 KiB, so a fixed nap of 5 ms would allow 50 MiB a second. */
-bool snapshot_naps(int stop, uint64_t since)
+bool snapshot_naps(uint64_t since)
 {
 	const uint64_t ns = NAP_MIN_NS + (agent_now() - since) / 2;
 	const struct timespec nap = { .tv_nsec = MIN(ns, NAP_MAX_NS) };
-	struct pollfd event = { .fd = stop, .events = POLLIN };
 
-	return ppoll(&event, 1, &nap, NULL) > 0;
+	nanosleep(&nap, NULL);
+	return agent_sleep(0);
 }
 
 static int pull_section(const struct snapshot_pull *pull,
@@ -26,7 +27,6 @@ static int pull_section(const struct snapshot_pull *pull,
 			struct snapshot_writer *writer)
 {
 	static uint8_t bytes[SNAPSHOT_BYTES_MAX];	/* too large for a stack */
-	struct pollfd stop = { .fd = pull->stop, .events = POLLIN };
 	/* It is likely to be as large as the last one. */
 	const uint64_t expected = pull->size ? atomic_load(pull->size) : 0;
 	uint64_t since = agent_now();
@@ -41,9 +41,9 @@ static int pull_section(const struct snapshot_pull *pull,
 			return wrong(writer->error, sizeof(writer->error),
 				     "%s has produced no data for %d s: is its apply() stuck?",
 				     consumer->name, STUCK_S);
-		if (error == -EAGAIN && !snapshot_naps(pull->stop, since))
+		if (error == -EAGAIN && !snapshot_naps(since))
 			continue;
-		if (poll(&stop, 1, 0) > 0)
+		if (agent_sleep(0))
 			return wrong(writer->error, sizeof(writer->error),
 				     "the agent is exiting");
 		if (error)

@@ -8,22 +8,20 @@
 /**
  * struct snapshot_pull - where the sections of a snapshot come from
  * @agent: port of the socket that is attached to @group
- * @stop: give up when this file descriptor is readable; -1: never
  * @size: is raised to the bytes that were written, for other threads; or NULL
  */
 struct snapshot_pull {
 	struct netlink *netlink;
 	uint32_t group;
 	uint32_t agent;
-	int stop;
 	_Atomic uint64_t *size;
 };
 
 /*
  * The kernel's stream has had no bytes, or no room, from @since on: wait a
- * little. True: @stop is readable.
+ * little. True: the agent stops.
  */
-bool snapshot_naps(int stop, uint64_t since);
+bool snapshot_naps(uint64_t since);
 
 /*
  * Copy the sections of a snapshot that has begun from the kernel to @writer.

@@ -53,14 +53,6 @@ uint64_t snapshot_limit(void)
 						 UINT64_MAX;
 }
 
-bool snapshot_pauses(int ms)
-{
-	struct pollfd event = { .fd = process.stop,
-				.events = POLLIN };
-
-	return poll(&event, 1, ms) > 0;
-}
-
 static uint32_t port(void)
 {
 	return netlink_port(&netlinks.attached);
@@ -173,7 +165,6 @@ static int save(struct snapshot *snapshot, struct snapshot_writer *writer,
 		.netlink = &netlinks.consumer,
 		.group = config->group,
 		.agent = port(),
-		.stop = process.stop,
 		.size = &replica.snapshots.size,
 	};
 	struct snapshot_about whole = about;

@@ -121,8 +121,6 @@ void *snapshot_run(void *unused);
 /* The slot up to which consumers allow the log to be trimmed. */
 uint64_t snapshot_limit(void);
 
-/* Shared by snapshot.c and feed.c. Wait for @ms. True: the agent ends. */
-bool snapshot_pauses(int ms);
 /* Find the newest intact snapshot up to slot @most. False: there is none. */
 bool snapshot_newest(struct snapshot *snapshot, uint64_t most,
 		     struct snapshot_content *content);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
+#include "base/wait.h"
 #include "sync/replica.h"
 #include "sync/snapshot/unused_store.h"
 
@@ -86,7 +87,7 @@ bool unused_store_up_to(struct snapshot *snapshot, uint64_t slot)
 	unsigned int tries = 0;
 
 	while (!scan_kernel(slot))
-		if (++tries == TRIES || snapshot_pauses(AGAIN_MS))
+		if (++tries == TRIES || agent_sleep(AGAIN_MS))
 			return false;
 	return unused_store_so_far(snapshot);
 }
