@@ -196,7 +196,7 @@ mutant saved-subsystems-are-not-shared test_snapshot_thread nothing_is_trimmed_w
 mutant disputed-snapshot-is-taken test_snapshot_thread a_disputed_state_is_neither_saved_nor_trimmed_on \
 	sync/snapshot/snapshot.c 'atomic_load(&replica.snapshots.digests.withheld)' 'false'
 mutant disputed-snapshot-is-sent test_log_server test_sends_no_snapshot_of_a_disputed_state \
-	sync/catchup/log_request.c 'atomic_load(&replica.snapshots.digests.withheld)' 'false'
+	sync/catchup/log_server.c 'atomic_load(&replica.snapshots.digests.withheld)' 'false'
 mutant disputed-snapshot-is-trimmed-on test_snapshot_thread a_disputed_state_is_neither_saved_nor_trimmed_on \
 	sync/snapshot/snapshot.c 'atomic_load(&shared->digests.withheld) ||' ''
 mutant dispute-withholds-nothing test_snapshot_thread a_disputed_state_is_neither_saved_nor_trimmed_on \

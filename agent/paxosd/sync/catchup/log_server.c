@@ -1,383 +1,413 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The serve thread and its connections from other members: it accepts and
- * authenticates them, and reads and writes their frames. log_request.c answers
- * the requests. The thread runs at low priority and sends no faster than
- * TransferRate.
+ * Answers the requests that other members send to the serve thread: for the log
+ * or a snapshot, about a key or leases, and commands for the leader. It reads
+ * what the disk thread has finished, and takes only the index's lock.
  */
 
 #include <errno.h>
-#include <poll.h>
-#include <sodium.h>
-#include <stdlib.h>
+#include <fcntl.h>
+#include <inttypes.h>
 #include <string.h>
-#include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include "common/say.h"
-#include "peer/keys.h"
-#include "peer/route.h"
-#include "sync/catchup/log_server.h"
+#include "kernel/kv_leases.h"
+#include "membership/admission/founding.h"
+#include "membership/execute.h"
+#include "storage/snapshot/file.h"
+#include "storage/snapshot/store.h"
+#include "peer/server.h"
+#include "sync/repair/serve.h"
 #include "sync/replica.h"
 
-#define NS_PER_S	1000000000ULL
-#define HELLO_NS	(3 * NS_PER_S)	/* for a client to say who it is */
-#define IDLE_NS		(30 * NS_PER_S)	/* without a byte in or out */
-#define SIGN_NS		(2 * NS_PER_S)	/* the asker gives up after ten */
-#define TELL_NS		(60 * NS_PER_S)
+#define READS_MAX	64	/* batches in a row for one frame */
 
-/* Mark the entry as free. -1 means not open, because 0 is a file descriptor. */
-static void vacate(struct guest *guest)
+int request_open(struct request *request)
 {
-	sodium_memzero(guest, sizeof(*guest));
-	guest->fd = -1;
+	*request = (struct request){ .state = -1 };
+	if (!wal_chosen_open(&request->chosen, &storage.index, storage.wal.path,
+			     storage.state.directory))
+		return 0;
+	wal_chosen_close(&request->chosen);
+	return -1;
 }
 
-static void dismiss(struct guest *guest)
+void request_close(struct request *request)
 {
-	if (guest->fd < 0)
+	if (request->state >= 0)
+		close(request->state);
+	wal_chosen_close(&request->chosen);
+	serve_close(request->sifted);
+	netlink_close(&request->command);
+}
+
+static void send_trimmed(struct guest *guest)
+{
+	const uint64_t first = wal_index_first(&storage.index);
+
+	guest_send(guest, FRAME_TRIMMED,
+		   frame_put_slot(frame_payload(guest->out), first));
+	guest->request.wants = false;
+}
+
+/* Send the checkpoint of the slots before this log, if it was trimmed. */
+static void send_snapshot(struct server *server, struct guest *guest)
+{
+	uint8_t *payload = frame_payload(guest->out);
+	uint32_t length = 0;
+	uint64_t slot;
+
+	slot = wal_index_begins(&storage.index,
+				payload + sizeof(struct frame_slot), &length);
+	if (!slot) {
+		send_trimmed(guest);
 		return;
-	close(guest->fd);
-	request_close(&guest->request);
-	free(guest->out);
-	vacate(guest);
+	}
+	guest_send(guest, FRAME_SNAPSHOT,
+		   frame_put_snapshot(payload, slot, length));
+	hold_begin(&server->holds[guest->id], slot);
+	hold_linger(&server->holds[guest->id], 0);
 }
 
-bool server_may_warn(struct server *server)
+/* Open the newest snapshot, if it is at slot @least or later. */
+static void open_state(struct server *server, struct guest *guest,
+		       uint64_t least)
 {
-	const uint64_t now = agent_now();
+	struct request *request = &guest->request;
+	const int directory = storage.state.directory;
+	uint64_t slots[SNAPSHOTS_LISTED];
+	char name[SNAPSHOT_FILE_SIZE];
+	struct stat status;
 
-	if (server->told && now - server->told < TELL_NS)
-		return false;
-	server->told = now;
-	return true;
+	if (atomic_load(&replica.snapshots.digests.withheld))
+		return;
+	if (!snapshot_list(directory, slots) || slots[0] < least) {
+		/* Have one ready when the member asks again. */
+		atomic_store(&replica.snapshots.sought, least);
+		return;
+	}
+	request->state = openat(directory, snapshot_file_name(name, slots[0]),
+				O_RDONLY | O_CLOEXEC);
+	if (request->state < 0 || fstat(request->state, &status)) {
+		if (request->state >= 0)
+			close(request->state);
+		request->state = -1;
+		return;
+	}
+	request->state_slot = slots[0];
+	request->state_at = 0;
+	request->state_size = status.st_size;
+	hold_begin(&server->holds[guest->id], request->state_slot);
 }
 
-static void distrust(struct server *server, struct guest *guest,
-		     enum frame_fault fault)
+/*
+ * Send the next part of the snapshot, or END if there is none. The file has its
+ * own checksums. 0 or -1.
+ */
+static int send_part(struct server *server, struct guest *guest)
 {
-	if (!server_may_warn(server))
-		fault = FRAME_FINE;
-	/* A host that has just been added may know that before this one does. */
-	if (fault == FRAME_MEMBER && guest->stranger)
-		say_about(LOG_NOTICE, SAY(.peer = guest->claims),
-			  "a host connected over TCP as member %u, which is not a member as far as this host knows: the connection is closed. If it has just been added, it will try again",
-			  guest->claims);
-	else if (fault && guest->id)
-		say_about(LOG_WARNING, SAY(.peer = guest->id),
-			  "member %u sent something over TCP that is %s: the connection is closed",
-			  guest->id, frame_fault_name(fault));
-	else if (fault)
-		say_warning("a client that connected over TCP sent something that is %s: the connection is closed",
-			    frame_fault_name(fault));
-	dismiss(guest);
-}
+	struct request *request = &guest->request;
+	uint8_t *payload = frame_payload(guest->out);
+	ssize_t n = 0;
 
-static int new_guest(struct guest *guest, int fd)
-{
-	guest->out = malloc(FRAME_ROOM + FRAME_SIZE_MAX);
-	if (!guest->out || request_open(&guest->request)) {
-		free(guest->out);
-		vacate(guest);
+	if (request->state >= 0)
+		n = pread(request->state, payload + sizeof(struct frame_part),
+			  FRAME_PART_MAX, request->state_at);
+	if (n < 0 || (!n && request->state >= 0)) {
+		if (server_may_warn(server))
+			say_about(LOG_ERR,
+				  SAY(.peer = guest->id, .slot = request->state_slot),
+				  "cannot send member %u the snapshot at slot %" PRIu64 ": %s",
+				  guest->id, request->state_slot,
+				  n ? strerror(errno) : "the file has become shorter");
 		return -1;
 	}
-	guest->fd = fd;
-	guest->moved = agent_now();
+	if (!n) {
+		guest_send(guest, FRAME_END, frame_put_slot(payload, 0));
+		request->wants = false;
+		return 0;
+	}
+	guest_send(guest, FRAME_PART,
+		   frame_put_part(payload, request->state_slot, request->state_at,
+				  request->state_size, n));
+	server->budget.left -= guest->out_size;
+	request->state_at += n;
+	if (request->state_at < request->state_size)
+		return 0;
+	posix_fadvise(request->state, 0, 0, POSIX_FADV_DONTNEED);
+	close(request->state);
+	request->state = -1;
+	request->wants = false;
+	hold_linger(&server->holds[guest->id], request->state_size);
 	return 0;
 }
 
-static bool goes_before(const struct guest *a, const struct guest *b)
-{
-	if (a->request.asks_leases != b->request.asks_leases)
-		return a->request.asks_leases;
-	return a->moved < b->moved;
-}
-
 /*
- * Find a free entry, or drop a connection that only asks about leases, or the one
- * that has been anonymous for longest.
+ * Answer what this host's store holds under a key. Other connections of that
+ * member stay open.
  */
-static struct guest *place_for(struct server *server)
+static enum frame_fault take_key(struct server *server, struct guest *guest,
+				 const struct frame *frame)
 {
-	struct guest *oldest = NULL, *guest;
-	unsigned int i;
-
-	for (i = 0; i < GUESTS_MAX; i++) {
-		guest = &server->guests[i];
-		if (guest->fd < 0)
-			return guest;
-		if (!guest->id && !guest->request.command.socket &&
-		    (!oldest || goes_before(guest, oldest)))
-			oldest = guest;
-	}
-	if (oldest)
-		dismiss(oldest);
-	return oldest;
-}
-
-/*
- * Expect a greeting with the key of this host, or, if @other, with the one that it
- * accepts as well. False: there is none.
- */
-static bool greet_with(struct guest *guest, bool other)
-{
-	if (!keys_frame(other, &guest->keys))
-		return false;
-	frame_begin(&guest->asks, &guest->answers, &guest->keys);
-	return true;
-}
-
-static void welcome(struct server *server, enum link link)
-{
-	const int fd = links_accept(link);
-	struct guest *guest;
-
-	if (fd < 0)
-		return;
-	guest = place_for(server);
-	if (!guest || new_guest(guest, fd)) {
-		close(fd);
-		return;
-	}
-	guest->link = link;
-	greet_with(guest, false);
-}
-
-void guest_send(struct guest *guest, uint8_t type, uint32_t length)
-{
-	guest->out_at = FRAME_ROOM;
-	guest->out_size = frame_seal(&guest->answers, guest->out, type, length);
-}
-
-void guest_identify(struct server *server, struct guest *guest)
-{
-	unsigned int i;
-
-	guest->id = guest->claims;
-	/* A host that connects again has given up its former connection. */
-	for (i = 0; i < GUESTS_MAX; i++)
-		if (&server->guests[i] != guest && server->guests[i].fd >= 0 &&
-		    server->guests[i].id == guest->id &&
-		    route_same_peer(server->guests[i].fd, guest->fd))
-			dismiss(&server->guests[i]);
-}
-
-static enum frame_fault take_hello(struct server *server, struct guest *guest,
-				   const struct frame *frame)
-{
-	struct frame_offer asker, offer = { .encrypts = keys_encrypt() };
+	static struct kv_held held;	/* too large for a stack */
 	enum frame_fault fault;
+	const uint8_t *key;
+	uint32_t length;
 
-	fault = frame_get_hello(frame, &server->party, NULL, &guest->claims,
-				&asker);
+	if (guest->request.wants || guest->out_size)
+		return FRAME_TYPE;
+	fault = frame_get_key(frame, &key, &length);
 	if (fault)
 		return fault;
-	guest->stranger = !(atomic_load(&transport.members) >> (guest->claims - 1) & 1);
-	randombytes_buf(offer.nonce, sizeof(offer.nonce));
-	guest_send(guest, FRAME_HELLO,
-		   frame_put_hello(frame_payload(guest->out), &server->party,
-				   guest->claims, &offer, &asker));
-	frame_agree(&guest->asks, &guest->answers, &guest->keys, &asker, &offer);
+	kv_lookup(server->party.group, key, length, &held);
+	guest_send(guest, FRAME_HELD,
+		   frame_put_held(frame_payload(guest->out), &held));
 	return FRAME_FINE;
 }
 
-static enum frame_fault take_frame(struct server *server, struct guest *guest)
+static enum frame_fault take_leases(struct server *server, struct guest *guest,
+				    const struct frame *frame)
 {
+	struct lease_question questions[LEASE_TIMES_MAX];
+	__le64 answers[LEASE_TIMES_MAX];
 	enum frame_fault fault;
-	struct frame frame;
+	unsigned int n;
 
-	fault = frame_open(&guest->asks, guest->in, guest->in_size, &frame);
-	if (fault == FRAME_TAG && !guest->claims &&
-	    greet_with(guest, true))
-		fault = frame_open(&guest->asks, guest->in, guest->in_size,
-				   &frame);
-	guest->in_size = 0;
+	if (guest->request.wants || guest->out_size)
+		return FRAME_TYPE;
+	fault = frame_get_leases(frame, questions, &n);
 	if (fault)
 		return fault;
-	if (!guest->claims)
-		return take_hello(server, guest, &frame);
-	return request_take(server, guest, &frame);
+	guest->request.asks_leases = true;
+	kv_leases_answer(server->party.group, questions, n, answers);
+	memcpy(frame_payload(guest->out), answers, n * sizeof(answers[0]));
+	guest_send(guest, FRAME_TIMES, n * sizeof(answers[0]));
+	return FRAME_FINE;
 }
 
-static void hear(struct server *server, struct guest *guest)
+static void send_relayed(struct guest *guest, const struct relay_answer *answer)
 {
-	const size_t room = sizeof(guest->in) - FRAME_ROOM;
+	netlink_close(&guest->request.command);
+	memcpy(frame_payload(guest->out), answer, sizeof(*answer));
+	guest_send(guest, FRAME_RELAYED, sizeof(*answer));
+}
+
+static enum frame_fault take_relay(struct server *server, struct guest *guest,
+				   const struct frame *frame)
+{
+	struct relay_answer answer = { .status = RELAY_READY };
+	struct relay_request request = { 0 };
 	enum frame_fault fault;
-	size_t size;
-	ssize_t n;
 
-	size = frame_size(guest->in, guest->in_size, room);
-	n = recv(guest->fd, guest->in + FRAME_ROOM + guest->in_size,
-		 size - guest->in_size, 0);
-	if (n <= 0) {
-		if (!n || (errno != EAGAIN && errno != EINTR))
-			dismiss(guest);
-		return;
-	}
-	guest->in_size += n;
-	size = frame_size(guest->in, guest->in_size, room);
-	if (!size) {
-		distrust(server, guest, FRAME_LENGTH);
-		return;
-	}
-	if (guest->in_size < size)
-		return;
-	fault = take_frame(server, guest);
+	if (guest->request.wants || guest->out_size)
+		return FRAME_TYPE;
+	fault = frame->length ? frame_get_relay(frame, &request) : FRAME_FINE;
 	if (fault)
-		distrust(server, guest, fault);
-	else if (route_bind(guest->claims, guest->link, guest->fd))
-		dismiss(guest);
+		return fault;
+	if (request.command == RELAY_STATE)
+		founding_answer(&answer);
+	/* To hang up would be the sign of a build without generations. */
+	else if (process.standby)
+		answer = (struct relay_answer){ .status = RELAY_UNREACHED,
+						.text = "it is repairing its log, or waiting to be admitted" };
+	else if (request.command && relay_execute(&guest->request.command, server->party.group,
+						  guest->fd, &request, &answer))
+		return FRAME_FINE;
+	send_relayed(guest, &answer);
+	return FRAME_FINE;
+}
+
+void request_finish_relay(struct guest *guest)
+{
+	struct relay_answer answer;
+
+	relay_finish(&guest->request.command, &answer);
+	if (!answer.error)
+		say_about(LOG_NOTICE, SAY(.peer = guest->claims),
+			  "member %u forwards a paxosctl command",
+			  guest->claims);
+	send_relayed(guest, &answer);
+}
+
+static enum frame_fault take_how_far(struct guest *guest)
+{
+	uint8_t *payload = frame_payload(guest->out);
+	struct frame_reach reach;
+
+	if (guest->request.wants || guest->out_size)
+		return FRAME_TYPE;
+	if (serve_reach(guest->claims, &reach))
+		guest_send(guest, FRAME_END, frame_put_slot(payload, 0));
 	else
-		guest->moved = agent_now();
+		guest_send(guest, FRAME_REACH, frame_put_reach(payload, &reach));
+	return FRAME_FINE;
 }
 
-static void flush(struct guest *guest)
+static enum frame_fault take_ask(struct server *server, struct guest *guest,
+				 const struct frame *frame)
 {
-	ssize_t n = send(guest->fd, guest->out + guest->out_at, guest->out_size,
-			 MSG_NOSIGNAL);
+	struct request *request = &guest->request;
+	enum frame_fault fault;
+	uint64_t slot;
 
-	if (n < 0) {
-		if (errno != EAGAIN && errno != EINTR)
-			dismiss(guest);
-		return;
+	/* It must not ask again before it has been answered. */
+	if ((frame->type != FRAME_ASK && frame->type != FRAME_BEGIN &&
+	     frame->type != FRAME_STATE) || request->wants || guest->out_size)
+		return FRAME_TYPE;
+	fault = frame_get_slot(frame, &slot);
+	if (fault || !slot)
+		return fault ?: FRAME_MALFORMED;
+	if (!guest->id) {
+		/* Only now is it certain that its HELLO was not a recording. */
+		guest_identify(server, guest);
+		say_about(LOG_NOTICE, SAY(.peer = guest->id, .slot = slot),
+			  "member %u asks for the log from slot %" PRIu64
+			  " on", guest->id, slot);
 	}
-	guest->out_at += n;
-	guest->out_size -= n;
-	guest->moved = agent_now();
-}
-
-/* What to wait for: the guest, or the kernel, which answers by the time-out. */
-static struct pollfd waits_for(const struct guest *guest)
-{
-	const struct netlink *command = &guest->request.command;
-
-	return (struct pollfd){
-		.fd = command->socket ? netlink_fd(command) : guest->fd,
-		.events = guest->out_size ? POLLOUT : POLLIN,
-	};
-}
-
-/*
- * To find one value, the thread may have to read more than the rate allows for
- * several seconds. Later transfers are slower to make up for that. But the
- * guest must not take this member for dead meanwhile, so it gets a frame in
- * time.
- */
-static bool may_have_more(const struct server *server,
-			  const struct guest *guest)
-{
-	return server->budget.left > 0 || agent_now() - guest->moved >= SIGN_NS;
-}
-
-/* A reload has turned encryption on since the greeting. The guest will connect again. */
-static bool is_outdated(const struct guest *guest)
-{
-	return guest->claims && !guest->answers.encrypted && keys_encrypt();
-}
-
-static void attend(struct server *server, struct guest *guest, short events)
-{
-	const uint64_t patience = guest->id ? IDLE_NS : HELLO_NS;
-
-	if (guest->request.command.socket) {
-		if (events)
-			request_finish_relay(guest);
-		return;
+	if (frame->type == FRAME_BEGIN) {
+		send_snapshot(server, guest);
+		return FRAME_FINE;
 	}
-	if (events & (POLLERR | POLLNVAL) || is_outdated(guest) ||
-	    route_bind(guest->claims, guest->link, guest->fd)) {
-		dismiss(guest);
-		return;
+	request->wants = true;
+	request->asks_state = frame->type == FRAME_STATE;
+	if (request->asks_state) {
+		open_state(server, guest, slot);
+		return FRAME_FINE;
 	}
-	if (events & (POLLIN | POLLHUP) && !guest->out_size)
-		hear(server, guest);
-	else if (events & POLLOUT)
-		flush(guest);
-	if (guest->fd >= 0 && guest->request.wants && !guest->out_size &&
-	    may_have_more(server, guest) && request_continue(server, guest))
-		dismiss(guest);
-	if (guest->fd >= 0 && guest->out_size)
-		flush(guest);
-	if (guest->fd >= 0 && agent_now() - guest->moved >= patience)
-		dismiss(guest);
+	wal_chosen_seek(&request->chosen, slot);
+	serve_close(request->sifted);
+	request->sifted = NULL;
+	request->sifts = process.standby;
+	if (!wal_chosen_trimmed(&request->chosen))
+		hold_begin(&server->holds[guest->id], slot - 1);
+	return FRAME_FINE;
 }
 
-/* ms until there is something to do even without an event; -1: there is not. */
-static int time_out(const struct server *server)
+static bool asks_to_join(const struct guest *guest, const struct frame *frame)
 {
-	bool guests = false;
-	unsigned int i;
+	struct relay_request request;
 
-	for (i = 0; i < GUESTS_MAX; i++) {
-		const struct guest *guest = &server->guests[i];
+	if (frame->type != FRAME_RELAY || frame_get_relay(frame, &request))
+		return false;
+	if (request.command == RELAY_LEADER || request.command == RELAY_STATE)
+		return true;
+	return request.member == guest->claims &&
+	       (request.command == RELAY_RENEW ||
+		(request.command == RELAY_MEMBER && request.exclusive &&
+		 request.role == PAXOS_NL_ROLE_LEARNER));
+}
 
-		if (guest->fd < 0)
+enum frame_fault request_take(struct server *server, struct guest *guest,
+			      const struct frame *frame)
+{
+	if (guest->stranger && !asks_to_join(guest, frame))
+		return FRAME_MEMBER;
+	if (frame->type == FRAME_RELAY)
+		return take_relay(server, guest, frame);
+	/* There is no log to serve, which is no fault of the peer. */
+	if (process.standby && !atomic_load(&replica.repair.serves)) {
+		shutdown(guest->fd, SHUT_RDWR);
+		return FRAME_FINE;
+	}
+	if (frame->type == FRAME_HOW_FAR)
+		return take_how_far(guest);
+	if (process.standby)
+		return take_ask(server, guest, frame);
+	if (frame->type == FRAME_LEASES)
+		return take_leases(server, guest, frame);
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY)
+		return FRAME_TYPE;
+	return frame->type == FRAME_KEY ? take_key(server, guest, frame) :
+					  take_ask(server, guest, frame);
+}
+
+/* Put as many values into a frame as fit, if there are any. 0 or -1. */
+static int fill_values(struct guest *guest, uint64_t goal)
+{
+	struct wal_chosen *chosen = &guest->request.chosen;
+	const struct record *record;
+	struct frame_batch batch;
+	unsigned int reads = 0;
+	int result = 0;
+
+	frame_batch_begin(&batch, frame_payload(guest->out), chosen->next);
+	while (chosen->next <= goal && reads < READS_MAX) {
+		result = wal_chosen_peek(chosen, &record);
+		if (result < 0)
+			return -1;
+		reads += !result;
+		if (!result)
 			continue;
-		guests = true;
-		if (guest->request.wants && !guest->out_size)
-			return server->budget.left > 0 ? 0 : 10;
+		if (!frame_batch_add(&batch, record))
+			break;
+		wal_chosen_take(chosen);
 	}
-	return guests || server->holding ? 1000 : -1;
+	if (batch.count)
+		guest_send(guest, FRAME_VALUES, frame_batch_end(&batch, goal));
+	return 0;
 }
 
-static uint64_t connected_members(const struct server *server)
+/* The same for a damaged log. The answer ends at the first slot that is lost. */
+static void sift_values(struct server *server, struct guest *guest, uint64_t goal)
 {
-	uint64_t members = 0;
-	unsigned int i;
-
-	for (i = 0; i < GUESTS_MAX; i++)
-		if (server->guests[i].id)
-			members |= 1ULL << (server->guests[i].id - 1);
-	return members;
-}
-
-/* Each guest that wants something gets one frame in turn. */
-static void loop(struct server *server)
-{
-	struct pollfd events[GUESTS_MAX + 3] = {
-		{ .fd = process.stop, .events = POLLIN },
-		{ .fd = transport.serve_socket, .events = POLLIN },
-		{ .fd = transport.links.serve_events, .events = POLLIN },
+	const struct scan_source source = {
+		.log = &storage.wal,
+		.index = process.standby ? NULL : &storage.index,
 	};
-	unsigned int i;
+	struct request *request = &guest->request;
+	uint8_t *payload = frame_payload(guest->out);
+	const uint64_t next = request->chosen.next;
+	struct frame_batch batch;
 
-	for (;;) {
-		for (i = 0; i < GUESTS_MAX; i++)
-			events[i + 3] = waits_for(&server->guests[i]);
-		if (poll(events, GUESTS_MAX + 3, time_out(server)) < 0) {
-			if (errno == EINTR)
-				continue;
-			agent_fail("cannot poll: %s", strerror(errno));
-			return;
-		}
-		if (events[0].revents)
-			return;
-		budget_refill(&server->budget, atomic_load(&process.transfer_rate),
-			      agent_now(), wal_index_bytes(&storage.index));
-		for (i = 0; i < GUESTS_MAX; i++)
-			if (server->guests[i].fd >= 0)
-				attend(server, &server->guests[i], events[i + 3].revents);
-		server->holding = holds_update(server->holds, connected_members(server));
-		for (i = 0; i < LINKS; i++)
-			if (events[i + 1].revents)
-				welcome(server, i);
+	frame_batch_begin(&batch, payload, next);
+	request->sifted = request->sifted ?: serve_open(&source, &storage.index, next);
+	if (request->sifted) {
+		serve_fill(request->sifted, &batch, goal);
+		server->budget.left -= request->sifted->sieve.scan.read;
+		request->sifted->sieve.scan.read = 0;
 	}
+	if (batch.count)
+		guest_send(guest, FRAME_VALUES, frame_batch_end(&batch, goal));
+	else
+		guest_send(guest, FRAME_END, frame_put_slot(payload, next - 1));
+	server->budget.left -= guest->out_size;
+	wal_chosen_seek(&request->chosen, next + batch.count);
+	request->wants = batch.count;
 }
 
-void *log_server_run(void *unused __attribute__((unused)))
+int request_continue(struct server *server, struct guest *guest)
 {
-	const struct config *config = &process.config;
-	struct server server = {
-		.party = { .group = config->group, .self = config->self, .members = ~0ULL },
-		.budget = { .refilled = agent_now(),
-			    .logged = wal_index_bytes(&storage.index) },
-	};
-	unsigned int i;
+	struct request *request = &guest->request;
+	const uint64_t goal = wal_index_chosen(&storage.index);
+	const uint64_t before = request->chosen.read, next = request->chosen.next;
 
-	for (i = 0; i < GUESTS_MAX; i++)
-		vacate(&server.guests[i]);
-	agent_lower_priority("serve");
-	loop(&server);
-	for (i = 0; i < GUESTS_MAX; i++)
-		dismiss(&server.guests[i]);
-	return NULL;
+	if (request->asks_state)
+		return send_part(server, guest);
+	if (wal_chosen_done(&request->chosen)) {
+		guest_send(guest, FRAME_END,
+			   frame_put_slot(frame_payload(guest->out), goal));
+		request->wants = false;
+		return 0;
+	}
+	if (wal_chosen_trimmed(&request->chosen)) {
+		send_trimmed(guest);
+		return 0;
+	}
+	if (request->sifts) {
+		sift_values(server, guest, goal);
+		return 0;
+	}
+	if (fill_values(guest, goal)) {
+		if (server_may_warn(server))
+			say_about(LOG_ERR,
+				  SAY(.event = SAY_LOG_DAMAGED, .peer = guest->id),
+				  "cannot send all of the log to member %u: %s",
+				  guest->id, request->chosen.error);
+		repair_suspect();
+		wal_chosen_seek(&request->chosen, next);
+		request->sifts = true;
+	}
+	server->budget.left -= guest->out_size + (request->chosen.read - before);
+	return 0;
 }
