@@ -86,6 +86,7 @@ int recover(const char *path, const char *name, enum gap gap, bool json);
 
 int heart_open(void);
 void *heart_run(void *unused);
+void *serve_run(void *unused);
 void *disk_run(void *unused);
 void *realtime_run(void *unused);
 void realtime_keep_io_class(void);

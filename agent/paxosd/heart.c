@@ -107,7 +107,7 @@ static void follow_home(struct heart *heart, const struct group_state *state)
 	close(fd);
 	pollset_reset(&heart->pollset);
 	transport.heart_place = place;
-	if (log_server_move(&place))
+	if (server_move(&place))
 		say_warning("cannot bind TCP %s to send the log to other members: %s",
 			    address_name(&place, name), strerror(errno));
 	say_notice("the addresses of this host have changed: member %u is at %s now",

@@ -469,7 +469,7 @@ int start_group(void)
 	find_self();
 	/* Ports come last: the kernel's message names another agent best. */
 	if (attach_group(&state) || start_set_key(false) ||
-	    set_roaming() || heart_open() || log_server_open() ||
+	    set_roaming() || heart_open() || server_open() ||
 	    links_open())
 		return -1;
 	route_mark(&netlinks.attached);
@@ -500,7 +500,7 @@ int start_mute(bool placeholder)
 		return -1;
 	find_self();
 	return attach_group(&state) || start_set_key(false) || set_roaming() ||
-	       heart_open() || log_server_open() || links_open() ? -1 : 0;
+	       heart_open() || server_open() || links_open() ? -1 : 0;
 }
 
 int start_examined(struct group_state *state)

@@ -4,6 +4,7 @@
 #include <sys/eventfd.h>
 #include "agent.h"
 #include "common/daemon.h"
+#include "peer/server.h"
 #include "standby.h"
 
 enum {
@@ -13,6 +14,13 @@ enum {
 	IF_REALTIME	= 1 << 3,
 	IF_METRICS	= 1 << 4,
 };
+
+void *serve_run(void *unused __attribute__((unused)))
+{
+	server_run((const struct peer_handler *[]){
+		log_server_begin(), &relay_handler, &query_handler, NULL });
+	return NULL;
+}
 
 static const struct {
 	void *(*run)(void *unused);
@@ -26,7 +34,7 @@ static const struct {
 	[THREAD_REALTIME]	= { realtime_run, IF_RUNNING | IF_REALTIME },
 	[THREAD_SNAPSHOT]	= { snapshot_run, IF_RUNNING },
 	[THREAD_CAPACITY]	= { capacity_run, IF_RUNNING },
-	[THREAD_SERVE]		= { log_server_run, 0 },
+	[THREAD_SERVE]		= { serve_run, 0 },
 	[THREAD_RELAY]		= { relay_run, IF_RUNNING },
 	[THREAD_LEASES]		= { leases_run, IF_RUNNING },
 	[THREAD_SCRUB]		= { scrub_run, IF_RUNNING | IF_SYNC },

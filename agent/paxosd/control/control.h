@@ -24,6 +24,8 @@ int control_listen(uint32_t group, const char *what);
 /* Set the member's @state for paxosctl status. @text: what it waits for; NULL: no change. */
 void control_show(const char *state, const char *text);
 
+extern const struct peer_handler query_handler, relay_handler;
+
 void *capacity_run(void *unused);
 void *kv_quorum_run(void *unused);
 void *relay_run(void *unused);

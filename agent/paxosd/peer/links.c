@@ -32,7 +32,7 @@ static int links_listen(const struct links *links, const union address *place,
 	*heart = heart_listen(place, LINK_SECOND);
 	if (*heart < 0)
 		return -1;
-	*serve = log_server_listen(place, LINK_SECOND);
+	*serve = server_listen(place, LINK_SECOND);
 	return *serve < 0 ? -1 :
 	       epoll_ctl(links->serve_events, EPOLL_CTL_ADD, *serve, &event);
 }

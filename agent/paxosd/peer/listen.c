@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The TCP port on which log_server.c serves the other agents. */
+/* The TCP port on which server.c serves the other agents. */
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,7 +20,7 @@
  * Segments are small enough for any path: networks that lose larger ones do so
  * without a word. The last frame of an answer must not wait for an ACK.
  */
-int log_server_listen(const union address *place, enum link link)
+int server_listen(const union address *place, enum link link)
 {
 	const int fd = socket(place->any.sa_family,
 			      SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -39,14 +39,14 @@ int log_server_listen(const union address *place, enum link link)
 	return fd;
 }
 
-int log_server_move(const union address *place)
+int server_move(const union address *place)
 {
 	struct epoll_event event = { .events = EPOLLIN };
 	int fd;
 
 	if (transport.serve_socket < 0)
 		return 0;
-	fd = log_server_listen(place, LINK_FIRST);
+	fd = server_listen(place, LINK_FIRST);
 	if (fd < 0)
 		return -1;
 	/*
@@ -64,13 +64,13 @@ int log_server_move(const union address *place)
 	return 0;
 }
 
-int log_server_open(void)
+int server_open(void)
 {
 	const struct config_member *self = config_member(&process.config,
 							 process.config.self);
 	char name[ADDRESS_NAME_SIZE];
 
-	transport.serve_socket = log_server_listen(&self->heartbeat, LINK_FIRST);
+	transport.serve_socket = server_listen(&self->heartbeat, LINK_FIRST);
 	/* A member without a log can do without the port. */
 	if (transport.serve_socket < 0 &&
 	    process.config.durability == PAXOS_NL_DURABILITY_MEMORY) {

@@ -1,20 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-#ifndef _PAXOSD_CATCHUP_LOG_SERVER_H
-#define _PAXOSD_CATCHUP_LOG_SERVER_H
+#ifndef _PAXOSD_PEER_SERVER_H
+#define _PAXOSD_PEER_SERVER_H
 
 /*
- * The two halves of the serve thread. log_server.c owns the connections, and
- * reads, writes and closes their sockets. log_request.c owns struct request.
+ * The serve thread accepts and authenticates connections from other agents, and passes each
+ * request to the handler of its type. A connection has one request at a time.
  */
 
-#include <stdbool.h>
-#include <stdint.h>
-#include "common/netlink.h"
 #include "peer/frame.h"
 #include "peer/links.h"
-#include "storage/wal/chosen.h"
-#include "sync/catchup/hold.h"
-#include "sync/catchup/rate.h"
 
 #define GUESTS_MAX	8
 #define ASK_SIZE	(FRAME_OVERHEAD_MAX + PAXOS_KV_KEY_MAX)
@@ -23,37 +17,18 @@ _Static_assert(PAXOS_KV_KEY_MAX >= LEASE_TIMES_MAX * sizeof(struct lease_questio
 	       "the longest");
 
 /**
- * struct request - what a guest has asked for
- * @wants: it has asked, and the answer is not complete
- * @asks_state: it asked for a snapshot, not for values
- * @asks_leases: it asks about leases, and can connect again at any time
- * @state: the file of that snapshot, or -1
- * @state_slot, @state_at, @state_size: its slot, how much of it was sent, its
- *	size
- * @sifts: the log is damaged, so values come from @sifted, if that could be opened
- * @command: open while the kernel works on a command that it has passed on
- */
-struct request {
-	bool wants;
-	bool asks_state;
-	bool asks_leases;
-	int state;
-	uint64_t state_slot;
-	uint64_t state_at;
-	uint64_t state_size;
-	struct wal_chosen chosen;
-	bool sifts;
-	struct serve_values *sifted;
-	struct netlink command;
-};
-
-/**
  * struct guest - a connection from another member
  * @fd, @link: the socket, and on which link it is; -1: this entry is free
+ * @index: below GUESTS_MAX, for the handlers' own state
  * @claims: the member that its HELLO names, 0: there was no HELLO
- * @stranger: that is not a member, so it may only ask to join
- * @id: @claims, once it has shown that it has the key; else 0
+ * @stranger: that is not a member
+ * @id: @claims, after guest_identify(); else 0
  * @moved: when it connected, or when bytes last went in or out
+ * @handler: of its last request. That sets the next three:
+ * @pending: the answer is not complete
+ * @awaits: instead, a descriptor that will become readable when it can go on, or -1. The
+ *	connection is not closed before.
+ * @expendable: it can connect again at any time
  * @asks: frames from it
  * @answers: frames to it
  * @keys: from the key that it has, if this host has two
@@ -64,14 +39,18 @@ struct request {
 struct guest {
 	int fd;
 	enum link link;
+	unsigned int index;
 	uint8_t claims;
 	bool stranger;
 	uint8_t id;
 	uint64_t moved;
+	const struct peer_handler *handler;
+	bool pending;
+	int awaits;
+	bool expendable;
 	struct frame_way asks;
 	struct frame_way answers;
 	struct frame_keys keys;
-	struct request request;
 	uint8_t in[FRAME_ROOM + ASK_SIZE];
 	size_t in_size;
 	uint8_t *out;
@@ -80,38 +59,32 @@ struct guest {
 };
 
 /**
- * struct server - the thread's own
- * @holds: by member; @holding: one of them is active
- * @told: when a warning was last logged
+ * struct peer_handler - answers some kinds of request; only @types and @take are required
+ * @types: by 1 << enum frame_type
+ * @admits: may a stranger ask this?
+ * @take: a request. A fault is logged, and ends the connection.
+ * @resume: queue the next frame of a pending answer, if it is ready. -1 ends the connection.
+ * @close: called at the end of every connection
+ * @prepare: called before each wait; returns the most ms to wait, or -1
  */
-struct server {
-	struct frame_party party;
-	struct transfer_budget budget;
-	struct log_hold holds[PAXOS_NL_MEMBERS_MAX + 1];
-	bool holding;
-	uint64_t told;
-	struct guest guests[GUESTS_MAX];
+struct peer_handler {
+	uint32_t types;
+	bool (*admits)(const struct guest *guest, const struct frame *frame);
+	enum frame_fault (*take)(struct guest *guest, const struct frame *frame);
+	int (*resume)(struct guest *guest);
+	void (*close)(struct guest *guest);
+	int (*prepare)(const struct guest guests[GUESTS_MAX]);
 };
 
-/* log_server.c. Queue a frame whose payload is at frame_payload(guest->out). */
+/* Serve until the agent stops. @handlers ends with NULL. */
+void server_run(const struct peer_handler *const handlers[]);
+/* True at most once a minute. */
+bool server_may_warn(void);
+/* Queue a frame whose payload is at frame_payload(guest->out). */
 void guest_send(struct guest *guest, uint8_t type, uint32_t length);
 /* Set guest->id, and close that host's earlier connections. */
-void guest_identify(struct server *server, struct guest *guest);
-/* True at most once a minute. */
-bool server_may_warn(struct server *server);
-
-/* log_request.c. Returns 0, or -1 if there is no memory. */
-int request_open(struct request *request);
-void request_close(struct request *request);
-/* Take an authentic frame that follows the HELLO. A fault ends the connection. */
-enum frame_fault request_take(struct server *server, struct guest *guest,
-			      const struct frame *frame);
-/*
- * While @wants is set and no frame is queued: work on the next one, and charge
- * the budget. Returns 0, or -1 if the connection must be closed.
- */
-int request_continue(struct server *server, struct guest *guest);
-/* The kernel has answered @command: queue the result. */
-void request_finish_relay(struct guest *guest);
+void guest_identify(struct guest *guest);
+/* Hang up, through no fault of the guest. Returns FRAME_FINE. */
+enum frame_fault guest_decline(struct guest *guest);
 
 #endif

@@ -43,9 +43,9 @@ extern struct transport transport;
 /* A socket for heartbeats at @place, or -1. */
 int heart_listen(const union address *place, enum link link);
 /* A listening socket at @place, or -1. */
-int log_server_listen(const union address *place, enum link link);
-int log_server_open(void);
+int server_listen(const union address *place, enum link link);
+int server_open(void);
 /* Listen at @place from now on. Returns 0, or -1 with errno. */
-int log_server_move(const union address *place);
+int server_move(const union address *place);
 
 #endif

@@ -29,7 +29,8 @@ struct replica {
 
 extern struct replica replica;
 
-void *log_server_run(void *unused);
+/* Call this once for each server_run(). */
+const struct peer_handler *log_server_begin(void);
 void *log_client_run(void *unused);
 
 #endif

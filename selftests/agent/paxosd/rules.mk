@@ -13,7 +13,7 @@ $(AGENT_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/paxosd/,disk e
 
 $(B)/selftests/agent/paxosd/test_warnings: AGENT_WRAPS += say_about
 $(B)/selftests/agent/paxosd/test_links: AGENT_WRAPS += group_links heart_listen \
-	log_server_listen
+	server_listen
 $(B)/selftests/agent/paxosd/test_wal_fill: AGENT_WRAPS += pthread_create pthread_join \
 	sem_wait
 $(B)/selftests/agent/paxosd/test_wal_summary: AGENT_WRAPS += segment_load

@@ -28,8 +28,8 @@ int __wrap_heart_listen(const union address *place, enum link link)
 	return eventfd(0, 0);
 }
 
-typeof(log_server_listen) __wrap_log_server_listen;
-int __wrap_log_server_listen(const union address *place, enum link link)
+typeof(server_listen) __wrap_server_listen;
+int __wrap_server_listen(const union address *place, enum link link)
 {
 	return __wrap_heart_listen(place, link);
 }

@@ -143,7 +143,7 @@ static void test_ends_and_closes_its_own(void **state)
 
 	(void)state;
 	assert_int_equal(dup2(null, 0), 0);
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
+	assert_int_equal(pthread_create(&thread, NULL, serve_run, NULL), 0);
 	stop(thread);
 	assert_int_not_equal(fcntl(0, F_GETFD), -1);
 	if (before >= 0) {
@@ -229,7 +229,7 @@ static void test_is_heard_while_it_reads(void **state)
 
 	(void)state;
 	write_log();
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
+	assert_int_equal(pthread_create(&thread, NULL, serve_run, NULL), 0);
 	greet(&asker);
 	atomic_store(&moved, atomic_load(&now));
 	atomic_store(&silence, 0);
@@ -262,7 +262,7 @@ static void test_holds_the_log_after_the_snapshot_that_it_sends(void **state)
 	(void)state;
 	assert_int_equal(snapshot_create(&writer, storage.state.directory, &about,
 					 "", 0) ?: snapshot_finish(&writer), 0);
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
+	assert_int_equal(pthread_create(&thread, NULL, serve_run, NULL), 0);
 	greet(&asker);
 	tell(&asker, FRAME_STATE, frame_put_slot(frame_payload(asker.buffer), 1));
 	assert_int_equal(await(&asker).type, FRAME_PART);
@@ -283,7 +283,7 @@ static void test_sends_no_snapshot_of_a_disputed_state(void **state)
 	assert_int_equal(snapshot_create(&writer, storage.state.directory, &about,
 					 "", 0) ?: snapshot_finish(&writer), 0);
 	atomic_store(&replica.snapshots.digests.withheld, true);
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
+	assert_int_equal(pthread_create(&thread, NULL, serve_run, NULL), 0);
 	greet(&asker);
 	tell(&asker, FRAME_STATE, frame_put_slot(frame_payload(asker.buffer), 1));
 	answer = await(&asker).type;
@@ -326,7 +326,7 @@ static void test_a_stranger_may_only_ask_to_join(void **state)
 	atomic_store(&transport.members, 1 << (process.config.self - 1));
 	/* Then it answers without a kernel. */
 	process.standby = true;
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
+	assert_int_equal(pthread_create(&thread, NULL, serve_run, NULL), 0);
 	assert_true(answers_stranger(FRAME_RELAY, &leader, sizeof(leader)));
 	assert_true(answers_stranger(FRAME_RELAY, &own, sizeof(own)));
 	assert_false(answers_stranger(FRAME_RELAY, &other, sizeof(other)));
@@ -343,7 +343,7 @@ static void test_sends_nothing_plain_once_it_encrypts(void **state)
 	size_t size;
 
 	(void)state;
-	assert_int_equal(pthread_create(&thread, NULL, log_server_run, NULL), 0);
+	assert_int_equal(pthread_create(&thread, NULL, serve_run, NULL), 0);
 	greet(&asker);
 	assert_false(asker.answers.encrypted);
 	set_encryption(PAXOS_NL_ENCRYPTION_SEND);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Answers the requests that other members send to the serve thread: for the log
- * or a snapshot, about a key or leases, and commands for the leader. It reads
+ * Sends other members the log or a snapshot, no faster than TransferRate. It reads
  * what the disk thread has finished, and takes only the index's lock.
  */
 
@@ -12,34 +11,69 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "common/say.h"
-#include "kernel/kv_leases.h"
-#include "membership/admission/founding.h"
-#include "membership/execute.h"
+#include "peer/server.h"
 #include "storage/snapshot/file.h"
 #include "storage/snapshot/store.h"
-#include "peer/server.h"
+#include "storage/wal/chosen.h"
+#include "sync/catchup/hold.h"
+#include "sync/catchup/rate.h"
 #include "sync/repair/serve.h"
 #include "sync/replica.h"
 
 #define READS_MAX	64	/* batches in a row for one frame */
+#define SIGN_NS		2000000000ULL	/* the asker gives up after ten */
 
-int request_open(struct request *request)
-{
-	*request = (struct request){ .state = -1 };
-	if (!wal_chosen_open(&request->chosen, &storage.index, storage.wal.path,
-			     storage.state.directory))
-		return 0;
-	wal_chosen_close(&request->chosen);
-	return -1;
-}
+/**
+ * struct request - what a guest has asked for
+ * @open: the rest is set
+ * @asks_state: it asked for a snapshot, not for values
+ * @state: the file of that snapshot, or -1
+ * @state_slot, @state_at, @state_size: its slot, how much of it was sent, its size
+ * @sifts: the log is damaged, so values come from @sifted, if that could be opened
+ */
+struct request {
+	bool open;
+	bool asks_state;
+	int state;
+	uint64_t state_slot;
+	uint64_t state_at;
+	uint64_t state_size;
+	struct wal_chosen chosen;
+	bool sifts;
+	struct serve_values *sifted;
+};
 
-void request_close(struct request *request)
+static struct {
+	struct transfer_budget budget;
+	struct log_hold holds[PAXOS_NL_MEMBERS_MAX + 1];
+	struct request requests[GUESTS_MAX];
+} sender;
+
+static void request_close(struct guest *guest)
 {
+	struct request *request = &sender.requests[guest->index];
+
+	if (!request->open)
+		return;
 	if (request->state >= 0)
 		close(request->state);
 	wal_chosen_close(&request->chosen);
 	serve_close(request->sifted);
-	netlink_close(&request->command);
+	request->open = false;
+}
+
+/* False: there is no memory. */
+static bool request_open(struct guest *guest)
+{
+	struct request *request = &sender.requests[guest->index];
+
+	if (request->open)
+		return true;
+	*request = (struct request){ .open = true, .state = -1 };
+	if (wal_chosen_open(&request->chosen, &storage.index, storage.wal.path,
+			    storage.state.directory))
+		request_close(guest);
+	return request->open;
 }
 
 static void send_trimmed(struct guest *guest)
@@ -48,11 +82,11 @@ static void send_trimmed(struct guest *guest)
 
 	guest_send(guest, FRAME_TRIMMED,
 		   frame_put_slot(frame_payload(guest->out), first));
-	guest->request.wants = false;
+	guest->pending = false;
 }
 
 /* Send the checkpoint of the slots before this log, if it was trimmed. */
-static void send_snapshot(struct server *server, struct guest *guest)
+static void send_snapshot(struct guest *guest)
 {
 	uint8_t *payload = frame_payload(guest->out);
 	uint32_t length = 0;
@@ -66,15 +100,14 @@ static void send_snapshot(struct server *server, struct guest *guest)
 	}
 	guest_send(guest, FRAME_SNAPSHOT,
 		   frame_put_snapshot(payload, slot, length));
-	hold_begin(&server->holds[guest->id], slot);
-	hold_linger(&server->holds[guest->id], 0);
+	hold_begin(&sender.holds[guest->id], slot);
+	hold_linger(&sender.holds[guest->id], 0);
 }
 
 /* Open the newest snapshot, if it is at slot @least or later. */
-static void open_state(struct server *server, struct guest *guest,
-		       uint64_t least)
+static void open_state(struct guest *guest, uint64_t least)
 {
-	struct request *request = &guest->request;
+	struct request *request = &sender.requests[guest->index];
 	const int directory = storage.state.directory;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	char name[SNAPSHOT_FILE_SIZE];
@@ -98,16 +131,16 @@ static void open_state(struct server *server, struct guest *guest,
 	request->state_slot = slots[0];
 	request->state_at = 0;
 	request->state_size = status.st_size;
-	hold_begin(&server->holds[guest->id], request->state_slot);
+	hold_begin(&sender.holds[guest->id], request->state_slot);
 }
 
 /*
  * Send the next part of the snapshot, or END if there is none. The file has its
  * own checksums. 0 or -1.
  */
-static int send_part(struct server *server, struct guest *guest)
+static int send_part(struct guest *guest)
 {
-	struct request *request = &guest->request;
+	struct request *request = &sender.requests[guest->index];
 	uint8_t *payload = frame_payload(guest->out);
 	ssize_t n = 0;
 
@@ -115,7 +148,7 @@ static int send_part(struct server *server, struct guest *guest)
 		n = pread(request->state, payload + sizeof(struct frame_part),
 			  FRAME_PART_MAX, request->state_at);
 	if (n < 0 || (!n && request->state >= 0)) {
-		if (server_may_warn(server))
+		if (server_may_warn())
 			say_about(LOG_ERR,
 				  SAY(.peer = guest->id, .slot = request->state_slot),
 				  "cannot send member %u the snapshot at slot %" PRIu64 ": %s",
@@ -125,109 +158,22 @@ static int send_part(struct server *server, struct guest *guest)
 	}
 	if (!n) {
 		guest_send(guest, FRAME_END, frame_put_slot(payload, 0));
-		request->wants = false;
+		guest->pending = false;
 		return 0;
 	}
 	guest_send(guest, FRAME_PART,
 		   frame_put_part(payload, request->state_slot, request->state_at,
 				  request->state_size, n));
-	server->budget.left -= guest->out_size;
+	sender.budget.left -= guest->out_size;
 	request->state_at += n;
 	if (request->state_at < request->state_size)
 		return 0;
 	posix_fadvise(request->state, 0, 0, POSIX_FADV_DONTNEED);
 	close(request->state);
 	request->state = -1;
-	request->wants = false;
-	hold_linger(&server->holds[guest->id], request->state_size);
+	guest->pending = false;
+	hold_linger(&sender.holds[guest->id], request->state_size);
 	return 0;
-}
-
-/*
- * Answer what this host's store holds under a key. Other connections of that
- * member stay open.
- */
-static enum frame_fault take_key(struct server *server, struct guest *guest,
-				 const struct frame *frame)
-{
-	static struct kv_held held;	/* too large for a stack */
-	enum frame_fault fault;
-	const uint8_t *key;
-	uint32_t length;
-
-	if (guest->request.wants || guest->out_size)
-		return FRAME_TYPE;
-	fault = frame_get_key(frame, &key, &length);
-	if (fault)
-		return fault;
-	kv_lookup(server->party.group, key, length, &held);
-	guest_send(guest, FRAME_HELD,
-		   frame_put_held(frame_payload(guest->out), &held));
-	return FRAME_FINE;
-}
-
-static enum frame_fault take_leases(struct server *server, struct guest *guest,
-				    const struct frame *frame)
-{
-	struct lease_question questions[LEASE_TIMES_MAX];
-	__le64 answers[LEASE_TIMES_MAX];
-	enum frame_fault fault;
-	unsigned int n;
-
-	if (guest->request.wants || guest->out_size)
-		return FRAME_TYPE;
-	fault = frame_get_leases(frame, questions, &n);
-	if (fault)
-		return fault;
-	guest->request.asks_leases = true;
-	kv_leases_answer(server->party.group, questions, n, answers);
-	memcpy(frame_payload(guest->out), answers, n * sizeof(answers[0]));
-	guest_send(guest, FRAME_TIMES, n * sizeof(answers[0]));
-	return FRAME_FINE;
-}
-
-static void send_relayed(struct guest *guest, const struct relay_answer *answer)
-{
-	netlink_close(&guest->request.command);
-	memcpy(frame_payload(guest->out), answer, sizeof(*answer));
-	guest_send(guest, FRAME_RELAYED, sizeof(*answer));
-}
-
-static enum frame_fault take_relay(struct server *server, struct guest *guest,
-				   const struct frame *frame)
-{
-	struct relay_answer answer = { .status = RELAY_READY };
-	struct relay_request request = { 0 };
-	enum frame_fault fault;
-
-	if (guest->request.wants || guest->out_size)
-		return FRAME_TYPE;
-	fault = frame->length ? frame_get_relay(frame, &request) : FRAME_FINE;
-	if (fault)
-		return fault;
-	if (request.command == RELAY_STATE)
-		founding_answer(&answer);
-	/* To hang up would be the sign of a build without generations. */
-	else if (process.standby)
-		answer = (struct relay_answer){ .status = RELAY_UNREACHED,
-						.text = "it is repairing its log, or waiting to be admitted" };
-	else if (request.command && relay_execute(&guest->request.command, server->party.group,
-						  guest->fd, &request, &answer))
-		return FRAME_FINE;
-	send_relayed(guest, &answer);
-	return FRAME_FINE;
-}
-
-void request_finish_relay(struct guest *guest)
-{
-	struct relay_answer answer;
-
-	relay_finish(&guest->request.command, &answer);
-	if (!answer.error)
-		say_about(LOG_NOTICE, SAY(.peer = guest->claims),
-			  "member %u forwards a paxosctl command",
-			  guest->claims);
-	send_relayed(guest, &answer);
 }
 
 static enum frame_fault take_how_far(struct guest *guest)
@@ -235,8 +181,6 @@ static enum frame_fault take_how_far(struct guest *guest)
 	uint8_t *payload = frame_payload(guest->out);
 	struct frame_reach reach;
 
-	if (guest->request.wants || guest->out_size)
-		return FRAME_TYPE;
 	if (serve_reach(guest->claims, &reach))
 		guest_send(guest, FRAME_END, frame_put_slot(payload, 0));
 	else
@@ -244,35 +188,30 @@ static enum frame_fault take_how_far(struct guest *guest)
 	return FRAME_FINE;
 }
 
-static enum frame_fault take_ask(struct server *server, struct guest *guest,
-				 const struct frame *frame)
+static enum frame_fault take_ask(struct guest *guest, const struct frame *frame)
 {
-	struct request *request = &guest->request;
+	struct request *request = &sender.requests[guest->index];
 	enum frame_fault fault;
 	uint64_t slot;
 
-	/* It must not ask again before it has been answered. */
-	if ((frame->type != FRAME_ASK && frame->type != FRAME_BEGIN &&
-	     frame->type != FRAME_STATE) || request->wants || guest->out_size)
-		return FRAME_TYPE;
 	fault = frame_get_slot(frame, &slot);
 	if (fault || !slot)
 		return fault ?: FRAME_MALFORMED;
 	if (!guest->id) {
 		/* Only now is it certain that its HELLO was not a recording. */
-		guest_identify(server, guest);
+		guest_identify(guest);
 		say_about(LOG_NOTICE, SAY(.peer = guest->id, .slot = slot),
 			  "member %u asks for the log from slot %" PRIu64
 			  " on", guest->id, slot);
 	}
 	if (frame->type == FRAME_BEGIN) {
-		send_snapshot(server, guest);
+		send_snapshot(guest);
 		return FRAME_FINE;
 	}
-	request->wants = true;
+	guest->pending = true;
 	request->asks_state = frame->type == FRAME_STATE;
 	if (request->asks_state) {
-		open_state(server, guest, slot);
+		open_state(guest, slot);
 		return FRAME_FINE;
 	}
 	wal_chosen_seek(&request->chosen, slot);
@@ -280,52 +219,25 @@ static enum frame_fault take_ask(struct server *server, struct guest *guest,
 	request->sifted = NULL;
 	request->sifts = process.standby;
 	if (!wal_chosen_trimmed(&request->chosen))
-		hold_begin(&server->holds[guest->id], slot - 1);
+		hold_begin(&sender.holds[guest->id], slot - 1);
 	return FRAME_FINE;
 }
 
-static bool asks_to_join(const struct guest *guest, const struct frame *frame)
+static enum frame_fault request_take(struct guest *guest, const struct frame *frame)
 {
-	struct relay_request request;
-
-	if (frame->type != FRAME_RELAY || frame_get_relay(frame, &request))
-		return false;
-	if (request.command == RELAY_LEADER || request.command == RELAY_STATE)
-		return true;
-	return request.member == guest->claims &&
-	       (request.command == RELAY_RENEW ||
-		(request.command == RELAY_MEMBER && request.exclusive &&
-		 request.role == PAXOS_NL_ROLE_LEARNER));
-}
-
-enum frame_fault request_take(struct server *server, struct guest *guest,
-			      const struct frame *frame)
-{
-	if (guest->stranger && !asks_to_join(guest, frame))
-		return FRAME_MEMBER;
-	if (frame->type == FRAME_RELAY)
-		return take_relay(server, guest, frame);
-	/* There is no log to serve, which is no fault of the peer. */
-	if (process.standby && !atomic_load(&replica.repair.serves)) {
-		shutdown(guest->fd, SHUT_RDWR);
-		return FRAME_FINE;
-	}
+	if (process.standby && !atomic_load(&replica.repair.serves))
+		return guest_decline(guest);
 	if (frame->type == FRAME_HOW_FAR)
 		return take_how_far(guest);
-	if (process.standby)
-		return take_ask(server, guest, frame);
-	if (frame->type == FRAME_LEASES)
-		return take_leases(server, guest, frame);
 	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		return FRAME_TYPE;
-	return frame->type == FRAME_KEY ? take_key(server, guest, frame) :
-					  take_ask(server, guest, frame);
+	return request_open(guest) ? take_ask(guest, frame) : guest_decline(guest);
 }
 
 /* Put as many values into a frame as fit, if there are any. 0 or -1. */
 static int fill_values(struct guest *guest, uint64_t goal)
 {
-	struct wal_chosen *chosen = &guest->request.chosen;
+	struct wal_chosen *chosen = &sender.requests[guest->index].chosen;
 	const struct record *record;
 	struct frame_batch batch;
 	unsigned int reads = 0;
@@ -349,13 +261,13 @@ static int fill_values(struct guest *guest, uint64_t goal)
 }
 
 /* The same for a damaged log. The answer ends at the first slot that is lost. */
-static void sift_values(struct server *server, struct guest *guest, uint64_t goal)
+static void sift_values(struct guest *guest, uint64_t goal)
 {
 	const struct scan_source source = {
 		.log = &storage.wal,
 		.index = process.standby ? NULL : &storage.index,
 	};
-	struct request *request = &guest->request;
+	struct request *request = &sender.requests[guest->index];
 	uint8_t *payload = frame_payload(guest->out);
 	const uint64_t next = request->chosen.next;
 	struct frame_batch batch;
@@ -364,30 +276,43 @@ static void sift_values(struct server *server, struct guest *guest, uint64_t goa
 	request->sifted = request->sifted ?: serve_open(&source, &storage.index, next);
 	if (request->sifted) {
 		serve_fill(request->sifted, &batch, goal);
-		server->budget.left -= request->sifted->sieve.scan.read;
+		sender.budget.left -= request->sifted->sieve.scan.read;
 		request->sifted->sieve.scan.read = 0;
 	}
 	if (batch.count)
 		guest_send(guest, FRAME_VALUES, frame_batch_end(&batch, goal));
 	else
 		guest_send(guest, FRAME_END, frame_put_slot(payload, next - 1));
-	server->budget.left -= guest->out_size;
+	sender.budget.left -= guest->out_size;
 	wal_chosen_seek(&request->chosen, next + batch.count);
-	request->wants = batch.count;
+	guest->pending = batch.count;
 }
 
-int request_continue(struct server *server, struct guest *guest)
+/*
+ * To find one value, the thread may have to read more than the rate allows for
+ * several seconds. Later transfers are slower to make up for that. But the
+ * guest must not take this member for dead meanwhile, so it gets a frame in
+ * time.
+ */
+static bool may_have_more(const struct guest *guest)
 {
-	struct request *request = &guest->request;
+	return sender.budget.left > 0 || agent_now() - guest->moved >= SIGN_NS;
+}
+
+static int request_continue(struct guest *guest)
+{
+	struct request *request = &sender.requests[guest->index];
 	const uint64_t goal = wal_index_chosen(&storage.index);
 	const uint64_t before = request->chosen.read, next = request->chosen.next;
 
+	if (!may_have_more(guest))
+		return 0;
 	if (request->asks_state)
-		return send_part(server, guest);
+		return send_part(guest);
 	if (wal_chosen_done(&request->chosen)) {
 		guest_send(guest, FRAME_END,
 			   frame_put_slot(frame_payload(guest->out), goal));
-		request->wants = false;
+		guest->pending = false;
 		return 0;
 	}
 	if (wal_chosen_trimmed(&request->chosen)) {
@@ -395,11 +320,11 @@ int request_continue(struct server *server, struct guest *guest)
 		return 0;
 	}
 	if (request->sifts) {
-		sift_values(server, guest, goal);
+		sift_values(guest, goal);
 		return 0;
 	}
 	if (fill_values(guest, goal)) {
-		if (server_may_warn(server))
+		if (server_may_warn())
 			say_about(LOG_ERR,
 				  SAY(.event = SAY_LOG_DAMAGED, .peer = guest->id),
 				  "cannot send all of the log to member %u: %s",
@@ -408,6 +333,41 @@ int request_continue(struct server *server, struct guest *guest)
 		wal_chosen_seek(&request->chosen, next);
 		request->sifts = true;
 	}
-	server->budget.left -= guest->out_size + (request->chosen.read - before);
+	sender.budget.left -= guest->out_size + (request->chosen.read - before);
 	return 0;
+}
+
+static int prepare(const struct guest guests[GUESTS_MAX])
+{
+	bool ready = false, holding;
+	uint64_t connected = 0;
+	unsigned int i;
+
+	for (i = 0; i < GUESTS_MAX; i++) {
+		if (guests[i].id)
+			connected |= 1ULL << (guests[i].id - 1);
+		ready |= guests[i].pending && !guests[i].out_size;
+	}
+	holding = holds_update(sender.holds, connected);
+	budget_refill(&sender.budget, atomic_load(&process.transfer_rate), agent_now(),
+		      wal_index_bytes(&storage.index));
+	if (ready)
+		return sender.budget.left > 0 ? 0 : 10;
+	return holding ? 1000 : -1;
+}
+
+const struct peer_handler *log_server_begin(void)
+{
+	static const struct peer_handler handler = {
+		.types = 1 << FRAME_ASK | 1 << FRAME_BEGIN | 1 << FRAME_STATE | 1 << FRAME_HOW_FAR,
+		.take = request_take,
+		.resume = request_continue,
+		.close = request_close,
+		.prepare = prepare,
+	};
+
+	memset(&sender, 0, sizeof(sender));
+	sender.budget.refilled = agent_now();
+	sender.budget.logged = wal_index_bytes(&storage.index);
+	return &handler;
 }
