@@ -8,8 +8,8 @@ GATEWAY_STORE := $(basename $(wildcard agent/gateway/store/*.c)) $(GATEWAY_SPANS
 GATEWAY_PRIVSEP := $(basename $(wildcard agent/gateway/privsep/*.c))
 GATEWAY_BASE := $(addprefix agent/gateway/,arena buffer foreign metrics metrics_process pool refusal \
 	settings) $(GATEWAY_PRIVSEP) \
-	$(addprefix agent/common/,address config_lines config_table daemon metrics_file \
-		metrics_page netlink plain_text say service_group whole_file) $(LIB)
+	$(addprefix agent/common/,address config_lines config_table daemon group_state \
+		metrics_file metrics_page netlink plain_text say service_group whole_file) $(LIB)
 GATEWAY_SHARED := agent/gateway/main $(GATEWAY_BASE) $(GATEWAY_NET) $(GATEWAY_STORE)
 
 $(call both,agent/gateway/%): BASE_CFLAGS += $(CORE_INCLUDES)

@@ -3,71 +3,48 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <linux/genetlink.h>
+#include "common/group_state.h"
 #include "common/service_group.h"
 #include "group.h"
-
-static void take_cluster(struct group *group, const struct nlattr *id)
-{
-	struct cluster_id cluster = { 0 };
-
-	if (id && mnl_attr_get_payload_len(id) == sizeof(cluster))
-		memcpy(&cluster, mnl_attr_get_payload(id), sizeof(cluster));
-	/* The ballots of a new cluster may be lower. */
-	if (!group_in_cluster(group, &cluster))
-		group->term = 0;
-	group->cluster = cluster;
-}
 
 /*
  * The term is the whole ballot, because two leaders can share its round. A member
  * never follows a ballot below its promise, and the promise survives a restart.
  */
-static void take_term(struct group *group, const struct nlattr *const attrs[])
+static void take_term(struct group *group, const struct group_state *state)
 {
-	const uint64_t promised = netlink_u64(attrs[PAXOS_A_PROMISED]);
-	uint64_t term = netlink_u64(attrs[PAXOS_A_BALLOT]);
+	uint64_t term = state->ballot;
 
-	if (!group->leader && promised > term)
-		term = promised;
+	/* The ballots of a new cluster may be lower. */
+	if (memcmp(&group->cluster, state->cluster, sizeof(group->cluster)))
+		group->term = 0;
+	if (!group->leader && state->promised > term)
+		term = state->promised;
 	if (term > group->term)
 		group->term = term;
 }
 
-static int take(void *context, const struct nlmsghdr *message,
-		const struct nlattr *const attrs[])
+static void take(struct group *group, const struct group_state *state)
 {
-	const struct nlattr *member[PAXOS_A_MEMBER_MAX + 1], *attr;
-	struct group *group = context;
-	const uint8_t wait = netlink_u8(attrs[PAXOS_A_WAIT]);
-	uint8_t id;
+	const struct group_member *member;
 
-	group->self = netlink_u8(attrs[PAXOS_A_SELF]);
-	group->leader = wait == PAXOS_NL_WAIT_QUORUM ? 0 :
-						       netlink_u8(attrs[PAXOS_A_LEADER]);
-	take_cluster(group, attrs[PAXOS_A_CLUSTER]);
-	take_term(group, attrs);
-	group->restoring = netlink_u8(attrs[PAXOS_A_STATE]) == PAXOS_NL_STATE_RESTORING;
-	group->healthy = wait == PAXOS_NL_WAIT_NONE;
-	group->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
-	group->epoch = netlink_u32(attrs[PAXOS_A_EPOCH]);
-	group->level = netlink_u8(attrs[PAXOS_A_LEVEL]);
-	group->too_old = !attrs[PAXOS_A_LEVEL];
+	group->self = state->self;
+	group->leader = state->wait == PAXOS_NL_WAIT_QUORUM ? 0 : state->leader;
+	take_term(group, state);
+	memcpy(&group->cluster, state->cluster, sizeof(group->cluster));
+	group->restoring = state->state == PAXOS_NL_STATE_RESTORING;
+	group->healthy = state->wait == PAXOS_NL_WAIT_NONE;
+	group->commit = state->commit;
+	group->epoch = state->epoch;
+	group->level = state->level;
+	group->too_old = !state->knows_level;
 	memset(group->addresses, 0, sizeof(group->addresses));
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
-		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
-			continue;
-		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
-		id = netlink_u8(member[PAXOS_A_MEMBER_ID]);
-		if (!id || id > PAXOS_NL_MEMBERS_MAX)
-			continue;
-		netlink_address(&group->addresses[id], member);
-		group->learners[id] = netlink_u8(member[PAXOS_A_MEMBER_ROLE]) ==
-				      PAXOS_NL_ROLE_LEARNER;
-		group->up[id] = netlink_u8(member[PAXOS_A_MEMBER_UP]);
-		group->commits[id] = netlink_u64(member[PAXOS_A_MEMBER_COMMIT]);
+	for (member = state->members; member < state->members + state->n_members; member++) {
+		group->addresses[member->id] = member->address;
+		group->learners[member->id] = member->role == PAXOS_NL_ROLE_LEARNER;
+		group->up[member->id] = member->up;
+		group->commits[member->id] = member->commit;
 	}
-	return 0;
 }
 
 int group_read(struct group *group, struct netlink *netlink, char *error,
@@ -75,12 +52,14 @@ int group_read(struct group *group, struct netlink *netlink, char *error,
 {
 	const int result = group->number ? 0 :
 			   service_group(netlink, group->config, &group->number, error, size);
+	struct group_state state;
 
 	if (result)
 		return result;
-	netlink_begin(netlink, PAXOS_CMD_GROUP_GET, group->number);
-	if (!netlink_ask(netlink, take, group))
+	if (!group_get(netlink, group->number, &state)) {
+		take(group, &state);
 		return 0;
+	}
 	group->leader = 0;
 	group->healthy = false;
 	snprintf(error, size, "group %" PRIu32 ": %s: is paxosd started?",

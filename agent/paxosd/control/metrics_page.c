@@ -160,39 +160,32 @@ static void put_wait(struct metrics_page *page, uint8_t wait)
 	}
 }
 
-static struct standing_facts facts_of(const struct nlmsghdr *group)
+static struct standing_facts facts_of(const struct group_state *state)
 {
-	const uint8_t leader = netlink_u8(find(group, PAXOS_A_LEADER));
-	const uint8_t self = netlink_u8(find(group, PAXOS_A_SELF));
-	const struct nlattr *attr, *member[PAXOS_A_MEMBER_MAX + 1];
+	const struct group_member *member;
 	struct standing_facts facts = {
-		.wait = netlink_u8(find(group, PAXOS_A_WAIT)),
-		.up = netlink_u8(find(group, PAXOS_A_UP)),
-		.q1 = netlink_u8(find(group, PAXOS_A_Q1)),
-		.q2 = netlink_u8(find(group, PAXOS_A_Q2)),
-		.unconfigured = !netlink_u32(find(group, PAXOS_A_EPOCH)),
-		.tells_removed = find(group, PAXOS_A_REMOVED),
-		.removed = netlink_u8(find(group, PAXOS_A_REMOVED)),
-		.agent = netlink_u32(find(group, PAXOS_A_AGENT)),
-		.leader = leader,
+		.wait = state->wait,
+		.up = state->up,
+		.q1 = state->q1,
+		.q2 = state->q2,
+		.unconfigured = !state->epoch,
+		.tells_removed = state->knows_removed,
+		.removed = state->removed,
+		.agent = state->agent,
+		.leader = state->leader,
 	};
 
-	mnl_attr_for_each(attr, group, sizeof(struct genlmsghdr)) {
-		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
-			continue;
-		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
-		if (netlink_u8(member[PAXOS_A_MEMBER_ID]) == self)
+	for (member = state->members; member < state->members + state->n_members; member++)
+		if (member->id == state->self)
 			facts.listed = true;
-		else if (netlink_u8(member[PAXOS_A_MEMBER_ID]) == leader)
-			facts.leader_down =
-				!netlink_u8(member[PAXOS_A_MEMBER_UP]);
-	}
+		else if (member->id == state->leader)
+			facts.leader_down = !member->up;
 	return facts;
 }
 
-static void put_standing(struct metrics_page *page, const struct nlmsghdr *group)
+static void put_standing(struct metrics_page *page, const struct group_state *state)
 {
-	const struct standing_facts facts = facts_of(group);
+	const struct standing_facts facts = facts_of(state);
 	enum standing i;
 
 	metrics_single(page, "no_quorum", "gauge",
@@ -293,8 +286,10 @@ static void put_consumer_gauge(struct metrics_page *page,
 static void put_group(struct metrics_page *page, const struct nlmsghdr *group)
 {
 	const struct nlattr *attr;
+	struct group_state state;
 	unsigned int i;
 
+	group_decode(&state, group);
 	for (i = 0; i < ENTRIES(group_gauges); i++) {
 		attr = find(group, group_gauges[i].attr);
 		if (!attr)
@@ -305,15 +300,15 @@ static void put_group(struct metrics_page *page, const struct nlmsghdr *group)
 	}
 	metrics_single(page, "leads", "gauge",
 		       "Whether this member is the leader.",
-		       netlink_u8(find(group, PAXOS_A_PHASE)) == PAXOS_NL_PHASE_LEADER);
+		       state.phase == PAXOS_NL_PHASE_LEADER);
 	metrics_single(page, "ballot_round", "gauge",
 		       "Round of the current ballot; grows with each election.",
-		       netlink_u64(find(group, PAXOS_A_BALLOT)) >> 8);
+		       state.ballot >> 8);
 	metrics_single(page, "kernel_encryption", "gauge",
 		       "Encryption of datagrams: 0: no, 1: send, 2: yes.",
-		       netlink_u8(find(group, PAXOS_A_ENCRYPTION)));
-	put_standing(page, group);
-	put_wait(page, netlink_u8(find(group, PAXOS_A_WAIT)));
+		       state.encryption);
+	put_standing(page, &state);
+	put_wait(page, state.wait);
 	for (i = 0; i < ENTRIES(member_gauges); i++)
 		put_member_gauge(page, &member_gauges[i], group);
 	put_links(page, group);

@@ -20,27 +20,6 @@ void group_put_address(struct nlmsghdr *message, const union address *address)
 				 address->in6.sin6_scope_id);
 }
 
-static int take_interface(const struct nlattr *attr)
-{
-	return attr ? (int)netlink_u32(attr) ?: -1 : 0;
-}
-
-void group_take_links(struct group_member *member, const struct nlattr *attr[])
-{
-	member->interfaces[LINK_FIRST] =
-		take_interface(attr[PAXOS_A_MEMBER_INTERFACE]);
-	member->interfaces[LINK_SECOND] =
-		take_interface(attr[PAXOS_A_MEMBER_SECOND_INTERFACE]);
-	member->link = netlink_u8(attr[PAXOS_A_MEMBER_LINK]) == 2 ? LINK_SECOND :
-								    LINK_FIRST;
-	member->links_up = netlink_u8(attr[PAXOS_A_MEMBER_LINKS_UP]);
-	member->links_barred = netlink_u8(attr[PAXOS_A_MEMBER_LINKS_BARRED]);
-	attr[PAXOS_A_MEMBER_ADDRESS] = attr[PAXOS_A_MEMBER_SECOND_ADDRESS];
-	attr[PAXOS_A_MEMBER_PORT] = attr[PAXOS_A_MEMBER_SECOND_PORT];
-	attr[PAXOS_A_MEMBER_SCOPE] = NULL;
-	netlink_address(&member->second, attr);
-}
-
 int group_hint(struct netlink *netlink, uint32_t group, uint8_t id,
 	       const union address *address)
 {

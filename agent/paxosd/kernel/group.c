@@ -112,121 +112,6 @@ int group_add(struct netlink *netlink, const struct config *config, bool joins,
 	return result;
 }
 
-/* A host with the same id and address asks every 2 s at least. */
-#define TWIN_MS	10000
-
-static void take_member(struct group_state *state, const struct nlattr *nest,
-			uint8_t self)
-{
-	const struct nlattr *attr[PAXOS_A_MEMBER_MAX + 1];
-	struct group_member *member;
-	uint8_t id;
-
-	netlink_parse_nested(nest, attr, PAXOS_A_MEMBER_MAX);
-	id = netlink_u8(attr[PAXOS_A_MEMBER_ID]);
-	if (id < 1 || id > PAXOS_NL_MEMBERS_MAX ||
-	    state->n_members == PAXOS_NL_MEMBERS_MAX)
-		return;
-	member = &state->members[state->n_members++];
-	*member = (struct group_member){ .id = id };
-	member->generation = netlink_u32(attr[PAXOS_A_MEMBER_GENERATION]);
-	member->durable = netlink_u64(attr[PAXOS_A_MEMBER_DURABLE]);
-	netlink_address(&member->address, attr);
-	member->up = netlink_u8(attr[PAXOS_A_MEMBER_UP]);
-	member->instance = netlink_u64(attr[PAXOS_A_MEMBER_INSTANCE]);
-	group_take_links(member, attr);
-	if (netlink_u8(attr[PAXOS_A_MEMBER_ROLE]) == PAXOS_NL_ROLE_VOTER)
-		state->voters |= 1ULL << (id - 1);
-	if (netlink_u64(attr[PAXOS_A_MEMBER_DIFFERS]))
-		state->differ |= 1ULL << (id - 1);
-	if (netlink_u64(attr[PAXOS_A_MEMBER_LACKS]) == PAXOS_NL_DOUBLE)
-		state->doubles |= 1ULL << (id - 1);
-	else if (attr[PAXOS_A_MEMBER_LACKS])
-		state->lacks |= 1ULL << (id - 1);
-	if (netlink_u64(attr[PAXOS_A_MEMBER_SAME]) > state->agreed)
-		state->agreed = netlink_u64(attr[PAXOS_A_MEMBER_SAME]);
-	if (attr[PAXOS_A_MEMBER_HEARD])
-		state->heard[id] = netlink_u32(attr[PAXOS_A_MEMBER_HEARD]);
-	if (id == self && attr[PAXOS_A_MEMBER_BUILD]) {
-		state->levels = netlink_u8(attr[PAXOS_A_MEMBER_LEVEL]) + 1;
-		strncpy(state->build, mnl_attr_get_str(attr[PAXOS_A_MEMBER_BUILD]),
-			sizeof(state->build) - 1);
-	}
-}
-
-/* The consumer that is furthest behind counts. */
-static void take_consumer(struct group_state *state, const struct nlattr *nest)
-{
-	const struct nlattr *attr[PAXOS_A_CONSUMER_MAX + 1];
-	uint64_t applied;
-
-	netlink_parse_nested(nest, attr, PAXOS_A_CONSUMER_MAX);
-	applied = netlink_u64(attr[PAXOS_A_CONSUMER_APPLIED]);
-	state->n_consumers++;
-	if (applied < state->applied)
-		state->applied = applied;
-}
-
-static int take_state(void *context, const struct nlmsghdr *message,
-		      const struct nlattr *const attrs[])
-{
-	struct group_state *state = context;
-	const struct nlattr *attr;
-
-	state->n_members = 0;
-	state->lacks = 0;
-	state->doubles = 0;
-	memset(state->heard, 0xff, sizeof(state->heard));
-	state->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
-	state->highest = netlink_u64(attrs[PAXOS_A_SLOT]);
-	state->applied = state->commit;
-	netlink_for_each(attr, message) {
-		if (netlink_type(attr) == PAXOS_A_MEMBER)
-			take_member(state, attr,
-				    netlink_u8(attrs[PAXOS_A_SELF]));
-		if (netlink_type(attr) == PAXOS_A_CONSUMER)
-			take_consumer(state, attr);
-	}
-	state->instance = netlink_u64(attrs[PAXOS_A_INSTANCE]);
-	state->incarnation = netlink_u64(attrs[PAXOS_A_INCARNATION]);
-	state->lsn = netlink_u64(attrs[PAXOS_A_LSN]);
-	state->durable = netlink_u64(attrs[PAXOS_A_DURABLE]);
-	state->epoch = netlink_u32(attrs[PAXOS_A_EPOCH]);
-	state->epoch_heard = netlink_u32(attrs[PAXOS_A_EPOCH_HEARD]);
-	state->level = netlink_u8(attrs[PAXOS_A_LEVEL]);
-	state->state = netlink_u8(attrs[PAXOS_A_STATE]);
-	state->phase = netlink_u8(attrs[PAXOS_A_PHASE]);
-	state->wait = netlink_u8(attrs[PAXOS_A_WAIT]);
-	state->behind = attrs[PAXOS_A_BEHIND] || state->wait == PAXOS_NL_WAIT_BEHIND;
-	/* Modules before 1.4 only say whether they wait for witnesses. */
-	state->untold = state->wait == PAXOS_NL_WAIT_WITNESS ? ~0ULL :
-			netlink_u64(attrs[PAXOS_A_UNTOLD]);
-	state->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
-	state->q1 = netlink_u8(attrs[PAXOS_A_Q1]);
-	state->q2 = netlink_u8(attrs[PAXOS_A_Q2]);
-	state->stalled = netlink_u32(attrs[PAXOS_A_STALLED]);
-	state->ballot = netlink_u64(attrs[PAXOS_A_BALLOT]);
-	state->promised = netlink_u64(attrs[PAXOS_A_PROMISED]);
-	state->first = netlink_u64(attrs[PAXOS_A_FIRST]);
-	state->checksum = netlink_u64(attrs[PAXOS_A_CHECKSUM]);
-	state->mark = netlink_u64(attrs[PAXOS_A_MARK]);
-	state->diverged = netlink_u64(attrs[PAXOS_A_DIVERGED]);
-	state->unready = netlink_u64(attrs[PAXOS_A_UNREADY]);
-	state->knows_unready = attrs[PAXOS_A_UNREADY];
-	state->knows_roaming = attrs[PAXOS_A_ROAMING];
-	state->knows_dscp = attrs[PAXOS_A_DSCP];
-	state->knows_encryption = attrs[PAXOS_A_ENCRYPTION];
-	state->encryption = netlink_u8(attrs[PAXOS_A_ENCRYPTION]);
-	state->halted = netlink_u8(attrs[PAXOS_A_HALTED]);
-	state->forgot = netlink_u64(attrs[PAXOS_A_FORGOT]);
-	state->generation = netlink_u32(attrs[PAXOS_A_GENERATION]);
-	state->superseded = state->state == PAXOS_NL_STATE_STOPPED &&
-			    state->wait == PAXOS_NL_WAIT_MEMBER;
-	state->twin = attrs[PAXOS_A_TWIN] &&
-		      netlink_u32(attrs[PAXOS_A_TWIN]) < TWIN_MS;
-	return 0;
-}
-
 int group_set(struct netlink *netlink, const struct config *config)
 {
 	struct nlmsghdr *message = netlink->request;
@@ -263,23 +148,6 @@ int group_dscp(struct netlink *netlink, const struct config *config)
 	return netlink_ask(netlink, NULL, NULL);
 }
 
-int group_get(struct netlink *netlink, uint32_t group,
-	      struct group_state *state)
-{
-	int result;
-
-	memset(state, 0, offsetof(struct group_state, members));
-	netlink_begin(netlink, PAXOS_CMD_GROUP_GET, group);
-	/* One message answers this, so it needs no acknowledgement. */
-	result = netlink_send(netlink);
-	if (result)
-		return result;
-	do
-		result = netlink_receive(netlink, take_state, state);
-	while (result == -EAGAIN);
-	return result;
-}
-
 int group_del(struct netlink *netlink, uint32_t group)
 {
 	netlink_begin(netlink, PAXOS_CMD_GROUP_DEL, group);
@@ -291,15 +159,14 @@ int group_attach(struct netlink *netlink, uint32_t group,
 {
 	int error;
 
-	memset(state, 0, sizeof(*state));
 	mnl_attr_put_u8(netlink_begin(netlink, PAXOS_CMD_ATTACH, group),
 			PAXOS_A_DISCREET, 1);
-	error = netlink_ask(netlink, take_state, state);
+	error = group_ask(netlink, state);
 	if (error != -EINVAL)
 		return error;
 	/* Modules before 1.4 reject the attribute. */
 	netlink_begin(netlink, PAXOS_CMD_ATTACH, group);
-	return netlink_ask(netlink, take_state, state);
+	return group_ask(netlink, state);
 }
 
 void group_restore_begin(struct netlink *netlink, uint32_t group)

@@ -1,51 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <string.h>
-#include <linux/genetlink.h>
+#include "common/group_state.h"
 #include "kernel/kernel_learn.h"
 
 #define HEARD_MS	3000
 #define LEARN_MAX	(96 << 10)	/* leaves room for one more value */
 
-static void take_source(struct kernel_learn_state *state,
-			const struct nlattr *nest)
-{
-	const struct nlattr *attr[PAXOS_A_MEMBER_MAX + 1];
-	struct kernel_learn_source *source = &state->sources[state->n++];
-	const struct nlattr *heard;
-
-	netlink_parse_nested(nest, attr, PAXOS_A_MEMBER_MAX);
-	heard = attr[PAXOS_A_MEMBER_AGENT_HEARD];
-	source->id = netlink_u8(attr[PAXOS_A_MEMBER_ID]);
-	source->commit = netlink_u64(attr[PAXOS_A_MEMBER_COMMIT]);
-	source->heard = heard && netlink_u32(heard) < HEARD_MS;
-}
-
-static int take_state(void *context, const struct nlmsghdr *message,
-		      const struct nlattr *const attrs[])
-{
-	struct kernel_learn_state *state = context;
-	const uint8_t wait = netlink_u8(attrs[PAXOS_A_WAIT]);
-	const struct nlattr *attr;
-
-	/* Witnesses may count only in an epoch that this member has yet to reach. */
-	state->behind = wait == PAXOS_NL_WAIT_BEHIND ||
-			(wait == PAXOS_NL_WAIT_WITNESS && attrs[PAXOS_A_BEHIND]);
-	state->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
-	state->agent = netlink_u32(attrs[PAXOS_A_AGENT]);
-	state->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr))
-		if (mnl_attr_get_type(attr) == PAXOS_A_MEMBER &&
-		    state->n < PAXOS_NL_MEMBERS_MAX)
-			take_source(state, attr);
-	return 0;
-}
-
 int kernel_learn_get(struct netlink *netlink, uint32_t group,
 		     struct kernel_learn_state *state)
 {
-	memset(state, 0, sizeof(*state));
-	netlink_begin(netlink, PAXOS_CMD_GROUP_GET, group);
-	return netlink_ask(netlink, take_state, state);
+	struct group_state whole;
+	const int error = group_get(netlink, group, &whole);
+
+	/* Witnesses may count only in an epoch that this member has yet to reach. */
+	state->behind = whole.wait == PAXOS_NL_WAIT_BEHIND ||
+			(whole.wait == PAXOS_NL_WAIT_WITNESS && whole.behind);
+	state->commit = whole.commit;
+	state->agent = whole.agent;
+	state->leader = whole.leader;
+	for (state->n = 0; state->n < whole.n_members; state->n++)
+		state->sources[state->n] = (struct kernel_learn_source){
+			.id = whole.members[state->n].id,
+			.commit = whole.members[state->n].commit,
+			.heard = whole.members[state->n].agent_heard < HEARD_MS,
+		};
+	return error;
 }
 
 void kernel_learn_begin(const struct kernel_learn *learn)

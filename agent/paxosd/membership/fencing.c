@@ -2,10 +2,10 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <linux/genetlink.h>
 #include <linux/paxos_keys.h>
 #include "base/warnings.h"
 #include "common/fence_host.h"
+#include "common/group_state.h"
 #include "kernel/consumer.h"
 #include "membership/fencing.h"
 
@@ -68,29 +68,16 @@ static void judge_lease(struct fencing *fencing, const struct own *own)
 	}
 }
 
-static int take_group(void *context, const struct nlmsghdr *message,
-		      const struct nlattr *const attrs[])
+static void judge_spare(const struct own *own, const struct group_state *state)
 {
-	const struct nlattr *member[PAXOS_A_MEMBER_MAX + 1], *attr;
-	const struct own *own = context;
-	unsigned int voters = 0;
+	const unsigned int voters = __builtin_popcountll(state->voters);
 
-	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr)) {
-		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
-			continue;
-		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
-		voters += netlink_u8(member[PAXOS_A_MEMBER_ROLE]) ==
-			  PAXOS_NL_ROLE_VOTER;
-	}
-	if (own->armed && voters > 1 &&
-	    (netlink_u8(attrs[PAXOS_A_Q1]) == voters ||
-	     netlink_u8(attrs[PAXOS_A_Q2]) == voters))
+	if (own->armed && voters > 1 && (state->q1 == voters || state->q2 == voters))
 		warning_caution(WARNING_NO_SPARE,
 				"the group needs all of its %u voters: if any of them stops, this host %s. Add a tie-breaker (operate.md)",
 				voters, own->waits ? "freezes" : "is reset");
 	else
 		warning_clear(WARNING_NO_SPARE);
-	return 0;
 }
 
 static bool is_alive(const struct keys *keys, uint64_t lease)
@@ -163,13 +150,14 @@ int fencing_measure(struct fencing *fencing, struct netlink *kernel,
 		    struct paxos_client *store, uint32_t group)
 {
 	struct keys keys = { .n = 0 };
+	struct group_state state;
 	struct own own;
 	int error;
 
 	if (!read_own(store, &own)) {
 		judge_lease(fencing, &own);
-		netlink_begin(kernel, PAXOS_CMD_GROUP_GET, group);
-		netlink_ask(kernel, take_group, &own);
+		if (!group_get(kernel, group, &state))
+			judge_spare(&own, &state);
 	}
 	error = list(store, FENCE_HOST_KEYS, &keys) ?:
 		list(store, PAXOS_KEYS_FENCE, &keys) ?:

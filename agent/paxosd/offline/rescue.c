@@ -28,25 +28,6 @@ struct rescue {
 	struct consumer_snapshot begun;
 };
 
-static int take_group(void *context, const struct nlmsghdr *message,
-		      const struct nlattr *const attrs[])
-{
-	const struct nlattr *cluster = attrs[PAXOS_A_CLUSTER];
-	struct rescue *rescue = context;
-
-	(void)message;
-	if (!cluster || mnl_attr_get_payload_len(cluster) != PAXOS_CLUSTER_SIZE)
-		return -EPROTO;
-	memcpy(rescue->about.cluster, mnl_attr_get_payload(cluster),
-	       PAXOS_CLUSTER_SIZE);
-	rescue->about.member = netlink_u8(attrs[PAXOS_A_SELF]);
-	rescue->pull.agent = netlink_u32(attrs[PAXOS_A_AGENT]);
-	if (attrs[PAXOS_A_MISSING])
-		say_warning("'%s' is not loaded, so the snapshot lacks its state",
-			    mnl_attr_get_str(attrs[PAXOS_A_MISSING]));
-	return 0;
-}
-
 static int rescue_begin(struct rescue *rescue)
 {
 	struct snapshot_pull *pull = &rescue->pull;
@@ -54,8 +35,12 @@ static int rescue_begin(struct rescue *rescue)
 	int error, tries = 0;
 	uint64_t mark = 0;
 
-	netlink_begin(pull->netlink, PAXOS_CMD_GROUP_GET, pull->group);
-	error = netlink_ask(pull->netlink, take_group, rescue);
+	error = group_get(pull->netlink, pull->group, &state);
+	memcpy(rescue->about.cluster, state.cluster, sizeof(state.cluster));
+	rescue->about.member = state.self;
+	pull->agent = state.agent;
+	if (state.missing[0])
+		say_warning("'%s' is not loaded, so the snapshot lacks its state", state.missing);
 	if (!error && !pull->agent) {
 		error = group_attach(pull->netlink, pull->group, &state);
 		pull->agent = netlink_port(pull->netlink);

@@ -22,7 +22,8 @@ unit-lib: $(LIB_TESTS)
 # The fuzzer of paxos-zookeeper uses the same sockets, in real time.
 FUZZ_ZOOKEEPER := $(addprefix selftests/kmod/fuzz/,zookeeper zookeeper_make) \
 	selftests/agent/lib/sockets $(basename $(FAKE_SOURCES) $(KV_SOURCES) \
-	$(filter-out %/main %/privsep %/group %/service_group %/netlink kmod/%,$(ZOOKEEPER_SOURCES)))
+	$(filter-out %/main %/privsep %/group %/group_state %/service_group %/netlink \
+		kmod/%,$(ZOOKEEPER_SOURCES)))
 
 $(call safe,$(filter selftests/kmod/%,$(FUZZ_ZOOKEEPER))): \
 	BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent

@@ -5,7 +5,7 @@ MONITORING_PAGES := $(addprefix $(B)/agent/monitoring/,paxosd_page dlm_page etcd
 
 $(B)/agent/monitoring/paxosd_page: $(call fast,$(addprefix agent/,paxosd/control/metrics_page \
 	paxosd/base/warnings common/metrics_page common/standing \
-	common/netlink lib/module_missing common/say))
+	common/group_state common/netlink lib/module_missing common/say))
 $(B)/agent/monitoring/dlm_page: $(call fast,agent/dlm/status_page agent/common/metrics_page)
 $(B)/agent/monitoring/etcd_page: $(call fast,$(filter-out %/main,$(ETCD_SOURCES)))
 $(B)/agent/monitoring/zookeeper_page: $(call fast,$(filter-out %/main,$(ZOOKEEPER_SOURCES)))

@@ -23,6 +23,7 @@ $(B)/fuzz/fuzz-probe: FUZZ_LIBS = $(CONSUL_PROBE_LIBS) \
 CONSUL_WRAPS := sd_event_now sd_event_add_time sd_event_add_time_relative \
 	sd_event_source_set_time paths_list paths_open_in broker_send accept4 randombytes_buf say_about
 $(B)/fuzz/fuzz-consul: $(call safe,$(addprefix $(CONSUL_FUZZ)/,consul dns host make outside)) \
-	$(filter-out $(patsubst %,\%/%.o,main privsep group service_group netlink worker),$(CONSUL_SAFE))
+	$(filter-out $(patsubst %,\%/%.o,main privsep group group_state service_group netlink \
+		worker),$(CONSUL_SAFE))
 $(B)/fuzz/fuzz-consul: FUZZ_LIBS = -lcmocka $(CONSUL_LIBS) $(call wrap,$(LIB_WRAPS) $(CONSUL_WRAPS))
 $(call safe,$(CONSUL_FUZZ)/make): MORE_CFLAGS = -Wno-missing-field-initializers

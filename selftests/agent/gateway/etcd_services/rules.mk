@@ -15,7 +15,7 @@ ETCD_SERVICES += agent/gateway/etcd/snapshot agent/gateway/etcd/backup agent/gat
 	agent/common/control_ask agent/common/control_snapshot \
 	agent/gateway/etcd/move_leader agent/gateway/store/group agent/gateway/etcd/lease_time \
 	agent/gateway/etcd/privileged selftests/agent/gateway/etcd_services/no_broker \
-	$(addprefix agent/common/,config_lines plain_text say service_group whole_file)
+	$(addprefix agent/common/,config_lines group_state plain_text say service_group whole_file)
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \
 	$(CORE_INCLUDES)
@@ -30,7 +30,8 @@ $(B)/selftests/agent/gateway/etcd_services/test_watch: ETCD_WRAPS = kv_order_byt
 # It stands in for the agent, the group's status and the timers.
 $(call safe,selftests/agent/gateway/etcd_services/test_agent): BASE_CFLAGS += -Wno-unused-parameter
 $(B)/selftests/agent/gateway/etcd_services/test_agent: ETCD_WRAPS = store_group store_group_now \
-	netlink_open netlink_begin netlink_ask control_take_snapshot control_open_snapshot \
+	netlink_open netlink_begin netlink_ask netlink_send netlink_receive \
+	control_take_snapshot control_open_snapshot \
 	control_ask_leases sd_event_add_time_relative sd_event_source_set_time_relative \
 	sd_event_source_set_time
 

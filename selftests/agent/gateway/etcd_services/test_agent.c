@@ -56,11 +56,21 @@ struct nlmsghdr *__wrap_netlink_begin(struct netlink *netlink, uint8_t cmd, uint
 __typeof__(netlink_ask) __wrap_netlink_ask;
 int __wrap_netlink_ask(struct netlink *netlink, netlink_visit visit, void *context)
 {
+	return status.transfer;
+}
+
+__typeof__(netlink_send) __wrap_netlink_send;
+int __wrap_netlink_send(struct netlink *netlink)
+{
+	return 0;
+}
+
+__typeof__(netlink_receive) __wrap_netlink_receive;
+int __wrap_netlink_receive(struct netlink *netlink, netlink_visit visit, void *context)
+{
 	const struct nlattr *attrs[PAXOS_A_MAX + 1] = { NULL }, *attr;
 	struct nlmsghdr *message = (struct nlmsghdr *)request;
 
-	if (!visit)
-		return status.transfer;
 	mnl_attr_put(message, PAXOS_A_CLUSTER, sizeof(status.cluster), status.cluster);
 	mnl_attr_put_u64(message, PAXOS_A_BALLOT, status.ballot);
 	mnl_attr_put_u64(message, PAXOS_A_PROMISED, status.promised);
