@@ -27,9 +27,9 @@
 #include "kernel/group.h"
 #include "offline/restore.h"
 #include "storage/snapshot/seal.h"
+#include "storage/snapshot/source.h"
 #include "sync/log_space.h"
 #include "sync/snapshot/advance.h"
-#include "sync/snapshot/source.h"
 
 #define SLOT_MAX (1ULL << 62)	/* the store counts up to twice that */
 

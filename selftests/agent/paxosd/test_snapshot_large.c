@@ -17,9 +17,9 @@
 #include "disk.h"
 #include "base/progress.h"
 #include "storage/snapshot/flush.h"
+#include "storage/snapshot/source.h"
 #include "sync/snapshot/pace.h"
 #include "sync/snapshot/pull.h"
-#include "sync/snapshot/source.h"
 #include "storage/snapshot/verified.h"
 #include "base/warnings.h"
 

@@ -309,16 +309,6 @@ static int take(struct snapshot *snapshot)
 	return 0;
 }
 
-bool snapshot_has(const struct snapshot_content *content, const char *name)
-{
-	unsigned int i;
-
-	for (i = 0; i < content->n; i++)
-		if (!strcmp(content->sections[i].name, name))
-			return true;
-	return false;
-}
-
 /* A new consumer gets its first snapshot soon, to keep its state safe. */
 static bool is_due(const struct snapshot *snapshot)
 {

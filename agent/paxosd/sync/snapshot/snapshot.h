@@ -126,7 +126,6 @@ bool snapshot_newest(struct snapshot *snapshot, uint64_t most,
 		     struct snapshot_content *content);
 /* Set the snapshot at @slot aside: its log differs from the others'. */
 void snapshot_reject(struct snapshot *snapshot, uint64_t slot);
-bool snapshot_has(const struct snapshot_content *content, const char *name);
 /* Give @consumer what it lacks, as far as that is here. */
 void snapshot_feed(struct snapshot *snapshot, const struct consumer *consumer);
 

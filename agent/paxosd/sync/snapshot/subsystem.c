@@ -6,7 +6,6 @@
  */
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -19,50 +18,8 @@
 #include "sync/snapshot/subsystem.h"
 #include "sync/snapshot/unused_store.h"
 
-#define AWAITED_NEW	"awaited-new.snapshot"	/* older builds know it, too */
 #define RETRY_NS	5000000000ULL
 #define TELL_NS		600000000000ULL
-
-void awaited_read(int directory, struct names *awaited)
-{
-	int fd = openat(directory, AWAITED_FILE, O_RDONLY | O_CLOEXEC);
-	char line[SNAPSHOT_NAME_MAX + 2];
-	FILE *file = fd < 0 ? NULL : fdopen(fd, "r");
-
-	memset(awaited, 0, sizeof(*awaited));
-	while (file && fgets(line, sizeof(line), file)) {
-		line[strcspn(line, "\n")] = '\0';
-		names_add(awaited, line);
-	}
-	if (file)
-		fclose(file);
-	else if (fd >= 0)
-		close(fd);
-}
-
-int awaited_write(int directory, const struct names *awaited)
-{
-	char text[sizeof(awaited->names) + 1] = "";
-	size_t length = 0;
-	unsigned int i;
-	bool fine;
-	int fd;
-
-	if (!awaited->n)
-		return unlinkat(directory, AWAITED_FILE, 0) &&
-		       errno != ENOENT ? -1 : 0;
-	for (i = 0; i < awaited->n; i++)
-		length += sprintf(text + length, "%s\n", awaited->names[i]);
-	fd = openat(directory, AWAITED_NEW,
-		    O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	fine = fd >= 0 && pwrite(fd, text, length, 0) == (ssize_t)length &&
-	       !fdatasync(fd);
-	if (fd >= 0)
-		close(fd);
-	return fine &&
-	       !renameat2(directory, AWAITED_NEW, directory, AWAITED_FILE, 0) &&
-	       !fsync(directory) ? 0 : -1;
-}
 
 void subsystem_announce(struct snapshots *shared, uint64_t turn,
 			char name[SNAPSHOT_NAME_MAX + 1])

@@ -16,18 +16,11 @@
  */
 
 #include <stdbool.h>
-#include "sync/snapshot/names.h"
-
-#define AWAITED_FILE	"awaited.snapshot"
+#include "storage/snapshot/names.h"
 
 struct consumers;
 struct snapshot;
 struct snapshots;
-
-/* Read what an earlier life of the agent wrote. No file: no names. */
-void awaited_read(int directory, struct names *awaited);
-/* Returns 0 once it is on the disk, or -1 and errno. */
-int awaited_write(int directory, const struct names *awaited);
 
 /* Update the sets of names. Returns whether snapshot->awaited has changed. */
 bool subsystem_update(struct snapshot *snapshot);

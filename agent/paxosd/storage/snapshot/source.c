@@ -15,7 +15,7 @@
 #include "common/scratch.h"
 #include "common/snapshot_seal.h"
 #include "storage/snapshot/file.h"
-#include "sync/snapshot/source.h"
+#include "storage/snapshot/source.h"
 
 const char *source_name(const char *path)
 {
