@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
@@ -279,11 +278,9 @@ static int member_stand_by_unconfirmed(struct member *member)
 /* Has a disk been mounted, a log been put back, or a name begun to resolve? */
 static bool member_is_outdated(struct member *member)
 {
-	struct stat held, named;
 	char error[256];
 
-	if (fstat(storage.state.directory, &held) || stat(process.config.state_directory, &named) ||
-	    held.st_dev != named.st_dev || held.st_ino != named.st_ino ||
+	if (!state_is_at(&storage.state, process.config.state_directory) ||
 	    (member->step.cause == CAUSE_NO_LOG && wal_found(storage.state.directory)))
 		return true;
 	if (!process.filed.omitted || agent_now() - member->resolved < RESOLVE_NS)

@@ -7,8 +7,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <sys/statvfs.h>
-#include <unistd.h>
 #include "base/wait.h"
 #include "base/warnings.h"
 #include "common/say.h"
@@ -45,23 +43,17 @@ struct capacity {
 	struct fencing fencing;
 };
 
-/* As df(1) counts: blocks that are reserved for root are not free. */
 static void measure_disk(struct capacity *capacity)
 {
-	struct statvfs disk;
 	uint64_t used;
 
 	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY ||
-	    fstatvfs(storage.state.directory, &disk))
+	    state_space(&storage.state, &used, &capacity->space))
 		return;
-	if (disk.f_blocks)
-		capacity->space = (uint64_t)disk.f_bavail * disk.f_frsize;
-	used = disk.f_blocks - disk.f_bfree;
-	warning_measure(WARNING_DISK_SPACE, used * disk.f_frsize,
-			(used + disk.f_bavail) * disk.f_frsize, false);
+	warning_measure(WARNING_DISK_SPACE, used, used + capacity->space, false);
 	/* A snapshot that is being written has taken some of its room already. */
-	if (disk.f_blocks && faccessat(storage.state.directory, SNAPSHOT_NEW, F_OK, 0))
-		pace_check_room((uint64_t)disk.f_bavail * disk.f_frsize);
+	if (!state_has(&storage.state, SNAPSHOT_NEW))
+		pace_check_room(capacity->space);
 }
 
 static int measure_space(struct capacity *capacity)

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 #include "common/whole_file.h"
@@ -74,6 +75,32 @@ bool state_has(const struct state *state, const char *name)
 	return !faccessat(state->directory, name, F_OK, 0);
 }
 
+off_t state_size(const struct state *state, const char *name)
+{
+	struct stat status;
+
+	return fstatat(state->directory, name, &status, 0) ? -1 : status.st_size;
+}
+
+bool state_is_at(const struct state *state, const char *path)
+{
+	struct stat held, named;
+
+	return !fstat(state->directory, &held) && !stat(path, &named) &&
+	       held.st_dev == named.st_dev && held.st_ino == named.st_ino;
+}
+
+int state_space(const struct state *state, uint64_t *used, uint64_t *available)
+{
+	struct statvfs disk;
+
+	if (fstatvfs(state->directory, &disk) || !disk.f_blocks)
+		return -1;
+	*used = (uint64_t)(disk.f_blocks - disk.f_bfree) * disk.f_frsize;
+	*available = (uint64_t)disk.f_bavail * disk.f_frsize;
+	return 0;
+}
+
 /*
  * Did the host of this log join an existing group? Then it began without a
  * configuration, and does so again whenever the log is replayed.
@@ -86,10 +113,7 @@ bool state_joined(const struct state *state)
 /* Record that it joined, before there is a log. 0 once it is on the disk. */
 int state_join(const struct state *state, char *error, size_t size)
 {
-	int fd = openat(state->directory, "joined",
-			O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-
-	if (fd >= 0 && !fsync(fd) && !close(fd) && !fsync(state->directory))
+	if (!state_overwrite(state, "joined", "", 0, true))
 		return 0;
 	return wrong(error, size, "joined: cannot write: %s", strerror(errno));
 }
@@ -121,6 +145,20 @@ int state_write(const struct state *state, const char *name, const void *bytes, 
 	if (close(fd) || !written || renameat(state->directory, new, state->directory, name))
 		return -1;
 	return fsync(state->directory);
+}
+
+int state_overwrite(const struct state *state, const char *name, const void *bytes, size_t size,
+		    bool sync)
+{
+	const int fd = openat(state->directory, name, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	bool written;
+
+	if (fd < 0)
+		return -1;
+	errno = ENOSPC;		/* of a short write */
+	written = (!size || pwrite(fd, bytes, size, 0) == (ssize_t)size) &&
+		  !(sync && (fsync(fd) || fsync(state->directory)));
+	return close(fd) || !written ? -1 : 0;
 }
 
 int state_remove(const struct state *state, const char *name)

@@ -8,6 +8,7 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 #define STATE_STAGING "restore.new"	/* where a restore makes its files */
@@ -43,6 +44,11 @@ int state_create(struct state *state, const char *path, char *error,
 /* state_create() without opening it. */
 int state_prepare(const char *path, char *error, size_t size);
 bool state_has(const struct state *state, const char *name);
+/* -1 with errno. */
+off_t state_size(const struct state *state, const char *name);
+bool state_is_at(const struct state *state, const char *path);
+/* Bytes of its file system, as df(1) counts them. -1: unknown. */
+int state_space(const struct state *state, uint64_t *used, uint64_t *available);
 /* May a directory with this entry count as empty? */
 bool state_is_blank(const char *name);
 bool state_joined(const struct state *state);
@@ -56,6 +62,9 @@ int state_write(const struct state *state, const char *name, const void *bytes, 
 int state_remove(const struct state *state, const char *name);
 /* The same for a subdirectory that holds only files. */
 int state_remove_directory(int directory, const char *name);
+/* Write a file of constant size in place, which needs no free space but may tear. */
+int state_overwrite(const struct state *state, const char *name, const void *bytes, size_t size,
+		    bool sync);
 void state_close(struct state *state);
 
 #endif

@@ -17,16 +17,16 @@
 
 #include <endian.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 #include "base/wait.h"
 #include "base/warnings.h"
 #include "common/say.h"
 #include "common/wrong.h"
 #include "kernel/kernel_learn.h"
+#include "storage/snapshot/raw.h"
+#include "storage/snapshot/store.h"
 #include "sync/gap.h"
 #include "sync/replica.h"
 #include "sync/snapshot/advance.h"
@@ -34,30 +34,12 @@
 #define COMPACT		"compact\n"	/* in GAP_FILE, which is otherwise empty */
 #define RETRY_MS	5000
 
-static bool order_write(int directory, const char *text)
-{
-	const int fd = openat(directory, GAP_FILE,
-			      O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	const ssize_t length = strlen(text);
-	bool done;
-
-	if (fd < 0)
-		return false;
-	done = pwrite(fd, text, length, 0) == length && !fsync(fd);
-	close(fd);
-	return done;
-}
-
 int gap_order(enum gap gap)
 {
-	const int directory = storage.state.directory;
-	bool done;
+	const char *text = gap == GAP_COMPACTS ? COMPACT : "";
 
-	if (gap == GAP_NONE)
-		done = !unlinkat(directory, GAP_FILE, 0) || errno == ENOENT;
-	else
-		done = order_write(directory, gap == GAP_COMPACTS ? COMPACT : "");
-	if (done && !fsync(directory))
+	if (gap == GAP_NONE ? !state_remove(&storage.state, GAP_FILE) :
+			      !state_write(&storage.state, GAP_FILE, text, strlen(text)))
 		return 0;
 	say_error("%s/%s: cannot write: %s", process.config.state_directory,
 		  GAP_FILE, strerror(errno));
@@ -66,11 +48,11 @@ int gap_order(enum gap gap)
 
 static enum gap order_read(void)
 {
-	struct stat status;
+	const off_t size = state_size(&storage.state, GAP_FILE);
 
-	if (fstatat(storage.state.directory, GAP_FILE, &status, 0))
+	if (size < 0)
 		return errno == ENOENT ? GAP_NONE : GAP_KEEPS_HISTORY;
-	return status.st_size ? GAP_COMPACTS : GAP_KEEPS_HISTORY;
+	return size ? GAP_COMPACTS : GAP_KEEPS_HISTORY;
 }
 
 void gap_open(void)
@@ -93,11 +75,10 @@ static int gap_copy(struct snapshot *snapshot, enum gap gap)
 	int from, result;
 
 	to = snapshot->content;
-	from = openat(directory, snapshot_file_name(name, to.about.slot),
-		      O_RDONLY | O_CLOEXEC);
+	from = snapshot_open_raw(directory, to.about.slot, &to.size);
 	if (from < 0)
 		return wrong(snapshot->error, sizeof(snapshot->error), "%s: %s",
-			     name, strerror(errno));
+			     snapshot_file_name(name, to.about.slot), strerror(errno));
 	to.about.slot = advance_slot(&to.about, advance_clock());
 	result = advance_copy(from, directory, &to, gap == GAP_COMPACTS,
 			      snapshot->error, sizeof(snapshot->error));
@@ -138,11 +119,10 @@ static int gap_skip(struct snapshot *snapshot, uint64_t after)
 /* Undo step 3. Without the gap, the copy would seem to cover future slots. */
 static int gap_discard(struct snapshot *snapshot)
 {
-	const int directory = storage.state.directory;
 	char name[SNAPSHOT_FILE_SIZE];
 
 	snapshot_file_name(name, snapshot->content.about.slot);
-	if ((unlinkat(directory, name, 0) && errno != ENOENT) || fsync(directory))
+	if (snapshot_remove(storage.state.directory, name))
 		return wrong(snapshot->error, sizeof(snapshot->error),
 			     "cannot remove %s: %s", name, strerror(errno));
 	snapshot_newest(snapshot, UINT64_MAX, &snapshot->content);

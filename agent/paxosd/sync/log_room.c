@@ -9,7 +9,6 @@
  */
 
 #include <sys/param.h>
-#include <sys/stat.h>
 #include "storage/snapshot/flush.h"
 #include "storage/snapshot/store.h"
 #include "storage/wal/trim.h"
@@ -27,14 +26,13 @@ static uint64_t room_beside(uint64_t spare)
 {
 	uint64_t all = wal_used(&storage.wal) + flush_room(storage.wal.directory);
 	uint64_t next = pace_next_size(atomic_load(&replica.snapshots.size));
-	struct stat written;
+	const uint64_t written = snapshot_unfinished_size(storage.wal.directory);
 
 	/* The next one may have taken its room already. */
 	if (atomic_load(&replica.snapshots.unpruned) || atomic_load(&replica.snapshots.fetched))
 		next = 0;
-	else if (!fstatat(storage.wal.directory, SNAPSHOT_NEW, &written, 0) ||
-		 !fstatat(storage.wal.directory, SNAPSHOT_FETCHED, &written, 0))
-		next -= MIN(next, (uint64_t)written.st_size);
+	else
+		next -= MIN(next, written);
 	return all - MIN(all, next + spare);
 }
 

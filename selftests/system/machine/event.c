@@ -66,11 +66,6 @@ LIBC(int, poll, struct pollfd *events, nfds_t n, int ms)
 	return poll_for(events, n, ms < 0 ? FOREVER : ms * MILLISECOND);
 }
 
-LIBC(int, ppoll, struct pollfd *events, nfds_t n, const struct timespec *time, const sigset_t *mask)
-{
-	return poll_for(events, n, time ? nanoseconds(time) : FOREVER);
-}
-
 /* Level-triggered. An interest pins its file, and lasts until that is closed. */
 struct epoll {
 	struct open_file file;

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 #include "common/say.h"
 #include "kernel/configuration.h"
 #include "kernel/group.h"
@@ -47,7 +45,7 @@ static bool read_file(uint32_t *generation)
 
 static bool exists(const char *name)
 {
-	return !faccessat(storage.state.directory, name, F_OK, 0) || errno != ENOENT;
+	return state_has(&storage.state, name) || errno != ENOENT;
 }
 
 /*

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <endian.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdbool.h>
 #include <string.h>
-#include <unistd.h>
 #include "common/say.h"
 #include "kernel/group.h"
 #include "membership/admission/heard.h"
@@ -157,21 +155,16 @@ static void write_file(bool sync)
 {
 	struct whole whole = { .file.magic = HEARD_MAGIC };
 	uint32_t crc;
-	int fd;
 
 	fill(&whole);
 	crc = whole.file.crc ^ whole.generations.crc;
 	if (crc == membership.heard_crc && !sync)
 		return;
-	fd = openat(storage.state.directory, "heard", O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	if (fd < 0 || pwrite(fd, &whole, WHOLE_SIZE, 0) != WHOLE_SIZE ||
-	    (sync && (fsync(fd) || fsync(storage.state.directory))))
+	if (state_overwrite(&storage.state, "heard", &whole, WHOLE_SIZE, sync))
 		say_warning("%s/heard: cannot write: %s. If another member comes back with an older disk while this host is down, this host will not know",
 			    process.config.state_directory, strerror(errno));
 	else
 		membership.heard_crc = crc;
-	if (fd >= 0)
-		close(fd);
 }
 
 /* If the configuration lists nobody else, a repair relies on heard_any_other(). */

@@ -54,6 +54,21 @@ uint64_t snapshot_newest_size(int directory)
 	return status.st_size;
 }
 
+uint64_t snapshot_unfinished_size(int directory)
+{
+	struct stat status;
+
+	if (fstatat(directory, SNAPSHOT_NEW, &status, 0) &&
+	    fstatat(directory, SNAPSHOT_FETCHED, &status, 0))
+		return 0;
+	return status.st_size;
+}
+
+int snapshot_remove(int directory, const char *name)
+{
+	return unlinkat(directory, name, 0) && errno != ENOENT ? -1 : fsync(directory);
+}
+
 bool snapshot_absent(int directory, uint64_t slot)
 {
 	char name[SNAPSHOT_FILE_SIZE];

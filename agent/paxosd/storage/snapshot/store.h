@@ -13,6 +13,10 @@
 unsigned int snapshot_list(int directory, uint64_t slots[SNAPSHOTS_LISTED]);
 /* The size of the newest, whether it is intact or not; 0: there is none. */
 uint64_t snapshot_newest_size(int directory);
+/* Bytes so far of one that is being written or fetched. */
+uint64_t snapshot_unfinished_size(int directory);
+/* Durably. 0, or -1 and errno. */
+int snapshot_remove(int directory, const char *name);
 /* Is there certainly no snapshot at @slot? */
 bool snapshot_absent(int directory, uint64_t slot);
 /* Delete all but the newest @kept. */

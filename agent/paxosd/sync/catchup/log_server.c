@@ -5,14 +5,13 @@
  */
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 #include "common/say.h"
 #include "peer/server.h"
 #include "storage/snapshot/file.h"
+#include "storage/snapshot/raw.h"
 #include "storage/snapshot/store.h"
 #include "storage/wal/chosen.h"
 #include "sync/catchup/hold.h"
@@ -110,8 +109,6 @@ static void open_state(struct guest *guest, uint64_t least)
 	struct request *request = &sender.requests[guest->index];
 	const int directory = storage.state.directory;
 	uint64_t slots[SNAPSHOTS_LISTED];
-	char name[SNAPSHOT_FILE_SIZE];
-	struct stat status;
 
 	if (atomic_load(&replica.snapshots.digests.withheld))
 		return;
@@ -120,17 +117,11 @@ static void open_state(struct guest *guest, uint64_t least)
 		atomic_store(&replica.snapshots.sought, least);
 		return;
 	}
-	request->state = openat(directory, snapshot_file_name(name, slots[0]),
-				O_RDONLY | O_CLOEXEC);
-	if (request->state < 0 || fstat(request->state, &status)) {
-		if (request->state >= 0)
-			close(request->state);
-		request->state = -1;
+	request->state = snapshot_open_raw(directory, slots[0], &request->state_size);
+	if (request->state < 0)
 		return;
-	}
 	request->state_slot = slots[0];
 	request->state_at = 0;
-	request->state_size = status.st_size;
 	hold_begin(&sender.holds[guest->id], request->state_slot);
 }
 
@@ -145,8 +136,8 @@ static int send_part(struct guest *guest)
 	ssize_t n = 0;
 
 	if (request->state >= 0)
-		n = pread(request->state, payload + sizeof(struct frame_part),
-			  FRAME_PART_MAX, request->state_at);
+		n = snapshot_read_raw(request->state, payload + sizeof(struct frame_part),
+				      FRAME_PART_MAX, request->state_at);
 	if (n < 0 || (!n && request->state >= 0)) {
 		if (server_may_warn())
 			say_about(LOG_ERR,
@@ -168,7 +159,7 @@ static int send_part(struct guest *guest)
 	request->state_at += n;
 	if (request->state_at < request->state_size)
 		return 0;
-	posix_fadvise(request->state, 0, 0, POSIX_FADV_DONTNEED);
+	snapshot_uncache(request->state, 0, 0);
 	close(request->state);
 	request->state = -1;
 	guest->pending = false;

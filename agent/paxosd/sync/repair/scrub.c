@@ -4,18 +4,16 @@
  * damage is repaired while the other copies are still good.
  */
 
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/param.h>
-#include <sys/stat.h>
-#include <unistd.h>
 #include "base/wait.h"
 #include "base/warnings.h"
 #include "membership/admission/generation.h"
 #include "storage/repair/scan.h"
+#include "storage/snapshot/raw.h"
 #include "storage/snapshot/store.h"
 #include "sync/replica.h"
 
@@ -59,26 +57,19 @@ static bool pace(void *context, size_t bytes)
 	return rest(scrub, scrub->hurries ? 0 : bytes / BYTES_PER_MS, true);
 }
 
-/* An open file keeps its space. */
-static bool is_deleted(int fd)
-{
-	struct stat status;
-
-	return !fstat(fd, &status) && !status.st_nlink;
-}
-
 static int read_snapshot(struct scrub *scrub, struct snapshot_reader *reader)
 {
 	uint64_t paced = 0;
 	int result;
 
-	posix_fadvise(reader->fd, 0, 0, POSIX_FADV_DONTNEED);
+	snapshot_uncache(reader->fd, 0, 0);
 	do {
 		result = snapshot_read(reader);
 		if (result > 0 && reader->at - paced < SCAN_CHUNK)
 			continue;
-		posix_fadvise(reader->fd, paced, reader->at - paced, POSIX_FADV_DONTNEED);
-		if (pace(scrub, reader->at - paced) || is_deleted(reader->fd))
+		snapshot_uncache(reader->fd, paced, reader->at - paced);
+		/* An open file keeps its space. */
+		if (pace(scrub, reader->at - paced) || snapshot_is_deleted(reader->fd))
 			return 0;
 		paced = reader->at;
 	} while (result > 0);
@@ -91,16 +82,13 @@ static void set_aside(struct scrub *scrub, const struct snapshot_reader *reader)
 	const int directory = storage.state.directory;
 	/* The newest comes first. It may be the only copy, and be readable again later. */
 	const char *aside = scrub->snapshots ? SNAPSHOT_DAMAGED_TOO : SNAPSHOT_DAMAGED;
-	struct stat held, named;
+	const int result = snapshot_rename(directory, reader->path, reader->fd, aside);
 
-	if (fstat(reader->fd, &held) || fstatat(directory, reader->path, &named, 0) ||
-	    held.st_ino != named.st_ino)
-		return;
-	if (renameat(directory, reader->path, directory, aside)) {
+	if (result < 0)
 		say_error("%s/%s, and it cannot be renamed: %s", storage.wal.path, reader->error,
 			  strerror(errno));
+	if (result)
 		return;
-	}
 	say_about(LOG_ERR, SAY(.event = SAY_LOG_DAMAGED), "%s/%s. It is now %s",
 		  storage.wal.path, reader->error, aside);
 	atomic_fetch_add(&storage.disk.damaged, 1);
@@ -172,7 +160,7 @@ static bool log_is_damaged(struct scrub *scrub)
 static enum repair_end pass(struct scrub *scrub)
 {
 	/* If the whole directory was emptied, only a person knows why. */
-	if (faccessat(storage.state.directory, "lock", F_OK, 0))
+	if (!state_has(&storage.state, "lock"))
 		return REPAIR_INTACT;
 	generation_scrub();
 	if (replica.repair.places || log_is_damaged(scrub))

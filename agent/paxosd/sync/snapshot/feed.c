@@ -8,7 +8,6 @@
  */
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
@@ -16,6 +15,7 @@
 #include "base/wait.h"
 #include "common/say.h"
 #include "kernel/kernel_learn.h"
+#include "storage/snapshot/raw.h"
 #include "storage/snapshot/verified.h"
 #include "storage/wal/chosen.h"
 #include "sync/replica.h"
@@ -144,7 +144,7 @@ static int load(struct feed *feed)
 	if (result == -EIO)
 		verified_forget();
 	if (reader.fd >= 0)
-		posix_fadvise(reader.fd, 0, 0, POSIX_FADV_DONTNEED);
+		snapshot_uncache(reader.fd, 0, 0);
 	snapshot_close(&reader);
 	return result;
 }

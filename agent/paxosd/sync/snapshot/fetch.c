@@ -7,15 +7,14 @@
  */
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 #include "base/progress.h"
 #include "common/say.h"
 #include "peer/log_client.h"
 #include "storage/snapshot/flush.h"
+#include "storage/snapshot/raw.h"
 #include "storage/snapshot/store.h"
 #include "storage/snapshot/verified.h"
 #include "sync/replica.h"
@@ -48,9 +47,7 @@ static enum end put(struct log_client *client, struct copy *copy,
 					" MiB would leave no room for the log in %s",
 					size >> 20,
 					process.config.state_directory);
-	errno = ENOSPC;		/* of a short write */
-	if (pwrite(copy->fd, bytes, length, offset) != length ||
-	    flush_behind(copy->fd, offset + length, length))
+	if (snapshot_copy_append(copy->fd, bytes, length, offset))
 		return connection_fails(client, "cannot write the snapshot: %s",
 					strerror(errno));
 	copy->slot = slot;
@@ -136,8 +133,7 @@ enum end snapshot_fetch(struct log_client *client, uint64_t least,
 	enum end end;
 
 	*slot = 0;
-	copy.fd = openat(storage.state.directory, SNAPSHOT_FETCHED,
-			 O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	copy.fd = snapshot_copy_create(storage.state.directory);
 	if (copy.fd < 0)
 		return connection_fails(client, "cannot create %s: %s",
 					SNAPSHOT_FETCHED, strerror(errno));
@@ -148,12 +144,9 @@ enum end snapshot_fetch(struct log_client *client, uint64_t least,
 	if (!end)
 		end = get(client, &copy);
 	atomic_store(&replica.snapshots.fetching, false);
-	close(copy.fd);
+	snapshot_copy_close(storage.state.directory, copy.fd);
 	if (!end)
 		*slot = copy.slot;
-	/* There is none if it already got its final name. */
-	if (unlinkat(storage.state.directory, SNAPSHOT_FETCHED, 0))
-		errno = 0;
 	return end;
 }
 
