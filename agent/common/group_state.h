@@ -61,6 +61,8 @@ struct group_member {
  * @differ: set of the members whose logs differ
  * @halted: this member applies nothing more because of that
  * @behind: it lacks slots that the other kernels no longer hold
+ * @removed: as PAXOS_A_REMOVED, if the module @knows_removed
+ * @knows_level: the module has feature levels
  * @knows_roaming: the module takes group_roaming() and group_hint()
  * @knows_dscp: the module marks its datagrams
  * @knows_encryption: the module can encrypt them

@@ -3,6 +3,8 @@
 #include "base/process.h"
 #include "base/wait.h"
 
+#define RETRY_MS 250
+
 bool agent_wait(struct pollfd *events, unsigned int n, int ms)
 {
 	struct pollfd all[1 + WAIT_MAX];
@@ -15,6 +17,8 @@ bool agent_wait(struct pollfd *events, unsigned int n, int ms)
 	do
 		ready = poll(all, 1 + n, ms);
 	while (ready < 0 && errno == EINTR);
+	if (ready < 0)
+		poll(all, 1, ms < 0 || ms > RETRY_MS ? RETRY_MS : ms);
 	for (i = 0; i < n; i++)
 		events[i].revents = all[1 + i].revents;
 	return all[0].revents;

@@ -10,7 +10,7 @@
 
 #define WAIT_MAX 16
 
-/* As poll(), for up to WAIT_MAX @events. A failure looks like a time-out. */
+/* As poll(), for up to WAIT_MAX @events. A failure looks like an early time-out. */
 bool agent_wait(struct pollfd *events, unsigned int n, int ms);
 
 static inline bool agent_sleep(int ms)

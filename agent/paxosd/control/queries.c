@@ -44,7 +44,10 @@ static enum frame_fault take_query(struct guest *guest, const struct frame *fram
 {
 	if (process.standby)
 		return guest_decline(guest);
-	return frame->type == FRAME_KEY ? take_key(guest, frame) : take_leases(guest, frame);
+	if (frame->type == FRAME_LEASES)
+		return take_leases(guest, frame);
+	return process.config.durability == PAXOS_NL_DURABILITY_MEMORY ? FRAME_TYPE :
+									 take_key(guest, frame);
 }
 
 const struct peer_handler query_handler = {

@@ -4,7 +4,7 @@
 
 /*
  * Shared by log_client.c, log_connection.c and sync/snapshot/fetch.c, which run in
- * the transfer thread, and by other threads, which each have their own.
+ * the transfer thread, and by other threads. Each has its own struct log_client.
  */
 
 #include <stdbool.h>

@@ -16,6 +16,8 @@
 #define IDLE_NS		(30 * NS_PER_S)	/* without a byte in or out */
 #define TELL_NS		(60 * NS_PER_S)
 
+_Static_assert(LINKS + GUESTS_MAX <= WAIT_MAX, "one wait for all sockets");
+
 /* @told: when a warning was last logged */
 static struct server {
 	const struct peer_handler *const *handlers;

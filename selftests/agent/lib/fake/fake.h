@@ -268,7 +268,7 @@ bool pairs_found(void *pairs, const struct kv_pair *pair);
 
 /* The commands. 0: done; LATER; or an error from refuse(). */
 int group_family(struct request *request);
-int group_get(struct request *request);
+int group_status(struct request *request);
 int group_propose(struct request *request);
 int group_barrier(struct request *request);
 int group_log(struct request *request);

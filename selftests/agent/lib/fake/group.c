@@ -125,7 +125,7 @@ static int groups_page(struct request *dump)
 	return 0;
 }
 
-int group_get(struct request *request)
+int group_status(struct request *request)
 {
 	if (is_dump(request))
 		return dump_start(request, groups_page);

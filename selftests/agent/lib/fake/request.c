@@ -27,7 +27,7 @@ static const struct command kv_commands[PAXOS_KV_CMD_MAX + 1] = {
 };
 
 static const struct command log_commands[PAXOS_CMD_MAX + 1] = {
-	[PAXOS_CMD_GROUP_GET] = { group_get, false, true },
+	[PAXOS_CMD_GROUP_GET] = { group_status, false, true },
 	[PAXOS_CMD_PROPOSE] = { group_propose, true, false },
 	[PAXOS_CMD_READ] = { group_barrier, true, false },
 	[PAXOS_CMD_LOG_GET] = { group_log, false, false },
@@ -111,7 +111,7 @@ static int run(struct request *request)
 	if (command->run == scope_narrow)
 		return scope_narrow(request);
 	/* A dump of the store reports a missing group in its first page. */
-	if (is_dump(request) && (kv || command->run == group_get))
+	if (is_dump(request) && (kv || command->run == group_status))
 		return command->run(request);
 	error = request_group(request);
 	if (error)
