@@ -88,6 +88,7 @@ void paxos_congestion_lost(struct paxos_congestion *path, u64 sent, u64 now)
 	if (sent <= path->reduced)
 		return;
 	path->before = path->window;
+	path->earlier = path->reduced;
 	path->reduced = now;
 	path->credit = 0;
 	path->threshold = max(path->window / 2, PACKETS_MIN * path->packet);
@@ -100,6 +101,14 @@ void paxos_congestion_undo(struct paxos_congestion *path)
 	path->window = max(path->window, path->before);
 	path->threshold = max(path->threshold, path->before);
 	path->before = 0;
+}
+
+/* So have all others since the last reduction. */
+void paxos_congestion_acquit(struct paxos_congestion *path)
+{
+	path->reduced = min(path->reduced, path->earlier);
+	if (!path->reduced)
+		path->threshold = PAXOS_FLIGHT_MAX;
 }
 
 /* Nothing has arrived for several time-outs: RFC 9002, 7.6. */

@@ -21,6 +21,7 @@
  * @sampled: when @latest was taken
  * @least_at: when @least was
  * @reduced: when @window was reduced; 0: the path has lost nothing for long
+ * @earlier: @reduced before the last reduction
  * @used: when @window last limited the sender
  * @paced: when the bulk data that was sent should have left, in 1/16 us
  */
@@ -36,6 +37,7 @@ struct paxos_congestion {
 	u64 sampled;
 	u64 least_at;
 	u64 reduced;
+	u64 earlier;
 	u64 used;
 	u64 paced;
 };
@@ -47,6 +49,7 @@ void paxos_congestion_sample(struct paxos_congestion *path, u64 sent, bool alone
 void paxos_congestion_acked(struct paxos_congestion *path, u64 sent, u32 len, u64 now);
 void paxos_congestion_lost(struct paxos_congestion *path, u64 sent, u64 now);
 void paxos_congestion_undo(struct paxos_congestion *path);
+void paxos_congestion_acquit(struct paxos_congestion *path);
 void paxos_congestion_collapse(struct paxos_congestion *path);
 u64 paxos_congestion_pace(struct paxos_congestion *path, u32 len, u64 now);
 u32 paxos_congestion_timeout(const struct paxos_congestion *path);

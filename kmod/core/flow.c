@@ -11,6 +11,9 @@
 #define ACK_PACKETS	16		/* acknowledge at least so often */
 #define ASK_PACKETS	8		/* full ones between requests for an ack */
 #define REORDER		3		/* RFC 9002's kPacketThreshold */
+#define GAP_US		(PAXOS_TIMER_US / 2)	/* to fill, on a path that reorders */
+#define LATE_US		1000000		/* for so long after a late packet */
+#define GAP_ALL		(PAXOS_ACK_BITS + 1)
 #define LOSSES_MAX	6		/* of one packet: its size may not arrive */
 #define PROBES_COLLAPSE	4
 #define PROBE_MAX_US	100000U		/* where backing off ends */
@@ -71,6 +74,7 @@ void paxos_flow_reset(struct paxos_flow *flow)
 	flow->probes = 0;
 	flow->probe = false;
 	flow->failed = false;
+	flow->missing = 0;
 	flow->limited = 0;
 	flow->reorders = false;
 }
@@ -227,7 +231,7 @@ void paxos_flow_mark_ack(struct paxos_flow *flow, void *datagram, u64 now)
 {
 	bool probe = flow->probe;
 
-	flow->gap = false;
+	flow->gap = 0;
 	flow->probe = false;
 	if (!probe) {
 		flow_mark(flow, datagram, 0, 0);
@@ -246,6 +250,30 @@ static __always_inline void flow_land(struct paxos_flow *flow, struct paxos_pack
 	list_move_tail(&packet->node, list);
 }
 
+static void flow_lost(struct paxos_flow *flow, const struct paxos_packet *packet, u64 now)
+{
+	u16 step = packet->number - flow->lost;
+
+	if (packet->sent > flow->path.reduced)
+		flow->missing = 1;
+	else if (flow->missing && step <= __builtin_clzll(flow->missing))
+		flow->missing = flow->missing << step | 1;
+	else
+		flow->missing = 0;
+	flow->lost = packet->number;
+	paxos_congestion_lost(&flow->path, packet->sent, now);
+}
+
+/* Have all packets of the last reduction arrived after all? */
+static void flow_found(struct paxos_flow *flow, u16 top, u64 seen)
+{
+	u16 back = top - flow->lost;
+
+	flow->missing &= back < PAXOS_ACK_BITS ? ~(seen >> back) : 0;
+	if (!flow->missing && back < PAXOS_ACK_BITS)
+		paxos_congestion_acquit(&flow->path);
+}
+
 /* Which packets are lost, of those that later ones have overtaken? RFC 9002, 6.1. */
 static void flow_losses(struct paxos_flow *flow, u64 now)
 {
@@ -254,6 +282,9 @@ static void flow_losses(struct paxos_flow *flow, u64 now)
 	struct paxos_packet *packet;
 
 	patience += patience / 8;
+	/* On a path that loses packets and keeps their order, the floor would only delay. */
+	if (!path->reduced)
+		patience = max_t(u32, patience, PAXOS_TIMER_US);
 	if (flow->reorders)
 		patience = max(patience, paxos_congestion_timeout(path));
 	while ((packet = flow_first(flow, PAXOS_FLOW_FLIGHT)) &&
@@ -263,8 +294,7 @@ static void flow_losses(struct paxos_flow *flow, u64 now)
 			flow_wake(flow, packet->sent + patience);
 			break;
 		}
-		paxos_congestion_lost(&flow->path, packet->sent, now);
-		flow->lost = packet->number;
+		flow_lost(flow, packet, now);
 		flow->failed |= ++packet->losses >= LOSSES_MAX;
 		flow->waiting += packet->len;
 		flow->waiting_bulk += packet->bulk * packet->len;
@@ -316,6 +346,8 @@ static void flow_acked(struct paxos_flow *flow, u16 top, u64 seen, u64 now)
 	} else if (ahead(top, flow->lost) >= PAXOS_ACK_BITS) {
 		flow->path.before = 0;
 	}
+	if (flow->missing)
+		flow_found(flow, top, seen);
 	for (at = flight->next; at != flight; at = next) {
 		struct paxos_packet *packet = list_entry(at, struct paxos_packet, node);
 
@@ -344,20 +376,55 @@ static void flow_acked(struct paxos_flow *flow, u16 top, u64 seen, u64 now)
 		flow->limited = 0;
 }
 
+static u64 gap_due(const struct paxos_flow *flow, u64 now)
+{
+	return now < flow->jitters ? now + GAP_US : now;
+}
+
+/* The ack must cover the last @span numbers. If one is missing, that takes an Ack. */
+static void flow_gap(struct paxos_flow *flow, int span, u64 now)
+{
+	if (!flow->gap)
+		flow->gap_due = gap_due(flow, now);
+	flow->gap = __builtin_ctzll(~flow->seen) < span ? min(span, GAP_ALL) : 0;
+	if (flow->gap && flow->gap_due <= now)
+		flow->ack = true;
+	else if (flow->gap)
+		flow_wake(flow, flow->gap_due);
+}
+
+/* A packet was overtaken by @back others. */
+static void flow_late(struct paxos_flow *flow, int back, u64 now)
+{
+	flow->seen |= 1ULL << back;
+	/* The sender has heard that it is missing. */
+	if (back >= flow->gap) {
+		flow->ack_due = min(flow->ack_due, gap_due(flow, now));
+		flow->ack |= flow->ack_due <= now;
+		flow_wake(flow, flow->ack_due);
+	}
+	flow->jitters = now + LATE_US;
+	flow_gap(flow, max_t(int, flow->gap, back + 1), now);
+}
+
 /* A probe's number is the sender's newest, whatever came before. */
-static void flow_arrived(struct paxos_flow *flow, u16 number, bool probe)
+static void flow_arrived(struct paxos_flow *flow, u16 number, bool probe, u64 now)
 {
 	int step = ahead(number, flow->top);
 
-	flow->gap |= step != 1 || probe;
 	if (step > 0 && step < PAXOS_ACK_BITS) {
 		flow->seen = (flow->seen << step | 1) & SEEN_MASK;
 		flow->top = number;
+		if (flow->gap || step > 1 || probe)
+			flow_gap(flow, probe ? GAP_ALL : flow->gap + step, now);
 	} else if (step > 0 || step < -FORGOTTEN || !flow->seen || (probe && step)) {
 		flow->seen = 1;
 		flow->top = number;
-	} else if (step > -PAXOS_ACK_BITS) {
-		flow->seen |= 1ULL << -step;
+		flow_gap(flow, GAP_ALL, now);
+	} else if (step > -PAXOS_ACK_BITS && !(flow->seen >> -step & 1)) {
+		flow_late(flow, -step, now);
+	} else {
+		flow_gap(flow, GAP_ALL, now);
 	}
 }
 
@@ -373,12 +440,12 @@ void paxos_flow_receive(struct paxos_flow *flow, const struct paxos_message *mes
 		flow_acked(flow, marks.ack, ack ? message->ack.seen : (1ULL << run) - 1, now);
 	if (!(marks.flags & PAXOS_MARK_NUMBER))
 		return;
-	flow_arrived(flow, marks.number, ack);
 	if (!flow->owed++) {
 		flow->ack_due = now + PAXOS_ACK_DELAY_US;
 		flow_wake(flow, flow->ack_due);
 	}
-	if (flow->gap || marks.flags & PAXOS_MARK_ASKS || flow->owed >= ACK_PACKETS)
+	flow_arrived(flow, marks.number, ack, now);
+	if (marks.flags & PAXOS_MARK_ASKS || flow->owed >= ACK_PACKETS)
 		flow->ack = true;
 }
 
@@ -408,6 +475,8 @@ const struct paxos_packet *paxos_flow_tick(struct paxos_flow *flow, u64 now)
 		flow->ack = true;
 	else if (flow->owed)
 		flow_wake(flow, flow->ack_due);
+	if (flow->gap)
+		flow_gap(flow, flow->gap, now);
 	flow_losses(flow, now);
 	oldest = flow_first(flow, PAXOS_FLOW_FLIGHT);
 	if (!oldest)

@@ -81,6 +81,7 @@ struct paxos_flow {
 	u64 asked_at;		/* when that was; 0: it was answered */
 	u64 silent;		/* when the first of the probes was sent */
 	u64 limited;		/* when a packet was last held back; 0: long ago */
+	u64 missing;		/* bit n: number lost - n seems lost, and may yet arrive */
 	u16 asked;		/* the number of that packet */
 	u16 next;		/* the next number */
 	u16 acked;		/* the highest one that has arrived */
@@ -96,9 +97,11 @@ struct paxos_flow {
 	/* receiving */
 	u64 seen;		/* bit n: number top - n has arrived */
 	u64 ack_due;
+	u64 gap_due;		/* when to report @gap */
+	u64 jitters;		/* until then, a gap may fill by itself */
 	u16 top;
 	u8 owed;		/* packets that were not acknowledged */
-	bool gap;		/* only an Ack can say which */
+	u8 gap;			/* of the last so many, only an Ack can say which */
 };
 
 void paxos_flow_init(struct paxos_flow *flow, u16 number);

@@ -295,6 +295,52 @@ static void test_overtaken(void **state)
 	assert_int_equal(net.sent, 9);
 }
 
+static void test_floor(void **state)
+{
+	connect_by((struct link){ .delay = 100 });
+	net.delay = 800;
+	offer(0, 1, 100);
+	net.delay = 100;
+	carry(1, 100);
+	assert_int_equal(net.sent, net.ids);
+}
+
+static void test_partly_late(void **state)
+{
+	for (u32 lost = 0; lost < 2; lost++) {
+		connect_by((struct link){ .delay = 100 });
+		net.lose = lost;
+		net.delay = 150;
+		offer(0, 8, FULL);
+		net.delay = 100;
+		carry(1, 100);
+		assert_int_equal(!!flows[0].path.reduced, lost);
+	}
+}
+
+static void exchange(u32 rounds)
+{
+	for (u32 i = 0; i < rounds; i++) {
+		u32 last = offer(i & 1, 8, 150);
+
+		for (u32 id = last - 7; id <= last; id++)
+			await(id);
+	}
+}
+
+static void test_steady_jitter(void **state)
+{
+	for (u32 seed = 1; seed <= 20; seed++) {
+		srandom(seed);
+		connect_by((struct link){ .delay = 100, .jitter = 100 });
+		exchange(200);
+		assert_in_range(net.acks, 0, net.sent / 20);
+		assert_int_equal(flows[0].path.reduced | flows[1].path.reduced, 0);
+		net.lose = 1;
+		assert_in_range(carry(4, 100), 0, 3 * MS);
+	}
+}
+
 static void test_sudden_jitter(void **state)
 {
 	u32 sent = 0;
@@ -378,6 +424,10 @@ int main(void)
 		TEST("a slow path is congested before its backlog outlasts a lease", test_backlog),
 		TEST("RFC 9002, 7.8: a window that is not used does not grow", test_unused),
 		TEST("reordering is taken for loss only once", test_overtaken),
+		TEST("RFC 9002, 6.1.2: less than a millisecond late is not lost", test_floor),
+		TEST("a path is clean again only if all its losses were spurious",
+		     test_partly_late),
+		TEST("despite jitter, acks ride on other messages", test_steady_jitter),
 		TEST("sudden jitter does not end a flow, which learns to wait",
 		     test_sudden_jitter),
 		TEST("it holds on to a very long path, and a very lossy one", test_holds_on),
