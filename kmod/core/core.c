@@ -129,7 +129,7 @@ static bool message_asks(u8 type)
 {
 	return type == PAXOS_PREPARE || type == PAXOS_ACCEPT ||
 	       type == PAXOS_COMMIT || type == PAXOS_FETCH ||
-	       type == PAXOS_FORWARD || type == PAXOS_READ;
+	       type == PAXOS_READ;
 }
 
 /* Fill in the fields that every message has, and send it. */

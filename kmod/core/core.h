@@ -279,6 +279,7 @@ struct paxos_pending {
 	u64 retry;		/* when to forward again */
 	u64 ballot;		/* whose leader need not be given it again */
 	bool sent;		/* so it may have been chosen */
+	bool vital;
 	u8 copies;		/* that were forwarded at a short interval */
 };
 
@@ -420,6 +421,9 @@ struct paxos_core {
 	u64 beat;			/* leader: when to say that it leads */
 	bool quorum;			/* leader: enough voters are heard */
 	u8 yield_to;			/* leader: its successor, or 0 */
+	u8 turn;			/* leader: who was last served in turn */
+	u64 queued;			/* leader: members that have a backlog */
+	struct paxos_backlog *backlog;	/* by member, or NULL */
 	u64 yield_deadline;		/* when to give that up */
 	u64 yield_retry;		/* when to ask the successor again */
 	struct paxos_peer peers[PAXOS_MEMBERS_MAX + 1];
@@ -429,6 +433,7 @@ struct paxos_core {
 	u64 next_seq;
 	u64 oldest_seq;			/* all lower ones have ended */
 	u64 pump_seq;			/* lower ones went to the leader */
+	u64 vital_seq;			/* vital ones from here on wait; or 0 */
 	u64 pump_ballot;		/* of that leader */
 	struct paxos_chunks pending;	/* struct paxos_pending, by seq */
 	void *pending_chunks[PAXOS_CHUNKS(PAXOS_PENDING_MAX)];
@@ -437,7 +442,7 @@ struct paxos_core {
 	u32 n_reads;
 	struct paxos_read reads[PAXOS_READS_MAX];
 
-	/* proposals delivered ever, and proposed in this leader's ballot */
+	/* proposals delivered ever, and proposed or queued in this leader's ballot */
 	struct paxos_seen delivered[PAXOS_MEMBERS_MAX + 1];
 	struct paxos_seen proposed[PAXOS_MEMBERS_MAX + 1];
 
@@ -606,7 +611,7 @@ int paxos_core_propose(struct paxos_core *core, const void *bytes, u32 len,
 /*
  * The same for a small value that must not fail for lack of room: it may exceed
  * settings.bytes, which a member whose disk stands still fills with the values
- * of others.
+ * of others. It also overtakes proposals that wait for a slot.
  */
 int paxos_core_propose_vital(struct paxos_core *core, const void *bytes,
 			     u32 len, struct paxos_value **made, u64 deadline,

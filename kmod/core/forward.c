@@ -93,6 +93,7 @@ static void forward_send(struct paxos_core *core, struct paxos_pending *pending)
 {
 	struct paxos_item item;
 	struct paxos_message message = {
+		.stamp = pending->vital ? PAXOS_STAMP_VITAL : (u32)core->now | 1,
 		.count = 1,
 		.items = &item,
 	};
@@ -125,6 +126,18 @@ static bool forward_admits(struct paxos_core *core, u32 len)
 	return !paxos_burst_over(core);
 }
 
+/*
+ * The last 64th of the window is for @vital values, and the one before also for a value that
+ * is @alone: its member waits for no other slot.
+ */
+static bool window_admits(const struct paxos_core *core, bool vital, bool alone)
+{
+	u32 window = core->settings.window;
+	u64 used = core->next_slot - core->commit;
+
+	return used <= window - window / 64 * 2 || vital || (alone && used <= window - window / 64);
+}
+
 /* Give @pending to the leader, or a slot if this member leads. False: it must wait. */
 static bool forward_hand(struct paxos_core *core, struct paxos_pending *pending)
 {
@@ -134,7 +147,8 @@ static bool forward_hand(struct paxos_core *core, struct paxos_pending *pending)
 		forward_send(core, pending);
 		return true;
 	}
-	if (!forward_admits(core, value->len))
+	if (!window_admits(core, pending->vital, value->origin.seq == core->oldest_seq) ||
+	    !forward_admits(core, value->len))
 		return false;
 	if (paxos_leader_propose(core, paxos_value_get(value))) {
 		paxos_value_put(core, value);
@@ -146,16 +160,9 @@ static bool forward_hand(struct paxos_core *core, struct paxos_pending *pending)
 	return true;
 }
 
-/* Hand over the proposals that the current leader has not got yet. */
-void paxos_forward_pump(struct paxos_core *core)
+/* Hand over the next proposal of this member. False: there is none, or it must wait. */
+static bool forward_next(struct paxos_core *core)
 {
-	if (!core->leader)
-		return;
-	if (core->pump_ballot != core->ballot) {
-		core->pump_ballot = core->ballot;
-		core->pump_seq = core->oldest_seq;
-	}
-	core->pump_seq = max(core->pump_seq, core->oldest_seq);
 	for (; core->pump_seq < core->next_seq; core->pump_seq++) {
 		struct paxos_pending *pending =
 			paxos_pending_at(core, core->pump_seq);
@@ -170,7 +177,103 @@ void paxos_forward_pump(struct paxos_core *core)
 			break;
 		if (!forward_hand(core, pending))
 			break;
+		core->pump_seq++;
+		return true;
 	}
+	return false;
+}
+
+/* Each follower may have one large value under way, however greedy others are. */
+static bool forwarded_admits(struct paxos_core *core, u8 from, u32 len)
+{
+	return core->peers[from].large <= core->commit || forward_admits(core, len);
+}
+
+/* As paxos_leader_propose(), for a follower's @value. */
+static enum paxos_drop forwarded_propose(struct paxos_core *core, struct paxos_value *value,
+					 bool vital)
+{
+	struct paxos_peer *peer = &core->peers[value->origin.member];
+	enum paxos_drop drop;
+
+	if (!window_admits(core, vital, peer->awaits <= core->commit))
+		return PAXOS_DROP_WINDOW;
+	drop = paxos_leader_propose(core, value);
+	if (!drop && value->len > PAXOS_SMALL)
+		peer->large = core->next_slot - 1;
+	return drop;
+}
+
+#define LARGE_EVERY	16	/* slots, while small values of the same member wait */
+
+/* As forward_next(), for the backlog of @id. */
+static bool forwarded_next(struct paxos_core *core, u8 id)
+{
+	struct paxos_value *value = paxos_backlog_first(core, id, false);
+	struct paxos_value *large = paxos_backlog_first(core, id, true);
+
+	if (large && (!value || core->next_slot > core->peers[id].large + LARGE_EVERY) &&
+	    forwarded_admits(core, id, large->len))
+		value = large;
+	if (!value || forwarded_propose(core, value, false))
+		return false;
+	paxos_backlog_take(core, value);
+	if (value->len > PAXOS_SMALL && core->reliable)
+		paxos_leader_send(core);
+	return true;
+}
+
+/* The leader and the members with a backlog get one slot each, in turn. */
+static void forward_share(struct paxos_core *core)
+{
+	u64 wants = core->queued | paxos_member_bit(core->settings.self);
+
+	while (wants) {
+		u64 later = wants & ~0ULL << core->turn % PAXOS_MEMBERS_MAX;
+		u8 id = __builtin_ctzll(later ?: wants) + 1;
+
+		if (id == core->settings.self ? forward_next(core) : forwarded_next(core, id))
+			core->turn = id;
+		else
+			wants &= ~paxos_member_bit(id);
+	}
+}
+
+/* Hand over the vital proposals, before all others. */
+static void forward_vital(struct paxos_core *core)
+{
+	u64 seq;
+
+	for (seq = max(core->vital_seq, core->pump_seq); seq < core->next_seq; seq++) {
+		struct paxos_pending *pending = paxos_pending_at(core, seq);
+
+		if (!pending || !pending->vital || pending->ballot == core->ballot)
+			continue;
+		if (!forward_hand(core, pending))
+			break;
+		pending->ballot = core->ballot;
+	}
+	core->vital_seq = seq < core->next_seq ? seq : 0;
+}
+
+/* Hand over the proposals that the current leader has not got yet, or give them slots. */
+void paxos_forward_pump(struct paxos_core *core)
+{
+	if (!core->leader)
+		return;
+	if (core->pump_ballot != core->ballot) {
+		core->pump_ballot = core->ballot;
+		core->pump_seq = core->oldest_seq;
+		core->vital_seq = core->oldest_seq;
+	}
+	core->pump_seq = max(core->pump_seq, core->oldest_seq);
+	if (core->vital_seq)
+		forward_vital(core);
+	if (core->queued)
+		forward_share(core);
+	else
+		while (core->pump_seq < core->next_seq && forward_next(core))
+			;
 }
 
 /* This leader has put its own @value into its log, so it may be chosen. */
@@ -277,6 +380,7 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 	}
 	pending = paxos_chunks_at(&core->pending, core->next_seq++,
 				  sizeof(*pending));
+	pending->vital = vital;
 	pending->value = value;
 	pending->cookie = cookie;
 	pending->deadline = deadline;
@@ -284,14 +388,13 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 	return 0;
 }
 
-/* A small proposal does not wait behind a large one, nor a vital one behind any. */
-static void forward_overtake(struct paxos_core *core, const struct paxos_item *item,
-			     bool vital)
+/* A small proposal does not wait behind a large one. */
+static void forward_overtake(struct paxos_core *core, const struct paxos_item *item)
 {
 	struct paxos_pending *pending = paxos_pending_at(core, item->origin.seq);
 	struct paxos_pending *first = paxos_pending_at(core, core->pump_seq);
 
-	if (item->len <= PAXOS_SMALL && (vital || first->value->len > PAXOS_SMALL) &&
+	if (item->len <= PAXOS_SMALL && first->value->len > PAXOS_SMALL &&
 	    forward_hand(core, pending))
 		pending->ballot = core->ballot;
 }
@@ -317,9 +420,11 @@ static int forward_propose(struct paxos_core *core, struct paxos_item *item,
 	err = paxos_forward_new(core, item, vital, deadline, cookie, now);
 	if (err)
 		return err;
+	if (vital && !core->vital_seq)
+		core->vital_seq = item->origin.seq;
 	paxos_forward_pump(core);
-	if (core->pump_seq < core->next_seq && core->reliable && core->leader)
-		forward_overtake(core, item, vital);
+	if (core->pump_seq < core->next_seq && core->reliable && core->leader && !vital)
+		forward_overtake(core, item);
 	paxos_call_end(core);
 	return 0;
 }
@@ -360,22 +465,39 @@ int paxos_core_propose_noop(struct paxos_core *core, u64 deadline,
 	return forward_propose(core, &item, false, deadline, cookie, now);
 }
 
-/* The log holds a forwarded value already: tell the sender, which missed that. */
+/* This leader has a forwarded value already. The sender may have missed its commit. */
 static enum paxos_drop forward_again(struct paxos_core *core, u8 from)
 {
 	struct paxos_message message = { .count = 0 };
 
-	paxos_message_send(core, from, PAXOS_COMMIT, core->ballot, &message);
+	/* With a backlog, more Accepts will follow. */
+	if (!(core->queued & paxos_member_bit(from)))
+		paxos_message_send(core, from, PAXOS_COMMIT, core->ballot, &message);
 	return PAXOS_DROP_STALE;
+}
+
+/* Give a follower's @value a slot, or let it wait for one. */
+static enum paxos_drop forwarded_take(struct paxos_core *core, struct paxos_value *value,
+				      bool vital)
+{
+	enum paxos_drop drop = PAXOS_DROP_WINDOW;
+
+	if (vital || !paxos_backlog_first(core, value->origin.member, value->len > PAXOS_SMALL))
+		drop = forwarded_propose(core, value, vital);
+	if (drop != PAXOS_DROP_WINDOW || core->barrier || core->yield_to ||
+	    !paxos_backlog_add(core, value, vital))
+		return drop;
+	paxos_seen_add(&core->proposed[value->origin.member], &value->origin);
+	return PAXOS_DROP_NONE;
 }
 
 enum paxos_drop paxos_forward_receive(struct paxos_core *core,
 				      const struct paxos_message *message)
 {
-	struct paxos_peer *peer = &core->peers[message->from];
 	struct paxos_value *value;
 	struct paxos_item item;
 	enum paxos_drop drop;
+	bool vital;
 
 	paxos_wire_item(message->body, &item);
 	if (item.origin.member != message->from)
@@ -385,17 +507,15 @@ enum paxos_drop paxos_forward_receive(struct paxos_core *core,
 	if (paxos_seen_has(&core->proposed[message->from], &item.origin) ||
 	    paxos_seen_has(&core->delivered[message->from], &item.origin))
 		return forward_again(core, message->from);
-	/* Each host may have one large value under way, however greedy others are. */
-	if (peer->large > core->commit && !forward_admits(core, item.len))
+	if (!forwarded_admits(core, message->from, item.len))
 		return PAXOS_DROP_WINDOW;
-	value = paxos_value_new(core, &item, core->settings.bytes / 4);
+	vital = message->stamp == PAXOS_STAMP_VITAL && item.len <= PAXOS_SMALL;
+	value = paxos_value_new(core, &item, vital ? PAXOS_SPARE_VITAL : core->settings.bytes / 4);
 	if (!value)
 		return PAXOS_DROP_NOMEM;
-	drop = paxos_leader_propose(core, value);
+	drop = forwarded_take(core, value, vital);
 	if (drop)
 		paxos_value_put(core, value);
-	else if (item.len > PAXOS_SMALL)
-		peer->large = core->next_slot - 1;
 	return drop;
 }
 

@@ -183,6 +183,12 @@ void paxos_step_down(struct paxos_core *core);
 enum paxos_drop paxos_reject(struct paxos_core *core,
 			     const struct paxos_message *message);
 
+/* backlog.c */
+bool paxos_backlog_add(struct paxos_core *core, struct paxos_value *value, bool vital);
+struct paxos_value *paxos_backlog_first(const struct paxos_core *core, u8 id, bool large);
+void paxos_backlog_take(struct paxos_core *core, const struct paxos_value *value);
+void paxos_backlog_clear(struct paxos_core *core);
+
 /* yield.c */
 void paxos_yield_tick(struct paxos_core *core);
 void paxos_yield_answered(struct paxos_core *core, u8 from);

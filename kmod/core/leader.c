@@ -35,6 +35,7 @@ void paxos_step_down(struct paxos_core *core)
 	core->role = PAXOS_FOLLOWER;
 	core->yield_to = 0;
 	core->barrier = 0;
+	paxos_backlog_clear(core);
 }
 
 /* Somebody has promised a higher ballot (P1a): the next campaign beats it. */

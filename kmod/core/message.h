@@ -92,6 +92,8 @@ struct paxos_range {
 #define PAXOS_MARK_NUMBER	0x40	/* it has a @number, and wants an ack */
 #define PAXOS_MARK_ASKS		0x80	/* at once */
 #define PAXOS_ACK_BITS		62
+/* The stamp of a vital Forward. Those of other Forwards are odd, in older builds, too. */
+#define PAXOS_STAMP_VITAL	2
 
 /* What a datagram says to its flow (flow.h); nothing if @flags is 0. */
 struct paxos_marks {

@@ -35,6 +35,7 @@ struct paxos_origin {
  * @kind: enum paxos_kind
  * @spare: free for use by ops->value_alloc()
  * @origin: the proposal
+ * @next: while it is in the leader's backlog
  * @bytes: never changed once the value was filled in
  */
 struct paxos_value {
@@ -43,6 +44,7 @@ struct paxos_value {
 	u8 kind;
 	u8 spare;
 	struct paxos_origin origin;
+	struct paxos_value *next;
 	u8 bytes[];
 };
 

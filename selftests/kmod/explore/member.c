@@ -170,7 +170,14 @@ static void ops_event(struct paxos_core *core, enum paxos_event event, u64 slot,
 		member_say(note_id(&reign, NULL, 0));
 }
 
+/* Without memory for a backlog, a Forward is dropped. It can arrive again, to the same effect. */
+static void *ops_chunk(struct paxos_core *core)
+{
+	return NULL;
+}
+
 const struct paxos_ops ops = {
+	.chunk_alloc = ops_chunk,
 	.value_alloc = ops_alloc,
 	.value_free = ops_free,
 	.send = ops_send,

@@ -520,6 +520,15 @@ void member_begin(struct member *member, const struct checkpoint *first)
 	call_end(member);
 }
 
+/* Only a few, because they may exceed the limit for memory. */
+static bool is_vital(struct sim *sim, u64 seq, u32 len)
+{
+	if (seq % 8 || len > 32 || sim->vital_bytes > 1024)
+		return false;
+	sim->vital_bytes += sizeof(struct paxos_value) + len;
+	return true;
+}
+
 bool member_propose(struct member *member, u8 kind, u32 len, u64 timeout)
 {
 	struct sim *sim = member->sim;
@@ -542,6 +551,9 @@ bool member_propose(struct member *member, u8 kind, u32 len, u64 timeout)
 	if (kind == PAXOS_NOOP)
 		err = paxos_core_propose_noop(&member->core, local + timeout,
 					      proposal, local);
+	else if (is_vital(sim, proposal->value.origin.seq, len))
+		err = paxos_core_propose_vital(&member->core, proposal->value.bytes, len, NULL,
+					       local + timeout, proposal, local);
 	else
 		err = paxos_core_propose(&member->core, proposal->value.bytes,
 					 len, NULL, local + timeout, proposal,

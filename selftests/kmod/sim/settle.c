@@ -68,7 +68,7 @@ void settle_check(struct member *member)
 	if (core->value_bytes != member->bytes)
 		broken(sim, LAW_MEMORY, "member %u counts %llu bytes, has %llu",
 		       member->id, U(core->value_bytes), U(member->bytes));
-	if (member->bytes > core->settings.bytes + checkpoint)
+	if (member->bytes > core->settings.bytes + checkpoint + sim->vital_bytes)
 		broken(sim, LAW_MEMORY, "member %u holds %llu bytes of %u",
 		       member->id, U(member->bytes), core->settings.bytes);
 	known_check(member);

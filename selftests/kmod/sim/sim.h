@@ -489,6 +489,7 @@ struct sim {
 	u64 hash;
 
 	struct totals totals;
+	u32 vital_bytes;	/* ever proposed */
 };
 
 static inline u64 member_bit(const struct member *member)
