@@ -364,13 +364,13 @@ struct paxos_core {
 	u64 witnesses;			/* set of members that have answered */
 	u64 told;			/* set that may hear of new records */
 	u64 witness_due;		/* when to ask again */
-	u32 witness_asked;		/* how often, before it was vouched for */
 	u64 forgot;			/* the lsn that this disk lacks, or 0 */
 	u64 started;
 	u64 started_lsn;		/* durable at that time */
 	u64 twin;			/* another host with this id was noticed */
 	u64 stray;			/* an answer to such a host came */
 	u8 stray_from;
+	u32 witness_asked;		/* how often, before it was vouched for */
 
 	/* persistence */
 	struct list_head records;	/* not durable yet, by lsn */
@@ -406,16 +406,16 @@ struct paxos_core {
 
 	/* proposer */
 	u8 role;			/* enum paxos_role */
+	u8 leader;			/* the member that leads; 0: unknown */
+	bool renew;			/* led the last epoch: campaign again */
 	u64 seen;			/* the highest ballot ever seen */
 	u64 ballot;			/* of the leader, or its own; or 0 */
-	u8 leader;			/* the member that leads; 0: unknown */
 	u64 leader_heard;
 	u64 campaign_first;		/* candidate: first slot asked for */
 	u64 promises;			/* candidate: who has promised fully */
 	u64 prepared;			/* candidate: the highest slot found */
 	u64 next_slot;			/* leader: where to propose next */
 	u64 barrier;			/* leader: configuration's slot, or 0 */
-	bool renew;			/* led the last epoch: campaign again */
 	u64 linger;			/* leader: see paxos_core_send() */
 	u64 flush;			/* leader: when to tell the commit */
 	u64 beat;			/* leader: when to say that it leads */
