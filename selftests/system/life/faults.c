@@ -249,7 +249,9 @@ bool fault_link(struct step *step)
 	for_each_member(node) {
 		process = look(node, "paxosctl kv put -t 3s link x");
 		/* "plus the time to copy what it has missed": every host's ballast, at 1 MiB/s. */
-		if (settings.ballast && process->status && strstr(last_line(process), ": behind: "))
+		if (settings.ballast && process->status &&
+		    (strstr(last_line(process), ": behind: ") ||
+		     strstr(look(node, "paxosctl status")->out.text, "transfers from member")))
 			process = look(node, "paxosctl kv put -t 12s link x");
 		if (process->status)
 			fail("host%u cannot commit, though a voter reaches all: %s", NUMBER(node),
