@@ -192,6 +192,7 @@ static void first_configuration(struct configuration *first)
 static int examine(struct recovery *recovery)
 {
 	const struct config *config = &process.config;
+	const struct snapshot_content *ahead;
 	struct configuration first;
 	const char *why;
 
@@ -205,6 +206,11 @@ static int examine(struct recovery *recovery)
 						      "out of memory");
 		return -1;
 	}
+	/* A snapshot may be ahead of the log, and be the only one. What it holds is chosen. */
+	ahead = salvage_snapshot(recovery->survivor.commit + 1);
+	if (ahead)
+		recover_log_leap(&recovery->survivor, ahead->about.slot, ahead->checkpoint,
+				 ahead->checkpoint_length);
 	why = recover_log_decide(&recovery->survivor,
 				 &config_member(config, config->self)->address,
 				 storage.wal.incarnation + 1,

@@ -118,6 +118,15 @@ int recover_log_add(void *context, const struct record *record)
 	return 0;
 }
 
+void recover_log_leap(struct recover_log *survivor, uint64_t slot, const void *checkpoint,
+		      uint32_t length)
+{
+	survivor->leap = (struct record){
+		.type = PAXOS_NL_RECORD_TRIM, .slot = slot, .value = checkpoint, .length = length,
+	};
+	recover_log_add(survivor, &survivor->leap);
+}
+
 static const char *refusal(const struct recover_log *survivor)
 {
 	const struct configuration *now = &survivor->configuration;
@@ -170,6 +179,8 @@ static void fill(const struct recover_log *survivor, uint64_t ballot,
 	};
 	uint64_t slot;
 
+	if (survivor->leap.slot)
+		out->records[out->n++] = survivor->leap;
 	append(out, PAXOS_NL_RECORD_PROMISE, 0)->ballot = ballot;
 	for (slot = survivor->commit + 1; slot <= survivor->highest; slot++)
 		if (slot_at(survivor, slot)->slot != slot)
@@ -204,8 +215,8 @@ const char *recover_log_decide(struct recover_log *survivor,
 	if (why)
 		return why;
 	memset(out, 0, sizeof(*out));
-	/* A promise, two commits and the configuration twice. */
-	out->records = calloc(survivor->missing + 5, sizeof(*out->records));
+	/* A Trim, a promise, two commits and the configuration twice. */
+	out->records = calloc(survivor->missing + 6, sizeof(*out->records));
 	if (!out->records)
 		return "out of memory";
 	length = configuration_alone(out->config, &survivor->configuration,

@@ -22,6 +22,7 @@ struct recover_log_slot;
  * @highest: the highest slot with a value
  * @missing: number of slots between @commit and @highest without a value
  * @ballot: the highest ballot in any record
+ * @leap: a Trim that the log lacks, if its slot is not 0
  * @configuration: the one in force after @commit; after recover_log_decide()
  *                 the one in force once everything in the log is chosen
  */
@@ -31,6 +32,7 @@ struct recover_log {
 	uint64_t highest;
 	uint64_t missing;
 	uint64_t ballot;
+	struct record leap;
 	struct configuration configuration;
 	struct recover_log_slot *slots;
 };
@@ -41,6 +43,9 @@ int recover_log_init(struct recover_log *survivor, uint8_t self,
 void recover_log_free(struct recover_log *survivor);
 /* Take the records of the log, in order. A wal_visit. */
 int recover_log_add(void *survivor, const struct record *record);
+/* Then, continue after a snapshot at @slot, above the commit. @checkpoint must last. */
+void recover_log_leap(struct recover_log *survivor, uint64_t slot, const void *checkpoint,
+		      uint32_t length);
 
 /**
  * struct recover_log_records - what is appended to the log

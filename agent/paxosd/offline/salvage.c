@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <string.h>
+#include <sys/param.h>
 #include "agent.h"
 #include "kernel/group.h"
 #include "offline/offline.h"
@@ -20,28 +21,38 @@ static void found(void *context, const char *text)
 	say_warning("%s", text);
 }
 
-/* A snapshot from after a lost slot has its effect, and would contradict a no-op. */
-static void use_snapshot(struct mend *mend)
+const struct snapshot_content *salvage_snapshot(uint64_t least)
 {
 	static struct snapshot_content content;	/* too large for a stack */
 	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
-	const uint64_t lost = mend_wanted(mend) ?: UINT64_MAX;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	const unsigned int n = snapshot_list(storage.state.directory, slots);
 	unsigned int i;
 
-	for (i = 0; i < n && (slots[i] >= lost || slots[i] > mend->survey.reach.commit); i++) {
+	for (i = 0; i < n && slots[i] >= least; i++) {
 		if (snapshot_verify(storage.state.directory, snapshot_file_name(name, slots[i]),
 				    &content, error, sizeof(error))) {
 			say_warning("%s/%s", storage.wal.path, error);
 		} else if (content.about.slot == slots[i] &&
 			   content.about.group == process.config.group &&
 			   !memcmp(content.about.cluster, process.config.cluster, PAXOS_CLUSTER_SIZE)) {
-			mend_leap(mend, slots[i], content.checkpoint, content.checkpoint_length);
-			leapt = slots[i];
-			return;
+			return &content;
 		}
 	}
+	return NULL;
+}
+
+/* A snapshot from after a lost slot has its effect, and would contradict a no-op. */
+static void use_snapshot(struct mend *mend)
+{
+	const uint64_t lost = mend_wanted(mend) ?: UINT64_MAX;
+	const struct snapshot_content *content =
+		salvage_snapshot(MIN(lost, mend->survey.reach.commit + 1));
+
+	if (!content)
+		return;
+	leapt = content->about.slot;
+	mend_leap(mend, leapt, content->checkpoint, content->checkpoint_length);
 }
 
 static int rewrite(struct mend *mend)

@@ -173,6 +173,8 @@ mutant damage-has-no-offset test_snapshot_thread a_corrupt_snapshot_gives_way_to
 	storage/snapshot/file.c 'reader->path, at)' 'reader->path, at * 0)'
 mutant damaged-snapshot-stays test_scrub the_newest_snapshot_survives_a_disk_that_reads_again_later \
 	sync/repair/scrub.c 'snapshot_rename(directory, reader->path, reader->fd, aside)' '0 * directory'
+mutant recovery-ignores-the-snapshot scenario/recover a_snapshot_that_is_ahead_of_the_log_is_kept \
+	offline/recover.c 'if (ahead)' 'if (false)'
 mutant no-fallback test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \
 	sync/snapshot/snapshot.c 'if (slots[i] <= most &&' 'if (!i && slots[i] <= most &&'
 mutant fallback-leaves-a-gap test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \

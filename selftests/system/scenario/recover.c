@@ -118,3 +118,24 @@ SCENARIO(so_is_the_loss_of_the_first_of_two_recoveries)
 	recover_alone();
 	overwrite_is_repaired(first, zeros, sizeof(zeros));
 }
+
+/* The record of a commit is not urgent, so a snapshot can reach the disk first. */
+SCENARIO(a_snapshot_that_is_ahead_of_the_log_is_kept)
+{
+	found(2, "SnapshotsKept = 1\n");
+	ON(1, "paxosctl kv put key value");
+	ON(1, "paxosctl snapshot save /etc/paxos/backup");
+	power_off(1);
+	power_off(2);
+	NODE(2)->role = SPARE;
+	power_on(1);
+	recover_alone();
+	CHECK(!logged(1, "cannot be used"));
+	invite(3);
+	check_fine();
+	power_off(1);
+	power_on(1);
+	check_fine();
+	ON(1, "paxosctl kv get key");
+	ON(3, "paxosctl kv get key");
+}
