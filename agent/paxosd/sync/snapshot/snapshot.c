@@ -121,7 +121,8 @@ static int fails(struct snapshot *snapshot, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(snapshot->error, sizeof(snapshot->error), format, args);
 	va_end(args);
-	if (snapshot->told && now - snapshot->told < TELL_NS)
+	/* The reason for which the agent exits should be its last message. */
+	if ((snapshot->told && now - snapshot->told < TELL_NS) || atomic_load(&process.has_failed))
 		return -1;
 	snapshot->told = now;
 	say_warning("no snapshot: %s", snapshot->error);
