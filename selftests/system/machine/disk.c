@@ -294,6 +294,13 @@ static void inode_lose_dirty(struct inode *inode)
 	uint64_t size;
 	size_t i;
 
+	/* A file system reuses blocks only once it is durable that they were freed. */
+	if (inode->limited && inode->durable.size > inode->cached.size &&
+	    inode->disk->used + inode->durable.size - inode->cached.size > inode->disk->capacity) {
+		for (i = blocks_for(inode->cached.size); i < blocks_for(inode->durable.size); i++)
+			block_set(&inode->durable, i, NULL);
+		inode->durable.size = inode->cached.size;
+	}
 	for (i = inode->dirty_from; i < end; i++) {
 		old = block_at(&inode->durable, i);
 		new = block_at(&inode->cached, i);
