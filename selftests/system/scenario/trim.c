@@ -239,3 +239,18 @@ SCENARIO(an_agent_that_is_killed_while_it_trims_loses_nothing)
 	check_log(2);
 	CHECK(state(2, "log_first") > FILL);
 }
+
+/* Each round of questions waits for the dead members, and the slot is given up only after several. */
+SCENARIO(a_repair_does_without_trimmed_slots_although_members_are_dead)
+{
+	found(5, "LogSpace = 16M\nMemory = 4M\nAutoReplace = no\n");
+	fill(1, 150, 30000);
+	power_off(5);
+	fill(1, 700, 30000);
+	UNTIL(logged(1, "has reached LogSpace") && logged(2, "has reached LogSpace"));
+	power_off(3);
+	power_off(4);
+	tree_remove(&hosts[5], STATE "/0000000003.wal");
+	node_switch_on(NODE(5));
+	UNTIL(logged(5, "is repaired: damaged places"));
+}

@@ -79,6 +79,7 @@ static bool greet_at(struct peers *peers, uint8_t id, const union address *addre
 		return false;
 	}
 	client->patience = PATIENCE_MS;
+	peers->found[id] = address;
 	return true;
 }
 
@@ -89,6 +90,9 @@ static bool greet(struct peers *peers, uint8_t id)
 	const uint64_t pinned = process.config.roaming == PAXOS_NL_ROAMING_NO ?
 				peers->placed | peers->members : 0;
 
+	if (peers->found[id] && greet_at(peers, id, peers->found[id]))
+		return true;
+	peers->found[id] = NULL;
 	return (peers->placed & bit(id) && greet_at(peers, id, NULL)) ||
 	       (peers->members & bit(id) && logged->any.sa_family && greet_at(peers, id, logged)) ||
 	       (peers->named & ~pinned & bit(id) && heard->any.sa_family && greet_at(peers, id, heard));

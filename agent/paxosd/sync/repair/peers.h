@@ -15,6 +15,7 @@
  * @logged: by id: its agent, according to the log; family 0: not known
  * @named: the members according to those that have answered, and see peers_discover()
  * @heard: by id: where its heartbeats come from; family 0: none came
+ * @found: by id: which of these has last answered, or NULL
  * @start: the member to ask first
  * @answered: the members that have said in the last round that they lack the slot
  * @trimmed: the earliest base of those that have trimmed it; slot 0: none has
@@ -28,6 +29,7 @@ struct peers {
 	union address logged[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t named;
 	union address heard[PAXOS_NL_MEMBERS_MAX + 1];
+	const union address *found[PAXOS_NL_MEMBERS_MAX + 1];
 	unsigned int start;
 	uint64_t answered;
 	struct wal_base trimmed;

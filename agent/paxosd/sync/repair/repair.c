@@ -18,6 +18,7 @@
 #define LISTEN_MS	3000	/* for heartbeats of members that the log has lost */
 #define ROUND_MS	1000
 #define PATIENT_ROUNDS	5		/* before a checkpoint replaces slots */
+#define FIND_ROUNDS	3		/* to find members that have moved */
 #define ATTEMPT_NS	20000000000ULL	/* and ten times as long as the survey took */
 #define PLACES_TOLD	10
 #define REPAIRED	"PAXOSD_REPAIRED"	/* carries the count over to the next life */
@@ -298,7 +299,7 @@ static enum repair_end attempt_run(struct attempt *attempt)
 	struct mend *mend = attempt->mend;
 	const enum repair_end unaided = storage.wal.unreadable ? REPAIR_FAILED : REPAIR_HOPELESS;
 	const uint64_t began = agent_now();
-	unsigned int silent = 0;
+	unsigned int silent = 0, rounds = 0;
 	uint64_t end;
 	int result;
 
@@ -323,7 +324,9 @@ static enum repair_end attempt_run(struct attempt *attempt)
 			return fails(attempt, "there is no other member to ask", unaided);
 		if (agent_sleep(ROUND_MS))
 			return REPAIR_STOPPED;
-		if (agent_now() >= end)
+		/* Dead addresses make rounds slow, and the next attempt would count them anew. */
+		if (++rounds >= FIND_ROUNDS && agent_now() >= end &&
+		    (!attempt->rounds || attempt->rounds >= PATIENT_ROUNDS))
 			return REPAIR_AGAIN;
 	}
 	/* Catch up once more, so that little is left to do while the member is silent. */
