@@ -254,3 +254,39 @@ SCENARIO(a_repair_does_without_trimmed_slots_although_members_are_dead)
 	node_switch_on(NODE(5));
 	UNTIL(logged(5, "is repaired: damaged places"));
 }
+
+/* It can take no snapshot, and the others' logs begin after its own has ended. */
+static void outrun(bool restarts)
+{
+	found(3, "LogSpace = 16M\nMemory = 4M\nAutoReplace = no\n");
+	ON(1, "paxosctl kv put key value");
+	fill(1, 150, 30000);
+	cut(3, 1, TRAFFIC_ALL);
+	cut(3, 2, TRAFFIC_ALL);
+	fill(1, 700, 30000);
+	UNTIL(logged(1, "has reached LogSpace") && logged(2, "has reached LogSpace"));
+	if (restarts)
+		service_stop(NODE(3));
+	tree_remove(&hosts[3], STATE "/0000000003.wal");
+	if (restarts)
+		service_start(NODE(3));
+	task_sleep(3 * SECOND);
+	cut(3, 1, 0);
+	cut(3, 2, 0);
+	UNTIL(logged(3, "is repaired: damaged places"));
+	check_fine();
+	power_off(3);
+	power_on(3);
+	check_fine();
+	ON(3, "paxosctl kv get key");
+}
+
+SCENARIO(a_running_kernel_stands_in_for_lost_slots_that_all_have_trimmed)
+{
+	outrun(false);
+}
+
+SCENARIO(also_after_its_agent_has_restarted)
+{
+	outrun(true);
+}

@@ -27,6 +27,8 @@
  * struct attempt - an attempt to repair the log
  * @state: of the kernel, in this round
  * @closed: it is known what the end of the log held
+ * @by_kernel: the new log is to begin where the kernel is
+ * @outrun: the next attempt must do that
  * @rounds: in a row without a value
  * @waits: what for, as it was last logged
  */
@@ -35,6 +37,8 @@ struct attempt {
 	struct peers peers;
 	struct group_state state;
 	bool closed;
+	bool by_kernel;
+	bool outrun;
 	unsigned int rounds;
 	char waits[CONTROL_WARNING_SIZE];
 };
@@ -160,7 +164,7 @@ static bool fits_kernel(const struct attempt *attempt)
 	const struct mend *mend = attempt->mend;
 	uint64_t last;
 
-	return !mend_lost(mend, mend->survey.next, &last) &&
+	return !attempt->by_kernel && !mend_lost(mend, mend->survey.next, &last) &&
 	       (mend->source.index || mend->survey.reach.lsn >= attempt->state.durable);
 }
 
@@ -244,6 +248,20 @@ static bool leap_to_snapshot(struct attempt *attempt)
 	return false;
 }
 
+/* A member that writes nothing takes no snapshot, and its log never reaches the others' bases. */
+static bool leap_to_kernel(struct attempt *attempt)
+{
+	uint8_t bytes[WAL_CHECKPOINT_MAX];
+	uint32_t length;
+	uint64_t slot;
+
+	if (!attempt->mend->limits.runs || !(process.standby || atomic_load(&storage.state.lost)) ||
+	    group_checkpoint(&attempt->peers.netlink, process.config.group, &slot, bytes, &length))
+		return false;
+	attempt->outrun = slot > attempt->mend->survey.reach.commit;
+	return leap(attempt, slot, bytes, length);
+}
+
 /* No member has sent the slot. Give it up only if one has trimmed it, or none has it. */
 static bool do_without(struct attempt *attempt)
 {
@@ -254,9 +272,10 @@ static bool do_without(struct attempt *attempt)
 
 	if (others && ++attempt->rounds % PATIENT_ROUNDS)
 		return false;
-	if (trimmed->slot && leap(attempt, trimmed->slot, trimmed->bytes, trimmed->length))
-		return true;
-	return (trimmed->slot || !(others & ~peers->answered)) && leap_to_snapshot(attempt);
+	if (!trimmed->slot)
+		return !(others & ~peers->answered) && leap_to_snapshot(attempt);
+	return leap(attempt, trimmed->slot, trimmed->bytes, trimmed->length) ||
+	       leap_to_snapshot(attempt) || leap_to_kernel(attempt);
 }
 
 /* One round. 1: nothing is missing any more; 0: it waits; -1: see mend->error. */
@@ -272,6 +291,9 @@ static int collect(struct attempt *attempt)
 	peers_find(peers, &attempt->state, mend);
 	if (!attempt->closed && close_end(attempt, &why))
 		return -1;
+	/* At once: the kernel moves on, and may have skipped slots that the others would send. */
+	if (attempt->closed && attempt->by_kernel && !leap_to_kernel(attempt) && attempt->outrun)
+		return 0;
 	while (attempt->closed && result > 0 && mend_wanted(mend)) {
 		result = peers_fetch(peers, mend);
 		if (result)
@@ -324,6 +346,8 @@ static enum repair_end attempt_run(struct attempt *attempt)
 			return fails(attempt, "there is no other member to ask", unaided);
 		if (agent_sleep(ROUND_MS))
 			return REPAIR_STOPPED;
+		if (attempt->outrun)
+			return REPAIR_AGAIN;
 		/* Dead addresses make rounds slow, and the next attempt would count them anew. */
 		if (++rounds >= FIND_ROUNDS && agent_now() >= end &&
 		    (!attempt->rounds || attempt->rounds >= PATIENT_ROUNDS))
@@ -352,6 +376,8 @@ enum repair_end repair_log(void)
 
 	attempt.mend = NULL;
 	attempt.closed = false;
+	attempt.by_kernel = attempt.outrun;
+	attempt.outrun = false;
 	attempt.rounds = 0;
 	repair_limits(&limits);
 	if (peers_open(&attempt.peers)) {
