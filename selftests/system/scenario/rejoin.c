@@ -319,3 +319,25 @@ SCENARIO(a_directory_that_is_missing_under_a_running_kernel_is_not_created)
 	REFUSED(3, "no log here", 2, "paxosd " CONFIG);
 	CHECK(!tree_find(&hosts[2], STATE));
 }
+
+SCENARIO(a_founder_starts_over_after_all_other_hosts_have_got_new_ids)
+{
+	unsigned int host;
+
+	settle(3);
+	for (host = 2; host <= 3; host++) {
+		insist(NULL, NODE(1), "paxosctl member remove %u", host);
+		node_retire(NODE(host));
+		invite(host);
+		check_fine();
+		CHECK(NODE(host)->id > 3);
+	}
+	tree_copy(&hosts[1], STATE, &hosts[1], COPY);
+	fill(1, 1, 100);
+	task_sleep(SECOND);
+	roll_back(1);
+	node_switch_on(NODE(1));
+	UNTIL(logged(1, "starts over"));
+	node_await_vote(NODE(1));
+	ends_well();
+}

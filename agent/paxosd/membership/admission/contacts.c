@@ -48,7 +48,8 @@ static void contact_add(uint8_t id, const union address *kernel)
 
 /*
  * The host at @kernel has a new id, which the file lacks. A founder's file may be its first
- * configuration, so only a host that joins forgets the @former id; 0: whichever it has there.
+ * configuration, so only a host that joins forgets the @former id. 0: whichever it has there;
+ * the log may be about to go, so the next process decides.
  */
 static void contact_rename(uint8_t id, const union address *kernel, unsigned long former)
 {
@@ -56,7 +57,7 @@ static void contact_rename(uint8_t id, const union address *kernel, unsigned lon
 	struct config_member *member = config->members;
 
 	if (config_member(config, id) ||
-	    (wal_found(storage.state.directory) && !state_joined(&storage.state)))
+	    (former && wal_found(storage.state.directory) && !state_joined(&storage.state)))
 		return;
 	for (; member < config->members + config->n_members; member++)
 		if (member->id != config->self && (!former || member->id == former) &&
