@@ -41,7 +41,9 @@ void check_journal(const struct node *node, const char *line)
 	for (i = 0; i < COUNT(never); i++)
 		if (strstr(line, never[i]))
 			fail("host%u reports what no fault explains: %s", NUMBER(node), line);
-	if (strstr(line, " starts over. ") && !node->wounded)
+	/* A join that was cut short leaves files, but no log. */
+	if (strstr(line, " starts over. ") && !node->wounded &&
+	    (tree_has(node->host, STATE "/evidence.new", "*.wal") || !strstr(line, "room: 0")))
 		fail("the healthy host%u starts over", NUMBER(node));
 	if (strstr(line, "is now a voter") && sscanf(line, "paxosd: member %u", &id) == 1)
 		check_promotion(id);
