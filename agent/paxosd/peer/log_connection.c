@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include "base/wait.h"
@@ -20,6 +21,7 @@
 
 #define TELL_NS		60000000000ULL
 #define FRAME_NS	30000000000ULL	/* for a whole frame, even a slow one */
+#define CONNECT_MS	1250		/* for a SYN and its first repetition */
 #define LOOK_MS		250		/* whether the link is lost */
 
 __attribute__((format(printf, 2, 3)))
@@ -55,11 +57,10 @@ static bool link_is_lost(const struct log_client *client)
 	       atomic_load(&transport.links.lost[client->learn.from]) == client->link;
 }
 
-/* Wait until the socket is ready for @events. Returns why not, or END_DONE. */
-static enum end await(struct log_client *client, short events)
+/* Wait @left ms until the socket is ready for @events. Returns why not, or END_DONE. */
+static enum end await(struct log_client *client, short events, int left)
 {
 	struct pollfd event = { .fd = client->fd, .events = events };
-	int left = client->patience;
 
 	if (client->deadline && agent_now() >= client->deadline)
 		return connection_fails(client, "it is too slow");
@@ -120,6 +121,15 @@ static bool locate(struct log_client *client, union address *address,
 	return found;
 }
 
+/* Whoever counts failures has other members to ask, so it waits briefly at first. */
+static int connect_patience(const struct log_client *client)
+{
+	const unsigned int failures = client->failures[client->learn.from];
+
+	return client->error ? client->patience :
+			       MIN(client->patience, CONNECT_MS << MIN(failures, 8));
+}
+
 static enum end connection_try(struct log_client *client)
 {
 	const int segment = FRAME_SEGMENT;
@@ -152,7 +162,7 @@ static enum end connection_try(struct log_client *client)
 	if (errno != EINPROGRESS)
 		return connection_fails(client, "cannot connect to TCP %s: %s",
 				    name, strerror(errno));
-	end = await(client, POLLOUT);
+	end = await(client, POLLOUT, connect_patience(client));
 	if (end)
 		return end;
 	if (getsockopt(client->fd, SOL_SOCKET, SO_ERROR, &error, &size) ||
@@ -196,7 +206,7 @@ static enum end send_frame(struct log_client *client, uint8_t type, uint32_t len
 			left -= n;
 			continue;
 		}
-		end = await(client, POLLOUT);
+		end = await(client, POLLOUT, client->patience);
 		if (end)
 			return end;
 	}
@@ -220,7 +230,7 @@ static enum end receive_frame(struct log_client *client, struct frame *frame)
 			return connection_fails(client, "cannot receive: %s",
 					    strerror(errno));
 		if (n < 0) {
-			end = await(client, POLLIN);
+			end = await(client, POLLIN, client->patience);
 			if (end)
 				return end;
 			continue;

@@ -70,3 +70,14 @@ SCENARIO(it_continues_from_its_own_disk)
 	CHECK(state(3, "commit") >= commit);
 	CHECK(check_log(3) == 1);
 }
+
+SCENARIO(a_source_whose_port_is_blocked_is_soon_passed_over)
+{
+	found(3, "LogSize = 64\nWindow = 32\n");
+	cut(2, 3, TRAFFIC_TCP);
+	power_off(3);
+	fill(1, 200, 100);
+	power_on(3);
+	task_sleep(3 * SECOND);
+	CHECK(state(3, "commit") == state(1, "commit"));
+}

@@ -475,7 +475,8 @@ static void loop(struct log_client *client)
 		if (end == END_SOURCE || (!end && !begins && !client->values))
 			client->failed |= 1ULL << (client->learn.from - 1);
 		/* Under load, the others' logs move on while this member waits. */
-		if (end == END_TRIMMED || end == END_YIELD || (!end && (begins || client->values)))
+		if (end == END_TRIMMED || end == END_YIELD || (!end && (begins || client->values)) ||
+		    (end == END_SOURCE && !client->failures[choose(client, &state) ?: client->learn.from]))
 			client->pause = SOON_MS;
 		else
 			client->pause = LOOK_MS;
