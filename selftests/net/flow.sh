@@ -83,9 +83,29 @@ a_batch_that_does_not_fill_sets_a_timer() {
 	until_true a_burst_runs_the_timer
 }
 
+forwards_reach() { [ "$(counter 1 forward-in)" -ge "$1" ]; }
+
+a_leader_with_a_full_window_keeps_what_followers_propose() {
+	local forwards dropped clients=() disks=("$(agent_pid 2)" "$(agent_pid 3)")
+	forwards=$(counter 1 forward-in) dropped=$(counter 1 window)
+	kill -STOP "${disks[@]}"
+	undo "kill -CONT ${disks[*]}"
+	spawn 1 burst -n 700 -o 700 -t 60000 leader >"$work/leader"
+	clients+=($!)
+	until_true is 1 pending 700
+	spawn 2 burst -n 500 -o 500 -t 60000 follower >"$work/follower"
+	clients+=($!)
+	until_true forwards_reach $((forwards + 500))
+	kill -CONT "${disks[@]}"
+	wait "${clients[@]}"
+	[ "$(cat "$work"/{leader,follower} | grep -c '^chosen')" -eq 1200 ]
+	[ "$(counter 1 window)" -eq "$dropped" ]
+}
+
 run_tests \
 	only_a_follower_that_waits_gets_votes \
 	a_flow_gives_up_on_a_silent_member_and_starts_again \
 	a_short_queue_is_not_overrun \
 	only_the_lost_parts_of_a_value_are_sent_again \
-	a_batch_that_does_not_fill_sets_a_timer
+	a_batch_that_does_not_fill_sets_a_timer \
+	a_leader_with_a_full_window_keeps_what_followers_propose
