@@ -341,3 +341,26 @@ SCENARIO(a_founder_starts_over_after_all_other_hosts_have_got_new_ids)
 	node_await_vote(NODE(1));
 	ends_well();
 }
+
+/* The end of its log is intact, but the part that named the present members is lost. */
+SCENARIO(a_repair_finds_members_that_neither_its_file_nor_its_log_knows)
+{
+	unsigned int host;
+
+	found(3, "AutoReplace = no\n");
+	for (host = 2; host <= 3; host++) {
+		insist(NULL, NODE(1), "paxosctl member remove %u", host);
+		node_retire(NODE(host));
+		invite(host);
+		check_fine();
+	}
+	power_off(1);
+	power_on(1);
+	check_fine();
+	fill(1, 10, 100);
+	power_off(1);
+	tree_remove(&hosts[1], SEGMENT);
+	node_switch_on(NODE(1));
+	UNTIL(logged(1, "is repaired: damaged places"));
+	ends_well();
+}

@@ -173,6 +173,8 @@ int peers_fetch(struct peers *peers, struct mend *mend)
 			return result ?: 1;
 		}
 	}
+	if (!peers->answered && !peers->trimmed.slot && process.standby)
+		peers_discover(peers);
 	return 0;
 }
 
