@@ -62,12 +62,12 @@ void check_exit(const struct node *node, int status)
 		     node->last_words);
 }
 
-/* The smallest disks make the log turn over quickly, at the price of this warning. */
+/* The smallest disks make the log turn over quickly. They earn this warning, and ballast may, too. */
 static bool is_only_small(const struct process *said)
 {
 	static const char warning[] = "group 1: the log's disk is too small";
 
-	return settings.capacity < SMALL_DISK && said->status == 1 &&
+	return (settings.capacity < SMALL_DISK || settings.ballast) && said->status == 1 &&
 	       !strncmp(said->out.text, warning, strlen(warning)) && !strstr(said->out.text, "; ");
 }
 
