@@ -34,8 +34,8 @@ def is_unchanged(before):
 def grow():
     page.run("Restore", 2)
     setup.await_gateways()
-    members = json.loads(page.etcdctl("member list -w json", 3))["members"]
-    assert [member.get("isLearner") for member in members] == [None] * 3, members
+    local.until(lambda: [member.get("isLearner") for member in json.loads(
+        page.etcdctl("member list -w json", 3))["members"]] == [None] * 3)
 
 
 def a_backup_is_restored_into_a_new_cluster():
