@@ -147,6 +147,20 @@ static bool segment_damage(struct step *step, struct node *node)
 	return true;
 }
 
+static void segments_lose(struct node *node)
+{
+	const struct inode *directory;
+	char path[64];
+
+	narrate("host%u loses its power, and every segment", NUMBER(node));
+	host_cut_power(node->host);
+	directory = tree_find(node->host, STATE);
+	while (segment_last(directory)) {
+		snprintf(path, sizeof(path), STATE "/%010u.wal", (unsigned int)segment_last(directory));
+		tree_remove(node->host, path);
+	}
+}
+
 static void node_enlarge_disk(const struct node *node)
 {
 	struct disk *disk = node->host->disk;
@@ -176,6 +190,24 @@ static void node_await_scrub(struct node *node)
 		task_sleep(SECOND);
 		node_make_room(node);
 	}
+}
+
+/* Other files leave room for the log, but not for a copy of it. */
+static void node_await_crowded_scrub(struct node *node)
+{
+	struct disk *disk = node->host->disk;
+	const uint64_t capacity = disk->capacity;
+
+	if (node->troubled > world_now)
+		return;
+	node->troubled = world_now + 50 * SECOND;
+	narrate("other files crowd the disk of host%u", NUMBER(node));
+	while (world_now + SECOND < node->troubled) {
+		if (!tree_has(node->host, STATE, "repair.new"))
+			disk->capacity = MIN(capacity, disk->used + (2 << 20));
+		task_sleep(SECOND);
+	}
+	disk->capacity = capacity;
 }
 
 static bool node_is_intact(struct node *node)
@@ -258,12 +290,18 @@ static bool node_await_repair(struct step *step, struct node *node)
 bool fault_damage(struct step *step)
 {
 	struct node *node = node_pick(step, VOTER, node_is_idle);
+	const bool crowded = !pick(step, 6);
 	unsigned int tries, n = 0;
 
 	if (!node || !cluster_can_spare())
 		return false;
 	node->busy = true;
 	node->wounded = true;
+	/* A scrub follows each start. */
+	if (crowded) {
+		service_stop(node);
+		service_start(node);
+	}
 	tree_copy(node->host, STATE, node->host, EARLIER);
 	insist(NULL, node, "paxosctl kv put later x");
 	task_sleep(2 * SECOND);
@@ -273,7 +311,11 @@ bool fault_damage(struct step *step)
 	for (tries = !n + pick(step, 6); tries--;)
 		n += spot_damage(step, node);
 	tree_remove(node->host, EARLIER);
-	if (pick(step, 2)) {
+	if (crowded) {
+		node_await_crowded_scrub(node);
+	} else if (!pick(step, 12)) {
+		segments_lose(node);
+	} else if (pick(step, 2)) {
 		narrate("host%u loses its power", NUMBER(node));
 		host_cut_power(node->host);
 	}
