@@ -89,14 +89,17 @@ static bool has_log(void)
 	return wal_found(storage.state.directory) && !state_has(&storage.state, EVIDENCE_REASON);
 }
 
-/* The group that an agent has added while it waited for admission holds nothing. */
-static bool delete_placeholder(void)
+/*
+ * A group that was never started holds nothing. That of a founder has the @epoch 1, and one that
+ * an agent has added while it waited for admission has 0.
+ */
+static bool delete_unstarted(uint64_t epoch)
 {
 	const uint32_t group = process.config.group;
 	struct group_state state;
 
 	return !group_get(&netlinks.attached, group, &state) &&
-	       state.state == PAXOS_NL_STATE_RESTORING && !state.epoch && !state.generation &&
+	       state.state == PAXOS_NL_STATE_RESTORING && state.epoch == epoch && !state.generation &&
 	       !group_attach(&netlinks.attached, group, &state) && !group_del(&netlinks.attached, group);
 }
 
@@ -104,12 +107,13 @@ static int add_group(bool placeholder)
 {
 	struct netlink *netlink = &netlinks.attached;
 	const struct config *config = &process.config;
-	char difference[256];
+	const struct config *filed = membership.contacts ? &process.filed : config;
+	char difference[256], rest[256];
 	int result;
 
 	result = group_add(netlink, config, state_joined(&storage.state) || placeholder,
 			   membership.generation);
-	if (result == -EEXIST && delete_placeholder())
+	if (result == -EEXIST && delete_unstarted(0))
 		return add_group(placeholder);
 	if (!result) {
 		say_notice("group %u added to the kernel", config->group);
@@ -123,8 +127,12 @@ static int add_group(bool placeholder)
 		return result == -EOPNOTSUPP ? agent_refuse() : -1;
 	}
 	await_roaming();
-	result = group_compare(netlink, membership.contacts ? &process.filed : config,
-			       !placeholder && !membership.generation, difference, sizeof(difference));
+	result = group_compare(netlink, filed, !placeholder && !membership.generation, difference,
+			       sizeof(difference));
+	/* Only the members differ, which the log may have changed since: check_first() decides. */
+	if (result > 0 && storage.wal.first.voters &&
+	    !group_compare(netlink, filed, false, rest, sizeof(rest)) && delete_unstarted(1))
+		return add_group(placeholder);
 	if (result < 0)
 		say_error("group %u exists but cannot be read: %s",
 			  config->group, netlink->error);

@@ -60,6 +60,29 @@ SCENARIO(a_host_that_cannot_know_the_members_gives_no_advice)
 	REFUSED(2, "", 3, "paxosctl member move 4 10.77.0.5:7400");
 }
 
+/* It leaves a group that has the founders of the file, and none of the log's later changes. */
+static void interrupt_the_start(unsigned int host)
+{
+	const unsigned int added = logged(host, "added to the kernel");
+
+	power_off(host);
+	node_switch_on(NODE(host));
+	while (logged(host, "added to the kernel") == added)
+		task_sleep(10 * MICROSECOND);
+	process_signal(NODE(host)->agent, SIGKILL);
+}
+
+SCENARIO(the_file_may_be_updated_after_a_failed_start)
+{
+	found(2, "");
+	invite(3);
+	check_fine();
+	interrupt_the_start(2);
+	config_derive(NODE(2), NODE(2));
+	UNTIL(is(2, "state", "running"));
+	check_fine();
+}
+
 static void second_refuses(void)
 {
 	service_start(NODE(2));
