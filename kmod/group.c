@@ -59,6 +59,7 @@ static void group_free(struct paxos_group *group)
 	bitmap_free(group->consumer.deliverable);
 	paxos_parts_free(group);
 	kfree(group->transport.paths);
+	kfree(group->transport.probes);
 	kvfree(group->chunks);
 	paxos_value_drop(group->free);
 	paxos_blocks_drain(&group->blocks);
@@ -258,11 +259,13 @@ static int group_new(struct net *net, struct paxos_group_config *config,
 				 sizeof(*group->chunks), GFP_KERNEL_ACCOUNT);
 	group->consumer.deliverable = bitmap_zalloc(settings->log_size,
 						    GFP_KERNEL_ACCOUNT);
+	group->transport.probes = kcalloc(PAXOS_MEMBERS_MAX + 1, sizeof(*group->transport.probes),
+					  GFP_KERNEL_ACCOUNT);
 	group->transport.paths = kcalloc(PAXOS_MEMBERS_MAX + 1, sizeof(struct paxos_path),
 					 GFP_KERNEL_ACCOUNT);
 	group->stats = paxos_stats_new();
 	if (!group->chunks || !group->consumer.deliverable || !group->stats ||
-	    !group->transport.paths)
+	    !group->transport.paths || !group->transport.probes)
 		goto error;
 	for (i = 1; i <= PAXOS_MEMBERS_MAX; i++) {
 		const struct paxos_endpoint *filed =

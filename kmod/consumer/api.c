@@ -153,6 +153,25 @@ int paxos_propose_vital(struct paxos_handle *handle,
 }
 EXPORT_SYMBOL_GPL(paxos_propose_vital);
 
+/**
+ * paxos_more() - say that another proposal follows the next one at once
+ * @handle: as for paxos_propose()
+ *
+ * Like MSG_MORE, this is only a hint. The next proposal of this host may wait for the one
+ * after it, for a fraction of a millisecond, to share a datagram and a disk write.
+ *
+ * Context: As paxos_propose().
+ */
+void paxos_more(struct paxos_handle *handle)
+{
+	struct paxos_group *group = handle->group;
+
+	spin_lock_bh(&group->lock);
+	paxos_core_more(&group->core);
+	spin_unlock_bh(&group->lock);
+}
+EXPORT_SYMBOL_GPL(paxos_more);
+
 struct waiter {
 	struct paxos_request request;
 	struct completion done;

@@ -143,7 +143,7 @@ void paxos_message_send(struct paxos_core *core, u8 to, u8 type, u64 ballot,
 	message->ballot = ballot;
 	message->commit = core->commit;
 	if (message_asks(type))
-		message->stamp = (u32)core->now | 1;	/* 0 is none */
+		message->stamp = paxos_stamp(core, message->stamp == PAXOS_STAMP_MORE);
 	if (!core->superseded)
 		core->ops->send(core, message);
 }
@@ -252,6 +252,20 @@ static bool any_epoch(u8 type)
 	       type == PAXOS_WITNESS_REPLY;
 }
 
+static bool message_continues(const struct paxos_message *message)
+{
+	return (message->stamp & PAXOS_STAMP_KIND) == PAXOS_STAMP_MORE &&
+	       (message->type == PAXOS_ACCEPT || message->type == PAXOS_FORWARD);
+}
+
+/* Leave the end of this call to a later one, so that a whole batch takes one disk write. */
+static void call_defer(struct paxos_core *core)
+{
+	core->burst = 0;
+	core->delivered_bytes = 0;
+	core->linger = min(core->linger, core->now + PAXOS_LINGER_US);
+}
+
 enum paxos_drop paxos_core_receive(struct paxos_core *core,
 				   const struct paxos_message *message,
 				   u64 now)
@@ -282,6 +296,8 @@ enum paxos_drop paxos_core_receive(struct paxos_core *core,
 		drop = paxos_epoch_differs(core, message);
 	if (drop)
 		paxos_call_refused(core);
+	else if (message_continues(message))
+		call_defer(core);
 	else
 		paxos_call_end(core);
 	return drop;

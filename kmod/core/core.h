@@ -283,6 +283,18 @@ struct paxos_pending {
 	u8 copies;		/* that were forwarded at a short interval */
 };
 
+/* When this member hands its proposals over: pace.c. */
+struct paxos_pace {
+	u64 released;		/* lower seqs do not wait */
+	u64 last;		/* when they were released */
+	u64 first;		/* since when later ones wait, or 0 */
+	u32 load;		/* proposals under way at @last */
+	u64 announced;		/* the seq that is about to be proposed */
+	u64 timed;		/* the seq whose latency is being measured */
+	u32 since;		/* when that was released */
+	u32 latency;		/* from release to end, smoothed */
+};
+
 struct paxos_read {
 	void *cookie;
 	u64 id;			/* 0: this place is free */
@@ -345,6 +357,7 @@ struct paxos_core {
 
 	/* sets of members; the caller's to set */
 	u64 reliable;			/* have a flow, and know Vote and Wait */
+	u64 batching;			/* know PAXOS_WIRE_BATCHED */
 	u64 congested;			/* their flows have enough to send */
 
 	/* acceptor: Lamport 2001, 2.2; promises and votes are separate */
@@ -416,7 +429,7 @@ struct paxos_core {
 	u64 prepared;			/* candidate: the highest slot found */
 	u64 next_slot;			/* leader: where to propose next */
 	u64 barrier;			/* leader: configuration's slot, or 0 */
-	u64 linger;			/* leader: see paxos_core_send() */
+	u64 linger;			/* see paxos_core_send() */
 	u64 flush;			/* leader: when to tell the commit */
 	u64 beat;			/* leader: when to say that it leads */
 	bool quorum;			/* leader: enough voters are heard */
@@ -435,6 +448,7 @@ struct paxos_core {
 	u64 pump_seq;			/* lower ones went to the leader */
 	u64 vital_seq;			/* vital ones from here on wait; or 0 */
 	u64 pump_ballot;		/* of that leader */
+	struct paxos_pace pace;
 	struct paxos_chunks pending;	/* struct paxos_pending, by seq */
 	void *pending_chunks[PAXOS_CHUNKS(PAXOS_PENDING_MAX)];
 	struct paxos_pending pending_own[PAXOS_CHUNK];
@@ -453,6 +467,7 @@ struct paxos_core {
 
 	/* scratch space of the current call */
 	u32 burst;			/* bytes of values that it has sent */
+	u64 untold;			/* the first slot that needs a Done, or 0 */
 	u64 delivered_bytes;		/* and that it has delivered */
 	struct paxos_item items[PAXOS_ITEMS_MAX];
 	struct paxos_value *values[PAXOS_ITEMS_MAX];
@@ -623,6 +638,12 @@ int paxos_core_propose_vital(struct paxos_core *core, const void *bytes,
  */
 int paxos_core_propose_noop(struct paxos_core *core, u64 deadline,
 			    void *cookie, u64 now);
+
+/* The next proposal is followed by another at once, and may wait for it. */
+static inline void paxos_core_more(struct paxos_core *core)
+{
+	core->pace.announced = core->next_seq + 1;
+}
 
 /*
  * Propose the configuration that @bytes encode (wire_config.c). It ends like

@@ -24,11 +24,11 @@
  * struct paxos_packet - a datagram, until it has arrived
  * @node: in one list of its flow
  * @sent: when it was last sent
- * @first: the first slot whose value it has; in a Forward, the proposal's seq
+ * @first: the first slot whose value it has; in a Forward, the first seq
  * @len: of @bytes
  * @room: for the caller, who allocates it
  * @number: under which it was last sent
- * @count: how many slots, from @first on
+ * @count: how many slots or seqs, from @first on
  * @losses: how often it was lost since one as large has arrived
  * @forward: it is a Forward
  * @bulk: it gives way to the others, and is paced

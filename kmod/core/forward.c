@@ -57,6 +57,8 @@ static void pending_end(struct paxos_core *core, struct paxos_pending *pending,
 {
 	void *cookie = pending->cookie;
 
+	if (slot && pending->value->origin.seq == core->pace.timed)
+		paxos_pace_chosen(core);
 	pending_free(core, pending);
 	core->ops->proposed(core, cookie, outcome, slot);
 }
@@ -89,24 +91,64 @@ static u64 forward_timeout(struct paxos_core *core, struct paxos_pending *pendin
 	return max_t(u64, timeout, PAXOS_RTO_INITIAL_US);
 }
 
-static void forward_send(struct paxos_core *core, struct paxos_pending *pending)
+/* Make @item of @pending, which is about to be sent. */
+static void forward_item(struct paxos_core *core, struct paxos_pending *pending,
+			 struct paxos_item *item)
 {
-	struct paxos_item item;
-	struct paxos_message message = {
-		.stamp = pending->vital ? PAXOS_STAMP_VITAL : (u32)core->now | 1,
-		.count = 1,
-		.items = &item,
-	};
-
-	paxos_value_item(pending->value, 0, 0, &item);
-	core->burst += paxos_wire_item_size(item.len);
+	paxos_value_item(pending->value, 0, 0, item);
+	core->burst += paxos_wire_item_size(item->len);
 	if (pending->retry && !paxos_reliable(core, core->leader))
 		core->peers[core->leader].doubt = true;
 	pending->sent = true;
 	pending->retry = core->now + forward_timeout(core, pending);
 	paxos_wake(core, pending->retry);
+}
+
+static void forward_send(struct paxos_core *core, struct paxos_pending *pending)
+{
+	struct paxos_item item;
+	struct paxos_message message = {
+		.stamp = pending->vital ? PAXOS_STAMP_VITAL : paxos_stamp(core, false),
+		.count = 1,
+		.items = &item,
+	};
+
+	forward_item(core, pending, &item);
 	paxos_message_send(core, core->leader, PAXOS_FORWARD, core->ballot,
 			   &message);
+}
+
+/* Is it still to be handed over? A change is only for the leader that has checked it. */
+static bool pending_waits(const struct paxos_core *core, const struct paxos_pending *pending)
+{
+	return pending && pending->ballot != core->ballot && pending->value->kind != PAXOS_CONFIG;
+}
+
+static bool pending_batches(const struct paxos_core *core, const struct paxos_pending *pending)
+{
+	return pending->value->len <= PAXOS_SMALL && !pending->vital &&
+	       (core->role == PAXOS_LEADER ? core->batching : paxos_batching(core, core->leader));
+}
+
+/* Send one Forward with the proposals from core->pump_seq on. A flow needs consecutive seqs. */
+static void forward_batch(struct paxos_core *core)
+{
+	struct paxos_message message = { .items = core->items };
+	u32 bytes = paxos_wire_front(PAXOS_PROMISE);	/* as paxos_page(): it fits one Accept */
+
+	for (; message.count < PAXOS_ITEMS_MAX; core->pump_seq++) {
+		struct paxos_pending *pending = paxos_pending_at(core, core->pump_seq);
+
+		if (!pending_waits(core, pending) || !pending_batches(core, pending))
+			break;
+		bytes += paxos_wire_item_size(pending->value->len);
+		if (message.count && bytes > paxos_core_payload(core, core->leader))
+			break;
+		forward_item(core, pending, &core->items[message.count++]);
+	}
+	message.stamp = paxos_stamp(core, core->pump_seq < core->pace.released &&
+					  bytes > paxos_core_payload(core, core->leader));
+	paxos_message_send(core, core->leader, PAXOS_FORWARD, core->ballot, &message);
 }
 
 /*
@@ -167,14 +209,19 @@ static bool forward_next(struct paxos_core *core)
 		struct paxos_pending *pending =
 			paxos_pending_at(core, core->pump_seq);
 
-		if (!pending || pending->ballot == core->ballot)
-			continue;
-		/* A change is only for the leader that has checked it. */
-		if (pending->value->kind == PAXOS_CONFIG)
+		if (!pending_waits(core, pending))
 			continue;
 		if (core->role != PAXOS_LEADER &&
 		    (paxos_burst_over(core) || paxos_congested(core, core->leader)))
 			break;
+		if (pending_batches(core, pending)) {
+			if (paxos_pace_holds(core))
+				break;
+			if (core->role != PAXOS_LEADER) {
+				forward_batch(core);
+				return true;
+			}
+		}
 		if (!forward_hand(core, pending))
 			break;
 		core->pump_seq++;
@@ -320,17 +367,8 @@ void paxos_forward_delivered(struct paxos_core *core, u64 slot,
 			pending_end(core, pending, PAXOS_OUTCOME_CHOSEN, slot);
 	} else if (core->role == PAXOS_LEADER &&
 		   paxos_config_has(&core->config, origin->member)) {
-		struct paxos_message message = {
-			.done.incarnation = origin->incarnation,
-			.done.seq = origin->seq,
-			.done.slot = slot,
-			.done.outcome = PAXOS_OUTCOME_CHOSEN,
-		};
-
-		paxos_message_send(core, origin->member, PAXOS_DONE,
-				   core->ballot, &message);
-		if (paxos_reliable(core, origin->member))
-			core->peers[origin->member].hurried = core->commit;
+		paxos_log_entry(&core->log, slot)->flags |= PAXOS_ENTRY_UNTOLD;
+		core->untold = core->untold ?: slot;
 	}
 }
 
@@ -420,6 +458,9 @@ static int forward_propose(struct paxos_core *core, struct paxos_item *item,
 	err = paxos_forward_new(core, item, vital, deadline, cookie, now);
 	if (err)
 		return err;
+	/* Later small ones can only overtake a large one that is first in line. */
+	if (item->len > PAXOS_SMALL)
+		paxos_pace_release(core);
 	if (vital && !core->vital_seq)
 		core->vital_seq = item->origin.seq;
 	paxos_forward_pump(core);
@@ -466,14 +507,13 @@ int paxos_core_propose_noop(struct paxos_core *core, u64 deadline,
 }
 
 /* This leader has a forwarded value already. The sender may have missed its commit. */
-static enum paxos_drop forward_again(struct paxos_core *core, u8 from)
+static void forward_again(struct paxos_core *core, u8 from)
 {
 	struct paxos_message message = { .count = 0 };
 
 	/* With a backlog, more Accepts will follow. */
 	if (!(core->queued & paxos_member_bit(from)))
 		paxos_message_send(core, from, PAXOS_COMMIT, core->ballot, &message);
-	return PAXOS_DROP_STALE;
 }
 
 /* Give a follower's @value a slot, or let it wait for one. */
@@ -491,26 +531,19 @@ static enum paxos_drop forwarded_take(struct paxos_core *core, struct paxos_valu
 	return PAXOS_DROP_NONE;
 }
 
-enum paxos_drop paxos_forward_receive(struct paxos_core *core,
-				      const struct paxos_message *message)
+static enum paxos_drop forwarded_item(struct paxos_core *core, const struct paxos_item *item,
+				      bool vital)
 {
+	const u8 from = item->origin.member;
 	struct paxos_value *value;
-	struct paxos_item item;
 	enum paxos_drop drop;
-	bool vital;
 
-	paxos_wire_item(message->body, &item);
-	if (item.origin.member != message->from)
-		return PAXOS_DROP_SENDER;
-	if (core->role != PAXOS_LEADER || !core->quorum)
-		return PAXOS_DROP_NOT_LEADER;
-	if (paxos_seen_has(&core->proposed[message->from], &item.origin) ||
-	    paxos_seen_has(&core->delivered[message->from], &item.origin))
-		return forward_again(core, message->from);
-	if (!forwarded_admits(core, message->from, item.len))
+	if (paxos_seen_has(&core->proposed[from], &item->origin) ||
+	    paxos_seen_has(&core->delivered[from], &item->origin))
+		return PAXOS_DROP_STALE;
+	if (!forwarded_admits(core, from, item->len))
 		return PAXOS_DROP_WINDOW;
-	vital = message->stamp == PAXOS_STAMP_VITAL && item.len <= PAXOS_SMALL;
-	value = paxos_value_new(core, &item, vital ? PAXOS_SPARE_VITAL : core->settings.bytes / 4);
+	value = paxos_value_new(core, item, vital ? PAXOS_SPARE_VITAL : core->settings.bytes / 4);
 	if (!value)
 		return PAXOS_DROP_NOMEM;
 	drop = forwarded_take(core, value, vital);
@@ -519,18 +552,50 @@ enum paxos_drop paxos_forward_receive(struct paxos_core *core,
 	return drop;
 }
 
+/* Each item is like a Forward of its own. The message counts as dropped if all of them are. */
+enum paxos_drop paxos_forward_receive(struct paxos_core *core,
+				      const struct paxos_message *message)
+{
+	const bool vital = message->stamp == PAXOS_STAMP_VITAL;
+	enum paxos_drop drop = PAXOS_DROP_NONE;
+	const u8 *at = message->body;
+	struct paxos_item item;
+	bool taken = false;
+	u32 i;
+
+	for (i = 0; i < message->count && (!drop || drop == PAXOS_DROP_STALE); i++) {
+		at = paxos_wire_item(at, &item);
+		if (item.origin.member != message->from)
+			drop = PAXOS_DROP_SENDER;
+		else if (core->role != PAXOS_LEADER || !core->quorum)
+			drop = PAXOS_DROP_NOT_LEADER;
+		else
+			drop = forwarded_item(core, &item, vital && item.len <= PAXOS_SMALL);
+		taken |= !drop;
+	}
+	if (drop == PAXOS_DROP_STALE)
+		forward_again(core, message->from);
+	return taken ? PAXOS_DROP_NONE : drop;
+}
+
 enum paxos_drop paxos_forward_done(struct paxos_core *core,
 				   const struct paxos_message *message)
 {
-	struct paxos_pending *pending =
-		pending_find(core, message->done.incarnation,
-			     message->done.seq);
+	u64 slots = (u64)message->stamp << 1 | 1, seq = message->done.seq;
+	struct paxos_pending *pending;
+	bool ended = false;
 
-	if (pending)
-		pending_end(core, pending, PAXOS_OUTCOME_CHOSEN, message->done.slot);
+	for (; slots; slots &= slots - 1) {
+		pending = pending_find(core, message->done.incarnation, seq++);
+		if (!pending)
+			continue;
+		pending_end(core, pending, PAXOS_OUTCOME_CHOSEN,
+			    message->done.slot + __builtin_ctzll(slots));
+		ended = true;
+	}
 	if (!paxos_from_leader(core, message) ||
 	    message->done.incarnation != core->incarnation)
-		return pending ? PAXOS_DROP_NONE : PAXOS_DROP_STALE;
+		return ended ? PAXOS_DROP_NONE : PAXOS_DROP_STALE;
 	/* Whoever proposed probably waits for the value to be applied, too. */
 	paxos_learner_commit(core, message);
 	paxos_forward_pump(core);

@@ -96,6 +96,17 @@ static inline bool paxos_burst_over(struct paxos_core *core)
 	return true;
 }
 
+/* The time, for a question; 0 is none. @more: see PAXOS_STAMP_MORE. */
+static inline u32 paxos_stamp(const struct paxos_core *core, bool more)
+{
+	return more ? ((u32)core->now & ~PAXOS_STAMP_KIND) | PAXOS_STAMP_MORE : (u32)core->now | 1;
+}
+
+static inline bool paxos_batching(const struct paxos_core *core, u8 id)
+{
+	return core->batching & paxos_member_bit(id);
+}
+
 static inline bool paxos_reliable(const struct paxos_core *core, u8 id)
 {
 	return core->reliable & paxos_member_bit(id);
@@ -282,6 +293,14 @@ enum paxos_drop paxos_forward_receive(struct paxos_core *core,
 				      const struct paxos_message *message);
 enum paxos_drop paxos_forward_done(struct paxos_core *core,
 				   const struct paxos_message *message);
+
+/* pace.c */
+bool paxos_pace_holds(struct paxos_core *core);
+void paxos_pace_release(struct paxos_core *core);
+void paxos_pace_chosen(struct paxos_core *core);
+
+/* done.c */
+void paxos_done_send(struct paxos_core *core);
 
 /* read.c */
 void paxos_read_delivered(struct paxos_core *core);

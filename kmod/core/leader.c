@@ -190,9 +190,10 @@ static void deadline_arm(struct paxos_core *core, struct paxos_peer *peer,
 }
 
 /* Send @to the first @count of core->items. */
-static void accept_items(struct paxos_core *core, u8 to, u32 count)
+static void accept_items(struct paxos_core *core, u8 to, u32 count, bool more)
 {
 	struct paxos_message message = {
+		.stamp = more ? PAXOS_STAMP_MORE : 0,
 		.count = count,
 		.items = core->items,
 	};
@@ -204,8 +205,9 @@ static void accept_items(struct paxos_core *core, u8 to, u32 count)
 	core->peers[to].told = core->commit;
 }
 
-/* Slots @first to @next - 1, the @count of them in core->items. */
+/* Slots @first to @next - 1, the @count of them in core->items. @expect: who was told of more. */
 struct batch {
+	u64 expect;
 	u64 first;
 	u64 next;
 	u32 payload;
@@ -250,7 +252,7 @@ static bool accept_send(struct paxos_core *core, u8 to, struct batch *batch)
 {
 	struct paxos_peer *peer = &core->peers[to];
 	u64 open, slot, first;
-	bool blocked;
+	bool blocked, more;
 	u32 count;
 
 	if (peer->next >= core->next_slot)
@@ -267,10 +269,14 @@ static bool accept_send(struct paxos_core *core, u8 to, struct batch *batch)
 	count = batch_collect(core, to, &slot, batch);
 	/* If many answers are still due, wait for the batch to fill. */
 	if (first >= open + PAXOS_PIPELINE + peer->transit / PAXOS_PIPELINE_US &&
-	    slot == core->next_slot && count < PAXOS_ITEMS_MAX && batch_lingers(core, peer))
+	    slot == core->next_slot && count < PAXOS_ITEMS_MAX &&
+	    !(batch->expect & paxos_member_bit(to)) && batch_lingers(core, peer))
 		return false;
 	peer->linger = 0;
-	accept_items(core, to, count);
+	more = count > 1 && slot < core->next_slot && paxos_batching(core, to);
+	if (more)
+		batch->expect |= paxos_member_bit(to);
+	accept_items(core, to, count, more);
 	peer->next = slot;
 	if (peer->deadline == PAXOS_NEVER)
 		deadline_arm(core, peer, slot - 1);
@@ -297,8 +303,10 @@ void paxos_core_send(struct paxos_core *core, u64 now)
 {
 	core->now = max(core->now, now);
 	core->linger = PAXOS_NEVER;
-	if (core->role == PAXOS_LEADER)
-		paxos_call_end(core);
+	if (core->state != PAXOS_RUNNING)
+		return;
+	paxos_forward_pump(core);
+	paxos_call_end(core);
 }
 
 static bool lacks_vote(const struct paxos_core *core, u64 slot,
@@ -337,7 +345,7 @@ void paxos_leader_resend(struct paxos_core *core, u8 to)
 			break;
 	peer->doubt |= !paxos_reliable(core, to);
 	count = paxos_page(core, to, &first, last, accept_takes);
-	accept_items(core, to, count);
+	accept_items(core, to, count, false);
 	peer->resent = (u32)core->now | 1;
 	if (peer->retries < 255)
 		peer->retries++;
@@ -363,7 +371,7 @@ static void leader_repair(struct paxos_core *core, u8 to)
 			if (core->burst >= core->settings.burst)
 				return;
 			accept_items(core, to,
-				     paxos_page(core, to, &slot, run - 1, accept_takes));
+				     paxos_page(core, to, &slot, run - 1, accept_takes), false);
 		}
 		slot++;
 	}

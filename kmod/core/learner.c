@@ -60,6 +60,9 @@ void paxos_learner_advance(struct paxos_core *core)
 		    delivery_over(core, core->delivered_bytes + value->len))
 			break;
 		core->delivered_bytes += value->len + DELIVERY_BYTES;
+		/* A configuration ends the lead. */
+		if (value->kind == PAXOS_CONFIG && core->untold)
+			paxos_done_send(core);
 		core->commit++;
 		if (value->kind == PAXOS_CONFIG) {
 			paxos_checksum_add(core, value, false);
@@ -82,6 +85,8 @@ void paxos_learner_advance(struct paxos_core *core)
 	}
 	if (core->commit == before)
 		return;
+	if (core->untold)
+		paxos_done_send(core);
 	paxos_learner_reached(core);
 
 	/* This puts it after the records of all slots that it covers. */

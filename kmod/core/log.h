@@ -24,6 +24,7 @@ struct paxos_record {
 
 #define PAXOS_ENTRY_CHOSEN	1	/* known to be chosen */
 #define PAXOS_ENTRY_VOTED	2	/* accepted in its ballot, not learnt */
+#define PAXOS_ENTRY_UNTOLD	4	/* its proposer gets a Done in this call */
 
 /**
  * struct paxos_entry - what this member knows of one slot

@@ -5,7 +5,7 @@
 #include "value.h"
 
 #define PAXOS_RANGES_MAX	64	/* in one Accepted */
-#define PAXOS_ITEMS_MAX		64	/* in one Promise, Accept or Chosen */
+#define PAXOS_ITEMS_MAX		64	/* in one Promise, Accept, Chosen or Forward */
 
 enum paxos_type {
 	PAXOS_PREPARE = 1,	/* phase 1a: candidate to voters */
@@ -92,8 +92,11 @@ struct paxos_range {
 #define PAXOS_MARK_NUMBER	0x40	/* it has a @number, and wants an ack */
 #define PAXOS_MARK_ASKS		0x80	/* at once */
 #define PAXOS_ACK_BITS		62
-/* The stamp of a vital Forward. Those of other Forwards are odd, in older builds, too. */
+/* The stamp of a vital Forward. Those of other Forwards are odd in older builds. */
 #define PAXOS_STAMP_VITAL	2
+/* The low bits of the stamp of a Forward or Accept that another one follows at once. */
+#define PAXOS_STAMP_MORE	4
+#define PAXOS_STAMP_KIND	7
 
 /* What a datagram says to its flow (flow.h); nothing if @flags is 0. */
 struct paxos_marks {
@@ -109,7 +112,8 @@ struct paxos_marks {
  * @to: addressee
  * @epoch: epoch of the sender's configuration
  * @stamp: sender's clock in microseconds, truncated; an answer carries the
- *         stamp of the question, so that it is clear which round trip it ends
+ *         stamp of the question, so that it is clear which round trip it ends.
+ *         In a Done, further proposals: see wire.h
  * @marks: in a decoded message: those of its datagram
  * @ballot: the ballot that the message is about
  * @commit: the sender knows that every slot up to this one is chosen

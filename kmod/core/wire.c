@@ -48,7 +48,7 @@ static const struct {
 	[PAXOS_FETCH]      = { sizeof(struct paxos_wire_fetch), 0, 0, 0, 1 },
 	[PAXOS_CHOSEN]     = { sizeof(struct paxos_wire_chosen), 0,
 			       PAXOS_ITEMS_MAX, 0, 1 },
-	[PAXOS_FORWARD]    = { 0, 1, 1, 0, 1 },
+	[PAXOS_FORWARD]    = { 0, 1, PAXOS_ITEMS_MAX, 0, 1 },
 	[PAXOS_DONE]       = { sizeof(struct paxos_wire_done), 0, 0, 0, 1 },
 	[PAXOS_READ]       = { sizeof(struct paxos_wire_read), 0, 0, 0, 1 },
 	[PAXOS_READ_REPLY] = { sizeof(struct paxos_wire_read), 0, 0, 0, 1 },

@@ -21,12 +21,16 @@
  * (part.h). Each part is a datagram with all of the above but a piece of the
  * value, and header.part says which.
  *
- * The version in the header is the first one that knows such a datagram. Paths
+ * The version in the header is the first one that has such a layout. Paths
  * tell which versions the other member knows; it gets nothing newer.
  *
  * A datagram of version 3 has struct paxos_marks in bits that were always 0 before:
  * flags in bits 8 to 15 of header.count, ack in its upper half, and number in the upper
  * half of header.part. So marks change no datagram's size.
+ *
+ * Version 4 changes no layout. A Forward may have several items, and the stamp of a Done, which
+ * was 0 before, names further proposals: each bit i says that the next seq is in slot + 1 + i.
+ * It also brings PAXOS_STAMP_MORE.
  *
  * An encrypted datagram has PAXOS_WIRE_SEALED in its version, which builds without
  * encryption do not know. It is made of a plain one, outside the core (net/seal.c):
@@ -36,8 +40,9 @@
  * The cipher is XChaCha20-Poly1305. The first 16 bytes are its associated data, and
  * its nonce is seal.prefix followed by the counter.
  */
-#define PAXOS_WIRE_VERSION	3	/* 2: Path, parts, Witness */
+#define PAXOS_WIRE_VERSION	4	/* 2: Path, parts, Witness */
 #define PAXOS_WIRE_MARKED	3	/* marks, Ack, Vote, Wait */
+#define PAXOS_WIRE_BATCHED	4	/* a Forward or Done for several proposals */
 #define PAXOS_WIRE_SEALED	0x80
 #define PAXOS_DATAGRAM_MAX	65000	/* bytes, fits UDP over IPv4 and IPv6 */
 

@@ -5,6 +5,7 @@
 #include <linux/user_namespace.h>
 #include <uapi/linux/paxos_keys.h>
 #include "kv.h"
+#include "repeats.h"
 
 /* The netlink commands that change the store. Each becomes an entry. */
 
@@ -241,6 +242,14 @@ static int change_propose(struct genl_info *info, struct kv_writer *writer)
 	return err ? kv_refuse(info->extack, err) : paxos_ack_later(info);
 }
 
+static void change_announce(struct kv_replica *replica)
+{
+	if (kv_replica_enter(replica))
+		return;
+	paxos_more(replica->handle);
+	kv_replica_leave(replica);
+}
+
 int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 {
 	struct kv_writer writer = { .section = KV_IF };
@@ -299,6 +308,8 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 		if (writer.bulk)
 			cond_resched();
 	}
+	if (!err && paxos_command_repeats(skb, info))
+		change_announce(info->user_ptr[0]);
 	if (!err)
 		err = change_propose(info, &writer);
 	kvfree(writer.bytes);

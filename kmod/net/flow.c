@@ -332,14 +332,18 @@ void paxos_flows_watch(struct paxos_group *group, u64 now)
 void paxos_flow_start(struct paxos_group *group, u8 id)
 {
 	lockdep_assert_held(&group->lock);
-	if (group->transport.flows[id] || flow_new(group, id))
-		group->core.reliable |= paxos_member_bit(id);
+	if (!group->transport.flows[id] && !flow_new(group, id))
+		return;
+	group->core.reliable |= paxos_member_bit(id);
+	if (group->transport.paths[id].version >= PAXOS_WIRE_BATCHED)
+		group->core.batching |= paxos_member_bit(id);
 }
 
 void paxos_flow_stop(struct paxos_group *group, u8 id)
 {
 	lockdep_assert_held(&group->lock);
 	group->core.reliable &= ~paxos_member_bit(id);
+	group->core.batching &= ~paxos_member_bit(id);
 	group->core.congested &= ~paxos_member_bit(id);
 	if (group->transport.flows[id])
 		paxos_flow_reset(group->transport.flows[id]);

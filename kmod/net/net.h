@@ -224,7 +224,7 @@ struct paxos_transport {
 	struct sk_buff_head out;	/* datagrams to send, after the lock */
 	u32 overhead;			/* bytes that encryption adds to each */
 	struct sk_buff *accept;		/* being handled; or NULL: send.c */
-	struct paxos_probe_seen probes[PAXOS_MEMBERS_MAX + 1];
+	struct paxos_probe_seen *probes;	/* by member */
 	u64 probe_due;			/* when to probe again */
 	u32 epoch_heard;		/* PAXOS_A_EPOCH_HEARD */
 	/* Each is set once, with paxos_net.mutex held as well. */

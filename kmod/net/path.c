@@ -192,8 +192,9 @@ bool paxos_path_overtaken(struct paxos_group *group,
 static bool path_doubtful(const struct paxos_group *group, u8 id, u64 now)
 {
 	const struct paxos_path *path = &group->transport.paths[id];
-	bool stopped = path->version >= PAXOS_WIRE_MARKED &&
-		       !(group->core.reliable & paxos_member_bit(id));
+	u64 started = path->version >= PAXOS_WIRE_BATCHED ? group->core.batching :
+							    group->core.reliable;
+	bool stopped = path->version >= PAXOS_WIRE_MARKED && !(started & paxos_member_bit(id));
 
 	return path->size && (group->core.peers[id].doubt ||
 			      ((path->used || stopped) &&
@@ -331,7 +332,8 @@ enum paxos_drop paxos_path_receive(struct paxos_group *group,
 		path->due = now;
 	/* This may be a recording. Only an answer lowers the version for good. */
 	path->version = max(path->version, path_version(message));
-	if (path_version(message) < PAXOS_WIRE_MARKED)
+	if (path_version(message) <
+	    (core->batching & paxos_member_bit(message->from) ? PAXOS_WIRE_BATCHED : PAXOS_WIRE_MARKED))
 		paxos_flow_stop(group, message->from);
 	if (message->type == PAXOS_PATH_REPLY)
 		return path_reply(group, message, now);

@@ -5,6 +5,7 @@
 #include "core/quorum.h"
 #include "group.h"
 #include "refuse.h"
+#include "repeats.h"
 
 /* PROPOSE, READ and RECONFIGURE: commands that are answered when the group has decided. */
 
@@ -255,6 +256,8 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 				GFP_KERNEL);
 
 	paxos_group_lock(group);
+	if (paxos_command_repeats(skb, info))
+		paxos_core_more(&group->core);
 	err = paxos_request_propose(group, &waiting->request, nla_data(value),
 				    nla_len(value), &made,
 				    nla_get_u32(info->attrs[PAXOS_A_TIMEOUT]));

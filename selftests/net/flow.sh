@@ -64,7 +64,7 @@ tracing=/sys/kernel/tracing
 a_burst_runs_the_timer() {
 	local disks=("$(agent_pid 2)" "$(agent_pid 3)")
 	kill -STOP "${disks[@]}"
-	on 1 burst -n 32 -o 32 -t 100 batch >"$work/acks"
+	on 1 burst -n 12 -o 12 -t 100 batch >"$work/acks"
 	kill -CONT "${disks[@]}"
 	[ "$(grep -Ec '^ *paxos_(flows_linger|core_send) +[1-9]' "$tracing"/kprobe_profile)" = 2 ]
 }
@@ -83,11 +83,18 @@ a_batch_that_does_not_fill_sets_a_timer() {
 	until_true a_burst_runs_the_timer
 }
 
-forwards_reach() { [ "$(counter 1 forward-in)" -ge "$1" ]; }
+a_busy_follower_batches_its_proposals() {
+	local forwards answers
+	forwards=$(counter 2 forward-out) answers=$(counter 2 done-in)
+	on 2 burst -n 2000 -o 128 -t 60000 many >"$work/acks"
+	[ "$(grep -c '^chosen' "$work/acks")" -eq 2000 ]
+	not grew 2 forward-out $((forwards + 1000))
+	not grew 2 done-in $((answers + 1000))
+}
 
 a_leader_with_a_full_window_keeps_what_followers_propose() {
-	local forwards dropped clients=() disks=("$(agent_pid 2)" "$(agent_pid 3)")
-	forwards=$(counter 1 forward-in) dropped=$(counter 1 window)
+	local dropped clients=() disks=("$(agent_pid 2)" "$(agent_pid 3)")
+	dropped=$(counter 1 window)
 	kill -STOP "${disks[@]}"
 	undo "kill -CONT ${disks[*]}"
 	spawn 1 burst -n 700 -o 700 -t 60000 leader >"$work/leader"
@@ -95,7 +102,9 @@ a_leader_with_a_full_window_keeps_what_followers_propose() {
 	until_true is 1 pending 700
 	spawn 2 burst -n 500 -o 500 -t 60000 follower >"$work/follower"
 	clients+=($!)
-	until_true forwards_reach $((forwards + 500))
+	until_true is 2 pending 500
+	# The last batch leaves within 4 ms.
+	sleep 0.1
 	kill -CONT "${disks[@]}"
 	wait "${clients[@]}"
 	[ "$(cat "$work"/{leader,follower} | grep -c '^chosen')" -eq 1200 ]
@@ -108,4 +117,5 @@ run_tests \
 	a_short_queue_is_not_overrun \
 	only_the_lost_parts_of_a_value_are_sent_again \
 	a_batch_that_does_not_fill_sets_a_timer \
+	a_busy_follower_batches_its_proposals \
 	a_leader_with_a_full_window_keeps_what_followers_propose

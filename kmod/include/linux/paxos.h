@@ -186,6 +186,7 @@ void paxos_reserve(struct paxos_handle *handle, bool reserve);
 int paxos_propose_reserved(struct paxos_handle *handle,
 			   struct paxos_request *request, const void *bytes,
 			   u32 len, u32 timeout_ms, u8 places);
+void paxos_more(struct paxos_handle *handle);
 int paxos_propose_vital(struct paxos_handle *handle,
 			struct paxos_request *request, const void *bytes,
 			u32 len, u32 timeout_ms);

@@ -157,7 +157,7 @@ static void test_carried(void **state)
 	}
 }
 
-static const char large[1000];
+static const char large[PAXOS_SMALL + 1];
 
 static void test_stream(void **state)
 {

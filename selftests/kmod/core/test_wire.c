@@ -484,8 +484,8 @@ static void test_count(void **state)
 		__le32 count = cpu_to_le32(messages[i].count + 1);
 
 		/* One more than there are. */
-		assert_drop(messages[i].type == PAXOS_FORWARD ||
-			    !(messages[i].type == PAXOS_PROMISE ||
+		assert_drop(!(messages[i].type == PAXOS_FORWARD ||
+			      messages[i].type == PAXOS_PROMISE ||
 			      messages[i].type == PAXOS_ACCEPT ||
 			      messages[i].type == PAXOS_ACCEPTED ||
 			      messages[i].type == PAXOS_CHOSEN) ?

@@ -150,6 +150,8 @@ void network_flows(struct member *member)
 		return;
 	core->reliable = kind > 1 ? ~0ULL :
 			 sim_draw(sim, 800 + member->id, period, 1 << sim->n);
+	core->batching = core->reliable &
+			 (kind == 2 ? sim_draw(sim, 1100 + member->id, period, 1 << sim->n) : ~0ULL);
 	core->congested = sim_draw(sim, 900 + member->id, sim->now / 20000, 16) ?
 			  0 : core->reliable;
 	if (sim_draw(sim, 1000 + member->id, period / 8, 2))

@@ -5,7 +5,7 @@ SIM_SOURCES := $(wildcard selftests/kmod/sim/*.c) selftests/kmod/kv/draw.c $(COR
 SIM_MUTANTS := $(patsubst selftests/kmod/sim/mutants/%.patch,%, \
 	$(wildcard selftests/kmod/sim/mutants/*.patch))
 # Those that are caught soonest, of different laws.
-SIM_SAMPLE := backlog-outlives-leader \
+SIM_SAMPLE := backlog-outlives-leader done-skips-a-seq batch-to-old-leader \
 	vote-before-durable duplicate-vote commit-of-another-ballot \
 	restart-forgets-promise noop-over-found window-wraps alloc-half-applied \
 	read-names-commit kv-half-applied trim-forgets-config stale-promise \

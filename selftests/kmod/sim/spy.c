@@ -354,15 +354,19 @@ static void said_done(struct member *member,
 		      const struct paxos_message *message)
 {
 	struct sim *sim = member->sim;
-	struct value *value = observer_slot(sim, message->done.slot)->chosen;
+	u64 slots = (u64)message->stamp << 1 | 1, seq = message->done.seq;
 
-	if (!value || value->origin.seq != message->done.seq ||
-	    value->origin.incarnation != message->done.incarnation ||
-	    value->origin.member != message->to)
-		broken(sim, LAW_OUTCOME,
-		       "member %u says %u/%llu/%llu is chosen in slot %llu, it is not",
-		       member->id, message->to, U(message->done.incarnation),
-		       U(message->done.seq), U(message->done.slot));
+	for (; slots; slots &= slots - 1, seq++) {
+		const u64 slot = message->done.slot + __builtin_ctzll(slots);
+		const struct value *value = observer_slot(sim, slot)->chosen;
+
+		if (!value || value->origin.seq != seq ||
+		    value->origin.incarnation != message->done.incarnation ||
+		    value->origin.member != message->to)
+			broken(sim, LAW_OUTCOME,
+			       "member %u says %u/%llu/%llu is chosen in slot %llu, it is not",
+			       member->id, message->to, U(message->done.incarnation), U(seq), U(slot));
+	}
 }
 
 static void said_read_reply(struct member *member,
@@ -468,6 +472,11 @@ void spy_said(struct member *member, const struct paxos_message *message)
 	    !(member->core.reliable & paxos_member_bit(message->to)))
 		broken(sim, LAW_WHOLE, "member %u sends type %u to %u, which may not know it",
 		       member->id, message->type, message->to);
+	if ((message->type == PAXOS_DONE ? message->stamp :
+	     message->type == PAXOS_FORWARD && message->count > 1) &&
+	    !(member->core.batching & paxos_member_bit(message->to)))
+		broken(sim, LAW_WHOLE, "member %u sends a batch to %u, which may not know those",
+		       member->id, message->to);
 	generation_said(member, message, rests_on_votes(message));
 	if (member->forgot && rests_on_votes(message))
 		broken(sim, LAW_AMNESIA,

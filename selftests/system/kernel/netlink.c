@@ -248,6 +248,7 @@ static ssize_t netlink_send(struct socket_file *endpoint, const struct msghdr *m
 	NETLINK_CB(skb) = (struct netlink_skb_parms){ socket->portid, &socket->sk };
 	for (left = size; nlmsg_ok(header, left); header = nlmsg_next(header, &left)) {
 		extack = (struct netlink_ext_ack){};
+		__skb_pull(skb, (u8 *)header - skb->data);
 		error = genl_receive(skb, header, &extack);
 		if (error != -EINTR && (error || header->nlmsg_flags & NLM_F_ACK))
 			netlink_ack(socket, header, error, &extack);
