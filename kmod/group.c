@@ -146,7 +146,6 @@ void paxos_group_unlock(struct paxos_group *group)
 	__releases(&group->lock)
 {
 	struct sk_buff *answer;
-	struct sk_buff_head out;
 	bool ended, notices;
 	u32 portid;
 
@@ -155,15 +154,11 @@ void paxos_group_unlock(struct paxos_group *group)
 		paxos_handles_watch(group);
 	answer = paxos_persist_answer(group, &portid);
 	group_arm(group);
-	__skb_queue_head_init(&out);
-	skb_queue_splice_init(&group->transport.out, &out);
 	ended = !list_empty(&group->ended);
 	notices = !skb_queue_empty(&group->netlink.notices);
 
 	rcu_read_lock();
-	spin_unlock(&group->lock);
-	if (!skb_queue_empty(&out))
-		paxos_send_queued(group, &out);
+	paxos_send_unlock(group);
 	if (answer)
 		paxos_persist_give(group, answer, portid);
 	if (notices)

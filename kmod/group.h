@@ -27,8 +27,8 @@
  * connect a socket to the member that sends the most (demux.c).
  *
  * Locks, outermost first: paxos_net.mutex; paxos_netlink.shown.mutex;
- * paxos_group.lock; the lock of paxos_netlink.notices. Sending takes only the
- * last of them.
+ * paxos_group.lock; the lock of paxos_netlink.notices. The IP output path is
+ * called without the spinlocks.
  */
 
 #include <linux/jump_label_ratelimit.h>

@@ -222,6 +222,7 @@ struct paxos_transport {
 
 	/* The group's lock protects the fields from here to @connected. */
 	struct sk_buff_head out;	/* datagrams to send, after the lock */
+	bool sending;			/* a CPU will come back for them */
 	u32 overhead;			/* bytes that encryption adds to each */
 	struct sk_buff *accept;		/* being handled; or NULL: send.c */
 	struct paxos_probe_seen *probes;	/* by member */
@@ -266,7 +267,7 @@ bool paxos_tag_valid(const struct paxos_key *key, const void *datagram,
 int paxos_seal_init(void);
 void paxos_seal_exit(void);
 struct paxos_cipher *paxos_cipher_new(const u8 *secret);
-/* seal.c: group locked */
+/* seal.c: softirqs off, RCU */
 bool paxos_seal(struct paxos_cipher *cipher, void *datagram, size_t len);
 /* seal.c: softirq, RCU */
 bool paxos_unseal(struct paxos_cipher *cipher, void *datagram, size_t len);
@@ -315,8 +316,8 @@ void paxos_send_on(struct paxos_core *core, const struct paxos_message *message,
 		   enum paxos_way way);
 void paxos_send_packet(struct paxos_group *group, u8 to,
 		       const struct paxos_packet *packet, bool numbered);
-/* send.c: softirqs off, RCU */
-void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue);
+/* send.c: group locked, RCU; softirqs stay off */
+void paxos_send_unlock(struct paxos_group *group);
 
 /* flow.c: group locked */
 void paxos_flow_start(struct paxos_group *group, u8 id);

@@ -32,7 +32,8 @@ struct subkey {
 /**
  * struct paxos_cipher - a key for encrypted datagrams
  * @key: constant
- * @own: for sending; protected by the group's lock, like the next three
+ * @own_lock: protects the next four
+ * @own: for sending
  * @counter: of the last datagram
  * @era: seal_era when @own was drawn
  * @until: jiffies after which it is replaced
@@ -41,6 +42,7 @@ struct subkey {
  */
 struct paxos_cipher {
 	u32 key[CHACHA_KEY_SIZE / sizeof(u32)];
+	spinlock_t own_lock;	/* see above */
 	struct subkey own;
 	u64 counter;
 	unsigned int era;
@@ -77,6 +79,7 @@ struct paxos_cipher *paxos_cipher_new(const u8 *secret)
 		return NULL;
 	memcpy(cipher->key, secret, sizeof(cipher->key));
 	le32_to_cpu_array(cipher->key, ARRAY_SIZE(cipher->key));
+	spin_lock_init(&cipher->own_lock);
 	seqlock_init(&cipher->lock);
 	/* Anybody can send a prefix of zeros: its subkey must not be zeros, too. */
 	subkey_derive(&cipher->heard[0], cipher);
@@ -112,19 +115,27 @@ bool paxos_seal(struct paxos_cipher *cipher, void *datagram, size_t len)
 {
 	struct paxos_wire_header *header = datagram;
 	struct paxos_wire_seal *seal = datagram + len;
+	struct subkey own;
 
+	spin_lock(&cipher->own_lock);
 	if (unlikely(cipher->era != atomic_read(&seal_era) || cipher->counter > S64_MAX ||
-		     time_after(jiffies, cipher->until)) && !seal_renew(cipher))
+		     time_after(jiffies, cipher->until)) && !seal_renew(cipher)) {
+		spin_unlock(&cipher->own_lock);
 		return false;
+	}
 	/*
 	 * Not every kernel is told that its virtual machine was copied. Such copies have
 	 * the same prefix, but their timing differs, and so their counters part.
 	 */
 	cipher->counter += 1ULL + __hash_32(random_get_entropy());
 	put_unaligned_le64(cipher->counter, &header->tag);
+	own = cipher->own;
+	spin_unlock(&cipher->own_lock);
+
 	header->version |= PAXOS_WIRE_SEALED;
-	paxos_aead_encrypt(cipher->own.key, datagram, len);
-	memcpy(seal->prefix, cipher->own.prefix, sizeof(seal->prefix));
+	paxos_aead_encrypt(own.key, datagram, len);
+	memcpy(seal->prefix, own.prefix, sizeof(seal->prefix));
+	memzero_explicit(own.key, sizeof(own.key));
 	return true;
 }
 

@@ -12,9 +12,13 @@
 #define HEADROOM	(LL_MAX_HEADER + sizeof(struct ipv6hdr) + \
 			 sizeof(struct udphdr))
 
+/* What one CPU sends for others: see paxos_send_unlock(). */
+#define SEND_ROUNDS	4
+#define SEND_QUEUE_MAX	64
+
 struct send_cb {
 	u8 to;
-	bool fragment;	/* IP may fragment it */
+	bool fragment;	/* IP may fragment it; it has its tag already */
 	u8 way;		/* enum paxos_way; _OTHER: see struct send_other_cb */
 };
 
@@ -83,6 +87,7 @@ static struct sk_buff *skb_turn(struct paxos_group *group, size_t size)
 	skb_orphan(skb);
 	skb_scrub_packet(skb, true);
 	skb_clear_hash(skb);
+	skb_set_queue_mapping(skb, 0);
 	skb_init_secmark(skb);
 	skb->priority = 0;
 	skb->ip_summed = CHECKSUM_NONE;
@@ -125,26 +130,6 @@ static __always_inline struct sk_buff *send_skb(struct paxos_group *group, u8 ty
 	return skb ?: skb_small(size);
 }
 
-/* Tag or encrypt the @size bytes in @skb, which is from send_skb(), and queue it. */
-static __always_inline bool send_protected(struct paxos_group *group, struct sk_buff *skb,
-					   size_t size, u8 to)
-{
-	const struct paxos_key *key = send_key(group);
-
-	if (unlikely(!skb))
-		return send_queue(group, NULL, size, to, false);
-	if (!key->encryption) {
-		paxos_tag(key, skb->data, size);
-	} else if (likely(paxos_seal(key->cipher, skb->data, size))) {
-		skb_put(skb, sizeof(struct paxos_wire_seal));
-	} else {
-		paxos_drop(group, group->stats, PAXOS_DROP_SEND_HIBERNATING, size);
-		kfree_skb(skb);
-		return false;
-	}
-	return send_queue(group, skb, size, to, false);
-}
-
 /* Send a copy of @packet, which its flow keeps. */
 void paxos_send_packet(struct paxos_group *group, u8 to,
 		       const struct paxos_packet *packet, bool numbered)
@@ -157,7 +142,7 @@ void paxos_send_packet(struct paxos_group *group, u8 to,
 		datagram = __skb_put_data(skb, packet->bytes, packet->len);
 		paxos_flow_mark(group->transport.flows[to], numbered ? packet : NULL, datagram);
 	}
-	send_protected(group, skb, packet->len, to);
+	send_queue(group, skb, packet->len, to, false);
 }
 
 /* The protocol's messages take an ack along, even if they are no packets. */
@@ -183,7 +168,7 @@ static bool send_whole(struct paxos_group *group,
 		paxos_wire_encode(message, group->id, datagram);
 		send_mark(group, message, datagram);
 	}
-	return send_protected(group, skb, size, message->to);
+	return send_queue(group, skb, size, message->to, false);
 }
 
 /*
@@ -214,7 +199,7 @@ static bool send_parts(struct paxos_group *group,
 		if (likely(skb))
 			paxos_part_encode(message, group->id, offset, len,
 					  skb_put(skb, size));
-		if (!send_protected(group, skb, size, message->to))
+		if (!send_queue(group, skb, size, message->to, false))
 			return false;
 		paxos_count(group->stats, PAXOS_COUNT_PARTS_OUT);
 	}
@@ -351,14 +336,45 @@ static noinline void send_other(struct paxos_group *group, struct sk_buff *skb)
 	dst_release(rcu_dereference(place.route));
 }
 
-/* Pass on to the IP output path what paxos_send() has queued. */
-void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue)
+/* Tag or encrypt @skb, which is from send_skb(). False: it is dropped. */
+static bool send_protect(struct paxos_group *group, struct sk_buff *skb,
+			 const struct paxos_key *key)
+{
+	unsigned int drop = PAXOS_DROP_NONE;
+
+	if (!key->encryption)
+		paxos_tag(key, skb->data, skb->len);
+	else if (unlikely(skb_tailroom(skb) < (int)sizeof(struct paxos_wire_seal)))
+		drop = PAXOS_DROP_SEND_NOMEM;	/* encryption began while it was queued */
+	else if (likely(paxos_seal(key->cipher, skb->data, skb->len)))
+		skb_put(skb, sizeof(struct paxos_wire_seal));
+	else
+		drop = PAXOS_DROP_SEND_HIBERNATING;
+	if (likely(!drop))
+		return true;
+	paxos_drop(group, group->stats, drop, skb->len);
+	kfree_skb(skb);
+	return false;
+}
+
+/* XPS picks a transmit queue by CPU, so datagrams to @to would overtake each other. */
+static void send_steer(const struct paxos_group *group, struct sk_buff *skb, u8 to)
+{
+#ifdef CONFIG_XPS
+	skb->sender_cpu = 1 + (group->id + to) % nr_cpu_ids;
+#endif
+}
+
+static void send_queued(struct paxos_group *group, struct sk_buff_head *queue)
 {
 	struct sk_buff *skb;
 
 	while ((skb = __skb_dequeue(queue))) {
 		const struct send_cb cb = *send_cb(skb);
 
+		if (!cb.fragment && !send_protect(group, skb, send_key(group)))
+			continue;
+		send_steer(group, skb, cb.to);
 		if (likely(cb.way == PAXOS_WAY_FIRST))
 			send_first(group, skb,
 				   rcu_dereference(group->transport.endpoints[cb.to]),
@@ -368,4 +384,33 @@ void paxos_send_queued(struct paxos_group *group, struct sk_buff_head *queue)
 		else
 			send_other(group, skb);
 	}
+}
+
+/*
+ * paxos_send_unlock - drop the group's lock, and send what paxos_send() has queued
+ *
+ * While one CPU sends, others leave their datagrams to it, which keeps them in order. Order only
+ * saves Acks, so it yields to bounded work, and to PREEMPT_RT, where the sender may be preempted.
+ */
+void paxos_send_unlock(struct paxos_group *group)
+	__releases(&group->lock)
+{
+	struct paxos_transport *transport = &group->transport;
+	unsigned int rounds = transport->sending || IS_ENABLED(CONFIG_PREEMPT_RT) ? 1 : SEND_ROUNDS;
+	struct sk_buff_head queue;
+
+	lockdep_assert_held(&group->lock);
+	while (skb_queue_len(&transport->out) > (transport->sending ? SEND_QUEUE_MAX : 0)) {
+		__skb_queue_head_init(&queue);
+		skb_queue_splice_init(&transport->out, &queue);
+		if (--rounds)
+			transport->sending = true;
+		spin_unlock(&group->lock);
+		send_queued(group, &queue);
+		if (!rounds)
+			return;
+		spin_lock(&group->lock);
+		transport->sending = false;
+	}
+	spin_unlock(&group->lock);
 }

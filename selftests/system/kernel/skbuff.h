@@ -79,6 +79,7 @@ void skb_queue_splice_init(struct sk_buff_head *from, struct sk_buff_head *to);
 #define skb_is_gso(skb)			false
 #define skb_orphan(skb)			((void)0)
 #define skb_scrub_packet(skb, cross)	((void)0)
+#define skb_set_queue_mapping(skb, n)	((void)0)
 #define skb_clear_hash(skb)		((void)0)
 #define skb_init_secmark(skb)		((void)0)
 #define skb_dst_set_noref(skb, dst)	((void)0)
