@@ -20,6 +20,7 @@ typedef __s64 s64;
 #define cpu_to_le64(x)	((__le64)htole64(x))
 #define le16_to_cpu(x)	le16toh((__u16)(x))
 #define le32_to_cpu(x)	le32toh((__u32)(x))
+#define be64_to_cpu(x)	be64toh((__u64)(x))
 #define le64_to_cpu(x)	le64toh((__u64)(x))
 
 #endif
