@@ -50,7 +50,7 @@
 #define PAXOS_PIPELINE_US	256
 #define PAXOS_LINGER_US		250U	/* see batch_lingers() */
 /* Values of up to so many bytes do not wait behind larger ones on their way. */
-#define PAXOS_SMALL		512
+#define PAXOS_SMALL		1024
 
 /* Times are in microseconds. */
 #define PAXOS_HEARTBEAT_US	100000	/* between Commits of an idle leader */
