@@ -8,6 +8,7 @@
 #include "core/wire.h"
 #include "draft.h"
 #include "group.h"
+#include "trace.h"
 
 #define COMPLETIONS_MAX	64	/* done() calls before others get the CPU */
 
@@ -77,6 +78,8 @@ void paxos_group_lock(struct paxos_group *group)
 	__acquires(&group->lock)
 {
 	spin_lock_bh(&group->lock);
+	if (trace_paxos_unlock_enabled())
+		group->locked = ktime_get_ns();
 }
 
 /*
@@ -156,6 +159,10 @@ void paxos_group_unlock(struct paxos_group *group)
 	group_arm(group);
 	ended = !list_empty(&group->ended);
 	notices = !skb_queue_empty(&group->netlink.notices);
+	if (unlikely(group->locked)) {
+		trace_paxos_unlock(group, ktime_get_ns() - group->locked);
+		group->locked = 0;
+	}
 
 	rcu_read_lock();
 	paxos_send_unlock(group);

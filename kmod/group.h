@@ -91,6 +91,7 @@ struct paxos_group {
 	spinlock_t lock;	/* protects the fields from here to @core */
 	bool dead;			/* deleted: do not call the core */
 	bool completing;		/* done() calls of @ended are running */
+	u64 locked;			/* since when, in ns; 0: not traced */
 	u64 armed;			/* when @timer fires, or PAXOS_NEVER */
 	u64 watch;			/* next deadline outside the core */
 	u64 up;				/* members reported as up */

@@ -172,6 +172,23 @@ TRACE_EVENT(paxos_persist,
 		  __entry->durable)
 );
 
+/* The group's lock was held for @ns. */
+TRACE_EVENT(paxos_unlock,
+	TP_PROTO(const struct paxos_group *group, u64 ns),
+	TP_ARGS(group, ns),
+	TP_STRUCT__entry(
+		__field(u32, group)
+		__field(u8, self)
+		__field(u64, ns)
+	),
+	TP_fast_assign(
+		__entry->group = group->id;
+		__entry->self = group->core.settings.self;
+		__entry->ns = ns;
+	),
+	TP_printk("group=%u self=%u ns=%llu", __entry->group, __entry->self, __entry->ns)
+);
+
 /* Reasons have the same names as in the statistics. */
 TRACE_EVENT(paxos_drop,
 	TP_PROTO(const struct paxos_group *group, unsigned int reason,

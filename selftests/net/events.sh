@@ -129,7 +129,7 @@ each_step_can_be_traced() {
 	on 2 paxosctl propose 'traced'
 	on 2 bash -c 'echo nonsense >/dev/udp/10.77.0.1/7400'
 	until_true traced paxos_drop 'group=1 short len=9'
-	for event in message_in message_out promise accept chosen persist; do
+	for event in message_in message_out promise accept chosen persist unlock; do
 		until_true traced "paxos_$event" 'group=1 '
 	done
 	traced paxos_message_in 'group=1 accept 1>2 '

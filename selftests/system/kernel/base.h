@@ -74,6 +74,7 @@ typedef __s32 s32;
 #define TP_PROTO(...)				__VA_ARGS__
 #define DECLARE_EVENT_CLASS(...)
 #define TRACE_EVENT(name, proto, ...)		static inline void trace_##name(proto) {}
+#define trace_paxos_unlock_enabled()		false
 #define DEFINE_EVENT(class, name, proto, ...)	static inline void trace_##name(proto) {}
 
 #define U16_MAX		UINT16_MAX
