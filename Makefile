@@ -137,6 +137,7 @@ help:
 ##                   bench-zookeeper: paxos-zookeeper against ZooKeeper;
 ##                   bench-consul: paxos-consul against Consul; needs micromamba;
 ##                   bench-latency: from every host, with delay, loss and short queues;
+##                   bench-load: cost and fairness with many clients;
 ##                   bench-volume: dm-paxos against dm-linear;
 ##                   bench-store: the store at a million keys
 
@@ -249,8 +250,8 @@ bench-failover:
 	@scripts/bench-failover
 bench-dlm:
 	@selftests/agent/dlm/bench
-bench-latency:
-	@scripts/bench-latency
+bench-latency bench-load:
+	@scripts/$@
 bench-store:
 	@scripts/bench-store
 bench-volume:
@@ -339,4 +340,4 @@ clean:
 	dist dkms-install dkms-uninstall \
 	list-unit check check-release check-chaos $(CHECKS) coverage demo demo-gfs2 demo-patroni \
 	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store \
-	bench-latency bench-volume clean
+	bench-latency bench-load bench-volume clean

@@ -20,8 +20,10 @@ $(B)/bench-consul: $(call fast,$(wildcard selftests/bench/consul/*.c) $(BENCH_CL
 # The load of bench-latency.
 $(call fast,selftests/bench/latency/%): MORE_CFLAGS = -Wno-unused-parameter -Iagent/lib
 $(B)/bench-latency: $(call fast,$(wildcard selftests/bench/latency/*.c) $(LIB) \
-		$(addprefix selftests/bench/,client/timing place samples))
+		$(addprefix selftests/bench/,client/timing client/tally place samples))
 	$(call link,-lmnl -lcpg)
+$(B)/bench-meter: $(call fast,$(addprefix selftests/bench/,load/meter client/tally place samples))
+	$(call link)
 
 # Traces of heartbeats through paxosd's own failure detector.
 DETECTOR_BENCH := $(B)/selftests/bench/detector/replay

@@ -1,17 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
+#include "tally.h"
 #include "timing.h"
 
 static uint64_t *samples;
 static size_t n_samples, room;
+static struct tally *tally;
 
 void timing_reset(void)
 {
+	const char *path = getenv("BENCH_TALLY");
+
+	if (path && !tally)
+		tally = tally_map(path);
 	n_samples = 0;
 }
 
 void timing_add(uint64_t ns)
 {
+	if (tally) {
+		tally->ns[tally->done % TALLY_SAMPLES] = ns;
+		tally->done++;
+	}
 	if (n_samples == room) {
 		room = 2 * room + 4096;
 		samples = reallocarray(samples, room, sizeof(*samples));

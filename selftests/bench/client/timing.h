@@ -7,7 +7,7 @@
 #define WARM_UP_NS	400000000
 #define PATIENCE_MS	120000
 
-/* The latencies of one run's requests. */
+/* The latencies of one run's requests. They also go to the file $BENCH_TALLY: see tally.h. */
 void timing_reset(void);
 void timing_add(uint64_t ns);
 /* Prints NAME MEDIAN-NS P99-NS PER-SECOND. The run took @ns, and a request counts for @units. */

@@ -7,6 +7,7 @@
  *   -c	clients (1)
  *   -s	bytes of a value (64)
  *   -p	a client pauses before each request, for a random time with a mean of so many us
+ *   -e	a client makes its next request from the callback of the last one
  *   -w	warm up with so many requests
  *   -b	start so many busy processes, and run with real-time priority
  *
@@ -30,6 +31,7 @@ _Alignas(4096) char load_value[VALUE_MAX];
 static const struct operation *operation;
 static struct client *clients;
 static uint32_t n_clients = 1, n_busy, n_failed, left, pause_us;
+static bool eager;
 
 void load_need(bool ok, const char *what)
 {
@@ -54,6 +56,15 @@ static void rest(struct client *client, uint64_t now)
 	client->start = now + 1000ULL * (random() % (2 * pause_us + 1));
 }
 
+static void ask(struct client *client)
+{
+	left--;
+	n_busy++;
+	client->busy = true;
+	client->start = place_clock();
+	operation->ask(client);
+}
+
 void load_done(struct client *client, const char *error)
 {
 	const uint64_t now = place_clock();
@@ -65,6 +76,9 @@ void load_done(struct client *client, const char *error)
 		fprintf(stderr, "bench: %s failed: %s\n", operation->name, error);
 		left = 0;
 	}
+	/* Requests that callbacks make leave in one system call, as those of a gateway do. */
+	if (eager && left)
+		ask(client);
 }
 
 /* Starts the requests that are due. Returns when the next one is, or UINT64_MAX. */
@@ -75,13 +89,8 @@ static uint64_t ask_due(void)
 	struct client *client;
 
 	for (client = clients; left && client < clients + n_clients; client++) {
-		if (!client->busy && client->start <= now) {
-			left--;
-			n_busy++;
-			client->busy = true;
-			client->start = place_clock();
-			operation->ask(client);
-		}
+		if (!client->busy && client->start <= now)
+			ask(client);
 		if (!client->busy && client->start < next)
 			next = client->start;
 	}
@@ -143,13 +152,15 @@ int main(int argc, char **argv)
 	int option, fd;
 	uint64_t ns;
 
-	while ((option = getopt(argc, argv, "c:s:p:w:b:")) > 0 && option != '?')
+	while ((option = getopt(argc, argv, "c:s:p:w:b:e")) > 0 && option != '?')
 		if (option == 'c')
 			n_clients = atoi(optarg);
 		else if (option == 's')
 			size = atoi(optarg);
 		else if (option == 'p')
 			pause_us = atoi(optarg);
+		else if (option == 'e')
+			eager = true;
 		else if (option == 'w')
 			warm_up = atoi(optarg);
 		else

@@ -107,12 +107,12 @@ etcd_leads() {
 	[[ $(at "$1" wget -qO- http://127.0.0.1:2378/metrics | grep '^etcd_server_is_leader') = *1 ]]
 }
 
-# corosync_start ONE-WAY-DELAY: /share has its programs and their libraries.
+# corosync_start ONE-WAY-DELAY [TOTEM-LINE...]: /share has its programs and their libraries.
 corosync_start() {
 	local i
 	afresh 3 "$1"
 	{
-		printf '%s\n' 'totem {' 'version: 2' 'cluster_name: bench' '}' \
+		printf '%s\n' 'totem {' 'version: 2' 'cluster_name: bench' "${@:2}" '}' \
 			'logging {' 'to_stderr: yes' 'to_syslog: no' '}' \
 			'quorum {' 'provider: corosync_votequorum' '}' \
 			'system {' 'state_dir: /run' '}' 'nodelist {'

@@ -3,6 +3,7 @@
  * Requests through libpaxosclient:
  *
  *	put, get, propose
+ *	scatter	a put of one of 2,000 keys
  *	watch	from the start of a put on the leader until the host has its event
  *	behind	a get, right after three puts of 1 MiB on the leader
  */
@@ -85,6 +86,18 @@ static void changed(void *client, const struct paxos_result *result)
 static void ask_put(struct client *client)
 {
 	load_need(paxos_submit(here, &put, changed, client), "put");
+}
+
+static void ask_scatter(struct client *client)
+{
+	static char key[] = "/loaded/0000000";
+	static uint32_t drawn;
+
+	drawn = (drawn + 773) % 2000;
+	for (uint32_t rest = drawn, i = 2; i < 6; i++, rest /= 10)
+		key[sizeof(key) - i] = '0' + rest % 10;
+	item.key = (struct paxos_bytes){ key, sizeof(key) - 1 };
+	ask_put(client);
 }
 
 static void ask_propose(struct client *client)
@@ -172,6 +185,7 @@ static void ask_watch(struct client *client)
 
 const struct operation store_operations[] = {
 	{ "put", open_put, ask_put, receive },
+	{ "scatter", open_put, ask_scatter, receive },
 	{ "get", open_get, ask_get, receive },
 	{ "propose", open_put, ask_propose, receive },
 	{ "watch", open_watch, ask_watch, NULL },

@@ -1,0 +1,132 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# In the guest, in virtual time: the parts of scripts/bench-load, with the number of requests
+# divided by DIVISOR.
+#
+# usage: selftests/bench/load/guest.sh DIVISOR PART...
+#
+# Prints these lines:
+#	run SETTING CLIENTS ...		and what meter.c prints
+#	figure NAME NUMBER
+#	failed TEXT
+
+set -euo pipefail
+divisor=$1
+shift
+# shellcheck source-path=SCRIPTDIR source=../latency/servers.sh
+. selftests/bench/latency/servers.sh
+
+lan=100us endless=100000000
+clients=() tallies=() traced=
+
+# client HOST CLIENTS etcd|zookeeper|OPERATION [OPTION...]: it runs until it has been measured.
+client() {
+	local -x BENCH_TALLY=/run/tally$1
+	case $3 in
+	etcd) bench-etcd -k 2000 -n $endless "$1:2379" "$2" 600 put & ;;
+	zookeeper) bench-zookeeper -n $endless "$1:2181" 2000 "$2" 600 set & ;;
+	*) bench-latency -c "$2" "${@:4}" "$3" "$1" $endless >&2 & ;;
+	esac
+	clients+=($!) tallies+=("$BENCH_TALLY")
+}
+
+# measure SETTING CLIENTS [REQUESTS]
+measure() {
+	local pid requests=$((${3:-600 + 12 * $2} / divisor))
+	figures=$(bench-meter $traced $((requests / 4 + $2)) $requests "${tallies[@]}") ||
+		echo "failed $1: no progress"
+	for pid in "${clients[@]}"; do
+		kill "$pid" || echo "failed $1: a client has given up"
+	done
+	wait "${clients[@]}" || true
+	echo "run $1 $2 $figures"
+	rm "${tallies[@]}"
+	clients=() tallies=()
+	sleep 0.5
+	$leads "$leader" || echo "failed $1: the leader or the ring has changed"
+}
+
+# spread CLIENTS ARGUMENT...: over the three hosts.
+spread() {
+	local host
+	for host in 1 2 3; do
+		client $host $((($1 + host - 1) / 3)) "${@:2}"
+	done
+}
+
+# curve SETTING ARGUMENT...
+curve() {
+	local n
+	for n in 3 16 64 256; do
+		spread $n "${@:2}"
+		measure "$1" $n
+	done
+}
+
+part_library() {
+	paxos_start 3 $lan
+	echo "run idle 0 $(bench-meter 5 5)"
+	curve library scatter -e
+	# Tracing costs instructions, so it gets a run of its own.
+	echo 0 >$tracing/tracing_on
+	echo 8192 >$tracing/buffer_size_kb
+	echo 'self == 1' >$tracing/events/paxos/paxos_unlock/filter
+	echo paxos_unlock softirq_entry softirq_exit >$tracing/set_event
+	spread 256 scatter -e
+	traced=-t measure traced 256 2000
+	: >$tracing/set_event
+	awk -v requests="${figures%% *}" '
+		/paxos_unlock/ { held += substr($NF, 4) }
+		/softirq_entry/ { began = $(NF - 3) + 0 }
+		/softirq_exit/ && began && $(NF - 3) - began > most { most = $(NF - 3) - began }
+		END { print "figure locked", held / requests; print "figure softirq", most * 1e9 }
+	' $tracing/trace
+}
+
+part_gateways() {
+	local host
+	gateway_start $lan
+	curve paxos-etcd etcd
+	echo 'Listen = 127.0.0.1:2181' >/run/zookeeper.conf
+	for host in 1 2 3; do
+		serve $host build/paxos-zookeeper /run/zookeeper.conf
+		await 30 at $host bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181 && echo srvr >&3 && grep Mode: <&3'
+	done
+	bench-zookeeper 1:2181 2000 1 600 load >/run/loaded
+	curve paxos-zookeeper zookeeper
+}
+
+part_etcd() {
+	etcd_start $lan
+	curve etcd etcd
+}
+
+# On this long path the window is the limit, not the CPU.
+part_fairness() {
+	paxos_start 3 50ms
+	spread 3000 propose -e
+	measure equal 3000 12000
+	client 1 1000 propose -e
+	client 2 1 propose
+	measure greedy 1001 12000
+}
+
+part_memory() {
+	paxos_start 3 $lan 's/^LogSpace.*/Durability = memory/'
+	client 2 64 propose -e
+	measure memory 64 4000
+}
+
+part_corosync() {
+	ln -s /share /usr/lib/x86_64-linux-gnu/kronosnet
+	corosync_start $lan 'crypto_model: openssl' 'crypto_cipher: aes256' 'crypto_hash: sha256' \
+		"key: $(printf %0256d 1)"
+	client 2 64 agreed
+	measure corosync 64 4000
+}
+
+for part; do
+	echo "bench-load: $part" >&2
+	"part_$part"
+done
