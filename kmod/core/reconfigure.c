@@ -136,9 +136,10 @@ static void reconfigure_ask(struct paxos_core *core, u8 from)
 	if (!others)
 		return;
 	if (!(others & paxos_member_bit(from))) {
-		above = core->fetch_from < PAXOS_MEMBERS_MAX ?
-			others & ~0ULL << core->fetch_from : 0;
+		above = core->fetch_turn < PAXOS_MEMBERS_MAX ?
+			others & ~0ULL << core->fetch_turn : 0;
 		from = __builtin_ctzll(above ? above : others) + 1;
+		core->fetch_turn = from;
 		core->fetch_retry = core->now;
 	}
 	core->fetch_from = from;

@@ -790,6 +790,25 @@ static void test_on_the_wire(void **state)
 	cluster_free(c);
 }
 
+/* Member 2 is heard between any two strangers. Whoever is next after it may be gone. */
+static void test_asks_everybody(void **state)
+{
+	struct cluster *c = cluster_of(4);
+
+	for (u32 i = 0; i < 8; i++) {
+		struct paxos_message m = message_make(c, PAXOS_COMMIT, i % 2 ? 9 : 2, 1, B(9, 2));
+
+		m.epoch += 5;
+		m.commit = 100;
+		assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
+		if (!i)
+			drop(c, PAXOS_FETCH, 1, ANY);
+	}
+	for (u8 id = 2; id <= 4; id++)
+		assert_true(queued(c, PAXOS_FETCH, 1, id));
+	cluster_free(c);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -832,6 +851,8 @@ int main(void)
 		TEST("a restart comes back in its epoch", test_restart),
 		TEST("a configuration outlives its slot",
 		     test_survives_trimming),
+		TEST("a member that lags by epochs asks all that it knows, in turn",
+		     test_asks_everybody),
 		TEST("a read over a change asks the new voters", test_read),
 		TEST("law 7: a change that was overridden ends as unknown",
 		     test_unknown),
