@@ -340,16 +340,27 @@ static void tame(char *sentence)
 			*sentence = ' ';
 }
 
+static const atomic_bool *_Atomic hushed;
+
+void say_hush_if(const atomic_bool *flag)
+{
+	hushed = flag;
+}
+
 void say_about(int level, struct say_about about, const char *format, ...)
 {
-	const unsigned int before = atomic_exchange(&lost, 0);
+	const atomic_bool *hush = hushed;
 	const bool journal = to_journal();
 	char sentence[SENTENCE_MAX], also[LOST_MAX] = "";
 	char prefix[STAMP_SIZE + NAME_ROOM + 2];
 	char line[SENTENCE_MAX + 2 * LOST_MAX], when[STAMP_SIZE];
 	enum taken taken = NOBODY;
+	unsigned int before;
 	va_list args;
 
+	if (level > LOG_ERR && hush && atomic_load(hush))
+		return;
+	before = atomic_exchange(&lost, 0);
 	va_start(args, format);
 	vsnprintf(sentence, sizeof(sentence), format, args);
 	va_end(args);

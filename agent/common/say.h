@@ -10,6 +10,7 @@
  * many are missing.
  */
 
+#include <stdatomic.h>
 #include <stdint.h>
 #include <syslog.h>
 
@@ -70,6 +71,8 @@ void say_with_times(void);
 int say_apart(void);
 /* Wait until all messages are written, for a second at most. */
 void say_end(void);
+/* While *@flag is set, only errors are said. NULL ends that. */
+void say_hush_if(const atomic_bool *flag);
 
 __attribute__((format(printf, 3, 4)))
 void say_about(int level, struct say_about about, const char *format, ...);

@@ -204,6 +204,8 @@ int agent_run(void)
 	 * must not wait for a page from a disk.
 	 */
 	memory_stay();
+	/* The reason for which the agent exits should be its last message. */
+	say_hush_if(&process.has_failed);
 	threads_start();
 	grants_resolve(&process.config, agent.path);
 	grants_apply();
@@ -215,6 +217,7 @@ int agent_run(void)
 	if (!atomic_load(&process.has_failed))
 		hand_over();
 	threads_stop();
+	say_hush_if(NULL);
 	if (process.config.durability == PAXOS_NL_DURABILITY_SYNC || membership.heard[process.config.self])
 		heard_close();
 	return atomic_load(&process.has_failed) ? -1 : repaired ? AGENT_REPAIRED : 0;

@@ -62,6 +62,22 @@ static void test_a_sentence_is_a_line(void **state)
 	assert_string_equal(heard, expected);
 }
 
+static void test_nothing_buries_a_fatal_error(void **state)
+{
+	static atomic_bool failed;
+	char heard[200] = "";
+
+	(void)state;
+	say_hush_if(&failed);
+	say_notice("before");
+	failed = true;
+	say_error("the reason");
+	say_warning("after");
+	say_hush_if(NULL);
+	assert_true(read(reads, heard, sizeof(heard) - 1) > 0);
+	assert_string_equal(heard, "paxosd: before\npaxosd: the reason\n");
+}
+
 /* journalctl shows such a message as "blob data", and a terminal obeys it. */
 static void test_programs_that_are_quoted_control_nothing(void **state)
 {
@@ -238,6 +254,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(a_sentence_is_a_line),
+		TEST(nothing_buries_a_fatal_error),
 		TEST(programs_that_are_quoted_control_nothing),
 		TEST(nobody_reads_and_nobody_waits),
 		TEST(apart_nothing_is_lost_without_a_word),

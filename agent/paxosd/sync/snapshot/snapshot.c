@@ -121,8 +121,7 @@ static int fails(struct snapshot *snapshot, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(snapshot->error, sizeof(snapshot->error), format, args);
 	va_end(args);
-	/* The reason for which the agent exits should be its last message. */
-	if ((snapshot->told && now - snapshot->told < TELL_NS) || atomic_load(&process.has_failed))
+	if (snapshot->told && now - snapshot->told < TELL_NS)
 		return -1;
 	snapshot->told = now;
 	say_warning("no snapshot: %s", snapshot->error);
