@@ -89,6 +89,13 @@ static bool has_log(void)
 	return wal_found(storage.state.directory) && !state_has(&storage.state, EVIDENCE_REASON);
 }
 
+/* Without a log of votes, a member may run only the group that its last session names. */
+static bool is_irreplaceable(const struct group_state *state)
+{
+	return process.config.durability == PAXOS_NL_DURABILITY_MEMORY && state->epoch &&
+	       storage.wal.instance == state->instance;
+}
+
 /*
  * A group that was never started holds nothing. That of a founder has the @epoch 1, and one that
  * an agent has added while it waited for admission has 0.
@@ -100,7 +107,9 @@ static bool delete_unstarted(uint64_t epoch)
 
 	return !group_get(&netlinks.attached, group, &state) &&
 	       state.state == PAXOS_NL_STATE_RESTORING && state.epoch == epoch && !state.generation &&
-	       !group_attach(&netlinks.attached, group, &state) && !group_del(&netlinks.attached, group);
+	       !group_attach(&netlinks.attached, group, &state) &&
+	       state.state == PAXOS_NL_STATE_RESTORING && !is_irreplaceable(&state) &&
+	       !group_del(&netlinks.attached, group);
 }
 
 static int add_group(bool placeholder)
