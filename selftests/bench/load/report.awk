@@ -18,6 +18,7 @@ BEGIN {
 }
 
 $1 == "failed" { failures = failures $0 "\n" }
+$1 == "run" && NF < 9 { next }
 $1 == "figure" { figure[$2] = $3 }
 $1 == "run" { rates[$2] = $5; cost[$2, $3] = $6; packets[$2, $3] = $7 }
 $1 == "run" && $2 !~ /idle|traced|equal|greedy/ {
