@@ -4,7 +4,7 @@
 
 #include <net/genetlink.h>
 
-/* In doit(): is the next request of this system call the same command? @skb begins with this one. */
+/* In doit(): has this system call the same command next? @skb begins with this one. */
 static inline bool paxos_command_repeats(const struct sk_buff *skb, const struct genl_info *info)
 {
 	const u32 len = NLMSG_ALIGN(info->nlhdr->nlmsg_len);

@@ -147,7 +147,7 @@ static void forward_batch(struct paxos_core *core)
 		forward_item(core, pending, &core->items[message.count++]);
 	}
 	message.stamp = paxos_stamp(core, core->pump_seq < core->pace.released &&
-					  bytes > paxos_core_payload(core, core->leader));
+				    bytes > paxos_core_payload(core, core->leader));
 	paxos_message_send(core, core->leader, PAXOS_FORWARD, core->ballot, &message);
 }
 

@@ -317,7 +317,7 @@ void paxos_send_on(struct paxos_core *core, const struct paxos_message *message,
 void paxos_send_packet(struct paxos_group *group, u8 to,
 		       const struct paxos_packet *packet, bool numbered);
 /* send.c: group locked, RCU; softirqs stay off */
-void paxos_send_unlock(struct paxos_group *group);
+void paxos_send_unlock(struct paxos_group *group) __releases(&group->lock);
 
 /* flow.c: group locked */
 void paxos_flow_start(struct paxos_group *group, u8 id);

@@ -332,8 +332,8 @@ enum paxos_drop paxos_path_receive(struct paxos_group *group,
 		path->due = now;
 	/* This may be a recording. Only an answer lowers the version for good. */
 	path->version = max(path->version, path_version(message));
-	if (path_version(message) <
-	    (core->batching & paxos_member_bit(message->from) ? PAXOS_WIRE_BATCHED : PAXOS_WIRE_MARKED))
+	if (path_version(message) < (core->batching & paxos_member_bit(message->from) ?
+				     PAXOS_WIRE_BATCHED : PAXOS_WIRE_MARKED))
 		paxos_flow_stop(group, message->from);
 	if (message->type == PAXOS_PATH_REPLY)
 		return path_reply(group, message, now);

@@ -34,7 +34,7 @@ client() {
 # measure SETTING CLIENTS [REQUESTS]
 measure() {
 	local pid requests=$((${3:-600 + 12 * $2} / divisor))
-	figures=$(bench-meter $traced $((requests / 4 + $2)) $requests "${tallies[@]}") ||
+	figures=$(bench-meter ${traced:+-t} $((requests / 4 + $2)) $requests "${tallies[@]}") ||
 		echo "failed $1: no progress"
 	for pid in "${clients[@]}"; do
 		kill "$pid" || echo "failed $1: a client has given up"
@@ -74,7 +74,7 @@ part_library() {
 	echo 'self == 1' >$tracing/events/paxos/paxos_unlock/filter
 	echo paxos_unlock softirq_entry softirq_exit >$tracing/set_event
 	spread 256 scatter -e
-	traced=-t measure traced 256 2000
+	traced=1 measure traced 256 2000
 	: >$tracing/set_event
 	awk -v requests="${figures%% *}" '
 		/paxos_unlock/ { held += substr($NF, 4) }
