@@ -83,13 +83,27 @@ a_batch_that_does_not_fill_sets_a_timer() {
 	until_true a_burst_runs_the_timer
 }
 
+# pile_up COUNT: on one CPU, each proposal would otherwise end before the next is made.
+pile_up() {
+	local client disks=("$(agent_pid 2)" "$(agent_pid 3)")
+	kill -STOP "${disks[@]}"
+	undo "kill -CONT ${disks[*]}"
+	spawn 2 burst -n "$1" -o "$1" -t 60000 many >"$work/acks"
+	client=$!
+	until_true is 2 pending "$1"
+	kill -CONT "${disks[@]}"
+	wait "$client"
+	[ "$(grep -c '^chosen' "$work/acks")" -eq "$1" ]
+}
+
 a_busy_follower_batches_its_proposals() {
 	local forwards answers
+	# It must know that commits are slow.
+	pile_up 1
 	forwards=$(counter 2 forward-out) answers=$(counter 2 done-in)
-	on 2 burst -n 2000 -o 128 -t 60000 many >"$work/acks"
-	[ "$(grep -c '^chosen' "$work/acks")" -eq 2000 ]
-	not grew 2 forward-out $((forwards + 1000))
-	not grew 2 done-in $((answers + 1000))
+	pile_up 400
+	not grew 2 forward-out $((forwards + 200))
+	not grew 2 done-in $((answers + 200))
 }
 
 a_leader_with_a_full_window_keeps_what_followers_propose() {
