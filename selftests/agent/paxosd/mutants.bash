@@ -123,7 +123,7 @@ mutant repair-writes-in-place test_repair a_repair_changes_no_file_of_the_old_lo
 mutant repair-empties-old-files test_repair a_repair_changes_no_file_of_the_old_log \
 	storage/repair/swap.c 'if (keep)' \
 	'if (keep || ftruncate(openat(directory, name, O_WRONLY), 0) > 0)'
-mutant repair-never-syncs test_repair a_finished_repair_outlives_a_power_cut \
+mutant repair-never-syncs test_repair a_repair_may_lose_its_power_at_any_step \
 	storage/repair/swap.c '#include "storage/wal/summary.h"' \
 	$'#include "storage/wal/summary.h"\n#define fsync(fd) ((fd) < 0)'
 mutant repair-writes-no-ops test_repair a_lost_vote_in_an_open_slot_is_not_taken_for_none \

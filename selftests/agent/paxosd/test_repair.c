@@ -660,6 +660,36 @@ static void a_repair_may_be_killed_at_any_step(void **state)
 	assert_true(step > 8);
 }
 
+/* It leaves the old log as it was, or the new one. */
+static void a_repair_may_lose_its_power_at_any_step(void **state)
+{
+	unsigned int step;
+	struct mend *mend;
+	int result = -1;
+	bool undecided;
+
+	for (step = 1; result; step++) {
+		disk_reset(step);
+		history_run(one, 40);
+		wal_close(&one->wal);
+		harm_batch(one, WRONG_BYTE, 2, 180);
+		mend = expect_lost("slot 2", false);
+		give(mend);
+		rewrite(mend);
+		disk_cut(step);
+		result = swap_commit(one->wal.directory, false);
+		disk_restart();
+		undecided = !faccessat(one->wal.directory, SWAP_STAGING, F_OK, 0);
+		assert_int_equal(swap_resume(one->wal.directory), 0);
+		mend_free(mend);
+		if (undecided)
+			repair_alone(expect_lost("slot 2", false));
+		expect_whole(one, 0);
+		teardown(state);
+		setup(state);
+	}
+}
+
 /* The member votes from the new log at once, so the old one must never come back. */
 static void a_finished_repair_outlives_a_power_cut(void **state)
 {
@@ -967,6 +997,7 @@ int main(int argc, char **argv)
 		TEST(the_log_grows_during_a_repair_and_keeps_its_lsn),
 		TEST(segments_that_are_trimmed_meanwhile_are_no_damage),
 		TEST(a_repair_may_be_killed_at_any_step),
+		TEST(a_repair_may_lose_its_power_at_any_step),
 		TEST(a_finished_repair_outlives_a_power_cut),
 		TEST(a_repair_changes_no_file_of_the_old_log),
 		TEST(a_file_from_before_a_repair_brings_back_no_replaced_value),
