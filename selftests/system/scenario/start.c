@@ -31,17 +31,20 @@ SCENARIO(an_unsynced_batch_is_confirmed_for_a_group_that_runs)
 
 	disk->direct = false;
 	found(2, "");
-	task_sleep(5 * SECOND);
-	disk->latency += SECOND;
-	proposal = fill_start(1, 1, 8000);
-	task_sleep(100 * MILLISECOND);
-	process_signal(NODE(2)->agent, SIGKILL);
-	disk->latency -= SECOND;
-	fill_end(proposal);
-	power_off(2);
-	power_on(2);
-	check_fine();
-	check_log(2);
+	/* A power cut may happen to lose nothing. */
+	for (unsigned int cuts = 0; cuts < 8; cuts++) {
+		task_sleep(5 * SECOND);
+		disk->latency += SECOND;
+		proposal = fill_start(1, 1, 8000);
+		task_sleep(100 * MILLISECOND);
+		process_signal(NODE(2)->agent, SIGKILL);
+		disk->latency -= SECOND;
+		fill_end(proposal);
+		power_off(2);
+		power_on(2);
+		check_fine();
+		check_log(2);
+	}
 	CHECK(!logged(2, "repair"));
 }
 
