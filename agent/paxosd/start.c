@@ -92,7 +92,7 @@ static bool has_log(void)
 /* Without a log of votes, a member may run only the group that its last session names. */
 static bool is_irreplaceable(const struct group_state *state)
 {
-	return process.config.durability == PAXOS_NL_DURABILITY_MEMORY && state->epoch &&
+	return process.config.durability == PAXOS_NL_DURABILITY_MEMORY &&
 	       storage.wal.instance == state->instance;
 }
 
@@ -108,7 +108,7 @@ static bool delete_unstarted(uint64_t epoch)
 	return !group_get(&netlinks.attached, group, &state) &&
 	       state.state == PAXOS_NL_STATE_RESTORING && state.epoch == epoch && !state.generation &&
 	       !group_attach(&netlinks.attached, group, &state) &&
-	       state.state == PAXOS_NL_STATE_RESTORING && !is_irreplaceable(&state) &&
+	       state.state == PAXOS_NL_STATE_RESTORING && !(epoch && is_irreplaceable(&state)) &&
 	       !group_del(&netlinks.attached, group);
 }
 
