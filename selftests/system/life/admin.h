@@ -26,6 +26,7 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @refused: that has exited with 3, and @last_words
  * @removed: it has logged its removal
  * @lost_end: it is wounded, and may lack the end of its log
+ * @lost_heard: its file "heard" was damaged
  * @begins_late: it has logged that its log begins after slot 1
  * @started_over: it has logged that it has set its state aside
  * @troubled: until when its agent has a reason to exit with 1
@@ -37,6 +38,7 @@ struct node {
 	enum role role;
 	unsigned int id;
 	bool busy, wounded, off, enabled, active, refused, removed, begins_late, lost_end;
+	bool lost_heard;
 	bool started_over;
 	uint64_t troubled;
 	struct process *agent, *clients[2];

@@ -65,7 +65,7 @@ static bool spot_pick(struct step *step, const struct node *node, struct spot *s
 	return n;
 }
 
-static bool spot_damage(struct step *step, const struct node *node)
+static bool spot_damage(struct step *step, struct node *node)
 {
 	static const char *const kinds[] = {
 		"a wrong bit", "zeros, as after a lost write", "an unreadable sector", "a misdirected write",
@@ -79,6 +79,7 @@ static bool spot_damage(struct step *step, const struct node *node)
 		return false;
 	if (kind == MISDIRECTED && !spot_pick(step, node, &source))
 		return false;
+	node->lost_heard |= !strcmp(spot.name, "heard");
 	size = spot_read(&spot, bytes);
 	narrate("host%u: %s at offset %u of %s", NUMBER(node), kinds[kind], (unsigned int)spot.offset,
 		spot.name);
@@ -255,6 +256,8 @@ static bool node_is_hopeless(const struct node *node)
 		return true;
 	return !cluster_heals_itself() &&
 	       (strstr(node->repair_error, "no segment has an intact header") ||
+		/* Without any trace of other members, it cannot be told from a second history. */
+		(node->lost_heard && strstr(node->repair_error, "no other member is known")) ||
 		(ends_lost() > 1 && strstr(node->repair_error, "replace this member")));
 }
 
@@ -333,6 +336,7 @@ bool fault_damage(struct step *step)
 	node->busy = false;
 	node->wounded = false;
 	node->lost_end = false;
+	node->lost_heard = false;
 	return n;
 }
 
