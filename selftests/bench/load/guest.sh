@@ -39,6 +39,7 @@ measure() {
 	for pid in "${clients[@]}"; do
 		kill "$pid" || echo "failed $1: a client has given up"
 	done
+	# They end by that signal.
 	wait "${clients[@]}" || true
 	echo "run $1 $2 $figures"
 	rm "${tallies[@]}"
