@@ -909,7 +909,7 @@ attribute-sets:
         type: u32
         doc: >-
           Traffic to it must use this interface. 0: it has no permitted route.
-          Absent: any.
+          Absent: any. For this member: the VRF or interface of its socket.
       -
         name: second-address
         type: binary

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <arpa/inet.h>
 #include <errno.h>
+#include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
 #include <stdio.h>
@@ -256,15 +257,41 @@ bool address_same(const union address *a, const union address *b)
 	       IN6_ARE_ADDR_EQUAL(&a->in6.sin6_addr, &b->in6.sin6_addr);
 }
 
+unsigned int address_interfaces(const union address *address, int *indices, unsigned int most)
+{
+	struct ifaddrs *list;
+	unsigned int n = 0;
+
+	if (getifaddrs(&list))
+		return 0;
+	for (const struct ifaddrs *at = list; at && n < most; at = at->ifa_next) {
+		union address own;
+
+		if (!at->ifa_addr || at->ifa_addr->sa_family != address->any.sa_family)
+			continue;
+		memcpy(&own, at->ifa_addr, address_size(address));
+		address_set_port(&own, address_port(address));
+		if (address_same(&own, address))
+			indices[n++] = if_nametoindex(at->ifa_name);
+	}
+	freeifaddrs(list);
+	return n;
+}
+
 bool address_here(const union address *address)
 {
 	const int fd = socket(address->any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC,
 			      0);
 	union address any = *address;
+	int interface;
 	bool here;
 
 	address_set_port(&any, 0);
 	here = fd >= 0 && !bind(fd, &any.any, address_size(&any));
+	/* It may be in a VRF. */
+	if (fd >= 0 && !here && address_interfaces(address, &interface, 1))
+		here = !setsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &interface,
+				   sizeof(interface)) && !bind(fd, &any.any, address_size(&any));
 	if (fd >= 0)
 		close(fd);
 	return here;

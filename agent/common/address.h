@@ -49,6 +49,8 @@ socklen_t address_size(const union address *address);
 bool address_same(const union address *a, const union address *b);
 /* Is it an address of this host, whatever its port? */
 bool address_here(const union address *address);
+/* Fill in @most of the interfaces that have @address, in any VRF. Returns how many. */
+unsigned int address_interfaces(const union address *address, int *indices, unsigned int most);
 /* True for a loopback address, which means another host on each host. */
 bool address_loopback(const union address *address);
 

@@ -32,7 +32,7 @@ int heart_open(void)
 	char name[ADDRESS_NAME_SIZE];
 
 	transport.heart_place = self->heartbeat;
-	transport.heart_socket = heart_listen(&self->heartbeat, LINK_FIRST);
+	transport.heart_socket = heart_listen(&self->heartbeat, LINK_FIRST, -1);
 	if (transport.heart_socket < 0) {
 		say_error("cannot bind %s for heartbeats: %s",
 			  address_name(&self->heartbeat, name),
@@ -97,9 +97,10 @@ static void follow_home(struct heart *heart, const struct group_state *state)
 			kernel = &state->members[i].address;
 	if (kernel)
 		members_agent(&process.config, self, kernel, &place);
-	if (!place.any.sa_family || address_same(&place, &transport.heart_place))
+	if (!place.any.sa_family ||
+	    (address_same(&place, &transport.heart_place) && !route_has_moved(LINK_FIRST, &place)))
 		return;
-	fd = heart_listen(&place, LINK_FIRST);
+	fd = heart_listen(&place, LINK_FIRST, transport.heart_socket);
 	if (fd < 0)
 		return;		/* the next beat tries again */
 	if (dup3(fd, transport.heart_socket, O_CLOEXEC) < 0)
@@ -155,8 +156,10 @@ static int beat(struct heart *heart)
 		heart->copy_heard = 0;
 		warning_clear(WARNING_SECOND_HOST);
 	}
-	follow_home(heart, &state);
 	route_follow(&state);
+	follow_home(heart, &state);
+	if (links_follow_vrf())
+		pollset_reset(&heart->pollset);
 	links_follow(&state, heart->suspected);
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);

@@ -98,6 +98,7 @@ static int demux_connect(struct socket *socket, struct socket *bound,
 	/* as fchown() does it; which of them is looked at depends on the kernel */
 	SOCK_INODE(socket)->i_uid = SOCK_INODE(bound)->i_uid;
 	WRITE_ONCE(socket->sk->sk_uid, SOCK_INODE(bound)->i_uid);
+	WRITE_ONCE(socket->sk->sk_bound_dev_if, paxos_vrf_of(bound->sk));
 	demux_share_port(socket->sk, true);
 	demux_share_port(bound->sk, true);
 	err = kernel_bind(socket, (void *)&self, sizeof(self));

@@ -19,26 +19,14 @@
 #define LOOK_US		1000000
 #define PATIENCE_US	2000000		/* an address may only be renewed */
 
-static bool home_is_here(struct net *net, const struct paxos_endpoint *place)
-{
-	if (place->family == AF_INET)
-		return inet_addr_type(net, place->address.v4) == RTN_LOCAL;
-#if IS_ENABLED(CONFIG_IPV6)
-	return ipv6_chk_addr(net, &place->address.v6, NULL, 0);
-#else
-	return false;
-#endif
-}
-
 /* An interface with the address of @place, or NULL. RCU. */
-static struct net_device *home_device(struct net *net,
+static struct net_device *home_device(struct net *net, int vrf,
 				      const struct paxos_endpoint *place)
 {
 	if (place->family == AF_INET)
 		return __ip_dev_find(net, place->address.v4, false);
 #if IS_ENABLED(CONFIG_IPV6)
-	return ipv6_dev_find(net, &place->address.v6,
-			     dev_get_by_index_rcu(net, place->scope));
+	return ipv6_dev_find(net, &place->address.v6, dev_get_by_index_rcu(net, vrf));
 #else
 	return NULL;
 #endif
@@ -71,7 +59,7 @@ static bool home_is_on(const struct net_device *dev,
  * one, as long as that is up. But a tunnel may merely lack its routes so far: only
  * another tunnel of its type can stand in for it.
  */
-bool paxos_home_permits(const struct paxos_group *group,
+bool paxos_home_permits(const struct paxos_group *group, int vrf,
 			const struct paxos_endpoint *self,
 			struct paxos_endpoint *to, const struct net_device *dev)
 {
@@ -84,7 +72,7 @@ bool paxos_home_permits(const struct paxos_group *group,
 		WRITE_ONCE(to->confined, true);
 		return true;
 	}
-	home = home_device(group->net, self);
+	home = home_device(group->net, vrf, self);
 	if (READ_ONCE(to->confined) || !home || !netif_running(home))
 		return false;
 	return !(home->flags & IFF_POINTOPOINT) || dev->type == home->type;
@@ -105,12 +93,23 @@ static bool home_may_roam(struct paxos_group *group,
 	return dev && home_is_on(dev, self);
 }
 
+/* Is the second socket, if there is one, where its address is? RCU. */
+static bool home_second_fits(const struct paxos_group *group)
+{
+	const struct paxos_endpoint *self = paxos_link_second(group, group->core.settings.self);
+
+	return !self || paxos_vrf_fits(group->net,
+				       paxos_vrf_of(rcu_dereference(paxos_links(group)->sock)),
+				       self);
+}
+
 /* From the timer: has this host still the address on which the member listens? */
 void paxos_home_watch(struct paxos_group *group, u64 now)
 {
 	const struct paxos_endpoint *self;
 	const struct net_device *dev;
-	bool here, returns;
+	bool here, looks;
+	int vrf;
 
 	lockdep_assert_held(&group->lock);
 	if (group->transport.home_due > now) {
@@ -119,10 +118,10 @@ void paxos_home_watch(struct paxos_group *group, u64 now)
 	}
 	rcu_read_lock();
 	self = rcu_dereference(group->transport.endpoints[group->core.settings.self]);
-	here = home_is_here(group->net, self);
-	returns = !paxos_endpoint_same(self, &group->transport.first) &&
-		  home_is_here(group->net, &group->transport.first);
-	dev = home_device(group->net, &group->transport.first);
+	vrf = paxos_vrf_of(rcu_dereference(group->transport.sock));
+	here = paxos_vrf_fits(group->net, vrf, self);
+	looks = !paxos_endpoint_same(self, &group->transport.first) || !home_second_fits(group);
+	dev = home_device(group->net, vrf, &group->transport.first);
 	if (dev)
 		strscpy(group->transport.interface, dev->name, sizeof(group->transport.interface));
 	rcu_read_unlock();
@@ -130,7 +129,7 @@ void paxos_home_watch(struct paxos_group *group, u64 now)
 		group->transport.away = 0;
 	else if (!group->transport.away)
 		group->transport.away = now;
-	if (returns || (!here && group->transport.away + PATIENCE_US <= now))
+	if (here ? looks : group->transport.away + PATIENCE_US <= now)
 		paxos_group_work(group, &group->transport.home);
 	group->transport.home_due = now + LOOK_US;
 	paxos_group_watch(group, group->transport.home_due);
@@ -141,9 +140,12 @@ static int home_route(struct paxos_group *group,
 		      const struct paxos_endpoint *to,
 		      struct paxos_endpoint *self)
 {
+	const int vrf = paxos_vrf_of(group->transport.socket->sk);
+
 	if (to->family == AF_INET) {
 		struct flowi4 flow = {
 			.daddr = to->address.v4,
+			.flowi4_oif = vrf,
 			.flowi4_proto = IPPROTO_UDP,
 		};
 		struct rtable *rt = ip_route_output_key(group->net, &flow);
@@ -156,7 +158,7 @@ static int home_route(struct paxos_group *group,
 	} else {
 		struct flowi6 flow = {
 			.daddr = to->address.v6,
-			.flowi6_oif = to->scope,
+			.flowi6_oif = to->scope ?: vrf,
 			.flowi6_proto = IPPROTO_UDP,
 		};
 		struct dst_entry *dst =
@@ -169,12 +171,13 @@ static int home_route(struct paxos_group *group,
 		self->address.v6 = flow.saddr;
 #endif
 	}
-	return home_is_here(group->net, self) && home_may_roam(group, self) ?
+	return paxos_vrf_fits(group->net, vrf, self) && home_may_roam(group, self) ?
 	       0 : -EADDRNOTAVAIL;
 }
 
 /* Where can this member listen now? */
-static int home_find(struct paxos_group *group, struct paxos_endpoint *self)
+static int home_find(struct paxos_group *group, const struct paxos_endpoint *was,
+		     struct paxos_endpoint *self)
 {
 	const struct paxos_endpoint *other;
 	unsigned int id;
@@ -182,8 +185,10 @@ static int home_find(struct paxos_group *group, struct paxos_endpoint *self)
 	bool alone = true;
 
 	paxos_endpoint_move(self, &group->transport.first);
-	if (home_is_here(group->net, self))
+	if (paxos_vrf_find(group->net, self) >= 0)
 		return 0;
+	if (paxos_vrf_find(group->net, was) != -EADDRNOTAVAIL)
+		return -EALREADY;
 	rcu_read_lock();
 	for (id = 1; id <= PAXOS_MEMBERS_MAX && err; id++) {
 		other = rcu_dereference(group->transport.endpoints[id]);
@@ -199,6 +204,25 @@ static int home_find(struct paxos_group *group, struct paxos_endpoint *self)
 	return err;
 }
 
+/* An interface may have been put into a VRF, or the VRF created again. */
+static void home_follow_vrfs(struct paxos_group *group, const struct paxos_endpoint *self)
+{
+	const struct paxos_links *links = paxos_links(group);
+	const u8 id = group->core.settings.self;
+	bool moved = paxos_vrf_follow(group->transport.socket, self);
+
+	if (moved)
+		paxos_demux_close(group);
+	if (links && links->socket)
+		moved |= paxos_vrf_follow(links->socket,
+					  rcu_dereference_raw(links->pairs[id].second));
+	if (!moved)
+		return;
+	/* Until then, a sender may cache a route of the former VRF. */
+	synchronize_rcu();
+	paxos_routes_reset(group);
+}
+
 static void home_move(struct paxos_group *group)
 {
 	struct paxos_net *groups __maybe_unused = paxos_net(group->net);
@@ -209,7 +233,8 @@ static void home_move(struct paxos_group *group)
 	struct paxos_endpoint *self = paxos_endpoint_new();
 	struct socket *old = group->transport.socket;
 
-	if (!self || home_find(group, self) || paxos_endpoint_same(was, self) ||
+	home_follow_vrfs(group, was);
+	if (!self || home_find(group, was, self) || paxos_endpoint_same(was, self) ||
 	    paxos_socket_open(group, self, NULL)) {
 		paxos_endpoint_free(self);
 		return;

@@ -25,6 +25,7 @@ static int links_bind(struct socket *socket, const struct paxos_endpoint *self)
 		.sin6_addr = self->address.v6,
 	};
 
+	paxos_vrf_follow(socket, self);
 	ip_sock_set_freebind(socket->sk);
 	if (self->family == AF_INET)
 		return kernel_bind(socket, (void *)&v4, sizeof(v4));

@@ -293,6 +293,14 @@ void paxos_socket_transmit(struct paxos_group *group, struct sk_buff *skb,
 			   struct sock *sk, const struct paxos_endpoint *self,
 			   struct paxos_endpoint *to, bool fragment);
 
+/* vrf.c: RCU */
+int paxos_vrf_of(const struct sock *sk);
+bool paxos_vrf_has(struct net *net, int vrf, const struct paxos_endpoint *place);
+bool paxos_vrf_fits(struct net *net, int vrf, const struct paxos_endpoint *place);
+/* vrf.c: process context */
+int paxos_vrf_find(struct net *net, const struct paxos_endpoint *place);
+bool paxos_vrf_follow(struct socket *socket, const struct paxos_endpoint *place);
+
 /* demux.c: group locked */
 void paxos_demux_watch(struct paxos_group *group);
 /* demux.c: process context */
@@ -408,7 +416,7 @@ void paxos_links_reap(struct paxos_group *group);
 void paxos_links_free(struct paxos_group *group);
 
 /* home.c: RCU */
-bool paxos_home_permits(const struct paxos_group *group,
+bool paxos_home_permits(const struct paxos_group *group, int vrf,
 			const struct paxos_endpoint *self,
 			struct paxos_endpoint *to, const struct net_device *dev);
 /* home.c: group locked */

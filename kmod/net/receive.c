@@ -17,6 +17,12 @@ void paxos_drop(struct paxos_group *group, struct paxos_stats __percpu *stats,
 	trace_paxos_drop(group, reason, len);
 }
 
+/* The interface on which @skb arrived, and not that interface's VRF. */
+static int source_scope(const struct sk_buff *skb)
+{
+	return inet6_sdif(skb) ?: inet6_iif(skb);
+}
+
 /* Where @skb came from. It begins with the UDP header. */
 static void source_of(const struct sk_buff *skb, struct paxos_endpoint *from)
 {
@@ -30,7 +36,7 @@ static void source_of(const struct sk_buff *skb, struct paxos_endpoint *from)
 		from->family = AF_INET6;
 		from->address.v6 = ipv6_hdr(skb)->saddr;
 		if (ipv6_addr_type(&from->address.v6) & IPV6_ADDR_LINKLOCAL)
-			from->scope = inet6_iif(skb);
+			from->scope = source_scope(skb);
 	}
 }
 
@@ -45,7 +51,7 @@ static bool source_is(const struct sk_buff *skb,
 	if (ip_hdr(skb)->version == 4)
 		return endpoint->address.v4 == ip_hdr(skb)->saddr;
 	return ipv6_addr_equal(&endpoint->address.v6, &ipv6_hdr(skb)->saddr) &&
-	       (!endpoint->scope || endpoint->scope == inet6_iif(skb));
+	       (!endpoint->scope || endpoint->scope == source_scope(skb));
 }
 
 static noinline unsigned int source_ask(struct paxos_group *group,

@@ -114,15 +114,20 @@ int paxos_socket_open(struct paxos_group *group,
 		      const struct paxos_endpoint *self,
 		      struct netlink_ext_ack *extack)
 {
+	const int vrf = paxos_vrf_find(group->net, self);
 	struct udp_port_cfg port = {
 		.family = self->family,
 		.local_udp_port = self->port,
 		.use_udp_checksums = true,
-		.bind_ifindex = self->scope,
+		.bind_ifindex = vrf < 0 ? self->scope : vrf,
 	};
 	struct socket *socket;
 	int err;
 
+	if (vrf == -ENOTUNIQ) {
+		NL_SET_ERR_MSG(extack, "several VRFs have this member's address");
+		return vrf;
+	}
 	if (self->family == AF_INET) {
 		port.local_ip.s_addr = self->address.v4;
 #if IS_ENABLED(CONFIG_IPV6)
@@ -214,12 +219,12 @@ static void note_mtu(struct paxos_endpoint *to, const struct sk_buff *skb,
 }
 
 /* Cache @route for @to, unless it leaves through the wrong interface. */
-static struct dst_entry *route_adopt(const struct paxos_group *group,
+static struct dst_entry *route_adopt(const struct paxos_group *group, const struct sock *sk,
 				     const struct paxos_endpoint *self,
 				     struct paxos_endpoint *to,
 				     struct dst_entry *route, u32 cookie)
 {
-	if (!paxos_home_permits(group, self, to, READ_ONCE(route->dev))) {
+	if (!paxos_home_permits(group, paxos_vrf_of(sk), self, to, READ_ONCE(route->dev))) {
 		dst_release(route);
 		return ERR_PTR(-ENETUNREACH);
 	}
@@ -237,6 +242,7 @@ static struct dst_entry *route4_find(const struct paxos_group *group,
 		.daddr = to->address.v4,
 		.fl4_sport = self->port,
 		.fl4_dport = to->port,
+		.flowi4_oif = paxos_vrf_of(sk),
 		.flowi4_proto = IPPROTO_UDP,
 	};
 	struct rtable *rt;
@@ -245,7 +251,7 @@ static struct dst_entry *route4_find(const struct paxos_group *group,
 	rt = ip_route_output_flow(sock_net(sk), &flow, sk);
 	if (IS_ERR(rt))
 		return ERR_CAST(rt);
-	return route_adopt(group, self, to, &rt->dst, 0);
+	return route_adopt(group, sk, self, to, &rt->dst, 0);
 }
 
 static int socket_transmit4(const struct paxos_group *group,
@@ -283,7 +289,7 @@ static struct dst_entry *route6_find(const struct paxos_group *group,
 		.daddr = to->address.v6,
 		.fl6_sport = self->port,
 		.fl6_dport = to->port,
-		.flowi6_oif = to->scope,
+		.flowi6_oif = to->scope ?: paxos_vrf_of(sk),
 		.flowi6_proto = IPPROTO_UDP,
 	};
 	struct dst_entry *route;
@@ -292,7 +298,7 @@ static struct dst_entry *route6_find(const struct paxos_group *group,
 	route = ip6_dst_lookup_flow(sock_net(sk), sk, &flow, NULL);
 	if (IS_ERR(route))
 		return route;
-	return route_adopt(group, self, to, route,
+	return route_adopt(group, sk, self, to, route,
 			   rt6_get_cookie((struct rt6_info *)route));
 }
 

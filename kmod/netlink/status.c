@@ -59,10 +59,24 @@ static int address_put(struct sk_buff *skb,
 	return err;
 }
 
-/* About this member: what it knows, not what it last heard about itself. */
-static int self_put(struct sk_buff *skb, const struct paxos_core *core)
+static int self_put_vrf(struct sk_buff *skb, int attr, const struct sock *sk)
 {
-	return member_put_u64(skb, PAXOS_A_MEMBER_COMMIT, core->commit) ?:
+	const int vrf = paxos_vrf_of(sk);
+
+	return vrf ? nla_put_u32(skb, attr, vrf) : 0;
+}
+
+/* About this member: what it knows, not what it last heard about itself. */
+static int self_put(struct sk_buff *skb, const struct paxos_group *group)
+{
+	const struct paxos_links *links = paxos_links(group);
+	const struct paxos_core *core = &group->core;
+
+	return self_put_vrf(skb, PAXOS_A_MEMBER_INTERFACE,
+			    rcu_dereference(group->transport.sock)) ?:
+	       self_put_vrf(skb, PAXOS_A_MEMBER_SECOND_INTERFACE,
+			    links ? rcu_dereference(links->sock) : NULL) ?:
+	       member_put_u64(skb, PAXOS_A_MEMBER_COMMIT, core->commit) ?:
 	       member_put_u64(skb, PAXOS_A_MEMBER_DURABLE, core->durable) ?:
 	       member_put_u64(skb, PAXOS_A_MEMBER_INSTANCE,
 			      core->settings.instance) ?:
@@ -163,7 +177,7 @@ static int member_put(struct sk_buff *skb, const struct paxos_group *group,
 	    paxos_build_put(skb, group, id) ||
 	    paxos_link_put(skb, group, id, now) ||
 	    (id == core->settings.self ?
-	     self_put(skb, core) :
+	     self_put(skb, group) :
 	     peer_put(skb, group, id, now)))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);

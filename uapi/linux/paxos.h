@@ -176,7 +176,8 @@
  *		PAXOS_A_MEMBER_INSTANCE: u64, identifies the kernel that answers
  *			as this member; all hosts show the same number
  *		PAXOS_A_MEMBER_INTERFACE: u32, traffic to it must use this
- *			interface. 0: it has no permitted route. Absent: any
+ *			interface. 0: it has no permitted route. Absent: any.
+ *			For this member: the VRF or interface of its socket
  *		PAXOS_A_MEMBER_SECOND_ADDRESS: binary, as given to LINKS_SET
  *		PAXOS_A_MEMBER_SECOND_PORT: be16, the same
  *		PAXOS_A_MEMBER_SECOND_INTERFACE: u32, as _INTERFACE, for traffic

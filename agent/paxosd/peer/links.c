@@ -9,6 +9,7 @@
 #include "common/mutex.h"
 #include "kernel/members.h"
 #include "membership/election/leadership.h"
+#include "peer/route.h"
 #include "peer/transport.h"
 
 /* Both must be reached: heartbeats may be rare, or come in a burst. */
@@ -29,10 +30,10 @@ static int links_listen(const struct links *links, const union address *place,
 {
 	struct epoll_event event = { .events = EPOLLIN };
 
-	*heart = heart_listen(place, LINK_SECOND);
+	*heart = heart_listen(place, LINK_SECOND, links->heart_socket);
 	if (*heart < 0)
 		return -1;
-	*serve = server_listen(place, LINK_SECOND);
+	*serve = server_listen(place, LINK_SECOND, links->serve_socket);
 	return *serve < 0 ? -1 :
 	       epoll_ctl(links->serve_events, EPOLL_CTL_ADD, *serve, &event);
 }
@@ -170,6 +171,21 @@ bool links_reload(const struct config *config)
 {
 	return !links_is_absent(config) &&
 	       links_set(&netlinks.heart, config);
+}
+
+bool links_follow_vrf(void)
+{
+	const union address place = transport.links.place;
+	int heart = -1, serve = -1;
+
+	if (!place.any.sa_family || !route_has_moved(LINK_SECOND, &place))
+		return false;
+	if (links_listen(&transport.links, &place, &heart, &serve)) {
+		links_close(heart, serve);
+		return false;
+	}
+	links_move(&transport.links, &place, heart, serve);
+	return true;
 }
 
 static void links_tell(const struct group_member *member, enum link lost,

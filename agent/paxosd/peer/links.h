@@ -51,6 +51,8 @@ struct links {
 int links_open(void);
 /* Use the second addresses of @config. False: transport.refusal says why not. */
 bool links_reload(const struct config *config);
+/* Open new sockets if the address has moved to another VRF. Returns whether it has. */
+bool links_follow_vrf(void);
 /* A heartbeat of member @id has come on @link. */
 void links_hear(struct links *links, uint8_t id, enum link link, uint64_t now);
 /* Note which links are lost, and tell what has changed. @suspected: silent agents. */

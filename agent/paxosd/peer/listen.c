@@ -20,7 +20,7 @@
  * Segments are small enough for any path: networks that lose larger ones do so
  * without a word. The last frame of an answer must not wait for an ACK.
  */
-int server_listen(const union address *place, enum link link)
+int server_listen(const union address *place, enum link link, int old)
 {
 	const int fd = socket(place->any.sa_family,
 			      SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -31,7 +31,7 @@ int server_listen(const union address *place, enum link link)
 	     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one)) ||
 	     setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
 			sizeof(segment)) ||
-	     route_listen(fd, place, link) ||
+	     route_listen(fd, place, link, old) ||
 	     listen(fd, BACKLOG))) {
 		close(fd);
 		return -1;
@@ -46,7 +46,7 @@ int server_move(const union address *place)
 
 	if (transport.serve_socket < 0)
 		return 0;
-	fd = server_listen(place, LINK_FIRST);
+	fd = server_listen(place, LINK_FIRST, transport.serve_socket);
 	if (fd < 0)
 		return -1;
 	/*
@@ -70,7 +70,7 @@ int server_open(void)
 							 process.config.self);
 	char name[ADDRESS_NAME_SIZE];
 
-	transport.serve_socket = server_listen(&self->heartbeat, LINK_FIRST);
+	transport.serve_socket = server_listen(&self->heartbeat, LINK_FIRST, -1);
 	/* A member without a log can do without the port. */
 	if (transport.serve_socket < 0 &&
 	    process.config.durability == PAXOS_NL_DURABILITY_MEMORY) {

@@ -149,6 +149,9 @@ static enum end connection_try(struct log_client *client)
 					strerror(errno));
 	setsockopt(client->fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
 		   sizeof(segment));
+	if (route_bind(client->learn.from, client->link, client->fd))
+		return connection_fails(client, "cannot connect to TCP %s: %s",
+					name, strerror(errno));
 	/* Routing rules may choose the second network by the source address. */
 	if (client->link == LINK_SECOND && second.any.sa_family) {
 		address_set_port(&second, 0);
@@ -156,8 +159,7 @@ static enum end connection_try(struct log_client *client)
 			return connection_fails(client, "cannot bind to SecondAddress: %s",
 						strerror(errno));
 	}
-	if (!route_bind(client->learn.from, client->link, client->fd) &&
-	    !connect(client->fd, &address->any, address_size(address)))
+	if (!connect(client->fd, &address->any, address_size(address)))
 		return END_DONE;
 	if (errno != EINPROGRESS)
 		return connection_fails(client, "cannot connect to TCP %s: %s",

@@ -8,6 +8,7 @@
 #include "kernel/group.h"
 #include "kernel/members.h"
 #include "peer/route.h"
+#include "peer/vrf.h"
 
 void route_follow(const struct group_state *state)
 {
@@ -19,7 +20,7 @@ void route_follow(const struct group_state *state)
 				     state->members[i].interfaces[link]);
 }
 
-int route_listen(int fd, const union address *place, enum link link)
+int route_listen(int fd, const union address *place, enum link link, int old)
 {
 	const int one = 1;
 
@@ -27,7 +28,25 @@ int route_listen(int fd, const union address *place, enum link link)
 	if (link == LINK_SECOND &&
 	    setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &one, sizeof(one)))
 		return -1;
-	return bind(fd, &place->any, address_size(place));
+	if (vrf_enter(fd, vrf_find(place)))
+		return -1;
+	/* A socket in the default VRF claims its port in all others, too. */
+	if (old >= 0 && vrf_of(old) != vrf_of(fd) &&
+	    (setsockopt(old, SOL_SOCKET, SO_REUSEPORT, &one, sizeof(one)) ||
+	     setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &one, sizeof(one))))
+		return -1;
+	if (bind(fd, &place->any, address_size(place)))
+		return -1;
+	atomic_store(&transport.vrfs[link], vrf_of(fd));
+	return 0;
+}
+
+bool route_has_moved(enum link link, const union address *place)
+{
+	const int kernel = atomic_load(&transport.interfaces[process.config.self][link]);
+
+	/* The search takes long on a host with many interfaces, so wait for the kernel. */
+	return kernel != atomic_load(&transport.vrfs[link]) && kernel == vrf_find(place);
 }
 
 /* An interface, 0 for any, or -1 with errno. */
@@ -50,22 +69,17 @@ int route_bind(uint8_t id, enum link link, int fd)
 	const int interface = route_interface(id, link);
 	const struct linger discard = { .l_onoff = 1 };
 	struct ifreq device = { .ifr_ifindex = interface };
-	socklen_t size = sizeof(int);
-	int bound;
 
-	if (interface < 0)
+	if (interface < 0) {
 		setsockopt(fd, SOL_SOCKET, SO_LINGER, &discard, sizeof(discard));
-	if (interface <= 0)
-		return interface;
-	/* Only the first binding needs no privilege. */
-	if (!getsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &bound, &size) && bound)
-		return 0;
-	if (ioctl(fd, SIOCGIFNAME, &device) || ioctl(fd, SIOCGIFFLAGS, &device))
 		return -1;
-	if (!(device.ifr_flags & IFF_POINTOPOINT))
+	}
+	if (vrf_of(fd))
 		return 0;
-	return setsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &interface,
-			  sizeof(interface));
+	if (interface && (ioctl(fd, SIOCGIFNAME, &device) || ioctl(fd, SIOCGIFFLAGS, &device)))
+		return -1;
+	return vrf_enter(fd, device.ifr_flags & IFF_POINTOPOINT ? interface :
+			     atomic_load(&transport.vrfs[link]));
 }
 
 bool route_same_peer(int a, int b)

@@ -11,8 +11,13 @@
 
 /* Take the interfaces from what the kernel has just said. */
 void route_follow(const struct group_state *state);
-/* Like bind(). On the second link, the host need not have the address yet. */
-int route_listen(int fd, const union address *place, enum link link);
+/*
+ * Like bind(), for the successor of the socket @old, or of -1. On the second link, the host need
+ * not have the address yet.
+ */
+int route_listen(int fd, const union address *place, enum link link, int old);
+/* Is the own address @place no longer in the VRF of the sockets on @link? */
+bool route_has_moved(enum link link, const union address *place);
 /* Confine the TCP socket @fd to @link to member @id. -1 with errno: close it. */
 int route_bind(uint8_t id, enum link link, int fd);
 /* Are two TCP sockets connected to the same host? */

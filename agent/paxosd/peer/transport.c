@@ -5,12 +5,12 @@
 
 struct transport transport;
 
-int heart_listen(const union address *place, enum link link)
+int heart_listen(const union address *place, enum link link, int old)
 {
 	const int fd = socket(place->any.sa_family,
 			      SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
-	if (fd >= 0 && route_listen(fd, place, link)) {
+	if (fd >= 0 && route_listen(fd, place, link, old)) {
 		close(fd);
 		return -1;
 	}

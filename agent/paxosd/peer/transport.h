@@ -13,6 +13,7 @@
  * @heart_place: where it is bound
  * @serve_socket: TCP, the serve thread's, or -1
  * @interfaces: by member, as in struct group_member: see route.h
+ * @vrfs: of the sockets on each link
  * @links: the sockets on the second link
  * @members: the members, by 1 << (id - 1): first the file's, then the chosen
  *           ones
@@ -29,6 +30,7 @@ struct transport {
 	union address heart_place;
 	int serve_socket;
 	atomic_int interfaces[PAXOS_NL_MEMBERS_MAX + 1][LINKS];
+	atomic_int vrfs[LINKS];
 	struct links links;
 	_Atomic uint64_t members;
 	_Atomic uint32_t epoch;
@@ -40,10 +42,10 @@ struct transport {
 
 extern struct transport transport;
 
-/* A socket for heartbeats at @place, or -1. */
-int heart_listen(const union address *place, enum link link);
+/* A socket for heartbeats at @place, or -1. @old: as for route_listen(). */
+int heart_listen(const union address *place, enum link link, int old);
 /* A listening socket at @place, or -1. */
-int server_listen(const union address *place, enum link link);
+int server_listen(const union address *place, enum link link, int old);
 int server_open(void);
 /* Listen at @place from now on. Returns 0, or -1 with errno. */
 int server_move(const union address *place);

@@ -21,7 +21,7 @@ int __wrap_group_links(struct netlink *netlink, const struct config *config)
 }
 
 typeof(heart_listen) __wrap_heart_listen;
-int __wrap_heart_listen(const union address *place, enum link link)
+int __wrap_heart_listen(const union address *place, enum link link, int old)
 {
 	(void)place;
 	(void)link;
@@ -29,9 +29,9 @@ int __wrap_heart_listen(const union address *place, enum link link)
 }
 
 typeof(server_listen) __wrap_server_listen;
-int __wrap_server_listen(const union address *place, enum link link)
+int __wrap_server_listen(const union address *place, enum link link, int old)
 {
-	return __wrap_heart_listen(place, link);
+	return __wrap_heart_listen(place, link, old);
 }
 
 static bool warns(void)

@@ -128,6 +128,7 @@ struct sock {
 	unsigned long flags;
 	gfp_t sk_allocation;
 	kuid_t sk_uid;
+	int sk_bound_dev_if;
 	int (*encap_rcv)(struct sock *sk, struct sk_buff *skb);
 };
 
@@ -194,6 +195,7 @@ struct rtable {
 struct flowi4 {
 	__be32 saddr, daddr;
 	__be16 fl4_sport, fl4_dport;
+	int flowi4_oif;
 	u8 flowi4_proto;
 };
 
@@ -204,7 +206,11 @@ struct rtable *ip_route_output_flow(struct net *net, struct flowi4 *flow, const 
 void routes_flush(void);
 int ip_local_out(struct net *net, struct sock *sk, struct sk_buff *skb);
 
-#define inet_addr_type(net, address)		(network_is_local(address) ? RTN_LOCAL : RTN_UNICAST)
+#define inet_addr_type_dev_table(net, dev, at)	(network_is_local(at) ? RTN_LOCAL : RTN_UNICAST)
+#define dev_get_by_index_rcu(net, index)	((index) == eth0.ifindex ? &eth0 : NULL)
+#define for_each_netdev_rcu(net, dev)		for (dev = &eth0; dev; dev = NULL)
+#define netif_is_l3_master(dev)			false
+#define sock_bindtoindex(sk, index, lock)	(-ENODEV)
 #define __ip_dev_find(net, address, hold)	(network_is_local(address) ? &eth0 : NULL)
 #define dev_get_by_name_rcu(net, name_)		(strcmp(name_, eth0.name) ? NULL : &eth0)
 #define __in_dev_get_rcu(dev)			(&eth0_addresses)
@@ -242,5 +248,6 @@ struct ipv6hdr {
 #define ipv6_addr_equal(a, b)	(!memcmp(a, b, sizeof(struct in6_addr)))
 #define ipv6_addr_type(address)	IPV6_ADDR_UNICAST
 #define inet6_iif(skb)		0
+#define inet6_sdif(skb)		0
 
 #endif

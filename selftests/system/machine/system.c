@@ -2,6 +2,7 @@
 /* What a program asks about its host, and the calls that have no effect on this machine. */
 
 #include <linux/capability.h>
+#include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
 #include <stdarg.h>
@@ -92,6 +93,16 @@ LIBC(unsigned int, if_nametoindex, const char *name)
 LIBC(char *, if_indextoname, unsigned int index, char *name)
 {
 	return index == NETWORK_IFINDEX ? strcpy(name, "eth0") : NULL;
+}
+
+/* Programs ask only to find VRFs, and there are none. */
+LIBC(int, getifaddrs, struct ifaddrs **list)
+{
+	return libc_result(-ENOSYS);
+}
+
+LIBC(void, freeifaddrs, struct ifaddrs *list)
+{
 }
 
 /* There is no DNS. */

@@ -144,7 +144,8 @@ void contacts_listen(union address *senders)
 	int reason;
 
 	if (event.fd < 0)
-		event.fd = heart_listen(&config_member(config, config->self)->heartbeat, LINK_FIRST);
+		event.fd = heart_listen(&config_member(config, config->self)->heartbeat,
+					LINK_FIRST, -1);
 	if (event.fd < 0)
 		return;
 	keys_filter(config, &filter);

@@ -1,0 +1,87 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Host 2 of two has its addresses in VRFs, so nothing is chosen without them.
+
+. "${BASH_SOURCE[0]%/*}/lib.sh"
+. "${BASH_SOURCE[0]%/*}/links.bash"
+
+# enslave INTERFACE VRF TABLE
+enslave() {
+	printf '%s\n' "link add name $2 up type vrf table $3" "link set dev $1 master $2" |
+		ip -n paxos-2 -batch -
+}
+
+# Datagrams, heartbeats, and TCP in both directions: a follower relays these commands.
+all_traffic_passes() {
+	local i
+	until_true fine 1 2
+	for i in 1 2; do
+		until_true on "$i" paxosctl transfer --to "$i"
+		commits "$i"
+	done
+}
+
+a_running_member_follows_each_link_into_its_vrf() {
+	need_module vrf
+	cluster up 2 --links 2
+	enslave eth0 blue 10
+	enslave eth1 red 11
+	until_true listens '10.77.0.2%blue' '10.78.0.2%red'
+	all_traffic_passes
+}
+
+# listens ADDRESS...: the agent of host 2 does, for TCP.
+listens() {
+	local address
+	quietly_on 2 ss -Hltn >"$work/sockets"
+	for address; do
+		grep -F "$address:" "$work/sockets" >&2 || return
+	done
+}
+
+it_boots_there_and_works_on_the_second_link_alone() {
+	need_module vrf
+	reboot_host 2
+	all_traffic_passes
+	cluster unplug --silent 1
+	until_true shows 2 1 link 2
+	until_true on 1 paxosctl transfer --to 1
+	until_true on 2 paxosctl transfer --to 2
+	cluster heal
+}
+
+it_follows_a_vrf_that_is_deleted_or_created_again() {
+	need_module vrf
+	ip -n paxos-2 link del dev blue
+	ip -n paxos-2 link del dev red
+	enslave eth1 red 11
+	until_true listens 10.77.0.2 '10.78.0.2%red'
+	all_traffic_passes
+}
+
+an_address_in_two_vrfs_is_refused() {
+	need_module vrf
+	cluster kill 2
+	enslave eth0 blue 10
+	ip -n paxos-2 address add 10.77.0.2/32 dev red
+	refused 1 'several VRFs' on 2 paxosd "$PAXOS_RUN/2.conf"
+}
+
+ipv6_works_too() {
+	need_module vrf
+	cluster down
+	cluster up 2 -6
+	cluster kill 2
+	enslave eth0 blue 10
+	ip -n paxos-2 address replace fd77::2/64 dev eth0 nodad
+	cluster start 2
+	all_traffic_passes
+}
+
+run_tests \
+	a_running_member_follows_each_link_into_its_vrf \
+	it_boots_there_and_works_on_the_second_link_alone \
+	it_follows_a_vrf_that_is_deleted_or_created_again \
+	an_address_in_two_vrfs_is_refused \
+	ipv6_works_too
