@@ -38,6 +38,7 @@ enum {
 	CONTROL_DAMAGE,
 	CONTROL_ENCRYPTION,
 	CONTROL_LIFECYCLE,
+	CONTROL_HEALTH,
 };
 
 struct control_request {
@@ -236,6 +237,41 @@ struct control_warnings {
 	struct control_warning warnings[CONTROL_WARNINGS_MAX];
 };
 
+#define CONTROL_CAUSES_MAX	8
+
+/**
+ * struct control_vitals - a member, as its heartbeats describe it
+ * @able: it can vote, or could if it were a voter
+ * @stoppable: all other able members could still commit without it
+ * @loss: percent of its recent heartbeats that did not arrive here
+ * @disk: us that its disk takes for a sync; 0: not known
+ */
+struct control_vitals {
+	uint8_t id;
+	uint8_t able;
+	uint8_t stoppable;
+	uint8_t loss;
+	uint32_t disk;
+};
+
+/**
+ * struct control_health - the answer to CONTROL_HEALTH: the agent's judgement of the group
+ * @survives: how many more voters may fail; -1: too many have
+ * @should_survive: the same if all were well
+ * @blocked: this host has been unable to commit for some seconds
+ * @n_faults: so many of @causes are faults; the others only explain why it may be slow
+ * @causes: on any host, the most serious first; none is critical
+ */
+struct control_health {
+	uint32_t version;
+	int8_t survives;
+	int8_t should_survive;
+	uint8_t blocked;
+	uint8_t n_members, n_causes, n_faults;
+	struct control_vitals members[PAXOS_NL_MEMBERS_MAX];
+	struct control_warning causes[CONTROL_CAUSES_MAX];
+};
+
 #define CONTROL_WORKS_MAX	8
 
 /**
@@ -348,6 +384,9 @@ int control_ask_snapshot(uint32_t group, bool take,
  */
 int control_ask_warnings(uint32_t group, unsigned int ms,
 			 struct control_warnings *answer);
+
+/* The same for its judgement. A host that is not a member has none. */
+int control_ask_health(uint32_t group, unsigned int ms, struct control_health *answer);
 
 /* The same for its long work. After an error, answer->n is 0. */
 int control_ask_progress(uint32_t group, unsigned int ms,

@@ -264,23 +264,38 @@ bool control_has_moved(uint32_t group, uint64_t *mark)
 	return *mark != before;
 }
 
+static void end_texts(struct control_warning *warning, unsigned int n)
+{
+	for (; n; n--, warning++) {
+		warning->kind[sizeof(warning->kind) - 1] = '\0';
+		warning->text[sizeof(warning->text) - 1] = '\0';
+	}
+}
+
+int control_ask_health(uint32_t group, unsigned int ms, struct control_health *answer)
+{
+	const int error = ask_within(group, CONTROL_HEALTH, ms, answer, sizeof(*answer));
+
+	if (error)
+		return error;
+	if (answer->version != CONTROL_VERSION || answer->n_members > PAXOS_NL_MEMBERS_MAX ||
+	    answer->n_causes > CONTROL_CAUSES_MAX || answer->n_faults > answer->n_causes)
+		return -ENOENT;
+	end_texts(answer->causes, answer->n_causes);
+	return 0;
+}
+
 int control_ask_warnings(uint32_t group, unsigned int ms,
 			 struct control_warnings *answer)
 {
 	const int error = ask_within(group, CONTROL_WARNINGS, ms, answer,
 				     sizeof(*answer));
-	struct control_warning *warning;
-	uint32_t i;
 
 	if (error)
 		return error;
 	if (answer->version != CONTROL_VERSION || answer->n > CONTROL_WARNINGS_MAX)
 		return -ENOENT;
-	for (i = 0; i < answer->n; i++) {
-		warning = &answer->warnings[i];
-		warning->kind[sizeof(warning->kind) - 1] = '\0';
-		warning->text[sizeof(warning->text) - 1] = '\0';
-	}
+	end_texts(answer->warnings, answer->n);
 	return 0;
 }
 

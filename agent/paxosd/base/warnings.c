@@ -66,6 +66,26 @@ static const struct kind {
 		.name = "second_host",
 		.over = "no second host is heard any more",
 	},
+	[WARNING_DISK_STALLED] = {
+		.name = "disk_stalled",
+		.over = "no member reports a stalled or failing disk any more",
+	},
+	[WARNING_LINK_CUT] = {
+		.name = "link_cut",
+		.over = "no link between running members is cut any more",
+	},
+	[WARNING_VOTER_UNABLE] = {
+		.name = "voter_unable",
+		.over = "no running voter is unable to vote any more",
+	},
+	[WARNING_DISK_SLOW] = {
+		.name = "disk_slow",
+		.over = "no disk is much slower than the others any more",
+	},
+	[WARNING_LINK_LOSS] = {
+		.name = "link_loss",
+		.over = "no link loses many packets any more",
+	},
 	[WARNING_UNFENCED] = {
 		.name = "unfenced",
 		.over = "no host waits to be fenced any more",
@@ -96,6 +116,10 @@ static const struct kind {
 		.what = "the store",
 		.bytes = true,
 		.remedy = "writes fail when it is full. Delete keys, raise the limit (paxosctl kv limit) or, if you keep history, keep less (paxosctl kv history auto, kv compact)",
+	},
+	[WARNING_QUOTA] = {
+		.name = "quota",
+		.over = "no user or gateway is near a limit any more",
 	},
 	[WARNING_DISK_SPACE] = {
 		.name = "disk_space",
