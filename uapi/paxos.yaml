@@ -774,6 +774,18 @@ attribute-sets:
         doc: >-
           A host that is not known here has sent this member an authentic
           datagram of this later epoch.
+      -
+        name: probing
+        type: u64
+        doc: >-
+          The set of members whose Probes have arrived in the last second. One
+          that is not heard gets no datagrams from here.
+      -
+        name: disk-error
+        type: u32
+        doc: >-
+          The errno with which writing has failed. It outlasts the agent, until
+          one gives "space-used".
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1221,10 +1233,12 @@ operations:
             - behind
             - unready
             - epoch-heard
+            - probing
             - removed
             - snapshot
             - unsaved
             - missing
+            - disk-error
             - member
             - consumer
       dump:
@@ -1516,6 +1530,7 @@ operations:
             - snapshot
             - unsaved
             - missing
+            - disk-error
     -
       name: consumer-get
       doc: Subsystems that save snapshots of the group, or lack slots of it.

@@ -45,6 +45,7 @@ static void take_member(struct group_state *state, const struct nlattr *nest)
 	member->commit = netlink_u64(attr[PAXOS_A_MEMBER_COMMIT]);
 	member->agent_heard = attr[PAXOS_A_MEMBER_AGENT_HEARD] ?
 			      netlink_u32(attr[PAXOS_A_MEMBER_AGENT_HEARD]) : UINT32_MAX;
+	member->rtt = netlink_u32(attr[PAXOS_A_MEMBER_RTT]);
 	member->generation = netlink_u32(attr[PAXOS_A_MEMBER_GENERATION]);
 	member->durable = netlink_u64(attr[PAXOS_A_MEMBER_DURABLE]);
 	netlink_address(&member->address, attr);
@@ -122,6 +123,7 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->lsn = netlink_u64(attrs[PAXOS_A_LSN]);
 	state->durable = netlink_u64(attrs[PAXOS_A_DURABLE]);
 	state->epoch = netlink_u32(attrs[PAXOS_A_EPOCH]);
+	state->probing = netlink_u64(attrs[PAXOS_A_PROBING]);
 	state->epoch_heard = netlink_u32(attrs[PAXOS_A_EPOCH_HEARD]);
 	state->level = netlink_u8(attrs[PAXOS_A_LEVEL]);
 	state->state = netlink_u8(attrs[PAXOS_A_STATE]);

@@ -19,7 +19,7 @@ enum link {
  * @durable: the highest lsn that it has named
  * @commit: as last reported
  * @agent_heard: ms ago, UINT32_MAX: never
- * @generation: as PAXOS_A_MEMBER_GENERATION
+ * @rtt, @generation: as PAXOS_A_MEMBER_RTT and _GENERATION
  * @up, @instance: as PAXOS_A_MEMBER_UP and _INSTANCE
  * @interfaces: that traffic to it must use, by link; 0: any, -1: there is none
  * @second: its address on the second link; family 0: there is no such link
@@ -31,6 +31,7 @@ struct group_member {
 	uint8_t role;
 	uint64_t commit;
 	uint32_t agent_heard;
+	uint32_t rtt;
 	uint32_t generation;
 	union address address;
 	uint64_t durable;
@@ -52,7 +53,7 @@ struct group_member {
  * @highest: slot with a value
  * @applied: slot up to which all kernel subsystems have applied the log;
  *	@commit if there are none
- * @epoch_heard: as PAXOS_A_EPOCH_HEARD
+ * @epoch_heard, @probing: as PAXOS_A_EPOCH_HEARD and PAXOS_A_PROBING
  * @state, @phase, @wait: enum paxos_nl_state, _phase, _wait
  * @stalled: ms that the oldest record has waited for the disk
  * @voters: set, by 1 << (id - 1)
@@ -103,6 +104,7 @@ struct group_state {
 	uint64_t durable;
 	uint32_t epoch;
 	uint32_t epoch_heard;
+	uint64_t probing;
 	uint8_t state;
 	uint8_t phase;
 	uint8_t wait;

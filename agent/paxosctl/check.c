@@ -85,6 +85,8 @@ static bool is_wrong(const struct group_view *view, char text[TEXT_SIZE])
 		snprintf(text, TEXT_SIZE, "member %" PRIu64
 			 " lacks slots that will be deleted from the log",
 			 view->space_held.value);
+	else if (view->warnings.health.blocked)
+		snprintf(text, TEXT_SIZE, "this host cannot commit");
 	else if (view->warnings.silent)
 		snprintf(text, TEXT_SIZE,
 			 "the agent does not answer: is it stopped?");

@@ -44,7 +44,7 @@ const struct command commands[] = {
 	{
 		.name = "health",
 		.operands = "",
-		.summary = "Commit a no-op, and show how long each stage took",
+		.summary = "Time a commit, and name what is wrong on any host",
 		.about = "The no-op takes a slot and is delivered to nobody. Times count from the command:\n"
 			 "accepted by this member, persisted on its disk, chosen, delivered (all slots\n"
 			 "before it are known here, too), told (the answer came). A stage that was not\n"

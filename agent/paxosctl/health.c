@@ -6,6 +6,7 @@
 #include <time.h>
 #include "health.h"
 #include "names.h"
+#include "status.h"
 
 const struct option_spec health_options[] = {
 	OPTION_GROUP,
@@ -74,13 +75,15 @@ int health_print(const struct health *health)
 	const struct group_view *view = &health->view;
 	const struct outcome *outcome = &health->outcome;
 	const bool well = !health_problem(health);
+	const bool degraded = view->warnings.health.n_faults;
 	char text[DURATION_SIZE];
 
 	if (print_json) {
 		json_health(health, well);
 	} else if (outcome->outcome == PAXOS_NL_OUTCOME_CHOSEN) {
 		print("group %u: %s: slot %" PRIu64 " in %s", view->id,
-		      well ? "fine" : "unhealthy", outcome->slot.value,
+		      !well ? "unhealthy" : degraded ? "degraded" : "fine",
+		      outcome->slot.value,
 		      print_duration(text, health->total));
 		print_stage("netlink", health->netlink);
 		print_stage("accepted", outcome->accepted);
@@ -96,7 +99,9 @@ int health_print(const struct health *health)
 		      print_duration(text, health->total));
 	}
 	if (!print_json)
-		warnings_print(&view->warnings);
+		warnings_print_causes(&view->warnings);
+	if (!print_json && degraded)
+		status_print_redundancy(view);
 	if (well)
 		return EXIT_FINE;
 	return outcome->no_quorum ? EXIT_NO_QUORUM : EXIT_ERROR;

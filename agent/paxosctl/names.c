@@ -56,6 +56,7 @@ struct nla_policy name_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_DIVERGED] = { .type = NLA_U64 },
 	[PAXOS_A_HALTED] = { .type = NLA_U8 },
 	[PAXOS_A_SNAPSHOT] = { .type = NLA_U64 },
+	[PAXOS_A_DISK_ERROR] = { .type = NLA_U32 },
 	[PAXOS_A_UNSAVED] = { .type = NLA_U8 },
 	[PAXOS_A_MISSING] = { .type = NLA_STRING },
 	[PAXOS_A_FORGOT] = { .type = NLA_U64 },

@@ -42,6 +42,7 @@ static enum stats_count count_of(const char *name)
 		{ "values-delivered", STATS_DELIVERED },
 		{ "proposals", STATS_PROPOSALS },
 		{ "records", STATS_RECORDS },
+		{ "retransmits", STATS_RETRANSMITS },
 		{ "bytes-in", STATS_BYTES_IN },
 		{ "bytes-out", STATS_BYTES_OUT },
 	};

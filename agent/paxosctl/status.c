@@ -12,6 +12,7 @@
 const struct option_spec status_options[] = {
 	{ "group", 'g', "GROUP", "this group only" },
 	{ "check", 0, NULL, "one line per group; exit status 0 if healthy" },
+	{ "can-stop", 0, "ID|self", "exit status 0 if the others would go on without it" },
 	OPTION_END
 };
 
@@ -411,6 +412,7 @@ void status_print(const struct group_view *view)
 		print("  %s\n", reason);
 	progress_print_lifecycle(&view->progress);
 	warnings_print(&view->warnings);
+	status_print_redundancy(view);
 	encryption_print(view);
 	print_transfer(view);
 	if (view->away.known && !any_link_is_up(view))
@@ -657,7 +659,8 @@ static int print_views(const struct views *views)
 int run_status(const struct arguments *arguments)
 {
 	const char *value = argument(arguments, "group");
-	const bool check = argument(arguments, "check");
+	const bool stop = argument(arguments, "can-stop");
+	const bool check = stop || argument(arguments, "check");
 	struct views views = { 0 };
 	struct group_view view;
 	struct kernel *kernel;
@@ -687,6 +690,7 @@ int run_status(const struct arguments *arguments)
 			     &views.views[i].progress);
 	}
 	result = result ? view_complain(arguments, kernel, group) :
+		 stop ? status_can_stop(arguments, &views) :
 		 check ? status_check(arguments, &views) : print_views(&views);
 	if (!group)
 		views_free(&views);

@@ -20,5 +20,8 @@ void status_json_member(const struct group_view *view,
  * quorum.
  */
 int status_check(const struct arguments *arguments, const struct views *views);
+/* redundancy.c */
+void status_print_redundancy(const struct group_view *view);
+int status_can_stop(const struct arguments *arguments, const struct views *views);
 
 #endif

@@ -66,6 +66,7 @@ static const struct {
 	{ STATS_BYTES_IN, "bytes in", "bytes_in" },
 	{ STATS_BYTES_OUT, "out", "bytes_out" },
 	{ STATS_DROPS, "dropped", "dropped" },
+	{ STATS_RETRANSMITS, "resent", "retransmits" },
 };
 #define RATES (sizeof(rates) / sizeof(rates[0]))
 
@@ -79,6 +80,29 @@ static void print_rates(const struct top_sample *before,
 		      ",\n              " : ", ",
 		      rate(before, now, rates[i].which), rates[i].words);
 	print("\n");
+}
+
+static void print_vitals(const struct control_health *health)
+{
+	struct table table = { .columns = 4, .right = 1 << 0 | 1 << 2 | 1 << 3 };
+	char text[DURATION_SIZE];
+
+	if (!health->n_members)
+		return;
+	table_cell(&table, "MEMBER");
+	table_cell(&table, "WORKS");
+	table_cell(&table, "SYNC");
+	table_cell(&table, "LOSS");
+	for (unsigned int i = 0; i < health->n_members; i++) {
+		const struct control_vitals *member = &health->members[i];
+
+		table_cell(&table, "%u", member->id);
+		table_cell(&table, "%s", member->able ? "yes" : "no");
+		table_cell(&table, "%s",
+			   member->disk ? print_duration(text, 1000ULL * member->disk) : "-");
+		table_cell(&table, "%u %%", member->loss);
+	}
+	table_print(&table, "  ");
 }
 
 /* How many proposals since @first were in bucket @i. */
@@ -156,6 +180,7 @@ void top_print(const struct top_sample *first, const struct top_sample *before,
 		return;
 	}
 	status_print(&now->view);
+	print_vitals(&now->view.warnings.health);
 	print_rates(before, now);
 	print_latencies(first, now);
 }

@@ -137,6 +137,7 @@ int view_parse(struct nlmsghdr *message, struct group_view *view)
 	view->space_goes = kernel_u64(attrs[PAXOS_A_SPACE_GOES]);
 	view->space_held = kernel_u8(attrs[PAXOS_A_SPACE_HELD]);
 	view->snapshot = kernel_u64(attrs[PAXOS_A_SNAPSHOT]);
+	view->disk_error = kernel_u32(attrs[PAXOS_A_DISK_ERROR]);
 	view->unsaved = kernel_u8(attrs[PAXOS_A_UNSAVED]);
 	if (attrs[PAXOS_A_MISSING])
 		nla_strlcpy(view->missing, attrs[PAXOS_A_MISSING],
@@ -322,8 +323,13 @@ static void say_reason(const struct group_view *view, char *reason)
 				 next_leader(view));
 		break;
 	case PAXOS_NL_WAIT_AGENT:
-		snprintf(reason, VIEW_REASON_SIZE,
-			 "no agent is attached, so this member cannot vote: run paxosd");
+		if (view->disk_error.known)
+			snprintf(reason, VIEW_REASON_SIZE,
+				 "no agent is attached, because the disk of member %u fails (%s): check df and dmesg, then run paxosd",
+				 view->self, strerror(view->disk_error.value));
+		else
+			snprintf(reason, VIEW_REASON_SIZE,
+				 "no agent is attached, so this member cannot vote: run paxosd");
 		break;
 	case PAXOS_NL_WAIT_START:
 		snprintf(reason, VIEW_REASON_SIZE,

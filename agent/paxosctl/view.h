@@ -68,6 +68,7 @@ struct group_view {
 	/* Of the agent's log. */
 	struct maybe space_used, space, space_first, space_goes, space_held;
 	struct maybe snapshot, unsaved;
+	struct maybe disk_error;	/* errno that has ended the last agent */
 	char missing[PAXOS_NL_NAME_MAX + 1];	/* a subsystem, or "" */
 	struct maybe trimmed;		/* the first slot in any other log */
 	struct maybe checksum;

@@ -11,6 +11,9 @@ void warnings_get(uint32_t group, unsigned int ms, struct warnings *warnings)
 	warnings->silent = error == -ETIMEDOUT;
 	if (error)
 		warnings->list.n = 0;
+	warnings->judged = !error && !control_ask_health(group, ms, &warnings->health);
+	if (!warnings->judged)
+		memset(&warnings->health, 0, sizeof(warnings->health));
 }
 
 const char *warnings_critical(const struct warnings *warnings)
@@ -23,21 +26,63 @@ const char *warnings_critical(const struct warnings *warnings)
 	return NULL;
 }
 
-void warnings_print(const struct warnings *warnings)
+static bool is_fault(const struct control_health *health, const struct control_warning *warning)
 {
-	const struct control_warning *warning;
-	unsigned int i;
+	for (unsigned int i = 0; i < health->n_faults; i++)
+		if (!strcmp(health->causes[i].kind, warning->kind))
+			return true;
+	return false;
+}
 
+static void print_list(const struct warnings *warnings, bool faults)
+{
 	if (warnings->silent)
 		print("  warnings: unknown, the agent did not answer in time\n");
-	for (i = 0; i < warnings->list.n; i++) {
-		warning = &warnings->list.warnings[i];
-		print("  %s: %s\n", warning->critical ? "critical" : "warning",
-		      warning->text);
+	for (unsigned int i = 0; i < warnings->list.n; i++) {
+		const struct control_warning *warning = &warnings->list.warnings[i];
+
+		if (faults || !is_fault(&warnings->health, warning))
+			print("  %s: %s\n", warning->critical ? "critical" : "warning",
+			      warning->text);
 	}
 }
 
-void warnings_json(const struct warnings *warnings)
+void warnings_print(const struct warnings *warnings)
+{
+	print_list(warnings, true);
+}
+
+void warnings_print_causes(const struct warnings *warnings)
+{
+	const struct control_health *health = &warnings->health;
+	unsigned int i;
+
+	for (i = 0; i < health->n_faults; i++)
+		print("  cause: %s\n", health->causes[i].text);
+	print_list(warnings, false);
+	for (; i < health->n_causes; i++)
+		print("  note: %s\n", health->causes[i].text);
+}
+
+static void json_judgement(const struct warnings *warnings)
+{
+	const struct control_health *health = &warnings->health;
+
+	json_maybe("survives", (struct maybe){ warnings->judged && health->survives >= 0,
+					       health->survives });
+	json_maybe("should_survive", (struct maybe){ warnings->judged, health->should_survive });
+	json_array("causes");
+	for (unsigned int i = 0; i < health->n_causes; i++) {
+		json_object(NULL);
+		json_string("kind", health->causes[i].kind);
+		json_bool("fault", i < health->n_faults);
+		json_string("text", health->causes[i].text);
+		json_end();
+	}
+	json_end();
+}
+
+static void json_list(const struct warnings *warnings)
 {
 	const struct control_warning *warning;
 	unsigned int i;
@@ -56,4 +101,10 @@ void warnings_json(const struct warnings *warnings)
 		json_end();
 	}
 	json_end();
+}
+
+void warnings_json(const struct warnings *warnings)
+{
+	json_list(warnings);
+	json_judgement(warnings);
 }

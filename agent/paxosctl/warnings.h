@@ -15,11 +15,14 @@
  * @known: there is one; an agent of version 1.3 or older gives none
  * @silent: an agent runs, but did not answer in time
  * @list: empty unless @known
+ * @judged: there is @health, too; otherwise that has no members or causes
  */
 struct warnings {
 	bool known;
 	bool silent;
 	struct control_warnings list;
+	bool judged;
+	struct control_health health;
 };
 
 void warnings_get(uint32_t group, unsigned int ms, struct warnings *warnings);
@@ -27,7 +30,9 @@ void warnings_get(uint32_t group, unsigned int ms, struct warnings *warnings);
 const char *warnings_critical(const struct warnings *warnings);
 /* One indented line each. */
 void warnings_print(const struct warnings *warnings);
-/* The key "warnings". */
+/* The same, after the faults on all hosts and before the notes. */
+void warnings_print_causes(const struct warnings *warnings);
+/* The keys "warnings", "survives", "should_survive" and "causes". */
 void warnings_json(const struct warnings *warnings);
 
 #endif

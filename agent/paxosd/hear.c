@@ -7,6 +7,8 @@
 #include "common/say.h"
 #include "heart.h"
 #include "kernel/configuration.h"
+#include "membership/health/health.h"
+#include "membership/health/vitals.h"
 #include "peer/route.h"
 
 #define SAY_AGAIN_NS	60000000000ULL	/* until the same warning */
@@ -84,6 +86,7 @@ static void note(struct heart *heart, const struct heartbeat *heartbeat)
 		detector_heard(&membership.detector, id, heartbeat->life,
 			       heart->heard[id] / NS_PER_US);
 	heart->news = true;
+	health_hear(heartbeat, &heart->driver.state, heart->heard[id]);
 	if (heartbeat->word.flags & HEARTBEAT_WANTS &&
 	    readiness_suffices(&heart->driver.state, heartbeat))
 		replacement_wants(&heart->replacement.replacement, id,
@@ -218,6 +221,8 @@ static void hear_on(struct heart *heart, enum link link,
 	}
 	if (link == LINK_SECOND)
 		heart->has_second |= 1ULL << (id - 1);
+	if (heartbeat->life == transport.said[id].life)
+		vitals_count(link, heartbeat);
 	links_hear(&transport.links, id, link, agent_now());
 	if (!barred)
 		hear_from(heart, heartbeat,

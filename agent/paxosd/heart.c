@@ -21,6 +21,7 @@
 #include "heart.h"
 #include "kernel/group.h"
 #include "membership/admission/heard.h"
+#include "membership/health/health.h"
 #include "peer/route.h"
 
 #define REPORT_NS	(250 * NS_PER_MS)	/* to the kernel, not more often */
@@ -527,8 +528,10 @@ static void loop(struct heart *heart)
 			election_driver_leave(&heart->driver);
 			events[4].fd = -1;
 		}
-		if (events[5].revents)
+		if (events[5].revents) {
+			health_look(&heart->driver.state, heart->suspected, agent_now());
 			control_serve(agent_now());
+		}
 		if (events[6].revents)
 			replacement_driver_answer(&heart->replacement);
 		if (events[7].revents)
@@ -551,6 +554,9 @@ void *heart_run(void *unused __attribute__((unused)))
 	if (prepare(&heart))
 		return NULL;
 	loop(&heart);
+	/* Let the others know why this agent falls silent. */
+	if (atomic_load(&storage.fatal_error))
+		heart_tell(&heart, ~0ULL, ELECTION_BEAT);
 	level_driver_close(&heart.level);
 	replacement_driver_close(&heart.replacement);
 	election_driver_close(&heart.driver);

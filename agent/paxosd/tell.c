@@ -6,6 +6,7 @@
 #include <string.h>
 #include "common/say.h"
 #include "heart.h"
+#include "membership/health/health.h"
 #include "membership/ram.h"
 #include "peer/route.h"
 
@@ -86,8 +87,11 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 			.instance = self ? self->instance : 0,
 		},
 	};
+	const struct vitals *vitals = set == ~0ULL ? health_beat(state, heart->suspected, now) : NULL;
 	unsigned int i;
 
+	if (vitals)
+		heartbeat.vitals = *vitals;
 	memcpy(heartbeat.host.build, state->build, sizeof(state->build));
 	heartbeat.readiness = readiness_own(state);
 

@@ -38,6 +38,7 @@ static const struct {
 	[THREAD_RELAY]		= { relay_run, IF_RUNNING },
 	[THREAD_LEASES]		= { leases_run, IF_RUNNING },
 	[THREAD_SCRUB]		= { scrub_run, IF_RUNNING | IF_SYNC },
+	[THREAD_PROBE]		= { probe_run, IF_RUNNING | IF_SYNC },
 	[THREAD_METRICS]	= { metrics_run, IF_METRICS },
 };
 

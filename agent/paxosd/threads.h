@@ -19,6 +19,7 @@ enum thread {
 	THREAD_RELAY,		/* forwards commands to the leader */
 	THREAD_LEASES,		/* asks the leader how long leases have left */
 	THREAD_SCRUB,		/* reads the state directory back, and repairs it */
+	THREAD_PROBE,		/* times the disk, also while the log is idle */
 	THREAD_METRICS,
 	THREADS
 };

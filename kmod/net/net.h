@@ -108,6 +108,7 @@ struct paxos_roam {
 /* What a member's kernel answers to a Probe, in any state of its group. */
 struct paxos_probe_seen {
 	u64 heard;		/* our time; 0: never */
+	u64 asked;		/* when its own last Probe arrived */
 	u32 stamp;		/* of Probes without an answer so far, or 0 */
 	bool runs;		/* the group is started there */
 };

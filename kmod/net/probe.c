@@ -112,6 +112,7 @@ enum paxos_drop paxos_probe_receive(struct paxos_group *group,
 		return drop ?: PAXOS_DROP_SENDER;
 	if (message->type == PAXOS_PROBE_REPLY)
 		return probe_reply(group, message, now);
+	group->transport.probes[message->from].asked = now;
 	paxos_probe_at(group, PAXOS_PROBE_REPLY, message->from, message->stamp,
 		       NULL);
 	return PAXOS_DROP_NONE;

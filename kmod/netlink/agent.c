@@ -17,7 +17,7 @@ static void agent_detach(struct paxos_group *group)
 	group->netlink.agent.portid = 0;
 	group->netlink.agent.waiting = false;
 	group->netlink.agent.retry = 0;
-	memset(&group->netlink.space, 0, sizeof(group->netlink.space));
+	group->netlink.space = (struct paxos_space){ .error = group->netlink.space.error };
 	paxos_consumers_alone(group, -ENOTCONN);
 	paxos_notify_plain(group, PAXOS_NL_EVENT_AGENT_DETACHED);
 }

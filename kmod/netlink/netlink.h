@@ -82,6 +82,7 @@ struct paxos_transfer {
  * @unsaved: the log must wait for a newer snapshot, and taking one has failed
  * @missing: a consumer whose state belongs in snapshots, but which does not
  *           have the group open; or ""
+ * @error: PAXOS_A_DISK_ERROR
  */
 struct paxos_space {
 	u64 used;
@@ -93,6 +94,7 @@ struct paxos_space {
 	u64 snapshot;
 	bool unsaved;
 	char missing[PAXOS_NL_NAME_MAX + 1];
+	u32 error;
 };
 
 /**

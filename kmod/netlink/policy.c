@@ -183,6 +183,7 @@ const struct nla_policy paxos_space_set_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_SPACE_HELD] = POLICY_ID,
 	[PAXOS_A_TRIMMED] = { .type = NLA_U64 },
 	[PAXOS_A_SNAPSHOT] = { .type = NLA_U64 },
+	[PAXOS_A_DISK_ERROR] = { .type = NLA_U32 },
 	[PAXOS_A_UNSAVED] = NLA_POLICY_MAX(NLA_U8, 1),
 	[PAXOS_A_MISSING] = { .type = NLA_STRING,
 			      .len = PAXOS_NL_NAME_MAX },

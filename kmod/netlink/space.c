@@ -65,6 +65,7 @@ static void space_take(struct paxos_group *group, const struct genl_info *info)
 	struct paxos_space space = group->netlink.space;
 	bool news;
 
+	space.error = 0;
 	space.used = get_u64(info, PAXOS_A_SPACE_USED);
 	space.bound = get_u64(info, PAXOS_A_SPACE);
 	space.first = get_u64(info, PAXOS_A_SPACE_FIRST);
@@ -102,6 +103,8 @@ int paxos_nl_space_set(struct sk_buff *skb, struct genl_info *info)
 	if (!err) {
 		if (info->attrs[PAXOS_A_SPACE_USED])
 			space_take(group, info);
+		if (info->attrs[PAXOS_A_DISK_ERROR])
+			group->netlink.space.error = nla_get_u32(info->attrs[PAXOS_A_DISK_ERROR]);
 		if (info->attrs[PAXOS_A_TRIMMED])
 			group->netlink.space.trimmed = get_u64(info, PAXOS_A_TRIMMED);
 		if (info->attrs[PAXOS_A_SNAPSHOT])
@@ -123,7 +126,7 @@ int paxos_space_put(struct sk_buff *skb, const struct paxos_group *group)
 
 	lockdep_assert_held(&group->lock);
 	if (!group->netlink.agent.portid)
-		return 0;
+		return space->error ? nla_put_u32(skb, PAXOS_A_DISK_ERROR, space->error) : 0;
 	return put_u64(skb, PAXOS_A_SPACE_USED, space->used) ?:
 	       put_u64(skb, PAXOS_A_SPACE, space->bound) ?:
 	       put_u64(skb, PAXOS_A_SPACE_FIRST, space->first) ?:

@@ -11,7 +11,7 @@
 /* Size of a GROUP_GET answer. A member takes up to 356 bytes, a consumer 88. */
 #define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 356 + \
 			 PAXOS_NL_CONSUMERS_MAX * 96)
-#define STATUS_SIZE_USUAL(members)	(544 + (members) * 356)
+#define STATUS_SIZE_USUAL(members)	(560 + (members) * 356)
 /* How old a status may be when shown to users without privileges. */
 #define SHOWN_US	10000
 
@@ -291,6 +291,19 @@ static int transfer_put(struct sk_buff *skb, const struct paxos_group *group,
 	       put_u64(skb, PAXOS_A_GOAL, transfer->goal);
 }
 
+static u64 members_probing(const struct paxos_group *group, u64 now)
+{
+	u64 rest = group->core.config.voters | group->core.config.learners, set = 0;
+
+	for (; rest; rest &= rest - 1) {
+		const u64 asked = group->transport.probes[__ffs64(rest) + 1].asked;
+
+		if (asked && now < asked + PAXOS_SILENCE_US)
+			set |= rest & -rest;
+	}
+	return set;
+}
+
 static int state_put(struct sk_buff *skb, const struct paxos_group *group,
 		     u64 up, u64 now)
 {
@@ -314,6 +327,7 @@ static int state_put(struct sk_buff *skb, const struct paxos_group *group,
 	    put_u64(skb, PAXOS_A_DURABLE, core->durable) ||
 	    put_u64(skb, PAXOS_A_UNTOLD, paxos_core_untold(core)) ||
 	    put_u64(skb, PAXOS_A_UNREADY, group->netlink.unready) ||
+	    put_u64(skb, PAXOS_A_PROBING, members_probing(group, now)) ||
 	    nla_put_u32(skb, PAXOS_A_PENDING, paxos_core_pending(core)) ||
 	    nla_put_u32(skb, PAXOS_A_BYTES_USED, core->value_bytes) ||
 	    nla_put_u8(skb, PAXOS_A_UP,

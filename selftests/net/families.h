@@ -175,6 +175,8 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_BEHIND] = { "behind", 8 },
 	[PAXOS_A_UNREADY] = { "unready", 8 },
 	[PAXOS_A_EPOCH_HEARD] = { "epoch-heard", 4 },
+	[PAXOS_A_PROBING] = { "probing", 8 },
+	[PAXOS_A_DISK_ERROR] = { "disk-error", 4 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes
@@ -306,6 +308,7 @@ static const struct command paxos_commands[] = {
 		PAXOS_A_SNAPSHOT,
 		PAXOS_A_UNSAVED,
 		PAXOS_A_MISSING,
+		PAXOS_A_DISK_ERROR,
 	} },
 	{ "consumer-get", PAXOS_CMD_CONSUMER_GET, DO | ANSWERS, {
 		PAXOS_A_GROUP,

@@ -125,6 +125,9 @@
  *	PAXOS_A_UNREADY: u64, as set by PAXOS_CMD_PEER_SET
  *	PAXOS_A_EPOCH_HEARD: u32, a host that is not known here has sent this
  *		member an authentic datagram of this later epoch
+ *	PAXOS_A_PROBING: u64, the set of members whose Probes have arrived in
+ *		the last second. One that is not heard gets no datagrams from here
+ *	PAXOS_A_DISK_ERROR: u32, as set by PAXOS_CMD_SPACE_SET
  *	PAXOS_A_REMOVED: u8, 1: this host was removed from the group. With 0,
  *		a host that is not among the members is still joining. If the
  *		group is stopped, too, a later generation has its id
@@ -391,6 +394,8 @@
  *	PAXOS_A_MISSING: string, a subsystem whose state belongs in snapshots,
  *		but which does not have the group open; only with
  *		PAXOS_A_SNAPSHOT
+ *	PAXOS_A_DISK_ERROR: u32, the errno with which writing has failed. It
+ *		outlasts the agent, until one gives PAXOS_A_SPACE_USED
  *
  * PAXOS_CMD_CONSUMER_GET: PAXOS_A_GROUP. Answers PAXOS_A_COMMIT; and, for each
  *	subsystem of this kernel that has the group open and saves snapshots,
@@ -627,6 +632,8 @@ enum paxos_nl_attr {
 	PAXOS_A_BEHIND,
 	PAXOS_A_UNREADY,
 	PAXOS_A_EPOCH_HEARD,
+	PAXOS_A_PROBING,
+	PAXOS_A_DISK_ERROR,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)

@@ -250,6 +250,24 @@ struct warning_state warning_state(enum warning_kind kind)
 	return state;
 }
 
+enum warning_kind warning_worst(uint64_t except, char *text, size_t size)
+{
+	enum warning_kind kind, worst = WARNING_KINDS;
+	enum warning_level level = WARNING_NONE;
+
+	pthread_mutex_lock(&lock);
+	for (kind = 0; kind < WARNING_KINDS; kind++) {
+		if (states[kind].level <= level || except >> kind & 1)
+			continue;
+		worst = kind;
+		level = states[kind].level;
+	}
+	if (level && snprintf(text, size, "%s", texts[worst]) >= (int)size)
+		memcpy(text + size - sizeof("..."), "...", sizeof("..."));
+	pthread_mutex_unlock(&lock);
+	return worst;
+}
+
 void warnings_list(struct control_warnings *list)
 {
 	struct control_warning *warning;

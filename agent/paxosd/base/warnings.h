@@ -26,9 +26,9 @@ enum warning_kind {
 	WARNING_SECOND_HOST,
 	WARNING_DISK_STALLED,
 	WARNING_LINK_CUT,
-	WARNING_VOTER_UNABLE,
 	WARNING_DISK_SLOW,
 	WARNING_LINK_LOSS,
+	WARNING_VOTER_UNABLE,
 	WARNING_UNFENCED,
 	WARNING_SLOW_LEASE,
 	WARNING_MAINTENANCE,
@@ -73,6 +73,8 @@ void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,
 
 const char *warning_name(enum warning_kind kind);
 struct warning_state warning_state(enum warning_kind kind);
+/* The most serious raised one that has no bit in @except, with its text; or WARNING_KINDS. */
+enum warning_kind warning_worst(uint64_t except, char *text, size_t size);
 /* Those that are raised, for paxosctl. If not all fit, the last entry has the rest, too. */
 void warnings_list(struct control_warnings *list);
 

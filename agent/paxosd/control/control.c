@@ -8,6 +8,7 @@
 #include "base/warnings.h"
 #include "control/control.h"
 #include "membership/election/election_driver.h"
+#include "membership/health/health.h"
 #include "membership/ram.h"
 #include "peer/keys.h"
 #include "sync/replica.h"
@@ -217,6 +218,14 @@ static void answer_warnings(void)
 	     MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
+static void answer_health(void)
+{
+	static struct control_health packet;	/* too large for a stack */
+
+	if (health_answer(&packet))
+		send(control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 static void answer_ram(uint64_t now)
 {
 	struct control_ram packet;
@@ -310,6 +319,8 @@ void control_serve(uint64_t now)
 			answer_keys();
 		if (request.what == CONTROL_WARNINGS)
 			answer_warnings();
+		if (request.what == CONTROL_HEALTH)
+			answer_health();
 		if (request.what == CONTROL_RAM)
 			answer_ram(now);
 		if (request.what == CONTROL_TRUST)

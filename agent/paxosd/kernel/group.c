@@ -322,6 +322,15 @@ int group_checkpoint(struct netlink *netlink, uint32_t group, uint64_t *slot,
 	return netlink_ask(netlink, take_checkpoint, &checkpoint);
 }
 
+int group_disk_error(struct netlink *netlink, uint32_t group, uint32_t agent, int error)
+{
+	struct nlmsghdr *message = netlink_begin(netlink, PAXOS_CMD_SPACE_SET, group);
+
+	mnl_attr_put_u32(message, PAXOS_A_AGENT, agent);
+	mnl_attr_put_u32(message, PAXOS_A_DISK_ERROR, error);
+	return netlink_ask(netlink, NULL, NULL);
+}
+
 int group_space(struct netlink *netlink, uint32_t group,
 		const struct group_space *space)
 {

@@ -84,6 +84,8 @@ struct group_space {
 
 int group_space(struct netlink *netlink, uint32_t group,
 		const struct group_space *space);
+/* Leave the errno of a failed write in the kernel. Older modules refuse it. */
+int group_disk_error(struct netlink *netlink, uint32_t group, uint32_t agent, int error);
 
 /* The disk of member @id was at @durable, as it once said. */
 int group_heard(struct netlink *netlink, uint32_t group, uint8_t id,

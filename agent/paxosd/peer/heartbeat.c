@@ -120,6 +120,47 @@ static size_t encode_reach(uint8_t *at, const struct election_word *word)
 	return sizeof(reach);
 }
 
+/* To little-endian, or back. */
+static void swap_vitals(struct vitals *vitals)
+{
+	vitals->datagrams = htole64(vitals->datagrams);
+	vitals->heartbeats = htole64(vitals->heartbeats);
+	vitals->disk = htole32(vitals->disk);
+	vitals->stalled = htole32(vitals->stalled);
+	vitals->rtt = htole32(vitals->rtt);
+	vitals->usual_rtt = htole32(vitals->usual_rtt);
+	vitals->rate = htole32(vitals->rate);
+}
+
+static size_t vitals_size(const struct vitals *vitals)
+{
+	if (!vitals->datagrams)
+		return 0;
+	if (vitals->warning[0])
+		return offsetof(struct vitals, text) + strlen(vitals->text);
+	return offsetof(struct vitals, writer) + strlen(vitals->writer);
+}
+
+static size_t encode_tail(uint8_t *at, const struct heartbeat *heartbeat)
+{
+	const size_t last = vitals_size(&heartbeat->vitals);
+	const size_t rest = sizeof(struct heartbeat_proof) + sizeof(struct heartbeat_reach) + last;
+	struct vitals vitals;
+	size_t size = 0;
+
+	if (heartbeat->digests.name[0] || rest >= sizeof(struct heartbeat_digests))
+		size += encode_digests(at, &heartbeat->digests);
+	size += encode_proof(at + size, heartbeat);
+	if (heartbeat->word.kernels || last)
+		size += encode_reach(at + size, &heartbeat->word);
+	if (!last)
+		return size;
+	vitals = heartbeat->vitals;
+	swap_vitals(&vitals);
+	memcpy(at + size, &vitals, last);
+	return size + last;
+}
+
 static size_t encode(uint8_t *bytes, const struct heartbeat *heartbeat, bool more)
 {
 	const struct heartbeat_wire wire = {
@@ -154,12 +195,7 @@ static size_t encode(uint8_t *bytes, const struct heartbeat *heartbeat, bool mor
 	if (!more)
 		return size;
 	size += encode_more(bytes + size, &heartbeat->host);
-	if (heartbeat->digests.name[0])
-		size += encode_digests(bytes + size, &heartbeat->digests);
-	size += encode_proof(bytes + size, heartbeat);
-	if (heartbeat->word.kernels)
-		size += encode_reach(bytes + size, &heartbeat->word);
-	return size;
+	return size + encode_tail(bytes + size, heartbeat);
 }
 
 size_t heartbeat_encode(uint8_t bytes[HEARTBEAT_SIZE_MAX],
@@ -268,6 +304,23 @@ static void decode_digests(struct digest_word *word, const uint8_t *bytes, size_
 	}
 }
 
+/* It will be printed on terminals. */
+static void make_printable(char *text, size_t size)
+{
+	for (text[size - 1] = '\0'; *text; text++)
+		if (*text < ' ' || *text > '~')
+			*text = '?';
+}
+
+static void decode_vitals(struct vitals *vitals, const uint8_t *bytes, size_t size)
+{
+	memcpy(vitals, bytes, size < sizeof(*vitals) ? size : sizeof(*vitals));
+	swap_vitals(vitals);
+	make_printable(vitals->writer, sizeof(vitals->writer));
+	make_printable(vitals->warning, sizeof(vitals->warning));
+	make_printable(vitals->text, sizeof(vitals->text));
+}
+
 /* @bytes: as above. What follows the digests; older agents send less or none of it. */
 static void decode_tail(struct heartbeat *heartbeat, const uint8_t *bytes, size_t size)
 {
@@ -288,6 +341,10 @@ static void decode_tail(struct heartbeat *heartbeat, const uint8_t *bytes, size_
 		memcpy(&reach, bytes + at, sizeof(reach));
 	heartbeat->word.kernels = le64toh(reach.kernels);
 	heartbeat->word.deaf = le64toh(reach.deaf);
+	at += sizeof(reach);
+	memset(&heartbeat->vitals, 0, sizeof(heartbeat->vitals));
+	if (size > at)
+		decode_vitals(&heartbeat->vitals, bytes + at, size - at);
 }
 
 static bool decrypt(uint8_t *text, const uint8_t *bytes, size_t size,

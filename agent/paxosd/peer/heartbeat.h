@@ -63,8 +63,8 @@ enum heartbeat_readiness {
  * of heartbeat_key(). Between both there is nothing, or struct heartbeat_more, for
  * members that read longer heartbeats: only to these may it be sent, and they ignore
  * what they do not know. Then come struct heartbeat_digests, if there is something to
- * say, struct heartbeat_proof and struct heartbeat_reach. Only the size shows whether
- * there are digests, so all that follows them must stay shorter than they are.
+ * say, struct heartbeat_proof, struct heartbeat_reach and struct vitals. Only the size shows
+ * whether there are digests, so empty ones are sent if what follows is as long as they are.
  */
 struct heartbeat_wire {
 	__u8 version;
@@ -137,12 +137,45 @@ struct heartbeat_proof {
 };
 _Static_assert(sizeof(struct heartbeat_proof) == 24, "on the wire");
 
-/* As in struct election_word. Absent if @kernels is 0. */
+/* As in struct election_word. Absent if @kernels is 0 and nothing follows. */
 struct heartbeat_reach {
 	__le64 kernels;
 	__le64 deaf;
 };
 _Static_assert(sizeof(struct heartbeat_reach) == 16, "on the wire");
+
+/* Why a member that runs cannot vote, apart from its disk. */
+enum unable {
+	UNABLE_NO,
+	UNABLE_STARTING,
+	UNABLE_BEHIND,
+	UNABLE_STATE,
+};
+
+/**
+ * struct vitals - what a member knows of its own health; see membership/health/judge.h
+ * @datagrams, @heartbeats: the members from which these arrive, and itself; 0: no vitals
+ * @disk: as disk_probe.latency
+ * @stalled: ms that its oldest write has waited
+ * @rtt, @usual_rtt: us, to member @distant, which has become much slower to reach; or 0
+ * @rate: writes a second of @writer, its busiest
+ * @error: errno with which its disk fails
+ * @unable: enum unable
+ * @loss: percent of the heartbeats from member @lossy; or 0
+ * @warning, @text: its most serious warning about anything else
+ *
+ * On the wire it is little-endian, and lacks trailing zeros.
+ */
+struct vitals {
+	uint64_t datagrams, heartbeats;
+	uint32_t disk, stalled, rtt, usual_rtt, rate;
+	uint8_t error, unable, distant, lossy, loss;
+	uint8_t zero[15];
+	char writer[48];
+	char warning[24];
+	char text[320];
+};
+_Static_assert(sizeof(struct vitals) == 448, "on the wire");
 
 /**
  * struct heartbeat_host - what a build since 1.2 says about itself
@@ -194,6 +227,7 @@ struct heartbeat_host {
  * @host: about the build of the sender
  * @digests: of one of its consumers, if it has a name
  * @word: for the election; its commit and writing are those of the heartbeat
+ * @vitals: only some heartbeats have them
  */
 struct heartbeat {
 	uint8_t from;
@@ -220,6 +254,7 @@ struct heartbeat {
 	struct heartbeat_host host;
 	struct digest_word digests;
 	struct election_word word;
+	struct vitals vitals;
 };
 
 /*

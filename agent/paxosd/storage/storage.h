@@ -4,6 +4,7 @@
 
 #include "kernel/netlinks.h"
 #include "storage/counters.h"
+#include "storage/probe.h"
 #include "storage/state.h"
 #include "storage/wal/index.h"
 #include "storage/wal/wal.h"
@@ -15,6 +16,8 @@
  * @index: of @wal, with a lock of its own
  * @writing_since: when the current write to the disk began, 0: there is none
  * @disk: what the disk thread has done
+ * @fatal_error: the errno that has ended that thread, or 0
+ * @probe: how well the disk works
  */
 struct storage {
 	struct state state;
@@ -22,6 +25,8 @@ struct storage {
 	struct wal_index index;
 	_Atomic uint64_t writing_since;
 	struct metrics_disk disk;
+	atomic_int fatal_error;
+	struct disk_probe probe;
 };
 
 extern struct storage storage;

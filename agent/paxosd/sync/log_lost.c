@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "base/wait.h"
 #include "base/warnings.h"
+#include "kernel/group.h"
 #include "sync/log_lost.h"
 #include "sync/replica.h"
 
@@ -31,6 +32,10 @@ void disk_write_failed(void)
 {
 	struct wal_presence presence = { 0 };
 
-	if (log_await(&presence))
-		agent_fail_as(agent_wal_fault(), "%s", storage.wal.error);
+	if (!log_await(&presence))
+		return;
+	atomic_store(&storage.fatal_error, storage.wal.cause);
+	agent_fail_as(agent_wal_fault(), "%s", storage.wal.error);
+	group_disk_error(&netlinks.space, process.config.group, netlink_port(&netlinks.attached),
+			 storage.wal.cause);
 }

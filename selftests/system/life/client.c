@@ -5,6 +5,8 @@
  *	client keys	reads and writes for ever
  *	client burst	writes as fast as it can, for two seconds
  *	client propose N SIZE	proposes N values, and prints the slot and the name of each
+ *	client flood N	keeps N proposals under way for ever, whatever becomes of them
+ *	client put KEY	writes one large value
  *	client lock	takes and releases a lock for ever
  *	client ledger	compares all keys that were written once with what was acknowledged
  */
@@ -99,9 +101,15 @@ static void use_register(void)
 	call_register(number, draw(2) ? GET : seen[number] && draw(2) ? CAS : PUT);
 }
 
-static void write_ballast(void)
+static int put_large(const char *key)
 {
 	static const char bytes[VALUE_MAX];
+
+	return put(key, (struct paxos_bytes){ bytes, sizeof(bytes) })->error;
+}
+
+static void write_ballast(void)
+{
 	static const struct paxos_request count = {
 		.op = PAXOS_OP_GET,
 		.flags = PAXOS_F_PREFIX | PAXOS_F_COUNT,
@@ -112,7 +120,7 @@ static void write_ballast(void)
 
 	while (!(result = paxos_call(client, &count))->error && result->count < settings.ballast) {
 		snprintf(key, sizeof(key), "ballast/%" PRIu64, result->count);
-		put(key, (struct paxos_bytes){ bytes, sizeof(bytes) });
+		put_large(key);
 	}
 }
 
@@ -171,6 +179,22 @@ static int propose(unsigned int count, unsigned int size)
 		paxos_client_dispatch(client, -1);
 	}
 	return 0;
+}
+
+static void flood_ends(void *context, const struct paxos_result *result)
+{
+	proposals_open--;
+}
+
+static void flood(unsigned int count)
+{
+	const struct paxos_request request = { .op = PAXOS_OP_PROPOSE, .value = { "flood", 5 } };
+
+	for (;; poll(NULL, 0, 20)) {
+		for (; proposals_open < count; proposals_open++)
+			paxos_submit(client, &request, flood_ends, NULL);
+		paxos_client_dispatch(client, -1);
+	}
 }
 
 static void hold(struct paxos_lock *lock)
@@ -241,6 +265,10 @@ int main(int argc, char **argv)
 	paxos_client_set_timeout(client, 3000);
 	if (!strcmp(argv[1], "keys"))
 		use_keys();
+	if (!strcmp(argv[1], "flood"))
+		flood(atoi(argv[2]));
+	if (!strcmp(argv[1], "put"))
+		return put_large(argv[2]) ? 1 : 0;
 	if (!strcmp(argv[1], "lock"))
 		use_lock();
 	if (!strcmp(argv[1], "propose"))

@@ -54,9 +54,10 @@ int datagram_send(struct packet *packet)
 					kernel ? TRAFFIC_KERNEL : TRAFFIC_HEARTBEATS);
 	const int error = !network_is_local(packet->from.sin_addr.s_addr) ? -ENETUNREACH :
 			  packet->size + UDP_OVERHEAD > NETWORK_MTU ? -EMSGSIZE : 0;
+	const unsigned int loss = to ? network.loss[this_host->number][to->number] : 0;
 	struct packet *copy;
 
-	if (error || !to || one_in(network.loss_one_in)) {
+	if (error || !to || one_in(network.loss_one_in) || (loss && draw(100) < loss)) {
 		free(packet);
 		return error;
 	}
@@ -65,7 +66,8 @@ int datagram_send(struct packet *packet)
 		copy = memcpy(malloc(sizeof(*copy) + packet->size), packet, sizeof(*copy) + packet->size);
 		alarm_set(&copy->arrival, world_now + network_delay() + draw(100 * MILLISECOND));
 	}
-	alarm_set(&packet->arrival, world_now + network_delay());
+	alarm_set(&packet->arrival,
+		  world_now + network_delay() + network.detour[this_host->number][to->number]);
 	return 0;
 }
 

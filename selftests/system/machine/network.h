@@ -22,11 +22,16 @@ enum traffic {
 	TRAFFIC_ALL = 7,
 };
 
-/* @blocked: enum traffic, by the numbers of sender and receiver. */
+/*
+ * By the numbers of sender and receiver: @blocked is an enum traffic. @loss, in percent, and the
+ * additional delay @detour apply to datagrams.
+ */
 extern struct network {
 	uint64_t delay, jitter;
 	unsigned int loss_one_in, duplicate_one_in;
 	uint8_t blocked[HOSTS_MAX + 1][HOSTS_MAX + 1];
+	uint8_t loss[HOSTS_MAX + 1][HOSTS_MAX + 1];
+	uint64_t detour[HOSTS_MAX + 1][HOSTS_MAX + 1];
 } network;
 
 /* The running host to which @from can send @traffic for @address, or NULL. */

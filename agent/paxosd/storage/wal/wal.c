@@ -87,6 +87,7 @@ void wal_init(struct wal *wal, const struct wal_identity *identity,
 int wal_failed(struct wal *wal, const char *what)
 {
 	wal->failed = true;
+	wal->cause = errno;
 	return wal_wrong(wal,
 			 "%s: %s: %s. Nothing more is acknowledged; the kernel keeps the records, and the agent writes them when it is started again",
 			 wal->path, what, strerror(errno));

@@ -384,6 +384,7 @@ struct wal_index;
  * @born: the first segment that this process created, 0: none yet
  * @full: do not allocate the next segment yet: a deleted one may be reused
  * @failed: a write or fdatasync failed; nothing is written any more
+ * @cause: its errno
  * @damaged: something that was acknowledged is missing or damaged
  * @unreadable: the disk has failed to read a segment
  * @foreign: the log is another member's, or not for this agent
@@ -433,6 +434,7 @@ struct wal {
 	uint64_t born;
 	bool full;
 	bool failed;
+	int cause;
 	bool damaged;
 	bool unreadable;
 	bool foreign;

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSD_HEALTH_JUDGE_H
+#define _PAXOSD_HEALTH_JUDGE_H
+
+/*
+ * The health of the group, from what each member says about itself. Every agent has the same
+ * facts, as far as heartbeats reach it, so every host names the same causes. No sockets, no clocks.
+ */
+
+#include "common/control.h"
+#include "peer/heartbeat.h"
+
+#define STALLED_MS	2000
+
+/**
+ * struct health_facts - sets are by 1 << (id - 1)
+ * @q1, @q2: the quorums
+ * @durable: members need their agents to vote
+ * @heard: members whose @vitals are current, including this one. The others' are their last words
+ * @witnesses: those of them that say whom they hear, and have the same members
+ * @outdated: those of them in another epoch
+ * @doubtful: members that must not be counted on, whatever they have said
+ * @was_slow: a disk was found slow at the last look
+ */
+struct health_facts {
+	uint8_t self, leader, q1, q2;
+	bool durable, was_slow;
+	uint64_t members, voters, heard, witnesses, outdated, doubtful;
+	struct vitals vitals[PAXOS_NL_MEMBERS_MAX + 1];
+};
+
+/* In the order in which they are named. An earlier one often brings later ones about. */
+enum fault {
+	FAULT_DISK_STALLED,
+	FAULT_MEMBER_DOWN,
+	FAULT_LINK_CUT,
+	FAULT_DISK_SLOW,
+	FAULT_LINK_LOSS,
+	FAULT_VOTER_UNABLE,
+	FAULTS
+};
+
+/* judge.c. The members that could vote now; and as in struct control_health and control_vitals. */
+uint64_t judge_able(const struct health_facts *facts);
+int judge_survives(const struct health_facts *facts);
+int judge_should_survive(const struct health_facts *facts);
+bool judge_stoppable(const struct health_facts *facts, uint8_t id);
+bool judge_commits(const struct health_facts *facts);
+
+/* causes.c. Is there such a fault? Then @text has where, the figure, and what to do. */
+bool causes_find(const struct health_facts *facts, enum fault fault,
+		 char text[CONTROL_WARNING_SIZE]);
+/* causes.c. Add those that are no faults: other hosts' warnings, a slow link, a busy writer. */
+void causes_add_notes(const struct health_facts *facts, struct control_health *health);
+
+#endif
