@@ -15,10 +15,19 @@ enslave() {
 # Datagrams, heartbeats, and TCP in both directions: a follower relays these commands.
 all_traffic_passes() {
 	local i
-	until_true fine 1 2
-	for i in 1 2; do
+	for i in 1 2 1; do
 		until_true on "$i" paxosctl transfer --to "$i"
 		commits "$i"
+	done
+}
+
+each_link_works_alone() {
+	local link
+	for link in 2 1; do
+		until_true fine 1 2
+		cluster unplug --silent $link
+		all_traffic_passes
+		cluster heal
 	done
 }
 
@@ -27,28 +36,13 @@ a_running_member_follows_each_link_into_its_vrf() {
 	cluster up 2 --links 2
 	enslave eth0 blue 10
 	enslave eth1 red 11
-	until_true listens '10.77.0.2%blue' '10.78.0.2%red'
-	all_traffic_passes
+	each_link_works_alone
 }
 
-# listens ADDRESS...: the agent of host 2 does, for TCP.
-listens() {
-	local address
-	quietly_on 2 ss -Hltn >"$work/sockets"
-	for address; do
-		grep -F "$address:" "$work/sockets" >&2 || return
-	done
-}
-
-it_boots_there_and_works_on_the_second_link_alone() {
+it_boots_there() {
 	need_module vrf
 	reboot_host 2
-	all_traffic_passes
-	cluster unplug --silent 1
-	until_true shows 2 1 link 2
-	until_true on 1 paxosctl transfer --to 1
-	until_true on 2 paxosctl transfer --to 2
-	cluster heal
+	each_link_works_alone
 }
 
 it_follows_a_vrf_that_is_deleted_or_created_again() {
@@ -56,8 +50,7 @@ it_follows_a_vrf_that_is_deleted_or_created_again() {
 	ip -n paxos-2 link del dev blue
 	ip -n paxos-2 link del dev red
 	enslave eth1 red 11
-	until_true listens 10.77.0.2 '10.78.0.2%red'
-	all_traffic_passes
+	each_link_works_alone
 }
 
 an_address_in_two_vrfs_is_refused() {
@@ -81,7 +74,7 @@ ipv6_works_too() {
 
 run_tests \
 	a_running_member_follows_each_link_into_its_vrf \
-	it_boots_there_and_works_on_the_second_link_alone \
+	it_boots_there \
 	it_follows_a_vrf_that_is_deleted_or_created_again \
 	an_address_in_two_vrfs_is_refused \
 	ipv6_works_too
