@@ -2,6 +2,7 @@
 /* Generic netlink: families, their commands, and the controller's GETFAMILY. */
 
 static int family_get(struct sk_buff *skb, struct genl_info *info);
+static int family_dump(struct sk_buff *skb, struct netlink_callback *cb);
 
 static const struct nla_policy controller_policy[] = {
 	[CTRL_ATTR_FAMILY_ID] = { .type = NLA_U16 },
@@ -16,6 +17,7 @@ static struct genl_family controller = {
 	.ops = &(const struct genl_ops){
 		.cmd = CTRL_CMD_GETFAMILY,
 		.doit = family_get,
+		.dumpit = family_dump,
 		.policy = controller_policy,
 		.maxattr = ARRAY_SIZE(controller_policy) - 1,
 	},
@@ -109,6 +111,20 @@ static int family_get(struct sk_buff *skb, struct genl_info *info)
 	family_put(reply, family);
 	genlmsg_end(reply, payload);
 	return genlmsg_reply(reply, info);
+}
+
+static int family_dump(struct sk_buff *skb, struct netlink_callback *cb)
+{
+	const struct genl_family *family = families[cb->args[0]++];
+	void *payload;
+
+	if (!family)
+		return 0;
+	payload = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq, &controller,
+			      NLM_F_MULTI, CTRL_CMD_NEWFAMILY);
+	family_put(skb, family);
+	genlmsg_end(skb, payload);
+	return skb->len;
 }
 
 static int command_do(const struct genl_family *family, const struct genl_ops *op,
