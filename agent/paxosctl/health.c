@@ -75,7 +75,10 @@ int health_print(const struct health *health)
 	const struct group_view *view = &health->view;
 	const struct outcome *outcome = &health->outcome;
 	const bool well = !health_problem(health);
-	const bool degraded = view->warnings.health.n_faults;
+	char reason[VIEW_REASON_SIZE];
+	const bool waits = !view->warnings.health.n_faults && *view_reason(view, reason);
+	const bool degraded = waits || view->warnings.health.n_faults ||
+			      view->up.value < view_voters(view);
 	char text[DURATION_SIZE];
 
 	if (print_json) {
@@ -93,6 +96,8 @@ int health_print(const struct health *health)
 		print_stage("told", outcome->elapsed);
 		print("; leader %u, %" PRIu64 " of %u up\n", view->leader,
 		      view->up.value, view_voters(view));
+		if (waits)
+			print("  cause: %s\n", reason);
 	} else {
 		print("group %u: %s: %s, after %s\n", view->id,
 		      name_outcome(outcome->outcome), outcome->reason,
@@ -144,6 +149,7 @@ static int mute(struct kernel *kernel, struct health *health)
 static int examine(struct kernel *kernel, uint32_t group, uint32_t timeout,
 		   struct health *health)
 {
+	struct warnings warnings;
 	uint64_t began;
 	int refused;
 
@@ -153,10 +159,12 @@ static int examine(struct kernel *kernel, uint32_t group, uint32_t timeout,
 	refused = propose_in_time(kernel, group, timeout, NULL, 0,
 				  &health->outcome);
 	health->total = now_ns() - began;
+	/* The agent comes first: if writing the no-op has ended it, the kernel then says why. */
+	warnings_get(group, timeout, &warnings);
 	if (refused ? mute(kernel, health) :
 		      view_get(kernel, group, &health->view))
 		return -1;
-	warnings_get(group, timeout, &health->view.warnings);
+	health->view.warnings = warnings;
 	return 0;
 }
 
