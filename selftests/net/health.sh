@@ -80,6 +80,28 @@ it_survives_the_restart_of_who_proposed_it() {
 	same_logs 1 2 3
 }
 
+the_others_name_a_disk_that_freezes_while_the_group_is_idle() {
+	local state=$PAXOS_RUN/state-3
+	need mke2fs fsfreeze
+	need_module ext4
+	truncate -s 300M "$work/disk"
+	mke2fs -q -t ext4 -m 0 -J size=4 "$work/disk"
+	cluster kill --agent 3
+	mv "$state" "$state.old"
+	mkdir "$state"
+	mount -o loop "$work/disk" "$state"
+	cp -a "$state.old/." "$state"
+	cluster start 3
+	until_true is_idle 3
+	until_true on 2 paxosctl status --can-stop self
+	fsfreeze -f "$state"
+	trap 'fsfreeze -u "$PAXOS_RUN/state-3"; end_test' EXIT
+	until_true refused 1 'the disk of member 3 has stalled' on 2 paxosctl status --check
+	refused 1 '"can_stop":false' on 2 paxosctl -j status --can-stop self
+	refused 0 'group 1: degraded: ' on 2 paxosctl health
+	refused 0 '^ +3 +no ' on 2 paxosctl top -n 1 -i 100ms
+}
+
 without_a_quorum_it_says_so() {
 	cluster kill 2
 	cluster kill 3
@@ -102,5 +124,6 @@ run_tests \
 	a_follower_tells_what_it_saw \
 	nobody_is_handed_anything \
 	it_survives_the_restart_of_who_proposed_it \
+	the_others_name_a_disk_that_freezes_while_the_group_is_idle \
 	without_a_quorum_it_says_so \
 	a_mute_member_says_so

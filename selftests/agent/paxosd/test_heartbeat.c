@@ -55,6 +55,32 @@ static enum heartbeat_drop hear(const struct heartbeat *heartbeat)
 	return heartbeat_decode(&filter, &heard, wire, wire_size);
 }
 
+static void test_vitals_of_any_size_are_not_taken_for_digests(void **state)
+{
+	struct heartbeat sent = sample(4, 1), heard;
+
+	(void)state;
+	sent.echo = 5;
+	sent.vitals = (struct vitals){ .datagrams = 3, .disk = 70000, .loss = 15 };
+	for (size_t i = 0; i < sizeof(sent.vitals.text) - 1; i++) {
+		if (i < sizeof(sent.vitals.writer) - 1) {
+			sent.vitals.writer[i] = 'w';
+		} else {
+			strcpy(sent.vitals.warning, "kind");
+			memset(sent.vitals.text, 't', i + 1);
+		}
+		wire_size = heartbeat_encrypt(wire, &sent, filter.cipher);
+		assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_FINE);
+		assert_memory_equal(&heard.vitals, &sent.vitals, sizeof(sent.vitals));
+		assert_int_equal(heard.echo, 5);
+		assert_string_equal(heard.digests.name, "");
+	}
+	strcpy(sent.vitals.writer, "\033[2J\n");
+	wire_size = heartbeat_encrypt(wire, &sent, filter.cipher);
+	assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_FINE);
+	assert_string_equal(heard.vitals.writer, "?[2J?");
+}
+
 static void test_round_trip(void **state)
 {
 	const struct heartbeat sent = sample(4, 1);
@@ -421,6 +447,7 @@ int main(void)
 		TEST(replay),
 		TEST(proof_with_and_without_digests),
 		TEST(reach_follows_the_proof),
+		TEST(vitals_of_any_size_are_not_taken_for_digests),
 		TEST(encrypted),
 		TEST(only_yes_refuses_plain),
 		TEST(lost_memory_is_told_to_all),

@@ -85,6 +85,9 @@ static struct node *first_not_fine(const struct process **said)
 		if (is_only_small(*said) ? !strstr(look(node, "paxosctl status")->out.text, voters) :
 					   (*said)->status || !strstr((*said)->out.text, all_up))
 			return node;
+		*said = look(node, "paxosctl status --can-stop self");
+		if (!(*said)->status != (n >= 3))
+			return node;
 	}
 	return NULL;
 }

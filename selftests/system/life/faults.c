@@ -273,6 +273,24 @@ static bool fault_loss(struct step *step)
 	return true;
 }
 
+static bool fault_bad_link(struct step *step)
+{
+	const struct node *from = victim(step), *to = victim(step);
+	const uint64_t detour = pick_time(step, SECOND / 4);
+	uint8_t *loss = from && to ? &network.loss[NUMBER(from)][NUMBER(to)] : NULL;
+
+	if (!loss || *loss || from == to)
+		return false;
+	*loss = 1 + pick(step, 60);
+	network.detour[NUMBER(from)][NUMBER(to)] = detour;
+	narrate("%u %% of the datagrams from host%u to host%u are lost, and the rest take %.3f s longer",
+		*loss, NUMBER(from), NUMBER(to), seconds(detour));
+	task_sleep(pick_duration(step));
+	*loss = 0;
+	network.detour[NUMBER(from)][NUMBER(to)] = 0;
+	return true;
+}
+
 static bool fault_slow_disk(struct step *step)
 {
 	const uint64_t more = pick_time(step, 2 * SECOND), duration = pick_duration(step);
@@ -385,6 +403,7 @@ const struct action faults[] = {
 	{ "fault: a partition", FAULT, 6, fault_partition },
 	{ "fault: one link is lost", QUIET, 3, fault_link },
 	{ "fault: packet loss", FAULT, 2, fault_loss },
+	{ "fault: a link is bad one way", FAULT, 2, fault_bad_link, .simulated = true },
 	{ "fault: a slow disk", FAULT, 2, fault_slow_disk, .simulated = true },
 	{ "fault: a frozen disk", FAULT, 2, fault_frozen_disk },
 	{ "fault: a failing disk", FAULT, 2, fault_failing_disk, .simulated = true },
