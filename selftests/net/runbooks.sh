@@ -62,8 +62,16 @@ three_hosts() {
 is_it_well() {
 	install_hosts 4
 	three_hosts
-	runbook 'Health checks' 1 2
+	until_true on 1 paxosctl status --can-stop self
+	runbook 'Health checks' 1 2 3
 	printed 'fine: leader'
+	shell 1 'mountpoint -q /sys/kernel/tracing || mount -t tracefs none /sys/kernel/tracing'
+	cluster netem 3 loss 25%
+	until_true refused 1 'from member 3 to member . are lost' on 1 paxosctl status --check
+	runbook 'The cluster is slow' 1 2
+	printed 'cause: .* from member 3 to member . are lost'
+	printed 'paxos_chosen: '
+	cluster heal
 	ends_well 1 2 3
 }
 
