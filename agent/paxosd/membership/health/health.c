@@ -22,6 +22,7 @@ static const enum warning_kind warnings[FAULTS] = {
 /*
  * @valid: this host is a member, and takes part
  * @heard, @lives: of each member's last heartbeat
+ * @goals: by member, the higher of its commit and this one's when they last met again
  * @losses: by member, for the answer
  * @told: when the vitals were last sent
  * @raised, @blocked: the faults that have lasted; that this host cannot commit
@@ -32,6 +33,7 @@ static struct {
 	struct health_facts facts;
 	bool valid, raised[FAULTS], blocked;
 	uint64_t heard[PAXOS_NL_MEMBERS_MAX + 1], lives[PAXOS_NL_MEMBERS_MAX + 1];
+	uint64_t goals[PAXOS_NL_MEMBERS_MAX + 1];
 	uint8_t losses[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t told, since[FAULTS], blocked_since, short_since;
 	int short_of;
@@ -44,6 +46,9 @@ void health_hear(const struct heartbeat *heartbeat, const struct group_state *st
 
 	if (heartbeat->vitals.datagrams || heartbeat->life != health.lives[id])
 		*vitals = heartbeat->vitals;
+	if (heartbeat->life != health.lives[id] ||
+	    now - health.heard[id] > 5 * process.config.interval * MS)
+		health.goals[id] = most(state->commit, heartbeat->commit);
 	health.heard[id] = now;
 	health.lives[id] = heartbeat->life;
 	if (vitals->datagrams)
@@ -76,6 +81,21 @@ static void gather_members(struct health_facts *facts, const struct group_state 
 	}
 }
 
+/* A member that has just returned may not know yet that it is behind. */
+static uint64_t catching_up(const struct health_facts *facts, uint64_t commit)
+{
+	uint64_t set = 0;
+	uint8_t id;
+
+	for_each_member(id, facts->heard) {
+		if (transport.said[id].commit < health.goals[id])
+			set |= bit(id);
+		if (commit < health.goals[id])
+			set |= bit(facts->self);
+	}
+	return set;
+}
+
 static void gather_warning(struct vitals *own)
 {
 	enum warning_kind kind;
@@ -101,7 +121,8 @@ static void gather(struct health_facts *facts, const struct group_state *state, 
 	facts->was_slow = health.raised[FAULT_DISK_SLOW];
 	facts->voters = state->voters;
 	gather_members(facts, state, suspected, now);
-	facts->doubtful = suspected | state->lacks | state->doubles;
+	facts->doubtful = suspected | state->lacks | state->doubles |
+			  catching_up(facts, state->commit);
 	vitals_take(&facts->vitals[facts->self], state, facts->heard, now);
 	gather_warning(&facts->vitals[facts->self]);
 }
