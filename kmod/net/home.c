@@ -19,19 +19,6 @@
 #define LOOK_US		1000000
 #define PATIENCE_US	2000000		/* an address may only be renewed */
 
-/* An interface with the address of @place, or NULL. RCU. */
-static struct net_device *home_device(struct net *net, int vrf,
-				      const struct paxos_endpoint *place)
-{
-	if (place->family == AF_INET)
-		return __ip_dev_find(net, place->address.v4, false);
-#if IS_ENABLED(CONFIG_IPV6)
-	return ipv6_dev_find(net, &place->address.v6, dev_get_by_index_rcu(net, vrf));
-#else
-	return NULL;
-#endif
-}
-
 /* Has @dev the address of @place? In a mesh, several interfaces do. RCU. */
 static bool home_is_on(const struct net_device *dev,
 		       const struct paxos_endpoint *place)
@@ -49,6 +36,34 @@ static bool home_is_on(const struct net_device *dev,
 		if (ifa->ifa_local == place->address.v4)
 			return true;
 	return false;
+}
+
+/* @dev if it has the address of @place, or else one of its ports that does; or NULL. RCU. */
+static struct net_device *home_below(struct net_device *dev, const struct paxos_endpoint *place)
+{
+	struct net_device *port = dev;
+	struct list_head *iter;
+
+	if (!dev)
+		return NULL;
+	for (iter = &dev->adj_list.lower; port && !home_is_on(port, place);)
+		port = netdev_next_lower_dev_rcu(dev, &iter);
+	return port;
+}
+
+/* An interface with the address of @place, or NULL. RCU. */
+static struct net_device *home_device(struct net *net, int vrf,
+				      const struct paxos_endpoint *place)
+{
+	if (vrf)
+		return home_below(dev_get_by_index_rcu(net, vrf), place);
+	if (place->family == AF_INET)
+		return __ip_dev_find(net, place->address.v4, false);
+#if IS_ENABLED(CONFIG_IPV6)
+	return ipv6_dev_find(net, &place->address.v6, NULL);
+#else
+	return NULL;
+#endif
 }
 
 /*
@@ -88,28 +103,32 @@ static bool home_may_roam(struct paxos_group *group,
 	if (roaming != PAXOS_NL_ROAMING_INTERFACE)
 		return roaming == PAXOS_NL_ROAMING_ANY;
 	paxos_group_lock(group);
-	dev = dev_get_by_name_rcu(group->net, group->transport.interface);
+	dev = dev_get_by_name_rcu(group->net, group->transport.interfaces[PAXOS_WAY_FIRST]);
 	paxos_group_unlock(group);
 	return dev && home_is_on(dev, self);
 }
 
-/* Is the second socket, if there is one, where its address is? RCU. */
-static bool home_second_fits(const struct paxos_group *group)
+/* Has the VRF of @sk the address @place? Then remember on which interface. RCU. */
+static bool home_note(struct paxos_group *group, enum paxos_way way, const struct sock *sk,
+		      const struct paxos_endpoint *place)
 {
-	const struct paxos_endpoint *self = paxos_link_second(group, group->core.settings.self);
+	const int vrf = paxos_vrf_of(sk);
+	const struct net_device *dev;
 
-	return !self || paxos_vrf_fits(group->net,
-				       paxos_vrf_of(rcu_dereference(paxos_links(group)->sock)),
-				       self);
+	if (!paxos_vrf_has(group->net, vrf, place))
+		return false;
+	dev = home_device(group->net, vrf, place);
+	if (dev && (vrf || !l3mdev_master_ifindex_rcu(dev)))
+		strscpy(group->transport.interfaces[way], dev->name, IFNAMSIZ);
+	return true;
 }
 
 /* From the timer: has this host still the address on which the member listens? */
 void paxos_home_watch(struct paxos_group *group, u64 now)
 {
-	const struct paxos_endpoint *self;
-	const struct net_device *dev;
-	bool here, looks;
-	int vrf;
+	const struct paxos_endpoint *self, *second;
+	const struct sock *sk;
+	bool here, returns, strays;
 
 	lockdep_assert_held(&group->lock);
 	if (group->transport.home_due > now) {
@@ -118,18 +137,19 @@ void paxos_home_watch(struct paxos_group *group, u64 now)
 	}
 	rcu_read_lock();
 	self = rcu_dereference(group->transport.endpoints[group->core.settings.self]);
-	vrf = paxos_vrf_of(rcu_dereference(group->transport.sock));
-	here = paxos_vrf_fits(group->net, vrf, self);
-	looks = !paxos_endpoint_same(self, &group->transport.first) || !home_second_fits(group);
-	dev = home_device(group->net, vrf, &group->transport.first);
-	if (dev)
-		strscpy(group->transport.interface, dev->name, sizeof(group->transport.interface));
+	second = paxos_link_second(group, group->core.settings.self);
+	sk = rcu_dereference(group->transport.sock);
+	here = paxos_vrf_has(group->net, paxos_vrf_of(sk), self);
+	returns = home_note(group, PAXOS_WAY_FIRST, sk, &group->transport.first) &&
+		  !paxos_endpoint_same(self, &group->transport.first);
+	strays = second && !home_note(group, PAXOS_WAY_SECOND,
+				      rcu_dereference(paxos_links(group)->sock), second);
 	rcu_read_unlock();
 	if (here)
 		group->transport.away = 0;
 	else if (!group->transport.away)
 		group->transport.away = now;
-	if (here ? looks : group->transport.away + PATIENCE_US <= now)
+	if (returns || (here ? strays : group->transport.away + PATIENCE_US <= now))
 		paxos_group_work(group, &group->transport.home);
 	group->transport.home_due = now + LOOK_US;
 	paxos_group_watch(group, group->transport.home_due);
@@ -171,8 +191,18 @@ static int home_route(struct paxos_group *group,
 		self->address.v6 = flow.saddr;
 #endif
 	}
-	return paxos_vrf_fits(group->net, vrf, self) && home_may_roam(group, self) ?
+	return paxos_vrf_has(group->net, vrf, self) && home_may_roam(group, self) ?
 	       0 : -EADDRNOTAVAIL;
+}
+
+static bool home_is_here(const struct paxos_group *group, const struct paxos_endpoint *place)
+{
+	bool here;
+
+	rcu_read_lock();
+	here = paxos_vrf_has(group->net, paxos_vrf_of(group->transport.socket->sk), place);
+	rcu_read_unlock();
+	return here;
 }
 
 /* Where can this member listen now? */
@@ -185,9 +215,9 @@ static int home_find(struct paxos_group *group, const struct paxos_endpoint *was
 	bool alone = true;
 
 	paxos_endpoint_move(self, &group->transport.first);
-	if (paxos_vrf_find(group->net, self) >= 0)
+	if (home_is_here(group, self))
 		return 0;
-	if (paxos_vrf_find(group->net, was) != -EADDRNOTAVAIL)
+	if (home_is_here(group, was))
 		return -EALREADY;
 	rcu_read_lock();
 	for (id = 1; id <= PAXOS_MEMBERS_MAX && err; id++) {
@@ -209,13 +239,20 @@ static void home_follow_vrfs(struct paxos_group *group, const struct paxos_endpo
 {
 	const struct paxos_links *links = paxos_links(group);
 	const u8 id = group->core.settings.self;
-	bool moved = paxos_vrf_follow(group->transport.socket, self);
+	char names[PAXOS_LINKS][IFNAMSIZ] = {};
+	bool moved;
 
+	paxos_group_lock(group);
+	if (group->transport.roaming != PAXOS_NL_ROAMING_ANY)
+		memcpy(names, group->transport.interfaces, sizeof(names));
+	paxos_group_unlock(group);
+	moved = paxos_vrf_follow(group->transport.socket, self, names[PAXOS_WAY_FIRST]);
 	if (moved)
 		paxos_demux_close(group);
 	if (links && links->socket)
 		moved |= paxos_vrf_follow(links->socket,
-					  rcu_dereference_raw(links->pairs[id].second));
+					  rcu_dereference_raw(links->pairs[id].second),
+					  names[PAXOS_WAY_SECOND]);
 	if (!moved)
 		return;
 	/* Until then, a sender may cache a route of the former VRF. */

@@ -25,7 +25,7 @@ static int links_bind(struct socket *socket, const struct paxos_endpoint *self)
 		.sin6_addr = self->address.v6,
 	};
 
-	paxos_vrf_follow(socket, self);
+	paxos_vrf_follow(socket, self, "");
 	ip_sock_set_freebind(socket->sk);
 	if (self->family == AF_INET)
 		return kernel_bind(socket, (void *)&v4, sizeof(v4));
@@ -98,6 +98,8 @@ int paxos_links_take(struct paxos_group *group, struct paxos_endpoint **seconds,
 	if (err)
 		return err;
 	paxos_group_lock(group);
+	if (!stays)
+		group->transport.interfaces[PAXOS_WAY_SECOND][0] = '\0';
 	for (id = 1; id <= PAXOS_MEMBERS_MAX; id++) {
 		old = paxos_link_second(group, id);
 		/* A link that stays keeps its state, and its interface. */

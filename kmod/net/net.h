@@ -232,7 +232,8 @@ struct paxos_transport {
 	/* Each is set once, with paxos_net.mutex held as well. */
 	struct paxos_roam *roams[PAXOS_MEMBERS_MAX + 1];
 	u8 roaming;			/* enum paxos_nl_roaming; READ_ONCE() */
-	char interface[IFNAMSIZ];	/* the last one that had @first */
+	/* The last ones that had @first, and the own second address. */
+	char interfaces[PAXOS_LINKS][IFNAMSIZ];
 	u64 home_due;			/* when to look for the own address */
 	u64 away;			/* since when it is gone, 0: it is here */
 	u8 ways[PAXOS_MEMBERS_MAX + 1];	/* the link in use: enum paxos_way */
@@ -297,10 +298,9 @@ void paxos_socket_transmit(struct paxos_group *group, struct sk_buff *skb,
 /* vrf.c: RCU */
 int paxos_vrf_of(const struct sock *sk);
 bool paxos_vrf_has(struct net *net, int vrf, const struct paxos_endpoint *place);
-bool paxos_vrf_fits(struct net *net, int vrf, const struct paxos_endpoint *place);
 /* vrf.c: process context */
 int paxos_vrf_find(struct net *net, const struct paxos_endpoint *place);
-bool paxos_vrf_follow(struct socket *socket, const struct paxos_endpoint *place);
+bool paxos_vrf_follow(struct socket *socket, const struct paxos_endpoint *place, const char *name);
 
 /* demux.c: group locked */
 void paxos_demux_watch(struct paxos_group *group);

@@ -114,7 +114,8 @@ int paxos_socket_open(struct paxos_group *group,
 		      const struct paxos_endpoint *self,
 		      struct netlink_ext_ack *extack)
 {
-	const int vrf = paxos_vrf_find(group->net, self);
+	const struct socket *old = group->transport.socket;
+	const int vrf = old ? paxos_vrf_of(old->sk) : paxos_vrf_find(group->net, self);
 	struct udp_port_cfg port = {
 		.family = self->family,
 		.local_udp_port = self->port,

@@ -24,13 +24,6 @@ bool paxos_vrf_has(struct net *net, int vrf, const struct paxos_endpoint *place)
 #endif
 }
 
-/* Does a socket in @vrf suit @place? Unlike a search, this takes constant time. */
-bool paxos_vrf_fits(struct net *net, int vrf, const struct paxos_endpoint *place)
-{
-	return paxos_vrf_has(net, vrf, place) &&
-	       (!vrf || place->scope || !paxos_vrf_has(net, 0, place));
-}
-
 /*
  * What a socket on @place must be bound to: the interface of a link-local address, or a VRF.
  * The default one comes first. Otherwise -EADDRNOTAVAIL, or -ENOTUNIQ.
@@ -51,13 +44,24 @@ int paxos_vrf_find(struct net *net, const struct paxos_endpoint *place)
 	return vrf;
 }
 
-/* Bind @socket anew if its address has moved to another VRF. Returns whether it has. */
-bool paxos_vrf_follow(struct socket *socket, const struct paxos_endpoint *place)
+/*
+ * If the VRF of @socket has lost the address @place, bind it to the one in which the interface
+ * @name is now; with "", to any that has the address. Returns whether it has moved.
+ */
+bool paxos_vrf_follow(struct socket *socket, const struct paxos_endpoint *place, const char *name)
 {
-	const int vrf = paxos_vrf_find(sock_net(socket->sk), place);
+	struct net *net = sock_net(socket->sk);
+	const struct net_device *dev;
+	bool moves;
+	int vrf;
 
-	return vrf >= 0 && vrf != paxos_vrf_of(socket->sk) &&
-	       !sock_bindtoindex(socket->sk, vrf, true);
+	rcu_read_lock();
+	dev = dev_get_by_name_rcu(net, name);
+	vrf = dev ? l3mdev_master_ifindex_rcu(dev) : *name ? -ENODEV : paxos_vrf_find(net, place);
+	moves = !place->scope && vrf >= 0 && paxos_vrf_has(net, vrf, place) &&
+		!paxos_vrf_has(net, paxos_vrf_of(socket->sk), place);
+	rcu_read_unlock();
+	return moves && !sock_bindtoindex(socket->sk, vrf, true);
 }
 
 int paxos_vrf_of(const struct sock *sk)

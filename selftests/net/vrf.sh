@@ -53,15 +53,23 @@ it_follows_a_vrf_that_is_deleted_or_created_again() {
 	each_link_works_alone
 }
 
+it_does_not_follow_its_address_to_a_stranger() {
+	need_module vrf
+	ip -n paxos-2 address add 10.77.0.2/32 dev red
+	ip -n paxos-2 address del 10.77.0.2/24 dev eth0
+	until_true is_away_for 5000
+	ip -n paxos-2 address add 10.77.0.2/24 dev eth0
+}
+is_away_for() { [ "$(state 2 away_ms)" -gt "$1" ]; }
+
 an_address_in_two_vrfs_is_refused() {
 	need_module vrf
 	cluster kill 2
 	enslave eth0 blue 10
-	ip -n paxos-2 address add 10.77.0.2/32 dev red
 	refused 1 'several VRFs' on 2 paxosd "$PAXOS_RUN/2.conf"
 }
 
-ipv6_works_too() {
+with_ipv6_it_also_roams_within_its_vrf() {
 	need_module vrf
 	cluster down
 	cluster up 2 -6
@@ -70,11 +78,15 @@ ipv6_works_too() {
 	ip -n paxos-2 address replace fd77::2/64 dev eth0 nodad
 	cluster start 2
 	all_traffic_passes
+	ip -n paxos-2 address add fd77::22/64 dev eth0 nodad
+	ip -n paxos-2 address del fd77::2/64 dev eth0
+	all_traffic_passes
 }
 
 run_tests \
 	a_running_member_follows_each_link_into_its_vrf \
 	it_boots_there \
 	it_follows_a_vrf_that_is_deleted_or_created_again \
+	it_does_not_follow_its_address_to_a_stranger \
 	an_address_in_two_vrfs_is_refused \
-	ipv6_works_too
+	with_ipv6_it_also_roams_within_its_vrf

@@ -44,6 +44,7 @@ static void links_move(struct links *links, const union address *place,
 	pthread_mutex_lock(&links->lock);
 	links_close(links->heart_socket, links->serve_socket);
 	links->place = *place;
+	route_adopt(LINK_SECOND, heart);
 	links->heart_socket = heart;
 	links->serve_socket = serve;
 	pthread_mutex_unlock(&links->lock);

@@ -20,6 +20,11 @@ void route_follow(const struct group_state *state)
 				     state->members[i].interfaces[link]);
 }
 
+static int route_kernel_vrf(enum link link)
+{
+	return atomic_load(&transport.interfaces[process.config.self][link]);
+}
+
 int route_listen(int fd, const union address *place, enum link link, int old)
 {
 	const int one = 1;
@@ -28,25 +33,38 @@ int route_listen(int fd, const union address *place, enum link link, int old)
 	if (link == LINK_SECOND &&
 	    setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &one, sizeof(one)))
 		return -1;
-	if (vrf_enter(fd, vrf_find(place)))
+	if (vrf_enter(fd, route_kernel_vrf(link) ?: vrf_find(place)))
 		return -1;
 	/* A socket in the default VRF claims its port in all others, too. */
 	if (old >= 0 && vrf_of(old) != vrf_of(fd) &&
 	    (setsockopt(old, SOL_SOCKET, SO_REUSEPORT, &one, sizeof(one)) ||
 	     setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &one, sizeof(one))))
 		return -1;
-	if (bind(fd, &place->any, address_size(place)))
-		return -1;
+	return bind(fd, &place->any, address_size(place));
+}
+
+void route_adopt(enum link link, int fd)
+{
 	atomic_store(&transport.vrfs[link], vrf_of(fd));
-	return 0;
 }
 
 bool route_has_moved(enum link link, const union address *place)
 {
-	const int kernel = atomic_load(&transport.interfaces[process.config.self][link]);
+	const int kernel = route_kernel_vrf(link);
 
-	/* The search takes long on a host with many interfaces, so wait for the kernel. */
-	return kernel != atomic_load(&transport.vrfs[link]) && kernel == vrf_find(place);
+	/* An older module always says 0. */
+	return kernel != atomic_load(&transport.vrfs[link]) && (kernel || !vrf_find(place));
+}
+
+/* Commands such as paxosd join connect without having listened. */
+static int route_vrf(enum link link)
+{
+	const struct config_member *self;
+
+	if (transport.heart_place.any.sa_family)
+		return atomic_load(&transport.vrfs[link]);
+	self = config_member(&process.config, process.config.self);
+	return self ? vrf_find(&self->address) : 0;
 }
 
 /* An interface, 0 for any, or -1 with errno. */
@@ -78,8 +96,7 @@ int route_bind(uint8_t id, enum link link, int fd)
 		return 0;
 	if (interface && (ioctl(fd, SIOCGIFNAME, &device) || ioctl(fd, SIOCGIFFLAGS, &device)))
 		return -1;
-	return vrf_enter(fd, device.ifr_flags & IFF_POINTOPOINT ? interface :
-			     atomic_load(&transport.vrfs[link]));
+	return vrf_enter(fd, device.ifr_flags & IFF_POINTOPOINT ? interface : route_vrf(link));
 }
 
 bool route_same_peer(int a, int b)

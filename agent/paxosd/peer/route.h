@@ -16,6 +16,8 @@ void route_follow(const struct group_state *state);
  * not have the address yet.
  */
 int route_listen(int fd, const union address *place, enum link link, int old);
+/* From now on, connections on @link use the VRF of the socket @fd. */
+void route_adopt(enum link link, int fd);
 /* Is the own address @place no longer in the VRF of the sockets on @link? */
 bool route_has_moved(enum link link, const union address *place);
 /* Confine the TCP socket @fd to @link to member @id. -1 with errno: close it. */

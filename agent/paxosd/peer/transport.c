@@ -14,5 +14,8 @@ int heart_listen(const union address *place, enum link link, int old)
 		close(fd);
 		return -1;
 	}
+	/* The second link has more to open first. */
+	if (fd >= 0 && link == LINK_FIRST)
+		route_adopt(link, fd);
 	return fd;
 }

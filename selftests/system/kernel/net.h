@@ -174,6 +174,9 @@ struct net_device {
 	char name[IFNAMSIZ];
 	int ifindex;
 	unsigned int flags, type;
+	struct {
+		struct list_head lower;
+	} adj_list;
 };
 
 struct in_device {
@@ -209,6 +212,8 @@ int ip_local_out(struct net *net, struct sock *sk, struct sk_buff *skb);
 #define inet_addr_type_dev_table(net, dev, at)	(network_is_local(at) ? RTN_LOCAL : RTN_UNICAST)
 #define dev_get_by_index_rcu(net, index)	((index) == eth0.ifindex ? &eth0 : NULL)
 #define for_each_netdev_rcu(net, dev)		for (dev = &eth0; dev; dev = NULL)
+#define netdev_next_lower_dev_rcu(dev, iter)	((void)(iter), NULL)
+#define l3mdev_master_ifindex_rcu(dev)		0
 #define netif_is_l3_master(dev)			false
 #define sock_bindtoindex(sk, index, lock)	(-ENODEV)
 #define __ip_dev_find(net, address, hold)	(network_is_local(address) ? &eth0 : NULL)
