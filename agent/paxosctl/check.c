@@ -140,6 +140,8 @@ static bool find_problems(const struct group_view *view, char line[LINE_SIZE])
 		add_problem(line, text);
 	add_links(line, view);
 	add_warnings(line, &view->warnings.list, false);
+	if (!line[0] && warnings_degraded(&view->warnings))
+		add_problem(line, "a voter does not count at the moment: see paxosctl top");
 	return line[0];
 }
 

@@ -77,7 +77,7 @@ int health_print(const struct health *health)
 	const bool well = !health_problem(health);
 	char reason[VIEW_REASON_SIZE];
 	const bool waits = !view->warnings.health.n_faults && *view_reason(view, reason);
-	const bool degraded = waits || view->warnings.health.n_faults ||
+	const bool degraded = waits || warnings_degraded(&view->warnings) ||
 			      view->up.value < view_voters(view);
 	char text[DURATION_SIZE];
 

@@ -28,6 +28,8 @@ static const char *objection(const struct group_view *view, unsigned int id)
 			return NULL;
 		if (!health->should_survive)
 			return "the group needs every voter";
+		if (id == view->leader && health->survives > 0 && !health->n_faults)
+			return "it leads, and no successor is certain: run paxosctl transfer first";
 		return health->n_faults ? health->causes[0].text :
 					  "too few of the other voters are known to work";
 	}

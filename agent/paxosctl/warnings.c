@@ -26,6 +26,13 @@ const char *warnings_critical(const struct warnings *warnings)
 	return NULL;
 }
 
+bool warnings_degraded(const struct warnings *warnings)
+{
+	const struct control_health *health = &warnings->health;
+
+	return health->n_faults || health->survives < health->should_survive;
+}
+
 static bool is_fault(const struct control_health *health, const struct control_warning *warning)
 {
 	for (unsigned int i = 0; i < health->n_faults; i++)

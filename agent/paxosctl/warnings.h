@@ -28,6 +28,8 @@ struct warnings {
 void warnings_get(uint32_t group, unsigned int ms, struct warnings *warnings);
 /* The text of the most serious critical warning, or NULL. */
 const char *warnings_critical(const struct warnings *warnings);
+/* Is there a fault, or less redundancy than there should be? */
+bool warnings_degraded(const struct warnings *warnings);
 /* One indented line each. */
 void warnings_print(const struct warnings *warnings);
 /* The same, after the faults on all hosts and before the notes. */

@@ -86,7 +86,7 @@ static void note(struct heart *heart, const struct heartbeat *heartbeat)
 		detector_heard(&membership.detector, id, heartbeat->life,
 			       heart->heard[id] / NS_PER_US);
 	heart->news = true;
-	health_hear(heartbeat, &heart->driver.state, heart->heard[id]);
+	health_hear(heartbeat, &heart->driver.state, heart->suspected, heart->heard[id]);
 	if (heartbeat->word.flags & HEARTBEAT_WANTS &&
 	    readiness_suffices(&heart->driver.state, heartbeat))
 		replacement_wants(&heart->replacement.replacement, id,

@@ -555,7 +555,8 @@ void *heart_run(void *unused __attribute__((unused)))
 		return NULL;
 	loop(&heart);
 	/* Let the others know why this agent falls silent. */
-	if (atomic_load(&storage.fatal_error))
+	health_stop();
+	if (!atomic_load(&process.has_failed) || atomic_load(&storage.fatal_error))
 		heart_tell(&heart, ~0ULL, ELECTION_BEAT);
 	level_driver_close(&heart.level);
 	replacement_driver_close(&heart.replacement);

@@ -87,7 +87,8 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 			.instance = self ? self->instance : 0,
 		},
 	};
-	const struct vitals *vitals = set == ~0ULL ? health_beat(state, heart->suspected, now) : NULL;
+	const struct vitals *vitals = set == ~0ULL ? health_beat(state, heart->suspected, now) :
+						     health_own();
 	unsigned int i;
 
 	if (vitals)

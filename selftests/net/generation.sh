@@ -169,7 +169,7 @@ a_copy_on_another_machine_does_not_displace_the_original() {
 	sed 's/10.77.0.3:/10.77.0.4:/' "$(conf_of 3)" >"$(conf_of 4)"
 	refuses 4 'member 3 is still up'
 	[ "$(generation_of 3 1)" -eq "$before" ]
-	is_fine 1
+	until_true is_fine 1
 }
 
 after_a_move_it_votes_and_the_original_does_not() {

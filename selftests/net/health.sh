@@ -31,7 +31,7 @@ the_leader_tells_each_stage() {
 	[ "$(stage netlink_ns)" -gt 0 ]
 	[ "$(stage leader)" -eq 1 ]
 	until_true all_are_up
-	[ "$(wc -l <"$work/line")" -eq 1 ]
+	[ "$(grep -vc '^  note: ' "$work/line")" -eq 1 ]
 }
 
 all_are_up() {

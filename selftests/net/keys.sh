@@ -16,7 +16,7 @@ swap() {
 	set_key "$1" Key "$new"
 	set_key "$1" OtherKey "$old"
 }
-because() { agent_log "$1" | tail -n 1 | grep "$2" >&2; }
+because() { agent_log "$1" | grep -v 'paxosctl health\|redundancy' | tail -n 1 | grep "$2" >&2; }
 # uses_and_accepts I COUNT: so many members do both, as host I knows.
 uses_and_accepts() {
 	[ "$(quietly_on "$1" paxosctl -j keys |

@@ -84,7 +84,7 @@ traffic_returns_to_the_first_link() { until_true shows 1 2 link 1; }
 a_firewall_that_drops_only_heartbeats_is_reported() {
 	local link
 	need nft
-	not grep 'no heartbeats' "$PAXOS_RUN"/[123].log
+	not grep 'no heartbeats of member' "$PAXOS_RUN"/[123].log
 	for link in 2 1; do
 		on 1 nft -f - <<-END
 			table inet wall {

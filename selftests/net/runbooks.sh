@@ -66,6 +66,7 @@ is_it_well() {
 	runbook 'Health checks' 1 2 3
 	printed 'fine: leader'
 	shell 1 'mountpoint -q /sys/kernel/tracing || mount -t tracefs none /sys/kernel/tracing'
+	until_true on 1 paxosctl transfer --to 1
 	cluster netem 3 loss 25%
 	until_true refused 1 'from member 3 to member . are lost' on 1 paxosctl status --check
 	runbook 'The cluster is slow' 1 2

@@ -149,7 +149,8 @@ enum unable {
 	UNABLE_NO,
 	UNABLE_STARTING,
 	UNABLE_BEHIND,
-	UNABLE_STATE,
+	UNABLE_STATE,	/* it votes, but is no copy of the data */
+	UNABLE_STOPPING,
 };
 
 /**

@@ -31,7 +31,6 @@ static void probe_add(struct probe *probe, uint64_t ns)
 	samples[0] = MIN(ns / 1000 + 1, UINT32_MAX);
 	probe->idle = 0;
 	atomic_store(&storage.probe.latency, MIN(samples[0], MIN(samples[1], samples[2])));
-	atomic_store(&storage.probe.error, 0);
 }
 
 /* Returns false if the log has written nothing since the last tick. */
@@ -50,20 +49,31 @@ static bool probe_log(struct probe *probe)
 	return true;
 }
 
+static void probe_close(struct probe *probe)
+{
+	if (probe->fd >= 0)
+		close(probe->fd);
+	probe->fd = -1;
+}
+
 static void probe_write(struct probe *probe)
 {
 	const uint64_t began = agent_now();
+	int error = 0;
 
 	atomic_store(&storage.probe.since, began);
 	if (probe->fd < 0)
 		probe->fd = openat(storage.state.directory, ".",
 				   O_TMPFILE | O_EXCL | O_WRONLY | O_CLOEXEC, 0600);
 	if (probe->fd >= 0 && pwrite(probe->fd, &began, sizeof(began), 0) >= 0 &&
-	    !fdatasync(probe->fd))
+	    !fdatasync(probe->fd)) {
 		probe_add(probe, agent_now() - began);
-	/* Other errors say nothing about the log, whose space is allocated. */
-	else
-		atomic_store(&storage.probe.error, errno == EIO || errno == EROFS ? errno : 0);
+	} else {
+		/* Other errors say nothing about the log, whose space is allocated. */
+		error = errno == EIO || errno == EROFS ? errno : 0;
+		probe_close(probe);
+	}
+	atomic_store(&storage.probe.error, error);
 	atomic_store(&storage.probe.since, 0);
 }
 
@@ -82,9 +92,9 @@ void *probe_run(void *unused __attribute__((unused)))
 	/* With a lower priority, it would measure the scheduler. */
 	pthread_setname_np(pthread_self(), "probe");
 	while (!agent_sleep(TICK_MS))
-		if (!probe_log(&probe) && (++probe.idle >= IDLE_TICKS || probe_is_unsure(&probe)))
+		if ((!probe_log(&probe) && (++probe.idle >= IDLE_TICKS || probe_is_unsure(&probe))) ||
+		    atomic_load(&storage.probe.error))
 			probe_write(&probe);
-	if (probe.fd >= 0)
-		close(probe.fd);
+	probe_close(&probe);
 	return NULL;
 }

@@ -454,7 +454,8 @@ static void status_as_json_has_what_is_not_known_as_null(void **state)
 	assert_non_null(strstr(json, "\"rtt_us\":1450"));
 	assert_non_null(strstr(json, "\"rtt_us\":null"));
 	assert_non_null(strstr(json,
-		"}],\"consumers\":[],\"warnings\":null,\"lifecycle\":null,\"damage\":null,\"progress\":null}\n"));
+		"}],\"consumers\":[],\"warnings\":null,\"survives\":null,\"should_survive\":null,"
+		"\"causes\":[],\"lifecycle\":null,\"damage\":null,\"progress\":null}\n"));
 	nlmsg_free(message);
 }
 

@@ -22,7 +22,7 @@ $(B)/selftests/agent/paxosd/test_snapshot_large: AGENT_WRAPS += consumer_pull ag
 	say_about fstatvfs
 $(B)/selftests/agent/paxosd/test_generation: AGENT_WRAPS += agent_now route_send group_get
 $(B)/selftests/agent/paxosd/test_disk_thread: AGENT_WRAPS += netlink_fd log_space_keep \
-	log_space_begin group_records group_pull
+	log_space_begin group_records group_pull netlink_port group_disk_error
 $(B)/selftests/agent/paxosd/test_snapshot_thread: AGENT_WRAPS += quiet_wait netlink_port \
 	netlink_begin netlink_ask group_get consumer_list consumer_begin_snapshot consumer_pull \
 	consumer_end_snapshot consumer_report consumer_verdict consumer_feed kv_lookup \

@@ -25,6 +25,21 @@ int __wrap_netlink_fd(const struct netlink *netlink)
 	return ends[0];
 }
 
+typeof(netlink_port) __wrap_netlink_port;
+uint32_t __wrap_netlink_port(const struct netlink *netlink)
+{
+	(void)netlink;
+	return 1;
+}
+
+typeof(group_disk_error) __wrap_group_disk_error;
+int __wrap_group_disk_error(struct netlink *netlink, uint32_t group, uint32_t port, int error)
+{
+	(void)netlink, (void)group, (void)port;
+	assert_int_equal(error, EIO);
+	return 0;
+}
+
 typeof(log_space_keep) __wrap_log_space_keep;
 int __wrap_log_space_keep(struct log_space *space)
 {

@@ -17,7 +17,7 @@ static void healthy(unsigned int n, uint8_t q1, uint8_t q2)
 	const uint64_t all = ~0ULL >> (64 - n);
 
 	facts = (struct health_facts){
-		.self = 1, .leader = 1, .q1 = q1, .q2 = q2, .durable = true,
+		.self = 1, .leader = 1, .q1 = q1, .q2 = q2, .durable = true, .elects = true,
 		.members = all, .voters = all, .heard = all, .witnesses = all,
 	};
 	for (unsigned int id = 1; id <= n; id++)

@@ -281,6 +281,18 @@ SCENARIO(only_a_host_that_is_not_needed_can_stop)
 	REFUSED(1, "cannot be judged", 1, "paxosctl status --can-stop 3");
 }
 
+SCENARIO(an_agent_that_was_stopped_counts_at_once)
+{
+	found(3, "TimeoutMin = 10s\nTimeoutMax = 20s\n");
+	service_stop(NODE(3));
+	task_sleep(10 * MILLISECOND);
+	REFUSED(1, "must not stop", 2, "paxosctl status --can-stop self");
+	REFUSED(1, "does not count", 2, "paxosctl status --check");
+	power_off(3);
+	size = 2;
+	all_name("*member 3 is down*");
+}
+
 SCENARIO(a_rolling_reboot_that_asks_first_never_loses_the_quorum)
 {
 	found(3, "Window = 16\nLogSize = 32\nTransferRate = 1M\n");

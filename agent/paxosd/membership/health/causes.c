@@ -123,7 +123,7 @@ static void find_slow(const struct health_facts *facts, struct list *list)
 	for_each_member(id, facts->heard & facts->voters)
 		if (facts->vitals[id].disk && facts->vitals[id].disk < fastest)
 			fastest = facts->vitals[id].disk;
-	limit = most(DISK_SLOW_US, SLOW_FACTOR * fastest) >> facts->was_slow;
+	limit = most(DISK_SLOW_US, SLOW_FACTOR * fastest);
 	for_each_member(id, facts->heard & facts->voters)
 		if (facts->vitals[id].disk >= limit)
 			list_add(list, "the disk of member %u takes %u ms for a sync (the fastest: %.1f)",
@@ -151,6 +151,7 @@ static void find_unable(const struct health_facts *facts, struct list *list)
 		if (why)
 			list_add(list, "voter %u %s", id,
 				 why == UNABLE_BEHIND ? "is too far behind to vote" :
+				 why == UNABLE_STOPPING ? "has stopped its agent" :
 				 why == UNABLE_STATE ? "has no usable copy of the state" :
 						       "does not vote yet");
 	}

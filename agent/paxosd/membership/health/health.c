@@ -31,7 +31,7 @@ static const enum warning_kind warnings[FAULTS] = {
  */
 static struct {
 	struct health_facts facts;
-	bool valid, raised[FAULTS], blocked;
+	bool valid, stopping, raised[FAULTS], blocked;
 	uint64_t heard[PAXOS_NL_MEMBERS_MAX + 1], lives[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t goals[PAXOS_NL_MEMBERS_MAX + 1];
 	uint8_t losses[PAXOS_NL_MEMBERS_MAX + 1];
@@ -39,15 +39,15 @@ static struct {
 	int short_of;
 } health;
 
-void health_hear(const struct heartbeat *heartbeat, const struct group_state *state, uint64_t now)
+void health_hear(const struct heartbeat *heartbeat, const struct group_state *state,
+		 uint64_t suspected, uint64_t now)
 {
 	const uint8_t id = heartbeat->from;
 	struct vitals *vitals = &health.facts.vitals[id];
 
 	if (heartbeat->vitals.datagrams || heartbeat->life != health.lives[id])
 		*vitals = heartbeat->vitals;
-	if (heartbeat->life != health.lives[id] ||
-	    now - health.heard[id] > 5 * process.config.interval * MS)
+	if (heartbeat->life != health.lives[id] || suspected & bit(id))
 		health.goals[id] = most(state->commit, heartbeat->commit);
 	health.heard[id] = now;
 	health.lives[id] = heartbeat->life;
@@ -59,19 +59,32 @@ void health_hear(const struct heartbeat *heartbeat, const struct group_state *st
 									       UNABLE_NO;
 }
 
+/* The detector may be set to wait for much longer than the kernel does. */
+static bool is_silent(const struct group_state *state, uint8_t id, bool suspected, uint64_t now)
+{
+	const uint64_t silence = now - health.heard[id];
+
+	return !health.heard[id] ||
+	       (silence > CUT_NS && (suspected || (state->heard[id] * MS > CUT_NS &&
+						   silence > 2 * process.config.interval * MS)));
+}
+
 static void gather_members(struct health_facts *facts, const struct group_state *state,
 			   uint64_t suspected, uint64_t now)
 {
 	facts->members = 0;
 	facts->outdated = 0;
+	facts->doubtful = suspected | state->lacks | state->doubles | state->differ;
 	facts->heard = bit(facts->self);
 	facts->witnesses = facts->heard;
 	for (unsigned int i = 0; i < state->n_members; i++) {
 		const uint8_t id = state->members[i].id;
 
 		facts->members |= bit(id);
+		if (!state->members[i].up)
+			facts->doubtful |= bit(id);
 		health.losses[id] = vitals_loss(&state->members[i]);
-		if (!health.heard[id] || (suspected & bit(id) && now - health.heard[id] > CUT_NS))
+		if (is_silent(state, id, suspected & bit(id), now))
 			continue;
 		facts->heard |= bit(id);
 		if (transport.said[id].epoch != state->epoch)
@@ -118,12 +131,13 @@ static void gather(struct health_facts *facts, const struct group_state *state, 
 	facts->q1 = state->q1 ?: majority;
 	facts->q2 = state->q2 ?: majority;
 	facts->durable = state->durability == PAXOS_NL_DURABILITY_SYNC;
-	facts->was_slow = health.raised[FAULT_DISK_SLOW];
+	facts->elects = process.config.election;
 	facts->voters = state->voters;
 	gather_members(facts, state, suspected, now);
-	facts->doubtful = suspected | state->lacks | state->doubles |
-			  catching_up(facts, state->commit);
+	facts->doubtful |= catching_up(facts, state->commit);
 	vitals_take(&facts->vitals[facts->self], state, facts->heard, now);
+	if (health.stopping)
+		facts->vitals[facts->self].unable = UNABLE_STOPPING;
 	gather_warning(&facts->vitals[facts->self]);
 }
 
@@ -183,16 +197,26 @@ void health_look(const struct group_state *state, uint64_t suspected, uint64_t n
 
 const struct vitals *health_beat(const struct group_state *state, uint64_t suspected, uint64_t now)
 {
-	const struct vitals *own = &health.facts.vitals[process.config.self];
+	const struct vitals *own = health_own();
 	/* Then the others should learn at once when it is over. */
 	const bool ails = own->unable || own->stalled >= STALLED_MS ||
 			  health.facts.members & ~(own->datagrams & own->heartbeats);
 
-	if (now - health.told < LOOK_NS && !ails && !atomic_load(&storage.fatal_error))
+	if (now - health.told < LOOK_NS && !ails && !health.stopping)
 		return NULL;
 	health.told = now;
 	health_look(state, suspected, now);
 	return own;
+}
+
+const struct vitals *health_own(void)
+{
+	return &health.facts.vitals[process.config.self];
+}
+
+void health_stop(void)
+{
+	health.stopping = true;
 }
 
 bool health_answer(struct control_health *answer)

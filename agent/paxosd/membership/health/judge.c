@@ -38,7 +38,7 @@ static int judge_margin(const struct health_facts *facts, uint8_t id, uint64_t s
 	return judge_spare(facts, judge_reach(facts, id, set));
 }
 
-static uint64_t judge_unable(const struct health_facts *facts)
+static uint64_t judge_unable(const struct health_facts *facts, enum unable except)
 {
 	uint64_t unable = 0;
 	uint8_t id;
@@ -46,7 +46,8 @@ static uint64_t judge_unable(const struct health_facts *facts)
 	for_each_member(id, facts->heard) {
 		const struct vitals *vitals = &facts->vitals[id];
 
-		if (vitals->unable || vitals->error || vitals->stalled >= STALLED_MS)
+		if ((vitals->unable && vitals->unable != except) || vitals->error ||
+		    vitals->stalled >= STALLED_MS)
 			unable |= bit(id);
 	}
 	return unable;
@@ -54,7 +55,7 @@ static uint64_t judge_unable(const struct health_facts *facts)
 
 uint64_t judge_able(const struct health_facts *facts)
 {
-	return facts->heard & ~facts->doubtful & ~judge_unable(facts);
+	return facts->heard & ~facts->doubtful & ~judge_unable(facts, UNABLE_NO);
 }
 
 /*
@@ -88,9 +89,14 @@ int judge_should_survive(const struct health_facts *facts)
 
 bool judge_stoppable(const struct health_facts *facts, uint8_t id)
 {
-	const uint64_t rest = judge_able(facts) & ~bit(id);
+	uint64_t rest = judge_able(facts) & ~bit(id);
 	uint8_t leader;
 
+	if (id == facts->leader && !facts->elects)
+		return false;
+	/* A member that is cut off already has nothing to lose. */
+	if (facts->leader)
+		rest = judge_reach(facts, facts->leader, rest);
 	for_each_member(leader, rest & facts->voters)
 		if (judge_margin(facts, leader, rest) >= 0 && judge_reach(facts, leader, rest) == rest)
 			return true;
@@ -109,5 +115,5 @@ bool judge_commits(const struct health_facts *facts)
 		running |= facts->vitals[id].heartbeats;
 	reach = judge_reach(facts, facts->leader, facts->members);
 	return reach & bit(facts->self) &&
-	       judge_votes(facts, reach & running & ~judge_unable(facts)) >= facts->q2;
+	       judge_votes(facts, reach & running & ~judge_unable(facts, UNABLE_STATE)) >= facts->q2;
 }

@@ -16,15 +16,15 @@
  * struct health_facts - sets are by 1 << (id - 1)
  * @q1, @q2: the quorums
  * @durable: members need their agents to vote
+ * @elects: a leader that fails is replaced without an administrator
  * @heard: members whose @vitals are current, including this one. The others' are their last words
  * @witnesses: those of them that say whom they hear, and have the same members
  * @outdated: those of them in another epoch
  * @doubtful: members that must not be counted on, whatever they have said
- * @was_slow: a disk was found slow at the last look
  */
 struct health_facts {
 	uint8_t self, leader, q1, q2;
-	bool durable, was_slow;
+	bool durable, elects;
 	uint64_t members, voters, heard, witnesses, outdated, doubtful;
 	struct vitals vitals[PAXOS_NL_MEMBERS_MAX + 1];
 };

@@ -2,8 +2,8 @@
 #include "membership/health/loss.h"
 
 #define WINDOW		100
-/* At 1 % loss, one window in 2,000 has so many gaps. At 15 %, nearly all do. */
-#define GAPS_LOSSY	6
+/* At 1 % loss, one window in 100,000 has so many gaps. At 15 %, most do. */
+#define GAPS_LOSSY	8
 #define GAPS_CLEAN	1
 
 static void loss_shift(uint64_t bits[2], bool missing)
