@@ -78,10 +78,14 @@ part_library() {
 	traced=1 measure traced 256 2000
 	: >$tracing/set_event
 	awk -v requests="${figures%% *}" '
-		/paxos_unlock/ { held += substr($NF, 4) }
+		/paxos_unlock/ { held += ns = substr($NF, 4) + 0; if (ns > longest) longest = ns }
 		/softirq_entry/ { began = $(NF - 3) + 0 }
 		/softirq_exit/ && began && $(NF - 3) - began > most { most = $(NF - 3) - began }
-		END { print "figure locked", held / requests; print "figure softirq", most * 1e9 }
+		END {
+			print "figure locked", held / requests
+			print "figure lock", longest
+			print "figure softirq", most * 1e9
+		}
 	' $tracing/trace
 }
 
@@ -111,6 +115,39 @@ part_fairness() {
 	client 1 1000 propose -e
 	client 2 1 propose
 	measure greedy 1001 12000
+}
+
+# sent: how many Acks all hosts have sent, and how many messages.
+sent() {
+	local host
+	for host in 1 2 3; do
+		at $host build/paxosctl -j stats -g 1
+	done | tr ',{' '\n' | awk -F : '/"ack-out"/ { acks += $2 }
+		/-out"/ && !/bytes/ { all += $2 } END { print acks, all }'
+}
+
+part_jitter() {
+	local before
+	paxos_start 3 "$lan 50us"
+	before=$(sent)
+	spread 256 scatter -e
+	measure jitter 256 8000
+	sent | awk -v before="$before" '{
+		split(before, was)
+		print "figure acks", 100 * ($1 - was[1]) / ($2 - was[2])
+	}'
+}
+
+# Values of 4 KiB, and disks that take 5 ms.
+part_disk() {
+	local host
+	afresh 3 $lan
+	for host in 1 2 3; do
+		disk_mount slow$host 5000000 0 4096
+	done
+	paxos_start 3 $lan 's|/mnt/|&slow|'
+	spread 256 propose -e -s 4096
+	measure slow-disk 256 2000
 }
 
 part_memory() {

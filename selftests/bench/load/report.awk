@@ -41,6 +41,8 @@ END {
 	goal("datagrams per put", packets["library", 256], "most", 0.4)
 	goal("instructions per put under the leader's lock", figure["locked"], "most", 5000)
 	goal("instructions of the longest softirq", figure["softirq"], "most", 300000)
+	goal("instructions of the longest hold of the leader's lock", figure["lock"], "most", 300000)
+	goal("separate acks with 50 us of jitter: % of all messages", figure["acks"], "most", 5)
 	goal("three overloaded hosts: % off an equal share", uneven, "most", 20)
 	goal("a follower beside a greedy leader, in round trips", modest, "most", 2)
 	if (rates["memory"] && rates["corosync"])

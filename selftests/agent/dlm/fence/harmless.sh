@@ -116,6 +116,21 @@ commits_may_take_a_quarter_of_the_lease_and_are_warned_of() {
 	until_true is_fine 3
 }
 
+# The window is full for longer than a lease, and each host has seconds of proposals waiting.
+overload_costs_no_lease() {
+	local i clients=()
+	delay 300
+	for i in 1 2 3; do
+		spawn "$i" burst -n 1000000 -o 950 -t 60000 -r 60000 "from-$i" >/dev/null
+		clients+=($!)
+	done
+	sleep $((TTL / 1000 + 3))
+	[ "$(state 2 pending)" -gt 500 ]
+	kill "${clients[@]}"
+	delay 0
+	unharmed
+}
+
 # More than host 3 can hold without its disk, by count or by bytes.
 overflow() {
 	on 1 burst -n "$1" -l "$2" -o 64 -r 60000 x >"$work/burst"
@@ -207,7 +222,7 @@ all_leave() {
 
 run_tests three_hosts_are_armed a_blip_under_a_third_of_the_lease_changes_nothing \
 	one_lost_network_costs_no_lease \
-	commits_may_take_a_quarter_of_the_lease_and_are_warned_of \
+	commits_may_take_a_quarter_of_the_lease_and_are_warned_of overload_costs_no_lease \
 	a_host_keeps_its_lease_without_its_agent \
 	${EVENTS:+a_host_keeps_its_lease_while_its_log_disk_stands_still} so_does_the_leader \
 	a_full_store_costs_no_lease an_armed_host_is_not_removed \
