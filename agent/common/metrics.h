@@ -38,9 +38,22 @@ void metrics_number(struct metrics_page *page, double value);
 /* A family with one sample. */
 void metrics_single(struct metrics_page *page, const char *name,
 		    const char *type, const char *help, uint64_t value);
-/* A histogram has buckets with cumulative counts, and then its totals. */
+/* A histogram has buckets with cumulative counts, and then its totals. They share labels. */
 void metrics_bucket(struct metrics_page *page, double bound, uint64_t count);
 void metrics_totals(struct metrics_page *page, double sum, uint64_t count);
+/* Names a member, so that rules can match the pages of its agent and its gateways. */
+void metrics_identity(struct metrics_page *page, const uint8_t *cluster, uint8_t id);
+
+#define METRICS_TIMES 16
+
+/* A histogram of durations, from 100 us to 10 s. One thread adds to it, and any may print it. */
+struct metrics_times {
+	uint64_t buckets[METRICS_TIMES + 1];
+	uint64_t us;
+};
+
+void metrics_observe(struct metrics_times *times, uint64_t us);
+void metrics_histogram(struct metrics_page *page, const struct metrics_times *times);
 
 /**
  * struct metrics_file - is renewed every few seconds, and removed at the end

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <endian.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <string.h>
@@ -6,6 +7,12 @@
 #include "utf8.h"
 
 #define VALUE_SIZE 80	/* longer values of labels are cut */
+
+/* In us. From 5 ms on, these are the default bounds of Prometheus's client libraries. */
+static const uint32_t time_bounds[METRICS_TIMES] = {
+	100, 250, 500, 1000, 2500, 5000, 10000, 25000, 50000, 100000, 250000, 500000,
+	1000000, 2500000, 5000000, 10000000,
+};
 
 void metrics_family(struct metrics_page *page, const char *name,
 		    const char *type, const char *help)
@@ -78,14 +85,52 @@ void metrics_single(struct metrics_page *page, const char *name,
 
 void metrics_bucket(struct metrics_page *page, double bound, uint64_t count)
 {
-	metrics_label(page, "le", "%.9g", bound);
-	fprintf(sample(page, "_bucket"), " %" PRIu64 "\n", count);
+	struct metrics_page bucket = *page;
+
+	metrics_label(&bucket, "le", "%.9g", bound);
+	fprintf(sample(&bucket, "_bucket"), " %" PRIu64 "\n", count);
 }
 
 void metrics_totals(struct metrics_page *page, double sum, uint64_t count)
 {
-	metrics_label(page, "le", "+Inf");
-	fprintf(sample(page, "_bucket"), " %" PRIu64 "\n", count);
-	fprintf(sample(page, "_sum"), " %.9g\n", sum);
+	struct metrics_page bucket = *page, total = *page;
+
+	metrics_label(&bucket, "le", "+Inf");
+	fprintf(sample(&bucket, "_bucket"), " %" PRIu64 "\n", count);
+	fprintf(sample(&total, "_sum"), " %.9g\n", sum);
 	fprintf(sample(page, "_count"), " %" PRIu64 "\n", count);
+}
+
+void metrics_identity(struct metrics_page *page, const uint8_t *cluster, uint8_t id)
+{
+	uint64_t start;
+
+	memcpy(&start, cluster, sizeof(start));
+	metrics_family(page, "identity", "gauge",
+		       "Always 1. The label has the start of the cluster's id, and this member's id.");
+	metrics_label(page, "identity", "%016" PRIx64 "/%u", be64toh(start), id);
+	metrics_integer(page, 1);
+}
+
+void metrics_observe(struct metrics_times *times, uint64_t us)
+{
+	unsigned int i = 0;
+
+	while (i < METRICS_TIMES && us > time_bounds[i])
+		i++;
+	times->buckets[i]++;
+	times->us += us;
+}
+
+void metrics_histogram(struct metrics_page *page, const struct metrics_times *times)
+{
+	uint64_t count = 0;
+	unsigned int i;
+
+	for (i = 0; i <= METRICS_TIMES; i++) {
+		count += __atomic_load_n(&times->buckets[i], __ATOMIC_RELAXED);
+		if (i < METRICS_TIMES)
+			metrics_bucket(page, time_bounds[i] / 1e6, count);
+	}
+	metrics_totals(page, __atomic_load_n(&times->us, __ATOMIC_RELAXED) / 1e6, count);
 }

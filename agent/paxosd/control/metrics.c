@@ -49,6 +49,8 @@ static struct nlmsghdr *ask(struct netlink *netlink, uint8_t cmd,
 static bool fill(FILE *out, void *context)
 {
 	static struct control_detector detector;
+	static struct metrics_times round_trips[PAXOS_NL_MEMBERS_MAX];
+	static struct control_health health;
 	struct reporter *reporter = context;
 	const struct config *config = &process.config;
 	struct nlmsghdr *group = ask(&reporter->netlink, PAXOS_CMD_GROUP_GET,
@@ -61,6 +63,7 @@ static bool fill(FILE *out, void *context)
 		.id = config->group,
 		.group = group,
 		.stats = stats,
+		.round_trips = round_trips,
 		.progress = &progress,
 		.snapshot_size = atomic_load(&replica.snapshots.size),
 	};
@@ -71,6 +74,8 @@ static bool fill(FILE *out, void *context)
 	if (sources.detector &&
 	    !control_ask_encryption(config->group, CONTROL_PATIENCE_MS, &encryption))
 		sources.encryption = &encryption;
+	if (sources.detector && !control_ask_health(config->group, CONTROL_PATIENCE_MS, &health))
+		sources.health = &health;
 	if (config->durability == PAXOS_NL_DURABILITY_SYNC)
 		sources.disk = &storage.disk;
 	progress_list(&progress);

@@ -7,6 +7,7 @@
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdio.h>
+#include "common/metrics.h"
 #include "common/netlink.h"
 #include "control/control.h"
 #include "storage/counters.h"
@@ -23,6 +24,8 @@ void metrics_batch(struct metrics_disk *disk, uint64_t ns, uint64_t bytes);
  * @stats: answer to STATS_GET
  * @detector: of the agent
  * @encryption: of the agent
+ * @health: its judgement
+ * @round_trips: by member id - 1, never NULL; each page adds a sample
  * @disk: NULL with durability in memory
  * @progress: of long work
  * @snapshot_size: see &snapshots.size
@@ -33,6 +36,8 @@ struct metrics_sources {
 	const struct nlmsghdr *stats;
 	const struct control_detector *detector;
 	const struct control_encryption *encryption;
+	const struct control_health *health;
+	struct metrics_times *round_trips;
 	const struct metrics_disk *disk;
 	const struct control_progress *progress;
 	uint64_t snapshot_size;

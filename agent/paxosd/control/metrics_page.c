@@ -238,6 +238,28 @@ static void put_links(struct metrics_page *page, const struct nlmsghdr *group)
 	}
 }
 
+static void put_round_trips(struct metrics_page *page, const struct nlmsghdr *group,
+			    struct metrics_times *times)
+{
+	const struct nlattr *attr, *member[PAXOS_A_MEMBER_MAX + 1];
+	uint8_t id;
+
+	metrics_family(page, "member_round_trip_sampled_seconds", "histogram",
+		       "The smoothed round trip, sampled for each page while the member is up.");
+	mnl_attr_for_each(attr, group, sizeof(struct genlmsghdr)) {
+		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
+			continue;
+		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
+		id = netlink_u8(member[PAXOS_A_MEMBER_ID]);
+		if (!id || id > PAXOS_NL_MEMBERS_MAX || !member[PAXOS_A_MEMBER_RTT])
+			continue;
+		if (netlink_u8(member[PAXOS_A_MEMBER_UP]))
+			metrics_observe(&times[id - 1], netlink_u32(member[PAXOS_A_MEMBER_RTT]));
+		metrics_label(page, "member", "%u", id);
+		metrics_histogram(page, &times[id - 1]);
+	}
+}
+
 static const struct gauge consumer_gauges[] = {
 	{ PAXOS_A_CONSUMER_APPLIED, ONE, "consumer_applied_slot",
 	  "Slots up to this one are applied by the kernel subsystem." },
@@ -290,6 +312,7 @@ static void put_group(struct metrics_page *page, const struct nlmsghdr *group)
 	unsigned int i;
 
 	group_decode(&state, group);
+	metrics_identity(page, state.cluster, state.self);
 	for (i = 0; i < ENTRIES(group_gauges); i++) {
 		attr = find(group, group_gauges[i].attr);
 		if (!attr)
@@ -506,6 +529,46 @@ static void put_encryption(struct metrics_page *page, const struct control_encry
 		       encryption->refused);
 }
 
+static void put_vitals(struct metrics_page *page, const struct control_health *health)
+{
+	const struct control_vitals *member, *end = health->members + health->n_members;
+
+	metrics_family(page, "member_able", "gauge",
+		       "Whether the member can vote, or could if it were a voter.");
+	for (member = health->members; member < end; member++) {
+		metrics_label(page, "member", "%u", member->id);
+		metrics_integer(page, member->able);
+	}
+	metrics_family(page, "member_disk_seconds", "gauge",
+		       "How long the member's disk takes for a sync, as it reports.");
+	for (member = health->members; member < end; member++) {
+		if (!member->disk)
+			continue;
+		metrics_label(page, "member", "%u", member->id);
+		metrics_number(page, member->disk * US);
+	}
+	metrics_family(page, "member_loss_ratio", "gauge",
+		       "Share of the member's recent heartbeats that did not arrive here.");
+	for (member = health->members; member < end; member++) {
+		metrics_label(page, "member", "%u", member->id);
+		metrics_number(page, member->loss / 100.0);
+	}
+}
+
+static void put_health(struct metrics_page *page, const struct control_health *health)
+{
+	metrics_family(page, "survives_failures", "gauge",
+		       "How many more voters may fail; -1: too many have.");
+	metrics_number(page, health->survives);
+	metrics_family(page, "should_survive_failures", "gauge",
+		       "How many voters may fail when all members are well.");
+	metrics_number(page, health->should_survive);
+	metrics_single(page, "blocked", "gauge",
+		       "Whether this host has been unable to commit for some seconds.",
+		       health->blocked);
+	put_vitals(page, health);
+}
+
 static void put_disk(struct metrics_page *page, const struct metrics_disk *disk)
 {
 	uint64_t count = 0;
@@ -599,8 +662,12 @@ void metrics_print(FILE *out, const struct metrics_sources *sources)
 		.out = out, .prefix = "paxos_", .group = sources->id,
 	};
 
-	if (sources->group)
+	if (sources->group) {
 		put_group(&page, sources->group);
+		put_round_trips(&page, sources->group, sources->round_trips);
+	}
+	if (sources->health)
+		put_health(&page, sources->health);
 	if (sources->stats)
 		put_stats(&page, sources->stats);
 	if (sources->detector)

@@ -72,6 +72,11 @@ int main(int argc, char **argv)
 		.works = { { .name = "copy_snapshot", .done = 1, .total = 2 } },
 	};
 	static const struct control_encryption encryption;
+	static const struct control_health health = {
+		.survives = -1, .should_survive = 2, .blocked = true, .n_members = 2,
+		.members = { { .id = 1, .able = true, .disk = 2500 }, { .id = 7, .loss = 15 } },
+	};
+	static struct metrics_times round_trips[PAXOS_NL_MEMBERS_MAX];
 	static struct metrics_disk disk;
 	const struct metrics_sources sources = {
 		.id = 1,
@@ -79,6 +84,8 @@ int main(int argc, char **argv)
 		.stats = stats_answer(argv + 1),
 		.detector = &detector,
 		.encryption = &encryption,
+		.health = &health,
+		.round_trips = round_trips,
 		.disk = &disk,
 		.progress = &progress,
 	};
