@@ -183,3 +183,8 @@ bool arena_budget_short(void)
 {
 	return all > ALL_MOST / 4 * 3;
 }
+
+double arena_budget_used(void)
+{
+	return (double)__atomic_load_n(&all, __ATOMIC_RELAXED) / ALL_MOST;
+}

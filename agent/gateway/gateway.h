@@ -6,6 +6,7 @@
 
 #include <stdbool.h>
 #include <systemd/sd-event.h>
+#include <time.h>
 #include "settings.h"
 
 struct store;
@@ -21,6 +22,7 @@ struct wire;
  * @marks_growth: its transactions have a ROOM item if they add data. The others, and new
  *	leases, must also work in a full store. Without it, every put adds data
  * @over_quota: so writes that add data are refused
+ * @blocked: the agent says that this host cannot commit (blocked.h)
  * @has_grown: called whenever a good part of the quota has been written
  * @store: the group's store in the kernel (store.h)
  * @wire: the clients (wire.h)
@@ -36,6 +38,7 @@ struct gateway {
 	bool small;
 	bool marks_growth;
 	bool over_quota;
+	bool blocked;
 	void (*has_grown)(void);
 	struct store *store;
 	struct wire *wire;
@@ -43,5 +46,14 @@ struct gateway {
 	bool failed;
 	bool lost;
 };
+
+/* Monotonic, in us. Unlike sd_event_now(), it advances within a turn of the loop. */
+static inline uint64_t gateway_now(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec * 1000000ULL + now.tv_nsec / 1000;
+}
 
 #endif

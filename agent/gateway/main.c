@@ -17,6 +17,7 @@
 #include "gateway/net/wire.h"
 #include "gateway/privsep/paths.h"
 #include "gateway/privsep/privsep.h"
+#include "gateway/store/blocked.h"
 #include "gateway/store/claim.h"
 #include "gateway/store/leader.h"
 #include "gateway/store/store.h"
@@ -81,8 +82,9 @@ static int start(struct gateway *gateway, char *error, size_t size)
 		return result;
 	daemon_say_apart("clients");
 	result = tls_reload_watch(error, size);
-	if (!result && (leader_start(gateway) || usage_start(gateway) < 0)) {
-		snprintf(error, size, "cannot start a timer");
+	if (!result &&
+	    (leader_start(gateway) || usage_start(gateway) < 0 || blocked_start(gateway) < 0)) {
+		snprintf(error, size, "cannot start a timer or a thread");
 		result = EXIT_FAILURE;
 	}
 	if (!result && dialect.open)
@@ -152,6 +154,7 @@ static int run(struct gateway *gateway)
 	tls_reload_stop(gateway);
 	wire_stop(gateway);
 	leader_stop(gateway);
+	blocked_stop();
 	store_stop(gateway);
 	free(gateway->wire);
 	return gateway->failed ? EXIT_FAILURE : result;

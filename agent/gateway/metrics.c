@@ -53,6 +53,34 @@ static void add_refusals(struct metrics_page *page)
 	}
 }
 
+static void add_limit(struct metrics_page *page, enum limit limit, double used)
+{
+	metrics_label(page, "limit", "%s", refusal_name(limit));
+	metrics_number(page, used);
+}
+
+static void add_limits(struct metrics_page *page, const struct wire_counters *counters)
+{
+	metrics_family(page, "limit_used_ratio", "gauge",
+		       "How much of a limit is used. Refusals begin at 1.");
+	add_limit(page, LIMIT_CONNECTIONS,
+		  (double)read_counter(&counters->connections) / (counters->connections_limit ?: 1));
+	add_limit(page, LIMIT_REQUEST_MEMORY, arena_budget_used());
+	if (counters->store_quota && __atomic_load_n(&counters->store_measured, __ATOMIC_ACQUIRE))
+		add_limit(page, LIMIT_QUOTA,
+			  (double)read_counter(&counters->store_used) / counters->store_quota);
+}
+
+static void add_writes(struct metrics_page *page, const struct wire_counters *counters)
+{
+	metrics_family(page, "write_seconds", "histogram",
+		       "Time that the store took for a transaction, a compaction, or to grant or revoke a lease.");
+	metrics_histogram(page, &counters->writes);
+	metrics_single(page, "writes_failed_total", "counter",
+		       "Writes that were not committed in time, or whose outcome is unknown.",
+		       read_counter(&counters->writes_failed));
+}
+
 static void add_usage(struct metrics_page *page, struct wire_counters *counters)
 {
 	__atomic_store_n(&counters->scraped, 1, __ATOMIC_RELAXED);
@@ -101,6 +129,8 @@ bool metrics_fill(FILE *out, void *context)
 		       read_counter(&counters->sent));
 	dialect.metrics(&page, counters);
 	add_refusals(&page);
+	add_limits(&page, counters);
+	add_writes(&page, counters);
 	add_usage(&page, counters);
 	add_tls(&page, counters);
 	metrics_single(&page, "store_narrowed", "gauge",
@@ -156,10 +186,19 @@ void metrics_fill_grpc(FILE *out, const struct wire_counters *counters)
 	metrics_family(&page, "handled_total", "counter", "Calls that have ended.");
 	for (i = 0; i < WIRE_METHODS && methods[i].path; i++)
 		for (status = 0; status < WIRE_STATUSES; status++) {
-			if (!counters->calls[i][status] && status)
+			/* With no failure listed, a graph of failures would be empty, not 0. */
+			if (!counters->calls[i][status] && status && status != GRPC_UNAVAILABLE)
 				continue;
 			metrics_label(&page, "grpc_code", "%s", statuses[status]);
 			label_method(&page, &methods[i]);
 			metrics_integer(&page, counters->calls[i][status]);
 		}
+	metrics_family(&page, "handling_seconds", "histogram",
+		       "Duration of calls, for the methods that have been called.");
+	for (i = 0; i < WIRE_METHODS && methods[i].path; i++) {
+		if (!counters->started[i])
+			continue;
+		label_method(&page, &methods[i]);
+		metrics_histogram(&page, &counters->handling[i]);
+	}
 }

@@ -22,4 +22,11 @@ void metrics_fill_process(FILE *out);
 uint64_t metrics_running(const struct wire_counters *counters,
 			 const struct method *method);
 
+/* Of this process. 0: not known. */
+struct descriptors {
+	uint64_t open, limit;
+};
+
+struct descriptors metrics_descriptors(void);
+
 #endif

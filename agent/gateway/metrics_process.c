@@ -47,22 +47,32 @@ static void add_stat(struct metrics_page *page)
 		       pages * sysconf(_SC_PAGESIZE));
 }
 
-static void add_descriptors(struct metrics_page *page)
+struct descriptors metrics_descriptors(void)
 {
 	DIR *directory = opendir("/proc/self/fd");
+	struct descriptors files = { 0 };
 	const struct dirent *entry;
 	struct rlimit limit;
-	unsigned int n = 0;
 
 	if (!getrlimit(RLIMIT_NOFILE, &limit))
-		metrics_single(page, "max_fds", "gauge", "Limit of open file descriptors.",
-			       limit.rlim_cur);
+		files.limit = limit.rlim_cur;
 	if (!directory)
-		return;
+		return files;
 	while ((entry = readdir(directory)))
-		n += entry->d_name[0] != '.';
+		files.open += entry->d_name[0] != '.';
 	closedir(directory);
-	metrics_single(page, "open_fds", "gauge", "Open file descriptors.", n);
+	return files;
+}
+
+static void add_descriptors(struct metrics_page *page)
+{
+	const struct descriptors files = metrics_descriptors();
+
+	if (files.limit)
+		metrics_single(page, "max_fds", "gauge", "Limit of open file descriptors.",
+			       files.limit);
+	if (files.open)
+		metrics_single(page, "open_fds", "gauge", "Open file descriptors.", files.open);
 }
 
 void metrics_fill_process(FILE *out)

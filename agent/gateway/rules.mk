@@ -10,7 +10,8 @@ GATEWAY_BASE := $(addprefix agent/gateway/,arena buffer foreign metrics metrics_
 	settings) $(GATEWAY_PRIVSEP) \
 	$(addprefix agent/common/,address config_lines config_table daemon group_state \
 		metrics_file metrics_page netlink plain_text say service_group whole_file) $(LIB)
-GATEWAY_SHARED := agent/gateway/main $(GATEWAY_BASE) $(GATEWAY_NET) $(GATEWAY_STORE)
+GATEWAY_SHARED := agent/gateway/main $(GATEWAY_BASE) $(GATEWAY_NET) $(GATEWAY_STORE) \
+	agent/gateway/worker agent/common/control_ask
 
 $(call both,agent/gateway/%): BASE_CFLAGS += $(CORE_INCLUDES)
 # See store/store.h. The tools below these directories set flags of their own.

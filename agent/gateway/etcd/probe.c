@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include "alarm.h"
 #include "answer.h"
+#include "gateway/store/blocked.h"
 #include "gateway/store/consistency.h"
 #include "gateway/store/space.h"
 #include "probe.h"
@@ -57,6 +58,8 @@ static void take_read(struct store_call *ask, const struct paxos_result *answer)
 	step_end(step, answer->error, answer->text);
 	if (step == &probe->local)
 		probe->keys = answer->count;
+	else if (!answer->error && probe->gateway->blocked)
+		step_end(step, -EIO, BLOCKED_TEXT);
 	if (!probe->local.ask.asked && !probe->quorum.ask.asked)
 		ask_state(probe);
 }

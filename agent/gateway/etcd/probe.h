@@ -12,7 +12,7 @@
 enum {
 	PROBE_LOCAL = 1 << 0,	/* a serializable read */
 	PROBE_COUNT = 1 << 1,	/* with PROBE_LOCAL: it counts the clients' keys */
-	PROBE_QUORUM = 1 << 2,	/* a linearizable read */
+	PROBE_QUORUM = 1 << 2,	/* a linearizable read; it also fails if this host is blocked */
 };
 
 /* @error: 0, or a negative errno, which @why explains to clients. */

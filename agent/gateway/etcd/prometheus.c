@@ -40,6 +40,24 @@ static void add_member(struct metrics_page *page, const struct group *group,
 		       leader_changes);
 }
 
+/* Alerts divide the size by the quota, so these describe the limit that is closer. */
+static void add_size(struct metrics_page *page, const struct probe *probe)
+{
+	const struct wire_counters *counters = &probe->gateway->wire->counters;
+	const uint64_t own = counters->store_used, quota = counters->store_quota;
+	const bool closer = quota && (double)own * probe->limit > (double)probe->in_use * quota;
+
+	metrics_single(page, "server_quota_backend_bytes", "gauge",
+		       "The limit of the store; or Quota, if a larger share of that is used.",
+		       closer ? quota : probe->limit);
+	metrics_single(page, "mvcc_db_total_size_in_bytes", "gauge",
+		       "Size of the store, with its history; or what counts against Quota, if that is the limit shown.",
+		       closer ? own : probe->used);
+	metrics_single(page, "mvcc_db_total_size_in_use_in_bytes", "gauge",
+		       "The same, without history that is dropped when space runs short.",
+		       closer ? own : probe->in_use);
+}
+
 static void add_store(struct metrics_page *page, const struct probe *probe)
 {
 	const uint64_t commit = probe->group->commit;
@@ -50,13 +68,7 @@ static void add_store(struct metrics_page *page, const struct probe *probe)
 		       commit > probe->revision ? commit : probe->revision);
 	metrics_single(page, "server_proposals_applied_total", "untyped",
 		       "The last slot that this member has applied.", probe->revision);
-	metrics_single(page, "server_quota_backend_bytes", "gauge",
-		       "The limit of the store.", probe->limit);
-	metrics_single(page, "mvcc_db_total_size_in_bytes", "gauge",
-		       "Size of the store, with its history.", probe->used);
-	metrics_single(page, "mvcc_db_total_size_in_use_in_bytes", "gauge",
-		       "The same, without history that is dropped when space runs short.",
-		       probe->in_use);
+	add_size(page, probe);
 	metrics_single(page, "debugging_mvcc_current_revision", "gauge",
 		       "The revision of the store on this member.", probe->revision);
 	metrics_single(page, "debugging_mvcc_compact_revision", "gauge",
@@ -70,6 +82,8 @@ static void add_clients(struct metrics_page *page, const struct wire_counters *c
 		(const uint8_t *)path, sizeof(path) - 1,
 	});
 
+	metrics_single(page, "server_proposals_failed_total", "counter",
+		       "The same as paxos_etcd_writes_failed_total.", counters->writes_failed);
 	metrics_single(page, "mvcc_put_total", "counter",
 		       "Puts through this gateway, also in transactions.", counters->puts);
 	metrics_single(page, "mvcc_delete_total", "counter",
@@ -89,8 +103,10 @@ void prometheus_fill(FILE *out, const struct probe *probe, uint64_t leader_chang
 {
 	struct wire_counters *counters = &probe->gateway->wire->counters;
 	struct metrics_page page = { .out = out, .prefix = "etcd_" };
+	struct metrics_page own = { .out = out, .prefix = "paxos_etcd_" };
 
 	metrics_fill(out, counters);
+	metrics_identity(&own, probe->group->cluster.bytes, probe->group->self);
 	metrics_fill_grpc(out, counters);
 	metrics_fill_process(out);
 	add_member(&page, probe->group, leader_changes);

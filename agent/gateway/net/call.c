@@ -16,7 +16,7 @@
  * @ticket: belongs to the gate
  * @taken: the service knows it
  * @resume, @waiter: of call_wait()
- * @deadline: in us; 0: none
+ * @began, @deadline: in us; 0: none
  * @next, @link: in the wire's list of timed calls
  */
 struct call {
@@ -31,7 +31,7 @@ struct call {
 	bool taken;
 	void (*resume)(void *context);
 	void *waiter;
-	uint64_t deadline;
+	uint64_t began, deadline;
 	struct call *next;
 	struct call **link;
 };
@@ -56,8 +56,10 @@ static void count(const struct call *call, enum grpc_status status)
 {
 	const size_t i = index_of(call->method);
 
-	if (i < WIRE_METHODS && status < WIRE_STATUSES)
-		call->wire->counters.calls[i][status]++;
+	if (i >= WIRE_METHODS || status >= WIRE_STATUSES)
+		return;
+	call->wire->counters.calls[i][status]++;
+	metrics_observe(&call->wire->counters.handling[i], gateway_now() - call->began);
 }
 
 static void untime(struct call *call)
@@ -174,8 +176,10 @@ struct call *call_new(struct wire *wire, const struct method *method,
 	call->carrier = carrier;
 	call->stream = stream;
 	wire->calls++;
-	if (index_of(method) < WIRE_METHODS)
+	if (index_of(method) < WIRE_METHODS) {
 		wire->counters.started[index_of(method)]++;
+		call->began = gateway_now();
+	}
 	set_deadline(call, timeout);
 	return call;
 }

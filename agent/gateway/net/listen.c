@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -364,6 +365,7 @@ int listen_start(struct gateway *gateway, char *error, size_t size)
 	int result = take_given(gateway, error, size);
 
 	allow_files();
+	gateway->wire->counters.connections_limit = MIN(dialect.connections, client_files);
 	gateway->wire->given = result > 0;
 	if (result < 0)
 		return -result;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include "gateway/gateway.h"
 #include "gateway/metrics.h"
+#include "gateway/store/blocked.h"
 #include "gateway/store/group.h"
 #include "gateway/store/store.h"
 #include "monitor.h"
@@ -46,6 +47,8 @@ static void monitor_health(struct http1 *http1, const char *trouble)
 
 	if (store_deaf(store))
 		trouble = STORE_DEAF;
+	if (http1->connection->wire->gateway->blocked)
+		trouble = BLOCKED_TEXT;
 	if (!group->leader || !group->healthy)
 		trouble = MONITOR_UNAVAILABLE;
 	monitor_text(http1, trouble ? 503 : 200, trouble ?: "ok");

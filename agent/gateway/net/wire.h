@@ -16,6 +16,7 @@
 #include <stdint.h>
 #include <sys/queue.h>
 #include <systemd/sd-event.h>
+#include "common/metrics.h"
 #include "gateway/settings.h"
 
 #define WIRE_METHODS  64
@@ -50,6 +51,7 @@ enum wire_kind {
 /* What metrics.c reads from another thread. */
 struct wire_counters {
 	uint64_t connections;
+	uint64_t connections_limit;
 	uint64_t accepted;
 	uint64_t evicted;		/* anonymous.h */
 	uint64_t received;
@@ -66,6 +68,9 @@ struct wire_counters {
 	uint64_t started[WIRE_METHODS];
 	uint64_t calls[WIRE_METHODS][WIRE_STATUSES];
 	uint64_t puts, deletes, watches;
+	uint64_t writes_failed;
+	struct metrics_times writes;
+	struct metrics_times handling[WIRE_METHODS];
 };
 
 /**

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 #include "gateway/gateway.h"
 #include "gateway/net/pace.h"
+#include "gateway/net/wire.h"
 #include "gateway/refusal.h"
 #include "group.h"
 #include "hub.h"
@@ -44,14 +44,6 @@ struct store {
 	struct store_call *starved;
 };
 
-static uint64_t now_us(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000000ULL + now.tv_nsec / 1000;
-}
-
 uint64_t store_seen(const struct store *store)
 {
 	return paxos_client_seen(store->client);
@@ -74,7 +66,7 @@ const struct group *store_group_now(struct store *store)
 {
 	char error[256];
 
-	store->group_at = now_us();
+	store->group_at = gateway_now();
 	/* If it cannot be read, what was known last has to do. */
 	if (group_read(&store->group, &store->status, error, sizeof(error)))
 		reconnect(store);
@@ -83,8 +75,7 @@ const struct group *store_group_now(struct store *store)
 
 const struct group *store_group(struct store *store)
 {
-	return now_us() - store->group_at <= GROUP_US ? &store->group :
-							store_group_now(store);
+	return gateway_now() - store->group_at <= GROUP_US ? &store->group : store_group_now(store);
 }
 
 size_t store_key_max(const struct store *store)
@@ -94,7 +85,7 @@ size_t store_key_max(const struct store *store)
 
 bool store_deaf(const struct store *store)
 {
-	return now_us() < store->deaf_until;
+	return gateway_now() < store->deaf_until;
 }
 
 static void watch_answered(struct store *store, int error)
@@ -102,9 +93,20 @@ static void watch_answered(struct store *store, int error)
 	if (!error) {
 		store->deaf_until = 0;
 	} else if (error == -EAGAIN) {
-		store->deaf_until = now_us() + DEAF_US;
+		store->deaf_until = gateway_now() + DEAF_US;
 		refusal_note(LIMIT_HOST_WATCHES);
 	}
+}
+
+static void count_write(const struct store_call *call, int error)
+{
+	struct wire *wire = call->store->gateway->wire;
+
+	/* The import tool has no clients. */
+	if (!wire)
+		return;
+	metrics_observe(&wire->counters.writes, gateway_now() - call->began);
+	wire->counters.writes_failed += store_timed_out(error) || error == -EAGAIN;
 }
 
 static void finish(struct store_call *call, const struct paxos_result *answer)
@@ -132,6 +134,8 @@ static void answered(void *context, const struct paxos_result *answer)
 	}
 	if (call->watches)
 		watch_answered(call->store, answer->error);
+	if (call->began && !answer->partial)
+		count_write(call, answer->error);
 	if (call->over_quota) {
 		refusal_note(LIMIT_QUOTA);
 		answer = &over_quota;
@@ -164,6 +168,12 @@ static bool within_quota(struct store *store, const struct paxos_request *reques
 	return true;
 }
 
+static bool is_write(enum paxos_op op)
+{
+	return op == PAXOS_OP_TXN || op == PAXOS_OP_GRANT || op == PAXOS_OP_REVOKE ||
+	       op == PAXOS_OP_COMPACT;
+}
+
 void store_ask(struct store *store, struct store_call *call,
 	       const struct paxos_request *request, store_done done)
 {
@@ -178,6 +188,7 @@ void store_ask(struct store *store, struct store_call *call,
 	call->watches = request->op == PAXOS_OP_WATCH;
 	/* The ROOM item of a second attempt only bounds its share of the reserve. */
 	call->over_quota = !call->reserve && !within_quota(store, request);
+	call->began = is_write(request->op) && !call->over_quota ? gateway_now() : 0;
 	rescue_prepare(store->gateway, call, request);
 	/* However many clients it has, a gateway has at most three watches that wait. */
 	reserve = call->watches ? PAXOS_KV_RESERVE_PLACES : call->reserve;

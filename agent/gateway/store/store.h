@@ -33,6 +33,7 @@ struct store_call {
 	bool asked;
 	bool watches, over_quota;
 	uint8_t reserve;	/* enum paxos_kv_reserve */
+	uint64_t began;		/* in us; 0: it is no write */
 	struct rescue *rescue;
 	struct store *store;
 	store_done done;

@@ -3,7 +3,7 @@ PROGRAMS += $(B)/paxos-zookeeper
 NEEDS_paxos-zookeeper := gnutls gssapi $(HTTP_LIBRARY) sasl
 
 ZOOKEEPER_SOURCES := $(wildcard agent/gateway/zookeeper/*.c) \
-	agent/gateway/net/monitor agent/gateway/worker $(GATEWAY_SHARED)
+	agent/gateway/net/monitor $(GATEWAY_SHARED)
 ZOOKEEPER_LIBS := -lgnutls -lgssapi_krb5 -l$(HTTP_LIBRARY) -lmnl -lsasl2 -lsodium -lsystemd \
 	-lpthread
 

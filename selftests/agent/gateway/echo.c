@@ -9,6 +9,7 @@
 #include "echo.h"
 #include "gateway/etcd/cluster.h"
 #include "gateway/etcd/privileged.h"
+#include "gateway/store/blocked.h"
 #include "gateway/store/claim.h"
 #include "gateway/store/leader.h"
 #include "gateway/store/scope.h"
@@ -90,6 +91,16 @@ int usage_start(struct gateway *gateway)
 {
 	(void)gateway;
 	return 0;
+}
+
+int blocked_start(struct gateway *gateway)
+{
+	(void)gateway;
+	return 0;
+}
+
+void blocked_stop(void)
+{
 }
 
 int leader_start(struct gateway *gateway)

@@ -8,7 +8,7 @@ LIB_WRAPS := $(SOCKET_WRAPS) clock_gettime timerfd_create timerfd_settime epoll_
 $(LIB_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/lib/,harness sockets clock) \
 		$(FAKE_SOURCES) $(LIB)) $(KV_SAFE)
 	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(LIB_WRAPS)))
-$(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway/store/store \
+$(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway/store/store agent/common/metrics_page \
 	agent/gateway/store/rescue agent/gateway/net/pace agent/gateway/refusal agent/common/say)
 $(B)/selftests/agent/lib/test_dlm: $(call safe,agent/dlm/store)
 $(B)/fuzz/fuzz-consul: $(call safe,$(addprefix selftests/agent/lib/,sockets clock) $(FAKE_SOURCES)) \

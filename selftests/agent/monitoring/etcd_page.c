@@ -14,6 +14,7 @@ int main(void)
 
 	for (status = 0; status < WIRE_STATUSES; status++)
 		wire.counters.calls[0][status] = 1;
+	wire.counters.started[0] = WIRE_STATUSES;
 	wire.counters.tls_expires = 1;
 	wire.counters.store_quota = 1;
 	wire.counters.store_measured = 1;

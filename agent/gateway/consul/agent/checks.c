@@ -419,6 +419,7 @@ void checks_metrics(struct metrics_page *page)
 {
 	metrics_single(page, "checks", "gauge", "TTL, TCP, HTTP and gRPC checks of this node.",
 		       count);
+	metrics_single(page, "checks_limit", "gauge", "Checks that a node may have.", CHECKS_MOST);
 	metrics_single(page, "check_results_total", "counter",
 		       "Runs of TCP, HTTP and gRPC checks, and reports on TTL checks.", results);
 }

@@ -4,7 +4,7 @@ ETCD_AUTH_TESTS := $(addprefix $(B)/selftests/agent/gateway/etcd_auth/, \
 	test_gate test_ranges test_worker)
 ETCD_AUTH := $(addprefix agent/gateway/etcd/auth/,cache errors gate lease_keys messages \
 	rules sync token) agent/gateway/etcd/api agent/common/say agent/common/plain_text \
-	$(addprefix agent/gateway/,arena pool refusal net/call) \
+	$(addprefix agent/gateway/,arena pool refusal net/call) agent/common/metrics_page \
 	$(addprefix agent/gateway/,buffer store/consistency store/scan store/space) \
 	$(addprefix agent/gateway/etcd/grpc/,message protobuf_read protobuf_write)
 
