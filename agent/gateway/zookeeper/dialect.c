@@ -159,6 +159,7 @@ void methods_start(struct gateway *gateway)
 	gateway->marks_growth = true;
 	if (sodium_init() < 0 || !reap_start(gateway))
 		say_error("cannot start a timer: containers and TTL nodes are not deleted here");
+	stats.began = gateway_now();
 	feed_start(gateway);
 }
 

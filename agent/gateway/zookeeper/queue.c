@@ -32,6 +32,7 @@ void queue_add(struct client *client, struct bytes frame)
 	queue->size += request->size;
 	client->connection->wire->calls++;
 	stats.outstanding++;
+	stats.syncs += request->verb->opcode == ZK_SYNC;
 	client->session.closes = request->verb->opcode == ZK_CLOSE_SESSION;
 }
 
@@ -42,6 +43,7 @@ static void queue_remove(struct client *client, struct request *request)
 	client->queue.size -= request->size;
 	client->connection->wire->calls--;
 	stats.outstanding--;
+	stats.syncs -= request->verb->opcode == ZK_SYNC;
 	if (request->restore.large)
 		restore_leave(client);
 	request_free(request);

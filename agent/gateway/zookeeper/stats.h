@@ -38,6 +38,8 @@ enum drop {
  * @buckets: requests by their latency, not cumulative; the last has all that took longer
  * @latency, @shortest, @longest: their sum and extremes, in microseconds
  * @received, @sent: frames
+ * @syncs: those of the @outstanding requests
+ * @began: when the gateway started to serve
  * @opened, @expired: sessions that were created; attempts to resume one that does not exist
  * @resent, @full: writes that were sent again; that found the store full
  */
@@ -45,7 +47,8 @@ struct stats {
 	uint64_t requests[VERBS], errors[VERBS];
 	uint64_t buckets[STATS_BUCKETS + 1];
 	uint64_t answered, latency, shortest, longest;
-	uint64_t received, sent, outstanding;
+	uint64_t received, sent, outstanding, syncs;
+	uint64_t began;
 	uint64_t opened, expired;
 	uint64_t watches, events;
 	uint64_t resent, full, reaped;

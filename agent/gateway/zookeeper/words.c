@@ -7,10 +7,14 @@
 #include "common/say.h"
 #include "dump.h"
 #include "feed.h"
+#include "gateway/metrics.h"
 #include "gateway/store/group.h"
 #include "options.h"
 #include "pace.h"
+#include "survey.h"
 #include "words.h"
+
+#define DESCRIPTORS_US 1000000	/* between two counts, which take long with many clients */
 
 void words_print(struct buffer *out, const char *format, ...)
 {
@@ -157,6 +161,29 @@ static void words_members(struct buffer *out, const struct group *group)
 			    up, followers, observers);
 }
 
+static void words_descriptors(struct buffer *out)
+{
+	static struct descriptors files;
+	static uint64_t due;
+
+	if (gateway_now() >= due) {
+		files = metrics_descriptors();
+		due = gateway_now() + DESCRIPTORS_US;
+	}
+	if (files.open)
+		words_print(out, "zk_open_file_descriptor_count\t%" PRIu64 "\n", files.open);
+	words_print(out, "zk_max_file_descriptor_count\t%" PRIu64 "\n", files.limit);
+}
+
+static void words_survey(struct buffer *out, const struct survey_result *survey)
+{
+	if (!survey)
+		return;
+	words_print(out, "zk_ephemerals_count\t%" PRIu64 "\n", survey->ephemerals);
+	words_print(out, "zk_approximate_data_size\t%" PRIu64 "\n", survey->bytes);
+	words_print(out, "zk_global_sessions\t%" PRIu64 "\n", survey->sessions);
+}
+
 static bool words_mntr(const struct asked *asked)
 {
 	const struct {
@@ -171,16 +198,24 @@ static bool words_mntr(const struct asked *asked)
 		{ "outstanding_requests", stats.outstanding },
 		{ "znode_count", census_nodes() },
 		{ "watch_count", stats.watches },
+		{ "pending_syncs", stats.syncs },
+		{ "uptime", (gateway_now() - stats.began) / 1000 },
 	};
 	struct buffer *out = asked->out;
 	unsigned int i;
 
 	if (!words_counted(asked))
 		return false;
+	if (survey_pending(asked->client->gateway)) {
+		feed_wake(asked->client);
+		return false;
+	}
 	words_print(out, "zk_version\t" ZK_VERSION "\nzk_server_state\t%s\nzk_avg_latency\t%.4f\n",
 		    words_mode(asked->group), words_latency());
 	for (i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
 		words_print(out, "zk_%s\t%" PRIu64 "\n", numbers[i].name, numbers[i].value);
+	words_survey(out, survey_result());
+	words_descriptors(out);
 	words_members(out, asked->group);
 	return true;
 }
@@ -271,7 +306,9 @@ static bool words_ruok(const struct asked *asked)
 
 static bool words_isro(const struct asked *asked)
 {
-	buffer_text(asked->out, asked->group->leader ? "rw" : "null");
+	const bool writes = asked->group->leader && !asked->client->gateway->blocked;
+
+	buffer_text(asked->out, writes ? "rw" : "null");
 	return true;
 }
 

@@ -163,7 +163,7 @@ def test_events_respect_acls():
 
 
 def test_one_read_of_an_acl_serves_all_watchers_and_changes():
-    gateway, other = start(2, "ReapInterval = 3600s")
+    gateway, other = start(2, "ReapInterval = 3600s", "FourLetterWords = wchs")
     writer, watchers = connect(other), [connect(gateway) for _ in range(20)]
     all_ok(writer, [create("/a"), set_acl("/a", OPEN)])
     for zk in watchers:
@@ -174,7 +174,7 @@ def test_one_read_of_an_acl_serves_all_watchers_and_changes():
     # Those who leave meanwhile take nothing away from the others.
     for zk in watchers[:10]:
         zk.drop()
-    until(lambda: mntr(gateway)["zk_watch_count"] == "10")
+    until(lambda: "Total watches:10\n" in four_letters(gateway.port, "wchs"))
     equal(fault(gateway, "none", "release"), hits + 1)
     for zk in watchers[10:]:
         equal(events(zk), [(DATA, "/a")] * 10)
