@@ -266,6 +266,7 @@ bench-consul:
 # What names them is changed when it is installed.
 PLACES = s|/usr/sbin|$(PREFIX)/sbin|; s|/etc/paxos|$(SYSCONFDIR)/paxos|
 GENERATOR = $(PREFIX)/lib/systemd/system-generators/paxosd-generator
+MONITORING := alerts.yml compatibility.yml dashboard.json
 
 install: install-programs install-manual install-lib
 
@@ -289,7 +290,7 @@ install-programs: $(call built,$(PROGRAMS))
 			exit; \
 	done
 	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
-	install -m 644 agent/monitoring/alerts.yml $(DESTDIR)$(PREFIX)/share/paxos
+	install -m 644 $(addprefix agent/monitoring/,$(MONITORING)) $(DESTDIR)$(PREFIX)/share/paxos
 	for unit in $(call built,$(call agent,*.service)); do \
 		sed '$(PLACES)' $$unit \
 			>$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/} || exit; \
@@ -321,7 +322,7 @@ uninstall: uninstall-manual uninstall-lib
 		$(addprefix share/man/man8/,$(notdir $(call agent,*.8))) \
 		$(addprefix share/bash-completion/completions/,paxosctl paxosd) \
 		$(addprefix lib/systemd/system/,$(notdir $(call agent,*.service))) \
-		share/paxos/alerts.yml lib/udev/rules.d/51-paxos-dlm.rules \
+		$(addprefix share/paxos/,$(MONITORING)) lib/udev/rules.d/51-paxos-dlm.rules \
 		lib/modules-load.d/paxos.conf lib/sysusers.d/paxos.conf) \
 		$(DESTDIR)$(GENERATOR)
 	for dir in $(addprefix $(DESTDIR)$(PREFIX)/share/,doc/paxos paxos); do \

@@ -35,6 +35,78 @@ groups:
           summary: This member cannot serve requests
           description: paxosctl status says what it is waiting for.
 
+      - alert: PaxosCannotCommit
+        expr: paxos_blocked == 1 unless paxos_no_quorum == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: This host cannot commit
+          description: paxosctl health names the cause.
+
+      - alert: PaxosRedundancyReduced
+        expr: paxos_survives_failures < paxos_should_survive_failures unless paxos_no_quorum == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The group survives fewer failures than its size suggests
+          description: paxosctl health names the cause. Fix it before you stop a host.
+
+      - alert: PaxosDiskStalled
+        expr: paxos_warning{kind="disk_stalled"} == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A member's disk is stalled or failing
+          description: paxosctl health names the member.
+
+      - alert: PaxosLinkCut
+        expr: paxos_warning{kind="link_cut"} == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The link between two running members is cut
+          description: paxosctl health names the members and the direction.
+
+      - alert: PaxosVoterUnable
+        expr: paxos_warning{kind="voter_unable"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A running voter cannot vote
+          description: paxosctl health names the member and the cause.
+
+      - alert: PaxosDiskSlowerThanOthers
+        expr: paxos_warning{kind="disk_slow"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A member's disk is much slower than the others
+          description: paxosctl health names the member.
+
+      - alert: PaxosLinkLosingPackets
+        expr: paxos_warning{kind="link_loss"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A link between members loses many packets
+          description: paxosctl health names the members and the direction.
+
+      - alert: PaxosQuotaFillingUp
+        expr: paxos_warning{kind="quota"} == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A user or a gateway is near a limit
+          description: paxosctl health names the user or gateway, and the limit.
+
       - alert: PaxosNotAMember
         expr: paxos_standing{is=~"joining|removed|outside"} == 1
         for: 1h
@@ -299,6 +371,32 @@ groups:
           summary: Over 5 % of the calls to paxos-etcd fail
           description: See paxosctl status --check and the journal of paxos-etcd.
 
+      - alert: PaxosEtcdNearLimit
+        expr: paxos_etcd_limit_used_ratio >= 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-etcd is near a limit ({{ $labels.limit }})
+          description: See Refusals in /usr/share/doc/paxos/limits.md.
+
+      - alert: PaxosEtcdRefusing
+        expr: increase(paxos_etcd_refusals_total{limit!="in_flight"}[5m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-etcd has refused clients at a limit ({{ $labels.limit }})
+          description: The journal of paxos-etcd has the details.
+
+      - alert: PaxosEtcdOverloaded
+        expr: rate(paxos_etcd_refusals_total{limit="in_flight"}[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-etcd keeps refusing requests because too many wait for the store
+          description: See paxosctl health, or reduce the load.
+
       - alert: PaxosEtcdDown
         expr: time() - max_over_time(paxos_etcd_written_timestamp_seconds[1d]) > 180
         for: 1m
@@ -346,6 +444,32 @@ groups:
           summary: paxos-zookeeper refuses writes because the store is full
           description: Delete nodes, or raise the limit with paxosctl kv limit.
 
+      - alert: PaxosZooKeeperNearLimit
+        expr: paxos_zookeeper_limit_used_ratio >= 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-zookeeper is near a limit ({{ $labels.limit }})
+          description: See Refusals in /usr/share/doc/paxos/limits.md.
+
+      - alert: PaxosZooKeeperRefusing
+        expr: increase(paxos_zookeeper_refusals_total{limit!="in_flight"}[5m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-zookeeper has refused clients at a limit ({{ $labels.limit }})
+          description: The journal of paxos-zookeeper has the details.
+
+      - alert: PaxosZooKeeperOverloaded
+        expr: rate(paxos_zookeeper_refusals_total{limit="in_flight"}[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-zookeeper keeps refusing requests because too many wait for the store
+          description: See paxosctl health, or reduce the load.
+
       - alert: PaxosZooKeeperDown
         expr: time() - max_over_time(paxos_zookeeper_written_timestamp_seconds[1d]) > 180
         for: 1m
@@ -390,6 +514,41 @@ groups:
         annotations:
           summary: paxos-consul-probe keeps ending, which disrupts TCP and HTTP checks
           description: The journal of paxos-consul says why.
+
+      - alert: PaxosConsulChecksRunningOut
+        expr: paxos_consul_checks / paxos_consul_checks_limit >= 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: This node is near its limit of checks
+          description: Register services with other members.
+
+      - alert: PaxosConsulNearLimit
+        expr: paxos_consul_limit_used_ratio >= 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-consul is near a limit ({{ $labels.limit }})
+          description: See Refusals in /usr/share/doc/paxos/limits.md.
+
+      - alert: PaxosConsulRefusing
+        expr: increase(paxos_consul_refusals_total{limit!="in_flight"}[5m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-consul has refused clients at a limit ({{ $labels.limit }})
+          description: The journal of paxos-consul has the details.
+
+      - alert: PaxosConsulOverloaded
+        expr: rate(paxos_consul_refusals_total{limit="in_flight"}[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: paxos-consul keeps refusing requests because too many wait for the store
+          description: See paxosctl health, or reduce the load.
 
       - alert: PaxosConsulDown
         expr: time() - max_over_time(paxos_consul_written_timestamp_seconds[1d]) > 180

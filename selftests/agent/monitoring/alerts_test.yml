@@ -527,3 +527,163 @@ tests:
           - {labels: '{alertname="PaxosConsulDown", instance="killed"}', value: 1}
           - {labels: '{alertname="PaxosConsulCertificateExpiring", instance="tls"}', value: 1}
           - {labels: '{alertname="PaxosConsulReloadFailed", instance="tls"}', value: 1}
+
+  - name: a reboot is no alert, but lasting loss of redundancy is
+    interval: 1m
+    input_series:
+      - series: paxos_survives_failures
+        values: 1x3 2x5 1x9
+      - series: paxos_should_survive_failures
+        values: 2x19
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosRedundancyReduced"}', value: 1}
+
+  - name: a host cannot commit, and then loses its quorum
+    interval: 1m
+    input_series:
+      - series: paxos_blocked
+        values: 0x4 1x19
+      - series: paxos_no_quorum
+        values: 0x9 1x14
+      - series: paxos_survives_failures
+        values: 1x9 -1x14
+      - series: paxos_should_survive_failures
+        values: 1x24
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="PaxosCannotCommit"}', value: 1}
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="PaxosNoQuorum"}', value: 1}
+
+  - name: the causes that the agent names
+    interval: 1m
+    input_series:
+      - series: paxos_warning{kind="disk_stalled"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="link_cut"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="voter_unable"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="disk_slow"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="link_loss"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="quota"}
+        values: 0x9 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosDiskStalled",kind="disk_stalled"}', value: 1}
+          - {labels: '{alertname="PaxosLinkCut",kind="link_cut"}', value: 1}
+          - {labels: '{alertname="PaxosVoterUnable",kind="voter_unable"}', value: 1}
+          - {labels: '{alertname="PaxosDiskSlowerThanOthers",kind="disk_slow"}', value: 1}
+          - {labels: '{alertname="PaxosLinkLosingPackets",kind="link_loss"}', value: 1}
+          - {labels: '{alertname="PaxosQuotaFillingUp",kind="quota"}', value: 1}
+
+  - name: a gateway warns before it refuses
+    interval: 1m
+    input_series:
+      - series: paxos_etcd_limit_used_ratio{limit="quota"}
+        values: 0.79x4 0.8x4 0x19
+      - series: paxos_etcd_refusals_total{limit="key_size"}
+        values: 0x11 1x17
+      - series: paxos_zookeeper_limit_used_ratio{limit="connections"}
+        values: 0.79x4 0.8x4 0x19
+      - series: paxos_zookeeper_refusals_total{limit="key_size"}
+        values: 0x11 1x17
+      - series: paxos_consul_limit_used_ratio{limit="request_memory"}
+        values: 0.79x4 0.8x4 0x19
+      - series: paxos_consul_refusals_total{limit="key_size"}
+        values: 0x11 1x17
+      - series: paxos_consul_checks
+        values: 79x4 80x4 0x19
+      - series: paxos_consul_checks_limit
+        values: 100x29
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="PaxosEtcdNearLimit",limit="quota"}', value: 1}
+          - {labels: '{alertname="PaxosZooKeeperNearLimit",limit="connections"}', value: 1}
+          - {labels: '{alertname="PaxosConsulNearLimit",limit="request_memory"}', value: 1}
+          - {labels: '{alertname="PaxosConsulChecksRunningOut"}', value: 1}
+      - expr: *firing
+        eval_time: 13m
+        exp_samples:
+          - {labels: '{alertname="PaxosEtcdRefusing",limit="key_size"}', value: 1}
+          - {labels: '{alertname="PaxosZooKeeperRefusing",limit="key_size"}', value: 1}
+          - {labels: '{alertname="PaxosConsulRefusing",limit="key_size"}', value: 1}
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+
+  - name: a burst of load is no alert, but lasting refusals are
+    interval: 1m
+    input_series:
+      - series: paxos_etcd_refusals_total{limit="in_flight"}
+        values: 0 50x9 50+50x15
+      - series: paxos_zookeeper_refusals_total{limit="in_flight"}
+        values: 0 50x9 50+50x15
+      - series: paxos_consul_refusals_total{limit="in_flight"}
+        values: 0 50x9 50+50x15
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 24m
+        exp_samples:
+          - {labels: '{alertname="PaxosEtcdOverloaded",limit="in_flight"}', value: 1}
+          - {labels: '{alertname="PaxosZooKeeperOverloaded",limit="in_flight"}', value: 1}
+          - {labels: '{alertname="PaxosConsulOverloaded",limit="in_flight"}', value: 1}
+
+  - name: two saturated voters on a WAN, whose disks take 100 to 300 ms, are healthy
+    interval: 1m
+    input_series:
+      - series: paxos_survives_failures
+        values: 0x30
+      - series: paxos_should_survive_failures
+        values: 0x30
+      - series: paxos_blocked
+        values: 0x30
+      - series: paxos_pending_proposals
+        values: 1024x30
+      - series: paxos_member_round_trip_seconds{member="2"}
+        values: 0.3x30
+      - series: paxos_member_loss_ratio{member="2"}
+        values: 0.01x30
+      - series: paxos_member_disk_seconds{member="2"}
+        values: 0.25x30
+      - series: paxos_wal_sync_seconds_bucket{le="0.1"}
+        values: 0x30
+      - series: paxos_wal_sync_seconds_bucket{le="0.3"}
+        values: 0+240x30
+      - series: paxos_wal_sync_seconds_bucket{le="+Inf"}
+        values: 0+240x30
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []

@@ -23,6 +23,16 @@ SELECTOR = re.compile(r"\b((?:paxos|etcd|grpc|process)_\w+)(?:\{(.*?)\})?")
 MATCHER = re.compile(r'(\w+)[=!~]+"(.*?)"')
 # Labels whose values depend on the cluster.
 FREE = {"group", "member", "consumer", "n", "lockspace"}
+# What paxosd_page.c says of the group's health.
+HEALTH = """paxos_survives_failures{group="1"} -1
+paxos_should_survive_failures{group="1"} 2
+paxos_blocked{group="1"} 1
+paxos_member_able{group="1",member="1"} 1
+paxos_member_able{group="1",member="7"} 0
+paxos_member_disk_seconds{group="1",member="1"} 0.0025
+paxos_member_loss_ratio{group="1",member="1"} 0
+paxos_member_loss_ratio{group="1",member="7"} 0.15
+"""
 
 
 def pages(directory):
@@ -85,6 +95,8 @@ def problems(page, manual):
                                      TABLE.name, "the daemons", n=0, lineterm=""))
     if diff:
         yield "\n".join([*diff, "run make metrics-table"])
+    if HEALTH not in re.sub(r"(?m)^#.*\n", "", page):
+        yield f"paxosd does not write:\n{HEALTH}"
     for kind in written["paxos_warning"]["kind"]:
         if f"| `{kind}` |" not in manual:
             yield f"{TABLE.name}: the warning {kind} is not described"
@@ -97,6 +109,7 @@ def problems(page, manual):
     yield from promtool("check", "metrics", page=page)
     yield from promtool("check", "rules", "--lint-fatal", RULES)
     yield from promtool("test", "rules", TESTS)
+    yield from promtool("test", "rules", TESTS.with_name("compatibility_test.yml"))
 
 
 def main():
