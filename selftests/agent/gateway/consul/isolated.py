@@ -171,7 +171,7 @@ def test_without_descriptors_clients_are_turned_away_or_wait() -> None:
     pid = gateway.process.pid
     limits = resource.prlimit(pid, resource.RLIMIT_NOFILE)
     spare = max(int(fd.name) for fd in Path(f"/proc/{pid}/fd").iterdir()
-                if fd.resolve() == Path("/dev/null"))
+                if fd.is_char_device() and fd.resolve() == Path("/dev/null"))
     resource.prlimit(pid, resource.RLIMIT_NOFILE, (spare + 1, limits[1]))
     waiting = cleanup.enter_context(socket.create_connection(("127.0.0.1", gateway.dns_port)))
     dns.query.send_tcp(waiting, dns.message.make_query("node1.node.consul", "A"))
