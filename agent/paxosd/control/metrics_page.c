@@ -238,25 +238,21 @@ static void put_links(struct metrics_page *page, const struct nlmsghdr *group)
 	}
 }
 
-static void put_round_trips(struct metrics_page *page, const struct nlmsghdr *group,
+/* Only the leader keeps measuring: a follower would keep counting an old value. */
+static void put_round_trips(struct metrics_page *page, const struct group_state *state,
 			    struct metrics_times *times)
 {
-	const struct nlattr *attr, *member[PAXOS_A_MEMBER_MAX + 1];
-	uint8_t id;
+	const struct group_member *member;
 
 	metrics_family(page, "member_round_trip_sampled_seconds", "histogram",
-		       "The smoothed round trip, sampled for each page while the member is up.");
-	mnl_attr_for_each(attr, group, sizeof(struct genlmsghdr)) {
-		if (mnl_attr_get_type(attr) != PAXOS_A_MEMBER)
+		       "The smoothed round trip, sampled for each page while this member leads.");
+	for (member = state->members; member < state->members + state->n_members; member++) {
+		if (!member->rtt)
 			continue;
-		netlink_parse_nested(attr, member, PAXOS_A_MEMBER_MAX);
-		id = netlink_u8(member[PAXOS_A_MEMBER_ID]);
-		if (!id || id > PAXOS_NL_MEMBERS_MAX || !member[PAXOS_A_MEMBER_RTT])
-			continue;
-		if (netlink_u8(member[PAXOS_A_MEMBER_UP]))
-			metrics_observe(&times[id - 1], netlink_u32(member[PAXOS_A_MEMBER_RTT]));
-		metrics_label(page, "member", "%u", id);
-		metrics_histogram(page, &times[id - 1]);
+		if (member->up && state->phase == PAXOS_NL_PHASE_LEADER)
+			metrics_observe(&times[member->id - 1], member->rtt);
+		metrics_label(page, "member", "%u", member->id);
+		metrics_histogram(page, &times[member->id - 1]);
 	}
 }
 
@@ -305,7 +301,8 @@ static void put_consumer_gauge(struct metrics_page *page,
 	}
 }
 
-static void put_group(struct metrics_page *page, const struct nlmsghdr *group)
+static void put_group(struct metrics_page *page, const struct nlmsghdr *group,
+		      struct metrics_times *round_trips)
 {
 	const struct nlattr *attr;
 	struct group_state state;
@@ -335,6 +332,7 @@ static void put_group(struct metrics_page *page, const struct nlmsghdr *group)
 	for (i = 0; i < ENTRIES(member_gauges); i++)
 		put_member_gauge(page, &member_gauges[i], group);
 	put_links(page, group);
+	put_round_trips(page, &state, round_trips);
 	for (i = 0; i < ENTRIES(consumer_gauges); i++)
 		put_consumer_gauge(page, &consumer_gauges[i], group);
 }
@@ -662,10 +660,8 @@ void metrics_print(FILE *out, const struct metrics_sources *sources)
 		.out = out, .prefix = "paxos_", .group = sources->id,
 	};
 
-	if (sources->group) {
-		put_group(&page, sources->group);
-		put_round_trips(&page, sources->group, sources->round_trips);
-	}
+	if (sources->group)
+		put_group(&page, sources->group, sources->round_trips);
 	if (sources->health)
 		put_health(&page, sources->health);
 	if (sources->stats)

@@ -97,6 +97,8 @@ def problems(page, manual):
         yield "\n".join([*diff, "run make metrics-table"])
     if HEALTH not in re.sub(r"(?m)^#.*\n", "", page):
         yield f"paxosd does not write:\n{HEALTH}"
+    if 'round_trip_sampled_seconds_count{group="1",member="1"} 0' not in page:
+        yield "paxosd samples round trips though it does not lead"
     for kind in written["paxos_warning"]["kind"]:
         if f"| `{kind}` |" not in manual:
             yield f"{TABLE.name}: the warning {kind} is not described"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Debian's Prometheus scrapes three hosts in a guest, with the shipped rules and dashboard.
 
-usage: live.py KERNEL PROMETHEUS     after scripts/vm --build-only
+usage: live.py KERNEL PROMETHEUS [VM-OPTION...]     after scripts/vm --build-only
 """
 import json
 import re
@@ -58,6 +58,8 @@ def values(query):
 
 def write():
     ask(CLIENTS[1], "/v3/kv/put", b'{"key": "YQ=="}')
+    # A follower measures the round trip when it reads.
+    ask(CLIENTS[1], "/v3/kv/range", b'{"key": "YQ=="}')
     ask(CLIENTS[3], "/v1/kv/a", b"", "PUT")
     try:
         with raw.Connection(CLIENTS[2], timeout=600000) as zk:
@@ -87,12 +89,12 @@ def prometheus_scrapes_the_cluster():
     (local.work / "prometheus.yml").write_text(json.dumps({
         "global": {"scrape_interval": "2s", "evaluation_interval": "1s"},
         "rule_files": [f"{SHIPPED}/*.yml"],
-        "scrape_configs": [job("node", NODE.values(), "/paxosd.txt"),
+        "scrape_configs": [job("node", NODE.values(), "/paxosd.prom"),
                            *(job(name, [METRICS[host]]) for host, name in GATEWAYS.items())]}))
     local.start("prometheus", [sys.argv[2], "--config.file=prometheus.yml", "--storage.tsdb.path=data",
                                f"--web.listen-address=127.0.0.1:{PROMETHEUS}"])
     hosts.begin("""[ ! -e /etc/paxos/one.conf ] ||
-        sed -i "/^Self/a Metrics = /run/node$N/paxosd.txt" /etc/paxos/one.conf
+        sed -i "/^Self/a Metrics = /run/node$N/paxosd.prom" /etc/paxos/one.conf
         mkdir -p /run/node$N""")
     for host, name in GATEWAYS.items():
         # httpd stands in for the node exporter, which passes the file on as it is.
@@ -131,7 +133,8 @@ def every_rule_works():
 
 def the_metrics_of_etcds_mixin_have_the_gateways_labels():
     await_data([f'{name}{{job="etcd",instance="127.0.0.1:{METRICS[1]}"}}' for name in MIXIN] +
-               ['etcd_network_peer_round_trip_time_seconds_sum{To=~"2|3"} > 0'])
+               ['etcd_network_peer_round_trip_time_seconds_sum{To=~"2|3"}',
+                "paxos_member_round_trip_sampled_seconds_sum > 0"])
 
 
 def the_cluster_is_healthy_and_no_alert_is_pending():
@@ -148,7 +151,7 @@ def the_kernel_has_not_complained():
 
 loopback.isolate()
 with tap.run():
-    hosts.boot(sys.argv[1], "one", PORTS)
+    hosts.boot(sys.argv[1], "one", PORTS, " ".join(sys.argv[3:]))
     for test in (prometheus_scrapes_the_cluster, every_panel_has_data, every_rule_works,
                  the_metrics_of_etcds_mixin_have_the_gateways_labels,
                  the_cluster_is_healthy_and_no_alert_is_pending, the_kernel_has_not_complained):
