@@ -786,6 +786,12 @@ attribute-sets:
         doc: >-
           The errno with which writing has failed. It outlasts the agent, until
           one gives "space-used".
+      -
+        name: batch
+        type: u32
+        doc: >-
+          Allows so many bytes of records, up to 480 KiB, instead of 128 KiB.
+          The answer may be rounded up to 512 KiB.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1388,6 +1394,7 @@ operations:
           attributes:
             - group
             - lsn
+            - batch
         reply:
           attributes:
             - record

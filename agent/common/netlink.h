@@ -13,7 +13,7 @@
 #include <linux/paxos.h>
 #include "common/address.h"
 
-#define NETLINK_ANSWER_MAX	(512 << 10)	/* PULL's has up to 160 KiB */
+#define NETLINK_ANSWER_MAX	(512 << 10)	/* PULL's is the largest */
 #define NETLINK_REQUEST_MAX	(128 << 10)
 
 /**

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include "agent.h"
 #include "base/wait.h"
@@ -20,6 +21,10 @@
 #define BUSY_MS		10	/* until the end of the log is noted */
 #define IDLE_MS		1000	/* until the end of the log is marked */
 #define FULL_MS		50	/* between two tries if something is full */
+#define BATCH_BYTES	(256 << 10)	/* that the kernel may give, or 1/32 of a segment */
+
+/* Modules before 1.6 refuse to be told that. */
+static bool asks_for_size = true;
 
 static int add_record(void *context, const struct record *record)
 {
@@ -58,10 +63,11 @@ static void fail_pull(int error)
 
 static int pull(void)
 {
+	const uint32_t bytes = asks_for_size ? MAX(BATCH_BYTES, storage.wal.size / 32) : 0;
 	int error;
 
 	do
-		error = group_pull(&netlinks.attached, process.config.group,
+		error = group_pull(&netlinks.attached, process.config.group, bytes,
 				   storage.wal.end.lsn);
 	while ((error == -ENOBUFS || error == -ENOMEM) &&
 	       !agent_sleep(FULL_MS));
@@ -82,6 +88,10 @@ static int serve(void)
 	error = group_records(&netlinks.attached, add_record, wal);
 	if (error == -EAGAIN)
 		return error;
+	if (error == -EINVAL && asks_for_size) {
+		asks_for_size = false;
+		return pull();
+	}
 	if (error == -ENOBUFS)
 		return pull();
 	if (error && wal->error[0]) {

@@ -13,8 +13,9 @@
  * record that it has on the disk, and gets the records after it. So an answer
  * that is lost does no harm: the agent asks again.
  */
-#define PULL_MAX	(128U << 10)	/* size of an answer, process context */
-#define PULL_ATOMIC	(36U << 10)	/* the same, softirq; fits any record */
+#define PULL_DEFAULT	(128U << 10)	/* size of an answer, process context */
+#define PULL_MAX	(480U << 10)	/* if the agent asks for more */
+#define PULL_ATOMIC	(36U << 10)	/* in softirq; fits any record */
 #define RETRY_US	10000
 
 /* ops->records: a reply waits for the records that were added last. */
@@ -349,6 +350,18 @@ static int persist_acknowledge(struct paxos_group *group,
 	return 0;
 }
 
+/* With equal disks, a member can catch up only if it writes more at a time than the others. */
+static size_t persist_limit(const struct paxos_group *group, const struct nlattr *bytes)
+{
+	const u64 heard = group->netlink.transfer.heard;
+	u32 limit;
+
+	if (!bytes)
+		return PULL_DEFAULT;
+	limit = min(nla_get_u32(bytes), PULL_MAX);
+	return heard && group->core.now < heard + PAXOS_TRANSFER_US ? limit : limit / 2;
+}
+
 int paxos_nl_pull(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = info->user_ptr[0];
@@ -365,7 +378,7 @@ int paxos_nl_pull(struct sk_buff *skb, struct genl_info *info)
 		err = persist_acknowledge(group, info,
 					  nla_get_u64(info->attrs[PAXOS_A_LSN]));
 	if (!err && persist_due(group))
-		size = persist_measure(group, PULL_MAX);
+		size = persist_measure(group, persist_limit(group, info->attrs[PAXOS_A_BATCH]));
 	if (size > PULL_ATOMIC) {
 		/*
 		 * Many records have piled up. Allocate memory for all of them

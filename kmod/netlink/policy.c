@@ -160,6 +160,7 @@ const struct nla_policy paxos_start_policy[PAXOS_A_MAX + 1] = {
 };
 
 const struct nla_policy paxos_pull_policy[PAXOS_A_MAX + 1] = {
+	[PAXOS_A_BATCH] = { .type = NLA_U32 },
 	[PAXOS_A_GROUP] = POLICY_GROUP,
 	[PAXOS_A_LSN] = { .type = NLA_U64 },
 };

@@ -177,6 +177,7 @@ static const struct attribute paxos_attributes[] = {
 	[PAXOS_A_EPOCH_HEARD] = { "epoch-heard", 4 },
 	[PAXOS_A_PROBING] = { "probing", 8 },
 	[PAXOS_A_DISK_ERROR] = { "disk-error", 4 },
+	[PAXOS_A_BATCH] = { "batch", 4 },
 };
 static const struct attribute_set paxos_set = {
 	4, PAXOS_A_MAX, paxos_attributes
@@ -258,6 +259,7 @@ static const struct command paxos_commands[] = {
 	{ "pull", PAXOS_CMD_PULL, DO | ANSWERS, {
 		PAXOS_A_GROUP,
 		PAXOS_A_LSN,
+		PAXOS_A_BATCH,
 	} },
 	{ "peer-set", PAXOS_CMD_PEER_SET, DO, {
 		PAXOS_A_GROUP,

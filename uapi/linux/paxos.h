@@ -352,6 +352,8 @@
  *	repeated. If there are none yet, the answer comes when there are. A
  *	second PULL or an ATTACH replaces one that waits, which then ends with
  *	-ECANCELED if it has NLM_F_ACK.
+ *	PAXOS_A_BATCH: u32, allows so many bytes of records, up to 480 KiB,
+ *		instead of 128 KiB. The answer may be rounded up to 512 KiB.
  *	-ERANGE: that lsn was never given out, or is lower than one that was
  *	acknowledged.
  *
@@ -634,6 +636,7 @@ enum paxos_nl_attr {
 	PAXOS_A_EPOCH_HEARD,
 	PAXOS_A_PROBING,
 	PAXOS_A_DISK_ERROR,
+	PAXOS_A_BATCH,
 	__PAXOS_A_MAX
 };
 #define PAXOS_A_MAX (__PAXOS_A_MAX - 1)

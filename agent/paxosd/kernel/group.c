@@ -408,12 +408,14 @@ int group_changed(struct netlink *netlink, bool *made)
 	return netlink_receive(netlink, take_change, made);
 }
 
-int group_pull(struct netlink *netlink, uint32_t group, uint64_t lsn)
+int group_pull(struct netlink *netlink, uint32_t group, uint32_t bytes, uint64_t lsn)
 {
 	struct nlmsghdr *message = netlink_begin(netlink, PAXOS_CMD_PULL,
 						 group);
 
 	mnl_attr_put_u64(message, PAXOS_A_LSN, lsn);
+	if (bytes)
+		mnl_attr_put_u32(message, PAXOS_A_BATCH, bytes);
 	return netlink_send(netlink);
 }
 

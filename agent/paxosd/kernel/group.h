@@ -111,7 +111,7 @@ int group_changed(struct netlink *netlink, bool *made);
  * All records up to @lsn are on the disk: ask for the next ones. The answer
  * comes through group_records().
  */
-int group_pull(struct netlink *netlink, uint32_t group, uint64_t lsn);
+int group_pull(struct netlink *netlink, uint32_t group, uint32_t bytes, uint64_t lsn);
 int group_records(struct netlink *netlink, wal_visit visit, void *context);
 
 #endif

@@ -152,7 +152,7 @@ static int drain(struct recovery *recovery)
 	int error = 0;
 
 	while (wal->end.lsn < recovery->state.lsn && agent_now() < end) {
-		error = group_pull(&netlinks.attached, process.config.group, wal->end.lsn);
+		error = group_pull(&netlinks.attached, process.config.group, 0, wal->end.lsn);
 		if (error || agent_wait(&event, 1, DRAIN_MS) || !event.revents)
 			break;
 		error = group_records(&netlinks.attached, add_record, wal);

@@ -75,9 +75,9 @@ int __wrap_group_records(struct netlink *netlink, wal_visit visit, void *context
 }
 
 typeof(group_pull) __wrap_group_pull;
-int __wrap_group_pull(struct netlink *netlink, uint32_t group, uint64_t lsn)
+int __wrap_group_pull(struct netlink *netlink, uint32_t group, uint32_t bytes, uint64_t lsn)
 {
-	(void)netlink, (void)group;
+	(void)netlink, (void)group, (void)bytes;
 	assert_int_equal(lsn, records_lsn(synced));
 	reported = lsn;
 	return 0;

@@ -5,7 +5,7 @@
  *	client keys	reads and writes for ever
  *	client burst	writes as fast as it can, for two seconds
  *	client propose N SIZE	proposes N values, and prints the slot and the name of each
- *	client flood N	keeps N proposals under way for ever, whatever becomes of them
+ *	client flood N [SIZE]	keeps N proposals under way for ever, whatever becomes of them
  *	client put KEY	writes one large value
  *	client lock	takes and releases a lock for ever
  *	client ledger	compares all keys that were written once with what was acknowledged
@@ -186,9 +186,10 @@ static void flood_ends(void *context, const struct paxos_result *result)
 	proposals_open--;
 }
 
-static void flood(unsigned int count)
+static void flood(unsigned int count, unsigned int size)
 {
-	const struct paxos_request request = { .op = PAXOS_OP_PROPOSE, .value = { "flood", 5 } };
+	static const char bytes[VALUE_MAX];
+	const struct paxos_request request = { .op = PAXOS_OP_PROPOSE, .value = { bytes, size } };
 
 	for (;; poll(NULL, 0, 20)) {
 		for (; proposals_open < count; proposals_open++)
@@ -266,7 +267,7 @@ int main(int argc, char **argv)
 	if (!strcmp(argv[1], "keys"))
 		use_keys();
 	if (!strcmp(argv[1], "flood"))
-		flood(atoi(argv[2]));
+		flood(atoi(argv[2]), argc > 3 ? atoi(argv[3]) : 5);
 	if (!strcmp(argv[1], "put"))
 		return put_large(argv[2]) ? 1 : 0;
 	if (!strcmp(argv[1], "lock"))

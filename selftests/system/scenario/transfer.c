@@ -81,3 +81,24 @@ SCENARIO(a_source_whose_port_is_blocked_is_soon_passed_over)
 	task_sleep(3 * SECOND);
 	CHECK(state(3, "commit") == state(1, "commit"));
 }
+
+/* The disks are the limit, and all are equally slow. */
+SCENARIO(a_new_member_catches_up_under_full_load)
+{
+	uint64_t before;
+
+	found(1, "LogSize = 512\nWindow = 256\n");
+	for (unsigned int host = 1; host <= 2; host++)
+		hosts[host].disk->latency = 100 * MILLISECOND;
+	command_start(NODE(1), "client flood 256 4096");
+	task_sleep(SECOND);
+	before = state(1, "commit");
+	task_sleep(4 * SECOND);
+	/* About 40 writes, of more than 128 KiB each. */
+	CHECK(state(1, "commit") - before > 40 * 40);
+	invite(2);
+	for (unsigned int seconds = 0; state(1, "voters") < 2; seconds++) {
+		CHECK(seconds < 60);
+		task_sleep(SECOND);
+	}
+}
