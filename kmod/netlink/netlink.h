@@ -38,8 +38,8 @@ struct paxos_agent_seen {
  * @after: the PULL wants the records after this one
  * @urgent: replies wait for records up to this one
  * @given: when the oldest record was given out that is not durable yet
- * @fresh: since when a reply has waited for a record that was not given out; 0:
- *         none
+ * @fresh: since when a reply has waited for a record that was not given out, at
+ *         most since the last answer; 0: none
  * @last: the last record that was given out
  * @retry: when to try again to answer a PULL, 0: at once
  * @stalled: listeners were told that the disk is stalled

@@ -199,8 +199,8 @@ static struct sk_buff *persist_fill(struct paxos_group *group,
 	agent->last = last;
 	if (!agent->given)
 		agent->given = agent->fresh ?: paxos_now();
-	if (last >= agent->urgent)
-		agent->fresh = 0;
+	/* A disk that works off a backlog has not stalled, even if that never ends. */
+	agent->fresh = last < agent->urgent ? paxos_now() : 0;
 	trace_paxos_persist(group, last, batch.count, false);
 	paxos_count(group->stats, PAXOS_COUNT_PULLS);
 	paxos_count_add(group->stats, PAXOS_COUNT_RECORDS, batch.count);

@@ -217,6 +217,15 @@ SCENARIO(quiet_when_saturated)
 	stays_quiet(12);
 }
 
+SCENARIO(a_disk_that_always_has_a_backlog_has_not_stalled)
+{
+	set_disks(100 * MILLISECOND);
+	begin_idle(3);
+	for_each_host(host)
+		command_start(NODE(host), "client flood 20 20000");
+	stays_quiet(8);
+}
+
 SCENARIO(quiet_on_a_wan)
 {
 	network.delay = 10 * MILLISECOND + draw(60 * MILLISECOND);
