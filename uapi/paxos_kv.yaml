@@ -98,6 +98,20 @@ definitions:
     name: rights-all
     value: 15
   -
+    type: const
+    name: usage-key-max
+    value: 128
+  -
+    type: enum
+    name: usage-kind
+    enum-name: paxos-kv-usage-kind
+    name-prefix: paxos-kv-usage-
+    entries:
+      - writer
+      - grant
+      - leases
+      - quota
+  -
     type: enum
     name: status
     enum-name: paxos-kv-status
@@ -430,6 +444,11 @@ attribute-sets:
         doc: What a scope may do besides using its keys; a sum of the constants right-*.
         checks:
           max: 15
+      -
+        name: usage
+        type: nest
+        nested-attributes: usage
+        multi-attr: true
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -567,6 +586,45 @@ attribute-sets:
         name: quota
         type: u64
         doc: How many bytes the current keys of a granted prefix may take.
+  -
+    name: usage
+    name-prefix: paxos-kv-a-usage-
+    enum-name: paxos-kv-usage-attr
+    attributes:
+      -
+        name: unspec
+        type: unused
+        value: 0
+      -
+        name: pad
+        type: pad
+      -
+        name: kind
+        type: u8
+        enum: usage-kind
+      -
+        name: uid
+        type: u32
+      -
+        name: gid
+        type: u32
+      -
+        name: name
+        type: binary
+        doc: Of the process that first used the socket.
+      -
+        name: key
+        type: binary
+      -
+        name: used
+        type: u64
+      -
+        name: limit
+        type: u64
+      -
+        name: refused
+        type: u8
+        doc: 1 means that this quota has recently refused a write.
 
 operations:
   name-prefix: paxos-kv-cmd-
@@ -902,3 +960,25 @@ operations:
         reply:
           attributes:
             - prefix
+    -
+      name: usage
+      doc: The busiest writer of this host, and who is closest to each kind of limit.
+      attribute-set: paxos-kv
+      flags: [ uns-admin-perm ]
+      do:
+        request:
+          attributes:
+            - group
+        reply:
+          attributes:
+            - usage
+    -
+      name: quota
+      doc: Announce a quota that the sender enforces itself, so that usage reports it.
+      attribute-set: paxos-kv
+      do:
+        request:
+          attributes:
+            - group
+            - key
+            - limit

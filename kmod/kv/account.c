@@ -77,6 +77,7 @@ struct kv_account *kv_account_get(struct kv_access *access, kuid_t uid)
 			kv_account_put(account);
 			return ERR_PTR(-ENOMEM);
 		}
+		account->uid = uid;
 		access->n_accounts++;
 	}
 	refcount_inc(&account->refs);
@@ -117,6 +118,21 @@ void kv_account_credit(struct kv_account *account, enum kv_use use, u32 amount)
 	atomic_sub(amount, &account->all->used[use]);
 }
 
+static bool tenancy_taken(const struct kv_tenancy *tenancy, const struct kv_store *store, u64 now)
+{
+	return tenancy->id ? !!kv_lease_find(store, tenancy->id) : READ_ONCE(tenancy->until) > now;
+}
+
+u32 kv_account_leases(const struct kv_account *account, const struct kv_store *store)
+{
+	const u64 now = kv_now_ms();
+	u32 i, count = 0;
+
+	for (i = 0; i < KV_USER_LEASES; i++)
+		count += tenancy_taken(&account->leases[i], store, now);
+	return count;
+}
+
 /* Reserve the place for one more lease. NULL: there is none. */
 struct kv_tenancy *kv_account_tenancy(struct kv_account *account, const struct kv_store *store,
 				      struct netlink_ext_ack *extack)
@@ -125,8 +141,7 @@ struct kv_tenancy *kv_account_tenancy(struct kv_account *account, const struct k
 	u64 now = kv_now_ms();
 
 	for (tenancy = account->leases; tenancy < account->leases + KV_USER_LEASES; tenancy++) {
-		if (tenancy->id ? !!kv_lease_find(store, tenancy->id) :
-				  READ_ONCE(tenancy->until) > now)
+		if (tenancy_taken(tenancy, store, now))
 			continue;
 		*tenancy = (struct kv_tenancy){ .until = U64_MAX };
 		return tenancy;

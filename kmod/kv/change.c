@@ -239,7 +239,10 @@ static int change_propose(struct genl_info *info, struct kv_writer *writer)
 		err = kv_call(replica, &answer, writer, rank, GFP_KERNEL_ACCOUNT, timeout);
 	if (err == -EPROTONOSUPPORT)
 		return level_refuse(info, writer);
-	return err ? kv_refuse(info->extack, err) : paxos_ack_later(info);
+	if (err)
+		return kv_refuse(info->extack, err);
+	kv_usage_count(&replica->usage, pass);
+	return paxos_ack_later(info);
 }
 
 static void change_announce(struct kv_replica *replica)

@@ -41,6 +41,7 @@
 #include "core/store.h"
 #include "pass.h"
 #include "refuse.h"
+#include "usage.h"
 
 struct kv_call;
 struct kv_fence;
@@ -257,6 +258,7 @@ struct kv_aside {
  * @fence: the lease of this host; NULL: none. Set under both mutexes
  * @n_relying: for so many of @fenced the host is armed, or is about to be
  * @access: the grants to users
+ * @usage: who writes, and the quotas of gateways
  */
 struct kv_replica {
 	struct kref refs;
@@ -325,6 +327,7 @@ struct kv_replica {
 	int n_relying;
 
 	struct kv_access access;
+	struct kv_usage usage;
 };
 
 /**

@@ -167,6 +167,12 @@ static const struct nla_policy access_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_PREFIX] = NLA_POLICY_NESTED(prefix_policy),
 };
 
+static const struct nla_policy quota_policy[PAXOS_KV_A_MAX + 1] = {
+	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
+	[PAXOS_KV_A_KEY] = POLICY_KEY,
+	[PAXOS_KV_A_LIMIT] = { .type = NLA_U64 },
+};
+
 enum {
 	SCOPED = BIT(0),	/* it holds itself to a scope; any other is refused to one */
 	NO_STORE = BIT(1),	/* it does not open the store */
@@ -411,6 +417,18 @@ static const struct genl_ops family_ops[] = {
 		.policy = group_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.dumpit = kv_nl_access_get,
+	}, {
+		.cmd = PAXOS_KV_CMD_USAGE,
+		.flags = GENL_UNS_ADMIN_PERM,
+		.policy = group_policy,
+		.maxattr = PAXOS_KV_A_MAX,
+		.doit = kv_nl_usage,
+	}, {
+		.cmd = PAXOS_KV_CMD_QUOTA,
+		.internal_flags = SCOPED,
+		.policy = quota_policy,
+		.maxattr = PAXOS_KV_A_MAX,
+		.doit = kv_nl_quota,
 	},
 };
 

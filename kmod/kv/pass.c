@@ -179,6 +179,8 @@ static int pass_consult(struct kv_pass *pass, struct kv_replica *replica,
 	err = kv_scope_stored(&pass->scope, replica->store, writer, entry,
 			      account ? atomic64_read(&account->ahead) : 0, verdict);
 	memcpy(pass->doubts, verdict->doubts, sizeof(pass->doubts));
+	if (verdict->exceeded)
+		kv_usage_refused(pass->rules, verdict->exceeded);
 	if (err || !account)
 		return verdict_tell(verdict, err, extack);
 	pass->cost = verdict->cost;

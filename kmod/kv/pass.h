@@ -15,6 +15,7 @@
  */
 
 #include <linux/refcount.h>
+#include <linux/sched.h>
 #include <linux/uidgid.h>
 #include <linux/xarray.h>
 #include <net/genetlink.h>
@@ -35,6 +36,12 @@ enum kv_use {
 	KV_USES,
 };
 
+/* The name of a process, padded with zeros. */
+union kv_name {
+	char text[TASK_COMM_LEN];
+	u64 words[2];
+};
+
 /* The user or the group to whom a prefix is granted; the other one is invalid. */
 struct kv_grantee {
 	kuid_t uid;
@@ -44,11 +51,13 @@ struct kv_grantee {
 /**
  * struct kv_rules - the prefixes of a narrowed socket, or all grants of a group
  * @refs: one for the socket or the replica, one for each pass
- * @replaced: other rules apply now. Nothing else ever changes
+ * @replaced: other rules apply now. Only this and @refusing ever change
  * @group: its id
  * @scope: all of @prefixes
  * @grantees: one for each prefix; they count only in grants
- * @prefixes: followed by @grantees and by the keys
+ * @refusing: likewise: until when its quota is reported as refusing; protected by
+ *            kv_replica.mutex
+ * @prefixes: followed by @refusing, by @grantees and by the keys
  */
 struct kv_rules {
 	refcount_t refs;
@@ -56,6 +65,7 @@ struct kv_rules {
 	u32 group;
 	struct kv_scope scope;
 	struct kv_grantee *grantees;
+	u64 *refusing;
 	struct kv_prefix prefixes[];
 };
 
@@ -68,6 +78,7 @@ struct kv_tenancy {
 /**
  * struct kv_account - what a user with grants takes of a store on this host
  * @refs: one for struct kv_access, one for each pass and socket
+ * @uid: of the user
  * @all: the account of all users together; NULL in that one
  * @used: by enum kv_use
  * @ahead: the cost of entries that are not applied yet
@@ -75,6 +86,7 @@ struct kv_tenancy {
  */
 struct kv_account {
 	refcount_t refs;
+	kuid_t uid;
 	struct kv_account *all;
 	atomic_t used[KV_USES];
 	atomic64_t ahead;
@@ -136,6 +148,7 @@ struct kv_pass {
  * @sk: NULL once it is closed. It has no reference, which would keep its namespace alive
  * @net: only to compare with
  * @portid: of @sk
+ * @name: of the process that used it first
  * @lock: protects @rules
  * @rules: if it is narrowed
  * @account: the first one that it used, which counts it; or NULL
@@ -146,6 +159,7 @@ struct kv_socket {
 	struct sock __rcu *sk;
 	const struct net *net;
 	u32 portid;
+	union kv_name name;
 	spinlock_t lock;	/* @rules and their count */
 	struct kv_rules *rules;
 	struct kv_account *account;
@@ -187,6 +201,7 @@ struct kv_account *kv_account_get(struct kv_access *access, kuid_t uid);
 /* account.c: process context, kv_replica.mutex held */
 struct kv_tenancy *kv_account_tenancy(struct kv_account *account, const struct kv_store *store,
 				      struct netlink_ext_ack *extack);
+u32 kv_account_leases(const struct kv_account *account, const struct kv_store *store);
 /* account.c: any context but hard interrupt */
 int kv_account_charge(struct kv_account *account, enum kv_use use, u32 amount,
 		      struct netlink_ext_ack *extack);

@@ -370,6 +370,7 @@ static void replica_free(struct kref *refs)
 		kv_store_free(replica->store);
 	kv_fenced_free(replica);
 	kv_access_free(&replica->access);
+	kv_usage_free(&replica->usage);
 	kvfree(replica->upload.bytes);
 	kfree(replica);
 }
@@ -401,6 +402,7 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 	INIT_LIST_HEAD(&replica->calls);
 	INIT_LIST_HEAD(&replica->fenced);
 	kv_access_init(&replica->access);
+	kv_usage_init(&replica->usage);
 	kv_batch_init(&replica->batch);
 	kv_upload_init(&replica->upload);
 	INIT_WORK(&replica->sweep, kv_history_sweep_work);

@@ -94,7 +94,8 @@ struct kv_rules *kv_rules_parse(struct genl_info *info, bool grants)
 	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
 		if (nla_type(attr) != PAXOS_KV_A_PREFIX)
 			continue;
-		size += sizeof(struct kv_grantee) + min(nla_len(attr), PAXOS_KV_KEY_MAX);
+		size += sizeof(*rules->refusing) + sizeof(*rules->grantees) +
+			min(nla_len(attr), PAXOS_KV_KEY_MAX);
 		if (++count > most) {
 			PAXOS_REFUSE_FMT(info->extack, "there may be at most %u prefixes", most);
 			return ERR_PTR(-E2BIG);
@@ -106,7 +107,8 @@ struct kv_rules *kv_rules_parse(struct genl_info *info, bool grants)
 	refcount_set(&rules->refs, 1);
 	rules->group = nla_get_u32(info->attrs[PAXOS_KV_A_GROUP]);
 	rules->scope.prefixes = rules->prefixes;
-	rules->grantees = (struct kv_grantee *)(rules->prefixes + count);
+	rules->refusing = (u64 *)(rules->prefixes + count);
+	rules->grantees = (struct kv_grantee *)(rules->refusing + count);
 	bytes = (u8 *)(rules->grantees + count);
 	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
 		if (nla_type(attr) != PAXOS_KV_A_PREFIX)

@@ -41,6 +41,7 @@ static void socket_add(struct kv_socket *socket, struct sock *sk, u32 portid)
 	RCU_INIT_POINTER(socket->sk, sk);
 	socket->net = sock_net(sk);
 	socket->portid = portid;
+	get_task_comm(socket->name.text, current->group_leader);
 	spin_lock_init(&socket->lock);
 	hash_add(sockets, &socket->node, socket_hash(socket->net, portid));
 	socket_publish(sk, socket, false);

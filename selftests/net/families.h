@@ -388,6 +388,21 @@ static const struct attribute_set prefix_set = {
 	7, PAXOS_KV_A_PREFIX_MAX, prefix_attributes
 };
 
+static const struct attribute usage_attributes[] = {
+	[PAXOS_KV_A_USAGE_PAD] = { "pad", PAD },
+	[PAXOS_KV_A_USAGE_KIND] = { "kind", 1, .max = 3 },
+	[PAXOS_KV_A_USAGE_UID] = { "uid", 4 },
+	[PAXOS_KV_A_USAGE_GID] = { "gid", 4 },
+	[PAXOS_KV_A_USAGE_NAME] = { "name", BYTES },
+	[PAXOS_KV_A_USAGE_KEY] = { "key", BYTES },
+	[PAXOS_KV_A_USAGE_USED] = { "used", 8 },
+	[PAXOS_KV_A_USAGE_LIMIT] = { "limit", 8 },
+	[PAXOS_KV_A_USAGE_REFUSED] = { "refused", 1 },
+};
+static const struct attribute_set usage_set = {
+	8, PAXOS_KV_A_USAGE_MAX, usage_attributes
+};
+
 static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_PAD] = { "pad", PAD },
 	[PAXOS_KV_A_GROUP] = { "group", 4, .min = 1 },
@@ -438,9 +453,10 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_INITIAL] = { "initial", 1, .max = 1 },
 	[PAXOS_KV_A_PREFIX] = { "prefix", NEST, .nest = &prefix_set },
 	[PAXOS_KV_A_RIGHTS] = { "rights", 4, .max = 15 },
+	[PAXOS_KV_A_USAGE] = { "usage", NEST, .nest = &usage_set },
 };
 static const struct attribute_set paxos_kv_set = {
-	8, PAXOS_KV_A_MAX, paxos_kv_attributes
+	9, PAXOS_KV_A_MAX, paxos_kv_attributes
 };
 
 static const struct command paxos_kv_commands[] = {
@@ -578,13 +594,21 @@ static const struct command paxos_kv_commands[] = {
 	{ "access-get", PAXOS_KV_CMD_ACCESS_GET, DUMP | ANSWERS, {
 		PAXOS_KV_A_GROUP,
 	} },
+	{ "usage", PAXOS_KV_CMD_USAGE, DO | ANSWERS, {
+		PAXOS_KV_A_GROUP,
+	} },
+	{ "quota", PAXOS_KV_CMD_QUOTA, DO, {
+		PAXOS_KV_A_GROUP,
+		PAXOS_KV_A_KEY,
+		PAXOS_KV_A_LIMIT,
+	} },
 };
 
 static const struct family families[] = {
 	{ 0, "paxos", &paxos_set, paxos_commands, 28, 0 },
-	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 20, 28 },
+	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 22, 28 },
 };
 
 #define FAMILIES 2
-#define COMMANDS 48
-#define ATTRIBUTE_SETS 9
+#define COMMANDS 50
+#define ATTRIBUTE_SETS 10

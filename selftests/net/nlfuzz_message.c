@@ -407,7 +407,7 @@ static bool fits(struct fuzz *fuzz, const struct attribute_set *set,
 		case PAXOS_KV_A_BEFORE:
 		case PAXOS_KV_A_LARGE:
 			return cmd == PAXOS_KV_CMD_COMPACT || cmd == PAXOS_KV_CMD_VALUE ||
-			       one_in(fuzz, 3);
+			       cmd == PAXOS_KV_CMD_QUOTA || one_in(fuzz, 3);
 		case PAXOS_KV_A_DATA:
 		case PAXOS_KV_A_OLDEST:
 		case PAXOS_KV_A_UNLESS:

@@ -317,6 +317,8 @@ static const struct rule {
 	{ &kv, PAXOS_KV_CMD_NARROW, true, a_scope },
 	{ &kv, PAXOS_KV_CMD_ACCESS_SET, false, NULL },
 	{ &kv, PAXOS_KV_CMD_ACCESS_GET, false, NULL },
+	{ &kv, PAXOS_KV_CMD_USAGE, false, NULL },
+	{ &kv, PAXOS_KV_CMD_QUOTA, false, NULL },
 };
 
 /* Of a family: its nests in CTRL_ATTR_OPS or CTRL_ATTR_MCAST_GROUPS. */
@@ -741,6 +743,34 @@ static void greedy(void)
 	pause();
 }
 
+static int announce(struct mnl_socket *socket, const char *key)
+{
+	BEGIN(QUOTA);
+	STR(KEY, key);
+	U64(LIMIT, 1 << 30);
+	return ask(socket);
+}
+
+static void quotas(void)
+{
+	struct mnl_socket *socket = narrow(plain(), "app/", PAXOS_KV_RIGHT_RESERVE);
+	char key[PAXOS_KV_USAGE_KEY_MAX + 2] = "";
+	unsigned int n;
+
+	CHECK(announce(socket, "other/") == -EPERM);
+	memset(key, 'k', sizeof(key) - 1);
+	CHECK(announce(root, key) == -ENAMETOOLONG);
+	for (n = 0; n < 7; n++)
+		CHECK(!announce(socket, "app/") && !announce(plain(), "app/"));
+	CHECK(announce(root, "app/") == -EBUSY);
+	mnl_socket_close(socket);
+	CHECK(!announce(root, "app/"));
+	/* It may write app/. */
+	become(1001);
+	CHECK(announce(plain(), "app/") == -EPERM);
+	CHECK((BEGIN(USAGE), ask(root)) == -EPERM);
+}
+
 int main(int argc, char **argv)
 {
 	static const struct {
@@ -749,7 +779,7 @@ int main(int argc, char **argv)
 	} cases[] = {
 		{ "commands", commands }, { "keys", keys }, { "leases", leases },
 		{ "again", again }, { "notices", notices }, { "port", port },
-		{ "callers", callers }, { "greedy", greedy },
+		{ "callers", callers }, { "greedy", greedy }, { "quotas", quotas },
 	};
 	unsigned int i;
 

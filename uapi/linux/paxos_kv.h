@@ -333,6 +333,25 @@
  *
  * PAXOS_KV_CMD_ACCESS_GET (admin): dumps the grants, one PAXOS_KV_A_PREFIX in each
  *	message
+ *
+ * PAXOS_KV_CMD_USAGE (admin): who uses most on this host. PAXOS_KV_A_USAGE, nested, at
+ *	most once for each kind:
+ *
+ *	PAXOS_KV_A_USAGE_KIND: u8, enum paxos_kv_usage_kind
+ *	PAXOS_KV_A_USAGE_UID or PAXOS_KV_A_USAGE_GID: u32; neither for QUOTA
+ *	PAXOS_KV_A_USAGE_NAME: binary, for WRITER and QUOTA: the name of the process
+ *		that first used the socket. A process can choose any name
+ *	PAXOS_KV_A_USAGE_KEY: binary, for GRANT and QUOTA: the prefix, cut to
+ *		PAXOS_KV_USAGE_KEY_MAX bytes
+ *	PAXOS_KV_A_USAGE_USED, PAXOS_KV_A_USAGE_LIMIT: u64; a WRITER's limit is 0
+ *	PAXOS_KV_A_USAGE_REFUSED: u8, 1: this GRANT's quota refused a write in the
+ *		last 30 s, and so ranks as full
+ *
+ * PAXOS_KV_CMD_QUOTA (scope): announce that the sender itself limits the keys with the
+ *	prefix PAXOS_KV_A_KEY to PAXOS_KV_A_LIMIT bytes. This only affects USAGE, and lasts
+ *	until the socket announces another, is narrowed or is closed. A scope needs
+ *	PAXOS_KV_RIGHT_RESERVE. -ENAMETOOLONG: the prefix is over PAXOS_KV_USAGE_KEY_MAX;
+ *	-EBUSY: 8 other sockets have announced one
  */
 #ifndef _UAPI_LINUX_PAXOS_KV_H
 #define _UAPI_LINUX_PAXOS_KV_H
@@ -361,13 +380,21 @@
 #define PAXOS_KV_GRANTS_MAX	512	/* prefixes, of all users and groups */
 /* COMPACT, and the TXN without items. Both affect the whole store. */
 #define PAXOS_KV_RIGHT_COMPACT	1
-/* PAXOS_KV_RESERVE_PLACES and PAXOS_KV_RESERVE_HALF */
+/* PAXOS_KV_RESERVE_PLACES and PAXOS_KV_RESERVE_HALF; and PAXOS_KV_CMD_QUOTA */
 #define PAXOS_KV_RIGHT_RESERVE	2
 /* Leases with chosen ids. While one has no key, all scopes with this right own it. */
 #define PAXOS_KV_RIGHT_CHOSEN	4
 /* Attach keys to a lease if the scope may read one of its 16 oldest keys. */
 #define PAXOS_KV_RIGHT_ATTACH	8
 #define PAXOS_KV_RIGHTS_ALL	15
+#define PAXOS_KV_USAGE_KEY_MAX	128
+
+enum paxos_kv_usage_kind {
+	PAXOS_KV_USAGE_WRITER,	/* the busiest sender of changes: per second, an estimate */
+	PAXOS_KV_USAGE_GRANT,	/* the grant that is closest to its quota: bytes */
+	PAXOS_KV_USAGE_LEASES,	/* the user with grants who has the most leases */
+	PAXOS_KV_USAGE_QUOTA,	/* the fullest quota from PAXOS_KV_CMD_QUOTA: bytes */
+};
 
 enum paxos_kv_status {
 	PAXOS_KV_STATUS_OK,
@@ -510,6 +537,7 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_INITIAL,
 	PAXOS_KV_A_PREFIX,
 	PAXOS_KV_A_RIGHTS,
+	PAXOS_KV_A_USAGE,
 	__PAXOS_KV_A_MAX
 };
 
@@ -561,6 +589,22 @@ enum paxos_kv_prefix_attr {
 
 #define PAXOS_KV_A_PREFIX_MAX (__PAXOS_KV_A_PREFIX_MAX - 1)
 
+enum paxos_kv_usage_attr {
+	PAXOS_KV_A_USAGE_UNSPEC,
+	PAXOS_KV_A_USAGE_PAD,
+	PAXOS_KV_A_USAGE_KIND,
+	PAXOS_KV_A_USAGE_UID,
+	PAXOS_KV_A_USAGE_GID,
+	PAXOS_KV_A_USAGE_NAME,
+	PAXOS_KV_A_USAGE_KEY,
+	PAXOS_KV_A_USAGE_USED,
+	PAXOS_KV_A_USAGE_LIMIT,
+	PAXOS_KV_A_USAGE_REFUSED,
+	__PAXOS_KV_A_USAGE_MAX
+};
+
+#define PAXOS_KV_A_USAGE_MAX (__PAXOS_KV_A_USAGE_MAX - 1)
+
 enum paxos_kv_cmd {
 	PAXOS_KV_CMD_UNSPEC,
 	PAXOS_KV_CMD_TXN,
@@ -583,6 +627,8 @@ enum paxos_kv_cmd {
 	PAXOS_KV_CMD_NARROW,
 	PAXOS_KV_CMD_ACCESS_SET,
 	PAXOS_KV_CMD_ACCESS_GET,
+	PAXOS_KV_CMD_USAGE,
+	PAXOS_KV_CMD_QUOTA,
 	__PAXOS_KV_CMD_MAX
 };
 

@@ -506,6 +506,7 @@ static int quota_check(const struct kv_scope *scope, const struct kv_store *stor
 	if (bytes <= prefix->quota ||
 	    (item_attaches(&pass->item) && bytes - prefix->quota <= prefix->quota / 8))
 		return 0;
+	verdict->exceeded = prefix;
 	text = verdict_begin(verdict, "over the quota of ");
 	text_number(&text, prefix->quota);
 	text_add(&text, " bytes that is granted for ");

@@ -56,12 +56,14 @@ struct kv_scope {
  * @text: why it is refused
  * @doubts: the first leases that kv_scope_stored() took out of the entry
  * @cost: at most so many bytes are added to the store by the entry
+ * @exceeded: the prefix whose quota refuses the entry, or NULL
  * @consults: the entry needs kv_scope_stored(), too
  */
 struct kv_verdict {
 	char text[KV_VERDICT_SIZE];
 	u64 doubts[KV_DOUBTS];
 	u64 cost;
+	const struct kv_prefix *exceeded;
 	bool consults;
 };
 

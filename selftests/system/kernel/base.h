@@ -107,6 +107,8 @@ typedef __s32 s32;
 #define roundup_pow_of_two(x)		(1UL << fls64((x) - 1))
 #define __hash_32(x)			((u32)(x) * 0x61c88647)
 /* Addresses differ from run to run. */
+#define hash_64(x, bits)		((u64)(x) * 0x61c8864680b583ebULL >> (64 - (bits)))
+#define div64_u64(a, b)			((u64)(a) / (b))
 #define hash_ptr(pointer, bits)		0
 
 #define ERR_PTR(error)		((void *)(long)(error))

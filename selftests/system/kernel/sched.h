@@ -45,6 +45,8 @@ void msleep(unsigned int ms);
 bool fatal_signal_pending(const void *task);
 
 #define current NULL
+#define TASK_COMM_LEN 16
+#define get_task_comm(to, task) strscpy(to, "client", TASK_COMM_LEN)
 
 typedef struct { bool held; } spinlock_t;
 typedef spinlock_t seqlock_t;
