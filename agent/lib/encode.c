@@ -51,6 +51,7 @@ static const struct command {
 	[PAXOS_OP_FENCE_WAITS] = { PAXOS_KV_CMD_FENCE_ARM, CHANGES | ONCE, 0, 0, 0 },
 	[PAXOS_OP_FENCE_GIVE] = { PAXOS_KV_CMD_FENCE_WATCHDOG, CHANGES | ONCE, 0, 0, 0 },
 	[PAXOS_OP_FENCE_TAKE] = { PAXOS_KV_CMD_FENCE_WATCHDOG, CHANGES | ONCE, 0, 0, 0 },
+	[PAXOS_OP_QUOTA] = { PAXOS_KV_CMD_QUOTA, ONCE, KEYS, 0, PAXOS_KV_A_LIMIT },
 };
 
 enum family encode_family(enum paxos_op op)

@@ -120,6 +120,8 @@ static inline struct paxos_bytes paxos_string(const char *string)
  * @PAXOS_OP_FENCE_GIVE: have the kernel feed watchdog @number, whose time-out is @ttl
  * @PAXOS_OP_FENCE_TAKE: take it back, or borrow it to set its time-out to @ttl;
  *	@fence.descriptor
+ * @PAXOS_OP_QUOTA: announce that this program limits the prefix @key to @number bytes,
+ *	so that paxosd warns near that. Needs PAXOS_F_PREFIX
  */
 enum paxos_op {
 	PAXOS_OP_PROPOSE = 1,
@@ -148,6 +150,7 @@ enum paxos_op {
 	PAXOS_OP_FENCE_WAITS,
 	PAXOS_OP_FENCE_GIVE,
 	PAXOS_OP_FENCE_TAKE,
+	PAXOS_OP_QUOTA,
 };
 
 /* Without PREFIX or RANGE, a request is about @key alone. */

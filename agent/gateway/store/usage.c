@@ -114,11 +114,22 @@ static void usage_look(void)
 		store_ask_op(usage.gateway->store, &usage.scan.ask, PAXOS_OP_INFO, usage_consider);
 }
 
+/* So that paxosd can warn. Repeated, because the kernel forgets it when the member rejoins. */
+static void usage_announce(const struct gateway *gateway)
+{
+	store_tell(gateway->store, &(struct paxos_request){
+		.op = PAXOS_OP_QUOTA, .flags = PAXOS_F_PREFIX,
+		.key = paxos_string(gateway->settings.prefix), .number = gateway->settings.quota,
+	});
+}
+
 static int usage_tick(sd_event_source *source, uint64_t usec, void *context)
 {
 	const struct gateway *gateway = context;
 
 	(void)usec;
+	if (gateway->settings.quota)
+		usage_announce(gateway);
 	if (gateway->settings.quota ||
 	    __atomic_load_n(&gateway->wire->counters.scraped, __ATOMIC_RELAXED))
 		usage_look();
