@@ -12,11 +12,13 @@
 #include "common/say.h"
 #include "common/store_ram.h"
 #include "control/control.h"
+#include "control/usage.h"
 #include "kernel/configuration.h"
 #include "kernel/consumer.h"
 #include "kernel/group.h"
 #include "membership/admission/generation.h"
 #include "membership/fencing.h"
+#include "membership/health/vitals.h"
 #include "membership/ram.h"
 #include "sync/replica.h"
 #include "sync/snapshot/pace.h"
@@ -69,10 +71,13 @@ static int measure_space(struct capacity *capacity)
 				  result->info.full :
 				  used + PAXOS_NL_VALUE_MAX > limit;
 
-	if (result->error)
+	if (result->error) {
+		vitals_set_writer("", 0);
 		return result->error;
+	}
 	warning_measure(WARNING_STORE_SPACE, used, limit, full);
 	ram_judge(limit);
+	usage_measure(capacity->store, used, limit);
 	capacity->limit = limit;
 	return 0;
 }
@@ -115,6 +120,7 @@ static void measure_store(struct capacity *capacity)
 	if (!consumers_have_store(&consumers)) {
 		warning_clear(WARNING_STORE_SPACE);
 		warning_clear(WARNING_STORE_RAM);
+		usage_clear();
 		fencing_clear(&capacity->fencing);
 		return;
 	}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <grp.h>
 #include <pwd.h>
+#include <stdatomic.h>
 #include "common/config_lines.h"
 #include "common/say.h"
 #include "kernel/grants.h"
@@ -16,6 +17,7 @@ static struct {
 	uint32_t group;
 	size_t n;
 	bool failed;
+	atomic_bool writes;
 	struct paxos_grant table[PREFIXES_MAX];
 	char prefixes[PREFIXES_MAX][CONFIG_GRANT_PREFIX_SIZE];
 } grants;
@@ -45,6 +47,7 @@ void grants_resolve(const struct config *config, const char *path)
 {
 	const struct config_grant *line;
 	struct paxos_grant grant;
+	bool writes = false;
 	unsigned int n;
 
 	grants.group = config->group;
@@ -57,11 +60,18 @@ void grants_resolve(const struct config *config, const char *path)
 				    line->who + grant.group);
 			continue;
 		}
+		writes |= grant.write;
 		for (n = config_grant_prefixes(line, &grants.prefixes[grants.n]); n; n--) {
 			grant.prefix = paxos_string(grants.prefixes[grants.n]);
 			grants.table[grants.n++] = grant;
 		}
 	}
+	atomic_store(&grants.writes, writes);
+}
+
+bool grants_allow_writes(void)
+{
+	return atomic_load(&grants.writes);
 }
 
 static int grants_send(bool load)

@@ -14,5 +14,7 @@ int grants_apply(void);
 int grants_patience(void);
 /* Give them again, to a module that may have been reloaded. */
 void grants_renew(void);
+/* Does any of them allow writes? Any thread may ask this. */
+bool grants_allow_writes(void);
 
 #endif
