@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include <time.h>
+#include "bundle.h"
 #include "health.h"
 #include "names.h"
 #include "status.h"
@@ -11,6 +12,7 @@
 const struct option_spec health_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
+	{ "bundle", 0, "FILE", "write a support bundle (tar); waits up to 10s" },
 	OPTION_END
 };
 
@@ -175,6 +177,8 @@ int run_health(const struct arguments *arguments)
 	uint32_t group, timeout;
 	int result;
 
+	if (argument(arguments, "bundle"))
+		return bundle_write(arguments, argument(arguments, "bundle"));
 	if (argument_timeout(arguments, &timeout))
 		return EXIT_ERROR;
 	kernel = view_connect(arguments);
