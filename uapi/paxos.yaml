@@ -791,7 +791,7 @@ attribute-sets:
         type: u32
         doc: >-
           Allows so many bytes of records, up to 480 KiB, instead of 128 KiB.
-          The answer may be rounded up to 512 KiB.
+          Half of it is used unless a transfer runs, and 64 KiB are always allowed.
   -
     name: member
     name-prefix: paxos-a-member-

@@ -21,7 +21,7 @@
 #define BUSY_MS		10	/* until the end of the log is noted */
 #define IDLE_MS		1000	/* until the end of the log is marked */
 #define FULL_MS		50	/* between two tries if something is full */
-#define BATCH_BYTES	(256 << 10)	/* that the kernel may give, or 1/32 of a segment */
+#define BATCH_BYTES	(256 << 10)	/* that the kernel may give: 1/32 to 1/4 of a segment */
 
 /* Modules before 1.6 refuse to be told that. */
 static bool asks_for_size = true;
@@ -63,7 +63,8 @@ static void fail_pull(int error)
 
 static int pull(void)
 {
-	const uint32_t bytes = asks_for_size ? MAX(BATCH_BYTES, storage.wal.size / 32) : 0;
+	const uint64_t segment = storage.wal.size;
+	const uint32_t bytes = asks_for_size ? MIN(MAX(BATCH_BYTES, segment / 32), segment / 4) : 0;
 	int error;
 
 	do

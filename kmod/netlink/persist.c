@@ -362,6 +362,23 @@ static size_t persist_limit(const struct paxos_group *group, const struct nlattr
 	return heard && group->core.now < heard + PAXOS_TRANSFER_US ? limit : limit / 2;
 }
 
+/* With room for about @size bytes, or for as much as is contiguous. A draft holds the least. */
+static struct sk_buff *persist_alloc(size_t size)
+{
+	struct sk_buff *skb;
+
+	for (; size > PAXOS_DRAFT_MAX; size /= 2) {
+		skb = genlmsg_new(size, GFP_NOWAIT | __GFP_NOWARN);
+		if (!skb)
+			continue;
+		/* kmalloc() rounds up to a power of two. */
+		skb_reserve(skb, (skb_tailroom(skb) -
+				  nlmsg_total_size(genlmsg_total_size(size))) & ~7);
+		return skb;
+	}
+	return paxos_msg_new(PAXOS_DRAFT_MAX - NLMSG_HDRLEN - GENL_HDRLEN, GFP_NOIO | __GFP_NOWARN);
+}
+
 int paxos_nl_pull(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = info->user_ptr[0];
@@ -388,7 +405,7 @@ int paxos_nl_pull(struct sk_buff *skb, struct genl_info *info)
 		group->netlink.agent.retry = paxos_now() + RETRY_US;
 		paxos_group_watch(group, group->netlink.agent.retry);
 		paxos_group_unlock(group);
-		answer = paxos_msg_new(size, GFP_NOIO | __GFP_NOWARN);
+		answer = persist_alloc(size);
 		paxos_group_lock(group);
 		if (answer && group->netlink.agent.waiting &&
 		    group->netlink.agent.portid == info->snd_portid) {

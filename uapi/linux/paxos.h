@@ -99,7 +99,8 @@
  *	PAXOS_A_BYTES_USED: u32
  *	PAXOS_A_UP: u8, voters heard recently, including this member
  *	PAXOS_A_AGENT: u32, netlink port of the agent, 0: none
- *	PAXOS_A_STALLED: u32, ms that the oldest record has waited for the disk
+ *	PAXOS_A_STALLED: u32, ms that the oldest record has waited for the disk;
+ *		behind a backlog, only the last two writes count
  *	PAXOS_A_FROM: u8, member whose log is being transferred (LEARN)
  *	PAXOS_A_GOAL: u64, the last slot of that log
  *	PAXOS_A_SPACE_USED, PAXOS_A_SPACE, PAXOS_A_SPACE_FIRST,
@@ -353,7 +354,8 @@
  *	second PULL or an ATTACH replaces one that waits, which then ends with
  *	-ECANCELED if it has NLM_F_ACK.
  *	PAXOS_A_BATCH: u32, allows so many bytes of records, up to 480 KiB,
- *		instead of 128 KiB. The answer may be rounded up to 512 KiB.
+ *		instead of 128 KiB. Half of it is used unless a transfer runs,
+ *		and 64 KiB are always allowed.
  *	-ERANGE: that lsn was never given out, or is lower than one that was
  *	acknowledged.
  *
