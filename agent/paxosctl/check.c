@@ -107,8 +107,9 @@ static void add_warnings(char line[LINE_SIZE],
 {
 	unsigned int i;
 
+	/* No user may make the check fail by filling its own quota. */
 	for (i = 0; i < list->n; i++)
-		if (list->warnings[i].critical == critical)
+		if (list->warnings[i].critical == critical && strcmp(list->warnings[i].kind, "quota"))
 			add_problem(line, list->warnings[i].text);
 }
 

@@ -5,6 +5,7 @@
 #include "kv.h"
 
 #define REFUSED_MS	30000
+#define REFUSED_PERMILLE 800	/* one oversized write must not hide a quota that is nearly full */
 #define ROW_SIZE	(128 + PAXOS_KV_USAGE_KEY_MAX)
 
 /* One PAXOS_KV_A_USAGE. */
@@ -84,7 +85,7 @@ void kv_usage_refused(struct kv_rules *grants, const struct kv_prefix *copy)
 
 static u64 row_permille(u64 used, u64 limit, bool refused)
 {
-	return max_t(u64, div64_u64(used * 1000, limit ?: 1), refused ? 1000 : 0);
+	return max_t(u64, div64_u64(used * 1000, limit ?: 1), refused ? REFUSED_PERMILLE : 0);
 }
 
 /* Put these figures in @row if they are closer to their limit than those that it has. */
@@ -139,6 +140,7 @@ static void usage_grant(struct kv_replica *replica, struct row *row)
 			row_name_key(row, prefix->key, prefix->len);
 		}
 		mutex_unlock(&replica->mutex);
+		cond_resched();
 	}
 	kv_rules_put(grants);
 }

@@ -116,7 +116,7 @@ a_greedy_user_meets_its_limits_alone() {
 	# A new quota ends the warning about the refusal above.
 	sed -i 's|app/ 64K|app/ 1M|' "$PAXOS_RUN/1.conf"
 	reload 1
-	until_true refused 1 'uid 1003 holds 512 of the 512 leases' on 1 paxosctl status --check
+	until_true refused 0 'uid 1003 holds 512 of the 512 leases' on 1 paxosctl status
 	alice lock --ttl 600s job-1 -- true
 	on 1 paxosctl lock --ttl 600s nightly -- true
 	stop_spawned

@@ -13,8 +13,12 @@ alice=(setpriv --reuid 1001 --regid 2000 --clear-groups --inh-caps=-all --boundi
 put() { head -c "$2" /dev/zero | on 1 "${@:3}" paxosctl kv put -t 60s "$1"; }
 del() { on 1 paxosctl kv del -t 60s --prefix "$1"; }
 says() { nap 900 && refused 0 "$1" on 2 paxosctl health; }
-warns() { until_true says "$1" && refused 1 "$1" on 1 paxosctl status --check; }
-is_fine() { nap 900 && on 1 paxosctl status --check; }
+warns() {
+	until_true says "$1"
+	refused 0 "warning: .*$1" on 1 paxosctl status
+	until_true on 1 paxosctl status --check
+}
+is_fine() { nap 900 && refused 0 '"warnings":\[\]' on 1 paxosctl -j status; }
 names_nobody() { says fine && not grep 'of uid' "$work/refused"; }
 
 only_the_privileged_read_usage_or_announce_quotas() {

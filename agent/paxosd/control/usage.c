@@ -21,7 +21,7 @@ static uint64_t usage_percent(const struct paxos_usage *usage)
 
 static uint64_t usage_urgency(const struct paxos_usage *usage)
 {
-	return MAX(usage_percent(usage), usage->refused ? 100 : 0);
+	return MAX(usage_percent(usage), usage->refused ? RAISE_PERCENT : 0);
 }
 
 /* Users go by number: looking up a name may block. */
