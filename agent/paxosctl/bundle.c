@@ -46,9 +46,10 @@ static const struct part {
 			  "grep -H . /sys/module/*paxos*/version /sys/module/paxos/parameters/*" },
 	{ "configurations.txt", NULL },
 	{ "units.txt", "systemctl list-units --all --no-pager 'paxos*'" },
-	/* The output of a fence agent may include its password. */
+	/* The output of a fence agent may include its password, and so may a wrong setting. */
 	{ "journal.txt", "journalctl --no-pager -o short-iso-precise -n 20000 -u 'paxos*' |"
-			 "sed 's/FenceCommand: .*/FenceCommand: (not shown)/'" },
+			 "sed 's/FenceCommand: .*/FenceCommand: (not shown)/;"
+			 "s/\\(\\.conf:[0-9]*: \\).*/\\1(not shown)/'" },
 	{ "kernel.txt", "dmesg | grep -aE 'paxos|dlm: ' | grep -avi 'command line'" },
 	{ "network.txt", "ip address; ip -4 route show table all; ip -6 route show table all;"
 			 "cat /proc/net/dev /proc/net/snmp" },

@@ -29,7 +29,7 @@ static const char *const harmless[] = {
 static const char *const withheld[] = {
 	"CipherPriority", "FenceCommand", "KerberosKeytab", "Key", "KeyFile", "NodeMeta", "OtherKey",
 	"OtherKeyFile", "PrivateKey", "ReadOnlyTokenFile", "SASLUserFile", "SuperDigest",
-	"TokenFile", NULL,
+	"TokenFile", "FenceOption", NULL,
 };
 
 static bool is_listed(const char *const *names, const char *name)

@@ -44,7 +44,8 @@ it_has_what_a_maintainer_asks_for() {
 		hunter2==
 		[hunter2]
 	END
-	mock journalctl 'echo "paxos-dlm[7]: FenceCommand: login with hunter2"'
+	mock journalctl 'echo "paxos-dlm[7]: FenceCommand: login with hunter2"
+		echo "paxos-consul[8]: /etc/paxos/consul.conf:3: NodeMeta = hunter2"'
 	mock systemctl 'echo paxosd@one.service'
 	touch "$TAR"
 	bundle -t 60s
