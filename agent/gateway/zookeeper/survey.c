@@ -6,17 +6,19 @@
 
 #define TICK_US	 1000000
 #define PAUSE_US 30000000	/* so that one stalled scan does not hold up the next for long */
+#define WANTED_US 600000000	/* scans go on for so long after a question */
 
 /**
  * struct survey - the one measurement
  * @sum: of the scan that @began at the feed's @revision
  * @result: of the last complete one, if it is @known
  * @due: no scan begins earlier
+ * @asked: when the result was last wanted
  */
 static struct survey {
 	struct scan scan;
 	struct survey_result sum, result;
-	uint64_t began, revision, due;
+	uint64_t began, revision, due, asked;
 	bool started, pending, known;
 } survey;
 
@@ -76,7 +78,7 @@ static void survey_begin(struct gateway *gateway)
 static int survey_tick(sd_event_source *source, uint64_t usec, void *gateway)
 {
 	survey_release();
-	if (!survey.scan.ask.asked && usec >= survey.due &&
+	if (!survey.scan.ask.asked && usec >= survey.due && usec < survey.asked + WANTED_US &&
 	    (!survey.known || survey.revision != feed_revision()))
 		survey_begin(gateway);
 	sd_event_source_set_time_relative(source, TICK_US);
@@ -85,6 +87,7 @@ static int survey_tick(sd_event_source *source, uint64_t usec, void *gateway)
 
 bool survey_pending(struct gateway *gateway)
 {
+	survey.asked = gateway_now();
 	/* The loop owns the timer. */
 	if (!survey.started && sd_event_add_time_relative(gateway->event, NULL, CLOCK_MONOTONIC,
 							  TICK_US, 0, survey_tick, gateway) >= 0) {

@@ -306,7 +306,8 @@ static bool words_ruok(const struct asked *asked)
 
 static bool words_isro(const struct asked *asked)
 {
-	const bool writes = asked->group->leader && !asked->client->gateway->blocked;
+	const bool writes = asked->group->leader && asked->group->healthy &&
+			    !asked->client->gateway->blocked;
 
 	buffer_text(asked->out, writes ? "rw" : "null");
 	return true;

@@ -49,7 +49,7 @@ def test_a_herd_fails_over():
 def test_clients_that_wait_take_little_memory_and_hear_their_pings():
     gateway, = start(1, "ReapInterval = 3600s", program=SHIPPED)
     small, *clients = (connect(gateway) for _ in range(101))
-    watch_count(gateway)
+    four_letters(gateway.port, "srvr")
     restore = set_watches(0, exist=PATHS)
     before = fault(gateway, "held get 100")
     for zk in clients:
