@@ -69,10 +69,11 @@ is_it_well() {
 	until_true on 1 paxosctl transfer --to 1
 	cluster netem 3 loss 25%
 	until_true refused 1 'from member 3 to member . are lost' on 1 paxosctl status --check
+	# The loss is remembered for some seconds.
+	cluster heal
 	runbook 'The cluster is slow' 1 2
 	printed 'cause: .* from member 3 to member . are lost'
 	printed 'paxos_chosen: '
-	cluster heal
 	ends_well 1 2 3
 }
 
