@@ -11,7 +11,7 @@
 # heartbeats move, its log, and how often it answered any member.
 unmoved() {
 	local type
-	status "$1" | sed -E 's/"([a-z_]*(heard_ms|rtt_us|response_us)|suspected|up)":[^,}]*,?//g'
+	status "$1" | sed -E 's/"([a-z_]*(heard_ms|rtt_us|response_us)|suspected|up|log_space)":[^,}]*,?//g'
 	log_of "$1"
 	for type in promise reject accepted chosen 'done' read-reply; do
 		echo "$type $(counter "$1" "$type-out")"

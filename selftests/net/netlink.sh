@@ -15,7 +15,7 @@ one_host_with_a_group() {
 }
 snapshot() {
 	until_true is_even 1
-	status 1 | sed -E 's/"[a-z_]*_(ms|us)":[^,}]*//g'
+	status 1 | sed -E 's/"([a-z_]*_(ms|us)|log_space)":[^,}]*//g'
 	on 1 paxosctl group list
 	log_of 1
 }
