@@ -23,6 +23,7 @@ int __wrap_group_links(struct netlink *netlink, const struct config *config)
 typeof(heart_listen) __wrap_heart_listen;
 int __wrap_heart_listen(const union address *place, enum link link, int old)
 {
+	(void)old;
 	(void)place;
 	(void)link;
 	return eventfd(0, 0);
