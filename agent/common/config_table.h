@@ -11,7 +11,7 @@
 #define CONFIG_REPEATED 2
 #define CONFIG_LIST	4	/* a line may have several values */
 #define CONFIG_SECRET	8	/* somebody may write a secret there: errors omit the value */
-#define CONFIG_KEYS	32	/* in a table, at most */
+#define CONFIG_KEYS	64	/* in a table, at most */
 
 struct settings;	/* each program has its own */
 
