@@ -38,6 +38,7 @@ static enum access token_access(const char *token)
 struct token_file {
 	struct config_lines lines;
 	enum access access;
+	char **secret;
 };
 
 static int token_add(void *context, char *line)
@@ -52,12 +53,18 @@ static int token_add(void *context, char *line)
 		length++;
 	if (token[length] || length < TOKEN_LEAST || length > TOKEN_MOST)
 		wrong = "a token has 16 to 256 ASCII characters, and no blanks";
+	else if (file->secret)
+		wrong = *file->secret ? "it has more than one" : NULL;
 	else if (token_access(token))
 		wrong = "this token is listed twice";
 	else if (n_tokens == TOKENS)
 		wrong = "there may be at most 256 tokens";
 	if (wrong)
 		return config_fault(&file->lines, file->lines.line, "%s", wrong);
+	if (file->secret) {
+		*file->secret = strdup(token);
+		return 0;
+	}
 	token_hash(tokens[n_tokens].hash, token);
 	tokens[n_tokens++].access = file->access;
 	return 0;
@@ -69,21 +76,33 @@ static const char *token_hidden(const char *line)
 	return "(not shown)";
 }
 
-const char *access_load(const char *path, enum access access)
+static const char *token_file_read(const char *path, enum access access, char **secret)
 {
 	static char error[400], should[500];
 	const unsigned int before = n_tokens;
 	struct token_file file = {
 		{ .path = path, .error = error, .size = sizeof(error), .secret = token_hidden },
-		access,
+		access, secret,
 	};
 	int result = config_load(&file.lines, token_add, &file);
 
-	if (!result && n_tokens == before)
+	if (!result && (secret ? !*secret : n_tokens == before))
 		result = config_fault(&file.lines, 0, "it has none");
 	config_unload(&file.lines);
-	snprintf(should, sizeof(should), "a file with one token in each line: %s", error);
+	snprintf(should, sizeof(should), "a file with one token%s: %s",
+		 secret ? "" : " in each line", error);
 	return result ? should : NULL;
+}
+
+const char *access_load(const char *path, enum access access)
+{
+	return token_file_read(path, access, NULL);
+}
+
+const char *access_load_secret(const char *path, char **secret)
+{
+	return *path == '/' ? token_file_read(path, ACCESS_NONE, secret) :
+			      "the absolute path of a file";
 }
 
 static bool ends_with(struct bytes text, const char *end)
@@ -152,4 +171,9 @@ static bool access_knows(const char *header)
 	return header_access(header) != ACCESS_NONE;
 }
 
-const struct gate access_gate = { .knows = access_knows };
+void access_start(void)
+{
+	static const struct gate gate = { .knows = access_knows };
+
+	consul->wire->gate = &gate;
+}

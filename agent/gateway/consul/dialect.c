@@ -31,7 +31,7 @@ void methods_start(struct gateway *gateway)
 {
 	gateway->marks_growth = true;
 	gateway->headroom = HEADROOM;
-	gateway->wire->gate = &access_gate;
+	access_start();
 	feed_start();
 	presence_start();
 }

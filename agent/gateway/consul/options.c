@@ -99,11 +99,19 @@ static const char *set_domain(struct settings *settings, const char *value)
 	return set_name(options.domain, value, true);
 }
 
-static const char *set_dns_listen(struct settings *settings, const char *value)
+/* An address, with @port unless it has one. */
+static bool parse_place(char place[SETTINGS_TEXT], const char *value, const char *port)
 {
 	const char *colon = strrchr(value, ':');
 	char text[ADDRESS_TEXT_SIZE];
 
+	snprintf(text, sizeof(text), "%s%s", value, colon && !strchr(colon, ']') ? "" : port);
+	return !strchr(value, '/') && (colon == strchr(value, ':') || *value == '[') &&
+	       !place_parse(place, text);
+}
+
+static const char *set_dns_listen(struct settings *settings, const char *value)
+{
 	(void)settings;
 	if (!strcasecmp(value, "none")) {
 		dns_off = true;
@@ -111,11 +119,18 @@ static const char *set_dns_listen(struct settings *settings, const char *value)
 	}
 	if (options.n_dns_listen == SETTINGS_LIST)
 		return "given at most 8 times";
-	snprintf(text, sizeof(text), "%s%s", value,
-		 colon && !strchr(colon, ']') ? "" : ":" DNS_PORT);
-	if (strchr(value, '/') || (colon != strchr(value, ':') && *value != '[') ||
-	    place_parse(options.dns_listen[options.n_dns_listen++], text))
+	if (!parse_place(options.dns_listen[options.n_dns_listen++], value, ":" DNS_PORT))
 		return "an address such as 127.0.0.1:" DNS_PORT " or [::1]:53, or none";
+	return NULL;
+}
+
+static const char *set_recursor(struct settings *settings, const char *value)
+{
+	(void)settings;
+	if (options.n_recursors == SETTINGS_LIST)
+		return "given at most 8 times";
+	if (!parse_place(options.recursors[options.n_recursors++], value, ":53"))
+		return "the address of a DNS server, such as 192.0.2.53 or [2001:db8::53]:53";
 	return NULL;
 }
 
@@ -169,6 +184,26 @@ static const char *set_read_tokens(struct settings *settings, const char *value)
 	return set_tokens(settings, value, ACCESS_READ);
 }
 
+static const char *set_acl(struct settings *settings, const char *value)
+{
+	options.acl = !strcasecmp(value, "allow") ? ACL_ALLOW :
+		      !strcasecmp(value, "deny") ? ACL_DENY : ACL_OFF;
+	settings->tokens |= options.acl == ACL_DENY;
+	return options.acl ? NULL : "allow or deny";
+}
+
+static const char *set_default_token(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return access_load_secret(value, &options.default_token);
+}
+
+static const char *set_script_checks(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return settings_flag(&options.script_checks, value);
+}
+
 static const char *set_allow_anonymous(struct settings *settings, const char *value)
 {
 	(void)settings;
@@ -204,6 +239,8 @@ const struct config_key options_keys[] = {
 	{ "AllowSnapshot", 0, settings_snapshot },
 	{ "TokenFile", CONFIG_PATH | CONFIG_SECRET, set_write_tokens },
 	{ "ReadOnlyTokenFile", CONFIG_PATH | CONFIG_SECRET, set_read_tokens },
+	{ "ACLDefaultPolicy", 0, set_acl },
+	{ "DefaultTokenFile", CONFIG_PATH | CONFIG_SECRET, set_default_token },
 	{ "Certificate", CONFIG_PATH, settings_certificate },
 	{ "PrivateKey", CONFIG_PATH | CONFIG_SECRET, settings_private_key },
 	{ "ClientCA", CONFIG_PATH, settings_client_ca },
@@ -222,11 +259,13 @@ const struct config_key options_keys[] = {
 	{ "DNSListen", CONFIG_REPEATED | CONFIG_LIST, set_dns_listen },
 	{ "DNSTTL", 0, set_dns_ttl },
 	{ "DNSOnlyPassing", 0, set_only_passing },
+	{ "DNSRecursor", CONFIG_REPEATED | CONFIG_LIST, set_recursor },
 	{ "MinSessionTTL", 0, set_min_session_ttl },
 	{ "MaxTxnOps", 0, settings_max_txn_ops },
 	{ "MaxTxnSize", 0, set_txn_size },
 	{ "MaxValueSize", 0, set_value_size },
 	{ "ServiceDirectory", CONFIG_PATH, set_services },
+	{ "ScriptChecks", 0, set_script_checks },
 };
 
 _Static_assert(sizeof(options_keys) == OPTIONS_KEYS * sizeof(*options_keys), "OPTIONS_KEYS");

@@ -7,6 +7,8 @@
 #include "common/config_table.h"
 #include "gateway/gateway.h"
 
+enum acl_default { ACL_OFF, ACL_ALLOW, ACL_DENY };
+
 /**
  * struct options - see consul.conf(5)
  * @address: of this node, without a port. By default the member's, once the store is open
@@ -15,6 +17,8 @@
  * @dns_ttl, @node_timeout, @min_session_ttl: in ms
  * @meta: of this node, an object of strings; or NULL
  * @services: the directory of service definitions
+ * @recursors: @n_recursors places with a port
+ * @default_token, @agent_token: secrets, or NULL
  */
 struct options {
 	char node[SETTINGS_TEXT];
@@ -23,20 +27,25 @@ struct options {
 	char domain[SETTINGS_TEXT];
 	char dns_listen[SETTINGS_LIST][SETTINGS_TEXT];
 	unsigned int n_dns_listen;
+	char recursors[SETTINGS_LIST][SETTINGS_TEXT];
+	unsigned int n_recursors;
 	uint32_t dns_ttl;
 	uint32_t node_timeout;
 	uint32_t min_session_ttl;
 	uint64_t value_size, txn_size;
 	struct json_t *meta;
 	char services[PATH_MAX];
+	enum acl_default acl;
+	char *default_token, *agent_token;
 	bool allow_anonymous;
+	bool script_checks;
 	bool only_passing;
 };
 
 #define OPTIONS_SERVICES "/etc/paxos/consul.d"
 #define OPTIONS_OPEN \
 	"lets anyone on other hosts change all keys and services: set TokenFile, or ClientCA with https://, or AllowAnonymous = yes"
-#define OPTIONS_KEYS	 31
+#define OPTIONS_KEYS	 35
 
 extern const struct config_key options_keys[];
 /* For dialect.complete. */

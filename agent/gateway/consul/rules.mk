@@ -3,8 +3,8 @@ PROGRAMS += $(B)/paxos-consul
 # curl is for its probe. The headers of ldns include OpenSSL's.
 NEEDS_paxos-consul := curl gnutls $(HTTP_LIBRARY) jansson ldns pcre2 ssl zlib
 
-CONSUL_SOURCES := $(wildcard $(addprefix agent/gateway/consul/,*.c agent/*.c catalog/*.c dns/*.c \
-	filter/*.c)) \
+CONSUL_SOURCES := $(wildcard $(addprefix agent/gateway/consul/,*.c acl/*.c agent/*.c catalog/*.c \
+	client/*.c dns/*.c filter/*.c hcl/*.c)) \
 	$(addprefix agent/gateway/,aside net/monitor net/timer) $(GATEWAY_BACKUP) $(GATEWAY_SHARED)
 CONSUL_LIBS := -lgnutls -l$(HTTP_LIBRARY) -ljansson -lldns -lmnl -lpcre2-8 -lresolv -lsodium \
 	-lsystemd -lz -lpthread
