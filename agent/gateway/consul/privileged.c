@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
-#include "agent/files.h"
+#include "agent/commands.h"
 #include "common/say.h"
 #include "gateway/backup/backup.h"
 #include "gateway/privsep/broker.h"
@@ -17,9 +17,10 @@
 #include "privileged.h"
 #include "probe/protocol.h"
 
-static int spawn_probe(char *path, size_t size, int socket)
+static int spawn_probe(char *path, size_t size, int socket, int commands)
 {
-	char *const arguments[2] = { path }, *const environment[1] = { NULL };
+	char *const arguments[3] = { path, commands >= 0 ? (char *)PROBE_SCRIPTS : NULL };
+	char *const environment[1] = { NULL };
 	posix_spawn_file_actions_t actions;
 	char self[PATH_MAX] = "";
 	int error;
@@ -32,8 +33,10 @@ static int spawn_probe(char *path, size_t size, int socket)
 		return error;
 	/* The kernel reaps the probe; its socket tells the server when it ends. */
 	signal(SIGCHLD, SIG_IGN);
-	error = posix_spawn_file_actions_adddup2(&actions, socket, STDIN_FILENO) ?:
-		posix_spawn(NULL, path, &actions, NULL, arguments, environment);
+	error = posix_spawn_file_actions_adddup2(&actions, socket, STDIN_FILENO);
+	if (!error && commands >= 0)
+		error = posix_spawn_file_actions_adddup2(&actions, commands, PROBE_COMMANDS_FD);
+	error = error ?: posix_spawn(NULL, path, &actions, NULL, arguments, environment);
 	posix_spawn_file_actions_destroy(&actions);
 	return error;
 }
@@ -41,13 +44,16 @@ static int spawn_probe(char *path, size_t size, int socket)
 static int serve_probe(const struct broker_request *request, struct broker_answer *answer)
 {
 	char path[PATH_MAX + sizeof(PROBE_PROGRAM)] = PROBE_PROGRAM;
-	const int error = spawn_probe(path, sizeof(path), request->socket);
 	static atomic_bool failing;
+	int commands = -1, error;
 
-	(void)answer;
+	if (request->number == COMMANDS_RELOAD)
+		return commands_serve(request, answer);
+	error = commands_open(&commands) ?: spawn_probe(path, sizeof(path), request->socket, commands);
+	if (commands >= 0)
+		close(commands);
 	if (!atomic_exchange(&failing, error) && error)
-		say_error("TCP, HTTP and gRPC checks fail: cannot start %s: %s", path,
-			  strerror(error));
+		say_error("all but TTL checks fail: cannot start %s: %s", path, strerror(error));
 	return BROKER_NO_ANSWER;
 }
 

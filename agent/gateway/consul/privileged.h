@@ -5,7 +5,8 @@
 /*
  * What the broker does for paxos-consul. It opens the files of ServiceDirectory. And BROKER_PROBE
  * starts the probe, which needs root to become another user than the server. That request has no
- * answer: its socket becomes the probe's, or is closed. With AllowSnapshot, it fetches snapshots.
+ * answer: its socket becomes the probe's, or is closed. With the number COMMANDS_RELOAD it reads
+ * the commands of scripts instead: agent/commands.h. With AllowSnapshot, it fetches snapshots.
  */
 
 struct scope;

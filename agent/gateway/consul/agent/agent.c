@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include "checks.h"
 #include "common/say.h"
-#include "files.h"
+#include "commands.h"
 #include "gateway/consul/agent.h"
 #include "gateway/consul/presence.h"
 #include "gateway/refusal.h"
@@ -17,16 +17,17 @@
 struct reload {
 	struct job job;
 	struct request *request;
-	json_t *records;
+	json_t *reading;
+	bool new_commands;
 	char error[FILES_ERROR];
 };
 
 /*
- * @records: from the last good reading. @again: they changed while @update was under way.
+ * @reading: the last good one (files.h). @again: it changed while @update was under way.
  * @early: SIGHUP came before the start.
  */
 static struct {
-	json_t *records;
+	json_t *reading;
 	struct worker *worker;
 	struct update update;
 	struct timer retry;
@@ -35,7 +36,7 @@ static struct {
 
 static void plan_files(struct update *update)
 {
-	install_files(update, files.records);
+	install_files(update, json_object_get(files.reading, "Records"));
 }
 
 static void apply(struct timer *timer);
@@ -83,7 +84,12 @@ static void reload_run(struct job *job)
 {
 	struct reload *reload = owner_of(job, struct reload, job);
 
-	reload->records = files_read(reload->error);
+	reload->reading = files_read(reload->error);
+	if (reload->reading && !commands_reload(text_of(reload->reading, "Scripts"),
+						&reload->new_commands, reload->error)) {
+		json_decref(reload->reading);
+		reload->reading = NULL;
+	}
 }
 
 static void reload_done(struct job *job)
@@ -93,17 +99,19 @@ static void reload_done(struct job *job)
 	count_reloads(-1);
 	if (job->cancelled) {
 		refuse_reload(reload->request, 500, "the gateway is stopping");
-	} else if (!reload->records) {
+	} else if (!reload->reading) {
 		refuse_reload(reload->request, 500, reload->error);
 	} else {
-		json_decref(files.records);
-		files.records = json_incref(reload->records);
+		json_decref(files.reading);
+		files.reading = json_incref(reload->reading);
+		if (reload->new_commands)
+			checks_restart_probe();
 		say_notice("reloaded the service files");
 		apply(&files.retry);
 		if (reload->request)
 			update_request(reload->request, options.node, plan_files, "");
 	}
-	json_decref(reload->records);
+	json_decref(reload->reading);
 	free(reload);
 }
 
@@ -145,8 +153,13 @@ const char *agent_configure(void)
 {
 	static char error[FILES_ERROR];
 
-	files.records = files_read(error);
-	return files.records ? NULL : error;
+	files.reading = files_read(error);
+	return files.reading && commands_load(text_of(files.reading, "Scripts"), error) ? NULL : error;
+}
+
+json_t *agent_file_tokens(void)
+{
+	return json_object_get(files.reading, "Tokens");
 }
 
 int agent_start(char *error, size_t size)

@@ -268,6 +268,19 @@ static void probe_lost(void)
 			miss(owner_of(node, struct check, node));
 }
 
+void checks_restart_probe(void)
+{
+	struct kv_node *node;
+
+	prober_stop();
+	for (node = kv_tree_end(checks.root, 0); node; node = kv_tree_step(node, 1)) {
+		struct check *check = owner_of(node, struct check, node);
+
+		if (check->ticket.serial || json_object_get(check->recipe, "Script"))
+			run_in(check, random() % RETRY_US);
+	}
+}
+
 static void probe_late(struct timer *timer)
 {
 	(void)timer;
@@ -314,8 +327,11 @@ static void probe_answered(const struct probe_result *result)
 
 	if (!check || !check->ticket.serial || check->ticket.serial != result->ticket.serial)
 		return;
-	results++;
 	check->misses = 0;
+	/* The more there are, the longer they wait, so that all together ask at a bounded rate. */
+	if (result->verdict == PROBE_BUSY)
+		return run_in(check, random() % (RETRY_US + count * SECOND / 1000));
+	results++;
 	run_in(check, MAX(setting(check, "Interval"), INTERVAL_LEAST));
 	weigh(check, result->verdict, result->output);
 }
@@ -417,9 +433,8 @@ size_t checks_count(void)
 
 void checks_metrics(struct metrics_page *page)
 {
-	metrics_single(page, "checks", "gauge", "TTL, TCP, HTTP and gRPC checks of this node.",
-		       count);
+	metrics_single(page, "checks", "gauge", "Checks that this node runs.", count);
 	metrics_single(page, "checks_limit", "gauge", "Checks that a node may have.", CHECKS_MOST);
 	metrics_single(page, "check_results_total", "counter",
-		       "Runs of TCP, HTTP and gRPC checks, and reports on TTL checks.", results);
+		       "Runs of checks, and reports on TTL checks.", results);
 }

@@ -14,6 +14,8 @@
 struct metrics_page;
 
 void checks_start(void);
+/* The commands have changed. Run all scripts, and what is interrupted, in a new probe. */
+void checks_restart_probe(void);
 void checks_metrics(struct metrics_page *page);
 size_t checks_count(void);
 

@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <strings.h>
 #include "define.h"
+#include "gateway/consul/hcl.h"
 #include "gateway/consul/presence.h"
 #include "gateway/refusal.h"
 #include "recipe.h"
@@ -24,6 +25,7 @@ static const char *const check_fields[] = {
 	"deregistercriticalserviceafter", "outputmaxsize", "tlsservername", "grpc", "grpcusetls",
 	NULL
 };
+static const char *const script_fields[] = { "args", "scriptargs", NULL };
 static const char *const scope_fields[] = { "namespace", "partition", NULL };
 static const char *const mesh_fields[] = {
 	"kind", "proxy", "proxydestination", "connect", NULL
@@ -53,11 +55,11 @@ static const char *refusal(const char *name, const char *const *fields)
 	if (is_among(name, mesh_fields))
 		return "paxos-consul has no service mesh";
 	if (is_among(name, other_checks))
-		return "paxos-consul runs only TTL, TCP, HTTP and gRPC checks";
+		return "paxos-consul runs only TTL, TCP, HTTP and gRPC checks, and scripts that local files give as args";
 	return "unknown field";
 }
 
-static bool has_only(json_t *given, const char *const *fields, struct fault *fault)
+static bool has_only(json_t *given, const char *const *fields, bool scripts, struct fault *fault)
 {
 	const char *name;
 	json_t *value;
@@ -66,7 +68,7 @@ static bool has_only(json_t *given, const char *const *fields, struct fault *fau
 		return fault_set(fault, 400, "A definition must be a JSON object");
 	json_object_foreach(given, name, value)
 		if (!is_among(name, fields) && !is_among(name, scope_fields) &&
-		    !catalog_is_unset(value))
+		    !(scripts && is_among(name, script_fields)) && !catalog_is_unset(value))
 			return fault_set(fault, 400, "\"%.80s\" is not supported: %s", name,
 					 refusal(name, fields));
 	body_default_namespace(given, fault);
@@ -93,8 +95,10 @@ static bool add(json_t *records, const char *kind, const char *id, json_t *recor
 	return !fault->code;
 }
 
+/* @tokens, here and below: as for define_file(); NULL in a request. */
 struct check_fields {
 	const char *id, *name, *service_id, *status, *notes, *type;
+	json_t *tokens;
 };
 
 static bool add_check(json_t *records, const struct check_fields *check, json_t *agent,
@@ -116,14 +120,23 @@ static const char *text_or(json_t *given, const char *name, const char *other, s
 	return *text ? text : other;
 }
 
+static void note_token(json_t *tokens, json_t *given, struct fault *fault)
+{
+	const char *token = json_string_value(body_field(given, "Token")) ?: "";
+
+	if (tokens && *token && json_object_set_new(tokens, token, json_true()))
+		fault_set(fault, 500, "out of memory");
+}
+
 /* @check has the defaults. */
 static bool parse_check(json_t *records, json_t *given, struct check_fields check,
 			struct fault *fault)
 {
 	json_t *agent;
 
-	if (!has_only(given, check_fields, fault))
+	if (!has_only(given, check_fields, check.tokens, fault))
 		return false;
+	note_token(check.tokens, given, fault);
 	check.name = text_or(given, "Name", check.name, fault);
 	if (!check.name)
 		return fault_set(fault, 400, "Missing check name");
@@ -147,11 +160,18 @@ const char *status_named(const char *name)
 	return strcmp(name, CRITICAL) ? NULL : CRITICAL;
 }
 
-bool define_check(json_t *records, json_t *given, struct fault *fault)
+static bool parse_lone_check(json_t *records, json_t *tokens, json_t *given, struct fault *fault)
 {
-	const struct check_fields check = { .service_id = body_text(given, "ServiceID", fault) };
+	const struct check_fields check = {
+		.service_id = body_text(given, "ServiceID", fault), .tokens = tokens,
+	};
 
 	return parse_check(records, given, check, fault);
+}
+
+bool define_check(json_t *records, json_t *given, struct fault *fault)
+{
+	return parse_lone_check(records, NULL, given, fault);
 }
 
 bool define_maintenance(json_t *records, const char *service_id, const char *reason,
@@ -172,29 +192,42 @@ bool define_maintenance(json_t *records, const char *service_id, const char *rea
 	return add_check(records, &check, json_object(), fault);
 }
 
-/* A new array: the object @one, if it is there, and the members of @many. */
-static json_t *gather(json_t *given, const char *one, const char *many, struct fault *fault)
+/* Append the field @name to @all. It must have that @type, unless @either will do. */
+static void gather(json_t *all, json_t *given, const char *name, json_type type, bool either,
+		   struct fault *fault)
 {
-	json_t *first = body_typed(given, one, JSON_OBJECT, fault);
-	json_t *more = body_typed(given, many, JSON_ARRAY, fault);
-	json_t *all = json_array();
+	json_t *value = body_field(given, name);
 
-	if ((first && json_array_append(all, first)) || (more && json_array_extend(all, more)))
+	if (!either || !(json_is_array(value) || json_is_object(value)))
+		value = body_typed(given, name, type, fault);
+	if (value && (json_is_array(value) ? json_array_extend : json_array_append)(all, value))
 		fault_set(fault, 500, "out of memory");
+}
+
+/* A new array. In a file, Check is numbered after Checks, and both may be repeated. */
+static json_t *gather_checks(json_t *service, bool file, struct fault *fault)
+{
+	json_t *all = json_array(), *one = body_field(service, "Check");
+
+	if (file)
+		gather(all, service, "Checks", JSON_ARRAY, true, fault);
+	if (!json_is_object(one) || !catalog_is_unset(one))
+		gather(all, service, "Check", JSON_OBJECT, file, fault);
+	if (!file)
+		gather(all, service, "Checks", JSON_ARRAY, false, fault);
 	return all;
 }
 
-static bool parse_checks_of(json_t *records, json_t *given, json_t *service, struct fault *fault)
+static bool parse_checks_of(json_t *records, json_t *tokens, json_t *given, json_t *service,
+			    struct fault *fault)
 {
-	json_t *all = gather(given, "Check", "Checks", fault), *each;
+	json_t *all = gather_checks(given, tokens, fault), *each;
 	char id[DERIVED_SIZE], name[DERIVED_SIZE];
 	const struct check_fields check = {
-		.id = id, .name = name, .service_id = text_of(service, "ID"),
+		.id = id, .name = name, .service_id = text_of(service, "ID"), .tokens = tokens,
 	};
 	size_t i;
 
-	if (body_field(given, "Check") && catalog_is_unset(json_array_get(all, 0)))
-		json_array_remove(all, 0);
 	snprintf(name, sizeof(name), "Service '%s' check", text_of(service, "Service"));
 	snprintf(id, sizeof(id), "service:%s", check.service_id);
 	json_array_foreach(all, i, each) {
@@ -227,13 +260,14 @@ static void tag_address(json_t *service, struct fault *fault)
 	json_decref(place);
 }
 
-bool define_service(json_t *records, json_t *given, struct fault *fault)
+static bool parse_service(json_t *records, json_t *tokens, json_t *given, struct fault *fault)
 {
 	json_t *service, *agent;
 	const char *id;
 
-	if (!has_only(given, service_fields, fault))
+	if (!has_only(given, service_fields, false, fault))
 		return false;
+	note_token(tokens, given, fault);
 	service = catalog_parse_service(options.node, given, "Name", fault);
 	if (!service)
 		return false;
@@ -245,23 +279,32 @@ bool define_service(json_t *records, json_t *given, struct fault *fault)
 	if (json_is_true(json_object_get(service, "EnableTagOverride")))
 		catalog_set(&agent, "Tags", json_incref(json_object_get(service, "Tags")));
 	return add(records, LAYOUT_SERVICE, id, service, agent, fault) &&
-	       parse_checks_of(records, given, service, fault);
+	       parse_checks_of(records, tokens, given, service, fault);
 }
 
-static bool define_each(json_t *records, json_t *all, definer define, struct fault *fault)
+bool define_service(json_t *records, json_t *given, struct fault *fault)
 {
+	return parse_service(records, NULL, given, fault);
+}
+
+/* A new object with the members of all @blocks. NULL: there is something else among them. */
+static json_t *merge_blocks(json_t *blocks)
+{
+	json_t *merged = json_object(), *block;
 	size_t i;
 
-	for (i = 0; i < json_array_size(all) && !fault->code; i++)
-		define(records, json_array_get(all, i), fault);
-	json_decref(all);
-	return !fault->code;
+	json_array_foreach(blocks, i, block)
+		if (json_object_update(merged, block)) {
+			json_decref(merged);
+			return NULL;
+		}
+	return merged;
 }
 
-/* Converters from HCL put each block into a list of its own. */
+/* HCL, and converters from it, put each block into a list. Only definitions stay that way. */
 static void unwrap_blocks(json_t *given)
 {
-	static const char *const lists[] = { "services", "checks", NULL };
+	static const char *const maps[] = { "meta", "header", "taggedaddresses", "connect", NULL };
 	const char *name;
 	json_t *value;
 	size_t i;
@@ -269,38 +312,53 @@ static void unwrap_blocks(json_t *given)
 	json_array_foreach(given, i, value)
 		unwrap_blocks(value);
 	json_object_foreach(given, name, value) {
-		json_t *only = json_array_size(value) == 1 ? json_array_get(value, 0) : NULL;
+		const size_t n = json_array_size(value);
 
 		unwrap_blocks(value);
-		if (json_is_object(only) && !is_among(name, lists))
-			json_object_iter_set(given, json_object_key_to_iter(name), only);
+		if (json_is_object(json_array_get(value, 0)) ?
+			    n == 1 || !is_among(name, file_fields) :
+			    json_is_array(value) && !n && is_among(name, maps))
+			json_object_iter_set_new(given, json_object_key_to_iter(name),
+						 merge_blocks(value));
 	}
 }
 
-/* Unlike in a request, each weight is 1 by default, and check is numbered after checks. */
-static bool define_file_service(json_t *records, json_t *given, struct fault *fault)
+/* Unlike in a request, each weight is 1 by default. */
+static bool parse_file_service(json_t *records, json_t *tokens, json_t *given, struct fault *fault)
 {
 	json_t *weights = body_typed(given, "Weights", JSON_OBJECT, fault);
-	json_t *checks = body_typed(given, "Checks", JSON_ARRAY, fault);
-	json_t *check = body_typed(given, "Check", JSON_OBJECT, fault);
 	int error = 0;
 
 	if (weights && !body_field(weights, "Passing"))
 		error |= json_object_set_new(weights, "Passing", json_integer(1));
 	if (weights && !body_field(weights, "Warning"))
 		error |= json_object_set_new(weights, "Warning", json_integer(1));
-	if (checks && !catalog_is_unset(check))
-		error |= json_array_append_new(checks, copy_of(check)) ?: json_object_clear(check);
 	if (error)
 		return fault_set(fault, 500, "out of memory");
-	return define_service(records, given, fault);
+	return parse_service(records, tokens, given, fault);
 }
 
-bool define_file(json_t *records, json_t *given, struct fault *fault)
+bool define_file(json_t *records, json_t *tokens, json_t *given, struct fault *fault)
 {
+	json_t *all = json_array(), *each;
+	struct fault cause = { 0 };
+	size_t services, i;
+	int line = 0;
+
 	unwrap_blocks(given);
-	return has_only(given, file_fields, fault) &&
-	       define_each(records, gather(given, "service", "services", fault),
-			   define_file_service, fault) &&
-	       define_each(records, gather(given, "check", "checks", fault), define_check, fault);
+	has_only(given, file_fields, false, &cause);
+	gather(all, given, "service", JSON_OBJECT, true, &cause);
+	gather(all, given, "services", JSON_ARRAY, true, &cause);
+	services = json_array_size(all);
+	gather(all, given, "check", JSON_OBJECT, true, &cause);
+	gather(all, given, "checks", JSON_ARRAY, true, &cause);
+	for (i = 0; !cause.code && (each = json_array_get(all, i)); i++) {
+		line = json_integer_value(json_object_get(each, HCL_LINE));
+		json_object_del(each, HCL_LINE);
+		(i < services ? parse_file_service : parse_lone_check)(records, tokens, each, &cause);
+	}
+	json_decref(all);
+	if (cause.code && line)
+		return fault_set(fault, cause.code, "in the block at line %d: %s", line, cause.text);
+	return !cause.code || fault_set(fault, cause.code, "%s", cause.text);
 }

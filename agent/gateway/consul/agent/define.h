@@ -7,7 +7,8 @@
  *
  * A record's Agent has File if it comes from a file. For a check it also has what is needed to
  * run it, under Consul's names, with durations in microseconds. For a service with
- * EnableTagOverride it has the Tags as they were defined.
+ * EnableTagOverride it has the Tags as they were defined. For a script it has Script, and at first
+ * Args, which files.c takes out.
  */
 
 #include "gateway/consul/catalog/internal.h"
@@ -59,7 +60,8 @@ typedef bool (*definer)(json_t *records, json_t *given, struct fault *fault);
 /* Each adds to @records, an object by the keys of the store, or returns false with @fault. */
 bool define_service(json_t *records, json_t *given, struct fault *fault);
 bool define_check(json_t *records, json_t *given, struct fault *fault);
-bool define_file(json_t *records, json_t *given, struct fault *fault);
+/* The definitions' tokens become keys of the object @tokens. */
+bool define_file(json_t *records, json_t *tokens, json_t *given, struct fault *fault);
 /* @service_id: "" for the node. */
 bool define_maintenance(json_t *records, const char *service_id, const char *reason,
 			struct fault *fault);

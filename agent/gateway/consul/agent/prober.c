@@ -97,12 +97,13 @@ void prober_start(void (*answered)(const struct probe_result *result), void (*lo
 
 void prober_stop(void)
 {
+	prober.next_start = 0;
 	prober.source = sd_event_source_disable_unref(prober.source);
 }
 
 void prober_metrics(struct metrics_page *page)
 {
 	metrics_single(page, "probe_starts_total", "counter",
-		       "Attempts to start the process that runs TCP, HTTP and gRPC checks.",
+		       "Attempts to start the process that runs checks.",
 		       prober.starts);
 }

@@ -6,6 +6,7 @@
 
 #define ALNUM "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define TIMEOUT_US (10 * SECOND)
+#define SCRIPT_TIMEOUT_US (30 * SECOND)
 
 static bool invalid(struct fault *fault, const char *why)
 {
@@ -136,6 +137,32 @@ static void parse_grpc(json_t *recipe, const json_t *given, const char *target, 
 	parse_tls(recipe, given, fault);
 }
 
+static const char *parse_script(json_t *recipe, const json_t *given, json_t *args,
+				struct fault *fault)
+{
+	if (!options.script_checks)
+		fault_set(fault, 400, "Script checks are off: set ScriptChecks = yes in consul.conf");
+	if (!json_string_length(json_array_get(args, 0)))
+		invalid(fault, "Args must begin with a program");
+	if (!json_object_get(recipe, "Interval") || json_object_get(recipe, "TTL"))
+		invalid(fault, "a script needs an Interval, and no TTL");
+	if (!copy_duration(recipe, given, "Timeout", fault))
+		set(recipe, "Timeout", json_integer(SCRIPT_TIMEOUT_US), fault);
+	set(recipe, "Script", json_true(), fault);
+	set(recipe, "Args", json_incref(args), fault);
+	return "script";
+}
+
+/* NULL if there are none. A request never has any: define.c refuses it. */
+static json_t *args_of(const json_t *given, struct fault *fault)
+{
+	const char *name = catalog_is_unset(body_field(given, "Args")) ? "ScriptArgs" : "Args";
+
+	if (catalog_is_unset(body_field(given, name)))
+		return NULL;
+	return body_strings(given, name, JSON_ARRAY, fault);
+}
+
 static const char *parse_type(json_t *recipe, const json_t *given, struct fault *fault)
 {
 	const char *http = body_text(given, "HTTP", fault), *tcp = body_text(given, "TCP", fault);
@@ -143,7 +170,12 @@ static const char *parse_type(json_t *recipe, const json_t *given, struct fault 
 	const bool interval = copy_duration(recipe, given, "Interval", fault);
 	const bool ttl = copy_duration(recipe, given, "TTL", fault);
 	const int targets = !!*http + !!*tcp + !!*grpc;
+	json_t *args = args_of(given, fault);
 
+	if (args && targets)
+		invalid(fault, "only one of Args, HTTP, TCP and GRPC can be specified");
+	if (args)
+		return parse_script(recipe, given, args, fault);
 	if (interval && ttl)
 		invalid(fault, "Interval and TTL cannot both be specified");
 	if (!targets) {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Runs the TCP, HTTP and gRPC checks of paxos-consul without that program's privileges. */
-#include <dirent.h>
+/* Runs the checks of paxos-consul without that program's privileges. */
 #include <err.h>
 #include <errno.h>
 #include <grp.h>
@@ -8,33 +7,19 @@
 #include <signal.h>
 #include <stddef.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 #include "attempt.h"
+#include "descriptors.h"
+#include "script.h"
 
 #define NOBODY 65534
 #define ORDERS_PER_TURN 16
 #define IDLE_MS 30000
 #define WATCHDOG_S 60
-
-/* Nothing that the gateway has open may be reachable from here. */
-static void close_inherited(void)
-{
-	DIR *files = opendir("/proc/self/fd");
-	const struct dirent *entry;
-
-	if (!files)
-		err(EXIT_FAILURE, "cannot list /proc/self/fd");
-	while ((entry = readdir(files))) {
-		const int fd = atoi(entry->d_name);
-
-		if (fd > STDERR_FILENO && fd != dirfd(files))
-			close(fd);
-	}
-	closedir(files);
-}
 
 static void leave_root(void)
 {
@@ -87,7 +72,8 @@ static bool take_orders(CURLM *multi)
 		length = recv(STDIN_FILENO, &order, sizeof(order), MSG_DONTWAIT);
 		if (length < head)
 			return length < 0 && errno == EAGAIN;
-		if (!attempt_begin(multi, &order, length - head)) {
+		if (!script_begin(&order, length - head) &&
+		    !attempt_begin(multi, &order, length - head)) {
 			struct probe_result result = {
 				order.ticket, PROBE_CRITICAL, "The check cannot be set up",
 			};
@@ -112,28 +98,39 @@ static bool send_results(CURLM *multi)
 	return true;
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
-	struct curl_waitfd gateway = { .fd = STDIN_FILENO, .events = CURL_WAIT_POLLIN };
+	struct curl_waitfd waits[1 + SCRIPT_WAITS] = { { STDIN_FILENO, CURL_WAIT_POLLIN, 0 } };
 	socklen_t size = sizeof(int);
-	int running, type;
+	int running, type, ms;
+	unsigned int n;
 	CURLM *multi;
 
 	if (getsockopt(STDIN_FILENO, SOL_SOCKET, SO_TYPE, &type, &size) || type != SOCK_SEQPACKET)
 		errx(2, "only paxos-consul starts this program; see paxos-consul(8)");
-	close_inherited();
+	if (argc > 1 && !strcmp(argv[1], PROBE_SCRIPTS) && !scripts_load())
+		errx(EXIT_FAILURE, "cannot read the commands of scripts");
+	/* Nothing that the gateway has open may be reachable from here. */
+	if (!descriptors_close())
+		err(EXIT_FAILURE, "cannot list /proc/self/fd");
 	drop_privileges();
 	prepare();
+	if (!scripts_start())
+		err(EXIT_FAILURE, "cannot watch for the end of scripts");
 	multi = curl_global_init(CURL_GLOBAL_DEFAULT) ? NULL : curl_multi_init();
 	if (!multi)
 		errx(EXIT_FAILURE, "cannot start libcurl");
 	do {
 		/* The gateway may not signal another user's process, so end a hang from within. */
 		alarm(WATCHDOG_S);
-		if (curl_multi_poll(multi, &gateway, 1, IDLE_MS, NULL) ||
+		ms = IDLE_MS;
+		n = scripts_wait(waits + 1, &ms);
+		if (curl_multi_poll(multi, waits, 1 + n, ms, NULL) ||
 		    curl_multi_perform(multi, &running))
 			errx(EXIT_FAILURE, "libcurl has failed");
+		scripts_turn();
 	} while (send_results(multi) && take_orders(multi));
+	scripts_stop();
 	/* Threads may still be looking up names. */
 	_exit(EXIT_SUCCESS);
 }
