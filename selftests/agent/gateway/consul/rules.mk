@@ -6,13 +6,17 @@ $(B)/gateway/paxos-consul: $(CONSUL_SAFE)
 
 # In the way of selftests/kmod/fuzz, whose rules come first.
 CONSUL_FUZZ := selftests/agent/gateway/consul/fuzz
-FUZZ_MORE += consul filter probe
-UNIT_TESTS += $(B)/fuzz/fuzz-consul $(B)/fuzz/fuzz-filter $(B)/fuzz/fuzz-probe
+FUZZ_MORE += consul filter hcl probe
+UNIT_TESTS += $(addprefix $(B)/fuzz/fuzz-,consul filter hcl probe)
 
 $(call safe,$(CONSUL_FUZZ)/%): BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
 $(B)/fuzz/fuzz-filter: $(call safe,$(CONSUL_FUZZ)/filter $(wildcard agent/gateway/consul/filter/*.c) \
 	$(addprefix agent/gateway/,arena-alone buffer consul/body pool))
 $(B)/fuzz/fuzz-filter: FUZZ_LIBS = -ljansson -lpcre2-8
+
+$(B)/fuzz/fuzz-hcl: $(call safe,$(CONSUL_FUZZ)/hcl $(wildcard agent/gateway/consul/hcl/*.c) \
+	agent/gateway/buffer agent/gateway/consul/body)
+$(B)/fuzz/fuzz-hcl: FUZZ_LIBS = -ljansson
 
 $(B)/fuzz/fuzz-probe: $(call safe,$(CONSUL_FUZZ)/probe agent/gateway/buffer \
 	$(filter-out %/main.c,$(CONSUL_PROBE_SOURCES)))
