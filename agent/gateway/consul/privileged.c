@@ -49,7 +49,8 @@ static int serve_probe(const struct broker_request *request, struct broker_answe
 
 	if (request->number == COMMANDS_RELOAD)
 		return commands_serve(request, answer);
-	error = commands_open(&commands) ?: spawn_probe(path, sizeof(path), request->socket, commands);
+	error = commands_open(&commands) ?:
+		spawn_probe(path, sizeof(path), request->socket, commands);
 	if (commands >= 0)
 		close(commands);
 	if (!atomic_exchange(&failing, error) && error)

@@ -154,7 +154,9 @@ const char *agent_configure(void)
 	static char error[FILES_ERROR];
 
 	files.reading = files_read(error);
-	return files.reading && commands_load(text_of(files.reading, "Scripts"), error) ? NULL : error;
+	if (!files.reading || !commands_load(text_of(files.reading, "Scripts"), error))
+		return error;
+	return NULL;
 }
 
 json_t *agent_file_tokens(void)

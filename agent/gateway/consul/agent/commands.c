@@ -50,7 +50,8 @@ bool commands_reload(const char *scripts, bool *changed, char error[FILES_ERROR]
 	if (result == EBADMSG)
 		snprintf(error, FILES_ERROR, "%.*s", (int)sizeof(answer.text) - 1, answer.text);
 	else if (result)
-		snprintf(error, FILES_ERROR, "the broker cannot read the scripts: %s", strerror(result));
+		snprintf(error, FILES_ERROR, "the broker cannot read the scripts: %s",
+			 strerror(result));
 	*changed = answer.number;
 	return !result;
 }

@@ -55,7 +55,8 @@ static const char *refusal(const char *name, const char *const *fields)
 	if (is_among(name, mesh_fields))
 		return "paxos-consul has no service mesh";
 	if (is_among(name, other_checks))
-		return "paxos-consul runs only TTL, TCP, HTTP and gRPC checks, and scripts that local files give as args";
+		return "paxos-consul runs only TTL, TCP, HTTP and gRPC checks, "
+		       "and scripts that local files give as args";
 	return "unknown field";
 }
 
@@ -355,10 +356,14 @@ bool define_file(json_t *records, json_t *tokens, json_t *given, struct fault *f
 	for (i = 0; !cause.code && (each = json_array_get(all, i)); i++) {
 		line = json_integer_value(json_object_get(each, HCL_LINE));
 		json_object_del(each, HCL_LINE);
-		(i < services ? parse_file_service : parse_lone_check)(records, tokens, each, &cause);
+		if (i < services)
+			parse_file_service(records, tokens, each, &cause);
+		else
+			parse_lone_check(records, tokens, each, &cause);
 	}
 	json_decref(all);
 	if (cause.code && line)
-		return fault_set(fault, cause.code, "in the block at line %d: %s", line, cause.text);
+		return fault_set(fault, cause.code, "in the block at line %d: %s", line,
+				 cause.text);
 	return !cause.code || fault_set(fault, cause.code, "%s", cause.text);
 }

@@ -119,8 +119,8 @@ static json_t *load(int fd, const char *name, struct fault *fault)
 	json_t *json = NULL;
 
 	if (read_bytes(fd, &bytes, fault))
-		json = parse((const char *)buffer_at(&bytes), bytes.length, has_suffix(name, ".hcl"),
-			     fault);
+		json = parse((const char *)buffer_at(&bytes), bytes.length,
+			     has_suffix(name, ".hcl"), fault);
 	if (fd >= 0)
 		close(fd);
 	buffer_free(&bytes);
@@ -187,7 +187,8 @@ static void check_references(struct reading *reading)
 static struct reading begin_reading(void)
 {
 	struct reading reading = {
-		json_object(), json_object(), json_object(), json_object(), .file = "",
+		.records = json_object(), .origins = json_object(), .tokens = json_object(),
+		.commands = json_object(), .file = "",
 	};
 
 	if (!reading.records || !reading.origins || !reading.tokens || !reading.commands)
@@ -262,7 +263,8 @@ static int open_protected(const char *name, struct fault *fault)
 	int fd = -1;
 
 	if (directory >= 0 && is_protected(directory))
-		fd = openat(directory, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+		fd = openat(directory, name,
+			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
 	else if (directory >= 0)
 		fault_set(fault, 500, "has a script check, so its directory " PROTECTED);
 	if (fd < 0)

@@ -100,7 +100,8 @@ static json_t *parse_block(struct parser *parser, bool label)
 	if (parser->counted && !parser->blocks) {
 		while (parser->counted < start)
 			parser->line += *parser->counted++ == '\n';
-		check_memory(parser, json_object_set_new(object, HCL_LINE, json_integer(parser->line)));
+		check_memory(parser,
+			     json_object_set_new(object, HCL_LINE, json_integer(parser->line)));
 	}
 	parser->blocks++;
 	if (label) {

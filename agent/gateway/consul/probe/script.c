@@ -203,9 +203,9 @@ static void begin(struct probe_ticket ticket, const json_t *definition)
 	if (!args) {
 		answer(&ticket, PROBE_CRITICAL, "No local file defines this script", "");
 	} else if (!geteuid()) {
-		answer(&ticket, PROBE_CRITICAL, "Scripts do not run as root; see the gateway's log", "");
+		answer(&ticket, PROBE_CRITICAL, "Scripts do not run as root; see the log", "");
 	} else if (earlier && now_ms() >= earlier->deadline + DYING_MS) {
-		answer(&ticket, PROBE_CRITICAL, "Timed out, and the killed process has not ended", "");
+		answer(&ticket, PROBE_CRITICAL, "Timed out, and cannot be killed", "");
 	} else if (earlier || n_scripts == SCRIPTS_MOST) {
 		answer(&ticket, PROBE_BUSY, "", "");
 	} else {

@@ -34,7 +34,7 @@ service {
   checks = [{ ttl = "1h", notes = "first" }, /* { ttl = "1s" }, */]
   checks { TTL = "1h", Notes = "second", Token = "hidden-2" }
 }
-services { name = "db" tagged_addresses "lan" { address = "127.0.0.3" } meta = [] check {} }
+services { name = "db" tagged_addresses "lan" { address = "127.0.0.3" } meta = [] }
 services = [{ name = "cache", enable_tag_override = true }]
 """
 

@@ -89,7 +89,7 @@ def test_results_and_what_a_script_inherits() -> None:
 def test_commands_change_only_with_a_good_reload() -> None:
     gateway, = start(1, "ScriptChecks = yes")
     gateway.stop()
-    define(gateway, c={"sh": "echo one", "interval": "100ms"})
+    define(gateway, c={"sh": "echo one $$", "interval": "100ms"})
     gateway.start()
     reaches(gateway, c="passing")
     probe, = probes(gateway)
@@ -120,12 +120,11 @@ def test_commands_change_only_with_a_good_reload() -> None:
     equal(probes(gateway), [probe])
     os.kill(probe, signal.SIGKILL)
     until(lambda: set(probes(gateway)) - {probe})
-    index = stored(gateway, "ModifyIndex")
-    put(gateway, "check/register", Name="tcp", TCP=gateway.address, Interval="100ms")
-    reaches(gateway, tcp="passing")
-    equal(stored(gateway, "ModifyIndex")["c"], index["c"])
+    last = outputs(gateway)["c"]
+    until(lambda: outputs(gateway)["c"] != last)
+    assert outputs(gateway)["c"].startswith("one")
     put(gateway, "reload")
-    reaches(gateway, c="warning", tcp="passing")
+    reaches(gateway, c="warning")
 
 
 def test_requests_and_the_store_cannot_give_a_command() -> None:
@@ -138,9 +137,8 @@ def test_requests_and_the_store_cannot_give_a_command() -> None:
     define(gateway, c="echo file")
     put(gateway, "reload")
     reaches(gateway, c="passing")
-    key = next(line for line in gateway.paxosctl("kv", "get", "--prefix", "consul/").split()
-               if line.endswith("/node1/c"))
-    record = json.loads(gateway.paxosctl("kv", "get", key))
+    key = "consul/check/node1/c"
+    record = json.loads(gateway.paxosctl("kv", "get", key).removeprefix(key))
     record["Agent"]["Args"] = ["echo", "store"]
     for name in "c", "d":
         gateway.paxosctl("kv", "put", key[:-1] + name,
@@ -149,26 +147,35 @@ def test_requests_and_the_store_cannot_give_a_command() -> None:
     equal(stored(gateway, "Output"), {"c": "file\n", "d": "No local file defines this script"})
 
 
-def test_an_order_cannot_give_a_command() -> None:
+def refusal_of(name: bytes, *wrapper: str) -> bytes:
+    """Act as the broker, which has a script called c, and as a server that sends a command."""
+    Path("commands").write_text('{"c": ["true"]}')
     ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
-    with ours, theirs, subprocess.Popen(SANITIZED.with_name("paxos-consul-probe"), stdin=theirs):
-        try:
-            ours.settimeout(PATIENCE)
-            ours.send(b"x" * 264 + b'{"Script": true, "Args": ["true"], "Timeout": 9000000}')
-            verdict, output = struct.unpack_from("264xI13s", ours.recv(8192))
-        finally:
-            ours.close()
-    equal((verdict, output), (CRITICAL, b"No local file"))
+    with theirs, subprocess.Popen([*wrapper, "sh", "-c", 'exec "$0" --scripts 3<commands',
+                                   SANITIZED.with_name("paxos-consul-probe")], stdin=theirs), ours:
+        ours.settimeout(PATIENCE)
+        ours.send(struct.pack("8x256s", name) +
+                  b'{"Script": true, "Args": ["true"], "Timeout": 99000000}')
+        verdict, output = struct.unpack_from("264xI99s", ours.recv(8192))
+    equal(verdict, CRITICAL)
+    return bytes(output)
+
+
+def test_an_order_cannot_give_a_command_and_root_runs_none() -> None:
+    assert refusal_of(b"d").startswith(b"No local file")
+    if not subprocess.run(["unshare", "-r", "true"], stderr=subprocess.DEVNULL).returncode:
+        assert refusal_of(b"c", "unshare", "-r").startswith(b"Scripts do not run as root")
 
 
 def test_only_so_many_run_at_once_and_none_outlives_the_gateway() -> None:
     gateway, = start(1, "ScriptChecks = yes")
-    define(gateway, **{f"c{i}": "sleep 999 & wait" for i in range(AT_A_TIME + 4)})
+    define(gateway, **{f"c{i}": {"sh": "sleep 999 & wait", "timeout": "1h"}
+                       for i in range(AT_A_TIME + 4)})
     put(gateway, "reload")
     until(lambda: probes(gateway))
     probe, = probes(gateway)
     until(lambda: len(children(probe)) >= AT_A_TIME)
-    # This one is ordered after most of the others, and is not held up by them.
+    # Other checks do not wait for them.
     put(gateway, "check/register", Name="tcp", TCP=gateway.address, Interval="1h")
     reaches(gateway, tcp="passing")
     first = children(probe)

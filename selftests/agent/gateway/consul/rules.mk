@@ -4,6 +4,11 @@ CONSUL_SAFE := $(patsubst %/arena.o,%/arena-alone.o,$(call safe,$(CONSUL_SOURCES
 $(B)/gateway/paxos-consul: $(CONSUL_SAFE)
 	$(call link_safe,$(CONSUL_LIBS))
 
+UNIT_TESTS += $(B)/gateway/test_consul_files
+$(B)/gateway/test_consul_files: $(call safe,selftests/agent/gateway/consul/test_files) \
+	$(filter-out %/gateway/main.o,$(CONSUL_SAFE))
+	$(call link_safe,-lcmocka $(CONSUL_LIBS))
+
 # In the way of selftests/kmod/fuzz, whose rules come first.
 CONSUL_FUZZ := selftests/agent/gateway/consul/fuzz
 FUZZ_MORE += consul filter hcl probe
