@@ -3,7 +3,10 @@
 #include <sys/param.h>
 #include "../mirror.h"
 #include "../dns.h"
+#include "../options.h"
 #include "common/metrics.h"
+#include "forward.h"
+#include "host.h"
 #include "server.h"
 #include "zone.h"
 
@@ -19,9 +22,8 @@ static const char *const rcodes[] = {
 static uint64_t responses[RCODE_BADVERS + 1], truncated;
 
 /* A dot or NUL within a label becomes a byte that no name in UTF-8 has. */
-static void spell(const ldns_rdf *name, char text[DNS_NAME_SIZE])
+static void spell(const uint8_t *at, char text[DNS_NAME_SIZE])
 {
-	const uint8_t *at = ldns_rdf_data(name);
 	unsigned int length;
 
 	while (*at) {
@@ -31,6 +33,22 @@ static void spell(const ldns_rdf *name, char text[DNS_NAME_SIZE])
 			*text++ = '.';
 	}
 	*text = '\0';
+}
+
+static enum dns_scope scope_of(const char *name)
+{
+	if (host_within(name, options.domain))
+		return SCOPE_DOMAIN;
+	return host_within(name, "in-addr.arpa") || host_within(name, "ip6.arpa") ?
+	       SCOPE_REVERSE : SCOPE_FOREIGN;
+}
+
+enum dns_scope dns_scope(const uint8_t *name)
+{
+	char text[DNS_NAME_SIZE];
+
+	spell(name, text);
+	return scope_of(text);
 }
 
 /* One question and at most an OPT record: ldns is shown no other records. NULL: malformed. */
@@ -54,30 +72,41 @@ static ldns_pkt *parse(const uint8_t *bytes, size_t length)
 	return ldns_wire2pkt(&query, bytes, length) == LDNS_STATUS_OK ? query : NULL;
 }
 
-static unsigned int answer(struct packet *packet, const ldns_pkt *query, bool tcp)
+static unsigned int answer(struct packet *packet, const ldns_pkt *query, struct question *asked)
 {
 	const ldns_rr *question = ldns_rr_list_rr(ldns_pkt_question(query), 0);
 	const ldns_rr_class class = ldns_rr_get_class(question);
 	const ldns_rr_type type = ldns_rr_get_type(question);
 	const size_t offered = ldns_pkt_edns_udp_size(query);
 	char name[DNS_NAME_SIZE];
+	unsigned int rcode;
 
-	packet->limit = tcp ? DNS_RESPONSE_MOST : MIN(MAX(offered, UDP_LEAST), UDP_MOST);
-	if (ldns_pkt_edns(query))
-		packet->limit -= PACKET_OPT_SIZE;
+	asked->type = type;
+	asked->edns = ldns_pkt_edns(query);
+	asked->dnssec = ldns_pkt_edns_do(query);
+	asked->limit = asked->tcp ? DNS_RESPONSE_MOST : MIN(MAX(offered, UDP_LEAST), UDP_MOST);
+	packet->limit = asked->limit - (asked->edns ? PACKET_OPT_SIZE : 0);
 	packet_question(packet, question);
+	asked->end = packet->length;
 	if (ldns_pkt_edns_version(query))
 		return RCODE_BADVERS;
 	if (ldns_pkt_get_opcode(query) || type == LDNS_RR_TYPE_AXFR || type == LDNS_RR_TYPE_IXFR)
 		return LDNS_RCODE_NOTIMPL;
 	if (class != LDNS_RR_CLASS_IN && class != LDNS_RR_CLASS_ANY)
 		return LDNS_RCODE_REFUSED;
-	spell(ldns_rr_owner(question), name);
-	return zone_answer(packet, name, type);
+	spell(ldns_rdf_data(ldns_rr_owner(question)), name);
+	if (options.n_recursors || dns_remote)
+		asked->scope = scope_of(name);
+	if (dns_remote)
+		return asked->scope == SCOPE_FOREIGN ? LDNS_RCODE_REFUSED : LDNS_RCODE_SERVFAIL;
+	mirror_view(mirror_before());
+	rcode = zone_answer(packet, name, type);
+	mirror_view(NULL);
+	return rcode;
 }
 
-size_t dns_respond(const uint8_t *query, size_t length, bool tcp,
-		   uint8_t response[DNS_RESPONSE_MOST])
+size_t dns_draft(const uint8_t *query, size_t length, struct question *question,
+		 uint8_t response[DNS_RESPONSE_MOST])
 {
 	struct packet packet = { .bytes = response, .length = LDNS_HEADER_SIZE };
 	unsigned int rcode;
@@ -89,21 +118,36 @@ size_t dns_respond(const uint8_t *query, size_t length, bool tcp,
 	LDNS_ID_SET(response, LDNS_ID_WIRE(query));
 	response[2] = LDNS_QR_MASK | (query[2] & (LDNS_OPCODE_MASK | LDNS_RD_MASK));
 	response[3] = query[3] & LDNS_CD_MASK;
+	question->flags = (query[2] & LDNS_RD_MASK) << 8 | (query[3] & (LDNS_AD_MASK | LDNS_CD_MASK));
 	parsed = parse(query, length);
-	mirror_view(mirror_before());
 	if (parsed)
-		rcode = answer(&packet, parsed, tcp);
+		rcode = answer(&packet, parsed, question);
 	else
 		rcode = LDNS_OPCODE_WIRE(query) ? LDNS_RCODE_NOTIMPL : LDNS_RCODE_FORMERR;
-	mirror_view(NULL);
 	if (rcode == LDNS_RCODE_NOERROR || rcode == LDNS_RCODE_NXDOMAIN)
 		LDNS_AA_SET(response);
 	packet_end(&packet, parsed, rcode);
 	ldns_pkt_free(parsed);
+	question->rcode = rcode;
+	return packet.length;
+}
+
+void dns_count(const uint8_t *response, unsigned int rcode)
+{
 	__atomic_fetch_add(&responses[rcode], 1, __ATOMIC_RELAXED);
 	if (LDNS_TC_WIRE(response))
 		__atomic_fetch_add(&truncated, 1, __ATOMIC_RELAXED);
-	return packet.length;
+}
+
+size_t dns_respond(const uint8_t *query, size_t length, bool tcp,
+		   uint8_t response[DNS_RESPONSE_MOST])
+{
+	struct question question = { .tcp = tcp };
+	const size_t size = dns_draft(query, length, &question, response);
+
+	if (size)
+		dns_count(response, question.rcode);
+	return size;
 }
 
 void dns_metrics(struct metrics_page *page)
@@ -120,4 +164,5 @@ void dns_metrics(struct metrics_page *page)
 	metrics_single(page, "dns_truncated_total", "counter",
 		       "DNS responses that had no room for all records.",
 		       __atomic_load_n(&truncated, __ATOMIC_RELAXED));
+	forward_metrics(page);
 }

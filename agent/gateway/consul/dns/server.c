@@ -7,6 +7,7 @@
 #include "../options.h"
 #include "common/daemon.h"
 #include "common/say.h"
+#include "forward.h"
 #include "gateway/net/place.h"
 #include "roster.h"
 #include "server.h"
@@ -87,7 +88,7 @@ static int open_place(const char *place, char *error, size_t size)
 int dns_listen(char *error, size_t size)
 {
 	unsigned int i;
-	int result = 0;
+	int result = forward_configure(error, size);
 
 	for (i = 0; i < options.n_dns_listen && !result; i++)
 		result = open_place(options.dns_listen[i], error, size);

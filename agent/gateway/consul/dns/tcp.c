@@ -13,14 +13,21 @@
 #define CLIENTS_MOST	256
 #define IDLE		(10 * SECOND)	/* without a whole query */
 #define OUTPUT_ENOUGH	16384
-#define FRAME		2		/* the length before each message */
+#define WAITING_MOST	8
+#define FRAME		DNS_FRAME
 
-/* Nothing more is read until the socket has taken all of @out. */
+/*
+ * Nothing more is read until the socket has taken all of @out. Responses may overtake those that
+ * are @waiting for other servers. A client that is gone has no @source, and is freed after them.
+ */
 struct client {
 	sd_event_source *source;
 	struct timer idle;
 	struct buffer out;
 	size_t length;
+	union address peer;
+	unsigned int waiting;
+	bool ended;
 
 	TAILQ_ENTRY(client) link;
 	uint8_t in[FRAME + DNS_QUERY_MOST];
@@ -44,14 +51,20 @@ static void hang_up(struct client *client)
 	TAILQ_REMOVE(&clients, client, link);
 	count_clients(-1);
 	timer_cancel(&client->idle);
-	sd_event_source_disable_unref(client->source);
+	client->source = sd_event_source_disable_unref(client->source);
 	buffer_free(&client->out);
-	free(client);
+	if (!client->waiting)
+		free(client);
 }
 
 static void time_out(struct timer *timer)
 {
-	hang_up(owner_of(timer, struct client, idle));
+	struct client *client = owner_of(timer, struct client, idle);
+
+	if (client->waiting)
+		timer_set(timer, IDLE, time_out);
+	else
+		hang_up(client);
 }
 
 static void enlist(struct client *client)
@@ -70,37 +83,73 @@ static bool has_query(const struct client *client)
 	return client->length >= FRAME + announced(client);
 }
 
-static bool is_busy(const struct client *client)
+static bool can_answer(const struct client *client)
 {
-	return client->out.length || has_query(client);
+	return has_query(client) && client->waiting < WAITING_MOST;
 }
+
+static uint32_t awaited(const struct client *client)
+{
+	if (client->out.length || client->out.failed || can_answer(client))
+		return EPOLLOUT;
+	return has_query(client) || client->ended ? 0 : EPOLLIN;
+}
+
+static void add_response(struct client *client, const uint8_t *response, size_t length)
+{
+	buffer_add(&client->out, (uint8_t [FRAME]){ length >> 8, length }, FRAME);
+	buffer_add(&client->out, response, length);
+	TAILQ_REMOVE(&clients, client, link);
+	enlist(client);
+}
+
+static void *client_hold(void *context)
+{
+	struct client *client = context;
+
+	client->waiting++;
+	return client;
+}
+
+/* This may run within serve(), so it leaves sending and hanging up to that. */
+static void client_reply(void *held, const uint8_t *response, size_t length)
+{
+	struct client *client = held;
+
+	client->waiting--;
+	if (client->source) {
+		add_response(client, response, length);
+		sd_event_source_set_io_events(client->source, EPOLLOUT);
+	} else if (!client->waiting) {
+		free(client);
+	}
+}
+
+static const struct transport tcp = { .tcp = true, .hold = client_hold, .reply = client_reply };
 
 /* This and answer() return false if the connection must end. */
 static bool receive(struct client *client, int fd)
 {
 	ssize_t n = read(fd, client->in + client->length, sizeof(client->in) - client->length);
 
-	if (n <= 0)
-		return n && errno == EAGAIN;
+	if (n < 0)
+		return errno == EAGAIN;
+	client->ended = !n;
 	client->length += n;
 	return announced(client) <= DNS_QUERY_MOST;
 }
 
 static void answer_one(struct client *client)
 {
-	static uint8_t response[FRAME + DNS_RESPONSE_MOST];
+	static uint8_t response[DNS_RESPONSE_MOST];
 	const size_t asked = announced(client);
-	const size_t length = dns_respond(client->in + FRAME, asked, true, response + FRAME);
+	const size_t length = dns_resolve(&tcp, client, &client->peer, client->in + FRAME, asked,
+					  response);
 
 	client->length -= FRAME + asked;
 	memmove(client->in, client->in + FRAME + asked, client->length);
-	if (!length)
-		return;
-	response[0] = length >> 8;
-	response[1] = length;
-	buffer_add(&client->out, response, FRAME + length);
-	TAILQ_REMOVE(&clients, client, link);
-	enlist(client);
+	if (length)
+		add_response(client, response, length);
 }
 
 static bool answer(struct client *client, int fd)
@@ -109,7 +158,7 @@ static bool answer(struct client *client, int fd)
 	unsigned int i;
 	ssize_t n;
 
-	for (i = 0; i < DNS_BATCH && out->length < OUTPUT_ENOUGH && has_query(client); i++) {
+	for (i = 0; i < DNS_BATCH && out->length < OUTPUT_ENOUGH && can_answer(client); i++) {
 		answer_one(client);
 		if (pace_overrun())
 			break;
@@ -126,10 +175,13 @@ static bool answer(struct client *client, int fd)
 static int serve(sd_event_source *source, int fd, uint32_t revents, void *context)
 {
 	struct client *client = context;
+	const uint32_t events = awaited(client);
 
+	/* If nothing is awaited, the event is an error or a hangup. */
 	(void)revents;
-	if ((!is_busy(client) && !receive(client, fd)) || !answer(client, fd) ||
-	    sd_event_source_set_io_events(source, is_busy(client) ? EPOLLOUT : EPOLLIN) < 0)
+	if (!events || (events == EPOLLIN && !receive(client, fd)) || !answer(client, fd) ||
+	    (!awaited(client) && !client->waiting) ||
+	    sd_event_source_set_io_events(source, awaited(client)) < 0)
 		hang_up(client);
 	return 0;
 }
@@ -154,7 +206,9 @@ static void pause_listener(sd_event_source *listener)
 
 int dns_tcp_ready(sd_event_source *source, int fd, uint32_t revents, void *context)
 {
-	const int accepted = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+	union address peer = { 0 };
+	socklen_t size = sizeof(peer);
+	const int accepted = accept4(fd, &peer.any, &size, SOCK_CLOEXEC | SOCK_NONBLOCK);
 	struct client *client;
 
 	(void)revents;
@@ -172,6 +226,7 @@ int dns_tcp_ready(sd_event_source *source, int fd, uint32_t revents, void *conte
 		return 0;
 	}
 	sd_event_source_set_io_fd_own(client->source, true);
+	client->peer = peer;
 	enlist(client);
 	count_clients(1);
 	if (n_clients > CLIENTS_MOST) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdalign.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include "common/address.h"
 #include "gateway/net/pace.h"
@@ -46,6 +48,40 @@ static void turn_around(struct msghdr *message)
 		ipv6->ipi6_ifindex = 0;
 }
 
+/* The way back to a client whose response comes later. */
+struct sender {
+	alignas(struct cmsghdr) char control[CONTROL_SIZE];
+	union address peer;
+	struct msghdr message;
+	int fd;
+};
+
+static void *sender_hold(void *client)
+{
+	const struct msghdr *message = client;
+	struct sender *it = malloc(sizeof(*it));
+
+	if (!it)
+		return NULL;
+	it->fd = batch.fd;
+	it->message = *message;
+	it->message.msg_name = memcpy(&it->peer, message->msg_name, sizeof(it->peer));
+	it->message.msg_control = memcpy(it->control, message->msg_control, sizeof(it->control));
+	return it;
+}
+
+static void sender_reply(void *held, const uint8_t *response, size_t length)
+{
+	struct iovec data = { (void *)response, length };
+	struct sender *it = held;
+
+	it->message.msg_iov = &data;
+	sendmsg(it->fd, &it->message, 0);
+	free(it);
+}
+
+static const struct transport udp = { .hold = sender_hold, .reply = sender_reply };
+
 /* Answer the queries that have come, as long as this turn may. */
 static void batch_answer(struct task *task)
 {
@@ -56,9 +92,10 @@ static void batch_answer(struct task *task)
 		struct mmsghdr *message = &batch.messages[batch.next];
 		struct exchange *it = &exchanges[batch.next++];
 
-		it->data.iov_base = it->response;
-		it->data.iov_len = dns_respond(it->query, message->msg_len, false, it->response);
 		turn_around(&message->msg_hdr);
+		it->data.iov_base = it->response;
+		it->data.iov_len = dns_resolve(&udp, &message->msg_hdr, &it->peer, it->query,
+					       message->msg_len, it->response);
 		if (it->data.iov_len)
 			messages[n++] = *message;
 		if (pace_overrun())
