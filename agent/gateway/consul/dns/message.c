@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <ctype.h>
 #include <string.h>
+#include "../options.h"
 #include "message.h"
 
 #define POINTER		0xc000
@@ -137,13 +138,29 @@ bool message_answers(const uint8_t *response, size_t length, const uint8_t *quer
 	       !memcmp(response + end - 4, query + end - 4, 4);
 }
 
+/* A quick test for the targets that the zone makes up. Host names have no byte below '-'. */
+static bool ends_in_domain(const uint8_t *name, size_t size)
+{
+	const char *domain = options.domain;
+	const size_t length = strlen(domain);
+
+	if (size < length + 2)
+		return false;
+	name += size - length - 1;
+	if (name[-1] >= '-')
+		return false;
+	for (; *domain && (*domain == '.' ? *name < '-' : *name == (uint8_t)*domain); name++)
+		domain++;
+	return !*domain;
+}
+
 /* Is there a name outside the domain at offset @at, uncompressed and in reach of a pointer? */
 static bool is_foreign(const uint8_t *bytes, size_t at, size_t end)
 {
 	uint8_t name[LDNS_MAX_DOMAINLEN];
 
-	return at < POINTER_REACH && at < end && name_read(name, bytes + at, end - at, 0) &&
-	       dns_scope(name) == SCOPE_FOREIGN;
+	return at < POINTER_REACH && at < end && !ends_in_domain(bytes + at, end - at) &&
+	       name_read(name, bytes + at, end - at, 0) && dns_scope(name) == SCOPE_FOREIGN;
 }
 
 unsigned int message_targets(const uint8_t *response, size_t length,

@@ -32,12 +32,11 @@ struct pending {
 void (*dns_remote)(struct dns_query *query);
 static unsigned int n_pending;
 
-static size_t seal(uint8_t *response, size_t length, unsigned int rcode, bool recursion)
+static void seal(uint8_t *response, unsigned int rcode, bool recursion)
 {
 	if (recursion)
 		LDNS_RA_SET(response);
 	dns_count(response, rcode);
-	return length;
 }
 
 static size_t servfail(uint8_t *response, const struct question *question)
@@ -54,7 +53,7 @@ static void release(struct pending *pending)
 
 	if (--pending->open)
 		return;
-	seal(response->bytes, 0, LDNS_RCODE_WIRE(response->bytes), pending->recursion);
+	seal(response->bytes, LDNS_RCODE_WIRE(response->bytes), pending->recursion);
 	pending->transport->reply(pending->client, response->bytes, response->length);
 	buffer_free(response);
 	free(pending);
@@ -187,11 +186,16 @@ size_t dns_resolve(const struct transport *transport, void *client, const union 
 	if (!size)
 		return 0;
 	remote = dns_remote && (question.scope == SCOPE_DOMAIN || question.scope == SCOPE_REVERSE);
-	if (!remote && !(recursion && unknown_names(response, size, &question, targets)))
-		return seal(response, size, question.rcode, recursion);
+	if (!remote && !(recursion && unknown_names(response, size, &question, targets))) {
+		seal(response, question.rcode, recursion);
+		return size;
+	}
 	pending = pending_new(transport, client, query, length, response, size);
-	if (!pending)
-		return seal(response, servfail(response, &question), LDNS_RCODE_SERVFAIL, recursion);
+	if (!pending) {
+		size = servfail(response, &question);
+		seal(response, LDNS_RCODE_SERVFAIL, recursion);
+		return size;
+	}
 	pending->question = question;
 	pending->recursion = recursion;
 	if (remote)

@@ -13,11 +13,14 @@ import dns.query
 import dns.rcode
 import dns.rdatatype
 import dns.reversename
+import dns.rrset
 from dns.message import Message, make_query
 
 from cases import REAL, cleanup, draw, equal, main, start, together, until
 from keys import METRICS, metric, monitor
+from recursor import Recursor, resolve, start_with
 from servers import PATIENCE, Gateway
+from ports import free_dns_port
 
 
 def register(gateway: Gateway, name: str, status: str = "", node: str = "N1",
@@ -282,6 +285,161 @@ def test_servfail_until_the_mirror_is_loaded() -> None:
     expect(gateway, "node1.node.consul A", "SERVFAIL")
     gateway.fault("none", "release")
     until(lambda: ask(gateway, "node1.node.consul").answer)
+
+
+def summary(response: Message) -> list[str]:
+    """The code, then the records without their owners, whose chain is checked."""
+    if response.answer and response.question[0].rdtype != dns.rdatatype.ANY:
+        response.resolve_chaining()
+    return [dns.rcode.to_text(response.rcode()), *(str(it[0]) for it in response.answer)]
+
+
+def test_recursion_as_in_consul() -> None:
+    upstream = Recursor()
+    gateway = start_with([upstream.address])
+    for name in "db", "alias", "none":
+        register(gateway, name, Address=f"{name}.test")
+    register(gateway, "web", node="far", at="db.test")
+    for question, *expected in (
+            ("dB.Test A", "NOERROR", "127.3.0.1"), ("db.test TXT", "NOERROR", '"text"'),
+            ("db.test MX", "NOERROR"), ("none.test A", "NXDOMAIN"),
+            ("9.9.9.127.in-addr.arpa PTR", "NOERROR", "db.test."),
+            ("db.service.consul A", "NOERROR", "db.test.", "127.3.0.1"),
+            ("db.service.consul ANY", "NOERROR", "db.test.", "127.3.0.1"),
+            ("alias.service.consul A", "NOERROR", "alias.test.", "db.test.", "127.3.0.1"),
+            ("none.service.consul A", "NOERROR", "none.test."),
+            ("web.service.consul A", "NOERROR", "db.test.", "127.3.0.1"),
+            ("far.node.consul A", "NOERROR", "db.test.", "127.3.0.1")):
+        name, kind = question.split()
+        for tcp, edns in (False, -1), (False, 0), (True, 0):
+            response = ask(gateway, name, kind, tcp, use_edns=edns)
+            equal((question, summary(response)), (question, expected))
+            equal((str(response.question[0].name), response.edns), (f"{name}.", edns))
+            assert response.flags & dns.flags.RA
+    response = ask(gateway, "db.service.consul", "SRV", use_edns=0)
+    equal([str(it) for it in response.additional if it.rdtype == dns.rdatatype.A],
+          [f"db.test. {0 if REAL else 60} IN A 127.3.0.1"])
+    upstream.seen.clear()
+    register(gateway, "near", Address="N1.node.Consul")
+    for name in "near", "consul":
+        ask(gateway, f"{name}.service.consul", "SRV")
+    for name, kind in ("n1.node.consul", "A"), ("x.consul", "A"), ("1.0.1.127.in-addr.arpa", "PTR"):
+        assert ask(gateway, name, kind).flags & dns.flags.RA or REAL
+    equal(upstream.seen, [])
+
+
+def test_recursors_fail_over_as_in_consul() -> None:
+    first, second = Recursor(), Recursor()
+    gateway = start_with([f"127.0.0.1:{free_dns_port()}", first.address, second.address], METRICS)
+    register(gateway, "db", Address="db.test")
+    equal(summary(ask(gateway, "none.test")), ["NXDOMAIN"])
+    equal(second.seen, [])
+    for rcode in dns.rcode.SERVFAIL, dns.rcode.REFUSED:
+        first.respond = lambda query: [resolve(query, rcode)]
+        for tcp in False, True:
+            equal(summary(ask(gateway, "db.test", tcp=tcp)), ["NOERROR", "127.3.0.1"])
+    first.respond = lambda query: []
+    for tcp in True, False:     # the connection ends; silence
+        equal(summary(ask(gateway, "db.test", tcp=tcp)), ["NOERROR", "127.3.0.1"])
+    first.respond = second.respond = lambda query: [resolve(query, dns.rcode.REFUSED)]
+    equal(summary(ask(gateway, "db.test")), ["SERVFAIL"])
+    equal(summary(ask(gateway, "db.service.consul")), ["NOERROR", "db.test."])
+    if not REAL:
+        equal([metric(gateway, f'dns_recursor_queries_total{{result="{result}"}}')
+               for result in ("answered", "failed", "timeout")], [7, 18, 1])
+        equal(metric(gateway, 'dns_responses_total{rcode="SERVFAIL"}'), 1)
+
+
+def test_recursion_within_the_size_limit() -> None:
+    upstream = Recursor()
+    gateway = start_with([upstream.address])
+    for name in "db", "alias", "many":
+        register(gateway, name, Address=f"{name}.test")
+        register(gateway, "all", ID=f"all-{name}", Address=f"{name}.test")
+    equal(summary(ask(gateway, "db.service.consul", "AAAA")), ["NOERROR", "db.test.", "fd00::3"])
+    equal(summary(ask(gateway, "db.service.consul", "CNAME")), ["NOERROR", "db.test."])
+    client = connect(gateway, socket.SOCK_DGRAM)
+    # The recursor's answer has 1,638 bytes, and 1,671 with the CNAME.
+    for name, kind, offered, count, cut in (
+            ("many.test", "A", None, 0, True), ("many.test", "A", 1638, 100, False),
+            ("many.service.consul", "A", None, 1, True),
+            ("many.service.consul", "A", 1670, 100, True),
+            ("many.service.consul", "A", 1671, 101, False),
+            ("all.service.consul", "SRV", 1640, 3, False)):
+        client.send(wire(name, kind, payload=offered))
+        packet = client.recv(65535)
+        response = dns.message.from_wire(packet, one_rr_per_rrset=True)
+        equal((name, offered, len(response.answer), bool(response.flags & dns.flags.TC)),
+              (name, offered, count, cut))
+        assert len(packet) <= (offered or 512)
+    equal(len(ask(gateway, "many.test", tcp=True).answer), 100)
+    equal(len(ask(gateway, "many.service.consul", tcp=True).answer), 101)
+    equal(len(ask(gateway, "all.service.consul", "SRV", tcp=True).additional), 103)
+
+    def too_long(query: Message) -> list[Message]:
+        query.use_edns(0, payload=4096)
+        return [resolve(query)]
+
+    upstream.respond = too_long
+    response = ask(gateway, "many.test")
+    equal((response.answer, response.edns, bool(response.flags & dns.flags.TC)), ([], -1, True))
+
+
+def test_only_the_answer_to_the_question_is_believed() -> None:
+    def with_strays(query: Message) -> list[Message]:
+        strays = [resolve(make_query(name, kind, id=query.id ^ flip), dns.rcode.NXDOMAIN)
+                  for name, kind, flip in (("db.test", "A", 1), ("dc.test", "A", 0),
+                                           ("db.test", "MX", 0))]
+        response = resolve(query)
+        response.answer.append(dns.rrset.from_text("n1.node.consul.", 60, "IN", "A", "127.6.6.6"))
+        return [*strays, query, response]
+
+    upstream = Recursor()
+    upstream.respond = with_strays
+    gateway = start_with([upstream.address])
+    register(gateway, "db", Address="db.test")
+    for _ in range(8):
+        equal(summary(ask(gateway, "db.service.consul", id=1)), ["NOERROR", "db.test.", "127.3.0.1"])
+    assert len({query.id for query, _, _ in upstream.seen}) > 4
+    assert len({port for _, port, _ in upstream.seen}) > 4
+    equal(summary(ask(gateway, "db.test", tcp=True)), ["SERVFAIL"])
+
+
+def test_queries_wait_for_a_recursor_without_holding_up_others() -> None:
+    upstream, release = Recursor(), threading.Event()
+    cleanup.callback(release.set)
+    upstream.respond = lambda query: [resolve(query)] if release.wait() else []
+    # However slow the test is, one of them is still to be asked.
+    gateway = start_with([upstream.address] * 8, METRICS)
+    gone, patient, udp = connect(gateway), connect(gateway), connect(gateway, socket.SOCK_DGRAM)
+    for client, count in (gone, 2), (patient, 20):
+        client.sendall(b"".join(frame(wire(name, id=i)) for i, name in
+                                enumerate(["db.test", "consul"] + ["db.test"] * count)))
+        equal(receive(client).id, 1)
+    gone.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    gone.close()
+    patient.shutdown(socket.SHUT_WR)
+    # Of the 512 that may wait, those clients have 3 and 8.
+    for i in range(501):
+        udp.send(wire("db.test" if i % 2 else "DB.test"))
+        if i % 50 == 0:
+            equal(summary(ask(gateway, "node1.node.consul")), ["NOERROR", "127.0.0.1"])
+    equal(summary(ask(gateway, "alias.test")), ["SERVFAIL"])
+    assert "waiting for a DNSRecursor" in gateway.log()
+    release.set()
+    equal(sorted(receive(patient).id for _ in range(21)), [0, *range(2, 22)])
+    equal(patient.recv(1), b"")
+    equal(summary(receive(udp)), ["NOERROR", "127.3.0.1"])
+    equal(summary(ask(gateway, "alias.test")), ["NOERROR", "db.test.", "127.3.0.1"])
+    assert len(upstream.seen) < 40
+
+
+def test_a_gateway_is_not_its_own_recursor() -> None:
+    upstream = Recursor()
+    gateway = start_with(["127.0.0.1:{dns_port}", upstream.address], METRICS)
+    equal(summary(ask(gateway, "db.test")), ["NOERROR", "127.3.0.1"])
+    equal(metric(gateway, 'dns_responses_total{rcode="NOERROR"}'), 1)
+    assert "is ignored" in gateway.log()
 
 
 def test_malformed_packets() -> None:

@@ -1,7 +1,8 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
-"""Debian's dig, HAProxy and systemd-resolved find services. Run ./dns_programs first."""
+"""Debian's dig, dnsmasq, HAProxy and systemd-resolved find services. Run ./dns_programs first."""
 import contextlib
+import functools
 import http.client
 import http.server
 import signal
@@ -11,8 +12,11 @@ import subprocess
 import threading
 from pathlib import Path
 
-from cases import REAL, cleanup, equal, main, start, until
+from cases import REAL, cleanup, equal, main, start, together, until
+from keys import METRICS, metric
+from recursor import Recursor, start_with
 from servers import BUILD, HERE, PATIENCE, Gateway, exchange
+from ports import free_dns_port
 import launch
 import testing
 
@@ -114,6 +118,55 @@ def test_dig() -> None:
                             ("+dnssec node1.node.consul", ["127.0.0.1"]),
                             ("-x 127.0.0.1", ["node1.node.dc1.consul."])):
         equal(dig("127.0.0.1", gateway.dns_port, words), sorted(expected))
+
+
+def dnsmasq(port: int, *servers: str) -> None:
+    # With --no-daemon, it would serve only one TCP client at a time.
+    new_server().launch(
+        ["/usr/sbin/dnsmasq", "--keep-in-foreground", "--user=root", "--group=", "--pid-file=",
+         "--log-facility=-", "--conf-file=/dev/null", "--no-resolv", "--no-hosts",
+         "--bind-interfaces", "--listen-address=127.0.0.1", f"--port={port}",
+         *(f"--server={server}" for server in servers)], lambda: listens("127.0.0.1", port))
+
+
+def test_host_names_resolve_through_dnsmasq() -> None:
+    upstream, port = Recursor(), free_dns_port()
+    # The usual setup: each sends the other what it does not know.
+    gateway = start_with([f"127.0.0.1:{port}"])
+    dnsmasq(port, f"/consul/127.0.0.1#{gateway.dns_port}", f"127.0.0.1#{upstream.port}")
+    register(gateway, "one", "alias.test")
+    for how in "+notcp", "+tcp":
+        equal(dig("127.0.0.1", port, f"{how} web.service.consul"),
+              ["127.3.0.1", "alias.test.", "db.test."])
+    register(gateway, "one", "many.test")
+    assert REAL or len(dig("127.0.0.1", port, "web.service.consul")) == 101
+
+
+def test_a_forwarding_loop_ends() -> None:
+    upstream, port = Recursor(), free_dns_port()
+    good, bad = (start_with([f"127.0.0.1:{port}", *more], METRICS)
+                 for more in ([upstream.address], []))
+    dnsmasq(port, f"/arpa/127.0.0.1#{good.dns_port}", f"127.0.0.1#{bad.dns_port}")
+    equal(together(*(functools.partial(dig, "127.0.0.1", port, f"{how} {words}")
+                     for words in ("-x 127.9.9.9", "db.test") for how in ("+notcp", "+tcp"))),
+          [["db.test."], ["db.test."], [], []])
+    for gateway in good, bad:
+        assert sum(metric(gateway, f'dns_recursor_queries_total{{result="{result}"}}')
+                   for result in ("answered", "failed", "timeout")) < 10
+
+
+def test_only_private_addresses_get_recursion() -> None:
+    upstream = Recursor()
+    gateway = start_with([upstream.address], "DNSListen = [::]:{dns_port}")
+    register(gateway, "one", "db.test")
+    for address, private in (("10.1.1.1", True), ("172.31.0.1", True), ("172.32.0.1", False),
+                             ("192.168.0.1", True), ("100.64.0.1", True), ("198.51.100.1", False),
+                             ("fd00::1", True), ("2001:db8::1", False)):
+        subprocess.run(["ip", "address", "add", address, "dev", "lo", "nodad"], check=True,
+                       capture_output=True)
+        for how in "+notcp", "+tcp":
+            found = dig(address, gateway.dns_port, f"-b {address} {how} db.test web.service.consul")
+            equal((address, found), (address, ["127.3.0.1"] * 2 * private + ["db.test."]))
 
 
 def test_haproxy_follows_registration_and_health() -> None:

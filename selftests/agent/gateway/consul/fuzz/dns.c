@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A query gets one response, which ldns can read, has the query's ID, and is not too large. */
+/*
+ * A query gets one response, which ldns can read, has the query's ID, and is not too large.
+ * That also holds through dns_remote(), and whatever a recursor says of a host name in it.
+ */
 #include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "gateway/consul/dns/packet.h"
-#include "gateway/consul/dns/server.h"
+#include "gateway/consul/dns.h"
+#include "gateway/consul/dns/message.h"
 #include "fuzz.h"
 
 static void add_u16(struct buffer *out, uint16_t number)
@@ -69,6 +72,32 @@ static size_t ask_udp(const struct buffer *query, uint8_t *response)
 	return length;
 }
 
+static struct dns_query *remote_query;
+
+static void remote_hold(struct dns_query *query)
+{
+	remote_query = query;
+}
+
+/* Be the member that dns_remote() has asked, if it has. */
+static void remote_answer(bool fail)
+{
+	static uint8_t response[DNS_RESPONSE_MOST];
+	struct dns_query *query = remote_query;
+
+	dns_remote = NULL;
+	remote_query = NULL;
+	if (query)
+		dns_answered(query, response, fail ? 0 :
+			     dns_respond(query->bytes, query->length, query->tcp, response));
+}
+
+static void remote_at_once(struct dns_query *query)
+{
+	remote_query = query;
+	remote_answer(false);
+}
+
 static size_t ask_tcp(const struct buffer *query, uint8_t *response, struct input *input)
 {
 	const int fd = outside_dial_dns();
@@ -76,6 +105,8 @@ static size_t ask_tcp(const struct buffer *query, uint8_t *response, struct inpu
 	uint8_t frame[2] = { 0 };
 	ssize_t n;
 
+	if (choose(input, 2))
+		dns_remote = choose(input, 2) ? remote_hold : remote_at_once;
 	add_u16(&out, query->length);
 	buffer_add(&out, buffer_at(query), query->length);
 	for (; out.length; buffer_drop(&out, n)) {
@@ -83,6 +114,8 @@ static size_t ask_tcp(const struct buffer *query, uint8_t *response, struct inpu
 		must(n > 0, "DNS has hung up");
 		host_run();
 	}
+	remote_answer(rarely(input, 4));
+	host_run();
 	n = read(fd, frame, sizeof(frame)) > 0 ? read(fd, response, DNS_RESPONSE_MOST) : 0;
 	must(n == ldns_read_uint16(frame), "a DNS response has another length than it says");
 	close(fd);
@@ -111,6 +144,75 @@ static void check_response(const struct buffer *query, const uint8_t *response, 
 	ldns_pkt_free(packet);
 }
 
+/* Each record's owner is the question's name or the last CNAME's target. */
+static void make_answer(struct buffer *out, struct input *input)
+{
+	const unsigned int n = choose(input, 40);
+	size_t owner = LDNS_HEADER_SIZE, data;
+	unsigned int i;
+
+	LDNS_QR_SET(out->bytes);
+	ldns_write_uint16(out->bytes + LDNS_ANCOUNT_OFF, n);
+	for (i = 0; i < n; i++) {
+		const bool alias = rarely(input, 4), ipv6 = choose(input, 2);
+
+		add_u16(out, 0xc000 | owner);
+		add_u16(out, alias ? LDNS_RR_TYPE_CNAME : ipv6 ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A);
+		buffer_add(out, "\0\1\0\0\0\1\0\0", 8);
+		data = out->length;
+		if (alias) {
+			buffer_add(out, "\1a", 2);
+			add_u16(out, 0xc000 | owner);
+			owner = data;
+		} else {
+			buffer_add(out, "0123456789abcdef", ipv6 ? 16 : 4);
+		}
+		ldns_write_uint16(out->bytes + data - 2, out->length - data);
+	}
+	while (rarely(input, 2))
+		damage(out, input);
+	if (rarely(input, 8))
+		out->length -= choose(input, out->length);
+}
+
+/* Do what the gateway does with a recursor's answer, for a service at a host name. */
+static void recurse(const struct buffer *query, struct input *input)
+{
+	static uint8_t bytes[DNS_RESPONSE_MOST];
+	uint8_t asked[MESSAGE_QUERY_MOST], *copy;
+	struct buffer response = { 0 }, answer = { 0 };
+	uint16_t targets[MESSAGE_TARGETS_MOST];
+	struct question question = { 0 };
+	struct packet packet = { .bytes = bytes, .owner = LDNS_HEADER_SIZE };
+	const struct target target = { .name = "db.test" };
+	ldns_pkt *parsed;
+
+	if (!dns_draft(buffer_at(query), query->length, &question, bytes) || !question.end ||
+	    ldns_wire2pkt(&parsed, buffer_at(query), query->length))
+		return;
+	memset(bytes + LDNS_ANCOUNT_OFF, 0, 6);
+	LDNS_RCODE_SET(bytes, 0);
+	LDNS_TC_CLR(bytes);
+	packet.length = question.end;
+	packet.limit = question.limit - PACKET_OPT_SIZE;
+	packet_target(&packet, question.type == LDNS_RR_TYPE_SRV ? question.type : LDNS_RR_TYPE_CNAME,
+		      &target, false);
+	packet_end(&packet, parsed, 0);
+	ldns_pkt_free(parsed);
+	if (!message_targets(bytes, packet.length, &question, targets))
+		return;
+	buffer_add(&response, bytes, packet.length);
+	buffer_add(&answer, asked, message_query(asked, bytes + targets[0], &(struct question){ 0 }));
+	make_answer(&answer, input);
+	copy = memcpy(malloc(answer.length), buffer_at(&answer), answer.length);
+	if (message_answers(copy, answer.length, asked) && message_is_final(copy))
+		message_append(&response, &question, targets[0], copy, answer.length);
+	check_response(query, buffer_at(&response), response.length, false);
+	free(copy);
+	buffer_free(&answer);
+	buffer_free(&response);
+}
+
 void ask_dns(struct input *input)
 {
 	static uint8_t response[DNS_RESPONSE_MOST];
@@ -124,5 +226,6 @@ void ask_dns(struct input *input)
 		must(!length, "a DNS response to what is no query");
 	else
 		check_response(&query, response, length, tcp);
+	recurse(&query, input);
 	buffer_free(&query);
 }
