@@ -22,11 +22,12 @@
 
 enum result { ANSWERED, FAILED, TIMED_OUT, RESULTS };
 
+SLIST_HEAD(waiters, waiter);
+LIST_HEAD(lookups, lookup);
+
 /* Without a @source, it has failed. @next: the recursor to ask after this one. */
 struct lookup {
-	LIST_ENTRY(lookup) link;
-
-	SLIST_HEAD(, waiter) waiters;
+	struct waiters waiters;
 	sd_event_source *source;
 	struct timer timer;
 	struct buffer in;
@@ -34,10 +35,12 @@ struct lookup {
 	unsigned int next;
 	bool tcp;
 	size_t length;
+
+	LIST_ENTRY(lookup) link;
 	uint8_t query[MESSAGE_QUERY_MOST];
 };
 
-static LIST_HEAD(, lookup) lookups;
+static struct lookups lookups;
 static union address recursors[SETTINGS_LIST];
 static unsigned int n_recursors, n_waiters;
 static uint64_t results[RESULTS];
@@ -260,7 +263,7 @@ bool forward_ask(struct waiter *waiter, const uint8_t *name, const struct questi
 	struct lookup *lookup;
 
 	if (n_waiters == WAITERS_MOST) {
-		refusal_explain(LIMIT_IN_FLIGHT, "too many DNS queries are waiting for a DNSRecursor");
+		refusal_explain(LIMIT_IN_FLIGHT, "too many DNS queries wait for a DNSRecursor");
 		return false;
 	}
 	lookup = lookup_get(name, question);

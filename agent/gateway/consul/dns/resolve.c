@@ -149,7 +149,7 @@ static struct pending *pending_new(const struct transport *transport, void *clie
 	struct pending *pending;
 
 	if (n_pending == PENDING_MOST) {
-		refusal_explain(LIMIT_IN_FLIGHT, "too many DNS queries are waiting for other servers");
+		refusal_explain(LIMIT_IN_FLIGHT, "too many DNS queries wait for other servers");
 		return NULL;
 	}
 	pending = calloc(1, sizeof(*pending) + length);

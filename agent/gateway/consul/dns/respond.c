@@ -118,7 +118,8 @@ size_t dns_draft(const uint8_t *query, size_t length, struct question *question,
 	LDNS_ID_SET(response, LDNS_ID_WIRE(query));
 	response[2] = LDNS_QR_MASK | (query[2] & (LDNS_OPCODE_MASK | LDNS_RD_MASK));
 	response[3] = query[3] & LDNS_CD_MASK;
-	question->flags = (query[2] & LDNS_RD_MASK) << 8 | (query[3] & (LDNS_AD_MASK | LDNS_CD_MASK));
+	question->flags = (query[2] & LDNS_RD_MASK) << 8 |
+			  (query[3] & (LDNS_AD_MASK | LDNS_CD_MASK));
 	parsed = parse(query, length);
 	if (parsed)
 		rcode = answer(&packet, parsed, question);

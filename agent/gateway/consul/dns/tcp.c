@@ -97,7 +97,9 @@ static uint32_t awaited(const struct client *client)
 
 static void add_response(struct client *client, const uint8_t *response, size_t length)
 {
-	buffer_add(&client->out, (uint8_t [FRAME]){ length >> 8, length }, FRAME);
+	const uint8_t frame[FRAME] = { length >> 8, length };
+
+	buffer_add(&client->out, frame, FRAME);
 	buffer_add(&client->out, response, length);
 	TAILQ_REMOVE(&clients, client, link);
 	enlist(client);

@@ -157,7 +157,8 @@ static void make_answer(struct buffer *out, struct input *input)
 		const bool alias = rarely(input, 4), ipv6 = choose(input, 2);
 
 		add_u16(out, 0xc000 | owner);
-		add_u16(out, alias ? LDNS_RR_TYPE_CNAME : ipv6 ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A);
+		add_u16(out, alias ? LDNS_RR_TYPE_CNAME :
+			     ipv6 ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A);
 		buffer_add(out, "\0\1\0\0\0\1\0\0", 8);
 		data = out->length;
 		if (alias) {
@@ -195,14 +196,16 @@ static void recurse(const struct buffer *query, struct input *input)
 	LDNS_TC_CLR(bytes);
 	packet.length = question.end;
 	packet.limit = question.limit - PACKET_OPT_SIZE;
-	packet_target(&packet, question.type == LDNS_RR_TYPE_SRV ? question.type : LDNS_RR_TYPE_CNAME,
+	packet_target(&packet,
+		      question.type == LDNS_RR_TYPE_SRV ? question.type : LDNS_RR_TYPE_CNAME,
 		      &target, false);
 	packet_end(&packet, parsed, 0);
 	ldns_pkt_free(parsed);
 	if (!message_targets(bytes, packet.length, &question, targets))
 		return;
 	buffer_add(&response, bytes, packet.length);
-	buffer_add(&answer, asked, message_query(asked, bytes + targets[0], &(struct question){ 0 }));
+	buffer_add(&answer, asked,
+		   message_query(asked, bytes + targets[0], &(struct question){ 0 }));
 	make_answer(&answer, input);
 	copy = memcpy(malloc(answer.length), buffer_at(&answer), answer.length);
 	if (message_answers(copy, answer.length, asked) && message_is_final(copy))
