@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 """A DNS server on loopback for the gateway to forward to."""
+import contextlib
 import socket
 import socketserver
 import threading
@@ -63,8 +64,9 @@ class Recursor:
         for response in self.respond(query):
             packet = response.to_wire(max_size=65535)
             if tcp:
-                link.sendall(len(packet).to_bytes(2, "big") + packet[:5])
-                link.sendall(packet[5:])
+                with contextlib.suppress(ConnectionError):
+                    link.sendall(len(packet).to_bytes(2, "big") + packet[:5])
+                    link.sendall(packet[5:])
                 continue
             if len(packet) > max(query.payload, 512):
                 response.answer, response.flags = [], response.flags | dns.flags.TC
