@@ -2,7 +2,9 @@
 #include <ctype.h>
 #include <sodium.h>
 #include "access.h"
+#include "acl/records.h"
 #include "common/config_lines.h"
+#include "feed.h"
 #include "options.h"
 
 #define TOKENS	    256
@@ -135,6 +137,12 @@ static bool is_public_name(struct bytes host)
 	       !ends_with(host, ".consul");
 }
 
+/* Does a client without a token have only what was granted to the anonymous one? */
+static bool needs_token(void)
+{
+	return (n_tokens || options.acl == ACL_DENY) && !(options.acl && options.default_token);
+}
+
 void access_field(struct http1 *http1, struct bytes name, struct bytes value)
 {
 	const struct connection *connection = http1->connection;
@@ -143,32 +151,124 @@ void access_field(struct http1 *http1, struct bytes name, struct bytes value)
 		free(http1->token);
 		if (asprintf(&http1->token, BEARER "%.*s", (int)value.length, value.at) < 0)
 			http1->token = NULL;
-	} else if (is_field(name, "Host") && !n_tokens && !options.allow_anonymous &&
+	} else if (is_field(name, "Host") && !needs_token() && !options.allow_anonymous &&
 		   !connection->tls && !connection->monitor) {
 		http1->page |= is_public_name(value);
 	}
 }
 
-static enum access header_access(const char *header)
+static const char *header_token(const char *header)
 {
-	if (!n_tokens)
-		return ACCESS_WRITE;
 	if (!header || strncasecmp(header, BEARER, strlen(BEARER)))
-		return ACCESS_NONE;
+		return NULL;
 	header += strlen(BEARER);
-	return token_access(header + strspn(header, " "));
+	header += strspn(header, " ");
+	return *header ? header : NULL;
 }
 
-enum access access_of(const struct request *request)
+const char *access_token(const struct request *request)
 {
-	const char *token = n_tokens ? request_option(request, "token") : NULL;
+	const char *token = request_option(request, "token");
 
-	return token && *token ? token_access(token) : header_access(request->http1->token);
+	return token && *token ? token : header_token(request->http1->token);
+}
+
+static struct rights *file_rights(enum access access)
+{
+	static struct rights *made[ACCESS_WRITE + 1];
+	const char *level = access == ACCESS_WRITE ? "write" : "read";
+	json_t *description;
+
+	if (access && !made[access]) {
+		description = json_pack("{ss,s{ss}}", "default", level, "acl", "", level);
+		made[access] = rights_from(description);
+		json_decref(description);
+	}
+	return rights_get(made[access]);
+}
+
+/* Writes @credential only if the token is not from a file. */
+static struct rights *access_find(const char *secret, char credential[CREDENTIAL_SIZE])
+{
+	enum access access;
+
+	if (!options.acl && !n_tokens)
+		return file_rights(ACCESS_WRITE);
+	if (options.acl && !secret)
+		secret = options.default_token ?: ANONYMOUS_SECRET;
+	access = secret && n_tokens ? token_access(secret) : ACCESS_NONE;
+	if (access || !options.acl)
+		return file_rights(access);
+	mirror_credential(credential, secret);
+	/* Until the mirror is loaded, not even the anonymous token's policies are known. */
+	return feed_revision() ? acl_rights(acl_token_of(credential)) : NULL;
+}
+
+struct rights *access_resolve(const char *secret)
+{
+	return access_find(secret, (char [CREDENTIAL_SIZE]){ 0 });
+}
+
+struct rights *access_for_dns(void)
+{
+	return options.acl ? access_resolve(NULL) : file_rights(ACCESS_READ);
+}
+
+static bool is_secret(const char *token)
+{
+	return token && strcmp(token, ANONYMOUS_SECRET);
+}
+
+bool access_identify(struct request *request)
+{
+	const char *secret = access_token(request);
+
+	request->rights = access_find(secret, request->credential);
+	if (request->rights && (!needs_token() || is_secret(secret)))
+		call_vouch(request->call);
+	return request->rights;
+}
+
+bool access_lasts(const struct request *request)
+{
+	return !*request->credential || acl_token_of(request->credential);
+}
+
+bool access_renew(struct request *request)
+{
+	struct rights *rights;
+
+	if (!*request->credential)
+		return true;
+	rights = acl_rights(acl_token_of(request->credential));
+	if (!rights)
+		return false;
+	rights_put(request->rights);
+	request->rights = rights;
+	return true;
+}
+
+bool request_may(struct request *request, enum resource resource, const char *name,
+		 enum level level)
+{
+	if (rights_allow(request->rights, resource, name, level))
+		return true;
+	reply_text(request, 403, RIGHTS_DENIED);
+	return false;
 }
 
 static bool access_knows(const char *header)
 {
-	return header_access(header) != ACCESS_NONE;
+	const char *secret = header_token(header);
+	struct rights *rights;
+	bool known;
+
+	if (!needs_token())
+		return true;
+	rights = is_secret(secret) ? access_resolve(secret) : NULL;
+	known = rights;
+	rights_put(rights);
+	return known;
 }
 
 void access_start(void)
@@ -176,4 +276,5 @@ void access_start(void)
 	static const struct gate gate = { .knows = access_knows };
 
 	consul->wire->gate = &gate;
+	acl_start();
 }

@@ -7,6 +7,7 @@
 #include "request.h"
 
 #define ACCESS_READ_ONLY "Permission denied: the token is read-only"
+#define ACCESS_NOT_FOUND "ACL not found"
 
 enum access { ACCESS_NONE, ACCESS_READ, ACCESS_WRITE };
 
@@ -18,6 +19,17 @@ const char *access_load_secret(const char *path, char **secret);
 void access_start(void);
 /* For dialect.field. */
 void access_field(struct http1 *http1, struct bytes name, struct bytes value);
-enum access access_of(const struct request *request);
+
+/* The secret that @request presents, or NULL. Only while its client has not left. */
+const char *access_token(const struct request *request);
+/* A new reference; NULL: unknown. Without a @secret, the default or the anonymous token counts. */
+struct rights *access_resolve(const char *secret);
+/* The same without a secret, except that token files alone do not protect DNS. */
+struct rights *access_for_dns(void);
+/* Set the request's rights and credential. False: its token is unknown. */
+bool access_identify(struct request *request);
+/* Look up the request's token again. False: it is gone. The second also takes its new rights. */
+bool access_lasts(const struct request *request);
+bool access_renew(struct request *request);
 
 #endif

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sys/param.h>
+#include "access.h"
 #include "answer.h"
 #include "encoder.h"
 #include "feed.h"
@@ -78,6 +79,7 @@ static struct buffer question_of(const struct request *request, draft_step step)
 	print_number(&question, "/", (uintptr_t)step);
 	buffer_text(&question, "/");
 	question_add(&question, request->rest);
+	question_add(&question, rights_digest(request->rights));
 	question_add(&question, request->gzip ? "gzip" : "");
 	for (given = request->parameters; given; given = given->next) {
 		if (!changes_body(given->name))
@@ -155,6 +157,9 @@ static void delivery_run(struct task *task)
 	if (answer->draft.fault.code) {
 		request->index = 0;
 		reply_fault(request, &answer->draft.fault);
+	} else if (!request->delivery->begun && !access_lasts(request)) {
+		request->index = 0;
+		reply_text(request, 403, ACCESS_NOT_FOUND);
 	} else if (call_full(request->call)) {
 		return;
 	} else if (request->http1 && delivery_send(request->delivery)) {

@@ -3,8 +3,8 @@
 #define _PAXOS_CONSUL_ANSWER_H
 
 /*
- * Answers that may be long. Each is built once for all requests that ask the same question, and
- * is built and sent over many turns of the loop.
+ * Answers that may be long. Each is built once for all requests with the same question and rights,
+ * and is built and sent over many turns of the loop.
  *
  * These take over the request. Its @ended is called once its entries are no longer needed.
  */

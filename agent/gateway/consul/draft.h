@@ -15,7 +15,7 @@ typedef bool (*draft_step)(struct draft *draft);
 
 /**
  * struct draft - all its steps see the same state of the mirror
- * @request: for its path and parameters; other requests with the same may get the answer, too
+ * @request: for its path, parameters and rights; other requests with the same may get the answer
  * @entries: the @n keys that were read for it, if any
  * @text: what the last steps have written
  * @code, @type: of the answer. A step may change them

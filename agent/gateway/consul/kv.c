@@ -80,7 +80,8 @@ static void kv_get(struct request *request)
 	const enum query_reach reach = request_option(request, "keys") ? QUERY_NAMES :
 				       request_option(request, "recurse") ? QUERY_TREE : QUERY_KEY;
 
-	if (kv_check(request, reach != QUERY_KEY))
+	if (kv_check(request, reach != QUERY_KEY) &&
+	    (reach != QUERY_KEY || request_may(request, RESOURCE_KEY, request->rest, LEVEL_READ)))
 		query_keys(request, reach, reach == QUERY_NAMES ? kv_show_names : kv_show);
 }
 
@@ -140,7 +141,7 @@ static void kv_put(struct request *request)
 	struct batch batch = { 0 };
 	struct fault fault = { 0 };
 
-	if (!kv_check(request, false))
+	if (!kv_check(request, false) || !request_may(request, RESOURCE_KEY, given.key, LEVEL_WRITE))
 		return;
 	if (!!acquire + !!release + !!cas > 1) {
 		reply_text(request, 400, "Conflicting flags: give one of cas, acquire and release");
@@ -170,7 +171,10 @@ static void kv_delete(struct request *request)
 
 	if (!kv_check(request, tree))
 		return;
-	if (!request_option(request, "cas")) {
+	if (tree ? !rights_allow_tree(request->rights, given.key) :
+		   !rights_allow(request->rights, RESOURCE_KEY, given.key, LEVEL_WRITE)) {
+		reply_text(request, 403, RIGHTS_DENIED);
+	} else if (!request_option(request, "cas")) {
 		entry_delete(&batch, given.key, tree);
 		kv_write(request, &batch);
 	} else if (tree) {

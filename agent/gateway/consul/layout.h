@@ -14,6 +14,10 @@
  *	ttl/ID			under a lease, if the session has a TTL
  *	lock/KEY		the Session that holds the key, with its Node, Behavior and LockDelay
  *	delay/KEY		the same, during the lock-delay that follows the session's end
+ *	acl/token/ACCESSOR	see acl/records.h for these two
+ *	acl/policy/ID
+ *	acl/bootstrap		exists once the first token was handed out
+ *	guard//acl		put by every change of those three
  *
  * Those are JSON, and every gateway mirrors them. The clients' values are not mirrored:
  *
@@ -32,10 +36,18 @@
 #define LAYOUT_TTL	"ttl/"
 #define LAYOUT_LOCK	"lock/"
 #define LAYOUT_DELAY	"delay/"
+#define LAYOUT_ACL	"acl/"
+#define LAYOUT_TOKEN	LAYOUT_ACL "token/"
+#define LAYOUT_POLICY	LAYOUT_ACL "policy/"
+#define LAYOUT_BOOTSTRAP LAYOUT_ACL "bootstrap"
+#define LAYOUT_ACL_GUARD LAYOUT_GUARD "/acl"
 #define LAYOUT_VALUE	"value/"	/* sorts last */
 
 /* The most bytes in a name or ID of a node, service or check. */
 #define NAME_MOST 255
+
+/* Of the prefix that lists a token by its secret. */
+#define CREDENTIAL_SIZE 48
 
 /*
  * Longer than any key that consists of names, and than any key in the store. So one that was cut

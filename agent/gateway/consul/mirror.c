@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <sodium.h>
 #include "common/utf8.h"
 #include "gateway/net/timer.h"
 #include "mirror.h"
@@ -73,6 +74,15 @@ char *mirror_checks_of(char prefix[KEY_SIZE], const char *node, const char *serv
 	return prefix;
 }
 
+char *mirror_credential(char prefix[CREDENTIAL_SIZE], const char *secret)
+{
+	uint8_t hash[crypto_generichash_BYTES_MIN];
+
+	crypto_generichash(hash, sizeof(hash), (const uint8_t *)secret, strlen(secret), NULL, 0);
+	sodium_bin2hex(stpcpy(prefix, BY_SECRET), 2 * sizeof(hash) + 1, hash, sizeof(hash));
+	return strcat(prefix, "/");
+}
+
 void mirror_observe(struct observer *observer)
 {
 	observer->next = observers;
@@ -95,6 +105,10 @@ static void record_alias(char alias[ALIAS_SIZE], const char *key, json_t *json)
 	else if (layout_after(key, LAYOUT_CHECK))
 		mirror_checks_of(alias, record_text(&fields, "Node"),
 				 record_text(&fields, "ServiceID"));
+	else if (layout_after(key, LAYOUT_POLICY))
+		layout_key(alias, BY_POLICY, record_text(&fields, "Name"), "");
+	else if (layout_after(key, LAYOUT_TOKEN))
+		mirror_credential(alias, record_text(&fields, "SecretID"));
 	else
 		return;
 	at = strcpy(strchr(alias, '\0'), strchr(key, '/') + 1);
@@ -226,6 +240,10 @@ static bool record_fits(const char *key, json_t *json)
 		return !strcmp(key, KEY(LAYOUT_CHECK, node, record_text(&fields, "CheckID")));
 	if (layout_after(key, LAYOUT_SESSION))
 		return !strcmp(key, KEY(LAYOUT_SESSION, record_text(&fields, "ID"), NULL));
+	if (layout_after(key, LAYOUT_POLICY))
+		return !strcmp(key, KEY(LAYOUT_POLICY, record_text(&fields, "ID"), NULL));
+	if (layout_after(key, LAYOUT_TOKEN))
+		return !strcmp(key, KEY(LAYOUT_TOKEN, record_text(&fields, "AccessorID"), NULL));
 	return true;
 }
 

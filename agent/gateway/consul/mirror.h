@@ -3,7 +3,7 @@
 #define _PAXOS_CONSUL_MIRROR_H
 
 /*
- * This gateway's copy of the catalog, the sessions and the locks, which follows the store one
+ * This gateway's copy of the catalog, sessions, locks and ACLs, which follows the store one
  * revision at a time. A large one takes several turns of the event loop: feed_await() waits for
  * its end. Keep no record across a turn, unless a snapshot holds it.
  */
@@ -19,6 +19,8 @@
 #define BY_NODE		"~node/"	/* sessions */
 #define BY_SESSION	"~session/"	/* locks */
 #define BY_SERVICE	"~service/"	/* checks; see mirror_checks_of() */
+#define BY_POLICY	"~policy/"	/* policies, by their names */
+#define BY_SECRET	"~secret/"	/* tokens; see mirror_credential() */
 
 struct listing {
 	struct kv_node node;
@@ -43,6 +45,8 @@ const struct record *mirror_get(const char *key);
 const struct record *mirror_next(const char *prefix, const struct record *after);
 /* Write the prefix that lists the checks of a service, or with "" those of the node itself. */
 char *mirror_checks_of(char prefix[KEY_SIZE], const char *node, const char *service_id);
+/* Write the prefix that lists the token with @secret. It has a hash, so timing reveals nothing. */
+char *mirror_credential(char prefix[CREDENTIAL_SIZE], const char *secret);
 
 #define mirror_for_each(record, prefix)						\
 	for (const char *record##_below = (record = NULL, prefix);		\

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sys/param.h>
+#include "access.h"
 #include "answer.h"
 #include "entry.h"
 #include "feed.h"
@@ -27,11 +28,12 @@
  * @least: the revision of a first page, which the answer must not be older than
  * @turn: the queries of a topic read one at a time if they wake, or if it has several pages.
  *	So they share the answer, and do not all hold a copy of the keys
+ * @token, @policies: wake it if its rights may have changed
  * @stirred: the topic has changed since the read began; @changed: since the query did
  */
 struct query {
 	struct collection read;
-	struct subscription subscription;
+	struct subscription subscription, token, policies;
 	struct feed_wait wait;
 	struct timer timer;
 	struct turn turn;
@@ -39,7 +41,7 @@ struct query {
 	struct request *request;
 	void (*answer)(struct request *request);
 	draft_step answer_list, answer_keys;
-	const struct entry *entries;
+	struct entry *entries;
 	size_t n;
 	uint64_t highest, after, until, least;
 	unsigned int restarts;
@@ -83,6 +85,8 @@ static void query_stop(struct query *query)
 {
 	query_unblock(query);
 	topic_unsubscribe(&query->subscription);
+	topic_unsubscribe(&query->token);
+	topic_unsubscribe(&query->policies);
 	feed_cancel(&query->wait);
 	turn_end(&query->turn);
 }
@@ -106,11 +110,40 @@ static void query_subscribe(struct query *query)
 		topic_subscribe(&query->subscription, query->topic, query->tree);
 }
 
+/* Other rights may give another result at the same index, so they end the wait. False: answered. */
+static bool query_authorize(struct query *query)
+{
+	struct request *request = query->request;
+	struct rights *before;
+	bool lasts;
+
+	if (!*request->credential)
+		return true;
+	before = rights_get(request->rights);
+	lasts = access_renew(request);
+	if (query->until && strcmp(rights_digest(before), rights_digest(request->rights)))
+		query->until = 1;
+	rights_put(before);
+	if (!lasts || (query->answer_keys && !query->tree &&
+		       !rights_allow(request->rights, RESOURCE_KEY, request->rest, LEVEL_READ))) {
+		query_end(request);
+		reply_text(request, 403, lasts ? RIGHTS_DENIED : ACCESS_NOT_FOUND);
+		return false;
+	}
+	if (query->until) {
+		topic_subscribe(&query->token, request->credential, false);
+		topic_subscribe(&query->policies, LAYOUT_POLICY, false);
+	}
+	return true;
+}
+
 /* The first read has asked a quorum, and this replica never goes back. */
 static void query_resume(struct turn *turn)
 {
 	struct query *query = owner_of(turn, struct query, turn);
 
+	if (!query_authorize(query))
+		return;
 	query->request->contact = query->stale ? last_contact() : 0;
 	if (query->answer_keys && query->after < store_seen(consul->store) &&
 	    answer_share(query->request, query->answer_keys, MAX(query->after + 1, query->least)))
@@ -156,6 +189,38 @@ static void query_woken(struct subscription *subscription, uint64_t revision)
 	query->changed = true;
 }
 
+static void query_recheck(struct timer *timer)
+{
+	struct query *query = owner_of(timer, struct query, timer);
+	const uint64_t now = timer_now();
+
+	if (!query_authorize(query))
+		return;
+	if (now < query->until)
+		timer_set(timer, query->until - now, query_confirm);
+	else
+		query_confirm(timer);
+}
+
+/* A query that is about to read, or is reading, checks its rights anyway. */
+static void query_doubt(struct query *query)
+{
+	if (query->blocked && !query->stirred && query->timer.fire && query->timer.due > timer_now())
+		timer_set(&query->timer, 0, query_recheck);
+}
+
+static void query_token_changed(struct subscription *subscription, uint64_t revision)
+{
+	(void)revision;
+	query_doubt(owner_of(subscription, struct query, token));
+}
+
+static void query_policy_changed(struct subscription *subscription, uint64_t revision)
+{
+	(void)revision;
+	query_doubt(owner_of(subscription, struct query, policies));
+}
+
 static bool query_blocks(struct query *query, uint64_t index)
 {
 	uint64_t now;
@@ -179,9 +244,12 @@ static bool query_blocks(struct query *query, uint64_t index)
 
 static void query_answer_keys(struct query *query)
 {
-	const struct entry *entries = query->entries;
-	const size_t n = query->n;
+	struct entry *entries = query->entries;
+	size_t i, n = 0;
 
+	for (i = 0; i < query->n; i++)
+		if (rights_allow(query->request->rights, RESOURCE_KEY, entries[i].key, LEVEL_READ))
+			entries[n++] = entries[i];
 	if (!query->until && (!n || (n == 1 && entries->value.length <= SMALL)))
 		draft_reply(&(struct draft){
 			.step = query->answer_keys, .entries = entries, .n = n,
@@ -195,7 +263,7 @@ static void query_decide(struct query *query, uint64_t index)
 	struct request *request = query->request;
 
 	turn_end(&query->turn);
-	if (query_blocks(query, index))
+	if (!query_authorize(query) || query_blocks(query, index))
 		return;
 	if (request->gets)
 		request->index = index;
@@ -217,6 +285,8 @@ static void query_mirrored(struct feed_wait *wait)
 	struct query *query = owner_of(wait, struct query, wait);
 	uint64_t index = topic_index(query->topic, query->tree);
 
+	if (query->n && !query->tree)
+		index = 0;
 	/* The mirror may know of a deletion that the entries do not show yet. */
 	if (query->answer_keys)
 		index = MAX(query->highest, MIN(index, query->read.revision));
@@ -262,8 +332,8 @@ static void query_scanned(struct collection *all, int error, const struct paxos_
 	query->n = n;
 	for (query->highest = 0; n--;)
 		query->highest = MAX(query->highest, query->entries[n].mod);
-	/* Only deletions need the topic. */
-	if (query->n && !query->tree)
+	/* Only deletions need the topic. A query that has waited needs the revocations, too. */
+	if (query->n && !query->tree && !(query->until && *query->request->credential))
 		query_decide(query, query->highest);
 	else
 		query_await(query, all->revision);
@@ -358,6 +428,8 @@ static struct query *query_new(struct request *request, const char *topic, bool 
 	/* Other requests change something, and go on if their client leaves. */
 	request->ended = request->gets ? query_end : NULL;
 	query->subscription.woken = query_woken;
+	query->token.woken = query_token_changed;
+	query->policies.woken = query_policy_changed;
 	query_subscribe(query);
 	return query;
 }

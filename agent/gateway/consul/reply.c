@@ -30,6 +30,7 @@ void reply_end(struct request *request)
 	request_release(request);
 	pace_cancel(&request->task);
 	json_decref(request->json);
+	rights_put(request->rights);
 	arena_budget_charge(&request->charged, 0);
 	call_end(request->call);
 }

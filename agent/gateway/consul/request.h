@@ -4,9 +4,10 @@
 
 /* A request of Consul's HTTP API. It lives until it is answered, even if its client has left. */
 
-#include "body.h"
+#include "acl/rights.h"
 #include "gateway/net/http1.h"
 #include "gateway/net/pace.h"
+#include "layout.h"
 
 #define REPLY_TEXT "text/plain; charset=utf-8"
 
@@ -29,7 +30,8 @@ struct parameter {
  * @filter: of ?filter, or NULL
  * @gets: it is a GET
  * @gzip: the client accepts that
- * @may_write: the client is not limited to reading
+ * @rights: of its token, released with the request
+ * @credential: finds that token in the mirror again; "" if the rights cannot change
  * @ended: called before it is freed. If set, the request also ends when its client leaves
  * @left: if set, it is called instead when the client leaves
  * @room: if set, it is called when the client has read
@@ -50,7 +52,9 @@ struct request {
 	uint64_t contact;
 	const char *fields;
 	const struct filter *filter;
-	bool gets, gzip, may_write;
+	bool gets, gzip;
+	struct rights *rights;
+	char credential[CREDENTIAL_SIZE];
 	void (*ended)(struct request *request);
 	void (*left)(struct request *request);
 	void (*room)(struct request *request);
@@ -68,7 +72,7 @@ struct route {
 };
 
 extern const struct route kv_routes[], txn_routes[], session_routes[], catalog_routes[],
-	health_routes[], status_routes[], agent_routes[], snapshot_routes[];
+	health_routes[], status_routes[], agent_routes[], snapshot_routes[], acl_routes[];
 
 /* Begin a request and pass it to route_request(), with its whole path in @rest. */
 void request_begin(struct http1 *http1, struct bytes body);
@@ -93,11 +97,14 @@ const char *request_option(const struct request *request, const char *name);
  *	Both also return NULL while another thread parses a large body. @serve is then called
  *	again, so it must have no effect before them.
  * request_number(): a parameter; *@number stays if it is absent.
+ * request_may(): do its rights allow that?
  */
 void *request_take(struct request *request, size_t size);
 json_t *request_object(struct request *request);
 json_t *request_json(struct request *request, json_type type, size_t most);
 bool request_number(struct request *request, const char *name, uint64_t *number);
+bool request_may(struct request *request, enum resource resource, const char *name,
+		 enum level level);
 
 /* Each of these ends the request. reply_json() takes over @json; NULL: out of memory. */
 void reply_json(struct request *request, unsigned int code, json_t *json);

@@ -1,11 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "access.h"
+#include "feed.h"
 #include "filter.h"
+#include "gateway/net/timer.h"
+#include "gateway/store/consistency.h"
 #include "layout.h"
 #include "options.h"
 #include "route.h"
 
-#define MANUAL "; see paxos-consul(8)"
+#define MANUAL	 "; see paxos-consul(8)"
+#define PATIENCE (10 * SECOND)
+
+/* A request whose token the mirror may not have yet. */
+struct admission {
+	struct store_call ask;
+	struct feed_wait wait;
+	struct timer timer;
+	struct request *request;
+};
 
 static const struct route *const tables[] = {
 	kv_routes, txn_routes, session_routes, health_routes, catalog_routes, agent_routes,
@@ -15,8 +27,8 @@ static const struct route *const tables[] = {
 static const struct {
 	const char *path, *what;
 } missing[] = {
-	{ "/v1/acl/", "ACL policies" },
-	{ "/v1/agent/token/", "ACL policies" },
+	{ "/v1/acl/", "ACL roles, auth methods, binding rules, replication or legacy tokens" },
+	{ "/v1/agent/token/", "setting the agent's tokens: use DefaultTokenFile" },
 	{ "/v1/connect/", "the service mesh" },
 	{ "/v1/agent/connect/", "the service mesh" },
 	{ "/v1/catalog/connect/", "the service mesh" },
@@ -151,33 +163,37 @@ static bool has_control(const char *text)
 	return *text;
 }
 
-void route_request(struct request *request)
+static bool is_public(const struct request *request)
+{
+	return layout_after(request->rest, "/v1/status/") || !strcmp(request->rest, "/");
+}
+
+static void route_serve(struct request *request)
 {
 	const enum http_method method = request->http1->verb;
 	const struct route *route = route_find(request->rest, method);
-	const enum access access = access_of(request);
 	const char *filter = request_option(request, "filter") ?: "";
 	struct fault fault = { 0 };
 
 	if (route_redirects(request))
 		return;
-	request->may_write = access == ACCESS_WRITE;
-	if (access)
-		call_vouch(request->call);
 	if (!strcmp(request->rest, "/")) {
 		reply_text(request, 200, "Consul Agent");
 		return;
 	}
-	if (!access && !layout_after(request->rest, "/v1/status/"))
-		fault_set(&fault, 403, "Permission denied: the token is missing or unknown");
+	if (!request->rights && !is_public(request))
+		fault_set(&fault, 403, options.acl ? ACCESS_NOT_FOUND :
+			  "Permission denied: the token is missing or unknown");
 	else if (has_control(request->rest))
 		fault_set(&fault, 400, "The path must not contain control characters");
+	else if (!options.acl && layout_after(request->rest, "/v1/acl/"))
+		fault_set(&fault, 501, "ACL support disabled: set ACLDefaultPolicy" MANUAL);
 	else if (!route)
 		route_missing(request->rest, &fault);
 	else if (route->method != method)
 		fault_set(&fault, 405, "method %s not allowed", request->http1->parser.method);
 	/* A transaction may consist of reads. */
-	else if (method != HTTP_GET && !request->may_write && route != txn_routes)
+	else if (method != HTTP_GET && route != txn_routes && rights_read_only(request->rights))
 		fault_set(&fault, 403, ACCESS_READ_ONLY);
 	route_check_options(request, &fault);
 	if (route && !fault.code && *filter)
@@ -190,4 +206,76 @@ void route_request(struct request *request)
 	request->rest += strlen(route->path);
 	request->serve = route->serve;
 	route->serve(request);
+}
+
+static void admission_end(struct request *request)
+{
+	struct admission *admission = request->context;
+
+	store_forget(consul->store, &admission->ask);
+	feed_cancel(&admission->wait);
+	timer_cancel(&admission->timer);
+	if (request->http1)
+		connection_pause(request->http1->connection, false);
+	request->context = NULL;
+}
+
+static void admission_decide(struct feed_wait *wait)
+{
+	struct request *request = owner_of(wait, struct admission, wait)->request;
+
+	request_release(request);
+	access_identify(request);
+	route_serve(request);
+}
+
+static void admission_synced(struct store_call *ask, const struct paxos_result *result)
+{
+	struct admission *admission = (struct admission *)ask;
+
+	if (result->error)
+		reply_error(admission->request, result->error);
+	else
+		feed_await(&admission->wait, result->revision, admission_decide);
+}
+
+static void admission_give_up(struct timer *timer)
+{
+	reply_error(owner_of(timer, struct admission, timer)->request, -ETIMEDOUT);
+}
+
+/*
+ * A token that another gateway has just created must work here, so only a quorum can say that one
+ * is unknown. While the mirror is being loaded, it may lack a revocation as well.
+ */
+static void admission_begin(struct request *request)
+{
+	struct admission *admission = request_take(request, sizeof(*admission));
+	void *copy = admission ? request_take(request, request->body.length) : NULL;
+
+	if (!copy)
+		return;
+	if (request->body.length)
+		request->body.at = memcpy(copy, request->body.at, request->body.length);
+	rights_put(request->rights);
+	request->rights = NULL;
+	admission->request = request;
+	request->context = admission;
+	request->ended = admission_end;
+	connection_pause(request->http1->connection, true);
+	timer_set(&admission->timer, PATIENCE, admission_give_up);
+	if (feed_runs())
+		store_revision(consul->store, &admission->ask, READ_LATEST, admission_synced);
+	else
+		feed_await(&admission->wait, 0, admission_decide);
+}
+
+void route_request(struct request *request)
+{
+	const bool known = request->rights || access_identify(request);
+
+	if (*request->credential && (!known || !feed_runs()) && !is_public(request))
+		admission_begin(request);
+	else
+		route_serve(request);
 }

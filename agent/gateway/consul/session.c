@@ -51,9 +51,16 @@ static json_t *session_show(const struct record *session)
 	return NULL;
 }
 
+static bool session_may(const struct request *request, const struct record *session,
+			enum level level)
+{
+	return rights_allow(request->rights, RESOURCE_SESSION, record_text(session, "Node"), level);
+}
+
 static void session_add(struct draft *draft, const struct record *session)
 {
-	draft_add(draft, NULL, session_show(session));
+	if (session_may(draft->request, session, LEVEL_READ))
+		draft_add(draft, NULL, session_show(session));
 }
 
 static bool sessions_all(struct draft *draft)
@@ -70,6 +77,8 @@ static void sessions_by_id(struct request *request)
 {
 	const struct record *session = mirror_get(KEY(LAYOUT_SESSION, request->rest, NULL));
 
+	if (session && !session_may(request, session, LEVEL_READ))
+		session = NULL;
 	reply_json(request, 200, session ? json_pack("[o]", session_show(session)) : json_array());
 }
 
@@ -112,7 +121,9 @@ static void session_end(struct request *request)
 	const struct record *left = mirror_get(KEY(LAYOUT_SESSION, request->rest, NULL)) ?:
 				    mirror_next(KEY(BY_SESSION, request->rest, ""), NULL);
 
-	if (left)
+	if (left && !session_may(request, left, LEVEL_WRITE))
+		reply_text(request, 403, RIGHTS_DENIED);
+	else if (left)
 		update_request(request, record_text(left, "Node"), session_plan_end, "true");
 	else
 		reply_encoded(request, 200, "true");
@@ -143,9 +154,12 @@ static void session_kept(struct store_call *ask, const struct paxos_result *resu
 static void session_keep(struct request *request)
 {
 	const struct record *ttl = mirror_get(KEY(LAYOUT_TTL, request->rest, NULL));
+	const struct record *session = mirror_get(KEY(LAYOUT_SESSION, request->rest, NULL));
 	struct renewal *renewal = request->context;
 
-	if (ttl)
+	if (session && !session_may(request, session, LEVEL_WRITE))
+		reply_text(request, 403, RIGHTS_DENIED);
+	else if (session && ttl)
 		store_ask(consul->store, &renewal->ask, &(struct paxos_request){
 			.op = PAXOS_OP_KEEP, .lease = ttl->lease,
 		}, session_kept);

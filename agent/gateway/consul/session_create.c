@@ -128,11 +128,14 @@ static void creation_plan(struct update *update)
 {
 	const struct creation *creation = (struct creation *)update;
 	json_t *session = creation->request->json, *value;
-	const struct record *check;
+	const struct record *node = mirror_get(KEY(LAYOUT_NODE, update->node, NULL)), *check;
 	const char *id;
 
-	if (!mirror_get(KEY(LAYOUT_NODE, update->node, NULL)))
+	if (!node)
 		fault_set(&update->fault, 500, "Missing node registration");
+	else	/* Rules heed case, but the key does not. */
+		rights_require(creation->request->rights, RESOURCE_SESSION,
+			       record_text(node, "Node"), LEVEL_WRITE, &update->fault);
 	json_object_foreach(json_object_get(session, "Needs"), id, value) {
 		check = mirror_get(KEY(LAYOUT_CHECK, update->node, id));
 		if (!check)
@@ -192,6 +195,9 @@ void session_create(struct request *request)
 	request->json = parse_session(given, uuid_text(id, creation->id), &fault);
 	ttl = parse_ttl(body_text(given, "TTL", &fault), &fault);
 	json_decref(given);
+	rights_require(request->rights, RESOURCE_SESSION,
+		       json_string_value(json_object_get(request->json, "Node")) ?: "", LEVEL_WRITE,
+		       &fault);
 	if (fault.code) {
 		reply_fault(request, &fault);
 	} else if (ttl) {

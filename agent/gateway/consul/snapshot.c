@@ -131,9 +131,13 @@ static void snapshot_room(struct request *request)
 static void snapshot_save(struct request *request)
 {
 	static const struct transfer_ops ops = { snapshot_send, snapshot_fail, snapshot_refused };
+	const bool reads = rights_read_only(request->rights);
 
-	if (!request->may_write || consul->settings.snapshot != SETTING_YES) {
-		reply_text(request, 403, "%s", !request->may_write ? ACCESS_READ_ONLY :
+	/* It has the secrets of all tokens. */
+	if (!reads && !request_may(request, RESOURCE_ACL, "", LEVEL_WRITE))
+		return;
+	if (reads || consul->settings.snapshot != SETTING_YES) {
+		reply_text(request, 403, "%s", reads ? ACCESS_READ_ONLY :
 			   "A snapshot holds all of the group's data, not only Consul's: set AllowSnapshot = yes in consul.conf, or use paxosctl snapshot save");
 		return;
 	}

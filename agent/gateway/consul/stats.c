@@ -12,7 +12,8 @@ static struct kind {
 	atomic_uint_least64_t count;
 } kinds[] = {
 	{ LAYOUT_NODE, "node", 0 }, { LAYOUT_SERVICE, "service", 0 }, { LAYOUT_CHECK, "check", 0 },
-	{ LAYOUT_SESSION, "session", 0 }, { LAYOUT_LOCK, "lock", 0 }, { NULL, NULL, 0 },
+	{ LAYOUT_SESSION, "session", 0 }, { LAYOUT_LOCK, "lock", 0 },
+	{ LAYOUT_TOKEN, "token", 0 }, { LAYOUT_POLICY, "policy", 0 }, { NULL, NULL, 0 },
 };
 
 static void stats_changed(const struct record *was, const struct record *is, uint64_t revision)
@@ -23,6 +24,15 @@ static void stats_changed(const struct record *was, const struct record *is, uin
 	for (kind = kinds; kind->prefix; kind++)
 		if (layout_after((is ?: was)->key, kind->prefix))
 			kind->count += !was - !is;
+}
+
+uint64_t stats_records(const char *prefix)
+{
+	const struct kind *kind = kinds;
+
+	while (kind->prefix && strcmp(kind->prefix, prefix))
+		kind++;
+	return kind->count;
 }
 
 void stats_start(void)

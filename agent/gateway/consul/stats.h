@@ -16,6 +16,8 @@ struct stats {
 extern struct stats stats;
 
 void stats_start(void);
+/* How many records of a kind, such as LAYOUT_TOKEN, the mirror has. */
+uint64_t stats_records(const char *prefix);
 void stats_metrics(struct metrics_page *page, const struct wire_counters *counters);
 
 #endif

@@ -169,7 +169,7 @@ static void txn_serve(struct request *request)
 		return;
 	for (i = 0; i < n; i++)
 		parse_step(txn, json_array_get(operations, i), &fault);
-	if (txn->writes && !request->may_write)
+	if (txn->writes && rights_read_only(request->rights))
 		fault_set(&fault, 403, ACCESS_READ_ONLY);
 	if (fault.code)
 		reply_fault(request, &fault);

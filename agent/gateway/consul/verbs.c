@@ -63,6 +63,8 @@ static void fail(struct txn *txn, struct step *step, const char *format, ...)
 
 static void show(struct txn *txn, struct entry entry, bool with_value)
 {
+	if (!rights_allow(txn->request->rights, RESOURCE_KEY, entry.key, LEVEL_READ))
+		return;
 	if (!with_value)
 		entry.value.length = 0;
 	buffer_add(&txn->results, &entry, sizeof(entry));
@@ -280,6 +282,20 @@ const struct verb *verb_named(const char *name)
 	return verb;
 }
 
+/* As in Consul, gets are only filtered, and check-not-exists counts as a write. */
+static bool is_allowed(const struct txn *txn, const struct step *step)
+{
+	const struct rights *rights = txn->request->rights;
+	const struct verb *verb = step->verb;
+	const bool writes = verb->flags & VERB_WRITES ||
+			    (verb->apply == verb_check_not_exists && !rights_read_only(rights));
+
+	if (verb->apply == verb_delete_tree)
+		return rights_allow_tree(rights, step->given.key);
+	return verb->apply == verb_get || verb->apply == verb_get_tree ||
+	       rights_allow(rights, RESOURCE_KEY, step->given.key, writes ? LEVEL_WRITE : LEVEL_READ);
+}
+
 static void check_delay(struct txn *txn, struct step *step)
 {
 	const char *key = LONG_KEY(LAYOUT_DELAY, step->given.key);
@@ -300,6 +316,8 @@ void verbs_apply(struct txn *txn)
 	for (step = txn->steps; step < end; step++) {
 		if (!*step->given.key && step->verb->apply != verb_delete_tree)
 			fail(txn, step, "Must provide key");
+		else if (!is_allowed(txn, step))
+			fail(txn, step, RIGHTS_DENIED);
 		else if (step->verb->flags & VERB_LOCKS)
 			check_delay(txn, step);
 	}

@@ -35,7 +35,7 @@ static void add_member(struct draft *draft, const struct record *node)
 	const char *name = record_text(node, "Node");
 	const struct record *check = mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE));
 
-	if (check)
+	if (check && rights_allow(draft->request->rights, RESOURCE_NODE, name, LEVEL_READ))
 		draft_add(draft, NULL, member(member_name(draft->request, name),
 					      record_text(node, "Address"), record_text(node, "ID"),
 					      !strcmp(record_text(check, "Status"), PASSING)));

@@ -44,7 +44,6 @@ static void locally(struct request *request, void (*serve)(struct request *reque
 		locally(request, show_##what);			\
 	}
 
-LOCAL(self)
 LOCAL(members)
 LOCAL(services)
 LOCAL(service)
@@ -52,10 +51,41 @@ LOCAL(checks)
 LOCAL(health_by_id)
 LOCAL(health_by_name)
 
+static void get_self(struct request *request)
+{
+	if (request_may(request, RESOURCE_AGENT, options.node, LEVEL_READ))
+		locally(request, show_self);
+}
+
+/* Both what the request's records replace and what they are must be writable. */
+static bool may_register(const struct request *request, struct fault *fault)
+{
+	const char *key, *id, *name;
+	const struct record *service;
+	json_t *json;
+
+	json_object_foreach(request->json, key, json) {
+		catalog_require(request, mirror_get(key), fault);
+		id = text_of(json, "ServiceID");
+		name = text_of(json, "Service");
+		service = *id ? mirror_get(SERVICE_KEY(id)) : NULL;
+		if (*name)
+			rights_require(request->rights, RESOURCE_SERVICE, name, LEVEL_WRITE, fault);
+		else if (!*id)
+			rights_require(request->rights, RESOURCE_NODE, options.node, LEVEL_WRITE,
+				       fault);
+		else
+			catalog_require(request, service, fault);
+	}
+	return !fault->code;
+}
+
 static void plan_register(struct update *update)
 {
 	const char *replace = request_option(update->request, "replace-existing-checks");
 
+	if (!update->scratch && !may_register(update->request, &update->fault))
+		return;
 	if (replace && (!*replace || !strcasecmp(replace, "true")))
 		install_replacing(update, update->request->json);
 	else
@@ -84,12 +114,14 @@ static void as_check(struct request *request, struct fault *fault)
 
 static void register_records(struct request *request)
 {
+	struct fault fault = { 0 };
 	const char *key;
 	json_t *record;
 
-	json_object_foreach(request->json, key, record) {
-		check_renew(text_of(record, "CheckID"));
-	}
+	/* The plan decides, from a current mirror. But a refused request must renew nothing. */
+	if (may_register(request, &fault))
+		json_object_foreach(request->json, key, record)
+			check_renew(text_of(record, "CheckID"));
 	update_request(request, options.node, plan_register, "");
 }
 
@@ -107,7 +139,9 @@ static void register_check(struct request *request)
 
 static void plan_deregister_service(struct update *update)
 {
-	if (agent_of(mirror_get(SERVICE_KEY(update->request->rest))))
+	const struct record *service = mirror_get(SERVICE_KEY(update->request->rest));
+
+	if (agent_of(service) && catalog_require(update->request, service, &update->fault))
 		catalog_delete_service(update, options.node, update->request->rest);
 }
 
@@ -120,10 +154,10 @@ static void deregister_service(struct request *request)
 
 static void plan_deregister_check(struct update *update)
 {
-	const char *key = CHECK_KEY(update->request->rest);
+	const struct record *check = mirror_get(CHECK_KEY(update->request->rest));
 
-	if (agent_of(mirror_get(key)))
-		update_delete(update, key);
+	if (agent_of(check) && catalog_require(update->request, check, &update->fault))
+		update_delete(update, check->key);
 }
 
 static void deregister_check(struct request *request)
@@ -137,9 +171,12 @@ static void deregister_check(struct request *request)
 static void plan_maintenance(struct update *update)
 {
 	const char *service = update->request->rest;
+	const struct record *record = *service ? mirror_get(SERVICE_KEY(service)) : NULL;
 	char id[KEY_SIZE];
 
-	if (*service && !agent_of(mirror_get(SERVICE_KEY(service))))
+	if (!catalog_require(update->request, record, &update->fault))
+		return;
+	if (*service && !agent_of(record))
 		fault_set(&update->fault, 404, "No service registered with ID \"%s\"", service);
 	else if (update->request->json)
 		install(update, update->request->json);
@@ -165,6 +202,12 @@ static void maintain(struct request *request)
 	update_request(request, options.node, plan_maintenance, "");
 }
 
+static void maintain_node(struct request *request)
+{
+	if (request_may(request, RESOURCE_NODE, options.node, LEVEL_WRITE))
+		maintain(request);
+}
+
 static void maintain_service(struct request *request)
 {
 	if (!*request->rest)
@@ -184,6 +227,7 @@ static void heartbeat(struct request *request)
 	const char *output = body_text(request->json, "Output", &fault);
 	const char *id = request->rest;
 
+	catalog_require(request, mirror_get(CHECK_KEY(id)), &fault);
 	if (fault.code)
 		reply_fault(request, &fault);
 	else if (!status_named(status))
@@ -249,7 +293,14 @@ static void plan_force_leave(struct update *update)
 
 static void force_leave(struct request *request)
 {
-	update_request(request, request->rest, plan_force_leave, "");
+	if (request_may(request, RESOURCE_OPERATOR, "", LEVEL_WRITE))
+		update_request(request, request->rest, plan_force_leave, "");
+}
+
+static void reload(struct request *request)
+{
+	if (request_may(request, RESOURCE_AGENT, options.node, LEVEL_WRITE))
+		reload_files(request);
 }
 
 const struct route agent_routes[] = {
@@ -263,14 +314,14 @@ const struct route agent_routes[] = {
 	{ HTTP_PUT, "/v1/agent/service/register", register_service },
 	{ HTTP_PUT, "/v1/agent/service/deregister/", deregister_service },
 	{ HTTP_PUT, "/v1/agent/service/maintenance/", maintain_service },
-	{ HTTP_PUT, "/v1/agent/maintenance", maintain },
+	{ HTTP_PUT, "/v1/agent/maintenance", maintain_node },
 	{ HTTP_PUT, "/v1/agent/check/register", register_check },
 	{ HTTP_PUT, "/v1/agent/check/deregister/", deregister_check },
 	{ HTTP_PUT, "/v1/agent/check/pass/", pass_check },
 	{ HTTP_PUT, "/v1/agent/check/warn/", warn_check },
 	{ HTTP_PUT, "/v1/agent/check/fail/", fail_check },
 	{ HTTP_PUT, "/v1/agent/check/update/", update_check },
-	{ HTTP_PUT, "/v1/agent/reload", reload_files },
+	{ HTTP_PUT, "/v1/agent/reload", reload },
 	{ HTTP_PUT, "/v1/agent/force-leave/", force_leave },
 	{}
 };

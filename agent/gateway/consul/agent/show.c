@@ -32,7 +32,7 @@ static json_t *check_view(const struct record *check)
 
 static void add_service(struct draft *draft, const struct record *service)
 {
-	if (agent_of(service))
+	if (agent_of(service) && catalog_may(draft->request, service, LEVEL_READ))
 		draft_add(draft, record_text(service, "ID"), service_view(service));
 }
 
@@ -48,7 +48,7 @@ void show_services(struct request *request)
 
 static void add_check(struct draft *draft, const struct record *check)
 {
-	if (agent_of(check))
+	if (agent_of(check) && catalog_may(draft->request, check, LEVEL_READ))
 		draft_add(draft, record_text(check, "CheckID"), check_view(check));
 }
 
@@ -69,6 +69,8 @@ void show_service(struct request *request)
 
 	if (!agent_of(service))
 		return reply_text(request, 404, "unknown service ID: %s", request->rest);
+	if (!catalog_may(request, service, LEVEL_READ))
+		return reply_text(request, 403, RIGHTS_DENIED);
 	json = service_view(service);
 	catalog_set(&json, "ContentHash", json_sprintf("%016llx", (unsigned long long)service->mod));
 	reply_json(request, 200, json);
@@ -134,6 +136,8 @@ void show_health_by_id(struct request *request)
 
 	if (!*request->rest)
 		return reply_text(request, 500, "Bad request: Missing serviceID");
+	if (grade && !catalog_may(request, service, LEVEL_READ))
+		return reply_text(request, 403, RIGHTS_DENIED);
 	json = grade ? health_view(service, &grade) :
 		       json_pack("{ss,sn,sn}", "AggregatedStatus", CRITICAL, "Service", "Checks");
 	reply_health(request, grade, json);
@@ -170,8 +174,8 @@ static bool list_health(struct draft *draft)
 
 void show_health_by_name(struct request *request)
 {
-	if (*request->rest)
-		answer_list(request, list_health, NULL);
-	else
+	if (!*request->rest)
 		reply_text(request, 500, "Bad request: Missing service Name");
+	else if (request_may(request, RESOURCE_SERVICE, request->rest, LEVEL_READ))
+		answer_list(request, list_health, NULL);
 }

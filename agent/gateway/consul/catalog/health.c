@@ -16,9 +16,16 @@ static void add_check(struct draft *draft, const struct record *check)
 	draft_add(draft, NULL, catalog_show_check(check));
 }
 
+static void add_check_of_node(struct draft *draft, const struct record *check)
+{
+	if (catalog_shows(draft->request, check))
+		add_check(draft, check);
+}
+
 static bool answer_node(struct draft *draft)
 {
-	return draft_walk(draft, KEY(LAYOUT_CHECK, draft->request->rest, ""), "[]", add_check);
+	return draft_walk(draft, KEY(LAYOUT_CHECK, draft->request->rest, ""), "[]",
+			  add_check_of_node);
 }
 
 static void add_checks_of(struct draft *draft, const struct record *service)

@@ -35,9 +35,16 @@ static inline const char *text_of(const json_t *object, const char *name)
 	return json_string_value(json_object_get(object, name)) ?: "";
 }
 
-/* records.c. Both may return NULL. */
+/* records.c. The first two may return NULL. */
 const struct record *catalog_node_of(const struct record *record);
 const struct record *catalog_service_of(const struct record *check);
+/* By the rules for a node or service. A check goes by those of its service, or else its node. */
+bool catalog_may(const struct request *request, const struct record *record, enum level level);
+/* May it be written? If not, this sets @fault. If @record is NULL, it may. */
+bool catalog_require(const struct request *request, const struct record *record,
+		     struct fault *fault);
+/* Lists show a record only if its node may be read, too. */
+bool catalog_shows(const struct request *request, const struct record *record);
 
 /* parse.c */
 bool catalog_is_name(const char *name, size_t length);
@@ -56,7 +63,7 @@ void catalog_set(json_t **object, const char *name, json_t *value);
 /* select.c: does the node of @record match ?node-meta, and @service match ?tag as well? */
 bool catalog_wants_node(const struct request *request, const struct record *record);
 bool catalog_wants_service(const struct request *request, const struct record *service);
-/* draft_walk() for a list, which begins with the records of the node that ?near names. */
+/* draft_walk() for what catalog_shows(). It begins with the records of the node that ?near names. */
 bool catalog_walk(struct draft *draft, const char *prefix,
 		  void (*add)(struct draft *draft, const struct record *record));
 /* A query for the @what at the end of the path, which must not be empty. */

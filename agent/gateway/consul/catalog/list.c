@@ -86,7 +86,10 @@ static bool answer_services(struct draft *draft)
 	}
 	if (!service)
 		return draft_close(draft, "{}");
-	if (catalog_wants_node(draft->request, service) && filter_wants(draft, service))
+	/* A filter would reveal the fields of the node. */
+	if ((draft->request->filter ? catalog_shows(draft->request, service) :
+				      catalog_may(draft->request, service, LEVEL_READ)) &&
+	    catalog_wants_node(draft->request, service) && filter_wants(draft, service))
 		collect_tags(&draft->json, service);
 	draft->text.failed |= !draft->json;
 	return true;
@@ -122,7 +125,7 @@ static bool node_with_services(struct draft *draft, bool map)
 {
 	const struct record *node = draft->context ?: find_node(draft->request->rest), *service;
 
-	if (!node) {
+	if (!node || !catalog_may(draft->request, node, LEVEL_READ)) {
 		buffer_text(&draft->text, map ? "null" : "{\"Node\":null,\"Services\":null}");
 		return false;
 	}
@@ -134,8 +137,9 @@ static bool node_with_services(struct draft *draft, bool map)
 	}
 	service = draft_next(draft, KEY(LAYOUT_SERVICE, record_text(node, "Node"), ""));
 	if (service) {
-		draft_add(draft, map ? record_text(service, "ID") : NULL,
-			  catalog_show_service(service));
+		if (catalog_may(draft->request, service, LEVEL_READ))
+			draft_add(draft, map ? record_text(service, "ID") : NULL,
+				  catalog_show_service(service));
 		return true;
 	}
 	if (map || draft->items || draft->request->filter)

@@ -14,6 +14,28 @@ const struct record *catalog_service_of(const struct record *check)
 	return *id ? mirror_get(KEY(LAYOUT_SERVICE, record_text(check, "Node"), id)) : NULL;
 }
 
+bool catalog_may(const struct request *request, const struct record *record, enum level level)
+{
+	const char *service = record_text(catalog_service_of(record) ?: record, "Service");
+
+	if (*service)
+		return rights_allow(request->rights, RESOURCE_SERVICE, service, level);
+	return rights_allow(request->rights, RESOURCE_NODE, record_text(record, "Node"), level);
+}
+
+bool catalog_require(const struct request *request, const struct record *record,
+		     struct fault *fault)
+{
+	return !record || catalog_may(request, record, LEVEL_WRITE) ||
+	       fault_set(fault, 403, RIGHTS_DENIED);
+}
+
+bool catalog_shows(const struct request *request, const struct record *record)
+{
+	return rights_allow(request->rights, RESOURCE_NODE, record_text(record, "Node"), LEVEL_READ) &&
+	       catalog_may(request, record, LEVEL_READ);
+}
+
 static enum health worst_check(const char *node, const char *service_id, enum health worst)
 {
 	const struct record *check;

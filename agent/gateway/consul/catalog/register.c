@@ -9,6 +9,7 @@ static void put(struct update *update, const char *key, json_t *record)
 	const struct record *old = mirror_get(key);
 	json_t *agent = old ? record_field(old, "Agent") : NULL;
 
+	catalog_require(update->request, old, &update->fault);
 	if (agent)
 		catalog_set(&record, "Agent", json_incref(agent));
 	update_put(update, key, record, 0);
@@ -24,13 +25,37 @@ static bool is_reserved(const struct record *node, const char *id)
 	       strcmp(record_text(alive, "Status"), "critical");
 }
 
+static bool same_field(const struct record *old, const json_t *record, const char *name)
+{
+	json_t *was = record_field(old, name), *is = json_object_get(record, name);
+
+	return json_equal(was, is) || (catalog_is_unset(was) && catalog_is_unset(is));
+}
+
+/* Without the right to write a node, a client may only repeat it. True: it is not to be written. */
+static bool leaves_node(struct update *update, const struct record *old, const json_t *record)
+{
+	const struct request *request = update->request;
+
+	/* Rules heed case, but the key does not. */
+	if (rights_allow(request->rights, RESOURCE_NODE, text_of(record, "Node"), LEVEL_WRITE) &&
+	    (!old || catalog_may(request, old, LEVEL_WRITE)))
+		return false;
+	if (!old || !same_field(old, record, "ID") || !same_field(old, record, "Node") ||
+	    !same_field(old, record, "Address") || !same_field(old, record, "TaggedAddresses") ||
+	    !same_field(old, record, "Meta"))
+		fault_set(&update->fault, 403, RIGHTS_DENIED);
+	return true;
+}
+
 static void plan_node(struct update *update, const char *node, const json_t *given)
 {
 	json_t *record = catalog_parse_node(given, &update->fault);
 	const char *key = KEY(LAYOUT_NODE, node, NULL);
 	const struct record *old = mirror_get(key);
 
-	if (record && !(old && body_bool(given, "SkipNodeUpdate", &update->fault))) {
+	if (record && !(old && body_bool(given, "SkipNodeUpdate", &update->fault)) &&
+	    !leaves_node(update, old, record)) {
 		if (old && is_reserved(old, text_of(record, "ID")))
 			fault_set(&update->fault, 500, "Node name %s is reserved by node %s", node,
 				  record_text(old, "ID"));
@@ -64,6 +89,20 @@ static void collect_check(json_t *checks, const char *node, const json_t *given,
 		fault_of_error(fault, -ENOMEM);
 }
 
+/* The service in the same request was checked already. */
+static void require_owner(struct update *update, const char *node, const json_t *check,
+			  const char *added)
+{
+	const char *id = text_of(check, "ServiceID");
+
+	if (!*id)
+		rights_require(update->request->rights, RESOURCE_NODE, node, LEVEL_WRITE,
+			       &update->fault);
+	else if (strcmp(id, added))
+		catalog_require(update->request, mirror_get(KEY(LAYOUT_SERVICE, node, id)),
+				&update->fault);
+}
+
 /* @added: the ID of the service in the same request, or "". */
 static void plan_checks(struct update *update, const char *node, const json_t *given,
 			const char *added)
@@ -82,6 +121,7 @@ static void plan_checks(struct update *update, const char *node, const json_t *g
 			return;
 	}
 	while (!fault->code && (next = json_object_iter(checks))) {
+		require_owner(update, node, json_object_iter_value(next), added);
 		put(update, KEY(LAYOUT_CHECK, node, json_object_iter_key(next)),
 		    json_incref(json_object_iter_value(next)));
 		json_object_del(checks, json_object_iter_key(next));
@@ -104,10 +144,31 @@ static void plan_register(struct update *update)
 	}
 	if (service)
 		record = catalog_parse_service(node, service, "Service", &update->fault);
-	if (record && begins)
+	if (record && begins && rights_require(update->request->rights, RESOURCE_SERVICE,
+					       text_of(record, "Service"), LEVEL_WRITE,
+					       &update->fault))
 		put(update, KEY(LAYOUT_SERVICE, node, text_of(record, "ID")), json_incref(record));
 	plan_checks(update, node, given, text_of(record, "ID"));
 	json_decref(record);
+}
+
+/* Who may write a node may remove all that it has. */
+static bool may_deregister(struct update *update, const char *node, const char *service,
+			   const char *check)
+{
+	const struct record *record = mirror_get(KEY(LAYOUT_NODE, node, NULL));
+	const char *id = *service ? service : check;
+
+	if (rights_allow(update->request->rights, RESOURCE_NODE,
+			 record ? record_text(record, "Node") : node, LEVEL_WRITE))
+		return true;
+	if (!*id)
+		return fault_set(&update->fault, 403, RIGHTS_DENIED);
+	record = mirror_get(KEY(*service ? LAYOUT_SERVICE : LAYOUT_CHECK, node, id));
+	if (!record)
+		return fault_set(&update->fault, 500, "Unknown %s '%s'",
+				 *service ? "service" : "check", id);
+	return catalog_require(update->request, record, &update->fault);
 }
 
 static void plan_deregister(struct update *update)
@@ -117,7 +178,7 @@ static void plan_deregister(struct update *update)
 	const char *check = body_text(given, "CheckID", &update->fault);
 	const char *node = body_text(given, "Node", &update->fault);
 
-	if (update->fault.code)
+	if (update->fault.code || !may_deregister(update, node, service, check))
 		return;
 	if (*service)
 		catalog_delete_service(update, node, service);

@@ -64,7 +64,8 @@ bool catalog_walk(struct draft *draft, const char *prefix,
 		draft->context = near;
 		return first_pass || draft_close(draft, "[]");
 	}
-	if (first_pass == !strcasecmp(record_text(record, "Node"), near))
+	if (first_pass == !strcasecmp(record_text(record, "Node"), near) &&
+	    catalog_shows(draft->request, record))
 		add(draft, record);
 	return true;
 }

@@ -70,6 +70,8 @@ static void get_configuration(struct request *request)
 	json_t *servers;
 	unsigned int id;
 
+	if (!request_may(request, RESOURCE_OPERATOR, "", LEVEL_READ))
+		return;
 	if (!group->leader && !request_option(request, "stale")) {
 		reply_error(request, -ENOLINK);
 		return;

@@ -17,6 +17,14 @@ const char *host_address(const struct record *record, ldns_rr_type type)
 					    record_text(record, "Address");
 }
 
+bool host_visible(const struct rights *rights, const struct record *record)
+{
+	const char *service = record_text(record, "Service");
+
+	return rights_allow(rights, RESOURCE_NODE, record_text(record, "Node"), LEVEL_READ) &&
+	       (!*service || rights_allow(rights, RESOURCE_SERVICE, service, LEVEL_READ));
+}
+
 struct ip host_ip(const char *address)
 {
 	struct ip ip = { 0 };

@@ -4,11 +4,14 @@
 
 /* The addresses of nodes and services, and their names in DNS. */
 
+#include "../acl/rights.h"
 #include "../mirror.h"
 #include "packet.h"
 
 /* The address of a node or service for a query of @type. It may be a host name, or "". */
 const char *host_address(const struct record *record, ldns_rr_type type);
+/* May a node, or a service and its node, be read? */
+bool host_visible(const struct rights *rights, const struct record *record);
 struct ip host_ip(const char *address);
 /* Does a query of @type ask for @ip? */
 bool host_ip_wanted(const struct ip *ip, ldns_rr_type type);

@@ -22,7 +22,8 @@ static struct ip parse(char *name)
 	return host_ip(labels == (ipv6 ? 32 : 4) ? text : "");
 }
 
-ldns_pkt_rcode reverse_answer(struct packet *packet, char *name, ldns_rr_type type)
+ldns_pkt_rcode reverse_answer(struct packet *packet, char *name, ldns_rr_type type,
+			      const struct rights *rights)
 {
 	const struct ip asked = parse(name);
 	char found[DNS_NAME_SIZE];
@@ -34,7 +35,7 @@ ldns_pkt_rcode reverse_answer(struct packet *packet, char *name, ldns_rr_type ty
 	mirror_for_each(node, LAYOUT_NODE) {
 		const struct ip ip = host_ip(record_text(node, "Address"));
 
-		if (memcmp(&ip, &asked, sizeof(ip)) ||
+		if (memcmp(&ip, &asked, sizeof(ip)) || !host_visible(rights, node) ||
 		    !host_name(found, record_text(node, "Node"), "node"))
 			continue;
 		if (type == LDNS_RR_TYPE_PTR || type == LDNS_RR_TYPE_ANY)

@@ -78,6 +78,9 @@ static void forget(const struct record *record)
 static void changed(const struct record *was, const struct record *is, uint64_t revision)
 {
 	(void)revision;
+	/* Those of the old rights would only take memory. */
+	if (was && layout_after(was->key, LAYOUT_POLICY))
+		forget_all();
 	if (rosters && was)
 		forget(was);
 	if (rosters && is)
@@ -192,21 +195,23 @@ static void select_distinct(struct roster *roster, ldns_rr_type type)
 	}
 }
 
-static bool fill(struct roster *roster, const char *prefix, const char *tag, ldns_rr_type type)
+static bool fill(struct roster *roster, const char *prefix, const char *tag, ldns_rr_type type,
+		 const struct rights *rights)
 {
 	const struct record *service;
 
 	mirror_for_each(service, prefix) {
 		const enum tag_match match = match_tag(service, tag);
 
-		if (match && !consider(roster, service, match, type))
+		if (match && host_visible(rights, service) && !consider(roster, service, match, type))
 			return false;
 	}
 	select_distinct(roster, type);
 	return true;
 }
 
-static struct roster *make(const char *key, const char *prefix, const char *tag, ldns_rr_type type)
+static struct roster *make(const char *key, const char *prefix, const char *tag, ldns_rr_type type,
+			   const struct rights *rights)
 {
 	const struct record *service;
 	static struct roster nobody;
@@ -214,7 +219,7 @@ static struct roster *make(const char *key, const char *prefix, const char *tag,
 	size_t n = 0;
 
 	mirror_for_each(service, prefix)
-		n += match_tag(service, tag) != TAG_NONE;
+		n += match_tag(service, tag) != TAG_NONE && host_visible(rights, service);
 	if (!n)
 		return &nobody;
 	roster = calloc(1, sizeof(*roster) + strlen(key) + 1);
@@ -223,14 +228,15 @@ static struct roster *make(const char *key, const char *prefix, const char *tag,
 	roster->key = memcpy(roster + 1, key, strlen(key));
 	roster->all = calloc(n, sizeof(*roster->all));
 	roster->order = calloc(n, sizeof(*roster->order));
-	if (roster->all && roster->order && fill(roster, prefix, tag, type) &&
+	if (roster->all && roster->order && fill(roster, prefix, tag, type, rights) &&
 	    tsearch(roster, &rosters, by_key))
 		return roster;
 	roster_free(roster);
 	return NULL;
 }
 
-struct roster *roster_get(const char *service, const char *tag, ldns_rr_type type)
+struct roster *roster_get(const char *service, const char *tag, ldns_rr_type type,
+			  const struct rights *rights)
 {
 	const char *prefix = KEY(BY_NAME, service, "");
 	const struct snapshot *before = mirror_before();
@@ -243,13 +249,13 @@ struct roster *roster_get(const char *service, const char *tag, ldns_rr_type typ
 	}
 	if (type != LDNS_RR_TYPE_A && type != LDNS_RR_TYPE_AAAA && type != LDNS_RR_TYPE_SRV)
 		type = LDNS_RR_TYPE_ANY;
-	snprintf(key, sizeof(key), "%s%d.%s", prefix, type, tag);
+	snprintf(key, sizeof(key), "%s%s%d.%s", prefix, rights_digest(rights), type, tag);
 	found = tfind(&(struct roster){ .key = key }, &rosters, by_key);
 	if (found)
 		return *found;
 	provisional.any = before;
 	provisional.changes = before ? before->changes : 0;
-	return make(key, prefix, tag, type);
+	return make(key, prefix, tag, type, rights);
 }
 
 struct instance *roster_draw(struct roster *roster, size_t i)

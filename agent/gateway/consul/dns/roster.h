@@ -3,8 +3,8 @@
 #define _PAXOS_CONSUL_DNS_ROSTER_H
 
 /*
- * The instances of a service that answer one kind of query: not critical, and without
- * duplicates. A roster is kept until its service changes, so a response costs only as much as
+ * The instances of a service that answer one kind of query with the same rights: not critical, and
+ * without duplicates. A roster is kept until its service changes, so a response costs only as much as
  * the records that fit into it. Names that are not in the catalog take no memory.
  */
 
@@ -32,7 +32,8 @@ struct roster {
 
 void rosters_start(void);
 /* @service and @tag, which may be "", are in lower case. NULL: out of memory. */
-struct roster *roster_get(const char *service, const char *tag, ldns_rr_type type);
+struct roster *roster_get(const char *service, const char *tag, ldns_rr_type type,
+			  const struct rights *rights);
 /* For @i from 0 up, the instances in random order; then NULL. */
 struct instance *roster_draw(struct roster *roster, size_t i);
 

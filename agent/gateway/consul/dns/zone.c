@@ -6,6 +6,7 @@
 #include <ctype.h>
 #include <sodium.h>
 #include <string.h>
+#include "../access.h"
 #include "../feed.h"
 #include "../options.h"
 #include "../presence.h"
@@ -20,9 +21,12 @@
 /* @alias: the target of the CNAME that was added, or "". */
 struct lookup {
 	struct packet *packet;
+	const struct rights *rights;
 	ldns_rr_type type;
 	char alias[DNS_NAME_SIZE];
 };
+
+static const struct rights *view;
 
 const char *zone_pop(char **name)
 {
@@ -74,7 +78,7 @@ static void add_targets(struct packet *packet, struct roster *roster, ldns_rr_ty
 
 static ldns_pkt_rcode find_instances(struct lookup *lookup, const char *service, const char *tag)
 {
-	struct roster *roster = roster_get(service, tag, lookup->type);
+	struct roster *roster = roster_get(service, tag, lookup->type, lookup->rights);
 	size_t i;
 
 	if (!roster)
@@ -145,9 +149,10 @@ static ldns_pkt_rcode find_node(struct lookup *lookup, char *name)
 	const char *address;
 	struct ip ip;
 
-	if (!node) {
+	if (!node || !host_visible(lookup->rights, node)) {
 		mirror_for_each(node, LAYOUT_NODE)
-			if (host_within(node->key + strlen(LAYOUT_NODE), name))
+			if (host_within(node->key + strlen(LAYOUT_NODE), name) &&
+			    host_visible(lookup->rights, node))
 				return LDNS_RCODE_NOERROR;
 		return LDNS_RCODE_NXDOMAIN;
 	}
@@ -176,7 +181,7 @@ static ldns_pkt_rcode find_address(struct lookup *lookup, char *hex)
 
 static ldns_pkt_rcode find_apex(struct lookup *lookup)
 {
-	struct roster *servers = roster_get(SERVICE_SELF, "", LDNS_RR_TYPE_SRV);
+	struct roster *servers = roster_get(SERVICE_SELF, "", LDNS_RR_TYPE_SRV, lookup->rights);
 
 	if (!servers)
 		return LDNS_RCODE_SERVFAIL;
@@ -220,16 +225,17 @@ static ldns_pkt_rcode find(struct lookup *lookup, char *name)
 	return finder_of(zone_pop(&name)) ? LDNS_RCODE_SERVFAIL : LDNS_RCODE_NXDOMAIN;
 }
 
-ldns_pkt_rcode zone_answer(struct packet *packet, char name[DNS_NAME_SIZE], ldns_rr_type type)
+static ldns_pkt_rcode follow(struct packet *packet, char name[DNS_NAME_SIZE], ldns_rr_type type,
+			     const struct rights *rights)
 {
 	unsigned int aliases;
 
-	if (!feed_revision())
+	if (!feed_revision() || !rights)
 		return LDNS_RCODE_SERVFAIL;
 	if (!host_within(name, options.domain))
-		return reverse_answer(packet, name, type);
+		return reverse_answer(packet, name, type, rights);
 	for (aliases = 0; aliases <= ALIASES_MOST; aliases++) {
-		struct lookup lookup = { .packet = packet, .type = type };
+		struct lookup lookup = { .packet = packet, .rights = rights, .type = type };
 		const ldns_pkt_rcode rcode = find(&lookup, name);
 
 		if (rcode != LDNS_RCODE_SERVFAIL && LDNS_ANCOUNT(packet->bytes) == aliases &&
@@ -241,4 +247,18 @@ ldns_pkt_rcode zone_answer(struct packet *packet, char name[DNS_NAME_SIZE], ldns
 		memcpy(name, lookup.alias, DNS_NAME_SIZE);
 	}
 	return LDNS_RCODE_SERVFAIL;
+}
+
+void zone_view(const struct rights *rights)
+{
+	view = rights;
+}
+
+ldns_pkt_rcode zone_answer(struct packet *packet, char name[DNS_NAME_SIZE], ldns_rr_type type)
+{
+	struct rights *own = view ? NULL : access_for_dns();
+	const ldns_pkt_rcode rcode = follow(packet, name, type, view ?: own);
+
+	rights_put(own);
+	return rcode;
 }

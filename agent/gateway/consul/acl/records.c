@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <sodium.h>
+#include <time.h>
+#include "gateway/consul/options.h"
+#include "gateway/consul/topic.h"
+#include "records.h"
+
+#define CACHE_MOST (32 << 20)	/* bytes, at which it is emptied */
+#define SOURCE	   16		/* bytes of a hash */
+
+#define ALL(kind) kind "_prefix \"\" {\n\tpolicy = \"write\"\n}\n"
+#define MANAGEMENT_RULES "acl = \"write\"\noperator = \"write\"\n" \
+	ALL("agent") ALL("key") ALL("node") ALL("service") ALL("session")
+
+/* @source: a hash of all that went into @rights, so an entry never becomes wrong. */
+struct cached {
+	struct kv_node node;
+	uint8_t source[SOURCE];
+	struct rights *rights;
+};
+
+static struct kv_tree cache;
+static size_t cache_size;
+static struct record anonymous = { .create = 1, .mod = 1 }, management = { .create = 1, .mod = 1 };
+static char anonymous_credential[CREDENTIAL_SIZE];
+
+int64_t acl_now(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
+bool acl_expired(const struct record *record)
+{
+	const json_t *expires = json_object_get(record->json, "Expires");
+
+	return expires && json_integer_value(expires) <= acl_now();
+}
+
+const struct record *acl_find(const char *kind, const char *id)
+{
+	const struct record *record = mirror_get(KEY(kind, id, NULL));
+
+	if (record)
+		return acl_expired(record) ? NULL : record;
+	if (!strcmp(kind, LAYOUT_TOKEN))
+		return strcmp(id, ANONYMOUS_ID) ? NULL : &anonymous;
+	return strcmp(id, MANAGEMENT_ID) ? NULL : &management;
+}
+
+const struct record *acl_policy_named(const char *name)
+{
+	const struct record *builtin = acl_find(LAYOUT_POLICY, MANAGEMENT_ID);
+
+	return strcasecmp(name, record_text(builtin, "Name")) ?
+		       mirror_next(KEY(BY_POLICY, name, ""), NULL) : builtin;
+}
+
+const struct record *acl_token_of(const char *credential)
+{
+	const struct record *token;
+
+	if (!strcmp(credential, anonymous_credential))
+		return acl_find(LAYOUT_TOKEN, ANONYMOUS_ID);
+	mirror_for_each(token, credential)
+		if (!acl_expired(token))
+			break;
+	return token;
+}
+
+/* Does a policy or an identity count in this datacenter? */
+static bool applies(const json_t *json)
+{
+	const json_t *list = json_object_get(json, "Datacenters"), *name;
+	const char *only = json_string_value(json_object_get(json, "Datacenter"));
+	size_t i;
+
+	json_array_foreach(list, i, name)
+		if (!strcasecmp(json_string_value(name) ?: "", options.datacenter))
+			return true;
+	return only ? !strcasecmp(only, options.datacenter) : !json_array_size(list);
+}
+
+static bool add_identity(json_t *all, const json_t *identity)
+{
+	const char *service = json_string_value(json_object_get(identity, "ServiceName"));
+	const char *node = json_string_value(json_object_get(identity, "NodeName")) ?: "";
+	char proxy[KEY_SIZE];
+
+	if (!applies(identity))
+		return true;
+	if (!rights_add(all, "service_prefix", "", LEVEL_READ))
+		return false;
+	if (!service)
+		return rights_add(all, "node", node, LEVEL_WRITE);
+	snprintf(proxy, sizeof(proxy), "%s-sidecar-proxy", service);
+	return rights_add(all, "service", service, LEVEL_WRITE) &&
+	       rights_add(all, "service", proxy, LEVEL_WRITE) &&
+	       rights_add(all, "node_prefix", "", LEVEL_READ);
+}
+
+/* A policy that cannot be read may have had a "deny", so it leaves the token without rights. */
+static struct rights *rights_merge(const struct record *token)
+{
+	/* Token files promise that nobody else gets in. */
+	const bool allow = options.acl == ACL_ALLOW && !consul->settings.tokens;
+	json_t *all = json_pack("{ss}", "default", allow ? "write" : "deny"), *each;
+	const struct record *policy;
+	struct fault fault = { 0 };
+	struct rights *rights;
+	bool valid = true;
+	size_t i;
+
+	json_array_foreach(json_object_get(token->json, "Policies"), i, each) {
+		policy = acl_find(LAYOUT_POLICY, json_string_value(each) ?: "");
+		if (policy && applies(policy->json))
+			valid &= rights_add_policy(all, record_text(policy, "Rules"), &fault);
+	}
+	json_array_foreach(json_object_get(token->json, "ServiceIdentities"), i, each)
+		valid &= add_identity(all, each);
+	json_array_foreach(json_object_get(token->json, "NodeIdentities"), i, each)
+		valid &= add_identity(all, each);
+	rights = valid ? rights_from(all) : NULL;
+	json_decref(all);
+	return rights;
+}
+
+static int source_add(const char *bytes, size_t length, void *state)
+{
+	return crypto_generichash_update(state, (const uint8_t *)bytes, length);
+}
+
+/* Tokens with the same policies share their rights. A restore repeats revisions, but not @born. */
+static void source_of(uint8_t source[SOURCE], const struct record *token)
+{
+	crypto_generichash_state state;
+	const struct record *policy;
+	const json_t *id;
+	size_t i;
+
+	crypto_generichash_init(&state, NULL, 0, SOURCE);
+	json_array_foreach(json_object_get(token->json, "Policies"), i, id) {
+		policy = acl_find(LAYOUT_POLICY, json_string_value(id) ?: "");
+		if (policy)
+			source_add((const char *)&policy->born, sizeof(policy->born), &state);
+	}
+	if (json_object_get(token->json, "ServiceIdentities") ||
+	    json_object_get(token->json, "NodeIdentities"))
+		source_add((const char *)&token->born, sizeof(token->born), &state);
+	crypto_generichash_final(&state, source, SOURCE);
+}
+
+static int cached_order(const struct kv_node *node, const void *source)
+{
+	return memcmp(((const struct cached *)node)->source, source, SOURCE);
+}
+
+static void cache_empty(void)
+{
+	struct cached *cached;
+
+	while ((cached = (struct cached *)kv_tree_pluck(&cache))) {
+		rights_put(cached->rights);
+		free(cached);
+	}
+	cache_size = 0;
+}
+
+struct rights *acl_rights(const struct record *token)
+{
+	struct cached *cached;
+	uint8_t source[SOURCE];
+	struct rights *rights;
+
+	if (!token)
+		return NULL;
+	source_of(source, token);
+	cached = (struct cached *)kv_tree_find(&cache, cached_order, source);
+	if (cached)
+		return rights_get(cached->rights);
+	rights = rights_merge(token);
+	cached = rights ? malloc(sizeof(*cached)) : NULL;
+	if (!cached)
+		return rights;
+	if (cache_size > CACHE_MOST)
+		cache_empty();
+	memcpy(cached->source, source, SOURCE);
+	cached->rights = rights_get(rights);
+	cache_size += rights_size(rights);
+	kv_tree_insert(&cache, &cached->node, cached_order, source, NULL);
+	return rights;
+}
+
+static void acl_changed(const struct record *was, const struct record *is, uint64_t revision)
+{
+	const struct record *record = is ?: was;
+	char credential[CREDENTIAL_SIZE];
+
+	if (layout_after(record->key, LAYOUT_TOKEN)) {
+		mirror_credential(credential, record_text(record, "SecretID"));
+		topic_wake((struct bytes){ (const uint8_t *)credential, strlen(credential) },
+			   revision);
+	}
+	if (layout_after(record->key, LAYOUT_ACL))
+		topic_touch(LAYOUT_ACL, revision);
+	if (layout_after(record->key, LAYOUT_POLICY))
+		topic_touch(LAYOUT_POLICY, revision);
+}
+
+void acl_start(void)
+{
+	static struct observer observer = { .changed = acl_changed };
+
+	anonymous.json = json_pack("{ss,ss,ss,sb,ss}", "AccessorID", ANONYMOUS_ID,
+				   "SecretID", ANONYMOUS_SECRET, "Description", "Anonymous Token",
+				   "Local", false, "CreateTime", "1970-01-01T00:00:00Z");
+	management.json = json_pack("{ss,ss,ss,ss}", "ID", MANAGEMENT_ID,
+				    "Name", "global-management",
+				    "Description", "Builtin Policy that grants unlimited access",
+				    "Rules", MANAGEMENT_RULES);
+	mirror_credential(anonymous_credential, ANONYMOUS_SECRET);
+	mirror_observe(&observer);
+}
