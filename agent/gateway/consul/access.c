@@ -107,6 +107,11 @@ const char *access_load_secret(const char *path, char **secret)
 			      "the absolute path of a file";
 }
 
+bool access_has_files(void)
+{
+	return n_tokens;
+}
+
 static bool ends_with(struct bytes text, const char *end)
 {
 	const size_t n = strlen(end);

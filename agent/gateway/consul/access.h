@@ -8,6 +8,7 @@
 
 #define ACCESS_READ_ONLY "Permission denied: the token is read-only"
 #define ACCESS_NOT_FOUND "ACL not found"
+#define ACCESS_BOOTSTRAP "/v1/acl/bootstrap"
 
 enum access { ACCESS_NONE, ACCESS_READ, ACCESS_WRITE };
 
@@ -15,6 +16,7 @@ enum access { ACCESS_NONE, ACCESS_READ, ACCESS_WRITE };
 const char *access_load(const char *path, enum access access);
 /* Read a file with one token into *@secret, which is allocated. Returns the same. */
 const char *access_load_secret(const char *path, char **secret);
+bool access_has_files(void);
 /* Before the mirror is loaded. */
 void access_start(void);
 /* For dialect.field. */

@@ -21,7 +21,7 @@ struct admission {
 
 static const struct route *const tables[] = {
 	kv_routes, txn_routes, session_routes, health_routes, catalog_routes, agent_routes,
-	status_routes, snapshot_routes, NULL,
+	status_routes, snapshot_routes, acl_routes, NULL,
 };
 
 static const struct {
@@ -165,7 +165,8 @@ static bool has_control(const char *text)
 
 static bool is_public(const struct request *request)
 {
-	return layout_after(request->rest, "/v1/status/") || !strcmp(request->rest, "/");
+	return layout_after(request->rest, "/v1/status/") || !strcmp(request->rest, "/") ||
+	       (!strcmp(request->rest, ACCESS_BOOTSTRAP) && !access_has_files());
 }
 
 static void route_serve(struct request *request)
@@ -193,7 +194,8 @@ static void route_serve(struct request *request)
 	else if (route->method != method)
 		fault_set(&fault, 405, "method %s not allowed", request->http1->parser.method);
 	/* A transaction may consist of reads. */
-	else if (method != HTTP_GET && route != txn_routes && rights_read_only(request->rights))
+	else if (method != HTTP_GET && route != txn_routes && request->rights &&
+		 rights_read_only(request->rights))
 		fault_set(&fault, 403, ACCESS_READ_ONLY);
 	route_check_options(request, &fault);
 	if (route && !fault.code && *filter)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sodium.h>
 #include <time.h>
+#include "gateway/consul/access.h"
 #include "gateway/consul/options.h"
 #include "gateway/consul/topic.h"
 #include "records.h"
@@ -105,7 +106,7 @@ static bool add_identity(json_t *all, const json_t *identity)
 static struct rights *rights_merge(const struct record *token)
 {
 	/* Token files promise that nobody else gets in. */
-	const bool allow = options.acl == ACL_ALLOW && !consul->settings.tokens;
+	const bool allow = options.acl == ACL_ALLOW && !access_has_files();
 	json_t *all = json_pack("{ss}", "default", allow ? "write" : "deny"), *each;
 	const struct record *policy;
 	struct fault fault = { 0 };
