@@ -130,6 +130,9 @@ class Gateway(launch.Gateway, Agent):
             if not healthy or "Certificate" in chosen:
                 return True
             file = chosen.get("TokenFile") or chosen.get("ReadOnlyTokenFile")
+            # Its check may be hidden, but it serves only once that passes.
+            if "ACLDefaultPolicy" in chosen and not file:
+                return True
             headers = {"X-Consul-Token": Path(file).read_text().split()[-1]} if file else {}
             return self.alive(headers)
 
