@@ -23,6 +23,9 @@ enum health { HEALTH_PASSING, HEALTH_WARNING, HEALTH_CRITICAL };
 /* Keep the topics of the catalog's queries up to date. */
 void catalog_start(void);
 
+/* Rules heed case, but the names of nodes do not. So this goes by the registered spelling. */
+bool catalog_may_node(const struct rights *rights, const char *name, enum level level);
+
 /* The worst status among the checks of @service and of its node. */
 enum health catalog_health(const struct record *service);
 

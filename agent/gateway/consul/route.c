@@ -10,14 +10,18 @@
 
 #define MANUAL	 "; see paxos-consul(8)"
 #define PATIENCE (10 * SECOND)
+#define FRESH	 (SECOND / 2)	/* how long rights are used without asking a quorum */
 
-/* A request whose token the mirror may not have yet. */
+/* A request that waits until the mirror has the tokens that there were @since. */
 struct admission {
 	struct store_call ask;
 	struct feed_wait wait;
 	struct timer timer;
 	struct request *request;
+	uint64_t since;
 };
+
+static uint64_t fresh_until;
 
 static const struct route *const tables[] = {
 	kv_routes, txn_routes, session_routes, health_routes, catalog_routes, agent_routes,
@@ -224,8 +228,11 @@ static void admission_end(struct request *request)
 
 static void admission_decide(struct feed_wait *wait)
 {
-	struct request *request = owner_of(wait, struct admission, wait)->request;
+	const struct admission *admission = owner_of(wait, struct admission, wait);
+	struct request *request = admission->request;
 
+	if (admission->since && admission->since + FRESH > fresh_until)
+		fresh_until = admission->since + FRESH;
 	request_release(request);
 	access_identify(request);
 	route_serve(request);
@@ -246,11 +253,7 @@ static void admission_give_up(struct timer *timer)
 	reply_error(owner_of(timer, struct admission, timer)->request, -ETIMEDOUT);
 }
 
-/*
- * A token that another gateway has just created must work here, so only a quorum can say that one
- * is unknown. While the mirror is being loaded, it may lack a revocation as well.
- */
-static void admission_begin(struct request *request)
+static void admission_begin(struct request *request, bool confirm)
 {
 	struct admission *admission = request_take(request, sizeof(*admission));
 	void *copy = admission ? request_take(request, request->body.length) : NULL;
@@ -266,18 +269,40 @@ static void admission_begin(struct request *request)
 	request->ended = admission_end;
 	connection_pause(request->http1->connection, true);
 	timer_set(&admission->timer, PATIENCE, admission_give_up);
-	if (feed_runs())
+	admission->since = confirm ? timer_now() : 0;
+	if (confirm)
 		store_revision(consul->store, &admission->ask, READ_LATEST, admission_synced);
 	else
 		feed_await(&admission->wait, 0, admission_decide);
 }
 
+/* These must not depend on a quorum, or must not wait for a busy feed. */
+static bool takes_old_rights(const struct request *request)
+{
+	const char *check = layout_after(request->rest, "/v1/agent/check/");
+
+	if (request->gets)
+		return request_option(request, "stale") || request_option(request, "max_stale") ||
+		       request_option(request, "cached") || layout_after(request->rest, "/v1/agent/");
+	return layout_after(request->rest, "/v1/session/renew/") ||
+	       (check && !layout_after(check, "register") && !layout_after(check, "deregister"));
+}
+
+/*
+ * A token that another gateway has just created must work here, so only a quorum can say that one
+ * is unknown. And a mirror that lags must not delay a revocation.
+ */
 void route_request(struct request *request)
 {
 	const bool known = request->rights || access_identify(request);
 
-	if (*request->credential && (!known || !feed_runs()) && !is_public(request))
-		admission_begin(request);
+	if (!*request->credential || is_public(request))
+		route_serve(request);
+	else if (takes_old_rights(request) ? !known && feed_revision() :
+					     !known || timer_now() >= fresh_until)
+		admission_begin(request, true);
+	else if (!known)
+		admission_begin(request, false);
 	else
 		route_serve(request);
 }

@@ -92,10 +92,10 @@ static void answer_self(struct request *request)
 {
 	const struct record *token = *request->credential ? acl_token_of(request->credential) : NULL;
 
-	if (token)
+	if (token && token != acl_find(LAYOUT_TOKEN, ANONYMOUS_ID))
 		reply_json(request, 200, show(token));
 	else
-		reply_text(request, 403, ACCESS_NOT_FOUND ": tokens from files have no record");
+		reply_text(request, 403, ACCESS_NOT_FOUND ": this needs a token from /v1/acl");
 }
 
 static bool is_wanted(const struct request *request, const struct record *token)

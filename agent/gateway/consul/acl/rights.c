@@ -23,6 +23,7 @@ struct rights {
 	size_t users, size, n;
 	json_t *description;
 	enum level fallback;
+	bool denies;
 	char digest[2 * DIGEST + 1];
 	struct rule rules[];
 };
@@ -136,6 +137,11 @@ bool rights_allow_tree(const struct rights *rights, const char *prefix)
 	return true;
 }
 
+bool rights_read_all(const struct rights *rights)
+{
+	return !rights->denies && rights->fallback != LEVEL_DENY;
+}
+
 bool rights_read_only(const struct rights *rights)
 {
 	return rights->fallback == LEVEL_READ;
@@ -195,6 +201,7 @@ static void rights_seal(struct rights *rights)
 	for (rule = rights->rules; rule < rights->rules + rights->n; rule++) {
 		crypto_generichash_update(&state, (uint8_t []){ rule->kind, rule->level }, 2);
 		crypto_generichash_update(&state, (const uint8_t *)rule->name, rule->length + 1);
+		rights->denies |= rule->level == LEVEL_DENY;
 		rights->size += RULE_SIZE + rule->length;
 	}
 	crypto_generichash_final(&state, hash, DIGEST);

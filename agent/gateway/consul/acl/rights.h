@@ -30,6 +30,8 @@ bool rights_require(const struct rights *rights, enum resource resource, const c
 		    enum level level, struct fault *fault);
 /* May all keys that begin with @prefix be written? */
 bool rights_allow_tree(const struct rights *rights, const char *prefix);
+/* Is no name hidden? Then lists need not look at each item. */
+bool rights_read_all(const struct rights *rights);
 /* Are these the rights of ReadOnlyTokenFile? */
 bool rights_read_only(const struct rights *rights);
 /* A short text. Rights with the same digest allow the same. */

@@ -147,16 +147,16 @@ static const char *parse_id(const json_t *given, const char *field, const char *
 	return id;
 }
 
-/* Each new token looks at a random 256th of all tokens, so few that have expired remain. */
-static unsigned int token_sweep(struct acl_change *change, const char *kept)
+/* A new token removes expired ones whose IDs begin like its own, so a few hundred remain. */
+static unsigned int token_sweep(struct acl_change *change, const char *id)
 {
 	const bool full = stats_records(LAYOUT_TOKEN) >= TOKENS_MOST;
-	const char part[] = { full ? 0 : change->fresh[0], change->fresh[1], 0 };
+	const char part[] = { full ? 0 : id[0], id[0] ? id[1] : 0, 0 };
 	const struct record *token;
 	unsigned int n = 0;
 
 	mirror_for_each(token, KEY(LAYOUT_TOKEN, part, NULL)) {
-		if (!acl_expired(token) || !strcasecmp(record_text(token, "AccessorID"), kept))
+		if (!acl_expired(token) || !strcasecmp(record_text(token, "AccessorID"), id))
 			continue;
 		update_delete(&change->update, token->key);
 		if (++n == SWEEP_MOST)

@@ -14,13 +14,20 @@ const struct record *catalog_service_of(const struct record *check)
 	return *id ? mirror_get(KEY(LAYOUT_SERVICE, record_text(check, "Node"), id)) : NULL;
 }
 
+bool catalog_may_node(const struct rights *rights, const char *name, enum level level)
+{
+	const struct record *node = mirror_get(KEY(LAYOUT_NODE, name, NULL));
+
+	return rights_allow(rights, RESOURCE_NODE, node ? record_text(node, "Node") : name, level);
+}
+
 bool catalog_may(const struct request *request, const struct record *record, enum level level)
 {
 	const char *service = record_text(catalog_service_of(record) ?: record, "Service");
 
 	if (*service)
 		return rights_allow(request->rights, RESOURCE_SERVICE, service, level);
-	return rights_allow(request->rights, RESOURCE_NODE, record_text(record, "Node"), level);
+	return catalog_may_node(request->rights, record_text(record, "Node"), level);
 }
 
 bool catalog_require(const struct request *request, const struct record *record,
@@ -32,8 +39,9 @@ bool catalog_require(const struct request *request, const struct record *record,
 
 bool catalog_shows(const struct request *request, const struct record *record)
 {
-	return rights_allow(request->rights, RESOURCE_NODE, record_text(record, "Node"), LEVEL_READ) &&
-	       catalog_may(request, record, LEVEL_READ);
+	return rights_read_all(request->rights) ||
+	       (catalog_may_node(request->rights, record_text(record, "Node"), LEVEL_READ) &&
+		catalog_may(request, record, LEVEL_READ));
 }
 
 static enum health worst_check(const char *node, const char *service_id, enum health worst)

@@ -37,7 +37,7 @@ static bool leaves_node(struct update *update, const struct record *old, const j
 {
 	const struct request *request = update->request;
 
-	/* Rules heed case, but the key does not. */
+	/* The two may differ in case. */
 	if (rights_allow(request->rights, RESOURCE_NODE, text_of(record, "Node"), LEVEL_WRITE) &&
 	    (!old || catalog_may(request, old, LEVEL_WRITE)))
 		return false;
@@ -95,10 +95,9 @@ static void require_owner(struct update *update, const char *node, const json_t 
 {
 	const char *id = text_of(check, "ServiceID");
 
-	if (!*id)
-		rights_require(update->request->rights, RESOURCE_NODE, node, LEVEL_WRITE,
-			       &update->fault);
-	else if (strcmp(id, added))
+	if (!*id && !catalog_may_node(update->request->rights, node, LEVEL_WRITE))
+		fault_set(&update->fault, 403, RIGHTS_DENIED);
+	else if (*id && strcmp(id, added))
 		catalog_require(update->request, mirror_get(KEY(LAYOUT_SERVICE, node, id)),
 				&update->fault);
 }
@@ -156,11 +155,10 @@ static void plan_register(struct update *update)
 static bool may_deregister(struct update *update, const char *node, const char *service,
 			   const char *check)
 {
-	const struct record *record = mirror_get(KEY(LAYOUT_NODE, node, NULL));
 	const char *id = *service ? service : check;
+	const struct record *record;
 
-	if (rights_allow(update->request->rights, RESOURCE_NODE,
-			 record ? record_text(record, "Node") : node, LEVEL_WRITE))
+	if (catalog_may_node(update->request->rights, node, LEVEL_WRITE))
 		return true;
 	if (!*id)
 		return fault_set(&update->fault, 403, RIGHTS_DENIED);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <arpa/inet.h>
 #include <string.h>
+#include "../catalog.h"
 #include "../options.h"
 #include "host.h"
 
@@ -21,8 +22,9 @@ bool host_visible(const struct rights *rights, const struct record *record)
 {
 	const char *service = record_text(record, "Service");
 
-	return rights_allow(rights, RESOURCE_NODE, record_text(record, "Node"), LEVEL_READ) &&
-	       (!*service || rights_allow(rights, RESOURCE_SERVICE, service, LEVEL_READ));
+	return rights_read_all(rights) ||
+	       ((!*service || rights_allow(rights, RESOURCE_SERVICE, service, LEVEL_READ)) &&
+		catalog_may_node(rights, record_text(record, "Node"), LEVEL_READ));
 }
 
 struct ip host_ip(const char *address)

@@ -48,6 +48,40 @@ def rows(table: str) -> list[list[str]]:
     return [line.split() for line in table.splitlines()[1:]]
 
 
+def test_acl_manages_policies_and_tokens() -> None:
+    agent = (cleanup.enter_context(Consul(primary_datacenter="dc1", acl={"enabled": True}))
+             if REAL else start(1, "ACLDefaultPolicy = allow")[0])
+    until(lambda: agent.request("GET", "/v1/acl/policies").status == 403)
+
+    def fields(text: str) -> dict[str, str]:
+        return {name: value.strip()
+                for name, _, value in (line.partition(":") for line in text.splitlines())}
+
+    root = fields(consul(agent, "acl bootstrap"))["SecretID"]
+    assert "no longer allowed" in consul(agent, "acl bootstrap", status=1)
+
+    def acl(words: str) -> str:
+        return consul(agent, f"acl {words} -token={root}")
+
+    Path("rules.hcl").write_text('# Not for you.\nkey_prefix "vault/" {\n  policy = "deny"\n}\n')
+    acl("policy create -name=closed -rules=@rules.hcl")
+    token = fields(acl("token create -policy-name=closed -expires-ttl=1h"))
+    put = f"kv put -token={token['SecretID']} vault/a b"
+    assert "Permission denied" in consul(agent, put, status=1)
+    acl("policy update -name=closed -description=changed")
+    assert "# Not for you." in acl("policy read -name=closed")
+    assert "changed" in acl("policy list")
+    acl(f"token update -id={token['AccessorID']} -description=mine -merge-policies")
+    assert "mine" in consul(agent, f"acl token read -self -token={token['SecretID']}")
+    clone = fields(acl(f"token clone -id={token['AccessorID']}"))["AccessorID"]
+    assert "closed" in acl(f"token read -id={clone[:8]}")
+    acl("policy delete -name=closed")
+    consul(agent, put)
+    acl(f"token delete -id={token['AccessorID']}")
+    assert "ACL not found" in consul(agent, put, status=1)
+    equal(acl("token list").count("AccessorID"), 3)
+
+
 def test_kv_put_get_and_delete() -> None:
     one, two = start(2)
     consul(one, "kv put -flags=42 app/name", "two words")

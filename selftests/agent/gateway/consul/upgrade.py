@@ -59,4 +59,16 @@ def test_the_released_gateway_copes_with_new_kinds_of_records() -> None:
     reaches(new, rpc="critical")
 
 
+def test_the_released_gateway_ignores_tokens_and_policies() -> None:
+    old, new = start(2, program=RELEASED)
+    new.config.write_text(new.config.read_text() + "ACLDefaultPolicy = allow\n")
+    switch(new, SANITIZED)
+    root = new.ok("PUT", "/v1/acl/bootstrap")["SecretID"]
+    new.ok("PUT", f"/v1/acl/policy?token={root}", {"Name": "a", "Rules": 'acl = "read"'})
+    old.restart()
+    put_key(old, "a")
+    equal(answers(old), answers(new))
+    equal(len(new.ok("GET", f"/v1/acl/policies?token={root}")), 2)
+
+
 main(globals())

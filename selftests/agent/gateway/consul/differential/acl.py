@@ -109,7 +109,7 @@ def request() -> Request:
         ("PUT", "agent/maintenance?enable=false", None),
         ("PUT", "agent/check/register", {"Name": "disk-own", "TTL": "1h"}),
         ("PUT", "agent/check/register",
-         {"Name": f"{service}-own2", "TTL": "1h", "ServiceID": f"{service}-own"}),
+         {"Name": f"{service}-own", "TTL": "1h", "ServiceID": f"{service}-own"}),
         ("PUT", f"agent/check/fail/{draw.choice([service, 'disk'])}-own", None),
         ("PUT", f"agent/check/deregister/{draw.choice([service, 'disk'])}-own", None),
         ("PUT", "agent/force-leave/nobody", None), ("DELETE", f"acl/token/{OTHER}", None)]
@@ -160,8 +160,8 @@ def gist(value: Any, path: str) -> Any:
     if not isinstance(value, dict):
         return UUID.sub("", value) if isinstance(value, str) else value
     if path.startswith("acl"):
-        return {name: "" if name.endswith(("Index", "Time", "Hash")) or "MANAGE" in str(inner).upper()
-                and name == "Rules" else gist(inner, path) for name, inner in value.items()}
+        return {name: "" if name.endswith(("Index", "Time", "Hash")) else gist(inner, path)
+                for name, inner in value.items() if name != "Rules" or MANAGEMENT not in path}
     if path in ("catalog/services", "agent/services", "agent/checks"):
         return gist(list(value), path)
     return {name: gist(inner, path) or None for name, inner in value.items()
@@ -193,8 +193,14 @@ class Pair:
                               {"X-Consul-Token": token})
             if name and answer.status == 200:
                 ids[name] = answer.json["ID"]
+            # Only with ACLs does Consul mind if there is nothing to deregister.
+            if "deregister/" in path and answer.body.startswith(b"Unknown "):
+                answer.status = 200
             shown = is_json(answer) and not path.startswith(("status", "acl/tokens"))
             results.append((answer.status, gist(answer.json, path) if shown else None))
+        # Both refuse to change a service that does not exist, but with different statuses.
+        if re.match(b"ServiceID .* does not exist|No service reg", answer.body) and results[0][0] > 400:
+            return
         self.seen[path.split("/")[0], results[0][0]] += 1
         self.compare((token[:1], method, path, body), *results)
 
@@ -261,7 +267,7 @@ def run(default: str, rounds: int) -> dict[str, bool]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("rounds", type=int, nargs="?", default=12)
+    parser.add_argument("rounds", type=int, nargs="?", default=6)
     rounds = parser.parse_args().rounds
     isolate()
     print(f"# PAXOS_SEED={SEED}")

@@ -378,6 +378,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	struct peer *peer;
 
 	if (!consul) {
+		options.acl = ACL_ALLOW;
 		host_start();
 		empty_store();
 	}

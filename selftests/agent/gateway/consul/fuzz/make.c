@@ -64,11 +64,22 @@ static const struct rule {
 			  "'Index':<index>,'Session':'<session>'}}",
 			  "{'KV':{'Verb':'<verb>','Key':'<key>'}},<steps>",
 			  "{'KV':{'Verb':'set','Key':'<key>'}},<steps>") },
+	{ "level", ONE_OF("read", "write", "deny", "deny", "list") },
+	{ "rules", ONE_OF("key_prefix \\'<key>\\' { policy = \\'<level>\\' }", "acl = \\'<level>\\'",
+			  "service \\'<service>\\' { policy = \\'<level>\\' }", "<rules>\\n<rules>",
+			  "{\\'node\\':{\\'<node>\\':{\\'policy\\':\\'<level>\\'}}}") },
+	{ "grants", ONE_OF("'Policies':[{'Name':'x'}]", "'Policies':[{'ID':'<policy>'},{'Name':'<tag>'}]",
+			   "'ServiceIdentities':[{'ServiceName':'<service>'}],<grants>",
+			   "'NodeIdentities':[{'NodeName':'<node>','Datacenter':'dc1'}]",
+			   "'SecretID':'<uuid>',<grants>", "'ExpirationTTL':'<time>','Local':<flag>",
+			   "'ExpirationTime':'2100-0<number>-01T00:00:00.<number>+01:00'") },
+	{ "acl", ONE_OF("tokens", "policies", "token/<token>", "policy/<policy>", "policy/name/<tag>") },
+	{ "root", ONE_OF("token=bbbbbbbb-2222-3333-4444-555555555555") },
 	{ "option", ONE_OF("index=<index>&wait=<time>", "index=<index>", "stale", "max_stale=<time>",
 			   "consistent", "cached", "pretty", "pretty", "dc=dc1", "ns=default", "tag=<tag>",
 			   "node-meta=k:<tag>", "near=<node>", "near=_agent", "passing=<flag>", "wan=1",
 			   "format=text", "filter=Node+!=+<node>", "filter=<tag>+in+Service.Tags",
-			   "<option>&<option>") },
+			   "token=<uuid>", "<option>&<option>") },
 	{ "list", ONE_OF("catalog/datacenters", "catalog/nodes", "catalog/services",
 			 "catalog/service/<service>", "catalog/node/<node>", "catalog/node/<uuid>",
 			 "catalog/node-services/<node>", "health/node/<node>", "health/state/any",
@@ -76,7 +87,7 @@ static const struct rule {
 			 "session/list", "session/info/<session>", "session/node/<node>", "agent/self",
 			 "agent/members", "agent/services", "agent/service/<service>", "agent/checks",
 			 "agent/health/service/id/<service>", "agent/health/service/name/<service>",
-			 "status/leader", "status/peers", "acl/<tag>", "kv", "kv//<key>/../.") },
+			 "status/leader", "status/peers", "acl/token/self", "kv", "kv//<key>/../.") },
 	{ "field", ONE_OF("Accept-Encoding: gzip", "Accept-Encoding: br, gzip;q=<number>",
 			  "Host: <address>:8500", "Host: <tag>.localhost", "X-Consul-Token: <tag>",
 			  "Authorization: Bearer <tag>", "Expect: 100-continue", "Connection: close",
@@ -90,7 +101,8 @@ static const struct rule {
 			 "<number>.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.ip6.arpa") },
 	{ "record", ONE_OF("node/<node>", "service/<node>/<service>", "check/<node>/<check>",
 			   "guard/<node>", "alive/<node>", "session/<session>", "ttl/<session>",
-			   "lock/<key>", "delay/<key>", "value/<key>", "<tag>") },
+			   "lock/<key>", "delay/<key>", "value/<key>", "acl/token/<token>",
+			   "acl/policy/<policy>", "<tag>") },
 	{ "odd", ONE_OF("", " ", "/", ".", "..", "%s%n", "%00", "%2f", "\\u0000", "\\n\\\"", "\\ud800",
 			"\u00e9", "\xff", "-1", "1e300", "0.5", "65536", "9223372036854775808",
 			"18446744073709551616", "9999999h", "-1h", "1ns", "null", "0.0.0.0", "consul-") },
@@ -122,6 +134,15 @@ static const struct endpoint {
 	{ "PUT", "session/create?", "{<needs>}" },
 	{ "PUT", "session/renew/<session>?" },
 	{ "PUT", "session/destroy/<session>?" },
+	{ "PUT", "acl/policy/<policy>?<root>", "{'Name':'<tag>','Rules':'<rules>'}" },
+	{ "PUT", "acl/policy?<root>", "{'Name':'<tag>','Rules':'<rules>','Datacenters':['dc1']}" },
+	{ "PUT", "acl/token?<root>", "{<grants>}" },
+	{ "PUT", "acl/token/<token>?<root>", "{<grants>}" },
+	{ "PUT", "acl/token/00000000-0000-0000-0000-000000000002?<root>", "{<grants>}" },
+	{ "PUT", "acl/token/<token>/clone?<root>" },
+	{ "DELETE", "acl/token/<token>?<root>" },
+	{ "DELETE", "acl/policy/<policy>?<root>" },
+	{ "GET", "acl/<acl>?<root>&<option>" },
 	{ "PUT", "txn?", "[<steps>]" },
 	{ "PUT", "txn?", "[<steps>]" },
 	{ "PUT", "kv/<key>?flags=<number>", "<tag>" },
@@ -148,6 +169,8 @@ static const struct endpoint basics[] = {
 	{ "PUT", "agent/service/register",
 	  "{'Name':'web','Checks':[{'ID':'up','Status':'passing','TTL':'1m'},"
 	  "{'ID':'disk','TCP':'127.0.0.1:1','Interval':'1s'}]}" },
+	{ "PUT", "acl/bootstrap", "{'BootstrapSecret':'bbbbbbbb-2222-3333-4444-555555555555'}" },
+	{ "PUT", "acl/policy?<root>", "{'Name':'x','Rules':'<rules>'}" },
 	{ "PUT", "session/create", "{'TTL':'10s','Checks':['up']}" },
 	{ "PUT", "kv/a/b?acquire=<session>", "<tag>" },
 };
@@ -195,18 +218,21 @@ static void add_anything(struct buffer *out, struct input *input)
 
 static void expand(struct buffer *out, struct input *input, struct bytes name)
 {
+	const char *kind = bytes_are(name, "session") ? LAYOUT_SESSION :
+			   bytes_are(name, "token") ? LAYOUT_TOKEN :
+			   bytes_are(name, "policy") ? LAYOUT_POLICY : NULL;
 	const struct rule *rule = rules;
-	const struct record *session;
+	const struct record *record;
 	unsigned int n = 0;
 
 	if (rarely(input, 48)) {
 		add_anything(out, input);
 	} else if (bytes_are(name, "index")) {
 		add_number(out, "%" PRIu64, rarely(input, 4) ? 0 : host_revision() - choose(input, 4));
-	} else if (bytes_are(name, "session")) {
-		session = choose_record(input, LAYOUT_SESSION);
-		buffer_text(out, session ? layout_after(session->key, LAYOUT_SESSION) :
-					   "00000000-0000-0000-0000-000000000000");
+	} else if (kind) {
+		record = choose_record(input, kind);
+		buffer_text(out, record ? layout_after(record->key, kind) :
+					  "00000000-0000-0000-0000-000000000000");
 	} else {
 		while (!bytes_are(name, rule->name))
 			rule++;

@@ -42,5 +42,7 @@ class OnGateway:
             yield instance(gateways[0])
 
     @pytest.fixture
-    def acl_consul_instance(self, consul_port: Instance) -> tuple[Instance, str]:
-        return consul_port, TOKEN
+    def acl_consul_instance(self) -> Iterator[tuple[Instance, str]]:
+        with Gateways(1, "Listen = 127.0.0.1:{port}", f"Listen = 127.0.0.1:{PORT}",
+                      "ACLDefaultPolicy = allow") as gateways:
+            yield instance(gateways[0]), gateways[0].ok("PUT", "/v1/acl/bootstrap")["SecretID"]

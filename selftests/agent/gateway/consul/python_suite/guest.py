@@ -6,6 +6,7 @@ gateway, which gets a new Prefix for each test.
 """
 import contextlib
 import itertools
+import json
 import urllib.request
 
 import pytest
@@ -29,22 +30,22 @@ def is_registered(host):
         return b'"passing"' in answer.read()
 
 
-def start(host, prefix):
+def start(host, prefix, more=""):
     hosts.write(host, "/etc/paxos/consul.conf", f"""Prefix = {prefix}
         NodeName = host{host}
         Listen = 0.0.0.0:{fixtures.PORT}
         AllowPlaintext = yes
-        AllowAnonymous = yes\n""".encode())
+        AllowAnonymous = yes\n{more}\n""".encode())
     hosts.on(host, "systemctl enable --now paxos-consul")
     local.until(lambda: is_registered(host))
 
 
 @contextlib.contextmanager
-def follower(prefix):
+def follower(prefix, more=""):
     """A host that is not the leader, with a gateway."""
     leader = local.until(lambda: hosts.leader(alive[0]))
     host = next(host for host in alive if host != leader)
-    start(host, prefix)
+    start(host, prefix, more)
     try:
         yield host
     finally:
@@ -57,6 +58,16 @@ class OnModule(fixtures.OnGateway):
         with follower(next(prefixes)) as host:
             version = client(host).agent.self()["Config"]["Version"]
             yield fixtures.Instance(hosts.PORTS[host], version)
+
+    @pytest.fixture
+    def acl_consul_instance(self):
+        with follower(next(prefixes), "ACLDefaultPolicy = allow") as host:
+            address = f"http://127.0.0.1:{hosts.PORTS[host]}/v1/acl/bootstrap"
+            with urllib.request.urlopen(urllib.request.Request(address, method="PUT"),
+                                        timeout=local.PATIENCE) as answer:
+                secret = json.load(answer)["SecretID"]
+            version = client(host).agent.self()["Config"]["Version"]
+            yield fixtures.Instance(hosts.PORTS[host], version), secret
 
 
 def boot(kernel):

@@ -1,0 +1,267 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: GPL-2.0
+"""Tokens and policies. differential/acl.py checks what each rule allows."""
+import json
+import time
+from pathlib import Path
+
+import dns.message
+import dns.query
+
+from cases import equal, main, start, together, until
+from keys import METRICS, QUIET, background, metric, op
+from servers import PATIENCE
+
+DENY, ALLOW = "ACLDefaultPolicy = deny", "ACLDefaultPolicy = allow"
+ROOT, OTHER = (f"{digit * 8}-0000-0000-0000-000000000000" for digit in "ab")
+ANONYMOUS = "00000000-0000-0000-0000-000000000002"
+
+
+def ask(gateway, secret, method, path, body=None):
+    return gateway.request(method, f"/v1/{path}", body, {"X-Consul-Token": secret})
+
+
+def root(gateway, method, path, body=None):
+    response = ask(gateway, ROOT, method, path, body)
+    assert response.status == 200, response
+    return response.json
+
+
+def cluster(count=1, *lines):
+    gateways = start(count, *lines or (DENY,), METRICS, QUIET)
+    gateways[0].ok("PUT", "/v1/acl/bootstrap", {"BootstrapSecret": ROOT})
+    return gateways
+
+
+def rule(kind, name, level):
+    return f'{kind} "{name}" {{ policy = "{level}" }}\n'
+
+
+def grant(gateway, name, rules, **fields):
+    root(gateway, "PUT", "acl/policy", {"Name": name, "Rules": rules})
+    return root(gateway, "PUT", "acl/token", {"Policies": [{"Name": name}], **fields})
+
+
+def rewrite(gateway, token, rules):
+    link, = token["Policies"]
+    root(gateway, "PUT", f"acl/policy/{link['ID']}", {"Name": link["Name"], "Rules": rules})
+
+
+def revoke(gateway, token):
+    root(gateway, "DELETE", f"acl/token/{token['AccessorID']}")
+
+
+def blocked(gateway, secret, path):
+    before = metric(gateway, "blocking_queries")
+    index = ask(gateway, secret, "GET", path).index
+    response = background(gateway, "GET", f"/v1/{path}&index={index}&token={secret}")
+    until(lambda: metric(gateway, "blocking_queries") > before)
+    return response
+
+
+def stall_feed(gateway, other):
+    gateway.fault("held watch 100")
+    # The watch that already waits is not held.
+    waiting = blocked(gateway, ROOT, "kv/wake?")
+    root(other, "PUT", "kv/wake", "")
+    waiting.result()
+
+
+def addresses(gateway, name, kind="A"):
+    response = dns.query.udp(dns.message.make_query(name, kind), "127.0.0.1", PATIENCE,
+                             gateway.dns_port)
+    return sorted(str(record) for records in response.answer for record in records)
+
+
+def test_one_bootstrap_wins_and_paxosctl_allows_another():
+    gateways = start(3, DENY)
+    answers = together(*(lambda each=each: ask(each, OTHER, "PUT", "acl/bootstrap")
+                         for each in gateways))
+    equal(sorted(answer.status for answer in answers), [200, 403, 403])
+    gateways[0].paxosctl("kv", "del", "consul/acl/bootstrap")
+    secret = gateways[1].ok("PUT", "/v1/acl/bootstrap")["SecretID"]
+    gateways[2].restart()
+    equal(len(ask(gateways[2], secret, "GET", "acl/tokens").json), 3)
+
+
+def test_revocation_ends_the_queries_that_wait():
+    gateway, other = cluster(2)
+    root(other, "PUT", "kv/a/1", "")
+    reads = rule("key_prefix", "a", "read") + rule("node_prefix", "", "read")
+    lost, narrowed, kept = (grant(other, name, reads) for name in ("lost", "narrowed", "kept"))
+    waiting = [[blocked(gateway, token["SecretID"], path)
+                for path in ("kv/a/1?", "kv/a?recurse", "catalog/nodes?")]
+               for token in (lost, narrowed, kept)]
+    revoke(other, lost)
+    equal([(each.result().status, each.result().body) for each in waiting[0]],
+          [(403, b"ACL not found")] * 3)
+    rewrite(other, narrowed, "")
+    equal([(each.result().status, each.result().body) for each in waiting[1]],
+          [(403, b"Permission denied"), (404, b""), (200, b"[]")])
+    root(other, "PUT", "kv/a/1", "new")
+    equal([each.result().json[0]["Value"] for each in waiting[2][:2]], ["bmV3"] * 2)
+
+
+def test_a_mirror_that_lags_neither_delays_a_revocation_nor_refuses_a_new_token():
+    gateway, other = cluster(2)
+    old = grant(other, "old", rule("key", "a", "write"))
+    root(other, "PUT", "kv/a", "")
+    index = ask(gateway, old["SecretID"], "GET", "kv/a").index
+    waiting = background(gateway, "GET", f"/v1/kv/a?index={index}&wait=1s&token={old['SecretID']}")
+    until(lambda: metric(gateway, "blocking_queries"))
+    stall_feed(gateway, other)
+    revoke(other, old)
+    root(other, "PUT", "kv/a", "secret")
+    new = grant(other, "new", rule("key", "a", "write"))
+    first = background(gateway, "PUT", f"/v1/kv/a?token={new['SecretID']}", "new")
+    time.sleep(1)
+    second = background(gateway, "PUT", f"/v1/kv/a?token={old['SecretID']}", "old")
+    time.sleep(0.2)
+    gateway.fault("none", "release")
+    equal([each.result().status for each in (waiting, first, second)], [403, 200, 403])
+    equal(ask(other, ROOT, "GET", "kv/a?raw").body, b"new")
+
+
+def test_without_a_quorum_stale_reads_keep_their_rights():
+    gateway, *_ = cluster(3)
+    secret = grant(gateway, "a", rule("key", "a", "read"))["SecretID"]
+    root(gateway, "PUT", "kv/a", "")
+    gateway.fault("cut")
+    time.sleep(0.6)
+    equal([ask(gateway, secret, "GET", path).status
+           for path in ("kv/a?stale", "kv/b?stale", "agent/services")], [200, 403, 200])
+    gateway.fault("heal")
+
+
+def test_an_answer_is_shared_only_among_equal_rights():
+    gateway, = cluster()
+    secrets = {name: grant(gateway, name, rule("key_prefix", f"x/{name}", "read"))["SecretID"]
+               for name in "ab"}
+    waiting = [(name, blocked(gateway, secrets[name], "kv/x?recurse")) for name in "abab"]
+    before = metric(gateway, "answers_built_total")
+    root(gateway, "PUT", "txn", [op("set", f"x/{name}", bytes(100000)) for name in "ab"])
+    for name, response in waiting:
+        equal([entry["Key"] for entry in response.result().json], [f"x/{name}"])
+    assert metric(gateway, "answers_built_total") - before < len(waiting)
+
+
+def test_dns_and_requests_without_a_token_use_the_default_token():
+    Path("default").write_text(OTHER)
+    gateway, = cluster(1, DENY, f"DefaultTokenFile = {Path.cwd()}/default")
+    for number in "12":
+        root(gateway, "PUT", "catalog/register", {
+            "Node": f"n{number}", "Address": f"127.1.0.{number}", "Service": {"Service": "web"}})
+    equal(gateway.request("GET", "/v1/catalog/nodes").status, 403)
+    equal(addresses(gateway, "web.service.consul"), [])
+    token = grant(gateway, "one", rule("service", "web", "read") + rule("node", "n1", "read"),
+                  SecretID=OTHER)
+    equal([node["Node"] for node in gateway.ok("GET", "/v1/catalog/nodes")], ["n1"])
+    equal([addresses(gateway, f"{number}.0.1.127.in-addr.arpa", "PTR") for number in "12"],
+          [["n1.node.dc1.consul."], []])
+    equal(addresses(gateway, "web.service.consul"), ["127.1.0.1"])
+    root(gateway, "PUT", f"acl/token/{token['AccessorID']}",
+         {"NodeIdentities": [{"NodeName": "n2", "Datacenter": "dc1"}]})
+    equal(addresses(gateway, "web.service.consul"), ["127.1.0.2"])
+    equal(gateway.request("GET", "/v1/kv/a", headers={"Host": "page.example"}).body[:23],
+          b"requests from web pages")
+
+
+def test_tokens_from_files_keep_their_meaning():
+    read = "read-0123456789abcdef"
+    Path("write").write_text(ROOT)
+    Path("read").write_text(read)
+    gateway, = start(1, DENY, f"TokenFile = {Path.cwd()}/write",
+                     f"ReadOnlyTokenFile = {Path.cwd()}/read")
+    for secret in "", OTHER, read:
+        equal(ask(gateway, secret, "PUT", "acl/bootstrap").status, 403)
+        equal(ask(gateway, secret, "PUT", "kv/a").status, 403)
+    token = grant(gateway, "a", "")
+    root(gateway, "PUT", "kv/a", "")
+    equal(ask(gateway, read, "PUT", "txn", [op("get", "a"), op("check-not-exists", "b")]).status, 200)
+    equal(ask(gateway, read, "GET", f"acl/token/{token['AccessorID']}").json["SecretID"], "<hidden>")
+    assert token["SecretID"].encode() not in ask(gateway, read, "GET", "acl/tokens").body
+    # Otherwise anyone could bootstrap once the files are gone.
+    equal(ask(gateway, ROOT, "PUT", "acl/bootstrap").status, 403)
+
+
+def test_secrets_need_the_right_to_write_acls():
+    gateway, = cluster(1, ALLOW, "AllowSnapshot = yes")
+    reader = grant(gateway, "a", 'acl = "read"\noperator = "write"')["SecretID"]
+    equal([ask(gateway, secret, "GET", "snapshot").body for secret in ("", reader)],
+          [b"Permission denied"] * 2)
+
+
+def test_another_spelling_of_a_node_gives_no_rights_to_it():
+    gateway, = cluster(1, ALLOW)
+    root(gateway, "PUT", "catalog/register", {"Node": "db", "Address": "127.1.0.1",
+                                              "Check": {"Name": "up"}})
+    secret = grant(gateway, "a", rule("node", "db", "deny") + rule("session", "db", "deny"))["SecretID"]
+    for path, body in (("catalog/register", {"Address": "127.1.0.2"}), ("catalog/deregister", {}),
+                       ("catalog/register", {"SkipNodeUpdate": True, "Check": {"Name": "new"}}),
+                       ("catalog/register", {"SkipNodeUpdate": True, "Service": {"Service": "a"},
+                                             "Check": {"Name": "up", "ServiceID": "a"}}),
+                       ("session/create", {"Checks": []})):
+        equal((body, ask(gateway, secret, "PUT", path, {"Node": "DB", **body}).status), (body, 403))
+    root(gateway, "PUT", "catalog/register", {"Node": "DB", "SkipNodeUpdate": True,
+                                              "Service": {"Service": "a"}, "Check": {"Name": "b"}})
+    equal([ask(gateway, secret, "GET", path).json for path in ("catalog/service/a", "health/node/db")],
+          [[], []])
+
+
+def test_a_token_expires():
+    gateway, = cluster()
+    later = grant(gateway, "a", "", ExpirationTime="2100-01-01T01:00:00.25+01:00")
+    equal(later["ExpirationTime"], "2100-01-01T00:00:00.250Z")
+    soon = root(gateway, "PUT", "acl/token", {"ExpirationTTL": "1ms", "SecretID": OTHER})
+    until(lambda: ask(gateway, OTHER, "GET", "acl/token/self").status == 403)
+    assert soon["AccessorID"] not in str(root(gateway, "GET", "acl/tokens"))
+    # New tokens remove expired ones whose IDs begin like their own.
+    root(gateway, "PUT", "acl/token", {"AccessorID": soon["AccessorID"][:2] + OTHER[2:]})
+    equal(metric(gateway, 'records{kind="token"}'), 3)
+
+
+def test_policies_are_read_as_people_write_them():
+    gateway, = cluster()
+    token = grant(gateway, "a", "")
+    for rules in ('\ufeff# Vault\r\nkey_prefix "é/" {\r\n\tpolicy = "write" // all\r\n}\r\n',
+                  'key_prefix = { "é/" = { Policy = "write" } }\nmesh = "write"\nacl = ""',
+                  'key_prefix "é/" { policy = "write" }\n'
+                  'service "a" { policy = "read", intentions = "write" }',
+                  '\ufeff {"key_prefix": [{"é/": [{"policy": "write"}]}]}'):
+        rewrite(gateway, token, rules)
+        equal([ask(gateway, token["SecretID"], "PUT", f"kv/{key}").status
+               for key in ("%C3%A9/a", "e/a")], [200, 403])
+
+
+def test_what_is_wrong_or_missing_is_explained():
+    gateway, = cluster()
+    for status, cause, path, body in (
+            (500, "key_prefx", "policy", {"Rules": rule("key_prefx", "", "deny")}),
+            (500, "line 2", "policy", {"Rules": 'acl = "read"\nkey "a" }'}),
+            (500, "blanks", "policy", {"Rules": 'acl\u00a0= "read"'}),
+            (500, "duplicate", "policy", {"Rules": '{"key": {}, "key": {}}'}),
+            (500, "sentinel", "policy", {"Rules": 'key "a" { policy = "read", sentinel {} }'}),
+            (500, "the form", "policy", {"Rules": 'key = "read"'}),
+            (413, "byte limit", "policy", {"Rules": "#" * 32000}),
+            (413, "at most 64", "token", {"Policies": [{"Name": "global-management"}] * 65}),
+            (400, "must look like", "token", {"ExpirationTime": "tomorrow"}),
+            (501, "Roles", "token", {"Roles": [{"Name": "a"}]}),
+            (501, "roles", "role", {}), (501, "legacy", "create", {})):
+        response = ask(gateway, ROOT, "PUT", f"acl/{path}", {"Name": "a", **body})
+        assert response.status == status and cause in response.body.decode(), response
+    equal(start()[0].request("PUT", "/v1/acl/bootstrap").status, 501)
+
+
+def test_the_number_of_policies_is_limited():
+    gateway, = cluster()
+    ids = [f"{number:08}{OTHER[8:]}" for number in range(4999)]
+    for first in range(0, len(ids), 250):
+        gateway.paxosctl("kv", "txn", "--reserved", "then", *(
+            word for each in ids[first:first + 250]
+            for word in ("put", f"consul/acl/policy/{each}", json.dumps({"ID": each, "Name": each}))))
+    last = root(gateway, "PUT", "acl/policy", {"Name": "last"})
+    equal(ask(gateway, ROOT, "PUT", "acl/policy", {"Name": "more"}).status, 429)
+    root(gateway, "PUT", f"acl/policy/{last['ID']}", {"Name": "renamed"})
+
+
+main(globals())
