@@ -318,6 +318,9 @@ bool answer_share(struct request *request, draft_step step, uint64_t index)
 	buffer_free(&question);
 	if (!answer || answer->index < index)
 		return false;
+	/* The mirror may lack a revocation that is older than this answer. */
+	if (*request->credential && answer->index != FUTURE && answer->index > feed_revision())
+		return false;
 	request_release(request);
 	answer_attach(answer, request);
 	return true;

@@ -145,7 +145,8 @@ static bool list_policies(struct draft *draft)
 
 static void get_tokens(struct request *request)
 {
-	if (*(request_option(request, "role") ?: "") || *(request_option(request, "authmethod") ?: "") ||
+	if (*(request_option(request, "role") ?: "") ||
+	    *(request_option(request, "authmethod") ?: "") ||
 	    *(request_option(request, "servicename") ?: ""))
 		reply_text(request, 501, "paxos-consul selects tokens only by ?policy");
 	else if (may(request, LEVEL_READ))

@@ -37,7 +37,8 @@ void policy_write(struct acl_change *change, struct fault *fault)
 		fault_set(fault, 500, "Invalid Policy: %s", !*name ? "no Name is set" :
 			  "invalid Name. Only alphanumeric characters, '-' and '_' are allowed");
 	else if (namesake && strcasecmp(record_text(namesake, "ID"), id))
-		fault_set(fault, 500, "Invalid Policy: A Policy with Name \"%s\" already exists", name);
+		fault_set(fault, 500, "Invalid Policy: A Policy with Name \"%s\" already exists",
+			  name);
 	if (!strcmp(id, MANAGEMENT_ID) &&
 	    (json_array_size(datacenters) ||
 	     strcmp(rules, record_text(acl_find(LAYOUT_POLICY, id), "Rules"))))

@@ -79,7 +79,8 @@ static void rules_walk(struct place place, json_t *json)
 	if (json_is_array(json))
 		return;
 	if (!json_is_object(json))
-		rules_refuse(&place, place.kind ?: "", "must have the form KIND \"NAME\" { policy = \"read\" }");
+		rules_refuse(&place, place.kind ?: "",
+			     "must have the form KIND \"NAME\" { policy = \"read\" }");
 	else if (place.name)
 		rules_set(&place, body_field(json, "policy"));
 	json_object_foreach(json, word, value) {

@@ -188,8 +188,8 @@ static void refuse_missing(const json_t *given, struct fault *fault)
 
 	for (field = fields; *field; field++)
 		if (!catalog_is_unset(body_field(given, *field)))
-			fault_set(fault, 501, "paxos-consul does not support %s in a token: use Policies",
-				  *field);
+			fault_set(fault, 501,
+				  "paxos-consul does not support %s in a token: use Policies", *field);
 }
 
 static void check_unchanged(const json_t *given, const struct record *old, struct fault *fault)
@@ -198,11 +198,13 @@ static void check_unchanged(const json_t *given, const struct record *old, struc
 	const char *secret = body_text(given, "SecretID", fault);
 
 	if (*id && strcasecmp(id, record_text(old, "AccessorID")))
-		fault_set(fault, 400, "Bad request: Token Accessor ID in URL and payload do not match");
+		fault_set(fault, 400,
+			  "Bad request: Token Accessor ID in URL and payload do not match");
 	if (*secret && strcmp(secret, record_text(old, "SecretID")))
 		fault_set(fault, 500, "Changing a tokens SecretID is not permitted");
 	if (body_bool(given, "Local", fault) != json_is_true(record_field(old, "Local")))
-		fault_set(fault, 500, "cannot toggle local mode of %s", record_text(old, "AccessorID"));
+		fault_set(fault, 500, "cannot toggle local mode of %s",
+			  record_text(old, "AccessorID"));
 }
 
 void token_write(struct acl_change *change, struct fault *fault)
@@ -219,8 +221,10 @@ void token_write(struct acl_change *change, struct fault *fault)
 		check_unchanged(given, old, fault);
 	else if (*change->id)
 		fault_set(fault, 500, "Cannot find token \"%s\"", change->id);
-	id = old ? record_text(old, "AccessorID") : parse_id(given, "AccessorID", change->fresh, fault);
-	secret = old ? record_text(old, "SecretID") : parse_id(given, "SecretID", change->secret, fault);
+	id = old ? record_text(old, "AccessorID") :
+		   parse_id(given, "AccessorID", change->fresh, fault);
+	secret = old ? record_text(old, "SecretID") :
+		       parse_id(given, "SecretID", change->secret, fault);
 	if (!strcasecmp(id, secret))
 		fault_set(fault, 500, "Invalid Token: SecretID must differ from AccessorID");
 	parse_list(&token, given, "Policies", parse_link, fault);
@@ -257,7 +261,8 @@ void token_delete(struct acl_change *change, struct fault *fault)
 	if (!strcmp(change->id, ANONYMOUS_ID))
 		fault_set(fault, 500, "Delete operation not permitted on the anonymous token");
 	else if (token && *own && token == acl_token_of(own))
-		fault_set(fault, 500, "Deletion of the request's authorization token is not permitted");
+		fault_set(fault, 500,
+			  "Deletion of the request's authorization token is not permitted");
 	else
 		update_delete(&change->update, KEY(LAYOUT_TOKEN, change->id, NULL));
 }
@@ -265,12 +270,13 @@ void token_delete(struct acl_change *change, struct fault *fault)
 void token_bootstrap(struct acl_change *change, struct fault *fault)
 {
 	const struct record *done = mirror_get(LAYOUT_BOOTSTRAP);
+	json_t *token = json_pack("{ss,sb,s[s]}", "Description", "Bootstrap Token (Global Management)",
+				  "Local", false, "Policies", MANAGEMENT_ID);
 
 	if (done)
 		fault_set(fault, 403,
 			  RIGHTS_DENIED ": ACL bootstrap no longer allowed (reset index: %" PRIu64 ")",
 			  done->mod);
-	token_put(change, json_pack("{ss,sb,s[s]}", "Description", "Bootstrap Token (Global Management)",
-				    "Local", false, "Policies", MANAGEMENT_ID),
-		  change->fresh, parse_id(change->given, "BootstrapSecret", change->secret, fault), NULL);
+	token_put(change, token, change->fresh,
+		  parse_id(change->given, "BootstrapSecret", change->secret, fault), NULL);
 }
