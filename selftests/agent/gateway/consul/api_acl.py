@@ -2,13 +2,14 @@
 # SPDX-License-Identifier: GPL-2.0
 """Tokens and policies. differential/acl.py checks what each rule allows."""
 import json
+import socket
 import time
 from pathlib import Path
 
 import dns.message
 import dns.query
 
-from cases import equal, main, start, together, until
+from cases import cleanup, equal, main, start, together, until
 from keys import METRICS, QUIET, background, metric, op
 from servers import PATIENCE
 
@@ -137,12 +138,16 @@ def test_an_answer_is_shared_only_among_equal_rights():
     gateway, = cluster()
     secrets = {name: grant(gateway, name, rule("key_prefix", f"x/{name}", "read"))["SecretID"]
                for name in "ab"}
-    waiting = [(name, blocked(gateway, secrets[name], "kv/x?recurse")) for name in "abab"]
+    root(gateway, "PUT", "kv/x/b", bytes(10000))
+    for number in range(20):
+        root(gateway, "PUT", f"kv/x/a{number}", bytes(400000))
+    # The answer is kept while this client does not read it.
+    slow = cleanup.enter_context(socket.create_connection(("127.0.0.1", gateway.port), PATIENCE))
+    slow.sendall(f"GET /v1/kv/x?recurse&token={secrets['a']} HTTP/1.0\r\n\r\n".encode())
+    assert b" 200 " in slow.recv(20)
     before = metric(gateway, "answers_built_total")
-    root(gateway, "PUT", "txn", [op("set", f"x/{name}", bytes(100000)) for name in "ab"])
-    for name, response in waiting:
-        equal([entry["Key"] for entry in response.result().json], [f"x/{name}"])
-    assert metric(gateway, "answers_built_total") - before < len(waiting)
+    equal([len(ask(gateway, secrets[name], "GET", "kv/x?recurse").json) for name in "ab"], [20, 1])
+    equal(metric(gateway, "answers_built_total") - before, 1)
 
 
 def test_dns_and_requests_without_a_token_use_the_default_token():

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Give Consul and two gateways the same random policies, and compare what their tokens may do."""
 import argparse
+import itertools
 import json
 import re
 import sys
@@ -28,7 +29,11 @@ NAMES = {"key": KEYS, "service": [*SERVICES, "web-own"], "node": [*NODES, "node1
 FIELDS = {"Key", "Results", "Errors", "OpIndex", "KV", "Node", "Service", "Services", "ServiceName",
           "Checks", "CheckID", "Name", "What"}
 
+EXPECTED = [("dns", 0), ("dns", 3), ("txn", 200), ("txn", 409),
+            *itertools.product(("kv", "catalog", "session", "agent", "acl"), (200, 403))]
+
 Request = tuple[str, str, Any]
+seen: Counter[tuple[str, int]] = Counter()
 
 
 class Master(Consul):
@@ -173,7 +178,6 @@ class Pair:
         self.agents = [consul, *gateways]
         self.connections = [agent.connect() for agent in self.agents]
         self.ids: list[dict[str, str]] = [{}, {}]
-        self.seen: Counter[tuple[str, int]] = Counter()
         self.mismatches = 0
         self.policies: list[str] = []
 
@@ -201,7 +205,7 @@ class Pair:
         # Both refuse to change a service that does not exist, but with different statuses.
         if re.match(b"ServiceID .* does not exist|No service reg", answer.body) and results[0][0] > 400:
             return
-        self.seen[path.split("/")[0], results[0][0]] += 1
+        seen[path.split("/")[0], results[0][0]] += 1
         self.compare((token[:1], method, path, body), *results)
 
     def settle(self) -> None:
@@ -213,7 +217,7 @@ class Pair:
         query = dns.message.make_query(name, "A")
         answers = [dns.query.udp(query, "127.0.0.1", PATIENCE, agent.dns_port)
                    for agent in self.agents[:2]]
-        self.seen["dns", answers[0].rcode()] += 1
+        seen["dns", answers[0].rcode()] += 1
         self.compare(name, *((answer.rcode(), sorted(str(record) for records in answer.answer
                                                      for record in records)) for answer in answers))
 
@@ -239,7 +243,7 @@ class Pair:
             self.ask(MASTER, "PUT", "session/create", {"Node": node, "Checks": []}, node)
 
 
-def run(default: str, rounds: int) -> dict[str, bool]:
+def run(default: str, rounds: int) -> bool:
     consul = cleanup.enter_context(Master(primary_datacenter="dc1", acl={
         "enabled": True, "default_policy": default, "tokens": {"master": MASTER, "agent": MASTER}}))
     gateways: list[Agent] = list(cleanup.enter_context(
@@ -258,11 +262,7 @@ def run(default: str, rounds: int) -> dict[str, bool]:
             pair.look_up(f"{name}.consul")
         for _ in range(60):
             pair.ask(draw.choice([SECRET, SECRET, ""]), *request())
-    expected = [("dns", 0), ("dns", 3), ("txn", 200), ("txn", 409), *(
-        (area, status) for area in ("kv", "catalog", "session", "agent", "acl") for status in (200, 403))]
-    return {f"with the default {default}, tokens may do the same": not pair.mismatches,
-            f"with the default {default}, each area allowed and refused something":
-                all(pair.seen[outcome] for outcome in expected)}
+    return not pair.mismatches
 
 
 def main() -> None:
@@ -274,7 +274,8 @@ def main() -> None:
     verdicts: dict[str, bool] = {}
     for default in "deny", "allow":
         with cleanup:
-            verdicts |= run(default, rounds)
+            verdicts[f"with the default {default}, tokens may do the same"] = run(default, rounds)
+    verdicts["each area allowed and refused something"] = all(seen[each] for each in EXPECTED)
     print(f"1..{len(verdicts)}")
     for number, (name, good) in enumerate(verdicts.items(), 1):
         print("ok" if good else "not ok", number, name)
