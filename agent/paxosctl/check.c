@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /* status --check: one line per group, and an exit status for monitoring. */
 #include <inttypes.h>
+#include <poll.h>
 #include <string.h>
 #include "status.h"
 
 #define TEXT_SIZE	(VIEW_REASON_SIZE + 64)
 #define LINE_SIZE	(TEXT_SIZE + sizeof(struct control_warnings))
+#define LOOK_MS		20
 
 /* Its host, its agent, or only its member: it may not be started. */
 static bool is_missing(const struct group_view *view,
@@ -14,6 +16,28 @@ static bool is_missing(const struct group_view *view,
 	return !member->heard.known || member->heard.value >= KERNEL_SILENT ||
 	       (member->up.known && !member->up.value) ||
 	       (view->agent.value && member->suspected.value);
+}
+
+static bool has_fresh_suspect(const struct group_view *view)
+{
+	for (unsigned int i = 0; i < view->n_members; i++) {
+		const struct member_view *member = &view->members[i];
+
+		if (member->suspected.value && member->agent_heard.known &&
+		    member->agent_heard.value < KERNEL_SILENT)
+			return true;
+	}
+	return false;
+}
+
+int status_settle(struct kernel *kernel, struct group_view *view)
+{
+	for (unsigned int ms = 0; ms < KERNEL_SILENT && has_fresh_suspect(view); ms += LOOK_MS) {
+		poll(NULL, 0, LOOK_MS);
+		if (view_get(kernel, view->id, view))
+			return -1;
+	}
+	return 0;
 }
 
 /* Have members not been heard for a while? @text names them. */

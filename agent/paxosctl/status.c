@@ -683,6 +683,8 @@ int run_status(const struct arguments *arguments)
 		result = views_get(kernel, &views);
 	}
 	for (i = 0; !result && i < views.n; i++) {
+		if (check && !stop)
+			result = status_settle(kernel, &views.views[i]);
 		warnings_get(views.views[i].id,
 			     check ? WARNINGS_VERDICT : WARNINGS_GLANCE,
 			     &views.views[i].warnings);

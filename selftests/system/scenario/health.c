@@ -236,6 +236,40 @@ SCENARIO(quiet_on_a_wan)
 	stays_quiet(30);
 }
 
+static void lose_heartbeats(void *unused)
+{
+	network.blocked[a][b] = TRAFFIC_HEARTBEATS;
+	task_sleep(600 * MILLISECOND);
+	network.blocked[a][b] = 0;
+}
+
+/* On a WAN, the commit in a heartbeat is always out of date, so the sender seems to lag. */
+SCENARIO(a_mistaken_suspicion_raises_no_alarm)
+{
+	network.delay = 40 * MILLISECOND;
+	begin_idle(3);
+	command_start(NODE(1), "client flood 4");
+	for (unsigned int i = 0; i < 6; i++) {
+		const unsigned int before = logged(b = 1 + i % 3, "is suspected");
+		const uint64_t end = world_now + SECOND;
+
+		a = 1 + (b + i % 2) % 3;
+		task_start(NULL, lose_heartbeats, NULL);
+		for (; world_now < end; task_sleep(30 * MILLISECOND))
+			REFUSED(0, ": fine: ", b, i < 3 ? "paxosctl status --check" : "paxosctl health");
+		CHECK(logged(b, "is suspected") > before);
+	}
+}
+
+SCENARIO(a_suspected_member_is_not_counted_on)
+{
+	begin_idle(3);
+	process_signal(NODE(3)->agent, SIGSTOP);
+	UNTIL(logged(1, "member 3: its agent is suspected"));
+	REFUSED(1, "must not stop", 1, "paxosctl status --can-stop 2");
+	REFUSED(1, "not up: member 3", 1, "paxosctl status --check");
+}
+
 SCENARIO(quiet_on_uniformly_slow_disks)
 {
 	set_disks(30 * MILLISECOND + draw(170 * MILLISECOND));

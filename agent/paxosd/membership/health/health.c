@@ -44,11 +44,16 @@ void health_hear(const struct heartbeat *heartbeat, const struct group_state *st
 {
 	const uint8_t id = heartbeat->from;
 	struct vitals *vitals = &health.facts.vitals[id];
+	const uint64_t newest = most(state->commit, heartbeat->commit);
 
 	if (heartbeat->vitals.datagrams || heartbeat->life != health.lives[id])
 		*vitals = heartbeat->vitals;
-	if (heartbeat->life != health.lives[id] || suspected & bit(id))
-		health.goals[id] = most(state->commit, heartbeat->commit);
+	/* Under load, every heartbeat's commit is out of date. After a few lost ones, that is no lag. */
+	if (heartbeat->life != health.lives[id] ||
+	    (suspected & bit(id) && now - health.heard[id] > CUT_NS))
+		health.goals[id] = newest;
+	else if (suspected & bit(id) && newest > health.goals[id] + state->log_size)
+		health.goals[id] = newest - state->log_size;
 	health.heard[id] = now;
 	health.lives[id] = heartbeat->life;
 	if (vitals->datagrams)
@@ -74,7 +79,8 @@ static void gather_members(struct health_facts *facts, const struct group_state 
 {
 	facts->members = 0;
 	facts->outdated = 0;
-	facts->doubtful = suspected | state->lacks | state->doubles | state->differ;
+	facts->suspected = suspected;
+	facts->doubtful = state->lacks | state->doubles | state->differ;
 	facts->heard = bit(facts->self);
 	facts->witnesses = facts->heard;
 	for (unsigned int i = 0; i < state->n_members; i++) {

@@ -89,7 +89,7 @@ int judge_should_survive(const struct health_facts *facts)
 
 bool judge_stoppable(const struct health_facts *facts, uint8_t id)
 {
-	uint64_t rest = judge_able(facts) & ~bit(id);
+	uint64_t rest = judge_able(facts) & ~facts->suspected & ~bit(id);
 	uint8_t leader;
 
 	if (id == facts->leader && !facts->elects)

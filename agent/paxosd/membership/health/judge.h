@@ -21,11 +21,13 @@
  * @witnesses: those of them that say whom they hear, and have the same members
  * @outdated: those of them in another epoch
  * @doubtful: members that must not be counted on, whatever they have said
+ * @suspected: by the detector. While they are still @heard, that may be a mistake: it raises no
+ *	alarm, but no other member is stopped on the strength of their votes
  */
 struct health_facts {
 	uint8_t self, leader, q1, q2;
 	bool durable, elects;
-	uint64_t members, voters, heard, witnesses, outdated, doubtful;
+	uint64_t members, voters, heard, witnesses, outdated, doubtful, suspected;
 	struct vitals vitals[PAXOS_NL_MEMBERS_MAX + 1];
 };
 
