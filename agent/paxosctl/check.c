@@ -92,8 +92,9 @@ static bool is_wrong(const struct group_view *view, char text[TEXT_SIZE])
 				 view->members[i].id);
 			return true;
 		}
-	if (*view_reason(view, text) || *view_other_key(view, text) ||
-	    stopped_consumer(view, text) || silent_members(view, text))
+	if ((!view_disk_is_only_slow(view) && *view_reason(view, text)) ||
+	    *view_other_key(view, text) || stopped_consumer(view, text) ||
+	    silent_members(view, text))
 		return true;
 	if (view->state != PAXOS_NL_STATE_RUNNING || !view->leader)
 		snprintf(text, TEXT_SIZE, "%s", view->leader ?

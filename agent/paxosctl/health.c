@@ -78,7 +78,8 @@ int health_print(const struct health *health)
 	const struct outcome *outcome = &health->outcome;
 	const bool well = !health_problem(health);
 	char reason[VIEW_REASON_SIZE];
-	const bool waits = !view->warnings.health.n_faults && *view_reason(view, reason);
+	const bool waits = !view->warnings.health.n_faults && !view_disk_is_only_slow(view) &&
+			   *view_reason(view, reason);
 	const bool degraded = waits || warnings_degraded(&view->warnings) ||
 			      view->up.value < view_voters(view);
 	char text[DURATION_SIZE];

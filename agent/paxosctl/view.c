@@ -442,6 +442,16 @@ const char *view_reason(const struct group_view *view,
 	return reason;
 }
 
+bool view_disk_is_only_slow(const struct group_view *view)
+{
+	const struct control_health *health = &view->warnings.health;
+
+	for (unsigned int i = 0; i < health->n_members; i++)
+		if (health->members[i].id == view->self)
+			return view->wait == PAXOS_NL_WAIT_DISK && health->members[i].able;
+	return false;
+}
+
 const char *view_build(const struct member_view *member)
 {
 	if (!member->level.known)

@@ -120,6 +120,8 @@ const char *view_other_key(const struct group_view *view,
 /* Why nothing can be decided, in one line, or "" if it can. */
 const char *view_reason(const struct group_view *view,
 			char reason[VIEW_REASON_SIZE]);
+/* That reason is the disk, but the agent, which compares it with the others, finds no stall. */
+bool view_disk_is_only_slow(const struct group_view *view);
 /* The member's link, 1 or 2, that is down while the other is up; or 0. */
 unsigned int view_lost_link(const struct member_view *member);
 /* Its address on @link. */

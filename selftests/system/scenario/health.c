@@ -279,6 +279,19 @@ SCENARIO(quiet_on_uniformly_slow_disks)
 	stays_quiet(30);
 }
 
+/* A record waits for the sync before its own, too. */
+SCENARIO(disks_that_all_take_most_of_a_second_have_not_stalled)
+{
+	begin_idle(3);
+	set_disks(800 * MILLISECOND);
+	task_sleep(2 * IN_TIME);
+	command_start(NODE(a), "client flood 4");
+	stays_quiet(60);
+	hosts[a].disk->frozen_until = world_now + PATIENCE;
+	all_name("*the disk of member %u has stalled for*", a);
+	none_is_fine();
+}
+
 SCENARIO(two_slow_disks_of_three_are_both_named)
 {
 	begin_idle(3);

@@ -5,7 +5,6 @@
 #include "storage/probe.h"
 
 #define PLACES_MAX	4	/* that one text names */
-#define SLOW_FACTOR	8	/* compared with the fastest disk */
 #define BUSY_RATE	100
 
 /* A text that lists @n places. */
@@ -62,7 +61,7 @@ static void find_stalled(const struct health_facts *facts, struct list *list)
 		if (vitals->error)
 			list_add(list, "the disk of member %u fails (%s)", id,
 				 strerror(vitals->error));
-		else if (facts->heard & bit(id) && vitals->stalled >= STALLED_MS)
+		else if (facts->heard & bit(id) && judge_stalled(facts, id))
 			list_add(list, "the disk of member %u has stalled for %u s", id,
 				 vitals->stalled / 1000);
 	}
@@ -117,13 +116,10 @@ static void find_cuts(const struct health_facts *facts, struct list *list)
 
 static void find_slow(const struct health_facts *facts, struct list *list)
 {
-	uint64_t fastest = UINT32_MAX, limit;
+	const uint64_t fastest = judge_fastest_disk(facts);
+	const uint64_t limit = most(DISK_SLOW_US, SLOW_FACTOR * fastest);
 	uint8_t id;
 
-	for_each_member(id, facts->heard & facts->voters)
-		if (facts->vitals[id].disk && facts->vitals[id].disk < fastest)
-			fastest = facts->vitals[id].disk;
-	limit = most(DISK_SLOW_US, SLOW_FACTOR * fastest);
 	for_each_member(id, facts->heard & facts->voters)
 		if (facts->vitals[id].disk >= limit)
 			list_add(list, "the disk of member %u takes %u ms for a sync (the fastest: %.1f)",

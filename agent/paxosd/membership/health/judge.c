@@ -2,6 +2,8 @@
 #include "membership/election/leadership.h"
 #include "membership/health/judge.h"
 
+#define STALLED_MAX_MS	5000	/* so that even among slow disks, a stall is named within 10 s */
+
 /* The members of @set that exchange datagrams with member @id, as far as anybody says. */
 static uint64_t judge_reach(const struct health_facts *facts, uint8_t id, uint64_t set)
 {
@@ -38,6 +40,25 @@ static int judge_margin(const struct health_facts *facts, uint8_t id, uint64_t s
 	return judge_spare(facts, judge_reach(facts, id, set));
 }
 
+uint64_t judge_fastest_disk(const struct health_facts *facts)
+{
+	uint64_t fastest = 0;
+	uint8_t id;
+
+	for_each_member(id, facts->heard & facts->voters)
+		if (facts->vitals[id].disk && (!fastest || facts->vitals[id].disk < fastest))
+			fastest = facts->vitals[id].disk;
+	return fastest;
+}
+
+bool judge_stalled(const struct health_facts *facts, uint8_t id)
+{
+	const uint32_t ms = facts->vitals[id].stalled;
+
+	return ms >= STALLED_MAX_MS ||
+	       (ms >= STALLED_MS && ms >= SLOW_FACTOR * judge_fastest_disk(facts) / 1000);
+}
+
 static uint64_t judge_unable(const struct health_facts *facts, enum unable except)
 {
 	uint64_t unable = 0;
@@ -47,7 +68,7 @@ static uint64_t judge_unable(const struct health_facts *facts, enum unable excep
 		const struct vitals *vitals = &facts->vitals[id];
 
 		if ((vitals->unable && vitals->unable != except) || vitals->error ||
-		    vitals->stalled >= STALLED_MS)
+		    judge_stalled(facts, id))
 			unable |= bit(id);
 	}
 	return unable;

@@ -11,6 +11,7 @@
 #include "peer/heartbeat.h"
 
 #define STALLED_MS	2000
+#define SLOW_FACTOR	8	/* compared with the fastest disk */
 
 /**
  * struct health_facts - sets are by 1 << (id - 1)
@@ -48,6 +49,9 @@ int judge_survives(const struct health_facts *facts);
 int judge_should_survive(const struct health_facts *facts);
 bool judge_stoppable(const struct health_facts *facts, uint8_t id);
 bool judge_commits(const struct health_facts *facts);
+/* judge.c. In us, the sync of the fastest voter, or 0; and whether a write of @id is overdue. */
+uint64_t judge_fastest_disk(const struct health_facts *facts);
+bool judge_stalled(const struct health_facts *facts, uint8_t id);
 
 /* causes.c. Is there such a fault? Then @text has where, the figure, and what to do. */
 bool causes_find(const struct health_facts *facts, enum fault fault,
