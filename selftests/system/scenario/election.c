@@ -96,3 +96,22 @@ SCENARIO(in_a_chain_the_middle_leads)
 	CHECK(all_follow(1, 3, ballot));
 	check_logs();
 }
+
+/* After a pause, a single quick write must not make another disk look faster. */
+SCENARIO(a_leader_keeps_the_lead_if_all_disks_are_slow)
+{
+	found(3, "");
+	for (unsigned int host = 1; host <= 3; host++)
+		hosts[host].disk->latency = 600 * MILLISECOND;
+	task_sleep(6 * SECOND);
+	for (unsigned int i = 0; i < 6; i++) {
+		task_sleep(6 * SECOND);
+		/* It takes as long as two of its slowest syncs, and a little more. */
+		hosts[1].disk->frozen_until = world_now + 1400 * MILLISECOND;
+		fill(1, 1, 20);
+	}
+	CHECK(!logged(1, "hands the lead over"));
+	hosts[1].disk->frozen_until = world_now + PATIENCE;
+	fill(1, 1, 20);
+	UNTIL(logged(1, "hands the lead over"));
+}

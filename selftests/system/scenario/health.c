@@ -272,7 +272,7 @@ SCENARIO(a_suspected_member_is_not_counted_on)
 
 SCENARIO(quiet_on_uniformly_slow_disks)
 {
-	set_disks(30 * MILLISECOND + draw(170 * MILLISECOND));
+	set_disks(30 * MILLISECOND + draw(770 * MILLISECOND));
 	begin_idle(3 + 2 * draw(2));
 	if (draw(2))
 		command_start(NODE(a), "client flood 4");

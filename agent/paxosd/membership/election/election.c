@@ -313,6 +313,7 @@ void election_hear(struct election *election, uint8_t from,
 	peer->heard = now;
 	peer->slowest = most(leadership_slowest(peer, now), word->writing * MS);
 	peer->slowest_at = now;
+	peer->disk = word->disk ?: peer->disk;
 	if (has_slept(election, now))
 		peer->trip.stamp = 0;
 	else if (word->kind == ELECTION_BEAT)

@@ -52,6 +52,7 @@ enum election_flag {
  * @deaf: set of the members that told the sender that they miss the receiver's kernel
  * @commit: as in the heartbeat
  * @writing: ms that the sender's disk has been busy with one write
+ * @disk: us that a sync takes there, even while the log is idle; 0: this word does not say
  */
 struct election_word {
 	uint8_t kind;
@@ -65,6 +66,7 @@ struct election_word {
 	uint64_t deaf;
 	uint64_t commit;
 	uint32_t writing;
+	uint32_t disk;
 };
 
 /**
@@ -132,6 +134,7 @@ struct election_kernel {
  * @trip: round trip to it
  * @slowest: ns of a long write of its disk lately; see leadership_slowest()
  * @slowest_at: when that was heard
+ * @disk: the last @word.disk that was not 0
  * @wider_since: since when it reaches more than this member, 0: it does not
  * @wider_at: when that was last seen
  * @narrower_at: when it last missed a member that this one reached as the leader
@@ -146,6 +149,7 @@ struct election_peer {
 	struct round_trip trip;
 	uint64_t slowest;
 	uint64_t slowest_at;
+	uint32_t disk;
 	uint64_t wider_since;
 	uint64_t wider_at;
 	uint64_t narrower_at;

@@ -195,9 +195,11 @@ void election_driver_look(struct election_driver *driver,
 void election_driver_hear(struct election_driver *driver,
 			  const struct heartbeat *heartbeat)
 {
-	driver->urgent |= heartbeat->word.kind != ELECTION_BEAT;
-	election_hear(&driver->election, heartbeat->from, &heartbeat->word,
-		      agent_now());
+	struct election_word word = heartbeat->word;
+
+	word.disk = heartbeat->vitals.disk;
+	driver->urgent |= word.kind != ELECTION_BEAT;
+	election_hear(&driver->election, heartbeat->from, &word, agent_now());
 }
 
 void election_driver_fill(const struct election_driver *driver, uint8_t kind,

@@ -89,11 +89,13 @@ void leadership_watch(struct election *election, uint64_t now)
  */
 static bool is_as_slow(const struct election *election, uint8_t id)
 {
+	const struct election_peer *peer = &election->peers[id];
 	const uint64_t stalled = election->kernel.stalled * MS;
+	/* A record waits for the sync before its own, too. */
+	const uint64_t usual = 2 * MS * peer->disk / 1000;
 
 	return !election->leaving && stalled >= stall_limit(election) &&
-	       4 * leadership_slowest(&election->peers[id], election->stepped) >
-	       stalled;
+	       4 * most(usual, leadership_slowest(peer, election->stepped)) > stalled;
 }
 
 /* Has @peer reached more than this leader for long enough? */
