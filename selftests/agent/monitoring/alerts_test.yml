@@ -352,6 +352,8 @@ tests:
       - series: paxos_member_disk_seconds{member="2"}
         values: 0.04x41
       - series: paxos_wal_sync_seconds_bucket{le="1"}
+        values: 0+100x20 2090+90x20
+      - series: paxos_wal_sync_seconds_bucket{le="3"}
         values: 0+100x41
       - series: paxos_wal_sync_seconds_bucket{le="+Inf"}
         values: 0+100x41
@@ -363,6 +365,24 @@ tests:
         eval_time: 40m
         exp_samples:
           - {labels: '{alertname="PaxosSlowDisk"}', value: 1}
+
+  - name: all disks take 80 ms, and just over 300 ms for every tenth sync
+    interval: 1m
+    input_series:
+      - series: paxos_member_disk_seconds{member="1"}
+        values: 0.1x30
+      - series: paxos_member_disk_seconds{member="2"}
+        values: 0.1x30
+      - series: paxos_wal_sync_seconds_bucket{le="0.3"}
+        values: 0+90x30
+      - series: paxos_wal_sync_seconds_bucket{le="1"}
+        values: 0+100x30
+      - series: paxos_wal_sync_seconds_bucket{le="+Inf"}
+        values: 0+100x30
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []
 
   - name: consumers stop or stall
     interval: 1m
