@@ -29,18 +29,20 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @lost_heard: its file "heard" was damaged
  * @begins_late: it has logged that its log begins after slot 1
  * @started_over: it has logged that it has set its state aside
+ * @damaged_in: the boot of its host in which its files were last damaged
  * @troubled: until when its agent has a reason to exit with 1
+ * @held: until when its agent may be unable to exit: it is stopped, or waits for its disk
  * @journal: if set, it gets all that its agents log
  * @repair_error: why its agent last could not repair the log
  */
 struct node {
 	struct host *host;
 	enum role role;
-	unsigned int id;
+	unsigned int id, damaged_in;
 	bool busy, wounded, off, enabled, active, refused, removed, begins_late, lost_end;
 	bool lost_heard;
 	bool started_over;
-	uint64_t troubled;
+	uint64_t troubled, held;
 	struct process *agent, *clients[2];
 	char last_words[600], repair_error[600];
 	FILE *journal;

@@ -252,7 +252,9 @@ static unsigned int ends_lost(void)
 /* For these, the manual advises a replacement. */
 static bool node_is_hopeless(const struct node *node)
 {
-	if (node->refused && !segment_last(tree_find(node->host, STATE)))
+	/* While the kernel has the group, the disk may only be unmounted. */
+	if (node->refused && !segment_last(tree_find(node->host, STATE)) &&
+	    (!cluster_heals_itself() || node->host->boots == node->damaged_in))
 		return true;
 	return !cluster_heals_itself() &&
 	       (strstr(node->repair_error, "no segment has an intact header") ||
@@ -309,6 +311,7 @@ bool fault_damage(struct step *step)
 	insist(NULL, node, "paxosctl kv put later x");
 	task_sleep(2 * SECOND);
 	node->repair_error[0] = '\0';
+	node->damaged_in = node->host->boots;
 	if (!pick(step, 3))
 		n += segment_damage(step, node);
 	for (tries = !n + pick(step, 6); tries--;)

@@ -3,6 +3,7 @@
 
 #include <signal.h>
 #include <string.h>
+#include <sys/param.h>
 #include "checks.h"
 #include "machine/network.h"
 #include "machine/disk.h"
@@ -26,6 +27,11 @@ static uint64_t pick_duration(struct step *step)
 static double seconds(uint64_t time)
 {
 	return (double)time / SECOND;
+}
+
+static void hold(struct node *node, uint64_t duration)
+{
+	node->held = MAX(node->held, world_now + duration);
 }
 
 static bool fault_power(struct step *step)
@@ -101,13 +107,14 @@ static bool fault_kill(struct step *step)
 static bool fault_stop(struct step *step)
 {
 	const uint64_t duration = pick_duration(step);
-	const struct node *node = victim(step);
+	struct node *node = victim(step);
 	struct process *agent = node ? node->agent : NULL;
 
 	if (!agent)
 		return false;
 	narrate("host%u# pkill -STOP paxosd; sleep %.3f; pkill -CONT paxosd", NUMBER(node),
 		seconds(duration));
+	hold(node, duration);
 	process_signal(agent, SIGSTOP);
 	task_sleep(duration);
 	process_signal(agent, SIGCONT);
@@ -122,6 +129,7 @@ static bool fault_pause(struct step *step)
 	if (!node || node->host->paused_until > world_now)
 		return false;
 	narrate("host%u is paused for %.3f s", NUMBER(node), seconds(duration));
+	hold(node, duration);
 	node->host->paused_until = world_now + duration;
 	task_sleep(duration);
 	return true;
@@ -300,6 +308,7 @@ static bool fault_slow_disk(struct step *step)
 		return false;
 	narrate("the disk of host%u takes %.3f s longer, for %.3f s", NUMBER(node), seconds(more),
 		seconds(duration));
+	hold(node, duration);
 	node->host->disk->latency += more;
 	task_sleep(duration);
 	node->host->disk->latency -= more;
@@ -314,6 +323,7 @@ static bool fault_frozen_disk(struct step *step)
 	if (!node || node->host->disk->frozen_until > world_now)
 		return false;
 	narrate("the disk of host%u is frozen for %.3f s", NUMBER(node), seconds(duration));
+	hold(node, duration);
 	node->host->disk->frozen_until = world_now + duration;
 	task_sleep(duration);
 	return true;

@@ -209,7 +209,7 @@ static void agent_stop(struct node *node)
 		return;
 	process_signal(agent, SIGTERM);
 	if (!process_wait(agent, STOP_TIMEOUT)) {
-		if (life_calm() > STOP_TIMEOUT && node->troubled + STOP_TIMEOUT < world_now)
+		if (node->held + STOP_TIMEOUT < world_now)
 			fail("the agent of host%u ignores SIGTERM", NUMBER(node));
 		process_signal(agent, SIGKILL);
 		process_wait(agent, FOREVER);
