@@ -25,7 +25,7 @@ struct wire;
  * @over_quota: so writes that add data are refused
  * @blocked: the agent says that this host cannot commit (blocked.h)
  * @has_grown: called whenever a good part of the quota has been written
- * @store: the group's store in the kernel (store.h)
+ * @store: the group's store in the kernel (store.h); NULL if the settings say remote
  * @wire: the clients (wire.h)
  * @stops: a signal came, or @lost, or @failed
  * @failed: the dialect cannot go on, and has said why

@@ -54,6 +54,8 @@ static int wait_for_store(struct gateway *gateway, char *error, size_t size)
 {
 	int result;
 
+	if (gateway->settings.remote)
+		return 0;
 	while ((result = store_start(gateway, error, size)) == EXIT_FAILURE) {
 		store_stop(gateway);
 		daemon_waits(error);
@@ -83,7 +85,7 @@ static int start(struct gateway *gateway, char *error, size_t size)
 		return result;
 	daemon_say_apart("clients");
 	result = tls_reload_watch(error, size);
-	if (!result &&
+	if (!result && gateway->store &&
 	    (leader_start(gateway) || usage_start(gateway) < 0 || blocked_start(gateway) < 0)) {
 		snprintf(error, size, "cannot start a timer or a thread");
 		result = EXIT_FAILURE;
@@ -92,7 +94,9 @@ static int start(struct gateway *gateway, char *error, size_t size)
 		result = dialect.open(gateway, error, size);
 	metrics.path = gateway->settings.metrics;
 	metrics.context = gateway->wire;
-	result = result ?: metrics_start(&metrics, error, size) ?: claim_start(gateway, error, size);
+	result = result ?: metrics_start(&metrics, error, size);
+	if (!result && gateway->store)
+		result = claim_start(gateway, error, size);
 	if (result)
 		return result < 0 ? EXIT_FAILURE : result;
 	listen_accept(gateway);
@@ -167,7 +171,7 @@ static int check_files(const struct settings *settings, const char *path)
 	char error[DAEMON_ERROR];
 	bool fine = true;
 
-	if (settings->certificate[0]) {
+	if (settings_have_tls(settings)) {
 		files = tls_files_read(settings, error, sizeof(error));
 		fine = files && tls_files_current(files, settings, error, sizeof(error)) &&
 		       tls_prove(files, settings, error, sizeof(error));

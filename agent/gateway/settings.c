@@ -178,7 +178,8 @@ static int check_tls(const struct settings *settings, struct config_lines *file)
 {
 	const char *needs = settings->private_key[0] ? "PrivateKey" :
 			    settings->client_ca[0] ? "ClientCA" :
-			    settings->cipher_priority[0] ? "CipherPriority" : NULL;
+			    settings->cipher_priority[0] && !settings->server_ca[0] ?
+				    "CipherPriority" : NULL;
 	unsigned int i;
 
 	for (i = 0; i < settings->n_listen; i++) {

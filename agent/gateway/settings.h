@@ -25,6 +25,8 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
  * @allow_plaintext: also beyond loopback
  * @tokens: the dialect admits nobody without a token
  * @certificate, @private_key, @client_ca, @revocation_list, @cipher_priority: "": not set
+ * @server_ca: signs the servers that a @remote gateway connects to; "": not set
+ * @remote: it runs outside the group, without a store
  * @prefix: of all keys of clients in the store
  * @quota: how many bytes they may take; 0: any number
  * @advertise: how clients reach this member, as the dialect spells it; never ""
@@ -48,6 +50,8 @@ struct settings {
 	char client_ca[PATH_MAX];
 	char revocation_list[PATH_MAX];
 	char cipher_priority[4 * SETTINGS_TEXT];
+	char server_ca[PATH_MAX];
+	bool remote;
 	char prefix[SETTINGS_TEXT];
 	uint64_t quota;
 	char advertise[SETTINGS_TEXT];
@@ -61,6 +65,11 @@ struct settings {
 int settings_read(struct settings *settings, const char *path, char *error,
 		  size_t size);
 void settings_free(struct settings *settings);
+
+static inline bool settings_have_tls(const struct settings *settings)
+{
+	return settings->certificate[0] || settings->server_ca[0];
+}
 
 /* Parse "yes" or "no"; the path of a file. Both return NULL, or what @value must be. */
 const char *settings_flag(bool *flag, const char *value);

@@ -388,7 +388,7 @@ static void warn_if_open(const struct gateway *gateway)
 		say_warning("%s %s: %s", address_name(&place.ip, name),
 			    tls ? "has TLS but no ClientCA" : "has no TLS", dialect.exposed);
 	}
-	if (settings->certificate[0] && !any_tls)
+	if (settings->certificate[0] && !any_tls && !settings->remote)
 		say_warning("Certificate is set, but no listener uses TLS: write Listen = https://...");
 }
 

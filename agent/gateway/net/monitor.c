@@ -31,7 +31,8 @@ static void monitor_metrics(struct http1 *http1)
 
 	if (out) {
 		metrics_fill(out, wire);
-		metrics_fill_identity(out, store_group(wire->gateway->store));
+		if (wire->gateway->store)
+			metrics_fill_identity(out, store_group(wire->gateway->store));
 		metrics_fill_process(out);
 	}
 	if (!out || fclose(out) || !text)
@@ -42,17 +43,23 @@ static void monitor_metrics(struct http1 *http1)
 	free(text);
 }
 
+static const char *store_trouble(const struct gateway *gateway)
+{
+	const struct group *group = store_group(gateway->store);
+
+	if (!group->leader || !group->healthy)
+		return MONITOR_UNAVAILABLE;
+	if (gateway->blocked)
+		return BLOCKED_TEXT;
+	return store_deaf(gateway->store) ? STORE_DEAF : NULL;
+}
+
 static void monitor_health(struct http1 *http1, const char *trouble)
 {
-	struct store *store = http1->connection->wire->gateway->store;
-	const struct group *group = store_group(store);
+	const struct gateway *gateway = http1->connection->wire->gateway;
 
-	if (store_deaf(store))
-		trouble = STORE_DEAF;
-	if (http1->connection->wire->gateway->blocked)
-		trouble = BLOCKED_TEXT;
-	if (!group->leader || !group->healthy)
-		trouble = MONITOR_UNAVAILABLE;
+	if (gateway->store)
+		trouble = store_trouble(gateway) ?: trouble;
 	monitor_text(http1, trouble ? 503 : 200, trouble ?: "ok");
 }
 

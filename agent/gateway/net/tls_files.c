@@ -181,6 +181,8 @@ static int read_pair(struct reading *reading, const struct settings *settings)
 	unsigned int n;
 	int result;
 
+	if (!settings->certificate[0])
+		return 0;
 	if (read_certificates(reading, "Certificate", settings->certificate, &chain, &n))
 		return -1;
 	reading->files->valid_from = gnutls_x509_crt_get_activation_time(chain[0]);
@@ -314,17 +316,20 @@ static int read_revoked(struct reading *reading, const char *path)
 
 static int read_cas(struct reading *reading, const struct settings *settings)
 {
+	const char *key = settings->remote ? "ServerCA" : "ClientCA";
+	const char *path = settings->remote ? settings->server_ca : settings->client_ca;
 	struct tls_files *files = reading->files;
 	struct tls_id id;
 	unsigned int i;
 	int result;
 
-	if (read_certificates(reading, "ClientCA", settings->client_ca, &files->cas,
-			      &files->n_cas) ||
+	if (!*path)
+		return 0;
+	if (read_certificates(reading, key, path, &files->cas, &files->n_cas) ||
 	    (settings->revocation_list[0] && read_revoked(reading, settings->revocation_list)))
 		return -1;
-	reading->key = "ClientCA";
-	reading->path = settings->client_ca;
+	reading->key = key;
+	reading->path = path;
 	for (i = 0; i < files->n_cas; i++) {
 		result = tls_identify(files->cas[i], &id);
 		if (!result && !tls_revoked(files, &id))
@@ -366,9 +371,7 @@ struct tls_files *tls_files_read(const struct settings *settings, char *error, s
 	files->users = 1;
 	result = set_priority(&reading, settings->cipher_priority[0] ? settings->cipher_priority :
 								       PRIORITY) ?:
-		 read_pair(&reading, settings);
-	if (!result && settings->client_ca[0])
-		result = read_cas(&reading, settings);
+		 read_pair(&reading, settings) ?: read_cas(&reading, settings);
 	forget_content(&reading);
 	if (!result)
 		return files;
@@ -398,7 +401,7 @@ bool tls_files_current(const struct tls_files *files, const struct settings *set
 	char date[32];
 	struct tm tm;
 
-	if (!early && now <= files->valid_until)
+	if (!settings->certificate[0] || (!early && now <= files->valid_until))
 		return true;
 	gmtime_r(early ? &files->valid_from : &files->valid_until, &tm);
 	strftime(date, sizeof(date), "%F %T UTC", &tm);

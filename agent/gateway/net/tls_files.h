@@ -22,7 +22,7 @@ struct tls_id {
 /**
  * struct tls_files - one consistent set
  * @valid_from, @valid_until: when the server's certificate may be used
- * @cas: the @n_cas certificates of ClientCA, including revoked ones
+ * @cas: the @n_cas certificates of ClientCA or ServerCA, including revoked ones
  * @revoked: @n_revoked certificates, sorted
  * @users: references; only one thread at a time has any
  */

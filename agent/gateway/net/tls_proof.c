@@ -64,6 +64,8 @@ bool tls_prove(const struct tls_files *files, const struct settings *settings, c
 {
 	int fds[2], result;
 
+	if (!settings->certificate[0])
+		return true;
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, fds)) {
 		snprintf(error, size, "cannot test the certificate: %s", strerror(errno));
 		return false;

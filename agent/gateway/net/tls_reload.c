@@ -27,7 +27,7 @@ struct stamp {
 		ino_t inode;
 		off_t size;
 		struct timespec changed;
-	} files[4];
+	} files[5];
 };
 
 /**
@@ -58,7 +58,8 @@ static void take_stamp(struct stamp *stamp)
 {
 	const struct settings *settings = &reload.gateway->settings;
 	const char *const paths[] = { settings->certificate, settings->private_key,
-				      settings->client_ca, settings->revocation_list };
+				      settings->client_ca, settings->revocation_list,
+				      settings->server_ca };
 	struct stat status;
 	unsigned int i;
 
@@ -167,7 +168,7 @@ int tls_reload_start(struct gateway *gateway, char *error, size_t size)
 	struct tls_files *files;
 	int result;
 
-	if (!gateway->settings.certificate[0])
+	if (!settings_have_tls(&gateway->settings))
 		return 0;
 	reload = (struct reload){ .gateway = gateway, .wake = -1, .ready = -1 };
 	take_stamp(&reload.tried);

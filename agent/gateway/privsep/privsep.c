@@ -29,12 +29,14 @@ int privsep_start(struct gateway *gateway, char *error, size_t size)
 	paths_allow(settings->certificate, PATH_READ, NULL);
 	paths_allow(settings->private_key, PATH_READ, NULL);
 	paths_allow(settings->client_ca, PATH_READ, NULL);
+	paths_allow(settings->server_ca, PATH_READ, NULL);
 	paths_allow(settings->revocation_list, PATH_READ, NULL);
 	paths_allow(settings->metrics, PATH_WRITE, NULL);
 	for (i = 0; i < settings->n_listen; i++)
 		paths_allow(settings->listen[i], PATH_SOCKET, NULL);
 	paths_serve(user.uid);
-	broker_allow_group(settings);
+	if (!settings->remote)
+		broker_allow_group(settings);
 	gateway->choose_group = broker_choose_group;
 	if (dialect.delegate)
 		dialect.delegate(settings);
@@ -64,7 +66,7 @@ int privsep_watch(struct gateway *gateway)
 int privsep_drop(struct gateway *gateway, char *error, size_t size)
 {
 	struct wire_counters *counters = &gateway->wire->counters;
-	const int refusal = scope_confine(gateway);
+	const int refusal = gateway->store ? scope_confine(gateway) : 0;
 	int result;
 
 	if (refusal == -EOPNOTSUPP) {

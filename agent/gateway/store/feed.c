@@ -275,3 +275,9 @@ void feed_from(struct gateway *gateway, const struct feed_reader *reader,
 	feed_join(gateway, reader, revision + 1);
 	feed_move(revision, true);
 }
+
+void feed_without_store(void)
+{
+	feed.runs = true;
+	feed_move(1, false);
+}

@@ -42,6 +42,8 @@ void feed_from_now(struct gateway *gateway, const struct feed_reader *reader);
 /* Start after @revision of @cluster, which the reader has read. It runs at once. */
 void feed_from(struct gateway *gateway, const struct feed_reader *reader,
 	       const struct cluster_id *cluster, uint64_t revision);
+/* Let it run for a gateway without a store, which keeps its state current by itself. */
+void feed_without_store(void);
 
 bool feed_runs(void);
 /* All changes up to this revision have been taken. 0 before it first runs. */
