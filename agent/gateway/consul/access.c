@@ -156,9 +156,10 @@ void access_field(struct http1 *http1, struct bytes name, struct bytes value)
 		free(http1->token);
 		if (asprintf(&http1->token, BEARER "%.*s", (int)value.length, value.at) < 0)
 			http1->token = NULL;
-	} else if (is_field(name, "Host") && !needs_token() && !options.allow_anonymous &&
-		   !connection->tls && !connection->monitor) {
-		http1->page |= is_public_name(value);
+	} else if (is_field(name, "Host") && !options.allow_anonymous && !connection->tls &&
+		   !connection->monitor && is_public_name(value)) {
+		http1->named = true;
+		http1->page |= !n_tokens && !options.acl;
 	}
 }
 
@@ -222,6 +223,11 @@ struct rights *access_for_dns(void)
 static bool is_secret(const char *token)
 {
 	return token && strcmp(token, ANONYMOUS_SECRET);
+}
+
+bool access_from_page(const struct request *request)
+{
+	return options.acl && request->http1->named && !is_secret(access_token(request));
 }
 
 bool access_identify(struct request *request)

@@ -6,6 +6,8 @@
 
 #include "request.h"
 
+#define ACCESS_PAGE \
+	"requests from web pages are rejected: this one has an Origin, or a public Host name; see paxos-consul(8)"
 #define ACCESS_READ_ONLY "Permission denied: the token is read-only"
 #define ACCESS_NOT_FOUND "ACL not found"
 #define ACCESS_BOOTSTRAP "/v1/acl/bootstrap"
@@ -28,6 +30,8 @@ const char *access_token(const struct request *request);
 struct rights *access_resolve(const char *secret);
 /* The same without a secret, except that token files alone do not protect DNS. */
 struct rights *access_for_dns(void);
+/* Could a web page have sent it, to use the rights of requests without a token? */
+bool access_from_page(const struct request *request);
 /* Set the request's rights and credential. False: its token is unknown. */
 bool access_identify(struct request *request);
 /* Look up the request's token again. False: it is gone. The second also takes its new rights. */

@@ -11,12 +11,14 @@
  *	check	Node CheckID Name Status Notes Output ServiceID Type Definition
  *
  * Services and checks that were registered with the agent also have Agent, an object that the
- * API never shows. The node of a gateway has the check CHECK_ALIVE.
+ * API never shows. So does a client's node. The node of any gateway has the check CHECK_ALIVE.
  */
 
 #include "update.h"
 
-#define CHECK_ALIVE "serfHealth"
+#define CHECK_ALIVE		"serfHealth"
+#define NODE_MAINTENANCE	"_node_maintenance"
+#define SERVICE_MAINTENANCE	"_service_maintenance:"
 
 enum health { HEALTH_PASSING, HEALTH_WARNING, HEALTH_CRITICAL };
 

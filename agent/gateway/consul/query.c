@@ -12,8 +12,6 @@
 #include "topic.h"
 #include "turn.h"
 
-#define WAIT	   (300 * SECOND)
-#define WAIT_MOST  (600 * SECOND)
 #define PATIENCE   (10 * SECOND)	/* with the mirror */
 #define CUT_OFF	   3000			/* ms, after which blocked queries ask a quorum again */
 #define NEVER	   (INT64_MAX / 1000000)	/* ms, the most that clients can parse */
@@ -332,8 +330,9 @@ static void query_scanned(struct collection *all, int error, const struct paxos_
 	query->n = n;
 	for (query->highest = 0; n--;)
 		query->highest = MAX(query->highest, query->entries[n].mod);
-	/* Only deletions need the topic. A query that has waited needs the revocations, too. */
-	if (query->n && !query->tree && !(query->until && *query->request->credential))
+	/* Only deletions need the topic. A query with old rights needs the revocations, too. */
+	if (query->n && !query->tree &&
+	    !((query->until || query_may_be_stale(query->request)) && *query->request->credential))
 		query_decide(query, query->highest);
 	else
 		query_await(query, all->revision);
@@ -367,6 +366,14 @@ static void query_read(struct query *query, enum read_purpose purpose)
 	}
 }
 
+bool query_may_be_stale(const struct request *request)
+{
+	int64_t ns;
+
+	return request_option(request, "stale") || request_option(request, "cached") ||
+	       (parse_duration(request_option(request, "max_stale") ?: "", &ns) && ns > 0);
+}
+
 bool query_mode(struct request *request, bool *stale)
 {
 	const char *most = request_option(request, "max_stale") ?: "";
@@ -377,7 +384,7 @@ bool query_mode(struct request *request, bool *stale)
 		reply_text(request, 400, "Invalid max_stale value \"%s\"", most);
 		return false;
 	}
-	*stale = cached || ns > 0 || request_option(request, "stale");
+	*stale = query_may_be_stale(request);
 	if (*stale && request_option(request, "consistent")) {
 		reply_text(request, 400,
 			   "Cannot specify ?%s with ?consistent, conflicting semantics.",
@@ -408,7 +415,7 @@ static bool query_parse(struct query *query, struct request *request)
 		reply_text(request, 400, "Invalid index");
 		return false;
 	}
-	us = ns > 0 ? MIN((uint64_t)ns / 1000, WAIT_MOST) : WAIT;
+	us = ns > 0 ? MIN((uint64_t)ns / 1000, QUERY_WAIT_MOST) : QUERY_WAIT;
 	/* Consul's jitter, which keeps clients from returning all at once. */
 	if (query->after)
 		query->until = timer_now() + us + random() % (us / 16 + 1);

@@ -137,14 +137,20 @@ static void request_resume(struct task *task)
 	request_serve(request);
 }
 
-/* The connection is not read meanwhile, so a client that has closed its end is still served. */
-static void request_postpone(struct request *request)
+bool request_keep_body(struct request *request)
 {
 	void *copy = request_take(request, request->body.length);
 
-	if (!copy)
+	if (copy && request->body.length)
+		request->body.at = memcpy(copy, request->body.at, request->body.length);
+	return copy;
+}
+
+/* The connection is not read meanwhile, so a client that has closed its end is still served. */
+static void request_postpone(struct request *request)
+{
+	if (!request_keep_body(request))
 		return;
-	request->body.at = memcpy(copy, request->body.at, request->body.length);
 	request->left = reply_end;
 	request->task.run = request_resume;
 	connection_pause(request->http1->connection, true);
@@ -259,7 +265,6 @@ static bool request_read_body(struct request *request, size_t most, struct fault
 	const uint8_t *at = request->body.at;
 	const size_t length = request->body.length;
 	size_t i, values = 1;
-	void *copy;
 
 	for (i = 0; i < length && length <= most; i++)
 		values += at[i] == ',' || at[i] == '[' || at[i] == '{';
@@ -272,11 +277,8 @@ static bool request_read_body(struct request *request, size_t most, struct fault
 	} else if (length <= LARGE) {
 		request_parse_body(request, fault);
 	} else {
-		copy = request_take(request, length);
-		if (copy) {
-			request->body.at = memcpy(copy, at, length);
+		if (request_keep_body(request))
 			request_compute(request, request_parse_body, request->serve);
-		}
 		return false;
 	}
 	return true;

@@ -72,7 +72,8 @@ struct route {
 };
 
 extern const struct route kv_routes[], txn_routes[], session_routes[], catalog_routes[],
-	health_routes[], status_routes[], agent_routes[], snapshot_routes[], acl_routes[];
+	health_routes[], status_routes[], agent_routes[], snapshot_routes[], acl_routes[],
+	fleet_routes[];
 
 /* Begin a request and pass it to route_request(), with its whole path in @rest. */
 void request_begin(struct http1 *http1, struct bytes body);
@@ -92,6 +93,7 @@ const char *request_option(const struct request *request, const char *name);
  * If these return NULL or false, they have answered the request.
  *
  * request_take(): cleared memory that lives as long as the request.
+ * request_keep_body(): the same for @body.
  * request_object(): parse the body, which must be an object, into @json.
  * request_json(): the same for a body of that @type and at @most so many bytes.
  *	Both also return NULL while another thread parses a large body. @serve is then called
@@ -100,6 +102,7 @@ const char *request_option(const struct request *request, const char *name);
  * request_may(): do its rights allow that?
  */
 void *request_take(struct request *request, size_t size);
+bool request_keep_body(struct request *request);
 json_t *request_object(struct request *request);
 json_t *request_json(struct request *request, json_type type, size_t most);
 bool request_number(struct request *request, const char *name, uint64_t *number);

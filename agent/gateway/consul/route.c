@@ -6,6 +6,7 @@
 #include "gateway/store/consistency.h"
 #include "layout.h"
 #include "options.h"
+#include "query.h"
 #include "route.h"
 
 #define MANUAL	 "; see paxos-consul(8)"
@@ -186,7 +187,9 @@ static void route_serve(struct request *request)
 		reply_text(request, 200, "Consul Agent");
 		return;
 	}
-	if (!request->rights && !is_public(request))
+	if (access_from_page(request) && !layout_after(request->rest, "/v1/status/"))
+		fault_set(&fault, 403, ACCESS_PAGE);
+	else if (!request->rights && !is_public(request))
 		fault_set(&fault, 403, options.acl ? ACCESS_NOT_FOUND :
 			  "Permission denied: the token is missing or unknown");
 	else if (has_control(request->rest))
@@ -256,12 +259,9 @@ static void admission_give_up(struct timer *timer)
 static void admission_begin(struct request *request, bool confirm)
 {
 	struct admission *admission = request_take(request, sizeof(*admission));
-	void *copy = admission ? request_take(request, request->body.length) : NULL;
 
-	if (!copy)
+	if (!admission || !request_keep_body(request))
 		return;
-	if (request->body.length)
-		request->body.at = memcpy(copy, request->body.at, request->body.length);
 	rights_put(request->rights);
 	request->rights = NULL;
 	admission->request = request;
@@ -282,8 +282,7 @@ static bool takes_old_rights(const struct request *request)
 	const char *check = layout_after(request->rest, "/v1/agent/check/");
 
 	if (request->gets)
-		return request_option(request, "stale") || request_option(request, "max_stale") ||
-		       request_option(request, "cached") || layout_after(request->rest, "/v1/agent/");
+		return query_may_be_stale(request) || layout_after(request->rest, "/v1/agent/");
 	return layout_after(request->rest, "/v1/session/renew/") ||
 	       (check && !layout_after(check, "register") && !layout_after(check, "deregister"));
 }

@@ -353,6 +353,7 @@ static bool take_head(struct http1 *http1)
 	http1->verb = HTTP_OTHER;
 	http1->waits = false;
 	http1->page = false;
+	http1->named = false;
 	http1->gzip = false;
 	http1->framing = 0;
 	if (end ? size > WHOLE_HEAD_MOST : in->length > HEAD_MOST)

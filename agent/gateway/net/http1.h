@@ -26,6 +26,7 @@ enum http_method { HTTP_GET, HTTP_HEAD, HTTP_POST, HTTP_PUT, HTTP_DELETE, HTTP_O
  * @has_head: its body is awaited
  * @waits: the client sends the body only when it is told to (Expect: 100-continue)
  * @page: a web page in somebody's browser asks
+ * @named: for the dialect: its Host is a public name
  * @gzip: the client accepts a compressed answer
  * @call: NULL: it has not begun, or is answered
  * @method: of @call
@@ -51,6 +52,7 @@ struct http1 {
 	bool has_head;
 	bool waits;
 	bool page;
+	bool named;
 	bool gzip;
 	struct call *call;
 	const struct method *method;

@@ -91,11 +91,15 @@ static void answer_policy_named(struct request *request)
 static void answer_self(struct request *request)
 {
 	const struct record *token = *request->credential ? acl_token_of(request->credential) : NULL;
+	json_t *shown;
 
-	if (token && token != acl_find(LAYOUT_TOKEN, ANONYMOUS_ID))
-		reply_json(request, 200, show(token));
-	else
-		reply_text(request, 403, ACCESS_NOT_FOUND ": this needs a token from /v1/acl");
+	if (!token || token == acl_find(LAYOUT_TOKEN, ANONYMOUS_ID))
+		return reply_text(request, 403, ACCESS_NOT_FOUND ": this needs a token from /v1/acl");
+	shown = show(token);
+	/* The default token is only for this gateway's callers. */
+	if (!request->http1 || !access_token(request))
+		catalog_set(&shown, "SecretID", json_string("<hidden>"));
+	reply_json(request, 200, shown);
 }
 
 static bool is_wanted(const struct request *request, const struct record *token)

@@ -105,8 +105,7 @@ static bool add_identity(json_t *all, const json_t *identity)
 /* A policy that cannot be read may have had a "deny", so it leaves the token without rights. */
 static struct rights *rights_merge(const struct record *token)
 {
-	/* Token files promise that nobody else gets in. */
-	const bool allow = options.acl == ACL_ALLOW && !access_has_files();
+	const bool allow = options.acl == ACL_ALLOW;
 	json_t *all = json_pack("{ss}", "default", allow ? "write" : "deny"), *each;
 	const struct record *policy;
 	struct fault fault = { 0 };

@@ -21,9 +21,6 @@
 #define WARNING		"warning"
 #define CRITICAL	"critical"
 
-#define NODE_MAINTENANCE	"_node_maintenance"
-#define SERVICE_MAINTENANCE	"_service_maintenance:"
-
 /* Unlike json_copy(), this returns all members or NULL. */
 static inline json_t *copy_of(json_t *object)
 {

@@ -87,8 +87,9 @@ static bool answer_services(struct draft *draft)
 	if (!service)
 		return draft_close(draft, "{}");
 	/* A filter would reveal the fields of the node. */
-	if ((draft->request->filter ? catalog_shows(draft->request, service) :
-				      catalog_may(draft->request, service, LEVEL_READ)) &&
+	if ((draft->request->filter || request_option(draft->request, "node-meta") ?
+		     catalog_shows(draft->request, service) :
+		     catalog_may(draft->request, service, LEVEL_READ)) &&
 	    catalog_wants_node(draft->request, service) && filter_wants(draft, service))
 		collect_tags(&draft->json, service);
 	draft->text.failed |= !draft->json;

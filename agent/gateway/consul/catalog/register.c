@@ -89,13 +89,22 @@ static void collect_check(json_t *checks, const char *node, const json_t *given,
 		fault_of_error(fault, -ENOMEM);
 }
 
+/* Gateways act on these IDs, whichever service the check claims to belong to. */
+static bool concerns_node(const json_t *check)
+{
+	const char *id = text_of(check, "CheckID"), *service = text_of(check, "ServiceID");
+
+	return !*service || !strcmp(id, CHECK_ALIVE) || !strcmp(id, NODE_MAINTENANCE) ||
+	       strcmp(layout_after(id, SERVICE_MAINTENANCE) ?: service, service);
+}
+
 /* The service in the same request was checked already. */
 static void require_owner(struct update *update, const char *node, const json_t *check,
 			  const char *added)
 {
 	const char *id = text_of(check, "ServiceID");
 
-	if (!*id && !catalog_may_node(update->request->rights, node, LEVEL_WRITE))
+	if (concerns_node(check) && !catalog_may_node(update->request->rights, node, LEVEL_WRITE))
 		fault_set(&update->fault, 403, RIGHTS_DENIED);
 	else if (*id && strcmp(id, added))
 		catalog_require(update->request, mirror_get(KEY(LAYOUT_SERVICE, node, id)),

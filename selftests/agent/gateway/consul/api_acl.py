@@ -117,9 +117,12 @@ def test_a_mirror_that_lags_neither_delays_a_revocation_nor_refuses_a_new_token(
     first = background(gateway, "PUT", f"/v1/kv/a?token={new['SecretID']}", "new")
     time.sleep(1)
     second = background(gateway, "PUT", f"/v1/kv/a?token={old['SecretID']}", "old")
+    late = [background(gateway, "GET", f"/v1/kv/a?{mode}&token={old['SecretID']}")
+            for mode in ("stale", "max_stale=0s&consistent")]
     time.sleep(0.2)
     gateway.fault("none", "release")
-    equal([each.result().status for each in (waiting, first, second)], [403, 200, 403])
+    equal([each.result().status for each in (waiting, first, second, *late)],
+          [403, 200, 403, 403, 403])
     equal(ask(other, ROOT, "GET", "kv/a?raw").body, b"new")
 
 
@@ -167,8 +170,33 @@ def test_dns_and_requests_without_a_token_use_the_default_token():
     root(gateway, "PUT", f"acl/token/{token['AccessorID']}",
          {"NodeIdentities": [{"NodeName": "n2", "Datacenter": "dc1"}]})
     equal(addresses(gateway, "web.service.consul"), ["127.1.0.2"])
-    equal(gateway.request("GET", "/v1/kv/a", headers={"Host": "page.example"}).body[:23],
-          b"requests from web pages")
+    equal(gateway.ok("GET", "/v1/acl/token/self")["SecretID"], "<hidden>")
+
+
+def test_a_public_host_name_needs_a_token_of_its_own():
+    Path("default").write_text(ROOT)
+    for lines in (DENY,), (ALLOW,), (DENY, f"DefaultTokenFile = {Path.cwd()}/default"):
+        gateway, = cluster(1, *lines)
+        for secret, status in ("", 403), ("anonymous", 403), (ROOT, 200):
+            equal(gateway.request("GET", "/v1/catalog/nodes", headers={
+                "Host": "consul.example:8500", "X-Consul-Token": secret}).status, status)
+
+
+def test_the_token_of_a_service_has_no_say_about_its_node():
+    gateway, = cluster()
+    root(gateway, "PUT", "catalog/register", {"Node": "n", "Address": "a", "NodeMeta": {"k": "v"},
+                                              "Service": {"Service": "web"}})
+    secret = grant(gateway, "web", rule("service", "web", "write"))["SecretID"]
+    for check, status in (("serfHealth", 403), ("_node_maintenance", 403),
+                          ("_service_maintenance:db", 403), ("_service_maintenance:web", 200)):
+        equal(ask(gateway, secret, "PUT", "catalog/register", {
+            "Node": "n", "SkipNodeUpdate": True,
+            "Check": {"CheckID": check, "ServiceID": "web"}}).status, status)
+    equal(ask(gateway, secret, "GET", "catalog/services?node-meta=k:v").json, {})
+    equal(ask(gateway, ROOT, "PUT", "agent/check/register", {"Name": "disk", "TTL": "1h"}).status, 200)
+    equal(ask(gateway, secret, "PUT", "agent/service/register", {"Name": "web"}).status, 200)
+    health = ask(gateway, secret, "GET", "agent/health/service/id/web").json
+    equal((health["AggregatedStatus"], health["Checks"]), ("critical", []))
 
 
 def test_tokens_from_files_keep_their_meaning():
