@@ -6,6 +6,7 @@
 #include "agent.h"
 #include "batch.h"
 #include "catalog.h"
+#include "client.h"
 #include "common/daemon.h"
 #include "dns.h"
 #include "gateway/dialect.h"
@@ -31,8 +32,12 @@ void methods_start(struct gateway *gateway)
 {
 	gateway->marks_growth = true;
 	gateway->headroom = HEADROOM;
-	access_start();
-	feed_start();
+	if (is_client()) {
+		renewals_start();
+	} else {
+		access_start();
+		feed_start();
+	}
 	presence_start();
 }
 
@@ -65,11 +70,16 @@ static int open_all(struct gateway *gateway, char *error, size_t size)
 		snprintf(error, size, "cannot start a timer");
 		return EXIT_FAILURE;
 	}
+	stats_start();
+	if (is_client()) {
+		servers_start();
+		lookups_start();
+		return agent_start(error, size);
+	}
 	if (!find_address()) {
 		snprintf(error, size, "this member has no address in its group: set NodeAddress");
 		return EXIT_FAILURE;
 	}
-	stats_start();
 	catalog_start();
 	sessions_start();
 	reap_start();
@@ -82,6 +92,7 @@ static int open_all(struct gateway *gateway, char *error, size_t size)
 static void leave(void)
 {
 	queries_leave();
+	forward_leave();
 	agent_stop();
 }
 
@@ -99,9 +110,16 @@ static void refuse(struct http1 *http1, unsigned int code, enum grpc_status stat
 		   const char *text)
 {
 	if (code == 403)
-		text = "requests from web pages are rejected: this one has an Origin, or a public Host name; see paxos-consul(8)";
+		text = ACCESS_PAGE;
 	stats.answers[code / 100]++;
 	monitor_refuse(http1, code, status, text);
+}
+
+static void add_metrics(struct metrics_page *page, const struct wire_counters *counters)
+{
+	stats_metrics(page, counters);
+	if (is_client())
+		servers_metrics(page);
 }
 
 static const struct foreign foreign[] = {
@@ -113,30 +131,34 @@ static const struct foreign foreign[] = {
 	{ "advertise_addr", "NodeAddress" },
 	{ "datacenter domain", "the same" },
 	{ "cert_file key_file", "Certificate and PrivateKey" },
-	{ "ca_file ca_path verify_incoming verify_incoming_https", "ClientCA" },
+	{ "ca_file ca_path verify_incoming verify_incoming_https",
+	  "ClientCA; on a client, ServerCA" },
 	{ "tls_*", "CipherPriority" },
-	{ "acl acl_*", "TokenFile and ReadOnlyTokenFile; policies are not supported" },
+	{ "acl acl_*", "ACLDefaultPolicy, DefaultTokenFile, and on a client AgentTokenFile" },
 	{ "node_ttl service_ttl", "DNSTTL, which is one time for all names" },
 	{ "only_passing", "DNSOnlyPassing" },
 	{ "kv_max_value_size", "MaxValueSize, up to 1535K, and MaxTxnSize" },
 	{ "txn_max_req_len", "MaxTxnSize, up to 2M" },
 	{ "session_ttl_min", "MinSessionTTL" },
 	{ "telemetry", "MetricsListen, for Prometheus only" },
-	{ "service services check checks", "JSON files in ServiceDirectory" },
+	{ "service services check checks", "files in ServiceDirectory" },
+	{ "enable_local_script_checks enable_script_checks", "ScriptChecks, for local files only" },
+	{ "recursors recursor", "DNSRecursor" },
+	{ "reconnect_timeout", "DeadClientTimeout" },
 	{ "http_max_conns_per_client",
 	  FOREIGN_MISSING ": the limit is fixed, but no address can lock the others out" },
 	{ "allow_stale max_stale",
 	  FOREIGN_MISSING ": DNS always answers from this host's replica" },
-	{ "server bootstrap* retry_join start_join bind_addr data_dir encrypt* autopilot",
-	  FOREIGN_PAXOSD },
+	{ "server retry_join start_join", "Servers on a client; on a member, " FOREIGN_PAXOSD },
+	{ "bootstrap* bind_addr data_dir encrypt* autopilot", FOREIGN_PAXOSD },
 	{ "log_* enable_syslog syslog_facility pid_file raft_* performance protocol gossip_* "
 	  "serf_* retry_interval* retry_max* rejoin_after_leave auto_encrypt internal_rpc "
 	  "server_name verify_* disable_update_check disable_anonymous_signature "
 	  "disable_remote_exec disable_keyring_file disable_coordinates enable_truncate cache "
 	  "use_cache", FOREIGN_UNNEEDED },
-	{ "connect grpc* config_entries ui ui_* recursor* alt_domain enable_* watches primary_* "
+	{ "connect grpc* config_entries ui ui_* recursor_* alt_domain enable_* watches primary_* "
 	  "retry_join_wan start_join_wan advertise_addr_* translate_wan_addrs tagged_addresses "
-	  "node_id leave_on_terminate skip_leave_on_interrupt reconnect_timeout* auto_config "
+	  "node_id leave_on_terminate skip_leave_on_interrupt reconnect_timeout_wan auto_config "
 	  "default_query_time max_query_time check_* discard_check_output discovery_max_stale "
 	  "block_endpoints allow_write_http_from response_headers a_record_limit soa rpc_*",
 	  FOREIGN_MISSING },
@@ -155,7 +177,7 @@ const struct dialect dialect = {
 	.level = 4,
 	/* Each blocking query has its own. */
 	.connections = 16384,
-	.files = 320,	/* DNS */
+	.files = 832,	/* DNS: its clients, and queries to recursors */
 	.protocol = &http1,
 	.preface = "",
 	.keys = options_keys,
@@ -164,7 +186,7 @@ const struct dialect dialect = {
 	.exposed = "only tokens over TLS, or client certificates, protect the keys and services",
 	.complete = options_complete,
 	.check_import = rehearse_import,
-	.metrics = stats_metrics,
+	.metrics = add_metrics,
 	.stopped = "the gateway is stopping",
 	.too_large = "the request is too large",
 	.scope = privileged_scope,

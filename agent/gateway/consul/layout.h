@@ -9,7 +9,9 @@
  *	service/NODE/ID
  *	check/NODE/ID
  *	guard/NODE		put by every update of the node or its sessions
- *	alive/NODE		the Member that runs its gateway, under a lease of TTL ms
+ *	alive/NODE		the Member that runs its gateway, or the address of the Client,
+ *				under a lease of TTL ms
+ *	commit/NODE		changed by every commit of its client, so that none applies twice
  *	session/ID		as the API shows it, without the indexes; Needs has all its checks
  *	ttl/ID			under a lease, if the session has a TTL
  *	lock/KEY		the Session that holds the key, with its Node, Behavior and LockDelay
@@ -32,6 +34,7 @@
 #define LAYOUT_CHECK	"check/"
 #define LAYOUT_GUARD	"guard/"
 #define LAYOUT_ALIVE	"alive/"
+#define LAYOUT_COMMIT	"commit/"
 #define LAYOUT_SESSION	"session/"
 #define LAYOUT_TTL	"ttl/"
 #define LAYOUT_LOCK	"lock/"

@@ -5,6 +5,8 @@
 #include "access.h"
 #include "agent.h"
 #include "catalog.h"
+#include "client.h"
+#include "gateway/dialect.h"
 #include "gateway/net/place.h"
 #include "options.h"
 
@@ -12,13 +14,17 @@
 #define LABEL_MOST 63
 #define META_MOST  (16 << 10)
 
+#define DEAD_CLIENT_TIMEOUT (72 * 3600 * 1000)
+#define SIZE_MOST	    (512 << 10)
+
 struct options options = {
 	.datacenter = "dc1",
 	.domain = "consul",
 	.node_timeout = 10000,
+	.dead_client_timeout = DEAD_CLIENT_TIMEOUT,
 	.min_session_ttl = 10000,
-	.value_size = 512 << 10,
-	.txn_size = 512 << 10,
+	.value_size = SIZE_MOST,
+	.txn_size = SIZE_MOST,
 	.services = OPTIONS_SERVICES,
 };
 
@@ -143,14 +149,48 @@ static const char *set_dns_ttl(struct settings *settings, const char *value)
 
 static const char *set_time(uint32_t *ms, const char *value)
 {
-	return config_time(value, 100, 3600000, ms) ? "a time from 100ms to 3600s, such as 10s" :
-						      NULL;
+	return config_time(value, NODE_TIMEOUT_LEAST, NODE_TIMEOUT_MOST, ms) ?
+		       "a time from 100ms to 3600s, such as 10s" : NULL;
 }
 
 static const char *set_node_timeout(struct settings *settings, const char *value)
 {
 	(void)settings;
 	return set_time(&options.node_timeout, value);
+}
+
+static const char *set_dead_client_timeout(struct settings *settings, const char *value)
+{
+	int64_t ns;
+
+	(void)settings;
+	if (!parse_duration(value, &ns) || ns < 1000000000 || ns / 1000000 > 1000 * 3600000LL)
+		return "a time from 1s to 1000h, such as 72h";
+	options.dead_client_timeout = ns / 1000000;
+	return NULL;
+}
+
+static const char *set_servers(struct settings *settings, const char *value)
+{
+	settings->remote = true;
+	return servers_add(value);
+}
+
+static const char *set_server_ca(struct settings *settings, const char *value)
+{
+	return settings_path(settings->server_ca, value);
+}
+
+static const char *set_server_name(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return set_name(options.server_name, value, true);
+}
+
+static const char *set_agent_token(struct settings *settings, const char *value)
+{
+	(void)settings;
+	return access_load_secret(value, &options.agent_token);
 }
 
 static const char *set_min_session_ttl(struct settings *settings, const char *value)
@@ -233,6 +273,10 @@ static const char *set_txn_size(struct settings *settings, const char *value)
 const struct config_key options_keys[] = {
 	{ "Group", 0, settings_group },
 	{ "User", 0, settings_user },
+	{ "Servers", CONFIG_REPEATED | CONFIG_LIST, set_servers },
+	{ "ServerCA", CONFIG_PATH, set_server_ca },
+	{ "ServerName", 0, set_server_name },
+	{ "AgentTokenFile", CONFIG_PATH | CONFIG_SECRET, set_agent_token },
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
 	{ "AllowPlaintext", 0, settings_allow_plaintext },
 	{ "AllowAnonymous", 0, set_allow_anonymous },
@@ -254,6 +298,7 @@ const struct config_key options_keys[] = {
 	{ "NodeAddress", 0, set_address },
 	{ "NodeMeta", CONFIG_REPEATED, set_meta },
 	{ "NodeTimeout", 0, set_node_timeout },
+	{ "DeadClientTimeout", 0, set_dead_client_timeout },
 	{ "Datacenter", 0, set_datacenter },
 	{ "Domain", 0, set_domain },
 	{ "DNSListen", CONFIG_REPEATED | CONFIG_LIST, set_dns_listen },
@@ -269,6 +314,7 @@ const struct config_key options_keys[] = {
 };
 
 _Static_assert(sizeof(options_keys) == OPTIONS_KEYS * sizeof(*options_keys), "OPTIONS_KEYS");
+_Static_assert(OPTIONS_KEYS <= CONFIG_KEYS, "raise CONFIG_KEYS");
 
 static bool is_open(const struct settings *settings)
 {
@@ -281,17 +327,62 @@ static bool is_open(const struct settings *settings)
 	return false;
 }
 
+/* A setting that only members act on, or NULL. */
+static const char *member_setting(const struct settings *settings)
+{
+	return settings->group ? "Group" :
+	       strcmp(settings->prefix, dialect.prefix) ? "Prefix" :
+	       settings->quota ? "Quota" :
+	       settings->client_ca[0] ? "ClientCA" :
+	       settings->snapshot ? "AllowSnapshot" :
+	       settings->txn_ops ? "MaxTxnOps" :
+	       options.txn_size != SIZE_MOST ? "MaxTxnSize" :
+	       options.value_size != SIZE_MOST ? "MaxValueSize" :
+	       options.acl ? "ACLDefaultPolicy" :
+	       settings->tokens ? "TokenFile or ReadOnlyTokenFile" :
+	       options.dead_client_timeout != DEAD_CLIENT_TIMEOUT ? "DeadClientTimeout" :
+	       options.dns_ttl ? "DNSTTL" :
+	       options.only_passing ? "DNSOnlyPassing" : NULL;
+}
+
+static const char *check_role(const struct settings *settings)
+{
+	static char wrong[128];
+	unsigned int i;
+
+	if (!is_client())
+		return settings->server_ca[0] || options.server_name[0] || options.agent_token ?
+			       "ServerCA, ServerName and AgentTokenFile are for clients: set Servers, too" :
+			       NULL;
+	if (member_setting(settings)) {
+		snprintf(wrong, sizeof(wrong), "with Servers, this is a client: set %s on the members",
+			 member_setting(settings));
+		return wrong;
+	}
+	for (i = 0; i < settings->n_listen; i++)
+		if (place_is_public(settings->listen[i]) && !options.allow_anonymous)
+			return "Listen lets other hosts act with this client's certificate and default token: use loopback, or set AllowAnonymous = yes";
+	return servers_check(settings);
+}
+
 const char *options_complete(struct settings *settings)
 {
+	const char *wrong = check_role(settings);
 	char host[HOST_NAME_MAX + 1] = "";
 
+	if (wrong)
+		return wrong;
 	if (!options.node[0] && (gethostname(host, sizeof(host)) || set_node(settings, host)))
 		return "this host's name is not a valid node name: set NodeName";
 	if (dns_off && options.n_dns_listen)
 		return "DNSListen has both an address and none";
 	if (!dns_off && !options.n_dns_listen)
 		set_dns_listen(settings, "127.0.0.1");
-	if (options.allow_anonymous && settings->tokens)
+	if (options.acl == ACL_ALLOW && access_has_files())
+		return "ACLDefaultPolicy = allow contradicts the token files: use deny, with which they keep their meaning";
+	if (options.default_token && !options.acl && !is_client())
+		return "DefaultTokenFile requires ACLDefaultPolicy";
+	if (options.allow_anonymous && settings->tokens && !options.acl)
 		return "AllowAnonymous contradicts the token files: with them, every client needs a token";
 	if (!options.allow_anonymous && is_open(settings))
 		return "Listen " OPTIONS_OPEN;

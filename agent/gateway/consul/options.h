@@ -14,10 +14,12 @@ enum acl_default { ACL_OFF, ACL_ALLOW, ACL_DENY };
  * @address: of this node, without a port. By default the member's, once the store is open
  * @domain: in lower case, without a final dot
  * @dns_listen: @n_dns_listen places (place.h) with a port; 0: DNS is off
- * @dns_ttl, @node_timeout, @min_session_ttl: in ms
+ * @dns_ttl, @node_timeout, @dead_client_timeout, @min_session_ttl: in ms
  * @meta: of this node, an object of strings; or NULL
  * @services: the directory of service definitions
  * @recursors: @n_recursors places with a port
+ * @n_servers: of Servers, which client/servers.c keeps; 0: this is a member
+ * @server_name: that their certificates must have; "": the host in Servers
  * @default_token, @agent_token: secrets, or NULL
  */
 struct options {
@@ -30,11 +32,13 @@ struct options {
 	char recursors[SETTINGS_LIST][SETTINGS_TEXT];
 	unsigned int n_recursors;
 	uint32_t dns_ttl;
-	uint32_t node_timeout;
+	uint32_t node_timeout, dead_client_timeout;
 	uint32_t min_session_ttl;
 	uint64_t value_size, txn_size;
 	struct json_t *meta;
 	char services[PATH_MAX];
+	unsigned int n_servers;
+	char server_name[SETTINGS_TEXT];
 	enum acl_default acl;
 	char *default_token, *agent_token;
 	bool allow_anonymous;
@@ -42,10 +46,13 @@ struct options {
 	bool only_passing;
 };
 
+#define NODE_TIMEOUT_LEAST 100
+#define NODE_TIMEOUT_MOST  3600000
+
 #define OPTIONS_SERVICES "/etc/paxos/consul.d"
 #define OPTIONS_OPEN \
 	"lets anyone on other hosts change all keys and services: set TokenFile, or ClientCA with https://, or AllowAnonymous = yes"
-#define OPTIONS_KEYS	 35
+#define OPTIONS_KEYS	 40
 
 extern const struct config_key options_keys[];
 /* For dialect.complete. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sodium.h>
 #include "catalog.h"
+#include "client.h"
 #include "common/say.h"
 #include "gateway/store/group.h"
 #include "options.h"
@@ -9,7 +10,6 @@
 #include "stats.h"
 #include "uuid.h"
 
-#define RENEWALS 5	/* in each NodeTimeout */
 #define START	 (3 * SECOND)
 #define TAKEN	 "another host's gateway is the node %s: give each its own NodeName"
 
@@ -45,6 +45,8 @@ static bool name_is_taken(void)
 	const struct group *group = store_group(consul->store);
 	const uint64_t member = alive_number("Member");
 
+	if (alive_record() && *record_text(alive_record(), "Client"))
+		return true;
 	return member != group->self && member <= PAXOS_NL_MEMBERS_MAX &&
 	       group->addresses[member].any.sa_family != AF_UNSPEC;
 }
@@ -52,9 +54,13 @@ static bool name_is_taken(void)
 bool presence_established(void)
 {
 	const struct record *check = mirror_get(KEY(LAYOUT_CHECK, options.node, CHECK_ALIVE));
+	const struct record *node = mirror_get(KEY(LAYOUT_NODE, options.node, NULL));
 
-	return presence.current && alive_record() && alive_record()->lease == presence.lease &&
-	       check && !strcmp(record_text(check, "Status"), "passing") &&
+	if (!alive_record() || !check || strcmp(record_text(check, "Status"), "passing"))
+		return false;
+	if (is_client())
+		return node && presence_is_client(node);
+	return presence.current && alive_record()->lease == presence.lease &&
 	       mirror_get(KEY(LAYOUT_SERVICE, options.node, SERVICE_SELF));
 }
 
@@ -74,14 +80,14 @@ static json_t *presence_node(void)
 
 	crypto_generichash(id.bytes, sizeof(id), (const uint8_t *)options.node,
 			   strlen(options.node), NULL, 0);
-	return json_pack("{ss ss ss s{ss ss} so}", "ID", uuid_text(id, text),
+	return json_pack("{ss ss ss s{ss ss} so so*}", "ID", uuid_text(id, text),
 			 "Node", options.node, "Address", options.address,
 			 "TaggedAddresses", "lan", options.address, "wan", options.address,
-			 "Meta", json_incref(options.meta) ?: json_object());
+			 "Meta", json_incref(options.meta) ?: json_object(),
+			 "Agent", is_client() ? json_object() : NULL);
 }
 
-/* A node must come back even if its new settings do not fit. Takes over @json. */
-static void presence_put(struct update *update, const char *key, json_t *json)
+void presence_put(struct update *update, const char *key, json_t *json)
 {
 	const struct record *old = mirror_get(key);
 
@@ -91,7 +97,17 @@ static void presence_put(struct update *update, const char *key, json_t *json)
 		update_put(update, key, json, 0);
 }
 
-static void presence_register(struct update *update)
+/* The member that commits this provides the lease. */
+static void presence_register_client(struct update *update)
+{
+	update_put(update, KEY(LAYOUT_ALIVE, options.node, NULL),
+		   json_pack("{ss si}", "Client", options.address, "TTL", options.node_timeout), 0);
+	update_put(update, KEY(LAYOUT_NODE, options.node, NULL), presence_node(), 0);
+	update_put(update, KEY(LAYOUT_CHECK, options.node, CHECK_ALIVE),
+		   presence_check(options.node, true), 0);
+}
+
+static void presence_register_member(struct update *update)
 {
 	const struct group *group = store_group(consul->store);
 	json_t *self = json_pack("{ss si}", "Service", SERVICE_SELF,
@@ -111,9 +127,17 @@ static void presence_register(struct update *update)
 	json_decref(self);
 }
 
+void presence_register(struct update *update)
+{
+	if (is_client())
+		presence_register_client(update);
+	else
+		presence_register_member(update);
+}
+
 void presence_plan(struct update *update)
 {
-	if (name_is_taken() || !mirror_get(KEY(LAYOUT_NODE, options.node, NULL)))
+	if (!mirror_get(KEY(LAYOUT_NODE, options.node, NULL)) || (!is_client() && name_is_taken()))
 		presence_register(update);
 }
 
@@ -130,7 +154,7 @@ static void presence_registered(struct update *update)
 
 static void presence_renewed(struct store_call *ask, const struct paxos_result *result)
 {
-	const uint64_t period = options.node_timeout * 1000ULL / RENEWALS;
+	const uint64_t period = options.node_timeout * 1000ULL / PRESENCE_RENEWALS;
 
 	(void)ask;
 	if (!result->error && !presence.lease)
@@ -186,7 +210,8 @@ void presence_start(void)
 	};
 	const uint64_t end = timer_now() + START;
 
-	mirror_observe(&observer);
+	if (!is_client())
+		mirror_observe(&observer);
 	while (!presence_established() && !consul->stops && timer_now() < end)
 		sd_event_run(consul->event, SECOND / 10);
 }

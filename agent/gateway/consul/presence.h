@@ -7,13 +7,25 @@
 #include "update.h"
 
 #define SERVICE_SELF "consul"
+#define PRESENCE_RENEWALS 5	/* in each NodeTimeout */
 
-/* Waits briefly for the registration. Stops the gateway whenever another has its name. */
+/* Waits briefly for the registration. Stops a member's gateway whenever another has its name. */
 void presence_start(void);
-/* For plans: add this node, its CHECK_ALIVE and its SERVICE_SELF, unless they are there. */
+/* A plan: this node, its CHECK_ALIVE, and on a member its SERVICE_SELF. */
+void presence_register(struct update *update);
+/* For plans: the same, unless the node is there. */
 void presence_plan(struct update *update);
+/* update_put(), but a node must come back even if its new settings do not fit. */
+void presence_put(struct update *update, const char *key, json_t *json);
 /* Is this node registered and alive? */
 bool presence_established(void);
+
+/* Is the record @node that of a client, dead or alive? */
+static inline bool presence_is_client(const struct record *node)
+{
+	return json_object_get(node->json, "Agent");
+}
+
 /* The record of a node's CHECK_ALIVE. */
 json_t *presence_check(const char *node, bool alive);
 

@@ -15,12 +15,25 @@
 /* @suspects: the keys of records that may be overdue, oldest first. @missed: some are lacking. */
 static struct {
 	struct update update;
-	struct timer timer, sweep;
+	struct timer timer, sweep, roam;
 	json_t *suspects;
 	bool busy, missed, fails;
 } reap;
 
 static void reap_next(struct timer *timer);
+
+/* Fleets replace their hosts, and the old ones never say goodbye. */
+static bool is_abandoned(const struct record *node)
+{
+	const char *name = record_text(node, "Node");
+	const struct record *check;
+
+	if (!presence_is_client(node) || mirror_get(KEY(LAYOUT_ALIVE, name, NULL)))
+		return false;
+	check = mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE));
+	return check && !strcmp(record_text(check, "Status"), "critical") &&
+	       timer_now() - check->seen > options.dead_client_timeout * 1000ULL;
+}
 
 static bool is_overdue(const struct record *record)
 {
@@ -32,6 +45,8 @@ static bool is_overdue(const struct record *record)
 		return !mirror_get(KEY(LAYOUT_SESSION, record_text(record, "Session"), NULL));
 	if (layout_after(record->key, LAYOUT_DELAY))
 		return !lock_delayed(record);
+	if (layout_after(record->key, LAYOUT_NODE))
+		return is_abandoned(record);
 	return layout_after(record->key, LAYOUT_CHECK) &&
 	       !strcmp(record_text(record, "CheckID"), CHECK_ALIVE) &&
 	       strcmp(record_text(record, "Status"), "critical") &&
@@ -48,6 +63,8 @@ static void reap_record(struct update *update, const struct record *record)
 		/* A session of another node may start a new one. */
 		batch_guard(&update->batch, record->key, record->mod);
 		update_delete(update, record->key);
+	} else if (layout_after(record->key, LAYOUT_NODE)) {
+		catalog_delete_node(update, update->node);
 	} else {
 		update_put(update, record->key, presence_check(update->node, false), 0);
 	}
@@ -147,10 +164,26 @@ static void reap_sweep(struct timer *timer)
 	timer_set(timer, SWEEP, reap_sweep);
 }
 
+/* The catalog may have many nodes, so this goes through them a few at a time. */
+static void reap_roam(struct timer *timer)
+{
+	static char last[KEY_SIZE];
+	const struct record *record = mirror_get(last);
+	unsigned int left = AT_A_TIME;
+
+	do {
+		record = mirror_next(LAYOUT_NODE, record);
+		reap_consider(record);
+	} while (record && --left);
+	snprintf(last, sizeof(last), "%s", record ? record->key : "");
+	timer_set(timer, SECOND, reap_roam);
+}
+
 void reap_start(void)
 {
 	static struct observer observer = { .changed = reap_changed };
 
 	mirror_observe(&observer);
 	reap_sweep(&reap.sweep);
+	reap_roam(&reap.roam);
 }

@@ -3,8 +3,9 @@
 #define _PAXOS_CONSUL_REAP_H
 
 /*
- * Acts on what time has ended: sessions past their TTL, dead nodes, lock-delays, and locks that
- * have outlived their session. Every gateway does this, so any one is enough.
+ * Acts on what time has ended: sessions past their TTL, dead nodes, lock-delays, locks that have
+ * outlived their session, and the nodes of clients that are long dead.
+ * Every gateway does this, so any one is enough.
  */
 void reap_start(void);
 

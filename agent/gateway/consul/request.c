@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
+#include "client.h"
 #include "common/utf8.h"
 #include "gateway/aside.h"
 #include "gateway/dialect.h"
@@ -122,7 +123,7 @@ static void request_serve(struct request *request)
 
 	pace_spend(REQUEST_WORK + BYTE_WORK * (target->length + request->body.length));
 	if (request_parse(request, target))
-		route_request(request);
+		(is_client() ? forward_request : route_request)(request);
 	/* A short answer is then sent before the next read, which may find the client's end. */
 	if (idle)
 		pace_hurry();

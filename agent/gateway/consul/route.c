@@ -2,6 +2,7 @@
 #include "access.h"
 #include "feed.h"
 #include "filter.h"
+#include "fleet.h"
 #include "gateway/net/timer.h"
 #include "gateway/store/consistency.h"
 #include "layout.h"
@@ -26,7 +27,7 @@ static uint64_t fresh_until;
 
 static const struct route *const tables[] = {
 	kv_routes, txn_routes, session_routes, health_routes, catalog_routes, agent_routes,
-	status_routes, snapshot_routes, acl_routes, NULL,
+	status_routes, snapshot_routes, acl_routes, fleet_routes, NULL,
 };
 
 static const struct {
@@ -282,8 +283,10 @@ static bool takes_old_rights(const struct request *request)
 	const char *check = layout_after(request->rest, "/v1/agent/check/");
 
 	if (request->gets)
-		return query_may_be_stale(request) || layout_after(request->rest, "/v1/agent/");
+		return query_may_be_stale(request) || layout_after(request->rest, "/v1/agent/") ||
+		       !strcmp(request->rest, FLEET_DNS);
 	return layout_after(request->rest, "/v1/session/renew/") ||
+	       layout_after(request->rest, FLEET_RENEW) ||
 	       (check && !layout_after(check, "register") && !layout_after(check, "deregister"));
 }
 

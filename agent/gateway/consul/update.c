@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sys/param.h>
+#include "client.h"
 #include "gateway/refusal.h"
 #include "gateway/store/consistency.h"
 #include "lock.h"
 #include "options.h"
 #include "session.h"
+#include "stats.h"
 #include "update.h"
 
 #define PATIENCE    (10 * SECOND)
@@ -23,7 +25,8 @@ static void update_finish(struct update *update, int error)
 {
 	if (error)
 		fault_of_error(&update->fault, update->committed ? PAXOS_UNKNOWN : error);
-	store_forget(consul->store, &update->ask);
+	if (update->ask.asked)
+		store_forget(consul->store, &update->ask);
 	feed_cancel(&update->wait);
 	timer_cancel(&update->deadline);
 	turn_end(&update->turn);
@@ -38,7 +41,10 @@ static void update_expire(struct timer *timer)
 {
 	struct update *update = owner_of(timer, struct update, deadline);
 
-	update_finish(update, update->ask.asked ? PAXOS_UNKNOWN : -EAGAIN);
+	if (is_client() && !stats.alive)
+		update_finish(update, -ENOLINK);
+	else
+		update_finish(update, update->ask.asked ? PAXOS_UNKNOWN : -EAGAIN);
 }
 
 void update_end_session(struct update *update, const char *id)
@@ -225,6 +231,25 @@ static void update_sent(struct store_call *ask, const struct paxos_result *resul
 	feed_await(&update->wait, result->revision, update_plan);
 }
 
+static void update_forwarded(struct update *update, bool committed)
+{
+	if (update->fault.code || committed)
+		return update_finish(update, 0);
+	/* The member has sent newer records to plan from. */
+	timer_set(&update->deadline, update->deadline.due - MIN(update->deadline.due, timer_now()),
+		  update_expire);
+	feed_await(&update->wait, 0, update_plan);
+}
+
+/* Only a member can tell whether the mirror was current, so it also sees plans without effect. */
+static void update_forward(struct update *update)
+{
+	if (update->fault.code)
+		return update_finish(update, 0);
+	timer_cancel(&update->deadline);
+	commit_send(update, update_forwarded);
+}
+
 static void update_send(struct update *update)
 {
 	const char *key = KEY(LAYOUT_GUARD, update->node, NULL);
@@ -268,7 +293,6 @@ static void update_plan(struct feed_wait *wait)
 	if (!update->planned)
 		update->plan(update);
 	if (update->paused && !update->fault.code) {
-		update->task.run = update_resume;
 		pace_queue(&update->task);
 		return;
 	}
@@ -278,7 +302,9 @@ static void update_plan(struct feed_wait *wait)
 		update->node_stays = true;
 	}
 	update_add_sessions(update);
-	if (update->fault.code || (!update->batch.operations.n && !update->batch.failed))
+	if (is_client())
+		update_forward(update);
+	else if (update->fault.code || (!update->batch.operations.n && !update->batch.failed))
 		update_finish(update, 0);
 	else
 		update_send(update);
@@ -289,7 +315,10 @@ static void update_begin(struct turn *turn)
 	struct update *update = owner_of(turn, struct update, turn);
 
 	update->has_turn = true;
-	if (!update->ask.asked)
+	update->task.run = update_resume;
+	if (is_client())
+		pace_queue(&update->task);
+	else if (!update->ask.asked)
 		feed_await(&update->wait, update->least, update_plan);
 }
 
@@ -310,7 +339,8 @@ void update_submit(struct update *update, const char *node, void (*plan)(struct 
 	*update = (struct update){ .plan = plan, .done = done, .ended = json_object() };
 	snprintf(update->node, sizeof(update->node), "%s", node);
 	timer_set(&update->deadline, PATIENCE, update_expire);
-	store_revision(consul->store, &update->ask, READ_LATEST, update_synced);
+	if (!is_client())
+		store_revision(consul->store, &update->ask, READ_LATEST, update_synced);
 	turn_take(&update->turn, update->node, update_begin);
 }
 

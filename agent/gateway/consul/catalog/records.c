@@ -84,6 +84,7 @@ void catalog_delete_node(struct update *update, const char *node)
 	const struct record *record;
 
 	update_delete(update, KEY(LAYOUT_NODE, node, NULL));
+	update_delete(update, KEY(LAYOUT_COMMIT, node, NULL));
 	mirror_for_each(record, KEY(LAYOUT_SERVICE, node, ""))
 		update_delete(update, record->key);
 	mirror_for_each(record, KEY(LAYOUT_CHECK, node, ""))

@@ -95,7 +95,7 @@ def test_a_wrong_configuration_is_explained_without_its_tokens():
             ("contradicts", "AllowAnonymous = yes", *token_files()),
             ("DNS name", "Domain = a..b"), ("letters", "Datacenter = a.b"),
             ("IP address", "NodeAddress = 0.0.0.0"), ("or none", "DNSListen = /run/dns"),
-            ("acl -> TokenFile", 'datacenter = "a"', "acl {", 'tokens { agent = "hidden" }', "}"),
+            ("acl -> ACLDefaultPolicy", 'datacenter = "a"', "acl {", 'tokens { agent = "hidden" }', "}"),
             ("only_passing -> DNSOnlyPassing", 'node_meta { hidden = "a" }', "dns_config {",
              "only_passing = true", "}"),
             ("node_name -> NodeName", '{"encrypt": "hidden", "node_name": "a"}'),

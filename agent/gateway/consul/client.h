@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_CLIENT_H
+#define _PAXOS_CONSUL_CLIENT_H
+
+/*
+ * The client mode, for hosts outside the group. There is no store, and the mirror has only this
+ * node. agent/ runs as it does on a member; fleet.h describes what the client asks of the members.
+ */
+
+#include "options.h"
+#include "update.h"
+
+struct metrics_page;
+
+static inline bool is_client(void)
+{
+	return options.n_servers;
+}
+
+/* servers.c. For a value of Servers: returns NULL, or what it must be. */
+const char *servers_add(const char *value);
+/* Returns NULL, or what is wrong. */
+const char *servers_check(const struct settings *settings);
+/* Look up their names; this blocks. */
+void servers_start(void);
+void servers_metrics(struct metrics_page *page);
+/* The member that is in use, as it was configured. */
+const char *servers_current(void);
+
+/* renew.c: load the mirror, and keep this node registered and alive. */
+void renewals_start(void);
+
+/* commit.c: have a member commit @update's batch, and bring the mirror up to date. */
+void commit_send(struct update *update, void (*done)(struct update *update, bool committed));
+
+/* forward.c: takes the place of route_request(). */
+void forward_request(struct request *request);
+/* End the blocking queries. */
+void forward_leave(void);
+
+/* lookup.c: have the members answer DNS queries. */
+void lookups_start(void);
+
+#endif

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Chooses the member for each request, and tries the others when it fails. */
+#include <errno.h>
+#include "common/say.h"
+#include "remote.h"
+
+/* Longer than the time between two renewals, by default. */
+#define QUIET	   (SECOND * 5 / 2)
+#define PING	   (2 * SECOND)
+
+/* One that was not tried, and preferably works. A dead member's clients spread over the others. */
+static struct server *remote_next(const struct remote *remote)
+{
+	struct server *first = server_draw(), *server = first, *best = NULL;
+
+	if (!(remote->tried & 1 << server_in_use->number) && !server_in_use->failing)
+		return server_in_use;
+	do {
+		if (!(remote->tried & 1 << server->number) && (!best || best->failing))
+			best = server;
+		server = &servers[(server->number + 1) % options.n_servers];
+	} while (server != first);
+	return best;
+}
+
+static void remote_late(struct timer *timer)
+{
+	struct remote *remote = owner_of(timer, struct remote, timer);
+
+	link_close(remote->link);
+	remote_ended(remote, "it does not answer in time", false);
+}
+
+static void server_watch(struct timer *timer);
+static void remote_give_up(struct timer *timer);
+
+static void remote_try(struct timer *timer)
+{
+	struct remote *remote = owner_of(timer, struct remote, timer);
+	struct server *server = remote->server;
+
+	if (remote->rewrite && remote->reached)
+		remote->rewrite(remote);
+	remote->tried |= 1 << server->number;
+	remote->renewals = server_renewals;
+	remote->status = 0;
+	remote->sent = false;
+	buffer_free(&remote->head);
+	buffer_free(&remote->body);
+	timer_set(timer, remote->patience, remote_late);
+	if (!server->watch.fire && !server->ping.done)
+		timer_set(&server->watch, QUIET, server_watch);
+	if (!server->address.any.sa_family)
+		remote_ended(remote, "its name does not resolve", false);
+	else if (remote->text.failed)
+		timer_set(timer, 0, remote_give_up);
+	else if (!link_begin(remote))
+		remote_ended(remote, strerror(errno), false);
+}
+
+static void server_pinged(struct remote *ping, const char *failure)
+{
+	struct server *server = owner_of(ping, struct server, ping);
+
+	remote_clear(ping);
+	ping->done = NULL;
+	if (failure && timer_now() - server->heard >= QUIET)
+		links_fail(server, "it has fallen silent");
+	timer_set(&server->watch, QUIET, server_watch);
+}
+
+/* A gateway answers "/" without its group, so this tells a dead member from a slow group. */
+static void server_watch(struct timer *timer)
+{
+	struct server *server = owner_of(timer, struct server, watch);
+	const uint64_t quiet = timer_now() - server->heard;
+
+	if (!links_busy(server))
+		return;
+	if (quiet < QUIET)
+		return timer_set(timer, QUIET - quiet, server_watch);
+	server->ping = (struct remote){
+		.done = server_pinged, .patience = PING, .repeatable = true, .server = server,
+		.tried = ~0U,
+	};
+	remote_write(&server->ping, "GET", remote_text("/"), NULL, "", remote_text(""));
+	remote_try(&server->ping.timer);
+}
+
+static void remote_begin(struct remote *remote)
+{
+	timer_cancel(&remote->timer);
+	remote->begun = true;
+	remote->part(remote, (struct bytes){ NULL, 0 });
+}
+
+static void remote_swap_kept(struct remote *remote)
+{
+	const typeof(remote->kept) kept = remote->kept;
+
+	remote->kept = (typeof(kept)){ remote->status, remote->head, remote->body };
+	remote->status = kept.status;
+	remote->head = kept.head;
+	remote->body = kept.body;
+}
+
+static void remote_give_up(struct timer *timer)
+{
+	struct remote *remote = owner_of(timer, struct remote, timer);
+
+	if (remote->sent && !remote->repeatable)
+		return remote->done(remote, REMOTE_UNKNOWN);
+	if (remote->begun || !remote->kept.status)
+		return remote->done(remote, REMOTE_NONE);
+	remote_swap_kept(remote);
+	remote->length = remote->body.length;
+	if (remote->part) {
+		remote_begin(remote);
+		remote->part(remote, (struct bytes){ buffer_at(&remote->body), remote->length });
+	}
+	remote->done(remote, NULL);
+}
+
+void remote_send(struct remote *remote)
+{
+	remote->server = remote->wanders ? server_draw() : remote_next(remote);
+	remote_try(&remote->timer);
+}
+
+/* If the group has worked in the meantime, the members that failed before may be back. */
+static void remote_forgive(struct remote *remote)
+{
+	if (remote->rewrite && remote->renewals != server_renewals)
+		remote->tried = 1 << remote->server->number;
+}
+
+static void remote_follow(struct remote *remote)
+{
+	remote->tried = 0;
+	remote->server = server_in_use;
+	timer_set(&remote->timer, 0, remote_try);
+}
+
+static void remote_succeeded(const struct remote *remote)
+{
+	struct server *server = remote->server, *other;
+
+	if (server->failing)
+		say_notice("the member at %s answers again", server->text);
+	server->failing = false;
+	if (remote->tried != 1U << server->number || server_in_use->failing)
+		server_in_use = server;
+	if (!remote->renews || remote->status != 200)
+		return;
+	/* Only this member is known to have a quorum. Another might keep a stale query waiting. */
+	server_renewals++;
+	server_in_use = server;
+	for (other = servers; other < servers + options.n_servers; other++)
+		if (other != server)
+			links_recall(other, remote_follow);
+}
+
+/*
+ * Consul's API answers many bad requests with 500, so that status says nothing about the member.
+ * With 503, the member has not begun the request.
+ */
+void remote_answered(struct remote *remote)
+{
+	const bool error = remote->renews ? remote->status != 200 :
+			   remote->status == 503 || (remote->status == 500 && remote->repeatable);
+
+	remote_forgive(remote);
+	remote->refused = error && remote_next(remote);
+	if (remote->status < 500 && !remote->refused && remote != &remote->server->ping)
+		remote_succeeded(remote);
+	if (remote->part && !remote->refused)
+		remote_begin(remote);
+}
+
+void remote_ended(struct remote *remote, const char *why, bool reused)
+{
+	const bool again = !remote->begun && (remote->repeatable || !remote->sent || !why);
+
+	timer_cancel(&remote->timer);
+	if (!why && !remote->refused)
+		return remote->done(remote, NULL);
+	if (!why)
+		remote_swap_kept(remote);
+	/* The member may have closed an idle connection just as it was used. */
+	if (why && !reused)
+		server_failed(remote->server, why);
+	remote_forgive(remote);
+	if (again && !reused)
+		remote->server = remote_next(remote);
+	timer_set(&remote->timer, 0, again && remote->server ? remote_try : remote_give_up);
+}

@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A connection to a member, which carries one request at a time. */
+#include <errno.h>
+#include <netinet/tcp.h>
+#include <stdatomic.h>
+#include <unistd.h>
+#include "gateway/net/tls_files.h"
+#include "remote.h"
+
+#define CONNECT	   (2 * SECOND)	/* with the handshake */
+#define IDLE	   (15 * SECOND)
+#define SILENCE_S  60		/* after which TCP probes, so that firewalls keep the connection */
+#define RECORD	   16384	/* of TLS, so that GnuTLS keeps nothing that epoll cannot see */
+#define HEAD_MOST  (128 << 10)
+#define BODY_MOST  (64 << 20)	/* of an answer that is not passed on in parts */
+
+/* @timer: while it opens or is idle. @written: of the request. @reused: it has answered before. */
+struct link {
+	TAILQ_ENTRY(link) among;
+	struct server *server;
+	struct remote *remote;
+	sd_event_source *source;
+	gnutls_session_t session;
+	struct tls_files *files;
+	struct timer timer;
+	struct parser parser;
+	enum { LINK_CONNECTS, LINK_SHAKES, LINK_WRITES, LINK_READS, LINK_IDLES } state;
+	size_t written;
+	int fd;
+	bool reused, answered;
+};
+
+static atomic_uint count;
+
+unsigned int links_count(void)
+{
+	return count;
+}
+
+void link_close(struct link *link)
+{
+	if (link->remote)
+		link->remote->link = NULL;
+	TAILQ_REMOVE(&link->server->links, link, among);
+	count--;
+	timer_cancel(&link->timer);
+	sd_event_source_disable_unref(link->source);
+	if (link->session)
+		gnutls_deinit(link->session);
+	tls_files_put(link->files);
+	close(link->fd);
+	free(link);
+}
+
+static void link_fail(struct link *link, const char *why)
+{
+	const bool reused = link->reused && !link->answered;
+	struct remote *remote = link->remote;
+
+	link_close(link);
+	if (remote)
+		remote_ended(remote, why, reused);
+}
+
+void links_fail(struct server *server, const char *why)
+{
+	/* After a failure, remote_ended() opens and closes none. */
+	while (!TAILQ_EMPTY(&server->links)) {
+		TAILQ_FIRST(&server->links)->reused = false;
+		link_fail(TAILQ_FIRST(&server->links), why);
+	}
+}
+
+void links_recall(struct server *server, void (*resend)(struct remote *remote))
+{
+	struct link *link, *next;
+	struct remote *remote;
+
+	for (link = TAILQ_FIRST(&server->links); link; link = next) {
+		next = TAILQ_NEXT(link, among);
+		remote = link->remote;
+		if (remote && remote->rewrite && !remote->begun) {
+			link_close(link);
+			resend(remote);
+		}
+	}
+}
+
+bool links_busy(const struct server *server)
+{
+	return !TAILQ_EMPTY(&server->links) && TAILQ_LAST(&server->links, links)->remote;
+}
+
+static void link_expire(struct timer *timer)
+{
+	link_fail(owner_of(timer, struct link, timer), "cannot connect in time");
+}
+
+static void link_await(struct link *link, uint32_t events)
+{
+	sd_event_source_set_io_events(link->source, events);
+}
+
+void link_pause(struct link *link, bool paused)
+{
+	sd_event_source_set_enabled(link->source, paused ? SD_EVENT_OFF : SD_EVENT_ON);
+}
+
+/* Valid until the next call. */
+static const char *tls_trouble(gnutls_session_t session, int error)
+{
+	const unsigned int status = gnutls_session_get_verify_cert_status(session);
+	static char text[128];
+
+	if (error == GNUTLS_E_FATAL_ALERT_RECEIVED) {
+		snprintf(text, sizeof(text), "it has refused this client: %s",
+			 gnutls_alert_get_name(gnutls_alert_get(session)));
+		return text;
+	}
+	if (error == GNUTLS_E_PREMATURE_TERMINATION || error == GNUTLS_E_PULL_ERROR ||
+	    error == GNUTLS_E_PUSH_ERROR)
+		return "the connection was closed";
+	if (error != GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR)
+		return gnutls_strerror(error);
+	if (status & GNUTLS_CERT_SIGNER_NOT_FOUND)
+		return "its certificate is not signed by ServerCA";
+	if (status & GNUTLS_CERT_UNEXPECTED_OWNER)
+		return "its certificate is for another name: see ServerName";
+	if (status & (GNUTLS_CERT_EXPIRED | GNUTLS_CERT_NOT_ACTIVATED))
+		return "its certificate has expired, or is not valid yet";
+	return "its certificate is not valid for a server";
+}
+
+/* The result of a read or write, or a handshake. Below 0, the link waits or is gone. */
+static ssize_t link_check(struct link *link, ssize_t result)
+{
+	if (result >= 0)
+		return result;
+	if (link->session && !gnutls_error_is_fatal(result))
+		link_await(link, gnutls_record_get_direction(link->session) ? EPOLLOUT : EPOLLIN);
+	else if (link->session)
+		link_fail(link, tls_trouble(link->session, result));
+	else if (errno != EAGAIN)
+		link_fail(link, strerror(errno));
+	else
+		link_await(link, link->state == LINK_WRITES ? EPOLLOUT : EPOLLIN);
+	return -1;
+}
+
+static bool link_skip(void *context, const char *at, size_t length)
+{
+	(void)context, (void)at, (void)length;
+	return true;
+}
+
+/* Once the head is complete. */
+static void link_announce(struct link *link)
+{
+	struct remote *remote = link->remote;
+	const uint8_t *end;
+
+	if (remote->status || !link->parser.has_head)
+		return;
+	end = memmem(buffer_at(&remote->head), remote->head.length, "\r\n\r\n", 4);
+	remote->head.length = end ? end + 4 - buffer_at(&remote->head) : 0;
+	remote->status = link->parser.status;
+	remote->length = link->parser.length;
+	if (memmem(buffer_at(&remote->head), remote->head.length, "\nTransfer-Encoding:", 19))
+		remote->length = -1;
+	remote_answered(remote);
+}
+
+static bool link_take(void *context, const char *at, size_t length)
+{
+	struct link *link = context;
+	struct remote *remote = link->remote;
+
+	link_announce(link);
+	if (remote->begun)
+		remote->part(remote, (struct bytes){ (const uint8_t *)at, length });
+	else
+		buffer_add(&remote->body, at, length);
+	return !remote->body.failed && remote->body.length <= BODY_MOST;
+}
+
+static void link_finish(struct link *link, bool reusable)
+{
+	struct remote *remote = link->remote;
+
+	remote->link = NULL;
+	link->remote = NULL;
+	if (reusable) {
+		TAILQ_REMOVE(&link->server->links, link, among);
+		TAILQ_INSERT_HEAD(&link->server->links, link, among);
+		link->state = LINK_IDLES;
+		link->reused = true;
+		link_pause(link, false);
+		timer_set(&link->timer, IDLE, link_expire);
+	} else {
+		link_close(link);
+	}
+	remote_ended(remote, NULL, false);
+}
+
+static void link_read(struct link *link)
+{
+	struct parser *parser = &link->parser;
+	struct remote *remote = link->remote;
+	static uint8_t bytes[RECORD];
+	ssize_t length, used = 0;
+
+	length = link_check(link, link->session ? gnutls_record_recv(link->session, bytes, RECORD) :
+						  recv(link->fd, bytes, RECORD, 0));
+	if (length < 0)
+		return;
+	if (!length || !remote)
+		return link_fail(link, "the connection was closed");
+	link->answered = true;
+	link->server->heard = timer_now();
+	if (!remote->status)
+		buffer_add(&remote->head, bytes, length);
+	while (used < length && parser->parsed != PARSED_END) {
+		used += parser_run(parser, bytes + used, length - used);
+		if (parser->parsed == PARSED_WRONG || remote->head.length > HEAD_MOST ||
+		    remote->head.failed || (parser->has_head && parser->status / 100 - 2 > 3))
+			return link_fail(link, "its answer is not HTTP, or is too large");
+		link_announce(link);
+	}
+	if (parser->parsed == PARSED_END)
+		link_finish(link, parser->keep_alive && used == length);
+}
+
+static void link_write(struct link *link)
+{
+	const struct buffer *text = &link->remote->text;
+
+	while (link->written < text->length) {
+		const uint8_t *at = buffer_at(text) + link->written;
+		const size_t left = text->length - link->written;
+		const ssize_t n = link_check(link, link->session ?
+						   gnutls_record_send(link->session, at, left) :
+						   send(link->fd, at, left, MSG_NOSIGNAL));
+
+		if (n < 0)
+			return;
+		link->written += n;
+	}
+	/* A member executes nothing before it has the whole request. */
+	link->remote->sent = true;
+	link->remote->reached = true;
+	link->state = LINK_READS;
+	link_await(link, EPOLLIN);
+}
+
+static int link_ready(sd_event_source *source, int fd, uint32_t revents, void *context)
+{
+	struct link *link = context;
+	socklen_t size = sizeof(int);
+	int error = 0;
+
+	(void)source, (void)revents;
+	switch (link->state) {
+	case LINK_CONNECTS:
+		getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size);
+		if (error) {
+			link_fail(link, strerror(error));
+			break;
+		}
+		link->state = LINK_SHAKES;
+		__attribute__((fallthrough));
+	case LINK_SHAKES:
+		if (link->session && link_check(link, gnutls_handshake(link->session)) < 0)
+			break;
+		timer_cancel(&link->timer);
+		link->state = LINK_WRITES;
+		__attribute__((fallthrough));
+	case LINK_WRITES:
+		link_write(link);
+		break;
+	default:
+		link_read(link);
+	}
+	return 0;
+}
+
+static bool link_secure(struct link *link)
+{
+	const char *name = options.server_name[0] ? options.server_name : link->server->host;
+	static gnutls_typed_vdata_st checks[SETTINGS_LIST][2];
+	gnutls_typed_vdata_st *check = checks[link->server->number];
+
+	if (gnutls_init(&link->session, GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL |
+					GNUTLS_NO_TICKETS | GNUTLS_FORCE_CLIENT_CERT))
+		return false;
+	link->files = consul->wire->tls_files;
+	link->files->users++;
+	gnutls_transport_set_int(link->session, link->fd);
+	/* The same CA signs the certificates of clients, which must not pass for a member's. */
+	check[0] = (gnutls_typed_vdata_st){ GNUTLS_DT_DNS_HOSTNAME, (uint8_t *)name, 0 };
+	check[1] = (gnutls_typed_vdata_st){
+		GNUTLS_DT_KEY_PURPOSE_OID, (uint8_t *)GNUTLS_KP_TLS_WWW_SERVER, 0
+	};
+	gnutls_session_set_verify_cert2(link->session, check, 2, 0);
+	return !gnutls_priority_set(link->session, link->files->priority) &&
+	       !gnutls_credentials_set(link->session, GNUTLS_CRD_CERTIFICATE,
+				       link->files->credentials) &&
+	       (!address_is_name(name) ||
+		!gnutls_server_name_set(link->session, GNUTLS_NAME_DNS, name, strlen(name)));
+}
+
+static void tcp_set(int fd, int name, int value)
+{
+	setsockopt(fd, IPPROTO_TCP, name, &value, sizeof(value));
+}
+
+static struct link *link_open(struct server *server)
+{
+	const union address *address = &server->address;
+	const int fd = socket(address->any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	struct link *link = fd < 0 ? NULL : calloc(1, sizeof(*link));
+	int error = ENOMEM;
+
+	if (!link) {
+		if (fd >= 0)
+			close(fd);
+		return NULL;
+	}
+	link->server = server;
+	link->fd = fd;
+	TAILQ_INSERT_HEAD(&server->links, link, among);
+	count++;
+	setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &(int){ 1 }, sizeof(int));
+	tcp_set(fd, TCP_NODELAY, 1);
+	tcp_set(fd, TCP_KEEPIDLE, SILENCE_S);
+	timer_set(&link->timer, CONNECT, link_expire);
+	if (connect(fd, &address->any, address_size(address)) && errno != EINPROGRESS)
+		error = errno;
+	else if (sd_event_add_io(consul->event, &link->source, fd, EPOLLOUT, link_ready, link) >= 0 &&
+		 (!server->tls || link_secure(link)))
+		return link;
+	link_close(link);
+	errno = error;
+	return NULL;
+}
+
+bool link_begin(struct remote *remote)
+{
+	static const struct parser_calls calls = { link_skip, link_skip, link_take };
+	struct server *server = remote->server;
+	struct link *link = TAILQ_FIRST(&server->links);
+
+	if (!link || link->state != LINK_IDLES)
+		link = link_open(server);
+	if (!link)
+		return false;
+	TAILQ_REMOVE(&server->links, link, among);
+	TAILQ_INSERT_TAIL(&server->links, link, among);
+	link->remote = remote;
+	remote->link = link;
+	link->written = 0;
+	link->answered = false;
+	parser_begin(&link->parser, true, &calls, link);
+	link->parser.parsed = PARSED_PART;
+	if (link->state == LINK_IDLES) {
+		timer_cancel(&link->timer);
+		link->state = LINK_WRITES;
+		link_write(link);
+	}
+	return true;
+}

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOS_CONSUL_CLIENT_REMOTE_H
+#define _PAXOS_CONSUL_CLIENT_REMOTE_H
+
+/* An HTTP request to any member. attempt.c chooses one, and link.c talks to it. */
+
+#include <stdatomic.h>
+#include "common/address.h"
+#include "gateway/consul/client.h"
+
+#define REMOTE_NONE	"No cluster leader: this client reaches none of its Servers"
+#define REMOTE_UNKNOWN	"The connection to the member has failed: the outcome is unknown"
+
+/**
+ * struct remote - in the caller's memory until @done or remote_cancel(), and cleared at first
+ * @done: called once, never from remote_send(). It calls remote_clear(). With a @failure, there
+ *	is no answer, or only a part of it
+ * @part: if set, gets the body in pieces, instead of @body. The first call has none
+ * @rewrite: set for a blocking query. Writes it anew when it goes to another member
+ * @patience: how long each member may take, in us; with @part, only until its answer begins
+ * @repeatable: it may go to another member although the first may have executed it
+ * @renews: the lease. Blocking queries follow it to the member that succeeds
+ * @wanders: it begins at a random member, which is then kept if it answers
+ * @status, @head, @body: of the answer. @head ends with its empty line
+ * @length: of the body; -1: unknown
+ * @begun: @part has been called
+ * @reached: some member has got the request
+ *
+ * The rest is private. @sent: the current member has got @text; @refused: it is answering with an error,
+ * which is @kept, because another may do better. @renewals: how many had succeeded when it was sent.
+ */
+struct remote {
+	void (*done)(struct remote *remote, const char *failure);
+	void (*part)(struct remote *remote, struct bytes part);
+	void (*rewrite)(struct remote *remote);
+	uint64_t patience;
+	bool repeatable, renews, wanders;
+	unsigned int status;
+	struct buffer head, body;
+	ssize_t length;
+	bool begun, reached;
+
+	struct buffer text;
+	struct server *server;
+	struct link *link;
+	struct timer timer;
+	unsigned int tried;
+	unsigned long renewals;
+	bool sent, refused;
+	struct {
+		unsigned int status;
+		struct buffer head, body;
+	} kept;
+};
+
+static inline struct bytes remote_text(const char *text)
+{
+	return (struct bytes){ (const uint8_t *)text, strlen(text) };
+}
+
+/*
+ * remote_write() begins the request. It takes care of the @token, which may be NULL, and of the
+ * length; @fields ends with CR LF unless it is empty.
+ */
+void remote_write(struct remote *remote, const char *method, struct bytes target, const char *token,
+		  const char *fields, struct bytes body);
+void remote_send(struct remote *remote);
+/* End it without a call of @done, and clear it. */
+void remote_cancel(struct remote *remote);
+void remote_clear(struct remote *remote);
+/* Send @json, which it takes over, to the route of this node that follows @path. */
+void remote_send_node(struct remote *remote, const char *path, json_t *json);
+/* The JSON of an answer with status 200, for json_decref(). Otherwise NULL, with @fault. */
+json_t *remote_json(const struct remote *remote, const char *failure, struct fault *fault);
+
+/* Between servers.c, attempt.c and link.c. */
+
+/**
+ * struct server - one of Servers
+ * @text: as it was configured; @place: the same without its scheme
+ * @host: the name or address in its certificate
+ * @address: without a family until its name is resolved
+ * @heard: when it last sent anything. If that is long ago and requests wait, @watch sends a @ping
+ * @links: all its connections; the idle ones come first
+ */
+struct server {
+	char text[SETTINGS_TEXT], host[SETTINGS_TEXT];
+	const char *place;
+	union address address;
+	unsigned int number;
+	bool tls, failing, resolving;
+	uint64_t heard;
+	struct timer watch;
+	struct remote ping;
+
+	TAILQ_HEAD(links, link) links;
+};
+
+extern struct server servers[SETTINGS_LIST], *server_in_use;
+extern atomic_ulong server_renewals;
+
+struct server *server_draw(void);
+/* Count and log it, and look up its name again. */
+void server_failed(struct server *server, const char *why);
+
+/* Sets @remote->link. False: it could not, with errno. */
+bool link_begin(struct remote *remote);
+/* Stop or resume reading. */
+void link_pause(struct link *link, bool paused);
+/* Close it without a word to its request. */
+void link_close(struct link *link);
+/* Fail all connections of @server. */
+void links_fail(struct server *server, const char *why);
+/* Close those whose blocking query waits, and pass each query to @resend. */
+void links_recall(struct server *server, void (*resend)(struct remote *remote));
+bool links_busy(const struct server *server);
+unsigned int links_count(void);
+
+/* The head of the answer has come. */
+void remote_answered(struct remote *remote);
+/* Its link has let go of it. @why: NULL if the answer is complete. @reused: the link was idle. */
+void remote_ended(struct remote *remote, const char *why, bool reused);
+
+/* Set options.address to this host's address on the way to a member. False: there is no way. */
+bool servers_find_address(void);
+/* rights.c: set the request's rights, and pass it to route_request(); or answer it. */
+void rights_fetch(struct request *request);
+
+#endif

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A renewal never waits for a commit, so that nothing on this host can cost it its lease. */
+#include <sodium.h>
+#include <sys/param.h>
+#include "common/plain_text.h"
+#include "common/say.h"
+#include "gateway/consul/agent/checks.h"
+#include "gateway/consul/fleet.h"
+#include "gateway/consul/presence.h"
+#include "gateway/consul/stats.h"
+#include "remote.h"
+
+#define PATIENCE_LEAST (SECOND / 2)
+#define PATIENCE_MOST  (2 * SECOND)
+/* So that a member that has returned gets its share of the clients again. */
+#define WANDER_ONE_IN  150
+
+/* @update: loads the mirror, and later registers the node. @trouble: as it was logged. */
+static struct {
+	struct remote remote;
+	struct timer timer;
+	struct update update;
+	struct fault trouble;
+	bool updates, renewed;
+} renewal;
+
+static uint64_t renewal_period(void)
+{
+	return options.node_timeout * 1000ULL / PRESENCE_RENEWALS;
+}
+
+static void renewal_report(const struct fault *fault)
+{
+	char text[2 * sizeof(fault->text)];
+
+	stats.alive = renewal.renewed && presence_established();
+	if (fault->code && strcmp(fault->text, renewal.trouble.text) && !consul->stops) {
+		plain_quote(text, sizeof(text), fault->text);
+		say_warning("cannot keep this node registered: %s", text);
+		renewal.trouble = *fault;
+	} else if (stats.alive && renewal.trouble.code) {
+		say_notice("this node is registered again");
+		renewal.trouble = (struct fault){ 0 };
+	}
+}
+
+/* A node that returns must not come alive with the results that it had when it left. */
+static void renewal_plan(struct update *update)
+{
+	const struct record *check;
+
+	presence_register(update);
+	mirror_for_each(check, CHECK_KEY(""))
+		check_plan(update, record_text(check, "CheckID"));
+}
+
+static void renewal_registered(struct update *update)
+{
+	renewal.updates = false;
+	renewal.renewed = !update->fault.code;
+	renewal_report(&update->fault);
+}
+
+static void renewal_loaded(struct update *update, bool committed)
+{
+	(void)committed;
+	if (update->fault.code)
+		return renewal_registered(update);
+	feed_without_store();
+	update_submit(update, options.node, renewal_plan, renewal_registered);
+}
+
+static void renewal_sync(void)
+{
+	if (renewal.updates)
+		return;
+	renewal.updates = true;
+	if (feed_runs())
+		return update_submit(&renewal.update, options.node, renewal_plan,
+				     renewal_registered);
+	renewal.update = (struct update){ 0 };
+	commit_send(&renewal.update, renewal_loaded);
+}
+
+static void renewal_send(struct timer *timer);
+
+static void renewal_answered(struct remote *remote, const char *failure)
+{
+	const uint64_t period = renewal_period();
+	struct fault fault = { 0 };
+	json_t *answer = remote_json(remote, failure, &fault);
+	const json_int_t digest = json_integer_value(json_object_get(answer, "Digest"));
+
+	remote_clear(remote);
+	json_decref(answer);
+	renewal.renewed = digest;
+	renewal_report(&fault);
+	if (!fault.code && (!stats.alive || digest != fleet_digest(options.node)))
+		renewal_sync();
+	/* Hosts that have started together drift apart. */
+	timer_set(&renewal.timer, (fault.code == 500 ? period / 4 : period) -
+				  randombytes_uniform(period / 10), renewal_send);
+}
+
+static void renewal_send(struct timer *timer)
+{
+	if (!servers_find_address())
+		return timer_set(timer, SECOND, renewal_send);
+	renewal.remote = (struct remote){
+		.done = renewal_answered, .renews = true,
+		.patience = MIN(MAX(renewal_period(), PATIENCE_LEAST), PATIENCE_MOST),
+		.wanders = renewal.renewed && !randombytes_uniform(WANDER_ONE_IN),
+	};
+	remote_send_node(&renewal.remote, FLEET_RENEW, json_object());
+}
+
+void renewals_start(void)
+{
+	renewal_send(&renewal.timer);
+}

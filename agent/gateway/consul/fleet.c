@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <strings.h>
+#include "acl/rights.h"
+#include "catalog/internal.h"
+#include "dns/server.h"
+#include "dns/zone.h"
+#include "fleet.h"
+#include "options.h"
+#include "presence.h"
+
+#define NODE_DENIED RIGHTS_DENIED ": the client's token may not write its node"
+
+struct renewal {
+	struct request *request;
+	struct feed_wait wait;
+	struct store_call keep;
+};
+
+void fleet_walk(const char *node, void (*each)(const struct record *record, void *context),
+		void *context)
+{
+	static const char *const singles[] = { LAYOUT_ALIVE, LAYOUT_COMMIT, LAYOUT_NODE };
+	const struct record *record;
+	unsigned int i;
+
+	for (i = 0; i < sizeof(singles) / sizeof(*singles); i++) {
+		record = mirror_get(KEY(singles[i], node, NULL));
+		if (record)
+			each(record, context);
+	}
+	mirror_for_each(record, KEY(LAYOUT_CHECK, node, ""))
+		each(record, context);
+	mirror_for_each(record, KEY(LAYOUT_SERVICE, node, ""))
+		each(record, context);
+}
+
+static void digest_add(const struct record *record, void *context)
+{
+	uint64_t *digest = context;
+
+	*digest = (*digest ^ record->mod) * 0x9e3779b97f4a7c15;
+	*digest ^= *digest >> 32;
+}
+
+json_int_t fleet_digest(const char *node)
+{
+	uint64_t digest = 0xcbf29ce484222325;
+
+	fleet_walk(node, digest_add, &digest);
+	return digest >> 1 ?: 1;
+}
+
+void fleet_check_request(const struct request *request, struct fault *fault)
+{
+	const char *node = request->rest;
+
+	if (!*node || !catalog_is_name(node, strlen(node)) || strchr(node, '/') ||
+	    !strcasecmp(node, NODE_NATIVE) || !*text_of(request->json, "Client"))
+		fault_set(fault, 400, "A client needs a valid node name and an address");
+	if (!rights_allow(request->rights, RESOURCE_NODE, node, LEVEL_WRITE))
+		fault_set(fault, 403, NODE_DENIED);
+	if (strcmp(text_of(request->json, "Datacenter"), options.datacenter) ||
+	    strcmp(text_of(request->json, "Domain"), options.domain))
+		fault_set(fault, 400, "The members have Datacenter = %s and Domain = %s: set the same",
+			  options.datacenter, options.domain);
+}
+
+void fleet_check_node(const struct request *request, struct fault *fault)
+{
+	const struct record *alive = mirror_get(KEY(LAYOUT_ALIVE, request->rest, NULL));
+
+	if (!catalog_may_node(request->rights, request->rest, LEVEL_WRITE))
+		fault_set(fault, 403, NODE_DENIED);
+	/* Otherwise a client could choose the checks that a member runs when it returns. */
+	if (mirror_get(KEY(LAYOUT_SERVICE, request->rest, SERVICE_SELF)))
+		fault_set(fault, 409,
+			  "The node %s is a member's: set another NodeName, or stop that gateway and run consul force-leave",
+			  request->rest);
+	if (alive && strcmp(record_text(alive, "Client"), text_of(request->json, "Client")))
+		fault_set(fault, 409, "The host at %s is the node %s: give each its own NodeName",
+			  record_text(alive, "Client"), request->rest);
+}
+
+static void renewal_reply(struct request *request, bool renewed)
+{
+	reply_json(request, 200,
+		   json_pack("{sI}", "Digest", renewed ? fleet_digest(request->rest) : 0));
+}
+
+static void renewal_kept(struct store_call *keep, const struct paxos_result *result)
+{
+	struct request *request = owner_of(keep, struct renewal, keep)->request;
+
+	if (result->error && result->error != -EKEYEXPIRED)
+		reply_error(request, result->error);
+	else
+		renewal_reply(request, !result->error);
+}
+
+static void renewal_keep(struct feed_wait *wait)
+{
+	struct renewal *renewal = owner_of(wait, struct renewal, wait);
+	struct request *request = renewal->request;
+	const struct record *alive = mirror_get(KEY(LAYOUT_ALIVE, request->rest, NULL));
+	struct fault fault = { 0 };
+
+	request->ended = NULL;
+	fleet_check_node(request, &fault);
+	/* This replica may be stale. The client's next commit finds out. */
+	if (fault.code || !alive)
+		renewal_reply(request, false);
+	else
+		store_ask(consul->store, &renewal->keep, &(struct paxos_request){
+			.op = PAXOS_OP_KEEP, .lease = alive->lease,
+		}, renewal_kept);
+}
+
+static void renewal_ended(struct request *request)
+{
+	feed_cancel(request->context);
+}
+
+static void fleet_renew(struct request *request)
+{
+	struct fault fault = { 0 };
+	struct renewal *renewal;
+
+	if (!request_object(request))
+		return;
+	fleet_check_request(request, &fault);
+	if (fault.code)
+		return reply_fault(request, &fault);
+	renewal = request_take(request, sizeof(*renewal));
+	if (!renewal)
+		return;
+	renewal->request = request;
+	/* It needs only its own record, so it does not wait for the end of a large revision. */
+	if (feed_runs())
+		return renewal_keep(&renewal->wait);
+	request->context = &renewal->wait;
+	request->ended = renewal_ended;
+	feed_await(&renewal->wait, 1, renewal_keep);
+}
+
+static void fleet_rights(struct request *request)
+{
+	reply_json(request, 200, rights_describe(request->rights));
+}
+
+static void fleet_dns(struct request *request)
+{
+	static uint8_t response[DNS_RESPONSE_MOST];
+	size_t length;
+
+	if (request->body.length > DNS_QUERY_MOST)
+		return reply_text(request, 413, "The query is too long");
+	/* An empty mirror would deny every name. */
+	if (!feed_revision())
+		return reply_text(request, 503, "The catalog is not loaded yet");
+	zone_view(request_option(request, "own") ? request->rights : NULL);
+	length = dns_respond(request->body.at, request->body.length, request_option(request, "tcp"),
+			     response);
+	zone_view(NULL);
+	reply_bytes(request, 200, "application/dns-message", (struct bytes){ response, length });
+}
+
+const struct route fleet_routes[] = {
+	{ HTTP_PUT, FLEET_RENEW, fleet_renew },
+	{ HTTP_PUT, FLEET_COMMIT, fleet_commit },
+	{ HTTP_GET, FLEET_RIGHTS, fleet_rights },
+	{ HTTP_GET, FLEET_DNS, fleet_dns },
+	{}
+};
