@@ -8,7 +8,7 @@ import tap
 import traefik
 import vault
 
-PROGRAMS = "vault1", "vault2", "nomad1", "nomad2", "nomad3", "traefik"
+PROGRAMS = "vault1", "vault2", "nomad1", "nomad4", "nomad5", "client4", "client5", "traefik"
 
 
 def a_host_dies_and_its_services_turn_critical():
@@ -30,9 +30,10 @@ with tap.run():
                  nomad.a_nomad_client_finds_its_server_and_runs_a_job_with_a_service,
                  traefik.traefik_routes_to_the_job_which_follows_a_key,
                  traefik.traefik_notices_that_an_instance_without_checks_has_moved,
+                 nomad.the_server_of_nomad_uses_the_member_that_will_die,
                  a_host_dies_and_its_services_turn_critical,
                  vault.the_standby_vault_takes_over_with_the_secret,
-                 nomad.nomad_moves_the_job,
+                 nomad.nomad_moves_the_job_to_a_client,
                  traefik.traefik_routes_to_the_new_instance_only,
                  *([] if cluster.FAKE else [the_kernel_has_not_complained])):
         if not tap.check(test, *PROGRAMS):

@@ -5,7 +5,8 @@ import sys
 import cluster
 import local
 
-SERVER = 3
+# Both are outside the group.
+HEIR, SERVER = 4, 5
 # Without root, Nomad leaves this machine's cgroups alone. Its tasks die with it.
 CONFINED = ["unshare", "--map-user=65534", "--map-group=65534", "--pid", "--kill-child",
             "--mount-proc"]
@@ -64,16 +65,30 @@ def join(host):
 
 
 def a_nomad_client_finds_its_server_and_runs_a_job_with_a_service():
+    for host in HEIR, SERVER:
+        cluster.start_client(host)
+        local.until(lambda: cluster.member_of(host))
     start(SERVER)
     local.until(lambda: cluster.consul("catalog/service/nomad?tag=rpc") and ask("status/leader"))
     join(1)
     cluster.consul("kv/greeting", 1)
     ask("jobs", {"Job": JOB})
     local.until(lambda: cluster.healthy("web") == ["host1"])
-    join(2)
-    for host in 1, 2:
+    join(HEIR)
+    for host in 1, HEIR:
         assert "unable to fingerprint consul" not in local.log(f"nomad{host}")
 
 
-def nomad_moves_the_job():
-    local.until(lambda: cluster.healthy("web") == ["host2"])
+def the_server_of_nomad_uses_the_member_that_will_die():
+    def restarted():
+        if cluster.member_of(SERVER) == 1:
+            return True
+        cluster.start_client(SERVER)
+        return False
+
+    local.until(restarted)
+
+
+def nomad_moves_the_job_to_a_client():
+    local.until(lambda: cluster.healthy("web") == [f"host{HEIR}"])
+    assert f"host{SERVER}" in cluster.healthy("nomad")

@@ -36,4 +36,4 @@ def traefik_notices_that_an_instance_without_checks_has_moved():
 
 
 def traefik_routes_to_the_new_instance_only():
-    local.until(lambda: all(page() == "2 from host2" for _ in range(4)))
+    local.until(lambda: all(page() == "2 from host4" for _ in range(4)))

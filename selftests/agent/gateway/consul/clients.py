@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-2.0
+"""paxos-consul in its client mode, and members that serve it over TLS."""
+import contextlib
+import os
+import signal
+from pathlib import Path
+
+import testing
+from cases import cleanup
+from keys import METRICS, monitor
+from servers import SANITIZED, Gateway, Gateways, free_port
+import pki
+
+
+class Member(Gateway):
+    def __init__(self, work, member, program, lines):
+        self.place = f"127.0.0.1:{free_port()}"
+        super().__init__(work, member, program,
+                         [METRICS, "Listen = 127.0.0.1:{port}, https://{place}", *lines])
+
+
+class Members(Gateways):
+    kind = Member
+
+
+class Client(Gateway):
+    """It has no kernel to talk to, not even the fake one."""
+
+    DEFAULTS = {"NodeName": "client{member}", "DNSListen": "127.0.0.1:{dns_port}",
+                "ServiceDirectory": "{services}"}
+
+    def __init__(self, number, lines):
+        super().__init__(Path.cwd(), number, SANITIZED, [METRICS, *lines])
+        self.env = os.environ.copy()
+        self.node = f"client{number}"
+
+    def start(self, healthy=True):
+        self.launch([self.program, self.config], lambda: "serving" in self.log() and (
+            not healthy or monitor(self, "/health").status == 200), self.env)
+
+
+def members(count, *lines):
+    Path.cwd().chmod(0o755)
+    pki.issue("ca", "authority")
+    pki.issue("server", "server", "ca")
+    servers = list(cleanup.enter_context(Members(
+        count, f"Certificate = {Path.cwd()}/server.pem", f"PrivateKey = {Path.cwd()}/server.key",
+        *lines, program=SANITIZED)))
+    testing.started.extend(servers)
+    return servers
+
+
+def client(servers, *lines, healthy=True, files=None):
+    places = ", ".join(server.place for server in servers)
+    new = Client(len(testing.started) + 1,
+                 [f"Servers = {places}", f"ServerCA = {Path.cwd()}/ca.pem", *lines])
+    for name, text in (files or {}).items():
+        (new.services / name).write_text(text)
+    testing.started.append(new)
+    cleanup.callback(new.stop)
+    new.start(healthy)
+    return new
+
+
+def in_use(host, servers):
+    """The member that the client sends its requests to."""
+    address = host.ok("GET", "/v1/agent/self")["Stats"]["consul"]["server_addr"]
+    return next(server for server in servers if server.place == address)
+
+
+@contextlib.contextmanager
+def frozen(server):
+    """Like a host without power, it closes no connection."""
+    server.process.send_signal(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        server.process.send_signal(signal.SIGCONT)
+
+
+class Nowhere:
+    def __init__(self):
+        self.place = f"127.0.0.1:{free_port()}"
