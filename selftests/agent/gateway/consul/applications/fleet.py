@@ -98,7 +98,7 @@ def cost():
     if cluster.FAKE:
         return sum(int(task.read_text().split()[0]) for host in hosts.ALL for task in
                    Path(f"/proc/{local.daemons[f'gateway{host}'].pid}/task").glob("*/schedstat")) / 1e9
-    return hosts.status(3)["chosen"]
+    return hosts.status(3)["commit"]
 
 
 def the_members_keep_up():

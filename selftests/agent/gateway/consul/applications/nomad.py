@@ -23,10 +23,14 @@ CLIENT = """client {
 plugin "raw_exec" { config { enabled = true } }
 """
 CHECK = {"Type": "http", "Path": "/", "Interval": 10**9, "Timeout": 60 * 10**9}
+# A gateway in the guest cannot reach the job. But Traefik needs a check: it overlooks an instance
+# that changes neither a check nor the tags of its service.
+if not cluster.FAKE:
+    CHECK |= {"InitialStatus": "passing", "FailuresBeforeCritical": 10**6}
 JOB = {"ID": "web", "Datacenters": ["*"], "TaskGroups": [{
     "Name": "web", "Networks": [{"DynamicPorts": [{"Label": "http"}]}],
     "Services": [{"Name": "web", "PortLabel": "http", "Tags": ["traefik.enable=true"],
-                  "Checks": [CHECK] if cluster.FAKE else []}],
+                  "Checks": [CHECK]}],
     "Tasks": [{
         "Name": "web", "Driver": "raw_exec",
         "Config": {"command": sys.executable, "args": [
