@@ -27,7 +27,7 @@ static void remote_late(struct timer *timer)
 {
 	struct remote *remote = owner_of(timer, struct remote, timer);
 
-	link_close(remote->link);
+	link_leave(remote->link);
 	remote_ended(remote, "it does not answer in time", false);
 }
 
@@ -64,9 +64,10 @@ static void server_pinged(struct remote *ping, const char *failure)
 
 	remote_clear(ping);
 	ping->done = NULL;
-	if (failure && timer_now() - server->heard >= QUIET)
+	/* A handshake has a time limit of its own, and shows that the host is up. */
+	if (failure && timer_now() - server->heard >= QUIET && !links_shake(server))
 		links_fail(server, "it has fallen silent");
-	timer_set(&server->watch, QUIET, server_watch);
+	timer_set(&server->watch, failure ? QUIET / 5 : QUIET, server_watch);
 }
 
 /* A gateway answers "/" without its group, so this tells a dead member from a slow group. */

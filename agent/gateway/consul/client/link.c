@@ -7,14 +7,15 @@
 #include "gateway/net/tls_files.h"
 #include "remote.h"
 
-#define CONNECT	   (2 * SECOND)	/* with the handshake */
+#define CONNECT	   (2 * SECOND)
+#define HANDSHAKE  (8 * SECOND)	/* a dead member's clients all come at once */
 #define IDLE	   (15 * SECOND)
 #define SILENCE_S  60		/* after which TCP probes, so that firewalls keep the connection */
 #define RECORD	   16384	/* of TLS, so that GnuTLS keeps nothing that epoll cannot see */
 #define HEAD_MOST  (128 << 10)
 #define BODY_MOST  (64 << 20)	/* of an answer that is not passed on in parts */
 
-/* @timer: while it opens or is idle. @written: of the request. @reused: it has answered before. */
+/* @timer: while it opens or has no request. @written: of the request. @reused: it has answered before. */
 struct link {
 	TAILQ_ENTRY(link) among;
 	struct server *server;
@@ -37,10 +38,18 @@ unsigned int links_count(void)
 	return count;
 }
 
-void link_close(struct link *link)
+static void link_expire(struct timer *timer);
+
+static void link_detach(struct link *link)
 {
 	if (link->remote)
 		link->remote->link = NULL;
+	link->remote = NULL;
+}
+
+static void link_close(struct link *link)
+{
+	link_detach(link);
 	TAILQ_REMOVE(&link->server->links, link, among);
 	count--;
 	timer_cancel(&link->timer);
@@ -50,6 +59,27 @@ void link_close(struct link *link)
 	tls_files_put(link->files);
 	close(link->fd);
 	free(link);
+}
+
+/* It is the next to be used. */
+static void link_vacate(struct link *link)
+{
+	link_detach(link);
+	TAILQ_REMOVE(&link->server->links, link, among);
+	TAILQ_INSERT_HEAD(&link->server->links, link, among);
+}
+
+/* A handshake costs a member far more than a request, so a slow member must not get more of them. */
+void link_leave(struct link *link)
+{
+	if (link->state < LINK_WRITES) {
+		link_vacate(link);
+	} else if (link->state == LINK_READS && !link->remote->part) {
+		link_detach(link);
+		timer_set(&link->timer, IDLE, link_expire);
+	} else {
+		link_close(link);
+	}
 }
 
 static void link_fail(struct link *link, const char *why)
@@ -80,20 +110,40 @@ void links_recall(struct server *server, void (*resend)(struct remote *remote))
 		next = TAILQ_NEXT(link, among);
 		remote = link->remote;
 		if (remote && remote->rewrite && !remote->begun) {
-			link_close(link);
+			link_leave(link);
 			resend(remote);
 		}
 	}
 }
 
+bool links_shake(const struct server *server)
+{
+	const struct link *link;
+
+	TAILQ_FOREACH(link, &server->links, among)
+		if (link->state == LINK_SHAKES)
+			return true;
+	return false;
+}
+
 bool links_busy(const struct server *server)
 {
-	return !TAILQ_EMPTY(&server->links) && TAILQ_LAST(&server->links, links)->remote;
+	const struct link *link;
+
+	TAILQ_FOREACH(link, &server->links, among)
+		if (link->remote)
+			return true;
+	return false;
 }
 
 static void link_expire(struct timer *timer)
 {
-	link_fail(owner_of(timer, struct link, timer), "cannot connect in time");
+	struct link *link = owner_of(timer, struct link, timer);
+
+	if (link->state == LINK_SHAKES && timer_now() - link->server->heard >= HANDSHAKE)
+		links_fail(link->server, "it accepts connections, but does not answer");
+	else
+		link_fail(link, "cannot connect in time");
 }
 
 static void link_await(struct link *link, uint32_t events)
@@ -159,7 +209,7 @@ static void link_announce(struct link *link)
 	struct remote *remote = link->remote;
 	const uint8_t *end;
 
-	if (remote->status || !link->parser.has_head)
+	if (!remote || remote->status || !link->parser.has_head)
 		return;
 	end = memmem(buffer_at(&remote->head), remote->head.length, "\r\n\r\n", 4);
 	remote->head.length = end ? end + 4 - buffer_at(&remote->head) : 0;
@@ -175,6 +225,8 @@ static bool link_take(void *context, const char *at, size_t length)
 	struct link *link = context;
 	struct remote *remote = link->remote;
 
+	if (!remote)
+		return true;
 	link_announce(link);
 	if (remote->begun)
 		remote->part(remote, (struct bytes){ (const uint8_t *)at, length });
@@ -183,23 +235,27 @@ static bool link_take(void *context, const char *at, size_t length)
 	return !remote->body.failed && remote->body.length <= BODY_MOST;
 }
 
+static void link_idle(struct link *link)
+{
+	link->state = LINK_IDLES;
+	link->reused = true;
+	link_pause(link, false);
+	link_await(link, EPOLLIN);
+	timer_set(&link->timer, IDLE, link_expire);
+}
+
 static void link_finish(struct link *link, bool reusable)
 {
 	struct remote *remote = link->remote;
 
-	remote->link = NULL;
-	link->remote = NULL;
 	if (reusable) {
-		TAILQ_REMOVE(&link->server->links, link, among);
-		TAILQ_INSERT_HEAD(&link->server->links, link, among);
-		link->state = LINK_IDLES;
-		link->reused = true;
-		link_pause(link, false);
-		timer_set(&link->timer, IDLE, link_expire);
+		link_vacate(link);
+		link_idle(link);
 	} else {
 		link_close(link);
 	}
-	remote_ended(remote, NULL, false);
+	if (remote)
+		remote_ended(remote, NULL, false);
 }
 
 static void link_read(struct link *link)
@@ -213,16 +269,17 @@ static void link_read(struct link *link)
 						  recv(link->fd, bytes, RECORD, 0));
 	if (length < 0)
 		return;
-	if (!length || !remote)
+	if (!length || link->state == LINK_IDLES)
 		return link_fail(link, "the connection was closed");
 	link->answered = true;
 	link->server->heard = timer_now();
-	if (!remote->status)
+	if (remote && !remote->status)
 		buffer_add(&remote->head, bytes, length);
 	while (used < length && parser->parsed != PARSED_END) {
 		used += parser_run(parser, bytes + used, length - used);
-		if (parser->parsed == PARSED_WRONG || remote->head.length > HEAD_MOST ||
-		    remote->head.failed || (parser->has_head && parser->status / 100 - 2 > 3))
+		if (parser->parsed == PARSED_WRONG ||
+		    (parser->has_head && (parser->status < 200 || parser->status > 599)) ||
+		    (remote && (remote->head.length > HEAD_MOST || remote->head.failed)))
 			return link_fail(link, "its answer is not HTTP, or is too large");
 		link_announce(link);
 	}
@@ -267,10 +324,17 @@ static int link_ready(sd_event_source *source, int fd, uint32_t revents, void *c
 			break;
 		}
 		link->state = LINK_SHAKES;
+		timer_set(&link->timer, HANDSHAKE, link_expire);
 		__attribute__((fallthrough));
 	case LINK_SHAKES:
 		if (link->session && link_check(link, gnutls_handshake(link->session)) < 0)
 			break;
+		if (link->session)
+			link->server->heard = timer_now();
+		if (!link->remote) {
+			link_idle(link);
+			break;
+		}
 		timer_cancel(&link->timer);
 		link->state = LINK_WRITES;
 		__attribute__((fallthrough));
@@ -349,7 +413,7 @@ bool link_begin(struct remote *remote)
 	struct server *server = remote->server;
 	struct link *link = TAILQ_FIRST(&server->links);
 
-	if (!link || link->state != LINK_IDLES)
+	if (!link || link->remote || link->state == LINK_READS)
 		link = link_open(server);
 	if (!link)
 		return false;

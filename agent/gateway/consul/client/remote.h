@@ -81,7 +81,7 @@ json_t *remote_json(const struct remote *remote, const char *failure, struct fau
  * @host: the name or address in its certificate
  * @address: without a family until its name is resolved
  * @heard: when it last sent anything. If that is long ago and requests wait, @watch sends a @ping
- * @links: all its connections; the idle ones come first
+ * @links: all its connections; those that can take a request come first
  */
 struct server {
 	char text[SETTINGS_TEXT], host[SETTINGS_TEXT];
@@ -107,12 +107,14 @@ void server_failed(struct server *server, const char *why);
 bool link_begin(struct remote *remote);
 /* Stop or resume reading. */
 void link_pause(struct link *link, bool paused);
-/* Close it without a word to its request. */
-void link_close(struct link *link);
+/* Take its request away, which is not told. */
+void link_leave(struct link *link);
 /* Fail all connections of @server. */
 void links_fail(struct server *server, const char *why);
 /* Close those whose blocking query waits, and pass each query to @resend. */
 void links_recall(struct server *server, void (*resend)(struct remote *remote));
+/* Is one of them in its handshake; does one have a request? */
+bool links_shake(const struct server *server);
 bool links_busy(const struct server *server);
 unsigned int links_count(void);
 

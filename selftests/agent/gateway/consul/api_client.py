@@ -200,6 +200,35 @@ def test_a_query_that_is_sent_again_waits_only_for_the_rest_of_its_time():
     assert waits[0] == b"20s" and 0 < int(waits[1].removesuffix(b"us")) < 20_000_000, waits
 
 
+def test_a_query_ends_if_the_only_member_hangs():
+    servers = members(1)
+    host = client(servers)
+    waiting = watch(host, servers)
+    with frozen(servers[0]):
+        equal(waiting.result(PATIENCE).status, 500)
+
+
+def test_a_slow_renewal_costs_no_connection():
+    member, = members(1)
+    host = client([member], "NodeTimeout = 2500ms")
+    member.fault("held keep 100")
+    until(lambda: metric(host, "member_failures_total") >= 2)
+    member.fault("none", "release")
+    renewals = metric(host, "member_renewals_total")
+    until(lambda: metric(host, "member_renewals_total") > renewals)
+    assert metric(host, "member_connections") >= 2
+
+
+def test_a_slow_handshake_is_not_wasted():
+    member, = members(1)
+    with frozen(member):
+        host = client([member], "NodeTimeout = 1s", healthy=False)
+        until(lambda: metric(host, "member_failures_total") >= 2)
+        before = member.log()
+    until(lambda: monitor(host, "/health").status == 200)
+    equal(member.log(), before)
+
+
 def test_blocking_queries_leave_room_for_other_requests():
     member, = members(1)
     member.place = f"http://127.0.0.1:{member.port}"
