@@ -8,19 +8,9 @@
 #define QUIET	   (SECOND * 5 / 2)
 #define PING	   (2 * SECOND)
 
-/* One that was not tried, and preferably works. A dead member's clients spread over the others. */
 static struct server *remote_next(const struct remote *remote)
 {
-	struct server *first = server_draw(), *server = first, *best = NULL;
-
-	if (!(remote->tried & 1 << server_in_use->number) && !server_in_use->failing)
-		return server_in_use;
-	do {
-		if (!(remote->tried & 1 << server->number) && (!best || best->failing))
-			best = server;
-		server = &servers[(server->number + 1) % options.n_servers];
-	} while (server != first);
-	return best;
+	return remote->pinned ? NULL : server_next(remote->tried);
 }
 
 static void remote_late(struct timer *timer)
@@ -82,7 +72,7 @@ static void server_watch(struct timer *timer)
 		return timer_set(timer, QUIET - quiet, server_watch);
 	server->ping = (struct remote){
 		.done = server_pinged, .patience = PING, .repeatable = true, .server = server,
-		.tried = ~0U,
+		.pinned = true,
 	};
 	remote_write(&server->ping, "GET", remote_text("/"), NULL, "", remote_text(""));
 	remote_try(&server->ping.timer);
@@ -124,7 +114,7 @@ static void remote_give_up(struct timer *timer)
 
 void remote_send(struct remote *remote)
 {
-	remote->server = remote->wanders ? server_draw() : remote_next(remote);
+	remote->server = remote->server ?: remote_next(remote);
 	remote_try(&remote->timer);
 }
 
@@ -151,7 +141,7 @@ static void remote_succeeded(const struct remote *remote)
 	server->failing = false;
 	if (remote->tried != 1U << server->number || server_in_use->failing)
 		server_in_use = server;
-	if (!remote->renews || remote->status != 200)
+	if (!remote->renews)
 		return;
 	/* Only this member is known to have a quorum. Another might keep a stale query waiting. */
 	server_renewals++;
@@ -167,12 +157,11 @@ static void remote_succeeded(const struct remote *remote)
  */
 void remote_answered(struct remote *remote)
 {
-	const bool error = remote->renews ? remote->status != 200 :
-			   remote->status == 503 || (remote->status == 500 && remote->repeatable);
+	const bool error = remote->status == 503 || (remote->status == 500 && remote->repeatable);
 
 	remote_forgive(remote);
 	remote->refused = error && remote_next(remote);
-	if (remote->status < 500 && !remote->refused && remote != &remote->server->ping)
+	if (remote->pinned ? remote->renews && remote->status == 200 : remote->status < 500)
 		remote_succeeded(remote);
 	if (remote->part && !remote->refused)
 		remote_begin(remote);

@@ -20,7 +20,7 @@
  * @patience: how long each member may take, in us; with @part, only until its answer begins
  * @repeatable: it may go to another member although the first may have executed it
  * @renews: the lease. Blocking queries follow it to the member that succeeds
- * @wanders: it begins at a random member, which is then kept if it answers
+ * @pinned: it goes to no other member than @server
  * @status, @head, @body: of the answer. @head ends with its empty line
  * @length: of the body; -1: unknown
  * @begun: @part has been called
@@ -34,14 +34,14 @@ struct remote {
 	void (*part)(struct remote *remote, struct bytes part);
 	void (*rewrite)(struct remote *remote);
 	uint64_t patience;
-	bool repeatable, renews, wanders;
+	bool repeatable, renews, pinned;
+	struct server *server;
 	unsigned int status;
 	struct buffer head, body;
 	ssize_t length;
 	bool begun, reached;
 
 	struct buffer text;
-	struct server *server;
 	struct link *link;
 	struct timer timer;
 	unsigned int tried;
@@ -100,6 +100,8 @@ extern struct server servers[SETTINGS_LIST], *server_in_use;
 extern atomic_ulong server_renewals;
 
 struct server *server_draw(void);
+/* One that is not in the set @tried, and preferably works; or NULL. */
+struct server *server_next(unsigned int tried);
 /* Count and log it, and look up its name again. */
 void server_failed(struct server *server, const char *why);
 

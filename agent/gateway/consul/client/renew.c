@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A renewal never waits for a commit, so that nothing on this host can cost it its lease. */
+/*
+ * A renewal never waits for a commit, so that nothing on this host can cost it its lease. If it is
+ * late, another member gets one, too, and the first to succeed counts.
+ */
 #include <sodium.h>
 #include <sys/param.h>
 #include "common/plain_text.h"
@@ -10,14 +13,21 @@
 #include "gateway/consul/stats.h"
 #include "remote.h"
 
-#define PATIENCE_LEAST (SECOND / 2)
-#define PATIENCE_MOST  (2 * SECOND)
+#define LATE_LEAST (SECOND / 2)
+#define LATE_MOST  (2 * SECOND)
+#define PATIENCE   4	/* times as long */
 /* So that a member that has returned gets its share of the clients again. */
-#define WANDER_ONE_IN  150
+#define WANDER_ONE_IN 150
 
-/* @update: loads the mirror, and later registers the node. @trouble: as it was logged. */
+/*
+ * @attempts: by member; those under way have @done. @tried: the members of this round.
+ * @last: why it has failed so far.
+ * @update: loads the mirror, and later registers the node. @trouble: as it was logged.
+ */
 static struct {
-	struct remote remote;
+	struct remote attempts[SETTINGS_LIST];
+	unsigned int tried;
+	struct fault last;
 	struct timer timer;
 	struct update update;
 	struct fault trouble;
@@ -90,28 +100,65 @@ static void renewal_answered(struct remote *remote, const char *failure)
 	struct fault fault = { 0 };
 	json_t *answer = remote_json(remote, failure, &fault);
 	const json_int_t digest = json_integer_value(json_object_get(answer, "Digest"));
+	unsigned int i;
 
-	remote_clear(remote);
 	json_decref(answer);
+	for (i = 0; i < options.n_servers; i++)
+		if (!fault.code || &renewal.attempts[i] == remote) {
+			remote_cancel(&renewal.attempts[i]);
+			renewal.attempts[i].done = NULL;
+		}
+	if (fault.code) {
+		/* A member's refusal says more than another's silence. */
+		if (!failure || !renewal.last.code)
+			renewal.last = fault;
+		if (renewal.tried)
+			timer_set(&renewal.timer, 0, renewal_send);
+		return;
+	}
+	renewal.tried = 0;
+	renewal.last.code = 0;
 	renewal.renewed = digest;
 	renewal_report(&fault);
-	if (!fault.code && (!stats.alive || digest != fleet_digest(options.node)))
+	if (!stats.alive || digest != fleet_digest(options.node))
 		renewal_sync();
 	/* Hosts that have started together drift apart. */
-	timer_set(&renewal.timer, (fault.code == 500 ? period / 4 : period) -
-				  randombytes_uniform(period / 10), renewal_send);
+	timer_set(&renewal.timer, period - randombytes_uniform(period / 10), renewal_send);
+}
+
+/* No member has renewed the lease in this round, although some may yet. */
+static void renewal_rest(void)
+{
+	fault_set(&renewal.last, 500, "no member has renewed its lease in time");
+	renewal.renewed = false;
+	renewal_report(&renewal.last);
+	timer_set(&renewal.timer, renewal_period() / (renewal.last.code < 500 ? 1 : 4), renewal_send);
+	renewal.tried = 0;
+	renewal.last.code = 0;
 }
 
 static void renewal_send(struct timer *timer)
 {
+	const uint64_t late = MIN(MAX(renewal_period(), LATE_LEAST), LATE_MOST);
+	unsigned int i, busy = 0;
+	struct server *server;
+
 	if (!servers_find_address())
 		return timer_set(timer, SECOND, renewal_send);
-	renewal.remote = (struct remote){
-		.done = renewal_answered, .renews = true,
-		.patience = MIN(MAX(renewal_period(), PATIENCE_LEAST), PATIENCE_MOST),
-		.wanders = renewal.renewed && !randombytes_uniform(WANDER_ONE_IN),
+	for (i = 0; i < options.n_servers; i++)
+		busy |= !!renewal.attempts[i].done << i;
+	server = server_next(renewal.tried | busy);
+	if (!server)
+		return renewal_rest();
+	if (!busy && !renewal.tried && !randombytes_uniform(WANDER_ONE_IN))
+		server = server_draw();
+	renewal.tried |= 1 << server->number;
+	renewal.attempts[server->number] = (struct remote){
+		.done = renewal_answered, .patience = PATIENCE * late, .renews = true,
+		.pinned = true, .server = server,
 	};
-	remote_send_node(&renewal.remote, FLEET_RENEW, json_object());
+	timer_set(timer, late, renewal_send);
+	remote_send_node(&renewal.attempts[server->number], FLEET_RENEW, json_object());
 }
 
 void renewals_start(void)

@@ -74,6 +74,21 @@ struct server *server_draw(void)
 	return &servers[randombytes_uniform(options.n_servers)];
 }
 
+/* A dead member's clients spread over the others. */
+struct server *server_next(unsigned int tried)
+{
+	struct server *first = server_draw(), *server = first, *best = NULL;
+
+	if (!(tried & 1 << server_in_use->number) && !server_in_use->failing)
+		return server_in_use;
+	do {
+		if (!(tried & 1 << server->number) && (!best || best->failing))
+			best = server;
+		server = &servers[(server->number + 1) % options.n_servers];
+	} while (server != first);
+	return best;
+}
+
 void servers_start(void)
 {
 	struct server *server;

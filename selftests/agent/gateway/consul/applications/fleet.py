@@ -160,4 +160,6 @@ with tap.run():
                  a_dead_host_leaves_dns_and_loses_its_lock,
                  *([] if cluster.FAKE else [the_kernel_has_not_complained])):
         if not tap.check(test, "client4"):
+            print(*(f"# {line}\n" for host, _ in errors[:3]
+                    for line in local.log(f"client{host}").splitlines()[-12:]), sep="", end="")
             break
