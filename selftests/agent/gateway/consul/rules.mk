@@ -5,7 +5,7 @@ $(B)/gateway/paxos-consul: $(CONSUL_SAFE)
 	$(call link_safe,$(CONSUL_LIBS))
 
 UNIT_TESTS += $(B)/gateway/test_consul_files
-$(B)/gateway/test_consul_files: $(call safe,selftests/agent/gateway/consul/test_files) \
+$(B)/gateway/test_consul_files: $(call safe,selftests/agent/gateway/consul/test_consul_files) \
 	$(filter-out %/gateway/main.o,$(CONSUL_SAFE))
 	$(call link_safe,-lcmocka $(CONSUL_LIBS))
 
