@@ -33,18 +33,21 @@ static int consul_read(void)
 	n_tokens = 0;
 	result = gateway_read(&settings);
 	json_decref(options.meta);
+	free(options.default_token);
+	free(options.agent_token);
 	if (result)
 		return -1;
 	REQUIRE(IS_STRING(options.node) && *options.node && IS_STRING(options.address));
 	REQUIRE(*options.datacenter && strlen(options.datacenter) <= 63 && *options.domain);
 	REQUIRE(options.n_dns_listen <= 8 && IS_PATH(options.services));
+	REQUIRE(options.n_recursors <= 8 && options.dead_client_timeout >= 1000);
 	REQUIRE(options.dns_ttl <= 86400000 && !(options.dns_ttl % 1000));
 	REQUIRE(options.node_timeout >= 100 && options.node_timeout <= 3600000);
 	REQUIRE(options.min_session_ttl >= 100 && options.min_session_ttl <= 3600000);
-	REQUIRE(settings.tokens == !!n_tokens && n_tokens <= 256);
+	REQUIRE(settings.tokens == (n_tokens || options.acl == ACL_DENY) && n_tokens <= 256);
 	for (unsigned int i = 0; i < settings.n_listen; i++)
 		REQUIRE(!place_is_public(settings.listen[i]) || options.allow_anonymous ||
-			header_access(NULL) == ACCESS_NONE ||
+			n_tokens || options.acl == ACL_DENY ||
 			(place_is_tls(settings.listen[i]) && *settings.client_ca));
 	settings_free(&settings);
 	return 0;
@@ -58,6 +61,8 @@ const struct format format_consul = {
 		  "?AllowAnonymous = no|NodeName = Node-1.example.|?NodeAddress = fd00::1|"
 		  "?NodeMeta = rack$:7|?NodeTimeout = 5s|?Datacenter = East|?Domain = my.consul|"
 		  "?DNSListen = 127.0.0.$, [::1]:53|?DNSTTL = 30s|?MinSessionTTL = 1s|"
+		  "?ACLDefaultPolicy = deny|?DNSRecursor = 192.0.2.$, [fd00::53]:53|"
+		  "?DeadClientTimeout = 48h|?ScriptChecks = no|"
 		  "?MaxTxnOps = 64|?ServiceDirectory = /srv/consul.d|" },
 		{ "tokens", "?# A comment|token-of-writer-$|" },
 		{ "readers", "token-of-reader-$|" },
