@@ -12,24 +12,27 @@
 static const char *const sections[] = { "[Group]", "[Member]", NULL };
 
 static const char *const harmless[] = {
-	"AcceptQuorum", "Adaptive", "Address", "Advertise", "AllowAnonymous", "AllowPlaintext",
-	"AllowSnapshot", "AutoReplace", "Certificate", "ClientCA", "Cluster", "DNSListen", "DNSTTL",
-	"DSCP", "Datacenter", "Disk", "Domain", "Durability", "Election", "Encryption",
+	"ACLDefaultPolicy", "AcceptQuorum", "Adaptive", "Address", "Advertise", "AllowAnonymous",
+	"AllowPlaintext", "AllowSnapshot", "AutoReplace", "Certificate", "ClientCA", "Cluster",
+	"DNSListen", "DNSOnlyPassing", "DNSRecursor", "DNSTTL", "DSCP", "Datacenter",
+	"DeadClientTimeout", "Disk", "Domain", "Durability", "Election", "Encryption",
 	"FeatureLevel", "FourLetterWords", "Grant", "Group", "HeartbeatPort", "Id", "Interval",
 	"KerberosRemoveHost", "KerberosRemoveRealm", "Lease", "Listen", "LogSize", "LogSpace",
-	"MaxSessionTimeout", "MaxTxnOps", "Memory", "Metrics", "MetricsListen", "MinSessionTTL",
-	"MinSessionTimeout", "NodeAddress", "NodeName", "NodeTimeout", "OnQuorumLoss", "Prefix",
-	"PrepareQuorum", "Priority", "ProgressInterval", "Quota", "Realtime", "ReapInterval",
-	"RetiredSubsystems", "RevocationList", "Roaming", "Role", "SecondAddress", "Self",
-	"ServiceDirectory", "SnapshotAfter", "SnapshotsKept", "StateDirectory", "Threshold",
-	"TimeoutMax", "TimeoutMin", "TransferRate", "User", "Watchdog", "Window", NULL,
+	"MaxRequestSize", "MaxSessionTimeout", "MaxTxnOps", "MaxTxnSize", "MaxValueSize", "Memory",
+	"Metrics", "MetricsListen", "MinSessionTTL", "MinSessionTimeout", "NodeAddress",
+	"NodeName", "NodeTimeout", "OnQuorumLoss", "Prefix", "PrepareQuorum", "Priority",
+	"ProgressInterval", "Quota", "Realtime", "ReapInterval", "RequireSASL",
+	"RetiredSubsystems", "RevocationList", "Roaming", "Role", "ScriptChecks", "SecondAddress",
+	"Self", "ServerCA", "ServerName", "Servers", "ServiceDirectory", "SnapshotAfter",
+	"SnapshotsKept", "StateDirectory", "Threshold", "TimeoutMax", "TimeoutMin", "TransferRate",
+	"User", "Watchdog", "Window", NULL,
 };
 
 /* Only their names are shown. People paste a secret where its path belongs. */
 static const char *const withheld[] = {
-	"CipherPriority", "FenceCommand", "KerberosKeytab", "Key", "KeyFile", "NodeMeta", "OtherKey",
-	"OtherKeyFile", "PrivateKey", "ReadOnlyTokenFile", "SASLUserFile", "SuperDigest",
-	"TokenFile", "FenceOption", NULL,
+	"AgentTokenFile", "CipherPriority", "DefaultTokenFile", "FenceCommand", "FenceOption",
+	"KerberosKeytab", "Key", "KeyFile", "NodeMeta", "OtherKey", "OtherKeyFile", "PrivateKey",
+	"ReadOnlyTokenFile", "SASLUserFile", "SuperDigest", "TokenFile", NULL,
 };
 
 static bool is_listed(const char *const *names, const char *name)

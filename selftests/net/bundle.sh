@@ -38,6 +38,8 @@ it_has_what_a_maintainer_asks_for() {
 		FenceCommand = /sbin/fence -p hunter2
 		super_digest = hunter2
 		TokenFile = hunter2
+		DefaultTokenFile = hunter2
+		ACLDefaultPolicy = deny
 		Password = hunter2
 		Self = 1 Key = hunter2
 		Advertise = https://root:hunter2#1@host
@@ -56,6 +58,7 @@ it_has_what_a_maintainer_asks_for() {
 	has store.txt revision
 	has versions.txt paxos_kv/version
 	has configurations.txt '^Quota = 1M$'
+	has configurations.txt '^ACLDefaultPolicy = deny$'
 	has configurations.txt '^Key = \(not shown\)$'
 	has journal.txt paxos-dlm
 	has network.txt 10.77.0.1
