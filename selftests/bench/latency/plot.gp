@@ -16,6 +16,8 @@ has(run) = int(system("grep -c '^run ".run." ' ".from." || true"))
 names = "library paxos-etcd etcd"
 colours = "#0072b2 #009e73 #d55e00"
 
+set xtics add (0.5)
+
 set multiplot layout 1,2
 do for [panel = 1:2] {
 	settings = panel == 1 ? "lan gateway0,1 etcd0,1" : "loss2 gateway2,1 etcd2,1"
