@@ -446,6 +446,10 @@ bool view_disk_is_only_slow(const struct group_view *view)
 {
 	const struct control_health *health = &view->warnings.health;
 
+	/* The kernel gives only its first reason, which may hide a path that carries no values. */
+	for (unsigned int i = 0; i < view->n_members; i++)
+		if (view->members[i].narrow && !view->members[i].path.known)
+			return false;
 	for (unsigned int i = 0; i < health->n_members; i++)
 		if (health->members[i].id == view->self)
 			return view->wait == PAXOS_NL_WAIT_DISK && health->members[i].able;

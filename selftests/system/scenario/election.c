@@ -115,3 +115,16 @@ SCENARIO(a_leader_keeps_the_lead_if_all_disks_are_slow)
 	fill(1, 1, 20);
 	UNTIL(logged(1, "hands the lead over"));
 }
+
+SCENARIO(a_frozen_leader_hands_over_even_to_a_very_slow_disk)
+{
+	found(3, "");
+	for (unsigned int host = 1; host <= 3; host++)
+		hosts[host].disk->latency = 1200 * MILLISECOND;
+	task_sleep(40 * SECOND);
+	CHECK(!logged(1, "hands the lead over"));
+	hosts[1].disk->frozen_until = world_now + PATIENCE;
+	command_start(NODE(1), "client flood 1");
+	task_sleep(6 * SECOND);
+	CHECK(logged(1, "hands the lead over"));
+}

@@ -270,6 +270,19 @@ SCENARIO(a_suspected_member_is_not_counted_on)
 	REFUSED(1, "not up: member 3", 1, "paxosctl status --check");
 }
 
+/* Among slow disks a stall raises the alarm later, but nobody may count on that disk meanwhile. */
+SCENARIO(a_disk_that_may_have_stalled_is_not_counted_on)
+{
+	begin_idle(3);
+	set_disks(800 * MILLISECOND);
+	task_sleep(2 * IN_TIME);
+	command_start(NODE(1), "client flood 4");
+	task_sleep(3 * SECOND);
+	hosts[3].disk->frozen_until = world_now + PATIENCE;
+	task_sleep(3 * SECOND);
+	REFUSED(1, "must not stop", 1, "paxosctl status --can-stop 2");
+}
+
 SCENARIO(quiet_on_uniformly_slow_disks)
 {
 	set_disks(30 * MILLISECOND + draw(770 * MILLISECOND));

@@ -2,6 +2,7 @@
 #include "membership/election/leadership.h"
 #include "membership/election/reach.h"
 
+#define STALL_CERTAIN	(5000 * MS)	/* however slow all disks usually are */
 #define SHORT_LEAD		(5 * SECOND)
 #define PENALTY_MAX		5
 #define PENALTY_HANDS_OVER	3
@@ -92,7 +93,7 @@ static bool is_as_slow(const struct election *election, uint8_t id)
 	const struct election_peer *peer = &election->peers[id];
 	const uint64_t stalled = election->kernel.stalled * MS;
 	/* A record waits for the sync before its own, too. */
-	const uint64_t usual = 2 * MS * peer->disk / 1000;
+	const uint64_t usual = stalled < STALL_CERTAIN ? 2 * MS * peer->disk / 1000 : 0;
 
 	return !election->leaving && stalled >= stall_limit(election) &&
 	       4 * most(usual, leadership_slowest(peer, election->stepped)) > stalled;

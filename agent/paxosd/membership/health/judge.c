@@ -111,10 +111,14 @@ int judge_should_survive(const struct health_facts *facts)
 bool judge_stoppable(const struct health_facts *facts, uint8_t id)
 {
 	uint64_t rest = judge_able(facts) & ~facts->suspected & ~bit(id);
-	uint8_t leader;
+	uint8_t leader, other;
 
 	if (id == facts->leader && !facts->elects)
 		return false;
+	/* Too early for an alarm, if all disks are slow; but not too early to wait. */
+	for_each_member(other, facts->heard)
+		if (facts->vitals[other].stalled >= STALLED_MS)
+			rest &= ~bit(other);
 	/* A member that is cut off already has nothing to lose. */
 	if (facts->leader)
 		rest = judge_reach(facts, facts->leader, rest);
