@@ -144,7 +144,7 @@ static void plan_change(struct commit *commit, const char *key, json_t *record)
 	if (json_is_null(record))
 		update_delete(update, key);
 	else if (layout_after(key, LAYOUT_ALIVE))
-		update_put(update, key, json_incref(record), commit->lease ?: mirror_get(key)->lease);
+		update_put(update, key, json_incref(record), commit->lease ?: commit->replaces);
 	else if (layout_after(key, LAYOUT_NODE))
 		presence_put(update, key, json_incref(record));
 	else if (strcmp(key, KEY(LAYOUT_CHECK, node, CHECK_ALIVE)))

@@ -132,23 +132,31 @@ static void remote_follow(struct remote *remote)
 	timer_set(&remote->timer, 0, remote_try);
 }
 
-static void remote_succeeded(const struct remote *remote)
+static void server_works(struct server *server)
 {
-	struct server *server = remote->server, *other;
-
 	if (server->failing)
 		say_notice("the member at %s answers again", server->text);
 	server->failing = false;
-	if (remote->tried != 1U << server->number || server_in_use->failing)
-		server_in_use = server;
-	if (!remote->renews)
-		return;
-	/* Only this member is known to have a quorum. Another might keep a stale query waiting. */
+}
+
+/* Only this member is known to have a quorum. Another might keep a stale query waiting. */
+void server_has_renewed(struct server *server)
+{
+	struct server *other;
+
+	server_works(server);
 	server_renewals++;
 	server_in_use = server;
 	for (other = servers; other < servers + options.n_servers; other++)
 		if (other != server)
 			links_recall(other, remote_follow);
+}
+
+static void remote_succeeded(const struct remote *remote)
+{
+	server_works(remote->server);
+	if (remote->tried != 1U << remote->server->number || server_in_use->failing)
+		server_in_use = remote->server;
 }
 
 /*
@@ -161,7 +169,7 @@ void remote_answered(struct remote *remote)
 
 	remote_forgive(remote);
 	remote->refused = error && remote_next(remote);
-	if (remote->pinned ? remote->renews && remote->status == 200 : remote->status < 500)
+	if (!remote->pinned && remote->status < 500)
 		remote_succeeded(remote);
 	if (remote->part && !remote->refused)
 		remote_begin(remote);

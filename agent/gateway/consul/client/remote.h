@@ -19,7 +19,6 @@
  * @rewrite: set for a blocking query. Writes it anew when it goes to another member
  * @patience: how long each member may take, in us; with @part, only until its answer begins
  * @repeatable: it may go to another member although the first may have executed it
- * @renews: the lease. Blocking queries follow it to the member that succeeds
  * @pinned: it goes to no other member than @server
  * @status, @head, @body: of the answer. @head ends with its empty line
  * @length: of the body; -1: unknown
@@ -34,7 +33,7 @@ struct remote {
 	void (*part)(struct remote *remote, struct bytes part);
 	void (*rewrite)(struct remote *remote);
 	uint64_t patience;
-	bool repeatable, renews, pinned;
+	bool repeatable, pinned;
 	struct server *server;
 	unsigned int status;
 	struct buffer head, body;
@@ -102,6 +101,8 @@ extern atomic_ulong server_renewals;
 struct server *server_draw(void);
 /* One that is not in the set @tried, and preferably works; or NULL. */
 struct server *server_next(unsigned int tried);
+/* It has renewed the lease, so use it from now on, also for the blocking queries that wait. */
+void server_has_renewed(struct server *server);
 /* Count and log it, and look up its name again. */
 void server_failed(struct server *server, const char *why);
 

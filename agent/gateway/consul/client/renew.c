@@ -103,6 +103,13 @@ static void renewal_answered(struct remote *remote, const char *failure)
 	unsigned int i;
 
 	json_decref(answer);
+	/* Either it has ended, or that member is cut off and does not know of it. */
+	if (!fault.code && !digest && presence_established()) {
+		fault_set(&fault, 500, "the members know of no lease for it");
+		renewal_sync();
+	}
+	if (digest)
+		server_has_renewed(remote->server);
 	for (i = 0; i < options.n_servers; i++)
 		if (!fault.code || &renewal.attempts[i] == remote) {
 			remote_cancel(&renewal.attempts[i]);
@@ -154,8 +161,8 @@ static void renewal_send(struct timer *timer)
 		server = server_draw();
 	renewal.tried |= 1 << server->number;
 	renewal.attempts[server->number] = (struct remote){
-		.done = renewal_answered, .patience = PATIENCE * late, .renews = true,
-		.pinned = true, .server = server,
+		.done = renewal_answered, .patience = PATIENCE * late, .pinned = true,
+		.server = server,
 	};
 	timer_set(timer, late, renewal_send);
 	remote_send_node(&renewal.attempts[server->number], FLEET_RENEW, json_object());

@@ -181,5 +181,5 @@ void servers_metrics(struct metrics_page *page)
 	metrics_single(page, "member_failures_total", "counter",
 		       "Requests of a client that a member did not answer.", failures);
 	metrics_single(page, "member_renewals_total", "counter",
-		       "Renewals of a client's lease that a member has answered.", server_renewals);
+		       "Renewals of a client's lease that have succeeded.", server_renewals);
 }
