@@ -358,12 +358,17 @@ groups:
           summary: The log cannot be kept within LogSpace
           description: The agent's journal says why.
 
-      # The factor is 8, times the 3.3 by which the coarse buckets can overstate the quantile.
       - alert: PaxosSlowDisk
         expr: |
           histogram_quantile(0.99, rate(paxos_wal_sync_seconds_bucket[5m])) > 0.3
           unless histogram_quantile(0.99, rate(paxos_wal_sync_seconds_bucket[5m]))
-            < 27 * min without (member) (avg_over_time(paxos_member_disk_seconds[5m]))
+            < 8 * min without (member) (avg_over_time(paxos_member_disk_seconds[5m]))
+          unless (
+            histogram_quantile(0.99, rate(paxos_wal_sync_seconds_bucket[5m]))
+              < 4 * scalar(min(histogram_quantile(0.99, rate(paxos_wal_sync_seconds_bucket[5m]))))
+            and on () min(histogram_quantile(0.99, rate(paxos_wal_sync_seconds_bucket[5m]))) > 0.3
+            and on () count(histogram_quantile(0.99, rate(paxos_wal_sync_seconds_bucket[5m])) > 0) > 1
+          )
         for: 10m
         labels:
           severity: warning

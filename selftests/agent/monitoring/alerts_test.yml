@@ -352,8 +352,6 @@ tests:
       - series: paxos_member_disk_seconds{member="2"}
         values: 0.04x41
       - series: paxos_wal_sync_seconds_bucket{le="1"}
-        values: 0+100x20 2090+90x20
-      - series: paxos_wal_sync_seconds_bucket{le="3"}
         values: 0+100x41
       - series: paxos_wal_sync_seconds_bucket{le="+Inf"}
         values: 0+100x41
@@ -369,16 +367,22 @@ tests:
   - name: all disks take 80 ms, and just over 300 ms for every tenth sync
     interval: 1m
     input_series:
-      - series: paxos_member_disk_seconds{member="1"}
-        values: 0.1x30
-      - series: paxos_member_disk_seconds{member="2"}
-        values: 0.1x30
-      - series: paxos_wal_sync_seconds_bucket{le="0.3"}
+      - series: paxos_wal_sync_seconds_bucket{instance="a",le="0.3"}
         values: 0+90x30
-      - series: paxos_wal_sync_seconds_bucket{le="1"}
+      - series: paxos_wal_sync_seconds_bucket{instance="a",le="1"}
         values: 0+100x30
-      - series: paxos_wal_sync_seconds_bucket{le="+Inf"}
+      - series: paxos_wal_sync_seconds_bucket{instance="a",le="+Inf"}
         values: 0+100x30
+      - series: paxos_member_disk_seconds{instance="a",member="1"}
+        values: 0.1x30
+      - series: paxos_wal_sync_seconds_bucket{instance="b",le="0.3"}
+        values: 0+90x30
+      - series: paxos_wal_sync_seconds_bucket{instance="b",le="1"}
+        values: 0+100x30
+      - series: paxos_wal_sync_seconds_bucket{instance="b",le="+Inf"}
+        values: 0+100x30
+      - series: paxos_member_disk_seconds{instance="b",member="1"}
+        values: 0.1x30
     promql_expr_test:
       - expr: *firing
         eval_time: 30m
