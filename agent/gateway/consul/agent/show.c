@@ -99,15 +99,12 @@ static void collect_checks(json_t **all, const char *service_id, const struct gr
 	}
 }
 
-static json_t *health_view(const struct request *request, const struct record *service,
-			   const struct grade **worst)
+static json_t *health_view(const struct record *service, const struct grade **worst)
 {
 	const struct grade *grade = grades;
 	json_t *checks = json_array();
 
 	collect_checks(&checks, "", &grade);
-	if (!catalog_may_node(request->rights, options.node, LEVEL_READ))
-		json_array_clear(checks);
 	collect_checks(&checks, record_text(service, "ID"), &grade);
 	worsen(worst, grade->name);
 	return json_pack("{ss,so,so}", "AggregatedStatus", grade->name,
@@ -141,7 +138,7 @@ void show_health_by_id(struct request *request)
 		return reply_text(request, 500, "Bad request: Missing serviceID");
 	if (grade && !catalog_may(request, service, LEVEL_READ))
 		return reply_text(request, 403, RIGHTS_DENIED);
-	json = grade ? health_view(request, service, &grade) :
+	json = grade ? health_view(service, &grade) :
 		       json_pack("{ss,sn,sn}", "AggregatedStatus", CRITICAL, "Service", "Checks");
 	reply_health(request, grade, json);
 }
@@ -157,7 +154,7 @@ static bool list_health(struct draft *draft)
 	if (service) {
 		if (!agent_of(service) || strcmp(record_text(service, "Service"), request->rest))
 			return true;
-		json = health_view(request, service, &grade);
+		json = health_view(service, &grade);
 		draft->context = grade;
 		if (json && wants_text(request))
 			json_decref(json);

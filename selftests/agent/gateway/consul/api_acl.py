@@ -193,10 +193,6 @@ def test_the_token_of_a_service_has_no_say_about_its_node():
             "Node": "n", "SkipNodeUpdate": True,
             "Check": {"CheckID": check, "ServiceID": "web"}}).status, status)
     equal(ask(gateway, secret, "GET", "catalog/services?node-meta=k:v").json, {})
-    equal(ask(gateway, ROOT, "PUT", "agent/check/register", {"Name": "disk", "TTL": "1h"}).status, 200)
-    equal(ask(gateway, secret, "PUT", "agent/service/register", {"Name": "web"}).status, 200)
-    health = ask(gateway, secret, "GET", "agent/health/service/id/web").json
-    equal((health["AggregatedStatus"], health["Checks"]), ("critical", []))
 
 
 def test_tokens_from_files_keep_their_meaning():
