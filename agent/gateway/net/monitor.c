@@ -58,8 +58,8 @@ static void monitor_health(struct http1 *http1, const char *trouble)
 {
 	const struct gateway *gateway = http1->connection->wire->gateway;
 
-	if (gateway->store)
-		trouble = store_trouble(gateway) ?: trouble;
+	if (gateway->store && store_trouble(gateway))
+		trouble = store_trouble(gateway);
 	monitor_text(http1, trouble ? 503 : 200, trouble ?: "ok");
 }
 
