@@ -7,6 +7,9 @@
 # usage: selftests/bench/durable.sh SECONDS OUTSTANDING...
 #
 # Prints for each: OUTSTANDING COMMITS/S COMMITS/FDATASYNC RAW/S
+#
+# FDATASYNC is a third of all members' calls. RAW/S is the rate of a plain loop that
+# overwrites and syncs one batch's worth of bytes.
 
 set -euo pipefail
 seconds=$1

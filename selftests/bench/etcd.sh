@@ -14,6 +14,15 @@
 #	ROW CLIENTS P50-NS ETCD'S P99-NS ETCD'S PER-SECOND ETCD'S LOWEST HIGHEST
 #	memory KIB ETCD'S
 # LOWEST and HIGHEST are ratios of the two rates within one block.
+#
+# Plain puts and gets use the client's own key, and the others a random one. TLS is 1.3 with
+# AES-128-GCM and a client certificate; handshakes are not measured. Pages are read as
+# Kubernetes does, at a fixed revision and with the count of the rest, and are spread over the
+# list because etcd's early pages cost more. The watchers are ten streams with 100 watches each
+# on one prefix, and a put lasts until the last has its event. Memory is measured after 5,000
+# more puts and gets, when the transactions that loaded the keys have left the kernel's log.
+#
+# Installing etcd (scripts/deps bench) starts a service: systemctl disable --now etcd.
 
 set -euo pipefail
 blocks=$1 seconds=$2 busy=$3 keys=$4

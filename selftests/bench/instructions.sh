@@ -5,6 +5,26 @@
 #
 # usage: selftests/bench/instructions.sh ROUNDS WARM-UP
 #        selftests/bench/instructions.sh --profile KEY...
+#
+# The warm-up fills the logs (4,096 slots), so that memory is reused. It also lets the
+# scheduler settle: at first, userspace_commit counts a third less, because the leader runs
+# before the second follower.
+#
+#   echo		an in-kernel client sends only the value, and gets a new skb back on a cached
+#		route; echo_lookup looks the route up, and echo_inplace reuses the frame
+#   echo_fanout	the same to two servers (_4: four), until half have replied
+#   accept	a prebuilt Accept, 88 bytes longer, until Accepted arrives from paxos.ko
+#   commit	from paxos_propose() to done(); commit_user: a request over netlink
+#   userspace_*	the replicas are processes; in _accept_sockets, so is the client
+#   kv_put	until it is applied locally; the followers' work counts in the next round
+#   kv_get	a barrier and a lookup; kv_get_serializable is the lookup alone
+#   kv_dump	costs more, as netlink zeroes a buffer as large as the caller's, up to 32 KiB
+#   watch	from a put until a local watcher has the event
+#   lock_unlock	uncontended, in three commits: grant, put and revoke
+#
+# Linux 6.12 zeroes an sk_buff by words instead of bytes. That makes the echo cheaper, but not
+# the module, which never zeroes a whole one. Medians hide that Debian's kernel zeroes 32 KiB
+# when fragments need new pages, as in over 10 % of 1,024-byte commits with five members.
 
 set -euo pipefail
 bench=build/selftests/bench/bench

@@ -11,7 +11,9 @@
 #   join[=STORE:LOGSPACE,...]  add a member while a client keeps two puts in flight
 #
 # Sizes are in MiB. Without a PART it runs all four. Prints a line for each
-# measurement: the part, then NAME=VALUE. README.md explains the figures.
+# measurement: the part, then NAME=VALUE. A store's size is its limit: keys with 8 KiB
+# values take half, and history most of the rest. The log is measured to within 8 MiB.
+# A restart includes an election, and a join a wait of 5 s for members that might hold slot 1.
 
 set -euo pipefail
 cluster=scripts/cluster

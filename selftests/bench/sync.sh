@@ -12,6 +12,11 @@
 # Prints what sync.h says, with "fast.", "slow.", "plain." or "wireguard." before
 # each key. A segment holds 4,095 batches. With more ROUNDS than that, the "steady."
 # keys cover a whole one, during which the agents prepare the next.
+#
+# Successive commits overlap, so instructions are medians over blocks of 50 rounds. They
+# include all members, ext4 and the driver, but not the zeroing of the next segment, which
+# adds about a third unless LogSpace lets the agent reuse one. With 64 in flight, the slow
+# disk is the limit: a proposal waits for the write under way, and then for its own.
 
 set -euo pipefail
 rounds=$1 seconds=$2

@@ -14,6 +14,10 @@
 #	paxos TOTAL AGENTS GATEWAYS COMPACTED	after the last run, with as many nodes
 #	zookeeper TOTAL RSS PSS HEAP		likewise; HEAP: live after a full collection
 #	warm SECONDS STEADY JIT			STEADY: 0 if WARM-UP was too short; JIT: see sample_jit
+#
+# setData and getData pick a random node, without a watch. Creates are persistent, and are
+# deleted after the run. The VM runs without --measure: the JVM would use AVX and fast string
+# instructions, which QEMU emulates slowly.
 
 set -euo pipefail
 rounds=$1 seconds=$2 busy=$3 nodes=$4 warm_up=$5

@@ -10,6 +10,22 @@
 #	run SETTING HOST OPERATION REQUESTS FAILED PER-SECOND P0-NS P1-NS ... P100-NS
 #	dropped SETTING HOST OPERATION PERCENT
 #	failed TEXT
+#
+# The parts:
+#   lan		put; get; from the start of a put on the leader to each host's watch event
+#   wan, five	round trips of 20 ms, with three and five voters
+#   loss		2 % loss each way; 64 puts in flight on a follower, at 0 and 5 %
+#   behind	the slowest get on a follower with 5 % inbound loss, after three 1 MiB puts
+#   queue	1 MiB puts, and 1 MiB over TCP to one host; drops are those of the worst port
+#   far		1 MiB puts with round trips of 100 ms, after five for warm-up
+#   hogs		puts by a real-time client beside eight busy processes; paxosd has no unit
+#   gateway, etcd	paxos-etcd, and etcd with its default timing
+#   memory, corosync	proposals, and libcpg messages in agreed order: CPG has no safe delivery
+#
+# Every part starts a new cluster, so that none inherits what another has learnt about a path.
+# A single client pauses for 1 ms on average before each request in lan and, without loss, in
+# memory and corosync; in wan and five, each pauses for 5 ms. Rates include the pauses.
+# Ratios are of medians, and the slowest follower counts.
 
 set -euo pipefail
 divisor=$1
