@@ -54,5 +54,6 @@ run_parts() {
 		options+=(--with "$program")
 	done
 	scripts/vm --virtual 0 --mem 3072 --timeout 3600 --targets all "${options[@]}" -- \
-		"$1" $divisor "${parts[@]}" || echo "failed the guest ended with status $?"
+		env "PROFILE=${PROFILE-}" "$1" $divisor "${parts[@]}" ||
+		echo "failed the guest ended with status $?"
 }

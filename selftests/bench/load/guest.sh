@@ -31,11 +31,37 @@ client() {
 	clients+=($!) tallies+=("$BENCH_TALLY")
 }
 
+# profile SETTING REQUESTS [TALLY...]: divide the instructions in $figures among threads and
+# functions. Sampling costs instructions, so it gets a run of its own.
+profile() {
+	local cost
+	[ -n "${PROFILE-}" ] || return 0
+	read -r _ _ cost _ <<<"$figures"
+	perf record -qaBN -e cpu-clock -c 97000 -m 2048 --no-bpf-event -o /run/perf -- \
+		bench-meter 0 "${@:2}" >/dev/null
+	[ ${#clients[@]} -eq 0 ] || kill -STOP "${clients[@]}"
+	printf '\n%s: %s instructions\n' "$1" "$cost" >&2
+	perf report -qi /run/perf --stdio -F sample,comm,symbol -s comm,symbol | awk -v cost="$cost" '
+		!NF || /_halt|default_idle/ || $2 ~ /^perf|^bench-meter/ { next }
+		{
+			sub(/\/.*/, "", $2)
+			all += $1
+			samples["thread " $2] += $1
+			samples["  " $4] += $1
+		}
+		END {
+			for (name in samples)
+				printf "%9d %s\n", cost * samples[name] / all, name
+		}' | sort -rn | sed -n "1,${PROFILE}p" >&2
+	[ ${#clients[@]} -eq 0 ] || kill -CONT "${clients[@]}"
+}
+
 # measure SETTING CLIENTS [REQUESTS]
 measure() {
 	local pid requests=$((${3:-600 + 12 * $2} / divisor))
 	figures=$(bench-meter ${traced:+-t} $((requests / 4 + $2)) $requests "${tallies[@]}") ||
 		echo "failed $1: no progress"
+	profile "$1" $((2 * requests)) "${tallies[@]}"
 	for pid in "${clients[@]}"; do
 		kill "$pid" || echo "failed $1: a client has given up"
 	done
@@ -60,6 +86,7 @@ spread() {
 curve() {
 	local n
 	for n in 3 16 64 256; do
+		[[ -z ${PROFILE-} || $n -eq 256 ]] || continue
 		spread $n "${@:2}"
 		measure "$1" $n
 	done
@@ -67,8 +94,11 @@ curve() {
 
 part_library() {
 	paxos_start 3 $lan
-	echo "run idle 0 $(bench-meter 5 5)"
+	figures=$(bench-meter 5 5)
+	echo "run idle 0 $figures"
+	profile idle 20
 	curve library scatter -e
+	[ -z "${PROFILE-}" ] || return 0
 	# Tracing costs instructions, so it gets a run of its own.
 	echo 0 >$tracing/tracing_on
 	echo 8192 >$tracing/buffer_size_kb
