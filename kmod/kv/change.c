@@ -134,21 +134,24 @@ static int long_key_check(struct genl_info *info, const struct nlattr *key,
 static int parse_item(struct genl_info *info, struct nlattr *attr,
 		      struct kv_writer *writer)
 {
-	struct nlattr *part[PAXOS_KV_A_ITEM_MAX + 1];
+	struct nlattr *part[PAXOS_KV_A_ITEM_MAX + 1] = { NULL };
 	struct kv_item item = { .number = 0 };
 	struct nlattr *at;
 	int rest, err;
 	u8 section;
 
-	/* the policy has checked it, but @part has only the last of two */
-	nla_parse_nested_deprecated(part, PAXOS_KV_A_ITEM_MAX, attr, NULL,
-				    NULL);
+	/* the policy has checked all but repetitions */
 	nla_for_each_nested(at, attr, rest) {
-		if (nla_type(at) == PAXOS_KV_A_ITEM_PAD ||
-		    part[nla_type(at)] == at)
+		const int type = nla_type(at);
+
+		if (type == PAXOS_KV_A_ITEM_PAD || type > PAXOS_KV_A_ITEM_MAX)
 			continue;
-		NL_SET_ERR_MSG_ATTR(info->extack, at, "this attribute is repeated in the item");
-		return -EINVAL;
+		if (part[type]) {
+			NL_SET_ERR_MSG_ATTR(info->extack, part[type],
+					    "this attribute is repeated in the item");
+			return -EINVAL;
+		}
+		part[type] = at;
 	}
 	if (!part[PAXOS_KV_A_ITEM_SECTION] || !part[PAXOS_KV_A_ITEM_WHAT]) {
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,

@@ -155,7 +155,7 @@ static bool apply_get(struct change *change, const struct kv_key *key, u64 most)
 	struct kv_result *result = change->result;
 	struct kv_pair pair;
 
-	if (!version || !result->found)
+	if (!version)
 		return false;
 	kv_version_pair(version, &pair);
 	if (most && most < pair.value_len)
@@ -291,6 +291,10 @@ static int apply_operation(struct change *change, const struct kv_item *item,
 {
 	struct kv_store *store = change->store;
 
+	/* Only the proposer's host has a caller who wants what is found. */
+	if (!change->result->found &&
+	    (item->what == KV_GET || item->what == KV_GET_PREFIX || item->what == KV_GET_RANGE))
+		return 0;
 	switch (item->what) {
 	case KV_PUT:
 	case KV_PUT_VALUE:

@@ -2,6 +2,7 @@
 #include <linux/minmax.h>
 #include <linux/string.h>
 #include "internal.h"
+#include "order.h"
 
 /**
  * kv_store_init() - make an empty store, as before the first slot
@@ -77,23 +78,47 @@ static int key_order(const struct kv_node *node, const void *place)
 	return kv_order_bytes(key->name, key->len, name->bytes, name->len);
 }
 
+/*
+ * The key @name, or unless @exact the first one after it. Keys tend to have long common prefixes.
+ * What @name shares with the keys on both sides of a subtree, it shares with all keys in it.
+ */
+static __always_inline struct kv_key *key_search(const struct kv_store *store, const void *name,
+						 u16 len, bool exact)
+{
+	struct kv_node *node = store->keys.root;
+	struct kv_key *key, *after = NULL;
+	size_t left = 0, right = 0, same;
+	int sign;
+
+	while (node) {
+		key = node_key(node);
+		same = min(left, right);
+		sign = kv_order_after(key->name, key->len, name, len, &same);
+		if (sign < 0) {
+			left = same;
+			node = node->child[1];
+		} else if (sign > 0) {
+			right = same;
+			after = key;
+			node = node->child[0];
+		} else {
+			return key;
+		}
+	}
+	return exact ? NULL : after;
+}
+
 struct kv_key *kv_key_find(const struct kv_store *store, const void *name,
 			   u16 len)
 {
-	const struct kv_name place = { name, len };
-	struct kv_node *node = kv_tree_find(&store->keys, key_order, &place);
-
-	return node ? node_key(node) : NULL;
+	return key_search(store, name, len, true);
 }
 
 /* The first key at or after @name, or NULL. */
 struct kv_key *kv_key_seek(const struct kv_store *store, const void *name,
 			   u16 len)
 {
-	const struct kv_name place = { name, len };
-	struct kv_node *node = kv_tree_seek(&store->keys, key_order, &place);
-
-	return node ? node_key(node) : NULL;
+	return key_search(store, name, len, false);
 }
 
 /* @key, which may be NULL, as it was after @revision; NULL: it did not exist. */
@@ -221,6 +246,14 @@ static void key_changed(struct kv_key *key, const struct kv_version *old, u64 gr
 	u64 revision = key->newest->revision;
 	struct kv_node *node;
 
+	/* Most writes replace a value. */
+	if (old && !gone) {
+		for (node = &key->node; node; node = kv_parent(node)) {
+			node_key(node)->changed = revision;
+			node_key(node)->bytes += grown;
+		}
+		return;
+	}
 	for (node = &key->node; node; node = kv_parent(node)) {
 		key = node_key(node);
 		if (gone && key->first == old->create) {

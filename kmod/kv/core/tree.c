@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <asm/byteorder.h>
-#include <linux/minmax.h>
-#include <linux/string.h>
+#include "order.h"
 #include "tree.h"
 
 /* The height of the right child less that of the left one: -1, 0 or 1. */
@@ -177,28 +175,10 @@ struct kv_node *kv_tree_pluck(struct kv_tree *tree)
 	return node;
 }
 
-static __always_inline __be64 word_at(const u8 *bytes, u32 at)
-{
-	__be64 word;
-
-	memcpy(&word, bytes + at, sizeof(word));
-	return word;
-}
-
-/*
- * The order of keys and values: by their bytes, and a prefix comes first. The kernel's memcmp()
- * goes through the word that differs byte by byte, which would be most of a lookup.
- */
+/* The order of keys and values: by their bytes, and a prefix comes first. */
 int kv_order_bytes(const void *a, u32 a_len, const void *b, u32 b_len)
 {
-	const u32 len = min(a_len, b_len);
-	u32 at = 0;
+	size_t same = 0;
 
-	if (len < sizeof(u64))
-		return (len ? memcmp(a, b, len) : 0) ?: kv_order_numbers(a_len, b_len);
-	while (at + sizeof(u64) < len && word_at(a, at) == word_at(b, at))
-		at += sizeof(u64);
-	at = min_t(u32, at, len - sizeof(u64));
-	return kv_order_numbers(be64_to_cpu(word_at(a, at)), be64_to_cpu(word_at(b, at))) ?:
-	       kv_order_numbers(a_len, b_len);
+	return kv_order_after(a, a_len, b, b_len, &same);
 }
