@@ -17,9 +17,9 @@
 #define BUFFER_HISTORY	(256 << 10)	/* a few answers, so that a dispatch stays short */
 #define BUFFER_SEND	(20 << 20)	/* the kernel doubles it; items take up to 36 MiB */
 #define UPLOADS_MAX	8		/* in flight; the kernel takes them in turn */
-/* Netlink copies messages up to this size without mapping memory for them. */
-#define BATCH_BYTES	3500
-#define BATCH		64
+/* The writes of one system call share datagrams and a disk write on every host. */
+#define BATCH_BYTES	(32 << 10)	/* no more than one request may need */
+#define BATCH		128
 #define RECEIVE_MAX	64		/* datagrams of a lane in one dispatch */
 
 #define SEND_BUFFER_SMALL \

@@ -158,7 +158,8 @@ EXPORT_SYMBOL_GPL(paxos_propose_vital);
  * @handle: as for paxos_propose()
  *
  * Like MSG_MORE, this is only a hint. The next proposal of this host may wait for the one
- * after it, for a fraction of a millisecond, to share a datagram and a disk write.
+ * after it, to share a datagram and a disk write. If none follows, it leaves after 250 us,
+ * or up to 4 ms if commits have been slow.
  *
  * Context: As paxos_propose().
  */

@@ -290,6 +290,7 @@ struct paxos_pace {
 	u64 first;		/* since when later ones wait, or 0 */
 	u32 load;		/* proposals under way at @last */
 	u64 announced;		/* the seq that is about to be proposed */
+	u64 newest;		/* when the last proposal was made */
 	u64 timed;		/* the seq whose latency is being measured */
 	u32 since;		/* when that was released */
 	u32 latency;		/* from release to end, smoothed */

@@ -6,7 +6,8 @@
  * and wake-ups on every host. ../net/README.md has the rule. No law depends on it.
  */
 #define PACE_BUSY	16	/* proposals under way */
-#define PACE_FULL	64U	/* proposals that make a batch */
+#define PACE_HEAVY	64U	/* proposals under way, from which the wait no longer grows */
+#define PACE_FULL	128	/* proposals that make a batch */
 #define PACE_MAX_US	4000U
 
 /* The round trip to the leader, or from the leader to the nearest voter. */
@@ -28,7 +29,13 @@ static u32 pace_interval(const struct paxos_core *core, u32 load)
 {
 	u32 work = core->pace.latency - min(core->pace.latency, pace_transit(core));
 
-	return min(work * min(load, PACE_FULL) / (2 * PACE_FULL), PACE_MAX_US);
+	return min(work * min(load, PACE_HEAVY) / (2 * PACE_HEAVY), PACE_MAX_US);
+}
+
+/* How long to wait for the announced rest of a batch. Busy or slow hosts take longer to send it. */
+u32 paxos_pace_patience(const struct paxos_core *core)
+{
+	return max(pace_interval(core, PACE_HEAVY / 2), PAXOS_LINGER_US);
 }
 
 /* Until when the proposals from core->pump_seq on should wait. */
@@ -75,8 +82,8 @@ bool paxos_pace_holds(struct paxos_core *core)
 		return false;
 	pace->first = pace->first ?: core->now;
 	due = pace_due(core, load);
-	if (core->next_seq == pace->announced)
-		due = max(due, pace->first + PAXOS_LINGER_US);
+	if (core->next_seq <= pace->announced)
+		due = max(due, pace->newest + paxos_pace_patience(core));
 	if (due > core->now && core->next_seq - core->pump_seq < PACE_FULL) {
 		core->linger = min(core->linger, due);
 		return true;

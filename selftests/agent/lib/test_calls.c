@@ -43,7 +43,7 @@ static void test_batches_keep_their_order(void **state)
 	assert_int_equal(kernel.requests[TXN], 1);
 	paxos_client_flush(client);
 	assert_int_equal(kernel.requests[TXN], 200);
-	assert_in_range(kernel.sends, 3, 12);
+	assert_in_range(kernel.sends, 3, 4);
 	run(0);
 	for (i = 0; i < 200; i++) {
 		assert_ended(&many[i], 0);

@@ -145,6 +145,24 @@ static void test_announced(void **state)
 	cluster_free(c);
 }
 
+static void test_announced_slowly(void **state)
+{
+	struct cluster *c = cluster_busy(2, 1, ~0ULL);
+	struct paxos_core *core = core_of(c, 2);
+
+	for (u32 i = 0; i < 10; i++) {
+		paxos_core_more(core);
+		c->now += LATENCY / 6;
+		paxos_core_send(core, c->now);
+		call(c, 2, 1);
+	}
+	assert_int_equal(queued(c, PAXOS_FORWARD, 2, 1), 0);
+	/* The last announcement was wrong. */
+	paxos_core_send(core, c->now + LATENCY / 4);
+	assert_int_equal(queued(c, PAXOS_FORWARD, 2, 1), 1);
+	cluster_free(c);
+}
+
 static void test_overtake(void **state)
 {
 	struct cluster *c = cluster_busy(1, CALLERS, ~0ULL);
@@ -211,6 +229,7 @@ int main(void)
 		TEST("when the load ends, one proposal waits briefly", test_wait),
 		TEST("none waits after a pause, for the path's delay, or if it is vital", test_no_wait),
 		TEST("proposals that are announced leave together", test_announced),
+		TEST("they wait for as long as more keep coming", test_announced_slowly),
 		TEST("a small value still overtakes a large one", test_overtake),
 		TEST("a batch takes one disk write, which a loss does not prevent", test_one_write),
 		TEST("law 7: one Done names each slot, also to a member that lags", test_slots),
