@@ -253,6 +253,21 @@ static void plan_checked(struct plan *plan)
 	}
 }
 
+static void plan_terse(struct plan *plan)
+{
+	struct op *op = plan->request->ops;
+	struct batch *txn = plan->txn;
+
+	plan->op = op;
+	plan_guard(plan, op->node);
+	if (op->number == ZK_ANY_VERSION && plan_allows(plan, op->node, ZK_MAY_WRITE))
+		plan_put_data(plan);
+	else
+		plan_set_data(plan);
+	batch_op(txn, PAXOS_KV_OPERATION_GET_RANGE, txn_key(txn, op->path, PART_DATA),
+		 txn_key(txn, op->path, PART_END), 0);
+}
+
 /* Delete only the keys that the node has, which bulk.c knows. */
 static void plan_remove_keys(struct plan *plan)
 {
@@ -307,9 +322,12 @@ void plan_write(struct batch *txn, struct request *request)
 	}
 	if (request->write.bulk)
 		plan_bulk(&plan);
+	else if (request->write.form == FORM_TERSE)
+		plan_terse(&plan);
 	else
 		plan_checked(&plan);
 	if (plan.grows)
 		batch_op(txn, PAXOS_KV_OPERATION_ROOM, NO_BYTES, NO_BYTES, HEADROOM);
-	batch_add(txn, paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, session));
+	if (request->write.form != FORM_TERSE)
+		batch_add(txn, paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, session));
 }

@@ -18,6 +18,9 @@
  *
  * No compare is about something that other clients' writes change by the way, so these never
  * make it fail. That does not hold for a multi in bulk: see bulk.h.
+ *
+ * Every host decrypts, logs and applies each item, so FORM_TERSE has as few as possible. It has no
+ * ELSE, the put itself fails without a node, and one range then reads the node as it has become.
  */
 void plan_write(struct batch *txn, struct request *request);
 

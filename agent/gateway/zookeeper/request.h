@@ -74,8 +74,9 @@ enum request_state {
 	REQUEST_DONE,
 };
 
-/* A multi that is too large for the store takes the next form. */
+/* A write that the store refuses in one form takes the next. */
 enum write_form {
+	FORM_TERSE,	/* of a small setData that is not pipelined: see plan.h */
 	FORM_CHECKED,	/* the store checks each op */
 	FORM_SIBLINGS,	/* in bulk (bulk.h), with compares for the children of each parent */
 	FORM_SUBTREE,	/* in bulk, with compares for one subtree */

@@ -134,6 +134,11 @@ void result_take(struct request *request, const struct paxos_result *answer)
 	size_t i = 0;
 
 	request->revision = answer->revision;
+	if (answer->error == -ENOKEY) {
+		request->silent = true;
+		request_done(request, ZK_NO_NODE);
+		return;
+	}
 	if (answer->failed) {
 		result_fail(request, answer->failed - 1);
 		return;
@@ -144,6 +149,13 @@ void result_take(struct request *request, const struct paxos_result *answer)
 	}
 	if (answer->more || request->write.bulk) {
 		result_look(request, target_first(request));
+		return;
+	}
+	if (request->write.form == FORM_TERSE) {
+		const struct node node = look_result(answer);
+
+		layout_put_stat(&request->body, &node, request->ops->path);
+		request_done(request, ZK_OK);
 		return;
 	}
 	for (target = target_first(request); target; target = target_next(target)) {

@@ -18,6 +18,8 @@
 #define CHAINED_SIZE 24576
 /* Ops of a multi. More would rarely fit with their checks, and take too long to plan. */
 #define CHECKED_MOST 8192
+/* A terse write gets its data back, which costs more than it saves if there is much. */
+#define TERSE_SIZE 2048
 
 int64_t write_time(void)
 {
@@ -80,12 +82,17 @@ static void write_refused(struct request *request, const struct paxos_result *an
 	}
 }
 
+static void write_reform(struct request *request)
+{
+	request->write.form++;
+	request->write.looked = false;
+	request->state = REQUEST_REFUSED;
+}
+
 static void write_too_large(struct request *request, const struct paxos_result *answer)
 {
 	if (request->verb->opcode == ZK_MULTI && request->write.form != FORM_SUBTREE) {
-		request->write.form++;
-		request->write.looked = false;
-		request->state = REQUEST_REFUSED;
+		write_reform(request);
 	} else {
 		refusal_explain(answer->error == -E2BIG ? LIMIT_OPERATIONS : LIMIT_REQUEST_SIZE,
 				answer->text);
@@ -96,11 +103,16 @@ static void write_too_large(struct request *request, const struct paxos_result *
 static void write_answered(struct store_call *call, const struct paxos_result *answer)
 {
 	struct request *request = (struct request *)call;
-	const bool applied = !answer->error && (answer->succeeded || answer->failed);
+	const bool terse = request->write.form == FORM_TERSE;
+	const bool applied = answer->error ? terse && answer->error == -ENOKEY :
+					     answer->succeeded || answer->failed;
 	struct client *client = request->client;
 
 	if (applied) {
 		result_take(request, answer);
+	} else if (!answer->error && terse) {
+		write_reform(request);
+		stats.resent++;
 	} else if (!answer->error) {
 		write_refused(request, answer);
 	} else if (answer->error == -ENOSPC) {
@@ -126,6 +138,9 @@ static void write_submit(struct request *request)
 	/* Raising the count costs a version, so only clients that pipeline do it. */
 	request->write.raises = request->size < CHAINED_SIZE &&
 				(chain->length || (next && next->verb->class == VERB_WRITE));
+	/* A put that fails would undo the count, too. */
+	if (request->write.raises && request->write.form == FORM_TERSE)
+		request->write.form = FORM_CHECKED;
 	request->write.turn = chain->turn + chain->length;
 	request->write.time = write_time();
 	plan_write(&txn, request);
@@ -175,14 +190,16 @@ static void write_look(struct request *request, struct target *target)
 			(request->client->gateway, &request->call, target->path, 0, write_looked);
 }
 
-static bool write_is_huge(const struct request *request)
+static enum write_form write_first_form(const struct request *request)
 {
 	const struct op *op = request->ops;
 	unsigned int n;
 
+	if (request->verb->opcode == ZK_SET_DATA && request->size <= TERSE_SIZE && !op->refusal)
+		return FORM_TERSE;
 	for (n = 0; op && n < CHECKED_MOST; n++)
 		op = op->next;
-	return op;
+	return op ? FORM_SIBLINGS : FORM_CHECKED;
 }
 
 void write_start(struct request *request)
@@ -194,10 +211,10 @@ void write_start(struct request *request)
 		if (!targets_prepare(request))
 			return;
 		request->write.prepared = true;
-		request->write.form = write_is_huge(request) ? FORM_SIBLINGS : FORM_CHECKED;
+		request->write.form = write_first_form(request);
 	}
 	/* Decide only once: a write that began to read when its turn came would lose that turn. */
-	if (!request->write.looked && request->write.form != FORM_CHECKED)
+	if (!request->write.looked && request->write.form > FORM_CHECKED)
 		bulk_start(request);
 	else if (!request->write.looked)
 		write_look(request, looks ? target_first(request) : NULL);

@@ -66,6 +66,18 @@ def test_pipelined_requests_take_effect_in_order():
     play_on(start(2), 500, large=False)
 
 
+def test_lone_requests_have_the_same_results():
+    gateway, = start()
+    zk = connect(gateway)
+    for step in script("/lone", 300, large=False):
+        play(zk, [step])
+    equal(zk.call(set_data("/missing", b"")).err, Error.NO_NODE)
+    all_ok(zk, [create("/a", b"x" * 40000), create("/a/b"), create("/a/c"), delete("/a/c"),
+                create("/ab"), set_acl("/a", OPEN)])
+    stat = zk.ok(set_data("/a", b"short"))
+    equal(stat, zk.ok(exists("/a")))
+
+
 def test_large_writes_keep_their_place():
     play_on(start(), 150, large=True)
 
