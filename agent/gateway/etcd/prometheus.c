@@ -27,7 +27,7 @@ static void add_member(struct metrics_page *page, const struct group *group,
 		     "server_id", id);
 	add_constant(page, "server_version", "The etcd release whose API is served.",
 		     "server_version", API_VERSION);
-	add_constant(page, "cluster_version", "The same, without the patch level.",
+	add_constant(page, "cluster_version", "The API's major and minor version.",
 		     "cluster_version", API_SERIES);
 	metrics_single(page, "server_has_leader", "gauge",
 		       "1 if this member knows a leader.", !!group->leader);
