@@ -15,3 +15,13 @@ $(B)/selftests/agent/gateway/etcd_auth/test_gate: ETCD_WRAPS = auth_ranges_cover
 $(B)/selftests/agent/gateway/etcd_auth/test_worker: $(call safe,agent/gateway/worker)
 
 UNIT_TESTS += $(ETCD_AUTH_TESTS)
+
+# A target of selftests/kmod/fuzz.
+FUZZ_MORE += auth
+UNIT_TESTS += $(B)/fuzz/fuzz-auth
+ETCD_AUTH_FUZZ := $(call safe,$(addprefix selftests/agent/gateway/etcd_auth/,fuzz host model))
+$(ETCD_AUTH_FUZZ): MORE_CFLAGS = -Wno-unused-parameter -Wno-missing-field-initializers
+$(B)/fuzz/fuzz-auth: $(ETCD_AUTH_FUZZ) $(call safe,$(filter-out %/main %/main.c,$(ETCD_SOURCES)))
+$(B)/fuzz/fuzz-auth: FUZZ_LIBS = $(ETCD_LIBS) $(call wrap,auth_admin crypt_rn kv_delete_range \
+	kv_put kv_range randombytes_buf store_ask store_forget store_group store_seen worker_add \
+	worker_measure worker_new)
