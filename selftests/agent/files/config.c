@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The settings of paxosd, paxos-dlm and the gateways, with the files that they name. The input
- * chooses a program, and edits its sample files. A refusal is one line that names the file; each
- * config_*.c says what holds for settings that are accepted.
+ * The settings of paxosd and the other daemons, with the files that they name. The input
+ * chooses a program, and edits its sample files. A sample is accepted, unless it has one of its
+ * marked mistakes. A refusal is one line that names the file; each config_*.c says what holds for
+ * settings that are accepted.
  */
+#include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -21,7 +23,8 @@
 #define PIECE_SIZE	(PATH_MAX + 256)
 #define TEXT_SIZE	(300 << 10)	/* more than a configuration may have */
 
-unsigned int fuzz_runs = 300;
+unsigned int fuzz_runs = 600;
+uint8_t format_choice;
 
 struct piece {
 	unsigned int copies;
@@ -54,7 +57,38 @@ static const char *const fragments[] = {
 	"dataDir=/a\n", "ETCD_DATA_DIR=/a\n", "\"datacenter\": 1\n", "-Dzookeeper.ssl.keyStore.a=",
 };
 
-static void document_draw(struct document *document, const char *sample, struct input *in)
+static unsigned int format_mistakes(const struct format *format)
+{
+	unsigned int n = 0;
+
+	for (int i = 0; i < FORMAT_FILES && format->samples[i].name; i++)
+		for (const char *at = format->samples[i].text; *at; at++)
+			n += *at == '~';
+	return n;
+}
+
+/* Append one alternative of the <...> at @at. Returns its '>'. */
+static const char *piece_choose(struct piece *piece, const char *at, int *mistake)
+{
+	const char *chosen = at + 1;
+
+	for (; *at != '>'; at++) {
+		if (*at == '~' && !--*mistake) {
+			chosen = at + 1;
+			piece->copies = 1;
+		}
+	}
+	if (*chosen == '*')
+		piece->copies = atoi(chosen + 1);
+	else
+		while (!strchr("~>", *chosen))
+			piece->text[piece->length++] = *chosen++;
+	return at;
+}
+
+/* @mistake: counts down to the one that is made. */
+static void document_draw(struct document *document, const char *sample, int *mistake,
+			  struct input *in)
 {
 	const char *end;
 
@@ -66,8 +100,12 @@ static void document_draw(struct document *document, const char *sample, struct 
 
 		REQUIRE(document->n <= PIECES);
 		piece->copies = !optional || input_u8(in) % 3 == 1;
-		piece->length = end - sample - optional;
-		memcpy(piece->text, sample + optional, piece->length);
+		piece->length = 0;
+		for (const char *at = sample + optional; at < end; at++)
+			if (*at == '<')
+				at = piece_choose(piece, at, mistake);
+			else
+				piece->text[piece->length++] = *at;
 	}
 }
 
@@ -120,11 +158,29 @@ static void piece_revalue(struct piece *piece, size_t at, struct input *in)
 	piece_splice(piece, at, end - at, text, text_draw(text, true, in));
 }
 
+/* Move the number at or before @at a little, because limits and equal values are near. */
+static void piece_renumber(struct piece *piece, size_t at, struct input *in)
+{
+	const unsigned int how = choose(in, 4);
+	unsigned long long number = 0;
+	char text[24];
+	size_t end;
+
+	while (at && !isdigit((uint8_t)piece->text[at - 1]))
+		at--;
+	while (at && isdigit((uint8_t)piece->text[at - 1]))
+		at--;
+	for (end = at; end < piece->length && isdigit((uint8_t)piece->text[end]); end++)
+		number = number * 10 + piece->text[end] - '0';
+	number = how == 0 ? number + 1 : how == 1 ? number - 1 : how == 2 ? number * 2 : number / 2;
+	piece_splice(piece, at, end - at, text, sprintf(text, "%llu", number));
+}
+
 static void document_edit(struct document *document, struct input *in)
 {
 	struct piece *piece = &document->pieces[input_u8(in) % document->n], *other, swap;
 	const size_t at = input_u16(in) % (piece->length + 1);
-	const unsigned int how = input_u8(in) % 16;
+	const unsigned int how = input_u8(in) % 20;
 	char text[PIECE_SIZE];
 	size_t gone;
 
@@ -143,8 +199,10 @@ static void document_edit(struct document *document, struct input *in)
 		swap = *other;
 		memmove(other, piece, sizeof(*piece));
 		*piece = swap;
-	} else {
+	} else if (how == 15) {
 		document->utf16 = true;
+	} else {
+		piece_renumber(piece, how == 16 ? at : piece->length, in);
 	}
 }
 
@@ -231,20 +289,24 @@ bool __wrap_address_here(const union address *address)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 {
 	static const struct format *const formats[] = {
-		&format_paxosd, &format_paxosd, &format_paxosd_ipv6, &format_dlm, &format_etcd,
-		&format_zookeeper, &format_consul, &format_consul,
+		&format_paxosd, &format_paxosd, &format_paxosd, &format_paxosd,
+		&format_paxosd_ipv6, &format_dlm, &format_failover, &format_failover, &format_etcd,
+		&format_zookeeper, &format_consul, &format_consul, &format_consul_client,
 	};
 	static const uint8_t counts[] = { 0, 1, 1, 1, 2, 2, 3, 4, 8, 24 };
 	static struct document documents[FORMAT_FILES];
 	struct input in = { bytes, bytes + size };
 	const struct format *format = PICK(&in, formats);
-	const unsigned int edits = PICK(&in, counts);
+	const bool mistaken = rarely(&in, 2);
+	const unsigned int edits = !mistaken || rarely(&in, 8) ? PICK(&in, counts) : 0;
+	int mistake = mistaken ? 1 + input_u16(&in) % format_mistakes(format) : 0;
 	unsigned int n, i;
 	int result;
 
 	trial_begin();
+	format_choice = input_u8(&in);
 	for (n = 0; n < FORMAT_FILES && format->samples[n].name; n++)
-		document_draw(&documents[n], format->samples[n].text, &in);
+		document_draw(&documents[n], format->samples[n].text, &mistake, &in);
 	for (i = 0; i < edits; i++)
 		document_edit(&documents[input_u8(&in) % 2 ? input_u8(&in) % n : 0], &in);
 	for (i = 0; i < n; i++)
@@ -253,8 +315,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 			 "local 127.0.0.1 twice 10.1.0.7 twice 10.1.0.8";
 	result = format->read();
 	trial_trace("%s\n", result ? trial_error : "accepted");
+	REQUIRE(edits || !result == !mistaken);
 	if (result) {
-		REQUIRE(edits);
 		REQUIRE(!strncmp(trial_error, FORMAT_PATH ":", strlen(FORMAT_PATH ":")));
 		REQUIRE(strlen(trial_error) > strlen(FORMAT_PATH ": ") && !strchr(trial_error, '\n'));
 	}

@@ -19,7 +19,7 @@ const struct format format_etcd = {
 	.read = etcd_read,
 	.samples = {
 		{ "main.conf",
-		  GATEWAY_SAMPLE "?Advertise = https://db1:2379|?ProgressInterval = 5s|"
-		  "?MaxTxnOps = 256|?AllowSnapshot = no|" },
+		  GATEWAY_SAMPLE "?Advertise = https://db1:2379|?ProgressInterval = <5s~99ms>|"
+		  "?MaxTxnOps = <256~4097>|?AllowSnapshot = no|" },
 	},
 };

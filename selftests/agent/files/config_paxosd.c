@@ -123,10 +123,39 @@ static void check_first(void)
 	require_same_addresses();
 }
 
+/* The running agent differs from the file in one setting. Only some may change. */
+static void check_reload(void)
+{
+	static struct config running;
+	uint8_t *const fields[] = {
+		(void *)&running.dscp, (void *)&running.key, (void *)&running.group,
+		(void *)&running.window, (void *)&running.log_space, (void *)&running.members[0].role,
+		(void *)&running.members[0].address.in6.sin6_port,
+		(void *)&running.members[0].heartbeat.in6.sin6_port,
+	};
+	const unsigned int i = format_choice % (sizeof(fields) / sizeof(*fields));
+
+	running = config;
+	*fields[i] ^= 1;
+	REQUIRE(!config_read_again(&again, &running, &running, FORMAT_PATH, trial_error,
+				   sizeof(trial_error)) == (i < 2));
+}
+
+/* Only leaving out a member makes a refused file acceptable. */
+static void check_partly(void)
+{
+	char error[512];
+
+	if (!config_read_partly(&again, FORMAT_PATH, error, sizeof(error)))
+		REQUIRE(again.omitted && *again.warning && config_member(&again, again.self));
+}
+
 static int paxosd_read(void)
 {
 	if (config_read(&config, FORMAT_PATH, trial_error, sizeof(trial_error))) {
 		REQUIRE(!strstr(trial_error, KEY) && !strstr(trial_error, OTHER_KEY));
+		if (config.unresolved)
+			check_partly();
 		return -1;
 	}
 	check_group();
@@ -137,6 +166,7 @@ static int paxosd_read(void)
 	REQUIRE(!config_read_offline(&again, FORMAT_PATH, trial_error, sizeof(trial_error)));
 	REQUIRE(!config_read_again(&again, &config, &config, FORMAT_PATH, trial_error,
 				   sizeof(trial_error)));
+	check_reload();
 	check_names();
 	check_first();
 	return 0;
@@ -146,20 +176,27 @@ const struct format format_paxosd = {
 	.read = paxosd_read,
 	.samples = {
 		{ "main.conf",
-		  "?# A comment|[Group]|Id = 7|Cluster = 000102030405060708090a0b0c0d0e0f|"
-		  "Key = " KEY "|?OtherKeyFile = /etc/paxos/key|?Encryption = send|Self = 1|"
-		  "?StateDirectory = /var/lib/paxos/one/|?Metrics = /var/lib/a.prom|"
-		  "?Durability = sync|?Interval = 50ms|?Adaptive = no|?Threshold = 12|"
-		  "?TimeoutMin = 300ms|?TimeoutMax = 3s|?Election = off|?AutoReplace = yes|"
-		  "?Roaming = any|?Realtime = false|?DSCP = af41|?HeartbeatPort = 7500|"
-		  "?Window = 256|?LogSize = 8192|?Memory = 128M|?TransferRate = 32M/s|"
-		  "?LogSpace = 4G|?SnapshotAfter = 1.5G|?SnapshotsKept = 3|"
-		  "?RetiredSubsystems = counter, old|?FeatureLevel = 5|"
-		  "?PrepareQuorum = 2\nAcceptQuorum = 2|?Grant = app$ write app$/ 8M|"
-		  "?Grant = @ops read lock/|?Grant = 1000 lock backup-*|?Grant = web service web|"
-		  "[Member]\nId = $\nAddress = 10.0.0.$|?SecondAddress = 10.2.0.1|?Priority = 200|"
-		  "[Member]\nId = 64\nAddress = db2:7410|?Role = invited|"
-		  "?[Member]\nId = 63\nAddress = gone\nRole = learner|" },
+		  "?# A comment|[Group]|<Id = 7~>|<~#>Cluster = 000102030405060708090a0b0c0d0e0f|"
+		  "<~#~KeyFile = /key\n>Key = " KEY "|"
+		  "?OtherKeyFile = <~/missing #>/etc/paxos/key|?Encryption = send|"
+		  "<Self = 1~Self = 2~>|?StateDirectory = /var/lib/paxos/one/|"
+		  "?Metrics = /var/lib/a.prom|?Durability = sync|?Interval = <50ms~4ms>|"
+		  "?Adaptive = no|?Threshold = <12~0~1001>|"
+		  "?TimeoutMin = <300ms~50ms>\nTimeoutMax = <3s~300ms~601s>|?Election = off|"
+		  "?AutoReplace = yes|?Roaming = <any~all>|?Realtime = false|?DSCP = <af41~64>|"
+		  "?HeartbeatPort = <7500~0~7400>|?Window = <256~8~255>|"
+		  "?LogSize = <8192~256~131072>|?Memory = <128M~1025M>|?TransferRate = 32M/s|"
+		  "?LogSpace = <4G~15M~127M>|?SnapshotAfter = <1.5G~1023K>|"
+		  "?SnapshotsKept = <3~0~101>|"
+		  "?RetiredSubsystems = counter, <old~a b c d e f g h~sixteen_letters_>|"
+		  "?FeatureLevel = <5~256>|?PrepareQuorum = <2~3~1>\nAcceptQuorum = <1~3>|"
+		  "?Grant = app$ <write~own> app$/ <8M~15K><~*129>|"
+		  "?Grant = @ops read <lock/~dl~a*~a/ 1M~'a'~>|"
+		  "?Grant = 1000 lock <backup-*~a/b~a*b>|?Grant = web service web|"
+		  "[Member]\nId = $<~*64>\nAddress = <10.0.0.$~127.0.0.1~10.1.0.2:7410>|"
+		  "?SecondAddress = <10.2.0.1~fd00::2~127.0.0.1~10.0.0.1>|?Priority = <200~256>|"
+		  "[Member]\n<Id = 64~Id = 65~Id = 1~>\nAddress = db2:7410|?Role = invited|"
+		  "?[Member]\nId = 63\nAddress = <gone~unknown>\nRole = learner|" },
 		{ "key", OTHER_KEY "|" },
 		{ "host-names", "?db2:7410 10.1.0.9:7410|gone 10.1.0.4:7400|?db6 [fd00::$]:7400|" },
 	},
@@ -170,12 +207,14 @@ const struct format format_paxosd_ipv6 = {
 	.read = paxosd_read,
 	.samples = {
 		{ "main.conf",
-		  "[member] ; first\nid=$\naddress=[fd00::1:$]:7400|?second_address=fd01::1|"
+		  "[member] ; first\nid=$\naddress=[fd00::1:$]:<7400~65535>|"
+		  "?second_address=<fd01::1~[fe80::2%lo]:1>|"
 		  "?[Member]\nId = 64\nAddress = db6|?[Member]\nId = 63\nAddress = db2|"
-		  "?[Member]\nId = 62\nAddress = [fe80::1%lo]:7400|"
+		  "?[Member]\nId = 62\nAddress = <[fe80::1%lo]:7400~[fd00::1:1]:7401~10.0.0.1>|"
 		  "[Group]|Id = 7|Cluster = 000102030405060708090A0B0C0D0E0F|Self = 1|"
-		  "KeyFile = '/etc/paxos/key' # quoted|?OtherKey = " OTHER_KEY "|"
-		  "?Durability = memory|" },
-		{ "key", KEY "|" },
+		  "KeyFile = '/etc/paxos/key' # quoted|?Roaming = interface|"
+		  "?<~OtherKeyFile = /key\n>OtherKey = <" OTHER_KEY "~" KEY ">|"
+		  "?Durability = memory<~\nLogSpace = 1G>|" },
+		{ "key", KEY "<~A>|" },
 	},
 };

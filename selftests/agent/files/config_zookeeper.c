@@ -56,9 +56,11 @@ const struct format format_zookeeper = {
 	.read = zookeeper_read,
 	.samples = {
 		{ "main.conf",
-		  GATEWAY_SAMPLE "?MinSessionTimeout = 2s|?MaxSessionTimeout = 1min|"
+		  GATEWAY_SAMPLE "?MinSessionTimeout = <2s~61s>|?MaxSessionTimeout = 1min|"
+		  "?MaxRequestSize = <1535K~1536K~63K>|"
 		  "?ReapInterval = 500ms|?SuperDigest = super:D/InIHSb7yEEbrWz8b9l71RjZJU=|"
-		  "?SASLUserFile = /etc/paxos/users|?FourLetterWords = mntr, conf *|"
+		  "?SASLUserFile = /etc/paxos/users\nRequireSASL = yes|"
+		  "?FourLetterWords = mntr, conf *|"
 		  "?KerberosKeytab = /a.keytab\nKerberosRemoveHost = yes\nKerberosRemoveRealm = no|" },
 		{ "users", "?# A comment|user$:hunter2|? admin :a #b|" },
 	},

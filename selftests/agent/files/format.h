@@ -18,7 +18,8 @@
  * struct sample - a valid file
  * @name: every path that ends with this name leads to it
  * @text: its pieces, each ended by '|'. The input may leave out those that begin with '?'. A '$'
- *	counts the copies of its piece, from 1
+ *	counts the copies of its piece, from 1. <a~b~c> is a, or one of the mistakes b and c, which
+ *	must be refused whatever pieces are left out. The mistake *N makes N copies of its piece
  */
 struct sample {
 	const char *name;
@@ -35,16 +36,20 @@ struct format {
 	int (*read)(void);
 };
 
-extern const struct format format_paxosd, format_paxosd_ipv6, format_dlm;
-extern const struct format format_etcd, format_zookeeper, format_consul;
+extern const struct format format_paxosd, format_paxosd_ipv6, format_dlm, format_failover;
+extern const struct format format_etcd, format_zookeeper, format_consul, format_consul_client;
+
+/* A byte of the input, for the choices of &format.read. */
+extern uint8_t format_choice;
 
 /* config_gateway.c: the settings of every gateway. */
 #define GATEWAY_SAMPLE \
-	"?Group = 7|?User = nobody|?Listen = /run/$.sock, 127.0.0.1:200$|" \
+	"?<Group = 7~[Group]>|?User = nobody|?Listen = /run/$.sock, 127.0.0.1:200$|" \
 	"?Listen = [::1]:$ http://local/|?AllowPlaintext = yes\nListen = 300$|" \
-	"?Listen = https://db1:40$\nCertificate = /cert.pem\nPrivateKey = \"/my key.pem\"\n" \
+	"?Listen = https://db1:40$\n<~#>Certificate = /cert.pem\nPrivateKey = \"/my key.pem\"\n" \
 	"CipherPriority = NORMAL:-VERS-TLS1.0\nClientCA = /ca.pem\nRevocationList = /crl.pem|" \
-	"?Prefix = app/|?Quota = 1.5G|?Metrics = /var/lib/a.prom|?MetricsListen = [::]:900$|"
+	"?Prefix = <app/~dlm/a/~lock/>|?Quota = <1.5G~1025G~1Gb/s>|?Metrics = /var/lib/a.prom|" \
+	"?MetricsListen = [::]:900$<~*9>|"
 
 struct settings;
 

@@ -11,7 +11,8 @@ $(call safe,$(FILES)/config_consul): MORE_CFLAGS = -DGATEWAY_DIALECT $(CORE_INCL
 # The programs use the same names for different things. So each becomes one object, which exports
 # only its struct format. Calls are wrapped here, because libFuzzer must reach its own files.
 FILES_GATEWAYS := $(call safe,$(addprefix $(FILES)/program_,etcd zookeeper consul))
-FILES_PROGRAMS := $(call safe,$(addprefix $(FILES)/program_,paxosd dlm)) $(FILES_GATEWAYS)
+FILES_PROGRAMS := $(call safe,$(addprefix $(FILES)/program_,paxosd dlm failover)) \
+	$(FILES_GATEWAYS)
 $(FILES_PROGRAMS): $(call safe,$(FILES)/program_%): $(call safe,$(FILES)/config_%)
 	$(call say,LD,$@)$(CC) -r -nostdlib -o $(@:.o=-all.o) $^ \
 		$(call wrap,access address_here fopen open scandir) && \
@@ -23,6 +24,9 @@ $(call safe,$(FILES)/program_paxosd): $(call safe,agent/paxosd/offline/first_con
 	config_names plain_text whole_file))
 $(call safe,$(FILES)/program_dlm): $(call safe,agent/dlm/settings \
 	$(addprefix agent/common/,config_lines config_table plain_text))
+$(call safe,$(FILES)/program_failover): $(call safe,agent/failover/settings \
+	agent/failover/floating_parse $(LIB) \
+	$(addprefix agent/common/,config_lines config_table placement placement_keys plain_text))
 $(FILES_GATEWAYS): $(call safe,$(FILES)/config_gateway)
 $(call safe,$(FILES)/program_etcd): $(call safe,$(addprefix agent/gateway/etcd/,api dialect http \
 	pages prometheus) $(ETCD_GRPC) $(GATEWAY_BASE) $(GATEWAY_NET) selftests/agent/gateway/echo)
@@ -44,5 +48,6 @@ $(B)/fuzz/fuzz-log: FUZZ_LIBS = -lcmocka $(PAXOSD_LIBS) $(call wrap,$(FILES_WRAP
 
 $(call safe,$(FILES)/snapshot_store): BASE_CFLAGS = $(CORE_CFLAGS)
 $(B)/fuzz/fuzz-snapshot: $(FILES_PAXOSD) $(KV_SAFE) \
-	$(call safe,$(FILES)/snapshot $(FILES)/snapshot_store selftests/kmod/kv/draw)
+	$(call safe,$(addprefix $(FILES)/,snapshot snapshot_blocks snapshot_store) \
+	selftests/kmod/kv/draw)
 $(B)/fuzz/fuzz-snapshot: FUZZ_LIBS = $(PAXOSD_LIBS) $(call wrap,$(FILES_WRAPS))

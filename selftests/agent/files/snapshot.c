@@ -6,7 +6,7 @@
  *
  * - An intact file is accepted. With its checksums left alone, no other is.
  * - A restore keeps the sections, moves to a later slot, and leaves a log that opens.
- * - A store that loads goes on working, and its next snapshot loads too.
+ * - A store that loads is well-formed, goes on working, and its next snapshot loads too.
  */
 #include <endian.h>
 #include <fcntl.h>
@@ -23,6 +23,7 @@
 
 #define NAME		"backup"
 #define PIPE_SIZE	(64 << 10)
+#define VARIANTS	4	/* of the cheap checks, for each input */
 
 unsigned int fuzz_runs = 150;
 
@@ -128,7 +129,9 @@ static void append_hash(struct image *file)
 
 	image_append(file, zeros, seal_hash_offset(file->size) - file->size);
 	crypto_hash_sha256(hash, file->bytes, file->size);
-	image_spot(file, file->size);
+	/* Half of the damage goes to the hash. */
+	for (unsigned int n = file->n_spots; n; n--)
+		image_spot(file, file->size);
 	image_append(file, hash, sizeof(hash));
 }
 
@@ -239,6 +242,8 @@ static bool draw_file(struct image *file, bool damages, struct input *in)
 						    &process.config.members[0].address));
 	image_append(&head, &about, sizeof(about));
 	image_spot(&head, offsetof(struct snapshot_about, slot));
+	for (int i = 0; i < VARIANTS; i++)
+		store_check_bent(&store, in);
 	sound = !damages || !damage(PICK(in, parts), in);
 	memcpy(&about, head.bytes, MIN(head.size, sizeof(about)));
 	write_file(file, &about, &checkpoint, &store, in);
@@ -264,7 +269,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	enum { CONTENT, FILE_ONLY, FILE_SEALED } where;
 	struct input in = { bytes, bytes + size };
 	const unsigned int how = input_u8(&in) % 4, flags = input_u8(&in);
-	struct image written, file;
+	struct image written, hashed, file;
 	bool sound, accepted, intact;
 
 	trial_begin();
@@ -276,6 +281,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	REQUIRE(image_same(&file, &written));
 	if (how > 1 && flags & 1)
 		append_hash(&file);
+	image_copy(&hashed, &file);
 	intact = where == CONTENT || !damage(&file, &in);
 	if (where == FILE_SEALED)
 		seal(&file);
@@ -287,8 +293,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	trial_trace("%s\n", accepted ? "accepted" : trial_error);
 	REQUIRE(accepted || (*trial_error && !sound));
 	REQUIRE(!accepted || where == FILE_SEALED || image_begins(&file, &written));
+	/* A hash that is still there must be right. */
+	REQUIRE(!accepted || where == FILE_SEALED || file.size == written.size ||
+		image_same(&file, &hashed));
+	image_free(&hashed);
 	image_free(&written);
 	image_free(&file);
+	for (int i = 0; i < VARIANTS; i++)
+		blocks_check(&in);
 	trial_end();
 	return 0;
 }

@@ -8,5 +8,10 @@
 uint64_t store_draw(struct image *saved, struct input *in);
 /* Returns whether it loads. If so, the store must work, and be saved and loaded again. */
 bool store_check(const struct image *saved, struct input *in);
+/* Change one number in a record of a sound store, and load that. */
+void store_check_bent(const struct image *saved, struct input *in);
+
+/* Build a file block by block, and verify it. */
+void blocks_check(struct input *in);
 
 #endif

@@ -36,6 +36,47 @@ static int store_take(void *context, void *bytes, size_t length)
 	return 0;
 }
 
+/* The rules of kv/core/saved.h. A store that breaks one may well load and save without a crash. */
+static void store_require_form(const struct image *saved)
+{
+	u64 counts[SAVED_FRAGMENT + 1] = { 0 }, number[SAVED_NUMBERS];
+	u64 slot = 0, lease = 0, revision = 0;
+	struct wire_saved wire;
+	u32 sub = 0;
+
+	for (size_t at = 0; !counts[SAVED_END]; counts[wire.what]++) {
+		memcpy(&wire, saved->bytes + at, sizeof(wire));
+		REQUIRE(!wire.zero && (wire.what == SAVED_HEAD) == !at);
+		REQUIRE((wire.what == SAVED_VERSION) == !!wire.key_len);
+		at += sizeof(wire) + le16_to_cpu(wire.key_len) + le32_to_cpu(wire.value_len);
+		for (int i = 0; i < SAVED_NUMBERS; i++)
+			number[i] = le64_to_cpu(wire.number[i]);
+		switch (wire.what) {
+		case SAVED_HEAD:
+			slot = number[1];
+			REQUIRE(number[0] - ((u64)KV_SAVED_MAGIC << 32) - 1 < KV_SAVED_VERSION);
+			REQUIRE(slot <= KV_COUNT_MAX && (number[2] & ~SAVED_BELOW) <= slot);
+			break;
+		case SAVED_LEASE:
+			REQUIRE(!counts[SAVED_VERSION] && number[0] > lease && number[2] <= slot);
+			lease = number[0];
+			break;
+		case SAVED_VERSION:
+			REQUIRE(number[0] > revision || (number[0] == revision && (u32)number[1] > sub));
+			revision = number[0];
+			sub = number[1];
+			REQUIRE(revision <= slot && number[2] <= revision && number[3] <= KV_COUNT_MAX);
+			break;
+		case SAVED_FRAGMENT:
+			REQUIRE(number[2] <= slot);
+			break;
+		default:
+			REQUIRE(wire.what == SAVED_END && number[0] == counts[SAVED_LEASE]);
+			REQUIRE(number[1] == counts[SAVED_VERSION] && number[3] == counts[SAVED_FRAGMENT]);
+		}
+	}
+}
+
 /* The caller clears @store in any case. */
 static bool store_load(struct kv_store *store, const struct image *saved)
 {
@@ -45,6 +86,8 @@ static bool store_load(struct kv_store *store, const struct image *saved)
 	kv_store_init(store, malloc, free);
 	error = kv_store_load(store, store_take, NULL, &rest);
 	REQUIRE(!error || error == -EINVAL || error == -EPROTO || error == -EIO);
+	if (!error)
+		store_require_form(saved);
 	return !error;
 }
 
@@ -122,4 +165,41 @@ bool store_check(const struct image *saved, struct input *in)
 	}
 	kv_store_clear(&store);
 	return loads;
+}
+
+static u8 *store_field(const struct image *saved, unsigned int record, unsigned int field)
+{
+	return saved->bytes + saved->spots[record] + offsetof(struct wire_saved, number) +
+	       field * sizeof(__le64);
+}
+
+static u64 store_number(const struct image *saved, unsigned int record, unsigned int field)
+{
+	__le64 number;
+
+	memcpy(&number, store_field(saved, record, field), sizeof(number));
+	return le64_to_cpu(number);
+}
+
+void store_check_bent(const struct image *saved, struct input *in)
+{
+	const unsigned int n = saved->n_spots, any = choose(in, n);
+	const unsigned int records[] = { 0, 1, n - 2, n - 1, any, any };
+	const unsigned int record = PICK(in, records), field = choose(in, SAVED_NUMBERS);
+	const u64 old = store_number(saved, record, field), slot = store_number(saved, 0, 1);
+	/* What the loader compares it with. */
+	const u64 near[] = {
+		old + 1, old - 1, old + (1ULL << 32), old ^ SAVED_BELOW, 0, slot + 1, KV_COUNT_MAX + 1,
+		store_number(saved, record, 0) + 1, store_number(saved, record - !!record, field),
+	};
+	const __le64 number = cpu_to_le64(PICK(in, near));
+	static struct kv_store store;
+	struct image bent;
+
+	trial_trace("the store: number %u of record %u is bent\n", field, record);
+	image_copy(&bent, saved);
+	memcpy(store_field(&bent, record, field), &number, sizeof(number));
+	store_load(&store, &bent);
+	kv_store_clear(&store);
+	image_free(&bent);
 }
