@@ -305,6 +305,41 @@ volumes_are_listed() {
 	offers volume 'not open' 1 volume close data
 	why=$(refusal volume-open)
 	refused 1 "${why:-not a block device}" ctl 1 volume open data /dev/null
+	[ "$programs" = today ] || return 0
+	refused 1 "${why:-not a block device}" ctl 1 volume check data /dev/null
+	refused 1 'no volume is called data' ctl 1 volume forget "$T" data
+}
+
+# The guest has no systemd.
+fake_systemctl() {
+	mkdir "$work/systemd"
+	cat >"$work/systemd/systemctl" <<-'END'
+		#!/bin/sh
+		case $1 in
+		start) echo ActiveState=active >"$0.state" ;;
+		stop) echo ActiveState=inactive >"$0.state" ;;
+		show) echo LoadState=loaded && cat "$0.state" ;;
+		esac
+	END
+	chmod +x "$work/systemd/systemctl"
+	"$work/systemd/systemctl" stop
+}
+
+a_service_is_run_and_steered() {
+	local -x PATH=$work/systemd:$PATH RUNTIME_DIRECTORY=$work/failover
+	[ "$programs" = today ] || return 0
+	fake_systemctl
+	printf '%s\n' 'Unit = db' 'Lease = 60s' >"$work/app.failover"
+	tried paxos-failover
+	spawn 1 paxos-failover "$work/app.failover"
+	until_true prints 'app +1 .* running' 2 failover list "$T"
+	prints 'running on host 1' 2 failover move "$T" app 1
+	prints 'prefers host 1' 2 failover prefer "$T" app 1
+	prints 'takes no services' 2 failover drain "$T" 2
+	prints 'takes services again' 2 failover drain "$T" --off 2
+	prints 'are forgotten' 2 failover retry "$T" app
+	stop_spawned
+	until_true prints 'app is forgotten' 2 failover forget "$T" app
 }
 
 a_container_uses_its_grant() {
@@ -441,7 +476,7 @@ run_tests the_tool_works_with_the_agents_that_still_run new_agents_take_over \
 	queues_and_services_are_used the_feature_level_is_raised \
 	the_etcd_gateway_serves the_ZooKeeper_gateway_serves \
 	the_Consul_gateway_serves the_DLM_daemon_gets_its_lease volumes_are_listed \
-	a_container_uses_its_grant \
+	a_service_is_run_and_steered a_container_uses_its_grant \
 	members_come_and_go a_survivor_recovers a_backup_is_restored \
 	a_new_cluster_runs_with_what_init_writes a_group_runs_without_an_agent \
 	a_new_host_joins_released_agents_and_repairs_its_log_from_them \
