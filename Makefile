@@ -120,7 +120,7 @@ help:
 ## check-kubernetes  Kubernetes's control plane and storage tests on paxos-etcd;
 ##                   needs micromamba
 ## check-upgrade     three that get this build after released ones, under load
-## check-releases    the programs of each release on the modules of the others, and
+## check-releases    the programs of each release on today's modules, the reverse, and
 ##                   its kernel consumers with today's headers
 ## check-deb         builds the packages in several ways, and compares and checks them
 ## check-debian      the packages in complete Debian 12 and 13, installed, updated and
