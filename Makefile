@@ -95,8 +95,10 @@ help:
 ## demo-patroni      three run PostgreSQL with Patroni; the primary loses its power
 ## check             the tests that a user needs; `scripts/check --help` to choose others
 ## lint              warnings, sparse, checkpatch, shellcheck and the like
-## check-release     every test of selftests/manifest, with fresh seeds (hours; as root).
+## check-release     the tiers check, ci and release, with fresh seeds (hours; as root).
 ##                   It resumes; MINUTES limits one call, WITHOUT excludes suites
+## check-lives       in the same way, over 10,000 fresh lives of simulated clusters;
+##                   check-extra: these, other long searches, and all mutants
 ## check-net         the namespace tests, with reduced counts and without variants;
 ##                   check-612, check-new: on 6.12, on the newest kernel
 ## check-operating   those of clusters that wear out, lose hosts, move and are restored
@@ -192,9 +194,12 @@ CHECK = scripts/check $(WITHOUT:%=--without %)
 LEDGER ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/paxos/ledger
 check:
 	@$(CHECK) check $(ALSO)
-check-release:
+check-release: WHAT = check ci release
+check-lives: WHAT = lives
+check-extra: WHAT = extra
+check-release check-lives check-extra:
 	@PAXOS_SEED=$${PAXOS_SEED:-$$(date +%s)} $(CHECK) --ledger "$(LEDGER)" \
-		$(MINUTES:%=--budget %) check ci release
+		$(MINUTES:%=--budget %) $(WHAT)
 
 # What these targets give to scripts/check.
 CHECKS := unit lint soak $(addprefix check-,net 612 new operating long kasan crash upgrade \
@@ -218,7 +223,7 @@ check-dlm: WHAT = dlm/full
 check-dlm-long: WHAT = dlm/long
 check-dlm-kernels: WHAT = dlm/full dlm-single dlm/takeover dlm-kernels
 check-dlm-new: WHAT = --kernel new dlm-single
-check-volume: WHAT = volume-hosts
+check-volume: WHAT = volume-hosts/30
 check-storage: WHAT = storage
 check-etcd: WHAT = etcd-native etcd-anonymous etcd-lists/80 etcd-replicas etcd-migrate \
 	etcd/all etcd/patroni
@@ -344,6 +349,7 @@ clean:
 .DEFAULT_GOAL := all
 .PHONY: all help programs module install install-programs uninstall module_install deb \
 	dist dkms-install dkms-uninstall \
-	list-unit check check-release check-chaos $(CHECKS) coverage demo demo-gfs2 demo-patroni \
+	list-unit check check-release check-lives check-extra check-chaos $(CHECKS) \
+	coverage demo demo-gfs2 demo-patroni \
 	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store \
 	bench-latency bench-load bench-queue bench-volume clean

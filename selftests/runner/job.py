@@ -19,9 +19,9 @@ FORBIDDEN = Path(__file__).resolve().with_name("forbidden")
 def usual_limit(test: Test) -> int:
     """After so many seconds it counts as hung.
 
-    The limit in net/settings should come first. Seconds of tier release are only estimates.
+    The limit in net/settings should come first. Seconds of the later tiers are only estimates.
     """
-    return (3600 if test.tier == "release" else 1200) + 5 * test.seconds
+    return (1200 if test.tier in ("check", "ci") else 3600) + 5 * test.seconds
 
 
 @dataclass(frozen=True)

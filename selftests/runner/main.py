@@ -127,7 +127,7 @@ def parse() -> argparse.Namespace:
                         help="with --ledger: start only tests that should end within this time")
     parser.add_argument("--limit", type=float, metavar="SECONDS",
                         help="stop and fail a test after this time (five times its seconds, "
-                        "plus 20 minutes; in tier release, plus an hour)")
+                        "plus 20 minutes; in tiers release and extra, plus an hour)")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)),
                         help="jobs at a time (one for each processor)")
     parser.add_argument("--logs", type=Path, default=Path("build/logs"), metavar="DIR",

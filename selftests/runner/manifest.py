@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-TIERS = ("check", "ci", "release")
+TIERS = ("check", "ci", "release", "extra")
 CLOCKS = ("alone", "shared", "none")
 KEYS = {"deps", "offered", "prepare", "run", "kernels", "batch", "clock", "skips",
         "xfails", "exists", "tests", "repeats", "slowdown", "waits"}
@@ -128,9 +128,9 @@ def read(path: Path) -> list[Suite]:
 
 
 def budgets(path: Path) -> dict[str, int]:
-    """The seconds that the tiers of CI may take."""
+    """The seconds that each tier may take. Tier extra has no limit."""
     with parsing(path) as parser:
-        return {tier: parser.getint(BUDGETS, tier) for tier in ("check", "ci")}
+        return {tier: parser.getint(BUDGETS, tier) for tier in TIERS if tier != "extra"}
 
 
 def unlisted(suites: list[Suite]) -> list[str]:

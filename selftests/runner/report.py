@@ -70,7 +70,7 @@ def sums(jobs: list[Job], budgets: dict[str, int]) -> bool:
         if tier in budgets:
             line += f" of {budgets[tier]}"
             if seconds > budgets[tier]:
-                line += ": over budget; shorten a test, or move a long form to release"
+                line += ": over budget; shorten a test, or move a long form to the next tier"
                 within = False
         say(line)
     return within

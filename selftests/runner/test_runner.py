@@ -172,9 +172,12 @@ def test_a_tier_over_its_budget_fails():
     text = (suite("false", "kernels = own 6.1 new", "ci 100 a") +
             suite("false", "clock = alone", "ci 30 a\n check 5 b", "t") +
             "[u]\nrun = false\nrepeats = t\nslowdown = 4\ntests = release 80 b\n")
-    expect(text + "[budgets]\ncheck = 5\nci = 130\n", 0, "release    100 s", "--sums")
-    expect(text + "[budgets]\ncheck = 5\nci = 129\n", 1, None, "--sums", says="130 s of 129")
-    expect(text + "[budgets]\ncheck = 4\nci = 130\n", 1, None, "--sums", says="5 s of 4")
+    text += suite("false", tests="extra 900 a", name="v")
+    budgets = text + "[budgets]\ncheck = {}\nci = {}\nrelease = {}\n"
+    expect(budgets.format(5, 130, 100), 0, "extra      450 s", "--sums", says="100 s of 100")
+    expect(budgets.format(5, 130, 99), 1, None, "--sums", says="100 s of 99")
+    expect(budgets.format(5, 129, 100), 1, None, "--sums", says="130 s of 129")
+    expect(budgets.format(4, 130, 100), 1, None, "--sums", says="5 s of 4")
     expect(text, 64, None, "--sums", says="budgets")
 
 
