@@ -104,6 +104,7 @@ const struct format format_consul_client = {
 		  "check {\nargs = [\"/bin/true\"]\ninterval = \"5s\"\n}|<}~>|" },
 		{ "more.json",
 		  "<~// no\n>{\"service\": {\"name\": \"<web~db>\"},|"
-		  "\"check\": {\"name\": \"a\", \"ttl\": \"1m\",|\"service_id\": \"<db~none>\"}}|" },
+		  "\"check\": {\"name\": \"a\", \"ttl\": \"1m\",|"
+		  "\"service_id\": \"<db~none>\"}}|" },
 	},
 };

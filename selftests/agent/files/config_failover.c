@@ -13,7 +13,8 @@ static void check_part(const struct part_spec *part)
 		REQUIRE(strlen(part->name) <= 64 && *part->device);
 	/* systemctl gets it as an argument. */
 	if (part->kind == PART_UNIT)
-		REQUIRE(strlen(part->name) <= 255 && *part->name != '-' && !strchr(part->name, '/'));
+		REQUIRE(strlen(part->name) <= 255 && *part->name != '-' &&
+			!strchr(part->name, '/'));
 	if (part->kind == PART_ADDRESS)
 		REQUIRE(IS_STRING(address->interface) && address->prefix &&
 			address->prefix <= (address->family == AF_INET ? 32 : 128));

@@ -129,7 +129,8 @@ static void check_reload(void)
 	static struct config running;
 	uint8_t *const fields[] = {
 		(void *)&running.dscp, (void *)&running.key, (void *)&running.group,
-		(void *)&running.window, (void *)&running.log_space, (void *)&running.members[0].role,
+		(void *)&running.window, (void *)&running.log_space,
+		(void *)&running.members[0].role,
 		(void *)&running.members[0].address.in6.sin6_port,
 		(void *)&running.members[0].heartbeat.in6.sin6_port,
 	};

@@ -62,17 +62,20 @@ static void store_require_form(const struct image *saved)
 			lease = number[0];
 			break;
 		case SAVED_VERSION:
-			REQUIRE(number[0] > revision || (number[0] == revision && (u32)number[1] > sub));
+			REQUIRE(number[0] > revision ||
+				(number[0] == revision && (u32)number[1] > sub));
 			revision = number[0];
 			sub = number[1];
-			REQUIRE(revision <= slot && number[2] <= revision && number[3] <= KV_COUNT_MAX);
+			REQUIRE(revision <= slot && number[2] <= revision);
+			REQUIRE(number[3] <= KV_COUNT_MAX);
 			break;
 		case SAVED_FRAGMENT:
 			REQUIRE(number[2] <= slot);
 			break;
 		default:
 			REQUIRE(wire.what == SAVED_END && number[0] == counts[SAVED_LEASE]);
-			REQUIRE(number[1] == counts[SAVED_VERSION] && number[3] == counts[SAVED_FRAGMENT]);
+			REQUIRE(number[1] == counts[SAVED_VERSION]);
+			REQUIRE(number[3] == counts[SAVED_FRAGMENT]);
 		}
 	}
 }
@@ -189,8 +192,9 @@ void store_check_bent(const struct image *saved, struct input *in)
 	const u64 old = store_number(saved, record, field), slot = store_number(saved, 0, 1);
 	/* What the loader compares it with. */
 	const u64 near[] = {
-		old + 1, old - 1, old + (1ULL << 32), old ^ SAVED_BELOW, 0, slot + 1, KV_COUNT_MAX + 1,
-		store_number(saved, record, 0) + 1, store_number(saved, record - !!record, field),
+		old + 1, old - 1, old + (1ULL << 32), old ^ SAVED_BELOW, 0, slot + 1,
+		KV_COUNT_MAX + 1, store_number(saved, record, 0) + 1,
+		store_number(saved, record - !!record, field),
 	};
 	const __le64 number = cpu_to_le64(PICK(in, near));
 	static struct kv_store store;

@@ -232,12 +232,14 @@ static const void *request_make(struct call *call, const struct question *q, str
 	const struct api_delete_range_request delete = {
 		.key = key, .range_end = end, .prev_kv = q->option,
 	};
+	struct auth_permission permission = { q->type, key, end };
+	struct auth_options options = { q->option };
 	const struct auth_request auth = {
 		.user = names[q->user], .role = names[q->role], .key = key, .range_end = end,
 		.password = passwords[q->password],
 		.hashed_password = q->hash ? hash_draw(q->hash, in) : (struct bytes){ 0 },
-		.options = q->option || q->type ? &(struct auth_options){ q->option } : NULL,
-		.permission = q->option ? NULL : &(struct auth_permission){ q->type, key, end },
+		.options = q->option || q->type ? &options : NULL,
+		.permission = q->option ? NULL : &permission,
 	};
 	const void *const others[VERBS] = { [RANGE] = &range, [PUT] = &put, [DELETE] = &delete };
 	struct arena *arena = call_arena(call);

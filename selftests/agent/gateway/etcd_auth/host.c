@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <crypt.h>
+#include <inttypes.h>
 #include <sodium.h>
 #include <sys/param.h>
 #include "gateway/etcd/auth/cache.h"
@@ -62,8 +63,9 @@ static const struct paxos_pair *find_next(struct paxos_bytes after, uint64_t rev
 
 	for (size_t i = 0; i < host.n; i++)
 		if (order(history[i].key, after) > 0 &&
-		    (!next || order(history[i].key, next->key) < 0))
-			next = find(history[i].key, revision) ?: next;
+		    (!next || order(history[i].key, next->key) < 0) &&
+		    find(history[i].key, revision))
+			next = find(history[i].key, revision);
 	return next;
 }
 
@@ -135,6 +137,7 @@ static bool run_job(void)
 bool host_step(enum host_part part, int error)
 {
 	static void (*const run[])(struct pending *) = { run_read, run_watch, run_txn };
+	static const char *const names[] = { "read", "watch", "transaction" };
 	struct paxos_result result = { .error = error, .text = "" };
 	struct store_call *call;
 	struct pending *pending;
@@ -145,6 +148,9 @@ bool host_step(enum host_part part, int error)
 	call = pending->call;
 	if (!call || (!error && pending->request.revision > host.revision))
 		return false;
+	if (getenv("FUZZ_TRACE"))
+		fprintf(stderr, "the %s %s at revision %" PRIu64 "\n", names[part],
+			error ? "fails" : pending->ran ? "is answered" : "runs", host.revision);
 	if (!error && !pending->ran) {
 		result.pairs = pending->pairs;
 		pending->result = result;
@@ -174,6 +180,8 @@ void host_touch_state(bool deletes)
 {
 	const struct paxos_pair *state = find(paxos_string(AUTH_KEY_STATE), host.revision++);
 
+	if (getenv("FUZZ_TRACE"))
+		fprintf(stderr, "the state is %s\n", deletes ? "deleted" : "written again");
 	record(state->key, state->value, deletes);
 }
 
