@@ -212,8 +212,8 @@ static void round_take(struct store_call *ask, const struct paxos_result *answer
 			round_end(NULL);
 		else
 			validate(answer->revision);
-	} else if (valid && mod >= follower.floor && mod < auth_cache.state->mod) {
-		/* The watch has overtaken this read. */
+	} else if (valid && mod >= follower.floor && answer->revision < auth_cache.state->mod) {
+		/* The watch has overtaken this read. A deleted state has no mod to compare. */
 		round_end(NULL);
 	} else if (valid && mod >= follower.next) {
 		follower.target = mod;

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 #include "gateway/etcd/answer.h"
+#include "gateway/etcd/auth/sync.h"
 #include "gateway/etcd/auth/token.h"
 #include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/etcd/services.h"
@@ -372,6 +373,30 @@ static void test_a_restored_store_is_reloaded(void **state)
 	heard("c;");
 }
 
+static void say_enabled(struct auth_wait *wait, const struct paxos_result *failure)
+{
+	const char *text = auth_enabled() ? "on" : "off";
+
+	(void)wait;
+	assert_null(failure);
+	say(text, strlen(text));
+}
+
+/* Authentication is enabled in revision 11, and the state is deleted by hand in 12. */
+static void test_a_lagging_watch_revives_no_deleted_state(void **state)
+{
+	(void)state;
+	start(NULL);
+	while (reading)
+		answer(&reading, (struct paxos_result){ .revision = 10 });
+	auth_sync_wait(&(struct auth_wait){ .done = say_enabled }, auth_sync_next());
+	change(11, "b");
+	answer_watch();
+	while (reading)
+		answer(&reading, (struct paxos_result){ .revision = 12 });
+	heard("off;");
+}
+
 static void test_a_damaged_key_refuses_all(void **state)
 {
 	(void)state;
@@ -574,6 +599,7 @@ int main(void)
 		cmocka_unit_test(test_serializable_reads_need_no_quorum),
 		cmocka_unit_test(test_a_compacted_watch_hides_no_change),
 		cmocka_unit_test(test_a_restored_store_is_reloaded),
+		cmocka_unit_test(test_a_lagging_watch_revives_no_deleted_state),
 		cmocka_unit_test(test_a_damaged_key_refuses_all),
 		cmocka_unit_test(test_a_method_without_a_rule_needs_root),
 		cmocka_unit_test(test_a_stream_keeps_its_order),
