@@ -17,8 +17,11 @@
 #define BUFFER_HISTORY	(256 << 10)	/* a few answers, so that a dispatch stays short */
 #define BUFFER_SEND	(20 << 20)	/* the kernel doubles it; items take up to 36 MiB */
 #define UPLOADS_MAX	8		/* in flight; the kernel takes them in turn */
-/* The writes of one system call share datagrams and a disk write on every host. */
-#define BATCH_BYTES	(32 << 10)	/* no more than one request may need */
+/*
+ * The writes of one system call share datagrams and a disk write on every host. That saves more
+ * than it costs netlink to map memory for over a page. The send buffer has room for this much.
+ */
+#define BATCH_BYTES	(32 << 10)
 #define BATCH		128
 #define RECEIVE_MAX	64		/* datagrams of a lane in one dispatch */
 

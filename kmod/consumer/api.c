@@ -168,7 +168,7 @@ void paxos_more(struct paxos_handle *handle)
 	struct paxos_group *group = handle->group;
 
 	spin_lock_bh(&group->lock);
-	paxos_core_more(&group->core);
+	paxos_core_more(&group->core, paxos_now());
 	spin_unlock_bh(&group->lock);
 }
 EXPORT_SYMBOL_GPL(paxos_more);

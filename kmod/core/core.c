@@ -263,7 +263,7 @@ static void call_defer(struct paxos_core *core)
 {
 	core->burst = 0;
 	core->delivered_bytes = 0;
-	core->linger = min(core->linger, core->now + paxos_pace_patience(core));
+	core->linger = min(core->linger, core->now + PAXOS_LINGER_US);
 }
 
 enum paxos_drop paxos_core_receive(struct paxos_core *core,

@@ -290,7 +290,7 @@ struct paxos_pace {
 	u64 first;		/* since when later ones wait, or 0 */
 	u32 load;		/* proposals under way at @last */
 	u64 announced;		/* the seq that is about to be proposed */
-	u64 newest;		/* when the last proposal was made */
+	u64 announced_at;
 	u64 timed;		/* the seq whose latency is being measured */
 	u32 since;		/* when that was released */
 	u32 latency;		/* from release to end, smoothed */
@@ -642,8 +642,9 @@ int paxos_core_propose_noop(struct paxos_core *core, u64 deadline,
 			    void *cookie, u64 now);
 
 /* The next proposal is followed by another at once, and may wait for it. */
-static inline void paxos_core_more(struct paxos_core *core)
+static inline void paxos_core_more(struct paxos_core *core, u64 now)
 {
+	core->pace.announced_at = now;
 	core->pace.announced = core->next_seq + 1;
 }
 

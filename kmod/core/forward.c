@@ -418,7 +418,6 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 	}
 	pending = paxos_chunks_at(&core->pending, core->next_seq++,
 				  sizeof(*pending));
-	core->pace.newest = core->now;
 	pending->vital = vital;
 	pending->value = value;
 	pending->cookie = cookie;

@@ -295,7 +295,6 @@ enum paxos_drop paxos_forward_done(struct paxos_core *core,
 				   const struct paxos_message *message);
 
 /* pace.c */
-u32 paxos_pace_patience(const struct paxos_core *core);
 bool paxos_pace_holds(struct paxos_core *core);
 void paxos_pace_release(struct paxos_core *core);
 void paxos_pace_chosen(struct paxos_core *core);

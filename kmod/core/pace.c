@@ -32,10 +32,12 @@ static u32 pace_interval(const struct paxos_core *core, u32 load)
 	return min(work * min(load, PACE_HEAVY) / (2 * PACE_HEAVY), PACE_MAX_US);
 }
 
-/* How long to wait for the announced rest of a batch. Busy or slow hosts take longer to send it. */
-u32 paxos_pace_patience(const struct paxos_core *core)
+/* Until when to wait for a proposal that was announced. A busy or slow host takes longer. */
+static u64 pace_expected(const struct paxos_core *core)
 {
-	return max(pace_interval(core, PACE_HEAVY / 2), PAXOS_LINGER_US);
+	const u32 patience = max(pace_interval(core, PACE_HEAVY / 2), PAXOS_LINGER_US);
+
+	return min(core->pace.announced_at + patience, core->pace.first + PACE_MAX_US);
 }
 
 /* Until when the proposals from core->pump_seq on should wait. */
@@ -83,7 +85,7 @@ bool paxos_pace_holds(struct paxos_core *core)
 	pace->first = pace->first ?: core->now;
 	due = pace_due(core, load);
 	if (core->next_seq <= pace->announced)
-		due = max(due, pace->newest + paxos_pace_patience(core));
+		due = max(due, pace_expected(core));
 	if (due > core->now && core->next_seq - core->pump_seq < PACE_FULL) {
 		core->linger = min(core->linger, due);
 		return true;

@@ -257,7 +257,7 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 
 	paxos_group_lock(group);
 	if (paxos_command_repeats(skb, info))
-		paxos_core_more(&group->core);
+		paxos_core_more(&group->core, paxos_now());
 	err = paxos_request_propose(group, &waiting->request, nla_data(value),
 				    nla_len(value), &made,
 				    nla_get_u32(info->attrs[PAXOS_A_TIMEOUT]));

@@ -137,7 +137,7 @@ static void test_announced(void **state)
 	struct cluster *c = cluster_busy(2, 1, ~0ULL);
 
 	for (u32 i = 0; i < 2; i++) {
-		paxos_core_more(core_of(c, 2));
+		paxos_core_more(core_of(c, 2), c->now);
 		call(c, 2, 1);
 	}
 	call(c, 2, 1);
@@ -149,16 +149,25 @@ static void test_announced_slowly(void **state)
 {
 	struct cluster *c = cluster_busy(2, 1, ~0ULL);
 	struct paxos_core *core = core_of(c, 2);
+	const u64 began = c->now;
 
-	for (u32 i = 0; i < 10; i++) {
-		paxos_core_more(core);
+	while (!queued(c, PAXOS_FORWARD, 2, 1)) {
+		paxos_core_more(core, c->now);
 		c->now += LATENCY / 6;
 		paxos_core_send(core, c->now);
 		call(c, 2, 1);
 	}
-	assert_int_equal(queued(c, PAXOS_FORWARD, 2, 1), 0);
-	/* The last announcement was wrong. */
-	paxos_core_send(core, c->now + LATENCY / 4);
+	assert_in_range(c->now - began, 4 * MS, 5 * MS);
+	cluster_free(c);
+}
+
+static void test_announced_in_vain(void **state)
+{
+	struct cluster *c = cluster_busy(2, 1, ~0ULL);
+
+	paxos_core_more(core_of(c, 2), c->now);
+	c->now += LATENCY / 4;
+	call(c, 2, 1);
 	assert_int_equal(queued(c, PAXOS_FORWARD, 2, 1), 1);
 	cluster_free(c);
 }
@@ -229,7 +238,8 @@ int main(void)
 		TEST("when the load ends, one proposal waits briefly", test_wait),
 		TEST("none waits after a pause, for the path's delay, or if it is vital", test_no_wait),
 		TEST("proposals that are announced leave together", test_announced),
-		TEST("they wait for as long as more keep coming", test_announced_slowly),
+		TEST("they wait while more keep coming, up to a limit", test_announced_slowly),
+		TEST("an old announcement delays nothing", test_announced_in_vain),
 		TEST("a small value still overtakes a large one", test_overtake),
 		TEST("a batch takes one disk write, which a loss does not prevent", test_one_write),
 		TEST("law 7: one Done names each slot, also to a member that lags", test_slots),
