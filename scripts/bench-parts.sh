@@ -54,6 +54,6 @@ run_parts() {
 		options+=(--with "$program")
 	done
 	scripts/vm --virtual 0 --mem 3072 --timeout 3600 --targets all "${options[@]}" -- \
-		env "PROFILE=${PROFILE-}" "$1" $divisor "${parts[@]}" ||
+		env "BENCH_TOP=${BENCH_TOP-}" "$1" $divisor "${parts[@]}" ||
 		echo "failed the guest ended with status $?"
 }

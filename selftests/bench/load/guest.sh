@@ -35,7 +35,7 @@ client() {
 # functions. Sampling costs instructions, so it gets a run of its own.
 profile() {
 	local cost
-	[ -n "${PROFILE-}" ] || return 0
+	[[ -n ${BENCH_TOP-} && -n $figures ]] || return 0
 	read -r _ _ cost _ <<<"$figures"
 	perf record -qaBN -e cpu-clock -c 97000 -m 2048 --no-bpf-event -o /run/perf -- \
 		bench-meter 0 "${@:2}" >/dev/null
@@ -52,7 +52,7 @@ profile() {
 		END {
 			for (name in samples)
 				printf "%9d %s\n", cost * samples[name] / all, name
-		}' | sort -rn | sed -n "1,${PROFILE}p" >&2
+		}' | sort -rn | sed -n "1,${BENCH_TOP}p" >&2
 	[ ${#clients[@]} -eq 0 ] || kill -CONT "${clients[@]}"
 }
 
@@ -86,7 +86,7 @@ spread() {
 curve() {
 	local n
 	for n in 3 16 64 256; do
-		[[ -z ${PROFILE-} || $n -eq 256 ]] || continue
+		[[ -z ${BENCH_TOP-} || $n -eq 256 ]] || continue
 		spread $n "${@:2}"
 		measure "$1" $n
 	done
@@ -98,7 +98,7 @@ part_library() {
 	echo "run idle 0 $figures"
 	profile idle 20
 	curve library scatter -e
-	[ -z "${PROFILE-}" ] || return 0
+	[ -z "${BENCH_TOP-}" ] || return 0
 	# Tracing costs instructions, so it gets a run of its own.
 	echo 0 >$tracing/tracing_on
 	echo 8192 >$tracing/buffer_size_kb
