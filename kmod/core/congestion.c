@@ -4,10 +4,11 @@
 #include "internal.h"
 
 /*
- * NewReno with pacing, as in RFC 9002, section 7. It differs in three ways. Slow start
+ * NewReno with pacing, as in RFC 9002, section 7. It differs in four ways. Slow start
  * pauses while a queue builds up, as in RFC 9406, so it does not end in a burst of
  * losses. The smallest window is four packets, so that a loss can be noticed without a
- * time-out. And since a flow lasts for years, what it has learnt expires.
+ * time-out. A loss leaves 70 % of the window, as in RFC 9438, because on a long path it takes
+ * many seconds to grow again. And since a flow lasts for years, what it has learnt expires.
  */
 #define PACKETS_MIN	4
 #define MEMORY_US	10000000	/* for a loss, and for the least round trip */
@@ -82,7 +83,7 @@ void paxos_congestion_acked(struct paxos_congestion *path, u64 sent, u32 len, u6
 	}
 }
 
-/* The losses of one round trip halve the window once. */
+/* The losses of one round trip reduce the window once. */
 void paxos_congestion_lost(struct paxos_congestion *path, u64 sent, u64 now)
 {
 	if (sent <= path->reduced)
@@ -91,7 +92,7 @@ void paxos_congestion_lost(struct paxos_congestion *path, u64 sent, u64 now)
 	path->earlier = path->reduced;
 	path->reduced = now;
 	path->credit = 0;
-	path->threshold = max(path->window / 2, PACKETS_MIN * path->packet);
+	path->threshold = max(path->window / 10 * 7, PACKETS_MIN * path->packet);
 	path->window = min(path->window, path->threshold);
 }
 

@@ -248,6 +248,17 @@ static void test_far(void **state)
 	assert_int_equal(flows[0].path.window, PAXOS_FLIGHT_INITIAL);
 }
 
+static void test_far_loss(void **state)
+{
+	connect_by((struct link){ .delay = 50 * MS });
+	carry(MIB, FULL);
+	carry(MIB, FULL);
+	net.lose = 1;
+	carry(10, FULL);
+	assert_true(flows[0].path.reduced);
+	assert_in_range(carry(MIB, FULL), 60 * MS, 115 * MS);
+}
+
 static void test_priority(void **state)
 {
 	u32 last;
@@ -420,6 +431,7 @@ int main(void)
 		TEST("only what was lost is sent again", test_selective),
 		TEST("RFC 8085, 3.1: a short queue is used, and seldom overrun", test_queue),
 		TEST("a long path starts slowly, is paced, and cools down", test_far),
+		TEST("one loss does not halve the speed of a long path", test_far_loss),
 		TEST("small packets do not wait behind bulk data", test_priority),
 		TEST("a slow path is congested before its backlog outlasts a lease", test_backlog),
 		TEST("RFC 9002, 7.8: a window that is not used does not grow", test_unused),
