@@ -259,6 +259,7 @@ static void plan_terse(struct plan *plan)
 	struct batch *txn = plan->txn;
 
 	plan->op = op;
+	op->n_checks = 0;
 	plan_guard(plan, op->node);
 	if (op->number == ZK_ANY_VERSION && plan_allows(plan, op->node, ZK_MAY_WRITE))
 		plan_put_data(plan);

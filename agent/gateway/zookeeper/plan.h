@@ -20,7 +20,8 @@
  * make it fail. That does not hold for a multi in bulk: see bulk.h.
  *
  * Every host decrypts, logs and applies each item, so FORM_TERSE has as few as possible. It has no
- * ELSE, the put itself fails without a node, and one range then reads the node as it has become.
+ * ELSE, and one range reads the node after the put. If no other check could fail, it leaves
+ * a missing node to the put.
  */
 void plan_write(struct batch *txn, struct request *request);
 

@@ -154,7 +154,7 @@ void stats_metrics(struct metrics_page *page, const struct wire_counters *counte
 		{ "watches", "gauge", "Watches that are set here.", &stats.watches },
 		{ "events_total", "counter", "Watch events that were sent.", &stats.events },
 		{ "writes_resent_total", "counter",
-		  "Writes that were sent again because they came out of turn or an ACL changed.",
+		  "Writes that were sent again because they came out of turn, or an ACL or the session changed.",
 		  &stats.resent },
 		{ "writes_no_space_total", "counter", "Writes that found the store full.",
 		  &stats.full },

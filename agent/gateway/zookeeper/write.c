@@ -112,6 +112,7 @@ static void write_answered(struct store_call *call, const struct paxos_result *a
 		result_take(request, answer);
 	} else if (!answer->error && terse) {
 		write_reform(request);
+		request->attempts++;
 		stats.resent++;
 	} else if (!answer->error) {
 		write_refused(request, answer);

@@ -78,6 +78,20 @@ def test_lone_requests_have_the_same_results():
     equal(stat, zk.ok(exists("/a")))
 
 
+def test_a_lone_write_meets_an_acl_that_its_gateway_has_not_seen():
+    gateway, other = start(2)
+    zk, owner = connect(gateway), connect(other)
+    all_ok(zk, [create("/open"), create("/closed")])
+    fault(gateway, "held watch 100")
+    until(lambda: owner.ok(set_data("/open", b"")) and fault(gateway))
+    all_ok(owner, [set_acl("/open", (*OPEN, *SECRET)), set_acl("/closed", SECRET)])
+    equal(zk.call(set_data("/closed", b"new")).err, Error.NO_AUTH)
+    stat = zk.ok(set_data("/open", b"new"))
+    owner.ok(sync())
+    equal(owner.ok(get_data("/open")), (b"new", stat))
+    assert zk.call(set_data("/missing", b"")).zxid > stat.mzxid
+
+
 def test_large_writes_keep_their_place():
     play_on(start(), 150, large=True)
 
