@@ -114,12 +114,20 @@ void connection_pause(struct connection *connection, bool paused)
 		connection_break(connection);
 }
 
+static bool is_established(const struct connection *connection)
+{
+	return !connection->tls || tls_is_open(connection);
+}
+
 static void connection_postpone(struct connection *connection, uint32_t events)
 {
 	connection->missed |= events;
 	if (connection->task.queued)
 		return;
-	pace_queue(&connection->task);
+	if (is_established(connection))
+		pace_queue(&connection->task);
+	else
+		pace_queue_apart(&connection->task);
 	want(connection, EPOLL_CTL_MOD);
 }
 
@@ -381,8 +389,7 @@ static bool is_light(const struct connection *connection, uint32_t events)
 {
 	int length;
 
-	return events == EPOLLIN && !connection->bulky &&
-	       (!connection->tls || tls_is_open(connection)) &&
+	return events == EPOLLIN && !connection->bulky && is_established(connection) &&
 	       !ioctl(connection->fd, FIONREAD, &length) && length && length <= LIGHT;
 }
 

@@ -11,11 +11,13 @@
 
 /* @spent: in this turn. @waited: turns since the tasks last ran. */
 static struct {
-	TAILQ_HEAD(tasks, task) tasks;
+	TAILQ_HEAD(tasks, task) tasks, apart;
 	sd_event_source *source;
 	size_t spent;
 	unsigned int waited;
-} pace = { .tasks = TAILQ_HEAD_INITIALIZER(pace.tasks) };
+} pace = {
+	.tasks = TAILQ_HEAD_INITIALIZER(pace.tasks), .apart = TAILQ_HEAD_INITIALIZER(pace.apart),
+};
 
 void pace_begin_turn(void)
 {
@@ -42,26 +44,42 @@ bool pace_fits(size_t work)
 	return work <= PIECE;
 }
 
-void pace_queue(struct task *task)
+static struct tasks *task_queue(const struct task *task)
+{
+	return task->apart ? &pace.apart : &pace.tasks;
+}
+
+static void task_add(struct task *task, bool apart)
 {
 	if (task->queued)
 		return;
-	if (TAILQ_EMPTY(&pace.tasks))
+	if (pace_idle())
 		sd_event_source_set_enabled(pace.source, SD_EVENT_ON);
-	TAILQ_INSERT_TAIL(&pace.tasks, task, link);
+	task->apart = apart;
 	task->queued = true;
+	TAILQ_INSERT_TAIL(task_queue(task), task, link);
+}
+
+void pace_queue(struct task *task)
+{
+	task_add(task, false);
+}
+
+void pace_queue_apart(struct task *task)
+{
+	task_add(task, true);
 }
 
 void pace_cancel(struct task *task)
 {
 	if (task->queued)
-		TAILQ_REMOVE(&pace.tasks, task, link);
+		TAILQ_REMOVE(task_queue(task), task, link);
 	task->queued = false;
 }
 
 bool pace_idle(void)
 {
-	return TAILQ_EMPTY(&pace.tasks);
+	return TAILQ_EMPTY(&pace.tasks) && TAILQ_EMPTY(&pace.apart);
 }
 
 void pace_hurry(void)
@@ -70,20 +88,26 @@ void pace_hurry(void)
 		sd_event_source_set_priority(pace.source, SD_EVENT_PRIORITY_IMPORTANT);
 }
 
-static int pace_run(sd_event_source *source, void *context)
+/* At least one, because writing to clients or the other queue may have used up the budget. */
+static void tasks_run(struct tasks *tasks)
 {
 	struct task *task;
 
-	(void)context;
-	pace.waited = 0;
-	/* At least one, because writing to clients may have used up the budget. */
-	while ((task = TAILQ_FIRST(&pace.tasks))) {
+	while ((task = TAILQ_FIRST(tasks))) {
 		pace_cancel(task);
 		pace_spend(TASK);
 		task->run(task);
 		if (pace_spent())
 			break;
 	}
+}
+
+static int pace_run(sd_event_source *source, void *context)
+{
+	(void)context;
+	pace.waited = 0;
+	tasks_run(&pace.tasks);
+	tasks_run(&pace.apart);
 	if (pace_idle())
 		sd_event_source_set_enabled(source, SD_EVENT_OFF);
 	return sd_event_source_set_priority(source, LAST);

@@ -21,7 +21,7 @@
 struct task {
 	TAILQ_ENTRY(task) link;
 	void (*run)(struct task *task);
-	bool queued;
+	bool queued, apart;
 };
 
 /* The wire calls these three. */
@@ -31,6 +31,8 @@ void pace_begin_turn(void);
 
 /* Run @task once, after those that are queued. Nothing happens if it is among them. */
 void pace_queue(struct task *task);
+/* The same in a second queue, for costly tasks that come in crowds. The first never waits for it. */
+void pace_queue_apart(struct task *task);
 void pace_cancel(struct task *task);
 bool pace_idle(void);
 /* Give the next turn to the tasks that are queued, if any. */
