@@ -9,7 +9,6 @@
 #define POINTER		0xc000
 #define POINTER_REACH	0x4000
 #define RECORD_FIXED	10	/* type, class, TTL and length */
-#define DNSSEC_OK	0x8000
 #define LABEL_LETTERS	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
 
 static uint8_t additional[DNS_RESPONSE_MOST];
@@ -101,16 +100,14 @@ ldns_rr_type packet_type_of(const struct ip *ip)
 	return ip->size == LDNS_IP4ADDRLEN ? LDNS_RR_TYPE_A : LDNS_RR_TYPE_AAAA;
 }
 
-void packet_question(struct packet *packet, const ldns_rr *question)
+void packet_question(struct packet *packet, const uint8_t *question, size_t length)
 {
-	const ldns_rdf *name = ldns_rr_owner(question);
-	uint8_t *at = take(packet, LDNS_SECTION_QUESTION, ldns_rdf_size(name) + 4, 0);
+	uint8_t *at = take(packet, LDNS_SECTION_QUESTION, length, 0);
 
 	if (!at)
 		return;
 	packet->owner = at - packet->bytes;
-	at = mempcpy(at, ldns_rdf_data(name), ldns_rdf_size(name));
-	put16(put16(at, ldns_rr_get_type(question)), ldns_rr_get_class(question));
+	memcpy(at, question, length);
 }
 
 bool packet_address(struct packet *packet, const struct ip *ip)
@@ -179,14 +176,14 @@ void packet_soa(struct packet *packet, ldns_pkt_section section)
 	memcpy(at, numbers, sizeof(numbers));
 }
 
-void packet_end(struct packet *packet, const ldns_pkt *query, unsigned int rcode)
+void packet_end(struct packet *packet, const struct question *question, unsigned int rcode)
 {
 	uint8_t *at = mempcpy(packet->bytes + packet->length, additional, packet->extra);
 
 	LDNS_RCODE_SET(packet->bytes, rcode & LDNS_RCODE_MASK);
-	if (query && ldns_pkt_edns(query)) {
+	if (question->edns) {
 		at = put16(put16(put_string(at, "", 0), LDNS_RR_TYPE_OPT), DNS_QUERY_MOST);
-		at = put32(at, (rcode >> 4) << 24 | (ldns_pkt_edns_do(query) ? DNSSEC_OK : 0));
+		at = put32(at, (rcode >> 4) << 24 | (question->dnssec ? PACKET_DNSSEC_OK : 0));
 		at = put16(at, 0);
 		count(packet, LDNS_SECTION_ADDITIONAL);
 	}

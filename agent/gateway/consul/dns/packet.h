@@ -2,16 +2,16 @@
 #ifndef _PAXOS_CONSUL_DNS_PACKET_H
 #define _PAXOS_CONSUL_DNS_PACKET_H
 
-/*
- * Writes the records of a response, as many as fit. ldns reads the queries, but it can only
- * write a packet whole, whatever its size. Names are text here, without a final dot.
- */
+/* Writes the records of a response, as many as fit. Names are text here, without a final dot. */
 
 #include <stdbool.h>
 #include <ldns/ldns.h>
 
 #define DNS_NAME_SIZE	256
 #define PACKET_OPT_SIZE	11
+#define PACKET_DNSSEC_OK 0x8000
+
+struct question;
 
 /* @size: 4 or 16; 0: there is none. */
 struct ip {
@@ -41,7 +41,8 @@ struct packet {
 bool packet_takes_name(const char *name);
 ldns_rr_type packet_type_of(const struct ip *ip);
 
-void packet_question(struct packet *packet, const ldns_rr *question);
+/* @question is in wire format. */
+void packet_question(struct packet *packet, const uint8_t *question, size_t length);
 /* These add an answer. If there is no room, they mark the packet as truncated and fail. */
 bool packet_address(struct packet *packet, const struct ip *ip);
 bool packet_text(struct packet *packet, const char *text, size_t length);
@@ -50,7 +51,7 @@ bool packet_target(struct packet *packet, ldns_rr_type type, const struct target
 		   bool glue);
 /* No answer may follow the authority section. */
 void packet_soa(struct packet *packet, ldns_pkt_section section);
-/* If @query has EDNS, this takes PACKET_OPT_SIZE bytes beyond the limit. It may be NULL. */
-void packet_end(struct packet *packet, const ldns_pkt *query, unsigned int rcode);
+/* If @question has EDNS, this takes PACKET_OPT_SIZE bytes beyond the limit. */
+void packet_end(struct packet *packet, const struct question *question, unsigned int rcode);
 
 #endif

@@ -14,6 +14,9 @@
 #define UDP_LEAST	512
 #define UDP_MOST	65507
 
+/* Offsets in an OPT record (RFC 6891, 6.1). */
+enum { OPT_UDP_SIZE = 3, OPT_VERSION = 6, OPT_FLAGS = 7, OPT_LENGTH = 9 };
+
 static const char *const rcodes[] = {
 	"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED",
 	[RCODE_BADVERS] = "BADVERS",
@@ -51,50 +54,48 @@ enum dns_scope dns_scope(const uint8_t *name)
 	return scope_of(text);
 }
 
-/* One question and at most an OPT record: ldns is shown no other records. NULL: malformed. */
-static ldns_pkt *parse(const uint8_t *bytes, size_t length)
+/* One question and at most an OPT record. Returns the offset after the question; 0: malformed. */
+static size_t parse(const uint8_t *bytes, size_t length)
 {
 	static const uint8_t opt[] = { 0, 0, LDNS_RR_TYPE_OPT };
 	size_t at = LDNS_HEADER_SIZE;
-	ldns_pkt *query;
 
 	if (LDNS_QDCOUNT(bytes) != 1 || LDNS_ANCOUNT(bytes) || LDNS_NSCOUNT(bytes) ||
 	    LDNS_ARCOUNT(bytes) > 1)
-		return NULL;
+		return 0;
 	while (at < length && bytes[at] && bytes[at] <= LDNS_MAX_LABELLEN)
 		at += 1 + bytes[at];
 	if (at >= length || bytes[at] || at - LDNS_HEADER_SIZE >= LDNS_MAX_DOMAINLEN)
-		return NULL;
+		return 0;
 	at += 5;	/* the root, type and class */
 	if (LDNS_ARCOUNT(bytes) &&
-	    (at + PACKET_OPT_SIZE > length || memcmp(bytes + at, opt, sizeof(opt))))
-		return NULL;
-	return ldns_wire2pkt(&query, bytes, length) == LDNS_STATUS_OK ? query : NULL;
+	    (at + PACKET_OPT_SIZE > length || memcmp(bytes + at, opt, sizeof(opt)) ||
+	     at + PACKET_OPT_SIZE + ldns_read_uint16(bytes + at + OPT_LENGTH) > length))
+		return 0;
+	return at <= length ? at : 0;
 }
 
-static unsigned int answer(struct packet *packet, const ldns_pkt *query, struct question *asked)
+static unsigned int answer(struct packet *packet, const uint8_t *query, struct question *asked)
 {
-	const ldns_rr *question = ldns_rr_list_rr(ldns_pkt_question(query), 0);
-	const ldns_rr_class class = ldns_rr_get_class(question);
-	const ldns_rr_type type = ldns_rr_get_type(question);
-	const size_t offered = ldns_pkt_edns_udp_size(query);
+	const uint8_t *end = query + asked->end, *opt = LDNS_ARCOUNT(query) ? end : NULL;
+	const uint16_t type = ldns_read_uint16(end - 4), class = ldns_read_uint16(end - 2);
+	const size_t offered = opt ? ldns_read_uint16(opt + OPT_UDP_SIZE) : 0;
 	char name[DNS_NAME_SIZE];
 	unsigned int rcode;
 
 	asked->type = type;
-	asked->edns = ldns_pkt_edns(query);
-	asked->dnssec = ldns_pkt_edns_do(query);
+	asked->edns = opt;
+	asked->dnssec = opt && ldns_read_uint16(opt + OPT_FLAGS) & PACKET_DNSSEC_OK;
 	asked->limit = asked->tcp ? DNS_RESPONSE_MOST : MIN(MAX(offered, UDP_LEAST), UDP_MOST);
 	packet->limit = asked->limit - (asked->edns ? PACKET_OPT_SIZE : 0);
-	packet_question(packet, question);
-	asked->end = packet->length;
-	if (ldns_pkt_edns_version(query))
+	packet_question(packet, query + LDNS_HEADER_SIZE, asked->end - LDNS_HEADER_SIZE);
+	if (opt && opt[OPT_VERSION])
 		return RCODE_BADVERS;
-	if (ldns_pkt_get_opcode(query) || type == LDNS_RR_TYPE_AXFR || type == LDNS_RR_TYPE_IXFR)
+	if (LDNS_OPCODE_WIRE(query) || type == LDNS_RR_TYPE_AXFR || type == LDNS_RR_TYPE_IXFR)
 		return LDNS_RCODE_NOTIMPL;
 	if (class != LDNS_RR_CLASS_IN && class != LDNS_RR_CLASS_ANY)
 		return LDNS_RCODE_REFUSED;
-	spell(ldns_rdf_data(ldns_rr_owner(question)), name);
+	spell(query + LDNS_HEADER_SIZE, name);
 	if (options.n_recursors || dns_remote)
 		asked->scope = scope_of(name);
 	if (dns_remote)
@@ -110,7 +111,6 @@ size_t dns_draft(const uint8_t *query, size_t length, struct question *question,
 {
 	struct packet packet = { .bytes = response, .length = LDNS_HEADER_SIZE };
 	unsigned int rcode;
-	ldns_pkt *parsed;
 
 	if (length < LDNS_HEADER_SIZE || LDNS_QR_WIRE(query))
 		return 0;
@@ -120,15 +120,14 @@ size_t dns_draft(const uint8_t *query, size_t length, struct question *question,
 	response[3] = query[3] & LDNS_CD_MASK;
 	question->flags = (query[2] & LDNS_RD_MASK) << 8 |
 			  (query[3] & (LDNS_AD_MASK | LDNS_CD_MASK));
-	parsed = parse(query, length);
-	if (parsed)
-		rcode = answer(&packet, parsed, question);
+	question->end = parse(query, length);
+	if (question->end)
+		rcode = answer(&packet, query, question);
 	else
 		rcode = LDNS_OPCODE_WIRE(query) ? LDNS_RCODE_NOTIMPL : LDNS_RCODE_FORMERR;
 	if (rcode == LDNS_RCODE_NOERROR || rcode == LDNS_RCODE_NXDOMAIN)
 		LDNS_AA_SET(response);
-	packet_end(&packet, parsed, rcode);
-	ldns_pkt_free(parsed);
+	packet_end(&packet, question, rcode);
 	question->rcode = rcode;
 	return packet.length;
 }

@@ -449,6 +449,7 @@ def test_malformed_packets() -> None:
     for ignored in b"", good[:11], good[:2] + b"\x80" + good[3:]:
         client.send(ignored)
     for packet in (*(good[:size] for size in range(12, len(good))),
+                   good[:-1] + b"\1", good[:11] + b"\0" + good[12:-12],
                    good[:5] + b"\2" + good[6:], good[:11] + b"\2" + good[12:] + good[-11:],
                    good[:12] + b"\xc0\x0c" + good[20:], good[:12] + b"\1a" * 124 + good[12:]):
         client.send(packet)

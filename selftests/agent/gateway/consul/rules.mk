@@ -34,5 +34,6 @@ CONSUL_WRAPS := sd_event_now sd_event_add_time sd_event_add_time_relative \
 $(B)/fuzz/fuzz-consul: $(call safe,$(addprefix $(CONSUL_FUZZ)/,consul dns host make outside)) \
 	$(filter-out $(patsubst %,\%/%.o,main privsep group group_state service_group netlink \
 		worker),$(CONSUL_SAFE))
-$(B)/fuzz/fuzz-consul: FUZZ_LIBS = -lcmocka $(CONSUL_LIBS) $(call wrap,$(LIB_WRAPS) $(CONSUL_WRAPS))
+$(B)/fuzz/fuzz-consul: FUZZ_LIBS = -lcmocka -lldns $(CONSUL_LIBS) \
+	$(call wrap,$(LIB_WRAPS) $(CONSUL_WRAPS))
 $(call safe,$(CONSUL_FUZZ)/make): MORE_CFLAGS = -Wno-missing-field-initializers

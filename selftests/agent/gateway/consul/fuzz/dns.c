@@ -186,10 +186,8 @@ static void recurse(const struct buffer *query, struct input *input)
 	struct question question = { 0 };
 	struct packet packet = { .bytes = bytes, .owner = LDNS_HEADER_SIZE };
 	const struct target target = { .name = "db.test" };
-	ldns_pkt *parsed;
 
-	if (!dns_draft(buffer_at(query), query->length, &question, bytes) || !question.end ||
-	    ldns_wire2pkt(&parsed, buffer_at(query), query->length))
+	if (!dns_draft(buffer_at(query), query->length, &question, bytes) || !question.end)
 		return;
 	memset(bytes + LDNS_ANCOUNT_OFF, 0, 6);
 	LDNS_RCODE_SET(bytes, 0);
@@ -199,8 +197,7 @@ static void recurse(const struct buffer *query, struct input *input)
 	packet_target(&packet,
 		      question.type == LDNS_RR_TYPE_SRV ? question.type : LDNS_RR_TYPE_CNAME,
 		      &target, false);
-	packet_end(&packet, parsed, 0);
-	ldns_pkt_free(parsed);
+	packet_end(&packet, &question, 0);
 	if (!message_targets(bytes, packet.length, &question, targets))
 		return;
 	buffer_add(&response, bytes, packet.length);
