@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sodium.h>
 #include <time.h>
+#include "common/say.h"
 #include "gateway/consul/access.h"
 #include "gateway/consul/options.h"
 #include "gateway/consul/topic.h"
@@ -193,6 +194,12 @@ struct rights *acl_rights(const struct record *token)
 	return rights;
 }
 
+static void acl_warn_if_open(void)
+{
+	if (options.acl && !access_has_files() && !mirror_get(LAYOUT_BOOTSTRAP))
+		say_warning("ACL bootstrap is open, so the first caller gets a management token: run consul acl bootstrap");
+}
+
 static void acl_changed(const struct record *was, const struct record *is, uint64_t revision)
 {
 	const struct record *record = is ?: was;
@@ -207,11 +214,13 @@ static void acl_changed(const struct record *was, const struct record *is, uint6
 		topic_touch(LAYOUT_ACL, revision);
 	if (layout_after(record->key, LAYOUT_POLICY))
 		topic_touch(LAYOUT_POLICY, revision);
+	if (!is && !strcmp(record->key, LAYOUT_BOOTSTRAP))
+		acl_warn_if_open();
 }
 
 void acl_start(void)
 {
-	static struct observer observer = { .changed = acl_changed };
+	static struct observer observer = { .changed = acl_changed, .loaded = acl_warn_if_open };
 
 	anonymous.json = json_pack("{ss,ss,ss,sb,ss}", "AccessorID", ANONYMOUS_ID,
 				   "SecretID", ANONYMOUS_SECRET, "Description", "Anonymous Token",

@@ -79,10 +79,13 @@ def test_one_bootstrap_wins_and_paxosctl_allows_another():
     answers = together(*(lambda each=each: ask(each, OTHER, "PUT", "acl/bootstrap")
                          for each in gateways))
     equal(sorted(answer.status for answer in answers), [200, 403, 403])
+    equal(gateways[0].log().count("bootstrap is open"), 1)
     gateways[0].paxosctl("kv", "del", "consul/acl/bootstrap")
+    until(lambda: gateways[0].log().count("bootstrap is open") == 2)
     secret = gateways[1].ok("PUT", "/v1/acl/bootstrap")["SecretID"]
     gateways[2].restart()
     equal(len(ask(gateways[2], secret, "GET", "acl/tokens").json), 3)
+    assert "bootstrap is open" not in gateways[2].log()
 
 
 def test_revocation_ends_the_queries_that_wait():
@@ -209,6 +212,7 @@ def test_tokens_from_files_keep_their_meaning():
     equal(ask(gateway, read, "PUT", "txn", [op("get", "a"), op("check-not-exists", "b")]).status, 200)
     equal(ask(gateway, read, "GET", f"acl/token/{token['AccessorID']}").json["SecretID"], "<hidden>")
     assert token["SecretID"].encode() not in ask(gateway, read, "GET", "acl/tokens").body
+    assert "bootstrap is open" not in gateway.log()
     # Otherwise anyone could bootstrap once the files are gone.
     equal(ask(gateway, ROOT, "PUT", "acl/bootstrap").status, 403)
 
