@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Chooses the member for each request, and tries the others when it fails. */
-#include <errno.h>
 #include "common/say.h"
 #include "remote.h"
 
 /* Longer than the time between two renewals, by default. */
 #define QUIET	   (SECOND * 5 / 2)
 #define PING	   (2 * SECOND)
+#define PING_OPEN  (10 * SECOND)	/* with a handshake */
+#define STANDBY	   10			/* renewals between two pings of the standby */
 
 static struct server *remote_next(const struct remote *remote)
 {
@@ -17,7 +18,7 @@ static void remote_late(struct timer *timer)
 {
 	struct remote *remote = owner_of(timer, struct remote, timer);
 
-	link_leave(remote->link);
+	link_leave(remote);
 	remote_ended(remote, "it does not answer in time", false);
 }
 
@@ -44,8 +45,15 @@ static void remote_try(struct timer *timer)
 		remote_ended(remote, "its name does not resolve", false);
 	else if (remote->text.failed)
 		timer_set(timer, 0, remote_give_up);
-	else if (!link_begin(remote))
-		remote_ended(remote, strerror(errno), false);
+	else
+		link_begin(remote);
+}
+
+static void server_works(struct server *server)
+{
+	if (server->failing)
+		say_notice("the member at %s answers again", server->text);
+	server->failing = false;
 }
 
 static void server_pinged(struct remote *ping, const char *failure)
@@ -54,10 +62,25 @@ static void server_pinged(struct remote *ping, const char *failure)
 
 	remote_clear(ping);
 	ping->done = NULL;
+	if (!failure && server != server_in_use)
+		server_works(server);
 	/* A handshake has a time limit of its own, and shows that the host is up. */
 	if (failure && timer_now() - server->heard >= QUIET && !links_shake(server))
 		links_fail(server, "it has fallen silent");
 	timer_set(&server->watch, failure ? QUIET / 5 : QUIET, server_watch);
+}
+
+/* With the token, because a member that is short of connections closes anonymous ones. */
+static void server_ping(struct server *server, uint64_t patience)
+{
+	timer_cancel(&server->watch);
+	server->ping = (struct remote){
+		.done = server_pinged, .patience = patience, .rank = RANK_BRIEF, .repeatable = true,
+		.server = server, .pinned = true,
+	};
+	remote_write(&server->ping, "GET", remote_text("/"),
+		     options.agent_token ?: options.default_token, "", remote_text(""));
+	remote_try(&server->ping.timer);
 }
 
 /* A gateway answers "/" without its group, so this tells a dead member from a slow group. */
@@ -70,12 +93,7 @@ static void server_watch(struct timer *timer)
 		return;
 	if (quiet < QUIET)
 		return timer_set(timer, QUIET - quiet, server_watch);
-	server->ping = (struct remote){
-		.done = server_pinged, .patience = PING, .repeatable = true, .server = server,
-		.pinned = true,
-	};
-	remote_write(&server->ping, "GET", remote_text("/"), NULL, "", remote_text(""));
-	remote_try(&server->ping.timer);
+	server_ping(server, PING);
 }
 
 static void remote_begin(struct remote *remote)
@@ -132,11 +150,17 @@ static void remote_follow(struct remote *remote)
 	timer_set(&remote->timer, 0, remote_try);
 }
 
-static void server_works(struct server *server)
+/* Keep a connection to the member that would be next, but add no handshake to a rush. */
+static void standby_prepare(void)
 {
-	if (server->failing)
-		say_notice("the member at %s answers again", server->text);
-	server->failing = false;
+	struct server *standby = server_next(1 << server_in_use->number);
+
+	if (!standby || standby->ping.done || links_busy(standby))
+		return;
+	if (standby->reserve && server_renewals % STANDBY == 0)
+		server_ping(standby, PING);
+	else if (!standby->reserve && !server_in_use->n_waiting)
+		server_ping(standby, PING_OPEN);
 }
 
 /* Only this member is known to have a quorum. Another might keep a stale query waiting. */
@@ -150,6 +174,7 @@ void server_has_renewed(struct server *server)
 	for (other = servers; other < servers + options.n_servers; other++)
 		if (other != server)
 			links_recall(other, remote_follow);
+	standby_prepare();
 }
 
 static void remote_succeeded(const struct remote *remote)

@@ -12,14 +12,18 @@
 
 /* Each takes a connection of a member. */
 #define FORWARDS_MOST 1024
+#define SAME_PATH     8		/* of the places beyond those */
+#define BRIEF_MOST    1024	/* bytes: a member may close the connection of a long request */
 #define PATIENCE      (30 * SECOND)
 #define PATIENCE_KEEP (3 * SECOND)
 #define PATIENCE_LONG (QUERY_WAIT_MOST * 9 / 8)
 
+/* @spare: it has one of the places beyond FORWARDS_MOST. */
 struct forward {
 	struct remote remote;
 	struct request *request;
 	uint64_t since;
+	bool spare;
 
 	TAILQ_ENTRY(forward) link;
 };
@@ -192,11 +196,24 @@ static unsigned int forward_limit(const struct request *request)
 	return FORWARDS_MOST;
 }
 
+/* A leak may consist of just such requests, but it usually repeats one of them. */
+static bool forward_fits(const struct request *request)
+{
+	const struct forward *other;
+	unsigned int same = 0;
+
+	if (n_forwards < FORWARDS_MOST)
+		return true;
+	TAILQ_FOREACH(other, &forwards, link)
+		same += other->spare && !strcmp(other->request->rest, request->rest);
+	return same < SAME_PATH && n_forwards < forward_limit(request);
+}
+
 static void forward_send(struct request *request, struct bytes body)
 {
 	struct forward *forward;
 
-	if (n_forwards >= forward_limit(request)) {
+	if (!forward_fits(request)) {
 		refusal_explain(LIMIT_JOBS, "too many requests are waiting for the members");
 		return reply_text(request, 429, "This client already forwards %u requests", n_forwards);
 	}
@@ -207,6 +224,7 @@ static void forward_send(struct request *request, struct bytes body)
 		return;
 	forward->request = request;
 	forward->since = timer_now();
+	forward->spare = n_forwards >= FORWARDS_MOST;
 	forward->remote = (struct remote){
 		.done = forward_done, .part = forward_part,
 		.patience = is_blocking(request) || !strcmp(request->rest, "/v1/snapshot") ?
@@ -221,6 +239,10 @@ static void forward_send(struct request *request, struct bytes body)
 	TAILQ_INSERT_TAIL(&forwards, forward, link);
 	forward_count(1);
 	forward_write(forward, body, 0);
+	if (is_blocking(request))
+		forward->remote.rank = RANK_BLOCKING;
+	else if (is_renewal(request) && forward->remote.text.length <= BRIEF_MOST)
+		forward->remote.rank = RANK_BRIEF;
 	remote_send(&forward->remote);
 }
 

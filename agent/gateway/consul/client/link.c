@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A connection to a member, which carries one request at a time. */
+/* Connections to members, which carry one request at a time, and the requests that wait for one. */
 #include <errno.h>
 #include <netinet/tcp.h>
 #include <stdatomic.h>
+#include <sys/param.h>
 #include <unistd.h>
 #include "gateway/net/tls_files.h"
 #include "remote.h"
 
 #define CONNECT	   (2 * SECOND)
 #define HANDSHAKE  (8 * SECOND)	/* a dead member's clients all come at once */
+#define EXTENSIONS 3		/* of that time: to begin again would only add to the member's work */
+#define OPENING	   4		/* at a time, for each member: see PROBATION_CONNECTIONS */
 #define IDLE	   (15 * SECOND)
 #define SILENCE_S  60		/* after which TCP probes, so that firewalls keep the connection */
 #define RECORD	   16384	/* of TLS, so that GnuTLS keeps nothing that epoll cannot see */
@@ -27,6 +30,7 @@ struct link {
 	struct parser parser;
 	enum { LINK_CONNECTS, LINK_SHAKES, LINK_WRITES, LINK_READS, LINK_IDLES } state;
 	size_t written;
+	unsigned int extensions;
 	int fd;
 	bool reused, answered;
 };
@@ -39,6 +43,52 @@ unsigned int links_count(void)
 }
 
 static void link_expire(struct timer *timer);
+static void links_serve(struct server *server);
+
+static void queue_add(struct remote *remote)
+{
+	struct server *server = remote->server;
+	struct remote *before = TAILQ_LAST(&server->waiting, remotes);
+
+	while (before && before->rank < remote->rank)
+		before = TAILQ_PREV(before, remotes, queue);
+	if (before)
+		TAILQ_INSERT_AFTER(&server->waiting, before, remote, queue);
+	else
+		TAILQ_INSERT_HEAD(&server->waiting, remote, queue);
+	server->n_waiting++;
+	remote->waits = true;
+}
+
+static void queue_remove(struct remote *remote)
+{
+	TAILQ_REMOVE(&remote->server->waiting, remote, queue);
+	remote->server->n_waiting--;
+	remote->waits = false;
+}
+
+static void queue_fail(struct server *server, unsigned int n, const char *why)
+{
+	struct remote *remote;
+
+	while (n--) {
+		remote = TAILQ_LAST(&server->waiting, remotes);
+		queue_remove(remote);
+		remote_ended(remote, why, false);
+	}
+}
+
+/* A connection could not be opened. That fails one request, or all if no other is being opened. */
+static void queue_shorten(struct server *server, const char *why)
+{
+	if (server->n_waiting > server->n_opening)
+		queue_fail(server, server->n_opening ? 1 : server->n_waiting, why);
+}
+
+static bool link_is_reserve(const struct link *link)
+{
+	return link == link->server->reserve;
+}
 
 static void link_detach(struct link *link)
 {
@@ -52,6 +102,9 @@ static void link_close(struct link *link)
 	link_detach(link);
 	TAILQ_REMOVE(&link->server->links, link, among);
 	count--;
+	link->server->n_opening -= link->state < LINK_WRITES;
+	if (link_is_reserve(link))
+		link->server->reserve = NULL;
 	timer_cancel(&link->timer);
 	sd_event_source_disable_unref(link->source);
 	if (link->session)
@@ -61,20 +114,16 @@ static void link_close(struct link *link)
 	free(link);
 }
 
-/* It is the next to be used. */
-static void link_vacate(struct link *link)
-{
-	link_detach(link);
-	TAILQ_REMOVE(&link->server->links, link, among);
-	TAILQ_INSERT_HEAD(&link->server->links, link, among);
-}
-
 /* A handshake costs a member far more than a request, so a slow member must not get more of them. */
-void link_leave(struct link *link)
+void link_leave(struct remote *remote)
 {
-	if (link->state < LINK_WRITES) {
-		link_vacate(link);
-	} else if (link->state == LINK_READS && !link->remote->part) {
+	struct link *link = remote->link;
+
+	if (remote->waits)
+		queue_remove(remote);
+	if (!link)
+		return;
+	if (link->state == LINK_READS && (!remote->part || link_is_reserve(link))) {
 		link_detach(link);
 		timer_set(&link->timer, IDLE, link_expire);
 	} else {
@@ -84,35 +133,53 @@ void link_leave(struct link *link)
 
 static void link_fail(struct link *link, const char *why)
 {
-	const bool reused = link->reused && !link->answered;
+	const bool reused = link->reused && !link->answered, opens = link->state < LINK_WRITES;
 	struct remote *remote = link->remote;
+	struct server *server = link->server;
 
 	link_close(link);
 	if (remote)
 		remote_ended(remote, why, reused);
+	else if (opens)
+		queue_shorten(server, why);
 }
 
+/* The member may only be slow. Whatever uses the reserve has a short time limit of its own. */
 void links_fail(struct server *server, const char *why)
 {
+	struct link *link, *next;
+
 	/* After a failure, remote_ended() opens and closes none. */
-	while (!TAILQ_EMPTY(&server->links)) {
-		TAILQ_FIRST(&server->links)->reused = false;
-		link_fail(TAILQ_FIRST(&server->links), why);
+	for (link = TAILQ_FIRST(&server->links); link; link = next) {
+		next = TAILQ_NEXT(link, among);
+		if (link_is_reserve(link) || link->state == LINK_SHAKES)
+			continue;
+		link->reused = false;
+		link_fail(link, why);
+	}
+	queue_fail(server, server->n_waiting, why);
+}
+
+static void link_recall(struct remote *remote, void (*resend)(struct remote *remote))
+{
+	if (remote && remote->rewrite && !remote->begun) {
+		link_leave(remote);
+		resend(remote);
 	}
 }
 
 void links_recall(struct server *server, void (*resend)(struct remote *remote))
 {
+	struct remote *remote, *after;
 	struct link *link, *next;
-	struct remote *remote;
 
 	for (link = TAILQ_FIRST(&server->links); link; link = next) {
 		next = TAILQ_NEXT(link, among);
-		remote = link->remote;
-		if (remote && remote->rewrite && !remote->begun) {
-			link_leave(link);
-			resend(remote);
-		}
+		link_recall(link->remote, resend);
+	}
+	for (remote = TAILQ_FIRST(&server->waiting); remote; remote = after) {
+		after = TAILQ_NEXT(remote, queue);
+		link_recall(remote, resend);
 	}
 }
 
@@ -133,17 +200,26 @@ bool links_busy(const struct server *server)
 	TAILQ_FOREACH(link, &server->links, among)
 		if (link->remote)
 			return true;
-	return false;
+	return server->n_waiting;
+}
+
+bool links_ready(const struct server *server)
+{
+	return server->reserve && server->reserve->state == LINK_IDLES;
 }
 
 static void link_expire(struct timer *timer)
 {
 	struct link *link = owner_of(timer, struct link, timer);
 
-	if (link->state == LINK_SHAKES && timer_now() - link->server->heard >= HANDSHAKE)
+	/* One stays, so that an occasional request needs no handshake. */
+	if (link->state == LINK_IDLES && link == TAILQ_FIRST(&server_in_use->links))
+		return timer_set(timer, IDLE, link_expire);
+	if (link->state != LINK_SHAKES || link->extensions++ == EXTENSIONS)
+		return link_fail(link, "cannot connect in time");
+	timer_set(timer, HANDSHAKE, link_expire);
+	if (timer_now() - link->server->heard >= HANDSHAKE)
 		links_fail(link->server, "it accepts connections, but does not answer");
-	else
-		link_fail(link, "cannot connect in time");
 }
 
 static void link_await(struct link *link, uint32_t events)
@@ -153,7 +229,9 @@ static void link_await(struct link *link, uint32_t events)
 
 void link_pause(struct link *link, bool paused)
 {
-	sd_event_source_set_enabled(link->source, paused ? SD_EVENT_OFF : SD_EVENT_ON);
+	/* Its answers are short, and no caller may hold it up. */
+	if (!link_is_reserve(link))
+		sd_event_source_set_enabled(link->source, paused ? SD_EVENT_OFF : SD_EVENT_ON);
 }
 
 /* Valid until the next call. */
@@ -237,25 +315,30 @@ static bool link_take(void *context, const char *at, size_t length)
 
 static void link_idle(struct link *link)
 {
+	link_detach(link);
 	link->state = LINK_IDLES;
-	link->reused = true;
 	link_pause(link, false);
 	link_await(link, EPOLLIN);
+	if (link_is_reserve(link))
+		return timer_cancel(&link->timer);
 	timer_set(&link->timer, IDLE, link_expire);
+	TAILQ_REMOVE(&link->server->links, link, among);
+	TAILQ_INSERT_HEAD(&link->server->links, link, among);
 }
 
 static void link_finish(struct link *link, bool reusable)
 {
 	struct remote *remote = link->remote;
+	struct server *server = link->server;
 
-	if (reusable) {
-		link_vacate(link);
+	link->reused = true;
+	if (reusable)
 		link_idle(link);
-	} else {
+	else
 		link_close(link);
-	}
 	if (remote)
 		remote_ended(remote, NULL, false);
+	links_serve(server);
 }
 
 static void link_read(struct link *link)
@@ -331,13 +414,10 @@ static int link_ready(sd_event_source *source, int fd, uint32_t revents, void *c
 			break;
 		if (link->session)
 			link->server->heard = timer_now();
-		if (!link->remote) {
-			link_idle(link);
-			break;
-		}
-		timer_cancel(&link->timer);
-		link->state = LINK_WRITES;
-		__attribute__((fallthrough));
+		link->server->n_opening--;
+		link_idle(link);
+		links_serve(link->server);
+		break;
 	case LINK_WRITES:
 		link_write(link);
 		break;
@@ -391,7 +471,8 @@ static struct link *link_open(struct server *server)
 	}
 	link->server = server;
 	link->fd = fd;
-	TAILQ_INSERT_HEAD(&server->links, link, among);
+	TAILQ_INSERT_TAIL(&server->links, link, among);
+	server->n_opening++;
 	count++;
 	setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &(int){ 1 }, sizeof(int));
 	tcp_set(fd, TCP_NODELAY, 1);
@@ -407,16 +488,22 @@ static struct link *link_open(struct server *server)
 	return NULL;
 }
 
-bool link_begin(struct remote *remote)
+static struct link *link_find(const struct remote *remote)
+{
+	struct link *link = TAILQ_FIRST(&remote->server->links);
+
+	if (remote->rank >= RANK_BRIEF && links_ready(remote->server))
+		return remote->server->reserve;
+	return link && link->state == LINK_IDLES && !link_is_reserve(link) ? link : NULL;
+}
+
+static void link_send(struct link *link, struct remote *remote)
 {
 	static const struct parser_calls calls = { link_skip, link_skip, link_take };
-	struct server *server = remote->server;
-	struct link *link = TAILQ_FIRST(&server->links);
+	struct server *server = link->server;
 
-	if (!link || link->remote || link->state == LINK_READS)
-		link = link_open(server);
-	if (!link)
-		return false;
+	if (remote->rank >= RANK_BRIEF && !server->reserve)
+		server->reserve = link;
 	TAILQ_REMOVE(&server->links, link, among);
 	TAILQ_INSERT_TAIL(&server->links, link, among);
 	link->remote = remote;
@@ -425,10 +512,28 @@ bool link_begin(struct remote *remote)
 	link->answered = false;
 	parser_begin(&link->parser, true, &calls, link);
 	link->parser.parsed = PARSED_PART;
-	if (link->state == LINK_IDLES) {
-		timer_cancel(&link->timer);
-		link->state = LINK_WRITES;
-		link_write(link);
+	timer_cancel(&link->timer);
+	link->state = LINK_WRITES;
+	link_write(link);
+}
+
+/* No request is tied to a handshake: it takes whichever connection is free first. */
+static void links_serve(struct server *server)
+{
+	struct remote *remote;
+	struct link *link;
+
+	while ((remote = TAILQ_FIRST(&server->waiting)) && (link = link_find(remote))) {
+		queue_remove(remote);
+		link_send(link, remote);
 	}
-	return true;
+	while (server->n_opening < MIN(server->n_waiting, server->failing ? 1 : OPENING))
+		if (!link_open(server))
+			return queue_shorten(server, strerror(errno));
+}
+
+void link_begin(struct remote *remote)
+{
+	queue_add(remote);
+	links_serve(remote->server);
 }

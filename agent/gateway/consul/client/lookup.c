@@ -70,7 +70,10 @@ static void lookup_begin(struct dns_query *query)
 	if (!lookup)
 		return dns_answered(query, NULL, 0);
 	*lookup = (struct lookup){
-		.remote = { .done = lookup_answered, .patience = PATIENCE, .repeatable = true },
+		.remote = {
+			.done = lookup_answered, .patience = PATIENCE, .rank = RANK_BRIEF,
+			.repeatable = true,
+		},
 		.query = query, .since = timer_now(),
 	};
 	STAILQ_INSERT_TAIL(&waiting, lookup, link);

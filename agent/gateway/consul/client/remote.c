@@ -38,8 +38,7 @@ void remote_clear(struct remote *remote)
 
 void remote_cancel(struct remote *remote)
 {
-	if (remote->link)
-		link_leave(remote->link);
+	link_leave(remote);
 	timer_cancel(&remote->timer);
 	remote_clear(remote);
 }

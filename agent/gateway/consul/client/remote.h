@@ -11,6 +11,9 @@
 #define REMOTE_NONE	"No cluster leader: this client reaches none of its Servers"
 #define REMOTE_UNKNOWN	"The connection to the member has failed: the outcome is unknown"
 
+/* Higher ranks get a connection first. From RANK_BRIEF on, they may use the reserved one. */
+enum rank { RANK_BLOCKING = -1, RANK_ORDINARY, RANK_BRIEF, RANK_LEASE };
+
 /**
  * struct remote - in the caller's memory until @done or remote_cancel(), and cleared at first
  * @done: called once, never from remote_send(). It calls remote_clear(). With a @failure, there
@@ -27,12 +30,14 @@
  *
  * The rest is private. @sent: the current member has got @text; @refused: it is answering with an error,
  * which is @kept, because another may do better. @renewals: how many had succeeded when it was sent.
+ * @waits: for a @link, in its server's @queue.
  */
 struct remote {
 	void (*done)(struct remote *remote, const char *failure);
 	void (*part)(struct remote *remote, struct bytes part);
 	void (*rewrite)(struct remote *remote);
 	uint64_t patience;
+	enum rank rank;
 	bool repeatable, pinned;
 	struct server *server;
 	unsigned int status;
@@ -42,10 +47,11 @@ struct remote {
 
 	struct buffer text;
 	struct link *link;
+	TAILQ_ENTRY(remote) queue;
 	struct timer timer;
 	unsigned int tried;
 	unsigned long renewals;
-	bool sent, refused;
+	bool waits, sent, refused;
 	struct {
 		unsigned int status;
 		struct buffer head, body;
@@ -80,7 +86,9 @@ json_t *remote_json(const struct remote *remote, const char *failure, struct fau
  * @host: the name or address in its certificate
  * @address: without a family until its name is resolved
  * @heard: when it last sent anything. If that is long ago and requests wait, @watch sends a @ping
- * @links: all its connections; those that can take a request come first
+ * @links: all its connections; those that can take any request come first
+ * @reserve: the one that stays open for renewals, so that they need no handshake; or NULL
+ * @n_opening: how many are not established yet. At least one, if requests are @waiting
  */
 struct server {
 	char text[SETTINGS_TEXT], host[SETTINGS_TEXT];
@@ -93,6 +101,9 @@ struct server {
 	struct remote ping;
 
 	TAILQ_HEAD(links, link) links;
+	TAILQ_HEAD(remotes, remote) waiting;
+	struct link *reserve;
+	unsigned int n_opening, n_waiting;
 };
 
 extern struct server servers[SETTINGS_LIST], *server_in_use;
@@ -106,19 +117,20 @@ void server_has_renewed(struct server *server);
 /* Count and log it, and look up its name again. */
 void server_failed(struct server *server, const char *why);
 
-/* Sets @remote->link. False: it could not, with errno. */
-bool link_begin(struct remote *remote);
+/* Send it on the next free connection to its server. remote_ended() follows, perhaps at once. */
+void link_begin(struct remote *remote);
 /* Stop or resume reading. */
 void link_pause(struct link *link, bool paused);
-/* Take its request away, which is not told. */
-void link_leave(struct link *link);
-/* Fail all connections of @server. */
+/* Take it off its connection, or out of the queue, without remote_ended(). */
+void link_leave(struct remote *remote);
+/* Fail the waiting requests of @server, and its connections except for handshakes and the reserve. */
 void links_fail(struct server *server, const char *why);
 /* Close those whose blocking query waits, and pass each query to @resend. */
 void links_recall(struct server *server, void (*resend)(struct remote *remote));
-/* Is one of them in its handshake; does one have a request? */
+/* Is one of them in its handshake; is there a request; is the reserved one free? */
 bool links_shake(const struct server *server);
 bool links_busy(const struct server *server);
+bool links_ready(const struct server *server);
 unsigned int links_count(void);
 
 /* The head of the answer has come. */

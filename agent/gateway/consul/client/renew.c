@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A renewal never waits for a commit, so that nothing on this host can cost it its lease. If it is
- * late, another member gets one, too, and the first to succeed counts.
+ * A renewal never waits for a commit, and has a connection reserved at two members, so that nothing
+ * on this host can cost it its lease. If it is late, another member gets one, too, and the first to
+ * succeed counts.
  */
 #include <sodium.h>
 #include <sys/param.h>
@@ -162,7 +163,7 @@ static void renewal_send(struct timer *timer)
 	renewal.tried |= 1 << server->number;
 	renewal.attempts[server->number] = (struct remote){
 		.done = renewal_answered, .patience = PATIENCE * late, .pinned = true,
-		.server = server,
+		.rank = RANK_LEASE, .server = server,
 	};
 	timer_set(timer, late, renewal_send);
 	remote_send_node(&renewal.attempts[server->number], FLEET_RENEW, json_object());

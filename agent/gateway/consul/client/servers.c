@@ -53,6 +53,7 @@ const char *servers_add(const char *value)
 		 (int)strcspn(place, place > server->place ? "]%" : ":"), place);
 	server->number = options.n_servers++;
 	TAILQ_INIT(&server->links);
+	TAILQ_INIT(&server->waiting);
 	return NULL;
 }
 
@@ -74,6 +75,12 @@ struct server *server_draw(void)
 	return &servers[randombytes_uniform(options.n_servers)];
 }
 
+/* One that is too busy for new connections is failing, but still renews leases. */
+static unsigned int server_merit(const struct server *server)
+{
+	return server ? 1 + 4 * links_ready(server) + 2 * !server->failing + !!server->reserve : 0;
+}
+
 /* A dead member's clients spread over the others. */
 struct server *server_next(unsigned int tried)
 {
@@ -82,7 +89,7 @@ struct server *server_next(unsigned int tried)
 	if (!(tried & 1 << server_in_use->number) && !server_in_use->failing)
 		return server_in_use;
 	do {
-		if (!(tried & 1 << server->number) && (!best || best->failing))
+		if (!(tried & 1 << server->number) && server_merit(server) > server_merit(best))
 			best = server;
 		server = &servers[(server->number + 1) % options.n_servers];
 	} while (server != first);

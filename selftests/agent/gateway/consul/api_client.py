@@ -3,10 +3,12 @@
 """The client mode, for hosts outside the group."""
 import contextlib
 import gzip
+import http.client
 import json
 import re
 import resource
 import socket
+import ssl
 import subprocess
 import threading
 from functools import partial
@@ -19,7 +21,7 @@ import dns.rcode
 
 import keys
 from cases import cleanup, draw, equal, main, together, until
-from clients import Nowhere, client, frozen, in_use, members
+from clients import Nowhere, Relay, client, frozen, in_use, members
 from keys import background, metric, monitor, session
 from local import get, put, reaches, stored
 from servers import PATIENCE, SANITIZED, exchange
@@ -146,6 +148,72 @@ def test_a_silent_member_costs_no_instance_lock_or_query():
     equal(other.paxosctl("kv", "get", "--json", f"consul/alive/{host.node}"), lease)
 
 
+def renews(host, times):
+    goal = metric(host, "member_renewals_total") + times
+    until(lambda: metric(host, "member_renewals_total") >= goal)
+
+
+def test_renewals_need_no_handshake_when_a_member_dies():
+    relays = [Relay(member) for member in members(2)]
+    host = client(relays, "NodeTimeout = 2500ms", files={"web.json": WEB})
+    lock = session(host, TTL="1h")
+    assert keys.put(host, f"lock?acquire={lock}")
+    query = f"/v1/kv/lock?consistent&index={host.request('GET', '/v1/kv/lock').index}"
+    waiting = [background(host, "GET", query) for _ in range(12)]
+    renews(host, 3)
+    dead = in_use(host, relays)
+    other, = set(relays) - {dead}
+    other.swamped = True
+    dead.member.kill()
+    host.ok("PUT", f"/v1/session/renew/{lock}")
+    equal(resolve(host, "web.service.consul"), ["127.0.0.1"])
+    renews(host, 2)
+    equal(keys.get(other.member, "lock")["Session"], lock)
+    # The queries return a few at a time.
+    assert len(other.stalled) <= 4, other.stalled
+    other.recover()
+    keys.put(host, "lock")
+    equal({each.result(PATIENCE).status for each in waiting}, {200})
+
+
+def test_a_member_serves_its_connections_ahead_of_handshakes():
+    member, = members(1)
+    output = ssl.MemoryBIO()
+    with contextlib.suppress(ssl.SSLWantReadError):
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_bio(ssl.MemoryBIO(), output, False, "a").do_handshake()
+    hello = output.read()
+    crowd = [cleanup.enter_context(socket.create_connection(member.place.split(":"), PATIENCE))
+             for _ in range(100)]
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", member.spare_port)) as old:
+        old.connect()
+        until(lambda: metric(member, "connections") > len(crowd) + 1)
+        before = metric(member, "received_bytes_total")
+        with frozen(member):
+            for each in crowd:
+                each.sendall(hello)
+            # Only a very short request is read out of turn.
+            old.request("GET", "/metrics", headers={"Padding": "x" * 600})
+        after = re.search(rb"\npaxos_consul_received_bytes_total (\d+)", old.getresponse().read())
+    ahead = (int(after[1]) - before) // len(hello)
+    assert ahead < len(crowd) / 4, ahead
+    assert all(each.recv(1) for each in crowd)
+
+
+def test_a_member_that_knows_of_no_lease_has_not_renewed_it():
+    stale, current = members(2)
+    stale.fault("cut")
+    host = client([stale, current], "NodeTimeout = 2500ms")
+    renews(host, 1)
+    with frozen(current):
+        until(lambda: "know of no lease" in host.log())
+        renewals, answers = metric(host, "member_renewals_total"), 'requests_total{code="2xx"}'
+        before = metric(stale, answers)
+        until(lambda: metric(stale, answers) > before + 1)
+        equal(metric(host, "member_renewals_total"), renewals)
+    renews(host, 1)
+    stale.fault("heal")
+
+
 def test_a_query_outlasts_the_restart_of_every_member():
     servers = members(2)
     host = client(servers, "NodeTimeout = 1s")
@@ -154,8 +222,7 @@ def test_a_query_outlasts_the_restart_of_every_member():
         server = until(lambda: next((it for it in servers if metric(it, "blocking_queries")), None)
                        or waiting.done())
         assert not waiting.done(), waiting.result()
-        sent = metric(host, "member_renewals_total")
-        until(lambda: metric(host, "member_renewals_total") > sent + 1)
+        renews(host, 2)
         getattr(server, end)()
         server.start()
     keys.put(host, "watched")
@@ -214,8 +281,7 @@ def test_a_slow_renewal_costs_no_connection():
     member.fault("held keep 100")
     until(lambda: metric(host, "member_failures_total") >= 2)
     member.fault("none", "release")
-    renewals = metric(host, "member_renewals_total")
-    until(lambda: metric(host, "member_renewals_total") > renewals)
+    renews(host, 1)
     assert metric(host, "member_connections") >= 2
 
 
@@ -243,6 +309,11 @@ def test_blocking_queries_leave_room_for_other_requests():
     equal(host.request("GET", query).status, 429)
     # The holder of a lock watches it like this, and gives it up after an error.
     equal(host.request("GET", f"{query}&consistent&wait=1ms").status, 404)
+    # A program that leaks those, too, leaves room for the holders of other locks.
+    for _ in range(128):
+        cleanup.enter_context(contextlib.closing(host.connect())).request("GET", f"{query}&consistent")
+    until(lambda: host.request("GET", f"{query}&consistent&wait=1ms").status == 429)
+    equal(host.request("GET", f"{query.replace('/a?', '/b?')}&consistent&wait=1ms").status, 404)
     host.ok("PUT", f"/v1/session/renew/{lock}")
 
 
@@ -371,6 +442,29 @@ def test_a_member_commits_only_records_of_that_node():
         late["Digest"] = member.ok("PUT", path, {**late, "Digest": 1})["Digest"]
         assert not member.ok("PUT", path, late)["Whole"]
     until(lambda: member.paxosctl("kv", "lease", "list").count("\n") == leases)
+
+
+def test_a_lease_may_end_while_a_long_commit_pauses():
+    member, = members(1, keys.QUIET)
+    body = {"Client": "127.0.0.1", "Datacenter": "dc1", "Domain": "consul", "Changes": {}}
+    path, alive = "/v1/paxos/commit/host", {"alive/host": {"TTL": 3_600_000}}
+
+    def overtaken():
+        for changes in {}, {"node/host": {"Node": "host", "Address": "127.0.0.1"}, **alive}:
+            body["Digest"] = member.ok("PUT", path, {**body, "Changes": changes})["Digest"]
+        lease = json.loads(member.paxosctl("kv", "get", "--json", "consul/alive/host"))["lease"]
+        hits = member.fault("held barrier 100")
+        commit = background(member, "PUT", path, {
+            **body, "Changes": {f"check/host/{i}": None for i in range(20_000)} | alive})
+        until(lambda: member.fault() > hits)
+        # The put answers its watch, so that it begins to plan before it learns of the lease's end.
+        with frozen(member):
+            member.fault("none", "release")
+            member.paxosctl("kv", "put", "consul/other", "[]")
+            member.paxosctl("kv", "lease", "revoke", str(lease))
+        return b"expired" in commit.result(PATIENCE).body
+
+    until(overtaken)
 
 
 def test_both_sides_check_certificates():

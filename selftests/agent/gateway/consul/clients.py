@@ -2,7 +2,10 @@
 """paxos-consul in its client mode, and members that serve it over TLS."""
 import contextlib
 import os
+import select
 import signal
+import socket
+import threading
 from pathlib import Path
 
 import testing
@@ -72,10 +75,41 @@ def in_use(host, servers):
 def frozen(server):
     """Like a host without power, it closes no connection."""
     server.process.send_signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, server.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
     try:
         yield
     finally:
         server.process.send_signal(signal.SIGCONT)
+
+
+class Relay:
+    """The way to a member. While it is swamped, new connections are accepted but not served."""
+
+    def __init__(self, member):
+        self.member, self.swamped, self.stalled = member, False, []
+        self.listener = cleanup.enter_context(socket.create_server(("127.0.0.1", 0)))
+        cleanup.callback(self.listener.shutdown, socket.SHUT_RDWR)
+        self.place = f"127.0.0.1:{self.listener.getsockname()[1]}"
+        threading.Thread(target=self.accept, daemon=True).start()
+
+    def accept(self):
+        with contextlib.suppress(OSError):
+            while True:
+                self.stalled.append(self.listener.accept()[0])
+                if not self.swamped:
+                    self.recover()
+
+    def recover(self):
+        self.swamped = False
+        with contextlib.suppress(IndexError):
+            while True:
+                threading.Thread(target=self.copy, args=(self.stalled.pop(),), daemon=True).start()
+
+    def copy(self, near):
+        with contextlib.suppress(OSError), near, \
+                socket.create_connection(self.member.place.split(":")) as far:
+            while data := (source := select.select([near, far], [], [])[0][0]).recv(65536):
+                (far if source is near else near).sendall(data)
 
 
 class Nowhere:
