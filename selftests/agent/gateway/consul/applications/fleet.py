@@ -85,12 +85,17 @@ def family(pid):
 
 
 def a_client_takes_under_10_mib_with_its_broker_and_probe():
-    pids = family(local.daemons[f"client{CLIENTS[0]}"].pid)
+    pids = family(local.daemons[f"client{CLIENTS[-1]}"].pid)
     assert len(pids) == 3, pids
-    own = sum(kib(pid, "Pss_Anon") for pid in pids)
-    print(f"# a client: {own} KiB of its own; resident, with shared libraries:",
-          *(f"{kib(pid, 'Rss')} KiB" for pid in pids))
-    assert own < 10 << 10
+    own, shares = (sum(kib(pid, field) for pid in pids) for field in ("Pss_Anon", "Pss"))
+    resident = [kib(pid, "Rss") for pid in pids]
+    print(f"# a client: {own} KiB of its own, {shares} KiB of PSS; resident, with shared libraries:",
+          *(f"{each} KiB" for each in resident))
+    assert max(shares, *resident) < 10 << 10
+    # PSS divides the libraries among all clients here, but a real host has only one.
+    local.stop(*(f"client{host}" for host in CLIENTS[:-1]))
+    time.sleep(1)   # for their brokers and probes to end
+    print(f"# as the only client: {sum(kib(pid, 'Pss') for pid in pids)} KiB of PSS")
 
 
 def cost():
@@ -156,8 +161,8 @@ with tap.run():
                  every_host_registers_its_services_and_takes_a_lock,
                  the_members_keep_up,
                  the_death_of_a_member_costs_no_instance_or_lock,
-                 a_client_takes_under_10_mib_with_its_broker_and_probe,
                  a_dead_host_leaves_dns_and_loses_its_lock,
+                 a_client_takes_under_10_mib_with_its_broker_and_probe,
                  *([] if cluster.FAKE else [the_kernel_has_not_complained])):
         if not tap.check(test, "client4"):
             print(*(f"# {line}\n" for host, _ in errors[:3]
