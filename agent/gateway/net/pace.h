@@ -31,7 +31,7 @@ void pace_begin_turn(void);
 
 /* Run @task once, after those that are queued. Nothing happens if it is among them. */
 void pace_queue(struct task *task);
-/* The same in a second queue, for costly tasks that come in crowds. The first never waits for it. */
+/* The same in a second queue, for costly tasks that come in crowds. Both queues take turns. */
 void pace_queue_apart(struct task *task);
 void pace_cancel(struct task *task);
 bool pace_idle(void);

@@ -93,6 +93,9 @@ static void server_watch(struct timer *timer)
 		return;
 	if (quiet < QUIET)
 		return timer_set(timer, QUIET - quiet, server_watch);
+	/* That answer will do, and a ping beside it might cost a slow member a handshake. */
+	if (links_expect(server))
+		return timer_set(timer, QUIET / 5, server_watch);
 	server_ping(server, PING);
 }
 
@@ -157,7 +160,7 @@ static void standby_prepare(void)
 
 	if (!standby || standby->ping.done || links_busy(standby))
 		return;
-	if (standby->reserve && server_renewals % STANDBY == 0)
+	if (links_ready(standby) && server_renewals % STANDBY == 0)
 		server_ping(standby, PING);
 	else if (!standby->reserve && !server_in_use->n_waiting)
 		server_ping(standby, PING_OPEN);

@@ -10,15 +10,19 @@
 
 #define CONNECT	   (2 * SECOND)
 #define HANDSHAKE  (8 * SECOND)	/* a dead member's clients all come at once */
-#define EXTENSIONS 3		/* of that time: to begin again would only add to the member's work */
+#define EXTENSIONS 3		/* of that time: a new attempt only adds to the member's work */
 #define OPENING	   4		/* at a time, for each member: see PROBATION_CONNECTIONS */
+#define OVERDUE	   (5 * SECOND)	/* an answer on the reserve; until then, it is just slow */
 #define IDLE	   (15 * SECOND)
 #define SILENCE_S  60		/* after which TCP probes, so that firewalls keep the connection */
 #define RECORD	   16384	/* of TLS, so that GnuTLS keeps nothing that epoll cannot see */
 #define HEAD_MOST  (128 << 10)
 #define BODY_MOST  (64 << 20)	/* of an answer that is not passed on in parts */
 
-/* @timer: while it opens or has no request. @written: of the request. @reused: it has answered before. */
+/*
+ * @timer: while it opens or has no request. @written: of the request, which it has had @since.
+ * @reused: it has answered before.
+ */
 struct link {
 	TAILQ_ENTRY(link) among;
 	struct server *server;
@@ -30,6 +34,7 @@ struct link {
 	struct parser parser;
 	enum { LINK_CONNECTS, LINK_SHAKES, LINK_WRITES, LINK_READS, LINK_IDLES } state;
 	size_t written;
+	uint64_t since;
 	unsigned int extensions;
 	int fd;
 	bool reused, answered;
@@ -134,6 +139,7 @@ void link_leave(struct remote *remote)
 static void link_fail(struct link *link, const char *why)
 {
 	const bool reused = link->reused && !link->answered, opens = link->state < LINK_WRITES;
+	const bool reserve = link_is_reserve(link);
 	struct remote *remote = link->remote;
 	struct server *server = link->server;
 
@@ -142,6 +148,8 @@ static void link_fail(struct link *link, const char *why)
 		remote_ended(remote, why, reused);
 	else if (opens)
 		queue_shorten(server, why);
+	if (reserve)
+		links_serve(server);
 }
 
 /* The member may only be slow. Whatever uses the reserve has a short time limit of its own. */
@@ -198,14 +206,20 @@ bool links_busy(const struct server *server)
 	const struct link *link;
 
 	TAILQ_FOREACH(link, &server->links, among)
-		if (link->remote)
+		if (link->remote && link->remote->rank < RANK_BRIEF)
 			return true;
-	return server->n_waiting;
+	return server->n_waiting && TAILQ_LAST(&server->waiting, remotes)->rank < RANK_BRIEF;
 }
 
 bool links_ready(const struct server *server)
 {
 	return server->reserve && server->reserve->state == LINK_IDLES;
+}
+
+bool links_expect(const struct server *server)
+{
+	return server->reserve && !links_ready(server) &&
+	       timer_now() - server->reserve->since < OVERDUE;
 }
 
 static void link_expire(struct timer *timer)
@@ -509,6 +523,7 @@ static void link_send(struct link *link, struct remote *remote)
 	link->remote = remote;
 	remote->link = link;
 	link->written = 0;
+	link->since = timer_now();
 	link->answered = false;
 	parser_begin(&link->parser, true, &calls, link);
 	link->parser.parsed = PARSED_PART;
@@ -527,6 +542,9 @@ static void links_serve(struct server *server)
 		queue_remove(remote);
 		link_send(link, remote);
 	}
+	/* Otherwise the whole fleet would answer a slow group with handshakes. */
+	if (remote && remote->rank == RANK_LEASE && server->n_waiting == 1 && links_expect(server))
+		return;
 	while (server->n_opening < MIN(server->n_waiting, server->failing ? 1 : OPENING))
 		if (!link_open(server))
 			return queue_shorten(server, strerror(errno));

@@ -88,7 +88,8 @@ json_t *remote_json(const struct remote *remote, const char *failure, struct fau
  * @heard: when it last sent anything. If that is long ago and requests wait, @watch sends a @ping
  * @links: all its connections; those that can take any request come first
  * @reserve: the one that stays open for renewals, so that they need no handshake; or NULL
- * @n_opening: how many are not established yet. At least one, if requests are @waiting
+ * @n_opening: how many are not established yet
+ * @waiting: the requests without a connection, by rank
  */
 struct server {
 	char text[SETTINGS_TEXT], host[SETTINGS_TEXT];
@@ -123,14 +124,16 @@ void link_begin(struct remote *remote);
 void link_pause(struct link *link, bool paused);
 /* Take it off its connection, or out of the queue, without remote_ended(). */
 void link_leave(struct remote *remote);
-/* Fail the waiting requests of @server, and its connections except for handshakes and the reserve. */
+/* Fail the waiting requests of @server, and its connections but for handshakes and the reserve. */
 void links_fail(struct server *server, const char *why);
 /* Close those whose blocking query waits, and pass each query to @resend. */
 void links_recall(struct server *server, void (*resend)(struct remote *remote));
-/* Is one of them in its handshake; is there a request; is the reserved one free? */
+/* Is one of them in its handshake; is there a request below RANK_BRIEF? */
 bool links_shake(const struct server *server);
 bool links_busy(const struct server *server);
+/* Is the reserved one free; does it expect an answer that is not overdue? */
 bool links_ready(const struct server *server);
+bool links_expect(const struct server *server);
 unsigned int links_count(void);
 
 /* The head of the answer has come. */
