@@ -18,7 +18,7 @@
 #define PATIENCE_KEEP (3 * SECOND)
 #define PATIENCE_LONG (QUERY_WAIT_MOST * 9 / 8)
 
-/* @spare: it has one of the places beyond FORWARDS_MOST. */
+/* @spare: it blocks in one of the places beyond FORWARDS_MOST. */
 struct forward {
 	struct remote remote;
 	struct request *request;
@@ -204,8 +204,9 @@ static bool forward_fits(const struct request *request)
 
 	if (n_forwards < FORWARDS_MOST)
 		return true;
-	TAILQ_FOREACH(other, &forwards, link)
-		same += other->spare && !strcmp(other->request->rest, request->rest);
+	if (is_blocking(request))
+		TAILQ_FOREACH(other, &forwards, link)
+			same += other->spare && !strcmp(other->request->rest, request->rest);
 	return same < SAME_PATH && n_forwards < forward_limit(request);
 }
 
@@ -224,7 +225,7 @@ static void forward_send(struct request *request, struct bytes body)
 		return;
 	forward->request = request;
 	forward->since = timer_now();
-	forward->spare = n_forwards >= FORWARDS_MOST;
+	forward->spare = n_forwards >= FORWARDS_MOST && is_blocking(request);
 	forward->remote = (struct remote){
 		.done = forward_done, .part = forward_part,
 		.patience = is_blocking(request) || !strcmp(request->rest, "/v1/snapshot") ?

@@ -5,6 +5,7 @@
 #include <stdatomic.h>
 #include <sys/param.h>
 #include <unistd.h>
+#include "gateway/consul/options.h"
 #include "gateway/net/tls_files.h"
 #include "remote.h"
 
@@ -12,7 +13,8 @@
 #define HANDSHAKE  (8 * SECOND)	/* a dead member's clients all come at once */
 #define EXTENSIONS 3		/* of that time: a new attempt only adds to the member's work */
 #define OPENING	   4		/* at a time, for each member: see PROBATION_CONNECTIONS */
-#define OVERDUE	   (5 * SECOND)	/* an answer on the reserve; until then, it is just slow */
+/* An answer on the reserve; until then, it is just slow. */
+#define OVERDUE	   MIN(5 * SECOND, options.node_timeout * 1000ULL / 2)
 #define IDLE	   (15 * SECOND)
 #define SILENCE_S  60		/* after which TCP probes, so that firewalls keep the connection */
 #define RECORD	   16384	/* of TLS, so that GnuTLS keeps nothing that epoll cannot see */
@@ -78,6 +80,9 @@ static void queue_fail(struct server *server, unsigned int n, const char *why)
 
 	while (n--) {
 		remote = TAILQ_LAST(&server->waiting, remotes);
+		/* These will get the reserve. */
+		if (remote->rank >= RANK_BRIEF && links_expect(server))
+			break;
 		queue_remove(remote);
 		remote_ended(remote, why, false);
 	}
@@ -532,6 +537,11 @@ static void link_send(struct link *link, struct remote *remote)
 	link_write(link);
 }
 
+static void links_overdue(struct timer *timer)
+{
+	links_serve(owner_of(timer, struct server, overdue));
+}
+
 /* No request is tied to a handshake: it takes whichever connection is free first. */
 static void links_serve(struct server *server)
 {
@@ -542,9 +552,14 @@ static void links_serve(struct server *server)
 		queue_remove(remote);
 		link_send(link, remote);
 	}
-	/* Otherwise the whole fleet would answer a slow group with handshakes. */
-	if (remote && remote->rank == RANK_LEASE && server->n_waiting == 1 && links_expect(server))
-		return;
+	if (remote && links_expect(server)) {
+		const uint64_t waited = timer_now() - server->reserve->since;
+
+		timer_set(&server->overdue, OVERDUE - MIN(waited, OVERDUE), links_overdue);
+		/* Otherwise the whole fleet would answer a slow group with handshakes. */
+		if (remote->rank == RANK_LEASE && server->n_waiting == 1)
+			return;
+	}
 	while (server->n_opening < MIN(server->n_waiting, server->failing ? 1 : OPENING))
 		if (!link_open(server))
 			return queue_shorten(server, strerror(errno));

@@ -88,6 +88,7 @@ json_t *remote_json(const struct remote *remote, const char *failure, struct fau
  * @heard: when it last sent anything. If that is long ago and requests wait, @watch sends a @ping
  * @links: all its connections; those that can take any request come first
  * @reserve: the one that stays open for renewals, so that they need no handshake; or NULL
+ * @overdue: ends the wait for the reserve
  * @n_opening: how many are not established yet
  * @waiting: the requests without a connection, by rank
  */
@@ -104,6 +105,7 @@ struct server {
 	TAILQ_HEAD(links, link) links;
 	TAILQ_HEAD(remotes, remote) waiting;
 	struct link *reserve;
+	struct timer overdue;
 	unsigned int n_opening, n_waiting;
 };
 

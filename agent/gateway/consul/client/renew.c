@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A renewal never waits for a commit, and has a connection reserved at two members, so that nothing
- * on this host can cost it its lease. If it is late, another member gets one, too, and the first to
- * succeed counts.
+ * A renewal never waits for a commit, and has a connection reserved at two members or more. If it
+ * is late, another member gets one, too, and the first to succeed counts.
  */
 #include <sodium.h>
 #include <sys/param.h>

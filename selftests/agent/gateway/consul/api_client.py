@@ -176,6 +176,26 @@ def test_renewals_need_no_handshake_when_a_member_dies():
     equal({each.result(PATIENCE).status for each in waiting}, {200})
 
 
+def test_a_renewal_gives_up_on_a_stuck_reserve():
+    member, = members(1)
+    member.place = f"127.0.0.1:{member.port}"
+    relay = Relay(member)
+    relay.place = f"http://{relay.place}"
+    host = client([relay], "NodeTimeout = 5s")
+    lock = session(host)
+    # Leave it no spare connection.
+    for connection in relay.served[:]:
+        with contextlib.suppress(OSError):
+            connection.shutdown(socket.SHUT_RDWR)
+    renews(host, 1)
+    relay.fatal = b"\5stuck"
+    before = len(relay.served)
+    equal(resolve(host, "stuck.service.consul"), "SERVFAIL")
+    renews(host, 1)
+    assert member.ok("GET", f"/v1/session/info/{lock}")
+    assert len(relay.served) - before <= 2
+
+
 def test_a_member_serves_its_connections_ahead_of_handshakes():
     member, = members(1)
     output = ssl.MemoryBIO()
@@ -315,6 +335,7 @@ def test_blocking_queries_leave_room_for_other_requests():
     until(lambda: host.request("GET", f"{query}&consistent&wait=1ms").status == 429)
     equal(host.request("GET", f"{query.replace('/a?', '/b?')}&consistent&wait=1ms").status, 404)
     host.ok("PUT", f"/v1/session/renew/{lock}")
+    equal(host.request("GET", "/v1/kv/a").status, 404)
 
 
 def test_a_write_is_not_repeated_once_a_member_has_it():

@@ -83,10 +83,12 @@ def frozen(server):
 
 
 class Relay:
-    """The way to a member. While it is swamped, new connections are accepted but not served."""
+    """The way to a member. While it is swamped, new connections are accepted but not served.
+    A connection that has carried the bytes `fatal` loses everything from then on."""
 
     def __init__(self, member):
         self.member, self.swamped, self.stalled = member, False, []
+        self.served, self.fatal = [], None
         self.listener = cleanup.enter_context(socket.create_server(("127.0.0.1", 0)))
         cleanup.callback(self.listener.shutdown, socket.SHUT_RDWR)
         self.place = f"127.0.0.1:{self.listener.getsockname()[1]}"
@@ -106,10 +108,14 @@ class Relay:
                 threading.Thread(target=self.copy, args=(self.stalled.pop(),), daemon=True).start()
 
     def copy(self, near):
+        self.served.append(near)
+        lost = False
         with contextlib.suppress(OSError), near, \
                 socket.create_connection(self.member.place.split(":")) as far:
             while data := (source := select.select([near, far], [], [])[0][0]).recv(65536):
-                (far if source is near else near).sendall(data)
+                lost = lost or self.fatal and self.fatal in data
+                if not lost:
+                    (far if source is near else near).sendall(data)
 
 
 class Nowhere:

@@ -84,7 +84,7 @@ def family(pid):
     return [pid, *(each for child in children(pid) for each in family(child))]
 
 
-def a_client_takes_under_10_mib_with_its_broker_and_probe():
+def no_process_of_a_client_takes_10_mib():
     pids = family(local.daemons[f"client{CLIENTS[-1]}"].pid)
     assert len(pids) == 3, pids
     own, shares = (sum(kib(pid, field) for pid in pids) for field in ("Pss_Anon", "Pss"))
@@ -162,7 +162,7 @@ with tap.run():
                  the_members_keep_up,
                  the_death_of_a_member_costs_no_instance_or_lock,
                  a_dead_host_leaves_dns_and_loses_its_lock,
-                 a_client_takes_under_10_mib_with_its_broker_and_probe,
+                 no_process_of_a_client_takes_10_mib,
                  *([] if cluster.FAKE else [the_kernel_has_not_complained])):
         if not tap.check(test, "client4"):
             print(*(f"# {line}\n" for host, _ in errors[:3]
