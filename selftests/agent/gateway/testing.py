@@ -23,7 +23,7 @@ Result = TypeVar("Result")
 cleanup = contextlib.ExitStack()
 # Their logs are shown if the test fails.
 started: list[Server] = []
-draw = random.Random()
+draw = random.Random(SEED)
 
 
 def until(condition: Callable[[], Result | None]) -> Result:

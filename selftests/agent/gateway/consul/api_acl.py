@@ -88,6 +88,15 @@ def test_one_bootstrap_wins_and_paxosctl_allows_another():
     assert "bootstrap is open" not in gateways[2].log()
 
 
+def test_a_nodes_services_are_filtered_by_name_and_not_by_id():
+    gateway, = cluster()
+    for service in {"ID": "web", "Service": "db"}, {"ID": "db", "Service": "web"}:
+        root(gateway, "PUT", "catalog/register",
+             {"Node": "far", "Address": "127.1.0.1", "Service": service})
+    token = grant(gateway, "web", rule("node", "far", "read") + rule("service", "web", "read"))
+    equal(list(ask(gateway, token["SecretID"], "GET", "catalog/node/far").json["Services"]), ["db"])
+
+
 def test_revocation_ends_the_queries_that_wait():
     gateway, other = cluster(2)
     root(other, "PUT", "kv/a/1", "")

@@ -169,8 +169,9 @@ def gist(value: Any, path: str) -> Any:
                 for name, inner in value.items() if name != "Rules" or MANAGEMENT not in path}
     if path in ("catalog/services", "agent/services", "agent/checks"):
         return gist(list(value), path)
+    # In catalog/node alone, Consul applies service rules to the ID rather than the name.
     return {name: gist(inner, path) or None for name, inner in value.items()
-            if name in FIELDS or name in SERVICES}
+            if name in FIELDS or name in SERVICES and inner["Service"] == name}
 
 
 class Pair:
