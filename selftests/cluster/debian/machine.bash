@@ -26,14 +26,30 @@ cp -r selftests/cluster/debian "$share/selftests/cluster"
 cp selftests/net/lib.sh "$share/selftests/net"
 install -D scripts/cluster "$share/scripts/cluster"
 
-# `make deb` on a fresh system of this release, since each has its own libraries.
-make_packages() {
+# `make deb` on a fresh system of this release, since each has its own libraries. The tests
+# share the result until a file outside selftests changes.
+copy_fresh_packages() (
 	local -A codenames=([12]=bookworm [13]=trixie)
+	local kept=build/packages-${release?} source
+	source=$({ git ls-files -s ':!selftests' && git diff --binary -- ':!selftests'; } | sha256sum)
+	source=${source:0:16}
+	mkdir -p build
+	exec 9>"$kept.lock"
+	flock 9
+	if [ ! -d "$kept/$source" ]; then
+		rm -rf "$kept"
+		scripts/deb --in "${codenames[$release]}" --to "$kept/new" 9>&-
+		mv "$kept/new" "$kept/$source"
+	fi
+	cp "$kept/$source"/*.deb "$share/build/deb"
+)
+
+make_packages() {
 	local package
 	if [ -n "${as_built?}" ]; then
 		cp build/deb/*.deb "$share/build/deb"
 	else
-		scripts/deb --in "${codenames[${release?}]}" --to "$share/build/deb"
+		copy_fresh_packages
 	fi
 	for package in "$share"/build/deb/paxos{,-dkms}_*.deb; do
 		cp "$package" "$share/packages"
