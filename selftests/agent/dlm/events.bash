@@ -93,11 +93,11 @@ one_harmless_event_of_each_kind_fences_nobody() {
 	nobody_was_fenced
 }
 
-a_hundred_harmless_events_fence_nobody() {
+random_harmless_events_fence_nobody() {
 	local n
 	RANDOM=${PAXOS_SEED:-1}
 	all_work random || return
-	for ((n = 0; n < 100; n++)); do
+	for ((n = 0; n < ${EVENTS:-100}; n++)); do
 		event $((RANDOM % KINDS)) $((RANDOM % 3 + 1)) && all_go_on || return
 		[ $((n % 10)) -ne 9 ] || say "$((n + 1)) events, $SECONDS s"
 	done

@@ -129,8 +129,12 @@ def check_privileges(capabilities):
 
 def three_new_hosts_serve_the_same():
     upgrade(*old)
-    check_privileges(1 << CAP_NET_ADMIN)
-    hosts.guest("grep -q 'keeps CAP_NET_ADMIN' /run/paxos-cluster/paxos-etcd-1.log")
+    # Only later modules can confine a gateway.
+    if hosts.guest("cat /sys/module/paxos/version").startswith("1.4"):
+        check_privileges(1 << CAP_NET_ADMIN)
+        hosts.guest("grep -q 'keeps CAP_NET_ADMIN' /run/paxos-cluster/paxos-etcd-1.log")
+    else:
+        check_privileges(0)
 
 
 def they_serve_the_same_with_the_new_modules():
