@@ -103,18 +103,27 @@ part_library() {
 	echo 0 >$tracing/tracing_on
 	echo 8192 >$tracing/buffer_size_kb
 	echo 'self == 1' >$tracing/events/paxos/paxos_unlock/filter
-	echo paxos_unlock softirq_entry softirq_exit >$tracing/set_event
+	echo paxos_unlock softirq_entry softirq_exit netif_receive_skb >$tracing/set_event
 	spread 256 scatter -e
 	traced=1 measure traced 256 2000
 	: >$tracing/set_event
 	awk -v requests="${figures%% *}" '
 		/paxos_unlock/ { held += ns = substr($NF, 4) + 0; if (ns > longest) longest = ns }
-		/softirq_entry/ { began = $(NF - 3) + 0 }
-		/softirq_exit/ && began && $(NF - 3) - began > most { most = $(NF - 3) - began }
+		match($0, /[0-9]+\.[0-9]+:/) { now = substr($0, RSTART, RLENGTH - 1) }
+		/softirq_entry/ { began = last = now; packets = 0 }
+		/netif_receive_skb|softirq_exit/ && began {
+			if (now - last > step)
+				step = now - last
+			last = now
+		}
+		/netif_receive_skb/ { packets++ }
+		/softirq_exit/ && began && now - began > most { most = now - began; served = packets }
 		END {
 			print "figure locked", held / requests
 			print "figure lock", longest
 			print "figure softirq", most * 1e9
+			print "figure served", served
+			print "figure step", step * 1e9
 		}
 	' $tracing/trace
 }

@@ -40,7 +40,9 @@ END {
 	goal("instructions per setData: paxos-zookeeper", cost["paxos-zookeeper", 256], "most", 140000)
 	goal("datagrams per put", packets["library", 256], "most", 0.4)
 	goal("instructions per put under the leader's lock", figure["locked"], "most", 5000)
-	goal("instructions of the longest softirq", figure["softirq"], "most", 300000)
+	goal("instructions of the longest softirq, for " figure["served"] " packets", figure["softirq"],
+	     "most", 300000)
+	goal("the most for one packet or timer", figure["step"], "most", 300000)
 	goal("instructions of the longest hold of the leader's lock", figure["lock"], "most", 300000)
 	goal("separate acks with 50 us of jitter: % of all messages", figure["acks"], "most", 5)
 	goal("three overloaded hosts: % off an equal share", uneven, "most", 20)
