@@ -39,7 +39,7 @@ END {
 	printf "| its parts | kernel %s, paxosd %s, gateway %s | | |\n",
 		mib(ours - agents - gateways), mib(agents), mib(gateways)
 	printf "| without garbage | history compacted: %s | live heap alone: %s | |\n",
-		mib(compacted), mib(heap)
+		mib(compacted), heap ? mib(heap) : "unknown"
 	printf "| with mapped files | | PSS %s, RSS %s | |\n", mib(pss), mib(rss)
 	printf "| ZooKeeper outside the guest | | %s | %.2f |\n", mib(anonymous["native-other"]),
 		ours / anonymous["native-other"]

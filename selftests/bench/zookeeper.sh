@@ -12,7 +12,7 @@
 # Prints the rows of compare.sh, and these lines. Memory is KiB for all members together.
 #	loaded PAXOS ZOOKEEPER			memory after loading the nodes
 #	paxos TOTAL AGENTS GATEWAYS COMPACTED	after the last run, with as many nodes
-#	zookeeper TOTAL RSS PSS HEAP		likewise; HEAP: live after a full collection
+#	zookeeper TOTAL RSS PSS HEAP		likewise; HEAP: live after a full collection, or 0
 #	warm SECONDS STEADY JIT			STEADY: 0 if WARM-UP was too short; JIT: see sample_jit
 #
 # setData and getData pick a random node, without a watch. Creates are persistent, and are
@@ -159,10 +159,16 @@ print_rows zookeeper
 both=$(memory)
 theirs="$(rollup Rss "${jvms[@]}") $(rollup Pss "${jvms[@]}")"
 say 'measuring the live heap'
-heap=$("${java[@]}" -XX:TieredStopAtLevel=1 -Dsun.tools.attach.attachTimeout=600000 \
-	-m jdk.jcmd/sun.tools.jcmd.JCmd QuorumPeerMain GC.class_histogram |
-	awk '$1 == "Total" { sum += $3; n++ } END { print int(sum / 1024); exit n != 3 }') ||
-	{ say 'not every JVM has reported its heap'; exit 1; }
+# A new JVM and a full collection patch code, too.
+for pid in "${jvms[@]}"; do
+	await 10 taskset -apc 0 "$pid"
+done
+heap=$(taskset -c 1 "${java[@]}" -XX:TieredStopAtLevel=1 -Dsun.tools.attach.attachTimeout=600000 \
+	-m jdk.jcmd/sun.tools.jcmd.JCmd QuorumPeerMain GC.class_histogram | tee /run/heap |
+	awk '$1 == "Total" { sum += $3; n++ } END { print int(sum / 1024); exit n != 3 }') || {
+	say "not every JVM has reported its heap: $(grep -vE '^ *[0-9]+: ' /run/heap)"
+	heap=0
+}
 kill "${jvms[@]}"
 wait "${jvms[@]}" || true
 agents=("${agents[@]:0:6}")
