@@ -449,6 +449,7 @@ struct paxos_core {
 	u64 oldest_seq;			/* all lower ones have ended */
 	u64 pump_seq;			/* lower ones went to the leader */
 	u64 vital_seq;			/* vital ones from here on wait; or 0 */
+	u64 small_seq;			/* likewise small ones, behind a large one */
 	u64 pump_ballot;		/* of that leader */
 	struct paxos_pace pace;
 	struct paxos_chunks pending;	/* struct paxos_pending, by seq */

@@ -75,7 +75,8 @@ static void pending_expire(struct paxos_core *core,
  * A follower measures no round trips, so its time-out is the initial one, or dates from
  * when it led and may be far too short now. Copies of every proposal at that pace can
  * keep a busy leader from ever catching up. So back off to the initial time-out.
- * With a flow, the time-out is only for proposals that the leader had to drop.
+ * With a flow, the time-out is for proposals that the leader had to drop. It also repeats those
+ * that wait in the leader's backlog, because a follower cannot tell them apart.
  */
 static u64 forward_timeout(struct paxos_core *core, struct paxos_pending *pending)
 {
@@ -170,14 +171,21 @@ static bool forward_admits(struct paxos_core *core, u32 len)
 
 /*
  * The last 64th of the window is for @vital values, and the one before also for a value that
- * is @alone: its member waits for no other slot.
+ * is @alone: its member waits for no other slot. Vital values also have the last 64th of the
+ * log, which fills while this member's disk lags.
  */
-static bool window_admits(const struct paxos_core *core, bool vital, bool alone)
+static bool window_admits(struct paxos_core *core, bool vital, bool alone)
 {
-	u32 window = core->settings.window;
-	u64 used = core->next_slot - core->commit;
+	const u32 window = core->settings.window, log = core->log.size;
 
-	return used <= window - window / 64 * 2 || vital || (alone && used <= window - window / 64);
+	if (vital)
+		return true;
+	if (core->next_slot - core->commit > window - window / 64 * (alone ? 1 : 2))
+		return false;
+	if (core->next_slot - core->commit_durable <= log - log / 64)
+		return true;
+	core->urgent = true;
+	return false;
 }
 
 /* Give @pending to the leader, or a slot if this member leads. False: it must wait. */
@@ -286,21 +294,23 @@ static void forward_share(struct paxos_core *core)
 	}
 }
 
-/* Hand over the vital proposals, before all others. */
-static void forward_vital(struct paxos_core *core)
+/*
+ * Hand over the @vital or else the small proposals from @seq on, out of turn. Returns the first
+ * that must wait, or 0.
+ */
+static u64 forward_ahead(struct paxos_core *core, u64 seq, bool vital)
 {
-	u64 seq;
-
-	for (seq = max(core->vital_seq, core->pump_seq); seq < core->next_seq; seq++) {
+	for (seq = max(seq, core->pump_seq); seq < core->next_seq; seq++) {
 		struct paxos_pending *pending = paxos_pending_at(core, seq);
 
-		if (!pending || !pending->vital || pending->ballot == core->ballot)
+		if (!pending_waits(core, pending) ||
+		    (vital ? !pending->vital : pending->value->len > PAXOS_SMALL))
 			continue;
 		if (!forward_hand(core, pending))
-			break;
+			return seq;
 		pending->ballot = core->ballot;
 	}
-	core->vital_seq = seq < core->next_seq ? seq : 0;
+	return 0;
 }
 
 /* Hand over the proposals that the current leader has not got yet, or give them slots. */
@@ -312,15 +322,18 @@ void paxos_forward_pump(struct paxos_core *core)
 		core->pump_ballot = core->ballot;
 		core->pump_seq = core->oldest_seq;
 		core->vital_seq = core->oldest_seq;
+		core->small_seq = 0;
 	}
 	core->pump_seq = max(core->pump_seq, core->oldest_seq);
 	if (core->vital_seq)
-		forward_vital(core);
+		core->vital_seq = forward_ahead(core, core->vital_seq, true);
 	if (core->queued)
 		forward_share(core);
 	else
 		while (core->pump_seq < core->next_seq && forward_next(core))
 			;
+	if (core->small_seq)
+		core->small_seq = forward_ahead(core, core->small_seq, false);
 }
 
 /* This leader has put its own @value into its log, so it may be chosen. */
@@ -429,12 +442,10 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 /* A small proposal does not wait behind a large one. */
 static void forward_overtake(struct paxos_core *core, const struct paxos_item *item)
 {
-	struct paxos_pending *pending = paxos_pending_at(core, item->origin.seq);
 	struct paxos_pending *first = paxos_pending_at(core, core->pump_seq);
 
-	if (item->len <= PAXOS_SMALL && first->value->len > PAXOS_SMALL &&
-	    forward_hand(core, pending))
-		pending->ballot = core->ballot;
+	if (item->len <= PAXOS_SMALL && first->value->len > PAXOS_SMALL && !core->small_seq)
+		core->small_seq = forward_ahead(core, item->origin.seq, false);
 }
 
 static int forward_propose(struct paxos_core *core, struct paxos_item *item,
@@ -521,13 +532,15 @@ static enum paxos_drop forwarded_take(struct paxos_core *core, struct paxos_valu
 				      bool vital)
 {
 	enum paxos_drop drop = PAXOS_DROP_WINDOW;
+	const u8 from = value->origin.member;
 
-	if (vital || !paxos_backlog_first(core, value->origin.member, value->len > PAXOS_SMALL))
+	if (vital || (!paxos_backlog_first(core, from, value->len > PAXOS_SMALL) &&
+		      forwarded_admits(core, from, value->len)))
 		drop = forwarded_propose(core, value, vital);
 	if (drop != PAXOS_DROP_WINDOW || core->barrier || core->yield_to ||
 	    !paxos_backlog_add(core, value, vital))
 		return drop;
-	paxos_seen_add(&core->proposed[value->origin.member], &value->origin);
+	paxos_seen_add(&core->proposed[from], &value->origin);
 	return PAXOS_DROP_NONE;
 }
 
@@ -541,8 +554,6 @@ static enum paxos_drop forwarded_item(struct paxos_core *core, const struct paxo
 	if (paxos_seen_has(&core->proposed[from], &item->origin) ||
 	    paxos_seen_has(&core->delivered[from], &item->origin))
 		return PAXOS_DROP_STALE;
-	if (!forwarded_admits(core, from, item->len))
-		return PAXOS_DROP_WINDOW;
 	value = paxos_value_new(core, item, vital ? PAXOS_SPARE_VITAL : core->settings.bytes / 4);
 	if (!value)
 		return PAXOS_DROP_NOMEM;
@@ -603,6 +614,15 @@ enum paxos_drop paxos_forward_done(struct paxos_core *core,
 }
 
 #define SEARCHES	16	/* of a flow's packets in one tick; later proposals wait */
+#define OLDEST		16	/* proposals that are repeated despite congestion */
+
+/* Small values share a queue with vital ones, which their copies must not fill. */
+static bool copy_yields(struct paxos_core *core, const struct paxos_pending *pending)
+{
+	return !pending->vital && pending->value->len <= PAXOS_SMALL &&
+	       pending->value->origin.seq >= core->oldest_seq + OLDEST &&
+	       paxos_congested(core, core->leader);
+}
 
 void paxos_forward_tick(struct paxos_core *core)
 {
@@ -628,9 +648,9 @@ void paxos_forward_tick(struct paxos_core *core)
 			continue;
 		if (pending->retry <= core->now &&
 		    (!carried || (carried < seq && pending->value->len <= PAXOS_SMALL)) &&
-		    searches++ < SEARCHES)
+		    (pending->vital || searches++ < SEARCHES))
 			carried = paxos_carried(core, core->leader, true, seq);
-		if (pending->retry <= core->now && seq >= carried)
+		if (pending->retry <= core->now && (seq >= carried || copy_yields(core, pending)))
 			pending->retry = core->now + forward_timeout(core, pending);
 		if (pending->retry > core->now)
 			paxos_wake(core, pending->retry);

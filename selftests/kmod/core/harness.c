@@ -395,7 +395,10 @@ static void op_event(struct paxos_core *core, enum paxos_event event,
 static u64 op_carries(struct paxos_core *core, u8 to, bool forward, u64 from)
 {
 	u64 carried = ((struct host *)core)->carried;
+	u64 arrived = ((struct host *)core)->arrived;
 
+	if (arrived && from >= arrived)
+		return PAXOS_NEVER;
 	return !carried ? PAXOS_NEVER : carried > from ? carried : from;
 }
 

@@ -67,6 +67,7 @@ struct host {
 	bool silent;		/* crashing: callbacks reach nobody */
 	bool fresh;		/* begins in epoch 0 */
 	u64 carried;		/* its flows carry slots and seqs from here on */
+	u64 arrived;		/* but not from here on; 0: no such bound */
 	u64 incarnation;
 	u64 delivered;		/* slots delivered in this life */
 	u64 promised;		/* highest seen in this life, never falls */

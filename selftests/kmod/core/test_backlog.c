@@ -5,6 +5,8 @@
 #define WINDOW	128
 #define SHARED	(WINDOW - WINDOW / 32)
 
+static char large[PAXOS_SMALL + 1];
+
 static struct cluster *cluster_led(u32 bytes)
 {
 	struct cluster *c = cluster_make(3);
@@ -111,10 +113,118 @@ static void test_vital_memory(void **state)
 	cluster_free(c);
 }
 
+static void test_vital_log(void **state)
+{
+	struct cluster *c = cluster_led(PAXOS_BYTES_DEFAULT);
+
+	disk_slow(c, 1, true);
+	flood(c, 3, 5 * WINDOW);
+	for (u32 i = 0; i < 6; i++)
+		vote(c);
+	assert_true(paxos_core_pending(core_of(c, 3)));
+	renew(c, 2, "renewal");
+	vote(c);
+	assert_int_equal(times_decided(c, "renewal"), 1);
+	for (u8 id = 1; id <= 3; id++)
+		disk_slow(c, id, false);
+	run(c, 20 * MS);
+	assert_int_equal(times_decided(c, "x"), 5 * WINDOW);
+	cluster_free(c);
+}
+
+/* Member 2 has flooded the leader, which has then dropped its renewal. */
+static struct cluster *cluster_renewing(void)
+{
+	struct cluster *c = cluster_led(PAXOS_BYTES_DEFAULT);
+
+	core_of(c, 2)->reliable = ~0ULL;
+	flood(c, 2, 2 * WINDOW);
+	assert_int_equal(paxos_core_propose_vital(core_of(c, 2), "renewal", 7, NULL,
+						  c->now + 1000 * MS, NULL, c->now), 0);
+	assert_int_equal(drop(c, PAXOS_FORWARD, 2, 1), 1);
+	return c;
+}
+
+static void only_the_renewal_is_repeated(struct cluster *c)
+{
+	advance(c, PAXOS_RTO_INITIAL_US);
+	assert_int_equal(queued(c, PAXOS_FORWARD, 2, 1), 1);
+	settle(c);
+	assert_int_equal(core_of(c, 1)->log.last, SHARED + 1);
+	cluster_free(c);
+}
+
+static void test_vital_congested(void **state)
+{
+	struct cluster *c = cluster_renewing();
+
+	core_of(c, 2)->congested = ~0ULL;
+	only_the_renewal_is_repeated(c);
+}
+
+static void test_oldest_congested(void **state)
+{
+	struct cluster *c = cluster_led(PAXOS_BYTES_DEFAULT);
+
+	core_of(c, 2)->reliable = ~0ULL;
+	propose(c, 2, "dropped");
+	assert_int_equal(drop(c, PAXOS_FORWARD, 2, 1), 1);
+	core_of(c, 2)->congested = ~0ULL;
+	advance(c, PAXOS_RTO_INITIAL_US);
+	assert_int_equal(queued(c, PAXOS_FORWARD, 2, 1), 1);
+	cluster_free(c);
+}
+
+static void test_vital_carried(void **state)
+{
+	struct cluster *c = cluster_renewing();
+
+	c->hosts[2]->carried = 1;
+	c->hosts[2]->arrived = core_of(c, 2)->next_seq - 1;
+	only_the_renewal_is_repeated(c);
+}
+
+static void test_large_congested(void **state)
+{
+	struct cluster *c = cluster_led(PAXOS_BYTES_DEFAULT);
+
+	core_of(c, 1)->reliable = ~0ULL;
+	core_of(c, 1)->congested = ~0ULL;
+	for (u32 i = 0; i < 3; i++)
+		propose_until(c, 2, large, sizeof(large), c->now + 1000 * MS, NULL);
+	settle(c);
+	assert_int_equal(core_of(c, 1)->log.last, core_of(c, 1)->commit + 1);
+	core_of(c, 1)->congested = 0;
+	disk_slow(c, 2, false);
+	run(c, 20 * MS);
+	assert_int_equal(c->hosts[2]->n_ended, 3);
+	cluster_free(c);
+}
+
+static void test_overtake_later(void **state)
+{
+	struct cluster *c = cluster_led(PAXOS_BYTES_DEFAULT);
+	struct paxos_core *core = core_of(c, 1);
+
+	flood(c, 1, SHARED);
+	paxos_core_send(core, c->now += 5 * MS);
+	core->reliable = ~0ULL;
+	core->congested = ~0ULL;
+	propose_until(c, 1, large, sizeof(large), c->now + 1000 * MS, NULL);
+	propose(c, 1, "small");
+	vote(c);
+	assert_int_equal(core->log.last, SHARED + 1);
+	core->congested = 0;
+	disk_slow(c, 2, false);
+	run(c, 500 * MS);
+	assert_true(decided(c, 1, SHARED + 1, "small"));
+	assert_int_equal(core->commit, SHARED + 2);
+	cluster_free(c);
+}
+
 static void test_sizes(void **state)
 {
 	struct cluster *c = cluster_led(PAXOS_BYTES_DEFAULT);
-	static char large[PAXOS_SMALL + 1];
 
 	flood(c, 3, 4 * WINDOW);
 	for (u32 i = 0; i < 2 * WINDOW; i++)
@@ -186,6 +296,15 @@ int main(void)
 		TEST("a vital value does not wait behind its own member's", test_vital),
 		TEST("a leader that is out of memory for values takes a vital one",
 		     test_vital_memory),
+		TEST("the log has room for a vital value while the leader's disk stalls",
+		     test_vital_log),
+		TEST("a vital value does not queue behind copies of others", test_vital_congested),
+		TEST("congestion does not starve the oldest proposal", test_oldest_congested),
+		TEST("a vital value is repeated however many others the flow carries",
+		     test_vital_carried),
+		TEST("a congested leader queues large values", test_large_congested),
+		TEST("a small value passes a blocked large one once the window has room",
+		     test_overtake_later),
 		TEST("neither small nor large values hold up the others", test_sizes),
 		TEST("proposals that were given up make room for new ones", test_abandoned),
 		TEST("a proposal waits once, and only while its leader leads", test_copies),
