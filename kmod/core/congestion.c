@@ -4,11 +4,13 @@
 #include "internal.h"
 
 /*
- * NewReno with pacing, as in RFC 9002, section 7. It differs in four ways. Slow start
+ * NewReno with pacing, as in RFC 9002, section 7. It differs as follows. Slow start
  * pauses while a queue builds up, as in RFC 9406, so it does not end in a burst of
  * losses. The smallest window is four packets, so that a loss can be noticed without a
  * time-out. A loss leaves 70 % of the window, as in RFC 9438, because on a long path it takes
- * many seconds to grow again. And since a flow lasts for years, what it has learnt expires.
+ * many seconds to grow again. It still grows by a packet per round trip, so in theory it gets
+ * 1.4 times Reno's rate at equal loss. Unanswered probes collapse the window without waiting
+ * for an ack. And since a flow lasts for years, what it has learnt expires.
  */
 #define PACKETS_MIN	4
 #define MEMORY_US	10000000	/* for a loss, and for the least round trip */
@@ -96,17 +98,12 @@ void paxos_congestion_lost(struct paxos_congestion *path, u64 sent, u64 now)
 	path->window = min(path->window, path->threshold);
 }
 
-/* The last packet that was taken for lost has arrived after all. */
+/* All packets that were taken for lost since the last reduction have arrived. */
 void paxos_congestion_undo(struct paxos_congestion *path)
 {
 	path->window = max(path->window, path->before);
 	path->threshold = max(path->threshold, path->before);
 	path->before = 0;
-}
-
-/* So have all others since the last reduction. */
-void paxos_congestion_acquit(struct paxos_congestion *path)
-{
 	path->reduced = min(path->reduced, path->earlier);
 	if (!path->reduced)
 		path->threshold = PAXOS_FLIGHT_MAX;

@@ -49,7 +49,6 @@ void paxos_congestion_sample(struct paxos_congestion *path, u64 sent, bool alone
 void paxos_congestion_acked(struct paxos_congestion *path, u64 sent, u32 len, u64 now);
 void paxos_congestion_lost(struct paxos_congestion *path, u64 sent, u64 now);
 void paxos_congestion_undo(struct paxos_congestion *path);
-void paxos_congestion_acquit(struct paxos_congestion *path);
 void paxos_congestion_collapse(struct paxos_congestion *path);
 u64 paxos_congestion_pace(struct paxos_congestion *path, u32 len, u64 now);
 u32 paxos_congestion_timeout(const struct paxos_congestion *path);

@@ -11,6 +11,7 @@
 #define ACK_PACKETS	16		/* acknowledge at least so often */
 #define ASK_PACKETS	8		/* full ones between requests for an ack */
 #define REORDER		3		/* RFC 9002's kPacketThreshold */
+#define REORDERS	16		/* reductions until reordering is forgotten: RFC 8985 */
 #define GAP_US		(PAXOS_TIMER_US / 2)	/* to fill, on a path that reorders */
 #define LATE_US		1000000		/* for so long after a late packet */
 #define GAP_ALL		(PAXOS_ACK_BITS + 1)
@@ -76,7 +77,7 @@ void paxos_flow_reset(struct paxos_flow *flow)
 	flow->failed = false;
 	flow->missing = 0;
 	flow->limited = 0;
-	flow->reorders = false;
+	flow->reorders = 0;
 }
 
 /* On a lossy path, a probe is better than waiting for an ack that may be delayed. */
@@ -254,12 +255,14 @@ static void flow_lost(struct paxos_flow *flow, const struct paxos_packet *packet
 {
 	u16 step = packet->number - flow->lost;
 
-	if (packet->sent > flow->path.reduced)
+	if (packet->sent > flow->path.reduced) {
 		flow->missing = 1;
-	else if (flow->missing && step <= __builtin_clzll(flow->missing))
+		flow->reorders -= !!flow->reorders;
+	} else if (flow->missing && step <= __builtin_clzll(flow->missing)) {
 		flow->missing = flow->missing << step | 1;
-	else
+	} else {
 		flow->missing = 0;
+	}
 	flow->lost = packet->number;
 	paxos_congestion_lost(&flow->path, packet->sent, now);
 }
@@ -271,7 +274,7 @@ static void flow_found(struct paxos_flow *flow, u16 top, u64 seen)
 
 	flow->missing &= back < PAXOS_ACK_BITS ? ~(seen >> back) : 0;
 	if (!flow->missing && back < PAXOS_ACK_BITS)
-		paxos_congestion_acquit(&flow->path);
+		paxos_congestion_undo(&flow->path);
 }
 
 /* Which packets are lost, of those that later ones have overtaken? RFC 9002, 6.1. */
@@ -340,12 +343,10 @@ static void flow_acked(struct paxos_flow *flow, u16 top, u64 seen, u64 now)
 		flow->asked_at = 0;
 		flow_wake(flow, now + ack_allowance(flow));
 	}
-	if (flow->path.before && seen_has(seen, top, flow->lost)) {
-		flow->reorders = true;
-		paxos_congestion_undo(&flow->path);
-	} else if (ahead(top, flow->lost) >= PAXOS_ACK_BITS) {
+	if (flow->path.before && seen_has(seen, top, flow->lost))
+		flow->reorders = REORDERS;
+	else if (ahead(top, flow->lost) >= PAXOS_ACK_BITS)
 		flow->path.before = 0;
-	}
 	if (flow->missing)
 		flow_found(flow, top, seen);
 	for (at = flight->next; at != flight; at = next) {

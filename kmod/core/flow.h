@@ -87,7 +87,7 @@ struct paxos_flow {
 	u16 acked;		/* the highest one that has arrived */
 	u16 lost;		/* the last one that was taken for lost */
 	u8 probes;		/* in a row without an answer */
-	bool reorders;		/* the path has delivered what seemed lost */
+	u8 reorders;		/* not 0: the path has lately delivered what seemed lost */
 
 	/* one exchange at a time */
 	u64 busy;		/* until then, questions are packets */

@@ -326,7 +326,20 @@ static void test_partly_late(void **state)
 		net.delay = 100;
 		carry(1, 100);
 		assert_int_equal(!!flows[0].path.reduced, lost);
+		assert_int_equal(flows[0].path.window < PAXOS_FLIGHT_INITIAL, lost);
 	}
+}
+
+static void test_orderly_again(void **state)
+{
+	u64 took;
+
+	test_overtaken(state);
+	for (u32 i = 0; i < 20; i++) {
+		net.lose = 1;
+		took = carry(4, 100);
+	}
+	assert_in_range(took, 0, 400);
 }
 
 static void exchange(u32 rounds)
@@ -439,6 +452,8 @@ int main(void)
 		TEST("RFC 9002, 6.1.2: less than a millisecond late is not lost", test_floor),
 		TEST("a path is clean again only if all its losses were spurious",
 		     test_partly_late),
+		TEST("RFC 8985, 6.2: past reordering does not slow recovery forever",
+		     test_orderly_again),
 		TEST("despite jitter, acks ride on other messages", test_steady_jitter),
 		TEST("sudden jitter does not end a flow, which learns to wait",
 		     test_sudden_jitter),
