@@ -1,6 +1,8 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """The requests of a session take effect in order and once, whatever happens to its proposals."""
+import urllib.request
+
 from protocol import *
 
 SECRET = (Acl(ALL, "digest", digest("owner:secret")),)
@@ -79,7 +81,7 @@ def test_lone_requests_have_the_same_results():
 
 
 def test_a_lone_write_meets_an_acl_that_its_gateway_has_not_seen():
-    gateway, other = start(2)
+    gateway, other = start(2, "MetricsListen = 127.0.0.1:{spare_port}")
     zk, owner = connect(gateway), connect(other)
     all_ok(zk, [create("/open"), create("/closed")])
     fault(gateway, "held watch 100")
@@ -90,6 +92,8 @@ def test_a_lone_write_meets_an_acl_that_its_gateway_has_not_seen():
     owner.ok(sync())
     equal(owner.ok(get_data("/open")), (b"new", stat))
     assert zk.call(set_data("/missing", b"")).zxid > stat.mzxid
+    with urllib.request.urlopen(f"http://127.0.0.1:{gateway.spare_port}/metrics") as page:
+        assert b"writes_resent_total 2\n" in page.read()
 
 
 def test_large_writes_keep_their_place():
