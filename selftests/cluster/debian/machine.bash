@@ -31,6 +31,7 @@ install -D scripts/cluster "$share/scripts/cluster"
 copy_fresh_packages() (
 	local -A codenames=([12]=bookworm [13]=trixie)
 	local kept=build/packages-${release?} source
+	[ -e .git ] || exec scripts/deb --in "${codenames[$release]}" --to "$share/build/deb"
 	source=$({ git ls-files -s ':!selftests' && git diff --binary -- ':!selftests'; } | sha256sum)
 	source=${source:0:16}
 	mkdir -p build
