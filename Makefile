@@ -198,7 +198,8 @@ check-release: WHAT = check ci release
 check-lives: WHAT = lives
 check-extra: WHAT = extra
 check-release check-lives check-extra:
-	@PAXOS_SEED=$${PAXOS_SEED:-$$(date +%s)} $(CHECK) --ledger "$(LEDGER)" \
+	@PAXOS_QEMU=$${PAXOS_QEMU-$$(scripts/qemu)} \
+		PAXOS_SEED=$${PAXOS_SEED:-$$(date +%s)} $(CHECK) --ledger "$(LEDGER)" \
 		$(MINUTES:%=--budget %) $(WHAT)
 
 # What these targets give to scripts/check.

@@ -14,7 +14,7 @@ guest_commands=(
 	script sha256sum sleep sort stat sync tail tee timeout tr truncate uniq wc xargs
 )
 # make demo and make check do without these, which some distributions lack.
-optional_commands=(wg mkfs.xfs mkfs.btrfs)
+optional_commands=(wg mkfs.xfs mkfs.btrfs bash-static)
 
 # Parts of build/ for tests that run on the host only, as a regex for find.
 host_only='logs\|coverage\|paxosctl-test\|gateway\|deb[^/]*\|bench-\(etcd\|zookeeper\|consul\|latency\)\|selftests/agent\|explore\|mutants\|core\|fuzz\|sim\|agent\|linearizability\|fast\|safe\|kv\|system\|quick'
@@ -148,6 +148,7 @@ base_archive() {
 
 	copy_program "$root" "${files[@]}"
 	copy_libraries "$root" "${files[@]}"
+	[ ! -e "$root/usr/bin/bash-static" ] || mv "$root"/usr/bin/{bash-static,bash}
 	# pthread_cancel() loads this library by name, so ldd does not list it.
 	file=$(find_library libgcc_s.so.1)
 	[ -z "$file" ] || copy_program "$root" "$file"
