@@ -8,7 +8,8 @@
 #   writes[=STORE,...]         write four times the size of a store to it
 #   small[=COUNT]              so many puts of 64 bytes, one at a time
 #   restart[=STORE:LOG,...]    reboot a member that has written so much log
-#   join[=STORE:LOGSPACE,...]  add a member while a client keeps two puts in flight
+#   join[=STORE:LOGSPACE[:N],...]
+#                              add a member while a client keeps N puts (4) in flight
 #
 # Sizes are in MiB. Without a PART it runs all four. Prints a line for each
 # measurement: the part, then NAME=VALUE. A store's size is its limit: keys with 8 KiB
@@ -131,7 +132,7 @@ on_disk() {
 	$cluster start "$1" >&2
 }
 
-# All hosts share one processor. With more puts in flight, it has no time left for the transfer.
+# All hosts share one processor, which four puts in flight saturate.
 join() {
 	local began commit load took
 	begin "$1" --set "LogSpace=$2M"
@@ -141,7 +142,7 @@ join() {
 	$cluster grow >&2
 	on_disk 2 "$2"
 	nsenter --net=/run/netns/paxos-1 \
-		kv_burst key 4000000000 $VALUE 2 $(($1 * PER_MIB / 2)) &
+		kv_burst key 4000000000 $VALUE "${3:-4}" $(($1 * PER_MIB / 2)) &
 	load=$!
 	on 1 paxosctl member add 2 10.77.0.2:7400 >&2 &
 	began=$(ms) commit=$(state 1 commit)
@@ -168,8 +169,8 @@ for part; do
 	esac
 	IFS=, read -ra cases <<<"${part#*=}"
 	for sizes in "${cases[@]}"; do
-		# shellcheck disable=SC2086	# one or two numbers
-		"${part%%=*}" ${sizes/:/ }
+		# shellcheck disable=SC2086	# up to three numbers
+		"${part%%=*}" ${sizes//:/ }
 		[ -z "${V-}" ] || cat "$run"/*.log >&2
 		$cluster down >&2
 		[ "${part%%=*}" != join ] || rmdir /sys/kernel/config/nullb/nullb[12]

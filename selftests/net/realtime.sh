@@ -36,6 +36,11 @@ disk_is_best_effort() {
 	disk=$(grep -lx disk "/proc/$agent"/task/*/comm | cut -d/ -f5) &&
 		[ "$(ionice -p "$disk")" = 'best-effort: prio 4' ]
 }
+# With less than their share of a busy CPU, a member would never catch up.
+transfers_are_not_nice() {
+	[ "$(awk '$2 ~ /^.(serve|snapshot|transfer).$/ { print $2, $19 }' "/proc/$agent"/task/*/stat |
+		sort | paste -sd ' ')" = '(serve) 0 (snapshot) 10 (transfer) 0' ]
+}
 
 only_votes_and_heartbeats_have_it_and_do_not_pass_it_on() {
 	need chrt ionice prlimit
@@ -44,6 +49,7 @@ only_votes_and_heartbeats_have_it_and_do_not_pass_it_on() {
 	until_true urgent "$ALL"
 	until_true three_reset_on_fork
 	until_true disk_is_best_effort
+	until_true transfers_are_not_nice
 	cluster kill --agent 1
 }
 

@@ -38,14 +38,18 @@ void agent_fail_as(struct say_about about, const char *format, ...)
 		abort();
 }
 
-void agent_lower_priority(const char *name)
+/* If one of these two fails, that costs the other threads some time, and nothing else. */
+void agent_lower_io_priority(const char *name)
 {
-	const pid_t thread = syscall(SYS_gettid);
-
-	/* A failure costs the other threads some time, and nothing else. */
-	if (setpriority(PRIO_PROCESS, thread, NICE) ||
-	    syscall(SYS_ioprio_set, IOPRIO_WHO_PROCESS, thread,
+	if (syscall(SYS_ioprio_set, IOPRIO_WHO_PROCESS, syscall(SYS_gettid),
 		    IOPRIO_PRIO_VALUE(IOPRIO_CLASS_BE, IOPRIO_NR_LEVELS - 1)) ||
 	    pthread_setname_np(pthread_self(), name))
 		errno = 0;
+}
+
+void agent_lower_priority(const char *name)
+{
+	if (setpriority(PRIO_PROCESS, syscall(SYS_gettid), NICE))
+		errno = 0;
+	agent_lower_io_priority(name);
 }

@@ -53,5 +53,7 @@ static inline int agent_refuse(void)
 
 /* Name the calling thread, and let the disk and heart threads go first. */
 void agent_lower_priority(const char *name);
+/* Only for the disk: a transfer must outrun the clients, even if they saturate the CPUs. */
+void agent_lower_io_priority(const char *name);
 
 #endif

@@ -331,7 +331,7 @@ void server_run(const struct peer_handler *const handlers[])
 	};
 	for (i = 0; i < GUESTS_MAX; i++)
 		vacate(&server.guests[i]);
-	agent_lower_priority("serve");
+	agent_lower_io_priority("serve");
 	while (!agent_wait(events, LINKS + GUESTS_MAX, prepare(events + LINKS))) {
 		for (i = 0; i < GUESTS_MAX; i++)
 			if (server.guests[i].fd >= 0)

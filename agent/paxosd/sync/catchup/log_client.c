@@ -499,7 +499,7 @@ void *log_client_run(void *unused __attribute__((unused)))
 
 	for (i = 0; i < config->n_members; i++)
 		client.party.members |= 1ULL << (config->members[i].id - 1);
-	agent_lower_priority("transfer");
+	agent_lower_io_priority("transfer");
 	if (client.buffer)
 		loop(&client);
 	else
