@@ -198,7 +198,7 @@ check-release: WHAT = check ci release
 check-lives: WHAT = lives
 check-extra: WHAT = extra
 check-release check-lives check-extra:
-	@PAXOS_QEMU=$${PAXOS_QEMU-$$(scripts/qemu)} \
+	@PAXOS_QEMU=$${PAXOS_QEMU-$$(scripts/qemu)} && export PAXOS_QEMU && \
 		PAXOS_SEED=$${PAXOS_SEED:-$$(date +%s)} $(CHECK) --ledger "$(LEDGER)" \
 		$(MINUTES:%=--budget %) $(WHAT)
 
