@@ -10,7 +10,7 @@ from dataclasses import asdict
 from pathlib import Path
 
 from job import Job, Result
-from manifest import Test
+from manifest import Suite, Test
 from tally import Tally
 
 
@@ -44,6 +44,7 @@ class Ledger:
     def __init__(self, path: Path) -> None:
         self.path = path
         self.results: dict[tuple[str, str], Tally] = {}
+        self.seconds: dict[tuple[str, str], float] = {}  # of the last pass, on any tree
         self.tree = working_tree()
         if is_in_tree(path.resolve()):
             raise LedgerError(f"{path} would be part of the tree; keep it outside, or in build")
@@ -63,6 +64,8 @@ class Ledger:
     def load(self, line: str) -> None:
         entry = json.loads(line)
         key = entry["test"], entry["kernel"]
+        if not entry["result"]["failed"]:
+            self.seconds[key] = float(entry["seconds"])
         # Ledgers may be concatenated. A pass never replaces a failure.
         if entry["tree"] == self.tree and not self.results.get(key, Tally()).failed:
             self.results[key] = tally = Tally(**entry["result"])
@@ -77,6 +80,10 @@ class Ledger:
 
     def find(self, job: Job, test: Test) -> Tally | None:
         return self.results.get((f"{job.suite.name}/{test.name}", job.kernel))
+
+    def passes(self, jobs: list[Job]) -> list[tuple[Suite, Test, float]]:
+        return [(job.suite, test, self.seconds[key]) for job in jobs for test in job.tests
+                if (key := (f"{job.suite.name}/{test.name}", job.kernel)) in self.seconds]
 
     def record(self, results: list[Result]) -> None:
         """Record a job. Its passes count only if the checks at its end have passed, too."""

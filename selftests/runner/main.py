@@ -96,7 +96,8 @@ def run(jobs: list[Job], total: Tally, options: argparse.Namespace) -> None:
     jobs = unsettled(jobs, lambda job, test: excluded(job, test, options.without), total)
     results = execute(jobs, total, ledger, options)
     if options.update:
-        timing.update(options.manifest, results)
+        timing.update(options.manifest,
+                      ((r.job.suite, r.test, r.seconds) for r in results if not r.tally.failed))
     report.recap(results, total)
     if ledger:
         if rest := unsettled(jobs, ledger.find, Tally()):
@@ -119,7 +120,8 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--repeat", type=int, default=1, metavar="N",
                         help="run each test N times; every run must pass")
     parser.add_argument("--update", action="store_true",
-                        help="write the measured seconds into the manifest")
+                        help="write the measured seconds into the manifest; with --ledger, "
+                        "write those that it has recorded, and run nothing")
     parser.add_argument("--ledger", type=Path, metavar="FILE",
                         help="record results in FILE, and run only the tests that have none "
                         "for this tree")
@@ -143,8 +145,8 @@ def parse() -> argparse.Namespace:
         parser.error("--limit must be more than 0")
     if options.budget < math.inf and not options.ledger:
         parser.error("--budget needs --ledger")
-    if options.ledger and (options.repeat > 1 or options.update):
-        parser.error("--ledger cannot be combined with --repeat or --update")
+    if options.ledger and options.repeat > 1:
+        parser.error("--ledger cannot be combined with --repeat")
     if not (options.words or options.list or options.sums):
         options.words = ["check"]
     return options
@@ -167,6 +169,12 @@ def main(options: argparse.Namespace) -> int:
     jobs = on_kernels(chosen, options.kernel)
     if options.sums:
         return 0 if report.sums(jobs, manifest.budgets(options.manifest)) else 1
+    if options.ledger and options.update:
+        passes = Ledger(options.ledger).passes(jobs)
+        timing.update(options.manifest, passes)
+        say(f"# {options.ledger} has the seconds of {len(passes)} of "
+            f"{sum(len(job.tests) for job in jobs)} tests")
+        return 0 if passes else 1
     for number in signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, signal.default_int_handler)
     with tempfile.TemporaryDirectory(prefix="paxos-check.") as os.environ["WORK"]:

@@ -25,6 +25,7 @@ class Test:
     tier: str
     seconds: int
     labels: tuple[str, ...]
+    original: int = 0  # the seconds of the test that this one repeats
 
 
 @dataclass(frozen=True)
@@ -79,11 +80,12 @@ def parse_suite(section: configparser.SectionProxy, earlier: list[Suite]) -> Sui
     tests = [parse_test(section.name, line) for line in lines(section, "tests")]
     not_repeated = {test.name for test in tests}
     skips = lines(section, "skips")
+    slowdown = section.getfloat("slowdown", 1)
     words, _, omitted = section.get("repeats", "").partition(" except ")
     not_repeated |= {t.name for s in select(earlier, omitted.split()) for t in s.tests}
     for suite in select(earlier, words.split()):
         skips += suite.skips
-        tests += (Test(test.name, "release", test.seconds * section.getint("slowdown", 1), ())
+        tests += (Test(test.name, "release", round(test.seconds * slowdown), (), test.seconds)
                   for test in suite.tests if test.name not in not_repeated)
     if not tests or "run" not in section:
         raise ManifestError(f"[{section.name}] needs tests and a run command")

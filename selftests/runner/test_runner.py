@@ -203,6 +203,23 @@ def ran():
     return sorted(Path("build/ran").read_text().split())
 
 
+def test_seconds_and_slowdowns_are_taken_from_a_ledger():
+    checkout()
+    run = NOTES + "[ $1 != c ]; echo ok"
+    text = suite(run, tests="ci 10 a\n ci 40 b\n ci 70 c")
+    text += suite(run, "repeats = s\nslowdown = 9", "", "t")
+    expect(text, 1, None, *LEDGER, "--update", "s", says="0 of 3 tests")
+    expect(text, 1, "4 passed, 2 failed", *LEDGER, "s", "t")
+    ledger = Path(LEDGER[1])
+    ledger.write_text(re.sub(r'"seconds": \d+', '"seconds": 60', ledger.read_text()))
+    text += "# another tree\n"
+    expect(text, 0, None, *LEDGER, "--update", "t", says="2 of 3 tests")
+    assert Path("manifest").read_text() == text.replace("= 9", "= 2.4")
+    expect(text.replace("= 9", "= 2.4"), 0, None, *LEDGER, "--update", "s", "t")
+    assert Path("manifest").read_text() == re.sub("[14]0", "60", text).replace("= 9", "= 1.0")
+    assert len(ran()) == 6
+
+
 def test_a_run_resumes_and_passes_only_when_nothing_is_left():
     checkout()
     text = suite(NOTES + "echo ok", "kernels = own new", "check 2000 a\n check 9000 b")
