@@ -143,7 +143,7 @@ class Gateways(Generic[Kind]):
     program: Path
 
     def __init__(self, count: int = 1, *lines: str, program: str | Path | None = None,
-                 level: int = 5) -> None:
+                 level: int = 6) -> None:
         self.count, self.lines, self.level = count, lines, level
         self.program = Path(program or self.program).absolute()
 
