@@ -83,12 +83,13 @@ part_five() {
 
 part_loss() {
 	paxos_start 3 $lan
-	measure loss0,64 2 put 3000 -c 64 -w 128
+	# Without -e, the hosts would preempt the client after each put, and few would be in flight.
+	measure loss0,64 2 put 3000 -c 64 -e -w 128
 	network_lose 2 1 2 3
 	measure loss2 '1 2' put 1000 -w 5
 	measure loss2 '1 2' get 500 -w 5
 	network_lose 5 1 2 3
-	measure loss5,64 2 put 3000 -c 64 -w 128
+	measure loss5,64 2 put 3000 -c 64 -e -w 128
 }
 
 part_behind() {
