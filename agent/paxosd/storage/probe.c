@@ -2,6 +2,9 @@
 /*
  * The thread that times the disk. While the log is idle, it syncs a block of a file without a
  * name: otherwise a dead disk would be noticed only when its vote is needed.
+ *
+ * A disk with a limit on its IOPS completes a lone sync at once. So unless the log is busy, it
+ * gets a burst of them now and then, and only a burst can show that it is no longer slow.
  */
 
 #include <errno.h>
@@ -13,13 +16,21 @@
 
 #define TICK_MS		1000
 #define IDLE_TICKS	3
+#define BURST_TICKS	30
+#define BURST		5
+#define SLOW_NS		(DISK_SLOW_US * 1000ULL)
+#define BUSY_SYNCS	(TICK_MS * 1000 / DISK_SLOW_US)	/* in a tick: more than a slow disk does */
 
-/* @batches, @ns: of the log, at the last tick. @samples: us, the newest first. */
+/*
+ * @batches, @ns: of the log, at the last tick
+ * @samples: us, the newest first
+ * @idle, @light: ticks since the last sample, and since the last burst or busy tick
+ */
 struct probe {
 	int fd;
 	uint64_t batches, ns;
 	uint32_t samples[3];
-	unsigned int idle;
+	unsigned int idle, light;
 };
 
 static void probe_add(struct probe *probe, uint64_t ns)
@@ -33,8 +44,8 @@ static void probe_add(struct probe *probe, uint64_t ns)
 	atomic_store(&storage.probe.latency, MIN(samples[0], MIN(samples[1], samples[2])));
 }
 
-/* Returns false if the log has written nothing since the last tick. */
-static bool probe_log(struct probe *probe)
+/* Returns how often the log has synced since the last tick, and sets @mean to the ns of each. */
+static uint64_t probe_log(struct probe *probe, uint64_t *mean)
 {
 	const uint64_t ns = atomic_load(&storage.disk.ns);
 	uint64_t batches = 0;
@@ -42,11 +53,12 @@ static bool probe_log(struct probe *probe)
 	for (unsigned int i = 0; i <= METRICS_BOUNDS; i++)
 		batches += atomic_load(&storage.disk.batches[i]);
 	if (batches == probe->batches || ns == probe->ns)
-		return false;
-	probe_add(probe, (ns - probe->ns) / (batches - probe->batches));
-	probe->batches = batches;
+		return 0;
+	batches -= probe->batches;
+	*mean = (ns - probe->ns) / batches;
+	probe->batches += batches;
 	probe->ns = ns;
-	return true;
+	return batches;
 }
 
 static void probe_close(struct probe *probe)
@@ -56,9 +68,11 @@ static void probe_close(struct probe *probe)
 	probe->fd = -1;
 }
 
-static void probe_write(struct probe *probe)
+/* Returns the ns that it took, or 0 if it failed. */
+static uint64_t probe_write(struct probe *probe)
 {
 	const uint64_t began = agent_now();
+	uint64_t ns = 0;
 	int error = 0;
 
 	atomic_store(&storage.probe.since, began);
@@ -67,7 +81,7 @@ static void probe_write(struct probe *probe)
 				   O_TMPFILE | O_EXCL | O_WRONLY | O_CLOEXEC, 0600);
 	if (probe->fd >= 0 && pwrite(probe->fd, &began, sizeof(began), 0) >= 0 &&
 	    !fdatasync(probe->fd)) {
-		probe_add(probe, agent_now() - began);
+		ns = agent_now() - began + 1;
 	} else {
 		/* Other errors say nothing about the log, whose space is allocated. */
 		error = errno == EIO || errno == EROFS ? errno : 0;
@@ -75,6 +89,21 @@ static void probe_write(struct probe *probe)
 	}
 	atomic_store(&storage.probe.error, error);
 	atomic_store(&storage.probe.since, 0);
+	return ns;
+}
+
+/* The same for a burst: the faster of its last two syncs, or the first if that is slow already. */
+static uint64_t probe_burst(struct probe *probe)
+{
+	uint64_t last = probe_write(probe), before = last;
+	const unsigned int count = last < SLOW_NS ? BURST : 1;
+
+	probe->light = 0;
+	for (unsigned int i = 1; last && i < count; i++) {
+		before = last;
+		last = probe_write(probe);
+	}
+	return MIN(before, last);
 }
 
 /* A slow sync counts only once it is confirmed. */
@@ -85,16 +114,39 @@ static bool probe_is_unsure(const struct probe *probe)
 	return !latency || (probe->samples[0] >= DISK_SLOW_US && probe->samples[0] / 4 > latency);
 }
 
+/* Returns this tick's sample in ns, or 0. */
+static uint64_t probe_tick(struct probe *probe)
+{
+	const bool due = ++probe->idle >= IDLE_TICKS || probe_is_unsure(probe);
+	const bool was_slow = probe->samples[0] >= DISK_SLOW_US;
+	uint64_t mean = 0;
+	const uint64_t syncs = probe_log(probe, &mean);
+
+	if (atomic_load(&storage.probe.error))
+		return probe_write(probe) ?: mean;
+	if (syncs > BUSY_SYNCS || mean >= SLOW_NS) {
+		probe->light = 0;
+		return mean;
+	}
+	if (++probe->light >= BURST_TICKS || (was_slow && due))
+		return probe_burst(probe) ?: mean;
+	if (was_slow)
+		return 0;
+	return !syncs && due ? probe_write(probe) : mean;
+}
+
 void *probe_run(void *unused __attribute__((unused)))
 {
 	struct probe probe = { .fd = -1 };
 
 	/* With a lower priority, it would measure the scheduler. */
 	pthread_setname_np(pthread_self(), "probe");
-	while (!agent_sleep(TICK_MS))
-		if ((!probe_log(&probe) && (++probe.idle >= IDLE_TICKS || probe_is_unsure(&probe))) ||
-		    atomic_load(&storage.probe.error))
-			probe_write(&probe);
+	while (!agent_sleep(TICK_MS)) {
+		const uint64_t ns = probe_tick(&probe);
+
+		if (ns)
+			probe_add(&probe, ns);
+	}
 	probe_close(&probe);
 	return NULL;
 }

@@ -56,6 +56,8 @@ struct inode {
  * @changes: to directories, that are not durable yet; the oldest first
  * @capacity: for limited inodes, which have @used of it; in bytes
  * @latency: of a sync
+ * @spacing: if not 0, it is throttled to one sync in this time, after a burst of two
+ * @throttled_until: when it admits the next one
  * @direct: the file system is ext4, so paxosd writes with O_DIRECT
  * @frozen_until: no write or sync completes before then
  * @broken_until: each sync fails before then, and each write unless @caches_writes
@@ -67,7 +69,7 @@ struct disk {
 	struct change *changes;
 	uint64_t last_number, last_change, capacity, used, latency;
 	bool direct;
-	uint64_t frozen_until, broken_until;
+	uint64_t spacing, throttled_until, frozen_until, broken_until;
 	unsigned int cut_in;
 	bool cut_at_names, caches_writes;
 };

@@ -40,13 +40,24 @@ int storage_change(bool names)
 	return storage_reach(names, true);
 }
 
+static uint64_t storage_throttle(struct disk *disk)
+{
+	uint64_t turn = disk->throttled_until;
+
+	if (turn + disk->spacing < world_now)
+		turn = world_now - disk->spacing;
+	disk->throttled_until = turn + disk->spacing;
+	return turn > world_now ? turn - world_now : 0;
+}
+
 /* Wait for the disk's answer to a sync of @fd. */
 static struct disk_file *storage_flush(int fd, uint64_t bytes, int *error)
 {
 	const uint64_t latency = this_host->disk->latency;
 	struct disk_file *open;
 
-	process_sleep(latency / 2 + draw(latency) + bytes / BYTES_PER_MICROSECOND * MICROSECOND);
+	process_sleep(storage_throttle(this_host->disk) + latency / 2 + draw(latency) +
+		      bytes / BYTES_PER_MICROSECOND * MICROSECOND);
 	open = file_of(fd, &disk_file_ops);
 	*error = open ? storage_reach(S_ISDIR(open->inode->mode), false) : -EBADF;
 	if (*error == -EIO && !S_ISDIR(open->inode->mode))

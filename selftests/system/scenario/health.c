@@ -313,6 +313,28 @@ SCENARIO(two_slow_disks_of_three_are_both_named)
 	all_name("*the disk of member 1 takes*the disk of member 3 takes*");
 }
 
+/* Such a disk completes a lone sync at once, as for the renewal of a lease. */
+SCENARIO(a_throttled_disk_is_named_without_load_until_it_is_repaired)
+{
+	begin_idle(3);
+	hosts[a].disk->spacing = 125 * MILLISECOND;
+	task_sleep(30 * SECOND);
+	all_name("*the disk of member %u takes * ms*", a);
+	for (unsigned int i = 0; i < 10; i++) {
+		task_sleep(SECOND);
+		REFUSED(0, ": degraded: ", b, "paxosctl health");
+	}
+	CHECK(!logged(b, "no disk is much slower"));
+	hosts[a].disk->spacing = 0;
+	check_fine();
+	hosts[b].disk->spacing = 125 * MILLISECOND;
+	for (unsigned int i = 0; i < 40; i++) {
+		task_sleep(SECOND);
+		fill(a, 1, 20);
+	}
+	REFUSED(1, "ms for a sync", a, "paxosctl status --check");
+}
+
 SCENARIO(a_host_that_the_others_do_not_hear_is_not_fine)
 {
 	begin_idle(3);
