@@ -215,14 +215,15 @@ static void hear_on(struct heart *heart, enum link link,
 			heart_answer(heart, id, heartbeat->challenge);
 		return;
 	}
+	/* Even one that echoes an outdated challenge was not lost. */
+	if (heartbeat->life == transport.said[id].life)
+		vitals_count(link, heartbeat);
 	if (!challenge_is_met(&sender->challenge, heartbeat, address, agent_now())) {
 		challenge_source(heart, link, heartbeat, address);
 		return;
 	}
 	if (link == LINK_SECOND)
 		heart->has_second |= 1ULL << (id - 1);
-	if (heartbeat->life == transport.said[id].life)
-		vitals_count(link, heartbeat);
 	links_hear(&transport.links, id, link, agent_now());
 	if (!barred)
 		hear_from(heart, heartbeat,

@@ -529,6 +529,9 @@ static void loop(struct heart *heart)
 			events[4].fd = -1;
 		}
 		if (events[5].revents) {
+			/* The caller may have seen the end of the replay that makes this a member. */
+			if (membership.wants)
+				election_driver_look_again(&heart->driver);
 			health_look(&heart->driver.state, heart->suspected, agent_now());
 			control_serve(agent_now());
 		}

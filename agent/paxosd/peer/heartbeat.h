@@ -163,6 +163,7 @@ enum unable {
  * @error: errno with which its disk fails
  * @unable: enum unable
  * @loss: percent of the heartbeats from member @lossy; or 0
+ * @wants: it is a learner only until it has caught up
  * @warning, @text: its most serious warning about anything else
  *
  * On the wire it is little-endian, and lacks trailing zeros.
@@ -170,8 +171,8 @@ enum unable {
 struct vitals {
 	uint64_t datagrams, heartbeats;
 	uint32_t disk, stalled, rtt, usual_rtt, rate;
-	uint8_t error, unable, distant, lossy, loss;
-	uint8_t zero[15];
+	uint8_t error, unable, distant, lossy, loss, wants;
+	uint8_t zero[14];
 	char writer[48];
 	char warning[24];
 	char text[320];

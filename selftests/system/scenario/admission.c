@@ -64,6 +64,33 @@ SCENARIO(one_command_founds_adds_and_brings_back)
 	check_logs();
 }
 
+/* Meanwhile the two others are all the voters that there are. */
+SCENARIO(no_host_is_fine_until_a_replacement_votes)
+{
+	unsigned int all_clears;
+
+	settings.one_file = true;
+	found(3, "Window = 16\nLogSize = 32\nTransferRate = 1M\n");
+	fill(1, 300, 30000);
+	reinstall(3);
+	task_sleep(3 * SECOND);
+	all_clears = logged(1, "full redundancy again");
+	set_up(3);
+	for (unsigned int host = 1, fine = 0; fine < 3; host = host % 3 + 1) {
+		const struct process *check = look(NODE(host), "paxosctl status --check");
+
+		CHECK(check->status || strstr(check->out.text, "3 of 3 up"));
+		CHECK(world_now < 2 * PATIENCE);
+		fine = check->status ? 0 : fine + 1;
+		task_sleep(20 * MILLISECOND);
+	}
+	CHECK(logged(1, "member 3 is catching up, and does not vote yet"));
+	/* Neither a false all-clear nor a false alarm, while the agents were not yet acquainted. */
+	CHECK(logged(1, "full redundancy again") == all_clears && !logged(1, "of the packets"));
+	ON(1, "paxosctl member demote 3");
+	UNTIL(!look(NODE(1), "paxosctl status --check")->status);
+}
+
 SCENARIO(not_even_a_reinstalled_majority_founds_again)
 {
 	found_with_one_file(3);

@@ -113,7 +113,7 @@ SCENARIO(a_leader_keeps_the_lead_if_all_disks_are_slow)
 	CHECK(!logged(1, "hands the lead over"));
 	hosts[1].disk->frozen_until = world_now + PATIENCE;
 	fill(1, 1, 20);
-	UNTIL(logged(1, "hands the lead over"));
+	UNTIL(logged(1, "hands the lead over to member ?: its own disk is too slow"));
 }
 
 SCENARIO(a_frozen_leader_hands_over_even_to_a_very_slow_disk)

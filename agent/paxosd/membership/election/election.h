@@ -160,6 +160,7 @@ struct election_peer {
  * struct election_out - what the caller is to do, in this order
  * @resign: RESIGN in the kernel
  * @client: TRANSFER in the kernel, to this member; 0: none
+ * @why: the reason for that
  * @campaign: CAMPAIGN in the kernel
  * @ask, @grant, @refuse: send these words now, to these sets
  * @tell: send a plain heartbeat to all others now: @leader has changed
@@ -169,6 +170,7 @@ struct election_peer {
 struct election_out {
 	bool resign;
 	uint8_t client;
+	const char *why;
 	bool campaign;
 	uint64_t ask;
 	uint64_t grant;

@@ -223,8 +223,8 @@ static void act(const struct election_out *out)
 	}
 	if (out->client) {
 		say_about(LOG_NOTICE, SAY(.peer = out->client),
-			  "group %u: member %u hands the lead over to member %u",
-			  group, process.config.self, out->client);
+			  "group %u: member %u hands the lead over to member %u: %s",
+			  group, process.config.self, out->client, out->why);
 		group_transfer(&netlinks.heart, group, out->client, TRANSFER_MS);
 	}
 	if (out->campaign) {
@@ -234,7 +234,7 @@ static void act(const struct election_out *out)
 	}
 }
 
-static void look_again(struct election_driver *driver)
+void election_driver_look_again(struct election_driver *driver)
 {
 	struct group_state state;
 
@@ -252,7 +252,7 @@ void election_driver_refresh(struct election_driver *driver)
 		times = 0;	/* something else has happened */
 	if (driver->urgent ||
 	    (times && agent_now() - driver->looked > NS_PER_MS))
-		look_again(driver);
+		election_driver_look_again(driver);
 }
 
 static void set_timer(struct election_driver *driver, uint64_t when)
@@ -294,7 +294,7 @@ void election_driver_step(struct election_driver *driver, uint64_t agents,
 	atomic_store(&membership.unreached, reach_lost_agents(election));
 	if (out->resign || out->client || out->campaign) {
 		act(out);
-		look_again(driver);
+		election_driver_look_again(driver);
 	}
 	if (out->left && !driver->told)
 		tell_left(driver);
@@ -305,7 +305,7 @@ void election_driver_step(struct election_driver *driver, uint64_t agents,
 
 void election_driver_leave(struct election_driver *driver)
 {
-	look_again(driver);
+	election_driver_look_again(driver);
 	election_leave(&driver->election, agent_now());
 }
 

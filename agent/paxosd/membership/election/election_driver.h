@@ -49,7 +49,8 @@ void election_driver_hear(struct election_driver *driver,
 /* The election's part of a heartbeat to @heartbeat->to. */
 void election_driver_fill(const struct election_driver *driver, uint8_t kind,
 			  struct heartbeat *heartbeat);
-/* Ask the kernel for its state, if there is a reason to. */
+/* Ask the kernel for its state: now, or only if there is a reason to. */
+void election_driver_look_again(struct election_driver *driver);
 void election_driver_refresh(struct election_driver *driver);
 /*
  * @agents, @hosts: the members whose agent, or whose agent and kernel, are

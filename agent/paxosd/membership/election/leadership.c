@@ -120,6 +120,11 @@ static bool may_hurry(const struct election *election, const struct election_pee
 		       election->transfer_next + TRANSFER_TIMEOUT + intervals(election, 2);
 }
 
+static bool disk_stalls(const struct election *election)
+{
+	return election->settings.sync && election->kernel.stalled >= stall_limit(election) / MS;
+}
+
 /* Is there a reason to hand the lead over to member @id? */
 static bool should_hand_over(const struct election *election, uint8_t id, uint64_t now)
 {
@@ -133,13 +138,26 @@ static bool should_hand_over(const struct election *election, uint8_t id, uint64
 		       election->transfer_next < election->led + TRANSFER_PAUSE;
 	if (now < election->transfer_next)
 		return false;
-	if (election->penalty >= PENALTY_HANDS_OVER ||
-	    (election->settings.sync && election->kernel.stalled >= stall_limit(election) / MS))
+	if (election->penalty >= PENALTY_HANDS_OVER || disk_stalls(election))
 		return reach_covers(election, id, election->settings.self);
 	return !election->settings.priority && peer->word.priority &&
 	       now >= election->blind_until && now - election->led >= TIEBREAKER_LEAD &&
 	       (!peer->narrower_at || now - peer->narrower_at >= TIEBREAKER_HOLD) &&
 	       reach_covers_agents(election, id);
+}
+
+/* That reason, for the journal. */
+static const char *why_hand_over(const struct election *election, uint8_t id, uint64_t now)
+{
+	if (election->leaving)
+		return "its own agent is stopping";
+	if (is_outreached(election, &election->peers[id], now))
+		return "that one reaches more members";
+	if (disk_stalls(election))
+		return "its own disk is too slow";
+	if (election->penalty >= PENALTY_HANDS_OVER)
+		return "it has itself paused or failed to lead several times";
+	return "its own Priority is 0";
 }
 
 /* Higher is better: first the kernels that member @id reaches, then the agents that it hears. */
@@ -198,6 +216,7 @@ void leadership_step(struct election *election, uint64_t now,
 	out->client = successor(election, now);
 	if (!out->client)
 		return;
+	out->why = why_hand_over(election, out->client, now);
 	election->transferred = now;
 	election->peers[out->client].offered_at = now;
 	election->transfer_next = now + TRANSFER_PAUSE;

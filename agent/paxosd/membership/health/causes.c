@@ -151,6 +151,8 @@ static void find_unable(const struct health_facts *facts, struct list *list)
 				 why == UNABLE_STATE ? "has no usable copy of the state" :
 						       "does not vote yet");
 	}
+	for_each_member(id, facts->heard & judge_awaited(facts))
+		list_add(list, "member %u is catching up, and does not vote yet", id);
 }
 
 bool causes_find(const struct health_facts *facts, enum fault fault,

@@ -24,6 +24,7 @@ static const enum warning_kind warnings[FAULTS] = {
  * @heard, @lives: of each member's last heartbeat
  * @goals: by member, the higher of its commit and this one's when they last met again
  * @losses: by member, for the answer
+ * @generations: by member, at the last look
  * @told: when the vitals were last sent
  * @raised, @blocked: the faults that have lasted; that this host cannot commit
  * @short_of: by how many failures the redundancy was last logged to fall short
@@ -34,6 +35,7 @@ static struct {
 	bool valid, stopping, raised[FAULTS], blocked;
 	uint64_t heard[PAXOS_NL_MEMBERS_MAX + 1], lives[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t goals[PAXOS_NL_MEMBERS_MAX + 1];
+	uint32_t generations[PAXOS_NL_MEMBERS_MAX + 1];
 	uint8_t losses[PAXOS_NL_MEMBERS_MAX + 1];
 	uint64_t told, since[FAULTS], blocked_since, short_since;
 	int short_of;
@@ -60,6 +62,7 @@ void health_hear(const struct heartbeat *heartbeat, const struct group_state *st
 		return;
 	/* This is all that an older agent tells. */
 	vitals->stalled = heartbeat->writing;
+	vitals->wants = !!(heartbeat->word.flags & HEARTBEAT_WANTS);
 	vitals->unable = heartbeat->commit + state->log_size < state->commit ? UNABLE_BEHIND :
 									       UNABLE_NO;
 }
@@ -98,6 +101,20 @@ static void gather_members(struct health_facts *facts, const struct group_state 
 		else if (facts->vitals[id].datagrams)
 			facts->witnesses |= bit(id);
 	}
+}
+
+/* Until the new generation of a voter speaks for itself, assume that it will vote, too. */
+static void gather_voters(struct health_facts *facts, const struct group_state *state)
+{
+	for (unsigned int i = 0; i < state->n_members; i++) {
+		const struct group_member *member = &state->members[i];
+
+		if (facts->voters & bit(member->id) &&
+		    member->generation != health.generations[member->id])
+			facts->vitals[member->id].wants = true;
+		health.generations[member->id] = member->generation;
+	}
+	facts->voters = state->voters;
 }
 
 /* A member that has just returned may not know yet that it is behind. */
@@ -139,7 +156,7 @@ static void gather(struct health_facts *facts, const struct group_state *state, 
 	facts->q2 = state->q2 ?: majority;
 	facts->durable = state->durability == PAXOS_NL_DURABILITY_SYNC;
 	facts->elects = process.config.election;
-	facts->voters = state->voters;
+	gather_voters(facts, state);
 	gather_members(facts, state, suspected, now);
 	facts->doubtful |= catching_up(facts, state->commit);
 	vitals_take(&facts->vitals[facts->self], state, facts->heard, now);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <sys/param.h>
 #include "membership/election/leadership.h"
 #include "membership/health/judge.h"
 
@@ -103,9 +104,32 @@ int judge_survives(const struct health_facts *facts)
 	return failures;
 }
 
+/* The learners that will vote once they have caught up. */
+static uint64_t judge_pending(const struct health_facts *facts)
+{
+	uint64_t pending = 0;
+	uint8_t id;
+
+	for_each_member(id, facts->members & ~facts->voters)
+		if (facts->vitals[id].wants)
+			pending |= bit(id);
+	return pending;
+}
+
+/* A voter that is being replaced is a learner for a while, which must not lower the bar. */
 int judge_should_survive(const struct health_facts *facts)
 {
-	return judge_spare(facts, facts->voters);
+	const int pending = __builtin_popcountll(judge_pending(facts));
+	const int minority = (judge_votes(facts, facts->voters) + pending - 1) / 2;
+
+	return MIN(judge_spare(facts, facts->voters) + pending, minority);
+}
+
+uint64_t judge_awaited(const struct health_facts *facts)
+{
+	const bool matters = judge_should_survive(facts) > judge_spare(facts, facts->voters);
+
+	return matters ? judge_pending(facts) : 0;
 }
 
 bool judge_stoppable(const struct health_facts *facts, uint8_t id)

@@ -49,6 +49,8 @@ int judge_survives(const struct health_facts *facts);
 int judge_should_survive(const struct health_facts *facts);
 bool judge_stoppable(const struct health_facts *facts, uint8_t id);
 bool judge_commits(const struct health_facts *facts);
+/* judge.c. The learners whose votes the group needs for its full redundancy. */
+uint64_t judge_awaited(const struct health_facts *facts);
 /* judge.c. In us, the sync of the fastest voter, or 0; and whether a write of @id is overdue. */
 uint64_t judge_fastest_disk(const struct health_facts *facts);
 bool judge_stalled(const struct health_facts *facts, uint8_t id);
