@@ -7,6 +7,7 @@
 #include "kv.h"
 
 #define LOOK_MS	200
+#define REPORT_MS	5000	/* for a paxos-failover that has just started */
 #define OPTION_QUORUM { "timeout", 't', "TIME", "how long to wait for a quorum (default: 5s)" }
 
 const struct option_spec failover_options[] = {
@@ -131,16 +132,44 @@ static int follow(struct store *store, const char *name)
 	return result;
 }
 
+/* Does @host, a name or an id, report on the service? NULL: any host but its owner. */
+static bool has_reported(const char *host)
+{
+	uint64_t number;
+
+	if (host && parse_number(host, 1, PAXOS_NL_MEMBERS_MAX, &number))
+		return service.hosts[number].report.role;
+	for_each_host(id) {
+		const struct host_report *report = &service.hosts[id].report;
+
+		if (report->role && (host ? !strcmp(report->name, host) : id != service.owner))
+			return true;
+	}
+	return false;
+}
+
+/* As read_service(). systemctl start returns before a host has checked its parts and reported. */
+static int await_report(struct store *store, const char *name, const char *host)
+{
+	int result = read_service(store, name);
+
+	for (int ms = 0; !result && ms < REPORT_MS && !has_reported(host); ms += LOOK_MS) {
+		poll(NULL, 0, LOOK_MS);
+		result = read_service(store, name);
+	}
+	return result;
+}
+
 static int move(struct store *store)
 {
 	const struct arguments *arguments = store->arguments;
 	const char *name = store->arguments->operands[0];
+	const char *host = arguments->n_operands > 1 ? arguments->operands[1] : NULL;
 	char why[PLACEMENT_LINE];
 	uint8_t to = 0;
 	int result;
 
-	result = read_service(store, name) ?:
-		 arguments->n_operands > 1 ? find_host(store, arguments->operands[1], &to) : 0;
+	result = await_report(store, name, host) ?: host ? find_host(store, host, &to) : 0;
 	if (result)
 		return result;
 	to = to ?: placement_successor(&service);
@@ -166,10 +195,13 @@ static int prefer(struct store *store)
 	const char *name = store->arguments->operands[0];
 	const char *host = store->arguments->operands[1];
 	uint8_t id = 0;
-	const int result = read_service(store, name) ?:
-			   (strcmp(host, "none") ? find_host(store, host, &id) : 0) ?:
-			   set_field(store, name, "prefer", 0, id);
+	int result;
 
+	if (strcmp(host, "none"))
+		result = await_report(store, name, host) ?: find_host(store, host, &id);
+	else
+		result = read_service(store, name);
+	result = result ?: set_field(store, name, "prefer", 0, id);
 	if (!result && id)
 		tell("%s prefers host %u\n", name, id);
 	else if (!result)

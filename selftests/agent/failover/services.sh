@@ -29,9 +29,13 @@ a_service_needs_a_fit_standby() {
 		as 1 timeout 1 paxos-failover "$work/copy.failover"
 	failover forget copy
 	touch "$work/host-2/web.service.missing"
+	# systemctl start returns before the host has reported.
+	refused 1 'cannot take app: web.service' failover move app host2 &
+	local mover=$!
+	sleep 1
 	manager 2
+	wait $mover
 	until_true listed 2 'unfit.*web.service cannot be loaded'
-	refused 1 'cannot take app: web.service' failover move app host2
 	refused 1 'no fit standby: host 2' failover drain 1
 	failover drain --off host1
 	rm "$work/host-2/web.service.missing"
