@@ -51,7 +51,7 @@ const struct command commands[] = {
 			 "accepted by this member, persisted on its disk, chosen, delivered (all slots\n"
 			 "before it are known here, too), told (the answer came). A stage that was not\n"
 			 "reached here by then is left out.\n"
-			 "Exit status 1 if the no-op was not chosen, 2 if there was no quorum.",
+			 "Exit status 1: not chosen, or a critical warning; 2: no quorum.",
 		.options = health_options,
 		.run = run_health,
 	},
@@ -457,7 +457,8 @@ const struct command commands[] = {
 		.summary = "Replace a host with a new one",
 		.about = "Adds NEW, waits until it has caught up, lets it vote if OLD did, removes OLD.\n"
 			 "If both have the same ADDRESS and OLD is down, it is removed first. If this was\n"
-			 "interrupted, run it again, and it continues.",
+			 "interrupted, run it again, and it continues. For a dead host, paxosd setup on\n"
+			 "the new one is enough (from feature level 5).",
 		.options = member_wait_options,
 		.run = run_member_replace,
 	},

@@ -637,7 +637,7 @@ static int print_views(const struct views *views)
 		json_object(NULL);
 		json_array("groups");
 	} else if (!views->n) {
-		print("no group in this network namespace: start paxosd, or see paxosctl group add --help\n");
+		print("no group in this network namespace: start paxosd; on a new host, run paxosd setup first\n");
 	}
 	for (i = 0; i < views->n; i++) {
 		if (print_json) {

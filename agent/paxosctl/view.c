@@ -533,7 +533,7 @@ int view_choose(const struct arguments *arguments, struct kernel *kernel,
 	if (n)
 		wrong(arguments, "there are groups %s: choose one with -g", ids);
 	else
-		wrong(arguments, "there is no group in this network namespace: start paxosd, or see paxosctl group add --help. " BORROW_HINT);
+		wrong(arguments, "there is no group in this network namespace: start paxosd; on a new host, run paxosd setup first. " BORROW_HINT);
 	return -1;
 }
 
