@@ -96,13 +96,22 @@ pile_up() {
 	[ "$(grep -c '^chosen' "$work/acks")" -eq "$1" ]
 }
 
+# The counter of Forwards would include the copies that follow a second without a commit.
 a_busy_follower_batches_its_proposals() {
-	local forwards answers
+	local saved answers event=$tracing/events/paxos/paxos_message_out/enable
+	[ -w "$event" ] || skip 'no tracepoints'
 	# It must know that commits are slow.
 	pile_up 1
-	forwards=$(counter 2 forward-out) answers=$(counter 2 done-in)
+	answers=$(counter 2 done-in)
+	: >"$tracing"/trace
+	echo 1 >"$event"
+	undo "echo 0 >$event"
 	pile_up 400
-	not grew 2 forward-out $((forwards + 200))
+	echo 0 >"$event"
+	saved=$(awk -F count= '/ forward 2>1 / { n += $2 - 1 } END { print n + 0 }' "$tracing"/trace)
+	say "$saved of 400 messages saved"
+	# With KASAN, sending one takes 3 of the 4 ms that a batch may wait.
+	[ "$saved" -ge "$(term 200 100)" ]
 	not grew 2 done-in $((answers + 200))
 }
 
