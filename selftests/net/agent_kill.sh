@@ -145,6 +145,14 @@ a_clock_that_is_set_back_and_forth_changes_nothing() {
 	acknowledged "$work/acks" 1 2 3
 }
 
+an_agent_that_is_slow_to_launch_is_not_taken_for_dead() {
+	mkdir "$work/slow"
+	printf '#!/bin/sh\nsleep 7\nexec %s "$@"\n' "$(type -P setsid)" >"$work/slow/setsid"
+	chmod +x "$work/slow/setsid"
+	kill -9 "$(agent_pid 3)"
+	PATH=$work/slow:$PATH logged "$cluster" start 3
+}
+
 run_tests \
 	three_hosts_form_a_group \
 	nothing_acknowledged_is_missing_after_agents_were_killed \
@@ -153,4 +161,5 @@ run_tests \
 	a_second_agent_is_refused_and_told_who_holds_the_group \
 	of_two_agents_that_attach_at_once_one_is_refused \
 	a_stopped_agent_of_a_follower_costs_nobody_a_leader \
-	a_clock_that_is_set_back_and_forth_changes_nothing
+	a_clock_that_is_set_back_and_forth_changes_nothing \
+	an_agent_that_is_slow_to_launch_is_not_taken_for_dead
