@@ -77,7 +77,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A running voter cannot vote
+          summary: A running voter or its replacement cannot vote
           description: paxosctl health names the member and the cause.
 
       - alert: PaxosDiskSlowerThanOthers

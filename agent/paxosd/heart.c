@@ -530,7 +530,8 @@ static void loop(struct heart *heart)
 		}
 		if (events[5].revents) {
 			/* The caller may have seen the end of the replay that makes this a member. */
-			if (membership.wants)
+			if (membership.wants &&
+			    !members_find(&heart->driver.state, process.config.self))
 				election_driver_look_again(&heart->driver);
 			health_look(&heart->driver.state, heart->suspected, agent_now());
 			control_serve(agent_now());

@@ -118,7 +118,8 @@ static bool probe_is_unsure(const struct probe *probe)
 static uint64_t probe_tick(struct probe *probe)
 {
 	const bool due = ++probe->idle >= IDLE_TICKS || probe_is_unsure(probe);
-	const bool was_slow = probe->samples[0] >= DISK_SLOW_US;
+	const uint32_t *samples = probe->samples;
+	const bool was_slow = MAX(samples[0], MAX(samples[1], samples[2])) >= DISK_SLOW_US;
 	uint64_t mean = 0;
 	const uint64_t syncs = probe_log(probe, &mean);
 
@@ -137,7 +138,7 @@ static uint64_t probe_tick(struct probe *probe)
 
 void *probe_run(void *unused __attribute__((unused)))
 {
-	struct probe probe = { .fd = -1 };
+	struct probe probe = { .fd = -1, .light = BURST_TICKS };
 
 	/* With a lower priority, it would measure the scheduler. */
 	pthread_setname_np(pthread_self(), "probe");

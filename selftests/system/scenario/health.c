@@ -335,6 +335,20 @@ SCENARIO(a_throttled_disk_is_named_without_load_until_it_is_repaired)
 	REFUSED(1, "ms for a sync", a, "paxosctl status --check");
 }
 
+SCENARIO(among_throttled_disks_a_restarted_agent_does_not_claim_a_fast_one)
+{
+	for (unsigned int host = 1; host <= 3; host++)
+		hosts[host].disk->spacing = 125 * MILLISECOND;
+	begin_idle(3);
+	task_sleep(40 * SECOND);
+	for_each_host(host) {
+		service_stop(NODE(host));
+		service_start(NODE(host));
+		task_sleep(IN_TIME);
+		stays_quiet(3);
+	}
+}
+
 SCENARIO(a_host_that_the_others_do_not_hear_is_not_fine)
 {
 	begin_idle(3);

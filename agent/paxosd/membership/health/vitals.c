@@ -111,7 +111,8 @@ void vitals_take(struct vitals *vitals, const struct group_state *state, uint64_
 						     ms_since(&storage.probe.since, now))),
 		.error = atomic_load(&storage.fatal_error) ?: atomic_load(&storage.probe.error),
 		.unable = why_unable(state),
-		.wants = membership.wants,
+		/* The leader promotes no others. */
+		.wants = membership.wants && (membership.generation || process.config.auto_replace),
 	};
 	for (unsigned int i = 0; i < state->n_members; i++)
 		take_link(vitals, state, &state->members[i], now);
