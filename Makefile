@@ -111,7 +111,7 @@ help:
 ## check-fence       fencing with the default lease, in virtual time
 ## check-dlm         three that share GFS2, and lose power, network and daemons;
 ##                   check-dlm-long: what takes longer;
-##                   check-dlm-kernels: on 6.1, 6.12 and the newest kernel;
+##                   check-dlm-kernels: also its short form on 6.12 and the newest kernel;
 ##                   check-dlm-new: one machine mounts GFS2 on the newest kernel
 ## check-storage     GFS2, OCFS2, shared LVM, clustered MD and volumes in a complete Debian
 ## check-volume      three that share an ext4 volume, whose holder fails 30 times
