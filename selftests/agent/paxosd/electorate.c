@@ -522,6 +522,7 @@ static void step(struct electorate *electorate, uint8_t id)
 	}
 	if (out.client && kernel->phase == PAXOS_NL_PHASE_LEADER) {
 		electorate->transfers++;
+		electorate->why = out.why;
 		kernel->yields_to = electorate->transfer_fails ? 0 : out.client;
 		electorate->transfer_fails = false;
 		kernel->yields_until = electorate->now + 1000;

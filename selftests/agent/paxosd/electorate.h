@@ -78,6 +78,7 @@ struct host {
  * @delay, @jitter: ms
  * @fsync: ms that a write takes
  * @campaigns, @changes, @resigned, @transfers: counted since the last clear
+ * @why: the reason for the last transfer
  * @last_leader: who was the last to get a quorum's promises
  */
 struct electorate {
@@ -98,6 +99,7 @@ struct electorate {
 	unsigned int changes;
 	unsigned int resigned;
 	unsigned int transfers;
+	const char *why;
 	uint8_t last_leader;
 	struct letter *letters;
 };

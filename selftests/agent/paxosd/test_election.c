@@ -222,6 +222,8 @@ static void test_in_a_chain_the_middle_leads(void **state)
 			electorate_run(&world, 20000);
 			assert_int_equal(world.changes, leaders[i] != 2);
 			assert_int_equal(world.transfers, leaders[i] != 2);
+			if (world.transfers)
+				assert_string_equal(world.why, "that one reaches more members");
 			assert_int_equal(electorate_leader(&world), 2);
 		}
 	}
@@ -481,6 +483,8 @@ static void test_a_leader_that_stalls_again_and_again_gives_way(void **state)
 			electorate_run(&world, 3000);
 		}
 		assert_int_equal(world.transfers, 1);
+		assert_string_equal(world.why,
+				    "it has itself paused or failed to lead several times");
 		assert_int_equal(world.changes, 1);
 		assert_int_not_equal(electorate_leader(&world), leader);
 		electorate_run(&world, 60000);
@@ -593,6 +597,7 @@ static void test_priority_zero_leads_until_another_can(void **state)
 	electorate_set(&world, 2, 1, true);
 	electorate_run(&world, 3000);
 	assert_int_equal(electorate_leader(&world), 2);
+	assert_string_equal(world.why, "its own Priority is 0");
 }
 
 static void test_left_to_a_person_it_does_nothing(void **state)
@@ -703,6 +708,7 @@ static void test_who_leaves_hands_the_lead_over(void **state)
 			electorate_run(&world, 1);
 		}
 		assert_int_not_equal(world.last_leader, leader);
+		assert_string_equal(world.why, "its own agent is stopping");
 		electorate_run(&world, 5000);
 		assert_int_not_equal(electorate_leader(&world), leader);
 		assert_int_equal(world.changes, 1);

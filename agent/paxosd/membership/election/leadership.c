@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <stddef.h>
 #include "membership/election/leadership.h"
 #include "membership/election/reach.h"
 
@@ -125,39 +126,32 @@ static bool disk_stalls(const struct election *election)
 	return election->settings.sync && election->kernel.stalled >= stall_limit(election) / MS;
 }
 
-/* Is there a reason to hand the lead over to member @id? */
-static bool should_hand_over(const struct election *election, uint8_t id, uint64_t now)
+/* The reason to hand the lead over to member @id, as the journal gives it, or NULL. */
+static const char *why_hand_over(const struct election *election, uint8_t id, uint64_t now)
 {
 	const struct election_peer *peer = &election->peers[id];
 
 	if (election->leaving)
-		return true;
-	/* A stranded host cannot wait for a pause that began in an earlier lead. */
-	if (is_outreached(election, peer, now))
-		return now >= election->transfer_next || may_hurry(election, peer, now) ||
-		       election->transfer_next < election->led + TRANSFER_PAUSE;
-	if (now < election->transfer_next)
-		return false;
-	if (election->penalty >= PENALTY_HANDS_OVER || disk_stalls(election))
-		return reach_covers(election, id, election->settings.self);
-	return !election->settings.priority && peer->word.priority &&
-	       now >= election->blind_until && now - election->led >= TIEBREAKER_LEAD &&
-	       (!peer->narrower_at || now - peer->narrower_at >= TIEBREAKER_HOLD) &&
-	       reach_covers_agents(election, id);
-}
-
-/* That reason, for the journal. */
-static const char *why_hand_over(const struct election *election, uint8_t id, uint64_t now)
-{
-	if (election->leaving)
 		return "its own agent is stopping";
-	if (is_outreached(election, &election->peers[id], now))
+	/* A stranded host cannot wait for a pause that began in an earlier lead. */
+	if (is_outreached(election, peer, now) &&
+	    (now >= election->transfer_next || may_hurry(election, peer, now) ||
+	     election->transfer_next < election->led + TRANSFER_PAUSE))
 		return "that one reaches more members";
-	if (disk_stalls(election))
-		return "its own disk is too slow";
-	if (election->penalty >= PENALTY_HANDS_OVER)
-		return "it has itself paused or failed to lead several times";
-	return "its own Priority is 0";
+	if (now < election->transfer_next)
+		return NULL;
+	if (election->penalty >= PENALTY_HANDS_OVER || disk_stalls(election)) {
+		if (!reach_covers(election, id, election->settings.self))
+			return NULL;
+		return disk_stalls(election) ? "its own disk is too slow" :
+					       "it has itself paused or failed to lead several times";
+	}
+	if (!election->settings.priority && peer->word.priority &&
+	    now >= election->blind_until && now - election->led >= TIEBREAKER_LEAD &&
+	    (!peer->narrower_at || now - peer->narrower_at >= TIEBREAKER_HOLD) &&
+	    reach_covers_agents(election, id))
+		return "its own Priority is 0";
+	return NULL;
 }
 
 /* Higher is better: first the kernels that member @id reaches, then the agents that it hears. */
@@ -179,7 +173,7 @@ static uint8_t successor(const struct election *election, uint64_t now)
 		const struct election_word *word = &election->peers[id].word;
 
 		if (id == election->settings.self ||
-		    !should_hand_over(election, id, now) ||
+		    !why_hand_over(election, id, now) ||
 		    election->silent_hosts & bit(id) ||
 		    !(word->flags & ELECTION_ABLE) ||
 		    word->leader != election->settings.self ||
