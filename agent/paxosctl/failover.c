@@ -46,8 +46,23 @@ static int read_service(struct store *store, const char *name)
 	return read_keys(store, name, "");
 }
 
-/* A host name is known only while that host reports on some service. */
-static int find_host(struct store *store, const char *host, uint8_t *found)
+/*
+ * systemctl start returns before a host has checked its parts and reported. Returns false
+ * once this command has waited long enough for that.
+ */
+static bool wait_for_reports(void)
+{
+	static int waited_ms;
+
+	if (waited_ms >= REPORT_MS)
+		return false;
+	poll(NULL, 0, LOOK_MS);
+	waited_ms += LOOK_MS;
+	return true;
+}
+
+/* A host name is known only while that host reports on some service; otherwise @found is 0. */
+static int look_up_host(struct store *store, const char *host, uint8_t *found)
 {
 	const struct paxos_result *list;
 	static struct placement any;
@@ -67,8 +82,18 @@ static int find_host(struct store *store, const char *host, uint8_t *found)
 			*found = id;
 		}
 	}
-	if (list->error || *found)
-		return store_complain(store, list->error, list->text);
+	return store_complain(store, list->error, list->text);
+}
+
+static int find_host(struct store *store, const char *host, uint8_t *found)
+{
+	int result;
+
+	do
+		result = look_up_host(store, host, found);
+	while (!result && !*found && wait_for_reports());
+	if (result || *found)
+		return result;
 	return wrong(store->arguments, "no host called '%s' runs paxos-failover: see paxosctl failover list, or give the member id",
 		     host);
 }
@@ -148,15 +173,14 @@ static bool has_reported(const char *host)
 	return false;
 }
 
-/* As read_service(). systemctl start returns before a host has checked its parts and reported. */
+/* As read_service(), but gives @host time to report. */
 static int await_report(struct store *store, const char *name, const char *host)
 {
-	int result = read_service(store, name);
+	int result;
 
-	for (int ms = 0; !result && ms < REPORT_MS && !has_reported(host); ms += LOOK_MS) {
-		poll(NULL, 0, LOOK_MS);
+	do
 		result = read_service(store, name);
-	}
+	while (!result && !has_reported(host) && wait_for_reports());
 	return result;
 }
 
@@ -197,10 +221,9 @@ static int prefer(struct store *store)
 	uint8_t id = 0;
 	int result;
 
-	if (strcmp(host, "none"))
-		result = await_report(store, name, host) ?: find_host(store, host, &id);
-	else
-		result = read_service(store, name);
+	result = read_service(store, name);
+	if (!result && strcmp(host, "none"))
+		result = find_host(store, host, &id);
 	result = result ?: set_field(store, name, "prefer", 0, id);
 	if (!result && id)
 		tell("%s prefers host %u\n", name, id);
@@ -218,7 +241,7 @@ static int await_departures(struct store *store, const struct paxos_result *list
 	for (size_t at = 0; placement_next(&before, list, &at);) {
 		if (before.owner != id)
 			continue;
-		result = follow(store, before.name);
+		result = await_report(store, before.name, NULL) ?: follow(store, before.name);
 		if (!result && service.owner == id)
 			result = complain_of_health(store);
 		worst = result > worst ? result : worst;

@@ -31,12 +31,15 @@ a_service_needs_a_fit_standby() {
 	touch "$work/host-2/web.service.missing"
 	# systemctl start returns before the host has reported.
 	refused 1 'cannot take app: web.service' failover move app host2 &
-	local mover=$!
+	local early=($!) pid
+	not failover drain 1 2>&1 | grep 'no fit standby: host 2' &
+	early+=($!)
+	failover drain --off host2 &
+	early+=($!)
 	sleep 1
 	manager 2
-	wait $mover
+	for pid in "${early[@]}"; do wait "$pid"; done
 	until_true listed 2 'unfit.*web.service cannot be loaded'
-	refused 1 'no fit standby: host 2' failover drain 1
 	failover drain --off host1
 	rm "$work/host-2/web.service.missing"
 	until_true is_fine 3
