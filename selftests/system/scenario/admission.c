@@ -91,6 +91,20 @@ SCENARIO(no_host_is_fine_until_a_replacement_votes)
 	UNTIL(!look(NODE(1), "paxosctl status --check")->status);
 }
 
+/* Four voters survive no more failures than three. */
+SCENARIO(a_fifth_voter_is_awaited_but_a_fourth_is_not)
+{
+	settings.one_file = true;
+	found(3, "Window = 16\nLogSize = 32\nTransferRate = 1M\n");
+	fill(1, 300, 30000);
+	for (unsigned int host = 4; host <= 5; host++) {
+		set_up(host);
+		node_await_vote(NODE(host));
+	}
+	CHECK(!logged(1, "member 4 is catching up") && logged(1, "member 5 is catching up"));
+	check_fine();
+}
+
 SCENARIO(not_even_a_reinstalled_majority_founds_again)
 {
 	found_with_one_file(3);
