@@ -153,7 +153,7 @@ static struct target_type paxos_target = {
 
 static int __init dm_paxos_init(void)
 {
-	return dm_register_target(&paxos_target);
+	return volume_init() ?: dm_register_target(&paxos_target);
 }
 
 static void __exit dm_paxos_exit(void)

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <linux/module.h>
 #include <linux/nsproxy.h>
 #include <linux/paxos_kv.h>
 #include <linux/sched.h>
@@ -12,6 +13,30 @@
 
 static LIST_HEAD(volumes);
 static DEFINE_MUTEX(volumes_mutex);
+
+/*
+ * After an upgrade, this module must load beside the older paxos_kv that is still running.
+ * These functions are stable, but their CRCs follow the private layout of struct paxos_kv,
+ * so they are looked up by name. The other imports keep paxos_kv loaded.
+ */
+static typeof(&paxos_kv_open) kv_open __ro_after_init;
+static typeof(&paxos_kv_close) kv_close __ro_after_init;
+static typeof(&paxos_fenced_trylock) fenced_trylock __ro_after_init;
+
+static void * __init unpinned(void *symbol)
+{
+	if (symbol)
+		symbol_put_addr(symbol);
+	return symbol;
+}
+
+int __init volume_init(void)
+{
+	kv_open = unpinned(symbol_get(paxos_kv_open));
+	kv_close = unpinned(symbol_get(paxos_kv_close));
+	fenced_trylock = unpinned(symbol_get(paxos_fenced_trylock));
+	return kv_open && kv_close && fenced_trylock ? 0 : -ENOENT;
+}
 
 static bool name_fits(const char *name)
 {
@@ -71,13 +96,13 @@ static int volume_lock(struct volume *volume)
 {
 	char name[sizeof(PAXOS_VOLUME_LOCK) + PAXOS_VOLUME_NAME_MAX];
 
-	volume->kv = paxos_kv_open(current->nsproxy->net_ns, volume->group, 0);
+	volume->kv = kv_open(current->nsproxy->net_ns, volume->group, 0);
 	if (IS_ERR(volume->kv))
 		return PTR_ERR(volume->kv);
 	snprintf(name, sizeof(name), PAXOS_VOLUME_LOCK "%s", volume->name);
-	volume->lock = paxos_fenced_trylock(volume->kv, name, &volume->holder);
+	volume->lock = fenced_trylock(volume->kv, name, &volume->holder);
 	if (IS_ERR(volume->lock))
-		paxos_kv_close(volume->kv);
+		kv_close(volume->kv);
 	return PTR_ERR_OR_ZERO(volume->lock);
 }
 
@@ -135,6 +160,6 @@ void volume_put(struct volume *volume)
 		       volume->name, err);
 	else
 		DMINFO("volume %s: released", volume->name);
-	paxos_kv_close(volume->kv);
+	kv_close(volume->kv);
 	kfree(volume);
 }

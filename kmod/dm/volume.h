@@ -30,6 +30,7 @@ struct volume {
 	struct paxos_fenced_holder holder;
 };
 
+int volume_init(void);
 /* Process context. After an error, @ti->error is set. */
 struct volume *volume_get(struct dm_target *ti, u32 group, const char *name);
 void volume_put(struct volume *volume);
