@@ -33,7 +33,7 @@ void names_add(struct names *names, const char *name)
 	if (names->n < SNAPSHOT_SECTIONS_MAX && *name &&
 	    !names_have(names, name))
 		snprintf(names->names[names->n++], sizeof(names->names[0]),
-			 "%s", name);
+			 "%.*s", SNAPSHOT_NAME_MAX, name);
 }
 
 const char *names_unsaved(const struct names *names,
