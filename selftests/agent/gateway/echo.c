@@ -272,6 +272,12 @@ static void keep_alive(struct call *call, const void *context)
 	call_reply(call, &response);
 }
 
+/* Without this, a stream that is broken off would wait for its answer. */
+static void keep_alive_gone(struct call *call)
+{
+	(void)call;
+}
+
 /* Never answered: the client has to give up. */
 static void lock(struct call *call, const void *request)
 {
@@ -336,7 +342,8 @@ const struct method methods[] = { { .path = "/etcdserverpb.KV/Range",
 				    .response = &api_lease_keep_alive_response,
 				    .many_requests = true,
 				    .many_responses = true,
-				    .take = keep_alive },
+				    .take = keep_alive,
+				    .gone = keep_alive_gone },
 				  { .path = "/v3lockpb.Lock/Lock",
 				    .json = { "lock/lock" },
 				    .request = &api_lock_request,

@@ -229,7 +229,7 @@ static void add_http1(struct buffer *text)
 {
 	buffer_text(
 		text,
-		"POST /v3/kv/put HTTP/1.1\r\nContent-Length: 28\r\n\r\n"
+		"POST /v3/kv/put HTTP/1.1\r\nContent-Length: 29\r\n\r\n"
 		"{\"key\":\"aw==\",\"value\":\"dg==\"}"
 		"POST /v3/lease/keepalive HTTP/1.1\r\nTransfer-Encoding: chunked\r\n"
 		"\r\n9\r\n{\"ID\":7} \r\n8\r\n{\"ID\":8}\r\n0\r\n\r\n"
