@@ -70,7 +70,8 @@ the_status_is_shown_to_any_user() {
 	fragment
 	on 1 setpriv --reuid 65534 --regid 65534 --clear-groups paxosctl -j status |
 		grep -c '"leader":'
-	large_blocks_were_refused
+	# With 16 KiB pages, kmalloc() may find room for it in a slab that it already has.
+	grep -Eq '^KernelPageSize: +16 ' /proc/self/smaps || large_blocks_were_refused
 }
 
 # The three hosts together need more blocks for each large burst than their pool holds.
@@ -117,7 +118,7 @@ records_that_pile_up_reach_the_disk() {
 small_records_do_so_even_if_the_pool_is_empty() {
 	fragment
 	modprobe paxos_fail symbol=paxos_block_get every=1
-	pile_up 10
+	pile_up 12	# more than the largest slab object, which is two pages of up to 16 KiB
 	[ "$(</sys/module/paxos_fail/parameters/failed)" -gt 0 ]
 }
 
