@@ -19,9 +19,9 @@ static DEFINE_MUTEX(volumes_mutex);
  * These functions are stable, but their CRCs follow the private layout of struct paxos_kv,
  * so they are looked up by name. The other imports keep paxos_kv loaded.
  */
-static typeof(&paxos_kv_open) kv_open __ro_after_init;
-static typeof(&paxos_kv_close) kv_close __ro_after_init;
-static typeof(&paxos_fenced_trylock) fenced_trylock __ro_after_init;
+static typeof(paxos_kv_open) *kv_open __ro_after_init;
+static typeof(paxos_kv_close) *kv_close __ro_after_init;
+static typeof(paxos_fenced_trylock) *fenced_trylock __ro_after_init;
 
 static void * __init unpinned(void *symbol)
 {
