@@ -43,7 +43,7 @@ class Server:
         return self.process is not None
 
     def log(self) -> str:
-        """What it has printed since it last started."""
+        """What it has printed since it last started. A gateway's log can lag its responses."""
         return self.output.read_text(errors="replace")
 
     def launch(self, command: Sequence[str | Path], ready: Callable[[], bool],

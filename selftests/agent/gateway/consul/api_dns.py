@@ -425,7 +425,7 @@ def test_queries_wait_for_a_recursor_without_holding_up_others() -> None:
         if i % 50 == 0:
             equal(summary(ask(gateway, "node1.node.consul")), ["NOERROR", "127.0.0.1"])
     equal(summary(ask(gateway, "alias.test")), ["SERVFAIL"])
-    assert "wait for a DNSRecursor" in gateway.log()
+    until(lambda: "wait for a DNSRecursor" in gateway.log())
     release.set()
     equal(sorted(receive(patient).id for _ in range(21)), [0, *range(2, 22)])
     equal(patient.recv(1), b"")
