@@ -55,13 +55,7 @@ if [ -z "${real-}${PAXOS_NATIVE-}" ]; then
 			continue
 		fi
 		PAXOS_NEW=1 $here/e2e-test "$work/e2e" "$test"
-		# The heartbeats of its groups would slow down all later tests.
-		# shellcheck disable=SC2016 # for the guest's shell
-		guest 'for group in /run/paxos-cluster/group-*/1.conf; do
-			group=${group%/*}; rm "$group/1.conf"
-			for i in 1 2 3; do
-				nsenter --net=/run/netns/paxos-$i paxosctl group del "${group##*-}"
-			done; done' >&2
+		delete_new_groups >&2
 	done
 elif unshare -rn true; then
 	printf '%s\n' "${tests[@]}" | xargs -d '\n' -n 1 -P $JOBS unshare -rn $here/e2e-test "$work/e2e"

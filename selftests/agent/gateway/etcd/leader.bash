@@ -16,6 +16,14 @@ upload() {
 	exec {fd}>&-
 }
 
+a_group_in_memory_serves_beside_the_durable_one() {
+	serve 1 memory new
+	at=$one ctl put key volatile
+	[ "$(at=$one ctl get key --print-value-only)" = volatile ]
+	guest 'paxosctl kv get -g 1 memory/key 2>&1 | grep "no such key"'
+	delete_new_groups
+}
+
 # The write goes to the leader, and a follower sends the snapshot.
 a_snapshot_restores_into_a_new_cluster() {
 	local host
@@ -154,7 +162,8 @@ term_and_ttl_survive_a_restart() {
 	guest 'paxosctl campaign --wait -g 1'
 }
 
-check a_snapshot_restores_into_a_new_cluster the_checksum_of_a_snapshot_is_verified \
+check a_group_in_memory_serves_beside_the_durable_one \
+	a_snapshot_restores_into_a_new_cluster the_checksum_of_a_snapshot_is_verified \
 	the_term_rises_with_every_move_of_the_leader \
 	a_follower_that_was_cut_off_tells_the_leaders_ttl term_and_ttl_survive_a_restart \
 	a_snapshot_of_etcd_itself_is_recognized

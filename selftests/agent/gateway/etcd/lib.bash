@@ -71,7 +71,7 @@ until_true() {
 	done
 }
 
-# serve HOST PREFIX: start paxos-etcd there, with an empty store.
+# serve HOST PREFIX [new]: start paxos-etcd there, with an empty store. For "new", see member.
 serve() {
 	local fd line
 	if [ -n "${PAXOS_NATIVE-}" ]; then
@@ -79,13 +79,23 @@ serve() {
 		exec {fd}< <("$PAXOS_NATIVE" "$1" "$2" </dev/null 2>&1 &)
 	else
 		exec {fd}<>/dev/tcp/127.0.0.1/20099
-		echo "cd /paxos && . selftests/agent/gateway/etcd/member $1 $2" >&"$fd"
+		echo "cd /paxos && . selftests/agent/gateway/etcd/member $*" >&"$fd"
 	fi
 	while IFS= read -r line <&"$fd"; do
 		[ "$line" != published ] || return 0
 		say "$line"
 	done
 	wrong "paxos-etcd on host $1 ended"
+}
+
+# Their heartbeats would slow down all later tests.
+delete_new_groups() {
+	# shellcheck disable=SC2016 # for the guest's shell
+	guest 'for group in /run/paxos-cluster/group-*/1.conf; do
+		group=${group%/*}; rm "$group/1.conf"
+		for i in 1 2 3; do
+			nsenter --net=/run/netns/paxos-$i paxosctl group del "${group##*-}"
+		done; done'
 }
 
 fault() {
