@@ -115,7 +115,10 @@ a_stalled_snapshot_keeps_one_copy_and_holds_up_no_write() {
 	for ((i = 0; i < keys; i++)); do
 		put "key/$i" 1048576
 	done
-	until_true at_least 1 last "$(store 1 revision)"
+	# So that no automatic snapshot is due or in progress.
+	on 1 paxosctl snapshot save "$work/backup"
+	rm "$work/backup"
+	until_true says 1 ended "$(tells 1 begun)"
 	counted 1 slow 3000
 	kv put wake counted
 	spawn 1 paxosctl snapshot save "$work/backup"

@@ -18,7 +18,7 @@ static struct consumer *const counted = &kernel.list[0];
 static enum stand stand;
 /* Each slot that only the kernel has; NULL: it does not show them. */
 static const char *unwritten;
-static bool looked;
+static bool looked, holds_view;
 static struct snapshot *own;	/* of the thread */
 /* What the thread did. @stale: snapshots that had their names at a reload. */
 static unsigned int reloads, stale;
@@ -121,6 +121,8 @@ int __wrap_consumer_begin_snapshot(struct netlink *netlink, uint32_t group, uint
 {
 	begun->slot = COMMIT;
 	begun->consumers = kernel;
+	if (holds_view)
+		return -EBUSY;
 	return counted->wants ? -EAGAIN : 0;
 }
 
@@ -188,6 +190,7 @@ static int setup_member(void **state)
 				      .saves = true, .loads = true, .digests = true };
 	stand = STAND_SERVES;
 	unwritten = "a plain value";
+	holds_view = false;
 	reloads = 0;
 	stale = 0;
 	return 0;
@@ -314,6 +317,22 @@ static void so_do_slots_that_it_does_not_show(void **state)
 	assert_false(unused_store_up_to(own, COMMIT));
 }
 
+/* A subsystem releases its view in its own thread, some time after the snapshot has ended. */
+static void a_backup_waits_for_the_previous_view_to_be_released(void **state)
+{
+	(void)state;
+	replica.snapshots.asked = 1;
+	holds_view = true;
+	look();
+	assert_int_equal(replica.snapshots.done, 0);
+	assert_false(replica.snapshots.fails);
+	holds_view = false;
+	look();
+	assert_int_equal(replica.snapshots.done, 1);
+	assert_string_equal(replica.snapshots.error, "");
+	assert_true(is_taken());
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup_member, teardown)
 
 int main(void)
@@ -326,6 +345,7 @@ int main(void)
 		TEST(it_does_not_reload_while_they_may_come_back),
 		TEST(slots_that_only_the_kernel_has_count_for_the_store),
 		TEST(so_do_slots_that_it_does_not_show),
+		TEST(a_backup_waits_for_the_previous_view_to_be_released),
 	};
 
 	return cmocka_run_group_tests_name("snapshot_thread", tests, NULL, NULL);

@@ -284,7 +284,7 @@ static int take(struct snapshot *snapshot)
 		return fails(snapshot, "this member's state differs from another's: see paxosctl status");
 	result = consumer_begin_snapshot(&netlinks.consumer, process.config.group,
 					 port(), &begun);
-	if (result == -EAGAIN &&
+	if ((result == -EAGAIN || result == -EBUSY) &&
 	    (snapshot->requested || atomic_load(&replica.gap_after)))
 		return not_yet(snapshot, netlinks.consumer.error);
 	if (result)
@@ -341,8 +341,8 @@ static uint32_t requests(struct snapshots *shared)
 }
 
 /*
- * If a person has asked for a snapshot, take it and answer. A subsystem that was
- * just loaded gets some time to catch up.
+ * If a person has asked for a snapshot, take it and answer. A subsystem gets some
+ * time to catch up, or to release the previous snapshot.
  */
 static void answer(struct snapshot *snapshot, uint32_t asked)
 {
