@@ -165,8 +165,13 @@ static int paxosd_read(void)
 	for (unsigned int i = 0; i < config.n_grants; i++)
 		check_grant(&config.grants[i]);
 	REQUIRE(!config_read_offline(&again, FORMAT_PATH, trial_error, sizeof(trial_error)));
-	REQUIRE(!config_read_again(&again, &config, &config, FORMAT_PATH, trial_error,
-				   sizeof(trial_error)));
+	/* A start only warns about a Grant that version 1.5 accepted. A reload refuses it. */
+	if (config_read_again(&again, &config, &config, FORMAT_PATH, trial_error,
+			      sizeof(trial_error))) {
+		REQUIRE(strstr(config.warning, "This line grants nothing") ||
+			strlen(config.warning) == sizeof(config.warning) - 1);
+		return 0;
+	}
 	check_reload();
 	check_names();
 	check_first();
@@ -213,6 +218,7 @@ const struct format format_paxosd_ipv6 = {
 		  "?[Member]\nId = 64\nAddress = db6|?[Member]\nId = 63\nAddress = db2|"
 		  "?[Member]\nId = 62\nAddress = <[fe80::1%lo]:7400~[fd00::1:1]:7401~10.0.0.1>|"
 		  "[Group]|Id = 7|Cluster = 000102030405060708090A0B0C0D0E0F|Self = 1|"
+		  "?Grant = ann write a/# hers|"
 		  "KeyFile = '/etc/paxos/key' # quoted|?Roaming = interface|"
 		  "?<~OtherKeyFile = /key\n>OtherKey = <" OTHER_KEY "~" KEY ">|"
 		  "?Durability = memory<~\nLogSpace = 1G>|" },
