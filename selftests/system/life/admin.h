@@ -29,6 +29,7 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @lost_heard: its file "heard" was damaged
  * @begins_late: it has logged that its log begins after slot 1
  * @started_over: it has logged that it has set its state aside
+ * @skipped: it has logged that it continues after a snapshot
  * @damaged_in: the boot of its host in which its files were last damaged
  * @troubled: until when its agent has a reason to exit with 1
  * @held: until when its agent may be unable to exit: it is stopped, or waits for its disk
@@ -41,7 +42,7 @@ struct node {
 	unsigned int id, damaged_in;
 	bool busy, wounded, off, enabled, active, refused, removed, begins_late, lost_end;
 	bool lost_heard;
-	bool started_over;
+	bool started_over, skipped;
 	uint64_t troubled, held;
 	struct process *agent, *clients[2];
 	char last_words[600], repair_error[600];

@@ -255,7 +255,11 @@ bool fault_link(struct step *step)
 		process_start(node_pick(step, VOTER, NULL)->host, (const char *[]){ "client", "burst", NULL });
 	task_sleep(4 * SECOND);
 	for_each_member(node) {
+		node->skipped = false;
 		process = look(node, "paxosctl kv put -t 3s link x");
+		/* A snapshot does not tell the outcome of a write whose slot it covers. */
+		if (node->skipped && strstr(last_line(process), ": unknown: "))
+			process = look(node, "paxosctl kv put -t 1s link x");
 		/* "plus the time to copy what it has missed": every host's ballast, at 1 MiB/s. */
 		if (settings.ballast && process->status &&
 		    (strstr(last_line(process), ": behind: ") ||
