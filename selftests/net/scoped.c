@@ -844,6 +844,8 @@ static void crowd(void)
 	unsigned int i, n;
 	uint64_t sixth;
 
+	/* Reads need no disk. They keep their places only behind a write. */
+	post_puts(root, "big/first", 1);
 	for (i = 0; i < 5; i++) {
 		sockets[i] = user(3001 + i);
 		TIMED(BARRIER);
