@@ -75,6 +75,7 @@ the_machine_has_small_reserves() {
 	need_module paxos_gate
 	need_module paxos_kv_lock
 	not grep -q / /proc/swaps || skip "this machine has swap of its own"
+	not grep -q '^CmaTotal: *[1-9]' /proc/meminfo || skip "paxos_gate cannot take CMA: boot with cma=0"
 	mkdir "$work/files"
 	undo "echo $(<"$MIN_FREE") >$MIN_FREE"
 	undo no_swap
