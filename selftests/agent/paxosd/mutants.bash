@@ -263,6 +263,8 @@ mutant replaced-value-counts test_repair damage_is_repaired_or_waited_for_and_ne
 	storage/repair/sieve.c 'value->record.lsn < reach->repeated' 'false'
 mutant unclosed-hole-ignored test_repair a_last_batch_that_was_durable_is_not_torn \
 	storage/repair/sieve.c 'sieve->unclosed && value->holes' 'false && value->holes'
+mutant bound-covers-later-votes test_repair a_vote_that_is_lost_after_the_bound_is_not_taken_for_none \
+	storage/repair/sieve.c 'sieve->scan.unclosed = false;' ''
 mutant old-file-trusted test_repair a_file_from_before_a_repair_brings_back_no_replaced_value \
 	storage/repair/sieve.c 'mixed = sieve->trailed' 'mixed = false'
 mutant trim-chooses-values test_repair damage_is_repaired_or_waited_for_and_never_served \

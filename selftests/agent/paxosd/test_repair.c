@@ -613,6 +613,57 @@ static void the_log_grows_during_a_repair_and_keeps_its_lsn(void **state)
 	assert_int_equal(one->wal.end.lsn, one->meaning.lsn);
 }
 
+/*
+ * The last segment is hit and bounded, but the agent has it open and writes @batches more, the
+ * first with a vote. Returns whether the repair ends; if so, it must have kept everything.
+ */
+static bool repairs_despite_later_writes(enum harm how, uint64_t at, unsigned int batches)
+{
+	struct mend *mend;
+
+	history_commit(one);
+	history_write(one);
+	harm(one, how, 2, at);
+	mend = survey(one, &one->index, NULL);
+	must(mend, mend_bound(mend, &one->wal.reach));
+	while (mend_wanted(mend))
+		give(mend);
+	must(mend, mend_copy(mend));
+	if (batches)
+		history_accept(one, 6, 0);
+	while (batches--) {
+		history_promise(one);
+		history_write(one);
+	}
+	if (mend_copy(mend) || mend_finish(mend)) {
+		assert_non_null(strstr(mend->error, "damaged during the repair"));
+		mend_free(mend);
+		return false;
+	}
+	install(one, mend);
+	expect_whole(one, 0);
+	return true;
+}
+
+static void a_vote_that_is_lost_after_the_bound_is_not_taken_for_none(void **state)
+{
+	unsigned int batches;
+
+	/* The last counts reach the next segment, whose trailers are intact. */
+	for (batches = 0; batches <= SEGMENT / WAL_BLOCK; batches++) {
+		assert_int_equal(repairs_despite_later_writes(MISSING, 0, batches), !batches);
+		teardown(state);
+		setup(state);
+		/* Without the header's salt, later batches cannot be verified. */
+		assert_int_equal(repairs_despite_later_writes(TRUNCATED, 0, batches), !batches);
+		teardown(state);
+		setup(state);
+		assert_true(repairs_despite_later_writes(TRUNCATED, 3 * WAL_BLOCK, batches));
+		teardown(state);
+		setup(state);
+	}
+}
+
 /* The files stay for a moment after the index has dropped them. */
 static void segments_that_are_trimmed_meanwhile_are_no_damage(void **state)
 {
@@ -995,6 +1046,7 @@ int main(int argc, char **argv)
 		TEST(a_later_trailer_shows_that_a_batch_is_not_torn),
 		TEST(an_unreadable_block_at_the_end_may_hide_a_batch),
 		TEST(the_log_grows_during_a_repair_and_keeps_its_lsn),
+		TEST(a_vote_that_is_lost_after_the_bound_is_not_taken_for_none),
 		TEST(segments_that_are_trimmed_meanwhile_are_no_damage),
 		TEST(a_repair_may_be_killed_at_any_step),
 		TEST(a_repair_may_lose_its_power_at_any_step),

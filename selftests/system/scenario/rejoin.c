@@ -364,3 +364,27 @@ SCENARIO(a_repair_finds_members_that_neither_its_file_nor_its_log_knows)
 	UNTIL(logged(1, "is repaired: damaged places"));
 	ends_well();
 }
+
+/* The scrub notices first, so the member votes into the deleted file while the repair runs. */
+SCENARIO(a_repair_keeps_the_votes_that_go_to_a_deleted_segment)
+{
+	found(3, "AutoReplace = no\n");
+	fill(1, 70, 8000);
+	task_sleep(SECOND);
+	power_off(2);
+	power_on(2);
+	/* The first scrub is then in the middle of the previous segment. */
+	task_sleep(32 * SECOND + 200 * MILLISECOND);
+	cut(2, 1, TRAFFIC_TCP);
+	cut(2, 3, TRAFFIC_TCP);
+	fill(1, 1, 100);
+	tree_remove(&hosts[2], STATE "/0000000003.wal");
+	UNTIL(logged(2, "the repair is under way"));
+	task_sleep(50 * MILLISECOND);
+	fill(1, 1, 100);
+	CHECK(!logged(2, "does not vote"));
+	cut(2, 1, 0);
+	cut(2, 3, 0);
+	UNTIL(logged(2, "is repaired: damaged places"));
+	ends_well();
+}

@@ -602,7 +602,8 @@ static enum scan_event take_record(struct scan *scan)
 	}
 	scan->between = false;
 	scan->chained &= !!scan->records;
-	if (!scan->lost)
+	/* A bound covers a hole only as far as the log went then. */
+	if (!scan->lost || !scan->unclosed)
 		return hole(scan, scan->at, "the records are incomplete or damaged");
 	scan->at = scan->at < scan->segment.size ? scan->at + sizeof(uint64_t) : end;
 	return SCAN_MORE;

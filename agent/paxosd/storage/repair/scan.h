@@ -53,7 +53,7 @@ struct scan_source {
  * @records: the end of the records of this batch; 0: no intact header says it
  * @between: a batch should begin at @at
  * @lost: nothing intact has come since the last hole
- * @unclosed: no trailer has
+ * @unclosed: no trailer has, and no sieve_bound()
  * @lsn, @crc: what the next batch must continue; @crc only if @chained
  * @header: the last intact one, with the cluster of any recovery since; its sequence is 0
  *	if there was none

@@ -125,6 +125,7 @@ void sieve_bound(struct sieve *sieve, const struct wal_reach *reach)
 	bound.rewritten = sieve->reach.rewritten;
 	take_hole(sieve);
 	take_trailer(sieve, &bound);
+	sieve->scan.unclosed = false;
 }
 
 /* Returns whether the caller is to get it. */
