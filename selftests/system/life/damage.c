@@ -117,15 +117,16 @@ static uint64_t segment_last(const struct inode *directory)
 }
 
 /* As after a check of the file system: a segment is gone, or ends within an old block. */
-static bool segment_damage(struct step *step, struct node *node)
+static bool segment_damage(struct step *step, struct node *node, bool last)
 {
 	const struct inode *directory = tree_find(node->host, STATE);
 	struct inode *durable = directory_find(directory, "durable");
-	unsigned int tries = 8;
+	unsigned int tries = last ? 64 : 8;
 	struct spot spot;
 	char path[64];
 
-	while (!spot_pick(step, node, &spot) || !segment_number(spot.name))
+	while (!spot_pick(step, node, &spot) ||
+	       segment_number(spot.name) < (last ? segment_last(directory) : 1))
 		if (!--tries)
 			return false;
 	if (segment_number(spot.name) == segment_last(directory)) {
@@ -295,7 +296,7 @@ static bool node_await_repair(struct step *step, struct node *node)
 bool fault_damage(struct step *step)
 {
 	struct node *node = node_pick(step, VOTER, node_is_idle);
-	const bool crowded = !pick(step, 6);
+	const bool crowded = !pick(step, 6), scrubbing = !crowded && !pick(step, 4);
 	unsigned int tries, n = 0;
 
 	if (!node || !cluster_can_spare())
@@ -303,22 +304,27 @@ bool fault_damage(struct step *step)
 	node->busy = true;
 	node->wounded = true;
 	/* A scrub follows each start. */
-	if (crowded) {
+	if (crowded || scrubbing) {
 		service_stop(node);
 		service_start(node);
 	}
+	/* The damage then strikes about when that begins, so the repair races with the writer. */
+	if (scrubbing)
+		task_sleep((28 + node->id % 8) * SECOND + pick(step, SECOND));
 	tree_copy(node->host, STATE, node->host, EARLIER);
 	insist(NULL, node, "paxosctl kv put later x");
 	task_sleep(2 * SECOND);
 	node->repair_error[0] = '\0';
 	node->damaged_in = node->host->boots;
-	if (!pick(step, 3))
-		n += segment_damage(step, node);
+	if (scrubbing || !pick(step, 3))
+		n += segment_damage(step, node, scrubbing);
 	for (tries = !n + pick(step, 6); tries--;)
 		n += spot_damage(step, node);
 	tree_remove(node->host, EARLIER);
 	if (crowded) {
 		node_await_crowded_scrub(node);
+	} else if (scrubbing) {
+		task_sleep(5 * SECOND);
 	} else if (!pick(step, 12)) {
 		segments_lose(node);
 	} else if (pick(step, 2)) {

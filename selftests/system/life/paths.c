@@ -32,6 +32,7 @@ static const struct path {
 	{ "a repair copies values", "copied from other members: " },
 	{ "a repair begins while the member votes", "votes, but could not restart: the repair is under way" },
 	{ "a repair waits for other members", "cannot repair its log yet" },
+	{ "a repair meets new damage", "damaged during the repair" },
 	{ "a repair skips trimmed slots", "the repaired log begins after slot" },
 	{ "a segment is missing", ": the file is missing" },
 	{ "a segment is truncated", ": the file ends here" },
