@@ -9,8 +9,8 @@
 # Three hosts, each with a disk of its own whose writes take 0.5 ms, in memory;
 # the clock counts instructions, a nanosecond each, of the one processor that all
 # three share. A proposal every 20 ms on the leader's host, while host 3 is away,
-# while some 80 MB of log are brought to it, and when it is level. Prints a line
-# for each rate and phase: RATE PHASE COUNT MEAN MEDIAN P99, in microseconds.
+# while some 80 MB of log are brought to it, at the end of that, and when it is level.
+# Prints a line for each rate and phase: RATE PHASE COUNT MEAN MEDIAN P99, in microseconds.
 
 set -euo pipefail
 cluster=scripts/cluster
@@ -103,8 +103,9 @@ for rate; do
 	while brings; do
 		proposals 20 >>"/run/during-$rate"
 	done
-	# The last of them may have been when all was over.
-	head -n -20 "/run/during-$rate" | phase "$rate" during
+	# The kernel fetches the last LogSize slots itself, whatever the rate.
+	head -n -40 "/run/during-$rate" | phase "$rate" during
+	tail -n 40 "/run/during-$rate" | phase "$rate" end
 	await is_level
 	sleep 2
 	proposals 250 | phase "$rate" level
