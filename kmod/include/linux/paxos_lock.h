@@ -29,8 +29,8 @@
  * revokes the lease or deletes the key: lost() is called when this host applies
  * that, and by then somebody else may hold the lock.
  *
- * Keeping a lease alive needs a little memory, allocated atomically, and the
- * store must first apply all entries before it (linux/paxos_kv.h). A host that
+ * Keeping a lease alive needs a little memory, allocated atomically, and waits
+ * for earlier entries only briefly, unless one may revoke the lease. A host that
  * finds no memory for four fifths of the lease's time loses the lock, with
  * lost() in time.
  *
