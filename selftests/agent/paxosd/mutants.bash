@@ -265,6 +265,11 @@ mutant unclosed-hole-ignored test_repair a_last_batch_that_was_durable_is_not_to
 	storage/repair/sieve.c 'sieve->unclosed && value->holes' 'false && value->holes'
 mutant bound-covers-later-votes test_repair a_vote_that_is_lost_after_the_bound_is_not_taken_for_none \
 	storage/repair/sieve.c 'sieve->scan.unclosed = false;' ''
+mutant bound-precedes-survey test_scrub a_bound_covers_nothing_that_was_written_after_the_kernel_gave_it \
+	sync/repair/repair.c '&& close_end(attempt, &why)' \
+	'&& ((mend->source.index && mend_survey(mend)) || close_end(attempt, &why))'
+mutant old-file-ends-the-log test_repair an_old_file_in_place_of_the_open_segment_is_not_its_end \
+	storage/repair/rewrite.c 'mend->copy.reach.lsn < mend->source.log->end.lsn' 'false'
 mutant old-file-trusted test_repair a_file_from_before_a_repair_brings_back_no_replaced_value \
 	storage/repair/sieve.c 'mixed = sieve->trailed' 'mixed = false'
 mutant trim-chooses-values test_repair damage_is_repaired_or_waited_for_and_never_served \

@@ -808,6 +808,36 @@ static void a_file_from_before_a_repair_brings_back_no_replaced_value(void **sta
 	repair_alone(expect_lost("slots 5 to 6", false));
 }
 
+/* Its trailers are intact, so no hole is left open. */
+static void an_old_file_in_place_of_the_open_segment_is_not_its_end(void **state)
+{
+	const int directory = one->wal.directory;
+	struct mend *mend;
+	unsigned int i;
+
+	(void)state;
+	history_commit(one);
+	history_write(one);
+	history_restart(one);
+	for (i = 0; i < 8; i++) {
+		history_promise(one);
+		history_write(one);
+	}
+	assert_int_equal(linkat(directory, "0000000003.wal", directory, "old", 0), 0);
+	harm(one, WRONG_BYTE, 1, 0);
+	repair_alone(survey(one, &one->index, NULL));
+	history_must(one, wal_confirm(&one->wal, 0));
+	history_accept(one, 6, 0);
+	history_write(one);
+	assert_int_equal(renameat(directory, "old", directory, "0000000003.wal"), 0);
+	mend = survey(one, &one->index, NULL);
+	assert_true(mend->survey.scan.faults && !mend->survey.unclosed);
+	must(mend, mend_copy(mend));
+	assert_int_equal(mend_finish(mend), -1);
+	assert_non_null(strstr(mend->error, "lacks the last records"));
+	mend_free(mend);
+}
+
 #define SKIPPED (3 << 20)	/* an incarnation after earlier repairs */
 
 /* All sessions are lost. Returns the repair, which lacks all values. */
@@ -1053,6 +1083,7 @@ int main(int argc, char **argv)
 		TEST(a_finished_repair_outlives_a_power_cut),
 		TEST(a_repair_changes_no_file_of_the_old_log),
 		TEST(a_file_from_before_a_repair_brings_back_no_replaced_value),
+		TEST(an_old_file_in_place_of_the_open_segment_is_not_its_end),
 		TEST(a_lost_incarnation_is_above_those_of_its_chosen_values),
 		TEST(a_lost_incarnation_is_above_that_in_a_checkpoint),
 		TEST(a_salvage_keeps_what_follows_a_lost_slot),

@@ -21,6 +21,7 @@ static struct history history;
 static unsigned int rests;
 static uint64_t running;	/* the instance that the kernel runs, or 0 */
 static void (*meanwhile)(void);
+static void (*kernel)(struct group_state *state);
 
 /* The agent stops after one pass. */
 int __wrap_poll(struct pollfd *events, nfds_t n, int ms)
@@ -46,6 +47,8 @@ int __wrap_group_get(struct netlink *netlink, uint32_t group, struct group_state
 	memset(state, 0, sizeof(*state));
 	state->state = running ? PAXOS_NL_STATE_RUNNING : PAXOS_NL_STATE_RESTORING;
 	state->instance = running;
+	if (kernel)
+		kernel(state);
 	return 0;
 }
 
@@ -62,6 +65,7 @@ static int setup(void **state)
 	rests = 0;
 	running = 0;
 	meanwhile = NULL;
+	kernel = NULL;
 	return 0;
 }
 
@@ -222,6 +226,41 @@ static void no_log_is_repaired_for_a_kernel_that_runs_from_another(void **state)
 	mend_free(replica.repair.mend);
 }
 
+static void answer_and_then_promise(struct group_state *state)
+{
+	state->leader = 1;
+	state->ballot = history.meaning.promised;
+	state->promised = history.meaning.promised;
+	state->lsn = history.meaning.lsn;
+	state->incarnation = history.meaning.incarnation;
+	history_promise(&history);
+	history_write(&history);
+}
+
+static void a_bound_covers_nothing_that_was_written_after_the_kernel_gave_it(void **state)
+{
+	struct mend *mend;
+
+	(void)state;
+	history_write(&history);
+	wal_close(&history.wal);
+	history.wal = storage.wal;
+	history.wal.size = SEGMENT;
+	history.wal.index = &storage.index;
+	history_must(&history, wal_open(&history.wal) || wal_confirm(&history.wal, 0));
+	history_promise(&history);
+	history_write(&history);
+	assert_int_equal(history.wal.end.sequence, 3);
+	assert_int_equal(unlinkat(storage.state.directory, "0000000003.wal", 0), 0);
+	running = history.wal.instance;
+	kernel = answer_and_then_promise;
+	assert_int_equal(repair_log(), REPAIR_READY);
+	mend = replica.repair.mend;
+	assert_int_equal(mend_finish(mend), -1);
+	assert_non_null(strstr(mend->error, "damaged during the repair"));
+	mend_free(mend);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -232,6 +271,7 @@ int main(void)
 		TEST(a_snapshot_that_is_deleted_is_not_read_to_its_end),
 		TEST(a_lone_member_gives_up_on_wrong_bytes_but_not_on_a_failed_read),
 		TEST(no_log_is_repaired_for_a_kernel_that_runs_from_another),
+		TEST(a_bound_covers_nothing_that_was_written_after_the_kernel_gave_it),
 	};
 
 	disk_forgets_nothing = true;

@@ -303,6 +303,10 @@ int mend_finish(struct mend *mend)
 	if (mend->copy.unclosed && !mend->limits.salvages)
 		return mend_wrong(mend, "%s: the end of the log was damaged during the repair",
 				  mend->source.log->path);
+	/* An older file may have taken the place of the one that the agent writes to. */
+	if (mend->source.index && mend->copy.reach.lsn < mend->source.log->end.lsn)
+		return mend_wrong(mend, "%s lacks the last records that were written",
+				  mend->source.log->path);
 	/* From this record, a later repair or a salvage knows the members. */
 	if (add_commit(mend) ||
 	    (mend->config.slot > mend->base.slot && add(mend, mend->config, 0)) ||

@@ -23,7 +23,7 @@ enum scan_event {
 
 /**
  * struct scan_source - which log to read, and whom to tell
- * @log: only its identity, path and directory are used
+ * @log: a scan uses only its identity, path and directory
  * @index: of the agent that writes the log meanwhile, or NULL: none does
  * @alone: no other member can supply what the scan leaves out
  * @pause: called after each read; true ends the scan. May be NULL

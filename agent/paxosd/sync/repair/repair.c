@@ -174,8 +174,6 @@ static int close_end(struct attempt *attempt, const char **why)
 	struct mend *mend = attempt->mend;
 	struct wal_reach reach;
 
-	if (mend->source.index && mend_survey(mend))
-		return -1;
 	attempt->closed = !mend->survey.unclosed && (!mend->limits.runs || fits_kernel(attempt));
 	if (attempt->closed)
 		return 0;
@@ -286,6 +284,9 @@ static int collect(struct attempt *attempt)
 	const char *why = NULL;
 	int result = 1;
 
+	/* In this order: the kernel's state must bound everything that the survey has passed. */
+	if (!attempt->closed && mend->source.index && mend_survey(mend))
+		return -1;
 	if (group_get(&peers->netlink, process.config.group, &attempt->state))
 		return mend_wrong(mend, "%s", peers->netlink.error);
 	peers_find(peers, &attempt->state, mend);
