@@ -171,10 +171,25 @@ int leader_ask(const struct asking *asking, struct relay_request request,
 	return -1;
 }
 
-int leader_view(const struct asking *asking, struct group_view *view)
+int quorum_view(const struct asking *asking, struct group_view *view)
 {
 	struct kernel *kernel = asking->kernel;
 	struct change read = { 0 };
+
+	if (kernel_call(kernel, begin(asking, PAXOS_CMD_READ), REPLY_ONE,
+			take_outcome, &read) ||
+	    view_get(kernel, asking->group, view))
+		return change_refused(asking);
+	if (read.outcome == PAXOS_NL_OUTCOME_CHOSEN)
+		return EXIT_FINE;
+	wrong(asking->arguments,
+	      "nothing was changed: this member could not catch up with a quorum in time. Check paxosctl status");
+	return view_no_quorum(view) ? EXIT_NO_QUORUM : EXIT_ERROR;
+}
+
+int leader_view(const struct asking *asking, struct group_view *view)
+{
+	struct kernel *kernel = asking->kernel;
 
 	if (view_get(kernel, asking->group, view))
 		return change_refused(asking);
@@ -188,13 +203,5 @@ int leader_view(const struct asking *asking, struct group_view *view)
 		return change_refused(asking);
 	}
 	/* A follower may lag: adding a voter that it lacks would demote it. */
-	if (kernel_call(kernel, begin(asking, PAXOS_CMD_READ), REPLY_ONE,
-			take_outcome, &read) ||
-	    view_get(kernel, asking->group, view))
-		return change_refused(asking);
-	if (read.outcome == PAXOS_NL_OUTCOME_CHOSEN)
-		return EXIT_FINE;
-	wrong(asking->arguments,
-	      "nothing was changed: this member could not catch up with a quorum in time. Check paxosctl status");
-	return view_no_quorum(view) ? EXIT_NO_QUORUM : EXIT_ERROR;
+	return quorum_view(asking, view);
 }

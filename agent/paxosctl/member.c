@@ -157,6 +157,50 @@ static int report(const struct asking *asking, uint8_t id,
 	return in_force ? EXIT_FINE : change_missed(asking, change);
 }
 
+static const struct member_view *find(const struct group_view *view, uint8_t id)
+{
+	unsigned int i;
+
+	for (i = 0; i < view->n_members; i++)
+		if (view->members[i].id == id)
+			return &view->members[i];
+	return NULL;
+}
+
+static bool is_at(const struct member_view *member, const union address *address)
+{
+	char name[ADDRESS_NAME_SIZE];
+
+	return !strcmp(member->address, address_name(address, name));
+}
+
+/* A leader finds nothing to do without asking anyone, so it may have been deposed. */
+static int confirm_already(const struct asking *asking, const struct relay_request *request,
+			   const union address *address, const struct doing *doing)
+{
+	const struct change overtaken = { .outcome = PAXOS_NL_OUTCOME_CHOSEN };
+	const struct member_view *member;
+	struct group_view view;
+	uint64_t epoch;
+	int result;
+	bool holds;
+
+	if (view_get(asking->kernel, asking->group, &view))
+		return change_refused(asking);
+	epoch = view.epoch.value;
+	result = quorum_view(asking, &view);
+	if (result)
+		return result;
+	member = find(&view, request->member);
+	/* Without a new epoch, another address may only stem from an outdated file. */
+	if (address)
+		holds = member && (view.epoch.value == epoch || is_at(member, address));
+	else
+		holds = request->role == (member ? member->role : PAXOS_NL_ROLE_NONE);
+	return holds ? report_already(asking, request->member, doing) :
+		       change_missed(asking, &overtaken);
+}
+
 /* The kernel says why it refuses a change; *busy: it may accept it later. */
 static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
 			 const union address *address,
@@ -173,7 +217,7 @@ static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
 		if (error == EALREADY) {
 			if (busy)
 				*busy = false;
-			return report_already(asking, id, doing);
+			return confirm_already(asking, &request, address, doing);
 		}
 		if (busy) {
 			*busy = error == EAGAIN || error == EINPROGRESS ||
@@ -223,23 +267,6 @@ static int promote(const struct asking *asking, uint8_t id, uint32_t wait)
 	/* Ask once more, to print the reason. */
 	return change_member(asking, id, PAXOS_NL_ROLE_VOTER, NULL, &votes,
 			     NULL);
-}
-
-static const struct member_view *find(const struct group_view *view, uint8_t id)
-{
-	unsigned int i;
-
-	for (i = 0; i < view->n_members; i++)
-		if (view->members[i].id == id)
-			return &view->members[i];
-	return NULL;
-}
-
-static bool is_at(const struct member_view *member, const union address *address)
-{
-	char name[ADDRESS_NAME_SIZE];
-
-	return !strcmp(member->address, address_name(address, name));
 }
 
 /*

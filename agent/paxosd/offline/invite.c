@@ -73,6 +73,20 @@ static void ask_leader(const struct config *config, const struct relay_request *
 	netlink_close(&netlink);
 }
 
+/* Does a quorum confirm that @epoch is the latest? A leader alone may have been deposed. */
+static bool is_current(struct netlink *netlink, uint32_t group, uint32_t epoch)
+{
+	struct relay_answer read;
+	struct group_state state;
+
+	mnl_attr_put_u32(netlink_begin(netlink, PAXOS_CMD_READ, group), PAXOS_A_TIMEOUT, CHANGE_MS);
+	if (netlink_send(netlink))
+		return false;
+	relay_finish(netlink, &read);
+	return read.outcome == PAXOS_NL_OUTCOME_CHOSEN &&
+	       !group_get(netlink, group, &state) && state.epoch == epoch;
+}
+
 /* Other changes may be under way, and this host may not have learned of them yet. */
 static bool is_transient(const struct relay_answer *answer)
 {
@@ -126,6 +140,8 @@ static uint8_t add(struct netlink *netlink, const struct config *config,
 		/* A leader that ignores .exclusive must not demote a voter. */
 		request.role = state->voters & bit ? PAXOS_NL_ROLE_VOTER : PAXOS_NL_ROLE_LEARNER;
 		ask_leader(config, &request, &answer);
+		if (le16toh(answer.error) == EALREADY && !is_current(netlink, config->group, epoch))
+			answer = (struct relay_answer){ .status = RELAY_UNKNOWN };
 		if (answer.status == RELAY_ANSWERED &&
 		    (answer.epoch || le16toh(answer.error) == EALREADY))
 			return request.member;

@@ -128,3 +128,67 @@ SCENARIO(a_frozen_leader_hands_over_even_to_a_very_slow_disk)
 	task_sleep(6 * SECOND);
 	CHECK(logged(1, "hands the lead over"));
 }
+
+static void isolate_first(enum traffic traffic)
+{
+	unsigned int host;
+
+	for (host = 2; host <= 5; host++)
+		cut(1, host, traffic);
+}
+
+/* Host 1 misses @change, so it finds nothing to do for @command. It learns of it while that runs. */
+static const struct process *ask_deposed_leader(const char *change, const char *command)
+{
+	struct process *process;
+
+	task_sleep(SECOND);
+	lead(1);
+	isolate_first(TRAFFIC_ALL);
+	ON(2, "paxosctl campaign -w");
+	ON(2, "%s", change);
+	CHECK(state(1, "leader") == 1);
+	process = command_start(NODE(1), command);
+	task_sleep(200 * MILLISECOND);
+	isolate_first(0);
+	CHECK(process_wait(process, PATIENCE));
+	return process;
+}
+
+static void is_overtaken(const char *change, const char *command)
+{
+	CHECK(ends_with(ask_deposed_leader(change, command), 1, "a concurrent change came first"));
+}
+
+SCENARIO(a_deposed_leader_does_not_call_a_role_unchanged)
+{
+	found(5, "");
+	is_overtaken("paxosctl member demote 5", "paxosctl member promote 5");
+	is_overtaken("paxosctl member promote 5", "paxosctl member demote 5");
+	REFUSED(0, "is already a voter", 1, "paxosctl member promote 5");
+	lead(1);
+	isolate_first(TRAFFIC_ALL);
+	REFUSED(2, "nothing was changed", 1, "paxosctl member promote 5");
+}
+
+SCENARIO(a_deposed_leader_does_not_call_a_member_unchanged)
+{
+	static const char add[] = "paxosctl member add 6 10.77.0.6", drop[] = "paxosctl member remove 6";
+
+	found(5, "");
+	ON(1, add);
+	is_overtaken(drop, add);
+	is_overtaken(add, drop);
+	is_overtaken("paxosctl member move 6 10.77.0.7", "paxosctl member move 6 10.77.0.6");
+}
+
+SCENARIO(a_deposed_leader_does_not_invite_a_removed_member)
+{
+	static const char command[] = "paxosd invite " CONFIG " 10.77.0.6";
+
+	found(5, "");
+	REFUSED(0, "is member 6", 1, command);
+	CHECK(ends_with(ask_deposed_leader("paxosctl member remove 6", command), 0, "is member 7"));
+	REFUSED(0, "is member 7", 1, command);
+	REFUSED(0, "is member 7", 2, command);
+}
