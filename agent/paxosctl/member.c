@@ -11,6 +11,7 @@
 #include "view.h"
 
 #define WAIT_DEFAULT_MS	60000
+#define OUTDATED	(-2)	/* instead of an exit status: begin again, with a fresh view */
 
 const struct option_spec member_options[] = {
 	OPTION_GROUP,
@@ -157,48 +158,15 @@ static int report(const struct asking *asking, uint8_t id,
 	return in_force ? EXIT_FINE : change_missed(asking, change);
 }
 
-static const struct member_view *find(const struct group_view *view, uint8_t id)
+/*
+ * Is @epoch the latest? A leader finds nothing to do without asking anyone, so it may
+ * have been deposed. Returns 0, OUTDATED or an exit status.
+ */
+static int confirm_epoch(const struct asking *asking, uint64_t epoch)
 {
-	unsigned int i;
-
-	for (i = 0; i < view->n_members; i++)
-		if (view->members[i].id == id)
-			return &view->members[i];
-	return NULL;
-}
-
-static bool is_at(const struct member_view *member, const union address *address)
-{
-	char name[ADDRESS_NAME_SIZE];
-
-	return !strcmp(member->address, address_name(address, name));
-}
-
-/* A leader finds nothing to do without asking anyone, so it may have been deposed. */
-static int confirm_already(const struct asking *asking, const struct relay_request *request,
-			   const union address *address, const struct doing *doing)
-{
-	const struct change overtaken = { .outcome = PAXOS_NL_OUTCOME_CHOSEN };
-	const struct member_view *member;
 	struct group_view view;
-	uint64_t epoch;
-	int result;
-	bool holds;
 
-	if (view_get(asking->kernel, asking->group, &view))
-		return change_refused(asking);
-	epoch = view.epoch.value;
-	result = quorum_view(asking, &view);
-	if (result)
-		return result;
-	member = find(&view, request->member);
-	/* Without a new epoch, another address may only stem from an outdated file. */
-	if (address)
-		holds = member && (view.epoch.value == epoch || is_at(member, address));
-	else
-		holds = request->role == (member ? member->role : PAXOS_NL_ROLE_NONE);
-	return holds ? report_already(asking, request->member, doing) :
-		       change_missed(asking, &overtaken);
+	return quorum_view(asking, &view) ?: view.epoch.value == epoch ? 0 : OUTDATED;
 }
 
 /* The kernel says why it refuses a change; *busy: it may accept it later. */
@@ -208,17 +176,20 @@ static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
 {
 	struct relay_request request = member_request(id, role, address);
 	struct change change = { 0 };
+	struct group_view view;
 	int error;
 
+	if (busy)
+		*busy = false;
+	if (view_get(asking->kernel, asking->group, &view))
+		return change_refused(asking);
 	/* The leader may know this id at another address: do not move or demote that host. */
 	request.exclusive = address && doing != &moved;
 	if (leader_ask(asking, request, &change)) {
 		error = kernel_failure(asking->kernel)->error;
-		if (error == EALREADY) {
-			if (busy)
-				*busy = false;
-			return confirm_already(asking, &request, address, doing);
-		}
+		if (error == EALREADY)
+			return confirm_epoch(asking, view.epoch.value) ?:
+			       report_already(asking, id, doing);
 		if (busy) {
 			*busy = error == EAGAIN || error == EINPROGRESS ||
 				error == EHOSTDOWN || error == ENOTUNIQ;
@@ -227,8 +198,6 @@ static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
 		}
 		return change_refused(asking);
 	}
-	if (busy)
-		*busy = false;
 	if (change.epoch.known && role != PAXOS_NL_ROLE_NONE)
 		change_settle(asking, change.epoch.value);
 	return report(asking, id, doing, &change);
@@ -269,6 +238,23 @@ static int promote(const struct asking *asking, uint8_t id, uint32_t wait)
 			     NULL);
 }
 
+static const struct member_view *find(const struct group_view *view, uint8_t id)
+{
+	unsigned int i;
+
+	for (i = 0; i < view->n_members; i++)
+		if (view->members[i].id == id)
+			return &view->members[i];
+	return NULL;
+}
+
+static bool is_at(const struct member_view *member, const union address *address)
+{
+	char name[ADDRESS_NAME_SIZE];
+
+	return !strcmp(member->address, address_name(address, name));
+}
+
 /*
  * An existing member stays as it is: asked for the role that it has, a leader
  * changes nothing.
@@ -304,7 +290,9 @@ int run_member_add(const struct arguments *arguments)
 
 	if (!read_id(arguments, 0, &id) &&
 	    !begin_at(&asking, arguments, 1, &address))
-		result = add(&asking, id, &address);
+		do
+			result = add(&asking, id, &address);
+		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
 }
@@ -316,9 +304,11 @@ static int change_one(const struct arguments *arguments, uint8_t role,
 	int result = EXIT_ERROR;
 	uint8_t id;
 
-	if (!read_id(arguments, 0, &id) && !change_begin(&asking, arguments) &&
-	    (role != PAXOS_NL_ROLE_NONE || !fence_check_removal(&asking, id)))
-		result = change_member(&asking, id, role, NULL, doing, NULL);
+	if (!read_id(arguments, 0, &id) && !change_begin(&asking, arguments))
+		do
+			result = role == PAXOS_NL_ROLE_NONE && fence_check_removal(&asking, id) ?
+				 EXIT_ERROR : change_member(&asking, id, role, NULL, doing, NULL);
+		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
 }
@@ -348,7 +338,9 @@ int run_member_move(const struct arguments *arguments)
 
 	if (!read_id(arguments, 0, &id) &&
 	    !begin_at(&asking, arguments, 1, &address))
-		result = move(&asking, id, &address);
+		do
+			result = move(&asking, id, &address);
+		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
 }
@@ -384,7 +376,9 @@ int run_member_promote(const struct arguments *arguments)
 
 	if (!read_id(arguments, 0, &id) && !read_wait(arguments, &wait) &&
 	    !change_begin(&asking, arguments))
-		result = promote(&asking, id, wait);
+		do
+			result = promote(&asking, id, wait);
+		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
 }
@@ -580,7 +574,9 @@ int run_member_replace(const struct arguments *arguments)
 	if (!read_id(arguments, 0, &old) && !read_id(arguments, 1, &new) &&
 	    !read_wait(arguments, &wait) &&
 	    !begin_at(&asking, arguments, 2, &address))
-		result = replace(&asking, old, new, &address, wait);
+		do
+			result = replace(&asking, old, new, &address, wait);
+		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
 }

@@ -155,20 +155,21 @@ static const struct process *ask_deposed_leader(const char *change, const char *
 	return process;
 }
 
-static void is_overtaken(const char *change, const char *command)
+static void is_undone(const char *change, const char *command)
 {
-	CHECK(ends_with(ask_deposed_leader(change, command), 1, "a concurrent change came first"));
+	CHECK(ends_with(ask_deposed_leader(change, command), 0, ": epoch "));
 }
 
 SCENARIO(a_deposed_leader_does_not_call_a_role_unchanged)
 {
 	found(5, "");
-	is_overtaken("paxosctl member demote 5", "paxosctl member promote 5");
-	is_overtaken("paxosctl member promote 5", "paxosctl member demote 5");
-	REFUSED(0, "is already a voter", 1, "paxosctl member promote 5");
+	is_undone("paxosctl member demote 5", "paxosctl member promote 5");
+	ON(1, "paxosctl member demote 5");
+	is_undone("paxosctl member promote 5", "paxosctl member demote 5");
+	REFUSED(0, "is already a learner", 1, "paxosctl member demote 5");
 	lead(1);
 	isolate_first(TRAFFIC_ALL);
-	REFUSED(2, "nothing was changed", 1, "paxosctl member promote 5");
+	REFUSED(2, "nothing was changed", 1, "paxosctl member demote 5");
 }
 
 SCENARIO(a_deposed_leader_does_not_call_a_member_unchanged)
@@ -177,9 +178,14 @@ SCENARIO(a_deposed_leader_does_not_call_a_member_unchanged)
 
 	found(5, "");
 	ON(1, add);
-	is_overtaken(drop, add);
-	is_overtaken(add, drop);
-	is_overtaken("paxosctl member move 6 10.77.0.7", "paxosctl member move 6 10.77.0.6");
+	is_undone(drop, add);
+	is_undone("paxosctl member move 6 10.77.0.7", "paxosctl member move 6 10.77.0.6");
+	ON(1, drop);
+	is_undone(add, drop);
+	/* As if a replacement had just ended. */
+	CHECK(ends_with(ask_deposed_leader("paxosctl member remove 5",
+					   "paxosctl member replace 6 5 10.77.0.5"),
+			1, "there is no member 6"));
 }
 
 SCENARIO(a_deposed_leader_does_not_invite_a_removed_member)
