@@ -119,6 +119,25 @@ SCENARIO(so_is_the_loss_of_the_first_of_two_recoveries)
 	overwrite_is_repaired(first, zeros, sizeof(zeros));
 }
 
+/* Its file still lists the lost member, and this level records no machine. */
+SCENARIO(so_is_that_of_the_segment_that_added_all_later_members)
+{
+	settings.level = 4;
+	found(2, "");
+	power_off(2);
+	NODE(2)->role = SPARE;
+	NODE(2)->busy = true;
+	recover_alone();
+	cluster_grow(&calm, 2);
+	fill(1, 10, 100);
+	inode_sync(tree_find(&hosts[1], STATE "/durable"));
+	power_off(1);
+	tree_remove(&hosts[1], STATE "/0000000004.wal");
+	node_switch_on(NODE(1));
+	UNTIL(logged(1, "is repaired: damaged places"));
+	check_fine();
+}
+
 /* The record of a commit is not urgent, so a snapshot can reach the disk first. */
 SCENARIO(a_snapshot_that_is_ahead_of_the_log_is_kept)
 {

@@ -167,13 +167,13 @@ static void write_file(bool sync)
 		membership.heard_crc = crc;
 }
 
-/* If the configuration lists nobody else, a repair relies on heard_any_other(). */
+/* If the intact records list nobody else, a repair relies on heard_any_other(). */
 static void keep_first_other(void)
 {
 	static bool kept;
 	uint64_t others;
 
-	if (kept || process.filed.n_members > 1)
+	if (kept)
 		return;
 	others = atomic_load(&transport.members) & ~(1ULL << (process.config.self - 1));
 	for (; others && !kept; others &= others - 1)

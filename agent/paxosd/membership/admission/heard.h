@@ -7,8 +7,8 @@
  * and tells a member that comes back with less (kmod/core/witness.c). The file
  * "heard" keeps it while this host is down.
  *
- * The file is rewritten in place, and synced only when the agent ends or a cluster's first
- * host hears another, so the disk thread does not wait for it. An older version of it is
+ * The file is rewritten in place, and synced only when the agent ends or first hears
+ * another member, so the disk thread does not wait for it. An older version of it is
  * still true, and a torn one fails its CRC.
  */
 
