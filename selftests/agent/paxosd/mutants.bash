@@ -265,6 +265,8 @@ mutant unclosed-hole-ignored test_repair a_last_batch_that_was_durable_is_not_to
 	storage/repair/sieve.c 'sieve->unclosed && value->holes' 'false && value->holes'
 mutant bound-covers-later-votes test_repair a_vote_that_is_lost_after_the_bound_is_not_taken_for_none \
 	storage/repair/sieve.c 'sieve->scan.unclosed = false;' ''
+mutant bound-lies-within-a-batch test_repair nor_is_one_that_a_longer_batch_hides \
+	storage/repair/sieve.c 'MIN(sieve->scan.at, sieve->scan.limit)' 'sieve->scan.at'
 mutant bound-precedes-survey test_scrub a_bound_covers_nothing_that_was_written_after_the_kernel_gave_it \
 	sync/repair/repair.c '&& close_end(attempt, &why)' \
 	'&& ((mend->source.index && mend_survey(mend)) || close_end(attempt, &why))'

@@ -617,14 +617,10 @@ static void the_log_grows_during_a_repair_and_keeps_its_lsn(void **state)
  * The last segment is hit and bounded, but the agent has it open and writes @batches more, the
  * first with a vote. Returns whether the repair ends; if so, it must have kept everything.
  */
-static bool repairs_despite_later_writes(enum harm how, uint64_t at, unsigned int batches)
+static bool ends_despite_later_writes(unsigned int batches)
 {
-	struct mend *mend;
+	struct mend *mend = survey(one, &one->index, NULL);
 
-	history_commit(one);
-	history_write(one);
-	harm(one, how, 2, at);
-	mend = survey(one, &one->index, NULL);
 	must(mend, mend_bound(mend, &one->wal.reach));
 	while (mend_wanted(mend))
 		give(mend);
@@ -645,6 +641,14 @@ static bool repairs_despite_later_writes(enum harm how, uint64_t at, unsigned in
 	return true;
 }
 
+static bool repairs_despite_later_writes(enum harm how, uint64_t at, unsigned int batches)
+{
+	history_commit(one);
+	history_write(one);
+	harm(one, how, 2, at);
+	return ends_despite_later_writes(batches);
+}
+
 static void a_vote_that_is_lost_after_the_bound_is_not_taken_for_none(void **state)
 {
 	unsigned int batches;
@@ -662,6 +666,26 @@ static void a_vote_that_is_lost_after_the_bound_is_not_taken_for_none(void **sta
 		teardown(state);
 		setup(state);
 	}
+}
+
+/* As in an older file: the last batch claims to fill its segment. */
+static void nor_is_one_that_a_longer_batch_hides(void **state)
+{
+	const size_t start = offsetof(struct wal_batch, length);
+	const int fd = openat(one->wal.directory, "0000000002.wal", O_RDWR);
+	struct wal_batch batch;
+	uint64_t at;
+
+	(void)state;
+	history_commit(one);
+	history_write(one);
+	at = one->wal.last.offset;
+	assert_int_equal(pread(fd, &batch, sizeof(batch), at), sizeof(batch));
+	batch.length = htole32(SEGMENT - at - sizeof(batch));
+	batch.crc = htole32(wal_crc(one->wal.seed, (uint8_t *)&batch + start, sizeof(batch) - start));
+	assert_int_equal(pwrite(fd, &batch, sizeof(batch), at), sizeof(batch));
+	close(fd);
+	assert_true(ends_despite_later_writes(SEGMENT / WAL_BLOCK));
 }
 
 /* The files stay for a moment after the index has dropped them. */
@@ -1077,6 +1101,7 @@ int main(int argc, char **argv)
 		TEST(an_unreadable_block_at_the_end_may_hide_a_batch),
 		TEST(the_log_grows_during_a_repair_and_keeps_its_lsn),
 		TEST(a_vote_that_is_lost_after_the_bound_is_not_taken_for_none),
+		TEST(nor_is_one_that_a_longer_batch_hides),
 		TEST(segments_that_are_trimmed_meanwhile_are_no_damage),
 		TEST(a_repair_may_be_killed_at_any_step),
 		TEST(a_repair_may_lose_its_power_at_any_step),

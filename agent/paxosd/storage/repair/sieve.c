@@ -126,6 +126,8 @@ void sieve_bound(struct sieve *sieve, const struct wal_reach *reach)
 	take_hole(sieve);
 	take_trailer(sieve, &bound);
 	sieve->scan.unclosed = false;
+	/* A batch of an older file may reach further, over what is yet to be written. */
+	sieve->scan.at = MIN(sieve->scan.at, sieve->scan.limit);
 }
 
 /* Returns whether the caller is to get it. */
