@@ -169,27 +169,26 @@ static int confirm_epoch(const struct asking *asking, uint64_t epoch)
 	return quorum_view(asking, &view) ?: view.epoch.value == epoch ? 0 : OUTDATED;
 }
 
-/* The kernel says why it refuses a change; *busy: it may accept it later. */
-static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
+/*
+ * The kernel says why it refuses a change; *busy: it may accept it later.
+ * @epoch: that of the view in which the caller has decided on it
+ */
+static int change_member(const struct asking *asking, uint64_t epoch, uint8_t id, uint8_t role,
 			 const union address *address,
 			 const struct doing *doing, bool *busy)
 {
 	struct relay_request request = member_request(id, role, address);
 	struct change change = { 0 };
-	struct group_view view;
 	int error;
 
 	if (busy)
 		*busy = false;
-	if (view_get(asking->kernel, asking->group, &view))
-		return change_refused(asking);
 	/* The leader may know this id at another address: do not move or demote that host. */
 	request.exclusive = address && doing != &moved;
 	if (leader_ask(asking, request, &change)) {
 		error = kernel_failure(asking->kernel)->error;
 		if (error == EALREADY)
-			return confirm_epoch(asking, view.epoch.value) ?:
-			       report_already(asking, id, doing);
+			return confirm_epoch(asking, epoch) ?: report_already(asking, id, doing);
 		if (busy) {
 			*busy = error == EAGAIN || error == EINPROGRESS ||
 				error == EHOSTDOWN || error == ENOTUNIQ;
@@ -204,7 +203,7 @@ static int change_member(const struct asking *asking, uint8_t id, uint8_t role,
 }
 
 /* Make @id a voter once it has caught up, and report its progress. */
-static int promote(const struct asking *asking, uint8_t id, uint32_t wait)
+static int promote(const struct asking *asking, uint64_t epoch, uint8_t id, uint32_t wait)
 {
 	uint64_t end = now_ms() + wait, said = now_ms();
 	struct group_view view;
@@ -213,7 +212,7 @@ static int promote(const struct asking *asking, uint8_t id, uint32_t wait)
 	int result;
 
 	for (;;) {
-		result = change_member(asking, id, PAXOS_NL_ROLE_VOTER, NULL,
+		result = change_member(asking, epoch, id, PAXOS_NL_ROLE_VOTER, NULL,
 				       &votes, &busy);
 		if (!busy)
 			return result;
@@ -234,7 +233,7 @@ static int promote(const struct asking *asking, uint8_t id, uint32_t wait)
 				      ", and is not heard");
 	}
 	/* Ask once more, to print the reason. */
-	return change_member(asking, id, PAXOS_NL_ROLE_VOTER, NULL, &votes,
+	return change_member(asking, epoch, id, PAXOS_NL_ROLE_VOTER, NULL, &votes,
 			     NULL);
 }
 
@@ -270,13 +269,13 @@ static int add(const struct asking *asking, uint8_t id,
 		return result;
 	member = find(&view, id);
 	if (!member)
-		return change_member(asking, id, PAXOS_NL_ROLE_LEARNER, address,
+		return change_member(asking, view.epoch.value, id, PAXOS_NL_ROLE_LEARNER, address,
 				     &learns, NULL);
 	if (!is_at(member, address))
 		return wrong(asking->arguments,
 			     "member %u exists, with another address: use paxosctl member move to change that",
 			     id);
-	return change_member(asking, id, member->role, address,
+	return change_member(asking, view.epoch.value, id, member->role, address,
 			     member->role == PAXOS_NL_ROLE_VOTER ?
 			     &there_votes : &there_learns, NULL);
 }
@@ -297,6 +296,20 @@ int run_member_add(const struct arguments *arguments)
 	return result;
 }
 
+static int change_role(const struct asking *asking, uint8_t id, uint8_t role,
+		       const struct doing *doing, uint32_t wait)
+{
+	struct group_view view;
+
+	if (view_get(asking->kernel, asking->group, &view))
+		return change_refused(asking);
+	if (role == PAXOS_NL_ROLE_VOTER)
+		return promote(asking, view.epoch.value, id, wait);
+	if (role == PAXOS_NL_ROLE_NONE && fence_check_removal(asking, id))
+		return EXIT_ERROR;
+	return change_member(asking, view.epoch.value, id, role, NULL, doing, NULL);
+}
+
 static int change_one(const struct arguments *arguments, uint8_t role,
 		      const struct doing *doing)
 {
@@ -306,8 +319,7 @@ static int change_one(const struct arguments *arguments, uint8_t role,
 
 	if (!read_id(arguments, 0, &id) && !change_begin(&asking, arguments))
 		do
-			result = role == PAXOS_NL_ROLE_NONE && fence_check_removal(&asking, id) ?
-				 EXIT_ERROR : change_member(&asking, id, role, NULL, doing, NULL);
+			result = change_role(&asking, id, role, doing, 0);
 		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
@@ -326,7 +338,7 @@ static int move(const struct asking *asking, uint8_t id,
 	member = find(&view, id);
 	if (!member)
 		return wrong(asking->arguments, "there is no member %u", id);
-	return change_member(asking, id, member->role, address, &moved, NULL);
+	return change_member(asking, view.epoch.value, id, member->role, address, &moved, NULL);
 }
 
 int run_member_move(const struct arguments *arguments)
@@ -377,7 +389,7 @@ int run_member_promote(const struct arguments *arguments)
 	if (!read_id(arguments, 0, &id) && !read_wait(arguments, &wait) &&
 	    !change_begin(&asking, arguments))
 		do
-			result = promote(&asking, id, wait);
+			result = change_role(&asking, id, PAXOS_NL_ROLE_VOTER, &votes, wait);
 		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
@@ -445,7 +457,7 @@ static bool joined_last(const struct asking *asking, uint8_t id)
 }
 
 /* @old was removed first, and @new is still a learner: is it to have a vote? */
-static int inherit(const struct asking *asking, uint8_t old, uint8_t new,
+static int inherit(const struct asking *asking, uint64_t epoch, uint8_t old, uint8_t new,
 		   uint32_t wait)
 {
 	const uint8_t role = read_joining(asking, old).role;
@@ -454,7 +466,7 @@ static int inherit(const struct asking *asking, uint8_t old, uint8_t new,
 		return wrong(asking->arguments,
 			     "member %u is a learner, and the log does not say whether member %u voted. If it did, run paxosctl member promote %u",
 			     new, old, new);
-	return role == PAXOS_NL_ROLE_VOTER ? promote(asking, new, wait) : EXIT_FINE;
+	return role == PAXOS_NL_ROLE_VOTER ? promote(asking, epoch, new, wait) : EXIT_FINE;
 }
 
 /* Refuse what would take a vote away and give nobody one. */
@@ -517,6 +529,7 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 	const struct member_view *was, *is;
 	struct group_view view;
 	bool first, to_add;
+	uint64_t epoch;
 	int result;
 
 	if (old == new)
@@ -526,6 +539,7 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 	result = leader_view(asking, &view);
 	if (result)
 		return result;
+	epoch = view.epoch.value;
 	was = find(&view, old);
 	is = find(&view, new);
 	if (!was && !is)
@@ -536,7 +550,8 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 	first = is_in_the_way(was, address);
 	to_add = was && !is;
 	if (!result && to_add && !first && is_down(was)) {
-		result = change_member(asking, new, PAXOS_NL_ROLE_LEARNER, address, &learns, &to_add);
+		result = change_member(asking, epoch, new, PAXOS_NL_ROLE_LEARNER, address, &learns,
+				       &to_add);
 		if (to_add) {
 			result = EXIT_FINE;
 			first = kernel_failure(asking->kernel)->error == ENOTUNIQ &&
@@ -544,22 +559,22 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 		}
 	}
 	if (!result && first)
-		result = change_member(asking, old, PAXOS_NL_ROLE_NONE, NULL,
+		result = change_member(asking, epoch, old, PAXOS_NL_ROLE_NONE, NULL,
 				       &removed, NULL);
 	if (!result && first)
-		change_settle(asking, view.epoch.value + 1);
+		change_settle(asking, epoch + 1);
 	/* The kernel knows whether @old was removed or never existed. */
 	if (!result && to_add)
-		result = change_member(asking, new, PAXOS_NL_ROLE_LEARNER,
+		result = change_member(asking, epoch, new, PAXOS_NL_ROLE_LEARNER,
 				       address, &learns, NULL);
 	if (!result && was && was->role == PAXOS_NL_ROLE_VOTER &&
 	    !(is && is->role == PAXOS_NL_ROLE_VOTER))
-		result = promote(asking, new, wait);
+		result = promote(asking, epoch, new, wait);
 	if (!result && !first)
-		result = change_member(asking, old, PAXOS_NL_ROLE_NONE, NULL,
+		result = change_member(asking, epoch, old, PAXOS_NL_ROLE_NONE, NULL,
 				       &removed, NULL);
 	if (!result && !was && is->role == PAXOS_NL_ROLE_LEARNER)
-		result = inherit(asking, old, new, wait);
+		result = inherit(asking, epoch, old, new, wait);
 	return result;
 }
 

@@ -194,6 +194,8 @@ void process_sleep(uint64_t duration)
 
 void process_call(void)
 {
+	if (this_process->stops_in && !--this_process->stops_in)
+		this_process->stopped = true;
 	if (this_process->dying || this_process->stopped || ++this_task->calls > CALLS_PER_SLICE ||
 	    one_in(32))
 		process_block(world_now + host_latency(this_host));

@@ -28,6 +28,7 @@ struct output {
  * @next_argv: what it executes when its threads have ended
  * @dying: none of its code runs any more
  * @stopped: by SIGSTOP
+ * @stops_in: it is stopped at so many calls from now; 0: never
  * @typed: what is left to read from its terminal; NULL: its standard input is empty
  * @status: once it has @ended: its exit status, or 128 plus the signal
  * @ready: it has told systemd so
@@ -47,7 +48,7 @@ struct process {
 	} files[FILES_MAX];
 	FILE *streams[3];
 	struct output out, err;
-	unsigned int threads;
+	unsigned int threads, stops_in;
 	uint64_t blocked, ignored, pending;
 	bool dying, stopped, ended, ready;
 	const char *typed;

@@ -137,17 +137,22 @@ static void isolate_first(enum traffic traffic)
 		cut(1, host, traffic);
 }
 
-/* Host 1 misses @change, so it finds nothing to do for @command. It learns of it while that runs. */
-static const struct process *ask_deposed_leader(const char *change, const char *command)
+static void depose_first(const char *change)
 {
-	struct process *process;
-
 	task_sleep(SECOND);
 	lead(1);
 	isolate_first(TRAFFIC_ALL);
 	ON(2, "paxosctl campaign -w");
 	ON(2, "%s", change);
 	CHECK(state(1, "leader") == 1);
+}
+
+/* Host 1 misses @change, so it finds nothing to do for @command. It learns of it while that runs. */
+static const struct process *ask_deposed_leader(const char *change, const char *command)
+{
+	struct process *process;
+
+	depose_first(change);
 	process = command_start(NODE(1), command);
 	task_sleep(200 * MILLISECOND);
 	isolate_first(0);
@@ -186,6 +191,30 @@ SCENARIO(a_deposed_leader_does_not_call_a_member_unchanged)
 	CHECK(ends_with(ask_deposed_leader("paxosctl member remove 5",
 					   "paxosctl member replace 6 5 10.77.0.5"),
 			1, "there is no member 6"));
+}
+
+/* The command is stopped at one system call after the other, while its host catches up. */
+SCENARIO(it_does_not_matter_when_it_learns_of_the_change)
+{
+	struct process *process;
+	unsigned int calls = 0;
+	bool stopped;
+
+	found(5, "");
+	do {
+		depose_first("paxosctl member demote 5");
+		process = command_start(NODE(1), "paxosctl member add 5 10.77.0.5");
+		process->stops_in = ++calls;
+		task_sleep(200 * MILLISECOND);
+		stopped = !process->stops_in;
+		process->stops_in = 0;
+		isolate_first(0);
+		task_sleep(SECOND);
+		process_signal(process, SIGCONT);
+		CHECK(process_wait(process, PATIENCE) && ends_with(process, 0, "as a learner"));
+		ON(2, "paxosctl member promote 5");
+	} while (stopped);
+	CHECK(calls > 10);
 }
 
 SCENARIO(a_deposed_leader_does_not_invite_a_removed_member)
