@@ -183,15 +183,26 @@ static void node_make_room(struct node *node)
 	reached("the administrator makes room for a repair");
 }
 
-/* A scrub begins 30 seconds after the start, and reads 1 MiB a second. */
-static void node_await_scrub(struct node *node)
+static void node_watch(struct node *node, uint64_t seconds)
 {
-	const uint64_t end = world_now + 45 * SECOND;
+	const uint64_t end = world_now + seconds * SECOND;
 
 	while (world_now < end && !node->refused) {
 		task_sleep(SECOND);
 		node_make_room(node);
 	}
+}
+
+/* A scrub begins 30 seconds after the start. */
+static void node_await_scrub(struct node *node)
+{
+	node_watch(node, 45);
+}
+
+/* It reads 1 MiB a second. */
+static void node_await_whole_scrub(struct node *node)
+{
+	node_watch(node, 45 + (node->host->disk->used >> 20));
 }
 
 /* Other files leave room for the log, but not for a copy of it. */
@@ -270,17 +281,19 @@ static bool node_await_repair(struct step *step, struct node *node)
 	struct patience patience = { 0 };
 
 	while (!node->refused && !node_is_intact(node)) {
-		if (!patience.pause && pick(step, 2))
+		const bool first = !patience.pause;
+
+		if (first && pick(step, 2))
 			repair_interrupt(step, node);
-		node_await_scrub(node);
-		/* Each look restarts the agent, and with it a repair that needs longer. */
-		if (patience.pause)
-			node_await_scrub(node);
-		if (node_is_hopeless(node))
-			return false;
 		if (!patience_left(&patience))
 			fail("host%u never repairs its files; its last words: %s", NUMBER(node),
 			     node->last_words);
+		node_await_scrub(node);
+		/* Each look restarts the agent, and with it a repair that needs longer. */
+		if (!first)
+			node_await_whole_scrub(node);
+		if (node_is_hopeless(node))
+			return false;
 	}
 	for (patience.pause = 0; !node->refused && look(node, "paxosctl health -t 1s")->status;)
 		if (!patience_left(&patience))
