@@ -116,8 +116,11 @@ static uint64_t segment_last(const struct inode *directory)
 	return last;
 }
 
-/* As after a check of the file system: a segment is gone, or ends within an old block. */
-static bool segment_damage(struct step *step, struct node *node, bool last)
+/*
+ * As after a check of the file system: a segment is gone, or ends within an old block.
+ * @boot: that of the host when it made the copy
+ */
+static bool segment_damage(struct step *step, struct node *node, bool last, unsigned int boot)
 {
 	const struct inode *directory = tree_find(node->host, STATE);
 	struct inode *durable = directory_find(directory, "durable");
@@ -130,9 +133,9 @@ static bool segment_damage(struct step *step, struct node *node, bool last)
 		if (!--tries)
 			return false;
 	if (segment_number(spot.name) == segment_last(directory)) {
-		if (!durable)
-			return false;
 		/* The manual allows it to lag after a power cut, which makes the disk an older copy. */
+		if (!durable || !node->host->kernel || node->host->boots != boot)
+			return false;
 		inode_sync(durable);
 		node->lost_end = true;
 	}
@@ -310,7 +313,7 @@ bool fault_damage(struct step *step)
 {
 	struct node *node = node_pick(step, VOTER, node_is_idle);
 	const bool crowded = !pick(step, 6), scrubbing = !crowded && !pick(step, 4);
-	unsigned int tries, n = 0;
+	unsigned int boot, tries, n = 0;
 
 	if (!node || !cluster_can_spare())
 		return false;
@@ -324,13 +327,14 @@ bool fault_damage(struct step *step)
 	/* The damage then strikes about when that begins, so the repair races with the writer. */
 	if (scrubbing)
 		task_sleep((28 + node->id % 8) * SECOND + pick(step, SECOND));
+	boot = node->host->boots;
 	tree_copy(node->host, STATE, node->host, EARLIER);
 	insist(NULL, node, "paxosctl kv put later x");
 	task_sleep(2 * SECOND);
 	node->repair_error[0] = '\0';
 	node->damaged_in = node->host->boots;
 	if (scrubbing || !pick(step, 3))
-		n += segment_damage(step, node, scrubbing);
+		n += segment_damage(step, node, scrubbing, boot);
 	for (tries = !n + pick(step, 6); tries--;)
 		n += spot_damage(step, node);
 	tree_remove(node->host, EARLIER);

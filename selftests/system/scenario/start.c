@@ -167,6 +167,31 @@ SCENARIO(so_it_does_below_level_5)
 	check_fine();
 }
 
+/* After a power cut, "durable" may lag. The lost end then looks like a torn write. */
+SCENARIO(others_notice_a_lost_end_that_the_disk_cannot_tell)
+{
+	struct inode *durable;
+	uint64_t earlier[5];	/* struct wal_durable: magic, sequence, end, ... */
+	char segment[64];
+
+	settings.level = 4;
+	found(3, "");
+	task_sleep(5 * SECOND);
+	durable = tree_find(&hosts[2], STATE "/durable");
+	CHECK(inode_read(durable, earlier, sizeof(earlier), 0) == sizeof(earlier));
+	fill(1, 10, 100);
+	task_sleep(5 * SECOND);
+	NODE(2)->wounded = true;
+	power_off(2);
+	inode_write(durable, earlier, sizeof(earlier), 0);
+	snprintf(segment, sizeof(segment), STATE "/%010u.wal", (unsigned int)earlier[1]);
+	inode_truncate(tree_find(&hosts[2], segment), earlier[2] + 13);
+	node_switch_on(NODE(2));
+	UNTIL(NODE(2)->refused);
+	UNTIL(shows(1, "member 2 went back in time"));
+	fill(3, 10, 100);
+}
+
 /* Its repair would put the cluster's values after its own. */
 SCENARIO(a_second_history_is_not_repaired_from_the_first)
 {
