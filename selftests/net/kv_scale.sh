@@ -18,6 +18,9 @@ shown() { local text && text=$(cat) && say "$text" && echo "$text"; }
 ask() { on "$1" nlsend -k -a "$2" group=u32:1 "${@:3}" | shown; }
 # figure NAME COMMAND...: that of selftests/bench/scale.
 figure() { "${@:2}" | shown | awk -v name="$1" '$1 == name { print $3 }'; }
+# keeps_per_entry LEASES: all are kept at once. The agents of all hosts may share one
+# processor, and must not cause pauses between the keeps.
+keeps_per_entry() { figure keeps_per_entry on 2 chrt -f 99 scale leases "$1" 0 1; }
 user() { device "$2" paxos_kv_user && at "$1" "$2" open 1 5000; }
 
 below_level_4_nothing_is_large_or_shared() {
@@ -28,13 +31,13 @@ below_level_4_nothing_is_large_or_shared() {
 	until_true is 2 level 3
 	user 2 5
 	fails 'Message too long' tell 5 large big 40000
-	[ "$(figure keeps_per_entry on 2 scale leases 20 0 1)" -eq 1 ]
+	[ "$(keeps_per_entry 20)" -eq 1 ]
 	until_true on 1 paxosctl level 4
 	until_true is 2 level 4
 }
 
 keeps_of_many_leases_share_entries() {
-	[ "$(figure keeps_per_entry on 2 scale leases 100 0 1)" -ge 2 ]
+	[ "$(keeps_per_entry 100)" -ge 2 ]
 }
 
 keeps_overtake_a_long_entry() {
