@@ -122,6 +122,13 @@ LIBC(int, getnameinfo, const struct sockaddr *address, socklen_t size, char *hos
 			   flags | NI_NUMERICHOST | NI_NUMERICSERV);
 }
 
+/* A backup that meets a lost segment turns into a rescue. Here it fails to fork. */
+LIBC(FILE *, popen, const char *command, const char *mode)
+{
+	errno = EAGAIN;
+	return NULL;
+}
+
 /* Only commands that the administrator never runs here need these. */
 #define MISSING(name) LIBC(void, name, void) { fail("%s is not simulated", #name); }
 
@@ -140,7 +147,6 @@ MISSING(kill)
 MISSING(newterm)
 MISSING(pclose)
 MISSING(pipe2)
-MISSING(popen)
 MISSING(pthread_getcpuclockid)
 MISSING(pthread_setschedparam)
 MISSING(raise)
