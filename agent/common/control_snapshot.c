@@ -15,6 +15,7 @@ int control_take_snapshot(uint32_t group, const struct control_wait *wait,
 {
 	uint32_t ticket, left = wait->ms;
 	uint64_t mark = 0;
+	bool again;
 
 	if (control_ask_snapshot(group, true, answer, error, size))
 		return -1;
@@ -29,8 +30,12 @@ int control_take_snapshot(uint32_t group, const struct control_wait *wait,
 			return wrong(error, size, "the agent did not finish in time");
 		left -= LOOK_EVERY_MS;
 		poll(NULL, 0, LOOK_EVERY_MS);
-		if (control_ask_snapshot(group, false, answer, error, size))
+		/* An agent that has restarted counts from 0, and does not know the request. */
+		again = (int32_t)(answer->asked - ticket) < 0;
+		if (control_ask_snapshot(group, again, answer, error, size))
 			return -1;
+		if (again)
+			ticket = answer->asked;
 	}
 	if (!answer->lost && answer->error[0])
 		return wrong(error, size, "no snapshot was taken: %.*s",

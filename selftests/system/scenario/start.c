@@ -256,3 +256,29 @@ SCENARIO(a_misdirected_write_of_machine_is_noticed)
 {
 	misdirect(STATE "/machine");
 }
+
+/* The command is stopped at one system call after the other, while the agent restarts. */
+SCENARIO(a_backup_does_not_wait_for_a_request_that_the_agent_forgot)
+{
+	struct process *process;
+	unsigned int calls = 0, saved = 0;
+	bool stopped;
+
+	found(1, "");
+	do {
+		ON(1, "paxosctl kv put key x");
+		process = command_start(NODE(1), "paxosctl snapshot save -w 20s /var/tmp/saved");
+		process->stops_in = ++calls;
+		task_sleep(SECOND);
+		stopped = !process->stops_in;
+		process->stops_in = 0;
+		service_stop(NODE(1));
+		service_start(NODE(1));
+		check_fine();
+		process_signal(process, SIGCONT);
+		CHECK(process_wait(process, PATIENCE));
+		CHECK(!strstr(process->err.text, "did not finish in time"));
+		saved += !process->status;
+	} while (stopped);
+	CHECK(calls > 10 && saved > calls / 2);
+}
