@@ -13,17 +13,20 @@ int control_take_snapshot(uint32_t group, const struct control_wait *wait,
 			  struct control_snapshot *answer, char *error,
 			  size_t size)
 {
-	uint32_t ticket, left = wait->ms;
+	uint32_t ticket = 0, left = wait->ms;
 	uint64_t mark = 0;
-	bool again;
+	bool take = true;
 
-	if (control_ask_snapshot(group, true, answer, error, size))
-		return -1;
-	if (answer->refused)
-		return wrong(error, size,
-			     "only root and the user that paxosd runs as may do this");
-	for (ticket = answer->asked;
-	     !answer->lost && (int32_t)(answer->done - ticket) < 0;) {
+	for (;;) {
+		if (control_ask_snapshot(group, take, answer, error, size))
+			return -1;
+		if (answer->refused)
+			return wrong(error, size,
+				     "only root and the user that paxosd runs as may do this");
+		if (take)
+			ticket = answer->asked;
+		if (answer->lost || (int32_t)(answer->done - ticket) >= 0)
+			break;
 		if (wait->idle && control_has_moved(group, &mark))
 			left = wait->ms;
 		if (left < LOOK_EVERY_MS || (wait->cancelled && *wait->cancelled))
@@ -31,11 +34,7 @@ int control_take_snapshot(uint32_t group, const struct control_wait *wait,
 		left -= LOOK_EVERY_MS;
 		poll(NULL, 0, LOOK_EVERY_MS);
 		/* An agent that has restarted counts from 0, and does not know the request. */
-		again = (int32_t)(answer->asked - ticket) < 0;
-		if (control_ask_snapshot(group, again, answer, error, size))
-			return -1;
-		if (again)
-			ticket = answer->asked;
+		take = (int32_t)(answer->asked - ticket) < 0;
 	}
 	if (!answer->lost && answer->error[0])
 		return wrong(error, size, "no snapshot was taken: %.*s",

@@ -277,7 +277,8 @@ SCENARIO(a_backup_does_not_wait_for_a_request_that_the_agent_forgot)
 		check_fine();
 		process_signal(process, SIGCONT);
 		CHECK(process_wait(process, PATIENCE));
-		CHECK(!strstr(process->err.text, "did not finish in time"));
+		/* It may fail only if the agent has stopped in the middle of a query. */
+		CHECK(!process->status || strstr(process->err.text, "it hung up"));
 		saved += !process->status;
 	} while (stopped);
 	CHECK(calls > 10 && saved > calls / 2);
