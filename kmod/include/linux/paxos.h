@@ -51,7 +51,7 @@ struct paxos_snapshot;
 
 #define PAXOS_VALUE_MAX		32768	/* bytes of one value */
 #define PAXOS_VALUE_SPARE	4000	/* bytes that always find memory */
-#define PAXOS_SMALL		1024	/* bytes that overtake bulk data; 512 on older leaders */
+#define PAXOS_SMALL		1024	/* bytes that overtake bulk data on an upgraded leader */
 #define PAXOS_RESERVE		128	/* proposals; see paxos_reserve() */
 #define PAXOS_VITAL_MAX		128	/* bytes; see paxos_propose_vital() */
 #define PAXOS_NAME_MAX		15	/* bytes of a consumer's name */
