@@ -21,6 +21,8 @@ static void take_record(struct volume_disk *disk, const struct paxos_pair *pair)
 	struct extent record = { .start = 0 };
 	char name[PLACEMENT_NAME];
 
+	if (strlen(pair->key.at) != pair->key.length)
+		return;
 	if (!strcmp(pair->key.at, VERSION_KEY))
 		disk->version = pair->mod;
 	snprintf(name, sizeof(name), "%.*s", (int)strcspn(key, "="), key);

@@ -70,9 +70,12 @@ struct entry *entries_of(struct collection *all, const struct paxos_pair *pairs,
 	size_t i, found = 0;
 
 	for (i = 0; entries && i < *n; i++) {
-		if (strlen(pairs[i].key.at) == pairs[i].key.length)
+		const size_t length = strlen(pairs[i].key.at);
+
+		if (pairs[i].key.length == length)
 			entries[found++] = entry_of(&pairs[i]);
-		else if (found && !strcmp(pairs[i].key.at, pairs[i - 1].key.at))
+		else if (found && pairs[i].key.length == length + 1 &&
+			 !strcmp(pairs[i].key.at, pairs[i - 1].key.at))
 			entries[found - 1].session = pairs[i].value.at;
 	}
 	*n = found;

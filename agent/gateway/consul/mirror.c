@@ -300,7 +300,8 @@ static void loading_sift(struct loading *loading)
 	while (i < loading->n && strcmp(pairs[i].key.at, record->key) < 0)
 		i++;
 	loading->passed = i;
-	if (i == loading->n || strcmp(pairs[i].key.at, record->key))
+	if (i == loading->n || pairs[i].key.length != strlen(record->key) ||
+	    strcmp(pairs[i].key.at, record->key))
 		mirror_replace(record->listings[0].record, NULL, loading->revision);
 }
 

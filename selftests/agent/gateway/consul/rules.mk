@@ -4,8 +4,9 @@ CONSUL_SAFE := $(patsubst %/arena.o,%/arena-alone.o,$(call safe,$(CONSUL_SOURCES
 $(B)/gateway/paxos-consul: $(CONSUL_SAFE)
 	$(call link_safe,$(CONSUL_LIBS))
 
-UNIT_TESTS += $(B)/gateway/test_consul_files
-$(B)/gateway/test_consul_files: $(call safe,selftests/agent/gateway/consul/test_consul_files) \
+CONSUL_TESTS := $(B)/gateway/test_consul_files $(B)/gateway/test_consul_keys
+UNIT_TESTS += $(CONSUL_TESTS)
+$(CONSUL_TESTS): $(B)/gateway/%: $(call safe,selftests/agent/gateway/consul/%) \
 	$(filter-out %/gateway/main.o,$(CONSUL_SAFE))
 	$(call link_safe,-lcmocka $(CONSUL_LIBS))
 
@@ -14,7 +15,8 @@ CONSUL_FUZZ := selftests/agent/gateway/consul/fuzz
 FUZZ_MORE += consul filter hcl probe
 UNIT_TESTS += $(addprefix $(B)/fuzz/fuzz-,consul filter hcl probe)
 
-$(call safe,$(CONSUL_FUZZ)/%): BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
+$(call safe,$(CONSUL_FUZZ)/% selftests/agent/gateway/consul/test_consul_keys): \
+	BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
 $(B)/fuzz/fuzz-filter: $(call safe,$(CONSUL_FUZZ)/filter $(wildcard agent/gateway/consul/filter/*.c) \
 	$(addprefix agent/gateway/,arena-alone buffer consul/body pool))
 $(B)/fuzz/fuzz-filter: FUZZ_LIBS = -ljansson -lpcre2-8
