@@ -330,7 +330,9 @@ static bool parse_head(struct http1 *http1, uint8_t *text, size_t size)
 	has_target = take_target(http1, (char *)text);
 	text[size - 1] = '\n';
 	whole = parser_run(parser, text, size) == size;
-	http1->verb = verb_of(parser->method);
+	/* Until then, http-parser only guesses the method. */
+	if (parser->has_head)
+		http1->verb = verb_of(parser->method);
 	/* The parser skips the body of a CONNECT, which would then pass for the next request. */
 	return has_target && whole && parser->parsed != PARSED_WRONG && parser->has_head &&
 	       parser->major == 1 && parser->minor <= 1 && strcmp(parser->method, "CONNECT");

@@ -168,6 +168,16 @@ static void test_heads(void **state)
 	close(fd);
 }
 
+/* http-parser takes any method that begins with an H for HEAD, until it fails. */
+static void test_not_head(void **state)
+{
+	const int fd = gateway_connect();
+
+	(void)state;
+	assert_non_null(strstr(ask(fd, "HELP / HTTP/1.1\r\n\r\n"), "malformed HTTP request"));
+	close(fd);
+}
+
 static const char *large_put(void)
 {
 	static char put[61000];
@@ -367,6 +377,7 @@ int main(void)
 		GATEWAY_TEST(test_chunks),
 		GATEWAY_TEST(test_streams),
 		GATEWAY_TEST(test_heads),
+		GATEWAY_TEST(test_not_head),
 		GATEWAY_TEST(test_deaf),
 		GATEWAY_TEST(test_ahead),
 		GATEWAY_TEST(test_open_end),
