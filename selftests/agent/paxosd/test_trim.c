@@ -495,6 +495,43 @@ static void test_not_on_disk(void **state)
 	end(fixture);
 }
 
+/* The kernel was ahead of the disk when the power failed: later checkpoints are lower. */
+static void test_checkpoints_set_back(void **state)
+{
+	static uint8_t bytes[PAXOS_NL_VALUE_MAX];
+	struct fixture *fixture = *state;
+	struct wal_cut cut, again;
+	uint64_t slot = 50, ahead, limit;
+
+	live(fixture);
+	decide(fixture, 1, slot);
+	while (!wal_turns(&fixture->wal)) {
+		must(fixture, commit(fixture));
+		slot++;
+		accept_slots(fixture, slot, slot);
+		commit_to(fixture, slot);
+	}
+	ahead = slot + 40;
+	must(fixture, wal_checkpoint(&fixture->wal, ahead, bytes, make_checkpoint(bytes, ahead)));
+	must(fixture, wal_commit(&fixture->wal));
+	fixture->acknowledged = fixture->written;
+	end(fixture);
+	live(fixture);
+	decide(fixture, slot + 1, ahead + 40);
+	for (limit = slot + 20; limit < ahead + 30; limit++) {
+		assert_true(wal_may_cut(&fixture->wal, limit, 0, &cut));
+		assert_in_range(cut.slot, limit - 10, limit);
+		/* Callers plan in two steps. */
+		assert_true(wal_may_cut(&fixture->wal, cut.slot, 0, &again));
+		assert_int_equal(again.floor, cut.floor);
+	}
+	cut_all(fixture, ahead);
+	end(fixture);
+	live(fixture);
+	assert_int_equal(fixture->acknowledged.base, ahead);
+	end(fixture);
+}
+
 /* A vote that came out of turn lies in what has gone: nothing begins below. */
 static void test_never_back(void **state)
 {
@@ -981,6 +1018,7 @@ int main(int argc, char **argv)
 		TEST(test_no_more_than_asked),
 		TEST(test_open_vote_stays),
 		TEST(test_not_on_disk),
+		TEST(test_checkpoints_set_back),
 		TEST(test_never_back),
 		TEST(test_recycles),
 		TEST(test_missing),

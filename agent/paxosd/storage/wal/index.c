@@ -346,12 +346,11 @@ bool wal_index_plan(struct wal_index *index, uint64_t limit, uint64_t floor,
 	if (limit > index->commit)
 		limit = index->commit;
 	/* A checkpoint before the first slot may lack what was deleted. */
+	cut->slot = index->first;
 	for (i = 0; i < index->n_parts && cut->floor < floor; i++) {
 		part = &index->parts[i];
-		if (!part->bytes || part->slot < index->first)
+		if (!part->bytes || part->slot < cut->slot || part->slot > limit)
 			continue;
-		if (part->slot > limit)
-			break;
 		cut->floor = floor_of(index, part->slot);
 		cut->slot = part->slot;
 		cut->bytes = part->bytes;

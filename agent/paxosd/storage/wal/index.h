@@ -36,7 +36,8 @@ struct wal_stretch {
  * @end: everything before this offset is on the disk
  * @highest: slot whose value is in it or anywhere before it
  * @commit: the highest commit in it or before it
- * @slot: of the checkpoint in it, 0: it has none
+ * @slot: of the checkpoint in it, 0: it has none. It comes from the kernel, which
+ *	may be ahead of the disk, so after a power cut a later one may be lower.
  * @length: of that checkpoint, which is at @bytes
  */
 struct wal_part {
