@@ -144,6 +144,8 @@ void paxos_learner_ask(struct paxos_core *core)
 	    core->fetch_first != message.fetch.first)
 		core->fetch_retry = core->now;
 	if (core->now >= core->fetch_retry) {
+		core->fetch_from = paxos_config_source(core,
+						       core->fetch_first == message.fetch.first);
 		if (paxos_reliable(core, core->fetch_from))
 			message.fetch.last = gap_end(core, message.fetch.last);
 		core->fetch_first = message.fetch.first;

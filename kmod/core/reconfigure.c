@@ -122,26 +122,46 @@ int paxos_config_restore(struct paxos_core *core,
 }
 
 /*
- * Ask @from, which knows more. If this member does not know where that is, ask
- * those that it knows, one after the other: the last one asked may be gone. All
- * members of its epoch may be, so those that it was started with count, too.
+ * The others for which this member has an address. All members of its epoch may
+ * be gone, so those that it was started with count, too.
  */
-static void reconfigure_ask(struct paxos_core *core, u8 from)
+static u64 reconfigure_known(const struct paxos_core *core)
 {
-	u64 others = (paxos_config_members(&core->config) |
-		      paxos_config_members(&core->first)) &
-		     ~paxos_member_bit(core->settings.self);
+	return (paxos_config_members(&core->config) |
+		paxos_config_members(&core->first)) &
+	       ~paxos_member_bit(core->settings.self);
+}
+
+/*
+ * paxos_config_source - the member that gets the next Fetch
+ *
+ * That is the last one that was heard to know more. But this member may have no
+ * address for it, or an outdated one if the last Fetch is @unanswered. It then
+ * asks all that it knows, in turn. A leader that it follows is always asked.
+ */
+u8 paxos_config_source(struct paxos_core *core, bool unanswered)
+{
+	const u64 known = reconfigure_known(core);
+	const u8 from = core->fetch_from;
 	u64 above;
 
-	if (!others)
+	if (!known || from == core->leader ||
+	    (known & paxos_member_bit(from) && !unanswered))
+		return from;
+	above = core->fetch_turn < PAXOS_MEMBERS_MAX ? known & ~0ULL << core->fetch_turn : 0;
+	core->fetch_turn = __builtin_ctzll(above ? above : known) + 1;
+	return core->fetch_turn;
+}
+
+/* Ask @from, which knows more, or at once another member in a stranger's stead. */
+static void reconfigure_ask(struct paxos_core *core, u8 from)
+{
+	const u64 known = reconfigure_known(core);
+
+	if (!known)
 		return;
-	if (!(others & paxos_member_bit(from))) {
-		above = core->fetch_turn < PAXOS_MEMBERS_MAX ?
-			others & ~0ULL << core->fetch_turn : 0;
-		from = __builtin_ctzll(above ? above : others) + 1;
-		core->fetch_turn = from;
+	if (!(known & paxos_member_bit(from)))
 		core->fetch_retry = core->now;
-	}
 	core->fetch_from = from;
 	paxos_learner_ask(core);
 }

@@ -809,6 +809,28 @@ static void test_asks_everybody(void **state)
 	cluster_free(c);
 }
 
+/* Only member 2 is heard, but it is no longer at the address that this member has for it. */
+static void test_asks_another(void **state)
+{
+	struct cluster *c = cluster_of(4);
+	struct paxos_message m = message_make(c, PAXOS_COMMIT, 2, 1, B(9, 2));
+
+	m.epoch += 5;
+	m.commit = 100;
+	assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
+	assert_int_equal(drop(c, PAXOS_FETCH, 1, 2), 1);
+	/* Its messages alone do not make this member ask more often. */
+	assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
+	assert_false(queued(c, PAXOS_FETCH, 1, ANY));
+	for (u32 i = 0; i < 3; i++) {
+		advance(c, core_of(c, 1)->fetch_retry - core_of(c, 1)->now);
+		assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
+	}
+	for (u8 id = 2; id <= 4; id++)
+		assert_int_equal(queued(c, PAXOS_FETCH, 1, id), 1);
+	cluster_free(c);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -853,6 +875,8 @@ int main(void)
 		     test_survives_trimming),
 		TEST("a member that lags by epochs asks all that it knows, in turn",
 		     test_asks_everybody),
+		TEST("it asks another if the one that it hears does not answer",
+		     test_asks_another),
 		TEST("a read over a change asks the new voters", test_read),
 		TEST("law 7: a change that was overridden ends as unknown",
 		     test_unknown),
