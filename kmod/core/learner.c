@@ -144,16 +144,15 @@ void paxos_learner_ask(struct paxos_core *core)
 	    core->fetch_first != message.fetch.first)
 		core->fetch_retry = core->now;
 	if (core->now >= core->fetch_retry) {
-		core->fetch_from = paxos_config_source(core,
-						       core->fetch_first == message.fetch.first);
-		if (paxos_reliable(core, core->fetch_from))
+		const u8 to = paxos_config_source(core, core->fetch_first == message.fetch.first);
+
+		if (paxos_reliable(core, to))
 			message.fetch.last = gap_end(core, message.fetch.last);
 		core->fetch_first = message.fetch.first;
-		paxos_message_send(core, core->fetch_from, PAXOS_FETCH,
-				   core->ballot, &message);
+		paxos_message_send(core, to, PAXOS_FETCH, core->ballot, &message);
 		core->fetch_retry = core->now + (core->behind ?
 			PAXOS_SILENCE_US :
-			paxos_peer_timeout(&core->peers[core->fetch_from]));
+			paxos_peer_timeout(&core->peers[to]));
 	}
 	paxos_wake(core, core->fetch_retry);
 }
@@ -169,6 +168,7 @@ static void learner_follow(struct paxos_core *core,
 	paxos_step_down(core);
 	core->ballot = message->ballot;
 	core->leader = message->from;
+	core->fetch_turn = 0;
 	paxos_observe(core, PAXOS_EVENT_LEADER, 0, core->ballot);
 	paxos_forward_pump(core);
 }

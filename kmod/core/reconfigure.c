@@ -132,24 +132,29 @@ static u64 reconfigure_known(const struct paxos_core *core)
 	       ~paxos_member_bit(core->settings.self);
 }
 
+#define FETCH_TRIES 3	/* more than ordinary loss takes: another may hold fewer slots */
+
 /*
  * paxos_config_source - the member that gets the next Fetch
  *
- * That is the last one that was heard to know more. But this member may have no
- * address for it, or an outdated one if the last Fetch is @unanswered. It then
- * asks all that it knows, in turn. A leader that it follows is always asked.
+ * That is the last one that was heard to know more. But unless it is the leader
+ * that this member follows, its address may be unknown or outdated. So all known
+ * members are tried in turn, and the one that answers is asked for the rest.
  */
 u8 paxos_config_source(struct paxos_core *core, bool unanswered)
 {
 	const u64 known = reconfigure_known(core);
-	const u8 from = core->fetch_from;
+	const u8 last = core->fetch_turn ?: core->fetch_from;
 	u64 above;
 
-	if (!known || from == core->leader ||
-	    (known & paxos_member_bit(from) && !unanswered))
-		return from;
-	above = core->fetch_turn < PAXOS_MEMBERS_MAX ? known & ~0ULL << core->fetch_turn : 0;
+	if (!known || core->fetch_from == core->leader)
+		return core->fetch_from;
+	core->fetch_tries = unanswered ? core->fetch_tries + 1 : 0;
+	if (known & paxos_member_bit(last) && core->fetch_tries < FETCH_TRIES)
+		return last;
+	above = last < PAXOS_MEMBERS_MAX ? known & ~0ULL << last : 0;
 	core->fetch_turn = __builtin_ctzll(above ? above : known) + 1;
+	core->fetch_tries = 0;
 	return core->fetch_turn;
 }
 

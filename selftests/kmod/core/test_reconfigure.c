@@ -795,7 +795,7 @@ static void test_asks_everybody(void **state)
 {
 	struct cluster *c = cluster_of(4);
 
-	for (u32 i = 0; i < 8; i++) {
+	for (u32 i = 0; i < 16; i++) {
 		struct paxos_message m = message_make(c, PAXOS_COMMIT, i % 2 ? 9 : 2, 1, B(9, 2));
 
 		m.epoch += 5;
@@ -809,25 +809,63 @@ static void test_asks_everybody(void **state)
 	cluster_free(c);
 }
 
+/* Let the last Fetch of member 1 time out, and return who gets the next one. */
+static u8 asked_next(struct cluster *c)
+{
+	struct paxos_message fetch;
+
+	advance(c, core_of(c, 1)->fetch_retry - core_of(c, 1)->now);
+	peek_message(c, PAXOS_FETCH, 1, ANY, &fetch);
+	assert_int_equal(drop(c, PAXOS_FETCH, 1, ANY), 1);
+	return fetch.to;
+}
+
 /* Only member 2 is heard, but it is no longer at the address that this member has for it. */
 static void test_asks_another(void **state)
 {
+	static const u8 order[] = { 2, 2, 3, 3, 3, 4, 4, 4, 2, 2, 2, 3 };
 	struct cluster *c = cluster_of(4);
 	struct paxos_message m = message_make(c, PAXOS_COMMIT, 2, 1, B(9, 2));
+	struct paxos_item item = item_noop(1, B(9, 2));
 
 	m.epoch += 5;
 	m.commit = 100;
 	assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
 	assert_int_equal(drop(c, PAXOS_FETCH, 1, 2), 1);
-	/* Its messages alone do not make this member ask more often. */
-	assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
-	assert_false(queued(c, PAXOS_FETCH, 1, ANY));
-	for (u32 i = 0; i < 3; i++) {
-		advance(c, core_of(c, 1)->fetch_retry - core_of(c, 1)->now);
+	for (u32 i = 0; i < sizeof(order); i++) {
+		/* Its messages alone do not make this member ask more often. */
 		assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
+		assert_false(queued(c, PAXOS_FETCH, 1, ANY));
+		assert_int_equal(asked_next(c), order[i]);
 	}
-	for (u8 id = 2; id <= 4; id++)
-		assert_int_equal(queued(c, PAXOS_FETCH, 1, id), 1);
+	/* The one that answers is asked for the rest. */
+	c->wiped = true;	/* these slots were chosen elsewhere */
+	for (; item.slot < 10; item.slot++) {
+		assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
+		assert_drop(PAXOS_DROP_NONE, say_chosen(c, 3, 1, 1, &item, 1));
+		assert_int_equal(drop(c, PAXOS_FETCH, 1, 3), 1);
+		assert_false(queued(c, PAXOS_FETCH, 1, ANY));
+	}
+	cluster_free(c);
+}
+
+/* The leader that this member still follows is cut off, and knows no more than it does. */
+static void test_asks_past_leader(void **state)
+{
+	struct cluster *c = cluster_of(3);
+	struct paxos_message m = message_make(c, PAXOS_COMMIT, 2, 1, B(9, 2));
+	u32 asked[4] = {};
+
+	m.epoch++;
+	m.commit = 100;
+	assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
+	drop(c, PAXOS_FETCH, 1, 2);
+	for (u32 i = 0; i < 12; i++) {
+		assert_drop(PAXOS_DROP_NONE, say_commit(c, 3, 1, B(1, 3), 0));
+		asked[asked_next(c)]++;
+	}
+	assert_int_equal(asked[2], 6);
+	assert_int_equal(asked[3], 6);
 	cluster_free(c);
 }
 
@@ -877,6 +915,8 @@ int main(void)
 		     test_asks_everybody),
 		TEST("it asks another if the one that it hears does not answer",
 		     test_asks_another),
+		TEST("it does not keep asking a leader of its old epoch",
+		     test_asks_past_leader),
 		TEST("a read over a change asks the new voters", test_read),
 		TEST("law 7: a change that was overridden ends as unknown",
 		     test_unknown),
