@@ -4,6 +4,7 @@
  * all of it. test_trim.c cuts the power meanwhile.
  */
 #include <endian.h>
+#include "storage/repair/mend.h"
 #include "storage/repair/scan.h"
 #include "storage/wal/chosen.h"
 #include "storage/wal/segment.h"
@@ -17,7 +18,7 @@
 typeof(segment_load) __real_segment_load, __wrap_segment_load;
 
 static struct wal_index index_;		/* too large for a stack */
-static uint64_t slots;
+static uint64_t slots, lsn;
 static unsigned int loads;
 static struct fixture *loses_summary;	/* at the next load of a segment */
 
@@ -45,7 +46,6 @@ static int reopen(struct fixture *fixture)
 static void record(struct fixture *fixture, uint8_t type, uint64_t slot,
 		   uint64_t ballot, const char *value)
 {
-	static uint64_t lsn;
 	const struct record added = {
 		.type = type, .lsn = ++lsn, .slot = slot, .ballot = ballot,
 		.value = value, .length = strlen(value),
@@ -212,6 +212,93 @@ static void a_recovery_is_remembered(void **state)
 	assert_memory_equal(&fixture->wal.recovery, &recovery, sizeof(recovery));
 }
 
+static const char former[] = "of the former cluster";
+
+/*
+ * The power fails after a checkpoint of a slot that the disk lacks, and a recovery
+ * puts another value there. Returns the index of that checkpoint's part.
+ */
+static size_t recover_behind_checkpoint(struct fixture *fixture)
+{
+	struct wal_recovery recovery = { .time = htole64(4711) };
+	struct record config = { .type = PAXOS_NL_RECORD_ACCEPT, .ballot = 513, .value = "" };
+	struct wal *wal = &fixture->wal;
+
+	decide(fixture, 12, "plain");
+	do {
+		must(fixture, wal_commit(wal));
+		record(fixture, PAXOS_NL_RECORD_ACCEPT, ++slots, 257, "plain");
+		record(fixture, PAXOS_NL_RECORD_COMMIT, slots, 0, "");
+	} while (!wal_turns(wal));
+	must(fixture, wal_checkpoint(wal, slots + 1, former, sizeof(former)) || wal_commit(wal));
+	recovery.commit = htole64(slots);
+	config.slot = ++slots;
+	recovery.decided = htole64(slots);
+	memcpy(recovery.cluster, records_identity.cluster, PAXOS_CLUSTER_SIZE);
+	must(fixture, wal_recover(wal, &recovery, &config, 1));
+	lsn = wal->lsn;
+	decide(fixture, 1, "plain");
+	return index_.n_parts - 2;
+}
+
+/* No trim and no start may use it. */
+static void expect_void(struct wal_index *index)
+{
+	struct wal_cut cut;
+
+	for (uint64_t limit = 1; limit <= slots; limit++) {
+		if (wal_index_plan(index, limit, UINT64_MAX, &cut))
+			assert_int_not_equal(cut.length, sizeof(former));
+		if (wal_index_recent(index, limit, &cut))
+			assert_int_not_equal(cut.length, sizeof(former));
+	}
+}
+
+static void a_recovery_voids_a_checkpoint_that_is_ahead(void **state)
+{
+	struct fixture *fixture = *state;
+	const size_t at = recover_behind_checkpoint(fixture);
+	const uint64_t ahead = slots - 1;
+	struct wal_cut cut;
+
+	expect_void(&index_);
+	must(fixture, reopen(fixture));
+	expect_void(&index_);
+	/* The earlier ones are still true. */
+	assert_true(wal_may_cut(&fixture->wal, ahead, 0, &cut));
+	/* An earlier release has kept it in its summary. */
+	index_.parts[at].slot = ahead;
+	index_.parts[at].length = sizeof(former);
+	free(index_.parts[at].bytes);
+	index_.parts[at].bytes = (uint8_t *)strdup(former);
+	age(fixture, 40);
+	must(fixture, reopen(fixture));
+	assert_true(loads < fixture->wal.end.sequence - at - 2);
+	expect_void(&index_);
+	assert_true(wal_may_cut(&fixture->wal, UINT64_MAX, 0, &cut));
+	assert_true(cut.slot > ahead + 30);
+}
+
+static void a_repair_does_not_copy_such_a_checkpoint(void **state)
+{
+	/* Each batch begins a segment, and may get a checkpoint. */
+	const struct mend_limits limits = {
+		.slots = 64, .bytes = 1 << 20, .segment = 2 * WAL_BLOCK,
+	};
+	struct fixture *fixture = *state;
+	const struct scan_source source = { .log = &fixture->wal };
+	struct mend *mend;
+
+	recover_behind_checkpoint(fixture);
+	mend = mend_new(&source, &limits);
+	if (mend_survey(mend) || mend_copy(mend) || mend_finish(mend))
+		fail_msg("%s", mend->error);
+	assert_int_equal(wal_index_chosen(&mend->index), slots);
+	for (size_t i = 0; i < mend->index.n_parts; i++)
+		assert_int_not_equal(mend->index.parts[i].length, sizeof(former));
+	mend_free(mend);
+}
+
 static void a_summary_that_is_damaged_or_cut_short_is_ignored(void **state)
 {
 	struct fixture *fixture = *state;
@@ -310,6 +397,8 @@ int main(void)
 		TEST(what_was_not_read_can_be_trimmed_and_stays_so),
 		TEST(slots_that_the_kernel_skipped_are_not_offered),
 		TEST(a_recovery_is_remembered),
+		TEST(a_recovery_voids_a_checkpoint_that_is_ahead),
+		TEST(a_repair_does_not_copy_such_a_checkpoint),
 		TEST(a_summary_that_is_damaged_or_cut_short_is_ignored),
 		TEST(the_summary_of_another_log_is_ignored),
 		TEST(a_missing_segment_is_still_damage),

@@ -41,7 +41,8 @@ static int write_batch(struct mend *mend)
 		return mend_wrong(mend, "%s has no room for a copy of the log",
 				  mend->source.log->path);
 	/* Later checksums are not those of a log with no-ops in it. */
-	if (checkpoint->slot > mend->base.slot && !mend->altered &&
+	if (checkpoint->slot > mend->base.slot && checkpoint->slot <= mend->slot &&
+	    !mend->altered &&
 	    wal_checkpoint(log, checkpoint->slot, checkpoint->bytes, checkpoint->length))
 		return failed(mend);
 	checkpoint->slot = 0;
@@ -192,6 +193,16 @@ static int begin(struct mend *mend)
 					  .length = base->length, .value = base->bytes }, 0);
 }
 
+/*
+ * A checkpoint may be ahead of the log, so write_batch() takes it only once the copy
+ * has reached it. If a recovery comes first, or may have been lost, it is void.
+ */
+static void drop_if_ahead(struct mend *mend)
+{
+	if (mend->checkpoint.slot > mend->slot)
+		mend->checkpoint.slot = 0;
+}
+
 static int copy_other(struct mend *mend, const struct record *record)
 {
 	const struct wal_checkpoint *checkpoint = record->value;
@@ -200,6 +211,8 @@ static int copy_other(struct mend *mend, const struct record *record)
 		return mend_wrong(mend, "the member has skipped slots during the repair");
 	if (record->type == PAXOS_NL_RECORD_CONFIG)
 		mend_note_config(mend, record);
+	if (record->type == WAL_RECOVERY)
+		drop_if_ahead(mend);
 	if (record->type != WAL_CHECKPOINT || record->length < sizeof(*checkpoint) ||
 	    checkpoint->floor)
 		return 0;
@@ -221,6 +234,7 @@ static int copy(struct mend *mend)
 			result = add_chosen(mend, sieve->record);
 			break;
 		case SIEVE_LOST:
+			drop_if_ahead(mend);
 			for (slot = sieve->lost; slot < sieve->next && !result; slot++)
 				result = add_lost(mend, slot, true);
 			break;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <endian.h>
 #include <stdlib.h>
 #include <string.h>
 #include "common/mutex.h"
@@ -56,6 +57,27 @@ static void add_checkpoint(struct wal_index *index, const struct record *record)
 	head->bytes = copy_of(checkpoint + 1, head->length);
 }
 
+static void void_checkpoint(struct wal_part *part)
+{
+	free(part->bytes);
+	part->bytes = NULL;
+	part->length = 0;
+	part->slot = 0;
+}
+
+void wal_index_recovery(struct wal_index *index, const struct wal_recovery *recovery)
+{
+	size_t i;
+
+	pthread_mutex_lock(&index->lock);
+	for (i = 0; i < index->n_parts; i++)
+		if (index->parts[i].highest < le64toh(recovery->decided) &&
+		    index->parts[i].slot > le64toh(recovery->commit))
+			void_checkpoint(&index->parts[i]);
+	void_checkpoint(&index->head);
+	pthread_mutex_unlock(&index->lock);
+}
+
 static bool is_store_entry(const void *value, uint32_t length)
 {
 	static const char magic[] = { 'P', 'X', 'K', 'V' };	/* KV_MAGIC */
@@ -86,6 +108,8 @@ void wal_index_add(struct wal_index *index, const struct record *record)
 		lift(&index->added, record->slot);
 	if (record->type == WAL_CHECKPOINT)
 		add_checkpoint(index, record);
+	if (record->type == WAL_RECOVERY)
+		wal_index_recovery(index, record->value);
 	if (record->type != PAXOS_NL_RECORD_TRIM)
 		return;
 	/* The kernel began after this slot, and holds no earlier ones. */

@@ -126,6 +126,11 @@ void wal_index_cut(struct wal_index *index, uint64_t sequence, uint64_t end);
 /* Add a segment without reading it. It becomes one stretch. */
 void wal_index_skip(struct wal_index *index, uint64_t sequence,
 		    const struct wal_part *part);
+/*
+ * Forget the checkpoints from before @recovery that are ahead of its commit: the
+ * new cluster chooses other values for their slots.
+ */
+void wal_index_recovery(struct wal_index *index, const struct wal_recovery *recovery);
 /* The log begins after @base, or later. */
 void wal_index_follows(struct wal_index *index, const struct wal_base *base);
 /* The same, because segments were deleted. */

@@ -282,6 +282,8 @@ static bool summary_decode(struct wal *wal, struct cursor *cursor,
 		return false;
 	take_parts(*cursor, head, wal->index, first);
 	wal->recovery = head->recovery;
+	/* Earlier releases kept void checkpoints. */
+	wal_index_recovery(wal->index, &wal->recovery);
 	return true;
 }
 

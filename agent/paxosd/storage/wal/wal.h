@@ -229,7 +229,7 @@ _Static_assert(sizeof(struct wal_checkpoint) == 24, "on disk");
 	(PAXOS_NL_VALUE_MAX - sizeof(struct wal_checkpoint))
 
 /**
- * struct wal_recovery - the value of a WAL_RECOVERY: what was done, for people
+ * struct wal_recovery - the value of a WAL_RECOVERY: what was done
  * @former: the cluster that had lost its quorum
  * @cluster: the cluster that this member belongs to from here on
  * @time: seconds since 1970
