@@ -405,8 +405,8 @@ struct paxos_core {
 	u64 fetch_first;		/* of the last Fetch */
 	u64 behind;			/* others trimmed below it; 0: no */
 	u8 fetch_from;
-	u8 fetch_turn;			/* is asked instead, if not 0 */
-	u8 fetch_tries;			/* without an answer */
+	u8 fetch_turn;			/* last asked in another's stead */
+	u8 fetch_retries;		/* of the last Fetch */
 	u64 checksum;			/* of all slots up to commit */
 	u64 recent[PAXOS_CHECKSUMS_RECENT];	/* by slot; 0: not known */
 	u64 marks[PAXOS_CHECKSUM_MARKS];

@@ -260,7 +260,8 @@ void paxos_config_delivered(struct paxos_core *core, u64 slot,
 void paxos_config_take(struct paxos_core *core, const struct paxos_item *item);
 int paxos_config_restore(struct paxos_core *core,
 			 const struct paxos_record_view *record);
-u8 paxos_config_source(struct paxos_core *core, bool unanswered);
+u64 paxos_config_known(const struct paxos_core *core);
+u8 paxos_config_turn(struct paxos_core *core);
 enum paxos_drop paxos_epoch_differs(struct paxos_core *core,
 				    const struct paxos_message *message);
 

@@ -111,6 +111,7 @@ void paxos_learner_behind(struct paxos_core *core, u64 held)
 }
 
 #define FETCH_SLOTS	512	/* that may be on their way through a flow */
+#define FETCH_RETRIES	2	/* for ordinary loss: others may hold fewer slots */
 
 /* The last of the missing slots after the commit, @last at most. */
 static u64 gap_end(const struct paxos_core *core, u64 last)
@@ -121,6 +122,26 @@ static u64 gap_end(const struct paxos_core *core, u64 last)
 	while (slot < last && !paxos_core_chosen(core, slot + 1))
 		slot++;
 	return slot;
+}
+
+/*
+ * A member that is heard may not be reached: in an old epoch, or without a leader,
+ * its address here may be outdated. So if @fetch remains unanswered, the other
+ * members get it too, in turn.
+ */
+static void learner_ask_another(struct paxos_core *core, struct paxos_message *fetch)
+{
+	u8 other;
+
+	if (core->fetch_first != fetch->fetch.first || core->fetch_from == core->leader) {
+		core->fetch_retries = 0;
+	} else if (core->fetch_retries < FETCH_RETRIES) {
+		core->fetch_retries++;
+	} else {
+		other = paxos_config_turn(core);
+		if (other && other != core->fetch_from)
+			paxos_message_send(core, other, PAXOS_FETCH, core->ballot, fetch);
+	}
 }
 
 /*
@@ -144,15 +165,15 @@ void paxos_learner_ask(struct paxos_core *core)
 	    core->fetch_first != message.fetch.first)
 		core->fetch_retry = core->now;
 	if (core->now >= core->fetch_retry) {
-		const u8 to = paxos_config_source(core, core->fetch_first == message.fetch.first);
-
-		if (paxos_reliable(core, to))
+		if (paxos_reliable(core, core->fetch_from))
 			message.fetch.last = gap_end(core, message.fetch.last);
+		paxos_message_send(core, core->fetch_from, PAXOS_FETCH,
+				   core->ballot, &message);
+		learner_ask_another(core, &message);
 		core->fetch_first = message.fetch.first;
-		paxos_message_send(core, to, PAXOS_FETCH, core->ballot, &message);
 		core->fetch_retry = core->now + (core->behind ?
 			PAXOS_SILENCE_US :
-			paxos_peer_timeout(&core->peers[to]));
+			paxos_peer_timeout(&core->peers[core->fetch_from]));
 	}
 	paxos_wake(core, core->fetch_retry);
 }
@@ -168,7 +189,6 @@ static void learner_follow(struct paxos_core *core,
 	paxos_step_down(core);
 	core->ballot = message->ballot;
 	core->leader = message->from;
-	core->fetch_turn = 0;
 	paxos_observe(core, PAXOS_EVENT_LEADER, 0, core->ballot);
 	paxos_forward_pump(core);
 }
@@ -407,8 +427,13 @@ enum paxos_drop paxos_learner_learn(struct paxos_core *core,
 		learn_item(core, &item, core->values[i]);
 	}
 	paxos_learner_advance(core);
-	if (core->commit > before)
+	if (core->commit > before) {
 		core->fetch_retry = core->now;
+		/* Whoever answers first is asked for the next page. */
+		if (core->fetch_from != core->leader &&
+		    paxos_config_known(core) & paxos_member_bit(message->from))
+			core->fetch_from = message->from;
+	}
 	paxos_learner_ask(core);
 	return PAXOS_DROP_NONE;
 }

@@ -125,48 +125,36 @@ int paxos_config_restore(struct paxos_core *core,
  * The others for which this member has an address. All members of its epoch may
  * be gone, so those that it was started with count, too.
  */
-static u64 reconfigure_known(const struct paxos_core *core)
+u64 paxos_config_known(const struct paxos_core *core)
 {
 	return (paxos_config_members(&core->config) |
 		paxos_config_members(&core->first)) &
 	       ~paxos_member_bit(core->settings.self);
 }
 
-#define FETCH_TRIES 3	/* more than ordinary loss takes: another may hold fewer slots */
-
-/*
- * paxos_config_source - the member that gets the next Fetch
- *
- * That is the last one that was heard to know more. But unless it is the leader
- * that this member follows, its address may be unknown or outdated. So all known
- * members are tried in turn, and the one that answers is asked for the rest.
- */
-u8 paxos_config_source(struct paxos_core *core, bool unanswered)
+/* Each of those in turn, or 0. */
+u8 paxos_config_turn(struct paxos_core *core)
 {
-	const u64 known = reconfigure_known(core);
-	const u8 last = core->fetch_turn ?: core->fetch_from;
-	u64 above;
+	const u64 known = paxos_config_known(core);
+	const u64 above = core->fetch_turn < PAXOS_MEMBERS_MAX ?
+			  known & ~0ULL << core->fetch_turn : 0;
 
-	if (!known || core->fetch_from == core->leader)
-		return core->fetch_from;
-	core->fetch_tries = unanswered ? core->fetch_tries + 1 : 0;
-	if (known & paxos_member_bit(last) && core->fetch_tries < FETCH_TRIES)
-		return last;
-	above = last < PAXOS_MEMBERS_MAX ? known & ~0ULL << last : 0;
-	core->fetch_turn = __builtin_ctzll(above ? above : known) + 1;
-	core->fetch_tries = 0;
+	core->fetch_turn = known ? __builtin_ctzll(above ? above : known) + 1 : 0;
 	return core->fetch_turn;
 }
 
-/* Ask @from, which knows more, or at once another member in a stranger's stead. */
+/*
+ * Ask @from, which knows more. If this member does not know where that is, ask
+ * those that it knows, one after the other: the last one asked may be gone.
+ */
 static void reconfigure_ask(struct paxos_core *core, u8 from)
 {
-	const u64 known = reconfigure_known(core);
-
-	if (!known)
-		return;
-	if (!(known & paxos_member_bit(from)))
+	if (!(paxos_config_known(core) & paxos_member_bit(from))) {
+		from = paxos_config_turn(core);
+		if (!from)
+			return;
 		core->fetch_retry = core->now;
+	}
 	core->fetch_from = from;
 	paxos_learner_ask(core);
 }

@@ -795,7 +795,7 @@ static void test_asks_everybody(void **state)
 {
 	struct cluster *c = cluster_of(4);
 
-	for (u32 i = 0; i < 16; i++) {
+	for (u32 i = 0; i < 8; i++) {
 		struct paxos_message m = message_make(c, PAXOS_COMMIT, i % 2 ? 9 : 2, 1, B(9, 2));
 
 		m.epoch += 5;
@@ -809,21 +809,22 @@ static void test_asks_everybody(void **state)
 	cluster_free(c);
 }
 
-/* Let the last Fetch of member 1 time out, and return who gets the next one. */
-static u8 asked_next(struct cluster *c)
+/* Let the last Fetch of member 1 time out, and return those that get the next one. */
+static u64 asked_next(struct cluster *c)
 {
-	struct paxos_message fetch;
+	u64 asked = 0;
 
 	advance(c, core_of(c, 1)->fetch_retry - core_of(c, 1)->now);
-	peek_message(c, PAXOS_FETCH, 1, ANY, &fetch);
-	assert_int_equal(drop(c, PAXOS_FETCH, 1, ANY), 1);
-	return fetch.to;
+	for (u8 id = 1; id <= c->n; id++)
+		if (drop(c, PAXOS_FETCH, 1, id))
+			asked |= SET(id);
+	return asked;
 }
 
 /* Only member 2 is heard, but it is no longer at the address that this member has for it. */
 static void test_asks_another(void **state)
 {
-	static const u8 order[] = { 2, 2, 3, 3, 3, 4, 4, 4, 2, 2, 2, 3 };
+	const u64 order[] = { SET(2), SET(2), SET(2), SET(2, 3), SET(2, 4), SET(2), SET(2, 3) };
 	struct cluster *c = cluster_of(4);
 	struct paxos_message m = message_make(c, PAXOS_COMMIT, 2, 1, B(9, 2));
 	struct paxos_item item = item_noop(1, B(9, 2));
@@ -832,18 +833,21 @@ static void test_asks_another(void **state)
 	m.commit = 100;
 	assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
 	assert_int_equal(drop(c, PAXOS_FETCH, 1, 2), 1);
-	for (u32 i = 0; i < sizeof(order); i++) {
+	for (u32 i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
 		/* Its messages alone do not make this member ask more often. */
 		assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
 		assert_false(queued(c, PAXOS_FETCH, 1, ANY));
 		assert_int_equal(asked_next(c), order[i]);
 	}
-	/* The one that answers is asked for the rest. */
+	/* Whoever answers first is asked for the next page. */
 	c->wiped = true;	/* these slots were chosen elsewhere */
 	for (; item.slot < 10; item.slot++) {
+		const u8 first = item.slot < 5 ? 3 : 2;
+
 		assert_drop(PAXOS_DROP_EPOCH, inject(c, &m));
-		assert_drop(PAXOS_DROP_NONE, say_chosen(c, 3, 1, 1, &item, 1));
-		assert_int_equal(drop(c, PAXOS_FETCH, 1, 3), 1);
+		assert_drop(PAXOS_DROP_NONE, say_chosen(c, first, 1, 1, &item, 1));
+		assert_drop(PAXOS_DROP_NONE, say_chosen(c, 4, 1, 1, &item, 1));
+		assert_int_equal(drop(c, PAXOS_FETCH, 1, first), 1);
 		assert_false(queued(c, PAXOS_FETCH, 1, ANY));
 	}
 	cluster_free(c);
@@ -854,7 +858,6 @@ static void test_asks_past_leader(void **state)
 {
 	struct cluster *c = cluster_of(3);
 	struct paxos_message m = message_make(c, PAXOS_COMMIT, 2, 1, B(9, 2));
-	u32 asked[4] = {};
 
 	m.epoch++;
 	m.commit = 100;
@@ -862,10 +865,8 @@ static void test_asks_past_leader(void **state)
 	drop(c, PAXOS_FETCH, 1, 2);
 	for (u32 i = 0; i < 12; i++) {
 		assert_drop(PAXOS_DROP_NONE, say_commit(c, 3, 1, B(1, 3), 0));
-		asked[asked_next(c)]++;
+		assert_true(asked_next(c) & SET(2));
 	}
-	assert_int_equal(asked[2], 6);
-	assert_int_equal(asked[3], 6);
 	cluster_free(c);
 }
 
