@@ -6,6 +6,7 @@
 #include <endian.h>
 #include "storage/repair/mend.h"
 #include "storage/repair/scan.h"
+#include "storage/repair/swap.h"
 #include "storage/wal/chosen.h"
 #include "storage/wal/segment.h"
 #include "storage/wal/summary.h"
@@ -279,24 +280,69 @@ static void a_recovery_voids_a_checkpoint_that_is_ahead(void **state)
 	assert_true(cut.slot > ahead + 30);
 }
 
-static void a_repair_does_not_copy_such_a_checkpoint(void **state)
+/* Each batch of the copy begins a segment, and may get a checkpoint. */
+static void repair(struct fixture *fixture)
 {
-	/* Each batch begins a segment, and may get a checkpoint. */
 	const struct mend_limits limits = {
-		.slots = 64, .bytes = 1 << 20, .segment = 2 * WAL_BLOCK,
+		.slots = 16, .bytes = 1 << 20, .segment = 2 * WAL_BLOCK,
 	};
-	struct fixture *fixture = *state;
 	const struct scan_source source = { .log = &fixture->wal };
-	struct mend *mend;
+	struct mend *mend = mend_new(&source, &limits);
 
-	recover_behind_checkpoint(fixture);
-	mend = mend_new(&source, &limits);
 	if (mend_survey(mend) || mend_copy(mend) || mend_finish(mend))
 		fail_msg("%s", mend->error);
-	assert_int_equal(wal_index_chosen(&mend->index), slots);
-	for (size_t i = 0; i < mend->index.n_parts; i++)
-		assert_int_not_equal(mend->index.parts[i].length, sizeof(former));
+	wal_close(&fixture->wal);
+	assert_int_equal(swap_commit(fixture->directory, false), 0);
 	mend_free(mend);
+	must(fixture, reopen(fixture));
+	assert_int_equal(wal_index_chosen(&index_), slots);
+}
+
+static void a_repair_does_not_copy_such_a_checkpoint(void **state)
+{
+	recover_behind_checkpoint(*state);
+	repair(*state);
+	expect_void(&index_);
+}
+
+static void nor_if_the_record_of_the_recovery_is_damaged(void **state)
+{
+	struct fixture *fixture = *state;
+	char name[WAL_NAME_SIZE];
+	struct image image;
+
+	recover_behind_checkpoint(fixture);
+	wal_close(&fixture->wal);
+	image = take(fixture, wal_segment_name(name, fixture->wal.end.sequence));
+	image.bytes[WAL_BLOCK + sizeof(struct wal_batch) + sizeof(struct wal_record)] ^= 1;
+	put(fixture, &image);
+	free(image.bytes);
+	repair(fixture);
+	assert_int_equal(fixture->wal.recovery.time, 0);
+	expect_void(&index_);
+}
+
+/* The disk lags by more than a segment throughout. */
+static void a_repair_keeps_the_recovery_and_the_true_checkpoints(void **state)
+{
+	struct fixture *fixture = *state;
+	struct wal *wal = &fixture->wal;
+	char value[4000] = {};
+
+	recover_behind_checkpoint(fixture);
+	memset(value, 'x', sizeof(value) - 1);
+	while (slots < 500) {
+		record(fixture, PAXOS_NL_RECORD_ACCEPT, ++slots, 513, value);
+		record(fixture, PAXOS_NL_RECORD_COMMIT, slots, 0, "");
+		if (wal_turns(wal))
+			must(fixture, wal_checkpoint(wal, slots + 9, &slots, sizeof(slots)));
+		must(fixture, wal_commit(wal));
+	}
+	repair(fixture);
+	assert_int_equal(faccessat(fixture->directory, WAL_SUMMARY, F_OK, 0), 0);
+	assert_int_equal(le64toh(wal->recovery.time), 4711);
+	for (size_t i = 1; i < index_.n_parts; i++)
+		assert_int_equal(index_.parts[i].length, sizeof(slots));
 }
 
 static void a_summary_that_is_damaged_or_cut_short_is_ignored(void **state)
@@ -399,6 +445,8 @@ int main(void)
 		TEST(a_recovery_is_remembered),
 		TEST(a_recovery_voids_a_checkpoint_that_is_ahead),
 		TEST(a_repair_does_not_copy_such_a_checkpoint),
+		TEST(nor_if_the_record_of_the_recovery_is_damaged),
+		TEST(a_repair_keeps_the_recovery_and_the_true_checkpoints),
 		TEST(a_summary_that_is_damaged_or_cut_short_is_ignored),
 		TEST(the_summary_of_another_log_is_ignored),
 		TEST(a_missing_segment_is_still_damage),

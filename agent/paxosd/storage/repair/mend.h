@@ -52,6 +52,7 @@ struct mend_limits {
  * @spool: the values that were given
  * @staging: the directory of the new log, @log
  * @checkpoint: for its next segment
+ * @ahead: one that the copy has yet to reach, read after @ahead_holes holes
  * @commit: its last commit; since then it has values up to slot @slot, of @bytes
  * @altered: a lost slot has become a no-op
  * @keeps: the old log has values that the new one lacks, and is not to be deleted
@@ -80,6 +81,8 @@ struct mend {
 	struct wal log;
 	struct wal_index index;
 	struct wal_base checkpoint;
+	struct wal_base ahead;
+	uint64_t ahead_holes;
 	uint64_t commit;
 	uint64_t slot;
 	uint64_t bytes;

@@ -41,8 +41,7 @@ static int write_batch(struct mend *mend)
 		return mend_wrong(mend, "%s has no room for a copy of the log",
 				  mend->source.log->path);
 	/* Later checksums are not those of a log with no-ops in it. */
-	if (checkpoint->slot > mend->base.slot && checkpoint->slot <= mend->slot &&
-	    !mend->altered &&
+	if (checkpoint->slot > mend->base.slot && !mend->altered &&
 	    wal_checkpoint(log, checkpoint->slot, checkpoint->bytes, checkpoint->length))
 		return failed(mend);
 	checkpoint->slot = 0;
@@ -69,12 +68,27 @@ static int add_commit(struct mend *mend)
 	return add(mend, (struct record){ .type = PAXOS_NL_RECORD_COMMIT, .slot = mend->slot }, 0);
 }
 
+/*
+ * A checkpoint may be ahead of the log, and is true only once the copy has reached
+ * it. If a recovery comes first, or a hole that may have held one, it is void.
+ */
+static void reach_checkpoint(struct mend *mend)
+{
+	if (mend->ahead_holes != mend->copy.holes)
+		mend->ahead.slot = 0;
+	if (!mend->ahead.slot || mend->ahead.slot > mend->slot)
+		return;
+	mend->checkpoint = mend->ahead;
+	mend->ahead.slot = 0;
+}
+
 /* Commits are rare, so that the new log needs no more lsns than the old one had. */
 static int add_chosen(struct mend *mend, const struct record *record)
 {
 	if (add(mend, *record, 0))
 		return -1;
 	mend->slot = record->slot;
+	reach_checkpoint(mend);
 	mend->bytes += sizeof(*record) + record->length;
 	if (mend->slot - mend->commit < mend->limits.slots / 2 &&
 	    mend->bytes < mend->limits.bytes / 4)
@@ -182,6 +196,7 @@ static int begin(struct mend *mend)
 	log->reach.doubtful = reach->doubtful;
 	log->doubtful = reach->doubtful;
 	log->first = mend->first;
+	log->recovery = mend->recovery;
 	if ((mend->recovery.time && wal_add(log, &recovery)) ||
 	    (reach->incarnation && wal_session(log, reach->instance, last_incarnation(mend))))
 		return failed(mend);
@@ -193,16 +208,6 @@ static int begin(struct mend *mend)
 					  .length = base->length, .value = base->bytes }, 0);
 }
 
-/*
- * A checkpoint may be ahead of the log, so write_batch() takes it only once the copy
- * has reached it. If a recovery comes first, or may have been lost, it is void.
- */
-static void drop_if_ahead(struct mend *mend)
-{
-	if (mend->checkpoint.slot > mend->slot)
-		mend->checkpoint.slot = 0;
-}
-
 static int copy_other(struct mend *mend, const struct record *record)
 {
 	const struct wal_checkpoint *checkpoint = record->value;
@@ -212,13 +217,15 @@ static int copy_other(struct mend *mend, const struct record *record)
 	if (record->type == PAXOS_NL_RECORD_CONFIG)
 		mend_note_config(mend, record);
 	if (record->type == WAL_RECOVERY)
-		drop_if_ahead(mend);
+		mend->ahead.slot = 0;
 	if (record->type != WAL_CHECKPOINT || record->length < sizeof(*checkpoint) ||
-	    checkpoint->floor)
+	    checkpoint->floor || mend->ahead.slot)
 		return 0;
-	mend->checkpoint.slot = record->slot;
-	mend->checkpoint.length = record->length - sizeof(*checkpoint);
-	memcpy(mend->checkpoint.bytes, checkpoint + 1, mend->checkpoint.length);
+	mend->ahead.slot = record->slot;
+	mend->ahead.length = record->length - sizeof(*checkpoint);
+	memcpy(mend->ahead.bytes, checkpoint + 1, mend->ahead.length);
+	mend->ahead_holes = mend->copy.holes;
+	reach_checkpoint(mend);
 	return 0;
 }
 
@@ -234,7 +241,6 @@ static int copy(struct mend *mend)
 			result = add_chosen(mend, sieve->record);
 			break;
 		case SIEVE_LOST:
-			drop_if_ahead(mend);
 			for (slot = sieve->lost; slot < sieve->next && !result; slot++)
 				result = add_lost(mend, slot, true);
 			break;
