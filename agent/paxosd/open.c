@@ -107,6 +107,7 @@ int open_log(void)
 {
 	if (open_directory())
 		return -1;
+	storage.wal.whole = true;
 	if (!state_has(&storage.state, EVIDENCE_REASON) || !state_has(&storage.state, EVIDENCE_STAGING))
 		return open_segments();
 	say_error("%s: this member has begun to set its log aside: use another member",

@@ -16,9 +16,9 @@ enum open_log {
 void open_wal(void);
 /* Lock the directory, and call open_wal(). */
 int open_directory(void);
-/* Read the log, too. Returns OPEN_INTACT, OPEN_DAMAGED or the error of wal_open(). */
+/* Read the whole log, too. Returns OPEN_INTACT, OPEN_DAMAGED or the error of wal_open(). */
 int open_log(void);
-/* The same for an agent, which may be allowed to get a new log. */
+/* For an agent, which skips old segments, and may be allowed to get a new log. */
 enum open_log open_log_to_run(void);
 int open_kernel(void);
 void open_explain_no_log(void);

@@ -19,7 +19,7 @@ int salvage_begin(void);
 /* These do nothing without salvage_begin(). */
 void salvage_report(bool json);
 int salvage_commit(void);
-/* The newest intact snapshot of this cluster, from slot @least on, or NULL. */
+/* The newest intact snapshot that this cluster may use, from slot @least on, or NULL. */
 const struct snapshot_content *salvage_snapshot(uint64_t least);
 void salvage_end(void);
 

@@ -32,6 +32,7 @@
 #include "offline/offline.h"
 #include "offline/recover_log.h"
 #include "peer/keys.h"
+#include "storage/snapshot/raw.h"
 #include "sync/snapshot/advance.h"
 
 #define LISTEN_MS	3000	/* and three intervals more */
@@ -46,6 +47,7 @@
  * @agents: members whose heartbeats were heard, by 1 << (id - 1)
  * @begun: when listening began
  * @gap: what the agent is to do when it next starts
+ * @snapshot: the newest one if it matters here, or NULL
  * @restored: this process has restored the group in the kernel, and must delete
  *	it
  */
@@ -55,6 +57,7 @@ struct recovery {
 	uint64_t agents;
 	uint64_t begun;
 	enum gap gap;
+	const struct snapshot_content *snapshot;
 	bool restored;
 	struct recover_log survivor;
 	struct recover_log_records records;
@@ -192,7 +195,7 @@ static void first_configuration(struct configuration *first)
 static int examine(struct recovery *recovery)
 {
 	const struct config *config = &process.config;
-	const struct snapshot_content *ahead;
+	const struct snapshot_content *newest;
 	struct configuration first;
 	const char *why;
 
@@ -206,11 +209,12 @@ static int examine(struct recovery *recovery)
 						      "out of memory");
 		return -1;
 	}
+	newest = salvage_snapshot(storage.wal.recovery.time ? 1 : recovery->survivor.commit + 1);
+	recovery->snapshot = newest;
 	/* A snapshot may be ahead of the log, and be the only one. What it holds is chosen. */
-	ahead = salvage_snapshot(recovery->survivor.commit + 1);
-	if (ahead)
-		recover_log_leap(&recovery->survivor, ahead->about.slot, ahead->checkpoint,
-				 ahead->checkpoint_length);
+	if (newest && newest->about.slot > recovery->survivor.commit)
+		recover_log_leap(&recovery->survivor, newest->about.slot, newest->checkpoint,
+				 newest->checkpoint_length);
 	why = recover_log_decide(&recovery->survivor,
 				 &config_member(config, config->self)->address,
 				 storage.wal.incarnation + 1,
@@ -287,6 +291,10 @@ static void report_log(const struct recovery *recovery)
 		printf("  slots 1 to %" PRIu64
 		       " are known to be chosen, and stay\n",
 		       survivor->commit);
+	if (survivor->leap.slot)
+		printf("  the snapshot at slot %" PRIu64
+		       " is ahead of the log, and replaces it: subsystems keep their state, plain values are lost\n",
+		       survivor->leap.slot);
 	if (survivor->highest > survivor->commit)
 		printf("  slots %" PRIu64 " to %" PRIu64
 		       " are not, but the %" PRIu64
@@ -431,6 +439,34 @@ static void write_down(const struct recovery *recovery,
 	closelog();
 }
 
+/*
+ * A log remembers only its last recovery. So if the newest snapshot dates from before
+ * the previous one, give it to the cluster that ends now.
+ */
+static int inherit_snapshot(const struct snapshot_content *newest)
+{
+	static struct snapshot_content to;	/* too large for a stack */
+	const int directory = storage.state.directory;
+	char error[WAL_ERROR_SIZE];
+	int from, result = -1;
+
+	if (!newest || !memcmp(newest->about.cluster, process.config.cluster, PAXOS_CLUSTER_SIZE))
+		return 0;
+	to = *newest;
+	memcpy(to.about.cluster, process.config.cluster, PAXOS_CLUSTER_SIZE);
+	from = snapshot_open_raw(directory, to.about.slot, &to.size);
+	if (from < 0) {
+		snprintf(error, sizeof(error), "%s", strerror(errno));
+	} else {
+		result = advance_copy(from, directory, &to, false, error, sizeof(error));
+		close(from);
+	}
+	if (result)
+		say_error("cannot rewrite the snapshot at slot %" PRIu64 ": %s. Nothing was changed",
+			  to.about.slot, error);
+	return result;
+}
+
 static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 {
 	const struct config *config = &process.config;
@@ -445,7 +481,7 @@ static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 	done->commit = htole64(survivor->commit);
 	done->decided = htole64(recovery->records.slot);
 	done->missing = htole64(survivor->missing);
-	if (gap_order(recovery->gap))
+	if (inherit_snapshot(recovery->snapshot) || gap_order(recovery->gap))
 		return -1;
 	if (group_del(&netlinks.attached, config->group)) {
 		say_error("cannot delete group %u in the kernel: %s. Nothing was changed",

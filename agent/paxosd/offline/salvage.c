@@ -33,9 +33,7 @@ const struct snapshot_content *salvage_snapshot(uint64_t least)
 		if (snapshot_verify(storage.state.directory, snapshot_file_name(name, slots[i]),
 				    &content, error, sizeof(error))) {
 			say_warning("%s/%s", storage.wal.path, error);
-		} else if (content.about.slot == slots[i] &&
-			   content.about.group == process.config.group &&
-			   !memcmp(content.about.cluster, process.config.cluster, PAXOS_CLUSTER_SIZE)) {
+		} else if (content.about.slot == slots[i] && snapshot_is_ours(&content.about)) {
 			return &content;
 		}
 	}

@@ -64,6 +64,16 @@ SCENARIO(so_does_a_member_that_returns_during_the_prompt)
 	CHECK(ends_with(answer(process, cluster), 1, "other members are heard"));
 }
 
+static void begin_new_cluster(void)
+{
+	char cluster[64];
+
+	CHECK(sscanf(strstr(insist(NULL, NODE(1), RECOVER " --no-gap --confirm %s",
+				   config_get(NODE(1), "Cluster"))->out.text, "Cluster = "),
+		     "Cluster = %32s", cluster) == 1);
+	config_set(NODE(1), "Cluster", cluster);
+}
+
 /* Host 1 begins a new cluster, and restarts. Returns the segment with that recovery. */
 static struct inode *recover_alone(void)
 {
@@ -72,10 +82,7 @@ static struct inode *recover_alone(void)
 	char text[64];
 
 	service_stop(NODE(1));
-	CHECK(sscanf(strstr(insist(NULL, NODE(1), RECOVER " --no-gap --confirm %s",
-				   config_get(NODE(1), "Cluster"))->out.text, "Cluster = "),
-		     "Cluster = %32s", text) == 1);
-	config_set(NODE(1), "Cluster", text);
+	begin_new_cluster();
 	do
 		snprintf(text, sizeof(text), STATE "/%010u.wal", last--);
 	while (!(segment = tree_find(&hosts[1], text)));
@@ -148,6 +155,8 @@ SCENARIO(a_snapshot_that_is_ahead_of_the_log_is_kept)
 	power_off(2);
 	NODE(2)->role = SPARE;
 	power_on(1);
+	service_stop(NODE(1));
+	CHECK(strstr(run(NULL, NODE(1), RECOVER)->out.text, "is ahead of the log"));
 	recover_alone();
 	CHECK(!logged(1, "cannot be used"));
 	invite(3);
@@ -157,4 +166,44 @@ SCENARIO(a_snapshot_that_is_ahead_of_the_log_is_kept)
 	check_fine();
 	ON(1, "paxosctl kv get key");
 	ON(3, "paxosctl kv get key");
+}
+
+/* One host, whose snapshot is needed or whose summary covers old segments. */
+static void age_alone(unsigned int values)
+{
+	found(1, "LogSpace = 16M\nMemory = 4M\nWindow = 64\nLogSize = 256\n");
+	ON(1, "paxosctl kv put key value");
+	fill(1, values, 8000);
+	ON(1, "paxosctl snapshot save /etc/paxos/backup");
+	task_sleep(5 * SECOND);
+}
+
+static void keeps_the_key(void)
+{
+	ON(1, "paxosctl kv get key");
+	invite(2);
+	check_fine();
+	ON(2, "paxosctl kv get key");
+}
+
+SCENARIO(a_snapshot_outlives_two_recoveries)
+{
+	age_alone(2200);
+	CHECK(!tree_has(&hosts[1], STATE, "0000000002.wal"));
+	service_stop(NODE(1));
+	begin_new_cluster();
+	recover_alone();
+	CHECK(!logged(1, "cannot be used"));
+	keeps_the_key();
+}
+
+SCENARIO(damage_that_a_start_would_skip_is_salvaged)
+{
+	age_alone(1000);
+	CHECK(tree_has(&hosts[1], STATE, "summary.snapshot"));
+	service_stop(NODE(1));
+	ON(1, "paxosctl group del 1");
+	inode_write(tree_find(&hosts[1], STATE "/0000000003.wal"), "damage", 6, DISK_BLOCK + 200);
+	recover_alone();
+	keeps_the_key();
 }

@@ -291,7 +291,7 @@ struct wal_summary *wal_summary_load(struct wal *wal, uint64_t first)
 {
 	struct wal_summary *summary = NULL;
 	struct cursor cursor;
-	uint8_t *bytes = wal->index ? summary_read(wal, &cursor) : NULL;
+	uint8_t *bytes = wal->index && !wal->whole ? summary_read(wal, &cursor) : NULL;
 
 	if (bytes)
 		summary = malloc(sizeof(*summary));

@@ -360,6 +360,7 @@ struct wal_index;
  * @reach: for the next trailer
  * @first: what the group began with; set it before the first session
  * @replays: the log is read again, with @floor, @base and @promised known
+ * @whole: wal_open() reads every segment, even those in the summary
  * @recovery: the last one, its time 0: there was none
  * @fd: the segment at @end.sequence, if this process created it, or -1
  * @direct: a batch goes to @fd with wal_file_put()
@@ -408,6 +409,7 @@ struct wal {
 	struct wal_reach reach;
 	struct wal_first first;
 	bool replays;
+	bool whole;
 	struct wal_base base;
 	struct wal_recovery recovery;
 

@@ -92,7 +92,7 @@ static int copy_block(struct snapshot_writer *writer,
 	struct store_head *head = store_head(reader);
 
 	/* Even before the first write, no client sees the revision go back. */
-	if (head && head->applied) {
+	if (head && head->applied && writer->about.slot != reader->about.slot) {
 		head->applied = htole64(writer->about.slot);
 		if (compact)
 			head->compacted = head->applied;

@@ -57,8 +57,7 @@ static uint32_t port(void)
 	return netlink_port(&netlinks.attached);
 }
 
-/* Does it belong to this cluster, or to the one this was recovered from? */
-static bool is_ours(const struct snapshot_about *about)
+bool snapshot_is_ours(const struct snapshot_about *about)
 {
 	const struct wal_recovery *recovery = &storage.wal.recovery;
 	const struct config *config = &process.config;
@@ -81,7 +80,7 @@ static bool verify(struct snapshot *snapshot, uint64_t slot,
 
 	snapshot_file_name(name, slot);
 	if (!verified_get(storage.state.directory, slot, content, error, sizeof(error)) &&
-	    content->about.slot == slot && is_ours(&content->about))
+	    content->about.slot == slot && snapshot_is_ours(&content->about))
 		return true;
 	if (slot > snapshot->damaged)
 		say_about(LOG_ERR, SAY(.event = SAY_LOG_DAMAGED, .slot = slot),

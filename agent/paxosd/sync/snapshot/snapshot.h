@@ -121,6 +121,8 @@ void *snapshot_run(void *unused);
 /* The slot up to which consumers allow the log to be trimmed. */
 uint64_t snapshot_limit(void);
 
+/* Does it belong to this cluster, or to the one this was recovered from? */
+bool snapshot_is_ours(const struct snapshot_about *about);
 /* Find the newest intact snapshot up to slot @most. False: there is none. */
 bool snapshot_newest(struct snapshot *snapshot, uint64_t most,
 		     struct snapshot_content *content);
