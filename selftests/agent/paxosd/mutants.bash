@@ -178,7 +178,13 @@ mutant damage-has-no-offset test_snapshot_thread a_corrupt_snapshot_gives_way_to
 mutant damaged-snapshot-stays test_scrub the_newest_snapshot_survives_a_disk_that_reads_again_later \
 	sync/repair/scrub.c 'snapshot_rename(directory, reader->path, reader->fd, aside)' '0 * directory'
 mutant recovery-ignores-the-snapshot scenario/recover a_snapshot_that_is_ahead_of_the_log_is_kept \
-	offline/recover.c 'if (ahead)' 'if (false)'
+	offline/recover.c 'if (newest && newest->about.slot >' 'if (false && newest->about.slot >'
+mutant second-recovery-disowns-the-snapshot scenario/recover a_snapshot_outlives_two_recoveries \
+	offline/recover.c 'recovery->snapshot = newest;' ''
+mutant recovery-trusts-the-summary scenario/recover damage_that_a_start_would_skip_is_salvaged \
+	open.c 'storage.wal.whole = true;' ''
+mutant summary-keeps-a-void-checkpoint test_wal_summary a_recovery_voids_a_checkpoint_that_is_ahead \
+	storage/wal/summary.c 'wal_index_recovery(wal->index, &wal->recovery);' ''
 mutant no-fallback test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \
 	sync/snapshot/snapshot.c 'if (slots[i] <= most &&' 'if (!i && slots[i] <= most &&'
 mutant fallback-leaves-a-gap test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \
