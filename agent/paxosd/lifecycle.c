@@ -59,10 +59,14 @@ static bool may_found(const struct lifecycle_facts *facts)
 
 static enum lifecycle_action without_log(const struct lifecycle_facts *facts)
 {
+	/* The level may have been raised since the file was written: those who are heard will say. */
+	const enum lifecycle_action unaided = facts->heard && facts->answer == CLAIM_SILENT ?
+					      ACTION_WAIT : ACTION_REFUSE;
+
 	/* A kernel that runs may have its log elsewhere, such as on a disk that was unmounted. */
 	if (!facts->set_up)
 		return facts->automatic && facts->kernel == KERNEL_IDLE ?
-		       seek_generation(facts, ACTION_REFUSE) : ACTION_REFUSE;
+		       seek_generation(facts, unaided) : ACTION_REFUSE;
 	if (!facts->asked || !may_found(facts))
 		return seek_generation(facts, ACTION_WAIT);
 	if (facts->own == FOUNDING_READY)
