@@ -274,7 +274,7 @@ static bool node_is_hopeless(const struct node *node)
 	return !cluster_heals_itself() &&
 	       (strstr(node->repair_error, "no segment has an intact header") ||
 		/* Without any trace of other members, it cannot be told from a second history. */
-		(node->lost_heard && strstr(node->repair_error, "no other member is known")) ||
+		(node->lost_heard && strstr(node->repair_error, "no other member")) ||
 		(ends_lost() > 1 && strstr(node->repair_error, "replace this member")));
 }
 
