@@ -181,6 +181,8 @@ mutant recovery-ignores-the-snapshot scenario/recover a_snapshot_that_is_ahead_o
 	offline/recover.c 'if (newest && newest->about.slot >' 'if (false && newest->about.slot >'
 mutant second-recovery-disowns-the-snapshot scenario/recover a_snapshot_outlives_two_recoveries \
 	offline/recover.c 'recovery->snapshot = newest;' ''
+mutant every-copy-moves-the-revision test_advance the_revision_moves_only_with_the_slot \
+	sync/snapshot/advance.c ' && writer->about.slot != reader->about.slot' ''
 mutant recovery-trusts-the-summary scenario/recover damage_that_a_start_would_skip_is_salvaged \
 	open.c 'storage.wal.whole = true;' ''
 mutant summary-keeps-a-void-checkpoint test_wal_summary a_recovery_voids_a_checkpoint_that_is_ahead \

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What a restored cluster begins with: its first slot and its feature level. */
+/* What a restored cluster begins with: its first slot, its revision and its feature level. */
 
+#include <endian.h>
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
+#include <unistd.h>
 #include <cmocka.h>
+#include "disk.h"
 #include "kernel/configuration.h"
 #include "sync/snapshot/advance.h"
+#include "sync/snapshot/unused_store.h"
 
 #define US	1000000ULL
 #define TODAY	1800000000ULL
@@ -91,6 +97,50 @@ static void the_first_checkpoint_has_the_level_and_uses_up_no_id(void **state)
 	assert_int_equal(configuration_checkpoint_level(bytes, size - 1), -1);
 }
 
+/* The store's revision, once a snapshot at slot 100 and revision 90 is copied to @slot. */
+static uint64_t revision_of_copy(uint64_t slot)
+{
+	/* SAVED_HEAD of kmod/kv/core/saved.h: what, version and magic, applied, compacted. */
+	uint64_t head[] = { 0, htole64(0x534b585000000005), htole64(90), 0 };
+	static struct snapshot_content to = { .about = { .epoch = 1, .member = 1 } };
+	char *path = disk_directory(DISK_MEMORY);
+	const int directory = open(path, O_RDONLY | O_DIRECTORY);
+	char name[SNAPSHOT_FILE_SIZE], error[WAL_ERROR_SIZE];
+	struct snapshot_writer writer;
+	struct snapshot_reader reader;
+	int from;
+
+	to.about.slot = 100;
+	assert_false(snapshot_create(&writer, directory, &to.about, "", 0) ||
+		     snapshot_section_begin(&writer, STORE_NAME) ||
+		     snapshot_bytes(&writer, head, sizeof(head)) ||
+		     snapshot_section_end(&writer) || snapshot_finish(&writer));
+	snapshot_abandon(&writer);
+	from = openat(directory, snapshot_file_name(name, 100), O_RDONLY);
+	to.about.slot = slot;
+	assert_int_equal(advance_copy(from, directory, &to, false, error, sizeof(error)), 0);
+
+	assert_int_equal(snapshot_open(&reader, directory, snapshot_file_name(name, slot)), 0);
+	do {
+		assert_true(snapshot_read(&reader) > 0);
+	} while (reader.type != SNAPSHOT_DATA);
+	memcpy(head, reader.bytes, sizeof(head));
+	snapshot_close(&reader);
+	close(from);
+	close(directory);
+	disk_remove(path);
+	return le64toh(head[2]);
+}
+
+/* A recovery copies a snapshot to its own slot, and replays the log on top of it. */
+static void the_revision_moves_only_with_the_slot(void **state)
+{
+	(void)state;
+	disk_reset(1);
+	assert_int_equal(revision_of_copy(5000), 5000);
+	assert_int_equal(revision_of_copy(100), 90);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -99,6 +149,7 @@ int main(void)
 		cmocka_unit_test(a_cluster_that_outran_the_clock_is_still_left_behind),
 		cmocka_unit_test(a_wrong_clock_still_leaves_a_gap),
 		cmocka_unit_test(the_first_checkpoint_has_the_level_and_uses_up_no_id),
+		cmocka_unit_test(the_revision_moves_only_with_the_slot),
 	};
 
 	return cmocka_run_group_tests_name("advance", tests, NULL, NULL);
