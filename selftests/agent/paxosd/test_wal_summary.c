@@ -419,6 +419,15 @@ static void a_log_that_is_shorter_than_its_summary_is_damaged(void **state)
 	assert_int_equal(reopen(fixture), -1);
 	assert_true(fixture->wal.damaged);
 	assert_int_not_equal(faults(fixture), 0);
+	/* As paxosd recover opens it. */
+	wal_close(&fixture->wal);
+	wal_index_free(&index_);
+	wal_index_init(&index_);
+	begin(fixture);
+	fixture->wal.index = &index_;
+	fixture->wal.whole = true;
+	assert_int_equal(wal_open(&fixture->wal), -1);
+	assert_true(fixture->wal.damaged);
 	/* As paxosd verify opens it. */
 	wal_close(&fixture->wal);
 	begin(fixture);

@@ -397,9 +397,10 @@ int wal_open(struct wal *wal)
 		return result;
 	if (sequence > wal->end.sequence)
 		return segment_damaged(wal, sequence, 0, "the file is missing");
-	/* With an index, wal_summary_apply() has compared the very copy that it relies on. */
+	/* If it has run, wal_summary_apply() has compared the very copy that it relies on. */
 	if ((sequence == wal->end.sequence && end > wal->end.offset) ||
-	    (!wal->index && wal_summary_end(wal, wal->end.sequence) > wal->end.offset))
+	    ((!wal->index || wal->whole) &&
+	     wal_summary_end(wal, wal->end.sequence) > wal->end.offset))
 		return segment_damaged(wal, wal->end.sequence, wal->end.offset,
 				       "the records were intact before, and have become corrupt");
 	if (lacks >= wal->floor)
