@@ -61,6 +61,8 @@ static int rewrite(struct mend *mend)
 		return -1;
 	if (!mend->survey.scan.faults)
 		return mend_wrong(mend, "%s", storage.wal.error);
+	/* It tells whose snapshots are ours, and wal_open() may have stopped before its record. */
+	storage.wal.recovery = mend->recovery;
 	use_snapshot(mend);
 	while ((first = mend_lost(mend, last + 1, &last)))
 		count += last - first + 1;

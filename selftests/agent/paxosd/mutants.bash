@@ -185,6 +185,9 @@ mutant every-copy-moves-the-revision test_advance the_revision_moves_only_with_t
 	sync/snapshot/advance.c ' && writer->about.slot != reader->about.slot' ''
 mutant recovery-trusts-the-summary scenario/recover damage_that_a_start_would_skip_is_salvaged \
 	open.c 'storage.wal.whole = true;' ''
+mutant salvage-forgets-the-recovery scenario/recover \
+	a_salvage_uses_the_snapshot_of_the_former_cluster \
+	offline/salvage.c 'storage.wal.recovery = mend->recovery;' ''
 mutant summary-keeps-a-void-checkpoint test_wal_summary a_recovery_voids_a_checkpoint_that_is_ahead \
 	storage/wal/summary.c 'wal_index_recovery(wal->index, &wal->recovery);' ''
 mutant no-fallback test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \

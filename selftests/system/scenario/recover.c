@@ -207,3 +207,26 @@ SCENARIO(damage_that_a_start_would_skip_is_salvaged)
 	recover_alone();
 	keeps_the_key();
 }
+
+/* Opening the log stops at the damage, before the record that says whose the snapshot is. */
+SCENARIO(a_salvage_uses_the_snapshot_of_the_former_cluster)
+{
+	struct inode *segment = NULL;
+	char path[64];
+
+	age_alone(2200);
+	service_stop(NODE(1));
+	begin_new_cluster();
+	run(NULL, NODE(1), "paxosctl group del 1");
+	/* The second segment that is left. */
+	for (unsigned int i = 2, left = 0; left < 2; i++) {
+		CHECK(i < 200);
+		snprintf(path, sizeof(path), STATE "/%010u.wal", i);
+		segment = tree_find(&hosts[1], path);
+		left += !!segment;
+	}
+	inode_write(segment, "damage", 6, 20 * DISK_BLOCK + 200);
+	inode_write(segment, "damage", 6, 21 * DISK_BLOCK + 200);
+	recover_alone();
+	keeps_the_key();
+}
