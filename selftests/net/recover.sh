@@ -61,7 +61,7 @@ killed_anywhere_it_is_done_or_is_not() {
 		rm -rf "$copy"
 		cp -a "$PAXOS_RUN/state-2" "$copy"
 		delay=$(awk -v i="$i" 'BEGIN { print 3.28 + i * 0.01 }')
-		spawn 2 timeout -s KILL "$delay" paxosd recover --json \
+		spawn 2 timeout --foreground -s KILL "$delay" paxosd recover --json \
 			"$work/copy.conf" "$former" >"$work/first"
 		wait $! || true
 		code=0
