@@ -136,8 +136,9 @@ a_value_that_all_have_lost_gives_way_to_a_snapshot_and_the_files_are_kept() {
 	cluster start 1 2 3
 	for i in 1 2 3; do
 		until_true holds_keys "$i" "$KEYS"
-		grep -la value-1 "$PAXOS_RUN/state-$i"/damaged.*/*.wal.damaged
 	done
+	# Whichever was repaired first keeps them: see scenario/trim for the others.
+	grep -la value-1 "$PAXOS_RUN"/state-[123]/damaged.*/*.wal.damaged
 	on 2 paxosctl kv get k9 | grep everywhere
 }
 

@@ -128,6 +128,10 @@ mutant repair-never-syncs test_repair a_repair_may_lose_its_power_at_any_step \
 	$'#include "storage/wal/summary.h"\n#define fsync(fd) ((fd) < 0)'
 mutant repair-writes-no-ops test_repair a_lost_vote_in_an_open_slot_is_not_taken_for_none \
 	storage/repair/rewrite.c 'if (mend->limits.salvages)' 'if (true)'
+mutant skipped-values-are-deleted scenario/trim the_first_member_to_skip_lost_slots_keeps_its_files \
+	sync/repair/repair.c '|= !attempt->peers.trimmed.slot ||' '|='
+mutant unlimited-log-is-deleted scenario/trim without_log_space_every_member_does \
+	sync/repair/repair.c '.slot || !process.config.log_space' '.slot'
 mutant salvage-without-recovery net/repair a_last_survivor_is_salvaged_and_keeps_its_files \
 	offline/salvage.c 'mend_free(replica.repair.mend);' \
 	'salvage_commit(); mend_free(replica.repair.mend);'

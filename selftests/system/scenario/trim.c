@@ -290,3 +290,46 @@ SCENARIO(also_after_its_agent_has_restarted)
 {
 	outrun(true);
 }
+
+static bool keeps_files(unsigned int host)
+{
+	return tree_has(&hosts[host], STATE, "damaged.*");
+}
+
+/* All three lose the same values, which a snapshot covers. */
+static void lose_everywhere(const char *space)
+{
+	unsigned int host;
+
+	found(3, "Memory = 4M\nAutoReplace = no\n");
+	ON(1, "paxosctl kv put key value");
+	fill(1, 70, LENGTH);
+	for (host = 1; host <= 3; host++)
+		ON(host, "paxosctl snapshot save /etc/paxos/backup");
+	fill(1, 10, 100);
+	task_sleep(5 * SECOND);
+	for (host = 1; host <= 3; host++) {
+		power_off(host);
+		config_set(NODE(host), "LogSpace", space);
+		inode_spoil(tree_find(&hosts[host], STATE "/0000000002.wal"), 64 * DISK_BLOCK);
+	}
+	/* So host 1 is the first: only it can tell that nobody has them. */
+	cut(2, 3, TRAFFIC_ALL);
+	for (host = 1; host <= 3; host++)
+		node_switch_on(NODE(host));
+	for (host = 1; host <= 3; host++)
+		UNTIL(logged(host, "is repaired: damaged places"));
+}
+
+/* To the others, its log then looks trimmed, and LogSpace lets them trim theirs as far. */
+SCENARIO(the_first_member_to_skip_lost_slots_keeps_its_files)
+{
+	lose_everywhere("16M");
+	CHECK(keeps_files(1) && !keeps_files(2) && !keeps_files(3));
+}
+
+SCENARIO(without_log_space_every_member_does)
+{
+	lose_everywhere(NULL);
+	CHECK(keeps_files(1) && keeps_files(2) && keeps_files(3));
+}
