@@ -5,6 +5,7 @@
 #include <linux/module.h>
 #include <linux/ptrace.h>
 #include <linux/sizes.h>
+#include <linux/thread_info.h>
 
 #define IMPOSSIBLE_ORDER	30
 
@@ -20,12 +21,20 @@ static const char *const symbols[] = {
 	"__alloc_pages_nodemask",
 };
 
+/* With KASAN a task's stack takes 32 KiB, in one block unless stacks are virtually mapped. */
+static bool is_stack(gfp_t gfp, unsigned int order)
+{
+	return !IS_ENABLED(CONFIG_VMAP_STACK) && gfp == THREADINFO_GFP &&
+	       order == get_order(THREAD_SIZE);
+}
+
 /* This changes only arguments, so the probe can be optimised. It runs for every page. */
 static int fragmented_entry(struct kprobe *probe, struct pt_regs *regs)
 {
+	gfp_t gfp = (__force gfp_t)regs_get_kernel_argument(regs, 0);
 	unsigned int order = regs_get_kernel_argument(regs, 1);
 
-	if (order <= get_order(SZ_16K))
+	if (order <= get_order(SZ_16K) || is_stack(gfp, order))
 		return 0;
 	WRITE_ONCE(refused, true);
 #ifdef CONFIG_ARM64
