@@ -100,6 +100,8 @@ static void clients_follow(struct node *node)
 		if (!node->clients[i] || node->clients[i]->ended)
 			node->clients[i] = process_start(node->host,
 							 (const char *[]){ "client", kinds[i], NULL });
+		else if (node->clients[i]->dying)	/* its exit may outlast the agent's restart */
+			task_watch(&node->clients[i]->changed);
 }
 
 static void clients_stop(struct node *node)
