@@ -161,6 +161,7 @@ static void step_run(void *context)
 static void life_main(void *context)
 {
 	struct step *step;
+	struct node *node;
 
 	admin_begin();
 	cluster_found(&founding);
@@ -184,6 +185,8 @@ static void life_main(void *context)
 	check_fine();
 	check_data();
 	history_check();
+	for_each_node(node)
+		host_cut_power(node->host);
 	ended = true;
 }
 

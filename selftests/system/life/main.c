@@ -68,6 +68,9 @@ static void job_start(struct job *job, uint64_t seed, uint32_t steps, enum verbo
 	verbosity = level;
 	report->hash = life_run(seed, steps);
 	report->duration = world_now;
+	/* It could still write to the report. */
+	if (waitpid(-1, NULL, WNOHANG) >= 0)
+		fail("a program outlives the life");
 	_exit(0);
 }
 
