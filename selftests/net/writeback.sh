@@ -10,13 +10,14 @@
 
 GATE=/sys/module/paxos_gate/parameters
 MIN_FREE=/proc/sys/vm/min_free_kbytes
+BOOST=/proc/sys/vm/watermark_boost_factor
 CPU_LISTS=/proc/sys/vm/percpu_pagelist_high_fraction	# since Linux 5.14
 LRU_GEN=/sys/kernel/mm/lru_gen/enabled
 DISK=/dev/mapper/paxos-gate
 TTL=$(term 2000 8000)	# ms
 # KiB. KASAN delays frees, and the other checkers complain if an atomic allocation fails.
 RESERVE=$(term 2700 6000)
-LEAST=$(term 14 8)	# MiB that each program writes
+LEAST=$(term 18 8)	# MiB that the programs write
 
 # swap [GROUP]: to a disk whose writes wait for GROUP on host 2.
 swap() {
@@ -40,10 +41,13 @@ waited() { awk '/^allocstall/ { sum += $2 } END { print sum }' /proc/vmstat; }
 press() {
 	local before i written refused stalled
 	local -a pids
+	# Since Linux 6.12, pages of zeros are swapped out without a write. Random ones are made
+	# in advance, or reclaim would keep up.
+	dd if=/dev/urandom of="$work/files/data" bs=64k count=$((4 * $1)) 2>/dev/null
 	before=$(waited)
 	echo 10 >"$GATE/leave"
 	for i in 1 2 3 4; do
-		dd if=/dev/zero of="$work/files/$i" bs=64k count=$((4 * $1)) 2>/dev/null &
+		dd if="$work/files/data" of="$work/files/$i" bs=64k 2>/dev/null &
 		pids+=($!)
 	done
 	for i in "${pids[@]}"; do
@@ -78,7 +82,10 @@ the_machine_has_small_reserves() {
 	not grep -q '^CmaTotal: *[1-9]' /proc/meminfo || skip "paxos_gate cannot take CMA: boot with cma=0"
 	mkdir "$work/files"
 	undo "echo $(<"$MIN_FREE") >$MIN_FREE"
+	undo "echo $(<"$BOOST") >$BOOST"
 	undo no_swap
+	# A boost adds a page block to the reserve for a while: 32 MiB with 16 KiB pages.
+	echo 0 >"$BOOST"
 	echo "$RESERVE" >"$MIN_FREE"
 	# Since Linux 6.7, one refill of a per-CPU list could take all of it, and that list
 	# shrinks only slowly while reclaim makes no progress.
