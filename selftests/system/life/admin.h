@@ -123,7 +123,7 @@ void cluster_await_level(void);
 void cluster_grow(struct step *step, unsigned int count);
 /* May one more voter be wounded? Then a majority still has everything. */
 bool cluster_can_spare(void);
-/* Another voter that is not wounded, to run commands on. */
+/* Another voter that is on and not wounded, to run commands on. */
 struct node *cluster_other(struct step *step, const struct node *node);
 /* Must a wounded member return without the administrator? */
 bool cluster_heals_itself(void);

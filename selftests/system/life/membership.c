@@ -33,7 +33,7 @@ static const struct node *excluded;
 
 static bool is_other(const struct node *node)
 {
-	return node != excluded && !node->wounded && node->enabled;
+	return node != excluded && !node->wounded && node->enabled && !node->off;
 }
 
 struct node *cluster_other(struct step *step, const struct node *node)

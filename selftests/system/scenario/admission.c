@@ -14,6 +14,21 @@ SCENARIO(an_invitation_prefers_an_id_that_was_never_used)
 	node_await_vote(NODE(4));
 }
 
+/* A command waits for its host's power, so the administrator must never choose the one that is off. */
+SCENARIO(a_host_is_invited_while_a_voter_is_off)
+{
+	unsigned int tries;
+
+	found(3, "");
+	power_off(3);
+	for (tries = 0; tries < 64; tries++)
+		CHECK(cluster_other(&calm, NODE(4)) != NODE(3));
+	invite(4);
+	UNTIL(state(4, "commit"));
+	power_on(3);
+	check_fine();
+}
+
 static void found_with_one_file(unsigned int count)
 {
 	settings.one_file = true;

@@ -11,6 +11,9 @@
 #include <unistd.h>
 #include "scenario.h"
 
+/* The longest scenario takes about seven minutes. */
+#define DURATION_MAX	(3600 * SECOND)
+
 static struct scenario *scenarios, **last = &scenarios;
 static bool ended;
 
@@ -20,8 +23,14 @@ void scenario_add(struct scenario *scenario)
 	last = &scenario->next;
 }
 
+static void scenario_overruns(struct alarm *alarm)
+{
+	fail("it has not ended after %llu s of virtual time", DURATION_MAX / SECOND);
+}
+
 static void scenario_main(void *context)
 {
+	static struct alarm limit = { .ring = scenario_overruns };
 	const struct scenario *scenario = context;
 	struct host *host;
 
@@ -36,6 +45,7 @@ static void scenario_main(void *context)
 		host->disk->capacity = settings.capacity;
 	}
 	calm.random = draw(UINT64_MAX);
+	alarm_set(&limit, DURATION_MAX);
 	admin_begin();
 	scenario->run();
 	ended = true;
