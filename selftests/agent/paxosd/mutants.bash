@@ -267,6 +267,10 @@ mutant failing-source-is-waited-for scenario/trim nor_does_it_ask_a_member_for_e
 mutant transfer-has-no-limit scenario/transfer a_transfer_keeps_to_its_rate \
 	sync/catchup/log_server.c 'budget.left > 0 ||' 'budget.left ||'
 
+# A leader whose disk is frozen hands over, however slow the other disks usually are.
+mutant slow-disks-keep-a-frozen-leader scenario/election a_frozen_leader_hands_over_even_to_a_very_slow_disk \
+	membership/election/leadership.c 'stalled < STALL_CERTAIN' 'true'
+
 # Rules of the module that depend on a single line.
 mutant reload-keeps-the-former-grantee net/scope a_reload_that_changes_only_the_user_moves_the_grant \
 	kmod/kv/access.c '!memcmp(a->grantees, b->grantees, a->scope.count * sizeof(*a->grantees))' 'true'

@@ -55,7 +55,7 @@ struct inode {
  * struct disk - of one host
  * @changes: to directories, that are not durable yet; the oldest first
  * @capacity: for limited inodes, which have @used of it; in bytes
- * @latency: of a sync
+ * @latency: of a sync, give or take half, unless @steady
  * @spacing: if not 0, it is throttled to one sync in this time, after a burst of two
  * @throttled_until: when it admits the next one
  * @direct: the file system is ext4, so paxosd writes with O_DIRECT
@@ -68,7 +68,7 @@ struct disk {
 	struct inode *root, *inodes;
 	struct change *changes;
 	uint64_t last_number, last_change, capacity, used, latency;
-	bool direct;
+	bool direct, steady;
 	uint64_t spacing, throttled_until, frozen_until, broken_until;
 	unsigned int cut_in;
 	bool cut_at_names, caches_writes;

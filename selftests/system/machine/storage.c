@@ -53,11 +53,11 @@ static uint64_t storage_throttle(struct disk *disk)
 /* Wait for the disk's answer to a sync of @fd. */
 static struct disk_file *storage_flush(int fd, uint64_t bytes, int *error)
 {
-	const uint64_t latency = this_host->disk->latency;
+	struct disk *disk = this_host->disk;
+	const uint64_t latency = disk->steady ? disk->latency : disk->latency / 2 + draw(disk->latency);
 	struct disk_file *open;
 
-	process_sleep(storage_throttle(this_host->disk) + latency / 2 + draw(latency) +
-		      bytes / BYTES_PER_MICROSECOND * MICROSECOND);
+	process_sleep(storage_throttle(disk) + latency + bytes / BYTES_PER_MICROSECOND * MICROSECOND);
 	open = file_of(fd, &disk_file_ops);
 	*error = open ? storage_reach(S_ISDIR(open->inode->mode), false) : -EBADF;
 	if (*error == -EIO && !S_ISDIR(open->inode->mode))

@@ -119,8 +119,11 @@ SCENARIO(a_leader_keeps_the_lead_if_all_disks_are_slow)
 SCENARIO(a_frozen_leader_hands_over_even_to_a_very_slow_disk)
 {
 	found(3, "");
-	for (unsigned int host = 1; host <= 3; host++)
+	for (unsigned int host = 1; host <= 3; host++) {
 		hosts[host].disk->latency = 1200 * MILLISECOND;
+		/* The leader would also wait four times as long as the others' slowest sync. */
+		hosts[host].disk->steady = true;
+	}
 	task_sleep(40 * SECOND);
 	CHECK(!logged(1, "hands the lead over"));
 	hosts[1].disk->frozen_until = world_now + PATIENCE;

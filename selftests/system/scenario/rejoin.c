@@ -88,6 +88,25 @@ SCENARIO(nothing_is_set_aside_without_a_healthy_majority)
 	ends_well();
 }
 
+/* The newest complete one, which the log keeps however far it is trimmed. */
+static struct inode *last_full_segment(unsigned int host)
+{
+	struct inode *newest = NULL, *full = NULL, *segment;
+	unsigned int number;
+	char path[64];
+
+	for (number = 1; number < 100; number++) {
+		snprintf(path, sizeof(path), STATE "/%010u.wal", number);
+		segment = tree_find(&hosts[host], path);
+		if (segment) {
+			full = newest;
+			newest = segment;
+		}
+	}
+	CHECK(full);
+	return full;
+}
+
 static void damage_a_crowded_disk(bool running)
 {
 	struct inode *segment;
@@ -101,7 +120,7 @@ static void damage_a_crowded_disk(bool running)
 	task_sleep(5 * SECOND);
 	if (!running)
 		power_off(2);
-	segment = tree_find(&hosts[2], STATE "/0000000012.wal");
+	segment = last_full_segment(2);
 	inode_write(segment, "!", 1, 9 * DISK_BLOCK + 100);
 	inode_sync(segment);
 	hosts[2].disk->capacity = hosts[2].disk->used * 10 / 7;
@@ -127,8 +146,11 @@ SCENARIO(after_a_reboot_that_member_starts_over)
 	damage_a_crowded_disk(false);
 	NODE(2)->wounded = true;
 	power_on(2);
+	UNTIL(logged(2, "starts over* lack of room: [1-9]"));
+	node_await_vote(NODE(2));
+	/* Or it may go on warning that the disk is too small. */
+	hosts[2].disk->capacity = settings.capacity;
 	ends_well();
-	CHECK(logged(2, "starts over* lack of room: [1-9]"));
 }
 
 SCENARIO(without_autoreplace_it_waits_for_room)

@@ -155,6 +155,8 @@ SCENARIO(a_member_that_returns_too_late_needs_a_snapshot)
 	const uint64_t known = third_goes_away();
 
 	fill(1, FILL, LENGTH);
+	/* Until the leader gives up on it, 2 MiB of Accepts wait to be sent again. */
+	task_sleep(5 * SECOND);
 	/* At first it cannot store one. */
 	tree_make_directory(&hosts[3], STATE "/snapshot.fetched");
 	power_on(3);
@@ -240,11 +242,18 @@ SCENARIO(an_agent_that_is_killed_while_it_trims_loses_nothing)
 	CHECK(state(2, "log_first") > FILL);
 }
 
+/* The others log what a member loses only if a heartbeat has told them that it had something. */
+static void fill_and_report(void)
+{
+	fill(1, 150, 30000);
+	task_sleep(2 * SECOND);
+}
+
 /* Each round of questions waits for the dead members, and the slot is given up only after several. */
 SCENARIO(a_repair_does_without_trimmed_slots_although_members_are_dead)
 {
 	found(5, "LogSpace = 16M\nMemory = 4M\nAutoReplace = no\n");
-	fill(1, 150, 30000);
+	fill_and_report();
 	power_off(5);
 	fill(1, 700, 30000);
 	UNTIL(logged(1, "has reached LogSpace") && logged(2, "has reached LogSpace"));
@@ -260,7 +269,7 @@ static void outrun(bool restarts)
 {
 	found(3, "LogSpace = 16M\nMemory = 4M\nAutoReplace = no\n");
 	ON(1, "paxosctl kv put key value");
-	fill(1, 150, 30000);
+	fill_and_report();
 	cut(3, 1, TRAFFIC_ALL);
 	cut(3, 2, TRAFFIC_ALL);
 	fill(1, 700, 30000);
