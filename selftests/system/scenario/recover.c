@@ -145,18 +145,28 @@ SCENARIO(so_is_that_of_the_segment_that_added_all_later_members)
 	check_fine();
 }
 
-/* The record of a commit is not urgent, so a snapshot can reach the disk first. */
-SCENARIO(a_snapshot_that_is_ahead_of_the_log_is_kept)
+/* The record of a commit is not urgent, so a snapshot usually reaches the disk first. */
+static bool snapshot_wins_the_race(void)
 {
-	found(2, "SnapshotsKept = 1\n");
 	ON(1, "paxosctl kv put key value");
 	ON(1, "paxosctl snapshot save /etc/paxos/backup");
 	power_off(1);
 	power_off(2);
-	NODE(2)->role = SPARE;
 	power_on(1);
 	service_stop(NODE(1));
-	CHECK(strstr(run(NULL, NODE(1), RECOVER)->out.text, "is ahead of the log"));
+	if (strstr(run(NULL, NODE(1), RECOVER)->out.text, "is ahead of the log"))
+		return true;
+	service_start(NODE(1));
+	power_on(2);
+	check_fine();
+	return false;
+}
+
+SCENARIO(a_snapshot_that_is_ahead_of_the_log_is_kept)
+{
+	found(2, "SnapshotsKept = 1\n");
+	UNTIL(snapshot_wins_the_race());
+	NODE(2)->role = SPARE;
 	recover_alone();
 	CHECK(!logged(1, "cannot be used"));
 	invite(3);

@@ -18,6 +18,12 @@ static bool is_within(unsigned int host)
 	return hosts[host].disk->used <= SPACE + OTHER_FILES;
 }
 
+/* The limit doubles while a member is catching up from this one. */
+static bool is_serving_within(unsigned int host)
+{
+	return hosts[host].disk->used <= 2 * SPACE + OTHER_FILES && logged(host, "asks for the log");
+}
+
 static void burst_stays_within(void)
 {
 	struct process *burst;
@@ -28,7 +34,7 @@ static void burst_stays_within(void)
 	burst = fill_start(1, 2 * FILL, LENGTH);
 	while (!process_wait(burst, MILLISECOND))
 		for (host = 1; host <= 3; host++) {
-			CHECK(is_within(host));
+			CHECK(is_within(host) || is_serving_within(host));
 			most = MAX(most, hosts[host].disk->used);
 		}
 	fill_end(burst);
