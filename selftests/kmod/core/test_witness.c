@@ -129,6 +129,26 @@ static void test_older_disk(void **state)
 	cluster_free(c);
 }
 
+/* A question stops it before its own have arrived. The others must still learn why. */
+static void test_stopped_by_a_question(void **state)
+{
+	struct cluster *c = after_work();
+
+	host_crash(c, 3);
+	c->wiped = true;
+	put_back(&c->hosts[3]->disk, 3);
+	advance(c, 2000 * MS);
+	drop(c, PAXOS_WITNESS, 2, 3);
+	start(c, 3);
+	drop(c, PAXOS_WITNESS, 3, ANY);
+	deliver(c, PAXOS_WITNESS, 1, 3);
+	assert_int_equal(core_of(c, 3)->state, PAXOS_STOPPED);
+	run(c, 6000 * MS);
+	assert_true(core_of(c, 1)->peers[3].lacks);
+	assert_true(core_of(c, 2)->peers[3].lacks);
+	cluster_free(c);
+}
+
 /* One that knows is enough, whatever the others say. */
 static void test_one_witness(void **state)
 {
@@ -543,6 +563,8 @@ int main(void)
 		     test_alone),
 		TEST("law 3: an older copy of a disk does not vote",
 		     test_older_disk),
+		TEST("law 3: a member that a question stops still shows the others its disk",
+		     test_stopped_by_a_question),
 		TEST("law 3: one member that knows better is enough",
 		     test_one_witness),
 		TEST("law 3: learning does not make up for lost votes",
