@@ -122,7 +122,7 @@ static void find_slow(const struct health_facts *facts, struct list *list)
 
 	for_each_member(id, facts->heard & facts->voters)
 		if (facts->vitals[id].disk >= limit)
-			list_add(list, "the disk of member %u takes %u ms for a sync (the fastest: %.1f)",
+			list_add(list, "the disk of member %u takes %u ms for a sync (the fastest: %.1f ms)",
 				 id, facts->vitals[id].disk / 1000, fastest / 1000.0);
 }
 
