@@ -288,8 +288,8 @@ static enum paxos_drop witness_forgot(struct paxos_core *core,
 	    paxos_config_has(&core->config, message->from))
 		witness_send(core, message->from, PAXOS_WITNESS_REPLY,
 			     message->stamp, message->witness.mine);
-	/* The others judge by its question, which may not have gone out yet. */
-	if (!core->vouched && known != PAXOS_NUMBER_MAX)
+	/* The others judge by its question, which may not have reached them yet. */
+	if (known != PAXOS_NUMBER_MAX)
 		witness_ask(core);
 	core->forgot = known;
 	paxos_observe(core, known == PAXOS_NUMBER_MAX ? PAXOS_EVENT_DOUBLE :

@@ -417,6 +417,40 @@ static void test_late_witness(void **state)
 	cluster_free(c);
 }
 
+/* Members 4 and 5 know better, but are cut off until 3 votes. Only one of them stops it. */
+static void test_two_late_witnesses(void **state)
+{
+	struct cluster *c = started(5);
+	u32 turn;
+
+	ask(c);
+	elect(c, 1);
+	propose(c, 1, "x");
+	run(c, 3000 * MS);
+	host_crash(c, 3);
+	c->wiped = true;
+	put_back(&c->hosts[3]->disk, 0);
+	core_of(c, 1)->peers[3].known = 0;
+	core_of(c, 2)->peers[3].known = 0;
+	drop(c, ANY, ANY, ANY);
+	start(c, 3);
+	for (turn = 0; turn < 7; turn++) {
+		advance(c, 100 * MS);
+		deliver(c, PAXOS_WITNESS, 3, 1);
+		deliver(c, PAXOS_WITNESS, 3, 2);
+		deliver(c, PAXOS_WITNESS_REPLY, ANY, 3);
+	}
+	assert_true(votes(c, 3));
+	advance(c, 2000 * MS);
+	drop(c, ANY, 3, ANY);
+	deliver(c, PAXOS_WITNESS, 4, 3);
+	assert_int_equal(core_of(c, 3)->state, PAXOS_STOPPED);
+	run(c, 6000 * MS);
+	assert_true(core_of(c, 4)->peers[3].lacks);
+	assert_true(core_of(c, 5)->peers[3].lacks);
+	cluster_free(c);
+}
+
 /* The late witness leads, so it gets the votes of the new life. */
 static void test_late_leader(void **state)
 {
@@ -584,6 +618,8 @@ int main(void)
 		     test_lagging_witness),
 		TEST("law 3: a late witness is compared with the lsn at the start",
 		     test_late_witness),
+		TEST("law 3: every late witness learns why a member stopped",
+		     test_two_late_witnesses),
 		TEST("a late witness accuses no healthy member",
 		     test_late_leader),
 		TEST("an old build cannot be asked", test_old_build),
