@@ -269,7 +269,8 @@ faults() {
 		old=$holder fault=isolate role=follower
 		((round == 1 || (round > 2 && RANDOM % 2))) || fault=crash
 		! leads "$old" || role=leader
-		nap $((RANDOM % 500))
+		# The second fault comes as soon as the queue is complete.
+		nap $((round == 2 ? 0 : RANDOM % 500))
 		began=${EPOCHREALTIME/./}
 		$fault "$old"
 		until_true succeeded "$old"

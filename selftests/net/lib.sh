@@ -210,6 +210,7 @@ log_of() { quietly_on "$1" paxosctl log -g 1; }
 # nap MS: sleep without starting a process.
 nap() {
 	local seconds
+	[ "$1" -ne 0 ] || return 0	# read -t 0 only polls
 	printf -v seconds %d.%03d $(($1 / 1000)) $(($1 % 1000))
 	read -rt "$seconds" <>"$work/silence" || [ $? -gt 128 ]
 }

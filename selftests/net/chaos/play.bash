@@ -14,7 +14,7 @@ note() {
 
 # act MS ACTION ARGUMENT...
 act() {
-	[ "$1" -eq 0 ] || nap "$1"
+	nap "$1"
 	note begins "${@:2}"
 	"${@:2}"
 	note ends "${@:2}"
