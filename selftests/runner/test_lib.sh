@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The helpers of ../net/lib.sh, without a kernel: none of them turns a failure into
-# a pass.
+# a pass, or a race into a failure.
 # shellcheck disable=SC2317	# called by name
 
 # shellcheck source-path=SCRIPTDIR source=../net/lib.sh
@@ -73,10 +73,34 @@ a_crash_is_no_refusal() {
 	done
 }
 
+# An agent exits by itself when its group is deleted.
+an_agent_may_exit_just_before_it_is_killed() {
+	local -x PAXOS_RUN=$work/exits
+	local agent
+	mkdir "$PAXOS_RUN"
+	echo hosts=1 >"$PAXOS_RUN/hosts"
+	ln -s "$BASH" "$work/paxosd"
+	mkfifo "$work"/running{,.never}
+	# shellcheck disable=SC2016	# for the inner shell
+	"$work/paxosd" -c 'echo >"$0"; read -r <>"$0.never"' "$work/running" &
+	agent=$!
+	read -r <"$work/running"
+	echo $agent >"$PAXOS_RUN/1.pid"
+	cat >"$work/late" <<-'END'
+		kill() {
+			builtin kill -KILL "$2"
+			while [ -e "/proc/$2" ]; do sleep 0.01; done
+			builtin kill "$@"
+		}
+	END
+	BASH_ENV=$work/late cluster kill --agent 1
+	[ ! -e /proc/$agent ]
+}
+
 failed=0 number=0
 for name in only_skip_skips predicates_follow_the_status \
 	no_predicate_holds_if_paxosctl_fails a_missing_command_is_no_refusal \
-	a_crash_is_no_refusal; do
+	a_crash_is_no_refusal an_agent_may_exit_just_before_it_is_killed; do
 	run_one $name $((++number))
 done
 [ $failed -eq 0 ]
