@@ -207,6 +207,7 @@ a_watch_that_lags_behind_compaction_is_told() {
 	kv 1 put w/0 unseen
 	revision=$(kvj 1 put w/0 last | number revision)
 	kv 1 compact "$revision"
+	kv 2 get w/0	# waits until host 2 has compacted, too
 	kill -CONT "$pid"
 	not wait "$pid"
 	cat "$work/lags" >&2

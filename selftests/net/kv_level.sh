@@ -9,6 +9,9 @@
 kv() { on "$1" paxosctl kv "${@:2}"; }
 number() { sed -n "s/.*\"$1\":\([0-9]*\).*/\1/p"; }
 revision_of() { on 1 paxosctl -j kv "$@" | number revision; }
+# caught_up I: a watch from a revision asks no quorum, so it may still find history that
+# another host has compacted. A linearizable read waits for that compaction.
+caught_up() { kv "$1" get c >/dev/null; }
 SEVEN=9223372036854775815	# 2^63 + 7
 
 # refused_below LEVEL: each request names the command that would help.
@@ -20,9 +23,12 @@ refused_below() {
 	[ "$(kv 2 get --raw a)" = 1 ]
 	revision=$(revision_of del b)
 	kv 1 put b 2
+	cluster netem 1 delay 50ms	# host 2 learns of it late
 	kv 1 compact "$revision"
+	caught_up 2
 	refused 1 "history begins after revision $revision" \
 		kv 2 watch b -r "$revision" -n 1
+	cluster heal
 	[ "$(kv 2 watch b -r $((revision + 1)) -n 1 | awk '{ print $2 }')" = put ]
 }
 
@@ -72,6 +78,7 @@ a_watch_from_the_compacted_revision_hears_of_its_deletions() {
 	revision=$(revision_of del d)
 	kv 1 put d 2
 	kv 2 compact "$revision"
+	caught_up 3
 	[ "$(kv 3 watch d -r "$revision" -n 2 | awk '{ print $2 }' | xargs)" = \
 		'del put' ]
 	refused 1 'history begins after' kv 3 watch d -r $((revision - 1))
