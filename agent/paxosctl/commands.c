@@ -15,9 +15,9 @@
 #include "log.h"
 #include "maintenance.h"
 #include "member.h"
+#include "offline.h"
 #include "propose.h"
 #include "recipe.h"
-#include "recover.h"
 #include "shutdown.h"
 #include "snapshot.h"
 #include "stats.h"
@@ -512,7 +512,7 @@ const struct command commands[] = {
 		.most = 1,
 		.summary = "Verify a snapshot, and show what is in it",
 		.options = no_options,
-		.run = run_snapshot_show,
+		.run = run_offline,
 	},
 	{
 		.name = "snapshot restore",
@@ -525,7 +525,7 @@ const struct command commands[] = {
 			 "host, and a new Cluster; other hosts join later. What was chosen after the\n"
 			 "snapshot is lost. Slots jump ahead, so that no fencing token repeats.",
 		.options = snapshot_restore_options,
-		.run = run_snapshot_restore,
+		.run = run_offline,
 	},
 	{
 		.name = "recover",
@@ -536,7 +536,7 @@ const struct command commands[] = {
 			 "known of them and what may be lost, and asks for the id of the old cluster.\n"
 			 "The survivor becomes the only member of a new cluster; fresh hosts join it.",
 		.options = recover_options,
-		.run = run_recover,
+		.run = run_offline,
 	},
 	{
 		.name = "trust",

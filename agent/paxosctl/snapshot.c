@@ -1,9 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Snapshots of kernel subsystems. The agent takes them, and only paxosd knows
- * the format of the files, so two of these commands run `paxosd snapshot`
- * instead.
- */
+/* Saves a snapshot of kernel subsystems, which the agent takes. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -23,14 +19,6 @@ const struct option_spec snapshot_save_options[] = {
 	{ "timeout", 't', "TIME", "how long to wait for a quorum (default: 5s)" },
 	{ "wait", 'w', "TIME", "the time limit (default: 60s without progress)" },
 	{ "rescue", 0, NULL, "read the kernel: needs neither agent nor disk" },
-	OPTION_END
-};
-
-const struct option_spec snapshot_restore_options[] = {
-	{ "config", 'c', "FILE",
-	  "the configuration of the new cluster's member" },
-	{ "compact", 0, NULL, "drop the store's history: watchers start over" },
-	{ "after", 0, "REVISION", "clients have seen this one: continue above it" },
 	OPTION_END
 };
 
@@ -182,54 +170,4 @@ int run_snapshot_save(const struct arguments *arguments)
 				 &barrier);
 	kernel_close(kernel);
 	return result ? EXIT_ERROR : save(arguments, group, wait, &barrier);
-}
-
-/* Replace this process with `paxosd snapshot`. */
-static int become(const struct arguments *arguments, const char *verb,
-		  const char *config)
-{
-	const char *words[10] = { "paxosd", "snapshot", verb };
-	const char *path = arguments->operands[0];
-	char *here = NULL;
-	unsigned int n = 3;
-
-	/* Except for - itself it is a file, even if its name begins with -. */
-	if (path[0] == '-' && path[1] && asprintf(&here, "./%s", path) < 0)
-		return wrong(arguments, "out of memory");
-	if (print_json)
-		words[n++] = "--json";
-	if (config && argument(arguments, "compact"))
-		words[n++] = "--compact";
-	if (config && argument(arguments, "after")) {
-		words[n++] = "--after";
-		words[n++] = argument(arguments, "after");
-	}
-	if (config)
-		words[n++] = config;
-	words[n] = here ?: path;
-	execvp(words[0], (char *const *)words);
-	free(here);
-	return wrong(arguments, "cannot run paxosd: %s", strerror(errno));
-}
-
-int run_snapshot_show(const struct arguments *arguments)
-{
-	return become(arguments, "show", NULL);
-}
-
-int run_snapshot_restore(const struct arguments *arguments)
-{
-	const char *config = argument(arguments, "config");
-	const char *after = argument(arguments, "after");
-	uint64_t revision;
-
-	if (after && !parse_number(after, 1, 1ULL << 53, &revision))
-		return wrong(arguments, "--after must be a revision from 1 to 2^53, not '%s'",
-			     after);
-	if (!config)
-		return wrong(arguments, "--config is missing: give the configuration file for paxosd");
-	if (config[0] == '-')
-		return wrong(arguments, "--config must be a file, not '%s'",
-			     config);
-	return become(arguments, "restore", config);
 }

@@ -5,9 +5,6 @@
 #include "command.h"
 
 extern const struct option_spec snapshot_save_options[];
-extern const struct option_spec snapshot_restore_options[];
 int run_snapshot_save(const struct arguments *arguments);
-int run_snapshot_show(const struct arguments *arguments);
-int run_snapshot_restore(const struct arguments *arguments);
 
 #endif

@@ -84,10 +84,10 @@ int start_examined(struct group_state *state);
 
 /*
  * `paxosd recover`: the survivor of a cluster that lost its quorum for good
- * becomes a cluster of its own. @name: the id of that cluster as a person typed
- * it, or NULL: ask. Returns 0, or -1 after saying why.
+ * becomes a cluster of its own. Returns 0, or -1 after saying why.
  */
-int recover(const char *path, const char *name, enum gap gap, bool json);
+struct request;
+int recover(const struct request *request);
 
 int heart_open(void);
 void *heart_run(void *unused);

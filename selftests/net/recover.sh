@@ -62,10 +62,10 @@ killed_anywhere_it_is_done_or_is_not() {
 		cp -a "$PAXOS_RUN/state-2" "$copy"
 		delay=$(awk -v i="$i" 'BEGIN { print 3.28 + i * 0.01 }')
 		spawn 2 timeout --foreground -s KILL "$delay" paxosd recover --json \
-			"$work/copy.conf" "$former" >"$work/first"
+			--confirm "$former" "$work/copy.conf" >"$work/first"
 		wait $! || true
 		code=0
-		on 2 paxosd recover --json "$work/copy.conf" "$former" \
+		on 2 paxosd recover --json --confirm "$former" "$work/copy.conf" \
 			>"$work/again" || code=$?
 		[ "$code" -eq 0 ]
 		if grep '"done":"before"' "$work/again"; then

@@ -27,8 +27,17 @@
  *				It is held while that lease or its key in
  *				dlm/fence/ exists. The mod revision is the token
  *
+ * The first entry of a cluster that begins with another one's data puts these:
+ *
+ *	dlm/history/start	"restore", "recovery" or "copy". Whatever is older than
+ *				its mod revision is inherited
+ *	dlm/history/inert	the same; deleted by paxosctl confirm. Until then nothing
+ *				is fenced, opened, announced or started
+ *	dlm/history/former/ID	a cluster that it succeeds, with the addresses of that
+ *				one's agents: "1=ADDRESS:PORT 2=ADDRESS:PORT"
+ *
  * Each of these belongs to a lease that is kept, except the places and the items of a
- * queue, and dlm/fence/, dlm/maintenance and dlm/lock/.
+ * queue, and dlm/fence/, dlm/maintenance, dlm/lock/ and dlm/history/.
  *
  * The value of a place or a claim is up to three little-endian 64-bit numbers: when the
  * item was pushed, in seconds since 1970; how often it was delivered; its last claimant.
@@ -50,6 +59,10 @@
 #define PAXOS_KEYS_STOP		"dlm/stop/"
 #define PAXOS_KEYS_FENCED	"dlm/lock/"
 #define PAXOS_KEYS_VOLUME	"dlm/lock/volume:"
+#define PAXOS_KEYS_START	"dlm/history/start"
+#define PAXOS_KEYS_INERT	"dlm/history/inert"
+#define PAXOS_KEYS_FORMER	"dlm/history/former/"
+#define PAXOS_KEYS_COPY		"copy"	/* a value of the first two */
 /* Not reserved: where the gateways keep their clients' keys by default. */
 #define PAXOS_KEYS_ETCD		"etcd/"
 #define PAXOS_KEYS_ZOOKEEPER	"zookeeper/"
@@ -157,6 +170,8 @@ paxos_keys_owner(const void *key, unsigned int len, unsigned long long lease)
 		{ PAXOS_KEYS_OF_DLM,		"dlm/arm/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/stop/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/lock/N" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/history/N" },
+		{ PAXOS_KEYS_OF_DLM,		"dlm/history/N/H" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/volume/N" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/failover/N/N/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/disk/N/D" },

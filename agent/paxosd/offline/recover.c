@@ -31,6 +31,7 @@
 #include "kernel/members.h"
 #include "offline/offline.h"
 #include "offline/recover_log.h"
+#include "offline/request.h"
 #include "peer/keys.h"
 #include "storage/snapshot/raw.h"
 #include "sync/snapshot/advance.h"
@@ -344,32 +345,6 @@ static void report(const struct recovery *recovery)
 	fflush(stdout);
 }
 
-/* Check the cluster's id, from the command line or typed by a person. */
-static int check_name(const char *name,
-		      bool json)
-{
-	const struct config *config = &process.config;
-	char should[WAL_CLUSTER_NAME_SIZE], line[80];
-
-	wal_cluster_name(should, config->cluster);
-	if (!name && (json || !isatty(STDIN_FILENO))) {
-		say_error("to proceed, give the id of the old cluster: paxosctl recover --confirm CLUSTER. Nothing was changed");
-		return -1;
-	}
-	if (!name) {
-		fprintf(stderr, "Type the id of the old cluster: ");
-		if (!fgets(line, sizeof(line), stdin))
-			line[0] = '\0';
-		line[strcspn(line, " \t\n")] = '\0';
-		name = line;
-	}
-	if (!strcasecmp(name, should))
-		return 0;
-	say_error("'%s' is not the id of this cluster: nothing was changed",
-		  name);
-	return -1;
-}
-
 static void print_json(const struct wal_recovery *done, bool before)
 {
 	char former[WAL_CLUSTER_NAME_SIZE], cluster[WAL_CLUSTER_NAME_SIZE];
@@ -501,9 +476,9 @@ static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 	return 0;
 }
 
-static int run(struct recovery *recovery, const char *path, const char *name,
-	       bool json)
+static int run(struct recovery *recovery, const struct request *request)
 {
+	const bool json = request->json;
 	struct wal_recovery done;
 
 	if (start_examined(&recovery->state))
@@ -517,29 +492,31 @@ static int run(struct recovery *recovery, const char *path, const char *name,
 		report(recovery);
 	salvage_report(json);
 	/* A person may take an hour to answer, so listen again. */
-	if (check_name(name, json) ||
-	    (!name && (listen_for_others(recovery) ||
-		       check_silence(recovery))) ||
+	if (request_consent(request) ||
+	    (!request->yes && !request->confirm &&
+	     (listen_for_others(recovery) || check_silence(recovery))) ||
 	    carry_out(recovery, &done))
 		return -1;
-	tell_done(path, &done, false, json);
+	tell_done(agent.path, &done, false, json);
 	if (!json && recovery->gap != GAP_COMPACTS)
 		puts(ADVANCE_WATCHERS);
 	return 0;
 }
 
-int recover(const char *path, const char *name, enum gap gap, bool json)
+int recover(const struct request *request)
 {
-	struct recovery recovery = { .gap = gap };
+	struct recovery recovery = {
+		.gap = request->no_gap ? GAP_NONE : request->compact ? GAP_COMPACTS : GAP_KEEPS_HISTORY,
+	};
 	int result;
 
 	if (storage.wal.recovery.time &&
 	    memcmp(storage.wal.recovery.cluster, process.config.cluster,
 		   PAXOS_CLUSTER_SIZE)) {
-		tell_done(path, &storage.wal.recovery, true, json);
+		tell_done(agent.path, &storage.wal.recovery, true, request->json);
 		return 0;
 	}
-	result = run(&recovery, path, name, json);
+	result = run(&recovery, request);
 	/* Else this group would answer probes, and others could not recover. */
 	if (recovery.restored)
 		group_del(&netlinks.attached, process.config.group);

@@ -228,7 +228,8 @@ static int make_directories(char *path, char *error, size_t size)
 bool state_is_blank(const char *name)
 {
 	return !strcmp(name, ".") || !strcmp(name, "..") ||
-	       !strcmp(name, "lost+found") || !strcmp(name, "lock");
+	       !strcmp(name, "lost+found") || !strcmp(name, "lock") ||
+	       !strncmp(name, STATE_FORMER, strlen(STATE_FORMER));
 }
 
 static bool is_ours(const char *name)

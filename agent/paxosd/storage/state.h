@@ -11,6 +11,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#define STATE_FORMER "former."		/* subdirectories: see former.h */
 #define STATE_STAGING "restore.new"	/* where a restore makes its files */
 /*
  * Bytes that end with their own unseeded CRC have the CRC of zeros. A misdirected write of them

@@ -342,6 +342,17 @@ LIBC(int, setenv, const char *name, const char *value, int overwrite)
 	return (old && !overwrite) || asprintf(entry, "%s=%s", name, value) > 0 ? 0 : -1;
 }
 
+/* The administrator of life/ starts and stops the agents. */
+LIBC(int, sd_booted, void)
+{
+	return 0;
+}
+
+LIBC(int, system, const char *command)
+{
+	fail("%s: a shell is not simulated", command);
+}
+
 LIBC(int, sd_notify, int unset, const char *state)
 {
 	if (strstr(state, "READY=1")) {
