@@ -18,6 +18,7 @@ enum derive_purpose {
 	DERIVE_DATAGRAMS,	/* between kernels */
 	DERIVE_HEARTBEATS,
 	DERIVE_CONNECTIONS,	/* TCP between agents */
+	DERIVE_COPY,		/* the Key of a copy for testing */
 };
 
 /*
@@ -33,6 +34,7 @@ static inline void derive_key(uint8_t derived[DERIVED_KEY_SIZE],
 		[DERIVE_DATAGRAMS] = "paxos datagram",
 		[DERIVE_HEARTBEATS] = "paxos heartbeat",
 		[DERIVE_CONNECTIONS] = "paxos tcp",
+		[DERIVE_COPY] = "paxos copy",
 	};
 
 	_Static_assert(PAXOS_CLUSTER_SIZE == crypto_generichash_blake2b_SALTBYTES, "the salt");

@@ -520,10 +520,10 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Create a new cluster from a snapshot",
-		.about = "Creates the StateDirectory of the configuration, which must be missing or empty,\n"
-			 "from FILE (- for standard input). The configuration names one member, this\n"
-			 "host, and a new Cluster; other hosts join later. What was chosen after the\n"
-			 "snapshot is lost. Slots jump ahead, so that no fencing token repeats.",
+		.about = "Makes this host the first member of a new cluster, with the data in FILE (- for\n"
+			 "standard input). Whatever was written after the snapshot is lost. It shows\n"
+			 "that and asks, sets the old state aside, changes Cluster in the configuration,\n"
+			 "and restarts the agent. Then run rejoin on the other hosts, and confirm.",
 		.options = snapshot_restore_options,
 		.run = run_offline,
 	},
@@ -531,11 +531,22 @@ const struct command commands[] = {
 		.name = "recover",
 		.operands = "",
 		.summary = "Continue alone after the quorum is lost for good",
-		.about = "The last resort. Stop the agent of one survivor, and run this there. All other\n"
-			 "members must be off for good: it refuses while one is heard. It shows what is\n"
-			 "known of them and what may be lost, and asks for the id of the old cluster.\n"
-			 "The survivor becomes the only member of a new cluster; fresh hosts join it.",
+		.about = "The last resort. Run this on one survivor. All other members must be off: it\n"
+			 "refuses while one is heard. It shows what is known of them and what may be\n"
+			 "lost, and asks. The survivor becomes the first member of a new cluster. Then\n"
+			 "run rejoin on the other hosts, and confirm.",
 		.options = recover_options,
+		.run = run_offline,
+	},
+	{
+		.name = "rejoin",
+		.operands = "[CLUSTER]",
+		.most = 1,
+		.summary = "Set this host's state aside, and join a restored cluster",
+		.about = "CLUSTER is the id that snapshot restore or recover has printed; without it,\n"
+			 "the host starts over in the cluster of its file. It keeps its member id. Its\n"
+			 "state is set aside only after that cluster's leader has admitted it.",
+		.options = rejoin_options,
 		.run = run_offline,
 	},
 	{

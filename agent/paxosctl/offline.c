@@ -8,19 +8,29 @@
 
 #define OPERANDS_MAX 2
 
+#define OPTION_COPY { "copy", 0, NULL, "a copy for testing: another key, no services" }
+#define OPTION_HOSTS { "hosts", 0, "ADDRESSES", "the members' new addresses, with commas" }
+#define OPTION_AGAIN { "again", 0, NULL, "even if this has just been done" }
+#define OPTION_COMPACT { "compact", 0, NULL, "no effect: the history is always dropped" }
+
 const struct option_spec snapshot_restore_options[] = {
-	OPTION_CONFIG,
-	{ "compact", 0, NULL, "drop the store's history: watchers start over" },
+	OPTION_CONFIG, OPTION_YES, OPTION_HOSTS, OPTION_COPY, OPTION_AGAIN,
 	{ "after", 0, "REVISION", "clients have seen this one: continue above it" },
+	OPTION_COMPACT,
 	OPTION_END
 };
 
 const struct option_spec recover_options[] = {
-	OPTION_CONFIG,
-	OPTION_YES,
+	OPTION_CONFIG, OPTION_YES,
 	{ "confirm", 0, "CLUSTER", "as --yes, but only for the cluster with this id" },
-	{ "compact", 0, NULL, "drop the store's history: watchers start over" },
+	OPTION_HOSTS, OPTION_COPY, OPTION_AGAIN,
 	{ "no-gap", 0, NULL, "keep the log; fencing tokens may repeat" },
+	OPTION_COMPACT,
+	OPTION_END
+};
+
+const struct option_spec rejoin_options[] = {
+	OPTION_CONFIG, OPTION_YES, OPTION_HOSTS, OPTION_COPY,
 	OPTION_END
 };
 

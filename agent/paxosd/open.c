@@ -68,6 +68,10 @@ int open_directory(void)
 		say_error("%s", error);
 		return -1;
 	}
+	if (state_check_staging(directory, error, sizeof(error))) {
+		say_error("%s", error);
+		return agent_refuse();
+	}
 	if (swap_resume(storage.state.directory)) {
 		say_error("%s: cannot complete an interrupted repair: %s",
 			  process.config.state_directory, strerror(errno));

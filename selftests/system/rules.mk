@@ -28,8 +28,8 @@ $(SYSTEM_B)/%.o: %.c Makefile $(SYSTEM)/rules.mk
 $(SYSTEM_B)/agent/%.o: SYSTEM_FLAGS += -D__thread= -D_Thread_local=
 $(SYSTEM_B)/agent/paxosd/%.o: MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(SYSTEM_B)/agent/paxosctl/%.o: MORE_CFLAGS = $(PAXOSCTL_CFLAGS)
-$(call system_objects,agent/paxosd/kernel/configuration agent/paxosctl/store_entry): \
-	BASE_CFLAGS += $(CORE_INCLUDES)
+$(call system_objects,agent/paxosd/kernel/configuration agent/paxosd/offline/first_entry \
+	agent/paxosctl/store_entry): BASE_CFLAGS += $(CORE_INCLUDES)
 $(SYSTEM_B)/kmod/%.o: BASE_CFLAGS = $(CORE_CFLAGS)
 $(SYSTEM_MACHINE) $(SYSTEM_LIFE) $(SYSTEM_SCENARIOS) $(call system_objects,$(SYSTEM)/life/client): \
 	MORE_CFLAGS = $(SYSTEM_CFLAGS)

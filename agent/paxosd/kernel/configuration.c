@@ -141,8 +141,7 @@ size_t configuration_first_checkpoint(uint8_t *bytes, uint64_t slot,
 	struct paxos_wire_checkpoint head = { 0 };
 	size_t size = 0;
 
-	/* The first configuration comes from the file, and has no level. */
-	if (level) {
+	if (address) {
 		size = configuration_alone(bytes + sizeof(head), &first, self,
 					   address);
 		head.config_len = cpu_to_le32(size);

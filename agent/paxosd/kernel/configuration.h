@@ -53,7 +53,8 @@ size_t configuration_alone(uint8_t bytes[CONFIGURATION_MAX],
 			   const union address *address);
 /*
  * Make the checkpoint of a cluster that begins after @slot, at feature level
- * @level, with @self alone. All other ids are unused. Returns its length.
+ * @level, with @self alone. All other ids are unused. Without an @address, it has no
+ * configuration. Returns its length.
  */
 size_t configuration_first_checkpoint(uint8_t *bytes, uint64_t slot,
 				      uint8_t level, uint8_t self,

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * After a quorum is lost for good, this makes what a survivor holds the log of
- * a new cluster. A person decides that, types the id of the cluster that ends,
- * and gives the new id to the hosts that join; nothing does this automatically.
+ * a new cluster. A person decides that; nothing does this automatically.
  *
  * The order makes it safe to be interrupted anywhere. First the kernel's group
  * is deleted, and nobody speaks for the former cluster here any more. Then a
- * single rename gives the log to the new cluster. Run again, it starts anew, or
- * says that it was done.
+ * single rename gives the log to the new cluster, and another the file. Run again,
+ * it starts anew, or completes that.
  */
 
 #include <endian.h>
@@ -22,6 +21,7 @@
 #include <syslog.h>
 #include <time.h>
 #include <unistd.h>
+#include <linux/paxos_keys.h>
 #include "agent.h"
 #include "base/wait.h"
 #include "common/json.h"
@@ -29,12 +29,19 @@
 #include "kernel/group.h"
 #include "kernel/kernel_learn.h"
 #include "kernel/members.h"
+#include "membership/admission/generation.h"
+#include "offline/next_config.h"
 #include "offline/offline.h"
 #include "offline/recover_log.h"
 #include "offline/request.h"
+#include "offline/switch.h"
+#include "offline/unit.h"
+#include "open.h"
 #include "peer/keys.h"
+#include "storage/evidence.h"
 #include "storage/snapshot/raw.h"
 #include "sync/snapshot/advance.h"
+#include "sync/snapshot/unused_store.h"
 
 #define LISTEN_MS	3000	/* and three intervals more */
 #define LOOK_MS		100
@@ -47,17 +54,20 @@
  * @known: what the others last said that they knew
  * @agents: members whose heartbeats were heard, by 1 << (id - 1)
  * @begun: when listening began
- * @gap: what the agent is to do when it next starts
- * @snapshot: the newest one if it matters here, or NULL
+ * @cluster: the new one
+ * @former: where the old state is
+ * @snapshot: the newest one, or NULL
  * @restored: this process has restored the group in the kernel, and must delete
  *	it
  */
 struct recovery {
+	const struct request *request;
 	struct group_state state;
 	struct kernel_learn_state known;
 	uint64_t agents;
 	uint64_t begun;
-	enum gap gap;
+	uint8_t cluster[PAXOS_CLUSTER_SIZE];
+	char former[FORMER_NAME_SIZE];
 	const struct snapshot_content *snapshot;
 	bool restored;
 	struct recover_log survivor;
@@ -134,7 +144,7 @@ static int check_silence(const struct recovery *recovery)
 	}
 	if (!kernels && !agents)
 		return 0;
-	say_error("other members are heard (kernels: %s; agents: %s): while one of them is running the cluster is not lost, and recovery would split it in two. Bring the quorum back; or switch these hosts off for good, or on each of them stop and disable paxosd, and run paxosctl group del %u. Nothing was changed",
+	say_error("other members are heard (kernels: %s; agents: %s): while one of them is running the cluster is not lost, and recovery would split it in two. Bring the quorum back; or switch these hosts off, or on each of them stop paxosd and run paxosctl group del %u. Nothing was changed",
 		  kernels ? members_names(kernels, first) : "none",
 		  agents ? members_names(agents, second) : "none",
 		  config->group);
@@ -178,7 +188,7 @@ static int drain(struct recovery *recovery)
 
 static void first_configuration(struct configuration *first)
 {
-	const struct config *config = &process.config;
+	const struct config *config = &former_config;
 	unsigned int i;
 
 	memset(first, 0, sizeof(*first));
@@ -190,6 +200,42 @@ static void first_configuration(struct configuration *first)
 			first->voters |= member_bit(config->members[i].id);
 		else
 			first->learners |= member_bit(config->members[i].id);
+}
+
+static const char *kind_of(const struct recovery *recovery)
+{
+	return recovery->request->copy ? PAXOS_KEYS_COPY : "recovery";
+}
+
+/* An entry of the store would cost a group of plain values its log: see gap.c. */
+static bool has_a_store(const struct snapshot_content *newest)
+{
+	unsigned int i;
+
+	for (i = 0; newest && i < newest->n; i++)
+		if (!strcmp(newest->sections[i].name, STORE_NAME) && !unused_store_is(newest, i))
+			return true;
+	return atomic_load(&storage.index.store_used);
+}
+
+static void plan_entry(struct recovery *recovery)
+{
+	union address kernels[PAXOS_NL_MEMBERS_MAX + 1];
+	const struct group_member *member = recovery->state.members;
+	struct predecessor predecessor = { 0 };
+	uint64_t members = 0;
+
+	for (; member < recovery->state.members + recovery->state.n_members; member++) {
+		kernels[member->id] = member->address;
+		members |= member_bit(member->id);
+	}
+	/* With --hosts, the kernel has the new addresses. */
+	if (recovery->request->hosts)
+		switch_list_filed(&predecessor);
+	switch_list(&predecessor, members, kernels);
+	switch_list_filed(&predecessor);
+	recovery->survivor.entry_length = first_entry(kind_of(recovery), &predecessor, 1,
+						      &recovery->survivor.entry);
 }
 
 /* Find out what the log holds, and decide what becomes of it. */
@@ -210,12 +256,14 @@ static int examine(struct recovery *recovery)
 						      "out of memory");
 		return -1;
 	}
-	newest = salvage_snapshot(storage.wal.recovery.time ? 1 : recovery->survivor.commit + 1);
+	newest = salvage_snapshot(1);
 	recovery->snapshot = newest;
 	/* A snapshot may be ahead of the log, and be the only one. What it holds is chosen. */
 	if (newest && newest->about.slot > recovery->survivor.commit)
 		recover_log_leap(&recovery->survivor, newest->about.slot, newest->checkpoint,
 				 newest->checkpoint_length);
+	if (has_a_store(newest))
+		plan_entry(recovery);
 	why = recover_log_decide(&recovery->survivor,
 				 &config_member(config, config->self)->address,
 				 storage.wal.incarnation + 1,
@@ -315,7 +363,7 @@ static void report_log(const struct recovery *recovery)
 	       " is lost, with every acknowledgement of it\n",
 	       survivor->highest > elsewhere ? survivor->highest : elsewhere);
 	printf("  feature level %u stays\n", survivor->configuration.level);
-	if (recovery->gap == GAP_NONE)
+	if (recovery->request->no_gap)
 		printf("  lost slots are used again: revisions and fencing tokens may repeat\n");
 	else
 		printf("  if the group has a store, or another subsystem with snapshots, a snapshot\n"
@@ -334,12 +382,14 @@ static void report(const struct recovery *recovery)
 	printf("Member %u of group %u will leave cluster %s and continue alone.\n",
 	       config->self, config->group,
 	       wal_cluster_name(name, config->cluster));
-	printf("\nThese hosts must be off for good, or come back under new ids only. Silence\ndoes not prove that they are: check.\n");
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+	if (recovery->request->copy)
+		switch_warn(recovery->request);
+	else
+		printf("\nThese hosts must be off until they rejoin. Silence does not prove that they are:\ncheck.\n%s",
+		       others ? "" : "  none: it is alone already\n");
+	for (id = 1; !recovery->request->copy && id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (others & member_bit(id))
 			report_member(recovery, id);
-	if (!others)
-		printf("  none: it is alone already\n");
 	report_log(recovery);
 	printf("\n");
 	fflush(stdout);
@@ -370,23 +420,19 @@ static void print_json(const struct wal_recovery *done, bool before)
 	json_end();
 }
 
-static void tell_done(const char *path,
-		      const struct wal_recovery *done, bool before, bool json)
+static void tell_done(const struct recovery *recovery, const struct wal_recovery *done, bool before)
 {
 	char cluster[WAL_CLUSTER_NAME_SIZE];
 
-	if (json) {
+	if (recovery->request->json) {
 		print_json(done, before);
 		return;
 	}
-	wal_cluster_name(cluster, done->cluster);
-	printf("Member %u %s a cluster of its own: %s\n\n"
-	       "  1. in %s set\n         Cluster = %s\n"
-	       "  2. start paxosd, and look at paxosctl status and log\n"
-	       "  3. let fresh hosts join, with that Cluster and ids that were never used:\n"
-	       "     run paxosd setup there, and start the agent (below feature level 5, see upgrade.md)\n",
-	       process.config.self, before ? "already is" : "is", cluster, path,
-	       cluster);
+	printf("Member %u %s a cluster of its own: %s\n", process.config.self,
+	       before ? "already is" : "is", wal_cluster_name(cluster, done->cluster));
+	if (before)
+		printf("To recover that one, too, use --again.\n");
+	switch_tell(recovery->request, recovery->former, true);
 }
 
 static void write_down(const struct recovery *recovery,
@@ -433,13 +479,21 @@ static int inherit_snapshot(const struct snapshot_content *newest)
 	if (from < 0) {
 		snprintf(error, sizeof(error), "%s", strerror(errno));
 	} else {
-		result = advance_copy(from, directory, &to, false, error, sizeof(error));
+		result = advance_copy(from, directory, &to, error, sizeof(error));
 		close(from);
 	}
 	if (result)
 		say_error("cannot rewrite the snapshot at slot %" PRIu64 ": %s. Nothing was changed",
 			  to.about.slot, error);
 	return result;
+}
+
+/* A salvage keeps the old files by itself. */
+static void keep_former(struct recovery *recovery)
+{
+	if (!replica.repair.mend && former_keep(&storage.state, recovery->former))
+		say_warning("%s: cannot keep a copy of the old state: %s", process.config.state_directory,
+			    strerror(errno));
 }
 
 static int carry_out(struct recovery *recovery, struct wal_recovery *done)
@@ -450,13 +504,14 @@ static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 
 	memset(done, 0, sizeof(*done));
 	memcpy(done->former, config->cluster, sizeof(done->former));
-	randombytes_buf(done->cluster, sizeof(done->cluster));
+	memcpy(done->cluster, recovery->cluster, sizeof(done->cluster));
 	done->time = htole64(time(NULL));
 	done->members = htole64(former_members(recovery));
 	done->commit = htole64(survivor->commit);
 	done->decided = htole64(recovery->records.slot);
 	done->missing = htole64(survivor->missing);
-	if (inherit_snapshot(recovery->snapshot) || gap_order(recovery->gap))
+	keep_former(recovery);
+	if (inherit_snapshot(recovery->snapshot) || gap_order(!recovery->request->no_gap))
 		return -1;
 	if (group_del(&netlinks.attached, config->group)) {
 		say_error("cannot delete group %u in the kernel: %s. Nothing was changed",
@@ -476,51 +531,117 @@ static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 	return 0;
 }
 
-static int run(struct recovery *recovery, const struct request *request)
+/* A copy has another key, and so hears nobody. */
+static int check_alone(struct recovery *recovery)
 {
-	const bool json = request->json;
-	struct wal_recovery done;
+	return recovery->request->copy ? 0 : listen_for_others(recovery) ?: check_silence(recovery);
+}
+
+static int run(struct recovery *recovery, struct wal_recovery *done)
+{
+	const struct request *request = recovery->request;
 
 	if (start_examined(&recovery->state))
 		return -1;
-	recovery->restored = recovery->state.state ==
-			     PAXOS_NL_STATE_RESTORING;
-	if (listen_for_others(recovery) || check_silence(recovery) ||
-	    (!recovery->restored && drain(recovery)) || examine(recovery))
+	recovery->restored = recovery->state.state == PAXOS_NL_STATE_RESTORING;
+	if (check_alone(recovery) || (!recovery->restored && drain(recovery)) || examine(recovery))
 		return -1;
-	if (!json)
+	if (!request->json)
 		report(recovery);
-	salvage_report(json);
+	salvage_report(request->json);
 	/* A person may take an hour to answer, so listen again. */
-	if (request_consent(request) ||
-	    (!request->yes && !request->confirm &&
-	     (listen_for_others(recovery) || check_silence(recovery))) ||
-	    carry_out(recovery, &done))
+	return request_consent(request) ?:
+	       (request->yes || request->confirm ? 0 : check_alone(recovery)) ?:
+	       carry_out(recovery, done);
+}
+
+/* The draft's settings count at once, but the log is still the former cluster's. */
+static int prepare(struct recovery *recovery)
+{
+	const struct request *request = recovery->request;
+
+	if (request->compact && request->no_gap) {
+		say_error("--compact cannot be combined with --no-gap");
 		return -1;
-	tell_done(agent.path, &done, false, json);
-	if (!json && recovery->gap != GAP_COMPACTS)
-		puts(ADVANCE_WATCHERS);
+	}
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY) {
+		say_error("with Durability = memory there is no log to recover. Start over: paxosd init, with another Cluster");
+		return -1;
+	}
+	randombytes_buf(recovery->cluster, sizeof(recovery->cluster));
+	if (next_config_draft(request, recovery->cluster) || switch_check() || unit_stop())
+		return -1;
+	memcpy(process.config.cluster, former_config.cluster, PAXOS_CLUSTER_SIZE);
 	return 0;
+}
+
+/* Returns 1 if the log was recovered before, and only the file is left to change. */
+static int recover_log(struct recovery *recovery, struct wal_recovery *done)
+{
+	const struct request *request = recovery->request;
+	int result = open_log();
+
+	*done = storage.wal.recovery;
+	if (result == -ESTALE)
+		return 1;
+	/* That group has the former key and addresses. */
+	if (result < 0 || ((request->copy || request->hosts) && switch_drop_group()) || open_kernel() ||
+	    (result == OPEN_DAMAGED && salvage_begin()))
+		return -1;
+	/* examine() compares it with the members in the log. */
+	if (membership.generation_lost)
+		membership.generation = configuration_generation(storage.wal.incarnation);
+	result = run(recovery, done);
+	/* Else this group would answer probes, and others could not recover. */
+	if (recovery->restored)
+		group_del(&netlinks.attached, process.config.group);
+	return result;
+}
+
+static int finish(const struct recovery *recovery, const struct wal_recovery *done)
+{
+	if (membership.generation_lost && generation_rewrite())
+		return -1;
+	if (evidence_cancel(&storage.state)) {
+		say_error("cannot remove %s/" EVIDENCE_REASON ": %s", storage.wal.path, strerror(errno));
+		return -1;
+	}
+	return next_config_draft(recovery->request, done->cluster) ?:
+	       switch_record(kind_of(recovery), done) ?: next_config_commit();
+}
+
+/* Once other hosts have joined, the quorum can be lost again. */
+static bool is_repeated(struct recovery *recovery, struct wal_recovery *done)
+{
+	const struct request *request = recovery->request;
+	char cluster[WAL_CLUSTER_NAME_SIZE];
+
+	wal_cluster_name(cluster, former_config.cluster);
+	if (request->again || (request->confirm && !strcasecmp(request->confirm, cluster)))
+		return false;
+	return switch_was_made(kind_of(recovery), done) &&
+	       (request->copy || !switch_look(&recovery->state) || recovery->state.n_members == 1);
 }
 
 int recover(const struct request *request)
 {
-	struct recovery recovery = {
-		.gap = request->no_gap ? GAP_NONE : request->compact ? GAP_COMPACTS : GAP_KEEPS_HISTORY,
-	};
+	static struct recovery recovery;	/* too large for a stack */
+	struct wal_recovery done;
+	bool repeated;
 	int result;
 
-	if (storage.wal.recovery.time &&
-	    memcmp(storage.wal.recovery.cluster, process.config.cluster,
-		   PAXOS_CLUSTER_SIZE)) {
-		tell_done(agent.path, &storage.wal.recovery, true, request->json);
-		return 0;
-	}
-	result = run(&recovery, request);
-	/* Else this group would answer probes, and others could not recover. */
-	if (recovery.restored)
-		group_del(&netlinks.attached, process.config.group);
+	recovery.request = request;
+	if (next_config_open(request->operands[0]))
+		return -1;
+	repeated = is_repeated(&recovery, &done);
+	result = repeated ? 1 : prepare(&recovery) ?: recover_log(&recovery, &done);
+	if (!repeated && result >= 0 && finish(&recovery, &done))
+		result = -1;
+	salvage_end();
 	free(recovery.records.records);
 	recover_log_free(&recovery.survivor);
-	return result;
+	if (switch_close(result >= 0) || result < 0)
+		return -1;
+	tell_done(&recovery, &done, result);
+	return 0;
 }

@@ -173,7 +173,7 @@ static void fill(const struct recover_log *survivor, uint64_t ballot,
 	const struct record config = {
 		.origin = survivor->self,
 		.incarnation = incarnation,
-		.seq = 1,	/* else no other member would take it */
+		.seq = 1 + !!survivor->entry,	/* with 0, no other member would take it */
 		.length = length,
 		.value = out->config,
 	};
@@ -186,8 +186,20 @@ static void fill(const struct recover_log *survivor, uint64_t ballot,
 		if (slot_at(survivor, slot)->slot != slot)
 			append(out, PAXOS_NL_RECORD_ACCEPT, slot)->ballot =
 				ballot;
-	if (survivor->highest > survivor->commit)
-		append(out, PAXOS_NL_RECORD_COMMIT, survivor->highest);
+	if (survivor->entry)
+		out->records[out->n++] = (struct record){
+			.type = PAXOS_NL_RECORD_ACCEPT,
+			.slot = slot,
+			.ballot = ballot,
+			.kind = PAXOS_NL_KIND_DATA,
+			.origin = survivor->self,
+			.incarnation = incarnation,
+			.seq = 1,
+			.value = survivor->entry,
+			.length = survivor->entry_length,
+		};
+	if (out->slot - 1 > survivor->commit)
+		append(out, PAXOS_NL_RECORD_COMMIT, out->slot - 1);
 	append_config(out, PAXOS_NL_RECORD_ACCEPT, ballot, &config);
 	append(out, PAXOS_NL_RECORD_COMMIT, out->slot);
 	append_config(out, PAXOS_NL_RECORD_CONFIG, 0, &config);
@@ -215,13 +227,13 @@ const char *recover_log_decide(struct recover_log *survivor,
 	if (why)
 		return why;
 	memset(out, 0, sizeof(*out));
-	/* A Trim, a promise, two commits and the configuration twice. */
-	out->records = calloc(survivor->missing + 6, sizeof(*out->records));
+	/* A Trim, a promise, the entry, two commits and the configuration twice. */
+	out->records = calloc(survivor->missing + 7, sizeof(*out->records));
 	if (!out->records)
 		return "out of memory";
 	length = configuration_alone(out->config, &survivor->configuration,
 				     survivor->self, address);
-	out->slot = survivor->highest + 1;
+	out->slot = survivor->highest + 1 + !!survivor->entry;
 	fill(survivor, ballot, incarnation, length, out);
 	return NULL;
 }

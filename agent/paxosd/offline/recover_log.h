@@ -23,6 +23,7 @@ struct recover_log_slot;
  * @missing: number of slots between @commit and @highest without a value
  * @ballot: the highest ballot in any record
  * @leap: a Trim that the log lacks, if its slot is not 0
+ * @entry: set by the caller: a value of @entry_length to choose after all others, or NULL
  * @configuration: the one in force after @commit; after recover_log_decide()
  *                 the one in force once everything in the log is chosen
  */
@@ -33,6 +34,8 @@ struct recover_log {
 	uint64_t missing;
 	uint64_t ballot;
 	struct record leap;
+	const void *entry;
+	uint32_t entry_length;
 	struct configuration configuration;
 	struct recover_log_slot *slots;
 };

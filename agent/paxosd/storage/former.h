@@ -19,5 +19,7 @@ bool former_is_due(const struct state *state, const char *keep);
  * agent. A repetition completes it. Returns 0 once it is on the disk, or -1 with errno.
  */
 int former_set_aside(const struct state *state, const char *keep, char name[FORMER_NAME_SIZE]);
+/* The same, but the files also stay where they are. That takes no room until they are deleted. */
+int former_keep(const struct state *state, char name[FORMER_NAME_SIZE]);
 
 #endif

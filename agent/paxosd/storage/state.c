@@ -168,24 +168,32 @@ int state_remove(const struct state *state, const char *name)
 	return unlinkat(state->directory, name, 0) ?: fsync(state->directory);
 }
 
-int state_remove_directory(int directory, const char *name)
+int state_empty_directory(int directory)
 {
+	const int fd = openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	DIR *list = fd < 0 ? NULL : fdopendir(fd);
 	struct dirent *entry;
-	DIR *list;
-	int fd;
 
-	fd = openat(directory, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd < 0)
-		return errno == ENOENT ? 0 : -1;
-	list = fdopendir(fd);
 	if (!list) {
-		close(fd);
+		if (fd >= 0)
+			close(fd);
 		return -1;
 	}
 	while ((entry = readdir(list)))
 		if (entry->d_name[0] != '.' && unlinkat(fd, entry->d_name, 0))
 			break;
 	closedir(list);
+	return entry ? -1 : 0;
+}
+
+int state_remove_directory(int directory, const char *name)
+{
+	const int fd = openat(directory, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (fd < 0)
+		return errno == ENOENT ? 0 : -1;
+	state_empty_directory(fd);
+	close(fd);
 	return unlinkat(directory, name, AT_REMOVEDIR) || fsync(directory) ? -1 : 0;
 }
 
@@ -238,7 +246,7 @@ static bool is_ours(const char *name)
 		"spare", "durable", "gap", "joined", "heard", "successor", "host-names",
 		"generation", "machine", "promote", "contacts", "needs-generation", "setup",
 		"founders", "snapshot.new", "snapshot.fetched", SWAP_DECIDED, SWAP_KEEPING,
-		EVIDENCE, EVIDENCE_REASON,
+		EVIDENCE, EVIDENCE_REASON, "origin", STATE_STAGING,
 	};
 	const char *dot = strrchr(name, '.');
 	unsigned int i;
@@ -266,11 +274,7 @@ static int check_content(const char *path, char *error, size_t size)
 		return wrong(error, size, "%s: cannot list: %s", path,
 			     strerror(errno));
 	while (!result && (entry = readdir(list)))
-		if (!strcmp(entry->d_name, STATE_STAGING))
-			result = wrong(error, size,
-				       "%s holds an unfinished restore: unless that is still running, empty the directory",
-				       path);
-		else if (!state_is_blank(entry->d_name) && !is_ours(entry->d_name))
+		if (!state_is_blank(entry->d_name) && !is_ours(entry->d_name))
 			result = wrong(error, size,
 				       "%s is not empty, and '%s' in it does not belong to paxosd: set StateDirectory to an empty or a new directory",
 				       path, entry->d_name);
@@ -278,7 +282,19 @@ static int check_content(const char *path, char *error, size_t size)
 	return result;
 }
 
-int state_prepare(const char *path, char *error, size_t size)
+int state_check_staging(const char *path, char *error, size_t size)
+{
+	char staging[PATH_MAX + sizeof(STATE_STAGING)];
+
+	snprintf(staging, sizeof(staging), "%s/" STATE_STAGING, path);
+	if (access(staging, F_OK))
+		return 0;
+	return wrong(error, size,
+		     "%s holds an unfinished restore or rejoin: unless that is still running, repeat its command",
+		     path);
+}
+
+static int make_ours(const char *path, char *error, size_t size)
 {
 	char copy[PATH_MAX];
 	size_t length;
@@ -287,6 +303,16 @@ int state_prepare(const char *path, char *error, size_t size)
 	for (length = strlen(copy); length > 1 && copy[length - 1] == '/';)
 		copy[--length] = '\0';
 	return make_directories(copy, error, size) ?: check_content(path, error, size);
+}
+
+int state_prepare(const char *path, char *error, size_t size)
+{
+	return make_ours(path, error, size) ?: state_check_staging(path, error, size);
+}
+
+int state_create_staged(struct state *state, const char *path, char *error, size_t size)
+{
+	return make_ours(path, error, size) ?: state_open(state, path, error, size);
 }
 
 int state_create(struct state *state, const char *path, char *error,

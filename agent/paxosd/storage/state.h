@@ -42,6 +42,9 @@ struct state {
 int state_open(struct state *state, const char *path, char *error, size_t size);
 int state_create(struct state *state, const char *path, char *error,
 		 size_t size);
+/* The same, but STATE_STAGING may exist, which state_check_staging() refuses. */
+int state_create_staged(struct state *state, const char *path, char *error, size_t size);
+int state_check_staging(const char *path, char *error, size_t size);
 /* state_create() without opening it. */
 int state_prepare(const char *path, char *error, size_t size);
 bool state_has(const struct state *state, const char *name);
@@ -63,6 +66,8 @@ int state_write(const struct state *state, const char *name, const void *bytes, 
 int state_remove(const struct state *state, const char *name);
 /* The same for a subdirectory that holds only files. */
 int state_remove_directory(int directory, const char *name);
+/* Remove its files, without a sync. */
+int state_empty_directory(int directory);
 /* Write a file of constant size in place, which needs no free space but may tear. */
 int state_overwrite(const struct state *state, const char *name, const void *bytes, size_t size,
 		    bool sync);

@@ -31,28 +31,21 @@
 #include "sync/replica.h"
 #include "sync/snapshot/advance.h"
 
-#define COMPACT		"compact\n"	/* in GAP_FILE, which is otherwise empty */
 #define RETRY_MS	5000
 
-int gap_order(enum gap gap)
+int gap_order(bool wanted)
 {
-	const char *text = gap == GAP_COMPACTS ? COMPACT : "";
-
-	if (gap == GAP_NONE ? !state_remove(&storage.state, GAP_FILE) :
-			      !state_write(&storage.state, GAP_FILE, text, strlen(text)))
+	if (wanted ? !state_write(&storage.state, GAP_FILE, "", 0) :
+		     !state_remove(&storage.state, GAP_FILE))
 		return 0;
 	say_error("%s/%s: cannot write: %s", process.config.state_directory,
 		  GAP_FILE, strerror(errno));
 	return -1;
 }
 
-static enum gap order_read(void)
+static bool gap_is_ordered(void)
 {
-	const off_t size = state_size(&storage.state, GAP_FILE);
-
-	if (size < 0)
-		return errno == ENOENT ? GAP_NONE : GAP_KEEPS_HISTORY;
-	return size ? GAP_COMPACTS : GAP_KEEPS_HISTORY;
+	return state_has(&storage.state, GAP_FILE) || errno != ENOENT;
 }
 
 void gap_open(void)
@@ -62,12 +55,12 @@ void gap_open(void)
 	/* Even without an order: one that was withdrawn may have left its copy. */
 	if (decided && wal_index_chosen(&storage.index) == decided)
 		atomic_store(&replica.gap_after, decided);
-	else if (order_read() != GAP_NONE)
-		gap_order(GAP_NONE);
+	else if (gap_is_ordered())
+		gap_order(false);
 }
 
 /* Step 3. The copy becomes the newest snapshot. */
-static int gap_copy(struct snapshot *snapshot, enum gap gap)
+static int gap_copy(struct snapshot *snapshot)
 {
 	static struct snapshot_content to;	/* too large for a stack */
 	const int directory = storage.state.directory;
@@ -80,8 +73,7 @@ static int gap_copy(struct snapshot *snapshot, enum gap gap)
 		return wrong(snapshot->error, sizeof(snapshot->error), "%s: %s",
 			     snapshot_file_name(name, to.about.slot), strerror(errno));
 	to.about.slot = advance_slot(&to.about, advance_clock());
-	result = advance_copy(from, directory, &to, gap == GAP_COMPACTS,
-			      snapshot->error, sizeof(snapshot->error));
+	result = advance_copy(from, directory, &to, snapshot->error, sizeof(snapshot->error));
 	close(from);
 	if (!result)
 		snapshot_newest(snapshot, UINT64_MAX, &snapshot->content);
@@ -132,19 +124,18 @@ static int gap_discard(struct snapshot *snapshot)
 /* Returns 1: the member may vote; 0: not yet; -1: see snapshot->error. */
 static int gap_step(struct snapshot *snapshot, uint64_t after)
 {
-	const enum gap gap = order_read();
+	const bool ordered = gap_is_ordered();
 	const uint64_t newest = snapshot->content.about.slot;
 
 	if (snapshot->consumers.commit > after)
 		return 1;
 	if (newest > after)
-		return gap == GAP_NONE ? gap_discard(snapshot) :
-					 gap_skip(snapshot, after);
+		return ordered ? gap_skip(snapshot, after) : gap_discard(snapshot);
 	/* A group of plain values has nothing but its log, and must keep it. */
-	if (gap == GAP_NONE || !snapshot->needed.n)
+	if (!ordered || !snapshot->needed.n)
 		return 1;
 	if (newest == after && !names_unsaved(&snapshot->needed, &snapshot->content))
-		return gap_copy(snapshot, gap);
+		return gap_copy(snapshot);
 	atomic_store(&replica.snapshots.wanted, true);
 	return snapshot->failed ? -1 : 0;
 }

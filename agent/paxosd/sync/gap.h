@@ -4,18 +4,14 @@
 
 /* The gap in the slots that follows a forced recovery. */
 
+#include <stdbool.h>
+
 #define GAP_FILE "gap"
 
 struct snapshot;
 
-enum gap {
-	GAP_NONE,
-	GAP_KEEPS_HISTORY,
-	GAP_COMPACTS,
-};
-
 /* Before the log is recovered. 0 once it is durable, or -1 after saying why. */
-int gap_order(enum gap gap);
+int gap_order(bool wanted);
 /* Before the threads start: set replica.gap_after if a gap may be due. */
 void gap_open(void);
 /* For the snapshot thread: leave the gap, as soon as that is possible. */

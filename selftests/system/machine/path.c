@@ -155,6 +155,17 @@ LIBC(int, renameat2, int from, const char *old_path, int to, const char *new_pat
 	return libc_result(error);
 }
 
+LIBC(int, linkat, int from, const char *old_path, int to, const char *new_path, int flags)
+{
+	struct place old, new;
+	const int error = storage_change(true) ?: place_existing(&old, from, old_path) ?:
+			  place_find(&new, to, new_path) ?: new.inode ? -EEXIST : 0;
+
+	if (!error)
+		directory_move(old.inode, NULL, NULL, new.directory, new.name);
+	return libc_result(error);
+}
+
 LIBC(int, renameat, int from, const char *old_path, int to, const char *new_path)
 {
 	return __wrap_renameat2(from, old_path, to, new_path, 0);

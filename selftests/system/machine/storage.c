@@ -243,6 +243,12 @@ LIBC(int, flock, int fd, int operation)
 	return 0;
 }
 
+/* Everything belongs to root. */
+LIBC(int, fchown, int fd, uid_t owner, gid_t group)
+{
+	return libc_result(file_of(fd, &disk_file_ops) ? 0 : -EBADF);
+}
+
 LIBC(int, fchmod, int fd, mode_t mode)
 {
 	const struct disk_file *open = file_of(fd, &disk_file_ops);

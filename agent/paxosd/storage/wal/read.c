@@ -273,7 +273,7 @@ static int check_end(struct wal *wal, const struct segment *segment)
 	    !same_cluster(recovery->former, wal->identity.cluster))
 		return segment_of_another(wal, segment->header, segment->sequence);
 	wal_wrong(wal,
-		  "%s was recovered from cluster %s, and now belongs to cluster %s. Set Cluster = %s in the configuration",
+		  "%s was recovered from cluster %s, and now belongs to cluster %s. Set Cluster = %s in the configuration, or repeat paxosctl recover",
 		  wal->path, wal_cluster_name(former, recovery->former),
 		  wal_cluster_name(cluster, recovery->cluster), cluster);
 	return -ESTALE;

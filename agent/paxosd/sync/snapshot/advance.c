@@ -87,15 +87,18 @@ uint8_t advance_store_level(int from)
 }
 
 static int copy_block(struct snapshot_writer *writer,
-		      struct snapshot_reader *reader, bool compact)
+		      struct snapshot_reader *reader)
 {
 	struct store_head *head = store_head(reader);
 
-	/* Even before the first write, no client sees the revision go back. */
-	if (head && head->applied && writer->about.slot != reader->about.slot) {
+	/*
+	 * Even before the first write, no client sees the revision go back, and no watch resumes
+	 * across changes that were lost.
+	 */
+	if (head && writer->about.slot != reader->about.slot &&
+	    (head->applied || memcmp(writer->about.cluster, reader->about.cluster, PAXOS_CLUSTER_SIZE))) {
 		head->applied = htole64(writer->about.slot);
-		if (compact)
-			head->compacted = head->applied;
+		head->compacted = head->applied;
 	}
 	switch (reader->type) {
 	case SNAPSHOT_SECTION:
@@ -109,7 +112,7 @@ static int copy_block(struct snapshot_writer *writer,
 }
 
 int advance_copy(int from, int directory, const struct snapshot_content *to,
-		 bool compact, char *error, size_t size)
+		 char *error, size_t size)
 {
 	struct snapshot_writer writer = { .fd = -1 };
 	struct snapshot_reader reader;
@@ -119,7 +122,7 @@ int advance_copy(int from, int directory, const struct snapshot_content *to,
 		 snapshot_create(&writer, directory, &to->about, to->checkpoint,
 				 to->checkpoint_length);
 	while (!result && (result = snapshot_read(&reader)) > 0) {
-		result = copy_block(&writer, &reader, compact);
+		result = copy_block(&writer, &reader);
 		progress_step(WORK_WRITE_SNAPSHOT, reader.at, reader.size);
 	}
 	progress_end(WORK_WRITE_SNAPSHOT);
