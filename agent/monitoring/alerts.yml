@@ -278,6 +278,15 @@ groups:
           summary: The store has fewer copies than the group has voters
           description: paxosctl status names the voters that lack it.
 
+      - alert: PaxosClusterInert
+        expr: paxos_warning{kind="inert"} == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The cluster fences, opens and starts nothing
+          description: paxosctl status says why. After a restore, run paxosctl confirm.
+
       - alert: PaxosHostNotFenced
         expr: paxos_warning{kind="unfenced"} == 1
         for: 1m

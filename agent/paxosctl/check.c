@@ -134,7 +134,8 @@ static void add_warnings(char line[LINE_SIZE],
 
 	/* No user may make the check fail by filling its own quota. */
 	for (i = 0; i < list->n; i++)
-		if (list->warnings[i].critical == critical && strcmp(list->warnings[i].kind, "quota"))
+		if (list->warnings[i].critical == critical && strcmp(list->warnings[i].kind, "quota") &&
+		    !warning_is_note(&list->warnings[i]))
 			add_problem(line, list->warnings[i].text);
 }
 

@@ -2,6 +2,7 @@
 /* The table of subcommands. What each does is in the file of its family. */
 #include "bench.h"
 #include "campaign.h"
+#include "confirm.h"
 #include "detector.h"
 #include "dlm.h"
 #include "failover.h"
@@ -548,6 +549,17 @@ const struct command commands[] = {
 			 "state is set aside only after that cluster's leader has admitted it.",
 		.options = rejoin_options,
 		.run = run_offline,
+	},
+	{
+		.name = "confirm",
+		.operands = "",
+		.summary = "Confirm that the old hosts are off, after a restore",
+		.about = "A restored, recovered or copied cluster fences, opens, announces and starts\n"
+			 "nothing until then. This shows what the old hosts held, asks, and marks them as\n"
+			 "off. It runs no FenceCommand. For a copy, it means that the copy reaches none\n"
+			 "of the original's disks, addresses and power switches.",
+		.options = confirm_options,
+		.run = run_confirm,
 	},
 	{
 		.name = "trust",

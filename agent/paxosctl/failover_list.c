@@ -2,6 +2,7 @@
 /* failover list: what each host reports about each service. */
 #include "common/placement.h"
 #include "failover.h"
+#include "fence.h"
 #include "kv.h"
 
 static const char *state_of(const struct placement *service, uint8_t id)
@@ -116,6 +117,7 @@ int run_failover_list(const struct arguments *arguments)
 	const char *only = arguments->n_operands ? arguments->operands[0] : NULL;
 	const struct paxos_result *list;
 	struct store store;
+	struct inert inert;
 	int result;
 
 	if (store_open(arguments, &store))
@@ -128,6 +130,8 @@ int run_failover_list(const struct arguments *arguments)
 		else if (!print_json)
 			print("no service is defined: see paxos-failover(8)\n");
 	}
+	if (!result && !inert_read(store.client, PAXOS_F_LOCAL, &inert)->error)
+		fence_print_inert(&inert);
 	store_close(&store);
 	return result;
 }

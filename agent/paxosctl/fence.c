@@ -71,11 +71,17 @@ static void print_times(const struct fence_view *view)
 	print("  %6g s  others may take over\n", times.lease / 1000.0);
 }
 
+void fence_print_inert(const struct inert *inert)
+{
+	if (inert->cause && !print_json)
+		print("waits: %s\n", inert->why);
+}
+
 static void print_self(const struct fence_view *view)
 {
 	if (!view->lease) {
-		print("group %" PRIu32 ": this host has no lease: paxos-dlm does not run\n",
-		      view->group);
+		print("group %" PRIu32 ": this host has no lease%s\n", view->group,
+		      view->inert.mod ? "" : ": paxos-dlm does not run");
 		return;
 	}
 	if (!view->remaining && !view->armed) {
@@ -149,6 +155,8 @@ static void print_as_json(const struct fence_view *view)
 	json_object(NULL);
 	json_number("group", view->group);
 	json_bool("maintenance", view->maintenance);
+	if (view->inert.cause)
+		json_string("inert", view->inert.why);
 	if (view->lease) {
 		json_number("lease", view->lease);
 		json_number("lease_ms", view->ttl);
@@ -179,6 +187,7 @@ void fence_print(const struct fence_view *view)
 		return;
 	}
 	print_self(view);
+	fence_print_inert(&view->inert);
 	if (view->maintenance)
 		print("maintenance mode: no host is fenced until paxosctl maintenance off\n");
 	if (view->n) {
@@ -268,7 +277,10 @@ int fence_find_hosts(struct store *store, struct fence_view *view)
 		 store_call(store, &mode);
 	view->maintenance = !result && store->result->n_pairs;
 	qsort(view->hosts, view->n, sizeof(*view->hosts), by_id);
-	return result;
+	if (result)
+		return result;
+	store->result = inert_read(store->client, PAXOS_F_LOCAL, &view->inert);
+	return store_complain(store, store->result->error, store->result->text);
 }
 
 bool fence_holds_store(const struct group_view *view)

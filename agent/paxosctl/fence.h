@@ -4,6 +4,7 @@
 
 #include "change.h"
 #include "common/fence_host.h"
+#include "common/inert.h"
 #include "kv.h"
 #include "view.h"
 
@@ -37,6 +38,7 @@ struct fence_view {
 	bool armed;
 	bool waits;
 	bool maintenance;
+	struct inert inert;
 	uint32_t watchdog;
 	unsigned int n;
 	struct fence_entry {
@@ -47,8 +49,10 @@ struct fence_view {
 };
 
 void fence_print(const struct fence_view *view);
-/* Ask a quorum for @view->hosts and @view->maintenance. Returns an exit status. */
+/* Ask a quorum for @view->hosts, @view->maintenance and @view->inert. Returns an exit status. */
 int fence_find_hosts(struct store *store, struct fence_view *view);
+/* Print a line if the cluster is inert, unless the output is JSON. */
+void fence_print_inert(const struct inert *inert);
 /* Check this first: any request would make this host hold the store. */
 bool fence_holds_store(const struct group_view *view);
 /* Is member @id armed, according to the local replica? If so, @host describes it. */

@@ -4,7 +4,7 @@
 PAXOSCTL_SOURCES := $(wildcard agent/paxosctl/*.c) \
 	agent/dlm/fence/paths agent/failover/block agent/failover/presence kmod/kv/core/entry \
 	$(addprefix agent/common/,address config config_grants config_keys \
-	config_lines config_names control_ask control_snapshot fence_host json \
+	config_lines config_names control_ask control_snapshot fence_host inert json \
 	placement placement_keys plain_text scratch standing whole_file) $(LIB)
 PAXOSCTL_PACKAGES := blkid libmnl libnl-3.0 libnl-genl-3.0 libsodium ncursesw
 PAXOSCTL_CFLAGS = $(shell $(PKG_CONFIG) --cflags $(PAXOSCTL_PACKAGES))

@@ -290,6 +290,8 @@ static int check_store(struct opening *opening)
 	view.lease = store->result->lease;
 	result = volumes_get(store, NULL, &volumes, &view, &revision) ?:
 		 check_covered(opening, &view);
+	if (!result && view.inert.cause)
+		result = wrong(opening->arguments, "%s", view.inert.why);
 	if (!result) {
 		note_holders(opening, &volumes, &view, revision);
 		/* A standby must learn of these before it is needed. */

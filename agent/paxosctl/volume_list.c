@@ -195,8 +195,10 @@ int run_volume_list(const struct arguments *arguments)
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
 	result = volumes_get(&store, NULL, &volumes, &view, &revision);
-	if (!result)
+	if (!result) {
 		volumes_print(&volumes, &view);
+		fence_print_inert(&view.inert);
+	}
 	if (!result && !print_json)
 		print_standbys(&store);
 	free(volumes.list);

@@ -26,6 +26,11 @@ const char *warnings_critical(const struct warnings *warnings)
 	return NULL;
 }
 
+bool warning_is_note(const struct control_warning *warning)
+{
+	return !strcmp(warning->kind, "copy");
+}
+
 bool warnings_degraded(const struct warnings *warnings)
 {
 	const struct control_health *health = &warnings->health;
@@ -49,8 +54,8 @@ static void print_list(const struct warnings *warnings, bool faults)
 		const struct control_warning *warning = &warnings->list.warnings[i];
 
 		if (faults || !is_fault(&warnings->health, warning))
-			print("  %s: %s\n", warning->critical ? "critical" : "warning",
-			      warning->text);
+			print("  %s: %s\n", warning->critical ? "critical" :
+			      warning_is_note(warning) ? "note" : "warning", warning->text);
 	}
 }
 

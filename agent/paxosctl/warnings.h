@@ -28,6 +28,8 @@ struct warnings {
 void warnings_get(uint32_t group, unsigned int ms, struct warnings *warnings);
 /* The text of the most serious critical warning, or NULL. */
 const char *warnings_critical(const struct warnings *warnings);
+/* A copy for testing is meant to stay inert. */
+bool warning_is_note(const struct control_warning *warning);
 /* Is there a fault, or less redundancy than there should be? */
 bool warnings_degraded(const struct warnings *warnings);
 /* One indented line each. */

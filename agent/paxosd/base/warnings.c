@@ -86,6 +86,14 @@ static const struct kind {
 		.name = "link_loss",
 		.over = "no link loses many packets any more",
 	},
+	[WARNING_INERT] = {
+		.name = "inert",
+		.over = "this cluster may fence, open volumes and start services now",
+	},
+	[WARNING_COPY] = {
+		.name = "copy",
+		.over = "this copy may fence, open volumes and start services now",
+	},
 	[WARNING_UNFENCED] = {
 		.name = "unfenced",
 		.over = "no host waits to be fenced any more",

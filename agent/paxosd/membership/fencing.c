@@ -6,6 +6,7 @@
 #include "base/warnings.h"
 #include "common/fence_host.h"
 #include "common/group_state.h"
+#include "common/inert.h"
 #include "kernel/consumer.h"
 #include "membership/fencing.h"
 
@@ -175,6 +176,30 @@ static void judge_keys(struct fencing *fencing, const struct keys *keys)
 	}
 }
 
+static void judge_inert(const struct inert *inert)
+{
+	if (inert->cause == INERT_COPY)
+		warning_caution(WARNING_COPY, "%s", inert->why);
+	else
+		warning_clear(WARNING_COPY);
+	if (inert->cause && inert->cause != INERT_COPY)
+		warning_caution(WARNING_INERT, "%s", inert->why);
+	else
+		warning_clear(WARNING_INERT);
+}
+
+int fencing_measure_inert(struct fencing *fencing, struct paxos_client *store)
+{
+	struct inert inert;
+	const int error = inert_read(store, PAXOS_F_LOCAL, &inert)->error;
+
+	if (error)
+		return error;
+	judge_inert(&inert);
+	fencing->inert = inert.cause;
+	return 0;
+}
+
 int fencing_measure(struct fencing *fencing, struct netlink *kernel,
 		    struct paxos_client *store, uint32_t group)
 {
@@ -194,6 +219,9 @@ int fencing_measure(struct fencing *fencing, struct netlink *kernel,
 		list(store, PAXOS_KEYS_MAINTENANCE, &keys);
 	if (error)
 		return error;
+	/* Their advice would mislead. */
+	if (fencing->inert)
+		keys = (struct keys){ .n = 0 };
 	judge_keys(fencing, &keys);
 	judge_protection(&own, &keys);
 	return 0;
@@ -204,6 +232,7 @@ int fencing_holds(struct netlink *kernel, uint32_t group, uint8_t id)
 	const struct paxos_result *result;
 	struct paxos_client *store;
 	struct consumers consumers;
+	struct inert inert = { .start = 0 };
 	struct fence_host host;
 	int holds = consumer_list(kernel, group, &consumers);
 	size_t i;
@@ -214,6 +243,8 @@ int fencing_holds(struct netlink *kernel, uint32_t group, uint8_t id)
 	store = paxos_client_open(group);
 	if (!store)
 		return -errno;
+	/* Nothing acts on an inherited record, and old hosts rejoin before it is deleted. */
+	inert_read(store, PAXOS_F_LOCAL, &inert);
 	result = paxos_call(store, &(struct paxos_request){
 		.op = PAXOS_OP_LIST,
 		.flags = PAXOS_F_PREFIX,
@@ -222,7 +253,8 @@ int fencing_holds(struct netlink *kernel, uint32_t group, uint8_t id)
 	});
 	holds = result->error;
 	for (i = 0; !holds && i < result->n_pairs; i++)
-		holds = fence_host_parse(&host, result->pairs[i].value.at,
+		holds = result->pairs[i].mod > inert.start &&
+			fence_host_parse(&host, result->pairs[i].value.at,
 					 result->pairs[i].value.length) && host.id == id;
 	paxos_client_close(store);
 	return holds;
@@ -249,6 +281,7 @@ void fencing_clear(struct fencing *fencing)
 	static const struct keys none;
 
 	judge_keys(fencing, &none);
+	judge_inert(&(struct inert){ .cause = INERT_NOT });
 	warning_clear(WARNING_UNPROTECTED);
 	warning_clear(WARNING_SLOW_LEASE);
 	warning_clear(WARNING_NO_SPARE);

@@ -11,12 +11,16 @@
  * struct fencing - what earlier looks found; begins as zeros
  * @slow: for how many more looks a slow lease is reported
  * @unfenced: in how many looks in a row a dead host was not fenced
+ * @inert: the cluster may fence and start nothing
  */
 struct fencing {
 	unsigned int slow;
 	unsigned int unfenced;
+	bool inert;
 };
 
+/* Set @fencing->inert and its warnings. Call it before the next one; it returns the same. */
+int fencing_measure_inert(struct fencing *fencing, struct paxos_client *store);
 /* One look, every few seconds. Returns 0, or why the keys could not be read. */
 int fencing_measure(struct fencing *fencing, struct netlink *kernel,
 		    struct paxos_client *store, uint32_t group);

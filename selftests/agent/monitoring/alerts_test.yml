@@ -275,6 +275,10 @@ tests:
   - name: fencing; maintenance mode may last a while
     interval: 1m
     input_series:
+      - series: paxos_warning{kind="inert"}
+        values: 0x9 1x150
+      - series: paxos_warning{kind="copy"}
+        values: 0x9 1x150
       - series: paxos_warning{kind="unfenced"}
         values: 0x9 1x150
       - series: paxos_warning{kind="unprotected"}
@@ -292,6 +296,7 @@ tests:
       - expr: *firing
         eval_time: 60m
         exp_samples:
+          - {labels: '{alertname="PaxosClusterInert",kind="inert"}', value: 1}
           - {labels: '{alertname="PaxosHostNotFenced",kind="unfenced"}', value: 1}
           - {labels: '{alertname="PaxosHostUnprotected",kind="unprotected"}', value: 1}
           - {labels: '{alertname="PaxosSlowLease",kind="slow_lease"}', value: 1}
@@ -299,6 +304,7 @@ tests:
       - expr: *firing
         eval_time: 140m
         exp_samples:
+          - {labels: '{alertname="PaxosClusterInert",kind="inert"}', value: 1}
           - {labels: '{alertname="PaxosHostNotFenced",kind="unfenced"}', value: 1}
           - {labels: '{alertname="PaxosHostUnprotected",kind="unprotected"}', value: 1}
           - {labels: '{alertname="PaxosSlowLease",kind="slow_lease"}', value: 1}

@@ -288,6 +288,9 @@ the_DLM_daemon_gets_its_lease() {
 	offers fence 'has no lease' 1 fence "$T"
 	offers maintenance 'mode is off' 1 maintenance "$T" off
 	offers before-shutdown '^$' 1 before-shutdown
+	if [ "$programs" = today ]; then
+		offers confirm 'nothing to confirm' 1 confirm "$T"
+	fi
 	why=$(refusal dlm)
 	refused 1 "${why:-paxos-dlm}" ctl 1 dlm
 	mkdir -p /run/paxos-dlm

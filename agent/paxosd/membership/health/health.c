@@ -136,7 +136,8 @@ static void gather_warning(struct vitals *own)
 {
 	enum warning_kind kind;
 	/* Every host finds these by itself. */
-	uint64_t shared = 1ULL << WARNING_SERVICE_DOWN | 1ULL << WARNING_NO_STANDBY;
+	uint64_t shared = 1ULL << WARNING_SERVICE_DOWN | 1ULL << WARNING_NO_STANDBY |
+			  1ULL << WARNING_INERT | 1ULL << WARNING_COPY;
 
 	for (enum fault fault = 0; fault < FAULTS; fault++)
 		shared |= 1ULL << warnings[fault];
