@@ -128,10 +128,10 @@ no_number_repeats_though_a_backup_is_restored_twice() {
 	done
 }
 
-the_feature_level_and_the_history_are_restored() {
+the_feature_level_is_restored_but_no_history() {
 	not grep ^FeatureLevel "$(conf_of 1)"
 	is 1 level "$(<"$work/level")"
-	kv get counter -r "$(head -n 1 "$work/numbers")"
+	refused 1 compacted kv get counter -r "$(head -n 1 "$work/numbers")"
 }
 
 a_restore_without_space_can_be_repeated() {
@@ -150,13 +150,13 @@ a_freshly_mounted_disk_counts_as_empty() {
 		shell 1 "mkdir $STATE; mount -t tmpfs none $STATE; mkdir $STATE/lost+found"
 		shell 1 "$command"
 	done
-	refused 1 'not empty' shell 1 "$command"
+	shell 1 "$command" | grep 'already restored'
 	start_host
 }
 
-with_compact_a_watcher_cannot_resume_from_a_lost_revision() {
+a_watcher_cannot_resume_from_a_lost_revision() {
 	start_over
-	shell 1 "cat /var/backups/one | paxosctl snapshot restore --compact -c $CONF -"
+	shell 1 "cat /var/backups/one | paxosctl snapshot restore -c $CONF -"
 	start_host
 	watch_is_refused "$(tail -n 1 "$work/numbers")"
 }
@@ -173,7 +173,7 @@ recover_behind() {
 	power_off 1
 	shell 1 "rm -r $STATE; mv $STATE.behind $STATE"
 	new=$(shell 1 "paxosctl -j recover $* -c $CONF --confirm $former")
-	sed -i "s/^Cluster = .*/Cluster = $(field cluster "$new")/" "$(conf_of 1)"
+	grep "^Cluster = $(field cluster "$new")" "$(conf_of 1)"
 	echo "$former" >"$work/former"
 }
 
@@ -258,10 +258,10 @@ run_tests \
 	it_goes_to_a_device \
 	damage_in_a_pipe_is_found \
 	no_number_repeats_though_a_backup_is_restored_twice \
-	the_feature_level_and_the_history_are_restored \
+	the_feature_level_is_restored_but_no_history \
 	a_restore_without_space_can_be_repeated \
 	a_freshly_mounted_disk_counts_as_empty \
-	with_compact_a_watcher_cannot_resume_from_a_lost_revision \
+	a_watcher_cannot_resume_from_a_lost_revision \
 	no_number_repeats_after_a_recovery \
 	nothing_is_chosen_before_the_gap_even_across_a_crash \
 	the_gap_survives_a_reboot_and_a_host_joins_after_it \

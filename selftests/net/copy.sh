@@ -98,15 +98,10 @@ a_second_instance_neither_displaces_nor_mutes_a_member() {
 	until_true on 1 paxosctl status --check
 }
 
-# As operate.md says.
-a_copy_gets_its_own_cluster_id() {
-	local file=$work/11.conf new
-	sed -i "s|^Key = .*|Key = $(paxosctl genkey)|" "$file"
-	new=$(on 11 paxosctl -j recover -c "$file" \
-		--confirm "$(sed -n 's/^Cluster = //p' "$file")")
-	new=$(field cluster "$new")
-	[ "$new" != "$(config_of 1 Cluster)" ]
-	sed -i "s/^Cluster = .*/Cluster = $new/" "$file"
+a_copy_gets_its_own_key_and_cluster_id() {
+	local file=$work/11.conf
+	on 11 paxosctl recover --yes --copy -c "$file"
+	not grep -F -e "$(config_of 1 Cluster)" -e "$(config_of 1 Key)" "$file"
 	start_copy 11
 	until_true on 11 paxosctl propose 'TEST alone'
 	is 11 voters 1
@@ -176,7 +171,7 @@ two_hosts_that_both_take_part_as_one_member_are_stopped() {
 run_tests \
 	a_copy_with_its_own_addresses_never_contacts_the_original \
 	a_second_instance_neither_displaces_nor_mutes_a_member \
-	a_copy_gets_its_own_cluster_id \
+	a_copy_gets_its_own_key_and_cluster_id \
 	a_member_moves_to_a_new_machine_while_the_old_one_is_up \
 	an_outdated_instance_does_not_keep_the_member_out \
 	two_hosts_that_both_take_part_as_one_member_are_stopped

@@ -14,12 +14,18 @@ install_hosts() {
 	need unshare setpriv
 	cluster up "$1" --no-agents
 	mkdir -p /etc/paxos /var/lib/paxos /var/backups /var/tmp "$BACKUPS"
+	# Programs find the stand-in for systemctl, too. They call it after boot_systemd.
+	mkdir -p /run/systemd "$PAXOS_RUN"/{bin,systemd}
+	printf '%s\n' '#!/bin/bash' "$(declare -f unit_runs unit_start unit_stop systemctl)" \
+		'systemctl "$@"' >"$PAXOS_RUN/bin/systemctl"
+	chmod +x "$PAXOS_RUN/bin/systemctl"
 	for ((i = 1; i <= $1; i++)); do
 		mkdir "$PAXOS_RUN"/{etc,lib}-"$i"
 		quietly_on "$i" unshare --mount bash -ec "
 			mount --bind $PAXOS_RUN/etc-$i /etc/paxos
 			mount --bind $PAXOS_RUN/lib-$i /var/lib/paxos
 			mount --bind $BACKUPS /var/backups
+			mount --bind $PAXOS_RUN/systemd /run/systemd
 			mount --make-shared /var/lib/paxos
 			sleep infinity >/dev/null 2>&1 &
 			echo \$! >$PAXOS_RUN/$i.holder"
@@ -27,12 +33,13 @@ install_hosts() {
 	done
 }
 
+boot_systemd() { mkdir -p "$PAXOS_RUN/systemd/system"; }
 conf_of() { echo "$PAXOS_RUN/etc-$1/one.conf"; }
 
 # shell I LINE: as if typed on host I.
 shell() {
 	echo "host$1# $2" >&2
-	HOST=$1 nsenter --target "$(<"$PAXOS_RUN/$1.holder")" --net --mount \
+	HOST=$1 PATH=$PAXOS_RUN/bin:$PATH nsenter --target "$(<"$PAXOS_RUN/$1.holder")" --net --mount \
 		timeout $((3 * PATIENCE)) bash -e -o pipefail -c "$2"
 }
 
@@ -76,7 +83,9 @@ unit_stop() {
 }
 
 systemctl() {
+	[ "$1" != --quiet ] || shift
 	case $* in
+	'is-active paxosd@one') unit_runs ;;
 	'start paxosd@one' | 'enable --now paxosd@one') unit_start ;;
 	'stop paxosd@one' | 'disable --now paxosd@one') unit_stop ;;
 	'restart paxosd@one') unit_stop && unit_start ;;

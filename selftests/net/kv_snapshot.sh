@@ -106,7 +106,6 @@ a_new_cluster_begins_with_a_backup() {
 	kv 1 put short lived -l "$lease"
 	revision=$(<"$work/revision")
 	kv 1 get --prefix '' >"$work/kept"
-	kv 1 get --prefix history/ -r "$revision" >>"$work/kept"
 	on 1 paxosctl snapshot save "$file"
 	cluster kill 1 2 3
 	rm -rf "$(directory 1)"
@@ -116,9 +115,8 @@ a_new_cluster_begins_with_a_backup() {
 	on 1 paxosctl snapshot restore -c "$PAXOS_RUN/1.conf" "$file"
 	cluster start 1
 	lead 1
-	kv 1 lease keep "$lease"
-	kv 1 get --prefix '' >"$work/restored"
-	kv 1 get --prefix history/ -r "$revision" >>"$work/restored"
+	kv 1 get --prefix '' | grep -v ^dlm/history/ >"$work/restored"
+	refused 1 compacted kv 1 get --prefix history/ -r "$revision"
 	cmp "$work/kept" "$work/restored" >&2
 	# Its lease has all of its time again, and then ends.
 	until_true gone 1 short

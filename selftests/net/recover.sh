@@ -36,13 +36,12 @@ it_is_refused_while_an_agent_or_another_member_lives() {
 	cluster kill 3
 }
 
-a_person_must_name_the_cluster() {
-	refused 1 'to proceed, give the id of the old cluster' recover 2
+a_person_must_agree() {
+	refused 1 'to proceed, repeat the command with --yes' recover 2
 	grep 'known to be chosen, and stay' "$work/refused"
 	grep -E 'member 5 .*last heard [0-9]+ s ago' "$work/refused"
 	refused 1 "'6f' is not the id of this cluster" recover 2 --confirm 6f
-	refused 1 "'-x' must be|must be a file, not '-x'" \
-		on 2 paxosctl recover -c -x
+	refused 1 '-x: .*No such file' on 2 paxosctl recover -c -x
 	refused 1 'config is missing' on 2 paxosctl recover
 	# All that was asked for so far has changed nothing.
 	cluster start 2
@@ -55,9 +54,9 @@ a_person_must_name_the_cluster() {
 killed_anywhere_it_is_done_or_is_not() {
 	local i copy=$work/copy delay done=0 undone=0 former code
 	former=$(<"$work/former")
-	sed "s|^StateDirectory = .*|StateDirectory = $copy|" \
-		"$PAXOS_RUN/2.conf" >"$work/copy.conf"
 	for ((i = 0; i < $(scaled 12 4); i++)); do
+		sed "s|^StateDirectory = .*|StateDirectory = $copy|" \
+			"$PAXOS_RUN/2.conf" >"$work/copy.conf"
 		rm -rf "$copy"
 		cp -a "$PAXOS_RUN/state-2" "$copy"
 		delay=$(awk -v i="$i" 'BEGIN { print 3.28 + i * 0.01 }')
@@ -94,12 +93,13 @@ a_survivor_goes_on_alone() {
 	[ "$(field "done" "$(<"$work/recovered")")" = now ]
 	grep -F '"gone":[1,3,4,5]' "$work/recovered"
 	echo "$new" >"$work/cluster"
+	[ "$(config_of 2 Cluster)" = "$new" ]
 	# With the former name it says where it stands, and does nothing.
+	sed -i "s/^Cluster = .*/Cluster = $former/" "$PAXOS_RUN/2.conf"
 	refused 3 "Set Cluster = $new" on 2 paxosd "$PAXOS_RUN/2.conf"
 	recover 2 --confirm "$former" -j | grep '"done":"before"'
 	recover 2 --confirm "$former" | grep "Cluster = $new"
 
-	sed -i "s/^Cluster = .*/Cluster = $new/" "$PAXOS_RUN/2.conf"
 	cluster start 2
 	agent_log 2 | grep "began with a recovery.*$former" >&2
 	lead 2
@@ -167,7 +167,7 @@ the_other_survivor_comes_back_as_a_fresh_host() {
 run_tests \
 	five_hosts_decide_and_three_are_lost \
 	it_is_refused_while_an_agent_or_another_member_lives \
-	a_person_must_name_the_cluster \
+	a_person_must_agree \
 	killed_anywhere_it_is_done_or_is_not \
 	a_survivor_goes_on_alone \
 	the_former_members_do_not_mix_with_it \

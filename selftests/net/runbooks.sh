@@ -15,9 +15,16 @@ manual=$top/agent/docs
 [ -e "$manual/operate.md" ] || manual=$here
 awk -f "$here/runbooks.awk" "$manual"/{operate,upgrade}.md >"$work/blocks" || exit
 
-# type_in I COMMAND: an operator would wait for an election to end.
+# type_in I COMMAND: an operator would wait for an election to end, paste the id of the new
+# cluster, and agree.
 type_in() {
 	local expected=0 code=0
+	if [[ $2 =~ ^paxosctl\ rejoin.*\ ([0-9a-f]{32})$ ]]; then
+		set -- "$1" "${2/${BASH_REMATCH[1]}/$(sed -n 's/^Cluster = //p' "$(conf_of 1)")}"
+	fi
+	if [[ $2 =~ ^paxosctl\ (snapshot\ restore|recover|rejoin|confirm) ]]; then
+		set -- "$1" "$2 --yes"
+	fi
 	if [[ $2 =~ \#\ exits\ ([0-9]+) ]]; then
 		expected=${BASH_REMATCH[1]}
 	elif [[ $2 =~ ^paxosctl\ (member|level|health|kv) ]]; then
@@ -61,6 +68,7 @@ three_hosts() {
 
 is_it_well() {
 	install_hosts 4
+	boot_systemd
 	three_hosts
 	until_true on 1 paxosctl status --can-stop self
 	runbook 'Health checks' 1 2 3
@@ -99,50 +107,68 @@ a_dead_host_is_replaced() {
 }
 
 a_backup_is_taken() {
+	wipe 1 3 4
+	three_hosts
 	runbook Backups 1
 	printed '^  kv '
-	ends_well 1 3 4
+	ends_well 1 2 3
+}
+
+a_copy_is_made_for_testing() {
+	cp -p "$(conf_of 1)" "$(conf_of 4)"
+	runbook 'A copy for testing' 1
+	greets 4
+	until_true is_fine 4
+	on 4 paxosctl kv put -t 60s greeting 'a test'
+	until_true is_fine 1
+	greets 1
+	wipe 4
+}
+
+a_backup_is_restored_over_running_members() {
+	local i
+	on 1 paxosctl kv put -t 60s greeting 'a mistake'
+	runbook 'Restoring a backup' 1
+	for i in 1 2 3; do
+		greets "$i"
+		until_true is_fine "$i"
+	done
+	is 1 voters 3
+	ends_well 1 2 3
 }
 
 one_survivor_goes_on() {
-	wipe 3 4
+	power_off 2 3
 	until_true refused 2 'no quorum' quietly_on 1 paxosctl status --check
-	runbook 'The quorum is lost for good' 1 2
-	greets 1
-	is 1 voters 1
-	ends_well 1
+	runbook 'The quorum is lost for good' 1
+	until_true is 1 voters 2
+	greets 2
+	ends_well 1 2
 }
 
-a_backup_is_restored_over_a_running_member() {
-	on 1 paxosctl kv put -t 60s greeting 'a mistake'
-	runbook 'Restoring a backup' 1
-	printed '^greeting  Hello World$'
-	until_true is_fine 1
-	ends_well 1
-}
-
-a_host_joins_the_restored_cluster() {
+a_host_joins_the_recovered_cluster() {
 	runbook 'Members below feature level 5' 1 2
-	until_true is 4 voters 2
+	until_true is 4 voters 3
 	greets 4
-	ends_well 1 4
+	ends_well 1 2 4
 }
 
 the_store_is_rescued_without_a_state_directory() {
 	wipe 4
-	rm "$BACKUPS"/*
+	power_off 2
+	rm -r "${BACKUPS:?}"/*
 	shell 1 "rm -r $STATE"
 	until_true grep -q 'state directory .* was deleted' "$PAXOS_RUN/1.log"
 	runbook 'The state directory is gone' 1
 	mv "$BACKUPS"/paxos.{rescue,snapshot}
 	runbook 'Restoring a backup' 1
-	printed '^greeting  Hello World$'
-	ends_well 1
+	until_true is 1 voters 3
+	ends_well 1 2 3
 }
 
 # An upgraded cluster: its files have no FeatureLevel.
 the_feature_level_is_raised() {
-	wipe 1
+	wipe 1 2 3
 	three_hosts '/^FeatureLevel/d'
 	until_true refused 0 'all members know' quietly_on 3 paxosctl level
 	runbook 'Feature levels' 1
@@ -185,9 +211,10 @@ run_tests \
 	a_reinstalled_host_returns \
 	a_dead_host_is_replaced \
 	a_backup_is_taken \
+	a_copy_is_made_for_testing \
+	a_backup_is_restored_over_running_members \
 	one_survivor_goes_on \
-	a_backup_is_restored_over_a_running_member \
-	a_host_joins_the_restored_cluster \
+	a_host_joins_the_recovered_cluster \
 	the_store_is_rescued_without_a_state_directory \
 	the_feature_level_is_raised \
 	a_host_leaves \

@@ -184,12 +184,12 @@ a_new_cluster_begins_with_it() {
 		counted "$i" close
 	done
 	cluster kill 1 2 3
-	refused 1 'must have one \[Member\]' on 1 paxosctl snapshot restore \
+	refused 1 'repeat the command with --yes' on 1 paxosctl snapshot restore \
 		-c "$PAXOS_RUN/1.conf" "$file"
 	rm -rf "$(directory 1)" "$(directory 2)"
 	new=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
 	one_member 1
-	refused 1 'comes from this very Cluster' on 1 paxosctl snapshot restore \
+	refused 1 'repeat the command with --yes' on 1 paxosctl snapshot restore \
 		-c "$PAXOS_RUN/1.conf" "$file"
 	sed -i "s/^Cluster = .*/Cluster = $new/" "$PAXOS_RUN/1.conf"
 	refused 1 'a block is damaged|too early' on 1 paxosctl snapshot \
@@ -198,8 +198,7 @@ a_new_cluster_begins_with_it() {
 	on 1 paxosctl -j snapshot restore -c "$PAXOS_RUN/1.conf" "$file" \
 		>"$work/restored"
 	[ "$(field slot "$(<"$work/restored")")" = "$slot" ]
-	refused 1 'not empty' on 1 paxosctl snapshot restore \
-		-c "$PAXOS_RUN/1.conf" "$file"
+	on 1 paxosctl snapshot restore -c "$PAXOS_RUN/1.conf" "$file" | grep 'already restored'
 	cluster start 1
 	counted 1 open 1
 	until_true says 1 sum "$sum"

@@ -118,7 +118,7 @@ static uint64_t revision_of_copy(uint64_t slot)
 	snapshot_abandon(&writer);
 	from = openat(directory, snapshot_file_name(name, 100), O_RDONLY);
 	to.about.slot = slot;
-	assert_int_equal(advance_copy(from, directory, &to, false, error, sizeof(error)), 0);
+	assert_int_equal(advance_copy(from, directory, &to, error, sizeof(error)), 0);
 
 	assert_int_equal(snapshot_open(&reader, directory, snapshot_file_name(name, slot)), 0);
 	do {
@@ -129,6 +129,8 @@ static uint64_t revision_of_copy(uint64_t slot)
 	close(from);
 	close(directory);
 	disk_remove(path);
+	/* No watch resumes across the gap. */
+	assert_int_equal(le64toh(head[3]), slot == 100 ? 0 : slot);
 	return le64toh(head[2]);
 }
 

@@ -382,8 +382,16 @@ restart_as() {
 	sed -i "s/^Cluster = .*/Cluster = $1/" "$PAXOS_RUN/1.conf"
 	cluster start 1
 	lead 1
-	until_true prints before 1 kv get kept
-	ctl 1 kv put "$T" more keys
+	# These modules do not know the reserve that a new history's first entry may use.
+	if [[ $programs:$modules == today:@(571c539|444919a) ]]; then
+		not ctl 1 kv put more keys
+	else
+		until_true prints before 1 kv get kept
+		ctl 1 kv put "$T" more keys
+	fi
+	[ "$programs" != today ] ||
+		refused 1 'lists no other member|no host in the file answers' \
+			ctl 1 rejoin --yes -c "$PAXOS_RUN/1.conf"
 	cluster kill 1
 }
 

@@ -18,7 +18,8 @@ static void sync_parent(const char *path)
 	close(fd);
 }
 
-bool tree_has(const struct host *host, const char *directory, const char *pattern)
+bool tree_first(const struct host *host, const char *directory, const char *pattern,
+		char name[TREE_NAME_SIZE])
 {
 	char path[2 * GUEST_PATH_SIZE];
 	glob_t found;
@@ -26,6 +27,7 @@ bool tree_has(const struct host *host, const char *directory, const char *patter
 	snprintf(path, sizeof(path), "%s/%s", disk_path(host, directory), pattern);
 	if (glob(path, 0, NULL, &found))
 		return false;
+	snprintf(name, TREE_NAME_SIZE, "%s", strrchr(found.gl_pathv[0], '/') + 1);
 	globfree(&found);
 	return true;
 }

@@ -25,6 +25,7 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @active: systemd keeps paxosd@one running
  * @refused: that has exited with 3, and @last_words
  * @removed: it has logged its removal
+ * @former: it is a member of a cluster that is being succeeded, and has no clients
  * @lost_end: it is wounded, and may lack the end of its log
  * @lost_heard: its file "heard" was damaged
  * @begins_late: it has logged that its log begins after slot 1
@@ -41,7 +42,7 @@ struct node {
 	enum role role;
 	unsigned int id, damaged_in;
 	bool busy, wounded, off, enabled, active, refused, removed, begins_late, lost_end;
-	bool lost_heard;
+	bool lost_heard, former;
 	bool started_over, skipped;
 	uint64_t troubled, held;
 	struct process *agent, *clients[2];
@@ -70,6 +71,7 @@ void node_renumber(struct node *node);
 void node_await_power(struct node *node);
 void node_switch_off(struct node *node);
 void node_switch_on(struct node *node);
+void clients_stop(struct node *node);
 void node_reboot(struct node *node);
 /* An empty state directory, as after a new disk. */
 void node_wipe(struct node *node);
@@ -150,9 +152,11 @@ bool mistake_init_again(struct step *step);
 
 /* damage.c, which needs the simulated disk. A guest has none of these. */
 #pragma weak fault_damage
+#pragma weak node_enlarge_disk
 #pragma weak salvage_prepare
 #pragma weak salvage_provoke
 bool fault_damage(struct step *step);
+void node_enlarge_disk(const struct node *node);
 /* Take a snapshot; later, damage only what that covers, so that a salvage loses no key. */
 bool salvage_prepare(struct node *node);
 void salvage_provoke(struct step *step, struct node *node);

@@ -166,7 +166,7 @@ static void segments_lose(struct node *node)
 	}
 }
 
-static void node_enlarge_disk(const struct node *node)
+void node_enlarge_disk(const struct node *node)
 {
 	struct disk *disk = node->host->disk;
 

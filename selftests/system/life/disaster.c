@@ -40,96 +40,156 @@ bool runbook_back_up(struct step *step)
 	return true;
 }
 
-/* Only @survivor stays a member. Returns how many others there were. */
-static unsigned int cluster_abandon(const struct node *survivor)
+/*
+ * Only @first stays a voter. The others are lost, or are off, or keep running without clients.
+ * Returns how many are lost.
+ */
+static unsigned int cluster_abandon(struct step *step, struct node *first, bool keeps)
 {
 	struct node *node;
-	unsigned int n = 0;
+	unsigned int lost = 0;
 
-	for_each_member(node)
-		if (node != survivor) {
+	for_each_member(node) {
+		config_derive(node, node);
+		config_adjust(node);
+	}
+	for_each_member(node) {
+		if (node == first)
+			continue;
+		if (!keeps || !pick(step, 4)) {
 			node_retire(node);
-			n++;
+			lost++;
+			continue;
 		}
-	return n;
+		node->role = JOINING;
+		node->former = true;
+		node->wounded = true;
+		clients_stop(node);
+	}
+	service_stop(first);
+	return lost;
 }
 
-static bool restore_once(struct step *step, struct node *node)
+/* The disks are small. */
+static void former_delete(struct node *node)
 {
-	node_wipe(node);
-	return !run(step, node, "paxosctl snapshot restore%s -c " CONFIG " " BACKUP,
-		    pick(step, 2) ? " --compact" : "")->status;
+	char path[TREE_NAME_SIZE + sizeof(STATE)] = STATE "/";
+
+	while (tree_first(node->host, STATE, "former.*", path + sizeof(STATE)))
+		tree_remove(node->host, path);
+}
+
+static const struct process *insist_on_room(struct step *step, struct node *node, const char *command,
+					    const char *word)
+{
+	struct patience patience = { 0 };
+	const struct process *process;
+
+	while ((process = run(step, node, "%s %s", command, word))->status) {
+		if (strstr(process->err.text, "No space left") && node->troubled < world_now &&
+		    machine_is_simulated)
+			node_enlarge_disk(node);
+		if (!patience_left(&patience))
+			fail("host%u: %s keeps failing: %s", NUMBER(node), command, last_line(process));
+	}
+	former_delete(node);
+	return process;
+}
+
+static bool is_former(const struct node *node)
+{
+	return node->former;
+}
+
+/* The old hosts boot, and are dealt with, in any order. */
+static void cluster_succeed(struct step *step, struct node *first, unsigned int lost)
+{
+	char *cluster = config_get(first, "Cluster");
+	struct node *node;
+
+	service_start(first);
+	for_each_member(node)
+		if (node->former && pick(step, 2))
+			service_start(node);
+	while ((node = node_pick(step, JOINING, is_former))) {
+		if (!pick(step, 3))
+			run(step, first, "paxosctl confirm --yes");
+		task_sleep(pick_time(step, 4 * SECOND));
+		service_stop(node);
+		insist_on_room(step, node, "paxosctl rejoin --yes -c " CONFIG, cluster);
+		node->former = false;
+		service_start(node);
+		node_await_vote(node);
+		node->role = VOTER;
+		node->wounded = false;
+		reached("an old member rejoins a new history");
+	}
+	insist(step, first, "paxosctl confirm --yes");
+	cluster_await_level();
+	check_fine();
+	cluster_grow(step, lost);
+	free(cluster);
 }
 
 bool runbook_restore(struct step *step)
 {
 	struct node *node = node_pick(step, VOTER, NULL);
-	struct patience patience = { 0 };
-	unsigned int others;
+	const bool keeps = cluster_level >= 5 && pick(step, 4);
+	unsigned int lost;
 
 	if ((!backup.exists || backup.era != history_era) && !runbook_back_up(step))
 		return false;
 	task_sleep(pick_time(step, 4 * SECOND));
-	others = cluster_abandon(node);
-	service_stop(node);
-	run(NULL, node, "paxosctl group del 1");
+	lost = cluster_abandon(step, node, keeps);
 	history_cut(backup.begun, 0);
-	tree_remove(node->host, CONFIG);
-	node_wipe(node);
-	insist(NULL, node, "paxosd init " CONFIG " %s", node_address(node));
-	config_adjust(node);
-	node->id = 1;
-	cluster_last_id = 1;
+	if (!keeps) {
+		/* A new machine, with a new file. */
+		node_reboot(node);
+		tree_remove(node->host, CONFIG);
+		node_wipe(node);
+		config_write(node, insist(NULL, node, "paxosd config %s", node_address(node))->out.text);
+		config_adjust(node);
+		node->id = 1;
+		cluster_last_id = 1;
+	}
 	tree_copy(&hosts[0], BACKUP, node->host, BACKUP);
-	while (!restore_once(step, node))
-		if (!patience_left(&patience))
-			fail("the restore keeps failing on host%u", NUMBER(node));
-	service_start(node);
-	cluster_await_level();
-	check_fine();
-	check_data();
-	cluster_grow(step, others);
+	insist_on_room(step, node, "paxosctl snapshot restore --yes -c " CONFIG, BACKUP);
+	cluster_succeed(step, node, lost);
 	return true;
 }
 
 bool runbook_recover(struct step *step)
 {
-	struct node *node = node_pick(step, VOTER, NULL);
-	char *old = config_get(node, "Cluster"), cluster[33] = "";
-	const struct process *process;
-	uint64_t chosen = 0, fine;
-	unsigned int others;
+	struct node *node = node_pick(step, VOTER, NULL), *other;
+	char *old = config_get(node, "Cluster");
+	uint64_t chosen;
+	unsigned int lost;
 	const char *at;
 	bool damaged;
 
 	if (nodes_count(VOTER) < 2)
 		return false;
 	damaged = pick(step, 2) && machine_is_simulated && salvage_prepare(node);
-	fine = world_now;
-	check_data();
-	task_sleep(2 * SECOND + pick_time(step, 4 * SECOND));
-	others = cluster_abandon(node);
-	service_stop(node);
+	task_sleep(pick_time(step, 4 * SECOND));
+	lost = cluster_abandon(step, node, cluster_level >= 5);
+	for_each_member(other)
+		if (other->former) {
+			other->enabled = false;
+			host_cut_power(other->host);
+		}
 	if (damaged || pick(step, 2))
 		node_reboot(node);
 	if (damaged)
 		salvage_provoke(step, node);
-	process = insist(step, node, "paxosctl recover%s -c " CONFIG " --confirm %s",
-			 pick(step, 2) ? " --compact" : "", old);
-	if (strstr(process->out.text, "the salvaged copy"))
+	if (strstr(insist_on_room(step, node, "paxosctl recover -c " CONFIG " --confirm", old)->out.text,
+		   "the salvaged copy"))
 		reached("a damaged log is salvaged");
-	at = strstr(process->out.text, "  slots 1 to ");
-	if (at)
-		sscanf(at, "  slots 1 to %" SCNu64, &chosen);
-	at = strstr(process->out.text, "Cluster = ");
-	if (!at || sscanf(at, "Cluster = %32s", cluster) != 1)
-		fail("paxosctl recover names no new Cluster: %s", last_line(process));
-	history_cut(fine, chosen);
-	config_set(node, "Cluster", cluster);
-	service_start(node);
-	check_fine();
-	check_data();
-	cluster_grow(step, others);
+	at = strstr(insist(NULL, node, "paxosctl -j recover -c " CONFIG " --confirm %s", old)->out.text,
+		    "\"commit\":");
+	if (!at || sscanf(at, "\"commit\":%" SCNu64, &chosen) != 1)
+		fail("a repeated paxosctl recover does not say what was chosen");
+	history_cut(0, chosen);
+	cluster_succeed(step, node, lost);
 	free(old);
 	return true;
 }

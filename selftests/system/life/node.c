@@ -104,7 +104,7 @@ static void clients_follow(struct node *node)
 			task_watch(&node->clients[i]->changed);
 }
 
-static void clients_stop(struct node *node)
+void clients_stop(struct node *node)
 {
 	unsigned int i;
 
@@ -139,7 +139,7 @@ static uint64_t systemd_step(struct node *node, uint64_t *restart)
 		*restart = 0;
 	if (node->active && !node->agent && world_now >= *restart)
 		agent_start(node);
-	if (node->active && node->agent && node->agent->ready && settings.think)
+	if (node->active && node->agent && node->agent->ready && settings.think && !node->former)
 		clients_follow(node);
 	return node->active && !node->agent ? *restart : FOREVER;
 }

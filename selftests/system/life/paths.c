@@ -24,6 +24,7 @@ static const struct path {
 	{ "the administrator makes room for a repair" },
 	{ "the power fails between the old log and the repaired one" },
 	{ "a damaged log is salvaged" },
+	{ "an old member rejoins a new history" },
 	{ "agents found a cluster", "founds group" },
 	{ "a member sets its state aside", " starts over. " },
 	{ "that is interrupted, and resumed", "has given up its state" },

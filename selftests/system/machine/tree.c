@@ -63,13 +63,16 @@ struct inode *tree_find(const struct host *host, const char *path)
 	return directory ? tree_child(directory, name) : NULL;
 }
 
-bool tree_has(const struct host *host, const char *directory, const char *pattern)
+bool tree_first(const struct host *host, const char *directory, const char *pattern,
+		char name[TREE_NAME_SIZE])
 {
 	const struct inode *inode = tree_find(host, directory);
 	const struct entry *entry = inode ? inode->cached.entries : NULL;
 
 	while (entry && fnmatch(pattern, entry->name, 0))
 		entry = entry->next;
+	if (entry)
+		strcpy(name, entry->name);
 	return entry;
 }
 

@@ -19,8 +19,17 @@ struct inode *tree_child(struct inode *directory, const char *name);
 
 /* NULL: there is none. */
 struct inode *tree_find(const struct host *host, const char *path);
-/* Does @directory have a name that matches the glob @pattern? */
-bool tree_has(const struct host *host, const char *directory, const char *pattern);
+/* Does @directory have a name that matches the glob @pattern? It is copied to @name. */
+bool tree_first(const struct host *host, const char *directory, const char *pattern,
+		char name[TREE_NAME_SIZE]);
+
+static inline bool tree_has(const struct host *host, const char *directory, const char *pattern)
+{
+	char name[TREE_NAME_SIZE];
+
+	return tree_first(host, directory, pattern, name);
+}
+
 /* For free(). NULL: there is none. */
 char *tree_read(const struct host *host, const char *path);
 /* These create the directories on the way. */

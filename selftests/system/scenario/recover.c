@@ -20,7 +20,7 @@ static struct process *prompt(void)
 	struct process *process = command_start(NODE(1), RECOVER);
 
 	process->typed = "";
-	UNTIL(strstr(process->err.text, "Type the id"));
+	UNTIL(strstr(process->err.text, "Type yes"));
 	return process;
 }
 
@@ -35,14 +35,14 @@ static const struct process *answer(struct process *process, const char *word)
 	return process;
 }
 
-SCENARIO(the_operator_must_name_the_cluster)
+SCENARIO(the_operator_must_agree)
 {
 	const char *cluster = survivor();
 
 	REFUSED(1, "is not the id of this cluster", 1, RECOVER " --confirm %.2s", cluster);
-	REFUSED(1, "to proceed, give the id", 1, RECOVER);
-	CHECK(ends_with(answer(prompt(), "yes"), 1, "is not the id of this cluster"));
-	CHECK(ends_with(answer(prompt(), cluster), 0, "RECOVERED"));
+	REFUSED(1, "to proceed, repeat the command with --yes", 1, RECOVER);
+	CHECK(ends_with(answer(prompt(), "no"), 1, "nothing was changed"));
+	CHECK(ends_with(answer(prompt(), "yes"), 0, "RECOVERED"));
 }
 
 SCENARIO(another_kernel_or_agent_forbids_it)
@@ -66,12 +66,7 @@ SCENARIO(so_does_a_member_that_returns_during_the_prompt)
 
 static void begin_new_cluster(void)
 {
-	char cluster[64];
-
-	CHECK(sscanf(strstr(insist(NULL, NODE(1), RECOVER " --no-gap --confirm %s",
-				   config_get(NODE(1), "Cluster"))->out.text, "Cluster = "),
-		     "Cluster = %32s", cluster) == 1);
-	config_set(NODE(1), "Cluster", cluster);
+	insist(NULL, NODE(1), RECOVER " --no-gap --confirm %s", config_get(NODE(1), "Cluster"));
 }
 
 /* Host 1 begins a new cluster, and restarts. Returns the segment with that recovery. */
@@ -87,6 +82,7 @@ static struct inode *recover_alone(void)
 		snprintf(text, sizeof(text), STATE "/%010u.wal", last--);
 	while (!(segment = tree_find(&hosts[1], text)));
 	service_start(NODE(1));
+	insist(NULL, NODE(1), "paxosctl confirm --yes");
 	check_fine();
 	return segment;
 }

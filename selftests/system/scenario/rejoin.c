@@ -248,7 +248,7 @@ SCENARIO(after_staggered_backups_the_advice_names_recover_and_the_best_host)
 	CHECK(sscanf(strstr(recovery->out.text, "Cluster = "), "Cluster = %32s", cluster) == 1);
 	config_set(NODE(2), "Cluster", cluster);
 	service_start(NODE(2));
-	insist(NULL, NODE(2), "paxosctl health");
+	insist(NULL, NODE(2), "paxosctl confirm --yes");
 	for (i = 1; i <= 3; i += 2) {
 		node_wipe(NODE(i));
 		config_set(NODE(i), "Cluster", cluster);

@@ -99,11 +99,11 @@ a_survivor_recovers_while_its_daemon_is_dead() {
 	signal KILL 3
 	cluster kill 1 2
 	cluster kill --agent 3
-	until_true on 3 paxosctl recover -c "$CONF" --confirm "$(config_of 3 Cluster)" >"$work/new"
+	until_true on 3 paxosctl recover -c "$CONF" --yes
 	is_fed
-	sed -i "s/^Cluster = .*/$(grep -om1 'Cluster = .*' "$work/new")/" "$CONF"
 	cluster start 3
 	daemon
+	until_true on 3 paxosctl confirm --yes
 	until_true is_protected
 }
 
