@@ -37,14 +37,17 @@ const struct option_spec rejoin_options[] = {
 int run_offline(const struct arguments *arguments)
 {
 	const char *words[2 * ARGUMENTS_MAX + OPERANDS_MAX + 7] = { "paxosd" };
-	const char *config = argument(arguments, "config");
+	const char *config = NULL;
 	const struct option_spec *option;
 	char name[32], *rest = name, flags[ARGUMENTS_MAX][16];
 	unsigned int i, n = 1;
 
 	for (option = arguments->command->options; option->name; option++)
-		if (!strcmp(option->name, "config") && !config)
-			return wrong(arguments, "--config is missing: give paxosd's configuration file");
+		if (!strcmp(option->name, "config")) {
+			config = argument(arguments, "config");
+			if (!config)
+				return wrong(arguments, "--config is missing: give paxosd's configuration file");
+		}
 	snprintf(name, sizeof(name), "%s", arguments->command->name);
 	while (rest)
 		words[n++] = strsep(&rest, " ");

@@ -179,6 +179,7 @@ int switch_close(bool start)
 {
 	next_config_close();
 	netlink_close(&netlinks.attached);
+	control_close();
 	wal_close(&storage.wal);
 	state_close(&storage.state);
 	if (transport.heart_socket >= 0)
