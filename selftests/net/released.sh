@@ -62,8 +62,7 @@ a_new_cluster_begins_with_the_snapshot() {
 	one_member 1
 	restore
 	lead 1
-	# One key came after it.
-	diff <(grep -v '^after ' "$released/group/store") <(answer_store 1) >&2
+	same_restored group/store answer_store 1
 }
 
 a_trimmed_log_goes_on_from_its_snapshot() {
@@ -112,7 +111,7 @@ restores() {
 	restore
 	is 1 level "$2"
 	lead 1
-	diff <(grep -v '^after ' "$released/$1/store") <(answer_store 1) >&2
+	same_restored "$1/store" answer_store 1
 }
 
 a_snapshot_of_feature_level_1_is_restored() { restores level-1 1; }

@@ -44,7 +44,7 @@ its_backup_is_restored() {
 	one_member 1
 	restore
 	lead 1
-	same level-5/store answer_large_store 1
+	same_restored level-5/store answer_large_store 1
 	has_its_limit 1
 }
 

@@ -96,7 +96,7 @@ its_backup_is_restored() {
 	one_member 1
 	restore
 	lead 1
-	same level-6/reserved answer_reserved 1
+	same_restored level-6/reserved answer_reserved 1
 	gateways_repeat level-6 read
 }
 

@@ -54,7 +54,7 @@ its_snapshot_is_restored() {
 	restore
 	is 1 level 3
 	lead 1
-	same level-3/store answer_large_store 1
+	same_restored level-3/store answer_large_store 1
 }
 
 # Member 1 starts from a snapshot, and member 2 replays the log.

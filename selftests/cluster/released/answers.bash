@@ -52,7 +52,11 @@ answer_store() {
 	"${get[@]}" --prefix "${2-}" | pick "${fields[@]}"
 	first=$("${get[@]}" greeting | pick create)
 	echo "in revision $first:"
-	"${get[@]}" --prefix "${2-}" -r "$first" | pick "${fields[@]}"
+	if [ -n "${compacted-}" ]; then
+		{ "${get[@]}" --prefix "${2-}" -r "$first" 2>&1 || true; } | grep -om1 compacted
+	else
+		"${get[@]}" --prefix "${2-}" -r "$first" | pick "${fields[@]}"
+	fi
 	echo "leases:"
 	quietly_on "$1" paxosctl -j kv lease list | pick lease ttl_ms
 }

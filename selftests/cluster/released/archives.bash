@@ -27,3 +27,10 @@ restore() {
 	on 1 paxosctl snapshot restore -c "$conf" "$PAXOS_RUN/saved.snapshot"
 	cluster start 1
 }
+
+# same_restored ANSWERS COMMAND...: as `same`, but the history is gone, and so is the key
+# that came after the backup. The restore has added its own keys.
+same_restored() {
+	diff <(sed -e '/^after /d' -e '/^in revision/,/^leases:/{//!d}' -e '/^in revision/a compacted' \
+		"$released/$1") <(compacted=1 "${@:2}" | grep -v ^dlm/history/) >&2
+}
