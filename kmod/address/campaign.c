@@ -3,10 +3,12 @@
 #include <linux/sched/signal.h>
 #include <net/arp.h>
 #include <net/ndisc.h>
+#include <uapi/linux/paxos_keys.h>
 #include "address.h"
 
 #define ANNOUNCEMENTS	5
 #define ANNOUNCE_GAP	(HZ / 4)	/* doubles each time */
+#define INERT_GAP	HZ
 #define RETRY_GAP	(HZ / 5)
 #define RELEASE_GAP	(HZ / 10)
 #define RELEASE_WAIT	(HZ / 5)
@@ -53,6 +55,15 @@ static bool campaign_over(struct address *address)
 	return READ_ONCE(address->stopping) || !paxos_lock_held(&address->lock);
 }
 
+/* The page has no room for a key that exists. */
+static bool cluster_is_inert(struct paxos_kv *kv)
+{
+	struct paxos_kv_page page = { .size = 0 };
+
+	return paxos_kv_get(kv, PAXOS_KEYS_INERT, strlen(PAXOS_KEYS_INERT), true, &page, 0) ==
+	       -ENOSPC;
+}
+
 /* A new leader restarts all leases, so a lock that was lost with the quorum is still in the way. */
 static void campaign_release(struct address *address)
 {
@@ -69,7 +80,7 @@ static void campaign_release(struct address *address)
 	WRITE_ONCE(address->owed, false);
 }
 
-static void campaign_hold(struct address *address)
+static void campaign_hold(struct address *address, struct paxos_kv *kv)
 {
 	unsigned int sent = 0;
 	long gap;
@@ -78,11 +89,14 @@ static void campaign_hold(struct address *address)
 	WRITE_ONCE(address->owed, true);
 	smp_store_release(&address->acquired, true);	/* pairs with address_held() */
 	campaign_notify(address);
-	while (!campaign_over(address)) {
+	while (!campaign_over(address) && !cluster_is_inert(kv)) {
 		if (atomic_xchg(&address->added, 0))
 			sent = 0;
-		campaign_announce(address);
-		gap = sent < ANNOUNCEMENTS - 1 ? ANNOUNCE_GAP << sent++ : MAX_SCHEDULE_TIMEOUT;
+		gap = sent < ANNOUNCEMENTS - 1 ? ANNOUNCE_GAP << sent : INERT_GAP;
+		if (sent < ANNOUNCEMENTS) {
+			campaign_announce(address);
+			sent++;
+		}
 		wait_event_idle_timeout(address->wait,
 					campaign_over(address) || atomic_read(&address->added),
 					gap);
@@ -106,10 +120,14 @@ static int campaign_once(struct address *address)
 	snprintf(name, sizeof(name), address->table->ipv6 ? "%s%pI6c" : "%s%pI4",
 		 PAXOS_ADDRESS_LOCK, &address->ip);
 	WRITE_ONCE(address->error, 0);
-	err = paxos_lock_acquire(kv, &address->lock, name, strlen(name), false,
+	err = cluster_is_inert(kv) ? -EHOSTDOWN :
+	      paxos_lock_acquire(kv, &address->lock, name, strlen(name), false,
 				 address->lease_ms, PAXOS_LOCK_FOREVER);
-	if (!err)
-		campaign_hold(address);
+	/* Only now is this host's store certain to have the first entry of a new history. */
+	if (!err && cluster_is_inert(kv))
+		campaign_release(address);
+	else if (!err)
+		campaign_hold(address, kv);
 	paxos_kv_close(kv);
 	return err;
 }

@@ -76,6 +76,9 @@ static int refuse(struct dm_target *ti, const struct volume *volume, int err)
 	case -ENOKEY:
 		ti->error = "This host has no fencing: start paxos-dlm, or see its log";
 		return err;
+	case -EHOSTDOWN:
+		ti->error = "The cluster is inert: see paxosctl status";
+		return err;
 	case -ENOENT:
 		ti->error = "No such group: start paxosd";
 		return err;

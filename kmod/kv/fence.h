@@ -122,6 +122,7 @@ static inline int kv_fence_record(char key[FENCE_RECORD_SIZE], u64 lease)
 
 /* fence.c: process context, kv_replica.mutex held */
 bool kv_fence_recorded(const struct kv_replica *replica, u64 lease);
+bool kv_fence_inert(const struct kv_replica *replica);
 /* fence.c: process context, kv_replica.fence_mutex held */
 int kv_fence_keep(struct kv_replica *replica, u64 lease, u64 ttl, u64 sent);
 int kv_fence_retime(struct kv_replica *replica, u64 ttl);

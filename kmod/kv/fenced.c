@@ -21,7 +21,7 @@
 #define VALUE_SIZE	160
 #define CALL_MS		3000
 #define ENTRY_SIZE	(sizeof(struct kv_header) + sizeof(struct kv_counts) + \
-			 3 * (sizeof(struct kv_wire_item) + KEY_SIZE) + VALUE_SIZE)
+			 4 * (sizeof(struct kv_wire_item) + KEY_SIZE) + VALUE_SIZE)
 #define RING_MS		1000	/* until paxos-dlm is asked again */
 #define RINGS		5
 #define ARMED_MS	10	/* between looks at whether it has answered */
@@ -320,6 +320,8 @@ static int lock_look(struct paxos_fenced_lock *lock,
 
 	mutex_lock(&replica->mutex);
 	err = kv_user_error(replica);
+	if (!err && kv_fence_inert(replica))
+		err = -EHOSTDOWN;
 	if (!err && holder_get(lock, holder) &&
 	    !(replica->fence && replica->fence->lease == holder->lease)) {
 		bool lives = !holder->lease ||
@@ -344,6 +346,12 @@ static int lock_write(struct paxos_fenced_lock *lock, u64 mod,
 		.key = record,
 		.key_len = kv_fence_record(record, self->lease),
 	};
+	const struct kv_item active = {
+		.target = KV_ON_MOD,
+		.what = KV_EQUAL,
+		.key = PAXOS_KEYS_INERT,
+		.key_len = strlen(PAXOS_KEYS_INERT),
+	};
 	const struct kv_item put = {
 		.what = KV_PUT,
 		.key = lock->key,
@@ -359,6 +367,7 @@ static int lock_write(struct paxos_fenced_lock *lock, u64 mod,
 
 	entry_begin(&writer, lock, mod);
 	kv_entry_item(&writer, KV_IF, &recorded);
+	kv_entry_item(&writer, KV_IF, &active);
 	kv_entry_item(&writer, KV_THEN, &put);
 	err = kv_user_vital(lock->kv, &request, &writer, CALL_MS);
 	self->token = request.revision;
@@ -403,6 +412,7 @@ static int lock_take(struct paxos_fenced_lock *lock,
  * * -EBUSY: another host holds it, or has died and is not fenced yet
  * * -EAGAIN: it has changed meanwhile
  * * -ENOKEY: paxos-dlm has not armed this host: it does not run, or logs why not
+ * * -EHOSTDOWN: the cluster is inert, see PAXOS_KEYS_INERT
  * * -EEXIST: this host already holds it, or is taking it
  * * -EPERM: the group does not belong to the initial user namespace
  * * -EINVAL: @name is not valid
