@@ -133,6 +133,8 @@ static const char *wait_reason(const struct paxos_address_request *request)
 		return "another host holds its lock, or the group has not answered yet";
 	case ENOSPC:
 		return "the store is full; delete keys, or raise `paxosctl kv limit`";
+	case EHOSTDOWN:
+		return "the cluster is inert; see `paxosctl status`";
 	case ENOENT:
 		return "there is no such group; start paxosd";
 	default:

@@ -89,7 +89,8 @@ static bool is_terminated(void)
 
 static bool is_our_turn(void)
 {
-	return session_is_vacant() && session_now() < presence_deadline(&session.presence) &&
+	return !session.inert.cause && session_is_vacant() &&
+	       session_now() < presence_deadline(&session.presence) &&
 	       placement_successor(&session.view) == session.presence.self;
 }
 
@@ -112,6 +113,8 @@ static enum verdict report_fitness(void)
 	if ((verdict == VERDICT_ELSEWHERE && (owner || !steady)) ||
 	    (verdict == VERDICT_HERE && !owner))
 		why = "";
+	if (session.inert.cause)
+		why = session.inert.why;
 	if (!*why && session_now() < paused_until && this_host()->failures)
 		why = this_host()->failure;
 	if (*why || this_host()->report.role != ROLE_STANDBY ||
@@ -173,6 +176,8 @@ static bool must_stop(void)
 		return true;
 	if (session.terminated)
 		stop_reason = "paxos-failover was told to stop";
+	else if (session.inert.cause)
+		stop_reason = "another cluster has taken over";
 	else if (has_lost_claim())
 		stop_reason = "this host has lost its lease";
 	else if (session_owns())
@@ -272,9 +277,12 @@ static bool stop(const struct settings *used, uint32_t timeout, bool persist)
 
 	session_report(ROLE_STOPPING, "");
 	while (parts_stop(timeout, &why)) {
-		session_set_stuck(!used->policy.reset);
+		/* In an inert cluster, no other host would take over. */
+		const bool reset = used->policy.reset && !session.inert.cause;
+
+		session_set_stuck(!reset);
 		session_report(ROLE_STOPPING, why);
-		if (used->policy.reset) {
+		if (reset) {
 			say_error("resetting this host, so that another can take over");
 			reset_host();
 			say_error("cannot reset this host: %m");
@@ -343,11 +351,17 @@ static bool serve(void)
 	const char *failure = start_and_supervise();
 	uint32_t timeout = settings->policy.stop;
 
+	/* paxos-dlm may have closed a volume before this process has read why. */
+	if (failure)
+		session_sync();
+	if (session.inert.cause && must_stop())
+		failure = NULL;
 	if (failure)
 		record_failure(failure);
 	else
 		say_notice("must stop: %s", stop_reason);
-	if ((failure || (has_lost_claim() && !guard_is_on())) && settings->policy.tolerance < timeout)
+	if ((failure || session.inert.cause || (has_lost_claim() && !guard_is_on())) &&
+	    settings->policy.tolerance < timeout)
 		timeout = settings->policy.tolerance;
 	if (!stop(settings, timeout, true))
 		return false;

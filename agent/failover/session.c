@@ -143,6 +143,7 @@ static const char *session_exchange(void)
 	static struct group_state state;
 	struct presence stale = { 0 };
 	char prefix[PLACEMENT_KEY];
+	uint64_t revision;
 
 	/* A host that was replaced comes back under another id. */
 	if (!presence->lease || cut_off) {
@@ -154,6 +155,10 @@ static const char *session_exchange(void)
 		 placement_read(store_in_time(), presence->service, PAXOS_F_LOCAL, &session.view);
 	if (result->error)
 		return result->text;
+	revision = result->revision;
+	result = inert_read(store_in_time(), PAXOS_F_LOCAL, &session.inert);
+	if (result->error)
+		return result->text;
 	time_silence(stop_mod);
 	/* This host could not give up its claim when it stopped, and a new leader has renewed it. */
 	if (presence->report.role == ROLE_STANDBY && session.view.owner == presence->self &&
@@ -163,7 +168,7 @@ static const char *session_exchange(void)
 		.op = PAXOS_OP_WATCH,
 		.flags = PAXOS_F_PREFIX,
 		.key = placement_key(prefix, presence->service, NULL, 0),
-		.revision = result->revision + 1,
+		.revision = revision + 1,
 		.timeout = 30000,
 	}, watch_ended, NULL);
 	presence_end(&stale, session.store);
@@ -173,7 +178,7 @@ static const char *session_exchange(void)
 	return result ? result->text : NULL;
 }
 
-static void session_sync(void)
+void session_sync(void)
 {
 	const struct presence *presence = &session.presence;
 	const char *why;
@@ -268,18 +273,20 @@ void session_claim(void)
 	const struct paxos_bytes key = placement_key(owner, presence->service, "owner", 0);
 	struct paxos_item stop[2];
 
-	if (cut_off || !presence->lease || !session_is_vacant() ||
+	if (cut_off || !presence->lease || session.inert.cause || !session_is_vacant() ||
 	    presence_renew(&session.claim, store_in_time(), presence->renewed))
 		return;
 	change_stop(stop, true);
 	snprintf(id, sizeof(id), "%u", presence->self);
 	session_change((struct paxos_item[]){
 		paxos_if(PAXOS_KV_TARGET_VERSION, key, PAXOS_KV_RELATION_EQUAL, 0),
+		paxos_if(PAXOS_KV_TARGET_VERSION, paxos_string(PAXOS_KEYS_INERT),
+			 PAXOS_KV_RELATION_EQUAL, 0),
 		stop[0], stop[1],
 		paxos_put(PAXOS_KV_SECTION_THEN, key, paxos_string(id), session.claim.lease),
 		paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE,
 			 placement_key(move, presence->service, "move", 0)),
-	}, 5);
+	}, 6);
 }
 
 void session_set_stuck(bool is_stuck)

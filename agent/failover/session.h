@@ -7,6 +7,7 @@
  * sequential, and does all of its waiting in session_wait(). Times are in ms.
  */
 
+#include "common/inert.h"
 #include "common/netlink.h"
 #include "presence.h"
 
@@ -16,6 +17,7 @@
  * @store: NULL until session_join()
  * @claim: only its lease is used, for the key "owner". Its deadline is when units are killed
  * @view: the service's keys, as last read
+ * @inert: read with them
  * @terminated, @reload: SIGTERM or SIGINT has come; SIGHUP has
  * @on_turn: called in every session_wait()
  */
@@ -25,6 +27,7 @@ struct session {
 	struct paxos_client *store;
 	struct presence presence, claim;
 	struct placement view;
+	struct inert inert;
 	bool terminated, reload;
 	void (*on_turn)(void);
 };
@@ -40,6 +43,8 @@ int session_heed(int fd);
 
 /* Sleep until @deadline at most; then renew the lease, and update the report and @view. */
 void session_wait(uint64_t deadline);
+/* Do that at once. */
+void session_sync(void);
 /* Publish and log this host's state. */
 void session_report(enum role role, const char *trouble);
 
