@@ -31,6 +31,7 @@ struct lockspace;
  * @known: the store was asked once what everybody knows
  * @armed: lockspaces need this host to be armed
  * @serves: it controls the kernel's DLM; otherwise it only fences
+ * @inert: so was the cluster, when it last tried to start
  */
 struct dlm {
 	struct settings settings;
@@ -52,6 +53,7 @@ struct dlm {
 	bool known;
 	bool armed, armed_known;
 	bool serves;
+	bool inert;
 	struct status status;
 };
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include "common/inert.h"
 #include "common/say.h"
 #include "kernel.h"
 #include "lockspaces.h"
@@ -258,9 +259,14 @@ static int arm(struct dlm *dlm, bool armed)
 
 static int join(struct dlm *dlm, struct lockspace *ls)
 {
-	const int error = arm(dlm, true);
 	char why[sizeof(ls->why)];
+	struct inert inert;
+	int error;
 
+	/* This host may be armed already. */
+	if (!inert_read(dlm->store.client, PAXOS_F_LOCAL, &inert)->error && inert.cause)
+		return wait_for(ls, "because %s", inert.why);
+	error = arm(dlm, true);
 	if (!error)
 		return change(dlm, ls);
 	fence_trouble(dlm->fence, why, sizeof(why));

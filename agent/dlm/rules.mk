@@ -3,7 +3,7 @@ PROGRAMS += $(B)/paxos-dlm
 
 DLM_SOURCES := $(wildcard agent/dlm/*.c agent/dlm/*/*.c)
 DLM_COMMON := $(addprefix agent/common/,address config_lines config_table daemon \
-	fence_host group_state memory metrics_file metrics_page netlink plain_text say \
+	fence_host group_state inert memory metrics_file metrics_page netlink plain_text say \
 	service_group whole_file) $(LIB)
 DLM_LIBS := -lmnl -lsodium -lsystemd -lpthread
 

@@ -151,8 +151,11 @@ static int start_fence(struct dlm *dlm, char *error, size_t size)
 	};
 	const int result = fence_start(&dlm->fence, &fence, error, size);
 
-	if (!result)
+	dlm->inert = result == -EHOSTDOWN;
+	if (!result) {
+		dlm->life = fence_life(dlm->fence);
 		return 0;
+	}
 	return result == -EINVAL || result == -EEXIST ? EXIT_REFUSES :
 							EXIT_FAILURE;
 }
@@ -362,7 +365,7 @@ int start(struct dlm *dlm, int signals, char *error, size_t size)
 		if (dlm->status.runs && start_is_outdated(dlm))
 			return START_AGAIN;
 		say_waits(dlm, error);
-		if (holds_boot && seconds() - began >= BOOT_WAIT_S) {
+		if (holds_boot && (dlm->inert || seconds() - began >= BOOT_WAIT_S)) {
 			holds_boot = false;
 			mark_waiting(true);
 			sd_notify(0, "READY=1");

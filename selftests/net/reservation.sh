@@ -18,6 +18,7 @@ TARGET=/sys/kernel/config/target
 BACKSTORE=$TARGET/core/fileio_0/paxos
 MULTIPATH=/dev/mapper/paxos-shared
 TTL=60000	# ms
+SUCCESSOR=7061780007000033	# a key with the mark 7
 export HOLD=$work/hold
 pid=()
 
@@ -447,6 +448,71 @@ a_volume_on_another_disk_is_refused() {
 	end 1
 }
 
+# The old cluster's hosts have the keys 33 and 99, and the backup knew only the first.
+a_confirmed_successor_takes_the_disk() {
+	fresh
+	persist "$(path 4)" join 33
+	persist "$(path 3)" register 99
+	made_up 3 'watchdog=0 program=0 disks=1'
+	kv txn --reserved 'then' put dlm/history/start restore put dlm/history/inert restore >&2
+	refused 1 'paxosctl confirm' quietly_on 1 fencing 1 1 11 "$TTL" "disk=$(path 1)" </dev/null
+	not writes 1
+	on 1 paxosctl confirm --yes
+	with_disk 1
+	arm 1
+	not has_key 33
+	not has_key 99
+	until_true protected 1 1
+	has_key '706178....000011'
+	writes 1
+	not writes 3
+	not writes 4
+	# An old host of 1.6 registers again.
+	persist "$(path 4)" register 33
+	until_true not has_key 33
+	# So does this cluster after a loss of power: its earlier keys are no obstacle.
+	kill -9 "${pid[1]}"
+	not wait "${pid[1]}"
+	disarm_all
+	kv del --reserved --prefix dlm/disk/ >&2
+	with_disk 2
+	arm 2
+}
+
+# The successor runs on what the old cluster knows as host 3.
+an_old_cluster_leaves_the_disk_to_its_successor() {
+	fresh
+	persist "$(path 4)" join $SUCCESSOR
+	made_up 3 'watchdog=0 program=1 disks=1'
+	kv lease revoke --reserved "$lease" >&2
+	start 1 "disk=$(path 1)" command=/bin/true
+	until_true refused 1 'another cluster has taken over /dev/.*DISKS in dlm.conf' \
+		quietly_on 2 paxosctl status --check
+	not answers ok 1 arm
+	not has_key 11
+	not fenced 3
+	writes 4
+	persist "$(path 4)" clear 44
+	arm 1
+	until_true fenced 3
+}
+
+# The host stays armed, as with a mounted GFS2.
+a_host_that_loses_its_disk_to_a_successor_needs_no_reset() {
+	fresh
+	with_disk 1
+	arm 1
+	until_true protected 1 1
+	kill -STOP "${pid[1]}"
+	persist "$(path 4)" clear 44
+	persist "$(path 4)" join $SUCCESSOR
+	kill -CONT "${pid[1]}"
+	until_true waits_for_quorum 1
+	not has_key 11
+	not writes 1
+}
+waits_for_quorum() { quietly_on "$1" paxosctl -j fence | grep '"armed":true,"waits":true' >&2; }
+
 # This one is last: a group with an armed host cannot be deleted.
 a_host_that_is_not_armed_leaves_nothing() {
 	fresh
@@ -474,4 +540,6 @@ run_tests there_is_a_disk a_disk_is_added_and_removed_one_host_at_a_time \
 	a_host_that_is_about_to_register_does_not_count_as_fenced \
 	a_disk_that_is_not_reserved_fences_nobody \
 	a_host_of_an_older_release_takes_part an_nvme_disk_refuses_a_dead_host \
+	a_confirmed_successor_takes_the_disk an_old_cluster_leaves_the_disk_to_its_successor \
+	a_host_that_loses_its_disk_to_a_successor_needs_no_reset \
 	a_volume_on_another_disk_is_refused a_host_that_is_not_armed_leaves_nothing

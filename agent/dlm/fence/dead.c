@@ -345,6 +345,19 @@ static bool take_step(struct fence *fence, struct dead *dead)
 	return false;
 }
 
+/* The hosts that look dead to an inert cluster may be serving in another one. */
+static bool must_hold_back(struct fence *fence)
+{
+	struct inert inert;
+
+	if (roster_read_inert(&inert, &fence->store, false))
+		return true;
+	if (!inert.cause && !disks_ousted(fence->disks))
+		return false;
+	dead_end(fence);
+	return true;
+}
+
 /* Nothing is done to a host unless a quorum has just confirmed the reason. */
 bool dead_look(struct fence *fence)
 {
@@ -354,7 +367,7 @@ bool dead_look(struct fence *fence)
 	for (i = 0; i < FENCE_HOSTS; i++)
 		if (fence->dead[i].program.pid)
 			look_at_program(fence, &fence->dead[i]);
-	if (look(fence, false) <= 0 || look(fence, true) <= 0)
+	if (look(fence, false) <= 0 || look(fence, true) <= 0 || must_hold_back(fence))
 		return false;
 	/* a claim takes time, which would make the look too old for the next */
 	for (i = 0; i < FENCE_HOSTS && !again; i++)

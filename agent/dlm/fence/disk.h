@@ -22,6 +22,8 @@
  * @looks: since then
  * @ready: this host is registered, and has announced it
  * @protects: it is reserved, and has this host's key
+ * @taken: this cluster need not take it over any more
+ * @ousted: another cluster had taken it over when it last answered
  */
 struct disk {
 	char device[ROSTER_DEVICE];
@@ -35,6 +37,8 @@ struct disk {
 	unsigned int looks;
 	bool ready;
 	bool protects;
+	bool taken;
+	bool ousted;
 };
 
 /**

@@ -70,6 +70,9 @@ bool disks_may_arm(struct disks *disks, struct store *store, char *why,
  */
 unsigned int disks_protecting(struct disks *disks, bool *all);
 
+/* Has another cluster taken over one of the disks? The store says so a moment later. */
+bool disks_ousted(struct disks *disks);
+
 /**
  * disks_trouble() - what the status should say about the disks
  * @disks: from disks_start()

@@ -10,6 +10,7 @@
 #include <linux/paxos_keys.h>
 #include "common/say.h"
 #include "dlm/fence/lease.h"
+#include "dlm/fence/takeover.h"
 #include "dlm/fence/thread.h"
 #include "dlm/fence/watchdog.h"
 
@@ -29,6 +30,11 @@ void fence_tell(int fd)
 uint64_t fence_lease(struct fence *fence)
 {
 	return fence->lease;
+}
+
+uint64_t fence_life(const struct fence *fence)
+{
+	return fence->settings.life;
 }
 
 int fence_fd(const struct fence *fence)
@@ -131,24 +137,32 @@ static void start_watchdog(struct fence *fence, const char *device)
 	watchdog_stop(fd);
 }
 
+static int check_settings(struct fence *fence, char *error, size_t size)
+{
+	const char *named = fence->settings.watchdog;
+	struct lease_state state;
+
+	/* the new lease must suit a watchdog that was left; settle() changes both */
+	if (!lease_state(&fence->calls, &state) && state.watchdog) {
+		fence->self.lease_ms = state.ttl;
+	} else if (!watchdog_exists(named ?: WATCHDOG_DEVICE, fence->absent,
+				    sizeof(fence->absent)) && named) {
+		snprintf(error, size, "%s", fence->absent);
+		return -EINVAL;
+	}
+	return proof_is_missing(fence, error, size) ? -EINVAL : 0;
+}
+
 /* No daemon was here, or it left nothing but a watchdog that cannot be stopped. */
 static int begin(struct fence *fence, char *error, size_t size)
 {
-	const char *named = fence->settings.watchdog, *device = named ?: WATCHDOG_DEVICE;
+	const char *device = fence->settings.watchdog ?: WATCHDOG_DEVICE;
 	struct store *store = &fence->calls;
 	struct lease_state state;
 	int result;
 
-	/* the new lease must suit such a watchdog; settle() changes both */
-	if (!lease_state(store, &state) && state.watchdog) {
-		fence->self.lease_ms = state.ttl;
-	} else if (!watchdog_exists(device, fence->absent, sizeof(fence->absent)) && named) {
-		snprintf(error, size, "%s", fence->absent);
-		return -EINVAL;
-	}
-	if (proof_is_missing(fence, error, size))
-		return -EINVAL;
-	result = end_former(fence, error, size);
+	lease_state(store, &state);
+	result = check_settings(fence, error, size) ?: end_former(fence, error, size);
 	if (result)
 		return result;
 	result = fence_renew(fence, store);
@@ -206,6 +220,39 @@ static int clear(struct fence *fence)
 	if (watchdog >= 0)
 		watchdog_stop(watchdog);
 	return lease_keep(store, 0) ?: lease_revoke(store, state.lease);
+}
+
+/*
+ * A host that is not armed touches nothing while the cluster is inert: the keys under its id may
+ * be another host's. An armed one keeps the life that it has, which an older daemon did not mark.
+ */
+static int choose_life(struct fence *fence, char *error, size_t size)
+{
+	struct store *store = &fence->calls;
+	struct former former = { .fence = fence };
+	struct lease_state state;
+	struct inert inert;
+	int result = lease_state(store, &state);
+
+	if (result) {
+		snprintf(error, size, "cannot see this host's lease: %s", store->error);
+		return result;
+	}
+	result = roster_read_inert(&inert, store, !state.armed) ?:
+		 store_list(store, PAXOS_KEYS_FENCE, false, find_former, &former);
+	if (result)
+		snprintf(error, size, "cannot use the store: %s", store->error);
+	if (!state.armed && (result || inert.mod)) {
+		if (check_settings(fence, error, size))
+			return -EINVAL;
+		if (!result)
+			snprintf(error, size, "%s", inert.why);
+		return result ?: -EHOSTDOWN;
+	}
+	if (!result && (!state.armed || former.host.life != fence->self.life))
+		fence->self.life = takeover_life(fence->self.life, inert.mark);
+	fence->settings.life = fence->self.life;
+	return result;
 }
 
 static int hold(struct fence *fence, char *error, size_t size)
@@ -332,6 +379,7 @@ static int open_all(struct fence *fence, char *error, size_t size)
 		 store_watch(&fence->store, FENCE_CLAIM_KEYS) ?:
 		 store_watch(&fence->store, FENCE_HOST_KEYS) ?:
 		 store_watch(&fence->store, PAXOS_KEYS_ARM) ?:
+		 store_watch(&fence->store, INERT_KEYS) ?:
 		 store_watch(&fence->store, PAXOS_KEYS_MAINTENANCE);
 	if (result) {
 		snprintf(error, size, "cannot use the store of group %" PRIu32 ": %s",
@@ -366,8 +414,8 @@ int fence_start(struct fence **to, const struct fence_settings *settings,
 	pthread_mutex_init(&fence->said, NULL);
 	copy_settings(fence, settings);
 	fence->unsure = true;
-	result = open_all(fence, error, size) ?:
-		 disks_start(&fence->disks, settings, fence->wake, error,
+	result = open_all(fence, error, size) ?: choose_life(fence, error, size) ?:
+		 disks_start(&fence->disks, &fence->settings, fence->wake, error,
 			     size) ?:
 		 hold(fence, error, size);
 	if (!result)

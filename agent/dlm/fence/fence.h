@@ -32,7 +32,7 @@ struct fence;
  * struct fence_settings - what dlm.conf says, and who this host is
  * @group: of paxosd
  * @self: this host's id in the group
- * @life: of this host, from boot to boot; never 0
+ * @life: of this host, from boot to boot; never 0. See fence_life()
  * @lease_ms: Lease
  * @freezes: OnQuorumLoss = freeze
  * @pausable: this is a virtual machine, and NeverPaused is not set
@@ -66,6 +66,7 @@ struct fence_settings {
  * it. Otherwise @error has a sentence that says what to do:
  * -EINVAL: the settings are unsafe or wrong (exit status 3);
  * -EEXIST: another host, or another life of this one, uses this id;
+ * -EHOSTDOWN: the cluster is inert;
  * or another negative errno: it may work later.
  */
 int fence_start(struct fence **fence, const struct fence_settings *settings,
@@ -77,6 +78,8 @@ int fence_start(struct fence **fence, const struct fence_settings *settings,
  * armed may lose its lease and get a new one: then put those keys again.
  */
 uint64_t fence_lease(struct fence *fence);
+/* What the others know this boot of the host as. It differs from one history to the next. */
+uint64_t fence_life(const struct fence *fence);
 
 /*
  * Armed: losing the lease restarts the host. To be true before the host joins

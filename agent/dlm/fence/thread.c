@@ -94,6 +94,7 @@ void *fence_run(void *context)
 		/* if this fails, the next round does what is left */
 		settle(fence, &fence->store);
 		pthread_mutex_unlock(&fence->arming);
+		evict_look(fence);
 		rest(fence, dead_look(fence) ? 0 : LOOK_MS);
 	}
 	return NULL;

@@ -9,6 +9,7 @@
 #include "dlm/fence/fence.h"
 #include "dlm/fence/lease.h"
 #include "dlm/fence/program.h"
+#include "dlm/fence/roster.h"
 #include "dlm/fence/watchdog.h"
 #include "dlm/store.h"
 
@@ -70,6 +71,8 @@ struct dead {
  * @calls: the store for callers; protected by @asking
  * @store: the thread's
  * @dead: the thread's, but for what it says
+ * @closer: the thread's: the process that closes the volumes, or 0
+ * @close_at: when the next one may start, s of CLOCK_MONOTONIC
  * @refusal: why the host could not be armed; protected by @said
  * @news: tells callers; @wake: tells the thread
  */
@@ -98,6 +101,8 @@ struct fence {
 	atomic_bool ends;
 	struct store store;
 	struct dead dead[FENCE_HOSTS];
+	pid_t closer;
+	time_t close_at;
 	pthread_mutex_t said;
 	char refusal[FENCE_WHY];
 	int news;
@@ -133,6 +138,8 @@ void proof_say_spare(const struct fence *fence);
 
 /* thread.c: see to other hosts, until @ends */
 void *fence_run(void *context);
+/* evict.c: close this host's volumes if the cluster has become inert. It does not wait. */
+void evict_look(struct fence *fence);
 /* dead.c: one look at all that were armed. True: look again at once. */
 bool dead_look(struct fence *fence);
 /* Their programs end, too. */

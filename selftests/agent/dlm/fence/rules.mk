@@ -6,7 +6,7 @@ UNIT_TESTS += $(addprefix $(FENCE_UNIT)/,test_decide test_program test_watchdog 
 
 $(B)/net/fencing $(B)/net/fencing_held: $(call fast,selftests/agent/dlm/fence/fencing \
 		$(wildcard agent/dlm/fence/*.c) agent/dlm/store \
-		$(addprefix agent/common/,fence_host say whole_file) $(LIB))
+		$(addprefix agent/common/,fence_host inert say whole_file) $(LIB))
 	$(call link,-lmnl -lsystemd -lpthread $(call wrap,$(FENCE_WRAPS)))
 $(B)/net/fencing_held: $(call fast,selftests/agent/dlm/fence/hold_register)
 $(B)/net/fencing_held: FENCE_WRAPS := ioctl
