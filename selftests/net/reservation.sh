@@ -485,7 +485,9 @@ an_old_cluster_leaves_the_disk_to_its_successor() {
 	persist "$(path 4)" join $SUCCESSOR
 	made_up 3 'watchdog=0 program=1 disks=1'
 	kv lease revoke --reserved "$lease" >&2
-	start 1 "disk=$(path 1)" command=/bin/true
+	start 1 "disk=$work/iscsi" command=/bin/true
+	sleep 2
+	ln -s "$(path 1)" "$work/iscsi"
 	until_true refused 1 'another cluster has taken over /dev/.*DISKS in dlm.conf' \
 		quietly_on 2 paxosctl status --check
 	not answers ok 1 arm

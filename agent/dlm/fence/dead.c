@@ -352,7 +352,7 @@ static bool must_hold_back(struct fence *fence)
 
 	if (roster_read_inert(&inert, &fence->store, false))
 		return true;
-	if (!inert.cause && !disks_ousted(fence->disks))
+	if (!inert.cause && disks_may_fence(fence->disks, fence->recorded))
 		return false;
 	dead_end(fence);
 	return true;

@@ -70,8 +70,11 @@ bool disks_may_arm(struct disks *disks, struct store *store, char *why,
  */
 unsigned int disks_protecting(struct disks *disks, bool *all);
 
-/* Has another cluster taken over one of the disks? The store says so a moment later. */
-bool disks_ousted(struct disks *disks);
+/*
+ * False if another cluster has taken over one of the disks, which the store says a moment later.
+ * A host that is not @armed may just have booted, so it first waits a while for them to appear.
+ */
+bool disks_may_fence(struct disks *disks, bool armed);
 
 /**
  * disks_trouble() - what the status should say about the disks

@@ -14,11 +14,11 @@ put() { kv put --reserved "$@"; }
 begin_history() { kv txn --reserved 'then' put dlm/history/start "$1" put dlm/history/inert "$1"; }
 has_address() { [[ $(ip -n "paxos-$1" -o address) == *" $ADDRESS/"* ]]; }
 is_open() { dmsetup status "$1" | grep active; }
-load_table() { on 1 dmsetup create raw --table "0 8 paxos 1 raw $work/own-disk 0"; }
+load_table() { on 1 dmsetup create raw --table "0 8 paxos 1 raw $work/raw-disk 0"; }
 lacks() { refused 1 'no such key' kv get "$1"; }
 daemon() {
 	(
-		spawn "$1" paxos-dlm "$work/dlm.conf" 2>"$PAXOS_RUN/fence-$1.log"
+		spawn "$1" env "PATH=$work/bin:$PATH" paxos-dlm "$work/dlm.conf" 2>"$PAXOS_RUN/fence-$1.log"
 		echo $! >"$work/pid-$1"
 	)
 }
@@ -29,7 +29,7 @@ a_restored_cluster_waits_and_says_why() {
 	need_module loop
 	need_module ext4
 	set_up_hosts
-	for i in data own; do
+	for i in data own raw; do
 		mke2fs -q -t ext4 "$work/$i.img" 4M
 		ln -s "$(losetup -f --show "$work/$i.img")" "$work/$i-disk"
 	done
@@ -146,6 +146,19 @@ all_resumes_by_itself() {
 	until_true on 3 ping -qc 1 -W 1 10.77.0.101
 	terminate floater
 	terminate m1
+}
+
+under_systemd_the_unit_of_a_closed_volume_stands_by_again() {
+	mkdir -p "$work/bin" /run/systemd/system
+	printf '%s\n' '#!/bin/sh' 'shift 3' 'exec "$@"' >"$work/bin/systemd-run"
+	printf '%s\n' '#!/bin/sh' "echo \"\$*\" >$work/systemctl" >"$work/bin/systemctl"
+	chmod +x "$work/bin"/*
+	as 1 paxosctl volume open own "$work/own-disk"
+	put dlm/history/inert succeeded
+	until_true grep -x 'try-restart --no-block paxos-volume@own.service' "$work/systemctl"
+	rmdir /run/systemd/system
+	not is_open own
+	until_true kernel_has 1 armed 0
 	terminate 1
 }
 
@@ -163,4 +176,4 @@ run_tests a_restored_cluster_waits_and_says_why the_kernel_refuses_by_itself \
 	confirm_asks_and_is_refused_while_an_old_member_serves \
 	after_confirm_all_starts_without_fencing_even_in_a_full_store \
 	holders_let_go_when_a_successor_takes_over all_resumes_by_itself \
-	a_copy_is_fine_while_it_waits
+	under_systemd_the_unit_of_a_closed_volume_stands_by_again a_copy_is_fine_while_it_waits
