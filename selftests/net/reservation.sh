@@ -488,7 +488,7 @@ an_old_cluster_leaves_the_disk_to_its_successor() {
 	start 1 "disk=$work/iscsi" command=/bin/true
 	sleep 2
 	ln -s "$(path 1)" "$work/iscsi"
-	until_true refused 1 'another cluster has taken over /dev/.*DISKS in dlm.conf' \
+	until_true refused 1 'another cluster has taken over .*/iscsi.*DISKS in dlm.conf' \
 		quietly_on 2 paxosctl status --check
 	not answers ok 1 arm
 	not has_key 11
