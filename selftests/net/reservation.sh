@@ -482,7 +482,7 @@ a_confirmed_successor_takes_the_disk() {
 # The successor runs on what the old cluster knows as host 3.
 an_old_cluster_leaves_the_disk_to_its_successor() {
 	fresh
-	persist "$(path 4)" join $SUCCESSOR
+	persist "$(path 4)" join "$SUCCESSOR"
 	made_up 3 'watchdog=0 program=1 disks=1'
 	kv lease revoke --reserved "$lease" >&2
 	start 1 "disk=$work/iscsi" command=/bin/true
@@ -507,7 +507,7 @@ a_host_that_loses_its_disk_to_a_successor_needs_no_reset() {
 	until_true protected 1 1
 	kill -STOP "${pid[1]}"
 	persist "$(path 4)" clear 44
-	persist "$(path 4)" join $SUCCESSOR
+	persist "$(path 4)" join "$SUCCESSOR"
 	kill -CONT "${pid[1]}"
 	until_true waits_for_quorum 1
 	not has_key 11
