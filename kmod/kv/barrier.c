@@ -159,8 +159,10 @@ static bool waiter_next(struct kv_replica *replica, int err)
 static void barrier_end(struct kv_replica *replica, u64 slot, int err)
 {
 	mutex_lock(&replica->mutex);
-	if (!err)
+	if (!err) {
+		kv_start_learn(replica);
 		kv_watches_start(replica, slot);
+	}
 	while (waiter_next(replica, err)) {
 		/* apply() may wait, and there may be many large answers */
 		mutex_unlock(&replica->mutex);

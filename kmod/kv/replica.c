@@ -347,6 +347,8 @@ static void replica_tick(struct work_struct *work)
 			kv_renew_tick(replica);
 			kv_fenced_tick(replica);
 		}
+		if (replica->start != KV_START_UNKNOWN)
+			kv_start_learn(replica);
 		kv_wake_tick(replica);
 		kv_reserve_tick(replica);
 		kv_history_tick(replica, leads);
@@ -393,6 +395,7 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 	kref_init(&replica->refs);
 	replica->net = net;
 	replica->group = group;
+	replica->start = KV_START_UNKNOWN;
 	replica->foreign = net->user_ns != &init_user_ns;
 	mutex_init(&replica->mutex);
 	mutex_init(&replica->fence_mutex);

@@ -68,6 +68,7 @@
  * id that was chosen can come back after its lease has ended.
  */
 #define KV_LEASE_CHOSEN	0x8000000000000000ULL
+#define KV_LEASE_NEVER	0x7fffffffffffffffULL	/* not chosen, and above any slot */
 
 /*
  * A grant without "only" makes the slot the lease's id; otherwise "only" is the
@@ -233,6 +234,13 @@ struct kv_item {
 	const u8 *key;
 	const u8 *value;
 };
+
+/* Does @item give a key to the lease @item->number? */
+static inline bool kv_item_attaches(const struct kv_item *item)
+{
+	return !item->target && item->number &&
+	       (item->what == KV_PUT || item->what == KV_PUT_LEASE);
+}
 
 /**
  * struct kv_entry - an entry that was found to be well formed

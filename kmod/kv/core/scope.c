@@ -12,7 +12,6 @@
  * Such a lease is replaced in the entry by one that never exists. That is harmless in
  * any case, and once the entry is applied, this host has caught up and can tell.
  */
-#define LEASE_NEVER	KV_COUNT_MAX	/* not chosen, and above any slot */
 #define ATTACH_LOOKS	16		/* keys of a lease, for KV_RIGHT_ATTACH */
 #define HOLD_VALUE_MAX	1024		/* see item_holds() */
 
@@ -366,12 +365,6 @@ static bool pass_next(struct pass *pass)
 	return true;
 }
 
-static bool item_attaches(const struct kv_item *item)
-{
-	return !item->target && item->number &&
-	       (item->what == KV_PUT || item->what == KV_PUT_LEASE);
-}
-
 static bool scope_writes(const struct kv_scope *scope)
 {
 	u32 i;
@@ -407,7 +400,7 @@ static int txn_check(const struct kv_scope *scope, const struct kv_entry *entry,
 			return -EPERM;
 		if (pass.use == USE_READ && !err)
 			err = scope_check(scope, &pass.span, false, verdict);
-		verdict->consults |= item_attaches(&pass.item);
+		verdict->consults |= kv_item_attaches(&pass.item);
 		if (pace && pass.left && !(pass.left % KV_PACE_ITEMS))
 			pace->pause(pace->context);
 	}
@@ -464,7 +457,7 @@ static void lease_check(const struct kv_scope *scope, const struct kv_store *sto
 			struct kv_writer *writer, size_t offset, u64 id, bool attach,
 			struct kv_verdict *verdict)
 {
-	const __le64 never = cpu_to_le64(LEASE_NEVER);
+	const __le64 never = cpu_to_le64(KV_LEASE_NEVER);
 	u32 i;
 
 	if (lease_usable(scope, store, id, kv_lease_find(store, id), attach))
@@ -533,7 +526,7 @@ static int quota_check(const struct kv_scope *scope, const struct kv_store *stor
 			verdict->loads[i].cost += cost;
 	bytes = load->ahead + load->cost + kv_prefix_bytes(store, prefix->key, prefix->len);
 	if (bytes <= prefix->quota ||
-	    (item_attaches(&pass->item) && bytes - prefix->quota <= prefix->quota / 8))
+	    (kv_item_attaches(&pass->item) && bytes - prefix->quota <= prefix->quota / 8))
 		return 0;
 	verdict->exceeded = prefix;
 	text = verdict_begin(verdict, "over the quota of ");
@@ -610,7 +603,7 @@ int kv_scope_stored(const struct kv_scope *scope, struct kv_store *store,
 	}
 	err = scope->granted ? txn_room(scope, store, entry, ahead, verdict) : 0;
 	while (!err && pass_next(&pass)) {
-		if (item_attaches(&pass.item))
+		if (kv_item_attaches(&pass.item))
 			lease_check(scope, store, writer,
 				    pass.item.key - writer->bytes - sizeof(struct kv_wire_item) +
 				    offsetof(struct kv_wire_item, number),

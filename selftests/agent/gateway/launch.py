@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import re
 import signal
@@ -116,6 +117,15 @@ class Gateway(Server):
     def paxosctl(self, *arguments: str) -> str:
         return subprocess.run([str(BUILD / "paxosctl"), *arguments], env=self.env, check=True,
                               stdout=subprocess.PIPE, text=True).stdout
+
+    def begin_history(self) -> int:
+        """What a restore does, except that no write is lost. Returns the first revision."""
+        said = self.paxosctl("--json", "kv", "put", "--reserved", "dlm/history/start", "restore")
+        start = int(json.loads(said)["revision"])
+        self.paxosctl("kv", "compact", str(start))
+        # Last, so that a gateway that notices the new id finds the key.
+        self.fault("restored")
+        return start
 
     def fault(self, *orders: str) -> int:
         """See ../lib/fake/README.md. Returns how many requests were hit so far."""

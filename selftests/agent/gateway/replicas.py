@@ -133,6 +133,25 @@ def test_a_watch_gets_all_that_its_host_has_missed():
         equal([event["kv"]["mod_revision"] for event in seen], revisions)
 
 
+def test_no_lease_or_watch_goes_on_after_a_restore():
+    gateway, = start(1)
+    leases = [gateway.ok("lease/grant", TTL=3600, **chosen)["ID"] for chosen in ({}, {"ID": 7})]
+    seen = gateway.ok("kv/put", key=b"held", lease=7)["header"]["revision"]
+    gateway.put(b"unseen")
+    first = gateway.begin_history()
+    for lease in leases:
+        equal(gateway.ok("lease/keepalive", ID=lease)["result"].get("TTL"), None)
+        assert b"lease not found" in gateway.ask("kv/put", key=b"new", lease=lease).read()
+        assert b"lease not found" in gateway.ask("lock/lock", name=b"door", lease=lease).read()
+    equal(gateway.ok("kv/range", key=b"held")["kvs"][0]["lease"], "7")
+    stream = gateway.ask("watch", create_request={"key": b"a", "start_revision": int(seen) + 1})
+    equal([json.loads(stream.readline())["result"].get("compact_revision") for _ in range(2)],
+          [None, str(first)])
+    gateway.ok("lease/revoke", ID=7)
+    gateway.ok("lease/grant", TTL=3600, ID=7)
+    equal(gateway.ok("lease/keepalive", ID=7)["result"].get("TTL"), "3600")
+
+
 def test_a_long_outage_is_unavailable_and_repeats_no_write():
     """All at once, since each request waits for its time-out."""
     cut, stalled, deaf = start(3)

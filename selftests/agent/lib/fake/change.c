@@ -3,6 +3,7 @@
 #include <linux/paxos_keys.h>
 #include "common/store_ram.h"
 #include "fake.h"
+#include "kv/core/inherited.h"
 
 #define ANSWER_REST	160	/* KV_ANSWER */
 
@@ -127,6 +128,9 @@ static int propose(struct request *request, struct kv_writer *writer)
 			      "a key has at most 1024 bytes below" : "this needs");
 	if (!member_leader(request->port->member))
 		return propose_without_quorum(request, writer);
+	if (kv_entry_inherits(&replica->store, kv_start(&replica->store), writer->bytes,
+			      writer->len))
+		kv_entry_numbers(writer, KV_KEEP, KV_LEASE_NEVER, 0);
 	/* An entry that only history keeps out waits for a compaction. */
 	do
 		slot = apply(request, writer, &finding);
