@@ -2,6 +2,7 @@
 #include "feed.h"
 #include "gateway/net/timer.h"
 #include "gateway/store/scan.h"
+#include "history.h"
 #include "mirror.h"
 #include "options.h"
 #include "stats.h"
@@ -101,5 +102,6 @@ void feed_start(void)
 		 paxos_string(LAYOUT_VALUE));
 	load.records.scan.purpose = READ_LATEST;
 	load.records.done = feed_loaded;
+	history_load();
 	feed_load(NULL);
 }

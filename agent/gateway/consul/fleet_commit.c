@@ -4,6 +4,7 @@
 #include "acl/rights.h"
 #include "catalog/internal.h"
 #include "fleet.h"
+#include "history.h"
 #include "options.h"
 #include "presence.h"
 #include "session.h"
@@ -160,10 +161,15 @@ static bool commit_admit(struct commit *commit)
 	const struct request *request = commit->request;
 	const char *node = KEY(LAYOUT_NODE, request->rest, NULL);
 	const struct record *alive = mirror_get(KEY(LAYOUT_ALIVE, request->rest, NULL));
-	const json_t *changes = changes_of(request);
-	const json_t *new = json_object_get(changes, KEY(LAYOUT_ALIVE, request->rest, NULL));
+	const bool inherited = alive && history_inherited(alive->mod);
 	struct fault *fault = &commit->update.fault;
+	json_t *changes = changes_of(request);
+	const json_t *new;
 
+	/* Its lease cannot be renewed, so it gets another before the node counts as dead. */
+	if (inherited && !json_object_get(changes, alive->key))
+		json_object_set(changes, alive->key, alive->json);
+	new = json_object_get(changes, KEY(LAYOUT_ALIVE, request->rest, NULL));
 	fleet_check_node(request, fault);
 	commit_authorize(request, fault);
 	commit->stale = json_integer_value(json_object_get(request->json, "Digest")) !=
@@ -173,7 +179,7 @@ static bool commit_admit(struct commit *commit)
 	if (!json_object_get(changes, node) && !mirror_get(node))
 		return fault_set(fault, 400, "Missing node registration");
 	commit->replaces = alive ? alive->lease : 0;
-	if (new && !commit->lease && !(alive && json_equal(alive->json, new)))
+	if (new && !commit->lease && (inherited || !alive || !json_equal(alive->json, new)))
 		commit->wanted = json_integer_value(json_object_get(new, "TTL"));
 	return !commit->wanted;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* /v1/kv. Plain writes need no read, so they go straight to the store. */
 
+#include "history.h"
 #include "options.h"
 #include "print.h"
 #include "query.h"
@@ -154,6 +155,9 @@ static void kv_put(struct request *request)
 		reply_fault(request, &fault);
 	} else if (given.session) {
 		kv_transact(request, acquire ? "lock" : "unlock", given);
+	} else if (given.mod && history_inherited(given.mod - 1)) {
+		/* It may be the index of any inherited version. */
+		kv_transact(request, "cas", given);
 	} else {
 		if (cas)
 			batch_guard(&batch, LONG_KEY(LAYOUT_VALUE, given.key), given.mod);

@@ -4,6 +4,7 @@
 #include "client.h"
 #include "common/say.h"
 #include "gateway/store/group.h"
+#include "history.h"
 #include "options.h"
 #include "presence.h"
 #include "session.h"
@@ -175,7 +176,8 @@ static void presence_tick(struct timer *timer)
 
 	(void)timer;
 	/* The lease outlives a restart, so that an upgrade ends no sessions. */
-	if (!name_is_taken() && alive_number("TTL") == options.node_timeout)
+	if (!name_is_taken() && alive_number("TTL") == options.node_timeout &&
+	    !history_inherited(alive_record()->mod))
 		presence.lease = alive_record()->lease;
 	if (presence.lease)
 		request = (struct paxos_request){ .op = PAXOS_OP_KEEP, .lease = presence.lease };

@@ -2,6 +2,7 @@
 #include <resolv.h>
 #include "common/utf8.h"
 #include "gateway/net/pace.h"
+#include "history.h"
 #include "print.h"
 
 /* Instructions for each byte that jansson writes, with making its objects. */
@@ -71,7 +72,7 @@ void print_entry(struct buffer *out, const struct entry *entry)
 		print_string(out, entry->session, strlen(entry->session));
 	}
 	print_number(out, ",\"CreateIndex\":", entry->create);
-	print_number(out, ",\"ModifyIndex\":", entry->mod);
+	print_number(out, ",\"ModifyIndex\":", history_index(entry->mod));
 	buffer_text(out, "}");
 }
 

@@ -63,6 +63,7 @@ void privileged_scope(struct scope *scope, const struct settings *settings)
 {
 	(void)settings;
 	scope_add(scope, PAXOS_KEYS_SERVICE, SCOPE_READ);
+	scope_add(scope, PAXOS_KEYS_START, SCOPE_READ);
 	scope->rights |= PAXOS_KV_RIGHT_ATTACH;
 }
 

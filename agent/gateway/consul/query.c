@@ -6,6 +6,7 @@
 #include "feed.h"
 #include "gateway/net/timer.h"
 #include "gateway/store/group.h"
+#include "history.h"
 #include "options.h"
 #include "query.h"
 #include "stats.h"
@@ -148,7 +149,8 @@ static void query_resume(struct turn *turn)
 		return;
 	/* Another query has just found the index, so this one needs no keys to block. */
 	if (!query->stirred && last_read.revision >= query->least &&
-	    !strcmp(last_read.topic, query->topic) && query_blocks(query, last_read.index)) {
+	    !strcmp(last_read.topic, query->topic) &&
+	    query_blocks(query, history_index(last_read.index))) {
 		turn_end(turn);
 		return;
 	}
@@ -261,6 +263,7 @@ static void query_decide(struct query *query, uint64_t index)
 	struct request *request = query->request;
 
 	turn_end(&query->turn);
+	index = history_index(index);
 	if (!query_authorize(query) || query_blocks(query, index))
 		return;
 	if (request->gets)

@@ -132,7 +132,7 @@ static void reap_consider(const struct record *record)
 		reap_schedule();
 }
 
-static void reap_consider_all(const char *prefix)
+void reap_consider_all(const char *prefix)
 {
 	const struct record *record;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <ctype.h>
 #include "gateway/store/consistency.h"
+#include "history.h"
 #include "options.h"
 #include "query.h"
 #include "session.h"
@@ -26,6 +27,11 @@ const char *session_malformed(const char *id)
 	return NULL;
 }
 
+bool session_valid(const struct record *session)
+{
+	return session && !history_inherited(session->create);
+}
+
 bool session_needs(const struct record *session, const char *check_id)
 {
 	return json_object_get(json_object_get(session->json, "Needs"), check_id);
@@ -45,7 +51,7 @@ static json_t *session_show(const struct record *session)
 
 	json_object_del(json, "Needs");
 	if (!json_object_set_new(json, "CreateIndex", json_integer(session->create)) &&
-	    !json_object_set_new(json, "ModifyIndex", json_integer(session->mod)))
+	    !json_object_set_new(json, "ModifyIndex", json_integer(history_index(session->mod))))
 		return json;
 	json_decref(json);
 	return NULL;
@@ -138,7 +144,7 @@ static void session_renewed(struct request *request, int error)
 {
 	const struct record *session = mirror_get(KEY(LAYOUT_SESSION, request->rest, NULL));
 
-	if (!session || error == -EKEYEXPIRED || session_expired(session))
+	if (!session_valid(session) || error == -EKEYEXPIRED || session_expired(session))
 		reply_text(request, 404, "Session id '%s' not found", request->rest);
 	else if (error)
 		reply_error(request, error);
@@ -159,7 +165,7 @@ static void session_keep(struct request *request)
 
 	if (session && !session_may(request, session, LEVEL_WRITE))
 		reply_text(request, 403, RIGHTS_DENIED);
-	else if (session && ttl)
+	else if (session_valid(session) && ttl)
 		store_ask(consul->store, &renewal->ask, &(struct paxos_request){
 			.op = PAXOS_OP_KEEP, .lease = ttl->lease,
 		}, session_kept);
@@ -205,8 +211,9 @@ bool session_expired(const struct record *session)
 {
 	int64_t ns;
 
-	return parse_duration(record_text(session, "TTL"), &ns) && ns &&
-	       !mirror_get(KEY(LAYOUT_TTL, record_text(session, "ID"), NULL));
+	if (!parse_duration(record_text(session, "TTL"), &ns) || !ns)
+		return !session_valid(session) && history_settled();
+	return !mirror_get(KEY(LAYOUT_TTL, record_text(session, "ID"), NULL));
 }
 
 static void session_changed(const struct record *was, const struct record *is, uint64_t revision)

@@ -2,6 +2,7 @@
 /* What each operation of a transaction does, and its errors in Consul's words. */
 
 #include <inttypes.h>
+#include "history.h"
 #include "lock.h"
 #include "session.h"
 #include "txn.h"
@@ -94,7 +95,8 @@ static void write_entry(struct txn *txn, const struct step *step, struct entry *
 /* No client can know the index of what this transaction has written. */
 static bool has_index(const struct txn *txn, const struct step *step, const struct entry *entry)
 {
-	return entry->mod == step->given.mod && entry->mod <= txn->revision;
+	return (entry->mod == step->given.mod || history_index(entry->mod) == step->given.mod) &&
+	       entry->mod <= txn->revision;
 }
 
 static void verb_set(struct txn *txn, struct step *step, struct entry *entry)
@@ -153,12 +155,12 @@ static void verb_lock(struct txn *txn, struct step *step, struct entry *entry)
 	const char *id = step->given.session;
 	const struct record *session = mirror_get(KEY(LAYOUT_SESSION, id, NULL));
 
-	step->invalid = !session;
+	step->invalid = !session_valid(session);
 	if (!*id) {
 		fail(txn, step, "missing session");
 	} else if (session_malformed(id)) {
 		fail(txn, step, "%s", session_malformed(id));
-	} else if (!session) {
+	} else if (step->invalid) {
 		fail(txn, step, "invalid session \"%s\"", id);
 	} else if (*entry->session && strcasecmp(entry->session, id)) {
 		fail(txn, step, "failed to lock key \"%s\", lock is already held", entry->key);
@@ -229,19 +231,23 @@ static void verb_check_index(struct txn *txn, struct step *step, struct entry *e
 		fail(txn, step, "failed to check index, key \"%s\" doesn't exist", entry->key);
 	else if (!has_index(txn, step, entry))
 		fail(txn, step, "failed index check for key \"%s\", current modify index %" PRIu64
-		     " != %" PRIu64, entry->key, entry->mod, step->given.mod);
+		     " != %" PRIu64, entry->key, history_index(entry->mod), step->given.mod);
 	else
 		show(txn, *entry, false);
 }
 
 static void verb_check_session(struct txn *txn, struct step *step, struct entry *entry)
 {
+	const struct record *session = mirror_get(KEY(LAYOUT_SESSION, entry->session, NULL));
+
 	if (!entry->mod)
 		fail(txn, step, "failed to check session, key \"%s\" doesn't exist", entry->key);
 	else if (strcasecmp(entry->session, step->given.session))
 		fail(txn, step,
 		     "failed session check for key \"%s\", current session \"%s\" != \"%s\"",
 		     entry->key, entry->session, step->given.session);
+	else if (session && !session_valid(session))
+		fail(txn, step, "invalid session \"%s\"", entry->session);
 	else
 		show(txn, *entry, false);
 }

@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include "api.h"
 #include "gateway/consul/agent/define.h"
+#include "gateway/consul/history.h"
 #include "gateway/consul/query.h"
 #include "gateway/consul/stats.h"
 #include "gateway/consul/uuid.h"
@@ -49,7 +50,7 @@ static json_t *show(const struct record *record)
 	json_decref(links);
 	catalog_set(&shown, "Hash", show_hash(record));
 	catalog_set(&shown, "CreateIndex", json_integer(record->create));
-	catalog_set(&shown, "ModifyIndex", json_integer(record->mod));
+	catalog_set(&shown, "ModifyIndex", json_integer(history_index(record->mod)));
 	return shown;
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Records as the API shows them. The results share their members with the mirror. */
+#include "gateway/consul/history.h"
 #include "gateway/consul/options.h"
 #include "internal.h"
 
@@ -34,7 +35,7 @@ static json_t *public_fields(const struct record *record)
 static json_t *with_indexes(json_t *shown, const struct record *record)
 {
 	catalog_set(&shown, "CreateIndex", json_integer(record->create));
-	catalog_set(&shown, "ModifyIndex", json_integer(record->mod));
+	catalog_set(&shown, "ModifyIndex", json_integer(history_index(record->mod)));
 	return shown;
 }
 

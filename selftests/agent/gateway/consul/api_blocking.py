@@ -128,6 +128,29 @@ def test_a_restore_reloads_the_catalog():
     assert put(gateway, f"a?acquire={session(gateway)}")
 
 
+def test_a_restore_ends_every_query_and_lowers_no_index():
+    gateway, = start(1, METRICS, QUIET)
+    put(gateway, "a", "db1")
+    put(gateway, "b")
+    # What a client has seen of a write that the restore loses.
+    seen = revision(gateway)
+    paths = "/v1/kv/a?", "/v1/kv/a?recurse", "/v1/kv/none?", "/v1/catalog/nodes?"
+    waiting = [blocked(gateway, path, seen) for path in paths]
+    first = gateway.begin_history()
+    assert all(each.result(PATIENCE).index >= first for each in waiting)
+    gateway.restart()
+    for path in paths:
+        assert gateway.request("GET", f"{path}&index={seen}").index >= first
+    equal(gateway.ok("GET", "/v1/catalog/nodes")[0]["ModifyIndex"], first)
+    equal((get(gateway, "a")["ModifyIndex"], gateway.request("GET", "/v1/kv/a").index), (first, first))
+    waiting = blocked(gateway, "/v1/kv/a?")
+    equal([put(gateway, f"a?cas={index}", "db3") for index in (seen, first, first)],
+          [False, True, False])
+    assert waiting.result(PATIENCE).index > first
+    gateway.ok("DELETE", f"/v1/kv/b?cas={first}")
+    equal(get(gateway, "b"), None)
+
+
 def test_only_a_stale_read_may_lag():
     gateway, other = start(2, METRICS, QUIET)
     get(gateway, "a")

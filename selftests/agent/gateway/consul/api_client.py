@@ -153,6 +153,21 @@ def renews(host, times):
     until(lambda: metric(host, "member_renewals_total") >= goal)
 
 
+def test_nodes_replace_their_inherited_leases_before_they_count_as_dead():
+    member, = members(1, "NodeTimeout = 8s")
+    host = client([member], "NodeTimeout = 8s", files={"web.json": WEB})
+
+    def record(key):
+        return json.loads(member.paxosctl("kv", "get", "--json", f"consul/{key}") or "{}")
+
+    first = member.begin_history()
+    for node in member.node, host.node:
+        until(lambda node=node: record(f"alive/{node}")["lease"] > first)
+        assert record(f"check/{node}/serfHealth")["mod"] < first
+    renews(host, 1)
+    equal(passing(member), [host.node])
+
+
 def test_renewals_need_no_handshake_when_a_member_dies():
     relays = [Relay(member) for member in members(2)]
     host = client(relays, "NodeTimeout = 2500ms", files={"web.json": WEB})

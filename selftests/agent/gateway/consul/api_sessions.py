@@ -7,7 +7,7 @@ import socket
 import subprocess
 
 from cases import cleanup, equal, main, start, until
-from keys import get, op, overtaken, put, run_all, session
+from keys import QUIET, get, op, overtaken, put, run_all, session
 from servers import PATIENCE, exchange
 
 
@@ -39,6 +39,39 @@ def test_only_renewal_keeps_a_session_with_a_ttl():
     until(lambda: other.ok("PUT", f"/v1/session/renew/{kept}") and not get(other, "left"))
     equal(holders(other), {kept})
     equal(other.request("PUT", f"/v1/session/renew/{left}").status, 404)
+
+
+def inherit(gateway, old):
+    gateway.begin_history()
+    until(lambda: gateway.request("PUT", f"/v1/session/renew/{old}").status == 404)
+
+
+def test_no_session_goes_on_after_a_restore_but_its_locks_stay():
+    gateway, = start(1, QUIET)
+    gateway.ok(*check("passing"))
+    old = [session(gateway, **kind) for kind in ({}, {"NodeChecks": []}, ON_CHECK, {"TTL": "1h"})]
+    run_all(gateway, [op("lock", each, Session=each) for each in old])
+    inherit(gateway, old[0])
+    new = session(gateway)
+    for each in old:
+        equal(gateway.request("PUT", f"/v1/session/renew/{each}").status, 404)
+        for verb, key in ("lock", "free"), ("lock", each), ("check-session", each):
+            response = gateway.request("PUT", "/v1/txn", [op(verb, key, Session=each)])
+            assert b"invalid session" in response.body, response
+        assert not put(gateway, f"{each}?acquire={new}")
+    gateway.restart()
+    equal(gateway.request("PUT", f"/v1/session/renew/{old[1]}").status, 404)
+    gateway.ok("PUT", f"/v1/session/renew/{new}")
+    assert put(gateway, f"{old[0]}?release={old[0]}") and put(gateway, f"{old[0]}?acquire={new}")
+
+
+def test_an_inherited_session_without_a_ttl_ends_and_its_node_lives_on():
+    gateway, = start(1, "NodeTimeout = 2s")
+    old, timed = session(gateway, NodeChecks=[]), session(gateway, NodeChecks=[], TTL="1h")
+    run_all(gateway, [op("lock", each, Session=each) for each in (old, timed)])
+    inherit(gateway, old)
+    until(lambda: holders(gateway) == {None, timed})
+    until(gateway.alive)
 
 
 def test_a_session_that_expired_without_any_gateway_ends():
