@@ -6,6 +6,7 @@
 /* @count: those that the scan has found so far, and the changes since its revision */
 static struct {
 	struct scan scan;
+	struct store_call zxid;
 	enum { CENSUS_NONE, CENSUS_COUNTS, CENSUS_DONE } state;
 	int64_t count;
 	uint64_t shown;
@@ -49,8 +50,18 @@ static void census_take(struct store_call *ask, const struct paxos_result *page)
 		census_done(page->error);
 }
 
+/* Sessions read that key, too, but srvr may come before the first one. */
+static void census_take_zxid(struct store_call *ask, const struct paxos_result *answer)
+{
+	(void)ask;
+	if (!answer->error && answer->n_pairs)
+		layout_set_zxid(answer->pairs->version);
+}
+
 void census_start(struct gateway *gateway, uint64_t revision)
 {
+	struct paxos_request get;
+
 	if (census.state != CENSUS_NONE)
 		return;
 	census.count = 0;
@@ -60,6 +71,10 @@ void census_start(struct gateway *gateway, uint64_t revision)
 		return;
 	}
 	census.state = CENSUS_COUNTS;
+	get = space_read(gateway);
+	get.key = paxos_string(LAYOUT_ZXID);
+	if (!census.zxid.asked)
+		store_read(gateway->store, &census.zxid, READ_FOLLOW_UP, &get, census_take_zxid);
 	census.scan = (struct scan){ .purpose = READ_FOLLOW_UP, .revision = revision };
 	scan_set(&census.scan, gateway, PAXOS_F_PREFIX | PAXOS_F_KEYS, paxos_string(LAYOUT_TREE),
 		 paxos_string(""));

@@ -103,6 +103,8 @@ static bool feed_take(const struct change *change, const struct change *first)
 		sessions_changed(pair);
 	else if (bytes_are(key, LAYOUT_PROTECTED))
 		feed.protected = pair->version;
+	else if (bytes_are(key, LAYOUT_ZXID))
+		layout_set_zxid(pair->version);
 	else if (bytes_are(key, LAYOUT_IMPORTING) && pair->version)
 		clients_drop(feed.gateway, DROP_IMPORTING);
 	return true;
@@ -144,6 +146,7 @@ void feed_start(struct gateway *gateway)
 
 	feed.gateway = gateway;
 	feed.protected = false;
+	layout_set_zxid(0);
 	inquiries_start(gateway);
 	feed_from_now(gateway, &reader);
 }

@@ -5,6 +5,8 @@
 #define TEXT(literal) { (const uint8_t *)(literal), sizeof(literal) - 1 }
 #define ANYONE(permissions) TEXT("\0\0\0\1\0\0\0" permissions "\0\0\0\5world\0\0\0\6anyone")
 
+static int64_t zxid_base;
+
 const struct bytes layout_open_acl = ANYONE("\37");
 
 const struct builtin layout_builtins[LAYOUT_BUILTINS] = {
@@ -135,6 +137,21 @@ void layout_read(struct node *node, const struct paxos_pair *pair)
 		node->pzxid = pzxid;
 }
 
+void layout_set_zxid(uint64_t base)
+{
+	zxid_base = base;
+}
+
+uint64_t layout_zxid(uint64_t revision)
+{
+	return revision ? zxid_base + revision : 0;
+}
+
+int64_t layout_revision(int64_t zxid)
+{
+	return zxid > zxid_base ? zxid - zxid_base : 0;
+}
+
 void layout_put_stat(struct buffer *out, const struct node *node, struct bytes path)
 {
 	const struct builtin *builtin = node->kind == NODE_BUILTIN ? layout_builtin(path) : NULL;
@@ -146,14 +163,14 @@ void layout_put_stat(struct buffer *out, const struct node *node, struct bytes p
 		uint32_t length, children;
 		uint64_t pzxid;
 	} __attribute__((packed)) stat = {
-		htobe64(node->czxid), htobe64(node->mzxid),
+		htobe64(layout_zxid(node->czxid)), htobe64(layout_zxid(node->mzxid)),
 		htobe64(node->ctime), htobe64(node->mtime),
 		htobe32(node->version - 1),
 		htobe32(2 * node->creates - children),
 		htobe32(node->acl_version - !!node->acl_version),
 		htobe64(node->owner),
 		htobe32(node->length), htobe32(children),
-		htobe64(node->pzxid),
+		htobe64(layout_zxid(node->pzxid)),
 	};
 
 	buffer_add(out, &stat, sizeof(stat));

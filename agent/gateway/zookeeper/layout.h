@@ -23,6 +23,8 @@
  *	"session" ID HASH	has the session's lease, and a struct turn. ID is that lease,
  *				HASH is that of the cluster's id and the password
  *	"protected"		some node has had an ACL that is not open
+ *	"zxid"			version: the last zxid of the ZooKeeper that was imported. Clients
+ *				see every revision raised by that much
  *	"importing"		an import has not finished, so no session may connect
  */
 
@@ -34,6 +36,7 @@
 #define LAYOUT_SESSION		"session"
 #define LAYOUT_PROTECTED	"protected"
 #define LAYOUT_IMPORTING	"importing"
+#define LAYOUT_ZXID		"zxid"
 
 #define LAYOUT_DIGITS	10	/* of a sequence number */
 #define LAYOUT_ACL_MOST 8192	/* so that all keys of a node fit in one answer */
@@ -119,6 +122,11 @@ struct node_head layout_head(enum node_kind kind, uint64_t ttl, int64_t ctime, i
 			     struct bytes data);
 /* Add what one of its keys says to @node, which is all 0 at first. */
 void layout_read(struct node *node, const struct paxos_pair *pair);
+/* Take note of the version of LAYOUT_ZXID. */
+void layout_set_zxid(uint64_t base);
+/* Convert between what the store has and what clients see. 0 stays 0. */
+uint64_t layout_zxid(uint64_t revision);
+int64_t layout_revision(int64_t zxid);
 void layout_put_stat(struct buffer *out, const struct node *node, struct bytes path);
 
 #endif

@@ -80,7 +80,8 @@ static void queue_answer(struct client *client, struct request *request)
 	queue_saw(queue, request->revision, request->silent);
 	if (request->revision > queue->zxid)
 		queue->zxid = request->revision;
-	jute_put_reply(out, request->xid, opcode == ZK_AUTH || opcode == ZK_SASL ? 0 : queue->zxid,
+	jute_put_reply(out, request->xid,
+		       opcode == ZK_AUTH || opcode == ZK_SASL ? 0 : layout_zxid(queue->zxid),
 		       request->error, request->body.length);
 	buffer_add(out, buffer_at(&request->body), request->body.length);
 	stats_answer(&client->answers, request, client_now(client));

@@ -25,7 +25,7 @@ static void restore_advance(struct request *request)
 
 void restore_decode(struct request *request, struct jute *in)
 {
-	request->since = jute_long(in);
+	request->since = layout_revision(jute_long(in));
 	request->restore.rest = *in;
 	request->restore.large = in->rest.length > SMALL_MOST;
 	restore_advance(request);

@@ -173,7 +173,7 @@ static void session_accept(struct client *client)
 {
 	client->session.kept = client->session.asked;
 	session_respond(client, &client->session);
-	client->queue.zxid = client->session.last_zxid > 0 ? client->session.last_zxid : 0;
+	client->queue.zxid = layout_revision(client->session.last_zxid);
 	if (!options.require_sasl)
 		anonymous_end(client->connection);
 	client->state = CLIENT_OPEN;
@@ -215,11 +215,18 @@ static bool session_claimed(struct client *client, const struct paxos_result *an
 		}
 		if (bytes_are(key, LAYOUT_PROTECTED))
 			feed_protect();
+		else if (bytes_are(key, LAYOUT_ZXID))
+			layout_set_zxid(pair->version);
 		else
 			client->session.timeout = be32toh(turn_read(pair).timeout);
 	}
 	client->queue.seen = answer->revision;
 	return true;
+}
+
+static bool session_ahead(const struct client *client, uint64_t revision)
+{
+	return layout_revision(client->session.last_zxid) > (int64_t)revision;
 }
 
 static void session_resumed(struct store_call *call, const struct paxos_result *answer)
@@ -229,7 +236,7 @@ static void session_resumed(struct store_call *call, const struct paxos_result *
 	if (!session_claimed(client, answer))
 		return;
 	/* A client that has seen more than there is knew the store before it was restored. */
-	if (!answer->succeeded || client->session.last_zxid > (int64_t)answer->revision)
+	if (!answer->succeeded || session_ahead(client, answer->revision))
 		session_refuse(client);
 	else
 		session_ask(client, PAXOS_OP_KEEP, session_kept_first);
@@ -241,6 +248,10 @@ static void session_created(struct store_call *call, const struct paxos_result *
 
 	if (!session_claimed(client, answer))
 		return;
+	if (session_ahead(client, answer->revision)) {
+		client_drop(client, DROP_AHEAD);
+		return;
+	}
 	client->session.closes = false;
 	stats.opened++;
 	session_accept(client);
@@ -287,6 +298,7 @@ static void session_claim(struct client *client, bool fresh)
 		batch_op(&txn, PAXOS_KV_OPERATION_GET, key, NO_BYTES, 0);
 	}
 	batch_op(&txn, PAXOS_KV_OPERATION_GET, paxos_string(LAYOUT_PROTECTED), NO_BYTES, 0);
+	batch_op(&txn, PAXOS_KV_OPERATION_GET, paxos_string(LAYOUT_ZXID), NO_BYTES, 0);
 	batch_add(&txn, paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, importing));
 	if (!batch_send(&txn, client->gateway, &session->call,
 			fresh ? session_created : session_resumed))
@@ -304,10 +316,7 @@ static void session_granted(struct store_call *call, const struct paxos_result *
 	session_name(client, answer->lease);
 	/* Nobody can resume it until the client has its password. */
 	session->closes = true;
-	if (session->last_zxid > (int64_t)answer->revision)
-		client_drop(client, DROP_AHEAD);
-	else
-		session_claim(client, true);
+	session_claim(client, true);
 }
 
 void session_open(struct client *client, struct bytes frame)

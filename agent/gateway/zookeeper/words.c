@@ -59,7 +59,8 @@ static void words_session(struct buffer *out, const struct client *client)
 		    answers->count ? answers->verb->code : "SESS",
 		    words_unix_ms(client, client->began), client->session.timeout);
 	words_print(out, ",lcxid=0x%x,lzxid=0x%" PRIx64 ",lresp=%" PRIu64, answers->xid,
-		    client->queue.zxid, (answers->count ? answers->time : client->began) / 1000);
+		    layout_zxid(client->queue.zxid),
+		    (answers->count ? answers->time : client->began) / 1000);
 	words_print(out, ",llat=%" PRIu64 ",minlat=%" PRIu64 ",avglat=%" PRIu64 ",maxlat=%" PRIu64,
 		    answers->last / 1000, answers->shortest / 1000,
 		    answers->total / (answers->count ?: 1) / 1000, answers->longest / 1000);
@@ -126,7 +127,7 @@ static bool words_server(const struct asked *asked, bool clients)
 	words_print(out, "Connections: %" PRIu64 "\nOutstanding: %" PRIu64 "\n",
 		    asked->wire->counters.connections, stats.outstanding);
 	words_print(out, "Zxid: 0x%" PRIx64 "\nMode: %s\nNode count: %" PRIu64 "\n",
-		    feed_revision(), words_mode(asked->group), census_nodes());
+		    layout_zxid(feed_revision()), words_mode(asked->group), census_nodes());
 	return true;
 }
 

@@ -382,9 +382,11 @@ void copy_write(void)
 	batch_all(batch_commit);
 }
 
-void copy_finish(void)
+void copy_finish(uint64_t zxid)
 {
 	batch_begin();
+	/* This never lowers the version that an earlier import has left. */
+	batch_put(paxos_string(LAYOUT_ZXID), NO_BYTES, zxid);
 	batch_op(&batch.txn, PAXOS_KV_OPERATION_DELETE, paxos_string(LAYOUT_IMPORTING), NO_BYTES,
 		 0);
 	batch_commit();

@@ -16,8 +16,8 @@ void copy_expect(const struct znode *node);
 void copy_check_room(void);
 /* Lock the gateways out, delete the old nodes, and write those of the spool. */
 void copy_write(void);
-/* Let the gateways serve them. */
-void copy_finish(void);
+/* Let the gateways serve them, with zxids above @zxid. */
+void copy_finish(uint64_t zxid);
 
 /* For an export instead: fill the spool, parents first. Refuse sessions unless it may be @busy. */
 void copy_fetch(uint32_t group, const char *prefix, bool busy);

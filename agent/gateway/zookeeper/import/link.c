@@ -21,6 +21,7 @@ static struct buffer in, out;
 /* Where the last frame of @out begins; the size of the first one of @in, once it is taken. */
 static size_t begun, taken;
 static char host[NI_MAXHOST];
+static int64_t last_zxid;
 
 static void link_end_frame(void)
 {
@@ -159,12 +160,21 @@ struct buffer *link_ask(enum zk_opcode opcode, const char *path)
 	return &out;
 }
 
+int64_t link_zxid(void)
+{
+	return last_zxid;
+}
+
 int link_take(struct jute *body)
 {
+	int64_t zxid;
+
 	if (!link_frame(body, SESSION_MS))
 		return LINK_LOST;
 	jute_int(body);
-	jute_long(body);
+	zxid = jute_long(body);
+	if (zxid > last_zxid)
+		last_zxid = zxid;
 	return jute_int(body) ?: body->failed ? ZK_MARSHALLING_ERROR : ZK_OK;
 }
 

@@ -17,6 +17,8 @@ void link_close(void);
 struct buffer *link_ask(enum zk_opcode opcode, const char *path);
 /* Wait for the oldest answer, and return its error. *@body is valid until the next call. */
 int link_take(struct jute *body);
+/* The highest zxid of all answers so far. */
+int64_t link_zxid(void);
 /* Exit if there is an @error, saying that it cannot do @what with @path. */
 void link_check(int error, const char *what, const char *path);
 

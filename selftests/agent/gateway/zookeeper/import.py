@@ -129,6 +129,26 @@ def refuses_sessions():
             pass
 
 
+def zxids_go_on_above_those_of_zookeeper():
+    source.ok(raw.create("/a"))
+    do(source, (raw.set_data("/a", b"") for _ in range(300)))
+    seen = source.zxid
+    ends(start(), 0)
+    gateways[1].restart()
+    assert int(re.search("Zxid: (.*)", raw.four_letters(gateways[1].port, "srvr"))[1], 16) > seen
+    for gateway in gateways:
+        with Connection(gateway.port, patience=PATIENCE, zxid=seen) as client:
+            stat = client.ok(raw.exists("/a"))
+            assert seen < min(stat.czxid, stat.mzxid, stat.pzxid) <= client.zxid, stat
+            client.ok(raw.set_watches(client.zxid, data=["/a"]))
+            assert not client.events
+            before = client.zxid
+            assert before < client.ok(raw.set_data("/a", b"")).mzxid == client.zxid
+            client.ok(raw.set_watches(before, data=["/a"]))
+            assert len(client.events) == 2
+            client.close()
+
+
 def every_kind_of_node_is_kept():
     rng = random.Random(os.environ.get("PAXOS_SEED", "1"))
     paths = [""]
@@ -466,6 +486,7 @@ def a_large_tree_is_imported():
 
 
 TESTS = (an_export_names_what_zookeeper_refuses_and_notices_writes,
+         zxids_go_on_above_those_of_zookeeper,
          every_kind_of_node_is_kept, ephemeral_nodes_count_as_deleted_and_may_expire_meanwhile,
          what_cannot_be_kept_is_named_before_anything_is_written, quotas_are_named_and_left_out,
          a_dry_run_writes_nothing, a_dry_run_checks_ephemeral_nodes,
