@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <time.h>
 #include "gateway/store/space.h"
 #include "image.h"
@@ -76,7 +75,7 @@ static int write_store(struct snapshot_writer *writer, struct kv_store *store)
 void image_write(int fd, const struct view *source, struct api_key_value **pairs,
 		 size_t n, const char *prefix, uint64_t limit)
 {
-	/* It comes from no group. The restore replaces all of this but the store. */
+	/* Without a cluster id, the restore takes it for an import, and keeps only the store. */
 	struct snapshot_about about = {
 		.group = 1,
 		.epoch = 1,
@@ -90,8 +89,6 @@ void image_write(int fd, const struct view *source, struct api_key_value **pairs
 	struct kv_store store;
 	size_t i;
 
-	if (getrandom(about.cluster, sizeof(about.cluster), 0) < 0)
-		err(EXIT_FAILURE, "getrandom");
 	kv_store_init(&store, allocate, free);
 	store.applied = source->revision;
 	store.limit = limit;
