@@ -148,6 +148,27 @@ a_lease_takes_its_keys_with_it() {
 	fails 'No such file' tell 5 get mortal
 }
 
+inherited_leases_get_no_time_and_no_keys() {
+	local old=9223372036854775809 new=9223372036854775810 lease
+	use 5
+	at 2 5 open 1 5000
+	tell 5 grant 600000
+	lease=$(said 5 lease)
+	tool 1 lease grant --id 1 600s
+	tool 1 put --reserved dlm/history/start restore
+	tool 1 lease grant --id 2 600s
+	tool 2 get dlm/history/start
+	for lease in "$lease" $old; do
+		fails 'Key has expired' tell 5 keep "$lease"
+		fails 'Key has expired' tell 5 put mortal x "$lease"
+		tell 5 revoke "$lease"
+	done
+	tell 5 keep $new
+	tell 5 put mortal x $new
+	tell 5 revoke $new
+	tell 5 del dlm/history/start
+}
+
 all_leases_are_found() {
 	local id known=0 found=0
 	use 5
@@ -436,7 +457,7 @@ a_namespace_that_goes_ends_it_all() {
 run_tests it_is_there opening_waits_until_the_group_runs what_one_puts_all_see \
 	a_range_comes_in_pages_of_one_revision one_of_three_swaps \
 	what_makes_no_sense_is_refused a_lease_takes_its_keys_with_it \
-	all_leases_are_found \
+	inherited_leases_get_no_time_and_no_keys all_leases_are_found \
 	a_watch_leaves_nothing_out a_watch_of_compacted_history_ends \
 	full_is_full history_is_kept_as_it_is_told_to many_from_softirqs_end_once_each \
 	a_slot_without_memory_is_tried_again \

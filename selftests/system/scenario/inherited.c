@@ -34,8 +34,8 @@ static void holders_are_told(bool (*runbook)(struct step *step))
 	struct node *node;
 
 	found(2, "");
-	lease = number_of(run(NULL, NODE(1), "paxosctl kv lease grant 10min"));
-	ON(1, "paxosctl kv lease grant --id 7 10min");
+	lease = number_of(run(NULL, NODE(1), "paxosctl kv lease grant 600s"));
+	ON(1, "paxosctl kv lease grant --id 7 600s");
 	ON(1, "paxosctl kv put --lease %" PRIu64 " held value", lease);
 	CHECK(runbook_back_up(&calm));
 	seen = number_of(run(NULL, NODE(1), "paxosctl -j kv put primary db2"));
@@ -72,15 +72,17 @@ SCENARIO(nor_after_a_recovery)
 /* It cannot know yet that the lease is a new one. */
 SCENARIO(a_host_that_has_just_booted_renews_only_new_leases)
 {
+	struct process *put;
 	uint64_t old, new;
+	char *command;
 
 	found(3, "");
 	old = number_of(run(NULL, NODE(1), "paxosctl kv lease grant 30s"));
 	ON(1, "paxosctl kv put --lease %" PRIu64 " held value", old);
 	power_off(2);
 	ON(1, "paxosctl kv put --reserved dlm/history/start restore");
-	new = number_of(run(NULL, NODE(1), "paxosctl kv lease grant 10min"));
-	ON(1, "paxosctl kv lease grant --id 7 10min");
+	new = number_of(run(NULL, NODE(1), "paxosctl kv lease grant 600s"));
+	ON(1, "paxosctl kv lease grant --id 7 600s");
 	power_on(2);
 	UNTIL(is(2, "phase", "follower"));
 	REFUSED(1, ENDED, 2, "paxosctl kv lease keep %" PRIu64, old);
@@ -88,8 +90,11 @@ SCENARIO(a_host_that_has_just_booted_renews_only_new_leases)
 	power_off(2);
 	power_on(2);
 	UNTIL(is(2, "phase", "follower"));
-	ON(2, "paxosctl kv put --lease %" PRIu64 " new value", new);
-	ON(1, "paxosctl kv get new");
-	UNTIL(run(NULL, NODE(1), "paxosctl kv get held")->status);
+	/* Its value takes several fragments. */
+	CHECK(asprintf(&command, "paxosctl kv put --lease %" PRIu64 " new %050000u", new, 0) > 0);
+	put = command_start(NODE(2), command);
+	free(command);
+	CHECK(process_wait(put, PATIENCE) && !put->status);
+	UNTIL(look(NODE(1), "paxosctl kv get held")->status);
 	ON(1, "paxosctl kv get new");
 }
