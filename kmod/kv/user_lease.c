@@ -35,7 +35,8 @@ EXPORT_SYMBOL_GPL(paxos_kv_grant);
  * applied those when it returns.
  *
  * Context: As paxos_kv_txn().
- * Return: As paxos_kv_txn(); -EKEYEXPIRED: the lease has ended.
+ * Return: As paxos_kv_txn(); -EKEYEXPIRED: the lease has ended, or dates from
+ * before a restore or a recovery.
  */
 int paxos_kv_keep(struct paxos_kv *kv, u64 lease, u32 timeout_ms)
 {
