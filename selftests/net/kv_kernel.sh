@@ -158,14 +158,14 @@ inherited_leases_get_no_time_and_no_keys() {
 	tool 1 put --reserved dlm/history/start restore
 	tool 1 lease grant --id 2 600s
 	tool 2 get dlm/history/start
-	for lease in "$lease" $old; do
+	for lease in "$lease" "$old"; do
 		fails 'Key has expired' tell 5 keep "$lease"
 		fails 'Key has expired' tell 5 put mortal x "$lease"
 		tell 5 revoke "$lease"
 	done
-	tell 5 keep $new
-	tell 5 put mortal x $new
-	tell 5 revoke $new
+	tell 5 keep "$new"
+	tell 5 put mortal x "$new"
+	tell 5 revoke "$new"
 	tell 5 del dlm/history/start
 }
 
