@@ -122,9 +122,10 @@ class Gateway(Server):
         """What a restore does, except that no write is lost. Returns the first revision."""
         said = self.paxosctl("--json", "kv", "put", "--reserved", "dlm/history/start", "restore")
         start = int(json.loads(said)["revision"])
-        self.paxosctl("kv", "compact", str(start))
-        # Last, so that a gateway that notices the new id finds the key.
         self.fault("restored")
+        # A gateway asks for the id when the revision moves, and at most every 10 ms.
+        time.sleep(0.02)
+        self.paxosctl("kv", "compact", str(start))
         return start
 
     def fault(self, *orders: str) -> int:
