@@ -14,6 +14,12 @@
 #include "storage/snapshot/file.h"
 #include "storage/snapshot/flush.h"
 
+_Static_assert(offsetof(struct snapshot_header, cluster) == SNAPSHOT_CLUSTER_AT &&
+	       offsetof(struct snapshot_header, crc) == SNAPSHOT_SEED_AT &&
+	       offsetof(struct snapshot_block, mark) == offsetof(struct snapshot_end, mark) &&
+	       sizeof(struct snapshot_block) + sizeof(struct snapshot_sum) ==
+	       sizeof(struct snapshot_end), "paxosctl relies on these");
+
 char *snapshot_file_name(char name[SNAPSHOT_FILE_SIZE], uint64_t slot)
 {
 	snprintf(name, SNAPSHOT_FILE_SIZE, "%020" PRIu64 SNAPSHOT_SUFFIX,
@@ -423,6 +429,7 @@ int snapshot_read(struct snapshot_reader *reader)
 	reader->total = wal_crc(wal_crc(total, &block, sizeof(block)),
 				reader->bytes, length);
 	reader->type = block.type;
+	reader->mark = block.mark;
 	reader->length = length;
 	switch (block.type) {
 	case SNAPSHOT_SECTION:
@@ -476,6 +483,7 @@ static int verify_file(int fd, const char *path, bool backup,
 	}
 	progress_end(WORK_VERIFY_SNAPSHOT);
 	content->size = reader.at;
+	content->mark = reader.mark;
 	if (result)
 		snprintf(error, size, "%s", reader.error);
 	if (reader.fd >= 0)

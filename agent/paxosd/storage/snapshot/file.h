@@ -24,9 +24,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "common/snapshot_end.h"
 #include "storage/wal/wal.h"
 
-#define SNAPSHOT_MAGIC		"paxossnp"
 #define SNAPSHOT_VERSION	1
 #define SNAPSHOT_BYTES_MAX	PAXOS_NL_VALUE_MAX	/* of a block */
 #define SNAPSHOT_LARGE		(64 << 20)	/* takes seconds, or minutes */
@@ -73,7 +73,8 @@ struct snapshot_block {
 	__le32 crc;		/* of what follows, and the bytes */
 	__le32 length;		/* of the bytes */
 	__u8 type;
-	__u8 zero[7];
+	__u8 mark;		/* END of a backup: see struct snapshot_end */
+	__u8 zero[6];
 };
 _Static_assert(sizeof(struct snapshot_block) == 16, "on disk");
 
@@ -153,7 +154,7 @@ int snapshot_name_durably(int directory, const char *from, int fd,
  * @path: for errors
  * @size: of the file
  * @backup: a seal may follow the end, see seal.h
- * @type: of the last block
+ * @type, @mark: of the last block
  * @bytes: of it, @length of them
  * @name: of the section that is being read
  * @sections: so far
@@ -174,7 +175,7 @@ struct snapshot_reader {
 	bool ended;
 	struct snapshot_about about;
 	char name[SNAPSHOT_NAME_MAX + 1];
-	uint8_t type;
+	uint8_t type, mark;
 	uint32_t length;
 	uint8_t *bytes;
 	char error[WAL_ERROR_SIZE];
@@ -191,10 +192,11 @@ int snapshot_open(struct snapshot_reader *reader, int directory,
 int snapshot_read(struct snapshot_reader *reader);
 void snapshot_close(struct snapshot_reader *reader);
 
-/* What a whole file holds. */
+/* What a whole file holds. @mark: SNAPSHOT_STALE and SNAPSHOT_RESCUED. */
 struct snapshot_content {
 	struct snapshot_about about;
 	uint64_t size;
+	uint8_t mark;
 	unsigned int n;
 	struct {
 		char name[SNAPSHOT_NAME_MAX + 1];
