@@ -277,6 +277,7 @@ bench-consul:
 # What names them is changed when it is installed.
 PLACES = s|/usr/sbin|$(PREFIX)/sbin|; s|/etc/paxos|$(SYSCONFDIR)/paxos|
 GENERATOR = $(PREFIX)/lib/systemd/system-generators/paxosd-generator
+UNITS = $(call agent,*.service) $(call agent,*.socket) $(call agent,*.timer)
 MONITORING := alerts.yml compatibility.yml dashboard.json
 
 install: install-programs install-manual install-lib
@@ -302,7 +303,7 @@ install-programs: $(call built,$(PROGRAMS))
 	done
 	install -m 644 agent/dlm/51-paxos-dlm.rules $(DESTDIR)$(PREFIX)/lib/udev/rules.d
 	install -m 644 $(addprefix agent/monitoring/,$(MONITORING)) $(DESTDIR)$(PREFIX)/share/paxos
-	for unit in $(call built,$(call agent,*.service) $(call agent,*.socket)); do \
+	for unit in $(call built,$(UNITS)); do \
 		sed '$(PLACES)' $$unit \
 			>$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/} || exit; \
 	done
@@ -332,7 +333,7 @@ uninstall: uninstall-manual uninstall-lib
 		$(addprefix share/man/man5/,$(notdir $(call agent,*.5))) \
 		$(addprefix share/man/man8/,$(notdir $(call agent,*.8))) \
 		$(addprefix share/bash-completion/completions/,paxosctl paxosd) \
-		$(addprefix lib/systemd/system/,$(notdir $(call agent,*.service) $(call agent,*.socket))) \
+		$(addprefix lib/systemd/system/,$(notdir $(UNITS))) \
 		$(addprefix share/paxos/,$(MONITORING)) lib/udev/rules.d/51-paxos-dlm.rules \
 		lib/modules-load.d/paxos.conf lib/sysusers.d/paxos.conf) \
 		$(DESTDIR)$(GENERATOR)

@@ -350,6 +350,15 @@ groups:
           summary: Fencing has been suspended for two hours
           description: Run paxosctl maintenance off.
 
+      - alert: PaxosBackupOverdue
+        expr: paxos_warning{kind="backup"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: This host's scheduled backups fail, or have stopped
+          description: paxosctl status gives their age, and the journal of paxos-backup@NAME the cause.
+
       - alert: PaxosMemberIdsRunningOut
         expr: paxos_warning{kind="member_ids"} == 1
         labels:

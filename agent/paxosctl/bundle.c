@@ -167,5 +167,6 @@ int bundle_write(const struct arguments *arguments, const char *path)
 	if (!fine || !tar_add(tar, "missing.txt", missing) ||
 	    write(tar, end, sizeof(end)) != sizeof(end))
 		return wrong(arguments, "cannot assemble the bundle: %s", strerror(errno));
-	return destination_write(arguments, tar, path);
+	return destination_write(arguments,
+				 &(struct taken){ .fd = tar, .size = lseek(tar, 0, SEEK_END) }, path);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The table of subcommands. What each does is in the file of its family. */
+#include "backup.h"
 #include "bench.h"
 #include "campaign.h"
 #include "confirm.h"
@@ -494,6 +495,16 @@ const struct command commands[] = {
 	},
 	{
 		.heading = "Backup and recovery",
+		.name = "backup",
+		.operands = "",
+		.summary = "Add a compressed, verified backup, and delete old ones",
+		.about = "Backs up the group of /etc/paxos/NAME.conf to /var/backups/paxos/NAME, where\n"
+			 "the link 'latest' names the newest good backup. A run that fails deletes\n"
+			 "nothing. To run it every hour: systemctl enable --now paxos-backup@NAME.timer",
+		.options = backup_options,
+		.run = run_backup,
+	},
+	{
 		.name = "snapshot save",
 		.operands = "FILE",
 		.least = 1,
@@ -502,7 +513,8 @@ const struct command commands[] = {
 		.about = "Backs up the subsystems' state as of one slot. It covers those that have the\n"
 			 "group open on this host and support snapshots. They keep running. The agent\n"
 			 "keeps its own copy next to its log. FILE may be a pipe, a device, or - for\n"
-			 "standard output. Exit status 2: FILE was written, but may be stale.",
+			 "standard output. Exit status 2: the snapshot may be stale. It then goes to\n"
+			 "FILE.stale if it would replace a better backup.",
 		.options = snapshot_save_options,
 		.run = run_snapshot_save,
 	},

@@ -124,7 +124,7 @@ static void offer_value(const char *value, const char *start)
 		offer_members(start);
 	else if (!strncmp(value, "KEY", 3))
 		offer_keys(start);
-	else if (!strncmp(value, "FILE", 4))
+	else if (!strncmp(value, "FILE", 4) || !strcmp(value, "DIRECTORY"))
 		print(":file\n");
 	else if (strchr(value, '|') && *value >= 'a')
 		for (;; value += length + 1) {

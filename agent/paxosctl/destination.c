@@ -14,6 +14,7 @@
 #include <unistd.h>
 #include "common/whole_file.h"
 #include "destination.h"
+#include "print.h"
 
 #define LINKS_MAX 40	/* as in the kernel */
 
@@ -28,14 +29,43 @@ bool destination_is_output(const char *path)
 		named.st_dev == output.st_dev && named.st_ino == output.st_ino);
 }
 
-static int copy_bytes(int from, int to)
+mode_t destination_is_precious(const char *path)
+{
+	struct stat file;
+	struct taken old;
+	char magic[8];
+	bool precious;
+	int fd;
+
+	if (destination_is_output(path) || stat(path, &file) ||
+	    !(S_ISBLK(file.st_mode) || (S_ISREG(file.st_mode) && file.st_size)))
+		return 0;
+	fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	if (S_ISREG(file.st_mode))
+		precious = fd < 0 || taken_init(&old, fd, 0) || !(old.end.mark & SNAPSHOT_STALE);
+	else
+		precious = fd < 0 || read(fd, magic, sizeof(magic)) != sizeof(magic) ||
+			   !memcmp(magic, SNAPSHOT_MAGIC, sizeof(magic));
+	if (fd >= 0)
+		close(fd);
+	return precious ? file.st_mode & S_IFMT : 0;
+}
+
+static int copy_bytes(const struct taken *from, int to)
 {
 	struct pollfd room = { .fd = to, .events = POLLOUT };
 	static char bytes[1 << 16];
+	struct stat file;
 	off_t at = 0;
 	ssize_t n;
 
-	while ((n = pread(from, bytes, sizeof(bytes), at)) > 0) {
+	/* The shell has created it with its own umask. */
+	if (!fstat(to, &file) && S_ISREG(file.st_mode) && file.st_mode & 077 &&
+	    fchmod(to, file.st_mode & 0700))
+		complain("other users may read the backup: cannot change its mode: %s",
+			 strerror(errno));
+	while ((n = taken_read(from, bytes, sizeof(bytes), at)) > 0) {
+		taken_show("copying", at, from->size);
 		n = write(to, bytes, n);
 		if (n > 0)
 			at += n;
@@ -48,7 +78,7 @@ static int copy_bytes(int from, int to)
 	return n || (fsync(to) && errno != EINVAL) ? -errno : 0;
 }
 
-static int write_in_place(int from, const char *path, int flags)
+static int write_in_place(const struct taken *from, const char *path, int flags)
 {
 	const int to = open(path, O_WRONLY | O_NOCTTY | O_CLOEXEC | flags);
 	int error;
@@ -59,7 +89,7 @@ static int write_in_place(int from, const char *path, int flags)
 	return close(to) && !error ? -errno : error;
 }
 
-static int replace_file(int from, const char *path)
+static int replace_file(const struct taken *from, const char *path)
 {
 	char temporary[PATH_MAX + 8];
 	int to, error;
@@ -88,7 +118,7 @@ static bool is_planted(const struct stat *file, const struct stat *parent)
 }
 
 /* Links are followed by hand, because their target need not exist yet. */
-static int write_path(int from, const char *path, unsigned int links)
+static int write_path(const struct taken *from, const char *path, unsigned int links)
 {
 	char copy[PATH_MAX], target[PATH_MAX] = "", next[2 * PATH_MAX];
 	struct stat file, parent;
@@ -121,7 +151,7 @@ static int write_path(int from, const char *path, unsigned int links)
 	return write_path(from, target[0] == '/' ? target : next, links + 1);
 }
 
-int destination_write(const struct arguments *arguments, int from,
+int destination_write(const struct arguments *arguments, const struct taken *from,
 		      const char *path)
 {
 	const bool output = destination_is_output(path);
@@ -133,6 +163,7 @@ int destination_write(const struct arguments *arguments, int from,
 	signal(SIGPIPE, SIG_IGN);
 	error = output ? copy_bytes(from, STDOUT_FILENO) :
 			 write_path(from, path, 0);
+	taken_show(NULL, 0, 0);
 	if (!error)
 		return EXIT_FINE;
 	return wrong(arguments, "%s: %s", output ? "standard output" : path,

@@ -2,9 +2,11 @@
 /* Saves a snapshot of kernel subsystems, which the agent takes. */
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include "common/control_snapshot.h"
 #include "common/scratch.h"
@@ -78,16 +80,14 @@ static bool leads_alone(uint32_t group)
  * voter has lost that, no better copy exists, and @rescue is set.
  */
 static int open_taken(const struct arguments *arguments, uint32_t group,
-		      uint32_t wait, uint64_t *slot, bool *rescue)
+		      const struct control_wait *wait, uint64_t *slot, bool *rescue,
+		      uint8_t *mark)
 {
-	const struct control_wait limit = {
-		.ms = wait, .idle = !argument(arguments, "wait"),
-	};
 	static struct control_snapshot answer;
 	char error[sizeof(answer.directory) + 256];
 	int fd;
 
-	if (control_take_snapshot(group, &limit, &answer, error, sizeof(error))) {
+	if (control_take_snapshot(group, wait, &answer, error, sizeof(error))) {
 		wrong(arguments, "%s", error);
 		return -1;
 	}
@@ -98,6 +98,7 @@ static int open_taken(const struct arguments *arguments, uint32_t group,
 	if (answer.lost) {
 		complain("the state directory is gone: saving what this host's kernel holds");
 		*rescue = leads_alone(group);
+		*mark = SNAPSHOT_RESCUED;
 		return open_rescued(arguments, group, slot);
 	}
 	*slot = answer.slot;
@@ -107,29 +108,37 @@ static int open_taken(const struct arguments *arguments, uint32_t group,
 	return fd;
 }
 
-static int save(const struct arguments *arguments, uint32_t group,
-		uint32_t wait, const struct outcome *barrier)
+/* Returns 0, or -1 after a complaint. @barrier: what snapshot_barrier() has found. */
+static int take(const struct arguments *arguments, uint32_t group, const struct control_wait *wait,
+		const struct outcome *barrier, struct taken *taken, uint64_t *slot, bool *rescue)
 {
-	const char *path = arguments->operands[0];
-	uint64_t slot, size;
-	int from, result;
-	bool stale, rescue = argument(arguments, "rescue");
+	uint8_t mark = *rescue ? SNAPSHOT_RESCUED : 0;
+	int from, error;
 
-	from = rescue ? open_rescued(arguments, group, &slot) :
-			open_taken(arguments, group, wait, &slot, &rescue);
+	taken_show("taking a snapshot", 0, 0);
+	from = *rescue ? open_rescued(arguments, group, slot) :
+			 open_taken(arguments, group, wait, slot, rescue, &mark);
+	taken_show(NULL, 0, 0);
 	if (from < 0)
-		return EXIT_ERROR;
-	size = lseek(from, 0, SEEK_END);
-	result = destination_write(arguments, from, path);
+		return -1;
+	if (barrier->outcome != PAXOS_NL_OUTCOME_CHOSEN || *slot < barrier->slot.value)
+		mark |= SNAPSHOT_STALE;
+	error = taken_init(taken, from, mark);
+	if (!error)
+		return 0;
 	close(from);
-	if (result)
-		return result;
-	stale = barrier->outcome != PAXOS_NL_OUTCOME_CHOSEN || slot < barrier->slot.value;
-	if (stale)
-		complain("the snapshot was saved, but may be stale: %s",
-			 barrier->reason[0] ? barrier->reason : "it is older than this host's log");
-	if (destination_is_output(path))
-		print_to = stderr;
+	wrong(arguments, "cannot read the agent's snapshot: %s; check the log's disk",
+	      strerror(-error));
+	return -1;
+}
+
+static const char *why_stale(const struct outcome *barrier)
+{
+	return barrier->reason[0] ? barrier->reason : "it is older than this host's log";
+}
+
+void snapshot_print(uint32_t group, uint64_t slot, uint64_t size, const char *path, bool stale)
+{
 	if (print_json) {
 		json_object(NULL);
 		json_number("group", group);
@@ -142,8 +151,69 @@ static int save(const struct arguments *arguments, uint32_t group,
 		print("slot %" PRIu64 ", %" PRIu64 " bytes, in %s\n", slot,
 		      size, strcmp(path, "-") ? path : "standard output");
 	}
+}
+
+static int save(const struct arguments *arguments, uint32_t group,
+		uint32_t wait, const struct outcome *barrier)
+{
+	const struct control_wait limit = { .ms = wait, .idle = !argument(arguments, "wait") };
+	const char *path = arguments->operands[0];
+	bool stale, rescue = argument(arguments, "rescue");
+	char beside[PATH_MAX + 8];
+	struct taken taken;
+	uint64_t slot;
+	int result;
+
+	if (take(arguments, group, &limit, barrier, &taken, &slot, &rescue))
+		return EXIT_ERROR;
+	stale = taken.end.mark & SNAPSHOT_STALE;
+	if (stale && destination_is_precious(path) == S_IFREG) {
+		snprintf(beside, sizeof(beside), "%s.stale", path);
+		complain("%s may be a better backup, so it stays: writing %s instead", path, beside);
+		path = beside;
+		/* A script must not go on to use the file that it named. */
+		rescue = false;
+	}
+	if (stale && destination_is_precious(path))
+		result = wrong(arguments, "%s may hold a better backup, so name another place. This one may be stale: %s",
+			       path, why_stale(barrier));
+	else
+		result = destination_write(arguments, &taken, path);
+	close(taken.fd);
+	if (result)
+		return result;
+	if (stale)
+		complain("the snapshot was saved, but may be stale: %s", why_stale(barrier));
+	if (destination_is_output(path))
+		print_to = stderr;
+	snapshot_print(group, slot, taken.size, path, stale);
 	/* A rescue is meant for hosts without a quorum. */
 	return stale && !rescue ? EXIT_NO_QUORUM : EXIT_FINE;
+}
+
+int snapshot_take_complete(const struct arguments *arguments, uint32_t group,
+			   struct taken *taken, uint64_t *slot)
+{
+	const struct control_wait limit = { .ms = CONTROL_SNAPSHOT_MS, .idle = true };
+	struct outcome barrier;
+	struct kernel *kernel;
+	bool rescue = false;
+	uint32_t timeout;
+
+	kernel = argument_timeout(arguments, &timeout) ? NULL : view_connect(arguments);
+	if (!kernel)
+		return EXIT_ERROR;
+	snapshot_barrier(kernel, group, timeout, CONTROL_SNAPSHOT_MS, &barrier);
+	kernel_close(kernel);
+	if (barrier.outcome == PAXOS_NL_OUTCOME_CHOSEN) {
+		if (take(arguments, group, &limit, &barrier, taken, slot, &rescue))
+			return EXIT_ERROR;
+		if (!(taken->end.mark & SNAPSHOT_STALE))
+			return EXIT_FINE;
+		close(taken->fd);
+	}
+	wrong(arguments, "no backup was taken, because it could be stale: %s", why_stale(&barrier));
+	return barrier.no_quorum ? EXIT_NO_QUORUM : EXIT_ERROR;
 }
 
 int run_snapshot_save(const struct arguments *arguments)

@@ -22,6 +22,11 @@ void *serve_run(void *unused __attribute__((unused)))
 	return NULL;
 }
 
+static void *capacity_start(void *unused __attribute__((unused)))
+{
+	return capacity_run(agent.path);
+}
+
 static const struct {
 	void *(*run)(void *unused);
 	unsigned int conditions;
@@ -33,7 +38,7 @@ static const struct {
 	[THREAD_STANDBY]	= { standby_run, IF_STANDBY },
 	[THREAD_REALTIME]	= { realtime_run, IF_RUNNING | IF_REALTIME },
 	[THREAD_SNAPSHOT]	= { snapshot_run, IF_RUNNING },
-	[THREAD_CAPACITY]	= { capacity_run, IF_RUNNING },
+	[THREAD_CAPACITY]	= { capacity_start, IF_RUNNING },
 	[THREAD_SERVE]		= { serve_run, 0 },
 	[THREAD_RELAY]		= { relay_run, IF_RUNNING },
 	[THREAD_LEASES]		= { leases_run, IF_RUNNING },

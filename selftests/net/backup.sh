@@ -70,6 +70,27 @@ a_backup_goes_through_standard_output() {
 	refused 1 'standard output: Broken pipe' shell 1 'paxosctl snapshot save - | true'
 }
 
+a_redirected_backup_is_private() {
+	umask 022
+	save - >"$work/private"
+	save /proc/self/fd/5 5>"$work/private-too"
+	[ "$(stat -c %a "$work"/private{,-too} | xargs)" = '600 600' ]
+}
+
+it_may_be_compressed() {
+	save - | gzip >"$work/gz"
+	is_whole "$work/gz"
+	gzip <"$BACKUPS/one" | is_whole -
+	{ head -c 70000 "$BACKUPS/one" | gzip && tail -c +70001 "$BACKUPS/one" | gzip; } | is_whole -
+	for size in 1 100 -1; do
+		head -c "$size" "$work/gz" | refused 1 'compressed file is truncated' paxosctl snapshot show -
+	done
+	{ head -c -8 "$work/gz" && echo 1234567; } | refused 1 'data is damaged' paxosctl snapshot show -
+	: | gzip >"$work/gz"
+	refused 1 'gz is an empty gzip file: the command .* failed' paxosctl snapshot show "$work/gz"
+	: | refused 1 'standard input is empty' paxosctl snapshot show -
+}
+
 it_goes_through_a_fifo() {
 	mkfifo "$work/fifo"
 	timeout "$PATIENCE" paxosctl snapshot show "$work/fifo" &
@@ -253,6 +274,8 @@ an_old_backup_does_not_undo_revisions_of_16_digits() {
 run_tests \
 	a_store_is_larger_than_a_pipe \
 	a_backup_goes_through_standard_output \
+	a_redirected_backup_is_private \
+	it_may_be_compressed \
 	it_goes_through_a_fifo \
 	links_are_followed_and_stay \
 	it_goes_to_a_device \

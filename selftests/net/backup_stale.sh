@@ -23,6 +23,7 @@ a_lagging_follower_catches_up_first() {
 	tc -n paxos-net qdisc del dev port3 root
 	holds late
 	grep '"stale":false' "$work/json"
+	cp "$work/backup" "$work/complete"
 }
 
 a_host_that_is_cut_off_saves_what_it_has_and_says_so() {
@@ -33,6 +34,34 @@ a_host_that_is_cut_off_saves_what_it_has_and_says_so() {
 	refused 2 '"stale":true' save_to_output -j -t 100ms
 	holds late
 	refused 1 'No such file' save -t 100ms "$work/nowhere/backup"
+}
+
+it_is_marked_and_replaces_no_complete_backup() {
+	local file before
+	refused 2 stale save -t 100ms "$work/backup"
+	paxosctl snapshot show "$work/backup" | grep '^  stale: '
+	gzip <"$work/complete" >"$work/complete.gz"
+	for file in "$work"/complete{,.gz}; do
+		before=$(sha256sum "$file")
+		refused 2 "writing $file.stale" on 3 paxosctl snapshot save -t 100ms "$file"
+		refused 2 "writing $file.stale" on 3 paxosctl snapshot save -t 100ms --rescue "$file"
+		[ "$(sha256sum "$file")" = "$before" ]
+		paxosctl -j snapshot show "$file" | grep '"stale":false,"rescued":false'
+		paxosctl -j snapshot show "$file.stale" | grep '"stale":true,"rescued":true'
+	done
+}
+
+nor_one_on_a_disk() {
+	local device
+	need losetup
+	need_module loop
+	truncate -s 1M "$work/disk"
+	device=$(losetup --find --show "$work/disk")
+	undo "losetup -d $device"
+	refused 2 'saved, but may be stale' on 3 paxosctl snapshot save -t 100ms "$device"
+	cat "$work/complete" >"$device"
+	refused 1 'name another place' on 3 paxosctl snapshot save -t 100ms "$device"
+	paxosctl -j snapshot show "$device" | grep '"stale":false'
 }
 
 a_rescue_says_so_too_but_succeeds() {
@@ -49,6 +78,7 @@ a_quorum_that_returns_in_time_is_waited_for() {
 	wait "$pid"
 	holds unseen
 	refused 0 '"stale":false' save -j -t "${PATIENCE}s" --rescue "$work/backup"
+	paxosctl snapshot show "$work/backup" | grep '^  rescued: '
 }
 
 a_removed_host_says_so() {
@@ -62,6 +92,8 @@ a_removed_host_says_so() {
 run_tests \
 	a_lagging_follower_catches_up_first \
 	a_host_that_is_cut_off_saves_what_it_has_and_says_so \
+	it_is_marked_and_replaces_no_complete_backup \
+	nor_one_on_a_disk \
 	a_rescue_says_so_too_but_succeeds \
 	a_quorum_that_returns_in_time_is_waited_for \
 	a_removed_host_says_so

@@ -120,7 +120,7 @@ if_all_differ_none_serves() {
 	done
 	refused 1 unhealthy on 1 paxosctl health
 	refused 1 'state differs' on 2 paxosctl snapshot save "$work/saved"
-	on 2 paxosctl snapshot save --rescue "$work/saved"
+	on 2 paxosctl snapshot save --rescue "$work/rescued"
 	cluster kill --agent 1
 	cluster start 1
 	until_true refused 1 'No majority decides' on 1 paxosctl status --check

@@ -13,7 +13,7 @@ install_hosts() {
 	local i
 	need unshare setpriv
 	cluster up "$1" --no-agents
-	mkdir -p /etc/paxos /var/lib/paxos /var/backups /var/tmp "$BACKUPS"
+	mkdir -p /etc/paxos /var/lib/paxos{,-backup} /var/backups /var/tmp "$BACKUPS"
 	# Programs find the stand-in for systemctl, too. They call it after boot_systemd.
 	mkdir -p /run/systemd "$PAXOS_RUN"/{bin,systemd}
 	printf '%s\n' '#!/bin/bash' "$(declare -f unit_runs unit_start unit_stop systemctl)" \
@@ -26,6 +26,7 @@ install_hosts() {
 			mount --bind $PAXOS_RUN/lib-$i /var/lib/paxos
 			mount --bind $BACKUPS /var/backups
 			mount --bind $PAXOS_RUN/systemd /run/systemd
+			mount -t tmpfs none /var/lib/paxos-backup
 			mount --make-shared /var/lib/paxos
 			sleep infinity >/dev/null 2>&1 &
 			echo \$! >$PAXOS_RUN/$i.holder"
@@ -89,6 +90,9 @@ systemctl() {
 	'start paxosd@one' | 'enable --now paxosd@one') unit_start ;;
 	'stop paxosd@one' | 'disable --now paxosd@one') unit_stop ;;
 	'restart paxosd@one') unit_stop && unit_start ;;
+	'start paxos-backup@one' | 'enable --now paxos-backup@one.timer')
+		paxosctl backup -c "$CONF" --timeout 300s
+		;;
 	'reload paxosd@one')
 		paxosd reload "$CONF" "$(<"$PAXOS_RUN/$HOST.pid")"
 		;;

@@ -109,7 +109,7 @@ a_dead_host_is_replaced() {
 a_backup_is_taken() {
 	wipe 1 3 4
 	three_hosts
-	runbook Backups 1
+	runbook Backups 1 2
 	printed '^  kv '
 	ends_well 1 2 3
 }

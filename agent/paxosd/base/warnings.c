@@ -158,6 +158,10 @@ static const struct kind {
 		.what = "the member ids",
 		.remedy = "no host can join without an id, and below feature level 5 ids are never reused. Raise the level, remove members, or plan a move to a new cluster (paxosctl snapshot save, snapshot restore)",
 	},
+	[WARNING_BACKUP] = {
+		.name = "backup",
+		.over = "no backup is overdue any more",
+	},
 };
 
 /* The heart thread takes this lock: hold it only to copy. */
@@ -253,6 +257,12 @@ void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,
 			 "): %s",
 			 percent, about->what, used, limit, about->remedy);
 	warning_set(kind, state, text);
+}
+
+void warning_age(enum warning_kind kind, uint64_t age, uint64_t limit, const char *text)
+{
+	warning_set(kind, (struct warning_state){ text ? WARNING_EARLY : WARNING_NONE, age, limit },
+		    text ?: "");
 }
 
 const char *warning_name(enum warning_kind kind)

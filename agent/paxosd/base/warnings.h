@@ -45,6 +45,7 @@ enum warning_kind {
 	WARNING_DISK_SPACE,
 	WARNING_SNAPSHOT_SPACE,
 	WARNING_MEMBER_IDS,
+	WARNING_BACKUP,
 	WARNING_KINDS
 };
 
@@ -75,6 +76,8 @@ void warning_clear(enum warning_kind kind);
  */
 void warning_measure(enum warning_kind kind, uint64_t used, uint64_t limit,
 		     bool refuses);
+/* Report an @age and its @limit, in seconds. @text raises @kind, and NULL clears it. */
+void warning_age(enum warning_kind kind, uint64_t age, uint64_t limit, const char *text);
 
 const char *warning_name(enum warning_kind kind);
 struct warning_state warning_state(enum warning_kind kind);

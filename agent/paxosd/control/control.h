@@ -26,7 +26,7 @@ void control_show(const char *state, const char *text);
 
 extern const struct peer_handler query_handler, relay_handler;
 
-void *capacity_run(void *unused);
+void *capacity_run(const char *config);
 void *kv_quorum_run(void *unused);
 void *relay_run(void *unused);
 void *leases_run(void *unused);

@@ -696,6 +696,19 @@ tests:
         eval_time: 20m
         exp_samples: []
 
+  - name: a backup that is overdue after a boot has time to run
+    interval: 1m
+    input_series:
+      - {series: 'paxos_warning{kind="backup"}', values: 1x5 0x3 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 26m
+        exp_samples:
+          - {labels: '{alertname="PaxosBackupOverdue",kind="backup"}', value: 1}
+
   - name: alerts on what fills up fire with the first sample
     interval: 1m
     input_series:

@@ -97,6 +97,7 @@ int main(int argc, char **argv)
 	warning_measure(WARNING_STORE_SPACE, 1, 2, false);
 	warning_measure(WARNING_DISK_SPACE, 1, 2, false);
 	warning_measure(WARNING_MEMBER_IDS, 1, 2, false);
+	warning_age(WARNING_BACKUP, 1, 2, NULL);
 	metrics_print(stdout, &sources);
 	return !!fflush(stdout);
 }

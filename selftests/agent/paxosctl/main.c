@@ -364,7 +364,7 @@ int main(void)
 
 	failed = cmocka_run_group_tests_name("paxosctl: words", tests, NULL,
 					     NULL);
-	failed += test_reserved();
+	failed += test_reserved() + test_retention();
 	return failed + test_messages() + test_quorum() + test_child() +
 	       test_entry() + test_fence() + test_dlm() + test_lock() +
 	       test_snapshot() + test_standing() + test_sizes() + test_volume();

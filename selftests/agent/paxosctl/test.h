@@ -32,6 +32,7 @@ int test_fence(void);
 int test_dlm(void);
 int test_lock(void);
 int test_snapshot(void);
+int test_retention(void);
 int test_volume(void);
 
 #endif

@@ -104,6 +104,7 @@ ask_agents() {
 	prints before 2 kv get "$T" --quorum kept
 	rm -f "$work/saved"
 	ctl 1 snapshot save "$work/saved"
+	[ "$programs" != today ] || prints snapshot.gz 1 backup "$T" -c "$PAXOS_RUN/1.conf" -d "$work"
 }
 
 # Where a filesystem uses the DLM, the package does not restart them.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* System calls that take a path, and reading directories. There are no symbolic links. */
+/* System calls that take a path, and reading directories. */
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -47,12 +47,24 @@ static int place_create(struct place *place, mode_t mode)
 	return 0;
 }
 
+/* Only open() follows a link, and only to a name in the same directory. */
+static void place_follow(struct place *place)
+{
+	if (!place->inode || !S_ISLNK(place->inode->mode))
+		return;
+	memset(place->name, 0, sizeof(place->name));
+	inode_read(place->inode, place->name, sizeof(place->name) - 1, 0);
+	place->inode = tree_child(place->directory, place->name);
+}
+
 static int path_open(int from, const char *path, int flags, mode_t mode)
 {
 	struct place place;
 	int error = flags & (O_CREAT | O_TRUNC) ? storage_change(true) : 0;
 
 	error = error ?: place_find(&place, from, path);
+	if (!error && !(flags & O_EXCL))
+		place_follow(&place);
 	if (!error && flags & O_CREAT && (!place.inode || flags & O_EXCL))
 		error = place_create(&place, S_IFREG | (mode & 0700));
 	if (error || !place.inode)
@@ -113,6 +125,20 @@ LIBC(int, mkdirat, int from, const char *path, mode_t mode)
 LIBC(int, mkdir, const char *path, mode_t mode)
 {
 	return __wrap_mkdirat(AT_FDCWD, path, mode);
+}
+
+LIBC(int, symlinkat, const char *target, int from, const char *path)
+{
+	struct place place;
+	const int error = storage_change(true) ?: place_find(&place, from, path) ?:
+			  place_create(&place, S_IFLNK | 0777);
+
+	if (error)
+		return libc_result(error);
+	/* A short target is part of the inode. */
+	inode_write(place.inode, target, strlen(target), 0);
+	inode_sync(place.inode);
+	return 0;
 }
 
 /* May @inode be removed, by a call that expects a @directory or a file? */
@@ -290,4 +316,24 @@ LIBC(int, closedir, DIR *listing)
 
 	free(listing);
 	return __wrap_close(fd);
+}
+
+LIBC(int, scandirat, int from, const char *path, struct dirent ***list, void *filter, void *order)
+{
+	const int fd = __wrap_openat(from, path, O_RDONLY | O_DIRECTORY);
+	DIR *listing = fd < 0 ? NULL : __wrap_fdopendir(fd);
+	size_t n;
+
+	if (filter)
+		fail("scandirat with a filter is not simulated");
+	if (!listing)
+		return -1;
+	*list = calloc(listing->n, sizeof(**list));
+	for (n = 0; n < listing->n; n++) {
+		(*list)[n] = malloc(sizeof(struct dirent));
+		*(*list)[n] = listing->entries[n];
+	}
+	qsort(*list, n, sizeof(**list), order);
+	__wrap_closedir(listing);
+	return n;
 }
