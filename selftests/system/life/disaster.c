@@ -21,18 +21,23 @@ static struct {
 bool runbook_back_up(struct step *step)
 {
 	struct node *node = node_pick(step, pick(step, 4) ? VOTER : LEAVING, NULL);
+	const char *command = pick(step, 2) ? "snapshot save -w 60s " BACKUP : "backup -c " CONFIG;
 	const uint64_t begun = world_now;
+	const struct process *saved;
+	char file[128];
 
 	node = node ?: node_pick(step, VOTER, NULL);
-	if (!node->host->kernel || run(step, node, "paxosctl snapshot save -w 60s " BACKUP)->status)
+	saved = node->host->kernel ? run(step, node, "paxosctl %s", command) : NULL;
+	if (!saved || saved->status)
 		return false;
+	sscanf(strstr(saved->out.text, " in "), " in %127s", file);
 	/* It must be on the disk by now. */
 	if (step->interrupted && node->host->kernel) {
 		narrate("host%u loses its power", NUMBER(node));
 		host_cut_power(node->host);
 	}
 	hosts[0].disk = hosts[0].disk ?: disk_new();
-	if (!tree_copy(node->host, BACKUP, &hosts[0], BACKUP))
+	if (!tree_copy(node->host, file, &hosts[0], BACKUP))
 		fail("host%u has lost the backup that it wrote", NUMBER(node));
 	backup.begun = begun;
 	backup.era = history_era;
