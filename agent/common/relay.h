@@ -33,6 +33,8 @@ enum relay_command {
 	 * Any member answers this: outcome is the leader's id, or 0; text is its
 	 * address; epoch is the feature level; slot is the set of members whose next
 	 * generation is to vote; elapsed is the set of voters, or 0 before version 1.6.
+	 * After 1.6, error is ENOENT if @member is set, and is no member or has a later
+	 * @generation.
 	 */
 	RELAY_LEADER,
 	/*
@@ -51,6 +53,7 @@ enum relay_command {
  * @discards: of RELAY_RENEW: the member still has a state, and will delete it; likewise
  * @address_size: 4 or 16; 0: no address
  * @timeout: in ms
+ * @generation: of RELAY_LEADER: that of the host which asks as @member
  * @scope: of a link-local address, on the host where the command was given
  */
 struct relay_request {
@@ -66,7 +69,10 @@ struct relay_request {
 	__u8 address_size;
 	__be16 port;
 	__le32 timeout;
-	__le32 scope;
+	union {
+		__le32 scope;
+		__le32 generation;
+	};
 	__u8 address[16];
 };
 _Static_assert(sizeof(struct relay_request) == 32, "on the wire");

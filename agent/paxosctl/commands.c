@@ -446,8 +446,8 @@ const struct command commands[] = {
 		.most = 1,
 		.summary = "Remove a host from the group",
 		.about = "Refused if too few voters would be up, or if the host uses a lockspace or a\n"
-			 "volume. A leader that removes its own host steps down. Leave the agent of the\n"
-			 "removed host running until the others have a leader in the new epoch.",
+			 "volume. A leader that removes its own host steps down. If the host still runs,\n"
+			 "use paxosctl leave there, instead of this command or after it.",
 		.options = member_options,
 		.run = run_member_remove,
 	},
@@ -463,6 +463,16 @@ const struct command commands[] = {
 			 "the new one is enough (from feature level 5).",
 		.options = member_wait_options,
 		.run = run_member_replace,
+	},
+	{
+		.name = "leave",
+		.operands = "",
+		.summary = "Take this host out of its group",
+		.about = "Shows what the group will survive, and asks. Then removes this host's member,\n"
+			 "waits until the others have a leader, disables the agent, deletes the group from\n"
+			 "the kernel, and sets the state aside. If this was interrupted, run it again.",
+		.options = leave_options,
+		.run = run_offline,
 	},
 	{
 		.name = "campaign",

@@ -361,7 +361,7 @@ int run_member_move(const struct arguments *arguments)
 static void advise_removed(const char *id)
 {
 	if (!print_json)
-		print("on its host, once its agent has logged the removal and the others have a leader: stop and disable paxosd, delete the group (paxosctl group del) and the StateDirectory; below feature level 5, id %s is never used again\n",
+		print("if its host still exists, run paxosctl leave there; below feature level 5, id %s is never used again\n",
 		      id);
 }
 

@@ -34,6 +34,8 @@ const struct option_spec rejoin_options[] = {
 	OPTION_END
 };
 
+const struct option_spec leave_options[] = { OPTION_CONFIG, OPTION_YES, OPTION_END };
+
 int run_offline(const struct arguments *arguments)
 {
 	const char *words[2 * ARGUMENTS_MAX + OPERANDS_MAX + 7] = { "paxosd" };

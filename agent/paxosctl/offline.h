@@ -9,6 +9,7 @@
 #define OPTION_CONFIG { "config", 'c', "FILE", "this host's file for paxosd" }
 #define OPTION_YES { "yes", 'y', NULL, "do not ask" }
 
+extern const struct option_spec leave_options[];
 extern const struct option_spec snapshot_restore_options[];
 extern const struct option_spec recover_options[];
 extern const struct option_spec rejoin_options[];

@@ -184,9 +184,11 @@ a_host_joins() {
 
 a_host_leaves() {
 	runbook 'A host leaves' 1
-	until_true is 3 wait member
-	until_true decides 1
+	printed 'Remaining voters: 1 2'
+	HOST=3 until_true not unit_runs
+	refused 1 'never founds it again' shell 3 "paxosd init $CONF"
 	runbook 'A host leaves' 2
+	printed 'already removed'
 	until_true is_fine 1
 	is 1 voters 2
 	ends_well 1 2

@@ -6,8 +6,8 @@ _paxosd()
 	local words='' current=${COMP_WORDS[COMP_CWORD]}
 
 	case $COMP_CWORD-${COMP_WORDS[1]} in
-	1-*) words='config setup init join invite reload force recover verify snapshot --check --state-directory
-		--help --version' ;;
+	1-*) words='config setup init join invite reload force leave recover verify snapshot --check
+		--state-directory --help --version' ;;
 	2-snapshot) words='show restore' ;;
 	esac
 	mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")

@@ -5,6 +5,7 @@
 #include "base/warnings.h"
 #include "common/placement.h"
 #include "control/failover.h"
+#include "kernel/consumer.h"
 
 /* The services in one state of health: how many, and what is wrong with the first. */
 struct tally {
@@ -71,6 +72,26 @@ int failover_measure(struct paxos_client *store)
 		warn_of(WARNING_NO_STANDBY, &tallies[PLACEMENT_NO_STANDBY]);
 	was_down = tallies[PLACEMENT_DOWN].n;
 	return 0;
+}
+
+const char *failover_held(struct netlink *kernel, uint32_t group, uint8_t id)
+{
+	static struct placement placement;
+	const struct paxos_result *list;
+	struct consumers consumers;
+	struct paxos_client *store;
+	bool held = false;
+
+	if (consumer_list(kernel, group, &consumers) || !consumers_have_store(&consumers))
+		return NULL;
+	store = paxos_client_open(group);
+	if (!store)
+		return NULL;
+	list = placement_list(store, NULL, PAXOS_F_LOCAL);
+	for (size_t at = 0; !held && !list->error && placement_next(&placement, list, &at);)
+		held = placement_holder(&placement) == id;
+	paxos_client_close(store);
+	return held ? placement.name : NULL;
 }
 
 void failover_clear(void)

@@ -52,6 +52,12 @@ const char *members_names(uint64_t set, char text[256])
 	return text;
 }
 
+/* A host that returns under a removed id replays that removal. */
+bool members_lost_self(const struct group_state *state)
+{
+	return state->removed && state->epoch >= state->generation;
+}
+
 const struct group_member *members_find(const struct group_state *state,
 					uint8_t id)
 {
@@ -131,7 +137,7 @@ static void tell_members(const struct members *members,
 			say_about(LOG_NOTICE,
 				  SAY(.event = SAY_MEMBER_REMOVED, .peer = id),
 				  id == self ?
-				  "member %u was removed, epoch %u. That is this host: once the others have a leader, stop and disable its agent, delete its group (paxosctl group del) and StateDirectory; to come back it needs an id that was never used" :
+				  "member %u was removed, epoch %u. That is this host: run paxosctl leave here" :
 				  "member %u was removed: epoch %u", id,
 				  next->epoch);
 	}

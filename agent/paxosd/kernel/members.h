@@ -45,5 +45,7 @@ const struct group_member *members_find(const struct group_state *state,
 bool members_same_host(const union address *a, const union address *b);
 /* How far this host's agent is from its kernel, in ports. */
 int members_distance(const struct config *config);
+/* Has this host been removed? */
+bool members_lost_self(const struct group_state *state);
 
 #endif

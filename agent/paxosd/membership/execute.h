@@ -16,5 +16,9 @@ bool relay_execute(struct netlink *netlink, uint32_t group, int from,
 		   const struct relay_request *request,
 		   struct relay_answer *answer);
 void relay_finish(struct netlink *netlink, struct relay_answer *answer);
+/* For a command beside the agent: have the leader execute @request, here or through the agent. */
+struct config;
+void relay_ask(const struct config *config, const struct relay_request *request,
+	       struct relay_answer *answer);
 
 #endif

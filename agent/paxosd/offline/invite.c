@@ -58,21 +58,6 @@ static uint8_t free_id(const struct group_state *state, uint64_t former)
 	return id;
 }
 
-static void ask_leader(const struct config *config, const struct relay_request *request,
-		       struct relay_answer *answer)
-{
-	struct netlink netlink = { 0 };
-
-	*answer = (struct relay_answer){ .status = RELAY_UNREACHED, .text = "it has no leader" };
-	if (request->leader && request->leader != config->self) {
-		control_relay(config->group, request, answer);
-	} else if (request->leader && relay_execute(&netlink, config->group, -1, request, answer)) {
-		agent_wait(&(struct pollfd){ .fd = netlink_fd(&netlink), .events = POLLIN }, 1, -1);
-		relay_finish(&netlink, answer);
-	}
-	netlink_close(&netlink);
-}
-
 /* Does a quorum confirm that @epoch is the latest? A leader alone may have been deposed. */
 static bool is_current(struct netlink *netlink, uint32_t group, uint32_t epoch)
 {
@@ -139,7 +124,7 @@ static uint8_t add(struct netlink *netlink, const struct config *config,
 		bit = 1ULL << (request.member - 1);
 		/* A leader that ignores .exclusive must not demote a voter. */
 		request.role = state->voters & bit ? PAXOS_NL_ROLE_VOTER : PAXOS_NL_ROLE_LEARNER;
-		ask_leader(config, &request, &answer);
+		relay_ask(config, &request, &answer);
 		if (le16toh(answer.error) == EALREADY && !is_current(netlink, config->group, epoch))
 			answer = (struct relay_answer){ .status = RELAY_UNKNOWN };
 		if (answer.status == RELAY_ANSWERED &&

@@ -376,6 +376,9 @@ members_come_and_go() {
 	until_true prints before 4 kv get kept
 	offers relay epoch 2 member promote "$T" 4
 	ctl 1 member remove "$T" 4
+	if [ "$programs" = today ]; then
+		ctl 4 leave --yes -c "$PAXOS_RUN/4.conf"
+	fi
 }
 
 # restart_as CLUSTER: host 1 is its only member, and has the store.

@@ -24,7 +24,6 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @enabled: paxosd@one starts at boot
  * @active: systemd keeps paxosd@one running
  * @refused: that has exited with 3, and @last_words
- * @removed: it has logged its removal
  * @former: it is a member of a cluster that is being succeeded, and has no clients
  * @lost_end: it is wounded, and may lack the end of its log
  * @lost_heard: its file "heard" was damaged
@@ -41,7 +40,7 @@ struct node {
 	struct host *host;
 	enum role role;
 	unsigned int id, damaged_in;
-	bool busy, wounded, off, enabled, active, refused, removed, begins_late, lost_end;
+	bool busy, wounded, off, enabled, active, refused, begins_late, lost_end;
 	bool lost_heard, former;
 	bool started_over, skipped;
 	uint64_t troubled, held;
@@ -134,6 +133,8 @@ void node_set_up(struct step *step, struct node *node);
 /* paxosd invite, paxosd join, and the start of its agent. */
 void node_invite(struct step *step, struct node *node);
 void node_await_vote(struct node *node);
+/* paxosctl leave, until it succeeds. */
+void node_leave(struct step *step, struct node *node);
 /* Bring back a wounded member with an empty state directory. */
 void node_rejoin(struct step *step, struct node *node);
 bool runbook_join(struct step *step);

@@ -304,11 +304,29 @@ static struct node *node_dismiss(struct step *step)
 	return node;
 }
 
+/* paxosctl leave cannot reach this systemd, so its deletion of the group ends the agent. */
+void node_leave(struct step *step, struct node *node)
+{
+	struct patience patience = { 0 };
+	const struct process *process;
+
+	node->role = LEAVING;
+	node_switch_on(node);
+	while ((process = run(step, node, "paxosctl leave --yes -c " CONFIG))->status) {
+		if (strstr(process->err.text, "Stop the agent"))
+			service_stop(node);
+		if (!patience_left(&patience))
+			fail("host%u: paxosctl leave keeps failing: %s", NUMBER(node), last_line(process));
+	}
+	service_stop(node);
+	if (tree_has(node->host, STATE, "*.wal") || !tree_has(node->host, STATE "/..", "1.removed-*"))
+		fail("host%u has left, but has a log, or no record of its removal", NUMBER(node));
+}
+
 bool runbook_leave(struct step *step)
 {
 	const bool dead = cluster_can_spare() && !pick(step, 3);
 	struct node *node = node_dismiss(step);
-	const uint64_t since = world_now;
 
 	if (!node)
 		return false;
@@ -316,15 +334,12 @@ bool runbook_leave(struct step *step)
 		node->wounded = true;
 		node_switch_off(node);
 	}
-	insist_elsewhere(step, node, "paxosctl member remove %u", node->id);
-	while (!dead && !node->removed && (life_calm() < 10 * SECOND || world_now < since + 10 * SECOND))
-		task_sleep(100 * MILLISECOND);
-	insist_elsewhere(step, node, "paxosctl health");
-	if (!dead) {
-		service_stop(node);
-		run(NULL, node, "paxosctl group del 1");
-		node_wipe(node);
-	}
+	if (dead || !pick(step, 3))
+		insist_elsewhere(step, node, "paxosctl member remove %u", node->id);
+	if (dead && pick(step, 2))
+		insist_elsewhere(step, node, "paxosctl health");
+	else
+		node_leave(step, node);
 	node_retire(node);
 	return true;
 }
@@ -457,10 +472,15 @@ bool runbook_move(struct step *step)
 	const bool alone = nodes_count(VOTER) < 3;
 	struct node *from = alone ? node_pick(step, VOTER, NULL) : node_wound(step);
 	struct node *to = node_pick(step, SPARE, NULL);
-	char address[32];
+	char address[32], record[80], *cluster;
 
 	if (!from)
 		return false;
+	/* The new machine was never a member. */
+	cluster = config_get(from, "Cluster");
+	snprintf(record, sizeof(record), STATE ".removed-%s", cluster);
+	tree_remove(to->host, record);
+	free(cluster);
 	node_switch_on(to);
 	service_stop(from);
 	run(NULL, from, "paxosctl group del 1");

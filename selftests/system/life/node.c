@@ -78,7 +78,6 @@ static void agent_says(struct process *process, const char *line)
 	node->begins_late |= !!strstr(line, "will never know earlier ones");
 	node->started_over |= !!strstr(line, " starts over. ");
 	node->skipped |= !!strstr(line, " continues after the snapshot at slot ");
-	node->removed |= !!strstr(line, "That is this host: once the others have a leader");
 	if (strstr(line, " leads, ballot "))
 		sscanf(line, "paxosd: group 1: member %u", &last_leader);
 	check_journal(node, line);
@@ -249,7 +248,6 @@ void node_retire(struct node *node)
 	node->role = SPARE;
 	node->enabled = false;
 	node->wounded = false;
-	node->removed = false;
 	node->begins_late = false;
 	node->busy = false;
 }

@@ -26,6 +26,7 @@ static const struct path {
 	{ "a damaged log is salvaged" },
 	{ "an old member rejoins a new history" },
 	{ "agents found a cluster", "founds group" },
+	{ "a host leaves", "This host has left." },
 	{ "a member sets its state aside", " starts over. " },
 	{ "that is interrupted, and resumed", "has given up its state" },
 	{ "a repair trims the log to fit", "to fit its disk, the repaired log" },

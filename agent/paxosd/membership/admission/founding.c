@@ -9,6 +9,7 @@
 #include "membership/admission/founding.h"
 #include "membership/membership.h"
 #include "storage/evidence.h"
+#include "storage/removal.h"
 
 #define TEXT_SIZE (WAL_CLUSTER_NAME_SIZE + 40)
 
@@ -66,7 +67,8 @@ enum founding_stage founding_load(bool kernel_started)
 
 	founding_print(filed, &process.filed);
 	state_read(&storage.state, "founders", recorded, sizeof(recorded) - 1);
-	if (kernel_started || evidence_of_a_past(&storage.state))
+	if (kernel_started || evidence_of_a_past(&storage.state) ||
+	    removal_is_recorded(&process.filed))
 		own = FOUNDING_PAST;
 	else if (!founding_is_allowed(&storage.state) || process.filed.omitted)
 		own = FOUNDING_UNKNOWN;

@@ -182,6 +182,7 @@ a_full_store_costs_no_lease() {
 an_armed_host_is_not_removed() {
 	refused 1 'host 3 is armed' on 1 paxosctl member remove 3
 	refused 1 'host 2 is armed' on 3 paxosctl member replace 2 4 10.77.0.4
+	refused 1 'this host is armed' on 3 paxosctl leave --yes -c "$PAXOS_RUN/3.conf"
 	unharmed
 }
 
