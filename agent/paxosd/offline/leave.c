@@ -116,14 +116,14 @@ static int leave_withdraw(struct group_state *state, uint8_t self, bool has_log)
 		if (found && (leader.error ||
 			      (members_lost_self(state) && !(le64toh(leader.elapsed) >> (self - 1) & 1))))
 			return 0;
+		if (!has_log && !leave_is_member(state)) {
+			say_notice("this host has no log, so it removes no member. If paxosctl member list on another host still shows this one, remove it there");
+			return 0;
+		}
 		if (found && state->state != PAXOS_NL_STATE_RUNNING) {
 			say_error("member %u is still in the group, but does not run on this host. Start its agent, and repeat this command",
 				  self);
 			return -1;
-		}
-		if (!found && !has_log && !leave_is_member(state)) {
-			say_notice("no leader answers, and this host has no log. If paxosctl member list on another host still has this one, remove it there");
-			return 0;
 		}
 		request.leader = state->leader;
 		if (leave_is_member(state) && (found || state->leader == self))

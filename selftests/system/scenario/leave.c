@@ -211,6 +211,7 @@ SCENARIO(a_replaced_host_removes_nobody)
 	cut(3, 1, 0);
 	cut(3, 2, 0);
 	leave_by_command(3);
+	REFUSED(0, "it removes no member", 3, LEAVE);
 	check_fine();
 }
 
