@@ -475,6 +475,7 @@ a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 	cluster start 3
 	grep 'copied from other members' "$PAXOS_RUN/3.log"
 	same_logs 1 3
+	[ "$modules" != 158e80b ] || ctl 3 leave --yes -c "$PAXOS_RUN/3.conf"
 }
 
 no_command_or_daemon_was_left_out() {
