@@ -584,6 +584,15 @@ const struct command commands[] = {
 		.run = run_confirm,
 	},
 	{
+		.name = "resume",
+		.operands = "",
+		.summary = "Undo a stop that another host has caused",
+		.about = "Shows why this member has stopped and what resuming risks, asks, and restarts\n"
+			 "its agent with the state that it had. Switch the other host off first.",
+		.options = resume_options,
+		.run = run_offline,
+	},
+	{
 		.name = "trust",
 		.operands = "",
 		.summary = "Keep this member's state where members differ",

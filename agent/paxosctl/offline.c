@@ -35,6 +35,7 @@ const struct option_spec rejoin_options[] = {
 };
 
 const struct option_spec leave_options[] = { OPTION_CONFIG, OPTION_YES, OPTION_END };
+const struct option_spec resume_options[] = { OPTION_CONFIG, OPTION_YES, OPTION_END };
 
 int run_offline(const struct arguments *arguments)
 {

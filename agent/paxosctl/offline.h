@@ -13,6 +13,7 @@ extern const struct option_spec leave_options[];
 extern const struct option_spec snapshot_restore_options[];
 extern const struct option_spec recover_options[];
 extern const struct option_spec rejoin_options[];
+extern const struct option_spec resume_options[];
 
 /*
  * Become paxosd, with the same command and options. --config is required if the command has

@@ -378,6 +378,7 @@ members_come_and_go() {
 	ctl 1 member remove "$T" 4
 	if [ "$programs" = today ]; then
 		ctl 4 leave --yes -c "$PAXOS_RUN/4.conf"
+		ctl 1 resume -c "$PAXOS_RUN/1.conf" | grep 'nothing to undo'
 	fi
 }
 

@@ -17,6 +17,9 @@ struct whole {
 
 #define WHOLE_SIZE (sizeof(struct heard_file) + sizeof(struct heard_generations))
 
+/* This member has a leader, and enough others have accepted its disk. */
+static atomic_bool accepted;
+
 static uint32_t crc_of(const struct whole *whole)
 {
 	return wal_crc(0, (const uint8_t *)whole, offsetof(struct heard_file, crc));
@@ -91,6 +94,8 @@ uint64_t heard_merge(const struct group_state *state)
 	uint64_t renewed = 0;
 	unsigned int i;
 
+	if (state->leader && state->untold != ~0ULL)
+		atomic_store(&accepted, true);
 	for (i = 0; i < state->n_members; i++) {
 		const struct group_member *member = &state->members[i];
 		const uint8_t id = member->id;
@@ -185,7 +190,10 @@ static void keep_first_other(void)
 void heard_keep(bool idle)
 {
 	const uint64_t now = agent_now();
+	static bool settled;
 
+	if (!settled && atomic_load(&accepted))
+		settled = !state_remove(&storage.state, HEARD_RESUMED);
 	keep_first_other();
 	if (!idle && now < membership.heard_kept + KEEP_NS)
 		return;
@@ -199,4 +207,15 @@ void heard_close(void)
 	if (atomic_load(&process.has_failed) && !membership.heard[process.config.self])
 		return;
 	write_file(true);
+}
+
+int heard_forget(void)
+{
+	struct whole whole = { .file.magic = HEARD_MAGIC };
+	unsigned int id;
+
+	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
+		membership.heard[id] = id != process.config.self && membership.heard[id];
+	fill(&whole);
+	return state_overwrite(&storage.state, "heard", &whole, WHOLE_SIZE, true);
 }

@@ -22,6 +22,8 @@ struct group_state;
 #define HEARD_MAGIC	"paxohrd1"
 #define HEARD_KEEP_MS	10000	/* the file lags by at most this */
 #define HEARD_FORKED	PAXOS_NL_DOUBLE	/* see agent_forked() */
+/* This file exists from `paxosctl resume` until the other members have accepted the disk. */
+#define HEARD_RESUMED	"resumed"
 
 /**
  * struct heard_file - the whole file, little-endian
@@ -72,5 +74,7 @@ void heard_restore(void);
 void heard_keep(bool idle);
 /* Write and sync the file, once no other thread runs. */
 void heard_close(void);
+/* Keep only which members were heard, and sync the file. 0, or -1 with errno. */
+int heard_forget(void);
 
 #endif
