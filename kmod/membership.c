@@ -189,8 +189,12 @@ static int check_renewal(struct paxos_group *group, struct genl_info *info,
 		return REFUSE(info, -EKEYREVOKED, "member %u was removed", id);
 	if (!paxos_config_has(config, id))
 		return REFUSE(info, -ENOENT, "there is no member %u", id);
-	/* It would be safe, but a stray copy must not put out a healthy member. */
-	if (paxos_members_up(group, paxos_now()) & paxos_member_bit(id))
+	/*
+	 * It would be safe, but a stray copy must not put out a healthy member. If the copy
+	 * has taken its address, the member can no longer answer, but its Probes arrive.
+	 */
+	if (paxos_members_up(group, paxos_now()) & paxos_member_bit(id) ||
+	    group->transport.probes[id].alive)
 		return REFUSE(info, -EBUSY, "member %u is still up", id);
 	return change->addressed ? check_place(group, info, &change->wanted) : 0;
 }

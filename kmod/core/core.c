@@ -266,6 +266,18 @@ static void call_defer(struct paxos_core *core)
 	core->linger = min(core->linger, core->now + PAXOS_LINGER_US);
 }
 
+/* A copy shares the sender's address, and only a Witness says which host sent it. */
+static enum paxos_drop receive_barred(struct paxos_core *core,
+				      const struct paxos_message *message)
+{
+	enum paxos_drop drop = PAXOS_DROP_SENDER;
+
+	if (message->type == PAXOS_WITNESS || message->type == PAXOS_WITNESS_REPLY)
+		drop = paxos_witness_receive(core, message);
+	paxos_call_end(core);
+	return drop;
+}
+
 enum paxos_drop paxos_core_receive(struct paxos_core *core,
 				   const struct paxos_message *message,
 				   u64 now)
@@ -283,6 +295,8 @@ enum paxos_drop paxos_core_receive(struct paxos_core *core,
 	core->now = max(core->now, now);
 	if (paxos_config_has(&core->config, message->from)) {
 		peer = &core->peers[message->from];
+		if (core->barred & paxos_member_bit(message->from))
+			return receive_barred(core, message);
 		peer->heard = core->now;
 		peer->commit = max(peer->commit, message->commit);
 	}

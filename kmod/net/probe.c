@@ -7,6 +7,7 @@
  * So the answer does not depend on a leader or on what agents say about each
  * other. No vote depends on it.
  */
+#define ALIVE_ROUNDS (PAXOS_SILENCE_US / PAXOS_PROBE_US + 1)
 
 /* Send a Probe or its answer to @place; NULL: to the member's endpoint. */
 void paxos_probe_at(struct paxos_group *group, u8 type, u8 to, u32 stamp,
@@ -48,6 +49,7 @@ void paxos_probe_watch(struct paxos_group *group, u64 now)
 			u64 heard = max(probe->heard,
 					group->core.peers[id].heard);
 
+			probe->alive -= !!probe->alive;
 			paxos_roam_search(group, id, now);
 			if (heard && now < heard + PAXOS_PROBE_US)
 				continue;
@@ -113,6 +115,8 @@ enum paxos_drop paxos_probe_receive(struct paxos_group *group,
 	if (message->type == PAXOS_PROBE_REPLY)
 		return probe_reply(group, message, now);
 	group->transport.probes[message->from].asked = now;
+	if (message->probe.incarnation)
+		group->transport.probes[message->from].alive = ALIVE_ROUNDS;
 	paxos_probe_at(group, PAXOS_PROBE_REPLY, message->from, message->stamp,
 		       NULL);
 	return PAXOS_DROP_NONE;

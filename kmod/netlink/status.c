@@ -104,12 +104,12 @@ static int member_put_path(struct sk_buff *skb, const struct paxos_path *path)
 	return path->narrow ? nla_put_u8(skb, PAXOS_A_MEMBER_NARROW, 1) : 0;
 }
 
-/* A member that came back with less, or that two hosts are. */
-static int member_put_lacks(struct sk_buff *skb, const struct paxos_peer *peer)
+/* A member that came back with less, that two hosts are, or whose copy has run ahead. */
+static int member_put_lacks(struct sk_buff *skb, const struct paxos_peer *peer, bool barred)
 {
 	BUILD_BUG_ON(PAXOS_NL_DOUBLE != PAXOS_NUMBER_MAX);
 	return member_put_u64(skb, PAXOS_A_MEMBER_LACKS,
-			      peer->lacks || peer->known == PAXOS_NUMBER_MAX ?
+			      peer->lacks || peer->known == PAXOS_NUMBER_MAX || barred ?
 			      peer->known : 0);
 }
 
@@ -138,7 +138,7 @@ static int peer_put(struct sk_buff *skb, const struct paxos_group *group,
 		return -EMSGSIZE;
 	return paxos_divergence_put_member(skb, group, id) ?:
 	       member_put_path(skb, &group->transport.paths[id]) ?:
-	       member_put_lacks(skb, peer) ?:
+	       member_put_lacks(skb, peer, group->core.barred & paxos_member_bit(id)) ?:
 	       member_put_interface(skb, group, id) ?:
 	       member_put_u64(skb, PAXOS_A_MEMBER_INSTANCE, peer->instance) ?:
 	       member_put_ago(skb, PAXOS_A_MEMBER_HEARD, heard, now) ?:

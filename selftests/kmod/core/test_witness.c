@@ -589,6 +589,61 @@ static void test_two_hosts(void **state)
 	cluster_free(c);
 }
 
+/* A host with @instance asks member 1 as member 3, and knows too much of its disk. */
+static void accuse(struct cluster *c, u64 instance)
+{
+	struct paxos_core *core = core_of(c, 1);
+	const struct paxos_message question = {
+		.type = PAXOS_WITNESS,
+		.from = 3,
+		.to = 1,
+		.epoch = core->config.epoch,
+		.stamp = 1,
+		.witness.mine = instance,
+		.witness.known = core->durable + 100,
+	};
+
+	paxos_core_receive(core, &question, c->now);
+}
+
+static void test_fork_beside_its_original(void **state)
+{
+	struct cluster *c = after_work();
+
+	accuse(c, 1001);
+	assert_drop(PAXOS_DROP_SENDER, say_prepare(c, 3, 1, B(9, 3), 1));
+	run(c, 3000 * MS);
+	host_crash(c, 3);
+	run(c, 20000 * MS);
+	accuse(c, 1001);
+	assert_int_equal(core_of(c, 1)->state, PAXOS_RUNNING);
+	assert_true(core_of(c, 1)->barred);
+	run(c, 15000 * MS);
+	assert_false(core_of(c, 1)->barred);
+	cluster_free(c);
+}
+
+static void test_witness_that_has_restarted(void **state)
+{
+	struct cluster *c = after_work();
+
+	host_crash(c, 3);
+	accuse(c, 1001);
+	run(c, 6000 * MS);
+	accuse(c, 1001);
+	assert_int_equal(core_of(c, 1)->forgot, core_of(c, 1)->durable + 100);
+	cluster_free(c);
+}
+
+static void test_witness_that_has_heard_a_twin(void **state)
+{
+	struct cluster *c = after_work();
+
+	accuse(c, core_of(c, 3)->settings.instance);
+	assert_true(core_of(c, 1)->forgot == PAXOS_NUMBER_MAX);
+	cluster_free(c);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -629,6 +684,12 @@ int main(void)
 		     test_moved_and_back),
 		TEST("two hosts with one id: both stop", test_two_hosts),
 		TEST("late answers to a former life prove no twin", test_a_twin_keeps_asking),
+		TEST("a copy that has run ahead stops nobody beside its original",
+		     test_fork_beside_its_original),
+		TEST("law 3: a witness that has restarted is no such copy",
+		     test_witness_that_has_restarted),
+		TEST("law 3: a witness that changes its mind has heard a twin",
+		     test_witness_that_has_heard_a_twin),
 	};
 
 	return RUN_TESTS(tests);
