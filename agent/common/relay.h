@@ -33,8 +33,8 @@ enum relay_command {
 	 * Any member answers this: outcome is the leader's id, or 0; text is its
 	 * address; epoch is the feature level; slot is the set of members whose next
 	 * generation is to vote; elapsed is the set of voters, or 0 before version 1.6.
-	 * After 1.6, error is ENOENT if @member is set, and is no member or has a later
-	 * @generation.
+	 * After 1.6, if @member is set, error is EADDRINUSE if that has the request's address.
+	 * Without an address, it is ENOENT if that is no member or has a later @generation.
 	 */
 	RELAY_LEADER,
 	/*

@@ -88,7 +88,7 @@ static bool is_wrong(const struct group_view *view, char text[TEXT_SIZE])
 	for (i = 0; i < view->n_members; i++)
 		if (view->members[i].lacks.known) {
 			snprintf(text, TEXT_SIZE,
-				 "member %u has lost votes and must be replaced: see paxosctl status",
+				 "member %u has lost votes, or a copy of it runs: see paxosctl status",
 				 view->members[i].id);
 			return true;
 		}
@@ -168,7 +168,8 @@ static bool find_problems(const struct group_view *view, char line[LINE_SIZE])
 	add_links(line, view);
 	add_warnings(line, &view->warnings.list, false);
 	if (!line[0] && warnings_degraded(&view->warnings))
-		add_problem(line, "a voter does not count at the moment: see paxosctl top");
+		add_problem(line, warnings_second_host(&view->warnings) ?:
+				  "a voter does not count at the moment: see paxosctl top");
 	return line[0];
 }
 

@@ -358,7 +358,7 @@ static void print_too_old(const struct group_view *view)
 	}
 }
 
-/* Members that have lost votes, and must be replaced. */
+/* Members that have lost votes. */
 static void print_forgotten(const struct group_view *view)
 {
 	const struct member_view *member;
@@ -366,21 +366,19 @@ static void print_forgotten(const struct group_view *view)
 	unsigned int i;
 
 	if (view->twin.known)
-		print("  another host with this address took part as member %u, too, %s ago: stop it, and delete its StateDirectory, which is a copy\n",
+		print("  another host with this address took part as member %u, too, %s ago: find out which of the two is the copy, and switch it off\n",
 		      view->self, print_duration(ago, view->twin.value * 1000000));
 	for (i = 0; i < view->n_members; i++) {
 		member = &view->members[i];
 		if (!member->lacks.known)
 			continue;
 		if (member->lacks.value == PAXOS_NL_DOUBLE)
-			print("  two hosts take part as member %u, so neither votes any more: stop both, and",
+			print("  two hosts take part as member %u, so neither votes: switch the copy off, and see paxosctl status on the original\n",
 			      member->id);
 		else
 			print("  the disk of member %u went back in time (it held record %" PRIu64
-			      "), so it no longer votes:",
+			      "), or a copy of it has run ahead, so it no longer votes: see paxosctl status there\n",
 			      member->id, member->lacks.value);
-		print(" run paxosctl member replace %u NEW ADDRESS\n",
-		      member->id);
 	}
 }
 

@@ -404,14 +404,14 @@ static void say_reason(const struct group_view *view, char *reason)
 		break;
 	case PAXOS_NL_WAIT_FORGOT:
 		snprintf(reason, VIEW_REASON_SIZE,
-			 "the disk of this member went back in time: it held records up to %" PRIu64
-			 ", and started with fewer. It has lost votes and cannot vote again: see OLDER COPIES in paxosd(8), or run paxosctl member replace %u NEW ADDRESS on another host",
-			 view->forgot.value, view->self);
+			 "the disk of this member went back in time, or a copy of another host has run ahead: that host knows of record %" PRIu64
+			 ", which this disk lacks. If a copy was running, switch it off and run paxosctl resume on every host; otherwise see OLDER COPIES in paxosd(8), and run paxosctl rejoin",
+			 view->forgot.value);
 		break;
 	case PAXOS_NL_WAIT_DOUBLE:
 		snprintf(reason, VIEW_REASON_SIZE,
-			 "another host takes part as member %u, so neither votes: stop them, and run paxosctl member replace %u NEW ADDRESS on another host",
-			 view->self, view->self);
+			 "another host takes part as member %u, so this one has stopped voting. Switch the copy off and, unless AutoReplace brings the original back, run paxosctl rejoin there, or paxosctl resume on every host if there is no quorum",
+			 view->self);
 		break;
 	case PAXOS_NL_WAIT_PATH:
 		say_path(view, reason);

@@ -31,11 +31,26 @@ bool warning_is_note(const struct control_warning *warning)
 	return !strcmp(warning->kind, "copy");
 }
 
+static const char *second_host_in(const struct control_warning *warning, unsigned int n)
+{
+	for (; n--; warning++)
+		if (!strcmp(warning->kind, "second_host"))
+			return warning->text;
+	return NULL;
+}
+
+const char *warnings_second_host(const struct warnings *warnings)
+{
+	return second_host_in(warnings->list.warnings, warnings->list.n) ?:
+	       second_host_in(warnings->health.causes, warnings->health.n_causes);
+}
+
 bool warnings_degraded(const struct warnings *warnings)
 {
 	const struct control_health *health = &warnings->health;
 
-	return health->n_faults || health->survives < health->should_survive;
+	return health->n_faults || health->survives < health->should_survive ||
+	       warnings_second_host(warnings);
 }
 
 static bool is_fault(const struct control_health *health, const struct control_warning *warning)

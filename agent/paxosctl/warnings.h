@@ -30,6 +30,8 @@ void warnings_get(uint32_t group, unsigned int ms, struct warnings *warnings);
 const char *warnings_critical(const struct warnings *warnings);
 /* A copy for testing is meant to stay inert. */
 bool warning_is_note(const struct control_warning *warning);
+/* The text with which any member warns of two hosts with one id, or NULL. */
+const char *warnings_second_host(const struct warnings *warnings);
 /* Is there a fault, or less redundancy than there should be? */
 bool warnings_degraded(const struct warnings *warnings);
 /* One indented line each. */

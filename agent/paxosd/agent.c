@@ -116,14 +116,14 @@ bool agent_forgot_late(void)
 	process.refuses = true;
 	if (lost == HEARD_FORKED) {
 		agent_fail_as(SAY(.event = SAY_FORGOT, .peer = self),
-			      "member %u is the only voter of its log, but other hosts of its cluster are at a later epoch: this log is new or an older copy, and would be a second history. The cluster lacks whatever this host has acknowledged from it; until it reboots, paxosctl snapshot save --rescue FILE saves that. Empty %s and run paxosd setup, or below feature level 5, join under a new id",
-			      self, process.config.state_directory);
+			      "member %u is the only voter of its log, but other hosts of its cluster are at a later epoch, so this log would be a second history. If those hosts are copies, switch them off and run paxosctl resume -c %s; otherwise save what this host has acknowledged before it reboots (paxosctl snapshot save --rescue FILE), and run paxosctl rejoin -c %s",
+			      self, agent.path, agent.path);
 		return true;
 	}
 	agent_fail_as(SAY(.event = SAY_FORGOT, .peer = self),
-		      "the disk of member %u went back in time: it once held records up to %" PRIu64
-		      ", started with fewer, and has voted since. Acknowledged values may be lost: see OLDER COPIES in paxosd(8). Replace the member under a new id: paxosctl member replace %u NEW ADDRESS on another host. From feature level 5, empty its state directory and run paxosd setup instead",
-		      self, lost, self);
+		      "another host knows of record %" PRIu64
+		      ", which this disk lacks: either the disk of member %u went back in time and it has voted since, or that host is a copy that has run ahead. If a copy was running, switch it off and run paxosctl resume -c %s on every host; otherwise acknowledged values may be lost: see OLDER COPIES in paxosd(8), and run paxosctl rejoin -c %s",
+		      lost, self, agent.path, agent.path);
 	return true;
 }
 
@@ -156,8 +156,9 @@ bool agent_forgot(const struct group_state *state)
 
 	if (state->superseded) {
 		process.refuses = true;
-		agent_fail("a later generation has taken the place of this host as member %u. To bring this host back instead, stop the other one, empty %s, and run paxosd setup",
-			   self, process.config.state_directory);
+		agent.displaced = process.config.durability == PAXOS_NL_DURABILITY_SYNC;
+		agent_fail("a later generation has taken the place of this host as member %u. To bring this host back instead, switch the other one off and, unless AutoReplace does it, run paxosctl rejoin -c %s",
+			   self, agent.path);
 		return true;
 	}
 	/* The verdict is not about files that were put back since. */
@@ -171,17 +172,17 @@ bool agent_forgot(const struct group_state *state)
 	}
 	process.refuses = true;
 	agent.older_copy = state->forgot != PAXOS_NL_DOUBLE;
+	agent.displaced = state->forgot == PAXOS_NL_DOUBLE;
 	if (state->forgot == PAXOS_NL_DOUBLE)
 		agent_fail_as(SAY(.event = SAY_DOUBLE, .peer = self),
-			      "another host takes part as member %u of group %u, so this one must not vote again: stop both, and replace the member under a new id: paxosctl member replace %u NEW ADDRESS, on another host",
-			      self, process.config.group, self);
+			      "another host takes part as member %u of group %u, so this one has stopped voting. Switch the copy off and, unless AutoReplace brings the original back, run paxosctl rejoin -c %s there, or paxosctl resume on every host if there is no quorum",
+			      self, process.config.group, agent.path);
 	else
 		agent_fail_as(SAY(.event = SAY_FORGOT, .peer = self),
 			      "the disk of member %u went back in time: others know that it held records up to %" PRIu64
 			      ", and %s ended with %" PRIu64
-			      ". It has lost votes and must not vote again. Put the newer files back, or replace the member under a new id: paxosctl member replace %u NEW ADDRESS, on another host. From feature level 5, it returns by itself with AutoReplace, or after you empty the directory and run paxosd setup. If the others have no quorum, keep the files, and run paxosctl recover on a member that has not stopped",
-			      self, state->forgot, wal->path,
-			      ended, self);
+			      ". If a copy of another host was running, switch it off and run paxosctl resume -c %s on every host. Otherwise this member has lost votes: unless AutoReplace brings it back, put the newer files back, or run paxosctl rejoin -c %s (below feature level 5, paxosctl member replace %u NEW ADDRESS on another host). If the others have no quorum, run paxosctl recover on a member that has not stopped",
+			      self, state->forgot, wal->path, ended, agent.path, agent.path, self);
 	return true;
 }
 
@@ -216,7 +217,7 @@ int agent_run(void)
 	if (!atomic_load(&process.has_failed))
 		systemd_ready(&process.config);
 	repaired = wait_for_end();
-	if (!repaired && !(agent.older_copy && process.config.auto_replace))
+	if (!repaired && !((agent.older_copy || agent.displaced) && process.config.auto_replace))
 		systemd_stopping();
 	if (!atomic_load(&process.has_failed))
 		hand_over();

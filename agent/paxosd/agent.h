@@ -20,6 +20,7 @@
  * @reload: an eventfd that tells the heart thread to take @fresh
  * @reloaded: an eventfd: it has taken @fresh
  * @older_copy: it has lost votes, and has not voted since
+ * @displaced: another host has taken part as this member
  * @threads: by enum thread
  */
 struct agent {
@@ -33,6 +34,7 @@ struct agent {
 	int reload;
 	int reloaded;
 	atomic_bool older_copy;
+	atomic_bool displaced;
 	pthread_t threads[THREADS];
 };
 

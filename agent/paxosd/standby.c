@@ -8,11 +8,38 @@
 #include "agent.h"
 #include "base/systemd.h"
 #include "base/wait.h"
+#include "peer/keys.h"
+#include "peer/route.h"
 #include "standby.h"
+#include "storage/evidence.h"
 
 #define LOOK_MS	1000	/* for a client of the control socket that says nothing */
+#define TELL_NS	500000000
 
 static atomic_bool signalled;
+/* Whom to tell that this host waits. It is a copy, because the main thread adds contacts. */
+static struct config told;
+
+/*
+ * Another host may be running as this member, and get all that is sent to their address. So say
+ * that this one waits in a way that needs no answer: a heartbeat with no count and no challenge.
+ */
+static void standby_tell(void)
+{
+	struct heartbeat bare = { .from = told.self, .group = told.group };
+	struct heartbeat_filter filter = { 0 };
+	uint8_t bytes[HEARTBEAT_SIZE_MAX];
+	unsigned int i;
+
+	for (i = 0; i < told.n_members; i++) {
+		bare.to = told.members[i].id;
+		if (bare.to == told.self)
+			continue;
+		keys_filter(&told, &filter);
+		route_send(bare.to, LINK_FIRST, &told.members[i].heartbeat, bytes,
+			   heartbeat_pack(bytes, &bare, &filter, true));
+	}
+}
 
 bool standby_is_signalled(void)
 {
@@ -28,11 +55,15 @@ void *standby_run(void *unused __attribute__((unused)))
 	};
 	struct systemd_watchdog watchdog = { 0 };
 	struct signalfd_siginfo signal;
-	uint64_t ms;
+	uint64_t ms, due = 0;
 
 	pthread_setname_np(pthread_self(), "standby");
 	systemd_watch(&watchdog, agent_now());
 	while (!events[0].revents && !signalled) {
+		if (agent_now() >= due) {
+			due = agent_now() + TELL_NS;
+			standby_tell();
+		}
 		ms = systemd_beat(&watchdog, agent_now()) / 1000000 + 1;
 		events[2].fd = control_wait(agent_now());
 		if (agent_wait(events, 3, MIN(ms, LOOK_MS)))
@@ -58,6 +89,8 @@ int standby_enter(void)
 		return 0;
 	if (transport.heart_socket < 0 && start_mute(!agent_log_is_damaged()))
 		return -1;
+	if (agent.older_copy || agent.displaced || state_has(&storage.state, EVIDENCE_REASON))
+		told = process.config;
 	process.standby = true;
 	/* It has only failed to start the group. */
 	process.refuses = false;

@@ -34,7 +34,7 @@ block() {
 }
 unblock() { on 1 nft flush ruleset; }
 first_refuses() {
-	refused 3 'second history.*paxosd setup' shell 1 "timeout $PATIENCE paxosd $CONF"
+	refused 3 'second history.*paxosctl rejoin' shell 1 "timeout $PATIENCE paxosd $CONF"
 }
 
 a_cluster_grows_from_one_host() {

@@ -46,14 +46,15 @@ static bool copy_explain(const struct group_state *state)
 static int copy_undo(const struct group_state *state)
 {
 	const struct config *config = &process.config;
+	const bool sync = config->durability == PAXOS_NL_DURABILITY_SYNC;
 
 	heard_load();
-	if (state_write(&storage.state, HEARD_RESUMED, "", 0) || heard_forget()) {
+	if ((sync && state_write(&storage.state, HEARD_RESUMED, "", 0)) || heard_forget()) {
 		say_error("%s: cannot write: %s", config->state_directory, strerror(errno));
 		return -1;
 	}
-	if (!state->instance || config->durability == PAXOS_NL_DURABILITY_MEMORY ||
-	    !group_del(&netlinks.attached, config->group))
+	/* Without a log, the group has the only copy of the votes. */
+	if (!state->instance || !sync || !group_del(&netlinks.attached, config->group))
 		return 0;
 	say_error("cannot delete group %u: %s", config->group, netlinks.attached.error);
 	return -1;

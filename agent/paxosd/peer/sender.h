@@ -16,6 +16,7 @@
 
 enum sender_verdict {
 	SENDER_MEMBER,		/* the host that the kernel talks to */
+	SENDER_NEW,		/* at its address, but the kernel knows another instance */
 	SENDER_UNPROVEN,	/* perhaps: count it as a sign of life */
 	SENDER_OTHER,		/* another host: ignore it */
 	SENDER_REPLAY,
@@ -31,6 +32,9 @@ enum sender_verdict {
  * @other: where that one is
  * @other_barred: at the member's own address, on the link that is not in use
  * @split_since, @split_heard: when a third member first and last vouched for it
+ * @instances: of the heartbeats in @last, for SENDER_MEMBER and SENDER_NEW
+ * @new_heard: when the last SENDER_NEW came
+ * @waiting_heard: when a host last said that it waits
  * @last: the newest of each kind; apart, so that a copy that was started more
  *	often cannot make the member's heartbeats look like replays
  * @challenge: begins afresh with @last, so that nothing can be heard twice
@@ -46,6 +50,9 @@ struct sender {
 	bool other_barred;
 	uint64_t split_since;
 	uint64_t split_heard;
+	uint64_t instances[SENDER_NEW + 1];
+	uint64_t new_heard;
+	uint64_t waiting_heard;
 	struct heartbeat_last last[SENDER_UNPROVEN + 1];
 	struct challenge challenge;
 };
@@ -61,6 +68,8 @@ enum sender_verdict sender_judge(struct sender *sender,
 bool sender_judge_barred(struct sender *sender, const struct group_member *member,
 			 const struct heartbeat *heartbeat,
 			 const union address *source, uint64_t now);
+/* A host at @source waits to become the member. True: the member has its address, and runs. */
+bool sender_judge_waiting(struct sender *sender, const union address *source, uint64_t now);
 /* Is another host ignored for longer than kernels need to follow a restart? */
 bool sender_lasts(const struct sender *sender, uint64_t now);
 /*

@@ -53,7 +53,7 @@ mutant foreign-group-gets-a-repair test_scrub no_log_is_repaired_for_a_kernel_th
 
 # Only the process that was given a generation stores it. It is dropped before a new log.
 mutant refused-generation-is-stored test_lifecycle no_combination_of_facts_breaks_a_rule \
-	lifecycle.c 'facts->lasts ? ACTION_REFUSE' 'facts->lasts ? ACTION_ADMIT'
+	lifecycle.c '(facts) ? ACTION_REFUSE' '(facts) ? ACTION_ADMIT'
 mutant foreign-generation-is-stored test_generation a_kernel_gives_its_generation_only_to_its_own_log \
 	membership/admission/generation.c 'state.instance != storage.wal.instance' 'false'
 mutant copy-keeps-the-generation net/generation a_copy_on_another_machine_does_not_displace_the_original \

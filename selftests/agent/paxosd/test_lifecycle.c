@@ -35,6 +35,7 @@ static bool combine(struct lifecycle_facts *facts, unsigned int n)
 	facts->asked = digit(&n, 2);
 	facts->answer = digit(&n, CLAIM_GRANTED + 1);
 	facts->lasts = digit(&n, 2);
+	facts->in_place = digit(&n, 2);
 	facts->founders = digit(&n, FOUNDING_PAST + 1);
 	facts->heard = digit(&n, 2);
 	return !n;
@@ -49,6 +50,9 @@ static bool is_blank(const struct lifecycle_facts *facts)
 static bool is_allowed(const struct lifecycle_facts *facts, struct lifecycle_step step)
 {
 	const bool repairs = step.cause == CAUSE_DAMAGE && facts->repair != LOG_HOPELESS;
+	const bool twin = facts->in_place &&
+			  (step.cause == CAUSE_INTERRUPTED || step.cause == CAUSE_OLDER_COPY ||
+			   step.cause == CAUSE_DISPLACED);
 
 	if (facts->kernel == KERNEL_FOREIGN && step.cause != CAUSE_NONE)
 		return step.action == ACTION_REFUSE;
@@ -69,11 +73,12 @@ static bool is_allowed(const struct lifecycle_facts *facts, struct lifecycle_ste
 		       (facts->founders == FOUNDING_STARTED ||
 			(facts->founders == FOUNDING_READY && !facts->heard));
 	case ACTION_ASK:
-		if (step.cause == CAUSE_DAMAGE || step.cause == CAUSE_OLDER_COPY)
+		if (step.cause == CAUSE_DAMAGE || step.cause == CAUSE_OLDER_COPY ||
+		    step.cause == CAUSE_DISPLACED)
 			return facts->automatic;
 		return step.cause != CAUSE_NO_LOG || facts->automatic || facts->set_up;
 	case ACTION_WAIT:
-		return repairs || !(facts->answer == CLAIM_TAKEN && facts->lasts);
+		return repairs || twin || !(facts->answer == CLAIM_TAKEN && facts->lasts);
 	case ACTION_NEW_ID:
 		return step.cause == CAUSE_LOST_MEMORY && facts->automatic && !facts->generations;
 	default:

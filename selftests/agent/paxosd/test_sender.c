@@ -81,6 +81,32 @@ static void test_split_needs_two_hosts_that_take_part(void **state)
 	assert_true(splits(10, true, true, AWAY));
 }
 
+static enum sender_verdict beat_later(uint64_t life, uint64_t instance)
+{
+	now += 100000000;
+	return beat(HOME, life, instance);
+}
+
+static void test_copy_with_the_same_address(void **state)
+{
+	(void)state;
+	/* A restart. */
+	assert_int_equal(beat_later(1, 7), SENDER_MEMBER);
+	assert_int_equal(beat_later(9, 8), SENDER_NEW);
+	assert_int_equal(beat_later(9, 8), SENDER_NEW);
+	member.instance = 8;
+	assert_int_equal(beat_later(9, 8), SENDER_MEMBER);
+	heartbeat.count = 0;
+	assert_int_equal(beat_later(1, 7), SENDER_REPLAY);
+	/* It was none: the first host still runs. */
+	assert_int_equal(beat_later(1, 7), SENDER_NEW);
+	heartbeat.count = 100;
+	assert_int_equal(beat_later(9, 8), SENDER_MEMBER);
+	assert_int_equal(beat_later(1, 7), SENDER_OTHER);
+	member.instance = 7;
+	assert_int_equal(beat_later(1, 7), SENDER_MEMBER);
+}
+
 static void test_copy_of_an_older_build(void **state)
 {
 	(void)state;
@@ -118,7 +144,7 @@ static void test_replays_count_per_host(void **state)
 	assert_int_equal(beat(HOME, 4, 7), SENDER_REPLAY);
 	assert_int_equal(beat(NAT, 4, 0), SENDER_REPLAY);
 	sender_expect(&sender, address(AWAY));
-	assert_int_equal(beat(AWAY, 4, 8), SENDER_MEMBER);
+	assert_int_equal(beat(AWAY, 4, 8), SENDER_NEW);
 }
 
 #define TEST(name) cmocka_unit_test_setup(test_##name, begin)
@@ -128,6 +154,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(copy_is_ignored),
 		TEST(split_needs_two_hosts_that_take_part),
+		TEST(copy_with_the_same_address),
 		TEST(copy_of_an_older_build),
 		TEST(copy_cannot_have_the_member_replaced),
 		TEST(nat_changes_only_the_port),

@@ -120,7 +120,7 @@ static void tell_divergence(const struct election_driver *driver,
 		say_notice("group %u: values are applied here again", group);
 }
 
-/* Members that must be replaced, because they have lost votes. */
+/* Members that have lost votes. */
 static void tell_forgotten(const struct election_driver *driver,
 			   const struct group_state *state)
 {
@@ -133,17 +133,17 @@ static void tell_forgotten(const struct election_driver *driver,
 		say_about(LOG_CRIT,
 			  SAY(.event = SAY_DOUBLE,
 			      .peer = process.config.self),
-			  "group %u: another host with this one's address takes part as member %u, too. It has a copy of this disk: stop it, and delete its StateDirectory",
+			  "group %u: another host with this one's address takes part as member %u, too. Find out which of the two is the copy, and switch it off",
 			  group, process.config.self);
 	for (id = 1; (lacks || doubles) && id <= PAXOS_NL_MEMBERS_MAX; id++) {
 		if (lacks & 1ULL << (id - 1))
 			say_about(LOG_CRIT, SAY(.event = SAY_FORGOT, .peer = id),
-				  "group %u: the disk of member %u went back in time, so it does not vote again: see its log, and replace it: paxosctl member replace %u NEW ADDRESS",
-				  group, id, id);
+				  "group %u: the disk of member %u went back in time, or a copy of it has run ahead, so it stops voting. Its log says what to do",
+				  group, id);
 		if (doubles & 1ULL << (id - 1))
 			say_about(LOG_CRIT, SAY(.event = SAY_DOUBLE, .peer = id),
-				  "group %u: two hosts take part as member %u, so neither may vote again: stop both, and replace the member: paxosctl member replace %u NEW ADDRESS",
-				  group, id, id);
+				  "group %u: two hosts take part as member %u, so both stop voting. Switch the copy off, and see the log of the original",
+				  group, id);
 	}
 }
 
