@@ -29,6 +29,7 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @lost_heard: its file "heard" was damaged
  * @begins_late: it has logged that its log begins after slot 1
  * @started_over: it has logged that it has set its state aside
+ * @renewed: it has logged its new generation
  * @skipped: it has logged that it continues after a snapshot
  * @damaged_in: the boot of its host in which its files were last damaged
  * @troubled: until when its agent has a reason to exit with 1
@@ -42,7 +43,7 @@ struct node {
 	unsigned int id, damaged_in;
 	bool busy, wounded, off, enabled, active, refused, begins_late, lost_end;
 	bool lost_heard, former;
-	bool started_over, skipped;
+	bool started_over, renewed, skipped;
 	uint64_t troubled, held;
 	struct process *agent, *clients[2];
 	char last_words[600], repair_error[600];
@@ -53,6 +54,8 @@ struct node {
 extern struct node nodes[HOSTS_MAX];
 /* The group's feature level, and the highest id that it has had. */
 extern unsigned int cluster_level, cluster_last_id;
+/* A clone has run in this life. */
+extern bool cluster_cloned;
 
 #define for_each_node(node) for (node = nodes; node < nodes + HOSTS_MAX; node++)
 #define for_each_member(node) for_each_node(node) if (node->role == SPARE) {} else
@@ -150,6 +153,12 @@ bool runbook_restore(struct step *step);
 bool runbook_recover(struct step *step);
 bool mistake_older_copy(struct step *step);
 bool mistake_init_again(struct step *step);
+
+/* clone.c. @copy gets the disk and the address of @node, and stays off. */
+void node_clone(struct node *copy, const struct node *node, bool same_machine);
+/* Switch it off, and make it a spare again. */
+void node_unclone(struct node *copy);
+bool mistake_clone(struct step *step);
 
 /* damage.c, which needs the simulated disk. A guest has none of these. */
 #pragma weak fault_damage

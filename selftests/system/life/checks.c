@@ -32,15 +32,18 @@ static void check_promotion(unsigned int id)
 void check_journal(const struct node *node, const char *line)
 {
 	static const char *const never[] = {
-		"divergence at", "contradicts", "takes part as member", "two hosts take part",
-		"is not served",
+		"divergence at", "contradicts", "is not served",
 	};
+	static const char *const twins[] = { "takes part as member", "two hosts " };
 	const char *disk = strstr(line, "the disk of member ");
 	unsigned int i, id;
 
 	for (i = 0; i < COUNT(never); i++)
 		if (strstr(line, never[i]))
 			fail("host%u reports what no fault explains: %s", NUMBER(node), line);
+	for (i = 0; i < COUNT(twins); i++)
+		if (strstr(line, twins[i]) && !cluster_cloned)
+			fail("host%u reports a clone, but there is none: %s", NUMBER(node), line);
 	/* A join that was cut short leaves files, but no log. */
 	if (strstr(line, " starts over. ") && !node->wounded &&
 	    (tree_has(node->host, STATE "/evidence.new", "*.wal") || !strstr(line, "room: 0")))

@@ -217,12 +217,12 @@ static void node_await_verdict(struct step *step, struct node *node)
 {
 	struct patience patience = { 0 };
 
-	node->started_over = false;
+	node->renewed = false;
 	service_start(node);
-	while (!node->refused && !node->started_over)
+	while (!node->refused && !node->renewed)
 		if (!patience_left(&patience))
 			fail("host%u has lost its votes, and nobody stops it", NUMBER(node));
-	if (node->started_over) {
+	if (node->renewed) {
 		node_await_vote(node);
 		node->wounded = false;
 		return;

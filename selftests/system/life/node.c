@@ -77,6 +77,7 @@ static void agent_says(struct process *process, const char *line)
 		strcpy(node->repair_error, node->last_words);
 	node->begins_late |= !!strstr(line, "will never know earlier ones");
 	node->started_over |= !!strstr(line, " starts over. ");
+	node->renewed |= !!strstr(line, "this host is generation ");
 	node->skipped |= !!strstr(line, " continues after the snapshot at slot ");
 	if (strstr(line, " leads, ballot "))
 		sscanf(line, "paxosd: group 1: member %u", &last_leader);

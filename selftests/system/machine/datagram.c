@@ -17,12 +17,14 @@ bool network_is_local(uint32_t address)
 
 struct host *network_route(const struct host *from, uint32_t address, enum traffic traffic)
 {
-	struct host *to;
+	struct host *to, *best = NULL;
 
 	for (to = &hosts[1]; to <= &hosts[HOSTS_MAX]; to++)
-		if (to->kernel && to->address == address)
-			return network.blocked[from->number][to->number] & traffic ? NULL : to;
-	return NULL;
+		if (to->kernel && to->address == address &&
+		    !(network.blocked[from->number][to->number] & traffic) &&
+		    (!best || network.precedence[to->number] > network.precedence[best->number]))
+			best = to;
+	return best;
 }
 
 uint64_t network_delay(void)

@@ -24,7 +24,8 @@ enum traffic {
 
 /*
  * By the numbers of sender and receiver: @blocked is an enum traffic. @loss, in percent, and the
- * additional delay @detour apply to datagrams.
+ * additional delay @detour apply to datagrams. Of several hosts with one address, a sender reaches
+ * the one that it is not cut off from and that has the highest @precedence, as if by ARP.
  */
 extern struct network {
 	uint64_t delay, jitter;
@@ -33,6 +34,7 @@ extern struct network {
 	uint8_t blocked[HOSTS_MAX + 1][HOSTS_MAX + 1];
 	uint8_t loss[HOSTS_MAX + 1][HOSTS_MAX + 1];
 	uint64_t detour[HOSTS_MAX + 1][HOSTS_MAX + 1];
+	unsigned int precedence[HOSTS_MAX + 1];
 } network;
 
 /* The running host to which @from can send @traffic for @address, or NULL. */
