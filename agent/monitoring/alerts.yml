@@ -163,7 +163,7 @@ groups:
           severity: critical
         annotations:
           summary: Member {{ $labels.member }} has lost votes
-          description: Replace it with paxosctl member replace.
+          description: Its disk was rolled back, or a copy of it runs. paxosctl status there says what to do.
 
       - alert: PaxosDiverged
         expr: paxos_member_diverged_slot > 0
