@@ -107,6 +107,8 @@ static void original_returns(bool same_machine)
 	check_log(6);
 	node_switch_on(NODE(3));
 	take_turns();
+	if (!same_machine)
+		REFUSED(1, "cannot be undone", 3, RESUME " --yes");
 	node_unclone(NODE(6));
 	ends_well();
 }
@@ -161,7 +163,8 @@ SCENARIO(a_host_that_was_replaced_at_another_address_stays_out)
 	char *text;
 
 	settle();
-	power_off(3);
+	cut(1, 3, TRAFFIC_ALL);
+	cut(2, 3, TRAFFIC_ALL);
 	node_clone(NODE(6), NODE(3), false);
 	node_renumber(NODE(6));
 	text = tree_read(&hosts[6], CONFIG);
@@ -171,10 +174,10 @@ SCENARIO(a_host_that_was_replaced_at_another_address_stays_out)
 	UNTIL(logged(1, "member 3 * is now a voter"));
 	power_off(6);
 	NODE(3)->wounded = true;
-	node_switch_on(NODE(3));
+	cut(1, 3, 0);
+	cut(2, 3, 0);
 	UNTIL(NODE(3)->refused);
-	CHECK(logged(3, "later generation * paxosctl rejoin"));
-	REFUSED(1, "cannot be undone", 3, RESUME " --yes");
+	CHECK(logged(3, "paxosctl rejoin") && logged(3, "at another address"));
 }
 
 static void isolate(unsigned int clone, enum traffic traffic)
