@@ -260,6 +260,15 @@ groups:
           summary: Another host uses a member's id and key
           description: Stop the copy. paxosctl status has its address.
 
+      - alert: PaxosTwoHistories
+        expr: paxos_warning{kind=~"successor|former_cluster"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Hosts of both an old cluster and its restored successor are up
+          description: paxosctl status names the other cluster, and the command to run.
+
       - alert: PaxosReloadFailed
         expr: paxos_warning{kind="reload"} == 1
         for: 5m

@@ -434,6 +434,10 @@ const char *view_reason(const struct group_view *view,
 		view_say_standing(view, reason);
 		return reason;
 	}
+	for (unsigned int i = 0; i < view->warnings.list.n; i++)
+		if (view->state == PAXOS_NL_STATE_RESTORING &&
+		    !strcmp(view->warnings.list.warnings[i].kind, "successor"))
+			return strcpy(reason, "this member takes no part, because its cluster has a successor");
 	say_reason(view, reason);
 	length = strlen(reason);
 	if (length && *view_other_key(view, other_key))

@@ -19,6 +19,7 @@
 #include "kernel/group.h"
 #include "membership/admission/heard.h"
 #include "reload.h"
+#include "succession.h"
 
 #define HAND_OVER_MS 2000
 #define RESUME_MS 1000
@@ -217,7 +218,8 @@ int agent_run(void)
 	if (!atomic_load(&process.has_failed))
 		systemd_ready(&process.config);
 	repaired = wait_for_end();
-	if (!repaired && !((agent.older_copy || agent.displaced) && process.config.auto_replace))
+	if (!repaired && !((agent.older_copy || agent.displaced) && process.config.auto_replace) &&
+	    succeeded_stage() != SUCCEEDED_CLOSING)
 		systemd_stopping();
 	if (!atomic_load(&process.has_failed))
 		hand_over();

@@ -61,6 +61,7 @@ int agent_open(void);
 int agent_run(void);
 
 #define START_LOST 1
+#define START_HELD 2	/* by a successor: see succession.h */
 /*
  * Attach to the kernel's group, restore it from the log, and bind the port for
  * heartbeats. Returns 0, or START_LOST if this member has lost its memory, or

@@ -6,6 +6,7 @@
 #include "common/daemon.h"
 #include "peer/server.h"
 #include "standby.h"
+#include "succession.h"
 
 enum {
 	IF_RUNNING	= 1 << 0,
@@ -39,6 +40,7 @@ static const struct {
 	[THREAD_REALTIME]	= { realtime_run, IF_RUNNING | IF_REALTIME },
 	[THREAD_SNAPSHOT]	= { snapshot_run, IF_RUNNING },
 	[THREAD_CAPACITY]	= { capacity_start, IF_RUNNING },
+	[THREAD_SUCCESSION]	= { succession_run, IF_RUNNING },
 	[THREAD_SERVE]		= { serve_run, 0 },
 	[THREAD_RELAY]		= { relay_run, IF_RUNNING },
 	[THREAD_LEASES]		= { leases_run, IF_RUNNING },

@@ -15,6 +15,7 @@ enum thread {
 	THREAD_REALTIME,	/* gives disk and heart real-time priority, within limits */
 	THREAD_SNAPSHOT,	/* saves and restores kernel subsystems */
 	THREAD_CAPACITY,	/* measures what can run out */
+	THREAD_SUCCESSION,	/* follows former clusters and successors in the store */
 	THREAD_SERVE,		/* answers other agents over TCP */
 	THREAD_RELAY,		/* forwards commands to the leader */
 	THREAD_LEASES,		/* asks the leader how long leases have left */

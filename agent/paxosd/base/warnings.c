@@ -34,6 +34,14 @@ static const struct kind {
 		.name = "state_directory",
 		.over = "the state directory is back",
 	},
+	[WARNING_SUCCESSOR] = {
+		.name = "successor",
+		.over = "no successor of this cluster is heard any more, or it is ignored",
+	},
+	[WARNING_FORMER_CLUSTER] = {
+		.name = "former_cluster",
+		.over = "no host of a former cluster is heard any more",
+	},
 	[WARNING_DAMAGE] = {
 		.name = "damage",
 		.over = "the state directory is no longer damaged",

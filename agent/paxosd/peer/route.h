@@ -33,7 +33,7 @@ int route_send(uint8_t id, enum link link,
 	       const union address *to, const void *bytes, size_t size);
 
 #define ROUTE_RECEIVE_MAX	256	/* datagrams in a row, so that a flood starves nothing */
-/* Open the next datagram on @fd. Returns an enum heartbeat_drop, or -1 if there is none. */
+/* Open the next datagram on @fd. Returns an enum heartbeat_drop; -1 for none, or a notice. */
 int route_receive(int fd, const struct heartbeat_filter *filter, struct heartbeat *heartbeat,
 		  union address *from);
 

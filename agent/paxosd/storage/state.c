@@ -246,7 +246,7 @@ static bool is_ours(const char *name)
 		"spare", "durable", "gap", "joined", "heard", "successor", "host-names",
 		"generation", "machine", "promote", "contacts", "needs-generation", "setup",
 		"founders", "snapshot.new", "snapshot.fetched", SWAP_DECIDED, SWAP_KEEPING,
-		EVIDENCE, EVIDENCE_REASON, "origin", STATE_STAGING, "resumed",
+		EVIDENCE, EVIDENCE_REASON, "origin", STATE_STAGING, "resumed", "succeeded",
 	};
 	const char *dot = strrchr(name, '.');
 	unsigned int i;

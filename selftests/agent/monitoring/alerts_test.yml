@@ -223,6 +223,10 @@ tests:
         values: 0x9 1x9
       - series: paxos_warning{kind="second_host"}
         values: 0x9 1x9
+      - series: paxos_warning{kind="successor"}
+        values: 0x9 1x9
+      - series: paxos_warning{kind="former_cluster"}
+        values: 0x9 1x9
       - series: paxos_warning{kind="second_link"}
         values: 0x9 1x9
       - series: paxos_warning{kind="member_ids"}
@@ -247,6 +251,8 @@ tests:
           - {labels: '{alertname="PaxosReloadFailed",kind="reload"}', value: 1}
           - {labels: '{alertname="PaxosVoterLacksState",kind="voter_state"}', value: 1}
           - {labels: '{alertname="PaxosSecondHost",kind="second_host"}', value: 1}
+          - {labels: '{alertname="PaxosTwoHistories",kind="successor"}', value: 1}
+          - {labels: '{alertname="PaxosTwoHistories",kind="former_cluster"}', value: 1}
           - {labels: '{alertname="PaxosSecondLinkUnusable",kind="second_link"}', value: 1}
           - {labels: '{alertname="PaxosMemberIdsRunningOut",kind="member_ids"}', value: 1}
           - {labels: '{alertname="PaxosDiskDamaged",kind="damage"}', value: 1}
