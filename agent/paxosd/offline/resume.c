@@ -8,6 +8,7 @@
 #include "agent.h"
 #include "kernel/group.h"
 #include "membership/admission/heard.h"
+#include "membership/succession/succeeded.h"
 #include "offline/resume.h"
 #include "offline/unit.h"
 #include "open.h"
@@ -60,7 +61,18 @@ static int copy_undo(const struct group_state *state)
 	return -1;
 }
 
+static bool successor_explain(const struct group_state *state __attribute__((unused)))
+{
+	return succeeded_explain();
+}
+
+static int successor_undo(const struct group_state *state __attribute__((unused)))
+{
+	return succeeded_resume();
+}
+
 static const struct stop stops[] = {
+	{ successor_explain, successor_undo },
 	{ copy_explain, copy_undo },
 };
 
@@ -107,6 +119,8 @@ int resume(const struct request *request)
 	if (!due) {
 		printf("no other host has stopped member %u: there is nothing to undo\n", self);
 		/* An earlier run may have been interrupted just before this. */
+		if (state_has(&storage.state, SUCCEEDED_FILE))
+			return unit_enable();
 		return state_has(&storage.state, HEARD_RESUMED) ? unit_enable() : 0;
 	}
 	state_close(&storage.state);
