@@ -17,6 +17,7 @@
 
 #define ADDRESS_KEYS	PAXOS_KEYS_LOCK PAXOS_ADDRESS_LOCK
 #define BATCH		16	/* keys that fit in an entry at every feature level */
+#define OLD_HOSTS_MS	1500	/* until an agent that has just started reports them */
 #define AGENT_MS	3000	/* it looks every 2 s */
 
 const struct option_spec confirm_options[] = {
@@ -216,9 +217,12 @@ static void await_agent(uint32_t group)
 
 static int confirm(struct store *store, const struct inert *inert)
 {
+	const uint64_t end = now_ms() + OLD_HOSTS_MS;
 	struct inert now;
 	int result;
 
+	while (inert->cause != INERT_COPY && now_ms() < end)
+		change_nap();
 	/* An old member may have booted while the question was open. */
 	result = ask(store, inert) ?: check(store, &now) ?: forget(store, inert, PAXOS_KEYS_DLM) ?:
 		 forget(store, inert, ADDRESS_KEYS) ?: activate(store, inert) ?: check(store, &now);
