@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <linux/hash.h>
+#include <linux/timex.h>
 #include "core/quorum.h"
 #include "group.h"
 
@@ -140,6 +142,7 @@ int paxos_request_read(struct paxos_group *group,
 	/* what this member holds may not be what was chosen */
 	if (!err && group->divergence.halted)
 		err = -EBADMSG;
+	group->core.noise = __hash_32(group->core.noise + random_get_entropy());
 	if (!err)
 		err = paxos_core_read(&group->core, deadline, request,
 				      paxos_now());

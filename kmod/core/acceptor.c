@@ -169,6 +169,15 @@ void paxos_acceptor_voted(struct paxos_core *core, u64 slot, u64 ballot)
 	core->n_ranges++;
 }
 
+/* Did this member vote for another value in the ballot of @item? Then its leader was reverted. */
+static bool accept_differs(const struct paxos_core *core, const struct paxos_item *item)
+{
+	const struct paxos_entry *entry = paxos_log_entry(&core->log, item->slot);
+
+	return entry && entry->ballot == item->ballot && entry->flags & PAXOS_ENTRY_VOTED &&
+	       !paxos_value_is(entry->value, item);
+}
+
 /*
  * First half of an Accept: check whether all of it can be done, and put the
  * values that it needs into core->values, and its first slot into *@first. A
@@ -193,6 +202,13 @@ static enum paxos_drop accept_check(struct paxos_core *core,
 			spare = paxos_value_spare(core, item.slot);
 		}
 		core->values[i] = NULL;
+		if (item.slot <= core->commit && accept_differs(core, &item)) {
+			/* The value that it has forgotten will stop it. */
+			paxos_learner_show(core, message->from, item.slot, item.slot,
+					   message->stamp);
+			drop = PAXOS_DROP_CONFLICT;
+			break;
+		}
 		if (item.slot <= core->commit)
 			continue;
 		drop = paxos_log_room(core, item.slot);

@@ -80,6 +80,8 @@ void paxos_core_stop(struct paxos_core *core, u64 now)
 	core->state = PAXOS_STOPPED;
 	paxos_forward_end(core);
 	paxos_read_end(core);
+	if (core->reverted)
+		paxos_revert_stop(core);
 	core->wake = PAXOS_NEVER;
 }
 
@@ -124,14 +126,6 @@ void paxos_observe(struct paxos_core *core, enum paxos_event event, u64 slot,
 	core->ops->event(core, event, slot, ballot);
 }
 
-/* A question carries the time, and an answer the stamp of its question. */
-static bool message_asks(u8 type)
-{
-	return type == PAXOS_PREPARE || type == PAXOS_ACCEPT ||
-	       type == PAXOS_COMMIT || type == PAXOS_FETCH ||
-	       type == PAXOS_READ;
-}
-
 /* Fill in the fields that every message has, and send it. */
 void paxos_message_send(struct paxos_core *core, u8 to, u8 type, u64 ballot,
 			struct paxos_message *message)
@@ -142,9 +136,9 @@ void paxos_message_send(struct paxos_core *core, u8 to, u8 type, u64 ballot,
 	message->epoch = core->config.epoch;
 	message->ballot = ballot;
 	message->commit = core->commit;
-	if (message_asks(type))
+	if (paxos_message_asks(type))
 		message->stamp = paxos_stamp(core, message->stamp == PAXOS_STAMP_MORE);
-	if (!core->superseded)
+	if (!core->superseded && !core->reverted)
 		core->ops->send(core, message);
 }
 
@@ -298,6 +292,9 @@ enum paxos_drop paxos_core_receive(struct paxos_core *core,
 		if (core->barred & paxos_member_bit(message->from))
 			return receive_barred(core, message);
 		peer->heard = core->now;
+		if (core->vouched && core->settings.durability == PAXOS_SYNC &&
+		    core->settings.instance && paxos_revert_suspected(core, message))
+			return PAXOS_DROP_UNVOUCHED;
 		peer->commit = max(peer->commit, message->commit);
 	}
 	/* A removed member that does not know it must not drive ballots up. */
@@ -326,7 +323,7 @@ void paxos_core_tick(struct paxos_core *core, u64 now)
 
 	core->now = max(core->now, now);
 	core->wake = PAXOS_NEVER;
-	if (core->superseded && core->state == PAXOS_RUNNING)
+	if ((core->superseded || core->reverted) && core->state == PAXOS_RUNNING)
 		paxos_core_stop(core, now);
 	if (core->state != PAXOS_RUNNING)
 		return;

@@ -63,6 +63,23 @@ static void pending_end(struct paxos_core *core, struct paxos_pending *pending,
 	core->ops->proposed(core, cookie, outcome, slot);
 }
 
+/*
+ * @item is chosen under the origin of @pending. If this host was reverted to a snapshot of its
+ * memory, it has used that origin twice, and only the bytes tell.
+ */
+static void pending_chosen(struct paxos_core *core, struct paxos_pending *pending,
+			   const struct paxos_item *item)
+{
+	if (!core->reverted &&
+	    (!pending->sent || (item->bytes != pending->value->bytes &&
+				!paxos_value_is(pending->value, item))))
+		paxos_reverted(core);
+	if (core->reverted)
+		pending_end(core, pending, PAXOS_OUTCOME_UNKNOWN, 0);
+	else
+		pending_end(core, pending, PAXOS_OUTCOME_CHOSEN, item->slot);
+}
+
 /* End a proposal that got no answer: law 7. */
 static void pending_expire(struct paxos_core *core,
 			   struct paxos_pending *pending)
@@ -115,8 +132,14 @@ static void forward_send(struct paxos_core *core, struct paxos_pending *pending)
 	};
 
 	forward_item(core, pending, &item);
-	paxos_message_send(core, core->leader, PAXOS_FORWARD, core->ballot,
-			   &message);
+	/* See forward_told(). */
+	if (pending->slot) {
+		const u64 slot = core->commit + (u32)(pending->slot - core->commit);
+
+		message = (struct paxos_message){ .fetch = { slot, slot } };
+	}
+	paxos_message_send(core, core->leader, pending->slot ? PAXOS_FETCH : PAXOS_FORWARD,
+			   core->ballot, &message);
 }
 
 /* Is it still to be handed over? A change is only for the leader that has checked it. */
@@ -363,7 +386,7 @@ void paxos_forward_accepted(struct paxos_core *core, u64 slot,
 	}
 	/* The leader has it, however long the disks take. */
 	pending = pending_find(core, origin->incarnation, origin->seq);
-	if (pending && pending->retry)
+	if (pending && pending->retry && !pending->slot)
 		pending->retry = core->now + PAXOS_SILENCE_US;
 }
 
@@ -373,11 +396,16 @@ void paxos_forward_delivered(struct paxos_core *core, u64 slot,
 {
 	const struct paxos_origin *origin = &value->origin;
 	struct paxos_pending *pending;
+	struct paxos_item item;
 
 	if (origin->member == core->settings.self) {
 		pending = pending_find(core, origin->incarnation, origin->seq);
+		paxos_value_item(value, slot, 0, &item);
 		if (pending)
-			pending_end(core, pending, PAXOS_OUTCOME_CHOSEN, slot);
+			pending_chosen(core, pending, &item);
+		else if (origin->incarnation == core->incarnation &&
+			 origin->seq >= core->next_seq && core->vouched)
+			paxos_reverted(core);
 	} else if (core->role == PAXOS_LEADER &&
 		   paxos_config_has(&core->config, origin->member)) {
 		paxos_log_entry(&core->log, slot)->flags |= PAXOS_ENTRY_UNTOLD;
@@ -589,6 +617,50 @@ enum paxos_drop paxos_forward_receive(struct paxos_core *core,
 	return taken ? PAXOS_DROP_NONE : drop;
 }
 
+/*
+ * A @done says that the origin of @pending is chosen in @slot, but not with which bytes. A member
+ * that lacks them fetches that one slot, unless it can soon deliver it. A vital value cannot
+ * depend on that: the leader may have trimmed the slot by then.
+ */
+static void forward_told(struct paxos_core *core, struct paxos_pending *pending,
+			 const struct paxos_message *done, u64 slot)
+{
+	const struct paxos_entry *entry = paxos_log_entry(&core->log, slot);
+	const bool held = entry && entry->value &&
+			  (entry->ballot == done->ballot || entry->flags & PAXOS_ENTRY_CHOSEN);
+	struct paxos_item item;
+
+	if (held || pending->vital) {
+		paxos_value_item(held ? entry->value : pending->value, slot, 0, &item);
+		pending_chosen(core, pending, &item);
+		return;
+	}
+	pending->slot = slot;
+	pending->retry = core->now + PAXOS_RTO_MIN_US;
+	paxos_wake(core, pending->retry);
+}
+
+/* End the proposals that wait for an item of @chosen, even if the log cannot take it. */
+bool paxos_forward_shown(struct paxos_core *core, const struct paxos_message *chosen)
+{
+	const u8 *at = chosen->body;
+	struct paxos_pending *pending;
+	struct paxos_item item;
+	bool ended = false;
+	u32 i;
+
+	for (i = 0; i < chosen->count && core->oldest_seq < core->next_seq; i++) {
+		at = paxos_wire_item(at, &item);
+		pending = pending_find(core, item.origin.incarnation, item.origin.seq);
+		if (!pending || item.origin.member != core->settings.self ||
+		    pending->slot != (u32)item.slot)
+			continue;
+		pending_chosen(core, pending, &item);
+		ended = true;
+	}
+	return ended;
+}
+
 enum paxos_drop paxos_forward_done(struct paxos_core *core,
 				   const struct paxos_message *message)
 {
@@ -600,8 +672,7 @@ enum paxos_drop paxos_forward_done(struct paxos_core *core,
 		pending = pending_find(core, message->done.incarnation, seq++);
 		if (!pending)
 			continue;
-		pending_end(core, pending, PAXOS_OUTCOME_CHOSEN,
-			    message->done.slot + __builtin_ctzll(slots));
+		forward_told(core, pending, message, message->done.slot + __builtin_ctzll(slots));
 		ended = true;
 	}
 	if (!paxos_from_leader(core, message) ||

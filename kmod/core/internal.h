@@ -102,6 +102,14 @@ static inline u32 paxos_stamp(const struct paxos_core *core, bool more)
 	return more ? ((u32)core->now & ~PAXOS_STAMP_KIND) | PAXOS_STAMP_MORE : (u32)core->now | 1;
 }
 
+/* A question carries the time, and an answer the stamp of its question. */
+static inline bool paxos_message_asks(u8 type)
+{
+	return type == PAXOS_PREPARE || type == PAXOS_ACCEPT ||
+	       type == PAXOS_COMMIT || type == PAXOS_FETCH ||
+	       type == PAXOS_READ;
+}
+
 static inline bool paxos_batching(const struct paxos_core *core, u8 id)
 {
 	return core->batching & paxos_member_bit(id);
@@ -164,12 +172,18 @@ void paxos_acceptor_flush(struct paxos_core *core);
 void paxos_witness_start(struct paxos_core *core);
 void paxos_witness_renew(struct paxos_core *core);
 void paxos_witness_tick(struct paxos_core *core);
+void paxos_witness_ask(struct paxos_core *core, u8 id);
 void paxos_witness_lags(struct paxos_core *core);
 void paxos_witness_doubt(struct paxos_core *core);
 void paxos_witness_recorded(struct paxos_core *core);
 u64 paxos_witness_durable(const struct paxos_core *core, u8 to);
 enum paxos_drop paxos_witness_receive(struct paxos_core *core,
 				      const struct paxos_message *message);
+
+/* revert.c */
+void paxos_reverted(struct paxos_core *core);
+void paxos_revert_stop(struct paxos_core *core);
+bool paxos_revert_suspected(struct paxos_core *core, const struct paxos_message *message);
 
 /* candidate.c */
 void paxos_candidate_begin(struct paxos_core *core);
@@ -280,6 +294,7 @@ int paxos_checkpoint_restore(struct paxos_core *core,
 /* forward.c */
 void paxos_forward_delivered(struct paxos_core *core, u64 slot,
 			     const struct paxos_value *value);
+bool paxos_forward_shown(struct paxos_core *core, const struct paxos_message *chosen);
 void paxos_forward_skipped(struct paxos_core *core);
 struct paxos_pending *paxos_pending_at(const struct paxos_core *core, u64 seq);
 int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,

@@ -405,6 +405,7 @@ static void learn_item(struct paxos_core *core, const struct paxos_item *item,
 enum paxos_drop paxos_learner_learn(struct paxos_core *core,
 				    const struct paxos_message *message)
 {
+	const bool ended = paxos_forward_shown(core, message);
 	const u8 *at = message->body;
 	u64 before = core->commit;
 	enum paxos_drop drop;
@@ -417,7 +418,7 @@ enum paxos_drop paxos_learner_learn(struct paxos_core *core,
 	}
 	drop = learn_check(core, message);
 	if (drop)
-		return drop;
+		return ended ? PAXOS_DROP_NONE : drop;
 	paxos_peer_answered(core, message, &core->peers[message->from].network);
 
 	for (i = 0; i < message->count; i++) {

@@ -131,6 +131,12 @@ struct paxos_join *paxos_join_place(struct paxos_join *places, u32 count,
 	return place;
 }
 
+static void join_empty(struct paxos_join *join)
+{
+	memset(join->have, 0, sizeof(join->have));
+	join->missing = (join->len + PAXOS_PART_UNIT - 1) / PAXOS_PART_UNIT;
+}
+
 void paxos_join_begin(struct paxos_join *join, const struct paxos_part *part,
 		      void *buffer)
 {
@@ -140,7 +146,7 @@ void paxos_join_begin(struct paxos_join *join, const struct paxos_part *part,
 	join->origin = part->item.origin;
 	join->len = len;
 	join->kind = part->item.kind;
-	join->missing = (len + PAXOS_PART_UNIT - 1) / PAXOS_PART_UNIT;
+	join_empty(join);
 	join->buffer = buffer;
 	/* the padding after the value */
 	memset(join->buffer + FRONT_MAX + len, 0, -len & 7);
@@ -149,8 +155,13 @@ void paxos_join_begin(struct paxos_join *join, const struct paxos_part *part,
 /* Take over what @part has and @join lacks. Returns whether it is whole. */
 bool paxos_join_add(struct paxos_join *join, const struct paxos_part *part)
 {
-	u32 done, n;
+	u32 done, n, first = part->offset / PAXOS_PART_UNIT;
 
+	/* A proposer that was reverted to a snapshot uses the origin again, for other bytes. */
+	if (join->have[first / 64] >> first % 64 & 1 &&
+	    memcmp(join->buffer + FRONT_MAX + part->offset, part->bytes,
+		   part->len < PAXOS_PART_UNIT ? part->len : PAXOS_PART_UNIT))
+		join_empty(join);
 	for (done = 0; done < part->len; done += n) {
 		const u32 at = part->offset + done;
 		const u32 unit = at / PAXOS_PART_UNIT;

@@ -111,7 +111,7 @@ int paxos_core_read(struct paxos_core *core, u64 deadline, void *cookie,
 	while (read->id)
 		read++;
 	core->n_reads++;
-	read->id = ++core->next_read;
+	read->id = ++core->next_read + ((u64)core->noise << 29);
 	read->cookie = cookie;
 	read->deadline = deadline;
 	read->slot = read_highest(core);

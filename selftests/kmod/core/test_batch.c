@@ -222,6 +222,11 @@ static void test_slots(void **state)
 	drop(c, PAXOS_ACCEPT, 1, 2);
 	choose(c);
 	assert_int_equal(deliver(c, PAXOS_DONE, 1, 2), 2);
+	/* It checks each slot by itself. The Fetch that would let it catch up is lost. */
+	drop(c, PAXOS_FETCH, 2, 1);
+	advance(c, PAXOS_RTO_MIN_US);
+	deliver(c, PAXOS_FETCH, 2, 1);
+	deliver(c, PAXOS_CHOSEN, 1, 2);
 	assert_null(ended(c, 2, texts[2]));
 	for (u32 i = 0; i < 5; i += 1 + (i == 1)) {
 		assert_outcome(PAXOS_OUTCOME_CHOSEN, c, 2, texts[i]);

@@ -145,7 +145,7 @@ static void test_repeated(void **state)
 	assert_true(turn > 1 && turn < 20);
 }
 
-/* What came first stays: a second version of a part changes nothing. */
+/* A proposer that was reverted to a snapshot sends other bytes under the same origin. */
 static void test_contradiction(void **state)
 {
 	static u8 other[PAXOS_VALUE_MAX];
@@ -155,8 +155,8 @@ static void test_contradiction(void **state)
 	assert_false(add(&join, &accept, 0, 20032));
 	item.bytes = other;
 	assert_false(add(&join, &accept, 64, 12800));
-	item.bytes = bytes;
-	assert_true(add(&join, &accept, 20032, LEN - 20032));
+	assert_false(add(&join, &accept, 12864, LEN - 12864));
+	assert_true(add(&join, &accept, 0, 64));
 }
 
 /* Another value is not mistaken for this one, however alike they are. */
@@ -276,7 +276,7 @@ int main(void)
 		TEST("every message with a value can travel in parts",
 		     test_types),
 		TEST("a repetition completes what has arrived", test_repeated),
-		TEST("a part that contradicts an earlier one changes nothing",
+		TEST("a part that contradicts an earlier one starts over",
 		     test_contradiction),
 		TEST("parts of different values do not mix", test_other_value),
 		TEST("a value waits for its parts while others pass",

@@ -199,8 +199,9 @@ static void learn_beyond(struct cluster *c, u64 lsn)
 	while (core_of(c, 3)->durable <= lsn) {
 		propose(c, 1, "x");
 		advance(c, 100 * MS);
-		drop(c, PAXOS_WITNESS, ANY, ANY);
-		settle(c);
+		do
+			drop(c, PAXOS_WITNESS, ANY, ANY);
+		while (deliver_one(c, ANY, ANY, ANY));
 	}
 }
 

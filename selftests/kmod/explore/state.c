@@ -120,6 +120,7 @@ static void keep_pending(struct codec *codec, struct paxos_pending *pending)
 	keep_value(codec, &pending->value);
 	KEEP(pending->cookie);
 	KEEP(pending->ballot);
+	KEEP(pending->slot);
 	KEEP(pending->sent);
 }
 
