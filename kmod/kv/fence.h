@@ -22,6 +22,11 @@ enum fence_state {
 	FENCE_LOST,	/* the lease may end, or has ended */
 };
 
+struct fence_keep {
+	u64 seq;
+	u64 sent;
+};
+
 /**
  * struct kv_fence - the lease of this host, in one group
  * @refs: one for the store, and one for each keep under way
@@ -32,6 +37,8 @@ enum fence_state {
  * @taken: a program wants the lease; protected by kv_replica.fence_mutex
  * @timer: sends keeps, and watches the lease's age
  * @keep_at: when it sends the next one
+ * @n_keeps: how many it has sent
+ * @keeps: the last ones; protected by kv_replica.lock
  * @wanted: the time that the lease is to have; set under both mutexes of the store
  * @asked: the renewal that the last KV_RETIME named; protected by kv_replica.mutex
  * @judged: woken by @timer, so every FENCE_RETRY_MS while the lease is in doubt
@@ -65,6 +72,8 @@ struct kv_fence {
 
 	struct hrtimer timer;
 	u64 keep_at;
+	u32 n_keeps;
+	struct fence_keep keeps[32];
 	u32 wanted;
 	u64 asked;
 	wait_queue_head_t judged;

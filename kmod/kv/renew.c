@@ -10,7 +10,7 @@
  * Nothing on that path sleeps, or needs the agent, the disk or the store.
  */
 
-/* In the seq of a keep, which no call has; the rest is when it was sent. */
+/* In the seq of a keep, which no call has. */
 #define SEQ_RENEWAL	BIT_ULL(63)
 
 /* A keep under way, with a reference to @fence. */
@@ -54,6 +54,7 @@ static int renewal_send(struct kv_fence *fence, u64 now)
 	struct kv_replica *replica = fence->kv->replica;
 	struct kv_writer writer = { .bytes = bytes };
 	struct renewal *renewal;
+	u32 place;
 	int err;
 
 	renewal = kzalloc(sizeof(*renewal), GFP_ATOMIC | __GFP_NOWARN);
@@ -65,7 +66,12 @@ static int renewal_send(struct kv_fence *fence, u64 now)
 	renewal->lease = fence->lease;
 	renewal->sent = now;
 	kv_entry_numbers(&writer, KV_KEEP, fence->lease, 0);
-	kv_entry_sign(&writer, replica->instance, SEQ_RENEWAL | now);
+	spin_lock_bh(&replica->lock);
+	place = fence->n_keeps % ARRAY_SIZE(fence->keeps);
+	fence->keeps[place].seq = SEQ_RENEWAL | kv_seq_next(replica, now);
+	fence->keeps[place].sent = now;
+	kv_entry_sign(&writer, replica->instance, fence->keeps[place].seq);
+	spin_unlock_bh(&replica->lock);
 	err = kv_replica_enter(replica);
 	if (!err) {
 		err = paxos_propose_vital(replica->handle, &renewal->request,
@@ -75,6 +81,8 @@ static int renewal_send(struct kv_fence *fence, u64 now)
 	}
 	if (err)
 		renewal_free(renewal);
+	else
+		fence->n_keeps++;
 	return err;
 }
 
@@ -121,6 +129,24 @@ void kv_renew_stop(struct kv_fence *fence)
 }
 
 /*
+ * When was the keep @seq sent? 0: four terms ago or more; or after a snapshot of this host's
+ * memory was taken and before it was reverted, by a clock that says nothing now.
+ */
+static u64 renewal_sent(struct kv_replica *replica, u64 seq)
+{
+	const struct kv_fence *fence = replica->fence;
+	u64 sent = 0;
+	u32 i;
+
+	spin_lock_bh(&replica->lock);
+	for (i = 0; i < ARRAY_SIZE(fence->keeps); i++)
+		if (fence->keeps[i].seq == seq)
+			sent = fence->keeps[i].sent;
+	spin_unlock_bh(&replica->lock);
+	return sent;
+}
+
+/*
  * An entry has granted, kept or ended @result->lease.
  *
  * A store that differs may be wrong about an expiry, or about a keep, so it is
@@ -134,18 +160,18 @@ void kv_renew_applied(struct kv_replica *replica,
 		      const struct kv_result *result)
 {
 	struct kv_fence *fence = replica->fence;
+	u64 sent;
 
 	lockdep_assert_held(&replica->mutex);
 	if (!fence || fence->lease != result->lease)
 		return;
 	if (paxos_halted(replica->handle) && (result->type != KV_REVOKE || result->expired))
 		return;
+	sent = result->seq & SEQ_RENEWAL ? renewal_sent(replica, result->seq) : 0;
 	if (result->type == KV_REVOKE)
 		kv_fence_lose(fence);
-	else if (result->instance == replica->instance &&
-		 result->seq & SEQ_RENEWAL)
-		kv_fence_kept(fence, result->lease, result->seq & ~SEQ_RENEWAL,
-			      true);
+	else if (result->instance == replica->instance && sent)
+		kv_fence_kept(fence, result->lease, sent, true);
 }
 
 /*
