@@ -81,6 +81,26 @@ static void test_vitals_of_any_size_are_not_taken_for_digests(void **state)
 	assert_string_equal(heard.vitals.writer, "?[2J?");
 }
 
+static void same_bytes(void *const buffer, const size_t size)
+{
+	memset(buffer, 7, size);
+}
+
+/* As after a revert to a snapshot with memory. */
+static void test_nonces_differ_if_random_bytes_repeat(void **state)
+{
+	static struct randombytes_implementation reverted = { .buf = same_bytes };
+	const struct heartbeat first = sample(4, 1), second = sample(4, 2);
+	uint8_t before[HEARTBEAT_SIZE_MAX];
+
+	(void)state;
+	randombytes_set_implementation(&reverted);
+	heartbeat_encrypt(before, &first, filter.cipher);
+	heartbeat_encrypt(wire, &second, filter.cipher);
+	randombytes_set_implementation(&randombytes_sysrandom_implementation);
+	assert_memory_not_equal(before + 1, wire + 1, HEARTBEAT_NONCE_SIZE);
+}
+
 static void test_round_trip(void **state)
 {
 	const struct heartbeat sent = sample(4, 1);
@@ -449,6 +469,7 @@ int main(void)
 		TEST(reach_follows_the_proof),
 		TEST(vitals_of_any_size_are_not_taken_for_digests),
 		TEST(encrypted),
+		TEST(nonces_differ_if_random_bytes_repeat),
 		TEST(only_yes_refuses_plain),
 		TEST(lost_memory_is_told_to_all),
 	};
