@@ -293,7 +293,8 @@ enum paxos_drop paxos_core_receive(struct paxos_core *core,
 			return receive_barred(core, message);
 		peer->heard = core->now;
 		if (core->vouched && core->settings.durability == PAXOS_SYNC &&
-		    core->settings.instance && paxos_revert_suspected(core, message))
+		    core->settings.instance && paxos_revert_suspected(core, message) &&
+		    (message->epoch == core->config.epoch || any_epoch(message->type)))
 			return PAXOS_DROP_UNVOUCHED;
 		peer->commit = max(peer->commit, message->commit);
 	}

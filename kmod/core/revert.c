@@ -42,8 +42,9 @@ static void revert_compare_clocks(struct paxos_core *core, const struct paxos_me
 	if (*before && (u16)(skew - *before + DELAY) > DELAY + LEAP) {
 		core->unheard |= paxos_member_bit(message->from);
 		core->unheard_until = core->now + PAXOS_SILENCE_US;
-		core->witness_due = core->now;
-		paxos_wake(core, core->now);
+		/* The others may know more than this one. */
+		core->witness_due = min(core->witness_due, core->now + PAXOS_PAUSE_US);
+		paxos_wake(core, core->witness_due);
 	} else if (*before && message->type != PAXOS_WITNESS) {
 		return;
 	}
