@@ -173,6 +173,10 @@ class Member:
     def imports(self, url, *words, **more):
         done = migrate(*self.words(url), *words, **more)
         assert (self.files() == self.fresh) == bool(done.returncode), self.files()
+        # An import succeeds no cluster: it is not inert, and its leases can be renewed.
+        for name in (name for name in self.files() if name.endswith(".wal")):
+            with open(f"{self.state}/{name}", "rb") as file:
+                assert b"dlm/history/" not in file.read(), name
         return done
 
     def snapshot(self):
