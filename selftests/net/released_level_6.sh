@@ -97,7 +97,7 @@ its_backup_is_restored() {
 	restore
 	lead 1
 	same_restored level-6/reserved answer_reserved 1
-	gateways_repeat level-6 read
+	compacted=1 gateways_repeat level-6 read
 }
 
 run_tests \

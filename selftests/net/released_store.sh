@@ -113,7 +113,7 @@ they_read_it_from_a_restored_backup() {
 	cluster kill 1
 	restore
 	lead 1
-	gateways_repeat gateways read
+	compacted=1 gateways_repeat gateways read
 }
 
 run_tests \

@@ -11,6 +11,7 @@
 
 #include <endian.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -30,6 +31,7 @@
 #include "kernel/kernel_learn.h"
 #include "kernel/members.h"
 #include "membership/admission/generation.h"
+#include "membership/admission/heard.h"
 #include "offline/next_config.h"
 #include "offline/offline.h"
 #include "offline/recover_log.h"
@@ -569,7 +571,14 @@ static int prepare(struct recovery *recovery)
 		return -1;
 	}
 	randombytes_buf(recovery->cluster, sizeof(recovery->cluster));
-	if (next_config_draft(request, recovery->cluster) || switch_check() || unit_stop())
+	if (next_config_draft(request, recovery->cluster) || switch_check(request))
+		return -1;
+	/* Listening comes too late if this stops the agent, or deletes the group. */
+	if ((unit_exists() || request->hosts) && switch_part()) {
+		say_error("this host hears a quorum, so the cluster is not lost, and recovery would split it in two. Nothing was changed");
+		return -1;
+	}
+	if (unit_stop())
 		return -1;
 	memcpy(process.config.cluster, former_config.cluster, PAXOS_CLUSTER_SIZE);
 	return 0;
@@ -584,9 +593,10 @@ static int recover_log(struct recovery *recovery, struct wal_recovery *done)
 	*done = storage.wal.recovery;
 	if (result == -ESTALE)
 		return 1;
-	/* That group has the former key and addresses. */
-	if (result < 0 || ((request->copy || request->hosts) && switch_drop_group()) || open_kernel() ||
-	    (result == OPEN_DAMAGED && salvage_begin()))
+	/* That group has the former key and addresses, and is needed only if the log is damaged. */
+	if (!result && (request->copy || request->hosts))
+		result = switch_drop_group();
+	if (result < 0 || open_kernel() || (result == OPEN_DAMAGED && salvage_begin()))
 		return -1;
 	/* examine() compares it with the members in the log. */
 	if (membership.generation_lost)
@@ -615,12 +625,15 @@ static bool is_repeated(struct recovery *recovery, struct wal_recovery *done)
 {
 	const struct request *request = recovery->request;
 	char cluster[WAL_CLUSTER_NAME_SIZE];
+	bool joined;
 
 	wal_cluster_name(cluster, former_config.cluster);
 	if (request->again || (request->confirm && !strcasecmp(request->confirm, cluster)))
 		return false;
-	return switch_was_made(kind_of(recovery), done) &&
-	       (request->copy || !switch_look(&recovery->state) || recovery->state.n_members == 1);
+	storage.state.directory = open(former_config.state_directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	joined = heard_any_other();
+	state_close(&storage.state);
+	return switch_was_made(kind_of(recovery), done) && (request->copy || !joined);
 }
 
 int recover(const struct request *request)

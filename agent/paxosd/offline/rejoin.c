@@ -44,6 +44,14 @@ static int cluster_parse(uint8_t cluster[PAXOS_CLUSTER_SIZE], const char *text)
 	return -1;
 }
 
+static int check_spare(void)
+{
+	if (switch_part() != PART_NEEDED)
+		return 0;
+	say_error("the other voters have no quorum without this host, so they cannot admit it again: first bring back those that are down. Nothing was changed");
+	return -1;
+}
+
 /* A mistyped id must not even stop the agent. The first host may still be reading its log. */
 static int find_cluster(void)
 {
@@ -101,12 +109,13 @@ static int get_generation(struct claim *claim)
 
 	do {
 		claim_ask(&request, claim);
-		uncertain |= claim->uncertain;
+		uncertain |= claim->uncertain || claim->verdict == CLAIM_GRANTED;
+		/* Else an interruption would keep an intact member from voting. */
+		if (!begun && !uncertain)
+			evidence_cancel(&storage.state);
 	} while (claim->verdict < CLAIM_REFUSED && agent_now() < end && !agent_sleep(AGAIN_MS));
 	if (claim->verdict == CLAIM_GRANTED)
 		return 0;
-	if (!begun && !uncertain)
-		evidence_cancel(&storage.state);
 	if (claim->verdict != CLAIM_TOO_OLD)
 		return claim_explain(claim);
 	say_error("that cluster is below feature level 5: run paxosctl level %u there, and this command again",
@@ -144,7 +153,7 @@ static int carry_out(char former[FORMER_NAME_SIZE])
 		return -1;
 	close(staging);
 	return switch_set_aside(former) ?: make_state(&claim) ?: switch_record("rejoin", NULL) ?:
-	       next_config_commit();
+	       switch_end() ?: next_config_commit();
 }
 
 static void tell(const struct request *request, const char *former, bool before)
@@ -185,13 +194,13 @@ int rejoin(const struct request *request)
 	same = !memcmp(cluster, former_config.cluster, sizeof(cluster));
 	changes.copy &= !same;
 	done = same && request->n_operands > 1 && switch_was_made(NULL, NULL);
-	result = done ? 0 : next_config_draft(&changes, cluster) ?: switch_check() ?: find_cluster();
+	result = done ? 0 : next_config_draft(&changes, cluster) ?: switch_check(&changes) ?:
+			    (same ? check_spare() : 0) ?: find_cluster();
 	if (!done && !result) {
 		if (!request->json)
 			report(request);
 		result = request_consent(request) ?: carry_out(former);
 	}
-	result = result ?: switch_end();
 	if (switch_close(!result) || result)
 		return -1;
 	tell(request, former, done);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <getopt.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -50,6 +51,26 @@ int request_parse(struct request *request, int argc, char **argv)
 	return 0;
 }
 
+static void interrupt(int signal)
+{
+	(void)signal;
+}
+
+/* Ctrl-C means no. The caller may have to clean up, or to start the agent again. */
+static void ask(char *line, size_t size)
+{
+	struct sigaction was;
+
+	fputs("Type yes to proceed: ", stderr);
+	sigaction(SIGINT, &(struct sigaction){ .sa_handler = interrupt }, &was);
+	if (!fgets(line, size, stdin)) {
+		fputc('\n', stderr);
+		line[0] = '\0';
+	}
+	sigaction(SIGINT, &was, NULL);
+	line[strcspn(line, " \t\n")] = '\0';
+}
+
 /* The cluster's id is as good as "yes". */
 int request_consent(const struct request *request)
 {
@@ -64,9 +85,7 @@ int request_consent(const struct request *request)
 		return -1;
 	}
 	if (!answer) {
-		fputs("Type yes to proceed: ", stderr);
-		if (fgets(line, sizeof(line), stdin))
-			line[strcspn(line, " \t\n")] = '\0';
+		ask(line, sizeof(line));
 		if (!strcasecmp(line, "yes"))
 			return 0;
 	}

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "agent.h"
@@ -38,7 +39,7 @@ bool switch_look(struct group_state *state)
 	return !error;
 }
 
-int switch_check(void)
+int switch_check(const struct request *request)
 {
 	struct netlink netlink = { 0 };
 	const bool armed = !netlink_open(&netlink) && fencing_is_armed(&netlink, process.config.group);
@@ -46,7 +47,28 @@ int switch_check(void)
 	netlink_close(&netlink);
 	if (armed)
 		say_error("this host is armed: first stop its services, close its volumes and unmount its shared filesystems. Nothing was changed");
-	return armed ? -1 : 0;
+	else if (request->copy && switch_part())
+		say_error("this host is a member of a working cluster, so it does not become a copy for testing. If all of those hosts are clones, stop its agent and run paxosctl group del %u first",
+			  process.config.group);
+	else
+		return 0;
+	return -1;
+}
+
+enum switch_part switch_part(void)
+{
+	static struct group_state state;	/* too large for a stack */
+	unsigned int i, others = 0;
+
+	if (!switch_look(&state) || state.state != PAXOS_NL_STATE_RUNNING)
+		return PART_NONE;
+	for (i = 0; i < state.n_members; i++)
+		others += state.members[i].id != state.self && state.members[i].up &&
+			  state.voters >> (state.members[i].id - 1) & 1;
+	if (others >= MAX(state.q1, state.q2))
+		return PART_SPARE;
+	return others && others + (state.voters >> (state.self - 1) & 1) >= MAX(state.q1, state.q2) ?
+	       PART_NEEDED : PART_NONE;
 }
 
 void switch_list_filed(struct predecessor *predecessor)
@@ -72,13 +94,11 @@ void switch_list(struct predecessor *predecessor, uint64_t members, const union 
 
 void switch_warn(const struct request *request)
 {
-	static struct group_state state;	/* too large for a stack */
-
 	if (request->copy)
 		printf("This host becomes part of a copy for testing, with another key. Never do this on a\n"
 		       "member of the original cluster.\n");
-	else if (switch_look(&state) && state.leader && state.n_members > 1)
-		printf("The old cluster may still be working. Stop its services first: an armed host resets\n"
+	else if (switch_part())
+		printf("The old cluster still works. Stop its services first: an armed host resets\n"
 		       "itself when it loses the quorum.\n");
 }
 
@@ -100,7 +120,8 @@ bool switch_was_made(const char *how, struct wal_recovery *recovery)
 
 	if (state.directory < 0)
 		return false;
-	state_read(&state, ORIGIN, &is, sizeof(is));
+	if (!state_has(&state, STATE_STAGING))
+		state_read(&state, ORIGIN, &is, sizeof(is));
 	close(state.directory);
 	if (recovery)
 		*recovery = is.recovery;
@@ -161,18 +182,10 @@ int switch_set_aside(char former[FORMER_NAME_SIZE])
 	       switch_fails("set the old state aside") : 0;
 }
 
-/* The agent may have been started since, and then there is nothing to do. */
 int switch_end(void)
 {
-	const int directory = open(process.config.state_directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	const bool failed = directory < 0 || state_remove_directory(directory, STATE_STAGING) ||
-			    fsync(directory);
-
-	if (failed)
-		switch_fails("remove " STATE_STAGING);
-	if (directory >= 0)
-		close(directory);
-	return failed ? -1 : 0;
+	return state_remove_directory(storage.state.directory, STATE_STAGING) ?
+	       switch_fails("remove " STATE_STAGING) : 0;
 }
 
 int switch_close(bool start)

@@ -20,8 +20,12 @@ struct wal_recovery;
 
 /* Does the kernel have the group? */
 bool switch_look(struct group_state *state);
-/* Refuse if this host is armed. */
-int switch_check(void);
+
+/* What this host is to a quorum of other hosts that its kernel hears. */
+enum switch_part { PART_NONE, PART_NEEDED, PART_SPARE };
+enum switch_part switch_part(void);
+/* Refuse if this host is armed, or if it would leave such a quorum as a copy. */
+int switch_check(const struct request *request);
 /* Add the agents that the former file lists. */
 void switch_list_filed(struct predecessor *predecessor);
 /* Add those of the @members, whose kernels are at @kernels, unless they are listed. */

@@ -152,21 +152,31 @@ mutant unwritten-commit-is-served test_chosen "a slot's value is the last accept
 mutant accepted-value-is-served test_chosen "a slot's value is the last accepted before it is chosen" \
 	storage/wal/chosen.c 'record.type == PAXOS_NL_RECORD_COMMIT &&' 'record.type < WAL_SESSION &&'
 
-# A log changes its cluster in one rename, after the id was typed, if no other member is heard.
+# A log changes its cluster in one rename, after a person has agreed, if no other member is heard.
 mutant recovery-is-appended test_wal_recover test_after_a_batch \
 	storage/wal/wal.c $'wal_file_close(&wal->fd);\n\tif (wal_commit' $'\n\tif (wal_commit'
 mutant recovery-takes-two-batches test_wal_recover test_cut_anywhere \
 	storage/wal/wal.c 'wal_add(wal, &first) ||' 'wal_add(wal, &first) || wal_commit(wal) ||'
-mutant any-name-confirms scenario/recover the_operator_must_name_the_cluster \
-	offline/recover.c '!strcasecmp(name, should)' '*name'
-mutant no-terminal-is-needed scenario/recover the_operator_must_name_the_cluster \
-	offline/recover.c 'json || !isatty(STDIN_FILENO)' 'json'
+mutant any-name-confirms scenario/recover the_operator_must_agree \
+	offline/request.c 'if (!strcasecmp(answer ?: line,' 'if (answer || !strcasecmp(line,'
+mutant no-terminal-is-needed scenario/recover the_operator_must_agree \
+	offline/request.c 'json || !isatty(STDIN_FILENO)' 'json'
 mutant heard-kernel-is-ignored scenario/recover another_kernel_or_agent_forbids_it \
 	offline/recover.c '!kernels && !agents' '!agents'
 mutant heard-agent-is-ignored scenario/recover another_kernel_or_agent_forbids_it \
 	offline/recover.c '!kernels && !agents' '!kernels'
 mutant listens-only-once scenario/recover so_does_a_member_that_returns_during_the_prompt \
-	offline/recover.c '(!name && (listen_for_others' '(false && (listen_for_others'
+	offline/recover.c '0 : check_alone(recovery)' '0 : 0'
+
+# A new history is inert, and its command sets the old state aside whole.
+mutant restore-is-not-inert scenario/restore a_restore_is_one_command_on_each_host \
+	offline/restore.c 'content) ? 4 : 1' 'content) ? 1 : 1'
+mutant full-store-is-not-inert scenario/restore a_full_store_is_inert_too \
+	offline/first_entry.c 'kv_entry_reserves(&writer, KV_RESERVES);' ''
+mutant copy-is-a-successor scenario/restore a_copy_of_a_backup_is_no_successor \
+	offline/first_entry.c '!copy && i < n' 'i < n'
+mutant recovery-keeps-nothing scenario/restore the_state_that_was_set_aside_is_whole \
+	offline/recover.c '!replica.repair.mend && former_keep' 'false && former_keep'
 
 # A snapshot is named when it is complete. A corrupt one is logged, set aside and replaced.
 mutant snapshot-is-not-synced test_snapshot the_power_cut_at_any_call_leaves_none_or_all_of_it \

@@ -37,9 +37,16 @@ gateways_repeat() {
 	start_gateways
 	for step in "${@:2}"; do
 		for name in "${GATEWAYS[@]}"; do
-			same "$1/$name.$step" replay_file "$name" "$1/$name.$step" || failed=1
+			diff <(expected_of "$1/$name.$step") <(replay_file "$name" "$1/$name.$step") >&2 ||
+				failed=1
 		done
 	done
 	return "$failed"
+}
+# With $compacted, as after a restore, etcd's clients cannot read an earlier revision.
+expected_of() {
+	local error='etcdserver: mvcc: required revision has been compacted'
+	sed "${compacted:+/^> .*\"revision\": /{n;s/.*/{\"code\": 11, \"error\": \"$error\", \"message\": \"$error\"\}/\}}" \
+		"$released/$1"
 }
 replay_file() { replay "$1" <"$released/$2"; }

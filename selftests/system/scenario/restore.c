@@ -111,6 +111,7 @@ SCENARIO(a_repeated_command_loses_nothing)
 
 SCENARIO(a_rejoin_needs_a_cluster_that_admits_the_host)
 {
+	struct process *process;
 	const char *old;
 
 	lose_a_write(1);
@@ -121,9 +122,19 @@ SCENARIO(a_rejoin_needs_a_cluster_that_admits_the_host)
 	check_fine();
 	/* Host 1 answers, but has no quorum. */
 	power_off(3);
+	task_sleep(5 * SECOND);
+	REFUSED(1, "no quorum without this host", 2, REJOIN " --yes");
 	service_stop(NODE(2));
+	ON(2, "paxosctl group del 1");
 	REFUSED(1, "gets no new generation", 2, REJOIN " --yes");
-	CHECK(!tree_has(&hosts[2], STATE, "former.*"));
+	process = command_start(NODE(2), REJOIN " --yes");
+	task_sleep(10 * SECOND);
+	UNTIL(!tree_has(&hosts[2], STATE, "rejoin"));
+	process_signal(process, SIGINT);
+	CHECK(process_wait(process, PATIENCE) && !tree_has(&hosts[2], STATE, "former.*"));
+	service_start(NODE(2));
+	insist(NULL, NODE(2), "paxosctl health");
+	service_stop(NODE(2));
 	power_on(3);
 	UNTIL(holds(3, "primary", "db2"));
 	ON(2, REJOIN " --yes");
@@ -202,6 +213,12 @@ SCENARIO(a_recovery_is_one_command_and_members_keep_their_ids)
 	confirm(1);
 	ON(1, "paxosctl kv put through 1");
 	CHECK(holds(2, "through", "1") && state(1, "self") == 1);
+	/* That was a disaster ago. */
+	power_off(1);
+	power_off(2);
+	service_stop(NODE(3));
+	ON(3, "paxosctl group del 1");
+	REFUSED(0, "RECOVERED", 3, RECOVER " --yes");
 }
 
 static void put_back(unsigned int host, const char *cluster)
@@ -270,6 +287,7 @@ static void copy_leaves_production_alone(const char *command)
 		NODE(host)->id = host - 2;
 		node_switch_on(NODE(host));
 	}
+	REFUSED(1, "member of a working cluster", 2, "%s --yes --copy", command);
 	REFUSED(1, "list them with --hosts", 4, "%s --yes --copy", command);
 	REFUSED(1, "--hosts must give", 4, "%s --yes --hosts 7=10.77.0.4", command);
 	ON(4, "%s --yes%s", command, options);
