@@ -86,7 +86,7 @@ void notice_send(const struct notice *notice, enum notice_kind kind,
 		 const struct notice_keys *keys, const union address *to)
 {
 	struct notice sealed;
-	uint8_t *bytes = (uint8_t *)&sealed;
+	uint8_t *bytes = (uint8_t *)&sealed, nonce[sizeof(sealed.nonce)];
 	unsigned int i;
 
 	for (i = 0; i < keys->n; i++) {
@@ -96,6 +96,10 @@ void notice_send(const struct notice *notice, enum notice_kind kind,
 		sealed.echo = notice->stamp;
 		sealed.stamp = htole64(offset + agent_now());
 		randombytes_buf(sealed.nonce, sizeof(sealed.nonce));
+		/* As in heartbeat_encrypt(): random bytes repeat after a revert to a snapshot. */
+		crypto_generichash(nonce, sizeof(nonce), bytes, offsetof(struct notice, tag),
+				   keys->key[i], DERIVED_KEY_SIZE);
+		memcpy(sealed.nonce, nonce, sizeof(nonce));
 		crypto_aead_xchacha20poly1305_ietf_encrypt(bytes + SECRET_AT, NULL, bytes + SECRET_AT,
 							   SECRET_SIZE, bytes, CLEAR_SIZE, NULL,
 							   sealed.nonce, keys->key[i]);
