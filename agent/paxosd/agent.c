@@ -176,7 +176,7 @@ bool agent_forgot(const struct group_state *state)
 	agent.displaced = state->forgot == PAXOS_NL_DOUBLE;
 	if (state->forgot == PAXOS_NL_DOUBLE)
 		agent_fail_as(SAY(.event = SAY_DOUBLE, .peer = self),
-			      "another host takes part as member %u of group %u, so this one has stopped voting. Switch the copy off and, unless AutoReplace brings the original back, run paxosctl rejoin -c %s there, or paxosctl resume on every host if there is no quorum",
+			      "another host takes part as member %u of group %u, or this machine was reverted to a snapshot, so it has stopped voting. Switch the copy off and, unless AutoReplace brings the original back, run paxosctl rejoin -c %s there, or paxosctl resume on every host if there is no quorum",
 			      self, process.config.group, agent.path);
 	else
 		agent_fail_as(SAY(.event = SAY_FORGOT, .peer = self),

@@ -45,12 +45,16 @@ static const char *taken_key(const struct disk *disk, char key[KEY_MAX])
 	return key;
 }
 
-bool takeover_look(struct disk *disk, struct disk_round *round)
+int takeover_read(struct disk *disk, struct disk_round *round)
 {
 	char key[KEY_MAX];
-	const int taken = !round->roster.inert.mark || !disk->wanted ? 1 :
-			  store_get(round->store, taken_key(disk, key), false, take_any, NULL);
 
+	return !round->roster.inert.mark || !disk->wanted ? 1 :
+	       store_get(round->store, taken_key(disk, key), false, take_any, NULL);
+}
+
+bool takeover_look(struct disk *disk, struct disk_round *round, int taken)
+{
 	if (taken < 0)
 		return false;
 	disk->taken = taken;

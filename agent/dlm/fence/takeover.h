@@ -14,8 +14,10 @@
 
 /* The life of a host in the cluster with @mark, given the number of its boot. */
 uint64_t takeover_life(uint64_t boot, uint16_t mark);
+/* Before disk_read(), whose keys must be no older: has this cluster taken it over? Or an error. */
+int takeover_read(struct disk *disk, struct disk_round *round);
 /* After disk_read(): update @disk->taken and @disk->ousted. False: leave the disk alone. */
-bool takeover_look(struct disk *disk, struct disk_round *round);
+bool takeover_look(struct disk *disk, struct disk_round *round, int taken);
 /* Once this host is registered: remove the old hosts' keys. True: there are none left. */
 bool takeover_step(struct disk *disk, struct disk_round *round);
 /* Tell the other hosts that another cluster has @device; or, with NULL, has none. */

@@ -213,6 +213,39 @@ static void test_no_promise(void **state)
 	release();
 }
 
+/* Member 2 has restarted since the snapshot, and is first heard @silence after the revert. */
+static bool may_start_over_after(u64 silence)
+{
+	bool may;
+
+	snapshot(3);
+	propose(live, 1, "x");
+	run(live, 5000 * MS);
+	host_crash(live, 3);
+	live->settings.instance = 12;
+	host_crash(live, 2);
+	host_restart(live, 2);
+	paxos_core_heard(core_of(live, 2), 3, core_of(live, 1)->peers[3].known);
+	advance(past, silence);
+	for (int i = 0; i < 20 && core_of(past, 3)->state != PAXOS_STOPPED; i++) {
+		drop(live, ANY, ANY, ANY);
+		drop(past, ANY, ANY, ANY);
+		advance(live, 2000 * MS);
+		carry(live, past, PAXOS_WITNESS, 2, 3);
+		advance(past, 2000 * MS);
+	}
+	assert_int_equal(core_of(past, 3)->state, PAXOS_STOPPED);
+	may = paxos_core_untold(core_of(past, 3)) == ~0ULL;
+	release();
+	return may;
+}
+
+static void test_revert_or_fork(void **state)
+{
+	assert_true(may_start_over_after(MS));
+	assert_false(may_start_over_after(20000 * MS));
+}
+
 /* Its clock stands still, and it loses nothing. */
 static void pause_for(u64 us)
 {
@@ -259,6 +292,7 @@ int main(void)
 		TEST("law 1: a reverted leader gets no vote for another value", test_leader),
 		TEST("the answer to a read before the revert does not count", test_read),
 		TEST("law 3: a reverted member asks before it promises", test_no_promise),
+		TEST("a host that appears after a silence may be a fork: the state stays", test_revert_or_fork),
 		TEST("a member that was only paused goes on voting", test_pause),
 	};
 
