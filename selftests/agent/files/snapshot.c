@@ -17,6 +17,7 @@
 #include "common/snapshot_seal.h"
 #include "kernel/configuration.h"
 #include "snapshot.h"
+#include "offline/request.h"
 #include "offline/restore.h"
 #include "storage/snapshot/store.h"
 #include "sync/snapshot/unused_store.h"
@@ -172,6 +173,7 @@ static void check_restored(bool sound, struct input *in)
 	const int directory = storage.state.directory;
 	uint64_t slots[SNAPSHOTS_LISTED];
 	char name[SNAPSHOT_FILE_SIZE];
+	bool inert = false;
 	struct image store;
 
 	REQUIRE(snapshot_list(directory, slots) == 1 && slots[0] > content.about.slot);
@@ -184,24 +186,43 @@ static void check_restored(bool sound, struct input *in)
 			 !strcmp(content.sections[i].name, STORE_NAME)));
 	wal_close(&storage.wal);
 	wal_init(&storage.wal, &identity, trial_path, directory);
-	REQUIRE(!wal_open(&storage.wal) && storage.wal.reach.commit == slots[0]);
+	for (unsigned int i = 0; i < content.n; i++)
+		inert |= !strcmp(content.sections[i].name, STORE_NAME) &&
+			 !sodium_is_zero(content.about.cluster, PAXOS_CLUSTER_SIZE);
+	REQUIRE(!wal_open(&storage.wal) && storage.wal.reach.commit == slots[0] + inert);
 	read_store(&store, directory, name);
 	if (store.size)
 		REQUIRE(store_check(&store, in) || !sound);
 	image_free(&store);
 }
 
-static bool restore(bool compact, bool json, bool sound, struct input *in)
+/* What configure() sets. */
+static void write_config(const char *path)
+{
+	const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+	char cluster[WAL_CLUSTER_NAME_SIZE];
+
+	REQUIRE(dprintf(fd, "[Group]\nId = 7\nSelf = 1\nCluster = %s\nKey = c2l4dGVlbiBieXRlcyAwMQ==\n"
+			"LogSpace = 16M\nMemory = 1M\nStateDirectory = %s\n"
+			"[Member]\nId = 1\nAddress = [fd00::1]:7400\n",
+			wal_cluster_name(cluster, process.config.cluster), trial_file("state")) > 0);
+	close(fd);
+}
+
+static bool restore(bool json, bool sound, struct input *in)
 {
 	const int fd = openat(trial_directory, NAME, O_RDONLY);
+	char *operands[] = { strdupa(trial_file("conf")), strdupa(trial_file(NAME)) };
 	int result;
 
 	storage.state = (struct state){ .directory = -1, .lock = -1 };
+	transport.heart_socket = -1;
 	wal_init(&storage.wal, &(struct wal_identity){ .group = 0 }, "", -1);
-	strcpy(process.config.state_directory, trial_file("state"));
-	result = restore_member(trial_file(NAME), compact, 0, json);
+	write_config(operands[0]);
+	result = restore_member(&(struct request){ .json = json, .operands = operands });
 	if (!result) {
 		REQUIRE(!snapshot_verify_fd(fd, NAME, &content, trial_error, sizeof(trial_error)));
+		REQUIRE(!state_open(&storage.state, trial_file("state"), trial_error, sizeof(trial_error)));
 		check_restored(sound, in);
 	}
 	wal_close(&storage.wal);
@@ -289,7 +310,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	sound &= intact;
 	accepted = how < 2 ? verify_own(sound, &in) :
 		   how == 2 ? show(&file, flags & 2, flags & 4) :
-			      restore(flags & 2, flags & 4, sound, &in);
+			      restore(flags & 4, sound, &in);
 	trial_trace("%s\n", accepted ? "accepted" : trial_error);
 	REQUIRE(accepted || (*trial_error && !sound));
 	REQUIRE(!accepted || where == FILE_SEALED || image_begins(&file, &written));

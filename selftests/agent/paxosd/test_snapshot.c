@@ -19,6 +19,7 @@
 #include "disk.h"
 #include "kernel/configuration.h"
 #include "storage/snapshot/file.h"
+#include "offline/request.h"
 #include "offline/restore.h"
 #include "storage/snapshot/store.h"
 
@@ -403,20 +404,28 @@ static void a_slot_that_leaves_no_room_is_not_restored(void **state)
 {
 	static uint8_t checkpoint[WAL_CHECKPOINT_MAX];
 	struct snapshot_about last = about;
-	char name[SNAPSHOT_FILE_SIZE], path[PATH_MAX];
+	char name[SNAPSHOT_FILE_SIZE], path[PATH_MAX], config[PATH_MAX];
+	const struct request request = { .operands = (char *[]){ config, path } };
 	struct snapshot_writer writer;
 	struct place *place = *state;
+	int fd;
 
 	forget_agent();
-	process.config = (struct config){ .group = 7, .self = 1, .n_members = 1,
-					  .members = { { .id = 1, .role = PAXOS_NL_ROLE_VOTER } } };
+	transport.heart_socket = -1;
+	storage.state = (struct state){ .directory = -1, .lock = -1 };
+	wal_init(&storage.wal, &(struct wal_identity){ .group = 0 }, "", -1);
+	sprintf(config, "%s/conf", place->path);
+	fd = open(config, O_WRONLY | O_CREAT, 0600);
+	dprintf(fd, "[Group]\nId = 7\nCluster = %032x\nKey = c2l4dGVlbiBieXRlcyAwMQ==\n"
+		"StateDirectory = %s/state\n[Member]\nId = 1\nAddress = 127.0.0.1\n", 9, place->path);
+	close(fd);
 	last.slot = UINT64_MAX - 1;
 	assert_int_equal(snapshot_create(&writer, place->directory, &last, checkpoint,
 					 configuration_first_checkpoint(checkpoint, 0, 0, 0, NULL)), 0);
 	assert_int_equal(snapshot_finish(&writer), 0);
 	sprintf(path, "%s/%s", place->path, snapshot_file_name(name, last.slot));
-	sprintf(process.config.state_directory, "%s/state", place->path);
-	assert_int_equal(restore_member(path, false, 0, false), -1);
+	assert_int_equal(restore_member(&request), -1);
+	assert_int_equal(process.config.group, 7);
 	assert_int_equal(access(process.config.state_directory, F_OK), -1);
 }
 
