@@ -15,6 +15,7 @@
 #include "membership/admission/claim.h"
 #include "membership/execute.h"
 #include "membership/fencing.h"
+#include "membership/succession/succeeded.h"
 #include "offline/leave.h"
 #include "offline/unit.h"
 #include "storage/evidence.h"
@@ -87,9 +88,12 @@ static void leave_show(const struct group_state *state, uint8_t self)
 	for (unsigned int i = 0; i < state->n_members; i++)
 		up += state->members[i].up && rest >> (state->members[i].id - 1) & 1;
 	survives = MAX(up - (custom ? quorum : majority), 0);
-	printf("Member %u leaves group %u. Its agent is stopped, and its state is set aside in %s.\n",
+	printf("Member %u will leave group %u. Its agent will stop, and its state be set aside in %s.\n",
 	       self, process.config.group, process.config.state_directory);
-	if (leave_is_member(state))
+	if (leave_is_member(state) && up < (custom ? quorum : majority))
+		printf("Of the remaining voters, %s, too few are up: this will be refused.\n",
+		       members_names(rest, names));
+	else if (leave_is_member(state))
 		printf("Remaining voters: %s. With %d of them up, the group survives %d failure%s.\n",
 		       members_names(rest, names), up, survives, survives == 1 ? "" : "s");
 }
@@ -180,7 +184,7 @@ int leave(const struct request *request)
 	char error[WAL_ERROR_SIZE], name[FORMER_NAME_SIZE];
 	struct state *state = &storage.state;
 	struct group_state group;
-	bool begun, has_log;
+	bool begun, has_log, ended;
 
 	if (leave_look(&group) || leave_check(&group))
 		return -1;
@@ -198,7 +202,9 @@ int leave(const struct request *request)
 		say_error("%s", error);
 		return -1;
 	}
-	if (leave_withdraw(&group, config->self, has_log) || removal_record(config) ||
+	/* A cluster that has been succeeded has no leader to ask. */
+	ended = state->directory >= 0 && !succeeded_load() && succeeded_stage() == SUCCEEDED_STOPPED;
+	if ((!ended && leave_withdraw(&group, config->self, has_log)) || removal_record(config) ||
 	    leave_clean_up(&group, name))
 		return -1;
 	if (request->json) {

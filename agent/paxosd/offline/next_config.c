@@ -171,7 +171,7 @@ int next_config_draft(const struct request *request, const uint8_t cluster[PAXOS
 	if (config_read_partly(&process.config, draft_path, error, sizeof(error))) {
 		say_error("%s", error);
 		if (process.config.unresolved && !request->hosts)
-			say_notice("if the hosts have new addresses, list them with --hosts");
+			say_notice("if the hosts have new addresses, list them with --hosts; for a test, add --copy");
 		return -1;
 	}
 	process.filed = process.config;

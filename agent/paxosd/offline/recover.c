@@ -204,9 +204,9 @@ static void first_configuration(struct configuration *first)
 			first->learners |= member_bit(config->members[i].id);
 }
 
-static const char *kind_of(const struct recovery *recovery)
+static const char *how_of(const struct recovery *recovery)
 {
-	return recovery->request->copy ? PAXOS_KEYS_COPY : "recovery";
+	return recovery->request->copy ? PAXOS_KEYS_COPY " recovery" : "recovery";
 }
 
 /* An entry of the store would cost a group of plain values its log: see gap.c. */
@@ -236,8 +236,8 @@ static void plan_entry(struct recovery *recovery)
 		switch_list_filed(&predecessor);
 	switch_list(&predecessor, members, kernels);
 	switch_list_filed(&predecessor);
-	recovery->survivor.entry_length = first_entry(kind_of(recovery), &predecessor, 1,
-						      &recovery->survivor.entry);
+	recovery->survivor.entry_length = first_entry(recovery->request->copy ? PAXOS_KEYS_COPY : "recovery",
+						      &predecessor, 1, &recovery->survivor.entry);
 }
 
 /* Find out what the log holds, and decide what becomes of it. */
@@ -617,7 +617,7 @@ static int finish(const struct recovery *recovery, const struct wal_recovery *do
 		return -1;
 	}
 	return next_config_draft(recovery->request, done->cluster) ?:
-	       switch_record(kind_of(recovery), done) ?: next_config_commit();
+	       switch_record(how_of(recovery), done) ?: next_config_commit();
 }
 
 /* Once other hosts have joined, the quorum can be lost again. */
@@ -633,7 +633,7 @@ static bool is_repeated(struct recovery *recovery, struct wal_recovery *done)
 	storage.state.directory = open(former_config.state_directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	joined = heard_any_other();
 	state_close(&storage.state);
-	return switch_was_made(kind_of(recovery), done) && (request->copy || !joined);
+	return switch_was_made(how_of(recovery), done) && (request->copy || !joined);
 }
 
 int recover(const struct request *request)

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include <linux/paxos_keys.h>
 #include "agent.h"
 #include "base/wait.h"
 #include "common/json.h"
@@ -141,7 +142,7 @@ static int make_state(const struct claim *claim)
 	return -1;
 }
 
-static int carry_out(char former[FORMER_NAME_SIZE])
+static int carry_out(const char *how, char former[FORMER_NAME_SIZE])
 {
 	struct claim claim;
 	int staging;
@@ -152,7 +153,7 @@ static int carry_out(char former[FORMER_NAME_SIZE])
 	if (staging < 0)
 		return -1;
 	close(staging);
-	return switch_set_aside(former) ?: make_state(&claim) ?: switch_record("rejoin", NULL) ?:
+	return switch_set_aside(former) ?: make_state(&claim) ?: switch_record(how, NULL) ?:
 	       switch_end() ?: next_config_commit();
 }
 
@@ -199,7 +200,8 @@ int rejoin(const struct request *request)
 	if (!done && !result) {
 		if (!request->json)
 			report(request);
-		result = request_consent(request) ?: carry_out(former);
+		result = request_consent(request) ?:
+			 carry_out(request->copy ? PAXOS_KEYS_COPY " rejoin" : "rejoin", former);
 	}
 	if (switch_close(!result) || result)
 		return -1;

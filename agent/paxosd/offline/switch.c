@@ -6,6 +6,7 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <linux/paxos_keys.h>
 #include "agent.h"
 #include "common/say.h"
 #include "kernel/group.h"
@@ -47,7 +48,7 @@ int switch_check(const struct request *request)
 	netlink_close(&netlink);
 	if (armed)
 		say_error("this host is armed: first stop its services, close its volumes and unmount its shared filesystems. Nothing was changed");
-	else if (request->copy && switch_part())
+	else if (request->copy && switch_part() && !switch_was_made(PAXOS_KEYS_COPY, NULL))
 		say_error("this host is a member of a working cluster, so it does not become a copy for testing. If all of those hosts are clones, stop its agent and run paxosctl group del %u first",
 			  process.config.group);
 	else
@@ -94,6 +95,8 @@ void switch_list(struct predecessor *predecessor, uint64_t members, const union 
 
 void switch_warn(const struct request *request)
 {
+	if (process.config.n_members < former_config.n_members)
+		printf("Members that --hosts does not list are dropped from the file.\n");
 	if (request->copy)
 		printf("This host becomes part of a copy for testing, with another key. Never do this on a\n"
 		       "member of the original cluster.\n");
@@ -106,7 +109,7 @@ static int origin_print(struct origin *origin, const struct config *config, cons
 {
 	char cluster[WAL_CLUSTER_NAME_SIZE];
 
-	return snprintf(origin->text, sizeof(origin->text), how ? "%s %s\n" : "%s ",
+	return snprintf(origin->text, sizeof(origin->text), how ? "%s %s " : "%s ",
 			wal_cluster_name(cluster, config->cluster), how);
 }
 
@@ -216,7 +219,7 @@ void switch_tell(const struct request *request, const char *former, bool first)
 	if (!unit_exists() || (first && !request->copy) || (first && config->n_members > 1))
 		printf("Next:\n");
 	if (!unit_exists())
-		printf("  %u. start paxosd on this host\n", ++step);
+		printf("  %u. start paxosd on this host, unless it runs\n", ++step);
 	if (first && config->n_members > 1)
 		printf("  %u. on each other host: paxosctl rejoin%s%s%s -c %s %s\n", ++step,
 		       request->copy ? " --copy" : "", request->hosts ? " --hosts " : "",

@@ -34,7 +34,8 @@ void switch_list(struct predecessor *predecessor, uint64_t members, const union 
 void switch_warn(const struct request *request);
 
 /*
- * Is the state that of the file's cluster, and made by the command @how, or with NULL by any?
+ * Is the state that of the file's cluster, and made by a command that begins with the words
+ * @how, or with NULL by any?
  * @recovery is kept with that, unless it is NULL.
  */
 bool switch_was_made(const char *how, struct wal_recovery *recovery);

@@ -37,7 +37,7 @@ static int take_lock(struct state *state, const char *path, char *error,
 				     path, strerror(errno));
 		n = pread(state->lock, pid, sizeof(pid) - 1, 0);
 		pid[n > 0 ? n : 0] = '\0';
-		return wrong(error, size, "%s is in use by paxosd, pid %d",
+		return wrong(error, size, "%s is in use by paxosd, pid %d: stop that first",
 			     path, atoi(pid));
 	}
 	n = snprintf(pid, sizeof(pid), "%d\n", getpid());

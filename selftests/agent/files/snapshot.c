@@ -187,7 +187,7 @@ static void check_restored(bool sound, struct input *in)
 	wal_close(&storage.wal);
 	wal_init(&storage.wal, &identity, trial_path, directory);
 	for (unsigned int i = 0; i < content.n; i++)
-		inert |= !strcmp(content.sections[i].name, STORE_NAME) &&
+		inert |= !strcmp(content.sections[i].name, STORE_NAME) && !unused_store_is(&content, i) &&
 			 !sodium_is_zero(content.about.cluster, PAXOS_CLUSTER_SIZE);
 	REQUIRE(!wal_open(&storage.wal) && storage.wal.reach.commit == slots[0] + inert);
 	read_store(&store, directory, name);

@@ -170,7 +170,7 @@ mutant listens-only-once scenario/recover so_does_a_member_that_returns_during_t
 
 # A new history is inert, and its command sets the old state aside whole.
 mutant restore-is-not-inert scenario/restore a_restore_is_one_command_on_each_host \
-	offline/restore.c 'content) ? 4 : 1' 'content) ? 1 : 1'
+	offline/restore.c '(restore) ? 4 : 1' '(restore) ? 1 : 1'
 mutant full-store-is-not-inert scenario/restore a_full_store_is_inert_too \
 	offline/first_entry.c 'kv_entry_reserves(&writer, KV_RESERVES);' ''
 mutant copy-is-a-successor scenario/restore a_copy_of_a_backup_is_no_successor \

@@ -74,6 +74,7 @@ static bool node_votes(struct node *node)
 	const char *text = look(node, "paxosctl -j status 1")->out.text;
 	json_t *status = json_loads(text, JSON_DECODE_INT_AS_REAL, NULL), *member;
 	json_t *group = json_array_get(json_object_get(status, "groups"), 0) ?: status;
+	const struct process *health;
 	const char *role;
 	bool votes = false;
 	size_t i;
@@ -84,7 +85,12 @@ static bool node_votes(struct node *node)
 			votes = role && !strcmp(role, "voter");
 	}
 	json_decref(status);
-	return votes && !look(node, "paxosctl health -t 1s")->status;
+	if (!votes)
+		return false;
+	health = look(node, "paxosctl health -t 1s");
+	/* That is critical while the members of a former cluster still run. */
+	return !health->status || (strstr(health->out.text, " still runs: member ") &&
+				   !look(node, "paxosctl kv put -t 1s check x")->status);
 }
 
 void node_await_vote(struct node *node)

@@ -305,6 +305,8 @@ static void copy_leaves_production_alone(const char *command)
 	task_sleep(10 * SECOND);
 	check_fine();
 	CHECK(holds(1, "primary", "db2") && holds(1, "dlm/volume/data", "x"));
+	service_stop(NODE(4));
+	ON(4, RESTORE " --yes --again --copy");
 }
 
 SCENARIO(a_copy_of_a_backup_is_no_successor)

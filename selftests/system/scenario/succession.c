@@ -224,6 +224,8 @@ SCENARIO(a_member_returns_to_a_working_majority_without_delay)
 SCENARIO(a_copy_or_another_key_or_cluster_stops_nobody)
 {
 	back_up(3, "");
+	service_stop(NODE(1));
+	ON(1, "paxosctl group del 1");
 	restore(1, " --copy");
 	ON(1, "paxosctl confirm --yes");
 	keeps_working(2);
@@ -380,4 +382,18 @@ SCENARIO(two_successors_warn_of_each_other)
 	power_on(2);
 	restore(2, "");
 	UNTIL(shows(1, "is another successor") && shows(2, "is another successor"));
+	REFUSED(1, "which was also made from it", 1, "paxosctl confirm --yes");
+	power_off(2);
+	insist(NULL, NODE(1), "paxosctl confirm --yes");
+}
+
+SCENARIO(a_stopped_member_can_leave)
+{
+	restore_after_a_blackout("");
+	confirm();
+	power_on(2);
+	await_stop(2);
+	service_stop(NODE(2));
+	ON(2, "paxosctl leave --yes -c " CONFIG);
+	UNTIL(!look(NODE(1), "paxosctl status --check")->status);
 }

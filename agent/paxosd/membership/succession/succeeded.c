@@ -79,7 +79,7 @@ static void succeeded_warn(const struct successor *successor)
 				id);
 	else
 		warning_raise(WARNING_SUCCESSOR,
-			      "cluster %s %s. Join it with paxosctl rejoin -c FILE %s, or revive this cluster with paxosctl resume -c FILE",
+			      "cluster %s %s. Join it with paxosctl rejoin -c FILE %s, or revive this cluster: stop the hosts of that one, and run paxosctl resume -c FILE",
 			      id, successor->stage == SUCCEEDED_HEARD ?
 			      "was restored or recovered from this one, so this member does not start" :
 			      successor->stage == SUCCEEDED_CLOSING ?

@@ -219,6 +219,18 @@ static bool former_names(const struct former *former, unsigned int states, char 
 	return n;
 }
 
+/* Who forbids the confirmation. */
+static bool former_contenders(const struct former *former, char names[NAMES_SIZE])
+{
+	char id[WAL_CLUSTER_NAME_SIZE];
+
+	if (former_names(former, 1 << NOTICE_SERVES | 1 << NOTICE_RESUMED, names))
+		return true;
+	snprintf(names, NAMES_SIZE, "the hosts of cluster %s, which was also made from it",
+		 wal_cluster_name(id, former->rival));
+	return notice_is_recent(former->rival_heard);
+}
+
 /* Any agent may put the key; it then belongs to that one. An inherited one is nobody's. */
 static void former_publish(const struct former *former, const struct history *history)
 {
@@ -234,7 +246,7 @@ static void former_publish(const struct former *former, const struct history *hi
 
 	if (pair->mod > history_find(history, PAXOS_KEYS_START)->mod && pair->lease != lease)
 		return;
-	if (former_names(former, 1 << NOTICE_SERVES | 1 << NOTICE_RESUMED, names)) {
+	if (former_contenders(former, names)) {
 		result = paxos_call(history->store, &(struct paxos_request){
 			.op = lease ? PAXOS_OP_KEEP : PAXOS_OP_GRANT,
 			.lease = lease,
@@ -267,7 +279,7 @@ static bool former_warn(const struct former *former, bool urgent)
 			      wal_cluster_name(other, former->rival), id);
 	else if (!urgent && former_names(former, ~0U, names))
 		warning_caution(WARNING_FORMER_CLUSTER,
-				"hosts of the former cluster %s are up, but take no part: %s. On each, run paxosctl rejoin -c FILE %s",
+				"hosts of the former cluster %s are up, but take no part: %s. On each, run paxosctl rejoin -c FILE %s, or paxosctl leave -c FILE if it has been replaced",
 				id, names, other);
 	else
 		return false;

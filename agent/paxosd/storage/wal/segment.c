@@ -203,7 +203,7 @@ int segment_of_another(struct wal *wal, const struct wal_segment *header,
 
 	wal->foreign = true;
 	return wal_wrong(wal,
-			 "%s/%s belongs to member %u of group %u of cluster %s, not to member %u of group %u as configured: correct StateDirectory, Self, Id or Cluster",
+			 "%s/%s belongs to member %u of group %u of cluster %s, not to member %u of group %u as configured: correct StateDirectory, Self, Id or Cluster. To give this state up and join the cluster in the file, run paxosctl rejoin",
 			 wal->path, wal_segment_name(name, sequence),
 			 header->member, le32toh(header->group),
 			 wal_cluster_name(cluster, header->cluster),

@@ -95,8 +95,7 @@ static int copy_block(struct snapshot_writer *writer,
 	 * Even before the first write, no client sees the revision go back, and no watch resumes
 	 * across changes that were lost.
 	 */
-	if (head && writer->about.slot != reader->about.slot &&
-	    (head->applied || memcmp(writer->about.cluster, reader->about.cluster, PAXOS_CLUSTER_SIZE))) {
+	if (head && head->applied && writer->about.slot != reader->about.slot) {
 		head->applied = htole64(writer->about.slot);
 		head->compacted = head->applied;
 	}
