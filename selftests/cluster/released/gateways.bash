@@ -43,10 +43,14 @@ gateways_repeat() {
 	done
 	return "$failed"
 }
-# With $compacted, as after a restore, etcd's clients cannot read an earlier revision.
+# With $compacted, as after a restore, etcd's clients cannot read an earlier revision, and
+# Consul's see everything as modified.
 expected_of() {
-	local error='etcdserver: mvcc: required revision has been compacted'
-	sed "${compacted:+/^> .*\"revision\": /{n;s/.*/{\"code\": 11, \"error\": \"$error\", \"message\": \"$error\"\}/\}}" \
-		"$released/$1"
+	local error='"etcdserver: mvcc: required revision has been compacted"'
+	local -a edits=(-e '')
+	[ -z "${compacted-}" ] ||
+		edits=(-e "/^> .*\"revision\": /{n;s/.*/{\"code\": 11, \"error\": $error, \"message\": $error}/}"
+			-e 's/"ModifyIndex": [0-9][0-9]*/"ModifyIndex": "new"/g')
+	sed "${edits[@]}" "$released/$1"
 }
 replay_file() { replay "$1" <"$released/$2"; }
