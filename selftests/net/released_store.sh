@@ -80,7 +80,7 @@ a_recovery_that_the_release_began_is_finished() {
 	hold_few_slots
 	cluster start 1
 	lead 1
-	same level-4/store answer_large_store 1
+	same_restored level-4/store answer_large_store 1
 	loaded_snapshot 87
 	# New revisions follow the gap.
 	kv 1 put one more

@@ -49,7 +49,7 @@ expected_of() {
 	local error='"etcdserver: mvcc: required revision has been compacted"'
 	local -a edits=(-e '')
 	[ -z "${compacted-}" ] ||
-		edits=(-e "/^> .*\"revision\": /{n;s/.*/{\"code\": 11, \"error\": $error, \"message\": $error}/}"
+		edits=(-e "/^> .*\"revision\": /{n;s/.*/status 400\n{\"code\": 11, \"error\": $error, \"message\": $error}/}"
 			-e 's/"ModifyIndex": [0-9][0-9]*/"ModifyIndex": "new"/g')
 	sed "${edits[@]}" "$released/$1"
 }
