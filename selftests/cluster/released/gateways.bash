@@ -50,7 +50,7 @@ expected_of() {
 	local -a edits=(-e '')
 	[ -z "${compacted-}" ] ||
 		edits=(-e "/^> .*\"revision\": /{n;s/.*/status 400\n{\"code\": 11, \"error\": $error, \"message\": $error}/}"
-			-e 's/"ModifyIndex": [0-9][0-9]*/"ModifyIndex": "new"/g')
+			-e 's/"ModifyIndex": [1-9][0-9]*/"ModifyIndex": "new"/g')
 	sed "${edits[@]}" "$released/$1"
 }
 replay_file() { replay "$1" <"$released/$2"; }
