@@ -18,6 +18,7 @@
 #define ADDRESS_KEYS	PAXOS_KEYS_LOCK PAXOS_ADDRESS_LOCK
 #define BATCH		16	/* keys that fit in an entry at every feature level */
 #define OLD_HOSTS_MS	1500	/* until an agent that has just started reports them */
+#define GONE_MS		6000	/* until it no longer reports one that has just rejoined */
 #define AGENT_MS	3000	/* it looks every 2 s */
 
 const struct option_spec confirm_options[] = {
@@ -125,8 +126,12 @@ static int ask(struct store *store, const struct inert *inert)
 
 static int check(struct store *store, struct inert *inert)
 {
-	const struct paxos_result *list = inert_read(store->client, 0, inert);
+	const uint64_t end = now_ms() + GONE_MS;
+	const struct paxos_result *list;
 
+	while (!(list = inert_read(store->client, 0, inert))->error && inert->mod && *inert->serving &&
+	       now_ms() < end)
+		change_nap();
 	if (list->error)
 		return store_complain(store, list->error, list->text);
 	if (inert->cause == INERT_SUCCEEDED || inert->cause == INERT_DISK)

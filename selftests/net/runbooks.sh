@@ -138,6 +138,7 @@ a_backup_is_restored_over_running_members() {
 }
 
 one_survivor_goes_on() {
+	until_true is 1 up 3
 	refused 1 'hears a quorum' shell 1 "paxosctl recover --yes -c $CONF"
 	power_off 2 3
 	until_true refused 2 'no quorum' quietly_on 1 paxosctl status --check
@@ -161,7 +162,8 @@ the_store_is_rescued_without_a_state_directory() {
 	shell 1 "rm -r $STATE"
 	until_true grep -q 'state directory .* was deleted' "$PAXOS_RUN/1.log"
 	runbook 'The state directory is gone' 1
-	install -D "$BACKUPS"/paxos.rescue "$BACKUPS"/paxos/one/latest
+	mkdir -p "$BACKUPS"/paxos/one
+	mv "$BACKUPS"/paxos.rescue "$BACKUPS"/paxos/one/latest
 	runbook 'Restoring a backup' 1
 	until_true is 1 voters 3
 	ends_well 1 2 3
