@@ -148,7 +148,8 @@ static bool mistake_premature_key(struct step *step)
 	service_stop(node);
 	service_start(node);
 	task_sleep(pick_time(step, 20 * SECOND));
-	insist(step, node, "paxosctl kv put premature key");
+	/* No power cut: after a reboot, the file counts. */
+	insist(NULL, node, "paxosctl kv put premature key");
 	config_set(node, "Key", old);
 	config_set(node, "OtherKey", NULL);
 	reload(step, node);
