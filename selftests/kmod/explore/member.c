@@ -290,9 +290,12 @@ static void reinstall(u8 generation, bool copy)
 
 static void restart(void)
 {
+	const bool proposed = mine.core.next_seq > 1;
+
 	load(&mine, me.disk);
 	me.crashes--;
-	if (me.values_left || me.changes)
+	/* Lives that propose nothing share an incarnation, which saves states. */
+	if (proposed || me.values_left || me.changes)
 		me.incarnation++;
 	if (paxos_core_start(&mine.core, incarnation(), 0, NOW))
 		law_broken(&mine.core, "law 3: it cannot start again");
@@ -460,6 +463,8 @@ struct step member_go_on(u32 state, u32 input)
 	put_in(input);
 	while (!me.crashes && !list_empty(&core->records))
 		put_in(INPUT(DO_SYNC, 0xff));
+	if (core->reverted)
+		law_broken(core, "it reports a revert of its memory, which never happens here");
 	step.to = save(&mine, me);
 	law_config(core, member_at(step.to));
 	if (led && core->role == PAXOS_LEADER && core->ballot == led &&
