@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -94,6 +95,8 @@ int main(int argc, char **argv)
 	const char *path;
 	bool check;
 
+	/* If it is inherited as ignored, children leave no status to wait for. */
+	signal(SIGCHLD, SIG_DFL);
 	daemon_help(argc, argv, "paxos-dlm", usage);
 	path = daemon_arguments(argc - trial, argv + trial, "paxos-dlm", SETTINGS_FILE, &check);
 	if (settings_read(&dlm.settings, path, error, sizeof(error))) {

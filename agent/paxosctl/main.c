@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* paxosctl: shows and steers the groups of this network namespace. */
 
+#include <signal.h>
 #include <string.h>
 #include "command.h"
 #include "print.h"
@@ -64,6 +65,8 @@ int main(int argc, char **argv)
 	char *status[] = { "status", NULL };
 	int words, result;
 
+	/* If it is inherited as ignored, children leave no status to wait for. */
+	signal(SIGCHLD, SIG_DFL);
 	for (argc--, argv++; argc && argv[0][0] == '-'; argc--, argv++) {
 		if (!strcmp(argv[0], "--complete")) {
 			complete(argc - 1, argv + 1);

@@ -75,8 +75,6 @@ static int run(const char *const words[], char output[MAPPER_TEXT])
 	int ends[2] = { -1, -1 }, status = -1;
 	pid_t child;
 
-	/* If it is inherited as ignored, there is no status to wait for. */
-	signal(SIGCHLD, SIG_DFL);
 	child = pipe2(ends, O_CLOEXEC) ? -1 : fork();
 	if (!child)
 		execute(words, ends[1]);

@@ -159,7 +159,8 @@ the_store_is_rescued_without_a_state_directory() {
 	wipe 4
 	power_off 2
 	rm -r "${BACKUPS:?}"/*
-	shell 1 "rm -r $STATE"
+	# The agent may create a file meanwhile.
+	until_true shell 1 "rm -rf $STATE"
 	until_true grep -q 'state directory .* was deleted' "$PAXOS_RUN/1.log"
 	runbook 'The state directory is gone' 1
 	mkdir -p "$BACKUPS"/paxos/one
@@ -190,6 +191,8 @@ a_host_leaves() {
 	printed 'Remaining voters: 1 2'
 	HOST=3 until_true not unit_runs
 	refused 1 'never founds it again' shell 3 "paxosd init $CONF"
+	# Some launchers leave SIGCHLD ignored, which must not hide how systemctl has ended.
+	shell 3 "trap '' CHLD; exec paxosctl leave --yes -c $CONF"
 	runbook 'A host leaves' 2
 	printed 'already removed'
 	until_true is_fine 1
