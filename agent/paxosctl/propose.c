@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include "names.h"
 #include "propose.h"
+#include "store_entry.h"
 
 /* What an attribute can hold; the kernel's limit is much lower. */
 #define VALUE_ROOM	65000
@@ -238,6 +239,8 @@ int run_propose(const struct arguments *arguments)
 	if (argument_timeout(arguments, &timeout) ||
 	    find_value(arguments, &value, &length))
 		return EXIT_ERROR;
+	if (store_entry_is(value, length))
+		return wrong(arguments, "a value that begins with PXKV would be an entry of the store: put something in front of it");
 	kernel = view_connect(arguments);
 	if (!kernel)
 		return EXIT_ERROR;

@@ -166,6 +166,11 @@ static void print_entry(const void *value, size_t length)
 	}
 }
 
+bool store_entry_is(const void *value, size_t length)
+{
+	return kv_entry_ours(value, length);
+}
+
 char *store_entry_text(const void *value, size_t length)
 {
 	return kv_entry_ours(value, length) ?

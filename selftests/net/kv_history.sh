@@ -76,9 +76,8 @@ history_all_turns_it_off_and_auto_on_again() {
 
 # The entry as 444919a wrote it: a header of type 7, and two zeros.
 history_all_of_an_older_build_is_said_again() {
-	printf 'PXKV\1\7' >"$work/entry"
-	head -c 34 /dev/zero >>"$work/entry"
-	on 1 paxosctl propose -f "$work/entry"
+	on 1 nlsend propose group=u32:1 timeout=u32:10000 \
+		"value=hex:50584b560107$(printf '00%.0s' {1..34})"
 	until_true keeps_all 2
 	until_true is_quiet
 	kv 3 history auto

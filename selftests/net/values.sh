@@ -47,6 +47,12 @@ one_byte_more_is_refused_and_not_proposed() {
 	diff "$work/before" "$work/log-1" >&2
 }
 
+a_value_that_the_store_would_apply_is_refused() {
+	refused 1 'an entry of the store' on 1 paxosctl propose 'PXKV is how my data begins'
+	same_logs 1 2 3
+	diff "$work/before" "$work/log-1" >&2
+}
+
 a_path_with_an_MTU_smaller_than_the_value() {
 	local i
 	for i in 1 2 3; do
@@ -153,6 +159,7 @@ many_large_values_fit_where_few_are_held() {
 run_tests \
 	values_of_0_bytes_to_32_KiB_come_out_as_they_went_in \
 	one_byte_more_is_refused_and_not_proposed \
+	a_value_that_the_store_would_apply_is_refused \
 	a_path_with_an_MTU_smaller_than_the_value \
 	large_values_over_IPv6_and_its_smallest_MTU \
 	a_router_on_the_way_with_a_smaller_MTU_over_IPv4 \
