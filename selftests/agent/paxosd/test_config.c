@@ -925,6 +925,7 @@ static void test_example_shows_the_defaults(void **state)
 			fail_msg("the example lacks %s", key->name);
 	take(with_all);
 	take(as_it_is);
+	assert_int_not_equal(config.log_space, 0);
 	fill_in(&config);
 	expected = config;
 	take(with_defaults);
