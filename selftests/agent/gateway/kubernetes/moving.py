@@ -31,8 +31,7 @@ def is_unchanged(before):
     return True
 
 
-def grow():
-    page.run("Restore", 2)
+def await_voters():
     setup.await_gateways()
     local.until(lambda: [member.get("isLearner") for member in json.loads(
         page.etcdctl("member list -w json", 3))["members"]] == [None] * 3)
@@ -45,11 +44,12 @@ def a_backup_is_restored_into_a_new_cluster():
     lost = api.create(MAPS, "lost")
 
     local.stop("kube-apiserver")
-    page.run("Restore", 0)
     hosts.copy(1, SNAPSHOT)
     hosts.on(1, f"paxosctl snapshot show {SNAPSHOT}")
-    page.run("Restore", 1)
-    grow()
+    # Now the commands restart the agents themselves, as they do under systemd.
+    hosts.guest("mkdir -p /run/systemd/system")
+    page.run("Restore")
+    await_voters()
     # These flags are for the other tests of this stage.
     control_plane.start_apiserver("--event-ttl=10s", "--etcd-compaction-interval=10s")
     is_unchanged(before)
@@ -68,7 +68,9 @@ def start_etcd():
 
 def a_cluster_is_migrated_from_etcd():
     local.stop("kube-apiserver")
-    page.run("Restore", 0)
+    for host in hosts.ALL:
+        hosts.on(host, """systemctl stop paxos-etcd paxosd@kubernetes; paxosctl group del 1
+            rm -r /etc/paxos/kubernetes.conf /var/lib/paxos/1""")
     start_etcd()
     control_plane.start_apiserver()
     for name in "crt", "key":
@@ -84,7 +86,8 @@ def a_cluster_is_migrated_from_etcd():
     page.etcdctl("put after-its-last-write x", 1)
     page.run("Migration from etcd")
     hosts.on(1, "kill -9 $(</run/real.pid)")
-    grow()
+    page.run("Migration from etcd", 1)
+    await_voters()
     apiserver.send_signal(signal.SIGCONT)
 
     # The version from etcd is still valid for one update, and the cache follows.

@@ -32,10 +32,12 @@ def variables():
 
 
 def run(heading, number=0):
-    """Run a block's commands on the hosts that their prompts name."""
+    """Run a block's commands on the hosts that their prompts name. ID is what restore has printed."""
+    output = ""
     for prompt, command in commands(heading, number):
+        command = re.sub(r"ID$", lambda _: re.search(r"rejoin -c \S+ (\w+)", output)[1], command)
         for host in PROMPTS[prompt]:
-            hosts.on(host, f"{variables()}; {command}")
+            output = hosts.on(host, f"{variables()}; {command}")
 
 
 def run_here(heading):
