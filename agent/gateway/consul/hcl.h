@@ -18,7 +18,7 @@
  *	a "x" { b = 1 }			{"a": [{"x": [{"b": 1}]}]}
  *	a = [{ b = 1 }, 2]		{"a": [{"b": 1}, 2]}
  *
- * If a name is repeated, its blocks and lists are joined, and of other values the last counts.
+ * If a name is repeated, its blocks and lists are joined, and other values must be equal.
  * Strings are UTF-8 without NUL. JSON is not HCL here.
  */
 json_t *hcl_parse(const char *text, size_t length, struct fault *fault);

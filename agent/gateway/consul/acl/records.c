@@ -103,13 +103,25 @@ static bool add_identity(json_t *all, const json_t *identity)
 	       rights_add(all, "node_prefix", "", LEVEL_READ);
 }
 
+static bool add_policy(json_t *all, const struct record *policy)
+{
+	struct fault fault = { 0 };
+	static time_t said;
+
+	if (!rights_add_policy(all, record_text(policy, "Rules"), &fault) && labs(time(NULL) - said) > 60) {
+		said = time(NULL);
+		say_warning("tokens with the policy %s have no rights until you update it: %s",
+			    record_text(policy, "ID"), fault.text);
+	}
+	return !fault.code;
+}
+
 /* A policy that cannot be read may have had a "deny", so it leaves the token without rights. */
 static struct rights *rights_merge(const struct record *token)
 {
 	const bool allow = options.acl == ACL_ALLOW;
 	json_t *all = json_pack("{ss}", "default", allow ? "write" : "deny"), *each;
 	const struct record *policy;
-	struct fault fault = { 0 };
 	struct rights *rights;
 	bool valid = true;
 	size_t i;
@@ -117,7 +129,7 @@ static struct rights *rights_merge(const struct record *token)
 	json_array_foreach(json_object_get(token->json, "Policies"), i, each) {
 		policy = acl_find(LAYOUT_POLICY, json_string_value(each) ?: "");
 		if (policy && applies(policy->json))
-			valid &= rights_add_policy(all, record_text(policy, "Rules"), &fault);
+			valid &= add_policy(all, policy);
 	}
 	json_array_foreach(json_object_get(token->json, "ServiceIdentities"), i, each)
 		valid &= add_identity(all, each);

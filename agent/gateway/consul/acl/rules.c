@@ -92,6 +92,8 @@ static void rules_walk(struct place place, json_t *json)
 			rules_walk(inner, value);
 		} else if (!is_among(word, fields)) {
 			rules_refuse(&place, word, "is not a field of a rule");
+		} else if (!strcasecmp(word, "policy") && !json_equal(value, body_field(json, "policy"))) {
+			rules_refuse(&place, word, "is given twice in a rule");
 		}
 	}
 }

@@ -57,6 +57,8 @@ static void put(struct parser *parser, json_t *object, const char *name, json_t 
 		scan_fail(&parser->scanner, start, "the name already has a value of another kind");
 	else if (json_is_array(old))
 		check_memory(parser, json_array_extend(old, value));
+	else if (old && value && !json_equal(old, value))
+		scan_fail(&parser->scanner, start, "the name already has another value: remove one");
 	else
 		check_memory(parser, json_object_set(object, name, value));
 	json_decref(value);

@@ -45,6 +45,21 @@ static void skip_block_comment(struct scanner *scanner)
 		scan_fail(scanner, scanner->at, "the comment is not closed");
 }
 
+/* As in HCL 1, only LF ends it. What an editor shows as further lines must not vanish in it. */
+static void skip_line_comment(struct scanner *scanner)
+{
+	const char *at = scanner->at, *end = strchrnul(at, '\n');
+
+	while (end > at && is_in(end[-1], " \t\r"))
+		end--;
+	for (; at < end; at++)
+		if (*at == '\r' || !strncmp(at, "\xc2\x85", 2) || !strncmp(at, "\u2028", 3) ||
+		    !strncmp(at, "\u2029", 3))
+			scan_fail(scanner, scanner->at,
+				  "this comment would hide the next lines: end lines with LF or CRLF");
+	scanner->at = end;
+}
+
 char scan_peek(struct scanner *scanner)
 {
 	while (!scanner->fault->code) {
@@ -53,7 +68,7 @@ char scan_peek(struct scanner *scanner)
 		if (is_in(*at, " \t\r\n"))
 			scanner->at++;
 		else if (*at == '#' || (at[0] == '/' && at[1] == '/'))
-			scanner->at = strchrnul(at, '\n');
+			skip_line_comment(scanner);
 		else if (at[0] == '/' && at[1] == '*')
 			skip_block_comment(scanner);
 		else

@@ -266,6 +266,7 @@ def test_policies_are_read_as_people_write_them():
     gateway, = cluster()
     token = grant(gateway, "a", "")
     for rules in ('\ufeff# Vault\r\nkey_prefix "é/" {\r\n\tpolicy = "write" // all\r\n}\r\n',
+                  'key_prefix "é/" {\r\tpolicy = "write"\r}\r# the end\r',
                   'key_prefix = { "é/" = { Policy = "write" } }\nmesh = "write"\nacl = ""',
                   'key_prefix "é/" { policy = "write" }\n'
                   'service "a" { policy = "read", intentions = "write" }',
@@ -273,6 +274,21 @@ def test_policies_are_read_as_people_write_them():
         rewrite(gateway, token, rules)
         equal([ask(gateway, token["SecretID"], "PUT", f"kv/{key}").status
                for key in ("%C3%A9/a", "e/a")], [200, 403])
+
+
+def test_a_stored_policy_with_hidden_rules_grants_nothing():
+    gateway, = cluster()
+    rules = rule("key_prefix", "", "write")
+    token = grant(gateway, "old", rules)
+    link, = token["Policies"]
+    hidden = rules + "# but\r" + rule("key", "a", "deny")
+    gateway.paxosctl("kv", "put", "--reserved", f"consul/acl/policy/{link['ID']}",
+                     json.dumps({**link, "Rules": hidden}))
+    until(lambda: ask(gateway, token["SecretID"], "PUT", "kv/a").status == 403)
+    equal(ask(gateway, token["SecretID"], "PUT", "kv/b").status, 403)
+    equal(until(lambda: gateway.log().count(f"policy {link['ID']}")), 1)
+    rewrite(gateway, token, hidden.replace("\r", "\n"))
+    equal([ask(gateway, token["SecretID"], "PUT", f"kv/{key}").status for key in "ab"], [403, 200])
 
 
 def test_what_is_wrong_or_missing_is_explained():
@@ -283,6 +299,10 @@ def test_what_is_wrong_or_missing_is_explained():
             (500, "blanks", "policy", {"Rules": 'acl\u00a0= "read"'}),
             (500, "duplicate", "policy", {"Rules": '{"key": {}, "key": {}}'}),
             (500, "sentinel", "policy", {"Rules": 'key "a" { policy = "read", sentinel {} }'}),
+            (500, "LF or CRLF", "policy", {"Rules": '# none\racl = "deny"\r'}),
+            (500, "LF or CRLF", "policy", {"Rules": 'acl = "read"\r\n// a\u2028acl = "deny"'}),
+            (500, "another value", "policy", {"Rules": 'acl = "deny"\nacl = "write"'}),
+            (500, "twice", "policy", {"Rules": 'key "a" { Policy = "deny" policy = "write" }'}),
             (500, "the form", "policy", {"Rules": 'key = "read"'}),
             (413, "byte limit", "policy", {"Rules": "#" * 32000}),
             (413, "at most 64", "token", {"Policies": [{"Name": "global-management"}] * 65}),

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The reader of HCL. The input makes a tree, and writes it in random styles as it goes. The reader
- * must give that tree, or refuse it if, and only if, it is nested too deeply.
+ * must give that tree, or refuse it if, and only if, it is nested too deeply or gives a name
+ * two values.
  *
  * Then the text is damaged or cut. It must be refused at a place within it, without a quotation;
  * or give a tree that is read back the same after it has been printed.
@@ -16,7 +17,7 @@
 static struct buffer out;
 static struct input *in;
 static unsigned int deepest;
-static bool crlf;
+static bool crlf, contradicts;
 
 __attribute__((format(printf, 1, 2)))
 static void put(const char *format, ...)
@@ -193,8 +194,14 @@ static json_t *write_items(unsigned int depth)
 	deepest = MAX(deepest, depth);
 	for (gap(false); goes_on(); gap(true)) {
 		const unsigned int kind = choose(in, 6);
+		const size_t before = out.length;
 		const char *name = write_name(kind < 3);
 
+		/* Seldom, or most documents would be refused. */
+		if (kind < 3 && json_object_get(object, name) && !rarely(in, 16)) {
+			out.length = before;
+			continue;
+		}
 		if (kind < 5) {
 			gap(false);
 			put("=");
@@ -207,6 +214,7 @@ static json_t *write_items(unsigned int depth)
 		else
 			value = json_pack("[o]", (kind == 4 ? write_block : write_labelled)(depth + 1));
 		old = json_object_get(object, name);
+		contradicts |= old && kind < 3 && !json_equal(old, value);
 		if (json_is_array(old))
 			json_array_extend(old, value);
 		else
@@ -309,11 +317,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 
 	in = &rest;
 	deepest = 0;
+	contradicts = false;
 	crlf = rarely(in, 3);
 	put("%s", rarely(in, 8) ? "\ufeff" : "");
 	expected = write_items(0);
 	json = read_out(&fault);
-	if (deepest > HCL_DEPTH_MOST)
+	if (contradicts)
+		must(strstr(fault.text, "another value") ||
+		     (deepest > HCL_DEPTH_MOST && strstr(fault.text, "nested")),
+		     "a name may have two values");
+	else if (deepest > HCL_DEPTH_MOST)
 		must(strstr(fault.text, "nested"), "a document may be nested too deeply");
 	else
 		must(json_equal(json, expected), "a document gives the wrong tree");
