@@ -13,6 +13,19 @@ struct search {
 	char *password;
 };
 
+/* The first line that names @user. */
+static unsigned int users_first(const struct config_lines *file, const char *user)
+{
+	const size_t length = strlen(user);
+
+	for (unsigned int i = 1;; i++) {
+		const char *at = file->lines[i] + strspn(file->lines[i], " \t");
+
+		if (!strncmp(at, user, length) && at[length + strspn(at + length, " \t")] == ':')
+			return i;
+	}
+}
+
 /* Blanks and # can be part of a password, so it is taken as it is. */
 static int users_take(void *context, char *line)
 {
@@ -28,6 +41,10 @@ static int users_take(void *context, char *line)
 	if (strlen(password) >= PASSWORD_SIZE)
 		return config_stray(&search->file, "a password has at most %d bytes",
 				    PASSWORD_SIZE - 1);
+	if ((!*search->user || !strcmp(user, search->user)) &&
+	    users_first(&search->file, user) != search->file.line)
+		return config_stray(&search->file, "this user is also on line %u: remove one of them",
+				    users_first(&search->file, user));
 	if (!*search->user && (strchr(" \t", *password) || strchr(" \t", strchr(password, 0)[-1])))
 		say_warning("%s:%u: the password begins or ends with a blank: remove that, unless clients send it, too",
 			    search->file.path, search->file.line);

@@ -192,6 +192,7 @@ def test_mistakes_in_the_configuration_are_named():
     check("RequireSASL = yes", "needs SASLUserFile")
     check("KerberosRemoveHost = yes", "KerberosKeytab")
     check(users("ann=hunter2"), "users:1")
+    check(users("ann:a", "anna:b", " ann :hunter2"), "users:3: this user is also on line 1")
     for line in "ann:hunter2 ", "ann:\thunter2":
         check(users("bob:b c", line), "users:2: the password begins or ends with a blank", 0)
     check(users("ann:hunter2"), "apt install libsasl2-modules)", SASL_PATH=os.getcwd())
