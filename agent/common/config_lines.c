@@ -14,6 +14,8 @@
 
 #define FILE_MAX (256 << 10)
 
+static int open_flags = O_RDONLY | O_CLOEXEC | O_NOCTTY;
+
 char *config_trim(char *text)
 {
 	char *end;
@@ -56,6 +58,18 @@ static bool may_be_secret(const char *value)
 	       strcasestr(value, "secret") || strcasestr(value, "token");
 }
 
+char *config_uncomment(char *line)
+{
+	char *at;
+
+	for (at = line; (at = strpbrk(at, "#;")); at++)
+		if (at == line || strchr(" \t", at[-1])) {
+			*at = '\0';
+			break;
+		}
+	return line;
+}
+
 /* Without its comment, in which people note passwords. */
 static void quote_line(const struct config_lines *file, const char *line,
 		       char *quote, size_t size)
@@ -63,12 +77,7 @@ static void quote_line(const struct config_lines *file, const char *line,
 	char text[200], *at;
 
 	snprintf(text, sizeof(text), "%s", line);
-	for (at = text + 1; *text && *at; at++)
-		if (strchr("#;", *at) && strchr(" \t", at[-1])) {
-			*at = '\0';
-			break;
-		}
-	at = strchr(text, '=');
+	at = strchr(config_uncomment(text), '=');
 	if (at && (file->hidden || may_be_secret(at + 1)))
 		snprintf(at, text + sizeof(text) - at, "= (not shown)");
 	plain_quote(quote, size, config_trim(text));
@@ -274,10 +283,49 @@ static int check_path(struct config_lines *file, const char *path)
 			    before, path);
 }
 
-int config_check_value(struct config_lines *file, const char *value, bool path)
+/* Does @value leave a quote open that @comment closes? */
+static bool ends_in_quotes(const char *value, const char *comment)
 {
-	return check_bytes(file, value) || (path && check_path(file, value)) ?
-		       -1 : 0;
+	const char *end;
+
+	for (; (value = strpbrk(value, "\"'")); value = end + 1) {
+		end = strchr(value + 1, *value);
+		if (!end)
+			return strchr(comment, *value);
+	}
+	return false;
+}
+
+/* Earlier releases cut all of these off, so to keep one would silently change a setting. */
+static bool may_belong(const char *value, bool quoted, const char *comment, unsigned int how)
+{
+	if ((how & CONFIG_COMMAND && *comment == ';') || (!quoted && ends_in_quotes(value, comment)))
+		return true;
+	if (strchr(" \t", comment[-1]))
+		return false;
+	/* The next item of a list, a number, a path, or another setting. */
+	return (!quoted && (how & (CONFIG_REPEATED | CONFIG_PATH)) == CONFIG_REPEATED) ||
+	       isdigit((unsigned char)comment[1]) || strpbrk(comment, quoted ? "/=\"'" : "/=");
+}
+
+static int check_comment(struct config_lines *file, const char *value, unsigned int how)
+{
+	const char *rest = file->lines[file->line] + (strchr(value, '\0') - file->copy);
+	const char *comment = strpbrk(rest, "#;"), *const *quotes = quotes_of(value);
+
+	if (comment && may_belong(value, file->quoted, comment, how))
+		return config_fault(file, file->line,
+				    "it is unclear whether %c begins a comment: put quotes around the whole value, or a space and # before a comment",
+				    *comment);
+	if (quotes && !file->quoted && !strstr(value + strlen(quotes[0]), quotes[1]))
+		return config_fault(file, file->line, "the quote is not closed");
+	return 0;
+}
+
+int config_check_value(struct config_lines *file, const char *value, unsigned int how)
+{
+	return check_bytes(file, value) ?: (file->lenient ? 0 : check_comment(file, value, how)) ?:
+	       (how & ~CONFIG_SECRET) == CONFIG_PATH ? check_path(file, value) : 0;
 }
 
 bool config_number(const char *text, uint64_t max, uint64_t *number)
@@ -356,21 +404,50 @@ int config_time(const char *value, uint32_t min, uint32_t max,
 	return 0;
 }
 
+void config_refuse_pipes(void)
+{
+	open_flags |= O_NONBLOCK;
+}
+
+int config_open(const char *path)
+{
+	return open(path, open_flags);
+}
+
+const char *config_drain(int fd, char *bytes, size_t *length, mode_t *mode)
+{
+	const size_t room = *length;
+	const char *why = NULL;
+	struct stat status;
+	ssize_t n = 1;
+
+	*mode = fstat(fd, &status) ? 0 : status.st_mode;
+	if (S_ISFIFO(*mode) && fcntl(fd, F_GETFL) & O_NONBLOCK)
+		why = "a pipe cannot be read again: use a regular file";
+	for (*length = 0; !why && n && *length < room;) {
+		n = read(fd, bytes + *length, room - *length);
+		if (n >= 0)
+			*length += n;
+		else if (errno != EINTR)
+			why = strerror(errno);
+	}
+	close(fd);
+	return why ?: !S_ISFIFO(*mode) || *length ? NULL :
+	       "the pipe is empty: its writer has failed, or this command needs a regular file";
+}
+
 static ssize_t read_bytes(struct config_lines *file, char *bytes)
 {
-	const int fd = file->open ? file->open(file->path) : open(file->path, O_RDONLY | O_CLOEXEC);
-	struct stat status;
-	ssize_t length;
+	const int fd = (file->open ?: config_open)(file->path);
+	size_t length = FILE_MAX;
+	const char *why;
 
 	if (fd < 0)
 		return config_fault(file, 0, "cannot open: %s",
 				    strerror(errno));
-	length = read(fd, bytes, FILE_MAX);
-	if (length < 0)
-		config_fault(file, 0, "cannot read: %s", strerror(errno));
-	if (!fstat(fd, &status))
-		file->mode = status.st_mode;
-	close(fd);
+	why = config_drain(fd, bytes, &length, &file->mode);
+	if (why)
+		return config_fault(file, 0, "cannot read: %s", why);
 	if (length == FILE_MAX)
 		return config_fault(file, 0,
 				    "over %u KiB: not a configuration",
@@ -420,6 +497,7 @@ int config_load(struct config_lines *file,
 		copy = strdup(file->lines[file->line]);
 		if (!copy)
 			return config_fault(file, 0, "out of memory");
+		file->copy = copy;
 		result = take(arg, copy);
 		explicit_bzero(copy, strlen(file->lines[file->line]));
 		free(copy);

@@ -72,7 +72,7 @@ static int take(void *arg, char *text)
 				    key->name, reading->at[i]);
 	reading->at[i] = file->line;
 	value = config_value(file, value, key->how & CONFIG_PATH);
-	if (config_check_value(file, value, (key->how & ~CONFIG_SECRET) == CONFIG_PATH))
+	if (config_check_value(file, value, key->how))
 		return -1;
 	should = key->how & CONFIG_LIST ? set_list(reading, key, value) :
 					  key->set(reading->settings, value);

@@ -7,10 +7,6 @@
 #include <limits.h>
 #include "config_lines.h"
 
-#define CONFIG_PATH	1	/* in which # may be part of a name */
-#define CONFIG_REPEATED 2
-#define CONFIG_LIST	4	/* a line may have several values */
-#define CONFIG_SECRET	8	/* somebody may write a secret there: errors omit the value */
 #define CONFIG_KEYS	64	/* in a table, at most */
 
 struct settings;	/* each program has its own */

@@ -98,7 +98,8 @@ static char *decode_utf16(const char *bytes, size_t length)
 	const iconv_t utf16 = iconv_open("UTF-8", "UTF-16");
 
 	if (!text || utf16 == (iconv_t)-1 ||
-	    iconv(utf16, &in, &length, &out, &left) == (size_t)-1) {
+	    iconv(utf16, &in, &length, &out, &left) == (size_t)-1 ||
+	    memchr(text, '\0', out - text)) {
 		if (text)
 			sodium_memzero(text, room);
 		free(text);

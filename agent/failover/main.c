@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <systemd/sd-daemon.h>
+#include "common/config_lines.h"
 #include "common/daemon.h"
 #include "common/say.h"
 #include "common/service_group.h"
@@ -126,8 +127,10 @@ int main(int argc, char **argv)
 	say_as("paxos-failover");
 	service.path = argv[argc - 1];
 	name = name_of(service.path);
-	if (!name || (!stop && settings_read(&service.settings, service.path, error, sizeof(error))))
+	if (!name ||
+	    (!stop && settings_read(&service.settings, service.path, units, error, sizeof(error))))
 		return refuse();
+	config_refuse_pipes();
 	if (stop || !*option)
 		return run(name, stop);
 	for (unsigned int i = 0; units && i < settings->n_parts; i++)

@@ -51,7 +51,7 @@ static void reload(void)
 	if (!session.reload)
 		return;
 	session.reload = false;
-	if (settings_read(&fresh, service.path, error, sizeof(error))) {
+	if (settings_read(&fresh, service.path, false, error, sizeof(error))) {
 		say_error("not reloaded: %s", error);
 		return;
 	}
@@ -376,7 +376,7 @@ bool service_clean_up(bool persist)
 
 	if (access(service.marker, F_OK))
 		return true;
-	if (settings_read(&left, service.marker, error, sizeof(error))) {
+	if (settings_read(&left, service.marker, true, error, sizeof(error))) {
 		say_error("%s", error);
 		return false;
 	}

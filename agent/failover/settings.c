@@ -134,7 +134,7 @@ static const struct config_key keys[] = {
 	{ "Volume", CONFIG_REPEATED, set_volume },
 	{ "Address", CONFIG_REPEATED, set_address },
 	{ "Unit", CONFIG_REPEATED | CONFIG_LIST, set_unit },
-	{ "Check", CONFIG_REPEATED | CONFIG_PATH | CONFIG_SECRET, set_check },
+	{ "Check", CONFIG_REPEATED | CONFIG_PATH | CONFIG_SECRET | CONFIG_COMMAND, set_check },
 	{ "Tolerance", 0, set_tolerance },
 	{ "StartTimeout", 0, set_start },
 	{ "StopTimeout", 0, set_stop },
@@ -162,9 +162,10 @@ static int check_whole(struct settings *settings, struct config_lines *file)
 	return text && !fclose(text) ? 0 : config_fault(file, 0, "out of memory");
 }
 
-int settings_read(struct settings *settings, const char *path, char *error, size_t size)
+int settings_read(struct settings *settings, const char *path, bool lenient, char *error,
+		  size_t size)
 {
-	struct config_lines file = { .path = path, .error = error, .size = size };
+	struct config_lines file = { .path = path, .error = error, .size = size, .lenient = lenient };
 	int result;
 
 	*settings = (struct settings){

@@ -45,8 +45,12 @@ struct settings {
 	char *text;
 };
 
-/* Returns 0, or -1 with a message that quotes the line. */
-int settings_read(struct settings *settings, const char *path, char *error, size_t size);
+/*
+ * Returns 0, or -1 with a message that quotes the line. @lenient: an ambiguous comment is no
+ * error, because an earlier release may have started these parts, and they must still stop.
+ */
+int settings_read(struct settings *settings, const char *path, bool lenient, char *error,
+		  size_t size);
 /* How much longer than the lease a successor must wait for a silent owner; often 0. */
 uint32_t settings_stop_time(const struct settings *settings);
 /* Equal on hosts that list the same volumes, addresses and units. */

@@ -58,7 +58,7 @@ static int print_line(void *unused, char *line)
 	const char *name, *value;
 
 	(void)unused;
-	line[strcspn(line, "#;")] = '\0';
+	config_uncomment(line);
 	name = config_trim(strsep(&line, "="));
 	value = line ? config_trim(line) : NULL;
 	if (!value && is_listed(sections, name))
@@ -82,6 +82,7 @@ void bundle_print_configs(void)
 		complain("no readable file matches " CONFIGS);
 		return;
 	}
+	config_refuse_pipes();
 	for (i = 0; i < found.gl_pathc; i++) {
 		struct config_lines file = {
 			.path = found.gl_pathv[i], .error = error, .size = sizeof(error),

@@ -35,6 +35,7 @@ it_has_what_a_maintainer_asks_for() {
 		# hunter2
 		Quota = 1M # hunter2
 		Lease = 10s ; hunter2
+		Disk = /dev/disk#hunter2
 		FenceCommand = /sbin/fence -p hunter2
 		super_digest = hunter2
 		TokenFile = hunter2
@@ -59,6 +60,7 @@ it_has_what_a_maintainer_asks_for() {
 	has versions.txt paxos_kv/version
 	has configurations.txt '^Quota = 1M$'
 	has configurations.txt '^ACLDefaultPolicy = deny$'
+	has configurations.txt '^Disk = \(not shown\)$'
 	has configurations.txt '^Key = \(not shown\)$'
 	has journal.txt paxos-dlm
 	has network.txt 10.77.0.1

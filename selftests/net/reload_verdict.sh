@@ -40,6 +40,11 @@ a_file_that_cannot_be_parsed_raises_the_warning_too() {
 	refused 1 "unknown key 'Nonsense'" reload
 	refused 1 'one.conf is not in force' on 1 paxosctl status --check
 	sed -i /^Nonsense/d "$(conf_of 1)"
+	mv "$(conf_of 1)" "$work/corrected"
+	mkfifo "$(conf_of 1)"
+	refused 1 'a pipe cannot be read again' reload
+	rm "$(conf_of 1)"
+	mv "$work/corrected" "$(conf_of 1)"
 	reload
 }
 

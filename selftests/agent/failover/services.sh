@@ -97,6 +97,12 @@ a_bad_file_and_a_restart_of_the_agent_change_nothing() {
 	define 2 'Unit = db' 'Address = 10.77.0.300/24'
 	signal HUP m2
 	until_true has_logged m2 'not reloaded: .*app.failover:2: '
+	rm "$work/host-2/app.failover"
+	mkfifo "$work/host-2/app.failover"
+	signal HUP m2
+	until_true has_logged m2 'not reloaded: .*a pipe cannot be read again'
+	rm "$work/host-2/app.failover"
+	define 2 'Unit = db' 'Address = 10.77.0.300/24'
 	cluster kill --agent 2
 	cluster start 2
 	define 1 "${PARTS[@]:1}"

@@ -12,6 +12,7 @@
 
 static struct settings settings;
 static char error[1024];
+static bool lenient;
 
 static int read_as(const char *text, mode_t mode)
 {
@@ -23,7 +24,7 @@ static int read_as(const char *text, mode_t mode)
 	fchmod(fd, mode);
 	close(fd);
 	free(settings.text);
-	result = settings_read(&settings, path, error, sizeof(error));
+	result = settings_read(&settings, path, lenient, error, sizeof(error));
 	unlink(path);
 	return result;
 }
@@ -81,6 +82,42 @@ static void a_mistake_is_named_with_its_line(void **state)
 	assert_int_equal(read_as("Unit = a", 0666), -1);
 }
 
+static void no_line_is_cut_short(void **state)
+{
+	static const char *const refused[] = {
+		"Check = /bin/true; test -e /missing", "Check = /bin/true ; false",
+		"Check = \"/bin/true\" ; false", "Check = grep -q 'a #b' /c",
+		"Check = \"grep -q \"#\" c\"", "Check = \"true",
+		"Volume = data /dev/disk/by-label/disk#2", "Volume = data /dev/disk#",
+		"Unit = db; web", "Address = 192.0.2.1/24; 192.0.2.2/24", "Lease = 2s; Tolerance = 3s",
+	};
+	static const char *const taken[][2] = {
+		{ "Check = true; test $# = 0 # why; not", "true; test $# = 0" },
+		{ "Check = /bin/echo 'a' \"it's\" #it's so", "/bin/echo 'a' \"it's\"" },
+		{ "Check = '/bin/true; false' # it's so", "/bin/true; false" },
+		{ "Unit = db ; web", "db.service" },
+	};
+	char text[256];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(refused) / sizeof(*refused); i++) {
+		snprintf(text, sizeof(text), "Unit = a\n%s\n", refused[i]);
+		if (!read_as(text, 0644) || !strstr(error, ":2: ") || !strstr(error, " quote"))
+			fail_msg("%s: %s", refused[i], error);
+	}
+	for (size_t i = 0; i < sizeof(taken) / sizeof(*taken); i++) {
+		snprintf(text, sizeof(text), "Unit = a\n%s\n", taken[i][0]);
+		digest_of(text);
+		assert_string_equal(settings.parts[1].name, taken[i][1]);
+	}
+	digest_of("Volume = \"data /dev/disk#2\" # the second\nLease = 2s#short");
+	assert_string_equal(settings.parts[0].device, "/dev/disk#2");
+	lenient = true;
+	digest_of("Unit = db; web\nCheck = /bin/true; false");
+	lenient = false;
+	assert_int_equal(settings.n_parts, 2);
+}
+
 static void the_number_of_parts_is_limited(void **state)
 {
 	char text[1024] = "";
@@ -119,6 +156,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(volumes_come_first_however_the_file_was_saved),
 		cmocka_unit_test(a_mistake_is_named_with_its_line),
+		cmocka_unit_test(no_line_is_cut_short),
 		cmocka_unit_test(the_number_of_parts_is_limited),
 		cmocka_unit_test(only_the_names_of_parts_must_agree),
 		cmocka_unit_test(only_units_without_a_volume_have_a_stop_time),

@@ -24,7 +24,7 @@ static int failover_read(void)
 {
 	static struct settings settings;
 
-	if (settings_read(&settings, FORMAT_PATH, trial_error, sizeof(trial_error)))
+	if (settings_read(&settings, FORMAT_PATH, false, trial_error, sizeof(trial_error)))
 		return -1;
 	REQUIRE(settings.n_parts && settings.n_parts <= 32);
 	REQUIRE(settings.lease >= 1000 && settings.lease <= 60000);

@@ -224,6 +224,23 @@ static void test_short_forms(void **state)
 	settings_free(&settings);
 }
 
+static void test_no_line_is_cut_short(void **state)
+{
+	static const char *const lines[] = {
+		"Prefix = a/#b/", "Listen = /run/a#b.sock", "Listen = 127.0.0.1:1; localhost",
+		"Listen = 127.0.0.1#2380", "Quota = 1G; AllowSnapshot = no",
+	};
+	struct settings settings;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++)
+		if (!read_text(&settings, lines[i]) || !strstr(error, "unclear whether"))
+			fail_msg("%s: %s", lines[i], error);
+	assert_int_equal(read_text(&settings, "Prefix = 'a/#b/' # not c/\nQuota = 1G#small"), 0);
+	assert_string_equal(settings.prefix, "a/#b/");
+	settings_free(&settings);
+}
+
 static void test_no_secret_is_shown(void **state)
 {
 	static const char *const lines[] = {
@@ -254,6 +271,7 @@ int main(void)
 		cmocka_unit_test(test_wrong),
 		cmocka_unit_test(test_every_foreign_option_is_listed),
 		cmocka_unit_test(test_short_forms),
+		cmocka_unit_test(test_no_line_is_cut_short),
 		cmocka_unit_test(test_no_secret_is_shown),
 	};
 

@@ -3,6 +3,7 @@
  * The configuration says what it says, and each mistake is told with the file,
  * the line, the line's text and what would be right.
  */
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -10,7 +11,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include <arpa/inet.h>
 #include <cmocka.h>
@@ -568,6 +571,70 @@ static void test_no_file(void **state)
 	assert_string_equal(error, "/dev/zero: over 256 KiB: not a configuration");
 }
 
+static void test_nothing_is_cut_short(void **state)
+{
+	static const char wide[] = "\xff\xfe" "#\0\n\0\0\0" "a\0";
+	char text[512], key[200];
+
+	(void)state;
+	assert_int_equal(read_text(GROUP "Interval = 50ms; Election = no\n" MEMBERS), -1);
+	assert_non_null(strstr(error, "unclear whether"));
+	assert_int_equal(read_text(GROUP MEMBERS "[Member]\nId = 3\nAddress = 10.0.0.3#7500"), -1);
+	assert_non_null(strstr(error, "unclear whether"));
+	put(path, wide, sizeof(wide) - 1, 0600);
+	assert_int_equal(config_read(&config, path, error, sizeof(error)), -1);
+	assert_non_null(strstr(error, "save the file as UTF-8"));
+
+	snprintf(key, sizeof(key), "%s/other", directory);
+	snprintf(text, sizeof(text), GROUP "OtherKeyFile = %s\n" MEMBERS, key);
+	put(key, OTHER_KEY "\n#" KEY, strlen(OTHER_KEY "\n#" KEY), 0600);
+	take(text);
+	put(key, OTHER_KEY "\n# new\n" KEY, strlen(OTHER_KEY "\n# new\n" KEY), 0600);
+	assert_int_equal(read_text(text), -1);
+	assert_non_null(strstr(error, "more than one key"));
+}
+
+/* Make @name a FIFO, which gets @late only after @early has been read. */
+static void trickle(const char *name, const char *early, const char *late)
+{
+	int fd, unread;
+
+	unlink(name);
+	assert_int_equal(mkfifo(name, 0600), 0);
+	if (fork())
+		return;
+	alarm(60);
+	fd = open(name, O_WRONLY);
+	dprintf(fd, "%s", early);
+	do
+		usleep(1000);
+	while (!ioctl(fd, FIONREAD, &unread) && unread);
+	dprintf(fd, "%s", late);
+	_exit(0);
+}
+
+static void test_pipes(void **state)
+{
+	char text[512], fifo[200];
+
+	(void)state;
+	snprintf(fifo, sizeof(fifo), "%s/fifo", directory);
+	trickle(fifo, GROUP MEMBERS, "Role = learner\n");
+	assert_int_equal(config_read(&config, fifo, error, sizeof(error)), 0);
+	assert_int_equal(config.members[1].role, PAXOS_NL_ROLE_LEARNER);
+	wait(NULL);
+
+	trickle(fifo, "B", OTHER_KEY + 1);
+	snprintf(text, sizeof(text), GROUP "OtherKeyFile = %s\n" MEMBERS, fifo);
+	take(text);
+	wait(NULL);
+
+	trickle(fifo, "", "");
+	assert_int_equal(config_read(&config, fifo, error, sizeof(error)), -1);
+	assert_non_null(strstr(error, "the pipe is empty"));
+	wait(NULL);
+}
+
 static void test_too_many_members(void **state)
 {
 	static char text[8192];
@@ -952,6 +1019,8 @@ int main(void)
 		TEST(two_keys),
 		TEST(readable_key),
 		TEST(no_file),
+		TEST(nothing_is_cut_short),
+		TEST(pipes),
 		TEST(too_many_members),
 		TEST(rubbish),
 		TEST(files_as_people_have_them),

@@ -154,6 +154,10 @@ static void each_mistake_has_its_sentence(void **state)
 		  "a program that exists" },
 		{ "Cluster = a\nMetrics = /tmp/x.txt\n", "Metrics must be" },
 		{ "Cluster = a\nDisk = sda\n", "Disk must be a device" },
+		{ "Disk = /dev/a; /dev/b\n", "unclear whether" },
+		{ "FenceCommand = /bin/true\nFenceOption = password=\"a #b\"\n", "quotes around" },
+		{ "FenceCommand = /bin/true\nFenceOption = \"password=a\"#b\"\n", "quotes around" },
+		{ "FenceCommand = /bin/true\nFenceOption = \"password=a\n", "quote is not closed" },
 	};
 	struct settings settings;
 	unsigned int i;
