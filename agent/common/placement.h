@@ -8,8 +8,8 @@
  *	host	the host's report, with its lease
  *	owner	the id of the host that may run the service. Its lease outlasts that of the
  *		report by the stop time
- *	stop	"HOST MS": the stop time of an owner that has units and no volumes. It has no
- *		lease, and stays until they have stopped or another host claims the service
+ *	stop	"HOST MS": the stop time of an owner that has units and no open volume. It has
+ *		no lease, and stays until they have stopped or another host claims the service
  *	failed	"COUNT REASON": how often the service has failed on the host
  *	prefer	the id of the host to return to
  *	move	the id of the next owner; deleted by whichever host claims the service

@@ -74,6 +74,8 @@ enum verdict parts_start(uint32_t timeout, bool (*cancelled)(void), const char *
 enum verdict parts_look(uint32_t timeout, bool (*cancelled)(void), const char **why);
 enum verdict parts_stop(uint32_t timeout, const char **why);
 void parts_turn(void);
+/* After a failed stop: is a volume still open? Then the others wait until this host is fenced. */
+bool parts_keep_a_volume(void);
 /* Are there volumes, and all open? Then no other host can start the service. */
 bool parts_hold_volumes(void);
 

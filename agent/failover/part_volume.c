@@ -73,7 +73,7 @@ static enum verdict volume_look(struct part *part, struct job *job)
 				    spec->device);
 	if (strstr(job->output, "\"state\":\"held\""))
 		return part_verdict(part, VERDICT_ELSEWHERE,
-				    "another host still holds volume %s (see paxosctl volume list); if it is up, check its paxosd",
+				    "another host still holds volume %s (see paxosctl volume list); if it is up, check its paxosd and paxos-failover",
 				    spec->name);
 	return VERDICT_GOOD;
 }

@@ -119,6 +119,28 @@ enum verdict parts_look(uint32_t timeout, bool (*cancelled)(void), const char **
 	return worst;
 }
 
+/* Closing a volume ends its mounts, but would let another host start what else still runs. */
+static bool has_survivors(void)
+{
+	for_each_part(part)
+		if (part->started && part->spec->kind == PART_UNIT &&
+		    !strstr(part->spec->name, ".mount"))
+			return true;
+	return false;
+}
+
+static bool must_stay_open(struct part *part, uint32_t timeout)
+{
+	struct job job = { .timeout = timeout, .hung = &part->hung };
+
+	if (!part->started || part->spec->kind != PART_VOLUME || !has_survivors() ||
+	    ops_of(part)->look(part, &job) == VERDICT_FAILED)
+		return false;
+	part_verdict(part, VERDICT_FAILED, "volume %s stays open until the units have stopped",
+		     part->spec->name);
+	return true;
+}
+
 static const char *stop_started(uint32_t timeout)
 {
 	const char *why = "";
@@ -128,6 +150,8 @@ static const char *stop_started(uint32_t timeout)
 		struct part *part = &parts[i];
 
 		part->pending = false;
+		if (must_stay_open(part, timeout))
+			continue;
 		part->started = part->started && ops_of(part)->stop && ops_of(part)->stop(part, &job);
 		if (part->started)
 			why = part->why;
@@ -135,15 +159,18 @@ static const char *stop_started(uint32_t timeout)
 	return why;
 }
 
-/* A busy mount fails to stop, but is gone once its volume is closed. Hence the second pass. */
+/* A busy mount fails to stop, but is gone once its volume is closed. Hence further passes. */
 enum verdict parts_stop(uint32_t timeout, const char **why)
 {
 	n_running = 0;
 	for_each_part(part)
 		part->stopping = part->stopping ?: session_now();
 	*why = stop_started(timeout);
-	if (**why)
+	for (bool again = **why; again;) {
+		again = has_survivors();
 		*why = stop_started(timeout);
+		again = again && **why && !has_survivors();
+	}
 	for_each_part(part) {
 		if (part->started)
 			say_warning("%s", part->why);
@@ -158,6 +185,14 @@ void parts_turn(void)
 	for_each_part(part)
 		if (ops_of(part)->turn)
 			ops_of(part)->turn(part);
+}
+
+bool parts_keep_a_volume(void)
+{
+	for_each_part(part)
+		if (part->started && part->spec->kind == PART_VOLUME)
+			return true;
+	return false;
 }
 
 bool parts_hold_volumes(void)

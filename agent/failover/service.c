@@ -280,13 +280,13 @@ static bool stop(const struct settings *used, uint32_t timeout, bool persist)
 		/* In an inert cluster, no other host would take over. */
 		const bool reset = used->policy.reset && !session.inert.cause;
 
-		session_set_stuck(!reset);
+		session_set_stuck(!reset && !parts_keep_a_volume());
 		session_report(ROLE_STOPPING, why);
 		if (reset) {
 			say_error("resetting this host, so that another can take over");
 			reset_host();
 			say_error("cannot reset this host: %m");
-			session_set_stuck(true);
+			session_set_stuck(!parts_keep_a_volume());
 		}
 		if (!persist || session.terminated)
 			return false;

@@ -247,11 +247,11 @@ static void session_change(const struct paxos_item *items, size_t n)
 /* Begin a transaction: if the key "stop" is as last read, publish the stop time or delete it. */
 static void change_stop(struct paxos_item items[2], bool publish)
 {
-	const uint32_t ms = session.claim.ttl - session.presence.ttl;
+	const uint32_t ms = stuck ? PLACEMENT_NEVER : session.claim.ttl - session.presence.ttl;
 	static char text[PLACEMENT_KEY], value[16];
 	const struct paxos_bytes key = placement_key(text, session.presence.service, "stop", 0);
 
-	snprintf(value, sizeof(value), "%u %u", session.presence.self, stuck ? PLACEMENT_NEVER : ms);
+	snprintf(value, sizeof(value), "%u %u", session.presence.self, ms);
 	items[0] = paxos_if(PAXOS_KV_TARGET_MOD, key, PAXOS_KV_RELATION_EQUAL, session.view.stop.mod);
 	items[1] = publish && ms ? paxos_put(PAXOS_KV_SECTION_THEN, key, paxos_string(value), 0) :
 				   paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE, key);
@@ -262,7 +262,7 @@ static void update_stop(bool publish)
 	struct paxos_item items[2];
 
 	change_stop(items, publish);
-	if (session.view.stop.host == session.presence.self && session.view.stop.host)
+	if (session.view.stop.host ? session.view.stop.host == session.presence.self : stuck)
 		session_change(items, 2);
 }
 

@@ -341,6 +341,33 @@ volumes_keep_a_service_in_place_without_its_agent() {
 	[ ! -s "$work/events" ]
 }
 
+a_unit_that_cannot_be_stopped_keeps_the_volumes() {
+	touch "$work/host-1/db.service.immortal"
+	signal KILL m1
+	until_true has_ended m1
+	not as 1 paxos-failover --stop "$work/host-1/app.failover"
+	within 12 warns 3 'app is not running.*still holds volume data'
+	volumes 'data +held +1 .*wal +held +1 '
+	# Without them, only the store can say that it still runs.
+	signal STOP m2
+	volume 1 close data
+	volume 1 close wal
+	manager 1
+	until_true listed 1 'stopping.*cannot be stopped'
+	terminate m1
+	signal CONT m2
+	within 12 warns 3 'app waits for host 1: it could not stop'
+	not grep '2 active' "$work/events"
+	rm "$work/host-1/db.service.immortal"
+	failover prefer app 1
+	signal STOP m2
+	manager 1
+	until_true listed 1 running
+	signal CONT m2
+	failover prefer app none
+	settles_on 1
+}
+
 a_service_leaves_a_host_that_loses_its_disk() {
 	path fail
 	within 30 listed 2 running
@@ -378,5 +405,6 @@ run_tests a_disk_has_one_name parts_of_a_disk_are_told_apart \
 	force_detaches_what_cannot_be_killed closing_does_not_wait_for_a_path \
 	an_aborted_filesystem_is_noticed a_close_that_hangs_is_reported_or_resets \
 	two_volumes_move_together_despite_a_busy_mount \
-	volumes_keep_a_service_in_place_without_its_agent a_service_leaves_a_host_that_loses_its_disk \
+	volumes_keep_a_service_in_place_without_its_agent \
+	a_unit_that_cannot_be_stopped_keeps_the_volumes a_service_leaves_a_host_that_loses_its_disk \
 	a_long_recovery_goes_on_until_the_disk_is_lost
