@@ -24,6 +24,7 @@ struct address {
 	union nf_inet_addr ip;
 	struct address_table *table;
 	bool claimed;		/* by a descriptor; RTNL */
+	bool retired;		/* neither claimed nor left on an interface; RTNL */
 	bool local;		/* on an interface */
 	bool acquired;		/* @lock is valid, for an RCU read section */
 	bool announced;		/* since it was acquired */

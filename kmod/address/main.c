@@ -3,6 +3,8 @@
 #include <net/netns/generic.h>
 #include "address.h"
 
+#define RETIRED_MAX	64	/* every packet is compared with each */
+
 static unsigned int tables_id;
 
 struct address_table *paxos_address_table(struct net *net, bool ipv6)
@@ -41,24 +43,57 @@ static bool address_update_local(struct address *address)
 	return address->local;
 }
 
-/* Free the addresses that are neither claimed nor on an interface. */
+static void address_forget(struct address *address)
+{
+	struct address_table *table = address->table;
+
+	ASSERT_RTNL();
+	list_del_rcu(&address->node);
+	if (list_empty(&table->addresses))
+		nf_unregister_net_hooks(table->net, table->hooks, table->n_hooks);
+	synchronize_net();
+	kfree(address);
+}
+
+/*
+ * NAT rules and old connections can send from an address that is on no interface. So it
+ * stays filtered until somebody else configures it, but no longer pins the module.
+ */
+static void address_review(struct address *address)
+{
+	const bool local = address_update_local(address);
+
+	ASSERT_RTNL();
+	if (address->retired && local) {
+		address_forget(address);
+	} else if (!address->retired && !local && !address->claimed) {
+		address->retired = true;
+		module_put(THIS_MODULE);
+	}
+}
+
 static void table_sweep(struct work_struct *work)
 {
 	struct address_table *table = container_of(work, struct address_table, sweep);
 	struct address *address, *next;
 
 	rtnl_lock();
-	list_for_each_entry_safe(address, next, &table->addresses, node) {
-		if (address_update_local(address) || address->claimed)
-			continue;
-		list_del_rcu(&address->node);
-		if (list_empty(&table->addresses))
-			nf_unregister_net_hooks(table->net, table->hooks, table->n_hooks);
-		synchronize_net();
-		kfree(address);
-		module_put(THIS_MODULE);
-	}
+	list_for_each_entry_safe(address, next, &table->addresses, node)
+		address_review(address);
 	rtnl_unlock();
+}
+
+/* Only a new address displaces an old one, so stopping any number of services loses none. */
+static void table_trim(struct address_table *table)
+{
+	struct address *address, *oldest = NULL;
+	unsigned int retired = 0;
+
+	list_for_each_entry(address, &table->addresses, node)
+		if (address->retired && ++retired >= RETIRED_MAX)
+			oldest = address;
+	if (oldest)
+		address_forget(oldest);
 }
 
 /* RTNL */
@@ -70,6 +105,11 @@ struct address *paxos_address_claim(struct address_table *table, const union nf_
 	if (address) {
 		if (address->claimed)
 			return ERR_PTR(-EBUSY);
+		if (address->retired && address_update_local(address))
+			return ERR_PTR(-EADDRINUSE);
+		if (address->retired)
+			__module_get(THIS_MODULE);
+		address->retired = false;
 		address->claimed = true;
 		return address;
 	}
@@ -90,6 +130,7 @@ struct address *paxos_address_claim(struct address_table *table, const union nf_
 	}
 	__module_get(THIS_MODULE);
 	list_add_rcu(&address->node, &table->addresses);
+	table_trim(table);
 	return address;
 }
 
@@ -97,7 +138,7 @@ struct address *paxos_address_claim(struct address_table *table, const union nf_
 void paxos_address_unclaim(struct address *address)
 {
 	address->claimed = false;
-	schedule_work(&address->table->sweep);
+	address_review(address);
 }
 
 static int table_event(struct net_device *dev, unsigned long event, const void *ip, bool ipv6)
@@ -147,11 +188,23 @@ static int __net_init tables_net_init(struct net *net)
 	return 0;
 }
 
-/* Descriptors hold the namespace, and its interfaces are gone: the last sweep frees all. */
+/* After the last sweep all are retired: the others hold the module, or a live namespace. */
 static void __net_exit tables_net_exit(struct net *net)
 {
-	flush_work(&paxos_address_table(net, false)->sweep);
-	flush_work(&paxos_address_table(net, true)->sweep);
+	struct address *address, *next;
+	int ipv6;
+
+	for (ipv6 = 0; ipv6 < 2; ipv6++) {
+		struct address_table *table = paxos_address_table(net, ipv6);
+
+		flush_work(&table->sweep);
+		if (list_empty(&table->addresses))
+			continue;
+		rtnl_lock();
+		list_for_each_entry_safe(address, next, &table->addresses, node)
+			address_forget(address);
+		rtnl_unlock();
+	}
 }
 
 static struct notifier_block notifier4 = { .notifier_call = table_event4 };

@@ -213,7 +213,16 @@ router() {
 	tally net input "$ip saddr $address $ip daddr ${far}100"
 	not reaches 1 "${far}100"
 	not reaches 2 "${far}100"
+	stop 2
+	not reaches 2 "${far}100"
 	tallied net -eq 0
+	until_true reaches net -I "${far}100" "$address"
+	# The service is retired, and its address configured by hand.
+	stop 1
+	on 2 ip address add "$address" dev eth0 nodad
+	until_true reaches 2 -I "$address" "${near}100"
+	refused 1 'already configured' on 2 floater hold "$spec" "$LEASE"
+	on 2 ip address flush to "$address"
 	on 2 nft delete table "$ip" router
 	on 1 ip route del "${far}100"
 }
@@ -229,9 +238,23 @@ a_standby_does_not_advertise_the_address_as_a_proxy() {
 	nap 500
 	not saw 2 speaks
 	stop 2
+	# This ends the filter.
+	on 2 ip address add "$address" dev lo
+	until_true reaches 2 "$address"
+	on 2 ip address flush to "$address"
 	until_true saw 1 duplicate
 	on 2 ip neighbour del proxy "$address" dev eth0
 	stop 1
+}
+
+only_the_oldest_of_many_retired_addresses_is_forgotten() {
+	use 4
+	on 3 ip route add local "${near}128/25" dev lo
+	# shellcheck disable=SC2016	# for that shell
+	on 3 bash -ec 'for i in {131..195}; do floater remove "$0$i/24"; done' "$near"
+	reaches 3 -I "${near}131" "${near}100"
+	not reaches 3 -I "${near}132" "${near}100"
+	on 3 ip route del local "${near}128/25" dev lo
 }
 
 own_subnet() {
@@ -342,6 +365,7 @@ run_tests three_hosts_have_a_client \
 	addresses_in_a_subnet_of_their_own_are_independent \
 	a_standby_routes_for_the_holder_but_cannot_translate_to_the_address \
 	a_standby_does_not_advertise_the_address_as_a_proxy \
+	only_the_oldest_of_many_retired_addresses_is_forgotten \
 	closing_without_a_quorum_does_not_wait_for_the_lease \
 	a_group_may_be_deleted_and_come_back \
 	a_namespace_takes_its_blocked_addresses_with_it

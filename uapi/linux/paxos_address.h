@@ -8,10 +8,10 @@
  *
  * Open the device, claim the address, wait for PAXOS_ADDRESS_HELD, and add the
  * address to an interface. To give it up, remove it and claim it with no lease.
- * Closing the descriptor releases the lock too, but also ends the filter, and
- * old IPv6 connections and NAT rules can send without the address being there.
- * An address that is left on an interface stays blocked until it is removed or
- * claimed again.
+ * Closing the descriptor releases the lock, too. The address stays blocked, even
+ * if it is left on an interface. Once it is on none, adding it without a claim
+ * ends the filter. So does unloading the module, or, for the oldest of 64 or more
+ * such addresses of a family, claiming a new one.
  *
  * A descriptor belongs to the network namespace in which it was opened. That
  * needs CAP_NET_ADMIN in the user namespace that owns it.
