@@ -194,6 +194,32 @@ void block_extent(dev_t device, struct extent *extent)
 	}
 }
 
+void block_below(const struct extent *extent, char list[BLOCK_BELOW])
+{
+	unsigned int high, low;
+	struct extent below;
+	char text[TEXT];
+	glob_t found;
+
+	snprintf(text, TEXT, "/sys/dev/block/%u:%u/slaves/*/dev", major(extent->base),
+		 minor(extent->base));
+	if ((strncmp(extent->disk, "lvm.", 4) && strncmp(extent->disk, "md.", 3)) ||
+	    glob(text, 0, NULL, &found))
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		attribute(extent->base, strstr(found.gl_pathv[i], "slaves/"), text);
+		if (sscanf(text, "%u:%u", &high, &low) != 2)
+			continue;
+		block_extent(makedev(high, low), &below);
+		snprintf(text, TEXT, " below=%" PRIu64 "+%" PRIu64 "@%s", below.start,
+			 below.sectors, below.disk);
+		if (*below.disk && !strstr(list, text) && strlen(list) + strlen(text) < BLOCK_BELOW)
+			strcat(list, text);
+		block_below(&below, list);
+	}
+	globfree(&found);
+}
+
 /* A mirror may do without one of them. */
 static bool has_several_below(dev_t device)
 {

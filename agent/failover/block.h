@@ -10,6 +10,7 @@
 
 #define BLOCK_IDENTITY	200
 #define BLOCK_PATH	64
+#define BLOCK_BELOW	2048
 #define BLOCK_GRACE_MS	5000	/* that a stop waits for a path, before it fails queued I/O */
 
 /**
@@ -26,6 +27,11 @@ struct extent {
 
 /* Follows partitions, linear mappings and multipath. @sectors is 0 if @device is gone. */
 void block_extent(dev_t device, struct extent *extent);
+/*
+ * Append " below=START+SECTORS@DISK" for each device under @extent, if that is on a logical
+ * volume or an array. Those that have no identity, or find no room, are left out.
+ */
+void block_below(const struct extent *extent, char list[BLOCK_BELOW]);
 /* Replace blanks and whatever else does not fit into a key. */
 void block_clean_identity(char *identity);
 /* A name for the disk @device that holds only on this host, until it reboots or the disk goes. */

@@ -6,7 +6,7 @@
 
 /* Written with every record, so that one compare covers them all. */
 #define VERSION_KEY	VOLUME_RECORDS "*"
-#define VALUE		(BLOCK_IDENTITY + sizeof(struct content) + 96)
+#define VALUE		(sizeof(struct volume_record) + 96)
 #define REPEAT_OPEN	"repeat paxosctl volume open on its holder"
 
 static bool same(const char *a, const char *b)
@@ -19,15 +19,33 @@ static bool has_uuid(const struct content *content)
 	return *content->uuid || *content->table;
 }
 
+static bool ranges_meet(const struct extent *a, const struct extent *b)
+{
+	return a->start < b->start + b->sectors && b->start < a->start + a->sectors;
+}
+
+static bool is_below(const struct extent *extent, const char *list)
+{
+	struct extent below;
+
+	for (; (list = strstr(list, " below=")); list++)
+		if (sscanf(list, " below=%" SCNu64 "+%" SCNu64 "@%199[!-~]", &below.start,
+			   &below.sectors, below.disk) == 3 &&
+		    same(extent->disk, below.disk) && ranges_meet(extent, &below))
+			return true;
+	return false;
+}
+
 /* Clones share their UUIDs, so those count only where an identity is missing. */
 static bool overlap(const struct volume_disk *disk, const struct volume_record *record)
 {
 	const struct content *here = &disk->content, *there = &record->content;
 	const struct extent *a = &disk->extent, *b = &record->extent;
-	const bool ranges = a->start < b->start + b->sectors && b->start < a->start + a->sectors;
+	const bool ranges = ranges_meet(a, b);
 
 	if (*a->disk && *b->disk)
-		return ranges && same(a->disk, b->disk);
+		return (ranges && same(a->disk, b->disk)) || is_below(a, record->below) ||
+		       is_below(b, disk->below);
 	return same(here->uuid, there->uuid) ||
 	       (ranges && (same(here->table, there->table) || same(here->local, there->local)));
 }
@@ -96,6 +114,7 @@ static void take_record(struct volume_disk *disk, const struct paxos_pair *pair)
 	take_field(pair->value.at, " uuid=", record.content.uuid);
 	take_field(pair->value.at, " table=", record.content.table);
 	take_field(pair->value.at, " local=", record.content.local);
+	snprintf(record.below, BLOCK_BELOW, "%s", strstr(pair->value.at, " below=") ?: "");
 	if (!strcmp(key, disk->name))
 		disk->recorded = record;
 	if (!strcmp(name, disk->name))
@@ -165,6 +184,8 @@ static int compare(struct store *store, struct volume_disk *disk, enum volume_cl
 		.key = paxos_string(VOLUME_RECORDS),
 	});
 
+	*disk->below = '\0';
+	block_below(here, disk->below);
 	disk->version = 0;
 	disk->matches = false;
 	disk->recorded = (struct volume_record){ 0 };
@@ -194,9 +215,9 @@ static int compare(struct store *store, struct volume_disk *disk, enum volume_cl
 
 static void print_record(char value[VALUE], const struct volume_record *record)
 {
-	snprintf(value, VALUE, "start=%" PRIu64 " sectors=%" PRIu64 " disk=%s uuid=%s table=%s local=%s",
+	snprintf(value, VALUE, "start=%" PRIu64 " sectors=%" PRIu64 " disk=%s uuid=%s table=%s local=%s%s",
 		 record->extent.start, record->extent.sectors, record->extent.disk,
-		 record->content.uuid, record->content.table, record->content.local);
+		 record->content.uuid, record->content.table, record->content.local, record->below);
 }
 
 /* The volume's record, with what @disk adds to it. */
@@ -209,6 +230,9 @@ static struct volume_record next_record(const struct volume_disk *disk, enum vol
 	/* A standby's device may be larger than the volume. */
 	next.extent.sectors = claim == VOLUME_CONFIRMED && disk->recorded.extent.sectors ?
 			      disk->recorded.extent.sectors : disk->extent.sectors;
+	/* A logical volume may have been moved. */
+	if (same(next.extent.disk, disk->extent.disk))
+		strcpy(next.below, disk->below);
 	/* A holder may be in the middle of a mkfs. */
 	if (!disk->read ||
 	    (claim != VOLUME_CONFIRMED && has_uuid(&next.content) && !has_uuid(&disk->content)))

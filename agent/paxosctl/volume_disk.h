@@ -11,7 +11,7 @@
 /*
  * dlm/volume/NAME: "start=SECTOR sectors=N disk=IDENTITY uuid=U table=T local=L"; 1.6 wrote
  * only the first three. An alias, by which some hosts know the same disk, is in
- * dlm/volume/NAME=IDENTITY, and no UUIDs.
+ * dlm/volume/NAME=IDENTITY, and no UUIDs. The list of block_below() ends a record.
  */
 #define VOLUME_RECORDS	PAXOS_KEYS_DLM "volume/"
 #define VOLUME_UUID	80
@@ -33,6 +33,7 @@ struct content {
 struct volume_record {
 	struct extent extent;
 	struct content content;
+	char below[BLOCK_BELOW];
 };
 
 /**
@@ -42,6 +43,7 @@ struct volume_record {
  * @held: likewise, another host was seen to hold the volume, so this one cannot choose its disk
  * @elsewhere: likewise, all volumes that other hosts hold; NULL: they were looked at before
  * @read, @content: set by volume_read()
+ * @below: block_below() of @extent
  * @version: of all records, when they were compared
  * @matches: the volume's record, or an alias, has this identity and start
  * @recorded: that record
@@ -59,6 +61,7 @@ struct volume_disk {
 	bool read;
 	struct content content;
 
+	char below[BLOCK_BELOW];
 	uint64_t version;
 	bool matches;
 	struct volume_record recorded;

@@ -93,6 +93,22 @@ parts_of_a_disk_are_told_apart() {
 	volume 2 forget first
 }
 
+a_logical_volume_overlaps_its_physical_volume() {
+	local i
+	for i in 1 2; do
+		dmsetup create "lv$i" --uuid "LVM-$i" --table "0 1024 linear $work/wal-2 $((i * 1024))"
+	done
+	dmsetup mknodes
+	volume 2 open one /dev/mapper/lv1
+	volume 2 check two /dev/mapper/lv2
+	refused 1 'overlaps the volume one' volume 1 open two "$work/wal-1"
+	retire 2 one
+	volume 1 open one "$(readlink "$work/wal-1")1"
+	refused 1 'overlaps the volume one' volume 2 open two /dev/mapper/lv2
+	retire 1 one
+	dmsetup remove lv1 lv2
+}
+
 # plain NAME: a disk without a serial number. Each host has its own device, and so its own cache.
 plain() {
 	local i
@@ -397,6 +413,7 @@ a_long_recovery_goes_on_until_the_disk_is_lost() {
 }
 
 run_tests a_disk_has_one_name parts_of_a_disk_are_told_apart \
+	a_logical_volume_overlaps_its_physical_volume \
 	a_disk_without_a_serial_number_is_known_by_its_filesystem \
 	a_standby_waits_until_a_blank_disk_has_a_uuid a_partition_is_known_by_its_table \
 	a_serial_number_on_one_host_gives_no_second_name \
