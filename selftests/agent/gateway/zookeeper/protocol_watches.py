@@ -162,6 +162,19 @@ def test_events_respect_acls():
                            (DELETED, "/secret"), (DATA, "/open"), (DELETED, "/open")])
 
 
+def test_exists_needs_the_permission_to_read():
+    gateway, = start(1)
+    stranger, owner = connect(gateway), connect(gateway)
+    equal(stranger.call(exists("/secret", True)).err, Error.NO_NODE)
+    all_ok(owner, [auth("digest", "owner:secret"), create("/secret", acl=[Acl(ALL, "auth", "")]),
+                   exists("/secret")])
+    stranger.ok(sync())
+    equal(stranger.call(exists("/secret", True)).err, Error.NO_AUTH)
+    all_ok(owner, [set_acl("/secret", OPEN), set_data("/secret", b"x")])
+    equal(events(stranger), [])
+    equal(stranger.ok(exists("/secret")).version, 1)
+
+
 def test_one_read_of_an_acl_serves_all_watchers_and_changes():
     gateway, other = start(2, "ReapInterval = 3600s", "FourLetterWords = wchs")
     writer, watchers = connect(other), [connect(gateway) for _ in range(20)]

@@ -2,7 +2,7 @@
 """The known differences, each of which paxos-zookeeper.8 names.
 
 A call goes through adapt(), for both servers, and then refusal(). For ZooKeeper alone it goes on
-through translate() and parts(), and the answer comes back through correct().
+through translate(), parts() and ask(), and the answer comes back through correct().
 
 generate.py makes no ACL with an IPv6 address, and no x509 id that only Java finds invalid.
 """
@@ -133,10 +133,23 @@ def parts(calls):
     """
     runs = [[]]
     for call in calls:
+        if call.op == Op.EXISTS:    # see ask()
+            runs.append([])
         runs[-1].append(call)
         if call.op == Op.SET_ACL or call.op == Op.CREATE_CONTAINER and call.flags != raw.CONTAINER:
             runs.append([])
     return runs
+
+
+def ask(exchange, part):
+    """ZooKeeper's answers to PART. Before 3.8.4, exists lacks the check that getData has."""
+    if not part or part[0].op != Op.EXISTS:
+        return exchange(part)
+    (probe, events), = exchange([Call(raw.get_data, path=part[0].path)])
+    if probe.err == Error.NO_AUTH:
+        return [(probe._replace(op=Op.EXISTS), events), *exchange(part[1:])]
+    (reply, later), *rest = exchange(part)
+    return [(reply, events + later), *rest]
 
 
 def correct(session, calls, answers):

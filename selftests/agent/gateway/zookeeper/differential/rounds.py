@@ -144,10 +144,13 @@ class Rounds:
         self.in_flight = ()
 
     def ask_zookeeper(self, session, calls):
+        def exchange(part):
+            session.theirs.send(*part)
+            return answers(session.theirs, part)
+
         theirs = []
         for part in known.parts(map(known.translate, calls)):
-            session.theirs.send(*part)
-            theirs += answers(session.theirs, part)
+            theirs += known.ask(exchange, part)
         return known.correct(session, calls, theirs)
 
     def judge(self, session, call, their_answer, our_answer, sent, closing):
