@@ -71,20 +71,18 @@ static int creation_order(const void *a, const void *b)
 }
 
 /*
- * How many of the @n @pairs go into one transaction. Locks and elections order
- * their waiters by create revision, so keys of different leases never share one.
+ * How many of the @n @pairs go into one transaction. Locks, elections and queues are
+ * ordered by create revision, so keys share one only if they do in the source.
  */
 static size_t batch_size(struct api_key_value *const *pairs, size_t n)
 {
 	size_t i, bytes = 0;
-	int64_t lease = 0;
 
 	for (i = 0; i < n && i < BATCH_KEYS; i++) {
 		bytes += pairs[i]->key.length + pairs[i]->value.length;
 		if (i && (bytes > BATCH_BYTES ||
-			  (lease && pairs[i]->lease && pairs[i]->lease != lease)))
+			  pairs[i]->create_revision != pairs[0]->create_revision))
 			break;
-		lease = lease ?: pairs[i]->lease;
 	}
 	return i;
 }

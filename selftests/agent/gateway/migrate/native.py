@@ -289,7 +289,15 @@ def verify_names_each_difference():
         assert text in said, said
 
 
-def an_export_keeps_the_order_of_lock_waiters():
+def creations(etcd):
+    """The keys that each revision created, oldest first."""
+    keys = {}
+    for key, pair in etcd.pairs().items():
+        keys.setdefault(pair.create_revision, []).append(key)
+    return [keys[revision] for revision in sorted(keys)]
+
+
+def an_export_keeps_the_order_of_creation():
     source, copy = small(), Etcd(DEBIAN)
     for id in 3, 1, 2:
         source.put(b"lock/%d" % id, lease=source.grant(id))
@@ -298,12 +306,13 @@ def an_export_keeps_the_order_of_lock_waiters():
         source.put_many((b"many%d" % i, b"") for i in range(first, first + 100))
     for i in range(3):
         source.put(b"large%d" % i, b"x" * MIB)
+    for name in b"c", b"a", b"b":
+        source.put(b"queue/" + name)
     words = "export", "--endpoints", source.url, copy.url
     migrate(*words, status=1, says="--bump-revision")
     assert not copy.pairs()
-    migrate(*words, "--allow-older-revisions", says="verified 347 keys and 3 leases")
-    created = [copy.pairs()[b"lock/%d" % id].create_revision for id in (3, 1, 2)]
-    assert created[0] < created[1] < created[2]
+    migrate(*words, "--allow-older-revisions", says="verified 350 keys and 3 leases")
+    assert creations(copy) == creations(source)
     migrate(*words, "--allow-older-revisions", status=1, says="is not empty")
 
 
@@ -328,5 +337,5 @@ main((every_kind_of_key_is_imported, a_long_key_raises_the_feature_level,
       writes_during_an_import_are_noticed, a_lease_may_end_during_an_import,
       damage_is_found_before_anything_is_written, an_interrupted_import_leaves_nothing,
       tls_is_verified_both_ways, authentication_is_not_dropped_silently,
-      verify_names_each_difference, an_export_keeps_the_order_of_lock_waiters,
+      verify_names_each_difference, an_export_keeps_the_order_of_creation,
       an_export_notices_writes_but_lets_leases_end))
