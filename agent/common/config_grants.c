@@ -33,9 +33,9 @@ static const struct {
 	{ PAXOS_KEYS_ETCD, "paxos-etcd", "", false, true },
 	{ PAXOS_KEYS_ZOOKEEPER, "paxos-zookeeper", "", false, true },
 	{ PAXOS_KEYS_CONSUL, "paxos-consul", "", false, true },
-	{ "/gateways/", "the gateways", "", false, false },
-	{ "/etcd-auth/", "paxos-etcd's users", "", false, false },
-	{ "etcd-urls/", "paxos-etcd", "", false, false },
+	{ PAXOS_KEYS_GATEWAYS, "the gateways", "", false, false },
+	{ PAXOS_KEYS_ETCD_AUTH, "paxos-etcd's users", "", false, false },
+	{ PAXOS_KEYS_ETCD_URLS, "paxos-etcd", "", false, false },
 };
 
 static int check_prefix(struct parser *parser, const struct config_grant *grant)

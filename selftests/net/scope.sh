@@ -60,6 +60,13 @@ a_grant_lets_paxosctl_work() {
 	alice kv del "${wait[@]}" --prefix app/
 }
 
+a_grant_deletes_no_prefix_of_a_gateway() {
+	on 1 paxosctl kv txn "${wait[@]}" --reserved 'then' put /gateways/consul/app/gw/ '' put app/gw/acl on
+	refused 1 "a gateway's keys" alice kv del "${wait[@]}" --prefix app/
+	refused 1 "a gateway's keys" alice kv del "${wait[@]}" --prefix app/gw/
+	on 1 paxosctl kv txn "${wait[@]}" --reserved 'then' del-prefix /gateways/ del app/gw/acl
+}
+
 a_transaction_that_reads_needs_no_more() {
 	alice kv put "${wait[@]}" app/colour blue
 	on 1 "${bob[@]}" scoped reader
@@ -216,6 +223,7 @@ run_tests \
 	a_port_id_inherits_neither_answers_nor_a_scope \
 	a_refusal_says_what_to_grant \
 	a_grant_lets_paxosctl_work \
+	a_grant_deletes_no_prefix_of_a_gateway \
 	a_transaction_that_reads_needs_no_more \
 	but_only_so_far \
 	a_user_namespace_changes_nobody \

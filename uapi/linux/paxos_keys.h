@@ -45,8 +45,8 @@
  * The create revision of a key in lock/ or elect/ is its place in the queue and,
  * once nobody is ahead of it, the fencing token.
  *
- * Only the keys that paxos_keys_owner() recognises are reserved. Users may keep
- * their own below the same prefixes, so whoever lists a prefix must skip them.
+ * Below these prefixes, only the keys that paxos_keys_owner() recognises are reserved.
+ * Users may keep their own there, so whoever lists a prefix must skip them.
  */
 #define PAXOS_KEYS_LOCK		"lock/"
 #define PAXOS_KEYS_ELECT	"elect/"
@@ -63,7 +63,13 @@
 #define PAXOS_KEYS_INERT	"dlm/history/inert"
 #define PAXOS_KEYS_FORMER	"dlm/history/former/"
 #define PAXOS_KEYS_COPY		"copy"	/* a value of the first two */
-/* Not reserved: where the gateways keep their clients' keys by default. */
+/*
+ * All keys below these are the gateways': first their own, then their clients' by default.
+ * A gateway claims its prefix, whichever that is, with the key /gateways/KIND/PREFIX.
+ */
+#define PAXOS_KEYS_GATEWAYS	"/gateways/"
+#define PAXOS_KEYS_ETCD_AUTH	"/etcd-auth/"
+#define PAXOS_KEYS_ETCD_URLS	"etcd-urls/"
 #define PAXOS_KEYS_ETCD		"etcd/"
 #define PAXOS_KEYS_ZOOKEEPER	"zookeeper/"
 #define PAXOS_KEYS_CONSUL	"consul/"
@@ -234,6 +240,18 @@ static inline unsigned int __paxos_keys_after(const char *prefix, const char *ke
 	for (at = 0; prefix[at]; at++)
 		if (at == len || key[at] != prefix[at])
 			return 0;
+	return at;
+}
+
+/* Where in @key the prefix begins that it claims for a gateway; @len if it claims none. */
+static inline unsigned int paxos_keys_claimed(const void *key, unsigned int len)
+{
+	unsigned int at = __paxos_keys_after(PAXOS_KEYS_GATEWAYS, (const char *)key, len);
+
+	if (!at || ((const char *)key)[len - 1] != '/')
+		return len;
+	while (at < len && ((const char *)key)[at++] != '/')
+		;
 	return at;
 }
 

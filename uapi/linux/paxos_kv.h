@@ -88,6 +88,9 @@
  *	PAXOS_KV_A_ITEM_NUMBER: u64, to compare with; or the lease of a PUT; or
  *		how many keys GET_PREFIX finds at most
  *
+ *	-EPERM: a prefix or range to delete starts before a gateway's keys, and
+ *	includes them: see linux/paxos_keys.h. This host's replica decides.
+ *
  *	An attribute holds less than 64 KiB. PAXOS_KV_A_DATA: binary, repeated,
  *	right after an item, continues that item's value. The transaction is one
  *	message however large it is, so raise the socket's SO_SNDBUF for it.

@@ -316,6 +316,46 @@ static enum use item_use(const struct kv_item *item, struct kv_span *span)
 	return USE_UNKNOWN;
 }
 
+/* Does @span include keys below @prefix without starting there? To a grant, the start counts. */
+static bool span_sweeps(const struct kv_span *span, const struct kv_store *store,
+			const void *prefix, u16 len, bool granted)
+{
+	return kv_span_has(span, prefix, len) && (granted || span->key_len != len ||
+						  memcmp(span->key, prefix, len)) &&
+	       kv_prefix_bytes(store, prefix, len);
+}
+
+/**
+ * kv_sweeps_gateway() - would this deletion take a gateway's keys along with others?
+ * @store: of this host
+ * @item: deletes a prefix or a range
+ * @granted: its sender is a user with grants
+ *
+ * A gateway's access rules are among its keys, so it would then serve everybody.
+ *
+ * Return: true if @item must be refused.
+ */
+bool kv_sweeps_gateway(const struct kv_store *store, const struct kv_item *item, bool granted)
+{
+	static const char claims[] = PAXOS_KEYS_GATEWAYS, users[] = PAXOS_KEYS_ETCD_AUTH;
+	struct kv_key *key = kv_key_seek(store, claims, strlen(claims));
+	struct kv_node *next;
+	struct kv_span span;
+	u16 at;
+
+	item_use(item, &span);
+	while (key && __paxos_keys_after(claims, (const char *)key->name, key->len)) {
+		at = paxos_keys_claimed(key->name, key->len);
+		if (at < key->len && kv_key_current(key) &&
+		    span_sweeps(&span, store, key->name + at, key->len - at, granted))
+			return true;
+		next = kv_tree_step(&key->node, 1);
+		key = next ? node_key(next) : NULL;
+	}
+	return span_sweeps(&span, store, claims, strlen(claims), granted) ||
+	       span_sweeps(&span, store, users, strlen(users), granted);
+}
+
 /**
  * struct pass - over all items of a transaction
  * @items: those that follow

@@ -83,6 +83,16 @@ bool kv_scope_shows(const struct kv_scope *scope, const struct kv_pair *pair);
 bool kv_scope_owns(const struct kv_scope *scope, const struct kv_store *store,
 		   const struct kv_lease *lease);
 
+#define KV_SWEEP_REFUSAL \
+	"this would also delete a gateway's keys: see RESERVED KEYS in paxosctl(8)"
+
+static inline bool kv_item_sweeps(const struct kv_item *item)
+{
+	return (item->what == KV_DELETE_PREFIX || item->what == KV_DELETE_RANGE) && !item->target;
+}
+
+bool kv_sweeps_gateway(const struct kv_store *store, const struct kv_item *item, bool granted);
+
 /* These return 0, or an error that @verdict explains. */
 int kv_scope_lacks(const struct kv_scope *scope, struct kv_verdict *verdict);
 int kv_scope_reserve(const struct kv_scope *scope, bool any, bool all,

@@ -225,6 +225,9 @@ static int parse_item(struct request *request, const struct nlattr *nest,
 		return refuse(request, -ENAMETOOLONG,
 			      "a key below lock/, elect/, queue/, service/ or dlm/ has at most 1024 bytes");
 	kv_entry_item(writer, section, &item);
+	if (kv_item_sweeps(&item) && !writer->err &&
+	    kv_sweeps_gateway(member_store(request), &item, false))
+		return refuse(request, -EPERM, KV_SWEEP_REFUSAL);
 	return item_refuse(request, writer);
 }
 
